@@ -161,7 +161,8 @@ func TestInsertOfLateRowsSaysSo(t *testing.T) {
 	n, c := meterNetwork(t, protocol.Newest, &told)
 	n.device(t, "readings", `{"id": 9, "kwh": 5, "at": "2026-01-02Z"}`)
 	run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, '2026-01-01Z')")
-	want := "NOTICE 1 row is late: windows that have closed leave it out (see readings_late) This " +
+	want := "NOTICE 1 row is late: results that are already final leave it out " +
+		"(see readings_late) This " +
 		"producer is new, and others have sent later times: its rows are on time from " +
 		"2026-01-02 00:00:00 UTC on."
 	if len(told) != 1 || told[0] != want {
@@ -171,7 +172,7 @@ func TestInsertOfLateRowsSaysSo(t *testing.T) {
 	run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, '2026-01-02Z')")
 	run(t, c, "INSERT 0 3", "INSERT INTO readings VALUES (1, 5, '2026-01-01Z'), "+
 		"(1, 6, '2026-01-03Z'), (1, 7, '2026-01-01Z')")
-	want = "NOTICE 2 rows are late: windows that have closed leave them out (see readings_late)"
+	want = "NOTICE 2 rows are late: results that are already final leave them out (see readings_late)"
 	if len(told) != 1 || told[0] != want {
 		t.Errorf("notices %q, want %q", told, want)
 	}

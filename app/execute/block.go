@@ -97,6 +97,7 @@ func Begin(
 	}
 	b.meta, b.auth, b.lanes = unit(units.KindMeta), unit(units.KindAuth), unit(units.KindLanes)
 	b.catalogLeaves, b.producers = unit(units.KindCatalog), unit(units.KindProducers)
+	b.x.Engine.SetPast(b.pastWatermark)
 	b.links = unit(units.KindLinks)
 	b.retention = &logRetention{x, b.ledger, unit(units.KindRetention), b.height, b.now, &b.changed}
 	return &Block{b, blockExecutor{blockState: b, wants: wants}, blockMaintenance{

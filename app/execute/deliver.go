@@ -30,6 +30,7 @@ type blockExecutor struct {
 	poolUsed int64                    // work taken from the shared pool, even by rejected transactions
 	frames   zstd.Decoder             // holds the payload that was decompressed last
 	wants    func(hash [32]byte) bool // whose RETURNING rows to keep; may be nil
+	appended []effect                 // the appends of the current transaction so far
 }
 
 // effect is a validated operation. Applying it cannot fail.
@@ -220,13 +221,14 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	defs, definitions := ddl.New(b.s), 0
 	defs.Alone = len(t.Header.GetOperations()) == 1
 	lanes := t.Batches
+	b.appended = nil
 	for i, op := range t.Header.GetOperations() {
 		var e effect
 		var rej *tx.Reject
 		switch k := op.GetKind().(type) {
 		case *weirv1.Operation_Append:
 			e, rej = b.checkAppend(t, &lanes[0])
-			lanes = lanes[1:]
+			lanes, b.appended = lanes[1:], append(b.appended, e)
 		case *weirv1.Operation_Change:
 			e, rej = b.checkChange(t, &lanes[0])
 			lanes = lanes[1:]
@@ -270,6 +272,7 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		return nil, tx.Rejectf(tx.CodeDDLNotAlone,
 			"a transaction with DDL can contain only DDL statements")
 	}
+	b.recordPastWatermarks(effects)
 	return effects, b.checkLogLimits(effects)
 }
 

@@ -109,7 +109,7 @@ func (b *blockExecutor) leftOutNotices(views []uint32) (out []tx.Notice) {
 		out = append(out, tx.Notice{
 			SQLState: "01000",
 			Message:  fmt.Sprintf("materialized view %q leaves out %s", b.relation(id).Name, rows),
-			Hint: "They arrived after their windows had closed, and are counted in weir_views.late. " +
+			Hint: "They arrived after their results were final, and are counted in weir_views.late. " +
 				"Use allowed_lateness, or a view without EMIT ON WINDOW CLOSE, to include them.",
 		})
 	}

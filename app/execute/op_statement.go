@@ -48,6 +48,9 @@ func (b *blockExecutor) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl
 		b.s.Remember(list, t.Header.GetBegan() != 0)
 		b.s.Leases = &leasedNumbers{list, map[uint32]*leaseCursor{}}
 	}
+	if rej := b.checkOwnRows(stmt); rej != nil {
+		return nil, rej
+	}
 	b.s.Warnings = nil
 	keep := b.wants != nil && b.wants(t.Hash)
 	if c, ok, rej := dml.Run(b.s, stmt, keep); ok {

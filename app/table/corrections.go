@@ -38,6 +38,14 @@ func (w *Writer) Retract(
 	return nil
 }
 
+// Corrected returns the stream whose rows w has retracted, or 0.
+func (w *Writer) Corrected() uint32 {
+	if w.rel.Def.Kind != catalog.Corrections || w.rows == 0 {
+		return 0
+	}
+	return w.rel.Def.Of
+}
+
 // Blank clears the values in the corrections of the erased rows first <= offset < end. The records
 // remain, and views receive no delta.
 func (w *Writer) Blank(stream *catalog.Relation, first, end uint64) *tx.Reject {

@@ -38,9 +38,9 @@ func (j *RowOutcomes) LateRows(stream string) []string {
 	if j.Late == 0 {
 		return nil
 	}
-	what := "1 row is late: windows that have closed leave it out"
+	what := "1 row is late: results that are already final leave it out"
 	if j.Late > 1 {
-		what = fmt.Sprintf("%d rows are late: windows that have closed leave them out", j.Late)
+		what = fmt.Sprintf("%d rows are late: results that are already final leave them out", j.Late)
 	}
 	out := []string{what + " (see " + stream + "_late)"}
 	if j.OnTimeFrom != nil {

@@ -51,7 +51,7 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 	var answers []pgwire.Answer
 	var commitResult pgwire.Answer
 	ok := false
-	if rowsLocked || s.RunWritesLocally || s.txn.HasTemporaries() {
+	if rowsLocked || s.RunWritesLocally || s.txn.HasTemporaries() || insertsAfterRetraction(calls) {
 		ok, err = s.runImplicitTxn(ctx, func() (err error) {
 			answers, err = s.executeEach(ctx, calls)
 			return err

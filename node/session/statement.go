@@ -286,6 +286,12 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 // enterMode chooses the mode of a statement, and has its reads validated if that mode does not.
 func (p *prepared) enterMode(ctx context.Context, b *bound, args []value.Datum) (execMode, error) {
 	mode := p.s.chooseMode(b, p.raw.Text)
+	switch missed, err := p.s.missedOwnRows(ctx, b); {
+	case missed != nil && p.s.implicit:
+		mode = modeCommitThenRead
+	case missed != nil || err != nil:
+		return mode, cmp.Or(err, missed)
+	}
 	if err := checkSealedTarget(b.state, b.stmt); err != nil || mode == modeCommitThenRead {
 		return mode, err
 	}

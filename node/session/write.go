@@ -22,6 +22,9 @@ type writeFunc func(
 func (p *prepared) write(
 	ctx context.Context, run writeFunc, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (tag string, err error) {
+	if err := warnOfLateRows(b, out); err != nil {
+		return "", err
+	}
 	if err := warnOfIntervals(b, out); err != nil {
 		return "", err
 	}

@@ -7,5 +7,6 @@ const (
 	// are still open. A temporal join keeps using a retracted version.
 	LateRowsMissOpenResults = fixedIn4
 	// DeleteMissesOwnRows: DELETE on a stream silently skips the rows that its transaction appends.
+	// Test: testnet/abcisim.TestDeleteMissesOwnRows
 	DeleteMissesOwnRows = fixedIn4
 )

@@ -28,6 +28,8 @@ type Node struct {
 // Circuit is a graph of operators. The last node is the output.
 type Circuit struct {
 	Nodes []Node
+	// Frontiers are the operators that can ask for further passes in a step.
+	Frontiers []*operator.Frontier
 	// Checked makes every step check the contracts of edges; a breach is a broken invariant.
 	Checked bool
 	// Observe, if set, is told what each node puts out, in order, as it does.
@@ -74,11 +76,16 @@ func New(nodes []Node) *Circuit {
 	}
 	last[len(nodes)-1] = len(nodes)
 	var states []state.Operator
+	var frontiers []*operator.Frontier
 	for _, n := range nodes {
 		states = append(states, n.Op.States()...)
+		if f, ok := n.Op.(*operator.Frontier); ok {
+			frontiers = append(frontiers, f)
+		}
 	}
 	return &Circuit{
 		Nodes: nodes, Checked: invariant.Expensive, last: last, states: slices.Clip(states),
+		Frontiers: frontiers,
 	}
 }
 

@@ -22,6 +22,7 @@ func (c *compiler) asof(n *plan.Asof) (built, error) {
 		Outer:  n.Outer,
 		Timed:  l.timed[n.LeftTime] && r.timed[n.RightTime],
 	}
+	spec.KeepsRight = keepsAllRows(n.Right)
 	if n.Ties() {
 		spec.Ties = plan.Visible(n.Right.Schema())
 	}

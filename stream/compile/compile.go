@@ -89,6 +89,7 @@ type compiler struct {
 	subtrees *plan.Subtrees
 	rows     *compiler // what this one builds a clock for, nil if it builds no clock
 	frame    *frame    // the recursion whose body is built, nil if none is
+	frontier *frontier // whose input is built, nil if none is
 	once     bool      // see Once
 	fused    bool      // see View
 	former   bool      // see View
@@ -115,11 +116,13 @@ type built struct {
 	at    int          // node number
 	types []value.Type // columns
 	timed []bool       // columns that can carry a mark
+	// prompt is set for the output of a plan.Frontier with Prompt.
+	prompt *operator.Frontier
 }
 
 func (c *compiler) add(op operator.Operator, relation uint32, timed []bool, in ...int) built {
 	c.nodes = append(c.nodes, circuit.Node{Op: op, In: in, Relation: relation})
-	return built{len(c.nodes) - 1, op.Types(), timed}
+	return built{at: len(c.nodes) - 1, types: op.Types(), timed: timed}
 }
 
 // node builds a subtree, or finds it built already.
@@ -175,6 +178,12 @@ func (c *compiler) operators(n plan.Node) (built, error) {
 		return c.retract(n)
 	case *plan.Admit:
 		return c.admit(n)
+	case *plan.Frontier:
+		return c.closing(n)
+	case *plan.LateInput:
+		return c.lateInput(n)
+	case *plan.DropClosed:
+		return c.dropClosed(n)
 	case *plan.Recursive:
 		return c.recursive(n)
 	case *plan.Self:

@@ -24,6 +24,7 @@ func (c *compiler) emit(n *plan.EmitOnClose) (built, error) {
 	}
 	e := operator.NewEmit(n.WindowEnd, in.types)
 	e.PassMarks(n.Passed())
+	e.ReleaseAt(in.prompt)
 	return c.add(e, 0, timed, at...), nil
 }
 

@@ -15,6 +15,7 @@ func (c *compiler) over(op int, n *plan.Over) (built, error) {
 	}
 	order, freed := ordering(in, n.Input, n.PartitionBy, n.Keys)
 	spec := windowfunc.OverSpec{Order: order, Freed: freed, Timed: -1}
+	spec.Late, spec.KeepsRows = plan.BelowWatermark(n.Input), keepsAllRows(n.Input)
 	timed := make([]bool, len(in.types)+len(n.Calls))
 	for _, p := range n.PartitionBy {
 		timed[p] = in.timed[p]

@@ -29,8 +29,8 @@ func (c *compiler) sessions(op int, n *plan.Session) (
 	timed = make([]bool, width+2)
 	first := -1
 	for i, col := range n.PartitionBy {
-		timed[col] = in.timed[col]
-		if in.timed[col] && first < 0 {
+		timed[col] = in.timed[col] && !n.AtFrontier
+		if timed[col] && first < 0 {
 			first = i
 		}
 	}
@@ -39,6 +39,12 @@ func (c *compiler) sessions(op int, n *plan.Session) (
 	}
 	s = pattern.NewSession(op, n.PartitionBy, first, n.TimeCol, n.GapMicros,
 		in.timed[n.TimeCol], in.types)
+	if n.AtFrontier {
+		if c.frontier == nil {
+			return nil, nil, nil, errNoFrontier
+		}
+		s.CloseAt(c.frontier.op, !plan.Derive(n.Input).AppendOnly)
+	}
 	if n.Late == nil {
 		return s, timed, []int{in.at}, nil
 	}

@@ -136,6 +136,7 @@ func (c *catchUp) step() outcome {
 	}
 	a := &attempt{
 		view: c.v, rows: env.Relations.Relation(c.v.id), errors: env.Relations.Relation(c.v.errors),
+		holds: c.read > 0,
 		source: func(_ *operator.Context, in uint32) operator.Delta {
 			return operator.Delta{Rows: emptyOr(c.rows[in]), Marks: marks[in]}
 		},

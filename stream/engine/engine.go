@@ -26,6 +26,7 @@ type Engine struct {
 	next   map[uint32][]int64   // and those of the step under way
 	open   []*view              // views that a step under way has touched
 	busy   bool
+	past   operator.PastWatermarks
 	// scratch bounds the buffers that views keep between steps.
 	scratch scratchQuota
 	// isFrozen: it is a result of Frozen. mayFill is false only if no view is being filled.

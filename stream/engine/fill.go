@@ -22,6 +22,7 @@ import (
 // Watermarks are held until every cursor has reached the end.
 type fill struct {
 	at, pending map[uint32]cursor
+	unfinished  bool // the piece that has set pending has left late changes to apply
 }
 
 // cursor is how far an input has been read.
@@ -47,7 +48,7 @@ func (f *fill) get(id uint32) cursor {
 
 // accept takes the pending cursors over and reports whether the fill is finished.
 func (f *fill) accept() bool {
-	finished := f.pending != nil
+	finished := f.pending != nil && !f.unfinished
 	//weir:unordered copies a map into a map; a conjunction does not depend on order
 	for id, c := range f.pending {
 		f.at[id] = c
@@ -220,7 +221,8 @@ func (e *Engine) Fill(id uint32, env Env, maxRows int) (*FillResult, error) {
 		e.next[id] = o.res.Marks
 	}
 	return &FillResult{
-		ViewResult: o.res, RowsRead: read.rows, RowsUsed: read.used, Done: read.done,
+		ViewResult: o.res, RowsRead: read.rows, RowsUsed: read.used,
+		Done: read.done && !v.fill.unfinished,
 	}, nil
 }
 
@@ -261,6 +263,7 @@ func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome
 	}
 	a := &attempt{
 		view: v, rows: env.Relations.Relation(v.id), errors: env.Relations.Relation(v.errors),
+		piece: true,
 	}
 	a.source = func(_ *operator.Context, in uint32) operator.Delta {
 		d, r := deltas[in], e.input(v, in)

@@ -91,9 +91,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	v := a.view
 	ctx, moved := e.begin(v, seg, tooMuch)
 	drained := ctx.Done - ctx.Inner
-	out, work := v.prog.Circuit.Step(ctx, func(id uint32) operator.Delta {
-		return a.source(ctx, id)
-	})
+	out, work := e.stepCircuit(a, ctx)
 	rows, sunk := out.Rows, ctx.Count(out.Rows)
 	if len(moved) > 0 {
 		if rows != nil {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"weir/stream/catalog"
 	"weir/stream/operator"
 	"weir/stream/state"
 )
@@ -29,6 +30,9 @@ type attempt struct {
 	view         *view
 	source       func(*operator.Context, uint32) operator.Delta
 	rows, errors state.Reader // the view's stored rows and errors
+	piece        bool         // of a backfill, as opposed to a step
+	// holds is set if changes that arrived before those of this run may follow, as in a catch-up.
+	holds bool
 
 	ran     bool
 	work    int64 // the view's share of the work budget
@@ -87,10 +91,14 @@ func (e *Engine) speculationCandidates(
 		if all[i].source == nil || v.fill != nil {
 			continue
 		}
+		readsPast := false // Engine.past is not safe for concurrent use
 		for _, id := range v.prog.Inputs {
-			rows += plan.rows(v, e.input(v, id).def.ID).len()
+			def := e.input(v, id).def
+			n := plan.rows(v, def.ID).len()
+			late := def.Kind == catalog.Late || def.Kind == catalog.Corrections
+			rows, readsPast = rows+n, readsPast || late && n > 0 && e.Peers(v.id) != nil
 		}
-		if !onlyLarge || rows >= speculateMinRows {
+		if !readsPast && (!onlyLarge || rows >= speculateMinRows) {
 			out = append(out, &all[i])
 		}
 	}

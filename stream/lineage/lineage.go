@@ -204,6 +204,7 @@ type tracer struct {
 	// While a view is explained: whether over must evaluate the window functions that a frame does
 	// not read, and whether it has skipped any.
 	allWindows, skippedWindows bool
+	late                       lateChanges
 
 	maxSteps int64
 }
@@ -296,22 +297,32 @@ func (t *tracer) explain(v View) {
 
 // recompute returns the derivations of each wanted row, unless they do not add up to its weight.
 func (t *tracer) recompute(v View, conds []cond, want []*Row) (from [][]*item, ok bool) {
-	found := map[string][]*item{}
-	for _, it := range t.rows(v.Plan, conds) {
-		k := storedForm(v.Def, it.vals)
-		found[k] = append(found[k], it)
-	}
-	for _, r := range want {
-		items, weight := merge(found[storedForm(v.Def, r.Vals)]), int64(0)
-		for _, it := range items {
-			weight += it.weight
+	from, t.late = make([][]*item, len(want)), newLateChanges(v.Plan)
+	for {
+		found := map[string][]*item{}
+		for _, it := range t.rows(v.Plan, conds) {
+			k := storedForm(v.Def, it.vals)
+			found[k] = append(found[k], it)
 		}
-		if weight != r.Weight {
-			return nil, false
+		ok = true
+		for i, r := range want {
+			if from[i] != nil {
+				continue
+			}
+			items, weight := merge(found[storedForm(v.Def, r.Vals)]), int64(0)
+			for _, it := range items {
+				weight += it.weight
+			}
+			if weight == r.Weight {
+				from[i] = items
+			} else {
+				ok = false
+			}
 		}
-		from = append(from, items)
+		if ok || !t.charge(len(want)) || !t.late.advance() {
+			return from, ok
+		}
 	}
-	return from, true
 }
 
 // storedForm encodes a row as its view stores it.

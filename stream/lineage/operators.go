@@ -126,7 +126,7 @@ func (t *tracer) operator(n plan.Node, conds []cond) (out []*item) {
 		for _, vals := range n.Rows {
 			out = append(out, t.derive(vals, 1))
 		}
-	case *plan.UnionAll, *plan.Lateness, *plan.EmitOnClose:
+	case *plan.UnionAll, *plan.Lateness, *plan.EmitOnClose, *plan.Frontier, *plan.DropClosed:
 		for _, child := range n.Children() {
 			out = append(out, t.rows(child, conds)...)
 		}
@@ -137,6 +137,8 @@ func (t *tracer) operator(n plan.Node, conds []cond) (out []*item) {
 		}
 	case *plan.Admit:
 		return t.admit(n, conds)
+	case *plan.LateInput:
+		return t.lateInput(n, conds)
 	case *plan.Aggregate:
 		return t.aggregate(n, conds)
 	case *plan.SetOp:

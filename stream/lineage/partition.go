@@ -278,6 +278,9 @@ func (t *tracer) session(n *plan.Session, conds []cond) (out []*item) {
 	width := plan.Width(n.Input)
 	conds = between(conds, 0, width)
 	read := func(conds []cond) []*item {
+		if n.AtFrontier { // a retraction may have been left out, so it must not cancel its row yet
+			return t.rows(n.Input, conds)
+		}
 		if n.Late == nil {
 			return merge(t.rows(n.Input, conds))
 		}
@@ -286,6 +289,9 @@ func (t *tracer) session(n *plan.Session, conds []cond) (out []*item) {
 	in := read(conds)
 	if len(in) > 0 && len(onGroups(conds, n.PartitionBy)) < len(conds) {
 		in = read(samePartitions(n.Input, n.PartitionBy, in))
+	}
+	if n.AtFrontier {
+		in = t.inSessions(n, in)
 	}
 	// The oracle gets only the time and the position of each row, so that equal rows stay apart.
 	fields := []plan.Field{n.Input.Schema()[n.TimeCol], {Type: value.Of(value.Int8)}}

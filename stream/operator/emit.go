@@ -20,6 +20,8 @@ type Emit struct {
 	passed  []int
 	types   []value.Type
 	waiting state.Runs
+	// sessions, if set, is the frontier at which the sessions close whose ends the rows have.
+	sessions *Frontier
 }
 
 // NewEmit returns the operator for rows whose window end is column end.
@@ -28,6 +30,10 @@ func NewEmit(end int, types []value.Type) *Emit { return &Emit{end: end, types: 
 // PassMarks passes on the marks of other columns than the window end. No waiting row may be below
 // them.
 func (e *Emit) PassMarks(cols []int) { e.passed = cols }
+
+// ReleaseAt lets the row of a session leave when the session closes; see plan.Frontier.Prompt. f
+// may be nil.
+func (e *Emit) ReleaseAt(f *Frontier) { e.sessions = f }
 
 // Name implements Operator.
 func (e *Emit) Name() string { return "emit_on_close" }
@@ -47,6 +53,9 @@ func (e *Emit) Step(ctx *Context, in []Delta) Delta {
 	w := final
 	for _, clock := range in[1:] {
 		w = max(w, clock.Mark(e.end))
+	}
+	if e.sessions != nil && final != window.None {
+		w = max(w, e.sessions.Mark()+1)
 	}
 	if w == window.None {
 		return Delta{}

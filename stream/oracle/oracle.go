@@ -26,6 +26,9 @@ type Input struct {
 	// (window.None: none).
 	Marks map[uint32][]int64
 	Env   fn.Env
+	// Arrivals is for views with a plan.Frontier. Without it, the late rows of a block count as one
+	// transaction, and other streams as having had no watermark.
+	Arrivals Arrivals
 	// MaxMemory limits the size of the rows that Eval holds at once; 0 means DefaultMemory. Held is
 	// the part of it that the caller has used.
 	MaxMemory, Held int64
@@ -87,7 +90,9 @@ type evaluator struct {
 	// held is the size of the rows that operators still need, and kept that of known and errors.
 	held, kept int64
 	// repeated has the numbers of the subtrees whose answers are needed again; nil: any may be.
-	repeated map[int]bool
+	repeated  map[int]bool
+	replay    *replay       // of the Frontier whose input is evaluated
+	frontiers map[int]int64 // by the number of their nodes
 }
 
 type answer struct {
@@ -181,6 +186,12 @@ func (e *evaluator) eval(n plan.Node) ([]Row, []int64) {
 		return e.retract(n)
 	case *plan.Admit:
 		return e.admit(n)
+	case *plan.Frontier:
+		return e.frontier(n)
+	case *plan.LateInput:
+		return e.lateInput(n)
+	case *plan.DropClosed:
+		return e.dropClosed(n)
 	case *plan.Recursive:
 		return e.recursive(n)
 	case *plan.Self:
@@ -390,6 +401,9 @@ func (e *evaluator) emit(n *plan.EmitOnClose) ([]Row, []int64) {
 	}
 	if n.Lateness > 0 {
 		w = max(w, e.clock(n.Input, n.WindowEnd))
+	}
+	if f, ok := n.Input.(*plan.Frontier); ok && f.Prompt && m[n.WindowEnd] != window.None {
+		w = max(w, e.frontiers[e.number(f)]+1)
 	}
 	var out []Row
 	for _, r := range rows {

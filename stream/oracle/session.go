@@ -13,6 +13,11 @@ import (
 // session gives each row an interval as long as the gap, and merges those that overlap.
 func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	rows, m := e.node(n.Input)
+	var history *SessionHistory
+	if n.AtFrontier && e.replay != nil {
+		history = e.replay.sessions[e.number(n)]
+		rows = history.Update(rows)
+	}
 	fields := n.Input.Schema()
 	byKey := map[string]sessions{}
 	var kept []Row
@@ -60,6 +65,9 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 		if s.end > w {
 			least = min(least, s.start)
 		}
+	}
+	if history != nil {
+		return out, history.marks()
 	}
 	marks := none(len(fields) + 2)
 	if w != window.None {

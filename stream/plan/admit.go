@@ -91,6 +91,8 @@ func AdmitsLateRows(n Node) bool {
 		return true
 	case *Session:
 		return n.Late != nil
+	case *LateInput:
+		return n.Late != nil
 	}
 	return false
 }

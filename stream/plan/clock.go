@@ -11,6 +11,14 @@ func Clock(n Node) Node {
 		c := *n
 		c.Micros = 0
 		return &c
+	case *Frontier, *LateInput, *DropClosed:
+		return Clock(n.Children()[0])
+	case *Session:
+		if n.AtFrontier {
+			c := *n
+			c.Input, c.AtFrontier = Clock(n.Input), false
+			return &c
+		}
 	case *EmitOnClose:
 		return &EmitOnClose{Input: Clock(n.Input), WindowEnd: n.WindowEnd}
 	case *Aggregate:

@@ -51,7 +51,11 @@ const (
 	tagLateSession = 29
 	tagEmitWindows = 30 // an EmitOnClose with PassesStart
 
-	tagCalendarWindow = 38 // a Window with a Calendar
+	tagFrontier        = 33
+	tagLateInput       = 34
+	tagDropClosed      = 35
+	tagFrontierSession = 36 // a Session with AtFrontier
+	tagCalendarWindow  = 38 // a Window with a Calendar
 )
 
 var (
@@ -189,7 +193,9 @@ func (r *reader) decoder(tag byte) func(depth int) Node {
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,
 		tagSelf: r.self, tagAsof: r.asof, tagMatch: r.match, tagAdmit: r.admit,
-		tagRetract: r.retract, tagLateSession: r.lateSession, tagEmitWindows: r.emitWindows,
+		tagFrontier: r.frontier, tagLateInput: r.lateInput, tagDropClosed: r.dropClosed,
+		tagFrontierSession: r.frontierSession,
+		tagRetract:         r.retract, tagLateSession: r.lateSession, tagEmitWindows: r.emitWindows,
 		tagInStep: r.inStep, tagOnce: r.once, 255: nil,
 	}[tag]
 }

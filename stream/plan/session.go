@@ -19,11 +19,17 @@ import (
 // contains its time ends after the watermark that it missed. If no session contains it, its time
 // plus the gap counts as that end. A new session can therefore start up to a gap below the
 // watermark, and the marks of window_start and of the time column allow for that.
+//
+// With AtFrontier, the late changes come with the input instead, and sessions close at the Frontier
+// above. A change is applied if its row is in an open session or forms one, and touches no closed
+// session. Outside the open sessions, the row must be less than a gap before the start of the
+// oldest one of any partition, and at most MaxSessionReach gaps below the frontier.
 type Session struct {
 	Input, Late Node
 	PartitionBy []int
 	TimeCol     int
 	GapMicros   int64
+	AtFrontier  bool
 }
 
 // Schema implements Node.
@@ -63,7 +69,7 @@ func (n *Session) props(inputs []Props) Props {
 	p := Props{Key: in.Key, Frozen: make([]bool, len(in.Frozen), len(in.Frozen)+2)}
 	p.Frozen[n.TimeCol] = frozen
 	for _, c := range n.PartitionBy {
-		p.Frozen[c] = in.Frozen[c]
+		p.Frozen[c] = in.Frozen[c] && (!n.AtFrontier || c == n.TimeCol)
 	}
 	p.Frozen = append(slices.Clone(p.Frozen), frozen, frozen)
 	return p
@@ -93,6 +99,8 @@ func (n *Session) describe() string {
 	}
 	if n.Late != nil {
 		text += ", with late rows"
+	} else if n.AtFrontier {
+		text += ", closing at the frontier"
 	}
 	return text
 }
@@ -101,6 +109,8 @@ func (n *Session) encode(b []byte) []byte {
 	tag := byte(tagSession)
 	if n.Late != nil {
 		tag = tagLateSession
+	} else if n.AtFrontier {
+		tag = tagFrontierSession
 	}
 	b = appendInts(append(b, tag), n.PartitionBy)
 	b = canon.AppendUvarint(b, uint64(n.TimeCol))
@@ -110,6 +120,12 @@ func (n *Session) encode(b []byte) []byte {
 func (r *reader) session(depth int) Node {
 	n := &Session{PartitionBy: r.ints(), TimeCol: r.col(), GapMicros: r.int64()}
 	n.Input = r.node(depth + 1)
+	return n
+}
+
+func (r *reader) frontierSession(depth int) Node {
+	n := r.session(depth).(*Session)
+	n.AtFrontier = true
 	return n
 }
 

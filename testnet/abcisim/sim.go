@@ -63,7 +63,9 @@ type sim struct {
 	now     time.Time
 	report  Report
 	seen    map[uint32]*memory // rows of the first node's logs
-	holes   map[uint64]bool    // offsets behind erased rows
+	// arrivals has what each view has asked of oracle.Arrivals.
+	arrivals map[uint32]map[[4]int64]int64
+	holes    map[uint64]bool // offsets behind erased rows
 	// Failpoint is the app.Config.Failpoint of all nodes; nil: none.
 	Failpoint func(phase string, hash [32]byte)
 }

@@ -55,6 +55,7 @@ func (s *sim) checkViews() error {
 			return fmt.Errorf("the plan of %s: %w", def.Name, err)
 		}
 		read := asKnown(n, snap.Catalog, s.complete(def, st, in))
+		read.Arrivals = s.arrivalsOf(snap, def.ID)
 		holed := s.holed(st) || readsShortened(snap.Catalog, def)
 		want := oracle.EvalViewOf(def, n, read)
 		in.Marks[def.ID] = want.Marks

@@ -240,7 +240,9 @@ type freeing struct {
 func (f *freeing) past(group []byte) {
 	from, to := state.Successor(f.moment), state.Successor(group)
 	f.leftGone = f.gone(f.leftGone, f.left, from, to, 0)
-	f.rightGone = f.gone(f.rightGone, f.right, from, to, 1)
+	if !f.spec.KeepsRight {
+		f.rightGone = f.gone(f.rightGone, f.right, from, to, 1)
+	}
 }
 
 // future: the rows of a key below the mark lie before it. Left ones that have a match among them

@@ -50,6 +50,11 @@ type Session struct {
 	starts sessionStarts
 
 	lateStream uint32 // the stream whose late rows are the second input, or 0; see sessionlate.go
+
+	// These are used instead if sessions close at a frontier; see session_frontier.go.
+	frontier *operator.Frontier
+	splits   bool
+	bounds   operator.Register
 }
 
 // NewSession returns sessions of a gap in microseconds over column time; op is its number in the
@@ -81,15 +86,27 @@ func (s *Session) Types() []value.Type { return s.types }
 
 // States implements Operator.
 func (s *Session) States() []state.Operator {
-	return []state.Operator{&s.rows, &s.open, &s.ends, &s.starts}
+	states := []state.Operator{&s.rows, &s.open, &s.ends, &s.starts}
+	if s.frontier != nil {
+		states = append(states, &s.bounds)
+	}
+	return states
 }
 
 // Step implements Operator.
 func (s *Session) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	out := operator.Delta{Rows: s.apply(ctx, in, s.types, s.step)}
-	s.free(ctx, in[0])
-	out.Marks = s.outMarks(ctx, in[0])
+	out.Marks = s.finish(ctx, in[0])
 	return out
+}
+
+// finish frees state at the end of a step, and returns the output's marks.
+func (s *Session) finish(ctx *operator.Context, in operator.Delta) []int64 {
+	if s.frontier != nil {
+		return s.advance(ctx)
+	}
+	s.free(ctx, in)
+	return s.outMarks(ctx, in)
 }
 
 func (s *Session) step(ctx *operator.Context, b *batch.Batch) *batch.Batch {
@@ -155,7 +172,7 @@ func (s *Session) outMarks(ctx *operator.Context, in operator.Delta) []int64 {
 		out[i] = window.None
 	}
 	if w := in.Mark(s.time); s.timed && w != window.None {
-		start, n := s.earliestStart(ctx, w), len(s.in)
+		start, n := s.earliestOpen(ctx, w, s.lagging(w)), len(s.in)
 		out[s.time], out[n], out[n+1] = start, start, w+1
 	}
 	for _, c := range s.parts {

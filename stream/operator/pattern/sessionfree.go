@@ -39,20 +39,19 @@ func (s *sessionStarts) has(start, part []byte) bool {
 	return bytes.Equal(got, key)
 }
 
-// earliestStart returns the earliest start of any session that is open at watermark w, or that a
-// future row can begin.
-func (s *Session) earliestStart(ctx *operator.Context, w int64) int64 {
+// earliestOpen returns the earliest start of any session that is open at watermark w, but at most
+// least.
+func (s *Session) earliestOpen(ctx *operator.Context, w, least int64) int64 {
 	cur := s.starts.Version().Cursor()
 	if ctx.Freeing != nil && s.starts.passed != 0 {
 		cur.Seek(appendTime(nil, s.in[s.time].Kind, s.starts.passed))
 	}
-	least := s.lagging(w)
 	for ; ; cur.Next() {
 		key, end := cur.Entry()
 		if key == nil || operator.KeyTime(key) >= least {
 			break
 		}
-		if ctx.Freeing == nil && s.lateStream == 0 || s.isOpen(key, end, w) {
+		if ctx.Freeing == nil && s.lateStream == 0 && s.frontier == nil || s.isOpen(key, end, w) {
 			least = operator.KeyTime(key)
 			break
 		}
@@ -83,11 +82,14 @@ func (s *Session) free(ctx *operator.Context, in operator.Delta) {
 			ctx.Free(&s.open, bound)
 		}
 	}
-	w := in.Mark(s.time)
-	if !s.timed || w == window.None {
-		return
+	if w := in.Mark(s.time); s.timed && w != window.None {
+		s.freeClosed(ctx, s.lagging(w))
 	}
-	bound := row.AppendKeyDatum(nil, value.NewInt(s.in[s.time].Kind, s.lagging(w)+1))
+}
+
+// freeClosed deletes the sessions that end at or before a time.
+func (s *Session) freeClosed(ctx *operator.Context, until int64) {
+	bound := row.AppendKeyDatum(nil, value.NewInt(s.in[s.time].Kind, until+1))
 	expired, end := ctx.Expired(&s.ends, bound)
 	if len(expired) > 0 {
 		closed := operator.NewEntries(len(expired), 32)

@@ -61,8 +61,7 @@ func (g *SessionGroups) States() []state.Operator { return g.sessions.States()[1
 // Step implements Operator.
 func (g *SessionGroups) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	out := operator.Delta{Rows: g.sessions.apply(ctx, in, g.types, g.step)}
-	g.sessions.free(ctx, in[0])
-	if marks := g.sessions.outMarks(ctx, in[0]); marks != nil {
+	if marks := g.sessions.finish(ctx, in[0]); marks != nil {
 		for i := range g.types {
 			if out.Marks = append(out.Marks, window.None); i < len(g.groupBy) {
 				out.Marks[i] = marks[g.groupBy[i]]

@@ -47,7 +47,7 @@ func (s *Session) apply(
 			ctx.Bound(total)
 		}
 	}
-	add(in[0].Rows)
+	add(s.openChanges(ctx, in[0].Rows))
 	if s.lateStream != 0 && in[1].Rows != nil {
 		late := in[1].Rows
 		for from, to := 0, 0; from < late.Len; from = to {

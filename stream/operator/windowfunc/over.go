@@ -44,6 +44,10 @@ type OverCall struct {
 // OverSpec is what an Over does.
 type OverSpec struct {
 	Order
+	// Late is set if rows can arrive below the mark of Timed. Their own results, and those of other
+	// rows below the mark, are then undefined. KeepsRows is set if they can also be retracted there.
+	Late, KeepsRows bool
+
 	Calls []OverCall
 	Freed bool // the first partition column carries a mark
 	// Timed is the first ORDER BY column if it carries a mark that passes, since no function looks

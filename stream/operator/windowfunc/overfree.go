@@ -22,7 +22,7 @@ type overKeep struct {
 }
 
 func newOverKeep(o *Over) overKeep {
-	k := overKeep{frees: o.spec.Timed >= 0}
+	k := overKeep{frees: o.spec.Timed >= 0 && !o.spec.KeepsRows}
 	for i := range o.spec.Calls {
 		c := &o.spec.Calls[i]
 		if c.numbers() || o.running[i] != nil {

@@ -95,9 +95,11 @@ func (w *overWalk) reserveRegion(n int) {
 
 // partition handles one partition, which has the entries i..j-1 of the delta.
 func (w *overWalk) partition(i, j int) {
-	w.load(i, j)
-	w.evals[0].run(false)
-	w.evals[1].run(true)
+	if o := w.o; !o.spec.Late || !o.carries || !w.foldExpired(i, j) {
+		w.load(i, j)
+		w.evals[0].run(false)
+		w.evals[1].run(true)
+	}
 	w.difference()
 	if !w.o.carries { // otherwise the second run has written
 		for k := range w.list {

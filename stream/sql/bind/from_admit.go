@@ -29,11 +29,12 @@ func (c closeKey) through(col int, f expr.Expr) closeKey {
 	return closeKey{col, expr.Substitute(c.bucket, []expr.Expr{f})}
 }
 
-// admitLateRows changes the rewritten plan of a view so that it accepts late rows whose windows are
-// still open, and counts the others. It traces the column that EMIT ON WINDOW CLOSE uses down to
-// each stream, composes the functions along the way, and puts a plan.Admit node over the scan. The
-// rewrite rules never see that node, because a view that contains one is not inlined into another.
-func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
+// admitAtSources changes the rewritten plan of a view so that it accepts late rows whose windows
+// are still open, and counts the others. It traces the column that EMIT ON WINDOW CLOSE uses down
+// to each stream, composes the functions along the way, and puts a plan.Admit node over the scan.
+// The rewrite rules never see that node, because a view that contains one is not inlined into
+// another.
+func (b *binder) admitAtSources(n plan.Node) (plan.Node, error) {
 	if b.rules.Has(legacy.LateByOwnWatermark) || !b.excludesLateRows() {
 		return n, nil
 	}
@@ -48,7 +49,7 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	return n, err
 }
 
-// admission holds the state of one admitLateRows pass, including its error.
+// admission holds the state of one admitAtSources pass, including its error.
 type admission struct {
 	b   *binder
 	err error

@@ -119,34 +119,10 @@ func (b *binder) subtractCorrections(n plan.Node) (plan.Node, error) {
 		if !ok || !s.Retractable() {
 			return n
 		}
-		stream, corrections := b.correctionsOf(s)
-		if corrections == nil {
+		rows := b.retractedRows(s)
+		if rows == nil {
 			return n
 		}
-		positions := stream.RetractedColumns(s.Version)
-		var columns []int
-		column := func(c int) expr.Expr {
-			if !slices.Contains(columns, c) {
-				columns = append(columns, c)
-			}
-			return ColumnAt(slices.Index(columns, c), corrections.Columns[c].Type)
-		}
-		rows := &plan.Project{}
-		for i, c := range s.Columns {
-			rows.Exprs = append(rows.Exprs, column(positions[c]))
-			rows.Names = append(rows.Names, s.Fields[i].Name)
-		}
-		conds := []expr.Expr{Test("is_false", column(catalog.CorrectedErased))}
-		if kind := b.catalog.ByID(s.Relation).Kind; kind != catalog.Stream {
-			var inTime []expr.Expr
-			for i := range stream.Watermarks {
-				inTime = append(inTime, isNull(column(catalog.CorrectedWatermark+i)))
-			}
-			if conds = append(conds, allOf(inTime)); kind == catalog.Late {
-				conds[1] = Test("is_false", conds[1])
-			}
-		}
-		rows.Input = Filtered(correctionScan(s, corrections, columns), conds)
 		log := *s
 		log.AppendOnly = true
 		return &plan.Retract{Input: &log, Retracted: rows}
@@ -159,6 +135,44 @@ func (b *binder) subtractCorrections(n plan.Node) (plan.Node, error) {
 	b.logical = logical
 	b.PayCompile(out)
 	return out, err
+}
+
+// retractedRows returns a plan for the retracted rows that belong to a scan, or nil if its stream
+// has no corrections. The given columns of the corrections follow those of the scan.
+func (b *binder) retractedRows(s *plan.Scan, extra ...int) plan.Node {
+	stream, corrections := b.correctionsOf(s)
+	if corrections == nil {
+		return nil
+	}
+	positions := stream.RetractedColumns(s.Version)
+	var columns []int
+	column := func(c int) expr.Expr {
+		if !slices.Contains(columns, c) {
+			columns = append(columns, c)
+		}
+		return ColumnAt(slices.Index(columns, c), corrections.Columns[c].Type)
+	}
+	rows := &plan.Project{}
+	for i, c := range s.Columns {
+		rows.Exprs = append(rows.Exprs, column(positions[c]))
+		rows.Names = append(rows.Names, s.Fields[i].Name)
+	}
+	for _, c := range extra {
+		rows.Exprs = append(rows.Exprs, column(c))
+		rows.Names = append(rows.Names, corrections.Columns[c].Name)
+	}
+	conds := []expr.Expr{Test("is_false", column(catalog.CorrectedErased))}
+	if kind := b.catalog.ByID(s.Relation).Kind; kind != catalog.Stream {
+		var inTime []expr.Expr
+		for i := range stream.Watermarks {
+			inTime = append(inTime, isNull(column(catalog.CorrectedWatermark+i)))
+		}
+		if conds = append(conds, allOf(inTime)); kind == catalog.Late {
+			conds[1] = Test("is_false", conds[1])
+		}
+	}
+	rows.Input = Filtered(correctionScan(s, corrections, columns), conds)
+	return rows
 }
 
 // undoCorrections reverses subtractCorrections, for a plan that is inlined into another.

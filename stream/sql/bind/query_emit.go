@@ -90,7 +90,8 @@ func columnBelow(n plan.Node, col int) (plan.Node, int) {
 	}
 	switch n.(type) {
 	case *plan.Filter, *plan.Window, *plan.Session, *plan.Over, *plan.TopN, *plan.EmitOnClose,
-		*plan.UnionAll, *plan.SetOp, *plan.Flatten, *plan.Sort:
+		*plan.UnionAll, *plan.SetOp, *plan.Flatten, *plan.Sort, *plan.Frontier, *plan.LateInput,
+		*plan.DropClosed:
 		return kids[0], col
 	}
 	return nil, 0

@@ -112,7 +112,7 @@ func (s *splitter) operator(n plan.Node, in []distribution) (distribution, error
 	d := in[0]
 	switch n := n.(type) {
 	case *plan.Filter, *plan.Window, *plan.Flatten, *plan.EmitOnClose, *plan.TemporalFilter,
-		*plan.Admit, *plan.Lateness, *plan.Retract:
+		*plan.Admit, *plan.Lateness, *plan.Retract, *plan.Frontier, *plan.LateInput, *plan.DropClosed:
 		return d, nil
 	case *plan.Project:
 		columns := make([]int, len(n.Exprs))

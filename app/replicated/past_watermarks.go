@@ -1,0 +1,82 @@
+package replicated
+
+import (
+	"bytes"
+	"encoding/binary"
+
+	"weir/app/units"
+	"weir/stream/state"
+	"weir/stream/window"
+)
+
+// A view that closes results by several streams judges a late change to one of them by the
+// watermarks of all, and a backfill must come to the same decision. The unit KindProducers
+// therefore has the watermarks of a stream before each transaction in which such a change arrived,
+// unless they are those of the previous record. A record is the stream's next offset, followed by
+// its watermarks.
+
+// pastWatermarksPrefix returns the prefix of the records of a stream, given its late relation.
+func pastWatermarksPrefix(late uint32) []byte { return append(units.RelationPrefix(late), 0x21) }
+
+func pastWatermarksKey(late uint32, height int64, tx uint32) []byte {
+	key := binary.BigEndian.AppendUint64(pastWatermarksPrefix(late), uint64(height))
+	return binary.BigEndian.AppendUint32(key, tx)
+}
+
+// pastWatermarks returns the encoded watermarks of the last record up to a transaction, or nil.
+func pastWatermarks(r state.Reader, late uint32, height int64, tx uint32) (marks []byte) {
+	end := append(pastWatermarksKey(late, height, tx), 0)
+	state.ScanBackward(r, pastWatermarksPrefix(late), end, func(_, record []byte) bool {
+		marks = bytes.Clone(record[8:])
+		return false
+	})
+	return marks
+}
+
+// PastWatermark implements operator.PastWatermarks over the unit KindProducers.
+func PastWatermark(r state.Reader, late uint32, k int, height int64, tx uint32) int64 {
+	marks := pastWatermarks(r, late, height, tx)
+	if len(marks) < 8*(k+1) {
+		return window.None
+	}
+	return int64(binary.BigEndian.Uint64(marks[8*k:]))
+}
+
+// PastWatermarks is the state of a stream before a transaction.
+type PastWatermarks struct {
+	Late       uint32 // the stream's late relation
+	Height     int64
+	Tx         uint32
+	Kept, Next uint64 // the first offset that has not expired, and the next one
+	Watermarks []int64
+}
+
+// Record writes the watermarks to the unit KindProducers, unless they have not changed. It also
+// merges the two oldest records, up to twice, if rows that arrived after both have expired.
+func (p PastWatermarks) Record(o *Overlay) {
+	record := binary.BigEndian.AppendUint64(nil, p.Next)
+	for _, w := range p.Watermarks {
+		record = binary.BigEndian.AppendUint64(record, uint64(w))
+	}
+	if bytes.Equal(pastWatermarks(o, p.Late, p.Height, p.Tx), record[8:]) {
+		return
+	}
+	o.Set(pastWatermarksKey(p.Late, p.Height, p.Tx), record)
+	if p.Kept == 0 {
+		return
+	}
+	var expired []state.Change
+	prefix := pastWatermarksPrefix(p.Late)
+	o.Scan(prefix, state.Successor(prefix), func(key, record []byte) bool {
+		if binary.BigEndian.Uint64(record) >= p.Kept {
+			return false
+		}
+		expired = append(expired, state.Change{Key: bytes.Clone(key), Value: bytes.Clone(record)})
+		return len(expired) < 3
+	})
+	// The oldest key gets the newest value, so that a backfill never sees a watermark fall.
+	for i := 1; i < len(expired); i++ {
+		o.Set(expired[0].Key, expired[i].Value)
+		o.Delete(expired[i].Key)
+	}
+}

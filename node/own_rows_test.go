@@ -1,0 +1,56 @@
+package node_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+
+	"weir/protocol"
+)
+
+func TestDeleteNeverMissesRowsOfItsTransaction(t *testing.T) {
+	var told []string
+	_, c := meterNetwork(t, protocol.Newest, &told)
+	ctx := t.Context()
+	exec := func(text string) error { return c.PgConn().Exec(ctx, text).Close() }
+	want := func(err error, rows string) {
+		t.Helper()
+		var got string
+		if err == nil {
+			err = c.QueryRow(ctx, "SELECT string_agg(id || '=' || v, ' ' ORDER BY id) FROM s").Scan(&got)
+		}
+		if err != nil || got != rows {
+			t.Fatalf("the stream has %q, want %q: %v", got, rows, err)
+		}
+	}
+	run(t, c, "CREATE STREAM", "CREATE STREAM s (id int, v int) WITH (corrections = true)")
+	want(exec("INSERT INTO s VALUES (1, 1), (2, 1), (3, 1); DELETE FROM s WHERE id = 3"), "1=1 2=1")
+	want(exec(`BEGIN; DELETE FROM s WHERE id = 1; INSERT INTO s VALUES (1, 2);
+		DELETE FROM s WHERE id = 2; INSERT INTO s VALUES (2, 2); COMMIT`), "1=2 2=2")
+	want(exec("DELETE FROM s WHERE id = 1; INSERT INTO s VALUES (1, 3)"), "1=3 2=2")
+
+	pipeline := &pgx.Batch{}
+	for _, v := range []int{4, 5} {
+		pipeline.Queue("DELETE FROM s WHERE id = 2")
+		pipeline.Queue("INSERT INTO s VALUES (2, $1)", v)
+	}
+	want(c.SendBatch(ctx, pipeline).Close(), "1=3 2=5")
+
+	err := exec("BEGIN; INSERT INTO s VALUES (4, 1); DELETE FROM s WHERE id = 4")
+	if !strings.Contains(refusal(err), "0A000") {
+		t.Errorf("DELETE of an uncommitted row: %v", err)
+	}
+	want(exec("ROLLBACK"), "1=3 2=5")
+}
+
+func TestVersion3WarnsThatLateRowsMissOpenResults(t *testing.T) {
+	var told []string
+	_, c := meterNetwork(t, 3, &told)
+	told = nil
+	run(t, c, "CREATE MATERIALIZED VIEW", `CREATE MATERIALIZED VIEW running AS
+		SELECT at, sum(kwh) OVER (ORDER BY at) FROM readings EMIT ON WINDOW CLOSE`)
+	if len(told) != 1 || !strings.Contains(told[0], "results that are still open") {
+		t.Errorf("notices %q", told)
+	}
+}

@@ -1,0 +1,281 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"weir/internal/canon"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// Frontier makes late rows and retractions, together called late changes, count for exactly those
+// results that were open when they arrived. Its input is the input of an EmitOnClose.
+//
+// Each result has a time by which it closes. The frontier F is the least First(watermark) of the
+// LateInput nodes below, and a result is closed if its time is below F. Late changes are applied in
+// the order of their arrival, each at the F of that moment. LateInput keeps the state that open
+// results need, by lowering the watermarks, and DropClosed removes what a change would do to closed
+// results. The operators in between need not know about lateness.
+//
+// If there are sessions with AtFrontier, they take the place of the last DropClosed: a session is
+// closed if it ends at or before F.
+type Frontier struct {
+	Input Node
+	// Prompt lets the EmitOnClose above emit each session when it closes. Otherwise that waits for the
+	// watermark of window_end, which lags if a retraction can split a session.
+	Prompt bool
+}
+
+// MaxSessionReach is the number of gaps below the frontier down to which a late row can extend a
+// session backwards. A closed session is kept at most that long, so that sessions never overlap.
+const MaxSessionReach = 32
+
+// Schema implements Node.
+func (n *Frontier) Schema() []Field { return n.Input.Schema() }
+
+// Children implements Node.
+func (n *Frontier) Children() []Node { return []Node{n.Input} }
+
+// With implements Node.
+func (n *Frontier) With(in []Node) Node { return &Frontier{Input: in[0], Prompt: n.Prompt} }
+
+// Scalars implements Node.
+func (n *Frontier) Scalars() []expr.Expr { return nil }
+
+// WithScalars implements Node.
+func (n *Frontier) WithScalars([]expr.Expr) Node { return n }
+
+func (n *Frontier) props(in []Props) Props { return in[0] }
+
+func (n *Frontier) check() error {
+	if len(LateInputs(n)) == 0 {
+		return errors.New("frontier without inputs")
+	}
+	return nil
+}
+
+func (n *Frontier) describe() string { return "Frontier" }
+
+func (n *Frontier) encode(b []byte) []byte {
+	return canon.AppendBool(append(b, tagFrontier), n.Prompt)
+}
+
+func (r *reader) frontier(depth int) Node {
+	n := &Frontier{Prompt: r.Bool()}
+	n.Input = r.node(depth + 1)
+	return n
+}
+
+// LateInput is one input of a Frontier. It outputs the rows of OnTime, and the late changes that
+// can affect an open result. Only TimeCol has a watermark: the earliest time t with Last(t) >= F.
+// Below sessions, the earliest time at which a session can still change takes the place of F.
+type LateInput struct {
+	OnTime Node
+	// Late is nil unless the input is a stream with late rows. It has the columns of OnTime, followed
+	// by the watermark of TimeCol that the row missed, or NULL, its offset and its height.
+	Late Node
+	// Retracted is nil unless that stream has corrections. It has the late ones in the form of Late,
+	// but with the height of the retraction, followed by the position of its transaction.
+	Retracted Node
+	TimeCol   int
+	Watermark int   // which of the stream's watermarks TimeCol has
+	Micros    int64 // allowed lateness, which is subtracted from that watermark
+	// First and Last are non-decreasing functions of a single time column. They bound the times of the
+	// results that a row can affect.
+	First, Last expr.Expr
+	// Lasting is set if a row also affects results after Last, as a version in a temporal join does.
+	// Changes below the output's watermark are then output too. The next operator with state must
+	// accept them, and a DropClosed must follow it.
+	Lasting bool
+}
+
+// The columns of LateInput.Late and Retracted, counted from the end of those of OnTime.
+const (
+	LateMissed = iota
+	LateOffset
+	LateHeight
+	LateTx
+)
+
+// LateInputs returns the LateInput nodes of a plan in preorder.
+func LateInputs(n Node) (out []*LateInput) {
+	Walk(n, func(n Node) {
+		if in, ok := n.(*LateInput); ok {
+			out = append(out, in)
+		}
+	})
+	return out
+}
+
+// IsLinear reports whether a node has no state, and computes each row from one row of an input.
+func IsLinear(n Node) bool {
+	switch n.(type) {
+	case *Filter, *Project, *UnionAll, *Window, *Flatten:
+		return true
+	}
+	return false
+}
+
+// BelowWatermark reports whether n can output changes below its watermark; see LateInput.Lasting.
+func BelowWatermark(n Node) bool {
+	if in, ok := n.(*LateInput); ok {
+		return in.Lasting
+	}
+	return IsLinear(n) && slices.ContainsFunc(n.Children(), BelowWatermark)
+}
+
+// Relation returns the id of the relation with the late rows, or 0 if there are none.
+func (n *LateInput) Relation() uint32 {
+	if n.Late == nil {
+		return 0
+	}
+	return Inputs(n.Late)[0]
+}
+
+// Schema implements Node.
+func (n *LateInput) Schema() []Field { return n.OnTime.Schema() }
+
+// Children implements Node.
+func (n *LateInput) Children() []Node {
+	switch {
+	case n.Retracted != nil:
+		return []Node{n.OnTime, n.Late, n.Retracted}
+	case n.Late != nil:
+		return []Node{n.OnTime, n.Late}
+	}
+	return []Node{n.OnTime}
+}
+
+// With implements Node.
+func (n *LateInput) With(in []Node) Node {
+	c := *n
+	for i, child := range []*Node{&c.OnTime, &c.Late, &c.Retracted}[:len(in)] {
+		*child = in[i]
+	}
+	return &c
+}
+
+// Scalars implements Node. It omits First and Last, which do not refer to the input columns.
+func (n *LateInput) Scalars() []expr.Expr { return nil }
+
+// WithScalars implements Node.
+func (n *LateInput) WithScalars([]expr.Expr) Node { return n }
+
+// props derives the node's properties. The inputs are disjoint rows of the same log.
+func (n *LateInput) props(in []Props) Props {
+	p := Props{Key: in[0].Key, AppendOnly: in[0].AppendOnly && n.Retracted == nil}
+	p.Frozen = make([]bool, len(in[0].Frozen))
+	p.Frozen[n.TimeCol] = in[0].Frozen[n.TimeCol]
+	return p
+}
+
+func (n *LateInput) check() error {
+	in := Types(n.OnTime.Schema())
+	for i, late := range n.Children()[1:] {
+		types := Types(late.Schema())
+		if len(types) != len(in)+LateTx+i || !slices.Equal(types[:len(in)], in) ||
+			!timeKind(types[len(in)]) || len(Inputs(late)) == 0 ||
+			slices.ContainsFunc(types[len(in)+1:], func(t value.Type) bool { return !t.Kind.IsInteger() }) {
+			return errors.New("late rows do not match the rows that were on time")
+		}
+	}
+	return checkTimeFunctions(n.OnTime, n.TimeCol, n.First, n.Last)
+}
+
+// checkTimeFunctions checks functions that map a column of n to a time.
+func checkTimeFunctions(n Node, col int, functions ...expr.Expr) error {
+	in := n.Schema()
+	if err := inRange(col, len(in)); err != nil {
+		return err
+	}
+	for _, f := range functions {
+		if err := checkExpr(f, []value.Type{in[col].Type}); err != nil {
+			return err
+		}
+		if !timeKind(in[col].Type) || !timeKind(f.Type()) {
+			return errors.New("results do not close by a time")
+		}
+	}
+	return nil
+}
+
+func (n *LateInput) describe() string {
+	name := []string{n.Schema()[n.TimeCol].Name}
+	text := fmt.Sprintf("LateInput for results from %s to %s", expr.Print(n.First, name),
+		expr.Print(n.Last, name))
+	if n.Lasting {
+		text += " and later"
+	}
+	if n.Micros > 0 {
+		text += ", lateness " + seconds(n.Micros)
+	}
+	return text
+}
+
+func (n *LateInput) encode(b []byte) []byte {
+	b = appendInts(append(b, tagLateInput), []int{n.TimeCol, n.Watermark, len(n.Children())})
+	b = canon.AppendUvarint(b, uint64(n.Micros))
+	return canon.AppendBool(appendExpr(appendExpr(b, n.First), n.Last), n.Lasting)
+}
+
+func (r *reader) lateInput(depth int) Node {
+	numbers := r.ints()
+	if len(numbers) != 3 || numbers[2] < 1 || numbers[2] > 3 {
+		r.Fail(canon.ErrValue)
+		return nil
+	}
+	n := &LateInput{TimeCol: numbers[0], Watermark: numbers[1], Micros: r.int64()}
+	n.First, n.Last, n.Lasting = r.expr(), r.expr(), r.Bool()
+	children := make([]Node, numbers[2])
+	for i := range children {
+		children[i] = r.node(depth + 1)
+	}
+	return n.With(children)
+}
+
+// DropClosed discards the changes to rows that affect only closed results of the Frontier above.
+// Last and the watermark of Col are as in LateInput. Other watermarks pass through.
+type DropClosed struct {
+	Input Node
+	Col   int
+	Last  expr.Expr
+}
+
+// Schema implements Node.
+func (n *DropClosed) Schema() []Field { return n.Input.Schema() }
+
+// Children implements Node.
+func (n *DropClosed) Children() []Node { return []Node{n.Input} }
+
+// With implements Node.
+func (n *DropClosed) With(in []Node) Node {
+	c := *n
+	c.Input = in[0]
+	return &c
+}
+
+// Scalars implements Node. It omits Last, which does not refer to the input columns.
+func (n *DropClosed) Scalars() []expr.Expr { return nil }
+
+// WithScalars implements Node.
+func (n *DropClosed) WithScalars([]expr.Expr) Node { return n }
+
+func (n *DropClosed) props(in []Props) Props { return in[0] }
+
+func (n *DropClosed) check() error { return checkTimeFunctions(n.Input, n.Col, n.Last) }
+
+func (n *DropClosed) describe() string {
+	return "DropClosed by " + expr.Print(n.Last, []string{n.Schema()[n.Col].Name})
+}
+
+func (n *DropClosed) encode(b []byte) []byte {
+	return appendExpr(canon.AppendUvarint(append(b, tagDropClosed), uint64(n.Col)), n.Last)
+}
+
+func (r *reader) dropClosed(depth int) Node {
+	n := &DropClosed{Col: r.col(), Last: r.expr()}
+	n.Input = r.node(depth + 1)
+	return n
+}

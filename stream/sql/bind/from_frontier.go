@@ -1,0 +1,347 @@
+package bind
+
+import (
+	"math"
+	"slices"
+
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/aggregates"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// admitLateRows changes the rewritten plan of a view so that a late row or a correction is left
+// out only of results that had closed when it arrived. In general that takes a plan.Frontier. If
+// the watermark of a row's own stream decides for all its results, admitAtSources gives a cheaper
+// plan.
+func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
+	simple, err := b.admitAtSources(n)
+	if err != nil || b.rules.Has(legacy.LateRowsMissOpenResults) || !b.raw.Clauses.EmitOnClose {
+		return simple, err
+	}
+	p := &frontierPlanner{a: &admission{b: b}}
+	emits := 0
+	plan.Walk(n, func(n plan.Node) {
+		if _, ok := n.(*plan.EmitOnClose); ok {
+			emits++
+		}
+	})
+	out := p.above(n, closeKey{})
+	if p.a.err != nil || emits != 1 || out == nil || p.decidedAtSource(out, simple) {
+		return simple, p.a.err
+	}
+	logical := b.logical
+	err = b.checkPlan(out)
+	b.logical = logical
+	b.PayCompile(out)
+	return out, err
+}
+
+// frontierPlanner holds the state of one admitLateRows pass.
+type frontierPlanner struct {
+	a *admission
+	// overlaps counts the overlapping windows that results close by. spreads is set if any other
+	// operator gives a row several results that close at different times.
+	overlaps int
+	spreads  bool
+}
+
+// influence bounds the results that a row can affect; see plan.LateInput.
+type influence struct {
+	first, last closeKey
+	lasting     bool
+}
+
+// decidedAtSource reports whether the plan simple, from admitAtSources, has the same results as n.
+func (p *frontierPlanner) decidedAtSource(n, simple plan.Node) bool {
+	inputs := slices.DeleteFunc(plan.LateInputs(n), func(in *plan.LateInput) bool {
+		return in.Late == nil
+	})
+	perWindow := p.overlaps == 1
+	plan.Walk(simple, func(n plan.Node) {
+		if admit, ok := n.(*plan.Admit); ok && admit.Earliest == nil {
+			perWindow = false
+		}
+	})
+	return !slices.ContainsFunc(inputs, func(in *plan.LateInput) bool {
+		return p.spreads || in.Lasting || p.overlaps > 0 && !perWindow ||
+			in.Relation() != inputs[0].Relation() || in.Watermark != inputs[0].Watermark ||
+			!p.a.b.equal(in.First, inputs[0].First)
+	})
+}
+
+// above rebuilds the part of a plan above the nodes that close results. These are the lowest
+// sessions, or else EMIT ON WINDOW CLOSE. It returns nil if n has no such node that it can rebuild.
+func (p *frontierPlanner) above(n plan.Node, by closeKey) plan.Node {
+	old, below := n.Children(), p.a.inputs(n, by)
+	kids := make([]plan.Node, len(old))
+	for i := range kids {
+		kids[i] = p.above(old[i], below[i])
+	}
+	e, emits := n.(*plan.EmitOnClose)
+	if slices.ContainsFunc(kids, func(kid plan.Node) bool { return kid != nil }) {
+		for i, kid := range kids {
+			if kid == nil {
+				kids[i] = p.a.visit(old[i], below[i])
+			}
+		}
+		if emits {
+			kids[0] = &plan.Frontier{Input: kids[0], Prompt: perSession(kids[0], e.WindowEnd, nil)}
+		}
+		return n.With(kids)
+	}
+	s, sessions := n.(*plan.Session)
+	if !emits && (!sessions || by.bucket == nil || slices.Contains(s.PartitionBy, by.col)) {
+		return nil
+	}
+	key := below[0]
+	in := p.below(old[0], influence{first: key, last: key})
+	switch {
+	case in == nil:
+		return nil
+	case emits:
+		if d, ok := in.(*plan.DropClosed); !ok || d.Col != key.col {
+			in = &plan.DropClosed{Input: in, Col: key.col, Last: key.bucket}
+		}
+		return n.With([]plan.Node{&plan.Frontier{Input: in}})
+	}
+	out := *s
+	out.Input, out.AtFrontier, p.spreads = in, true, true
+	return &out
+}
+
+// perSession reports whether a column is the end of sessions that close at the frontier, and each
+// result is computed from one session. groups has the columns of n by which rows are grouped above
+// it, and is nil if they are not.
+func perSession(n plan.Node, col int, groups []int) bool {
+	switch n := n.(type) {
+	case *plan.Session:
+		ungrouped := func(c int) bool { return groups != nil && !slices.Contains(groups, c) }
+		return n.AtFrontier && col == plan.Width(n)-1 && !slices.ContainsFunc(n.PartitionBy, ungrouped)
+	case *plan.UnionAll:
+		return groups == nil && !slices.ContainsFunc(n.Inputs, func(in plan.Node) bool {
+			return !perSession(in, col, nil)
+		})
+	case *plan.Aggregate:
+		if groups == nil {
+			for i := range n.GroupBy {
+				groups = append(groups, i)
+			}
+		}
+	case *plan.Filter, *plan.Project:
+	default:
+		return false
+	}
+	groups = slices.Clone(groups)
+	for i, g := range groups {
+		if groups[i] = -1; g >= 0 {
+			if in, at := columnBelow(n, g); in != nil {
+				groups[i] = at
+			}
+		}
+	}
+	in, at := columnBelow(n, col)
+	return in != nil && perSession(in, at, groups)
+}
+
+// below rebuilds a plan below a node that closes results. It returns nil if it cannot trace the
+// time of the results to every input.
+func (p *frontierPlanner) below(n plan.Node, of influence) plan.Node {
+	if of.first.bucket == nil || of.last.bucket == nil {
+		return nil
+	}
+	p.a.b.PayExpr(of.first.bucket, of.last.bucket)
+	p.a.b.PayPlan(n)
+	if _, lateness := n.(*plan.Lateness); lateness || filtersScan(n) {
+		return p.input(n, of)
+	}
+	kids := slices.Clone(n.Children())
+	inputs, drops := p.influences(n, of)
+	for i := range kids {
+		if kids[i] = p.below(kids[i], inputs[i]); kids[i] == nil {
+			return nil
+		}
+	}
+	switch {
+	case len(kids) == 0 || drops && !invertible(n, of.last):
+		return nil
+	case drops:
+		return &plan.DropClosed{Input: n.With(kids), Col: of.last.col, Last: of.last.bucket}
+	}
+	return n.With(kids)
+}
+
+// invertible reports whether a search among timestamps finds the least argument of a key's bucket.
+func invertible(n plan.Node, by closeKey) bool {
+	_, plain := by.bucket.(expr.Column)
+	return plain || isTime(n.Schema()[by.col].Type)
+}
+
+// influences returns the influence of the rows of each input of n, given that of its own rows.
+// drops is set if a change to an input can affect rows of n that have different times.
+func (p *frontierPlanner) influences(n plan.Node, of influence) (out []influence, drops bool) {
+	first, last := p.a.inputs(n, of.first), p.a.inputs(n, of.last)
+	for i := range first {
+		out = append(out, influence{first[i], last[i], of.lasting && plan.IsLinear(n)})
+	}
+	col := of.first.col
+	switch n := n.(type) {
+	case *plan.Window:
+		if width := plan.Width(n.Input); col >= width && n.SlideMicros != n.SizeMicros {
+			out[0].last = of.last.through(n.TimeCol, p.lastWindow(n, col > width))
+			p.overlaps++
+		}
+	case *plan.Session:
+		if out[0], p.spreads = (influence{first: of.first, last: of.last}), true; !slices.Contains(
+			n.PartitionBy, col) {
+			out[0] = influence{}
+		}
+	case *plan.Asof:
+		out[1].lasting = true
+		return out, true
+	case *plan.Join:
+		return out, p.acrossBand(n, of.last, out)
+	case *plan.TopN:
+		out[0].lasting = !slices.Contains(n.PartitionBy, col)
+		return out, out[0].lasting
+	case *plan.Over:
+		if !slices.Contains(n.PartitionBy, col) && out[0].last.bucket != nil {
+			p.lookingBack(n, &out[0])
+			return out, true
+		}
+	}
+	return out, false
+}
+
+// lastWindow returns the start or end of the last window that contains a time, or a later bound, as
+// a function of that time.
+func (p *frontierPlanner) lastWindow(w *plan.Window, end bool) expr.Expr {
+	start, size := ColumnAt(0, w.Input.Schema()[w.TimeCol].Type), w.SizeMicros
+	switch {
+	case w.Calendar != nil: // months have up to 31 days, and a clock change can add a day
+		size += min(2*size, size/16+26*3600*1_000_000)
+	case w.Kind == plan.Cumulate:
+		start = p.a.roundDown(w, size)
+	default:
+		start = p.a.roundDown(w, w.SlideMicros)
+	}
+	if end {
+		return p.a.plus(start, size)
+	}
+	return start
+}
+
+// acrossBand corrects the influence of the other side of a join if results close by a column of
+// its band, and reports whether they do.
+func (p *frontierPlanner) acrossBand(n *plan.Join, last closeKey, sides []influence) bool {
+	other, col, keys := 1, last.col, n.LeftKeys
+	if width := plan.Width(n.Left); col >= width {
+		other, col, keys = 0, col-width, n.RightKeys
+	}
+	if n.Band == nil || slices.Contains(keys, col) || sides[other].first.bucket == nil {
+		return false
+	}
+	band := *n.Band
+	switch {
+	case n.Left.Schema()[band.Left].Type.Kind != n.Right.Schema()[band.Right].Type.Kind:
+		sides[other] = influence{}
+	case band.Low == plan.NoLow || band.High == plan.NoHigh:
+		// The join keeps all rows of that side, unless a key has a watermark.
+		frozen := plan.Derive(n).Frozen
+		sides[other].lasting = !slices.ContainsFunc(n.LeftKeys, func(k int) bool { return frozen[k] })
+	default:
+		mirrored := *n
+		band.Low, band.High, mirrored.Band = band.High, band.Low, &band
+		sides[other].last = p.a.inputs(&mirrored, last)[other]
+		p.spreads = true
+	}
+	return true
+}
+
+// lookingBack corrects the influence of the input of window functions whose results close by the
+// time that orders their rows.
+func (p *frontierPlanner) lookingBack(n *plan.Over, in *influence) {
+	t := n.Input.Schema()[in.last.col].Type
+	var span int64
+	var unbounded, running, byPeers, inOrder bool
+	for _, c := range n.Calls {
+		start := c.Frame.Start
+		framed := c.Func == plan.OverAggregate || c.Func >= plan.OverFirst
+		switch micros, fits := start.Offset.V.Span().Int64(); {
+		case !framed:
+			unbounded, inOrder = true, inOrder || c.Func == plan.OverDenseRank
+			running = running || c.Func != plan.OverLag && c.Func != plan.OverLead
+		case start.Kind == plan.UnboundedPreceding:
+			unbounded, running = true, true
+			inOrder = inOrder || c.Func != plan.OverAggregate ||
+				c.Call.Func.Def().Family == aggregates.Ordered
+		case c.Frame.Mode == plan.FrameRange && start.Kind != plan.Preceding:
+		case c.Frame.Mode == plan.FrameRange && isTime(t) && start.Offset.Kind == value.Interval &&
+			start.Offset.V.Months == 0 && fits && micros < math.MaxInt64/4:
+			span, byPeers = max(span, micros), true
+		default:
+			unbounded, byPeers = true, byPeers || c.Frame.Mode != plan.FrameRows
+		}
+	}
+	in.last = in.last.through(in.last.col, p.a.plus(ColumnAt(0, t), span))
+	// A running result can take in a row whose neighbours have been freed only if their order does not
+	// matter. Over a stream with corrections, none are freed.
+	foldable := !inOrder && (!running || !byPeers)
+	in.lasting = unbounded && (foldable || plan.ReadsRetractable(n))
+	p.spreads = p.spreads || span > 0
+}
+
+// input returns the LateInput that replaces n, which reads one relation, or nil.
+func (p *frontierPlanner) input(n plan.Node, of influence) plan.Node {
+	out := &plan.LateInput{
+		OnTime: n, TimeCol: of.first.col, First: of.first.bucket, Last: of.last.bucket,
+	}
+	if !plan.Derive(n).Frozen[out.TimeCol] || !invertible(n, of.last) {
+		return nil
+	}
+	admit := p.a.source(n, of.first)
+	if admit == nil {
+		return out
+	}
+	out.OnTime, out.Micros, out.Lasting = admit.OnTime, admit.Micros, of.lasting
+	var corrected bool
+	out.Late = withArrival(admit.Late, func(s *plan.Scan) plan.Node {
+		late := p.a.b.catalog.ByID(s.Relation)
+		offset, rows := s.Columns[len(s.Columns)-1], *s
+		out.Watermark = s.Columns[len(s.Columns)-2] - offset - p.a.b.catalog.ByID(late.Of).HiddenWidth()
+		rows.Columns = append(slices.Clip(s.Columns), offset-catalog.HiddenOffset+catalog.HiddenHeight)
+		rows.Fields = append(slices.Clip(s.Fields), plan.Field{
+			Name: catalog.HiddenNames[catalog.HiddenHeight], Type: catalog.HiddenTypes[catalog.HiddenHeight],
+		})
+		rows.AppendOnly, corrected = true, s.Retractable()
+		return &rows
+	})
+	if corrected {
+		out.Retracted = withArrival(admit.Late, func(s *plan.Scan) plan.Node {
+			return p.a.b.retractedRows(s, catalog.CorrectedHeight, catalog.CorrectedTx)
+		})
+	}
+	return out
+}
+
+// withArrival replaces the scan in a plan from lateRows with a node that has more columns, and
+// passes those through to the result.
+func withArrival(n plan.Node, replace func(*plan.Scan) plan.Node) plan.Node {
+	if s, ok := n.(*plan.Scan); ok {
+		return replace(s)
+	}
+	old := n.Children()[0]
+	in := withArrival(old, replace)
+	p, ok := n.(*plan.Project)
+	if !ok {
+		return n.With([]plan.Node{in})
+	}
+	out := &plan.Project{Input: in, Exprs: slices.Clone(p.Exprs), Names: slices.Clone(p.Names)}
+	for i, f := range in.Schema()[plan.Width(old):] {
+		out.Exprs = append(out.Exprs, ColumnAt(plan.Width(old)+i, f.Type))
+		out.Names = append(out.Names, f.Name)
+	}
+	return out
+}

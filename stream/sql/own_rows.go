@@ -1,0 +1,83 @@
+package sql
+
+import (
+	"fmt"
+
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// Retractions returns the parts of a statement, or the statement itself, that delete from streams.
+func Retractions(cat *catalog.Catalog, stmt Statement) (out []*Delete) {
+	for _, p := range stmt.Common().Parts {
+		out = append(out, Retractions(cat, p.Statement)...)
+	}
+	if d, ok := stmt.(*Delete); ok && cat.ByID(d.Target) != nil && cat.ByID(d.Target).Corrected() {
+		out = append(out, d)
+	}
+	return out
+}
+
+// OwnRows are rows that a transaction has appended to a stream. No statement of it can read them.
+type OwnRows struct {
+	Stream uint32
+	Cols   []*value.Vec
+	N      int
+	// The values of the hidden columns, as far as they are known. Offset is that of the first row.
+	Offset, Height, Time int64
+	Producer             string
+}
+
+// OwnRowsHint is the hint for OwnRows.Message.
+const OwnRowsHint = "Run the DELETE before the INSERT, or commit the rows first."
+
+// Message describes the refusal of a DELETE that would miss the rows. Its SQLSTATE is 0A000.
+func (o OwnRows) Message(cat *catalog.Catalog) string {
+	return fmt.Sprintf("DELETE cannot see the rows that this transaction has added to stream %q",
+		cat.ByID(o.Stream).Name)
+}
+
+// MissedBy reports whether a DELETE on a stream could miss the rows. If it also returns a query,
+// the DELETE does so only if that has a result.
+func (o OwnRows) MissedBy(cat *catalog.Catalog, d *Delete) (query plan.Node, possible bool) {
+	def, scans := cat.ByID(o.Stream), 0
+	if def == nil || o.N == 0 {
+		return nil, false
+	}
+	exact := d.Target == o.Stream && len(o.Cols) == len(def.Columns)
+	query = plan.Transform(d.Source, func(n plan.Node) plan.Node {
+		s, ok := n.(*plan.Scan)
+		if !ok || s.Stored || s.Relation != def.ID && cat.ByID(s.Relation).Of != def.ID {
+			return n
+		}
+		if scans++; !exact || scans > 1 || s.Relation != def.ID {
+			exact = false
+			return n
+		}
+		return o.values(s)
+	})
+	if !exact || d.Rescans {
+		query = nil
+	}
+	return query, scans > 0
+}
+
+// values returns the rows with the columns of a scan of their stream.
+func (o OwnRows) values(s *plan.Scan) plan.Node {
+	out := &plan.Values{Fields: s.Fields, Rows: make([][]value.Datum, o.N)}
+	for i := range out.Rows {
+		hidden := [...]value.Datum{
+			value.NewInt8(o.Offset + int64(i)), value.NewInt8(o.Height), value.NewTimestampTZ(o.Time),
+			value.NewText(o.Producer), value.NewText(""), // the last is the signing key
+		}
+		for _, c := range s.Columns {
+			if c < len(o.Cols) {
+				out.Rows[i] = append(out.Rows[i], o.Cols[c].Datum(i))
+			} else {
+				out.Rows[i] = append(out.Rows[i], hidden[c-len(o.Cols)])
+			}
+		}
+	}
+	return out
+}

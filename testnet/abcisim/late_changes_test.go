@@ -1,0 +1,223 @@
+package abcisim
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"weir/internal/longtest"
+	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/stream/operator"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+const twoStreams = `
+	CREATE STREAM a (k int, ts timestamp, v int, WATERMARK FOR ts AS ts) WITH (corrections = true);
+	CREATE STREAM b (k int, ts timestamp, v int, WATERMARK FOR ts AS ts);`
+
+// signed returns one transaction with the statements of text, of which one may append rows.
+func (x *Script) signed(text string) []byte {
+	x.t.Helper()
+	raws, err := sql.Parse(text)
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	var ops []*weirv1.Operation
+	var payload []byte
+	for _, r := range raws {
+		op, rows, err := x.operation(r)
+		if err != nil {
+			x.t.Fatal(err)
+		}
+		if ops = append(ops, op); rows != nil {
+			payload = rows
+		}
+	}
+	return x.Sign(ops, payload)
+}
+
+func insertion(stream string, events ...streamRow) string {
+	rows := make([]string, len(events))
+	for i, e := range events {
+		rows[i] = e.String()
+	}
+	return "INSERT INTO " + stream + " VALUES " + strings.Join(rows, ", ")
+}
+
+func advancing(stream string, minute int) string {
+	return "ALTER STREAM " + stream + " ADVANCE WATERMARK TO '" + minuteText(minute) + "'"
+}
+
+func (x *Script) wantClosed(view, want string, late uint64) {
+	x.t.Helper()
+	got := x.Query("SELECT v FROM " + view + " ORDER BY 1")
+	count := x.Snapshot().LeftOut(x.RelationID(view))
+	if got = strings.Join(strings.Fields(got), " "); got != want || count != late {
+		x.t.Errorf("%s has %q and counts %d late rows, want %q and %d", view, got, count, want, late)
+	}
+}
+
+const sessionBills = ` AS SELECT k, window_end, sum(v) AS v
+	FROM SESSION(a, ts, INTERVAL '10 minutes', k) GROUP BY 1, 2 EMIT ON WINDOW CLOSE`
+
+func TestCorrectionReachesOpenSession(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW bill" + sessionBills + `;
+		CREATE MATERIALIZED VIEW by_start AS SELECT k, window_start, sum(v) AS v
+			FROM SESSION(a, ts, INTERVAL '10 minutes', k) GROUP BY 1, 2 EMIT ON WINDOW CLOSE;
+		CREATE MATERIALIZED VIEW patient WITH (allowed_lateness = '1 minute')` + sessionBills)
+	x.MustExec(insertion("a", streamRow{minute: 0, v: 5}, streamRow{minute: 6, v: 7000},
+		streamRow{minute: 12, v: 1}, streamRow{k: 1, minute: 0, v: 20}, streamRow{k: 1, minute: 6, v: 30},
+		streamRow{k: 1, minute: 12, v: 40}))
+	x.Restart()
+	x.ExpectResults("ok ok",
+		x.signed("DELETE FROM a WHERE v = 7000;"+insertion("a", streamRow{minute: 6, v: 7})),
+		x.signed("DELETE FROM a WHERE v = 30")) // splits a session, whose first part has closed
+	x.wantClosed("bill", "20", 0)
+	x.Restart()
+	x.MustExec(insertion("a", streamRow{minute: -4, v: 100}) + ";" + advancing("a", 100))
+	x.MustExec("DELETE FROM a WHERE v = 5; CREATE MATERIALIZED VIEW later" + sessionBills)
+	x.awaitBackfills()
+	for _, view := range []string{"bill", "by_start", "patient", "later"} {
+		x.wantClosed(view, "20 40 113", 1)
+	}
+}
+
+func TestLateRowExtendsSessionWithinItsReach(t *testing.T) {
+	x := SingleNode(t)
+	x.SkipChecks = false
+	x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW bill" + sessionBills)
+	const watermark = 10 * plan.MaxSessionReach
+	events := []streamRow{{k: 2, minute: -5}} // holds the start of the oldest session below the limit
+	for m := 0; m <= watermark; m += 5 {
+		events = append(events, streamRow{k: 0, minute: min(m+5, watermark)},
+			streamRow{k: 1, minute: min(m+5, watermark)}, streamRow{k: 2, minute: m})
+	}
+	x.MustExec(insertion("a", events...))
+	x.MustExec(insertion("a", streamRow{k: 0, minute: 0, v: 1}, streamRow{k: 1, minute: -1, v: 2}))
+	x.MustExec(advancing("a", 2*watermark))
+	x.wantClosed("bill", "0 0 1", 1)
+}
+
+const unpaid = ` AS SELECT ts, v FROM a WHERE NOT EXISTS (SELECT FROM b WHERE b.k = a.k AND
+	b.ts BETWEEN a.ts AND a.ts + INTERVAL '1 hour') EMIT ON WINDOW CLOSE`
+
+// The order of transactions decides, also within a block, and for a view that is rebuilt.
+func TestLateRowCountsWhileAnotherStreamKeepsItsResultOpen(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW unpaid" + unpaid)
+	x.MustExec(insertion("a", streamRow{k: 1, v: 1}, streamRow{k: 2, v: 2}))
+	x.MustExec(advancing("b", 500))
+	x.ExpectResults("ok ok ok ok",
+		x.signed(insertion("b", streamRow{k: 1, minute: 10})),
+		x.signed(insertion("a", streamRow{k: 3, minute: 5, v: 3})), // closes the first two orders
+		x.signed(insertion("b", streamRow{k: 2, minute: 10}, streamRow{k: 3, minute: 10})),
+		x.signed(insertion("a", streamRow{k: 4, minute: 400})))
+	x.wantClosed("unpaid", "2", 1)
+	x.Restart()
+	x.MustExec("CREATE MATERIALIZED VIEW later" + unpaid)
+	x.awaitBackfills()
+	x.wantClosed("later", "2", 1)
+	if err := x.recut(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestLateRowsOfALargeTransactionAreCountedTogether(t *testing.T) {
+	for n, want := range map[int]uint64{
+		operator.MaxSeparateChanges: 1, operator.MaxSeparateChanges + 1: operator.MaxSeparateChanges + 1,
+	} {
+		x := SingleNode(t)
+		x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW unpaid" + unpaid)
+		x.MustExec(insertion("a", streamRow{v: 1}) + ";" + advancing("a", 5) + ";" + advancing("b", 500))
+		var payments []streamRow
+		for k := range n {
+			payments = append(payments, streamRow{k: k, minute: 10})
+		}
+		x.MustExec(insertion("b", payments...))
+		x.wantClosed("unpaid", "1", want)
+	}
+}
+
+// The passes for these late rows together exceed view_work, so one piece would suspend the view.
+func TestBackfillSpreadsLateChangesOverPieces(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
+	x := Restarting(t, protocol.Newest, "view_work=8300", "step_rows=8192")
+	x.SkipChecks = true
+	x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW bill" + sessionBills)
+	for i := range 40 {
+		x.ExpectResults("ok ok", x.signed(insertion("a", streamRow{minute: 5 * i, v: 1})),
+			x.signed(insertion("a", streamRow{minute: 5*i - 1, v: 100})))
+	}
+	x.MustExec(advancing("a", 500) + "; CREATE MATERIALIZED VIEW later" + sessionBills)
+	x.Restart()
+	x.awaitBackfills()
+	x.wantClosed("later", "4040", 0)
+}
+
+func TestLateRowsLeaveStateBounded(t *testing.T) {
+	longtest.Require(t, "executes many blocks")
+	x := SingleNode(t)
+	x.MustExec(strings.Replace(twoStreams, "true", "false", 1))
+	queries := []string{
+		"SELECT a.ts, b.v FROM a JOIN b FOR SYSTEM_TIME AS OF a.ts ON b.k = a.k",
+		"SELECT ts, sum(v) OVER (ORDER BY ts), lag(v) OVER (ORDER BY ts) FROM a",
+		"SELECT window_end, sum(v) FROM HOP((TABLE a UNION ALL TABLE b), ts, INTERVAL '5 minutes', " +
+			"INTERVAL '20 minutes') u GROUP BY 1",
+		"SELECT window_end, sum(v) FROM SESSION(a, ts, INTERVAL '2 minutes') GROUP BY 1",
+		strings.TrimSuffix(strings.TrimPrefix(unpaid, " AS "), "EMIT ON WINDOW CLOSE"),
+	}
+	for i, q := range queries {
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s EMIT ON WINDOW CLOSE", i, q))
+	}
+	entries := func(from, to int) (out []uint64) {
+		for m := from; m < to; m += 20 {
+			for _, s := range []string{"a", "b"} {
+				x.MustExec(insertion(s, streamRow{minute: m}, streamRow{minute: m - 27}, streamRow{minute: -m}))
+			}
+		}
+		for i := range queries {
+			out = append(out, x.Snapshot().StateEntries(x.RelationID(fmt.Sprint("v", i))))
+		}
+		return out
+	}
+	early := entries(0, 300)
+	for i, n := range entries(300, 600) {
+		if n > early[i] || n == 0 {
+			t.Errorf("the state of %s has grown from %d to %d entries", queries[i], early[i], n)
+		}
+	}
+}
+
+// Patterns have no watermark, so a view never closes their matches, and applies every change.
+func TestLateRowCompletesPattern(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec(twoStreams + `CREATE MATERIALIZED VIEW rises AS SELECT v FROM a MATCH_RECOGNIZE (
+		PARTITION BY k ORDER BY ts MEASURES y.v AS v PATTERN (x y) WITHIN INTERVAL '10 minutes'
+		DEFINE y AS y.v > x.v)`)
+	x.MustExec(insertion("a", streamRow{v: 1}, streamRow{minute: 2, v: 9}, streamRow{minute: 100}))
+	x.MustExec("DELETE FROM a WHERE v = 9;" + insertion("a", streamRow{minute: 3, v: 2}))
+	x.wantClosed("rises", "2", 0)
+}
+
+func TestDeleteMissesOwnRows(t *testing.T) {
+	for version, refused := range map[uint32]string{3: "ok", 4: "0A000"} {
+		x := SingleNode(t, fmt.Sprint("version=", version))
+		x.MustExec(twoStreams + insertion("a", streamRow{v: 1}, streamRow{v: 2}, streamRow{v: 3}))
+		x.DeclaredWork = 10_000
+		x.ExpectResults("ok ok",
+			x.signed(insertion("a", streamRow{v: 4})+"; DELETE FROM a WHERE v = 1"),
+			x.signed("DELETE FROM a WHERE v = 2;"+insertion("a", streamRow{v: 2})))
+		for i, text := range []string{
+			insertion("a", streamRow{v: 5}) + "; DELETE FROM a WHERE v = 5",
+			insertion("a", streamRow{v: 6}) + "; DELETE FROM a WHERE weir_offset > 4",
+			insertion("a", streamRow{v: 7}) + "; WITH d AS (DELETE FROM a WHERE v = 7 RETURNING v) TABLE d",
+			insertion("b", streamRow{v: 3}) + "; DELETE FROM a WHERE v IN (SELECT v FROM b)",
+		} {
+			x.UseWriter(fmt.Sprint("writer", i)) // the script does not take back a rejected batch
+			x.ExpectResults(refused, x.signed(text))
+		}
+	}
+}
