@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"weir/app/replicated"
-	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/ledger"
 	"weir/protocol/feature"
@@ -123,7 +122,7 @@ func innerBytes(r *state.Runs, n int) int {
 }
 
 func (s *residency) unit(id engine.StreamID) ledger.Unit {
-	return units.Operator(s.x.StorageOf(id.Relation), id.Stream)
+	return s.x.OperatorUnit(id)
 }
 
 // residencyStore reads the stored pages of one operator. Its unit is derived from the storage id,

@@ -34,8 +34,10 @@ func (s *residency) Open(each func(n int, f func(i int))) error {
 		return err
 	}
 	p := s.led.Packed()
-	operators := map[ledger.Unit]*state.Runs{}
-	s.x.Engine.Operators(func(id engine.StreamID, r *state.Runs) { operators[s.unit(id)] = r })
+	operators, ids := map[ledger.Unit]*state.Runs{}, map[ledger.Unit]engine.StreamID{}
+	s.x.Engine.Operators(func(id engine.StreamID, r *state.Runs) {
+		operators[s.unit(id)], ids[s.unit(id)] = r, id
+	})
 	relations := make(map[uint64]uint32, len(s.x.Relations))
 	//weir:unordered fills a map
 	for id := range s.x.Relations {
@@ -44,9 +46,10 @@ func (s *residency) Open(each func(n int, f func(i int))) error {
 	var jobs []func() error
 	left := min(s.limit, readAtStart)
 	for _, u := range slices.SortedFunc(maps.Keys(p.States), ledger.Unit.Compare) {
-		id := engine.StreamID{
-			Relation: relations[binary.BigEndian.Uint64(u[1:])],
-			Stream:   int(binary.BigEndian.Uint32(u[9:])),
+		id, ok := ids[u]
+		if !ok {
+			id.Relation = relations[binary.BigEndian.Uint64(u[1:])]
+			id.Stream = int(binary.BigEndian.Uint32(u[9:]))
 		}
 		switch r, cost := operators[u], costOf(p.States[u]); {
 		case r == nil: // watermarks and cursors, which share one map in the engine

@@ -27,6 +27,10 @@ func (d *Runner) addBacklogStep(do func(b BacklogBlock)) {
 // resume lets a suspended view catch up. It is rebuilt instead if it cannot, or if the statement
 // says FROM RETAINED, which is how erased rows are purged from a view.
 func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
+	next := d.s.Catalog().ByID(catalog.SuccessorOf(view.ID))
+	if next != nil && !d.s.X.Rules.Has(legacy.ReplaceRebuildsReaders) {
+		return d.resumeReplaced(view, next, fromRetained)
+	}
 	if !fromRetained && d.canCatchUp(view) {
 		d.warnOfErasures(view)
 		d.addBacklogStep(func(b BacklogBlock) { b.Continue(view.ID) })
@@ -40,6 +44,9 @@ func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
 		return rej
 	}
 	if rej := d.s.PayRestart(view); rej != nil {
+		return rej
+	}
+	if done, rej := d.rebuildBelowReaders(view, fromRetained); done {
 		return rej
 	}
 	if rej := d.checkBacklogsKept(view, view, true); rej != nil {

@@ -39,7 +39,7 @@ func (d *Runner) replaceAll(views []*sql.CreateView, hint string) *tx.Reject {
 		if rej := d.replace(view); rej != nil {
 			rej.Detail = "The statement would rebuild materialized view " +
 				d.s.Catalog().Describe(view.Relation) + "."
-			if rej.Hint == HintReplace {
+			if rej.Hint == HintReplace || rej.Hint == hintNeedsRows {
 				rej.Hint = hint
 			}
 			return rej
@@ -70,7 +70,8 @@ func (d *Runner) checkAcyclic(def *catalog.Relation) *tx.Reject {
 }
 
 // mayCycle reports whether def would depend on itself if only some successors were swapped in. A
-// cycle of inputs alone does not count, because such views are swapped in together.
+// cycle of inputs alone does not count if all its views have successors, because those are swapped
+// in together.
 func mayCycle(def *catalog.Relation, now, next *catalog.Catalog) bool {
 	type path struct {
 		to      uint32
@@ -90,8 +91,10 @@ func mayCycle(def *catalog.Relation, now, next *catalog.Catalog) bool {
 	for follow(def, false); len(left) > 0; left = left[1:] {
 		p := left[0]
 		if !seen[p] && p.to != def.ID {
-			follow(now.ByID(p.to), p.viaUses)
-			follow(next.ByID(p.to), p.viaUses)
+			r := now.ByID(p.to)
+			stays := r != nil && r.Kind == catalog.View && now.ByID(catalog.SuccessorOf(r.ID)) == nil
+			follow(r, p.viaUses || stays)
+			follow(next.ByID(p.to), p.viaUses || stays)
 		}
 		seen[p] = true
 	}

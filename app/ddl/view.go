@@ -5,13 +5,10 @@ import (
 	"strconv"
 
 	"weir/app/members"
-	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
-	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -41,68 +38,11 @@ func (d *Runner) createView(s *sql.CreateView) *tx.Reject {
 	return d.create(s.Relation, s.Plan, false)
 }
 
-// replace changes the query of a materialized view. The view and all views that read it are
-// rebuilt.
-func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
-	if rej := d.checkAcyclic(s.Relation); rej != nil {
-		return rej
-	}
-	cat := d.s.Catalog()
-	if rej := d.s.MayReplace(cat.ByID(s.Relation.ID)); rej != nil {
-		return rej
-	}
-	if rej := d.mayRead(s.Relation, s.Plan); rej != nil {
-		return rej
-	}
-	if rej := d.s.X.CheckInputsLive(s.Relation); rej != nil {
-		return rej
-	}
-	if err := engine.CanRun(s.Plan); err != nil {
-		return statement.QueryRefused(err)
-	}
-	rebuilt := append(cat.Next().Dependents(s.Relation.ID), s.Relation)
-	if rej := d.s.PayRestart(rebuilt...); rej != nil {
-		return rej
-	}
-	if rej := d.checkRebuilt(rebuilt, s.Retained); rej != nil {
-		return rej
-	}
-	d.noteNamed(s.Relation, s.Plan)
-	d.Created, d.Regranted = append(d.Created, s.Relation.ID), append(d.Regranted, s.Relation.ID)
-	if d.s.X.Rules.Supports(feature.Successors) && cat.CanSucceed(spareIDs) {
-		d.succeed(s.Relation)
-		return nil
-	}
-	d.s.Define().Replace(s.Relation)
-	d.s.Defined(s.Relation)
-	d.addStep(func(b Block) { b.ReplaceView(s.Relation, s.Plan) })
-	return nil
-}
-
-// checkRebuilt refuses a replacement after which one of the rebuilt views would lack expired rows.
-// FROM RETAINED accepts that for the signer's own views. Blocks also take it as the consent of
-// other owners, so only nodes refuse it for theirs.
-func (d *Runner) checkRebuilt(rebuilt []*catalog.Relation, fromRetained bool) *tx.Reject {
-	if !fromRetained || d.s.InSession() { // first, so that no hint recommends FROM RETAINED in vain
-		for _, def := range rebuilt {
-			rej := d.checkRetained(def, false, HintForeignView)
-			if rej != nil && !d.s.Member.Network && d.s.MayOwn(def) != nil {
-				return rej
-			}
-		}
-	}
-	for _, def := range rebuilt {
-		if rej := d.checkRetained(def, fromRetained, HintReplace); rej != nil {
-			return rej
-		}
-	}
-	return nil
-}
-
 // succeed stages the next definition of a view. It is backfilled as a successor, together with the
 // views that read it, while the old ones keep running; see catalog.Succeed.
-func (d *Runner) succeed(def *catalog.Relation) {
-	made := d.s.Define().Succeed(def)
+func (d *Runner) succeed(def *catalog.Relation) { d.startSuccessors(d.s.Define().Succeed(def)) }
+
+func (d *Runner) startSuccessors(made []*catalog.Relation) {
 	for _, s := range made {
 		s.Storage = d.s.NextStorage(s.Schema)
 	}

@@ -21,6 +21,12 @@ func CheckLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject 
 			if st.Watermark != nil {
 				return behind(def, st, cat, status)
 			}
+			if st.Reason == ReasonHandover {
+				rej := tx.Rejectf(tx.CodeSuspended,
+					"materialized view %q is receiving the new rows of a replaced view", def.Name)
+				rej.Hint = "Try again when that view is live."
+				return rej
+			}
 			if st.State == catalog.Backfilling {
 				rej := tx.Rejectf(tx.CodeSuspended,
 					"materialized view %q is still being filled", def.Name)
@@ -42,6 +48,10 @@ const (
 	ReasonVoted    = "VOTED"    // the organisations voted to suspend it
 	ReasonRevoked  = "REVOKED"  // its owner lost SELECT on one of its inputs
 )
+
+// ReasonHandover goes with catalog.Backfilling. The view is running, but a view below it is being
+// replaced, and it may have received only part of the difference.
+const ReasonHandover = "HANDOVER"
 
 // suspended returns the rejection for reading a suspended view, with a hint on how to recover.
 func suspended(def *catalog.Relation, reason string) *tx.Reject {

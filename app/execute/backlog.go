@@ -109,7 +109,10 @@ func (b *blockState) awaitsResume(id uint32) bool {
 // Continue implements ddl.BacklogBlock.
 func (b *blockState) Continue(id uint32) {
 	st := b.x.Status[id]
-	if st.State == catalog.Suspended && b.x.Upcoming(id) == id && b.x.Engine.Continue(id) {
+	if next := b.x.Upcoming(id); next != id && b.x.Status[next].State != catalog.Suspended {
+		return // its successor will take its place, and would miss what it catches up on
+	}
+	if st.State == catalog.Suspended && b.x.Engine.Continue(id) {
 		st.Debt, b.continued = 0, true
 		b.x.SetState(id, catalog.Backfilling, "")
 	}

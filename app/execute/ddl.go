@@ -67,6 +67,7 @@ func (b *blockExecutor) applyAll(effects []effect, index int) []tx.OpResult {
 	if first < 0 {
 		return res
 	}
+	b.handOver()
 	b.promote()
 	b.linksChanged = true
 	runner := effects[first].(*defineEffect).runner

@@ -60,6 +60,7 @@ func (b *blockMaintenance) finish() {
 	b.updateDebts()
 	b.catchUpAll()
 	b.backfill()
+	b.handOver()
 	b.boundStates()
 	b.boundBacklogs()
 	b.boundEntries() // such a successor must not be promoted

@@ -150,7 +150,8 @@ func (k *logRetention) Erase(def *catalog.Relation, e replicated.Erased) {
 			reads := slices.ContainsFunc(of, func(r *catalog.Relation) bool { return r.ID == in })
 			if at, ok := k.State.Engine.UnreadBy(v.ID, in); reads && ok && uint64(at) < e.Last {
 				k.State.RaiseInputCompleteFrom(v, i, e.Last)
-			} else if r := k.State.Catalog.ByID(in); !reads && r.Kind != catalog.Table {
+			} else if r := k.State.Catalog.ByID(in); !reads && r.Kind != catalog.Table &&
+				(v.Inherits() == nil || !r.Log()) {
 				k.State.RaiseInputCompleteFrom(v, i,
 					slices.Max(append(k.State.Status[k.State.InputOf(v, in)].CompleteFrom, 0)))
 			}

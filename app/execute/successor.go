@@ -5,6 +5,7 @@ import (
 
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -25,7 +26,11 @@ func (b *blockState) Succeed(made []*catalog.Relation) {
 	for _, s := range slices.Backward(views) {
 		st := b.x.Status[s.Of]
 		own := st.State == catalog.Suspended && st.Reason != engine.ReasonInput && s != views[0]
-		if own || stay && st.State == catalog.Live {
+		if own || stay && b.x.Running(s.Of) || s.Inherits() != nil {
+			continue
+		}
+		if !b.x.Rules.Has(legacy.ReplaceRebuildsReaders) {
+			b.retire(s.Of)
 			continue
 		}
 		_, err := b.x.Engine.Suspend(s.Of, engine.ReasonReplaced)
@@ -41,7 +46,9 @@ func (b *blockState) Succeed(made []*catalog.Relation) {
 	for _, s := range views {
 		p, err := plan.DecodeLinked(s.Plan, b.x.Catalog.Blob)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", s.ID, err)
-		b.StartView(s, p)
+		if b.StartView(s, p); s.Inherits() != nil {
+			b.x.InheritCompleteFrom(s)
+		}
 		if was := b.x.Status[s.Of]; was.State == catalog.Suspended {
 			b.suspend(s.ID, was.Reason)
 		}
@@ -50,10 +57,15 @@ func (b *blockState) Succeed(made []*catalog.Relation) {
 
 // promote replaces views with their successors wherever those are ready.
 func (b *blockState) promote() {
-	for _, group := range b.x.Catalog.Replacements() {
-		if b.x.Ready(group) {
+	groups := b.x.Catalog.Replacements()
+	for _, group := range groups {
+		if b.x.Ready(group) && b.x.Settled(group) {
 			b.takeOver(group)
+			b.swapped(group)
 		}
+	}
+	if len(groups) > 0 {
+		b.holdReaders()
 	}
 }
 
@@ -92,7 +104,9 @@ func (b *blockState) takeOver(group []*catalog.Relation) {
 
 // Halt implements ddl.Block. It suspends a view and its successor, if any.
 func (b *blockState) Halt(id uint32, reason string) {
-	b.suspend(id, reason)
+	if b.x.Rules.Has(legacy.ReplaceRebuildsReaders) || !b.x.Replaced(id) {
+		b.suspend(id, reason)
+	}
 	if s := b.x.Upcoming(id); s != id {
 		b.suspend(s, reason)
 	}
@@ -102,8 +116,17 @@ func (b *blockState) Halt(id uint32, reason string) {
 // one.
 func (b *blockState) Restart(id uint32) {
 	s := b.x.Upcoming(id)
-	if s != id && b.x.Status[id].State == catalog.Suspended {
-		b.x.SetState(id, catalog.Backfilling, "")
+	switch {
+	case s == id:
+	case b.x.Rules.Has(legacy.ReplaceRebuildsReaders):
+		if b.x.Status[id].State == catalog.Suspended {
+			b.x.SetState(id, catalog.Backfilling, "")
+		}
+	case b.relation(s).Inherits() != nil: // it can only be replaced again
+		b.Continue(id)
+		return
+	case !b.x.Running(id):
+		b.retire(id)
 	}
 	b.resume(s)
 }

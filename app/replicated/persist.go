@@ -64,7 +64,9 @@ func (r ledgerRows) Relation(id uint32) state.Reader { return r.l.Reader(units.R
 // JournalStates records in b the changes to the engine's operator state since the previous call, in
 // one unit per operator. It resets the engine's change tracking, so b must be committed.
 func JournalStates(b *ledger.Block, e *engine.Engine) {
-	journalStates(b, e, nil, func(relation uint32) uint64 { return uint64(relation) })
+	journalStates(b, e, nil, func(id engine.StreamID) ledger.Unit {
+		return units.Operator(uint64(id.Relation), id.Stream)
+	})
 }
 
 // JournalStates is like the function of that name, but identifies operators by the storage ids of
@@ -73,7 +75,7 @@ func (x *State) JournalStates(b *ledger.Block) {
 	if !x.Rules.Has(legacy.CheapLargeStates) {
 		x.Engine.WeighChanged()
 	}
-	journalStates(b, x.Engine, x.droppedStates, x.StorageOf)
+	journalStates(b, x.Engine, x.droppedStates, x.OperatorUnit)
 	x.droppedStates = nil
 }
 
@@ -90,7 +92,7 @@ func (x *State) Weigh() {
 // DropStates schedules the stored state of a relation's operators for deletion.
 func (x *State) DropStates(def *catalog.Relation) {
 	for _, s := range x.Engine.Unsave(def.ID) {
-		x.droppedStates = append(x.droppedStates, units.Operator(def.StorageID(), s.Stream))
+		x.droppedStates = append(x.droppedStates, operatorUnit(def, s.Stream))
 	}
 }
 
@@ -98,7 +100,7 @@ func (x *State) DropStates(def *catalog.Relation) {
 var changeLists = sync.Pool{New: func() any { return new([]state.Change) }}
 
 func journalStates(
-	b *ledger.Block, e *engine.Engine, gone []ledger.Unit, storage func(relation uint32) uint64,
+	b *ledger.Block, e *engine.Engine, gone []ledger.Unit, unit func(engine.StreamID) ledger.Unit,
 ) {
 	var ops []ledger.OpChanges
 	list := changeLists.Get().(*[]state.Change)
@@ -106,7 +108,7 @@ func journalStates(
 	last := engine.StreamID{} // matches no relation
 	e.SaveChanges(func(relation uint32, stream int, key, value []byte) {
 		if s := (engine.StreamID{Relation: relation, Stream: stream}); s != last {
-			ops = append(ops, ledger.OpChanges{Unit: units.Operator(storage(relation), stream)})
+			ops = append(ops, ledger.OpChanges{Unit: unit(s)})
 			last, start = s, len(all)
 		}
 		if len(all) == cap(all) { // append would grow it by only a quarter
@@ -116,7 +118,7 @@ func journalStates(
 		ops[len(ops)-1].Changes = all[start:]
 	})
 	for _, s := range e.Gone() {
-		gone = append(gone, units.Operator(storage(s.Relation), s.Stream))
+		gone = append(gone, unit(s))
 	}
 	for _, u := range gone {
 		ops = append(ops, ledger.OpChanges{Unit: u, Gone: true})

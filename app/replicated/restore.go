@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -164,12 +165,17 @@ func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Ve
 // restoreSuspensions runs after all definitions, since each of those invalidates the dependency
 // graph that a suspension needs.
 func (x *State) restoreSuspensions(all []*catalog.Relation) error {
+	for _, def := range all { // first, because a suspension does not pass through a retired view
+		if x.Replaced(def.ID) && !x.Rules.Has(legacy.ReplaceRebuildsReaders) {
+			x.Engine.Retire(def.ID)
+		}
+	}
 	for _, def := range all {
 		reason := x.Status[def.ID].Reason
 		if x.Replaced(def.ID) {
 			reason = engine.ReasonReplaced
 		}
-		if reason == "" || def.Static() {
+		if reason == "" || reason == entries.ReasonHandover || def.Static() {
 			continue
 		}
 		if _, err := x.Engine.Suspend(def.ID, reason); err != nil {
@@ -182,6 +188,7 @@ func (x *State) restoreSuspensions(all []*catalog.Relation) error {
 // Replaced reports whether a view is paused, and unreadable, until its successor has been
 // backfilled.
 func (x *State) Replaced(id uint32) bool {
-	next := catalog.SuccessorOf(id)
-	return next != id && x.Status[id].State == catalog.Backfilling && x.Catalog.ByID(next) != nil
+	next, st := catalog.SuccessorOf(id), x.Status[id]
+	return next != id && st.State == catalog.Backfilling && st.Reason == "" && st.Watermark == nil &&
+		x.Catalog.ByID(next) != nil
 }

@@ -9,14 +9,16 @@ import (
 
 // Ready reports whether a group of successors can replace their views. That is the case once all
 // are backfilled, or if none of the views is live anyway. A successor that was suspended during its
-// backfill does not replace a live view.
+// backfill does not replace a live view, nor one that can catch up but not be rebuilt. One that
+// inherits or hands over must be complete.
 func (x *State) Ready(group []*catalog.Relation) bool {
 	live, wait := false, false
 	for _, s := range group {
 		st, was := x.Status[s.ID], x.Status[s.Of]
-		live = live || was.State == catalog.Live
-		wait = wait || st.State == catalog.Backfilling ||
-			st.State == catalog.Suspended && was.State == catalog.Live
+		needed := x.Running(s.Of) || s.HandsOver() || s.Inherits() != nil ||
+			was.Watermark != nil && x.Irreplaceable(x.Catalog, x.Catalog.ByID(s.Of))
+		live = live || needed
+		wait = wait || st.State == catalog.Backfilling || st.State == catalog.Suspended && needed
 	}
 	return !live || !wait
 }

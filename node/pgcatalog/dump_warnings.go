@@ -53,6 +53,10 @@ var relationLosses = []struct {
 		(*tables).readsArrival,
 	},
 	{
+		"a dump has only the last query of these views, which will apply to their earlier periods too",
+		func(_ *tables, r *catalog.Relation) bool { return r.Options.Get(catalog.OptionCutover) != "" },
+	},
+	{
 		"these views are suspended or being replaced, and will be computed anew after a restore",
 		func(t *tables, r *catalog.Relation) bool {
 			status, _ := t.Status(r.ID)

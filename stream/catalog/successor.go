@@ -10,7 +10,7 @@ import (
 
 // When the query of a view is replaced, the view continues to serve reads with its old query while
 // the new one is backfilled. Until the swap, the new definition is a shadow relation called the
-// view's successor. Every view that reads the view gets a successor too:
+// view's successor. A view above it that must be rebuilt gets a successor too:
 //
 //	v          serves reads    SuccessorOf(v)          is being backfilled
 //	v_errors                   SuccessorOf(v_errors)
@@ -19,8 +19,8 @@ import (
 // Successors cannot be looked up by name. Their inputs are recorded as they will be after the swap,
 // so the successor of w lists v as an input.
 //
-// Invariant: if a view has a successor, then so does every view that reads it, whether by its
-// current or its next definition.
+// Invariant: a view that reads one with a successor, whether by its current or its next definition,
+// has a successor too, unless that of its input HandsOver. A successor never reads the old rows.
 
 // successorBit is set in the id of a successor. In a network whose ordinary ids have reached this
 // bit, no view can get a successor.
@@ -61,6 +61,9 @@ func promoted(s *Relation) *Relation {
 	r.ID, r.Of = Succeeds(s.ID), Succeeds(s.Of)
 	if s.Kind == Successor {
 		r.Kind, r.Of = View, 0
+	}
+	if s.HandsOver() || s.Inherits() != nil {
+		r.Options = s.Options.With(optionHandsOver, "").With(optionInherits, "")
 	}
 	return &r
 }
@@ -105,8 +108,14 @@ func (c *Catalog) Succeed(r *Relation) []*Relation {
 		next = c.Clone()
 	}
 	next.Replace(r)
-	var out []*Relation
-	for _, v := range slices.Backward(append(next.Dependents(r.ID), r)) {
+	views := append(next.Dependents(r.ID), r)
+	slices.Reverse(views)
+	return c.succeed(next, views)
+}
+
+// succeed creates successors for views of the catalog next, which are in dependency order.
+func (c *Catalog) succeed(next *Catalog, views []*Relation) (out []*Relation) {
+	for _, v := range views {
 		for _, n := range append([]*Relation{v}, next.Derived(v.ID)...) {
 			out = append(out, successor(n))
 		}

@@ -40,7 +40,12 @@ const fusedCodec = 2
 // View is Compile for a view that was defined with a plan codec. former is set for a view of
 // protocol version 1 or 2.
 func View(root plan.Node, codec uint32, former bool) (*Program, error) {
-	p, err := compile(root, compiler{fused: codec >= fusedCodec, former: former})
+	return view(root, codec, former, compiler{})
+}
+
+func view(root plan.Node, codec uint32, former bool, c compiler) (*Program, error) {
+	c.fused, c.former = codec >= fusedCodec, former
+	p, err := compile(root, c)
 	if err == nil {
 		p.Duplicates = p.Circuit.AddState()
 	}
@@ -87,12 +92,14 @@ type compiler struct {
 	// run once, under the number of the first.
 	shared   map[int]built
 	subtrees *plan.Subtrees
-	rows     *compiler // what this one builds a clock for, nil if it builds no clock
-	frame    *frame    // the recursion whose body is built, nil if none is
-	frontier *frontier // whose input is built, nil if none is
-	once     bool      // see Once
-	fused    bool      // see View
-	former   bool      // see View
+	rows     *compiler    // what this one builds a clock for, nil if it builds no clock
+	frame    *frame       // the recursion whose body is built, nil if none is
+	frontier *frontier    // whose input is built, nil if none is
+	once     bool         // see Once
+	fused    bool         // see View
+	former   bool         // see View
+	stub     Stub         // see WithStub
+	spans    map[int]Span // if not nil, receives the span of each plan node, by its number
 }
 
 // plain reports whether a subtree gives all its rows in one step, and takes none back.
@@ -144,7 +151,11 @@ func (c *compiler) node(n plan.Node) (built, error) {
 }
 
 func (c *compiler) build(n plan.Node) (built, error) {
+	op, first := c.op+1, len(c.nodes)
 	b, err := c.operators(n)
+	if c.spans != nil {
+		c.spans[op] = Span{first, len(c.nodes)}
+	}
 	if repeats := keyRepeats(n) - freeRepeats; err == nil && repeats > 0 {
 		c.nodes[b.at].Repeats = int64(repeats)
 	}
@@ -231,7 +242,7 @@ func (c *compiler) filter(op int, n *plan.Filter) (built, error) {
 }
 
 func (c *compiler) project(op int, n *plan.Project) (built, error) {
-	in, err := c.node(n.Input)
+	in, err := c.projected(op, n)
 	if err != nil {
 		return in, err
 	}

@@ -123,7 +123,7 @@ func (e *Engine) Backlog(id uint32) Backlog {
 // stop suspends a view. If k is set, the view keeps its state and gets a backlog, unless it was
 // still being filled. A step that failed must have been discarded.
 func (e *Engine) stop(v *view, reason string, k *Backlogs) {
-	if k == nil || v.fill != nil {
+	if k == nil || v.fill != nil || e.followsOldView(v) {
 		e.suspend(v, reason)
 		return
 	}

@@ -26,6 +26,10 @@ func (e *Engine) readInput(v *view, in uint32, env Env, limit, read int) (
 	*batch.Batch, cursor, error,
 ) {
 	r, from := e.input(v, in), v.fill.get(in)
+	if in == groupsInput {
+		rows, c := e.readGroups(v.heir, from, env, limit-read)
+		return rows, c, nil
+	}
 	if !v.retracts || r.def.Kind != catalog.Corrections {
 		return e.readOn(r, from, env, limit-read)
 	}

@@ -69,6 +69,9 @@ type view struct {
 	backlog *state.Runs        // a state of the circuit; empty unless the view is behind
 	held    map[uint32][]int64 // during CatchUp: the watermarks that it has received, by input
 
+	heir    *heir // nil unless it is a successor that reads the view that it will replace
+	retired bool  // see Retire
+
 	// These are computed once, since no budget pays for walking the plan again.
 	retracts bool  // its plan has a plan.Retract
 	timed    bool  // see circuit.Circuit.Timed
@@ -168,15 +171,15 @@ func FillBytes(def *catalog.Relation, version uint32) (n int64) {
 }
 
 func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
-	prog, err := compile.View(p, def.PlanCodec, !def.ExactValues())
-	if err != nil {
+	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, level: 1, scans: versionsOf(p)}
+	v.next, v.heir = def.Kind == catalog.Successor, e.newHeir(def)
+	if err := v.build(!def.ExactValues()); err != nil {
 		return nil, err
 	}
+	prog := v.prog
 	if prog.Sort != nil {
 		return nil, &compile.Unsupported{Message: "ORDER BY and LIMIT in a view cannot run"}
 	}
-	v := &view{id: def.ID, plan: p, codec: def.PlanCodec, prog: prog, level: 1, scans: versionsOf(p)}
-	v.next, v.backlog = def.Kind == catalog.Successor, prog.Circuit.AddState()
 	v.uses, v.retracts, v.timed = usesOf(p), retracts(p), prog.Circuit.Timed()
 	plan.Walk(p, func(n plan.Node) {
 		v.admits = v.admits || plan.AdmitsLateRows(n)
@@ -191,6 +194,7 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 		}
 		v.uses[id] = v.uses[id].stable(r.def, v.scans[id])
 	}
+	e.useOldView(v)
 	v.level = e.levelOf(v)
 	if e.inputSuspended(v) {
 		v.reason = ReasonInput
@@ -296,10 +300,9 @@ func (e *Engine) suspend(v *view, reason string) {
 func (e *Engine) restart(v *view) {
 	e.suspend(v, "")
 	e.dropInstant()
-	fresh, err := compile.View(v.plan, v.codec, !v.sink.ExactValues)
+	err := v.build(!v.sink.ExactValues)
 	invariant.Check(err == nil, "engine: plan of view %d no longer compiles", v.id)
-	v.prog, v.fill, e.mayFill = fresh, newFill(), true
-	v.backlog = fresh.Circuit.AddState()
+	v.fill, e.mayFill = newFill(), true
 	v.buffers = buffersOf(v)
 }
 
@@ -335,7 +338,7 @@ func (e *Engine) inputSuspended(v *view) bool {
 		if r != nil && r.def.Kind == catalog.Errors {
 			r = e.rels[r.def.Of]
 		}
-		if r == nil || r.view != nil && r.view.reason != "" {
+		if r == nil || r.view != nil && r.view.stops(v) {
 			return true
 		}
 	}

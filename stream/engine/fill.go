@@ -87,7 +87,10 @@ func (f *fill) live(ctx *operator.Context, id uint32, r *relation, in selection)
 		if key = row.AppendKey(key[:0], cols, int(i)); r.view != nil {
 			key = r.view.sink.AppendForms(key, in.rows, int(i))
 		}
-		if key = row.StoredKey(key); bytes.Compare(key, c.key) <= 0 {
+		if id != groupsInput {
+			key = row.StoredKey(key)
+		}
+		if bytes.Compare(key, c.key) <= 0 {
 			sel = append(sel, i)
 		}
 	}
@@ -265,7 +268,10 @@ func (e *Engine) fillPiece(v *view, env Env, maxRows int) (read piece, o outcome
 		view: v, rows: env.Relations.Relation(v.id), errors: env.Relations.Relation(v.errors),
 		piece: true,
 	}
-	a.source = func(_ *operator.Context, in uint32) operator.Delta {
+	a.source = func(ctx *operator.Context, in uint32) operator.Delta {
+		if in == groupsInput {
+			return operator.Delta{Rows: e.replay(ctx, v.heir)}
+		}
 		d, r := deltas[in], e.input(v, in)
 		if read.done {
 			d.Marks = e.marksOf(r.def.ID)

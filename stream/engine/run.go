@@ -45,6 +45,8 @@ func (o *outcome) contain() {
 	case nil:
 	case operator.TooManyRows, operator.TooManyRounds, operator.TooManyDuplicates:
 		*o = outcome{failed: ReasonBudget}
+	case missingRows:
+		*o = outcome{failed: ReasonFailedRows}
 	default:
 		*o = outcome{failed: ReasonInternal, panicked: invariant.Contain(r)}
 	}
@@ -89,9 +91,11 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 // run steps a view's circuit and computes the net changes to the view's stored rows and errors.
 func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	v := a.view
+	e.observeGroups(v)
 	ctx, moved := e.begin(v, seg, tooMuch)
 	drained := ctx.Done - ctx.Inner
 	out, work := e.stepCircuit(a, ctx)
+	v.heir.inheritErrors(ctx, a)
 	rows, sunk := out.Rows, ctx.Count(out.Rows)
 	if len(moved) > 0 {
 		if rows != nil {
@@ -115,6 +119,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	}
 	cost := ctx.Work() + SinkWork*sunk
 	w := v.sink.Write(rows, a.rows, ctx.Errors)
+	cost += e.compare(ctx, a, w.Delta)
 	ew := v.errSink.Write(ctx.Errors.Rows(), a.errors, nil)
 	written := ctx.Count(w.Delta)
 	if sunk = min(sunk, written); len(moved) == 0 {

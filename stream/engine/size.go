@@ -15,9 +15,9 @@ func (e *Engine) StateEntries(id uint32) uint64 {
 		return 0
 	}
 	states := r.view.prog.Circuit.States()
-	if r.view.behind() {
+	if r.view.behind() || r.view.heir != nil {
 		states = slices.DeleteFunc(slices.Clone(states), func(s state.Operator) bool {
-			return state.RunsOf(s) == r.view.backlog
+			return state.RunsOf(s) == r.view.backlog || r.view.owes(s)
 		})
 	}
 	return state.Entries(states)
@@ -74,6 +74,9 @@ func (e *Engine) changedViews() (out []*view) {
 // chunk is evicted, the caller must then call SavedAll.
 func (e *Engine) Operators(visit func(StreamID, *state.Runs)) {
 	for _, v := range e.views() {
+		if v.retired { // its successor may have inherited the names of its states
+			continue
+		}
 		for i, s := range v.prog.Circuit.States() {
 			visit(StreamID{v.id, i}, state.RunsOf(s))
 		}

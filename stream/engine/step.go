@@ -215,6 +215,7 @@ func (e *Engine) settle(v *view, o outcome, k *Backlogs, plan *schedule, res *Re
 		e.next[v.id] = o.res.Marks
 	}
 	res.Views = append(res.Views, o.res)
+	e.deliverGroups(v, plan)
 	plan.changed(v.id, emptyOr(o.res.Delta))
 	if v.errors != 0 {
 		plan.changed(v.errors, emptyOr(o.res.ErrorDelta))

@@ -15,7 +15,10 @@ const ReasonReplaced = "REPLACED"
 // input returns the relation that view v reads for an id in its plan. If v is a successor, it reads
 // the successor of that relation, if there is one (see catalog.SuccessorOf).
 func (e *Engine) input(v *view, id uint32) *relation {
-	if v.next {
+	switch {
+	case id == groupsInput:
+		return v.heir.groups
+	case v.next && !v.heir.reads(id):
 		if r := e.rels[catalog.SuccessorOf(id)]; r != nil {
 			return r
 		}
@@ -37,6 +40,7 @@ func (e *Engine) Promote(defs []*catalog.Relation) error {
 			v := *r.view
 			v.releaseScratch() // the quota knows it by its old id
 			v.id, v.errors, v.next = def.ID, catalog.Succeeds(v.errors), false
+			v.release()
 			r.view = &v
 		}
 		e.rels[def.ID], e.cached = &r, nil

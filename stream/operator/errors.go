@@ -75,6 +75,16 @@ func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i i
 	e.b.Close(weight)
 }
 
+// AddFrom records row i of an error relation as a failure of another operator.
+func (e *Errors) AddFrom(op int, rows *batch.Batch, i int) {
+	if e.b == nil {
+		e.b = batch.NewBuilder(ErrorTypes(), 0)
+	}
+	failed := rows.Row(i)
+	failed[0] = value.NewInt4(int32(op))
+	e.b.Add(failed, rows.Weight(i))
+}
+
 // Rows returns what was collected; nil for nothing.
 func (e *Errors) Rows() *batch.Batch {
 	if e.b == nil {

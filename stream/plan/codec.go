@@ -56,6 +56,7 @@ const (
 	tagDropClosed      = 35
 	tagFrontierSession = 36 // a Session with AtFrontier
 	tagCalendarWindow  = 38 // a Window with a Calendar
+	tagSeparate        = 45 // a Project with Separate
 )
 
 var (
@@ -187,8 +188,8 @@ func (r *reader) node(depth int) Node {
 func (r *reader) decoder(tag byte) func(depth int) Node {
 	return [...]func(int) Node{
 		tagScan: r.scan, tagFilter: r.filter, tagProject: r.project, tagWindow: r.window,
-		tagCalendarWindow: r.calendarWindow,
-		tagAggregate:      r.aggregate, tagEmitOnClose: r.emit, tagJoin: r.join,
+		tagCalendarWindow: r.calendarWindow, tagSeparate: r.separate,
+		tagAggregate: r.aggregate, tagEmitOnClose: r.emit, tagJoin: r.join,
 		tagUnionAll: r.union, tagValues: r.values, tagSort: r.sort, tagSetOp: r.setOp,
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,

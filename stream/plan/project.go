@@ -18,6 +18,9 @@ type Project struct {
 	Exprs []expr.Expr
 	Names []string
 	Hide  []bool // hidden outputs; nil: none
+	// Separate keeps the operators of Input from being shared with the rest of the plan, whose own
+	// may have seen other rows; see Graft. It does not change the result.
+	Separate bool
 }
 
 // Schema implements Node.
@@ -185,7 +188,11 @@ func (n *Project) describe() string {
 }
 
 func (n *Project) encode(b []byte) []byte {
-	b = append(b, tagProject)
+	if n.Separate {
+		b = append(b, tagSeparate)
+	} else {
+		b = append(b, tagProject)
+	}
 	b = canon.AppendUvarint(b, uint64(len(n.Exprs)))
 	for _, e := range n.Exprs {
 		b = appendExpr(b, e)
@@ -196,6 +203,12 @@ func (n *Project) encode(b []byte) []byte {
 		b = canon.AppendBool(b, h)
 	}
 	return b
+}
+
+func (r *reader) separate(depth int) Node {
+	n := r.project(depth).(*Project)
+	n.Separate = true
+	return n
 }
 
 func (r *reader) project(depth int) Node {

@@ -50,6 +50,13 @@ func (r *Runs) Discard() { r.cur = r.accepted }
 // Clear drops all entries. Versions that were taken before stay as they are.
 func (r *Runs) Clear() { *r = Runs{turn: r.turn} }
 
+// Take replaces the state by that of another Runs, which it clears. Evicted chunks are still read
+// from the same store.
+func (r *Runs) Take(from *Runs) {
+	*r = *from
+	from.Clear()
+}
+
 // Restore replaces the state by an earlier version of another Runs, which must not be used again.
 // No chunk may have been evicted since that version was accepted.
 func (r *Runs) Restore(from *Runs, v Version) { *r = Runs{cur: v, accepted: v, turn: from.turn} }

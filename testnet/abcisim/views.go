@@ -56,7 +56,9 @@ func (s *sim) checkViews() error {
 		}
 		read := asKnown(n, snap.Catalog, s.complete(def, st, in))
 		read.Arrivals = s.arrivalsOf(snap, def.ID)
-		holed := s.holed(st) || readsShortened(snap.Catalog, def)
+		// After FROM WINDOW with FROM RETAINED, the earlier windows have seen more rows than that.
+		holed := s.holed(st) || readsShortened(snap.Catalog, def) ||
+			st.CompleteFrom != nil && def.Options.Get(catalog.OptionCutover) != ""
 		want := oracle.EvalViewOf(def, n, read)
 		in.Marks[def.ID] = want.Marks
 		if diff := differ(got, want.Rows); diff != "" && !holed {

@@ -27,7 +27,11 @@ func (b *binder) defineView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	if err != nil || exists {
 		return &statement.CreateView{Relation: r, Exists: exists}, err
 	}
-	if err := b.materializedViewOptions(r, s.Into); err != nil {
+	into, kept, err := b.keepOptions(r, s.Into)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.materializedViewOptions(r, into); err != nil {
 		return nil, err
 	}
 	n, err := b.viewPlan(q, r)
@@ -35,28 +39,13 @@ func (b *binder) defineView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 		return nil, err
 	}
 	b.recordSettings(r)
-	var names []string // hidden columns come last and have no aliases
-	for _, f := range n.Schema() {
-		if !f.Hidden {
-			names = append(names, f.Name)
-		}
-	}
-	if names, err = b.columnAliases(rel.RelName, names, s.Into.ColNames, rel.Location()); err != nil {
+	if err := b.materializedColumns(r, n, into); err != nil {
 		return nil, err
-	}
-	for i, f := range n.Schema() {
-		if f.Hidden {
-			names = append(names, unusedName(f.Name, names))
-		}
-		if f.Type.Kind == value.Record {
-			return nil, b.pseudoTypeError(names[i], rel.Location())
-		}
-		r.Columns = append(r.Columns,
-			catalog.Column{Name: names[i], Type: f.Type, Hidden: f.Hidden})
 	}
 	if err := b.viewKey(r, plan.Derive(n)); err != nil {
 		return nil, err
 	}
+	kept.apply(r)
 	if len(b.params) > 0 {
 		return nil, b.errorf(0, stateNoParameter, "parameters are not allowed in a definition")
 	}
@@ -74,9 +63,38 @@ func (b *binder) defineView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 			return nil, err
 		}
 	}
+	cutover, err := b.cutover(r)
+	if err != nil {
+		return nil, err
+	}
 	return &statement.CreateView{
-		Relation: r, Plan: n, Replaces: r.ID != 0, Retained: b.raw.Clauses.Retained,
+		Relation: r, Plan: n, Replaces: r.ID != 0, Retained: b.raw.Clauses.Retained, Cutover: cutover,
 	}, nil
+}
+
+// materializedColumns sets the columns of a view to those of its plan.
+func (b *binder) materializedColumns(r *catalog.Relation, n plan.Node, into *ast.IntoClause) error {
+	var names []string // hidden columns come last and have no aliases
+	for _, f := range n.Schema() {
+		if !f.Hidden {
+			names = append(names, f.Name)
+		}
+	}
+	names, err := b.columnAliases(into.Rel.RelName, names, into.ColNames, into.Rel.Location())
+	if err != nil {
+		return err
+	}
+	for i, f := range n.Schema() {
+		if f.Hidden {
+			names = append(names, unusedName(f.Name, names))
+		}
+		if f.Type.Kind == value.Record {
+			return b.pseudoTypeError(names[i], into.Rel.Location())
+		}
+		r.Columns = append(r.Columns,
+			catalog.Column{Name: names[i], Type: f.Type, Hidden: f.Hidden})
+	}
+	return nil
 }
 
 // recordViewOptions sets the options of a view that follow from binding its query.

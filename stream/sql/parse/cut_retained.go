@@ -1,6 +1,8 @@
 package parse
 
-// cutRetained takes FROM RETAINED out of CREATE MATERIALIZED VIEW v ... FROM RETAINED AS SELECT.
+import "weir/protocol/feature"
+
+// cutRetained takes FROM RETAINED, and FROM WINDOW or FROM HEIGHT, out of CREATE MATERIALIZED VIEW.
 func (c *cutter) cutRetained() error {
 	at := 0
 	if c.words(0, "explain") {
@@ -10,6 +12,11 @@ func (c *cutter) cutRetained() error {
 	}
 	if !c.words(at, "create", "materialized", "view") {
 		return nil
+	}
+	if c.rules.Supports(feature.FromWindow) {
+		if err := c.cutCutover(at + 3); err != nil {
+			return err
+		}
 	}
 	for i := at + 3; i < len(c.toks) && !c.toks[i].is("as"); i++ {
 		if c.words(i, "from", "retained") {

@@ -71,6 +71,7 @@ type Clauses struct {
 	AlterLink      *AlterLink
 	// Retained is FROM RETAINED of a CREATE MATERIALIZED VIEW.
 	Retained bool
+	Cutover  *Cutover
 	// Except are the columns that stars leave out, * EXCEPT (a, t.b), by the stars' byte offsets. The
 	// name of a table stands in Schema.
 	Except map[int][]Name

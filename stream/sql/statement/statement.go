@@ -126,6 +126,8 @@ type CreateView struct {
 	// version; views that read it keep their plans.
 	Replaces bool
 	Retained bool // FROM RETAINED: its inputs may have forgotten rows
+	// Cutover is FROM WINDOW or FROM HEIGHT, or nil. Plan is then that of the new query alone.
+	Cutover *plan.Cutover
 	// Rebuilt replaces the views whose plans contain the old query.
 	Rebuilt []*CreateView
 }

@@ -1,0 +1,220 @@
+package ddl
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"weir/app/statement"
+	"weir/app/tx"
+	"weir/internal/invariant"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/cost"
+	"weir/stream/engine"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+// replace changes the query of a materialized view. The new query is backfilled as a successor. The
+// views above then receive the difference, except for those that cannot, which are rebuilt.
+func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
+	if rej := d.checkAcyclic(s.Relation); rej != nil {
+		return rej
+	}
+	if rej := d.s.MayReplace(d.s.Catalog().ByID(s.Relation.ID)); rej != nil {
+		return rej
+	}
+	if rej := d.mayRead(s.Relation, s.Plan); rej != nil {
+		return rej
+	}
+	if rej := d.s.X.CheckInputsLive(s.Relation); rej != nil {
+		return rej
+	}
+	if err := engine.CanRun(s.Plan); err != nil {
+		return statement.QueryRefused(err)
+	}
+	if d.s.X.Rules.Has(legacy.ReplaceRebuildsReaders) {
+		return d.legacyReplace(s)
+	}
+	if rej := d.s.PayRestart(s.Relation); rej != nil {
+		return rej
+	}
+	d.noteNamed(s.Relation, s.Plan)
+	def, same, rej := d.inherit(s)
+	if rej != nil {
+		return rej
+	}
+	d.Created, d.Regranted = append(d.Created, def.ID), append(d.Regranted, def.ID)
+	return d.succeedWithReaders(def, same, s.Retained)
+}
+
+// succeedWithReaders stages successors for a view and for the views above it that must be rebuilt.
+// same is set if the existing columns of the view keep their values.
+func (d *Runner) succeedWithReaders(def *catalog.Relation, same, fromRetained bool) *tx.Reject {
+	cat := d.s.Catalog()
+	if !cat.CanSucceed(spareIDs) {
+		return tx.RejectSQL("54000", "the network has run out of ids for relations")
+	}
+	dependents := cat.Next().Dependents(def.ID)
+	if rej := d.s.PayRestart(dependents...); rej != nil {
+		return rej
+	}
+	views, changed := []*catalog.Relation{def}, map[uint32]*catalog.Relation{def.ID: def}
+	for _, v := range slices.Backward(dependents) {
+		rebuild, rej := d.mustRebuild(v, changed, def.ID, same)
+		if rebuild && rej == nil {
+			rej = d.mayRebuild(v, fromRetained)
+			views, changed[v.ID] = append(views, v), v
+		}
+		if rej != nil {
+			return rej
+		}
+	}
+	for i, v := range views {
+		d.s.ChargeCatalog(1)
+		if slices.ContainsFunc(cat.Readers(v.ID), func(r *catalog.Relation) bool {
+			return changed[r.ID] == nil && d.checkNoSuccessor(r) == nil
+		}) {
+			next := *v
+			next.Options, views[i] = v.Options.WithHandover(), &next
+		}
+	}
+	d.startSuccessors(d.s.Define().SucceedAll(views))
+	return nil
+}
+
+// mustRebuild reports whether a view needs a successor because the changed views get one. The
+// statement replaces root, and same is as in succeedWithReaders.
+func (d *Runner) mustRebuild(
+	v *catalog.Relation, changed map[uint32]*catalog.Relation, root uint32, same bool,
+) (bool, *tx.Reject) {
+	cat := d.s.Catalog()
+	source := func(in uint32) uint32 { return cmp.Or(cat.ByID(in).Of, in) }
+	if !slices.ContainsFunc(v.Inputs, func(in uint32) bool { return changed[source(in)] != nil }) {
+		return false, nil
+	}
+	if rej := d.checkNoSuccessor(v); rej != nil { // its successor has read the old rows
+		if d.mayLoseRows(v) {
+			return false, rej
+		}
+		return true, nil
+	}
+	p, err := plan.Decode(v.Plan)
+	if err != nil { // versions 1 and 2 accepted invalid text
+		return true, nil
+	}
+	rebuild := false
+	plan.Walk(p, func(n plan.Node) {
+		scan, ok := n.(*plan.Scan)
+		if !ok || changed[source(scan.Relation)] == nil {
+			return
+		}
+		old, next := cat.ByID(scan.Relation), changed[source(scan.Relation)]
+		final := scan.AppendOnly || len(scan.Frozen) > 0 ||
+			slices.ContainsFunc(scan.Columns, func(c int) bool { return slices.Contains(old.Frozen, c) })
+		rebuild = rebuild || old.Kind == catalog.Errors || final && !(same && old.ID == root) ||
+			old.ExactValues() != next.ExactValues() || old.LongKeys() != next.LongKeys() ||
+			// Its successor will be suspended too, and must not keep root waiting for a handover.
+			old.ID != root && d.suspendedByItself(old)
+	})
+	if st, _ := d.s.X.StatusOf(v.ID); st.Reason == engine.ReasonInput && !d.mayLoseRows(v) {
+		rebuild = rebuild || !d.canCatchUp(v) // nothing else would start it again
+	}
+	return rebuild, nil
+}
+
+func (d *Runner) suspendedByItself(view *catalog.Relation) bool {
+	st, _ := d.s.X.StatusOf(view.ID)
+	return d.suspended(view) && st.Reason != engine.ReasonInput
+}
+
+// running reports whether a view is maintained and up to date, after the statements so far.
+func (d *Runner) running(view *catalog.Relation) bool {
+	_, touched := d.s.Halted[view.ID]
+	return !touched && d.s.X.Running(view.ID)
+}
+
+// mayLoseRows reports whether an input of a view has lost rows, or has a retention.
+func (d *Runner) mayLoseRows(view *catalog.Relation) bool {
+	cat := d.s.Catalog()
+	return d.checkRetained(view, false, "") != nil ||
+		slices.ContainsFunc(view.Inputs, func(id uint32) bool {
+			in := cat.ByID(id)
+			return in.Kind != catalog.Table &&
+				cat.ByID(cmp.Or(in.Of, id)).Retention != catalog.Retention{}
+		})
+}
+
+// mayRebuild checks that a view above a replaced one may be rebuilt. FROM RETAINED is the consent
+// of the signer alone.
+func (d *Runner) mayRebuild(view *catalog.Relation, fromRetained bool) *tx.Reject {
+	if d.s.Member.Network || d.s.MayOwn(view) == nil || !d.mayLoseRows(view) {
+		return d.checkRetained(view, fromRetained, HintReplace)
+	}
+	rej := tx.RejectSQL("55000", "materialized view "+d.s.Catalog().Describe(view)+
+		" would have to be rebuilt, but the rows of its inputs do not last")
+	rej.Detail = "It relies on rows of the replaced view being final, reads its failed rows, or " +
+		"reads a view from before protocol version 3, so it cannot receive the difference."
+	rej.Hint = HintForeignView
+	return rej
+}
+
+// decodeRunning returns the plan of a running view.
+func (d *Runner) decodeRunning(m *cost.Meter, view *catalog.Relation) plan.Node {
+	m.PayCompile(m.Decode(view.Plan))
+	p, err := plan.DecodeLinked(view.Plan, d.s.Catalog().Blob)
+	invariant.Check(err == nil, "the plan of view %d does not decode: %v", view.ID, err)
+	return p
+}
+
+func quote(r *catalog.Relation) string { return strconv.Quote(r.Name) }
+
+// rebuildBelowReaders rebuilds a suspended view as its own successor, if a view above it has totals
+// that a rebuild would lose. done is false if there is none.
+func (d *Runner) rebuildBelowReaders(view *catalog.Relation, fromRetained bool) (
+	done bool, _ *tx.Reject,
+) {
+	if d.s.X.Rules.Has(legacy.ReplaceRebuildsReaders) {
+		return false, nil
+	}
+	d.s.ChargeCatalog(1)
+	if !slices.ContainsFunc(d.s.Catalog().Dependents(view.ID), func(v *catalog.Relation) bool {
+		d.s.ChargeCatalog(1)
+		return d.mayLoseRows(v) && d.canCatchUp(v)
+	}) {
+		return false, nil
+	}
+	d.Regranted = append(d.Regranted, view.ID) // so that the views above continue
+	return true, d.succeedWithReaders(view, false, fromRetained)
+}
+
+// resumeReplaced resumes a view that has a successor, next. Either may have the only copy of some
+// totals, so the successor is rebuilt only if it cannot catch up, and loses nothing.
+func (d *Runner) resumeReplaced(view, next *catalog.Relation, fromRetained bool) *tx.Reject {
+	if st, _ := d.s.X.StatusOf(next.ID); st.Watermark != nil && !fromRetained {
+		d.addBacklogStep(func(b BacklogBlock) {
+			b.Continue(view.ID)
+			b.Continue(next.ID)
+		})
+		return nil
+	}
+	rej := d.checkRetained(next, fromRetained, HintResume)
+	if next.Inherits() != nil {
+		rej = tx.RejectSQL("55000", "the new query of materialized view "+quote(view)+
+			" has missed changes of the old one")
+		rej.Hint = "Repeat CREATE OR REPLACE MATERIALIZED VIEW."
+	}
+	if st, _ := d.backlogStatus(view.ID); rej != nil && st.Watermark != nil {
+		d.Notices = append(d.Notices, tx.Notice{
+			SQLState: "01000", Message: "only the old query is resumed: " + rej.Message, Hint: rej.Hint,
+		})
+		d.addBacklogStep(func(b BacklogBlock) { b.Continue(view.ID) })
+		return nil
+	}
+	if rej == nil {
+		_, rej = d.beforeRebuild(view)
+	}
+	d.addStep(func(b Block) { b.Restart(view.ID) })
+	return cmp.Or(rej, d.s.PayRestart(view))
+}

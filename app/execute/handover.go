@@ -1,0 +1,136 @@
+package execute
+
+import (
+	"slices"
+
+	"weir/app/entries"
+	"weir/app/replicated"
+	"weir/internal/invariant"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+)
+
+// handChunk is the number of changed rows that the readers of a replaced view receive in one step.
+// It is small because each may meet many rows in a join.
+const handChunk = 1024
+
+// handOver prepares the swap of each group of successors that has been backfilled. They inherit
+// their operators, and the readers of their views receive the difference, as far as the block's
+// backfill budget reaches.
+func (b *blockState) handOver() {
+	if b.x.Rules.Has(legacy.ReplaceRebuildsReaders) {
+		return
+	}
+	for _, group := range b.x.Catalog.Replacements() {
+		if !b.x.Ready(group) || !slices.ContainsFunc(group, b.x.Unsettled) || !b.inheritAll(group) {
+			continue
+		}
+		for _, s := range slices.Backward(group) {
+			b.retire(s.Of)
+		}
+		b.holdReaders()
+		for _, s := range group {
+			b.hand(s.ID)
+		}
+	}
+}
+
+// retire stops a view that has a successor, and makes it unreadable until the swap.
+func (b *blockState) retire(id uint32) {
+	b.x.Engine.Retire(id)
+	b.x.SetState(id, catalog.Backfilling, "")
+	b.noteBacklog(id)
+}
+
+// inheritAll lets a group of successors inherit their operators, and reports whether all have.
+func (b *blockState) inheritAll(group []*catalog.Relation) bool {
+	for _, s := range group {
+		if s.Inherits() == nil {
+			continue
+		}
+		names := b.x.InheritStates(s)
+		if names == nil {
+			b.suspend(s.ID, engine.ReasonInternal)
+			return false
+		}
+		b.retire(s.Of)
+		b.x.Catalog = b.x.Catalog.Clone()
+		def := b.x.Catalog.Inherited(s.ID, names)
+		err := b.x.AddRelation(def)
+		invariant.Check(err == nil, "a successor does not load: %v", err)
+		err = b.x.Engine.Redefine(def)
+		invariant.Check(err == nil, "the engine refused view %d: %v", def.ID, err)
+		b.putDefinition(def)
+		b.recountLeftOut(s.ID) // the inherited operators have counted all late rows so far
+		b.countLeftOut(s.ID, replicated.LeftOut(b.meta, s.Of))
+		b.changed = true
+	}
+	return true
+}
+
+// hand passes what a successor owes to the readers of its view.
+func (b *blockState) hand(successor uint32) {
+	view := catalog.Succeeds(successor)
+	for b.x.Status[successor].State == catalog.Live && b.x.Engine.Owes(successor) {
+		work, left := b.viewWork.BackfillLimits(successor, b.fillLeft)
+		if left <= 0 {
+			return
+		}
+		res, failed := b.x.Engine.Hand(successor, b.ledger.Reader(b.x.RowsOf(view)),
+			int(min(handChunk, left, b.chunkRows(b.relation(view)))))
+		if failed != nil {
+			if failed.Panic != nil {
+				b.viewsPanicked(map[uint32]*invariant.Panic{successor: failed.Panic})
+			}
+			b.suspend(successor, failed.Reason)
+			return
+		}
+		writes, rows := b.writesOf(view, res.Changes), int64(res.Delta.Len)
+		cost := max(res.Meter.Cost, b.pageWork(work, writes.trees...))
+		b.viewWork.SpentOnBackfill(successor, cost, rows)
+		b.fillLeft -= rows
+		b.applyWrites(writes)
+		b.segment[view] = append(b.segment[view], res.Delta)
+		b.flush()
+	}
+}
+
+// swapped completes the swap of a group of successors for the views that have received a
+// difference.
+func (b *blockState) swapped(group []*catalog.Relation) {
+	for _, s := range group {
+		if !s.HandsOver() {
+			continue
+		}
+		b.x.FollowCompleteFrom(s.Of)
+		for _, id := range b.x.Engine.AllBehind() {
+			if b.x.Status[id].Reason == engine.ReasonInput { // the old query may have been suspended
+				b.Continue(id)
+			}
+		}
+	}
+}
+
+// holdReaders makes the views above a retired view unreadable, because they may have received only
+// part of the difference, and releases those that no longer have one below them.
+func (b *blockState) holdReaders() {
+	if b.x.Rules.Has(legacy.ReplaceRebuildsReaders) {
+		return
+	}
+	held := map[uint32]bool{}
+	all, _ := b.x.Catalog.InOrder()
+	for _, def := range all {
+		st := b.x.Status[def.ID]
+		held[def.ID] = held[def.Of] || b.x.Replaced(def.ID) ||
+			slices.ContainsFunc(def.Inputs, func(in uint32) bool { return held[in] })
+		switch {
+		case def.Kind != catalog.View:
+		case held[def.ID] && st.State == catalog.Live:
+			b.x.SetState(def.ID, catalog.Backfilling, entries.ReasonHandover)
+		case !held[def.ID] && st.Reason == entries.ReasonHandover:
+			b.x.SetState(def.ID, catalog.Live, "")
+			b.failuresChanged = true
+		}
+	}
+}

@@ -1,0 +1,239 @@
+package abcisim
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"weir/internal/longtest"
+	"weir/protocol"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+func TestReplacementKeepsOptions(t *testing.T) {
+	x := SingleNode(t)
+	const query = " AS SELECT k, at::date AS day, count(*) FROM s GROUP BY 1, 2"
+	x.MustExec(`CREATE STREAM s (k int, at timestamptz, WATERMARK FOR at AS at);
+		CREATE MATERIALIZED VIEW v WITH (timezone = 'Asia/Tokyo', on_error = 'fail', key = (day, k),
+			state_entries = 99, allowed_lateness = INTERVAL '1' HOUR)` + query)
+	view := func() *catalog.Relation { return x.Snapshot().Catalog.Lookup("v") }
+	was := view()
+	for range 2 { // the second time, they come from a statement that did not have them
+		x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW v FROM RETAINED" + query)
+		if v := view(); v.PlanHash != was.PlanHash || !slices.Equal(v.Options, was.Options) ||
+			!slices.Equal(v.Key, was.Key) || v.StateEntries != 99 {
+			t.Fatalf("%s has options %q and key %v", v.SQL, v.Options, v.Key)
+		}
+	}
+	x.MustExec(`CREATE OR REPLACE MATERIALIZED VIEW v WITH (timezone = DEFAULT, on_error = 'warn',
+		key = (k, day), state_entries = DEFAULT, allowed_lateness = DEFAULT)` + query +
+		"; CREATE MATERIALIZED VIEW plain" + query)
+	plain := x.Snapshot().Catalog.Lookup("plain")
+	if v := view(); v.PlanHash != plain.PlanHash || !slices.Equal(v.Options, plain.Options) ||
+		!slices.Equal(v.Key, plain.Key) || v.StateEntries != 0 {
+		t.Fatalf("%s has options %q and key %v", v.SQL, v.Options, v.Key)
+	}
+	var tokyo value.Settings
+	if _, err := tokyo.Set(value.TimeZone, "Asia/Tokyo"); err != nil {
+		t.Fatal(err)
+	}
+	x.MustExec(sql.WithSettings("CREATE OR REPLACE MATERIALIZED VIEW plain"+query, tokyo))
+	if x.Snapshot().Catalog.Lookup("plain").PlanHash != plain.PlanHash {
+		t.Error("a view in UTC has taken the time zone of the session")
+	}
+}
+
+// TestReplacementOfAViewFromVersion3 replaces views that a network created before its upgrade.
+func TestReplacementOfAViewFromVersion3(t *testing.T) {
+	x := Restarting(t, 3, "orgs=(alpha)", "segment_leaves=1")
+	x.SignAs("alpha")
+	x.MustExec(`CREATE STREAM s (k int, n int) WITH (retention = '1 second');
+		CREATE MATERIALIZED VIEW v AS SELECT k, 2 * sum(n) AS eur FROM s GROUP BY k;
+		CREATE MATERIALIZED VIEW w AS SELECT sum(eur * n) FROM v JOIN s USING (k);
+		INSERT INTO s VALUES (1, 1), (2, 2)`)
+	x.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(4, %d, '%s')$$)", x.Height()+12,
+		protocol.UpgradeName("", 4)))
+	x.supports("alpha")
+	x.Command("blocks n=12", "")
+	x.ExecAndRestart(
+		"CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k, 3 * sum(n) AS eur FROM s GROUP BY k", "ok")
+	x.RequireViewsLive()
+	if got := x.Query("SELECT * FROM w"); strings.TrimSpace(got) != "15" {
+		t.Error(got)
+	}
+}
+
+var totalsSeeds = flag.Int("totals.seeds", 0, "seeds of TestNoRoleDiscardsTheTotalsOfAnother")
+
+// totalsViews are the views of that test, inputs first. # stands for a random number. Each has
+// several queries, of which the first is the initial one.
+var totalsViews = []struct {
+	owner, name string
+	queries     []string
+}{
+	{"alpha", "prices", []string{
+		"SELECT k, net FROM base", "SELECT k, net + # AS net FROM rates",
+		"SELECT k, net FROM base WHERE k <> #", "SELECT k, net / (# - k) AS net FROM rates",
+	}},
+	{"alpha", "usage", []string{
+		"SELECT k, sum(n) AS n FROM s GROUP BY k", "SELECT k, # * sum(n) AS n FROM s GROUP BY k",
+		"SELECT k, sum(n + #) AS n FROM s GROUP BY k",
+		"SELECT k, sum(n) AS n FROM s GROUP BY k HAVING sum(n) > #",
+	}},
+	{"alpha", "seen", []string{"SELECT DISTINCT k FROM s", "SELECT DISTINCT k FROM s WHERE n > #"}},
+	{"beta", "bill", []string{
+		"SELECT k, sum(n * net) AS eur FROM s JOIN alpha.prices USING (k) GROUP BY k",
+		"SELECT k, sum(n * net) + # AS eur FROM s JOIN alpha.prices USING (k) GROUP BY k",
+	}},
+	{"beta", "both", []string{
+		"SELECT k, eur + n AS x FROM bill JOIN alpha.usage USING (k)",
+		"SELECT k, eur * # AS x FROM bill JOIN alpha.usage USING (k)",
+	}},
+	{"gamma", "share", []string{
+		"SELECT count(*) AS n, sum(x) AS x FROM s JOIN beta.both USING (k)",
+		"SELECT count(*) + # AS n, sum(x) AS x FROM s JOIN beta.both USING (k)",
+	}},
+	{"gamma", "known", []string{"SELECT max(n) FROM s JOIN alpha.seen USING (k)"}},
+}
+
+// totalsStatement returns a random statement, and the role that signs it.
+func totalsStatement(rng *rand.Rand) (role, text string) {
+	pick := func(list ...string) string { return list[rng.IntN(len(list))] }
+	v := totalsViews[rng.IntN(len(totalsViews))]
+	role, retained := v.owner, pick("", "", " FROM RETAINED")
+	alter := "ALTER MATERIALIZED VIEW \"" + v.name + "\" "
+	switch rng.IntN(16) {
+	case 0, 1, 2, 3:
+		text = "CREATE OR REPLACE MATERIALIZED VIEW \"" + v.name + "\"" + retained + " AS " +
+			pick(v.queries...)
+	case 4:
+		text = alter + pick("SUSPEND", "SUSPEND", "SUSPEND WITHOUT BACKLOG")
+	case 5, 6, 7:
+		text = alter + "RESUME" + retained
+	case 8:
+		on := "SELECT ON " + pick("s", "\""+v.name+"\"")
+		text = pick("REVOKE "+on+" FROM PUBLIC", "GRANT "+on+" TO PUBLIC", "GRANT "+on+" TO PUBLIC")
+	case 9:
+		role, text = "alpha", pick("CREATE OR REPLACE VIEW base AS SELECT k, net + # AS net FROM rates",
+			"TRUNCATE rates", "ALTER TABLE rates ADD COLUMN c# int", "ALTER STREAM s ADD COLUMN c# int",
+			"DROP TABLE rates CASCADE", "DROP MATERIALIZED VIEW prices CASCADE")
+	case 10, 11:
+		role, text = "alpha", "INSERT INTO rates (k, net) VALUES (#, #), (5, #) "+
+			"ON CONFLICT (k) DO UPDATE SET net = excluded.net"
+	default:
+		text = "INSERT INTO s (k, n) VALUES (#, #), (#, #)"
+	}
+	for strings.Contains(text, "#") {
+		text = strings.Replace(text, "#", fmt.Sprint(rng.IntN(5)), 1)
+	}
+	return role, text
+}
+
+// TestNoRoleDiscardsTheTotalsOfAnother runs random statements of three roles whose views read one
+// another's, and streams whose rows expire at once. A view may lose its state, or its record of
+// having seen all rows, only through a statement of its owner. While it is live, the simulator
+// compares it with the oracle's result over all those rows.
+func TestNoRoleDiscardsTheTotalsOfAnother(t *testing.T) {
+	for seed := range max(*totalsSeeds, longtest.Choose(1, 8)) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			rng := rand.New(rand.NewPCG(uint64(seed), 0))
+			x := NewScript(t, fmt.Sprint("version=", protocol.Newest), "orgs=(alpha, beta, gamma)",
+				"segment_leaves=1", "checkpoint_blocks=3", fmt.Sprint("backfill_rows=", 9+seed%3*45))
+			defineTotals(x)
+			for step := range 80 {
+				role, text := totalsStatement(rng)
+				before := keptTotals(x)
+				x.SignAs(role)
+				t.Logf("%s: %s\n%s", role, text, x.Exec(text, false))
+				after := keptTotals(x)
+				for _, v := range totalsViews {
+					was, kept := before[v.name]
+					if is, keeps := after[v.name]; v.owner != role && kept && (!keeps || is > was) {
+						t.Fatalf("%s.%s has lost its totals\n%s", v.owner, v.name, x.status())
+					}
+				}
+				if step%16 == 15 {
+					x.Restart()
+				}
+			}
+			reviveTotals(x)
+		})
+	}
+}
+
+func defineTotals(x *Script) {
+	x.SignAs("alpha")
+	x.MustExec(`CREATE TABLE rates (k int PRIMARY KEY, net int);
+		INSERT INTO rates SELECT i, i FROM generate_series(0, 4) i;
+		CREATE VIEW base AS SELECT k, net FROM rates`)
+	for _, v := range totalsViews {
+		x.SignAs(v.owner)
+		x.MustExec(`CREATE STREAM IF NOT EXISTS s (k int, n int) WITH (retention = '1 second');
+			CREATE MATERIALIZED VIEW "` + v.name + `" AS ` + v.queries[0])
+	}
+	for _, role := range []string{"alpha", "beta", "gamma"} {
+		x.SignAs(role)
+		x.MustExec("INSERT INTO s VALUES (0, 1), (1, 2), (2, 3), (3, 4), (4, 5)")
+	}
+}
+
+func totalsView(x *Script, owner, name string) *catalog.Relation {
+	all := x.Snapshot().Catalog.All()
+	at := slices.IndexFunc(all, func(r *catalog.Relation) bool { return r.Name == name })
+	if at < 0 {
+		x.t.Fatalf("%s.%s has been dropped", owner, name)
+	}
+	return all[at]
+}
+
+// keptTotals returns, for each view over a stream that is running or can catch up, the offset from
+// which it has seen the stream, or from which its successor has if that is greater.
+func keptTotals(x *Script) map[string]uint64 {
+	snap, out := x.Snapshot(), map[string]uint64{}
+	isLog := func(id uint32) bool { return snap.Catalog.ByID(id).Log() }
+	for _, v := range totalsViews {
+		view := totalsView(x, v.owner, v.name)
+		if st, _ := snap.Status(view.ID); !slices.ContainsFunc(view.Inputs, isLog) ||
+			st.State == catalog.Suspended && st.Watermark == nil {
+			continue
+		}
+		out[v.name] = 0
+		for _, id := range []uint32{view.ID, catalog.SuccessorOf(view.ID)} {
+			if st, _ := snap.Status(id); st.CompleteFrom != nil {
+				at := slices.IndexFunc(snap.Catalog.ByID(id).Inputs, isLog)
+				out[v.name] = max(out[v.name], st.CompleteFrom[at])
+			}
+		}
+	}
+	return out
+}
+
+// reviveTotals restores all privileges and resumes all views, with a rebuild only where their
+// owners have given up their state. All must become live, and are then compared with the oracle.
+func reviveTotals(x *Script) {
+	kept := keptTotals(x)
+	for _, v := range totalsViews {
+		x.SignAs(v.owner)
+		x.MustExec(`GRANT SELECT ON s, "` + v.name + `" TO PUBLIC`)
+		resume := `ALTER MATERIALIZED VIEW "` + v.name + `" RESUME`
+		_, ok := kept[v.name]
+		id := totalsView(x, v.owner, v.name).ID
+		if !ok || x.Snapshot().Catalog.ByID(catalog.SuccessorOf(id)) != nil {
+			resume += " FROM RETAINED"
+		}
+		x.t.Log(resume, x.Exec(resume, false))
+	}
+	for range 20 {
+		x.Block(nil)
+	}
+	for _, v := range totalsViews {
+		if st, _ := x.Snapshot().Status(totalsView(x, v.owner, v.name).ID); st.State != catalog.Live {
+			x.t.Fatalf("%s is not live\n%s", v.name, x.status())
+		}
+	}
+}
