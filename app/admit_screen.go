@@ -12,12 +12,13 @@ import (
 	"weir/ledger"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
 
-// Every frozen protocol version evaluates some conditions for rows that are hidden from the signer,
-// and takes one owner's FROM RETAINED as the consent of all. Nodes therefore screen the
+// Protocol versions 2 and 3 evaluate some conditions for rows that are hidden from the signer,
+// and take one owner's FROM RETAINED as the consent of all. Nodes therefore screen the
 // transactions that could make use of that; see optimistic.Screen. Like admit, this is a policy of
 // CheckTx and PrepareProposal alone.
 
@@ -51,7 +52,8 @@ type exposure struct {
 // screen screens a transaction, unless its role and its text show that it is harmless. Without
 // mayWork, it refuses one whose result is not cached. The Work of a cached result is 0.
 func (c *screenCache) screen(s *Snapshot, t *tx.Tx, mayWork bool) (out screening) {
-	if !s.Rules().Supports(feature.ReadRights) || !hasStatement(t) {
+	if !s.Rules().Supports(feature.ReadRights) || !s.Rules().Has(legacy.BlocksExposeHiddenRows) ||
+		!hasStatement(t) {
 		return out
 	}
 	defer Recover(&out.err)

@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -89,18 +90,29 @@ func (d *Runner) uploads() []entries.Upload {
 // makeSpace deletes the expired blobs that nothing refers to and then, if a new blob would still
 // not fit, the signer's own.
 func (d *Runner) makeSpace(size int) *tx.Reject {
-	count, total := 0, 0
+	count, total, role := 0, 0, d.s.Member.Role
+	var over *tx.Reject
 	for _, own := range []bool{false, true} {
 		d.deleteUnused(func(u entries.Upload) bool {
-			return u.Time < d.s.Now-uploadMicros || own && u.Role == d.s.Member.Role
+			return u.Time < d.s.Now-uploadMicros || own && u.Role == role
 		})
-		count, total = 1, size
+		counts, sizes := usage{role: 1}, usage{role: size}
 		for _, u := range d.uploads() {
-			count, total = count+1, total+u.Size
+			counts[u.Role]++
+			sizes[u.Role] += u.Size
 		}
-		if count <= blob.MaxCount && total <= blob.MaxTotalBytes {
+		count, total = counts.total(), sizes.total()
+		if over = nil; count > blob.MaxCount || total > blob.MaxTotalBytes {
+			continue
+		}
+		over = cmp.Or(d.checkQuota(quota{"models and modules", blob.MaxCount}, counts, role, 1),
+			d.checkQuota(quota{"bytes of models and modules", blob.MaxTotalBytes}, sizes, role, size))
+		if over == nil {
 			return nil
 		}
+	}
+	if over != nil {
+		return over
 	}
 	rej := tx.RejectSQL("54000", fmt.Sprintf(
 		"a network can have at most %d models and modules with %d bytes in total, not %d with %d",

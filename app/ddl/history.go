@@ -12,6 +12,7 @@ import (
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -26,6 +27,10 @@ const (
 	// HistoryBytes limits the bytes that either kind of statement processes.
 	HistoryBytes = 16 << 20
 )
+
+// rewriteFactor is what each byte of a definition counts towards the quota of maintenance, which
+// encodes, validates and hashes the definition to record how far it has pruned.
+const rewriteFactor = 4
 
 // beginHistory marks the history of a new table as complete from its creation.
 func (d *Runner) beginHistory(def *catalog.Relation) {
@@ -123,6 +128,9 @@ func (d *Runner) MaintainHistory(id uint32, q *table.Quota) ([]Step, *tx.Reject)
 			next.SetHistorySince(u.Horizon)
 		}
 		next.Options = next.Options.With(catalog.OptionGap, catalog.GapPruned)
+		if !d.s.X.Rules.Has(legacy.PruningRewritesForFree) {
+			q.Bytes -= rewriteFactor * int64(DefinitionBytes(&next))
+		}
 		rej := d.change(&next)
 		return d.steps, rej
 	}

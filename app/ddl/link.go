@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"weir/app/writeset"
 	"weir/client/verify/comet"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -55,7 +57,20 @@ func (d *Runner) createServer(name, trust string) *tx.Reject {
 		return tx.RejectSQL("54000",
 			fmt.Sprintf("a network can have at most %d servers", link.MaxServers))
 	}
+	if rej := d.checkServerQuota(); rej != nil {
+		return rej
+	}
 	return d.putServer(name, d.s.Member.Role, trust)
+}
+
+// checkServerQuota checks that the signer may have another server.
+func (d *Runner) checkServerQuota() *tx.Reject {
+	if d.s.X.Rules.Has(legacy.MemberUsesUpLimits) { // reading the servers is charged
+		return nil
+	}
+	role, servers := d.s.Member.Role, link.ServerCounts(d.s.System(units.KindLinks))
+	servers[role]++
+	return d.checkQuota(quota{"servers", link.MaxServers}, servers, role, 1)
 }
 
 func (d *Runner) putServer(name, owner, trust string) *tx.Reject {
@@ -124,7 +139,7 @@ func (d *Runner) addLinks(def *catalog.Relation, servers []string) *tx.Reject {
 	if len(servers) == 0 {
 		return nil
 	}
-	unit := d.s.System(units.KindLinks)
+	unit, added := d.s.System(units.KindLinks), 0
 	for _, name := range servers {
 		if unit.Get(link.ServerKey(name)) == nil {
 			return unknownServer(name)
@@ -132,14 +147,19 @@ func (d *Runner) addLinks(def *catalog.Relation, servers []string) *tx.Reject {
 		l := link.Load(unit, def.ID, name)
 		if l == nil {
 			l = link.NewLink(def, name)
+			added++
 		}
 		l.Unpin(d.s.Now)
 		unit.Set(link.Key(def.ID, name), l.Encode())
 	}
-	if len(link.All(unit)) > link.MaxLinks {
+	links := usage{}
+	for _, l := range link.All(unit) {
+		links[cmp.Or(d.s.Catalog().ByID(l.Relation), def).Owner]++
+	}
+	if links.total() > link.MaxLinks {
 		return tx.RejectSQL("54000", fmt.Sprintf("a network can have at most %d links", link.MaxLinks))
 	}
-	return nil
+	return d.checkQuota(quota{"links", link.MaxLinks}, links, def.Owner, added)
 }
 
 func (d *Runner) alterLink(st *sql.AlterLink) *tx.Reject {

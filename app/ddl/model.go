@@ -25,10 +25,21 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 		return d.createFunction(&s.CreateFunction)
 	}
 	unit := d.s.System(units.KindTraining)
-	if len(training.Jobs(unit)) >= training.MaxJobs {
+	jobs := training.Jobs(unit)
+	if len(jobs) >= training.MaxJobs {
 		rej := tx.RejectSQL("53400", fmt.Sprintf("at most %d models can be trained at a time",
 			training.MaxJobs))
 		rej.Hint = "Wait for one to finish, or drop it."
+		return rej
+	}
+	role := d.s.Member.Role
+	owners := usage{role: 1}
+	for _, job := range jobs {
+		if f := d.s.Catalog().FunctionByID(job); f != nil {
+			owners[f.Owner]++
+		}
+	}
+	if rej := d.checkQuota(quota{"models in training", training.MaxJobs}, owners, role, 1); rej != nil {
 		return rej
 	}
 	answer, rej := d.s.Answer(s.Source)

@@ -140,7 +140,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	if rej = d.define(stmt); rej == nil {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
-			d.checkDependencies(before))
+			d.checkDependencies(before), d.checkCatalogQuotas(before))
 	}
 	if rej == nil {
 		rej = checkNewIDs(d.s.X.Rules, before.NextID(), d.s.Catalog().NextID())

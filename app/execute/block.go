@@ -61,6 +61,8 @@ type blockState struct {
 	rows    uint64 // see replicated.Work
 	written int    // bytes of all entries written to trees; see writtenPerByte
 	changed bool   // replicated state was written
+	// budgeted is the work that transactions took from their budgets, even if they were rejected.
+	budgeted uint64
 
 	// What maintenance must look at when the block ends.
 	delivered       bool     // a transaction has got its result

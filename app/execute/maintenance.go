@@ -113,7 +113,7 @@ func (b *blockMaintenance) Seal() {
 		b.x.Work.Payload += uint64(b.ledger.Replaced() / replacedPerByte)
 	}
 	b.x.Work.Payload += uint64(b.payload)
-	b.x.Work.Rows += b.rows
+	b.x.Work.Rows += b.rows + b.budgeted
 	if b.x.Work.Height++; b.changed {
 		b.x.Work.Blocks++
 	}

@@ -49,6 +49,9 @@ func (b *blockExecutor) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 		}
 		budget.Left, budget.Metered = budget.Remaining(), false // applying must not be aborted
 		b.txWork += uint64(initial - budget.Left)
+		if !b.x.Rules.Has(legacy.StatementsDelayCheckpoints) {
+			b.budgeted += uint64(initial - budget.Left)
+		}
 		switch p := recover().(type) {
 		case nil:
 		case batch.Exhausted:

@@ -242,6 +242,16 @@ func Load(r Getter, relation uint32, server string) *Link {
 // Servers returns all servers in the order of their names.
 func Servers(r Reader) []*Server { return scan(r, ServerKey(""), Key(0, ""), decodeServer) }
 
+// ServerCounts returns the number of servers that each role owns.
+func ServerCounts(r Reader) map[string]int {
+	counts := map[string]int{}
+	r.Scan(ServerKey(""), Key(0, ""), func(key, value []byte) bool {
+		counts[readServerHead(key, wire.NewReader(value)).Owner]++
+		return true
+	})
+	return counts
+}
+
 // ServerOwnedBy returns the name of a server that a role owns, or "".
 func ServerOwnedBy(r Reader, role string) (name string) {
 	r.Scan(ServerKey(""), Key(0, ""), func(key, value []byte) bool {

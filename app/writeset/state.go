@@ -298,9 +298,14 @@ func (s *State) Binding(role string) sql.Options {
 	if s.X.Rules.Supports(feature.Policies) {
 		o.RowSecurity = s
 	}
-	if s.session && s.X.Rules.Supports(feature.ReadRights) {
+	inBlocks := !s.X.Rules.Has(legacy.BlocksExposeHiddenRows)
+	if inBlocks || s.session && s.X.Rules.Supports(feature.ReadRights) {
 		o.Barrier = &sql.Barrier{Frozen: true, Hides: func(id uint32) bool {
-			return s.Readers(s.Catalog()).Check(role, []plan.Reading{{Relation: id}}) != nil
+			r := s.Readers(s.Catalog())
+			if inBlocks {
+				defer s.payRights(r)
+			}
+			return r.Check(role, []plan.Reading{{Relation: id}}) != nil
 		}}
 	}
 	return o

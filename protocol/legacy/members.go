@@ -64,4 +64,13 @@ const (
 	// RevokeFromPublicKeepsProducers: producers that lose INSERT by a REVOKE from PUBLIC stay open,
 	// and hold back the watermark.
 	RevokeFromPublicKeepsProducers = fixedIn3
+
+	// MemberUsesUpLimits: one member can use up a limit of the network, such as that on functions, and
+	// nothing limits the relations or the size of their definitions.
+	// Test: testnet/abcisim.TestMemberUsesUpLimits
+	MemberUsesUpLimits = fixedIn4
+	// BlocksExposeHiddenRows: a block accepts a statement that evaluates a failing function for rows
+	// that are hidden from its signer, or skips the policies of a table function in a view.
+	// Test: testnet/abcisim.TestBlocksExposeHiddenRows
+	BlocksExposeHiddenRows = fixedIn4
 )

@@ -42,4 +42,11 @@ const (
 	// it has expired, expires too late, or its signer has too many records.
 	// Test: testnet/abcisim.TestUnlimitedRejectionRecords
 	UnlimitedRejectionRecords = fixedIn3
+
+	// StatementsDelayCheckpoints: the work of statements brings no checkpoint nearer, so that a restart
+	// can replay hundreds of expensive blocks. Test: testnet/abcisim.TestStatementsDelayCheckpoints
+	StatementsDelayCheckpoints = fixedIn4
+	// PruningRewritesForFree: pruning a history rewrites its table's definition outside the quota of
+	// maintenance. Test: testnet/abcisim.TestPruningRewritesForFree
+	PruningRewritesForFree = fixedIn4
 )

@@ -9,7 +9,7 @@
 //
 // Validators plan without barriers, because the plan of a write determines its metered work. They
 // move every call that the function library declares total. [MayFail] tells those for which that is
-// observable as an error, so that nodes can refuse the statement.
+// observable as an error, so that the statement can be refused.
 //
 // The package must never decide who may read a relation, or change the result of a plan.
 package barrier

@@ -3,6 +3,7 @@ package sql
 import (
 	"bytes"
 
+	"weir/protocol/legacy"
 	"weir/stream/barrier"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -27,7 +28,10 @@ func bindWithBarrier(raw Raw, cat *catalog.Catalog, opts Options) (Statement, er
 	}
 	rewriter := p.guarded
 	if p.Frozen {
-		p.spare, rewriter = metered(Options{Meter: cost.New(2 * cost.MaxWork)}), p.checked
+		p.second, rewriter = opts, p.checked
+		if opts.Rules.Has(legacy.BlocksExposeHiddenRows) { // a session must charge what a block does
+			p.second = metered(Options{Meter: cost.New(2 * cost.MaxWork)})
+		}
 	}
 	st, err := bind.Bind(raw, cat, opts, rewriter)
 	switch {
@@ -49,7 +53,7 @@ type guardingPlanner struct {
 	*Barrier
 	cat     *catalog.Catalog
 	rewrite func(plan.Node) plan.Node
-	spare   Options // has the meters of the second rewriting in checked, which is not charged
+	second  Options // has the meters of the second rewriting in checked
 
 	unguarded bool // see Info.Unguarded
 	unsafe    bool // checked has found a call that crosses the barrier
@@ -82,7 +86,7 @@ func (p *guardingPlanner) checked(n plan.Node) plan.Node {
 		return s.Policies != "" && !closed[s] || p.hiddenByView(s)
 	}, barrier.MayFail)
 	if guarded != n {
-		safe := rewrite.Counting(p.spare.Calls, p.spare.Meter)(guarded)
+		safe := rewrite.Counting(p.second.Calls, p.second.Meter)(guarded)
 		p.unsafe = p.unsafe || !bytes.Equal(plan.Encode(safe), plan.Encode(out))
 	}
 	return out

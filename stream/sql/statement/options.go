@@ -31,8 +31,8 @@ type Options struct {
 	// RowSecurity selects the policies to apply. If it is nil, none are, and the privilege check
 	// refuses the statement to a role that they restrict.
 	RowSecurity RowSecurity
-	// Barrier keeps the statement's expressions away from hidden rows. It must be nil in a block,
-	// because no protocol version has it.
+	// Barrier keeps the statement's expressions away from hidden rows. In a block it must be
+	// Frozen, or nil under legacy.BlocksExposeHiddenRows.
 	Barrier *Barrier
 	// Collations enables linguistic collations, and encodings other than UTF-8. It is only for queries
 	// that are neither replayed nor proven.
