@@ -33,7 +33,7 @@ func (b *blockExecutor) checkImport(t *tx.Tx) (effect, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
-	i.Budget = b.s.Budget
+	i.Budget, i.Rules = b.s.Budget, b.x.Rules
 	if rej = i.Verify(t.Payloads[0]); rej != nil {
 		return nil, rej
 	}

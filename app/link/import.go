@@ -8,6 +8,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger/proof"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -20,8 +21,9 @@ type Import struct {
 	Server   *Server
 	Link     *Link
 	Position Position
-	Now      int64         // block time
-	Budget   *batch.Budget // nil, or one that aborts when it is exhausted
+	Now      int64          // block time
+	Budget   *batch.Budget  // nil, or one that aborts when it is exhausted
+	Rules    protocol.Rules // of the importing network
 
 	// Columns holds the new rows, in the visible columns of Target.
 	Columns []*value.Vec
@@ -95,8 +97,8 @@ func (i *Import) Verify(message []byte) *tx.Reject {
 	return tx.Rejectf(tx.CodeImport, "cannot import from %q: %v", i.Server.Name, err)
 }
 
-// The protocol versions of a source whose state version 3 can read.
-const firstVersion, lastVersion = 2, 3
+// firstVersion is the oldest protocol version of a source. The newest is the importer's own.
+const firstVersion = 2
 
 func (i *Import) verifyState(m *Message) error {
 	h, l := &m.Chain.Final.Header, i.Link
@@ -134,7 +136,7 @@ func (i *Import) verifyOvertaken(m *Message) error {
 
 func (i *Import) verifyRows(m *Message) error {
 	h, l := &m.Chain.Final.Header, i.Link
-	if h.VersionApp < firstVersion || h.VersionApp > lastVersion {
+	if h.VersionApp < firstVersion || h.VersionApp > uint64(i.Rules.Version()) {
 		return obstacle(fmt.Sprintf("the source runs protocol version %d", h.VersionApp))
 	}
 	src, err := i.verifySource(m)

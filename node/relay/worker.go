@@ -86,6 +86,7 @@ func (w *worker) begin() (*link.Import, *app.Snapshot, error) {
 	if rej != nil {
 		return nil, nil, rej
 	}
+	i.Rules = s.Rules()
 	return i, s, nil
 }
 
