@@ -39,7 +39,8 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 			owners[f.Owner]++
 		}
 	}
-	if rej := d.checkQuota(quota{"models in training", training.MaxJobs}, owners, role, 1); rej != nil {
+	trainers := quota{"models in training", training.MaxJobs}
+	if rej := d.checkQuota(trainers, owners, role, 1); rej != nil {
 		return rej
 	}
 	answer, rej := d.s.Answer(s.Source)

@@ -276,12 +276,17 @@ func (s *session) bindOver(
 		return b, nil
 	}
 	if err == nil {
-		err = checkLateBinding(b.stmt, state.Catalog())
-	}
-	if err == nil {
-		err = s.checkContinuous(raw, b)
+		err = s.checkBound(raw, b)
 	}
 	return b, err
+}
+
+// checkBound makes the checks that need the bound statement.
+func (s *session) checkBound(raw *plancache.Raw, b *bound) error {
+	if err := checkLateBinding(b.stmt, b.state.Catalog()); err != nil {
+		return err
+	}
+	return s.checkContinuous(raw, b)
 }
 
 // queryOf returns the query of a SELECT or COPY TO, or nil for any other statement.

@@ -43,8 +43,9 @@ const (
 	// Test: testnet/abcisim.TestUnlimitedRejectionRecords
 	UnlimitedRejectionRecords = fixedIn3
 
-	// StatementsDelayCheckpoints: the work of statements brings no checkpoint nearer, so that a restart
-	// can replay hundreds of expensive blocks. Test: testnet/abcisim.TestStatementsDelayCheckpoints
+	// StatementsDelayCheckpoints: the work of statements brings no checkpoint nearer, so that a
+	// restart can replay hundreds of expensive blocks.
+	// Test: testnet/abcisim.TestStatementsDelayCheckpoints
 	StatementsDelayCheckpoints = fixedIn4
 	// PruningRewritesForFree: pruning a history rewrites its table's definition outside the quota of
 	// maintenance. Test: testnet/abcisim.TestPruningRewritesForFree

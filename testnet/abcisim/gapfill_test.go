@@ -27,8 +27,8 @@ FROM ends CROSS JOIN generate_series(lo, hi, INTERVAL '%[1]s') s
 ORDER BY 1, 2`
 
 const gapsFilled = `
-SELECT k, extract(epoch FROM time_bucket_gapfill('%[1]s', ts))::bigint AS b, coalesce(sum(v), 0) AS z,
-  locf(sum(v)) AS l, locf(sum(v), treat_null_as_missing => true) AS m,
+SELECT k, extract(epoch FROM time_bucket_gapfill('%[1]s', ts))::bigint AS b,
+  coalesce(sum(v), 0) AS z, locf(sum(v)) AS l, locf(sum(v), treat_null_as_missing => true) AS m,
   round(interpolate(sum(v)), 6) AS i
 FROM r WHERE %[2]s GROUP BY k, time_bucket_gapfill('%[1]s', ts)`
 

@@ -84,9 +84,7 @@ func (b *binder) variadic(
 }
 
 // scalarCall binds a call of a scalar function.
-func (b *binder) scalarCall(
-	f *ast.FuncCall, name string, c *exprContext,
-) (scalar, error) {
+func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scalar, error) {
 	at := f.Location()
 	if name == "uuid_generate_v4" && !b.rules.Has(legacy.BuiltinHidesUserFunction) &&
 		b.userDefined(name) {
