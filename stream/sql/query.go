@@ -12,7 +12,7 @@ import (
 func Query(text string, cat *catalog.Catalog, opts Options) (q *Select, err error) {
 	defer guard(&err)
 	opts = metered(opts)
-	raw, err := parse.Query(text, opts.Meter)
+	raw, err := parse.Query(text, opts.Rules, opts.Meter)
 	if err != nil {
 		return nil, err
 	}

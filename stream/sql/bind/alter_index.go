@@ -46,7 +46,7 @@ func (c *alteration) rebindKey(k *catalog.IndexColumn) error {
 	if k.Expr == "" {
 		return nil
 	}
-	raw, err := parse.Query("SELECT "+c.retypedSQL(c.storedExpr([]byte(k.Expr))), c.Meter)
+	raw, err := parse.Query("SELECT "+c.retypedSQL(c.storedExpr([]byte(k.Expr))), c.rules, c.Meter)
 	if err != nil {
 		return err
 	}

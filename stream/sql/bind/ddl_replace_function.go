@@ -7,7 +7,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
@@ -162,7 +161,7 @@ func (b *binder) rebindDefinition(
 	cat *catalog.Catalog, text string, stored catalog.Options,
 	by func(*binder) (statement.Statement, error),
 ) (statement.Statement, error) {
-	raws, err := parse.ParseAs(text, protocol.Rules{}, b.Meter)
+	raws, err := parse.ParseAs(text, parse.StoredSyntax(b.rules), b.Meter)
 	if err != nil {
 		return nil, err
 	}

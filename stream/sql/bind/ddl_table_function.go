@@ -5,7 +5,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -126,7 +125,7 @@ func (b *binder) rebindDefaults(s *ast.CreateFunctionStmt, f catalog.Function) (
 
 // tableQuery parses the body of a table function.
 func (b *binder) tableQuery(f *catalog.Function, text string) (*parse.Raw, error) {
-	raws, err := parse.ParseAs(text, protocol.Rules{}, b.Meter)
+	raws, err := parse.ParseAs(text, parse.StoredSyntax(b.rules), b.Meter)
 	if err != nil {
 		return nil, b.bodyError(f, err)
 	}
@@ -222,7 +221,7 @@ func (b *binder) checkColumnUnread(r *catalog.Relation, col int, verb string) er
 // relation without naming them.
 func (b *binder) mayRead(f *catalog.Function, relation, column string) bool {
 	b.Pay(len(f.Body))
-	raws, err := parse.ParseAs(string(f.Body), protocol.Rules{}, b.Meter)
+	raws, err := parse.ParseAs(string(f.Body), parse.StoredSyntax(b.rules), b.Meter)
 	toks, _ := parse.Tokens(string(f.Body))
 	found := err != nil || slices.ContainsFunc(toks, func(t parse.Token) bool {
 		return t.Text == column && (t.Kind == parse.Word || t.Kind == parse.Quoted)

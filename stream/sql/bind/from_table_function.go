@@ -7,7 +7,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -72,7 +71,7 @@ func (b *binder) fromTableFunction(
 
 // expandCall returns the plan of one call of an existing table function.
 func (b *binder) expandCall(f *catalog.Function, args []scalar, at int) (plan.Node, error) {
-	raws, err := parse.ParseAs(string(f.Body), protocol.Rules{}, b.Meter)
+	raws, err := parse.ParseAs(string(f.Body), parse.StoredSyntax(b.rules), b.Meter)
 	if err != nil {
 		return nil, err
 	}

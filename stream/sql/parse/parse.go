@@ -23,6 +23,15 @@ func Parse(text string) ([]Raw, error) {
 // protocol version 2 in all later versions too, so it has neither SET STATEMENT nor Flink SQL.
 var plainSyntax = protocol.For(2)
 
+// StoredSyntax returns the rules under which a version parses stored definitions and the text of
+// proofs. Versions 1 and 2 use those of version 3.
+func StoredSyntax(rules protocol.Rules) protocol.Rules {
+	if rules.Supports(feature.FlinkSQL) {
+		return rules
+	}
+	return protocol.For(3)
+}
+
 // What parsing charges, in ticks: see package cost.
 const (
 	lexTicks     = 12  // a token is read

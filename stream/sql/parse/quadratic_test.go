@@ -45,7 +45,7 @@ func TestLexingOutsideBlocksIsBounded(t *testing.T) {
 		"SELECT 1 " + strings.Repeat("+", 1<<19),
 	} {
 		_, tokens := Tokens(text)
-		_, query := Query(text, cost.New(cost.MaxWork))
+		_, query := Query(text, protocol.Rules{}, cost.New(cost.MaxWork))
 		for _, err := range []error{tokens, query} {
 			if e, ok := err.(*Error); !ok || e.SQLState != stateTooComplex {
 				t.Errorf("%.20q: %v", text, err)

@@ -17,19 +17,19 @@ var (
 
 // Query parses a text that consists of one query. It passes no other kind of statement to the
 // grammar, because the browser build has a grammar that is reduced to queries.
-func Query(text string, meter *cost.Meter) (Raw, error) {
+func Query(text string, rules protocol.Rules, meter *cost.Meter) (Raw, error) {
 	var toks []token
 	var err error
-	var newest protocol.Rules
+	rules = StoredSyntax(rules)
 	bound := cost.New(cost.MaxWork) // the caller's meter pays when the text is read again
-	over := bound.Run(func() { text, toks, err = lexAs(text, newest, newest, bound) })
+	over := bound.Run(func() { text, toks, err = lexAs(text, rules, rules, bound) })
 	if over != nil {
 		err = TooMuchWork(over)
 	}
 	if err != nil {
 		return Raw{}, err
 	}
-	return oneQuery(text, toks, newest, meter)
+	return oneQuery(text, toks, rules, meter)
 }
 
 // PlainQuery is like Query in plainSyntax, so that every protocol version reads a text alike.

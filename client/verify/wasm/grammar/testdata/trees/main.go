@@ -11,6 +11,7 @@ import (
 	"os"
 	"reflect"
 
+	"weir/protocol"
 	"weir/stream/sql/parse"
 )
 
@@ -24,7 +25,7 @@ func main() {
 		} else if err != nil {
 			panic(err)
 		}
-		raw, err := parse.Query(text, nil)
+		raw, err := parse.Query(text, protocol.Rules{}, nil)
 		fmt.Fprintf(out, "%q ", text)
 		if err != nil {
 			fmt.Fprintf(out, "%v\n", err)
