@@ -33,7 +33,7 @@ func (c *alteration) dropLengthChecks(i int) (others []string) {
 			return false
 		}
 		c.recheck[k.Name] = true
-		isLength := c.limitsVarchar(c.next, k)
+		isLength := c.b.limitsVarchar(c.next, k)
 		if !isLength {
 			others = append(others, k.Name)
 		}
@@ -49,23 +49,23 @@ func (c *alteration) rebind(names []string, col int) error {
 		if !slices.Contains(names, k.Name) {
 			continue
 		}
-		if !c.rules.Has(legacy.RetypeRebindsOldText) {
+		if !c.b.rules.Has(legacy.RetypeRebindsOldText) {
 			k.SQL = c.retypedSQL(checkOf(*k))
 		}
-		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.Meter)
+		raw, err := parse.PlainQuery("SELECT "+k.SQL, c.b.Meter)
 		if err != nil {
 			return err
 		}
 		q, _ := raw.Tree.(*ast.SelectStmt)
-		e, err := c.bindCondition(q.TargetList.Items[0].(*ast.ResTarget).Val, &exprContext{
-			scope: c.rowScope(c.next), clause: "CHECK", noTime: true,
+		e, err := c.b.bindCondition(q.TargetList.Items[0].(*ast.ResTarget).Val, &exprContext{
+			scope: c.b.rowScope(c.next), clause: "CHECK", noTime: true,
 		})
 		if err != nil {
-			c.asError(err).Detail = "The constraint \"" + k.Name + "\" reads the column \"" +
+			c.b.asError(err).Detail = "The constraint \"" + k.Name + "\" reads the column \"" +
 				c.next.Columns[col].Name + "\"."
 			return err
 		}
-		if k.Expr, err = c.encodeExpr(e); err != nil {
+		if k.Expr, err = c.b.encodeExpr(e); err != nil {
 			return err
 		}
 		c.reprint(k)
@@ -89,7 +89,7 @@ func (c *alteration) columnNames() []string {
 
 // retypedSQL returns the text by which a stored expression is bound to the new types of columns.
 func (c *alteration) retypedSQL(e expr.Expr) string {
-	return StoredSQL(c.catalog, c.next, c.withoutWidening(e))
+	return StoredSQL(c.b.catalog, c.next, c.withoutWidening(e))
 }
 
 // withoutWidening removes the casts of a retyped column to a wider integer type. PostgreSQL has
@@ -114,7 +114,7 @@ func (c *alteration) withoutWidening(e expr.Expr) expr.Expr {
 
 // keptChecks returns the value of statement.Alter.KeptChecks.
 func (c *alteration) keptChecks() (kept []bool) {
-	if c.rules.Has(legacy.AlterRevalidatesChecks) {
+	if c.b.rules.Has(legacy.AlterRevalidatesChecks) {
 		return nil
 	}
 	old := map[string][]byte{}

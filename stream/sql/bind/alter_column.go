@@ -16,19 +16,19 @@ import (
 func (c *alteration) addColumn(cmd *ast.AlterTableCmd) error {
 	def, ok := cmd.Def.(*ast.ColumnDef)
 	if !ok {
-		return c.unsupported(c.at, "this form of ADD COLUMN is", "")
+		return c.b.unsupported(c.at, "this form of ADD COLUMN is", "")
 	}
 	if columnNamed(c.next.Columns, def.Colname) >= 0 {
 		if !cmd.MissingOk {
-			return c.errorf(c.at, stateDuplicateColumn, "column %q of relation %q already exists",
+			return c.b.errorf(c.at, stateDuplicateColumn, "column %q of relation %q already exists",
 				def.Colname, c.next.Name)
 		}
-		c.notice(stateDuplicateColumn, "column \""+def.Colname+"\" of relation \""+c.next.Name+
+		c.b.notice(stateDuplicateColumn, "column \""+def.Colname+"\" of relation \""+c.next.Name+
 			"\" already exists, skipping", "")
 		return nil
 	}
-	c.payDefinition(c.next)
-	fill, validate, err := c.addTableColumn(c.next, def)
+	c.b.payDefinition(c.next)
+	fill, validate, err := c.b.addTableColumn(c.next, def)
 	if err != nil {
 		return err
 	}
@@ -50,10 +50,10 @@ func (c *alteration) setDefault(cmd *ast.AlterTableCmd) error {
 	}
 	if parse.IsNil(cmd.Def) {
 		c.next.Columns[i].Default = nil
-		c.forgetTemplate(cmd.Name)
+		c.b.forgetTemplate(cmd.Name)
 		return nil
 	}
-	c.next.Columns[i].Default, err = c.alteredDefault(cmd.Def, c.next.Columns[i])
+	c.next.Columns[i].Default, err = c.b.alteredDefault(cmd.Def, c.next.Columns[i])
 	return err
 }
 
@@ -61,7 +61,7 @@ func (c *alteration) setDefault(cmd *ast.AlterTableCmd) error {
 // loses its primary key is stored by row number from then on.
 func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 	if cmd.MissingOk && columnNamed(c.next.Columns, cmd.Name) < 0 {
-		c.notice("00000", "column \""+cmd.Name+"\" of relation \""+c.next.Name+
+		c.b.notice("00000", "column \""+cmd.Name+"\" of relation \""+c.next.Name+
 			"\" does not exist, skipping", "")
 		return nil
 	}
@@ -69,9 +69,9 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
-	if !c.rules.Has(legacy.HistoryLosesKeyColumn) && c.old.Versioned && c.next.Versioned &&
+	if !c.b.rules.Has(legacy.HistoryLosesKeyColumn) && c.old.Versioned && c.next.Versioned &&
 		slices.Contains(c.next.Key, i) {
-		return c.unsupported(c.at, "dropping a column of the primary key of a table with history is",
+		return c.b.unsupported(c.at, "dropping a column of the primary key of a table with history is",
 			"The versions of a row are found by that key. Drop the history first.")
 	}
 	if err := c.dropUsers(i, cmd.Behavior == ast.DropCascade); err != nil {
@@ -86,8 +86,8 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 	if err := c.dropGenerated(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
-	for _, x := range c.catalog.Indexes(c.old.ID) {
-		if !c.rules.Has(legacy.DropColumnRepeatsIndex) && slices.Contains(c.st.Indexes, x.ID) {
+	for _, x := range c.b.catalog.Indexes(c.old.ID) {
+		if !c.b.rules.Has(legacy.DropColumnRepeatsIndex) && slices.Contains(c.st.Indexes, x.ID) {
 			continue // already dropped with an earlier column
 		}
 		u := c.old.UniqueBy(x.ID)
@@ -124,7 +124,7 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
-	if !c.rules.Has(legacy.RetypeTwiceAccepted) && c.set[i] != nil && i < len(c.old.Columns) {
+	if !c.b.rules.Has(legacy.RetypeTwiceAccepted) && c.set[i] != nil && i < len(c.old.Columns) {
 		return c.alteredTwice()
 	}
 	def := cmd.Def.(*ast.ColumnDef)
@@ -134,27 +134,27 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 	if err := c.checkRetype(i, def.RawDefault); err != nil {
 		return err
 	}
-	for _, x := range c.catalog.Indexes(c.old.ID) {
+	for _, x := range c.b.catalog.Indexes(c.old.ID) {
 		if c.predicateReads(x, i) {
-			return c.unsupported(c.at, "changing the type of a column used in an index predicate is",
+			return c.b.unsupported(c.at, "changing the type of a column used in an index predicate is",
 				"Drop the index "+parse.QuoteIdent(x.Name)+" first, and recreate it afterwards.")
 		}
 	}
-	length, name := c.varchar(def.TypeName)
-	t, err := c.columnType(name)
+	length, name := c.b.varchar(def.TypeName)
+	t, err := c.b.columnType(name)
 	if err == nil {
-		t, length, err = c.columnCollation(t, length, def.Collclause)
+		t, length, err = c.b.columnCollation(t, length, def.Collclause)
 	}
 	if err != nil {
 		return err
 	}
-	if err := c.checkColumnUnread(c.old, i, "alter the type of"); err != nil {
+	if err := c.b.checkColumnUnread(c.old, i, "alter the type of"); err != nil {
 		return err
 	}
 	col := &c.next.Columns[i]
 	checks := c.dropLengthChecks(i)
 	// Enums and network addresses are stored as text, but not every text is a valid value.
-	parsed := !c.rules.Has(legacy.RetypeSkipsValidation) &&
+	parsed := !c.b.rules.Has(legacy.RetypeSkipsValidation) &&
 		(col.Type.Read() || t.Read() || t.EnumNumber() != 0)
 	if widens(col.Type, t) && !parsed && parse.IsNil(def.RawDefault) {
 		if u := c.users(i); len(u) > 0 {
@@ -171,7 +171,7 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 	}
 	c.st.Judged = c.st.Judged || length > 0
 	c.retyped = append(c.retyped, retyped{i, checks})
-	return c.addLengthCheck(c.next, i, length)
+	return c.b.addLengthCheck(c.next, i, length)
 }
 
 // retyped is a column whose type has changed, with the names of the CHECK constraints that read it.
@@ -205,13 +205,13 @@ func widens(old, now value.Type) bool {
 
 // usedByViewError returns the error for changing the type of a column that a view reads.
 func (c *alteration) usedByViewError(i int, by *catalog.Relation) error {
-	e := c.errorf(c.at, stateUnsupported, "cannot alter type of a column used by a view or rule")
-	e.Detail = c.dependent(by) + " depends on column \"" + c.old.Columns[i].Name + "\""
+	e := c.b.errorf(c.at, stateUnsupported, "cannot alter type of a column used by a view or rule")
+	e.Detail = c.b.dependent(by) + " depends on column \"" + c.old.Columns[i].Name + "\""
 	return e
 }
 
 func (c *alteration) alteredTwice() error {
-	return c.unsupported(c.at, "altering a column twice in one statement is", "Use two statements.")
+	return c.b.unsupported(c.at, "altering a column twice in one statement is", "Use two statements.")
 }
 
 // convert binds the expression that converts the existing values of column i to type t.
@@ -220,22 +220,22 @@ func (c *alteration) convert(i int, t value.Type, using ast.Node) error {
 		return c.alteredTwice()
 	}
 	if c.old.Versioned {
-		return c.unsupported(c.at, "changing the type of a column in a table with history is",
+		return c.b.unsupported(c.at, "changing the type of a column in a table with history is",
 			"Add a column of that type, and drop the old one.")
 	}
 	s := scalar{expr: ColumnAt(i, c.old.Columns[i].Type)}
 	if !parse.IsNil(using) {
 		var err error
-		ctx := &exprContext{scope: c.rowScope(c.old), clause: "transform expression"}
-		if s, err = c.bindExpr(using, ctx); err != nil {
+		ctx := &exprContext{scope: c.b.rowScope(c.old), clause: "transform expression"}
+		if s, err = c.b.bindExpr(using, ctx); err != nil {
 			return err
 		}
 	}
-	e, err := c.coerceAssign(s, t)
+	e, err := c.b.coerceAssign(s, t)
 	if err != nil {
 		name := c.old.Columns[i].Name
-		e := c.errorf(c.at, stateMismatch,
-			"column %q cannot be cast automatically to type %s", name, c.typeText(t))
+		e := c.b.errorf(c.at, stateMismatch,
+			"column %q cannot be cast automatically to type %s", name, c.b.typeText(t))
 		e.Hint = "You might need to specify \"USING " + parse.QuoteIdent(name) + "::" + t.String() + "\"."
 		if !parse.IsNil(using) {
 			e.Message = "result of USING clause for column \"" + name +
@@ -248,15 +248,15 @@ func (c *alteration) convert(i int, t value.Type, using ast.Node) error {
 		return c.usedByViewError(i, u[0])
 	}
 	c.set[i] = e
-	return c.checkAssignedConstants(e)
+	return c.b.checkAssignedConstants(e)
 }
 
 // retype changes the type of a column and coerces its default to the new type.
 func (c *alteration) retype(i int, t value.Type) error {
 	col := &c.next.Columns[i]
 	was := *col
-	source, err := c.writtenDefault(c.next, i)
-	if c.inDefault = false; err != nil {
+	source, err := c.b.writtenDefault(c.next, i)
+	if c.b.inDefault = false; err != nil {
 		return err
 	}
 	col.Type, col.Fill, col.Default = t, nil, nil
@@ -264,28 +264,29 @@ func (c *alteration) retype(i int, t value.Type) error {
 	if len(was.Default) == 0 {
 		return nil
 	}
-	exprOf := c.storedDefault
+	exprOf := c.b.storedDefault
 	if was.Computed {
 		exprOf = generationExpr
 	}
 	if source == nil {
 		source = exprOf(was)
-		c.keepUncast(was)
+		c.b.keepUncast(was)
 	}
-	if seq := c.ownedSequence(c.old, i); seq != nil && !c.rules.Has(legacy.RetypeKeepsSerialCast) &&
+	if seq := c.b.ownedSequence(c.old, i); seq != nil &&
+		!c.b.rules.Has(legacy.RetypeKeepsSerialCast) &&
 		bytes.Equal(was.Default, expr.AppendExpr(nil, NextNumber(seq.ID, was.Type))) {
 		source = NextNumber(seq.ID, value.Of(value.Int8)) // without the cast to the old type
 	}
-	c.inDefault = !was.Computed
-	e, err := c.coerceAssign(scalar{expr: source}, t)
-	c.inDefault = false
+	c.b.inDefault = !was.Computed
+	e, err := c.b.coerceAssign(scalar{expr: source}, t)
+	c.b.inDefault = false
 	if err != nil {
-		return c.errorf(c.at, stateMismatch,
+		return c.b.errorf(c.at, stateMismatch,
 			"default for column %q cannot be cast automatically to type %s", col.Name, t)
 	}
-	if d, ok := c.constantOf(e); ok {
+	if d, ok := c.b.constantOf(e); ok {
 		e = expr.Const{D: d, T: t}
 	}
-	col.Default, err = c.encodeExpr(e)
+	col.Default, err = c.b.encodeExpr(e)
 	return err
 }

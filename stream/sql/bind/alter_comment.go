@@ -99,7 +99,7 @@ func commentOn(r *catalog.Relation, c catalog.Comment) statement.Statement {
 
 // moveConstraintComment transfers the comment on a constraint to its new name.
 func (c *alteration) moveConstraintComment(from, to string) {
-	if !c.rules.Has(legacy.RenameLosesComment) {
+	if !c.b.rules.Has(legacy.RenameLosesComment) {
 		text := c.next.Comments.On(catalog.OnConstraint, 0, from)
 		c.next.Comments = c.next.Comments.With(
 			catalog.Comment{On: catalog.OnConstraint, Name: to, Text: text})

@@ -15,11 +15,11 @@ func (c *alteration) dropExpression(cmd *ast.AlterTableCmd) error {
 	col := &c.next.Columns[i]
 	if !col.Computed {
 		if cmd.MissingOk {
-			c.notice("00000", "column \""+col.Name+"\" of relation \""+c.next.Name+
+			c.b.notice("00000", "column \""+col.Name+"\" of relation \""+c.next.Name+
 				"\" is not a stored generated column, skipping", "")
 			return nil
 		}
-		return c.errorf(c.at, "55000", "column %q of relation %q is not a stored generated column",
+		return c.b.errorf(c.at, "55000", "column %q of relation %q is not a stored generated column",
 			col.Name, c.next.Name)
 	}
 	col.Computed, col.Default = false, nil
@@ -32,7 +32,7 @@ func (c *alteration) checkNotGenerated(i int, drop bool) error {
 	if !col.Computed {
 		return nil
 	}
-	e := c.errorf(c.at, stateSyntax, "column %q of relation %q is a generated column", col.Name,
+	e := c.b.errorf(c.at, stateSyntax, "column %q of relation %q is a generated column", col.Name,
 		c.next.Name)
 	if drop {
 		e.Hint = "Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead."
@@ -45,14 +45,14 @@ func (c *alteration) checkNotGenerated(i int, drop bool) error {
 func (c *alteration) checkRetype(i int, using ast.Node) error {
 	col := c.next.Columns[i]
 	if by := generatedFrom(c.next, i); len(by) > 0 {
-		e := c.errorf(c.at, stateUnsupported,
+		e := c.b.errorf(c.at, stateUnsupported,
 			"cannot alter type of a column used by a generated column")
 		e.Detail = "Column \"" + col.Name + "\" is used by generated column \"" +
 			c.next.Columns[by[0]].Name + "\"."
 		return e
 	}
 	if col.Computed && !parse.IsNil(using) {
-		e := c.errorf(c.at, "42611", "cannot specify USING when altering type of generated column")
+		e := c.b.errorf(c.at, "42611", "cannot specify USING when altering type of generated column")
 		e.Detail = "Column \"" + col.Name + "\" is a generated column."
 		return e
 	}
@@ -68,7 +68,7 @@ func (c *alteration) dropGenerated(i int, cascade bool) error {
 	}
 	name, table := c.next.Columns[i].Name, c.next.Name
 	if !cascade {
-		e := c.errorf(c.at, stateDependents,
+		e := c.b.errorf(c.at, stateDependents,
 			"cannot drop column %s of table %s because other objects depend on it",
 			parse.QuoteIdent(name), parse.QuoteIdent(table))
 		e.Detail = "column " + c.next.Columns[by[0]].Name + " of table " + table +

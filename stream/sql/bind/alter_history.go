@@ -15,28 +15,29 @@ import (
 func (c *alteration) history(cmd *ast.AlterTableCmd) (known bool, err error) {
 	list, _ := cmd.Def.(*ast.NodeList)
 	options := cmd.Subtype == ast.AT_SetRelOptions || cmd.Subtype == ast.AT_ResetRelOptions
-	drops := cmd.Subtype == ast.AT_DropColumn && cmd.Name == "system" && c.raw.Clauses.Unversioned
+	drops := cmd.Subtype == ast.AT_DropColumn && cmd.Name == "system" && c.b.raw.Clauses.Unversioned
 	switch {
 	case options && !slices.ContainsFunc(Items(list), aboutHistory):
 		return false, nil
 	case !options && !drops && !c.addsVersioning(cmd):
 		return false, nil
-	case !c.rules.Supports(feature.Histories):
-		return true, c.needsVersion3(c.at, "changing the history of a table")
+	case !c.b.rules.Supports(feature.Histories):
+		return true, c.b.needsVersion3(c.at, "changing the history of a table")
 	case c.old.Schema == catalog.Temporary:
-		return true, c.unsupported(c.at, "changing the history of a temporary table is", "")
+		return true, c.b.unsupported(c.at, "changing the history of a temporary table is", "")
 	case !options && drops != c.next.Versioned:
 		state := map[bool]string{true: "has no history", false: "has a history already"}[drops]
-		return true, c.errorf(c.at, "55000", "table %q %s", c.old.Name, state)
+		return true, c.b.errorf(c.at, "55000", "table %q %s", c.old.Name, state)
 	case !options:
-		c.setHistory(c.next, !drops)
+		c.b.setHistory(c.next, !drops)
 	}
 	for _, n := range Items(list) {
 		d, _ := n.(*ast.DefElem)
-		if known, err := c.historyOption(c.next, d, cmd.Subtype == ast.AT_ResetRelOptions); err != nil {
+		reset := cmd.Subtype == ast.AT_ResetRelOptions
+		if known, err := c.b.historyOption(c.next, d, reset); err != nil {
 			return true, err
 		} else if !known {
-			return true, c.unknownOption(c.next, d)
+			return true, c.b.unknownOption(c.next, d)
 		}
 		if c.old.Versioned && !c.next.Versioned {
 			c.dropsHistory = true
@@ -63,26 +64,26 @@ func (c *alteration) addsVersioning(cmd *ast.AlterTableCmd) bool {
 		LastPart(col.TypeName.Names) != "versioning" {
 		return false
 	}
-	_, err := c.typeName(col.TypeName)
+	_, err := c.b.typeName(col.TypeName)
 	return err != nil
 }
 
 // checkHistory validates the combined effect of all subcommands on the table's history.
 func (c *alteration) checkHistory() error {
 	if !c.dropsHistory {
-		return c.checkHistoryRetention(c.next, c.at)
+		return c.b.checkHistoryRetention(c.next, c.at)
 	}
 	if c.next.Versioned {
-		return c.unsupported(c.at, "dropping and adding a history in one statement is",
+		return c.b.unsupported(c.at, "dropping and adding a history in one statement is",
 			"Use two statements.")
 	}
-	h := c.catalog.HistoryOf(c.old)
-	if users := c.catalog.Users(h.ID); len(users) > 0 {
+	h := c.b.catalog.HistoryOf(c.old)
+	if users := c.b.catalog.Users(h.ID); len(users) > 0 {
 		u := users[len(users)-1]
-		e := c.errorf(c.at, stateDependents, "cannot drop %q because %s depends on it",
-			h.Name, c.dependent(u))
+		e := c.b.errorf(c.at, stateDependents, "cannot drop %q because %s depends on it",
+			h.Name, c.b.dependent(u))
 		e.Hint = "Drop the dependents first."
 		return e
 	}
-	return c.checkHistoryRetention(c.next, c.at)
+	return c.b.checkHistoryRetention(c.next, c.at)
 }

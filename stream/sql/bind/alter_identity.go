@@ -13,27 +13,27 @@ import (
 // column's sequence.
 func (c *alteration) checkIdentity(cmd *ast.AlterTableCmd) error {
 	i := columnNamed(c.next.Columns, cmd.Name)
-	if c.rules.Has(legacy.IdentityUnprotected) || i < 0 ||
+	if c.b.rules.Has(legacy.IdentityUnprotected) || i < 0 ||
 		c.next.Columns[i].Identity == catalog.NoIdentity {
 		return nil
 	}
 	switch cmd.Subtype {
 	case ast.AT_DropNotNull, ast.AT_ColumnDefault:
-		e := c.errorf(c.at, stateSyntax, "column %q of relation %q is an identity column",
+		e := c.b.errorf(c.at, stateSyntax, "column %q of relation %q is an identity column",
 			cmd.Name, c.next.Name)
 		e.Hint = "Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY first."
 		return e
 	case ast.AT_AlterColumnType:
-		t, err := c.typeName(cmd.Def.(*ast.ColumnDef).TypeName)
+		t, err := c.b.typeName(cmd.Def.(*ast.ColumnDef).TypeName)
 		if err == nil && t.Kind != value.Int2 && t.Kind != value.Int4 && t.Kind != value.Int8 {
-			return c.errorf(c.at, stateBadParameter,
+			return c.b.errorf(c.at, stateBadParameter,
 				"identity column type must be smallint, integer, or bigint")
 		}
-		if seq := c.ownedSequence(c.old, i); err == nil && seq != nil {
+		if seq := c.b.ownedSequence(c.old, i); err == nil && seq != nil {
 			next := *seq
 			next.Sequence = seq.Sequence.As(t.Kind)
 			if s := next.Sequence; s.Min >= s.Max || s.Start < s.Min || s.Start > s.Max {
-				return c.errorf(c.at, stateBadParameter,
+				return c.b.errorf(c.at, stateBadParameter,
 					"the range of sequence %q does not fit type %s", seq.Name, t)
 			}
 			c.st.Sequences = append(c.st.Sequences, &next)
@@ -54,36 +54,36 @@ func (c *alteration) identity(cmd *ast.AlterTableCmd) error {
 		def, ok := cmd.Def.(*ast.Constraint)
 		switch {
 		case !ok:
-			return c.unsupported(c.at, "this form of ALTER COLUMN is", "")
+			return c.b.unsupported(c.at, "this form of ALTER COLUMN is", "")
 		case col.Identity != catalog.NoIdentity:
-			return c.errorf(c.at, "55000", "column %q of relation %q is already an identity column",
+			return c.b.errorf(c.at, "55000", "column %q of relation %q is already an identity column",
 				col.Name, c.next.Name)
 		case len(col.Default) > 0:
-			return c.errorf(c.at, "55000", "column %q of relation %q already has a default value", col.Name,
-				c.next.Name)
+			return c.b.errorf(c.at, "55000", "column %q of relation %q already has a default value",
+				col.Name, c.next.Name)
 		case !col.NotNull:
-			return c.errorf(c.at, "55000",
+			return c.b.errorf(c.at, "55000",
 				"column %q of relation %q must be declared NOT NULL before identity can be added", col.Name,
 				c.next.Name)
 		}
-		if err := c.addIdentity(c.next, i, def); err != nil {
+		if err := c.b.addIdentity(c.next, i, def); err != nil {
 			return err
 		}
-		c.newSequences[len(c.newSequences)-1].Later = !c.rules.Has(legacy.AddIdentityNumbersRows)
+		c.b.newSequences[len(c.b.newSequences)-1].Later = !c.b.rules.Has(legacy.AddIdentityNumbersRows)
 		return nil
 	}
 	if col.Identity == catalog.NoIdentity {
 		if cmd.MissingOk {
-			c.notice("00000", "column \""+col.Name+"\" of relation \""+c.next.Name+
+			c.b.notice("00000", "column \""+col.Name+"\" of relation \""+c.next.Name+
 				"\" is not an identity column, skipping", "")
 			return nil
 		}
-		return c.errorf(c.at, "55000", "column %q of relation %q is not an identity column", col.Name,
+		return c.b.errorf(c.at, "55000", "column %q of relation %q is not an identity column", col.Name,
 			c.next.Name)
 	}
 	if cmd.Subtype == ast.AT_DropIdentity {
 		col.Identity, col.Default = catalog.NoIdentity, nil
-		if seq := c.ownedSequence(c.old, i); seq != nil {
+		if seq := c.b.ownedSequence(c.old, i); seq != nil {
 			c.st.Drops = append(c.st.Drops, seq.ID)
 		}
 		return nil
@@ -92,7 +92,7 @@ func (c *alteration) identity(cmd *ast.AlterTableCmd) error {
 	for _, n := range Items(list) {
 		d, _ := n.(*ast.DefElem)
 		if d == nil || d.Defname != "generated" {
-			return c.unsupported(c.at, "changing the sequence of an identity column here is",
+			return c.b.unsupported(c.at, "changing the sequence of an identity column here is",
 				"Use ALTER SEQUENCE.")
 		}
 		way, _ := d.Arg.(*ast.Integer)

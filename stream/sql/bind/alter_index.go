@@ -22,7 +22,7 @@ func (c *alteration) rebindIndexes(col int) error {
 		keys := slices.Clone(u.Keys)
 		for k := range keys {
 			if err := c.rebindKey(&keys[k]); err != nil {
-				e := c.asError(err)
+				e := c.b.asError(err)
 				e.Position = 0
 				e.Detail = "The index " + strconv.Quote(u.Name) + " reads the column " +
 					strconv.Quote(c.next.Columns[col].Name) + "."
@@ -36,7 +36,7 @@ func (c *alteration) rebindIndexes(col int) error {
 			c.st.Indexes = append(c.st.Indexes, u.ID)
 		}
 		u.ID, u.Entries = 0, 0
-		c.setKeys(u, keys)
+		c.b.setKeys(u, keys)
 	}
 	return nil
 }
@@ -46,12 +46,13 @@ func (c *alteration) rebindKey(k *catalog.IndexColumn) error {
 	if k.Expr == "" {
 		return nil
 	}
-	raw, err := parse.Query("SELECT "+c.retypedSQL(c.storedExpr([]byte(k.Expr))), c.rules, c.Meter)
+	text := "SELECT " + c.retypedSQL(c.b.storedExpr([]byte(k.Expr)))
+	raw, err := parse.Query(text, c.b.rules, c.b.Meter)
 	if err != nil {
 		return err
 	}
 	target := raw.Tree.(*ast.SelectStmt).TargetList.Items[0].(*ast.ResTarget)
-	now, err := c.indexExpression(c.next, target.Val)
+	now, err := c.b.indexExpression(c.next, target.Val)
 	if k.Column, k.Expr = now.Column, now.Expr; k.Expr == "" {
 		k.Name = ""
 	}

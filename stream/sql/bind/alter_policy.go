@@ -51,9 +51,9 @@ func (b *binder) editPolicies(
 // edit changes the policies in the new definition.
 func (c *alteration) edit(edit func(*policies) error) error {
 	if c.old.Kind == catalog.Numbers {
-		return c.errorf(c.at, stateWrongObject, "%q is not a table", c.old.Name)
+		return c.b.errorf(c.at, stateWrongObject, "%q is not a table", c.old.Name)
 	}
-	c.Pay(len(c.next.Options.Get(catalog.OptionRowSecurity)))
+	c.b.Pay(len(c.next.Options.Get(catalog.OptionRowSecurity)))
 	p := &policies{c, c.next.RowSecurity()}
 	if err := edit(p); err != nil {
 		return err
@@ -68,7 +68,7 @@ func (c *alteration) edit(edit func(*policies) error) error {
 func (p *policies) find(name string) (int, error) {
 	i := slices.IndexFunc(p.Policies, func(o catalog.Policy) bool { return o.Name == name })
 	if i < 0 {
-		return 0, p.errorf(0, stateNoObject, "policy %q for table %q does not exist", name,
+		return 0, p.b.errorf(0, stateNoObject, "policy %q for table %q does not exist", name,
 			p.old.Name)
 	}
 	return i, nil
@@ -76,7 +76,7 @@ func (p *policies) find(name string) (int, error) {
 
 func (p *policies) checkUnused(name string) error {
 	if _, err := p.find(name); err == nil {
-		return p.errorf(0, "42710", "policy %q for table %q already exists", name, p.old.Name)
+		return p.b.errorf(0, "42710", "policy %q for table %q already exists", name, p.old.Name)
 	}
 	return nil
 }
@@ -95,7 +95,7 @@ func (p *policies) create(s *ast.CreatePolicyStmt) error {
 		return err
 	}
 	if p.Policies = append(p.Policies, one); len(p.Policies) > catalog.MaxPolicies {
-		return p.limitf(0, stateProgramLimit, "a relation can have at most %d policies",
+		return p.b.limitf(0, stateProgramLimit, "a relation can have at most %d policies",
 			catalog.MaxPolicies)
 	}
 	return nil
@@ -148,9 +148,9 @@ func (p *policies) setClauses(
 ) (err error) {
 	switch c := one.Command; {
 	case !parse.IsNil(check) && (c == catalog.ForSelect || c == catalog.ForDelete):
-		return p.errorf(0, stateSyntax, "WITH CHECK cannot be applied to SELECT or DELETE")
+		return p.b.errorf(0, stateSyntax, "WITH CHECK cannot be applied to SELECT or DELETE")
 	case !parse.IsNil(using) && c == catalog.ForInsert:
-		return p.errorf(0, stateSyntax, "only WITH CHECK expression allowed for INSERT")
+		return p.b.errorf(0, stateSyntax, "only WITH CHECK expression allowed for INSERT")
 	}
 	if HasItems(roles) {
 		one.Roles, err = p.roles(roles)
@@ -174,12 +174,12 @@ func (p *policies) roles(list *ast.NodeList) (out []string, err error) {
 		case ast.ROLESPEC_CSTRING:
 			out = append(out, spec.Rolename)
 		default:
-			out = append(out, p.opts.Role)
+			out = append(out, p.b.opts.Role)
 		}
 	}
 	slices.Sort(out)
 	if out = slices.Compact(out); len(out) > catalog.MaxPolicyRoles {
-		return nil, p.limitf(0, stateProgramLimit, "a policy can name at most %d roles",
+		return nil, p.b.limitf(0, stateProgramLimit, "a policy can name at most %d roles",
 			catalog.MaxPolicyRoles)
 	}
 	return out, nil
@@ -190,20 +190,21 @@ func (p *policies) roles(list *ast.NodeList) (out []string, err error) {
 func (p *policies) condition(n ast.Node) ([]byte, error) {
 	sc := rowScope(p.next)
 	sc.cols = slices.DeleteFunc(sc.cols, func(c scopeColumn) bool { return c.hidden })
-	p.inDefault = true
-	e, err := p.bindCondition(n, &exprContext{scope: sc, clause: "POLICY", noTime: true})
-	switch p.inDefault = false; {
+	p.b.inDefault = true
+	e, err := p.b.bindCondition(n, &exprContext{scope: sc, clause: "POLICY", noTime: true})
+	switch p.b.inDefault = false; {
 	case err != nil:
 		return nil, err
-	case p.callsUDF || p.runsBlobs:
-		return nil, p.unsupported(n.Location(), "a user-defined function or a model in a policy is", "")
-	case p.info.RanksEnums:
-		return nil, p.unsupported(n.Location(), "the order of an enum in a policy is", "Use = or IN.")
+	case p.b.callsUDF || p.b.runsBlobs:
+		return nil, p.b.unsupported(n.Location(),
+			"a user-defined function or a model in a policy is", "")
+	case p.b.info.RanksEnums:
+		return nil, p.b.unsupported(n.Location(), "the order of an enum in a policy is", "Use = or IN.")
 	case defaultFollowsSession(e):
-		return nil, p.unsupported(n.Location(), "a policy that depends on session settings is",
+		return nil, p.b.unsupported(n.Location(), "a policy that depends on session settings is",
 			"Name the time zone with AT TIME ZONE.")
 	}
-	return p.encodeExpr(expr.Rewrite(e, p.foldInteger))
+	return p.b.encodeExpr(expr.Rewrite(e, p.foldInteger))
 }
 
 // foldInteger evaluates the cast of a constant to an integer type, so that policy.FixedKey finds
@@ -214,7 +215,7 @@ func (p *policies) foldInteger(e expr.Expr) expr.Expr {
 		return e
 	}
 	if _, ok := call.Args[0].(expr.Const); ok {
-		if d, ok := p.constantOf(e); ok {
+		if d, ok := p.b.constantOf(e); ok {
 			return expr.Const{D: d, T: call.T}
 		}
 	}

@@ -92,7 +92,7 @@ func (c *alteration) renameColumn(s *ast.RenameStmt) error {
 		return err
 	}
 	if columnNamed(c.next.Columns, s.Newname) >= 0 {
-		return c.errorf(c.at, stateDuplicateColumn, "column %q of relation %q already exists",
+		return c.b.errorf(c.at, stateDuplicateColumn, "column %q of relation %q already exists",
 			s.Newname, c.next.Name)
 	}
 	c.next.Columns[i].Name = s.Newname
@@ -104,7 +104,7 @@ func (c *alteration) renameColumn(s *ast.RenameStmt) error {
 
 func (c *alteration) renameConstraint(s *ast.RenameStmt) error {
 	if !c.next.TakesConstraint(s.Newname) {
-		return c.errorf(c.at, "42710", "constraint %q for relation %q already exists", s.Newname,
+		return c.b.errorf(c.at, "42710", "constraint %q for relation %q already exists", s.Newname,
 			c.next.Name)
 	}
 	c.moveConstraintComment(s.Subname, s.Newname)
@@ -131,7 +131,7 @@ func (c *alteration) renameConstraint(s *ast.RenameStmt) error {
 			return nil
 		}
 	}
-	return c.errorf(c.at, stateNoObject, "constraint %q for table %q does not exist", s.Subname,
+	return c.b.errorf(c.at, stateNoObject, "constraint %q for table %q does not exist", s.Subname,
 		c.next.Name)
 }
 

@@ -33,7 +33,7 @@ func (c *alteration) rowSecurity(cmd *ast.AlterTableCmd) error {
 	case ast.AT_NoForceRowSecurity:
 		return nil
 	case ast.AT_ForceRowSecurity:
-		return c.unsupported(c.at, "FORCE ROW LEVEL SECURITY is",
+		return c.b.unsupported(c.at, "FORCE ROW LEVEL SECURITY is",
 			"Give the relation to a role that applications do not use.")
 	case ast.AT_SetRelOptions, ast.AT_ResetRelOptions:
 		return c.setBlinded(cmd)
@@ -48,11 +48,11 @@ func (c *alteration) rowSecurity(cmd *ast.AlterTableCmd) error {
 func (c *alteration) setBlinded(cmd *ast.AlterTableCmd) error {
 	list, option := Items(cmd.Def.(*ast.NodeList)), ""
 	if len(list) > 1 {
-		return c.unsupported(c.at, "changing blinded together with other options is", "")
+		return c.b.unsupported(c.at, "changing blinded together with other options is", "")
 	}
 	on, ok := booleanOption(list[0].(*ast.DefElem))
 	if !ok {
-		return c.errorf(c.at, stateBadParameter, "blinded requires a Boolean value")
+		return c.b.errorf(c.at, stateBadParameter, "blinded requires a Boolean value")
 	}
 	if on && cmd.Subtype == ast.AT_SetRelOptions {
 		option = strconv.FormatUint(uint64(c.next.Version), 10)
@@ -76,11 +76,11 @@ func (c *alteration) dropPolicies(column int, cascade bool) error {
 			return nil
 		}
 		if cascade {
-			c.cascadeNotice(names)
+			c.b.cascadeNotice(names)
 			return nil
 		}
 		what := fmt.Sprintf("column %s of table %s", c.next.Columns[column].Name, c.old.Name)
-		e := c.errorf(c.at, stateDependents, "cannot drop %s because other objects depend on it",
+		e := c.b.errorf(c.at, stateDependents, "cannot drop %s because other objects depend on it",
 			what)
 		e.Detail = names[0] + " depends on " + what
 		e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
@@ -90,10 +90,10 @@ func (c *alteration) dropPolicies(column int, cascade bool) error {
 
 // checkNoPolicyReads refuses to change the type of a column that a policy reads.
 func (c *alteration) checkNoPolicyReads(column int) error {
-	c.Pay(len(c.next.Options.Get(catalog.OptionRowSecurity)))
+	c.b.Pay(len(c.next.Options.Get(catalog.OptionRowSecurity)))
 	for _, p := range c.next.RowSecurity().Policies {
 		if policy.Reads(p, column) {
-			return c.errorf(c.at, stateUnsupported,
+			return c.b.errorf(c.at, stateUnsupported,
 				"cannot alter type of a column used in a policy definition")
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // alteration is an ALTER statement that is being bound. Its subcommands are applied to next one at
 // a time.
 type alteration struct {
-	*binder
+	b         *binder
 	old, next *catalog.Relation
 	st        *statement.Alter
 	set       map[int]expr.Expr // new column values for existing rows, over the old columns
@@ -75,7 +75,7 @@ func (b *binder) begin(n *ast.RangeVar, kind ast.ObjectType, missingOK bool) (*a
 		tag = "ALTER TABLE"
 	}
 	c := &alteration{
-		binder: b, st: &statement.Alter{What: tag}, set: map[int]expr.Expr{}, at: n.Location(),
+		b: b, st: &statement.Alter{What: tag}, set: map[int]expr.Expr{}, at: n.Location(),
 		added: map[int]catalog.Column{}, recheck: map[string]bool{},
 	}
 	if missingOK && b.isMissing(n) {
@@ -135,7 +135,7 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	case ast.AT_ChangeOwner:
 		return c.owner(cmd.Newowner)
 	case ast.AT_SetStatistics, ast.AT_SetStorage, ast.AT_SetCompression:
-		if !c.rules.Supports(feature.StorageParameters) {
+		if !c.b.rules.Supports(feature.StorageParameters) {
 			return nil
 		}
 		_, err := c.column(cmd.Name)
@@ -143,14 +143,14 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	case ast.AT_ClusterOn, ast.AT_DropCluster, ast.AT_SetLogged:
 		return nil // ignored, since Weir has only one storage format
 	}
-	if c.rules.Supports(feature.Policies) && setsRowSecurity(cmd) {
+	if c.b.rules.Supports(feature.Policies) && setsRowSecurity(cmd) {
 		return c.rowSecurity(cmd)
 	}
 	if c.setsViewOptions(cmd) {
 		return c.viewOptions(cmd)
 	}
 	if c.old.Kind != catalog.Table {
-		e := c.errorf(c.at, stateWrongObject, "ALTER action cannot be performed on relation %q",
+		e := c.b.errorf(c.at, stateWrongObject, "ALTER action cannot be performed on relation %q",
 			c.old.Name)
 		e.Detail = "This operation is not supported for " + kindWord(c.old.Kind) + "s."
 		return e
@@ -174,13 +174,13 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	case ast.AT_DropConstraint:
 		c.recheck[cmd.Name] = true
 	}
-	known, validate, err := c.alterConstraint(c.next, cmd)
+	known, validate, err := c.b.alterConstraint(c.next, cmd)
 	if err != nil {
 		return err
 	}
 	c.st.Judged = c.st.Judged || validate
 	if !known {
-		return c.unsupported(c.at, "this form of ALTER TABLE is", "")
+		return c.b.unsupported(c.at, "this form of ALTER TABLE is", "")
 	}
 	return nil
 }
@@ -189,35 +189,35 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 func (c *alteration) column(name string) (int, error) {
 	i := columnNamed(c.next.Columns, name)
 	if i < 0 || c.next.Columns[i].Dropped() {
-		return 0, c.errorf(c.at, stateNoColumn, "column %q of relation %q does not exist", name,
+		return 0, c.b.errorf(c.at, stateNoColumn, "column %q of relation %q does not exist", name,
 			c.next.Name)
 	}
 	if c.next.Columns[i].Hidden {
-		return 0, c.unsupported(c.at, "changing the system column "+parse.QuoteIdent(name)+" is", "")
+		return 0, c.b.unsupported(c.at, "changing the system column "+parse.QuoteIdent(name)+" is", "")
 	}
 	return i, nil
 }
 
 func (c *alteration) owner(n *ast.RoleSpec) (err error) {
-	c.next.Owner, err = c.newOwner(c.at, n)
+	c.next.Owner, err = c.b.newOwner(c.at, n)
 	return err
 }
 
 // end validates the new definition and completes the statement.
 func (c *alteration) end() (statement.Statement, error) {
-	if len(c.params) > 0 {
-		return nil, c.errorf(0, stateNoParameter, "parameters are not allowed in a definition")
+	if len(c.b.params) > 0 {
+		return nil, c.b.errorf(0, stateNoParameter, "parameters are not allowed in a definition")
 	}
-	if err := c.checkDefinition(c.next, c.at); err != nil {
+	if err := c.b.checkDefinition(c.next, c.at); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(c.checkHistory(), c.checkBlinded(c.old, c.next, c.at)); err != nil {
+	if err := cmp.Or(c.checkHistory(), c.b.checkBlinded(c.old, c.next, c.at)); err != nil {
 		return nil, err
 	}
 	if err := cmp.Or(c.checkSequencesUnused(), c.checkRetypedKeys()); err != nil {
 		return nil, err
 	}
-	c.warnOfWholeRows(c.old, c.next)
+	c.b.warnOfWholeRows(c.old, c.next)
 	c.st.Relation, c.st.KeptChecks = c.next, c.keptChecks()
 	if len(c.set) == 0 {
 		return c.st, nil
@@ -228,10 +228,10 @@ func (c *alteration) end() (statement.Statement, error) {
 			e = ColumnAt(i, c.old.Columns[i].Type)
 		}
 		if e == nil {
-			if !c.rules.Has(legacy.AddedColumnTakesLaterDefault) {
+			if !c.b.rules.Has(legacy.AddedColumnTakesLaterDefault) {
 				col = c.added[i] // a later SET DEFAULT does not apply to existing rows
 			}
-			e = c.defaultOf(c.next, col)
+			e = c.b.defaultOf(c.next, col)
 		}
 		c.st.Set = append(c.st.Set, e)
 	}

@@ -12,17 +12,17 @@ import (
 // users returns the views whose queries read a column of the table or of its history, in ascending
 // order of ID.
 func (c *alteration) users(col int) (out []*catalog.Relation) {
-	history := c.catalog.HistoryOf(c.old)
-	for _, r := range c.catalog.All() {
+	history := c.b.catalog.HistoryOf(c.old)
+	for _, r := range c.b.catalog.All() {
 		if r.Kind != catalog.View && r.Kind != catalog.PlainView {
 			continue
 		}
-		c.Pay(1)
+		c.b.Pay(1)
 		scans := slices.Concat(r.Inputs, r.Uses)
 		if !slices.Contains(scans, c.old.ID) && (history == nil || !slices.Contains(scans, history.ID)) {
 			continue
 		}
-		p := c.decode(r.Plan)
+		p := c.b.decode(r.Plan)
 		reads := false
 		plan.Walk(p, func(n plan.Node) {
 			s, ok := n.(*plan.Scan)
@@ -45,10 +45,10 @@ func (c *alteration) users(col int) (out []*catalog.Relation) {
 // view is an error. A foreign key that references the column is always an error.
 func (c *alteration) dropUsers(col int, cascade bool) error {
 	name := parse.QuoteIdent(c.old.Columns[col].Name)
-	for _, r := range c.catalog.ReferredBy(c.old.ID) {
+	for _, r := range c.b.catalog.ReferredBy(c.old.ID) {
 		for _, f := range r.References {
 			if f.Parent == c.old.ID && slices.Contains(f.To, col) && r.ID != c.old.ID {
-				e := c.errorf(c.at, stateDependents, "cannot drop column %s of table %s because other "+
+				e := c.b.errorf(c.at, stateDependents, "cannot drop column %s of table %s because other "+
 					"objects depend on it", name, parse.QuoteIdent(c.old.Name))
 				e.Detail = "constraint " + f.Name + " on table " + r.Name + " depends on column " + name +
 					" of table " + c.old.Name
@@ -57,7 +57,7 @@ func (c *alteration) dropUsers(col int, cascade bool) error {
 			}
 		}
 	}
-	if err := c.checkColumnUnread(c.old, col, "drop"); err != nil {
+	if err := c.b.checkColumnUnread(c.old, col, "drop"); err != nil {
 		return err
 	}
 	if err := c.checkWholeRowKept(col, cascade); err != nil {
@@ -68,44 +68,44 @@ func (c *alteration) dropUsers(col int, cascade bool) error {
 		return nil
 	}
 	if !cascade {
-		e := c.errorf(c.at, stateDependents,
+		e := c.b.errorf(c.at, stateDependents,
 			"cannot drop column %s of table %s because other objects depend on it", name,
 			parse.QuoteIdent(c.old.Name))
-		e.Detail = c.dependent(users[0]) + " depends on column " + name + " of table " + c.old.Name
+		e.Detail = c.b.dependent(users[0]) + " depends on column " + name + " of table " + c.old.Name
 		e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
 		return e
 	}
 	all := map[uint32]bool{}
 	for _, u := range users {
 		all[u.ID] = true
-		for _, r := range c.catalog.Users(u.ID) {
+		for _, r := range c.b.catalog.Users(u.ID) {
 			all[r.ID] = true
 		}
 	}
 	var cascaded []string
-	order, _ := c.catalog.InOrder()
+	order, _ := c.b.catalog.InOrder()
 	for _, r := range slices.Backward(order) {
 		if all[r.ID] && !slices.Contains(c.st.Drops, r.ID) {
 			c.st.Drops = append(c.st.Drops, r.ID)
-			cascaded = append(cascaded, c.dependent(r))
+			cascaded = append(cascaded, c.b.dependent(r))
 		}
 	}
 	slices.Reverse(cascaded)
-	c.cascadeNotice(cascaded)
+	c.b.cascadeNotice(cascaded)
 	return nil
 }
 
 // checkWholeRowKept requires cascade to drop a constraint or index on the whole row along with a
 // column. PostgreSQL would keep it.
 func (c *alteration) checkWholeRowKept(col int, cascade bool) error {
-	if cascade || c.rules.Has(legacy.DropColumnDropsRowChecks) {
+	if cascade || c.b.rules.Has(legacy.DropColumnDropsRowChecks) {
 		return nil
 	}
-	name := c.wholeRowUser(c.next, col)
+	name := c.b.wholeRowUser(c.next, col)
 	if name == "" {
 		return nil
 	}
-	e := c.errorf(c.at, stateDependents,
+	e := c.b.errorf(c.at, stateDependents,
 		"cannot drop column %q because %s reads the whole row", c.old.Columns[col].Name, name)
 	e.Hint = "Drop that first, and create it again afterwards."
 	return e
@@ -115,11 +115,11 @@ func (c *alteration) checkWholeRowKept(col int, cascade bool) error {
 // not include the column itself is an error.
 func (c *alteration) dropSelfReferences(col int, cascade bool) error {
 	refers := func(f catalog.Reference) bool {
-		return !c.rules.Has(legacy.DropColumnIgnoresSelfReference) && f.Parent == c.old.ID &&
+		return !c.b.rules.Has(legacy.DropColumnIgnoresSelfReference) && f.Parent == c.old.ID &&
 			slices.Contains(f.To, col) && !slices.Contains(f.Columns, col)
 	}
 	if i := slices.IndexFunc(c.next.References, refers); i >= 0 && !cascade {
-		e := c.errorf(c.at, stateDependents,
+		e := c.b.errorf(c.at, stateDependents,
 			"cannot drop column %q because constraint %q depends on it", c.old.Columns[col].Name,
 			c.next.References[i].Name)
 		e.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
@@ -131,14 +131,14 @@ func (c *alteration) dropSelfReferences(col int, cascade bool) error {
 
 // checkOwnedSequencesUnused rejects dropping the sequence of a column while another table uses it.
 func (c *alteration) checkSequencesUnused() error {
-	if c.rules.Has(legacy.UsedSequenceDropped) ||
+	if c.b.rules.Has(legacy.UsedSequenceDropped) ||
 		len(c.st.Drops) == 0 && c.next.Oldest == c.old.Oldest {
 		return nil
 	}
 	own := map[uint32]*catalog.Relation{c.old.ID: c.old}
-	for _, seq := range c.catalog.Owned(c.old.ID) {
+	for _, seq := range c.b.catalog.Owned(c.old.ID) {
 		if c.next.Columns[seq.Sequence.Column].Dropped() || slices.Contains(c.st.Drops, seq.ID) {
-			if err := c.checkSequenceUnused(seq, own); err != nil {
+			if err := c.b.checkSequenceUnused(seq, own); err != nil {
 				return err
 			}
 		}
@@ -151,23 +151,23 @@ func (c *alteration) checkRetypedKeys() error {
 	retyped := func(i int) bool {
 		return i < len(c.old.Columns) && c.old.Columns[i].Type != c.next.Columns[i].Type
 	}
-	if c.rules.Has(legacy.ReferenceTypesUnchecked) ||
+	if c.b.rules.Has(legacy.ReferenceTypesUnchecked) ||
 		!slices.ContainsFunc(c.next.ShownColumns(), retyped) {
 		return nil
 	}
-	for _, child := range append(c.catalog.ReferredBy(c.old.ID), c.next) {
+	for _, child := range append(c.b.catalog.ReferredBy(c.old.ID), c.next) {
 		if child.ID == c.old.ID && child != c.next {
 			continue
 		}
-		c.Pay(len(child.References))
+		c.b.Pay(len(child.References))
 		for _, f := range child.References {
 			parent := c.next
 			if f.Parent != c.old.ID {
-				parent = c.catalog.ByID(f.Parent)
+				parent = c.b.catalog.ByID(f.Parent)
 			}
 			if child == c.next && slices.ContainsFunc(f.Columns, retyped) ||
 				parent == c.next && slices.ContainsFunc(f.To, retyped) {
-				if err := c.checkKeyTypes(child, parent, &f, c.at); err != nil {
+				if err := c.b.checkKeyTypes(child, parent, &f, c.at); err != nil {
 					return err
 				}
 			}

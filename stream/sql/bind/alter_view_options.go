@@ -9,7 +9,7 @@ import (
 
 // setsViewOptions reports whether a subcommand is SET (...) or RESET (...) on a materialized view.
 func (c *alteration) setsViewOptions(cmd *ast.AlterTableCmd) bool {
-	return c.rules.Supports(feature.OnError) && c.old.Kind == catalog.View &&
+	return c.b.rules.Supports(feature.OnError) && c.old.Kind == catalog.View &&
 		(cmd.Subtype == ast.AT_SetRelOptions || cmd.Subtype == ast.AT_ResetRelOptions)
 }
 
@@ -20,12 +20,13 @@ func (c *alteration) viewOptions(cmd *ast.AlterTableCmd) error {
 		d, ok := n.(*ast.DefElem)
 		switch {
 		case !ok || d.Defname != catalog.OptionOnError:
-			return c.unsupported(c.at, "changing an option of a materialized view other than on_error is",
+			return c.b.unsupported(c.at,
+				"changing an option of a materialized view other than on_error is",
 				"Use CREATE OR REPLACE MATERIALIZED VIEW.")
 		case cmd.Subtype == ast.AT_ResetRelOptions:
 			c.next.Options = c.next.Options.With(catalog.OptionOnError, "")
 		default:
-			if err := c.onError(c.next, d); err != nil {
+			if err := c.b.onError(c.next, d); err != nil {
 				return err
 			}
 		}

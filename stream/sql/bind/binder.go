@@ -62,6 +62,8 @@ const (
 
 // binder holds the state of binding one statement. It is used once: binding the statement again, or
 // the text of a stored definition, takes a new binder.
+//
+// No type may embed it, because the compiler would generate two wrappers for each of its methods.
 type binder struct {
 	// Inputs. Callers bind the same tree and catalog again, so binding must not change their meaning.
 

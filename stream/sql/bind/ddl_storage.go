@@ -62,7 +62,7 @@ func columnParameter(name string) (storageParameter, bool) {
 
 // ignoringStorage binds a statement without its storage parameters.
 func (b *binder) ignoringStorage() (statement.Statement, error) {
-	f := storageFilter{binder: b}
+	f := storageFilter{b: b}
 	tree := f.statement(b.raw.Tree)
 	switch {
 	case !b.rules.Supports(feature.StorageParameters):
@@ -79,7 +79,7 @@ func (b *binder) ignoringStorage() (statement.Statement, error) {
 // storageFilter copies a statement without its storage parameters, the default tablespace and the
 // default access method.
 type storageFilter struct {
-	*binder
+	b     *binder
 	found bool  // something was removed
 	err   error // about the first invalid parameter
 }
@@ -142,19 +142,19 @@ func (f *storageFilter) subcommand(
 	list, _ := cmd.Def.(*ast.NodeList)
 	switch cmd.Subtype {
 	case ast.AT_SetRelOptions, ast.AT_ResetRelOptions:
-		r, _ := f.relation(s.Relation)
+		r, _ := f.b.relation(s.Relation)
 		if r != nil && !r.Indexable() && r.Kind != catalog.Stream {
 			return &cmd
 		}
 		lookup := tableParameter
-		if r == nil && f.isIndex(s.Relation) {
+		if r == nil && f.b.isIndex(s.Relation) {
 			lookup = indexParameter
 		}
 		left := f.options(list, lookup, cmd.Subtype == ast.AT_ResetRelOptions)
 		if cmd.Def = left; !HasItems(left) {
 			return nil
 		}
-		if r == nil && f.isIndex(s.Relation) {
+		if r == nil && f.b.isIndex(s.Relation) {
 			f.rejectAll(left)
 		}
 		return &cmd
@@ -177,23 +177,23 @@ func (f *storageFilter) subcommand(
 
 // checkElement validates the storage clauses of a column or constraint, which the binder ignores.
 func (f *storageFilter) checkElement(n ast.Node) {
-	if !f.rules.Supports(feature.StorageParameters) || f.err != nil {
+	if !f.b.rules.Supports(feature.StorageParameters) || f.err != nil {
 		return
 	}
 	switch n := n.(type) {
 	case *ast.ColumnDef:
 		if !slices.Contains([]string{"", "default", "pglz", "lz4"}, n.Compression) {
-			f.err = f.errorf(n.Location(), stateBadParameter, "invalid compression method %q",
+			f.err = f.b.errorf(n.Location(), stateBadParameter, "invalid compression method %q",
 				n.Compression)
 		} else if HasItems(n.Fdwoptions) {
-			f.err = f.unsupported(n.Location(), "OPTIONS of a column are", "")
+			f.err = f.b.unsupported(n.Location(), "OPTIONS of a column are", "")
 		}
 		for _, c := range Items(n.Constraints) {
 			f.checkElement(c)
 		}
 	case *ast.Constraint:
 		if n.Indexspace != "" && n.Indexspace != defaultTablespace {
-			f.err = f.unsupported(n.Location(), "TABLESPACE is", "")
+			f.err = f.b.unsupported(n.Location(), "TABLESPACE is", "")
 		} else if n.Contype == ast.CONSTR_PRIMARY || n.Contype == ast.CONSTR_UNIQUE {
 			f.rejectAll(f.options(n.Options, indexParameter, false))
 		}
@@ -202,7 +202,7 @@ func (f *storageFilter) checkElement(n ast.Node) {
 
 // checkNames rejects the parts of a list of options, including Weir's own, that would be ignored.
 func (f *storageFilter) checkNames(list *ast.NodeList, reset bool) error {
-	seen, at := map[[2]string]bool{}, f.raw.Offset
+	seen, at := map[[2]string]bool{}, f.b.raw.Offset
 	for _, n := range Items(list) {
 		d, ok := n.(*ast.DefElem)
 		if !ok {
@@ -211,12 +211,12 @@ func (f *storageFilter) checkNames(list *ast.NodeList, reset bool) error {
 		name := [2]string{d.Defnamespace, d.Defname}
 		switch _, storage := tableParameter(d.Defname); {
 		case reset && d.Arg != nil:
-			return f.errorf(at, stateSyntax, "RESET must not include values for parameters")
+			return f.b.errorf(at, stateSyntax, "RESET must not include values for parameters")
 		case d.Defnamespace != "" && (d.Defnamespace != "toast" || !storage):
-			return f.errorf(at, stateBadParameter, "unrecognized parameter namespace %q",
+			return f.b.errorf(at, stateBadParameter, "unrecognized parameter namespace %q",
 				d.Defnamespace)
 		case seen[name] && !reset:
-			return f.errorf(at, stateBadParameter, "parameter %q specified more than once",
+			return f.b.errorf(at, stateBadParameter, "parameter %q specified more than once",
 				d.Defname)
 		}
 		seen[name] = true
@@ -255,23 +255,23 @@ func (f *storageFilter) options(
 func (f *storageFilter) rejectAll(list *ast.NodeList) {
 	for _, n := range Items(list) {
 		if d, ok := n.(*ast.DefElem); ok && f.err == nil {
-			f.err = f.unknownOption(&catalog.Relation{}, d)
+			f.err = f.b.unknownOption(&catalog.Relation{}, d)
 		}
 	}
 }
 
 func (f *storageFilter) checkValue(d *ast.DefElem, p storageParameter) error {
-	text, at := optionText(d), f.raw.Offset
+	text, at := optionText(d), f.b.raw.Offset
 	_, valid := booleanOption(d)
 	if p.least != p.most {
 		n, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
 		if valid = err == nil; valid && !(p.least <= n && n <= p.most) {
-			return f.errorf(at, stateBadParameter, "value %s out of bounds for option %q", text,
+			return f.b.errorf(at, stateBadParameter, "value %s out of bounds for option %q", text,
 				d.Defname)
 		}
 	}
 	if valid || d.Defname == "vacuum_index_cleanup" && strings.EqualFold(text, "auto") {
 		return nil
 	}
-	return f.errorf(at, stateBadParameter, "invalid value for option %q: %s", d.Defname, text)
+	return f.b.errorf(at, stateBadParameter, "invalid value for option %q: %s", d.Defname, text)
 }

@@ -17,7 +17,7 @@ import (
 // merge is a MERGE that is being bound. Its expressions refer to the columns of the target table,
 // followed by those of the source.
 type merge struct {
-	*binder
+	b              *binder
 	r              *catalog.Relation
 	target, source *fromList
 	// A WHEN NOT MATCHED clause sees only the source, and the others see both relations.
@@ -73,7 +73,7 @@ func (b *binder) mergeRelations(s *ast.MergeStmt) (*merge, error) {
 		return nil, err
 	}
 	m := &merge{
-		binder: b, r: r, target: &fromList{space: space}, source: &fromList{space: space},
+		b: b, r: r, target: &fromList{space: space}, source: &fromList{space: space},
 	}
 	target := b.targetScope(r, s.Relation.Alias)
 	target.space = space
@@ -91,15 +91,15 @@ func (m *merge) action(
 	w *ast.MergeWhenClause, earlier []statement.MergeAction,
 ) (a statement.MergeAction, err error) {
 	a.Matched = w.MatchKind == ast.MERGE_WHEN_MATCHED
-	m.PaySearch(len(earlier))
+	m.b.PaySearch(len(earlier))
 	switch {
 	case w.MatchKind == ast.MERGE_WHEN_NOT_MATCHED_BY_SOURCE:
-		return a, m.unsupported(w.Location(), "WHEN NOT MATCHED BY SOURCE is",
+		return a, m.b.unsupported(w.Location(), "WHEN NOT MATCHED BY SOURCE is",
 			"Use a separate DELETE or UPDATE with NOT EXISTS, in the same transaction.")
 	case slices.ContainsFunc(earlier, func(e statement.MergeAction) bool {
 		return e.Matched == a.Matched && e.When == nil
 	}):
-		return a, m.errorf(w.Location(), stateSyntax,
+		return a, m.b.errorf(w.Location(), stateSyntax,
 			"unreachable WHEN clause specified after unconditional WHEN clause")
 	}
 	sc := m.sourceScope
@@ -107,7 +107,7 @@ func (m *merge) action(
 		sc = m.both
 	}
 	if !parse.IsNil(w.Condition) {
-		a.When, err = m.bindCondition(w.Condition, &exprContext{scope: sc, clause: "WHEN"})
+		a.When, err = m.b.bindCondition(w.Condition, &exprContext{scope: sc, clause: "WHEN"})
 		if err != nil {
 			return a, err
 		}
@@ -122,8 +122,8 @@ func (m *merge) action(
 		a.Row, err = m.insertedRow(w, targets)
 	case ast.CMD_UPDATE:
 		a.Do = statement.PrivUpdate
-		m.Pay(4 * len(m.r.Columns))
-		a.Row, _, err = m.assignments(targets, m.r, sc)
+		m.b.Pay(4 * len(m.r.Columns))
+		a.Row, _, err = m.b.assignments(targets, m.r, sc)
 	case ast.CMD_DELETE:
 		a.Do = statement.PrivDelete
 	}
@@ -132,23 +132,23 @@ func (m *merge) action(
 
 // insertedRow binds the values of WHEN NOT MATCHED THEN INSERT.
 func (m *merge) insertedRow(w *ast.MergeWhenClause, targets *ast.NodeList) ([]expr.Expr, error) {
-	cols, err := m.insertColumns(targets, m.r)
+	cols, err := m.b.insertColumns(targets, m.r)
 	if err != nil {
 		return nil, err
 	}
 	row := make([]scalar, len(Items(w.Values)))
 	for i, n := range Items(w.Values) {
-		row[i], err = m.setValue(n, &exprContext{scope: m.sourceScope, clause: "VALUES"})
+		row[i], err = m.b.setValue(n, &exprContext{scope: m.sourceScope, clause: "VALUES"})
 		if err != nil {
 			return nil, err
 		}
 	}
-	m.override = w.Override
-	values, err := m.insertRow(row, m.r, cols, HasItems(targets), w.Location())
+	m.b.override = w.Override
+	values, err := m.b.insertRow(row, m.r, cols, HasItems(targets), w.Location())
 	if err != nil {
 		return nil, err
 	}
-	return values, m.checkAssignedConstants(values...)
+	return values, m.b.checkAssignedConstants(values...)
 }
 
 // join joins the source with the target. It keeps the source rows without a match only if an action
@@ -159,13 +159,13 @@ func (m *merge) join(
 	if !slices.ContainsFunc(actions, func(a statement.MergeAction) bool { return !a.Matched }) {
 		m.source.items = append(m.source.items, m.target.items...)
 		m.source.conds = append(m.source.conds, on...)
-		return m.joined(m.source)
+		return m.b.joined(m.source)
 	}
-	source, err := m.joined(m.source)
+	source, err := m.b.joined(m.source)
 	if err != nil {
 		return source, err
 	}
-	sides, err := m.outerOn(m.source.space, plan.LeftJoin, source, m.target.items[0], on, at)
+	sides, err := m.b.outerOn(m.source.space, plan.LeftJoin, source, m.target.items[0], on, at)
 	if err != nil {
 		return source, err
 	}
@@ -173,7 +173,7 @@ func (m *merge) join(
 	for _, c := range sides.conds {
 		on = append(on, Conjuncts(c)...)
 	}
-	return m.joinItems(m.source.space, plan.LeftJoin, sides.left, sides.right, on)
+	return m.b.joinItems(m.source.space, plan.LeftJoin, sides.left, sides.right, on)
 }
 
 // planSource plans the query that returns the target row and whatever else the actions read,
@@ -183,7 +183,7 @@ func (m *merge) planSource(
 	joined fromItem, actions []statement.MergeAction,
 ) (plan.Node, error) {
 	space := m.source.space
-	l := m.linker(inClauseOrder(joined, space.width), space,
+	l := m.b.linker(inClauseOrder(joined, space.width), space,
 		func(e expr.Expr) (expr.Expr, error) { return e, nil })
 	var exprs []*expr.Expr
 	for i := range actions {
@@ -210,8 +210,8 @@ func (m *merge) planSource(
 		*e = expr.Remap(*e, column)
 		list[i] = *e
 	}
-	if err := m.checkExprs(plan.Types(p.node.Schema()), list); err != nil {
+	if err := m.b.checkExprs(plan.Types(p.node.Schema()), list); err != nil {
 		return nil, err
 	}
-	return m.finishPlanFor(p.node, order.Inserted)
+	return m.b.finishPlanFor(p.node, order.Inserted)
 }

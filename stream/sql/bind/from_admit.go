@@ -37,7 +37,7 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	if b.rules.Has(legacy.LateByOwnWatermark) || !b.excludesLateRows() {
 		return n, nil
 	}
-	a := &admission{binder: b}
+	a := &admission{b: b}
 	if n = a.visit(n, closeKey{}); a.err != nil {
 		return nil, a.err
 	}
@@ -50,13 +50,13 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 
 // admission holds the state of one admitLateRows pass, including its error.
 type admission struct {
-	*binder
+	b   *binder
 	err error
 }
 
 func (a *admission) visit(n plan.Node, by closeKey) plan.Node {
 	if by.bucket != nil {
-		a.PayExpr(by.bucket)
+		a.b.PayExpr(by.bucket)
 	}
 	if admit := a.source(n, by); admit != nil {
 		return admit
@@ -215,7 +215,7 @@ func (a *admission) call(name string, args ...expr.Expr) expr.Expr {
 	for i, e := range args {
 		scalars[i].expr = e
 	}
-	s, err := a.apply(0, name, scalars...)
+	s, err := a.b.apply(0, name, scalars...)
 	if err != nil {
 		a.err = err
 		return args[0]
@@ -265,8 +265,8 @@ func filtersScan(n plan.Node) bool {
 func (a *admission) lateRows(n plan.Node, col int, allowed bool) plan.Node {
 	switch n := n.(type) {
 	case *plan.Scan:
-		if late := a.lateOf(n); late != nil && (n.Implied || allowed) {
-			return lateScanOf(n, a.catalog.ByID(late.Of), late, col)
+		if late := a.b.lateOf(n); late != nil && (n.Implied || allowed) {
+			return lateScanOf(n, a.b.catalog.ByID(late.Of), late, col)
 		}
 	case *plan.Filter:
 		if in := a.lateRows(n.Input, col, allowed); in != nil {

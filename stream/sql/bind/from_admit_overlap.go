@@ -47,7 +47,7 @@ func (a *admission) overlapping(n plan.Node, by closeKey) plan.Node {
 // more columns: the effective time, and the bucket of a late row's event time. It returns nil
 // unless each row of n derives from a single row of a stream.
 func (a *admission) withEffectiveTime(n plan.Node, bucket, earliest closeKey) plan.Node {
-	a.PayExpr(bucket.bucket, earliest.bucket)
+	a.b.PayExpr(bucket.bucket, earliest.bucket)
 	if admit := a.source(n, bucket); admit != nil {
 		if admit.TimeCol != bucket.col {
 			return nil
