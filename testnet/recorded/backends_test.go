@@ -24,7 +24,8 @@ func TestBackends(t *testing.T) {
 			t.Parallel()
 			var checkpoints uint64
 			for i, file := range files {
-				if i%8 == 0 || longtest.Enabled() {
+				// replayVersion replays every chain in memory.
+				if i%8 == 0 || longtest.Enabled() && backend != store.BackendMemory {
 					checkpoints += replayAndCheck(t, backend, file)
 				}
 			}
