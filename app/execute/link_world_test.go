@@ -15,6 +15,7 @@ import (
 	"weir/client/verify/comet"
 	"weir/ledger"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
 	"weir/testnet/abcisim"
 )
 
@@ -148,7 +149,7 @@ type reader struct {
 }
 
 func newReader(t *testing.T, sql string, sources ...*source) *reader {
-	r := &reader{abcisim.Restarting(t, 3), link.MaxRows}
+	r := &reader{abcisim.Restarting(t, protocol.Newest), link.MaxRows}
 	for _, s := range sources {
 		r.MustExec(s.server())
 	}
