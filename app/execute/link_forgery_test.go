@@ -11,6 +11,7 @@ import (
 	"weir/app/link"
 	"weir/app/tx"
 	"weir/client/verify/comet"
+	"weir/protocol"
 	"weir/testnet/abcisim"
 )
 
@@ -179,8 +180,10 @@ func TestRelayCannotHoldRowsBack(t *testing.T) {
 func TestUnknownVersionPauses(t *testing.T) {
 	s, r := pair(t)
 	s.change()
-	r.submit("odd", s, resigned(r, "odd", s, func(h *comet.Header) { h.VersionApp = 4 }))
-	if l := r.begin("odd", s).Link; l.Rows > 0 || !strings.Contains(l.Detail, "version 4") {
+	const unknown = protocol.Drafted + 1
+	r.submit("odd", s, resigned(r, "odd", s, func(h *comet.Header) { h.VersionApp = unknown }))
+	l := r.begin("odd", s).Link
+	if l.Rows > 0 || !strings.Contains(l.Detail, fmt.Sprint("version ", unknown)) {
 		t.Errorf("%+v", l)
 	}
 }

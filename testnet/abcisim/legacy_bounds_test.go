@@ -28,7 +28,7 @@ func TestPruningRewritesForFree(t *testing.T) {
 		var writes string
 		for i := range tables {
 			x.MustExec(fmt.Sprintf(`CREATE TABLE t%d (id int PRIMARY KEY, s text CHECK (s <> '%s'))
-				WITH (history = true, history_retention = '1 hour')`, i, strings.Repeat("x", 400_000)))
+				WITH (history = true, history_retention = '1 hour')`, i, strings.Repeat("x", 250_000)))
 			writes += fmt.Sprintf("INSERT INTO t%d VALUES (1);", i)
 		}
 		x.MustExec(writes)

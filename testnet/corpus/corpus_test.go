@@ -94,13 +94,18 @@ func TestReleasedProofsStillVerify(t *testing.T) {
 					t.Errorf("proof %d, of %q: %v", i, queryOf(p.file), err)
 				} else if !bytes.Equal(digest(v), p.digest) {
 					t.Errorf("proof %d, of %q, gives another answer", i, v.SQL)
-				} else if slices.ContainsFunc(v.Ambiguities, unexpected) {
-					t.Errorf("proof %d, of %q, has become ambiguous: %q", i, v.SQL, v.Ambiguities)
+				} else if corrected[v.SQL] != slices.ContainsFunc(v.Ambiguities, unexpected) {
+					t.Errorf("proof %d, of %q, has the warnings %q", i, v.SQL, v.Ambiguities)
 				}
 			}
 			t.Logf("%d proofs", len(rec.proofs))
 		})
 	}
+}
+
+// corrected has the queries that release 0.2.0 answered wrongly. Their proofs verify with a warning.
+var corrected = map[string]bool{
+	"SELECT meter, first_value(kwh), last_value(kwh) FROM readings GROUP BY meter": true,
 }
 
 // unexpected reports whether an ambiguity is neither of the two that release 0.2.0 left open.

@@ -40,7 +40,8 @@ func (b *binder) defineModel(s *parse.CreateModel, query *ast.SelectStmt) (
 	if err := b.catalog.CheckNewFunction(f, true); err != nil {
 		return nil, b.positioned(s.Name.At, err)
 	}
-	switch old := b.catalog.SameFunction(f); {
+	old := b.catalog.SameFunction(f)
+	switch {
 	case old == nil:
 	case !old.IsModel():
 		return nil, b.errorf(s.Name.At, "42723", "function %s already exists", old.Signature())
@@ -57,7 +58,7 @@ func (b *binder) defineModel(s *parse.CreateModel, query *ast.SelectStmt) (
 	if query != nil {
 		m, err = b.trainedModel(s, query, st)
 	} else {
-		m, err = b.importedModel(s, b.catalog.SameFunction(f))
+		m, err = b.importedModel(s, old)
 	}
 	if err != nil {
 		return nil, err

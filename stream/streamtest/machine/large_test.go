@@ -27,15 +27,17 @@ func (farEntries) Read(wants []state.Want, visit func(want int, key, value []byt
 	}
 }
 
-// fillStates gives each state circuit.LargeState entries.
+// fillStates gives each operator of the only view circuit.LargeState entries.
 func fillStates(m *machine.Machine) {
-	m.Eng.Operators(func(_ engine.StreamID, r *state.Runs) {
+	var states []*state.Runs
+	m.Eng.Operators(func(_ engine.StreamID, r *state.Runs) { states = append(states, r) })
+	for _, r := range states[:len(states)-1] { // the last is the view's backlog
 		r.Open(farEntries{}, func(yield func(state.Leaf) bool) {
 			for i := uint64(0); i < circuit.LargeState; i += 250 {
 				yield(state.Leaf{Key: farKey(i), Entries: 250, Cost: 250 * state.EntryCost})
 			}
 		})
-	})
+	}
 }
 
 // TestRowsIntoLargeState checks that a row costs eight units when it enters an operator that had
