@@ -137,7 +137,7 @@ var readers = []struct {
 	{
 		"auditor",
 		[]string{"go install ", "export PATH=", "weir dev"},
-		[]string{"docs/sql/history.md", "docs/sql/policies.md"},
+		[]string{"docs/sql/replacing-views.md", "docs/sql/history.md", "docs/sql/policies.md"},
 		[]string{"psql"},
 	},
 	{
