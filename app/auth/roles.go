@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"weir/app/tx"
@@ -75,9 +76,7 @@ func RemoveRoles(st Directory, roles []string) {
 		for _, k := range st.Keys(memberPrefix(role)) {
 			st.Delete(k)
 		}
-		st.Delete(bucketKey(role))
-		SetMembership(st, role, Membership{})
-		st.Delete(roleKey(role))
+		removeRole(st, role)
 	}
 	for _, k := range st.Keys([]byte{kindGrant}) {
 		if removed[string(k[1+4:])] {
@@ -85,6 +84,20 @@ func RemoveRoles(st Directory, roles []string) {
 		}
 	}
 }
+
+func removeRole(st State, role string) {
+	st.Delete(bucketKey(role))
+	SetMembership(st, role, Membership{})
+	st.Delete(roleKey(role))
+}
+
+// SubjectKey returns the key of the record of what an open proposal refers to.
+func SubjectKey(proposal int64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{kindSubject}, uint64(proposal))
+}
+
+// IDsKey returns the key of the number of ids that an organisation has taken from its share.
+func IDsKey(org string) []byte { return append([]byte{kindIDs}, org...) }
 
 // memberPrefix returns the common prefix of the state entries for a role's signing keys.
 func memberPrefix(role string) []byte {

@@ -37,6 +37,9 @@ const (
 	kindBucket     = 0x28 // role name -> u64 rows left, i64 time of that
 	kindPolicy     = 0x29 // -> name or query of the policy that says who validates
 	kindProposals  = 0x2a // -> u64 number of the next proposal, then those that are open
+	kindSubject    = 0x2b // u64 number of an open proposal -> what it refers to; see package members
+	kindCleanup    = 0x2c // see Cleanup
+	kindIDs        = 0x2d // organisation -> u32 ids that it has taken from the divided half
 )
 
 // RolePrefix returns the bytes that precede the name of a role in the key of its entry.

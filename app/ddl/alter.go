@@ -48,7 +48,7 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		d.removeIndex(d.s.Catalog().IndexByID(id))
 	}
 	for _, id := range s.Drops {
-		if rej := d.s.MayOwn(d.s.Catalog().ByID(id)); rej != nil {
+		if rej := d.mayDrop(d.s.Catalog().ByID(id)); rej != nil {
 			return rej
 		}
 		if rej := d.remove(id); rej != nil {

@@ -103,7 +103,7 @@ func (d *Runner) dropFunctions(s *sql.DropFunction) *tx.Reject {
 		if f == nil {
 			continue // listed twice
 		}
-		if rej := d.mayOwnFunction(f); rej != nil {
+		if rej := d.mayDropFunction(f); rej != nil {
 			return rej
 		}
 		d.removeFunction(f)

@@ -4,8 +4,11 @@ import (
 	"math"
 	"testing"
 
+	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/protocol"
 	"weir/stream/catalog"
+	"weir/stream/state"
 )
 
 // TestIDsRunOut checks that DDL is rejected before relation ids can wrap around.
@@ -40,5 +43,22 @@ func TestIDsNeverReachThoseOfTemporaryTables(t *testing.T) {
 	}
 	if rej := checkNewIDs(today, MaxIDs+1, MaxIDs+1); rej != nil {
 		t.Errorf("a statement that allocates none: %v", rej)
+	}
+}
+
+func TestMemberCannotUseUpTheIDs(t *testing.T) {
+	roles := replicated.NewOverlay(state.Version{})
+	for _, org := range []string{"alpha", "beta"} {
+		auth.SaveInfo(roles, auth.Info{Name: org, Membership: auth.Membership{Org: org}})
+	}
+	const end = MaxIDs/2 + MaxIDs/4
+	if rej := takeIDs(roles, "alpha", catalog.FirstUserID, end); rej != nil {
+		t.Errorf("at the limit: %v", rej)
+	}
+	if rej := takeIDs(roles, "alpha", end, end+1); rej == nil || rej.SQLState != "53400" {
+		t.Errorf("above the limit: %v", rej)
+	}
+	if rej := takeIDs(roles, "beta", end, MaxIDs); rej != nil {
+		t.Errorf("another organisation: %v", rej)
 	}
 }

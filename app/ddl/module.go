@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"weir/app/tx"
+	"weir/protocol/legacy"
 	"weir/stream/blob"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/wasm"
 )
@@ -28,29 +30,43 @@ func (d *Runner) storeModule(s *sql.CreateFunction) *tx.Reject {
 	return d.upload(&sql.UploadBlob{Hash: s.Module.Hash(), Size: len(code), Data: code})
 }
 
-// checkModules enforces MaxModulesWork. A module that only a view still calls, because its function
-// went with its schema, counts as the most expensive one.
+// checkModules enforces MaxModulesWork, and each organisation's part of it. A module that only a
+// view still calls, because its function went with its schema, counts as the most expensive one.
 func (d *Runner) checkModules() *tx.Reject {
-	cat, total, counted := d.s.Catalog(), 0, map[blob.Hash]bool{}
-	for _, f := range cat.Functions("") {
-		if m := f.Module(); m != nil && !counted[m.Hash] {
-			counted[m.Hash], total = true, total+int(m.Work)
-		}
-	}
+	cat := d.s.Catalog()
+	has, counted := moduleUsage(cat)
+	had, _ := moduleUsage(d.before)
 	d.s.ChargeCatalog(1)
 	programs := cat.Programs()
 	for _, b := range cat.Blobs() {
 		if !counted[b.Hash()] && bytes.HasPrefix(b.Bytes(), []byte("\x00asm")) &&
 			slices.ContainsFunc(programs, d.refersTo(b.Hash())) {
-			total += wasm.MaxLoadWork
+			has[""] += wasm.MaxLoadWork
+			had[""] += wasm.MaxLoadWork
 		}
 	}
-	if total <= MaxModulesWork {
+	total, q := has.total(), quota{"units of work for loading modules", MaxModulesWork}
+	if total > MaxModulesWork {
+		rej := tx.RejectSQL("53400", fmt.Sprintf(
+			"loading the modules of a network can take at most %d units of work, not %d",
+			MaxModulesWork, total))
+		rej.Hint = "Drop functions that are no longer needed, or put several into one module."
+		return rej
+	}
+	if d.s.X.Rules.Has(legacy.MemberUsesUpLimits) || total <= q.unreserved() {
 		return nil
 	}
-	rej := tx.RejectSQL("53400", fmt.Sprintf(
-		"loading the modules of a network can take at most %d units of work, not %d",
-		MaxModulesWork, total))
-	rej.Hint = "Drop functions that are no longer needed, or put several into one module."
-	return rej
+	return q.check(had, has, d.shares())
+}
+
+// moduleUsage counts each module for the owner of its oldest function.
+func moduleUsage(cat *catalog.Catalog) (_ usage, counted map[blob.Hash]bool) {
+	used, counted := usage{}, map[blob.Hash]bool{}
+	for _, f := range cat.Functions("") {
+		if m := f.Module(); m != nil && !counted[m.Hash] {
+			counted[m.Hash] = true
+			used[f.Owner] += int(m.Work)
+		}
+	}
+	return used, counted
 }

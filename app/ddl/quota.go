@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
@@ -175,6 +176,32 @@ func (d *Runner) checkQuota(q quota, after usage, role string, n int) *tx.Reject
 	before := maps.Clone(after)
 	before[role] -= n
 	return q.check(before, after, d.shares())
+}
+
+// takeIDs counts the ids from first to below next against the signer's organisation.
+func (d *Runner) takeIDs(first, next uint32) *tx.Reject {
+	if d.s.X.Rules.Has(legacy.MemberUsesUpLimits) {
+		return nil
+	}
+	return takeIDs(d.s.System(units.KindAuth), d.s.Member.Org, first, next)
+}
+
+// takeIDs divides the upper half of MaxIDs among the organisations. Ids are never reused, so the
+// lower half is the unreserved one, and needs no counters.
+func takeIDs(roles auth.Store, org string, first, next uint32) *tx.Reject {
+	if first = max(first, MaxIDs/2); next <= first {
+		return nil
+	}
+	taken := next - first
+	if v, found, _ := roles.Probe(auth.IDsKey(org)); found {
+		taken += binary.BigEndian.Uint32(v)
+	}
+	if limit := auth.LoadShares(roles).Of(org, MaxIDs/2); uint64(taken) > limit {
+		return tx.RejectSQL("53400",
+			fmt.Sprintf("the organisation has used up its share of %d ids for objects", limit))
+	}
+	roles.Set(auth.IDsKey(org), binary.BigEndian.AppendUint32(nil, taken))
+	return nil
 }
 
 func (d *Runner) shares() auth.Shares { return auth.LoadShares(d.s.System(units.KindAuth)) }

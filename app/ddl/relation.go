@@ -116,7 +116,7 @@ func (d *Runner) drop(s *sql.Drop) *tx.Reject {
 		if def == nil {
 			return unknown(id)
 		}
-		if rej := d.s.MayOwn(def); rej != nil {
+		if rej := d.mayDrop(def); rej != nil {
 			return rej
 		}
 		if rej := d.remove(id); rej != nil {

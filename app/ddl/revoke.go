@@ -67,11 +67,6 @@ func ChargeRegrants(s *writeset.State, changed []uint32) {
 	}
 }
 
-func payLookups(budget *batch.Budget, readers *entries.Readers) {
-	budget.Charge(regrantLookupWork*readers.Visited, 0)
-	readers.Visited = 0
-}
-
 // Unauthorized returns the materialized views that must be suspended after the privileges, owners
 // or queries of the changed relations were modified. These are the downstream views whose owners
 // may no longer read their inputs, in dependency order. It reads the state as of the end of the
@@ -86,7 +81,7 @@ func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (ou
 	}
 	now, next := s.Catalog(), s.Catalog().Next()
 	for _, cat := range slices.Compact([]*catalog.Catalog{now, next}) {
-		readers := s.Readers(cat)
+		owners := newRechecker(s, cat, budget, recheckWork)
 		for _, v := range downstreamViews(cat, changed) {
 			// The old query of a view that is being replaced runs only while the view is live.
 			st := s.X.Status[v.ID]
@@ -94,10 +89,11 @@ func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (ou
 				(st == nil || st.State != catalog.Live) {
 				continue
 			}
-			if writeset.Refusal(readers.CheckOwner(v)) != nil {
+			var rej *tx.Reject
+			if !owners.run(v, func(r *entries.Readers) { rej = writeset.Refusal(r.CheckOwner(v)) }) ||
+				rej != nil {
 				out = append(out, v.ID)
 			}
-			payLookups(budget, readers)
 		}
 	}
 	return out
@@ -149,7 +145,7 @@ func affectedViews(
 		return nil
 	}
 	cat := s.Catalog()
-	readers := s.Readers(cat)
+	owners := newRechecker(s, cat, budget, noticeWork)
 	affected := map[uint32]bool{}
 	isAffected := func(id uint32) bool { return affected[id] }
 	for _, id := range stopped {
@@ -175,19 +171,22 @@ func affectedViews(
 			notify(r, "materialized view", "is suspended with its input")
 		case r.Kind != catalog.PlainView:
 			affected[r.ID], below[r.ID] = affected[r.Of], below[r.ID] || below[r.Of]
-		case slices.ContainsFunc(r.Uses, isAffected), unreadable(readers, r, below):
+		case slices.ContainsFunc(r.Uses, isAffected), unreadable(owners, r, below):
 			notify(r, "view", "cannot be read any more")
 		}
-		payLookups(budget, readers)
 	}
 	return out
 }
 
 // unreadable reports whether the owner of a plain view lacks SELECT on one of the changed relations
 // that the view names.
-func unreadable(readers *entries.Readers, view *catalog.Relation, changed map[uint32]bool) bool {
-	return slices.ContainsFunc(view.Uses, func(id uint32) bool {
-		return changed[id] &&
-			readers.Check(view.Owner, []plan.Reading{readers.UnderPolicies(id, view.Owner)}) != nil
-	})
+func unreadable(owners *rechecker, view *catalog.Relation, changed map[uint32]bool) (lacks bool) {
+	if !slices.ContainsFunc(view.Uses, func(id uint32) bool { return changed[id] }) {
+		return false
+	}
+	return owners.run(view, func(r *entries.Readers) {
+		lacks = slices.ContainsFunc(view.Uses, func(id uint32) bool {
+			return changed[id] && r.Check(view.Owner, []plan.Reading{r.UnderPolicies(id, view.Owner)}) != nil
+		})
+	}) && lacks
 }

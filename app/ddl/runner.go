@@ -77,6 +77,8 @@ type Runner struct {
 	steps   []Step          // of the current statement
 	// computed holds the rows of the current ALTER TABLE or CREATE TABLE AS, if a job produced them.
 	computed *dml.Result
+	before   *catalog.Catalog // the catalog before the current statement
+	cutOff   map[uint32]bool  // results of isCutOff for the current statement
 }
 
 // Step is one deferred action of a statement, to be run when its transaction is applied.
@@ -132,18 +134,21 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	if rej := idsLeft(d.s.Catalog()); rej != nil {
 		return nil, rej
 	}
+	first := d.s.Catalog().NextID()
 	if rej := d.createColumnSequences(stmt); rej != nil {
 		return nil, rej
 	}
 	defer d.linkColumnSequences(stmt)
 	before := d.s.Catalog()
+	d.before, d.cutOff = before, nil
 	if rej = d.define(stmt); rej == nil {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
-			d.checkDependencies(before), d.checkCatalogQuotas(before))
+			d.checkDependencies(before), d.checkCatalogQuotas(before), d.checkNamed(before))
 	}
 	if rej == nil {
-		rej = checkNewIDs(d.s.X.Rules, before.NextID(), d.s.Catalog().NextID())
+		next := d.s.Catalog().NextID()
+		rej = cmp.Or(checkNewIDs(d.s.X.Rules, before.NextID(), next), d.takeIDs(first, next))
 	}
 	if rej == nil {
 		assertLoadable(d.s.X.Rules, before, d.s.Catalog())

@@ -9,10 +9,15 @@ import (
 )
 
 // schema stages a statement about schemas. Dropping a schema drops its contents regardless of their
-// owners, but dependent objects in other schemas must belong to the signer.
+// owners, but dependent objects in other schemas must pass mayDrop.
 func (d *Runner) schema(stmt sql.Statement) *tx.Reject {
 	if s, ok := stmt.(*sql.GrantSchema); ok && s.Revoke {
 		if rej := d.checkRevokedRoles(s.Roles...); rej != nil {
+			return rej
+		}
+	}
+	if s, ok := stmt.(*sql.CreateSchema); ok && !s.Exists {
+		if rej := d.s.Members().CheckNameUnreserved(s.Name); rej != nil {
 			return rej
 		}
 	}
@@ -27,7 +32,7 @@ func (d *Runner) schema(stmt sql.Statement) *tx.Reject {
 				continue
 			}
 			if n.MayDrop(d.s.Catalog(), []uint32{def.Schema}) != nil {
-				if rej := d.s.MayOwn(def); rej != nil {
+				if rej := d.mayDrop(def); rej != nil {
 					return rej
 				}
 			}
@@ -39,7 +44,7 @@ func (d *Runner) schema(stmt sql.Statement) *tx.Reject {
 		for _, id := range s.Functions {
 			f := d.s.Catalog().FunctionByID(id)
 			if !slices.Contains(s.Schemas, f.Schema) {
-				if rej := d.mayOwnFunction(f); rej != nil {
+				if rej := d.mayDropFunction(f); rej != nil {
 					return rej
 				}
 			}

@@ -136,7 +136,7 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 	if rej := d.s.MayStop(def, s.Resume); rej != nil {
 		return rej
 	}
-	if rej := d.s.PayRestart(append(cat.Dependents(def.ID), def)...); rej != nil {
+	if rej := d.s.PaySuspension(def, cat.Dependents(def.ID)); rej != nil {
 		return rej
 	}
 	if reason := members.StopReason(d.s.Member); !s.Resume {

@@ -55,6 +55,8 @@ type blockState struct {
 	costs    map[uint32]uint64 // work of each view towards view_work
 	fillLeft int64             // rows that backfills may still read; a chunk can make it negative
 	freeing  int64             // state entries that views may still free
+	// proposalWork is the work that the statements of passed proposals have used.
+	proposalWork int64
 
 	// What a replay would have to repeat. These only grow, and decide when a checkpoint is due.
 	payload int    // uncompressed bytes of applied payloads
@@ -118,6 +120,7 @@ func (b *Block) RunGovernance() (updates []members.Update) {
 		rej := b.runProposal(b.s.Members().Statement(id))
 		b.changeMembers(func(s *members.State) { s.RecordOutcome(id, rej) })
 	}
+	b.cleanUp()
 	b.changeMembers(func(s *members.State) {
 		updates = s.Elect()
 		s.PrepareUpgrade()

@@ -8,6 +8,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/app/writeset"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
@@ -31,6 +32,26 @@ func (b *blockState) inherit(gone []string) {
 		b.catalogLeaves.Set(units.CatalogKey(f.ID, catalog.LeafFunction), catalog.AppendFunction(nil, f))
 	}
 	b.stopUnauthorized(ids)
+}
+
+// cleanUp deletes one block's part of what dropped roles and streams have left behind.
+func (b *blockState) cleanUp() {
+	if !b.x.Rules.Has(legacy.UnboundedCleanup) {
+		b.changeMembers((*members.State).CleanUp)
+		auth.CleanProducers.Run(b.auth, b.producers,
+			func(id []byte) []byte { return append([]byte{units.Tag}, id...) }, nil)
+	}
+}
+
+// dropProducers deletes the watermarks of a relation. A stream can have any number of producers,
+// and its late relation of past watermarks.
+func (b *blockState) dropProducers(def *catalog.Relation) {
+	if def.Kind != catalog.Stream && def.Kind != catalog.Late ||
+		b.x.Rules.Has(legacy.UnboundedCleanup) {
+		writeset.ClearPrefix(b.producers, units.RelationPrefix(def.ID))
+	} else {
+		auth.CleanProducers.Schedule(b.auth, auth.RelationSubject(def.ID))
+	}
 }
 
 // changeMembers runs a change to the system tables, and passes its rows to the views.
@@ -80,14 +101,18 @@ func (b *blockExecutor) runProposal(text string) *tx.Reject {
 }
 
 // checkProposal validates the statement of a proposal. The proposals that pass in a block share
-// the remainder of its work pool.
+// a block_work of their own, so that no member can use it up with transactions.
 func (b *blockExecutor) checkProposal(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
 	b.s.Begin()
 	b.s.Member = auth.Member{Role: b.s.Network(), Rights: auth.Create | auth.Govern, Network: true}
 	if !b.x.Rules.Has(legacy.UnmeteredProposals) {
-		left := max(ProposalWork, b.pool()-b.poolUsed)
+		all, used := int64(b.x.Params.BlockWork), &b.proposalWork
+		if b.x.Rules.Has(legacy.TransactionsStarveProposals) {
+			all, used = b.pool(), &b.poolUsed
+		}
+		left := max(ProposalWork, all-*used)
 		b.s.Budget = &batch.Budget{Left: left}
-		defer func(budget *batch.Budget) { b.poolUsed += left - budget.Left }(b.s.Budget)
+		defer func(budget *batch.Budget) { *used += left - budget.Left }(b.s.Budget)
 	}
 	b.s.Calls = b.meter(t)
 	rej = b.withinBudget(func() (rej *tx.Reject) {

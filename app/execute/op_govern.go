@@ -7,6 +7,7 @@ import (
 	"weir/app/writeset"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -62,11 +63,14 @@ func (b *blockExecutor) governView(
 		}
 	}
 	b.s.ChargeStatement()
-	if rej := b.s.PayRestart(append(b.x.Catalog.Dependents(id), def)...); rej != nil {
+	if rej := b.s.PaySuspension(def, b.x.Catalog.Dependents(id)); rej != nil {
 		return nil, rej
 	}
 	if b.s.ChargeCatalog(1); resume {
 		b.s.ChargeRebuild(b.relation(b.x.Upcoming(id)), -1)
+		if !b.x.Rules.Has(legacy.DependentsPreventSuspension) {
+			return governEffect{step}, b.s.PayRestart(def)
+		}
 	}
 	return governEffect{step}, nil
 }

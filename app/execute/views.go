@@ -78,7 +78,7 @@ func (b *blockState) Forget(def *catalog.Relation) {
 		b.meta.Set(units.MaintenanceKey(def.ID), nil)
 		b.x.DropErasure(def)
 	}
-	writeset.ClearPrefix(b.producers, units.RelationPrefix(def.ID))
+	b.dropProducers(def)
 	b.DropGrants(def.ID)
 	b.dropLinks(def)
 	b.retention.Drop(def.ID)

@@ -1,6 +1,7 @@
 package members
 
 import (
+	"encoding/hex"
 	"math"
 	"slices"
 	"strconv"
@@ -95,23 +96,28 @@ func (s *State) dropSubRole(name string) *tx.Reject {
 	return nil
 }
 
-// deleteRoles deletes roles and their keys. Keys marked as stolen stay listed in weir_keys.
+// deleteRoles deletes roles. Their keys and grants follow in CleanUp.
 func (s *State) deleteRoles(names ...string) {
-	for _, name := range names {
-		for _, row := range s.Rows(&Keys, text(name)) {
-			if row[keyStolen].IsNull() {
-				s.Delete(&Keys, row[:2]...)
-			}
-		}
+	if s.Rules.Has(legacy.UnboundedCleanup) {
+		s.legacyDeleteRoles(names)
+		return
 	}
-	auth.RemoveRoles(s.Auth, names)
+	s.mustSucceed(rejection(auth.RetireRoles(s.Auth, names)))
+}
+
+// CleanUp deletes one block's part of the keys and grants of dropped roles. Keys marked as stolen
+// stay listed in weir_keys.
+func (s *State) CleanUp() {
+	s.mustSucceed(rejection(auth.CleanUpRoles(s.Auth, func(role string, key auth.Key) {
+		s.Delete(&Keys, text(role), text(hex.EncodeToString(key[:])))
+	})))
 }
 
 // expel removes an organisation with its sub-roles, keys and nodes. The network inherits their
 // objects, so that other members can keep reading them. Their producers are closed, so that they do
 // not hold back watermarks.
 func (s *State) expel(org string) *tx.Reject {
-	// The organisation could otherwise add keys until its removal exceeds any budget.
+	// The organisation could otherwise add roles and nodes until its removal exceeds any budget.
 	if s.Budget != nil {
 		defer func(saved batch.Budget) { *s.Budget = saved }(*s.Budget)
 		*s.Budget = batch.Budget{Left: math.MaxInt64}

@@ -97,6 +97,9 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 		}
 		return s.createOrganisation(c, all)
 	}
+	if rej := s.CheckNameUnreserved(c.Name); rej != nil {
+		return rej
+	}
 	shares := auth.LoadShares(s.Auth)
 	own := shares.Roles(who.Org)
 	if len(all) >= auth.MaxRoles || own >= int(shares.Of(who.Org, auth.MaxRoles)) {

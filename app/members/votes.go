@@ -9,6 +9,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -89,6 +90,9 @@ func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 			"organisation %q has %d open proposals, which is the fixed limit",
 			who.Org, MaxOpen))
 	}
+	if rej := s.recordSubject(next, about.stmt); rej != nil {
+		return rej
+	}
 	ends := s.Now + VoteDays*24*time.Hour.Microseconds()
 	s.Put(&Proposals, number(next), text(who.Org), text(statement), text(Open), value.Datum{},
 		number(0), number(0), number(0), value.NewTimestampTZ(ends))
@@ -125,7 +129,7 @@ func vote(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 // block, and run without the required majority.
 func (s *State) castVote(id int64, org string, yes bool) *tx.Reject {
 	p := s.Row(&Proposals, number(id))
-	what, rej := s.subject(p[proposalStatement].S)
+	what, rej := s.subject(s.currentText(id, p[proposalStatement].S))
 	if rej != nil {
 		s.close(id, Failed, rej.SQLState)
 		return nil
@@ -176,6 +180,10 @@ func (s *State) subject(statement string) (subject, *tx.Reject) {
 	case *sql.Drop, *sql.DropFunction, *sql.DropModel: // of what the network has inherited
 		if s.Rules.Supports(feature.VotedDrops) {
 			return subject{stmt: st, great: true}, nil
+		}
+	case *sql.DropSchema:
+		if !s.Rules.Has(legacy.SchemasOutliveMembers) {
+			return subject{stmt: st, great: true}, s.checkAbandoned(st)
 		}
 	case *sql.DropRole:
 		if len(st.Names) == 1 {
@@ -299,7 +307,7 @@ func (s *State) weights() map[string]int64 {
 
 // Statement returns the statement of a proposal.
 func (s *State) Statement(id int64) string {
-	return s.Row(&Proposals, number(id))[proposalStatement].S
+	return s.currentText(id, s.Row(&Proposals, number(id))[proposalStatement].S)
 }
 
 // RecordOutcome closes a passed proposal with the result of executing its statement.
@@ -318,6 +326,9 @@ func (s *State) close(id int64, state, code string) {
 		p[proposalCode] = text(code)
 	}
 	s.Put(&Proposals, p...)
+	if !s.Rules.Has(legacy.RenamingEvadesVote) {
+		s.Auth.Delete(auth.SubjectKey(id))
+	}
 	next, open := auth.LoadProposals(s.Auth)
 	auth.SetProposals(s.Auth, next, slices.DeleteFunc(open, func(o int64) bool { return o == id }))
 }

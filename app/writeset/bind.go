@@ -110,6 +110,23 @@ func (s *State) PayRestart(relations ...*catalog.Relation) *tx.Reject {
 	})
 }
 
+// suspensionWork is the work of starting or ending the backlog of a view, and inputWork is added
+// for each of its inputs.
+const suspensionWork, inputWork = 16, 2
+
+// PaySuspension charges for suspending or resuming a view with its dependents. Those keep their
+// circuits, and may belong to anybody, so their price must not depend on their plans.
+func (s *State) PaySuspension(view *catalog.Relation, dependents []*catalog.Relation) *tx.Reject {
+	if s.X.Rules.Has(legacy.DependentsPreventSuspension) {
+		return s.PayRestart(append(dependents, view)...)
+	}
+	s.ChargeCatalog(restartScans)
+	for _, r := range append(dependents, view) {
+		s.Budget.Charge(int64(suspensionWork+inputWork*len(r.Inputs)), 0)
+	}
+	return nil
+}
+
 // PayCalls charges the budget for the function calls since it was last called.
 func (s *State) PayCalls() {
 	if s.Budget == nil || s.Calls == nil {

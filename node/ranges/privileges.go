@@ -8,9 +8,12 @@ import (
 	"net/http"
 	"slices"
 
+	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/app/units"
 	"weir/client/api"
 	"weir/client/ranges"
+	"weir/ledger"
 	"weir/ledger/proof"
 	"weir/stream/catalog"
 )
@@ -44,6 +47,7 @@ type check struct {
 	r   *http.Request
 	q   *ranges.Request
 	cat *catalog.Catalog // the newest
+	v   *ledger.Version  // at the requested height
 }
 
 // mayRead checks the caller's privileges on every unit and stream of a request.
@@ -92,7 +96,17 @@ func (c *check) watermarks(t *ranges.Tree) error {
 	if !ok {
 		return badRequest("watermarks must be requested for one stream at a time")
 	}
+	// No privileges protect what a dropped stream has left behind.
+	roles := replicated.NewOverlay(c.v.Reader(units.System(units.KindAuth)))
+	if c.cat.ByID(id) == nil && roles.Get(auth.CleanProducers.Key(auth.RelationSubject(id))) != nil {
+		return errGone
+	}
 	return cmp.Or(c.public(t), c.MayRead(c.r, c.q.Height, id))
+}
+
+var errGone = &api.Error{
+	Status: http.StatusNotFound, SQLState: "42P01",
+	Message: "these rows are gone: the relation was dropped or recreated",
 }
 
 // rows is the rule for the units that a relation's definition names. They need SELECT on all rows.
@@ -102,10 +116,7 @@ func (c *check) rows(t *ranges.Tree) error {
 		def = c.formerTable(c.cat, t.Unit, c.q.Height)
 	}
 	if def == nil { // dropped since that height
-		return &api.Error{
-			Status: http.StatusNotFound, SQLState: "42P01",
-			Message: "these rows are gone: the relation was dropped or recreated",
-		}
+		return errGone
 	}
 	if def.Kind == catalog.Successor { // its readers are not known until it replaces its view
 		return c.private(t)

@@ -61,7 +61,7 @@ func (s *Server) answer(r *http.Request, q *ranges.Request) (*ranges.Answer, err
 	if err != nil {
 		return nil, err
 	}
-	c := &check{Server: s, r: r, q: q, cat: now.Catalog}
+	c := &check{Server: s, r: r, q: q, cat: now.Catalog, v: v}
 	if err := c.mayRead(); err != nil {
 		return nil, err
 	}

@@ -212,6 +212,9 @@ func Written(cat *catalog.Catalog, r *catalog.Relation) string {
 	return bind.QualifiedName(cat, r)
 }
 
+// DefaultSequences returns the sequences on which the default of a column calls nextval.
+func DefaultSequences(c catalog.Column) []uint32 { return bind.DefaultSequences(c) }
+
 // NextNumber is the default of a column of a type that draws from a sequence.
 func NextNumber(id uint32, t value.Type) expr.Expr { return bind.NextNumber(id, t) }
 

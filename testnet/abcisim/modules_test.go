@@ -146,29 +146,49 @@ func TestHostileModulesFailTheirRows(t *testing.T) {
 	}
 }
 
+// moduleOfWork returns a module that takes the given work to load. Two bytes of a custom section
+// cost one unit.
+func moduleOfWork(id byte, work int64) []byte {
+	m := w.Module{
+		Data:  []string{"\x01" + w.Sized(strings.Repeat(string(id), int(min(work-6000, 240_000))))},
+		Funcs: []w.Func{{Export: "f", Results: w.I32, Code: w.Const(1)}},
+		Extra: "\x00" + w.Sized(strings.Repeat("\x00", 200)),
+	}
+	_, base, _ := wasm.Load(m.Bytes(), wasm.MaxLoadWork)
+	m.Extra = "\x00" + w.Sized(strings.Repeat("\x00", 200+2*int(work-base)))
+	return m.Bytes()
+}
+
 func TestMaxModulesWork(t *testing.T) {
 	x := SingleNode(t, "wasm=1")
-	module := func(id byte, work int64) []byte { // two bytes of a custom section cost one unit
-		m := w.Module{
-			Data:  []string{"\x01" + w.Sized(strings.Repeat(string(id), int(min(work-6000, 240_000))))},
-			Funcs: []w.Func{{Export: "f", Results: w.I32, Code: w.Const(1)}},
-			Extra: "\x00" + w.Sized(strings.Repeat("\x00", 200)),
-		}
-		_, base, _ := wasm.Load(m.Bytes(), wasm.MaxLoadWork)
-		m.Extra = "\x00" + w.Sized(strings.Repeat("\x00", 200+2*int(work-base)))
-		return m.Bytes()
-	}
 	const last = 20_000
 	for id := range byte(4) {
 		x.MustExec(inWasm(fmt.Sprintf("FUNCTION f%d() RETURNS int STRICT", id),
-			module(id, (ddl.MaxModulesWork-last)/4), "f"))
+			moduleOfWork(id, (ddl.MaxModulesWork-last)/4), "f"))
 	}
-	above := x.Exec(inWasm("FUNCTION g() RETURNS int STRICT", module(9, last+1), "f"), false)
+	above := x.Exec(inWasm("FUNCTION g() RETURNS int STRICT", moduleOfWork(9, last+1), "f"), false)
 	if !strings.Contains(above, "53400") || !strings.Contains(above, "of work, not 1000001") {
 		t.Error(above)
 	}
-	x.MustExec(inWasm("FUNCTION g() RETURNS int STRICT", module(9, last), "f"))
-	x.MustExec(inWasm("FUNCTION same() RETURNS int STRICT", module(9, last), "f"))
+	x.MustExec(inWasm("FUNCTION g() RETURNS int STRICT", moduleOfWork(9, last), "f"))
+	x.MustExec(inWasm("FUNCTION same() RETURNS int STRICT", moduleOfWork(9, last), "f"))
+}
+
+// A quarter of the limit is reserved for each of two organisations.
+func TestMemberUsesUpModules(t *testing.T) {
+	x := SingleNode(t, "wasm=1 orgs=(alpha, beta)")
+	create := func(id byte, work int64) string {
+		return x.Exec(inWasm(fmt.Sprintf("FUNCTION f%d() RETURNS int STRICT", id),
+			moduleOfWork(id, work), "f"), false)
+	}
+	x.SignAs("alpha")
+	for id := range byte(3) {
+		x.expect(create(id, 243_000), "ok")
+	}
+	x.expect(create(3, 21_001), "only 750000 of the network's limit of 1000000")
+	x.expect(create(3, 21_000), "ok")
+	x.SignAs("beta")
+	x.expect(create(4, 245_000), "ok")
 }
 
 func TestModulesKeepTextBackedTypes(t *testing.T) {

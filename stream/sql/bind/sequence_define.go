@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -111,23 +112,25 @@ func (b *binder) checkSequenceUnused(
 	return nil
 }
 
-// usedByDefault reports whether the default of a column calls nextval on the sequence id.
-func usedByDefault(c catalog.Column, id uint32) bool {
+// DefaultSequences returns the sequences on which the default of a column calls nextval.
+func DefaultSequences(c catalog.Column) (ids []uint32) {
 	if len(c.Default) == 0 {
-		return false
+		return nil
 	}
-	e, _, err := expr.DecodeExpr(c.Default)
-	found := false
-	if err == nil {
+	if e, _, err := expr.DecodeExpr(c.Default); err == nil {
 		expr.Walk(e, func(e expr.Expr) bool {
 			if call, ok := e.(*expr.Call); ok && call.Fn == volatile.Next {
 				k, _ := call.Args[0].(expr.Const)
-				found = found || uint32(k.D.I) == id
+				ids = append(ids, uint32(k.D.I))
 			}
-			return !found
+			return true
 		})
 	}
-	return found
+	return ids
+}
+
+func usedByDefault(c catalog.Column, id uint32) bool {
+	return slices.Contains(DefaultSequences(c), id)
 }
 
 // NextNumber returns the default expression for a column of type t that takes its values from the

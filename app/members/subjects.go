@@ -1,0 +1,133 @@
+package members
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/schema"
+	"weir/app/tx"
+	"weir/internal/sqlquote"
+	"weir/protocol/legacy"
+	"weir/stream/sql"
+)
+
+// An open proposal records what its statement refers to, so that no member can make it fail while
+// the others vote. The first byte of the record is its kind.
+const (
+	subjectView     = 1 // id u32 of the view to be suspended, and 1 if it is to lose its backlog
+	subjectNewcomer = 2 // length u8 and name of the organisation to be admitted, and its admin keys
+)
+
+// recordSubject writes the record of a new proposal, if it needs one. It rejects an admission whose
+// name or keys are not free.
+func (s *State) recordSubject(id int64, stmt sql.Statement) *tx.Reject {
+	switch st := stmt.(type) {
+	case *sql.AlterView:
+		if st.Resume || s.Rules.Has(legacy.RenamingEvadesVote) {
+			return nil
+		}
+		record := append(binary.BigEndian.AppendUint32([]byte{subjectView}, st.View), 0)
+		if st.NoBacklog {
+			record[5] = 1
+		}
+		s.Auth.Set(auth.SubjectKey(id), record)
+	case *sql.CreateRole:
+		if s.Rules.Has(legacy.MemberTakesNewcomersName) {
+			return nil
+		}
+		if rej := s.checkNameFree(st.Name); rej != nil {
+			return rej
+		}
+		if rej := schema.CheckOrganisation(s.Defined, st.Name, s.Rules); rej != nil {
+			return rej
+		}
+		record := append([]byte{subjectNewcomer, byte(len(st.Name))}, st.Name...)
+		for _, admin := range st.Admins {
+			key, rej := readKey(text(admin))
+			if rej == nil {
+				rej = s.checkKeyFree(key)
+			}
+			if rej != nil {
+				return rej
+			}
+			record = append(record, key[:]...)
+		}
+		s.Auth.Set(auth.SubjectKey(id), record)
+	}
+	return nil
+}
+
+// currentText returns the statement of a proposal, with the present name of a view to be suspended.
+func (s *State) currentText(proposal int64, statement string) string {
+	if s.Rules.Has(legacy.RenamingEvadesVote) {
+		return statement
+	}
+	record := s.Auth.Get(auth.SubjectKey(proposal))
+	if record == nil || record[0] != subjectView {
+		return statement
+	}
+	view := s.Catalog.ByID(binary.BigEndian.Uint32(record[1:]))
+	if view == nil {
+		return statement
+	}
+	statement = "ALTER MATERIALIZED VIEW " + sqlquote.Ident(s.Catalog.SchemaName(view.Schema)) + "." +
+		sqlquote.Ident(view.Name) + " SUSPEND"
+	if record[5] == 1 {
+		statement += " WITHOUT BACKLOG"
+	}
+	return statement
+}
+
+// CheckNameUnreserved rejects a name for a sub-role or a schema that a newcomer is to get.
+func (s *State) CheckNameUnreserved(name string) *tx.Reject {
+	return s.checkUnreserved(fmt.Sprintf("the name %q", name),
+		func(newcomer, _ []byte) bool { return string(newcomer) == name })
+}
+
+// checkKeyUnreserved rejects a gateway key that is to be an admin key of a newcomer.
+func (s *State) checkKeyUnreserved(key auth.Key) *tx.Reject {
+	return s.checkUnreserved("the key", func(_, keys []byte) bool {
+		return slices.ContainsFunc(slices.Collect(slices.Chunk(keys, len(key))),
+			func(k []byte) bool { return bytes.Equal(k, key[:]) })
+	})
+}
+
+func (s *State) checkUnreserved(what string, matches func(name, keys []byte) bool) (rej *tx.Reject) {
+	if s.Rules.Has(legacy.MemberTakesNewcomersName) {
+		return nil
+	}
+	s.Auth.Scan(auth.SubjectKey(0), auth.SubjectKey(-1), func(key, record []byte) bool {
+		if record[0] != subjectNewcomer {
+			return true
+		}
+		if end := 2 + int(record[1]); matches(record[2:end], record[end:]) {
+			rej = tx.RejectSQL("55006", fmt.Sprintf("%s is reserved for the organisation that proposal "+
+				"%d would admit", what, binary.BigEndian.Uint64(key[1:])))
+			rej.Hint = "Choose another one, or wait until the proposal is closed."
+		}
+		return rej == nil
+	})
+	return rej
+}
+
+// checkAbandoned rejects a proposal to drop schemas, unless they are empty and no member owns them.
+// Their contents may belong to members, so each needs a vote of its own.
+func (s *State) checkAbandoned(st *sql.DropSchema) *tx.Reject {
+	for _, id := range st.Schemas {
+		def := s.Catalog.SchemaByID(id)
+		exists, err := auth.RoleExists(s.Auth, def.Owner)
+		if rej := rejection(err); rej != nil {
+			return rej
+		}
+		if exists && def.Owner != s.relation(&Orgs).Def.Owner {
+			return tx.RejectSQL("42501", "must be owner of schema "+def.Name)
+		}
+	}
+	if len(st.Relations)+len(st.Functions) > 0 {
+		return tx.RejectSQL("2BP01", "a vote can drop only empty schemas")
+	}
+	return nil
+}
