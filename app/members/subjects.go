@@ -95,7 +95,7 @@ func (s *State) checkKeyUnreserved(key auth.Key) *tx.Reject {
 	})
 }
 
-func (s *State) checkUnreserved(what string, matches func(name, keys []byte) bool) (rej *tx.Reject) {
+func (s *State) checkUnreserved(what string, match func(name, keys []byte) bool) (rej *tx.Reject) {
 	if s.Rules.Has(legacy.MemberTakesNewcomersName) {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (s *State) checkUnreserved(what string, matches func(name, keys []byte) boo
 		if record[0] != subjectNewcomer {
 			return true
 		}
-		if end := 2 + int(record[1]); matches(record[2:end], record[end:]) {
+		if end := 2 + int(record[1]); match(record[2:end], record[end:]) {
 			rej = tx.RejectSQL("55006", fmt.Sprintf("%s is reserved for the organisation that proposal "+
 				"%d would admit", what, binary.BigEndian.Uint64(key[1:])))
 			rej.Hint = "Choose another one, or wait until the proposal is closed."

@@ -23,8 +23,8 @@ func (x *Script) vote(statement string) string {
 // the limit on checking them is 24,576 units.
 func TestForeignViewsPreventGrants(t *testing.T) {
 	longtest.Require(t, "creates 120 views")
-	const args = "orgs=(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, " +
-		"aa, ab, ac, ad, ae, af)"
+	const args = "orgs=(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, " +
+		"y, z, aa, ab, ac, ad, ae, af)"
 	aroundVersion(t, 4, args, "54000", "yes", func(x *Script) any {
 		x.SkipChecks = true
 		x.SignAs("a")
@@ -73,13 +73,15 @@ func TestDependentsPreventSuspension(t *testing.T) {
 			strings.Repeat("x", 20_000)+"'")
 		x.SignAs("alpha")
 		x.DeclaredWork = 2000
-		return outcome(x.Exec("ALTER MATERIALIZED VIEW v SUSPEND; ALTER MATERIALIZED VIEW v RESUME", true))
+		const alter = "ALTER MATERIALIZED VIEW v "
+		return outcome(x.Exec(alter+"SUSPEND;"+alter+"RESUME", true))
 	})
 }
 
 // The policy needs more than half of block_work.
 func TestTransactionsStarveProposals(t *testing.T) {
-	aroundVersion(t, 4, "orgs=(alpha, beta) block_work=200000", "failed", "passed", func(x *Script) any {
+	const args = "orgs=(alpha, beta) block_work=200000"
+	aroundVersion(t, 4, args, "failed", "passed", func(x *Script) any {
 		return x.vote(`ALTER SYSTEM SET policy = 'SELECT v.validator, count(*)
 			FROM weir_validators v, generate_series(1, 12500) GROUP BY 1'`)
 	})
