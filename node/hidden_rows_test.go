@@ -92,12 +92,16 @@ func TestErrorsDoNotRevealHiddenRows(t *testing.T) {
 	}
 }
 
+// screeningVersion selects the last version whose blocks accept what nodes must screen.
+func screeningVersion(g *auth.Genesis) { g.ProtocolVersion, g.Parameters = 3, auth.ParametersOf(3) }
+
 // TestProposalsScreenStatementsAgainstTheirCatalog sends a statement that does not bind until the
 // transaction before it has been executed.
 func TestProposalsScreenStatementsAgainstTheirCatalog(t *testing.T) {
 	public, private, _ := ed25519.GenerateKey(nil)
 	address, a := node.ServeApplication(t, func(g *auth.Genesis) {
 		withCustomers(g)
+		screeningVersion(g)
 		g.Roles[1].Keys = []auth.RoleKey{{Key: auth.Key(public), Writers: []string{auth.AnyWriter}}}
 		g.Roles[0].Keys = g.Roles[1].Keys
 	})
@@ -182,7 +186,8 @@ func TestGrantNotices(t *testing.T) {
 	for _, step := range [][2]string{
 		{"CREATE STREAM s (n int) WITH (corrections = true); CREATE TABLE t (n int)", ""},
 		{"BEGIN; REVOKE SELECT ON t FROM PUBLIC; COMMIT", "only the owner"},
-		{"GRANT DELETE ON s TO alice", "have no effect"},
+		{"GRANT UPDATE ON s TO alice", "has no effect"},
+		{"GRANT DELETE ON s TO alice", ""},
 		{"GRANT DELETE ON t TO alice", ""},
 		{"GRANT ALL ON s TO alice", "only the owner"},
 	} {
@@ -198,11 +203,18 @@ func TestGrantNotices(t *testing.T) {
 // newCustomers runs a node with the roles of withCustomers, and their tokens.
 func newCustomers(t *testing.T, change func(*parameters), access *config.Access) *leakProbe {
 	t.Helper()
+	return newCustomersOf(t, newestVersion, change, access)
+}
+
+func newCustomersOf(
+	t *testing.T, version func(*auth.Genesis), change func(*parameters), access *config.Access,
+) *leakProbe {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
 	w := &leakProbe{tokens: map[string]string{}}
-	w.network = makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, withCustomers,
+	w.network = makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, withCustomers, version,
 		func(g *auth.Genesis) { change(&g.Parameters) })
 	w.serve(t, access)
 	w.owner = w.connect(t)
@@ -298,8 +310,10 @@ func (w *leakProbe) signer(t *testing.T) *client.Signer {
 	return s
 }
 
+// Version 3 would rebuild the view above, so nodes refuse the replacement.
 func TestReplacementKeepsTheTotalsOfOtherOwners(t *testing.T) {
-	w := newCustomers(t, func(p *parameters) { p.SegmentMS = 1 }, &config.Access{TrustLocal: true})
+	w := newCustomersOf(t, screeningVersion, func(p *parameters) { p.SegmentMS = 1 },
+		&config.Access{TrustLocal: true})
 	alice, bob := connectTo(t, roleDSN("alice", w.pg)), connectTo(t, roleDSN("bob", w.pg))
 	expectOutcome(t, alice, "CREATE TABLE tariffs AS SELECT 10 AS net; "+
 		"CREATE MATERIALIZED VIEW prices AS SELECT net FROM tariffs", "CREATE MATERIALIZED VIEW []")

@@ -20,7 +20,7 @@ var dashboards = []string{
 // exemptNames matches names in those files that need not be exported: the name of a relation, and
 // metrics that a plain single node lacks. internal/drills provokes the alerts on those.
 var exemptNames = regexp.MustCompile(
-	`^(cometbft_p2p_peers|weir_views|` +
+	`^(cometbft_p2p_peers|weir_views|weir_view_backlog_ratio|` +
 		`weir_(misbehaviour|link|edge|light|signer|tls|login|backup|witness)_.*)$`)
 
 // TestMetrics checks that a running node exports every metric that the dashboard and the alerts

@@ -3,6 +3,7 @@ package parse
 import (
 	"fmt"
 	"strconv"
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser"
@@ -192,7 +193,9 @@ func (r *reading) statement(toks []token) (Raw, error) {
 		return Raw{}, err
 	}
 	c := cutter{source: r.source, toks: toks, text: r.text[:end], rules: r.rules, meter: r.meter}
-	c.tryCasts, c.clauses.TryCast = r.tryCasts, r.tryCasts
+	c.tryCasts = r.tryCasts
+	c.clauses.TryCast = r.tryCasts &&
+		slices.ContainsFunc(toks, func(t token) bool { return t.is("try_cast") })
 	blank(c.text[r.done:start])
 	if err := c.cutAll(); err != nil {
 		return Raw{}, err

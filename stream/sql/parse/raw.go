@@ -78,7 +78,7 @@ type Clauses struct {
 	// IgnoreNulls are the calls with IGNORE NULLS, by the byte offsets of their names.
 	IgnoreNulls  map[int]bool
 	RespectNulls map[int]bool // likewise
-	// TryCast is set if the statement was parsed in a syntax with TRY_CAST.
+	// TryCast is set if the statement has the word TRY_CAST, and its syntax knows that.
 	TryCast bool
 	Flush   bool // FLUSH
 	// Comments are the COMMENT clauses of CREATE TABLE.
