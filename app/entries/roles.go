@@ -72,6 +72,11 @@ type AuthUnit interface {
 func Grants(r AuthUnit, cat *catalog.Catalog, reading bool) (out []Grant) {
 	given, named := map[uint32]map[string]auth.Grant{}, map[string]bool{}
 	auth.EachGrant(r, func(relation uint32, role string, g auth.Grant) {
+		if !named[role] && role != auth.Everybody {
+			if exists, err := auth.RoleExists(r, role); err == nil && !exists {
+				return // the grant awaits cleanup, and a dump could not restore it
+			}
+		}
 		named[role] = true
 		if given[relation] == nil {
 			given[relation] = map[string]auth.Grant{}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/app"
 	"weir/app/auth"
 	"weir/app/units"
 	"weir/internal/longtest"
@@ -131,6 +132,11 @@ func TestUnboundedCleanup(t *testing.T) {
 			x.MustExec(x.ExpandKeys(fmt.Sprintf("CALL add_key('r%d', '<admin k%d>', '%s')", i/4, i, list)))
 		}
 		x.expect(x.vote("DROP ROLE gamma"), "passed")
+		for _, g := range app.Grants(x.Snapshot()) {
+			if strings.HasPrefix(g.Role, "r") {
+				t.Fatalf("a grant to the dropped role %s is listed", g.Role)
+			}
+		}
 		got[1] = blocks(units.KindAuth)
 		x.expect(x.Query("SELECT string_agg(role, ' ') || '.' FROM weir_keys"), " alpha beta.")
 		table, granted := x.Snapshot().Catalog.Along([]string{"gamma"}).Lookup("t").ID, ""
