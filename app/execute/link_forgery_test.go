@@ -180,7 +180,7 @@ func TestRelayCannotHoldRowsBack(t *testing.T) {
 func TestUnknownVersionPauses(t *testing.T) {
 	s, r := pair(t)
 	s.change()
-	const unknown = protocol.Drafted + 1
+	const unknown = uint64(protocol.Drafted) + 1
 	r.submit("odd", s, resigned(r, "odd", s, func(h *comet.Header) { h.VersionApp = unknown }))
 	l := r.begin("odd", s).Link
 	if l.Rows > 0 || !strings.Contains(l.Detail, fmt.Sprint("version ", unknown)) {

@@ -12,8 +12,11 @@ func TestScatteredWritesBringCheckpointsForward(t *testing.T) {
 		x.MustExec("CREATE TABLE t (id int PRIMARY KEY, n int)")
 		x.MustExec("INSERT INTO t SELECT g, 0 FROM generate_series(0, 9999) g")
 		for i := range 12 {
-			x.MustExec(fmt.Sprintf("UPDATE t SET n = n + 1 WHERE id IN "+
-				"(SELECT %d + 25 * g FROM generate_series(0, 29) g)", shift*i))
+			keys := fmt.Sprint(shift * i) // listed, since the work of a scan would count too
+			for k := 1; k < 30; k++ {
+				keys += fmt.Sprint(", ", shift*i+25*k)
+			}
+			x.MustExec("UPDATE t SET n = n + 1 WHERE id IN (" + keys + ")")
 			if x.App().Ledger().Checkpointed() == uint64(x.Height()) {
 				n++
 			}
