@@ -51,7 +51,7 @@ func (x *suspender) body(sqls ...string) {
 	x.world.nonce++
 	raw, err := tx.Sign(x.world.owner, x.world.domain, &weirv1.Header{
 		Role: "weir", ValidUntil: uint64(len(x.history) + 100), Nonce: x.world.nonce,
-		Operations: ops,
+		Operations: ops, Quota: x.world.work,
 	}, nil)
 	if err != nil {
 		x.t.Fatal(err)
