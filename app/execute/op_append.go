@@ -22,14 +22,15 @@ import (
 
 // appendEffect is a validated Append, with its rows decoded and classified.
 type appendEffect struct {
-	rel      *replicated.Relation
-	t        *tx.Tx
-	batch    *tx.Batch
-	payload  []byte // as transmitted, and as stored in the log
-	cols     []*value.Vec
-	verdict  window.Verdict
-	rejected value.Bitmap // rows rejected for any reason
-	from     *link.Link   // set for imported rows
+	rel        *replicated.Relation
+	t          *tx.Tx
+	batch      *tx.Batch
+	payload    []byte // as transmitted, and as stored in the log
+	cols       []*value.Vec
+	verdict    window.Verdict
+	rejected   value.Bitmap // rows rejected for any reason
+	from       *link.Link   // set for imported rows
+	onTimeFrom *int64       // see lateHint
 }
 
 // checkAppend validates an Append against the state before its transaction. An invalid row is
@@ -64,7 +65,8 @@ func (b *blockExecutor) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject)
 	if rej = e.checkAtomic(b); rej != nil {
 		return nil, rej
 	}
-	return e.withLateHint(b), nil
+	e.onTimeFrom = e.lateHint()
+	return e, nil
 }
 
 // decodeRows decompresses and decodes the columns of a batch.
@@ -213,7 +215,7 @@ func (e *appendEffect) apply(b *blockState, txIndex int) tx.OpResult {
 	}
 	return tx.OpResult{
 		Rows: int64(n), Relation: id, FirstOffset: lf.FirstOffset, Height: b.height,
-		Late: int64(lf.Late.Count()), Rejected: int64(lf.Rejected.Count()),
+		Late: int64(lf.Late.Count()), Rejected: int64(lf.Rejected.Count()), OnTimeFrom: e.onTimeFrom,
 	}
 }
 
