@@ -8,6 +8,9 @@ const (
 	// LastValueIsGreatest: without ORDER BY, the aggregates first_value and last_value return the
 	// least and the greatest value, and do not skip NULLs.
 	LastValueIsGreatest = fixedIn4 | arrivalOrder
+	// TimeWeightedTiesByValue: of rows with equal times, time_weighted_avg counts the greatest value,
+	// and not the last by its ORDER BY or by arrival.
+	TimeWeightedTiesByValue = fixedIn4 | arrivalOrder
 	// ProctimeTiesStopAtUnion: ties in processing time go by arrival only through filters,
 	// projections and joins.
 	ProctimeTiesStopAtUnion = fixedIn4

@@ -45,6 +45,9 @@ func OrderOf(c Call, in []value.Type) Order {
 	}
 	if c.Func.Def().ByExtra {
 		o.Keys, o.Extra = []Key{{Col: c.Extra}}, true
+		if c.Func.Def().OrderSensitive {
+			o.Keys = append(o.Keys, c.OrderBy...)
+		}
 	}
 	if family != aggregates.Additive || !c.DistinctMatters() {
 		o.Exact = slices.ContainsFunc(o.Args, func(a int) bool { return in[a].VariableBesideJSONB() })

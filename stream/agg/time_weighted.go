@@ -7,7 +7,10 @@ import (
 	"weir/stream/value"
 )
 
-var _ = foldWith(timeWeighted, aggregates.TimeWeighted)
+var (
+	_ = foldWith(timeWeighted, aggregates.TimeWeighted)
+	_ = foldWith(timeWeighted, aggregates.TimeWeightedInOrder)
+)
 
 // timeWeighted computes time_weighted_avg. It weights each value by the microseconds until the next
 // one, sums the products exactly, and divides once at the end.

@@ -24,7 +24,9 @@ func (c *compiler) emit(n *plan.EmitOnClose) (built, error) {
 	}
 	e := operator.NewEmit(n.WindowEnd, in.types)
 	e.PassMarks(n.Passed())
-	e.ReleaseAt(in.prompt)
+	if f, ok := n.Input.(*plan.Frontier); ok && in.prompt != nil {
+		e.ReleaseAt(in.prompt, f.EndOffset())
+	}
 	return c.add(e, 0, timed, at...), nil
 }
 

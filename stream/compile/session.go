@@ -39,6 +39,7 @@ func (c *compiler) sessions(op int, n *plan.Session) (
 	}
 	s = pattern.NewSession(op, n.PartitionBy, first, n.TimeCol, n.GapMicros,
 		in.timed[n.TimeCol], in.types)
+	s.EndEarly(n.EndOffset())
 	if n.AtFrontier {
 		if c.frontier == nil {
 			return nil, nil, nil, errNoFrontier

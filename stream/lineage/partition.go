@@ -297,6 +297,7 @@ func (t *tracer) session(n *plan.Session, conds []cond) (out []*item) {
 	fields := []plan.Field{n.Input.Schema()[n.TimeCol], {Type: value.Of(value.Int8)}}
 	slim := &plan.Session{
 		Input: &plan.Values{Fields: fields}, Late: &plan.Values{Fields: fields}, GapMicros: n.GapMicros,
+		Inclusive: n.Inclusive,
 	}
 	groups, keys := groupBy(in, n.PartitionBy)
 	for _, k := range keys {

@@ -21,7 +21,8 @@ type Emit struct {
 	types   []value.Type
 	waiting state.Runs
 	// sessions, if set, is the frontier at which the sessions close whose ends the rows have.
-	sessions *Frontier
+	sessions  *Frontier
+	endOffset int64
 }
 
 // NewEmit returns the operator for rows whose window end is column end.
@@ -31,9 +32,9 @@ func NewEmit(end int, types []value.Type) *Emit { return &Emit{end: end, types: 
 // them.
 func (e *Emit) PassMarks(cols []int) { e.passed = cols }
 
-// ReleaseAt lets the row of a session leave when the session closes; see plan.Frontier.Prompt. f
-// may be nil.
-func (e *Emit) ReleaseAt(f *Frontier) { e.sessions = f }
+// ReleaseAt lets the row of a session leave when the session closes; see plan.Frontier.Prompt. The
+// column of its end is endOffset before that end.
+func (e *Emit) ReleaseAt(f *Frontier, endOffset int64) { e.sessions, e.endOffset = f, endOffset }
 
 // Name implements Operator.
 func (e *Emit) Name() string { return "emit_on_close" }
@@ -55,7 +56,7 @@ func (e *Emit) Step(ctx *Context, in []Delta) Delta {
 		w = max(w, clock.Mark(e.end))
 	}
 	if e.sessions != nil && final != window.None {
-		w = max(w, e.sessions.Mark()+1)
+		w = max(w, e.sessions.Mark()+1-e.endOffset)
 	}
 	if w == window.None {
 		return Delta{}

@@ -68,6 +68,8 @@ func inOrder(c plan.AggCall, in []plan.Field, rows []Row) (out []aggregates.Inpu
 	switch {
 	case f.ByValue:
 		keys = nil
+	case f.ByExtra && f.OrderSensitive:
+		keys = append([]plan.SortKey{{Col: c.Extra}}, keys...)
 	case f.ByExtra:
 		keys = []plan.SortKey{{Col: c.Extra}}
 	}

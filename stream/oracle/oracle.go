@@ -403,7 +403,7 @@ func (e *evaluator) emit(n *plan.EmitOnClose) ([]Row, []int64) {
 		w = max(w, e.clock(n.Input, n.WindowEnd))
 	}
 	if f, ok := n.Input.(*plan.Frontier); ok && f.Prompt && m[n.WindowEnd] != window.None {
-		w = max(w, e.frontiers[e.number(f)]+1)
+		w = max(w, e.frontiers[e.number(f)]+1-f.EndOffset())
 	}
 	var out []Row
 	for _, r := range rows {

@@ -60,7 +60,8 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	for i, r := range kept {
 		s := byKey[parts[i]].at(r.Vals[n.TimeCol].I, n.GapMicros)
 		kind := fields[n.TimeCol].Type.Kind
-		vals := append(slices.Clone(r.Vals), value.NewInt(kind, s.start), value.NewInt(kind, s.end))
+		vals := append(slices.Clone(r.Vals), value.NewInt(kind, s.start),
+			value.NewInt(kind, s.end-n.EndOffset()))
 		out = append(out, e.row(vals, r.Weight))
 		if s.end > w {
 			least = min(least, s.start)
@@ -71,7 +72,7 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	}
 	marks := none(len(fields) + 2)
 	if w != window.None {
-		marks[n.TimeCol], marks[len(fields)], marks[len(fields)+1] = least, least, w+1
+		marks[n.TimeCol], marks[len(fields)], marks[len(fields)+1] = least, least, w+1-n.EndOffset()
 	}
 	for _, c := range n.PartitionBy {
 		marks[c] = max(marks[c], m[c])

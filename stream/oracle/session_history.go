@@ -118,5 +118,6 @@ func (h *SessionHistory) marks() []int64 {
 		h.floor <= window.Before(h.frontier, gap) {
 		out[width+1] = h.floor + gap
 	}
+	out[width+1] -= h.Node.EndOffset()
 	return out
 }

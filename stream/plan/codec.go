@@ -56,6 +56,7 @@ const (
 	tagDropClosed      = 35
 	tagFrontierSession = 36 // a Session with AtFrontier
 	tagCalendarWindow  = 38 // a Window with a Calendar
+	tagInclusive       = 39 // precedes the tag of a Session with Inclusive
 	tagSeparate        = 45 // a Project with Separate
 )
 
@@ -195,8 +196,8 @@ func (r *reader) decoder(tag byte) func(depth int) Node {
 		tagLateness: r.lateness, tagFlatten: r.flatten, tagRecursive: r.recursive,
 		tagSelf: r.self, tagAsof: r.asof, tagMatch: r.match, tagAdmit: r.admit,
 		tagFrontier: r.frontier, tagLateInput: r.lateInput, tagDropClosed: r.dropClosed,
-		tagFrontierSession: r.frontierSession,
-		tagRetract:         r.retract, tagLateSession: r.lateSession, tagEmitWindows: r.emitWindows,
+		tagFrontierSession: r.frontierSession, tagInclusive: r.inclusiveSession,
+		tagRetract: r.retract, tagLateSession: r.lateSession, tagEmitWindows: r.emitWindows,
 		tagInStep: r.inStep, tagOnce: r.once, 255: nil,
 	}[tag]
 }

@@ -19,8 +19,22 @@ func InOrder(e expr.Expr) expr.Expr {
 	if !timeKind(e.Type()) || Carries(e) >= 0 || carries(e, true) < 0 {
 		return e
 	}
-	id := times.InOrder + "(" + kindNames[e.Type().Kind] + ")"
-	return &expr.Call{Fn: expr.Func(id), Args: []expr.Expr{e}, T: e.Type()}
+	return inOrder(e, e.Type())
+}
+
+// RelabelInOrder replaces a COALESCE that only changes the precision in the type of a time by a
+// call of times.InOrder, which carries its watermark. It returns any other expression unchanged.
+func RelabelInOrder(e expr.Expr) expr.Expr {
+	c, ok := e.(*expr.Coalesce)
+	if ok && len(c.Args) == 1 && timeKind(c.T) && c.Args[0].Type() != c.T {
+		return inOrder(c.Args[0], c.T)
+	}
+	return e
+}
+
+func inOrder(e expr.Expr, t value.Type) expr.Expr {
+	id := times.InOrder + "(" + kindNames[t.Kind] + ")"
+	return &expr.Call{Fn: expr.Func(id), Args: []expr.Expr{e}, T: t}
 }
 
 var kindNames = map[value.Kind]string{

@@ -24,12 +24,35 @@ import (
 // above. A change is applied if its row is in an open session or forms one, and touches no closed
 // session. Outside the open sessions, the row must be less than a gap before the start of the
 // oldest one of any partition, and at most MaxSessionReach gaps below the frontier.
+//
+// With Inclusive, rows that are exactly SQL's gap apart share a session. GapMicros is then a
+// microsecond more than that gap, so that all of the above holds, and the column window_end and its
+// watermark are a microsecond before the end.
 type Session struct {
 	Input, Late Node
 	PartitionBy []int
 	TimeCol     int
 	GapMicros   int64
 	AtFrontier  bool
+	Inclusive   bool
+}
+
+// EndOffset returns by how many microseconds window_end precedes the end of its session.
+func (n *Session) EndOffset() int64 {
+	if n.Inclusive {
+		return 1
+	}
+	return 0
+}
+
+// EndOffset returns the greatest EndOffset of the sessions that close at the frontier.
+func (n *Frontier) EndOffset() (offset int64) {
+	Walk(n.Input, func(n Node) {
+		if s, ok := n.(*Session); ok && s.AtFrontier {
+			offset = max(offset, s.EndOffset())
+		}
+	})
+	return offset
 }
 
 // Schema implements Node.
@@ -76,7 +99,7 @@ func (n *Session) props(inputs []Props) Props {
 }
 
 func (n *Session) check() error {
-	if n.GapMicros <= 0 {
+	if n.GapMicros <= n.EndOffset() {
 		return errors.New("gap of a session is not positive")
 	}
 	in := n.Input.Schema()
@@ -93,7 +116,11 @@ func (n *Session) check() error {
 
 func (n *Session) describe() string {
 	in := n.Input.Schema()
-	text := "Session(" + in[n.TimeCol].Name + ", gap " + seconds(n.GapMicros) + ")"
+	text := "Session(" + in[n.TimeCol].Name + ", gap " + seconds(n.GapMicros-n.EndOffset())
+	if !n.Inclusive {
+		text += " exclusive"
+	}
+	text += ")"
 	if len(n.PartitionBy) > 0 {
 		text += " by [" + strings.Join(pick(in, n.PartitionBy), ", ") + "]"
 	}
@@ -112,6 +139,9 @@ func (n *Session) encode(b []byte) []byte {
 	} else if n.AtFrontier {
 		tag = tagFrontierSession
 	}
+	if n.Inclusive {
+		b = append(b, tagInclusive)
+	}
 	b = appendInts(append(b, tag), n.PartitionBy)
 	b = canon.AppendUvarint(b, uint64(n.TimeCol))
 	return canon.AppendUvarint(b, uint64(n.GapMicros))
@@ -120,6 +150,19 @@ func (n *Session) encode(b []byte) []byte {
 func (r *reader) session(depth int) Node {
 	n := &Session{PartitionBy: r.ints(), TimeCol: r.col(), GapMicros: r.int64()}
 	n.Input = r.node(depth + 1)
+	return n
+}
+
+func (r *reader) inclusiveSession(depth int) Node {
+	read := r.session
+	switch r.Byte() {
+	case tagLateSession:
+		read = r.lateSession
+	case tagFrontierSession:
+		read = r.frontierSession
+	} // any other tag than tagSession is refused, since it is not what Encode writes
+	n := read(depth).(*Session)
+	n.Inclusive = true
 	return n
 }
 

@@ -35,6 +35,9 @@ func (p *planner) session(in plan.Node) plan.Node {
 		Input: in, TimeCol: at[p.pick(len(at), "time")],
 		GapMicros: int64(1+p.pick(60, "gap")) * second,
 	}
+	if n.Inclusive = n.GapMicros%(2*second) == 0; n.Inclusive {
+		n.GapMicros++
+	}
 	for range p.pick(3, "partitions") {
 		n.PartitionBy = append(n.PartitionBy, p.pick(len(in.Schema()), "partition"))
 	}

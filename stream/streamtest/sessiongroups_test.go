@@ -20,6 +20,9 @@ func TestSessionGroupsEqualOracle(t *testing.T) {
 		in := scan(events)
 		width := len(in.Schema())
 		s := &plan.Session{Input: in, GapMicros: rapid.Int64Range(1, 60).Draw(t, "gap") * second}
+		if s.Inclusive = rapid.Bool().Draw(t, "inclusive"); s.Inclusive {
+			s.GapMicros++
+		}
 		s.PartitionBy = rapid.SampledFrom([][]int{nil, {1}, {2, 1}}).Draw(t, "partition")
 		bounds := rapid.SampledFrom([][]int{{width}, {width + 1}, {width + 1, width}}).Draw(t, "bounds")
 		n := &plan.Aggregate{Input: s, GroupBy: slices.Concat(bounds, s.PartitionBy)}

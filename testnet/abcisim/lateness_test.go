@@ -271,10 +271,10 @@ func TestLateRowIsLeftOutOfOpenSession(t *testing.T) {
 	}{
 		{"a", 0}, {"b", 1}, {"a", 9}, {"a", 18}, // closes the session of b
 		{"a", 2},   // 16: inside an open session
-		{"b", 10},  // 32: left out, because it falls in the closed session
-		{"b", 11},  // 64: begins a session that is still open
-		{"c", 8},   // 128: left out, because its session would have closed
-		{"b", 12},  // 256: extends the session of b
+		{"b", 11},  // 32: left out, because it is at the end of the closed session
+		{"b", 12},  // 64: begins a session that is still open
+		{"c", 7},   // 128: left out, because its session would have closed
+		{"b", 13},  // 256: extends the session of b
 		{"a", 100}, // closes all other sessions
 		{"a", 20},  // left out
 	} {
@@ -282,7 +282,7 @@ func TestLateRowIsLeftOutOfOpenSession(t *testing.T) {
 	}
 	const rows = "SELECT k, to_char(window_start, 'MI'), to_char(window_end, 'MI'), v FROM %s " +
 		"ORDER BY 1, 2"
-	const want = "  a | 00 | 28 | 29\n  b | 01 | 11 | 2\n  b | 11 | 22 | 320\n"
+	const want = "  a | 00 | 28 | 29\n  b | 01 | 11 | 2\n  b | 12 | 23 | 320\n"
 	leftOut := func(view string) uint64 {
 		snap := x.nodes[0].app.Snapshot()
 		return snap.LeftOut(snap.Catalog.Lookup(view).ID)

@@ -45,5 +45,5 @@ func TestGroupSessionMergesRowsOneGapApart(t *testing.T) {
 		x.MustExec("INSERT INTO a VALUES (1, '2020-01-01 " + at + "')")
 	}
 	x.expectRows("SELECT n FROM v WHERE till = '03:00'", "2")
-	x.expectRows("SELECT count(DISTINCT window_end) FROM SESSION(a, ts, '1 hour')", "3")
+	x.expectRows("SELECT count(DISTINCT window_end) FROM SESSION(a, ts, '1 hour')", "2")
 }

@@ -26,8 +26,8 @@ type Function struct {
 	Last bool
 	// ByValue is set if an extreme function orders rows by its argument, ignoring ORDER BY.
 	ByValue bool
-	// ByExtra is set if the function orders rows by its second argument, ignoring ORDER BY, and skips
-	// rows in which that argument is NULL.
+	// ByExtra is set if the function orders rows by its second argument, and skips rows in which that
+	// argument is NULL. ORDER BY breaks ties if OrderSensitive is set, and is ignored otherwise.
 	ByExtra bool
 	// Nulls is set if rows with a NULL argument are included.
 	Nulls bool

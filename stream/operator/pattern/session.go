@@ -40,8 +40,9 @@ type Session struct {
 	parts  []int // partition columns in key order
 	time   int
 	gap    int64
-	timed  bool // time carries a mark
-	first  bool // so does parts[0]
+	early  int64 // window_end and its mark are this much before the end of a session
+	timed  bool  // time carries a mark
+	first  bool  // so does parts[0]
 	in     []value.Type
 	types  []value.Type
 	rows   state.Runs
@@ -77,6 +78,9 @@ func NewSession(
 	}
 	return s
 }
+
+// EndEarly subtracts an offset from window_end and its mark; see plan.Session.
+func (s *Session) EndEarly(offset int64) { s.early = offset }
 
 // Name implements Operator.
 func (s *Session) Name() string { return "session" }
@@ -173,7 +177,7 @@ func (s *Session) outMarks(ctx *operator.Context, in operator.Delta) []int64 {
 	}
 	if w := in.Mark(s.time); s.timed && w != window.None {
 		start, n := s.earliestOpen(ctx, w, s.lagging(w)), len(s.in)
-		out[s.time], out[n], out[n+1] = start, start, w+1
+		out[s.time], out[n], out[n+1] = start, start, w+1-s.early
 	}
 	for _, c := range s.parts {
 		out[c] = max(out[c], in.Marks[c])

@@ -46,6 +46,7 @@ func (s *Session) advance(ctx *operator.Context) []int64 {
 	if s.splits && floor <= window.Before(w, s.gap) {
 		out[n+1] = floor + s.gap
 	}
+	out[n+1] -= s.early
 	return out
 }
 

@@ -176,7 +176,7 @@ func (w *groupWalk) emit(calls []group.Merger, row int, start, end, weight int64
 		case 0:
 			w.out.Cols[i].AppendInt(start)
 		case 1:
-			w.out.Cols[i].AppendInt(end)
+			w.out.Cols[i].AppendInt(end - w.sessions.early)
 		default:
 			w.out.Cols[i].AppendFrom(w.d.Batch.Cols[c], row)
 		}

@@ -277,7 +277,7 @@ func (w *sessionWalk) assemble(b *batch.Batch) *batch.Batch {
 		if sel[i] = p.at; !p.stored {
 			sel[i] += stored
 		}
-		starts[i], ends[i], weights[i] = p.in.start, p.in.end, p.weight
+		starts[i], ends[i], weights[i] = p.in.start, p.in.end-w.s.early, p.weight
 		appends = appends && p.weight > 0
 	}
 	all := &batch.Batch{Cols: b.Cols, Len: b.Len}

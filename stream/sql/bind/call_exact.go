@@ -39,6 +39,8 @@ func (b *binder) exactAggregate(
 		call.function = aggregates.SumDistinct
 	case call.function == plan.Avg && forms:
 		call.function = aggregates.AvgDistinct
+	case call.function == aggregates.TimeWeighted && !b.rules.Has(legacy.TimeWeightedTiesByValue):
+		call.function = aggregates.TimeWeightedInOrder
 	case b.jsonName(f) == "" && !b.collectsAsJSON(f, args):
 	case call.function == plan.JSONBAgg:
 		return b.jsonAgg(call)

@@ -51,12 +51,8 @@ func (b *binder) matchRecognize(
 		return nil, nil, err
 	}
 	if m.Within != nil {
-		if n.WithinMicros, err = b.fixedInterval(m.Within, "the time of WITHIN"); err != nil {
+		if n.WithinMicros, err = b.longestMatch(m.Within); err != nil {
 			return nil, nil, err
-		}
-		if n.WithinMicros <= 0 {
-			return nil, nil, b.errorf(m.Within.Location(), stateBadParameter,
-				"the time of WITHIN must be positive")
 		}
 	}
 	if err := mb.defines(n, m.Defines); err != nil {
@@ -71,6 +67,23 @@ func (b *binder) matchRecognize(
 	}
 	n.Navs = mb.navs
 	return n, n.Names, nil
+}
+
+// longestMatch returns the microseconds that a match can last, which must be fewer than WITHIN.
+func (b *binder) longestMatch(within ast.Node) (int64, error) {
+	micros, err := b.fixedInterval(within, "the time of WITHIN")
+	switch {
+	case err != nil:
+		return 0, err
+	case micros <= 0:
+		return 0, b.errorf(within.Location(), stateBadParameter, "the time of WITHIN must be positive")
+	case b.legacyWithin():
+		return micros, nil
+	case micros == 1: // in a plan, 0 means that there is no bound
+		return 0, b.errorf(within.Location(), stateBadParameter,
+			"the time of WITHIN must be more than a microsecond")
+	}
+	return micros - 1, nil
 }
 
 // matchBinder binds the expressions inside one MATCH_RECOGNIZE. What they read from the rows of a

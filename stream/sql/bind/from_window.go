@@ -118,6 +118,9 @@ func (b *binder) sessionArgs(s *plan.Session, in windowInput, call *ast.FuncCall
 	if s.GapMicros, err = b.sessionGap(args[2]); err != nil {
 		return err
 	}
+	if !b.legacySessionGap() {
+		s.GapMicros, s.Inclusive = s.GapMicros+1, true
+	}
 	keys := args[3:]
 	for _, p := range b.raw.Clauses.Partitions {
 		if p.At != call.Location() {

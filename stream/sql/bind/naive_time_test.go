@@ -32,7 +32,7 @@ func sessions(n *plan.Session, in [][]value.Datum) [][]value.Datum {
 		}
 		kind := r[n.TimeCol].Kind
 		out = append(out, append(slices.Clone(r), value.NewInt(kind, first),
-			value.NewInt(kind, last+n.GapMicros)))
+			value.NewInt(kind, last+n.GapMicros-n.EndOffset())))
 	}
 	return out
 }

@@ -228,7 +228,8 @@ func (b *binder) closable(t value.Type) bool {
 	return isTime(t) || b.rules.Supports(feature.CalendarWindows) && t.Kind == value.Date
 }
 
-// localDays lets watermarks pass through the days and months of local times in a plan.
+// localDays lets watermarks pass through the days and months of local times in a plan, and through
+// casts that only drop the precision of a time.
 func (b *binder) localDays(n plan.Node) plan.Node {
 	if !b.rules.Supports(feature.CalendarWindows) {
 		return n
@@ -245,6 +246,9 @@ func (b *binder) localDays(n plan.Node) plan.Node {
 	b.PayExpr(p.Exprs...)
 	exprs := make([]expr.Expr, len(p.Exprs))
 	for i, e := range p.Exprs {
+		if !b.rules.Has(legacy.DroppedPrecisionLosesWatermark) {
+			e = expr.Rewrite(e, plan.RelabelInOrder)
+		}
 		exprs[i] = plan.InOrder(e)
 	}
 	return p.WithScalars(exprs)

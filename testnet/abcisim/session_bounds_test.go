@@ -1,0 +1,43 @@
+package abcisim
+
+import (
+	"testing"
+
+	"weir/protocol"
+)
+
+// Views of version 3 keep their meaning after the upgrade. In new ones, a row at the end of a
+// session still joins it, and a match must be shorter than WITHIN.
+func TestRowsExactlyOneIntervalApart(t *testing.T) {
+	sessions := func(name, call string) string {
+		return "CREATE MATERIALIZED VIEW " + name + " AS SELECT window_end, " + call +
+			" FROM SESSION(s, ts, INTERVAL '5 minutes') GROUP BY 1 EMIT ON WINDOW CLOSE;"
+	}
+	pairs := func(name, within string) string {
+		return "CREATE MATERIALIZED VIEW " + name + " AS SELECT * FROM s MATCH_RECOGNIZE (ORDER BY ts " +
+			"MEASURES y.v AS v PATTERN (x y) WITHIN INTERVAL '" + within + "' DEFINE y AS y.v > 0)"
+	}
+	const advance = "ALTER STREAM s ADVANCE WATERMARK TO "
+	x := votedUpgradeFrom(t, 3, protocol.UpgradeName("", 4), "checkpoint_blocks=1")
+	x.SignAs("alpha")
+	x.MustExec("CREATE STREAM s (v int, ts timestamp, WATERMARK FOR ts AS ts);" +
+		sessions("old", "sum(v)") + pairs("old_pairs", "5 minutes"))
+	for _, org := range fourOrgs {
+		x.supports(org)
+	}
+	for x.Height() < 15 {
+		x.Block(nil)
+	}
+	x.SignAs("alpha")
+	x.MustExec(sessions("summed", "sum(v)") + sessions("listed", "array_agg(v)") +
+		pairs("pairs", "5 minutes"))
+	x.MustExec("INSERT INTO s VALUES (1, '2025-01-01');" + advance + "'2025-01-01 00:05';" +
+		"INSERT INTO s VALUES (2, '2025-01-01 00:05');" + advance + "'2025-01-01 00:10'")
+	x.Restart()
+	x.expect(x.Query(`SELECT (SELECT count(*) FROM old), (SELECT count(*) FROM old_pairs),
+		(SELECT count(*) FROM summed), (SELECT count(*) FROM pairs)`), "2 | 1 | 0 | 0")
+	x.MustExec(advance + "'2025-01-01 00:10:00.000001'")
+	x.expect(x.Query("SELECT * FROM summed NATURAL JOIN listed"), "2025-01-01 00:10:00 | 3 | {1,2}")
+	x.expect(x.Exec(pairs("never", "1 microsecond"), false), "ERROR 22023")
+	x.MustExec(pairs("ties", "2 microseconds"))
+}
