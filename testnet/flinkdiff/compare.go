@@ -77,19 +77,20 @@ func Compare(t *testing.T, f *Flink, p *Program) Outcome {
 	if o.Batch {
 		kind = differsFromBatch
 	}
-	check := func(query string) *Difference {
-		got, d := runWeir(t, p, query)
+	check := func(inWeir *Program) *Difference {
+		got, d := runWeir(t, inWeir)
 		if d != nil {
-			return d
+			return p.failure(d.Kind, d.detail)
 		}
 		return p.difference(kind, got, want)
 	}
-	if o.Difference = check(p.query()); o.Difference != nil {
+	if o.Difference = check(p); o.Difference != nil {
 		o.Known, o.Difference = explainByQuery(o.Difference, check)
 	}
 	if d := o.Difference; d != nil {
 		if name, simpler := explainByProgram(d); simpler != nil {
-			o.Known, o.Difference = []string{name}, Compare(t, f, simpler).Difference
+			rest := Compare(t, f, simpler)
+			o.Known, o.Difference = append(rest.Known, name), rest.Difference
 		}
 	}
 	return o

@@ -64,8 +64,12 @@ func TestRecordedAnswers(t *testing.T) {
 		f = open(t, "")
 		start(t, f, recording)
 	}
-	for i := range uint64(25) {
-		if d := Compare(t, f, Generate(1000+i*ScriptsPerQuery)).Difference; d != nil {
+	for i := range uint64(30) {
+		seed := 1000 + i*ScriptsPerQuery
+		if i >= 25 {
+			seed += ExtendedSeeds - 1250
+		}
+		if d := Compare(t, f, Generate(seed)).Difference; d != nil {
 			t.Errorf("\n%s", d)
 		}
 	}
@@ -97,6 +101,8 @@ func TestSearch(t *testing.T) {
 			"programs": true, "compared with the batch": o.Batch, "with an empty result": o.Rows == 0,
 			"with late rows": p.hasLateRows(), "with retractions": p.hasCorrections(),
 			"with EMIT ON WINDOW CLOSE": p.closing, "unexplained": o.Difference != nil,
+			"with views over views": p.layered,
+			"with idle_timeout":     slices.ContainsFunc(p.steps, func(s step) bool { return s.idle }),
 		} {
 			if is {
 				counts[name]++

@@ -38,6 +38,9 @@ type generator struct {
 // Flink takes far longer to plan a query than to run it.
 const ScriptsPerQuery = 10
 
+// ExtendedSeeds is the first seed of programs with views over views, and with idle_timeout.
+const ExtendedSeeds = 10_000
+
 // Generate returns the program of a seed.
 func Generate(seed uint64) *Program {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed/ScriptsPerQuery, 0)), p: &Program{Seed: seed}}
@@ -56,14 +59,30 @@ func Generate(seed uint64) *Program {
 	g.Rand = rand.New(rand.NewPCG(seed, 1))
 	p.delay = g.units(0, 3)
 	g.script(around.Add(-time.Duration(g.IntN(12)) * g.unit))
+	extended, active := seed >= ExtendedSeeds, p.tables()
+	p.layered = extended && len(p.stages) > 1 && g.chance(70)
+	if extended && len(active) > 1 && g.chance(50) {
+		idle := g.IntN(len(active))
+		g.timeOut(active[idle])
+		active = without(active, idle)
+	}
 	p.closing = g.chance(80) && p.canClose()
-	for _, table := range p.tables() {
+	for _, table := range active {
 		// An input that stays idle must hold back the same results in both systems.
 		if !p.canStayOpen() || g.chance(75) {
-			p.steps = append(p.steps, step{table: table, advance: endOfTime})
+			last := step{table: table, advance: endOfTime, idle: extended && g.chance(50)}
+			p.steps = append(p.steps, last)
 		}
 	}
 	return p
+}
+
+// timeOut ends the steps of a table early with its idle_timeout, while the other tables continue.
+func (g *generator) timeOut(table string) {
+	steps := g.p.steps
+	at := g.IntN(len(steps))
+	rest := slices.DeleteFunc(slices.Clone(steps[at:]), func(s step) bool { return s.table == table })
+	g.p.steps = slices.Concat(steps[:at], []step{{table: table, advance: endOfTime, idle: true}}, rest)
 }
 
 func mustLoad(name string) *time.Location {

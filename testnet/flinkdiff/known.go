@@ -22,14 +22,6 @@ type known struct {
 // knownDifferences are listed for users in docs/guides/flink.md and docs/known-defects.md.
 var knownDifferences = []known{
 	{
-		name:    "SESSION in FROM separates rows that are exactly one gap apart",
-		pattern: `(SESSION\(TABLE [^)]*\), [^)]*)`, replacement: "$1 + INTERVAL '1 microsecond'",
-	},
-	{
-		name:    "a match can last exactly as long as WITHIN",
-		pattern: `WITHIN INTERVAL '(\d+)' (\w+)`, replacement: "WITHIN INTERVAL '$1 $2 -1 microsecond'",
-	},
-	{
 		name:    "FIRST_VALUE and LAST_VALUE with OVER do not skip NULLs",
 		pattern: `_VALUE\(v\) OVER`, replacement: "_VALUE(v) IGNORE NULLS OVER",
 	},
@@ -38,28 +30,37 @@ var knownDifferences = []known{
 		pattern: `ts DESC(\) AS rn [^<]*<= [2-9])`, replacement: "ts DESC, 0 * id$1",
 	},
 	{name: "Flink assigns windows by the wall clock while it jumps", without: withoutClockChange},
+	{name: "a result closes with the last inner window that it contains", without: withoutWaiting},
 	{name: "Flink drops rows that arrive on time", without: withoutWatermarks},
+	{name: "Flink keeps replaced rows in a top-1 by a value", without: withTwoRanks},
+	{name: "a materialized view passes on no arrival order", without: withoutLayers},
+	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
 	{name: "a late change misses later results of a window function", without: withoutClosing},
 }
 
 // explainByQuery returns the known differences that account for d, or else what remains of it.
-// check runs the program with another text of its query in Weir.
-func explainByQuery(d *Difference, check func(query string) *Difference) ([]string, *Difference) {
+// check runs another program in Weir, and compares its result with Flink's for the original.
+func explainByQuery(d *Difference, check func(*Program) *Difference) ([]string, *Difference) {
 	var names []string
-	query := d.Program.query()
+	p := *d.Program
+	p.stages = slices.Clone(p.stages)
 	for _, k := range knownDifferences {
 		if k.without != nil {
 			continue
 		}
-		if next := regexp.MustCompile(k.pattern).ReplaceAllString(query, k.replacement); next != query {
-			query, names = next, append(names, k.name)
-			if d = check(query); d == nil {
+		before := p.query()
+		for i, s := range p.stages {
+			p.stages[i].sql = regexp.MustCompile(k.pattern).ReplaceAllString(s.sql, k.replacement)
+		}
+		if p.query() != before {
+			names = append(names, k.name)
+			if d = check(&p); d == nil {
 				return names, nil
 			}
 		}
 	}
 	if names != nil {
-		d.detail += "\nafter known differences were removed from Weir's query:\n" + query
+		d.detail += "\nafter known differences were removed from Weir's query:\n" + p.query()
 	}
 	return nil, d
 }
@@ -96,18 +97,73 @@ func withoutClockChange(d *Difference) *Program {
 	return &p
 }
 
-// withoutWatermarks applies where a watermark of Flink overtakes rows within the query: in windows
-// whose offset is no multiple of their step, and after an outer interval join.
+// withoutWaiting applies if an input stays open, and Weir has emitted results for which Flink still
+// waits, although no window of an inner stage can change them.
+func withoutWaiting(d *Difference) *Program {
+	p := *d.Program
+	p.batchOnly = true
+	marks := p.watermarks()
+	open := func(table string) bool { return marks[len(marks)-1][table].Before(endOfTime) }
+	inner := slices.ContainsFunc(p.stages[:len(p.stages)-1], func(s stage) bool { return s.step > 0 })
+	if d.Kind != differsFromStream || strings.Contains(d.detail, "missing:") || !inner ||
+		len(marks) == 0 || !slices.ContainsFunc(p.tables(), open) {
+		return nil
+	}
+	return &p
+}
+
+// withoutWatermarks applies where a watermark of Flink overtakes rows within the query: after an
+// outer interval join, in a session that gets a row at its end from an inner stage, and in windows
+// whose bounds are no multiples of their step. Flink counts those in UTC unless the zone still has
+// summer time.
 func withoutWatermarks(d *Difference) *Program {
 	p := *d.Program
 	p.batchOnly = true
+	_, winter := endOfTime.In(p.zone).Zone()
+	_, summer := endOfTime.AddDate(0, -6, 0).In(p.zone).Zone()
+	shifts := []time.Duration{0}
+	for _, s := range p.steps {
+		if p.zoned && winter == summer && len(s.rows) > 0 {
+			_, seconds := s.rows[0].ts.In(p.zone).Zone()
+			shifts = append(shifts, time.Duration(seconds)*time.Second)
+		}
+	}
 	for i, s := range p.stages {
 		outer := i < len(p.stages)-1 && strings.Contains(s.sql, "LEFT JOIN b")
-		if d.Kind == differsFromStream && (outer || s.step > 0 && s.offset%s.step != 0) {
+		fed := s.traits&sessions != 0 && slices.ContainsFunc(p.stages[:i], func(s stage) bool {
+			return s.traits&shuffles != 0
+		})
+		unaligned := func(shift time.Duration) bool { return s.step > 0 && (s.offset-shift)%s.step != 0 }
+		if d.Kind == differsFromStream && (outer || fed || slices.ContainsFunc(shifts, unaligned)) {
 			return &p
 		}
 	}
 	return nil
+}
+
+// withTwoRanks applies where Flink returns several rows of a partition although rn <= 1.
+func withTwoRanks(d *Difference) *Program {
+	p := *d.Program
+	s := p.last()
+	text, first := strings.CutSuffix(s.sql, "rn <= 1")
+	if !first || s.kind != "top-n" || strings.Contains(d.detail, "extra:") {
+		return nil
+	}
+	s.sql = text + "rn <= 2"
+	p.stages = append(without(p.stages, len(p.stages)-1), s)
+	return &p
+}
+
+// withoutLayers applies where a stage needs the arrival order, and reads a view with a union or
+// over corrections. A view that closes windows reads the streams instead.
+func withoutLayers(d *Difference) *Program {
+	p := *d.Program
+	ties := p.count(needsOrder) > 0 && (p.hasCorrections() || slices.Contains(p.Kinds(), "union"))
+	if !p.layered || p.closing || !ties {
+		return nil
+	}
+	p.layered = false
+	return &p
 }
 
 // withoutClosing applies to first_value and last_value with OVER, and to window functions over
@@ -120,10 +176,30 @@ func withoutClosing(d *Difference) *Program {
 	if !p.closing || !p.hasLateRows() && !p.hasCorrections() || !listed {
 		return nil
 	}
-	p.closing, p.steps = false, slices.Clone(p.steps)
-	p.steps = slices.DeleteFunc(p.steps, func(s step) bool { return s.advance.Equal(endOfTime) })
-	for _, table := range p.tables() {
-		p.steps = append(p.steps, step{table: table, advance: endOfTime})
+	return p.updating()
+}
+
+// withoutReach applies to sessions that close, if a row is late by more than their gap.
+func withoutReach(d *Difference) *Program {
+	p := *d.Program
+	gap, marks := p.last().gap, p.watermarks()
+	for i := 1; i < len(p.steps) && p.closing && gap > 0; i++ {
+		s := p.steps[i]
+		beyond := func(r row) bool { return r.ts.Add(gap).Before(marks[i-1][s.table]) }
+		if slices.ContainsFunc(s.rows, beyond) {
+			return p.updating()
+		}
 	}
-	return &p
+	return nil
+}
+
+// updating returns the program without EMIT ON WINDOW CLOSE.
+func (p *Program) updating() *Program {
+	out := *p
+	ends := func(s step) bool { return s.advance.Equal(endOfTime) }
+	out.closing, out.steps = false, slices.DeleteFunc(slices.Clone(p.steps), ends)
+	for _, table := range p.tables() {
+		out.steps = append(out.steps, step{table: table, advance: endOfTime})
+	}
+	return &out
 }

@@ -25,7 +25,9 @@ type Program struct {
 	closing bool
 	// batchOnly is true if Flink must not be given the watermarks.
 	batchOnly bool
-	steps     []step
+	// layered is true if each stage is a materialized view of its own in Weir.
+	layered bool
+	steps   []step
 }
 
 // step is one transaction on one table. Weir is given steps with exactly one of rows,
@@ -35,6 +37,8 @@ type step struct {
 	rows    []row
 	retract int       // the id of an earlier row
 	advance time.Time // a watermark
+	// idle is true if advance is endOfTime, and Weir's watermark passes that through idle_timeout.
+	idle bool
 }
 
 // row has the columns of every table. The id is unique, and unrelated to the order of arrival.
@@ -130,13 +134,31 @@ func (p *Program) batch() *Program {
 
 // closed reports whether the watermarks have closed a result whose first column is t.
 func (p *Program) closed(t time.Time, marks watermarks) bool {
-	for _, s := range slices.Backward(p.stages) {
+	for i, s := range slices.Backward(p.stages) {
+		if s.step > 0 && i < len(p.stages)-1 { // it closes with the last inner window that it can contain
+			t = p.lastBound(s.grid, t.Add(time.Millisecond)).Add(-time.Millisecond)
+		}
 		if s.table != "" && !marks[s.table].After(t.Add(s.tableLag)) {
 			return false
 		}
 		t = t.Add(s.inputLag)
 	}
 	return marks["a"].After(t)
+}
+
+// lastBound returns the last bound of a window that is not after t.
+func (p *Program) lastBound(g grid, t time.Time) time.Time {
+	zone := time.UTC
+	if p.zoned {
+		zone = p.zone
+	}
+	_, seconds := t.In(zone).Zone()
+	shift := time.Duration(seconds) * time.Second
+	bound := t.Add(-(time.Duration(t.UnixNano()) + shift - g.offset) % g.step)
+	if _, then := bound.In(zone).Zone(); then == seconds && g.step <= time.Hour {
+		return bound // each pass of a repeated hour has its own short windows
+	}
+	return firstInstant(bound.Add(shift), zone)
 }
 
 // columns returns the columns of every table, in a syntax that both systems accept.
@@ -156,17 +178,36 @@ func (p *Program) createTable(table string) string {
 	return text
 }
 
-func (p *Program) createView(name, query string) string {
-	text := fmt.Sprintf("CREATE MATERIALIZED VIEW %s AS\n  %s", name, query)
-	if p.closing {
-		text += "\n  EMIT ON WINDOW CLOSE"
+// createViews returns the statements that create the query as a view with the given name.
+func (p *Program) createViews(name string) (list []string) {
+	create := func(name, query string, closing bool) {
+		text := fmt.Sprintf("CREATE MATERIALIZED VIEW %s AS\n  %s", name, query)
+		if closing {
+			text += "\n  EMIT ON WINDOW CLOSE"
+		}
+		list = append(list, text)
 	}
-	return text
+	if !p.layered {
+		create(name, p.query(), p.closing)
+		return list
+	}
+	// There is no oracle for late changes that an inner view leaves out of its closed windows.
+	input, inTime := "a", p.closing && !p.hasLateRows() && !p.hasCorrections()
+	for i, s := range p.stages[:len(p.stages)-1] {
+		view := fmt.Sprint(name, i+1)
+		create(view, s.over(input), inTime && s.traits&windows != 0)
+		input = view
+	}
+	create(name, p.last().over(input), p.closing)
+	return list
 }
 
 func (p *Program) statement(s step) string {
 	if s.retract != 0 {
 		return fmt.Sprintf("DELETE FROM %s WHERE id = %d", s.table, s.retract)
+	}
+	if s.idle {
+		return fmt.Sprintf("ALTER STREAM %s SET (idle_timeout = '1 minute')", s.table)
 	}
 	if !s.advance.IsZero() {
 		return fmt.Sprintf("ALTER STREAM %s ADVANCE WATERMARK TO %s", s.table, p.literal(s.advance))
@@ -198,7 +239,7 @@ func (p *Program) String() string {
 	for _, table := range p.tables() {
 		list = append(list, p.createTable(table))
 	}
-	list = append(list, p.createView("result", p.query()))
+	list = append(list, p.createViews("result")...)
 	for _, s := range p.steps {
 		list = append(list, p.statement(s))
 	}

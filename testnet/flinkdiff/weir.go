@@ -43,25 +43,47 @@ func (n *network) rows(query string) []string {
 	return canonical(rows, time.UTC)
 }
 
-// runWeir runs a program with the given text of its query, and returns the result that must equal
-// Flink's. It returns a difference instead if Weir fails, or contradicts itself.
-func runWeir(t *testing.T, p *Program, query string) ([]string, *Difference) {
+// createViews creates the program's views, and waits for their backfills, each of which reads one
+// input in a block.
+func (n *network) createViews(name string, blocks int) {
+	for _, statement := range n.p.createViews(name) {
+		n.exec(n.inZone(statement))
+		for range blocks {
+			n.Block(nil)
+		}
+	}
+}
+
+// step runs a step, and returns the watermark of its table, which is at most endOfTime.
+func (n *network) step(s step) time.Time {
+	if n.exec(n.p.statement(s)); s.idle {
+		n.Advance(time.Minute)
+		n.Block(nil)
+		n.Block(nil)
+	}
+	mark := n.Snapshot().Watermarks(n.RelationID(s.table))[0]
+	return time.UnixMicro(min(mark, endOfTime.UnixMicro()))
+}
+
+// runWeir runs a program, and returns the result that must equal Flink's. It returns a difference
+// instead if Weir fails, or contradicts itself.
+func runWeir(t *testing.T, p *Program) ([]string, *Difference) {
+	query := p.query()
 	n := &network{Script: abcisim.SingleNode(t, "backfill_rows=1000", "checkpoint_blocks=100"), p: p}
 	for _, table := range p.tables() {
 		n.exec(p.createTable(table))
 	}
-	n.exec(n.inZone(p.createView("result", query)))
+	n.createViews("result", 0)
 	// Sessions have their own oracle, because a late row can join one that has closed.
 	stepwise := p.closing && !p.comparesStreams() && p.count(sessions) == 0
 	var emitted []string
 	var before watermarks
 	for i, marks := range p.watermarks() {
 		s := p.steps[i]
-		if n.exec(p.statement(s)); n.err != nil {
+		if got := n.step(s); n.err != nil {
 			return nil, p.failure("Weir fails", n.err.Error())
-		}
-		if got := n.Snapshot().Watermarks(n.RelationID(s.table))[0]; got != marks[s.table].UnixMicro() {
-			return nil, p.failure("the watermark is wrong", time.UnixMicro(got).UTC().String())
+		} else if !got.Equal(marks[s.table]) {
+			return nil, p.failure("the watermark is wrong", got.UTC().String())
 		}
 		if stepwise && s.retract == 0 && marks[s.table].After(before[s.table]) {
 			for _, row := range n.rows(query) {
@@ -73,10 +95,7 @@ func runWeir(t *testing.T, p *Program, query string) ([]string, *Difference) {
 		before = marks
 	}
 	// A result must not depend on when the view was created.
-	n.exec(n.inZone(p.createView("later", query)))
-	for range 2 * len(p.tables()) { // a backfill reads one input in each block
-		n.Block(nil)
-	}
+	n.createViews("later", 2*len(p.tables()))
 	result, later := n.rows("SELECT * FROM result"), n.rows("SELECT * FROM later")
 	compared := result
 	if stepwise {
