@@ -22,6 +22,7 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 		return nil
 	}
 	old := d.s.Catalog().ByID(s.Relation.ID)
+	d.keepBacklogRetention(s.Relation)
 	if rej := d.redefine(old, s); rej != nil {
 		return rej
 	}

@@ -10,20 +10,6 @@ import (
 	"weir/stream/catalog"
 )
 
-// BacklogBlock has the methods of a Block that concern the backlogs of suspended views.
-type BacklogBlock interface {
-	// Continue lets a suspended view catch up. Without a backlog, it stays suspended.
-	Continue(view uint32)
-	// DropBacklog discards the state of a suspended view, and of the views above it.
-	DropBacklog(view uint32)
-	// EraseKey removes the versions of an encoded primary key from all backlogs.
-	EraseKey(history uint32, key []byte)
-}
-
-func (d *Runner) addBacklogStep(do func(b BacklogBlock)) {
-	d.addStep(func(b Block) { do(b.(BacklogBlock)) })
-}
-
 // resume lets a suspended view catch up. It is rebuilt instead if it cannot, or if the statement
 // says FROM RETAINED, which is how erased rows are purged from a view.
 func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
@@ -33,7 +19,7 @@ func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
 	}
 	if !fromRetained && d.canCatchUp(view) {
 		d.warnOfErasures(view)
-		d.addBacklogStep(func(b BacklogBlock) { b.Continue(view.ID) })
+		d.addStep(func(b Block) { b.Continue(view.ID) })
 		return nil
 	}
 	hint := HintResume
@@ -66,7 +52,7 @@ func (d *Runner) dropBacklog(view *catalog.Relation) *tx.Reject {
 		return rej
 	}
 	d.noteEmptied(view)
-	d.addBacklogStep(func(b BacklogBlock) { b.DropBacklog(view.ID) })
+	d.addStep(func(b Block) { b.DropBacklog(view.ID) })
 	return nil
 }
 
@@ -130,11 +116,35 @@ func (d *Runner) checkBacklogsKept(view, cause *catalog.Relation, consent bool) 
 		rej := tx.RejectSQL("55000", fmt.Sprintf("materialized view %s is suspended, and could no "+
 			"longer catch up", cat.Describe(v)))
 		rej.Hint = fmt.Sprintf("It would lose what it has computed from expired rows. To accept that, "+
-			"its owner can SUSPEND it WITHOUT BACKLOG, or the owner of %q can SET (backlog_retention = "+
-			"'0').", cause.Name)
+			"its owner can SUSPEND it WITHOUT BACKLOG. Otherwise its backlog ends at the "+
+			"backlog_retention of %q.", cause.Name)
 		return rej
 	}
 	return nil
+}
+
+// keepBacklogRetention completes next, the new definition of a relation. If that lowers
+// backlog_retention under the views of other roles, they keep the former bound until it has passed.
+// Otherwise this and a REVOKE would discard their state before their owners could act.
+func (d *Runner) keepBacklogRetention(next *catalog.Relation) {
+	cat := d.s.Catalog()
+	old := cat.ByID(next.ID)
+	was, _ := old.BacklogRetention()
+	is, _ := next.BacklogRetention()
+	lowered := is < was
+	if lowered {
+		d.s.ChargeCatalog(2)
+		lowered = slices.ContainsFunc(append(cat.Dependents(old.ID), cat.Next().Dependents(old.ID)...),
+			func(v *catalog.Relation) bool { return d.s.MayOwn(v) != nil })
+	}
+	if next.KeepBacklogRetention(old, d.s.Now, lowered); lowered {
+		_, until := next.FormerBacklogRetention()
+		d.Notices = append(d.Notices, tx.Notice{
+			SQLState: "00000",
+			Message: fmt.Sprintf("the former backlog_retention of %q applies until %s, because views of "+
+				"other roles depend on it", old.Name, entries.TimeText(until)),
+		})
+	}
 }
 
 // warnOfErasures says that catching up is no way to purge erased rows.

@@ -165,7 +165,7 @@ func (d *Runner) eraseKey(s *sql.Delete) *tx.Reject {
 		return rej
 	}
 	if history := d.s.Catalog().HistoryOf(def).ID; w.ErasedKey != nil {
-		d.addBacklogStep(func(b BacklogBlock) { b.EraseKey(history, w.ErasedKey) })
+		d.addStep(func(b Block) { b.EraseKey(history, w.ErasedKey) })
 	}
 	d.Notices = append(d.Notices, d.erasedNotice(def, n, more))
 	if n == 0 || def.ErasedHeight() == d.s.Height {

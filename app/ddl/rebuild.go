@@ -84,6 +84,12 @@ func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Rej
 			if rej := d.checkRetained(v, false, hint); rej != nil {
 				return rej
 			}
+			// A view has no backlog while it is rebuilt, so a REVOKE would then let its rows expire.
+			if !x.Rules.Has(legacy.SuspensionDiscardsState) && d.mayLoseRows(v) && d.s.MayOwn(v) != nil {
+				rej := rowsDoNotLast(d.s.Catalog(), v)
+				rej.Hint = hint
+				return rej
+			}
 		}
 	}
 	return nil

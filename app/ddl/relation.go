@@ -159,6 +159,7 @@ func (d *Runner) alterTable(s *sql.AlterTable) *tx.Reject {
 	if rej := d.s.MayOwn(s.Relation); rej != nil {
 		return rej
 	}
+	d.keepBacklogRetention(s.Relation)
 	changed := d.s.Define().Alter(s.Relation)
 	for _, r := range changed {
 		d.s.Defined(r)

@@ -41,6 +41,7 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 		return rej
 	}
 	d.noteNamed(s.Relation, s.Plan)
+	d.keepBacklogRetention(s.Relation)
 	def, same, rej := d.inherit(s)
 	if rej != nil {
 		return rej
@@ -152,12 +153,16 @@ func (d *Runner) mayRebuild(view *catalog.Relation, fromRetained bool) *tx.Rejec
 	if d.s.Member.Network || d.s.MayOwn(view) == nil || !d.mayLoseRows(view) {
 		return d.checkRetained(view, fromRetained, HintReplace)
 	}
-	rej := tx.RejectSQL("55000", "materialized view "+d.s.Catalog().Describe(view)+
-		" would have to be rebuilt, but the rows of its inputs do not last")
+	rej := rowsDoNotLast(d.s.Catalog(), view)
 	rej.Detail = "It relies on rows of the replaced view being final, reads its failed rows, or " +
 		"reads a view from before protocol version 3, so it cannot receive the difference."
 	rej.Hint = HintForeignView
 	return rej
+}
+
+func rowsDoNotLast(cat *catalog.Catalog, view *catalog.Relation) *tx.Reject {
+	return tx.RejectSQL("55000", "materialized view "+cat.Describe(view)+
+		" would have to be rebuilt, but the rows of its inputs do not last")
 }
 
 // decodeRunning returns the plan of a running view.
@@ -193,7 +198,7 @@ func (d *Runner) rebuildBelowReaders(view *catalog.Relation, fromRetained bool) 
 // totals, so the successor is rebuilt only if it cannot catch up, and loses nothing.
 func (d *Runner) resumeReplaced(view, next *catalog.Relation, fromRetained bool) *tx.Reject {
 	if st, _ := d.s.X.StatusOf(next.ID); st.Watermark != nil && !fromRetained {
-		d.addBacklogStep(func(b BacklogBlock) {
+		d.addStep(func(b Block) {
 			b.Continue(view.ID)
 			b.Continue(next.ID)
 		})
@@ -209,7 +214,7 @@ func (d *Runner) resumeReplaced(view, next *catalog.Relation, fromRetained bool)
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "01000", Message: "only the old query is resumed: " + rej.Message, Hint: rej.Hint,
 		})
-		d.addBacklogStep(func(b BacklogBlock) { b.Continue(view.ID) })
+		d.addStep(func(b Block) { b.Continue(view.ID) })
 		return nil
 	}
 	if rej == nil {

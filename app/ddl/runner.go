@@ -38,6 +38,12 @@ type Block interface {
 	// Halt suspends a view, and Restart rebuilds it.
 	Halt(view uint32, reason string)
 	Restart(view uint32)
+	// Continue lets a suspended view catch up. Without a backlog, it stays suspended.
+	Continue(view uint32)
+	// DropBacklog discards the state of a suspended view, and of the views above it.
+	DropBacklog(view uint32)
+	// EraseKey removes the versions of an encoded primary key from all backlogs.
+	EraseKey(history uint32, key []byte)
 	// Granted opens the producers that a grant names, and Revoked closes those of roles.
 	Granted(relation uint32, role string, writers []string)
 	Revoked(relation uint32, roles []string)

@@ -105,7 +105,7 @@ func (d *Runner) readers(table uint32) []*catalog.Relation {
 func (d *Runner) rebuildReaders(def *catalog.Relation) *tx.Reject {
 	for _, r := range d.readers(def.ID) {
 		if d.noteEmptied(r); d.staysSuspended(r) {
-			d.addBacklogStep(func(b BacklogBlock) { b.DropBacklog(r.ID) })
+			d.addStep(func(b Block) { b.DropBacklog(r.ID) })
 			continue
 		}
 		cat := d.s.Catalog()

@@ -1,7 +1,6 @@
 package entries
 
 import (
-	"cmp"
 	"math"
 
 	"weir/app/tx"
@@ -17,13 +16,20 @@ type BacklogSize struct {
 	// counts once, and Limit is its share of view_entries.
 	Org         string
 	Used, Limit uint64
+	// Unread is what Used would be if all unread rows were due to expire, which the owners of the
+	// streams can bring about at once.
+	Unread uint64
+	// BlockRows is the number of changed rows of each stored input that the organisation's backlogs
+	// can record in one block. It is math.MaxUint64 if the view has no such input.
+	BlockRows uint64
 }
 
 // BacklogStatus says how close a view is to losing its backlog.
 type BacklogStatus struct {
 	BacklogSize       // zero until this process has executed a block
 	Deadline    int64 // block time; math.MaxInt64 while the view is catching up
-	// Warning is set once four fifths of the time or of the limit on size are used up.
+	// Warning is set once four fifths of the time or of the limit on size are used up, or if a single
+	// statement can end the backlog.
 	Warning string
 }
 
@@ -47,8 +53,10 @@ func (d *CatchUpDeadlines) Of(id uint32) (deadline int64, ok bool) {
 	view := d.Catalog.ByID(id)
 	deadline = d.Catalog.BacklogDeadline(view, *st.Watermark)
 	for _, in := range view.Inputs {
-		below, _ := d.Of(cmp.Or(d.Catalog.ByID(in).Of, in))
-		deadline = min(deadline, below)
+		if !d.Catalog.ByID(in).PassesDifference() {
+			below, _ := d.Of(d.Catalog.Source(in).ID)
+			deadline = min(deadline, below)
+		}
 	}
 	if d.known == nil {
 		d.known = map[uint32]int64{}

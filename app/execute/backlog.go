@@ -6,6 +6,7 @@ import (
 
 	"weir/app/ddl"
 	"weir/app/replicated"
+	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
@@ -23,8 +24,6 @@ import (
 //
 // The status of a view has a watermark exactly while it has a backlog, because sessions validate
 // statements without the engine.
-
-var _ ddl.BacklogBlock = (*blockState)(nil)
 
 // backlogs returns what the engine needs to keep backlogs, or nil if it keeps none.
 func (b *blockState) backlogs() *engine.Backlogs {
@@ -73,22 +72,46 @@ func (b *blockState) noteBacklog(id uint32) {
 	}
 }
 
-// DropBacklog implements ddl.BacklogBlock.
-func (b *blockState) DropBacklog(id uint32) { b.dropBacklog(id, replicated.ReasonGoverned) }
-
-// dropBacklog discards the state of a view that has a backlog, and of the views above it. One that
-// is catching up is suspended with the given reason.
-func (b *blockState) dropBacklog(id uint32, reason string) {
-	if !b.x.Engine.Behind(id) {
-		return
+// DropBacklog implements ddl.Block. The views above may have backlogs although this one has none.
+func (b *blockState) DropBacklog(id uint32) {
+	if b.backlogs() != nil && (b.x.Engine.Behind(id) || b.x.Engine.Suspended(id) != "") {
+		b.discardState(id, replicated.ReasonGoverned, true)
 	}
-	if b.x.Status[id].State != catalog.Suspended {
+}
+
+// dropBacklog ends a backlog that has exceeded a limit. The view keeps its rows, so the views above
+// it keep their backlogs if they can receive the difference of its rebuild.
+func (b *blockState) dropBacklog(id uint32, reason string) {
+	if b.x.Engine.Behind(id) {
+		b.discardState(id, reason, false)
+	}
+}
+
+// discardState calls engine.DropBacklog. A view that is catching up is suspended with the reason.
+func (b *blockState) discardState(id uint32, reason string, emptied bool) {
+	if b.x.Engine.Suspended(id) == "" {
 		b.suspend(id, reason)
 	}
-	for _, v := range b.x.Engine.DropBacklog(id) {
+	for _, v := range b.x.Engine.DropBacklog(id, emptied) {
 		b.noteBacklog(v)
 	}
 	b.changed = true
+}
+
+// checkRestart refuses the operation resume_view if its rebuild would cost a view above its totals.
+func (b *blockState) checkRestart(id uint32) *tx.Reject {
+	if b.backlogs() == nil {
+		return nil
+	}
+	for _, v := range b.x.Catalog.Dependents(id) {
+		if b.x.Engine.Behind(v.ID) && b.x.Irreplaceable(b.x.Catalog, v) {
+			rej := tx.RejectSQL("55000", "materialized view "+b.x.Catalog.Describe(v)+
+				" is suspended, and could no longer catch up")
+			rej.Hint = "Use ALTER MATERIALIZED VIEW ... RESUME, which passes the difference to it."
+			return rej
+		}
+	}
+	return nil
 }
 
 // keepsState reports whether a view has a backlog, or would get one if it were suspended now.
@@ -106,7 +129,7 @@ func (b *blockState) awaitsResume(id uint32) bool {
 		st.Reason != engine.ReasonInput && st.Reason != replicated.ReasonRevoked
 }
 
-// Continue implements ddl.BacklogBlock.
+// Continue implements ddl.Block.
 func (b *blockState) Continue(id uint32) {
 	st := b.x.Status[id]
 	if next := b.x.Upcoming(id); next != id && b.x.Status[next].State != catalog.Suspended {
@@ -234,7 +257,7 @@ func (b *blockMaintenance) expireBacklogs() {
 		st := b.x.Status[id]
 		if st.State == catalog.Suspended && st.Watermark != nil &&
 			b.x.Catalog.BacklogDeadline(b.relation(id), *st.Watermark) <= b.now {
-			b.DropBacklog(id)
+			b.dropBacklog(id, replicated.ReasonGoverned)
 		}
 	}
 }
@@ -281,7 +304,7 @@ func (b *blockState) eraseFromBacklogs(stream *catalog.Relation, e replicated.Er
 	})
 }
 
-// EraseKey implements ddl.BacklogBlock. The rows of the table need nothing: their insertions and
+// EraseKey implements ddl.Block. The rows of the table need nothing: their insertions and
 // deletions cancel in a backlog.
 func (b *blockState) EraseKey(history uint32, key []byte) {
 	b.eachBehind(b.x.Source(history), func(view *catalog.Relation, in uint32) (uint64, bool) {

@@ -1,6 +1,8 @@
 package execute
 
 import (
+	"cmp"
+
 	"weir/app/ddl"
 	"weir/app/replicated"
 	"weir/app/tx"
@@ -37,7 +39,7 @@ func (b *blockExecutor) checkGovern(g *weirv1.Govern) (effect, *tx.Reject) {
 			return b.governView(id, true, func(b *blockState) { b.Continue(id) })
 		}
 		if def := b.x.Catalog.ByID(id); def != nil && def.Kind == catalog.View {
-			if rej := b.x.CheckRetained(def, false, ddl.HintResume); rej != nil {
+			if rej := cmp.Or(b.x.CheckRetained(def, false, ddl.HintResume), b.checkRestart(id)); rej != nil {
 				return nil, rej
 			}
 		}

@@ -10,18 +10,22 @@ import (
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/state"
 )
 
 // AffordBacklog charges the organisation of a view for work on its backlog, and reports whether
 // that was within its budget. This is a second share of view_work, because views are suspended when
-// the first is exhausted.
+// the first is exhausted. Beyond it, a view that is Irreplaceable can use the spare work.
 func (w *SharedWork) AffordBacklog(view uint32, work int64) bool {
 	o := w.of(view)
-	if o.logged+uint64(work) > o.share {
+	own := min(uint64(work), o.share-o.logged)
+	rest := uint64(work) - own
+	if rest > 0 && (rest > w.spare()-w.lent ||
+		!w.x.Irreplaceable(w.x.Catalog, w.x.Catalog.ByID(view))) {
 		return false
 	}
-	o.logged += uint64(work)
+	o.logged, w.lent = o.logged+own, w.lent+rest
 	return true
 }
 
@@ -39,34 +43,64 @@ func (x *State) readsBehind(view uint32) bool {
 func (w *SharedWork) MeasureBacklogs(
 	views []uint32, now int64, next func(stream uint32) uint64,
 ) map[uint32]entries.BacklogSize {
+	x, out := w.x, map[uint32]entries.BacklogSize{}
+	sizes, used := w.countBacklogs(views, func(stream uint32) overdueSegments {
+		return x.overdue(stream, x.Catalog.ByID(stream).Retention, now, next(stream))
+	})
+	_, unread := w.countBacklogs(views, func(stream uint32) overdueSegments {
+		return x.overdue(stream, catalog.Retention{Micros: 1}, math.MaxInt64, next(stream))
+	})
+	stored, copies := map[uint32]bool{}, map[string]uint64{}
+	for _, id := range views {
+		for _, in := range x.Catalog.ByID(id).Inputs {
+			if !x.Catalog.ByID(in).Log() {
+				stored[id] = true
+				copies[w.org(id)]++
+			}
+		}
+	}
+	for _, id := range views {
+		org := w.org(id)
+		s := entries.BacklogSize{
+			Entries: sizes[id], Org: org, Used: used[org], Unread: unread[org],
+			Limit: w.parts().Of(org, x.Params.ViewEntries), BlockRows: math.MaxUint64,
+		}
+		if stored[id] {
+			s.BlockRows = (w.parts().Of(org, x.Params.ViewWork) + w.spare()) / engine.SinkWork / copies[org]
+		}
+		out[id] = s
+	}
+	return out
+}
+
+// countBacklogs returns the entries of backlogs by view and by organisation, with the unread rows
+// in the segments that counted returns for each stream.
+func (w *SharedWork) countBacklogs(views []uint32, counted func(stream uint32) overdueSegments) (
+	sizes map[uint32]uint64, used map[string]uint64,
+) {
 	type pin struct {
 		org    string
 		stream uint32
 	}
-	x, out := w.x, map[uint32]entries.BacklogSize{}
-	used, pinned, overdue := map[string]uint64{}, map[pin]uint64{}, map[uint32]overdueSegments{}
+	sizes, used = map[uint32]uint64{}, map[string]uint64{}
+	pinned, overdue := map[pin]uint64{}, map[uint32]overdueSegments{}
 	for _, id := range views {
-		backlog, org, own := x.Engine.Backlog(id), w.org(id), map[uint32]uint64{}
+		backlog, org, own := w.x.Engine.Backlog(id), w.org(id), map[uint32]uint64{}
 		size := backlog.Entries
 		used[org] += size
 		//weir:unordered sums of maxima do not depend on order
 		for in, offset := range backlog.Unread {
-			stream := x.Source(in)
+			stream := w.x.Source(in)
 			if _, ok := overdue[stream]; !ok {
-				overdue[stream] = x.overdue(stream, now, next(stream))
+				overdue[stream] = counted(stream)
 			}
 			n, p := overdue[stream].from(uint64(offset))/state.EntryCost, pin{org, stream}
 			size, own[stream] = size+max(n, own[stream])-own[stream], max(n, own[stream])
 			used[org], pinned[p] = used[org]+max(n, pinned[p])-pinned[p], max(n, pinned[p])
 		}
-		out[id] = entries.BacklogSize{Entries: size, Org: org}
+		sizes[id] = size
 	}
-	for _, id := range views {
-		s := out[id]
-		s.Used, s.Limit = used[s.Org], w.parts().Of(s.Org, x.Params.ViewEntries)
-		out[id] = s
-	}
-	return out
+	return sizes, used
 }
 
 // overdueSegments are the log segments of a stream that have left its retention, oldest first.
@@ -77,8 +111,10 @@ type overdueSegment struct {
 	bytes uint64 // of this segment and the later ones
 }
 
-func (x *State) overdue(stream uint32, now int64, next uint64) overdueSegments {
-	s, retention := x.Segments[stream], x.Catalog.ByID(stream).Retention
+func (x *State) overdue(
+	stream uint32, retention catalog.Retention, now int64, next uint64,
+) overdueSegments {
+	s := x.Segments[stream]
 	if s == nil {
 		return nil
 	}
@@ -155,8 +191,43 @@ func (s *Snapshot) Backlogs() map[uint32]entries.BacklogStatus {
 			b.Warning = "the backlogs of its organisation have reached 80% of their limit"
 		case b.Deadline-s.TimeMicros <= (b.Deadline-*st.Watermark)/5:
 			b.Warning = "it cannot catch up after " + entries.TimeText(b.Deadline)
+		case b.Limit == 0: // not measured yet
+		case b.Unread >= b.Limit-b.Limit/5:
+			b.Warning = "the backlogs of its organisation would reach 80% of their limit if their " +
+				"unread rows were due to expire"
+		case b.BlockRows < statementChanges && s.Catalog.ReadsExpiring(s.Catalog.ByID(id)):
+			b.Warning = fmt.Sprintf("it cannot catch up if a block changes more than %d rows of each "+
+				"input", b.BlockRows)
 		}
 		out[id] = b
 	}
 	return out
+}
+
+// statementChanges is the number of rows that one UPDATE or TRUNCATE can insert and delete without
+// rebuilding the views of its table.
+const statementChanges = 200_000
+
+// RetentionWarning warns of another role's input that leaves a view over expiring rows no backlog,
+// or whose backlog_retention is about to fall. It returns "" if there is none.
+func (s *Snapshot) RetentionWarning(view *catalog.Relation) string {
+	st, _ := s.Status(view.ID)
+	if st.State == catalog.Suspended && st.Watermark == nil || !s.Catalog.ReadsExpiring(view) {
+		return ""
+	}
+	for _, id := range view.Inputs {
+		in := s.Catalog.Source(id)
+		micros, _ := in.BacklogRetention()
+		former, until := in.FormerBacklogRetention()
+		switch {
+		case in.Owner == view.Owner:
+		case until > s.TimeMicros && micros < former:
+			return fmt.Sprintf("a lower backlog_retention of %q applies from %s", in.Name,
+				entries.TimeText(until))
+		case micros == 0:
+			return fmt.Sprintf("a suspension would discard its state, since the backlog_retention of %q "+
+				"is 0", in.Name)
+		}
+	}
+	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -48,11 +49,16 @@ func (x *State) backfillNotice(id uint32) *tx.Notice {
 			Hint:     "It can be queried once it has read what it has missed, " + pace + " rows a block.",
 		}
 	case st.State == catalog.Backfilling:
-		return &tx.Notice{
+		n := &tx.Notice{
 			SQLState: "00000",
 			Message:  "materialized view " + name + " is being filled from the rows of its inputs",
 			Hint:     "It can be queried once it has read them all, " + pace + " rows a block.",
 		}
+		if !x.Rules.Has(legacy.SuspensionDiscardsState) && x.Catalog.ReadsExpiring(x.Catalog.ByID(id)) {
+			n.Hint += " If it is suspended before then, it must start again, without the rows that " +
+				"have expired."
+		}
+		return n
 	case x.Upcoming(id) != id:
 		return &tx.Notice{
 			SQLState: "00000",

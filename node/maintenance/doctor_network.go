@@ -161,7 +161,7 @@ func (c *networkChecker) clock() (string, error) {
 	return fmt.Sprintf("it differs by less than %v from those of the other validators", clockMax), nil
 }
 
-// views reports the suspended views that are about to lose their backlogs.
+// views reports the views that are at risk of losing their state.
 func (c *networkChecker) views() (string, error) {
 	res, err := c.node.Query(c.ctx,
 		"SELECT schema, name, owner, warning FROM weir_views WHERE warning IS NOT NULL")
@@ -169,7 +169,7 @@ func (c *networkChecker) views() (string, error) {
 		return "", err
 	}
 	for _, r := range res.Rows {
-		err = errors.Join(err, fmt.Errorf("%s.%s of %s is behind, and %s", *r[0], *r[1], *r[2], *r[3]))
+		err = errors.Join(err, fmt.Errorf("%s.%s of %s is at risk: %s", *r[0], *r[1], *r[2], *r[3]))
 	}
 	return "no suspended view is about to lose its state", err
 }

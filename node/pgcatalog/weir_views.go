@@ -70,8 +70,9 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 	})
 	stepRows, stepDebt := s.StepLimits()
 	var backlogs map[uint32]entries.BacklogStatus
-	if b, ok := s.State.(backlogged); ok {
-		backlogs = b.Backlogs()
+	behind, _ := s.State.(backlogged)
+	if behind != nil {
+		backlogs = behind.Backlogs()
 	}
 	for _, def := range all {
 		st, ok := s.Status(def.ID)
@@ -94,6 +95,11 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 		}
 		kept, excluded := value.NewInt8(int64(count)), value.NewInt8(int64(late))
 		until, backlog, warning := backlogColumns(backlogs, def.ID)
+		if behind != nil && warning.IsNull() {
+			if text := behind.RetentionWarning(def); text != "" {
+				warning = value.NewText(text)
+			}
+		}
 		if s.ReadsAll != nil && !s.ReadsAll(def.Inputs) { // they count rows that the view may hide
 			kept, excluded, backlog = value.NullDatum, value.NullDatum, value.NullDatum
 		}
@@ -112,6 +118,7 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 // backlogged is implemented by a State that knows the backlogs of views.
 type backlogged interface {
 	Backlogs() map[uint32]entries.BacklogStatus
+	RetentionWarning(view *catalog.Relation) string
 }
 
 // backlogColumns returns catch_up_until, backlog and warning.

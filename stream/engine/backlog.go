@@ -149,9 +149,9 @@ func (e *Engine) Continue(id uint32) bool {
 }
 
 // DropBacklog discards the state and the backlog of a suspended view, which can then only be
-// rebuilt. The same happens to the views above it, which would miss that rebuild. It returns all of
-// them.
-func (e *Engine) DropBacklog(id uint32) (out []uint32) {
+// rebuilt. The same happens to the views above it that could not follow that rebuild: to all if it
+// will be emptied, and otherwise to those that cannot receive a difference. It returns all of them.
+func (e *Engine) DropBacklog(id uint32, emptied bool) (out []uint32) {
 	g, queue := e.graph(), []*view{e.rels[id].view}
 	for ; len(queue) > 0; queue = queue[1:] {
 		v := queue[0]
@@ -161,10 +161,11 @@ func (e *Engine) DropBacklog(id uint32) (out []uint32) {
 		invariant.Check(v.reason != "", "engine: view %d is running", v.id)
 		e.suspend(v, v.reason)
 		out = append(out, v.id)
-		for _, r := range []*readers{g.readers[v.id], g.readers[v.errors]} {
-			if r != nil {
-				queue = append(queue, r.all...)
-			}
+		if r := g.readers[v.id]; r != nil && (emptied || !e.rels[v.id].def.PassesDifference()) {
+			queue = append(queue, r.all...)
+		}
+		if r := g.readers[v.errors]; r != nil {
+			queue = append(queue, r.all...)
 		}
 	}
 	return out

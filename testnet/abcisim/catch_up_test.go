@@ -281,3 +281,40 @@ func TestLimitsOfBacklogs(t *testing.T) {
 		}
 	}
 }
+
+// Each row costs the backlog 4 units. beta has half of view_work, and as much spare work.
+func TestBacklogOfTotalsUsesSpareWork(t *testing.T) {
+	for rows, want := range map[int]int{4200: 1, 4201: 0} {
+		x := NewScript(t, "orgs=(alpha, beta) view_work=16800 step_rows=8192 backfill_rows=100")
+		x.SkipChecks = true
+		x.SignAs("alpha")
+		x.MustExec("CREATE TABLE t (n int)")
+		x.SignAs("beta")
+		x.MustExec(`CREATE STREAM s (n int) WITH (retention = '1 day');
+			CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM s JOIN alpha.t USING (n);
+			ALTER MATERIALIZED VIEW v SUSPEND`)
+		x.expect(x.backlogs(), "if a block changes more than 4200 rows")
+		x.SignAs("alpha")
+		x.MustExec(fmt.Sprintf("INSERT INTO t SELECT generate_series(1, %d)", rows))
+		if got := len(x.Snapshot().Backlogs()); got != want {
+			t.Errorf("%d rows: %d backlogs, want %d", rows, got, want)
+		}
+	}
+}
+
+// The view could be rebuilt now, but would have no backlog until that is done.
+func TestTruncateRebuildsNoTotalsOfAnotherRole(t *testing.T) {
+	longtest.Require(t, "writes 200,000 rows")
+	x := NewScript(t, "orgs=(alpha, beta) backfill_rows=800000")
+	x.SkipChecks = true
+	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE t (n int)")
+	x.SignAs("beta")
+	x.MustExec(`CREATE STREAM s (n int) WITH (retention = '1 day');
+		CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM s, alpha.t WHERE t.n = 0`)
+	x.SignAs("alpha")
+	for range 3 {
+		x.MustExec("INSERT INTO t SELECT generate_series(1, 66667)")
+	}
+	x.expect(x.Exec("TRUNCATE t", false), "the rows of its inputs do not last")
+}

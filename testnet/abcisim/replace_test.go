@@ -20,7 +20,7 @@ func TestReplacementKeepsOptions(t *testing.T) {
 	const query = " AS SELECT k, at::date AS day, count(*) FROM s GROUP BY 1, 2"
 	x.MustExec(`CREATE STREAM s (k int, at timestamptz, WATERMARK FOR at AS at);
 		CREATE MATERIALIZED VIEW v WITH (timezone = 'Asia/Tokyo', on_error = 'fail', key = (day, k),
-			state_entries = 99, allowed_lateness = INTERVAL '1' HOUR)` + query)
+			state_entries = 99, allowed_lateness = INTERVAL '1' HOUR, backlog_retention = '1 day')` + query)
 	view := func() *catalog.Relation { return x.Snapshot().Catalog.Lookup("v") }
 	was := view()
 	for range 2 { // the second time, they come from a statement that did not have them
@@ -31,8 +31,8 @@ func TestReplacementKeepsOptions(t *testing.T) {
 		}
 	}
 	x.MustExec(`CREATE OR REPLACE MATERIALIZED VIEW v WITH (timezone = DEFAULT, on_error = 'warn',
-		key = (k, day), state_entries = DEFAULT, allowed_lateness = DEFAULT)` + query +
-		"; CREATE MATERIALIZED VIEW plain" + query)
+		key = (k, day), state_entries = DEFAULT, allowed_lateness = DEFAULT,
+		backlog_retention = DEFAULT)` + query + "; CREATE MATERIALIZED VIEW plain" + query)
 	plain := x.Snapshot().Catalog.Lookup("plain")
 	if v := view(); v.PlanHash != plain.PlanHash || !slices.Equal(v.Options, plain.Options) ||
 		!slices.Equal(v.Key, plain.Key) || v.StateEntries != 0 {
@@ -45,6 +45,18 @@ func TestReplacementKeepsOptions(t *testing.T) {
 	x.MustExec(sql.WithSettings("CREATE OR REPLACE MATERIALIZED VIEW plain"+query, tokyo))
 	if x.Snapshot().Catalog.Lookup("plain").PlanHash != plain.PlanHash {
 		t.Error("a view in UTC has taken the time zone of the session")
+	}
+}
+
+func TestReplacedPlainViewKeepsAlteredOptions(t *testing.T) {
+	x := SingleNode(t)
+	x.MustExec(`CREATE TABLE t (n int); CREATE VIEW p AS TABLE t;
+		CREATE MATERIALIZED VIEW v WITH (state_entries = 5, backlog_retention = '1 s') AS TABLE p;
+		ALTER MATERIALIZED VIEW v SET (state_entries = 50, backlog_retention = '1 minute');
+		CREATE OR REPLACE VIEW p AS SELECT n + 1 AS n FROM t`)
+	v := x.Snapshot().Catalog.Lookup("v")
+	if micros, _ := v.BacklogRetention(); micros != 60e6 || v.StateEntries != 50 {
+		t.Errorf("backlog_retention %d, state_entries %d", micros, v.StateEntries)
 	}
 }
 
@@ -79,6 +91,7 @@ var totalsViews = []struct {
 	{"alpha", "prices", []string{
 		"SELECT k, net FROM base", "SELECT k, net + # AS net FROM rates",
 		"SELECT k, net FROM base WHERE k <> #", "SELECT k, net / (# - k) AS net FROM rates",
+		"SELECT k, net FROM brief", // it then loses its backlog as soon as it is suspended
 	}},
 	{"alpha", "usage", []string{
 		"SELECT k, sum(n) AS n FROM s GROUP BY k", "SELECT k, # * sum(n) AS n FROM s GROUP BY k",
@@ -107,16 +120,17 @@ func totalsStatement(rng *rand.Rand) (role, text string) {
 	v := totalsViews[rng.IntN(len(totalsViews))]
 	role, retained := v.owner, pick("", "", " FROM RETAINED")
 	alter := "ALTER MATERIALIZED VIEW \"" + v.name + "\" "
-	switch rng.IntN(16) {
+	input := pick("s", "\""+v.name+"\"")
+	switch rng.IntN(20) {
 	case 0, 1, 2, 3:
-		text = "CREATE OR REPLACE MATERIALIZED VIEW \"" + v.name + "\"" + retained + " AS " +
-			pick(v.queries...)
+		text = "CREATE OR REPLACE MATERIALIZED VIEW \"" + v.name + "\"" +
+			pick("", "", "", " WITH (backlog_retention = 0)") + retained + " AS " + pick(v.queries...)
 	case 4:
 		text = alter + pick("SUSPEND", "SUSPEND", "SUSPEND WITHOUT BACKLOG")
 	case 5, 6, 7:
 		text = alter + "RESUME" + retained
 	case 8:
-		on := "SELECT ON " + pick("s", "\""+v.name+"\"")
+		on := "SELECT ON " + input
 		text = pick("REVOKE "+on+" FROM PUBLIC", "GRANT "+on+" TO PUBLIC", "GRANT "+on+" TO PUBLIC")
 	case 9:
 		role, text = "alpha", pick("CREATE OR REPLACE VIEW base AS SELECT k, net + # AS net FROM rates",
@@ -125,6 +139,20 @@ func totalsStatement(rng *rand.Rand) (role, text string) {
 	case 10, 11:
 		role, text = "alpha", "INSERT INTO rates (k, net) VALUES (#, #), (5, #) "+
 			"ON CONFLICT (k) DO UPDATE SET net = excluded.net"
+	case 12:
+		table := "ALTER TABLE " + input
+		text = pick(table+" ENABLE ROW LEVEL SECURITY", table+" DISABLE ROW LEVEL SECURITY",
+			table+" DISABLE ROW LEVEL SECURITY", "CREATE POLICY p# ON "+input+" USING (true)")
+	case 13:
+		text = "ALTER TABLE " + input + " OWNER TO " + pick(role, role+"_clerk")
+	case 14, 15:
+		text = pick("ALTER STREAM s ", alter)
+		if role == "gamma" { // only its own views read its stream, and would get a lower bound at once
+			text = alter
+		}
+		text += pick("SET (backlog_retention = '# s')", "RESET (backlog_retention)")
+		text = pick(text, text, alter+"SET (state_entries = 10#0, on_error = 'warn')",
+			"ALTER STREAM s SET (retention = '1# s')")
 	default:
 		text = "INSERT INTO s (k, n) VALUES (#, #), (#, #)"
 	}
@@ -145,7 +173,7 @@ func TestNoRoleDiscardsTheTotalsOfAnother(t *testing.T) {
 			x := NewScript(t, fmt.Sprint("version=", protocol.Newest), "orgs=(alpha, beta, gamma)",
 				"segment_leaves=1", "checkpoint_blocks=3", fmt.Sprint("backfill_rows=", 9+seed%3*45))
 			defineTotals(x)
-			for step := range 80 {
+			for step := range 100 {
 				role, text := totalsStatement(rng)
 				before := keptTotals(x)
 				x.SignAs(role)
@@ -170,6 +198,8 @@ func defineTotals(x *Script) {
 	x.SignAs("alpha")
 	x.MustExec(`CREATE TABLE rates (k int PRIMARY KEY, net int);
 		INSERT INTO rates SELECT i, i FROM generate_series(0, 4) i;
+		CREATE TABLE brief (k int PRIMARY KEY, net int) WITH (backlog_retention = 0);
+		INSERT INTO brief SELECT k, 9 FROM rates;
 		CREATE VIEW base AS SELECT k, net FROM rates`)
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
@@ -178,7 +208,8 @@ func defineTotals(x *Script) {
 	}
 	for _, role := range []string{"alpha", "beta", "gamma"} {
 		x.SignAs(role)
-		x.MustExec("INSERT INTO s VALUES (0, 1), (1, 2), (2, 3), (3, 4), (4, 5)")
+		x.MustExec("INSERT INTO s VALUES (0, 1), (1, 2), (2, 3), (3, 4), (4, 5); " +
+			"CREATE ROLE " + role + "_clerk")
 	}
 }
 
@@ -220,6 +251,9 @@ func reviveTotals(x *Script) {
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
 		x.MustExec(`GRANT SELECT ON s, "` + v.name + `" TO PUBLIC`)
+		for _, input := range []string{"s", `"` + v.name + `"`} {
+			x.Exec("ALTER TABLE "+input+" DISABLE ROW LEVEL SECURITY", false) // unless it is being replaced
+		}
 		resume := `ALTER MATERIALIZED VIEW "` + v.name + `" RESUME`
 		_, ok := kept[v.name]
 		id := totalsView(x, v.owner, v.name).ID

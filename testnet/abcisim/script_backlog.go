@@ -5,9 +5,12 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"weir/stream/catalog"
 )
 
-// backlogs lists the views that have a backlog, with its size and the time that is left.
+// backlogs lists the views that have a backlog, with its size and the time that is left, and
+// the warnings of other views.
 func (x *Script) backlogs() string {
 	var out strings.Builder
 	snap := x.Snapshot()
@@ -15,6 +18,9 @@ func (x *Script) backlogs() string {
 	for _, r := range snap.Catalog.All() {
 		b, ok := all[r.ID]
 		if !ok {
+			if r.Kind == catalog.View && snap.RetentionWarning(r) != "" {
+				fmt.Fprintf(&out, "%s: %s\n", r.Name, snap.RetentionWarning(r))
+			}
 			continue
 		}
 		left := "catching up"

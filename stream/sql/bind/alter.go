@@ -18,7 +18,7 @@ func (b *binder) alterView(a *parse.Alter) (statement.Statement, error) {
 	}
 	return &statement.AlterView{
 		View: r.ID, Name: r.Name, Resume: a.Resume, Cascade: a.Cascade,
-		Retained: a.Resume && a.Retained, NoBacklog: !a.Resume && a.Retained,
+		Retained: a.Retained, NoBacklog: a.NoBacklog,
 	}, nil
 }
 

@@ -144,7 +144,10 @@ func (b *binder) rebindView(cat *catalog.Catalog, old *catalog.Relation) (
 	st := bound.(*statement.CreateView)
 	r := st.Relation
 	r.SQL, r.Comments, st.Retained = old.SQL, old.Comments, false
-	r.Options = r.Options.WithBindings(bindings).
-		With(catalog.OptionOnError, old.Options.Get(catalog.OptionOnError))
+	// ALTER may have changed these options since the text was written.
+	r.Options, r.StateEntries = r.Options.WithBindings(bindings), old.StateEntries
+	for _, name := range []string{catalog.OptionOnError, catalog.OptionBacklogRetention} {
+		r.Options = r.Options.With(name, old.Options.Get(name))
+	}
 	return st, nil
 }

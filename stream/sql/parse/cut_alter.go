@@ -19,7 +19,7 @@ func (c *cutter) cutAlter() error {
 	a := &Alter{View: view, Resume: verb.is("resume")}
 	rest := at + 1
 	if !a.Resume && c.words(rest, "without", "backlog") && c.rules.Supports(feature.BacklogOptions) {
-		a.Retained = true // like FROM RETAINED, it accepts the loss of what expired rows contributed
+		a.NoBacklog = true
 		rest += 2
 	}
 	if a.Resume && c.words(rest, "cascade") {

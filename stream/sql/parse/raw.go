@@ -112,6 +112,7 @@ type Alter struct {
 	View            Name
 	Resume, Cascade bool
 	Retained        bool // FROM RETAINED
+	NoBacklog       bool // WITHOUT BACKLOG
 }
 
 // Erase is ERASE FROM Stream: its rows with offsets First to Last, or the key that Where names.
