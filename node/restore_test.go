@@ -140,6 +140,43 @@ func TestDumpWarnsOfLossesAndRestoresNoRowTwice(t *testing.T) {
 	expectRows(t, url, "SELECT count(*) FROM s WHERE n = 7", "1")
 }
 
+// The options may come from ALTER, and need not be in the text of a definition. A dump qualifies
+// all names, also before MATCH_RECOGNIZE.
+func TestDumpKeepsOptionsAndPatterns(t *testing.T) {
+	from := roleURL("weir", serveRoles(t, protocol.Newest))
+	to := roleURL("weir", serveRoles(t, protocol.Newest))
+	runPSQL(t, from, `CREATE STREAM s (at timestamp, WATERMARK FOR at AS at)
+			WITH (backlog_retention = '1 hour');
+		CREATE TABLE t (n int) WITH (backlog_retention = 0);
+		CREATE MATERIALIZED VIEW v AS TABLE t;
+		CREATE MATERIALIZED VIEW pairs AS SELECT * FROM s
+			MATCH_RECOGNIZE (ORDER BY at MEASURES count(*) AS n PATTERN (a b) DEFINE b AS b.at > a.at);
+		ALTER MATERIALIZED VIEW v SET (backlog_retention = '2 days', state_entries = 9);
+		create materialized view w with (allowed_lateness = interval '3' hour) as
+			select window_end from tumble(s, at, interval '1 day') group by 1;`)
+	file := filepath.Join(t.TempDir(), "dump")
+	runProgram(t, "pg_dump", "", "-f", file, "-d", from)
+	runPSQL(t, to, `\i `+file)
+	expectRows(t, to, "SELECT reloptions FROM pg_class WHERE relname ~ '^[stvw]$' ORDER BY relname",
+		"{backlog_retention=01:00:00} {backlog_retention=00:00:00} "+
+			`{state_entries=9,backlog_retention=48:00:00} {"allowed_lateness=3 hour"}`)
+}
+
+// The workers of pg_restore have sessions of their own, which have not seen the failed CREATE.
+func TestParallelRestoreAppendsNoRowTwice(t *testing.T) {
+	longtest.Require(t, "runs pg_dump")
+	url := roleURL("weir", serveRoles(t, protocol.Newest))
+	runPSQL(t, url, `CREATE STREAM s (n int); CREATE MATERIALIZED VIEW v AS SELECT sum(n) FROM s;
+		INSERT INTO s VALUES (5)`)
+	file := filepath.Join(t.TempDir(), "dump")
+	runProgram(t, "pg_dump", "", "-Fc", "-t", "s", "-f", file, "-d", url)
+	runProgram(t, "pg_restore", "", "-j2", "--data-only", "-d", url, file)
+	out, _ := exec.CommandContext(t.Context(), "pg_restore", "-j2", "--clean", "-d", url, file).
+		CombinedOutput()
+	expectText(t, string(out), "existed before")
+	expectRows(t, url, "TABLE v", "10")
+}
+
 // Each organisation restores its own schema, which the network has already created.
 func TestOrganisationRestoresItsSchema(t *testing.T) {
 	longtest.Require(t, "runs pg_dump")

@@ -175,6 +175,37 @@ func TestStreamViewTextFollowsRenames(t *testing.T) {
 	}
 }
 
+func TestViewTextFollowsRenamesUnderSystemTime(t *testing.T) {
+	n := startViewNet(t, protocol.Newest)
+	n.run("CREATE TABLE t (k int PRIMARY KEY, gone int, net int) WITH (history = true)",
+		"CREATE STREAM s (k int, at timestamptz)", "INSERT INTO t VALUES (1, 0, 7)",
+		"INSERT INTO s VALUES (1, now())")
+	queries := []string{
+		"SELECT k, net FROM s JOIN t FOR SYSTEM_TIME AS OF s.at USING (k)",
+		"SELECT p.net FROM s JOIN t FOR SYSTEM_TIME AS OF at AS p ON p.k = s.k",
+		"SELECT p.c FROM s JOIN t p (a, b, c) FOR SYSTEM_TIME AS OF PROCTIME() ON a = k",
+		"SELECT net FROM s NATURAL JOIN t FOR SYSTEM_TIME ALL",
+		"SELECT p.net FROM t p FOR SYSTEM_TIME AS OF (now() + INTERVAL '0 s') JOIN s USING (k)",
+	}
+	for i, q := range queries {
+		n.run(fmt.Sprintf("CREATE VIEW v%d AS %s", i, q))
+	}
+	for _, step := range []string{
+		"ALTER TABLE t RENAME net TO old; ALTER TABLE t RENAME k TO id",
+		"ALTER TABLE t ADD net int DEFAULT 9, ADD at int; ALTER TABLE t RENAME TO u",
+		"ALTER TABLE s RENAME at TO ts",
+	} {
+		n.run(step)
+		for i := range queries {
+			text := strings.TrimSuffix(n.run(fmt.Sprintf("SELECT pg_get_viewdef('v%d'::regclass)", i)), ";")
+			got, err := n.try(viewContents("(" + text + ")"))
+			if want := n.run(viewContents(fmt.Sprint("v", i))); got != want || !strings.Contains(got, "7") {
+				t.Errorf("%s\n%s\ngives %s, %v\nwant  %s", step, text, got, err, want)
+			}
+		}
+	}
+}
+
 // TestDefinitionsFollowReplacedFunction compares each statement with PostgreSQL.
 func TestDefinitionsFollowReplacedFunction(t *testing.T) {
 	pg, n := &viewSession{t: t, conn: postgres.Start(t)}, startViewNet(t, protocol.Newest)

@@ -162,14 +162,22 @@ func (t *tables) postData(r *catalog.Relation) string {
 		return ""
 	}
 	list := t.dumpedSecurity(r)
-	if r.Kind == catalog.Stream && !autoCreated(r) {
-		clauses := t.advanceClauses(r)
-		if options := timedOptions(r); options != nil {
-			clauses = append(clauses, "SET ("+strings.Join(options, ", ")+")")
-		}
-		for _, c := range clauses {
-			list = append(list, directivePrefix+sqlquote.Literal("ALTER STREAM "+t.qualified(r)+" "+c)+";")
-		}
+	if autoCreated(r) {
+		return strings.Join(list, "\n")
+	}
+	alter, clauses := "ALTER TABLE ", t.advanceClauses(r)
+	var options []string
+	if r.Kind == catalog.Stream {
+		alter, options = "ALTER STREAM ", timedOptions(r)
+	}
+	if micros, set := r.BacklogRetention(); set {
+		options = append(options, catalog.OptionBacklogRetention+" = "+intervalLiteral(micros))
+	}
+	if options != nil {
+		clauses = append(clauses, "SET ("+strings.Join(options, ", ")+")")
+	}
+	for _, c := range clauses {
+		list = append(list, directivePrefix+sqlquote.Literal(alter+t.qualified(r)+" "+c)+";")
 	}
 	return strings.Join(list, "\n")
 }
@@ -253,23 +261,35 @@ func intervalLiteral(micros int64) string {
 
 // viewOptions returns the reloptions of a materialized view that are stored only in its statement.
 func viewOptions(r *catalog.Relation) (out []string) {
-	if r.Kind != catalog.View || !strings.Contains(r.SQL, "WITH") {
+	if r.Kind != catalog.View {
 		return nil
 	}
 	if r.StateEntries != 0 {
 		out = append(out, fmt.Sprint("state_entries=", r.StateEntries))
 	}
-	toks, _ := parse.Tokens(r.SQL) // it was parsed when the view was created
-	for i := 0; i+2 < len(toks) && !isWord(toks[i], "as"); i++ {
-		switch {
-		case toks[i+1].Text != "=":
-		case toks[i].Text == "allowed_lateness":
-			out = append(out, "allowed_lateness="+toks[i+2].Text)
-		case toks[i].Text == "key":
-			out = append(out, "key="+Columns(r, r.Key))
+	if !declaresOptions.MatchString(r.SQL) {
+		return out
+	}
+	raws, err := parse.Parse(r.SQL)
+	if err != nil { // versions 1 and 2 accepted invalid text
+		return out
+	}
+	if s, ok := raws[0].Tree.(*ast.CreateTableAsStmt); ok {
+		for _, n := range bind.Items(s.Into.Options) {
+			d, _ := n.(*ast.DefElem)
+			if text, ok := d.Arg.(*ast.String); ok && d.Defname == "allowed_lateness" &&
+				text.SVal != "default" {
+				out = append(out, d.Defname+"="+text.SVal)
+			}
 		}
+	}
+	if raws[0].Clauses.Key != nil {
+		out = append(out, "key="+Columns(r, r.Key))
 	}
 	return out
 }
+
+// declaresOptions spares viewOptions the parsing of most views.
+var declaresOptions = regexp.MustCompile(`(?i)\b(allowed_lateness|key)"?\s*=`)
 
 func isWord(t parse.Token, word string) bool { return t.Kind == parse.Word && t.Text == word }

@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -29,7 +32,49 @@ type dumpState struct {
 	// them. Otherwise rows could become late, or close windows that were open in the original.
 	holds map[catalog.Name]restoreHold
 	// stale lists the streams with rows that the dump has failed to create, because they exist.
-	stale map[uint32]bool
+	stale   map[uint32]bool
+	creates bool // this session has tried to create such a stream
+}
+
+// staleStreams passes dumpState.stale from a session of pg_restore to its workers. With --jobs,
+// that session ends before they connect, and they look like a restore with --data-only.
+type staleStreams struct {
+	mu     sync.Mutex
+	byRole map[string]staleList
+}
+
+type staleList struct {
+	streams map[uint32]bool // never modified
+	until   time.Time       // zero while the session is open
+}
+
+// workersConnectWithin is how long a staleList outlives its session.
+const workersConnectWithin = 30 * time.Second
+
+// publish makes the stale streams of a session known to the sessions of its role that start before
+// until.
+func (l *staleStreams) publish(s *session, until time.Time) {
+	if !s.dump.creates || s.vars["application_name"] != "pg_restore" {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.byRole == nil {
+		l.byRole = map[string]staleList{}
+	}
+	l.byRole[s.role] = staleList{maps.Clone(s.dump.stale), until}
+}
+
+// inherit returns the stale streams with which a session begins its restore.
+func (l *staleStreams) inherit(s *session) map[uint32]bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	list, out := l.byRole[s.role], map[uint32]bool{}
+	if s.vars["application_name"] == "pg_restore" &&
+		(list.until.IsZero() || time.Now().Before(list.until)) {
+		maps.Copy(out, list.streams)
+	}
+	return out
 }
 
 type restoreHold struct {
@@ -70,7 +115,8 @@ func (s *session) checkNotRestoredTwice(stream *catalog.Relation) error {
 	return &pgwire.Error{
 		SQLState: "55000",
 		Message:  fmt.Sprintf("stream %q existed before this restore, and already has rows", stream.Name),
-		Hint:     "Drop it and its views first. To append the rows of a dump, use --data-only.",
+		Hint: "Drop it and its views first. To append the rows of a dump, use --data-only, at least " +
+			workersConnectWithin.String() + " after this restore.",
 	}
 }
 
@@ -104,11 +150,13 @@ func (s *session) translateDump(ctx context.Context, raw *plancache.Raw) (string
 		return pgcatalog.InArrivalOrder(&raw.Raw, cat), nil
 	}
 	if s.dump.firstID == 0 {
-		s.dump.firstID, s.dump.stale = cat.NextID(), map[uint32]bool{}
+		s.dump.firstID, s.dump.stale = cat.NextID(), s.staleStreams.inherit(s)
 	}
 	if name, held, ok := pgcatalog.MarkedStream(&raw.Raw, cat); ok {
-		if old := cat.Within(name.Schema).Lookup(name.Name); old != nil {
-			s.dump.stale[old.ID] = pgcatalog.MayHaveRows(state, old.ID)
+		if old := cat.Within(name.Schema).Lookup(name.Name); old != nil &&
+			pgcatalog.MayHaveRows(state, old.ID) {
+			s.dump.stale[old.ID], s.dump.creates = true, true
+			s.staleStreams.publish(s, time.Time{})
 		}
 		if held {
 			s.dump.hold(name)

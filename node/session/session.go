@@ -43,6 +43,8 @@ type Sessions struct {
 	Advisory         *AdvisoryLocks // nil if advisory locks are not supported
 	Channels         *Channels      // nil if LISTEN is not supported
 	RunWritesLocally bool           // the Sender cannot report results; see needsLocalRun
+
+	staleStreams staleStreams
 }
 
 var _ pgwire.Backend = (*Sessions)(nil)
@@ -139,6 +141,7 @@ func (s *session) TxStatus() byte {
 func (s *session) Close() {
 	s.resources.Close()
 	s.dump.releaseAll()
+	s.staleStreams.publish(s, time.Now().Add(workersConnectWithin))
 	s.releaseTxnID()
 	s.txn.Reset()
 	s.txn.Release()

@@ -205,7 +205,9 @@ var viewName = regexp.MustCompile(`\b[pq]\.[vw]\d`)
 
 // restoreProbes read the definitions, independently of pg_dump's queries.
 var restoreProbes = []string{
-	`SELECT relname, relkind, pg_get_userbyid(relowner), relrowsecurity FROM pg_class
+	`SELECT relname, relkind, pg_get_userbyid(relowner), relrowsecurity,
+	substring(reloptions::text, 'backlog_retention=[0-9:]*'),
+	substring(reloptions::text, 'on_error=[a-z]*') FROM pg_class
 	WHERE relnamespace IN (SELECT oid FROM pg_namespace WHERE nspname IN ('p', 'q'))`,
 	`SELECT nspname, pg_get_userbyid(nspowner) FROM pg_namespace`,
 	`SELECT proname, pg_get_userbyid(proowner) FROM pg_proc WHERE proname = 'day'`,

@@ -9,7 +9,7 @@
 // Columns are first renamed in place, using a simple model of name scopes. The result is bound and
 // its plan is compared with that of the original text. If they differ, each changed relation is
 // instead shadowed by a WITH query that exposes its former columns, which does not depend on the
-// model.
+// model. A relation with FOR SYSTEM_TIME gets an alias with those columns.
 //
 // Text that does not parse is returned unchanged.
 package deparse

@@ -41,15 +41,21 @@ func (t *text) original(first, last int) string {
 
 // String returns the text with its edits applied.
 func (t *text) String() string {
+	last := len(t.toks) - 1
+	return t.source[:t.toks[0].Start] + t.edited(0, last) + t.source[t.toks[last].End:]
+}
+
+// edited is like original, but applies the edits.
+func (t *text) edited(first, last int) string {
 	var b strings.Builder
-	at := 0
-	for i := 0; i < len(t.toks); i++ {
+	at := t.toks[first].Start
+	for i := first; i <= last; i++ {
 		if e, ok := t.edits[i]; ok {
 			b.WriteString(t.source[at:t.toks[i].Start] + e.with)
 			i, at = e.last, t.toks[e.last].End
 		}
 	}
-	return b.String() + t.source[at:]
+	return b.String() + t.source[at:t.toks[last].End]
 }
 
 // is reports whether token i is the given keyword or punctuation.

@@ -24,6 +24,7 @@ type view struct {
 	start    int // the first token of the query
 	bindings []catalog.Binding
 	aliased  bool // the statement has a list of column names
+	times    []parse.SystemTime
 }
 
 // View returns the query of a view, using the catalog's current names under a search path. A nil
@@ -94,6 +95,7 @@ func readView(def *catalog.Relation, cat *catalog.Catalog, path []string) *view 
 		return nil
 	}
 	v.query(q, nil)
+	v.times = raws[0].Clauses.SystemTimes
 	if v.bindings, ok = def.Options.Bindings(); !ok {
 		v.bindings = v.inferBindings()
 	}
@@ -227,6 +229,9 @@ func (v *view) shadowed() string {
 			continue
 		}
 		full := qualified(v.cat.SchemaName(s.def.Schema), s.def.Name, false)
+		if s.changed() && v.aliasFormerColumns(s, full) {
+			continue
+		}
 		name, with := s.def.Name, full
 		// Neither the argument of TUMBLE nor TABLE t can have an alias.
 		if s.changed() || name != s.name && (s.windowed || v.is(s.first-1, "table")) {

@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 )
 
@@ -29,8 +30,8 @@ func (c *cutter) cutMatch() error {
 	return nil
 }
 
-// itemBefore returns the first token of the item of FROM that ends before token i: a name with a
-// schema, or something in parentheses, with the name of a function before them.
+// itemBefore returns the token that locates the item of FROM that ends before token i: a name,
+// or something in parentheses, with the name of a function before them.
 func (c *cutter) itemBefore(i int) int {
 	c.meter.PaySearch(i)
 	at := i - 1
@@ -50,7 +51,8 @@ func (c *cutter) itemBefore(i int) int {
 		}
 		return at
 	}
-	for at > 1 && c.punct(at-1, '.') {
+	// The location of a relation is that of the last part of its name.
+	for at > 1 && c.punct(at-1, '.') && !c.rules.Supports(feature.QualifiedPatternInputs) {
 		at -= 2
 	}
 	return at

@@ -21,6 +21,7 @@ const (
 // SystemTime is a FOR SYSTEM_TIME clause behind a table, other than that of a temporal join.
 type SystemTime struct {
 	At        int // byte offset of FOR
+	Last      int // byte offset of the clause's last token
 	Relation  int // byte offset of the name of the table
 	Period    Period
 	Time, End ast.Node
@@ -65,7 +66,7 @@ func (c *cutter) cutSystemTime(i int) error {
 		return err
 	}
 	c.clauses.SystemTimes = append(c.clauses.SystemTimes, SystemTime{
-		At: c.toks[i].start, Relation: c.toks[name].start, Time: time,
+		At: c.toks[i].start, Last: c.toks[end-1].start, Relation: c.toks[name].start, Time: time,
 	})
 	c.cut(i, end)
 	return nil
@@ -102,6 +103,7 @@ func (c *cutter) cutPeriods() (err error) {
 				return err
 			}
 		}
+		t.Last = c.toks[end-1].start
 		c.clauses.SystemTimes = append(c.clauses.SystemTimes, t)
 		c.cut(i, end)
 		i--
