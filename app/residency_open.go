@@ -24,6 +24,9 @@ const readAtStart = 64 << 20
 // loaded.
 const sampleLeaves = 8
 
+// A state takes any key of a leaf that is shorter than state.MinSeparator to be complete.
+const _ = uint(pages.MinSeparator - state.MinSeparator)
+
 // Open restores the operator state of a newly defined engine from the last checkpoint. It waits
 // until that checkpoint's journal has been packed. If each is not nil, it must call f for 0 to n-1,
 // and may do so in parallel.

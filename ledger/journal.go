@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -108,7 +109,8 @@ func (b *Block) Journal(ops []layout.OpChanges) {
 	k := journalKeeper{old: old, bodies: map[pages.Loc][]byte{}}
 	next := *old
 	var err error
-	next.state, err = old.state.Apply(c.Changes, &k)
+	separators := slices.ContainsFunc(ops, func(op layout.OpChanges) bool { return op.Separators })
+	next.state, err = old.state.ApplyAs(separators, c.Changes, &k)
 	invariant.Check(err == nil, "journal: %v", err)
 	next.parts++
 	next.bytes += c.Bytes

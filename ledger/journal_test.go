@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"bytes"
 	"encoding/binary"
 	"testing"
 
@@ -71,5 +72,34 @@ func TestJournalLags(t *testing.T) {
 	}
 	for _, u := range l.Latest().Units() {
 		t.Errorf("unit %x is left", u.Unit[:])
+	}
+}
+
+// TestJournalSelectsSeparators packs a journal from memory, and from disk after a restart.
+func TestJournalSelectsSeparators(t *testing.T) {
+	for separators, want := range map[bool]int{false: 40_000, true: pages.MinSeparator} {
+		kv := store.NewMemory()
+		l := open(t, kv)
+		op := layout.OpChanges{Unit: opUnit(1), Separators: separators}
+		for i := range byte(3) {
+			key := bytes.Repeat([]byte{i}, 40_000)
+			op.Changes = append(op.Changes, pages.Change{Key: key, Value: []byte{}})
+		}
+		b := l.Begin()
+		b.Journal([]layout.OpChanges{op})
+		b.Checkpoint(1)
+		if _, err := b.Commit(1); err != nil {
+			t.Fatal(err)
+		}
+		for _, l := range []*Ledger{l, open(t, kv)} {
+			if err := l.Pack(); err != nil {
+				t.Fatal(err)
+			}
+			for leaf := range l.Packed().States[opUnit(1)].Leaves() {
+				if len(leaf.Key) != want {
+					t.Errorf("a reference has %d bytes, want %d", len(leaf.Key), want)
+				}
+			}
+		}
 	}
 }

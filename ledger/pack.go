@@ -65,7 +65,8 @@ func (l *Ledger) packInto(
 			base.OrphanAll(&keepers[i])
 			base = pages.EmptyState()
 		}
-		states[i], errs[i] = base.Apply(nets[units[i]].Changes, &keepers[i])
+		net := nets[units[i]]
+		states[i], errs[i] = base.ApplyAs(net.Separators, net.Changes, &keepers[i])
 	})
 	p.orphans = gone.Orphans
 	maps.Copy(p.States, d.states)

@@ -64,7 +64,7 @@ func (r ledgerRows) Relation(id uint32) state.Reader { return r.l.Reader(units.R
 // JournalStates records in b the changes to the engine's operator state since the previous call, in
 // one unit per operator. It resets the engine's change tracking, so b must be committed.
 func JournalStates(b *ledger.Block, e *engine.Engine) {
-	journalStates(b, e, nil, func(id engine.StreamID) ledger.Unit {
+	journalStates(b, e, protocol.Rules{}, nil, func(id engine.StreamID) ledger.Unit {
 		return units.Operator(uint64(id.Relation), id.Stream)
 	})
 }
@@ -75,7 +75,7 @@ func (x *State) JournalStates(b *ledger.Block) {
 	if !x.Rules.Has(legacy.CheapLargeStates) {
 		x.Engine.WeighChanged()
 	}
-	journalStates(b, x.Engine, x.droppedStates, x.OperatorUnit)
+	journalStates(b, x.Engine, x.Rules, x.droppedStates, x.OperatorUnit)
 	x.droppedStates = nil
 }
 
@@ -100,7 +100,8 @@ func (x *State) DropStates(def *catalog.Relation) {
 var changeLists = sync.Pool{New: func() any { return new([]state.Change) }}
 
 func journalStates(
-	b *ledger.Block, e *engine.Engine, gone []ledger.Unit, unit func(engine.StreamID) ledger.Unit,
+	b *ledger.Block, e *engine.Engine, rules protocol.Rules, gone []ledger.Unit,
+	unit func(engine.StreamID) ledger.Unit,
 ) {
 	var ops []ledger.OpChanges
 	list := changeLists.Get().(*[]state.Change)
@@ -122,6 +123,9 @@ func journalStates(
 	}
 	for _, u := range gone {
 		ops = append(ops, ledger.OpChanges{Unit: u, Gone: true})
+	}
+	for i := range ops {
+		ops[i].Separators = rules.Supports(feature.StateSeparators)
 	}
 	slices.SortFunc(ops, func(a, b ledger.OpChanges) int { return a.Unit.Compare(b.Unit) })
 	e.Saved()

@@ -25,12 +25,17 @@ type OpChanges struct {
 	// Changes are the net changes, sorted by key. Rewriting an existing value or deleting a missing
 	// key is allowed.
 	Changes []pages.Change
+	// Separators selects the inner pages of pages.State.ApplyAs, for the journal and the operator.
+	Separators bool
 }
 
 // Tags of journal entries. In an entry's key, the tag follows the part number and the unit.
 const (
 	journalGone  = 0 // the state was dropped; the value is empty
 	journalEntry = 1 // followed by the operator's key; the value is 01 and the new value, or 00
+	// journalSeparated is journalEntry with OpChanges.Separators. The journal must record that option,
+	// because pages are packed from a checkpoint alone.
+	journalSeparated = 2
 )
 
 // journalHead is the length of the prefix that precedes the operator's key in a journal key.
@@ -66,15 +71,19 @@ func (p *JournalPart) Encode(number uint32, ops []OpChanges) *JournalPart {
 			p.head(op.Unit, journalGone)
 			p.end(len(p.arena))
 		}
+		tag := byte(journalEntry)
+		if op.Separators {
+			tag = journalSeparated
+		}
 		for k := range op.Changes {
-			p.entry(op.Unit, &op.Changes[k])
+			p.entry(op.Unit, tag, &op.Changes[k])
 		}
 	}
 	return p
 }
 
-func (p *JournalPart) entry(u Unit, c *pages.Change) {
-	p.head(u, journalEntry)
+func (p *JournalPart) entry(u Unit, tag byte, c *pages.Change) {
+	p.head(u, tag)
 	p.arena = append(p.arena, c.Key...)
 	at := len(p.arena)
 	if c.Value == nil {
@@ -120,9 +129,10 @@ func JournalEntry(key, value []byte) (op Unit, opKey, opValue []byte, err error)
 		switch tag := key[journalHead-1]; {
 		case tag == journalGone && len(key) == journalHead && len(value) == 0:
 			return op, nil, nil, nil
-		case tag == journalEntry && len(value) == 1 && value[0] == 0:
+		case tag != journalEntry && tag != journalSeparated:
+		case len(value) == 1 && value[0] == 0:
 			return op, key[journalHead:], nil, nil
-		case tag == journalEntry && len(value) > 0 && value[0] == 1:
+		case len(value) > 0 && value[0] == 1:
 			return op, key[journalHead:], value[1:], nil
 		}
 	}

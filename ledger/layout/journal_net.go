@@ -12,6 +12,8 @@ import (
 type OpNet struct {
 	Gone    bool           // the operator's existing pages are obsolete
 	Changes []pages.Change // sorted by key
+	// Separators is set if any block has written the changes with OpChanges.Separators.
+	Separators bool
 
 	runs    []*journalRun // until they are merged
 	entries int           // of all runs
@@ -61,6 +63,7 @@ func NetJournal(chunks []pages.Entries) (map[Unit]*OpNet, error) {
 					net = &OpNet{Gone: opKey == nil}
 					nets[op] = net
 				}
+				net.Separators = net.Separators || key[journalHead-1] == journalSeparated
 				run = &journalRun{chunk: chunk, later: chunks[i+1:], order: len(net.runs)}
 				net.runs = append(net.runs, run)
 			}

@@ -80,6 +80,7 @@ func FuzzJournalEntry(f *testing.F) {
 	u := opUnit(3)
 	for _, op := range []OpChanges{
 		{Unit: u, Gone: true},
+		{Unit: u, Changes: []pages.Change{{Key: []byte("k")}}, Separators: true},
 		{Unit: u, Changes: []pages.Change{{Key: []byte("k"), Value: []byte("v")}}},
 		{Unit: u, Changes: []pages.Change{{Key: []byte{}, Value: nil}}},
 	} {
@@ -91,7 +92,7 @@ func FuzzJournalEntry(f *testing.F) {
 		if err != nil || !op.IsState() || op == JournalUnit {
 			return
 		}
-		c := OpChanges{Unit: op, Gone: opKey == nil}
+		c := OpChanges{Unit: op, Gone: opKey == nil, Separators: key[journalHead-1] == journalSeparated}
 		if !c.Gone {
 			c.Changes = []pages.Change{{Key: opKey, Value: opValue}}
 		}

@@ -24,9 +24,22 @@ const (
 	locCheck      = 8 // bytes of the hash behind the locations
 )
 
+// MinSeparator is the least length in bytes to which an inner page cuts a key.
+const MinSeparator = 256
+
+// separator returns the prefix of key that ends with the first byte in which it differs from floor,
+// but has at least MinSeparator bytes.
+func separator(floor, key []byte) []byte {
+	n := 0
+	for len(key) > MinSeparator && n < min(len(floor), len(key)) && floor[n] == key[n] {
+		n++
+	}
+	return key[:min(len(key), max(n+1, MinSeparator))]
+}
+
 // ref is a page as its parent knows it.
 type ref struct {
-	key     []byte // smallest key below
+	key     []byte // smallest key below, or a prefix of it that exceeds all keys of earlier pages
 	id      ID
 	loc     Loc
 	entries uint64 // below

@@ -22,12 +22,18 @@ import (
 //
 // Errors: ErrInvalid for pages that are damaged, and those of the keeper.
 func (s *State) Apply(changes []Change, k Keeper) (*State, error) {
+	return s.ApplyAs(false, changes, k)
+}
+
+// ApplyAs is like Apply. With separators, the references to new leaves hold only as much of a long
+// key as is needed to find the leaf. Otherwise inner pages take twice the size of long keys.
+func (s *State) ApplyAs(separators bool, changes []Change, k Keeper) (*State, error) {
 	check(changes)
 	if len(changes) == 0 {
 		return s, nil
 	}
 	memory := leafRuns.Get().(*leafRun)
-	w := packer{k: k, run: *memory}
+	w := packer{k: k, run: *memory, separators: separators}
 	w.resident, _ = k.(ResidentKeeper)
 	w.run.reset()
 	defer func() {
@@ -78,7 +84,8 @@ type packer struct {
 	out  []ref // pages in place of those of the parent that is rewritten
 	buf  []byte
 
-	resident ResidentKeeper // k, if it is one
+	resident   ResidentKeeper // k, if it is one
+	separators bool
 }
 
 // push adds a page. The one before can be joined with nothing any more and is finished; the
@@ -186,6 +193,7 @@ func (w *packer) leaves(p *inner, changes []Change) (changed bool, err error) {
 			return false, err
 		}
 		waited := w.run.len() > 0
+		w.run.begin(kid)
 		if !w.merge(&w.old, part) && !waited {
 			w.run.reset()
 			w.push(*kid)
@@ -231,6 +239,7 @@ func (w *packer) content(r *ref) error {
 		err := w.old.index(r.body)
 		invariant.Check(err == nil, "a leaf that was just written does not read: %v", err)
 	}
+	w.run.begin(r)
 	w.run.take(&w.old, 0, len(w.old.spans))
 	w.replaced(r)
 	return nil

@@ -198,8 +198,8 @@ func (l *leaf) fetchRead(r *ref, read []byte, k Keeper) error {
 	return l.fit(read, true, r)
 }
 
-// Leaf is the summary of a leaf page that its parent stores: its first key, its number of entries
-// and their cost.
+// Leaf is the summary of a leaf page that its parent stores: its first key or a separator, its
+// number of entries and their cost.
 type Leaf struct {
 	Key           []byte
 	Entries, Cost int

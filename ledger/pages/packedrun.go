@@ -20,6 +20,9 @@ type leafRun struct {
 	data []byte
 	ends []uint32 // of each entry in data
 	cost uint64
+	// floor is the last key of the previous leaf if that was cut from this run, and otherwise the key
+	// in the reference to the leaf with which the run began. It is nil for a root, which has none.
+	floor []byte
 }
 
 // leafRuns recycles runs, which would otherwise grow to spillCost anew for each block's journal.
@@ -27,7 +30,14 @@ var leafRuns = sync.Pool{New: func() any { return new(leafRun) }}
 
 func (r *leafRun) len() int { return len(r.ends) }
 
-func (r *leafRun) reset() { r.data, r.ends, r.cost = r.data[:0], r.ends[:0], 0 }
+func (r *leafRun) reset() { *r = leafRun{data: r.data[:0], ends: r.ends[:0]} }
+
+// begin must precede the entries of a leaf that has a parent.
+func (r *leafRun) begin(leaf *ref) {
+	if r.len() == 0 {
+		r.floor = leaf.key
+	}
+}
 
 // add encodes an entry.
 func (r *leafRun) add(key, value []byte) {
@@ -176,6 +186,10 @@ func (w *packer) page(from, to int, cost uint64) {
 	body := append(appendHead(nil, 0, to-from), entries...)
 	key, _, err := stateField(body[packedHead:], StateKeyMax)
 	invariant.Check(err == nil, "an entry that was just written does not read: %v", err)
+	if w.separators {
+		key = separator(w.run.floor, key)
+		w.run.floor, _, _ = Entries(body[packedHead+w.run.start(to-1)-w.run.start(from):]).Cut()
+	}
 	if w.resident == nil {
 		key = bytes.Clone(key)
 	}

@@ -183,7 +183,9 @@ func (l *leaf) fit(b []byte, same bool, r *ref) error {
 	if err := l.verify(b, same, r); err != nil {
 		return err
 	}
-	if l.cost != r.cost || !bytes.Equal(l.key(0), r.key) {
+	first := l.key(0)
+	if l.cost != r.cost || !bytes.HasPrefix(first, r.key) ||
+		len(r.key) < min(len(first), MinSeparator) {
 		return invalid("state page %x does not fit its parent", r.id[:8])
 	}
 	return nil

@@ -6,6 +6,8 @@ const (
 	BoundedState Since = 2
 	// BoundedLeaves: a leaf of a tree is limited in bytes, and not only in entries.
 	BoundedLeaves Since = 3
+	// StateSeparators: the inner pages of operator state hold only prefixes of long keys.
+	StateSeparators Since = 4
 	// LateRowCounts: a view reads <stream>_late too, and counts the rows that its closed windows miss.
 	LateRowCounts Since = 3
 )

@@ -13,14 +13,15 @@ const (
 	branchMin  = 8
 )
 
-// branch is a run of chunks with the first keys of them packed beside each other: a search reads
-// these and no chunk. Its entries never change once it is made; which chunks are in memory does.
+// branch is a run of chunks with their separators packed beside each other: a search reads these
+// and no chunk. A separator is the chunk's first key, or a prefix of it that exceeds all earlier
+// keys. The entries of a branch never change once it is made; which chunks are in memory does.
 type branch struct {
 	links  []link
-	lows   []byte   // the first keys, each cut to maxShared bytes
+	lows   []byte   // the separators, each cut to maxShared bytes
 	long   [][]byte // nil, or those that were cut, whole. Versions of the branch share them
 	shared int      // bytes that all of them start with
-	heads  []uint64 // of each first key, what follows those
+	heads  []uint64 // of each separator, what follows those
 	size
 	census census
 }
@@ -60,7 +61,7 @@ func sizeOf(key, value []byte) size {
 type link struct {
 	chunk
 	bytes, cost uint32
-	lowEnd      uint32 // where its first key ends in lows
+	lowEnd      uint32 // where its separator ends in lows
 	entries     uint16
 	turn        uint8 // of its Runs when it was written
 	used        bool  // CLOCK reference bit: a key was sought since the hand last passed
@@ -74,10 +75,10 @@ func newLink(c chunk, s size, turn uint8) link {
 
 func (l *link) size() size { return size{int(l.entries), int(l.bytes), int(l.cost)} }
 
-// oversized reports whether the chunk is a single long entry. Its first key is then its only one.
+// oversized reports whether the chunk is a single long entry.
 func (l *link) oversized() bool { return l.cost > chunkBytes && l.entries == 1 }
 
-// low returns the first key of chunk i.
+// low returns the separator of chunk i.
 func (br *branch) low(i int) []byte {
 	if br.long != nil && br.long[i] != nil {
 		return br.long[i]
@@ -89,7 +90,7 @@ func (br *branch) low(i int) []byte {
 	return br.lows[from:to:to]
 }
 
-// newBranch makes a branch of links whose first keys are lows. It retains the long ones.
+// newBranch makes a branch of links whose separators are lows. It retains the long ones.
 func newBranch(links []link, lows [][]byte) *branch {
 	br := &branch{links: append([]link(nil), links...), heads: make([]uint64, len(links))}
 	n := 0
@@ -135,7 +136,7 @@ func head(key []byte) uint64 {
 	return binary.BigEndian.Uint64(b[:])
 }
 
-// find returns the chunk that holds key or would: the last one, from on, whose first key is not
+// find returns the chunk that holds key or would: the last one, from on, whose separator is not
 // above it, or from itself.
 func (br *branch) find(key []byte, from int) int {
 	if from+1 >= len(br.links) {

@@ -13,8 +13,9 @@ const scratchMax = 64 << 10
 type builder struct {
 	v     Version
 	links []link   // chunks that have no branch yet
-	lows  [][]byte // their first keys
+	lows  [][]byte // their separators
 	open  draft    // entries that have no chunk yet
+	floor []byte   // no closed chunk has a greater key, and no open entry a smaller one
 
 	turn  uint8 // of what it writes
 	old   Version
@@ -158,7 +159,16 @@ func (b *builder) replace(to place) {
 	b.shareUpTo(to)
 	b.wrote = true
 	if len(b.old.branches) > 0 {
+		b.raiseFloor(b.old.low(to))
 		b.at = b.old.next(to)
+	}
+}
+
+// raiseFloor takes the separator of the old chunk in or after which the next entries lie. It stands
+// in for the last key of the shared chunks, which may have been evicted.
+func (b *builder) raiseFloor(low []byte) {
+	if b.open.len() == 0 && bytes.Compare(low, b.floor) > 0 {
+		b.floor = low
 	}
 }
 
@@ -235,12 +245,16 @@ func (b *builder) flush(n int) {
 	}
 }
 
-// push adds a chunk; low is its first key, nil if it has to be looked up.
+// push adds a chunk; low is its separator, or nil for a new chunk.
 func (b *builder) push(l link, low []byte) {
 	if low == nil {
 		// Without a copy the branch keeps the page in memory, which is cheaper if it has little else.
-		if low = l.low(); len(low) > maxShared && len(low) < int(l.bytes-l.bytes/8) {
+		low = separator(b.floor, l.low())
+		if len(low) > maxShared && len(low) < int(l.bytes-l.bytes/8) {
 			low = bytes.Clone(low)
+		}
+		if l.patch == nil { // after a patched chunk, raiseFloor precedes any entry
+			b.floor = l.base.key(l.base.len() - 1)
 		}
 	}
 	b.links, b.lows = append(b.links, l), append(b.lows, low)
@@ -297,7 +311,7 @@ func (b *builder) finish() Version {
 	clear(b.links[:cap(b.links)])
 	clear(b.lows[:cap(b.lows)])
 	clear(b.ops[:cap(b.ops)])
-	b.v, b.old = Version{}, Version{}
+	b.v, b.old, b.floor = Version{}, Version{}, nil
 	if cap(b.open.data) > scratchMax {
 		b.open.data = nil
 	}

@@ -22,6 +22,20 @@ const (
 	maxShared = 1 << 10
 )
 
+// MinSeparator is the length in bytes above which a branch holds only a prefix of a chunk's first
+// key. Branches are never evicted, and many operators keep whole rows in their keys.
+const MinSeparator = 256
+
+// separator returns the shortest prefix of key that has MinSeparator bytes and exceeds floor, or
+// else all of key.
+func separator(floor, key []byte) []byte {
+	n := 0
+	for len(key) > MinSeparator && n < min(len(floor), len(key)) && floor[n] == key[n] {
+		n++
+	}
+	return key[:min(len(key), max(n+1, MinSeparator))]
+}
+
 // underfull reports whether entries are too few to stand as a chunk.
 func underfull(entries, bytes int) bool { return entries < chunkMin && bytes < chunkMinBytes }
 

@@ -69,7 +69,7 @@ func (r *Runs) edit(
 		if l == nil {
 			l = none
 		}
-		if l.oversized() && !bytes.Equal(key(i), v.low(at)) {
+		if v.beside(at, key(i)) {
 			if i > 0 {
 				checkOrder(key(i-1), key(i))
 			}
@@ -111,10 +111,12 @@ func (r *Runs) edit(
 
 // addBeside adds an entry before or after an oversized chunk, which it neither reads nor copies.
 func (b *builder) addBeside(at place, key, value []byte) {
-	if bytes.Compare(key, b.old.low(at)) > 0 {
-		at = b.old.next(at)
+	if low := b.old.low(at); bytes.Compare(key, low) > 0 {
+		b.shareUpTo(b.old.next(at))
+		b.raiseFloor(low)
+	} else {
+		b.shareUpTo(at)
 	}
-	b.shareUpTo(at)
 	b.add(key, value)
 	b.wrote = true
 }

@@ -1,7 +1,6 @@
 package state
 
 import (
-	"bytes"
 	"fmt"
 	"iter"
 	"slices"
@@ -13,16 +12,17 @@ import (
 //
 // A chunk that has not been written since a checkpoint is contained in the pages of that checkpoint
 // and of every later one. It can therefore be evicted without being written anywhere. Its link
-// stays in memory and records the chunk's first key, entry count and cost. A batch of sorted keys
+// stays in memory and records the chunk's separator, entry count and cost. A batch of sorted keys
 // looks up its links first, and then reloads all evicted chunks in a single call to the Store.
 //
-// A chunk is reloaded as a given number of entries starting at its first key. It cannot be
-// addressed by page position, because checkpoints move pages. Nor can it be read up to the first
-// key of the next chunk, because that would resurrect the entries in between that have been deleted
-// since the checkpoint.
+// A chunk is reloaded as a given number of entries starting at its separator. Any write between
+// the separator and the first key rewrites the chunk, so the store has no entry there. It cannot be
+// addressed by page position, because checkpoints move pages. Nor can it be read up to the next
+// separator, because that would resurrect the entries in between that have been deleted since the
+// checkpoint.
 //
 // Chunks are evicted only while a Runs has a single version. Until the next eviction, evicted links
-// with the same first key therefore refer to the same chunk, and versions can share it without an
+// with the same separator therefore refer to the same chunk, and versions can share it without an
 // extra indirection.
 
 // Want is a request for the first Entries entries whose keys are at least From. If Below is not
@@ -41,7 +41,8 @@ type Store interface {
 }
 
 // Leaf describes up to 256 consecutive stored entries: their first key, their number and their
-// cost. Bytes, the size of their keys and values, may be an estimate.
+// cost. Key may be cut to MinSeparator or more bytes, if it still exceeds all earlier keys. Bytes,
+// the size of their keys and values, may be an estimate.
 type Leaf struct {
 	Key                  []byte
 	Entries, Cost, Bytes int
@@ -53,19 +54,19 @@ const maxReadAhead = 64
 // loader reloads the evicted chunks of one Runs.
 type loader struct {
 	store    Store
-	reloaded map[string]page // chunks reloaded since the last eviction, by first key
+	reloaded map[string]page // chunks reloaded since the last eviction, by separator
 	reads    uint64          // chunks reloaded since the Runs was created
 	hand     int             // the CLOCK hand: the next branch to evict from
 	tally    tally
 	draft    draft // scratch space for read
 
-	// Read-ahead state: a scan that reaches the chunk whose first key is expected has already read
+	// Read-ahead state: a scan that reaches the chunk whose separator is expected has already read
 	// stride chunks sequentially.
 	expected []byte
 	stride   int
 }
 
-// missingChunk identifies an evicted chunk. below is the first key of the next chunk, if known.
+// missingChunk identifies an evicted chunk. below is the separator of the next chunk, if known.
 type missingChunk struct {
 	br    *branch
 	chunk int
@@ -142,7 +143,7 @@ func (v Version) fetch(n int, key func(i int) []byte) {
 			continue
 		}
 		l := v.at(at)
-		if l.oversized() && !bytes.Equal(key(i), v.low(at)) {
+		if v.beside(at, key(i)) {
 			continue
 		}
 		if l.used, last = true, at; l.evicted() {

@@ -192,7 +192,7 @@ func (v Version) nth(n int) []byte {
 // place is a chunk of a version: its branch, and its number there.
 type place struct{ branch, chunk int }
 
-// find returns the chunk that holds key or would: the last one, from on, whose first key is
+// find returns the chunk that holds key or would: the last one, from on, whose separator is
 // not above it, or from itself.
 func (v Version) find(key []byte, from place) place {
 	if from.branch >= len(v.branches) {
@@ -226,7 +226,17 @@ func (v Version) at(p place) *link {
 	return &v.branches[p.branch].links[p.chunk]
 }
 
-// low returns the first key of the chunk at a place, nil behind the last.
+// beside reports whether the chunk at a place is oversized, and its separator shows that its entry
+// does not have the given key. The key then compares with that entry as with the separator.
+func (v Version) beside(p place, key []byte) bool {
+	if l := v.at(p); l == nil || !l.oversized() {
+		return false
+	}
+	low := v.low(p)
+	return !bytes.HasPrefix(key, low) || len(low) < min(len(key), MinSeparator)
+}
+
+// low returns the separator of the chunk at a place, nil behind the last.
 func (v Version) low(p place) []byte {
 	if p.branch >= len(v.branches) {
 		return nil
@@ -266,7 +276,7 @@ func (v Version) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 			at, from = next, spot{}
 		}
 		c := v.at(at)
-		if c == nil || c.oversized() && !bytes.Equal(key, v.low(at)) {
+		if c == nil || v.beside(at, key) {
 			visit(i, nil)
 			continue
 		}
