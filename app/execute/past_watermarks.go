@@ -53,6 +53,9 @@ func (b *blockExecutor) recordPastWatermarks(effects []effect) {
 	}
 	slices.Sort(peers)
 	for _, late := range slices.Compact(peers) {
+		if b.x.Relations[late] == nil { // dropped since the view between them was replaced
+			continue
+		}
 		stream := b.x.Relations[b.x.Relations[late].Def.Of]
 		log := b.ledger.Log(units.Log(stream.Def.ID))
 		replicated.PastWatermarks{

@@ -12,12 +12,12 @@ import (
 // not refused.
 func warnOfLateRows(b *bound, out pgwire.RowWriter) error {
 	view, ok := b.stmt.(*sql.CreateView)
-	if !ok || view.Plan == nil || !view.Relation.EmitOnClose ||
+	if !ok || view.Plan == nil ||
 		!b.state.TxLimits().Rules.Has(legacy.LateRowsMissOpenResults) {
 		return nil
 	}
 	streams := map[uint32]bool{}
-	var spreads, overlaps, perWindow bool
+	var spreads, overlaps, perWindow, versions bool
 	plan.Walk(view.Plan, func(n plan.Node) {
 		switch n := n.(type) {
 		case *plan.Admit:
@@ -27,13 +27,16 @@ func warnOfLateRows(b *bound, out pgwire.RowWriter) error {
 			overlaps = overlaps || n.SlideMicros != n.SizeMicros
 		case *plan.Join:
 			spreads = spreads || n.Band != nil
+		case *plan.Asof:
+			plan.Walk(n.Right, func(n plan.Node) { versions = versions || plan.AdmitsLateRows(n) })
 		case *plan.Session:
 			spreads = spreads || n.Late == nil
 		case *plan.Over:
 			spreads = spreads || n.LooksBack() >= 0
 		}
 	})
-	if len(streams) == 0 || len(streams) == 1 && !spreads && (!overlaps || perWindow) {
+	misses := len(streams) > 1 || len(streams) == 1 && (spreads || overlaps && !perWindow)
+	if !versions && (!misses || !view.Relation.EmitOnClose) {
 		return nil
 	}
 	return out.Notice(&pgwire.Error{

@@ -22,7 +22,8 @@ func (c *compiler) asof(n *plan.Asof) (built, error) {
 		Outer:  n.Outer,
 		Timed:  l.timed[n.LeftTime] && r.timed[n.RightTime],
 	}
-	spec.KeepsRight = keepsAllRows(n.Right)
+	spec.KeepsLeft = plan.RetractsBelowWatermark(n)
+	spec.KeepsRight = plan.BelowWatermark(n) || plan.RetractsBelowWatermark(n.Right)
 	if n.Ties() {
 		spec.Ties = plan.Visible(n.Right.Schema())
 	}

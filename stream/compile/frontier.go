@@ -81,9 +81,3 @@ func (c *compiler) dropClosed(n *plan.DropClosed) (built, error) {
 	}
 	return c.add(c.frontier.op.NewDropClosed(n), 0, in.timed, in.at), nil
 }
-
-// keepsAllRows reports whether any row of an input can be retracted at any time, so that the rows
-// before it may be needed again.
-func keepsAllRows(input plan.Node) bool {
-	return plan.BelowWatermark(input) && !plan.Derive(input).AppendOnly
-}

@@ -18,7 +18,7 @@ func (c *compiler) join(op int, n *plan.Join) (built, error) {
 	}
 	timed := make([]bool, len(l.types)+len(r.types))
 	spec := join.JoinSpec{
-		Op: op, Left: l.types, Right: r.types,
+		Op: op, Left: l.types, Right: r.types, KeepsRows: plan.BelowWatermark(n),
 		LeftKeys: append([]int{}, n.LeftKeys...), RightKeys: append([]int{}, n.RightKeys...),
 	}
 	lk, rk := spec.LeftKeys, spec.RightKeys

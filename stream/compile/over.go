@@ -2,6 +2,7 @@ package compile
 
 import (
 	"fmt"
+	"slices"
 
 	"weir/stream/operator/group"
 	"weir/stream/operator/windowfunc"
@@ -15,7 +16,9 @@ func (c *compiler) over(op int, n *plan.Over) (built, error) {
 	}
 	order, freed := ordering(in, n.Input, n.PartitionBy, n.Keys)
 	spec := windowfunc.OverSpec{Order: order, Freed: freed, Timed: -1}
-	spec.Late, spec.KeepsRows = plan.BelowWatermark(n.Input), keepsAllRows(n.Input)
+	spec.Late = plan.BelowWatermark(n.Input)
+	spec.KeepsRows = plan.RetractsBelowWatermark(n.Input) ||
+		spec.Late && slices.ContainsFunc(n.Calls, plan.OverCall.NeedsAllRows)
 	timed := make([]bool, len(in.types)+len(n.Calls))
 	for _, p := range n.PartitionBy {
 		timed[p] = in.timed[p]

@@ -35,7 +35,7 @@ func ordering(in built, input plan.Node, partition []int, keys []plan.SortKey) (
 	o = windowfunc.Order{Types: in.types, Visible: plan.Visible(input.Schema())}
 	o.Partition = append([]int{}, partition...)
 	for i, p := range o.Partition {
-		if in.timed[p] && markable(in.types[p]) && !keepsAllRows(input) {
+		if in.timed[p] && markable(in.types[p]) && !plan.RetractsBelowWatermark(input) {
 			o.Partition[0], o.Partition[i] = p, o.Partition[0]
 			freed = true
 			break

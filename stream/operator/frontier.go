@@ -32,10 +32,10 @@ type PastWatermarks func(late uint32, k int, height int64, tx uint32) int64
 // A backfill has no watermarks until it has read its inputs, so it makes the same passes at its
 // end.
 type Frontier struct {
-	inputs      []*LateInput
-	firstStream *LateInput // the first input that has late rows
-	peers       []uint32
-	floors      []func() int64 // of the sessions; see Floor
+	inputs []*LateInput
+	clocks []streamClock
+	peers  []uint32
+	floors []func() int64 // of the sessions; see Floor
 	// queue maps frontier ++ height ++ transaction ++ LateRow ++ input to a flag and the row. The flag
 	// is set if the change has been counted as left out.
 	queue state.Runs
@@ -135,7 +135,7 @@ func (f *Frontier) Step(ctx *Context, in []Delta) Delta {
 	var waiting []arrivedChange
 	fresh := false
 	for _, s := range f.inputs {
-		f.reached = min(f.reached, s.frontierAt(ctx, in[0].Mark(s.spec.TimeCol)))
+		f.reached = min(f.reached, s.first.frontierAt(ctx, in[0].Mark(s.spec.TimeCol), s.spec.Micros))
 		s.admitted, fresh = nil, fresh || in[0].Rows != nil
 		for i, d := range in[1:s.children] {
 			if d.Rows != nil {
@@ -217,21 +217,19 @@ func (f *Frontier) classify(
 }
 
 // frontierOn returns the frontier before the transaction of a change to own, which has missed the
-// given watermark. Inputs other than streams have no past watermarks, and are assumed to be ahead.
+// given watermark. An input that no stream holds back is assumed to be ahead.
 func (f *Frontier) frontierOn(ctx *Context, own *LateInput, missed, height int64, tx uint32) int64 {
 	at := int64(math.MaxInt64)
-	for _, s := range f.inputs {
-		w := int64(window.None)
+	for i := range f.clocks {
+		c, w := &f.clocks[i], int64(window.None)
 		switch {
-		case s.relation == 0:
-			continue
-		case s.sameWatermark(own):
+		case c.is(own.relation, own.spec.Watermark):
 			w = missed
 		case f.past != nil:
 			ctx.Charge(lookupWork, 0)
-			w = f.past(s.relation, s.spec.Watermark, height, tx)
+			w = f.past(c.Late, c.Watermark, height, tx)
 		}
-		at = min(at, s.frontierAt(ctx, w))
+		at = min(at, c.first.frontierAt(ctx, w, c.micros))
 	}
 	return max(at, f.Mark())
 }

@@ -37,24 +37,29 @@ func (f *Frontier) AddInput(n *plan.LateInput) *LateInput {
 		last:  newTimeFunction(n.Last, types[n.TimeCol]),
 	}
 	f.inputs = append(f.inputs, s)
-	if s.relation != 0 {
-		if f.firstStream == nil {
-			f.firstStream = s
-		}
-		if !s.sameWatermark(f.firstStream) {
-			f.peers = append(f.peers, f.firstStream.relation, s.relation)
-			slices.Sort(f.peers)
-			f.peers = slices.Compact(f.peers)
+	for _, source := range n.Clocks() {
+		c := streamClock{source, n.Micros, newTimeFunction(source.First, source.Type)}
+		if f.clocks = append(f.clocks, c); !c.is(f.clocks[0].Late, f.clocks[0].Watermark) {
+			f.peers = append(f.peers, f.clocks[0].Late, c.Late)
 		}
 	}
+	slices.Sort(f.peers)
+	f.peers = slices.Compact(f.peers)
 	return s
 }
 
 // Peers returns the late relations of the streams whose past watermarks the frontier reads.
 func (f *Frontier) Peers() []uint32 { return f.peers }
 
-func (s *LateInput) sameWatermark(other *LateInput) bool {
-	return s.relation == other.relation && s.spec.Watermark == other.spec.Watermark
+// streamClock is a watermark of a stream that holds the frontier back.
+type streamClock struct {
+	plan.Source
+	micros int64 // allowed lateness
+	first  timeFunction
+}
+
+func (c *streamClock) is(late uint32, watermark int) bool {
+	return c.Late == late && c.Watermark == watermark
 }
 
 // Name implements Operator.
@@ -77,17 +82,6 @@ func (s *LateInput) Step(ctx *Context, in []Delta) Delta {
 		out.Rows = batch.Concat(s.types, parts...)
 	}
 	return out
-}
-
-// frontierAt returns the frontier that a watermark of this input allows.
-func (s *LateInput) frontierAt(ctx *Context, w int64) int64 {
-	if w == window.None {
-		return w
-	}
-	if s.spec.Micros > 0 {
-		w = max(window.Before(w, s.spec.Micros), value.MinTimestamp)
-	}
-	return s.first.at(ctx, w)
 }
 
 // DropClosed discards changes that affect only closed results; see plan.DropClosed.
@@ -171,6 +165,17 @@ func (f *timeFunction) at(ctx *Context, t int64) int64 {
 		return v
 	}
 	return window.None
+}
+
+// frontierAt applies the function to a watermark less an allowed lateness.
+func (f *timeFunction) frontierAt(ctx *Context, w, micros int64) int64 {
+	if w == window.None {
+		return w
+	}
+	if micros > 0 {
+		w = max(window.Before(w, micros), value.MinTimestamp)
+	}
+	return f.at(ctx, w)
 }
 
 // least returns the earliest time at which the function reaches target, which may be window.None.

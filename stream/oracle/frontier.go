@@ -144,24 +144,27 @@ func (e *evaluator) arrival(inputs []*plan.LateInput, own *plan.LateInput, extra
 	}
 	c.frontier = math.MaxInt64
 	for _, in := range inputs {
-		w := int64(window.None)
-		switch {
-		case in.Late == nil:
-			continue
-		case in.Relation() == own.Relation() && in.Watermark == own.Watermark:
-			w = extra[plan.LateMissed].I
-		case e.in.Arrivals != nil:
-			w = e.in.Arrivals.Watermark(in.Relation(), in.Watermark, c.height, uint32(c.tx))
+		for _, s := range in.Clocks() {
+			w := int64(window.None)
+			switch {
+			case s.Late == own.Relation() && s.Watermark == own.Watermark:
+				w = extra[plan.LateMissed].I
+			case e.in.Arrivals != nil:
+				w = e.in.Arrivals.Watermark(s.Late, s.Watermark, c.height, uint32(c.tx))
+			}
+			c.frontier = min(c.frontier, frontierBy(s.First, s.Type, w, in.Micros))
 		}
-		c.frontier = min(c.frontier, frontierAt(in, w))
 	}
 	return c
 }
 
 // timeOf applies a function to a value of a time column of n. A failure gives window.None.
 func timeOf(f expr.Expr, n plan.Node, col int, t int64) (int64, bool) {
-	arg := value.NewInt(n.Schema()[col].Type.Kind, t)
-	d, err := expr.EvalRow(f, []value.Datum{arg}, expr.Env{Watermarks: true})
+	return applyToTime(f, n.Schema()[col].Type, t)
+}
+
+func applyToTime(f expr.Expr, of value.Type, t int64) (int64, bool) {
+	d, err := expr.EvalRow(f, []value.Datum{value.NewInt(of.Kind, t)}, expr.Env{Watermarks: true})
 	if err != nil || d.IsNull() {
 		return window.None, false
 	}
@@ -170,13 +173,17 @@ func timeOf(f expr.Expr, n plan.Node, col int, t int64) (int64, bool) {
 
 // frontierAt returns the frontier that a watermark of an input allows.
 func frontierAt(in *plan.LateInput, w int64) int64 {
+	return frontierBy(in.First, in.Schema()[in.TimeCol].Type, w, in.Micros)
+}
+
+func frontierBy(first expr.Expr, of value.Type, w, lateness int64) int64 {
 	if w == window.None {
 		return w
 	}
-	if in.Micros > 0 {
-		w = max(window.Before(w, in.Micros), value.MinTimestamp)
+	if lateness > 0 {
+		w = max(window.Before(w, lateness), value.MinTimestamp)
 	}
-	at, _ := timeOf(in.First, in, in.TimeCol, w)
+	at, _ := applyToTime(first, of, w)
 	return at
 }
 

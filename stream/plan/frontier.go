@@ -3,15 +3,18 @@ package plan
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"weir/internal/canon"
 	"weir/stream/expr"
+	"weir/stream/fn/aggregates"
 	"weir/stream/value"
 )
 
 // Frontier makes late rows and retractions, together called late changes, count for exactly those
-// results that were open when they arrived. Its input is the input of an EmitOnClose.
+// results that were open when they arrived. Its input is the input of an EmitOnClose, or the whole
+// plan of a view with allowed lateness whose temporal joins close their own results.
 //
 // Each result has a time by which it closes. The frontier F is the least First(watermark) of the
 // LateInput nodes below, and a result is closed if its time is below F. Late changes are applied in
@@ -89,6 +92,28 @@ type LateInput struct {
 	// Changes below the output's watermark are then output too. The next operator with state must
 	// accept them, and a DropClosed must follow it.
 	Lasting bool
+	// Joins is the number of joins that a lasting change passes through before that operator. They
+	// keep the rows that it can match.
+	Joins int
+	// Sources is empty unless Late is nil. It has the streams whose watermarks hold back this input's.
+	Sources []Source
+}
+
+// Source is a watermark of a stream from which that of a LateInput is derived, such as through a
+// view. Only streams have past watermarks, so they stand in for that input's when a change arrives.
+type Source struct {
+	Late      uint32 // the stream's late relation
+	Watermark int
+	Type      value.Type
+	First     expr.Expr // maps the watermark, of that type, to the frontier that it allows
+}
+
+// Clocks returns the watermarks of streams by which the frontier of a change is computed.
+func (n *LateInput) Clocks() []Source {
+	if n.Late == nil {
+		return n.Sources
+	}
+	return []Source{{n.Relation(), n.Watermark, n.Schema()[n.TimeCol].Type, n.First}}
 }
 
 // The columns of LateInput.Late and Retracted, counted from the end of those of OnTime.
@@ -119,11 +144,59 @@ func IsLinear(n Node) bool {
 }
 
 // BelowWatermark reports whether n can output changes below its watermark; see LateInput.Lasting.
-func BelowWatermark(n Node) bool {
-	if in, ok := n.(*LateInput); ok {
-		return in.Lasting
+func BelowWatermark(n Node) bool { return joinsLeft(n) >= 0 }
+
+// joinsLeft returns the number of further joins that the changes below the watermark of n pass
+// through. It is negative if there are no such changes.
+func joinsLeft(n Node) int {
+	if in, ok := n.(*LateInput); ok && in.Lasting {
+		return in.Joins
 	}
-	return IsLinear(n) && slices.ContainsFunc(n.Children(), BelowWatermark)
+	left := -1
+	if IsLinear(n) || isJoin(n) {
+		for _, in := range n.Children() {
+			left = max(left, joinsLeft(in))
+		}
+	}
+	if isJoin(n) {
+		left--
+	}
+	return left
+}
+
+func isJoin(n Node) bool {
+	switch n.(type) {
+	case *Join, *Asof:
+		return true
+	}
+	return false
+}
+
+// RetractsBelowWatermark reports whether the changes of n below its watermark can be retractions.
+func RetractsBelowWatermark(n Node) bool {
+	if !BelowWatermark(n) {
+		return false
+	}
+	switch n := n.(type) {
+	case *LateInput:
+		return !Derive(n).AppendOnly
+	case *Asof:
+		if BelowWatermark(n.Right) {
+			return true
+		}
+	case *Join:
+		if n.Kind == FullJoin || n.Kind != InnerJoin && BelowWatermark(n.Right) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(n.Children(), RetractsBelowWatermark)
+}
+
+// NeedsAllRows reports whether a late row can be added to the running state of a call only by
+// computing that state again from the preceding rows.
+func (c OverCall) NeedsAllRows() bool {
+	return c.Func == OverDenseRank || c.Func == OverAggregate &&
+		c.Frame.Start.Kind == UnboundedPreceding && c.Call.Func.Def().Family == aggregates.Ordered
 }
 
 // Relation returns the id of the relation with the late rows, or 0 if there are none.
@@ -157,7 +230,7 @@ func (n *LateInput) With(in []Node) Node {
 	return &c
 }
 
-// Scalars implements Node. It omits First and Last, which do not refer to the input columns.
+// Scalars implements Node. It omits the functions of time, which do not refer to the input columns.
 func (n *LateInput) Scalars() []expr.Expr { return nil }
 
 // WithScalars implements Node.
@@ -179,6 +252,14 @@ func (n *LateInput) check() error {
 			!timeKind(types[len(in)]) || len(Inputs(late)) == 0 ||
 			slices.ContainsFunc(types[len(in)+1:], func(t value.Type) bool { return !t.Kind.IsInteger() }) {
 			return errors.New("late rows do not match the rows that were on time")
+		}
+	}
+	if n.Joins > 0 && !n.Lasting || n.Sources != nil && (n.Late != nil || n.Micros > 0) {
+		return errors.New("late input with conflicting options")
+	}
+	for _, s := range n.Sources {
+		if err := checkTimeFunctions(&Values{Fields: []Field{{Type: s.Type}}}, 0, s.First); err != nil {
+			return err
 		}
 	}
 	return checkTimeFunctions(n.OnTime, n.TimeCol, n.First, n.Last)
@@ -215,19 +296,30 @@ func (n *LateInput) describe() string {
 }
 
 func (n *LateInput) encode(b []byte) []byte {
-	b = appendInts(append(b, tagLateInput), []int{n.TimeCol, n.Watermark, len(n.Children())})
+	numbers := []int{n.TimeCol, n.Watermark, len(n.Children()), n.Joins}
+	b = appendInts(append(b, tagLateInput), numbers)
 	b = canon.AppendUvarint(b, uint64(n.Micros))
-	return canon.AppendBool(appendExpr(appendExpr(b, n.First), n.Last), n.Lasting)
+	b = canon.AppendBool(appendExpr(appendExpr(b, n.First), n.Last), n.Lasting)
+	for _, s := range n.Sources {
+		b = canon.AppendUvarint(canon.AppendBool(b, true), uint64(s.Late))
+		b = appendExpr(appendType(canon.AppendUvarint(b, uint64(s.Watermark)), s.Type), s.First)
+	}
+	return canon.AppendBool(b, false)
 }
 
 func (r *reader) lateInput(depth int) Node {
 	numbers := r.ints()
-	if len(numbers) != 3 || numbers[2] < 1 || numbers[2] > 3 {
+	if len(numbers) != 4 || numbers[2] < 1 || numbers[2] > 3 {
 		r.Fail(canon.ErrValue)
 		return nil
 	}
-	n := &LateInput{TimeCol: numbers[0], Watermark: numbers[1], Micros: r.int64()}
+	n := &LateInput{TimeCol: numbers[0], Watermark: numbers[1], Joins: numbers[3], Micros: r.int64()}
 	n.First, n.Last, n.Lasting = r.expr(), r.expr(), r.Bool()
+	for r.Bool() {
+		s := Source{Late: uint32(r.Int(math.MaxUint32)), Watermark: r.col(), Type: r.typ()}
+		s.First = r.expr()
+		n.Sources = append(n.Sources, s)
+	}
 	children := make([]Node, numbers[2])
 	for i := range children {
 		children[i] = r.node(depth + 1)

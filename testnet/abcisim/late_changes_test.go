@@ -2,6 +2,7 @@ package abcisim
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -166,6 +167,8 @@ func TestLateRowsLeaveStateBounded(t *testing.T) {
 		"SELECT ts, sum(v) OVER (ORDER BY ts), lag(v) OVER (ORDER BY ts) FROM a",
 		"SELECT window_end, sum(v) FROM HOP((TABLE a UNION ALL TABLE b), ts, INTERVAL '5 minutes', " +
 			"INTERVAL '20 minutes') u GROUP BY 1",
+		"SELECT ts, first_value(v) OVER w, last_value(v) IGNORE NULLS OVER w, " +
+			"sum(v) OVER (w RANGE '30 minutes' PRECEDING) FROM a WINDOW w AS (ORDER BY ts)",
 		"SELECT window_end, sum(v) FROM SESSION(a, ts, INTERVAL '2 minutes') GROUP BY 1",
 		strings.TrimSuffix(strings.TrimPrefix(unpaid, " AS "), "EMIT ON WINDOW CLOSE"),
 	}
@@ -218,6 +221,119 @@ func TestDeleteMissesOwnRows(t *testing.T) {
 		} {
 			x.UseWriter(fmt.Sprint("writer", i)) // the script does not take back a rejected batch
 			x.ExpectResults(refused, x.signed(text))
+		}
+	}
+}
+
+func TestLateRowCountsWhileAViewKeepsItsResultOpen(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	const hours = `SELECT window_end, sum(v) AS v FROM TUMBLE(%s, ts, INTERVAL '1 hour') u GROUP BY 1`
+	queries := []string{
+		"SELECT window_end, h.v + t.v AS v FROM hourly h JOIN (" + fmt.Sprintf(hours, "a") +
+			") t USING (window_end)",
+		fmt.Sprintf(hours, "(SELECT ts, v FROM a UNION ALL SELECT ts, v FROM minutes)"),
+		fmt.Sprintf(hours, "(SELECT ts, v FROM a UNION ALL SELECT window_end, v::int FROM sessions)"),
+	}
+	x.MustExec(twoStreams + `CREATE MATERIALIZED VIEW minutes AS SELECT window_time AS ts,
+			sum(v)::int AS v FROM TUMBLE(b, ts, INTERVAL '1 minute') GROUP BY window_end, window_time
+			EMIT ON WINDOW CLOSE;
+		CREATE MATERIALIZED VIEW hourly AS ` + fmt.Sprintf(hours, "minutes") + ` EMIT ON WINDOW CLOSE;
+		CREATE MATERIALIZED VIEW sessions` + strings.Replace(sessionBills, "(a,", "(b,", 1))
+	create := func(prefix string) {
+		for i, q := range queries {
+			x.MustExec(fmt.Sprint("CREATE MATERIALIZED VIEW ", prefix, i, " AS ", q, " EMIT ON WINDOW CLOSE"))
+		}
+	}
+	create("early")
+	x.MustExec(insertion("a", streamRow{v: 1}) + ";" + insertion("b", streamRow{v: 10}))
+	x.MustExec(advancing("a", 500))
+	x.Restart()
+	x.ExpectResults("ok ok ok ok",
+		x.signed(insertion("b", streamRow{k: 1, minute: 58})),
+		x.signed(insertion("a", streamRow{minute: 5, v: 100})),
+		x.signed(insertion("b", streamRow{k: 1, minute: 61})), // closes the first hour
+		x.signed(insertion("a", streamRow{minute: 6, v: 1000})))
+	create("later")
+	x.awaitBackfills()
+	for i := range queries {
+		x.wantClosed(fmt.Sprint("early", i), "111", 1)
+		x.wantClosed(fmt.Sprint("later", i), "111", 1)
+	}
+	if err := x.recut(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestVersionLaterThanAllowedCountsForLaterRows(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	const priced = ` WITH (allowed_lateness = '10 minutes') AS
+		SELECT b.ts, b.v * a.v AS v FROM b JOIN a FOR SYSTEM_TIME AS OF b.ts ON a.k = b.k`
+	x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW early" + priced)
+	x.MustExec(insertion("a", streamRow{v: 2}, streamRow{minute: 1, v: 3}) + ";" + advancing("a", 100))
+	x.MustExec(insertion("b", streamRow{minute: 50, v: 1}, streamRow{minute: 100, v: 10}))
+	x.MustExec("DELETE FROM a WHERE v = 3")
+	x.wantClosed("early", "3 20", 1)
+	x.Restart()
+	x.MustExec(insertion("a", streamRow{minute: 2, v: 5}))
+	x.MustExec(insertion("b", streamRow{minute: 200, v: 100}) + "; CREATE MATERIALIZED VIEW later" + priced)
+	x.awaitBackfills()
+	x.wantClosed("early", "3 50 500", 2)
+	x.wantClosed("later", "3 50 500", 2)
+}
+
+// The results that are emitted last must be those of the query over all rows, however late these
+// were. After each block, the views are also compared with the oracle.
+func TestLateRowsReachLaterResultsOfWindowFunctions(t *testing.T) {
+	x := SingleNode(t)
+	x.SkipChecks = false
+	x.MustExec(twoStreams + strings.NewReplacer(" a ", " c ", " b ", " d ", "true", "false").
+		Replace(twoStreams))
+	const band = "(SELECT c.k, c.ts, c.v + coalesce(%s.v, 0) AS v FROM c %s JOIN %[1]s ON " +
+		"%[1]s.k = c.k AND %[1]s.ts BETWEEN c.ts - INTERVAL '6 minutes' AND c.ts) j"
+	var queries []string
+	for _, c := range [][2]string{
+		{"sum(v) OVER w", "c"},
+		{"dense_rank() OVER w", "c"},
+		{"first_value(v) OVER w", "c"},
+		{"nth_value(v, 2) OVER w", "c"},
+		{"first_value(nullif(v % 3, 0)) IGNORE NULLS OVER w", "c"},
+		{"last_value(CASE WHEN v % 9 = 0 THEN v END) IGNORE NULLS OVER w", "c"},
+		{"ewma(v, 0.1) OVER w", "c"},
+		{"sum(v) OVER w * 1000 + sum(v) OVER (w RANGE '15 minutes' PRECEDING)", "c"},
+		{"rank() OVER w * 1000 + sum(v) OVER (w GROUPS 3 PRECEDING)", "c"},
+		{"sum(v) OVER w", fmt.Sprintf(band, "d", "")},
+		{"sum(v) OVER w", fmt.Sprintf(band, "a", "LEFT")},
+		{"sum(v) OVER w", "(SELECT k, ts, c.v + d.v AS v FROM c JOIN d USING (k, ts)) j"},
+		{"sum(v) OVER w", "(SELECT c.k, c.ts, a.v FROM c JOIN a FOR SYSTEM_TIME AS OF c.ts USING (k)) j"},
+	} {
+		q := fmt.Sprintf("SELECT k, ts, %s AS r FROM %s WINDOW w AS (PARTITION BY k ORDER BY ts)", c[0], c[1])
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s EMIT ON WINDOW CLOSE", len(queries), q))
+		queries = append(queries, q)
+	}
+	rng, rounds := rand.New(rand.NewPCG(6, 7)), longtest.Choose(5, 12)
+	insert := func(minute func() int) {
+		var txs [][]byte
+		for _, s := range []string{"a", "c", "d"} {
+			var rows []streamRow
+			for i := range 4 {
+				rows = append(rows, streamRow{k: i % 2, minute: minute(), v: rng.IntN(100)})
+			}
+			txs = append(txs, x.signed(insertion(s, rows...)))
+		}
+		x.ExpectResults("ok ok ok", txs...)
+	}
+	for round := range rounds {
+		insert(func() int { return 5 * (2*round - rng.IntN(1+rng.IntN(4+2*round))) })
+	}
+	x.MustExec("DELETE FROM a WHERE v % 4 = 0")
+	last := 10 * rounds
+	insert(func() int { return last })
+	x.MustExec(advancing("a", 500) + ";" + advancing("c", 500) + ";" + advancing("d", 500))
+	for i, q := range queries {
+		final := "SELECT k, r FROM %s WHERE ts = '" + minuteText(last) + "' ORDER BY 1, 2"
+		got, want := x.Query(fmt.Sprintf(final, fmt.Sprint("v", i))), x.Query(fmt.Sprintf(final, "("+q+") q"))
+		if got != want || got == "" {
+			t.Errorf("%s has\n%swant\n%s", q, got, want)
 		}
 	}
 }

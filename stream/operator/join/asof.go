@@ -20,7 +20,8 @@ type AsofSpec struct {
 	Outer               bool  // left rows without a match come with NULLs
 	Ties                []int // right columns that order rows of one time
 	Timed               bool  // both time columns can carry marks
-	KeepsRight          bool  // right rows below the mark can be retracted, so none is freed
+	// KeepsLeft and KeepsRight are set if changes below the marks can need any row of that side.
+	KeepsLeft, KeepsRight bool
 }
 
 // Asof is an as-of join. The runs of both sides are ordered by

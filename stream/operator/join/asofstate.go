@@ -239,7 +239,9 @@ type freeing struct {
 // first, which is the match of what lies at the mark.
 func (f *freeing) past(group []byte) {
 	from, to := state.Successor(f.moment), state.Successor(group)
-	f.leftGone = f.gone(f.leftGone, f.left, from, to, 0)
+	if !f.spec.KeepsLeft {
+		f.leftGone = f.gone(f.leftGone, f.left, from, to, 0)
+	}
 	if !f.spec.KeepsRight {
 		f.rightGone = f.gone(f.rightGone, f.right, from, to, 1)
 	}

@@ -21,6 +21,8 @@ type JoinSpec struct {
 	Timed    int
 	Band     *Band         // nil: none
 	Residual *expr.Program // over the columns of both sides; nil: true
+	// KeepsRows is set if changes can arrive below the marks, so that no row is freed.
+	KeepsRows bool
 }
 
 // Join is an inner join: d(A*B) = a*(B+b) + A*b, where A and B are the sides before the step.
@@ -39,11 +41,12 @@ type pairing struct {
 	types       []value.Type // of a pair
 	timed       int
 	band        *Band
+	keepsRows   bool
 }
 
 func newPairing(s JoinSpec) pairing {
 	p := pairing{
-		op: s.Op, residual: s.Residual, timed: s.Timed, band: s.Band,
+		op: s.Op, residual: s.Residual, timed: s.Timed, band: s.Band, keepsRows: s.KeepsRows,
 		left:  side{keys: s.LeftKeys, types: s.Left, time: -1},
 		right: side{keys: s.RightKeys, types: s.Right, time: -1},
 		types: append(append([]value.Type{}, s.Left...), s.Right...),
@@ -234,6 +237,9 @@ func (p *pairing) keyMarks(in []operator.Delta) (left, right int64) {
 
 // freeKeys drops the rows whose first key lies below a bound, per side.
 func (p *pairing) freeKeys(ctx *operator.Context, left, right int64) {
+	if p.keepsRows {
+		return
+	}
 	if left != window.None {
 		ctx.Free(&p.left.rows, operator.MarkKey(p.left.types[p.left.keys[0]].Kind, left))
 	}
@@ -243,7 +249,7 @@ func (p *pairing) freeKeys(ctx *operator.Context, left, right int64) {
 }
 
 func (p *pairing) freeBand(ctx *operator.Context, in []operator.Delta) {
-	if p.band == nil || p.timed > 0 {
+	if p.band == nil || p.timed > 0 || p.keepsRows {
 		return
 	}
 	p.band.free(ctx, &p.left, &p.right, in[0].Mark(p.band.Left), in[1].Mark(p.band.Right))

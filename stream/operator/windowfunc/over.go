@@ -45,7 +45,7 @@ type OverCall struct {
 type OverSpec struct {
 	Order
 	// Late is set if rows can arrive below the mark of Timed. Their own results, and those of other
-	// rows below the mark, are then undefined. KeepsRows is set if they can also be retracted there.
+	// rows below the mark, are then undefined. KeepsRows is set if they can need any other row.
 	Late, KeepsRows bool
 
 	Calls []OverCall

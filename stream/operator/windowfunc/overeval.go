@@ -40,6 +40,9 @@ func (v *overEval) init() {
 	for c, call := range calls {
 		call.Agg.Meter = &v.w.meter
 		v.keepers[c] = call.keeper(v.w.o.spec.Types)
+		if k := v.keepers[c]; k != nil && v.w.o.spec.Late && call.picksRow() {
+			v.keepers[c] = &pickedRow{Keeper: k}
+		}
 		if call.Func == OverAggregate {
 			v.folds[c] = group.NewAccumulator(call.Agg, v.w.o.spec.Types)
 		}

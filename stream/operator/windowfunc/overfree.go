@@ -19,6 +19,9 @@ type overKeep struct {
 	rows   int64
 	groups int64
 	spans  []value.Datum
+	// spare keeps one more row, which no open frame includes. Late rows before it can then be added to
+	// its running state instead of being stored; see foldExpired.
+	spare bool
 }
 
 func newOverKeep(o *Over) overKeep {
@@ -34,6 +37,7 @@ func newOverKeep(o *Over) overKeep {
 		k.rows, k.groups = max(k.rows, back.rows), max(k.groups, back.groups)
 		k.spans = append(k.spans, back.spans...)
 	}
+	k.spare = o.spec.Late && o.carries && (k.groups > 0 || len(k.spans) > 0)
 	return k
 }
 
@@ -112,6 +116,13 @@ func (o *Over) freeIn(
 	end := append(bytes.Clone(partition), bound...)
 	if o.keep.rows > 0 || o.keep.groups > 0 {
 		end = o.lastKept(ctx, v, partition, mark, end)
+	}
+	if o.keep.spare {
+		cur := v.Cursor()
+		cur.Seek(end)
+		if key, _ := cur.Previous(); bytes.HasPrefix(key, partition) {
+			end = key
+		}
 	}
 	v.Scan(partition, end, func(key, value []byte) bool {
 		writes = append(writes, state.Change{Key: key})

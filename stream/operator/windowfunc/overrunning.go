@@ -83,11 +83,11 @@ func (v *overEval) running(unit int) {
 			continue
 		}
 		if k := v.keepers[c]; k != nil {
-			row, before := v.row(unit), call.endsBeforeRow()
+			before := call.endsBeforeRow()
 			if before {
 				v.set(unit-v.lo, c, k, false)
 			}
-			if v.add(k, call, row); call.Frame.Mode == plan.FrameRows && !before {
+			if v.fold(c, &v.w.list[v.u.entry[unit]]); call.Frame.Mode == plan.FrameRows && !before {
 				v.set(unit-v.lo, c, k, true)
 			}
 		}

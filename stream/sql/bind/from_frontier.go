@@ -7,7 +7,6 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/fn/aggregates"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -18,7 +17,7 @@ import (
 // plan.
 func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	simple, err := b.admitAtSources(n)
-	if err != nil || b.rules.Has(legacy.LateRowsMissOpenResults) || !b.raw.Clauses.EmitOnClose {
+	if err != nil || b.rules.Has(legacy.LateRowsMissOpenResults) || !b.excludesLateRows() {
 		return simple, err
 	}
 	p := &frontierPlanner{a: &admission{b: b}}
@@ -28,15 +27,44 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 			emits++
 		}
 	})
-	out := p.above(n, closeKey{})
-	if p.a.err != nil || emits != 1 || out == nil || p.decidedAtSource(out, simple) {
+	var out plan.Node
+	switch {
+	case emits == 1:
+		out = p.above(n, closeKey{})
+	case !b.raw.Clauses.EmitOnClose:
+		out = &plan.Frontier{Input: p.temporalJoins(n)}
+	}
+	if p.a.err != nil || out == nil || p.decidedAtSource(out, simple) {
 		return simple, p.a.err
 	}
 	logical := b.logical
 	err = b.checkPlan(out)
 	b.logical = logical
 	b.PayCompile(out)
+	b.noticeKeptRows(out)
 	return out, err
+}
+
+// noticeKeptRows gives a notice if only allowed_lateness would let a view free its rows.
+func (b *binder) noticeKeptRows(n plan.Node) {
+	keeps := false
+	plan.Walk(n, func(n plan.Node) {
+		switch n := n.(type) {
+		case *plan.Join:
+			keeps = keeps || plan.BelowWatermark(n)
+		case *plan.Asof:
+			keeps = keeps || plan.BelowWatermark(n) && plan.BelowWatermark(n.Right)
+		case *plan.Over:
+			keeps = keeps || plan.BelowWatermark(n.Input) && !plan.RetractsBelowWatermark(n.Input) &&
+				slices.ContainsFunc(n.Calls, func(c plan.OverCall) bool {
+					return c.NeedsAllRows() && (c.Func == plan.OverDenseRank || c.Call.Func.Def().Forecast)
+				})
+		}
+	})
+	if keeps {
+		b.notice("01000", "the view keeps all rows in its state, because a late row of any age can "+
+			"change later results", "Set allowed_lateness to free them. Later rows are then left out.")
+	}
 }
 
 // frontierPlanner holds the state of one admitLateRows pass.
@@ -52,6 +80,7 @@ type frontierPlanner struct {
 type influence struct {
 	first, last closeKey
 	lasting     bool
+	joins       int
 }
 
 // decidedAtSource reports whether the plan simple, from admitAtSources, has the same results as n.
@@ -65,8 +94,11 @@ func (p *frontierPlanner) decidedAtSource(n, simple plan.Node) bool {
 			perWindow = false
 		}
 	})
+	derived := slices.ContainsFunc(plan.LateInputs(n), func(in *plan.LateInput) bool {
+		return in.Sources != nil
+	})
 	return !slices.ContainsFunc(inputs, func(in *plan.LateInput) bool {
-		return p.spreads || in.Lasting || p.overlaps > 0 && !perWindow ||
+		return derived || p.spreads || in.Lasting || p.overlaps > 0 && !perWindow ||
 			in.Relation() != inputs[0].Relation() || in.Watermark != inputs[0].Watermark ||
 			!p.a.b.equal(in.First, inputs[0].First)
 	})
@@ -110,6 +142,32 @@ func (p *frontierPlanner) above(n plan.Node, by closeKey) plan.Node {
 	out := *s
 	out.Input, out.AtFrontier, p.spreads = in, true, true
 	return &out
+}
+
+// temporalJoins rebuilds a plan without EMIT ON WINDOW CLOSE. The allowed lateness closes the rows
+// of a temporal join, but a version of any age still counts for those that are open.
+func (p *frontierPlanner) temporalJoins(n plan.Node) plan.Node {
+	switch n := n.(type) {
+	case *plan.Recursive:
+		return p.a.visit(n, closeKey{})
+	case *plan.Asof:
+		key := closesBy(n, n.LeftTime)
+		if p.a.b.PayPlan(n); plan.Derive(n).Frozen[key.col] {
+			out := p.below(n, influence{first: key, last: key})
+			lasting := func(in *plan.LateInput) bool { return in.Lasting }
+			if out != nil && slices.ContainsFunc(plan.LateInputs(out), lasting) {
+				return out
+			}
+		}
+	}
+	if admit := p.a.source(n, closeKey{}); admit != nil {
+		return admit
+	}
+	kids := slices.Clone(n.Children())
+	for i := range kids {
+		kids[i] = p.temporalJoins(kids[i])
+	}
+	return n.With(kids)
 }
 
 // perSession reports whether a column is the end of sessions that close at the frontier, and each
@@ -164,13 +222,13 @@ func (p *frontierPlanner) below(n plan.Node, of influence) plan.Node {
 			return nil
 		}
 	}
-	switch {
-	case len(kids) == 0 || drops && !invertible(n, of.last):
+	if len(kids) == 0 || drops && !invertible(n, of.last) {
 		return nil
-	case drops:
-		return &plan.DropClosed{Input: n.With(kids), Col: of.last.col, Last: of.last.bucket}
 	}
-	return n.With(kids)
+	if n = n.With(kids); drops && !plan.BelowWatermark(n) {
+		return &plan.DropClosed{Input: n, Col: of.last.col, Last: of.last.bucket}
+	}
+	return n
 }
 
 // invertible reports whether a search among timestamps finds the least argument of a key's bucket.
@@ -184,7 +242,10 @@ func invertible(n plan.Node, by closeKey) bool {
 func (p *frontierPlanner) influences(n plan.Node, of influence) (out []influence, drops bool) {
 	first, last := p.a.inputs(n, of.first), p.a.inputs(n, of.last)
 	for i := range first {
-		out = append(out, influence{first[i], last[i], of.lasting && plan.IsLinear(n)})
+		out = append(out, influence{first: first[i], last: last[i]})
+		if plan.IsLinear(n) {
+			out[i].lasting, out[i].joins = of.lasting, of.joins
+		}
 	}
 	col := of.first.col
 	switch n := n.(type) {
@@ -200,9 +261,10 @@ func (p *frontierPlanner) influences(n plan.Node, of influence) (out []influence
 		}
 	case *plan.Asof:
 		out[1].lasting = true
-		return out, true
+		return p.throughJoin(of, out), true
 	case *plan.Join:
-		return out, p.acrossBand(n, of.last, out)
+		drops = p.acrossBand(n, of.last, out)
+		return p.throughJoin(of, out), drops
 	case *plan.TopN:
 		out[0].lasting = !slices.Contains(n.PartitionBy, col)
 		return out, out[0].lasting
@@ -213,6 +275,17 @@ func (p *frontierPlanner) influences(n plan.Node, of influence) (out []influence
 		}
 	}
 	return out, false
+}
+
+// throughJoin makes the rows of both sides of a join lasting if its own are. The join then cannot
+// free them, so allowed_lateness is the way to opt out.
+func (p *frontierPlanner) throughJoin(of influence, sides []influence) []influence {
+	if of.lasting && p.a.b.lateness == 0 {
+		for i := range sides {
+			sides[i].lasting, sides[i].joins = true, of.joins+1
+		}
+	}
+	return sides
 }
 
 // lastWindow returns the start or end of the last window that contains a time, or a later bound, as
@@ -265,31 +338,25 @@ func (p *frontierPlanner) acrossBand(n *plan.Join, last closeKey, sides []influe
 func (p *frontierPlanner) lookingBack(n *plan.Over, in *influence) {
 	t := n.Input.Schema()[in.last.col].Type
 	var span int64
-	var unbounded, running, byPeers, inOrder bool
+	var unbounded bool
 	for _, c := range n.Calls {
 		start := c.Frame.Start
 		framed := c.Func == plan.OverAggregate || c.Func >= plan.OverFirst
 		switch micros, fits := start.Offset.V.Span().Int64(); {
-		case !framed:
-			unbounded, inOrder = true, inOrder || c.Func == plan.OverDenseRank
-			running = running || c.Func != plan.OverLag && c.Func != plan.OverLead
-		case start.Kind == plan.UnboundedPreceding:
-			unbounded, running = true, true
-			inOrder = inOrder || c.Func != plan.OverAggregate ||
-				c.Call.Func.Def().Family == aggregates.Ordered
+		case !framed || start.Kind == plan.UnboundedPreceding:
+			unbounded = true
 		case c.Frame.Mode == plan.FrameRange && start.Kind != plan.Preceding:
 		case c.Frame.Mode == plan.FrameRange && isTime(t) && start.Offset.Kind == value.Interval &&
 			start.Offset.V.Months == 0 && fits && micros < math.MaxInt64/4:
-			span, byPeers = max(span, micros), true
+			span = max(span, micros)
 		default:
-			unbounded, byPeers = true, byPeers || c.Frame.Mode != plan.FrameRows
+			unbounded = true
 		}
 	}
 	in.last = in.last.through(in.last.col, p.a.plus(ColumnAt(0, t), span))
-	// A running result can take in a row whose neighbours have been freed only if their order does not
-	// matter. Over a stream with corrections, none are freed.
-	foldable := !inOrder && (!running || !byPeers)
-	in.lasting = unbounded && (foldable || plan.ReadsRetractable(n))
+	// As with joins, allowed_lateness opts out of keeping all rows, unless corrections require that.
+	in.lasting = unbounded && (p.a.b.lateness == 0 || plan.ReadsRetractable(n) ||
+		!slices.ContainsFunc(n.Calls, plan.OverCall.NeedsAllRows))
 	p.spreads = p.spreads || span > 0
 }
 
@@ -303,9 +370,10 @@ func (p *frontierPlanner) input(n plan.Node, of influence) plan.Node {
 	}
 	admit := p.a.source(n, of.first)
 	if admit == nil {
+		out.Sources = p.sources(nil, n, of.first)
 		return out
 	}
-	out.OnTime, out.Micros, out.Lasting = admit.OnTime, admit.Micros, of.lasting
+	out.OnTime, out.Micros, out.Lasting, out.Joins = admit.OnTime, admit.Micros, of.lasting, of.joins
 	var corrected bool
 	out.Late = withArrival(admit.Late, func(s *plan.Scan) plan.Node {
 		late := p.a.b.catalog.ByID(s.Relation)
