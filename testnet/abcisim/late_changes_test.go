@@ -241,7 +241,8 @@ func TestLateRowCountsWhileAViewKeepsItsResultOpen(t *testing.T) {
 		CREATE MATERIALIZED VIEW sessions` + strings.Replace(sessionBills, "(a,", "(b,", 1))
 	create := func(prefix string) {
 		for i, q := range queries {
-			x.MustExec(fmt.Sprint("CREATE MATERIALIZED VIEW ", prefix, i, " AS ", q, " EMIT ON WINDOW CLOSE"))
+			x.MustExec(fmt.Sprintf(
+				"CREATE MATERIALIZED VIEW %s%d AS %s EMIT ON WINDOW CLOSE", prefix, i, q))
 		}
 	}
 	create("early")
@@ -275,7 +276,8 @@ func TestVersionLaterThanAllowedCountsForLaterRows(t *testing.T) {
 	x.wantClosed("early", "3 20", 1)
 	x.Restart()
 	x.MustExec(insertion("a", streamRow{minute: 2, v: 5}))
-	x.MustExec(insertion("b", streamRow{minute: 200, v: 100}) + "; CREATE MATERIALIZED VIEW later" + priced)
+	x.MustExec(insertion("b", streamRow{minute: 200, v: 100}) +
+		"; CREATE MATERIALIZED VIEW later" + priced)
 	x.awaitBackfills()
 	x.wantClosed("early", "3 50 500", 2)
 	x.wantClosed("later", "3 50 500", 2)
@@ -306,8 +308,10 @@ func TestLateRowsReachLaterResultsOfWindowFunctions(t *testing.T) {
 		{"sum(v) OVER w", "(SELECT k, ts, c.v + d.v AS v FROM c JOIN d USING (k, ts)) j"},
 		{"sum(v) OVER w", "(SELECT c.k, c.ts, a.v FROM c JOIN a FOR SYSTEM_TIME AS OF c.ts USING (k)) j"},
 	} {
-		q := fmt.Sprintf("SELECT k, ts, %s AS r FROM %s WINDOW w AS (PARTITION BY k ORDER BY ts)", c[0], c[1])
-		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s EMIT ON WINDOW CLOSE", len(queries), q))
+		q := fmt.Sprintf("SELECT k, ts, %s AS r FROM %s WINDOW w AS (PARTITION BY k ORDER BY ts)",
+			c[0], c[1])
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s EMIT ON WINDOW CLOSE",
+			len(queries), q))
 		queries = append(queries, q)
 	}
 	rng, rounds := rand.New(rand.NewPCG(6, 7)), longtest.Choose(5, 12)
@@ -331,7 +335,8 @@ func TestLateRowsReachLaterResultsOfWindowFunctions(t *testing.T) {
 	x.MustExec(advancing("a", 500) + ";" + advancing("c", 500) + ";" + advancing("d", 500))
 	for i, q := range queries {
 		final := "SELECT k, r FROM %s WHERE ts = '" + minuteText(last) + "' ORDER BY 1, 2"
-		got, want := x.Query(fmt.Sprintf(final, fmt.Sprint("v", i))), x.Query(fmt.Sprintf(final, "("+q+") q"))
+		got := x.Query(fmt.Sprintf(final, fmt.Sprint("v", i)))
+		want := x.Query(fmt.Sprintf(final, "("+q+") q"))
 		if got != want || got == "" {
 			t.Errorf("%s has\n%swant\n%s", q, got, want)
 		}
