@@ -103,7 +103,7 @@ func TestReleasedProofsStillVerify(t *testing.T) {
 	}
 }
 
-// corrected has the queries that release 0.2.0 answered wrongly. Their proofs verify with a warning.
+// corrected has the queries that release 0.2.0 answered wrongly. Their proofs get a warning.
 var corrected = map[string]bool{
 	"SELECT meter, first_value(kwh), last_value(kwh) FROM readings GROUP BY meter": true,
 }
