@@ -29,12 +29,17 @@ var knownDifferences = []known{
 		name:    "in a top-n by descending time, the last of equal rows ranks first",
 		pattern: `ts DESC(\) AS rn [^<]*<= [2-9])`, replacement: "ts DESC, 0 * id$1",
 	},
+	{
+		name:    "an interval join with a bound of days has no watermark where clocks change",
+		pattern: `(l\.ts [+-]) INTERVAL '1' DAY`, replacement: "$1 INTERVAL '24' HOUR",
+	},
 	{name: "Flink assigns windows by the wall clock while it jumps", without: withoutClockChange},
 	{name: "a result closes with the last inner window that it contains", without: withoutWaiting},
 	{name: "Flink drops rows that arrive on time", without: withoutWatermarks},
 	{name: "Flink keeps replaced rows in a top-1 by a value", without: withTwoRanks},
 	{name: "a materialized view passes on no arrival order", without: withoutLayers},
 	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
+	{name: "a late change misses a closed inner window of an open result", without: withoutCascade},
 	{name: "a late change misses later results of a window function", without: withoutClosing},
 }
 
@@ -89,7 +94,7 @@ func withoutClockChange(d *Difference) *Program {
 	_, after := p.change.In(p.zone).Zone()
 	end := time.Duration(p.change.Unix()+int64(max(before, after))) * time.Second
 	if !slices.ContainsFunc(p.stages, func(s stage) bool {
-		return s.traits&sessions != 0 || s.step > 0 && (end-s.offset)%s.step < time.Hour
+		return s.traits&sessions != 0 || s.step > 0 && (end-s.offset)%s.step <= time.Hour
 	}) {
 		return nil
 	}
@@ -174,6 +179,19 @@ func withoutClosing(d *Difference) *Program {
 	listed := strings.Contains(query, " OVER ") &&
 		(p.count(shuffles) > 0 || strings.Contains(query, "_VALUE(") || strings.Contains(query, "JOIN"))
 	if !p.closing || !p.hasLateRows() && !p.hasCorrections() || !listed {
+		return nil
+	}
+	return p.updating()
+}
+
+// withoutCascade applies to windows over those of HOP or CUMULATE, if there are late changes.
+func withoutCascade(d *Difference) *Program {
+	p := d.Program
+	overlaps := func(s stage) bool {
+		return strings.Contains(s.sql, "HOP(") || strings.Contains(s.sql, "CUMULATE(")
+	}
+	if !p.closing || !p.hasLateRows() && !p.hasCorrections() || p.count(windows) < 2 ||
+		!slices.ContainsFunc(p.stages[:len(p.stages)-1], overlaps) {
 		return nil
 	}
 	return p.updating()
