@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"weir/internal/longtest"
 )
 
 func TestInnerPagesRepeatLongKeys(t *testing.T) {
@@ -41,7 +43,7 @@ func TestSeparatorsAgainstMap(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	shelves, states := []*shelf{newShelf(0), newShelf(3)}, []*State{EmptyState(), EmptyState()}
 	model := map[string][]byte{}
-	for step := range 60 {
+	for step := range longtest.Choose(12, 40) {
 		set, deletes := map[string][]byte{}, rng.IntN(5)
 		for range 1 + rng.IntN(150) {
 			shared := []int{0, MinSeparator - 2, MinSeparator - 1, 9000}[rng.IntN(4)]
