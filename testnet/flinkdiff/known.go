@@ -37,6 +37,7 @@ var knownDifferences = []known{
 	{name: "a result closes with the last inner window that it contains", without: withoutWaiting},
 	{name: "Flink drops rows that arrive on time", without: withoutWatermarks},
 	{name: "Flink keeps replaced rows in a top-1 by a value", without: withTwoRanks},
+	{name: "Flink withholds the matches after one that is unfinished", without: withDeadline},
 	{name: "a materialized view passes on no arrival order", without: withoutLayers},
 	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
 	{name: "a late change misses a closed inner window of an open result", without: withoutCascade},
@@ -155,6 +156,20 @@ func withTwoRanks(d *Difference) *Program {
 		return nil
 	}
 	s.sql = text + "rn <= 2"
+	p.stages = append(without(p.stages, len(p.stages)-1), s)
+	return &p
+}
+
+// withDeadline applies to patterns without WITHIN. If the input ends during a match, Flink waits
+// for it for ever, whereas Weir returns what the batch query does.
+func withDeadline(d *Difference) *Program {
+	p := *d.Program
+	s := p.last()
+	if s.kind != "pattern" || strings.Contains(s.sql, "WITHIN") ||
+		strings.Contains(d.detail, "missing:") {
+		return nil
+	}
+	s.sql = strings.Replace(s.sql, " DEFINE", " WITHIN INTERVAL '30' DAY DEFINE", 1)
 	p.stages = append(without(p.stages, len(p.stages)-1), s)
 	return &p
 }
