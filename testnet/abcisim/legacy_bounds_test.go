@@ -24,7 +24,7 @@ func TestStatementsDelayCheckpoints(t *testing.T) {
 // The result is the greatest number of large definitions that one block rewrites.
 func TestPruningRewritesForFree(t *testing.T) {
 	const tables = 12
-	aroundVersion(t, 4, "", fmt.Sprint(tables), "6", func(x *Script) any {
+	aroundVersion(t, 4, "backfill_rows=100000", fmt.Sprint(tables), "9", func(x *Script) any {
 		var writes string
 		for i := range tables {
 			x.MustExec(fmt.Sprintf(`CREATE TABLE t%d (id int PRIMARY KEY, s text CHECK (s <> '%s'))
