@@ -140,7 +140,8 @@ func TestTableFunctionsDoNotMakeOtherDDLUnaffordable(t *testing.T) {
 
 func TestLargeFunctionsCanStillBeDropped(t *testing.T) {
 	longtest.Require(t, "creates the most functions of the greatest size")
-	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma)")
+	// From version 4 on, one member cannot create them all.
+	x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma) version=3")
 	x.Block(nil)
 	x.KeepOneNode()
 	x.SignAs("gamma")

@@ -215,6 +215,7 @@ var skipped = []struct{ command, instead, why string }{
 	{"go test ./testnet/abcisim", "go list ./testnet/abcisim", "searches for minutes"},
 	{"go test ./node", "go list ./node", "the same"},
 	{"go test ./testnet/wirediff", "go list ./testnet/wirediff", "the same"},
+	{"go test ./testnet/flinkdiff", "go list ./testnet/flinkdiff", "the same"},
 	{"go test ./testnet/queryfuzz", "go list ./testnet/queryfuzz", "the same"},
 	{"go test ./stream/expr", "go list ./stream/expr", "the same"},
 	{"scripts/properties", `test -x "$CHECKOUT/scripts/properties"`, "the same"},

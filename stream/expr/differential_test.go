@@ -243,6 +243,8 @@ func beyondWeir(sql string, pg, weir answer) bool {
 			(weir.state != "" || weir.null || has(" any ", " all ")),
 		// overflows in older versions
 		has(`"width_bucket"`) && has("308", "e-3"),
+		// thresholds of several dimensions
+		has(`"width_bucket"`) && pg.state == "2202E",
 		// of an interval that is no date
 		has("interval") && has("to_char") && has("'iyy", "'-00:", "timezone"),
 		// PostgreSQL's negation overflows

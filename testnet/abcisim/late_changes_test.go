@@ -86,6 +86,18 @@ func TestCorrectionReachesOpenSession(t *testing.T) {
 	}
 }
 
+func TestLateRowReachesEndedWindowsOfAnOpenResult(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.MustExec(twoStreams + `CREATE VIEW hops AS SELECT window_time AS t, sum(v) AS v
+			FROM HOP(b, ts, '10 minutes', '20 minutes') GROUP BY window_start, window_end, window_time;
+		CREATE MATERIALIZED VIEW hourly AS SELECT window_end, sum(v) AS v
+			FROM TUMBLE(hops, t, '1 hour') GROUP BY 1 EMIT ON WINDOW CLOSE`)
+	x.MustExec(insertion("b", streamRow{minute: 1, v: 1}, streamRow{minute: 35, v: 10}))
+	x.MustExec(insertion("b", streamRow{minute: 2, v: 100}))
+	x.MustExec(advancing("b", 100))
+	x.wantClosed("hourly", "222", 0)
+}
+
 func TestLateRowExtendsSessionWithinItsReach(t *testing.T) {
 	x := SingleNode(t)
 	x.SkipChecks = false

@@ -40,8 +40,7 @@ var knownDifferences = []known{
 	{name: "Flink withholds the matches after one that is unfinished", without: withDeadline},
 	{name: "a materialized view passes on no arrival order", without: withoutLayers},
 	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
-	{name: "a late change misses a closed inner window of an open result", without: withoutCascade},
-	{name: "a late change misses later results of a window function", without: withoutClosing},
+	{name: "a window function continues from inner results that have closed", without: withoutClosing},
 }
 
 // explainByQuery returns the known differences that account for d, or else what remains of it.
@@ -186,27 +185,14 @@ func withoutLayers(d *Difference) *Program {
 	return &p
 }
 
-// withoutClosing applies to first_value and last_value with OVER, and to window functions over
-// joins, windows and other window functions.
+// withoutClosing applies to window functions over windows or other window functions, if there are
+// late changes.
 func withoutClosing(d *Difference) *Program {
-	p := *d.Program
-	query := p.query()
-	listed := strings.Contains(query, " OVER ") &&
-		(p.count(shuffles) > 0 || strings.Contains(query, "_VALUE(") || strings.Contains(query, "JOIN"))
-	if !p.closing || !p.hasLateRows() && !p.hasCorrections() || !listed {
-		return nil
-	}
-	return p.updating()
-}
-
-// withoutCascade applies to windows over those of HOP or CUMULATE, if there are late changes.
-func withoutCascade(d *Difference) *Program {
 	p := d.Program
-	overlaps := func(s stage) bool {
-		return strings.Contains(s.sql, "HOP(") || strings.Contains(s.sql, "CUMULATE(")
-	}
-	if !p.closing || !p.hasLateRows() && !p.hasCorrections() || p.count(windows) < 2 ||
-		!slices.ContainsFunc(p.stages[:len(p.stages)-1], overlaps) {
+	closes := func(s stage) bool { return s.step > 0 || strings.Contains(s.sql, " OVER ") }
+	if !p.closing || !p.hasLateRows() && !p.hasCorrections() ||
+		!strings.Contains(p.last().sql, " OVER ") ||
+		!slices.ContainsFunc(p.stages[:len(p.stages)-1], closes) {
 		return nil
 	}
 	return p.updating()

@@ -253,6 +253,9 @@ func (p *frontierPlanner) influences(n plan.Node, of influence) (out []influence
 		if width := plan.Width(n.Input); col >= width && n.SlideMicros != n.SizeMicros {
 			out[0].last = of.last.through(n.TimeCol, p.lastWindow(n, col > width))
 			p.overlaps++
+			// An Admit node would close each window at its own end, and not with the outer result.
+			_, own := of.first.bucket.(expr.Column)
+			p.spreads = p.spreads || !own
 		}
 	case *plan.Session:
 		if out[0], p.spreads = (influence{first: of.first, last: of.last}), true; !slices.Contains(
