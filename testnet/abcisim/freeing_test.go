@@ -37,7 +37,7 @@ func TestWideStateIsFreedBySize(t *testing.T) {
 	for name, view := range map[string]string{
 		"joined": "SELECT a.x, b.at FROM s_on_time a " +
 			"JOIN s_on_time b ON a.k = b.k AND b.at BETWEEN a.at AND a.at + INTERVAL '1 second'",
-		"as of": "SELECT a.x, b.at FROM s_on_time a " +
+		"as of": "SELECT a.k, a.x, b.at FROM s_on_time a " +
 			"ASOF JOIN s_on_time b ON a.k % 2 = b.k % 2 AND a.at >= b.at",
 		"sessions":   "SELECT k, x, window_end FROM SESSION(s_on_time, at, INTERVAL '1 second', k)",
 		"neighbours": "SELECT x, lag(at) OVER (PARTITION BY k % 2 ORDER BY at, k) FROM s_on_time",

@@ -93,6 +93,7 @@ func closingQueries(rng *rand.Rand) (out []closingQuery) {
 			q := windows("SESSION(%s, ts, %s, k)", minutes(step))(s)
 			q.sql = strings.Replace(q.sql, "sum(v)", "window_start, sum(v)", 1) + ", 3"
 			q.gap, q.source, q.overA = step, s.sql, strings.Replace(q.sql, s.sql, "a", 1)
+			q.open = s.watermark // a row at the end of a session still extends it
 			return q
 		},
 		rows("SELECT ts, k, v FROM %s s"),
@@ -254,11 +255,11 @@ func (r *reference) advance(a, b int) {
 		r.emitted = append(r.emitted, between(r.batch, r.closed, open)...)
 	} else {
 		r.emitted = between(r.batch, never, open)
-		start := open - 1
+		start := open
 		for _, row := range between(r.batch, open, -never) {
 			start = min(start, minuteOf(row, 2))
 		}
-		r.reach = max(r.reach, start-r.gap+1)
+		r.reach = max(r.reach, start-r.gap)
 	}
 	r.closed = open
 	slices.Sort(r.emitted)

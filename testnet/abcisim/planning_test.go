@@ -104,7 +104,9 @@ func TestIndirectPlanningIsMetered(t *testing.T) {
 		texts []string
 	}{
 		{100_000, append(chain, "INSERT INTO t SELECT id FROM v30")},
-		{1000, []string{"ALTER MATERIALIZED VIEW v0 SUSPEND"}},
+		{1000, []string{
+			"ALTER MATERIALIZED VIEW v0 SUSPEND WITHOUT BACKLOG", "ALTER MATERIALIZED VIEW v0 RESUME",
+		}},
 	} {
 		x.DeclaredWork = c.work
 		x.Block([][]byte{x.statements(c.texts...)})
