@@ -28,7 +28,7 @@ func lateStreams(e effect) (out []uint32) {
 	return out
 }
 
-// recordPastWatermarks records the watermarks that views need to judge the late changes of a
+// recordPastWatermarks records the watermarks that views need to admit the late changes of a
 // transaction. It runs before any effect is applied, so they are those before the transaction.
 func (b *blockExecutor) recordPastWatermarks(effects []effect) {
 	if b.x.Rules.Has(legacy.LateRowsMissOpenResults) {

@@ -9,7 +9,7 @@ import (
 	"weir/stream/window"
 )
 
-// A view that closes results by several streams judges a late change to one of them by the
+// A view that closes results by several streams admits a late change to one of them by the
 // watermarks of all, and a backfill must come to the same decision. The unit KindProducers
 // therefore has the watermarks of a stream before each transaction in which such a change arrived,
 // unless they are those of the previous record. A record is the stream's next offset, followed by

@@ -2,7 +2,7 @@ package legacy
 
 // Late rows and corrections.
 const (
-	// LateRowsMissOpenResults: a view judges a late row or a correction by the watermark of its own
+	// LateRowsMissOpenResults: a view admits a late row or a correction by the watermark of its own
 	// stream alone, and so leaves it out of joins, unions, sessions and window functions whose results
 	// are still open. A temporal join keeps using a retracted version.
 	LateRowsMissOpenResults = fixedIn4

@@ -24,7 +24,7 @@ const (
 
 // chunk divides the rows of one chunk among the sources of a view. A source is a relation with
 // those that belong to it. Its inputs are read one after another, since the late rows of a stream
-// are judged against the on-time ones.
+// are compared with the on-time ones.
 type chunk struct {
 	doublings  int
 	left, used int
