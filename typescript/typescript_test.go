@@ -39,7 +39,9 @@ func nodeTest(t *testing.T, pattern string) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no tests match %s: %v", pattern, err)
 	}
-	args := append([]string{"--test", "--test-reporter=spec", "--test-concurrency=2"}, files...)
+	// The timeout ends a test that hangs, and names it, long before go test gives up.
+	args := append([]string{"--test", "--test-reporter=spec", "--test-concurrency=2",
+		"--test-timeout=900000"}, files...)
 	t.Log(run(t, dir, "node", args...))
 }
 

@@ -176,8 +176,9 @@ export class Transport {
     let response: Response | undefined;
     try {
       response = await this.#start(path, request, controller.signal);
-      if (!response.ok) throw errorOf(response.status, await this.#collect(bodyOf(response)));
-      for await (const chunk of bodyOf(response)) {
+      const body = bodyOf(response, controller.signal);
+      if (!response.ok) throw errorOf(response.status, await this.#collect(body));
+      for await (const chunk of body) {
         // The time that the consumer takes is not the node's silence.
         if (endless) clearTimeout(timer);
         yield chunk;
@@ -226,10 +227,16 @@ export class Transport {
 }
 
 /** Yields the chunks of a body. Not all browsers can iterate over a ReadableStream. */
-async function* bodyOf(response: Response): AsyncGenerator<Uint8Array> {
+async function* bodyOf(response: Response, signal: AbortSignal): AsyncGenerator<Uint8Array> {
   const reader = response.body?.getReader();
+  // With `redirect: "error"`, Node's fetch ignores the signal once its request has been collected as
+  // garbage, which can happen as soon as the headers have arrived.
+  const cancel = () => void reader?.cancel().catch(() => undefined);
+  if (signal.aborted) cancel();
+  else signal.addEventListener("abort", cancel);
   while (reader) {
     const { done, value } = await reader.read();
+    signal.throwIfAborted();
     if (done) return;
     yield value;
   }
