@@ -10,6 +10,7 @@ import (
 
 	"weir/internal/longtest"
 	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -198,9 +199,12 @@ func defineTotals(x *Script) {
 	x.SignAs("alpha")
 	x.MustExec(`CREATE TABLE rates (k int PRIMARY KEY, net int);
 		INSERT INTO rates SELECT i, i FROM generate_series(0, 4) i;
-		CREATE TABLE brief (k int PRIMARY KEY, net int) WITH (backlog_retention = 0);
+		CREATE TABLE brief (k int PRIMARY KEY, net int);
 		INSERT INTO brief SELECT k, 9 FROM rates;
 		CREATE VIEW base AS SELECT k, net FROM rates`)
+	if x.Snapshot().Rules().Supports(feature.BacklogOptions) {
+		x.MustExec("ALTER TABLE brief SET (backlog_retention = 0)")
+	}
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
 		x.MustExec(`CREATE STREAM IF NOT EXISTS s (k int, n int) WITH (retention = '1 second');
