@@ -35,7 +35,7 @@ func (t *tables) functionCasts() []*catalog.Function {
 		args := "(" + typeList(types, p["proargtypes"].([]int), ",") + ")"
 		names[id], signatures[id] = name, name+args
 		for _, spelling := range []string{qualified, name} {
-			key := strings.ToLower(strings.NewReplacer(" ", "", `"`, "").Replace(spelling + args))
+			key := strings.ToLower(withoutSpacesAndQuotes.Replace(spelling + args))
 			bySignature[key] = id
 			key, _, _ = strings.Cut(key, "(")
 			if other, ok := byName[key]; ok && other != id {
@@ -52,6 +52,8 @@ func (t *tables) functionCasts() []*catalog.Function {
 	}
 	return out
 }
+
+var withoutSpacesAndQuotes = strings.NewReplacer(" ", "", `"`, "")
 
 // functionMentions are the words of a query that may need the casts to regproc.
 var functionMentions = func() []string {

@@ -67,7 +67,7 @@ func (t *tables) typeNames() map[string]string {
 
 // enumNames extends format_type with the user-defined enum types.
 func (t *tables) enumNames(f *catalog.Function) {
-	if f.Name == "format_type" && len(t.Catalog().Types()) > 0 {
+	if f.Name == "format_type" && t.mentions(f.Name) && len(t.Catalog().Types()) > 0 {
 		f.Body = expr.AppendExpr(nil, formatType(t.typeNames()))
 	}
 }

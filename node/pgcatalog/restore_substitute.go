@@ -30,6 +30,10 @@ type Substitute struct {
 var dropsPostData = regexp.MustCompile(
 	`^DROP RULE (IF EXISTS )?"?(` + postDataRule + `|weir_row_security)"? ON `)
 
+// dropsQuery matches the statement with which --clean removes the postponed query of a view. It has
+// no form with IF EXISTS.
+var dropsQuery = regexp.MustCompile(`^CREATE OR REPLACE VIEW .*\..* AS\nSELECT\n    NULL::`)
+
 // SubstituteFor returns the substitute for a statement, or nil if it runs as written.
 func SubstituteFor(
 	raw *parse.Raw, state State, rules protocol.Rules, settings map[string]string,
@@ -50,8 +54,12 @@ func SubstituteFor(
 			return substituteDrop(s, state)
 		}
 	case *ast.CreateSchemaStmt:
-		if s.Authrole == nil && !bind.HasItems(s.SchemaElts) && isOrganisation(state, s.Schemaname) {
+		if s.Authrole == nil && !bind.HasItems(s.SchemaElts) && precedesRestore(state, s.Schemaname) {
 			return &Substitute{Tag: "CREATE SCHEMA"}
+		}
+	case *ast.ViewStmt:
+		if _, exists := cat.SchemaNamed(s.View.SchemaName); !exists && dropsQuery.MatchString(raw.Text) {
+			return &Substitute{Tag: "CREATE VIEW"}
 		}
 	case *ast.AlterOwnerStmt:
 		if !rules.Supports(feature.OwnerChanges) && s.Newowner.Roletype == ast.ROLESPEC_CSTRING {
@@ -105,7 +113,7 @@ func substituteDrop(s *ast.DropStmt, state State) *Substitute {
 	}
 	parts, _ := bind.NameParts(list)
 	switch cat := state.Catalog(); {
-	case s.RemoveType == ast.OBJECT_SCHEMA && len(parts) == 1 && isOrganisation(state, parts[0]):
+	case s.RemoveType == ast.OBJECT_SCHEMA && len(parts) == 1 && precedesRestore(state, parts[0]):
 		return &Substitute{Tag: "DROP SCHEMA"}
 	case s.RemoveType == ast.OBJECT_TABLE && len(parts) == 2:
 		r := relationOf(cat, &ast.RangeVar{SchemaName: parts[0], RelName: parts[1]})
@@ -141,10 +149,14 @@ func organisations(state State) (out []string) {
 	return out
 }
 
-// isOrganisation reports whether a schema is one that the network maintains for an organisation.
-func isOrganisation(state State, schema string) bool {
-	all := organisations(state)
-	return len(all) > 1 && slices.Contains(all, schema)
+// precedesRestore reports whether a restore can neither create nor drop a schema: the network
+// maintains it for an organisation, or it has models, which are imported before the restore.
+func precedesRestore(state State, schema string) bool {
+	all, cat := organisations(state), state.Catalog()
+	return len(all) > 1 && slices.Contains(all, schema) ||
+		slices.ContainsFunc(cat.Functions(""), func(f *catalog.Function) bool {
+			return f.IsModel() && cat.SchemaName(f.Schema) == schema
+		})
 }
 
 // legacyOwnerChange restores an owner on a network that cannot transfer schemas and functions. A

@@ -14,7 +14,7 @@ type source struct {
 	schema, name string // as written
 	first, last  int    // its token range, or -1 if not found
 	alias        *ast.Alias
-	windowed     bool // the argument of TUMBLE or another window function
+	windowed     bool // the argument of a table function, such as TUMBLE
 
 	binding *catalog.Binding  // nil if it is unknown what the name referred to
 	def     *catalog.Relation // the current definition
@@ -139,7 +139,12 @@ func (n *names) source(s *source, node ast.Node, l *scope) {
 	l.sources, n.sources = append(l.sources, s), append(n.sources, s)
 }
 
-// windowedRelation returns the first argument of TUMBLE, HOP, CUMULATE or SESSION if it is a name.
+// relationFunctions are the table functions that take a relation.
+var relationFunctions = []string{
+	"tumble", "hop", "cumulate", "session", "ml_predict", "ml_evaluate",
+}
+
+// windowedRelation returns the input of one of the relationFunctions if it is a name.
 func windowedRelation(item *ast.RangeFunction) (ref *ast.ColumnRef) {
 	found := false
 	parse.Visit(item.Functions, func(node ast.Node) bool {
@@ -148,8 +153,13 @@ func windowedRelation(item *ast.RangeFunction) (ref *ast.ColumnRef) {
 			found = true
 			name, args := items(call.Funcname), items(call.Args)
 			if s, ok := name[len(name)-1].(*ast.String); ok && len(args) > 0 &&
-				slices.Contains([]string{"tumble", "hop", "cumulate", "session"}, s.SVal) {
+				slices.Contains(relationFunctions, s.SVal) {
 				ref, _ = args[0].(*ast.ColumnRef)
+				for _, arg := range args {
+					if named, ok := arg.(*ast.NamedArgExpr); ok && named.Name == "input" {
+						ref, _ = named.Arg.(*ast.ColumnRef)
+					}
+				}
 			}
 		}
 		return !found

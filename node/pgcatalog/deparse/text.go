@@ -123,8 +123,8 @@ func (t *text) locate(offset int, word string) (first, last int) {
 	return -1, -1
 }
 
-// renameObjects substitutes the current names of functions, types and sequences, starting at token
-// from.
+// renameObjects substitutes the current names of functions, models, types and sequences, starting
+// at token from.
 func (t *text) renameObjects(from int, bindings []catalog.Binding, cat *catalog.Catalog) {
 	for i := from; i < len(t.toks); i++ {
 		first, schema := t.firstPart(i), ""
@@ -146,7 +146,7 @@ func (t *text) objectAt(
 ) string {
 	r, named := cat.ByID(b.ID), t.names(i, b.Name) && schema == b.Schema
 	switch f := cat.FunctionByID(b.ID); {
-	case f != nil && named && t.is(i+1, "("):
+	case f != nil && named && (f.IsModel() && t.isModel(first, i) || !f.IsModel() && t.is(i+1, "(")):
 		if !stillResolves(b, f.Name, cat.SchemaName(f.Schema), cat.FunctionLike(f) == f) {
 			return functionName(f, cat)
 		}
@@ -163,6 +163,35 @@ func (t *text) objectAt(
 		}
 	}
 	return ""
+}
+
+// isModel reports whether a range of tokens is the argument of a call that names a model.
+func (t *text) isModel(first, last int) bool {
+	if !t.is(last+1, ",") && !t.is(last+1, ")") {
+		return false
+	}
+	open, argument := first-1, 0
+	for depth := 0; open > 0 && (depth > 0 || !t.is(open, "(")); open-- {
+		switch {
+		case t.is(open, ")"):
+			depth++
+		case t.is(open, "("):
+			depth--
+		case depth == 0 && t.is(open, ","):
+			argument++
+		}
+	}
+	if open < 1 {
+		return false
+	}
+	switch t.toks[open-1].Text {
+	case "predict", "predict_all", "predict_why":
+		return first == open+1
+	case "ml_predict", "ml_evaluate":
+		return t.is(first-1, "model") || t.is(first-1, "=>") && t.is(first-2, "model") ||
+			argument == 1 && t.is(first-1, ",")
+	}
+	return false
 }
 
 // isType reports whether a range of tokens is in the type position of a cast or a typed literal.
