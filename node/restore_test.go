@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -22,21 +23,27 @@ var restorePrograms = flag.Int("sqldiff.restores", longtest.Choose(0, 2),
 // serveRoles starts a network without consensus, whose organisation weir has the sub-roles beta and
 // gamma.
 func serveRoles(t *testing.T, version uint32, more ...auth.Role) string {
+	return serveOriginal(t, version, more...).address
+}
+
+// serveOriginal is like serveRoles, for a network that can also import its own relations.
+func serveOriginal(t *testing.T, version uint32, more ...auth.Role) *selfLinked {
 	for _, program := range []string{"pg_dump", "pg_restore", "psql"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("%s is not installed", program)
 		}
 	}
-	return node.ServeWithoutConsensus(t, func(g *auth.Genesis) {
+	return newSelfLinked(node.ServeGateway(t, func(g *auth.Genesis) {
 		g.ProtocolVersion, g.Parameters = version, auth.ParametersOf(version)
 		g.Parameters.GatewayIdleMS = g.Parameters.IdleTimeoutMS // no producer idles during a test
+		g.Parameters.SegmentLeaves = 1                          // single statements can expire
 		for _, name := range sqldiff.RestoreRoles[1:] {
 			g.Roles = append(g.Roles, auth.Role{
 				Name: name, In: "weir", Rights: []string{"CREATE"}, Gateways: []string{auth.AnyWriter},
 			})
 		}
 		g.Roles = append(g.Roles, more...)
-	})
+	}))
 }
 
 // TestSearchRestores sends generated databases through a dump and a restore:
@@ -46,12 +53,13 @@ func TestSearchRestores(t *testing.T) {
 	if *restorePrograms == 0 {
 		longtest.Require(t, "runs pg_dump for each program")
 	}
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // catalog queries allocate much
 	var tester sqldiff.RestoreTester
 	start := time.Now()
 	for seed := *searchSeed; seed < *searchSeed+uint64(*restorePrograms) &&
 		(*searchTime == 0 || time.Since(start) < *searchTime); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			original, restored := serveRoles(t, protocol.Newest), serveRoles(t, protocol.Newest)
+			original, restored := serveOriginal(t, protocol.Newest), serveRoles(t, protocol.Newest)
 			if err := tester.Run(t.Context(), seed, original, restored, t.TempDir()); err != nil {
 				t.Error(err)
 			}
@@ -60,6 +68,9 @@ func TestSearchRestores(t *testing.T) {
 	t.Logf("%+v", tester)
 	if tester.Programs > 5 && (tester.Accepted < tester.Statements/4 || tester.Views < tester.Warned) {
 		t.Error("the programs compare too little")
+	}
+	if tester.Programs > 50 && min(tester.Models, tester.Imported, tester.Expired) == 0 {
+		t.Error("the programs lack models, imported rows or expired rows")
 	}
 }
 
@@ -236,4 +247,29 @@ func TestRandomValuesIntoStream(t *testing.T) {
 		SELECT count(DISTINCT id), array_agg(n ORDER BY weir_offset) FROM s`, "5|{3,1,9,8,7}")
 	expectText(t, runProgram(t, "psql", "INSERT INTO s (n) VALUES (nextval('q'))", "-X", "-d", url),
 		"sequences in INSERT into a stream are not supported")
+}
+
+// A dump has an empty search path, and the schema of a model exists before the restore.
+func TestDumpQualifiesModels(t *testing.T) {
+	url := roleURL("weir", serveRoles(t, protocol.Newest))
+	expectRows(t, url, `CREATE SCHEMA p; SET search_path = p; CREATE TABLE t (m int);
+		CREATE MODEL m WITH (kind = 'linear', label = 'y') AS SELECT 1 AS m, 2 AS y;
+		INSERT INTO t VALUES (1); INSERT INTO t VALUES (2); INSERT INTO t VALUES (3);
+		CREATE VIEW v AS SELECT predict(m, m) FROM ML_PREDICT(TABLE t, MODEL m, DESCRIPTOR(m));
+		ALTER TABLE t RENAME TO u; SET search_path = ''; SELECT pg_get_viewdef('p.v'::regclass)`,
+		"SELECT predict(p.m, m) FROM ml_predict(TABLE p.u, model p.m, descriptor(m));")
+}
+
+// pg_dump postpones the query of the plain view, and --clean begins by replacing it.
+func TestCleanRestoreOfPostponedViewIntoEmptyNetwork(t *testing.T) {
+	longtest.Require(t, "runs pg_dump")
+	from := roleURL("weir", serveRoles(t, protocol.Newest))
+	to := roleURL("weir", serveRoles(t, protocol.Newest))
+	runPSQL(t, from, `CREATE SCHEMA p; CREATE TABLE p.t (k int PRIMARY KEY);
+		INSERT INTO p.t VALUES (4);
+		CREATE MATERIALIZED VIEW p.v AS TABLE p.t; CREATE VIEW p.w AS TABLE p.v;`)
+	file := filepath.Join(t.TempDir(), "dump")
+	runProgram(t, "pg_dump", "", "-Fc", "-f", file, "-d", from)
+	runProgram(t, "pg_restore", "", "--clean", "--if-exists", "-d", to, file)
+	expectRows(t, to, "TABLE p.w", "4")
 }

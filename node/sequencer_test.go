@@ -80,6 +80,13 @@ func ServeWithoutConsensus(t testing.TB, found func(*auth.Genesis)) string {
 // ServeApplication is like ServeWithoutConsensus, and also returns the application.
 func ServeApplication(t testing.TB, found func(*auth.Genesis)) (string, *app.App) {
 	t.Helper()
+	address, a, _ := ServeGateway(t, found)
+	return address, a
+}
+
+// ServeGateway is like ServeApplication, and also returns the gateway that signs for the node.
+func ServeGateway(t testing.TB, found func(*auth.Genesis)) (string, *app.App, *submit.Gateway) {
+	t.Helper()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -127,5 +134,5 @@ func ServeApplication(t testing.TB, found func(*auth.Genesis)) (string, *app.App
 	must(err)
 	go func() { _ = srv.Serve(ln) }()
 	t.Cleanup(func() { _ = srv.Shutdown(ctx) })
-	return ln.Addr().String(), a
+	return ln.Addr().String(), a, gate
 }

@@ -3,6 +3,7 @@ package sqldiff
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -30,7 +31,25 @@ const statementsBeforeDump, statementsAfterRestore = 70, 30
 type RestoreTester struct {
 	Programs, Statements, Accepted int
 	Views, Warned                  int // the views that were compared, and those that were not
+	// Models counts those that were copied, and Imported the rows that came through links. Expired
+	// counts the streams that had lost rows, which includes erased ones.
+	Models, Imported, Expired int
 }
+
+// Original is the network that a restore program dumps, with what SQL cannot do there. Its links
+// import its own relations.
+type Original interface {
+	Address() string
+	// Trust returns the option of CREATE SERVER for the network itself.
+	Trust() string
+	// Relay brings all links up to date, and returns the number of rows that it has imported.
+	Relay(context.Context) (int, error)
+	// Model returns the bytes of a version of a model, like weir model export.
+	Model(version string) []byte
+}
+
+// In the grammar, relayCommand calls Original.Relay, and trustWord stands for Original.Trust.
+const relayCommand, trustWord = "RELAY", "TRUSTED_HEADER"
 
 // network is one side of a restore program, with a session for each role.
 type network struct {
@@ -69,21 +88,23 @@ func (n *network) disconnect(ctx context.Context) {
 type restoreRun struct {
 	*RestoreTester
 	original, restored network
+	source             Original
 	g                  *generator
 	program            []string // the accepted statements and the commands so far
 	warnings           string   // what pg_dump has printed
 }
 
-// Run runs the program for a seed on two empty networks, given by the addresses of their nodes. It
-// writes the dump into dir.
-func (t *RestoreTester) Run(ctx context.Context, seed uint64, from, to, dir string) error {
+// Run runs the program for a seed on two empty networks, the second given by the address of its
+// node. It writes the dump into dir.
+func (t *RestoreTester) Run(ctx context.Context, seed uint64, from Original, to, dir string) error {
 	rules, err := loadGrammar(restoreGrammar)
 	if err != nil {
 		return err
 	}
 	r := &restoreRun{
 		RestoreTester: t,
-		original:      network{from, map[string]*server{}},
+		original:      network{from.Address(), map[string]*server{}},
+		source:        from,
 		restored:      network{to, map[string]*server{}},
 	}
 	r.g = &generator{grammar: rules, rand: rand.New(rand.NewPCG(seed, 0)), schema: &schema{}}
@@ -108,12 +129,13 @@ func (r *restoreRun) generate(rule string, n int) (out []string) {
 func (r *restoreRun) run(ctx context.Context, file string) error {
 	setup := r.generate("setup", 1)
 	for _, sql := range append(setup, r.generate("before_dump", statementsBeforeDump)...) {
-		switch got := r.original.exec(ctx, sql); got.state() {
-		case "":
-			r.program, r.Accepted = append(r.program, sql), r.Accepted+1
-		case connectionFailure, "XX000", "42601":
-			return fmt.Errorf("%s: %w", sql, got.err)
+		if err := r.build(ctx, sql); err != nil {
+			return fmt.Errorf("%s: %w", sql, err)
 		}
+	}
+	for _, stream := range []string{"p.s1", "q.s2"} {
+		got := r.original.exec(ctx, "SELECT FROM "+stream+" HAVING min(weir_offset) > 0")
+		r.Expired += len(got.rows)
 	}
 	r.original.disconnect(ctx) // both sides continue with the default settings
 	if err := r.dumpAndRestore(ctx, file); err != nil {
@@ -135,6 +157,49 @@ func (r *restoreRun) run(ctx context.Context, file string) error {
 		}
 	}
 	return r.compare(ctx)
+}
+
+// build runs a statement on the original, which may refuse it.
+func (r *restoreRun) build(ctx context.Context, sql string) error {
+	if sql == relayCommand {
+		rows, err := r.source.Relay(ctx)
+		r.program, r.Imported = append(r.program, "-- "+sql), r.Imported+rows
+		return err
+	}
+	sql = strings.Replace(sql, trustWord, r.source.Trust(), 1)
+	switch got := r.original.exec(ctx, sql); got.state() {
+	case "":
+		r.program, r.Accepted = append(r.program, sql), r.Accepted+1
+	case connectionFailure, "XX000", "42601":
+		return got.err
+	}
+	return nil
+}
+
+// importModels does what pg_dump's warning asks for, with exactly the models that it names.
+func (r *restoreRun) importModels(ctx context.Context) error {
+	_, named, _ := strings.Cut(r.warnings, "imported before the restore: ")
+	named, _, _ = strings.Cut(named, "\n")
+	models := r.original.exec(ctx,
+		"SELECT schema, name, version FROM weir_models WHERE state = 'ready'")
+	for _, m := range models.rows {
+		name, data := m[0]+"."+m[1], r.source.Model(m[2])
+		if !slices.Contains(strings.Split(named, ", "), name) {
+			return fmt.Errorf("pg_dump has not warned of model %s", name)
+		}
+		r.Models++
+		for _, sql := range []string{
+			"CREATE SCHEMA IF NOT EXISTS " + m[0],
+			fmt.Sprintf("UPLOAD BLOB '%s' SIZE %d DATA '%s'", m[2], len(data),
+				base64.StdEncoding.EncodeToString(data)),
+			"CREATE MODEL " + name + " FROM '" + m[2] + "'",
+		} {
+			if err := r.restored.exec(ctx, sql).err; err != nil {
+				return fmt.Errorf("%s: %w", sql, err)
+			}
+		}
+	}
+	return models.err
 }
 
 // command runs a client program in a time zone, and returns its standard error.
@@ -172,6 +237,9 @@ func (r *restoreRun) dumpAndRestore(ctx context.Context, file string) (err error
 		dump = append(dump, pick(g, []string{"--inserts", "--column-inserts", "--rows-per-insert=2"}))
 	}
 	if r.warnings, err = r.command(ctx, pick(g, zones), dump...); err != nil {
+		return err
+	}
+	if err := r.importModels(ctx); err != nil {
 		return err
 	}
 	if !parallel && g.oneIn(4) {
