@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -178,6 +179,7 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 		return nil
 	}
 	d.s.Budget.Take(int64(len(all.Also)))
+	closings := d.s.X.ClosingLimit()
 	for _, s := range append([]*sql.Grant{all}, all.Also...) {
 		def := d.s.Catalog().ByID(s.Relation)
 		if def == nil {
@@ -203,15 +205,36 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 			d.Notices = append(d.Notices, *notice)
 		}
 		d.warnOfIdleGrant(s, def)
-		revoked := d.s.Members().RevokedWriters(s, def)
+		revoked, limit := d.s.Members().RevokedWriters(s, def), closings
+		closings -= d.chargeClosing(def, revoked, limit)
 		d.addStep(func(b Block) {
 			b.Granted(def.ID, s.Role, opened)
 			if len(revoked) > 0 {
-				b.Revoked(def.ID, revoked)
+				b.Revoked(def.ID, revoked, limit)
 			}
 		})
 	}
 	return nil
+}
+
+// chargeClosing pays for closing up to limit producers of roles, and returns their number. Those
+// that the transaction itself opens are not counted, but have been paid for.
+func (d *Runner) chargeClosing(def *catalog.Relation, roles []string, limit int) int {
+	if d.s.X.Rules.Has(legacy.ProducersCloseAtOnce) {
+		return 0
+	}
+	n := d.s.X.CountProducers(def.ID, roles, limit+1)
+	if n > limit {
+		n = limit
+		d.Notices = append(d.Notices, tx.Notice{
+			SQLState: "01000", Message: fmt.Sprintf("some producers of stream %q stay open, because "+
+				"a statement can close only %d (block_work / 256)", def.Name, d.s.X.ClosingLimit()),
+			Hint: "They cannot append, but hold back the watermark until they are idle. " +
+				"Repeat the statement to close more.",
+		})
+	}
+	d.s.Budget.Charge(int64(replicated.ProducerWork*n), 0)
+	return n
 }
 
 // warnOfIdleGrant warns of privileges on a stream that allow nothing. GRANT ALL gets no warning.

@@ -44,9 +44,9 @@ type Block interface {
 	DropBacklog(view uint32)
 	// EraseKey removes the versions of an encoded primary key from all backlogs.
 	EraseKey(history uint32, key []byte)
-	// Granted opens the producers that a grant names, and Revoked closes those of roles.
+	// Granted opens the producers that a grant names, and Revoked closes up to limit of the roles'.
 	Granted(relation uint32, role string, writers []string)
-	Revoked(relation uint32, roles []string)
+	Revoked(relation uint32, roles []string, limit int)
 	// AdvanceWatermark raises watermark k of a stream to at least the given time.
 	AdvanceWatermark(stream uint32, k int, to int64)
 	// DropGrants deletes all grants on a relation or a schema.

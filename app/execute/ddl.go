@@ -90,7 +90,9 @@ func (b *blockState) Granted(relation uint32, role string, writers []string) {
 }
 
 // Revoked implements ddl.Block.
-func (b *blockState) Revoked(id uint32, roles []string) { b.x.CloseProducers(id, roles) }
+func (b *blockState) Revoked(id uint32, roles []string, limit int) {
+	b.x.CloseProducers(id, roles, limit)
+}
 
 // Stage implements ddl.Block.
 func (b *blockState) Stage(relation uint32, delta *batch.Batch) { b.stage(relation, delta) }

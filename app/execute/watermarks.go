@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"weir/app/auth"
 	"weir/app/entries"
 	"weir/app/replicated"
 	"weir/internal/invariant"
@@ -83,6 +84,32 @@ func (b *blockState) watermarksOf(r *replicated.Relation) []int64 {
 
 // Tick fires the idle timeouts that are due at this block's time. It runs before the first
 // transaction, so that results do not depend on how transactions were divided into blocks.
+//
+// Producers beyond the block's limit stay open for now, which can only delay a watermark. The limit
+// is divided among the streams' organisations, so that none can delay the watermarks of another.
 func (b *blockMaintenance) Tick() {
-	b.x.Marked(func(r *replicated.Relation) { r.Producers.Tick(b.now) })
+	if b.x.Rules.Has(legacy.ProducersCloseAtOnce) {
+		b.x.Marked(func(r *replicated.Relation) { r.Producers.Tick(b.now) })
+		return
+	}
+	byOwner := map[string][]*window.Producers{}
+	b.x.Marked(func(r *replicated.Relation) {
+		for _, p := range r.Producers {
+			if p.Due(b.now) {
+				owner := b.x.Catalog.ByID(r.Def.ID).Owner
+				byOwner[owner] = append(byOwner[owner], p)
+			}
+		}
+	})
+	if len(byOwner) == 0 {
+		return
+	}
+	shares, byOrg := auth.LoadShares(b.auth), map[string][]*window.Producers{}
+	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
+		byOrg[shares.Org(owner)] = append(byOrg[shares.Org(owner)], byOwner[owner]...)
+	}
+	//weir:unordered each watermark belongs to one organisation
+	for _, due := range byOrg {
+		window.Expire(due, b.now, max(1, b.x.ClosingLimit()/len(byOrg)))
+	}
 }

@@ -156,7 +156,7 @@ func (s *State) expel(org string) *tx.Reject {
 	}
 	s.Put(&Orgs, text(org), text(Gone), number(s.Height))
 	s.deferred = append(s.deferred, func() {
-		s.CloseProducers(replicated.AllStreams, gone)
+		s.CloseProducers(replicated.AllStreams, gone, s.ClosingLimit()) // any others time out
 		invariant.Check(s.Inherit != nil, "nobody inherits from organisation %s", org)
 		s.Inherit(gone)
 	})

@@ -1,19 +1,20 @@
 package replicated
 
 import (
-	"slices"
-	"strings"
+	"math"
 
 	"weir/app/logrows"
 	"weir/app/units"
+	"weir/protocol/legacy"
 	"weir/stream/window"
 )
 
 const (
-	// ProducerWork is the work of opening a producer for one watermark, and of its later timeout.
+	// ProducerWork is the work of opening a producer for one watermark, and of its later timeout. A
+	// REVOKE pays the same for closing one.
 	ProducerWork = 12
-	// searchedPerUnit is the number of open producers that can be searched for one unit of work.
-	searchedPerUnit = 32
+	// workPerClosing is the part of block_work for which one producer may be closed.
+	workPerClosing = 256
 )
 
 // AllStreams stands for the id of every stream.
@@ -33,53 +34,59 @@ func (x *State) visitProducers(stream uint32, visit func(stream uint32, p *windo
 	}
 }
 
-// ProducerSearchWork returns the work of finding a role's producers on a stream, or on AllStreams.
-func (x *State) ProducerSearchWork(stream uint32) int64 {
-	open := 0
-	x.visitProducers(stream, func(_ uint32, p *window.Producers) { open += p.OpenCount() })
-	return int64(open / searchedPerUnit)
+// ClosingLimit returns how many producers a statement may close, and how many may become idle in a
+// block. A producer counts once for each watermark.
+func (x *State) ClosingLimit() int {
+	if x.Rules.Has(legacy.ProducersCloseAtOnce) {
+		return math.MaxInt32
+	}
+	return int(min(x.Params.BlockWork/workPerClosing, math.MaxInt32-1))
+}
+
+// visitOpen visits the first limit open producers of roles on a stream, or on AllStreams. Within a
+// watermark it goes role by role and then by name.
+func (x *State) visitOpen(stream uint32, roles []string, limit int,
+	visit func(stream uint32, p *window.Producers, names []string),
+) {
+	prefixes := make([]string, len(roles))
+	for i, role := range roles {
+		prefixes[i] = logrows.Producer(role, "")
+	}
+	x.visitProducers(stream, func(id uint32, p *window.Producers) {
+		for i := 0; i < len(prefixes) && limit > 0 && p.OpenCount() > 0; i++ {
+			if names := p.OpenNames(prefixes[i], limit); len(names) > 0 {
+				limit -= len(names)
+				visit(id, p, names)
+			}
+		}
+	})
+}
+
+// CountProducers counts the open producers of roles on a stream, up to limit.
+func (x *State) CountProducers(stream uint32, roles []string, limit int) (n int) {
+	x.visitOpen(stream, roles, limit, func(_ uint32, _ *window.Producers, names []string) {
+		n += len(names)
+	})
+	return n
 }
 
 // OpenProducer returns the first of a role's open producers, which hold back their streams'
 // watermarks. name is empty if there is none.
 func (x *State) OpenProducer(role string) (stream uint32, name string) {
-	x.visitProducers(AllStreams, func(id uint32, p *window.Producers) {
-		if name != "" {
-			return
-		}
-		if names := p.OpenNames(logrows.Producer(role, "")); len(names) > 0 {
-			stream, name = id, names[0]
-		}
+	x.visitOpen(AllStreams, []string{role}, 1, func(id uint32, _ *window.Producers, names []string) {
+		stream, name = id, names[0]
 	})
 	return stream, name
 }
 
-// CloseProducers closes the producers of roles on a stream, or on AllStreams. It does so role by
-// role, and that order matters: a watermark stays where the last open producer had it.
-func (x *State) CloseProducers(stream uint32, roles []string) {
-	index := map[string][]int{} // by the text before any slash, which a founding role can contain
-	for i, role := range roles {
-		head, _, _ := strings.Cut(role, "/")
-		index[head] = append(index[head], i)
-	}
-	rank := func(producer string) int {
-		head, _, _ := strings.Cut(producer, "/")
-		for _, i := range index[head] {
-			if strings.HasPrefix(producer, logrows.Producer(roles[i], "")) {
-				return i
-			}
-		}
-		return len(roles)
-	}
-	x.visitProducers(stream, func(id uint32, p *window.Producers) {
-		names := p.OpenNamesFunc(func(name string) bool { return rank(name) < len(roles) })
-		slices.SortStableFunc(names, func(a, b string) int { return rank(a) - rank(b) })
+// CloseProducers closes up to limit producers of roles on a stream, or on AllStreams. The order
+// matters: a watermark stays where the last open producer had it.
+func (x *State) CloseProducers(stream uint32, roles []string, limit int) {
+	x.visitOpen(stream, roles, limit, func(id uint32, p *window.Producers, names []string) {
 		for _, name := range names {
 			p.Close(name)
 		}
-		if len(names) > 0 {
-			x.Advanced = append(x.Advanced, id)
-		}
+		x.Advanced = append(x.Advanced, id)
 	})
 }
 

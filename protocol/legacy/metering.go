@@ -50,4 +50,8 @@ const (
 	// PruningRewritesForFree: pruning a history rewrites its table's definition outside the quota of
 	// maintenance. Test: testnet/abcisim.TestPruningRewritesForFree
 	PruningRewritesForFree = fixedIn4
+	// ProducersCloseAtOnce: one block closes any number of producers that are revoked or idle, and
+	// REVOKE INSERT and DROP ROLE pay for searching those of all roles.
+	// Test: testnet/abcisim.TestProducersCloseAtOnce
+	ProducersCloseAtOnce = fixedIn4
 )

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 
 	"weir/internal/invariant"
 )
@@ -57,6 +56,7 @@ type Producers struct {
 
 	// The open producers by their watermarks, and by when they are idle: see enqueue.
 	marks, timers queue
+	openNames     nameSet // the members of both queues
 }
 
 // New returns the state of a stream that has no producer yet.
@@ -83,31 +83,20 @@ func (p *Producers) Clone() *Producers {
 // Names returns the known producers in ascending order.
 func (p *Producers) Names() []string { return slices.Sorted(maps.Keys(p.by)) }
 
-// OpenNames returns the open producers whose names have a prefix, in ascending order.
-func (p *Producers) OpenNames(prefix string) []string {
-	return p.OpenNamesFunc(func(name string) bool { return strings.HasPrefix(name, prefix) })
+// OpenNames returns the first limit open producers whose names have a prefix, in ascending order.
+func (p *Producers) OpenNames(prefix string, limit int) []string {
+	return p.openNames.withPrefix(prefix, limit)
 }
 
 // OpenCount returns the number of open producers.
 func (p *Producers) OpenCount() int { return len(p.marks) }
-
-// OpenNamesFunc returns the open producers whose names match, in ascending order.
-func (p *Producers) OpenNamesFunc(match func(name string) bool) (names []string) {
-	for _, x := range p.marks {
-		if match(x.of.name) {
-			names = append(names, x.of.name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
 
 // put sets the state of a producer, known or not.
 func (p *Producers) put(name string, to Producer) *member {
 	st := p.by[name]
 	if st == nil {
 		st = &member{name: name, withheld: None}
-		st.mark.of, st.timer.of = st, st
+		st.mark.of, st.timer.of, st.timer.tie = st, st, name
 		p.by[name] = st
 	}
 	st.Producer = to
@@ -117,13 +106,21 @@ func (p *Producers) put(name string, to Producer) *member {
 
 // enqueue brings the queues up to date. It follows every change of a producer.
 func (p *Producers) enqueue(st *member) {
+	queued := st.mark.at != 0
 	if st.Phase != Open {
+		if queued {
+			p.openNames.remove(st.name)
+		}
 		p.marks.remove(&st.mark)
 		p.timers.remove(&st.timer)
 		return
 	}
+	if !queued {
+		p.openNames.add(st.name)
+	}
 	p.marks.set(&st.mark, st.Watermark)
-	p.timers.set(&st.timer, satAdd(st.LastActive, st.IdleMicros))
+	// The key is the last time at which it is not yet idle, so a key that saturates is never due.
+	p.timers.set(&st.timer, satAdd(satSub(st.LastActive, 1), st.IdleMicros))
 }
 
 // Get returns the state of a producer.
@@ -205,20 +202,35 @@ func (p *Producers) leave(name string, to Phase) {
 	}
 }
 
+// Due reports whether an open producer has been silent for its idle timeout.
+func (p *Producers) Due(blockTime int64) bool {
+	return len(p.timers) > 0 && p.timers[0].key < blockTime
+}
+
 // Tick fires the timers that are due at this block time and reports whether state changed.
 // Which producers leave does not depend on how often it is called in between.
 func (p *Producers) Tick(blockTime int64) bool {
-	fired := false
-	for _, st := range p.timers.upTo(nil, blockTime, 0) { // all leave at once: order does not count
-		if satSub(blockTime, st.LastActive) < st.IdleMicros {
-			continue // its time lies beyond the end of int64
+	return p.Due(blockTime) && Expire([]*Producers{p}, blockTime, math.MaxInt) > 0
+}
+
+// Expire makes up to limit producers idle whose timers are due, and returns their number. The
+// watermarks take turns, so that many producers of one do not delay the others. Each fires its
+// earliest timer first, and of equal ones that with the least name.
+func Expire(all []*Producers, blockTime int64, limit int) (fired int) {
+	notDue := func(p *Producers) bool { return !p.Due(blockTime) }
+	due := slices.DeleteFunc(slices.Clone(all), notDue)
+	first := slices.Clone(due[:min(len(due), limit)])
+	for ; len(due) > 0 && fired < limit; due = slices.DeleteFunc(due, notDue) {
+		for _, p := range due[:min(len(due), limit-fired)] {
+			st := p.timers[0].of
+			st.Phase = Idle
+			p.enqueue(st)
+			p.dirty[st.name] = struct{}{}
+			fired++
 		}
-		st.Phase = Idle
-		p.enqueue(st)
-		p.dirty[st.name] = struct{}{}
-		fired = true
 	}
-	if fired {
+	// They leave together: if none stays open, the watermark does not move to that of the last one.
+	for _, p := range first {
 		p.recompute()
 	}
 	return fired

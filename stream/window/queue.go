@@ -14,14 +14,19 @@ type member struct {
 type queueEntry struct {
 	of  *member
 	key int64
-	at  int // index in the queue plus 1, or 0 if it is not queued
+	tie string // orders equal keys
+	at  int    // index in the queue plus 1, or 0 if it is not queued
+}
+
+func (x *queueEntry) less(y *queueEntry) bool {
+	return x.key < y.key || x.key == y.key && x.tie < y.tie
 }
 
 // queue is a binary min-heap of open producers. A stream may have any number of producers, so
 // neither an append nor a block may iterate over all of them.
 //
-// The order of equal keys depends on history and differs after a restart, so replicated state must
-// never depend on it.
+// The order of entries with equal keys and ties depends on history and differs after a restart, so
+// replicated state must never depend on it.
 type queue []*queueEntry
 
 // set updates the key of an entry, inserting the entry if it is not queued.
@@ -49,14 +54,14 @@ func (q *queue) remove(x *queueEntry) {
 
 // fix restores the heap order by sifting the entry at index i up or down.
 func (q queue) fix(i int) {
-	for ; i > 0 && q[i].key < q[(i-1)/2].key; i = (i - 1) / 2 {
+	for ; i > 0 && q[i].less(q[(i-1)/2]); i = (i - 1) / 2 {
 		q.swap(i, (i-1)/2)
 	}
 	for child := 2*i + 1; child < len(q); i, child = child, 2*child+1 {
-		if child+1 < len(q) && q[child+1].key < q[child].key {
+		if child+1 < len(q) && q[child+1].less(q[child]) {
 			child++
 		}
-		if q[i].key <= q[child].key {
+		if !q[child].less(q[i]) {
 			return
 		}
 		q.swap(i, child)
@@ -66,13 +71,4 @@ func (q queue) fix(i int) {
 func (q queue) swap(i, j int) {
 	q[i], q[j] = q[j], q[i]
 	q[i].at, q[j].at = i+1, j+1
-}
-
-// upTo appends the producers whose keys are at most key, in the subtree rooted at index i. Pass 0
-// to search the entire heap.
-func (q queue) upTo(out []*member, key int64, i int) []*member {
-	if i >= len(q) || q[i].key > key {
-		return out
-	}
-	return q.upTo(q.upTo(append(out, q[i].of), key, 2*i+1), key, 2*i+2)
 }

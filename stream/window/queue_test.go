@@ -91,7 +91,7 @@ func (m *plain) same(t *rapid.T, p *Producers) {
 			open = append(open, name)
 		}
 	}
-	if got := p.OpenNames("1"); !slices.Equal(got, open) {
+	if got := p.OpenNames("1", math.MaxInt); !slices.Equal(got, open) {
 		t.Fatalf("open are %v, want %v", got, open)
 	}
 	if dirty, _ := p.TakeDirty(); !slices.Equal(dirty, slices.Sorted(maps.Keys(m.dirty))) {
@@ -177,7 +177,57 @@ func TestManyProducers(t *testing.T) {
 		}
 	}
 	p.Tick(4*n - 2)
-	if open := p.OpenNames(""); len(open) != 1 || p.Uncapped() != 2*n-1 {
+	if open := p.OpenNames("", n); len(open) != 1 || p.Uncapped() != 2*n-1 {
 		t.Errorf("%d producers are open, the stream is at %d", len(open), p.Uncapped())
+	}
+}
+
+func TestOpenNamesAcrossRuns(t *testing.T) {
+	const n = 8 * maxRun
+	p, open := New(Config{}), map[string]bool{}
+	check := func() {
+		t.Helper()
+		all := slices.Sorted(maps.Keys(open))
+		for _, prefix := range []string{"", "0", "1", "25", "3", "999", "a"} {
+			want := slices.DeleteFunc(slices.Clone(all), func(name string) bool {
+				return !strings.HasPrefix(name, prefix)
+			})
+			for _, limit := range []int{0, 1, maxRun + 1, n} {
+				if got := p.OpenNames(prefix, limit); !slices.Equal(got, want[:min(limit, len(want))]) {
+					t.Fatalf("prefix %q, limit %d: %d names of %d", prefix, limit, len(got), len(want))
+				}
+			}
+		}
+	}
+	for i := range n {
+		name := fmt.Sprint(i * 1237 % n)
+		p.Grant(name, 0, 1)
+		open[name] = true
+	}
+	for _, prefix := range []string{"2", "10", ""} {
+		check()
+		for _, name := range p.OpenNames(prefix, n) {
+			p.Close(name)
+			delete(open, name)
+		}
+	}
+	check()
+}
+
+// The producers that a limited Expire picks must not depend on the order in which they were opened
+// or loaded.
+func TestExpireTakesTurnsInAFixedOrder(t *testing.T) {
+	for _, names := range []string{"abcde", "edcba", "cebad"} {
+		many, few := New(Config{}), New(Config{})
+		for _, name := range names {
+			many.Grant(string(name), 0, 10)
+		}
+		many.Grant("z", 0, 9)
+		few.Grant("x", 0, 10)
+		few.Grant("y", 0, 11)
+		fired := Expire([]*Producers{many, few}, 10, 4)
+		if got := fmt.Sprint(fired, many.OpenNames("", 9), few.OpenNames("", 9)); got != "4 [c d e] [y]" {
+			t.Errorf("%s: %s", names, got)
+		}
 	}
 }

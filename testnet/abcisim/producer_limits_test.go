@@ -3,14 +3,18 @@ package abcisim
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"weir/app/lane"
+	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/app/units"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/row"
 	"weir/stream/value"
+	"weir/stream/window"
 )
 
 // watermarkedStream returns a network in which alpha owns the stream s, and signs.
@@ -74,7 +78,7 @@ func TestEmptyBatchesDoNotCreateLanesBeyondTheQuota(t *testing.T) {
 }
 
 func TestOpeningAndSearchingProducersIsWork(t *testing.T) {
-	x := watermarkedStream(t, "")
+	x := watermarkedStream(t, "version=3") // later versions do not search
 	x.KeepOneNode()
 	x.MustExec("CREATE ROLE a; CREATE ROLE b; CREATE TABLE t (n int)")
 	batches := make([]tx.Spec, 200)
@@ -104,6 +108,98 @@ func TestOpeningAndSearchingProducersIsWork(t *testing.T) {
 		x.codeInBlock(x.signBatches(&weirv1.Header{}, batches...))
 	}
 	search("b", tx.CodeBlockWork)
+}
+
+// closingLimit is the number of producers that a statement or a block can close with leastWork.
+const closingLimit, leastWork = 256, "orgs=(alpha, beta, gamma) block_work=65536 batch_rows=1024"
+
+// openProducers creates a stream of owner, and opens n producers of gamma on it.
+func (x *Script) openProducers(owner, stream string, n int) {
+	x.SignAs(owner)
+	x.MustExec("CREATE STREAM " + stream + " (ts timestamptz, WATERMARK FOR ts AS ts); " +
+		"GRANT INSERT ON " + stream + " TO gamma")
+	batches := make([]tx.Spec, n)
+	for i := range batches {
+		batches[i] = x.firstBatch(fmt.Sprint("w", i), 1)
+		batches[i].Relation = x.Snapshot().Catalog.Find(owner + "." + stream).ID
+	}
+	x.SignAs("gamma")
+	for part := range slices.Chunk(batches, 200) {
+		x.ExpectResults("ok", x.signBatches(&weirv1.Header{}, part...))
+	}
+	x.SignAs(owner)
+}
+
+// countOpen returns the number of open producers of each stream.
+func (x *Script) countOpen(streams ...string) []int {
+	counts := make([]int, len(streams))
+	for i, name := range streams {
+		id := x.Snapshot().Catalog.Find(name).ID
+		x.Snapshot().Reader(units.KindProducers).Scan(units.ProducerKey(id, 0, ""),
+			units.StreamMarkKey(id, 1), func(_, entry []byte) bool {
+				if window.Phase(entry[0]) == window.Open {
+					counts[i]++
+				}
+				return true
+			})
+	}
+	return counts
+}
+
+// The results are the open producers after each statement or block.
+func TestProducersCloseAtOnce(t *testing.T) {
+	aroundVersion(t, 4, leastWork, "[[0 0] [0 0]]", "[[0 256] [0 0]]", func(x *Script) any {
+		x.openProducers("alpha", "s", closingLimit)
+		x.openProducers("alpha", "u", closingLimit)
+		var open [][]int
+		for range 2 {
+			out := x.Exec("REVOKE INSERT ON s, u FROM gamma", false)
+			open = append(open, x.countOpen("alpha.s", "alpha.u"))
+			if warns := strings.Contains(out, "stay open"); warns != (open[len(open)-1][1] > 0) {
+				t.Errorf("%v: %s", open, out)
+			}
+		}
+		return open
+	})
+	aroundVersion(t, 4, leastWork, "[0] [0]", "[1] [0]", func(x *Script) any {
+		x.openProducers("alpha", "s", closingLimit+1)
+		x.expect(x.vote("DROP ROLE gamma"), "passed")
+		open := x.countOpen("alpha.s")
+		x.now = x.now.Add(time.Hour)
+		x.Block(nil)
+		return fmt.Sprint(open, x.countOpen("alpha.s"))
+	})
+	aroundVersion(t, 4, leastWork, "[[0 0 0] [0 0 0] [0 0 0]]", "[[257 0 0] [1 0 0] [0 0 0]]",
+		func(x *Script) any {
+			x.openProducers("alpha", "s", closingLimit*3/2)
+			x.openProducers("alpha", "u", 1)
+			x.openProducers("beta", "s", closingLimit/2)
+			x.now = x.now.Add(time.Hour)
+			var open [][]int
+			for range 3 {
+				x.Block(nil)
+				open = append(open, x.countOpen("alpha.s", "alpha.u", "beta.s"))
+			}
+			return open
+		})
+}
+
+// The second node restarts between the steps, and so builds its queues in another order.
+func TestRestartedNodeClosesTheSameProducers(t *testing.T) {
+	x := NewScript(t, leastWork)
+	x.openProducers("alpha", "s", 5*closingLimit)
+	x.DeclaredWork = closingLimit * replicated.ProducerWork
+	if code := x.codeInBlock(x.SignSQL("REVOKE INSERT ON s FROM gamma")); code != tx.CodeBlockWork {
+		t.Errorf("closing is not paid for: code %d", code)
+	}
+	x.DeclaredWork = 0
+	x.ExecAndRestart("REVOKE INSERT ON s FROM gamma", "stay open")
+	x.now = x.now.Add(time.Hour)
+	x.ExecAndRestart("CREATE TABLE t (n int)", "")
+	x.Block(nil)
+	if open := x.countOpen("alpha.s")[0]; open > closingLimit {
+		t.Errorf("%d producers are open", open)
+	}
 }
 
 func TestWatermarkDoesNotWaitForProducersRevokedThroughPublic(t *testing.T) {

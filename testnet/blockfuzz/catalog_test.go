@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"weir/app"
+	"weir/app/auth"
 	"weir/stream/catalog"
 )
 
@@ -24,9 +26,9 @@ const tenant = `CREATE STREAM zs$I (ts timestamptz, WATERMARK FOR ts AS ts);
 	CREATE FUNCTION zf$I(n int) RETURNS int LANGUAGE sql IMMUTABLE RETURN n;
 	CREATE ROLE zr$I; GRANT SELECT ON zt$I TO zr$I`
 
-func newRun(t *testing.T, scale uint64) *run {
+func newRun(t *testing.T, scale uint64, options ...func(*app.Config, *auth.Parameters)) *run {
 	t.Helper()
-	n, err := newNetwork(scale)
+	n, err := newNetwork(scale, options...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@
 //	go test ./testnet/blockfuzz -run TestSearch -search 1h -timeout 0
 //	go test ./testnet/blockfuzz -run TestSweep -sweep -v
 //	go test ./testnet/blockfuzz -run LargeCatalog -tenants 500 -v
+//	go test ./testnet/blockfuzz -run LargeBlocks -large scattered -v
 //
 // Results must never depend on the speed of the machine, so times are scaled by a reference
 // workload that is measured in the same run.

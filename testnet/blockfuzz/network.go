@@ -40,8 +40,8 @@ var genesisTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 var clerkKey = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 
 // newNetwork starts a network of the newest protocol version, with the default budgets divided by
-// scale.
-func newNetwork(scale uint64) (*network, error) {
+// scale. The options can change the node's configuration and the parameters.
+func newNetwork(scale uint64, options ...func(*app.Config, *auth.Parameters)) (*network, error) {
 	seed := sha256.Sum256([]byte("blockfuzz"))
 	n := &network{
 		key: ed25519.NewKeyFromSeed(seed[:]), domain: tx.Domain{ChainID: "blockfuzz", GenesisHash: seed},
@@ -50,6 +50,13 @@ func newNetwork(scale uint64) (*network, error) {
 	p := auth.ParametersOf(protocol.Newest)
 	p.BlockWork, p.ViewWork, p.StepRows = p.BlockWork/scale, p.ViewWork/scale, p.StepRows/scale
 	p.BackfillRows, p.Wasm = p.BackfillRows/scale, 1
+	cfg := app.Config{
+		Domain: n.domain, Store: store.NewMemory(), Each: inParallel, Versions: 1,
+		OnCommit: func(c *tx.Committed) { n.last = c },
+	}
+	for _, option := range options {
+		option(&cfg, &p)
+	}
 	state, err := json.Marshal(auth.Genesis{
 		ProtocolVersion: protocol.Newest, Parameters: p, Gateways: []auth.Gateway{},
 		Roles: []auth.Role{{
@@ -68,11 +75,7 @@ func newNetwork(scale uint64) (*network, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.app, err = app.New(app.Config{
-		Domain: n.domain, Store: store.NewMemory(), Each: inParallel, Versions: 1,
-		OnCommit: func(c *tx.Committed) { n.last = c },
-	})
-	if err != nil {
+	if n.app, err = app.New(cfg); err != nil {
 		return nil, err
 	}
 	_, err = n.app.InitChain(context.Background(), &abci.RequestInitChain{
