@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"slices"
 	"strconv"
 
@@ -47,12 +48,15 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 		return rej
 	}
 	d.Created, d.Regranted = append(d.Created, def.ID), append(d.Regranted, def.ID)
-	return d.succeedWithReaders(def, same, s.Retained)
+	return d.succeedWithReaders(def, s.Retraced, same, s.Retained)
 }
 
 // succeedWithReaders stages successors for a view and for the views above it that must be rebuilt.
-// same is set if the existing columns of the view keep their values.
-func (d *Runner) succeedWithReaders(def *catalog.Relation, same, fromRetained bool) *tx.Reject {
+// same is set if the existing columns of the view keep their values. retraced is as in
+// sql.CreateView.
+func (d *Runner) succeedWithReaders(
+	def *catalog.Relation, retraced map[[32]byte][]byte, same, fromRetained bool,
+) *tx.Reject {
 	cat := d.s.Catalog()
 	if !cat.CanSucceed(spareIDs) {
 		return tx.RejectSQL("54000", "the network has run out of ids for relations")
@@ -66,6 +70,10 @@ func (d *Runner) succeedWithReaders(def *catalog.Relation, same, fromRetained bo
 		rebuild, rej := d.mustRebuild(v, changed, def.ID, same)
 		if rebuild && rej == nil {
 			rej = d.mayRebuild(v, fromRetained)
+			if code := retraced[v.PlanHash]; code != nil {
+				next := *v
+				next.Plan, next.PlanHash, v = code, sha256.Sum256(code), &next
+			}
 			views, changed[v.ID] = append(views, v), v
 		}
 		if rej != nil {
@@ -191,7 +199,7 @@ func (d *Runner) rebuildBelowReaders(view *catalog.Relation, fromRetained bool) 
 		return false, nil
 	}
 	d.Regranted = append(d.Regranted, view.ID) // so that the views above continue
-	return true, d.succeedWithReaders(view, false, fromRetained)
+	return true, d.succeedWithReaders(view, nil, false, fromRetained)
 }
 
 // resumeReplaced resumes a view that has a successor, next. Either may have the only copy of some

@@ -28,6 +28,11 @@ func (c *compiler) aggregate(op int, n *plan.Aggregate) (built, error) {
 	}
 	appendOnly := c.plain(n.Input) || plan.Derive(n.Input).AppendOnly
 	a := group.NewAggregate(op, in.types, n.GroupBy, first, appendOnly, calls)
+	if n.Partial && c.frontier != nil {
+		a.SplitClosedGroups(c.frontier.op)
+	} else if plan.BelowWatermark(n) {
+		a.KeepGroups()
+	}
 	return c.add(a, 0, timed, in.at), nil
 }
 

@@ -14,10 +14,10 @@ func (c *compiler) over(op int, n *plan.Over) (built, error) {
 	if err != nil {
 		return in, err
 	}
-	order, freed := ordering(in, n.Input, n.PartitionBy, n.Keys)
+	order, freed := ordering(in, n, n.PartitionBy, n.Keys)
 	spec := windowfunc.OverSpec{Order: order, Freed: freed, Timed: -1}
 	spec.Late = plan.BelowWatermark(n.Input)
-	spec.KeepsRows = plan.RetractsBelowWatermark(n.Input) ||
+	spec.KeepsRows = plan.BelowWatermark(n) || plan.RetractsBelowWatermark(n.Input) ||
 		spec.Late && slices.ContainsFunc(n.Calls, plan.OverCall.NeedsAllRows)
 	timed := make([]bool, len(in.types)+len(n.Calls))
 	for _, p := range n.PartitionBy {

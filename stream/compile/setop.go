@@ -18,5 +18,9 @@ func (c *compiler) setOp(n *plan.SetOp) (built, error) {
 	for i := range timed {
 		timed[i] = l.timed[i] && r.timed[i]
 	}
-	return c.add(join.NewSetOp(n.Except, n.All, l.types, timed), 0, timed, l.at, r.at), nil
+	s := join.NewSetOp(n.Except, n.All, l.types, timed)
+	if plan.BelowWatermark(n) {
+		s.KeepRows()
+	}
+	return c.add(s, 0, timed, l.at, r.at), nil
 }

@@ -11,7 +11,7 @@ func (c *compiler) topN(n *plan.TopN) (built, error) {
 	if err != nil {
 		return in, err
 	}
-	order, freed := ordering(in, n.Input, n.PartitionBy, n.Keys)
+	order, freed := ordering(in, n, n.PartitionBy, n.Keys)
 	spec := windowfunc.TopNSpec{
 		Order: order, Freed: freed, Kind: windowfunc.RankKind(n.Kind), Limit: n.Limit,
 		Offset: n.Offset, Numbered: n.Numbered, Timed: -1,
@@ -29,13 +29,15 @@ func (c *compiler) topN(n *plan.TopN) (built, error) {
 
 // ordering is how an ordered operator keeps its rows: the first partition column that carries a
 // mark, if one does (freed), comes first.
-func ordering(in built, input plan.Node, partition []int, keys []plan.SortKey) (
+func ordering(in built, n plan.Node, partition []int, keys []plan.SortKey) (
 	o windowfunc.Order, freed bool,
 ) {
+	input := n.Children()[0]
+	keeps := plan.BelowWatermark(n) || plan.RetractsBelowWatermark(input)
 	o = windowfunc.Order{Types: in.types, Visible: plan.Visible(input.Schema())}
 	o.Partition = append([]int{}, partition...)
 	for i, p := range o.Partition {
-		if in.timed[p] && markable(in.types[p]) && !plan.RetractsBelowWatermark(input) {
+		if in.timed[p] && markable(in.types[p]) && !keeps {
 			o.Partition[0], o.Partition[i] = p, o.Partition[0]
 			freed = true
 			break

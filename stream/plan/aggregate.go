@@ -72,6 +72,10 @@ type Aggregate struct {
 	GroupBy []int
 	Calls   []AggCall
 	Names   []string // of all outputs
+	// Partial lets the changes below the watermark form groups of their own, instead of changing those
+	// that may have been freed. The operators above must get the same open results from the parts of a
+	// group as from the whole, and the changes must be insertions; see LateInput.Lasting.
+	Partial bool
 }
 
 // Schema implements Node.
@@ -206,6 +210,9 @@ func (n *Aggregate) describe() string {
 	if len(calls) > 0 {
 		text += " [" + strings.Join(calls, ", ") + "]"
 	}
+	if n.Partial {
+		text += ", late rows in partial groups"
+	}
 	return text
 }
 
@@ -231,7 +238,11 @@ func (c AggCall) describe(in []Field) string {
 }
 
 func (n *Aggregate) encode(b []byte) []byte {
-	b = appendInts(append(b, tagAggregate), n.GroupBy)
+	tag := byte(tagAggregate)
+	if n.Partial {
+		tag = tagPartial
+	}
+	b = appendInts(append(b, tag), n.GroupBy)
 	b = canon.AppendUvarint(b, uint64(len(n.Calls)))
 	for _, c := range n.Calls {
 		b = appendCall(b, c)
@@ -288,6 +299,12 @@ func (r *reader) call() AggCall {
 	c.OrderBy = r.sortKeys()
 	c.Type = r.typ()
 	return c
+}
+
+func (r *reader) partialAggregate(depth int) Node {
+	n := r.aggregate(depth).(*Aggregate)
+	n.Partial = true
+	return n
 }
 
 func (r *reader) aggregate(depth int) Node {

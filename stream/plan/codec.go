@@ -55,6 +55,7 @@ const (
 	tagLateInput       = 34
 	tagDropClosed      = 35
 	tagFrontierSession = 36 // a Session with AtFrontier
+	tagPartial         = 37 // an Aggregate with Partial
 	tagCalendarWindow  = 38 // a Window with a Calendar
 	tagInclusive       = 39 // precedes the tag of a Session with Inclusive
 	tagSeparate        = 45 // a Project with Separate
@@ -189,7 +190,7 @@ func (r *reader) node(depth int) Node {
 func (r *reader) decoder(tag byte) func(depth int) Node {
 	return [...]func(int) Node{
 		tagScan: r.scan, tagFilter: r.filter, tagProject: r.project, tagWindow: r.window,
-		tagCalendarWindow: r.calendarWindow, tagSeparate: r.separate,
+		tagCalendarWindow: r.calendarWindow, tagSeparate: r.separate, tagPartial: r.partialAggregate,
 		tagAggregate: r.aggregate, tagEmitOnClose: r.emit, tagJoin: r.join,
 		tagUnionAll: r.union, tagValues: r.values, tagSort: r.sort, tagSetOp: r.setOp,
 		tagTopN: r.topN, tagOver: r.over, tagSession: r.session, tagTemporal: r.temporal,

@@ -92,9 +92,9 @@ type LateInput struct {
 	// Changes below the output's watermark are then output too. The next operator with state must
 	// accept them, and a DropClosed must follow it.
 	Lasting bool
-	// Joins is the number of joins that a lasting change passes through before that operator. They
-	// keep the rows that it can match.
-	Joins int
+	// Through is the number of other operators with state that a lasting change passes through before
+	// that operator. They keep all state that it can change, except for a Partial aggregate.
+	Through int
 	// Sources is empty unless Late is nil. It has the streams whose watermarks hold back this input's.
 	Sources []Source
 }
@@ -144,32 +144,22 @@ func IsLinear(n Node) bool {
 }
 
 // BelowWatermark reports whether n can output changes below its watermark; see LateInput.Lasting.
-func BelowWatermark(n Node) bool { return joinsLeft(n) >= 0 }
+func BelowWatermark(n Node) bool { return operatorsLeft(n) >= 0 }
 
-// joinsLeft returns the number of further joins that the changes below the watermark of n pass
-// through. It is negative if there are no such changes.
-func joinsLeft(n Node) int {
+// operatorsLeft returns the number of further operators with state that the changes below the
+// watermark of n pass through. It is negative if there are no such changes.
+func operatorsLeft(n Node) int {
 	if in, ok := n.(*LateInput); ok && in.Lasting {
-		return in.Joins
+		return in.Through
 	}
 	left := -1
-	if IsLinear(n) || isJoin(n) {
-		for _, in := range n.Children() {
-			left = max(left, joinsLeft(in))
-		}
+	for _, in := range n.Children() {
+		left = max(left, operatorsLeft(in))
 	}
-	if isJoin(n) {
+	if !IsLinear(n) {
 		left--
 	}
 	return left
-}
-
-func isJoin(n Node) bool {
-	switch n.(type) {
-	case *Join, *Asof:
-		return true
-	}
-	return false
 }
 
 // RetractsBelowWatermark reports whether the changes of n below its watermark can be retractions.
@@ -180,6 +170,12 @@ func RetractsBelowWatermark(n Node) bool {
 	switch n := n.(type) {
 	case *LateInput:
 		return !Derive(n).AppendOnly
+	case *Over, *TopN, *SetOp:
+		return true
+	case *Aggregate:
+		if len(n.Calls) > 0 && !n.Partial {
+			return true
+		}
 	case *Asof:
 		if BelowWatermark(n.Right) {
 			return true
@@ -254,7 +250,7 @@ func (n *LateInput) check() error {
 			return errors.New("late rows do not match the rows that were on time")
 		}
 	}
-	if n.Joins > 0 && !n.Lasting || n.Sources != nil && (n.Late != nil || n.Micros > 0) {
+	if n.Through > 0 && !n.Lasting || n.Sources != nil && (n.Late != nil || n.Micros > 0) {
 		return errors.New("late input with conflicting options")
 	}
 	for _, s := range n.Sources {
@@ -296,7 +292,7 @@ func (n *LateInput) describe() string {
 }
 
 func (n *LateInput) encode(b []byte) []byte {
-	numbers := []int{n.TimeCol, n.Watermark, len(n.Children()), n.Joins}
+	numbers := []int{n.TimeCol, n.Watermark, len(n.Children()), n.Through}
 	b = appendInts(append(b, tagLateInput), numbers)
 	b = canon.AppendUvarint(b, uint64(n.Micros))
 	b = canon.AppendBool(appendExpr(appendExpr(b, n.First), n.Last), n.Lasting)
@@ -313,8 +309,8 @@ func (r *reader) lateInput(depth int) Node {
 		r.Fail(canon.ErrValue)
 		return nil
 	}
-	n := &LateInput{TimeCol: numbers[0], Watermark: numbers[1], Joins: numbers[3], Micros: r.int64()}
-	n.First, n.Last, n.Lasting = r.expr(), r.expr(), r.Bool()
+	n := &LateInput{TimeCol: numbers[0], Watermark: numbers[1], Through: numbers[3]}
+	n.Micros, n.First, n.Last, n.Lasting = r.int64(), r.expr(), r.expr(), r.Bool()
 	for r.Bool() {
 		s := Source{Late: uint32(r.Int(math.MaxUint32)), Watermark: r.col(), Type: r.typ()}
 		s.First = r.expr()

@@ -182,6 +182,9 @@ func TestLateRowsLeaveStateBounded(t *testing.T) {
 		"SELECT ts, first_value(v) OVER w, last_value(v) IGNORE NULLS OVER w, " +
 			"sum(v) OVER (w RANGE '30 minutes' PRECEDING) FROM a WINDOW w AS (ORDER BY ts)",
 		"SELECT window_end, sum(v) FROM SESSION(a, ts, INTERVAL '2 minutes') GROUP BY 1",
+		"SELECT window_end, avg(v), sum(sum(v)) OVER w s, sum(count(*)) OVER w n, max(max(v)) OVER w " +
+			"FROM TUMBLE(a, ts, '10 minutes') GROUP BY k, 1 " +
+			"WINDOW w AS (PARTITION BY k ORDER BY window_end)",
 		strings.TrimSuffix(strings.TrimPrefix(unpaid, " AS "), "EMIT ON WINDOW CLOSE"),
 	}
 	for i, q := range queries {
@@ -304,8 +307,22 @@ func TestLateRowsReachLaterResultsOfWindowFunctions(t *testing.T) {
 		Replace(twoStreams))
 	const band = "(SELECT c.k, c.ts, c.v + coalesce(%s.v, 0) AS v FROM c %s JOIN %[1]s ON " +
 		"%[1]s.k = c.k AND %[1]s.ts BETWEEN c.ts - INTERVAL '6 minutes' AND c.ts) j"
+	const groups = "(SELECT k, window_start AS ts, %s AS v FROM %s GROUP BY 1, 2, window_end) g"
+	sums := fmt.Sprintf(groups, "sum(v)", "TUMBLE(c, ts, '10 minutes')")
 	var queries []string
 	for _, c := range [][2]string{
+		{"sum(v) OVER w", sums},
+		{"avg(v) OVER w", sums},
+		{"lag(v, 3) OVER w", sums},
+		{"sum(v) OVER w", fmt.Sprintf(groups, "sum(v)", "TUMBLE(a, ts, '10 minutes')")},
+		{"sum(v) OVER w", fmt.Sprintf(groups, "count(DISTINCT v % 3)", "TUMBLE(c, ts, '10 minutes')")},
+		{"sum(v) OVER w", fmt.Sprintf(groups, "count(*)", "HOP(c, ts, '10 minutes', '20 minutes')")},
+		{"min(v) OVER w", fmt.Sprintf(groups, "min(v)", "HOP(c, ts, '10 minutes', '20 minutes')")},
+		{"sum(v) OVER w", "(SELECT k, ts, sum(v) AS v FROM c GROUP BY 1, 2 HAVING sum(v) > 1) g"},
+		{"sum(v) OVER w + sum(v) OVER (ORDER BY ts)", "c"},
+		{"sum(v) OVER w", "(SELECT k, ts, rank() OVER (PARTITION BY ts ORDER BY v) AS v FROM c) r"},
+		{"sum(v) OVER w", "(SELECT * FROM c QUALIFY rank() OVER (PARTITION BY ts ORDER BY v) = 1) r"},
+		{"sum(v) OVER w", "(SELECT k, ts, 1 AS v FROM c INTERSECT SELECT k, ts, 1 FROM d) i"},
 		{"sum(v) OVER w", "c"},
 		{"dense_rank() OVER w", "c"},
 		{"first_value(v) OVER w", "c"},
@@ -348,9 +365,113 @@ func TestLateRowsReachLaterResultsOfWindowFunctions(t *testing.T) {
 	for i, q := range queries {
 		final := "SELECT k, r FROM %s WHERE ts = '" + minuteText(last) + "' ORDER BY 1, 2"
 		got := x.Query(fmt.Sprintf(final, fmt.Sprint("v", i)))
-		want := x.Query(fmt.Sprintf(final, "("+q+") q"))
-		if got != want || got == "" {
+		if want := x.Query(fmt.Sprintf(final, "("+q+") q")); got != want || got == "" {
 			t.Errorf("%s has\n%swant\n%s", q, got, want)
+		}
+	}
+}
+
+func TestLateRowCountsInRunningTotalOfClosedWindows(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	const bill = ` AS SELECT window_end, sum(sum(v)) OVER (ORDER BY window_end) AS v
+		FROM TUMBLE(b, ts, '1 hour') GROUP BY 1 EMIT ON WINDOW CLOSE`
+	x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW bill" + bill + `;
+		CREATE MATERIALIZED VIEW filled AS SELECT time_bucket_gapfill('1 hour', ts), locf(sum(v)) AS v
+			FROM b GROUP BY 1 EMIT ON WINDOW CLOSE`)
+	x.MustExec(insertion("b", streamRow{v: 1}, streamRow{minute: 190, v: 10}))
+	x.Restart()
+	x.MustExec(insertion("b", streamRow{minute: 5, v: 100}, streamRow{minute: 130, v: 1000}))
+	x.MustExec(advancing("b", 500) + "; CREATE MATERIALIZED VIEW later" + bill)
+	x.awaitBackfills()
+	x.wantClosed("bill", "1 1111", 2)
+	x.wantClosed("later", "1 1111", 2)
+	x.wantClosed("filled", "1 1 1 10", 2) // no bucket is missing
+	if _, _, err := x.why("TABLE bill", true, false); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestLateRowCountsWhileAReplacedViewKeepsItsResultOpen(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	const inner = `CREATE OR REPLACE MATERIALIZED VIEW parts AS SELECT window_end - INTERVAL '%s' AS ts,
+		sum(v)::int AS v FROM TUMBLE(b, ts, '1 minute') GROUP BY window_end EMIT ON WINDOW CLOSE;`
+	x.MustExec(twoStreams + fmt.Sprintf(inner, "1 second") + `CREATE MATERIALIZED VIEW hourly AS
+		SELECT window_end, sum(v) AS v FROM TUMBLE((SELECT ts, v FROM a UNION ALL TABLE parts),
+		ts, '1 hour') u GROUP BY 1 EMIT ON WINDOW CLOSE`)
+	x.MustExec(fmt.Sprintf(inner, "2 hours"))
+	x.awaitBackfills()
+	x.MustExec(insertion("a", streamRow{v: 1}))
+	x.MustExec(advancing("a", 500) + ";" + advancing("b", 100))
+	x.Restart()
+	x.MustExec(insertion("a", streamRow{minute: 5, v: 10}))
+	x.MustExec(advancing("b", 500))
+	x.wantClosed("hourly", "11", 0)
+}
+
+func TestViewWhoseWatermarkLagsCannotCloseResultsWithAStream(t *testing.T) {
+	x := SingleNode(t)
+	const union = `CREATE MATERIALIZED VIEW u%d AS SELECT ts FROM (SELECT ts FROM b UNION ALL
+		SELECT %s FROM w%[1]d) u EMIT ON WINDOW CLOSE`
+	x.MustExec(twoStreams)
+	x.DeclaredWork = 100_000
+	for i, c := range []struct{ windows, time, want string }{
+		{"SESSION(b, ts, INTERVAL '1 hour')", "window_end", "ok"},
+		{"SESSION(b, ts, INTERVAL '1 hour')", "window_start", "0A000"},
+		{"SESSION(a, ts, INTERVAL '1 hour')", "window_end", "0A000"},
+		{"HOP((TABLE a UNION ALL TABLE b), ts, '1 hour', '2 hours') u", "window_end", "ok"},
+		{"HOP((TABLE a UNION ALL TABLE b), ts, '1 hour', '2 hours') u", "window_start", "0A000"},
+		{"TUMBLE((TABLE a UNION ALL TABLE b), ts, '1 hour') u", "window_start", "ok"},
+	} {
+		x.MustExec(fmt.Sprintf(`CREATE MATERIALIZED VIEW w%d AS SELECT window_start, window_end, sum(v)
+			FROM %s GROUP BY 1, 2 EMIT ON WINDOW CLOSE`, i, c.windows))
+		x.ExpectResults(c.want, x.signed(fmt.Sprintf(union, i, c.time)))
+	}
+	x.ExpectResults("42P16", x.signed(`CREATE OR REPLACE MATERIALIZED VIEW w0 AS SELECT window_start,
+		window_end, sum(v) FROM SESSION(a, ts, INTERVAL '1 hour') GROUP BY 1, 2 EMIT ON WINDOW CLOSE`))
+}
+
+// The day on which the clocks go back has 25 hours.
+func TestIntervalJoinWithBoundOfLocalDaysCloses(t *testing.T) {
+	x := SingleNode(t)
+	x.SkipChecks = false
+	x.MustExec(strings.ReplaceAll(twoStreams, "timestamp", "timestamptz") +
+		"CREATE MATERIALIZED VIEW unpaid WITH (timezone = 'Europe/Berlin')" +
+		strings.Replace(unpaid, "1 hour", "1 day", 1))
+	x.MustExec(`INSERT INTO a VALUES (1, '2025-10-25 10:00Z', 1), (2, '2025-10-25 10:00Z', 2),
+		(3, '2025-11-01Z', 3); ALTER STREAM b ADVANCE WATERMARK TO '2025-10-26 10:30Z'`)
+	x.MustExec("INSERT INTO b VALUES (1, '2025-10-26 11:00Z', 0), (2, '2025-10-26 11:01Z', 0)")
+	x.MustExec("ALTER STREAM b ADVANCE WATERMARK TO '2025-10-26 13:00Z'")
+	x.wantClosed("unpaid", "2", 0)
+}
+
+func TestNoticesOfKeptRowsAndOfResultsAboveSessions(t *testing.T) {
+	x := SingleNode(t)
+	x.MustExec(twoStreams)
+	const (
+		hours    = "(SELECT window_end AS ts, sum(v) AS v FROM TUMBLE(b, ts, '1 hour') GROUP BY 1)"
+		sessions = "(SELECT window_end AS ts, sum(v) AS v FROM SESSION(b, ts, '1 hour') GROUP BY 1)"
+		keeps    = "keeps all rows"
+		misses   = "can miss open results"
+	)
+	for _, c := range [][2]string{
+		{"SELECT ts, sum(v) OVER (ORDER BY ts) FROM " + hours + " h", ""},
+		{"SELECT ts, lag(v) OVER (ORDER BY ts) FROM " + hours + " h", keeps},
+		{"SELECT ts FROM (" + sessions + " UNION ALL " + sessions + ") s", ""},
+		{"SELECT ts FROM (" + sessions + " UNION ALL SELECT ts, v FROM a) s", misses},
+		{"SELECT ts, sum(v) OVER (ORDER BY ts) FROM " + sessions + " s", misses},
+		{"SELECT window_end, sum(v) FROM TUMBLE(" + sessions + ", ts, '1 day') s GROUP BY 1", misses},
+	} {
+		raws, err := sql.Parse("CREATE MATERIALIZED VIEW v AS " + c[0] + " EMIT ON WINDOW CLOSE")
+		if err != nil {
+			t.Fatal(err)
+		}
+		st, err := sql.Bind(raws[0], x.Snapshot().Catalog, sql.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := st.(*sql.CreateView).Notices
+		if len(got) != min(len(c[1]), 1) || len(got) > 0 && !strings.Contains(got[0].Message, c[1]) {
+			t.Errorf("%s gives the notices %v", c[0], got)
 		}
 	}
 }

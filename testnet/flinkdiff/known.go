@@ -29,10 +29,6 @@ var knownDifferences = []known{
 		name:    "in a top-n by descending time, the last of equal rows ranks first",
 		pattern: `ts DESC(\) AS rn [^<]*<= [2-9])`, replacement: "ts DESC, 0 * id$1",
 	},
-	{
-		name:    "an interval join with a bound of days has no watermark where clocks change",
-		pattern: `(l\.ts [+-]) INTERVAL '1' DAY`, replacement: "$1 INTERVAL '24' HOUR",
-	},
 	{name: "Flink assigns windows by the wall clock while it jumps", without: withoutClockChange},
 	{name: "a result closes with the last inner window that it contains", without: withoutWaiting},
 	{name: "Flink drops rows that arrive on time", without: withoutWatermarks},
@@ -40,7 +36,6 @@ var knownDifferences = []known{
 	{name: "Flink withholds the matches after one that is unfinished", without: withDeadline},
 	{name: "a materialized view passes on no arrival order", without: withoutLayers},
 	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
-	{name: "a window function continues from inner results that have closed", without: withoutClosing},
 }
 
 // explainByQuery returns the known differences that account for d, or else what remains of it.
@@ -183,19 +178,6 @@ func withoutLayers(d *Difference) *Program {
 	}
 	p.layered = false
 	return &p
-}
-
-// withoutClosing applies to window functions over windows or other window functions, if there are
-// late changes.
-func withoutClosing(d *Difference) *Program {
-	p := d.Program
-	closes := func(s stage) bool { return s.step > 0 || strings.Contains(s.sql, " OVER ") }
-	if !p.closing || !p.hasLateRows() && !p.hasCorrections() ||
-		!strings.Contains(p.last().sql, " OVER ") ||
-		!slices.ContainsFunc(p.stages[:len(p.stages)-1], closes) {
-		return nil
-	}
-	return p.updating()
 }
 
 // withoutReach applies to sessions that close, if a row is late by more than their gap.

@@ -52,6 +52,9 @@ type Aggregate struct {
 	local   []int64 // rows per local group
 	now     scratch
 	meter   operator.AggregateMeter
+	// At most one of these is set, if rows can arrive below the watermarks; see aggregate_late.go.
+	keeps  bool
+	splits *operator.Frontier
 }
 
 // scratch is memory that a step reuses, and the row count of the group in hand.
@@ -105,7 +108,9 @@ func (a *Aggregate) States() []state.Operator {
 func (a *Aggregate) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	out := operator.Delta{Marks: a.outMarks(in[0].Marks)}
 	b := in[0].Rows
-	if b != nil || len(a.groupBy) == 0 && a.groups.Version().Len() == 0 {
+	if b != nil && a.splits != nil && a.splits.Late() {
+		out.Rows = a.stepLate(ctx, in[0])
+	} else if b != nil || len(a.groupBy) == 0 && a.groups.Version().Len() == 0 {
 		if b == nil {
 			b = batch.FromRows(a.in, nil, nil)
 		}
@@ -256,7 +261,7 @@ func (a *Aggregate) outMarks(in []int64) []int64 {
 
 // free drops the groups that no later row can touch.
 func (a *Aggregate) free(ctx *operator.Context, in operator.Delta) {
-	if len(a.order) == 0 {
+	if len(a.order) == 0 || a.keeps {
 		return
 	}
 	col := a.groupBy[a.order[0]]

@@ -20,7 +20,7 @@ type SetOp struct {
 	types       []value.Type
 	order       []int  // columns in key order
 	timed       []bool // columns that carry a mark on both sides
-	first       bool   // the first column of the key does
+	first       bool   // the first column of the key does, and frees the rows below it
 	rows        state.Runs
 }
 
@@ -35,6 +35,9 @@ func NewSetOp(except, all bool, types []value.Type, timed []bool) *SetOp {
 	}
 	return s
 }
+
+// KeepRows makes the operator accept changes below its watermarks, by freeing nothing.
+func (s *SetOp) KeepRows() { s.first = false }
 
 // Name implements Operator.
 func (s *SetOp) Name() string { return "set_operation" }

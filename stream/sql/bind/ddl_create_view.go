@@ -67,9 +67,10 @@ func (b *binder) defineView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 	if err != nil {
 		return nil, err
 	}
-	return &statement.CreateView{
+	st := &statement.CreateView{
 		Relation: r, Plan: n, Replaces: r.ID != 0, Retained: b.raw.Clauses.Retained, Cutover: cutover,
-	}, nil
+	}
+	return st, b.retraceReaders(st, rel.Location())
 }
 
 // materializedColumns sets the columns of a view to those of its plan.

@@ -3,10 +3,13 @@ package bind
 import (
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/times"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -34,7 +37,14 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	case !b.raw.Clauses.EmitOnClose:
 		out = &plan.Frontier{Input: p.temporalJoins(n)}
 	}
-	if p.a.err != nil || out == nil || p.decidedAtSource(out, simple) {
+	if p.a.err != nil || out == nil {
+		return simple, p.a.err
+	}
+	if view := (&sourceTracer{a: p.a}).setSources(out); view != nil {
+		return nil, b.unsupported(b.raw.Clauses.EmitAt, "closing results by a stream and by this time "+
+			"of materialized view "+strconv.Quote(view.Name)+" is", laggingHint)
+	}
+	if p.a.err != nil || p.decidedAtSource(out, simple) {
 		return simple, p.a.err
 	}
 	logical := b.logical
@@ -42,6 +52,11 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	b.logical = logical
 	b.PayCompile(out)
 	b.noticeKeptRows(out)
+	if p.outlastsSessions {
+		b.notice("01000", "a late row can miss open results of this view, because its sessions close "+
+			"independently of the rest of the query", "weir_views.late counts such rows. Use a longer "+
+			"watermark delay, or omit EMIT ON WINDOW CLOSE.")
+	}
 	return out, err
 }
 
@@ -50,11 +65,14 @@ func (b *binder) noticeKeptRows(n plan.Node) {
 	keeps := false
 	plan.Walk(n, func(n plan.Node) {
 		switch n := n.(type) {
-		case *plan.Join:
+		case *plan.Join, *plan.TopN, *plan.SetOp:
 			keeps = keeps || plan.BelowWatermark(n)
+		case *plan.Aggregate:
+			keeps = keeps || plan.BelowWatermark(n) && !n.Partial
 		case *plan.Asof:
 			keeps = keeps || plan.BelowWatermark(n) && plan.BelowWatermark(n.Right)
 		case *plan.Over:
+			keeps = keeps || plan.BelowWatermark(n)
 			keeps = keeps || plan.BelowWatermark(n.Input) && !plan.RetractsBelowWatermark(n.Input) &&
 				slices.ContainsFunc(n.Calls, func(c plan.OverCall) bool {
 					return c.NeedsAllRows() && (c.Func == plan.OverDenseRank || c.Call.Func.Def().Forecast)
@@ -74,13 +92,17 @@ type frontierPlanner struct {
 	// operator gives a row several results that close at different times.
 	overlaps int
 	spreads  bool
+	// fillsGaps is set between the node that fills gaps and the Over that finds them.
+	fillsGaps bool
+	// outlastsSessions is set if a result above sessions can be open after a row has closed below it.
+	outlastsSessions bool
 }
 
 // influence bounds the results that a row can affect; see plan.LateInput.
 type influence struct {
 	first, last closeKey
 	lasting     bool
-	joins       int
+	through     int
 }
 
 // decidedAtSource reports whether the plan simple, from admitAtSources, has the same results as n.
@@ -109,6 +131,9 @@ func (p *frontierPlanner) decidedAtSource(n, simple plan.Node) bool {
 func (p *frontierPlanner) above(n plan.Node, by closeKey) plan.Node {
 	old, below := n.Children(), p.a.inputs(n, by)
 	kids := make([]plan.Node, len(old))
+	if f, ok := n.(*plan.Flatten); ok && strings.HasPrefix(string(f.Calls[0].Fn), times.GapFill+"(") {
+		p.fillsGaps = true
+	}
 	for i := range kids {
 		kids[i] = p.above(old[i], below[i])
 	}
@@ -117,7 +142,11 @@ func (p *frontierPlanner) above(n plan.Node, by closeKey) plan.Node {
 		for i, kid := range kids {
 			if kid == nil {
 				kids[i] = p.a.visit(old[i], below[i])
+				p.outlastsSessions = p.outlastsSessions || by.bucket != nil && admitsLateRows(kids[i])
 			}
+		}
+		if over, ok := n.(*plan.Over); ok && by.bucket != nil {
+			p.outlastsSessions = p.outlastsSessions || !slices.Contains(over.PartitionBy, by.col)
 		}
 		if emits {
 			kids[0] = &plan.Frontier{Input: kids[0], Prompt: perSession(kids[0], e.WindowEnd, nil)}
@@ -140,8 +169,26 @@ func (p *frontierPlanner) above(n plan.Node, by closeKey) plan.Node {
 		return n.With([]plan.Node{&plan.Frontier{Input: in}})
 	}
 	out := *s
+	p.outlastsSessions = p.outlastsSessions || rounds(by.bucket)
 	out.Input, out.AtFrontier, p.spreads = in, true, true
 	return &out
+}
+
+func admitsLateRows(n plan.Node) (found bool) {
+	plan.Walk(n, func(n plan.Node) { found = found || plan.AdmitsLateRows(n) })
+	return found
+}
+
+// rounds reports whether a function of a time does more than add a constant.
+func rounds(bucket expr.Expr) (found bool) {
+	expr.Walk(bucket, func(e expr.Expr) bool {
+		if c, ok := e.(*expr.Call); ok {
+			name, _, _ := strings.Cut(string(c.WithoutSettings().Fn), "(")
+			found = found || name != "add" && name != "sub"
+		}
+		return true
+	})
+	return found
 }
 
 // temporalJoins rebuilds a plan without EMIT ON WINDOW CLOSE. The allowed lateness closes the rows
@@ -217,7 +264,15 @@ func (p *frontierPlanner) below(n plan.Node, of influence) plan.Node {
 	}
 	kids := slices.Clone(n.Children())
 	inputs, drops := p.influences(n, of)
+	_, session := n.(*plan.Session)
 	for i := range kids {
+		switch {
+		case plan.IsLinear(n):
+			inputs[i].lasting, inputs[i].through = of.lasting, of.through
+		case of.lasting && !session && p.a.b.lateness == 0:
+			// n then cannot free its state, so allowed_lateness is the way to opt out.
+			inputs[i].lasting, inputs[i].through = true, of.through+1
+		}
 		if kids[i] = p.below(kids[i], inputs[i]); kids[i] == nil {
 			return nil
 		}
@@ -226,7 +281,7 @@ func (p *frontierPlanner) below(n plan.Node, of influence) plan.Node {
 		return nil
 	}
 	if n = n.With(kids); drops && !plan.BelowWatermark(n) {
-		return &plan.DropClosed{Input: n, Col: of.last.col, Last: of.last.bucket}
+		return &plan.DropClosed{Input: p.withPartialGroups(n), Col: of.last.col, Last: of.last.bucket}
 	}
 	return n
 }
@@ -243,9 +298,6 @@ func (p *frontierPlanner) influences(n plan.Node, of influence) (out []influence
 	first, last := p.a.inputs(n, of.first), p.a.inputs(n, of.last)
 	for i := range first {
 		out = append(out, influence{first: first[i], last: last[i]})
-		if plan.IsLinear(n) {
-			out[i].lasting, out[i].joins = of.lasting, of.joins
-		}
 	}
 	col := of.first.col
 	switch n := n.(type) {
@@ -264,31 +316,21 @@ func (p *frontierPlanner) influences(n plan.Node, of influence) (out []influence
 		}
 	case *plan.Asof:
 		out[1].lasting = true
-		return p.throughJoin(of, out), true
+		return out, true
 	case *plan.Join:
-		drops = p.acrossBand(n, of.last, out)
-		return p.throughJoin(of, out), drops
+		return out, p.acrossBand(n, of.last, out)
 	case *plan.TopN:
 		out[0].lasting = !slices.Contains(n.PartitionBy, col)
 		return out, out[0].lasting
 	case *plan.Over:
 		if !slices.Contains(n.PartitionBy, col) && out[0].last.bucket != nil {
 			p.lookingBack(n, &out[0])
+			// A late group cannot be emitted, and as a neighbour it would hide the gap before it.
+			out[0].lasting, p.fillsGaps = out[0].lasting && !p.fillsGaps, false
 			return out, true
 		}
 	}
 	return out, false
-}
-
-// throughJoin makes the rows of both sides of a join lasting if its own are. The join then cannot
-// free them, so allowed_lateness is the way to opt out.
-func (p *frontierPlanner) throughJoin(of influence, sides []influence) []influence {
-	if of.lasting && p.a.b.lateness == 0 {
-		for i := range sides {
-			sides[i].lasting, sides[i].joins = true, of.joins+1
-		}
-	}
-	return sides
 }
 
 // lastWindow returns the start or end of the last window that contains a time, or a later bound, as
@@ -373,10 +415,10 @@ func (p *frontierPlanner) input(n plan.Node, of influence) plan.Node {
 	}
 	admit := p.a.source(n, of.first)
 	if admit == nil {
-		out.Sources = p.sources(nil, n, of.first)
 		return out
 	}
-	out.OnTime, out.Micros, out.Lasting, out.Joins = admit.OnTime, admit.Micros, of.lasting, of.joins
+	out.OnTime, out.Micros = admit.OnTime, admit.Micros
+	out.Lasting, out.Through = of.lasting, of.through
 	var corrected bool
 	out.Late = withArrival(admit.Late, func(s *plan.Scan) plan.Node {
 		late := p.a.b.catalog.ByID(s.Relation)

@@ -128,6 +128,9 @@ type CreateView struct {
 	Retained bool // FROM RETAINED: its inputs may have forgotten rows
 	// Cutover is FROM WINDOW or FROM HEIGHT, or nil. Plan is then that of the new query alone.
 	Cutover *plan.Cutover
+	// Retraced has new plans for the views above it, by the hash of their present one. They differ
+	// only in plan.LateInput.Sources.
+	Retraced map[[32]byte][]byte
 	// Rebuilt replaces the views whose plans contain the old query.
 	Rebuilt []*CreateView
 }
