@@ -3,6 +3,7 @@ package sql
 import (
 	"bytes"
 
+	"weir/protocol"
 	"weir/protocol/legacy"
 	"weir/stream/barrier"
 	"weir/stream/catalog"
@@ -23,8 +24,8 @@ func IsBarrierHint(hint string) bool {
 // bindWithBarrier is Bind for options that have a Barrier.
 func bindWithBarrier(raw Raw, cat *catalog.Catalog, opts Options) (Statement, error) {
 	p := &guardingPlanner{
-		Barrier: opts.Barrier, cat: cat,
-		rewrite: rewrite.Counting(opts.Calls, opts.Meter),
+		Barrier: opts.Barrier, cat: cat, rules: opts.Rules,
+		rewrite: rewrite.Counting(opts.Calls, opts.Meter, opts.Rules),
 	}
 	rewriter := p.guarded
 	if p.Frozen {
@@ -53,6 +54,7 @@ type guardingPlanner struct {
 	*Barrier
 	cat     *catalog.Catalog
 	rewrite func(plan.Node) plan.Node
+	rules   protocol.Rules
 	second  Options // has the meters of the second rewriting in checked
 
 	unguarded bool // see Info.Unguarded
@@ -86,7 +88,7 @@ func (p *guardingPlanner) checked(n plan.Node) plan.Node {
 		return s.Policies != "" && !closed[s] || p.hiddenByView(s)
 	}, barrier.MayFail)
 	if guarded != n {
-		safe := rewrite.Counting(p.second.Calls, p.second.Meter)(guarded)
+		safe := rewrite.Counting(p.second.Calls, p.second.Meter, p.rules)(guarded)
 		p.unsafe = p.unsafe || !bytes.Equal(plan.Encode(safe), plan.Encode(out))
 	}
 	return out

@@ -16,7 +16,7 @@ func Query(text string, cat *catalog.Catalog, opts Options) (q *Select, err erro
 	if err != nil {
 		return nil, err
 	}
-	st, err := bind.Query(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter))
+	st, err := bind.Query(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter, opts.Rules))
 	if err != nil {
 		return nil, err
 	}

@@ -240,7 +240,7 @@ func Bind(raw Raw, cat *catalog.Catalog, opts Options) (st Statement, err error)
 	if opts.Barrier != nil {
 		return bindWithBarrier(raw, cat, opts)
 	}
-	return bind.Bind(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter))
+	return bind.Bind(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter, opts.Rules))
 }
 
 // SetModel stores the description of a model in its function.

@@ -46,7 +46,7 @@ func (r rewriter) withBand(j *plan.Join, conds []expr.Expr) *plan.Join {
 	left := plan.Width(j.Left)
 	var bands []plan.Band
 	for _, c := range conds {
-		if b, ok := bandOf(c, left); ok {
+		if b, ok := r.bandOf(c, left); ok {
 			r.PaySearch(len(bands))
 			bands = narrow(bands, b)
 		}
@@ -116,16 +116,17 @@ func narrow(bands []plan.Band, b plan.Band) []plan.Band {
 type difference struct {
 	plus, minus int
 	micros      int64
+	slack       int64 // by how much clock changes can make the constant greater or less
 }
 
 // bandOf reads a comparison as a bound on a left column minus a right one.
-func bandOf(cond expr.Expr, left int) (b plan.Band, ok bool) {
+func (r rewriter) bandOf(cond expr.Expr, left int) (b plan.Band, ok bool) {
 	c, ok := cond.(*expr.Call)
 	if !ok || len(c.Args) != 2 {
 		return b, false
 	}
-	x, ok := differenceOf(c.Args[0])
-	y, also := differenceOf(c.Args[1])
+	x, ok := r.differenceOf(c.Args[0])
+	y, also := r.differenceOf(c.Args[1])
 	if !ok || !also {
 		return b, false
 	}
@@ -146,15 +147,15 @@ func bandOf(cond expr.Expr, left int) (b plan.Band, ok bool) {
 	b = plan.Band{Left: d.plus, Right: d.minus - left, Low: plan.NoLow, High: plan.NoHigh}
 	switch name {
 	case "lt":
-		b.High = bound - 1
+		b.High = bound + d.slack - 1
 	case "le":
-		b.High = bound
+		b.High = bound + d.slack
 	case "gt":
-		b.Low = bound + 1
+		b.Low = bound - d.slack + 1
 	case "ge":
-		b.Low = bound
+		b.Low = bound - d.slack
 	case "eq":
-		b.Low, b.High = bound, bound
+		b.Low, b.High = bound-d.slack, bound+d.slack
 	default:
 		return b, false
 	}
@@ -169,7 +170,7 @@ func (x difference) less(y difference) (difference, bool) {
 	plus, ok := either(x.plus, y.minus)
 	minus, also := either(x.minus, y.plus)
 	micros, fits := add(x.micros, -y.micros)
-	return difference{plus, minus, micros}, ok && also && fits
+	return difference{plus, minus, micros, x.slack + y.slack}, ok && also && fits
 }
 
 func either(a, b int) (int, bool) {
@@ -187,29 +188,49 @@ func add(a, b int64) (int64, bool) {
 
 // differenceOf reads a timestamp column, the difference of two, an interval, or one of these moved
 // by an interval.
-func differenceOf(e expr.Expr) (d difference, ok bool) {
+func (r rewriter) differenceOf(e expr.Expr) (d difference, ok bool) {
 	switch e := e.(type) {
 	case expr.Column:
-		return difference{e.Index, -1, 0}, moment(e.T.Kind)
+		return difference{e.Index, -1, 0, 0}, moment(e.T.Kind)
 	case expr.Const:
 		return constant(e)
 	case *expr.Call:
+		var slack int64
+		if base := e.WithoutSettings(); base != e && r.localDays {
+			if slack, ok = clockChanges(e.Args[len(e.Args)-1]); !ok {
+				return d, false
+			}
+			e = base
+		}
 		if len(e.Args) != 2 {
 			return d, false
 		}
-		x, ok := differenceOf(e.Args[0])
-		y, also := differenceOf(e.Args[1])
+		x, ok := r.differenceOf(e.Args[0])
+		y, also := r.differenceOf(e.Args[1])
+		y.slack += slack
 		if !ok || !also {
 			return d, false
 		}
 		switch name, _, _ := strings.Cut(string(e.Fn), "("); name {
 		case "add":
-			return x.less(difference{y.minus, y.plus, -y.micros})
+			return x.less(difference{y.minus, y.plus, -y.micros, y.slack})
 		case "sub":
 			return x.less(y)
 		}
 	}
 	return d, false
+}
+
+// clockChanges returns the greatest difference between two offsets of the time zone in a constant
+// argument with settings. Local days differ from days of 24 hours by at most that.
+func clockChanges(settings expr.Expr) (micros int64, ok bool) {
+	text, ok := settings.(expr.Const)
+	s, err := value.ReadSettings(text.D.S)
+	if !ok || err != nil || s.Zone() == nil {
+		return 0, ok && err == nil
+	}
+	offsets := s.Zone().OffsetsSince(value.MinTimestamp / 1_000_000)
+	return int64(slices.Max(offsets)-slices.Min(offsets)) * 1_000_000, true
 }
 
 func moment(k value.Kind) bool { return k == value.Timestamp || k == value.TimestampTZ }

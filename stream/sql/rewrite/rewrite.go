@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/cost"
 	"weir/stream/fn"
 	"weir/stream/plan"
@@ -34,6 +36,8 @@ func Rules() []Rule { return rewriter{}.rules() }
 type rewriter struct {
 	*cost.Meter
 	calls *fn.Meter // of constants that are evaluated; nil: nobody counts
+	// localDays lets an interval of days in a time zone bound a join.
+	localDays bool
 }
 
 func (r rewriter) rules() []Rule {
@@ -58,8 +62,8 @@ func (r rewriter) rules() []Rule {
 func Apply(n plan.Node) plan.Node { return rewriter{}.apply(n) }
 
 // Counting is Apply within a budget, with a meter of the calls that it makes; either may be nil.
-func Counting(calls *fn.Meter, meter *cost.Meter) func(plan.Node) plan.Node {
-	return rewriter{meter, calls}.apply
+func Counting(calls *fn.Meter, meter *cost.Meter, rules protocol.Rules) func(plan.Node) plan.Node {
+	return rewriter{meter, calls, rules.Supports(feature.LocalDayBands)}.apply
 }
 
 func (r rewriter) apply(n plan.Node) plan.Node {
