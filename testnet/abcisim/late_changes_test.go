@@ -393,8 +393,9 @@ func TestLateRowCountsInRunningTotalOfClosedWindows(t *testing.T) {
 
 func TestLateRowCountsWhileAReplacedViewKeepsItsResultOpen(t *testing.T) {
 	x := Restarting(t, protocol.Newest)
-	const inner = `CREATE OR REPLACE MATERIALIZED VIEW parts AS SELECT window_end - INTERVAL '%s' AS ts,
-		sum(v)::int AS v FROM TUMBLE(b, ts, '1 minute') GROUP BY window_end EMIT ON WINDOW CLOSE;`
+	const inner = `CREATE OR REPLACE MATERIALIZED VIEW parts AS
+		SELECT window_end - INTERVAL '%s' AS ts, sum(v)::int AS v
+		FROM TUMBLE(b, ts, '1 minute') GROUP BY window_end EMIT ON WINDOW CLOSE;`
 	x.MustExec(twoStreams + fmt.Sprintf(inner, "1 second") + `CREATE MATERIALIZED VIEW hourly AS
 		SELECT window_end, sum(v) AS v FROM TUMBLE((SELECT ts, v FROM a UNION ALL TABLE parts),
 		ts, '1 hour') u GROUP BY 1 EMIT ON WINDOW CLOSE`)
