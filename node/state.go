@@ -55,6 +55,18 @@ func (n *states) At(_ context.Context, height int64) (session.State, error) {
 	return &state{s, n.app, n.key, n.streams, n.relay}, nil
 }
 
+// AsIfLive implements session.SuspendedReader. Types that embed a state restrict or change its
+// rows, so they have none.
+func (n *states) AsIfLive(of session.State, views []uint32) session.State {
+	s, ok := of.(*state)
+	if !ok {
+		return nil
+	}
+	out := *s
+	out.Snapshot = s.Snapshot.AsIfLive(views)
+	return &out
+}
+
 // HasRole implements session.Node.
 func (n *states) HasRole(role string) (ok bool, err error) {
 	defer app.Recover(&err)

@@ -2,6 +2,7 @@ package entries
 
 import (
 	"math"
+	"slices"
 
 	"weir/app/tx"
 	"weir/stream/catalog"
@@ -19,9 +20,6 @@ type BacklogSize struct {
 	// Unread is what Used would be if all unread rows were due to expire, which the owners of the
 	// streams can bring about at once.
 	Unread uint64
-	// BlockRows is the number of changed rows of each stored input that the organisation's backlogs
-	// can record in one block. It is math.MaxUint64 if the view has no such input.
-	BlockRows uint64
 }
 
 // BacklogStatus says how close a view is to losing its backlog.
@@ -29,8 +27,34 @@ type BacklogStatus struct {
 	BacklogSize       // zero until this process has executed a block
 	Deadline    int64 // block time; math.MaxInt64 while the view is catching up
 	// Warning is set once four fifths of the time or of the limit on size are used up, or if a single
-	// statement can end the backlog.
+	// statement can exceed the latter.
 	Warning string
+}
+
+// GuaranteedBacklogs is the number of backlogs that record all changes of a stored relation,
+// however many a block has. Their work is thus a bounded multiple of the work of writing those.
+const GuaranteedBacklogs = 2
+
+// GuaranteedReaders returns the views that have such a backlog for an input when they are
+// suspended: the oldest for which OutlivesRows holds. Their states do not matter, so that the
+// owners of the others can be warned in advance.
+func GuaranteedReaders(cat *catalog.Catalog, status StatusFunc, input uint32) (out []uint32) {
+	for _, v := range cat.Readers(input) {
+		if len(out) < GuaranteedBacklogs && v.Kind == catalog.View && OutlivesRows(cat, status, v) {
+			out = append(out, v.ID)
+		}
+	}
+	return out
+}
+
+// OutlivesRows reports whether a view reads a stream or a history that has lost rows, or will.
+func OutlivesRows(cat *catalog.Catalog, status StatusFunc, view *catalog.Relation) bool {
+	return cat.ReadsExpiring(view) || slices.ContainsFunc(view.Inputs, func(in uint32) bool {
+		of := cat.Source(in)
+		st, _ := status(of.ID)
+		return of.Kind == catalog.Stream && len(st.CompleteFrom) > 0 ||
+			of.ID != in && of.Options.Get(catalog.OptionGap) == catalog.GapPruned
+	})
 }
 
 // CatchUpDeadlines computes until when suspended views can catch up.

@@ -62,6 +62,9 @@ func (b *blockState) fillStarted() {
 // chunk but the last is charged in full, because it may have scanned rows that the view does not
 // receive.
 func (b *blockState) fill(id uint32) {
+	if b.x.Engine.Behind(id) { // it has been suspended, and must catch up first
+		return
+	}
 	def := b.relation(id)
 	for _, in := range def.Inputs {
 		if b.x.Engine.Filling(b.x.InputOf(def, in)) {
@@ -75,6 +78,7 @@ func (b *blockState) fill(id uint32) {
 			return
 		}
 		env := b.fillEnv(id, work)
+		env.Backlogs = b.backlogs()
 		res, err := b.x.Engine.Fill(id, env, int(min(b.chunkRows(def), left)))
 		b.s.Budget = nil
 		if stopped, ok := errors.AsType[*engine.FillError](err); ok {
@@ -83,6 +87,7 @@ func (b *blockState) fill(id uint32) {
 			}
 			b.viewWork.SpentOnBackfill(id, env.Work, 0)
 			b.x.SetState(id, catalog.Suspended, stopped.Reason)
+			b.noteBacklog(id)
 			b.suspend(id, stopped.Reason) // also suspends its dependents
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/ddl"
+	"weir/app/entries"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
@@ -30,6 +31,7 @@ func (b *blockState) backlogs() *engine.Backlogs {
 	if b.x.Rules.Has(legacy.SuspensionDiscardsState) {
 		return nil
 	}
+	guaranteed := map[uint32][]uint32{} // by input
 	return &engine.Backlogs{
 		Now: b.now,
 		Stepped: func(stream uint32) int64 {
@@ -46,6 +48,17 @@ func (b *blockState) backlogs() *engine.Backlogs {
 			}
 			return ok
 		},
+		Overdraw: func(view, input uint32, work int64) bool {
+			if _, known := guaranteed[input]; !known {
+				guaranteed[input] = entries.GuaranteedReaders(b.x.Catalog, b.x.StatusOf, input)
+			}
+			if !slices.Contains(guaranteed[input], view) {
+				return false
+			}
+			b.rows, b.changed = b.rows+uint64(work), true
+			return true
+		},
+		KeepsFill: func(view uint32) bool { return b.x.Irreplaceable(b.x.Catalog, b.relation(view)) },
 	}
 }
 
@@ -230,17 +243,32 @@ func (b *blockState) catchUp(def *catalog.Relation) bool {
 }
 
 // failPiece charges a piece that has failed with its whole limit. The view tries again with smaller
-// pieces if they may help, and is otherwise suspended, with its backlog.
+// pieces if they may help, or without the row that has failed. Otherwise it is suspended, with its
+// backlog.
 func (b *blockState) failPiece(id uint32, work int64, reason string) {
 	b.viewWork.SpentOnBackfill(id, work, 0)
-	if reason != engine.ReasonBudget || !b.x.Engine.Narrow(id) {
+	if b.x.Engine.Narrow(id, reason) {
+		return
+	}
+	stream, completeFrom, ok := b.x.Engine.PassRow(id, reason, b.backlogs())
+	if !ok {
 		b.suspend(id, reason)
+		return
+	}
+	def := b.relation(id)
+	for i, in := range def.Inputs {
+		if b.x.Source(in) == stream {
+			b.x.RaiseInputCompleteFrom(def, i, uint64(completeFrom))
+		}
 	}
 }
 
-// caughtUp makes a view live. It lacks the erased rows that the views below it have missed.
+// caughtUp makes a view live, unless it was suspended during its backfill. It lacks the erased rows
+// that the views below it have missed.
 func (b *blockState) caughtUp(def *catalog.Relation) {
-	b.x.SetState(def.ID, catalog.Live, "")
+	if !b.x.Engine.Filling(def.ID) {
+		b.x.SetState(def.ID, catalog.Live, "")
+	}
 	b.failuresChanged, b.linksChanged = true, true
 	for i, in := range def.Inputs {
 		if below := b.x.InputOf(def, in); b.relation(b.x.Source(in)).Kind == catalog.View {

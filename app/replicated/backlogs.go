@@ -10,7 +10,6 @@ import (
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
-	"weir/stream/engine"
 	"weir/stream/state"
 )
 
@@ -50,25 +49,12 @@ func (w *SharedWork) MeasureBacklogs(
 	_, unread := w.countBacklogs(views, func(stream uint32) overdueSegments {
 		return x.overdue(stream, catalog.Retention{Micros: 1}, math.MaxInt64, next(stream))
 	})
-	stored, copies := map[uint32]bool{}, map[string]uint64{}
-	for _, id := range views {
-		for _, in := range x.Catalog.ByID(id).Inputs {
-			if !x.Catalog.ByID(in).Log() {
-				stored[id] = true
-				copies[w.org(id)]++
-			}
-		}
-	}
 	for _, id := range views {
 		org := w.org(id)
-		s := entries.BacklogSize{
+		out[id] = entries.BacklogSize{
 			Entries: sizes[id], Org: org, Used: used[org], Unread: unread[org],
-			Limit: w.parts().Of(org, x.Params.ViewEntries), BlockRows: math.MaxUint64,
+			Limit: w.parts().Of(org, x.Params.ViewEntries),
 		}
-		if stored[id] {
-			s.BlockRows = (w.parts().Of(org, x.Params.ViewWork) + w.spare()) / engine.SinkWork / copies[org]
-		}
-		out[id] = s
 	}
 	return out
 }
@@ -195,24 +181,19 @@ func (s *Snapshot) Backlogs() map[uint32]entries.BacklogStatus {
 		case b.Unread >= b.Limit-b.Limit/5:
 			b.Warning = "the backlogs of its organisation would reach 80% of their limit if their " +
 				"unread rows were due to expire"
-		case b.BlockRows < statementChanges && s.Catalog.ReadsExpiring(s.Catalog.ByID(id)):
-			b.Warning = fmt.Sprintf("it cannot catch up if a block changes more than %d rows of each "+
-				"input", b.BlockRows)
 		}
 		out[id] = b
 	}
 	return out
 }
 
-// statementChanges is the number of rows that one UPDATE or TRUNCATE can insert and delete without
-// rebuilding the views of its table.
-const statementChanges = 200_000
-
 // RetentionWarning warns of another role's input that leaves a view over expiring rows no backlog,
-// or whose backlog_retention is about to fall. It returns "" if there is none.
+// or whose backlog_retention is about to fall, and of an input for which the view is not among the
+// entries.GuaranteedReaders. It returns "" if there is none.
 func (s *Snapshot) RetentionWarning(view *catalog.Relation) string {
 	st, _ := s.Status(view.ID)
-	if st.State == catalog.Suspended && st.Watermark == nil || !s.Catalog.ReadsExpiring(view) {
+	if st.State == catalog.Suspended && st.Watermark == nil ||
+		!entries.OutlivesRows(s.Catalog, s.Status, view) {
 		return ""
 	}
 	for _, id := range view.Inputs {
@@ -227,6 +208,14 @@ func (s *Snapshot) RetentionWarning(view *catalog.Relation) string {
 		case micros == 0:
 			return fmt.Sprintf("a suspension would discard its state, since the backlog_retention of %q "+
 				"is 0", in.Name)
+		}
+	}
+	for _, id := range view.Inputs {
+		if in := s.Catalog.ByID(id); in.Stored() &&
+			!slices.Contains(entries.GuaranteedReaders(s.Catalog, s.Status, id), view.ID) {
+			return fmt.Sprintf("a block with very many changes of %q can end its backlog, since only "+
+				"the %d oldest views over expiring rows are exempt from that limit", in.Name,
+				entries.GuaranteedBacklogs)
 		}
 	}
 	return ""

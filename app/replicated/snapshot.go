@@ -77,6 +77,22 @@ func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 	return s
 }
 
+// AsIfLive returns a snapshot in which queries can read the rows that suspended views have kept.
+func (s *Snapshot) AsIfLive(views []uint32) *Snapshot {
+	statuses := maps.Clone(s.statuses)
+	for _, id := range views {
+		st := statuses[id]
+		st.State, st.Reason, st.Watermark = catalog.Live, "", nil
+		statuses[id] = st
+	}
+	return &Snapshot{
+		Version: s.Version, Catalog: s.Catalog, TimeMicros: s.TimeMicros, rules: s.rules,
+		params: s.params, queries: s.queries, rels: s.rels, statuses: statuses, marks: s.marks,
+		entries: s.entries, backlogs: s.backlogs, erased: s.erased, indexes: s.indexes,
+		columns: s.columns, later: s.later, executor: s.executor, lastState: s.lastState,
+	}
+}
+
 // Height returns the height of the snapshot's block.
 func (s *Snapshot) Height() int64 { return int64(s.Version.Height()) }
 

@@ -143,7 +143,7 @@ func TestOnErrorFailRefusesReads(t *testing.T) {
 	n.warns("TABLE total", totalWarning)
 	n.run("ALTER MATERIALIZED VIEW owed SET (on_error = fail)")
 	n.refuses("TABLE total", "22000", `"owed" has on_error`)
-	n.refuses("ALTER MATERIALIZED VIEW owed SET (on_error = 'skip')", "22023", "'warn' or 'fail'")
+	n.refuses("ALTER MATERIALIZED VIEW owed SET (on_error = 'ignore')", "22023", "'warn' or 'fail'")
 	n.run("UPDATE invoice SET amount = '1.5' WHERE id = 2")
 	n.expect("TABLE plain", "11.5")
 	restored := n.restored(protocol.Newest)

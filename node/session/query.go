@@ -130,6 +130,10 @@ func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter
 	if err := q.State.MayRead(s.role, q.Plan); err != nil {
 		return "", err
 	}
+	q, err := s.withSuspendedViews(q, out)
+	if err != nil {
+		return "", err
+	}
 	to := &rowSender{q: q, out: out}
 	a, err := s.Queries.Stream(ctx, q.State, q.Plan, to.send)
 	if to.err != nil {

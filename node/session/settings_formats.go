@@ -25,6 +25,7 @@ func (v Vars) Formats() (s value.Settings) {
 var supportedValues = map[string][]string{
 	"client_encoding":             {"utf8", "unicode", "sqlascii"},
 	"standard_conforming_strings": {"on"},
+	readSuspended:                 {"off", "on"},
 	"array_nulls":                 {"on"},
 	"transform_null_equals":       {"off"},
 	"default_with_oids":           {"off"},

@@ -11,6 +11,8 @@ const (
 	// OptionOnError is OnErrorFail if reading the view must fail while any of its rows have failed.
 	OptionOnError = "on_error"
 	OnErrorFail   = "fail"
+	// With OnErrorSkip, a view that catches up leaves out a row of a stream that would suspend it.
+	OnErrorSkip = "skip"
 	// OptionLongKeys is set if the view stores rows with keys of any length. This is a property of the
 	// definition rather than of the protocol version, because a view created before an upgrade has its
 	// oversized rows in its error relation and must retract them from there.

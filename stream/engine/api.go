@@ -185,6 +185,8 @@ type Env struct {
 	// Work is how much a piece of a backfill may do; 0: no bound. Freeing is as in Segment.
 	Work    int64
 	Freeing *int64
+	// Backlogs, if set, lets a view whose backfill fails keep its state.
+	Backlogs *Backlogs
 	// KeptFrom tells a backfill the first offset that a stream has not forgotten; nil: 0.
 	KeptFrom func(stream uint32) int64
 	// FillIndexes is how many indexes the view of a backfill has. The piece is metered if Budget is,

@@ -7,6 +7,7 @@ import (
 
 	"weir/internal/canon"
 	"weir/internal/invariant"
+	"weir/stream/catalog"
 	"weir/stream/operator"
 	"weir/stream/state"
 )
@@ -43,6 +44,11 @@ type Backlogs struct {
 	// Afford charges the owner of a view for work on its backlog, and reports whether that was
 	// within the budget. If not, it charges nothing.
 	Afford func(view uint32, work int64) bool
+	// Overdraw is called if Afford has refused to record changes of an input. It reports whether the
+	// backlog records them nevertheless.
+	Overdraw func(view, input uint32, work int64) bool
+	// KeepsFill reports whether a view's unfinished backfill is worth a backlog.
+	KeepsFill func(view uint32) bool
 	// Overflown receives the views whose backlogs could not take a step, and must be dropped.
 	Overflown []uint32
 }
@@ -77,6 +83,7 @@ type backlogCursor struct {
 	size int64
 	// A piece that exceeds the budget makes the next ones smaller. They read at most rows rows, unless
 	// that is 0, and advance time and watermarks by 1/2^shift of the distance to the next milestone.
+	// If rows is negative, the next piece skips a row of input number -1-rows; see PassRow.
 	rows, shift int64
 }
 
@@ -115,15 +122,17 @@ func (e *Engine) Backlog(id uint32) Backlog {
 	for i, in := range v.prog.Inputs {
 		if e.input(v, in).def.Log() {
 			out.Unread[in] = c.next[i]
+		} else if e.awaitsCorrections(v, in) {
+			out.Unread[in] = 0 // as in UnreadBy
 		}
 	}
 	return out
 }
 
-// stop suspends a view. If k is set, the view keeps its state and gets a backlog, unless it was
-// still being filled. A step that failed must have been discarded.
+// stop suspends a view. If k is set, the view keeps its state and gets a backlog where possible. A
+// step that failed must have been discarded.
 func (e *Engine) stop(v *view, reason string, k *Backlogs) {
-	if k == nil || v.fill != nil || e.followsOldView(v) {
+	if k == nil || v.fill != nil && !v.behind() && !e.keepsFill(v, k) || e.followsOldView(v) {
 		e.suspend(v, reason)
 		return
 	}
@@ -135,6 +144,30 @@ func (e *Engine) stop(v *view, reason string, k *Backlogs) {
 		c.size = e.backlogSize(v, k)
 		e.writeBacklog(v, c.entry(), c.marksEntry())
 	}
+}
+
+// keepsFill reports whether a view that is being filled can get a backlog. The backlog then has
+// what it misses of the inputs that it has finished, and the backfill continues after the catch-up.
+//
+// A cursor among the keys of a stored input would keep its owner from changing those keys for as
+// long as the view is suspended. And if an input must be rebuilt, so must the view.
+func (e *Engine) keepsFill(v *view, k *Backlogs) bool {
+	return v.heir == nil && k.KeepsFill(v.id) &&
+		!slices.ContainsFunc(v.prog.Inputs, func(in uint32) bool {
+			c, r := v.fill.at[in], e.input(v, in)
+			if r.def.Kind == catalog.Errors {
+				r = e.rels[r.def.Of]
+			}
+			return c.key != nil && !c.done || r.view != nil && r.view.reason != "" && !r.view.behind()
+		})
+}
+
+// unfilled reports whether the backfill of a view has yet to reach the end of an input.
+func (v *view) unfilled(in uint32) bool { return v.fill != nil && !v.fill.at[in].done }
+
+// awaitsCorrections reports whether an input has corrections that a backfill has yet to subtract.
+func (e *Engine) awaitsCorrections(v *view, in uint32) bool {
+	return v.unfilled(in) && e.input(v, in).def.Kind == catalog.Corrections
 }
 
 // Continue lets a suspended view with a backlog catch up; see CatchUp. It reports whether it can,
@@ -206,10 +239,14 @@ func (e *Engine) position(v *view, k *Backlogs) position {
 	p := position{k.Now, make([]int64, n), make([][]int64, n)}
 	for i, in := range v.prog.Inputs {
 		r := e.input(v, in)
-		if r.def.Log() {
+		if r.def.Log() && v.unfilled(in) {
+			p.next[i] = v.fill.get(in).offset + 1 // the rest is for the backfill
+		} else if r.def.Log() {
 			p.next[i] = k.Stepped(cmp.Or(r.def.Of, r.def.ID))
 		}
-		p.marks[i] = v.scans.adapt(in, r, operator.Delta{Marks: e.marks[r.def.ID]}).Marks
+		if v.fill == nil { // a backfill holds the watermarks back
+			p.marks[i] = v.scans.adapt(in, r, operator.Delta{Marks: e.marks[r.def.ID]}).Marks
+		}
 	}
 	return p
 }

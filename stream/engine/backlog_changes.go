@@ -31,9 +31,17 @@ func storeWork(entries, size int64) int64 {
 	return max(operator.EntryWork*entries, batch.StoredByteWeight*size/ViewUnitBytes)
 }
 
+// affordFunc charges for recording changes of a view's input, and reports whether it could.
+type affordFunc func(view, input uint32, work int64) bool
+
+// affordChanges is the affordFunc of steps.
+func (k *Backlogs) affordChanges(view, input uint32, work int64) bool {
+	return k.Afford(view, work) || k.Overdraw(view, input, work)
+}
+
 // recordAll adds the rows of a step to the backlogs of the views that miss it, and returns the
 // views for which afford refuses that. The writes are not accepted yet.
-func (e *Engine) recordAll(plan *schedule, afford func(view uint32, work int64) bool) []uint32 {
+func (e *Engine) recordAll(plan *schedule, afford affordFunc) []uint32 {
 	// If the budget is short, it goes to the views whose input rows may expire.
 	slices.SortFunc(plan.missing, func(a, b *view) int {
 		return cmp.Or(cmp.Compare(e.logsOf(b), e.logsOf(a)), cmp.Compare(a.id, b.id))
@@ -46,7 +54,7 @@ func (e *Engine) recordAll(plan *schedule, afford func(view uint32, work int64) 
 		for _, in := range v.prog.Inputs {
 			r := e.input(v, in)
 			part := plan.rows(v, r.def.ID)
-			if r.def.Log() || part.rows == nil {
+			if r.def.Log() || part.rows == nil || v.unfilled(in) { // see keepsFill
 				continue
 			}
 			if !e.record(v, in, part, afford) {
@@ -71,12 +79,12 @@ func (e *Engine) logsOf(v *view) int {
 }
 
 // record adds rows of one stored input to a backlog, and reports whether that was affordable.
-func (e *Engine) record(v *view, in uint32, part selection, afford func(uint32, int64) bool) bool {
+func (e *Engine) record(v *view, in uint32, part selection, afford affordFunc) bool {
 	r, entries := e.input(v, in), int64(part.len())
 	if v.backlog.Accepted().Len() > circuit.LargeState {
 		entries *= 1 + circuit.LargeWork
 	}
-	if !afford(v.id, storeWork(entries, 0)) {
+	if !afford(v.id, in, storeWork(entries, 0)) {
 		return false
 	}
 	if part.sel == nil {
@@ -84,7 +92,8 @@ func (e *Engine) record(v *view, in uint32, part selection, afford func(uint32, 
 	}
 	known := v.scans.adapt(in, r, operator.Delta{Rows: part.rows}).Rows
 	cols := pick(known.Cols, v.uses[in].columns)
-	if !afford(v.id, storeWork(entries, batch.GatheredBytes(cols, part.sel))-storeWork(entries, 0)) {
+	size := batch.GatheredBytes(cols, part.sel)
+	if !afford(v.id, in, storeWork(entries, size)-storeWork(entries, 0)) {
 		return false
 	}
 	list := make([]change, len(part.sel))
@@ -185,6 +194,9 @@ func offsetColumn(def *catalog.Relation) int {
 func (e *Engine) ForgetCorrections(id, in uint32, first, end int64, k *Backlogs) (found, ok bool) {
 	v := e.rels[id].view
 	next, stream := v.cursor().next, e.input(v, in).def.Of
+	if v.retracts && e.awaitsCorrections(v, in) {
+		return true, false // the erasure clears the copies with which it would subtract rows
+	}
 	for i, log := range v.prog.Inputs {
 		def := e.input(v, log).def
 		if v.retracts && offsetColumn(def) >= 0 && cmp.Or(def.Of, def.ID) == stream {

@@ -33,6 +33,8 @@ type catchUp struct {
 	at     backlogCursor
 	rows   map[uint32]*batch.Batch // by input, in the row space that the plan knows
 	read   int64                   // entries or offsets; 0 if the piece advances time
+	log    int                     // see Engine.lastLog
+	skips  bool                    // the piece only records that it leaves out a row of that log
 	passed []state.Change          // deletes the entries of the backlog that the piece uses up
 	done   bool
 }
@@ -42,17 +44,21 @@ type catchUp struct {
 // or Discard, and the view is live after one with Done. Its cost includes the backlogs of the
 // view's readers.
 //
-// After a FillError nothing has changed: the caller must suspend the view, unless Narrow succeeds.
+// After a FillError nothing has changed: the caller must suspend the view, unless Narrow or
+// PassRow succeeds.
 func (e *Engine) CatchUp(id uint32, env Env, maxRows int64, k *Backlogs) (*FillResult, error) {
 	if e.busy {
 		return nil, ErrOpen
 	}
 	v := e.rels[id].view
 	c := &catchUp{e: e, v: v, env: env, at: v.cursor(), rows: map[uint32]*batch.Batch{}}
+	if c.at.rows < 0 {
+		c.skips, c.log, c.at.rows = true, int(-c.at.rows), 1
+	}
 	c.limit = min(maxRows, cmp.Or(c.at.rows, maxRows))
 	e.busy, e.open = true, append(e.open, v)
 	o, err := c.run(k)
-	if e.lastPiece = c.read; err == nil && o.failed != "" {
+	if e.lastPiece, e.lastLog = c.read, c.log; err == nil && o.failed != "" {
 		err = &FillError{Suspension{id, o.failed}, o.panicked}
 	}
 	if err != nil {
@@ -63,12 +69,15 @@ func (e *Engine) CatchUp(id uint32, env Env, maxRows int64, k *Backlogs) (*FillR
 	return &FillResult{ViewResult: o.res, RowsRead: int(c.read), Done: c.done}, nil
 }
 
-// Narrow makes the pieces of a view smaller, after the last call of CatchUp has exceeded the
-// budget. It reports whether that is possible.
-func (e *Engine) Narrow(id uint32) bool {
+// Narrow makes the pieces of a view smaller, after the last call of CatchUp has failed for a
+// reason. It reports whether that is possible and can help, either with the budget or by isolating
+// a row for PassRow.
+func (e *Engine) Narrow(id uint32, reason string) bool {
 	v := e.rels[id].view
 	c := v.cursor()
 	switch {
+	case c.rows < 0, reason != ReasonBudget && !e.mayPassRow(v, reason):
+		return false
 	case e.lastPiece > 1:
 		c.rows = max(1, e.lastPiece/8)
 	case e.lastPiece == 0 && c.shift < maxShift:
@@ -109,7 +118,7 @@ func (c *catchUp) run(k *Backlogs) (o outcome, err error) {
 	plan := e.newSchedule(map[uint32]*batch.Batch{})
 	plan.changed(v.id, emptyOr(o.res.Delta))
 	plan.changed(v.errors, emptyOr(o.res.ErrorDelta))
-	lost := e.recordAll(plan, func(_ uint32, work int64) bool {
+	lost := e.recordAll(plan, func(_, _ uint32, work int64) bool {
 		o.res.Meter.Cost += work
 		return o.res.Meter.Cost <= c.env.Work
 	})
@@ -137,7 +146,8 @@ func (c *catchUp) step() outcome {
 	a := &attempt{
 		view: c.v, rows: env.Relations.Relation(c.v.id), errors: env.Relations.Relation(c.v.errors),
 		holds: c.read > 0,
-		source: func(_ *operator.Context, in uint32) operator.Delta {
+		source: func(ctx *operator.Context, in uint32) operator.Delta {
+			c.recordSkipped(ctx)
 			return operator.Delta{Rows: emptyOr(c.rows[in]), Marks: marks[in]}
 		},
 	}
@@ -173,6 +183,11 @@ func (c *catchUp) saveCursor(cost int64) {
 }
 
 func (c *catchUp) readRows(to position) error {
+	if c.skips {
+		c.read = 1
+		c.e.stepOver(c.v, &c.at, c.log-1)
+		return nil
+	}
 	for _, kind := range []byte{keyRetracted, keyInserted} {
 		if c.readChanges(kind, nil); c.read > 0 {
 			return nil
@@ -280,7 +295,9 @@ func (c *catchUp) readStream(to position) error {
 		r, rows := c.e.input(c.v, in), c.rows[in]
 		if col := offsetColumn(r.def); col >= 0 {
 			n, _ := slices.BinarySearch(rows.Cols[col].Ints[:rows.Len], end)
-			rows = rows.Slice(0, n)
+			if rows = rows.Slice(0, n); n > 0 {
+				c.log = i + 1
+			}
 		}
 		c.rows[in], c.at.next[i] = c.v.scans.adapt(in, r, operator.Delta{Rows: rows}).Rows, end
 	}

@@ -32,6 +32,7 @@ type Engine struct {
 	// isFrozen: it is a result of Frozen. mayFill is false only if no view is being filled.
 	isFrozen, mayFill bool
 	lastPiece         int64 // the rows that the last CatchUp has read: see Narrow
+	lastLog           int   // one more than the number of the log from which it has read them, or 0
 
 	saved   savedStates       // what the last Saved found: see SaveChanges
 	base    savedStates       // saved as it was then, if Unsave or Promote have changed it since

@@ -212,9 +212,13 @@ func (e *Engine) Fill(id uint32, env Env, maxRows int) (*FillResult, error) {
 		v.fill.discard()
 		return nil, err
 	}
+	if env.Backlogs != nil && e.keepsFill(v, env.Backlogs) {
+		o = v.checkEntries(o)
+	}
 	if o.failed != "" {
 		v.prog.Circuit.Discard()
-		e.suspend(v, o.failed)
+		v.fill.discard()
+		e.stop(v, o.failed, env.Backlogs)
 		e.close()
 		return nil, &FillError{Suspension{id, o.failed}, o.panicked}
 	}

@@ -29,7 +29,7 @@ func (e *Engine) Step(seg Segment) (*Result, error) {
 		e.stepLevel(views, seg, plan, res)
 	}
 	if k := seg.backlogs(); k != nil {
-		k.Overflown = e.recordAll(plan, k.Afford)
+		k.Overflown = e.recordAll(plan, k.affordChanges)
 	}
 	slices.SortFunc(res.Views, func(a, b ViewResult) int { return cmp.Compare(a.ID, b.ID) })
 	return res, nil

@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"weir/app/tx"
 	"weir/internal/longtest"
+	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
 )
 
@@ -282,24 +284,122 @@ func TestLimitsOfBacklogs(t *testing.T) {
 	}
 }
 
-// Each row costs the backlog 4 units. beta has half of view_work, and as much spare work.
-func TestBacklogOfTotalsUsesSpareWork(t *testing.T) {
-	for rows, want := range map[int]int{4200: 1, 4201: 0} {
+// Each row costs the backlog 4 units. beta has half of view_work, and as much spare work. That is
+// its limit only if two older views have the guarantee, and beta is then warned in advance.
+func TestHeavyBlockEndsNoBacklogWithoutWarning(t *testing.T) {
+	for _, c := range []struct{ older, rows, backlogs int }{{1, 9000, 1}, {2, 4200, 1}, {2, 4201, 0}} {
 		x := NewScript(t, "orgs=(alpha, beta) view_work=16800 step_rows=8192 backfill_rows=100")
 		x.SkipChecks = true
 		x.SignAs("alpha")
-		x.MustExec("CREATE TABLE t (n int)")
+		x.MustExec(`CREATE TABLE t (n int); CREATE STREAM s (n int) WITH (retention = '1 day');
+			CREATE MATERIALIZED VIEW replaceable AS SELECT n FROM t WHERE n = 0`)
+		for i := range c.older {
+			x.MustExec(fmt.Sprintf(
+				"CREATE MATERIALIZED VIEW old%d AS SELECT count(*) FROM s, t WHERE t.n = 0", i))
+		}
 		x.SignAs("beta")
-		x.MustExec(`CREATE STREAM s (n int) WITH (retention = '1 day');
-			CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM s JOIN alpha.t USING (n);
-			ALTER MATERIALIZED VIEW v SUSPEND`)
-		x.expect(x.backlogs(), "if a block changes more than 4200 rows")
+		x.MustExec("CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM alpha.s JOIN alpha.t USING (n)")
+		warned := strings.Contains(x.backlogs(), `v: a block with very many changes of "t"`)
+		x.MustExec("ALTER MATERIALIZED VIEW v SUSPEND")
 		x.SignAs("alpha")
-		x.MustExec(fmt.Sprintf("INSERT INTO t SELECT generate_series(1, %d)", rows))
-		if got := len(x.Snapshot().Backlogs()); got != want {
-			t.Errorf("%d rows: %d backlogs, want %d", rows, got, want)
+		x.MustExec(fmt.Sprintf("INSERT INTO t SELECT generate_series(1, %d)", c.rows))
+		if got := len(x.Snapshot().Backlogs()); got != c.backlogs || warned != (c.older == 2) {
+			t.Errorf("%+v: %d backlogs, warned: %v", c, got, warned)
 		}
 	}
+}
+
+// awaitCatchUp is awaitBackfills without the oracle, which knows only the rows that remain.
+func (x *Script) awaitCatchUp() {
+	for strings.Contains(x.status(), "backfilling") {
+		x.Block(nil)
+	}
+}
+
+// The rows that the backfill has read expire, before and during the suspension.
+func TestViewSuspendedDuringBackfillKeepsItsTotals(t *testing.T) {
+	for _, options := range []string{"", ", corrections = true"} {
+		x := Restarting(t, 4, "backfill_rows=8 segment_leaves=1 checkpoint_blocks=3")
+		x.SkipChecks = true
+		x.MustExec(`CREATE TABLE t (k int PRIMARY KEY, price int); INSERT INTO t VALUES (1, 1);
+			CREATE STREAM s (k int, n int, at timestamptz, WATERMARK FOR at AS at)
+			  WITH (retention = '1 hour'` + options + ")")
+		for day := 1; day <= 4; day++ {
+			x.MustExec(fmt.Sprintf("INSERT INTO s SELECT 1, 1, '2020-01-0%d' FROM generate_series(1, 20)",
+				day))
+		}
+		const query = ` AS SELECT sum(n * price) FROM s JOIN t USING (k);`
+		x.MustExec("CREATE MATERIALIZED VIEW twin" + query)
+		x.awaitCatchUp()
+		x.MustExec("CREATE MATERIALIZED VIEW v" + query)
+		x.Advance(2 * time.Hour)
+		for range 4 {
+			x.Block(nil)
+		}
+		if x.expect(x.status(), "v backfilling"); options == "" { // unread corrections hold all rows
+			x.expect(x.status(), "s live  complete from")
+		}
+		x.MustExec(`ALTER MATERIALIZED VIEW v SUSPEND; UPDATE t SET price = 10;
+			INSERT INTO s VALUES (1, 5, '2020-01-05'), (1, 700, '2020-01-05')`)
+		want := "7850"
+		if options != "" {
+			x.MustExec("DELETE FROM s WHERE n = 700")
+			want = "850"
+		}
+		x.Advance(2 * time.Hour)
+		x.ExecAndRestart("", "")
+		x.expect(x.backlogs(), "v: ")
+		x.MustExec("ALTER MATERIALIZED VIEW v RESUME")
+		x.awaitCatchUp()
+		x.expect(x.Query("SELECT * FROM v, twin"), want+" | "+want)
+	}
+}
+
+// The second row is too long for the state of the join. The rows before it have expired.
+func TestCatchingUpPassesRowThatFails(t *testing.T) {
+	for _, c := range []struct{ options, remedy, want string }{
+		{"", "ALTER MATERIALIZED VIEW v SET (on_error = 'skip')", "has left out 1 row"},
+		{", corrections = true", "DELETE FROM s WHERE n > 100", ""},
+	} {
+		x := Restarting(t, 4, "segment_leaves=1")
+		x.SkipChecks = true
+		x.MustExec(`CREATE TABLE t (k int PRIMARY KEY, m int); INSERT INTO t VALUES (1, 1);
+			CREATE STREAM s (k int, n int) WITH (retention = '1 second'` + c.options + `);
+			CREATE MATERIALIZED VIEW v AS SELECT sum(n * length(left(a, m) || left(b, m) || left(c, m) ||
+			  left(d, m) || left(e, m))) FROM t JOIN (SELECT k, n, repeat('a', n) AS a,
+			  repeat('b', n) AS b, repeat('c', n) AS c, repeat('d', n) AS d, repeat('e', n) AS e
+			  FROM s) r USING (k);
+			INSERT INTO s VALUES (1, 1);
+			INSERT INTO s VALUES (1, 2), (1, 1000000), (1, 4);
+			ALTER MATERIALIZED VIEW v RESUME`)
+		x.awaitCatchUp()
+		x.expect(x.status(), "v suspended ENTRY")
+		x.MustExec(c.remedy + "; INSERT INTO s VALUES (1, 8); ALTER MATERIALIZED VIEW v RESUME")
+		x.awaitCatchUp()
+		got := x.Query("TABLE v")
+		x.expect(got, "  75")
+		if c.want != "" {
+			x.expect(got, c.want)
+			x.expect(x.Query("SELECT sqlstate, input_text FROM v_errors"), "54000 | 2")
+			x.expect(x.status(), "complete from [0 3]")
+		} else if strings.Contains(got, "left out") {
+			t.Errorf("a retracted row counts as failed: %s", got)
+		}
+	}
+}
+
+// The operation resume_view can only rebuild a view in place, which empties it.
+func TestResumeOperationKeepsBacklogAbove(t *testing.T) {
+	x := SingleNode(t)
+	x.MustExec(`CREATE TABLE t (k int PRIMARY KEY) WITH (backlog_retention = 0);
+		CREATE STREAM s (k int) WITH (retention = '1 day');
+		CREATE MATERIALIZED VIEW below AS TABLE t;
+		CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM s JOIN below USING (k);
+		INSERT INTO s VALUES (1); ALTER MATERIALIZED VIEW below SUSPEND; INSERT INTO t VALUES (1)`)
+	x.Block([][]byte{x.Sign([]*weirv1.Operation{tx.ResumeOp(x.RelationID("below"))}, nil)})
+	x.expect(fmt.Sprint(x.LastBlock.Txs[0].Rejected), "could no longer catch up")
+	x.MustExec("ALTER MATERIALIZED VIEW below RESUME")
+	x.expect(x.Query("TABLE total"), "  1")
 }
 
 // The view could be rebuilt now, but would have no backlog until that is done.

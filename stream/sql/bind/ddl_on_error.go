@@ -5,20 +5,24 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
-// onError binds the option on_error = 'warn' | 'fail' of a materialized view.
+// onError binds the option on_error = 'warn' | 'fail' | 'skip' of a materialized view.
 func (b *binder) onError(r *catalog.Relation, d *ast.DefElem) error {
 	text, _ := settingText(d.Arg)
 	if word, ok := d.Arg.(*ast.TypeName); ok { // written without quotes
 		text = LastPart(word.Names)
 	}
-	switch strings.ToLower(text) {
-	case "warn":
+	skips := b.rules.Supports(feature.BacklogOptions)
+	switch text = strings.ToLower(text); {
+	case text == "warn":
 		r.Options = r.Options.With(catalog.OptionOnError, "")
-	case catalog.OnErrorFail:
-		r.Options = r.Options.With(catalog.OptionOnError, catalog.OnErrorFail)
+	case text == catalog.OnErrorFail, text == catalog.OnErrorSkip && skips:
+		r.Options = r.Options.With(catalog.OptionOnError, text)
+	case skips:
+		return b.errorf(d.Location(), stateBadParameter, "on_error must be 'skip', 'warn' or 'fail'")
 	default:
 		return b.errorf(d.Location(), stateBadParameter, "on_error must be 'warn' or 'fail'")
 	}

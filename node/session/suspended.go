@@ -1,0 +1,68 @@
+package session
+
+import (
+	"fmt"
+	"slices"
+
+	"weir/app/entries"
+	"weir/node/pgwire"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+)
+
+// readSuspended lets queries read the rows that the role's suspended views have kept. Once a
+// backlog has ended, these may be the only copy of totals, and a rebuild would delete them.
+const readSuspended = "weir.read_suspended"
+
+// SuspendedReader is implemented by a Node that has the rows of suspended views.
+type SuspendedReader interface {
+	// AsIfLive returns a state in which the given views are readable, or nil.
+	AsIfLive(state State, views []uint32) State
+}
+
+// withSuspendedViews applies readSuspended to a query, and warns of each view that it concerns.
+func (s *session) withSuspendedViews(q *Query, out pgwire.RowWriter) (*Query, error) {
+	reader, ok := s.Node.(SuspendedReader)
+	if !ok || s.vars[readSuspended] != onOff[true] {
+		return q, nil
+	}
+	views := slices.DeleteFunc(plan.Inputs(q.Plan), func(id uint32) bool {
+		return !s.ownsSuspended(q.State, id) || !s.mayReadKept(q.State, id, map[uint32]bool{})
+	})
+	if len(views) == 0 {
+		return q, nil
+	}
+	next := *q
+	if next.State = reader.AsIfLive(q.State, views); next.State == nil {
+		return q, nil
+	}
+	var warnings []*pgwire.Error
+	for _, id := range views {
+		warnings = append(warnings, &pgwire.Error{
+			Severity: "WARNING", SQLState: "01000",
+			Message: fmt.Sprintf("materialized view %q is suspended, and lacks what it has missed",
+				q.State.Catalog().ByID(id).Name),
+			Detail: "If it was backfilling or catching up, it has read only a part of its inputs.",
+		})
+	}
+	return &next, sendNotices(warnings, out)
+}
+
+func (s *session) ownsSuspended(state State, id uint32) bool {
+	def := state.Catalog().ByID(id)
+	status, _ := state.Status(id)
+	return def != nil && def.Kind == catalog.View && def.Owner == s.role &&
+		status.State == catalog.Suspended
+}
+
+// mayReadKept reports whether reading a suspended view of the role respects votes and revocations,
+// also those that have suspended its own views below. checked has the views that have passed.
+func (s *session) mayReadKept(state State, id uint32, checked map[uint32]bool) bool {
+	status, _ := state.Status(id)
+	inputs := state.Catalog().ByID(id).Inputs
+	checked[id] = true
+	return status.Reason != entries.ReasonVoted && readsAll(state, s.role, inputs) &&
+		!slices.ContainsFunc(inputs, func(in uint32) bool {
+			return !checked[in] && s.ownsSuspended(state, in) && !s.mayReadKept(state, in, checked)
+		})
+}
