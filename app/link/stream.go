@@ -14,6 +14,7 @@ import (
 	"weir/app/units"
 	"weir/app/zstd"
 	"weir/ledger/proof"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -147,7 +148,10 @@ func (i *Import) appendEntries(s *source, m *Message) (complete bool, err error)
 	}
 	if d.rows > 0 {
 		last := list[d.rows-1]
-		i.Position.Key, i.Position.Hash = last.Key, sha256.Sum256(last.Value)
+		i.Position.Key = last.Key
+		if i.Position.Hash, err = i.rowHash(s, last.Value); err != nil {
+			return false, err
+		}
 	}
 	i.add(s, d.cols, d.sel)
 	if Windowed(s.def) && i.timeColumn(s) == s.def.Key[0] && complete {
@@ -174,10 +178,35 @@ func (i *Import) entriesAfter(s *source, m *Message) ([]proof.Entry, error) {
 		return list, err
 	}
 	at := slices.IndexFunc(list, func(e proof.Entry) bool { return bytes.Equal(e.Key, last) })
-	if at < 0 || sha256.Sum256(list[at].Value) != i.Position.Hash {
+	if at < 0 {
 		return nil, errDiverged
 	}
-	return list[at+1:], nil
+	hash := sha256.Sum256(list[at].Value) // the position may be from before feature.WidenedSources
+	if hash != i.Position.Hash {
+		hash, err = i.rowHash(s, list[at].Value)
+	}
+	if err == nil && hash != i.Position.Hash {
+		err = errDiverged
+	}
+	return list[at+1:], err
+}
+
+// rowHash returns the hash by which a position recognises an entry of a view.
+func (i *Import) rowHash(s *source, entry []byte) ([32]byte, error) {
+	if !i.Rules.Supports(feature.WidenedSources) {
+		return sha256.Sum256(entry), nil
+	}
+	d := i.newEntryDecoder(s)
+	weight, err := d.decode(entry)
+	if err != nil {
+		return [32]byte{}, err
+	}
+	var imported []*value.Vec
+	for _, at := range s.columns {
+		imported = append(imported, d.cols[at])
+	}
+	prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(weight)) // no entry begins with 0
+	return sha256.Sum256(row.AppendRow(prefix, imported, 0)), nil
 }
 
 // logPosition is Position.Key for a source that is a stream.
