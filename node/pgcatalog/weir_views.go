@@ -109,7 +109,7 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 			value.NewInt8(int64(stepRows)), value.NewInt8(int64(stepDebt)),
 			kept, value.NewInt8(int64(limit)), excluded,
 			nextState(s, def.ID), waiting, value.NewText(s.Catalog().SchemaName(def.Schema)),
-			value.NewInt8(definedUnder(def)), until, backlog, warning,
+			value.NewInt8(int64(def.DefinedUnder())), until, backlog, warning,
 		})
 	}
 	return out
@@ -137,18 +137,6 @@ func backlogColumns(all map[uint32]entries.BacklogStatus, view uint32) (
 		warning = value.NewText(b.Warning)
 	}
 	return until, size, warning
-}
-
-// definedUnder returns the protocol version under which a view's query was bound, and whose meaning
-// it keeps. A definition does not store that number, but each version leaves a mark on it.
-func definedUnder(view *catalog.Relation) int64 {
-	switch {
-	case view.LongKeys():
-		return 3
-	case view.PlanCodec >= 2:
-		return 2
-	}
-	return 1
 }
 
 // nextState returns the state of the view's pending replacement, or NULL if there is none.

@@ -44,6 +44,6 @@ func warnOfLateRows(b *bound, out pgwire.RowWriter) error {
 		Message: "on this protocol version the view can leave late rows and corrections out of " +
 			"results that are still open",
 		Hint: "weir_views.late counts them. Use a longer watermark delay, or upgrade to version 4 and " +
-			"create the view again.",
+			"replace the view.",
 	})
 }

@@ -8,6 +8,8 @@ const (
 	BoundedLeaves Since = 3
 	// StateSeparators: the inner pages of operator state hold only prefixes of long keys.
 	StateSeparators Since = 4
+	// DefinitionVersions: a materialized view records the version under which its query was bound.
+	DefinitionVersions Since = 4
 	// LateRowCounts: a view reads <stream>_late too, and counts the rows that its closed windows miss.
 	LateRowCounts Since = 3
 )

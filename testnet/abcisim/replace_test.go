@@ -76,6 +76,11 @@ func TestReplacementOfAViewFromVersion3(t *testing.T) {
 	x.ExecAndRestart(
 		"CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k, 3 * sum(n) AS eur FROM s GROUP BY k", "ok")
 	x.RequireViewsLive()
+	for name, want := range map[string]uint32{"v": 4, "w": 3} {
+		if got := totalsView(x, "alpha", name).DefinedUnder(); got != want {
+			t.Errorf("%s is defined under version %d, want %d", name, got, want)
+		}
+	}
 	if got := x.Query("SELECT * FROM w"); strings.TrimSpace(got) != "15" {
 		t.Error(got)
 	}

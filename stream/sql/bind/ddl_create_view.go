@@ -103,6 +103,9 @@ func (b *binder) recordViewOptions(r *catalog.Relation) {
 	if b.rules.Supports(feature.LongKeys) {
 		r.Options = r.Options.With(catalog.OptionLongKeys, "on")
 	}
+	if b.rules.Supports(feature.DefinitionVersions) {
+		r.Options = r.Options.WithDefinedUnder(b.rules.Version())
+	}
 	if b.rules.Supports(feature.StoredBindings) {
 		b.catalog.NoteInputViews(r)
 		r.Options = r.Options.WithBindings(b.info.Bindings)
