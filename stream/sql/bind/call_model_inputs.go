@@ -10,7 +10,6 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/fn/embedded"
 	"weir/stream/sql/parse"
-	"weir/stream/sql/statement"
 )
 
 // arrangeInputs returns the arguments that follow the name of a model, in the order of its inputs.
@@ -107,7 +106,7 @@ func (b *binder) checkPositions(m *namedModel, args []ast.Node, positional int) 
 				name, at+1, m.name, i+1)
 			hint := "Pass the inputs in the order that weir_models shows, or rename the column."
 			if !plain && b.rules.Has(legacy.SwappedInputsInExpressions) {
-				b.warnUnmetered(text, hint)
+				b.unmeteredNotice(text, hint)
 				warned = true
 				continue
 			}
@@ -119,12 +118,6 @@ func (b *binder) checkPositions(m *namedModel, args []ast.Node, positional int) 
 		}
 	}
 	return nil
-}
-
-// warnUnmetered adds a notice without charging for it, as it must on a frozen protocol version.
-func (b *binder) warnUnmetered(message, hint string) {
-	b.info.Notices = append(b.info.Notices,
-		statement.Notice{SQLState: "01000", Message: message, Hint: hint})
 }
 
 // columnsRead returns the columns in an argument of a model. It skips subqueries and calls of

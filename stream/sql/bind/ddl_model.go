@@ -115,7 +115,7 @@ func (b *binder) chooseLabels(m *catalog.Model, old *catalog.Function) {
 	switch {
 	case !hidesLabels(m):
 	case b.rules.Has(legacy.PredictReturnsClassNumber):
-		b.warnUnmetered(message, "Look the label up in the column outputs of weir_models.")
+		b.unmeteredNotice(message, "Look the label up in the column outputs of weir_models.")
 	case old != nil && hidesLabels(old.Model()):
 		b.notice("01000", message, "So did the model that it replaces. A new model returns labels.")
 		return
