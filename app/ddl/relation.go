@@ -30,6 +30,9 @@ func (d *Runner) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rej
 		}
 		d.noteNamed(def, p)
 	}
+	if def.Kind == catalog.Stream && d.s.X.Rules.Supports(feature.StoredArrival) {
+		def.Options = def.Options.With(catalog.OptionPositions, "on")
+	}
 	d.beginHistory(def)
 	cat := d.s.Define()
 	made, err := cat.Create(def)

@@ -43,7 +43,7 @@ func shows(lf *leaf.Leaf, kind catalog.Kind, i int) bool {
 func (s *Stream) Rows(cols []*value.Vec, lf *leaf.Leaf, kind catalog.Kind, sel []int32,
 ) *batch.Batch {
 	b := &batch.Batch{
-		Len: len(sel), AppendOnly: true, Cols: make([]*value.Vec, 0, len(cols)+catalog.NumHidden+1),
+		Len: len(sel), AppendOnly: true, Cols: make([]*value.Vec, 0, len(cols)+catalog.NumHidden+2),
 	}
 	for _, c := range cols {
 		if c != nil && len(sel) < int(lf.Rows) {
@@ -64,6 +64,9 @@ func (s *Stream) Rows(cols []*value.Vec, lf *leaf.Leaf, kind catalog.Kind, sel [
 	b.Cols = append(b.Cols, hidden(lf, offsets)...)
 	if s.Def.KeepsSigners() {
 		b.Cols = append(b.Cols, repeatText(fmt.Appendf(nil, "%x", lf.Signer), len(sel)))
+	}
+	if s.Def.HasPositions() {
+		b.Cols = append(b.Cols, repeat(value.Int8, catalog.Position(lf.Height, lf.Tx, lf.Op), len(sel)))
 	}
 	if kind == catalog.Late {
 		for k, w := range s.Def.Watermarks {

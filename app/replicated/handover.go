@@ -26,7 +26,9 @@ func (x *State) Unsettled(s *catalog.Relation) bool {
 // of their views noticing.
 func (x *State) Settled(group []*catalog.Relation) bool {
 	return !slices.ContainsFunc(group, func(s *catalog.Relation) bool {
-		rekeyed := len(s.Key) == 0 && len(s.Columns) != len(x.Catalog.ByID(s.Of).Columns)
+		old := x.Catalog.ByID(s.Of)
+		rekeyed := len(s.Key) == 0 &&
+			(len(s.Columns) != len(old.Columns) || s.OrderColumns() != old.OrderColumns())
 		return x.Unsettled(s) || s.HandsOver() && rekeyed && x.Engine.PartlyRead(s.Of)
 	})
 }

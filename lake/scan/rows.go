@@ -57,7 +57,7 @@ type Projection struct {
 // Project returns the projection for an engine. Scalar types that it does not support become text.
 func (r *Relation) Project(supports func(value.Type) bool) (p Projection) {
 	for i, c := range r.Def.RowSpace() {
-		if c.Hidden && i < len(r.Def.Columns) {
+		if c.Hidden {
 			continue
 		}
 		t := c.Type

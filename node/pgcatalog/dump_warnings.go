@@ -10,6 +10,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
+	"weir/stream/sql"
 	"weir/stream/sql/bind"
 	"weir/stream/value"
 	"weir/stream/window"
@@ -51,6 +52,10 @@ var relationLosses = []struct {
 	{
 		"these views depend on how or when rows arrived, and can have other rows after a restore",
 		(*tables).readsArrival,
+	},
+	{
+		"these views depend on the order of arrival across streams, which a dump does not keep",
+		(*tables).mergesStreams,
 	},
 	{
 		"a dump has only the last query of these views, which will apply to their earlier periods too",
@@ -209,12 +214,66 @@ func (t *tables) readsArrival(r *catalog.Relation) (found bool) {
 			case !in.Events() || !strings.HasPrefix(f.Name, "weir_"):
 			case f.Name == catalog.HiddenNames[catalog.HiddenOffset]:
 				found = found || named && (t.isIncomplete(in) || t.source(in).Corrected())
+			case f.Name == catalog.HiddenNames[catalog.HiddenHeight] && r.Arrival() == catalog.ByBlock:
+				found = found || named // see mergesStreams
 			default:
 				found = found || named || r.Kind == catalog.View
 			}
 		}
 	})
 	return found
+}
+
+// mergesStreams reports whether r is a view whose rows depend on how those of several streams are
+// interleaved. A view that only stores that order for its readers does not.
+func (t *tables) mergesStreams(r *catalog.Relation) bool {
+	p := t.orderedPlan(r)
+	if p == nil {
+		return false
+	}
+	observes, unites, placed, merged := r.Arrival() == "", false, false, false
+	plan.Walk(p, func(n plan.Node) {
+		switch n := n.(type) {
+		case *plan.Aggregate, *plan.TopN, *plan.Over, *plan.Asof, *plan.Match:
+			observes = true
+		case *plan.UnionAll:
+			unites = true
+		case *plan.Scan:
+			in := t.Catalog().ByID(n.Relation)
+			for _, f := range n.Fields {
+				// Streams from before protocol version 4 are merged by their heights.
+				placed = placed || f.Name == catalog.PositionColumn ||
+					f.Name == catalog.HiddenNames[catalog.HiddenHeight] && in != nil && in.Events() &&
+						!in.HasPositions()
+				merged = merged || f.Hidden && in != nil &&
+					(in.Arrival() == catalog.ByPosition || in.Arrival() == catalog.ByBlock)
+			}
+		}
+	})
+	return observes && (merged || unites && placed)
+}
+
+// orderedPlan returns the plan of a view with its row order made explicit, or nil. The stored plan
+// of a plain view leaves that to the queries that read it.
+func (t *tables) orderedPlan(r *catalog.Relation) plan.Node {
+	switch r.Kind {
+	case catalog.View:
+		if p, err := plan.Decode(r.Plan); err == nil {
+			return p
+		}
+	case catalog.PlainView:
+		raws, err := sql.Parse("TABLE " + expr.QuoteIdent(t.Catalog().SchemaName(r.Schema)) + "." +
+			expr.QuoteIdent(r.Name))
+		if err != nil {
+			return nil
+		}
+		// A view that cannot be bound has no rows that could differ.
+		st, err := sql.Bind(raws[0], t.Catalog(), sql.Options{Role: r.Owner})
+		if query, ok := st.(*sql.Select); ok && err == nil {
+			return query.Plan
+		}
+	}
+	return nil
 }
 
 // losesWatermark reports whether r has a watermark that a restore does not set. A restore leaves

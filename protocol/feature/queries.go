@@ -6,4 +6,7 @@ const (
 	RowLocks Since = 2
 	// CalendarFilters: a view can compare the date or the truncation of now() with a column.
 	CalendarFilters Since = 3
+	// StoredArrival: the rows of a new stream have positions by which a union merges them, and a new
+	// view without a key stores the arrival order of its rows.
+	StoredArrival Since = 4
 )

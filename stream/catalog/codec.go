@@ -193,7 +193,7 @@ func DecodeDefinition(b []byte) (*Relation, error) {
 }
 
 // widest is the number of columns of <stream>_late at most, which no other relation exceeds.
-const widest = MaxColumns + NumHidden + 1 + MaxWatermarks
+const widest = MaxColumns + NumHidden + 2 + MaxWatermarks
 
 // readShape reads columns, key and inputs.
 func readShape(rd *canon.Reader, r *Relation) {

@@ -7,7 +7,7 @@ const OptionCorrections = "corrections"
 
 // Columns of <stream>_corrections. The hidden columns of the retracted row come first, and the
 // row's offset is the key. The columns listed here follow, with CorrectedWatermark repeated for
-// each watermark, then SigningKeyColumn if the stream has it, and then the columns of the stream.
+// each watermark, then any further hidden columns of the stream, and then its own columns.
 const (
 	CorrectedAt = NumHidden + iota
 	CorrectedHeight
@@ -69,8 +69,8 @@ func (r *Relation) RetractedColumns(version uint32) (out []int) {
 	for i := range NumHidden {
 		out = append(out, i)
 	}
-	if r.KeepsSigners() {
-		out = append(out, r.CorrectionColumns()-1)
+	for i := range r.HiddenWidth() - NumHidden {
+		out = append(out, CorrectedWatermark+len(r.Watermarks)+i)
 	}
 	for i := range r.Watermarks {
 		out = append(out, CorrectedWatermark+i)

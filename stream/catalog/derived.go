@@ -79,6 +79,10 @@ func hiddenColumns(s *Relation) []Column {
 	if s.KeepsSigners() {
 		out = append(out, Column{Name: SigningKeyColumn, Type: value.Of(value.Text), NotNull: true})
 	}
+	if s.HasPositions() {
+		out = append(out,
+			Column{Name: PositionColumn, Type: value.Of(value.Int8), NotNull: true, Hidden: true})
+	}
 	return out
 }
 
@@ -154,7 +158,9 @@ func lateOf(s *Relation) *Relation {
 func onTimeOf(s *Relation) *Relation {
 	r := derivedOf(s, OnTime, OnTimeSuffix, slices.Clone(s.Columns), nil, true)
 	r.Watermarks = s.Watermarks
-	r.Options = r.Options.With(OptionLineage, s.Options.Get(OptionLineage))
+	for _, name := range []string{OptionLineage, OptionPositions} {
+		r.Options = r.Options.With(name, s.Options.Get(name))
+	}
 	return r
 }
 

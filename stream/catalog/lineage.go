@@ -4,8 +4,8 @@ package catalog
 // each batch, so that they outlive its block. <stream>_on_time has the option too.
 const OptionLineage = "lineage"
 
-// SigningKeyColumn is the hidden column that such a stream has after the others. It holds the key
-// in lower-case hexadecimal.
+// SigningKeyColumn is the hidden column that such a stream has after the first four. It holds the
+// key in lower-case hexadecimal.
 const SigningKeyColumn = "weir_signing_key"
 
 // KeepsSigners reports whether r has OptionLineage.
@@ -13,8 +13,12 @@ func (r *Relation) KeepsSigners() bool { return r.Options.Get(OptionLineage) != 
 
 // HiddenWidth returns the number of hidden columns of a stream.
 func (r *Relation) HiddenWidth() int {
+	n := NumHidden
 	if r.KeepsSigners() {
-		return NumHidden + 1
+		n++
 	}
-	return NumHidden
+	if r.HasPositions() {
+		n++
+	}
+	return n
 }

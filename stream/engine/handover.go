@@ -48,25 +48,37 @@ func (e *Engine) compare(ctx *operator.Context, a *attempt, delta *batch.Batch) 
 	}
 	old, before := e.rels[h.of], ctx.Work()
 	list := ctx.NewEntries(delta.Len, 0)
-	add := func(b *batch.Batch, sign int64) {
+	add := func(of *relation, b *batch.Batch, sign int64) {
 		if emptyOr(b) == nil {
 			return
 		}
 		ctx.Charge(operator.EntryWork*int64(b.Len), batch.StoredByteWeight*b.MeteredBytes())
 		ctx.Parse(b, 1)
 		ctx.Afford(0)
-		key, rows := columnsAt(b.Cols, old.def.Key), row.NewEncoder(b.Cols[:len(old.types)])
+		key, rows := columnsAt(b.Cols, old.def.Key), row.NewEncoder(cutTo(old, of, b))
 		for i := range b.Len {
 			list.Arena = rows.Append(row.AppendKey(list.Arena, key, i), i)
 			list.Close(i, sign*b.Weight(i))
 		}
 	}
-	add(delta, 1)
+	add(e.rels[v.id], delta, 1)
 	if v.fill != nil || !old.view.retired { // otherwise its changes come from Hand
-		add(a.source(ctx, h.of).Rows, -1)
+		add(old, a.source(ctx, h.of).Rows, -1)
 	}
 	ctx.Wrote(list.AddTo(h.owed))
 	return ctx.Work() - before
+}
+
+// cutTo returns the columns of an old view for rows of that view or of its successor. Order columns
+// come last in both. If their numbers differ, no reader uses them, and zeros take their place.
+func cutTo(old, of *relation, b *batch.Batch) []*value.Vec {
+	n := old.def.OrderColumns()
+	cols := slices.Clip(b.Cols[:len(old.types)-n])
+	if of.def.OrderColumns() == n {
+		return append(cols, b.Cols[len(b.Cols)-n:]...)
+	}
+	zeros := value.NewVecInts(value.Of(value.Int8), make([]int64, b.Len), nil)
+	return append(cols, slices.Repeat([]*value.Vec{zeros}, n)...)
 }
 
 func columnsAt[T any](cols []T, at []int) (out []T) {

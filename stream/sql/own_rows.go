@@ -71,10 +71,13 @@ func (o OwnRows) values(s *plan.Scan) plan.Node {
 			value.NewInt8(o.Offset + int64(i)), value.NewInt8(o.Height), value.NewTimestampTZ(o.Time),
 			value.NewText(o.Producer), value.NewText(""), // the last is the signing key
 		}
-		for _, c := range s.Columns {
-			if c < len(o.Cols) {
+		for k, c := range s.Columns {
+			switch {
+			case c < len(o.Cols):
 				out.Rows[i] = append(out.Rows[i], o.Cols[c].Datum(i))
-			} else {
+			case s.Fields[k].Name == catalog.PositionColumn:
+				out.Rows[i] = append(out.Rows[i], value.NewInt8(catalog.Position(o.Height, 0, 0)))
+			default:
 				out.Rows[i] = append(out.Rows[i], hidden[c-len(o.Cols)])
 			}
 		}

@@ -106,6 +106,7 @@ type binder struct {
 	// NULL or another type then drops the modifier, and a redundant cast becomes a COALESCE.
 	exactModifiers bool
 	function       *catalog.Function // the function whose body is being bound, or nil
+	view           *catalog.Relation // the materialized view being defined, or nil
 	expansion      *expansion        // the call of a table function being bound, or nil
 	recursion      *recursion        // the recursive query being bound, or nil
 	placeholders   *[]placeholder    // nil unless a template is being bound

@@ -118,7 +118,7 @@ func (b *binder) recordViewOptions(r *catalog.Relation) {
 
 // viewPlan binds the query of a materialized view, whose rows are unordered.
 func (b *binder) viewPlan(q *ast.SelectStmt, r *catalog.Relation) (plan.Node, error) {
-	b.inView = true
+	b.inView, b.view = true, r
 	n, err := b.rootQuery(q)
 	if err != nil {
 		return nil, err
@@ -197,6 +197,9 @@ func (b *binder) materializedViewOptions(r *catalog.Relation, into *ast.IntoClau
 func (b *binder) viewKey(r *catalog.Relation, p plan.Props) error {
 	if !b.rules.Has(legacy.GroupingNormalisesValues) {
 		r.Options = r.Options.With(catalog.OptionExactValues, "on")
+	}
+	if r.Arrival() != "" { // order columns may be unique, but readers look rows up by the others
+		p.Key = nil
 	}
 	r.AppendOnly = p.AppendOnly
 	r.Key = p.Key

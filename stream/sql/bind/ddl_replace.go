@@ -61,8 +61,15 @@ func (b *binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 	for i := range min(len(old.Columns), len(r.Columns)) {
 		frozen = frozen && (!slices.Contains(before, i) || slices.Contains(after, i))
 	}
-	if !keepsHidden(old, r) || !slices.Equal(old.Key, r.Key) || old.AppendOnly && !r.AppendOnly ||
-		!frozen {
+	if old.Arrival() != "" && !b.keepsArrival(old, r, deps) {
+		e := b.errorf(at, stateBadTable,
+			"cannot change how view %q stores its order of arrival while other views use it", r.Name)
+		e.Detail = "The new query has other columns, or unites other inputs."
+		e.Hint = "Create the new query under another name."
+		return e
+	}
+	if old.Arrival() == "" && !keepsHidden(old, r) || !slices.Equal(old.Key, r.Key) ||
+		old.AppendOnly && !r.AppendOnly || !frozen {
 		e := b.errorf(at, stateBadTable,
 			"cannot change the key or the watermark of view %q while %s reads it", r.Name,
 			b.catalog.Describe(deps[len(deps)-1]))

@@ -123,6 +123,8 @@ func (b *binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 		return node, names, nil
 	}
 	s := ScanOf(r)
+	named := len(s.Columns) - r.OrderColumns() // locateArrival adds the others where it needs them
+	s.Columns, s.Fields = s.Columns[:named:named], s.Fields[:named:named]
 	for i, field := range s.Fields {
 		if names = append(names, field.Name); i < len(r.Columns) && r.Columns[i].Dropped() {
 			names[i] = "" // no identifier can match the empty name

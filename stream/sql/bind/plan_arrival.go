@@ -3,7 +3,9 @@ package bind
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/order"
@@ -19,19 +21,21 @@ func (b *binder) locateArrival(s *plan.Scan, height bool) (p order.Position, ok 
 	}
 	b.payDefinition(r)
 	all, out := ScanOf(r), *s
-	if len(all.Key) == 0 {
+	cols := b.arrivalColumns(r, all)
+	p.Leading, p.Log = 1, cmp.Or(r.Of, r.ID)
+	switch kind := r.Arrival(); {
+	case cols == nil:
 		return p, false
-	}
-	cols, first := all.Key, all.Fields[all.Key[0]]
-	switch {
-	case r.Events() || r.Kind == catalog.Late:
-		if p.Height = height; height {
-			cols = []int{cols[0] - catalog.HiddenOffset + catalog.HiddenHeight, cols[0]}
+	case kind == catalog.ByPosition || kind == catalog.ByBlock:
+		p.Leading, p.Coarse = 3, kind == catalog.ByBlock
+	case height && r.Log():
+		place := slices.IndexFunc(all.Fields, func(f plan.Field) bool {
+			return f.Hidden && f.Name == catalog.PositionColumn
+		})
+		if p.Coarse = place < 0; p.Coarse {
+			place = cols[0] - catalog.HiddenOffset + catalog.HiddenHeight
 		}
-	case r.Kind == catalog.View && first.Name == catalog.HiddenNames[catalog.HiddenOffset]:
-	case r.Kind == catalog.Table && first.Name == catalog.RowNumberColumn && b.hasProctime(r):
-	default:
-		return p, false
+		p.Leading, cols = 2, []int{place, cols[0]}
 	}
 	for _, c := range cols {
 		at := slices.Index(out.Columns, c)
@@ -42,9 +46,108 @@ func (b *binder) locateArrival(s *plan.Scan, height bool) (p order.Position, ok 
 		}
 		p.Cols = append(p.Cols, at)
 	}
-	out.Key = p.Cols[len(cols)-len(all.Key):]
-	p.Scan, p.Log = &out, cmp.Or(r.Of, r.ID)
+	if len(all.Key) > 0 {
+		out.Key = p.Cols[len(cols)-len(all.Key):]
+	}
+	p.Scan = &out
 	return p, true
+}
+
+// arrivalColumns returns the columns that put the rows of r in arrival order, or nil. all is its
+// ScanOf.
+func (b *binder) arrivalColumns(r *catalog.Relation, all *plan.Scan) []int {
+	if r.Arrival() != "" {
+		return all.Columns[len(all.Columns)-r.OrderColumns():]
+	}
+	if len(all.Key) == 0 {
+		return nil
+	}
+	first := all.Fields[all.Key[0]].Name
+	if r.Events() || r.Kind == catalog.Late ||
+		r.Kind == catalog.View && first == catalog.HiddenNames[catalog.HiddenOffset] ||
+		r.Kind == catalog.Table && first == catalog.RowNumberColumn && b.hasProctime(r) {
+		return all.Key
+	}
+	return nil
+}
+
+// keepArrival returns order.Options.Keep for the plan n, or nil unless that is the query of a view
+// that should store its arrival order. A replacement adds no order columns to a view without them,
+// because it could then neither take over the old rows nor keep the readers.
+func (b *binder) keepArrival(n plan.Node) func(catalog.Arrival) {
+	r := b.view
+	if r == nil || !b.rules.Supports(feature.StoredArrival) || b.excludesLateRows() ||
+		r.ID != 0 && b.catalog.ByID(r.ID).Arrival() == "" {
+		return nil
+	}
+	if b.PayDerive(n); plan.Derive(n).Key != nil {
+		return nil
+	}
+	return func(kind catalog.Arrival) {
+		r.Options = r.Options.With(catalog.OptionArrival, string(kind))
+	}
+}
+
+// keepsArrival reports whether the readers of a view with order columns can read its replacement
+// r. They can unless they use those columns and r has others.
+func (b *binder) keepsArrival(old, r *catalog.Relation, readers []*catalog.Relation) bool {
+	if keepsHidden(old, r) && old.OrderColumns() == r.OrderColumns() &&
+		(old.Arrival() == catalog.ByOffset) == (r.Arrival() == catalog.ByOffset) {
+		return true
+	}
+	read := false
+	for _, d := range readers {
+		if !slices.Contains(d.Inputs, old.ID) {
+			continue
+		}
+		plan.Walk(b.decode(d.Plan), func(n plan.Node) {
+			s, ok := n.(*plan.Scan)
+			read = read || ok && s.Relation == old.ID &&
+				slices.ContainsFunc(s.Fields, func(f plan.Field) bool { return f.Hidden })
+		})
+	}
+	return !read
+}
+
+// dropsArrival reports whether a materialized view reads rows that have an arrival order, and does
+// not pass it on. A verifier lacks the plan, which only costs it a notice.
+func (b *binder) dropsArrival(r *catalog.Relation, seen map[uint32]bool) bool {
+	if r.Kind != catalog.View || len(r.Plan) == 0 || seen[r.ID] {
+		return false
+	}
+	seen[r.ID] = true
+	ordered := func(r *catalog.Relation) bool {
+		b.payDefinition(r)
+		return b.arrivalColumns(r, ScanOf(r)) != nil
+	}
+	return !ordered(r) &&
+		slices.ContainsFunc(order.Sources(b.decode(r.Plan), b.Meter), func(s *plan.Scan) bool {
+			in := b.catalog.ByID(s.Relation)
+			return in != nil && (ordered(in) || b.dropsArrival(in, seen))
+		})
+}
+
+// warnTied implements order.Options.Tied.
+func (b *binder) warnTied(t order.Ties, possible func() bool) {
+	warn := func(because, hint string) {
+		if possible() {
+			b.noticeOnce("the order of arrival does not break all ties, because "+because, hint)
+		}
+	}
+	const hint = "Read the streams through a plain view, or add sort keys that break the ties."
+	if t.ByBranch {
+		warn("a union takes its branches one after the other", hint)
+	}
+	if t.ByStream {
+		warn("a stream in a union is from before protocol version 4",
+			"Within a block, its rows come first. Add sort keys that break the ties.")
+	}
+	seen := map[uint32]bool{}
+	for _, s := range t.Sources {
+		if r := b.catalog.ByID(s.Relation); r != nil && b.dropsArrival(r, seen) {
+			warn("materialized view "+strconv.Quote(r.Name)+" does not keep it", hint)
+		}
+	}
 }
 
 // hasProctime reports whether a table has a column AS PROCTIME(), and so stands for a stream of
@@ -58,12 +161,17 @@ func (b *binder) hasProctime(r *catalog.Relation) bool {
 // warnUnordered warns, once for each function, of first_value or last_value over rows without an
 // order.
 func (b *binder) warnUnordered(c plan.AggCall) {
-	message := c.Func.String() + " has no ORDER BY, and its rows have no common order of arrival"
+	b.noticeOnce(c.Func.String()+" has no ORDER BY, and its rows have no common order of arrival",
+		"It orders them by their keys or values, and a union by its branches. Write "+
+			c.Func.String()+"(x ORDER BY y).")
+}
+
+// noticeOnce adds a warning, unless the statement already has it.
+func (b *binder) noticeOnce(message, hint string) {
 	b.PaySearch(len(b.info.Notices))
 	if !slices.ContainsFunc(b.info.Notices, func(n statement.Notice) bool {
 		return n.Message == message
 	}) {
-		b.notice("01000", message, "It orders them by their keys or values, and a union by its "+
-			"branches. Write "+c.Func.String()+"(x ORDER BY y).")
+		b.notice("01000", message, hint)
 	}
 }

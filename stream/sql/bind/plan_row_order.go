@@ -28,7 +28,7 @@ func (b *binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 		}
 	}
 	if !b.rules.Has(legacy.RowsLoseOrder) {
-		out = order.Resolve(out, use, b.Meter, b.orderOptions())
+		out = order.Resolve(out, use, b.Meter, b.orderOptions(out))
 	}
 	if out == n {
 		return n, nil
@@ -36,10 +36,10 @@ func (b *binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 	return out, b.checkPlan(out)
 }
 
-func (b *binder) orderOptions() order.Options {
+func (b *binder) orderOptions(n plan.Node) order.Options {
 	o := order.Options{Keyed: b.addKeyColumns, ExplicitOnly: b.opts.Unordered}
 	if !b.rules.Has(legacy.EqualTimesOrderedByValue) {
-		o.Locate = b.locateArrival
+		o.Locate, o.Tied, o.Keep = b.locateArrival, b.warnTied, b.keepArrival(n)
 	}
 	if !b.rules.Has(legacy.LastValueIsGreatest) {
 		o.Unordered = b.warnUnordered

@@ -3,9 +3,11 @@ package order
 import (
 	"slices"
 
+	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
+	"weir/stream/value"
 )
 
 // This file derives the arrival order of each node. arrival_observers.go applies it.
@@ -14,14 +16,16 @@ import (
 type Position struct {
 	Scan *plan.Scan // the scan, with any missing columns appended
 	Log  uint32     // the relation that numbers the rows
-	// Cols are the offset, and any other columns that tell apart the rows with one offset. If Height
-	// is set, the height of the row's block precedes them.
-	Cols   []int
-	Height bool
+	// Cols order the rows. The first Leading of them are a position, as in arrived.
+	Cols    []int
+	Leading int
+	// Coarse is set if the log has no catalog.PositionColumn, so that the height stands in for it. For
+	// a view, it is set if that holds for one of the streams that it merges.
+	Coarse bool
 }
 
-// Locate returns the position of the rows of a scan, with their height if that is asked for and
-// known. ok is false for a relation without an arrival order.
+// Locate returns the position of the rows of a scan. With height, it is one that can be compared
+// with those of other logs, if that is known. ok is false for a relation without an arrival order.
 type Locate func(s *plan.Scan, height bool) (_ Position, ok bool)
 
 // arrived is a node with its arrival order. It has no keys if its rows have none. Its strength is
@@ -31,14 +35,19 @@ type arrived struct {
 	// log numbers all rows, or is 0 if they come from several logs.
 	log uint32
 	// position is the number of leading keys by which a union can merge the rows with others: the
-	// offset (1), the height and the offset (2), or the height, the log and the offset (3). It is 0 if
-	// the rows cannot be merged.
+	// offset (1), the place of the batch in the chain and the offset (2), or that place, the log and
+	// the offset (3). It is 0 if the rows cannot be merged.
 	position int
+	// coarse is set if position is 2 and the place is only a height.
+	coarse bool
 	// own has, for each original column above a join, the index of the first key of the side that
 	// the column comes from. It is nil if these are all 0.
 	own []int
-	// byBranch is set if a union could not merge the rows of two streams.
-	byBranch bool
+	// byBranch is set if a union could not merge the rows of two streams, and byStream if it could
+	// merge them only by block.
+	byBranch, byStream bool
+	// ranked is set above a top-n or a window function, up to the next union.
+	ranked bool
 }
 
 type request struct {
@@ -143,6 +152,7 @@ func (a *arrivals) pass(n plan.Node, in arrived) arrived {
 		return appended(n, in)
 	case *plan.TopN:
 		in = a.topN(n, in)
+		in.ranked = true
 		if len(n.PartitionBy) == 0 && len(n.Keys) > 0 {
 			in.strength = stated
 		} else if len(n.Keys) > 0 {
@@ -153,6 +163,7 @@ func (a *arrivals) pass(n plan.Node, in arrived) arrived {
 		if in = a.over(n, in); len(n.Keys) > 0 {
 			in.strength = max(in.strength, incidental)
 		}
+		in.ranked = true
 		return in
 	case *plan.Asof:
 		return a.asof(n, in)
@@ -169,12 +180,10 @@ func (a *arrivals) scan(n *plan.Scan, height bool) (out arrived) {
 		return out
 	}
 	out.node, out.keys, out.unique, out.log = p.Scan, ascending(p.Cols), true, p.Log
-	switch {
-	case p.Height:
-		out.position = 2
-	case !height:
-		out.position = 1
+	if p.Leading > 1 || !height {
+		out.position = p.Leading
 	}
+	out.coarse, out.byStream = p.Coarse && p.Leading == 2, p.Coarse && p.Leading == 3
 	return out
 }
 
@@ -252,6 +261,7 @@ func (a *arrivals) join(n *plan.Join, height bool) arrived {
 	}
 	out.orderedNode = joined(a.Meter, n, left.orderedNode, right.orderedNode)
 	out.strength, out.byBranch = max(left.strength, right.strength), left.byBranch || right.byBranch
+	out.byStream = left.byStream || right.byStream
 	out.own = make([]int, plan.Width(n))
 	width := plan.Width(n.Left)
 	copy(out.own[:width], left.own)
@@ -293,13 +303,13 @@ func (a *arrivals) union(n *plan.UnionAll, height bool) (out arrived) {
 		return out
 	}
 	if out.position = 3; shared {
-		out.log, out.position = in[0].log, in[0].position
+		out.log, out.position, out.coarse = in[0].log, in[0].position, in[0].coarse
 	}
 	merges := !slices.ContainsFunc(in, func(b arrived) bool { return b.position == 0 })
 	branches, run, streamRun, imposed := make([]orderedNode, len(in)), 0, -1, byKey
 	for i, b := range in {
 		if branches[i] = b.orderedNode; !shared && b.position == 2 {
-			branches[i] = branches[i].withConstant(1, int(b.log), "stream")
+			branches[i] = b.placed().withConstant(1, int(b.log), "stream")
 		}
 		if i > 0 && (b.position == 0 || in[i-1].position == 0) {
 			run++
@@ -311,6 +321,8 @@ func (a *arrivals) union(n *plan.UnionAll, height bool) (out arrived) {
 			out.byBranch = out.byBranch || b.byBranch || streamRun >= 0 && streamRun != run
 			streamRun = run
 		}
+		out.byStream = out.byStream || b.byStream || b.coarse && slices.ContainsFunc(in,
+			func(other arrived) bool { return other.position > 0 && other.log != b.log })
 		if b.strength == stated {
 			imposed = stated
 		}
@@ -322,6 +334,18 @@ func (a *arrivals) union(n *plan.UnionAll, height bool) (out arrived) {
 	out.orderedNode = united(a.Meter, n, branches)
 	at := min(leading, len(out.keys)-1) // the branch only orders the copies of one row
 	out.keys, out.strength = slices.Concat(out.keys[1:at+1], out.keys[:1], out.keys[at+1:]), imposed
+	return out
+}
+
+// placed converts a height to the catalog.Position of its block's first batch.
+func (in arrived) placed() orderedNode {
+	out := in.orderedNode
+	if in.coarse {
+		p := projectColumns(in.node, span(0, plan.Width(in.node)))
+		bits := expr.Const{D: value.NewInt(value.Int4, catalog.PositionShift), T: value.Of(value.Int4)}
+		at := appendHidden(p, call("<<", p.Exprs[in.keys[0].Col], bits), "position")
+		out.node, out.keys = p, slices.Concat(ascending([]int{at}), in.keys[1:])
+	}
 	return out
 }
 

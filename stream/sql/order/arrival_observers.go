@@ -16,6 +16,11 @@ const NewestFirst = "newest_first"
 
 // root rewrites a whole plan. The input of its Sort may keep hidden columns.
 func (a *arrivals) root(n plan.Node) plan.Node {
+	if a.Keep != nil {
+		if out := a.keep(n); out != nil {
+			return out
+		}
+	}
 	s, ok := n.(*plan.Sort)
 	if !ok || len(s.Keys) == 0 || s.Ties || a.ExplicitOnly {
 		return a.plain(n)
@@ -144,11 +149,15 @@ func (a *arrivals) arrange(n plan.Node, ties []key, hide bool) arrangement {
 	return m
 }
 
-// call applies a function that accepts the type of e.
-func call(name string, e expr.Expr) expr.Expr {
-	id, _, t, err := library.Resolve(name, []value.Type{e.Type()})
-	invariant.Check(err == nil, "%s of %s: %v", name, e.Type(), err)
-	return &expr.Call{Fn: id, Args: []expr.Expr{e}, T: t}
+// call applies a function that accepts the types of its arguments.
+func call(name string, args ...expr.Expr) expr.Expr {
+	var types []value.Type
+	for _, e := range args {
+		types = append(types, e.Type())
+	}
+	id, _, t, err := library.Resolve(name, types)
+	invariant.Check(err == nil, "%s of %v: %v", name, types, err)
+	return &expr.Call{Fn: id, Args: args, T: t}
 }
 
 // restore projects the given columns of out under the schema of the node that it replaces.
@@ -175,6 +184,7 @@ func (a *arrivals) topNTies(n *plan.TopN, in arrived) []key {
 	if n.Kind != plan.RowNumber || len(n.Keys)+len(n.PartitionBy) == 0 {
 		return nil
 	}
+	a.checkTies(in, n.PartitionBy, n.Keys)
 	return a.ties(in, n.PartitionBy, n.Keys)
 }
 
@@ -205,6 +215,7 @@ func (a *arrivals) overTies(n *plan.Over, in arrived) []key {
 	if !slices.ContainsFunc(n.Calls, seesPeers) && !slices.ContainsFunc(n.Calls, sortsFrame) {
 		return nil
 	}
+	a.checkTies(in, n.PartitionBy, n.Keys)
 	return a.ties(in, n.PartitionBy, n.Keys)
 }
 
@@ -248,7 +259,9 @@ func (a *arrivals) over(n *plan.Over, in arrived) arrived {
 func (a *arrivals) asof(n *plan.Asof, left arrived) arrived {
 	right, j := a.ordered(n.Right, false), *n
 	right.strength = byKey // a join has no use for the order of a subquery
-	ties := a.ties(right, n.RightKeys, []plan.SortKey{{Col: n.RightTime, Desc: true}})
+	byTime := []plan.SortKey{{Col: n.RightTime, Desc: true}}
+	a.checkTies(right, n.RightKeys, byTime)
+	ties := a.ties(right, n.RightKeys, byTime)
 	fields := n.Right.Schema()
 	visible := plan.Visible(fields)
 	if ties == nil || len(visible) == 1 && fields[visible[0]].Name == NewestFirst {
@@ -273,7 +286,9 @@ func (a *arrivals) asof(n *plan.Asof, left arrived) arrived {
 func (a *arrivals) match(n *plan.Match) plan.Node {
 	in := a.ordered(n.Input, false)
 	in.strength = byKey // as in asof
-	ties := a.ties(in, n.PartitionBy, []plan.SortKey{{Col: n.TimeCol}})
+	byTime := []plan.SortKey{{Col: n.TimeCol}}
+	a.checkTies(in, n.PartitionBy, byTime)
+	ties := a.ties(in, n.PartitionBy, byTime)
 	if ties == nil {
 		return nil
 	}
@@ -339,13 +354,13 @@ func (a *arrivals) aggregate(n *plan.Aggregate) plan.Node {
 		if byTime(c) {
 			keys = []plan.SortKey{{Col: c.Extra}}
 		}
+		if in.keys != nil || !isEnd(c) || len(keys) > 0 { // otherwise resolver warns
+			a.checkTies(rows, n.GroupBy, keys)
+		}
 		ties := a.ties(rows, n.GroupBy, keys, read...)
 		if ties == nil {
 			settled = false
 			continue
-		}
-		if in.byBranch && isEnd(c) && len(keys) == 0 {
-			a.Unordered(c)
 		}
 		if byTime(c) {
 			c = asEnd(c, p)

@@ -21,7 +21,8 @@
 // Before that, the same observers, row patterns and as-of joins get the arrival order of the rows
 // that come from streams (arrival.go). It is derived separately, because it also breaks ties, and
 // because a union merges its branches by arrival although its result lists them one after the
-// other. An aggregate or a set operation other than UNION ALL ends it.
+// other. An aggregate or a set operation other than UNION ALL ends it. A materialized view can
+// store it in hidden columns (arrival_views.go).
 //
 // ByRanks replaces the sort keys whose stored order is not their order in SQL: enums and other
 // types that are stored as text, and arrays.

@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -59,6 +60,12 @@ type Options struct {
 	Keyed func(*plan.Scan) *plan.Scan
 	// Locate is nil if streams have no arrival order.
 	Locate Locate
+	// Tied must be set together with Locate. It is told where the arrival order may not break all
+	// ties. possible reports whether there can be any.
+	Tied func(_ Ties, possible func() bool)
+	// Keep, if set, asks to append the arrival order to the plan as hidden columns, and is called if
+	// that has been done.
+	Keep func(catalog.Arrival)
 	// Unordered is told of each first_value and last_value that has neither an ORDER BY nor an input
 	// with a meaningful order. If it is nil, these aggregates observe no order.
 	Unordered func(plan.AggCall)
