@@ -159,12 +159,17 @@ func SetKey(st State, role string, k RoleKey, lim tx.Limits) error {
 		}
 		return err
 	}
+	PutKey(st, role, k)
+	return nil
+}
+
+// PutKey is SetKey without its checks.
+func PutKey(st State, role string, k RoleKey) {
 	e := entry{names: sorted(k.Writers)}
 	if k.Admin {
 		e.rights = Admin
 	}
 	st.Set(memberKey(role, k.Key), e.encode())
-	return nil
 }
 
 // RemoveKey takes a key from a role. A key that the role does not have is no fault.

@@ -8,6 +8,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 
@@ -64,6 +65,35 @@ func (s *State) checkKeyFree(key auth.Key) *tx.Reject {
 	if node != "" {
 		return tx.Rejectf(tx.CodeBadKey, "the key is that of the gateway of node %q", node)
 	}
+	return s.checkNoValidator(key)
+}
+
+// giveFirstKey gives a new organisation an admin key. That may be registered as a gateway key,
+// which any member can do without holding it. A validator, by contrast, has signed with its key.
+func (s *State) giveFirstKey(org *auth.Info, key auth.Key) *tx.Reject {
+	k := auth.RoleKey{Key: key, Admin: true}
+	if s.Rules.Has(legacy.MemberTakesNewcomersName) {
+		return s.giveKey(org, k)
+	}
+	if rej := s.checkNoValidator(key); rej != nil {
+		return rej
+	}
+	auth.PutKey(s.Auth, org.Name, k) // MaxProposal allows fewer keys than auth.MaxKeysPerRole
+	s.putKey(org.Name, k)
+	return nil
+}
+
+// gatewayAmong returns a node that has one of the hexadecimal keys as its gateway key, or "".
+func (s *State) gatewayAmong(keys []string) (node string) {
+	for i := 0; i < len(keys) && node == ""; i++ {
+		if key, rej := readKey(text(keys[i])); rej == nil {
+			node, _ = auth.GatewayOf(s.Auth, key)
+		}
+	}
+	return node
+}
+
+func (s *State) checkNoValidator(key auth.Key) *tx.Reject {
 	if v := AddressOf(key); s.Row(&Validators, text(v)) != nil {
 		return tx.Rejectf(tx.CodeBadKey, "the key is that of validator %s", v)
 	}

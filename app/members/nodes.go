@@ -86,9 +86,6 @@ func (s *State) checkGatewayKey(key auth.Key, node string) *tx.Reject {
 		if rej := s.checkKeyFree(key); rej != nil {
 			return rej
 		}
-		if rej := s.checkKeyUnreserved(key); rej != nil {
-			return rej
-		}
 	}
 	all, err := auth.List(s.Auth)
 	if rej := rejection(err); rej != nil {

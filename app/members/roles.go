@@ -154,7 +154,7 @@ func (s *State) createOrganisation(c *sql.CreateRole, all []auth.Info) *tx.Rejec
 	for _, admin := range c.Admins {
 		key, rej := readKey(text(admin))
 		if rej == nil {
-			rej = s.giveKey(org, auth.RoleKey{Key: key, Admin: true})
+			rej = s.giveFirstKey(org, key)
 		}
 		if rej != nil {
 			return rej

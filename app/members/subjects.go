@@ -1,10 +1,8 @@
 package members
 
 import (
-	"bytes"
 	"encoding/binary"
 	"fmt"
-	"slices"
 
 	"weir/app/auth"
 	"weir/app/schema"
@@ -18,7 +16,7 @@ import (
 // the others vote. The first byte of the record is its kind.
 const (
 	subjectView     = 1 // id u32 of the view to be suspended, and 1 if it is to lose its backlog
-	subjectNewcomer = 2 // length u8 and name of the organisation to be admitted, and its admin keys
+	subjectNewcomer = 2 // name of the organisation to be admitted
 )
 
 // recordSubject writes the record of a new proposal, if it needs one. It rejects an admission whose
@@ -44,18 +42,23 @@ func (s *State) recordSubject(id int64, stmt sql.Statement) *tx.Reject {
 		if rej := schema.CheckOrganisation(s.Defined, st.Name, s.Rules); rej != nil {
 			return rej
 		}
-		record := append([]byte{subjectNewcomer, byte(len(st.Name))}, st.Name...)
 		for _, admin := range st.Admins {
 			key, rej := readKey(text(admin))
 			if rej == nil {
-				rej = s.checkKeyFree(key)
+				rej = s.checkNoValidator(key)
 			}
 			if rej != nil {
 				return rej
 			}
-			record = append(record, key[:]...)
 		}
-		s.Auth.Set(auth.SubjectKey(id), record)
+		if node := s.gatewayAmong(st.Admins); node != "" {
+			s.Notices = append(s.Notices, tx.Notice{
+				SQLState: "01000",
+				Message:  fmt.Sprintf("an admin key is registered as the gateway key of node %q", node),
+				Hint:     "Check that it is the newcomer's own key.",
+			})
+		}
+		s.Auth.Set(auth.SubjectKey(id), append([]byte{subjectNewcomer}, st.Name...))
 	}
 	return nil
 }
@@ -82,30 +85,14 @@ func (s *State) currentText(proposal int64, statement string) string {
 }
 
 // CheckNameUnreserved rejects a name for a sub-role or a schema that a newcomer is to get.
-func (s *State) CheckNameUnreserved(name string) *tx.Reject {
-	return s.checkUnreserved(fmt.Sprintf("the name %q", name),
-		func(newcomer, _ []byte) bool { return string(newcomer) == name })
-}
-
-// checkKeyUnreserved rejects a gateway key that is to be an admin key of a newcomer.
-func (s *State) checkKeyUnreserved(key auth.Key) *tx.Reject {
-	return s.checkUnreserved("the key", func(_, keys []byte) bool {
-		return slices.ContainsFunc(slices.Collect(slices.Chunk(keys, len(key))),
-			func(k []byte) bool { return bytes.Equal(k, key[:]) })
-	})
-}
-
-func (s *State) checkUnreserved(what string, match func(name, keys []byte) bool) (rej *tx.Reject) {
+func (s *State) CheckNameUnreserved(name string) (rej *tx.Reject) {
 	if s.Rules.Has(legacy.MemberTakesNewcomersName) {
 		return nil
 	}
 	s.Auth.Scan(auth.SubjectKey(0), auth.SubjectKey(-1), func(key, record []byte) bool {
-		if record[0] != subjectNewcomer {
-			return true
-		}
-		if end := 2 + int(record[1]); match(record[2:end], record[end:]) {
-			rej = tx.RejectSQL("55006", fmt.Sprintf("%s is reserved for the organisation that proposal "+
-				"%d would admit", what, binary.BigEndian.Uint64(key[1:])))
+		if record[0] == subjectNewcomer && string(record[1:]) == name {
+			rej = tx.RejectSQL("55006", fmt.Sprintf("the name %q is reserved for the organisation that "+
+				"proposal %d would admit", name, binary.BigEndian.Uint64(key[1:])))
 			rej.Hint = "Choose another one, or wait until the proposal is closed."
 		}
 		return rej == nil
