@@ -53,6 +53,11 @@ func (b *blockState) blindedTree(def *catalog.Relation) (t *blindedTree, exists 
 	return t, entry != nil
 }
 
+// incomplete reports whether the tree needs some of the backfill budget.
+func (t *blindedTree) incomplete() bool {
+	return t.phase != backfilled || t.version != t.def.Version
+}
+
 // progress encodes the progress. The tag salts it, because next can be the key of a row.
 func (t *blindedTree) progress() []byte {
 	return slices.Concat(t.secret.Tag(nil), []byte{t.phase},
@@ -95,7 +100,13 @@ func (b *blockMaintenance) maintainBlinded() {
 	for _, def := range blinded {
 		t, exists := b.blindedTree(def)
 		before := t.progress()
+		withheld := int64(0)
+		if t.incomplete() && b.waits(def.ID) {
+			withheld = max(0, b.fillLeft)
+		}
+		b.fillLeft -= withheld
 		t.backfill(roles)
+		b.fillLeft += withheld
 		if now := t.progress(); !exists || !bytes.Equal(before, now) {
 			b.apply(t.unit, []state.Change{{Key: []byte(progressKey), Value: now}})
 		}

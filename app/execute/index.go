@@ -74,7 +74,15 @@ func (b *blockState) saveIndex(k *replicated.Index) {
 // have left. It runs after the block's last write to rows. Every chunk but the last is charged in
 // full.
 func (b *blockMaintenance) fillIndexes() {
-	var list []*replicated.Index
+	for _, k := range b.fillingIndexes() {
+		for k.Filling && b.fillLeft > 0 && !b.waits(k.Def.Of) {
+			b.fillIndex(k, int(min(fillChunk, b.fillLeft)))
+		}
+	}
+}
+
+// fillingIndexes returns the indexes that are being backfilled, in id order.
+func (b *blockMaintenance) fillingIndexes() (list []*replicated.Index) {
 	for _, id := range slices.Sorted(maps.Keys(b.x.Indexes)) {
 		for _, k := range b.x.Indexes[id] {
 			if k.Filling {
@@ -83,11 +91,7 @@ func (b *blockMaintenance) fillIndexes() {
 		}
 	}
 	slices.SortFunc(list, func(x, y *replicated.Index) int { return int(x.Def.ID) - int(y.Def.ID) })
-	for _, k := range list {
-		for k.Filling && b.fillLeft > 0 {
-			b.fillIndex(k, int(min(fillChunk, b.fillLeft)))
-		}
-	}
+	return list
 }
 
 // fillIndex backfills up to limit rows into an index.

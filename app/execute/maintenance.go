@@ -27,8 +27,9 @@ type blockMaintenance struct {
 	*blockState
 	head     members.Head
 	training *replicated.Overlay
-	evidence uint64 // evidence_ms at the start of the block
-	fillRows int64  // initial value of fillLeft
+	evidence uint64  // evidence_ms at the start of the block
+	fillRows int64   // initial value of fillLeft
+	party    *string // the only one that may use the rest of fillLeft, or nil; see chooseParty
 
 	recovery        bool // see Recover; such a block has no header
 	needsCheckpoint bool
@@ -66,6 +67,7 @@ func (b *blockMaintenance) finish() {
 	b.boundEntries() // such a successor must not be promoted
 	b.promote()
 	b.boundEntries()
+	b.chooseParty()
 	b.validateConstraints()
 	b.syncOrgSchemas()
 	if b.delivered {

@@ -19,7 +19,7 @@ func (b *blockMaintenance) validateConstraints() {
 			b.meta.Set(key, nil)
 			continue
 		}
-		for c != nil && c.Fault == nil && b.fillLeft > 0 {
+		for c != nil && c.Fault == nil && b.fillLeft > 0 && !b.waits(id) {
 			c = b.validateChunk(c, id)
 		}
 	}
