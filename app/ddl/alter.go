@@ -22,6 +22,10 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 		return nil
 	}
 	old := d.s.Catalog().ByID(s.Relation.ID)
+	if (old.Kind == catalog.Enum || old.Kind == catalog.Numbers) && old.Owner != s.Relation.Owner &&
+		d.abandons(s.Relation.Owner) {
+		return d.abandon(old)
+	}
 	d.keepBacklogRetention(s.Relation)
 	if rej := d.redefine(old, s); rej != nil {
 		return rej

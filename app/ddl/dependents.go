@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/auth"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
@@ -55,7 +56,14 @@ func (d *Runner) checkNamed(before *catalog.Catalog) *tx.Reject {
 		if old == nil && r.Kind == catalog.Successor {
 			old = before.ByID(r.Of)
 		}
-		if rej := d.mayName(r.Owner, newlyNamed(old, r)); rej != nil {
+		ids := newlyNamed(old, r)
+		if r.Kind == catalog.PlainView || r.Kind == catalog.View || r.Kind == catalog.Successor {
+			ids = append(ids, d.called(r.Options)...)
+			if old != nil {
+				ids = without(ids, d.called(old.Options))
+			}
+		}
+		if rej := d.mayName(r.Owner, ids); rej != nil {
 			return rej
 		}
 	}
@@ -109,9 +117,10 @@ func without(ids, known []uint32) []uint32 {
 func (d *Runner) mayName(owner string, ids []uint32) *tx.Reject {
 	for _, id := range ids {
 		r := d.s.Catalog().ByID(id)
-		if r == nil || d.entitled(d.s.Member.Role, r) || d.entitled(owner, r) ||
-			mustRead(auth.LoadMembership(d.s.System(units.KindAuth), r.Owner)).Org == d.s.Member.Org {
-			continue
+		if r == nil || !d.foreign(r.Owner) || d.entitled(d.s.Member.Role, r) || d.entitled(owner, r) {
+			if r = d.deniedBelow(id); r == nil {
+				continue
+			}
 		}
 		rej := tx.RejectSQL("42501", "permission denied for "+r.Name)
 		rej.Hint = "A definition can name a relation of another organisation only with SELECT on it, " +
@@ -119,6 +128,88 @@ func (d *Runner) mayName(owner string, ids []uint32) *tx.Reject {
 		return rej
 	}
 	return nil
+}
+
+// deniedBelow returns a relation for which a view or a table function, or one that it depends on,
+// has lost the privilege. Nothing new can depend on those, or their owners could add dependents as
+// fast as the relation's owner drops them.
+func (d *Runner) deniedBelow(id uint32) (denied *catalog.Relation) {
+	if known, ok := d.memo.denied[id]; ok {
+		return known
+	}
+	remember(&d.memo.denied, id, nil)
+	cat := d.s.Catalog()
+	r, owner, ids := cat.ByID(id), "", []uint32(nil)
+	switch f := cat.FunctionByID(id); {
+	case f != nil:
+		d.s.Budget.Charge(int64(f.Options.BindingBytes()>>7), 0)
+		owner, ids = f.Owner, idsOf(f.Names())
+	case r == nil:
+	case r.Of != 0:
+		return d.deniedBelow(r.Of)
+	case r.Kind == catalog.PlainView || r.Kind == catalog.View && d.suspended(r):
+		owner, ids = r.Owner, slices.Concat(r.Inputs, r.Uses, d.called(r.Options))
+	}
+	// A materialized view can read its inputs with the privileges of other owners' plain views.
+	st, _ := d.s.X.StatusOf(id)
+	direct := r == nil || r.Kind != catalog.View ||
+		st.Reason == replicated.ReasonRevoked || st.Reason == replicated.ReasonVoted
+	d.s.Budget.Charge(int64(len(ids)), 0)
+	for _, on := range ids {
+		if denied = cat.ByID(on); denied == nil || !direct || !d.lacks(owner, denied) ||
+			!d.lacks(d.s.Member.Role, denied) {
+			denied = d.deniedBelow(on)
+		}
+		if denied != nil {
+			break
+		}
+	}
+	d.memo.denied[id] = denied
+	return denied
+}
+
+// memo holds what the current statement has looked up about dependencies.
+type memo struct {
+	orgs    map[string]string            // by role
+	denied  map[uint32]*catalog.Relation // results of deniedBelow
+	revoked map[uint32]*catalog.Relation // results of cutOffBy
+	// undroppable is the rejection for an object that the signer may not drop.
+	undroppable *tx.Reject
+}
+
+func remember[K comparable, V any](m *map[K]V, key K, v V) {
+	if *m == nil {
+		*m = map[K]V{}
+	}
+	(*m)[key] = v
+}
+
+func (d *Runner) orgOf(role string) string {
+	org, known := d.memo.orgs[role]
+	if !known {
+		org = mustRead(auth.LoadMembership(d.s.System(units.KindAuth), role)).Org
+		remember(&d.memo.orgs, role, org)
+	}
+	return org
+}
+
+// foreign reports whether a role is outside the signer's organisation.
+func (d *Runner) foreign(role string) bool {
+	return role != d.s.Member.Role && d.orgOf(role) != d.s.Member.Org
+}
+
+// lacks reports whether r belongs to another organisation than role, which is not entitled to it.
+func (d *Runner) lacks(role string, r *catalog.Relation) bool {
+	return role != r.Owner && d.orgOf(role) != d.orgOf(r.Owner) && !d.entitled(role, r)
+}
+
+// called returns the sorted ids of the functions that a definition calls.
+func (d *Runner) called(o catalog.Options) []uint32 {
+	d.s.Budget.Charge(int64(o.BindingBytes()>>7), 0)
+	bindings, _ := o.Bindings()
+	return idsOf(slices.DeleteFunc(bindings, func(b catalog.Binding) bool {
+		return b.Class != catalog.ClassFunction
+	}))
 }
 
 // mayDrop checks that the signer owns a relation, or that the relation has been cut off.
@@ -132,68 +223,79 @@ func (d *Runner) mayDropFunction(f *catalog.Function) *tx.Reject {
 }
 
 func (d *Runner) unlessCutOff(id uint32, rej *tx.Reject) *tx.Reject {
-	if rej == nil || d.s.X.Rules.Has(legacy.NamingPreventsDrop) || !d.isCutOff(id) {
-		return rej
+	if rej == nil || !d.s.X.Rules.Has(legacy.NamingPreventsDrop) && d.cutOffBy(id) != nil {
+		return nil
 	}
-	return nil
+	d.memo.undroppable = rej
+	return rej
 }
 
-// isCutOff reports whether a view or a function has nothing to lose, and depends on a relation of
-// the signer without the privilege, or on something that is itself cut off. It reads the catalog
-// from before the statement, which may already have dropped those.
-func (d *Runner) isCutOff(id uint32) bool {
-	if known, ok := d.cutOff[id]; ok {
+// cutOffBy returns the relation of the signer from which a view or a function is cut off, or nil.
+// It is cut off if it is not protected, and depends on the relation without the privilege, or on
+// something that is itself cut off. This reads the catalog from before the statement, which may
+// already have dropped those.
+func (d *Runner) cutOffBy(id uint32) *catalog.Relation {
+	if known, ok := d.memo.revoked[id]; ok {
 		return known
 	}
-	if d.cutOff == nil {
-		d.cutOff = map[uint32]bool{}
-	}
-	d.cutOff[id] = false // definitions of protocol version 2 can form a cycle
-	owner, dependencies := d.dependenciesOf(id)
+	remember(&d.memo.revoked, id, nil) // definitions of protocol version 2 can form a cycle
+	owner, dependencies, behindSince := d.dependenciesOf(id)
 	d.s.Budget.Charge(int64(1+len(dependencies)), 0)
-	grants := d.s.System(units.KindAuth)
-	d.cutOff[id] = slices.ContainsFunc(dependencies, func(on uint32) bool {
-		r := d.before.ByID(on)
-		if r != nil && r.Owner != owner && mustRead(d.s.Member.Owns(grants, r.Owner)) {
-			return !d.entitled(owner, r)
+	for _, on := range dependencies {
+		r := d.revokedUnder(owner, on)
+		// The owner of a view in between must not extend the protection by its own backlog_retention.
+		if r != nil && (behindSince == nil ||
+			d.before.BacklogDeadline(&catalog.Relation{Inputs: []uint32{r.ID}}, *behindSince) <= d.s.Now) {
+			d.memo.revoked[id] = r
+			break
 		}
-		if r != nil && r.Of != 0 {
-			on = r.Of
-		}
-		return d.isCutOff(on)
-	})
-	return d.cutOff[id]
+	}
+	return d.memo.revoked[id]
 }
 
-// dependenciesOf returns the owner and the dependencies of a function, a plain view, or a
-// materialized view without state. For anything else it returns none.
-func (d *Runner) dependenciesOf(id uint32) (owner string, ids []uint32) {
-	called := func(o catalog.Options) {
-		d.s.Budget.Charge(int64(o.BindingBytes()>>7), 0)
-		bindings, _ := o.Bindings()
-		ids = append(ids, idsOf(slices.DeleteFunc(bindings, func(b catalog.Binding) bool {
-			return b.Class != catalog.ClassFunction
-		}))...)
+// revokedUnder returns the relation of the signer that cuts off owner's dependency on an object.
+func (d *Runner) revokedUnder(owner string, on uint32) *catalog.Relation {
+	r := d.before.ByID(on)
+	if r != nil && r.Owner != owner && mustRead(d.s.Member.Owns(d.s.System(units.KindAuth), r.Owner)) {
+		if d.entitled(owner, r) {
+			return nil
+		}
+		return r
 	}
+	if r != nil && r.Of != 0 {
+		on = r.Of
+	}
+	return d.cutOffBy(on)
+}
+
+// dependenciesOf returns the owner and the dependencies of a function, a plain view, or a suspended
+// materialized view. For anything else it returns none. Of a view that still has its state it
+// returns only the inputs, and the time since which it has been behind them.
+func (d *Runner) dependenciesOf(id uint32) (owner string, ids []uint32, behindSince *int64) {
 	if f := d.before.FunctionByID(id); f != nil {
-		called(f.Options)
-		return f.Owner, append(ids, idsOf(f.Names())...)
+		return f.Owner, append(d.called(f.Options), idsOf(f.Names())...), nil
 	}
 	r := d.before.ByID(id)
 	if r == nil || r.Kind != catalog.PlainView && r.Kind != catalog.View {
-		return "", nil
+		return "", nil, nil
 	}
+	var named []uint32
 	for _, def := range []*catalog.Relation{r, d.before.ByID(catalog.SuccessorOf(id))} {
 		if def == nil {
 			continue
 		}
 		// The status from before the transaction, which therefore cannot itself discard the state.
 		st, _ := d.s.X.StatusOf(def.ID)
-		if r.Kind == catalog.View && (st.State != catalog.Suspended || st.Watermark != nil) {
-			return "", nil
+		if r.Kind == catalog.View && st.State != catalog.Suspended {
+			return "", nil, nil
 		}
-		called(def.Options)
-		ids = slices.Concat(ids, def.Inputs, def.Uses)
+		if st.Watermark != nil && (behindSince == nil || *st.Watermark > *behindSince) {
+			behindSince = st.Watermark
+		}
+		ids, named = append(ids, def.Inputs...), slices.Concat(named, def.Uses, d.called(def.Options))
 	}
-	return r.Owner, ids
+	if behindSince == nil {
+		ids = append(ids, named...)
+	}
+	return r.Owner, ids, behindSince
 }

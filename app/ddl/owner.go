@@ -20,6 +20,9 @@ func (d *Runner) alterOwner(s *sql.AlterOwner) *tx.Reject {
 		}
 		return d.schema(s)
 	}
+	if d.abandons(s.Owner) {
+		return d.abandonFunction(d.s.Catalog().FunctionByID(s.Function))
+	}
 	f := *d.s.Catalog().FunctionByID(s.Function)
 	if rej := cmp.Or(d.mayOwnFunction(&f), d.mayGiveTo(s.Owner)); rej != nil {
 		return rej

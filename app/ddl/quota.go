@@ -54,12 +54,28 @@ func MaxRelations(views uint32) int { return 8 * int(max(views, 4096)) }
 // MaxDefinitionBytes limits the sum of DefinitionBytes, and so the memory of compiled definitions.
 func MaxDefinitionBytes(views uint32) int { return (8 << 10) * int(max(views, 4096)) }
 
-// DefinitionBytes is the size of a relation's text, plan, checks and columns.
+// MaxIndexes limits the indexes of a network, for each of which DDL pays as for a relation.
+func MaxIndexes(views uint32) int { return MaxRelations(views) / 2 }
+
+// DefinitionBytes is the size of a relation's text, plan, options, expressions and columns. It
+// covers all that another role's DDL may have to search.
 func DefinitionBytes(def *catalog.Relation) int {
 	const columnBytes = 24
 	n := len(def.SQL) + len(def.Plan) + columnBytes*len(def.Columns)
 	for i := range def.Checks {
 		n += len(def.Checks[i].Expr)
+	}
+	for i := range def.Columns {
+		n += len(def.Columns[i].Default)
+	}
+	for _, o := range def.Options {
+		n += len(o.Value)
+	}
+	for _, u := range def.Uniques {
+		n += len(u.Where)
+		for _, k := range u.Keys {
+			n += len(k.Expr)
+		}
 	}
 	return n
 }
@@ -113,7 +129,7 @@ func (q quota) check(before, after usage, shares auth.Shares) *tx.Reject {
 }
 
 // catalogQuotas are the limits on what the catalog holds, in the order of catalogUsage.
-func catalogQuotas(views uint32) [6]quota {
+func catalogQuotas(views uint32) [7]quota {
 	return [...]quota{
 		{"relations", MaxRelations(views)},
 		{"bytes of definitions", MaxDefinitionBytes(views)},
@@ -121,12 +137,13 @@ func catalogQuotas(views uint32) [6]quota {
 		{"types", catalog.MaxEnums},
 		{"functions", MaxFunctions},
 		{"schemas", catalog.MaxSchemas},
+		{"indexes", MaxIndexes(views)},
 	}
 }
 
-func catalogUsage(cat *catalog.Catalog) [6]usage {
+func catalogUsage(cat *catalog.Catalog) [7]usage {
 	relations, bytes, blinded := usage{}, usage{}, usage{}
-	types, functions, schemas := usage{}, usage{}, usage{}
+	types, functions, schemas, indexes := usage{}, usage{}, usage{}, usage{}
 	for _, r := range cat.All() {
 		relations[r.Owner]++
 		bytes[r.Owner] += DefinitionBytes(r)
@@ -146,22 +163,29 @@ func catalogUsage(cat *catalog.Catalog) [6]usage {
 	for _, s := range cat.Schemas() {
 		schemas[s.Owner]++
 	}
-	return [...]usage{relations, bytes, blinded, types, functions, schemas}
+	for _, x := range cat.Indexes(0) {
+		indexes[cat.ByID(x.Of).Owner]++
+	}
+	return [...]usage{relations, bytes, blinded, types, functions, schemas, indexes}
 }
 
 // checkCatalogQuotas rejects a statement that has changed the catalog beyond a quota.
 func (d *Runner) checkCatalogQuotas(before *catalog.Catalog) *tx.Reject {
-	if d.s.X.Rules.Has(legacy.MemberUsesUpLimits) {
+	if d.s.X.Rules.Has(legacy.MemberUsesUpLimits) || d.s.Catalog() == before {
 		return nil
 	}
 	d.s.ChargeCatalog(1)
 	has := catalogUsage(d.s.Catalog())
+	var had [len(has)]usage
 	for i, q := range catalogQuotas(d.s.X.Params.Views) {
 		if has[i].total() <= q.unreserved() {
 			continue
 		}
-		d.s.ChargeCatalog(1)
-		if rej := q.check(catalogUsage(before)[i], has[i], d.shares()); rej != nil {
+		if had[i] == nil {
+			d.s.ChargeCatalog(1)
+			had = catalogUsage(before)
+		}
+		if rej := q.check(had[i], has[i], d.shares()); rej != nil {
 			return rej
 		}
 	}

@@ -1,10 +1,13 @@
 package ddl
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"weir/app/auth"
+	"weir/stream/catalog"
+	"weir/stream/value"
 )
 
 func TestSoleOrganisationGetsEachLimitWhole(t *testing.T) {
@@ -20,5 +23,25 @@ func TestSoleOrganisationGetsEachLimitWhole(t *testing.T) {
 		if rej := q.check(usage{"r": q.limit + 2}, above, auth.Shares{}); rej != nil {
 			t.Errorf("dropping %s above the limit: %v", q.what, rej)
 		}
+	}
+}
+
+func TestIndexesCountForTheOwnerOfTheirRelation(t *testing.T) {
+	cat := catalog.New()
+	table := &catalog.Relation{
+		Name: "t", Kind: catalog.Table, Owner: "r", Key: []int{0},
+		Columns: []catalog.Column{{Name: "n", Type: value.Of(value.Int4)}},
+	}
+	_, err := cat.Create(table)
+	if err == nil {
+		err = cat.CreateIndex(&catalog.Index{Name: "i", Of: table.ID, Columns: []catalog.IndexColumn{{}}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	quotas := catalogQuotas(4096)
+	i := slices.Index(quotas[:], quota{"indexes", 16384})
+	if got := catalogUsage(cat)[i]["r"]; got != 1 {
+		t.Errorf("the owner has %d indexes", got)
 	}
 }

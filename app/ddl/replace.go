@@ -164,7 +164,7 @@ func (d *Runner) mayRebuild(view *catalog.Relation, fromRetained bool) *tx.Rejec
 	rej := rowsDoNotLast(d.s.Catalog(), view)
 	rej.Detail = "It relies on rows of the replaced view being final, reads its failed rows, or " +
 		"reads a view from before protocol version 3, so it cannot receive the difference."
-	rej.Hint = HintForeignView
+	rej.Hint = hintNewName
 	return rej
 }
 

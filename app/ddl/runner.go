@@ -84,7 +84,7 @@ type Runner struct {
 	// computed holds the rows of the current ALTER TABLE or CREATE TABLE AS, if a job produced them.
 	computed *dml.Result
 	before   *catalog.Catalog // the catalog before the current statement
-	cutOff   map[uint32]bool  // results of isCutOff for the current statement
+	memo     memo
 }
 
 // Step is one deferred action of a statement, to be run when its transaction is applied.
@@ -146,7 +146,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	}
 	defer d.linkColumnSequences(stmt)
 	before := d.s.Catalog()
-	d.before, d.cutOff = before, nil
+	d.before, d.memo = before, memo{}
 	if rej = d.define(stmt); rej == nil {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
@@ -159,6 +159,8 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	if rej == nil {
 		assertLoadable(d.s.X.Rules, before, d.s.Catalog())
 	}
+	d.hintAtDependents(stmt, rej)
+	d.hintAtUsedUpLimit(rej)
 	return d.steps, rej
 }
 
@@ -220,7 +222,7 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 		}
 		rej = d.drop(s)
 	case *sql.Grant:
-		rej = d.grant(s)
+		rej = d.grantOrRevoke(s)
 	case *sql.AlterView:
 		rej = d.alterView(s)
 	case *sql.Erase:

@@ -37,6 +37,9 @@ func (d *Runner) truncate(s *sql.Truncate) *tx.Reject {
 			return rej
 		}
 		if rej := d.propagateTruncate(def); rej != nil {
+			if rej.SQLState == "55000" && rej.Hint != HintTruncate {
+				rej.Hint += " Or DELETE in parts."
+			}
 			return rej
 		}
 		next := *def

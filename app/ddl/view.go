@@ -88,6 +88,10 @@ func (d *Runner) checkOldReaders(old *catalog.Relation, s *sql.Alter) *tx.Reject
 	}
 	for _, next := range cat.Successors() {
 		view := cat.ByID(next.Of)
+		if !d.s.X.Rules.Has(legacy.MemberUsesUpLimits) && !slices.Contains(view.Inputs, old.ID) &&
+			(history == nil || !slices.Contains(view.Inputs, history.ID)) {
+			continue // anybody can keep large views in this state
+		}
 		if rej := d.s.PayRestart(view); rej != nil {
 			return rej
 		}

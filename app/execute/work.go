@@ -1,9 +1,11 @@
 package execute
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 
+	"weir/app/ddl"
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
@@ -154,8 +156,14 @@ func (b *blockExecutor) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
 	if !b.s.Budget.Gone() {
 		return nil
 	}
-	return overrun(t, a.rows, b.bodyLimit(t),
+	rej := overrun(t, a.rows, b.bodyLimit(t),
 		"Send fewer rows in each batch, or raise block_work by a vote.")
+	if t.Declared > b.x.Params.BlockWork/2 { // with less, the client declares more and tries again
+		for _, op := range t.Header.GetOperations() {
+			rej.Hint = cmp.Or(rej.Hint, ddl.WorkHint(b.x.Rules, op.GetStatement().GetSql()))
+		}
+	}
+	return rej
 }
 
 // overrun returns the rejection for a transaction that has used up its initial work. limit is what

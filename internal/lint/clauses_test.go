@@ -37,8 +37,8 @@ var unreadFields = map[string]string{
 		ColumnDef.Compression ColumnDef.Storage* ColumnDef.Fdwoptions CommonTableExpr.Ctematerialized
 		Constraint.Indexspace DropStmt.Concurrent IndexStmt.Concurrent
 		RefreshMatViewStmt.Concurrent`,
-	"there is no inheritance, no composite type and no grant option": `
-		Constraint.IsNoInherit GrantStmt.Behavior RangeVar.Inh RenameStmt.Behavior`,
+	"there is no inheritance and no composite type": `
+		Constraint.IsNoInherit RangeVar.Inh RenameStmt.Behavior`,
 }
 
 // TestBinderReadsEveryClause checks that the binder reads all fields of each syntax node type that

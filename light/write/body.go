@@ -227,7 +227,7 @@ func declareMore(work *uint64, b *body, j *job, err *error) bool {
 	if b == nil {
 		return false
 	}
-	rej := writepath.RaiseWork(&j.Write, work, b.v.TxLimits().Work)
+	rej := writepath.RaiseWork(&j.Write, work, b.v.TxLimits())
 	if rej != nil {
 		*err = rej
 	}

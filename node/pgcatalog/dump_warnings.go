@@ -83,6 +83,15 @@ var relationLosses = []struct {
 			return corrections != nil && MayHaveRows(t.State, corrections.ID)
 		},
 	},
+	{
+		"these views name objects that no longer exist, and cannot be restored until they are replaced",
+		func(t *tables, r *catalog.Relation) bool {
+			bindings, _ := r.Options.Bindings()
+			return r.Kind == catalog.View && slices.ContainsFunc(bindings, func(b catalog.Binding) bool {
+				return t.Catalog().ByID(b.ID) == nil && t.Catalog().FunctionByID(b.ID) == nil
+			})
+		},
+	},
 	{"a dump omits the watermarks of these streams", (*tables).losesWatermark},
 	{
 		"a dump has the current rows of these tables, but not their history",

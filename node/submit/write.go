@@ -36,7 +36,7 @@ func (g *Gateway) declareMore(w *write, r *app.TxResult) bool {
 	if r.Rejected == nil || r.Rejected.Code != tx.CodeBlockWork {
 		return false
 	}
-	rej := writepath.RaiseWork(&w.Write, &w.work, g.sub.app.Snapshot().TxLimits().Work)
+	rej := writepath.RaiseWork(&w.Write, &w.work, g.sub.app.Snapshot().TxLimits())
 	if rej != nil {
 		r.Rejected = rej
 	}

@@ -1,6 +1,9 @@
 package writepath
 
 import (
+	"cmp"
+
+	"weir/app/ddl"
 	"weir/app/tx"
 	"weir/node/session"
 	weirv1 "weir/proto/weir/v1"
@@ -49,13 +52,16 @@ func InitialWork(w *session.Write, r protocol.Rules, blockWork uint64) uint64 {
 
 // RaiseWork increases *work after a transaction was rejected for declaring too little. If it was at
 // the maximum already, RaiseWork returns the rejection for the client.
-func RaiseWork(w *session.Write, work *uint64, blockWork uint64) *tx.Reject {
-	if tx.DeclareMore(work, maxWork(w, blockWork)) {
+func RaiseWork(w *session.Write, work *uint64, limits tx.Limits) *tx.Reject {
+	if tx.DeclareMore(work, maxWork(w, limits.Work)) {
 		return nil
 	}
 	rej := tx.Rejectf(tx.CodeBlockWork,
-		"the transaction needs more than %d units of work, the limit of a block", blockWork)
+		"the transaction needs more than %d units of work, the limit of a block", limits.Work)
 	rej.Hint = "Split it into smaller transactions."
+	if len(w.Statements) == 1 {
+		rej.Hint = cmp.Or(ddl.WorkHint(limits.Rules, w.Statements[0]), rej.Hint)
+	}
 	return rej
 }
 

@@ -65,8 +65,8 @@ const (
 	// and hold back the watermark.
 	RevokeFromPublicKeepsProducers = fixedIn3
 
-	// MemberUsesUpLimits: one member can use up a limit of the network, such as that on functions, and
-	// nothing limits the relations or the size of their definitions.
+	// MemberUsesUpLimits: one member can use up a limit of the network, such as that on functions or
+	// backfill_rows, and nothing limits its relations, indexes and definitions, which all DDL pays for.
 	// Test: testnet/abcisim.TestMemberUsesUpLimits
 	MemberUsesUpLimits = fixedIn4
 	// BlocksExposeHiddenRows: a block accepts a statement that evaluates a failing function for rows

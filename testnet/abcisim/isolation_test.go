@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"weir/app"
 	"weir/app/auth"
+	"weir/app/ddl"
 	"weir/app/units"
 	"weir/internal/longtest"
+	"weir/stream/catalog"
 )
 
 // vote lets alpha propose the network's first proposal, and beta agree. It returns its state.
@@ -150,4 +153,149 @@ func TestUnboundedCleanup(t *testing.T) {
 		}
 		return got
 	})
+}
+
+// Filling the quotas would take minutes, since each statement copies the catalog. All charges are
+// linear, so b fills a fraction of each, and the test scales what that adds to a's statements.
+func TestMemberAtItsQuotasLeavesDDLAffordable(t *testing.T) {
+	longtest.Require(t, "creates 500 relations")
+	const scale = 48
+	x := SingleNode(t, "orgs=(a, b)")
+	measure := func(round string) (work []int) {
+		x.SignAs("a")
+		for text := range strings.SplitSeq(strings.ReplaceAll(
+			`CREATE TYPE e# AS ENUM ('a');CREATE FUNCTION f#() RETURNS int RETURN 1;`+
+				`CREATE TABLE t# (id serial PRIMARY KEY, n int UNIQUE);CREATE INDEX ON t# (n, id);`+
+				`CREATE MATERIALIZED VIEW v# AS TABLE t#;GRANT SELECT ON t# TO b;ALTER TABLE t# ADD m int;`+
+				`DROP TABLE t# CASCADE;DROP FUNCTION f#;DROP TYPE e#;CREATE SCHEMA s#;DROP SCHEMA s#;`+
+				`CALL propose($$CREATE ROLE c# ADMIN '<admin c>'$$)`, "#", round), ";") {
+			x.MustExec(x.ExpandKeys(text))
+			work = append(work, int(x.LastBlock.TxWork))
+		}
+		x.SignAs("b")
+		x.MustExec("CALL vote(" + round + ", true)")
+		return append(work, int(x.LastBlock.TxWork))
+	}
+	before := measure("1")
+
+	// Of two organisations, one can have three quarters of each limit, and half of the dependencies.
+	views := x.Snapshot().Params().Views
+	relations, indexes := ddl.MaxRelations(views)*3/4/scale, ddl.MaxIndexes(views)*3/4/scale
+	var columns []string
+	for i := range 256 {
+		columns = append(columns, fmt.Sprintf("c%062d int", i))
+	}
+	x.MustExec("CREATE TABLE wide (" + strings.Join(columns, ", ") + ")")
+	x.execNumbered(ddl.MaxFunctions*3/4/scale*2, // half of the greatest size
+		"CREATE FUNCTION g#() RETURNS SETOF int LANGUAGE sql AS 'SELECT 1 FROM wide'")
+	union := "TABLE b.t0_0"
+	for i := range relations / 32 {
+		x.execNumbered(32, fmt.Sprintf("CREATE TABLE t%d_# (n int CHECK (n NOT IN (%s0)))",
+			i, strings.Repeat("n + 1, ", 12)))
+		if i < indexes/32 {
+			x.execNumbered(32, fmt.Sprintf("CREATE INDEX ON t%d_# (n)", i))
+		}
+		union += fmt.Sprintf(" UNION ALL TABLE b.t%d_1", i)
+	}
+	x.execNumbered(16*int(views)/scale/(relations/32), "CREATE VIEW p# AS "+union)
+	cat, size := x.Snapshot().Catalog, 0
+	for _, r := range cat.All() {
+		size += ddl.DefinitionBytes(r)
+	}
+	if want := ddl.MaxDefinitionBytes(views) * 3 / 4 / scale; size < want {
+		t.Fatalf("the definitions have %d bytes, want %d", size, want)
+	}
+
+	overHalf := scale * (cat.Entries() + cat.DependencyCost()) // one more search for the quotas
+	for i, after := range measure("2") {
+		work := before[i] + scale*(after-before[i]) + overHalf
+		if work > int(x.Snapshot().Params().BlockWork) {
+			t.Errorf("statement %d would need %d units", i, work)
+		}
+	}
+}
+
+// The result is the number of alpha's index, blinded tree and model that are complete, while beta
+// keeps building indexes.
+func TestIndexesStarveOtherMembers(t *testing.T) {
+	aroundVersion(t, 4, "orgs=(alpha, beta) backfill_rows=200", "0", "3", func(x *Script) any {
+		x.SignAs("beta")
+		x.MustExec("CREATE TABLE big (n int); INSERT INTO big SELECT generate_series(1, 2000)")
+		x.execNumbered(8, "CREATE INDEX ON big (n)")
+		x.SignAs("alpha")
+		x.MustExec(`CREATE TABLE alpha.t (id int PRIMARY KEY, y float8);
+			INSERT INTO t VALUES (1, 2), (2, 4), (3, 7); CREATE INDEX i ON t (y);
+			ALTER TABLE t SET (blinded = true);
+			CREATE MODEL m WITH (kind = linear, label = y) AS TABLE t`)
+		for range 20 {
+			x.Block(nil)
+		}
+		s, complete := x.Snapshot(), 0
+		table := s.Catalog.Along([]string{"alpha"}).Lookup("t")
+		filling := s.Reader(units.KindCatalog).Get(
+			units.CatalogKey(s.Catalog.Indexes(table.ID)[0].ID, catalog.LeafIndexFill))
+		entries := 0
+		s.Version.Reader(units.Blinded(table)).Scan(nil, nil, func(_, _ []byte) bool {
+			entries++
+			return true
+		})
+		for _, done := range []bool{filling == nil, entries > 3, x.keysIn(units.KindTraining) == 0} {
+			if done {
+				complete++
+			}
+		}
+		return complete
+	})
+}
+
+// beta's views cost more than one statement can pay for. alpha follows the hints.
+func TestOwnerGetsPastManyViews(t *testing.T) {
+	longtest.Require(t, "creates 150 views")
+	x := SingleNode(t, "orgs=(alpha, beta) block_work=65536 batch_rows=512")
+	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE t (n int); INSERT INTO t VALUES (7); CREATE VIEW v AS TABLE t")
+	x.SignAs("beta")
+	const views = 150
+	for i := range views {
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW w%d AS TABLE alpha.v", i))
+	}
+	x.SignAs("alpha")
+	const query = " AS SELECT n + 1 AS n FROM t"
+	x.expect(x.Exec("CREATE OR REPLACE VIEW v"+query, false), "RENAME can then swap")
+	x.MustExec("CREATE VIEW new" + query + "; ALTER VIEW v RENAME TO old; ALTER VIEW new RENAME TO v")
+	x.MustExec("TRUNCATE t; INSERT INTO t VALUES (8)")
+	x.expect(x.Query("SELECT * FROM alpha.v, beta.w0"), "9 | 8")
+
+	x.expect(x.Exec("DROP TABLE t CASCADE", false), "REVOKE SELECT ... CASCADE")
+	x.MustExec("REVOKE SELECT ON t, old FROM PUBLIC CASCADE")
+	x.expect(x.Exec("DROP MATERIALIZED VIEW beta.w0", false), "42501")
+	x.Advance(7*24*time.Hour + time.Minute)
+	x.Block(nil)
+	x.Block(nil)
+	for i := range views {
+		x.MustExec(fmt.Sprint("DROP MATERIALIZED VIEW beta.w", i))
+	}
+	x.MustExec("DROP TABLE t CASCADE")
+}
+
+func TestVersion3HintsAtObstructions(t *testing.T) {
+	x := SingleNode(t, "version=3 orgs=(alpha, beta)")
+	x.SignAs("alpha")
+	x.MustExec("CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (n int)")
+	x.SignAs("beta")
+	x.MustExec("CREATE TABLE u (m alpha.e); CREATE VIEW v AS TABLE alpha.t; CREATE ROLE taken")
+	x.SignAs("alpha")
+	for _, text := range []string{
+		"DROP TYPE e", "DROP TABLE t CASCADE",
+		x.ExpandKeys("CALL propose($$CREATE ROLE taken ADMIN '<admin taken>'$$)"),
+	} {
+		out := x.Exec(text, false)
+		if !strings.Contains(out, "protocol version 4") && !strings.Contains(out, "will fail") {
+			t.Errorf("%s: %s", text, out)
+		}
+	}
+	x.expect(x.Exec("ALTER TYPE e OWNER TO network", false), "42501")
+	if out := x.Exec("DROP VIEW beta.v", false); strings.Contains(out, "HINT") {
+		t.Error(out)
+	}
 }

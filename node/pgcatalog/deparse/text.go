@@ -196,7 +196,7 @@ func (t *text) isModel(first, last int) bool {
 
 // isType reports whether a range of tokens is in the type position of a cast or a typed literal.
 func (t *text) isType(first, last int) bool {
-	return t.is(first-1, "::") || t.is(first-1, "as") && t.is(last+1, ")") ||
+	return t.is(first-1, "::") || t.is(first-1, "as") && (t.is(last+1, ")") || t.is(last+1, "[")) ||
 		last+1 < len(t.toks) && t.toks[last+1].Kind == parse.String
 }
 

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -248,12 +249,14 @@ func (b *binder) checkEnumUnused(
 		e := b.errorf(b.raw.Offset, stateDependents,
 			"cannot drop type %s because other objects depend on it", r.Name)
 		e.Detail = b.dependent(u) + " depends on type " + r.Name
-		e.Hint = "Drop the dependents first."
+		e.Hint = "Drop the dependents first." + b.abandonHint("TYPE", r.Owner, u.Owner)
 		return e
 	}
 	if f := b.functionOver(r, functions...); f != nil {
-		return b.errorf(b.raw.Offset, stateDependents,
+		e := b.errorf(b.raw.Offset, stateDependents,
 			"cannot drop type %s because function %s depends on it", r.Name, f.Name)
+		e.Hint = strings.TrimSpace(b.abandonHint("TYPE", r.Owner, f.Owner))
+		return e
 	}
 	return nil
 }

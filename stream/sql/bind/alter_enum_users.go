@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"weir/internal/substr"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -19,6 +20,11 @@ func (b *binder) relationsOver(enum *catalog.Relation) []*catalog.Relation {
 	for _, r := range b.catalog.All() {
 		b.PaySearch(1 + len(r.Columns))
 		if r.Of == 0 && slices.ContainsFunc(storedExprs(r), func(code []byte) bool {
+			if !b.rules.Has(legacy.MemberUsesUpLimits) { // decoding all would be unaffordable
+				if b.PaySearch(len(code)); !mayMention(code, enum) {
+					return false
+				}
+			}
 			return len(code) > 0 && mentions(b.storedExpr(code), enum)
 		}) {
 			out = append(out, r)
@@ -59,6 +65,27 @@ func mentions(e expr.Expr, enum *catalog.Relation) (found bool) {
 	return found
 }
 
+// mayMention reports whether an encoded expression contains the bytes of an enum's type.
+func mayMention(code []byte, enum *catalog.Relation) bool {
+	t := enum.Type()
+	return substr.ContainsBytes(code, expr.AppendType(nil, t)) ||
+		substr.ContainsBytes(code, expr.AppendType(nil, value.ArrayOf(t)))
+}
+
+// MayHoldEnum reports whether a column of a relation has an enum type, or one of its stored
+// expressions may have.
+func MayHoldEnum(r, enum *catalog.Relation) bool {
+	return slices.ContainsFunc(r.Columns, func(c catalog.Column) bool {
+		return holdsEnum(c.Type, enum) && !c.Dropped()
+	}) || slices.ContainsFunc(storedExprs(r), func(code []byte) bool { return mayMention(code, enum) })
+}
+
+// TakesEnum reports whether a function has an argument or a result of an enum type.
+func TakesEnum(f *catalog.Function, enum *catalog.Relation) bool {
+	return holdsEnum(f.Result, enum) || slices.ContainsFunc(slices.Concat(f.Args, f.Columns()),
+		func(a catalog.Argument) bool { return holdsEnum(a.Type, enum) })
+}
+
 // holdsEnum reports whether t is the type of an enum, or an array of it.
 func holdsEnum(t value.Type, enum *catalog.Relation) bool {
 	return t == enum.Type() || t == value.ArrayOf(enum.Type())
@@ -69,13 +96,12 @@ func (b *binder) functionOver(enum *catalog.Relation, except ...uint32) *catalog
 	if b.rules.Has(legacy.EnumUsersIgnored) {
 		return nil
 	}
-	takes := func(a catalog.Argument) bool { return holdsEnum(a.Type, enum) }
 	for _, f := range b.catalog.Functions("") {
 		if b.PaySearch(len(f.SQL) + len(except)); slices.Contains(except, f.ID) {
 			continue
 		}
 		names, _ := f.Options.Bindings()
-		if holdsEnum(f.Result, enum) || slices.ContainsFunc(slices.Concat(f.Args, f.Columns()), takes) ||
+		if TakesEnum(f, enum) ||
 			slices.ContainsFunc(names, func(o catalog.Binding) bool {
 				return o.Class == catalog.ClassType && o.ID == enum.ID
 			}) {

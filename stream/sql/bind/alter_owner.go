@@ -4,6 +4,8 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
 	"weir/stream/sql/statement"
 )
 
@@ -22,7 +24,7 @@ func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) 
 		}
 	case *ast.ObjectWithArgs:
 		if b.namesFunction(s.ObjectType) {
-			f, err := b.functionNamed(o, false)
+			f, err := b.functionOrModel(o, s.ObjectType)
 			if err != nil {
 				return nil, err
 			}
@@ -40,6 +42,35 @@ func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) 
 		}
 	}
 	return nil, nil
+}
+
+// functionOrModel looks up the object of ALTER FUNCTION ... OWNER TO. There is no ALTER MODEL.
+func (b *binder) functionOrModel(o *ast.ObjectWithArgs, t ast.ObjectType) (
+	*catalog.Function, error,
+) {
+	f, err := b.functionNamed(o, false)
+	if err == nil || t != ast.OBJECT_FUNCTION || b.asError(err).SQLState != stateWrongObject ||
+		!b.rules.Supports(feature.OwnerChanges) {
+		return f, err
+	}
+	parts, _ := NameParts(o.Objname)
+	parts = append([]string{""}, parts...)
+	if f, _ = b.findModel(parts[len(parts)-2], parts[len(parts)-1], b.raw.Offset); f == nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+// abandonHint continues the hint for an object that cannot be dropped, if its dependent has another
+// owner. kind is the keyword of the object's ALTER statement.
+func (b *binder) abandonHint(kind, owner, dependentOwner string) string {
+	switch {
+	case owner == dependentOwner || !b.rules.Supports(feature.Members):
+		return ""
+	case b.rules.Has(legacy.NamingPreventsDrop):
+		return " If another organisation uses it, you cannot get rid of it before protocol version 4."
+	}
+	return " If another organisation uses it, ALTER " + kind + " ... OWNER TO network frees its name."
 }
 
 // newOwner returns the role that OWNER TO names.

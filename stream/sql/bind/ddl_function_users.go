@@ -71,7 +71,8 @@ func (b *binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) err
 func (b *binder) dropOtherUsers(
 	st *statement.DropFunction, cascade bool, gone map[uint32]*catalog.Relation,
 ) error {
-	reject := func(user, hint string) error {
+	reject := func(user, owner, hint string) error {
+		hint += b.abandonHint("FUNCTION", b.catalog.FunctionByID(st.Functions[0]).Owner, owner)
 		e := b.errorf(b.raw.Offset, stateDependents,
 			"cannot drop function %s because other objects depend on it",
 			b.catalog.FunctionByID(st.Functions[0]).Signature())
@@ -88,7 +89,7 @@ func (b *binder) dropOtherUsers(
 		name := "function " + b.catalog.FunctionByID(id).Signature()
 		if !slices.Contains(st.Functions, id) {
 			if cascaded = append(cascaded, name); !cascade {
-				return reject(name, useCascade)
+				return reject(name, b.catalog.FunctionByID(id).Owner, useCascade)
 			}
 		}
 	}
@@ -100,11 +101,12 @@ func (b *binder) dropOtherUsers(
 		switch name := b.dependent(r); {
 		case gone[r.ID] != nil:
 		case indexCalling(r, all...) != nil:
-			return reject("index "+strconv.Quote(indexCalling(r, all...).Name), "Drop the index first.")
+			return reject("index "+strconv.Quote(indexCalling(r, all...).Name), r.Owner,
+				"Drop the index first.")
 		case r.Kind != catalog.View && r.Kind != catalog.PlainView:
-			return reject(name, "Drop the default, generated column or check that calls it first.")
+			return reject(name, r.Owner, "Drop the default, generated column or check that calls it first.")
 		case !cascade:
-			return reject(name, useCascade)
+			return reject(name, r.Owner, useCascade)
 		}
 		for _, user := range append(b.catalog.Users(r.ID), r) {
 			drop[user.ID] = true

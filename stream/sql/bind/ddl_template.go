@@ -116,6 +116,12 @@ func (b *binder) forgetTemplate(column string) {
 	}
 }
 
+// DropDefault removes the default of column i, with its template, from a new definition.
+func DropDefault(r *catalog.Relation, i int) {
+	r.Columns[i].Default, r.Columns[i].Identity = nil, catalog.NoIdentity
+	r.Options = r.Options.With(defaultOption+strconv.Itoa(i), "")
+}
+
 // renameTemplate copies the template of a CHECK constraint to the constraint's new name.
 func renameTemplate(r *catalog.Relation, old, name string) {
 	r.Options = r.Options.With(checkOption+name, r.Options.Get(checkOption+old))

@@ -61,6 +61,8 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 		}
 	}
 	all[0].Also = all[1:]
+	all[0].Cascade = s.Behavior == ast.DropCascade && !s.IsGrant &&
+		!b.rules.Has(legacy.NamingPreventsDrop)
 	return all[0], nil
 }
 

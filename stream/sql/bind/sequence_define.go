@@ -105,7 +105,8 @@ func (b *binder) checkSequenceUnused(
 				"cannot drop sequence %q because other objects depend on it", seq.Name)
 			e.Detail = "default value for column " + c.Name + " of table " + r.Name +
 				" depends on sequence " + seq.Name
-			e.Hint = "Use ALTER TABLE ... ALTER COLUMN ... DROP DEFAULT first."
+			e.Hint = "Use ALTER TABLE ... ALTER COLUMN ... DROP DEFAULT first." +
+				b.abandonHint("SEQUENCE", seq.Owner, r.Owner)
 			return e
 		}
 	}

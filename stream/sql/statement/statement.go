@@ -351,6 +351,7 @@ type Grant struct {
 	Privileges []Privilege // ascending, without repeats
 	Writers    []string    // GRANT INSERT ... WRITERS (...): sorted, without repeats; nil: none named
 	Revoke     bool
+	Cascade    bool     // REVOKE ... CASCADE, from protocol version 4
 	Also       []*Grant // the same for the statement's other relations and roles
 }
 

@@ -1,0 +1,16 @@
+package sql
+
+import (
+	"weir/stream/catalog"
+	"weir/stream/sql/bind"
+)
+
+// TakesEnum reports whether a function has an argument or a result of an enum type.
+func TakesEnum(f *catalog.Function, enum *catalog.Relation) bool { return bind.TakesEnum(f, enum) }
+
+// MayHoldEnum reports whether a column of a relation has an enum type, or one of its stored
+// expressions may have. It decodes nothing.
+func MayHoldEnum(r, enum *catalog.Relation) bool { return bind.MayHoldEnum(r, enum) }
+
+// DropDefault removes the default or the identity of column i from a new definition.
+func DropDefault(r *catalog.Relation, i int) { bind.DropDefault(r, i) }
