@@ -87,8 +87,8 @@ func (d *Runner) withoutReferences(t *catalog.Relation, parents map[uint32]bool)
 }
 
 // detached returns a view's definition without the plain views and functions that are cut off.
-// Its plan already contains their queries. The result is nil if there are none, or if the view could
-// not run without their privileges.
+// Its plan already contains their queries. The result is nil if there are none, or if the view
+// could not run without their privileges.
 func (d *Runner) detached(v *catalog.Relation) *catalog.Relation {
 	d.s.Budget.Charge(int64(1+len(v.Uses)+v.Options.BindingBytes()>>7), 0)
 	lost := func(id uint32) bool {

@@ -21,8 +21,8 @@ const (
 		"organisations that use it."
 	hintOwnerMustDrop = "Before protocol version 4, only its owner can drop that dependent."
 	hintDelete        = "DELETE the rows in parts, which the views receive as ordinary changes."
-	hintNewName       = "Create the new query under another name. ALTER ... RENAME can then swap the " +
-		"names, and the views above keep reading the old query."
+	hintNewName       = "Create the new query under another name. ALTER ... RENAME can then swap " +
+		"the names, and the views above keep reading the old query."
 )
 
 // hintAtDependents adds a hint to the rejection of a DROP that has cascaded from an object of the

@@ -66,7 +66,7 @@ const (
 	RevokeFromPublicKeepsProducers = fixedIn3
 
 	// MemberUsesUpLimits: one member can use up a limit of the network, such as that on functions or
-	// backfill_rows, and nothing limits its relations, indexes and definitions, which all DDL pays for.
+	// backfill_rows, and nothing limits its relations, indexes and definitions, for which DDL pays.
 	// Test: testnet/abcisim.TestMemberUsesUpLimits
 	MemberUsesUpLimits = fixedIn4
 	// BlocksExposeHiddenRows: a block accepts a statement that evaluates a failing function for rows
