@@ -33,8 +33,9 @@ var bugs = []struct {
 		`,
 	}, cluster, `view \w+ differs from the oracle`},
 	{"map-order", edit{
-		"app/execute/index.go", "	for _, k := range list {\n		for k.Filling",
-		`if planted == "map-order" {
+		"app/execute/index.go", "	for _, k := range b.fillingIndexes() {\n		for k.Filling",
+		`list := b.fillingIndexes()
+		if planted == "map-order" {
 			list = slices.Concat(slices.Collect(maps.Values(b.x.Indexes))...)
 		}
 		for _, k := range list {
