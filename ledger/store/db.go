@@ -23,7 +23,12 @@ type Store struct {
 	failed    atomic.Pointer[error]
 	onFailure func(error) // may be nil
 	closed    sync.Once
+	// reading is shared by Get and Scan, and taken by Close. Readers only try to lock it, since a scan
+	// can read again, and must not wait behind a Close that waits for the scan.
+	reading sync.RWMutex
 }
+
+var errClosing = errors.New("store: it is being closed")
 
 var _ KV = (*Store)(nil)
 
@@ -78,6 +83,10 @@ func (s *Store) appendValue(b, key []byte) ([]byte, bool, error) {
 	if err := s.Failure(); err != nil {
 		return nil, false, err
 	}
+	if !s.reading.TryRLock() {
+		return nil, false, errClosing
+	}
+	defer s.reading.RUnlock()
 	if a, ok := s.db.(valueAppender); ok {
 		return a.AppendValue(b, key)
 	}
@@ -131,6 +140,10 @@ func (s *Store) iterate(lo, hi []byte, back bool) (it dbm.Iterator, err error) {
 
 // Scan implements KV.
 func (s *Store) Scan(lo, hi []byte, visit func(key, value []byte) error) (err error) {
+	if !s.reading.TryRLock() {
+		return errClosing
+	}
+	defer s.reading.RUnlock()
 	it, err := s.iterate(lo, hi, false)
 	if err != nil {
 		return err
@@ -239,9 +252,16 @@ func (s *Store) Flush() error {
 	return s.Failure()
 }
 
-// Close implements KV. Closing a store again does nothing.
+// Close implements KV. It waits for the reads in progress, such as those of a snapshot that is
+// being taken, and further ones fail. Closing a store again does nothing.
 func (s *Store) Close() (err error) {
-	s.closed.Do(func() { err = s.db.Close() })
+	s.closed.Do(func() {
+		if s.Failure() == nil { // a read of a failed store may never return
+			s.reading.Lock()
+			defer s.reading.Unlock()
+		}
+		err = s.db.Close()
+	})
 	return err
 }
 
