@@ -40,8 +40,10 @@ func nodeTest(t *testing.T, pattern string) {
 		t.Fatalf("no tests match %s: %v", pattern, err)
 	}
 	// The timeout ends a test that hangs, and names it, long before go test gives up.
-	args := append([]string{"--test", "--test-reporter=spec", "--test-concurrency=2",
-		"--test-timeout=900000"}, files...)
+	args := append([]string{
+		"--test", "--test-reporter=spec", "--test-concurrency=2",
+		"--test-timeout=900000",
+	}, files...)
 	t.Log(run(t, dir, "node", args...))
 }
 
