@@ -34,7 +34,7 @@ var knownDifferences = []known{
 	{name: "Flink drops rows that arrive on time", without: withoutWatermarks},
 	{name: "Flink keeps replaced rows in a top-1 by a value", without: withTwoRanks},
 	{name: "Flink withholds the matches after one that is unfinished", without: withDeadline},
-	{name: "a materialized view passes on no arrival order", without: withoutLayers},
+	{name: "Flink does not wait in a window join over inner windows", without: withoutEagerJoin},
 	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
 }
 
@@ -102,14 +102,19 @@ func withoutClockChange(d *Difference) *Program {
 func withoutWaiting(d *Difference) *Program {
 	p := *d.Program
 	p.batchOnly = true
-	marks := p.watermarks()
-	open := func(table string) bool { return marks[len(marks)-1][table].Before(endOfTime) }
-	inner := slices.ContainsFunc(p.stages[:len(p.stages)-1], func(s stage) bool { return s.step > 0 })
-	if d.Kind != differsFromStream || strings.Contains(d.detail, "missing:") || !inner ||
-		len(marks) == 0 || !slices.ContainsFunc(p.tables(), open) {
+	if d.Kind != differsFromStream || strings.Contains(d.detail, "missing:") ||
+		!p.waitsOverInnerWindows() {
 		return nil
 	}
 	return &p
+}
+
+// waitsOverInnerWindows reports whether an inner stage has windows, and an input stays open.
+func (p *Program) waitsOverInnerWindows() bool {
+	marks := p.watermarks()
+	open := func(table string) bool { return marks[len(marks)-1][table].Before(endOfTime) }
+	inner := slices.ContainsFunc(p.stages[:len(p.stages)-1], func(s stage) bool { return s.step > 0 })
+	return inner && len(marks) > 0 && slices.ContainsFunc(p.tables(), open)
 }
 
 // withoutWatermarks applies where a watermark of Flink overtakes rows within the query: after an
@@ -168,15 +173,15 @@ func withDeadline(d *Difference) *Program {
 	return &p
 }
 
-// withoutLayers applies where a stage needs the arrival order, and reads a view with a union or
-// over corrections. A view that closes windows reads the streams instead.
-func withoutLayers(d *Difference) *Program {
+// withoutEagerJoin applies if an input stays open, and Flink has joined windows over the results of
+// other windows before they closed, as a regular join does.
+func withoutEagerJoin(d *Difference) *Program {
 	p := *d.Program
-	ties := p.count(needsOrder) > 0 && (p.hasCorrections() || slices.Contains(p.Kinds(), "union"))
-	if !p.layered || p.closing || !ties {
+	p.batchOnly = true
+	if d.Kind != differsFromStream || strings.Contains(d.detail, "extra:") ||
+		p.last().kind != "window join" || !p.waitsOverInnerWindows() {
 		return nil
 	}
-	p.layered = false
 	return &p
 }
 
