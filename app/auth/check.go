@@ -16,6 +16,9 @@ type Member struct {
 	Admin   bool     // the key acts for the organisation itself
 	Network bool     // the network itself acts, by a vote: no key does
 	Stamp   uint8    // zero bits that its transactions need, for a key that the role does not have
+	// Parties is set only while an approved script runs. It lists Role, and the organisations and
+	// joint roles that have lent their rights as owners.
+	Parties []string
 }
 
 // Owns reports whether the member may drop, alter and grant what a role owns: the role itself may,
@@ -23,6 +26,10 @@ type Member struct {
 func (m Member) Owns(r Reader, owner string) (bool, error) {
 	if m.Role == owner {
 		return true, nil
+	}
+	if m.Parties != nil {
+		of, err := LoadMembership(r, owner)
+		return slices.Contains(m.Parties, owner) || slices.Contains(m.Parties, of.Org), err
 	}
 	if m.Org == "" {
 		return !m.Network && m.Rights.Has(Govern), nil

@@ -9,8 +9,8 @@ import (
 
 // Membership holds the attributes that protocol version 2 adds to a role.
 type Membership struct {
-	// Org is the organisation that the role belongs to. For an organisation it is its own name, and
-	// for a role of the network itself it is empty.
+	// Org is the organisation that the role belongs to. For an organisation or a joint role it is
+	// its own name, and for a role of the network itself it is empty.
 	Org string
 	// RowsPerMinute is the role's write quota; 0 means unlimited.
 	RowsPerMinute uint64
@@ -29,8 +29,8 @@ const (
 )
 
 // IsOrganisation reports whether role, to which m belongs, is an organisation rather than a
-// sub-role.
-func (m Membership) IsOrganisation(role string) bool { return m.Org == role }
+// sub-role or a joint role.
+func (m Membership) IsOrganisation(role string) bool { return m.Org == role && !m.Joint() }
 
 func membershipKey(role string) []byte { return append([]byte{kindMembership}, role...) }
 

@@ -16,6 +16,7 @@ const (
 	Create  Rights = 1 << iota // create and drop relations, grant on its own
 	Govern                     // governance operations
 	Modules                    // create functions in WebAssembly, which Govern also allows
+	Approve                    // its own keys can propose and approve scripts for its organisation
 )
 
 // Admin is the right of a key to act for its organisation: to vote, and to change roles and keys.

@@ -44,8 +44,8 @@ func LoadInfo(r Reader, role string) (Info, error) {
 	return Info{Name: role, Rights: e.rights, Gateways: e.names, Membership: m}, err
 }
 
-// Organisation reports whether the role is an organisation, rather than a sub-role or a role of the
-// network.
+// Organisation reports whether the role is an organisation, rather than a sub-role, a joint role or
+// a role of the network.
 func (i *Info) Organisation() bool { return i.Org != "" && i.IsOrganisation(i.Name) }
 
 // NameTaken reports whether a role has or once had the name. Role names are never reused, because

@@ -1,5 +1,7 @@
 package auth
 
+import "slices"
+
 // Scanner is replicated state that can be scanned in key order.
 type Scanner interface {
 	Scan(lo, hi []byte, visit func(key, value []byte) bool)
@@ -11,18 +13,59 @@ type Shares struct {
 	parts map[string]int    // by organisation
 	org   map[string]string // by role
 	total int
+
+	joint    map[string]Joint
+	portions map[string]int // in hundredths of a share; nil unless WithJointRoles has set them
 }
 
 // LoadShares reads the organisations and their shares. Protocol version 1 has none.
 func LoadShares(r Scanner) Shares {
 	s := Shares{parts: map[string]int{}, org: map[string]string{}}
+	anyJoint := false
 	eachMember(r, func(role string, m Membership) {
 		if s.org[role] = m.Org; m.IsOrganisation(role) {
 			s.parts[role] = m.parts()
 			s.total += m.parts()
 		}
+		anyJoint = anyJoint || m.Joint()
 	})
+	if anyJoint { // a scan is metered, so frozen versions must not make this one
+		s.joint = JointRoles(r)
+	}
 	return s
+}
+
+// WithJointRoles returns the shares of what objects use, such as view work and the limits of the
+// catalog. The members of a joint role each give it a part of theirs, so others lose nothing.
+func (s Shares) WithJointRoles() Shares {
+	if len(s.joint) == 0 {
+		return s
+	}
+	s.portions = map[string]int{}
+	//weir:unordered sums do not depend on order
+	for org, n := range s.parts {
+		s.portions[org] = 100 * n
+	}
+	//weir:unordered sums do not depend on order
+	for role, j := range s.joint {
+		for _, org := range j.Members {
+			s.portions[org] -= j.Share * s.parts[org]
+			s.portions[role] += j.Share * s.parts[org]
+		}
+	}
+	return s
+}
+
+// Pledged returns the percentage of an organisation's resources that it gives to joint roles, and
+// the number of those.
+func (s Shares) Pledged(org string) (percent, roles int) {
+	//weir:unordered sums do not depend on order
+	for _, j := range s.joint {
+		if slices.Contains(j.Members, org) {
+			percent, roles = percent+j.Share, roles+1
+		}
+	}
+	return percent, roles
 }
 
 // eachMember visits the roles that belong to an organisation. Every dropped role leaves an empty
@@ -53,8 +96,9 @@ func (m Membership) parts() int { return max(1, int(m.Shares)) }
 // Org returns the organisation of a role, or "" if it has none.
 func (s Shares) Org(role string) string { return s.org[role] }
 
-// Roles returns the number of roles in an organisation, including its own.
-func (s Shares) Roles(org string) (n int) {
+// Roles returns the number of roles in an organisation, including its own and its joint roles.
+func (s Shares) Roles(org string) int {
+	_, n := s.Pledged(org)
 	//weir:unordered a count does not depend on order
 	for _, of := range s.org {
 		if of == org {
@@ -76,5 +120,8 @@ func (s Shares) Of(org string, limit uint64) uint64 {
 		return limit
 	}
 	all, n := uint64(s.total), uint64(s.Parts(org))
+	if portion, ok := s.portions[org]; ok {
+		all, n = 100*all, uint64(portion)
+	}
 	return max(1, limit/all*n+limit%all*n/all)
 }

@@ -40,6 +40,11 @@ const (
 	kindSubject    = 0x2b // u64 number of an open proposal -> what it refers to; see package members
 	kindCleanup    = 0x2c // see Cleanup
 	kindIDs        = 0x2d // organisation -> u32 ids that it has taken from the divided half
+	kindJoint      = 0x2e // role name -> u16 approvals, u8 share, members as in a role's entry
+	kindPins       = 0x2f // role name -> u32 ids; see package joint
+	kindDue        = 0x30 // i64 time, u64 proposal that is to run then -> 1
+	kindWatch      = 0x31 // u32 table, u64 proposal that lapses with a change of its rows -> 1
+	kindDepends    = 0x32 // u64 proposal -> the definitions that it depends on; see package joint
 )
 
 // RolePrefix returns the bytes that precede the name of a role in the key of its entry.

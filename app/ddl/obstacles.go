@@ -49,7 +49,8 @@ func (d *Runner) hintAtDependents(stmt sql.Statement, rej *tx.Reject) {
 	if d.s.X.Rules.Has(legacy.NamingPreventsDrop) {
 		hint = hintOwnerMustDrop
 	}
-	if owner == d.s.Member.Role {
+	// The hint to propose the statement stays if the dependent is a joint role's.
+	if owner == d.s.Member.Role && (rej.Hint == "" || rej.Needs == d.s.Network()) {
 		rej.Hint = hint
 	}
 }

@@ -47,5 +47,5 @@ func (d *Runner) mayGiveTo(owner string) *tx.Reject {
 	if rej := writeset.Refusal(err); rej != nil || owns {
 		return rej
 	}
-	return tx.RejectSQL("42501", "must be member of role "+strconv.Quote(owner))
+	return d.s.NeedsOwner(owner, "must be member of role "+strconv.Quote(owner))
 }

@@ -220,7 +220,7 @@ func takeIDs(roles auth.Store, org string, first, next uint32) *tx.Reject {
 	if v, found, _ := roles.Probe(auth.IDsKey(org)); found {
 		taken += binary.BigEndian.Uint32(v)
 	}
-	if limit := auth.LoadShares(roles).Of(org, MaxIDs/2); uint64(taken) > limit {
+	if limit := auth.LoadShares(roles).WithJointRoles().Of(org, MaxIDs/2); uint64(taken) > limit {
 		return tx.RejectSQL("53400",
 			fmt.Sprintf("the organisation has used up its share of %d ids for objects", limit))
 	}
@@ -228,4 +228,6 @@ func takeIDs(roles auth.Store, org string, first, next uint32) *tx.Reject {
 	return nil
 }
 
-func (d *Runner) shares() auth.Shares { return auth.LoadShares(d.s.System(units.KindAuth)) }
+func (d *Runner) shares() auth.Shares {
+	return auth.LoadShares(d.s.System(units.KindAuth)).WithJointRoles()
+}

@@ -69,7 +69,7 @@ func (c *rechecker) grantsOf(owner string) *limitedGrants {
 	if who := c.s.Member; !c.s.X.Rules.Has(legacy.ForeignViewsPreventGrants) &&
 		(owner != who.Role || who.Network) {
 		if c.shares == nil {
-			c.shares = new(auth.LoadShares(c.s.System(units.KindAuth)))
+			c.shares = new(auth.LoadShares(c.s.System(units.KindAuth)).WithJointRoles())
 		}
 		org = c.shares.Org(owner)
 		limited = who.Network || org != who.Org

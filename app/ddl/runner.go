@@ -71,6 +71,8 @@ type Runner struct {
 	Alone bool
 	// Signature is that of the transaction, unless a log could publish it; see blind.NewSecret.
 	Signature []byte
+	// Text is that of the next statement, for weir_definitions.
+	Text string
 	// Validating is the table to which the last statement added constraints that still have to be
 	// validated in the background, or 0.
 	Validating uint32
@@ -120,7 +122,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		if rej = d.attach(s); rej != nil || d.computed == nil {
 			return d.steps, rej
 		}
-		stmt = d.computed.Statement
+		stmt, d.Text = d.computed.Statement, s.Statement
 	}
 	temporary, _ := sql.Temporary(d.s.Catalog(), stmt)
 	if !d.begun && !temporary {
@@ -158,6 +160,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	}
 	if rej == nil {
 		assertLoadable(d.s.X.Rules, before, d.s.Catalog())
+		rej = d.checkAgreed(before)
 	}
 	d.hintAtDependents(stmt, rej)
 	d.hintAtUsedUpLimit(rej)

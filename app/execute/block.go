@@ -117,9 +117,10 @@ func (b *Block) RunGovernance() (updates []members.Update) {
 		return nil
 	}
 	for _, id := range b.s.Agenda.Passed {
-		rej := b.runProposal(b.s.Members().Statement(id))
+		rej := b.runPassed(id)
 		b.changeMembers(func(s *members.State) { s.RecordOutcome(id, rej) })
 	}
+	b.runDueScripts()
 	b.cleanUp()
 	b.changeMembers(func(s *members.State) {
 		updates = s.Elect()

@@ -215,10 +215,10 @@ func (b *blockExecutor) rowsWritten(t *tx.Tx, effects []effect) uint64 {
 // only decides where a segment ends, which does not affect any row.
 func hasStatement(t *tx.Tx) bool { return t.Laneless && t.Stage == nil && t.Import == nil }
 
-// checkOps validates the operations in order, and then the deferred constraints.
+// checkOps validates the operations in order.
 func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	effects := make([]effect, 0, len(t.Header.GetOperations()))
-	defs, definitions := ddl.New(b.s), 0
+	defs := ddl.New(b.s)
 	defs.Alone = len(t.Header.GetOperations()) == 1
 	lanes := t.Batches
 	b.appended = nil
@@ -258,22 +258,29 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 			return nil, tx.RejectSQL("54000", fmt.Sprintf(
 				"function calls exceed the fixed limit of %d units of work", replicated.BodyCalls))
 		}
+		effects = append(effects, e)
+	}
+	return effects, b.checkEnd(effects, defs)
+}
+
+// checkEnd makes the checks that follow the last operation of a transaction or a script.
+func (b *blockExecutor) checkEnd(effects []effect, defs *ddl.Runner) *tx.Reject {
+	ddl.ChargeRegrants(b.s, defs.Regranted)
+	if rej := dml.CheckDeferred(b.s); rej != nil {
+		return rej
+	}
+	definitions := 0
+	for _, e := range effects {
 		if _, ok := e.(*defineEffect); ok {
 			definitions++
 		}
-		effects = append(effects, e)
-	}
-	ddl.ChargeRegrants(b.s, defs.Regranted)
-	if rej := dml.CheckDeferred(b.s); rej != nil {
-		return nil, rej
 	}
 	mixed := definitions > 0 && definitions != len(effects)
 	if mixed && !b.x.Rules.Supports(feature.MixedTransactions) {
-		return nil, tx.Rejectf(tx.CodeDDLNotAlone,
-			"a transaction with DDL can contain only DDL statements")
+		return tx.Rejectf(tx.CodeDDLNotAlone, "a transaction with DDL can contain only DDL statements")
 	}
 	b.recordPastWatermarks(effects)
-	return effects, b.checkLogLimits(effects)
+	return b.checkLogLimits(effects)
 }
 
 // checkLogLimits rejects a transaction with a batch that is too large for a log. It runs last, so

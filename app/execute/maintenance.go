@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"weir/app/auth"
+	"weir/app/joint"
 	"weir/app/lane"
 	"weir/app/members"
 	"weir/app/replicated"
@@ -80,6 +81,9 @@ func (b *blockMaintenance) finish() {
 		if b.x.Relations[id] != nil {
 			net := b.s.Rows(id).Net()
 			b.rows += uint64(len(net))
+			if len(net) > 0 && b.x.Rules.Supports(feature.JointRoles) {
+				joint.Context{Auth: b.auth}.RowsChanged(id)
+			}
 			b.applyWrites(b.writesOf(id, net))
 		}
 	}

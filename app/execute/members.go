@@ -80,15 +80,54 @@ func (b *blockMaintenance) RecordAttendance() {
 // can be punished.
 func (b *blockMaintenance) EvidenceAgeChanged() bool { return b.evidence != b.x.Params.EvidenceMS }
 
-// runProposal executes the statement of a passed proposal on behalf of the network. Panics are
+// runPassed executes the governance statement of a passed proposal on behalf of the network. The
+// proposals that pass in a block share a block_work of their own, so that no member can use it up
+// with transactions.
+func (b *blockExecutor) runPassed(id int64) *tx.Reject {
+	text, used := b.s.Members().Statement(id), b.proposalWork
+	left := int64(b.x.Params.BlockWork) - used
+	if b.x.Rules.Has(legacy.TransactionsStarveProposals) {
+		left = b.pool() - b.poolUsed
+		defer func() { b.poolUsed += b.proposalWork - used }()
+	}
+	by := b.s.Members().AuthorOf(id)
+	return b.runProposal(max(ProposalWork, left), func(t *tx.Tx) (effect, *tx.Reject) {
+		b.s.Author = by
+		before := b.s.Catalog()
+		e, rej := b.checkStatement(t, &weirv1.Statement{Sql: text}, ddl.New(b.s))
+		if rej == nil && b.x.Rules.Supports(feature.JointRoles) && !b.s.Catalog().Includes(before) {
+			_, rej = b.s.Members().Joint().Repin(b.s.Catalog(), b.s.Network(), nil) // this only releases
+		}
+		return e, rej
+	})
+}
+
+// runProposal validates a proposal with check, within the given work, and applies it. Panics are
 // contained as for a transaction.
-func (b *blockExecutor) runProposal(text string) *tx.Reject {
+func (b *blockExecutor) runProposal(
+	work int64, check func(*tx.Tx) (effect, *tx.Reject),
+) *tx.Reject {
 	b.flush()
 	t := &tx.Tx{Header: &weirv1.Header{Role: b.s.Network()}, Laneless: true}
 	m := b.s.Mark()
 	var e effect
 	rej := b.contain(func() string { return "a proposal" }, func() (rej *tx.Reject) {
-		e, rej = b.checkProposal(t, text)
+		b.s.Begin()
+		b.s.Member = b.networkMember()
+		if !b.x.Rules.Has(legacy.UnmeteredProposals) {
+			b.s.Budget = &batch.Budget{Left: work}
+			defer func(budget *batch.Budget) { b.proposalWork += work - budget.Left }(b.s.Budget)
+		}
+		b.s.Calls = b.meter(t)
+		rej = b.withinBudget(func() (rej *tx.Reject) {
+			if e, rej = check(t); b.s.Budget.Meters() {
+				b.s.PayCalls()
+			}
+			return rej
+		})
+		if b.s.Budget.Gone() {
+			return table.BudgetExceeded()
+		}
 		return rej
 	})
 	if rej != nil {
@@ -100,32 +139,9 @@ func (b *blockExecutor) runProposal(text string) *tx.Reject {
 	return nil
 }
 
-// checkProposal validates the statement of a proposal. The proposals that pass in a block share
-// a block_work of their own, so that no member can use it up with transactions.
-func (b *blockExecutor) checkProposal(t *tx.Tx, text string) (e effect, rej *tx.Reject) {
-	b.s.Begin()
-	b.s.Member = auth.Member{Role: b.s.Network(), Rights: auth.Create | auth.Govern, Network: true}
-	if !b.x.Rules.Has(legacy.UnmeteredProposals) {
-		all, used := int64(b.x.Params.BlockWork), &b.proposalWork
-		if b.x.Rules.Has(legacy.TransactionsStarveProposals) {
-			all, used = b.pool(), &b.poolUsed
-		}
-		left := max(ProposalWork, all-*used)
-		b.s.Budget = &batch.Budget{Left: left}
-		defer func(budget *batch.Budget) { *used += left - budget.Left }(b.s.Budget)
-	}
-	b.s.Calls = b.meter(t)
-	rej = b.withinBudget(func() (rej *tx.Reject) {
-		e, rej = b.checkStatement(t, &weirv1.Statement{Sql: text}, ddl.New(b.s))
-		if b.s.Budget.Meters() {
-			b.s.PayCalls()
-		}
-		return rej
-	})
-	if b.s.Budget.Gone() {
-		return nil, table.BudgetExceeded()
-	}
-	return e, rej
+// networkMember returns the signer of a governance statement.
+func (b *blockState) networkMember() auth.Member {
+	return auth.Member{Role: b.s.Network(), Rights: auth.Create | auth.Govern, Network: true}
 }
 
 // ProposalWork is the work available to the statement of a proposal, however busy its block is.

@@ -40,6 +40,16 @@ func (b *blockExecutor) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl
 	if rej != nil {
 		return nil, rej
 	}
+	if len(t.Batches) == 0 {
+		defs.Signature = t.Signature()
+	}
+	return b.checkBound(t, op, stmt, defs)
+}
+
+// checkBound is checkStatement for a statement that has been bound.
+func (b *blockExecutor) checkBound(
+	t *tx.Tx, op *weirv1.Statement, stmt sql.Statement, defs *ddl.Runner,
+) (effect, *tx.Reject) {
 	if b.s.Digest = nil; len(op.GetShown()) > 0 {
 		b.s.Digest = table.NewResultDigest(t.Header.GetRepeatable())
 	}
@@ -80,17 +90,27 @@ func (b *blockExecutor) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl
 		return b.checkStep(st, defs)
 	}
 	if members.Handles(stmt) {
-		m := b.s.Members()
-		return memberEffect{m}, members.Run(m, b.s.Member, stmt)
+		return b.checkMembership(t, stmt, defs.Alone)
 	}
-	if len(t.Batches) == 0 {
-		defs.Signature = t.Signature()
-	}
+	defs.Text = op.GetSql()
 	steps, rej := defs.Run(stmt)
 	if rej == nil {
 		rej = b.detectConflict(op, defs.Rows)
 	}
 	return &defineEffect{defs, steps, defs.Rows, b.warnings(), defs.Validating}, rej
+}
+
+// checkMembership executes a membership statement. A vote can run a script.
+func (b *blockExecutor) checkMembership(t *tx.Tx, stmt sql.Statement, alone bool) (
+	effect, *tx.Reject,
+) {
+	m, votes := b.s.Members(), &voteExecutor{b: b, t: t, alone: alone}
+	m.Executor = votes
+	rej := members.Run(m, b.s.Member, stmt)
+	if votes.effects != nil {
+		return scriptEffect{b, append(votes.effects, memberEffect{m})}, rej
+	}
+	return memberEffect{m}, rej
 }
 
 // warnings returns the warnings of the last statement, unless its session has already run it on a

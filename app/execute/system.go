@@ -27,14 +27,12 @@ func (b *blockMaintenance) MakeSystemTables() bool {
 		return false
 	}
 	for _, s := range members.Tables {
-		if b.x.Catalog.Lookup(s.Name) != nil {
+		if b.x.Catalog.Lookup(s.Name) != nil || !b.x.Rules.Supports(s.Since) {
 			continue
 		}
 		if owner == "" {
 			b.x.Catalog = b.x.Catalog.Clone() // queries and CheckTx are reading the committed one
-			var err error
-			owner, err = auth.SystemRole(b.auth, SystemRole)
-			invariant.Check(err == nil, "roles cannot be read: %v", err)
+			owner = b.systemOwner()
 		}
 		def := definition(s, b.s.Binding(owner))
 		b.x.Catalog.CreateSystem(def)
@@ -47,6 +45,16 @@ func (b *blockMaintenance) MakeSystemTables() bool {
 		}
 	}
 	return owner != ""
+}
+
+// systemOwner returns the role that owns the system tables, and creates it if there are none yet.
+func (b *blockMaintenance) systemOwner() string {
+	if def := b.x.Catalog.Lookup(members.Orgs.Name); def != nil {
+		return def.Owner
+	}
+	owner, err := auth.SystemRole(b.auth, SystemRole)
+	invariant.Check(err == nil, "roles cannot be read: %v", err)
+	return owner
 }
 
 // definition returns the definition of a system table. It binds the declaration without the name's

@@ -19,6 +19,9 @@ import (
 // dropRole executes DROP ROLE. An organisation can drop its sub-roles, and the network can drop an
 // organisation.
 func dropRole(s *State, who auth.Member, d *sql.DropRole) *tx.Reject {
+	if who.Parties != nil && s.jointRole(d.Names[0]) != nil { // a script names only its own role
+		return s.dropJoint(who, d.Names[0])
+	}
 	if !who.Network {
 		if rej := rejection(who.CheckAdmin()); rej != nil {
 			return rej
@@ -134,6 +137,9 @@ func (s *State) expel(org string) *tx.Reject {
 		if i.Org == org {
 			gone = append(gone, i.Name)
 		}
+	}
+	if s.has(&JointRoles) {
+		gone = append(gone, s.leaveJointRoles(org)...)
 	}
 	s.deleteRoles(gone...)
 	for _, row := range s.Rows(&Nodes) {

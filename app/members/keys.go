@@ -133,6 +133,9 @@ func dropKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	row = slices.Clone(row)
 	row[keyStolen] = since
 	s.Put(&Keys, row...)
+	if s.has(&Scripts) && (row[keyAdmin].Bool() || of.Rights.Has(auth.Approve)) {
+		s.withdrawApprovals(of.Org)
+	}
 	return nil
 }
 

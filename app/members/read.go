@@ -2,7 +2,9 @@ package members
 
 import (
 	"bytes"
+	"slices"
 
+	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/protocol"
@@ -30,6 +32,26 @@ func Read(s *replicated.Snapshot, t *Table, prefix ...value.Datum) (out [][]valu
 		return true
 	})
 	return out
+}
+
+// Awaiting returns the number of open proposals that wait for the vote of a node's organisation.
+func Awaiting(s *replicated.Snapshot, node string) (n int) {
+	nodes := Read(s, &Nodes, text(node))
+	if len(nodes) == 0 {
+		return 0
+	}
+	org := nodes[0][nodeOrg]
+	_, open := auth.LoadProposals(s.Reader(units.KindAuth))
+	for _, id := range open {
+		p, script := Read(s, &Proposals, number(id))[0], Read(s, &Scripts, number(id))
+		switch {
+		case p[proposalState].S != Open || p[proposalEnds].I <= s.TimeMicros:
+		case len(script) == 0 && len(Read(s, &Votes, number(id), org)) == 0,
+			len(script) > 0 && slices.Contains(Texts(script[0][scriptMissing]), org.S):
+			n++
+		}
+	}
+	return n
 }
 
 // CheckUpgrade returns the height of the pending protocol upgrade, or 0 if there is none. It

@@ -56,7 +56,9 @@ func (s *State) ownRole(who auth.Member, name value.Datum) (*auth.Info, *tx.Reje
 // foreignRole returns the rejection for changing a role that the signer does not control.
 func foreignRole(i *auth.Info) *tx.Reject {
 	of := "the network"
-	if i.Org != "" {
+	if i.Joint() {
+		of = "its members"
+	} else if i.Org != "" {
 		of = "organisation " + strconv.Quote(i.Org)
 	}
 	return tx.RejectSQL("42501", "permission denied: role "+strconv.Quote(i.Name)+" belongs to "+of)
@@ -65,6 +67,9 @@ func foreignRole(i *auth.Info) *tx.Reject {
 // createRole executes CREATE ROLE. The network creates organisations, and an organisation creates
 // its sub-roles.
 func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
+	if c.Joint != nil {
+		return s.createJoint(who, c)
+	}
 	if !who.Network {
 		if rej := rejection(who.CheckAdmin()); rej != nil {
 			return rej
@@ -103,11 +108,15 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 	shares := auth.LoadShares(s.Auth)
 	own := shares.Roles(who.Org)
 	if len(all) >= auth.MaxRoles || own >= int(shares.Of(who.Org, auth.MaxRoles)) {
-		return tx.RejectSQL("53400", "organisation "+strconv.Quote(who.Org)+" has "+
-			strconv.Itoa(own)+" roles, its share of those that the network can have")
+		return tooManyRoles(who.Org, own)
 	}
 	auth.SaveInfo(s.Auth, auth.Info{Name: c.Name, Membership: auth.Membership{Org: who.Org}})
 	return nil
+}
+
+func tooManyRoles(org string, own int) *tx.Reject {
+	return tx.RejectSQL("53400", "organisation "+strconv.Quote(org)+" has "+strconv.Itoa(own)+
+		" roles, its share of those that the network can have")
 }
 
 // checkNameFree rejects a role name that is invalid, reserved, in use or formerly used.
@@ -166,6 +175,9 @@ func (s *State) createOrganisation(c *sql.CreateRole, all []auth.Info) *tx.Rejec
 // alterRole executes ALTER ROLE ... SET. An organisation configures its sub-roles, and the network
 // configures organisations.
 func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
+	if a.Joint != nil {
+		return s.alterJoint(who, a)
+	}
 	i, rej := s.info(a.Name)
 	if rej != nil {
 		return rej
@@ -230,7 +242,13 @@ var settings = map[string]setting{
 	"may_create": {
 		limit: 1,
 		write: func(i *auth.Info, n uint64) {
-			i.Rights = i.Rights&auth.Modules | auth.Rights(n)*auth.Create
+			i.Rights = i.Rights&(auth.Modules|auth.Approve) | auth.Rights(n)*auth.Create
+		},
+	},
+	"may_approve": {
+		since: feature.JointRoles, limit: 1,
+		write: func(i *auth.Info, n uint64) {
+			i.Rights = i.Rights&^auth.Approve | auth.Rights(n)*auth.Approve
 		},
 	},
 	"may_create_wasm": {

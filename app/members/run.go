@@ -48,6 +48,7 @@ func Run(s *State, who auth.Member, stmt sql.Statement) *tx.Reject {
 			args[i] = d
 		}
 		if run := procedures[c.Name]; run != nil {
+			s.settings = c.Settings
 			return run(s, who, args)
 		}
 	}

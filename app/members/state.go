@@ -51,6 +51,10 @@ type State struct {
 	// Calls meters the function calls in arguments; nil means unmetered.
 	Calls *expr.Meter
 
+	// Executor runs proposed statements. It is nil outside blocks, where they are not tried.
+	Executor Executor
+
+	settings value.Settings // of the current statement
 	writers  []*table.Writer
 	writerOf map[*Table]*table.Writer
 	deferred []func() // run once the transaction is accepted
@@ -124,6 +128,9 @@ func (s *State) relation(t *Table) *replicated.Relation {
 	invariant.Check(def != nil, "the network has no table %s", t.Name)
 	return s.Relations[def.ID]
 }
+
+// has reports whether the protocol version has a table.
+func (s *State) has(t *Table) bool { return s.Rules.Supports(t.Since) }
 
 // CountOf returns the number of rows whose key starts with the given values.
 func (s *State) CountOf(t *Table, key ...value.Datum) int {

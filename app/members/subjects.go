@@ -91,8 +91,8 @@ func (s *State) CheckNameUnreserved(name string) (rej *tx.Reject) {
 	}
 	s.Auth.Scan(auth.SubjectKey(0), auth.SubjectKey(-1), func(key, record []byte) bool {
 		if record[0] == subjectNewcomer && string(record[1:]) == name {
-			rej = tx.RejectSQL("55006", fmt.Sprintf("the name %q is reserved for the organisation that "+
-				"proposal %d would admit", name, binary.BigEndian.Uint64(key[1:])))
+			rej = tx.RejectSQL("55006", fmt.Sprintf("the name %q is reserved for the role that "+
+				"proposal %d would create", name, binary.BigEndian.Uint64(key[1:])))
 			rej.Hint = "Choose another one, or wait until the proposal is closed."
 		}
 		return rej == nil

@@ -2,6 +2,7 @@ package members
 
 import (
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -11,6 +12,7 @@ import (
 type Table struct {
 	Name    string
 	Columns string // as in CREATE TABLE
+	Since   feature.Since
 	// authorise rejects a change to a row that the signer may not make. For a delete, only the key
 	// columns are set. If it is nil, only this package writes to the table.
 	authorise func(s *State, t *tx.Tx, in *tx.Batch, op row.Op, vals []value.Datum) *tx.Reject
@@ -103,10 +105,33 @@ var (
 		Columns: "version integer PRIMARY KEY, height bigint NOT NULL, name text, binaries text, " +
 			"planned_at timestamptz NOT NULL, due_at timestamptz",
 	}
+	// JointRoles mirrors the joint roles in the auth unit.
+	JointRoles = Table{
+		Name: "weir_joint_roles", Since: feature.JointRoles,
+		Columns: "role text PRIMARY KEY, members text[] NOT NULL, approvals integer NOT NULL, " +
+			"share integer NOT NULL",
+	}
+	// Scripts has the proposals that are scripts; see Script. missing lists the organisations whose
+	// votes an open one waits for, as of its last vote.
+	Scripts = Table{
+		Name: "weir_scripts", Since: feature.JointRoles,
+		Columns: "proposal bigint PRIMARY KEY, role text NOT NULL, script text NOT NULL, " +
+			"run_at timestamptz, parties text[] NOT NULL, digest text NOT NULL, missing text[] NOT NULL",
+	}
+	// Definitions is the history of all relations, types and functions. Nothing deletes from it. step
+	// numbers the changes of an object within a block, and meaning is catalog.Object.Meaning.
+	// Verifiers read its columns by position, and those of JointRoles too.
+	Definitions = Table{
+		Name: "weir_definitions", Since: feature.DefinitionHistory,
+		Columns: "object bigint, height bigint, step integer, kind text NOT NULL, " +
+			"schema text NOT NULL, name text NOT NULL, owner text NOT NULL, change text NOT NULL, " +
+			"text text NOT NULL, meaning text NOT NULL, changed_at timestamptz, role text, " +
+			"proposal bigint, approvers text[], PRIMARY KEY (object, height, step)",
+	}
 )
 
-// Tables lists all system tables, in the order in which they get their ids.
+// Tables lists all system tables, in the order in which a new network gives them their ids.
 var Tables = []*Table{
 	&Positions, &Orgs, &Nodes, &Validators, &Units, &Bonds, &Unbonding, &Elections, &Proposals,
-	&Votes, &Upgrades, &Keys,
+	&Votes, &Upgrades, &Keys, &JointRoles, &Scripts, &Definitions,
 }

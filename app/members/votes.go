@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"time"
 
 	"weir/app/auth"
 	"weir/app/tx"
@@ -55,14 +54,22 @@ func (s *State) checkVoter(who auth.Member) *tx.Reject {
 	if rej := tx.AsReject(who.CheckAdmin()); rej != nil {
 		return rej
 	}
-	if org := s.Row(&Orgs, text(who.Org)); org == nil || org[1].S != Member {
-		return tx.RejectSQL("42501", "organisation "+strconv.Quote(who.Org)+" is not a member")
+	return s.checkMember(who.Org)
+}
+
+func (s *State) checkMember(name string) *tx.Reject {
+	if org := s.Row(&Orgs, text(name)); org == nil || org[1].S != Member {
+		return tx.RejectSQL("42501", "organisation "+strconv.Quote(name)+" is not a member")
 	}
 	return nil
 }
 
-// propose opens a proposal and casts its organisation's vote in favour.
+// propose executes propose(statement, [role], [at]). It opens a proposal and casts its
+// organisation's vote in favour.
 func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
+	if s.has(&Scripts) && (!args[1].IsNull() || !args[2].IsNull() || s.isScript(args[0].S)) {
+		return s.proposeScript(who, args[0], args[1], args[2])
+	}
 	if rej := s.checkVoter(who); rej != nil {
 		return rej
 	}
@@ -75,17 +82,11 @@ func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	if rej := s.checkFeasible(about.stmt); rej != nil {
+	if rej := s.checkFeasible(statement, about); rej != nil {
 		return rej
 	}
 	next, open := auth.LoadProposals(s.Auth)
-	own := 0
-	for _, id := range open {
-		if p := s.Row(&Proposals, number(id)); p[proposalOrg].S == who.Org && p[proposalEnds].I > s.Now {
-			own++
-		}
-	}
-	if own >= MaxOpen {
+	if s.openOf(who.Org, open, false) >= MaxOpen {
 		return tx.RejectSQL("53400", fmt.Sprintf(
 			"organisation %q has %d open proposals, which is the fixed limit",
 			who.Org, MaxOpen))
@@ -93,19 +94,39 @@ func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if rej := s.recordSubject(next, about.stmt); rej != nil {
 		return rej
 	}
-	ends := s.Now + VoteDays*24*time.Hour.Microseconds()
-	s.Put(&Proposals, number(next), text(who.Org), text(statement), text(Open), value.Datum{},
-		number(0), number(0), number(0), value.NewTimestampTZ(ends))
-	auth.SetProposals(s.Auth, next+1, append(open, next))
-	s.Notices = append(s.Notices, tx.Notice{
-		SQLState: "00000", Message: fmt.Sprintf("this is proposal %d", next),
-		Hint: fmt.Sprintf("Others agree with CALL vote(%d, true).", next),
-	})
+	s.open(next, open, who.Org, statement, s.Now+days(VoteDays))
 	return s.castVote(next, who.Org, true)
 }
 
-// vote casts a vote on a proposal, replacing the organisation's earlier vote.
+// openOf returns how many of the open proposals an organisation has made, counting either its
+// scripts or the others.
+func (s *State) openOf(org string, open []int64, scripts bool) (n int) {
+	for _, id := range open {
+		p := s.Row(&Proposals, number(id))
+		if p[proposalOrg].S == org && (p[proposalEnds].I > s.Now || p[proposalState].S == Approved) &&
+			scripts == (s.has(&Scripts) && s.CountOf(&Scripts, number(id)) > 0) {
+			n++
+		}
+	}
+	return n
+}
+
+// open adds a proposal without votes. id and open are the results of auth.LoadProposals.
+func (s *State) open(id int64, open []int64, org, statement string, ends int64) {
+	s.Put(&Proposals, number(id), text(org), text(statement), text(Open), value.Datum{},
+		number(0), number(0), number(0), value.NewTimestampTZ(ends))
+	auth.SetProposals(s.Auth, id+1, append(open, id))
+	s.Notices = append(s.Notices, tx.Notice{
+		SQLState: "00000", Message: fmt.Sprintf("this is proposal %d", id),
+		Hint: fmt.Sprintf("Others agree with CALL vote(%d, true).", id),
+	})
+}
+
+// vote executes vote(proposal, yes, [digest]). It replaces the organisation's earlier vote.
 func vote(s *State, who auth.Member, args []value.Datum) *tx.Reject {
+	if sc := s.Script(args[0].I); sc != nil && !args[1].IsNull() {
+		return s.approve(who, sc, args[1].Bool(), args[2])
+	}
 	if rej := s.checkVoter(who); rej != nil {
 		return rej
 	}
@@ -120,6 +141,11 @@ func vote(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("55000", fmt.Sprintf("proposal %d is not open any more", args[0].I))
 	case p[proposalEnds].I <= s.Now:
 		return tx.RejectSQL("55000", fmt.Sprintf("proposal %d has expired", args[0].I))
+	}
+	if s.has(&Scripts) {
+		if rej := checkDigest(&Script{ID: args[0].I, Text: p[proposalStatement].S}, args[2]); rej != nil {
+			return rej
+		}
 	}
 	return s.castVote(args[0].I, who.Org, args[1].Bool())
 }
@@ -213,11 +239,22 @@ func checkNoUserFunctions(stmt sql.Statement) *tx.Reject {
 }
 
 // checkFeasible rejects a proposal that could not be executed now.
-func (s *State) checkFeasible(stmt sql.Statement) *tx.Reject {
-	if st, ok := stmt.(*sql.AlterSystem); ok {
+func (s *State) checkFeasible(statement string, about subject) *tx.Reject {
+	if st, ok := about.stmt.(*sql.AlterSystem); ok {
 		return s.checkAlterSystem(st)
 	}
-	return nil
+	if s.Rules.Has(legacy.HopelessProposalsOpen) || s.Executor == nil {
+		return nil
+	}
+	if about.against == "" {
+		return s.Executor.Try(statement)
+	}
+	// A removal is not metered, so a single member must not be able to have it tried.
+	i, rej := s.info(about.against)
+	if rej == nil && !i.Organisation() {
+		return foreignRole(i)
+	}
+	return rej
 }
 
 // greatParameters need the same majority as membership changes, because they determine who can
@@ -312,6 +349,14 @@ func (s *State) Statement(id int64) string {
 	return s.currentText(id, s.Row(&Proposals, number(id))[proposalStatement].S)
 }
 
+// AuthorOf returns the proposal and the approvers of a governance statement, for Definitions.
+func (s *State) AuthorOf(id int64) (by Author) {
+	if s.has(&Definitions) {
+		by = Author{Proposal: id, Approvers: s.count(id, []string{s.Joint().Network}).yes}
+	}
+	return by
+}
+
 // RecordOutcome closes a passed proposal with the result of executing its statement.
 func (s *State) RecordOutcome(id int64, rej *tx.Reject) {
 	if rej != nil {
@@ -331,6 +376,7 @@ func (s *State) close(id int64, state, code string) {
 	if !s.Rules.Has(legacy.RenamingEvadesVote) {
 		s.Auth.Delete(auth.SubjectKey(id))
 	}
+	s.closeScript(id)
 	next, open := auth.LoadProposals(s.Auth)
 	auth.SetProposals(s.Auth, next, slices.DeleteFunc(open, func(o int64) bool { return o == id }))
 }
@@ -339,7 +385,7 @@ func (s *State) close(id int64, state, code string) {
 func (s *State) expire() {
 	_, open := auth.LoadProposals(s.Auth)
 	for _, id := range slices.Clone(open) {
-		if s.Row(&Proposals, number(id))[proposalEnds].I <= s.Now {
+		if p := s.Row(&Proposals, number(id)); p[proposalEnds].I <= s.Now && p[proposalState].S == Open {
 			s.close(id, Expired, "")
 		}
 	}

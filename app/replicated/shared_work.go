@@ -45,7 +45,7 @@ func (w *SharedWork) parts() *auth.Shares {
 	if w.shares == nil {
 		s := auth.Shares{}
 		if w.x.Rules.Supports(feature.Members) {
-			s = auth.LoadShares(w.roles)
+			s = auth.LoadShares(w.roles).WithJointRoles()
 		}
 		w.shares = &s
 	}

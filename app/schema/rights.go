@@ -49,6 +49,8 @@ func (n *Network) granted(schema uint32, right auth.Rights) bool {
 func (n *Network) owns(cat *catalog.Catalog, schema uint32) bool {
 	s := cat.SchemaByID(schema)
 	switch {
+	case n.Member.Parties != nil:
+		return n.actsFor(n.owner(s))
 	case n.Member.Role == n.System:
 		return true
 	case s == nil:
@@ -60,6 +62,36 @@ func (n *Network) owns(cat *catalog.Catalog, schema uint32) bool {
 	of, err := auth.LoadMembership(n.Roles, s.Owner)
 	invariant.Check(err == nil, "the organisation of a role cannot be read: %v", err)
 	return of.Org != "" && of.Org == n.Member.Role
+}
+
+// actsFor reports whether a script has the rights of an owner.
+func (n *Network) actsFor(owner string) bool {
+	owns, err := n.Member.Owns(n.Roles, owner)
+	invariant.Check(err == nil, "the organisation of a role cannot be read: %v", err)
+	return owns
+}
+
+// owner returns the role whose approval a script needs for a schema. That is the network for
+// public, which has no definition, and for what a dropped role has left behind.
+func (n *Network) owner(s *catalog.Schema) string {
+	if s == nil {
+		return n.System
+	}
+	exists, err := auth.RoleExists(n.Roles, s.Owner)
+	invariant.Check(err == nil, "a role cannot be read: %v", err)
+	if !exists {
+		return n.System
+	}
+	return s.Owner
+}
+
+// denied returns the rejection of a signer that does not own a schema.
+func (n *Network) denied(cat *catalog.Catalog, schema uint32, message string) *tx.Reject {
+	rej := tx.RejectSQL("42501", message+cat.SchemaName(schema))
+	if n.Member.Parties != nil {
+		rej.Needs = n.owner(cat.SchemaByID(schema))
+	}
+	return rej
 }
 
 // inOwnOrg reports whether a schema belongs to the signer's organisation and the signer has CREATE.
@@ -87,7 +119,7 @@ func (n *Network) MayCreate(cat *catalog.Catalog, schema uint32) *tx.Reject {
 	if free || n.owns(cat, schema) || n.inOwnOrg(cat, schema) || n.granted(schema, Create) {
 		return nil
 	}
-	rej := tx.RejectSQL("42501", "permission denied for schema "+cat.SchemaName(schema))
+	rej := n.denied(cat, schema, "permission denied for schema ")
 	if schema == catalog.Public {
 		rej.Hint = "Create it in the schema of your organisation: leave public out of the name."
 	}
@@ -99,7 +131,7 @@ func (n *Network) mayOwn(cat *catalog.Catalog, schema uint32) *tx.Reject {
 	if n.owns(cat, schema) {
 		return nil
 	}
-	return tx.RejectSQL("42501", "must be owner of schema "+cat.SchemaName(schema))
+	return n.denied(cat, schema, "must be owner of schema ")
 }
 
 // CheckOrganisation rejects a name for a new organisation that is taken by a schema or is not a

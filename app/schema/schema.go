@@ -107,8 +107,14 @@ func (n *Network) create(cat *catalog.Catalog, s *sql.CreateSchema) (func(Names)
 		if !exists {
 			return nil, tx.RejectSQL("42704", "role \""+s.Owner+"\" does not exist")
 		}
-		if of.Org != n.Member.Org && n.Member.Role != n.System {
-			return nil, tx.RejectSQL("42501", "must be member of role \""+s.Owner+"\"")
+		may := of.Org == n.Member.Org
+		if n.Member.Parties != nil {
+			may = n.actsFor(s.Owner)
+		}
+		if !may {
+			rej := tx.RejectSQL("42501", "must be member of role \""+s.Owner+"\"")
+			rej.Needs = s.Owner
+			return nil, rej
 		}
 		def.Owner = s.Owner
 	}

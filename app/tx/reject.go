@@ -23,6 +23,9 @@ type Reject struct {
 	// Private: it is about relations that only the session has.
 	Private bool
 
+	// Needs is a role whose approval would lift the rejection of a statement in a script, or "".
+	Needs string
+
 	// Object is what a violated constraint is about. Programs go by it; no hashed bytes have it.
 	Object
 }

@@ -7,6 +7,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/entries"
+	"weir/app/joint"
 	"weir/app/members"
 	"weir/app/replicated"
 	"weir/app/schema"
@@ -156,9 +157,19 @@ func (s *State) MayOwn(def *catalog.Relation) *tx.Reject {
 	if rej := Refusal(err); rej != nil || owns {
 		return rej
 	}
-	rej := tx.RejectSQL("42501", "must be owner of "+def.Name)
+	rej := s.NeedsOwner(def.Owner, "must be owner of "+def.Name)
 	if def.Kind == catalog.View || def.Kind == catalog.PlainView { // it may be reached by CASCADE
 		rej.Detail = "The view is " + s.Catalog().Describe(def) + "."
+	}
+	return rej
+}
+
+// NeedsOwner returns the rejection of a signer that does not act for an owner.
+func (s *State) NeedsOwner(owner, message string) *tx.Reject {
+	rej := tx.RejectSQL("42501", message)
+	rej.Needs = owner
+	if s.X.Rules.Supports(feature.JointRoles) && s.Members().Joint().Collective(owner) {
+		rej.Hint = joint.HintPropose(owner)
 	}
 	return rej
 }

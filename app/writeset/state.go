@@ -72,6 +72,8 @@ type State struct {
 // TxState is the part of a State that belongs to the current transaction.
 type TxState struct {
 	Member auth.Member // the signer's role
+	// Author has the proposal that is being executed, if any.
+	Author members.Author
 	// Tx is the transaction's index in the block, and Signer is the public key that signed it.
 	Tx     int32
 	Signer auth.Key

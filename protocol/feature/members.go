@@ -7,3 +7,11 @@ const (
 	// VotedDrops: a vote can drop the objects that the network has inherited from a former member.
 	VotedDrops Since = 3
 )
+
+// Agreed rules.
+const (
+	// JointRoles: organisations can own objects together, and change them by approved scripts.
+	JointRoles Since = 4
+	// DefinitionHistory: weir_definitions records every change of a definition.
+	DefinitionHistory Since = 4
+)

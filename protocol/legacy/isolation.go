@@ -13,6 +13,9 @@ const (
 	MemberTakesNewcomersName = fixedIn4
 	// RenamingEvadesVote: a proposal to suspend a view fails if its owner renames the view.
 	RenamingEvadesVote = fixedIn4
+	// HopelessProposalsOpen: a proposal is not tried when it is made, so it fails only once it has
+	// passed, and without a message.
+	HopelessProposalsOpen = fixedIn4
 	// DependentsPreventSuspension: suspending a view pays for compiling all views above it.
 	// Test: testnet/abcisim.TestDependentsPreventSuspension
 	DependentsPreventSuspension = fixedIn4

@@ -12,5 +12,8 @@ func TakesEnum(f *catalog.Function, enum *catalog.Relation) bool { return bind.T
 // expressions may have. It decodes nothing.
 func MayHoldEnum(r, enum *catalog.Relation) bool { return bind.MayHoldEnum(r, enum) }
 
+// Callees returns the functions that the defaults, checks and indexes of a relation call.
+func Callees(r *catalog.Relation) []uint32 { return bind.Callees(r) }
+
 // DropDefault removes the default or the identity of column i from a new definition.
 func DropDefault(r *catalog.Relation, i int) { bind.DropDefault(r, i) }

@@ -90,6 +90,7 @@ type (
 	Release         = statement.Release
 	CreateRole      = statement.CreateRole
 	AlterRole       = statement.AlterRole
+	Joint           = statement.Joint
 	DropRole        = statement.DropRole
 	AlterSystem     = statement.AlterSystem
 	Call            = statement.Call

@@ -56,10 +56,13 @@ type pending struct {
 // streamID is the first relation of the walk: ids are counters, and the system tables have the
 // first ones where there are any.
 func streamID(version uint32) uint32 {
-	if protocol.For(version).Supports(feature.Members) {
-		return catalog.FirstUserID + uint32(len(members.Tables))
+	id, rules := uint32(catalog.FirstUserID), protocol.For(version)
+	for _, t := range members.Tables {
+		if rules.Supports(feature.Members) && rules.Supports(t.Since) {
+			id++
+		}
 	}
-	return catalog.FirstUserID
+	return id
 }
 
 // schema is the DDL of every walk. The stream comes first.

@@ -246,6 +246,10 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 		return b.grant(s)
 	case *ast.CreateRoleStmt:
 		return b.createRole(s)
+	case *ast.AlterRoleStmt:
+		if b.raw.Clauses.Joint != nil {
+			return b.alterJointRole(s)
+		}
 	case *ast.AlterRoleSetStmt:
 		return b.alterRole(s)
 	case *ast.DropRoleStmt:

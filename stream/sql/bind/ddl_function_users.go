@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/sql/statement"
 )
 
@@ -14,6 +15,22 @@ import (
 func Calls(r *catalog.Relation, function uint32) bool {
 	return r.Options.Calls(function) || indexCalling(r, function) != nil ||
 		slices.ContainsFunc(r.Options, func(o catalog.Option) bool { return templateCalls(o, function) })
+}
+
+// Callees returns the functions that the defaults, checks and indexes of a relation call.
+func Callees(r *catalog.Relation) (ids []uint32) {
+	for _, u := range r.Uniques {
+		ids = append(ids, u.Calls...)
+	}
+	for _, o := range r.Options {
+		if !IsTemplate(o) {
+			continue
+		}
+		for _, p := range decodeTemplate(o.Value, func([]byte) expr.Expr { return nil }).calls {
+			ids = append(ids, p.function)
+		}
+	}
+	return ids
 }
 
 // functionUsers returns the relations that call any of the functions, in ascending order of ID,

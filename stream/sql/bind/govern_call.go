@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/sql/statement"
@@ -21,6 +22,9 @@ const stateNoFunction = "42883"
 type procedure struct {
 	parameters []procedureParameter
 	optional   int // number of optional parameters, which default to NULL
+	// added are further optional parameters from protocol version addedIn.
+	added   []procedureParameter
+	addedIn feature.Since
 }
 
 type procedureParameter struct {
@@ -43,8 +47,14 @@ var procedures = map[string]procedure{
 		{"node", value.Text}, {"key", value.Text}, {"address", value.Text},
 	}},
 	"drop_node": {parameters: []procedureParameter{{"node", value.Text}}},
-	"propose":   {parameters: []procedureParameter{{"statement", value.Text}}},
-	"vote":      {parameters: []procedureParameter{{"proposal", value.Int8}, {"yes", value.Bool}}},
+	"propose": {
+		parameters: []procedureParameter{{"statement", value.Text}}, addedIn: feature.JointRoles,
+		added: []procedureParameter{{"role", value.Text}, {"at", value.TimestampTZ}},
+	},
+	"vote": {
+		parameters: []procedureParameter{{"proposal", value.Int8}, {"yes", value.Bool}},
+		added:      []procedureParameter{{"digest", value.Text}}, addedIn: feature.JointRoles,
+	},
 	"ready": {parameters: []procedureParameter{
 		{"key", value.Text}, {"node", value.Text}, {"height", value.Int8}, {"signature", value.Text},
 	}},
@@ -71,6 +81,9 @@ func (b *binder) callProcedure(s *ast.CallStmt) (statement.Statement, error) {
 	}
 	if err := b.checkCallSyntax(f); err != nil {
 		return nil, err
+	}
+	if b.rules.Supports(p.addedIn) {
+		p.parameters, p.optional = slices.Concat(p.parameters, p.added), p.optional+len(p.added)
 	}
 	out := &statement.Call{Name: name, Args: make([]expr.Expr, len(p.parameters))}
 	for i, n := range Items(f.Args) {

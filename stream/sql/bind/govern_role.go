@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -11,6 +12,11 @@ import (
 // createRole binds CREATE ROLE name [IN ROLE organisation] [ADMIN 'KEY', ...].
 func (b *binder) createRole(s *ast.CreateRoleStmt) (statement.Statement, error) {
 	out := &statement.CreateRole{Name: s.Role}
+	if b.raw.Clauses.Joint != nil {
+		var err error
+		out.Joint, err = b.joint()
+		return out, err
+	}
 	for _, key := range b.raw.Clauses.Admins {
 		out.Admins = append(out.Admins, key.Name)
 	}
@@ -28,6 +34,44 @@ func (b *binder) createRole(s *ast.CreateRoleStmt) (statement.Statement, error) 
 			return nil, b.unsupported(d.Location(), "this option of CREATE ROLE is",
 				`The options are IN ROLE organisation and ADMIN 'KEY'.`)
 		}
+	}
+	return out, nil
+}
+
+// alterJointRole binds ALTER ROLE name JOINT (...).
+func (b *binder) alterJointRole(s *ast.AlterRoleStmt) (statement.Statement, error) {
+	if s.Role.Roletype != ast.ROLESPEC_CSTRING {
+		return nil, b.unsupported(b.raw.Offset, "this form of ALTER ROLE is", "Name one role.")
+	}
+	j, err := b.joint()
+	return &statement.AlterRole{Name: s.Role.Rolename, Joint: j}, err
+}
+
+// joint binds the JOINT clause. By default, all members must approve.
+func (b *binder) joint() (*statement.Joint, error) {
+	clause, out := b.raw.Clauses.Joint, new(statement.Joint)
+	for _, m := range clause.Members {
+		b.PaySearch(len(out.Members))
+		at, twice := slices.BinarySearch(out.Members, m.Name)
+		if twice {
+			return nil, b.errorf(m.At, "42710", "member %q is named more than once", m.Name)
+		}
+		out.Members = slices.Insert(out.Members, at, m.Name)
+	}
+	if out.Approvals = len(out.Members); clause.Approvals != nil {
+		out.Approvals = *clause.Approvals
+	}
+	if clause.Share != nil {
+		out.Share = *clause.Share
+	}
+	switch n := len(out.Members); {
+	case n < 2:
+		return nil, b.errorf(clause.Members[0].At, "22023", "a joint role needs at least two members")
+	case out.Approvals < 1 || out.Approvals > n:
+		return nil, b.errorf(b.raw.Offset, "22023",
+			"approvals must be from 1 to %d, the number of members", n)
+	case clause.Share != nil && (out.Share < 1 || out.Share > 100):
+		return nil, b.errorf(b.raw.Offset, "22023", "share must be a percentage from 1 to 100")
 	}
 	return out, nil
 }

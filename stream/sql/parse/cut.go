@@ -57,6 +57,7 @@ func (c *cutter) cutAll() error {
 		{c.cutMatch, 0},
 		{c.cutPeriods, feature.SystemTimePeriods},
 		{c.cutAsofJoin, 0},
+		{c.cutJoint, feature.JointRoles},
 		{c.cutAdmins, 0},
 		{c.cutExcept, 0},
 		{c.cutNulls, 0},

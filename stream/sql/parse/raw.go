@@ -44,6 +44,7 @@ type Clauses struct {
 	AsOf        *uint64     // AS OF HEIGHT h
 	Writers     []Name      // GRANT ... WRITERS (...)
 	Admins      []Name      // CREATE ROLE ... ADMIN 'KEY', ...
+	Joint       *Joint      // CREATE or ALTER ROLE ... JOINT (...)
 	Key         []Name      // WITH (key = (...)) of a materialised view
 	Partitions  []Partition // PARTITION BY in SESSION(...)
 	Matches     []Match     // MATCH_RECOGNIZE (...), in their order

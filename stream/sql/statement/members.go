@@ -9,6 +9,14 @@ type CreateRole struct {
 	Name   string
 	In     string   // the organisation from IN ROLE; "" for that of the executing role
 	Admins []string // the organisation's admin keys from ADMIN 'KEY', in hexadecimal
+	Joint  *Joint   // set for a joint role, which has none of the above
+}
+
+// Joint defines a role that belongs to several organisations.
+type Joint struct {
+	Members   []string // ascending, without repeats
+	Approvals int      // from 1 to len(Members)
+	Share     int      // the percentage of each member's resources that it gets; 0 for the default
 }
 
 // AlterRole changes a setting of a role.
@@ -16,6 +24,7 @@ type AlterRole struct {
 	Info
 	Name, Setting string
 	Value         string // "" for RESET
+	Joint         *Joint // replaces the definition of a joint role; there is no Setting then
 }
 
 // DropRole removes roles.

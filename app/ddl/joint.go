@@ -1,0 +1,61 @@
+package ddl
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/app/auth"
+	"weir/app/joint"
+	"weir/app/tx"
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+)
+
+// checkAgreed ends a statement that has changed definitions. It rejects changes to the rules of a
+// collective that has not approved them, and records the others in weir_definitions.
+func (d *Runner) checkAgreed(before *catalog.Catalog) *tx.Reject {
+	after := d.s.Catalog()
+	if !d.s.X.Rules.Supports(feature.JointRoles) || after == before {
+		return nil
+	}
+	d.s.ChargeCatalog(1)
+	changed, m := after.Changed(before), d.s.Members()
+	if rej := m.Joint().CheckPins(before, after, changed, d.s.Member); rej != nil {
+		return rej
+	}
+	if d.s.InSession() || !d.s.X.Rules.Supports(feature.DefinitionHistory) {
+		return nil // a session neither runs scripts, nor knows its height
+	}
+	if d.s.Member.Parties != nil {
+		d.revokeFromHandedOver(m.Joint(), before, changed)
+	}
+	by := d.s.Author
+	by.Role = d.s.Member.Role
+	d.addStep(func(b Block) { m.Deltas(b.Stage) })
+	return m.RecordDefinitions(before, after, changed, d.Text, by)
+}
+
+// revokeFromHandedOver revokes all privileges to write the relations that a collective has just
+// taken over. Their former owner could have granted any, unseen by those who approve.
+func (d *Runner) revokeFromHandedOver(c joint.Context, before *catalog.Catalog, changed []uint32) {
+	for _, id := range changed {
+		was, now := before.Object(id), d.s.Catalog().Object(id)
+		if was.Relation == nil || was.Owner() == now.Owner() || !c.Collective(now.Owner()) {
+			continue
+		}
+		roles := mustRead(auth.RevokeWrites(c.Auth, id, now.Owner()))
+		if len(roles) == 0 {
+			continue
+		}
+		if i := slices.Index(roles, auth.Everybody); i >= 0 {
+			roles[i] = "PUBLIC"
+		}
+		d.Notices = append(d.Notices, tx.Notice{
+			SQLState: "01000",
+			Message: fmt.Sprintf("%s can no longer write to %s", strings.Join(roles, ", "),
+				joint.Describe(d.s.Catalog(), now)),
+			Hint: "A script can GRANT that again, after OWNER TO.",
+		})
+	}
+}

@@ -1,0 +1,368 @@
+package execute
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/ddl"
+	"weir/app/joint"
+	"weir/app/members"
+	"weir/app/statement"
+	"weir/app/tx"
+	"weir/internal/sqlquote"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/catalog"
+	"weir/stream/cost"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// voteExecutor implements members.Executor for one CALL statement.
+type voteExecutor struct {
+	b       *blockExecutor
+	t       *tx.Tx
+	alone   bool     // the call is the only operation of its transaction
+	effects []effect // of the script that it has run
+}
+
+// Plan implements members.Executor.
+func (x *voteExecutor) Plan(sc *members.Script) (joint.Dependencies, *tx.Reject) {
+	if !x.alone {
+		return nil, notAlone()
+	}
+	defer x.b.s.Undo(x.b.s.Mark())
+	r := x.b.newScriptRun(x.t, sc)
+	r.planning = true
+	return r.run()
+}
+
+// Run implements members.Executor.
+func (x *voteExecutor) Run(sc *members.Script) (rej *tx.Reject) {
+	if !x.alone {
+		return notAlone()
+	}
+	if sc.At != 0 {
+		defer x.b.s.Undo(x.b.s.Mark())
+		_, rej = x.b.checkScript(x.t, sc)
+		return rej
+	}
+	x.effects, rej = x.b.checkScript(x.t, sc)
+	return rej
+}
+
+func notAlone() *tx.Reject {
+	return tx.RejectSQL("25001", "a script must be proposed and decided in a transaction of its own")
+}
+
+// Try implements members.Executor.
+func (x *voteExecutor) Try(text string) *tx.Reject {
+	defer x.b.s.Undo(x.b.s.Mark())
+	x.b.s.Member = x.b.networkMember()
+	_, rej := x.b.checkStatement(x.t, &weirv1.Statement{Sql: text}, ddl.New(x.b.s))
+	return rej
+}
+
+// Written implements members.Executor.
+func (x *voteExecutor) Written(table uint32) bool { return x.b.rowsChanged(table) }
+
+// rowsChanged reports whether the block has changed the rows of a table so far.
+func (b *blockState) rowsChanged(table uint32) bool {
+	if !b.s.Written(table) {
+		return false
+	}
+	rows := b.s.Rows(table)
+	b.s.Budget.Charge(int64(rows.Mark()/8), 0)
+	return len(rows.Net()) > 0
+}
+
+// scriptEffect is a validated script, and the vote that has decided it, if any.
+type scriptEffect struct {
+	executor *blockExecutor
+	effects  []effect
+}
+
+func (e scriptEffect) apply(_ *blockState, index int) (out tx.OpResult) {
+	for _, res := range e.executor.applyAll(e.effects, index) {
+		out.Height, out.Notices = res.Height, append(out.Notices, res.Notices...)
+	}
+	return out
+}
+
+// checkScript validates an approved script, which must use the objects that it was proposed with.
+func (b *blockExecutor) checkScript(t *tx.Tx, sc *members.Script) ([]effect, *tx.Reject) {
+	c, before := b.s.Members().Joint(), b.s.Catalog()
+	if rej := c.CheckCurrent(before, sc.ID, b.rowsChanged); rej != nil {
+		return nil, rej
+	}
+	b.auth.Delete(auth.SubjectKey(sc.ID)) // the name that is reserved for it
+	r := b.newScriptRun(t, sc)
+	used, rej := r.run()
+	if rej != nil {
+		return nil, rej
+	}
+	return r.effects, c.CheckSame(before, sc.ID, used)
+}
+
+// runDueScripts executes the scripts whose time has come, in order. Each can use all of block_work,
+// so the rest wait for the next block once an eighth of that is gone.
+func (b *blockExecutor) runDueScripts() {
+	for b.proposalWork < int64(b.x.Params.BlockWork/8) {
+		var sc *members.Script
+		if b.changeMembers(func(s *members.State) { sc = s.NextDue() }); sc == nil {
+			return
+		}
+		rej := b.runProposal(int64(b.x.Params.BlockWork), func(t *tx.Tx) (effect, *tx.Reject) {
+			effects, rej := b.checkScript(t, sc)
+			return scriptEffect{b, effects}, rej
+		})
+		b.changeMembers(func(s *members.State) { s.RecordOutcome(sc.ID, rej) })
+	}
+}
+
+// scriptRun is one execution of a script in the write set.
+type scriptRun struct {
+	*blockExecutor
+	t  *tx.Tx
+	sc *members.Script
+	// planning adds the parties that the script turns out to need. Otherwise it has only those that
+	// have approved, so a mistake in planning can never give it more rights.
+	planning bool
+
+	defs     *ddl.Runner
+	effects  []effect
+	settings value.Settings
+	named    []uint32 // the objects that its names refer to
+	copied   []uint32 // those whose rows it copies or takes over
+}
+
+func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
+	// It gets no randomness or key from the transaction, which the last voter could choose.
+	b.s.Signer, b.s.Began, b.s.Digest, b.s.Leases = auth.Key{}, b.now, nil, nil
+	b.s.Seed = func() ([]byte, *value.Error) {
+		return fmt.Appendf(nil, "weir script %d %d", sc.ID, b.height), nil
+	}
+	b.s.Author = members.Author{Proposal: sc.ID, Approvers: sc.Approvers}
+	r := &scriptRun{blockExecutor: b, t: t, sc: sc, defs: ddl.New(b.s)}
+	if sc.At == 0 {
+		r.defs.Signature = t.Signature()
+	}
+	return r
+}
+
+// run executes the script, and returns what it depends on.
+func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
+	list, rej := r.parse()
+	if rej != nil {
+		return nil, rej
+	}
+	if r.planning {
+		if rej := r.chooseRole(list); rej != nil {
+			return nil, rej
+		}
+	}
+	before := r.s.Catalog()
+	r.assumeRole()
+	for i := range list {
+		if rej := r.retrying(&list[i]); rej != nil {
+			failed := *rej
+			if len(list) > 1 {
+				failed.Message = fmt.Sprintf("statement %d of the script: %s", i+1, rej.Message)
+			}
+			return nil, &failed
+		}
+	}
+	changed := r.s.Catalog().Changed(before)
+	if rej := cmp.Or(r.checkEnd(r.effects, r.defs), r.repin(changed)); rej != nil {
+		return nil, rej
+	}
+	c := r.s.Members().Joint()
+	for _, id := range changed {
+		// Anybody can create dependents that change with an object, and must not make the script lapse.
+		if was := before.Object(id); was.Exists() && slices.Contains(r.sc.Parties, c.Party(was.Owner())) {
+			if r.named = append(r.named, id); was.Data() && was.Owner() != r.s.Catalog().Object(id).Owner() {
+				r.copied = append(r.copied, id)
+			}
+		}
+	}
+	return c.Record(before, r.named, r.copied), nil
+}
+
+func (r *scriptRun) parse() (list []sql.Raw, rej *tx.Reject) {
+	var err error
+	rej = r.s.Planning(func(m *cost.Meter) {
+		list, err = sql.ParseAs(r.sc.Text, sql.Options{Rules: r.x.Rules, Meter: m})
+	})
+	switch {
+	case rej != nil:
+	case err != nil:
+		rej = statement.Refused(err)
+	case len(list) == 0:
+		rej = tx.RejectSQL("42601", "the script has no statement")
+	}
+	return list, rej
+}
+
+// chooseRole determines the role of a new script, and its first party. By default, a script that
+// defines a joint role runs as that.
+func (r *scriptRun) chooseRole(list []sql.Raw) *tx.Reject {
+	name, creates := "", false
+	i := slices.IndexFunc(list, func(raw sql.Raw) bool { return raw.Clauses.Joint != nil })
+	if i >= 0 {
+		name, creates = list[i].Clauses.Joint.Role, list[i].Clauses.Joint.Creates
+	}
+	r.sc.Role = cmp.Or(r.sc.Role, name, r.s.Network())
+	if creates && name == r.sc.Role {
+		return nil
+	}
+	if m := r.s.Members(); !m.Joint().Collective(r.sc.Role) {
+		return cmp.Or(m.CheckRole(r.sc.Role),
+			tx.RejectSQL("42809", fmt.Sprintf("role %q is not a joint role", r.sc.Role)))
+	}
+	r.sc.Parties = []string{r.sc.Role}
+	return nil
+}
+
+// assumeRole makes the script's role the signer. Unlike a governance statement, a script of the
+// network reads and owns no more than any other role.
+func (r *scriptRun) assumeRole() {
+	r.s.Member = auth.Member{
+		Role: r.sc.Role, Rights: auth.Create | auth.Modules,
+		Parties: append(slices.Clone(r.sc.Parties), r.sc.Role),
+	}
+	if r.sc.Role != r.s.Network() {
+		r.s.Member.Org = r.sc.Role
+	}
+}
+
+// addParty makes the party of a role one of the script's, and reports whether it is new.
+func (r *scriptRun) addParty(role string) bool {
+	party := r.s.Members().Joint().Party(role)
+	at, found := slices.BinarySearch(r.sc.Parties, party)
+	if !r.planning || found || party == "" || party == r.sc.Role {
+		return false
+	}
+	r.sc.Parties = slices.Insert(r.sc.Parties, at, party)
+	r.assumeRole()
+	return true
+}
+
+// retrying executes a statement until it no longer fails for lack of a party that can be added.
+func (r *scriptRun) retrying(raw *sql.Raw) *tx.Reject {
+	for {
+		mark, defs := r.s.Mark(), r.defs.Copy()
+		rej := r.execute(raw)
+		if rej == nil || rej.Needs == "" || !r.planning {
+			return rej
+		}
+		r.s.Undo(mark)
+		if *r.defs = defs; !r.addParty(rej.Needs) {
+			return rej
+		}
+	}
+}
+
+// execute validates one statement, and appends its effect.
+func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
+	settings := r.settings
+	if raw.Settings != nil {
+		settings = *raw.Settings
+	}
+	var named []uint32
+	op := &weirv1.Statement{Sql: sql.WithSettings(raw.Text, settings)}
+	stmt, rej := r.s.BindObserving(op.Sql, nil, func(def *catalog.Relation) {
+		named = append(named, def.ID)
+	})
+	if rej != nil {
+		return rej
+	}
+	if st, ok := stmt.(*sql.Set); ok {
+		return r.set(st)
+	}
+	if rej := r.checkKind(stmt); rej != nil {
+		return rej
+	}
+	e, rej := r.checkBound(r.t, op, stmt, r.defs)
+	if r.s.PayCalls(); rej != nil {
+		return rej
+	}
+	for _, binding := range stmt.Common().Bindings {
+		named = append(named, binding.ID)
+	}
+	r.effects, r.named = append(r.effects, e), append(r.named, named...)
+	switch st := stmt.(type) {
+	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge, *sql.Select, *sql.CreateTableAs,
+		*sql.CreateModel:
+		r.copied = append(r.copied, named...)
+	case *sql.CreateRole:
+		return r.execute(&sql.Raw{Text: "CREATE SCHEMA IF NOT EXISTS " + sqlquote.Ident(st.Name)})
+	}
+	return nil
+}
+
+// checkKind rejects statements that would let a script act beyond objects and joint roles.
+func (r *scriptRun) checkKind(stmt sql.Statement) *tx.Reject {
+	allowed := !members.Handles(stmt)
+	switch st := stmt.(type) {
+	case *sql.CreateRole:
+		allowed = st.Joint != nil && st.Name == r.sc.Role
+	case *sql.AlterRole:
+		allowed = st.Joint != nil
+	case *sql.DropRole:
+		allowed = slices.Equal(st.Names, []string{r.sc.Role})
+	case *sql.Savepoint, *sql.Attach, *sql.Server, *sql.Begin, *sql.Commit, *sql.Rollback:
+		allowed = false
+	}
+	if allowed {
+		return nil
+	}
+	rej := tx.RejectSQL("0A000", "this "+stmt.Tag()+" cannot be part of a script")
+	rej.Hint = "A script is one transaction of DDL and DML, and can define only its own joint role. " +
+		"Propose a statement that governs the network alone, without a role or a time."
+	return rej
+}
+
+// set executes SET for the rest of the script.
+func (r *scriptRun) set(st *sql.Set) *tx.Reject {
+	if !slices.Contains(value.SettingNames(), st.Name) {
+		rej := tx.RejectSQL("0A000", fmt.Sprintf("a script cannot set %q", st.Name))
+		rej.Hint = "Its search path is the schema of its role, and public. Qualify other names."
+		return rej
+	}
+	text := st.Value
+	if st.Reset {
+		text = value.Settings{}.Get(st.Name)
+	}
+	if _, err := r.settings.Set(st.Name, text); err != nil {
+		return tx.RejectSQL(err.SQLState, err.Msg)
+	}
+	return nil
+}
+
+// repin updates the pins of all collectives that the script acts for. The owner of an object must
+// be a party to the script that first pins it.
+func (r *scriptRun) repin(changed []uint32) *tx.Reject {
+	c := r.s.Members().Joint()
+	for done := map[string]bool{}; ; { // planning can add parties
+		i := slices.IndexFunc(r.s.Member.Parties, func(p string) bool { return !done[p] })
+		if i < 0 {
+			return nil
+		}
+		role := r.s.Member.Parties[i]
+		if done[role] = true; !c.Collective(role) {
+			continue
+		}
+		r.s.ChargeCatalog(2)
+		owners, rej := c.Repin(r.s.Catalog(), role, changed)
+		if rej != nil {
+			return rej
+		}
+		for _, owner := range owners {
+			if !r.addParty(owner) && !slices.Contains(r.s.Member.Parties, c.Party(owner)) {
+				return tx.RejectSQL("42501",
+					fmt.Sprintf("%q has not consented to the use of its objects by %q", owner, role))
+			}
+		}
+	}
+}

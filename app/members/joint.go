@@ -1,0 +1,165 @@
+package members
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/joint"
+	"weir/app/tx"
+	"weir/internal/invariant"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+const (
+	// DefaultJointShare is the percentage of each member's resources that a joint role gets.
+	DefaultJointShare = 20
+	// MaxPledged is the percentage of its resources that an organisation can give to joint roles.
+	MaxPledged = 80
+)
+
+// Joint returns the view of the state that package joint uses.
+func (s *State) Joint() joint.Context {
+	return joint.Context{Auth: s.Auth, Network: s.relation(&Orgs).Def.Owner, Budget: s.Budget}
+}
+
+// jointRole returns the definition of a joint role, or nil.
+func (s *State) jointRole(name string) *auth.Joint {
+	j, err := auth.LoadJoint(s.Auth, name)
+	invariant.Check(err == nil, "joint role %q cannot be read: %v", name, err)
+	return j
+}
+
+// requireParty rejects a statement unless it is in a script that the party has approved.
+func requireParty(who auth.Member, party string) *tx.Reject {
+	if slices.Contains(who.Parties, party) {
+		return nil
+	}
+	rej := tx.RejectSQL("42501", fmt.Sprintf("the statement needs the approval of %q", party))
+	rej.Hint, rej.Needs = "Propose it: weir vote propose, or CALL propose($$...$$).", party
+	return rej
+}
+
+// createJoint executes CREATE ROLE ... JOINT.
+func (s *State) createJoint(who auth.Member, c *sql.CreateRole) *tx.Reject {
+	if rej := cmp.Or(s.checkNameFree(c.Name), s.CheckNameUnreserved(c.Name)); rej != nil {
+		return rej
+	}
+	return s.defineJoint(who, c.Name, &auth.Joint{Share: DefaultJointShare}, c.Joint)
+}
+
+// alterJoint executes ALTER ROLE ... JOINT.
+func (s *State) alterJoint(who auth.Member, a *sql.AlterRole) *tx.Reject {
+	old := s.jointRole(a.Name)
+	if old == nil {
+		return cmp.Or(s.CheckRole(a.Name),
+			tx.RejectSQL("42809", fmt.Sprintf("role %q is not a joint role", a.Name)))
+	}
+	if rej := requireParty(who, a.Name); rej != nil {
+		return rej
+	}
+	return s.defineJoint(who, a.Name, old, a.Joint)
+}
+
+// defineJoint gives a joint role a new definition. Each member that is to give more of its
+// resources than before must have approved, whatever the threshold.
+func (s *State) defineJoint(
+	who auth.Member, name string, old *auth.Joint, def *sql.Joint,
+) *tx.Reject {
+	j := auth.Joint{Members: def.Members, Approvals: def.Approvals}
+	j.Share = cmp.Or(def.Share, old.Share)
+	shares := auth.LoadShares(s.Auth)
+	for _, org := range j.Members {
+		if row := s.Row(&Orgs, text(org)); row == nil || row[1].S != Member {
+			return tx.RejectSQL("42704", fmt.Sprintf("organisation %q does not exist", org))
+		}
+		pledged, roles := shares.Pledged(org)
+		s.pay(roles + auth.MaxRoles)
+		more := j.Share
+		if slices.Contains(old.Members, org) {
+			more -= old.Share
+		} else if own := shares.Roles(org); own >= int(shares.Of(org, auth.MaxRoles)) {
+			return tooManyRoles(org, own)
+		}
+		if more <= 0 {
+			continue
+		}
+		if pledged+more > MaxPledged {
+			rej := tx.RejectSQL("53400", fmt.Sprintf("organisation %q would give %d%% of its resources to "+
+				"joint roles, more than the fixed limit of %d%%", org, pledged+more, MaxPledged))
+			rej.Hint = "Choose a lower share, or lower that of another joint role."
+			return rej
+		}
+		if rej := requireParty(who, org); rej != nil {
+			return rej
+		}
+	}
+	s.putJoint(name, j)
+	return nil
+}
+
+func (s *State) putJoint(name string, j auth.Joint) {
+	auth.SaveJoint(s.Auth, name, j)
+	s.Put(&JointRoles, text(name), texts(j.Members), value.NewInt4(int32(j.Approvals)),
+		value.NewInt4(int32(j.Share)))
+}
+
+// dropJoint executes DROP ROLE for a joint role, which must own nothing.
+func (s *State) dropJoint(who auth.Member, name string) *tx.Reject {
+	if rej := requireParty(who, name); rej != nil {
+		return rej
+	}
+	if rej := s.dropSubRole(name); rej != nil {
+		return rej
+	}
+	s.forgetJoint(name)
+	return nil
+}
+
+func (s *State) forgetJoint(name string) {
+	auth.DeleteJoint(s.Auth, name)
+	s.Delete(&JointRoles, text(name))
+}
+
+// leaveJointRoles removes a former organisation from its joint roles. A threshold falls only if the
+// others could no longer meet it. It returns the roles that have no member left, and must go too.
+func (s *State) leaveJointRoles(org string) (empty []string) {
+	all := auth.JointRoles(s.Auth)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		j := all[name]
+		switch at := slices.Index(j.Members, org); {
+		case at < 0:
+		case len(j.Members) == 1:
+			s.forgetJoint(name)
+			empty = append(empty, name)
+		default:
+			j.Members = slices.Delete(j.Members, at, at+1)
+			j.Approvals = min(j.Approvals, len(j.Members))
+			s.putJoint(name, j)
+		}
+	}
+	return empty
+}
+
+// texts returns a value of type text[].
+func texts(list []string) value.Datum {
+	elems := make([]value.Datum, len(list))
+	for i, s := range list {
+		elems[i] = text(s)
+	}
+	return value.NewArray(value.Of(value.Text), elems)
+}
+
+// Texts returns the elements of a value of type text[] in a system table.
+func Texts(d value.Datum) (list []string) {
+	if d.IsNull() {
+		return nil
+	}
+	for _, e := range value.ArrayElems(d) {
+		list = append(list, e.S)
+	}
+	return list
+}
