@@ -22,11 +22,17 @@ type Options struct {
 	// MaxMemory and Watch are as in verify.Options.
 	MaxMemory int64
 	Watch     func(held int64) error
+	// Rules lists the acceptable values of Rules.Hash. ApprovedBy lists organisations that must have
+	// approved the definitions behind the answer. If both are empty, any definitions are accepted.
+	Rules, ApprovedBy []string
 }
 
 // Checks returns the options that do not concern the trust root.
 func (o Options) Checks() verify.Options {
-	return verify.Options{Now: o.Now, MaxAge: o.MaxAge, MaxMemory: o.MaxMemory, Watch: o.Watch}
+	return verify.Options{
+		Now: o.Now, MaxAge: o.MaxAge, MaxMemory: o.MaxMemory, Watch: o.Watch,
+		Demand: verify.Demand{Hashes: o.Rules, ApprovedBy: o.ApprovedBy},
+	}
 }
 
 // Verdict describes what a proof file proves.
@@ -43,6 +49,8 @@ type Verdict struct {
 	AsOf    bool   `json:"as_of,omitempty"`
 	// Objects lists the relations, types and functions to which the names in SQL refer.
 	Objects []Object `json:"objects,omitempty"`
+	// Rules has the definitions behind the answer, and who controls them, from protocol version 4 on.
+	Rules *Rules `json:"rules,omitempty"`
 	// Ambiguities are the choices of the prover that may have changed the answer. Honest nodes of
 	// this release leave none. They are among the Warnings too.
 	Ambiguities []string `json:"ambiguities,omitempty"`
@@ -140,6 +148,9 @@ func VerifyValues(file []byte, root comet.Root, o verify.Options) (
 	*Verdict, *verify.Answer, error,
 ) {
 	if verify.IsConsistency(file) {
+		if err := o.Demand.Check(nil); err != nil {
+			return nil, nil, err
+		}
 		rep, err := verify.VerifyConsistency(file, root, o)
 		if err != nil {
 			return nil, nil, err
@@ -182,7 +193,7 @@ func render(rep *verify.Report) *Verdict {
 	v := &Verdict{
 		SQL: rep.SQL, Dialect: rep.Dialect.String(), AsOf: rep.AsOf, Objects: objectsOf(rep),
 		Ambiguities: rep.Ambiguities, Errors: rep.ErrorCount, Warnings: rep.Warnings(),
-		StateHeader: stateHeader(rep),
+		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules),
 	}
 	signers, of := rep.Signers()
 	for _, s := range signers {

@@ -47,12 +47,13 @@ const (
 	FormatThird        = 1 << 15 // a third byte follows, with the kinds below
 
 	FormatRetention = 1 << 16 // it proves the erasures of streams
+	FormatRules     = 1 << 17 // it proves the definitions behind the answer
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
 	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow |
-	FormatPaths | FormatBlinded | FormatPredecessors | FormatThird | FormatRetention
+	FormatPaths | FormatBlinded | FormatPredecessors | FormatThird | FormatRetention | FormatRules
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -101,6 +102,8 @@ type Evidence struct {
 	Lineage *LineageProof
 	// Retention is set only if the file has batches of a stream from before an erasure.
 	Retention *Retention
+	// Rules is set from protocol version 4 on, unless the definitions are too large.
+	Rules *RulesProof
 	// Predecessors are the chains for which older batches of the lineage were signed, newest first.
 	Predecessors []Predecessor
 	// Keys says that ranges are narrowed by the first columns of a key also where the plan does not
@@ -154,8 +157,8 @@ func Build(e *Evidence) ([]byte, error) {
 		b[len(magic)] |= FormatMore
 		b = append(b, more)
 	}
-	if e.Retention != nil {
-		b = append(b, FormatRetention>>16)
+	if third := e.thirdFormatByte(); third != 0 {
+		b = append(b, third)
 	}
 	b = wire.AppendShort(b, []byte(e.ChainID))
 	b = append(b, e.GenesisHash[:]...)
@@ -174,7 +177,7 @@ func Build(e *Evidence) ([]byte, error) {
 		return nil, err
 	}
 	b = e.appendBlobs(e.appendOverloads(appendViews(e.Names.append(e.appendLogs(b)), e.Views)))
-	b = e.Chain.Append(e.Retention.append(e.Lineage.append(appendViews(b, e.Below))))
+	b = e.Chain.Append(e.Rules.append(e.Retention.append(e.Lineage.append(appendViews(b, e.Below)))))
 	if e.Old != nil {
 		b = e.Old.append(comet.AppendHeader(b, &e.Old.Header))
 	}
@@ -210,10 +213,20 @@ func (e *Evidence) secondFormatByte() (more byte) {
 	if len(e.Predecessors) > 0 {
 		more |= FormatPredecessors >> 8
 	}
-	if e.Retention != nil {
+	if e.thirdFormatByte() != 0 {
 		more |= FormatThird >> 8
 	}
 	return more
+}
+
+func (e *Evidence) thirdFormatByte() (third byte) {
+	if e.Retention != nil {
+		third |= FormatRetention >> 16
+	}
+	if e.Rules != nil {
+		third |= FormatRules >> 16
+	}
+	return third
 }
 
 // Decode reads an evidence file without judging what it shows. Byte strings alias b.
@@ -292,6 +305,9 @@ func (e *Evidence) decodeOptional(r *wire.Reader, format uint32) {
 	}
 	if format&FormatRetention != 0 {
 		e.Retention = decodeRetention(r)
+	}
+	if format&FormatRules != 0 {
+		e.Rules = decodeRules(r)
 	}
 }
 

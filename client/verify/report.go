@@ -31,6 +31,8 @@ type Options struct {
 	// Watch, if set, is called very often with that size. Its first error interrupts the verification
 	// and is returned as it is, since it says nothing about the file.
 	Watch func(held int64) error
+	// Demand refuses an answer that rests on other definitions.
+	Demand Demand
 }
 
 // check is what judges the text, nil if nothing does.
@@ -91,6 +93,8 @@ type Report struct {
 	Indexes []*catalog.Index // that rows were read through
 	// Imports summarises the other networks from which the relations have rows.
 	Imports catalog.Imports
+	// Rules is nil if the file does not prove the definitions behind the answer.
+	Rules *Rules
 	// Lineage is set if the file also proves the input rows behind the answer.
 	Lineage *Lineage
 	Relied  []comet.Relied

@@ -51,6 +51,9 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 	if err := e.proveCatalog(l, scans, rep); err != nil {
 		return nil, err
 	}
+	if err := opts.Demand.Check(rep.Rules); err != nil {
+		return nil, err
+	}
 	rows, err := e.rows(l, node, rep)
 	if err != nil {
 		return nil, err
@@ -90,7 +93,7 @@ func (e *Evidence) proveCatalog(l *ledger, scans []*plan.Scan, rep *Report) erro
 		return err
 	}
 	for _, prove := range []func(*ledger, *Report) error{
-		e.failures, e.views, e.overloads, e.names, e.indexes,
+		e.failures, e.views, e.overloads, e.names, e.indexes, e.rules,
 	} {
 		if err := prove(l, rep); err != nil {
 			return err

@@ -36,6 +36,8 @@ type verifyFunc func(evidence []byte, o verdict.Options) (*verdict.Verdict, erro
 type verifyFlags struct {
 	trust, against string
 	models         []string
+	rules          demandFlags
+	showSQL        bool
 	maxAge         time.Duration
 	maxMemoryMiB   uint32
 	remember       bool
@@ -62,6 +64,7 @@ func verifyCommand(sh *shell) *cobra.Command {
 			"  weir verify atl.weir --trust genesis.json --max-age 1h --output json\n" +
 			"  weir verify atl.weir --trust genesis.json --against other.weir\n" +
 			"  weir verify score.weir --trust genesis.json --model fraud.json\n" +
+			"  weir verify bill.weir --trust genesis.json --approved-by provider --show-sql\n" +
 			"  weir verify lake/usage --trust genesis.json --part 3/100\n" +
 			"  weir verify --page > verify.html",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -79,12 +82,16 @@ func verifyCommand(sh *shell) *cobra.Command {
 				return usagef("--witness applies to a single proof file")
 			}
 			if f.export.selects(args[0]) {
+				if !f.rules.Empty() {
+					return usagef("--rules and --approved-by apply to proof files")
+				}
 				return verifyExport(cmd.Context(), sh, args[0], &f)
 			}
 			return verifyFile(cmd.Context(), sh, args[0], &f)
 		},
 	}
 	f.register(cmd)
+	cli.Heading(cmd, "Agreed rules", "rules", "approved-by", "show-sql")
 	cli.Heading(cmd, "Iceberg exports", "part", "as-of", "moved")
 	return cmd
 }
@@ -118,7 +125,11 @@ func verifyFile(ctx context.Context, sh *shell, name string, f *verifyFlags) err
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return sh.print(v, func() { printVerdict(sh, v) })
+	return sh.print(v, func() {
+		if printVerdict(sh, v); f.showSQL {
+			printDefinitions(sh, v.Rules)
+		}
+	})
 }
 
 // remember compares a trust root and verified headers with those of earlier runs, and records them.
@@ -149,12 +160,15 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 		"record the newest header of each network, and refuse files that conflict with it")
 	cmd.Flags().BoolVar(&f.page, "page", false,
 		"print a web page that verifies proof files, instead of verifying one")
+	f.rules.register(cmd)
+	cmd.Flags().BoolVar(&f.showSQL, "show-sql", false, "print the definitions behind the answer")
 	f.witness.register(cmd, "refuse the file unless the witnesses of this `policy` have cosigned it")
 	f.export.register(cmd.Flags())
 }
 
 func (f *verifyFlags) options() (o verdict.Options, err error) {
 	o = verdict.Options{MaxAge: f.maxAge, Now: time.Now(), MaxMemory: int64(f.maxMemoryMiB) << 20}
+	o.Rules, o.ApprovedBy = f.rules.Hashes, f.rules.ApprovedBy
 	switch {
 	case f.trust == "":
 		err = usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")
@@ -240,6 +254,7 @@ func printVerdict(sh *shell, v *verdict.Verdict) {
 	for _, o := range v.Objects {
 		fmt.Fprintf(sh.out, "uses %s\n", o)
 	}
+	printRules(sh, v.Rules)
 	if v.Lineage != nil {
 		fmt.Fprintln(sh.out)
 		printLineage(sh, v.Lineage)

@@ -2,6 +2,9 @@ package deep
 
 import (
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 
 	"weir/app/link"
 	"weir/client/verdict"
@@ -36,6 +39,9 @@ func refuseOnPanic(err *error) {
 }
 
 func (f *file) verify(root comet.Root, o verify.Options) (*verdict.Verdict, *verify.Report, error) {
+	demands := splitDemand(o.Demand)
+	o.Demand = demands[""]
+	delete(demands, "")
 	v, rep, err := verdict.VerifyReport(f.proof, root, o)
 	if err != nil {
 		return nil, nil, err
@@ -51,6 +57,7 @@ func (f *file) verify(root comet.Root, o verify.Options) (*verdict.Verdict, *ver
 		l := link.Load(links, m.def.ID, m.server)
 		out := verdict.Part{Server: m.server, Relation: m.def.Name, Height: max(l.Height-1, 0)}
 		if len(parts) > 0 && parts[0].relation == m.def.ID && parts[0].server == m.server {
+			o.Demand = demands[m.server]
 			if out.Verdict, err = parts[0].verifyPart(m, l, links, o); err != nil {
 				return nil, nil, fmt.Errorf("the proof from %q: %w", m.server, err)
 			}
@@ -62,7 +69,40 @@ func (f *file) verify(root comet.Root, o verify.Options) (*verdict.Verdict, *ver
 		return nil, nil,
 			refusal.New(refusal.Malformed, "the answer needs no proof from %q", parts[0].server)
 	}
-	return v, rep, nil
+	return v, rep, checkFollowed(demands, v.Parts)
+}
+
+// splitDemand groups the entries of a demand by network. One of the form SERVER/ENTRY applies to
+// the source behind that link, and any other to the network itself, which has the name "".
+func splitDemand(d verify.Demand) map[string]verify.Demand {
+	out := map[string]verify.Demand{}
+	for i, entry := range slices.Concat(d.Hashes, d.ApprovedBy) {
+		server, rest, linked := strings.Cut(entry, "/")
+		if !linked {
+			server, rest = "", entry
+		}
+		part := out[server]
+		if i < len(d.Hashes) {
+			part.Hashes = append(part.Hashes, rest)
+		} else {
+			part.ApprovedBy = append(part.ApprovedBy, rest)
+		}
+		out[server] = part
+	}
+	return out
+}
+
+// checkFollowed refuses a file that does not follow all rows from a server with a demand.
+func checkFollowed(demands map[string]verify.Demand, parts []verdict.Part) error {
+	for _, server := range slices.Sorted(maps.Keys(demands)) {
+		from := func(p verdict.Part) bool { return p.Server == server }
+		unproven := func(p verdict.Part) bool { return from(p) && p.Verdict == nil }
+		if !slices.ContainsFunc(parts, from) || slices.ContainsFunc(parts, unproven) {
+			return refusal.New(refusal.Rules,
+				"the file does not prove the definitions behind the link to %q", server)
+		}
+	}
+	return nil
 }
 
 func (f *file) verifyPart(
@@ -77,7 +117,7 @@ func (f *file) verifyPart(
 			e.Height, l.Height-1)
 	}
 	v, rep, err := f.verify(links.rootFor(l, e.Height),
-		verify.Options{MaxMemory: o.MaxMemory, Watch: o.Watch})
+		verify.Options{MaxMemory: o.MaxMemory, Watch: o.Watch, Demand: o.Demand})
 	if err != nil {
 		return nil, err
 	}

@@ -120,6 +120,9 @@ type verifyArgs struct {
 	// models, and empty none.
 	Models       [][]string `json:"models"`
 	MaxMemoryMiB uint32     `json:"max_memory_mib"` // 0 means the default
+	// These are as in verdict.Options.
+	Rules      []string `json:"rules"`
+	ApprovedBy []string `json:"approved_by"`
 }
 
 // verifyFile verifies a proof file offline, and returns the verdict with its rows as Arrow.
@@ -130,6 +133,7 @@ func verifyFile(ctx context.Context, a verifyArgs, file []byte) (reply, error) {
 	}
 	o := verify.Options{Now: time.Now(), MaxAge: seconds(a.MaxAge)}
 	o.MaxMemory = int64(a.MaxMemoryMiB) << 20
+	o.Demand = verify.Demand{Hashes: a.Rules, ApprovedBy: a.ApprovedBy}
 	o.Watch = func(int64) error { return ctx.Err() }
 	v, answer, err := verdict.VerifyValues(file, root, o)
 	if err != nil && ctx.Err() != nil {

@@ -71,6 +71,9 @@ func of(
 	if err := proveNames(e, snap, st); err != nil {
 		return nil, err
 	}
+	if err := proveRules(e, snap); err != nil {
+		return nil, err
+	}
 	paths := choosePaths(e, provable{snap, e}, st.Plan,
 		l == nil && snap.Rules().Supports(feature.AccessPaths))
 	if !own.cover(snap.Catalog, paths) {

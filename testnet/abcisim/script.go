@@ -226,6 +226,9 @@ func (x *Script) dispatch(d *datadriven.TestData) string {
 	case "query":
 		x.options(d)
 		return x.abbreviateKeys(x.Query(x.expandNames(d.Input)))
+	case "rules":
+		x.options(d)
+		return x.rules(d)
 	case "feed":
 		return x.changefeed(d)
 	case "paths":

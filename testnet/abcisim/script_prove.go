@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/datadriven"
+
 	"weir/app"
 	"weir/app/tx"
 	"weir/client/api"
@@ -55,6 +57,41 @@ func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
 	}
 	copy(c.Signatures[0].Signature[:], ed25519.Sign(s.key, c.SignBytes(s.chain, 0)))
 	return comet.SignedHeader{Header: h, Commit: c}
+}
+
+// prove returns a proof file under a header that s signs.
+func (s *signer) prove(snap *app.Snapshot, query *sql.Select, text string) ([]byte, error) {
+	e, err := evidence.Of(snap, query, text)
+	if err != nil {
+		return nil, err
+	}
+	e.ChainID, e.Chain.Final = s.chain, s.sign(snap)
+	return verify.Build(e)
+}
+
+// Verdict proves a query, and verifies the proof under a demand.
+func (x *Script) Verdict(text string, demand verify.Demand) (*verdict.Verdict, error) {
+	s, snap := newSigner(), x.Snapshot()
+	file, err := s.prove(snap, queryAs(x.t, snap, text, x.reading()), text)
+	if err != nil {
+		return nil, err
+	}
+	return verdict.VerifyWithRoot(file, s.root(), verify.Options{Demand: demand})
+}
+
+// rules prints what the proof of a query says about the definitions behind it.
+func (x *Script) rules(d *datadriven.TestData) string {
+	var demand verify.Demand
+	d.MaybeScanArgs(x.t, "approved_by", &demand.ApprovedBy)
+	v, err := x.Verdict(d.Input, demand)
+	if err != nil {
+		return err.Error()
+	}
+	var lines []string
+	for _, r := range v.Rules.Objects {
+		lines = append(lines, r.Text)
+	}
+	return strings.Join(append(lines, v.Rules.Summary[:len(v.Rules.Summary)-1]...), "\n")
 }
 
 // visibleRows returns the rows of a result without hidden columns.
@@ -118,13 +155,8 @@ func CheckProof(snap *app.Snapshot, text string, o sql.Options) (proven bool, er
 // checkProof builds a proof under a header that it signs itself. Verification must yield the rows
 // of res in the same order.
 func checkProof(snap *app.Snapshot, query *sql.Select, text string, res *engine.Rows) error {
-	e, err := evidence.Of(snap, query, text)
-	if err != nil {
-		return err
-	}
 	s := newSigner()
-	e.ChainID, e.Chain.Final = "sim", s.sign(snap)
-	file, err := verify.Build(e)
+	file, err := s.prove(snap, query, text)
 	if err != nil {
 		return err
 	}

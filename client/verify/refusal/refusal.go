@@ -31,6 +31,7 @@ const (
 	Evaluation Code = 18 // the plan fails over the proven rows
 	SQL        Code = 19 // the SQL text does not bind to the plan
 	Panic      Code = 20 // the verifier itself failed on this input
+	Rules      Code = 21 // the definitions behind the answer are not those that the caller demands
 )
 
 var names = [...]string{
@@ -38,7 +39,7 @@ var names = [...]string{
 	Chain: "chain", Root: "root", Set: "validator_set", Signature: "signature", Power: "power",
 	Stale: "stale", Height: "height", Proof: "proof", Catalog: "catalog", State: "state",
 	Plan: "plan", Incomplete: "incomplete", Row: "row", Evaluation: "evaluation", SQL: "sql",
-	Panic: "panic",
+	Panic: "panic", Rules: "rules",
 }
 
 // String returns the code's stable name.

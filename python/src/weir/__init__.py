@@ -16,7 +16,7 @@ from weir._function import Function, function
 from weir._keys import Key
 from weir._lineage import Lineage, LineageRow
 from weir._models import Model, ModelUse
-from weir._result import Changes, Proof, Result
+from weir._result import Changes, Proof, Result, Rules
 from weir._router import RoutedWriter, Router
 from weir._subscription import Subscription
 from weir._trust import verify
@@ -78,6 +78,7 @@ __all__ = [
     "Result",
     "RoutedWriter",
     "Router",
+    "Rules",
     "SidecarError",
     "Subscription",
     "TranslationError",

@@ -149,6 +149,23 @@ class Changes(Result):
         return True  # an empty snapshot must not look like the None of Subscription.poll
 
 
+class Rules:
+    """The definitions behind a proven result, and who controls them."""
+
+    hash: str
+    """Identifies their meaning. Pass it to `verify` to accept no others."""
+    objects: list[dict[str, Any]]
+    """For each, its `kind`, `name`, `owner` and `sql`, and any `members` and `approvers`."""
+    sole: list[str]
+    """The roles that can change a formula without anybody's approval."""
+    summary: list[str]
+    """The same in sentences, and what a vote of the network can still do."""
+
+    def __init__(self, rules: Mapping[str, Any]) -> None:
+        self.hash, self.objects = rules["hash"], rules["objects"] or []
+        self.sole, self.summary = rules.get("sole", []), rules["summary"]
+
+
 class Proof(Result):
     """What a proof file proves: that these rows are the complete result of `sql`."""
 
@@ -167,6 +184,8 @@ class Proof(Result):
     """For a proof from `why`: the input rows, from which the result was recomputed."""
     models: list[ModelUse]
     """The models and WebAssembly modules on which the result depends."""
+    rules: Rules | None
+    """The definitions behind the result, from protocol version 4 on."""
 
     def __init__(self, table: pa.Table, verdict: Mapping[str, Any]) -> None:
         notices = verdict.get("warnings", []) + [
@@ -180,6 +199,7 @@ class Proof(Result):
             for o in verdict.get("objects", [])
         ]
         self.time = datetime.datetime.fromisoformat(verdict["state_header"]["time"])
+        self.rules = Rules(verdict["rules"]) if "rules" in verdict else None
         self.consistency = verdict.get("consistency", [])
         self.lineage = Lineage(verdict["lineage"]) if "lineage" in verdict else None
         self.models = [

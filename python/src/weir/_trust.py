@@ -55,6 +55,8 @@ def verify(
     max_age: float | datetime.timedelta | None = None,
     models: Sequence[Model | ModelSource] | None = None,
     max_memory_mib: int | None = None,
+    rules: str | Sequence[str] | None = None,
+    approved_by: str | Sequence[str] | None = None,
 ) -> Proof:
     """Verifies a proof file, including its SQL, without contacting any node.
 
@@ -64,6 +66,9 @@ def verify(
 
     With `models`, it also raises unless the result depends on exactly these models and WebAssembly
     modules. Each is a `Model`, a version, a file, or a fitted model of XGBoost or LightGBM.
+
+    With `rules`, it raises unless `Proof.rules.hash` is one of these. With `approved_by`, it raises
+    unless each of these organisations owns or has approved the definitions behind the result.
     """
     if isinstance(max_age, datetime.timedelta):
         max_age = max_age.total_seconds()
@@ -73,11 +78,23 @@ def verify(
         raise errors.DataError("22023", "models must be a list")
     args: dict[str, object] = {"trust": trust_root(trust), "max_age": max_age}
     args["max_memory_mib"] = memory_limit(max_memory_mib)
+    args["rules"] = _demanded("rules", rules)
+    args["approved_by"] = _demanded("approved_by", approved_by)
     with Sidecar() as sidecar:
         if models is not None:
             args["models"] = [_versions(sidecar, model) for model in models]
         verdict, rows = sidecar.call("verify", args, read_file(file, "the proof"))
     return Proof(read_table(rows), verdict)
+
+
+def _demanded(name: str, given: str | Sequence[str] | None) -> list[str] | None:
+    if given is None:
+        return None
+    entries = [given] if isinstance(given, str) else given
+    # An empty list must not silently accept everything.
+    if not (isinstance(entries, Sequence) and entries and all(isinstance(e, str) for e in entries)):
+        raise errors.DataError("22023", f"{name} must be a string, or a list of at least one")
+    return list(entries)
 
 
 def _versions(sidecar: Sidecar, model: Model | ModelSource) -> list[str]:

@@ -311,10 +311,18 @@ async def verify(
     max_age: float | datetime.timedelta | None = None,
     models: Sequence[Model | ModelSource] | None = None,
     max_memory_mib: int | None = None,
+    rules: str | Sequence[str] | None = None,
+    approved_by: str | Sequence[str] | None = None,
 ) -> weir.Proof:
     """See `weir.verify`."""
     return await _run(
         lambda: weir.verify(
-            file, trust, max_age=max_age, models=models, max_memory_mib=max_memory_mib
+            file,
+            trust,
+            max_age=max_age,
+            models=models,
+            max_memory_mib=max_memory_mib,
+            rules=rules,
+            approved_by=approved_by,
         )
     )

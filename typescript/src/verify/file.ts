@@ -78,6 +78,7 @@ const Flag = {
   Blinded: 32 << 8,
   Third: 128 << 8,
   Retention: 1 << 16,
+  Rules: 2 << 16,
 };
 
 export interface FileOptions {
@@ -158,7 +159,7 @@ function readFlags(r: Reader): number {
   if (flags & Flag.Blinded)
     throw new UnsupportedError("the file proves rows of a blinded tree: use `weir verify`");
   const second = Flag.Functions | Flag.ViewsBelow | Flag.ExtendedRanges | Flag.Third;
-  if (flags & ~(0xff | second | Flag.Retention))
+  if (flags & ~(0xff | second | Flag.Retention | Flag.Rules))
     throw new UnsupportedError("the file has an unknown format");
   return flags;
 }
@@ -202,6 +203,10 @@ function readProofFile(r: Reader) {
     retention: optional(Flag.Retention, () => ({
       units: r.blob(),
       streams: readList(r, 1, 256, () => ({ id: r.u32(), oldest: r.blob(), erasures: r.blob() })),
+    })),
+    rules: optional(Flag.Rules, () => ({
+      units: r.blob(),
+      ranges: readList(r, 0, 8192, () => r.blob()),
     })),
     chain: readChain(r),
     old: optional(Flag.OldHeader, () => ({

@@ -142,6 +142,8 @@ function proven(v) {
     v.consistency ? part("Statement", "", list(v.consistency), uses) : [
       part("Query", "Exactly this query was evaluated.", el("pre", "", lines), uses),
       part("Result", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}, ${when(v.state_header.time)}`, table(answer))],
+    v.rules?.objects?.some((r) => r.formula || r.approvers) ? part("Rules", "Who controls the definitions behind the result.",
+      list([...v.rules.objects.map((r) => r.text), ...v.rules.summary, `Hash of the rules: ${v.rules.hash}`])) : [],
     v.models ? part("Models", "Compare each version with that of the model or module that you expect.", list(v.models.map(modelUse))) : [],
     v.lineage ? [
       part("Inputs", "The result was recomputed from these rows.", table(inputs(v.lineage), "Input rows")),

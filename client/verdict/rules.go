@@ -1,0 +1,107 @@
+package verdict
+
+import (
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/client/verify"
+)
+
+// Rules describes the definitions behind an answer.
+type Rules struct {
+	// Hash identifies their meaning, for Options.Rules.
+	Hash    string `json:"hash"`
+	Objects []Rule `json:"objects"`
+	// Sole lists the roles that can change a formula behind the answer without anybody else.
+	Sole []string `json:"sole,omitempty"`
+	// Summary says in sentences who controls the formulas, and what a vote of the network can do.
+	Summary []string `json:"summary"`
+}
+
+// Rule is one of those definitions. All names are quoted as in Object.
+type Rule struct {
+	Object
+	// Formula is set for views, functions and models, and unset for what holds rows.
+	Formula bool `json:"formula"`
+	// Members are those of a joint owner, of which Approvals can change the object.
+	Members   []string `json:"members,omitempty"`
+	Approvals int      `json:"approvals,omitempty"`
+	Network   bool     `json:"network,omitempty"` // only a vote of the network can change it
+	// Height, Proposals and Approvers are as in verify.Rule.
+	Height    int64    `json:"height,omitempty"`
+	Proposals []int64  `json:"proposals,omitempty"`
+	Approvers []string `json:"approvers,omitempty"`
+	SQL       string   `json:"sql"`
+	// Text says in a phrase who can change the object, and who has approved it.
+	Text string `json:"text"`
+}
+
+func (r *Rule) describe() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s %s: ", r.Kind, r.Name)
+	switch {
+	case r.Network:
+		b.WriteString("owned by the network")
+	case len(r.Members) > 0:
+		fmt.Fprintf(&b, "owned by %s, which is any %d of %s", r.Owner, r.Approvals,
+			strings.Join(r.Members, ", "))
+	case r.Formula:
+		fmt.Fprintf(&b, "%s alone can change it", r.Owner)
+	default:
+		fmt.Fprintf(&b, "%s controls its rows", r.Owner)
+	}
+	if len(r.Approvers) > 0 {
+		fmt.Fprintf(&b, "; approved by %s in proposal %s", strings.Join(r.Approvers, ", "),
+			strings.ReplaceAll(strings.Trim(fmt.Sprint(r.Proposals), "[]"), " ", ", "))
+	}
+	if r.Height > 0 {
+		fmt.Fprintf(&b, "; last changed at height %d", r.Height)
+	}
+	return b.String()
+}
+
+func rulesOf(rules *verify.Rules) *Rules {
+	if rules == nil {
+		return nil
+	}
+	out, collective := &Rules{Hash: hex.EncodeToString(rules.Hash[:])}, false
+	for i := range rules.Objects {
+		r := &rules.Objects[i]
+		rule := Rule{
+			Object:  Object{Kind: r.Kind(), Name: r.Name(), Owner: verify.QuoteName(r.Owner())},
+			Formula: !r.Data(), Members: quoteNames(r.Members), Approvals: r.Approvals, Network: r.Network,
+			Height: r.Height, Proposals: r.Proposals, Approvers: quoteNames(r.Approvers), SQL: r.SQL(),
+		}
+		switch {
+		case r.Approvals == 1:
+			out.Sole = append(out.Sole, rule.Members...)
+		case r.Collective():
+			collective = collective || r.Decides()
+		case rule.Formula:
+			out.Sole = append(out.Sole, rule.Owner)
+		}
+		rule.Text = rule.describe()
+		out.Objects = append(out.Objects, rule)
+	}
+	slices.Sort(out.Sole)
+	out.Sole = slices.Compact(out.Sole)
+	for _, role := range out.Sole {
+		out.Summary = append(out.Summary, role+" alone controls a formula behind this answer, and can "+
+			"change it without anybody's approval.")
+	}
+	if collective && out.Sole == nil {
+		out.Summary = append(out.Summary, "No single party can change a formula behind this answer.")
+	}
+	out.Summary = append(out.Summary, "A vote of the network can still suspend or rebuild a view, "+
+		"remove a member, which may lower a threshold, and upgrade the protocol.")
+	return out
+}
+
+func quoteNames(list []string) (out []string) {
+	for _, name := range list {
+		out = append(out, verify.QuoteName(name))
+	}
+	return out
+}
