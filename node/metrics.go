@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"weir/app"
+	"weir/app/members"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/node/authn"
@@ -65,6 +66,7 @@ func (n *assembly) metricsState() (now monitor.MetricsState) {
 		}
 	}
 	s := n.app.Snapshot()
+	now.Awaited = members.Awaiting(s, n.opts.Name)
 	if s == nil {
 		return now
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -22,6 +23,7 @@ type orgAdmin struct {
 	sh       *shell
 	nodes    []string
 	key, org string
+	role     string // to sign for; "" means org
 	client   *client.Client
 }
 
@@ -39,6 +41,10 @@ func (sh *shell) adminCommand(
 		"admin key: its name in the home, or its file (default: admin, else weir)")
 	cmd.Flags().StringVar(&v.org, "org", "",
 		"organisation to act for (default: the owner of the home's node)")
+	if slices.Contains([]string{"yes", "no", "propose"}, cmd.Name()) {
+		cmd.Flags().StringVar(&v.role, "role", "",
+			"sub-role with may_approve to which --key belongs, instead of an admin key")
+	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		err := run(cmd.Context(), v, args)
 		if v.client != nil {
@@ -99,7 +105,7 @@ func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, err
 	if err != nil {
 		return nil, err
 	}
-	signer, err := v.client.NewSigner(ctx, key, org)
+	signer, err := v.client.NewSigner(ctx, key, cmp.Or(v.role, org))
 	if err != nil {
 		return nil, err
 	}

@@ -4,10 +4,13 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"weir/cmd/internal/cli"
+	"weir/internal/sqlquote"
+	"weir/internal/term"
 )
 
 func voteCommand(sh *shell) *cobra.Command {
@@ -15,7 +18,8 @@ func voteCommand(sh *shell) *cobra.Command {
 		Use:   "vote",
 		Short: "Propose changes to the network, and vote on them",
 		Long: "Changes to the membership, the network's parameters and its protocol version require a\n" +
-			"vote. Votes are signed with your organisation's admin key.",
+			"vote, and so do changes to jointly owned objects. Votes are signed with your\n" +
+			"organisation's admin key. A key of a sub-role with may_approve can vote on scripts.",
 		Example: "  weir vote list\n  weir vote yes 7\n  weir vote admit epsilon.org.json",
 	}, voteListCommand(sh), voteOnCommand(sh, true), voteOnCommand(sh, false),
 		voteProposeCommand(sh), voteAdmitCommand(sh), voteRemoveCommand(sh),
@@ -28,10 +32,13 @@ func voteOnCommand(sh *shell, yes bool) *cobra.Command {
 	if !yes {
 		word, short = "no", "Vote against a proposal"
 	}
-	return sh.adminCommand(&cobra.Command{
-		Use:     word + " PROPOSAL",
-		Short:   short,
-		Long:    short + ". You can change your vote until the proposal is decided.",
+	var digest string
+	cmd := sh.adminCommand(&cobra.Command{
+		Use:   word + " PROPOSAL",
+		Short: short,
+		Long: short + ". You can change your vote until the proposal is decided or,\n" +
+			"if it is a script with an agreed time, until it runs.\n" +
+			"With --digest, validators refuse the vote unless it is for the text that you have read.",
 		Example: "  weir vote " + word + " 7",
 		Args:    cobra.ExactArgs(1),
 	}, func(ctx context.Context, v *orgAdmin, args []string) error {
@@ -39,9 +46,34 @@ func voteOnCommand(sh *shell, yes bool) *cobra.Command {
 		if err != nil {
 			return cli.Usagef("%q is not the number of a proposal: see weir vote list", args[0])
 		}
-		if _, err := v.run(ctx, fmt.Sprintf("CALL vote(%d, %t)", id, yes)); err != nil {
+		call := fmt.Sprintf("CALL vote(%d, %t%s)", id, yes, namedArgument("digest", digest))
+		if err := v.call(ctx, call); err != nil {
 			return err
 		}
 		return v.show(ctx, fmt.Sprintf("id = %d", id))
 	})
+	cmd.Flags().StringVar(&digest, "digest", "", "the proposal's `digest`, as weir vote list shows it")
+	return cmd
+}
+
+// namedArgument returns a further argument of a CALL, or "" if it has no value.
+func namedArgument(name, value string) string {
+	if value == "" {
+		return ""
+	}
+	return ", " + name + " => " + sqlquote.Literal(value)
+}
+
+// call runs a statement that can run a script, and prints the warnings of that.
+func (v *orgAdmin) call(ctx context.Context, statement string) error {
+	receipt, err := v.run(ctx, statement)
+	if err != nil {
+		return err
+	}
+	for _, n := range receipt.Notices {
+		if n.SQLState != "00000" {
+			fmt.Fprintln(v.sh.err, "warning:", term.Printable(strings.TrimSpace(n.Message+". "+n.Hint)))
+		}
+	}
+	return nil
 }

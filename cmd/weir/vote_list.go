@@ -2,13 +2,18 @@ package main
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
+	"weir/app/members"
+	"weir/client/api"
 	"weir/internal/term"
 )
 
@@ -26,6 +31,12 @@ type proposal struct {
 	For       []string `json:"for"`
 	Against   []string `json:"against"`
 	NotVoted  []string `json:"not_voted"`
+	// Digest covers all that a vote approves. It is computed here, from what is shown.
+	Digest string `json:"digest"`
+	// These are set for a script, for which NotVoted has only those that it still waits for.
+	Role    string   `json:"role,omitempty"`
+	Parties []string `json:"parties,omitempty"`
+	RunAt   string   `json:"run_at,omitempty"`
 }
 
 func voteListCommand(sh *shell) *cobra.Command {
@@ -41,7 +52,7 @@ func voteListCommand(sh *shell) *cobra.Command {
 		if all {
 			return v.show(ctx, "true")
 		}
-		return v.show(ctx, "state = 'open'")
+		return v.show(ctx, "state IN ('open', 'approved')")
 	})
 	cmd.Flags().BoolVar(&all, "all", false, "include decided proposals")
 	return cmd
@@ -113,28 +124,81 @@ func (v *orgAdmin) proposals(ctx context.Context, condition string) ([]proposal,
 				p.NotVoted = append(p.NotVoted, o[0])
 			}
 		}
+		p.Digest = (&members.Script{Text: p.Statement}).Digest()
 		out[i] = p
 	}
-	return out, nil
+	return out, v.addScripts(ctx, condition, out)
+}
+
+// addScripts completes those of the proposals that are scripts.
+func (v *orgAdmin) addScripts(ctx context.Context, condition string, list []proposal) error {
+	rows, err := v.queryStrings(ctx, "SELECT id, role, script, to_json(parties), to_json(missing), "+
+		"(extract(epoch FROM run_at) * 1000000)::bigint FROM weir_proposals "+
+		"JOIN weir_scripts ON proposal = id WHERE "+condition)
+	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "42P01" {
+		return nil // before protocol version 4
+	}
+	for _, r := range rows {
+		i := slices.IndexFunc(list, func(p proposal) bool { return strconv.FormatInt(p.ID, 10) == r[0] })
+		if i < 0 {
+			continue // it is newer than the list
+		}
+		p, sc := &list[i], members.Script{Role: r[1], Text: r[2]}
+		if err := errors.Join(json.Unmarshal([]byte(r[3]), &sc.Parties),
+			json.Unmarshal([]byte(r[4]), &p.NotVoted)); err != nil {
+			return fmt.Errorf("proposal %d: %w", p.ID, err)
+		}
+		if sc.At, _ = strconv.ParseInt(r[5], 10, 64); sc.At != 0 {
+			p.RunAt = time.UnixMicro(sc.At).UTC().Format(time.RFC3339Nano)
+		}
+		p.Role, p.Statement, p.Parties, p.Digest = sc.Role, sc.Text, sc.Parties, sc.Digest()
+	}
+	return err
 }
 
 // print prints a proposal as text.
 func (v *orgAdmin) print(p *proposal) {
 	state := p.State
 	switch {
+	case p.State == "open" && p.Role != "":
+		state = "open until " + p.Ends
 	case p.State == "open":
 		state = fmt.Sprintf("open until %s, %d of %s", p.Ends, p.Yes,
 			plural(p.Needed, "required vote", "required votes"))
 	case p.Code != "":
 		state += ": its statement was refused with " + p.Code
 	}
-	fmt.Fprintf(v.sh.out, "proposal %d by %s, %s\n  %s\n", p.ID, term.Printable(p.By), state,
-		strings.ReplaceAll(term.Printable(p.Statement), "\n", "\n  "))
+	fmt.Fprintf(v.sh.out, "proposal %d by %s, %s\n", p.ID, term.Printable(p.By), term.Printable(state))
+	if p.Role != "" {
+		v.printScript(p)
+		return
+	}
+	fmt.Fprintf(v.sh.out, "  %s\n", strings.ReplaceAll(term.Printable(p.Statement), "\n", "\n  "))
 	fmt.Fprintf(v.sh.out, "  for: %s; against: %s", printableList(p.For), printableList(p.Against))
 	if p.State == "open" {
 		fmt.Fprintf(v.sh.out, "; not voted: %s", printableList(p.NotVoted))
 	}
 	fmt.Fprintln(v.sh.out)
+}
+
+// printScript prints what follows the heading of a script. Its lines are marked, so that none can
+// pass for those around it.
+func (v *orgAdmin) printScript(p *proposal) {
+	for line := range strings.SplitSeq(strings.TrimRight(p.Statement, "\n"), "\n") {
+		fmt.Fprintf(v.sh.out, "  | %s\n", term.Exact(strings.TrimSuffix(line, "\r")))
+	}
+	when := "once it is approved"
+	if p.RunAt != "" {
+		when = "at " + p.RunAt
+	}
+	fmt.Fprintf(v.sh.out, "  runs as %s, %s\n", term.Printable(p.Role), when)
+	fmt.Fprintf(v.sh.out, "  needs the approval of, and can change what belongs to: %s\n",
+		printableList(p.Parties))
+	fmt.Fprintf(v.sh.out, "  for: %s; against: %s", printableList(p.For), printableList(p.Against))
+	if p.State == "open" {
+		fmt.Fprintf(v.sh.out, "; waiting for: %s", printableList(p.NotVoted))
+	}
+	fmt.Fprintf(v.sh.out, "\n  digest %s\n", p.Digest)
 }
 
 func printableList(names []string) string {

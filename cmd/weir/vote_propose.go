@@ -1,12 +1,17 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"os"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"weir/cmd/internal/cli"
 	"weir/internal/sqlquote"
@@ -14,24 +19,55 @@ import (
 )
 
 func voteProposeCommand(sh *shell) *cobra.Command {
-	return sh.adminCommand(&cobra.Command{
-		Use:   "propose STATEMENT",
-		Short: "Propose a statement that the network runs if enough organisations agree",
+	var role, at, file string
+	cmd := sh.adminCommand(&cobra.Command{
+		Use:   "propose [SQL]",
+		Short: "Propose a statement or a script that runs if enough organisations agree",
 		Long: "Proposes a statement, and votes for it. The network runs it at the end of the block\n" +
 			"that contains the deciding vote. Changing a parameter or suspending a view needs more\n" +
 			"than half of all votes. Changing the membership or the voting rules needs more than two\n" +
-			"thirds.",
+			"thirds.\n" +
+			"A script of DDL and DML runs atomically, as the joint role of --for or as the network.\n" +
+			"It is tried at once, and refused if it fails.",
 		Example: "  weir vote propose \"ALTER SYSTEM SET block_bytes = 2097152\"\n" +
-			"  weir vote propose \"ALTER MATERIALIZED VIEW heavy SUSPEND\"",
-		Args: cobra.ExactArgs(1),
+			"  weir vote propose \"CREATE ROLE clearing JOINT (alpha, beta, gamma)\"\n" +
+			"  weir vote propose --for clearing --file tariff.sql --at '2027-02-01 00:00+01'",
+		Args: cobra.MaximumNArgs(1),
 	}, func(ctx context.Context, v *orgAdmin, args []string) error {
-		return v.propose(ctx, args[0])
+		if (file == "") == (len(args) == 0) {
+			return usagef("give either the SQL, or --file")
+		}
+		if file != "" {
+			text, err := readScript(file)
+			if err != nil {
+				return err
+			}
+			args = []string{text}
+		}
+		return v.propose(ctx, args[0], namedArgument("role", role), namedArgument("at", at))
 	})
+	cmd.Flags().StringVar(&role, "for", "", "joint `role` as which the script runs")
+	cmd.Flags().StringVar(&at, "at", "", "`time` at which it runs; UTC unless it has an offset")
+	cmd.Flags().StringVarP(&file, "file", "f", "", "`file` with the script")
+	return cmd
 }
 
-// propose submits a proposal and prints it.
-func (v *orgAdmin) propose(ctx context.Context, statement string) error {
-	if _, err := v.run(ctx, "CALL propose("+sqlquote.Literal(statement)+")"); err != nil {
+// readScript reads a file in UTF-8, or in UTF-16 with a byte order mark.
+func readScript(name string) (string, error) {
+	b, err := os.ReadFile(name)
+	if err == nil {
+		b, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), b)
+	}
+	if err == nil && (!utf8.Valid(b) || bytes.IndexByte(b, 0) >= 0) {
+		err = fmt.Errorf("%s is not text in UTF-8: save it in that encoding", name)
+	}
+	return string(b), err
+}
+
+// propose submits a proposal and prints it. more are results of namedArgument.
+func (v *orgAdmin) propose(ctx context.Context, statement string, more ...string) error {
+	call := "CALL propose(" + sqlquote.Literal(statement) + strings.Join(more, "") + ")"
+	if err := v.call(ctx, call); err != nil {
 		return err
 	}
 	rows, err := v.queryStrings(ctx,

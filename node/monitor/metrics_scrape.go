@@ -17,6 +17,8 @@ type MetricsState struct {
 	Views              []View
 	Links              []Link
 	ViewState          ViewState
+	// Awaited is the number of open proposals that wait for the vote of the node's organisation.
+	Awaited int
 }
 
 // ViewState describes where the operator state of all views resides. Sizes are in bytes.
@@ -80,6 +82,8 @@ var (
 	viewBacklog = desc("weir_view_backlog_ratio",
 		"How much of a limit, age or size, the backlog of a view has used. At 1 it cannot catch up.",
 		"view", "limit")
+	awaited = desc("weir_proposals_awaiting",
+		"Open proposals on which the node's organisation can vote, and has not.")
 )
 
 // Describe implements prometheus.Collector.
@@ -87,7 +91,7 @@ func (s *scrape) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		height, blockTime, checkpoint, poolBytes, cacheLoads, diskBytes, feedBehind, viewState, viewLag,
 		viewErrors, viewDebt, viewBacklog, stateBytes, stateBudget, stateReads, stateWait,
-		linkState, linkRows, linkCurrent, linkRelayed,
+		linkState, linkRows, linkCurrent, linkRelayed, awaited,
 	} {
 		out <- d
 	}
@@ -104,6 +108,7 @@ func (s *scrape) Collect(out chan<- prometheus.Metric) {
 		gauge(blockTime, float64(now.BlockTime.UnixMicro())/1e6)
 	}
 	gauge(checkpoint, float64(now.Checkpoint))
+	gauge(awaited, float64(now.Awaited))
 	gauge(poolBytes, float64(now.PoolBytes))
 	gauge(feedBehind, float64(s.feeds.maxLag(now.Height)))
 	out <- prometheus.MustNewConstMetric(cacheLoads, prometheus.CounterValue, float64(now.CacheLoads))

@@ -65,6 +65,13 @@ groups:
           summary: The view {{ $labels.view }} will soon be unable to catch up.
           description: It would lose what it has computed from expired rows. Tell its owner.
           runbook_url: docs/operations/runbooks.md#weirviewbacklog
+      - alert: WeirProposalAwaitsVote
+        expr: max by (network, instance) (weir_proposals_awaiting) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A proposal waits for the vote of your organisation.
+          description: The others may decide it without you. Read it with weir vote list.
+          runbook_url: docs/operations/runbooks.md#weirproposalawaitsvote
       - alert: WeirInternalError
         expr: sum by (network, instance) (increase(weir_contained_panics_total[1h])) > 0
         labels: {severity: warning}
