@@ -51,6 +51,7 @@ func Charging(ctx context.Context, o Options) (err error) {
 		{"An operator of charging points, a roaming provider and an energy supplier start a validator " +
 			"each", c.start},
 		{"Each creates its own tables and the billing views", c.declare},
+		{"They hand the views over to a role that they own together", c.handOver},
 		{"The operator's gateway verifies and sends the meters' signed records", c.send},
 		{"Read the bills", c.settle},
 		{"The provider checks every record behind its bills, without a server", c.check},
@@ -58,6 +59,7 @@ func Charging(ctx context.Context, o Options) (err error) {
 			"The operator bypasses its gateway with an altered record, and the provider disputes it",
 			c.forge,
 		},
+		{"The provider cannot change the formula alone, but all can agree on a new one", c.amend},
 		{"Prove the bills for November, and verify them without a server", c.proveBill},
 	})
 }

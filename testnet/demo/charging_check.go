@@ -153,6 +153,12 @@ func (c *charging) proveBill(ctx context.Context) error {
 	}
 	c.say("   %s\n", provenBill)
 	c.table(&p.Answer)
+	for _, r := range p.Rules.Objects {
+		if r.Formula {
+			c.say("   %s\n", r.Text)
+		}
+	}
+	c.say("   %s\n", p.Rules.Summary[0])
 	c.say("   proof of %d bytes, verified offline, relying on:\n", len(proof))
 	for _, s := range p.ReliedOn {
 		c.say("     - %s\n", s)

@@ -57,6 +57,13 @@ FROM operator.sessions AS s
      ASOF JOIN supplier.energy_prices AS e ON s.began >= e.valid_from GROUP BY 1`
 )
 
+// handOverViews makes the formulas the property of all three. The rows stay with their owners.
+const handOverViews = `CREATE ROLE clearing JOINT (operator, provider, supplier);
+ALTER MATERIALIZED VIEW operator.readings OWNER TO clearing;
+ALTER MATERIALIZED VIEW operator.sessions OWNER TO clearing;
+ALTER MATERIALIZED VIEW operator.charges OWNER TO clearing;
+ALTER MATERIALIZED VIEW provider.settlement OWNER TO clearing`
+
 // The queries that the parties prove.
 const (
 	provenRecords = "SELECT record FROM operator.records"
