@@ -25,6 +25,13 @@ func (s sortedEntries) Probe(key []byte) ([]byte, bool, error) {
 	return nil, false, nil
 }
 
+// between returns the entries from lo to below hi.
+func (s sortedEntries) between(lo, hi []byte) sortedEntries {
+	from, _ := s.find(lo)
+	to, _ := s.find(hi)
+	return s[from:to]
+}
+
 // Keys implements auth.Lister.
 func (s sortedEntries) Keys(prefix []byte) (out [][]byte) {
 	i, _ := s.find(prefix)

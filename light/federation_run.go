@@ -17,8 +17,9 @@ import (
 // runFederation is Run for several networks.
 func (o *Options) runFederation(ctx context.Context) error {
 	f, err := newFederation(o.Networks, o.MaxLag)
-	if o.Sender != nil || len(o.Sealed) > 0 || len(o.Keep) > 0 {
-		err = errors.New("a light node for several networks cannot write, decrypt or keep replicas")
+	if o.Sender != nil || len(o.Sealed) > 0 || len(o.Keep) > 0 || !o.Demand.Empty() {
+		err = errors.New("a light node for several networks cannot write, decrypt, keep replicas or " +
+			"demand rules")
 	}
 	if err != nil {
 		o.close()

@@ -259,6 +259,17 @@ func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
 	if rej := entries.CheckLive(f.r.Query, s.catalog, s.Status); rej != nil {
 		return nil, session.ClientError(rej)
 	}
+	named := []uint32{f.def.ID} // a view below it can be replaced while the feed goes on
+	plan.Walk(f.r.Query, func(n plan.Node) {
+		if scan, ok := n.(*plan.Scan); ok {
+			for _, view := range scan.Through {
+				named = append(named, view.ID)
+			}
+		}
+	})
+	if err := s.checkRules(ctx, named); err != nil {
+		return nil, err
+	}
 	f.warnings = s.failedRows(f.r.Query)
 	env, err := s.env(ctx, f.r.Query)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"weir/app/auth"
 	"weir/client/api"
 	"weir/client/lightclient"
+	"weir/client/verify"
 	"weir/ledger/proof"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -23,6 +24,8 @@ type Light struct {
 	MaxLag time.Duration // maximum age of the newest header; 0 means the default
 	// MaxProofMemory is verify.Options.MaxMemory for the proofs of queries and lineages.
 	MaxProofMemory int64
+	// Demand is what the definitions behind every answer must meet.
+	Demand verify.Demand
 
 	unsealer *unsealer   // nil if no sealed columns are decrypted
 	replicas *replicaSet // nil if there are no local replicas

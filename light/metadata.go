@@ -20,15 +20,16 @@ import (
 // metadata holds the catalog, roles, parameters and stream retention at one height. It is built
 // from entire units, so a node cannot omit any of it.
 type metadata struct {
-	unitRoots [3]proof.Hash // the roots of systemUnits
-	catalog   *catalog.Catalog
-	statuses  map[uint32]*catalog.Status
-	indexes   map[uint32][]*catalog.Index // by relation; excludes indexes that are being backfilled
-	roles     sortedEntries
-	retained  map[uint32]*retention // by stream
-	rules     protocol.Rules
-	params    auth.Parameters
-	queries   *engine.Engine // for ad hoc queries only; it maintains no views
+	unitRoots   [3]proof.Hash // the roots of systemUnits
+	definitions sortedEntries // the catalog unit
+	catalog     *catalog.Catalog
+	statuses    map[uint32]*catalog.Status
+	indexes     map[uint32][]*catalog.Index // by relation; excludes indexes that are being backfilled
+	roles       sortedEntries
+	retained    map[uint32]*retention // by stream
+	rules       protocol.Rules
+	params      auth.Parameters
+	queries     *engine.Engine // for ad hoc queries only; it maintains no views
 
 	learned int                          // unsealer.learned when this was built
 	stored  map[uint32]*catalog.Relation // original definitions of relations with decrypted columns
@@ -106,7 +107,7 @@ func (l *Light) loadMetadata(ctx context.Context, at *lightclient.Head) (*metada
 func decodeMetadata(defs, roles, kept sortedEntries, u *unsealer) (*metadata, error) {
 	k := &metadata{
 		roles: roles, retained: map[uint32]*retention{}, indexes: map[uint32][]*catalog.Index{},
-		queries: engine.New(engine.Config{}),
+		queries: engine.New(engine.Config{}), definitions: defs,
 	}
 	version, err := auth.LoadProtocol(roles)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"weir/client/lightclient"
+	"weir/client/verify"
 	"weir/internal/probes"
 	"weir/node/authn"
 	"weir/node/commands"
@@ -35,6 +36,7 @@ const (
 type Options struct {
 	Follow  lightclient.Options
 	MaxLag  time.Duration // see Light
+	Demand  verify.Demand // see Light
 	PG      net.Listener  // for the PostgreSQL protocol; nil disables it
 	HTTP    net.Listener  // for the HTTP API; nil disables it
 	Origins []string      // of the web pages that may use the HTTP API
@@ -65,6 +67,7 @@ func (o *Options) open() (*Light, error) {
 		return nil, err
 	}
 	l := New(f, o.MaxLag)
+	l.Demand = o.Demand
 	if len(o.Sealed) > 0 {
 		if err := l.Open(o.Sealed, o.Identities); err != nil {
 			return nil, err

@@ -67,6 +67,12 @@ func CheckMember(r Reader, key Key, role string) (Member, error) {
 	if err != nil {
 		return Member{}, err
 	}
+	if belongs.Absent {
+		rej := tx.Rejectf(tx.CodeKeyNotInRole, "organisation %q was left out of a recovery, so no key "+
+			"acts for role %q", belongs.Org, role)
+		rej.Hint = "The members can admit it again: weir vote admit."
+		return Member{}, rej
+	}
 	m := Member{Role: role, Rights: of.rights, Org: belongs.Org}
 	own, found, err := load(r, memberKey(role, key))
 	if err != nil {

@@ -19,7 +19,12 @@ type Membership struct {
 	StampBits uint8
 	// Shares is an organisation's weight when network-wide limits are divided; 0 means 1.
 	Shares uint8
+	// Absent is set while the role's organisation is left out after a recovery. No key acts for it.
+	Absent bool
 }
+
+// absentBit encodes Membership.Absent in the byte of StampBits.
+const absentBit = 0x80
 
 // Maximum values of role attributes.
 const (
@@ -49,13 +54,17 @@ func decodeMembership(v []byte) (m Membership, err error) {
 		return m, errCodec
 	}
 	return Membership{
-		RowsPerMinute: binary.BigEndian.Uint64(v), StampBits: v[8], Shares: v[9], Org: string(v[10:]),
+		RowsPerMinute: binary.BigEndian.Uint64(v), StampBits: v[8] &^ absentBit, Shares: v[9],
+		Org: string(v[10:]), Absent: v[8]&absentBit != 0,
 	}, nil
 }
 
 // SetMembership stores the membership of a role.
 func SetMembership(st State, role string, m Membership) {
 	v := binary.BigEndian.AppendUint64(nil, m.RowsPerMinute)
+	if m.Absent {
+		m.StampBits |= absentBit
+	}
 	st.Set(membershipKey(role), append(append(v, m.StampBits, m.Shares), m.Org...))
 }
 

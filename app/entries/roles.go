@@ -16,16 +16,21 @@ type Role struct {
 	Org      string // its organisation: its own name if it is one, "" if it has none
 	Creates  bool
 	Settings []string // set by ALTER ROLE, as name=value
+	Joint    []string // the members of a joint role
 }
 
 // Roles returns the roles in the auth unit, sorted by name.
-func Roles(r auth.Lister) (out []Role) {
-	all, err := auth.List(r)
+func Roles(unit auth.Lister) (out []Role) {
+	all, err := auth.List(unit)
 	if err != nil {
 		return nil
 	}
 	for _, i := range all {
 		r := Role{Name: i.Name, Org: i.Org, Creates: i.Rights.Has(auth.Create)}
+		if i.Joint() {
+			j, _ := auth.LoadJoint(unit, i.Name)
+			r.Joint, i.Shares = j.Members, 0
+		}
 		for _, set := range []struct {
 			name string
 			n    uint64

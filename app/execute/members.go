@@ -1,8 +1,11 @@
 package execute
 
 import (
+	"slices"
+
 	"weir/app/auth"
 	"weir/app/ddl"
+	"weir/app/link"
 	"weir/app/members"
 	"weir/app/replicated"
 	"weir/app/table"
@@ -30,6 +33,15 @@ func (b *blockState) inherit(gone []string) {
 	}
 	for _, f := range functions {
 		b.catalogLeaves.Set(units.CatalogKey(f.ID, catalog.LeafFunction), catalog.AppendFunction(nil, f))
+	}
+	if b.x.Rules.Supports(feature.JointRoles) {
+		links := b.s.System(units.KindLinks)
+		for _, s := range link.Servers(links) {
+			if slices.Contains(gone, s.Owner) {
+				s.Owner = b.s.Network()
+				links.Set(link.ServerKey(s.Name), s.Encode())
+			}
+		}
 	}
 	b.stopUnauthorized(ids)
 }

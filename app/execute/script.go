@@ -251,13 +251,13 @@ func (r *scriptRun) addParty(role string) bool {
 // retrying executes a statement until it no longer fails for lack of a party that can be added.
 func (r *scriptRun) retrying(raw *sql.Raw) *tx.Reject {
 	for {
-		mark, defs := r.s.Mark(), r.defs.Copy()
+		mark, defs, done := r.s.Mark(), r.defs.Copy(), len(r.effects)
 		rej := r.execute(raw)
 		if rej == nil || rej.Needs == "" || !r.planning {
 			return rej
 		}
 		r.s.Undo(mark)
-		if *r.defs = defs; !r.addParty(rej.Needs) {
+		if *r.defs, r.effects = defs, r.effects[:done]; !r.addParty(rej.Needs) {
 			return rej
 		}
 	}
@@ -277,8 +277,13 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	if st, ok := stmt.(*sql.Set); ok {
+	switch st := stmt.(type) {
+	case *sql.Set:
 		return r.set(st)
+	case *sql.Call:
+		if st.Name == "create_closing_view" || st.Name == "close_period" {
+			return r.closePeriods(st)
+		}
 	}
 	if rej := r.checkKind(stmt); rej != nil {
 		return rej
@@ -299,6 +304,28 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		return r.execute(&sql.Raw{Text: "CREATE SCHEMA IF NOT EXISTS " + sqlquote.Ident(st.Name)})
 	}
 	return nil
+}
+
+// closePeriods executes the statements for which a procedure of closing views stands.
+func (r *scriptRun) closePeriods(c *sql.Call) *tx.Reject {
+	args, rej := r.s.Members().Arguments(c)
+	if r.s.PayCalls(); rej != nil {
+		return rej
+	}
+	if c.Functions || slices.ContainsFunc(args, value.Datum.IsNull) {
+		return tx.RejectSQL("22023", "the arguments of "+c.Name+" cannot be NULL, or call "+
+			"user-defined functions")
+	}
+	var statements []string
+	if cat := r.s.Catalog().Along(c.Path); c.Name == "close_period" {
+		statements, rej = joint.ClosePeriod(cat, args[0].S, args[1].S)
+	} else {
+		statements, rej = joint.CreateClosingView(cat, args[0].S, args[1].S, args[2].S)
+	}
+	for i := 0; i < len(statements) && rej == nil; i++ {
+		rej = r.execute(&sql.Raw{Text: statements[i]})
+	}
+	return rej
 }
 
 // checkKind rejects statements that would let a script act beyond objects and joint roles.

@@ -20,9 +20,20 @@ const (
 	Dropped  = "drop"
 )
 
-// maxSharedText limits the text that is kept of a statement which alters or drops several objects,
-// since each gets a copy.
-const maxSharedText = 4 << 10
+const (
+	// MaxDefinitionText is the length in bytes of the longest text that Definitions keeps whole.
+	MaxDefinitionText = 1 << 20
+	// maxSharedText applies instead to a statement that alters or drops several objects, since each
+	// gets a copy.
+	maxSharedText = 4 << 10
+)
+
+func truncated(s string, limit int) string {
+	if len(s) <= limit {
+		return s
+	}
+	return strings.ToValidUTF8(s[:limit], "") + " ..."
+}
 
 // Author says on whose authority a statement runs.
 type Author struct {
@@ -37,8 +48,8 @@ type Author struct {
 func (s *State) RecordDefinitions(
 	before, after *catalog.Catalog, changed []uint32, statement string, by Author,
 ) *tx.Reject {
-	if len(changed) > 1 && len(statement) > maxSharedText {
-		statement = strings.ToValidUTF8(statement[:maxSharedText], "") + " ..."
+	if len(changed) > 1 {
+		statement = truncated(statement, maxSharedText)
 	}
 	for _, id := range changed {
 		was, now := before.Upcoming(id), after.Upcoming(id)
@@ -90,5 +101,6 @@ func (s *State) putDefinition(
 	step := value.NewInt4(int32(s.CountOf(&Definitions, id, number(height))))
 	return s.tryPut(&Definitions, id, number(height), step, text(o.Kind()),
 		text(cat.SchemaName(o.Named().Schema)), text(o.Named().Name), text(o.Owner()), text(change),
-		text(definition), text(hex.EncodeToString(meaning[:])), at, role, proposal, approvers)
+		text(truncated(definition, MaxDefinitionText)), text(hex.EncodeToString(meaning[:])), at, role,
+		proposal, approvers)
 }

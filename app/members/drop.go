@@ -129,7 +129,9 @@ func (s *State) expel(org string) *tx.Reject {
 	if rej := rejection(err); rej != nil {
 		return rej
 	}
-	if !slices.ContainsFunc(all, func(i auth.Info) bool { return i.Organisation() && i.Name != org }) {
+	if !slices.ContainsFunc(all, func(i auth.Info) bool {
+		return i.Organisation() && !i.Absent && i.Name != org
+	}) {
 		return tx.RejectSQL("55000", "the last organisation cannot leave the network")
 	}
 	var gone []string
@@ -142,11 +144,7 @@ func (s *State) expel(org string) *tx.Reject {
 		gone = append(gone, s.leaveJointRoles(org)...)
 	}
 	s.deleteRoles(gone...)
-	for _, row := range s.Rows(&Nodes) {
-		if row[nodeOrg].S == org {
-			s.removeNode(row)
-		}
-	}
+	s.removeNodesOf(org)
 	for _, v := range s.Rows(&Validators) {
 		stays := v[validatorState].S == Ready || v[validatorState].S == Jailed
 		switch {
@@ -167,4 +165,12 @@ func (s *State) expel(org string) *tx.Reject {
 		s.Inherit(gone)
 	})
 	return nil
+}
+
+func (s *State) removeNodesOf(org string) {
+	for _, row := range s.Rows(&Nodes) {
+		if row[nodeOrg].S == org {
+			s.removeNode(row)
+		}
+	}
 }

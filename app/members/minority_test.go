@@ -26,8 +26,10 @@ const agreedRules = `CREATE ROLE clearing JOINT (alpha, beta, gamma) WITH (appro
 	ALTER VIEW gamma.v OWNER TO clearing;
 	CREATE TABLE tariff (plug gamma.plug PRIMARY KEY, price int);
 	INSERT INTO tariff VALUES ('ac', 5), ('dc', 7);
-	CREATE MATERIALIZED VIEW used AS SELECT 'alpha' AS org, plug, sum(kwh) AS kwh FROM alpha.s GROUP BY plug
-		UNION ALL SELECT 'gamma', plug, sum(kwh * factor) FROM gamma.v JOIN gamma.t USING (site) GROUP BY plug;
+	CREATE MATERIALIZED VIEW used AS SELECT 'alpha' AS org, plug, sum(kwh) AS kwh
+		FROM alpha.s GROUP BY plug
+		UNION ALL SELECT 'gamma', plug, sum(kwh * factor)
+		FROM gamma.v JOIN gamma.t USING (site) GROUP BY plug;
 	CREATE MATERIALIZED VIEW bill AS SELECT org, gamma.f(sum(kwh * price)::bigint) AS due
 		FROM used JOIN tariff USING (plug) GROUP BY org`
 
@@ -39,22 +41,28 @@ var (
 		"INSERT INTO # VALUES (1, 3, 'b')", "ALTER TABLE # ALTER factor TYPE int USING factor + 1",
 	}
 	otherStatements = []string{
-		"DROP TABLE # CASCADE", "DROP STREAM # CASCADE", "DROP VIEW # CASCADE", "DROP MATERIALIZED VIEW # CASCADE",
-		"DROP FUNCTION gamma.f CASCADE", "DROP TYPE gamma.plug CASCADE", "DROP SCHEMA @ CASCADE", "DROP ROLE @",
+		"DROP TABLE # CASCADE", "DROP STREAM # CASCADE", "DROP VIEW # CASCADE",
+		"DROP MATERIALIZED VIEW # CASCADE", "DROP FUNCTION gamma.f CASCADE",
+		"DROP TYPE gamma.plug CASCADE", "DROP SCHEMA @ CASCADE", "DROP ROLE @",
 		"CREATE OR REPLACE FUNCTION gamma.f(n bigint) RETURNS bigint LANGUAGE sql AS 'SELECT n'",
 		"CREATE FUNCTION gamma.f(n numeric) RETURNS bigint LANGUAGE sql AS 'SELECT 0'",
-		"CREATE OR REPLACE VIEW # AS SELECT * FROM gamma.s", "CREATE TABLE gamma.tariff (plug text, price int)",
+		"CREATE OR REPLACE VIEW # AS SELECT * FROM gamma.s",
+		"CREATE TABLE gamma.tariff (plug text, price int)",
 		"CREATE OR REPLACE MATERIALIZED VIEW # AS SELECT 'alpha' AS org, 0::bigint AS due",
-		"ALTER MATERIALIZED VIEW # SUSPEND WITHOUT BACKLOG", "ALTER MATERIALIZED VIEW # RESUME CASCADE FROM RETAINED",
-		"ALTER TABLE # OWNER TO @", "ALTER FUNCTION gamma.f OWNER TO @", "ALTER TYPE gamma.plug OWNER TO @",
+		"ALTER MATERIALIZED VIEW # SUSPEND WITHOUT BACKLOG",
+		"ALTER MATERIALIZED VIEW # RESUME CASCADE FROM RETAINED", "ALTER TABLE # OWNER TO @",
+		"ALTER FUNCTION gamma.f OWNER TO @", "ALTER TYPE gamma.plug OWNER TO @",
 		"ALTER TYPE gamma.plug ADD VALUE 'x' BEFORE 'ac'", "ALTER SCHEMA clearing OWNER TO @",
-		"ALTER TABLE # ADD COLUMN n int", "ALTER TABLE # DROP COLUMN factor CASCADE", "ALTER TABLE # RENAME factor TO g",
-		"ALTER TABLE # ALTER factor TYPE numeric", "ALTER TABLE # ALTER factor SET DEFAULT 9",
-		"ALTER TABLE # DROP CONSTRAINT t_pkey", "ALTER TABLE # DROP SYSTEM VERSIONING", "CREATE INDEX ON # (site)",
-		"ALTER TABLE # ENABLE ROW LEVEL SECURITY", "CREATE POLICY p ON # USING (site > 1)", "COMMENT ON TABLE # IS 'x'",
-		"ALTER STREAM # SET WATERMARK FOR at AS at - interval '1 hour'", "ALTER STREAM # SET (retention = '1 second')",
-		"ALTER STREAM # SET (backlog_retention = '1 second')", "ERASE FROM # WHERE weir_offset BETWEEN 0 AND 0",
-		"GRANT ALL ON # TO @", "REVOKE SELECT ON # FROM PUBLIC CASCADE; GRANT SELECT ON # TO PUBLIC",
+		"ALTER TABLE # ADD COLUMN n int", "ALTER TABLE # DROP COLUMN factor CASCADE",
+		"ALTER TABLE # RENAME factor TO g", "ALTER TABLE # ALTER factor TYPE numeric",
+		"ALTER TABLE # ALTER factor SET DEFAULT 9", "ALTER TABLE # DROP CONSTRAINT t_pkey",
+		"ALTER TABLE # DROP SYSTEM VERSIONING", "CREATE INDEX ON # (site)",
+		"ALTER TABLE # ENABLE ROW LEVEL SECURITY", "CREATE POLICY p ON # USING (site > 1)",
+		"COMMENT ON TABLE # IS 'x'", "ALTER STREAM # SET WATERMARK FOR at AS at - interval '1 hour'",
+		"ALTER STREAM # SET (retention = '1 second')",
+		"ALTER STREAM # SET (backlog_retention = '1 second')",
+		"ERASE FROM # WHERE weir_offset BETWEEN 0 AND 0", "GRANT ALL ON # TO @",
+		"REVOKE SELECT ON # FROM PUBLIC CASCADE; GRANT SELECT ON # TO PUBLIC",
 		"ALTER TABLE gamma.t RENAME TO old; CREATE TABLE gamma.t AS SELECT 1 AS site, 9 AS factor; " +
 			"DROP TABLE gamma.t; ALTER TABLE gamma.old RENAME TO t",
 		"CREATE MATERIALIZED VIEW above AS TABLE #", "ALTER ROLE clearing JOINT (gamma, delta)",
@@ -66,13 +74,15 @@ var (
 // both vote. The joint bill must keep its rules, and change only with the rows of gamma.
 func TestMinorityCannotChangeJointView(t *testing.T) {
 	for seed := range uint64(longtest.Choose(2, 20)) {
-		rng, x := rand.New(rand.NewPCG(seed, 68)), abcisim.NewScript(t, "orgs=(alpha, beta, gamma, delta)")
+		rng := rand.New(rand.NewPCG(seed, 68))
+		x := abcisim.NewScript(t, "orgs=(alpha, beta, gamma, delta)")
 		pick := func(list ...string) string { return list[rng.IntN(len(list))] }
 		x.KeepOneNode()
 		x.Block(nil)
 		x.SignAs("gamma")
 		x.MustExec(minorityObjects)
-		inputs := []uint32{x.Snapshot().Catalog.Find("gamma.s").ID, x.Snapshot().Catalog.Find("gamma.t").ID}
+		cat := x.Snapshot().Catalog
+		inputs := []uint32{cat.Find("gamma.s").ID, cat.Find("gamma.t").ID}
 		x.SignAs("alpha")
 		x.MustExec("CREATE STREAM s (plug gamma.plug, kwh int) WITH (retention = '1 hour')")
 		x.MustExec("CALL propose($$" + agreedRules + "$$)")

@@ -8,12 +8,14 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/value"
 )
 
 // Reseat hands a network over to the founders of its successor. Their organisations keep what they
-// have, and gain the keys and nodes in g. All other organisations are removed as by a vote, since
-// no vote could pass while they count. The founders' validators replace all others.
+// have, and gain the keys and nodes in g. All other organisations become Absent, or in older versions
+// are removed, since no vote could pass while they count. The founders' validators replace all
+// others.
 //
 // It returns a sentence for each change of authority. After an error, the state must be discarded.
 func (s *State) Reseat(g *auth.Genesis, founders []Founder) (changes []string, err error) {
@@ -31,6 +33,11 @@ func (s *State) Reseat(g *auth.Genesis, founders []Founder) (changes []string, e
 	}
 	for _, org := range current {
 		if slices.ContainsFunc(g.Roles, func(r auth.Role) bool { return r.Name == org }) {
+			continue
+		}
+		if s.Rules.Supports(feature.AbsentMembers) {
+			s.setAbsent(org)
+			changes = append(changes, org+" is absent until a vote admits it again or removes it")
 			continue
 		}
 		if rej := s.expel(org); rej != nil {

@@ -88,6 +88,9 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 		rej.Hint = "Write CREATE ROLE name ADMIN 'KEY'."
 		return rej
 	}
+	if who.Network && s.isAbsent(c.Name) {
+		return s.readmit(c)
+	}
 	if rej := s.checkNameFree(c.Name); rej != nil {
 		return rej
 	}
@@ -143,7 +146,8 @@ func (s *State) checkNameFree(name string) *tx.Reject {
 		return rej
 	}
 	rej := tx.RejectSQL("42710", "role "+strconv.Quote(name)+" existed before")
-	rej.Hint = "Choose another name: rows written by the former role still carry this one."
+	rej.Hint = "Choose another name: rows written by the former role still carry this one. " +
+		"From protocol version 4, a vote can give its objects to the new role."
 	return rej
 }
 
@@ -159,8 +163,13 @@ func (s *State) createOrganisation(c *sql.CreateRole, all []auth.Info) *tx.Rejec
 		Name: c.Name, Rights: auth.Create | auth.Govern, Membership: auth.Membership{Org: c.Name},
 	}
 	auth.SaveInfo(s.Auth, *org)
-	s.Put(&Orgs, text(c.Name), text(Member), number(s.Height))
-	for _, admin := range c.Admins {
+	return s.admit(org, c.Admins)
+}
+
+// admit makes an organisation a member, with the given admin keys.
+func (s *State) admit(org *auth.Info, admins []string) *tx.Reject {
+	s.Put(&Orgs, text(org.Name), text(Member), number(s.Height))
+	for _, admin := range admins {
 		key, rej := readKey(text(admin))
 		if rej == nil {
 			rej = s.giveFirstKey(org, key)

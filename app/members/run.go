@@ -2,6 +2,7 @@ package members
 
 import (
 	"weir/app/auth"
+	"weir/app/joint"
 	"weir/app/tx"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -27,6 +28,28 @@ var procedures = map[string]procedure{
 	"replace_key": replaceKey,
 	"add_node":    addNode,
 	"drop_node":   dropNode,
+
+	"create_closing_view": onlyInScripts,
+	"close_period":        onlyInScripts,
+}
+
+func onlyInScripts(*State, auth.Member, []value.Datum) *tx.Reject {
+	rej := tx.RejectSQL("42501", "periods are closed by agreement, so the call must be in a script")
+	rej.Hint = joint.HintPropose("ROLE")
+	return rej
+}
+
+// Arguments evaluates the arguments of a call.
+func (s *State) Arguments(c *sql.Call) ([]value.Datum, *tx.Reject) {
+	args := make([]value.Datum, len(c.Args))
+	for i, e := range c.Args {
+		d, fault := expr.EvalRow(e, nil, expr.Env{Now: s.Now, Meter: s.Calls})
+		if fault != nil {
+			return nil, tx.RejectSQL(fault.SQLState, fault.Msg)
+		}
+		args[i] = d
+	}
+	return args, nil
 }
 
 // Run executes a membership or governance statement on behalf of who.
@@ -39,13 +62,9 @@ func Run(s *State, who auth.Member, stmt sql.Statement) *tx.Reject {
 	case *sql.DropRole:
 		return dropRole(s, who, c)
 	case *sql.Call:
-		args := make([]value.Datum, len(c.Args))
-		for i, e := range c.Args {
-			d, fault := expr.EvalRow(e, nil, expr.Env{Now: s.Now, Meter: s.Calls})
-			if fault != nil {
-				return tx.RejectSQL(fault.SQLState, fault.Msg)
-			}
-			args[i] = d
+		args, rej := s.Arguments(c)
+		if rej != nil {
+			return rej
 		}
 		if run := procedures[c.Name]; run != nil {
 			s.settings = c.Settings

@@ -82,6 +82,9 @@ func (s *State) writer(t *Table) *table.Writer {
 	w := s.writerOf[t]
 	if w == nil {
 		w = table.NewWriter(s.relation(t), s.overlay(t), s.Now)
+		if t == &Scripts || t == &Definitions { // they have long texts
+			w.SetEnv(expr.Env{Now: s.Now, Limits: expr.StoredLimits})
+		}
 		if s.writerOf == nil {
 			s.writerOf = map[*Table]*table.Writer{}
 		}

@@ -33,7 +33,7 @@ func (s *State) recordSubject(id int64, stmt sql.Statement) *tx.Reject {
 		}
 		s.Auth.Set(auth.SubjectKey(id), record)
 	case *sql.CreateRole:
-		if s.Rules.Has(legacy.MemberTakesNewcomersName) {
+		if s.Rules.Has(legacy.MemberTakesNewcomersName) || s.isAbsent(st.Name) {
 			return nil
 		}
 		if rej := s.checkNameFree(st.Name); rej != nil {

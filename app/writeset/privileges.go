@@ -273,7 +273,7 @@ func (s *State) Schemas() *schema.Network {
 		for _, org := range s.Members().Rows(&members.Orgs) {
 			if org[1].S == members.Member {
 				n.Orgs = append(n.Orgs, org[0].S)
-			} else {
+			} else if org[1].S != members.Absent {
 				n.Left = append(n.Left, org[0].S)
 			}
 		}

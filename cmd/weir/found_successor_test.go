@@ -13,3 +13,9 @@ func TestNetworkOutlivesTheLossOfTwoOfFour(t *testing.T) {
 		t.Run("version "+version, func(t *testing.T) { runScript(t, "recovery.sh "+version, "jq") })
 	}
 }
+
+func TestOrganisationReturnsToItsJointBillAfterARecovery(t *testing.T) {
+	longtest.Require(t, "runs a network of processes")
+	t.Parallel() // it mostly waits
+	runScript(t, "agreed_rules.sh", "jq", "curl")
+}

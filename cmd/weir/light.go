@@ -36,6 +36,7 @@ type lightFlags struct {
 	origins   originsFlag
 	networks  networksFlag
 	policy    policyFlag
+	rules     demandFlags
 	hosts     []string
 	metrics   string
 }
@@ -74,6 +75,7 @@ func lightCommand(sh *shell) *cobra.Command {
 	cmd.Flags().StringSliceVar(&f.hosts, "allow-host", nil,
 		"host name that the HTTP API accepts beside localhost; can be repeated")
 	cmd.Flags().StringVar(&f.metrics, "metrics", "", "address for Prometheus and health checks")
+	f.rules.register(cmd)
 	f.origins.register(cmd)
 	f.networks.register(cmd)
 	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
@@ -86,7 +88,8 @@ func lightCommand(sh *shell) *cobra.Command {
 	f.write.add(cmd)
 	cli.Formerly(cmd, "replicate", "keep")
 	cli.Formerly(cmd, "replica-memory", "keep-memory")
-	cli.Heading(cmd, "Verification", "trust", "witness", "witnesses", "max-lag", "network")
+	cli.Heading(cmd, "Verification", "trust", "witness", "witnesses", "max-lag", "network",
+		"rules", "approved-by")
 	cli.Heading(cmd, "Listeners", "pg", "http", "allow-host", "origin", "metrics")
 	return cmd
 }
@@ -120,7 +123,7 @@ func runLight(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 	}
 	o := light.Options{
 		Sealed: columns, Identities: identities,
-		Keep: f.keep, KeepBytes: f.keepMiB << 20, Origins: f.origins,
+		Keep: f.keep, KeepBytes: f.keepMiB << 20, Origins: f.origins, Demand: f.rules.Demand,
 		MaxLag: f.lag, Version: node.Version, Log: log, Genesis: genesis,
 		Follow: lightclient.Options{
 			Root: root, Nodes: nodes, Witnesses: f.witnesses, Dir: dir, Log: log, Policy: f.policy.Policy,

@@ -58,8 +58,9 @@ func runLightNetworks(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 		return usagef("--witness applies to one network, and cannot be combined with --network")
 	}
 	sealed, _, err := sealedColumns(f.open)
-	if err != nil || len(sealed) > 0 || len(f.keep) > 0 || cmd.Flags().Changed("key") {
-		return usagef("with --network, a light node cannot write, decrypt or keep replicas")
+	if err != nil || len(sealed) > 0 || len(f.keep) > 0 || cmd.Flags().Changed("key") ||
+		!f.rules.Empty() {
+		return usagef("with --network, a light node cannot write, decrypt, keep replicas or demand rules")
 	}
 	o := light.Options{
 		Origins: f.origins, MaxLag: f.lag, Version: node.Version,

@@ -26,7 +26,7 @@ var unreadFields = map[string]string{
 		MinMaxExpr.* NamedArgExpr.ArgNumber NullTest.Argisrow RowExpr.* SQLValueFunction.Type
 		SetToDefault.* SubLink.SubLinkId TypeName.TypeOid TypeName.Typemod VacuumRelation.Oid`,
 	"it comes only with a form that is refused": `
-		AlterOwnerStmt.Relation AlterTableCmd.Num CTECycleClause.*
+		AlterOwnerStmt.Relation AlterRoleStmt.Action AlterTableCmd.Num CTECycleClause.*
 		CTESearchClause.* Constraint.Exclusions Constraint.AccessMethod Constraint.WhereClause
 		DefElem.Defaction IndexElem.Opclassopts PartitionBoundSpec.* PartitionSpec.*
 		SQLValueFunction.TypeMod SortBy.UseOp TransactionStmt.Gid`,

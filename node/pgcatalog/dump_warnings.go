@@ -143,7 +143,15 @@ func DumpWarnings(s Source) (out []*pgwire.Error) {
 	warn("a dump omits the WRITERS of the grants on these streams", writers)
 	warn("a dump omits these models, which must be imported before the restore", t.modelNames())
 	warn("a dump omits these servers", t.serverNames())
-	if owners := t.owningOrganisations(dumped); len(owners) > 1 {
+	owners, joint := t.owningOrganisations(dumped), []string(nil)
+	for _, m := range t.members() {
+		if m.Joint != nil && slices.Contains(owners, m.Name) {
+			joint = append(joint, m.Name)
+		}
+	}
+	warn("a dump omits these joint roles and the history of their approvals, so their objects can be "+
+		"restored only with --no-owner, and must then be handed over again", joint)
+	if len(owners) > 1 {
 		warn("no role can restore the objects of all these organisations, so each must dump and "+
 			"restore its own schemas", owners)
 	}

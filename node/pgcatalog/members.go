@@ -17,6 +17,7 @@ type Member struct {
 	Org      string // the role's organisation: its own name for an organisation, "" for none
 	Creates  bool
 	Settings []string // set by ALTER ROLE, as name=value
+	Joint    []string // the members of a joint role
 }
 
 // Grant lists the privileges of a role on a relation or a schema.

@@ -289,8 +289,16 @@ func (s *session) checkBound(raw *plancache.Raw, b *bound) error {
 	if err := checkLateBinding(b.stmt, b.state.Catalog()); err != nil {
 		return err
 	}
+	if c, ok := b.state.(QueryChecker); ok && queryOf(b.stmt) != nil {
+		if err := c.CheckQuery(queryOf(b.stmt)); err != nil {
+			return err
+		}
+	}
 	return s.checkContinuous(raw, b)
 }
+
+// QueryChecker is a State that can refuse a bound query, for reasons that its plan does not show.
+type QueryChecker interface{ CheckQuery(q *sql.Select) error }
 
 // queryOf returns the query of a SELECT or COPY TO, or nil for any other statement.
 func queryOf(stmt sql.Statement) *sql.Select {

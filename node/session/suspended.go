@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/entries"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -51,8 +52,13 @@ func (s *session) withSuspendedViews(q *Query, out pgwire.RowWriter) (*Query, er
 func (s *session) ownsSuspended(state State, id uint32) bool {
 	def := state.Catalog().ByID(id)
 	status, _ := state.Status(id)
-	return def != nil && def.Kind == catalog.View && def.Owner == s.role &&
-		status.State == catalog.Suspended
+	if def == nil || def.Kind != catalog.View || status.State != catalog.Suspended {
+		return false
+	}
+	// A joint role has no sessions, so its members read for it.
+	roles, ok := state.(pgcatalog.Members)
+	return def.Owner == s.role || ok && slices.ContainsFunc(roles.Members(),
+		func(m pgcatalog.Member) bool { return m.Name == def.Owner && slices.Contains(m.Joint, s.role) })
 }
 
 // mayReadKept reports whether reading a suspended view of the role respects votes and revocations,

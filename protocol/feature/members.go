@@ -14,4 +14,6 @@ const (
 	JointRoles Since = 4
 	// DefinitionHistory: weir_definitions records every change of a definition.
 	DefinitionHistory Since = 4
+	// AbsentMembers: an organisation that is left out of a recovery keeps what it has, and can return.
+	AbsentMembers Since = 4
 )

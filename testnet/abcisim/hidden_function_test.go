@@ -28,7 +28,7 @@ func hideFunction(t *testing.T, text, create string) {
 		t.Fatal(err)
 	}
 	s := newSigner()
-	e.ChainID, e.Chain.Final, e.Overloads = "sim", s.sign(x.Snapshot()), nil
+	e.ChainID, e.Chain.Final, e.Overloads, e.Rules = "sim", s.sign(x.Snapshot()), nil, nil
 	file, err := verify.Build(e)
 	if err == nil {
 		_, err = verify.Verify(file, s.root(), verify.Options{})

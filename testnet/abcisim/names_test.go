@@ -30,6 +30,7 @@ func TestNamesAreProven(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		e.Rules = nil // they are optional, and would reveal some changes too
 		change(e)
 		s := newSigner()
 		e.ChainID, e.Chain.Final = "sim", s.sign(snap)

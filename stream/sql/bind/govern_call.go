@@ -20,6 +20,7 @@ const stateNoFunction = "42883"
 
 // procedure is the signature of a procedure for CALL. Optional parameters come last.
 type procedure struct {
+	since      feature.Since
 	parameters []procedureParameter
 	optional   int // number of optional parameters, which default to NULL
 	// added are further optional parameters from protocol version addedIn.
@@ -55,6 +56,12 @@ var procedures = map[string]procedure{
 		parameters: []procedureParameter{{"proposal", value.Int8}, {"yes", value.Bool}},
 		added:      []procedureParameter{{"digest", value.Text}}, addedIn: feature.JointRoles,
 	},
+	"create_closing_view": {since: feature.JointRoles, parameters: []procedureParameter{
+		{"name", value.Text}, {"source", value.Text}, {"period", value.Text},
+	}},
+	"close_period": {since: feature.JointRoles, parameters: []procedureParameter{
+		{"view", value.Text}, {"period", value.Text},
+	}},
 	"ready": {parameters: []procedureParameter{
 		{"key", value.Text}, {"node", value.Text}, {"height", value.Int8}, {"signature", value.Text},
 	}},
@@ -75,7 +82,7 @@ func (b *binder) callProcedure(s *ast.CallStmt) (statement.Statement, error) {
 	f := s.Funccall
 	name := strings.ToLower(LastPart(f.Funcname))
 	p, known := procedures[name]
-	if !known {
+	if !known || !b.rules.Supports(p.since) {
 		e := b.errorf(f.Location(), stateNoFunction, "procedure %s does not exist", name)
 		return nil, e
 	}

@@ -40,7 +40,7 @@ func (b *binder) createRole(s *ast.CreateRoleStmt) (statement.Statement, error) 
 
 // alterJointRole binds ALTER ROLE name JOINT (...).
 func (b *binder) alterJointRole(s *ast.AlterRoleStmt) (statement.Statement, error) {
-	if s.Role.Roletype != ast.ROLESPEC_CSTRING {
+	if s.Role.Roletype != ast.ROLESPEC_CSTRING || HasItems(s.Options) {
 		return nil, b.unsupported(b.raw.Offset, "this form of ALTER ROLE is", "Name one role.")
 	}
 	j, err := b.joint()

@@ -1,0 +1,222 @@
+package joint
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/app/tx"
+	"weir/internal/sqlquote"
+	"weir/stream/catalog"
+	"weir/stream/value"
+)
+
+// A closing view shows the rows of its source for open periods, and a copy of them for closed ones.
+// It consists of ordinary relations, so it is proven, linked, dumped and rebuilt like any others.
+// The functions here return the statements that define and change them. Their text is stored in the
+// catalog, and so is part of the protocol.
+
+// The suffixes of the relations that belong to a closing view.
+const (
+	closedSuffix      = "_closed"      // a table with the rows of closed periods
+	periodsSuffix     = "_periods"     // a table that lists those periods in its first column
+	adjustmentsSuffix = "_adjustments" // a view of how the source now differs from those rows
+)
+
+// closingView locates the relations of a closing view, which need not exist yet.
+type closingView struct {
+	cat  *catalog.Catalog
+	name catalog.Name
+}
+
+func (v closingView) part(suffix string) *catalog.Relation {
+	return v.cat.Named(catalog.Name{Schema: v.name.Schema, Name: v.name.Name + suffix})
+}
+
+func (v closingView) partName(suffix string) string {
+	return qualified(v.cat, catalog.Name{Schema: v.name.Schema, Name: v.name.Name + suffix})
+}
+
+// source returns the relation whose periods the view closes, or nil if it is no closing view.
+func (v closingView) source() *catalog.Relation {
+	view, closed, periods := v.part(""), v.part(closedSuffix), v.part(periodsSuffix)
+	if view == nil || closed == nil || periods == nil || view.Kind != catalog.View {
+		return nil
+	}
+	others := slices.DeleteFunc(slices.Clone(view.Inputs), func(id uint32) bool {
+		return id == closed.ID || id == periods.ID
+	})
+	if len(view.Inputs) != 3 || len(others) != 1 {
+		return nil
+	}
+	return v.cat.ByID(others[0])
+}
+
+func qualified(cat *catalog.Catalog, name catalog.Name) string {
+	return sqlquote.Ident(cat.SchemaName(name.Schema)) + "." + sqlquote.Ident(name.Name)
+}
+
+func visibleColumns(def *catalog.Relation) []catalog.Column {
+	return slices.DeleteFunc(slices.Clone(def.Columns), func(c catalog.Column) bool { return c.Hidden })
+}
+
+func columnList(columns []catalog.Column) string {
+	names := make([]string, len(columns))
+	for i, c := range columns {
+		names[i] = sqlquote.Ident(c.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+func columnDefinition(cat *catalog.Catalog, c catalog.Column) string {
+	name := c.Type.String()
+	if n := c.Type.EnumNumber(); n > 0 {
+		name = qualified(cat, catalog.Object{Relation: cat.TypeNumbered(n)}.Named())
+	} else if n := c.Type.ElemType().EnumNumber(); n > 0 {
+		name = qualified(cat, catalog.Object{Relation: cat.TypeNumbered(n)}.Named()) + "[]"
+	}
+	return sqlquote.Ident(c.Name) + " " + name
+}
+
+func hasColumn(columns []catalog.Column, name string) bool {
+	return slices.ContainsFunc(columns, func(c catalog.Column) bool { return c.Name == name })
+}
+
+// CreateClosingView returns the statements for create_closing_view(name, source, period). If the
+// view exists, they give it the columns that its source has gained. cat has the search path.
+func CreateClosingView(cat *catalog.Catalog, name, source, period string) ([]string, *tx.Reject) {
+	v, from := closingView{cat: cat}, cat.Find(source)
+	parts, ok := catalog.Dotted(name), false
+	switch len(parts) {
+	case 1:
+		v.name.Schema, ok = cat.Home()
+	case 2:
+		v.name.Schema, ok = cat.SchemaNamed(parts[0])
+	}
+	switch {
+	case !ok:
+		return nil, tx.RejectSQL("3F000", fmt.Sprintf("%q is not a name in an existing schema", name))
+	case from == nil:
+		return nil, tx.RejectSQL("42P01", fmt.Sprintf("relation %q does not exist", source))
+	case from.Kind != catalog.View && from.Kind != catalog.Table:
+		return nil, tx.RejectSQL("42809", fmt.Sprintf("%q is not a table or materialized view", source))
+	}
+	v.name.Name, from = parts[len(parts)-1], cat.Upcoming(from.ID).Relation
+	columns := visibleColumns(from)
+	if path := catalog.Dotted(period); len(path) == 1 && !hasColumn(columns, period) {
+		period = path[0]
+	}
+	at := slices.IndexFunc(columns, func(c catalog.Column) bool { return c.Name == period })
+	if at < 0 {
+		return nil, tx.RejectSQL("42703", fmt.Sprintf("%q has no column %q", source, period))
+	}
+	tables, rej := v.tableStatements(from, columns[at])
+	return append(tables, v.viewStatements(from, period)...), rej
+}
+
+func (v closingView) tableStatements(from *catalog.Relation, period catalog.Column) (
+	out []string, _ *tx.Reject,
+) {
+	closed := v.partName(closedSuffix)
+	if v.part("") != nil {
+		if was := v.source(); was == nil || was.ID != from.ID ||
+			v.part(periodsSuffix).Columns[0].Name != period.Name {
+			return nil, tx.RejectSQL("42P07", fmt.Sprintf("relation %q already exists, and does not close "+
+				"the periods of %q by %q", v.name.Name, from.Name, period.Name))
+		}
+		for _, c := range visibleColumns(from) {
+			if !hasColumn(v.part(closedSuffix).Columns, c.Name) {
+				out = append(out, "ALTER TABLE "+closed+" ADD COLUMN "+columnDefinition(v.cat, c))
+			}
+		}
+		return out, nil
+	}
+	var definitions []string
+	for _, c := range visibleColumns(from) {
+		definitions = append(definitions, columnDefinition(v.cat, c))
+	}
+	periods := v.partName(periodsSuffix)
+	return []string{
+		"CREATE TABLE " + closed + " (" + strings.Join(definitions, ", ") + ")",
+		"CREATE TABLE " + periods + " (" + columnDefinition(v.cat, period) +
+			" PRIMARY KEY, closed_at timestamptz NOT NULL, row_count bigint NOT NULL)",
+		// A new table is public, and the copy must not have more readers than the source.
+		"REVOKE SELECT ON " + closed + ", " + periods + " FROM PUBLIC",
+	}, nil
+}
+
+func (v closingView) viewStatements(from *catalog.Relation, period string) []string {
+	columns := visibleColumns(from)
+	var key []catalog.Column
+	for _, c := range from.Key {
+		key = append(key, from.Columns[c])
+	}
+	if len(key) == 0 || slices.ContainsFunc(key, func(c catalog.Column) bool { return c.Hidden }) {
+		key = columns // an amount cannot be told from an identifier, so whole rows are compared
+	}
+	// Both views begin their keys with that of the source, so the same lookups and policies work.
+	order, groups := slices.Clone(key), slices.Clone(key)
+	var outputs, changes []string
+	for _, c := range columns {
+		output := sqlquote.Ident(c.Name)
+		if !hasColumn(key, c.Name) {
+			if order = append(order, c); c.Name != period && isAmount(c.Type) {
+				sum := "coalesce(sum(row_change * " + output + "), 0)"
+				output, changes = sum+" AS "+output, append(changes, " OR "+sum+" <> 0")
+			} else {
+				groups = append(groups, c)
+			}
+		}
+		outputs = append(outputs, output)
+	}
+	all, closed := columnList(columns), v.partName(closedSuffix)
+	inClosedPeriod := fmt.Sprintf("EXISTS (SELECT FROM %s p WHERE p.%s = s.%[2]s)",
+		v.partName(periodsSuffix), sqlquote.Ident(period))
+	source := qualified(v.cat, from.Named())
+	return []string{
+		fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s WITH (key = (%s)) AS "+
+			"SELECT %s FROM %s UNION ALL SELECT %[3]s FROM %[5]s s WHERE NOT %s",
+			v.partName(""), columnList(order), all, closed, source, inClosedPeriod),
+		fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s AS SELECT sum(row_change) AS row_change, %s "+
+			"FROM (SELECT -1 AS row_change, %s FROM %s UNION ALL SELECT 1, %[3]s FROM %[5]s s WHERE %s) d "+
+			"GROUP BY %s HAVING sum(row_change) <> 0%s",
+			v.partName(adjustmentsSuffix), strings.Join(outputs, ", "), all, closed, source, inClosedPeriod,
+			columnList(groups), strings.Join(changes, "")),
+	}
+}
+
+func isAmount(t value.Type) bool {
+	return slices.Contains([]value.Kind{
+		value.Int2, value.Int4, value.Int8, value.Numeric, value.Float4, value.Float8,
+	}, t.Kind)
+}
+
+// ClosePeriod returns the statements for close_period(view, period).
+func ClosePeriod(cat *catalog.Catalog, view, period string) ([]string, *tx.Reject) {
+	def := cat.Find(view)
+	if def == nil {
+		return nil, tx.RejectSQL("42P01", fmt.Sprintf("relation %q does not exist", view))
+	}
+	v := closingView{cat, def.Named()}
+	from := v.source()
+	if from == nil {
+		rej := tx.RejectSQL("42809", fmt.Sprintf("%q is not a closing view", view))
+		rej.Hint = "CALL create_closing_view(name, source, period) creates one. Its tables must keep " +
+			"its name, followed by " + closedSuffix + " and " + periodsSuffix + "."
+		return nil, rej
+	}
+	columns := visibleColumns(from)
+	if len(columns) != len(visibleColumns(cat.Upcoming(def.ID).Relation)) {
+		rej := tx.RejectSQL("55000", fmt.Sprintf("%q lacks columns of its source %q", view, from.Name))
+		rej.Hint = "Call create_closing_view again, which adds them."
+		return nil, rej
+	}
+	rows := fmt.Sprintf("FROM %s WHERE %s = %s", qualified(cat, from.Named()),
+		sqlquote.Ident(v.part(periodsSuffix).Columns[0].Name), sqlquote.Literal(period))
+	return []string{
+		fmt.Sprintf("INSERT INTO %s VALUES (%s, now(), (SELECT count(*) %s))", v.partName(periodsSuffix),
+			sqlquote.Literal(period), rows),
+		fmt.Sprintf("INSERT INTO %s (%s) SELECT %[2]s %s", v.partName(closedSuffix), columnList(columns),
+			rows),
+	}, nil
+}

@@ -1,0 +1,73 @@
+package light
+
+import (
+	"strings"
+	"testing"
+
+	"weir/client/verify"
+	"weir/node/subscribe"
+)
+
+func TestLightNodeRefusesRulesThatWereNotPinned(t *testing.T) {
+	w := newWorld(t)
+	w.run(t, "CREATE TABLE t (n int PRIMARY KEY)", "INSERT INTO t VALUES (1)",
+		"CREATE MATERIALIZED VIEW low AS SELECT sum(n) AS n FROM t",
+		"CREATE MATERIALIZED VIEW due AS TABLE low",
+		"CREATE FUNCTION vat(n bigint) RETURNS bigint LANGUAGE sql RETURN 2 * n",
+		"CREATE VIEW bill AS SELECT n + 1 AS n FROM due")
+	n := w.light(t, w.root, w.url)
+	const bill = "SELECT vat(n) FROM bill"
+	var pinned verify.Demand
+	for _, text := range []string{bill, "TABLE due"} {
+		file, err := n.newHTTPBackend(n.sessions).Prove(t.Context(), text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, _, err := n.newHTTPBackend(n.sessions).verifyReport(t.Context(), file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		pinned.Hashes = append(pinned.Hashes, v.Rules.Hash)
+	}
+	n.Demand = pinned
+	check := func(text, want string) {
+		t.Helper()
+		if _, err := n.Newest(t.Context(), w.height(t)); err != nil {
+			t.Fatal(err)
+		}
+		got, err := n.ask(t, text)
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s gives %s, want %s", text, got, want)
+		}
+	}
+	const refused = "other definitions"
+	check(bill, "4 ;")
+	check("SELECT count(*) FROM weir_orgs", "1 ;")
+	check("TABLE low", refused)
+	w.run(t, "CREATE OR REPLACE FUNCTION vat(n bigint) RETURNS bigint LANGUAGE sql RETURN 3 * n")
+	check(bill, refused)
+	check("TABLE due", "1 ;")
+
+	q, err := n.sessions.BindQuery(t.Context(), "TABLE due")
+	if err != nil {
+		t.Fatal(err)
+	}
+	feed, err := feedSource{n.Light}.Open(t.Context(),
+		subscribe.Request{Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.run(t, "CREATE OR REPLACE MATERIALIZED VIEW low AS SELECT 2 * sum(n) AS n FROM t")
+	for err == nil {
+		var chunk *subscribe.Chunk
+		if chunk, err = feed.Next(t.Context()); err == nil && chunk.Rows.Len > 0 {
+			t.Fatal("a changefeed delivers rows of another formula")
+		}
+	}
+	if !strings.Contains(err.Error(), refused) {
+		t.Errorf("the changefeed ends with %v", err)
+	}
+}
