@@ -102,6 +102,13 @@ func CreateClosingView(cat *catalog.Catalog, name, source, period string) ([]str
 		return nil, tx.RejectSQL("42809", fmt.Sprintf("%q is not a table or materialized view", source))
 	}
 	v.name.Name, from = parts[len(parts)-1], cat.Upcoming(from.ID).Relation
+	if len(from.Key) == 0 ||
+		slices.ContainsFunc(from.Key, func(c int) bool { return from.Columns[c].Hidden }) {
+		rej := tx.RejectSQL("42P16", fmt.Sprintf("%q has no key, so its amounts cannot be told from the "+
+			"columns that identify a row", source))
+		rej.Hint = "Use a view that ends with GROUP BY, or a table that was created with a primary key."
+		return nil, rej
+	}
 	columns := visibleColumns(from)
 	if path := catalog.Dotted(period); len(path) == 1 && !hasColumn(columns, period) {
 		period = path[0]
@@ -111,7 +118,7 @@ func CreateClosingView(cat *catalog.Catalog, name, source, period string) ([]str
 		return nil, tx.RejectSQL("42703", fmt.Sprintf("%q has no column %q", source, period))
 	}
 	tables, rej := v.tableStatements(from, columns[at])
-	return append(tables, v.viewStatements(from, period)...), rej
+	return append(tables, v.viewStatements(from, columns[at])...), rej
 }
 
 func (v closingView) tableStatements(from *catalog.Relation, period catalog.Column) (
@@ -145,38 +152,38 @@ func (v closingView) tableStatements(from *catalog.Relation, period catalog.Colu
 	}, nil
 }
 
-func (v closingView) viewStatements(from *catalog.Relation, period string) []string {
+func (v closingView) viewStatements(from *catalog.Relation, period catalog.Column) []string {
 	columns := visibleColumns(from)
 	var key []catalog.Column
 	for _, c := range from.Key {
 		key = append(key, from.Columns[c])
 	}
-	if len(key) == 0 || slices.ContainsFunc(key, func(c catalog.Column) bool { return c.Hidden }) {
-		key = columns // an amount cannot be told from an identifier, so whole rows are compared
+	if !hasColumn(key, period.Name) { // a row can move to another period
+		key = append(key, period)
 	}
-	// Both views begin their keys with that of the source, so the same lookups and policies work.
-	order, groups := slices.Clone(key), slices.Clone(key)
+	groups := slices.Clone(key)
 	var outputs, changes []string
 	for _, c := range columns {
 		output := sqlquote.Ident(c.Name)
-		if !hasColumn(key, c.Name) {
-			if order = append(order, c); c.Name != period && isAmount(c.Type) {
-				sum := "coalesce(sum(row_change * " + output + "), 0)"
-				output, changes = sum+" AS "+output, append(changes, " OR "+sum+" <> 0")
-			} else {
-				groups = append(groups, c)
-			}
+		switch {
+		case hasColumn(key, c.Name):
+		case isAmount(c.Type):
+			sum := "coalesce(sum(row_change * " + output + "), 0)"
+			output, changes = sum+" AS "+output, append(changes, " OR "+sum+" <> 0")
+		default:
+			groups = append(groups, c)
 		}
 		outputs = append(outputs, output)
 	}
 	all, closed := columnList(columns), v.partName(closedSuffix)
 	inClosedPeriod := fmt.Sprintf("EXISTS (SELECT FROM %s p WHERE p.%s = s.%[2]s)",
-		v.partName(periodsSuffix), sqlquote.Ident(period))
+		v.partName(periodsSuffix), sqlquote.Ident(period.Name))
 	source := qualified(v.cat, from.Named())
 	return []string{
-		fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s WITH (key = (%s)) AS "+
-			"SELECT %s FROM %s UNION ALL SELECT %[3]s FROM %[5]s s WHERE NOT %s",
-			v.partName(""), columnList(order), all, closed, source, inClosedPeriod),
+		// DISTINCT ON removes no row. It gives the view the key, which lookups and blinding need.
+		fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s AS SELECT DISTINCT ON (%s) %s "+
+			"FROM (SELECT %[3]s FROM %s UNION ALL SELECT %[3]s FROM %[5]s s WHERE NOT %s) u",
+			v.partName(""), columnList(key), all, closed, source, inClosedPeriod),
 		fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s AS SELECT sum(row_change) AS row_change, %s "+
 			"FROM (SELECT -1 AS row_change, %s FROM %s UNION ALL SELECT 1, %[3]s FROM %[5]s s WHERE %s) d "+
 			"GROUP BY %s HAVING sum(row_change) <> 0%s",

@@ -8,6 +8,8 @@ import (
 	"weir/app/link"
 	"weir/app/members"
 	"weir/app/units"
+	"weir/client/verify"
+	"weir/protocol"
 	"weir/testnet/abcisim"
 )
 
@@ -23,10 +25,13 @@ func TestLimitsOfScripts(t *testing.T) {
 		}
 		x.MustExec(statement(limit))
 	}
-	atLimit("22023", members.MaxPledged, func(n int) string {
-		return fmt.Sprintf("CALL propose('CREATE ROLE j JOINT (alpha) WITH (share = %d)')", n)
+	atLimit("53400", members.MaxPledged, func(n int) string {
+		return fmt.Sprintf("CALL propose('CREATE ROLE j JOINT (alpha, beta) "+
+			"WITH (approvals = 1, share = %d)')", n)
 	})
-	const another = "CALL propose('CREATE ROLE k JOINT (alpha) WITH (share = 1)')"
+	x.SignAs("beta")
+	x.MustExec("CALL vote(1, true)")
+	const another = "CALL propose('CREATE ROLE k JOINT (alpha, beta) WITH (share = 1)')"
 	if got := x.Exec(another, false); !strings.HasPrefix(got, "ERROR 53400") {
 		t.Errorf("one more percent gives %s", got)
 	}
@@ -52,13 +57,13 @@ func TestHistoryKeepsLongDefinitions(t *testing.T) {
 	x.Block(nil)
 	x.SignAs("alpha")
 	x.MustExec("CREATE TABLE t (n int)")
-	for _, size := range []int{members.MaxDefinitionText, members.MaxDefinitionText + 1} {
-		const head, tail = "ALTER TABLE t /*", "*/ ADD COLUMN c%07d int"
-		text := fmt.Sprintf(head+"%*s"+tail, size-len(head+tail)-3, "", size)
+	for i, head := range []string{"ALTER TABLE t", "ALTER TABLE new0"} {
+		size, tail := members.MaxDefinitionText+i, fmt.Sprint("RENAME TO new", i)
+		text := head + strings.Repeat(" ", size-len(head+tail)) + tail
 		x.MustExec(text)
 		got := x.Query("SELECT length(text), right(text, 3) FROM weir_definitions " +
 			"ORDER BY height DESC LIMIT 1")
-		want := fmt.Sprint(members.MaxDefinitionText, " | int")
+		want := fmt.Sprint(members.MaxDefinitionText, " | ew0")
 		if size > members.MaxDefinitionText {
 			want = fmt.Sprint(members.MaxDefinitionText+4, " | ...")
 		}
@@ -80,5 +85,35 @@ func TestServerOfRemovedMemberHasAnOwner(t *testing.T) {
 	x.MustExec("CALL vote(1, true)")
 	if s := link.LoadServer(x.Snapshot().Reader(units.KindLinks), "north"); s.Owner != "network" {
 		t.Errorf("the server belongs to %s", s.Owner)
+	}
+}
+
+func TestViewOfVersion3IsHandedOverAfterTheUpgrade(t *testing.T) {
+	x := abcisim.NewScript(t, "version=3 orgs=(alpha, beta)")
+	x.Block(nil)
+	x.SignAs("alpha")
+	x.MustExec(fmt.Sprintf(`CREATE TABLE t (n int); INSERT INTO t VALUES (1), (2);
+		CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM t;
+		CALL propose($$CALL upgrade(4, 30, '%s')$$)`, protocol.UpgradeName("", 4)))
+	x.Command("exec as=beta", "CALL vote(1, true)")
+	x.Command("exec as=alpha gateway", "CALL supports(4)")
+	x.Command("exec as=beta gateway", "CALL supports(4)")
+	x.Command("blocks n=25", "")
+	demand := verify.Demand{ApprovedBy: []string{"beta"}}
+	if _, err := x.Verdict("TABLE alpha.total", demand); err == nil {
+		t.Error("beta has approved alpha's own view")
+	}
+	x.SignAs("beta")
+	x.MustExec(`CALL propose('CREATE ROLE clearing JOINT (alpha, beta);
+		ALTER MATERIALIZED VIEW alpha.total OWNER TO clearing')`)
+	x.SignAs("alpha")
+	x.MustExec("CALL vote(2, true); INSERT INTO t VALUES (4)")
+	if v, err := x.Verdict("TABLE alpha.total", demand); err != nil || *v.Answer.Rows[0][0] != "7" {
+		t.Errorf("the joint view gives %v, %v", v, err)
+	}
+	got := x.Query("SELECT string_agg(change || ' ' || owner, ', ' ORDER BY height) " +
+		"FROM weir_definitions")
+	if want := "existing alpha, alter clearing"; strings.TrimSpace(got) != want {
+		t.Errorf("the history is %s, want %s", got, want)
 	}
 }
