@@ -185,7 +185,9 @@ func (v *orgAdmin) print(p *proposal) {
 // pass for those around it.
 func (v *orgAdmin) printScript(p *proposal) {
 	for line := range strings.SplitSeq(strings.TrimRight(p.Statement, "\n"), "\n") {
-		fmt.Fprintf(v.sh.out, "  | %s\n", term.Exact(strings.TrimSuffix(line, "\r")))
+		line = strings.TrimSuffix(line, "\r")
+		rest := strings.TrimLeft(line, "\t") // other tabs are escaped, like all control characters
+		fmt.Fprintf(v.sh.out, "  | %s%s\n", line[:len(line)-len(rest)], term.Exact(rest))
 	}
 	when := "once it is approved"
 	if p.RunAt != "" {

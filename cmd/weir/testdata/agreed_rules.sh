@@ -24,7 +24,7 @@ approve() { # PROPOSAL HOME...
 say "gamma hands its view over"
 for org in alpha beta gamma; do new $org; done
 "$weir" found --example | sed -e "s/^genesis_time = .*/genesis_time = $(date -u +%FT%TZ)/" \
-	-e 's/^protocol_version.*/protocol_version = 4/' \
+	-e 's/^protocol_version.*/protocol_version = 4/' -e 's/, "delta"//' \
 	-e 's/^# checkpoint_blocks.*/checkpoint_blocks = 10/' >network.toml
 for org in alpha beta gamma; do at $org found network.toml ./*.org.json >/dev/null; done
 cp alpha/config/genesis.json old.json
@@ -32,7 +32,7 @@ start alpha beta gamma
 await CREATE sql gamma "CREATE TABLE IF NOT EXISTS usage (month date, kwh int)"
 sql gamma "INSERT INTO usage VALUES ('2026-01-01', 10);
 	CREATE MATERIALIZED VIEW due AS SELECT month, 3 * sum(kwh) AS eur FROM usage GROUP BY month"
-meter=$(at gamma keys new meter --output json | jq -r .public_key)
+meter=$(at gamma keys add meter --output json | jq -r .public)
 at gamma sql --key admin --role gamma -c "CREATE ROLE meter; CALL add_key('meter', '$meter', '*')"
 sql gamma "GRANT INSERT ON usage TO meter"
 measure() { at gamma sql "${node[@]}" --key meter --role meter -c "INSERT INTO gamma.usage VALUES ('2026-01-01', $1)"; }
@@ -54,7 +54,7 @@ approve 2 beta gamma
 measure 1
 await ' 3$' sql alpha "TABLE clearing.bills_adjustments"
 at alpha prove "TABLE clearing.bills" -o bill.weir
-await ' 30 ' "$weir" verify bill.weir --trust old.json --approved-by beta
+await ' 30$' "$weir" verify bill.weir --trust old.json --approved-by beta
 hash=$("$weir" verify bill.weir --trust old.json --output json | jq -r .rules.hash)
 refused 'other definitions' "$weir" verify bill.weir --trust old.json --rules "$(tr 0-9 1-90 <<<"$hash")"
 
