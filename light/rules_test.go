@@ -16,6 +16,12 @@ func TestLightNodeRefusesRulesThatWereNotPinned(t *testing.T) {
 		"CREATE FUNCTION vat(n bigint) RETURNS bigint LANGUAGE sql RETURN 2 * n",
 		"CREATE VIEW bill AS SELECT n + 1 AS n FROM due")
 	n := w.light(t, w.root, w.url)
+	catchUp := func() {
+		if _, err := n.Newest(t.Context(), w.height(t)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	catchUp()
 	const bill = "SELECT vat(n) FROM bill"
 	var pinned verify.Demand
 	for _, text := range []string{bill, "TABLE due"} {
@@ -32,9 +38,7 @@ func TestLightNodeRefusesRulesThatWereNotPinned(t *testing.T) {
 	n.Demand = pinned
 	check := func(text, want string) {
 		t.Helper()
-		if _, err := n.Newest(t.Context(), w.height(t)); err != nil {
-			t.Fatal(err)
-		}
+		catchUp()
 		got, err := n.ask(t, text)
 		if err != nil {
 			got = err.Error()

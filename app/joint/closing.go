@@ -57,7 +57,8 @@ func qualified(cat *catalog.Catalog, name catalog.Name) string {
 }
 
 func visibleColumns(def *catalog.Relation) []catalog.Column {
-	return slices.DeleteFunc(slices.Clone(def.Columns), func(c catalog.Column) bool { return c.Hidden })
+	hidden := func(c catalog.Column) bool { return c.Hidden }
+	return slices.DeleteFunc(slices.Clone(def.Columns), hidden)
 }
 
 func columnList(columns []catalog.Column) string {

@@ -13,9 +13,9 @@ import (
 )
 
 // Reseat hands a network over to the founders of its successor. Their organisations keep what they
-// have, and gain the keys and nodes in g. All other organisations become Absent, or in older versions
-// are removed, since no vote could pass while they count. The founders' validators replace all
-// others.
+// have, and gain the keys and nodes in g. All other organisations become Absent, or in older
+// versions are removed, since no vote could pass while they count. The founders' validators replace
+// all others.
 //
 // It returns a sentence for each change of authority. After an error, the state must be discarded.
 func (s *State) Reseat(g *auth.Genesis, founders []Founder) (changes []string, err error) {

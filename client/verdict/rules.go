@@ -44,11 +44,15 @@ func (r *Rule) describe() string {
 	switch {
 	case r.Network:
 		b.WriteString("owned by the network")
+	case len(r.Members) > 0 && r.Approvals == len(r.Members):
+		fmt.Fprintf(&b, "owned by %s, which is all of %s", r.Owner, strings.Join(r.Members, ", "))
 	case len(r.Members) > 0:
 		fmt.Fprintf(&b, "owned by %s, which is any %d of %s", r.Owner, r.Approvals,
 			strings.Join(r.Members, ", "))
 	case r.Formula:
 		fmt.Fprintf(&b, "%s alone can change it", r.Owner)
+	case r.Kind == "type":
+		fmt.Fprintf(&b, "owned by %s", r.Owner)
 	default:
 		fmt.Fprintf(&b, "%s controls its rows", r.Owner)
 	}
