@@ -40,15 +40,29 @@ var twinSchema = strings.ReplaceAll(`
 	CREATE VIEW called AS SELECT * FROM rows_of();
 	GRANT SELECT ON filtered, joined, semi, anti, subtracted, ranked, secured, kept, called, events
 		TO alice;
-	GRANT ALL ON nullable, blinded TO alice;
+	CREATE TABLE listed (@, PRIMARY KEY (id)); CREATE TABLE either (@, PRIMARY KEY (id));
+	CREATE TABLE staff (dept int, who text); INSERT INTO staff TABLE acl;
+	CREATE FUNCTION is_me(text) RETURNS boolean RETURN $1 = current_user;
+	CREATE POLICY own ON staff USING (is_me(who));
+	CREATE POLICY own ON listed USING (dept IN (SELECT dept FROM staff));
+	CREATE POLICY own ON either USING (dept = (SELECT min(dept) FROM staff));
+	CREATE POLICY also ON either USING (who = current_user OR
+		EXISTS (SELECT FROM staff s WHERE s.dept >= either.dept));
+	ALTER TABLE staff ENABLE ROW LEVEL SECURITY; ALTER TABLE listed ENABLE ROW LEVEL SECURITY;
+	ALTER TABLE either ENABLE ROW LEVEL SECURITY;
+	CREATE VIEW invoked WITH (security_invoker) AS TABLE listed; GRANT SELECT ON invoked TO alice;
+	GRANT ALL ON nullable, blinded, listed, either TO alice;
 	ALTER TABLE blinded SET (blinded = true)`, "@", twinColumns)
 
 var (
 	twinPolicies = []string{"nullable", "blinded", "events", "secured", "kept"}
-	twinLoaded   = []string{"base", "nullable", "blinded", "events", "gone", "gone_events"}
+	twinLoaded   = []string{
+		"base", "nullable", "blinded", "events", "gone", "gone_events", "listed", "either",
+	}
 	twinSources  = []string{
 		"nullable", "blinded", "events", "kept", "filtered", "joined", "semi", "anti", "subtracted",
-		"ranked", "secured", "called", "rows_of()", "blinded_history", "own_view",
+		"ranked", "secured", "called", "rows_of()", "blinded_history", "own_view", "listed", "either",
+		"invoked",
 	}
 )
 
@@ -208,7 +222,7 @@ func (g *twinGen) fill(template string) string {
 		case 'K':
 			return g.comparison()
 		case 'T':
-			return g.pick("nullable", "blinded")
+			return g.pick("nullable", "blinded", "listed", "either")
 		}
 		return g.condition(2)
 	})

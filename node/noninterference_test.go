@@ -331,7 +331,7 @@ func (w *twin) ranges(heights ...int64) string {
 		for _, u := range possibleUnits(first, last) {
 			out.WriteString(w.unit(u, height))
 		}
-		for id := first.ID; id < first.ID+30; id++ {
+		for id := first.ID; id < first.ID+twinObjects; id++ {
 			if got := w.get(w.t, "alice", "http://"+w.http+api.PathRanges,
 				logRange(id, height, 0)); shows(got) {
 				fmt.Fprintf(&out, "log %d: %s\n", id, marker)
@@ -341,6 +341,9 @@ func (w *twin) ranges(heights ...int64) string {
 	return out.String()
 }
 
+// twinObjects exceeds the number of ids that twinSchema takes.
+const twinObjects = 40
+
 // possibleUnits returns the system units, and those of the relations from first to last. It leaves
 // out the many between that alice has dropped.
 func possibleUnits(first, last api.Relation) (out []proof.Unit) {
@@ -348,7 +351,7 @@ func possibleUnits(first, last api.Relation) (out []proof.Unit) {
 		out = append(out, units.System(kind))
 	}
 	storages := []uint64{last.Storage}
-	for i := range uint32(30) {
+	for i := range uint32(twinObjects) {
 		storages = append(storages, first.Storage+uint64(i))
 		out = append(out, units.Index(first.ID+i))
 	}

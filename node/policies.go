@@ -24,6 +24,9 @@ func (s *state) Restricting(relation uint32, role string) *catalog.Relation {
 	return s.Snapshot.Restricting(s.app.Snapshot(), relation, role)
 }
 
+// Past implements statement.PastState.
+func (s *state) Past() bool { return s.past }
+
 // Restricting implements sql.RowSecurity.
 func (t *txnState) Restricting(relation uint32, role string) *catalog.Relation {
 	return t.Txn.Restricting(relation, role)

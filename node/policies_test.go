@@ -82,7 +82,10 @@ func expectOutcome(t *testing.T, c *pgconn.PgConn, text, want string) {
 	}
 }
 
-func TestPoliciesEqualPostgres(t *testing.T) {
+func TestPoliciesEqualPostgres(t *testing.T) { comparePolicyScript(t, "testdata/policies.txt") }
+
+// comparePolicyScript runs a file in the format of testdata/policies.txt.
+func comparePolicyScript(t *testing.T, file string) {
 	reference, address := referenceDatabase(t), node.ServeWithoutConsensus(t, withCustomers)
 	expectOutcome(t, connectTo(t, reference),
 		"CREATE USER alice; CREATE USER bob; GRANT ALL ON SCHEMA public TO PUBLIC", "GRANT []")
@@ -91,7 +94,7 @@ func TestPoliciesEqualPostgres(t *testing.T) {
 		ours[role] = connectTo(t, roleDSN(role, address))
 		theirs[role] = connectTo(t, reference+" user="+role)
 	}
-	script, err := os.ReadFile("testdata/policies.txt")
+	script, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}

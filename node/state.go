@@ -43,7 +43,7 @@ func (n *states) Newest(ctx context.Context, height int64) (session.State, error
 	if s == nil {
 		return nil, &pgwire.Error{SQLState: "57P03", Message: "the network has no block yet"}
 	}
-	return &state{s, n.app, n.key, n.streams, n.relay}, nil
+	return &state{s, n.app, n.key, n.streams, n.relay, false}, nil
 }
 
 // At implements session.Node.
@@ -52,7 +52,7 @@ func (n *states) At(_ context.Context, height int64) (session.State, error) {
 	if err != nil {
 		return nil, notKept(err)
 	}
-	return &state{s, n.app, n.key, n.streams, n.relay}, nil
+	return &state{s, n.app, n.key, n.streams, n.relay, true}, nil
 }
 
 // AsIfLive implements session.SuspendedReader. Types that embed a state restrict or change its
@@ -85,6 +85,7 @@ type state struct {
 
 	streams *replication.Store
 	relay   *relay.Relay // may be nil
+	past    bool         // it was chosen by its height
 }
 
 var _ session.Inspector = (*state)(nil)

@@ -33,7 +33,7 @@ func (d *Runner) abandonFunction(old *catalog.Function) *tx.Reject {
 		return rej
 	}
 	calls := func(o catalog.Options) bool { return o.Calls(old.ID) }
-	if rej := d.requireForeignUser(old.Name, calls,
+	if rej := d.requireForeignUser(old.ID, old.Name, calls,
 		func(r *catalog.Relation) bool { return sql.Calls(r, old.ID) }); rej != nil {
 		return rej
 	}
@@ -108,7 +108,7 @@ func (d *Runner) requireUserOf(used *catalog.Relation) *tx.Reject {
 			}
 		}
 	}
-	return d.requireForeignUser(used.Name, names, func(r *catalog.Relation) bool {
+	return d.requireForeignUser(used.ID, used.Name, names, func(r *catalog.Relation) bool {
 		if slices.Contains(r.Uses, used.ID) || used.Kind == catalog.Enum {
 			return slices.Contains(r.Uses, used.ID) || sql.MayHoldEnum(r, used)
 		}
@@ -124,7 +124,8 @@ const definitionBytesPerUnit = 64
 // requireForeignUser rejects abandoning an object unless a function or a relation of another
 // organisation uses it. Otherwise one member could fill the network's part of the quotas.
 func (d *Runner) requireForeignUser(
-	name string, inFunction func(catalog.Options) bool, inRelation func(*catalog.Relation) bool,
+	id uint32, name string, inFunction func(catalog.Options) bool,
+	inRelation func(*catalog.Relation) bool,
 ) *tx.Reject {
 	d.s.ChargeCatalog(2)
 	cat := d.s.Catalog()
@@ -136,7 +137,7 @@ func (d *Runner) requireForeignUser(
 	}
 	for _, r := range slices.Concat(cat.All(), cat.Successors()) {
 		d.s.Budget.Charge(int64(DefinitionBytes(r)/definitionBytesPerUnit), 0)
-		if d.foreign(r.Owner) && inRelation(r) {
+		if d.foreign(r.Owner) && (inRelation(r) || slices.Contains(r.PolicyUses(), id)) {
 			return nil
 		}
 	}

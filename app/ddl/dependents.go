@@ -83,13 +83,13 @@ func (d *Runner) checkNamed(before *catalog.Catalog) *tx.Reject {
 	return nil
 }
 
-// newlyNamed returns the uses and the sequences in defaults that r has, but old does not. old is
-// nil for a new relation.
+// newlyNamed returns the uses, the sequences in defaults and the objects in policies that r has,
+// but old does not. old is nil for a new relation.
 func newlyNamed(old, r *catalog.Relation) []uint32 {
 	if old == nil {
 		old = &catalog.Relation{}
 	}
-	ids := without(r.Uses, old.Uses)
+	ids := append(without(r.Uses, old.Uses), without(r.PolicyUses(), old.PolicyUses())...)
 	for i, c := range r.Columns {
 		if i >= len(old.Columns) || !bytes.Equal(c.Default, old.Columns[i].Default) {
 			ids = append(ids, sql.DefaultSequences(c)...)

@@ -27,7 +27,8 @@ func (d *Runner) alteredRowSecurity(old *catalog.Relation, s *sql.Alter) *tx.Rej
 	}
 	def := s.Relation
 	was, is := old.ActivePolicies() != "", def.ActivePolicies() != ""
-	if is && !was || was && !is && !d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
+	if is && (!was || old.ForcesPolicies() != def.ForcesPolicies()) ||
+		was && !is && !d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
 		d.Regranted = append(d.Regranted, def.ID)
 	}
 	if def.Blinding() == 0 || def.Blinding() == old.Blinding() {

@@ -181,7 +181,7 @@ func affectedViews(
 // unreadable reports whether the owner of a plain view lacks SELECT on one of the changed relations
 // that the view names.
 func unreadable(owners *rechecker, view *catalog.Relation, changed map[uint32]bool) (lacks bool) {
-	if !slices.ContainsFunc(view.Uses, func(id uint32) bool { return changed[id] }) {
+	if view.Invoker() || !slices.ContainsFunc(view.Uses, func(id uint32) bool { return changed[id] }) {
 		return false
 	}
 	return owners.run(view, func(r *entries.Readers) {

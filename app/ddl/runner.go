@@ -150,6 +150,9 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	before := d.s.Catalog()
 	d.before, d.memo = before, memo{}
 	if rej = d.define(stmt); rej == nil {
+		rej = d.settlePolicies(stmt.Common().Cascade)
+	}
+	if rej == nil {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
 			d.checkDependencies(before), d.checkCatalogQuotas(before), d.checkNamed(before))

@@ -1,8 +1,6 @@
 package dml
 
 import (
-	"slices"
-
 	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/app/table"
@@ -12,6 +10,7 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -241,8 +240,9 @@ func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 		return nil, rej
 	}
 	w.Policies = s.Policies(st.Target, st.Restriction == sql.ByCommandAndSelect)
+	w.Policies.Query(st.Checks, r.checkRows)
 	w.Named = st.Named
-	if rej := w.UpdateRows(old, st.Set, out); rej != nil {
+	if rej := w.Policies.Finish(w.UpdateRows(old, st.Set, out)); rej != nil {
 		return nil, rej
 	}
 	return c, nil
@@ -297,19 +297,21 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	}
 	c := r.open(rel, st.Returning, keep, visible)
 	w, out := c.w, c.returned
-	w.Policies = s.Policies(st.Target, readsTarget(st))
-	if rej := w.InsertRows(rows, st.Conflict, out); rej != nil {
+	w.Policies = s.Policies(st.Target, st.ReadsTarget())
+	w.Policies.Query(st.Checks, r.checkRows)
+	if rej := w.Policies.Finish(w.InsertRows(rows, st.Conflict, out)); rej != nil {
 		return nil, rej
 	}
 	return c, nil
 }
 
-// readsTarget reports whether the rows of an INSERT must also pass the policies for SELECT, because
-// it has a conflict target or returns a column.
-func readsTarget(st *sql.Insert) bool {
-	ret := st.Returning
-	return st.Conflict != nil && !st.Conflict.Any || ret != nil && (ret.Asked != nil ||
-		slices.ContainsFunc(ret.Exprs, func(e expr.Expr) bool { return len(expr.Columns(e)) > 0 }))
+// checkRows runs one of the sql.RowChecks. It charges for compiling the plan, which ON CONFLICT
+// runs for each row.
+func (r *run) checkRows(q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *tx.Reject) {
+	if rej := r.s.Planning(func(m *cost.Meter) { m.PayCompile(q.Plan) }); rej != nil {
+		return nil, rej
+	}
+	return queryOver(r.s, q, rows)
 }
 
 // insertedRows evaluates the rows of an INSERT, in the order of its VALUES or of its query's

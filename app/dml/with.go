@@ -29,7 +29,7 @@ type executed struct {
 
 // hasSubqueries reports whether stmt runs queries other than the one that finds its rows.
 func hasSubqueries(stmt sql.Statement) bool {
-	if len(stmt.Common().Parts) > 0 {
+	if len(stmt.Common().Parts) > 0 || stmt.Common().Varying != "" {
 		return true
 	}
 	if st, ok := stmt.(*sql.Insert); ok && st.Conflict != nil && st.Conflict.Asked != nil {

@@ -10,7 +10,7 @@ import (
 )
 
 // Restricting implements sql.RowSecurity. The owner of a relation and the owner's organisation are
-// exempt from its policies.
+// exempt from its policies, unless those are forced.
 func (r *Readers) Restricting(relation uint32, role string) *catalog.Relation {
 	def := r.Catalog.ByID(relation)
 	if r.dropped(relation) {
@@ -22,6 +22,9 @@ func (r *Readers) Restricting(relation uint32, role string) *catalog.Relation {
 	}
 	if def == nil || def.ActivePolicies() == "" {
 		return nil
+	}
+	if def.ForcesPolicies() {
+		return def
 	}
 	if owns, err := auth.ReadsAsOwner(r.Grants, def.Owner, role); owns && err == nil {
 		return nil
@@ -44,6 +47,14 @@ func (r *Readers) UnderPolicies(relation uint32, role string) plan.Reading {
 // checkPolicies rejects a reading of def unless it applies exactly the policies that restrict its
 // role.
 func (r *Readers) checkPolicies(def *catalog.Relation, read plan.Reading) error {
+	if r.Past != nil && def.Invoker() {
+		// The view's grants must not lend the privileges that it had before.
+		if was := r.Past.Catalog.ByID(def.ID); was != nil && !was.Invoker() {
+			rej := tx.RejectSQL("42501", "permission denied for "+def.Name)
+			rej.Hint = "The view did not have security_invoker at that height."
+			return rej
+		}
+	}
 	needed := ""
 	if r.Restricting(def.ID, read.By) != nil {
 		needed = def.ActivePolicies()

@@ -65,8 +65,10 @@ func (r *Readers) Check(role string, relations []plan.Reading) error {
 // CheckOwner returns a 42501 rejection unless the owner of a materialized view may read its inputs,
 // and likewise the owner of each plain view that its query uses.
 func (r *Readers) CheckOwner(view *catalog.Relation) error {
-	if err := r.Check("", allRowsOf(r.named(view), view.Owner)); err != nil {
-		return err
+	if !view.Invoker() { // what such a view reads is among the Uses of the materialized view
+		if err := r.Check("", allRowsOf(r.named(view), view.Owner)); err != nil {
+			return err
+		}
 	}
 	if r.owners == nil {
 		r.owners = map[uint32]error{}

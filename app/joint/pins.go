@@ -122,6 +122,9 @@ func dependencies(o catalog.Object, enums map[int]uint32, all bool) (ids []uint3
 			ids = append(ids, sql.DefaultSequences(col)...)
 		}
 	}
+	if all || o.Relation.ActivePolicies() != "" { // they decide which rows a reader gets
+		ids = append(ids, o.Relation.PolicyUses()...)
+	}
 	if all {
 		for _, key := range o.Relation.References {
 			ids = append(ids, key.Parent)
@@ -168,6 +171,13 @@ func (c Context) Repin(cat *catalog.Catalog, role string, changed []uint32) (
 			for _, key := range o.Relation.References { // its actions would change these rows
 				if parent := cat.Object(key.Parent); rej == nil && !c.Collective(parent.Owner()) {
 					rej = dependsOnOne(cat, o, parent)
+				}
+			}
+			for _, id := range o.Relation.PolicyUses() { // its rows would decide who reads and writes
+				used := cat.Object(id)
+				if rej == nil && used.Relation != nil && used.Relation.Kind != catalog.Enum &&
+					!c.Collective(used.Owner()) {
+					rej = dependsOnOne(cat, o, used)
 				}
 			}
 		}

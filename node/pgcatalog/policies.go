@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/policy"
@@ -14,7 +15,10 @@ import (
 const firstPolicy = 7 << 29 // the OID of the first row of pg_policy
 
 // policyText returns the SQL of an expression of a policy, or nil if there is none.
-func (t *tables) policyText(r *catalog.Relation, code []byte) any {
+func (t *tables) policyText(r *catalog.Relation, code []byte, q *catalog.PolicyQuery) any {
+	if q != nil {
+		return deparse.Policy(q, t.Catalog(), t.Path)
+	}
 	if len(code) == 0 {
 		return nil
 	}
@@ -47,7 +51,8 @@ func (t *tables) policies() (out []row) {
 			out = append(out, row{
 				"oid": firstPolicy + len(out), "polname": p.Name, "polrelid": int(r.ID),
 				"polcmd": string(rune(p.Command)), "polpermissive": !p.Restrictive, "polroles": roles,
-				"polqual": t.policyText(r, p.Using), "polwithcheck": t.policyText(r, p.Check),
+				"polqual": t.policyText(r, p.Using, p.UsingQuery),
+"polwithcheck": t.policyText(r, p.Check, p.CheckQuery),
 			})
 		}
 	}
@@ -75,7 +80,8 @@ func (t *tables) policyRows() (out []row) {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "tablename": r.Name, "policyname": p.Name,
 				"permissive": policyKind(p), "roles": policyRoles(p), "cmd": p.Command.String(),
-				"qual": t.policyText(r, p.Using), "with_check": t.policyText(r, p.Check),
+				"qual": t.policyText(r, p.Using, p.UsingQuery),
+"with_check": t.policyText(r, p.Check, p.CheckQuery),
 			})
 		}
 	}
@@ -89,6 +95,9 @@ func (t *tables) dumpedSecurity(r *catalog.Relation) (list []string) {
 	if r.Kind == catalog.View || r.Kind == catalog.PlainView {
 		if r.ActivePolicies() != "" {
 			list = append(list, "ALTER TABLE "+name+" ENABLE ROW LEVEL SECURITY;")
+		}
+		if r.ForcesPolicies() {
+			list = append(list, "ALTER TABLE "+name+" FORCE ROW LEVEL SECURITY;")
 		}
 		for _, p := range t.livePolicies(r) {
 			list = append(list, t.createPolicy(r, name, p))
@@ -107,11 +116,11 @@ func (t *tables) createPolicy(r *catalog.Relation, name string, p catalog.Policy
 	}
 	out := fmt.Sprintf("CREATE POLICY %s ON %s AS %s FOR %s TO %s", expr.QuoteIdent(p.Name), name,
 		policyKind(p), p.Command, strings.Join(roles, ", "))
-	if len(p.Using) > 0 {
-		out += fmt.Sprintf(" USING (%s)", t.policyText(r, p.Using))
+	if len(p.Using) > 0 || p.UsingQuery != nil {
+		out += fmt.Sprintf(" USING (%s)", t.policyText(r, p.Using, p.UsingQuery))
 	}
-	if len(p.Check) > 0 {
-		out += fmt.Sprintf(" WITH CHECK (%s)", t.policyText(r, p.Check))
+	if len(p.Check) > 0 || p.CheckQuery != nil {
+		out += fmt.Sprintf(" WITH CHECK (%s)", t.policyText(r, p.Check, p.CheckQuery))
 	}
 	return out + ";"
 }

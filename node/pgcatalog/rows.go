@@ -139,7 +139,7 @@ func (t *tables) class(id int, name, kind string, of *catalog.Relation, columns 
 
 // reloptions are the options that a dump repeats in WITH (...).
 func reloptions(r *catalog.Relation) (list []string) {
-	for _, name := range append(value.SettingNames(), catalog.OptionOnError) {
+	for _, name := range append(value.SettingNames(), catalog.OptionOnError, catalog.OptionInvoker) {
 		if to := r.Options.Get(name); to != "" {
 			list = append(list, name+"="+to)
 		}
@@ -175,7 +175,7 @@ func (t *tables) classes() (out []row) {
 		}
 		// Clients look for foreign keys where there are triggers, by which PostgreSQL keeps them.
 		c["relhastriggers"] = len(r.References) > 0 || len(t.Catalog().ReferredBy(r.ID)) > 0
-		c["relrowsecurity"] = r.ActivePolicies() != ""
+		c["relrowsecurity"], c["relforcerowsecurity"] = r.ActivePolicies() != "", r.ForcesPolicies()
 		c["relhasindex"] = t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0
 		out = append(out, c)
 	}

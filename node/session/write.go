@@ -59,7 +59,8 @@ func (withoutRows) Row([]value.Datum) error { return nil }
 func isIndependent(stmt sql.Statement, cat *catalog.Catalog) bool {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || st.Kind != catalog.Table || st.Rows == nil || st.Conflict != nil || st.Sets ||
-		st.Recalls || len(st.Parts) > 0 || st.Returning != nil && st.Returning.Asked != nil {
+		st.Recalls || len(st.Parts) > 0 || st.Checks != nil ||
+		st.Returning != nil && st.Returning.Asked != nil {
 		return false
 	}
 	def := cat.ByID(st.Target)

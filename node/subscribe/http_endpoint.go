@@ -102,6 +102,9 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	q, err := d.bind(r.Context(), a)
+	if err == nil {
+		err = checkPolicies(q)
+	}
 	if err != nil {
 		return apiError(err)
 	}

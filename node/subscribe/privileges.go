@@ -11,6 +11,7 @@ import (
 	"weir/node/session"
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/sql"
 )
 
 // Guarded is a Source for one subscriber, whose changefeeds end when it loses the privilege to read
@@ -33,6 +34,14 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 		Changefeed: f, source: g, query: r.Query, keyed: r.Keyed, bound: r.Catalog, checked: r.Catalog,
 		functions: r.Functions, resumable: r.Resumable, allColumns: r.AllColumns, upTo: r.UpTo,
 	}, nil
+}
+
+// checkPolicies refuses a query under a policy that can hide or show a row which has not changed.
+func checkPolicies(q *session.Query) error {
+	if q.Varying == "" {
+		return nil
+	}
+	return session.ClientError(sql.VaryingPolicies("a changefeed", q.Varying))
 }
 
 // checkAccess returns an error, which names the height of now, if the subscriber may not read
@@ -124,7 +133,7 @@ func (f *guarded) checkAt(ctx context.Context, now session.State, height int64) 
 			return &pgwire.Error{
 				SQLState: "42P01", Message: fmt.Sprintf("view %q was dropped by height %d", was.Name, height),
 			}
-		case is.PlanHash != was.PlanHash || is.Owner != was.Owner:
+		case is.PlanHash != was.PlanHash || is.Owner != was.Owner || is.Invoker() != was.Invoker():
 			return &pgwire.Error{
 				SQLState: "55000", Hint: "Restart with a snapshot.",
 				Message: fmt.Sprintf("view %q has a different query or owner at height %d", was.Name, height),

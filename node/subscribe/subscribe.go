@@ -72,6 +72,9 @@ func request(q *session.Query, st *subscribeStmt) (Request, error) {
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: !st.NoSnapshot,
 		Keyed: st.Upsert, Functions: q.Callable,
 	}
+	if err := checkPolicies(q); err != nil {
+		return r, err
+	}
 	if q.Sets {
 		return r, &pgwire.Error{
 			SQLState: "0A000", Message: "a statement that changes data cannot be followed",

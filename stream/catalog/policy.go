@@ -15,6 +15,8 @@ const (
 	// OptionBlinded is the schema version, in decimal, at which the relation got the secret of its
 	// blinded tree.
 	OptionBlinded = "blinded"
+	// OptionInvoker is "true" for a plain view that reads with the privileges of its reader.
+	OptionInvoker = "security_invoker"
 )
 
 // Limits of row-level security. Exceeding one is SQLSTATE 54000.
@@ -51,20 +53,66 @@ type Policy struct {
 	Roles       []string // ascending; empty for PUBLIC
 	// Using and Check are encoded expressions over the relation's columns, or empty.
 	Using, Check []byte
+	// UsingQuery and CheckQuery take their place for a condition that depends on more than the row and
+	// the caller. Otherwise they are nil.
+	UsingQuery, CheckQuery *PolicyQuery
 }
+
+// PolicyQuery is a condition of a policy that is stored as text, and bound for each use.
+type PolicyQuery struct {
+	SQL     string  // SELECT true FROM schema.relation WHERE (condition)
+	Options Options // the bindings of its names, and the settings under which its literals were read
+}
+
+// Queries returns those of UsingQuery and CheckQuery that are set.
+func (p Policy) Queries() []*PolicyQuery {
+	return slices.DeleteFunc([]*PolicyQuery{p.UsingQuery, p.CheckQuery},
+		func(q *PolicyQuery) bool { return q == nil })
+}
+
+// Uses returns the ids of the objects that q names, including the policy's own relation.
+func (q *PolicyQuery) Uses() (ids []uint32) {
+	bindings, _ := q.Options.Bindings()
+	for _, b := range bindings {
+		ids = append(ids, b.ID)
+	}
+	return ids
+}
+
+// The bits of the first byte of OptionRowSecurity.
+const (
+	securityEnabled = 1 << iota
+	securityForced
+	securityQueries // a policy has a PolicyQuery
+)
 
 // RowSecurity holds the policies of a relation, which apply only if it is Enabled.
 type RowSecurity struct {
 	Enabled  bool
+	Forced   bool     // the policies apply to the owner too
 	Policies []Policy // ascending by name
+}
+
+func (s RowSecurity) flags() (flags byte) {
+	if s.Enabled {
+		flags |= securityEnabled
+	}
+	if s.Forced {
+		flags |= securityForced
+	}
+	if slices.ContainsFunc(s.Policies, func(p Policy) bool { return len(p.Queries()) > 0 }) {
+		flags |= securityQueries
+	}
+	return flags
 }
 
 // Encode returns the value of OptionRowSecurity, which is empty for the zero value.
 func (s RowSecurity) Encode() string {
-	if !s.Enabled && len(s.Policies) == 0 {
+	flags := s.flags()
+	if flags == 0 && len(s.Policies) == 0 {
 		return ""
 	}
-	b := canon.AppendUvarint(canon.AppendBool(nil, s.Enabled), uint64(len(s.Policies)))
+	b := canon.AppendUvarint([]byte{flags}, uint64(len(s.Policies)))
 	for _, p := range s.Policies {
 		b = canon.AppendBool(append(canon.AppendString(b, p.Name), byte(p.Command)), p.Restrictive)
 		b = canon.AppendUvarint(b, uint64(len(p.Roles)))
@@ -72,8 +120,30 @@ func (s RowSecurity) Encode() string {
 			b = canon.AppendString(b, role)
 		}
 		b = canon.AppendString(canon.AppendString(b, p.Using), p.Check)
+		if flags&securityQueries != 0 {
+			b = appendPolicyQuery(appendPolicyQuery(b, p.UsingQuery), p.CheckQuery)
+		}
 	}
 	return string(b)
+}
+
+func appendPolicyQuery(b []byte, q *PolicyQuery) []byte {
+	if q == nil {
+		return canon.AppendString(b, "")
+	}
+	return appendOptions(canon.AppendString(b, q.SQL), q.Options)
+}
+
+// readPolicyQuery reads the query that takes the place of an expression, which must then be empty.
+func readPolicyQuery(rd *canon.Reader, code []byte) *PolicyQuery {
+	text := rd.String()
+	if text == "" {
+		return nil
+	}
+	if len(code) > 0 {
+		rd.Fail(canon.ErrValue)
+	}
+	return &PolicyQuery{SQL: text, Options: readOptions(rd)}
 }
 
 // DecodeRowSecurity is the inverse of Encode.
@@ -82,7 +152,8 @@ func DecodeRowSecurity(option string) (s RowSecurity, err error) {
 		return s, nil
 	}
 	rd := canon.NewReader([]byte(option))
-	s.Enabled = rd.Bool()
+	flags := rd.Byte()
+	s.Enabled, s.Forced = flags&securityEnabled != 0, flags&securityForced != 0
 	for i := range rd.Int(MaxPolicies) {
 		p := Policy{Name: rd.String(), Command: Command(rd.Byte()), Restrictive: rd.Bool()}
 		for k := range rd.Int(MaxPolicyRoles) {
@@ -91,12 +162,15 @@ func DecodeRowSecurity(option string) (s RowSecurity, err error) {
 			}
 		}
 		p.Using, p.Check = rd.Bytes(), rd.Bytes()
+		if flags&securityQueries != 0 {
+			p.UsingQuery, p.CheckQuery = readPolicyQuery(rd, p.Using), readPolicyQuery(rd, p.Check)
+		}
 		if !slices.Contains(Commands(), p.Command) || i > 0 && s.Policies[i-1].Name >= p.Name {
 			rd.Fail(canon.ErrValue)
 		}
 		s.Policies = append(s.Policies, p)
 	}
-	if !s.Enabled && len(s.Policies) == 0 {
+	if flags != s.flags() || flags == 0 && len(s.Policies) == 0 {
 		rd.Fail(canon.ErrValue)
 	}
 	return s, rd.Close()
@@ -114,11 +188,39 @@ func (r *Relation) RowSecurity() RowSecurity {
 // ActivePolicies returns the encoded policies if row-level security is enabled, and otherwise "". A
 // plan records this value to show which policies it applies.
 func (r *Relation) ActivePolicies() string {
-	if option := r.Options.Get(OptionRowSecurity); option != "" && option[0] != 0 {
-		return option
+	if r.hasSecurityFlag(securityEnabled) {
+		return r.Options.Get(OptionRowSecurity)
 	}
 	return ""
 }
+
+func (r *Relation) hasSecurityFlag(flag byte) bool {
+	option := r.Options.Get(OptionRowSecurity)
+	return option != "" && option[0]&flag != 0
+}
+
+// ForcesPolicies is RowSecurity.Forced, without decoding the policies.
+func (r *Relation) ForcesPolicies() bool { return r.hasSecurityFlag(securityForced) }
+
+// HasPolicyQueries reports whether a policy of the relation has a PolicyQuery.
+func (r *Relation) HasPolicyQueries() bool { return r.hasSecurityFlag(securityQueries) }
+
+// PolicyUses returns the ids of the other objects that the relation's policies name, ascending.
+func (r *Relation) PolicyUses() (ids []uint32) {
+	if !r.HasPolicyQueries() {
+		return nil
+	}
+	for _, p := range r.RowSecurity().Policies {
+		for _, q := range p.Queries() {
+			ids = append(ids, q.Uses()...)
+		}
+	}
+	slices.Sort(ids)
+	return slices.DeleteFunc(slices.Compact(ids), func(id uint32) bool { return id == r.ID })
+}
+
+// Invoker reports whether the relation is a plain view with OptionInvoker.
+func (r *Relation) Invoker() bool { return r.Options.Get(OptionInvoker) != "" }
 
 // Blinding returns the value of OptionBlinded, or 0 if the relation has no blinded tree.
 func (r *Relation) Blinding() uint32 {

@@ -15,6 +15,7 @@ import (
 type Set struct {
 	policies []catalog.Policy
 	user     expr.Const
+	bind     func(*catalog.PolicyQuery) expr.Expr // see Binding
 }
 
 // For returns the policies of def that apply to role. user is the value of current_user, which
@@ -30,6 +31,13 @@ func For(def *catalog.Relation, role, user string) Set {
 	return s
 }
 
+// Binding returns a copy of s whose conditions have the result of bind in place of each
+// catalog.PolicyQuery. Without it, those allow no rows.
+func (s Set) Binding(bind func(*catalog.PolicyQuery) expr.Expr) Set {
+	s.bind = bind
+	return s
+}
+
 // Using returns the condition for the existing rows that a command can see.
 func (s Set) Using(c catalog.Command) expr.Expr { return s.combine(c, false) }
 
@@ -39,21 +47,21 @@ func (s Set) Check(c catalog.Command) expr.Expr { return s.combine(c, true) }
 func (s Set) combine(c catalog.Command, check bool) expr.Expr {
 	var permissive, all []expr.Expr
 	for _, p := range s.policies {
-		code := p.Using
-		if check && len(p.Check) > 0 {
-			code = p.Check
+		code, query := p.Using, p.UsingQuery
+		if check && (len(p.Check) > 0 || p.CheckQuery != nil) {
+			code, query = p.Check, p.CheckQuery
 		}
 		switch {
-		case len(code) == 0 || p.Command != c && p.Command != catalog.ForAll:
+		case len(code) == 0 && query == nil || p.Command != c && p.Command != catalog.ForAll:
 		case p.Restrictive:
-			all = append(all, s.instantiate(code))
+			all = append(all, s.condition(code, query))
 		default:
-			permissive = append(permissive, s.instantiate(code))
+			permissive = append(permissive, s.condition(code, query))
 		}
 	}
 	switch len(permissive) {
 	case 0:
-		return expr.Const{D: value.NewBool(false), T: value.Of(value.Bool)}
+		return noRows()
 	case 1:
 		all = append(all, permissive[0])
 	default:
@@ -63,6 +71,48 @@ func (s Set) combine(c catalog.Command, check bool) expr.Expr {
 		return all[0]
 	}
 	return &expr.And{Args: all}
+}
+
+func noRows() expr.Expr { return expr.Const{D: value.NewBool(false), T: value.Of(value.Bool)} }
+
+func (s Set) condition(code []byte, query *catalog.PolicyQuery) expr.Expr {
+	switch {
+	case query == nil:
+		return s.instantiate(code)
+	case s.bind == nil:
+		return noRows()
+	}
+	return s.bind(query)
+}
+
+// Write returns the conditions that a row must all pass: one that a command writes if check is set,
+// and otherwise one that it finds. With reads, they include the policies for SELECT.
+func (s Set) Write(c catalog.Command, check, reads bool) []expr.Expr {
+	conds := []expr.Expr{s.combine(c, check)}
+	if reads {
+		conds = append(conds, s.Using(catalog.ForSelect))
+	}
+	return conds
+}
+
+// NeedsQuery reports whether the result of Write includes a catalog.PolicyQuery.
+func (s Set) NeedsQuery(c catalog.Command, check, reads bool) (needs bool) {
+	s.Binding(func(*catalog.PolicyQuery) expr.Expr {
+		needs = true
+		return noRows()
+	}).Write(c, check, reads)
+	return needs
+}
+
+// Closed returns p with a condition that allows no rows in place of each catalog.PolicyQuery.
+func Closed(p catalog.Policy) catalog.Policy {
+	if p.UsingQuery != nil {
+		p.Using, p.UsingQuery = expr.AppendExpr(nil, noRows()), nil
+	}
+	if p.CheckQuery != nil {
+		p.Check, p.CheckQuery = expr.AppendExpr(nil, noRows()), nil
+	}
+	return p
 }
 
 func (s Set) instantiate(code []byte) expr.Expr {

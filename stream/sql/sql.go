@@ -23,6 +23,12 @@ type Options = statement.Options
 // RowSecurity tells the binder to whom policies apply.
 type RowSecurity = statement.RowSecurity
 
+// RowCheck names a test of the rows that a statement writes.
+type RowCheck = statement.RowCheck
+
+// RowChecks holds the tests that need a query.
+type RowChecks = statement.RowChecks
+
 // Barrier describes the security barrier of a statement.
 type Barrier = statement.Barrier
 
@@ -242,6 +248,20 @@ func Bind(raw Raw, cat *catalog.Catalog, opts Options) (st Statement, err error)
 		return bindWithBarrier(raw, cat, opts)
 	}
 	return bind.Bind(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter, opts.Rules))
+}
+
+// PolicyColumns returns the columns that the condition of a policy reads, by relation.
+func PolicyColumns(
+	q *catalog.PolicyQuery, cat *catalog.Catalog, opts Options,
+) (_ map[uint32][]int, err error) {
+	defer guard(&err)
+	opts = metered(opts)
+	return bind.PolicyColumns(q, cat, opts, rewrite.Counting(opts.Calls, opts.Meter, opts.Rules))
+}
+
+// VaryingPolicies returns the error for an operation that cannot apply a catalog.PolicyQuery.
+func VaryingPolicies(operation, relation string) *Error {
+	return statement.VaryingPolicies(operation, relation)
 }
 
 // SetModel stores the description of a model in its function.

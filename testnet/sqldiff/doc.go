@@ -15,6 +15,7 @@
 // The tests are in package node: TestProgramsEqualPostgres runs a few programs on a real node,
 // TestSearchPrograms runs for as long as its flags specify, and TestCombinationsEqualPostgres
 // crosses types with constructs. TestSearchSessions compares the state of sessions; see session.go.
+// TestSearchPolicies compares what several roles read and write under policies; see policies.go.
 // With -sqldiff.restore, programs continue on a restored dump after each change of the schema.
 // TestSearchRestores compares a network with its restored dump, for what PostgreSQL lacks; see
 // restore.go.

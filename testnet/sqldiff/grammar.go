@@ -75,6 +75,7 @@ var (
 const (
 	programGrammar = "grammar/*.txt"
 	sessionGrammar = "grammar/session/*.txt"
+	policyGrammar  = "grammar/policies/*.txt"
 	restoreGrammar = "grammar/restore/*.txt"
 )
 

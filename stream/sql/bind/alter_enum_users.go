@@ -19,6 +19,11 @@ func (b *binder) relationsOver(enum *catalog.Relation) []*catalog.Relation {
 	out = append(out, b.catalog.Next().Users(enum.ID)...)
 	for _, r := range b.catalog.All() {
 		b.PaySearch(1 + len(r.Columns))
+		if r.HasPolicyQueries() {
+			if b.payOptions(r.Options, 1); slices.Contains(r.PolicyUses(), enum.ID) {
+				out = append(out, r)
+			}
+		}
 		if r.Of == 0 && slices.ContainsFunc(storedExprs(r), func(code []byte) bool {
 			if !b.rules.Has(legacy.MemberUsesUpLimits) { // decoding all would be unaffordable
 				if b.PaySearch(len(code)); !mayMention(code, enum) {

@@ -157,10 +157,10 @@ func (p *policies) setClauses(
 		p.st.Roles = one.Roles
 	}
 	if err == nil && !parse.IsNil(using) {
-		one.Using, err = p.condition(using)
+		one.Using, one.UsingQuery, err = p.clause(using, "using")
 	}
 	if err == nil && !parse.IsNil(check) {
-		one.Check, err = p.condition(check)
+		one.Check, one.CheckQuery, err = p.clause(check, "check")
 	}
 	return err
 }
@@ -185,8 +185,8 @@ func (p *policies) roles(list *ast.NodeList) (out []string, err error) {
 	return out, nil
 }
 
-// condition binds an expression of a policy. Its value must depend only on the row and the role, so
-// that changefeeds, past states and signed batches agree with queries.
+// condition binds a condition that is stored as an expression. Its value must depend only on the
+// row and the caller, so that changefeeds, past states and signed batches agree with queries.
 func (p *policies) condition(n ast.Node) ([]byte, error) {
 	sc := rowScope(p.next)
 	sc.cols = slices.DeleteFunc(sc.cols, func(c scopeColumn) bool { return c.hidden })

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/policy"
 )
@@ -30,11 +31,8 @@ func setsRowSecurity(cmd *ast.AlterTableCmd) bool {
 // rowSecurity binds a subcommand for which setsRowSecurity is true.
 func (c *alteration) rowSecurity(cmd *ast.AlterTableCmd) error {
 	switch cmd.Subtype {
-	case ast.AT_NoForceRowSecurity:
-		return nil
-	case ast.AT_ForceRowSecurity:
-		return c.b.unsupported(c.at, "FORCE ROW LEVEL SECURITY is",
-			"Give the relation to a role that applications do not use.")
+	case ast.AT_ForceRowSecurity, ast.AT_NoForceRowSecurity:
+		return c.forcePolicies(cmd.Subtype == ast.AT_ForceRowSecurity)
 	case ast.AT_SetRelOptions, ast.AT_ResetRelOptions:
 		return c.setBlinded(cmd)
 	}
@@ -42,6 +40,21 @@ func (c *alteration) rowSecurity(cmd *ast.AlterTableCmd) error {
 		p.Enabled = cmd.Subtype == ast.AT_EnableRowSecurity
 		return nil
 	})
+}
+
+// forcePolicies binds FORCE and NO FORCE ROW LEVEL SECURITY.
+func (c *alteration) forcePolicies(force bool) error {
+	switch {
+	case c.b.rules.Supports(feature.ForcedPolicies):
+		return c.edit(func(p *policies) error {
+			p.Forced = force
+			return nil
+		})
+	case force:
+		return c.b.unsupported(c.at, "FORCE ROW LEVEL SECURITY is",
+			"Give the relation to a role that applications do not use.")
+	}
+	return nil
 }
 
 // setBlinded binds SET (blinded = ...) and RESET (blinded). Setting it again replaces the secret.

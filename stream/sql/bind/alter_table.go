@@ -150,6 +150,9 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	if c.b.rules.Supports(feature.Policies) && setsRowSecurity(cmd) {
 		return c.rowSecurity(cmd)
 	}
+	if c.setsPlainViewOptions(cmd) {
+		return c.plainViewOptions(cmd)
+	}
 	if c.setsViewOptions(cmd) {
 		return c.viewOptions(cmd)
 	}

@@ -98,7 +98,7 @@ func (b *binder) completeInfo(st statement.Statement) error {
 	}
 	info.Now, info.Role, info.Draws = b.usesNow, b.usesRole, b.hasVolatile
 	info.Functions, info.Numbered, info.Collates = b.callsUDF, b.newSequences, b.collates()
-	info.Settings, info.Path = b.opts.Settings, b.opts.Path
+	info.Settings, info.Path, info.Cascade = b.opts.Settings, b.opts.Path, b.cascades()
 	if q, ok := st.(*statement.Select); ok {
 		if len(info.Parts) > 0 {
 			info.Draws, info.Sets = true, true
@@ -119,6 +119,19 @@ func (b *binder) completeInfo(st statement.Statement) error {
 	}
 	info.Params, info.Unbound = b.params, len(b.params) > 0 && b.opts.Args == nil
 	return nil
+}
+
+// cascades returns the value for Info.Cascade.
+func (b *binder) cascades() bool {
+	switch s := b.raw.Tree.(type) {
+	case *ast.DropStmt:
+		return s.Behavior == ast.DropCascade
+	case *ast.AlterTableStmt:
+		return slices.ContainsFunc(b.commands(s), func(cmd *ast.AlterTableCmd) bool {
+			return cmd.Subtype == ast.AT_DropColumn && cmd.Behavior == ast.DropCascade
+		})
+	}
+	return false
 }
 
 // checkBound makes the checks that need the entire statement.

@@ -108,6 +108,7 @@ type binder struct {
 	function       *catalog.Function // the function whose body is being bound, or nil
 	view           *catalog.Relation // the materialized view being defined, or nil
 	expansion      *expansion        // the call of a table function being bound, or nil
+	applying       []*policyFilter   // the policies being applied, outermost first
 	recursion      *recursion        // the recursive query being bound, or nil
 	placeholders   *[]placeholder    // nil unless a template is being bound
 	topWith        *ast.WithClause   // the only WITH clause that may contain data-modifying statements

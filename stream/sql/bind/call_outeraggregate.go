@@ -87,9 +87,9 @@ func (b *binder) enclosingWith(space *space) int {
 	return i
 }
 
-func hasSubLink(f *ast.FuncCall) bool {
+func hasSubLink(tree ast.Node) bool {
 	found := false
-	parse.Visit(f, func(n ast.Node) bool {
+	parse.Visit(tree, func(n ast.Node) bool {
 		_, sub := n.(*ast.SubLink)
 		found = found || sub
 		return !found

@@ -25,12 +25,13 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	if s.WithCheckOption != ast.NO_CHECK_OPTION {
 		return nil, b.unsupported(at, "WITH CHECK OPTION is", "Views cannot be written to.")
 	}
-	for _, n := range Items(s.Options) {
-		if d, ok := n.(*ast.DefElem); !ok || d.Defname != "security_barrier" {
-			return nil, b.unsupported(n.Location(), "this option of a view is", "")
-		}
+	if err := b.checkPlainViewOptions(s.Options); err != nil {
+		return nil, err
 	}
 	r, _, err := b.newDefinition(s.View, catalog.PlainView, false)
+	if err == nil {
+		err = b.plainViewOptions(r, s.Options, false)
+	}
 	if err != nil {
 		return nil, err
 	}

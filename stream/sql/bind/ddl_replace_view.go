@@ -21,6 +21,9 @@ func (b *binder) createPlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	st := bound.(*statement.CreatePlainView)
 	old := b.catalog.ByID(st.Relation.ID)
+	if err := b.checkInvokerChange(old, st.Relation); err != nil {
+		return nil, err
+	}
 	if old == nil || !b.rules.Supports(feature.ViewRebuilds) ||
 		bytes.Equal(old.Plan, st.Relation.Plan) {
 		return st, nil

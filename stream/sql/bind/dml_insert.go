@@ -77,6 +77,9 @@ func (b *binder) insert(s *ast.InsertStmt) (statement.Statement, error) {
 	if st.Returning, err = b.returning(s.ReturningList, plan.Types(targetFields(r)), sc); err != nil {
 		return nil, err
 	}
+	if st.Checks, err = b.insertChecks(r, st); err != nil {
+		return nil, err
+	}
 	if st.Rows != nil {
 		err = b.checkPlan(st.Source)
 		b.PayCompile(st.Source)

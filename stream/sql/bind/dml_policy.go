@@ -6,6 +6,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
+	"weir/stream/policy"
 	"weir/stream/sql/statement"
 )
 
@@ -13,22 +14,88 @@ import (
 // apply too if the statement reads a column of the target, as it does in SET if setReads is true.
 func (ch *changedRows) restrict(
 	command catalog.Command, setReads bool, ret *statement.Returning,
-) statement.Restriction {
+) (statement.Restriction, error) {
 	def, set := ch.b.restricting(ch.r.ID, nil)
 	if def == nil {
-		return statement.Unrestricted
+		return statement.Unrestricted, nil
 	}
-	conds, out := []expr.Expr{set.Using(command)}, statement.ByCommand
+	out := statement.ByCommand
 	if setReads || slices.ContainsFunc(ch.where, ch.readsTarget) ||
 		ret != nil && (ret.Asked != nil || slices.ContainsFunc(ret.Exprs, ch.readsTarget)) ||
 		slices.ContainsFunc(ch.b.outerRefs, func(o outerRef) bool {
 			return o.space == ch.list.space && o.expr != nil && ch.readsTarget(o.expr)
 		}) {
-		conds, out = append(conds, set.Using(catalog.ForSelect)), statement.ByCommandAndSelect
+		out = statement.ByCommandAndSelect
 	}
 	ch.scan.Policies = def.ActivePolicies()
-	ch.list.items[0].node = &plan.Filter{Input: ch.scan, Pred: allOf(conds)}
-	return out
+	filter, err := ch.b.bindPolicies(def, set, nil, func(s policy.Set) []expr.Expr {
+		return s.Write(command, false, out == statement.ByCommandAndSelect)
+	})
+	if err == nil {
+		ch.list.items[0].node, err = ch.b.applyPolicies(filter, ch.scan, nil)
+	}
+	return out, err
+}
+
+// insertChecks returns the value for st.Checks. The rows of a stream are sent as signed batches,
+// for which validators refuse such checks.
+func (b *binder) insertChecks(
+	r *catalog.Relation, st *statement.Insert,
+) (statement.RowChecks, error) {
+	checks := []statement.RowCheck{{Command: catalog.ForInsert, New: true}}
+	if st.Conflict != nil && st.Conflict.Set != nil {
+		checks = append(checks, statement.RowCheck{Command: catalog.ForUpdate},
+			statement.RowCheck{Command: catalog.ForUpdate, New: true})
+	}
+	out, err := b.rowChecks(r, st.ReadsTarget(), checks...)
+	if out != nil && r.Kind == catalog.Stream {
+		return nil, statement.VaryingPolicies("appending to a stream", r.Name)
+	}
+	return out, err
+}
+
+// rowChecks plans those of the checks that the writer cannot evaluate on a row alone. reads is as
+// for policy.Set.Write.
+func (b *binder) rowChecks(
+	r *catalog.Relation, reads bool, checks ...statement.RowCheck,
+) (statement.RowChecks, error) {
+	if !r.HasPolicyQueries() {
+		return nil, nil
+	}
+	def, set := b.restricting(r.ID, nil)
+	var out statement.RowChecks
+	for _, c := range checks {
+		if def == nil || !set.NeedsQuery(c.Command, c.New, reads) {
+			continue
+		}
+		filter, err := b.bindPolicies(def, set, nil, func(s policy.Set) []expr.Expr {
+			return s.Write(c.Command, c.New, reads)
+		})
+		if err != nil {
+			return nil, err
+		}
+		if out == nil {
+			out = statement.RowChecks{}
+		}
+		if out[c], err = b.passingRows(r, filter); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// passingRows plans a query for the indexes of those supplied rows of r that pass a filter.
+func (b *binder) passingRows(r *catalog.Relation, f *policyFilter) (*statement.Asked, error) {
+	place := len(r.Columns)
+	given := b.newGiven(append(targetFields(r), plan.Field{Name: "place", Type: Int8Type}))
+	given.Key = []int{place}
+	n, err := b.applyPolicies(f, given, nil)
+	if err == nil {
+		n, err = b.finishPlan(&plan.Project{
+			Input: n, Exprs: []expr.Expr{ColumnAt(place, Int8Type)}, Names: []string{"place"},
+		})
+	}
+	return &statement.Asked{Number: given.Number, Plan: n}, err
 }
 
 func (ch *changedRows) readsTarget(e expr.Expr) bool {

@@ -40,7 +40,14 @@ func (b *binder) update(s *ast.UpdateStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	reads := ch.setReads(st, len(Items(s.TargetList)))
-	st.Restriction = ch.restrict(catalog.ForUpdate, reads, st.Returning)
+	if st.Restriction, err = ch.restrict(catalog.ForUpdate, reads, st.Returning); err != nil {
+		return nil, err
+	}
+	st.Checks, err = b.rowChecks(ch.r, st.Restriction == statement.ByCommandAndSelect,
+		statement.RowCheck{Command: catalog.ForUpdate, New: true})
+	if err != nil {
+		return nil, err
+	}
 	if ch.needsSource() {
 		st.Source, err = ch.source(st.Set, st.Returning != nil)
 		st.Set, st.Rescans = nil, ch.rescans
@@ -67,7 +74,9 @@ func (b *binder) deleteRow(s *ast.DeleteStmt) (statement.Statement, error) {
 	if st.Returning, err = ch.returning(s.ReturningList); err != nil {
 		return nil, err
 	}
-	st.Restriction = ch.restrict(catalog.ForDelete, false, st.Returning)
+	if st.Restriction, err = ch.restrict(catalog.ForDelete, false, st.Returning); err != nil {
+		return nil, err
+	}
 	if ch.needsSource() {
 		st.Source, err = ch.source(nil, st.Returning != nil)
 		st.Rescans = ch.rescans

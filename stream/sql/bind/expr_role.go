@@ -2,6 +2,7 @@ package bind
 
 import (
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 )
 
 // needsVersion3 returns the error for a feature that protocol versions 1 and 2 lack.
@@ -27,6 +28,13 @@ func (b *binder) withRole(e expr.Expr, name, clause string, at int) (expr.Expr, 
 			"Its rows are the same for all roles. Store the role in a column with DEFAULT current_user.")
 	case clause == "index predicate" || clause == "column generation expressions":
 		return nil, b.errorf(at, "42P17", "%s is not immutable and cannot be used in %s", name, clause)
+	case b.opts.Role == "" && len(b.applying) > 0:
+		return expr.Rewrite(e, func(e expr.Expr) expr.Expr { // an anonymous caller has no name
+			if c, ok := e.(*expr.Call); ok && c.Fn == library.CurrentUser {
+				return expr.Const{T: c.T}
+			}
+			return e
+		}), nil
 	case b.opts.Role == "":
 		return nil, b.unsupported(at, name+" without a role is", "")
 	}

@@ -58,6 +58,9 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 	if err := b.checkArrayLiteral(text, t); err != nil {
 		return value.Datum{}, err
 	}
+	if x := b.expansion; x != nil && x.literals != nil {
+		return x.literals.Parse(text, t)
+	}
 	d, err := b.opts.Settings.Parse(text, t)
 	if err != nil {
 		return d, err

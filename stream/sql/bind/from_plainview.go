@@ -22,7 +22,7 @@ func (b *binder) plainView(r *catalog.Relation, at int) (n plan.Node, names []st
 	if b.inPlainView {
 		return scanPlain(r), names, nil
 	}
-	if n, err = b.expandView(r, nil, at); err != nil {
+	if n, err = b.expandView(r, b.policyPath(), at); err != nil {
 		return nil, nil, err
 	}
 	if slices.ContainsFunc(r.Columns, func(c catalog.Column) bool { return c.Hidden }) {
@@ -71,20 +71,27 @@ func (b *binder) expandView(
 		return nil, err
 	}
 	n = b.applySettingsToPlan(n, r.SQL)
-	cond, policies, err := b.selectPolicy(r, through)
+	filter, policies, err := b.selectPolicy(r, through)
 	if err != nil {
 		return nil, err
 	}
-	if cond != nil {
-		n = &plan.Filter{Input: n, Pred: cond}
+	if filter != nil && filter.space == nil {
+		n, filter = &plan.Filter{Input: n, Pred: filter.cond}, nil
 	}
 	view := plan.PlainView{ID: r.ID, Owner: r.Owner, Policies: policies}
+	if r.Invoker() {
+		view.Owner = ""
+	}
 	b.Pay(4 * len(through))
 	invoked, err := b.restrictedInFunctions(r, at)
 	if err != nil {
 		return nil, err
 	}
-	return b.resolveScans(n, append(slices.Clip(through), view), invoked, at)
+	n, err = b.resolveScans(n, append(slices.Clip(through), view), invoked, at)
+	if err != nil || filter == nil {
+		return n, err
+	}
+	return b.applyPolicies(filter, n, nil) // its subqueries are no part of the view's query
 }
 
 // instantiateView prepares the stored plan of a plain view for one use. It fills in the current
@@ -166,9 +173,10 @@ func (b *binder) resolveScans(
 	}
 	in, err := b.expandView(r, through, at)
 	if err == nil && asReader {
-		var cond expr.Expr
-		cond, _, err = b.selectPolicy(r, nil)
-		in = &plan.Filter{Input: in, Pred: cond}
+		var filter *policyFilter
+		if filter, _, err = b.selectPolicy(r, nil); err == nil {
+			in, err = b.applyPolicies(filter, in, nil)
+		}
 	}
 	if err != nil {
 		return nil, err

@@ -17,7 +17,7 @@ import (
 // whose policies restrict the reader. It is empty in a block.
 func (b *binder) restrictedInFunctions(view *catalog.Relation, at int) (out []uint32, _ error) {
 	o := &b.opts
-	if o.Barrier == nil || o.RowSecurity == nil || view.Owner == o.Role {
+	if o.Barrier == nil || o.RowSecurity == nil || view.Owner == o.Role || view.Invoker() {
 		return nil, nil
 	}
 	own, _ := view.Options.Bindings()

@@ -2,12 +2,14 @@ package bind
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/policy"
+	"weir/stream/value"
 )
 
 // A policy becomes a filter directly above the scan. That is a security barrier, because neither
@@ -22,10 +24,7 @@ func (b *binder) restricting(
 	if b.opts.RowSecurity == nil || b.inView || b.inPlainView {
 		return nil, set
 	}
-	role := b.opts.Role
-	if len(through) > 0 {
-		role = through[len(through)-1].Owner
-	}
+	role := b.reader(through)
 	if def = b.opts.RowSecurity.Restricting(relation, role); def == nil {
 		return nil, set
 	}
@@ -34,29 +33,50 @@ func (b *binder) restricting(
 	return def, policy.For(def, role, b.opts.Role)
 }
 
+// reader returns the role with whose privileges a relation is read through the given plain views.
+func (b *binder) reader(through []plan.PlainView) string {
+	if len(through) == 0 {
+		return b.opts.Role
+	}
+	return cmp.Or(through[len(through)-1].Owner, b.opts.Role)
+}
+
 // selectPolicy returns the condition for the visible rows of r, and the value for
 // plan.Scan.Policies. The condition is nil if all rows are visible.
 func (b *binder) selectPolicy(
 	r *catalog.Relation, through []plan.PlainView,
-) (cond expr.Expr, policies string, err error) {
+) (f *policyFilter, policies string, err error) {
 	def, set := b.restricting(r.ID, through)
 	if def == nil {
 		return nil, "", nil
 	}
-	cond = set.Using(catalog.ForSelect)
-	if len(b.locks) > 0 && !slices.Equal(expr.AppendExpr(nil, cond),
-		expr.AppendExpr(nil, set.Using(catalog.ForUpdate))) {
+	if len(b.locks) > 0 && !locksWhatItSees(set) {
 		return nil, "", b.unsupported(0,
 			"a locking clause over a relation whose policies for SELECT and UPDATE differ is", "")
 	}
-	expr.Walk(cond, func(e expr.Expr) bool { // r may be a past definition
+	f, err = b.bindPolicies(def, set, through, func(s policy.Set) []expr.Expr {
+		return []expr.Expr{s.Using(catalog.ForSelect)}
+	})
+	if err != nil {
+		return nil, "", err
+	}
+	expr.Walk(f.cond, func(e expr.Expr) bool { // r may be a past definition
 		if c, ok := e.(expr.Column); ok && (c.Index >= len(r.Columns) ||
 			r.Columns[c.Index].Hidden || r.Columns[c.Index].Type != def.Columns[c.Index].Type) {
 			err = b.errorf(0, "42501", "the policies of %q need a column that it did not have then", r.Name)
 		}
 		return err == nil
 	})
-	return cond, def.ActivePolicies(), err
+	return f, def.ActivePolicies(), err
+}
+
+// locksWhatItSees reports whether the conditions for SELECT and UPDATE are the same.
+func locksWhatItSees(set policy.Set) bool {
+	set = set.Binding(func(q *catalog.PolicyQuery) expr.Expr {
+		return expr.Const{D: value.NewText(fmt.Sprint(*q)), T: textType}
+	})
+	return slices.Equal(expr.AppendExpr(nil, set.Using(catalog.ForSelect)),
+		expr.AppendExpr(nil, set.Using(catalog.ForUpdate)))
 }
 
 // withPolicies filters the scans of a plan by the policies for SELECT.
@@ -84,21 +104,22 @@ func (b *binder) restrictScan(s *plan.Scan) (plan.Node, error) {
 		return s, nil
 	}
 	parent := b.catalog.ByID(cmp.Or(r.Of, r.ID))
-	cond, policies, err := b.selectPolicy(parent, s.Through)
-	if cond == nil || err != nil {
+	filter, policies, err := b.selectPolicy(parent, s.Through)
+	if filter == nil || err != nil {
 		return s, err
 	}
+	shift := 0
 	switch r.Kind {
 	case catalog.Corrections:
-		cond = expr.Shift(cond, parent.CorrectionColumns())
+		shift = parent.CorrectionColumns()
 	case catalog.History:
 		// Hiding some versions of a row would make an older one appear current.
 		outside := func(c int) bool { return !slices.Contains(parent.Key, c) }
-		if slices.ContainsFunc(expr.Columns(cond), outside) {
+		if slices.ContainsFunc(filter.columns, outside) {
 			return s, b.unsupported(0,
 				"reading a history under a policy on columns outside the primary key is", "")
 		}
-		cond = expr.Shift(cond, parent.HistoryColumns())
+		shift = parent.HistoryColumns()
 	}
 	b.payDefinition(r)
 	scan, all := *s, ScanOf(r)
@@ -107,17 +128,21 @@ func (b *binder) restrictScan(s *plan.Scan) (plan.Node, error) {
 	for i, c := range s.Columns {
 		at[c] = i
 	}
-	for _, c := range expr.Columns(cond) {
+	for _, c := range filter.columns {
+		c += shift
 		if _, read := at[c]; !read {
 			at[c] = len(scan.Columns)
 			scan.Columns, scan.Fields = append(scan.Columns, c), append(scan.Fields, all.Fields[c])
 		}
 	}
-	f := &plan.Filter{Input: &scan, Pred: expr.Remap(cond, func(c int) int { return at[c] })}
-	if len(scan.Columns) > len(s.Columns) {
-		return projectFirst(f, len(s.Columns)), nil
+	n, err := b.applyPolicies(filter, &scan, func(c int) int { return at[c+shift] })
+	if err != nil {
+		return s, err
 	}
-	return f, nil
+	if len(scan.Columns) > len(s.Columns) {
+		return projectFirst(n, len(s.Columns)), nil
+	}
+	return n, nil
 }
 
 // withReaderPolicies filters a scan in a plain view by the policies for the reader, who then needs
@@ -130,7 +155,7 @@ func (b *binder) withReaderPolicies(s *plan.Scan) (plan.Node, error) {
 		return nil, err
 	}
 	plan.Walk(n, func(n plan.Node) {
-		if own, ok := n.(*plan.Scan); ok {
+		if own, ok := n.(*plan.Scan); ok && own.Relation == s.Relation && len(own.Through) == 0 {
 			own.Merged = []plan.Reading{{Relation: s.Relation, Policies: own.Policies}}
 			own.Through, own.Policies = s.Through, ""
 		}

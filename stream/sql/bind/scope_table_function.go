@@ -6,12 +6,14 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
+	"weir/stream/value"
 )
 
 // maxFunctionDepth is the maximum nesting of calls of table functions. Exceeding it is 54001.
 const maxFunctionDepth = 16
 
-// expansion is a call of a table function whose query is being bound.
+// expansion is a call of a table function whose query is being bound. The condition of a policy
+// counts as that of a function without arguments.
 type expansion struct {
 	function *catalog.Function
 	args     []scalar // constants, or expressions over outer references
@@ -20,6 +22,9 @@ type expansion struct {
 	// stored is set unless the function is being created. Names then resolve only through the
 	// recorded bindings, so that a proof cannot change their meaning by omitting an object.
 	stored bool
+	// literals is set for the condition of a policy, whose literals keep the values that they had when
+	// it was created.
+	literals *value.Settings
 }
 
 // volatileRead is a relation that a volatile table function reads for each outer row.

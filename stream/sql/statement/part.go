@@ -1,6 +1,11 @@
 package statement
 
-import "weir/stream/plan"
+import (
+	"slices"
+
+	"weir/stream/expr"
+	"weir/stream/plan"
+)
 
 // Part is a data-modifying statement in WITH.
 type Part struct {
@@ -42,4 +47,12 @@ func Target(stmt Statement) uint32 {
 		return st.Target
 	}
 	return 0
+}
+
+// ReadsTarget reports whether the rows of an INSERT must also pass the policies for SELECT, because
+// it has a conflict target or returns a column.
+func (st *Insert) ReadsTarget() bool {
+	ret := st.Returning
+	return st.Conflict != nil && !st.Conflict.Any || ret != nil && (ret.Asked != nil ||
+		slices.ContainsFunc(ret.Exprs, func(e expr.Expr) bool { return len(expr.Columns(e)) > 0 }))
 }

@@ -1,6 +1,11 @@
 package statement
 
-import "weir/stream/catalog"
+import (
+	"fmt"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+)
 
 // RowSecurity tells the binder to whom policies apply.
 type RowSecurity interface {
@@ -8,6 +13,31 @@ type RowSecurity interface {
 	// if there is none. For a query of a past state, it is newer than the definition that is read.
 	Restricting(relation uint32, role string) *catalog.Relation
 }
+
+// PastState is a RowSecurity whose state may have been chosen by its height.
+type PastState interface {
+	// Past reports whether it was. What a catalog.PolicyQuery allowed then may have been revoked since.
+	Past() bool
+}
+
+// VaryingPolicies returns the error for an operation that cannot apply a catalog.PolicyQuery.
+func VaryingPolicies(operation, relation string) *parse.Error {
+	return &parse.Error{
+		SQLState: "0A000",
+		Message:  fmt.Sprintf("%s is not supported under the policies of %q", operation, relation),
+		Hint: "One of them depends on a subquery, a function, the time or the session's settings. " +
+			"Compute its condition in a materialized view, and put a policy on that.",
+	}
+}
+
+// RowCheck names a test of the rows that a statement writes.
+type RowCheck struct {
+	Command catalog.Command
+	New     bool // it is for a new row, and not for the one that ON CONFLICT finds
+}
+
+// RowChecks holds the tests that need a catalog.PolicyQuery. Each returns the rows that pass.
+type RowChecks map[RowCheck]*Asked
 
 // Barrier describes the security barrier of a statement; see package barrier.
 type Barrier struct {

@@ -63,6 +63,10 @@ type Info struct {
 	Role bool
 	// Restricted names a relation whose policies the statement applies, or is empty.
 	Restricted string
+	// Varying names a relation to which it applies a catalog.PolicyQuery, or is empty.
+	Varying string
+	// Cascade: it is a DROP, or an ALTER that drops something, with CASCADE.
+	Cascade bool
 	// Unguarded is set if the plan lacks a barrier only because of the reader's present privileges.
 	// It then requires them, and should not be kept for a later execution.
 	Unguarded bool
@@ -209,6 +213,7 @@ type Insert struct {
 	Rows      [][]expr.Expr
 	Conflict  *Conflict  // ON CONFLICT; nil: an error
 	Returning *Returning // nil: no rows are asked for
+	Checks    RowChecks
 }
 
 // Conflict says what INSERT does with a row whose place is taken.
@@ -254,6 +259,7 @@ type Update struct {
 	Named    []int // the columns that SET names, even if it assigns them to themselves
 	// Restriction is set if policies apply to the target. There is then a Source.
 	Restriction Restriction
+	Checks      RowChecks
 }
 
 // Delete removes rows of a table.

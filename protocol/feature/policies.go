@@ -1,0 +1,11 @@
+package feature
+
+// Row-level security.
+const (
+	// PolicyQueries: the condition of a policy can have subqueries, user-defined functions and now().
+	PolicyQueries Since = 4
+	// ForcedPolicies: FORCE ROW LEVEL SECURITY applies the policies of a relation to its owner.
+	ForcedPolicies Since = 4
+	// InvokerViews: a plain view with security_invoker reads with the privileges of its reader.
+	InvokerViews Since = 4
+)
