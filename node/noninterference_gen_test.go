@@ -59,7 +59,7 @@ var (
 	twinLoaded   = []string{
 		"base", "nullable", "blinded", "events", "gone", "gone_events", "listed", "either",
 	}
-	twinSources  = []string{
+	twinSources = []string{
 		"nullable", "blinded", "events", "kept", "filtered", "joined", "semi", "anti", "subtracted",
 		"ranked", "secured", "called", "rows_of()", "blinded_history", "own_view", "listed", "either",
 		"invoked",

@@ -360,15 +360,17 @@ func TestDumpRestoresPolicies(t *testing.T) {
 		return n.url()
 	}
 	psql := func(dsn, input string) string { return run(input, "psql", "-XqvON_ERROR_STOP=1", dsn) }
-	const look = `SELECT * FROM pg_policies ORDER BY 2, 3;
-		SELECT relname, reloptions FROM pg_class WHERE relrowsecurity ORDER BY 1; \d bills`
+	const look = `SET search_path = ''; SELECT * FROM pg_policies ORDER BY 2, 3; RESET search_path;
+		SELECT relname, reloptions, relforcerowsecurity FROM pg_class WHERE relrowsecurity ORDER BY 1;
+		\d bills`
 	from, to := start(), start()
 	psql(from, blindedBills+`; CREATE POLICY "Odd" ON bills AS RESTRICTIVE FOR UPDATE TO alice, bob
-		USING (month IN (1, 3) OR customer LIKE 'a%') WITH CHECK (amount BETWEEN 0 AND 9)`)
+		USING (month IN (1, 3) OR customer LIKE 'a%') WITH CHECK (amount BETWEEN 0 AND 9);`+dumpedPolicyQueries)
 	file := filepath.Join(t.TempDir(), "dump") // the output of run includes the warnings
 	run("", "pg_dump", "--file", file, from)
 	psql(to, `\i `+file)
 	before, after := psql(from, look), psql(to, look)
+	checkRestoredPolicyQueries(t, after, to)
 	if before != after || strings.Count(after, "blinded=true") != 2 ||
 		!strings.Contains(after, `POLICY "Odd" AS RESTRICTIVE FOR UPDATE`) {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)

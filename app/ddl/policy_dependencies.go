@@ -38,7 +38,7 @@ func (d *Runner) settlePoliciesOf(r *catalog.Relation, cascade bool) *tx.Reject 
 	security, changed := r.RowSecurity(), false
 	var kept []catalog.Policy
 	for _, p := range security.Policies {
-		lost, what, rej := d.lostBy(p)
+		lost, what, rej := d.lostBy(r, p)
 		if rej != nil {
 			return rej
 		}
@@ -76,9 +76,11 @@ func (d *Runner) settlePoliciesOf(r *catalog.Relation, cascade bool) *tx.Reject 
 	return d.change(&next)
 }
 
-// lostBy returns an object that a policy needs, if the statement has dropped it or one of the
+// lostBy returns an object that a policy of r needs, if the statement has dropped it or one of the
 // columns that the policy reads. what describes the loss, and is empty if there is none.
-func (d *Runner) lostBy(p catalog.Policy) (id uint32, what string, rej *tx.Reject) {
+func (d *Runner) lostBy(
+	r *catalog.Relation, p catalog.Policy,
+) (id uint32, what string, rej *tx.Reject) {
 	for _, q := range p.Queries() {
 		var reshaped []uint32
 		for _, id := range q.Uses() {
@@ -87,13 +89,12 @@ func (d *Runner) lostBy(p catalog.Policy) (id uint32, what string, rej *tx.Rejec
 			case !was.Exists() || was == is:
 			case !is.Exists():
 				return id, was.Kind() + " " + was.Named().Name, nil
-			case was.Relation != nil && was.Relation.Kind != catalog.Enum:
-				for i := range was.Relation.Columns {
-					if !sameColumn(was.Relation, is.Relation, i) {
-						reshaped = append(reshaped, id)
-						break
-					}
-				}
+			case was.Relation == nil || keepsColumns(was.Relation, is.Relation):
+			case d.foreign(r.Owner) && d.revokedUnder(r.Owner, id) != nil:
+				// Planning the policy could cost more than the signer can afford.
+				return id, "a column of table " + was.Named().Name, nil
+			default:
+				reshaped = append(reshaped, id)
 			}
 		}
 		if id, what, rej = d.lostColumn(q, reshaped); what != "" || rej != nil {
@@ -103,12 +104,22 @@ func (d *Runner) lostBy(p catalog.Policy) (id uint32, what string, rej *tx.Rejec
 	return 0, "", nil
 }
 
+// keepsColumns reports whether a relation has neither lost a column nor changed the type of one.
+func keepsColumns(was, is *catalog.Relation) bool {
+	for i := range was.Columns {
+		if was.Kind != catalog.Enum && !sameColumn(was, is, i) {
+			return false
+		}
+	}
+	return true
+}
+
 func sameColumn(was, is *catalog.Relation, i int) bool {
 	return i >= len(was.Columns) || i < len(is.Columns) &&
 		was.Columns[i].Type == is.Columns[i].Type && was.Columns[i].Dropped() == is.Columns[i].Dropped()
 }
 
-// lostColumn is lostBy for the relations that have lost a column, or changed the type of one.
+// lostColumn is lostBy for the relations for which keepsColumns is false.
 func (d *Runner) lostColumn(
 	q *catalog.PolicyQuery, reshaped []uint32,
 ) (id uint32, what string, rej *tx.Reject) {

@@ -23,10 +23,8 @@ func (r *Readers) Restricting(relation uint32, role string) *catalog.Relation {
 	if def == nil || def.ActivePolicies() == "" {
 		return nil
 	}
-	if def.ForcesPolicies() {
-		return def
-	}
-	if owns, err := auth.ReadsAsOwner(r.Grants, def.Owner, role); owns && err == nil {
+	if owns, err := auth.ReadsAsOwner(r.Grants, def.Owner, role); owns && err == nil &&
+		!def.ForcesPolicies() {
 		return nil
 	}
 	return def

@@ -51,8 +51,8 @@ func (t *tables) policies() (out []row) {
 			out = append(out, row{
 				"oid": firstPolicy + len(out), "polname": p.Name, "polrelid": int(r.ID),
 				"polcmd": string(rune(p.Command)), "polpermissive": !p.Restrictive, "polroles": roles,
-				"polqual": t.policyText(r, p.Using, p.UsingQuery),
-"polwithcheck": t.policyText(r, p.Check, p.CheckQuery),
+				"polqual":      t.policyText(r, p.Using, p.UsingQuery),
+				"polwithcheck": t.policyText(r, p.Check, p.CheckQuery),
 			})
 		}
 	}
@@ -80,8 +80,8 @@ func (t *tables) policyRows() (out []row) {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "tablename": r.Name, "policyname": p.Name,
 				"permissive": policyKind(p), "roles": policyRoles(p), "cmd": p.Command.String(),
-				"qual": t.policyText(r, p.Using, p.UsingQuery),
-"with_check": t.policyText(r, p.Check, p.CheckQuery),
+				"qual":       t.policyText(r, p.Using, p.UsingQuery),
+				"with_check": t.policyText(r, p.Check, p.CheckQuery),
 			})
 		}
 	}

@@ -60,7 +60,7 @@ type Policy struct {
 
 // PolicyQuery is a condition of a policy that is stored as text, and bound for each use.
 type PolicyQuery struct {
-	SQL     string  // SELECT true FROM schema.relation WHERE (condition)
+	SQL     string  // SELECT TRUE FROM schema.relation WHERE (condition)
 	Options Options // the bindings of its names, and the settings under which its literals were read
 }
 

@@ -9,7 +9,7 @@ import (
 // are read with the privileges of its owner.
 type PlainView struct {
 	ID       uint32
-	Owner    string
+	Owner    string // "" for a view with security_invoker, which reads as the current user
 	Policies string // as in Scan
 }
 

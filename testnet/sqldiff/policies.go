@@ -48,8 +48,10 @@ func (t *PolicyTester) Run(ctx context.Context, seed uint64) error {
 	}
 	g := &generator{grammar: rules, rand: rand.New(rand.NewPCG(seed, 0)), schema: &schema{}}
 	for _, system := range []map[string]*pgconn.PgConn{t.Weir, t.Postgres} {
-		for _, step := range []string{"alice SET search_path = p", "bob SET search_path = p",
-			"bob " + policySetup} {
+		for _, step := range []string{
+			"alice SET search_path = p", "bob SET search_path = p",
+			"bob " + policySetup,
+		} {
 			if err := runAs(ctx, system, step).err; err != nil {
 				return err
 			}

@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"slices"
 	"strings"
 
 	"weir/stream/catalog"
@@ -20,29 +21,19 @@ func Policy(q *catalog.PolicyQuery, cat *catalog.Catalog, path []string) string 
 		return q.SQL
 	}
 	statement := v.renamedInPlace()
-	if statement == def.SQL && !v.anyChanged() ||
+	if statement == def.SQL && !slices.ContainsFunc(v.sources, (*source).changed) ||
 		v.bind(def.SQL, v.bindings).equals(v.bind(statement, nil)) {
 		_, condition := cutAtRow(Query(statement))
-		return condition
+		return condition[1 : len(condition)-1] // or else each dump would add parentheses
 	}
 	// A subquery gives the policy's row its former names, as WITH queries do for other relations.
 	head, condition := cutAtRow(Query(v.shadowed()))
 	row := v.sources[0]
-	return "(EXISTS (" + head + " (SELECT " + strings.Join(v.formerColumns(row), ", ") + ") " +
-		expr.QuoteIdent(row.name) + " WHERE " + condition + "))"
+	return "exists(" + head + " (SELECT " + strings.Join(v.formerColumns(row), ", ") + ") " +
+		expr.QuoteIdent(row.name) + " WHERE " + condition + ")"
 }
 
-// anyChanged reports whether the columns of a source differ from those that the text knows.
-func (v *view) anyChanged() bool {
-	for _, s := range v.sources {
-		if s.changed() {
-			return true
-		}
-	}
-	return false
-}
-
-// cutAtRow splits the query of a policy after its outermost FROM, and around its outermost WHERE.
+// cutAtRow returns the query of a policy up to its outermost FROM, and its parenthesised condition.
 func cutAtRow(query string) (head, condition string) {
 	t, depth := newText(query), 0
 	for i, tok := range t.toks {

@@ -2,7 +2,6 @@ package bind
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -14,13 +13,13 @@ import (
 // clause binds the condition after the keyword USING or CHECK. It is stored as an expression if its
 // value depends only on the row and the caller, and otherwise as a query.
 func (p *policies) clause(n ast.Node, keyword string) ([]byte, *catalog.PolicyQuery, error) {
-	was := *p.b
+	info, callsUDF, runsBlobs := p.b.info, p.b.callsUDF, p.b.runsBlobs
 	code, err := p.condition(n)
 	if err == nil || !p.b.rules.Supports(feature.PolicyQueries) ||
 		p.b.asError(err).SQLState != stateUnsupported {
 		return code, nil, err
 	}
-	p.b.info, p.b.callsUDF, p.b.runsBlobs = was.info, was.callsUDF, was.runsBlobs
+	p.b.info, p.b.callsUDF, p.b.runsBlobs = info, callsUDF, runsBlobs
 	q, err := p.query(clauseText(p.b.raw.Canonical, keyword))
 	return nil, q, err
 }
@@ -49,7 +48,7 @@ func clauseText(statement, keyword string) string {
 func (p *policies) query(condition string) (*catalog.PolicyQuery, error) {
 	b := p.b
 	name := parse.QuoteIdent(b.catalog.SchemaName(p.old.Schema)) + "." + parse.QuoteIdent(p.old.Name)
-	text := strings.Join([]string{"SELECT true FROM", name, "WHERE", condition}, " ")
+	text := "SELECT TRUE FROM " + name + " WHERE " + condition
 	raw, err := b.parsePolicyQuery(text)
 	if err != nil {
 		return nil, err

@@ -59,7 +59,11 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 		return value.Datum{}, err
 	}
 	if x := b.expansion; x != nil && x.literals != nil {
-		return x.literals.Parse(text, t)
+		d, err := x.literals.Parse(text, t)
+		if err != nil {
+			return d, err
+		}
+		return d, nil
 	}
 	d, err := b.opts.Settings.Parse(text, t)
 	if err != nil {
