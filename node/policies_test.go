@@ -360,9 +360,10 @@ func TestDumpRestoresPolicies(t *testing.T) {
 		return n.url()
 	}
 	psql := func(dsn, input string) string { return run(input, "psql", "-XqvON_ERROR_STOP=1", dsn) }
-	const look = `SET search_path = ''; SELECT * FROM pg_policies ORDER BY 2, 3; RESET search_path;
-		SELECT relname, reloptions, relforcerowsecurity FROM pg_class WHERE relrowsecurity ORDER BY 1;
-		\d bills`
+	const look = `SET search_path = ''; SELECT * FROM pg_policies ORDER BY 2, 3;
+		RESET search_path;
+		SELECT relname, reloptions, relforcerowsecurity FROM pg_class
+		WHERE relrowsecurity ORDER BY 1; \d bills`
 	from, to := start(), start()
 	psql(from, blindedBills+`; CREATE POLICY "Odd" ON bills AS RESTRICTIVE FOR UPDATE TO alice, bob
 		USING (month IN (1, 3) OR customer LIKE 'a%') WITH CHECK (amount BETWEEN 0 AND 9);`+dumpedPolicyQueries)

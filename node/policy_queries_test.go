@@ -61,8 +61,6 @@ func TestRemovedMemberCannotReadThePast(t *testing.T) {
 		t.Fatal(err)
 	}
 	alice, member := connectTo(t, roleDSN("alice", w.pg)), newest(t, w.network)
-	exported, _ := outcomeOf(t, alice, "SELECT pg_export_snapshot()")
-	snapshot := strings.Trim(strings.TrimPrefix(exported, "SELECT 1 "), "[]")
 	expectOutcome(t, alice, "BEGIN; INSERT INTO doc VALUES (1, '') ON CONFLICT DO NOTHING",
 		"INSERT 0 0 []")
 	w.exec(t, `DELETE FROM member WHERE who = 'alice'; ALTER VIEW docs SET (security_invoker);
@@ -79,7 +77,7 @@ func TestRemovedMemberCannotReadThePast(t *testing.T) {
 		{"SUBSCRIBE doc", "0A000"},
 		{"SUBSCRIBE doc" + past, "0A000"},
 		{"BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN []"},
-		{"SET TRANSACTION SNAPSHOT '" + snapshot + "'", "SET []"},
+		{fmt.Sprintf("SET TRANSACTION SNAPSHOT 'h%d'", member), "SET []"},
 		{"TABLE doc", "0A000"},
 	} {
 		expectOutcome(t, alice, c[0], c[1])
@@ -93,6 +91,20 @@ func TestRemovedMemberCannotReadThePast(t *testing.T) {
 		if shows(got) || !strings.Contains(string(got), want) {
 			t.Errorf("got %s, want an error about %q", got, want)
 		}
+	}
+}
+
+func TestAnonymousCallerIsNoMember(t *testing.T) {
+	w := billing{leakProbe: &leakProbe{tokens: map[string]string{}}}
+	w.network = makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, withCustomers)
+	w.serve(t, &config.Access{TrustLocal: true})
+	w.owner = w.connect(t)
+	w.exec(t, `CREATE TABLE doc AS SELECT 4711 AS org;
+		CREATE POLICY p ON doc USING (EXISTS (SELECT WHERE current_user IS NULL));
+		ALTER TABLE doc ENABLE ROW LEVEL SECURITY`)
+	got := w.request(t, "", api.PathQuery, sqlBody("TABLE doc"))
+	if !strings.Contains(string(got), "4711") {
+		t.Errorf("current_user is not NULL in the subquery: %s", got)
 	}
 }
 

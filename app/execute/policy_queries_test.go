@@ -32,7 +32,8 @@ func TestSignedBatchCannotSkipPolicyQuery(t *testing.T) {
 	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1); GRANT ALL ON t TO fleet;
 		CREATE POLICY p ON t USING (id IN (SELECT 2)); ALTER TABLE t ENABLE ROW LEVEL SECURITY`)
 	x.AsFleet = true
-	rows := batch.FromRows([]value.Type{value.Of(value.Int4)}, [][]value.Datum{{value.NewInt4(1)}}, nil)
+	types := []value.Type{value.Of(value.Int4)}
+	rows := batch.FromRows(types, [][]value.Datum{{value.NewInt4(1)}}, nil)
 	for _, op := range []row.Op{row.OpInsert, row.OpUpsert, row.OpDelete} {
 		spec := tx.Spec{
 			Relation: x.RelationID("t"), SchemaVersion: 1, Writer: "w0", FirstSeq: 1, Rows: 1,

@@ -7,5 +7,8 @@
 // any scan that does not record the current policies. Code that knows nothing of policies therefore
 // gets no rows.
 //
+// A condition with subqueries or functions is a catalog.PolicyQuery, which only the binder can turn
+// into a plan; see Set.Binding. For any other caller it allows no rows.
+//
 // The package must never decide who is exempt from policies, or evaluate a condition.
 package policy

@@ -261,7 +261,7 @@ func PolicyColumns(
 
 // VaryingPolicies returns the error for an operation that cannot apply a catalog.PolicyQuery.
 func VaryingPolicies(operation, relation string) *Error {
-	return statement.VaryingPolicies(operation, relation)
+	return bind.VaryingPolicies(operation, relation)
 }
 
 // SetModel stores the description of a model in its function.

@@ -19,8 +19,8 @@ const policySetup = `DROP SCHEMA IF EXISTS p CASCADE; CREATE SCHEMA p;
 	CREATE TABLE doc (id int PRIMARY KEY, org int, author text, n int);
 	INSERT INTO org VALUES (1, true), (2, false), (3, true);
 	INSERT INTO member VALUES (1, 'alice', 1), (2, 'bob', 2), (3, 'alice', 3), (3, 'bob', 1);
-	INSERT INTO doc VALUES (1, 1, 'alice', 1), (2, 2, 'bob', 2), (3, 3, NULL, 3), (4, NULL, 'alice', 0),
-		(5, 1, 'bob', 2);
+	INSERT INTO doc VALUES (1, 1, 'alice', 1), (2, 2, 'bob', 2), (3, 3, NULL, 3),
+		(4, NULL, 'alice', 0), (5, 1, 'bob', 2);
 	CREATE FUNCTION is_me(text) RETURNS boolean RETURN $1 = current_user;
 	CREATE VIEW member_definer AS TABLE member;
 	CREATE VIEW member_invoker WITH (security_invoker = true) AS TABLE member;

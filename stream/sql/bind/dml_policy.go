@@ -49,7 +49,7 @@ func (b *binder) insertChecks(
 	}
 	out, err := b.rowChecks(r, st.ReadsTarget(), checks...)
 	if out != nil && r.Kind == catalog.Stream {
-		return nil, statement.VaryingPolicies("appending to a stream", r.Name)
+		return nil, VaryingPolicies("appending to a stream", r.Name)
 	}
 	return out, err
 }

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -27,7 +28,7 @@ type policyFilter struct {
 	space   *space           // nil unless cond includes a catalog.PolicyQuery
 }
 
-// bindPolicies returns the conjunction of the conditions that pick selects from the policies of def.
+// bindPolicies returns the conjunction of the conditions that pick takes from the policies of def.
 func (b *binder) bindPolicies(
 	def *catalog.Relation, set policy.Set, through []plan.PlainView,
 	pick func(policy.Set) []expr.Expr,
@@ -72,10 +73,20 @@ func (b *binder) policyPath() []plan.PlainView {
 	return b.applying[len(b.applying)-1].through
 }
 
+// VaryingPolicies returns the error for an operation that cannot apply a catalog.PolicyQuery.
+func VaryingPolicies(operation, relation string) *parse.Error {
+	return &parse.Error{
+		SQLState: "0A000",
+		Message:  fmt.Sprintf("%s is not supported under the policies of %q", operation, relation),
+		Hint: "One of them depends on a subquery, a function, the time or the session's settings. " +
+			"Compute its condition in a materialized view, and put a policy on that.",
+	}
+}
+
 // usePolicyQuery binds a stored condition for one use in the statement.
 func (b *binder) usePolicyQuery(f *policyFilter, q *catalog.PolicyQuery) (expr.Expr, error) {
 	if past, ok := b.opts.RowSecurity.(statement.PastState); ok && past.Past() {
-		return nil, statement.VaryingPolicies("reading a past height", f.def.Name)
+		return nil, VaryingPolicies("reading a past height", f.def.Name)
 	}
 	raw, err := b.parsePolicyQuery(q.SQL)
 	if err != nil {

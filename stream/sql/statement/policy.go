@@ -1,11 +1,6 @@
 package statement
 
-import (
-	"fmt"
-
-	"weir/stream/catalog"
-	"weir/stream/sql/parse"
-)
+import "weir/stream/catalog"
 
 // RowSecurity tells the binder to whom policies apply.
 type RowSecurity interface {
@@ -16,18 +11,8 @@ type RowSecurity interface {
 
 // PastState is a RowSecurity whose state may have been chosen by its height.
 type PastState interface {
-	// Past reports whether it was. What a catalog.PolicyQuery allowed then may have been revoked since.
+	// Past reports whether it was. What a catalog.PolicyQuery allowed then may be hidden by now.
 	Past() bool
-}
-
-// VaryingPolicies returns the error for an operation that cannot apply a catalog.PolicyQuery.
-func VaryingPolicies(operation, relation string) *parse.Error {
-	return &parse.Error{
-		SQLState: "0A000",
-		Message:  fmt.Sprintf("%s is not supported under the policies of %q", operation, relation),
-		Hint: "One of them depends on a subquery, a function, the time or the session's settings. " +
-			"Compute its condition in a materialized view, and put a policy on that.",
-	}
 }
 
 // RowCheck names a test of the rows that a statement writes.
