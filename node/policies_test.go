@@ -366,7 +366,8 @@ func TestDumpRestoresPolicies(t *testing.T) {
 		WHERE relrowsecurity ORDER BY 1; \d bills`
 	from, to := start(), start()
 	psql(from, blindedBills+`; CREATE POLICY "Odd" ON bills AS RESTRICTIVE FOR UPDATE TO alice, bob
-		USING (month IN (1, 3) OR customer LIKE 'a%') WITH CHECK (amount BETWEEN 0 AND 9);`+dumpedPolicyQueries)
+		USING (month IN (1, 3) OR customer LIKE 'a%') WITH CHECK (amount BETWEEN 0 AND 9);`+
+		dumpedPolicyQueries)
 	file := filepath.Join(t.TempDir(), "dump") // the output of run includes the warnings
 	run("", "pg_dump", "--file", file, from)
 	psql(to, `\i `+file)

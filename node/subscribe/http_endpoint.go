@@ -274,7 +274,11 @@ func (d Endpoint) bind(ctx context.Context, a httpParams) (*session.Query, error
 	asOf := fmt.Sprintf("%s\nAS OF HEIGHT %d", text, state.Height())
 	q, err := d.Sessions.BindQuery(ctx, asOf, a.params...)
 	if err != nil {
-		if _, plain := d.Sessions.BindQuery(ctx, text, a.params...); plain != nil {
+		q, plain := d.Sessions.BindQuery(ctx, text, a.params...)
+		if plain == nil {
+			plain = checkPolicies(q)
+		}
+		if plain != nil {
 			// prefer an error that does not mention AS OF
 			err = plain
 		}
