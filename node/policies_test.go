@@ -82,7 +82,10 @@ func expectOutcome(t *testing.T, c *pgconn.PgConn, text, want string) {
 	}
 }
 
-func TestPoliciesEqualPostgres(t *testing.T) {
+func TestPoliciesEqualPostgres(t *testing.T) { comparePolicyScript(t, "testdata/policies.txt") }
+
+// comparePolicyScript runs a file in the format of testdata/policies.txt.
+func comparePolicyScript(t *testing.T, file string) {
 	reference, address := referenceDatabase(t), node.ServeWithoutConsensus(t, withCustomers)
 	expectOutcome(t, connectTo(t, reference),
 		"CREATE USER alice; CREATE USER bob; GRANT ALL ON SCHEMA public TO PUBLIC", "GRANT []")
@@ -91,7 +94,7 @@ func TestPoliciesEqualPostgres(t *testing.T) {
 		ours[role] = connectTo(t, roleDSN(role, address))
 		theirs[role] = connectTo(t, reference+" user="+role)
 	}
-	script, err := os.ReadFile("testdata/policies.txt")
+	script, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -357,15 +360,19 @@ func TestDumpRestoresPolicies(t *testing.T) {
 		return n.url()
 	}
 	psql := func(dsn, input string) string { return run(input, "psql", "-XqvON_ERROR_STOP=1", dsn) }
-	const look = `SELECT * FROM pg_policies ORDER BY 2, 3;
-		SELECT relname, reloptions FROM pg_class WHERE relrowsecurity ORDER BY 1; \d bills`
+	const look = `SET search_path = ''; SELECT * FROM pg_policies ORDER BY 2, 3;
+		RESET search_path;
+		SELECT relname, reloptions, relforcerowsecurity FROM pg_class
+		WHERE relrowsecurity ORDER BY 1; \d bills`
 	from, to := start(), start()
 	psql(from, blindedBills+`; CREATE POLICY "Odd" ON bills AS RESTRICTIVE FOR UPDATE TO alice, bob
-		USING (month IN (1, 3) OR customer LIKE 'a%') WITH CHECK (amount BETWEEN 0 AND 9)`)
+		USING (month IN (1, 3) OR customer LIKE 'a%') WITH CHECK (amount BETWEEN 0 AND 9);`+
+		dumpedPolicyQueries)
 	file := filepath.Join(t.TempDir(), "dump") // the output of run includes the warnings
 	run("", "pg_dump", "--file", file, from)
 	psql(to, `\i `+file)
 	before, after := psql(from, look), psql(to, look)
+	checkRestoredPolicyQueries(t, after, to)
 	if before != after || strings.Count(after, "blinded=true") != 2 ||
 		!strings.Contains(after, `POLICY "Odd" AS RESTRICTIVE FOR UPDATE`) {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)

@@ -9,6 +9,21 @@ type RowSecurity interface {
 	Restricting(relation uint32, role string) *catalog.Relation
 }
 
+// PastState is a RowSecurity whose state may have been chosen by its height.
+type PastState interface {
+	// Past reports whether it was. What a catalog.PolicyQuery allowed then may be hidden by now.
+	Past() bool
+}
+
+// RowCheck names a test of the rows that a statement writes.
+type RowCheck struct {
+	Command catalog.Command
+	New     bool // it is for a new row, and not for the one that ON CONFLICT finds
+}
+
+// RowChecks holds the tests that need a catalog.PolicyQuery. Each returns the rows that pass.
+type RowChecks map[RowCheck]*Asked
+
 // Barrier describes the security barrier of a statement; see package barrier.
 type Barrier struct {
 	// Hides reports whether the reader may not read all rows of a relation that a plain view reads.
