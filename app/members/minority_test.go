@@ -67,6 +67,9 @@ var (
 			"DROP TABLE gamma.t; ALTER TABLE gamma.old RENAME TO t",
 		"CREATE MATERIALIZED VIEW above AS TABLE #", "ALTER ROLE clearing JOINT (gamma, delta)",
 		"ALTER ROLE @ SET may_approve = on", "CALL add_key('@', '<gamma>')",
+		"ALTER TABLE # FORCE ROW LEVEL SECURITY", "ALTER VIEW # SET (security_invoker = true)",
+		"CREATE POLICY q ON # USING (EXISTS (TABLE gamma.t))",
+		"CALL create_closing_view('clearing.bill', 'gamma.t', 'site')",
 	}
 )
 

@@ -9,6 +9,7 @@ import (
 	"weir/app/members"
 	"weir/app/units"
 	"weir/client/verify"
+	"weir/client/verify/refusal"
 	"weir/protocol"
 	"weir/testnet/abcisim"
 )
@@ -115,5 +116,27 @@ func TestViewOfVersion3IsHandedOverAfterTheUpgrade(t *testing.T) {
 		"FROM weir_definitions")
 	if want := "existing alpha, alter clearing"; strings.TrimSpace(got) != want {
 		t.Errorf("the history is %s, want %s", got, want)
+	}
+}
+
+func TestProofWithoutItsLargeRulesMeetsNoDemand(t *testing.T) {
+	x := abcisim.NewScript(t, "orgs=(alpha, beta)")
+	x.KeepOneNode()
+	x.Block(nil)
+	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE t (n int); CREATE MATERIALIZED VIEW v AS TABLE t")
+	demand := verify.Demand{ApprovedBy: []string{"alpha"}}
+	for i := range 4 { // each adds almost 1 MiB to the history of t
+		if _, err := x.Verdict("TABLE alpha.v", demand); err != nil {
+			t.Fatalf("with %d MiB of history: %v", i, err)
+		}
+		x.MustExec(fmt.Sprintf("ALTER TABLE %s %*s RENAME TO t%d",
+			[]string{"t", "t0", "t1", "t2"}[i], members.MaxDefinitionText-100, "", i))
+	}
+	if _, err := x.Verdict("TABLE alpha.v", verify.Demand{}); err != nil {
+		t.Error(err)
+	}
+	if _, err := x.Verdict("TABLE alpha.v", demand); refusal.CodeOf(err) != refusal.Rules {
+		t.Errorf("the demand gives %v", err)
 	}
 }

@@ -35,6 +35,7 @@ var alertCases = []struct {
 	{"Misbehaviour", 0, `weir_misbehaviour_timestamp_seconds -86400x120`},
 	{"ViewSuspended", 2, `weir_view_state{state="live"} 1; weir_view_state{state="suspended"} _ 1x9`},
 	{"ViewBacklog", 2, `weir_view_backlog_ratio{limit="age"} 0.1 0.79 0.8x9`},
+	{"ProposalAwaitsVote", 2, `weir_proposals_awaiting 0 0 1x9`},
 	{"InternalError", 2, `weir_contained_panics_total 0 0 1`},
 	{"ViewLags", 11, `weir_view_lag_seconds 3600 3601x20`},
 	{"RowsRejected", 11, `weir_rows_total{fate="rejected"} 0+1x20`},
