@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"weak"
 
+	"weir/app/statement"
 	"weir/app/tx"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -74,7 +75,8 @@ func (a *App) admitDefinitions(s *Snapshot, t *tx.Tx) error {
 		return nil
 	}
 	for _, op := range t.Header.GetOperations() {
-		raws, err := sql.ParseAs(op.GetStatement().GetSql(), sql.Options{Rules: s.Rules()})
+		_, text, _ := statement.CutRole(op.GetStatement().GetSql())
+		raws, err := sql.ParseAs(text, sql.Options{Rules: s.Rules()})
 		if err == nil && len(raws) == 1 && raws[0].AddsDefinition() {
 			rej := tx.RejectSQL("53200", fmt.Sprintf("the compiled views and constraints exceed this "+
 				"node's limit of %d MiB", (FreeDefinitionBytes+share)>>20))

@@ -140,6 +140,9 @@ func (f *federation) At(context.Context, int64) (session.State, error) {
 // HasRole implements session.Node. Each network checks privileges by its token instead.
 func (f *federation) HasRole(string) (bool, error) { return true, nil }
 
+// AcceptsAnyRole implements session.RolelessNode.
+func (f *federation) AcceptsAnyRole() {}
+
 // Lag implements session.Freshness with the greatest lag of any member.
 func (f *federation) Lag(ctx context.Context, limit time.Duration) (time.Duration, bool) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // Newest reports a network without a header

@@ -2,6 +2,8 @@ package node
 
 import (
 	"weir/app"
+	"weir/app/auth"
+	"weir/app/units"
 	"weir/node/pgcatalog"
 )
 
@@ -17,6 +19,9 @@ func (s *state) Members() (out []pgcatalog.Member) {
 	}
 	return out
 }
+
+// Roles returns the unit that has the roles and their privileges.
+func (s *state) Roles() auth.Reader { return s.Reader(units.KindAuth) }
 
 // Grants implements pgcatalog.Members.
 func (s *state) Grants() (out []pgcatalog.Grant) {

@@ -71,7 +71,7 @@ func (t *txnState) Query(p plan.Node, watch func(held int64) error) (*engine.Ans
 func (t *txnState) Executors(p plan.Node) []engine.Executor { return t.Txn.Executors(p) }
 
 // MayRead implements session.State. A transaction may read the relations that it has created.
-func (t *txnState) MayRead(_ string, p plan.Node) error { return t.Txn.MayRead(p) }
+func (t *txnState) MayRead(role string, p plan.Node) error { return t.Txn.MayReadAs(role, p) }
 
 // Notices implements session.State.
 func (t *txnState) Notices(p plan.Node) ([]*pgwire.Error, error) {

@@ -331,7 +331,7 @@ func FuzzParse(f *testing.F) {
 }
 
 func FuzzDecodeEntry(f *testing.F) {
-	f.Add(entry{3, []string{"a", "bc"}}.encode())
+	f.Add(entry{rights: 3, names: []string{"a", "bc"}}.encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if e, err := decodeEntry(b); err == nil && !bytes.Equal(e.encode(), b) {
 			t.Fatalf("%+v encodes to other bytes", e)

@@ -19,6 +19,10 @@ type Member struct {
 	// Parties is set only while an approved script runs. It lists Role, and the organisations and
 	// joint roles that have lent their rights as owners.
 	Parties []string
+	// Session is the signer's own role while a statement runs as another, and otherwise empty. Guest
+	// is then set if the statement cannot define objects. See As.
+	Session string
+	Guest   bool
 }
 
 // Owns reports whether the member may drop, alter and grant what a role owns: the role itself may,

@@ -87,7 +87,7 @@ func RevokeWrites(st Directory, relation uint32, owner string) (roles []string, 
 	for _, key := range st.Keys(prefix) {
 		role := string(key[len(prefix):])
 		g, err := LoadGrant(st, relation, role)
-		if err == nil && role != owner && g.Rights&(Owner|References) != 0 {
+		if err == nil && role != owner && (g.Rights|g.Columns.Rights())&(Owner|References) != 0 {
 			roles, err = append(roles, role), RevokeGrant(st, relation, role, Owner|References)
 		}
 		if err != nil {

@@ -41,7 +41,7 @@ func Gateways(r Lister) (out []Gateway) {
 func SetRole(st State, r Role) {
 	rights, err := parseRights(r.Rights)
 	if err == nil {
-		st.Set(roleKey(r.Name), entry{rights, sorted(r.Gateways)}.encode())
+		st.Set(roleKey(r.Name), entry{rights: rights, names: sorted(r.Gateways)}.encode())
 	}
 }
 

@@ -1,6 +1,10 @@
 package auth
 
-import "weir/app/tx"
+import (
+	"slices"
+
+	"weir/app/tx"
+)
 
 // restrictedMarker is a pseudo-role whose grant marks a relation as no longer readable by
 // everybody. No real role can have this name.
@@ -92,8 +96,8 @@ func MayRead(r Reader, relation uint32, owner, role string) (bool, error) {
 	return ReadsAsOwner(r, owner, role)
 }
 
-// ReadsAsOwner reports whether role can read everything that owner owns, because it is the owner or
-// the owner's organisation.
+// ReadsAsOwner reports whether role can read everything that owner owns, because it is the owner,
+// the owner's organisation or a member of the owner.
 func ReadsAsOwner(r Reader, owner, role string) (bool, error) {
 	if role == "" {
 		return false, nil
@@ -102,5 +106,9 @@ func ReadsAsOwner(r Reader, owner, role string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return Member{Role: role, Org: m.Org}.Owns(r, owner)
+	if owns, err := (Member{Role: role, Org: m.Org}).Owns(r, owner); owns || err != nil {
+		return owns, err
+	}
+	groups, err := Groups(r, role)
+	return slices.Contains(groups, owner), err
 }

@@ -17,6 +17,7 @@ const (
 	Govern                     // governance operations
 	Modules                    // create functions in WebAssembly, which Govern also allows
 	Approve                    // its own keys can propose and approve scripts for its organisation
+	NoLogin                    // not a right: nodes open no sessions for the role
 )
 
 // Admin is the right of a key to act for its organisation: to vote, and to change roles and keys.
@@ -55,25 +56,44 @@ func parseRights(names []string) (r Rights, err error) {
 type Grant struct {
 	Rights  Rights
 	Writers []string // producers opened by GRANT ... WRITERS, ascending
+	Columns Columns
 }
 
 // LoadGrant returns the grant of role on a relation, the zero Grant if there is none.
 func LoadGrant(r Reader, relation uint32, role string) (Grant, error) {
 	e, _, err := load(r, grantKey(relation, role))
-	return Grant{e.rights, e.names}, err
+	return Grant{e.rights, e.names, e.columns}, err
+}
+
+// saveGrant stores a grant, or deletes it if it has no privileges.
+func saveGrant(st State, relation uint32, role string, g Grant) {
+	if g.Rights|g.Columns.Rights() == 0 {
+		st.Delete(grantKey(relation, role))
+	} else {
+		st.Set(grantKey(relation, role), entry{g.Rights, g.Writers, g.Columns}.encode())
+	}
 }
 
 // Everybody is the role whose grants are those to PUBLIC. No role can have this name.
 const Everybody = "\x00"
 
-// RightsOn are those of a role on a relation, by grants to it and to PUBLIC.
+// RightsOn are those of a role on a relation, by grants to it, to its groups and to PUBLIC.
 func RightsOn(r Reader, relation uint32, role string) (Rights, error) {
 	g, err := LoadGrant(r, relation, role)
 	if err != nil || g.Rights.Has(Owner|Select|References) {
 		return g.Rights, err
 	}
 	all, err := LoadGrant(r, relation, Everybody)
-	return g.Rights | all.Rights, err
+	if err != nil {
+		return 0, err
+	}
+	rights := g.Rights | all.Rights
+	groups, err := Groups(r, role)
+	for i := 0; i < len(groups) && err == nil; i++ {
+		g, err = LoadGrant(r, relation, groups[i])
+		rights |= g.Rights
+	}
+	return rights, err
 }
 
 // May reports whether a role has rights on a relation.
@@ -88,7 +108,7 @@ func EachGrant(r Scanner, visit func(relation uint32, role string, g Grant)) {
 		e, err := decodeEntry(value)
 		role := string(key[1+4:])
 		if err == nil && role != ownRows && role != restrictedMarker && role != inheritedMarker {
-			visit(binary.BigEndian.Uint32(key[1:]), role, Grant{e.rights, e.names})
+			visit(binary.BigEndian.Uint32(key[1:]), role, Grant{e.rights, e.names, e.columns})
 		}
 		return true
 	})
@@ -119,12 +139,12 @@ func AddGrant(st State, relation uint32, role string, rights Rights, writers []s
 	if err := checkWriters(all, lim); err != nil {
 		return nil, err
 	}
-	st.Set(grantKey(relation, role), entry{g.Rights | rights, all}.encode())
+	st.Set(grantKey(relation, role), entry{g.Rights | rights, all, g.Columns}.encode())
 	return opened, nil
 }
 
-// RevokeGrant takes rights away, and closes the writers with the right to insert. Without any right
-// left the grant is gone.
+// RevokeGrant takes rights away, also from single columns, and closes the writers with the right to
+// insert. Without any right left the grant is gone.
 func RevokeGrant(st State, relation uint32, role string, rights Rights) error {
 	g, err := LoadGrant(st, relation, role)
 	if err != nil {
@@ -133,12 +153,9 @@ func RevokeGrant(st State, relation uint32, role string, rights Rights) error {
 	if rights.Has(Insert) {
 		g.Writers = nil
 	}
-	switch left := g.Rights &^ rights; {
-	case g.Rights == 0:
-	case left == 0:
-		st.Delete(grantKey(relation, role))
-	default:
-		st.Set(grantKey(relation, role), entry{left, g.Writers}.encode())
+	if g.Rights|g.Columns.Rights() != 0 {
+		g.Rights, g.Columns = g.Rights&^rights, g.Columns.withoutRights(rights)
+		saveGrant(st, relation, role, g)
 	}
 	return nil
 }

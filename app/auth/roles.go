@@ -61,7 +61,7 @@ func NameTaken(r Reader, name string) (bool, error) {
 
 // SaveInfo stores a role. The caller must have validated its name with CheckRoleName.
 func SaveInfo(st State, i Info) {
-	st.Set(roleKey(i.Name), entry{i.Rights, sorted(i.Gateways)}.encode())
+	st.Set(roleKey(i.Name), entry{rights: i.Rights, names: sorted(i.Gateways)}.encode())
 	SetMembership(st, i.Name, i.Membership)
 }
 
@@ -154,7 +154,7 @@ func RemoveGateway(st Directory, node string, key Key) error {
 	for _, r := range roles {
 		if i := slices.Index(r.Gateways, node); i >= 0 {
 			r.Gateways = slices.Delete(slices.Clone(r.Gateways), i, i+1)
-			st.Set(roleKey(r.Name), entry{r.Rights, r.Gateways}.encode())
+			st.Set(roleKey(r.Name), entry{rights: r.Rights, names: r.Gateways}.encode())
 		}
 	}
 	return nil
@@ -169,7 +169,7 @@ func ExpandGateways(st Directory, nodesOf func(org string) []string) error {
 	}
 	for _, r := range roles {
 		if slices.Contains(r.Gateways, AnyWriter) {
-			st.Set(roleKey(r.Name), entry{r.Rights, sorted(nodesOf(r.Org))}.encode())
+			st.Set(roleKey(r.Name), entry{rights: r.Rights, names: sorted(nodesOf(r.Org))}.encode())
 		}
 	}
 	return nil

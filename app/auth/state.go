@@ -45,6 +45,8 @@ const (
 	kindDue        = 0x30 // i64 time, u64 proposal that is to run then -> 1
 	kindWatch      = 0x31 // u32 table, u64 proposal that lapses with a change of its rows -> 1
 	kindDepends    = 0x32 // u64 proposal -> the definitions that it depends on; see package joint
+	kindGranted    = 0x33 // role name -> the roles that have been granted to it, as in a role's entry
+	kindGroups     = 0x34 // role name -> the same, together with those that it has through them
 )
 
 // RolePrefix returns the bytes that precede the name of a role in the key of its entry.
@@ -69,16 +71,21 @@ func GrantPrefix(relation uint32) []byte { return grantKey(relation, "") }
 var errCodec = errors.New("auth: a state value is not in its canonical form")
 
 // entry is the value of a role, a key and a grant: u8 rights, u16 count, then u8 length and bytes
-// of each name, ascending.
+// of each name, ascending. A grant can end with privileges on columns; see hasColumns.
 type entry struct {
-	rights Rights
-	names  []string
+	rights  Rights
+	names   []string
+	columns Columns
 }
 
 func (e entry) encode() []byte {
 	b := binary.BigEndian.AppendUint16([]byte{byte(e.rights)}, uint16(len(e.names)))
 	for _, n := range e.names {
 		b = append(append(b, byte(len(n))), n...)
+	}
+	if e.columns != (Columns{}) {
+		b[0] |= hasColumns
+		b = e.columns.append(b)
 	}
 	return b
 }
@@ -88,7 +95,8 @@ func decodeEntry(b []byte) (e entry, err error) {
 	if len(b) < 3 {
 		return entry{}, errCodec
 	}
-	e.rights = Rights(b[0])
+	e.rights = Rights(b[0] &^ hasColumns)
+	withColumns, ok := b[0]&hasColumns != 0, true
 	count := int(binary.BigEndian.Uint16(b[1:]))
 	b = b[3:]
 	if count > len(b) {
@@ -104,7 +112,10 @@ func decodeEntry(b []byte) (e entry, err error) {
 		}
 		e.names, b = append(e.names, n), b[1+len(n):]
 	}
-	if len(b) > 0 {
+	if withColumns {
+		e.columns, b, ok = decodeColumns(b)
+	}
+	if !ok || len(b) > 0 {
 		return entry{}, errCodec
 	}
 	return e, nil
@@ -139,7 +150,7 @@ func Install(st State, g *Genesis) error {
 		if err != nil {
 			return err
 		}
-		st.Set(roleKey(r.Name), entry{rights, sorted(r.Gateways)}.encode())
+		st.Set(roleKey(r.Name), entry{rights: rights, names: sorted(r.Gateways)}.encode())
 		for _, k := range r.Keys {
 			if err := SetKey(st, r.Name, k, lim); err != nil {
 				return err

@@ -200,6 +200,9 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 		if rej != nil {
 			return rej
 		}
+		if rej := d.grantColumns(s, def); rej != nil {
+			return rej
+		}
 		d.s.Budget.Charge(int64(replicated.ProducerWork*len(opened)*len(def.Watermarks)), 0)
 		if slices.Contains(s.Privileges, sql.PrivSelect) {
 			d.Regranted = append(d.Regranted, def.ID)

@@ -50,6 +50,9 @@ func (g *limitedGrants) Probe(key []byte) ([]byte, bool, error) {
 	return g.Reader.Probe(key)
 }
 
+// Peek implements auth.Peeker.
+func (g *limitedGrants) Peek(key []byte) bool { return g.Reader.(auth.Peeker).Peek(key) }
+
 // run calls check with the Readers for a view, unless its organisation has reached the limit. It
 // reports whether check was completed within the limit.
 func (c *rechecker) run(view *catalog.Relation, check func(*entries.Readers)) (completed bool) {

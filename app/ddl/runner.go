@@ -119,17 +119,20 @@ const MaxDefinitions = 1024
 func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	d.steps, d.Rows, d.Validating, d.computed = nil, 0, 0, nil
 	if s, ok := stmt.(*sql.Attach); ok { // it skips the checks below, unless it completes DDL
+		if d.s.Member.Session != "" {
+			return nil, tx.RejectSQL("0A000", "bulk changes are not supported after SET ROLE")
+		}
 		if rej = d.attach(s); rej != nil || d.computed == nil {
 			return d.steps, rej
 		}
 		stmt, d.Text = d.computed.Statement, s.Statement
 	}
 	temporary, _ := sql.Temporary(d.s.Catalog(), stmt)
-	if !d.begun && !temporary {
+	if assumed := d.s.Member.Session != ""; (!d.begun || assumed) && !temporary {
 		if rej := d.s.MayDefine(); rej != nil {
 			return nil, rej
 		}
-		d.begun = true
+		d.begun = d.begun || !assumed
 	}
 	if d.s.Definitions++; d.s.Definitions > MaxDefinitions && !temporary {
 		rej := tx.RejectSQL("54000", fmt.Sprintf("a transaction can have at most %d DDL statements",

@@ -187,6 +187,9 @@ func writer(
 func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, visible bool) *Change {
 	s := r.s
 	c := Open(s, rel, s.Budget, false)
+	if s.Digest.CoversFoundRows() {
+		c.w.Readable = s.ReadableColumns(rel.Def)
+	}
 	if len(r.parts) > 0 {
 		c.w.Touched = func(key []byte) bool { return s.Touched(rel.Def.ID, key) }
 	}
@@ -229,7 +232,8 @@ func (r *run) findRows(
 // update executes UPDATE.
 func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
-	rel, rej := s.TargetUnderPolicies(st.Target, sql.PrivUpdate)
+	rel, rej := s.TargetColumns(st.Target, sql.PrivUpdate,
+		writeset.Access{Reads: st.Reads, Written: st.Named})
 	if rej != nil {
 		return nil, rej
 	}
@@ -254,7 +258,7 @@ func (r *run) deleteRows(st *sql.Delete, keep, visible bool) (*Change, *tx.Rejec
 	if rel := s.Relation(st.Target); rel != nil && rel.Def.Corrected() {
 		return r.retract(rel, st, keep, visible)
 	}
-	rel, rej := s.TargetUnderPolicies(st.Target, sql.PrivDelete)
+	rel, rej := s.TargetColumns(st.Target, sql.PrivDelete, writeset.Access{Reads: st.Reads})
 	if rej != nil {
 		return nil, rej
 	}
@@ -273,7 +277,8 @@ func (r *run) deleteRows(st *sql.Delete, keep, visible bool) (*Change, *tx.Rejec
 // insert executes INSERT on a table.
 func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
-	rel, rej := s.TargetUnderPolicies(st.Target, sql.PrivInsert)
+	rel, rej := s.TargetColumns(st.Target, sql.PrivInsert,
+		writeset.Access{Reads: st.Reads, Written: st.Named})
 	if rej != nil {
 		return nil, rej
 	}
@@ -282,12 +287,13 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 			"rows are added to a stream by an append operation, not by a signed statement")
 	}
 	if st.Conflict != nil && st.Conflict.Set != nil {
-		if _, rej := s.TargetUnderPolicies(st.Target, sql.PrivUpdate); rej != nil {
+		access := writeset.Access{Reads: st.Reads, Written: st.Conflict.Named}
+		if _, rej := s.TargetColumns(st.Target, sql.PrivUpdate, access); rej != nil {
 			return nil, rej
 		}
 	}
 	if st.Returning != nil {
-		if rej := s.MayReadUnderPolicies(st.Target); rej != nil {
+		if rej := s.MayReadColumns(st.Target, st.Reads); rej != nil {
 			return nil, rej
 		}
 	}

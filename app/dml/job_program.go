@@ -316,7 +316,7 @@ func (p *program) authorize(s *writeset.State) (rej *tx.Reject) {
 		rej = RequireValidated(s, p.table)
 	}
 	if rej == nil && p.source != nil { // steps replace some of its scans with their rows
-		rej = s.MayRead(p.source)
+		rej = s.MayRead(plan.WithWholeRows(p.source))
 	}
 	return rej
 }

@@ -27,7 +27,7 @@ func (r *Readers) Restricting(relation uint32, role string) *catalog.Relation {
 		!def.ForcesPolicies() {
 		return nil
 	}
-	return def
+	return r.forMember(def, role)
 }
 
 // UnderPolicies returns the reading of a relation by a query that applies the policies for role.
@@ -54,8 +54,8 @@ func (r *Readers) checkPolicies(def *catalog.Relation, read plan.Reading) error 
 		}
 	}
 	needed := ""
-	if r.Restricting(def.ID, read.By) != nil {
-		needed = def.ActivePolicies()
+	if restricted := r.Restricting(def.ID, read.By); restricted != nil {
+		needed = restricted.ActivePolicies()
 	}
 	if read.Policies == needed {
 		return nil

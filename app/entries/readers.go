@@ -155,7 +155,7 @@ func (r *Readers) needs(read plan.Reading) (
 	case def.Of != 0:
 		return nil, []plan.Reading{{Relation: def.Of, By: role, Policies: read.Policies}}, nil
 	}
-	if may, err := auth.MayRead(r.Grants, id, def.Owner, role); err != nil || !may {
+	if may, err := r.mayRead(def, read); err != nil || !may {
 		return def, nil, err
 	}
 	if err := r.checkPolicies(def, read); err != nil {

@@ -17,6 +17,10 @@ type Role struct {
 	Creates  bool
 	Settings []string // set by ALTER ROLE, as name=value
 	Joint    []string // the members of a joint role
+	NoLogin  bool
+	// Granted lists the roles that have been granted to it, and Groups adds those that it has through
+	// them.
+	Granted, Groups []string
 }
 
 // Roles returns the roles in the auth unit, sorted by name.
@@ -26,7 +30,12 @@ func Roles(unit auth.Lister) (out []Role) {
 		return nil
 	}
 	for _, i := range all {
-		r := Role{Name: i.Name, Org: i.Org, Creates: i.Rights.Has(auth.Create)}
+		granted, _ := auth.DirectGroups(unit, i.Name)
+		groups, _ := auth.Groups(unit, i.Name)
+		r := Role{
+			Name: i.Name, Org: i.Org, Creates: i.Rights.Has(auth.Create),
+			NoLogin: i.Rights.Has(auth.NoLogin), Granted: granted, Groups: groups,
+		}
 		if i.Joint() {
 			j, _ := auth.LoadJoint(unit, i.Name)
 			r.Joint, i.Shares = j.Members, 0
@@ -57,6 +66,7 @@ type Grant struct {
 	Writers  []string // the producers that GRANT ... WRITERS has named
 	// Restricted is set if GRANT or REVOKE has ended public read access to the relation.
 	Restricted bool
+	Columns    map[int][]string // the privileges on single columns, by position
 }
 
 // The privileges on a schema.
@@ -117,6 +127,7 @@ func Grants(r AuthUnit, cat *catalog.Catalog, reading bool) (out []Grant) {
 		for _, role := range slices.Sorted(maps.Keys(all)) {
 			g := grantOf(def.ID, role, given[def.ID][role], list)
 			g.Rights, g.Restricted = rightNames(all[role], list), !open
+			g.Columns = columnRights(def, given[def.ID][role].Columns)
 			out = append(out, g)
 		}
 	}

@@ -164,6 +164,7 @@ type memberEffect struct{ state *members.State }
 
 func (e memberEffect) apply(b *blockState, _ int) tx.OpResult {
 	e.state.Deltas(b.stage)
+	b.stopUnauthorized(e.state.Regranted) // the groups of a removed organisation have ended
 	return tx.OpResult{Height: b.height, Notices: e.state.Notices}
 }
 

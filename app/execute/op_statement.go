@@ -3,9 +3,11 @@ package execute
 import (
 	"bytes"
 
+	"weir/app/auth"
 	"weir/app/ddl"
 	"weir/app/dml"
 	"weir/app/members"
+	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
@@ -36,7 +38,12 @@ func (e dmlEffect) apply(b *blockState, _ int) tx.OpResult {
 func (b *blockExecutor) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl.Runner) (
 	effect, *tx.Reject,
 ) {
-	stmt, rej := b.s.Bind(op.GetSql(), op.GetPath())
+	defer func(signer auth.Member) { b.s.Member = signer }(b.s.Member)
+	text, rej := b.s.AssumeRole(op.GetSql())
+	if rej != nil {
+		return nil, rej
+	}
+	stmt, rej := b.s.Bind(text, op.GetPath())
 	if rej != nil {
 		return nil, rej
 	}
@@ -90,9 +97,9 @@ func (b *blockExecutor) checkBound(
 		return b.checkStep(st, defs)
 	}
 	if members.Handles(stmt) {
-		return b.checkMembership(t, stmt, defs.Alone)
+		return b.checkMembership(t, stmt, defs)
 	}
-	defs.Text = op.GetSql()
+	_, defs.Text, _ = statement.CutRole(op.GetSql())
 	steps, rej := defs.Run(stmt)
 	if rej == nil {
 		rej = b.detectConflict(op, defs.Rows)
@@ -101,14 +108,17 @@ func (b *blockExecutor) checkBound(
 }
 
 // checkMembership executes a membership statement. A vote can run a script.
-func (b *blockExecutor) checkMembership(t *tx.Tx, stmt sql.Statement, alone bool) (
+func (b *blockExecutor) checkMembership(t *tx.Tx, stmt sql.Statement, defs *ddl.Runner) (
 	effect, *tx.Reject,
 ) {
-	m, votes := b.s.Members(), &voteExecutor{b: b, t: t, alone: alone}
+	m, votes := b.s.Members(), &voteExecutor{b: b, t: t, alone: defs.Alone}
 	m.Executor = votes
 	rej := members.Run(m, b.s.Member, stmt)
 	if votes.effects != nil {
 		return scriptEffect{b, append(votes.effects, memberEffect{m})}, rej
+	}
+	if rej == nil && m.Regrouped && !b.s.Member.Network {
+		return &defineEffect{runner: defs, steps: defs.Regrouped(m)}, nil
 	}
 	return memberEffect{m}, rej
 }

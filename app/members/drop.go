@@ -101,6 +101,7 @@ func (s *State) dropSubRole(name string) *tx.Reject {
 
 // deleteRoles deletes roles. Their keys and grants follow in CleanUp.
 func (s *State) deleteRoles(names ...string) {
+	s.endMemberships(names)
 	if s.Rules.Has(legacy.UnboundedCleanup) {
 		s.legacyDeleteRoles(names)
 		return

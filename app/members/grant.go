@@ -1,6 +1,7 @@
 package members
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -64,9 +65,7 @@ func (s *State) grantRead(g *sql.Grant, def *catalog.Relation, role string) (
 	*tx.Notice, *tx.Reject,
 ) {
 	if def.Of != 0 {
-		rej := tx.RejectSQL("42809", strconv.Quote(def.Name)+" has no readers of its own")
-		rej.Hint = "It has the readers of the relation that it belongs to; name that relation."
-		return nil, rej
+		return nil, noReaders(def)
 	}
 	var now auth.ReadAccess
 	var err error
@@ -78,6 +77,33 @@ func (s *State) grantRead(g *sql.Grant, def *catalog.Relation, role string) (
 	if err != nil {
 		return nil, rejection(err)
 	}
+	return s.readNotice(def, now)
+}
+
+func noReaders(def *catalog.Relation) *tx.Reject {
+	rej := tx.RejectSQL("42809", strconv.Quote(def.Name)+" has no readers of its own")
+	rej.Hint = "It has the readers of the relation that it belongs to; name that relation."
+	return rej
+}
+
+// GrantColumns is Grant for the privileges that list columns.
+func (s *State) GrantColumns(g *sql.Grant, def *catalog.Relation) (*tx.Notice, *tx.Reject) {
+	role, columns := cmp.Or(g.Role, auth.Everybody), auth.Columns(g.Columns)
+	if def.Of != 0 {
+		return nil, noReaders(def)
+	}
+	if g.Revoke {
+		return nil, rejection(auth.RevokeColumns(s.Auth, def.ID, role, columns))
+	}
+	now, err := auth.GrantColumns(s.Auth, def.ID, role, columns)
+	if err != nil {
+		return nil, rejection(err)
+	}
+	return s.readNotice(def, now)
+}
+
+// readNotice describes the effect of a statement on public read access.
+func (s *State) readNotice(def *catalog.Relation, now auth.ReadAccess) (*tx.Notice, *tx.Reject) {
 	name := strconv.Quote(def.Name)
 	switch now {
 	case auth.Closed:

@@ -75,15 +75,14 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 			return rej
 		}
 		if c.In != "" && c.In != who.Org {
-			return tx.RejectSQL("42501", "permission denied: only organisation "+strconv.Quote(c.In)+
-				" can create its sub-roles")
+			return foreignSubRole(c.In)
 		}
 		if len(c.Admins) > 0 {
 			rej := tx.RejectSQL("42501", "only the network can create an organisation, which has admin keys")
 			rej.Hint = "Propose it: CALL propose('CREATE ROLE ... ADMIN ...')."
 			return rej
 		}
-	} else if c.In != "" || len(c.Admins) == 0 {
+	} else if c.In != "" || len(c.Groups) > 0 || c.NoLogin || len(c.Admins) == 0 {
 		rej := tx.RejectSQL("42601", "the network creates organisations, which need an admin key")
 		rej.Hint = "Write CREATE ROLE name ADMIN 'KEY'."
 		return rej
@@ -113,8 +112,17 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 	if len(all) >= auth.MaxRoles || own >= int(shares.Of(who.Org, auth.MaxRoles)) {
 		return tooManyRoles(who.Org, own)
 	}
-	auth.SaveInfo(s.Auth, auth.Info{Name: c.Name, Membership: auth.Membership{Org: who.Org}})
-	return nil
+	role := auth.Info{Name: c.Name, Membership: auth.Membership{Org: who.Org}}
+	if c.NoLogin {
+		role.Rights = auth.NoLogin
+	}
+	auth.SaveInfo(s.Auth, role)
+	return s.joinGroups(who, c)
+}
+
+func foreignSubRole(org string) *tx.Reject {
+	return tx.RejectSQL("42501", "permission denied: only organisation "+strconv.Quote(org)+
+		" can create its sub-roles")
 }
 
 func tooManyRoles(org string, own int) *tx.Reject {
@@ -220,7 +228,7 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 		return rej
 	}
 	set.write(i, n)
-	if i.StampBits > 0 && i.Rights != 0 {
+	if i.StampBits > 0 && i.Rights&^auth.NoLogin != 0 {
 		return tx.RejectSQL("22023", "a role for which any key may act cannot create anything: reset "+
 			"stamp_bits or may_create first")
 	}
@@ -251,13 +259,19 @@ var settings = map[string]setting{
 	"may_create": {
 		limit: 1,
 		write: func(i *auth.Info, n uint64) {
-			i.Rights = i.Rights&(auth.Modules|auth.Approve) | auth.Rights(n)*auth.Create
+			i.Rights = i.Rights&(auth.Modules|auth.Approve|auth.NoLogin) | auth.Rights(n)*auth.Create
 		},
 	},
 	"may_approve": {
 		since: feature.JointRoles, limit: 1,
 		write: func(i *auth.Info, n uint64) {
 			i.Rights = i.Rights&^auth.Approve | auth.Rights(n)*auth.Approve
+		},
+	},
+	"nologin": {
+		since: feature.RoleMembership, limit: 1,
+		write: func(i *auth.Info, n uint64) {
+			i.Rights = i.Rights&^auth.NoLogin | auth.Rights(n)*auth.NoLogin
 		},
 	},
 	"may_create_wasm": {

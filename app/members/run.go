@@ -12,7 +12,7 @@ import (
 // Handles reports whether stmt is a membership or governance statement, which Run executes.
 func Handles(stmt sql.Statement) bool {
 	switch stmt.(type) {
-	case *sql.Call, *sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.AlterSystem:
+	case *sql.Call, *sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.GrantRole, *sql.AlterSystem:
 		return true
 	}
 	return false
@@ -54,7 +54,14 @@ func (s *State) Arguments(c *sql.Call) ([]value.Datum, *tx.Reject) {
 
 // Run executes a membership or governance statement on behalf of who.
 func Run(s *State, who auth.Member, stmt sql.Statement) *tx.Reject {
+	if who.Session != "" {
+		rej := tx.RejectSQL("42501", "permission denied to run "+stmt.Tag()+" after SET ROLE")
+		rej.Hint = "Membership confers no keys, votes or stake. Use RESET ROLE."
+		return rej
+	}
 	switch c := stmt.(type) {
+	case *sql.GrantRole:
+		return grantRole(s, who, c)
 	case *sql.CreateRole:
 		return createRole(s, who, c)
 	case *sql.AlterRole:

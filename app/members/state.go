@@ -44,6 +44,10 @@ type State struct {
 	Agenda *Agenda
 	// Notices are returned to the client that ran the statement.
 	Notices []tx.Notice
+	// Regrouped is set if the statement has changed the groups of a role. Regranted then lists the
+	// relations whose readers may have changed.
+	Regrouped bool
+	Regranted []uint32
 	// Inherit transfers the relations and functions of dropped roles to the network.
 	Inherit func(gone []string)
 	// Budget is charged for reads; nil means unlimited.

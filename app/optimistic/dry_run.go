@@ -68,15 +68,24 @@ func (t *Txn) dryRun(body *tx.Tx) (rej *tx.Reject) {
 		if st == nil {
 			continue
 		}
-		stmt, rej := t.s.Bind(st.GetSql(), st.GetPath())
-		if rej == nil {
-			_, rej = t.run(stmt, nil)
-		}
-		if rej != nil {
+		if rej := t.dryRunStatement(st.GetSql(), st.GetPath()); rej != nil {
 			return rej
 		}
 	}
 	return nil
+}
+
+func (t *Txn) dryRunStatement(text string, path []string) *tx.Reject {
+	defer t.keepSigner()()
+	text, rej := t.s.AssumeRole(text)
+	if rej != nil {
+		return rej
+	}
+	stmt, rej := t.s.Bind(text, path)
+	if rej == nil {
+		_, rej = t.run(stmt, nil)
+	}
+	return rej
 }
 
 // indexFillBytes returns the bytes that one block would copy into the new indexes. It stops

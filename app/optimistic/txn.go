@@ -96,7 +96,8 @@ type Result struct {
 	Digest   []byte   // the result digest; empty for most DDL
 	Written  []string // names of the rows that it wrote
 	Needed   []string // names of the rows that must continue to exist
-	// Text is the statement to send to validators, or "" if they need not run it.
+	// Text is the statement to send to validators, or "" if they need not run it. It lacks the prefix
+	// of statement.WithRole.
 	Text string
 	// Unvalidated is set if the statement read replicated relations but is not sent to validators, so
 	// that conflict detection does not cover it.
@@ -127,6 +128,10 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 		}
 	}()
 	before := *t.s.Budget
+	defer t.keepSigner()()
+	if text, rej = t.s.AssumeRole(text); rej != nil {
+		return nil, rej
+	}
 	stmt, rej := t.s.BindObserving(text, path, names.note)
 	if rej != nil {
 		return nil, rej
@@ -151,6 +156,12 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 	}
 	res.Text, rej = t.inlineTemporaries(text, names.temporary)
 	return res, rej
+}
+
+// keepSigner returns a function that ends the effect of writeset.State.AssumeRole.
+func (t *Txn) keepSigner() (restore func()) {
+	signer := t.s.Member
+	return func() { t.s.Member = signer }
 }
 
 // run executes a bound statement.
@@ -214,6 +225,17 @@ func (t *Txn) read(q *sql.Select) (*Result, *tx.Reject) {
 // Restricting implements sql.RowSecurity.
 func (t *Txn) Restricting(relation uint32, role string) *catalog.Relation {
 	return t.s.Restricting(relation, role)
+}
+
+// MayReadAs is MayRead for the transaction's role or one of its groups.
+func (t *Txn) MayReadAs(role string, p plan.Node) (err error) {
+	defer t.keepSigner()()
+	if role != t.s.Member.Role {
+		if t.s.Member, err = t.s.Member.As(t.s.System(units.KindAuth), role); err != nil {
+			return err
+		}
+	}
+	return t.MayRead(p)
 }
 
 // MayRead returns an error unless the role may read all relations in p.

@@ -298,6 +298,13 @@ func (o *Overlay) Probe(key []byte) (value []byte, found bool, err error) {
 	return v, v != nil, nil
 }
 
+// Peek implements auth.Peeker. The caller must bound the number of calls by other, metered work.
+func (o *Overlay) Peek(key []byte) bool {
+	defer func(budget **batch.Budget) { o.budget = budget }(o.budget)
+	o.budget = nil
+	return o.Get(key) != nil
+}
+
 // Delete implements the state interfaces of packages auth and lane.
 func (o *Overlay) Delete(key []byte) { o.Set(key, nil) }
 

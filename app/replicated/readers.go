@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"weir/app/auth"
 	"weir/app/entries"
 	"weir/app/units"
 	"weir/protocol/feature"
@@ -54,7 +55,9 @@ func (s *Snapshot) readersIn(newest *Snapshot) *entries.Readers {
 		if err != nil {
 			return nil, err
 		}
-		return s.readersIn(last), nil
+		out := s.readersIn(last) // its grants can no longer be revoked, but memberships can
+		out.Grants = auth.WithGroupsOf(out.Grants, r.Grants)
+		return out, nil
 	}
 	return r
 }

@@ -31,9 +31,12 @@ type Network struct {
 // several reports whether the network has several organisations, each with its own schema.
 func (n *Network) several() bool { return len(n.Orgs) > 1 }
 
-// granted reports whether the signer's role or its organisation has a privilege on a schema.
+// granted reports whether the signer's role, its organisation or one of its groups has a
+// privilege on a schema.
 func (n *Network) granted(schema uint32, right auth.Rights) bool {
-	for _, role := range []string{n.Member.Role, n.Member.Org} {
+	groups, err := auth.Groups(n.Roles, n.Member.Role)
+	invariant.Check(err == nil, "the groups of a role cannot be read: %v", err)
+	for _, role := range append([]string{n.Member.Role, n.Member.Org}, groups...) {
 		g, err := auth.LoadGrant(n.Roles, schema, role)
 		invariant.Check(err == nil, "the grants of a schema cannot be read: %v", err)
 		if g.Rights.Has(right) {

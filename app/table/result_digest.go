@@ -55,9 +55,12 @@ func (d *ResultDigest) CoverFoundRows() {
 	}
 }
 
+// CoversFoundRows reports whether the digest covers the rows that the statement finds.
+func (d *ResultDigest) CoversFoundRows() bool { return d != nil && d.repeatable }
+
 // foundRow adds the previous values of a row that the statement updates or deletes.
 func (d *ResultDigest) foundRow(vals []value.Datum) {
-	if d != nil && d.repeatable {
+	if d.CoversFoundRows() {
 		d.add(tagFound, vals)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -33,6 +34,9 @@ type Writer struct {
 	computed map[int]expr.Expr
 	inputs   map[int][]int // see inputsOf
 	merging  bool          // a MERGE is running
+
+	// Readable has the columns of found rows that the result digest may cover.
+	Readable plan.Named
 
 	// Watch enforces the table's unique constraints and the foreign keys from and to it. It is nil if
 	// there are none.
@@ -164,6 +168,14 @@ func (w *Writer) HintAppend(vals []value.Datum) {
 // digestFound adds a row that the statement found to the result digest, without its hidden row
 // number.
 func (w *Writer) digestFound(vals []value.Datum) {
+	if w.Readable.Partial { // a signer could otherwise have its guess of a hidden value confirmed
+		vals = slices.Clone(vals)
+		for i := range vals {
+			if !w.Readable.Columns.Has(i) {
+				vals[i] = value.NullDatum
+			}
+		}
+	}
 	if c := w.rel.Def.RowNumber(); c >= 0 && w.Digest != nil {
 		vals = slices.Concat(vals[:c], vals[c+1:])
 	}

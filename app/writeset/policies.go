@@ -42,10 +42,10 @@ func (s *State) Target(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Re
 	return rel, rej
 }
 
-// MayReadUnderPolicies returns a rejection unless the signer has SELECT on a relation. The caller
-// must apply its policies.
-func (s *State) MayReadUnderPolicies(id uint32) *tx.Reject {
-	read := plan.Reading{Relation: id}
+// MayReadColumns returns a rejection unless the signer has SELECT on a relation, or on the named
+// columns if that is not nil. The caller must apply the relation's policies.
+func (s *State) MayReadColumns(id uint32, named *plan.Named) *tx.Reject {
+	read := plan.Reading{Relation: id, Named: named.Value()}
 	if def := s.Restricting(id, s.Member.Role); def != nil {
 		read.Policies = def.ActivePolicies()
 	}

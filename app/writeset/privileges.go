@@ -1,6 +1,7 @@
 package writeset
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,6 +36,13 @@ func Refusal(err error) *tx.Reject {
 // TargetUnderPolicies returns the table that a statement writes to, after checking the role's
 // privilege p. The caller must apply the table's policies.
 func (s *State) TargetUnderPolicies(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Reject) {
+	return s.TargetColumns(id, p, Access{})
+}
+
+// TargetColumns is like TargetUnderPolicies, but also accepts privileges on the columns in a.
+func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
+	*replicated.Relation, *tx.Reject,
+) {
 	rel := s.Relation(id)
 	if rel == nil {
 		return nil, tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", id)
@@ -49,11 +57,11 @@ func (s *State) TargetUnderPolicies(id uint32, p sql.Privilege) (*replicated.Rel
 	if rej := Refusal(err); rej != nil {
 		return nil, rej
 	}
-	if !may {
+	if !may && !s.mayWriteColumns(rel.Def, members.RightOf(p), a) {
 		return nil, tx.RejectSQL("42501", "permission denied for "+rel.Def.Name)
 	}
 	if p != sql.PrivInsert { // the row count reveals which rows match
-		return rel, s.MayReadUnderPolicies(id)
+		return rel, s.MayReadColumns(id, a.Reads)
 	}
 	return rel, nil
 }
@@ -138,6 +146,11 @@ func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
 			return catalog.IsTemporary(r.Relation)
 		})
 	}
+	if s.Member.Session != "" { // Revoked takes the current user to be the signer
+		for i := range relations {
+			relations[i].By = cmp.Or(relations[i].By, s.Member.Role)
+		}
+	}
 	if s.Revoked != nil && slices.ContainsFunc(relations, s.Revoked) {
 		return tx.RejectSQL("40001",
 			"could not serialize access due to a concurrent change of privileges or policies")
@@ -217,6 +230,9 @@ func (s *State) MayReplace(def *catalog.Relation) *tx.Reject {
 
 // MayDefine rejects DDL from a role that may not create objects in any schema.
 func (s *State) MayDefine() *tx.Reject {
+	if rej := s.checkNotGuest(); rej != nil {
+		return rej
+	}
 	rej := Refusal(s.Member.CheckCreate())
 	if rej != nil && s.X.Rules.Supports(feature.Schemas) {
 		return Refusal(s.Schemas().MayDefine(s.Catalog()))

@@ -294,7 +294,7 @@ func (s *State) Names() schema.Names {
 
 // Binding returns the options for binding a role's statements.
 func (s *State) Binding(role string) sql.Options {
-	o := sql.Options{Rules: s.X.Rules, Role: role}
+	o := sql.Options{Rules: s.X.Rules, Role: role, SessionRole: s.Member.Session}
 	o.LoadModules = s.X.Params.Wasm != 0 && s.MayLoadModules() == nil
 	o.Temporary = s.session && s.X.Rules.Supports(feature.TemporaryTables)
 	if s.X.Rules.Supports(feature.Policies) {

@@ -65,6 +65,9 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 	rights, err := auth.RightsOn(roles, id, s.Member.Role)
 	if err == nil && rights&(want|auth.Update) == 0 && def.Sequence.Table != 0 {
 		rights, err = auth.RightsOn(roles, def.Sequence.Table, s.Member.Role)
+		if want == auth.Insert && rights&(want|auth.Update) == 0 {
+			rights |= s.columnsOn(def.Sequence.Table).Rights()
+		}
 		// The writers of a table may call nextval on its sequences, but not setval.
 		if want == auth.Update && !s.X.Rules.Has(legacy.TableWritersSetSequences) &&
 			s.MayOwn(def) != nil {

@@ -39,6 +39,7 @@ var unreadFields = map[string]string{
 		RefreshMatViewStmt.Concurrent`,
 	"there is no inheritance and no composite type": `
 		Constraint.IsNoInherit RangeVar.Inh RenameStmt.Behavior`,
+	"without ADMIN OPTION, no membership depends on another": `GrantRoleStmt.Behavior`,
 }
 
 // TestBinderReadsEveryClause checks that the binder reads all fields of each syntax node type that

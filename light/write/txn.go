@@ -77,10 +77,10 @@ func (t *txn) Restricting(relation uint32, role string) *catalog.Relation {
 }
 
 // MayRead implements session.State.
-func (t *txn) MayRead(_ string, p plan.Node) (err error) {
+func (t *txn) MayRead(role string, p plan.Node) (err error) {
 	defer recoverError(&err)
 	defer t.base.withTimeout()()
-	return t.Txn.MayRead(p)
+	return t.Txn.MayReadAs(role, p)
 }
 
 // retrace runs the statements of a transaction again on the state that preceded its block. A

@@ -152,7 +152,7 @@ func TestNoSettingIsAcceptedAndIgnored(t *testing.T) {
 		}
 	}
 	n.run("SET ROLE weir", "SET ROLE NONE", "RESET ROLE", "SET SESSION AUTHORIZATION DEFAULT")
-	n.refuses("SET ROLE other", "0A000", "role")
+	n.refuses("SET SESSION AUTHORIZATION other", "0A000", "role")
 	n.refuses("SET TIME ZONE 'Europe/Berlin'; "+
 		"SELECT count(*) OVER (ORDER BY now() RANGE interval '1 day' PRECEDING)", "0A000", "local time")
 	if _, err := n.connectWith(map[string]string{"TimeZone": "Mars/Olympus"}); err == nil {

@@ -31,10 +31,11 @@ func (t *tables) functions() []*catalog.Function {
 		parts []string // of their names: what they look up takes time to collect
 		make  func() []*catalog.Function
 	}{
-		{[]string{"pg_get_", "pg_has_role", "weir_statement"}, t.aboutCatalog},
+		{[]string{"pg_get_", "weir_statement"}, t.aboutCatalog},
 		{[]string{"pg_get_ruledef"}, t.ruleFunctions},
 		{[]string{"pg_export_snapshot"}, t.exportSnapshot},
-		{[]string{"has_"}, t.tableRights},
+		{[]string{"has_"}, t.relationRights},
+		{[]string{"pg_has_role"}, t.roleRights},
 		{[]string{"_wal_", "pg_get_replica"}, t.positions},
 		{[]string{"acldefault"}, t.defaultAccess},
 		{[]string{"_description"}, t.descriptionFunctions},
@@ -60,7 +61,7 @@ func (t *tables) functions() []*catalog.Function {
 // mentions reports whether the text that asks may have one of these parts of names.
 func (t *tables) mentions(parts ...string) bool {
 	return t.Text == "" || slices.ContainsFunc(parts, func(part string) bool {
-		return strings.Contains(strings.ReplaceAll(t.Text, "pg_get_expr", ""), part)
+		return strings.Contains(strings.ReplaceAll(strings.ToLower(t.Text), "pg_get_expr", ""), part)
 	})
 }
 
@@ -211,9 +212,6 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	part := call("||", call("||", cast(id, text), textOf(":")), cast(argument(1, small), text))
 	add("pg_get_serial_sequence", t.serialSequence(), text, text)
 	add("pg_get_userbyid", lookup(roles, id), number)
-	add("pg_has_role", call("=", lookup(roles, argument(1, number)), argument(0, text)),
-		text, number, text)
-	add("pg_has_role", call("=", lookup(roles, id), textOf(t.Role)), number, text)
 	add("pg_get_viewdef", lookup(views, id), number)
 	add("pg_get_viewdef", lookup(views, id), number, truth)
 	add("weir_statement", lookup(statements, id), number)
@@ -288,8 +286,8 @@ func formatType(types map[string]string) expr.Expr {
 // rights say that everybody reads everything, and nothing about changes, which the network judges.
 func rights() (out []*catalog.Function) {
 	for _, name := range []string{
-		"has_schema_privilege", "has_database_privilege", "has_any_column_privilege",
-		"has_function_privilege", "has_parameter_privilege",
+		"has_schema_privilege", "has_database_privilege", "has_function_privilege",
+		"has_parameter_privilege",
 	} {
 		for _, args := range [][]value.Kind{
 			{text, text},

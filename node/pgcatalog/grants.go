@@ -33,6 +33,9 @@ func (t *tables) grants() map[uint32][]Grant {
 // accessList formats grants as relacl items, such as "alpha=arwd/alpha", or "=r/alpha" for PUBLIC.
 func accessList(grants []Grant, owner string) (out []string) {
 	for _, g := range grants {
+		if len(g.Rights) == 0 && len(g.Columns) > 0 {
+			continue
+		}
 		one := aclName(g.Role) + "="
 		for _, r := range aclLetters {
 			if right, letter, _ := strings.Cut(r, " "); slices.Contains(g.Rights, right) {

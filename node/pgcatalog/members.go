@@ -1,15 +1,6 @@
 package pgcatalog
 
-import (
-	"encoding/json"
-	"slices"
-	"strconv"
-
-	"weir/internal/invariant"
-	"weir/stream/catalog"
-	"weir/stream/expr"
-	"weir/stream/value"
-)
+import "slices"
 
 // Member is a role of the network.
 type Member struct {
@@ -18,6 +9,10 @@ type Member struct {
 	Creates  bool
 	Settings []string // set by ALTER ROLE, as name=value
 	Joint    []string // the members of a joint role
+	NoLogin  bool
+	// Granted lists the roles that have been granted to it, and Groups adds those that it has through
+	// them.
+	Granted, Groups []string
 }
 
 // Grant lists the privileges of a role on a relation or a schema.
@@ -29,6 +24,7 @@ type Grant struct {
 	Writers  []string // the producers that GRANT ... WRITERS has named
 	// Restricted is set if GRANT or REVOKE has ended public read access to the relation.
 	Restricted bool
+	Columns    map[int][]string // the privileges on single columns, by position
 }
 
 // Members is implemented by a State that knows the network's roles and grants.
@@ -59,6 +55,7 @@ func (t *tables) roleRows() (out []row) {
 		if at := slices.IndexFunc(all, func(m Member) bool { return m.Name == name }); at >= 0 {
 			m := all[at]
 			r["rolcreatedb"], r["rolcreaterole"] = m.Creates, m.Org == m.Name
+			r["rolcanlogin"] = !m.NoLogin
 			if len(m.Settings) > 0 {
 				r["rolconfig"] = m.Settings
 			}
@@ -68,61 +65,24 @@ func (t *tables) roleRows() (out []row) {
 	return out
 }
 
-// memberships returns rows that list each sub-role as a member of its organisation.
+// memberships returns a row for each granted role, and lists each sub-role as a member of its
+// organisation.
 func (t *tables) memberships() (out []row) {
-	for _, m := range t.members() {
+	all, orgs := t.members(), map[string]string{}
+	for _, m := range all {
+		orgs[m.Name] = m.Org
+	}
+	for _, m := range all {
 		if m.Org != "" && m.Org != m.Name {
 			out = append(out, row{
 				"roleid": t.owner(m.Org), "member": t.owner(m.Name), "grantor": t.owner(m.Org),
 			})
 		}
-	}
-	return out
-}
-
-// tableRights returns the overloads of has_table_privilege. A role has the privileges granted to it
-// or to PUBLIC. If the state does not know the grants, every role has SELECT.
-func (t *tables) tableRights() (out []*catalog.Function) {
-	const dot = "\x01" // a separator that occurs in no name
-	given, users, ids := map[string][]string{}, map[string]string{}, map[string]string{}
-	m, known := t.State.(Members)
-	if known {
-		for _, g := range m.Grants() {
-			given[g.Role+dot+strconv.Itoa(int(g.Relation))] = g.Rights
+		for _, group := range m.Granted {
+			out = append(out, row{
+				"roleid": t.owner(group), "member": t.owner(m.Name), "grantor": t.owner(orgs[group]),
+			})
 		}
 	}
-	for i, name := range t.roles() {
-		users[strconv.Itoa(firstRole+i)] = name
-	}
-	for _, r := range t.Catalog().All() {
-		ids[r.Name] = strconv.Itoa(int(r.ID))
-	}
-	b, err := json.Marshal(given)
-	invariant.Check(err == nil, "pgcatalog: %v", err)
-	list, bad := value.Parse(string(b), value.Of(value.JSONB))
-	if bad != nil { // too large for a jsonb value: report no privileges
-		list, _ = value.Parse("{}", value.Of(value.JSONB))
-	}
-	grants := expr.Const{D: list, T: value.Of(value.JSONB)}
-	add := func(role, relation expr.Expr, args ...value.Kind) {
-		right := call("upper", argument(len(args)-1, text))
-		by := func(role expr.Expr) expr.Expr {
-			key := call("||", call("||", role, textOf(dot)), cast(relation, text))
-			return &expr.Coalesce{T: value.Of(truth), Args: []expr.Expr{
-				call("?", call("->", grants, key), right), constant(false, value.Of(truth)),
-			}}
-		}
-		may := []expr.Expr{by(role), by(textOf(""))}
-		if !known {
-			may = append(may, call("=", right, textOf("SELECT")))
-		}
-		out = append(out, function("has_table_privilege", &expr.Or{Args: may}, args...))
-	}
-	self := textOf(t.Role)
-	add(self, t.relationID(), text, text)
-	add(self, argument(0, number), number, text)
-	add(argument(0, text), lookup(ids, argument(1, text)), text, text, text)
-	add(argument(0, text), argument(1, number), text, number, text)
-	add(lookup(users, argument(0, number)), argument(1, number), number, number, text)
 	return out
 }

@@ -80,6 +80,7 @@ func (t *tables) rows() map[string]func() []row {
 		"information_schema.check_constraints":       t.infoChecks,
 		"information_schema.referential_constraints": t.infoReferences,
 		"information_schema.constraint_column_usage": t.infoUsage,
+		"information_schema.column_privileges":       t.infoColumnGrants,
 		"information_schema.table_privileges":        t.infoGrants,
 		"information_schema.role_table_grants":       t.infoGrants,
 	}
@@ -206,6 +207,10 @@ func numbers(r *catalog.Relation, columns []int) []int {
 }
 
 func (t *tables) attributes() (out []row) {
+	var grants map[uint32][]Grant
+	if t.mentions("attacl", "*") { // they take time to collect
+		grants = t.grants()
+	}
 	for _, r := range t.Catalog().All() {
 		for n, i := range visible(r) {
 			c := r.Columns[i]
@@ -221,6 +226,7 @@ func (t *tables) attributes() (out []row) {
 			if c.Computed {
 				a["attgenerated"] = "s"
 			}
+			a["attacl"] = columnAccess(grants[r.ID], r, i)
 			a["attidentity"] = [...]string{"", "a", "d"}[c.Identity]
 			out = append(out, a)
 		}

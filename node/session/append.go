@@ -94,6 +94,9 @@ func (s *session) streamRows(state State, st *sql.Insert, given [][]value.Datum)
 	if def == nil {
 		return Rows{}, tx.Rejectf(tx.CodeUnknownRelation, "%q does not exist", st.Name)
 	}
+	if err := s.checkBatchRole(); err != nil {
+		return Rows{}, err
+	}
 	if err := s.checkNotRestoredTwice(def); err != nil {
 		return Rows{}, err
 	}
@@ -152,7 +155,7 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 		evaluate = (&engine.VolatileEvaluator{Env: env, Run: evaluate}).Answer
 	}
 	if st.Rows == nil {
-		if err := state.MayRead(s.role, st.Source); err != nil {
+		if err := state.MayRead(s.currentRole(), st.Source); err != nil {
 			return nil, err
 		}
 		if err := checkSealedSource(state, st.Source); err != nil {

@@ -37,7 +37,7 @@ import (
 // large to be sent directly.
 func (s *session) needsBulkLoad(state State, stmt sql.Statement, bytes int) bool {
 	st := plainInsert(stmt)
-	if _, ok := s.Sender.(BulkSender); !ok || s.status != 0 || st == nil ||
+	if _, ok := s.bulkSender(); !ok || s.status != 0 || st == nil ||
 		bytes < minBulkSeriesBytes {
 		return false
 	}
@@ -59,7 +59,7 @@ func (s *session) retryCopyAsLoad(l *bulkLoad, statements int, refused error) bo
 func (s *session) retryInBulk(
 	ctx context.Context, b *bound, one bufferedStatement, refused error, out pgwire.RowWriter,
 ) (string, error) {
-	if _, ok := s.Sender.(BulkSender); !ok {
+	if _, ok := s.bulkSender(); !ok {
 		return "", refused
 	}
 	cat, rej := b.state.Catalog(), tx.AsReject(refused)
@@ -86,7 +86,7 @@ func (s *session) retryInBulk(
 // mayRunJobs reports whether the session can use jobs now. A transaction must move to the newest
 // state to attach their loads, which it cannot do if it reads from a single snapshot.
 func (s *session) mayRunJobs(state State) bool {
-	_, ok := s.Sender.(BulkSender)
+	_, ok := s.bulkSender()
 	return ok && state.TxLimits().Rules.Supports(feature.Jobs) &&
 		!(s.inOptimisticTxn() && s.txn.usesSnapshot())
 }
@@ -178,10 +178,10 @@ func (s *session) checkJob(ctx context.Context, b *bound, text string) error {
 // prepareBulkLoad returns a load for the table and the columns of a COPY, or nil if none is
 // possible. It sends nothing.
 func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad, error) {
-	to, ok := s.Sender.(BulkSender)
+	to, ok := s.bulkSender()
 	now, err := s.newest(ctx)
 	if err != nil || !ok || s.status == pgwire.TxBlock && !s.optimistic ||
-		!now.TxLimits().Rules.Supports(feature.Loads) {
+		!now.TxLimits().Rules.Supports(feature.Loads) || s.hasOnlyColumns(now, st.Table) {
 		return nil, err
 	}
 	committed, err := s.Latest(ctx)

@@ -108,7 +108,7 @@ func (s *session) insertInSeries(
 		return "", false, err
 	}
 	t, ok := local.(BulkInserter)
-	if _, sends := s.Sender.(BulkSender); !ok || !sends {
+	if _, sends := s.bulkSender(); !ok || !sends || s.insertsByColumn(local, st) {
 		tag, err = run()
 		return tag, false, err
 	}

@@ -195,7 +195,7 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 	if s.status == pgwire.TxBlock {
 		return s.copyInTxn(ctx, texts, bound, out)
 	}
-	if s.txn.HasTemporaries() {
+	if s.txn.HasTemporaries() || s.assumedRole() != "" {
 		insert := func() error { return s.copyInTxn(ctx, texts, bound, out) }
 		_, err := s.runImplicitTxn(ctx, insert, out)
 		return err

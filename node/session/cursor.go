@@ -33,7 +33,7 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 		_, err = s.selectForUpdate(ctx, q, discardAllWriter{})
 	}
 	if err == nil {
-		err = b.state.MayRead(s.role, q.Plan)
+		err = b.state.MayRead(s.currentRole(), q.Plan)
 	}
 	if err != nil {
 		return nil, nil, err

@@ -45,7 +45,7 @@ func (s *session) expected(ctx context.Context, stmt sql.Statement) int64 {
 // row alone. What DELETE takes is gone for the next.
 func (s *session) found(ctx context.Context, table uint32, stmt sql.Statement, alone bool) int64 {
 	p := sql.Changed(s.asOf.Catalog().ByID(table), stmt)
-	if s.asOf.MayRead(s.role, p) != nil {
+	if s.asOf.MayRead(s.currentRole(), p) != nil {
 		return 0
 	}
 	a, err := s.Queries.Answer(ctx, s.asOf, p)

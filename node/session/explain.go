@@ -93,10 +93,10 @@ func (s *session) explainGraph(
 			return nil, &pgwire.Error{SQLState: "42P01", Message: "the view does not exist any more"}
 		}
 		d := *v.Drawing
-		if state.MayRead(s.role, &plan.Scan{Relation: st.View}) != nil {
+		if state.MayRead(s.currentRole(), &plan.Scan{Relation: st.View}) != nil {
 			d.Marks = nil // watermarks reveal values of the rows
 		}
-		if !readsAll(state, s.role, v.Def.Inputs) {
+		if !readsAll(state, s.currentRole(), v.Def.Inputs) {
 			d.Nodes = slices.Clone(d.Nodes)
 			for i, n := range d.Nodes { // the size of a state counts rows that the view may hide
 				d.Nodes[i] = engine.DrawnNode{Operator: n.Operator, Relation: n.Relation, In: n.In}
@@ -130,9 +130,9 @@ func (s *session) analyze(
 ) (*Graph, error) {
 	from, err := asInspector(state)
 	if err == nil {
-		err = state.MayRead(s.role, st.Plan)
+		err = state.MayRead(s.currentRole(), st.Plan)
 	}
-	if err == nil && !readsAll(state, s.role, plan.Inputs(st.Plan)) {
+	if err == nil && !readsAll(state, s.currentRole(), plan.Inputs(st.Plan)) {
 		err = &pgwire.Error{
 			SQLState: "42501", Message: "EXPLAIN ANALYZE would count rows that a view hides",
 			Hint: "It needs SELECT on all relations that the view reads. EXPLAIN does not.",

@@ -42,7 +42,7 @@ func (n *Sessions) evaluate(ctx context.Context, state State, p plan.Node) (*eng
 // runSessionCall executes a query in modeSessionCall. Outside a transaction it opens an implicit
 // one, so that the notifications of several calls are sent together.
 func (s *session) runSessionCall(ctx context.Context, q *Query, out pgwire.RowWriter) (int, error) {
-	if err := q.State.MayRead(s.role, q.Plan); err != nil {
+	if err := q.State.MayRead(s.currentRole(), q.Plan); err != nil {
 		return 0, err
 	}
 	notices, err := q.State.Notices(q.Plan)

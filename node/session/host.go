@@ -35,8 +35,8 @@ func (s *session) Bound(ctx context.Context, p pgwire.Prepared, args []value.Dat
 			return nil, err
 		}
 		if st := queryOf(b.stmt); st != nil && !b.system {
-			return &Query{Select: st, State: b.state, args: args, role: s.role},
-				b.state.MayRead(s.role, st.Plan)
+			return &Query{Select: st, State: b.state, args: args, role: s.currentRole(), login: s.role},
+				b.state.MayRead(s.currentRole(), st.Plan)
 		}
 	}
 	return nil, ErrNotStoredQuery

@@ -140,7 +140,7 @@ func (s *session) needsLocalRun(b *bound, text string) bool {
 	return temporary || s.txn.HasTemporaries() ||
 		s.RowLocks.Any() && usesSkipLocked(b.stmt, text) ||
 		s.Sequences.Covers(b.stmt) ||
-		s.RunWritesLocally && resultDependsOnData(cat, b.stmt)
+		s.RunWritesLocally && (resultDependsOnData(cat, b.stmt) || s.assumedRole() != "")
 }
 
 // resultDependsOnData reports whether the row count or the rows that a write returns are known only

@@ -25,7 +25,7 @@ func (s *session) missedOwnRows(ctx context.Context, b *bound) (missed, err erro
 			}
 			query, misses := rows.MissedBy(cat, d)
 			if query != nil {
-				if err := b.state.MayRead(s.role, d.Source); err != nil {
+				if err := b.state.MayRead(s.currentRole(), d.Source); err != nil {
 					return nil, err
 				}
 				found, err := s.evaluate(ctx, b.state, query)

@@ -196,9 +196,10 @@ func (m *pipelineBatch) put(ctx context.Context, b *bound, p *prepared, args []v
 		if err != nil {
 			return err
 		}
-		insert := asSimpleInsert(b.stmt, b.state.Catalog())
+		insert := m.s.simpleInsertOf(b)
 		err = m.buffer.Add(bufferedStatement{
 			Text: text, Path: b.validatorPath, Insert: insert, LastValues: m.s.lastValuesFor(b.stmt),
+			Role: m.s.assumedRole(),
 		}, false)
 		if err != nil {
 			return err

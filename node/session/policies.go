@@ -47,7 +47,7 @@ func (s *session) barrier(state State) *sql.Barrier {
 		if s.request != nil {
 			return authn.MayRead(s.request, state, &plan.Scan{Relation: id}) != nil
 		}
-		return !readsAll(state, s.role, []uint32{id})
+		return !readsAll(state, s.currentRole(), []uint32{id})
 	}}
 }
 
@@ -63,5 +63,5 @@ func (s *session) checkPastRead(q *Query) error {
 				"a query with AS OF HEIGHT cannot use sequences under the policies of %q", q.Restricted),
 		}
 	}
-	return q.State.MayRead(s.role, q.Plan)
+	return q.State.MayRead(s.currentRole(), q.Plan)
 }

@@ -21,6 +21,7 @@ type Query struct {
 	State State
 	args  []value.Datum // the parameter values that BindQuery was given
 	role  string        // for which it was bound
+	login string        // the session's own role
 }
 
 // MayRead returns an error unless the role that bound the query may also read p.
@@ -71,7 +72,7 @@ func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string
 	if err := authn.MayRead(ctx, b.state, st.Plan); err != nil {
 		return nil, err
 	}
-	return &Query{Select: st, State: b.state, args: args, role: s.role}, nil
+	return &Query{Select: st, State: b.state, args: args, role: s.role, login: s.role}, nil
 }
 
 // Answer evaluates a query. The notices report rows that are missing from the relations that it
@@ -111,7 +112,7 @@ const resultBatchRows = 1024
 func (s *session) runQuery(
 	ctx context.Context, q *Query, out pgwire.RowWriter,
 ) (*HeldAnswer, error) {
-	if err := q.State.MayRead(s.role, q.Plan); err != nil {
+	if err := q.State.MayRead(s.currentRole(), q.Plan); err != nil {
 		return nil, err
 	}
 	a, missing, err := s.Answer(ctx, q)
@@ -127,7 +128,7 @@ func (s *session) runQuery(
 
 // selectRows runs a query and sends its rows to the client.
 func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter) (string, error) {
-	if err := q.State.MayRead(s.role, q.Plan); err != nil {
+	if err := q.State.MayRead(s.currentRole(), q.Plan); err != nil {
 		return "", err
 	}
 	q, err := s.withSuspendedViews(q, out)

@@ -51,7 +51,7 @@ func onlyRandom(p plan.Node) bool {
 func (s *session) selectRandom(
 	ctx context.Context, q *Query, out pgwire.RowWriter,
 ) (string, error) {
-	if err := q.State.MayRead(s.role, q.Plan); err != nil {
+	if err := q.State.MayRead(s.currentRole(), q.Plan); err != nil {
 		return "", err
 	}
 	rows, missing, err := s.AnswerVolatile(ctx, q)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/app/statement"
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
@@ -100,9 +101,9 @@ func (s *session) readVolatile(
 	if err != nil {
 		return "", err
 	}
-	done, err := runWithRefill(ctx, t,
-		bufferedStatement{Text: text, Path: b.validatorPath, Volatile: s.newVolatileSource(b.stmt)},
-		s.Lease)
+	done, err := runWithRefill(ctx, t, bufferedStatement{
+		Text: text, Role: s.assumedRole(), Path: b.validatorPath, Volatile: s.newVolatileSource(b.stmt),
+	}, s.Lease)
 	if err != nil {
 		return "", err
 	}
@@ -123,8 +124,8 @@ func (s *session) sequenceReader(state State) func(*catalog.Relation) (int64, bo
 		if err != nil {
 			return 0, false
 		}
-		result, err := local.Run("SELECT last_value, is_called FROM "+sql.Written(state.Catalog(), r),
-			nil, &VolatileSource{})
+		query := "SELECT last_value, is_called FROM " + sql.Written(state.Catalog(), r)
+		result, err := local.Run(statement.WithRole(query, s.assumedRole()), nil, &VolatileSource{})
 		if err != nil {
 			return 0, false
 		}

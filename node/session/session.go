@@ -76,6 +76,9 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 		Sessions: n, role: p.User, vars: vars, pid: p.PID, client: pgwire.ConnectionOf(ctx),
 		outerVars: Vars{},
 	}
+	if err := s.checkLogin(ctx); err != nil {
+		return nil, err
+	}
 	s.initial = maps.Clone(s.vars)
 	s.txn = newTxn(s, s.role, s.pid, &n.Queries, &n.RowLocks, &n.TxnMemory)
 	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
@@ -162,6 +165,7 @@ type bound struct {
 
 	ordered plan.Node      // the source of an INSERT in its written order; see checkRowOrder
 	formats value.Settings // the session's format settings at bind time
+	role    string         // current_user at bind time
 
 	substitute *pgcatalog.Substitute // what runs in place of a statement of a dump
 }
@@ -183,11 +187,14 @@ func (s *session) bind(ctx context.Context, raw *plancache.Raw, o sql.Options) (
 // stateFor returns the state that a statement reads: the one that AS OF HEIGHT specifies, or else
 // the session's current one.
 func (s *session) stateFor(ctx context.Context, raw *plancache.Raw) (State, error) {
+	if raw.Clauses.AsOf == nil && isSessionLocal(raw) {
+		return s.localState(ctx)
+	}
+	if err := s.checkAssumedRole(ctx); err != nil {
+		return nil, err
+	}
 	if h := raw.Clauses.AsOf; h != nil {
 		return s.Node.At(ctx, int64(*h)) // the grammar allows at most 63 bits
-	}
-	if isSessionLocal(raw) {
-		return s.localState(ctx)
 	}
 	if err := s.checkFreshness(ctx); err != nil {
 		return nil, err
@@ -218,7 +225,7 @@ func (s *session) bindOver(
 	state State, raw *plancache.Raw, o sql.Options, xacts pgcatalog.Transactions,
 ) (*bound, error) {
 	raw.Memory = &s.Queries.Pool
-	rolePath, err := resolvePath(state, s.role, s.askedPath)
+	rolePath, err := resolvePath(state, s.currentRole(), s.askedPath)
 	if err != nil {
 		return nil, err
 	}
@@ -228,7 +235,7 @@ func (s *session) bindOver(
 			return nil, err
 		}
 	}
-	o.Role, o.Rules = s.role, rules.Without(legacy.Screened)
+	o.Role, o.SessionRole, o.Rules = s.currentRole(), s.role, rules.Without(legacy.Screened)
 	o.Temporary = rules.Supports(feature.TemporaryTables) && s.role != ""
 	if raw.ReadOnly() { // validators that replay a query bind its text themselves
 		o.Rules, o.Collations = protocol.Rules{}, true
@@ -236,7 +243,7 @@ func (s *session) bindOver(
 	o.Settings = s.vars.Formats()
 	o.RowSecurity, _ = state.(sql.RowSecurity)
 	o.Barrier = s.barrier(state)
-	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings}
+	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings, role: o.Role}
 	if rules.Supports(feature.Schemas) {
 		if b.path = s.vars.Path(rolePath); !slices.Equal(b.path, rolePath) {
 			b.validatorPath = b.path
@@ -314,12 +321,12 @@ func queryOf(stmt sql.Statement) *sql.Select {
 // catalogSource returns the information from which the session's system catalogs are computed.
 func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
-		State: state, Role: s.role, Database: Database, PID: s.pid, Client: s.client,
+		State: state, Role: s.currentRole(), Database: Database, PID: s.pid, Client: s.client,
 		Height:     state.Height(),
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 		DumpsRows:  s.dump.dumpsRows,
 		EnumArrays: !state.TxLimits().Rules.Has(legacy.EnumArrayNeedsBareName),
-		ReadsAll:   func(relations []uint32) bool { return readsAll(state, s.role, relations) },
+		ReadsAll:   func(relations []uint32) bool { return readsAll(state, s.currentRole(), relations) },
 	}
 	if s.role != "" { // not for an Anonymous session
 		out.Functions, out.LastValue = s.resources.Functions(), s.sequenceReader(state)

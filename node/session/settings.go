@@ -15,6 +15,7 @@ func (s *session) varScope() varScope {
 		Vars: s.vars, Outer: s.outerVars, Initial: s.initial, InTxn: s.status != 0,
 		HasRead: s.optimistic && pinned, Pinned: pinned, Role: s.role,
 		InSavepoint: len(s.txn.savepoints) > 0,
+		MaySetRole:  func(role string) error { return s.maySetRole(context.Background(), role) },
 	}
 }
 
@@ -32,7 +33,7 @@ func (s *session) show(ctx context.Context, st *sql.Show, out pgwire.RowWriter) 
 	if err != nil {
 		return err
 	}
-	rolePath, err := resolvePath(state, s.role, s.askedPath)
+	rolePath, err := resolvePath(state, s.currentRole(), s.askedPath)
 	if err != nil {
 		return err
 	}

@@ -21,6 +21,8 @@ type varScope struct {
 	Pinned  bool   // the transaction's read snapshot has been chosen
 
 	InSavepoint bool
+	// MaySetRole checks SET ROLE. If it is nil, the check is left to the start of the session.
+	MaySetRole func(role string) error
 }
 
 // Assign executes a SET statement and returns the setting's new value. SET LOCAL lasts only until
@@ -61,8 +63,11 @@ func (p varScope) reset(name string) error {
 	switch initial, known := defaults[name]; {
 	case name == "all":
 		isolation, readOnly := p.Vars[transactionIsolation], p.Vars[transactionReadOnly]
+		role := p.Vars[roleSetting] // as in PostgreSQL, it stays
 		p.Vars.restore(defaults)
-		if clear(p.Outer); p.InTxn {
+		p.Vars[roleSetting] = role
+		maps.DeleteFunc(p.Outer, func(name, _ string) bool { return name != roleSetting })
+		if p.InTxn {
 			p.Vars[transactionIsolation], p.Vars[transactionReadOnly] = isolation, readOnly
 		}
 	case !known:
@@ -87,6 +92,9 @@ func (p varScope) set(st *sql.Set) error {
 			Hint: fmt.Sprintf("A vote changes it: CALL propose($$ALTER SYSTEM SET %s = ...$$).", name),
 		}
 	}
+	if name == "session_authorization" && (st.Reset || st.Value == p.Role) {
+		p.Vars[roleSetting] = noRole
+	}
 	if st.Reset {
 		return p.reset(name)
 	}
@@ -97,10 +105,12 @@ func (p varScope) set(st *sql.Set) error {
 	if err != nil {
 		return err
 	}
-	if (name == "role" && to != "none" || name == "session_authorization") && to != p.Role {
-		return &pgwire.Error{
-			SQLState: "0A000", Message: "changing the role of a session is not supported",
-			Hint: fmt.Sprintf("Connect as %q.", to),
+	if name == "session_authorization" && to != p.Role {
+		return roleIsFixed(to)
+	}
+	if name == roleSetting && to != noRole && to != p.Role && p.MaySetRole != nil {
+		if err := p.MaySetRole(to); err != nil {
+			return err
 		}
 	}
 	if isDuration(name) {

@@ -27,7 +27,7 @@ func defaultSettings() Vars {
 		"lock_timeout": "0", "lc_collate": "C", "lc_ctype": "C", "bytea_output": "hex",
 		"jit": "off", "wal_level": "logical", "wal_segment_size": "16MB", "data_directory_mode": "0700",
 		commitWait: defaultCommitWait, idleInTxnTimeout: defaultIdleInTxnTimeout, sessionTimeout: "0",
-		MaxLag: "0", linearizable: "off", readSuspended: "off",
+		MaxLag: "0", linearizable: "off", readSuspended: "off", roleSetting: noRole,
 	}
 }
 

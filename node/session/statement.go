@@ -133,6 +133,7 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 	_, query := p.stmt.(*sql.Select)
 	if (query || isWrite(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
 		p.stmt.Common().Restricted == "" && !p.stmt.Common().Unguarded &&
+		p.bound.role == p.s.currentRole() &&
 		p.bound.pathSetting == p.s.vars[searchPath] && p.bound.formats == p.s.vars.Formats() {
 		b := *p.bound
 		b.state = state

@@ -20,7 +20,7 @@ func isWrite(stmt sql.Statement) bool {
 		*sql.Truncate, *sql.Attach, *sql.Server, *sql.AlterLink,
 		*sql.CreateTableAs, *sql.AlterTable, *sql.CreateFunction, *sql.DropFunction, *sql.CreateIndex,
 		*sql.DropIndex, *sql.Drop, *sql.Grant, *sql.AlterView, *sql.Erase,
-		*sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.AlterSystem, *sql.Call,
+		*sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.GrantRole, *sql.AlterSystem, *sql.Call,
 		*sql.DropSchema, *sql.GrantSchema, *sql.AlterOwner, *sql.SetConstraints, *sql.CreateSequence,
 		*sql.AlterSequence, *sql.UploadBlob, *sql.CreateModel, *sql.DropModel:
 		return true

@@ -56,9 +56,10 @@ func (s *session) ownsSuspended(state State, id uint32) bool {
 		return false
 	}
 	// A joint role has no sessions, so its members read for it.
+	role := s.currentRole()
 	roles, ok := state.(pgcatalog.Members)
-	return def.Owner == s.role || ok && slices.ContainsFunc(roles.Members(),
-		func(m pgcatalog.Member) bool { return m.Name == def.Owner && slices.Contains(m.Joint, s.role) })
+	return def.Owner == role || ok && slices.ContainsFunc(roles.Members(),
+		func(m pgcatalog.Member) bool { return m.Name == def.Owner && slices.Contains(m.Joint, role) })
 }
 
 // mayReadKept reports whether reading a suspended view of the role respects votes and revocations,
@@ -67,7 +68,7 @@ func (s *session) mayReadKept(state State, id uint32, checked map[uint32]bool) b
 	status, _ := state.Status(id)
 	inputs := state.Catalog().ByID(id).Inputs
 	checked[id] = true
-	return status.Reason != entries.ReasonVoted && readsAll(state, s.role, inputs) &&
+	return status.Reason != entries.ReasonVoted && readsAll(state, s.currentRole(), inputs) &&
 		!slices.ContainsFunc(inputs, func(in uint32) bool {
 			return !checked[in] && s.ownsSuspended(state, in) && !s.mayReadKept(state, in, checked)
 		})

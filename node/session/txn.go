@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 
+	"weir/app/statement"
 	"weir/app/tx"
 	"weir/node/memory"
 	"weir/node/pgwire"
@@ -146,7 +147,7 @@ func runWithRefill(
 		if one.Volatile != nil {
 			one.Volatile.Rewind()
 		}
-		done, err := t.Run(one.Text, one.Path, one.Volatile)
+		done, err := t.Run(statement.WithRole(one.Text, one.Role), one.Path, one.Volatile)
 		if err == nil || one.Volatile == nil {
 			return done, err
 		}

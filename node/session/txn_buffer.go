@@ -1,8 +1,10 @@
 package session
 
 import (
+	"cmp"
 	"slices"
 
+	"weir/app/statement"
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/protocol/feature"
@@ -46,6 +48,7 @@ func (r Rows) Slice(from, to int) Rows {
 type bufferedStatement struct {
 	Text     string
 	Path     []string      // the search path; nil means the role's default
+	Role     string        // the role of SET ROLE, or ""
 	Digest   []byte        // the result digest; empty accepts any result
 	Insert   *simpleInsert // set if the statement is a simple INSERT
 	ReadOnly bool          // it changes nothing and is sent only to validate its digest
@@ -71,10 +74,7 @@ func (s *bufferedStatement) setValidatorText(text string) {
 
 // validatorText returns the text that validators execute.
 func (s *bufferedStatement) validatorText() string {
-	if s.rewritten != "" {
-		return s.rewritten
-	}
-	return s.Text
+	return statement.WithRole(cmp.Or(s.rewritten, s.Text), s.Role)
 }
 
 // coalescesWith reports whether the next statement's rows can be merged into this INSERT.

@@ -75,7 +75,8 @@ func (s *session) discard(what string) error {
 	if !all {
 		return nil
 	}
-	_, err := s.Assign(&sql.Set{Name: "all", Reset: true})
+	role := &sql.Set{Name: roleSetting, Reset: true}
+	_, err := s.Assign(&sql.Set{Name: "all", Reset: true, Also: role})
 	return err
 }
 

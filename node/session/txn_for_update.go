@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -30,7 +31,7 @@ func (txn *transaction) SelectForUpdate(
 		if err != nil {
 			return err
 		}
-		if err := t.MayRead(txn.role, q.Plan); err != nil {
+		if err := t.MayRead(cmp.Or(txn.assumedRole(), txn.role), q.Plan); err != nil {
 			return err
 		}
 		undo := t.Mark()
@@ -141,6 +142,7 @@ func (txn *transaction) validateLockedRows(
 			continue
 		}
 		one := bufferedStatement{Text: rowsByKeyQuery(cat, cat.ByID(h.Relation), keys[i]), ReadOnly: true}
+		one.Role = txn.assumedRole()
 		done, err := txn.Run(ctx, one)
 		if err != nil {
 			return err

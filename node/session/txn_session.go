@@ -56,6 +56,7 @@ func (s *session) runInTxn(
 		}
 		one.Text = text
 	}
+	one.Role = s.assumedRole()
 	one.Volatile, one.LastValues = s.newVolatileSource(stmt), s.lastValuesFor(stmt)
 	done, err := s.txn.Run(ctx, one)
 	if err != nil {

@@ -38,9 +38,9 @@ func (p *prepared) write(
 		return s.retryInBulk(ctx, b, bufferedStatement{}, err, out)
 	}
 	one := bufferedStatement{
-		Text: text, Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
-		Insert:      asSimpleInsert(b.stmt, b.state.Catalog()),
-		Independent: isIndependent(b.stmt, b.state.Catalog()),
+		Text: text, Role: s.assumedRole(), Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
+		Insert:      s.simpleInsertOf(b),
+		Independent: s.assumedRole() == "" && isIndependent(b.stmt, b.state.Catalog()),
 	}
 	if tag, err = run(s, ctx, one, b.stmt, out); err != nil {
 		return s.retryInBulk(ctx, b, one, err, out)
@@ -78,6 +78,7 @@ func (s *session) writeDirect(
 			return "", err
 		}
 	}
+	one.Text = one.validatorText()
 	w := newWrite(nil, []bufferedStatement{one})
 	w.Independent = one.Independent && len(w.SequenceValues[0]) == 0
 	done, err := s.send(ctx, w)

@@ -5,8 +5,6 @@ import (
 
 	"weir/node/dispatch"
 	"weir/node/pgwire"
-	"weir/node/session"
-	"weir/stream/plan"
 )
 
 // Extension adds SUBSCRIBE and its cursors to sessions.
@@ -20,13 +18,11 @@ var ErrStopping = &pgwire.Error{
 
 // Open implements dispatch.Extension.
 func (e Extension) Open(
-	ctx context.Context, p pgwire.StartupParams, next dispatch.Session,
+	ctx context.Context, _ pgwire.StartupParams, next dispatch.Session,
 ) dispatch.Grammar {
 	s := &connection{
 		host: next, cursors: map[string]*cursor{}, wire: pgwire.ConnectionOf(ctx),
-		source: Guarded{e.Source, next.Node, func(now session.State, query plan.Node) error {
-			return now.MayRead(p.User, query)
-		}},
+		source: e.Source,
 	}
 	return dispatch.Grammar{
 		Concerns: mayConcern, Parse: s.statement,
@@ -37,7 +33,7 @@ func (e Extension) Open(
 // connection holds the cursors of a session.
 type connection struct {
 	host    dispatch.Session
-	source  Guarded
+	source  Source
 	cursors map[string]*cursor
 	wire    *pgwire.Connection // nil for a session without a connection
 }

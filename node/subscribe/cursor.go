@@ -18,7 +18,7 @@ type position struct {
 // the changefeed and the read-ahead buffer can be recreated at any time.
 type cursor struct {
 	form    *resultFormat
-	source  Source
+	source  Guarded
 	node    session.Node
 	request Request
 	hold    bool

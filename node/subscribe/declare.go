@@ -33,12 +33,12 @@ func (p *declare) Execute(ctx context.Context, args []value.Datum, _ pgwire.RowW
 				Hint: "CLOSE those that you do not need.",
 			}
 		}
-		live, r, err := p.open(ctx, args)
+		live, r, source, err := p.open(ctx, args)
 		if err != nil {
 			return err
 		}
 		c := &cursor{
-			form: p.form, source: s.source, node: s.host.Node, request: r, hold: p.st.Hold,
+			form: p.form, source: source, node: s.host.Node, request: r, hold: p.st.Hold,
 			inTxn: s.host.TxStatus() != pgwire.TxIdle,
 			at:    position{after: r.After, snapshot: r.Snapshot}, live: live,
 		}

@@ -47,7 +47,7 @@ func (p *fetch) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWrit
 		}
 		now, err := p.s.host.Node.Newest(ctx, 0)
 		if err == nil {
-			err = p.s.source.checkAccess(now, c.request.Query) // also covers the rows read ahead
+			err = c.source.checkAccess(now, c.request.Query) // also covers the rows read ahead
 		}
 		if err == nil {
 			err = c.dropErased()

@@ -26,6 +26,13 @@ type Guarded struct {
 
 // Open implements Source.
 func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
+	now, err := g.Node.Newest(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	if err := g.mayFollow(now, r.Query); err != nil {
+		return nil, err
+	}
 	f, err := g.Source.Open(ctx, r)
 	if err != nil {
 		return nil, err
@@ -44,10 +51,15 @@ func checkPolicies(q *session.Query) error {
 	return session.ClientError(sql.VaryingPolicies("a changefeed", q.Varying))
 }
 
+// mayFollow is MayRead for whole rows, on all columns of which the changes depend.
+func (g Guarded) mayFollow(now session.State, query plan.Node) error {
+	return g.MayRead(now, plan.WithWholeRows(query))
+}
+
 // checkAccess returns an error, which names the height of now, if the subscriber may not read
 // query.
 func (g Guarded) checkAccess(now session.State, query plan.Node) error {
-	err := session.ClientError(g.MayRead(now, query))
+	err := session.ClientError(g.mayFollow(now, query))
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
 		ended := *e
 		ended.Message = fmt.Sprintf("%s at height %d", e.Message, now.Height())

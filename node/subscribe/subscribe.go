@@ -134,7 +134,7 @@ func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.R
 ) {
 	n := 0
 	err := p.s.run(ctx, p.text, func(ctx context.Context) error {
-		c, _, err := p.open(ctx, args)
+		c, _, _, err := p.open(ctx, args)
 		if err != nil {
 			return err
 		}
@@ -151,21 +151,23 @@ func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.R
 	return fmt.Sprintf("SUBSCRIBE %d", n), nil
 }
 
-// open opens the changefeed that the statement requests.
-func (p *prepared) open(ctx context.Context, args []value.Datum) (*changes, Request, error) {
+// open opens the changefeed that the statement requests, for the current role.
+func (p *prepared) open(ctx context.Context, args []value.Datum) (
+	_ *changes, r Request, source Guarded, _ error,
+) {
 	q, err := p.s.host.Bound(ctx, p.Prepared, args)
 	if err != nil {
-		return nil, Request{}, err
+		return nil, r, source, err
 	}
-	r, err := request(q, p.st)
+	if r, err = request(q, p.st); err != nil {
+		return nil, r, source, err
+	}
+	source = Guarded{p.s.source, p.s.host.Node, q.MayStillRead}
+	feed, err := source.Open(ctx, r)
 	if err != nil {
-		return nil, r, err
+		return nil, r, source, err
 	}
-	feed, err := p.s.source.Open(ctx, r)
-	if err != nil {
-		return nil, r, err
-	}
-	return p.form.wrap(feed), r, nil
+	return p.form.wrap(feed), r, source, nil
 }
 
 // stream writes changes as they arrive, and returns the number of rows written.

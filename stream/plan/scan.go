@@ -40,6 +40,9 @@ type Scan struct {
 	// Policies are the catalog.Relation.ActivePolicies that a filter above the scan applies, or "".
 	// They are not in the canonical bytes.
 	Policies string
+	// Named has the columns on which the reader needs SELECT, or is nil for all. The binder adds to it
+	// until the statement is bound. It is not in the canonical bytes.
+	Named *Named
 }
 
 // Schema implements Node.

@@ -98,6 +98,7 @@ type (
 	AlterRole       = statement.AlterRole
 	Joint           = statement.Joint
 	DropRole        = statement.DropRole
+	GrantRole       = statement.GrantRole
 	AlterSystem     = statement.AlterSystem
 	Call            = statement.Call
 	CreateSchema    = statement.CreateSchema

@@ -15,6 +15,7 @@ import (
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/entries"
+	"weir/app/statement"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/longtest"
@@ -56,6 +57,7 @@ type Script struct {
 	whole         bool   // batches are atomic: one bad row rejects the transaction
 	actor         *actor // the signer, in a network of organisations
 	bits          int    // exact number of leading zero bits of signing digests; 0 for any
+	role          string // of SET ROLE
 	keyring       keyring
 	path          []string         // search path; nil for the role's default
 	compared      *catalog.Catalog // last catalog that was compared with the ledger
@@ -82,6 +84,8 @@ type scriptedSeq struct {
 //	  as signs as another role, or with an organisation's admin key or gateway key. whole applies
 //	  all rows of a batch or none. work is the declared work, and stamp is the number of leading
 //	  zero bits of the signing digest.
+//	exec role=name
+//	  Runs the statements as after SET ROLE.
 //	exec path=(a, b), query path=(a, b)
 //	  Sets the search path.
 //	together
@@ -311,7 +315,8 @@ func (x *Script) options(d *datadriven.TestData) {
 	}
 	d.MaybeScanArgs(x.t, "version", &x.SchemaVersion)
 	d.MaybeScanArgs(x.t, "work", &x.DeclaredWork)
-	x.bits = 0
+	x.bits, x.role = 0, ""
+	d.MaybeScanArgs(x.t, "role", &x.role)
 	d.MaybeScanArgs(x.t, "stamp", &x.bits)
 	x.path = nil
 	for _, a := range d.CmdArgs {
@@ -363,6 +368,7 @@ func (x *Script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 		if r.Settings != nil {
 			r.Text = sql.WithSettings(r.Text, *r.Settings)
 		}
+		r.Text = statement.WithRole(r.Text, x.role)
 		return tx.StatementAlong(r.Text, x.path), nil, nil // block execution reports any error
 	}
 	def := cat.ByID(in.Target)

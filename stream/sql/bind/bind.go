@@ -92,6 +92,7 @@ func bindBy(
 // completeInfo adds the other results to b.info, and sorts its lists.
 func (b *binder) completeInfo(st statement.Statement) error {
 	info := &b.info
+	b.useLockedRows()
 	for _, n := range b.raw.Notices {
 		info.Notices = append(info.Notices,
 			statement.Notice{SQLState: "01000", Message: n.Message, Hint: n.Hint})
@@ -175,6 +176,8 @@ func (b *binder) since(tree ast.Stmt) feature.Since {
 		return feature.Policies
 	case *ast.CreateSchemaStmt:
 		return feature.Schemas
+	case *ast.GrantRoleStmt:
+		return feature.RoleMembership
 	case *ast.CreateRoleStmt, *ast.AlterRoleSetStmt, *ast.DropRoleStmt, *ast.AlterSystemStmt,
 		*ast.CallStmt:
 		return feature.Members
@@ -257,11 +260,13 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 		return b.explain(s)
 	case *ast.GrantStmt:
 		return b.grant(s)
+	case *ast.GrantRoleStmt:
+		return b.grantRole(s)
 	case *ast.CreateRoleStmt:
 		return b.createRole(s)
 	case *ast.AlterRoleStmt:
-		if b.raw.Clauses.Joint != nil {
-			return b.alterJointRole(s)
+		if b.raw.Clauses.Joint != nil || b.rules.Supports(feature.RoleMembership) {
+			return b.alterRoleOptions(s)
 		}
 	case *ast.AlterRoleSetStmt:
 		return b.alterRole(s)

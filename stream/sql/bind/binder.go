@@ -97,6 +97,7 @@ type binder struct {
 
 	inView      bool               // binding the query of a materialized view
 	inPlainView bool               // binding a plain view; others are not expanded
+	inserted    []int              // the columns for which the current INSERT has values
 	inInsert    bool               // binding INSERT's VALUES, which allow DEFAULT
 	inDefault   bool               // binding a column default
 	sorting     bool               // order.ByRanks is running
@@ -152,6 +153,7 @@ type binder struct {
 	histories    map[*ast.RangeVar]*catalog.Relation // tables read through their history
 	enums        map[int]*catalog.Relation           // enums used, by type number
 	syntax       map[syntaxKey]ast.Node              // see recordSyntax
+	named        map[uint32]*plan.Named              // see namedIn
 	noLateRows   map[uint32]bool                     // views already found to read no late rows
 }
 
@@ -160,8 +162,8 @@ func newBinder(
 ) *binder {
 	return &binder{
 		Meter: opts.Meter, raw: raw, catalog: cat, opts: opts, rules: opts.Rules, rewriter: rewriter,
-		noLateRows: map[uint32]bool{},
-		params:     append([]value.Type(nil), opts.ParamTypes...),
+		noLateRows: map[uint32]bool{}, named: map[uint32]*plan.Named{},
+		params: append([]value.Type(nil), opts.ParamTypes...),
 	}
 }
 
@@ -281,7 +283,7 @@ func (b *binder) finishPlanFor(n plan.Node, use order.Use) (plan.Node, error) {
 		return n, nil
 	}
 	var readings []plan.Reading
-	if len(b.info.Views) > 0 {
+	if len(b.info.Views) > 0 || len(b.named) > 0 {
 		readings = plan.Readings(n)
 	}
 	if n = b.planJoins(b.narrowCorrections(b.rewriter(n)), use); readings != nil {

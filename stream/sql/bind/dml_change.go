@@ -42,6 +42,9 @@ func (b *binder) bindChangedRows(
 		b: b, r: r, list: &fromList{space: &space{}}, joins: HasItems(from),
 	}
 	ch.scan, ch.scope = scan, b.targetScope(r, target.Alias)
+	if !r.Corrected() {
+		scan.Named = b.namedIn(r)
+	}
 	ch.list.addItem(scan, ch.scope.tables[0], columnNames(r), target.Location())
 	ch.scope.outer, ch.scope.space = b.outer, ch.list.space
 	if err := b.countFrom(1, target.Location()); err != nil {

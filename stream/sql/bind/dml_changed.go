@@ -16,11 +16,12 @@ func Changed(r *catalog.Relation, stmt statement.Statement) plan.Node {
 	var key, conds []expr.Expr
 	var where expr.Expr
 	var source plan.Node
+	scan := ScanOf(r)
 	switch st := stmt.(type) {
 	case *statement.Update:
-		key, where, source = st.Key, st.Where, st.Source
+		key, where, source, scan.Named = st.Key, st.Where, st.Source, st.Reads
 	case *statement.Delete:
-		key, where, source = st.Key, st.Where, st.Source
+		key, where, source, scan.Named = st.Key, st.Where, st.Source, st.Reads
 	default:
 		return nil
 	}
@@ -37,7 +38,7 @@ func Changed(r *catalog.Relation, stmt statement.Statement) plan.Node {
 		conds = append(conds, where)
 	}
 	if len(conds) == 0 {
-		return ScanOf(r)
+		return scan
 	}
-	return &plan.Filter{Input: ScanOf(r), Pred: allOf(conds)}
+	return &plan.Filter{Input: scan, Pred: allOf(conds)}
 }

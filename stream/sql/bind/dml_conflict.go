@@ -48,13 +48,14 @@ func (b *binder) onConflict(
 	for i, col := range r.Columns {
 		both.cols = append(both.cols, scopeColumn{
 			table: excluded, name: col.Name, typ: col.Type, index: len(r.Columns) + i,
-			hidden: col.Hidden,
+			hidden: col.Hidden, named: sc.cols[i].named, position: i,
 		})
 	}
+	b.useArbiter(out, r)
 	types := plan.Types(targetFields(r))
 	types = append(types, types...)
 	both = b.withSubqueries(both, len(types))
-	if out.Set, _, err = b.assignments(c.TargetList, r, both); err != nil {
+	if out.Set, out.Named, err = b.assignments(c.TargetList, r, both); err != nil {
 		return nil, err
 	}
 	if !parse.IsNil(c.WhereClause) {

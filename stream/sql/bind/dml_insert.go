@@ -66,6 +66,7 @@ func (b *binder) insert(s *ast.InsertStmt) (statement.Statement, error) {
 	if err := b.insertSource(s, r, cols, st); err != nil {
 		return nil, err
 	}
+	st.Named, st.Reads = b.inserted, b.namedIn(r)
 	sc := b.targetScope(r, s.Relation.Alias)
 	if st.Conflict, err = b.onConflict(s.OnConflictClause, r, sc); err != nil {
 		return nil, err
@@ -208,6 +209,7 @@ func (b *binder) insertRow(
 		return nil, b.errorf(at, stateSyntax, "INSERT has more target columns than expressions")
 	}
 	b.Pay(4 * len(r.Columns))
+	b.inserted = cols[:len(row)]
 	out := make([]expr.Expr, len(r.Columns))
 	for i, s := range row {
 		if s.isDefault {

@@ -27,7 +27,7 @@ func (b *binder) update(s *ast.UpdateStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	st := &statement.Update{Target: ch.r.ID, Name: ch.r.Name}
+	st := &statement.Update{Target: ch.r.ID, Name: ch.r.Name, Reads: ch.scan.Named}
 	if st.Set, st.Named, err = b.assignments(s.TargetList, ch.r, ch.scope); err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (b *binder) deleteRow(s *ast.DeleteStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	st := &statement.Delete{Target: ch.r.ID, Name: ch.r.Name}
+	st := &statement.Delete{Target: ch.r.ID, Name: ch.r.Name, Reads: ch.scan.Named}
 	if st.Returning, err = ch.returning(s.ReturningList); err != nil {
 		return nil, err
 	}
@@ -106,6 +106,7 @@ func (b *binder) targetScope(r *catalog.Relation, alias *ast.Alias) *scope {
 	}
 	if !r.Corrected() {
 		sc.markTable(r)
+		sc.track(b.namedIn(r))
 	}
 	return sc
 }

@@ -12,6 +12,14 @@ func (b *binder) needsVersion3(at int, what string) error {
 	return e
 }
 
+func currentUser() expr.Expr { return &expr.Call{Fn: library.CurrentUser, T: textType} }
+
+// storesRole reports whether an expression is being stored, to be evaluated for other roles too.
+func (b *binder) storesRole(clause string) bool {
+	return clause == "DEFAULT" || clause == "CHECK" || clause == "POLICY" ||
+		b.function != nil || b.inPlainView
+}
+
 // withRole replaces calls of current_user in e with the current role. An expression that is being
 // stored keeps the call. clause is the clause that contains e, and name is the function name as
 // written.
@@ -20,8 +28,7 @@ func (b *binder) withRole(e expr.Expr, name, clause string, at int) (expr.Expr, 
 		return e, nil
 	}
 	switch {
-	case clause == "DEFAULT" || clause == "CHECK" || clause == "POLICY" ||
-		b.function != nil || b.inPlainView:
+	case b.storesRole(clause):
 		return e, nil
 	case b.inView:
 		return nil, b.unsupported(at, name+" in a materialized view is",

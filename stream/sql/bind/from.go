@@ -171,6 +171,9 @@ func (b *binder) fromTable(f *fromList, n *ast.RangeVar) (*scope, error) {
 		return nil, err
 	}
 	sc, err := b.addAliased(f, node, n.RelName, names, n.Alias, n.Location())
+	if err == nil && b.rules.Supports(feature.ColumnPrivileges) {
+		b.trackItem(sc, n, node)
+	}
 	if s, ok := node.(*plan.Scan); ok && err == nil && b.rules.Supports(feature.CTID) {
 		b.markTable(sc, n, s)
 	}

@@ -24,7 +24,8 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 	if err := b.checkGrant(s); err != nil {
 		return nil, err
 	}
-	privileges, err := b.privileges(s.Privileges)
+	whole, onColumns := b.splitPrivileges(s.Privileges)
+	privileges, err := b.privileges(whole)
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +42,11 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 	var all []*statement.Grant
 	for _, r := range relations {
 		granted := privileges
-		if b.rules.Supports(feature.PrivilegesByKind) {
+		columns, err := b.columnPrivileges(onColumns, r)
+		if err != nil {
+			return nil, err
+		}
+		if b.rules.Supports(feature.PrivilegesByKind) && (onColumns == nil || privileges != nil) {
 			if granted, err = b.applicablePrivileges(s, r, privileges); err != nil {
 				return nil, err
 			}
@@ -53,6 +58,7 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 			}
 			st := &statement.Grant{
 				Relation: r.ID, Name: r.Name, Role: role, Privileges: granted, Revoke: !s.IsGrant,
+				Columns: columns,
 			}
 			if err := b.writers(st, r); err != nil {
 				return nil, err

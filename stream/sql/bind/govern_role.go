@@ -6,10 +6,11 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/sql/statement"
 )
 
-// createRole binds CREATE ROLE name [IN ROLE organisation] [ADMIN 'KEY', ...].
+// createRole binds CREATE ROLE name [IN ROLE role, ...] [NOLOGIN] [ADMIN 'KEY', ...].
 func (b *binder) createRole(s *ast.CreateRoleStmt) (statement.Statement, error) {
 	out := &statement.CreateRole{Name: s.Role}
 	if b.raw.Clauses.Joint != nil {
@@ -28,6 +29,11 @@ func (b *binder) createRole(s *ast.CreateRoleStmt) (statement.Statement, error) 
 		list, _ := d.Arg.(*ast.NodeList)
 		names, ok := roleNames(list)
 		switch {
+		case b.rules.Supports(feature.RoleMembership):
+			if !roleOption(d, out) {
+				return nil, b.unsupported(d.Location(), "this option of CREATE ROLE is",
+					`The options are IN ROLE, LOGIN, NOLOGIN, INHERIT and ADMIN 'KEY'.`)
+			}
 		case ok && d.Defname == "addroleto" && len(names) == 1:
 			out.In = names[0]
 		default:

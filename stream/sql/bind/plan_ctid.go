@@ -50,6 +50,7 @@ func (b *binder) findCTID(sc, level *scope, table string, at int) (s scalar, ok 
 		return s, true, b.unsupported(at, "a correlated subquery in this context is", "")
 	}
 	r := level.cols[first].firstOf
+	needWholeRows(level.cols[first].named)
 	if !slices.ContainsFunc(b.info.CTIDs, func(c statement.CTID) bool { return c.Table == r.ID }) {
 		b.info.CTIDs = append(b.info.CTIDs, statement.CTID{
 			Table: r.ID, Expr: b.ctidOf(r, func(i int) int { return i }),

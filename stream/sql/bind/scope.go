@@ -7,6 +7,7 @@ import (
 
 	"weir/protocol/feature"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -30,6 +31,11 @@ type scopeColumn struct {
 	castOf *int
 
 	firstOf *catalog.Relation // the table whose columns start with this one; see markTable
+
+	// named records the references to the columns of a relation, among which this one has the given
+	// position. It is nil unless they are tracked; see namedIn.
+	named    *plan.Named
+	position int
 }
 
 // scope lists the names that are visible to an expression.
@@ -240,4 +246,7 @@ func (sc *scope) hasColumn(name string) bool {
 	return false
 }
 
-func (c scopeColumn) scalar(at int) scalar { return scalar{expr: ColumnAt(c.index, c.typ), at: at} }
+func (c scopeColumn) scalar(at int) scalar {
+	c.use()
+	return scalar{expr: ColumnAt(c.index, c.typ), at: at}
+}

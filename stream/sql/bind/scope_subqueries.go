@@ -32,6 +32,7 @@ func (b *binder) outerColumn(sc *scope, c scopeColumn, at int) (scalar, error) {
 	if sc.space == nil {
 		return scalar{}, b.unsupported(at, "a correlated subquery in this context is", "")
 	}
+	c.use()
 	name := c.name
 	if c.table != "" {
 		name = c.table + "." + c.name

@@ -10,6 +10,10 @@ type CreateRole struct {
 	In     string   // the organisation from IN ROLE; "" for that of the executing role
 	Admins []string // the organisation's admin keys from ADMIN 'KEY', in hexadecimal
 	Joint  *Joint   // set for a joint role, which has none of the above
+	// Groups replaces In with feature.RoleMembership. It can have the organisation, and roles of which
+	// the new one becomes a member.
+	Groups  []string
+	NoLogin bool
 }
 
 // Joint defines a role that belongs to several organisations.

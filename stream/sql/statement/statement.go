@@ -214,6 +214,10 @@ type Insert struct {
 	Conflict  *Conflict  // ON CONFLICT; nil: an error
 	Returning *Returning // nil: no rows are asked for
 	Checks    RowChecks
+	// Named lists the columns for which the statement has a value or DEFAULT, and Reads has those that
+	// it reads, as in plan.Scan.Named.
+	Named []int
+	Reads *plan.Named
 }
 
 // Conflict says what INSERT does with a row whose place is taken.
@@ -225,6 +229,7 @@ type Conflict struct {
 	// Set is the new row: one expression per visible column, over the stored row's visible
 	// columns and then those of the row that was to be inserted (EXCLUDED). nil: DO NOTHING.
 	Set   []expr.Expr
+	Named []int     // as in Update
 	Where expr.Expr // over the same columns; nil: always
 	// Asked: Set and Where are over what this answers for these columns, as they have subqueries.
 	Asked *Asked
@@ -256,7 +261,8 @@ type Update struct {
 	// table other than for the row being changed.
 	Assigned []int
 	Rescans  bool
-	Named    []int // the columns that SET names, even if it assigns them to themselves
+	Named    []int       // the columns that SET names, even if it assigns them to themselves
+	Reads    *plan.Named // as in Insert
 	// Restriction is set if policies apply to the target. There is then a Source.
 	Restriction Restriction
 	Checks      RowChecks
@@ -270,8 +276,9 @@ type Delete struct {
 	Key       []expr.Expr // as in Update
 	Where     expr.Expr   // as in Update
 	Returning *Returning
-	Source    plan.Node // as in Update, without a new row
-	Rescans   bool      // as in Update
+	Source    plan.Node   // as in Update, without a new row
+	Rescans   bool        // as in Update
+	Reads     *plan.Named // as in Insert
 
 	Restriction Restriction // as in Update
 }
@@ -355,7 +362,8 @@ type Grant struct {
 	Name       string
 	Role       string      // "": PUBLIC, which is every role
 	Privileges []Privilege // ascending, without repeats
-	Writers    []string    // GRANT INSERT ... WRITERS (...): sorted, without repeats; nil: none named
+	Columns    ColumnPrivileges
+	Writers    []string // GRANT INSERT ... WRITERS (...): sorted, without repeats; nil: none named
 	Revoke     bool
 	Cascade    bool     // REVOKE ... CASCADE, from protocol version 4
 	Also       []*Grant // the same for the statement's other relations and roles

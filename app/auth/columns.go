@@ -1,0 +1,120 @@
+package auth
+
+import (
+	"weir/app/tx"
+	"weir/internal/bitset"
+)
+
+// Columns has the positions of the columns on which a role has a privilege. Renaming a column or
+// replacing a view moves no column, and the position of a dropped one is never used again.
+type Columns struct{ Select, Insert, Update bitset.Set }
+
+// hasColumns is set in the first byte of an entry that ends with Columns.
+const hasColumns = 1 << 7
+
+// For returns the columns for one of Select, Insert and Update, and none for any other right.
+func (c Columns) For(right Rights) bitset.Set {
+	switch right {
+	case Select:
+		return c.Select
+	case Insert:
+		return c.Insert
+	case Update:
+		return c.Update
+	}
+	return ""
+}
+
+// Rights returns the privileges that apply to at least one column.
+func (c Columns) Rights() (out Rights) {
+	for _, right := range []Rights{Select, Insert, Update} {
+		if c.For(right) != "" {
+			out |= right
+		}
+	}
+	return out
+}
+
+func (c Columns) union(o Columns) Columns {
+	return Columns{c.Select.Union(o.Select), c.Insert.Union(o.Insert), c.Update.Union(o.Update)}
+}
+
+func (c Columns) without(o Columns) Columns {
+	return Columns{c.Select.Without(o.Select), c.Insert.Without(o.Insert), c.Update.Without(o.Update)}
+}
+
+// withoutRights removes privileges from all columns.
+func (c Columns) withoutRights(rights Rights) Columns {
+	return c.without(Columns{c.For(rights & Select), c.For(rights & Insert), c.For(rights & Update)})
+}
+
+func (c Columns) append(b []byte) []byte {
+	for _, set := range []bitset.Set{c.Select, c.Insert, c.Update} {
+		b = append(append(b, byte(len(set))), set...)
+	}
+	return b
+}
+
+// decodeColumns is the inverse of append, for a value that is not empty.
+func decodeColumns(b []byte) (c Columns, rest []byte, ok bool) {
+	for _, set := range []*bitset.Set{&c.Select, &c.Insert, &c.Update} {
+		if len(b) == 0 || int(b[0]) >= len(b) {
+			return c, nil, false
+		}
+		end := 1 + int(b[0])
+		if *set, b = bitset.Set(b[1:end]), b[end:]; !set.Valid() {
+			return c, nil, false
+		}
+	}
+	return c, b, c != Columns{}
+}
+
+// GrantColumns adds privileges on columns. As in GrantRead, the first SELECT ends public access.
+func GrantColumns(st State, relation uint32, role string, c Columns) (ReadAccess, error) {
+	if _, err := AddGrant(st, relation, role, 0, nil, tx.DefaultLimits()); err != nil {
+		return Same, err
+	}
+	g, err := LoadGrant(st, relation, role)
+	if err != nil {
+		return Same, err
+	}
+	g.Columns = g.Columns.union(c)
+	if saveGrant(st, relation, role, g); c.Select == "" {
+		return Same, nil
+	}
+	open, err := MayRead(st, relation, "", "")
+	if err != nil {
+		return Same, err
+	}
+	restrict(st, relation)
+	still, err := MayRead(st, relation, "", "")
+	if still || !open {
+		return Same, err
+	}
+	return Closed, err
+}
+
+// RevokeColumns takes privileges on columns away. Those on the whole relation stay.
+func RevokeColumns(st State, relation uint32, role string, c Columns) error {
+	g, err := LoadGrant(st, relation, role)
+	if left := g.Columns.without(c); left != g.Columns {
+		g.Columns = left
+		saveGrant(st, relation, role, g)
+	}
+	return err
+}
+
+// ColumnsOn returns the privileges of a role on the columns of a relation, by grants to it, to its
+// groups and to PUBLIC. The empty role is anonymous. Privileges on the whole relation do not count.
+func ColumnsOn(r Reader, relation uint32, role string) (out Columns, err error) {
+	grantees, err := Groups(r, role)
+	if grantees = append(grantees, Everybody); role != "" {
+		grantees = append(grantees, role)
+	}
+	for i := 0; i < len(grantees) && err == nil; i++ {
+		var g Grant
+		g, err = LoadGrant(r, relation, grantees[i])
+		out = out.union(g.Columns)
+	}
+	return out, err
+}

@@ -1,0 +1,205 @@
+package pgcatalog
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// keySeparator joins the parts of a key for lookup. It occurs in no name.
+const keySeparator = "\x01"
+
+func keyOf(parts ...expr.Expr) expr.Expr {
+	key := cast(parts[0], text)
+	for _, p := range parts[1:] {
+		key = call("||", call("||", key, textOf(keySeparator)), cast(p, text))
+	}
+	return key
+}
+
+// heirs returns the members of each role that has any, including the indirect ones.
+func (t *tables) heirs() map[string][]string {
+	out := map[string][]string{}
+	for _, m := range t.members() {
+		for _, group := range m.Groups {
+			out[group] = append(out[group], m.Name)
+		}
+	}
+	return out
+}
+
+// roleNames returns the names of the roles by their ids.
+func (t *tables) roleNames() map[string]string {
+	out := map[string]string{}
+	for i, name := range t.roles() {
+		out[strconv.Itoa(firstRole+i)] = name
+	}
+	return out
+}
+
+// roleArgument returns the name of the role that an argument of the given kind identifies.
+func (t *tables) roleArgument(i int, kind value.Kind) expr.Expr {
+	if kind == number {
+		return lookup(t.roleNames(), argument(i, number))
+	}
+	return argument(i, text)
+}
+
+// asksFor is true if the comma-separated privileges in wanted include one of those in have, which
+// are separated by | and may be NULL.
+func asksFor(wanted, have expr.Expr) expr.Expr {
+	pattern := call("||", call("||", textOf(`(?i)(^|,)\s*(`), have), textOf(`)\s*(,|$)`))
+	return &expr.Coalesce{T: value.Of(truth), Args: []expr.Expr{
+		call("~", wanted, pattern), constant(false, value.Of(truth)),
+	}}
+}
+
+// roleRights returns the overloads of pg_has_role.
+func (t *tables) roleRights() (out []*catalog.Function) {
+	const all = "MEMBER|USAGE|SET"
+	has := map[string]string{}
+	for _, name := range t.roles() {
+		has[name+keySeparator+name] = all
+	}
+	for _, m := range t.members() {
+		for _, group := range m.Groups {
+			has[m.Name+keySeparator+group] = all
+		}
+	}
+	add := func(member, group expr.Expr, args ...value.Kind) {
+		body := asksFor(argument(len(args)-1, text), lookup(has, keyOf(member, group)))
+		out = append(out, function("pg_has_role", body, args...))
+	}
+	for _, group := range []value.Kind{text, number} {
+		add(textOf(t.Role), t.roleArgument(0, group), group, text)
+		for _, member := range []value.Kind{text, number} {
+			add(t.roleArgument(0, member), t.roleArgument(1, group), member, group, text)
+		}
+	}
+	return out
+}
+
+// columnPrivileges are those that can be granted on columns, or that a table's grant implies there.
+var columnPrivileges = []string{"INSERT", "SELECT", "UPDATE", "REFERENCES"}
+
+// rightsByKey returns the privileges of each role, including the inherited ones, as asksFor takes
+// them. The keys begin with the role, which is empty for PUBLIC, and the relation. Those of
+// onColumns end with the name or the number of a column, or with "" for any column.
+func (t *tables) rightsByKey() (whole, onColumns map[string]string) {
+	whole, onColumns = map[string]string{}, map[string]string{}
+	heirs := t.heirs()
+	for id, grants := range t.grants() {
+		r, relation := t.Catalog().ByID(id), strconv.Itoa(int(id))
+		for _, g := range grants {
+			add := func(out map[string]string, rights []string, key ...string) {
+				for _, role := range append([]string{g.Role}, heirs[g.Role]...) {
+					k := strings.Join(append([]string{role, relation}, key...), keySeparator)
+					out[k] = strings.Trim(out[k]+"|"+strings.Join(rights, "|"), "|")
+				}
+			}
+			if len(g.Rights) > 0 {
+				add(whole, g.Rights)
+			}
+			for i, rights := range g.Columns {
+				add(onColumns, rights, "")
+				add(onColumns, rights, r.Columns[i].Name)
+				add(onColumns, rights, keySeparator+strconv.Itoa(slices.Index(visible(r), i)+1))
+			}
+		}
+	}
+	return whole, onColumns
+}
+
+// relationRights returns the overloads of has_table_privilege, has_any_column_privilege and
+// has_column_privilege. If the state does not know the grants, every role has SELECT.
+func (t *tables) relationRights() (out []*catalog.Function) {
+	whole, onColumns := t.rightsByKey()
+	names := t.relationID()
+	_, known := t.State.(Members)
+	add := func(name string, role, relation, column expr.Expr, args ...value.Kind) {
+		if !t.mentions(name) {
+			return
+		}
+		wanted := argument(len(args)-1, text)
+		var may []expr.Expr
+		for _, by := range []expr.Expr{role, textOf("")} {
+			may = append(may, asksFor(wanted, lookup(whole, keyOf(by, relation))))
+			if column != nil {
+				may = append(may, asksFor(wanted, lookup(onColumns, keyOf(by, relation, column))))
+			}
+		}
+		if !known {
+			may = append(may, asksFor(wanted, textOf("SELECT")))
+		}
+		out = append(out, function(name, &expr.Or{Args: may}, args...))
+	}
+	for _, first := range [][]value.Kind{nil, {text}, {number}} {
+		role, at := textOf(t.Role), len(first)
+		if at > 0 {
+			role = t.roleArgument(0, first[0])
+		}
+		for _, kind := range []value.Kind{text, number} {
+			relation := argument(at, number)
+			if kind == text {
+				relation = expr.Remap(names, func(int) int { return at })
+			}
+			args := func(more ...value.Kind) []value.Kind {
+				return slices.Concat(first, []value.Kind{kind}, more)
+			}
+			add("has_table_privilege", role, relation, nil, args(text)...)
+			add("has_any_column_privilege", role, relation, textOf(""), args(text)...)
+			add("has_column_privilege", role, relation, argument(at+1, text), args(text, text)...)
+			add("has_column_privilege", role, relation, keyOf(textOf(""), argument(at+1, value.Int2)),
+				args(value.Int2, text)...)
+		}
+	}
+	return out
+}
+
+// columnAccess returns pg_attribute.attacl for the column of r at a position.
+func columnAccess(grants []Grant, r *catalog.Relation, position int) any {
+	var list []Grant
+	for _, g := range grants {
+		if rights := g.Columns[position]; len(rights) > 0 {
+			list = append(list, Grant{Role: g.Role, Rights: rights})
+		}
+	}
+	if list == nil {
+		return nil
+	}
+	return accessList(list, r.Owner)
+}
+
+// infoColumnGrants returns an information_schema row for each privilege of each role on each
+// column, whether it was granted on the column or on its relation.
+func (t *tables) infoColumnGrants() (out []row) {
+	grants := t.grants()
+	for _, r := range t.Catalog().All() {
+		for _, g := range grants[r.ID] {
+			common := row{
+				"grantor": r.Owner, "grantee": cmp.Or(g.Role, "PUBLIC"), "table_catalog": t.Database,
+				"table_schema": schemaOf(t.Catalog(), r), "table_name": r.Name, "is_grantable": "NO",
+			}
+			if g.Role == r.Owner {
+				common["is_grantable"] = "YES"
+			}
+			for _, i := range visible(r) {
+				for _, right := range columnPrivileges {
+					if r.Kind != catalog.Numbers &&
+						(slices.Contains(g.Rights, right) || slices.Contains(g.Columns[i], right)) {
+						one := maps.Clone(common)
+						one["column_name"], one["privilege_type"] = r.Columns[i].Name, right
+						out = append(out, one)
+					}
+				}
+			}
+		}
+	}
+	return out
+}
