@@ -55,6 +55,7 @@ var laterFields = map[protoreflect.FullName]feature.Since{
 	"weir.v1.Append.whole":      feature.WholeAppends,
 	"weir.v1.Header.began":      feature.ConflictDetection,
 	"weir.v1.Header.repeatable": feature.ConflictDetection,
+	"weir.v1.Header.subject":    feature.Subjects,
 	"weir.v1.Header.texts":      feature.PackedStatements,
 	"weir.v1.Operation.import":  feature.Links,
 	"weir.v1.Operation.lease":   feature.Sequences,

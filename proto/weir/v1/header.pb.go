@@ -140,9 +140,11 @@ type Header struct {
 	Quota      uint64                 `protobuf:"varint,5,opt,name=quota,proto3" json:"quota,omitempty"`                             // units of work that its SQL may do; 0 in version 1 of the rules
 	Operations []*Operation           `protobuf:"bytes,6,rep,name=operations,proto3" json:"operations,omitempty"`                    // 1..16384; 1..16 in version 1 of the rules
 	// What follows is there from version 2 of the rules on.
-	Began         uint64 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`           // what now() gives, microseconds since 1970 UTC; 0: block time
-	Repeatable    bool   `protobuf:"varint,8,opt,name=repeatable,proto3" json:"repeatable,omitempty"` // what was shown covers the rows that UPDATE and DELETE found, too
-	Texts         []byte `protobuf:"bytes,9,opt,name=texts,proto3" json:"texts,omitempty"`            // a frame of Zstandard: the texts of statements that have a length, in order
+	Began      uint64 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`           // what now() gives, microseconds since 1970 UTC; 0: block time
+	Repeatable bool   `protobuf:"varint,8,opt,name=repeatable,proto3" json:"repeatable,omitempty"` // what was shown covers the rows that UPDATE and DELETE found, too
+	Texts      []byte `protobuf:"bytes,9,opt,name=texts,proto3" json:"texts,omitempty"`            // a frame of Zstandard: the texts of statements that have a length, in order
+	// The customer for whom the signer acts, as organisation/name. From protocol version 4 on.
+	Subject       string `protobuf:"bytes,10,opt,name=subject,proto3" json:"subject,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -238,6 +240,13 @@ func (x *Header) GetTexts() []byte {
 		return x.Texts
 	}
 	return nil
+}
+
+func (x *Header) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
 }
 
 // Operation is one step of a body.
@@ -1477,7 +1486,7 @@ var File_weir_v1_header_proto protoreflect.FileDescriptor
 
 const file_weir_v1_header_proto_rawDesc = "" +
 	"\n" +
-	"\x14weir/v1/header.proto\x12\aweir.v1\"\x81\x02\n" +
+	"\x14weir/v1/header.proto\x12\aweir.v1\"\x9b\x02\n" +
 	"\x06Header\x12\x16\n" +
 	"\x06signer\x18\x01 \x01(\fR\x06signer\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x1f\n" +
@@ -1492,7 +1501,9 @@ const file_weir_v1_header_proto_rawDesc = "" +
 	"\n" +
 	"repeatable\x18\b \x01(\bR\n" +
 	"repeatable\x12\x14\n" +
-	"\x05texts\x18\t \x01(\fR\x05texts\"\xbb\x03\n" +
+	"\x05texts\x18\t \x01(\fR\x05texts\x12\x18\n" +
+	"\asubject\x18\n" +
+	" \x01(\tR\asubject\"\xbb\x03\n" +
 	"\tOperation\x12)\n" +
 	"\x06append\x18\x01 \x01(\v2\x0f.weir.v1.AppendH\x00R\x06append\x12)\n" +
 	"\x06change\x18\x02 \x01(\v2\x0f.weir.v1.ChangeH\x00R\x06change\x122\n" +
