@@ -53,6 +53,8 @@ type Options struct {
 	// Sender creates the sender that signs the writes of sessions until ctx is cancelled; see
 	// light/write. If it is nil, sessions are read-only.
 	Sender func(ctx context.Context, l *Light) (session.Sender, error)
+	// Subject is the customer whose token the nodes are given, or "". It cannot be set with Sender.
+	Subject string
 	// Keep lists the tables and views to replicate locally, in at most KeepBytes of memory.
 	Keep      []string
 	KeepBytes int64
@@ -106,6 +108,7 @@ func Run(ctx context.Context, o Options) error {
 	}
 	defer stopProbes()
 	sessions := l.newSessions(o.Log)
+	sessions.Subject = o.Subject
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if o.Sender != nil {

@@ -6,6 +6,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/members"
+	"weir/app/units"
 	"weir/node/authn"
 	"weir/node/oidc"
 )
@@ -32,7 +36,20 @@ func (n *assembly) openAuthenticator(ctx context.Context, start func(string, fun
 		a.HasRole = n.sessions.Node.HasRole
 		start("follow the OpenID provider", func() error { a.Provider.Run(ctx, o.Log); return nil })
 	}
-	return a, nil
+	return a, a.ServeCustomers(o.Home, o.Customers, n.organisation)
+}
+
+// organisation returns the organisation of this node, or "" if the network does not know the node.
+func (n *assembly) organisation() (org string) {
+	var unreadable error // then the node vouches for nobody
+	defer app.Recover(&unreadable)
+	if s := n.app.Snapshot(); s != nil {
+		// The name in weir.toml proves nothing, so the node is identified by its key.
+		if node, err := auth.GatewayOf(s.Reader(units.KindAuth), n.key); err == nil && node != "" {
+			org = members.OrgOfNode(s, node)
+		}
+	}
+	return org
 }
 
 // watchCertificates announces expiring certificates in the log and the metrics.

@@ -217,7 +217,7 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 // Lane implements httpapi.Inspector.
 func (b *backend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
 	rel, err := b.Relation(ctx, id.Relation)
-	if err == nil && authn.CallerOf(ctx).Role != id.Role {
+	if err == nil && (authn.Role(ctx) != id.Role || authn.CallerOf(ctx).Subject != "") { // customers share lanes
 		err = b.mayReadHashes(ctx, rel.ID)
 	}
 	if err != nil {

@@ -86,6 +86,7 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 		Backend: n.wire(ctx), Keeper: authenticator, TLS: tlsConfig,
 		Version: Version, Logger: n.opts.Log,
 		Limits: wireLimits(n.opts.Limits), Logins: authenticator, Tokens: tokens,
+		Customers:   authenticator,
 		OpenAccount: func() pgwire.MemoryAccount { return n.sessions.Queries.Open() },
 	})
 	start("serve PostgreSQL clients", func() error { return srv.Serve(ln) })

@@ -82,7 +82,8 @@ func (b *backend) mayReadHashes(ctx context.Context, relation uint32) error {
 		return nil
 	}
 	m, err := auth.LoadMembership(at.Reader(units.KindAuth), caller.Role)
-	if err == nil && caller.Role != "" && m.Org == caller.Role && caller.Relations == nil {
+	if err == nil && caller.Role != "" && m.Org == caller.Role && caller.Relations == nil &&
+		caller.Subject == "" {
 		return nil // an organisation receives all blocks
 	}
 	for _, def := range blind.Relations(at.Catalog()) {

@@ -57,6 +57,8 @@ type Options struct {
 	Ledger  config.Ledger  // what is kept of the past
 	Backend store.Backend  // of all stores; empty: the one that the home uses, or Pebble
 	Log     *slog.Logger
+	// Customers gives subjects to clients with OpenID tokens or certificates.
+	Customers config.Customers
 	// OpenTables is the number of table files that each store keeps open. 0 means the default.
 	OpenTables int
 	// GatewaySigner, if set, replaces Gateway with a key that may be in a token or a KMS.

@@ -10,6 +10,7 @@ import (
 	"weir/app/units"
 	"weir/ledger/proof"
 	"weir/stream/catalog"
+	"weir/stream/policy"
 	"weir/stream/row"
 	"weir/stream/state"
 	"weir/stream/value"
@@ -21,10 +22,14 @@ const MaxRelations = 64
 // Weight is the number of index entries that an entry of a blinded tree counts as in metering.
 const Weight = 2
 
-// WeightOf returns Weight for a blinded relation, and otherwise 0.
+// WeightOf returns the most that a changed row of a relation counts as in its blinded tree, or 0 if
+// it has none. The first row of a subject also adds two fences.
 func WeightOf(def *catalog.Relation) int {
 	if def == nil || def.Blinding() == 0 {
 		return 0
+	}
+	if policy.KeyedBySubject(def) {
+		return 3 * Weight
 	}
 	return Weight
 }
@@ -162,12 +167,56 @@ func (s Secret) Key(def *catalog.Relation, key []byte) []byte {
 // Fences returns the fences for values of the leading key column.
 func (s Secret) Fences(keys []value.Datum) (out []state.Change) {
 	for _, d := range keys {
-		group := Group(d)
-		tag := s.Tag(group)
-		out = append(out, state.Change{Key: treeKey(tag, lowFence, group), Value: []byte{1}},
-			state.Change{Key: treeKey(tag, highFence, group), Value: []byte{1}})
+		out = s.appendFences(out, Group(d))
 	}
 	return sorted(out)
+}
+
+func (s Secret) appendFences(out []state.Change, group []byte) []state.Change {
+	tag := s.Tag(group)
+	return append(out, state.Change{Key: treeKey(tag, lowFence, group), Value: []byte{1}},
+		state.Change{Key: treeKey(tag, highFence, group), Value: []byte{1}})
+}
+
+// maxGroup is the length of the group of the longest subject.
+const maxGroup = policy.MaxKeyText + 4
+
+// IsSubject reports whether the group of a text can be that of a subject.
+func IsSubject(group []byte) bool {
+	return len(group) <= maxGroup && bytes.IndexByte(group, '/') >= 0
+}
+
+// SubjectFences returns the fences that tree lacks for the subjects who have one of the rows. The
+// rows are in key order, and their leading column is a text.
+func (s Secret) SubjectFences(
+	def *catalog.Relation, rows []state.Change, tree state.Reader,
+) []state.Change {
+	var out []state.Change
+	var last []byte
+	for _, r := range rows {
+		if group := groupOf(def, r.Key); r.Value != nil && IsSubject(group) && !bytes.Equal(group, last) {
+			out, last = s.appendFences(out, group), group
+		}
+	}
+	out = sorted(out)
+	keys := make([][]byte, len(out))
+	for i := range out {
+		keys[i] = out[i].Key
+	}
+	tree.ProbeSorted(keys, func(i int, value []byte) {
+		if value != nil {
+			out[i].Key = nil
+		}
+	})
+	return slices.DeleteFunc(out, func(c state.Change) bool { return c.Key == nil })
+}
+
+// Merge returns two batches of changes as one.
+func Merge(a, b []state.Change) []state.Change {
+	if len(b) == 0 {
+		return a
+	}
+	return sorted(append(a, b...))
 }
 
 func sorted(list []state.Change) []state.Change {

@@ -23,6 +23,10 @@ const (
 	copyingRows = iota
 	fencingRoles
 	backfilled
+	// These follow only while a policy compares the leading key column with current_subject(). In
+	// both, a write adds the fences of its subjects.
+	fencingSubjects
+	subjectsFenced
 )
 
 // progressKey is the key under which a blinded tree stores the progress of its backfill.
@@ -55,7 +59,7 @@ func (b *blockState) blindedTree(def *catalog.Relation) (t *blindedTree, exists 
 
 // incomplete reports whether the tree needs some of the backfill budget.
 func (t *blindedTree) incomplete() bool {
-	return t.phase != backfilled || t.version != t.def.Version
+	return t.phase != backfilled && t.phase != subjectsFenced || t.version != t.def.Version
 }
 
 // progress encodes the progress. The tag salts it, because next can be the key of a row.
@@ -65,7 +69,7 @@ func (t *blindedTree) progress() []byte {
 }
 
 // blindedWrite converts the net changes of a relation's rows into those of its blinded tree, if it
-// has one. rows is the number of changes that the tree's backfill has reached.
+// has one. rows is the number of changes that the tree's backfill has reached, and of new fences.
 func (b *blockState) blindedWrite(id uint32, net []state.Change) (w treeWrite, rows int) {
 	r := b.x.Relations[id]
 	if r == nil || r.Def.Blinding() == 0 {
@@ -81,7 +85,11 @@ func (b *blockState) blindedWrite(id uint32, net []state.Change) (w treeWrite, r
 		})
 		net = net[:n]
 	}
-	return treeWrite{t.unit, t.secret.Rows(r.Def, net)}, len(net)
+	var fences []state.Change
+	if t.phase >= fencingSubjects {
+		fences = t.secret.SubjectFences(r.Def, net, b.ledger.Reader(t.unit))
+	}
+	return treeWrite{t.unit, blind.Merge(t.secret.Rows(r.Def, net), fences)}, len(net) + len(fences)
 }
 
 // maintainBlinded creates, drops and backfills blinded trees so that they match the catalog. It
@@ -152,9 +160,21 @@ func (t *blindedTree) backfill(roles []state.Change) {
 	for t.phase == fencingRoles && b.fillLeft > 0 {
 		t.fenceRoles(t.read(b.auth, auth.RolePrefix(), 1))
 	}
-	if t.phase == backfilled && t.version != t.def.Version && b.fillLeft > 0 {
+	if t.phase >= backfilled && t.version != t.def.Version && b.fillLeft > 0 {
 		t.version = t.def.Version
 		t.fence(policy.ConstantKeys(t.def))
+	}
+	switch keyed := policy.KeyedBySubject(t.def); {
+	case keyed && t.phase == backfilled:
+		t.phase = fencingSubjects
+	case !keyed && t.phase > backfilled:
+		t.phase, t.next = backfilled, nil
+	}
+	for t.phase == fencingSubjects && b.fillLeft > 0 {
+		// Each row is charged for two fences, which is known before the batch is written.
+		rows := t.read(b.ledger.Reader(units.RowsOf(t.def)), []byte{units.Tag}, fenceRows)
+		fences := t.secret.SubjectFences(t.def, rows, b.ledger.Reader(t.unit))
+		b.applyFilled(treeWrite{t.unit, fences}, fenceRows*int64(len(rows)))
 	}
 }
 

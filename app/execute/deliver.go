@@ -158,6 +158,11 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 	if rej := b.setStartTime(t); rej != nil {
 		return nil, nil, rej
 	}
+	if b.s.Subject = t.Header.GetSubject(); b.s.Subject != "" {
+		if rej := b.s.Members().CheckSubject(m, b.s.Subject); rej != nil {
+			return nil, nil, rej
+		}
+	}
 	b.s.Budget = b.newBudget(t)
 	b.s.Seed = func() ([]byte, *value.Error) {
 		return writeset.SeedOf(t.Signer(), t.Header.GetNonce()), nil
@@ -225,6 +230,7 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	for i, op := range t.Header.GetOperations() {
 		var e effect
 		var rej *tx.Reject
+		b.s.Custom = nil // the settings of a statement do not apply to a batch after it
 		switch k := op.GetKind().(type) {
 		case *weirv1.Operation_Append:
 			e, rej = b.checkAppend(t, &lanes[0])

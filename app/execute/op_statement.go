@@ -93,6 +93,9 @@ func (b *blockExecutor) checkBound(
 	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Supports(feature.Savepoints) {
 		return savepoint{st: st}, nil
 	}
+	if _, ok := stmt.(*sql.SetConstraints); !ok && b.s.Subject != "" {
+		return nil, tx.NotForCustomers(stmt.Tag())
+	}
 	if st, ok := stmt.(*sql.Attach); ok && st.Step > 0 && defs.Alone {
 		return b.checkStep(st, defs)
 	}

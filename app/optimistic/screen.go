@@ -33,6 +33,7 @@ func Screen(snap *replicated.Snapshot, body *tx.Tx) (out Screening, err error) {
 	if err != nil {
 		return out, err
 	}
+	t.SetSubject(h.GetSubject())
 	s := &screener{Txn: t}
 	out.Refusal = s.screen(h.GetOperations())
 	out.Defines, out.Work = s.defines, int64(t.Work())

@@ -110,6 +110,9 @@ type Result struct {
 // statement for which it fails is rejected, but its caller must report the error of watch instead.
 func (t *Txn) Watch(watch func(held int64) error) { t.s.Watch = watch }
 
+// SetSubject sets the customer for whom the following statements act.
+func (t *Txn) SetSubject(subject string) { t.s.Subject = subject }
+
 // Run executes a statement. If from is not nil, it supplies volatile values. A rejected statement
 // changes nothing.
 func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result, rej *tx.Reject) {

@@ -50,7 +50,7 @@ func NewPolicies(def *catalog.Relation, reads bool, env expr.Env, budget *batch.
 		rowWork: 1 + (size+int64(len(def.Columns)))/policyRowBytes,
 		using:   map[catalog.Command]expr.Expr{}, check: map[catalog.Command]expr.Expr{},
 	}
-	set := policy.For(def, env.Role, env.Role)
+	set := policy.For(def, env.Role, env.Role).CalledBy(env.Caller)
 	visible := set.Using(catalog.ForSelect)
 	for _, c := range []catalog.Command{catalog.ForInsert, catalog.ForUpdate, catalog.ForDelete} {
 		if p.using[c], p.check[c] = set.Using(c), set.Check(c); reads {

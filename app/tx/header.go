@@ -31,7 +31,7 @@ func checkHeader(h *weirv1.Header, lim Limits) *Reject {
 		return Rejectf(CodeTooManyOperations, "the body has %d operations, more than %d",
 			n, lim.Operations)
 	}
-	return nil
+	return checkSubject(h)
 }
 
 // CheckName returns a *Reject unless name may name a role or a writer: 1 to NameBytes bytes of

@@ -34,9 +34,10 @@ func (h RawHeader) OnlyBatches() bool {
 }
 
 // OnlyBatches reports whether all operations are batches of rows, of which a header has only
-// hashes. The text of a statement or a notification could reveal rows of any relation.
+// hashes. The text of a statement or a notification could reveal rows of any relation, and a
+// subject who the customer is.
 func OnlyBatches(h *weirv1.Header) bool {
-	return !slices.ContainsFunc(h.GetOperations(), func(op *weirv1.Operation) bool {
+	return h.GetSubject() == "" && !slices.ContainsFunc(h.GetOperations(), func(op *weirv1.Operation) bool {
 		return op.GetAppend() == nil && op.GetChange() == nil
 	})
 }

@@ -42,7 +42,11 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 		return nil, rej
 	}
 	o.Path = path
-	return s.bindCharged(text, cat, o)
+	stmt, rej := s.bindCharged(text, cat, o)
+	if rej == nil {
+		s.Custom = stmt.Common().Custom
+	}
+	return stmt, rej
 }
 
 // bindCharged binds a statement and charges the transaction's budget, if it has one.

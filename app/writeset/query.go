@@ -23,10 +23,14 @@ import (
 
 // Env returns the environment for expressions.
 func (s *State) Env() expr.Env {
-	return expr.Env{
+	env := expr.Env{
 		Now: s.Began, Role: s.Member.Role, Meter: s.Calls, Draws: draws{s},
 		Limits: fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
 	}
+	if s.Subject != "" || s.Custom != nil {
+		env.Caller = &expr.Caller{Subject: s.Subject, Settings: s.Custom}
+	}
+	return env
 }
 
 // QueryEnv returns the environment for a query, which includes all writes so far.

@@ -77,6 +77,10 @@ type TxState struct {
 	// Tx is the transaction's index in the block, and Signer is the public key that signed it.
 	Tx     int32
 	Signer auth.Key
+	// Subject is the customer for whom the signer acts, or "".
+	Subject string
+	// Custom has the custom settings of the statement that was bound last.
+	Custom map[string]string
 	// Path is the search path of the statement that was bound last.
 	Path []string
 	// Substitutes holds the rows that queries see instead of those of some tables. They then do not
@@ -295,6 +299,9 @@ func (s *State) Names() schema.Names {
 // Binding returns the options for binding a role's statements.
 func (s *State) Binding(role string) sql.Options {
 	o := sql.Options{Rules: s.X.Rules, Role: role, SessionRole: s.Member.Session}
+	if s.Subject != "" {
+		o.Caller = &expr.Caller{Subject: s.Subject}
+	}
 	o.LoadModules = s.X.Params.Wasm != 0 && s.MayLoadModules() == nil
 	o.Temporary = s.session && s.X.Rules.Supports(feature.TemporaryTables)
 	if s.X.Rules.Supports(feature.Policies) {

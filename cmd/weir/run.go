@@ -43,7 +43,7 @@ func runNodeWith(ctx context.Context, home string, adjust func(*node.Options)) e
 	o := node.Options{
 		Home: home, Name: c.Name,
 		PG: c.Listen.PG, HTTP: c.Listen.HTTP, Metrics: c.Listen.Metrics, Limits: c.PG,
-		Columns: c.Columns, OIDC: c.OIDC, Audit: c.Audit, Backup: c.Backup,
+		Columns: c.Columns, OIDC: c.OIDC, Audit: c.Audit, Backup: c.Backup, Customers: c.Customers,
 		Queries: c.Queries, Ledger: c.Ledger, Backend: store.Backend(c.Storage.Backend),
 		TLS: tls, Access: c.Access, Names: c.Listen.Names, Peers: c.Peers, Log: log,
 		Origins: c.Listen.Origins, OpenTables: c.Storage.OpenTables,

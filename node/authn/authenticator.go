@@ -45,6 +45,11 @@ type Authenticator struct {
 	clients   *file[Client]
 	tokens    *file[Token]
 	members   *file[*x509.Certificate] // certificates of members' nodes, which may connect anonymously
+
+	customers    config.Customers
+	org          func() string // see ServeCustomers
+	customerFile *file[customerEntry]
+	customerCAs  *file[*x509.Certificate] // nil if certificates give no subjects
 }
 
 var _ pgwire.Authenticator = (*Authenticator)(nil)
@@ -55,17 +60,20 @@ func Open(home string, access *config.Access, log *slog.Logger) (*Authenticator,
 	_, err1 := readFile(filepath.Join(home, PasswordsFile), parsePassword)
 	_, err2 := Clients(home)
 	_, err3 := Tokens(home)
-	if err := errors.Join(err1, err2, err3); err != nil {
+	_, err4 := readFile(filepath.Join(home, CustomersFile), parseCustomerEntry)
+	if err := errors.Join(err1, err2, err3, err4); err != nil {
 		return nil, err
 	}
 	d := &Authenticator{
 		access: access, secret: secretOf(home),
 		throttle: newThrottle(), exchanges: make(chan struct{}, concurrentExchanges),
-		operator:  sync.OnceValue(func() *scram.StoredCredentials { return operatorVerifier(home) }),
-		homeProof: sync.OnceValues(func() (string, error) { return OperatorPassword(home) }),
-		passwords: lineFile(home, PasswordsFile, parsePassword, log),
-		clients:   lineFile(home, ClientsFile, parseClient, log),
-		tokens:    lineFile(home, TokensFile, parseToken, log),
+		operator:     sync.OnceValue(func() *scram.StoredCredentials { return operatorVerifier(home) }),
+		homeProof:    sync.OnceValues(func() (string, error) { return OperatorPassword(home) }),
+		passwords:    lineFile(home, PasswordsFile, parsePassword, log),
+		clients:      lineFile(home, ClientsFile, parseClient, log),
+		tokens:       lineFile(home, TokensFile, parseToken, log),
+		customerFile: lineFile(home, CustomersFile, parseCustomerEntry, log),
+		org:          func() string { return "" },
 		members: &file[*x509.Certificate]{
 			path: filepath.Join(home, MembersFile), load: loadMembers, log: log,
 		},
@@ -74,6 +82,7 @@ func Open(home string, access *config.Access, log *slog.Logger) (*Authenticator,
 	d.clients.read()
 	d.tokens.read()
 	d.members.read()
+	d.customerFile.read()
 	return d, nil
 }
 

@@ -14,6 +14,7 @@ import (
 // public.
 type Caller struct {
 	Role            string
+	Subject         string   // organisation/name of a customer, or ""
 	Relations       []string // restricts what the caller may read; nil means no restriction
 	Unauthenticated bool     // the caller has no credentials, hence the restriction to Relations
 	Trusted         bool     // it has no role, but is a trusted local client or a member's node

@@ -74,7 +74,7 @@ func (d *Authenticator) recheck(r *http.Request, arrived time.Time, c Caller) er
 	switch now, apiErr := d.callerOf(r, arrived); {
 	case apiErr != nil:
 		return apiErr
-	case c.Role != "" && now.Role != c.Role:
+	case c.Role != "" && (now.Role != c.Role || now.Subject != c.Subject):
 		return unauthorized("the client's certificate no longer authenticates role "+c.Role, "")
 	}
 	return nil
@@ -106,6 +106,14 @@ func (d *Authenticator) callerOf(r *http.Request, arrived time.Time) (Caller, *a
 		return Caller{Role: roles[0], method: methodCertificate, subject: keyID(r.TLS)}, nil
 	case operator != "":
 		return Caller{Role: operator, method: methodOperator}, nil
+	}
+	switch subject, refusal := d.certifiedSubject(r.TLS); {
+	case subject != "":
+		return Caller{
+			Role: d.customers.Role, Subject: subject, method: methodCertificate, subject: subject,
+		}, nil
+	case refusal != nil && !d.isMember(r):
+		return Caller{method: methodCertificate, subject: keyID(r.TLS)}, refusal
 	case d.trusts(remote(r)):
 		return Caller{Trusted: true}, nil
 	case d.isMember(r):
@@ -127,6 +135,10 @@ func (d *Authenticator) bearer(r *http.Request, text string) (Caller, *api.Error
 	if d.Provider != nil && strings.EqualFold(kind, "Bearer") &&
 		!strings.HasPrefix(token, TokenPrefix) {
 		return d.oidcCaller(d.Provider.Verify(r.Context(), token))
+	}
+	if _, _, _, ok := cutCustomerToken(token); ok && strings.EqualFold(kind, "Bearer") {
+		c, _, refusal := d.customerBearer(token)
+		return c, refusal
 	}
 	digest, ok := digestOf(token)
 	if !ok || !strings.EqualFold(kind, "Bearer") {
@@ -173,7 +185,8 @@ func (d *Authenticator) isMember(r *http.Request) bool {
 }
 
 // RequestClientCerts returns a configuration that requests an optional client certificate. It lists
-// only the members' certificates as acceptable, so that browsers do not prompt their users for one.
+// only the certificates of members and of the customers' authorities as acceptable, so that browsers
+// do not prompt other users for one.
 func (d *Authenticator) RequestClientCerts(c *tls.Config) *tls.Config {
 	if c == nil || c.GetConfigForClient == nil {
 		return c
@@ -187,7 +200,7 @@ func (d *Authenticator) RequestClientCerts(c *tls.Config) *tls.Config {
 		}
 		now = now.Clone()
 		now.ClientAuth, now.ClientCAs = tls.RequestClientCert, x509.NewCertPool()
-		for _, m := range d.members.read() {
+		for _, m := range slices.Concat(d.members.read(), d.customerAuthorities()) {
 			now.ClientCAs.AddCert(m)
 		}
 		return now, nil

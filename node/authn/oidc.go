@@ -43,6 +43,10 @@ func (d *Authenticator) oidcCaller(id oidc.Identity, err error) (Caller, *api.Er
 			}
 		}
 		if exists {
+			var refusal *api.Error
+			if c.Subject, refusal = d.oidcSubject(id, role); refusal != nil {
+				return c, refusal
+			}
 			c.Role = role
 			c.signTicket = func(feed url.Values, until int64) string { return d.oidcTicket(c, feed, until) }
 			return c, nil
@@ -62,13 +66,14 @@ func (d *Authenticator) VerifyToken(ctx context.Context, l *pgwire.Login, token 
 		l.Expires = id.Expires
 	}
 	if err == nil && slices.Contains(id.Roles, l.User) {
-		return nil
+		var refusal *api.Error
+		l.Customer, refusal = d.oidcSubject(id, l.User)
+		return wireRefusal(refusal)
 	}
 	if err == nil {
 		err = fmt.Errorf("the OpenID token gives the roles %q, not %q", id.Roles, l.User)
 	}
-	e := providerError(err)
-	return &pgwire.Error{SQLState: e.SQLState, Message: e.Message, Hint: e.Hint}
+	return wireRefusal(providerError(err))
 }
 
 // OAuthChallenge implements pgwire.TokenVerifier.

@@ -22,7 +22,7 @@ type PolicyState interface {
 func OwnKey(ctx context.Context, state PolicyState, def *catalog.Relation) (value.Datum, error) {
 	role := CallerOf(ctx).Role
 	if newest := state.Restricting(def.ID, role); newest != nil && def.Blinding() != 0 {
-		key, fixed := policy.FixedKey(newest, role)
+		key, fixed := policy.FixedKey(newest, role, CallerOf(ctx).Subject)
 		if fixed && def.Key[0] == newest.Key[0] && def.Columns[def.Key[0]].Type.Kind == key.Kind {
 			return key, MayRead(ctx, state, &plan.Scan{Relation: def.ID, Policies: newest.ActivePolicies()})
 		}
@@ -31,6 +31,7 @@ func OwnKey(ctx context.Context, state PolicyState, def *catalog.Relation) (valu
 		SQLState: "42501",
 		Message:  fmt.Sprintf("a proof of %s would reveal rows that its policies hide", def.Name),
 		Hint: "Proofs need a table or materialized view with SET (blinded = true), and one policy for " +
-			"the role that equates the leading key column with current_user or a constant.",
+			"the role that equates the leading key column with current_user, a constant, or " +
+			"current_subject() if the caller has a subject.",
 	}
 }

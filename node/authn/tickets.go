@@ -72,6 +72,16 @@ func (d *Authenticator) redeem(r *http.Request, ticket string, arrived time.Time
 		}
 		return holderOf(id)
 	}
+	if payload, ok := strings.CutPrefix(id, customerTicketPrefix); ok {
+		c, _, refusal := d.customerHolder(payload, func(key string) bool {
+			return hmac.Equal([]byte(ticket), []byte(d.signTicket(id, key+payload, r.URL.Query(), expires)))
+		})
+		if c.Role != "" && arrived.Unix() > expires {
+			return Caller{}, unauthorized("the ticket has expired", hint)
+		} else if c.Role != "" {
+			return c, refusal
+		}
+	}
 	for _, t := range d.tokens.read() {
 		if t.ID() != id || !hmac.Equal([]byte(ticket), []byte(d.ticket(t, r.URL.Query(), expires))) {
 			continue
@@ -89,10 +99,10 @@ func (d *Authenticator) redeem(r *http.Request, ticket string, arrived time.Time
 // so the ticket describes the holder in the place of TOKEN_ID.
 const oidcTicketPrefix = "oidc-"
 
-const holderFormat = "%q %q %d" // role, subject, expiry of the token
+const holderFormat = "%q %q %q %d" // role, customer, the provider's subject, expiry of the token
 
 func (d *Authenticator) oidcTicket(c Caller, feed url.Values, expires int64) string {
-	holder := fmt.Appendf(nil, holderFormat, c.Role, c.subject, c.expires.Unix())
+	holder := fmt.Appendf(nil, holderFormat, c.Role, c.Subject, c.subject, c.expires.Unix())
 	id := oidcTicketPrefix + base64.RawURLEncoding.EncodeToString(holder)
 	return d.signTicket(id, id, feed, expires)
 }
@@ -101,7 +111,8 @@ func (d *Authenticator) oidcTicket(c Caller, feed url.Values, expires int64) str
 func holderOf(id string) (c Caller, _ *api.Error) {
 	holder, _ := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(id, oidcTicketPrefix))
 	var expires int64
-	_, _ = fmt.Sscanf(string(holder), holderFormat, &c.Role, &c.subject, &expires) // or it has expired
+	// If this fails, the ticket counts as expired.
+	_, _ = fmt.Sscanf(string(holder), holderFormat, &c.Role, &c.Subject, &c.subject, &expires)
 	c.expires = time.Unix(expires, 0)
 	return c, c.checkExpiry()
 }

@@ -48,6 +48,8 @@ type Config struct {
 	Backup   Backup  `toml:"backup"`
 	OIDC     OIDC    `toml:"oidc"`
 	Audit    Audit   `toml:"audit"`
+
+	Customers Customers `toml:"customers"`
 }
 
 // Listen are the addresses that servers open, host:port; empty ones are not opened.
@@ -169,6 +171,7 @@ func (c *Config) check() error {
 		return err
 	}
 	return errors.Join(c.PG.check(), c.Backup.check(c.Storage), c.OIDC.check(c.Access),
+		c.Customers.check(c),
 		c.Audit.check())
 }
 
@@ -192,6 +195,7 @@ func (c *Config) Text() string {
 	}
 	c.writeAccess(&b)
 	c.OIDC.write(&b)
+	c.Customers.write(&b)
 	c.Audit.write(&b)
 	c.Backup.write(&b)
 	if len(c.Peers.Admit) > 0 {

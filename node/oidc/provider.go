@@ -37,6 +37,9 @@ var ErrUnavailable = errors.New("the OpenID provider is unavailable")
 
 // Provider is the provider of a node. It is safe for concurrent use.
 type Provider struct {
+	// CustomerClaim is the claim that names a customer, if any. It may be set before the first use.
+	CustomerClaim string
+
 	config config.OIDC
 	secret string
 	client *http.Client

@@ -26,6 +26,8 @@ type Identity struct {
 	Name    string   // email address or user name, for display only
 	Roles   []string // in the order of the rules
 	Expires time.Time
+	// Customer is the value of Provider.CustomerClaim, or "" unless that has exactly one.
+	Customer string
 
 	nonce, party string // party is the client that the token was issued to, if it says so
 }
@@ -68,6 +70,9 @@ func (p *Provider) Verify(ctx context.Context, token string) (Identity, error) {
 	id := Identity{
 		Subject: t.Subject, Name: c.name(), Roles: c.roles(p.config), Expires: t.Expiry,
 		nonce: t.Nonce,
+	}
+	if names := c.trusted(p.CustomerClaim); len(names) == 1 {
+		id.Customer = names[0]
 	}
 	id.party, _ = c["azp"].(string)
 	if len(id.Roles) == 0 {

@@ -15,6 +15,7 @@ import (
 type Activity struct {
 	PID                     uint32
 	Role, Application       string
+	Subject                 string // of a customer, or ""
 	Client                  string // host:port, or "" if unknown
 	State                   string // as in PostgreSQL: active, idle or idle in transaction
 	Query                   string
@@ -58,7 +59,7 @@ func (a *Activity) Row() map[string]any {
 }
 
 // activity returns the rows of pg_stat_activity. A role sees the details of its own sessions, and
-// an organisation also those of its sub-roles.
+// an organisation also those of its sub-roles. A customer sees only her own.
 func (t *tables) activity() (out []row) {
 	if t.Sessions == nil {
 		return nil
@@ -69,7 +70,7 @@ func (t *tables) activity() (out []row) {
 	}
 	for _, a := range t.Sessions() {
 		r := a.Row()
-		if !visible[a.Role] {
+		if !visible[a.Role] || a.Subject != t.Subject && (a.Role == t.Role || t.Subject != "") {
 			r = a.PublicRow()
 			r["client_port"] = value.NullDatum // an omitted number would default to 0
 		}

@@ -31,6 +31,7 @@ type Source struct {
 	State
 	Height    int64 // of the state
 	Role      string
+	Subject   string // of a customer, or ""
 	Database  string
 	Version   string // what version() says
 	PID       uint32

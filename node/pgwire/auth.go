@@ -39,6 +39,9 @@ const (
 
 // authenticate authenticates the client of c.login.
 func (c *conn) authenticate() error {
+	if done, err := c.authenticateCustomer(); done {
+		return err
+	}
 	if c.login.Method != "" {
 		return c.authenticateToken()
 	}

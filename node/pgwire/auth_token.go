@@ -112,6 +112,10 @@ func (c *conn) endAtExpiry() {
 	timer := time.AfterFunc(time.Until(c.login.Expires), func() {
 		e := fatalf(stateNoUser, "terminating connection because its OpenID token has expired")
 		e.Hint = "Connect again with a new token."
+		if m := c.login.Method; m != MethodOIDC && m != MethodOAuth {
+			e.Message = "terminating connection because its " + m + " has expired"
+			e.Hint = "Connect again with a new " + m + "."
+		}
 		c.terminate(e)
 	})
 	context.AfterFunc(c.ctx, func() { timer.Stop() })

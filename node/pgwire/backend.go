@@ -14,6 +14,7 @@ type StartupParams struct {
 	PID                             uint32
 	User, Database, ApplicationName string
 	Client                          string // its address
+	Subject                         string // of an authenticated customer, or ""
 	Options                         map[string]string
 }
 

@@ -11,6 +11,7 @@ type Login struct {
 	AuthRequest
 	Method        string    // empty if the client was asked for no credentials
 	Subject, Name string    // of the holder of a token
+	Customer      string    // the value of current_subject(), or ""
 	Expires       time.Time // when the session ends; zero means never
 }
 
@@ -34,7 +35,9 @@ func (c *conn) beginLogin(user string, operator bool) string {
 		Operator: operator,
 	}
 	method, role, _ := strings.Cut(user, ":")
-	if c.server.config.Tokens != nil && role != "" && (method == MethodOIDC || method == MethodOAuth) {
+	offered := c.server.config.Tokens != nil && (method == MethodOIDC || method == MethodOAuth) ||
+		c.server.config.Customers != nil && method == MethodToken
+	if offered && role != "" {
 		c.login.Method, c.login.User = method, role
 	}
 	return c.login.User

@@ -20,10 +20,12 @@ type Config struct {
 	TLS     *tls.Config   // nil: encryption is refused
 	Keeper  Authenticator // nil: whoever names a role of the backend is let in
 	Tokens  TokenVerifier // nil: tokens are not accepted
-	Logins  LoginMonitor  // may be nil
-	Version string
-	Limits  Limits
-	Logger  *slog.Logger
+	// Customers is nil if no client has a subject.
+	Customers CustomerVerifier
+	Logins    LoginMonitor // may be nil
+	Version   string
+	Limits    Limits
+	Logger    *slog.Logger
 	// OpenAccount, if set, returns an account for the prepared statements of a session.
 	OpenAccount func() MemoryAccount
 }

@@ -65,7 +65,7 @@ func (c *conn) openSession(p *StartupParams) error {
 		return err
 	}
 	c.adoptEncoding(p.Options)
-	p.PID = c.pid
+	p.PID, p.Subject = c.pid, c.login.Customer
 	if at := c.net.RemoteAddr(); at != nil {
 		p.Client = at.String()
 	}

@@ -111,7 +111,7 @@ func parse(text string, pool *memory.Pool) ([]Raw, error) {
 			if err != nil {
 				return nil, err
 			}
-			again[0].Settings = raws[i].Settings
+			again[0].Settings, again[0].Custom = raws[i].Settings, raws[i].Custom
 			raws[i] = again[0]
 		}
 	}

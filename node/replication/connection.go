@@ -45,6 +45,9 @@ func (*Extension) CheckStartup(p pgwire.StartupParams) error {
 func (e *Extension) Open(
 	_ context.Context, p pgwire.StartupParams, next dispatch.Session,
 ) dispatch.Grammar {
+	if p.Subject != "" { // slots and publications belong to the role, which customers share
+		return dispatch.Grammar{Concerns: func(string) bool { return false }}
+	}
 	s := &connection{Extension: e, host: next, role: p.User, pid: p.PID}
 	g := dispatch.Grammar{
 		Concerns: func(text string) bool { return hasKeyword(text) && candidate.MatchString(text) },

@@ -12,6 +12,7 @@ func (n *Sessions) Anonymous(at State, path api.SearchPath) pgwire.Session {
 	s := &session{Sessions: n, vars: defaultSettings(), asOf: at, askedPath: path}
 	s.vars[transactionReadOnly] = "on"
 	s.txn = newTxn(s, "", 0, &n.Queries, &n.RowLocks, &n.TxnMemory)
+	s.setSubject(n.Subject)
 	return anonymousSession{s}
 }
 

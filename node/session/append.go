@@ -97,6 +97,9 @@ func (s *session) streamRows(state State, st *sql.Insert, given [][]value.Datum)
 	if err := s.checkBatchRole(); err != nil {
 		return Rows{}, err
 	}
+	if err := checkStreamSettings(def, st); err != nil {
+		return Rows{}, err
+	}
 	if err := s.checkNotRestoredTwice(def); err != nil {
 		return Rows{}, err
 	}

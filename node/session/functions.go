@@ -47,6 +47,8 @@ type FunctionHost interface {
 type Resources struct {
 	Host FunctionHost
 	Role string
+	// Subject is that of a customer, or "".
+	Subject string
 	// nil if advisory locks are not supported
 	Locks    *AdvisorySession
 	Mail     *Mailbox                    // nil if LISTEN is not supported
@@ -221,7 +223,8 @@ func sleep(ctx context.Context, name, arg string) error {
 	}
 }
 
-// signal implements pg_cancel_backend and pg_terminate_backend, for sessions of the same role.
+// signal implements pg_cancel_backend and pg_terminate_backend, for sessions of the same role and
+// customer.
 func (c *functionCaller) signal(name, arg string) (bool, error) {
 	pid, _ := strconv.ParseInt(arg, 10, 32)
 	for _, a := range c.Sessions() {
@@ -229,12 +232,12 @@ func (c *functionCaller) signal(name, arg string) (bool, error) {
 			continue
 		}
 		if name == "pg_cancel_backend" {
-			if a.Role != c.Role {
+			if a.Role != c.Role || a.Subject != c.Subject {
 				return false, notMemberError("query is being canceled")
 			}
 			return c.Client.Cancel(a.PID), nil
 		}
-		if a.Role != c.Role {
+		if a.Role != c.Role || a.Subject != c.Subject {
 			return false, notMemberError("process is being terminated")
 		}
 		return c.Client.Terminate(a.PID, &pgwire.Error{

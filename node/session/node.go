@@ -43,6 +43,7 @@ type Sender interface {
 // at most once, and then statements.
 type Write struct {
 	Role           string
+	Subject        string // the customer for whom the role acts, or ""
 	Rows           []Rows
 	Statements     []string
 	Paths          [][]string     // the search path of each statement; nil means the role's default

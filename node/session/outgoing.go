@@ -36,7 +36,7 @@ func (s *session) withSettings(state State, stmt sql.Statement, text string) (st
 		if err != nil {
 			return nil, err
 		}
-		raws[0].Settings = &info.Settings
+		raws[0].Settings, raws[0].Custom = &info.Settings, info.Custom
 		b, err := s.bindOver(state, &raws[0], sql.Options{Syntax: true}, pgcatalog.Transactions{})
 		if err != nil {
 			return nil, err
@@ -55,5 +55,9 @@ func (s *session) withSettings(state State, stmt sql.Statement, text string) (st
 	case len(info.SettingUses) > 0 && isDDL(stmt): // its text is stored and shown to other sessions
 		text, err = explicit.Literals(text, bind)
 	}
-	return sql.WithSettings(text, info.Settings), err
+	if text = sql.WithSettings(text, info.Settings); err != nil ||
+		!state.TxLimits().Rules.Supports(feature.CustomSettings) {
+		return text, err
+	}
+	return sql.WithCustomSettings(text, info.Custom)
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -40,6 +41,7 @@ func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string
 		return nil, &pgwire.Error{SQLState: "42601", Message: "exactly one statement is expected"}
 	}
 	s := &session{Sessions: n, role: authn.CallerOf(ctx).Role, askedPath: api.SearchPathOf(ctx)}
+	s.setSubject(cmp.Or(authn.CallerOf(ctx).Subject, n.Subject))
 	b, err := s.bind(ctx, &raws[0], sql.Options{})
 	if err != nil {
 		return nil, err

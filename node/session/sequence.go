@@ -101,6 +101,7 @@ func (s *session) readVolatile(
 	if err != nil {
 		return "", err
 	}
+	t.SetSubject(s.subject)
 	done, err := runWithRefill(ctx, t, bufferedStatement{
 		Text: text, Role: s.assumedRole(), Path: b.validatorPath, Volatile: s.newVolatileSource(b.stmt),
 	}, s.Lease)

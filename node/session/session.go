@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -43,6 +44,8 @@ type Sessions struct {
 	Advisory         *AdvisoryLocks // nil if advisory locks are not supported
 	Channels         *Channels      // nil if LISTEN is not supported
 	RunWritesLocally bool           // the Sender cannot report results; see needsLocalRun
+	// Subject is that of all sessions of a light node that has a customer's token.
+	Subject string
 
 	staleStreams staleStreams
 }
@@ -68,6 +71,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 			Message: fmt.Sprintf("role %q does not exist", p.User),
 		}
 	}
+	p.Subject = cmp.Or(p.Subject, n.Subject)
 	vars, err := newSettings(p)
 	if err != nil {
 		return nil, err
@@ -81,6 +85,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	}
 	s.initial = maps.Clone(s.vars)
 	s.txn = newTxn(s, s.role, s.pid, &n.Queries, &n.RowLocks, &n.TxnMemory)
+	s.setSubject(p.Subject)
 	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
 	s.client.SetFormatSource(s.vars.Formats)
 	s.client.SetStatementTimeout(func() time.Duration { return s.vars.Duration(statementTimeout) })
@@ -97,6 +102,9 @@ type session struct {
 	vars      Vars // nil for BindQuery, whose queries cannot read the system catalogs
 	pid       uint32
 	lastWrite int64 // the height of its last write
+
+	subject string // the customer, or ""; it never changes
+	Sender  Sender // that of Sessions, with the subject; see setSubject
 
 	askedPath api.SearchPath // of an HTTP request; it replaces the role's default
 
@@ -240,7 +248,7 @@ func (s *session) bindOver(
 	if raw.ReadOnly() { // validators that replay a query bind its text themselves
 		o.Rules, o.Collations = protocol.Rules{}, true
 	}
-	o.Settings = s.vars.Formats()
+	o.Settings, o.Caller = s.vars.Formats(), s.caller()
 	o.RowSecurity, _ = state.(sql.RowSecurity)
 	o.Barrier = s.barrier(state)
 	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings, role: o.Role}
@@ -266,6 +274,9 @@ func (s *session) bindOver(
 				return nil, err
 			}
 			if st := queryOf(stmt); st != nil && !stmt.Common().Draws {
+				if err := bindSystemSettings(st, raw.Text, o.Caller); err != nil {
+					return nil, err
+				}
 				wireTypes := pgcatalog.WireTypes(raw.Text, st.Plan)
 				st.Plan = views.Fill(st.Plan)
 				return &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes}, nil
@@ -301,7 +312,7 @@ func (s *session) checkBound(raw *plancache.Raw, b *bound) error {
 			return err
 		}
 	}
-	return s.checkContinuous(raw, b)
+	return cmp.Or(s.checkCustomer(b), s.checkContinuous(raw, b))
 }
 
 // QueryChecker is a State that can refuse a bound query, for reasons that its plan does not show.
@@ -323,6 +334,7 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
 		State: state, Role: s.currentRole(), Database: Database, PID: s.pid, Client: s.client,
 		Height:     state.Height(),
+		Subject:    s.subject,
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 		DumpsRows:  s.dump.dumpsRows,
 		EnumArrays: !state.TxLimits().Rules.Has(legacy.EnumArrayNeedsBareName),

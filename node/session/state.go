@@ -51,6 +51,8 @@ type LocalTxn interface {
 	OptimisticState
 	// Run runs one statement. A rejection is returned as a *tx.Reject.
 	Run(text string, path []string, from *VolatileSource) (*RunResult, error)
+	// SetSubject sets the customer for whom the following statements act.
+	SetSubject(subject string)
 	// Mark returns a function that undoes all changes made after the call.
 	Mark() (undo func())
 	// RowName returns the lock name of the table row with the given primary key.

@@ -77,7 +77,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		if err != nil {
 			return nil, err
 		}
-		raw, again[0].Settings = &again[0], raw.Settings
+		raw, again[0].Settings, again[0].Custom = &again[0], raw.Settings, raw.Custom
 	}
 	oids = slices.Clone(oids)
 	for i, oid := range pgcatalog.OidParams(t.raw.Text) {
@@ -133,7 +133,7 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 	_, query := p.stmt.(*sql.Select)
 	if (query || isWrite(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
 		p.stmt.Common().Restricted == "" && !p.stmt.Common().Unguarded &&
-		p.bound.role == p.s.currentRole() &&
+		p.bound.role == p.s.currentRole() && !p.stmt.Common().ReadsSettings &&
 		p.bound.pathSetting == p.s.vars[searchPath] && p.bound.formats == p.s.vars.Formats() {
 		b := *p.bound
 		b.state = state

@@ -36,8 +36,9 @@ type txnSession interface {
 // transaction holds the state of a session's open transaction, explicit or implicit, and the
 // session's temporary relations. A session reuses one value for all of its transactions; see Reset.
 type transaction struct {
-	Buffer txnBuffer // what COMMIT will send
-	Local  LocalTxn  // the local state with its writes; nil until a statement has run
+	subject string    // of the session
+	Buffer  txnBuffer // what COMMIT will send
+	Local   LocalTxn  // the local state with its writes; nil until a statement has run
 
 	session         txnSession
 	role            string
@@ -133,6 +134,7 @@ func (txn *transaction) runIn(
 		w.Watch(step.Watch)
 		defer w.Watch(nil)
 	}
+	t.SetSubject(txn.subject)
 	done, err := runWithRefill(ctx, t, one, txn.session.Lease)
 	return done, step.Cause(err)
 }

@@ -34,7 +34,7 @@ const tokensPerSequenceCall = 16
 func asSimpleInsert(stmt sql.Statement, cat *catalog.Catalog) *simpleInsert {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || st.Kind != catalog.Table || st.Conflict != nil || st.Returning != nil ||
-		st.Rows == nil || len(st.Parts) > 0 || st.Checks != nil {
+		st.Rows == nil || len(st.Parts) > 0 || st.Checks != nil || st.Custom != nil {
 		return nil
 	}
 	def := cat.ByID(st.Target)

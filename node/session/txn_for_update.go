@@ -141,8 +141,11 @@ func (txn *transaction) validateLockedRows(
 		if len(keys[i]) == 0 {
 			continue
 		}
-		one := bufferedStatement{Text: rowsByKeyQuery(cat, cat.ByID(h.Relation), keys[i]), ReadOnly: true}
-		one.Role = txn.assumedRole()
+		text, err := sql.WithCustomSettings(rowsByKeyQuery(cat, cat.ByID(h.Relation), keys[i]), q.Custom)
+		if err != nil {
+			return err
+		}
+		one := bufferedStatement{Text: text, Role: txn.assumedRole(), ReadOnly: true}
 		done, err := txn.Run(ctx, one)
 		if err != nil {
 			return err

@@ -50,9 +50,14 @@ func (p *prepared) validateReads(ctx context.Context, b *bound, args []value.Dat
 		if err != nil {
 			return err
 		}
+		raws[0].Settings, raws[0].Custom = p.raw.Settings, p.raw.Custom
 		all, err := s.bind(ctx, &raws[0], sql.Options{})
+		var text string
 		if err == nil {
-			_, err = s.runInTxn(ctx, bufferedStatement{Text: raws[0].Text}, all.stmt, discardAllWriter{})
+			text, err = sql.WithCustomSettings(raws[0].Text, all.stmt.Common().Custom)
+		}
+		if err == nil {
+			_, err = s.runInTxn(ctx, bufferedStatement{Text: text}, all.stmt, discardAllWriter{})
 		}
 		if err != nil {
 			return err

@@ -110,7 +110,12 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 	if s != nil {
 		w.work = writepath.InitialWork(&what, s.Rules(), s.TxLimits().Work)
 	}
+	if s == nil || !s.Rules().Supports(feature.Subjects) {
+		w.Subject = "" // nothing can read it
+	}
 	switch {
+	case w.Subject != "": // a transaction has one subject, so it cannot be shared
+		go g.sendAlone(w)
 	case len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty():
 		w.Alone = w.TxnID != 0 // the ID belongs to this write only
 		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
@@ -242,6 +247,7 @@ func (g *Gateway) send(ops []*weirv1.Operation, payloads [][]byte, work uint64, 
 	}
 	h := &weirv1.Header{
 		Role: of[0].Role, ValidUntil: b.until, Nonce: id, Operations: ops, Quota: work,
+		Subject: of[0].Subject,
 	}
 	if run := of[0].LocalRun; run != nil {
 		h.Began, h.Repeatable = uint64(run.Began), run.Repeatable

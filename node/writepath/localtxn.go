@@ -23,6 +23,9 @@ type LocalTxn struct {
 // Watch is as in optimistic.Txn.
 func (t *LocalTxn) Watch(watch func(held int64) error) { t.Txn.Watch(watch) }
 
+// SetSubject implements session.LocalTxn.
+func (t *LocalTxn) SetSubject(subject string) { t.Txn.SetSubject(subject) }
+
 // BeginLocalTxn starts a transaction that key will sign. For role, began, repeatable and temp, see
 // session.OptimisticState.
 func BeginLocalTxn(

@@ -15,8 +15,9 @@ func Calls(e Expr, f Func) (found bool) {
 	return found
 }
 
-// ReadsRole reports whether a stored expression calls current_user.
-func ReadsRole(e Expr) bool { return Calls(e, library.CurrentUser) }
+// ReadsRole reports whether a stored expression depends on who evaluates it: it calls
+// current_user, current_subject or current_setting.
+func ReadsRole(e Expr) bool { return Calls(e, library.CurrentUser) || ReadsCaller(e) }
 
 // WithRole returns e with each call of current_user replaced by the given role name.
 func WithRole(e Expr, role string) Expr {

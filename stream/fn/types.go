@@ -197,6 +197,8 @@ type Env struct {
 	Role  string         // the role that signs the write, or "" if there is none
 	Meter *Meter         // charged for calls; nil if they are not metered
 	Draws VolatileSource // nil if volatile functions are not allowed
+	// Caller has the subject and the custom settings of the write. It may be nil.
+	Caller *Caller
 	// Limits bounds the results of functions; nil for the defaults.
 	Limits *Limits
 	// Watermarks is set if the time arguments are watermarks. These may be outside the range of their

@@ -2,7 +2,6 @@ package policy
 
 import (
 	"slices"
-	"strings"
 
 	"weir/internal/invariant"
 	"weir/stream/catalog"
@@ -16,6 +15,7 @@ type Set struct {
 	policies []catalog.Policy
 	user     expr.Const
 	bind     func(*catalog.PolicyQuery) expr.Expr // see Binding
+	caller   *expr.Caller                         // see CalledBy
 }
 
 // For returns the policies of def that apply to role. user is the value of current_user, which
@@ -116,7 +116,7 @@ func Closed(p catalog.Policy) catalog.Policy {
 }
 
 func (s Set) instantiate(code []byte) expr.Expr {
-	return expr.Rewrite(Decode(code), func(e expr.Expr) expr.Expr {
+	return expr.Rewrite(expr.WithCaller(Decode(code), s.caller), func(e expr.Expr) expr.Expr {
 		if c, ok := e.(*expr.Call); ok && c.Fn == library.CurrentUser {
 			return s.user
 		}
@@ -136,43 +136,4 @@ func Reads(p catalog.Policy, column int) bool {
 	return slices.ContainsFunc([][]byte{p.Using, p.Check}, func(code []byte) bool {
 		return len(code) > 0 && slices.Contains(expr.Columns(Decode(code)), column)
 	})
-}
-
-// MaxKeyText is the length in bytes of the longest text to which a policy can fix a key for proofs.
-const MaxKeyText = 256
-
-// FixedKey returns the value of the leading key column if role may read exactly the rows that have
-// this value.
-func FixedKey(def *catalog.Relation, role string) (value.Datum, bool) {
-	return fixedBy(def, For(def, role, role).Using(catalog.ForSelect))
-}
-
-// ConstantKeys returns all values other than role names that FixedKey can return.
-func ConstantKeys(def *catalog.Relation) (out []value.Datum) {
-	for _, p := range def.RowSecurity().Policies {
-		if len(p.Using) == 0 {
-			continue
-		}
-		if d, ok := fixedBy(def, Decode(p.Using)); ok {
-			out = append(out, d)
-		}
-	}
-	return out
-}
-
-// fixedBy matches an equality of the leading key column and a constant of its kind.
-func fixedBy(def *catalog.Relation, e expr.Expr) (value.Datum, bool) {
-	key, keyed := def.LeadingKey()
-	call, ok := e.(*expr.Call)
-	if !keyed || !ok || !strings.HasPrefix(string(call.Fn), "eq(") {
-		return value.Datum{}, false
-	}
-	for i, side := range call.Args {
-		column, ok := side.(expr.Column)
-		c, _ := call.Args[1-i].(expr.Const)
-		if ok && column.Index == key && c.D.Kind == column.T.Kind && len(c.D.S) <= MaxKeyText {
-			return c.D, true
-		}
-	}
-	return value.Datum{}, false
 }

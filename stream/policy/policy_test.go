@@ -33,8 +33,8 @@ func TestFixedKey(t *testing.T) {
 			Kind: catalog.Table, Columns: []catalog.Column{{Type: text}, {Type: text}}, Key: []int{0, 1},
 			Options: catalog.Options{}.With(catalog.OptionRowSecurity, security.Encode()),
 		}
-		_, alice := FixedKey(def, "alice")
-		_, bob := FixedKey(def, "bob")
+		_, alice := FixedKey(def, "alice", "")
+		_, bob := FixedKey(def, "bob", "")
 		if alice != c.fixed || bob || (len(ConstantKeys(def)) == 1) != c.fixed {
 			t.Errorf("%+v: %v for alice, %v for bob", c, alice, bob)
 		}

@@ -194,6 +194,14 @@ func OpensStatementSet(text string) bool { return parse.OpensStatementSet(text) 
 // SettingsOf returns the settings that a statement names for itself with SET STATEMENT.
 func SettingsOf(text string) value.Settings { return parse.SettingsOf(text) }
 
+// IsCustomSetting reports whether a lower-case name is that of a setting such as app.tenant.
+func IsCustomSetting(name string) bool { return parse.IsCustomSetting(name) }
+
+// WithCustomSettings is like WithSettings for custom settings. It fails if they exceed their limits.
+func WithCustomSettings(text string, settings map[string]string) (string, error) {
+	return parse.WithCustomSettings(text, settings), parse.CheckCustomSettings(settings)
+}
+
 // WithSettings puts settings in front of a statement; see parse.WithSettings.
 func WithSettings(text string, s value.Settings) string { return parse.WithSettings(text, s) }
 

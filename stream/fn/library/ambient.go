@@ -41,6 +41,7 @@ func ambientFunctions() []*fn.Form {
 				return covered(a[0].I <= x.Env.Now)
 			}, value.TimestampTZ),
 	}
+	forms = append(forms, callerFunctions()...)
 	for _, f := range forms {
 		f.Ambient, f.Hidden = true, true
 	}

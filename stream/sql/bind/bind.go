@@ -50,7 +50,7 @@ func bindBy(
 	opts statement.Options, rewriter func(plan.Node) plan.Node,
 ) (statement.Statement, error) {
 	if raw.Settings != nil {
-		opts.Settings = *raw.Settings
+		opts.Settings, opts.Caller = *raw.Settings, overriding(opts.Caller, raw.Custom)
 	}
 	if !opts.Rules.Has(legacy.ParenthesesLoseClauses) {
 		var err error

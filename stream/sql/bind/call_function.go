@@ -92,6 +92,9 @@ func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scala
 	if s, ok, err := b.volatileCall(f, name, c); ok {
 		return s, err
 	}
+	if s, ok, err := b.callerCall(f, name, c); ok {
+		return s, err
+	}
 	if s, ok, err := b.functionCast(f, name, c); ok {
 		return s, err
 	}

@@ -55,7 +55,7 @@ func (b *binder) defaultOf(r *catalog.Relation, c catalog.Column) expr.Expr {
 		b.info.SettingUses[i].Column, b.info.SettingUses[i].Default = c.Name, stored
 	}
 	if expr.ReadsRole(e) {
-		return expr.WithRole(e, b.opts.Role)
+		return expr.WithRole(b.withCaller(e), b.opts.Role)
 	}
 	return e
 }

@@ -27,7 +27,14 @@ func (b *binder) withRole(e expr.Expr, name, clause string, at int) (expr.Expr, 
 	if !expr.ReadsRole(e) {
 		return e, nil
 	}
+	user := expr.Calls(e, library.CurrentUser)
+	if !user && name == "current_user" { // in a function or a view
+		name = "current_subject or current_setting"
+	}
 	switch {
+	case clause == "CHECK" && expr.ReadsCaller(e): // a log does not record them
+		return nil, b.unsupported(at, "current_subject or current_setting in a CHECK constraint is",
+			"Use a policy WITH CHECK.")
 	case b.storesRole(clause):
 		return e, nil
 	case b.inView:
@@ -36,15 +43,16 @@ func (b *binder) withRole(e expr.Expr, name, clause string, at int) (expr.Expr, 
 	case clause == "index predicate" || clause == "column generation expressions":
 		return nil, b.errorf(at, "42P17", "%s is not immutable and cannot be used in %s", name, clause)
 	case b.opts.Role == "" && len(b.applying) > 0:
+		e = b.withCaller(e)
 		return expr.Rewrite(e, func(e expr.Expr) expr.Expr { // an anonymous caller has no name
 			if c, ok := e.(*expr.Call); ok && c.Fn == library.CurrentUser {
 				return expr.Const{T: c.T}
 			}
 			return e
 		}), nil
-	case b.opts.Role == "":
+	case b.opts.Role == "" && user:
 		return nil, b.unsupported(at, name+" without a role is", "")
 	}
 	b.usesRole = true
-	return expr.WithRole(e, b.opts.Role), nil
+	return expr.WithRole(b.withCaller(e), b.opts.Role), nil
 }

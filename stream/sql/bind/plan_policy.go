@@ -30,7 +30,8 @@ func (b *binder) restricting(
 	}
 	b.Pay(2 * len(def.ActivePolicies()))
 	b.info.Restricted = def.Name
-	return def, policy.For(def, role, b.opts.Role)
+	b.usePolicySettings(def.ActivePolicies())
+	return def, policy.For(def, role, b.opts.Role).CalledBy(b.opts.Caller)
 }
 
 // reader returns the role with whose privileges a relation is read through the given plain views.

@@ -170,12 +170,12 @@ func (r *reading) withSettings(toks []token) (Raw, error) {
 	if !r.rules.Supports(feature.SessionZones) {
 		return r.parseQualified(toks)
 	}
-	settings, toks, err := cutSettings(r.source, toks)
+	settings, custom, toks, err := cutPrefix(r.source, toks, r.rules)
 	if err != nil {
 		return Raw{}, err
 	}
 	raw, err := r.parseQualified(toks)
-	raw.Settings = settings
+	raw.Settings, raw.Custom = settings, custom
 	return raw, err
 }
 

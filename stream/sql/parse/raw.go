@@ -26,6 +26,8 @@ type Raw struct {
 	Clauses Clauses
 	// Settings are those of SET STATEMENT ... FOR, which is no part of Text; nil without it.
 	Settings *value.Settings
+	// Custom has the custom settings of that prefix, such as app.tenant.
+	Custom map[string]string
 	// Notices are warnings for the client.
 	Notices []Notice
 

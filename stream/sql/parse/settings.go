@@ -5,6 +5,8 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/value"
 )
 
@@ -23,6 +25,22 @@ func WithSettings(text string, s value.Settings) string {
 		list[i] = name + " = '" + s.Get(name) + "'" // values never contain quotes
 	}
 	return "SET STATEMENT " + strings.Join(list, ", ") + " FOR " + text
+}
+
+// cutPrefix is cutSettings for a prefix that may also have custom settings.
+func cutPrefix(source string, toks []token, rules protocol.Rules) (
+	s *value.Settings, custom map[string]string, rest []token, err error,
+) {
+	if rest = toks; rules.Supports(feature.CustomSettings) {
+		if custom, rest, err = cutCustomSettings(toks); err != nil {
+			return nil, nil, nil, err
+		}
+	}
+	if custom != nil && rest[0].start != toks[0].start { // the prefix had nothing else
+		return new(value.Settings), custom, rest, nil
+	}
+	s, rest, err = cutSettings(source, rest)
+	return s, custom, rest, err
 }
 
 // cutSettings parses a SET STATEMENT ... FOR prefix, and returns the settings and the remaining
@@ -51,7 +69,7 @@ func cutSettings(source string, toks []token) (s *value.Settings, rest []token, 
 // SettingsOf returns the settings in the SET STATEMENT prefix of the first statement in a text.
 func SettingsOf(text string) value.Settings {
 	toks, _ := lex(text)
-	if s, _, _ := cutSettings(text, toks); s != nil {
+	if s, _, _, _ := cutPrefix(text, toks, protocol.Rules{}); s != nil {
 		return *s
 	}
 	return value.Settings{}

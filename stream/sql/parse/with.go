@@ -1,11 +1,13 @@
 package parse
 
+import "weir/protocol"
+
 // With inserts common table expressions before any that a statement already has, so that they
 // shadow relations with the same names. ok is false if the statement cannot have a WITH clause.
 func With(text, ctes string) (out string, ok bool) {
 	toks, err := lex(text)
 	if err == nil {
-		_, toks, err = cutSettings(text, toks)
+		_, _, toks, err = cutPrefix(text, toks, protocol.Rules{})
 	}
 	if err != nil || len(toks) == 0 {
 		return "", false

@@ -24,6 +24,9 @@ type Options struct {
 	// Settings are the session's settings, such as its time zone and DateStyle. A SET STATEMENT prefix
 	// in the text replaces them.
 	Settings value.Settings
+	// Caller has the subject and the custom settings, to which a SET STATEMENT prefix can add. It may
+	// be nil.
+	Caller *expr.Caller
 	// Syntax makes the binder record the syntax trees of arguments in Info.SettingUses.
 	Syntax bool
 	// Role is the role that runs the statement and owns the objects that it creates.

@@ -59,8 +59,12 @@ type Info struct {
 	Numbered []*Numbered
 	// AtCommit is what becomes of the temporary table that the statement makes.
 	AtCommit AtCommit
-	// Role: the statement reads current_user.
+	// Role: the statement reads current_user, current_subject or current_setting.
 	Role bool
+	// Custom has those custom settings of the caller that the statement or its policies may read.
+	// ReadsSettings is also set for those that the caller lacks.
+	Custom        map[string]string
+	ReadsSettings bool
 	// Restricted names a relation whose policies the statement applies, or is empty.
 	Restricted string
 	// Varying names a relation to which it applies a catalog.PolicyQuery, or is empty.

@@ -1,0 +1,128 @@
+package bind
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/feature"
+	"weir/stream/expr"
+	"weir/stream/fn/library"
+	"weir/stream/sql/parse"
+	"weir/stream/value"
+)
+
+// callerCall binds current_subject and current_setting. ok is false for any other function, and if
+// a user has defined one of that name, as earlier protocol versions allowed.
+func (b *binder) callerCall(f *ast.FuncCall, name string, c *exprContext) (
+	_ scalar, ok bool, err error,
+) {
+	call, n := &expr.Call{Fn: library.CurrentSubject, T: textType}, len(Items(f.Args))
+	system := false
+	switch {
+	case name == "current_subject" && n == 0 && b.rules.Supports(feature.Subjects):
+	case name == "current_setting" && (n == 1 || n == 2) && b.rules.Supports(feature.CustomSettings):
+		system = len(b.catalog.SystemFunctions(name)) > 0
+		if system && !b.followsSession() && !b.inView && c.clause != "POLICY" && c.clause != "CHECK" {
+			return scalar{}, false, nil // a query in a session, which knows all settings
+		}
+	default:
+		return scalar{}, false, nil
+	}
+	if !system && b.userDefined(name) {
+		return scalar{}, false, nil
+	}
+	if n > 0 {
+		if call, err = b.settingCall(f, c); err != nil {
+			return scalar{}, true, err
+		}
+	}
+	e, err := b.withRole(call, name, c.clause, f.Location())
+	return scalar{expr: e, at: f.Location()}, true, err
+}
+
+// settingCall binds current_setting. Its arguments must be constants, so that a session knows which
+// settings to send with a statement.
+func (b *binder) settingCall(f *ast.FuncCall, c *exprContext) (*expr.Call, error) {
+	args, err := b.exprs(f.Args, c)
+	if err != nil {
+		return nil, err
+	}
+	var given [2]value.Datum
+	for i, t := range []value.Type{textType, value.Of(value.Bool)}[:len(args)] {
+		e, err := b.castTo(args[i], t, false)
+		if err != nil {
+			return nil, err
+		}
+		var constant bool
+		if given[i], constant = b.constantOf(e); !constant || given[i].IsNull() {
+			return nil, b.unsupported(args[i].at,
+				"current_setting with a variable or NULL argument in a write or a definition is", "")
+		}
+	}
+	name := strings.ToLower(given[0].S)
+	if !parse.IsCustomSetting(name) {
+		return nil, b.unsupported(args[0].at, "this setting in a write or a definition is",
+			"Use a custom setting, whose name has a dot and at most 63 bytes, such as app.tenant.")
+	}
+	call := &expr.Call{
+		Fn: library.RequiredSetting, T: textType,
+		Args: []expr.Expr{expr.Const{D: value.NewText(name), T: textType}},
+	}
+	if len(args) == 2 && given[1].Bool() {
+		call.Fn = library.OptionalSetting
+		call.Args = append(call.Args, expr.Const{D: given[1], T: value.Of(value.Bool)})
+	}
+	return call, nil
+}
+
+// withCaller replaces current_subject and current_setting by their values for this statement.
+func (b *binder) withCaller(e expr.Expr) expr.Expr {
+	if !expr.ReadsCaller(e) {
+		return e
+	}
+	b.usesRole = true
+	expr.Walk(e, func(e expr.Expr) bool {
+		if name := expr.SettingOf(e); name != "" {
+			b.info.ReadsSettings = true
+			b.useSetting(name, 1)
+		}
+		return true
+	})
+	return expr.WithCaller(e, b.opts.Caller)
+}
+
+// usePolicySettings records the settings that encoded policies may read. It also covers those for
+// new rows, which the writer checks.
+func (b *binder) usePolicySettings(policies string) {
+	b.info.ReadsSettings = b.info.ReadsSettings || strings.Contains(policies, "current_setting(")
+	for _, name := range slices.Sorted(maps.Keys(b.opts.Caller.GetSettings())) {
+		b.Pay(len(policies) / 16)
+		b.useSetting(name, strings.Count(policies, name))
+	}
+}
+
+// useSetting records that the statement has so many copies of a setting, if the caller has it.
+func (b *binder) useSetting(name string, copies int) {
+	text, known := b.opts.Caller.GetSettings()[name]
+	if !known || copies == 0 {
+		return
+	}
+	if b.Pay(copies * len(text)); b.info.Custom == nil {
+		b.info.Custom = map[string]string{}
+	}
+	b.info.Custom[name] = text
+}
+
+// overriding returns a caller with the custom settings of SET STATEMENT in addition to its own.
+func overriding(c *expr.Caller, custom map[string]string) *expr.Caller {
+	if custom == nil {
+		return c
+	}
+	out := &expr.Caller{Subject: c.GetSubject(), Settings: map[string]string{}}
+	maps.Copy(out.Settings, c.GetSettings())
+	maps.Copy(out.Settings, custom)
+	return out
+}
