@@ -65,9 +65,12 @@ type twinProbe struct {
 }
 
 func compareTwins(t *testing.T, seed uint64) {
-	pair := [2]*twin{newTwin(t, seed, 1), newTwin(t, seed, 2)}
+	probeTwins(t, seed, [2]*twin{newTwin(t, seed, 1), newTwin(t, seed, 2)}, *twinProbes)
+}
+
+func probeTwins(t *testing.T, seed uint64, pair [2]*twin, probes int) {
 	g, outcomes := newTwinGen(seed, 3), map[string]int{}
-	for i := range *twinProbes {
+	for i := range probes {
 		p := g.probe(i)
 		var got [2]string
 		var both sync.WaitGroup
@@ -87,7 +90,7 @@ func compareTwins(t *testing.T, seed uint64) {
 		}
 		outcomes[cmp.Or(errorInText.FindString(got[0]), "no error")]++
 	}
-	if t.Log(outcomes); outcomes["no error"] < *twinProbes/4 { // refusals alone would prove little
+	if t.Log(outcomes); outcomes["no error"] < probes/4 { // refusals alone would prove little
 		t.Error("too few probes were answered")
 	}
 }

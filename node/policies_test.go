@@ -293,6 +293,7 @@ func (w billing) lightNode(t *testing.T, role string) string {
 	go func() {
 		ended <- light.Run(t.Context(), light.Options{
 			Follow: lightclient.Options{Root: w.root, Nodes: nodes, Dir: dir, Log: log}, PG: at, Log: log,
+			Subject: authn.SubjectOf(w.tokens[role]),
 		})
 	}()
 	t.Cleanup(func() { <-ended })

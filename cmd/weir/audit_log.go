@@ -26,7 +26,9 @@ var (
 )
 
 // auditedFlags are the flags whose values are logged. Others might hold a secret.
-var auditedFlags = []string{"role", "relation", "valid", "to", "height", "keep", "erased"}
+var auditedFlags = []string{
+	"role", "relation", "valid", "to", "height", "keep", "erased", "subject", "customers-of",
+}
 
 // auditCommands makes the audited commands at and below cmd write to the audit log of their home.
 func (sh *shell) auditCommands(cmd *cobra.Command, audited bool) {

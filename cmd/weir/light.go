@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -39,6 +40,7 @@ type lightFlags struct {
 	rules     demandFlags
 	hosts     []string
 	metrics   string
+	subject   string
 }
 
 // lightCommand returns weir light, which runs a light node.
@@ -84,6 +86,8 @@ func lightCommand(sh *shell) *cobra.Command {
 		"table or view to replicate locally; can be repeated")
 	cmd.Flags().Int64Var(&f.keepMiB, "replica-memory", light.KeepBytes>>20,
 		"memory limit for the relations of --replicate, in MiB")
+	cmd.Flags().StringVar(&f.subject, "subject", "",
+		"customer whom an OpenID token identifies, as ORGANISATION/NAME (default: that of --token)")
 	unsealFlags(cmd, &f.open)
 	f.write.add(cmd)
 	cli.Formerly(cmd, "replicate", "keep")
@@ -135,6 +139,9 @@ func runLight(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 	signs, err := f.write.options(sh, dir, f.pg, f.http)
 	if err != nil {
 		return err
+	}
+	if o.Subject = cmp.Or(f.subject, sh.tokens.subject); o.Subject != "" && signs != nil {
+		return cli.Usagef("--key cannot be combined with a customer's token: write through a full node")
 	}
 	if signs != nil {
 		o.Sender = signs.Sender

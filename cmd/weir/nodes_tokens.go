@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,15 +13,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
+	"weir/node/authn"
 )
 
 // tokens holds the user's API tokens. Each is sent to one node only, because another organisation's
 // node must not see it. Tokens are read from files, since a command line is visible to every user
 // of the machine.
 type tokens struct {
-	flags []string // FILE, or URL=FILE
-	used  bool     // a token has been read
-	first string   // the first --node, to which a plain FILE applies
+	flags   []string // FILE, or URL=FILE
+	used    bool     // a token has been read
+	subject string   // of the first customer's token that has been read
+	first   string   // the first --node, to which a plain FILE applies
 }
 
 func (t *tokens) add(cmd *cobra.Command) {
@@ -97,6 +100,6 @@ func (t *tokens) read(c *client.Client, node, file string) error {
 	if err := c.Authorize(string(text), node); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	t.used = true
+	t.used, t.subject = true, cmp.Or(t.subject, authn.SubjectOf(strings.Trim(string(text), "\ufeff \t\r\n")))
 	return nil
 }

@@ -27,14 +27,21 @@ func tokenCommand(sh *shell) *cobra.Command {
 func tokenCreateCommand(sh *shell) *cobra.Command {
 	var t authn.Token
 	var valid time.Duration
+	var subject string
 	cmd := &cobra.Command{
 		Use:   "create --role ROLE",
 		Short: "Create a token and print it once",
 		Long: "Prints a new token, which cannot be displayed again. With --relation it is valid only\n" +
 			"for queries, changefeeds and proofs over those relations, subject to the role's\n" +
-			"privileges.",
+			"privileges.\n" +
+			"\n" +
+			"With --subject it identifies one of the customers who share the role, for\n" +
+			"current_subject(). The home stores only one key for all of them. The token is also the\n" +
+			"password of the PostgreSQL user token:ROLE.",
 		Example: "  weir token create --role alice\n" +
-			"  weir token create --role alice --relation prices --valid 720h > token",
+			"  weir token create --role alice --relation prices --valid 720h > token\n" +
+			"  weir token create --role customers --subject acme/ann > ann.token\n" +
+			"  weir token create --role customers --subject - < subjects.txt > tokens.tsv",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if t.Role == "" {
@@ -46,6 +53,9 @@ func tokenCreateCommand(sh *shell) *cobra.Command {
 			}
 			if valid < 0 {
 				return cli.Usagef("--valid must not be negative")
+			}
+			if cmd.Flags().Changed("subject") { // an empty one must not give a token of the role itself
+				return sh.issueCustomerTokens(cmd.InOrStdin(), t, subject, valid)
 			}
 			if valid > 0 {
 				t.Expires = time.Now().Add(valid).UTC().Truncate(time.Second)
@@ -69,7 +79,9 @@ func tokenCreateCommand(sh *shell) *cobra.Command {
 	cmd.Flags().StringSliceVar(&t.Relations, "relation", nil,
 		"relation that the token may read; can be repeated (default: all that the role may read)")
 	cmd.Flags().DurationVar(&valid, "valid", 0,
-		"how long it is valid, such as 720h (default: until revoked)")
+		"how long it is valid, such as 720h (default: until revoked, or 24h with --subject)")
+	cmd.Flags().StringVar(&subject, "subject", "",
+		"customer whom it identifies, as ORGANISATION/NAME; - reads one per line from standard input")
 	return cmd
 }
 
@@ -117,13 +129,27 @@ func tokenListCommand(sh *shell) *cobra.Command {
 }
 
 func tokenRevokeCommand(sh *shell) *cobra.Command {
-	return &cobra.Command{
-		Use:     "revoke ID",
-		Short:   "Revoke a token",
-		Long:    "Revokes a token by its ID, as shown by weir token list. It takes effect immediately.",
-		Example: "  weir token revoke 5f0c1a2b",
-		Args:    cobra.ExactArgs(1),
+	var subject, role string
+	cmd := &cobra.Command{
+		Use:   "revoke ID",
+		Short: "Revoke a token",
+		Long: "Revokes a token by its ID, as shown by weir token list, or those of customers. It takes\n" +
+			"effect immediately, except that a customer's open PostgreSQL session continues until its\n" +
+			"token expires.",
+		Example: "  weir token revoke 5f0c1a2b\n  weir token revoke --subject acme/ann",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if subject == "" && role == "" {
+				return cobra.ExactArgs(1)(cmd, args)
+			}
+			if len(args) > 0 || subject != "" && role != "" {
+				return cli.Usagef("give only one of an ID, --subject and --customers-of")
+			}
+			return nil
+		},
 		RunE: inHome(sh.accessHome, func(home string, args []string) error {
+			if len(args) == 0 {
+				return sh.revokeCustomerTokens(home, subject, role)
+			}
 			if err := authn.RevokeToken(home, args[0]); err != nil {
 				return err
 			}
@@ -132,6 +158,10 @@ func tokenRevokeCommand(sh *shell) *cobra.Command {
 			})
 		}),
 	}
+	cmd.Flags().StringVar(&subject, "subject", "", "customer whose tokens so far are revoked")
+	cmd.Flags().StringVar(&role, "customers-of", "",
+		"`role` whose key is removed, which revokes the tokens of all its customers")
+	return cmd
 }
 
 // accessHome returns the home whose credentials a command manages. It warns if the node does not

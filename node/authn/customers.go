@@ -121,14 +121,14 @@ func (d *Authenticator) certifiedSubject(state *tls.ConnectionState) (string, *a
 		return "", unauthorized("the client's certificate is not valid: "+err.Error(), "")
 	}
 	field := cmp.Or(d.customers.NameField, config.CommonName)
-	names := namesOf(cert, field)
+	names := customerNames(cert, field)
 	if len(names) != 1 || names[0] == "" {
 		return "", unauthorized("a customer's certificate must have exactly one "+field, "")
 	}
 	return d.subjectNamed(names[0])
 }
 
-func namesOf(cert *x509.Certificate, field string) (names []string) {
+func customerNames(cert *x509.Certificate, field string) (names []string) {
 	switch field {
 	case config.EmailName:
 		return cert.EmailAddresses

@@ -61,6 +61,8 @@ func Charging(ctx context.Context, o Options) (err error) {
 		},
 		{"The provider cannot change the formula alone, but all can agree on a new one", c.amend},
 		{"Prove the bills for November, and verify them without a server", c.proveBill},
+		{"All three agree on a bill for each of the provider's drivers", c.billDrivers},
+		{"A driver proves her own bill, and sees who approved its rules", c.proveAsDriver},
 	})
 }
 

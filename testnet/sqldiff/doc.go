@@ -18,5 +18,5 @@
 // TestSearchPolicies compares what several roles read and write under policies; see policies.go.
 // With -sqldiff.restore, programs continue on a restored dump after each change of the schema.
 // TestSearchRestores compares a network with its restored dump, for what PostgreSQL lacks; see
-// restore.go.
+// restore.go. TestTenantsEqualPostgres compares policies that read settings; see tenants.go.
 package sqldiff

@@ -1,0 +1,100 @@
+package node_test
+
+import (
+	"flag"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/app/auth"
+	"weir/node"
+	"weir/stream/sql/parse"
+	"weir/testnet/sqldiff"
+)
+
+var tenantSeeds = flag.Uint64("sqldiff.tenants", 4, "the programs of TestTenantsEqualPostgres")
+
+func TestTenantsEqualPostgres(t *testing.T) {
+	reference, address := referenceDatabase(t), node.ServeWithoutConsensus(t, withCustomers)
+	owners := [2]*pgconn.PgConn{connectTo(t, roleDSN("weir", address)), connectTo(t, reference)}
+	_, _ = outcomeOf(t, owners[1], "CREATE USER "+sqldiff.TenantRole) // another test may have done so
+	var tester sqldiff.SessionTester
+	for seed := range *tenantSeeds {
+		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
+			err := tester.RunTenants(t.Context(), seed, owners, [2]*pgconn.PgConn{
+				connectTo(t, roleDSN(sqldiff.TenantRole, address)),
+				connectTo(t, reference+" user="+sqldiff.TenantRole),
+			})
+			if err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	t.Logf("%d statements compared", tester.Statements)
+}
+
+func TestCustomSettingsFailClearly(t *testing.T) {
+	address := node.ServeWithoutConsensus(t, withCustomers)
+	owner, alice := connectTo(t, roleDSN("weir", address)), connectTo(t, roleDSN("alice", address))
+	expectOutcome(t, owner, `CREATE TABLE doc (id int PRIMARY KEY, org int); CREATE STREAM s (org int);
+		INSERT INTO doc VALUES (1, 1), (2, 2); GRANT ALL ON doc TO alice; GRANT INSERT ON s TO alice;
+		ALTER TABLE doc ENABLE ROW LEVEL SECURITY; ALTER TABLE s ENABLE ROW LEVEL SECURITY;
+		CREATE POLICY p ON s USING (org = current_setting('app.org')::int);
+		CREATE POLICY p ON doc USING (org = current_setting('app.org')::int)`, "CREATE POLICY []")
+	for _, text := range []string{
+		"CREATE POLICY q ON doc USING (current_setting('timezone') = 'UTC')",
+		"CREATE POLICY q ON doc USING (current_setting('app.' || id) = '')",
+		"CREATE MATERIALIZED VIEW v AS SELECT current_setting('app.org') FROM doc",
+		"CREATE MATERIALIZED VIEW v AS SELECT current_subject() FROM doc",
+		"CREATE STREAM t (who text CHECK (who = current_subject()))",
+	} {
+		expectOutcome(t, owner, text, "0A000")
+	}
+	expectOutcome(t, owner, "CREATE INDEX ON doc ((id || current_subject()))", "42P17")
+	expectOutcome(t, owner, "SELECT qual FROM pg_policies WHERE tablename = 'doc'",
+		"SELECT 1 [[(org = (current_setting('app.org'::text))::integer)]]")
+	long := func(n int) string {
+		return "SET app.org = '" + strings.Repeat("0", n-1) + "1'; UPDATE doc SET id = id"
+	}
+	many := func(n int) string {
+		var set, read string
+		for i := range n {
+			set += fmt.Sprintf("SET a.s%d = ''; ", i)
+			read += fmt.Sprintf(" || current_setting('a.s%d')", i)
+		}
+		return set + "DELETE FROM doc WHERE 'x' = ''" + read
+	}
+	for _, c := range [][2]string{
+		{"TABLE doc", "42704"},
+		{"INSERT INTO doc VALUES (3, 1)", "42704"},
+		{"SET STATEMENT app.org = '2', timezone = 'CET' FOR UPDATE doc SET id = 2", "UPDATE 1 []"},
+		{"SET STATEMENT timezone = 'CET', app.org = '2' FOR TABLE doc", "SELECT 1 [[2 2]]"},
+		{"SET app.org = 'x'; TABLE doc", "22P02"},
+		{"SET app.org = 1; PREPARE p AS TABLE doc; EXECUTE p", "SELECT 1 [[1 1]]"},
+		{"SET app.org = 2; EXECUTE p", "SELECT 1 [[2 2]]"},
+		{"SELECT set_config('app.org', '1', false), id FROM doc", "0A000"},
+		{"INSERT INTO s VALUES (2)", "0A000"},
+		{"CREATE TEMP TABLE ids AS SELECT 7 AS id", "SELECT 1 []"},
+		{"INSERT INTO doc SELECT id, 2 FROM ids", "INSERT 0 1 []"},
+		{long(parse.MaxCustomSettingBytes), "UPDATE 1 []"},
+		{long(parse.MaxCustomSettingBytes + 1), "54000"},
+		{"SET app.org = 1", "SET []"},
+		{many(parse.MaxCustomSettings - 1), "DELETE 0 []"}, // and app.org
+		{many(parse.MaxCustomSettings), "54000"},
+	} {
+		expectOutcome(t, alice, c[0], c[1])
+	}
+}
+
+func TestVersion3HasNoSubjectsOrCustomSettings(t *testing.T) {
+	address := node.ServeWithoutConsensus(t, func(g *auth.Genesis) { g.ProtocolVersion = 3 })
+	owner := connectTo(t, roleDSN("weir", address))
+	expectOutcome(t, owner, "CREATE TABLE t (who text); SET app.who = 'a'", "SET []")
+	expectOutcome(t, owner, "CREATE POLICY p ON t USING (who = current_subject())", "42883")
+	expectOutcome(t, owner, "CREATE POLICY p ON t USING (who = current_setting('app.who'))", "0A000")
+	expectOutcome(t, owner, "INSERT INTO t VALUES (current_setting('app.who'))", "42883")
+	expectOutcome(t, owner, "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO t VALUES ('a');"+
+		"SELECT * FROM t WHERE who = current_setting('app.who'); COMMIT", "COMMIT []")
+}
