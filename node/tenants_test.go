@@ -86,6 +86,11 @@ func TestCustomSettingsFailClearly(t *testing.T) {
 	} {
 		expectOutcome(t, alice, c[0], c[1])
 	}
+	expectOutcome(t, alice, "CREATE FUNCTION public.current_subject() RETURNS text LANGUAGE sql "+
+		"IMMUTABLE RETURN 'x'; SELECT current_subject()", "SELECT 1 [[x]]")
+	expectOutcome(t, owner, "CREATE POLICY q ON doc USING (current_subject() = 'x')", "42725")
+	expectOutcome(t, owner, "CREATE POLICY q ON doc USING (pg_catalog.current_subject() = 'x')",
+		"CREATE POLICY []")
 }
 
 func TestVersion3HasNoSubjectsOrCustomSettings(t *testing.T) {

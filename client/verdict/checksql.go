@@ -108,7 +108,8 @@ func Provable(q *sql.Select) error {
 		return reject("a query with volatile functions, sequences or a locking clause cannot be proven",
 			"")
 	case q.Role || q.Restricted != "":
-		return reject("the query depends on current_user, which cannot be proven", "")
+		return reject("the query depends on current_user, current_subject or current_setting, and "+
+			"cannot be proven", "Write the value as a constant.")
 	case q.Unbound:
 		return reject("a query whose parameters have no values cannot be proven", "")
 	}

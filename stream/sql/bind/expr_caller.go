@@ -14,8 +14,8 @@ import (
 	"weir/stream/value"
 )
 
-// callerCall binds current_subject and current_setting. ok is false for any other function, and if
-// a user has defined one of that name, as earlier protocol versions allowed.
+// callerCall binds current_subject and current_setting. ok is false for any other function, which
+// can be one of that name that a user has defined, as earlier protocol versions allowed.
 func (b *binder) callerCall(f *ast.FuncCall, name string, c *exprContext) (
 	_ scalar, ok bool, err error,
 ) {
@@ -31,8 +31,14 @@ func (b *binder) callerCall(f *ast.FuncCall, name string, c *exprContext) (
 	default:
 		return scalar{}, false, nil
 	}
-	if !system && b.userDefined(name) {
-		return scalar{}, false, nil
+	if !system && len(Items(f.Funcname)) == 1 && b.userDefined(name) {
+		if b.inStoredText() || !b.followsSession() && c.clause != "POLICY" {
+			return scalar{}, false, nil
+		}
+		// Anybody who can create a function could otherwise decide what a new policy or view shows.
+		e := b.errorf(f.Location(), "42725", "function %s is not unique", name)
+		e.Hint = "Write pg_catalog." + name + " for the built-in function, or name the other's schema."
+		return scalar{}, true, e
 	}
 	if n > 0 {
 		if call, err = b.settingCall(f, c); err != nil {
