@@ -1,11 +1,12 @@
 // Package authn authenticates the clients of a node's PostgreSQL port and HTTP API, and manages the
 // node's TLS certificates.
 //
-// An Authenticator reads three credential files from the home:
+// An Authenticator reads four credential files from the home:
 //
 //	config/passwords  role and SCRAM verifier
 //	config/clients    digest of a client certificate's public key, and role
 //	config/tokens     digest of a bearer token, role and expiry
+//	config/customers  key of the tokens of a role's customers, or a revoked subject
 //
 // It authenticates PostgreSQL connections for package pgwire, and wraps the HTTP handler so that
 // each request's context carries a Caller. The files are reloaded whenever they change. If a new

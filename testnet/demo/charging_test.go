@@ -43,7 +43,9 @@ func TestPageShowsTheViews(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, view := range []string{createReadings, createSessions, createCharges, createSettlement} {
+	for _, view := range []string{
+		createReadings, createSessions, createCharges, createSettlement, createDriverBills,
+	} {
 		if !strings.Contains(string(page), view+";\n") {
 			t.Errorf("docs/guides/charging.md lacks %s as it is:\n%s", headline(view), view)
 		}
