@@ -217,7 +217,8 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 // Lane implements httpapi.Inspector.
 func (b *backend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
 	rel, err := b.Relation(ctx, id.Relation)
-	if err == nil && (authn.Role(ctx) != id.Role || authn.CallerOf(ctx).Subject != "") { // customers share lanes
+	// The lanes of a role have the hashes of all its customers.
+	if c := authn.CallerOf(ctx); err == nil && (c.Role != id.Role || c.Subject != "") {
 		err = b.mayReadHashes(ctx, rel.ID)
 	}
 	if err != nil {

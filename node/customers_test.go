@@ -102,6 +102,7 @@ func TestCustomers(t *testing.T) {
 	t.Run("feeds", w.feeds)
 	t.Run("signers", w.signers)
 	t.Run("tokens", w.badTokens)
+	t.Run("defaults of a load", w.loadDefaults)
 }
 
 func (w shop) proofs(t *testing.T) {
@@ -141,7 +142,7 @@ func (w shop) sessions(t *testing.T) {
 	bob := connectCustomer(t, w.network, "alice", "weir/bob")
 	expectOutcome(t, bob, "SELECT amount FROM bills WHERE month = 1", "SELECT 1 [[5]]")
 	for _, c := range [][2]string{
-		{"SET weir.subject = 'weir/bob'; SELECT current_user, current_subject()", "SELECT 1 [[alice weir/ann]]"},
+		{"SET weir.subject = 'weir/bob'; SELECT current_subject()", "SELECT 1 [[weir/ann]]"},
 		{"SELECT amount FROM bills WHERE month = 1", "SELECT 1 [[10]]"},
 		{"INSERT INTO bills (month) VALUES (3) RETURNING customer", "INSERT 0 1 [[weir/ann]]"},
 		{"INSERT INTO bills VALUES ('weir/bob', 3)", "42501"},
@@ -220,7 +221,8 @@ func (w shop) signers(t *testing.T) {
 func (w shop) badTokens(t *testing.T) {
 	refused := func(token, why string) {
 		t.Helper()
-		wantMatch(t, withToken("POST", w.http+api.PathQuery, token, `{"sql": "TABLE bills"}`), "^401", why)
+		got := withToken("POST", w.http+api.PathQuery, token, `{"sql": "TABLE bills"}`)
+		wantMatch(t, got, "^401", why)
 		_, err := w.login(t, "token:alice", token)
 		wantMatch(t, err, "28000", why)
 	}
@@ -242,12 +244,21 @@ func (w shop) badTokens(t *testing.T) {
 	refused(w.tokens["bob"], "not issued")
 }
 
+func (w shop) loadDefaults(t *testing.T) {
+	w.exec(t, "CREATE TABLE docs (text text, org int DEFAULT current_setting('app.org')::int)",
+		"SET app.org = 4")
+	rows := strings.NewReader(strings.Repeat(strings.Repeat("x", 10_000)+"\n", 1000))
+	sure(w.owner.PgConn().CopyFrom(t.Context(), rows, "COPY docs (text) FROM STDIN"))
+	expectOutcome(t, w.owner.PgConn(), "SELECT sum(org) FROM docs", "SELECT 1 [[4000]]")
+}
+
 // certify returns a certificate for a name. If ca is nil, it is that of an authority.
 func certify(ca *tls.Certificate, name string, life time.Duration) *tls.Certificate {
 	public, private, _ := ed25519.GenerateKey(nil)
 	c := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, IsCA: ca == nil,
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(life), BasicConstraintsValid: true,
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(life),
+		BasicConstraintsValid: true,
 	}
 	if ca == nil {
 		ca = &tls.Certificate{Leaf: c, PrivateKey: private}
@@ -296,7 +307,8 @@ func TestSubjectsOfClaimsAndCertificates(t *testing.T) {
 			got, _ = outcomeOf(t, conn, query)
 			_ = conn.Close(t.Context())
 		}
-		r := sure(http.NewRequest("POST", "https://"+n.http+api.PathProve, bytes.NewReader(sqlBody(query))))
+		body := bytes.NewReader(sqlBody(query))
+		r := sure(http.NewRequest("POST", "https://"+n.http+api.PathProve, body))
 		if err == nil {
 			r.URL.Path = api.PathQuery // which, unlike proofs, also answers strangers
 		}

@@ -7,8 +7,8 @@ import (
 	"weir/internal/longtest"
 )
 
-// TestNonInterferenceOfCustomers is TestNonInterference for a customer of the role alice. The hidden
-// rows belong to other customers of the same role, one of whom has a session open.
+// TestNonInterferenceOfCustomers is TestNonInterference for a customer of the role alice. The
+// hidden rows belong to other customers of the same role, one of whom has a session open.
 func TestNonInterferenceOfCustomers(t *testing.T) {
 	longtest.Require(t, "runs two networks")
 	pair := [2]*twin{newTwin(t, *twinSeed, 1), newTwin(t, *twinSeed, 2)}

@@ -54,7 +54,7 @@ func TestCustomSettingsFailClearly(t *testing.T) {
 	}
 	expectOutcome(t, owner, "CREATE INDEX ON doc ((id || current_subject()))", "42P17")
 	expectOutcome(t, owner, "SELECT qual FROM pg_policies WHERE tablename = 'doc'",
-		"SELECT 1 [[(org = (current_setting('app.org'::text))::integer)]]")
+		"SELECT 1 [[(org = current_setting('app.org')::integer)]]")
 	long := func(n int) string {
 		return "SET app.org = '" + strings.Repeat("0", n-1) + "1'; UPDATE doc SET id = id"
 	}
@@ -94,7 +94,9 @@ func TestCustomSettingsFailClearly(t *testing.T) {
 }
 
 func TestVersion3HasNoSubjectsOrCustomSettings(t *testing.T) {
-	address := node.ServeWithoutConsensus(t, func(g *auth.Genesis) { g.ProtocolVersion = 3 })
+	address := node.ServeWithoutConsensus(t, func(g *auth.Genesis) {
+		g.ProtocolVersion, g.Parameters = 3, auth.ParametersOf(3)
+	})
 	owner := connectTo(t, roleDSN("weir", address))
 	expectOutcome(t, owner, "CREATE TABLE t (who text); SET app.who = 'a'", "SET []")
 	expectOutcome(t, owner, "CREATE POLICY p ON t USING (who = current_subject())", "42883")

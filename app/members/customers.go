@@ -9,7 +9,8 @@ import (
 )
 
 // CheckSubject returns a rejection unless a signer can vouch for a well-formed subject. A gateway
-// does so for its node's organisation, and a key of a role for the role's. Anybody can be a visitor.
+// does so for its node's organisation, and a key of a role for the role's. Anybody can be a
+// visitor.
 func (s *State) CheckSubject(who auth.Member, subject string) *tx.Reject {
 	own := who.Org
 	if who.Gateway != "" {

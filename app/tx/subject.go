@@ -47,7 +47,8 @@ func checkSubject(h *weirv1.Header) *Reject {
 
 // NotForCustomers is the rejection of a command that would affect the other customers of a role.
 func NotForCustomers(command string) *Reject {
-	rej := RejectSQL("42501", "permission denied for "+command+": a customer can only read and write rows")
+	rej := RejectSQL("42501",
+		"permission denied for "+command+": a customer can only read and write rows")
 	rej.Hint = "Connect without a subject."
 	return rej
 }

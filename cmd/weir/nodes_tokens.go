@@ -100,6 +100,7 @@ func (t *tokens) read(c *client.Client, node, file string) error {
 	if err := c.Authorize(string(text), node); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	t.used, t.subject = true, cmp.Or(t.subject, authn.SubjectOf(strings.Trim(string(text), "\ufeff \t\r\n")))
+	t.used = true
+	t.subject = cmp.Or(t.subject, authn.SubjectOf(strings.Trim(string(text), "\ufeff \t\r\n")))
 	return nil
 }

@@ -133,9 +133,9 @@ func tokenRevokeCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke ID",
 		Short: "Revoke a token",
-		Long: "Revokes a token by its ID, as shown by weir token list, or those of customers. It takes\n" +
-			"effect immediately, except that a customer's open PostgreSQL session continues until its\n" +
-			"token expires.",
+		Long: "Revokes a token by its ID, as shown by weir token list, or those of customers. It\n" +
+			"takes effect immediately, except that a customer's open PostgreSQL session continues\n" +
+			"until its token expires.",
 		Example: "  weir token revoke 5f0c1a2b\n  weir token revoke --subject acme/ann",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if subject == "" && role == "" {

@@ -25,7 +25,8 @@ const CustomersFile = "config/customers"
 
 const customersHead = "# Keys of customers' tokens, and revocations. Change it with weir token.\n"
 
-// customerEntry is a line of CustomersFile. It has either a role and a key, or the other two fields.
+// customerEntry is a line of CustomersFile. It has either a role and a key, or the other two
+// fields.
 type customerEntry struct {
 	Role    string    `json:"role,omitzero"`
 	Key     string    `json:"key,omitzero"` // its bytes are the key of the HMAC

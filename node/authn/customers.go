@@ -158,7 +158,8 @@ func (d *Authenticator) VerifyCustomerToken(l *pgwire.Login, token string) error
 		return wireRefusal(refusal)
 	}
 	if c.Role != l.User {
-		return authError(fmt.Sprintf("the customer's token gives the role %q, not %q", c.Role, l.User), "")
+		return authError(
+			fmt.Sprintf("the customer's token gives the role %q, not %q", c.Role, l.User), "")
 	}
 	l.Customer, l.Expires = c.Subject, expires
 	return nil

@@ -185,8 +185,8 @@ func (d *Authenticator) isMember(r *http.Request) bool {
 }
 
 // RequestClientCerts returns a configuration that requests an optional client certificate. It lists
-// only the certificates of members and of the customers' authorities as acceptable, so that browsers
-// do not prompt other users for one.
+// only the certificates of members and of the customers' authorities as acceptable, so that
+// browsers do not prompt other users for one.
 func (d *Authenticator) RequestClientCerts(c *tls.Config) *tls.Config {
 	if c == nil || c.GetConfigForClient == nil {
 		return c

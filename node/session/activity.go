@@ -49,8 +49,8 @@ func (a *Activity) register(p pgwire.StartupParams) *activityEntry {
 	}
 	now := time.Now()
 	s := &activityEntry{a, pgcatalog.Activity{
-		PID: p.PID, Role: p.User, Subject: p.Subject, Application: p.ApplicationName, Client: p.Client, State: "idle",
-		Connected: now, StateChange: now,
+		PID: p.PID, Role: p.User, Subject: p.Subject, Application: p.ApplicationName, Client: p.Client,
+		State: "idle", Connected: now, StateChange: now,
 	}}
 	a.sessions[s] = true
 	return s

@@ -132,6 +132,19 @@ func typeText(t value.Type, cat *catalog.Catalog) string {
 	return t.String()
 }
 
+// sessionDefaults returns the columns whose defaults read the session's settings in an INSERT.
+func sessionDefaults(def *catalog.Relation, insert sql.Statement) (columns []string) {
+	for _, use := range insert.Common().SettingUses {
+		columns = append(columns, use.Column)
+	}
+	for _, c := range def.Columns {
+		if e, _, err := expr.DecodeExpr(c.Default); err == nil && !c.Hidden && expr.ReadsCaller(e) {
+			columns = append(columns, c.Name)
+		}
+	}
+	return columns
+}
+
 // localDefaults adds to a COPY the columns whose defaults depend on the session's settings, and
 // returns their values. The node must compute them because parts do not carry settings. ok is false
 // if the values would differ between rows.
@@ -139,7 +152,8 @@ func (s *session) localDefaults(state State, st *sql.Copy) (
 	filled *sql.Copy, values []value.Datum, ok bool,
 ) {
 	def := state.Catalog().ByID(st.Table)
-	if st.Settings == (value.Settings{}) || def == nil || def.Kind != catalog.Table {
+	if st.Settings == (value.Settings{}) && s.caller() == nil || def == nil ||
+		def.Kind != catalog.Table {
 		return st, nil, true
 	}
 	stmt, err := s.bindText(state, "INSERT INTO "+st.Into+" DEFAULT VALUES")
@@ -147,16 +161,16 @@ func (s *session) localDefaults(state State, st *sql.Copy) (
 		return nil, nil, false
 	}
 	out := *st
-	for _, use := range stmt.Common().SettingUses {
-		if use.Column == "" || slices.Contains(out.Columns, use.Column) {
+	for _, column := range sessionDefaults(def, stmt) {
+		if column == "" || slices.Contains(out.Columns, column) {
 			continue
 		}
-		at := slices.IndexFunc(def.Columns, func(c catalog.Column) bool { return c.Name == use.Column })
+		at := slices.IndexFunc(def.Columns, func(c catalog.Column) bool { return c.Name == column })
 		d, fault := expr.EvalRow(stmt.(*sql.Insert).Rows[0][at], nil, expr.Env{Now: state.Now()})
 		if fault != nil { // includes defaults that call a volatile function
 			return nil, nil, false
 		}
-		out.Columns = append(slices.Clip(out.Columns), use.Column)
+		out.Columns = append(slices.Clip(out.Columns), column)
 		out.Types, values = append(slices.Clip(out.Types), def.Columns[at].Type), append(values, d)
 	}
 	return &out, values, true

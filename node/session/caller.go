@@ -87,8 +87,9 @@ func bindSystemSettings(st *sql.Select, text string, caller *expr.Caller) error 
 	if strings.Contains(text, "set_config") && st.ReadsSettings {
 		return &pgwire.Error{
 			SQLState: "0A000",
-			Message:  "set_config in a query whose policies, views or functions read settings is not supported",
-			Hint:     "Call it in a statement of its own.",
+			Message: "set_config in a query whose policies, views or functions read settings " +
+				"is not supported",
+			Hint: "Call it in a statement of its own.",
 		}
 	}
 	for name, to := range caller.GetSettings() { // validators need them to repeat the query

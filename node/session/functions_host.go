@@ -18,7 +18,8 @@ func (s *session) Resources() *Resources { return s.resources }
 // initResources creates the Resources of a connection's session.
 func (s *session) initResources() {
 	s.resources = &Resources{
-		Host: s, Role: s.role, Subject: s.subject, Client: s.client, Sessions: s.Activity.List, Run: s.evaluate,
+		Host: s, Role: s.role, Subject: s.subject, Client: s.client, Sessions: s.Activity.List,
+		Run: s.evaluate,
 	}
 	if s.Advisory != nil {
 		s.resources.Locks = s.Advisory.Open(s.role, s.txn.Owner(), s.client)

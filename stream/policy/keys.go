@@ -14,7 +14,8 @@ import (
 const MaxKeyText = 256
 
 // FixedKey returns the value of the leading key column if a caller may read exactly the rows that
-// have this value. It takes no settings: the caller chooses them, so they must not authorise a proof.
+// have this value. It takes no settings: the caller chooses them, so they must not authorise a
+// proof.
 func FixedKey(def *catalog.Relation, role, subject string) (value.Datum, bool) {
 	set := For(def, role, role).CalledBy(&expr.Caller{Subject: subject})
 	return fixedBy(def, set.Using(catalog.ForSelect))
@@ -36,8 +37,8 @@ func ConstantKeys(def *catalog.Relation) (out []value.Datum) {
 // maxEqualityBytes exceeds the encoded size of column = current_subject().
 const maxEqualityBytes = 128
 
-// KeyedBySubject reports whether FixedKey can return a subject. Every write asks this, so it decodes
-// only conditions that are short enough.
+// KeyedBySubject reports whether FixedKey can return a subject. Every write asks this, so it
+// decodes only conditions that are short enough.
 func KeyedBySubject(def *catalog.Relation) bool {
 	if !strings.Contains(def.ActivePolicies(), string(library.CurrentSubject)) {
 		return false

@@ -197,7 +197,8 @@ func SettingsOf(text string) value.Settings { return parse.SettingsOf(text) }
 // IsCustomSetting reports whether a lower-case name is that of a setting such as app.tenant.
 func IsCustomSetting(name string) bool { return parse.IsCustomSetting(name) }
 
-// WithCustomSettings is like WithSettings for custom settings. It fails if they exceed their limits.
+// WithCustomSettings is like WithSettings for custom settings. It fails if they exceed their
+// limits.
 func WithCustomSettings(text string, settings map[string]string) (string, error) {
 	return parse.WithCustomSettings(text, settings), parse.CheckCustomSettings(settings)
 }
