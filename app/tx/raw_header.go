@@ -37,7 +37,10 @@ func (h RawHeader) OnlyBatches() bool {
 // hashes. The text of a statement or a notification could reveal rows of any relation, and a
 // subject who the customer is.
 func OnlyBatches(h *weirv1.Header) bool {
-	return h.GetSubject() == "" && !slices.ContainsFunc(h.GetOperations(), func(op *weirv1.Operation) bool {
+	if h.GetSubject() != "" {
+		return false
+	}
+	return !slices.ContainsFunc(h.GetOperations(), func(op *weirv1.Operation) bool {
 		return op.GetAppend() == nil && op.GetChange() == nil
 	})
 }
