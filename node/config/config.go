@@ -194,8 +194,7 @@ func (c *Config) Text() string {
 			"origins", c.Listen.Origins)
 	}
 	c.writeAccess(&b)
-	c.OIDC.write(&b)
-	c.Customers.write(&b)
+	c.writeLogins(&b)
 	c.Audit.write(&b)
 	c.Backup.write(&b)
 	if len(c.Peers.Admit) > 0 {

@@ -39,6 +39,12 @@ func (c *Customers) check(of *Config) error {
 	return nil
 }
 
+// writeLogins writes the sections about identities that others issue.
+func (c *Config) writeLogins(b *strings.Builder) {
+	c.OIDC.write(b)
+	c.Customers.write(b)
+}
+
 func (c *Customers) write(b *strings.Builder) {
 	if c.Role == "" {
 		return

@@ -274,12 +274,10 @@ func (s *session) bindOver(
 				return nil, err
 			}
 			if st := queryOf(stmt); st != nil && !stmt.Common().Draws {
-				if err := bindSystemSettings(st, raw.Text, o.Caller); err != nil {
-					return nil, err
-				}
 				wireTypes := pgcatalog.WireTypes(raw.Text, st.Plan)
 				st.Plan = views.Fill(st.Plan)
-				return &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes}, nil
+				return &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes},
+					bindSystemSettings(st, raw.Text, o.Caller)
 			}
 		}
 	}

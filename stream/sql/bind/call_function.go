@@ -62,6 +62,9 @@ func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 	if f.FuncVariadic {
 		return b.variadic(f, name, c)
 	}
+	if s, ok, err := b.callerCall(f, name, c); ok {
+		return s, err
+	}
 	return b.scalarCall(f, name, c)
 }
 
@@ -90,9 +93,6 @@ func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scala
 		return b.userFunctionCall(f, b.catalog, "", c) // PostgreSQL has it only in an extension
 	}
 	if s, ok, err := b.volatileCall(f, name, c); ok {
-		return s, err
-	}
-	if s, ok, err := b.callerCall(f, name, c); ok {
 		return s, err
 	}
 	if s, ok, err := b.functionCast(f, name, c); ok {
