@@ -165,6 +165,13 @@ func (w shop) sessions(t *testing.T) {
 		expectOutcome(t, ann, c[0], c[1])
 	}
 	expectOutcome(t, bob, "TABLE calls", "SELECT 0 []")
+	w.exec(t, `CREATE TABLE notes (month int); INSERT INTO notes VALUES (1), (2);
+		GRANT ALL ON notes TO alice; ALTER TABLE notes ENABLE ROW LEVEL SECURITY;
+		CREATE POLICY own ON notes
+		USING (month IN (SELECT month FROM bills WHERE customer = current_subject()))`)
+	expectOutcome(t, bob, "TABLE notes", "SELECT 1 [[1]]")
+	expectOutcome(t, bob, "INSERT INTO notes VALUES (2)", "42501")
+	expectOutcome(t, ann, "INSERT INTO notes VALUES (2)", "INSERT 0 1 []")
 	expectOutcome(t, connectTo(t, roleDSN("alice", w.pg)),
 		"SELECT count(*), current_subject() IS NULL FROM bills", "SELECT 1 [[0 t]]")
 	lane := api.PathLane + "?role=alice&writer=gw/node0&relation=bills"

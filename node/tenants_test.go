@@ -14,7 +14,7 @@ import (
 	"weir/testnet/sqldiff"
 )
 
-var tenantSeeds = flag.Uint64("sqldiff.tenants", 4, "the programs of TestTenantsEqualPostgres")
+var tenantSeeds = flag.Uint64("sqldiff.tenants", 6, "the programs of TestTenantsEqualPostgres")
 
 func TestTenantsEqualPostgres(t *testing.T) {
 	reference, address := referenceDatabase(t), node.ServeWithoutConsensus(t, withCustomers)

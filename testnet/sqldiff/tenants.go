@@ -34,6 +34,8 @@ var tenantPolicies = []string{
 	"USING (org::text = current_setting('app.org', true) OR current_setting('app.tag', true) = 'a')",
 	"USING (true) WITH CHECK (org::text = current_setting('app.org', true))",
 	"USING (org::text IS NOT DISTINCT FROM current_setting('APP.ORG', true))",
+	"USING (org + 1 IN (SELECT id FROM p.note WHERE tag = current_setting('App.Tag', true)))",
+	"USING (p.tag() = 'a' OR org::text = current_setting('app.org', true))",
 }
 
 // tenantSlots are the alternatives for {name}. S is a statement that can be in any transaction.

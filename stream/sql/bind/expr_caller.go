@@ -25,7 +25,9 @@ func (b *binder) callerCall(f *ast.FuncCall, name string, c *exprContext) (
 	case name == "current_subject" && n == 0 && b.rules.Supports(feature.Subjects):
 	case name == "current_setting" && (n == 1 || n == 2) && b.rules.Supports(feature.CustomSettings):
 		system = len(b.catalog.SystemFunctions(name)) > 0
-		if system && !b.followsSession() && !b.inView && c.clause != "POLICY" && c.clause != "CHECK" {
+		stored := b.followsSession() || b.inView || b.inStoredText() || len(b.applying) > 0 ||
+			c.clause == "POLICY" || c.clause == "CHECK"
+		if system && !stored {
 			return scalar{}, false, nil // a query in a session, which knows all settings
 		}
 	default:
