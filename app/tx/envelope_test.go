@@ -165,7 +165,7 @@ func notCanonicalCases() (good []byte, cases []notCanonicalCase) {
 	signer, role, until, ops := text(1, key), text(2, []byte("r")), field(3, 9), text(6, sql)
 	good = join(signer, role, until, ops)
 	return good, []notCanonicalCase{
-		{"unknown field", join(good, field(10, 1)), CodeUnknownField},
+		{"unknown field", join(good, field(15, 1)), CodeUnknownField},
 		{"unknown deep field", join(signer, role, until,
 			text(6, text(3, join(text(1, []byte("x")), field(6, 1))))), CodeUnknownField},
 		{"unknown kind", join(signer, role, until, text(6, text(5, nil))), CodeUnknownField},
