@@ -27,8 +27,8 @@ func (s *State) Env() expr.Env {
 		Now: s.Began, Role: s.Member.Role, Meter: s.Calls, Draws: draws{s},
 		Limits: fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
 	}
-	if s.Subject != "" || s.Custom != nil {
-		env.Caller = &expr.Caller{Subject: s.Subject, Settings: s.Custom}
+	if s.Subject != "" || s.Member.Session != "" || s.Custom != nil {
+		env.Caller = &expr.Caller{Subject: s.Subject, SessionRole: s.Member.Session, Settings: s.Custom}
 	}
 	return env
 }

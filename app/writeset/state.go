@@ -298,9 +298,9 @@ func (s *State) Names() schema.Names {
 
 // Binding returns the options for binding a role's statements.
 func (s *State) Binding(role string) sql.Options {
-	o := sql.Options{Rules: s.X.Rules, Role: role, SessionRole: s.Member.Session}
-	if s.Subject != "" {
-		o.Caller = &expr.Caller{Subject: s.Subject}
+	o := sql.Options{Rules: s.X.Rules, Role: role}
+	if s.Subject != "" || s.Member.Session != "" {
+		o.Caller = &expr.Caller{Subject: s.Subject, SessionRole: s.Member.Session}
 	}
 	o.LoadModules = s.X.Params.Wasm != 0 && s.MayLoadModules() == nil
 	o.Temporary = s.session && s.X.Rules.Supports(feature.TemporaryTables)

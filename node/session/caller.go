@@ -34,7 +34,7 @@ func (c customerSender) Send(ctx context.Context, w Write) (*Outcome, error) {
 	return c.Sender.Send(ctx, w)
 }
 
-// caller returns the session's subject and custom settings, or nil if it has neither.
+// caller returns what statements know of the session beside its current role, or nil if nothing.
 func (s *session) caller() *expr.Caller {
 	var settings map[string]string
 	for name, text := range s.vars {
@@ -46,10 +46,13 @@ func (s *session) caller() *expr.Caller {
 		}
 		settings[name] = text
 	}
-	if s.subject == "" && settings == nil {
+	sessionRole := ""
+	if s.currentRole() != s.role {
+		sessionRole = s.role
+	} else if s.subject == "" && settings == nil {
 		return nil
 	}
-	return &expr.Caller{Subject: s.subject, Settings: settings}
+	return &expr.Caller{Subject: s.subject, SessionRole: sessionRole, Settings: settings}
 }
 
 // checkCustomer refuses early what validators would refuse a customer.

@@ -243,7 +243,7 @@ func (s *session) bindOver(
 			return nil, err
 		}
 	}
-	o.Role, o.SessionRole, o.Rules = s.currentRole(), s.role, rules.Without(legacy.Screened)
+	o.Role, o.Rules = s.currentRole(), rules.Without(legacy.Screened)
 	o.Temporary = rules.Supports(feature.TemporaryTables) && s.role != ""
 	if raw.ReadOnly() { // validators that replay a query bind its text themselves
 		o.Rules, o.Collations = protocol.Rules{}, true

@@ -29,10 +29,10 @@ func SettingOf(e Expr) string {
 	return name.D.S
 }
 
-// WithCaller replaces the calls of current_subject and current_setting by their values. A call that
-// requires a missing setting remains, so that it fails only if it is evaluated.
+// WithCaller replaces the calls of current_subject, current_setting and session_user by their
+// values. A call that requires a missing setting remains, so that it fails only if it is evaluated.
 func WithCaller(e Expr, caller *Caller) Expr {
-	if !ReadsCaller(e) {
+	if !ReadsCaller(e) && !Calls(e, library.SessionUser) {
 		return e
 	}
 	return Rewrite(e, func(e Expr) Expr {
@@ -41,12 +41,17 @@ func WithCaller(e Expr, caller *Caller) Expr {
 			return e
 		}
 		text, known := caller.GetSettings()[SettingOf(c)]
-		if c.Fn == library.CurrentSubject {
+		switch c.Fn {
+		case library.CurrentSubject:
 			text, known = caller.GetSubject(), caller.GetSubject() != ""
+		case library.SessionUser:
+			text, known = caller.GetSessionRole(), caller.GetSessionRole() != ""
 		}
 		switch {
 		case known:
 			return Const{D: value.NewText(text), T: c.T}
+		case c.Fn == library.SessionUser:
+			return c.Args[0]
 		case c.Fn == library.CurrentSubject || c.Fn == library.OptionalSetting:
 			return Const{T: c.T}
 		}

@@ -5,6 +5,8 @@ package fn
 type Caller struct {
 	// Subject is the value of current_subject(), or "" for NULL. The client cannot choose it.
 	Subject string
+	// SessionRole is the value of session_user after SET ROLE, and otherwise empty.
+	SessionRole string
 	// Settings are custom settings such as app.tenant, by lower-case name. The client chooses them.
 	Settings map[string]string
 }
@@ -15,6 +17,14 @@ func (c *Caller) GetSubject() string {
 		return ""
 	}
 	return c.Subject
+}
+
+// GetSessionRole returns SessionRole, or "" if c is nil.
+func (c *Caller) GetSessionRole() string {
+	if c == nil {
+		return ""
+	}
+	return c.SessionRole
 }
 
 // GetSettings returns the settings, which must not be changed.

@@ -9,6 +9,8 @@ import (
 // constants, except in stored expressions.
 const (
 	CurrentSubject fn.Func = "current_subject()"
+	// SessionUser(current_user) returns its argument, unless the caller has used SET ROLE.
+	SessionUser fn.Func = "session_user(text)"
 	// RequiredSetting(name) remains in a statement that lacks the setting, and then fails.
 	RequiredSetting fn.Func = "current_setting(text)"
 	// OptionalSetting(name, true) is NULL in a statement that lacks the setting.
@@ -24,6 +26,13 @@ func callerFunctions() []*fn.Form {
 				}
 				return value.NullDatum, nil
 			}).Safe(),
+		fn.Define("session_user", value.Text,
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				if role := x.Env.Caller.GetSessionRole(); role != "" {
+					return value.NewText(role), nil
+				}
+				return a[0], nil
+			}, value.Text).Safe(),
 		fn.Define("current_setting", value.Text,
 			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return value.NullDatum, value.Errorf("42704", "unrecognized configuration parameter %q", a[0].S)

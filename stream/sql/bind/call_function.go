@@ -10,6 +10,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/fn/windows"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
@@ -313,11 +314,11 @@ func (b *binder) systemValue(
 	switch f.Op {
 	case ast.SVFOP_CURRENT_USER, ast.SVFOP_CURRENT_ROLE, ast.SVFOP_SESSION_USER, ast.SVFOP_USER:
 		if b.rules.Supports(feature.CurrentUser) && (!system || b.opts.Role != "") {
+			call := currentUser()
 			if f.Op == ast.SVFOP_SESSION_USER && b.rules.Supports(feature.RoleMembership) {
-				s, err := b.sessionUser(c.clause, f.Location())
-				return s, true, err
+				call = &expr.Call{Fn: library.SessionUser, T: textType, Args: []expr.Expr{call}}
 			}
-			e, err := b.withRole(currentUser(), name, c.clause, f.Location())
+			e, err := b.withRole(call, name, c.clause, f.Location())
 			return scalar{expr: e, at: f.Location()}, true, err
 		}
 		if !system {

@@ -86,9 +86,9 @@ func (b *binder) settingCall(f *ast.FuncCall, c *exprContext) (*expr.Call, error
 	return call, nil
 }
 
-// withCaller replaces current_subject and current_setting by their values for this statement.
+// withCaller applies expr.WithCaller for this statement.
 func (b *binder) withCaller(e expr.Expr) expr.Expr {
-	if !expr.ReadsCaller(e) {
+	if !expr.ReadsCaller(e) && !expr.Calls(e, library.SessionUser) {
 		return e
 	}
 	b.usesRole = true
@@ -129,7 +129,9 @@ func overriding(c *expr.Caller, custom map[string]string) *expr.Caller {
 	if custom == nil {
 		return c
 	}
-	out := &expr.Caller{Subject: c.GetSubject(), Settings: map[string]string{}}
+	out := &expr.Caller{
+		Subject: c.GetSubject(), SessionRole: c.GetSessionRole(), Settings: map[string]string{},
+	}
 	maps.Copy(out.Settings, c.GetSettings())
 	maps.Copy(out.Settings, custom)
 	return out

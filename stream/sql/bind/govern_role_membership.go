@@ -72,17 +72,3 @@ func (b *binder) alterRoleOptions(s *ast.AlterRoleStmt) (statement.Statement, er
 	return nil, b.unsupported(b.raw.Offset, "this form of ALTER ROLE is",
 		"Name one role, and write LOGIN, NOLOGIN or SET name = value.")
 }
-
-// sessionUser binds session_user. A stored expression can only call current_user, which differs
-// from it after SET ROLE. Definitions from earlier protocol versions keep that meaning.
-func (b *binder) sessionUser(clause string, at int) (scalar, error) {
-	if b.storesRole(clause) && b.opts.Bindings == nil {
-		return scalar{}, b.unsupported(at, "session_user in a definition is", "Use current_user.")
-	}
-	defer func(role string) { b.opts.Role = role }(b.opts.Role)
-	if b.opts.SessionRole != "" {
-		b.opts.Role = b.opts.SessionRole
-	}
-	e, err := b.withRole(currentUser(), "session_user", clause, at)
-	return scalar{expr: e, at: at}, err
-}

@@ -31,8 +31,6 @@ type Options struct {
 	Syntax bool
 	// Role is the role that runs the statement and owns the objects that it creates.
 	Role string
-	// SessionRole is the value of session_user after SET ROLE, and otherwise empty.
-	SessionRole string
 	// RowSecurity selects the policies to apply. If it is nil, none are, and the privilege check
 	// refuses the statement to a role that they restrict.
 	RowSecurity RowSecurity
