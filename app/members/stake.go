@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"weir/app/auth"
 	"weir/app/tx"
@@ -72,7 +73,8 @@ func bond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	v := s.Row(&Validators, args[0])
 	if v == nil || v[validatorState].S == Ousted || v[validatorState].S == Gone {
-		return tx.RejectSQL("22023", "validator "+strconv.Quote(args[0].S)+" does not exist")
+		rej := tx.RejectSQL("22023", "validator "+strconv.Quote(args[0].S)+" does not exist")
+		return withAddressHint(rej, args[0].S)
 	}
 	units := args[1].I
 	if old := s.Row(&Bonds, text(who.Role), args[0]); old != nil {
@@ -95,9 +97,14 @@ func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return rej
 	}
 	old := s.Row(&Bonds, text(who.Role), args[0])
-	if old == nil || old[bondUnits].I < args[1].I {
-		return tx.RejectSQL("22003", fmt.Sprintf("role %q has fewer units bonded for %s", who.Role,
+	if old == nil {
+		rej := tx.RejectSQL("22003", fmt.Sprintf("role %q has no units bonded to validator %q", who.Role,
 			args[0].S))
+		return withAddressHint(rej, args[0].S)
+	}
+	if old[bondUnits].I < args[1].I {
+		return tx.RejectSQL("22003", fmt.Sprintf("role %q has only %d units bonded to validator %q",
+			who.Role, old[bondUnits].I, args[0].S))
 	}
 	if len(s.Rows(&Unbonding, text(who.Role))) >= MaxBonds {
 		return tx.RejectSQL("53400", fmt.Sprintf("a role can have at most %d unbondings in progress",
@@ -105,6 +112,14 @@ func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	s.startUnbonding(old, args[1].I)
 	return nil
+}
+
+// withAddressHint explains why an address in lower case, as the HTTP API has it, matches nothing.
+func withAddressHint(rej *tx.Reject, address string) *tx.Reject {
+	if address != strings.ToUpper(address) {
+		rej.Hint = "Give the validator's address in upper case, as weir_validators has it."
+	}
+	return rej
 }
 
 // startUnbonding moves units from a row of Bonds to Unbonding.

@@ -56,6 +56,8 @@ func joinCommand(sh *shell) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			// The node of an organisation's own home is admitted by weir org register.
+			ofMember := consensus.Prepared(home)
 			res, err := f.makeHome(cmd.Context(), home)
 			if err != nil {
 				return err
@@ -66,9 +68,9 @@ func joinCommand(sh *shell) *cobra.Command {
 					did = fmt.Sprintf("%s will join again and trusts header %d", home, res.Height)
 				}
 				fmt.Fprintln(sh.out, did)
-				if res.Peer != "" && !strings.Contains(res.Peer, "@") {
-					fmt.Fprintf(sh.out, "its node is %s: unless it is registered with weir org register, "+
-						"members must add this id to [peers] in weir.toml\n", res.Peer)
+				if !ofMember && res.Peer != "" && !strings.Contains(res.Peer, "@") {
+					fmt.Fprintf(sh.out, "its node is %s: it belongs to no member, so those that it "+
+						"connects to must add this id to [peers] in weir.toml\n", res.Peer)
 				}
 				fmt.Fprintf(sh.out, "run it with: weir start --home %s\n", home)
 			})

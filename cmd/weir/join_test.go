@@ -103,3 +103,18 @@ func TestJoinPreparedHome(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Only a node that belongs to no member needs an entry in the allowlists of its peers.
+func TestJoinAsksForPeersOnlyWithoutOrganisation(t *testing.T) {
+	member, other := filepath.Join(t.TempDir(), "omega"), filepath.Join(t.TempDir(), "reader")
+	if _, err := setup.NewOrganisation(member, "omega", "omega", "omega.example:26656"); err != nil {
+		t.Fatal(err)
+	}
+	for home, want := range map[string]bool{member: false, other: true} {
+		out := printed(t, "join", "--home", home, "--genesis", "../../node/setup/testdata/genesis.json",
+			"--trust", "7:"+strings.Repeat("ab", 32), "--rpc", "127.0.0.1:26657")
+		if strings.Contains(out, "[peers]") != want {
+			t.Errorf("weir join prints:\n%s", out)
+		}
+	}
+}

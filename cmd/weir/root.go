@@ -115,7 +115,7 @@ func tasks(sh *shell) []task {
 		}},
 		{"Govern a network", commands{
 			orgCommand(sh), foundCommand(sh), joinCommand(sh), membersCommand(sh),
-			validatorCommand(sh), voteCommand(sh),
+			validatorCommand(sh), stakeCommand(sh), voteCommand(sh),
 		}},
 		{"Connect networks", commands{linkCommand(sh), splitCommand(sh)}},
 		{"Manage stored data", commands{

@@ -91,7 +91,7 @@ func printStatus(out io.Writer, st *statusResult) {
 		{"genesis hash", st.GenesisHash},
 		{"node", fmt.Sprintf("%s, version %s", st.Moniker, st.Version)},
 		{"protocol", protocol},
-		{"validator", st.Validator},
+		{"validator", strings.ToUpper(st.Validator.String())}, // as SQL has it
 		{"signer", signerState(st.Signer)},
 		{"height", fmt.Sprintf("%d, %s", st.Height, state)},
 		{"block time", blockTime(st.Status, time.Now())},
