@@ -237,6 +237,13 @@ func (d Demand) Check(rules *Rules) error {
 		return refusal.New(refusal.Rules, "the file does not prove the definitions behind its answer, "+
 			"which needs protocol version 4")
 	}
+	// Any one hash suffices, so one that is meant for the source of a link would be ignored.
+	for _, entry := range slices.Concat(d.Hashes, d.ApprovedBy) {
+		if server, _, linked := strings.Cut(entry, "/"); linked {
+			return refusal.New(refusal.Rules,
+				"the file does not prove the definitions behind the link to %q", server)
+		}
+	}
 	hash := hex.EncodeToString(rules.Hash[:])
 	if len(d.Hashes) > 0 &&
 		!slices.ContainsFunc(d.Hashes, func(h string) bool { return strings.EqualFold(h, hash) }) {

@@ -124,7 +124,7 @@ func TestOnlyTheKeysOfARoleMayBeAddedToAQuery(t *testing.T) {
 		`a AS (SELECT * FROM b WHERE k = '1')`:                                        false,
 		`a AS (SELECT * FROM a WHERE k = '1'), b AS (SELECT 1000)`:                    false,
 	} {
-		if selectsOwnRows("WITH "+added+" "+asked, asked) != want {
+		if verdict.SelectsOwnRows("WITH "+added+" "+asked, asked) != want {
 			t.Errorf("%s: want %v", added, want)
 		}
 	}

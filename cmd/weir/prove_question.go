@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 	"weir/client/api"
 	"weir/client/verdict"
 	"weir/client/verify"
-	"weir/stream/sql/parse"
 )
 
 // searchPathFlag is --search-path of the commands that fetch proofs.
@@ -46,7 +44,7 @@ func checkFetched(
 	if err != nil {
 		return nil, nil
 	}
-	if len(e.Blinded) > 0 && selectsOwnRows(e.SQL, q.SQL) {
+	if len(e.Blinded) > 0 && verdict.SelectsOwnRows(e.SQL, q.SQL) {
 		q.SQL = e.SQL
 	}
 	v, err := verdict.InspectWith(file, verify.Options{Watch: func(int64) error { return ctx.Err() }})
@@ -74,25 +72,4 @@ func checkAnswers(sh *shell, v *verdict.Verdict, q verdict.Question) error {
 			"to decide that yourself", verify.QuoteName(path[0])))
 	}
 	return nil
-}
-
-const identifierPattern = `(?:[\w$]+|"(?:[^"]|"")*")`
-
-// ownRows matches one of the WITH queries by which a node selects the rows of a restricted role.
-var ownRows = regexp.MustCompile(fmt.Sprintf(
-	`(%[1]s) AS \(SELECT \* FROM (%[1]s) WHERE %[1]s = '(?:[^']|'')*'\)`, identifierPattern))
-
-// selectsOwnRows reports whether proven is the query that was asked, with such WITH queries added.
-func selectsOwnRows(proven, asked string) bool {
-	var added []string
-	for _, m := range ownRows.FindAllStringSubmatch(proven, -1) {
-		if m[1] != m[2] {
-			return false
-		}
-		added = append(added, m[0])
-		if text, ok := parse.With(asked, strings.Join(added, ", ")); ok && text == proven {
-			return true
-		}
-	}
-	return false
 }

@@ -14,21 +14,32 @@ import (
 )
 
 // Verify verifies a deep proof offline, or an ordinary proof file as verdict.Verify does.
-func Verify(b []byte, o verdict.Options) (v *verdict.Verdict, err error) {
-	if !Is(b) {
-		return verdict.Verify(b, o)
-	}
-	defer refuseOnPanic(&err)
+func Verify(b []byte, o verdict.Options) (*verdict.Verdict, error) {
 	root, err := verify.ParseTrust(o.Header, o.Genesis)
 	if err != nil {
 		return nil, err
 	}
+	v, _, err := VerifyValues(b, root, o.Checks())
+	return v, err
+}
+
+// VerifyValues is like verdict.VerifyValues, but also accepts a deep proof.
+func VerifyValues(b []byte, root comet.Root, o verify.Options) (
+	_ *verdict.Verdict, _ *verify.Answer, err error,
+) {
+	if !Is(b) {
+		return verdict.VerifyValues(b, root, o)
+	}
+	defer refuseOnPanic(&err)
 	f, err := decode(b)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	v, _, err = f.verify(root, o.Checks())
-	return v, err
+	v, rep, err := f.verify(root, o)
+	if err != nil {
+		return nil, nil, err
+	}
+	return v, &rep.Answer, nil
 }
 
 // refuseOnPanic covers a signed state that no honest network has.

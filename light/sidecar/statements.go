@@ -10,8 +10,8 @@ import (
 
 	"weir/client/api"
 	"weir/client/arrowipc"
-	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/light/deep"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -135,7 +135,7 @@ func verifyFile(ctx context.Context, a verifyArgs, file []byte) (reply, error) {
 	o.MaxMemory = int64(a.MaxMemoryMiB) << 20
 	o.Demand = verify.Demand{Hashes: a.Rules, ApprovedBy: a.ApprovedBy}
 	o.Watch = func(int64) error { return ctx.Err() }
-	v, answer, err := verdict.VerifyValues(file, root, o)
+	v, answer, err := deep.VerifyValues(file, root, o)
 	if err != nil && ctx.Err() != nil {
 		return reply{}, ctx.Err()
 	}

@@ -26,7 +26,7 @@ func main() {
 	if err == nil {
 		var genesis []byte
 		if genesis, err = os.ReadFile(os.Args[2]); err == nil {
-			fmt.Printf("%s\n", verifyToJSON(file, genesis, "", 0))
+			fmt.Printf("%s\n", verifyToJSON(file, genesis, "", 0, "{}"))
 		}
 	}
 	if err != nil {

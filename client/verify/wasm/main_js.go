@@ -15,7 +15,12 @@ func main() {
 		if len(args) > 3 {
 			maxMemory = int64(args[3].Int()) << 20
 		}
-		return string(verifyToJSON(bytesOf(args[0]), bytesOf(args[1]), args[2].String(), maxMemory))
+		expected := "{}"
+		if len(args) > 4 {
+			expected = args[4].String()
+		}
+		file, genesis := bytesOf(args[0]), bytesOf(args[1])
+		return string(verifyToJSON(file, genesis, args[2].String(), maxMemory, expected))
 	}))
 	select {}
 }

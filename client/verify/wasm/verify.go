@@ -13,8 +13,22 @@ import (
 
 // response is the JSON result. Exactly one field is set.
 type response struct {
-	Verdict *verdict.Verdict `json:"verdict,omitempty"`
-	Error   *failure         `json:"error,omitempty"`
+	Verdict *proven  `json:"verdict,omitempty"`
+	Error   *failure `json:"error,omitempty"`
+}
+
+// request is the JSON argument with what the caller expects of a proof. All of it is optional.
+type request struct {
+	// These are as in verdict.Options.
+	Rules      []string `json:"rules"`
+	ApprovedBy []string `json:"approvedBy"`
+	Asked      string   `json:"asked"` // the query that the caller has sent to a node
+}
+
+type proven struct {
+	*verdict.Verdict
+	// OwnRows is set if the file proves the query that was asked over one key of blinded relations.
+	OwnRows bool `json:"own_rows,omitempty"`
 }
 
 type failure struct {
@@ -23,12 +37,11 @@ type failure struct {
 }
 
 // verifyToJSON verifies a proof file and returns the result as JSON. If genesis is nil, header is
-// the trust root. maxMemory is as in verdict.Options.
-func verifyToJSON(file, genesis []byte, header string, maxMemory int64) []byte {
-	v, err := verdict.Verify(file, verdict.Options{
+// the trust root. maxMemory is as in verdict.Options, and expected is a request.
+func verifyToJSON(file, genesis []byte, header string, maxMemory int64, expected string) []byte {
+	v, err := verifyRequest(file, expected, verdict.Options{
 		Genesis: genesis, Header: header, Now: time.Now(), MaxMemory: maxMemory,
 	})
-	err = blameAge(err, file, protocol.Newest)
 	out := response{Verdict: v}
 	if err != nil {
 		out = response{Error: &failure{refusal.Trust.String(), err.Error()}}
@@ -42,6 +55,24 @@ func verifyToJSON(file, genesis []byte, header string, maxMemory int64) []byte {
 		b, _ = json.Marshal(response{Error: &failure{refusal.Malformed.String(), err.Error()}})
 	}
 	return b
+}
+
+func verifyRequest(file []byte, expected string, o verdict.Options) (*proven, error) {
+	var r request
+	if err := json.Unmarshal([]byte(expected), &r); err != nil {
+		return nil, refusal.New(refusal.Rules, "the demand is not valid: %v", err)
+	}
+	o.Rules, o.ApprovedBy = r.Rules, r.ApprovedBy
+	v, err := verdict.Verify(file, o)
+	if err != nil {
+		return nil, blameAge(err, file, protocol.Newest)
+	}
+	out := &proven{Verdict: v}
+	if r.Asked != "" && verdict.SelectsOwnRows(v.SQL, r.Asked) {
+		e, err := verify.Decode(file)
+		out.OwnRows = err == nil && len(e.Blinded) > 0
+	}
+	return out, nil
 }
 
 // blameAge replaces a refusal of a proof's content with refusal.Version if the proof comes from a
