@@ -68,7 +68,8 @@ def verify(
     modules. Each is a `Model`, a version, a file, or a fitted model of XGBoost or LightGBM.
 
     With `rules`, it raises unless `Proof.rules.hash` is one of these. With `approved_by`, it raises
-    unless each of these organisations owns or has approved the definitions behind the result.
+    unless each of these organisations owns or has approved the definitions behind the result. For a
+    deep proof, `SERVER/HASH` and `SERVER/ORG` apply to the source behind that link.
     """
     if isinstance(max_age, datetime.timedelta):
         max_age = max_age.total_seconds()
