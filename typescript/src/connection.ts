@@ -1,5 +1,7 @@
 import { bytesToHex, randomBytes } from "@noble/hashes/utils.js";
 
+import type { Demand } from "./demand.js";
+import { demandOf, hasDemand, refuseDemand } from "./demand.js";
 import { AuthorizationError, integerOption, WeirError } from "./errors.js";
 import type { ChangeBlock, FeedOptions } from "./feed.js";
 import { follow, readChanges } from "./feed.js";
@@ -35,6 +37,15 @@ export interface CallOptions {
   signal?: AbortSignal;
 }
 
+/** `rules` and `approvedBy` each replace the connection's option of that name. */
+export interface QueryOptions extends CallOptions, Demand {}
+
+/** Refuses a demand where no answer is verified. */
+function checkUnverified(options: Demand): void {
+  if (hasDemand(options))
+    throw new WeirError("22023", "rules and approvedBy need the option trust");
+}
+
 /** Connects to a node's HTTP API, such as http://127.0.0.1:9348. */
 export async function connect(
   url: string | URL,
@@ -45,6 +56,7 @@ export async function connect(
   if (key && !(typeof key.sign === "function" && /^[0-9a-f]{64}$/i.test(key.publicKey))) {
     throw new AuthorizationError("28000", "key is not a signing key", { hint: "Use Key.parse." });
   }
+  if (!("trust" in options)) checkUnverified(options);
   const status = await readStatus(transport);
   // `trust: undefined`, as from an unset variable, must not turn verification off.
   const trusted =
@@ -84,10 +96,12 @@ export class Connection {
   async query<R = Row>(
     sql: string,
     params: readonly Input[] = [],
-    { signal }: CallOptions = {},
+    { signal, ...demand }: QueryOptions = {},
   ): Promise<Result<R>> {
     const { transport, trusted } = this.#network;
-    if (trusted) return (await trusted.query(inline(sql, params), signal)) as Result<R>;
+    if (trusted)
+      return (await trusted.query(inline(sql, params), demandOf(demand), signal)) as Result<R>;
+    checkUnverified(demand);
     const body = {
       sql: checkText(sql),
       params: params.length ? Array.from(params, toText) : undefined,
@@ -99,10 +113,11 @@ export class Connection {
   async prove(
     sql: string,
     params: readonly Input[] = [],
-    { signal }: CallOptions = {},
+    { signal, ...demand }: QueryOptions = {},
   ): Promise<Uint8Array> {
     const { transport, trusted } = this.#network;
-    if (trusted) return trusted.prove(inline(sql, params), signal);
+    if (trusted) return trusted.prove(inline(sql, params), demandOf(demand), signal);
+    checkUnverified(demand);
     return transport.read("/v1/prove", { body: { sql: inline(sql, params) }, signal });
   }
 
@@ -110,18 +125,19 @@ export class Connection {
   async get<R = Row>(
     relation: string,
     key: Input,
-    { signal }: CallOptions = {},
+    options: CallOptions = {},
   ): Promise<R | null> {
-    return (await this.#trusted("get").get(relation, key, signal)) as R | null;
+    return (await this.#native("get", options).get(relation, key, options.signal)) as R | null;
   }
 
   /** Returns all rows of a table or view within a range of its key, verified, in the key's order. */
   async range<R = Row>(
     relation: string,
     range: KeyRange = {},
-    { signal }: CallOptions = {},
+    options: CallOptions = {},
   ): Promise<Result<R>> {
-    return (await this.#trusted("range").range(relation, range, signal)) as Result<R>;
+    const trusted = this.#native("range", options);
+    return (await trusted.range(relation, range, options.signal)) as Result<R>;
   }
 
   /**
@@ -133,6 +149,7 @@ export class Connection {
     options: FeedOptions = {},
   ): AsyncGenerator<ChangeBlock<R>, void> {
     const { transport, trusted } = this.#network;
+    refuseDemand(options, trusted?.demand ?? {});
     integerOption(
       "upTo",
       options.upTo ?? 2 ** 53 - 1,
@@ -244,8 +261,11 @@ export class Connection {
     });
   }
 
-  #trusted(method: string): Trusted {
-    if (this.#network.trusted) return this.#network.trusted;
+  /** Returns the reader for a call that the native verifier checks. */
+  #native(method: string, options: CallOptions): Trusted {
+    const { trusted } = this.#network;
+    refuseDemand(options, trusted?.demand ?? {});
+    if (trusted) return trusted;
     throw new WeirError("55000", `${method} verifies its answer, so it needs a trust root`, {
       hint: "Pass trust to connect, or use query.",
     });

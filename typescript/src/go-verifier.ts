@@ -1,5 +1,7 @@
 // Runs the verifier of `weir verify`, compiled to WebAssembly. Nothing is loaded before the first
 // call. scripts/build.js puts the program and Go's runtime support into dist/go.
+import type { Lists, Rule } from "./demand.js";
+import { hasDemand } from "./demand.js";
 import { integerOption, WeirError } from "./errors.js";
 import type { ModelUse, Reason } from "./verify/index.js";
 import { VerificationError } from "./verify/index.js";
@@ -19,6 +21,7 @@ export interface Verdict {
   relied_on: string[];
   search_path?: string[];
   objects?: ProvenObject[];
+  rules?: { hash: string; objects: Rule[] | null; sole?: string[]; summary: string[] };
   ambiguities?: string[];
   warnings?: string[];
   complete_from?: string[];
@@ -40,14 +43,15 @@ type Verify = (
   genesis: Uint8Array | null,
   header: string,
   maxMemoryMiB: number,
+  demand: string,
 ) => string;
 
 interface NodeProcess {
   getBuiltinModule?(name: "node:fs/promises"): { readFile(url: URL): Promise<Uint8Array> };
 }
 
-/** The refusal codes that the native verifier has too. */
-const sharedReasons: Reason[] = ["malformed", "chain", "signature"];
+/** The refusal codes that are reasons too. */
+const sharedReasons: Reason[] = ["malformed", "chain", "signature", "rules"];
 
 const instances = new Map<string, Promise<Verify>>();
 
@@ -106,6 +110,7 @@ export async function verifyWithGo(
   file: Uint8Array,
   root: Uint8Array | string,
   options: VerifierOptions,
+  demand: Lists,
 ): Promise<Verdict> {
   const limit = memoryLimit(options);
   const url = options.verifierUrl
@@ -116,8 +121,8 @@ export async function verifyWithGo(
   let result: { verdict?: Verdict; error?: { kind: string; message: string } };
   try {
     const verify = await instance;
-    const text =
-      typeof root === "string" ? verify(file, null, root, limit) : verify(file, root, "", limit);
+    const [genesis, header] = typeof root === "string" ? [null, root] : [root, ""];
+    const text = verify(file, genesis, header, limit, JSON.stringify(demand));
     result = JSON.parse(text) as typeof result;
   } catch (cause) {
     instances.delete(url.href);
@@ -126,6 +131,9 @@ export async function verifyWithGo(
       hint: "Serve weir-sql/verify.wasm.gz with your application, and pass its address as verifierUrl.",
     });
   }
+  // The verifier of an earlier release, which verifierUrl can name, ignores a demand.
+  if (result.verdict && hasDemand(demand) && !result.verdict.rules)
+    throw new VerificationError("rules", `the verifier at ${url.href} has not checked the rules`);
   if (result.verdict) return result.verdict;
   const { kind = "malformed", message = "no verdict" } = result.error ?? {};
   const reason = sharedReasons.find((shared) => shared === kind) ?? "proof";

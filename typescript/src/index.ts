@@ -8,8 +8,9 @@ export {
   Time,
   Timestamp,
 } from "./codec/index.js";
-export type { CallOptions, Connection, ConnectOptions } from "./connection.js";
+export type { CallOptions, Connection, ConnectOptions, QueryOptions } from "./connection.js";
 export { connect } from "./connection.js";
+export type { Demand, Rule, Rules } from "./demand.js";
 export {
   AuthorizationError,
   ConnectionError,

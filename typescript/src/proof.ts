@@ -1,3 +1,5 @@
+import type { Demand, Lists, Rules } from "./demand.js";
+import { demandOf } from "./demand.js";
 import { WeirError } from "./errors.js";
 import type { ProvenObject, VerifierOptions } from "./go-verifier.js";
 import { verifyWithGo } from "./go-verifier.js";
@@ -17,6 +19,8 @@ export interface Result<R = Row> {
   verified: boolean;
   /** Notices, and the views that omit failed rows or that lack expired ones. */
   warnings: string[];
+  /** The definitions behind a verified query, and who controls them, from protocol version 4 on. */
+  rules?: Rules;
 }
 
 /** What a proof file proves. */
@@ -38,7 +42,7 @@ export interface Proven<R = Row> extends Result<R> {
   models: ModelUse[];
 }
 
-export interface VerifyOptions extends VerifierOptions {
+export interface VerifyOptions extends VerifierOptions, Demand {
   trust: Trust;
 }
 
@@ -77,15 +81,18 @@ export async function verifyProof<R = Row>(
 ): Promise<Proven<R>> {
   if (!(file instanceof Uint8Array))
     throw new WeirError("22023", "a proof file must be a Uint8Array");
-  return (await verifyFile(file, trustRoot(options.trust), options)) as Proven<R>;
+  const root = trustRoot(options.trust);
+  return (await verifyFile(file, root, options, demandOf(options))) as Proven<R>;
 }
 
 export async function verifyFile(
   file: Uint8Array,
   root: Uint8Array | string,
   options: VerifierOptions,
+  demand: Lists,
 ): Promise<Proven> {
-  const verdict = await verifyWithGo(file, root, options);
+  const verdict = await verifyWithGo(file, root, options, demand);
+  const { rules } = verdict;
   if (verdict.consistency) {
     throw new VerificationError(
       "malformed",
@@ -106,5 +113,6 @@ export async function verifyFile(
     header: `${verdict.header.height}:${verdict.header.hash}`,
     reliedOn: verdict.relied_on,
     models: verdict.models ?? [],
+    ...(rules && { rules: { ...rules, objects: rules.objects ?? [], sole: rules.sole ?? [] } }),
   };
 }

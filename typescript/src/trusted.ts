@@ -4,6 +4,8 @@ import { sha256 } from "@noble/hashes/sha2.js";
 
 import type { Timestamp } from "./codec/index.js";
 import { equal, toHex, Reader, toUtf8, typeName, Writer } from "./codec/index.js";
+import type { Demand, Lists } from "./demand.js";
+import { demandOf } from "./demand.js";
 import {
   classify,
   ConnectionError,
@@ -26,7 +28,7 @@ import { NodeError, VerificationError, Verifier } from "./verify/index.js";
 import type { Batch, Domain, Header } from "./write/envelope.js";
 import type { Description, TargetColumn } from "./write/target.js";
 
-export interface TrustOptions extends VerifierOptions {
+export interface TrustOptions extends VerifierOptions, Demand {
   /** With a trust root, every answer and every acknowledgement is verified, or the call throws. */
   trust?: Trust;
   /** The schemas in which unqualified names are looked up. The default is the path of the role. */
@@ -74,6 +76,8 @@ function warningsOf({ name, failures, completeFrom, links }: RelationInfo): stri
 }
 
 export class Trusted {
+  /** What the connection demands of every answer. */
+  readonly demand: Lists;
   readonly #transport: Transport;
   readonly #verifier: Verifier;
   readonly #goOptions: VerifierOptions;
@@ -100,6 +104,7 @@ export class Trusted {
 
   private constructor(transport: Transport, options: TrustOptions) {
     const root = trustRoot(options.trust);
+    this.demand = demandOf(options);
     this.#transport = transport;
     this.#genesis = typeof root === "string" ? undefined : root;
     this.#goOptions = { verifierUrl: options.verifierUrl, maxMemoryMiB: memoryLimit(options) };
@@ -164,26 +169,31 @@ export class Trusted {
   }
 
   /** Returns a verified answer, in which now() is the time of the newest verified block. */
-  async query(sql: string, signal?: AbortSignal): Promise<Result> {
-    return (await this.#prove((now) => inlineClock(sql, now), signal)).answer;
+  async query(sql: string, demand: Lists, signal?: AbortSignal): Promise<Result> {
+    return (await this.#prove((now) => inlineClock(sql, now), demand, signal)).answer;
   }
 
-  async prove(sql: string, signal?: AbortSignal): Promise<Uint8Array> {
-    return (await this.#prove(() => sql, signal)).file;
+  async prove(sql: string, demand: Lists, signal?: AbortSignal): Promise<Uint8Array> {
+    return (await this.#prove(() => sql, demand, signal)).file;
   }
 
   /** Fetches a proof of a query, and checks that it answers this query, and is current. */
   async #prove(
     sqlAt: (now: Timestamp) => string,
+    demand: Lists,
     signal?: AbortSignal,
   ): Promise<{ file: Uint8Array; answer: Result }> {
     const current = await this.#read((v, minHeight) => v.network({ minHeight, signal }));
     const sql = sqlAt(current.time);
     const file = await this.#transport.read("/v1/prove", { body: { sql }, signal });
-    const proven = await verifyFile(file, await this.#genesisFile(signal), this.#goOptions);
-    const { columns, rows, height, warnings } = proven;
-    if (proven.sql !== sql)
-      throw new VerificationError("proof", "the node has proven another query");
+    const genesis = await this.#genesisFile(signal);
+    const proven = await verifyFile(file, genesis, this.#goOptions, { ...this.demand, ...demand });
+    const { columns, rows, height, warnings, rules } = proven;
+    if (proven.sql !== sql) {
+      throw new VerificationError("proof", "the node has proven another query", {
+        hint: "If a policy restricts you, select your own value of the leading key column.",
+      });
+    }
     if (JSON.stringify(proven.searchPath) !== JSON.stringify(this.searchPath)) {
       const [used, wanted] = [proven.searchPath, this.searchPath].map((path) =>
         JSON.stringify(path),
@@ -211,7 +221,8 @@ export class Trusted {
         `the proof ends in header ${proven.header}, not ${state.header}`,
       );
     }
-    return { file, answer: { columns, rows, height, verified: true, warnings } };
+    const answer = { columns, rows, height, verified: true, warnings, ...(rules && { rules }) };
+    return { file, answer };
   }
 
   async #genesisFile(signal?: AbortSignal): Promise<Uint8Array> {

@@ -255,8 +255,6 @@ vectorTest("evidence.json", async ({ Header, Evidence, Consistency }) => {
 
   const lineage = Uint8Array.of(...fromHex(Evidence[0].File).subarray(0, 8), 128, 4);
   await assert.rejects(verifyInputsFrom(lineage, root), /proves a lineage.*weir verify/);
-  const blinded = Uint8Array.of(...lineage.subarray(0, 9), 32);
-  await assert.rejects(verifyInputsFrom(blinded, root), /blinded tree.*weir verify/);
 
   const { stream, logs } = await verifyConsistencyFrom(fromHex(Consistency.File), root);
   assert.deepEqual(stream.status.completeFrom, [4n]);

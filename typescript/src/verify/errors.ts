@@ -11,9 +11,10 @@ import { MalformedError, WeirError } from "../codec/errors.js";
  * - clock: its header is ahead of the local clock
  * - expired: the last trusted header is older than the trust period
  * - fork: two different headers of one height are both validly signed
+ * - rules: the definitions behind it are not those that were demanded
  */
 export type Reason =
-  "malformed" | "chain" | "signature" | "proof" | "stale" | "clock" | "expired" | "fork";
+  "malformed" | "chain" | "signature" | "proof" | "stale" | "clock" | "expired" | "fork" | "rules";
 
 /** The data of a node or a file does not follow from the trust root. */
 export class VerificationError extends WeirError {

@@ -12,6 +12,8 @@ import {
 } from "../codec/bytes.js";
 import { decodeEntry, decodeIndex, type Definition, isStored } from "../codec/catalog.js";
 import { UnsupportedError, WeirError, wellFormed } from "../codec/errors.js";
+import { refuseDemand } from "../demand.js";
+import { blindedUnit, unblind } from "./blinded.js";
 import {
   CATALOG,
   CatalogLeaf,
@@ -156,9 +158,7 @@ function readFlags(r: Reader): number {
       "the file's query calls a model or module, which takes a SQL engine to run: use `weir verify`",
     );
   }
-  if (flags & Flag.Blinded)
-    throw new UnsupportedError("the file proves rows of a blinded tree: use `weir verify`");
-  const second = Flag.Functions | Flag.ViewsBelow | Flag.ExtendedRanges | Flag.Third;
+  const second = Flag.Functions | Flag.ViewsBelow | Flag.ExtendedRanges | Flag.Blinded | Flag.Third;
   if (flags & ~(0xff | second | Flag.Retention | Flag.Rules))
     throw new UnsupportedError("the file has an unknown format");
   return flags;
@@ -177,6 +177,7 @@ function readProofFile(r: Reader) {
     height: r.count64(),
     units: r.blob(),
     relations: readItems(r, 0, 256),
+    blinded: optional(Flag.Blinded, () => readList(r, 1, 256, () => r.u32())) ?? [],
     indexes: optional(Flag.Indexes, () => readItems(r, 1, 256)) ?? [],
     ranges: readList(r, 0, 1024, () => ({
       index: optional(Flag.Indexes, () => r.u32()) ?? 0,
@@ -348,25 +349,34 @@ function verifyRanges(
   read: ReadCatalog,
   rootOf: RootOf,
 ): ProvenInputs["ranges"] {
-  const trees = stored.map((definition) => ({
-    definition,
-    index: 0,
-    root: rootOf(unitName(UnitKind.Rows, definition.storage)),
-  }));
+  const blinds = ({ id }: Definition) => file.blinded.includes(id);
+  const listed = stored.filter(blinds).map(({ id }) => id);
+  wellFormed(
+    listed.join() === file.blinded.join(),
+    "the blinded relations are not relations of the file, in order",
+  );
+  const trees = stored.map((definition) => {
+    const { name, storage } = definition;
+    const unit = blinds(definition) ? blindedUnit(definition) : unitName(UnitKind.Rows, storage);
+    ensure(unit !== undefined, "proof", `"${name}" has no blinded tree`);
+    return { definition, index: 0, root: rootOf(unit) };
+  });
   for (const { id, proof } of file.indexes) {
     const entries = read(proof, indexRange(id));
     const relation = entries.length === 1 ? decodeIndex(entries[0].value).relation : 0;
-    const definition = stored.find((candidate) => candidate.id === relation);
+    const definition = stored.find((d) => d.id === relation && !blinds(d));
     const used = file.ranges.some(({ index }) => index === id);
     ensure(definition !== undefined && used, "proof", `index ${id} is incomplete or is not used`);
     trees.push({ definition, index: id, root: rootOf(unitName(UnitKind.Index, id)) });
   }
   // Only the plan says which relation a range is for. It holds for each tree that has its root.
   return file.ranges.flatMap(({ index, proof }) => {
-    const { root, after, before, entries } = decodeRange(proof);
-    const matching = trees.filter((tree) => tree.index === index && equal(tree.root, root));
+    if (proof.length === 0 && index === 0 && listed.length > 0) return []; // it can have no key
+    const proven = decodeRange(proof);
+    const matching = trees.filter((tree) => tree.index === index && equal(tree.root, proven.root));
     ensure(matching.length > 0, "proof", "a range does not belong to the signed state");
     return matching.map(({ definition }) => {
+      const { after, before, entries } = blinds(definition) ? unblind(definition, proven) : proven;
       const rows = entries.map(({ value }) => decodeEntry(definition, value));
       return { relation: definition.id, index, after, before, rows };
     });
@@ -456,9 +466,11 @@ export function verifyInputs(
 export function verifyInputsFrom(
   bytes: Uint8Array,
   root: TrustRoot,
-  { maxAgeMs = Infinity, now = Date.now }: FileOptions = {},
+  options: FileOptions = {},
 ): Promise<ProvenInputs> {
+  const { maxAgeMs = Infinity, now = Date.now } = options;
   return refusing(async () => {
+    refuseDemand(options);
     const file = decodeAll(bytes, readProofFile);
     const header = await verifyStateHeader(file, root);
     checkAge(header, now(), maxAgeMs);
@@ -506,9 +518,11 @@ export function verifyConsistencyFile(
 export function verifyConsistencyFrom(
   bytes: Uint8Array,
   root: TrustRoot,
-  { maxAgeMs = Infinity, now = Date.now }: FileOptions = {},
+  options: FileOptions = {},
 ): Promise<ProvenConsistency> {
+  const { maxAgeMs = Infinity, now = Date.now } = options;
   return refusing(async () => {
+    refuseDemand(options);
     const file = decodeAll(bytes, (r) => {
       readStart(r, "WEIRCONS");
       const flags = r.u8();

@@ -6,6 +6,7 @@ import { UnsupportedError, WeirError } from "../codec/errors.js";
 import { Kind, type Type } from "../codec/types.js";
 import type { Value } from "../codec/value.js";
 import { type AccessPath, fullKey, type KeyConditions, rangeOf, storedRange } from "./access.js";
+import { blindedUnit, inOneGroup } from "./blinded.js";
 import {
   type Catalog,
   checkLive,
@@ -128,7 +129,10 @@ export async function* treeRows(
     ties = [];
     return sorted.map(({ row }) => row);
   };
-  for await (const { entries } of state.pages({ unit, ...storedRange(range, keyBytes), most })) {
+  const stored = storedRange(range, keyBytes);
+  const blinds = unit[0] === UnitKind.Rows && blindedUnit(definition);
+  const blinded = blinds && inOneGroup(definition, stored) ? definition : undefined;
+  for await (const { entries } of state.pages({ unit, ...stored, most, blinded })) {
     const rows: Weighted[] = [];
     for (const entry of entries) {
       const row = decodeEntry(definition, entry.value);

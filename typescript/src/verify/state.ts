@@ -2,6 +2,7 @@
 import { compare, decodeAll, equal, type Reader, toHex, Writer } from "../codec/bytes.js";
 import type { Definition } from "../codec/catalog.js";
 import { MalformedError } from "../codec/errors.js";
+import { blindedUnit, unblind } from "./blinded.js";
 import { type EntryChange, verifyDifference } from "./difference.js";
 import { ensure, NodeError } from "./errors.js";
 import { readList } from "./header.js";
@@ -9,6 +10,8 @@ import type { Head } from "./light-client.js";
 import { decodeRun, type LogRow, logRoot, MAX_I64, type Span, verifySpan } from "./log.js";
 import type { Transport } from "./transport.js";
 import {
+  decodeRange,
+  entriesOf,
   type Entry,
   type KeyRange,
   UnitKind,
@@ -26,13 +29,15 @@ export interface TreeRange extends KeyRange {
   most?: number;
   /** An earlier state of the unit, from which the node may send a difference. */
   known?: { height: number; root: Uint8Array };
+  /** The relation, if its blinded tree can prove the range too. The node chooses the tree. */
+  blinded?: Definition;
 }
 
 /** The proven entries of a range below the key end. */
 export interface Page {
   entries: Entry[];
   end: Uint8Array;
-  /** The root of the unit, or undefined if it does not exist. */
+  /** The root of the unit, or undefined if it does not exist or its blinded tree was read. */
   root?: Uint8Array;
   /** Replaces the entries if the node has proven the changes since the known state. */
   changes?: EntryChange[];
@@ -41,7 +46,7 @@ export interface Page {
 type Part =
   | { kind: "unchanged" }
   | { kind: "absent" | "difference"; proof: Uint8Array }
-  | { kind: "entries"; end: Uint8Array; proof: Uint8Array }
+  | { kind: "entries" | "blinded"; end: Uint8Array; proof: Uint8Array }
   | { kind: "leaves"; last: bigint; proof: Uint8Array; payloads: Uint8Array[] };
 
 function readPart(r: Reader): Part {
@@ -65,6 +70,8 @@ function readPart(r: Reader): Part {
       });
     case 6:
       return { kind: "difference", proof: r.blob() };
+    case 7:
+      return { kind: "blinded", end: r.blob(), proof: r.blob() };
     default:
       throw new MalformedError("an answer has an unknown kind of part");
   }
@@ -103,9 +110,9 @@ export class State {
   /** Returns the first page of one or more of the leading ranges. */
   async firstPages(ranges: TreeRange[]): Promise<Page[]> {
     const lists = new Writer().u16(ranges.length);
-    for (const { unit, lo, hi, most = 0, known } of ranges) {
+    for (const { unit, lo, hi, most = 0, known, blinded } of ranges) {
       lists
-        .raw(unit)
+        .raw((blinded && blindedUnit(blinded)) ?? unit)
         .blob(lo)
         .blob(hi)
         .u32(most)
@@ -114,19 +121,25 @@ export class State {
     }
     const { parts, rootOf } = await this.ask(lists.u16(0), ranges.length);
     return parts.map((part, i): Page => {
-      const { unit, lo, hi, known } = ranges[i];
+      const { unit, lo, hi, known, blinded } = ranges[i];
       if (part.kind === "absent") {
         verifyAbsent(part.proof, this.head.header.appHash, unit);
         return { entries: [], end: hi };
       }
-      const root = rootOf(unit);
-      if (part.kind === "entries") {
-        const { end } = part;
-        const entries = verifyRange(part.proof, root, { lo, hi: end });
+      const page = (end: Uint8Array, entries: Entry[]) => {
         const advances = equal(end, hi) || (compare(end, hi) < 0 && entries.length > 0);
         ensure(advances, "proof", "the proven keys are not those that were requested");
-        return { entries, end, root };
+        return { entries, end };
+      };
+      if (part.kind === "blinded") {
+        const tree = blinded && blindedUnit(blinded);
+        ensure(!!blinded && !!tree, "proof", "an answer does not match its request");
+        const proven = unblind(blinded, decodeRange(part.proof));
+        return page(part.end, entriesOf(proven, rootOf(tree), { lo, hi: part.end }));
       }
+      const root = rootOf(unit);
+      if (part.kind === "entries")
+        return { ...page(part.end, verifyRange(part.proof, root, { lo, hi: part.end })), root };
       ensure(
         known !== undefined && part.kind !== "leaves",
         "proof",

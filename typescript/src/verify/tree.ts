@@ -57,11 +57,12 @@ export const UnitKind = {
   Retention: 7,
   Rows: 0x10,
   Index: 0x11,
+  Blinded: 0x13,
   Log: 0x40,
 } as const;
 
-export function unitName(kind: number, id: bigint | number = 0): Uint8Array {
-  return new Writer().u8(kind).i64(id).u32(0).finish();
+export function unitName(kind: number, id: bigint | number = 0, part = 0): Uint8Array {
+  return new Writer().u8(kind).i64(id).u32(part).finish();
 }
 
 /** A node of a pruned tree. Only leaves have a key, and only rows and units a value. */
@@ -159,7 +160,11 @@ export function decodeRange(proof: Uint8Array): ProvenRange {
 
 /** Returns all entries that the tree with this root has in a range. */
 export function verifyRange(proof: Uint8Array, root: Uint8Array, range: KeyRange): Entry[] {
-  const proven = decodeRange(proof);
+  return entriesOf(decodeRange(proof), root, range);
+}
+
+/** Is verifyRange for a decoded proof. */
+export function entriesOf(proven: ProvenRange, root: Uint8Array, range: KeyRange): Entry[] {
   ensure(equal(proven.root, root), "proof", "a range does not belong to the signed state");
   const exact =
     compare(range.lo, range.hi) <= 0 &&

@@ -2,6 +2,7 @@ import { equal } from "../codec/bytes.js";
 import type { Definition, Status } from "../codec/catalog.js";
 import { WeirError } from "../codec/errors.js";
 import { Timestamp } from "../codec/time.js";
+import { refuseDemand } from "../demand.js";
 import { type AccessPath, accessPath, checkOrdered, type KeyConditions } from "./access.js";
 import { CATALOG, Catalog, type RelationName } from "./catalog.js";
 import { changesBetween, continued, type Position } from "./changes.js";
@@ -157,6 +158,7 @@ export class Verifier {
       timeoutMs = 30_000,
       maxRows = 1_000_000,
     } = options;
+    refuseDemand(options);
     checkNumbers({ maxAgeMs, trustPeriodMs, timeoutMs, maxRows });
     const send = options.fetch ?? fetch;
     const root = parseTrust(options.trust);
@@ -257,6 +259,7 @@ export class Verifier {
     const { after, until = Infinity, signal, metadata, minHeight } = options;
     const height = typeof after === "string" ? Number(/^(\d+):/.exec(after)?.[1]) - 1 : after;
     try {
+      refuseDemand(options);
       checkNumbers({ after: height, until });
       let at: Position = (await this.open(name, { height, minHeight, signal, metadata })).source;
       const same =
@@ -338,6 +341,7 @@ export class Verifier {
     name: RelationName,
     options: RangeOptions,
   ): Promise<{ source: Source; path?: AccessPath }> {
+    refuseDemand(options);
     const head = await this.head(options);
     return this.withCatalog(head, [name, options.index], options.signal, async (catalog, state) => {
       const source = await openSource(

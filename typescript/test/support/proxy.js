@@ -15,11 +15,12 @@ export async function startProxy(t, target) {
     try {
       const body = Buffer.concat(await request.toArray());
       const url = new URL(request.url, target);
+      const { accept, authorization } = request.headers;
       const send = (other = body) =>
         fetch(url, {
           method: request.method,
           body: request.method === "POST" ? other : undefined,
-          headers: { accept: request.headers.accept },
+          headers: { accept, ...(authorization && { authorization }) },
           signal: aborted.signal,
         });
       const route = proxy.routes[url.pathname];
