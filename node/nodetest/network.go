@@ -23,6 +23,7 @@ type Network struct {
 	Gateway ed25519.PrivateKey // signs for sessions
 
 	Budgets
+	access *config.Access
 }
 
 // Budgets are a node's limits on memory. A zero field means the default.
@@ -44,6 +45,15 @@ func StartSmall(t testing.TB, stateMiB int, found ...func(*auth.Genesis)) *Netwo
 	t.Helper()
 	n := prepare(t, found...)
 	n.StateMiB = stateMiB
+	n.run(t)
+	return n
+}
+
+// StartWithTokens is like Start, but a client that presents a token acts as its role.
+func StartWithTokens(t testing.TB, found ...func(*auth.Genesis)) *Network {
+	t.Helper()
+	n := prepare(t, found...)
+	n.access = &config.Access{TrustLocal: true}
 	n.run(t)
 	return n
 }

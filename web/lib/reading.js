@@ -16,7 +16,10 @@ const TIMEOUT = 60_000; // milliseconds
  * @property {number} errors the number of rows that the view omits because they raised errors
  * @property {object} [proof] the verdict of the verifier; absent if the reading is not verified
  */
-/** @typedef {{genesis: Uint8Array, hash?: string}} Root a genesis file, and the hash that it must have */
+/**
+ * @typedef {{genesis: Uint8Array, hash?: string, demand: import("./rules.js").Demand}} Root a genesis file, the hash that
+ * it must have, and what is required of the rules
+ */
 
 /** A proof that the verifier has refused. */
 export class Unproven extends Error {
@@ -52,7 +55,7 @@ async function queryOf(relation, signal) {
  * @returns {Promise<object>} the verdict
  */
 async function proven(sql, root, signal) {
-  const path = ["public"], proof = await verify(await node.prove(sql, path, signal), root.genesis);
+  const path = ["public"], proof = await verify(await node.prove(sql, path, signal), root.genesis, root.demand);
   if (proof.refused) throw new Unproven(proof.refused);
   if (root.hash && proof.header.genesis !== root.hash) {
     throw new Unproven({ kind: "chain", message: "Its genesis file does not have the hash in this page’s address." });

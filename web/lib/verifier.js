@@ -29,28 +29,30 @@ function start() {
 /**
  * @param file the bytes of a proof
  * @param genesis the bytes of the genesis file that the user trusts
+ * @param {{rules?: string[], approvedBy?: string[], asked?: string}} expected see verify-worker.js
  * @returns the output of `weir verify --output json`, or { refused: { kind, message } }; both with the elapsed `ms`
  */
-export async function verify(file, genesis) {
+export async function verify(file, genesis, expected) {
   if (!worker) start();
   const id = ++asked, began = performance.now();
   const { verdict, error } = await new Promise((done) => {
     waiting.set(id, done);
-    worker.postMessage({ id, file, genesis });
+    worker.postMessage({ id, file, genesis, ...expected });
   });
   const ms = performance.now() - began;
   return error ? { refused: error, ms } : { ...verdict, ms };
 }
 
 /**
- * Returns a refusal unless a verdict answers the question that was asked, without ambiguity.
+ * Returns a refusal unless a verdict answers the question that was asked, without ambiguity. A verdict with
+ * `own_rows` covers only some rows, so the caller must show its query.
  * @param {object} verdict
  * @param {{sql: string, path: string[], minHeight?: number, lineage?: boolean}} question
  * @returns {{kind: string, message: string} | undefined}
  */
 export function mismatch(verdict, { sql, path, minHeight = 0, lineage = false }) {
   const { search_path: used = ["public"], answer: { height }, ambiguities = [] } = verdict;
-  const message = verdict.sql !== sql || lineage !== !!verdict.lineage ? "It proves the result of a different query."
+  const message = (verdict.sql !== sql && !verdict.own_rows) || lineage !== !!verdict.lineage ? "It proves the result of a different query."
     : JSON.stringify(used) !== JSON.stringify(path) ? `It looks up names in ${JSON.stringify(used)}, not in ${JSON.stringify(path)}.`
     : !verdict.as_of && height < minHeight ? `It proves block ${height}, although block ${minHeight} exists.`
     : ambiguities.length > 0 && `It is inconclusive: ${ambiguities[0]}.`;

@@ -4,6 +4,8 @@
 //   in   { id, file, genesis }   file: bytes of a proof file
 //        { id, file, header }    genesis: bytes of the genesis.json that the user trusts,
 //                                or header: "HEIGHT:HASH" of a trusted header
+//        either with             rules, approvedBy: lists, as --rules and --approved-by of `weir verify`
+//                                asked: a query; the verdict has own_rows if it is that one for a restricted role
 //   out  { id, verdict }         the output of `weir verify --output json`: sql, answer, relied_on, ...
 //        { id, error }           { kind, message }: why verification failed
 //
@@ -45,7 +47,7 @@ async function start() {
   go.run(instance).finally(() => { ready = null; }); // it exits only on a crash; restart it for the next message
 }
 
-async function answer({ id, file, genesis, header, program }) {
+async function answer({ id, file, genesis, header, program, rules = [], approvedBy = [], asked }) {
   if (program) {
     given = program;
     return;
@@ -53,7 +55,11 @@ async function answer({ id, file, genesis, header, program }) {
   let result;
   try {
     await (ready ??= start());
-    result = JSON.parse(globalThis.weirVerify(file, genesis ?? null, header ?? ""));
+    const expected = JSON.stringify({ rules, approvedBy, asked });
+    result = JSON.parse(globalThis.weirVerify(file, genesis ?? null, header ?? "", 0, expected));
+    if (result.verdict && !result.verdict.rules && rules.length + approvedBy.length > 0) {
+      result = { error: { kind: "version", message: "this verifier is of an earlier release, and ignores the demand" } };
+    }
   } catch (e) {
     ready = null;
     result = { error: { kind: "broken", message: `the verifier could not be started: ${e.message}` } };

@@ -5,6 +5,7 @@
 const SVG = "http://www.w3.org/2000/svg";
 const MOST = { trust: 4 << 20, proof: 64 << 20 }; // bytes
 const ROWS = 500; // rows that the table shows initially
+const PAUSE = 300; // milliseconds without typing, after which the proof is verified again
 const hidden = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** Creates an element. Strings among its children become text nodes. */
@@ -53,9 +54,9 @@ const checker = (() => {
   };
   worker.postMessage({ program: Uint8Array.from(atob(text("program")), (c) => c.charCodeAt(0)) });
   let last = 0;
-  return (file, genesis) => new Promise((tell) => {
+  return (file, genesis, demand) => new Promise((tell) => {
     waiting.set(++last, tell);
-    worker.postMessage({ id: last, file, genesis });
+    worker.postMessage({ id: last, file, genesis, ...demand });
   });
 })();
 
@@ -66,6 +67,7 @@ const reasons = {
   malformed: ["This is not a proof.", "Proofs are files that end in .weir, from the console or from weir prove."],
   sql: ["The query in this file is not the one that was proven.", "Do not rely on it. Run the query yourself."],
   version: ["This verifier is too old for this proof.", "Check the file with weir verify of the release that made it, or a newer one."],
+  rules: ["This proof does not meet your requirements.", "Do not rely on it. To see its rules, clear the requirements."],
   broken: ["The verifier could not be started.", "Try another browser, or check the file with weir verify."],
 };
 const otherwise = ["This file proves nothing.", "Something in it was changed, or never signed. Ask the sender for it again, or run the query yourself."];
@@ -128,22 +130,30 @@ function inputs({ rows }) {
 const modelUse = ({ version, view, recomputed }) =>
   `${view ? `View ${view}` : "The query"} calls ${version}. ${recomputed ? "It was run again on this machine." : "Only the validators have run it."}`;
 
-function proven(v) {
+/** Shows SQL exactly. Lines are numbered, so that a comment that wraps cannot pass for two lines. */
+const numbered = (sql) => el("pre", "", sql.split("\n").map((line) => el("span", "line", plain(line))));
+
+/** Says who controls and has approved each definition, and shows its SQL on request. */
+const definitions = ({ hash, objects, summary, sole = [] }, { rules, approvedBy }) => el("div", "rules",
+  approvedBy.length ? el("p", "", el("strong", "", "Owned or approved by ", plain(approvedBy.join(" and ")), ", as you require.")) : [],
+  rules.length ? el("p", "", el("strong", "", "These are the rules that you require.")) : [],
+  summary.map((text, i) => el("p", i < sole.length ? "sole" : "", plain(text))),
+  objects.map(({ text, sql }) => el("details", "", el("summary", "", plain(text)), numbered(sql))),
+  el("p", "soft", "Open a definition to see its SQL. Together they have the hash ", el("code", "", hash)));
+
+function proven(v, demand) {
   const { answer, header, signers = [], validators = 0, warnings = [], objects = [] } = v;
   const title = v.consistency ? "This is proven." : "This result is proven.";
   const list = (texts) => el("ul", "", texts.map((t) => el("li", "", plain(t))));
   const uses = list(objects.map(({ kind, name, owner }) => `Uses ${kind} ${name}${owner ? `, owned by ${owner}` : ""}`));
-  // Lines are numbered, so that a comment that wraps cannot pass for two lines.
-  const lines = v.sql.split("\n").map((line) => el("span", "line", plain(line)));
   return [
     el("section", "state", validators ? tally(signers.length, validators) : [], el("h2", "", title, " ", el("span", "soft",
       validators ? `${count(signers.length)} of ${some(validators, "validator")} signed it.` : ""))),
     warnings.length ? part("Warnings", "The result may not mean what it seems to.", list(warnings)) : [],
     v.consistency ? part("Statement", "", list(v.consistency), uses) : [
-      part("Query", "Exactly this query was evaluated.", el("pre", "", lines), uses),
+      part("Query", "Exactly this query was evaluated.", numbered(v.sql), uses),
       part("Result", `${some(answer.rows.length, "row")} as of block ${count(answer.height)}, ${when(v.state_header.time)}`, table(answer))],
-    v.rules?.objects?.some((r) => r.formula || r.approvers) ? part("Rules", "Who controls the definitions behind the result.",
-      list([...v.rules.objects.map((r) => r.text), ...v.rules.summary, `Hash of the rules: ${v.rules.hash}`])) : [],
+    v.rules?.objects ? part("Rules", "Who controls the definitions behind the result.", definitions(v.rules, demand)) : [],
     v.models ? part("Models", "Compare each version with that of the model or module that you expect.", list(v.models.map(modelUse))) : [],
     v.lineage ? [
       part("Inputs", "The result was recomputed from these rows.", table(inputs(v.lineage), "Input rows")),
@@ -160,14 +170,16 @@ function proven(v) {
 }
 
 const files = { trust: null, proof: null }, show = document.getElementById("verdict");
-let asked = 0;
+const fields = [...document.querySelectorAll(".demands input")];
+let asked = 0, timer;
 
 async function check() {
   const mine = ++asked;
   if (!files.trust || !files.proof) return;
   show.replaceChildren(part("Verdict", "", el("p", "soft", "Verifying it on this machine.")));
-  const { verdict, error } = await checker(files.proof, files.trust);
-  if (mine === asked) show.replaceChildren(...(error ? refused(error) : proven(verdict)));
+  const demand = Object.fromEntries(fields.map(({ name, value }) => [name, value.split(/[\s,]+/).filter(Boolean)]));
+  const { verdict, error } = await checker(files.proof, files.trust, demand);
+  if (mine === asked) show.replaceChildren(...(error ? refused(error) : proven(verdict, demand)));
 }
 
 async function take(which, file) {
@@ -185,6 +197,14 @@ for (const which of Object.keys(files)) {
   const input = document.querySelector(`#${which} input`);
   input.onchange = () => { if (input.files[0]) take(which, input.files[0]); };
 }
+
+// A verdict must not stay next to a demand that it was not checked against.
+for (const field of fields) field.oninput = () => {
+  asked++;
+  show.replaceChildren();
+  clearTimeout(timer);
+  timer = setTimeout(check, PAUSE);
+};
 
 /** Files can be dropped anywhere on the page, including both at once. */
 ondragover = (e) => { e.preventDefault(); document.body.classList.add("over"); };
