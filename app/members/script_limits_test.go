@@ -124,14 +124,14 @@ func TestProofWithoutItsLargeRulesMeetsNoDemand(t *testing.T) {
 	x.KeepOneNode()
 	x.Block(nil)
 	x.SignAs("alpha")
-	x.MustExec("CREATE TABLE t (n int); CREATE MATERIALIZED VIEW v AS TABLE t")
+	x.MustExec("CREATE TABLE t0 (n int); CREATE MATERIALIZED VIEW v AS TABLE t0")
 	demand := verify.Demand{ApprovedBy: []string{"alpha"}}
-	for i := range 4 { // each adds almost 1 MiB to the history of t
+	for i := range 4 { // each adds almost 1 MiB to the history of the table
 		if _, err := x.Verdict("TABLE alpha.v", demand); err != nil {
 			t.Fatalf("with %d MiB of history: %v", i, err)
 		}
-		x.MustExec(fmt.Sprintf("ALTER TABLE %s %*s RENAME TO t%d",
-			[]string{"t", "t0", "t1", "t2"}[i], members.MaxDefinitionText-100, "", i))
+		x.MustExec(fmt.Sprintf("ALTER TABLE t%d %s RENAME TO t%d", i,
+			strings.Repeat(" ", members.MaxDefinitionText-100), i+1))
 	}
 	if _, err := x.Verdict("TABLE alpha.v", verify.Demand{}); err != nil {
 		t.Error(err)

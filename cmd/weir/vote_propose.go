@@ -31,11 +31,11 @@ func voteProposeCommand(sh *shell) *cobra.Command {
 			"It is tried at once, and refused if it fails.",
 		Example: "  weir vote propose \"ALTER SYSTEM SET block_bytes = 2097152\"\n" +
 			"  weir vote propose \"CREATE ROLE clearing JOINT (alpha, beta, gamma)\"\n" +
-			"  weir vote propose --for clearing --file tariff.sql --at '2027-02-01 00:00+01'",
+			"  weir vote propose --for clearing --script tariff.sql --at '2027-02-01 00:00+01'",
 		Args: cobra.MaximumNArgs(1),
 	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		if (file == "") == (len(args) == 0) {
-			return usagef("give either the SQL, or --file")
+			return usagef("give either the SQL, or --script")
 		}
 		if file != "" {
 			text, err := readScript(file)
@@ -48,7 +48,7 @@ func voteProposeCommand(sh *shell) *cobra.Command {
 	})
 	cmd.Flags().StringVar(&role, "for", "", "joint `role` as which the script runs")
 	cmd.Flags().StringVar(&at, "at", "", "`time` at which it runs; UTC unless it has an offset")
-	cmd.Flags().StringVarP(&file, "file", "f", "", "`file` with the script")
+	cmd.Flags().StringVarP(&file, "script", "f", "", "`file` with the script")
 	return cmd
 }
 

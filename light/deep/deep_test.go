@@ -112,18 +112,7 @@ func TestTotalIsFollowedThroughTwoLinks(t *testing.T) {
 			t.Errorf("%+v", part)
 		}
 	}
-
-	// A demand with the name of a link applies to its source, which the file must then follow.
-	northern := v.Parts[0].Verdict.Parts[0].Verdict.Rules.Hash
-	for entry, met := range map[string]bool{
-		"region/north/" + northern: true, "region/north/" + v.Rules.Hash: false,
-		"region/south/" + northern: false, "nowhere/" + northern: false, northern: false,
-	} {
-		o := verify.Options{Demand: verify.Demand{Hashes: []string{entry}}}
-		if _, _, err := f.verify(top.Root(t), o); (err == nil) != met {
-			t.Errorf("the demand %s gives %v", entry, err)
-		}
-	}
+	checkDemands(t, f, top, v)
 
 	// A newer state of the source serves too, but only of that network, and with the same rows.
 	links, err := f.parts[0].provenLinks()
@@ -156,6 +145,20 @@ func TestTotalIsFollowedThroughTwoLinks(t *testing.T) {
 	_, err = north.verifyPart(nil, &link.Link{Height: e.Height + 2}, links, verify.Options{})
 	if !strings.Contains(fmt.Sprint(err), "before the import") {
 		t.Errorf("an older state: %v", err)
+	}
+}
+
+// A demand with the name of a link applies to its source, which the file must then follow.
+func checkDemands(t *testing.T, f *file, top *network, v *verdict.Verdict) {
+	northern := v.Parts[0].Verdict.Parts[0].Verdict.Rules.Hash
+	for entry, met := range map[string]bool{
+		"region/north/" + northern: true, "region/north/" + v.Rules.Hash: false,
+		"region/south/" + northern: false, "nowhere/" + northern: false, northern: false,
+	} {
+		o := verify.Options{Demand: verify.Demand{Hashes: []string{entry}}}
+		if _, _, err := f.verify(top.Root(t), o); (err == nil) != met {
+			t.Errorf("the demand %s gives %v", entry, err)
+		}
 	}
 }
 

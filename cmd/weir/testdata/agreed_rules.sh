@@ -40,7 +40,7 @@ printf '\xef\xbb\xbf%s\r\n' "CREATE ROLE clearing JOINT (alpha, beta, gamma);
 	ALTER MATERIALIZED VIEW gamma.due OWNER TO clearing;
 	CALL create_closing_view('bills', 'gamma.due', 'month');
 	GRANT SELECT ON bills, bills_adjustments TO PUBLIC" >rules.sql
-at gamma vote propose --file rules.sql
+at gamma vote propose --script rules.sql
 await 'ALTER MATERIALIZED VIEW gamma.due OWNER' at alpha vote list
 await '^weir_proposals_awaiting.* 1$' curl -s http://127.0.0.1:9049/metrics
 refused 'does not have that digest' at alpha vote yes 1 --digest 00
