@@ -57,14 +57,14 @@ func TestHistoryKeepsLongDefinitions(t *testing.T) {
 	x.KeepOneNode()
 	x.Block(nil)
 	x.SignAs("alpha")
-	x.MustExec("CREATE TABLE t (n int)")
-	for i, head := range []string{"ALTER TABLE t", "ALTER TABLE new0"} {
-		size, tail := members.MaxDefinitionText+i, fmt.Sprint("RENAME TO new", i)
+	for i := range 2 {
+		x.MustExec("CREATE TABLE old (n int)")
+		size, head, tail := members.MaxDefinitionText+i, "DROP TABLE", "old"
 		text := head + strings.Repeat(" ", size-len(head+tail)) + tail
 		x.MustExec(text)
 		got := x.Query("SELECT length(text), right(text, 3) FROM weir_definitions " +
 			"ORDER BY height DESC LIMIT 1")
-		want := fmt.Sprint(members.MaxDefinitionText, " | ew0")
+		want := fmt.Sprint(members.MaxDefinitionText, " | old")
 		if size > members.MaxDefinitionText {
 			want = fmt.Sprint(members.MaxDefinitionText+4, " | ...")
 		}
@@ -124,14 +124,14 @@ func TestProofWithoutItsLargeRulesMeetsNoDemand(t *testing.T) {
 	x.KeepOneNode()
 	x.Block(nil)
 	x.SignAs("alpha")
-	x.MustExec("CREATE TABLE t0 (n int); CREATE MATERIALIZED VIEW v AS TABLE t0")
+	x.MustExec("CREATE TABLE t (s text CHECK (s <> '" + strings.Repeat("x", 250_000) + "')); " +
+		"CREATE MATERIALIZED VIEW v AS TABLE t")
 	demand := verify.Demand{ApprovedBy: []string{"alpha"}}
-	for i := range 4 { // each adds almost 1 MiB to the history of the table
-		if _, err := x.Verdict("TABLE alpha.v", demand); err != nil {
-			t.Fatalf("with %d MiB of history: %v", i, err)
-		}
-		x.MustExec(fmt.Sprintf("ALTER TABLE t%d %s RENAME TO t%d", i,
-			strings.Repeat(" ", members.MaxDefinitionText-100), i+1))
+	if _, err := x.Verdict("TABLE alpha.v", demand); err != nil {
+		t.Fatal(err)
+	}
+	for i := range 16 { // each adds the text of the table to its history
+		x.MustExec(fmt.Sprintf("ALTER TABLE t ADD c%d int", i))
 	}
 	if _, err := x.Verdict("TABLE alpha.v", verify.Demand{}); err != nil {
 		t.Error(err)
