@@ -22,7 +22,7 @@ import (
 // call.
 type Rules struct {
 	Objects []Rule // ascending by id
-	// Hash identifies their meaning. It does not change with names, owners or rows.
+	// Hash identifies their meaning. Rows and the names and owners of views do not affect it.
 	Hash [sha256.Size]byte
 }
 

@@ -90,6 +90,7 @@ func ChecksSetting(def *catalog.Relation, name string) bool {
 			code = p.Using
 		}
 		return (p.Command == catalog.ForAll || p.Command == catalog.ForInsert) &&
+			//weir:superlinear a name has at most 63 bytes
 			strings.Contains(string(code), name)
 	})
 }

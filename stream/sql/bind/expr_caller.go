@@ -107,7 +107,7 @@ func (b *binder) withCaller(e expr.Expr) expr.Expr {
 func (b *binder) usePolicySettings(policies string) {
 	b.info.ReadsSettings = b.info.ReadsSettings || strings.Contains(policies, "current_setting(")
 	for _, name := range slices.Sorted(maps.Keys(b.opts.Caller.GetSettings())) {
-		b.Pay(len(policies) / 16)
+		b.Pay(len(policies) / 16) //weir:superlinear a name has at most 63 bytes
 		b.useSetting(name, strings.Count(policies, name))
 	}
 }
