@@ -144,9 +144,11 @@ func TestBlindedBillAndItsRulesInBrowser(t *testing.T) {
 	c.has(".rules .sole", "weir alone controls a formula")
 
 	c.Run(fmt.Sprintf(`import("/console/lib/node.js").then((node) => node.enter(%q))`, token))
-	c.open("data/clearing.bills", 1280, 800)
+	c.Run("window.beforeReload = true")
 	c.Ask("Page.reload", nil, nil)
+	c.Until("!window.beforeReload")
 	c.Shows("Signed in with a token.")
+	c.open("data/clearing.bills", 1280, 800)
 	c.has("td", "12345")
 	c.Run(`document.querySelector("button.sign").click()`)
 	c.Shows("This covers only the rows of one key.", "WHERE driver = 'alice'")
