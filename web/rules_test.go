@@ -86,7 +86,7 @@ func (c *console) demand(name, text string) {
 func (c *console) meetsDemands(picture string) {
 	c.T.Helper()
 	const unmet = "This proof does not meet your requirements."
-	c.Shows("12345", "No single party can change", "any 2 of beta, weir; approved by beta, weir")
+	c.Shows("12345", "No single party can change", "all of beta, weir; approved by beta, weir")
 	const showsSQL = `document.querySelector(".rules").innerText.includes("3 * kwh) AS eur")`
 	c.Until("!" + showsSQL)
 	hash := c.Run(`document.querySelector(".rules code").textContent`).(string)
