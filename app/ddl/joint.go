@@ -19,7 +19,7 @@ func (d *Runner) checkAgreed(before *catalog.Catalog) *tx.Reject {
 	if !d.s.X.Rules.Supports(feature.JointRoles) || after == before {
 		return nil
 	}
-	d.s.ChargeCatalog(1)
+	d.s.Budget.Take(int64(after.Entries() / copiedPerUnit)) // Changed compares only pointers
 	changed, m := after.Changed(before), d.s.Members()
 	if rej := m.Joint().CheckPins(before, after, changed, d.s.Member); rej != nil {
 		return rej
