@@ -34,11 +34,13 @@ var nodeLocal = map[string]bool{
 	"Copy": true, "CopyRows": true,
 }
 
-// newer lists the statements that version 2, whose matrix this is, does not have. See
-// TestMergeNeedsThePrivilegeOfEachAction, TestPrivilegesOnModels and TestChangingTrustNeedsAVote.
+// newer lists the statements whose privileges have tests of their own: see
+// TestMergeNeedsThePrivilegeOfEachAction, TestPrivilegesOnModels, TestChangingTrustNeedsAVote, and
+// the scenarios of groups and closing views in app/members.
 var newer = map[string]bool{
 	"Merge": true, "UploadBlob": true, "CreateModel": true, "DropModel": true,
-	"Server": true, "AlterLink": true,
+	"Server": true, "AlterLink": true, "GrantRole": true,
+	"create_closing_view": true, "close_period": true,
 }
 
 // TestRights runs every kind of statement and procedure as each of two organisations, their keys,
