@@ -117,6 +117,7 @@ type App struct {
 	snaps     snapshots
 	joining   *joining     // the snapshot that is being restored; under running
 	drained   bool         // under running
+	executed  bool         // state has changes of a block that is not published yet; under running
 	next      uint64       // version of the rules after the last block, 0 if none came; under running
 	retained  uint64       // the checkpoint at which Retain was asked last; owned by Commit
 	low       atomic.Int64 // what it said

@@ -36,6 +36,7 @@ func (a *App) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit
 	if !a.postponeEviction(did) {
 		a.evict()
 	}
+	a.executed = false
 	a.running.Unlock()
 	low, err := a.retainHeight()
 	return &abci.ResponseCommit{RetainHeight: low}, err

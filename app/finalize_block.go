@@ -34,6 +34,7 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 	if last > 0 && uint64(r.Height) != last+1 {
 		return nil, fmt.Errorf("block %d came where block %d was expected", r.Height, last+1)
 	}
+	a.executed = true
 	done, err := a.executeContained(r)
 	if err != nil {
 		return nil, err

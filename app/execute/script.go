@@ -129,6 +129,7 @@ type scriptRun struct {
 	// planning adds the parties that the script turns out to need. Otherwise it has only those that
 	// have approved, so a mistake in planning can never give it more rights.
 	planning bool
+	screen   Screen // may be nil
 
 	defs     *ddl.Runner
 	effects  []effect
@@ -277,6 +278,14 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
+	for _, binding := range stmt.Common().Bindings {
+		named = append(named, binding.ID)
+	}
+	if r.screen != nil {
+		if rej := r.screen(r.s.Catalog(), stmt, named); rej != nil {
+			return rej
+		}
+	}
 	switch st := stmt.(type) {
 	case *sql.Set:
 		return r.set(st)
@@ -291,9 +300,6 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	e, rej := r.checkBound(r.t, op, stmt, r.defs)
 	if r.s.PayCalls(); rej != nil {
 		return rej
-	}
-	for _, binding := range stmt.Common().Bindings {
-		named = append(named, binding.ID)
 	}
 	r.effects, r.named = append(r.effects, e), append(r.named, named...)
 	switch st := stmt.(type) {

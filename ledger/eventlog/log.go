@@ -67,6 +67,14 @@ type Log struct {
 // New returns an empty log; src serves what Trim drops.
 func New(src Source) *Log { return &Log{src: src} }
 
+// Fork returns the log for a second writer. Appends to it do not overwrite those to l.
+func (l *Log) Fork() *Log {
+	fork := *l
+	fork.tail, fork.fresh = slices.Clip(l.tail), slices.Clip(l.fresh)
+	fork.erased = slices.Clip(l.erased)
+	return &fork
+}
+
 // Size returns the number of leaves.
 func (l *Log) Size() uint64 { return l.size }
 

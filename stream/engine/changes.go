@@ -136,6 +136,23 @@ func (e *Engine) RestoreSaved(from *Engine) error {
 	return nil
 }
 
+// ForkSaved returns the states as of the last Saved, for RestoreSaved of an engine that runs beside
+// e. It must be called between blocks. store provides the chunks that e has evicted.
+func (e *Engine) ForkSaved(store func(StreamID) state.Store) *Engine {
+	fork := &Engine{saved: make(savedStates, len(e.saved))}
+	//weir:unordered copies one map into another
+	for id, list := range e.saved {
+		list = slices.Clone(list)
+		for i := range list {
+			if s := &list[i]; s.runs != nil {
+				s.version, s.runs = s.version.Fork(store(StreamID{id, s.stream})), &state.Runs{}
+			}
+		}
+		fork.saved[id] = list
+	}
+	return fork
+}
+
 func (e *Engine) restore(id uint32, s savedStream) error {
 	r := e.rels[id]
 	switch {

@@ -87,6 +87,20 @@ func (r *Runs) Open(store Store, leaves iter.Seq[Leaf]) {
 	r.accepted = r.cur
 }
 
+// Fork returns a version with the same entries that shares nothing mutable with v, so that another
+// goroutine can use it. It reloads the chunks that are evicted now from store. It takes time in
+// proportion to the number of chunks, and copies no entries.
+func (v Version) Fork(store Store) Version {
+	fork := Version{branches: make([]*branch, len(v.branches)), size: v.size}
+	fork.shelf = &loader{store: store}
+	for i, br := range v.branches {
+		own := *br
+		own.links, own.census = slices.Clone(br.links), census{}
+		fork.branches[i] = &own
+	}
+	return fork
+}
+
 // open is like at, but reloads the chunk if it has been evicted.
 func (v Version) open(p place) *link {
 	l := v.at(p)

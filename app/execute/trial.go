@@ -1,0 +1,145 @@
+package execute
+
+import (
+	"cmp"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/joint"
+	"weir/app/members"
+	"weir/app/replicated"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// Screen can reject a bound statement before it reads any row. named has the ids of the objects
+// that its text refers to in cat.
+type Screen func(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject
+
+// Trial is a transaction that nobody has signed, with the work of a whole block. It must be used
+// only in a block of a private fork of the state.
+type Trial struct {
+	run    *scriptRun
+	before *catalog.Catalog
+}
+
+func (b *Block) newTrial(sc *members.Script, screen Screen) *Trial {
+	t := &tx.Tx{Header: &weirv1.Header{Role: sc.Role}, Laneless: true}
+	b.s.Begin()
+	b.s.Budget = &batch.Budget{Left: int64(b.x.Params.BlockWork)}
+	b.s.Calls = b.meter(t)
+	r := b.newScriptRun(t, sc)
+	r.screen = screen
+	r.defs.Signature = make([]byte, 64) // no secret of a fork protects anything
+	return &Trial{r, b.s.Catalog()}
+}
+
+// Trial begins a transaction with the privileges of a role.
+func (b *Block) Trial(role string, screen Screen) (*Trial, *tx.Reject) {
+	info, err := auth.LoadInfo(b.auth, role)
+	if rej := writeset.Refusal(err); rej != nil {
+		return nil, rej
+	}
+	t := b.newTrial(&members.Script{Role: role}, screen)
+	b.s.Member = auth.Member{Role: role, Rights: info.Rights, Org: info.Org}
+	return t, nil
+}
+
+// ScriptTrial begins a script as if every party that it needs had approved. It takes the role from
+// sc as a proposal does, and returns the statements of sc.Text without executing them.
+func (b *Block) ScriptTrial(sc members.Script, screen Screen) (*Trial, []sql.Raw, *tx.Reject) {
+	if !b.x.Rules.Supports(feature.JointRoles) {
+		return nil, nil, tx.RejectSQL("0A000", "scripts need protocol version 4")
+	}
+	if sc.ID != 0 {
+		if rej := b.s.Members().Joint().CheckCurrent(b.s.Catalog(), sc.ID, b.rowsChanged); rej != nil {
+			return nil, nil, rej
+		}
+		b.auth.Delete(auth.SubjectKey(sc.ID))
+	}
+	sc.Parties = nil
+	t := b.newTrial(&sc, screen)
+	t.run.planning = true
+	var list []sql.Raw
+	if sc.Text != "" {
+		var rej *tx.Reject
+		if list, rej = t.run.parse(); rej != nil {
+			return nil, nil, rej
+		}
+	}
+	rej := t.run.chooseRole(list)
+	t.run.assumeRole()
+	return t, list, rej
+}
+
+// Script returns the script of a proposal, or nil.
+func (b *Block) Script(proposal int64) *members.Script { return b.s.Members().Script(proposal) }
+
+// Try executes a statement. One that is rejected leaves the transaction as it was.
+func (t *Trial) Try(raw *sql.Raw) *tx.Reject {
+	r := t.run
+	mark, defs, budget, calls := r.s.Mark(), r.defs.Copy(), *r.s.Budget, *r.s.Calls
+	parties, member, effects := slices.Clone(r.sc.Parties), r.s.Member, len(r.effects)
+	rej := t.check(func() *tx.Reject { return r.retrying(raw) })
+	if rej != nil {
+		r.s.Undo(mark)
+		*r.defs, *r.s.Budget, *r.s.Calls = defs, budget, calls
+		r.sc.Parties, r.s.Member, r.effects = parties, member, r.effects[:effects]
+	}
+	return rej
+}
+
+func (t *Trial) check(run func() *tx.Reject) *tx.Reject {
+	r := t.run
+	return r.contain(func() string { return "a trial" }, func() *tx.Reject {
+		rej := r.withinBudget(run)
+		if r.s.Budget.Gone() {
+			return table.BudgetExceeded()
+		}
+		return rej
+	})
+}
+
+// Catalog returns the definitions after the statements so far.
+func (t *Trial) Catalog() *catalog.Catalog { return t.run.s.Catalog() }
+
+// Unit returns a system unit after the statements so far.
+func (t *Trial) Unit(kind byte) *replicated.Overlay { return t.run.s.System(kind) }
+
+// Joint returns the joint roles after the statements so far.
+func (t *Trial) Joint() joint.Context { return t.run.s.Members().Joint() }
+
+// End makes the checks of COMMIT. For a script, it returns the parties that must approve it.
+func (t *Trial) End() (parties []string, _ *tx.Reject) {
+	r := t.run
+	rej := t.check(func() *tx.Reject {
+		rej := r.checkEnd(r.effects, r.defs)
+		if !r.planning {
+			return rej
+		}
+		return cmp.Or(rej, r.repin(r.s.Catalog().Changed(t.before)))
+	})
+	return r.sc.Parties, rej
+}
+
+// Apply applies a transaction that End has accepted.
+func (t *Trial) Apply() {
+	t.run.applyAll(t.run.effects, 0)
+	t.run.s.Begin()
+}
+
+// SealFork replaces Seal in a fork, which has no headers, journal or checkpoints. It returns an
+// estimate of the memory that the block has added to the trees.
+func (b *Block) SealFork() int64 {
+	b.x.Weigh()
+	b.x.Engine.Saved()
+	b.apply(units.System(units.KindRetention), b.retention.Leaves.Net())
+	return int64(b.written) + b.ledger.Replaced()
+}
