@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"sync"
 	"time"
 
 	"weir/app"
@@ -41,7 +42,8 @@ type backend struct {
 	home     string
 	kv       *store.Store
 	moniker  string
-	pg       int // port of the PostgreSQL wire, 0: none
+	pg       int        // port of the PostgreSQL wire, 0: none
+	forking  sync.Mutex // held by the one plan or preview that has a fork
 }
 
 var (

@@ -101,6 +101,9 @@ func tasks(sh *shell) []task {
 		{"Query and define", commands{
 			sqlCommand(sh), subscribeCommand(sh), fnCommand(sh), modelCommand(sh),
 		}},
+		{"Change safely", commands{
+			pullCommand(sh), planCommand(sh), previewCommand(sh), applyCommand(sh),
+		}},
 		{"Move data", commands{loadCommand(sh), exportCommand(sh), edgeCommand(sh)}},
 		{"Prove and verify", commands{
 			proveCommand(sh), whyCommand(sh), verifyCommand(sh), lightCommand(sh),

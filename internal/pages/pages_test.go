@@ -98,6 +98,12 @@ var readers = []struct {
 		[]string{"jq", "openssl"},
 	},
 	{
+		"maintainer",
+		[]string{"go install ", "export PATH="},
+		[]string{"docs/guides/changing-an-application.md"},
+		[]string{"git"},
+	},
+	{
 		"notary",
 		[]string{"go install ", "export PATH="},
 		[]string{"docs/operations/witnesses.md"},

@@ -1,11 +1,15 @@
 package pages
 
+import "strings"
+
 // preconditions holds, by page, the script that provides what the page assumes its reader has.
 var preconditions = map[string]string{
 	"docs/operations/oidc.md":              retry + s3Service + foundedNetwork + openIDProvider,
 	"docs/operations/encrypted-backups.md": s3Bucket,
 	"docs/operations/recovery.md":          retry + fourOrganisations + lostQuorum,
 	"docs/operations/witnesses.md":         retry + fourOrganisations + "true",
+
+	"docs/guides/changing-an-application.md": retry + jointBill,
 }
 
 const retry = `retry() { for _ in $(seq 600); do "$@" && return; sleep 0.2; done; return 1; }
@@ -21,6 +25,19 @@ weir found network.toml *.org.json --home /srv/beta &&
 sed -i 's/:934/:935/; s/:26657/:26667/' /srv/beta/config/*.toml &&
 { weir start --home /srv/beta > beta.log 2>&1 & } &&
 `
+
+// jointBill makes the reader alpha in a running network in which it owns a bill together with beta.
+var jointBill = strings.Replace(foundedNetwork, `s/, "gamma", "delta"//`,
+	`s/, "gamma", "delta"//; s/^protocol_version.*/protocol_version = 4/`, 1) +
+	`{ weir start > alpha.log 2>&1 & } &&
+git config --global user.name alpha && git config --global user.email sql@alpha.example &&
+retry weir --home /srv/beta sql -c "CREATE STREAM sessions (month date, driver text, kwh int)" &&
+weir --home /srv/beta sql -c "INSERT INTO sessions VALUES ('2027-01-01', 'ada', 100),
+	('2027-02-01', 'ada', 120), ('2027-02-01', 'bob', 40)" &&
+weir --home /srv/beta vote propose "CREATE ROLE clearing JOINT (alpha, beta);
+	CREATE MATERIALIZED VIEW due AS SELECT month, driver, 0.30 * sum(kwh) AS eur FROM beta.sessions
+	GROUP BY month, driver; CREATE MATERIALIZED VIEW total AS SELECT sum(eur) AS eur FROM due" &&
+retry weir vote yes 1`
 
 // fourOrganisations makes the reader alpha in a running network that has the table alpha.bills.
 const fourOrganisations = `home() { if [ $1 = alpha ]; then echo ~/.weir; else echo /srv/$1; fi; }

@@ -16,6 +16,7 @@ tags:
   - name: Queries
   - name: Changefeeds
   - name: Writes
+  - name: Applications
   - name: Verification
   - name: Node
 paths:
@@ -98,6 +99,56 @@ paths:
         "200":
           description: The relations, sorted by name.
           content: { application/json: { schema: { $ref: "#/components/schemas/Relations" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/definitions:
+    get:
+      tags: [Applications]
+      operationId: getDefinitions
+      summary: Returns the SQL of the objects in some schemas. Full nodes only.
+      parameters:
+        - { name: schema, in: query, description: "Their names, separated by commas; by default all.", schema: { type: string } }
+        - $ref: "#/components/parameters/max_lag"
+        - $ref: "#/components/parameters/linearizable"
+      responses:
+        "200":
+          description: The definitions.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Definitions" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/plan:
+    post:
+      tags: [Applications]
+      operationId: plan
+      summary: Returns the statements that would make the network equal to a folder of SQL. Full nodes only.
+      description: It changes nothing.
+      parameters:
+        - $ref: "#/components/parameters/max_lag"
+        - $ref: "#/components/parameters/linearizable"
+      requestBody:
+        required: true
+        description: At most 8 MiB.
+        content: { application/json: { schema: { $ref: "#/components/schemas/Application" } } }
+      responses:
+        "200":
+          description: The plan.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Plan" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/preview:
+    post:
+      tags: [Applications]
+      operationId: preview
+      summary: Returns the rows and totals that a change would alter. Full nodes only.
+      description: It changes nothing. The caller must be able to read all that the change reads.
+      parameters:
+        - $ref: "#/components/parameters/max_lag"
+        - $ref: "#/components/parameters/linearizable"
+      requestBody:
+        required: true
+        description: At most 8 MiB.
+        content: { application/json: { schema: { $ref: "#/components/schemas/PreviewRequest" } } }
+      responses:
+        "200":
+          description: The preview.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Preview" } } }
         default: { $ref: "#/components/responses/Error" }
   /v1/changes:
     get:
@@ -550,6 +601,133 @@ components:
         signing_key: { $ref: "#/components/schemas/Hex" }
         offset: { type: integer }
         height: { type: integer }
+    Definitions:
+      type: object
+      required: [height, objects]
+      properties:
+        height: { type: integer, description: "The block as of which they were read." }
+        objects: { type: array, items: { $ref: "#/components/schemas/Definition" }, description: "In the order of their creation." }
+        omitted: { type: array, items: { type: string }, description: "The objects that a folder cannot define." }
+    Definition:
+      type: object
+      required: [schema, name, kind, sql]
+      properties:
+        schema: { type: string }
+        name: { type: string, description: "Without schema, quotes or parameters." }
+        kind: { type: string, description: "As SQL names it." }
+        sql: { type: string, description: "The statements that create it, with its indexes, policies and privileges." }
+    Application:
+      type: object
+      properties:
+        files: { type: array, items: { $ref: "#/components/schemas/SourceFile" }, description: "The definitions." }
+        renames: { $ref: "#/components/schemas/SourceFile", description: "The renames that lead to the names in the files." }
+        schemas: { type: array, items: { type: string }, description: "Those to make equal to the files; by default, all in which the files define anything." }
+        role: { type: string, description: "The role that would apply the plan; by default that of the caller, or else the node's organisation." }
+    SourceFile:
+      type: object
+      required: [path, text]
+      properties:
+        path: { type: string, description: "For error messages." }
+        text: { type: string }
+    Plan:
+      type: object
+      required: [height, schemas, role, statements, blocks, from, next, to]
+      properties:
+        height: { type: integer, description: "The block as of which it was made." }
+        schemas: { type: array, items: { type: string }, description: "Those that it has compared." }
+        role: { type: string, description: "Runs the statements. With approvals, it is the joint role for which they are proposed." }
+        statements: { type: array, items: { $ref: "#/components/schemas/PlannedStatement" }, description: "Those that are not deferred form one transaction." }
+        affected: { type: array, items: { $ref: "#/components/schemas/Affected" }, description: "Views, links and feeds." }
+        approvals: { type: array, items: { $ref: "#/components/schemas/Approval" }, description: "All of them are needed." }
+        unsettled: { type: array, items: { type: string }, description: "The views whose new query, from an earlier change, has yet to take effect." }
+        blocks: { type: integer, description: "An estimate of how long the statements and their backfills take." }
+        from: { type: string, description: "A digest of the present definitions." }
+        next: { type: string, description: "A digest of the definitions after the statements that are not deferred." }
+        to: { type: string, description: "A digest of the definitions in the files." }
+    PlannedStatement:
+      type: object
+      required: [sql, object]
+      properties:
+        sql: { type: string }
+        object: { type: string, description: "The name of what it changes." }
+        deferred: { type: boolean, description: "It must wait for another transaction, and has not been tried." }
+        rebuilds: { type: array, items: { $ref: "#/components/schemas/Rebuild" }, description: "What it computes or checks." }
+        loses: { type: string, description: "What cannot be restored afterwards." }
+    Rebuild:
+      type: object
+      required: [name, rows]
+      properties:
+        name: { type: string, description: "Of a relation or an index." }
+        rows: { type: integer, description: "An estimate of the rows to read." }
+    Affected:
+      type: object
+      required: [kind, name, owner, effect]
+      properties:
+        kind: { type: string, description: "`view`, `link`, or `feed` for all that follows the relation: changefeeds, sinks, exports and the links of other networks." }
+        name: { type: string }
+        owner: { type: string }
+        effect: { type: string }
+        stops: { type: boolean, description: "It cannot continue." }
+    Approval:
+      type: object
+      required: [party]
+      properties:
+        party: { type: string, description: "An organisation, a joint role or the network." }
+        members: { type: array, items: { type: string }, description: "Of a joint role." }
+        needed: { type: integer, description: "How many of them must approve." }
+    PreviewRequest:
+      type: object
+      allOf: [{ $ref: "#/components/schemas/Application" }]
+      properties:
+        proposal: { type: integer, description: "An open or scheduled script. Give exactly one of `proposal`, `sql` and `files`." }
+        sql: { type: string, description: "A script. It runs as `role`, and if that is joint, as if all parties had approved." }
+        limit: { type: integer, description: "The number of example rows of each relation: by default 20, and at most 10,000." }
+    Preview:
+      type: object
+      required: [height]
+      properties:
+        height: { type: integer, description: "The block on whose state the change was made." }
+        definitions: { type: array, items: { $ref: "#/components/schemas/DefinitionChange" }, description: "Those that differ." }
+        relations: { type: array, items: { $ref: "#/components/schemas/RelationDifference" }, description: "The tables and views that the change can reach." }
+    DefinitionChange:
+      type: object
+      required: [name, kind, before, after]
+      properties:
+        name: { type: string }
+        kind: { type: string }
+        before: { type: string, description: "Its SQL, or empty if it is created." }
+        after: { type: string, description: "Its SQL, or empty if it is dropped." }
+    RelationDifference:
+      type: object
+      required: [name, kind, change, rows_before, rows_after, inserted, deleted, updated]
+      properties:
+        name: { type: string }
+        kind: { type: string }
+        change: { type: string, description: "`created`, `dropped`, `changed`, `unchanged`, `suspended`, or `hidden` if the caller cannot read it or its inputs." }
+        reason: { type: string, description: "Why it is suspended, or how many rows fail." }
+        columns_before: { type: array, items: { $ref: "#/components/schemas/Column" }, description: "Absent if it is created." }
+        columns_after: { type: array, items: { $ref: "#/components/schemas/Column" }, description: "Absent if it is dropped." }
+        key: { type: array, items: { type: string }, description: "The columns by which rows are matched. Without them, only a single row can count as updated." }
+        rows_before: { type: integer }
+        rows_after: { type: integer }
+        inserted: { type: integer }
+        deleted: { type: integer }
+        updated: { type: integer, description: "Rows are compared in the columns that both versions have." }
+        totals: { type: array, items: { $ref: "#/components/schemas/Total" }, description: "For each numeric column outside the key." }
+        rows: { type: array, items: { $ref: "#/components/schemas/RowDifference" }, description: "Examples." }
+    Total:
+      type: object
+      required: [column, before, after]
+      properties:
+        column: { type: string }
+        before: { type: [string, "null"], description: "A decimal number." }
+        after: { type: [string, "null"], description: "A decimal number." }
+    RowDifference:
+      type: object
+      required: [before, after]
+      properties:
+        before: { type: [array, "null"], items: { type: [string, "null"] }, description: "Null if the row is inserted." }
+        after: { type: [array, "null"], items: { type: [string, "null"] }, description: "Null if the row is deleted." }
     Column:
       type: object
       required: [name, type]

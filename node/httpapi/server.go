@@ -91,6 +91,9 @@ func New(b Backend, o Options) *Server {
 	if from, ok := b.(Tracer); ok {
 		s.routes = append(s.routes, Route{"POST " + api.PathWhy, s.why(from)})
 	}
+	if m, ok := b.(Migrator); ok {
+		s.routes = append(s.routes, s.migrationRoutes(m)...)
+	}
 	mux := http.NewServeMux()
 	for _, r := range s.routes {
 		mux.Handle(r.Pattern, s.answer(r.Handle))

@@ -7,12 +7,14 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"weir/client"
 	"weir/client/api"
 	"weir/client/keys"
 	"weir/cmd/internal/cli"
+	"weir/internal/term"
 	"weir/node/config"
 	"weir/stream/sql/parse"
 )
@@ -72,6 +74,35 @@ func (r *Runner) RunScript(ctx context.Context, text string) error {
 	}
 	if r.set != nil {
 		return cli.Usagef("the statement set has no END, so none of its statements ran")
+	}
+	return nil
+}
+
+// RunTransaction runs statements atomically, and prints only their notices, to Shell.Err. They are
+// read under the default time zone, whatever that of the environment is.
+func (r *Runner) RunTransaction(ctx context.Context, statements []string) error {
+	if err := r.begin(ctx); err != nil {
+		return err
+	}
+	if r.Key != "" {
+		defer func(out io.Writer) { r.Shell.Out = out }(r.Shell.Out)
+		r.Shell.Out = io.Discard
+		return r.submit(ctx, "", statements)
+	}
+	if err := r.connect(ctx); err != nil {
+		return err
+	}
+	if len(statements) > 1 { // one alone can take several blocks
+		statements = slices.Concat([]string{"BEGIN"}, statements, []string{"COMMIT"})
+	}
+	for _, s := range append([]string{"SET TIME ZONE 'UTC'"}, statements...) {
+		a, err := r.ask(ctx, s, r.In, io.Discard)
+		if err != nil {
+			return err
+		}
+		for _, n := range a.Notices {
+			fmt.Fprintln(r.Shell.Err, term.Printable(n))
+		}
 	}
 	return nil
 }

@@ -25,9 +25,9 @@ func Arguments(f *catalog.Function, cat *catalog.Catalog, withDefaults bool) str
 func Result(f *catalog.Function, cat *catalog.Catalog) string {
 	switch columns := f.Columns(); {
 	case columns == nil:
-		return typeName(f.Result, cat)
+		return TypeName(f.Result, cat)
 	case columns[0].Name == "":
-		return "SETOF " + typeName(f.Result, cat)
+		return "SETOF " + TypeName(f.Result, cat)
 	default:
 		return "TABLE(" + strings.Join(declarations(columns, cat), ", ") + ")"
 	}
@@ -36,14 +36,15 @@ func Result(f *catalog.Function, cat *catalog.Catalog) string {
 func declarations(list []catalog.Argument, cat *catalog.Catalog) []string {
 	out := make([]string, len(list))
 	for i, a := range list {
-		if out[i] = typeName(a.Type, cat); a.Name != "" {
+		if out[i] = TypeName(a.Type, cat); a.Name != "" {
 			out[i] = expr.QuoteIdent(a.Name) + " " + out[i]
 		}
 	}
 	return out
 }
 
-func typeName(t value.Type, cat *catalog.Catalog) string {
+// TypeName returns the name of a type under the search path of cat.
+func TypeName(t value.Type, cat *catalog.Catalog) string {
 	for _, r := range cat.Types() {
 		name := qualified(cat.SchemaName(r.Schema), r.Name, cat.TypeNamed(r.Name) == r)
 		if r.Type() == t {

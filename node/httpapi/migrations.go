@@ -1,0 +1,77 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"weir/client/api"
+)
+
+// MaxApplicationBytes is the longest body of a request for a plan or a preview.
+const MaxApplicationBytes = 8 << 20
+
+// Migrator is a Backend that can plan and preview changes. None of its methods changes anything.
+type Migrator interface {
+	Definitions(ctx context.Context, schemas []string) (*api.Definitions, error)
+	Plan(ctx context.Context, a *api.Application) (*api.Plan, error)
+	Preview(ctx context.Context, r *api.PreviewRequest) (*api.Preview, error)
+}
+
+func (s *Server) migrationRoutes(m Migrator) []Route {
+	definitions := func(w http.ResponseWriter, r *http.Request) error {
+		var schemas []string
+		if list := r.URL.Query().Get("schema"); list != "" {
+			schemas = strings.Split(list, ",")
+		}
+		return asQuery(s, w, r, func(ctx context.Context) (*api.Definitions, error) {
+			return m.Definitions(ctx, schemas)
+		})
+	}
+	return []Route{
+		{"GET " + api.PathDefinitions, definitions},
+		{"POST " + api.PathPlan, withJSON(s, m.Plan)},
+		{"POST " + api.PathPreview, withJSON(s, m.Preview)},
+	}
+}
+
+func withJSON[In, Out any](
+	s *Server, do func(context.Context, *In) (*Out, error),
+) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		return asQuery(s, w, r, func(ctx context.Context) (*Out, error) {
+			body, err := readBody(w, r, MaxApplicationBytes, "the application")
+			if err != nil {
+				return nil, err
+			}
+			var in In
+			if err := json.Unmarshal(body, &in); err != nil {
+				return nil, refuse(http.StatusBadRequest, stateBadInput, "invalid body: "+err.Error(),
+					"See "+api.PathOpenAPI+".")
+			}
+			return do(ctx, &in)
+		})
+	}
+}
+
+// asQuery sends the result of do as JSON, within the limits on the number and the time of queries.
+func asQuery[Out any](
+	s *Server, w http.ResponseWriter, r *http.Request, do func(context.Context) (*Out, error),
+) error {
+	if err := s.queries.enter("queries running"); err != nil {
+		return err
+	}
+	defer s.queries.leave()
+	ctx, cancel := context.WithTimeout(r.Context(), s.limits.QueryWait)
+	defer cancel()
+	ctx, err := s.checkFresh(ctx, w, r)
+	if err != nil {
+		return err
+	}
+	out, err := do(ctx)
+	if err == nil {
+		writeJSON(w, http.StatusOK, out)
+	}
+	return err
+}

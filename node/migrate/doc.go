@@ -1,0 +1,17 @@
+// Package migrate compares a folder of SQL with a network, plans the statements that make them
+// equal, and previews what a change does to the rows.
+//
+//	files ── bind (folder.go) ──> catalog ── describe ──> desired model ─┐
+//	fork ─── trial transaction ─> catalog ── describe ──> current model ─┴─ diff ──> statements
+//	              ^─────────────────────────────────────────────────────────────────────┘
+//
+// A model lists objects as SQL, divided into the parts that a statement can change alone. The
+// planner iterates to a fixed point: it tries the statements of the difference with the validators'
+// own code on a private fork of the state, and compares again. So it needs no rules of its own for
+// the order of statements, for privileges or for approvals, and a plan is known to leave no
+// difference. A preview commits such a transaction to the fork, lets the backfills finish, and
+// compares the rows (preview.go).
+//
+// The package must never change the replicated state, guess a rename, or reveal anything about rows
+// that the caller cannot read today.
+package migrate

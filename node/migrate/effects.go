@@ -1,0 +1,167 @@
+package migrate
+
+import (
+	"slices"
+
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/units"
+	"weir/client/api"
+	"weir/stream/catalog"
+)
+
+// result returns the plan with its consequences.
+func (p *planner) result() *api.Plan {
+	out := &api.Plan{
+		Height: p.snapshot.Height(), Schemas: p.schemas, Role: p.role,
+		Statements: []api.PlannedStatement{}, Affected: p.affected(),
+		From: p.initial.digest(), Next: p.current.digest(), To: p.desired.digest(),
+	}
+	var rows int64
+	for _, s := range p.done {
+		out.Statements = append(out.Statements, api.PlannedStatement{
+			SQL: s.sql, Object: s.object.name, Rebuilds: s.rebuilds, Loses: s.loses,
+		})
+		for _, r := range s.rebuilds {
+			rows += r.Rows
+		}
+	}
+	for _, c := range p.deferred {
+		out.Statements = append(out.Statements, api.PlannedStatement{
+			SQL: c.sql, Object: c.object.name, Deferred: true, Loses: c.loses,
+			Rebuilds: p.rebuilds(c, p.now.cat, p.now.cat),
+		})
+	}
+	if len(out.Statements) > 0 {
+		out.Blocks = 1 + rows/int64(p.snapshot.Params().BackfillRows)
+	}
+	for _, party := range p.parties {
+		a := api.Approval{Party: party}
+		if j, _ := auth.LoadJoint(p.snapshot.Reader(units.KindAuth), party); j != nil {
+			a.Members, a.Needed = j.Members, j.Approvals
+		}
+		out.Approvals = append(out.Approvals, a)
+	}
+	for _, s := range p.snapshot.Catalog.Successors() {
+		if o := p.initial.byID(s.Of); o != nil {
+			out.Unsettled = append(out.Unsettled, o.name)
+		}
+	}
+	return out
+}
+
+// rowsOf estimates the rows of a relation. For a new view, it takes those of its inputs.
+func (p *planner) rowsOf(cat *catalog.Catalog, id uint32) (n int64) {
+	if r := p.snapshot.Catalog.ByID(id); r != nil && !r.Static() {
+		return int64(p.snapshot.Env().Statistics.Rows(id))
+	}
+	if r := cat.ByID(id); r != nil {
+		for _, in := range r.Inputs {
+			n += p.rowsOf(cat, in)
+		}
+	}
+	return n
+}
+
+// rebuilds returns what a change computes or checks, given the catalogs before and after it.
+func (p *planner) rebuilds(c change, before, after *catalog.Catalog) (out []api.Rebuild) {
+	if have := p.current.byKey[c.object.key()]; c.scans && have != nil {
+		out = append(out, api.Rebuild{Name: have.name, Rows: p.rowsOf(after, have.id)})
+	}
+	for _, id := range after.Changed(before) {
+		was, now := before.Upcoming(id).Relation, after.Upcoming(id).Relation
+		if now == nil || now.Kind != catalog.View || was != nil && was.Storage == now.Storage {
+			continue
+		}
+		r, inputs := api.Rebuild{Name: relationName(after, now)}, now.Inputs
+		if s := after.ByID(catalog.SuccessorOf(id)); s != nil && s.Inherits() != nil {
+			inputs = []uint32{id} // it is computed from the old view
+		}
+		for _, in := range inputs {
+			r.Rows += p.rowsOf(after, in)
+		}
+		out = append(out, r)
+	}
+	for _, x := range after.Indexes(0) {
+		if before.IndexByID(x.ID) == nil && before.ByID(x.Of) != nil && !c.scans {
+			out = append(out, api.Rebuild{
+				Name: qualify(after.SchemaName(x.Named().Schema), x.Name), Rows: p.rowsOf(after, x.Of),
+			})
+		}
+	}
+	return out
+}
+
+// withLostRows notes the loss if a change drops a view whose inputs no longer have all rows.
+func (p *planner) withLostRows(c change) change {
+	if r := c.object.relation; c.loses == "" && c.sql == removal(c.object).sql && r != nil &&
+		slices.ContainsFunc(r.Inputs, func(id uint32) bool { return hasLostRows(p.snapshot, id) }) {
+		c.loses = "what " + c.object.name + " has computed from expired or erased rows"
+	}
+	return c
+}
+
+func hasLostRows(s *app.Snapshot, id uint32) bool {
+	if s.Catalog.ByID(id) == nil {
+		return false
+	}
+	of := s.Catalog.Source(id)
+	status, _ := s.Status(of.ID)
+	return of.Kind == catalog.Stream && len(status.CompleteFrom) > 0 ||
+		of.ID != id && (of.Options.Get(catalog.OptionGap) == catalog.GapPruned || of.ErasedHeight() > 0)
+}
+
+// affected lists the views above the relations whose meaning changes, and the feeds and links of
+// those relations.
+func (p *planner) affected() (out []api.Affected) {
+	before, after := p.snapshot.Catalog, p.trial.Catalog()
+	stops, listed := map[string]string{}, map[uint32]bool{}
+	for _, s := range p.done {
+		if s.stops != "" {
+			stops[s.object.name] = s.stops
+		}
+	}
+	for _, c := range p.deferred {
+		if c.stops != "" {
+			stops[c.object.name] = c.stops
+		}
+	}
+	var above []*catalog.Relation
+	for _, o := range p.initial.objects {
+		was, now := before.Upcoming(o.id), after.Upcoming(o.id)
+		if o.relation == nil || o.relation.Static() && !o.isView() {
+			continue
+		}
+		reason := stops[o.name]
+		if now.Exists() && reason == "" {
+			reason = stops[nameOf(after, now)]
+		}
+		if reason == "" && was.MeaningToReaders() == now.MeaningToReaders() {
+			continue
+		}
+		a := api.Affected{Kind: "feed", Name: o.name, Owner: o.owner, Effect: "they continue"}
+		if reason != "" {
+			a.Effect, a.Stops = "they stop, because "+reason, true
+		}
+		if out = append(out, a); o.relation.Linked() {
+			a.Kind, a.Effect, a.Stops = "link", "it continues to import", !now.Exists()
+			if a.Stops {
+				a.Effect = "it ends"
+			}
+			out = append(out, a)
+		}
+		if listed[o.id] = true; o.isView() {
+			above = append(above, before.Users(o.id)...)
+		}
+	}
+	for _, r := range above {
+		if !listed[r.ID] && after.ByID(r.ID) != nil {
+			listed[r.ID] = true
+			out = append(out, api.Affected{
+				Kind: "view", Name: relationName(before, r), Owner: r.Owner,
+				Effect: "its rows follow those of its inputs",
+			})
+		}
+	}
+	return out
+}

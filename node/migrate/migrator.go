@@ -1,0 +1,201 @@
+package migrate
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/entries"
+	"weir/app/execute"
+	"weir/app/members"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/client/api"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// Migrator serves one request on a fork of its own.
+type Migrator struct {
+	Fork *app.Fork
+	// Role applies a plan, unless the request names another.
+	Role string
+	// Member is set if the caller is an organisation or a node's operator, which have all blocks.
+	Member bool
+	// MayRead returns an error unless the caller can read all rows of a relation of the real state.
+	MayRead func(relation uint32) error
+	// Query evaluates a plan. Its rows count towards the request's memory until free is called.
+	Query func(context.Context, *app.Snapshot, plan.Node) (rows [][]value.Datum, free func(), _ error)
+	// Charge reports all other memory that the request holds.
+	Charge func(bytes int64) error
+
+	today *app.Snapshot // the real state when the fork was made
+}
+
+// Definitions describes the given schemas of a snapshot, or all of them.
+func Definitions(s *app.Snapshot, schemas []string) (*api.Definitions, error) {
+	for _, name := range schemas {
+		if _, ok := s.Catalog.SchemaNamed(name); !ok {
+			return nil, &api.Error{SQLState: "3F000", Message: fmt.Sprintf("schema %q does not exist", name)}
+		}
+	}
+	if schemas == nil {
+		schemas = schemaNames(s.Catalog)
+	}
+	// In a network of one organisation, that owns whatever is in public.
+	sole := ""
+	if !s.Catalog.HasSchemas() || len(organisations(s)) == 1 {
+		sole = append(organisations(s), "weir")[0]
+	}
+	out := &api.Definitions{Height: s.Height(), Objects: []api.Definition{}}
+	for _, o := range readDefinitions(s.Catalog, s.Reader).model(schemas).objects {
+		out.Objects = append(out.Objects, api.Definition{
+			Schema: o.schema, Name: o.bare, Kind: o.kind,
+			SQL: script(o.statements(o.schemaOwner != "" || o.owner != sole)),
+		})
+	}
+	for _, f := range s.Catalog.Functions("") {
+		if f.IsModel() && slices.Contains(schemas, s.Catalog.SchemaName(f.Schema)) {
+			out.Omitted = append(out.Omitted, "model "+nameOf(s.Catalog, catalog.Object{Function: f}))
+		}
+	}
+	return out, nil
+}
+
+func organisations(s *app.Snapshot) (names []string) {
+	for _, r := range app.Roles(s) {
+		if r.Org == r.Name && r.Joint == nil {
+			names = append(names, r.Name)
+		}
+	}
+	return names
+}
+
+// Plan plans an application, and changes nothing on the fork.
+func (m *Migrator) Plan(ctx context.Context, a *api.Application) (*api.Plan, error) {
+	m.today = m.Fork.Snapshot()
+	p, err := m.plan(ctx, a, m.screenPlan)
+	if err != nil {
+		return nil, err
+	}
+	defer p.block.Abort()
+	return p.result(), nil
+}
+
+// screenPlan keeps a plan from revealing whether hidden rows satisfy a constraint or a cast.
+func (m *Migrator) screenPlan(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject {
+	if st, ok := stmt.(*sql.Alter); m.Member || !ok || st.Set == nil && !st.Judged {
+		return nil
+	}
+	return m.mayScan(cat, named, map[uint32]bool{})
+}
+
+// mayScan returns a rejection unless the caller can read today all rows behind some objects. What
+// the change itself has created has no rows but from other objects that were checked.
+func (m *Migrator) mayScan(cat *catalog.Catalog, ids []uint32, seen map[uint32]bool) *tx.Reject {
+	for _, id := range ids {
+		o := cat.Object(id)
+		if seen[id] || !o.Exists() {
+			continue
+		}
+		if seen[id] = true; !m.readable(id) {
+			rej := tx.RejectSQL("42501", "permission denied: the change reads "+nameOf(cat, o)+
+				", and you cannot read all of its rows")
+			rej.Hint = "Privileges that the change itself grants do not count. Ask its owner for SELECT."
+			return rej
+		}
+		if o.Function != nil || o.Relation.Kind == catalog.PlainView || o.Derived() {
+			if rej := m.mayScan(cat, o.Reads(), seen); rej != nil {
+				return rej
+			}
+		}
+	}
+	return nil
+}
+
+// readable is MayRead for any object of the fork.
+func (m *Migrator) readable(id uint32) bool {
+	r := m.today.Catalog.ByID(id)
+	return r == nil || r.Kind == catalog.Enum || m.MayRead(id) == nil
+}
+
+// query evaluates a query without regard to privileges.
+func (m *Migrator) query(ctx context.Context, s *app.Snapshot, text string) (
+	rows [][]value.Datum, free func(), _ error,
+) {
+	raws, err := sql.Parse(text)
+	if err != nil {
+		return nil, nil, err
+	}
+	st, err := sql.Bind(raws[0], s.Catalog, sql.Options{Rules: s.Rules(), Role: m.Role})
+	if err != nil {
+		return nil, nil, err
+	}
+	return m.Query(ctx, s, st.(*sql.Select).Plan)
+}
+
+// recordedRenames returns the renames in weir_definitions, the newest first.
+func (m *Migrator) recordedRenames(ctx context.Context, s *app.Snapshot) (list []rename, _ error) {
+	if s.Catalog.Lookup(members.Definitions.Name) == nil {
+		return nil, nil
+	}
+	rows, free, err := m.query(ctx, s, "SELECT object, schema, text FROM weir_definitions "+
+		"WHERE change = 'alter' AND (text ILIKE '%rename%' OR text ILIKE '%schema%') "+
+		"ORDER BY height DESC, step DESC")
+	if err != nil {
+		return nil, err
+	}
+	defer free()
+	for _, row := range rows {
+		if r, ok := parseRename(row[2].S, row[1].S); ok {
+			r.object = uint32(row[0].I)
+			list = append(list, r)
+		}
+	}
+	return list, nil
+}
+
+// plan binds the folder, and finds the statements of the first transaction. The caller must end the
+// planner's block.
+func (m *Migrator) plan(ctx context.Context, a *api.Application, screen execute.Screen) (
+	*planner, error,
+) {
+	s, role := m.Fork.Snapshot(), a.Role
+	if role == "" {
+		role = m.Role
+	}
+	roles := s.Reader(units.KindAuth)
+	if _, err := auth.LoadInfo(roles, role); err != nil {
+		return nil, err
+	}
+	path, err := entries.Path(s.Catalog, roles, role, nil)
+	if err != nil {
+		return nil, err
+	}
+	f := &folder{role: role, path: path}
+	f.options = sql.Options{Rules: s.Rules(), LoadModules: m.Member && s.Params().Wasm != 0}
+	now := readDefinitions(s.Catalog, s.Reader)
+	if f, err = bindFolder(ctx, a.Files, now, f); err != nil {
+		return nil, err
+	}
+	g := &goal{folder: f, schemas: f.schemas, snapshot: s}
+	if len(a.Schemas) > 0 {
+		g.schemas = slices.Compact(slices.Sorted(slices.Values(a.Schemas)))
+	}
+	// A schema that the folder does not mention is to be empty.
+	g.desired = f.model(slices.DeleteFunc(slices.Clone(g.schemas), func(name string) bool {
+		return !slices.Contains(f.schemas, name)
+	}))
+	g.initial = now.model(g.schemas)
+	if g.stated, err = parseRenames(a.Renames, f.home()); err != nil {
+		return nil, err
+	}
+	if g.recorded, err = m.recordedRenames(ctx, s); err != nil {
+		return nil, err
+	}
+	return g.plan(ctx, m.Fork, screen)
+}

@@ -1,0 +1,318 @@
+package migrate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/app"
+	"weir/app/execute"
+	"weir/app/members"
+	"weir/app/tx"
+	"weir/client/api"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// goal is what a plan starts from, and has to reach.
+type goal struct {
+	snapshot         *app.Snapshot
+	schemas          []string
+	folder           *folder
+	initial, desired *model
+	stated, recorded []rename
+}
+
+// planner finds the statements of one transaction.
+type planner struct {
+	*goal
+	block *execute.Block
+	trial *execute.Trial
+	role  string
+	joint bool // the transaction is a script of role
+
+	now      *definitions // after the statements so far
+	current  *model
+	done     []step
+	deferred []change
+	// untried is set if done has one statement that is too large for a block. A session runs it in
+	// several.
+	untried bool
+	parties []string
+}
+
+// step is a change that the trial has accepted.
+type step struct {
+	change
+	rebuilds []api.Rebuild
+}
+
+// failure is a change that the trial has rejected.
+type failure struct {
+	change
+	rej *tx.Reject
+}
+
+// needsScript is the error of a plan that only a script of some role can run.
+type needsScript struct{ role string }
+
+func (e needsScript) Error() string { return "the plan needs a script of " + e.role }
+
+// plan plans for the folder's role, or else a script, which can have the rights of several parties.
+func (g *goal) plan(ctx context.Context, fork *app.Fork, screen execute.Screen) (*planner, error) {
+	p := &planner{goal: g, block: fork.Begin(), role: g.folder.role}
+	var rej *tx.Reject
+	if p.trial, rej = p.block.Trial(p.role, screen); rej != nil {
+		p.block.Abort()
+		return nil, rej
+	}
+	err := p.converge(ctx)
+	if needs, ok := errors.AsType[needsScript](err); ok {
+		p.block.Abort()
+		p = &planner{goal: g, block: fork.Begin(), role: needs.role, joint: true}
+		sc := members.Script{Role: p.role}
+		if key := kindRole + " " + quote(p.role); g.initial.byKey[key] == nil && g.desired.byKey[key] != nil {
+			sc.Text = g.desired.byKey[key].create
+		}
+		if p.trial, _, rej = p.block.ScriptTrial(sc, screen); rej != nil {
+			err = rej
+		} else {
+			err = p.converge(ctx)
+		}
+	}
+	if err != nil {
+		p.block.Abort()
+		return nil, err
+	}
+	return p, nil
+}
+
+// pending compares the trial's definitions with the folder. Renames come first, and one at a time.
+func (p *planner) pending() ([]change, error) {
+	p.now = readDefinitions(p.trial.Catalog(), p.trial.Unit)
+	p.current = p.now.model(p.schemas)
+	if c := nextRename(p.stated, p.recorded, p.current, p.desired); c != nil {
+		return []change{*c}, nil
+	}
+	d := &differ{
+		now: p.now, current: p.current, folder: p.folder, desired: p.desired,
+		party: func(role string) string { return role },
+	}
+	if p.snapshot.Catalog.Lookup(members.Orgs.Name) != nil {
+		d.party = p.trial.Joint().Party
+	}
+	return d.diff()
+}
+
+// converge tries changes until none is left, or the rest must wait for another transaction.
+func (p *planner) converge(ctx context.Context) error {
+	for {
+		changes, err := p.pending()
+		if err != nil {
+			return err
+		}
+		done := len(p.done)
+		failures, err := p.tryAll(ctx, changes)
+		switch {
+		case err != nil:
+			return err
+		case len(p.done) > done:
+			continue
+		case len(changes) == 0:
+			return p.end()
+		case p.postpone(changes, failures):
+			return p.end()
+		case !p.makeWay(failures):
+			return p.stuck(failures)
+		}
+	}
+}
+
+func (p *planner) end() error {
+	var rej *tx.Reject
+	if p.parties, rej = p.trial.End(); rej != nil {
+		return rej
+	}
+	return nil
+}
+
+// maxRepeats is how often a plan can have the same statement, as when it drops a view again.
+const maxRepeats = 2
+
+// tryAll tries each change, unless its object or one that it reads has had a failure.
+func (p *planner) tryAll(ctx context.Context, changes []change) (failures []failure, _ error) {
+	waits := map[string]bool{}
+	for _, c := range changes {
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		key := c.object.key()
+		if !c.removes && slices.ContainsFunc(c.object.reads, func(in string) bool { return waits[in] }) {
+			waits[key] = true
+			continue
+		}
+		if !p.joint && c.object.kind == kindRole {
+			return nil, needsScript{c.object.bare}
+		}
+		rej := p.try(c)
+		if rej != nil && c.retry != nil && c.retry(rej) != nil {
+			c = *c.retry(rej)
+			rej = p.try(c)
+		}
+		if rej == nil {
+			continue
+		}
+		if role := p.scriptFor(rej); role != "" {
+			return nil, needsScript{role}
+		}
+		failures, waits[key] = append(failures, failure{c, rej}), waits[key] || !c.removes
+	}
+	return failures, nil
+}
+
+// scriptFor returns the role whose script could have the rights that a statement lacks, or "".
+func (p *planner) scriptFor(rej *tx.Reject) string {
+	if p.joint || rej.Needs == "" || p.snapshot.Catalog.Lookup(members.Scripts.Name) == nil {
+		return ""
+	}
+	if p.trial.Joint().Collective(rej.Needs) {
+		return rej.Needs
+	}
+	if len(p.desired.objects) > 0 && p.desired.objects[0].kind == kindRole {
+		return p.desired.objects[0].bare
+	}
+	return ""
+}
+
+func (p *planner) try(c change) *tx.Reject {
+	repeats := 0
+	for _, s := range p.done {
+		if s.sql == c.sql {
+			repeats++
+		}
+	}
+	if repeats == maxRepeats {
+		return tx.RejectSQL("0A000", "the statement succeeds, but leaves a difference to the folder")
+	}
+	raws, err := sql.Parse(c.sql)
+	if err != nil {
+		return tx.RejectSQL("42601", err.Error())
+	}
+	before := p.trial.Catalog()
+	if rej := p.trial.Try(&raws[0]); rej != nil {
+		return rej
+	}
+	p.done = append(p.done, step{p.withLostRows(c), p.rebuilds(c, before, p.trial.Catalog())})
+	return nil
+}
+
+// postpone defers the remaining changes, if one has failed for a reason that the end of the
+// transaction removes.
+func (p *planner) postpone(changes []change, failures []failure) bool {
+	for _, f := range failures {
+		large := f.rej.SQLState == "54000" || f.rej.SQLState == "25001"
+		switch {
+		case large && len(p.done) == 0 && !p.joint:
+			p.untried = true
+			p.done = []step{{f.change, p.rebuilds(f.change, p.now.cat, p.now.cat)}}
+		case len(p.done) > 0 && (large || f.object.kind == kindRole), p.awaitsSwitch(f):
+		default:
+			continue
+		}
+		for _, c := range changes {
+			if !p.untried || c.object != f.object || !strings.HasPrefix(f.sql, c.sql) {
+				p.deferred = append(p.deferred, p.withLostRows(c))
+			}
+		}
+		return true
+	}
+	return false
+}
+
+// awaitsSwitch reports whether a change may have failed because its object, or a view that uses it,
+// still has its old query.
+func (p *planner) awaitsSwitch(f failure) bool {
+	have, cat := p.current.byKey[f.object.key()], p.trial.Catalog()
+	if have == nil || !slices.Contains([]string{"55000", "2BP01", "0A000"}, f.rej.SQLState) {
+		return false
+	}
+	return slices.ContainsFunc(cat.Successors(), func(s *catalog.Relation) bool {
+		old := cat.ByID(s.Of)
+		return old.ID == have.id || old.Options.Calls(have.id) ||
+			have.relation != nil && slices.Contains(cat.Users(have.id), old) ||
+			have.kind == kindType && slices.Contains(cat.TypedBy(have.relation), old)
+	})
+}
+
+// makeWay takes the last resort for the first failure that has one, and reports whether it has.
+func (p *planner) makeWay(failures []failure) bool {
+	done := len(p.done)
+	for _, f := range failures {
+		have := p.current.byKey[f.object.key()]
+		if have == nil || !slices.Contains([]string{"2BP01", "0A000", "42P16", "42P13"}, f.rej.SQLState) {
+			continue
+		}
+		if f.setsAside {
+			_ = p.try(setAside(p.current, have)) // otherwise the failure is reported
+		}
+		if f.dropsViews {
+			for _, view := range p.obstacles(have, f.change) {
+				_ = p.try(removal(view))
+			}
+		}
+		if len(p.done) > done {
+			return true
+		}
+	}
+	return false
+}
+
+// obstacles returns the views that must be created anew for a change, each before its inputs. It
+// returns none if one of them is not the folder's.
+func (p *planner) obstacles(o *object, c change) (views []*object) {
+	cat, inTheWay := p.now.cat, map[uint32]bool{}
+	all, _ := cat.InOrder()
+	for _, r := range all {
+		reads := catalog.Object{Relation: r}.Reads()
+		switch {
+		case r.Kind != catalog.View && r.Kind != catalog.PlainView:
+			inTheWay[r.ID] = inTheWay[r.Of]
+			continue
+		case r.ID == o.id:
+			inTheWay[r.ID] = !c.removes
+		case c.column != "":
+			inTheWay[r.ID] = scanned(cat, r)[o.name+"."+quote(c.column)] != ""
+		default:
+			inTheWay[r.ID] = slices.ContainsFunc(reads, func(id uint32) bool {
+				return id == o.id || cat.ByID(id) != nil && cat.ByID(id).Of == o.id
+			})
+		}
+		if inTheWay[r.ID] = inTheWay[r.ID] ||
+			slices.ContainsFunc(reads, func(id uint32) bool { return inTheWay[id] }); !inTheWay[r.ID] {
+			continue
+		}
+		if p.current.byID(r.ID) == nil {
+			return nil
+		}
+		views = append(views, p.current.byID(r.ID))
+	}
+	slices.Reverse(views)
+	return views
+}
+
+// stuck returns the failure that has most likely caused the others.
+func (p *planner) stuck(failures []failure) error {
+	f := failures[max(0, slices.IndexFunc(failures, func(f failure) bool {
+		return !f.removes && !slices.Contains(missingObject, f.rej.SQLState)
+	}))]
+	first, _, more := strings.Cut(f.sql, "\n")
+	if more {
+		first += " ..."
+	}
+	return &api.Error{
+		SQLState: f.rej.SQLState, Hint: strings.TrimSpace(f.rej.Detail + " " + f.rej.Hint),
+		Message: fmt.Sprintf("%s: %s", first, f.rej.Message),
+	}
+}

@@ -1,0 +1,265 @@
+package migrate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/execute"
+	"weir/app/members"
+	"weir/app/statement"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/client/api"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// The default and the maximum number of example rows of each relation in a preview.
+const (
+	DefaultPreviewRows = 20
+	MaxPreviewRows     = 10_000
+)
+
+// previewer is the state of one preview.
+type previewer struct {
+	*Migrator
+	limit int
+	// written has the tables whose rows a statement may change. It follows from the statements alone,
+	// since which rows they change can be a secret.
+	written map[uint32]bool
+}
+
+// Preview makes a change on the fork, and returns how the result differs from the real state.
+func (m *Migrator) Preview(ctx context.Context, r *api.PreviewRequest) (*api.Preview, error) {
+	m.today = m.Fork.Snapshot()
+	p := &previewer{m, cmp.Or(r.Limit, DefaultPreviewRows), map[uint32]bool{}}
+	var err error
+	switch {
+	case p.limit < 0 || p.limit > MaxPreviewRows:
+		err = tx.RejectSQL("22023", fmt.Sprintf("a preview shows at most %d rows of each relation",
+			MaxPreviewRows))
+	case r.Proposal != 0 && r.SQL == "" && r.Files == nil, r.SQL != "" && r.Proposal == 0 && r.Files == nil:
+		err = p.runScript(ctx, r)
+	case r.Files != nil && r.Proposal == 0 && r.SQL == "":
+		err = p.apply(ctx, &r.Application)
+	default:
+		err = tx.RejectSQL("22023", "a preview needs exactly one of proposal, sql and files")
+	}
+	if err != nil {
+		return nil, err
+	}
+	out := &api.Preview{Height: m.today.Height(), Definitions: p.definitions()}
+	out.Relations, err = p.relations(ctx)
+	return out, err
+}
+
+// screen requires that the caller can read all rows that a statement could reveal.
+func (p *previewer) screen(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject {
+	switch st := stmt.(type) {
+	case *sql.Grant, *sql.Drop:
+		return nil
+	case *sql.CreateView, *sql.CreatePlainView, *sql.CreateIndex:
+	case *sql.Alter:
+		if st.Set != nil {
+			p.write(cat, st.Relation.ID)
+		}
+	default:
+		for _, id := range named {
+			p.write(cat, id)
+		}
+	}
+	return p.mayScan(cat, named, map[uint32]bool{})
+}
+
+func (p *previewer) write(cat *catalog.Catalog, id uint32) {
+	if r := cat.ByID(id); r != nil && !p.written[id] && (r.Kind == catalog.Table || r.Events()) {
+		p.written[id] = true
+		for _, child := range cat.ReferredBy(id) {
+			p.write(cat, child.ID)
+		}
+	}
+}
+
+func (p *previewer) runScript(ctx context.Context, r *api.PreviewRequest) error {
+	b := p.Fork.Begin()
+	t, list, rej := p.beginScript(ctx, b, r)
+	for i := 0; i < len(list) && rej == nil; i++ {
+		rej = t.Try(&list[i])
+	}
+	if rej == nil {
+		_, rej = t.End()
+	}
+	if rej != nil {
+		return rej
+	}
+	t.Apply()
+	return p.settle(ctx, b)
+}
+
+func (p *previewer) beginScript(ctx context.Context, b *execute.Block, r *api.PreviewRequest) (
+	*execute.Trial, []sql.Raw, *tx.Reject,
+) {
+	if r.Proposal != 0 {
+		rows, free, err := p.query(ctx, p.today, fmt.Sprintf("SELECT 1 FROM weir_proposals "+
+			"WHERE id = %d AND state IN ('%s', '%s')", r.Proposal, members.Open, members.Approved))
+		if err == nil {
+			defer free()
+		}
+		sc := b.Script(r.Proposal)
+		if sc == nil || len(rows) == 0 {
+			return nil, nil, tx.RejectSQL("55000", fmt.Sprintf("proposal %d is not a script that has yet "+
+				"to run", r.Proposal))
+		}
+		return b.ScriptTrial(*sc, p.screen)
+	}
+	role := cmp.Or(r.Role, p.Role)
+	if info, err := auth.LoadInfo(p.today.Reader(units.KindAuth), role); err != nil || info.Joint() {
+		return b.ScriptTrial(members.Script{Role: role, Text: r.SQL}, p.screen)
+	}
+	list, err := sql.Parse(r.SQL)
+	if err != nil {
+		return nil, nil, statement.Refused(err)
+	}
+	t, rej := b.Trial(role, p.screen)
+	return t, list, rej
+}
+
+// apply does on the fork what weir apply does on the network.
+func (p *previewer) apply(ctx context.Context, a *api.Application) error {
+	for waited := false; ; {
+		plan, err := p.plan(ctx, a, p.screen)
+		switch {
+		case err != nil:
+			return err
+		case plan.untried:
+			return tx.RejectSQL("54000", "this statement needs more than one block, and cannot be "+
+				"previewed: "+plan.done[0].sql)
+		case waited && len(plan.done) == 0:
+			return tx.RejectSQL("55000", "this statement waits for a view whose new query is suspended: "+
+				plan.deferred[0].sql)
+		}
+		plan.trial.Apply()
+		if err := p.settle(ctx, plan.block); err != nil || len(plan.deferred) == 0 {
+			return err
+		}
+		waited = true
+	}
+}
+
+// maxIdleBlocks is how many blocks without progress end the wait for a backfill, which can pause
+// while its view repays a debt.
+const maxIdleBlocks = 1000
+
+// settle commits a block, and then empty ones until all backfills have ended.
+func (p *previewer) settle(ctx context.Context, b *execute.Block) error {
+	for idle := 0; ; b = p.Fork.Begin() {
+		if err := cmp.Or(p.Fork.Commit(b), p.Charge(p.Fork.Bytes())); err != nil {
+			return err
+		}
+		if idle++; b.Summary().FillRows > 0 {
+			idle = 0
+		}
+		s := p.Fork.Snapshot()
+		if idle > maxIdleBlocks || !slices.ContainsFunc(s.Catalog.All(), func(r *catalog.Relation) bool {
+			return r.Kind == catalog.View && statusOf(s, r.ID).State == catalog.Backfilling
+		}) {
+			return ctx.Err()
+		}
+	}
+}
+
+// statusOf returns the status of a relation. One that is being replaced is not live yet.
+func statusOf(s *app.Snapshot, id uint32) catalog.Status {
+	status, _ := s.Status(id)
+	if next, replaced := s.Status(catalog.SuccessorOf(id)); replaced {
+		if status = next; next.State == catalog.Live {
+			status.State = catalog.Backfilling
+		}
+	}
+	return status
+}
+
+func (p *previewer) definitions() (out []api.DefinitionChange) {
+	describe := func(s *app.Snapshot) *model {
+		return readDefinitions(s.Catalog, s.Reader).model(schemaNames(s.Catalog))
+	}
+	before, after := describe(p.today), describe(p.Fork.Snapshot())
+	paired := map[*object]bool{}
+	for _, o := range after.objects {
+		c := api.DefinitionChange{Name: o.name, Kind: o.kind, After: script(o.statements(true))}
+		was := before.byKey[o.key()]
+		if renamed := before.byID(o.id); o.id != 0 && renamed != nil {
+			was = renamed
+		}
+		if was != nil && !paired[was] {
+			c.Before, paired[was] = script(was.statements(true)), true
+		}
+		if c.Before != c.After {
+			out = append(out, c)
+		}
+	}
+	for _, o := range before.objects {
+		if !paired[o] {
+			out = append(out, api.DefinitionChange{
+				Name: o.name, Kind: o.kind, Before: script(o.statements(true)),
+			})
+		}
+	}
+	return out
+}
+
+// relations compares the tables and views that the change can have reached.
+func (p *previewer) relations(ctx context.Context) (out []api.RelationDifference, _ error) {
+	before, after := p.today.Catalog, p.Fork.Snapshot().Catalog
+	reached, hidden, paired := p.written, map[uint32]bool{}, map[uint32]bool{}
+	add := func(was, now *catalog.Relation, hide bool) error {
+		if r := cmp.Or(now, was); r.System() || r.Kind != catalog.Table && r.Kind != catalog.View &&
+			r.Kind != catalog.PlainView {
+			return nil
+		}
+		d, err := p.compare(ctx, was, now, hide)
+		out = append(out, d)
+		return err
+	}
+	all, _ := after.InOrder()
+	for _, r := range all {
+		o, was := catalog.Object{Relation: r}, before.ByID(r.ID)
+		if id, ok := before.SchemaNamed(after.SchemaName(r.Schema)); was == nil && ok {
+			if was = before.Named(catalog.Name{Schema: id, Name: r.Name}); was != nil &&
+				after.ByID(was.ID) != nil {
+				was = nil // only one that was dropped has been created anew
+			}
+		}
+		if was != nil {
+			paired[was.ID] = true
+		}
+		reached[r.ID] = reached[r.ID] || o.Derived() && reached[r.Of] || !o.Derived() &&
+			after.Upcoming(r.ID).MeaningToReaders() != before.Object(r.ID).MeaningToReaders()
+		// A view reveals more of its inputs to one who chooses the rows of some of them.
+		hidden[r.ID] = !p.readable(r.ID) || was != nil && !p.readable(was.ID)
+		for _, in := range o.Reads() {
+			if r.Kind != catalog.Table && after.ByID(in) != nil {
+				reached[r.ID] = reached[r.ID] || reached[in]
+				hidden[r.ID] = hidden[r.ID] || !p.readable(in) ||
+					hidden[in] && (reached[in] || after.ByID(in).Kind == catalog.PlainView)
+			}
+		}
+		if reached[r.ID] {
+			if err := add(was, r, hidden[r.ID]); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, r := range before.All() {
+		if !paired[r.ID] {
+			if err := add(r, nil, p.mayScan(before, []uint32{r.ID}, map[uint32]bool{}) != nil); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return out, nil
+}
