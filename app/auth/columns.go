@@ -5,8 +5,8 @@ import (
 	"weir/internal/bitset"
 )
 
-// Columns has the positions of the columns on which a role has a privilege. Renaming a column or
-// replacing a view moves no column, and the position of a dropped one is never used again.
+// Columns has the positions of the columns on which a role has a privilege. They change only with
+// MoveColumns: a table never uses the position of a dropped column again.
 type Columns struct{ Select, Insert, Update bitset.Set }
 
 // hasColumns is set in the first byte of an entry that ends with Columns.
@@ -102,6 +102,33 @@ func RevokeColumns(st State, relation uint32, role string, c Columns) error {
 		saveGrant(st, relation, role, g)
 	}
 	return err
+}
+
+// MoveColumns lets the privileges on the columns of a relation follow them to their new places. The
+// place of a dropped column is -1.
+func MoveColumns(st Directory, relation uint32, places []int) error {
+	prefix := GrantPrefix(relation)
+	for _, key := range st.Keys(prefix) {
+		role := string(key[len(prefix):])
+		g, err := LoadGrant(st, relation, role)
+		if err != nil {
+			return err
+		}
+		if g.Columns == (Columns{}) {
+			continue
+		}
+		for _, set := range []*bitset.Set{&g.Columns.Select, &g.Columns.Insert, &g.Columns.Update} {
+			var moved []int
+			for from, to := range places {
+				if to >= 0 && set.Has(from) {
+					moved = append(moved, to)
+				}
+			}
+			*set = bitset.Of(moved...)
+		}
+		saveGrant(st, relation, role, g)
+	}
+	return nil
 }
 
 // ColumnsOn returns the privileges of a role on the columns of a relation, by grants to it, to its

@@ -26,6 +26,9 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 		d.abandons(s.Relation.Owner) {
 		return d.abandon(old)
 	}
+	if len(s.Relabeled) > 0 {
+		return d.relabel(old, s)
+	}
 	d.keepBacklogRetention(s.Relation)
 	if rej := d.redefine(old, s); rej != nil {
 		return rej
@@ -63,6 +66,11 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if rej := d.checkOldReaders(old, s); rej != nil {
 		return rej
 	}
+	if old.Kind == catalog.Stream {
+		if rej := d.alterStream(old, s.Relation); rej != nil {
+			return rej
+		}
+	}
 	if d.computed != nil {
 		return d.alterComputed(old, s)
 	}
@@ -78,7 +86,7 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		} else {
 			s.Relation.MoveRows(storage)
 		}
-		indexes = d.takeIndexes(old.ID)
+		indexes = withDefinitions(d.takeIndexes(old.ID), s.Reindexed)
 	}
 	if rej := d.changeWithSequences(s); rej != nil {
 		return rej
@@ -128,6 +136,9 @@ func (d *Runner) alterRows(
 	}
 	if rej := d.makeIndexes(indexes); rej != nil {
 		return rej
+	}
+	if d.relabeling { // its parents and children may still have the old label
+		return nil
 	}
 	rej := dml.Fill(d.s, old, d.s.Relation(old.ID))
 	if rej != nil || s.Set == nil || d.s.X.Rules.Has(legacy.RewriteOrphansChildren) {

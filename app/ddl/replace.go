@@ -48,14 +48,16 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 		return rej
 	}
 	d.Created, d.Regranted = append(d.Created, def.ID), append(d.Regranted, def.ID)
-	return d.succeedWithReaders(def, s.Retraced, same, s.Retained)
+	if rej := d.succeedWithReaders(def, s, same); rej != nil {
+		return rej
+	}
+	return d.replaceAll(s.Adapted, HintReplace)
 }
 
 // succeedWithReaders stages successors for a view and for the views above it that must be rebuilt.
-// same is set if the existing columns of the view keep their values. retraced is as in
-// sql.CreateView.
+// same is set if the existing columns of the view keep their values.
 func (d *Runner) succeedWithReaders(
-	def *catalog.Relation, retraced map[[32]byte][]byte, same, fromRetained bool,
+	def *catalog.Relation, s *sql.CreateView, same bool,
 ) *tx.Reject {
 	cat := d.s.Catalog()
 	if !cat.CanSucceed(spareIDs) {
@@ -67,10 +69,13 @@ func (d *Runner) succeedWithReaders(
 	}
 	views, changed := []*catalog.Relation{def}, map[uint32]*catalog.Relation{def.ID: def}
 	for _, v := range slices.Backward(dependents) {
+		if slices.Contains(s.Unfit, v.ID) && d.checkNoSuccessor(v) == nil {
+			continue // see CheckReaders
+		}
 		rebuild, rej := d.mustRebuild(v, changed, def.ID, same)
 		if rebuild && rej == nil {
-			rej = d.mayRebuild(v, fromRetained)
-			if code := retraced[v.PlanHash]; code != nil {
+			rej = d.mayRebuild(v, s.Retained)
+			if code := s.Retraced[v.PlanHash]; code != nil {
 				next := *v
 				next.Plan, next.PlanHash, v = code, sha256.Sum256(code), &next
 			}
@@ -83,7 +88,8 @@ func (d *Runner) succeedWithReaders(
 	for i, v := range views {
 		d.s.ChargeCatalog(1)
 		if slices.ContainsFunc(cat.Readers(v.ID), func(r *catalog.Relation) bool {
-			return changed[r.ID] == nil && d.checkNoSuccessor(r) == nil
+			return changed[r.ID] == nil && d.checkNoSuccessor(r) == nil &&
+				!slices.Contains(s.Unfit, r.ID)
 		}) {
 			next := *v
 			next.Options, views[i] = v.Options.WithHandover(), &next
@@ -120,9 +126,14 @@ func (d *Runner) mustRebuild(
 			return
 		}
 		old, next := cat.ByID(scan.Relation), changed[source(scan.Relation)]
+		columns := scan.Columns
+		if old.WasReshaped() {
+			columns = sql.CurrentScan(scan, old).Columns
+		}
 		final := scan.AppendOnly || len(scan.Frozen) > 0 ||
-			slices.ContainsFunc(scan.Columns, func(c int) bool { return slices.Contains(old.Frozen, c) })
+			slices.ContainsFunc(columns, func(c int) bool { return slices.Contains(old.Frozen, c) })
 		rebuild = rebuild || old.Kind == catalog.Errors || final && !(same && old.ID == root) ||
+			d.s.X.Outdated(old.ID) ||
 			old.ExactValues() != next.ExactValues() || old.LongKeys() != next.LongKeys() ||
 			// Its successor will be suspended too, and must not keep root waiting for a handover.
 			old.ID != root && d.suspendedByItself(old)
@@ -199,7 +210,7 @@ func (d *Runner) rebuildBelowReaders(view *catalog.Relation, fromRetained bool) 
 		return false, nil
 	}
 	d.Regranted = append(d.Regranted, view.ID) // so that the views above continue
-	return true, d.succeedWithReaders(view, nil, false, fromRetained)
+	return true, d.succeedWithReaders(view, &sql.CreateView{Retained: fromRetained}, false)
 }
 
 // resumeReplaced resumes a view that has a successor, next. Either may have the only copy of some
@@ -213,7 +224,7 @@ func (d *Runner) resumeReplaced(view, next *catalog.Relation, fromRetained bool)
 		return nil
 	}
 	rej := d.checkRetained(next, fromRetained, HintResume)
-	if next.Inherits() != nil {
+	if next.Inherits() != nil || d.s.X.Outdated(view.ID) {
 		rej = tx.RejectSQL("55000", "the new query of materialized view "+quote(view)+
 			" has missed changes of the old one")
 		rej.Hint = "Repeat CREATE OR REPLACE MATERIALIZED VIEW."

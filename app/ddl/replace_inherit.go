@@ -88,14 +88,26 @@ func (d *Runner) graft(m *cost.Meter, old *catalog.Relation, s *sql.CreateView) 
 	size := plan.Size(was) + plan.Size(s.Plan)
 	m.PayCompile(s.Plan)
 	m.PaySearch(size * size)
-	g := plan.GraftRows(was, s.Plan, m.PayExpr)
-	if g != nil && (g.Changed == 0 || d.s.X.Status[old.ID].ErrorCount == 0) {
+	complete := func(g *plan.Graft) bool {
+		return g != nil && (g.Changed == 0 && !g.Leftovers || d.s.X.Status[old.ID].ErrorCount == 0)
+	}
+	var g *plan.Graft
+	if s.Relation.Reshapes(old) {
+		m.PaySearch(size * size * len(old.Columns))
+		g = plan.GraftColumns(was, s.Plan, s.Relation.Places(old, false), m.PayExpr)
+	} else {
+		g = plan.GraftRows(was, s.Plan, m.PayExpr)
+	}
+	if complete(g) {
 		return g
 	}
 	if old.Options.Get(catalog.OptionCutover) != "" {
 		return nil // an aggregate of it may have seen only the rows of its own periods
 	}
-	return plan.GraftGroups(was, s.Plan, d.hasLost)
+	if g = plan.GraftGroups(was, s.Plan, d.hasLost, m.PayExpr); complete(g) {
+		return g
+	}
+	return nil
 }
 
 // currentScan converts a scan to the current schema version of its relation, because a plan reads
@@ -105,18 +117,7 @@ func (d *Runner) currentScan(n plan.Node) plan.Node {
 	if !ok {
 		return n
 	}
-	def, out := d.s.Catalog().ByID(scan.Relation), *scan
-	var known []int
-	for i, c := range def.RowSpace() {
-		if c.Since <= scan.Version {
-			known = append(known, i)
-		}
-	}
-	out.Version, out.Columns = def.Version, nil
-	for _, c := range scan.Columns {
-		out.Columns = append(out.Columns, known[c])
-	}
-	return &out
+	return sql.CurrentScan(scan, d.s.Catalog().ByID(scan.Relation))
 }
 
 // hasLost reports whether a relation has lost rows to retention or erasure.
@@ -150,7 +151,7 @@ func grafted(
 func (d *Runner) checkCutover(old *catalog.Relation, s *sql.CreateView) *tx.Reject {
 	def, c := s.Relation, s.Cutover
 	name := def.Columns[c.Column].Name
-	if c.Column >= len(old.ShownColumns()) { // only a pending query has it
+	if c.Column >= len(old.ShownColumns()) || def.Reshapes(old) { // only a pending query has it
 		return d.checkNoSuccessor(old)
 	}
 	if !sameShape(old, def) {

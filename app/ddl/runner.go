@@ -87,6 +87,8 @@ type Runner struct {
 	computed *dml.Result
 	before   *catalog.Catalog // the catalog before the current statement
 	memo     memo
+	// relabeling is set while the tables that hold an enum are rewritten, one after another.
+	relabeling bool
 }
 
 // Step is one deferred action of a statement, to be run when its transaction is applied.

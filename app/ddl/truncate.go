@@ -111,29 +111,37 @@ func (d *Runner) rebuildReaders(def *catalog.Relation) *tx.Reject {
 			d.addStep(func(b Block) { b.DropBacklog(r.ID) })
 			continue
 		}
-		cat := d.s.Catalog()
-		below := cat.Dependents(r.ID)
-		for _, v := range slices.Concat([]*catalog.Relation{r}, below, cat.Next().Dependents(r.ID)) {
-			if rej := d.checkNoSuccessor(v); rej != nil {
-				return rej
-			}
-		}
-		if rej := d.s.PayRestart(append(below, r)...); rej != nil {
+		if rej := d.rebuild(r); rej != nil {
 			return rej
 		}
-		for _, v := range append(cat.Dependents(r.ID), r) {
-			next, rej := d.beforeRebuild(v)
-			if rej != nil {
-				return rej
-			}
-			if v.ID == r.ID {
-				r = next
-			}
-		}
-		p, err := plan.DecodeLinked(r.Plan, d.s.Catalog().Blob)
-		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
-		d.addStep(func(b Block) { b.ReplaceView(r, p) })
 	}
+	return nil
+}
+
+// rebuild empties a view and those above it, which cannot be read until they are backfilled.
+func (d *Runner) rebuild(r *catalog.Relation) *tx.Reject {
+	cat := d.s.Catalog()
+	below := cat.Dependents(r.ID)
+	for _, v := range slices.Concat([]*catalog.Relation{r}, below, cat.Next().Dependents(r.ID)) {
+		if rej := d.checkNoSuccessor(v); rej != nil {
+			return rej
+		}
+	}
+	if rej := d.s.PayRestart(append(below, r)...); rej != nil {
+		return rej
+	}
+	for _, v := range append(cat.Dependents(r.ID), r) {
+		next, rej := d.beforeRebuild(v)
+		if rej != nil {
+			return rej
+		}
+		if v.ID == r.ID {
+			r = next
+		}
+	}
+	p, err := plan.DecodeLinked(r.Plan, d.s.Catalog().Blob)
+	invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
+	d.addStep(func(b Block) { b.ReplaceView(r, p) })
 	return nil
 }
 

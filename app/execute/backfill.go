@@ -67,7 +67,7 @@ func (b *blockState) fill(id uint32) {
 	}
 	def := b.relation(id)
 	for _, in := range def.Inputs {
-		if b.x.Engine.Filling(b.x.InputOf(def, in)) {
+		if b.x.Engine.Filling(b.x.InputOf(def, in)) || b.x.Outdated(in) && b.x.Engine.AwaitsSwap(id) {
 			return
 		}
 	}

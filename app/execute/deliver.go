@@ -272,7 +272,7 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 // checkEnd makes the checks that follow the last operation of a transaction or a script.
 func (b *blockExecutor) checkEnd(effects []effect, defs *ddl.Runner) *tx.Reject {
 	ddl.ChargeRegrants(b.s, defs.Regranted)
-	if rej := dml.CheckDeferred(b.s); rej != nil {
+	if rej := cmp.Or(dml.CheckDeferred(b.s), ddl.CheckReaders(b.s)); rej != nil {
 		return rej
 	}
 	definitions := 0

@@ -23,7 +23,8 @@ func (b *blockState) handOver() {
 		return
 	}
 	for _, group := range b.x.Catalog.Replacements() {
-		if !b.x.Ready(group) || !slices.ContainsFunc(group, b.x.Unsettled) || !b.inheritAll(group) {
+		if !b.x.Ready(group) || !slices.ContainsFunc(group, b.x.Unsettled) ||
+			slices.ContainsFunc(group, b.awaitsReaders) || !b.inheritAll(group) {
 			continue
 		}
 		for _, s := range slices.Backward(group) {
@@ -34,6 +35,12 @@ func (b *blockState) handOver() {
 			b.hand(s.ID)
 		}
 	}
+}
+
+// awaitsReaders reports whether a backfill still needs the stored rows of a view, which the handover
+// of its successor would outdate.
+func (b *blockState) awaitsReaders(s *catalog.Relation) bool {
+	return b.x.Reshaping(s) && b.x.Engine.PartlyRead(s.Of)
 }
 
 // retire stops a view that has a successor, and makes it unreadable until the swap.

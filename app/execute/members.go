@@ -125,7 +125,7 @@ func (b *blockExecutor) runProposal(
 	var e effect
 	rej := b.contain(func() string { return "a proposal" }, func() (rej *tx.Reject) {
 		b.s.Begin()
-		b.s.Member = b.networkMember()
+		b.s.Member, b.s.AfterTxs = b.networkMember(), true
 		if !b.x.Rules.Has(legacy.UnmeteredProposals) {
 			b.s.Budget = &batch.Budget{Left: work}
 			defer func(budget *batch.Budget) { b.proposalWork += work - budget.Left }(b.s.Budget)

@@ -3,6 +3,7 @@ package execute
 import (
 	"slices"
 
+	"weir/app/auth"
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
@@ -79,6 +80,10 @@ func (b *blockState) takeOver(group []*catalog.Relation) {
 	}
 	for _, def := range now {
 		old, from := b.x.Relations[def.ID].Def, catalog.SuccessorOf(def.ID)
+		if def.Reshapes(old) {
+			err := auth.MoveColumns(b.auth, def.ID, def.Places(old, true))
+			invariant.Check(err == nil, "the grants on view %d cannot be read: %v", def.ID, err)
+		}
 		b.x.DropStates(old)
 		b.ledger.Drop(units.RowsOf(old))
 		b.forgetIndexes(def.ID)

@@ -79,7 +79,7 @@ func (s *Stream) DecodeUnpacked(version uint32, raw []byte, rows int, need []boo
 	if rows == 0 && len(raw) == 0 {
 		return s.Shape.Pad(nil, 0), 0, nil
 	}
-	cols, n, err := row.DecodeColumns(s.Shape.Types[:s.Shape.Width(version)], raw, rows, need)
+	cols, n, err := s.decodeColumns(version, raw, rows, need)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -124,6 +124,7 @@ func (s *Stream) AnyMissing(cols []*value.Vec) bool {
 // reasons makes the column that says why each row was rejected.
 func (s *Stream) reasons(cols []*value.Vec, lf *leaf.Leaf, sel []int32) *value.Vec {
 	out := value.NewVec(value.Of(value.Text), len(sel))
+	s, cols = s.received(lf, cols)
 	s = s.SignedBy(lf.Role)
 	for _, i := range sel {
 		out.AppendBytes([]byte(s.Fault(cols, int(i), lf.Schema, lf.TimeMicros).Reason))

@@ -1,6 +1,7 @@
 package optimistic
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -311,7 +312,7 @@ func (t *Txn) Hide(rows []string) { t.s.Hide(rows) }
 
 // CheckDeferred runs the deferred constraint checks.
 func (t *Txn) CheckDeferred() error {
-	if rej := dml.CheckDeferred(t.s); rej != nil {
+	if rej := cmp.Or(dml.CheckDeferred(t.s), ddl.CheckReaders(t.s)); rej != nil {
 		return rej
 	}
 	return nil

@@ -27,10 +27,21 @@ func (x *State) Unsettled(s *catalog.Relation) bool {
 func (x *State) Settled(group []*catalog.Relation) bool {
 	return !slices.ContainsFunc(group, func(s *catalog.Relation) bool {
 		old := x.Catalog.ByID(s.Of)
-		rekeyed := len(s.Key) == 0 &&
+		rekeyed := s.Reshapes(old) || len(s.Key) == 0 &&
 			(len(s.Columns) != len(old.Columns) || s.OrderColumns() != old.OrderColumns())
 		return x.Unsettled(s) || s.HandsOver() && rekeyed && x.Engine.PartlyRead(s.Of)
 	})
+}
+
+// Reshaping reports whether a successor hands over rows without storing them in its view.
+func (x *State) Reshaping(s *catalog.Relation) bool {
+	return s.HandsOver() && s.Reshapes(x.Catalog.ByID(s.Of))
+}
+
+// Outdated reports whether the stored rows of a view may differ from those that its readers have.
+func (x *State) Outdated(view uint32) bool {
+	s := x.Catalog.ByID(catalog.SuccessorOf(view))
+	return s != nil && x.Replaced(view) && x.Reshaping(s)
 }
 
 // OperatorUnit returns the unit that stores a stream of the engine.

@@ -32,10 +32,7 @@ func DecodeChanges(rel *replicated.Relation, version uint32, payload []byte, row
 	}
 	for c, v := range cols {
 		if v == nil {
-			cols[c] = value.NewVec(rel.Types[c], n)
-			for range n {
-				cols[c].AppendNull()
-			}
+			cols[c] = value.NewVecNulls(rel.Types[c], n)
 		}
 	}
 	return ops, cols, n, nil

@@ -54,6 +54,7 @@ func (s *State) expandNewView(m *cost.Meter, n *plan.Scan) plan.Node {
 // are bound against those, which its current rows do not have.
 func (s *State) changesColumns(view uint32) bool {
 	next := s.Catalog().ByID(catalog.SuccessorOf(view))
-	return next != nil && !slices.EqualFunc(next.Columns, s.Catalog().ByID(view).Columns,
-		func(a, b catalog.Column) bool { return a.Name == b.Name && a.Type == b.Type })
+	old := s.Catalog().ByID(view)
+	return next != nil && (next.Reshapes(old) || !slices.EqualFunc(next.Columns, old.Columns,
+		func(a, b catalog.Column) bool { return a.Name == b.Name && a.Type == b.Type }))
 }

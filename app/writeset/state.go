@@ -77,6 +77,8 @@ type TxState struct {
 	// Tx is the transaction's index in the block, and Signer is the public key that signed it.
 	Tx     int32
 	Signer auth.Key
+	// AfterTxs is set for a proposal, which runs after all transactions of its block. Its Tx is 0.
+	AfterTxs bool
 	// Subject is the customer for whom the signer acts, or "".
 	Subject string
 	// Custom has the custom settings of the statement that was bound last.

@@ -116,6 +116,7 @@ func (s *session) streamRows(state State, st *sql.Insert, given [][]value.Datum)
 	if at, err := state.ValidateRows(r); err != nil {
 		return Rows{}, &badRow{At: at, Err: err}
 	}
+	r.Cols = b.Project(def.ShownColumns()).Cols // a batch has no dropped columns
 	return r, nil
 }
 

@@ -27,7 +27,13 @@ type Binding struct {
 	ID           uint32
 	// Columns are the names that the relation's columns had at that time, indexed by column number.
 	Columns []string
+	// Version is the schema version of a view that had been reshaped by then, and otherwise 0. Either
+	// selects the layout to which Columns refers; see Relation.FormerLayout.
+	Version uint32
 }
+
+// hasVersion is added to the encoded class of a binding that ends with its Version.
+const hasVersion = 0x80
 
 // Bindings returns the bindings stored by WithBindings. ok is false if none were stored, which
 // means that the definition predates protocol version 3.
@@ -42,6 +48,9 @@ func (o Options) Bindings() (list []Binding, ok bool) {
 		for range rd.Count() {
 			b.Columns = append(b.Columns, rd.String())
 		}
+		if b.Class&hasVersion != 0 {
+			b.Class, b.Version = b.Class&^hasVersion, rd.U32()
+		}
 		list = append(list, b)
 	}
 	return list, rd.Close() == nil
@@ -51,10 +60,16 @@ func (o Options) Bindings() (list []Binding, ok bool) {
 func (o Options) WithBindings(list []Binding) Options {
 	out := canon.AppendUvarint(nil, uint64(len(list)))
 	for _, b := range list {
+		if b.Version > 0 {
+			b.Class |= hasVersion
+		}
 		out = canon.AppendString(canon.AppendString(append(out, byte(b.Class)), b.Schema), b.Name)
 		out = canon.AppendUvarint(canon.AppendU32(out, b.ID), uint64(len(b.Columns)))
 		for _, c := range b.Columns {
 			out = canon.AppendString(out, c)
+		}
+		if b.Version > 0 {
+			out = canon.AppendU32(out, b.Version)
 		}
 	}
 	return o.With(optionBindings, string(out))

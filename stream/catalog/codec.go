@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"weir/internal/canon"
-	"weir/stream/value"
 )
 
 // LeafKind is one of the leaves of a relation in the ledger. The numbers are frozen.
@@ -67,10 +66,7 @@ func AppendDefinition(b []byte, r *Relation) []byte {
 	b = canon.AppendUvarint(b, uint64(len(r.Columns)))
 	for _, c := range r.Columns {
 		b = canon.AppendString(b, c.Name)
-		b = append(b, byte(c.Type.Kind), c.Type.Precision, c.Type.Scale)
-		if c.Type.Kind == value.Array {
-			b = append(b, byte(c.Type.Elem))
-		}
+		b = appendColumnType(b, c.Type)
 		b = canon.AppendBool(b, c.NotNull)
 		b = canon.AppendBool(b, c.Hidden)
 		b = canon.AppendString(b, c.Default)
@@ -203,21 +199,11 @@ func readShape(rd *canon.Reader, r *Relation) {
 		return
 	}
 	for range n {
-		c := Column{Name: rd.String()}
-		c.Type = value.Type{
-			Kind: value.Kind(rd.Byte()), Precision: rd.Byte(), Scale: rd.Byte(),
-		}
-		if c.Type.Kind == value.Array {
-			c.Type.Elem = value.Kind(rd.Byte())
-		}
+		c := Column{Name: rd.String(), Type: readColumnType(rd)}
 		c.NotNull, c.Hidden = rd.Bool(), rd.Bool()
 		c.Default = exprBytes(rd)
 		c.Since = uint32(rd.Int(int(max(r.Version, 1))))
 		c.Fill = exprBytes(rd)
-		if c.Type.Kind > value.Array || c.Type.Elem >= value.Array ||
-			(c.Type.Kind == value.Array) != c.Type.Elem.Valid() {
-			rd.Fail(canon.ErrValue)
-		}
 		r.Columns = append(r.Columns, c)
 	}
 	for range rd.Count() {

@@ -10,6 +10,8 @@ import (
 const (
 	bitShowsLate = 1 // the stream's rows include its late rows
 	bitOptions   = 8 // options follow all other fields
+	// bitFormerShapes makes readers that do not know layouts and conversions refuse the definition.
+	bitFormerShapes = 16
 )
 
 // appendFormat4 encodes the fields that format 4 of a definition adds after those of format 3.
@@ -22,6 +24,9 @@ func appendFormat4(b []byte, r *Relation) []byte {
 	}
 	if len(r.Options) > 0 {
 		bits |= bitOptions
+	}
+	if r.hasFormerShapes() {
+		bits |= bitFormerShapes
 	}
 	b = appendUses(canon.AppendUvarint(appendConstraints(append(b, bits), r), r.StateEntries), r)
 	if len(r.Options) > 0 {
@@ -40,11 +45,12 @@ func readFormat4(rd *canon.Reader, r *Relation) {
 	r.ShowsLate = bits&bitShowsLate != 0
 	readConstraints(rd, r)
 	r.StateEntries = rd.Uvarint()
-	if bits&^(bitShowsLate|bitOptions) != 0 || r.ShowsLate && r.Kind != Stream {
+	if bits&^(bitShowsLate|bitOptions|bitFormerShapes) != 0 || r.ShowsLate && r.Kind != Stream {
 		rd.Fail(canon.ErrValue)
 	}
 	readUses(rd, r)
 	if bits&bitOptions != 0 {
 		r.Options = readOptions(rd)
+		checkConversions(rd, r)
 	}
 }

@@ -87,6 +87,7 @@ func (c *Catalog) Inherited(successor uint32, states []StateName) *Relation {
 // dependency order. The first is the one whose definition changes.
 func (c *Catalog) SucceedAll(views []*Relation) []*Relation {
 	next := c.Next().Clone()
+	next.reshapeIndexes(views[0])
 	next.Replace(views[0])
 	views = slices.Clone(views)
 	for i, v := range views {

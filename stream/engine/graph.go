@@ -54,7 +54,7 @@ func (e *Engine) graph() *graph {
 			if r := e.input(v, id); r != nil {
 				timed = timed || r.def.Kind == catalog.History
 				g.read[r.def.ID], g.read[r.def.Of] = true, true
-				g.addReader(r.def.ID, v, v.uses[id])
+				g.addReader(r.def.ID, v, v.uses[id].rerouted(r.def, v.scans[id]))
 			}
 		}
 		if timed {

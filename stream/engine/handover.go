@@ -55,7 +55,8 @@ func (e *Engine) compare(ctx *operator.Context, a *attempt, delta *batch.Batch) 
 		ctx.Charge(operator.EntryWork*int64(b.Len), batch.StoredByteWeight*b.MeteredBytes())
 		ctx.Parse(b, 1)
 		ctx.Afford(0)
-		key, rows := columnsAt(b.Cols, old.def.Key), row.NewEncoder(cutTo(old, of, b))
+		cols := h.owedColumns(old, of, b)
+		key, rows := columnsAt(cols, h.owedKey(old)), row.NewEncoder(cols)
 		for i := range b.Len {
 			list.Arena = rows.Append(row.AppendKey(list.Arena, key, i), i)
 			list.Close(i, sign*b.Weight(i))
@@ -69,9 +70,20 @@ func (e *Engine) compare(ctx *operator.Context, a *attempt, delta *batch.Batch) 
 	return ctx.Work() - before
 }
 
-// cutTo returns the columns of an old view for rows of that view or of its successor. Order columns
-// come last in both. If their numbers differ, no reader uses them, and zeros take their place.
-func cutTo(old, of *relation, b *batch.Batch) []*value.Vec {
+// owedKey returns the columns of an old view by which its owed rows are grouped.
+func (h *heir) owedKey(old *relation) []int {
+	if h.reshapes != nil {
+		return h.reshapes.key
+	}
+	return old.def.Key
+}
+
+// owedColumns returns the columns of an old view for rows of that view or of its successor. Order
+// columns come last in both. If their numbers differ, no reader uses them, and they are zero.
+func (h *heir) owedColumns(old, of *relation, b *batch.Batch) []*value.Vec {
+	if h.reshapes != nil {
+		return h.reshapes.columns(old, of, b)
+	}
 	n := old.def.OrderColumns()
 	cols := slices.Clip(b.Cols[:len(old.types)-n])
 	if of.def.OrderColumns() == n {
@@ -112,7 +124,7 @@ func (e *Engine) Hand(successor uint32, stored state.Reader, limit int) (*ViewRe
 func (e *Engine) hand(h *heir, stored state.Reader, limit int) (o outcome) {
 	defer o.contain()
 	old := e.rels[h.of]
-	rows, keyTypes := batch.NewBuilder(old.types, 0), columnsAt(old.types, old.def.Key)
+	rows, keyTypes := batch.NewBuilder(old.types, 0), columnsAt(old.types, h.owedKey(old))
 	var taken []state.Change
 	var last []byte
 	size := int64(0)
@@ -130,13 +142,15 @@ func (e *Engine) hand(h *heir, stored state.Reader, limit int) (o outcome) {
 		last, size = taken[len(taken)-1].Key[:n], size+old.entryBytes(entry)
 		return true
 	})
-	w := old.view.sink.Write(rows.Batch(), stored, nil)
+	o.res = ViewResult{ID: h.of, Delta: rows.Batch()}
+	if h.reshapes == nil {
+		w := old.view.sink.Write(o.res.Delta, stored, nil)
+		o.res.Changes, o.res.Delta = w.Changes, w.Delta
+	}
 	h.owed.Apply(taken)
 	h.owed.Accept()
-	cost := max(handWork*int64(len(taken)), batch.StoredByteWeight*size/ViewUnitBytes)
-	return outcome{res: ViewResult{
-		ID: h.of, Changes: w.Changes, Delta: w.Delta, Meter: Meter{Cost: cost},
-	}}
+	o.res.Meter.Cost = max(handWork*int64(len(taken)), batch.StoredByteWeight*size/ViewUnitBytes)
+	return o
 }
 
 func keyLength(types []value.Type, entry []byte) int {

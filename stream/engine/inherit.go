@@ -35,6 +35,7 @@ type heir struct {
 
 	handsOver bool
 	owed      *state.Runs // see handover.go; nil unless handsOver
+	reshapes  *reshaping  // nil unless it hands over rows of another layout
 
 	inherits *catalog.Inheritance // nil once they have been inherited
 	span     compile.Span         // of the inherited operators in the old circuit
@@ -53,6 +54,9 @@ func (e *Engine) newHeir(def *catalog.Relation) *heir {
 	}
 	old := e.rels[def.Of].view
 	h := &heir{of: old.id, errors: old.errors, handsOver: def.HandsOver(), inherits: in}
+	if h.handsOver {
+		h.reshapes = newReshaping(e.rels[def.Of].def, def)
+	}
 	if in == nil {
 		return h
 	}
@@ -220,7 +224,7 @@ func (h *heir) inheritErrors(ctx *operator.Context, a *attempt) {
 func (e *Engine) Inherit(successor uint32) (from, gone []StreamID) {
 	v := e.rels[successor].view
 	old, h := e.rels[v.heir.of].view, &heir{of: v.heir.of, errors: v.heir.errors}
-	h.handsOver = v.heir.handsOver
+	h.handsOver, h.reshapes = v.heir.handsOver, v.heir.reshapes
 	whole := &view{plan: v.plan, codec: v.codec, heir: h}
 	if whole.build(!v.sink.ExactValues) != nil {
 		return nil, nil

@@ -101,6 +101,16 @@ func (u inputUse) stable(def *catalog.Relation, version uint32) inputUse {
 	return u
 }
 
+// rerouted follows the column of the route to its present position in a view that was reshaped.
+func (u inputUse) rerouted(def *catalog.Relation, version uint32) inputUse {
+	if r := u.route; r != nil && def.WasReshaped() {
+		if u.route = (&route{def.ColumnsAt(version)[r.column], r.key, r.nulls}); u.route.column < 0 {
+			u.route = nil // its transaction has yet to replace the reader
+		}
+	}
+	return u
+}
+
 // router indexes the views that filter on one column of a relation.
 type router struct {
 	column int

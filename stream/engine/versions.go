@@ -2,9 +2,12 @@ package engine
 
 import (
 	"weir/internal/invariant"
+	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/operator"
 	"weir/stream/plan"
+	"weir/stream/value"
+	"weir/stream/window"
 )
 
 // versions are the schema versions under which a plan reads its inputs. A relation that has got
@@ -30,30 +33,41 @@ func (vs versions) adapt(id uint32, r *relation, d operator.Delta) operator.Delt
 	}
 	out := operator.Delta{}
 	if d.Rows != nil {
-		out.Rows = d.Rows.Project(keep)
+		out.Rows = project(d.Rows, keep, r.def, vs[id])
 	}
 	if d.Marks != nil {
 		out.Marks = make([]int64, len(keep))
 		for i, c := range keep {
-			out.Marks[i] = d.Marks[c]
+			if out.Marks[i] = window.None; c >= 0 {
+				out.Marks[i] = d.Marks[c]
+			}
 		}
 	}
 	return out
 }
 
-// columnsSince are the columns of the row space that a version has, nil for all of them.
+// project returns the columns keep of some rows. Those that a view has lost are nil, except for the
+// first: a scan that needs no column reads that one.
+func project(rows *batch.Batch, keep []int, def *catalog.Relation, version uint32) *batch.Batch {
+	out := *rows
+	out.Cols = make([]*value.Vec, len(keep))
+	for i, c := range keep {
+		if c >= 0 {
+			out.Cols[i] = rows.Cols[c]
+		} else if i == 0 {
+			out.Cols[i] = value.NewVecNulls(def.FormerColumns(version)[0].Type, rows.Len)
+		}
+	}
+	return &out
+}
+
+// columnsSince is like catalog.Relation.ColumnsAt, but returns nil if no column has moved.
 func columnsSince(def *catalog.Relation, version uint32) []int {
 	if version >= def.Version {
 		return nil
 	}
-	space := def.RowSpace()
-	keep := make([]int, 0, len(space))
-	for i, c := range space {
-		if c.Since <= version {
-			keep = append(keep, i)
-		}
-	}
-	if len(keep) == len(space) {
+	keep := def.ColumnsAt(version)
+	if len(keep) == len(def.RowSpace()) && !def.WasReshaped() {
 		return nil
 	}
 	return keep

@@ -163,12 +163,7 @@ func (t *tracer) scan(n *plan.Scan, conds []cond) (out []*item) {
 	def := t.graph.Relations[slices.IndexFunc(t.graph.Relations, func(r *catalog.Relation) bool {
 		return r.ID == n.Relation
 	})]
-	var known []int // columns that were added after the plan was bound have moved the hidden ones
-	for i, c := range def.RowSpace() {
-		if c.Since <= n.Version {
-			known = append(known, i)
-		}
-	}
+	known := def.ColumnsAt(n.Version)
 	column := func(i int) int { return known[n.Columns[i]] }
 	err := t.src.Read(newRead(def, mapped(conds, column)), func(vals []value.Datum, w int64) error {
 		id := rowID{def.ID, encode(vals)}
@@ -181,7 +176,9 @@ func (t *tracer) scan(n *plan.Scan, conds []cond) (out []*item) {
 		}
 		it := t.derive(make([]value.Datum, len(n.Columns)), w)
 		for i := range it.vals {
-			it.vals[i] = vals[column(i)]
+			if column(i) >= 0 { // a plan does not use a column that a view has lost
+				it.vals[i] = vals[column(i)]
+			}
 		}
 		it.base, out = t.known[id], append(out, it)
 		return t.err

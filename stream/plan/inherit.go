@@ -24,6 +24,9 @@ type Graft struct {
 	Changed int
 	// Same is set if the columns of the earlier plan keep their values, and no further row can fail.
 	Same bool
+	// Leftovers is set if the subtree computes what the new plan does not use. A row that fails there
+	// is missing although the new query would have it.
+	Leftovers bool
 }
 
 // Pay charges for visiting expressions. It may panic.
@@ -125,7 +128,10 @@ func chainOf(n Node, pay Pay) (c chain) {
 
 // GraftRows returns a plan that is equivalent to next and computes it from the output of old, or
 // nil if it finds none.
-func GraftRows(old, next Node, pay Pay) *Graft {
+func GraftRows(old, next Node, pay Pay) *Graft { return graftRows(old, next, false, pay) }
+
+// graftRows implements GraftRows. With keepAll, old keeps even the expressions that can fail.
+func graftRows(old, next Node, keepAll bool, pay Pay) *Graft {
 	was, is := chainOf(old, pay), chainOf(next, pay)
 	if !slices.Equal(was.conditions, is.conditions) || !new(shapes).equal(was.base, is.base) {
 		return nil
@@ -138,7 +144,7 @@ func GraftRows(old, next Node, pay Pay) *Graft {
 	// An expression that can fail may stay only if next evaluates it unconditionally too.
 	stored, needed := map[string]int{}, make([]bool, len(was.outputs))
 	for i, e := range slices.Backward(was.outputs) {
-		if needed[i] = wanted[encode(e)] || !expr.CanFail(e); needed[i] {
+		if needed[i] = keepAll || wanted[encode(e)] || !expr.CanFail(e); needed[i] {
 			stored[encode(e)] = i
 		}
 	}
@@ -218,7 +224,8 @@ func without(n Node, needed []bool) Node {
 // GraftGroups returns next with one Aggregate replaced by its equal in old, such that the rest
 // reads no relation that has lost rows, or nil if there is none. An aggregate that groups by a
 // column with a watermark does not qualify, because it frees the groups of closed windows.
-func GraftGroups(old, next Node, lost func(relation uint32) bool) *Graft {
+// The old aggregate may have further calls, or have them in another order.
+func GraftGroups(old, next Node, lost func(relation uint32) bool, pay Pay) *Graft {
 	var was, is []Node
 	Walk(old, func(n Node) { was = append(was, n) })
 	Walk(next, func(n Node) { is = append(is, n) })
@@ -236,14 +243,18 @@ func GraftGroups(old, next Node, lost func(relation uint32) bool) *Graft {
 			}
 		}
 	}
-	var s shapes
+	m := &matcher{pay: pay}
 	for to, n := range is[:max(first, 0)] {
 		if _, ok := n.(*Aggregate); !ok || to+Size(n) <= last {
 			continue
 		}
+		var columns []int
 		from := slices.IndexFunc(was, func(o Node) bool {
 			_, ok := o.(*Aggregate)
-			return ok && s.equal(o, n)
+			if ok {
+				columns, ok = m.match(o, n)
+			}
+			return ok && !slices.Contains(columns, missing)
 		})
 		if from < 0 {
 			continue
@@ -252,6 +263,10 @@ func GraftGroups(old, next Node, lost func(relation uint32) bool) *Graft {
 			return nil
 		}
 		mark := separate(was[from])
+		if !m.equal(was[from], n) {
+			next = replaceAt(next, to, picked(mark, columns, n))
+			return &Graft{Plan: next, From: from + 1, To: to + 2, Groups: true, Leftovers: true}
+		}
 		mark.Names = n.(*Aggregate).Names
 		return &Graft{Plan: replaceAt(next, to, mark), From: from + 1, To: to + 1, Groups: true}
 	}

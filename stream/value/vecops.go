@@ -29,6 +29,15 @@ func NewVec(t Type, capacity int) *Vec {
 	return v
 }
 
+// NewVecNulls returns a column of n NULLs.
+func NewVecNulls(t Type, n int) *Vec {
+	v := NewVec(t, n)
+	for range n {
+		v.AppendNull()
+	}
+	return v
+}
+
 // NewVecLen returns a column of n zero values, for kernels that fill Ints, Decs, Floats or Ivs
 // by index. Byte columns hold n empty values.
 func NewVecLen(t Type, n int) *Vec {

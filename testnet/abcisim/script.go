@@ -430,12 +430,15 @@ func (x *Script) AppendOp(def *catalog.Relation, rows [][]value.Datum) (
 		version = uint32(x.SchemaVersion)
 	}
 	for _, c := range def.Columns {
-		if c.Since <= version {
+		if c.Since <= version && !c.Dropped() {
 			types = append(types, c.Type)
 		}
 	}
-	for i := range rows {
-		rows[i] = rows[i][:len(types)]
+	for i, given := range rows {
+		rows[i] = nil
+		for _, c := range def.ShownColumns()[:len(types)] {
+			rows[i] = append(rows[i], given[c])
+		}
 	}
 	payload := row.EncodePayload(batch.FromRows(types, rows, nil).Cols, len(rows))
 	s, writer := x.lane(def.ID)

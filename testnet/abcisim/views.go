@@ -85,17 +85,14 @@ func asKnown(p plan.Node, cat *catalog.Catalog, in oracle.Input) oracle.Input {
 		if !ok {
 			return
 		}
-		var keep []int
-		for i, c := range cat.ByID(scan.Relation).RowSpace() {
-			if c.Since <= scan.Version {
-				keep = append(keep, i)
-			}
-		}
+		keep := cat.ByID(scan.Relation).ColumnsAt(scan.Version)
 		out := make([]oracle.Row, len(in.Rows[scan.Relation]))
 		for i, r := range in.Rows[scan.Relation] {
-			out[i].Weight = r.Weight
-			for _, c := range keep {
-				out[i].Vals = append(out[i].Vals, r.Vals[c])
+			out[i] = oracle.Row{Vals: make([]value.Datum, len(keep)), Weight: r.Weight}
+			for k, c := range keep {
+				if c >= 0 {
+					out[i].Vals[k] = r.Vals[c]
+				}
 			}
 		}
 		rows[scan.Relation] = out

@@ -18,6 +18,8 @@ type source struct {
 
 	binding *catalog.Binding  // nil if it is unknown what the name referred to
 	def     *catalog.Relation // the current definition
+	// reordered is set if def is a view whose columns are no longer in the order of the binding.
+	reordered bool
 }
 
 // scope is the name scope of one SELECT.
@@ -243,7 +245,7 @@ func (s *source) changed() bool {
 			return true
 		}
 	}
-	return false
+	return s.reordered
 }
 
 func (s *source) columnCount() int {

@@ -106,6 +106,9 @@ func readView(def *catalog.Relation, cat *catalog.Catalog, path []string) *view 
 		if i >= 0 && s.first >= 0 {
 			s.binding, s.def = &v.bindings[i], cat.ByID(v.bindings[i].ID)
 		}
+		if s.def != nil {
+			s.useFormerLayout()
+		}
 	}
 	return v
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/substr"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -101,7 +102,7 @@ func (b *binder) alterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 			return nil, b.errorf(at, stateBadParameter, "%q is not an existing enum label", s.OldVal)
 		case columnNamed(old.Columns, s.NewVal) >= 0:
 			return nil, b.errorf(at, "42710", "enum label %q already exists", s.NewVal)
-		case len(b.catalog.TypedBy(old)) > 0:
+		case len(b.catalog.TypedBy(old)) > 0 && !b.rules.Supports(feature.EnumRenames):
 			return nil, b.unsupported(at, "renaming a value of a type that is used by columns is",
 				"Add a value, and UPDATE the rows.")
 		}
@@ -113,6 +114,9 @@ func (b *binder) alterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 			}
 		}
 		st.Relation = &next
+		if b.rules.Supports(feature.EnumRenames) {
+			return st, b.renameLabel(old, s.OldVal, s.NewVal, st)
+		}
 		return st, b.checkRenameLabel(old)
 	}
 	if s.SkipIfNewValExists && columnNamed(old.Columns, s.NewVal) >= 0 {
@@ -160,7 +164,9 @@ func (b *binder) checkAddLabel(enum *catalog.Relation) error {
 	user := ""
 	for _, r := range b.relationsOver(enum) {
 		b.payDefinition(r)
-		if r.Kind != catalog.PlainView && (has(r.Plan) || has(catalog.AppendDefinition(nil, r))) ||
+		present := *r
+		present.Options = r.Options.With(catalog.OptionFormerRules, "")
+		if r.Kind != catalog.PlainView && (has(r.Plan) || has(catalog.AppendDefinition(nil, &present))) ||
 			r.Options.Get(catalog.OptionListsEnum(int(enum.Number))) != "" {
 			user = b.dependent(r)
 		}

@@ -26,6 +26,10 @@ func (b *binder) renameObject(s *ast.RenameStmt) (statement.Statement, error) {
 		if b.rules.Supports(feature.FunctionDependencies) {
 			return b.moveFunction(s.Object, "", s.Newname)
 		}
+	case ast.OBJECT_TYPE:
+		if b.rules.Supports(feature.EnumRenames) {
+			return b.moveEnum(s.Object, "", s.Newname)
+		}
 	case ast.OBJECT_POLICY:
 		if b.rules.Supports(feature.Policies) {
 			return b.editPolicies("ALTER POLICY", s.Relation, s.MissingOk, func(p *policies) error {
@@ -139,6 +143,9 @@ func (c *alteration) renameConstraint(s *ast.RenameStmt) error {
 func (b *binder) setSchema(s *ast.AlterObjectSchemaStmt) (statement.Statement, error) {
 	if b.namesFunction(s.ObjectType) && b.rules.Supports(feature.FunctionDependencies) {
 		return b.moveFunction(s.Object, s.NewSchema, "")
+	}
+	if s.ObjectType == ast.OBJECT_TYPE && b.rules.Supports(feature.EnumRenames) {
+		return b.moveEnum(s.Object, s.NewSchema, "")
 	}
 	switch s.ObjectType {
 	case ast.OBJECT_TABLE, ast.OBJECT_VIEW, ast.OBJECT_MATVIEW, ast.OBJECT_SEQUENCE:

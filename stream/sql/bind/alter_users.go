@@ -12,6 +12,9 @@ import (
 // users returns the views whose queries read a column of the table or of its history, in ascending
 // order of ID.
 func (c *alteration) users(col int) (out []*catalog.Relation) {
+	if c.old.Kind == catalog.Stream {
+		return c.streamUsers(col, true)
+	}
 	history := c.b.catalog.HistoryOf(c.old)
 	for _, r := range c.b.catalog.All() {
 		if r.Kind != catalog.View && r.Kind != catalog.PlainView {

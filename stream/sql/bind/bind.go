@@ -322,6 +322,9 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 			b.rules.Supports(feature.Policies) && slices.ContainsFunc(b.commands(s), setsRowSecurity) {
 			return b.alterRelation(s)
 		}
+		if slices.ContainsFunc(b.commands(s), b.changesStreamColumn) {
+			return b.alterStreamColumns(s)
+		}
 		return b.alterTable(s)
 	case *ast.AlterSeqStmt:
 		return b.alterSequence(s)

@@ -96,6 +96,7 @@ type binder struct {
 	// restores these fields when it leaves; one that describes the whole statement is set once.
 
 	inView      bool               // binding the query of a materialized view
+	alone       bool               // binding a view for its own plan only; see replan
 	inPlainView bool               // binding a plain view; others are not expanded
 	inserted    []int              // the columns for which the current INSERT has values
 	inInsert    bool               // binding INSERT's VALUES, which allow DEFAULT

@@ -12,6 +12,11 @@ func (b *binder) keepRowSecurity(old, r *catalog.Relation, at int) error {
 	return b.checkBlinded(old, r, at)
 }
 
+func (b *binder) blindedKeyError(at int) error {
+	return b.unsupported(at, "changing the leading key column of a blinded relation is",
+		"Use ALTER TABLE ... RESET (blinded) first.")
+}
+
 // checkBlinded validates the key of a new definition that has a blinded tree.
 func (b *binder) checkBlinded(old, r *catalog.Relation, at int) error {
 	if r.Blinding() == 0 {
@@ -19,8 +24,7 @@ func (b *binder) checkBlinded(old, r *catalog.Relation, at int) error {
 	}
 	column, ok := r.LeadingKey()
 	if was, _ := old.LeadingKey(); old.Blinding() != 0 && (!ok || was != column) {
-		return b.unsupported(at, "changing the leading key column of a blinded relation is",
-			"Use ALTER TABLE ... RESET (blinded) first.")
+		return b.blindedKeyError(at)
 	}
 	if !ok {
 		e := b.errorf(at, stateUnsupported, "%q cannot be blinded", r.Name)

@@ -30,9 +30,7 @@ func (b *binder) replaces(n *ast.RangeVar, r *catalog.Relation, ifNotExists bool
 	return nil
 }
 
-// replaceable judges whether r may take the place of the view with its id: the columns stay and
-// new ones follow them, as PostgreSQL asks of CREATE OR REPLACE VIEW; a view that others read
-// keeps what their plans rest on.
+// replaceable checks that r may take the place of the view with its id.
 func (b *binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 	old := b.catalog.ByID(r.ID)
 	deps := b.catalog.Dependents(r.ID)
@@ -46,8 +44,17 @@ func (b *binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 				r.Name, d.Name)
 		}
 	}
-	if err := b.checkUniqueIndexes(r, at); err != nil {
-		return err
+	return b.replaceShape(old, r, n, deps, at)
+}
+
+// keepsShape checks that the stored plans of the readers of old can read r without a translation.
+func (b *binder) keepsShape(
+	old, r *catalog.Relation, n plan.Node, deps []*catalog.Relation, at int,
+) error {
+	for _, x := range b.catalog.Indexes(r.ID) {
+		if err := b.checkUniqueIndex(x, r, at); err != nil {
+			return err
+		}
 	}
 	if err := b.keepsColumns(old, r, at); err != nil {
 		return err
@@ -70,13 +77,18 @@ func (b *binder) replaceable(r *catalog.Relation, n plan.Node, at int) error {
 	}
 	if old.Arrival() == "" && !keepsHidden(old, r) || !slices.Equal(old.Key, r.Key) ||
 		old.AppendOnly && !r.AppendOnly || !frozen {
-		e := b.errorf(at, stateBadTable,
-			"cannot change the key or the watermark of view %q while %s reads it", r.Name,
-			b.catalog.Describe(deps[len(deps)-1]))
-		e.Hint = "Drop the views that read it first."
-		return e
+		return b.keyOrWatermarkError(r, deps, "the key or the watermark", at)
 	}
 	return nil
+}
+
+func (b *binder) keyOrWatermarkError(
+	r *catalog.Relation, deps []*catalog.Relation, what string, at int,
+) error {
+	e := b.errorf(at, stateBadTable, "cannot change %s of view %q while %s reads it", what, r.Name,
+		b.catalog.Describe(deps[len(deps)-1]))
+	e.Hint = "Drop the views that read it first."
+	return e
 }
 
 // keepsColumns asks that the columns that a view shows stay as they are. What is new is marked as
@@ -147,6 +159,9 @@ func (b *binder) checkHiddenUnread(old, r *catalog.Relation, at int) (err error)
 		}
 		plan.Walk(b.decode(u.Plan), func(n plan.Node) {
 			s, ok := n.(*plan.Scan)
+			if ok && s.Relation == old.ID && old.WasReshaped() {
+				s = CurrentScan(s, old)
+			}
 			if ok && s.Relation == old.ID && slices.ContainsFunc(s.Columns, hidden) {
 				err = b.errorf(at, stateBadTable,
 					"cannot move the hidden columns of view %q while %s reads them", r.Name, b.dependent(u))

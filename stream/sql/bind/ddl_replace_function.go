@@ -119,6 +119,17 @@ func (b *binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 		}
 		return r, sub.rejectBlobs()
 	}
+	r, err := b.rebindPlainView(cat, old)
+	if err == nil && !bytes.Equal(old.Plan, r.Plan) && len(b.expanders(old)) > 0 {
+		return nil, errExpanded
+	}
+	return r, err
+}
+
+// rebindPlainView returns the definition of a plain view whose text is bound again against cat.
+func (b *binder) rebindPlainView(cat *catalog.Catalog, old *catalog.Relation) (
+	*catalog.Relation, error,
+) {
 	st, err := b.rebindDefinition(cat, old.SQL, old.Options, func(sub *binder) (
 		statement.Statement, error,
 	) {
@@ -134,9 +145,6 @@ func (b *binder) rebindRelation(cat *catalog.Catalog, old *catalog.Relation, fun
 		return nil, err
 	}
 	r, now := *old, st.(*statement.CreatePlainView).Relation
-	if !bytes.Equal(old.Plan, now.Plan) && len(b.expanders(old)) > 0 {
-		return nil, errExpanded
-	}
 	r.Version, r.Plan, r.PlanHash, r.Uses = now.Version, now.Plan, now.PlanHash, now.Uses
 	return &r, nil
 }

@@ -18,6 +18,7 @@ import (
 // keptOptions is what CREATE OR REPLACE MATERIALIZED VIEW takes over from the old definition.
 type keptOptions struct {
 	key []int // the old key, if its order was declared
+	columns []catalog.Column // the old columns
 	// written are the kept options that only the text of a definition records, as name = value.
 	written []string
 }
@@ -59,7 +60,7 @@ func (b *binder) keepOptions(r *catalog.Relation, into *ast.IntoClause) (
 		return nil, kept, err
 	}
 	if raws[0].Clauses.Key != nil && b.raw.Clauses.Key == nil {
-		kept.key = old.Key
+		kept.key, kept.columns = old.Key, old.Columns
 	}
 	for _, n := range Items(raws[0].Tree.(*ast.CreateTableAsStmt).Into.Options) {
 		d, ok := n.(*ast.DefElem)
@@ -126,6 +127,12 @@ func handlesDates(p plan.Node) (found bool) {
 // text of the definition.
 func (k keptOptions) apply(r *catalog.Relation) {
 	sorted := func(key []int) []int { return slices.Sorted(slices.Values(key)) }
+	k.key = slices.Clone(k.key)
+	for i, c := range k.key { // the new query may have moved them
+		if was := k.columns[c]; !was.Hidden {
+			k.key[i] = columnNamed(r.Columns, was.Name)
+		}
+	}
 	if len(k.key) > 0 && slices.Equal(sorted(k.key), sorted(r.Key)) {
 		var names []string
 		for _, c := range k.key {

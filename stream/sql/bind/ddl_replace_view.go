@@ -28,7 +28,7 @@ func (b *binder) createPlainView(s *ast.ViewStmt) (statement.Statement, error) {
 		bytes.Equal(old.Plan, st.Relation.Plan) {
 		return st, nil
 	}
-	st.Rebuilt, err = b.rebindViews(st.Relation, b.expanders(old))
+	st.Rebuilt, err = b.rebindViews(&statement.CreateView{Relation: st.Relation}, b.expanders(old))
 	return st, err
 }
 
@@ -39,35 +39,42 @@ func (b *binder) createView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 		return nil, err
 	}
 	st := bound.(*statement.CreateView)
+	if b.alone || st.Exists {
+		return st, nil
+	}
+	if err := b.adaptReaders(st); err != nil {
+		return nil, err
+	}
 	if !st.Replaces || b.rules.Has(legacy.InlinedViewsUntracked) ||
 		bytes.Equal(b.catalog.ByID(st.Relation.ID).Plan, st.Relation.Plan) {
 		return st, nil
 	}
-	st.Rebuilt, err = b.rebindViews(st.Relation, b.expanders(st.Relation))
-	for _, view := range st.Rebuilt {
-		view.Retained = st.Retained
-	}
+	st.Rebuilt, err = b.rebindViews(st, b.expanders(st.Relation))
 	return st, err
 }
 
-// rebindViews returns the statements that replace those views whose plans a new definition changes.
-func (b *binder) rebindViews(def *catalog.Relation, views []*catalog.Relation) (
+// rebindViews returns the statements that replace those views whose plans st changes.
+func (b *binder) rebindViews(st *statement.CreateView, views []*catalog.Relation) (
 	out []*statement.CreateView, _ error,
 ) {
 	b.Pay(b.catalog.Len())
 	next := b.catalog.Next().Clone()
-	if err := b.replaceAcyclic(next, def); err != nil {
+	if err := b.replaceWithAdapted(next, st, st.Retained); err != nil {
 		return nil, err
 	}
 	for _, view := range views {
+		view = next.ByID(view.ID)
 		now, err := b.rebindView(next, view)
+		if lostColumnOf(err) != "" && st.Replaces {
+			continue // see CheckReaders
+		}
 		if err != nil {
 			e := *b.asError(err)
 			e.Position, e.Detail = 0, "The statement would rebuild "+b.dependent(view)+"."
 			return nil, &e
 		}
 		if !bytes.Equal(now.Relation.Plan, view.Plan) {
-			if err := b.replaceAcyclic(next, now.Relation); err != nil {
+			if err := b.replaceWithAdapted(next, now, st.Retained); err != nil {
 				return nil, err
 			}
 			out = append(out, now)
@@ -121,6 +128,13 @@ func (b *binder) expanders(view *catalog.Relation) (out []*catalog.Relation) {
 func (b *binder) rebindView(cat *catalog.Catalog, old *catalog.Relation) (
 	*statement.CreateView, error,
 ) {
+	return b.rebindViewAlone(cat, old, false)
+}
+
+// rebindViewAlone implements rebindView. If alone is set, it ignores the views above.
+func (b *binder) rebindViewAlone(cat *catalog.Catalog, old *catalog.Relation, alone bool) (
+	*statement.CreateView, error,
+) {
 	bindings, recorded := old.Options.Bindings()
 	if !recorded {
 		return nil, b.unsupported(0, "rebuilding a materialized view from before protocol version 3 is",
@@ -139,6 +153,7 @@ func (b *binder) rebindView(cat *catalog.Catalog, old *catalog.Relation) (
 		for i := range min(len(sub.raw.Clauses.Key), len(old.Key)) { // columns may have been renamed
 			sub.raw.Clauses.Key[i].Name = old.Columns[old.Key[i]].Name
 		}
+		sub.alone = alone
 		return sub.ignoringStorage()
 	})
 	if err != nil {
@@ -146,6 +161,11 @@ func (b *binder) rebindView(cat *catalog.Catalog, old *catalog.Relation) (
 	}
 	st := bound.(*statement.CreateView)
 	r := st.Relation
+	if b.rules.Supports(feature.ReshapedViews) {
+		if err := b.checkNoLostColumn(st.Plan); err != nil {
+			return nil, err
+		}
+	}
 	r.SQL, r.Comments, st.Retained = old.SQL, old.Comments, false
 	// ALTER may have changed these options since the text was written.
 	r.Options, r.StateEntries = r.Options.WithBindings(bindings), old.StateEntries

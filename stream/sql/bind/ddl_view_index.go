@@ -31,16 +31,14 @@ func (b *binder) uncoveredKey(at int, view *catalog.Relation) error {
 	return b.unsupported(at, "a unique index that does not include the key of its view is", hint)
 }
 
-// checkUniqueIndexes rejects a new query for a view if it does not guarantee the view's unique
-// indexes.
-func (b *binder) checkUniqueIndexes(view *catalog.Relation, at int) error {
-	for _, x := range b.catalog.Indexes(view.ID) {
-		if x.CoversKey && !coversKey(x, view) {
-			e := b.errorf(at, stateBadTable,
-				"the new query of view %q does not guarantee its unique index %q", view.Name, x.Name)
-			e.Hint = "Drop the index first."
-			return e
-		}
+// checkUniqueIndex rejects a new query for a view if x is unique and the query does not guarantee
+// that.
+func (b *binder) checkUniqueIndex(x *catalog.Index, view *catalog.Relation, at int) error {
+	if !x.CoversKey || coversKey(x, view) {
+		return nil
 	}
-	return nil
+	e := b.errorf(at, stateBadTable,
+		"the new query of view %q does not guarantee its unique index %q", view.Name, x.Name)
+	e.Hint = "Drop the index first."
+	return e
 }

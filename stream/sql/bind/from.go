@@ -108,6 +108,9 @@ func (b *binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 	if clause := b.systemTime(n); clause != nil {
 		return b.tableAsOf(n, clause)
 	}
+	if node, names = b.formerView(n); node != nil {
+		return node, names, nil
+	}
 	r, err := b.relation(n)
 	if err != nil {
 		return nil, nil, err
@@ -122,6 +125,12 @@ func (b *binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 		node, names = b.sequenceRelation(r)
 		return node, names, nil
 	}
+	node, names = b.scanRelation(r)
+	return node, names, nil
+}
+
+// scanRelation returns the rows of a relation that has some, and the names of their columns.
+func (b *binder) scanRelation(r *catalog.Relation) (node plan.Node, names []string) {
 	s := ScanOf(r)
 	named := len(s.Columns) - r.OrderColumns() // locateArrival adds the others where it needs them
 	s.Columns, s.Fields = s.Columns[:named:named], s.Fields[:named:named]
@@ -135,9 +144,9 @@ func (b *binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 		if node != plan.Node(s) && r.Kind == catalog.View && !b.rules.Has(legacy.InlinedViewsUntracked) {
 			b.info.Views = append(b.info.Views, r.ID) // inlined, so it is not among the inputs
 		}
-		return node, names, nil
+		return node, names
 	}
-	return s, names, nil
+	return s, names
 }
 
 // relation looks up a relation by name.

@@ -18,8 +18,8 @@ const laggingHint = "The watermark of that time lags behind the streams, so late
 // sourceTracer finds the plan.Source values of late inputs.
 type sourceTracer struct {
 	a *admission
-	// replaced, if set, is a view whose plans are about to become next.
-	replaced uint32
+	// replaced, if set, is the new definition of a view, whose plans are about to become next.
+	replaced *catalog.Relation
 	next     []plan.Node
 	// lags is set once a trace has met a watermark that depends on more than those of its streams.
 	lags bool
@@ -52,7 +52,7 @@ func (b *binder) retraceReaders(st *statement.CreateView, at int) error {
 		return nil
 	}
 	id := st.Relation.ID
-	p := &sourceTracer{a: &admission{b: b}, replaced: id, next: []plan.Node{st.Plan}}
+	p := &sourceTracer{a: &admission{b: b}, replaced: st.Relation, next: []plan.Node{st.Plan}}
 	if st.Cutover != nil { // both queries keep running
 		p.next = append(p.next, b.decode(b.catalog.ByID(id).Plan))
 	}
@@ -130,14 +130,23 @@ func (p *sourceTracer) sources(out []plan.Source, n plan.Node, by closeKey) []pl
 
 func (p *sourceTracer) scanSources(out []plan.Source, s *plan.Scan, by closeKey) []plan.Source {
 	b, col := p.a.b, s.Columns[by.col]
-	if s.Relation == p.replaced {
-		for _, n := range p.next {
+	view, plans := b.scannedView(s), p.next
+	if p.replaced != nil && s.Relation == p.replaced.ID {
+		view = p.replaced
+	} else if view != nil {
+		plans = []plan.Node{b.decode(view.Plan)}
+	}
+	if view != nil {
+		if view.WasReshaped() {
+			col = view.ColumnsAt(s.Version)[col]
+		}
+		if col < 0 {
+			return out // the transaction has yet to replace the reader
+		}
+		for _, n := range plans {
 			out = p.sources(out, n, closeKey{col, by.bucket})
 		}
 		return out
-	}
-	if view := b.scannedView(s); view != nil {
-		return p.sources(out, b.decode(view.Plan), closeKey{col, by.bucket})
 	}
 	late := b.lateOf(s)
 	if late == nil {

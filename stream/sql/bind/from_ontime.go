@@ -74,9 +74,7 @@ func (b *binder) withCurrentVersions(n plan.Node) plan.Node {
 			return n
 		}
 		b.payDefinition(r)
-		out := *s
-		out.Version, out.Columns = r.Version, rebindScan(s, r, nil).Columns
-		return &out
+		return CurrentScan(s, r)
 	})
 }
 

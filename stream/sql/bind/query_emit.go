@@ -324,7 +324,7 @@ func (b *binder) mayBeAbsent(n plan.Node, col int) bool {
 		case *plan.Scan:
 			r := b.scannedView(j)
 			return r != nil && !b.rules.Has(legacy.EmitByNullableTime) &&
-				b.mayBeAbsent(b.decode(r.Plan), j.Columns[col])
+				b.mayBeAbsent(b.decode(r.Plan), CurrentScan(j, r).Columns[col])
 		case *plan.Join:
 			right := col >= len(j.Left.Schema())
 			if j.Kind == plan.FullJoin || j.Kind == plan.LeftJoin && right {

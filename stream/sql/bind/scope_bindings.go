@@ -37,7 +37,9 @@ func (b *binder) noteRelation(schema, name string, r *catalog.Relation) {
 		return
 	}
 	if noted := b.noteBinding(catalog.ClassRelation, schema, name, r.ID); noted != nil {
-		b.Pay(len(r.Columns))
+		if b.Pay(len(r.Columns)); r.WasReshaped() {
+			noted.Version = r.Version
+		}
 		for _, c := range r.Columns {
 			if c.Dropped() {
 				c.Name = ""
@@ -74,6 +76,7 @@ func (b *binder) recordedRelation(schema, name string) *catalog.Relation {
 	}
 	o, now := found[0], b.catalog.ByID(found[0].ID)
 	b.Pay(len(now.Columns))
+	o.Columns = formerNames(o, now)
 	then := *now
 	then.Columns = slices.Clone(now.Columns)
 	for i := range then.Columns {

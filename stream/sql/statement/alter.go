@@ -27,6 +27,10 @@ type Alter struct {
 	Sequences []*catalog.Relation
 	// Roles lists the roles that the statement names in a policy. They must exist.
 	Roles []string
+	// Relabeled has the changes of other relations that follow from renaming a label of an enum, in
+	// dependency order. Reindexed has the new definitions of indexes that are rebuilt.
+	Relabeled []*Alter
+	Reindexed []*catalog.Index
 }
 
 // Truncate deletes all rows of some tables.

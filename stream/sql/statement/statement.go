@@ -141,6 +141,10 @@ type CreateView struct {
 	Retraced map[[32]byte][]byte
 	// Rebuilt replaces the views whose plans contain the old query.
 	Rebuilt []*CreateView
+	// Unfit lists the views above it whose plans do not fit its columns or its key. The transaction
+	// must replace or drop them. Adapted replaces those that only need to be bound again.
+	Unfit   []uint32
+	Adapted []*CreateView
 }
 
 // AlterTable gives a stream or a table more columns, or a stream other options or watermarks.

@@ -1,6 +1,7 @@
 // The definitions and statuses of relations: docs/spec/catalog.md. Only validators write them, so
 // there are no encoders. Expressions and plans remain opaque.
 import { decodeAll, Reader } from "./bytes.js";
+import { type Conversion, convert, decodeConversions } from "./conversion.js";
 import { UnsupportedError, wellFormed } from "./errors.js";
 import { decodeRow } from "./row.js";
 import { readType, type Type } from "./types.js";
@@ -37,6 +38,8 @@ export interface ColumnDefinition {
   since: number;
   /** The column's value in rows of earlier schema versions. */
   fill: Value;
+  /** The later changes of a stream's column, the oldest first. Absent if there are none. */
+  conversions?: Conversion[];
 }
 
 export interface Definition {
@@ -95,6 +98,7 @@ export interface IndexDefinition {
 
 const SHOWS_LATE_ROWS = 1;
 const HAS_OPTIONS = 8;
+const HAS_FORMER_SHAPES = 16;
 
 function unknown(what: string, n: number): never {
   throw new UnsupportedError(`the catalog has the unknown ${what} ${n}`);
@@ -148,7 +152,8 @@ function readFormat4(r: Reader, definition: Definition): void {
   definition.storage = r.bigEndian(8) || definition.storage;
   definition.schema = r.u32();
   const bits = r.u8();
-  if (bits & ~(SHOWS_LATE_ROWS | HAS_OPTIONS)) unknown("bits of a definition", bits);
+  const known = SHOWS_LATE_ROWS | HAS_OPTIONS | HAS_FORMER_SHAPES;
+  if (bits & ~known) unknown("bits of a definition", bits);
   definition.showsLateRows = (bits & SHOWS_LATE_ROWS) !== 0;
   r.bytes(); // the name of the primary key
   r.list(() => {
@@ -191,6 +196,12 @@ function readFormat4(r: Reader, definition: Definition): void {
     r.varint();
   }
   if (bits & HAS_OPTIONS) definition.options = new Map(r.list(() => [r.text(), r.bytes()]));
+  const conversions = definition.options.get("weir.conversions");
+  for (const conversion of conversions ? decodeConversions(conversions) : []) {
+    const column = definition.columns.at(conversion.column);
+    wellFormed(column !== undefined, "a converted column does not exist");
+    (column.conversions ??= []).push(conversion);
+  }
 }
 
 export function decodeStatus(bytes: Uint8Array): Status {
@@ -236,16 +247,33 @@ export function isStored({ kind }: Definition): boolean {
   return ["table", "materialized view", "view errors", "history", "corrections"].includes(kind);
 }
 
+/** Reports whether the rows of a schema version have a column. */
+function isSent({ since, conversions }: ColumnDefinition, version: number): boolean {
+  return since <= version && !conversions?.some((c) => c.drops && c.version <= version);
+}
+
+function conversionsSince({ conversions = [] }: ColumnDefinition, version: number): Conversion[] {
+  return conversions.filter((c) => !c.drops && c.version > version);
+}
+
 /** Returns the types of the columns that existed at a schema version. */
 export function typesAt(definition: Definition, version: number): Type[] {
   wellFormed(version >= 1 && version <= definition.version, "a row has an unknown schema version");
-  return definition.columns.filter((column) => column.since <= version).map(({ type }) => type);
+  return definition.columns
+    .filter((column) => isSent(column, version))
+    .map((column) => conversionsSince(column, version).at(0)?.from ?? column.type);
 }
 
-/** Adds to a row of a schema version the values of the columns that were added later. */
+/** Converts a row of a schema version to the columns of the newest one. */
 export function widen(definition: Definition, version: number, row: readonly Value[]): Value[] {
   let next = 0;
-  return definition.columns.map((column) => (column.since <= version ? row[next++] : column.fill));
+  return definition.columns.map((column) => {
+    if (!isSent(column, version)) return column.since <= version ? null : column.fill;
+    const value = row[next++];
+    return column.conversions
+      ? convert(value, conversionsSince(column, version), column.type)
+      : value;
+  });
 }
 
 /** Decodes the value that a tree stores for a row, and returns all of the row's columns. */
