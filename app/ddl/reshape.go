@@ -52,6 +52,14 @@ func CheckReaders(s *writeset.State) *tx.Reject {
 	return nil
 }
 
+// CheckImmediate is CheckReaders for a statement that makes all deferred checks immediate.
+func CheckImmediate(s *writeset.State, stmt sql.Statement) *tx.Reject {
+	if st, ok := stmt.(*sql.SetConstraints); ok && !st.Deferred && len(st.Constraints) == 0 {
+		return CheckReaders(s)
+	}
+	return nil
+}
+
 // alterStream completes the next definition of a stream. Like checkOldReaders, it refuses to change
 // a column that the old query of a view still reads.
 func (d *Runner) alterStream(old, next *catalog.Relation) *tx.Reject {

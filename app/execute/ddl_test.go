@@ -33,7 +33,7 @@ func TestColumnsOfAReplacementAreNotReadEarly(t *testing.T) {
 	x := network(t, `CREATE STREAM s (k int); INSERT INTO s VALUES (1);
 		CREATE MATERIALIZED VIEW v AS SELECT k FROM s`)
 	const replace = "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k, 7::bigint z FROM s"
-	x.ExpectResults("42703 55000 ok 42P16", x.SignSQL(replace+";CREATE TABLE c AS SELECT z FROM v"),
+	x.ExpectResults("42703 55000 ok ok", x.SignSQL(replace+";CREATE TABLE c AS SELECT z FROM v"),
 		x.SignSQL(replace+";CREATE MATERIALIZED VIEW w AS SELECT z FROM v; CREATE TABLE c AS TABLE w"),
 		x.SignSQL("CREATE VIEW p AS SELECT weir_offset o FROM v"), x.SignSQL(replace))
 }

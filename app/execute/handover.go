@@ -37,8 +37,8 @@ func (b *blockState) handOver() {
 	}
 }
 
-// awaitsReaders reports whether a backfill still needs the stored rows of a view, which the handover
-// of its successor would outdate.
+// awaitsReaders reports whether a backfill still needs the stored rows of a view, which the
+// handover of its successor would outdate.
 func (b *blockState) awaitsReaders(s *catalog.Relation) bool {
 	return b.x.Reshaping(s) && b.x.Engine.PartlyRead(s.Of)
 }

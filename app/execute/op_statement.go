@@ -2,6 +2,7 @@ package execute
 
 import (
 	"bytes"
+	"cmp"
 
 	"weir/app/auth"
 	"weir/app/ddl"
@@ -65,7 +66,7 @@ func (b *blockExecutor) checkBound(
 		b.s.Remember(list, t.Header.GetBegan() != 0)
 		b.s.Leases = &leasedNumbers{list, map[uint32]*leaseCursor{}}
 	}
-	if rej := b.checkOwnRows(stmt); rej != nil {
+	if rej := cmp.Or(b.checkOwnRows(stmt), ddl.CheckImmediate(b.s, stmt)); rej != nil {
 		return nil, rej
 	}
 	b.s.Warnings = nil

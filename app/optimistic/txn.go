@@ -182,6 +182,9 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 			res, rej = nil, dml.WorkExceeded()
 		}
 	}()
+	if rej := ddl.CheckImmediate(t.s, stmt); rej != nil {
+		return nil, rej
+	}
 	c, ok, rej := dml.Run(t.s, stmt, true)
 	switch {
 	case rej != nil:

@@ -170,6 +170,7 @@ class TestModels:
         for name in ("stopped", "limited", "narrowed", "strict"):
             p.sql(f"create materialized view {name} as {count}")
             p.model(name, "materialized_view", count)
+        p.sql("create materialized view counted as select sum(count) from narrowed")
         p.sql("alter materialized view stopped suspend")
         # A view of the same name in another schema says nothing about the model's.
         p.sql("create materialized view public.strict as select 1 as a")
@@ -181,7 +182,7 @@ class TestModels:
         p.sql("drop materialized view public.strict")
         assert "suspended with the reason GOVERNED" in messages["stopped"]
         assert "STATE" in messages["limited"]
-        assert "cannot drop columns from view. Run with --full-refresh" in messages["narrowed"]
+        assert "depends on it. Run with --full-refresh" in messages["narrowed"]
         assert messages["strict"] == "ALTER"
 
         p.model("limited", "materialized_view", count)

@@ -2,9 +2,11 @@ package answers
 
 import (
 	"encoding/hex"
+	"slices"
 
 	"weir/client/api"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 )
 
 // Relation returns the description of a relation that a writer needs. It omits hidden columns, and
@@ -28,7 +30,7 @@ func Relation(def *catalog.Relation) api.Relation {
 		})
 		if last := &out.Columns[position[i]]; c.Computed && def.Kind == catalog.Stream {
 			// input files may omit the column
-			last.Generated, last.NotNull = hex.EncodeToString(c.Default), false
+			last.Generated, last.NotNull = hex.EncodeToString(generation(def, c)), false
 		}
 	}
 	for _, w := range def.Watermarks {
@@ -44,6 +46,16 @@ func Relation(def *catalog.Relation) api.Relation {
 		out.Key = append(out.Key, position[k])
 	}
 	return out
+}
+
+// generation returns the expression of a generated column over the visible columns.
+func generation(def *catalog.Relation, c catalog.Column) []byte {
+	shown := def.ShownColumns()
+	e, _, err := expr.DecodeExpr(c.Default)
+	if err != nil || len(shown) == len(def.Columns) {
+		return c.Default
+	}
+	return expr.AppendExpr(nil, expr.Remap(e, func(i int) int { return slices.Index(shown, i) }))
 }
 
 // Kind returns the API's name for the kind of a relation.

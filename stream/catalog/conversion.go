@@ -2,6 +2,8 @@ package catalog
 
 import (
 	"bytes"
+	"encoding/binary"
+	"fmt"
 	"slices"
 
 	"weir/internal/canon"
@@ -56,8 +58,9 @@ func (r *Relation) Convert(list ...Conversion) error {
 	}
 	if list = append(r.Conversions(), list...); len(list) > MaxConversions {
 		return &Error{
-			SQLState: "54000", Message: "a stream can have at most 512 conversions of its columns",
-			Hint: "Each dropped column, changed type and renamed label counts. Create a new stream.",
+			SQLState: "54000",
+			Message:  fmt.Sprintf("a stream can have at most %d conversions of columns", MaxConversions),
+			Hint:     "Each dropped column, changed type and renamed label counts. Create a new stream.",
 		}
 	}
 	b := canon.AppendUvarint(nil, uint64(len(list)))
@@ -105,21 +108,35 @@ func Relabel(d value.Datum, labels map[string]string) value.Datum {
 	return d
 }
 
-// Rules are the constraints that a stream applied to the batches up to and including those of one
-// transaction. They are kept because the reason for a rejected row is not stored.
+// Rules are constraints that a stream has had. They are kept because the reason for a rejected row
+// is not stored.
 type Rules struct {
-	Height  int64
-	Tx      uint32
 	Version uint32 // the schema version whose types Checks read
 	NotNull []bool
 	Checks  [][]byte
 }
 
-func readRules(rd *canon.Reader) Rules {
-	f := Rules{
-		Height: int64(rd.Int(1<<63 - 1)), Tx: uint32(rd.Int(1<<32 - 1)),
-		Version: uint32(rd.Int(1<<32 - 1)),
+// rulesHeader is the size of the height, the transaction and the length that precede Rules.
+const rulesHeader = 8 + 4 + 4
+
+// RulesAt returns the constraints under which a stream has received the batches of a transaction,
+// or nil if they are its present ones. The newest come first, so that a block decodes none.
+func (r *Relation) RulesAt(height int64, tx uint32) *Rules {
+	found := ""
+	for list := r.Options.Get(OptionFormerRules); len(list) >= rulesHeader; {
+		header := []byte(list[:rulesHeader])
+		last, end := int64(binary.BigEndian.Uint64(header)), binary.BigEndian.Uint32(header[12:])
+		if list = list[rulesHeader:]; int64(end) > int64(len(list)) ||
+			last < height || last == height && binary.BigEndian.Uint32(header[8:]) < tx {
+			break
+		}
+		found, list = list[:end], list[end:]
 	}
+	if found == "" {
+		return nil
+	}
+	rd := canon.NewReader([]byte(found))
+	f := &Rules{Version: uint32(rd.Int(1<<32 - 1))}
 	for range rd.Count() {
 		f.NotNull = append(f.NotNull, rd.Bool())
 	}
@@ -129,22 +146,8 @@ func readRules(rd *canon.Reader) Rules {
 	return f
 }
 
-// RulesAt returns the constraints under which a stream has received the batches of a transaction,
-// or nil if they are its present ones.
-func (r *Relation) RulesAt(height int64, tx uint32) *Rules {
-	for rd := canon.NewReader([]byte(r.Options.Get(OptionFormerRules))); rd.Len() > 0; {
-		left := rd.Len()
-		if f := readRules(rd); f.Height > height || f.Height == height && f.Tx >= tx {
-			return &f
-		} else if rd.Len() == left {
-			break
-		}
-	}
-	return nil
-}
-
 // KeepRules records the constraints of the stream old in its next definition r, if they differ or
-// read other types. The given transaction is the one that changes them.
+// read other types. They apply up to and including the given transaction, which changes them.
 func (r *Relation) KeepRules(old *Relation, height int64, tx uint32) {
 	if r.Options.Get(optionConversions) == old.Options.Get(optionConversions) &&
 		slices.EqualFunc(old.Checks, r.Checks,
@@ -154,10 +157,7 @@ func (r *Relation) KeepRules(old *Relation, height int64, tx uint32) {
 		old.RulesAt(height, tx) != nil {
 		return
 	}
-	b := []byte(old.Options.Get(OptionFormerRules))
-	for _, n := range []int64{height, int64(tx), int64(old.Version), int64(len(old.Columns))} {
-		b = canon.AppendUvarint(b, uint64(n))
-	}
+	b := canon.AppendUvarint(canon.AppendUvarint(nil, uint64(old.Version)), uint64(len(old.Columns)))
 	for _, c := range old.Columns {
 		b = canon.AppendBool(b, c.NotNull)
 	}
@@ -165,7 +165,10 @@ func (r *Relation) KeepRules(old *Relation, height int64, tx uint32) {
 	for _, k := range old.Checks {
 		b = canon.AppendString(b, k.Expr)
 	}
-	r.Options = r.Options.With(OptionFormerRules, string(b))
+	header := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(nil, uint64(height)), tx)
+	header = binary.BigEndian.AppendUint32(header, uint32(len(b)))
+	r.Options = r.Options.With(OptionFormerRules,
+		string(header)+string(b)+old.Options.Get(OptionFormerRules))
 }
 
 // hasFormerShapes reports whether rows or plans of r cannot be read without its options.

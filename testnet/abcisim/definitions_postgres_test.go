@@ -32,7 +32,6 @@ var weirOnly = map[string]bool{
 	"WITH x AS (INSERT INTO events VALUES (1)) SELECT 1":                         true,
 	"WITH x AS (DELETE FROM b RETURNING id) INSERT INTO events SELECT id FROM x": true,
 	"CREATE TYPE composite AS (a int)":                                           true,
-	"ALTER TYPE mood RENAME VALUE 'sad' TO 'blue'":                               true,
 }
 
 // TestDefinitionsEqualPostgres runs the DDL scenarios on PostgreSQL 15. Statements must have the

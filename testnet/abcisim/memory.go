@@ -39,7 +39,7 @@ func (s *sim) remember(snap *app.Snapshot, def *catalog.Relation, got []oracle.R
 		m = &memory{version: def.Version}
 		s.seen[def.ID] = m
 	}
-	if err := m.widen(def); err != nil {
+	if err := m.widen(def, snap.Catalog.ByID(sourceOf(def))); err != nil {
 		return nil, err
 	}
 	var last uint64
@@ -116,7 +116,7 @@ func (s *sim) holed(st catalog.Status) bool {
 }
 
 // widen gives the rows the columns that have come since, with the values that old rows have.
-func (m *memory) widen(def *catalog.Relation) error {
+func (m *memory) widen(def, stream *catalog.Relation) error {
 	for c, col := range def.RowSpace() {
 		if col.Since <= m.version {
 			continue
@@ -133,8 +133,24 @@ func (m *memory) widen(def *catalog.Relation) error {
 			m.rows[i].Vals = slices.Insert(slices.Clone(m.rows[i].Vals), c, fill)
 		}
 	}
+	m.convert(def, stream)
 	m.version = def.Version
 	return nil
+}
+
+// convert applies the changes of a stream's columns to the rows that were seen before them.
+func (m *memory) convert(def, stream *catalog.Relation) {
+	for _, c := range stream.Conversions() {
+		for i := 0; i < len(m.rows) && c.Version > m.version && !c.Drops; i++ {
+			vals := slices.Clone(m.rows[i].Vals)
+			if c.Label == "" {
+				vals[c.Column] = catalog.Widen(vals[c.Column], def.Columns[c.Column].Type)
+			} else {
+				vals[c.Column] = catalog.Relabel(vals[c.Column], map[string]string{c.Label: c.NewLabel})
+			}
+			m.rows[i].Vals = vals
+		}
+	}
 }
 
 // complete cuts the rows of a view's inputs to those that it was made from, by its status.

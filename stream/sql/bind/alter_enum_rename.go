@@ -361,7 +361,7 @@ func (l *relabeling) relabeled(e expr.Expr) expr.Expr {
 		return libraryCall("array_replace", e.Type(), e, from, to)
 	}
 	return &expr.Case{
-		Whens: []expr.Expr{libraryCall("eq", boolType, e, from)}, Thens: []expr.Expr{to}, Else: e,
+		Whens: []expr.Expr{libraryCall("=", boolType, e, from)}, Thens: []expr.Expr{to}, Else: e,
 		T: e.Type(),
 	}
 }

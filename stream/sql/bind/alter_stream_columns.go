@@ -76,7 +76,8 @@ func (c *alteration) streamSubcommand(cmd *ast.AlterTableCmd) error {
 	case ast.AT_SetRelOptions, ast.AT_ResetRelOptions:
 		return b.setOptions(c.next, cmd)
 	case ast.AT_DropColumn:
-		if slices.ContainsFunc(c.next.Watermarks, func(w catalog.Watermark) bool { return w.Column == i }) {
+		marks := func(w catalog.Watermark) bool { return w.Column == i }
+		if slices.ContainsFunc(c.next.Watermarks, marks) {
 			return b.errorf(c.at, stateDependents,
 				"cannot drop column %q because a watermark depends on it", cmd.Name)
 		}
@@ -190,7 +191,8 @@ func holdsExactly(t, from value.Type) bool {
 	switch {
 	case from.Kind.IsInteger() && t.Kind.IsInteger():
 		return from.Kind < t.Kind
-	case t.Kind == value.Numeric && (from.Kind.IsInteger() || from.Kind == t.Kind && from.Precision > 0):
+	case t.Kind == value.Numeric &&
+		(from.Kind.IsInteger() || from.Kind == t.Kind && from.Precision > 0):
 		return t.Precision == 0 || t.Scale >= from.Scale && int(t.Precision)-int(t.Scale) >= digits
 	case from.Kind == value.Float4:
 		return t.Kind == value.Float8
@@ -212,14 +214,13 @@ func storedAlike(from, to value.Type) bool {
 // count if only the operators that it has inherited from an earlier query read it.
 func (c *alteration) streamUsers(col int, dropping bool) (out []*catalog.Relation) {
 	cat := c.b.catalog
+	own := func(id uint32) bool { return id == c.old.ID || cat.ByID(id).Of == c.old.ID }
 	reads := func(r *catalog.Relation) bool {
 		return ReadsStreamColumn(cat, c.b.decode(r.Plan), c.old, col)
 	}
 	for _, r := range cat.All() {
 		c.b.PaySearch(1 + len(r.Inputs) + len(r.Uses))
-		if len(r.Plan) == 0 || !slices.ContainsFunc(slices.Concat(r.Inputs, r.Uses), func(id uint32) bool {
-			return id == c.old.ID || cat.ByID(id).Of == c.old.ID
-		}) || !reads(r) {
+		if len(r.Plan) == 0 || !slices.ContainsFunc(slices.Concat(r.Inputs, r.Uses), own) || !reads(r) {
 			continue
 		}
 		if dropping && r.Kind == catalog.View && r.Options.Get(catalog.OptionCutover) == "" {

@@ -17,7 +17,7 @@ import (
 
 // keptOptions is what CREATE OR REPLACE MATERIALIZED VIEW takes over from the old definition.
 type keptOptions struct {
-	key []int // the old key, if its order was declared
+	key     []int            // the old key, if its order was declared
 	columns []catalog.Column // the old columns
 	// written are the kept options that only the text of a definition records, as name = value.
 	written []string

@@ -10,8 +10,8 @@ import (
 	"weir/stream/plan"
 )
 
-// replaceShape checks that r can take the place of the view old, which deps read. If it must reshape
-// the view for that (see catalog.Relation.Reshapes), it moves all that belongs to the columns.
+// replaceShape checks that r can take the place of the view old, which deps read. If it must
+// reshape the view (see catalog.Relation.Reshapes), it moves all that belongs to the columns.
 func (b *binder) replaceShape(
 	old, r *catalog.Relation, n plan.Node, deps []*catalog.Relation, at int,
 ) error {

@@ -112,8 +112,8 @@ func (b *binder) reliesOnKey(cat *catalog.Catalog, user, view *catalog.Relation,
 	return was == nil || !bytes.Equal(was, b.planWithoutKeys(cat, user))
 }
 
-// planWithoutKeys binds the text of a view, and encodes its plan with only those consequences of the
-// keys of its inputs that affect its execution. It returns nil if the text does not bind.
+// planWithoutKeys binds the text of a view, and encodes its plan with only those consequences of
+// the keys of its inputs that affect its execution. It returns nil if the text does not bind.
 func (b *binder) planWithoutKeys(cat *catalog.Catalog, view *catalog.Relation) (out []byte) {
 	r, err := b.replan(cat, view)
 	if err != nil {

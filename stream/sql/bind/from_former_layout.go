@@ -67,7 +67,8 @@ const lostEnum = ""
 // a subquery, provided that rewriting removes it. It is a cast that always fails.
 func lostColumn(name string, t value.Type) expr.Expr {
 	fails := &expr.Call{Fn: texts.EnumLabel, T: textType, Args: []expr.Expr{
-		expr.Const{D: value.NewText(name), T: textType}, Labels(&catalog.Relation{}),
+		expr.Const{D: value.NewText(name), T: textType},
+		Labels(&catalog.Relation{}),
 		expr.Const{D: value.NewText(lostEnum), T: textType},
 	}}
 	return &expr.Case{
@@ -75,7 +76,7 @@ func lostColumn(name string, t value.Type) expr.Expr {
 	}
 }
 
-// checkNoLostColumn returns an error for which lostColumnOf is not empty if a plan has a lostColumn.
+// checkNoLostColumn returns a lostColumnError if a plan has a lostColumn.
 func (b *binder) checkNoLostColumn(n plan.Node) (err error) {
 	b.PayPlan(n)
 	walkScalars(n, func(e expr.Expr) {

@@ -77,7 +77,8 @@ def _computation(view: Definition) -> object:
 
 
 def _replace(catalog: Catalog, statement: str) -> Plan:
-    error = catalog.connections.rejection(statement)
+    # Whether the views above still fit is otherwise checked only by COMMIT.
+    error = catalog.connections.rejection(f"{statement}\n; set constraints all immediate")
     if error is None:
         return Plan("REPLACE", [statement])
     if error.pgcode in _NOT_REPLACEABLE:
