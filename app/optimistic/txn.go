@@ -1,6 +1,7 @@
 package optimistic
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -181,6 +182,9 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 			res, rej = nil, dml.WorkExceeded()
 		}
 	}()
+	if rej := ddl.CheckImmediate(t.s, stmt); rej != nil {
+		return nil, rej
+	}
 	c, ok, rej := dml.Run(t.s, stmt, true)
 	switch {
 	case rej != nil:
@@ -311,7 +315,7 @@ func (t *Txn) Hide(rows []string) { t.s.Hide(rows) }
 
 // CheckDeferred runs the deferred constraint checks.
 func (t *Txn) CheckDeferred() error {
-	if rej := dml.CheckDeferred(t.s); rej != nil {
+	if rej := cmp.Or(dml.CheckDeferred(t.s), ddl.CheckReaders(t.s)); rej != nil {
 		return rej
 	}
 	return nil
