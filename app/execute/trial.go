@@ -84,27 +84,27 @@ func (b *Block) Script(proposal int64) *members.Script { return b.s.Members().Sc
 
 // Try executes a statement. One that is rejected leaves the transaction as it was.
 func (t *Trial) Try(raw *sql.Raw) *tx.Reject {
+	return t.check(func() *tx.Reject { return t.run.retrying(raw) })
+}
+
+// check runs a part of the transaction, and undoes it if it is rejected.
+func (t *Trial) check(run func() *tx.Reject) *tx.Reject {
 	r := t.run
 	mark, defs, budget, calls := r.s.Mark(), r.defs.Copy(), *r.s.Budget, *r.s.Calls
 	parties, member, effects := slices.Clone(r.sc.Parties), r.s.Member, len(r.effects)
-	rej := t.check(func() *tx.Reject { return r.retrying(raw) })
-	if rej != nil {
-		r.s.Undo(mark)
-		*r.defs, *r.s.Budget, *r.s.Calls = defs, budget, calls
-		r.sc.Parties, r.s.Member, r.effects = parties, member, r.effects[:effects]
-	}
-	return rej
-}
-
-func (t *Trial) check(run func() *tx.Reject) *tx.Reject {
-	r := t.run
-	return r.contain(func() string { return "a trial" }, func() *tx.Reject {
+	rej := r.contain(func() string { return "a trial" }, func() *tx.Reject {
 		rej := r.withinBudget(run)
 		if r.s.Budget.Gone() {
 			return table.BudgetExceeded()
 		}
 		return rej
 	})
+	if rej != nil {
+		r.s.Undo(mark)
+		*r.defs, *r.s.Budget, *r.s.Calls = defs, budget, calls
+		r.sc.Parties, r.s.Member, r.effects = parties, member, r.effects[:effects]
+	}
+	return rej
 }
 
 // Catalog returns the definitions after the statements so far.

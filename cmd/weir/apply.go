@@ -75,7 +75,8 @@ func applyCommand(sh *shell) *cobra.Command {
 		"also run the statements that the plan marks with LOSES")
 	cmd.Flags().StringVar(&a.admin.key, "key", "",
 		"key to sign with (default: the node signs statements, and the admin key a proposal)")
-	cmd.Flags().StringVar(&a.at, "at", "", "`time` at which a proposal runs; UTC unless it has an offset")
+	cmd.Flags().StringVar(&a.at, "at", "",
+		"`time` at which a proposal runs; UTC unless it has an offset")
 	return cmd
 }
 
@@ -127,7 +128,7 @@ func (a *applier) run(ctx context.Context, application api.Application) error {
 	}
 }
 
-// check refuses a plan that is stale or loses data. last is that of the previous transaction, or nil.
+// check refuses a plan that is stale or loses data. last is the previous one, or nil.
 func (a *applier) check(p, last *api.Plan) error {
 	const again = ": run weir plan again, and review it"
 	switch {
@@ -153,7 +154,8 @@ func (a *applier) check(p, last *api.Plan) error {
 			if strings.Contains(s.SQL, "DROP ") {
 				hint = "If it was renamed, state that in renames.sql. "
 			}
-			return fmt.Errorf("this would lose %s. %sTo accept the loss, add --allow-data-loss", s.Loses, hint)
+			return fmt.Errorf("this would lose %s. %sTo accept the loss, add --allow-data-loss",
+				s.Loses, hint)
 		}
 	}
 	return nil
@@ -219,9 +221,9 @@ func (a *applier) await(ctx context.Context, schemas []string) error {
 func (a *applier) propose(ctx context.Context, p *api.Plan, statements []string) error {
 	script := strings.Join(statements, ";\n") + ";\n"
 	find := func(states string) error {
-		rows, err := a.admin.queryStrings(ctx, "SELECT max(id) FROM weir_proposals p JOIN weir_scripts s "+
-			"ON s.proposal = p.id WHERE s.role = "+sqlquote.Literal(p.Role)+" AND s.script = "+
-			sqlquote.Literal(script)+" AND p.state IN ("+states+")")
+		rows, err := a.admin.queryStrings(ctx, "SELECT max(id) FROM weir_proposals p "+
+			"JOIN weir_scripts s ON s.proposal = p.id WHERE s.role = "+sqlquote.Literal(p.Role)+
+			" AND s.script = "+sqlquote.Literal(script)+" AND p.state IN ("+states+")")
 		if err == nil {
 			a.result.Proposal, _ = strconv.ParseInt(rows[0][0], 10, 64) // NULL: there is none
 		}

@@ -58,7 +58,7 @@ func planCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan DIR",
 		Short: "Show the statements that would make the network equal to a folder of SQL",
-		Long: "Compares the definitions in DIR with those of the network, and changes nothing. It shows\n" +
+		Long: "Compares the definitions in DIR with the network's, and changes nothing. It shows\n" +
 			"what each statement rebuilds or loses, which views, links and feeds are affected, and who\n" +
 			"must approve. State renames in DIR/renames.sql.\n" +
 			"The exit status is 0 if there is no difference, and 3 if there is one.",

@@ -55,7 +55,7 @@ func previewCommand(sh *shell) *cobra.Command {
 	f.add(sh, cmd)
 	cmd.Flags().Int64Var(&r.Proposal, "proposal", 0, "`number` of an open proposal")
 	cmd.Flags().StringVarP(&file, "script", "f", "", "`file` with a script")
-	cmd.Flags().IntVar(&r.Limit, "examples", 20, "how many of the changed rows of each relation to show")
+	cmd.Flags().IntVar(&r.Limit, "examples", 20, "how many changed rows of each relation to show")
 	return cmd
 }
 

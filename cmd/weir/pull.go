@@ -25,9 +25,9 @@ func pullCommand(sh *shell) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pull DIR",
 		Short: "Write the definitions of a network as a folder of SQL",
-		Long: "Writes a file for each stream, table, view, type and function, with its indexes, policies\n" +
-			"and privileges, in a folder for each schema. weir plan finds no difference between the\n" +
-			"result and the network.",
+		Long: "Writes a file for each stream, table, view, type and function, with its indexes,\n" +
+			"policies and privileges, in a folder for each schema. weir plan finds no difference\n" +
+			"between the result and the network.",
 		Example: "  weir pull app\n  weir pull app --schema operator,clearing --overwrite",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -45,7 +45,8 @@ func pullCommand(sh *shell) *cobra.Command {
 				return err
 			}
 			for _, name := range defs.Omitted {
-				sh.Logf("warning: %s is not in the folder, and weir apply leaves it alone", term.Printable(name))
+				sh.Logf("warning: %s is not in the folder, and weir apply leaves it alone",
+					term.Printable(name))
 			}
 			out := pulled{defs.Height, slices.Sorted(maps.Keys(files))}
 			return sh.print(out, func() {
@@ -67,8 +68,8 @@ type pulled struct {
 	Files  []string `json:"files"`
 }
 
-// definitionFiles returns texts by their paths. Objects share a file if their names would collide on
-// some file system, as overloads do.
+// definitionFiles returns texts by their paths. Objects share a file if their names would collide
+// on some file system, as overloads do.
 func definitionFiles(objects []api.Definition) map[string]string {
 	safe := func(name string) string {
 		return strings.Map(func(r rune) rune {

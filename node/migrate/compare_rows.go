@@ -62,7 +62,8 @@ func (p *previewer) compare(ctx context.Context, was, now *catalog.Relation, hid
 		d.Change = "suspended"
 		return d, nil
 	}
-	d.Change, d.Reason = kindOfChange(was, now, !slices.Equal(before.columns, after.columns)), failedRows(p.today, fork, was, now)
+	d.Change = kindOfChange(was, now, !slices.Equal(before.columns, after.columns))
+	d.Reason = failedRows(p.today, fork, was, now)
 	if was != nil && now != nil && now.Kind == catalog.Table && sameRows(p.today, fork, was, now) {
 		d.RowsBefore = int64(p.today.Env().Statistics.Rows(was.ID)) // a table can be too large to read
 		d.RowsAfter = d.RowsBefore
@@ -89,7 +90,8 @@ func (p *previewer) compare(ctx context.Context, was, now *catalog.Relation, hid
 	if was != nil && now != nil && !slices.Equal(keyOf(was), d.Key) {
 		d.Key = nil
 	}
-	if err = p.match(&d, &before, &after); d.Change == "unchanged" && d.Inserted+d.Deleted+d.Updated > 0 {
+	err = p.match(&d, &before, &after)
+	if d.Change == "unchanged" && d.Inserted+d.Deleted+d.Updated > 0 {
 		d.Change = "changed"
 	}
 	d.Totals = totals(d.Key, &before, &after)
@@ -232,7 +234,9 @@ func totals(key []string, before, after *version) (out []api.Total) {
 		for i, c := range v.columns {
 			if v.numeric[i] && !slices.Contains(key, c.Name) &&
 				!slices.ContainsFunc(out, func(t api.Total) bool { return t.Column == c.Name }) {
-				out = append(out, api.Total{Column: c.Name, Before: before.sum(c.Name), After: after.sum(c.Name)})
+				out = append(out, api.Total{
+					Column: c.Name, Before: before.sum(c.Name), After: after.sum(c.Name),
+				})
 			}
 		}
 	}

@@ -118,7 +118,8 @@ func (d *differ) compare(have, want *object) {
 	}
 	// A relation loses privileges when it is handed over, and its owner needs none.
 	skip := func(p *part) bool {
-		return p.class == classGrant && (owner != have.owner || strings.HasSuffix(p.name, " TO "+quote(owner)))
+		return p.class == classGrant &&
+			(owner != have.owner || strings.HasSuffix(p.name, " TO "+quote(owner)))
 	}
 	switch {
 	case want.kind == kindType:
@@ -260,8 +261,8 @@ func (d *differ) compareParts(have, want *object, skip func(*part) bool) {
 
 func (p *part) renameable() bool { return p.class == classConstraint || p.class == classIndex }
 
-// renameParts renames the constraints and indexes that differ in nothing else, as those of a renamed
-// table do. It returns their old and new names.
+// renameParts renames the constraints and indexes that differ in nothing else, as those of a
+// renamed table do. It returns their old and new names.
 func (d *differ) renameParts(have, want *object) map[string]bool {
 	renamed := map[string]bool{}
 	for _, p := range have.parts {

@@ -1,9 +1,9 @@
 // Package migrate compares a folder of SQL with a network, plans the statements that make them
 // equal, and previews what a change does to the rows.
 //
-//	files ── bind (folder.go) ──> catalog ── describe ──> desired model ─┐
-//	fork ─── trial transaction ─> catalog ── describe ──> current model ─┴─ diff ──> statements
-//	              ^─────────────────────────────────────────────────────────────────────┘
+//	files --- bind (folder.go) --> catalog -- describe --> desired model -+
+//	fork ---- trial transaction -> catalog -- describe --> current model -+- diff --> statements
+//	               ^----------------------------------------------------------------------+
 //
 // A model lists objects as SQL, divided into the parts that a statement can change alone. The
 // planner iterates to a fixed point: it tries the statements of the difference with the validators'

@@ -139,8 +139,8 @@ func (f *folder) home() string {
 	return f.path[0]
 }
 
-// begin frees the names in the folder's schemas. Their objects move to schemas that nobody can name,
-// so that the objects of other schemas that read them stay valid.
+// begin frees the names in the folder's schemas. Their objects move to schemas that nobody can
+// name, so that the objects of other schemas that read them stay valid.
 func (f *folder) begin(now *definitions) error {
 	f.definitions = definitions{
 		cat: now.cat.Clone(), privileges: newPrivileges(), joint: maps.Clone(now.joint),

@@ -31,7 +31,8 @@ func start(t *testing.T, found ...func(*auth.Genesis)) *network {
 	n := connect(t, nodetest.StartWithTokens(t, append(found, func(g *auth.Genesis) {
 		g.Roles[0].Keys = []auth.RoleKey{{Key: auth.Key(key.Public()), Admin: true}}
 	})...))
-	must(must(n.client.NewSigner(t.Context(), key, "weir"))(t).Exec(t.Context(), "CREATE ROLE alice"))(t)
+	admin := must(n.client.NewSigner(t.Context(), key, "weir"))(t)
+	must(admin.Exec(t.Context(), "CREATE ROLE alice"))(t)
 	return n
 }
 
@@ -65,7 +66,8 @@ func (n *network) exec(text string) {
 	if _, err := n.conn.Exec(n.Context(), text); err != nil {
 		n.Fatalf("%s\n%v", text, err)
 	}
-	for len(n.query("SELECT 1 FROM weir_views WHERE state = 'backfilling' OR next IS NOT NULL").Rows) > 0 {
+	const unsettled = "SELECT 1 FROM weir_views WHERE state = 'backfilling' OR next IS NOT NULL"
+	for len(n.query(unsettled).Rows) > 0 {
 		time.Sleep(10 * time.Millisecond)
 	}
 }

@@ -42,21 +42,24 @@ func draw(seed func(choice int) uint64) (a api.Application, price string) {
 		"CREATE TABLE tariff (meter int PRIMARY KEY, level level NOT NULL, " + price + " " +
 			pick("numeric(8,2)", "numeric(10,4)") + pick("", " NOT NULL", " CHECK ("+price+" > 0)") +
 			pick("", ", note text", ", note varchar(9) DEFAULT 'none'", ", id serial") + ")" +
-			pick("", "; CREATE INDEX ON tariff (level)", "; CREATE UNIQUE INDEX by_level ON tariff (level, meter)"),
+			pick("", "; CREATE INDEX ON tariff (level)",
+				"; CREATE UNIQUE INDEX by_level ON tariff (level, meter)"),
 		"CREATE FUNCTION gross(x numeric) RETURNS numeric RETURN round(x * " +
 			pick("1.19", "1.07") + ", 2)",
 		"CREATE MATERIALIZED VIEW " + usage + " AS SELECT meter" + day + ", sum(wh) / 1000 AS " + kwh +
 			count + " FROM readings " + pick("", "WHERE wh > 200 ") + "GROUP BY meter" +
-			strings.TrimSuffix(day, " AS day") + pick("", "; COMMENT ON MATERIALIZED VIEW "+usage+" IS 'it''s'"),
-		"CREATE " + bills + " bills AS SELECT meter" + level + ", " + pick("gross", "abs") + "(sum(" + kwh +
-			" * " + price + ")) AS amount FROM " + usage + " JOIN tariff USING (meter) GROUP BY meter" + level +
-			pick("", "; GRANT SELECT ON bills TO alice"),
+			strings.TrimSuffix(day, " AS day") +
+			pick("", "; COMMENT ON MATERIALIZED VIEW "+usage+" IS 'it''s'"),
+		"CREATE " + bills + " bills AS SELECT meter" + level + ", " + pick("gross", "abs") +
+			"(sum(" + kwh + " * " + price + ")) AS amount FROM " + usage +
+			" JOIN tariff USING (meter) GROUP BY meter" + level + pick("", "; GRANT SELECT ON bills TO alice"),
 		pick("", "CREATE MATERIALIZED VIEW total AS SELECT sum(amount) AS amount FROM bills",
 			"CREATE VIEW total AS SELECT max(amount) AS amount, count(*) AS n FROM bills"),
 		pick("", "CREATE MATERIALIZED VIEW hourly AS SELECT window_end, sum(wh) AS wh FROM TUMBLE("+
 			"readings, at, INTERVAL "+pick("'1 day'", "'2 days'")+") GROUP BY 1"),
 		pick("", "GRANT INSERT ON readings TO alice", "GRANT UPDATE (level), DELETE ON tariff TO alice",
-			"ALTER TABLE tariff ENABLE ROW LEVEL SECURITY; CREATE POLICY low ON tariff USING (level = 'low')"),
+			"ALTER TABLE tariff ENABLE ROW LEVEL SECURITY;"+
+				"CREATE POLICY low ON tariff USING (level = 'low')"),
 	}
 	rand.New(rand.NewPCG(seed(0), 0)).Shuffle(len(texts), func(i, j int) {
 		texts[i], texts[j] = texts[j], texts[i]
@@ -65,8 +68,8 @@ func draw(seed func(choice int) uint64) (a api.Application, price string) {
 }
 
 func (n *network) load(price string) {
-	n.exec("INSERT INTO tariff (meter, level, " + price + ") SELECT g, (ARRAY['low', 'high'])[1 + g % 2]" +
-		"::level, 0.25 + g / 100.0 FROM generate_series(1, 9) g")
+	n.exec("INSERT INTO tariff (meter, level, " + price + ") SELECT g, " +
+		"(ARRAY['low', 'high'])[1 + g % 2]::level, 0.25 + g / 100.0 FROM generate_series(1, 9) g")
 	n.exec("INSERT INTO readings (meter, wh, at) SELECT g % 11, g * 37 % 1000, " +
 		"timestamptz '2026-01-01Z' + g * interval '1 hour' FROM generate_series(1, 120) g")
 }
@@ -91,9 +94,7 @@ func TestApplyPreviewAndRollBack(t *testing.T) {
 	live := start(t, func(g *auth.Genesis) { g.Parameters.BackfillRows = 100 })
 	fresh := start(t)
 	for seed := *firstPair; seed < *firstPair+*pairs; seed++ {
-		if !t.Run(fmt.Sprint(seed), func(t *testing.T) { tryPair(live.in(t), fresh.in(t), uint64(seed)) }) {
-			return
-		}
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { tryPair(live.in(t), fresh.in(t), uint64(seed)) })
 	}
 }
 

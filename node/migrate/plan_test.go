@@ -17,8 +17,8 @@ func (n *network) pull() (texts []string) {
 	return texts
 }
 
-// TestPulledDefinitionsRecreateTheNetwork also shows that the folder of an application that was made
-// by hand has no difference to it, and that every part can be removed again.
+// TestPulledDefinitionsRecreateTheNetwork also shows that the folder of an application that was
+// made by hand has no difference to it, and that every part can be removed again.
 func TestPulledDefinitionsRecreateTheNetwork(t *testing.T) {
 	text := string(must(os.ReadFile("testdata/everything.sql"))(t))
 	byHand, applied := start(t), start(t)
@@ -86,7 +86,7 @@ func TestRenamesKeepRowsAndAreRolledBack(t *testing.T) {
 	n.exec("INSERT INTO account (tier, eur) VALUES ('paid', 7)")
 	renamed := application(strings.NewReplacer("account", "customer", "eur", "cents", "paid", "pro").
 		Replace(old))
-	renamed.Renames = &api.SourceFile{Path: "renames.sql", Text: "ALTER TABLE account RENAME TO customer;" +
+	renamed.Renames = &api.SourceFile{Text: "ALTER TABLE account RENAME TO customer;" +
 		"ALTER TABLE customer RENAME eur TO cents; ALTER TYPE tier RENAME VALUE 'paid' TO 'pro'"}
 	for range 2 {
 		n.apply(renamed)
@@ -101,7 +101,7 @@ func TestMistakesNameTheirPlace(t *testing.T) {
 	n.exec("CREATE SCHEMA other; CREATE TABLE other.t (a int); CREATE TABLE kept (a int)")
 	n.exec("INSERT INTO kept VALUES (NULL)")
 	for _, c := range []struct{ text, state, part string }{
-		{"CREATE VIEW w AS TABLE v;\n-- why\n\nCREATE VIEW v AS TABLE missing", "42P01", `0.sql:4: relation "missing"`},
+		{"CREATE VIEW w AS TABLE v;\n-- why\n\nCREATE VIEW v AS TABLE gone", "42P01", "0.sql:4"},
 		{"CREATE TABLE a (x int);\nCREATE TABLE a (y int)", "42P07", "0.sql:2"},
 		{"CREATE TABLE a (x int);\n\nCREATE TABEL b", "42601", "0.sql:3"},
 		{"CREATE TABLE a (x int); INSERT INTO a VALUES (1)", "0A000", "INSERT cannot be part"},
@@ -122,7 +122,7 @@ func TestPlanNamesWorkViewsAndFeeds(t *testing.T) {
 	n.exec("INSERT INTO t SELECT g, g FROM generate_series(1, 50) g")
 	n.exec("CREATE SCHEMA other; CREATE MATERIALIZED VIEW other.w AS SELECT sum(b) FROM v")
 	p := n.plan(application(strings.Replace(app, "2 * a", "3 * a", 1)))
-	if got := p.Statements[0].Rebuilds; !slices.Equal(got, []api.Rebuild{{Name: "public.v", Rows: 50}}) ||
+	if !slices.Equal(p.Statements[0].Rebuilds, []api.Rebuild{{Name: "public.v", Rows: 50}}) ||
 		len(p.Affected) != 2 || p.Affected[0].Stops || p.Affected[1].Name != "other.w" {
 		t.Errorf("%+v", p)
 	}

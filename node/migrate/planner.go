@@ -73,7 +73,8 @@ func (g *goal) plan(ctx context.Context, fork *app.Fork, screen execute.Screen) 
 		p.block.Abort()
 		p = &planner{goal: g, block: fork.Begin(), role: needs.role, joint: true}
 		sc := members.Script{Role: p.role}
-		if key := kindRole + " " + quote(p.role); g.initial.byKey[key] == nil && g.desired.byKey[key] != nil {
+		key := kindRole + " " + quote(p.role)
+		if g.initial.byKey[key] == nil && g.desired.byKey[key] != nil {
 			sc.Text = g.desired.byKey[key].create
 		}
 		if p.trial, _, rej = p.block.ScriptTrial(sc, screen); rej != nil {
@@ -119,23 +120,33 @@ func (p *planner) converge(ctx context.Context) error {
 		case err != nil:
 			return err
 		case len(p.done) > done:
-			continue
-		case len(changes) == 0:
-			return p.end()
-		case p.postpone(changes, failures):
-			return p.end()
+		case len(changes) == 0 || p.postpone(changes, failures):
+			var rej *tx.Reject
+			if p.parties, rej = p.trial.End(); rej == nil {
+				return nil
+			}
+			if p.deferred = nil; !p.dropReader(rej) {
+				return rej
+			}
 		case !p.makeWay(failures):
 			return p.stuck(failures)
 		}
 	}
 }
 
-func (p *planner) end() error {
-	var rej *tx.Reject
-	if p.parties, rej = p.trial.End(); rej != nil {
-		return rej
+// dropReader drops the view that keeps a replaced one from changing its columns or its key, which
+// is checked only at the end of a transaction. It reports whether it has.
+func (p *planner) dropReader(rej *tx.Reject) bool {
+	done := len(p.done)
+	for _, o := range p.current.objects {
+		if rej.SQLState == "2BP01" && o.isView() && p.readsReshaped(o) &&
+			strings.Contains(rej.Message, "because "+p.now.cat.Describe(o.relation)+" depends") {
+			for _, view := range p.obstacles(o, change{}) {
+				_ = p.try(removal(view)) // otherwise the rejection is reported
+			}
+		}
 	}
-	return nil
+	return len(p.done) > done
 }
 
 // maxRepeats is how often a plan can have the same statement, as when it drops a view again.
@@ -196,6 +207,10 @@ func (p *planner) try(c change) *tx.Reject {
 	if repeats == maxRepeats {
 		return tx.RejectSQL("0A000", "the statement succeeds, but leaves a difference to the folder")
 	}
+	if !c.removes && c.object.kind != kindMaterializedView && p.readsReshaped(c.object) {
+		// It would be bound to the old columns.
+		return tx.RejectSQL("55000", "a view that it reads has yet to get its new columns")
+	}
 	raws, err := sql.Parse(c.sql)
 	if err != nil {
 		return tx.RejectSQL("42601", err.Error())
@@ -231,10 +246,24 @@ func (p *planner) postpone(changes []change, failures []failure) bool {
 	return false
 }
 
-// awaitsSwitch reports whether a change may have failed because its object, or a view that uses it,
-// still has its old query.
+// readsReshaped reports whether an object reads a view that is about to get other columns or another
+// key.
+func (p *planner) readsReshaped(o *object) bool {
+	cat := p.trial.Catalog()
+	return slices.ContainsFunc(cat.Successors(), func(s *catalog.Relation) bool {
+		old := cat.ByID(s.Of)
+		return slices.Contains(o.reads, "relation "+relationName(cat, old)) &&
+			(s.Reshapes(old) || len(s.Columns) > len(old.Columns))
+	})
+}
+
+// awaitsSwitch reports whether a change may have failed because a view still has its old query:
+// the object itself, one that it reads, or one that uses it.
 func (p *planner) awaitsSwitch(f failure) bool {
 	have, cat := p.current.byKey[f.object.key()], p.trial.Catalog()
+	if !f.removes && f.object.kind != kindMaterializedView && p.readsReshaped(f.object) {
+		return true
+	}
 	if have == nil || !slices.Contains([]string{"55000", "2BP01", "0A000"}, f.rej.SQLState) {
 		return false
 	}

@@ -42,7 +42,8 @@ func (m *Migrator) Preview(ctx context.Context, r *api.PreviewRequest) (*api.Pre
 	case p.limit < 0 || p.limit > MaxPreviewRows:
 		err = tx.RejectSQL("22023", fmt.Sprintf("a preview shows at most %d rows of each relation",
 			MaxPreviewRows))
-	case r.Proposal != 0 && r.SQL == "" && r.Files == nil, r.SQL != "" && r.Proposal == 0 && r.Files == nil:
+	case r.Proposal != 0 && r.SQL == "" && r.Files == nil,
+		r.SQL != "" && r.Proposal == 0 && r.Files == nil:
 		err = p.runScript(ctx, r)
 	case r.Files != nil && r.Proposal == 0 && r.SQL == "":
 		err = p.apply(ctx, &r.Application)

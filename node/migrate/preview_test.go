@@ -69,7 +69,8 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 	for text, want := range map[string]string{
 		"CREATE OR REPLACE MATERIALIZED VIEW chosen AS SELECT * FROM open WHERE k = 1": "public.chosen " +
 			"changed; public.payroll hidden; ",
-		"DELETE FROM open WHERE k = 2": "public.open changed; public.chosen changed; public.payroll hidden; ",
+		"DELETE FROM open WHERE k = 2": "public.open changed; public.chosen changed; " +
+			"public.payroll hidden; ",
 		"DROP TABLE own":               "public.own hidden; ",
 	} {
 		if got := summary(must(preview(text))(t)); got != want {
@@ -86,7 +87,8 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 // TestPreviewOfExpiredRowsUnderLoad needs the operator state of the real view, which is partly on
 // disk, while blocks change it.
 func TestPreviewOfExpiredRowsUnderLoad(t *testing.T) {
-	n := connect(t, nodetest.StartSmall(t, 1, func(g *auth.Genesis) { g.Parameters.CheckpointBlocks = 4 }))
+	often := func(g *auth.Genesis) { g.Parameters.CheckpointBlocks = 4 }
+	n := connect(t, nodetest.StartSmall(t, 1, often))
 	app := func(formula string) api.Application {
 		return application("CREATE STREAM s (k int, a int) WITH (retention_bytes = '1');" +
 			"CREATE MATERIALIZED VIEW v AS SELECT k, " + formula + " AS eur FROM s GROUP BY k;" +
@@ -138,7 +140,8 @@ func TestPreviewLeavesNoTrace(t *testing.T) {
 	n.exec("CREATE TABLE t AS SELECT 6 AS a")
 	n.gives("SELECT sum(a) FROM t", "6")
 	r.SQL = "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT sum(100 / (a - 1)) FROM s"
-	if d := must(n.client.Preview(t.Context(), r))(t).Relations[0]; !strings.Contains(d.Reason, "1 after") {
+	d := must(n.client.Preview(t.Context(), r))(t).Relations[0]
+	if !strings.Contains(d.Reason, "1 after") {
 		t.Errorf("the row that would fail is not reported: %+v", d)
 	}
 	n.gives("TABLE v", "100")

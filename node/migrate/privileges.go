@@ -26,8 +26,8 @@ type grant struct {
 	column          int // from 1, or 0 for the whole relation
 }
 
-// privileges has the grants on relations and schemas by their ids, each with its WRITERS. SELECT for
-// PUBLIC is in readers instead.
+// privileges has the grants on relations and schemas by their ids, each with its WRITERS. SELECT
+// for PUBLIC is in readers instead.
 type privileges struct {
 	grants  map[uint32]map[grant][]string
 	readers map[uint32]string

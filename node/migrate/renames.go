@@ -106,7 +106,8 @@ func nextRename(stated, recorded []rename, current, desired *model) *change {
 		}
 		back := rename{from: r.to, to: r.from}
 		if back.from.class != "" { // the object itself may have been renamed since
-			back.from.schema, back.from.name, back.to.schema, back.to.name = o.schema, o.bare, o.schema, o.bare
+			back.from.schema, back.from.name = o.schema, o.bare
+			back.to.schema, back.to.name = o.schema, o.bare
 		}
 		if current.find(back.from.namespace, back.from.schema, back.from.name) == o &&
 			current.has(back.from) && !current.has(back.to) &&

@@ -59,7 +59,9 @@ func (Clauses) Watermarks(r *catalog.Relation) []string { return watermarkClause
 func (Clauses) ViewOptions(r *catalog.Relation) []string { return viewOptions(r) }
 
 // TableSettings returns the settings under which the expressions of a table or stream are read.
-func (Clauses) TableSettings(r *catalog.Relation) value.Settings { return tableSettings(r).Settings }
+func (Clauses) TableSettings(r *catalog.Relation) value.Settings {
+	return tableSettings(r).Settings
+}
 
 // Interval returns the literal of an interval.
 func (Clauses) Interval(micros int64) string { return intervalLiteral(micros) }
