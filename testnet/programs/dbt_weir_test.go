@@ -10,6 +10,10 @@ import (
 func TestDbtWeir(t *testing.T) {
 	python := filepath.Join(installed(t, "dbt"), "bin", "python")
 	const suite = "suite/test_adapter.py::"
-	startDev(t).run(t, "../../dbt-weir", python, "-m", "pytest", "-q", "--basetemp", t.TempDir(),
-		"tests", suite+"TestGenericTests", suite+"Testincremental")
+	d := startDev(t)
+	d.run(t, "../../dbt-weir", "env", "WEIR_BINARY="+d.binary, "WEIR_DEV_NODE="+d.httpURL,
+		"WEIR_DEV_HOME="+filepath.Join(d.home, "dev"),
+		python, "-m", "pytest", "-q", "--basetemp", t.TempDir(),
+		"tests/test_materializations.py", suite+"TestGenericTests", suite+"Testincremental",
+		"tests/test_proposals.py") // last, because it admits a second organisation
 }

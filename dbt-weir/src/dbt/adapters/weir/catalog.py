@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 from uuid import uuid4
 
+import psycopg2
 from dbt.adapters.base.relation import BaseRelation
 
 from dbt.adapters.weir.connections import WeirConnectionManager
@@ -30,10 +31,6 @@ class Name(NamedTuple):
         return cls(
             schema if quoted.schema else schema.lower(), name if quoted.identifier else name.lower()
         )
-
-    def scratch(self) -> "Name":
-        """Returns an unused name in the same schema."""
-        return Name(self.schema, f"dbt_{uuid4().hex}")
 
 
 class Column(NamedTuple):
@@ -76,6 +73,13 @@ class Catalog:
     def __init__(self, connections: WeirConnectionManager) -> None:
         self.connections = connections
         self.query = connections.query
+
+    def scratch(self, beside: Name) -> Name:
+        """Returns an unused name for a dry run of a relation."""
+        return Name(beside.schema, f"dbt_{uuid4().hex}")
+
+    def rejection(self, sql: str) -> psycopg2.Error | None:
+        return self.connections.rejection(sql)
 
     def kind(self, name: Name) -> str | None:
         """Returns stream, table, view or materialized_view, or None if there is none of these."""
@@ -155,5 +159,5 @@ class Catalog:
     def is_irreplaceable(self, view: Name) -> bool:
         """Reports whether a materialized view reads a stream that has lost rows."""
         query = self.definition(view).query
-        error = self.connections.rejection(f"create materialized view {view.scratch()} as {query}")
+        error = self.rejection(f"create materialized view {self.scratch(view)} as {query}")
         return error is not None and "FROM RETAINED" in (error.diag.message_hint or "")

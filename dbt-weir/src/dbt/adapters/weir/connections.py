@@ -21,6 +21,9 @@ class WeirCredentials(PostgresCredentials):
     database: str = "weir"
     port: Port = Port(9347)  # noqa: RUF009
     password: str = ""
+    # The models in the schema of this role are proposed, with these flags of weir vote propose.
+    joint_role: str | None = None
+    vote: dict[str, str] | None = None
 
     @property
     def type(self) -> str:

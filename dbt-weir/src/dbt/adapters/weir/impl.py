@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from decimal import Decimal
+from multiprocessing.context import SpawnContext
 from typing import TYPE_CHECKING, Any
 
 from dbt.adapters.base.meta import available
@@ -19,6 +20,7 @@ from dbt.adapters.weir import backfill, streams, views
 from dbt.adapters.weir.catalog import Catalog, Name
 from dbt.adapters.weir.connections import WeirConnectionManager, logger
 from dbt.adapters.weir.plan import Plan, with_indexes
+from dbt.adapters.weir.proposal import JointCatalog, Proposal
 
 if TYPE_CHECKING:
     import agate
@@ -46,11 +48,71 @@ class WeirAdapter(PostgresAdapter):
     AdapterSpecificConfigs = WeirConfig
     connections: WeirConnectionManager
 
+    def __init__(self, config: Any, mp_context: SpawnContext) -> None:
+        super().__init__(config, mp_context)
+        role, vote = config.credentials.joint_role, config.credentials.vote or {}
+        self._proposal = Proposal(role, config.project_name, vote) if role else None
+
+    def _proposal_for(self, relation: BaseRelation | None) -> Proposal | None:
+        if relation and self._proposal and Name.of(relation).schema == self._proposal.role:
+            return self._proposal
+        return None
+
     @contextmanager
-    def _catalog(self) -> Iterator[Catalog]:
+    def _catalog(self, planned: BaseRelation | None = None) -> Iterator[Catalog]:
         """Reports the database's errors in the same way as those of any statement."""
+        proposal = self._proposal_for(planned)
         with self.connections.exception_handler("a query of the catalog"):
-            yield Catalog(self.connections)
+            yield (
+                JointCatalog(self.connections, proposal) if proposal else Catalog(self.connections)
+            )
+
+    @available
+    def is_joint(self, relation: BaseRelation) -> bool:
+        return self._proposal_for(relation) is not None
+
+    def create_schema(self, relation: BaseRelation) -> None:
+        if proposal := self._proposal_for(relation):  # such a schema would block the role's name
+            with self._catalog() as catalog:
+                proposal.check_role(catalog)
+        else:
+            super().create_schema(relation)
+
+    @available
+    def collect(self, relation: BaseRelation, model: str, plan: Plan, grants: Any) -> str:
+        """Adds a plan to the run's proposal, and returns the result of its model."""
+        proposal = self._proposal_for(relation)
+        assert proposal
+        if not any("weir_propose" in hook for hook in getattr(self.config, "on_run_end", [])):
+            raise DbtRuntimeError(
+                "A joint_role needs this line in dbt_project.yml: "
+                'on-run-end: "{{ weir_propose() }}"'
+            )
+        with self._catalog() as catalog:
+            proposal.check_role(catalog)
+            granting = JointCatalog(self.connections, proposal).grants(Name.of(relation), grants)
+        if not plan.statements and not granting:
+            return plan.action
+        proposal.statements[model] = plan.statements + granting
+        return f"PROPOSE {plan.action if plan.statements else 'GRANT'}"
+
+    @available
+    def propose(self, nodes: Any, results: Any) -> str:
+        """Proposes what the run has collected, and returns a report, or "" if there is nothing."""
+        proposal = self._proposal
+        if not proposal or not proposal.statements:
+            return ""
+        script, proposal.statements = proposal.script(nodes), {}
+        if failed := [
+            result.node.name
+            for result in results
+            if result.node.resource_type == "model"
+            and result.node.schema == proposal.role
+            and result.status != "success"
+        ]:
+            return f"Nothing was proposed, because of the models {', '.join(failed)}."
+        with self._catalog() as catalog:
+            return proposal.open(catalog, script)
 
     @available
     def begin_transaction(self) -> str:
@@ -73,7 +135,7 @@ class WeirAdapter(PostgresAdapter):
         name, options = Name.of(relation), config.get("options")
         if config.get("indexes"):
             raise DbtRuntimeError("A stream cannot have indexes. Index a materialized view of it.")
-        with self._catalog() as catalog:
+        with self._catalog(relation) as catalog:
             if exists:
                 return streams.alter(catalog, name, body, options)
             return streams.create(name, body, options)
@@ -89,7 +151,7 @@ class WeirAdapter(PostgresAdapter):
             bool(config.get("emit_on_window_close")),
             bool(config.get("from_retained")),
         )
-        with self._catalog() as catalog:
+        with self._catalog(relation) as catalog:
             if exists:
                 plan = views.replace_materialized(catalog, name, view, rebuild)
             else:
@@ -97,8 +159,10 @@ class WeirAdapter(PostgresAdapter):
             return with_indexes(plan, catalog, name, config.get("indexes") or [])
 
     @available
-    def plan_view(self, relation: BaseRelation, query: str) -> Plan:
-        with self._catalog() as catalog:
+    def plan_view(self, relation: BaseRelation, query: str, exists: bool = True) -> Plan:
+        if not exists:
+            return views.create_plain(Name.of(relation), query)
+        with self._catalog(relation) as catalog:
             return views.replace_plain(catalog, Name.of(relation), query)
 
     @available

@@ -41,7 +41,7 @@ def create(name: Name, body: str, options: object) -> Plan:
 
 
 def alter(catalog: Catalog, name: Name, body: str, options: object) -> Plan:
-    old, scratch = _read(catalog, name), name.scratch()
+    old, scratch = _read(catalog, name), catalog.scratch(name)
     with catalog.connections.dry_run():
         catalog.query(create(scratch, body, options).sql)
         new = _read(catalog, scratch)
@@ -62,7 +62,7 @@ def alter(catalog: Catalog, name: Name, body: str, options: object) -> Plan:
     if not changes:
         return Plan()
     plan = Plan("ALTER", [f"alter stream {name} {change}" for change in changes])
-    if error := catalog.connections.rejection(plan.sql):
+    if error := catalog.rejection(plan.sql):
         if error.pgcode == "42501":  # dropping the stream would not be allowed either
             raise error
         return Plan(obstacle=error.diag.message_primary)

@@ -35,7 +35,7 @@ def create_materialized(name: Name, view: MaterializedView) -> Plan:
 def replace_materialized(
     catalog: Catalog, name: Name, view: MaterializedView, rebuild: bool
 ) -> Plan:
-    old, scratch = catalog.definition(name), name.scratch()
+    old, scratch = catalog.definition(name), catalog.scratch(name)
     new = catalog.definition_after(
         replace(view, from_retained=True).statement("create", scratch), scratch
     )
@@ -57,14 +57,18 @@ def _resetting(
     if not removed - {"key"} or not isinstance(given, dict):
         return view
     reset = replace(view, options=dict.fromkeys(sorted(removed - {"key"}), "default") | given)
-    error = catalog.connections.rejection(reset.statement("create or replace", name))
+    error = catalog.rejection(reset.statement("create or replace", name))
     # Before protocol version 4, DEFAULT is invalid, and a replacement resets all options.
     return view if error is not None and (error.pgcode or "").startswith("22") else reset
 
 
+def create_plain(name: Name, query: str) -> Plan:
+    return Plan("CREATE", [f"create view {name} as (\n{query}\n)"])
+
+
 def replace_plain(catalog: Catalog, name: Name, query: str) -> Plan:
-    scratch = name.scratch()
-    new = catalog.definition_after(f"create view {scratch} as (\n{query}\n)", scratch)
+    scratch = catalog.scratch(name)
+    new = catalog.definition_after(create_plain(scratch, query).sql, scratch)
     if _computation(catalog.definition(name)) == _computation(new):
         return Plan()
     return _replace(catalog, f"create or replace view {name} as (\n{query}\n)")
@@ -77,7 +81,7 @@ def _computation(view: Definition) -> object:
 
 
 def _replace(catalog: Catalog, statement: str) -> Plan:
-    error = catalog.connections.rejection(statement)
+    error = catalog.rejection(statement)
     if error is None:
         return Plan("REPLACE", [statement])
     if error.pgcode in _NOT_REPLACEABLE:

@@ -1,4 +1,7 @@
 {% materialization stream, adapter='weir' %}
+  {% if adapter.is_joint(this) %}
+    {{ return(weir_collect('stream')) }}
+  {% endif %}
   {% set relation = this.incorporate(type='table') %}
   {% do weir_begin() %}
   {% set exists = adapter.kind_of(this) == 'stream' %}
@@ -22,6 +25,9 @@
 
 
 {% materialization materialized_view, adapter='weir' %}
+  {% if adapter.is_joint(this) %}
+    {{ return(weir_collect('materialized_view')) }}
+  {% endif %}
   {% set relation = this.incorporate(type='materialized_view') %}
   {% do adapter.await_backfill(this) %}
   {% do weir_begin() %}
@@ -48,6 +54,9 @@
   materialized views read is changed in place instead, so that they keep running.
 #}
 {% materialization view, adapter='weir' %}
+  {% if adapter.is_joint(this) %}
+    {{ return(weir_collect('view')) }}
+  {% endif %}
   {% if not weir_changes_in_place('view') %}
     {{ return(materialization_view_default()) }}
   {% endif %}
@@ -64,6 +73,9 @@
 
 
 {% materialization table, adapter='weir' %}
+  {% if adapter.is_joint(this) %}
+    {{ return(weir_collect('table')) }}
+  {% endif %}
   {% if not weir_changes_in_place('table') %}
     {{ return(materialization_table_default()) }}
   {% endif %}
