@@ -83,12 +83,13 @@ func (m Member) CheckApprover() error {
 // RevokeWrites takes the privileges to change a relation from all roles but its owner, and returns
 // those that had any.
 func RevokeWrites(st Directory, relation uint32, owner string) (roles []string, err error) {
+	const writes = Owner | References | Retract
 	prefix := GrantPrefix(relation)
 	for _, key := range st.Keys(prefix) {
 		role := string(key[len(prefix):])
 		g, err := LoadGrant(st, relation, role)
-		if err == nil && role != owner && (g.Rights|g.Columns.Rights())&(Owner|References) != 0 {
-			roles, err = append(roles, role), RevokeGrant(st, relation, role, Owner|References)
+		if err == nil && role != owner && (g.Rights|g.Columns.Rights())&writes != 0 {
+			roles, err = append(roles, role), RevokeGrant(st, relation, role, writes)
 		}
 		if err != nil {
 			return nil, err

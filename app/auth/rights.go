@@ -30,6 +30,7 @@ const (
 	Delete
 	Select     // only with feature.ReadRights
 	References // let foreign keys refer to it; only with feature.PrivilegesByKind
+	Retract    // retract its own rows of a stream; only with feature.RetractPrivilege
 )
 
 // Owner is what the creator of a relation has.

@@ -248,6 +248,8 @@ func (d *Runner) defineSchemaOrOwner(stmt sql.Statement) *tx.Reject {
 		return d.schema(stmt)
 	case *sql.AlterOwner:
 		return d.alterOwner(s)
+	case *sql.Correction:
+		return d.correctHistory(s)
 	}
 	return tx.RejectSQL("0A000", stmt.Tag()+" cannot be part of a transaction")
 }

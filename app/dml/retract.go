@@ -1,8 +1,12 @@
 package dml
 
 import (
+	"fmt"
+	"strings"
+
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -14,10 +18,14 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 	*Change, *tx.Reject,
 ) {
 	s := r.s
-	if rej := r.mayRetract(stream.Def); rej != nil {
+	onlyOwn, rej := r.mayRetract(stream.Def)
+	if rej != nil {
 		return nil, rej
 	}
 	found, rej := s.AnswerAll(st.Source)
+	if rej == nil && onlyOwn {
+		rej = r.checkProduced(stream.Def, found.Rows)
+	}
 	if rej == nil {
 		rej = r.checkNotErased(stream.Def, found.Rows)
 	}
@@ -32,18 +40,42 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 	return c, c.w.Retract(stream.Def, found.Rows, s.Stamp(), marks, c.returned)
 }
 
-// mayRetract rejects a signer that neither owns a stream nor has DELETE on it. The binder has
-// applied the stream's policies to the source of the rows.
-func (r *run) mayRetract(stream *catalog.Relation) *tx.Reject {
-	rej := r.s.MayOwn(stream)
+// mayRetract rejects a signer that neither owns a stream nor has DELETE or RETRACT on it. The
+// binder has applied the stream's policies to the source of the rows.
+func (r *run) mayRetract(stream *catalog.Relation) (onlyOwn bool, rej *tx.Reject) {
+	rej = r.s.MayOwn(stream)
 	switch {
 	case rej == nil:
 	case r.s.X.Rules.Has(legacy.StreamIgnoresDeleteGrant):
 		rej.Hint = "Before protocol version 4, only the owner of a stream can retract its rows."
 	default:
 		_, rej = r.s.TargetUnderPolicies(stream.ID, sql.PrivDelete)
+		if onlyOwn = rej != nil && r.s.X.Rules.Supports(feature.RetractPrivilege); onlyOwn {
+			_, rej = r.s.TargetUnderPolicies(stream.ID, sql.PrivRetract)
+		}
 	}
-	return rej
+	return onlyOwn, rej
+}
+
+// checkProduced rejects the retraction of rows that the signer's role has not produced. The name of
+// a role has no slash, and is never used again.
+func (r *run) checkProduced(stream *catalog.Relation, rows [][]value.Datum) *tx.Reject {
+	if r.s.Subject != "" {
+		rej := tx.RejectSQL("42501", "a customer cannot use the privilege RETRACT")
+		rej.Detail = "A row records the role that produced it, which all its customers share."
+		rej.Hint = "Grant DELETE, and restrict it with a policy on current_subject()."
+		return rej
+	}
+	own := r.s.Member.Role + "/"
+	for _, vals := range rows {
+		if !strings.HasPrefix(vals[len(stream.Columns)+catalog.HiddenProducer].S, own) {
+			rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied for %s: role %q can retract only "+
+				"the rows that it has produced", stream.Name, r.s.Member.Role))
+			rej.Hint = "Add the condition starts_with(weir_producer, current_user || '/')."
+			return rej
+		}
+	}
+	return nil
 }
 
 // checkNotErased rejects the retraction of rows that the transaction has erased, since their

@@ -171,6 +171,7 @@ var (
 		{auth.Update, "UPDATE"},
 		{auth.Delete, "DELETE"},
 		{auth.References, "REFERENCES"},
+		{auth.Retract, "RETRACT"},
 	}
 	sequenceRights = []right{
 		{auth.Select, "SELECT"},

@@ -25,6 +25,8 @@ func RightOf(p sql.Privilege) auth.Rights {
 		return auth.Delete
 	case sql.PrivReferences:
 		return auth.References
+	case sql.PrivRetract:
+		return auth.Retract
 	default:
 		return 0
 	}

@@ -127,7 +127,7 @@ func DumpWarnings(s Source) (out []*pgwire.Error) {
 	for _, loss := range relationLosses {
 		warn(loss.message, t.affected(dumped, loss.affects))
 	}
-	var columns, writers []string
+	var columns, writers, retracts []string
 	grants := t.grants()
 	for _, r := range dumped {
 		list, _ := otherSettings(r)
@@ -137,10 +137,16 @@ func DumpWarnings(s Source) (out []*pgwire.Error) {
 		if slices.ContainsFunc(grants[r.ID], func(g Grant) bool { return len(g.Writers) > 0 }) {
 			writers = append(writers, t.qualified(r))
 		}
+		if slices.ContainsFunc(grants[r.ID], func(g Grant) bool {
+			return slices.Contains(g.Rights, "RETRACT")
+		}) {
+			retracts = append(retracts, t.qualified(r))
+		}
 	}
 	warn("a restore computes these generated columns under the settings of their table's other "+
 		"columns, not their own", columns)
 	warn("a dump omits the WRITERS of the grants on these streams", writers)
+	warn("a dump omits the grants of RETRACT on these streams", retracts)
 	warn("a dump omits these models, which must be imported before the restore", t.modelNames())
 	warn("a dump omits these servers", t.serverNames())
 	owners, joint := t.owningOrganisations(dumped), []string(nil)

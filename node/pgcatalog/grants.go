@@ -33,7 +33,7 @@ func (t *tables) grants() map[uint32][]Grant {
 // accessList formats grants as relacl items, such as "alpha=arwd/alpha", or "=r/alpha" for PUBLIC.
 func accessList(grants []Grant, owner string) (out []string) {
 	for _, g := range grants {
-		if len(g.Rights) == 0 && len(g.Columns) > 0 {
+		if len(g.Rights) == 0 && len(g.Columns) > 0 || slices.Equal(g.Rights, []string{"RETRACT"}) {
 			continue
 		}
 		one := aclName(g.Role) + "="

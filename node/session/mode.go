@@ -146,6 +146,9 @@ func (s *session) needsLocalRun(b *bound, text string) bool {
 // resultDependsOnData reports whether the row count or the rows that a write returns are known only
 // by running it.
 func resultDependsOnData(cat *catalog.Catalog, stmt sql.Statement) bool {
-	_, createAs := stmt.(*sql.CreateTableAs)
-	return createAs || !isDDL(stmt) && asSimpleInsert(stmt, cat) == nil
+	switch stmt.(type) {
+	case *sql.CreateTableAs, *sql.Correction:
+		return true
+	}
+	return !isDDL(stmt) && asSimpleInsert(stmt, cat) == nil
 }

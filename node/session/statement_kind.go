@@ -19,7 +19,7 @@ func isWrite(stmt sql.Statement) bool {
 		*sql.CreateView, *sql.CreatePlainView, *sql.CreateEnum, *sql.Alter, *sql.RenameIndex,
 		*sql.Truncate, *sql.Attach, *sql.Server, *sql.AlterLink,
 		*sql.CreateTableAs, *sql.AlterTable, *sql.CreateFunction, *sql.DropFunction, *sql.CreateIndex,
-		*sql.DropIndex, *sql.Drop, *sql.Grant, *sql.AlterView, *sql.Erase,
+		*sql.DropIndex, *sql.Drop, *sql.Grant, *sql.AlterView, *sql.Erase, *sql.Correction,
 		*sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.GrantRole, *sql.AlterSystem, *sql.Call,
 		*sql.DropSchema, *sql.GrantSchema, *sql.AlterOwner, *sql.SetConstraints, *sql.CreateSequence,
 		*sql.AlterSequence, *sql.UploadBlob, *sql.CreateModel, *sql.DropModel:
@@ -47,7 +47,7 @@ func commandTag(stmt sql.Statement, n int64) string {
 	switch stmt.(type) {
 	case *sql.Insert:
 		return fmt.Sprintf("INSERT 0 %d", max(n, 0))
-	case *sql.Update, *sql.Delete, *sql.Merge, *sql.CreateTableAs, *sql.Select:
+	case *sql.Update, *sql.Delete, *sql.Merge, *sql.CreateTableAs, *sql.Select, *sql.Correction:
 		return fmt.Sprintf("%s %d", stmt.Tag(), max(n, 0))
 	default:
 		return stmt.Tag()

@@ -86,6 +86,7 @@ type (
 	Privilege       = statement.Privilege
 	AlterView       = statement.AlterView
 	Erase           = statement.Erase
+	Correction      = statement.Correction
 	Begin           = statement.Begin
 	Commit          = statement.Commit
 	Rollback        = statement.Rollback
@@ -174,6 +175,7 @@ const (
 	PrivReferences = statement.PrivReferences
 	PrivCreate     = statement.PrivCreate
 	PrivUsage      = statement.PrivUsage
+	PrivRetract    = statement.PrivRetract
 )
 
 // Parse splits a text into its statements and parses each. Empty statements are left out. The

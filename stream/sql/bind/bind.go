@@ -243,10 +243,10 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 		return b.insert(s)
 	case *ast.UpdateStmt:
 		b.topWith = s.WithClause
-		return b.update(s)
+		return b.withPortion(b.update(s))
 	case *ast.DeleteStmt:
 		b.topWith = s.WithClause
-		return b.deleteRow(s)
+		return b.withPortion(b.deleteRow(s))
 	case *ast.MergeStmt:
 		b.topWith = s.WithClause
 		return b.merge(s)

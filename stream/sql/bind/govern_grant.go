@@ -129,7 +129,7 @@ func (b *binder) grantee(n ast.Node) (string, error) {
 var privilegeNames = map[string]statement.Privilege{
 	"insert": statement.PrivInsert, "select": statement.PrivSelect, "update": statement.PrivUpdate,
 	"delete": statement.PrivDelete, "references": statement.PrivReferences,
-	"usage": statement.PrivUsage,
+	"usage": statement.PrivUsage, "retract": statement.PrivRetract,
 }
 
 // privileges binds a privilege list. ALL yields nil, since its meaning depends on the relation.
@@ -151,7 +151,8 @@ func (b *binder) namedPrivileges(
 			continue
 		}
 		priv, known := names[strings.ToLower(p.PrivName)]
-		if !known || HasItems(p.Cols) {
+		if !known || HasItems(p.Cols) ||
+			priv == statement.PrivRetract && !b.rules.Supports(feature.RetractPrivilege) {
 			return nil, b.unsupported(b.raw.Offset, "this privilege is", hint)
 		}
 		out = append(out, priv)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
 )
@@ -61,6 +62,10 @@ func (b *binder) applicablePrivileges(
 	if r.Kind == catalog.Numbers {
 		known, kind = sequencePrivileges, "sequence"
 	}
+	// GRANT ALL omits RETRACT, which would otherwise outlast a REVOKE of DELETE.
+	if r.Corrected() && (len(named) > 0 || !s.IsGrant) && b.rules.Supports(feature.RetractPrivilege) {
+		known = append(slices.Clip(known), statement.PrivRetract)
+	}
 	if len(named) == 0 {
 		return known, nil
 	}
@@ -69,6 +74,10 @@ func (b *binder) applicablePrivileges(
 		if slices.Contains(known, p) {
 			out = append(out, p)
 			continue
+		}
+		if p == statement.PrivRetract {
+			return nil, b.errorf(b.raw.Offset, "0LP01",
+				"RETRACT is a privilege on streams with corrections, and %q is not one", r.Name)
 		}
 		if kind == "sequence" && s.Objtype == ast.OBJECT_TABLE {
 			b.notice("0LP01", "sequence \""+r.Name+

@@ -55,6 +55,7 @@ func (c *cutter) cutAll() error {
 		{c.cutViewKey, 0},
 		{c.cutLateness, 0},
 		{c.cutMatch, 0},
+		{c.cutPortion, feature.HistoryCorrections},
 		{c.cutPeriods, feature.SystemTimePeriods},
 		{c.cutAsofJoin, 0},
 		{c.cutJoint, feature.JointRoles},

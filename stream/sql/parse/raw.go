@@ -62,6 +62,7 @@ type Clauses struct {
 	Unversioned bool
 	// SystemTimes are the tables that are read at a time.
 	SystemTimes []SystemTime
+	Portion     *Portion
 
 	Alter *Alter // ALTER MATERIALIZED VIEW v SUSPEND | RESUME [CASCADE] [FROM RETAINED]
 	Erase *Erase // ERASE FROM s WHERE weir_offset BETWEEN a AND b [WITHIN 'interval']

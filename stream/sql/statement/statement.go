@@ -350,6 +350,8 @@ const (
 	PrivDelete Privilege = 4
 	// PrivReferences lets foreign keys refer to a table, which then keeps the rows they refer to.
 	PrivReferences Privilege = 7
+	// PrivRetract is DELETE on a stream with corrections, for the rows that the role has produced.
+	PrivRetract Privilege = 8
 )
 
 // MaxGrants is how many pairs of a relation and a role one GRANT or REVOKE can name; else 54000.
