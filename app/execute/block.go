@@ -147,6 +147,7 @@ func (b *Block) Summary() *tx.Committed {
 	return &tx.Committed{
 		Height: b.height, TimeMicros: b.now, AppHash: b.appHash, Txs: b.results, Work: b.viewWork.Done,
 		Changes: b.changes, Panics: b.panics,
+		Idle:   !b.changed && len(b.results) == 0 && b.fillRows == b.fillLeft,
 		TxWork: b.txWork, FillRows: uint64(b.fillRows - b.fillLeft),
 	}
 }

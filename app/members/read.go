@@ -54,6 +54,18 @@ func Awaiting(s *replicated.Snapshot, node string) (n int) {
 	return n
 }
 
+// NewestAwaits returns the newest proposal and an organisation whose vote it lacks, or "" if that
+// is not an open script.
+func NewestAwaits(s *replicated.Snapshot) (proposal int64, org string) {
+	next, open := auth.LoadProposals(s.Reader(units.KindAuth))
+	if script := Read(s, &Scripts, number(next-1)); len(script) > 0 && slices.Contains(open, next-1) {
+		if missing := Texts(script[0][scriptMissing]); len(missing) > 0 {
+			return next - 1, missing[0]
+		}
+	}
+	return 0, ""
+}
+
 // CheckUpgrade returns the height of the pending protocol upgrade, or 0 if there is none. It
 // returns an error if this release cannot execute that version or its draft.
 func CheckUpgrade(s *replicated.Snapshot) (height int64, err error) {

@@ -19,6 +19,8 @@ type Committed struct {
 	// backfills used.
 	TxWork, FillRows uint64
 	Panics           []Panic
+	// Idle is set if the block had no transaction and nothing to maintain.
+	Idle bool
 }
 
 // Panic is an internal error that failed one transaction or one view instead of the node.

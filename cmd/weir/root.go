@@ -99,7 +99,7 @@ func tasks(sh *shell) []task {
 			demoCommand(sh), devCommand(sh), testnetCommand(sh), benchCommand(sh),
 		}},
 		{"Query and define", commands{
-			sqlCommand(sh), subscribeCommand(sh), fnCommand(sh), modelCommand(sh),
+			sqlCommand(sh), subscribeCommand(sh), fnCommand(sh), modelCommand(sh), testCommand(sh),
 		}},
 		{"Move data", commands{loadCommand(sh), exportCommand(sh), edgeCommand(sh)}},
 		{"Prove and verify", commands{
