@@ -99,7 +99,7 @@ func tasks(sh *shell) []task {
 			demoCommand(sh), devCommand(sh), testnetCommand(sh), benchCommand(sh),
 		}},
 		{"Query and define", commands{
-			sqlCommand(sh), subscribeCommand(sh), fnCommand(sh), modelCommand(sh),
+			sqlCommand(sh), subscribeCommand(sh), fnCommand(sh), modelCommand(sh), testCommand(sh),
 		}},
 		{"Change safely", commands{
 			pullCommand(sh), planCommand(sh), previewCommand(sh), applyCommand(sh),
