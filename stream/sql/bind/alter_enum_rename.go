@@ -220,14 +220,15 @@ func (l *relabeling) view(old *catalog.Relation) *catalog.Relation {
 	view := *old
 	tokens, _ := parse.Tokens(old.SQL)
 	for _, t := range slices.Backward(tokens) {
-		if t.Kind != parse.String || t.Text != l.from {
+		renamed, invalid := l.literal(t)
+		if renamed == "" {
 			continue
 		}
-		probe := *old // the empty string is never a label
-		probe.SQL = old.SQL[:t.Start] + "''" + old.SQL[t.End:]
+		probe := *old
+		probe.SQL = old.SQL[:t.Start] + invalid + old.SQL[t.End:]
 		_, err := l.b.replan(l.b.catalog.Next(), &probe)
 		if err != nil && strings.Contains(l.b.asError(err).Message, "for enum "+l.enum.Name+":") {
-			view.SQL = view.SQL[:t.Start] + "'" + strings.ReplaceAll(l.to, "'", "''") + "'" +
+			view.SQL = view.SQL[:t.Start] + "'" + strings.ReplaceAll(renamed, "'", "''") + "'" +
 				view.SQL[t.End:]
 		}
 	}
@@ -244,6 +245,22 @@ func (l *relabeling) view(old *catalog.Relation) *catalog.Relation {
 		l.refuse("would get another key", "Define it again with CREATE OR REPLACE first.")
 	}
 	return now
+}
+
+// literal returns the new text of a literal that is the old label, or an array with it, or else "".
+// invalid is a literal of that form which is no value of any enum.
+func (l *relabeling) literal(t parse.Token) (renamed, invalid string) {
+	if t.Kind != parse.String {
+		return "", ""
+	}
+	if t.Text == l.from {
+		return l.to, "''"
+	}
+	d, err := l.b.opts.Settings.Parse(t.Text, value.ArrayOf(textType))
+	if err != nil || l.datum(d) == d {
+		return "", ""
+	}
+	return value.Format(l.datum(d)), `'{""}'`
 }
 
 // checkNoOldLabel refuses a constant with the old label that is text, and so does not follow it.
@@ -274,13 +291,34 @@ func (l *relabeling) code(code []byte) []byte {
 	if !mentions(e, l.enum) {
 		return code
 	}
-	return expr.AppendExpr(nil, expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+	e = expr.Rewrite(e, func(e expr.Expr) expr.Expr {
 		if c, ok := e.(expr.Const); ok && (holdsEnum(c.T, l.enum) || c == labels) {
 			return expr.Const{D: l.datum(c.D), T: c.T}
 		}
-		l.checkNoOldLabel(e)
+		if call, ok := e.(*expr.Call); ok && call.T == boolType {
+			return l.comparison(*call)
+		}
 		return e
-	}))
+	})
+	expr.Walk(e, func(e expr.Expr) bool {
+		l.checkNoOldLabel(e)
+		return true
+	})
+	return expr.AppendExpr(nil, e)
+}
+
+// comparison changes the constants that a value of the enum is compared with, which are typed text.
+func (l *relabeling) comparison(call expr.Call) expr.Expr {
+	if !slices.ContainsFunc(call.Args, func(e expr.Expr) bool { return holdsEnum(e.Type(), l.enum) }) {
+		return &call
+	}
+	call.Args = slices.Clone(call.Args)
+	for i, arg := range call.Args {
+		if c, ok := arg.(expr.Const); ok && ElementOf(c.T) == textType {
+			call.Args[i] = expr.Const{D: l.datum(c.D), T: c.T}
+		}
+	}
+	return &call
 }
 
 // data changes the definition and the rows of a table or a stream.
