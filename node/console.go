@@ -45,6 +45,11 @@ func (n *assembly) consoleRoutes() []httpapi.Route {
 				if one.Late > 0 && slices.ContainsFunc(s.Catalog.ByID(one.ID).Inputs, denied) {
 					one.Late = 0 // as in weir_views
 				}
+				// Work reveals how many rows a view reads and emits.
+				if work := n.count.work.peak(one.ID); work > 0 && !denied(one.ID) &&
+					!slices.ContainsFunc(s.Catalog.ByID(one.ID).Inputs, denied) {
+					one.Work = work
+				}
 			}
 			return sendList(w, r, list)
 		},

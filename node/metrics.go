@@ -135,6 +135,7 @@ func lag(s *app.Snapshot, view *catalog.Relation) *time.Duration {
 type nodeMetrics struct {
 	*monitor.Metrics
 	node atomic.Pointer[assembly] // nil until the node runs
+	work recentWork
 }
 
 func newNodeMetrics() *nodeMetrics {
@@ -158,6 +159,7 @@ func (c *nodeMetrics) committed(h *submit.Hub) func(*app.Committed) {
 		if n == nil {
 			return
 		}
+		c.work.committed(did)
 		cat := n.app.Snapshot().Catalog
 		c.Committed(did, func(id uint32) string {
 			if r := cat.ByID(id); r != nil {

@@ -293,6 +293,7 @@ func (w *twin) metadata(string) string {
 	out := w.script("SELECT relname, reltuples FROM pg_class; TABLE pg_stats; SHOW ERASURES")
 	for _, r := range list.Relations {
 		if r.Name != "ticks" {
+			r.Work = 0 // it depends on when the rows arrived
 			one, _ := json.Marshal(r)
 			out += string(one)
 		}

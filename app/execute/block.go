@@ -146,7 +146,7 @@ func (b *Block) Abort() { b.ledger.Discard() }
 func (b *Block) Summary() *tx.Committed {
 	return &tx.Committed{
 		Height: b.height, TimeMicros: b.now, AppHash: b.appHash, Txs: b.results, Work: b.viewWork.Done,
-		Changes: b.changes, Panics: b.panics,
+		Changes: b.changes, ViewWork: b.costs, Panics: b.panics,
 		TxWork: b.txWork, FillRows: uint64(b.fillRows - b.fillLeft),
 	}
 }

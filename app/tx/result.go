@@ -15,6 +15,8 @@ type Committed struct {
 	Txs        []Result
 	Changes    map[uint32]int // rows added, changed or removed, by view
 	Work       uint64         // of views: emitted rows and calls; 0 in version 1
+	// ViewWork is the work of each view on the changes of the block, without backfills.
+	ViewWork map[uint32]uint64
 	// TxWork is the work that transactions used, and FillRows is the part of backfill_rows that
 	// backfills used.
 	TxWork, FillRows uint64

@@ -33,6 +33,11 @@ type RelationInfo struct {
 	// "rejected", "errors", "history" or "on_time".
 	Of   uint32 `json:"of,omitempty"`
 	Part string `json:"part,omitempty"`
+	// Inputs has the IDs of the relations that a view depends on.
+	Inputs []uint32 `json:"inputs,omitempty"`
+	// Work is the most work that a view has recently done in one block: in the current or the previous
+	// minute. It is 0 on a light node, and unless the caller may read the view and its inputs.
+	Work uint64 `json:"work,omitempty"`
 	// Rows is nil while the node is still counting.
 	Rows *uint64 `json:"rows,omitempty"`
 	// Next is the offset of the next row of a stream.

@@ -38,13 +38,20 @@ func Listed(
 	one := api.RelationInfo{
 		Relation: api.Relation{ID: def.ID, Name: def.Name, Kind: Kind(def), Version: def.Version},
 		Text:     expr.QuoteIdent(def.Name), Of: def.Of, Part: parts[def.Kind],
-		System: def.System(), Schema: schema(cat, def),
+		System: def.System(), Schema: schema(cat, def), Owner: def.Owner,
 	}
 	if one.Schema != "" {
 		one.Text = expr.QuoteIdent(one.Schema) + "." + one.Text
 	}
 	if !brief {
-		one.Relation, one.Owner, one.SQL = Relation(def), def.Owner, def.SQL
+		one.Relation, one.SQL = Relation(def), def.SQL
+	}
+	if def.Kind == catalog.View || def.Kind == catalog.PlainView {
+		for _, id := range slices.Concat(def.Inputs, def.Uses) {
+			if cat.ByID(id) != nil && !slices.Contains(one.Inputs, id) {
+				one.Inputs = append(one.Inputs, id)
+			}
+		}
 	}
 	if st, ok := status(def.ID); ok && def.Kind == catalog.View {
 		one.State, one.Reason, one.Errors = pgcatalog.StateName(st.State), st.Reason, st.ErrorCount

@@ -678,6 +678,8 @@ components:
         sql: { type: string, description: "The statement that created it." }
         of: { type: integer, description: "For a companion relation: the ID of its parent." }
         part: { type: string, description: "The kind of companion: `late`, `rejected`, `errors`, `history` or `on_time`." }
+        inputs: { type: array, items: { type: integer }, description: "The IDs of the relations that a view depends on." }
+        work: { type: integer, description: "The most work of a view in one block of this or the last minute. Only from a full node, for a reader of the view and its inputs." }
         rows: { type: integer, description: "Absent while the node is counting." }
         next: { type: integer, description: "The offset of a stream's next row." }
         late: { type: integer }
