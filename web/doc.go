@@ -4,7 +4,7 @@
 //	lib/live.js     one block stream per browser and the requests to the node ──► shared state
 //	lib/*.js        components: counters, the block ticker, tables, charts, the proof viewer
 //	pages/*.js      one file per page, which renders the shared state
-//	packages/       preact, htm, dagre and uPlot, unmodified, with their licences
+//	packages/       preact, htm, dagre, uPlot and parts of @noble, unmodified, with their licences
 //
 // A value from a row never passes through a JavaScript number on its way to text: lib/decimal.js
 // does the arithmetic.

@@ -4,5 +4,5 @@ import "embed"
 
 // Files contains the pages and their assets.
 //
-//go:embed index.html app.js style.css icon.svg lib pages packages
+//go:embed index.html app.js style.css icon.svg lib pages all:packages
 var Files embed.FS

@@ -6,24 +6,41 @@ import { codes, plain, nameOf } from "./text.js";
 const OFFERED = 8;
 const word = /[\p{L}_][\p{L}\p{N}_$]*$/u;
 
-/**
- * Returns completions for the word before the caret: columns of the relations in the text, relations, and SQL
- * keywords.
- */
-export function offers(text, at, tables) {
-  const begun = text.slice(0, at).match(word)?.[0].toLowerCase();
-  if (!begun || /^[\p{L}\p{N}_$]/u.test(text.slice(at))) return { begun: "", list: [] };
+const identifier = String.raw`(?:"(?:[^"]|"")+"|[\p{L}_][\p{L}\p{N}_$]*)`;
+const qualifier = new RegExp(String.raw`(${identifier})\.$`, "u");
+const aliased = new RegExp(String.raw`(?:(${identifier})\.)?(${identifier})(?=\s+(?:AS\s+)?(${identifier}))`, "giu");
+const LOOKED_AT = 200; // characters before the caret that can belong to a name
+
+const unquoted = (name) => (name[0] === '"' ? name.slice(1, -1).replaceAll('""', '"') : name.toLowerCase());
+const columnsOf = (r) => r.columns.map((c) => ({ text: quoted(c.name), of: nameOf(r) }));
+
+/** Returns what can follow `name.`: the relations of a schema, or the columns of a relation or of its alias. */
+function members(name, text, relations) {
+  const aliases = [...text.matchAll(aliased)].filter((m) => unquoted(m[3]) === name);
+  const meant = (r) => r.name === name || aliases.some((m) => unquoted(m[2]) === r.name && (!m[1] || unquoted(m[1]) === (r.schema || "public")));
+  return [...relations.filter((r) => (r.schema || "public") === name).map((r) => ({ text: quoted(r.name), of: r.kind })),
+    ...relations.filter(meant).flatMap(columnsOf)];
+}
+
+/** Returns what can begin a name: columns of the relations in the text, relations, roles that own some, and keywords. */
+function unqualified(text, relations) {
   const words = new Set(text.toLowerCase().match(/[\p{L}_][\p{L}\p{N}_$]*/gu));
-  const near = tables.all.filter((r) => words.has(r.name.toLowerCase()));
-  const names = [
-    ...near.flatMap((r) => r.columns.map((c) => ({ text: quoted(c.name), of: nameOf(r) }))),
-    ...tables.all.filter((r) => !r.of || r.rows).flatMap((r) => [
-      { text: r.text, of: r.kind },
-      { text: text.slice(0, at - begun.length).endsWith(".") ? quoted(r.name) : r.text, name: r.name, of: r.kind }, // found without its schema
-    ]),
+  return [
+    ...relations.filter((r) => words.has(r.name.toLowerCase())).flatMap(columnsOf),
     ...keywords.map((text) => ({ text, of: "" })),
-  ].filter((o) => (o.name ?? o.text.replace(/^"/, "")).toLowerCase().startsWith(begun) && o.text.toLowerCase() !== begun);
-  return { begun, list: [...new Map(names.map((o) => [o.text, o])).values()].slice(0, OFFERED) };
+    ...relations.filter((r) => r.owner).map((r) => ({ text: quoted(r.owner), of: "role" })),
+    ...relations.flatMap((r) => [{ text: r.text, of: r.kind }, { text: r.text, name: r.name, of: r.kind }]), // also found without its schema
+  ];
+}
+
+/** Returns completions for the word before the caret. */
+export function offers(text, at, tables) {
+  const before = text.slice(Math.max(0, at - LOOKED_AT), at), typed = before.match(word)?.[0] ?? "", begun = typed.toLowerCase();
+  const owner = before.slice(0, before.length - typed.length).match(qualifier)?.[1], relations = tables.all.filter((r) => !r.of || r.rows);
+  if ((!begun && !owner) || /^[\p{L}\p{N}_$]/u.test(text.slice(at))) return { begun: "", list: [] };
+  const names = (owner ? members(unquoted(owner), text, relations) : unqualified(text, relations))
+    .filter((o) => (o.name ?? o.text.replace(/^"/, "")).toLowerCase().startsWith(begun) && o.text.toLowerCase() !== begun);
+  return { begun: typed, list: [...new Map(names.map((o) => [o.text, o])).values()].slice(0, OFFERED) };
 }
 
 export class Editor extends Component {

@@ -5,9 +5,9 @@ const TIMEOUT = 5_000; // timeout in milliseconds of small requests; the node li
 
 /** An error response from the node, or a failure to reach it. */
 export class Refusal extends Error {
-  constructor(message, { sqlstate = "", hint = "", position = 0, status = 0 } = {}) {
+  constructor(message, { sqlstate = "", hint = "", position = 0, status = 0, code = 0 } = {}) {
     super(message);
-    Object.assign(this, { sqlstate, hint, position, status });
+    Object.assign(this, { sqlstate, hint, position, status, code });
   }
 }
 
@@ -68,10 +68,23 @@ export const network = () => get("/v1/network");
 export const relations = (brief) => get(`/v1/relations${brief ? "?brief=1" : ""}`);
 export const genesis = async () => new Uint8Array(await (await call("/v1/genesis")).arrayBuffer());
 
+let pathOfRole = "";
+
+/** Makes queries use the default search path of a role, or without one that of the node. */
+export function resolveNamesAs(role) { pathOfRole = role ? `?${new URLSearchParams({ search_path_of: role })}` : ""; }
+
+/** Submits a signed transaction, and returns its receipt. */
+export const submit = async (body) =>
+  (await call("/v1/tx", { method: "POST", headers: { "Content-Type": "application/octet-stream" }, body })).json();
+
+/** Returns what a proposal or a script would change. */
+export const preview = async (request, signal) =>
+  (await call("/v1/preview", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request), signal })).json();
+
 /** Runs a query, and returns its rows as text, their height, and the elapsed milliseconds. */
 export async function query(sql, signal) {
   const began = performance.now();
-  const answer = await (await post("/v1/query", sql, signal)).json();
+  const answer = await (await post(`/v1/query${pathOfRole}`, sql, signal)).json();
   return { ...answer, ms: performance.now() - began };
 }
 

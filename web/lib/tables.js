@@ -11,6 +11,7 @@ export class Tables {
   all = [];
   known = false;
   #by = new Map();
+  #listed = new Map();
   #asked = 0;
 
   get empty() { return this.known && this.all.every((r) => r.system); }
@@ -41,20 +42,24 @@ export class Tables {
       throw error;
     }
     const same = (r) => this.#old(r)?.version === r.version;
-    if (this.known && !(answer.relations.length === this.all.length && answer.relations.every(same))) {
-      answer = await node.relations(false);
-    }
-    this.all = answer.relations.map((r) => (r.columns ? r
-      : { ...r, columns: this.#old(r).columns, key: this.#old(r).key, sql: this.#old(r).sql, owner: this.#old(r).owner }));
+    const brief = this.known && answer.relations.every(same);
+    if (this.known && !brief) answer = await node.relations(false);
+    const listed = answer.relations.map((r) => {
+      const { columns, key, sql } = brief ? this.#old(r) : r;
+      return { ...r, columns: columns ?? [], key, sql };
+    });
     // A plain view has no state, and stores no rows that could be counted.
-    for (const r of this.all) if (r.kind === "view" && !r.of && !r.state) Object.assign(r, { plain: true, rows: undefined });
+    for (const r of listed) if (r.kind === "view" && !r.of && !r.state) Object.assign(r, { plain: true, rows: undefined });
+    // The node lists sequences as plain views too.
+    this.all = listed.filter((r) => !r.plain || /^CREATE [A-Z ]*VIEW/.test(r.sql));
+    this.#listed = new Map(listed.map((r) => [r.text, r]));
     Object.assign(this, { known: true, height: answer.height, time: Date.parse(answer.block_time) });
     this.all.sort((a, b) => byName(a.schema ?? "", b.schema ?? "") || byName(a.name, b.name));
     this.#by = new Map(this.all.map((r) => [r.text, r]));
   }
 
   #old(r) {
-    const old = this.#by.get(r.text);
+    const old = this.#listed.get(r.text);
     return old?.id === r.id ? old : undefined;
   }
 }

@@ -1,6 +1,7 @@
 // Manages the trust root, which is the genesis file of the user's network. The user chooses it, and the
 // browser remembers it. It is never taken from a node without confirmation.
 import { html, Component } from "./html.js";
+import { hex } from "./keyfile.js";
 import { Note } from "./parts.js";
 import { codes, plain } from "./text.js";
 import * as node from "./node.js";
@@ -8,7 +9,6 @@ import * as node from "./node.js";
 const KEY = "weir genesis", MOST = 2_000_000; // maximum bytes of a genesis file
 
 const remembered = () => { try { return localStorage.getItem(KEY); } catch { return null; } };
-const hex = (bytes) => Array.from(bytes, (b) => b.toString(16).padStart(2, "0")).join("");
 
 let root = null; // { text, chain, from }
 
