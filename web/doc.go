@@ -9,6 +9,9 @@
 // A value from a row never passes through a JavaScript number on its way to text: lib/decimal.js
 // does the arithmetic.
 //
+// The console writes only by signing a transaction with a key that the user has loaded into the
+// page (lib/signer.js). That key is never sent or stored.
+//
 // To prevent cross-site scripting, pages put user data only into text nodes and attributes, never
 // into markup, and display control characters as escapes. Nothing is fetched from another host.
 // Tests enforce both rules.

@@ -30,7 +30,8 @@ CREATE POLICY own ON bills USING (driver = current_user);
 GRANT SELECT ON bills TO PUBLIC$$)`
 
 // startJointBills starts a network in which weir and beta own the bills of the driver alice.
-func startJointBills(t *testing.T) *nodetest.Network {
+// It also returns their admin keys.
+func startJointBills(t *testing.T) (*nodetest.Network, map[string]*client.Key) {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -64,7 +65,7 @@ func startJointBills(t *testing.T) *nodetest.Network {
 		_, err = signer.Exec(t.Context(), step[1])
 		check(err)
 	}
-	return n
+	return n, keys
 }
 
 // demand types into one of the fields for requirements.
@@ -124,7 +125,7 @@ func (c *console) shoot(name string) {
 // A driver proves her own bill from a blinded tree, and demands the approval of its rules.
 func TestBlindedBillAndItsRulesInBrowser(t *testing.T) {
 	longtest.Require(t, "drives a browser")
-	n := startJointBills(t)
+	n, _ := startJointBills(t)
 	token, _, err := authn.CreateToken(n.Home, authn.Token{Role: "alice"})
 	if err != nil {
 		t.Fatal(err)

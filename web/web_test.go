@@ -104,6 +104,8 @@ func TestScripts(t *testing.T) {
 		"busy_stream": "1000 rows are marked\n",
 		// Numbers keep their digits, and only additive columns are added.
 		"exact": "ok\n",
+		// Scripts, differences, completions and the graph's model.
+		"changes": "ok\n",
 		// The wall never shows totals of only some rows.
 		"wall_limit": "50000 rows\nv has more than 50,000 rows, the limit of the wall.\n",
 		// The timeline has no gap when a page opens.
@@ -147,6 +149,8 @@ type console struct {
 	// query, if set, is proven in place of the requested one. forge alters the rows in proofs.
 	query atomic.Pointer[string]
 	forge atomic.Bool
+	// loseReceipt drops the response to the next transaction.
+	loseReceipt atomic.Bool
 }
 
 // substituted is the header of a request whose query was replaced. Its proof is not forged as well.
@@ -167,6 +171,9 @@ func openConsole(t *testing.T, n *nodetest.Network, script string) *console {
 	proxy := proxytest.New(t, n.URL())
 	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the page has gone
 	proxy.ModifyResponse = func(r *http.Response) error {
+		if r.Request.URL.Path == api.PathTx && c.loseReceipt.Swap(false) {
+			return io.ErrUnexpectedEOF
+		}
 		if r.Request.URL.Path != api.PathProve || !c.forge.Load() ||
 			r.Request.Header.Get(substituted) != "" {
 			return nil

@@ -2,6 +2,7 @@
 
 const START = [/--[^\n\r]*/, /\/\*/, /[eE]?'/, /"[^"]*"?/, /`[^`"]*`/, /\$(?:[A-Za-z_\x80-\uffff][\w\x80-\uffff]*)?\$/,
   /[A-Za-z_\x80-\uffff][\w$\x80-\uffff]*/, /\S/].map((part) => part.source).join("|");
+const WRITE = /^(insert|update|delete|merge|truncate|erase|create|alter|drop|comment|grant|revoke|reassign|refresh|call|begin|start|commit|end)\b/;
 
 /** Returns the end of a block comment, which may contain others, or Infinity if it is not closed. */
 function commentEnd(sql, from) {
@@ -41,7 +42,7 @@ function tokenEnd(sql, start, from) {
  * @param {string} sql
  * @returns {{text: string, words: string}[]} each statement, and its tokens in lower case, separated by spaces
  */
-export function split(sql) {
+function split(sql) {
   const out = [], next = new RegExp(START, "g");
   let from = 0, tokens = [];
   const close = (end) => {
@@ -56,6 +57,12 @@ export function split(sql) {
   }
   close(sql.length);
   return out;
+}
+
+/** Whether all statements of a script write. A single one that begins with WITH counts as a query, since only a node can tell. */
+export function writes(sql) {
+  const all = split(sql).map(({ words }) => words);
+  return all.length > 0 && all.every((words) => WRITE.test(words) || (all.length > 1 && words.startsWith("with ")));
 }
 
 /** Validators refuse these statements too, but only once their passwords are in a block. */

@@ -12,6 +12,7 @@ import { byName, codes, count, plain, some } from "../lib/text.js";
 
 const WIDTH = 216, HEIGHT = 62, INSET = 10; // of a box
 const MAX_DRAWN = 400; // vertices; the layout of more would block the page for seconds
+const MAX_ON_PHONE = 12; // vertices that a narrow screen shows with their edges, unless one is selected
 const FEW = 8; // problems that are listed initially
 const MIN_SCALE = 0.75; // a drawing that is still too wide scrolls
 const NOTABLE = 0.05; // fraction of its allowance of work from which a view has a bar
@@ -32,14 +33,14 @@ async function load(tables, signal) {
 export function Graph({ about, world }) {
   const { tables } = world;
   if (tables.empty) return html`<h1>Graph</h1><${Begin} world=${world} />`;
-  return html`<${Polled} version=${tables.height} load=${(signal) => load(tables, signal)} show=${(all) => html`<${Flow} all=${all} about=${about} />`} />`;
+  return html`<${Polled} version=${tables.height} load=${(signal) => load(tables, signal)} show=${(all) => html`<${Flow} all=${all} about=${about} light=${world.light} />`} />`;
 }
 
 class Flow extends Component {
   state = { wanted: "", owner: "", troubled: false };
   shouldComponentUpdate({ all }, state) { return all !== this.props.all || state !== this.state; }
 
-  render({ all, about }, { wanted, owner, troubled }) {
+  render({ all, about, light }, { wanted, owner, troubled }) {
     const focus = all.find((v) => v.id === about), text = wanted.trim().toLowerCase();
     if (about && !focus) return html`<h1>${plain(about)}</h1><${Part} title="Not found">
       <${Note} title="The graph has nothing with this name."><a href="#/graph">See the whole graph</a>.<//><//>`;
@@ -47,7 +48,7 @@ class Flow extends Component {
     const kept = around(matching), shown = all.filter((v) => kept.has(v)), marked = new Set(shown.length > matching.length ? matching : []);
     const causes = [...new Set(shown.filter((v) => v.tone).map((v) => (v.tone === "wait" && v.detail ? v : v.cause ?? v)))];
     return html`${focus ? html`<${Focus} vertex=${focus} />` : html`<h1>Graph <span class="soft">of how rows flow.</span></h1>`}
-      <${Problems} causes=${causes.sort((a, b) => severity(b) - severity(a))} />
+      <${Problems} causes=${causes.sort((a, b) => severity(b) - severity(a))} light=${light} />
       <section class="flow" aria-label="Graph">
         ${!focus && html`<div class="actions">
           <label>Find <input type="search" value=${wanted} spellcheck="false" autocapitalize="off" onInput=${(e) => this.setState({ wanted: e.target.value })} /></label>
@@ -55,8 +56,8 @@ class Flow extends Component {
             ${[...new Set(all.map((v) => v.owner))].sort(byName).map((name) => html`<option value=${name}>${codes(name)}</option>`)}</select></label>
           <label><input type="checkbox" checked=${troubled} onChange=${() => this.setState({ troubled: !troubled })} /> Only problems</label>
           <span class="soft" role="status">${shown.length < all.length && `${count(shown.length)} of `}${count(all.length)} shown. Select one to see only its inputs and readers.</span></div>`}
-        ${shown.length > MAX_DRAWN ? html`<${Note} title="At most ${MAX_DRAWN} relations are drawn at once.">Narrow them down by name or owner.<//>`
-          : html`<${Drawings} shown=${shown} marked=${marked} />`}</section>`;
+        ${shown.length > MAX_DRAWN ? html`<${Note} title="The graph draws at most ${MAX_DRAWN} relations and links.">Narrow them down by name or owner.<//>`
+          : narrow.matches && !focus && shown.length > MAX_ON_PHONE ? html`<${Tiles} shown=${shown} />` : html`<${Drawings} shown=${shown} marked=${marked} />`}</section>`;
   }
 }
 
@@ -66,8 +67,9 @@ const Focus = ({ vertex: v }) => html`<div class="title">
 
 /** Lists the causes of trouble. What merely depends on a stopped view or link is counted with that. */
 class Problems extends Component {
-  render({ causes }, { more }) {
-    return html`<${Part} title="State">${!causes.length && html`<p>Nothing is suspended, paused or slow.</p>`}
+  render({ causes, light }, { more }) {
+    return html`<${Part} title="State" note=${light && "A light node does not know links and work. Ask a full node for those."}>
+      ${!causes.length && html`<p>${light ? "No view is suspended." : "Nothing is suspended, paused or slow."}</p>`}
       <ul class="problems">${causes.slice(0, more ? causes.length : FEW).map((v) => {
         const affected = v.tone === "stop" ? reach(v.readers, "readers").size : 0;
         return html`<li key=${v.id}><a href=${focusOn(v)}>${v.kind === "link" && "link "}${plain(v.name)}</a> <strong class=${v.tone}>${plain(v.state)}</strong>${" "}
@@ -83,6 +85,10 @@ function Drawings({ shown, marked }) {
   return html`<div class="drawings">${components(shown).sort((a, b) => worst(b) - worst(a) || b.length - a.length).map((group) => html`
     <${Drawing} key=${group[0].id} group=${group} marked=${marked} />`)}</div>`;
 }
+
+/** Shows boxes without edges, those with problems first. */
+const Tiles = ({ shown }) => html`<div class="drawings tiles">${shown.toSorted((a, b) => severity(b) - severity(a)).map((v) => html`
+  <svg key=${v.id} class="circuit" viewBox="-3 -3 ${WIDTH + 6} ${HEIGHT + 6}"><${Box} vertex=${v} at=${{ x: WIDTH / 2, y: HEIGHT / 2 }} /></svg>`)}</div>`;
 
 function arrange(group, edges, rankdir) {
   const g = new Dag().setDefaultEdgeLabel(() => ({}));
