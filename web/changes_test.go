@@ -28,6 +28,10 @@ const raise = `CALL propose($$CREATE OR REPLACE MATERIALIZED VIEW bills AS -- ä
   SELECT driver, sum(4 * kwh) AS eur FROM weir.sessions WHERE driver <> '<img src=x>' GROUP BY 1$$,
   role => 'clearing')`
 
+const fees = `CALL propose($$CREATE MATERIALIZED VIEW fees AS
+  SELECT driver || '<img src=x>' AS driver, sum(kwh) AS eur FROM weir.sessions GROUP BY 1;
+GRANT SELECT ON fees TO PUBLIC$$, role => 'clearing')`
+
 const passphrase = "pässword"
 
 // keyFile writes the file of a key. It encrypts as weir keys does, but with a cheaper work factor.
@@ -93,6 +97,7 @@ func TestChangeIsProposedAndApprovedInBrowser(t *testing.T) {
 	c.graph()
 	c.writes(keyFile(t, keys["weir"], false))
 	c.approves(keyFile(t, keys["beta"], true))
+	c.previews()
 	if c.Run("document.images.length") != 0.0 {
 		t.Error("a text has become markup")
 	}
@@ -177,4 +182,16 @@ func (c *console) approves(key string) {
 	c.open("data/clearing.bills", 1280, 800)
 	c.has(".versions li:first-child", "Replaced", "in proposal 3", "Approved by beta and weir")
 	c.has(".versions li:first-child del b", "3")
+}
+
+func (c *console) previews() {
+	c.open("ask", 390, 800)
+	c.enter(fees)
+	c.press("Sign and run as beta")
+	c.Shows("This is proposal 4.")
+	c.open("changes/4", 390, 800)
+	c.has(".diff ins", "CREATE MATERIALIZED VIEW clearing.fees")
+	c.has(".effects li", "2 inserted", "+4123")
+	c.has("td ins", "alice<img src=x>", "4115")
+	c.fits("html")
 }
