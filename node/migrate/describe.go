@@ -15,6 +15,7 @@ import (
 	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 )
 
 // definitions is a catalog, with what the replicated state keeps beside it.
@@ -192,6 +193,11 @@ func (p *describer) function(o *object, f *catalog.Function) {
 	if t.skip("create"); t.skip("or", "replace") || len(t) > 0 {
 		text = text[t[0].Start:]
 	}
+	for _, t := range tokenise(text) { // the catalog has these two in lower case
+		if t.Kind == parse.Word && (t.Text == "returns" || t.Text == "return") {
+			text = text[:t.Start] + strings.ToUpper(t.Text) + text[t.End:]
+		}
+	}
 	settings := sql.RecordedSettings(f.Options)
 	o.create = sql.WithSettings("CREATE "+text, settings)
 	o.parts = []part{{
@@ -285,6 +291,6 @@ func (o *object) with(more ...string) string {
 
 func (p *describer) backlogRetention(o *object) {
 	if micros, set := o.relation.BacklogRetention(); set {
-		o.option(catalog.OptionBacklogRetention, p.clauses.Interval(micros), false)
+		o.option(catalog.OptionBacklogRetention, duration(micros), false)
 	}
 }

@@ -117,7 +117,7 @@ func (p *describer) tableOptions(o *object) {
 		if micros == 0 {
 			return ""
 		}
-		return p.clauses.Interval(micros)
+		return duration(micros)
 	}
 	fixed := func(name string, on bool) {
 		if on {

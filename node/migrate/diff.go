@@ -21,6 +21,9 @@ type change struct {
 	// removes is set if it only takes something away. The readers of the object then need not wait
 	// for it; it is more likely to wait for them.
 	removes bool
+	// detail is set if nothing has to wait for it either, as for a policy, which can read the views
+	// of its own table.
+	detail bool
 	scans   bool   // it reads all rows of the object
 	column  string // that it drops or retypes
 
@@ -252,7 +255,7 @@ func (d *differ) compareParts(have, want *object, skip func(*part) bool) {
 			d.refuse(want, &p)
 		default:
 			d.add(change{
-				sql: p.add, object: want, loses: shortens(have, want, p.name),
+				sql: p.add, object: want, loses: shortens(have, want, p.name), detail: !p.inline,
 				scans: want.kind == "table" && (p.class == classConstraint || p.class == classNotNull),
 			})
 		}
@@ -298,7 +301,9 @@ func (d *differ) dropPart(o *object, p *part) {
 }
 
 func (d *differ) alterPart(have, want *object, old, p *part) {
-	c := change{sql: p.alter, object: want, loses: shortens(have, want, p.name)}
+	c := change{
+		sql: p.alter, object: want, loses: shortens(have, want, p.name), detail: p.class == classReaders,
+	}
 	switch p.class {
 	case classDefinition:
 		c.setsAside = namespace(want.kind) == "function"

@@ -16,6 +16,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
@@ -144,14 +145,19 @@ func (m *Migrator) recordedRenames(ctx context.Context, s *app.Snapshot) (list [
 		return nil, nil
 	}
 	rows, free, err := m.query(ctx, s, "SELECT object, schema, text FROM weir_definitions "+
-		"WHERE change = 'alter' AND (text ILIKE '%rename%' OR text ILIKE '%schema%') "+
-		"ORDER BY height DESC, step DESC")
+		"WHERE change IN ('alter', 'replace') AND "+
+		"(text ILIKE '%rename%' OR text ILIKE '%schema%') ORDER BY height DESC, step DESC")
 	if err != nil {
 		return nil, err
 	}
 	defer free()
 	for _, row := range rows {
-		if r, ok := parseRename(row[2].S, row[1].S); ok {
+		// The text of a table or an enum has all its statements, the newest last.
+		texts, rest, _ := parse.Split(row[2].S + ";")
+		if len(texts) == 0 || rest != "" {
+			continue
+		}
+		if r, ok := parseRename(texts[len(texts)-1], row[1].S); ok {
 			r.object = uint32(row[0].I)
 			list = append(list, r)
 		}

@@ -32,6 +32,7 @@ func start(t *testing.T, found ...func(*auth.Genesis)) *network {
 		g.Roles[0].Keys = []auth.RoleKey{{Key: auth.Key(key.Public()), Admin: true}}
 	})...))
 	admin := must(n.client.NewSigner(t.Context(), key, "weir"))(t)
+	n.client = n.as("weir")
 	must(admin.Exec(t.Context(), "CREATE ROLE alice"))(t)
 	return n
 }

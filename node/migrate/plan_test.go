@@ -89,7 +89,11 @@ func TestRenamesKeepRowsAndAreRolledBack(t *testing.T) {
 	renamed.Renames = &api.SourceFile{Text: "ALTER TABLE account RENAME TO customer;" +
 		"ALTER TABLE customer RENAME eur TO cents; ALTER TYPE tier RENAME VALUE 'paid' TO 'pro'"}
 	for range 2 {
-		n.apply(renamed)
+		for _, s := range n.apply(renamed) {
+			if !strings.Contains(s.SQL, "RENAME") {
+				t.Error(s.SQL)
+			}
+		}
 		n.gives("SELECT tier, cents FROM customer", "pro|7")
 		n.apply(application(old))
 		n.gives("SELECT tier, eur FROM account", "paid|7")

@@ -152,7 +152,7 @@ func (p *planner) dropReader(rej *tx.Reject) bool {
 // maxRepeats is how often a plan can have the same statement, as when it drops a view again.
 const maxRepeats = 2
 
-// tryAll tries each change, unless its object or one that it reads has had a failure.
+// tryAll tries each change, unless its table or an object that it reads has had a failure.
 func (p *planner) tryAll(ctx context.Context, changes []change) (failures []failure, _ error) {
 	waits := map[string]bool{}
 	for _, c := range changes {
@@ -160,8 +160,9 @@ func (p *planner) tryAll(ctx context.Context, changes []change) (failures []fail
 			return nil, ctx.Err()
 		}
 		key := c.object.key()
-		if !c.removes && slices.ContainsFunc(c.object.reads, func(in string) bool { return waits[in] }) {
-			waits[key] = true
+		if !c.removes && (waits[key] && c.object.kind == "table" ||
+			slices.ContainsFunc(c.object.reads, func(in string) bool { return waits[in] })) {
+			waits[key] = waits[key] || !c.detail
 			continue
 		}
 		if !p.joint && c.object.kind == kindRole {
@@ -178,7 +179,8 @@ func (p *planner) tryAll(ctx context.Context, changes []change) (failures []fail
 		if role := p.scriptFor(rej); role != "" {
 			return nil, needsScript{role}
 		}
-		failures, waits[key] = append(failures, failure{c, rej}), waits[key] || !c.removes
+		failures = append(failures, failure{c, rej})
+		waits[key] = waits[key] || !c.removes && !c.detail
 	}
 	return failures, nil
 }
@@ -285,6 +287,12 @@ func (p *planner) makeWay(failures []failure) bool {
 		}
 		if f.setsAside {
 			_ = p.try(setAside(p.current, have)) // otherwise the failure is reported
+		}
+		for _, policy := range have.parts { // they come back with the column's new type
+			if policy.class == classPolicy && f.column != "" &&
+				strings.Contains(policy.body, "\x00"+f.column+"\x00") {
+				_ = p.try(change{sql: policy.drop, object: have, removes: true})
+			}
 		}
 		if f.dropsViews {
 			for _, view := range p.obstacles(have, f.change) {

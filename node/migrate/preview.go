@@ -63,7 +63,10 @@ func (p *previewer) screen(cat *catalog.Catalog, stmt sql.Statement, named []uin
 	switch st := stmt.(type) {
 	case *sql.Grant, *sql.Drop:
 		return nil
-	case *sql.CreateView, *sql.CreatePlainView, *sql.CreateIndex:
+	case *sql.CreateView:
+		// It does not scan the view that it replaces, which is hidden if the caller cannot read it.
+		return p.mayScan(cat, named, map[uint32]bool{st.Relation.ID: true})
+	case *sql.CreatePlainView, *sql.CreateIndex:
 	case *sql.Alter:
 		if st.Set != nil {
 			p.write(cat, st.Relation.ID)

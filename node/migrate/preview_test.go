@@ -40,7 +40,7 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 		CREATE POLICY p ON own USING (who = current_user); REVOKE SELECT ON secret FROM PUBLIC;
 		CREATE VIEW keys AS SELECT k FROM secret; CREATE MATERIALIZED VIEW chosen AS TABLE open;
 		CREATE MATERIALIZED VIEW payroll AS SELECT sum(pay) FROM chosen JOIN secret USING (k);
-		GRANT SELECT ON keys, payroll TO alice`)
+		CREATE MATERIALIZED VIEW closed AS SELECT k FROM secret; GRANT SELECT ON keys, payroll TO alice`)
 	n.exec("INSERT INTO open VALUES (1), (2); INSERT INTO secret VALUES (1, 70), (2, 80)")
 	alice := n.as("alice")
 	preview := func(text string) (*api.Preview, error) {
@@ -71,6 +71,7 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 			"changed; public.payroll hidden; ",
 		"DELETE FROM open WHERE k = 2": "public.open changed; public.chosen changed; " +
 			"public.payroll hidden; ",
+		"CREATE OR REPLACE MATERIALIZED VIEW closed AS SELECT -k AS k FROM open": "public.closed hidden; ",
 		"DROP TABLE own":               "public.own hidden; ",
 	} {
 		if got := summary(must(preview(text))(t)); got != want {

@@ -86,7 +86,7 @@ func readPrivileges(roles entries.AuthUnit, cat *catalog.Catalog) privileges {
 var privilegeNames = map[sql.Privilege]string{
 	sql.PrivInsert: "INSERT", sql.PrivSelect: "SELECT", sql.PrivUpdate: "UPDATE",
 	sql.PrivDelete: "DELETE", sql.PrivReferences: "REFERENCES", sql.PrivCreate: "CREATE",
-	sql.PrivUsage: "USAGE",
+	sql.PrivUsage: "USAGE", sql.PrivRetract: "RETRACT",
 }
 
 // execute records a GRANT or REVOKE of the folder.

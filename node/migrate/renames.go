@@ -52,6 +52,7 @@ func parseRename(text, home string) (r rename, ok bool) {
 	default:
 		return r, false
 	}
+	t.skip(";")
 	return r, len(t) == 0
 }
 

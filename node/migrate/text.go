@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"fmt"
 	"strings"
 
 	"weir/internal/sqlquote"
@@ -20,6 +21,24 @@ func nameOf(cat *catalog.Catalog, o catalog.Object) string {
 
 func relationName(cat *catalog.Catalog, r *catalog.Relation) string {
 	return nameOf(cat, catalog.Object{Relation: r})
+}
+
+// duration returns the literal of a retention, in the largest unit that divides it.
+func duration(micros int64) string {
+	unit := "microsecond"
+	for _, next := range []struct {
+		name   string
+		factor int64
+	}{{"second", 1e6}, {"minute", 60}, {"hour", 60}, {"day", 24}} {
+		if micros%next.factor != 0 {
+			break
+		}
+		unit, micros = next.name, micros/next.factor
+	}
+	if micros != 1 {
+		unit += "s"
+	}
+	return fmt.Sprintf("'%d %s'", micros, unit)
 }
 
 // tokens is a statement with a cursor, for the few clauses that the planner reads itself.

@@ -62,6 +62,3 @@ func (Clauses) ViewOptions(r *catalog.Relation) []string { return viewOptions(r)
 func (Clauses) TableSettings(r *catalog.Relation) value.Settings {
 	return tableSettings(r).Settings
 }
-
-// Interval returns the literal of an interval.
-func (Clauses) Interval(micros int64) string { return intervalLiteral(micros) }
