@@ -149,7 +149,7 @@ func (d *Runner) addLinks(def *catalog.Relation, servers []string) *tx.Reject {
 			l = link.NewLink(def, name)
 			added++
 		}
-		l.Unpin(d.s.Now)
+		l.Accept(d.s.Now)
 		unit.Set(link.Key(def.ID, name), l.Encode())
 	}
 	links := usage{}

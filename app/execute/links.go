@@ -90,7 +90,7 @@ func (b *blockMaintenance) saveLinks() {
 	if b.linksChanged {
 		for _, l := range link.All(b.links) {
 			m := all[l.Relation]
-			m.Merge(l.Imports(b.links))
+			m.Merge(l.Imports(b.links, b.x.Catalog, b.x.Rules))
 			all[l.Relation] = m
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"weir/app/units"
 	"weir/ledger/proof"
 	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -125,8 +126,8 @@ func (i *Import) verifyState(m *Message) error {
 func (i *Import) verifyOvertaken(m *Message) error {
 	l, old := i.Link, &i.old.link
 	if i.Target.Kind != catalog.Stream || l.State != Active && l.State != Copying ||
-		i.verifyRows(m) != nil || i.Position.Hash == i.old.position.Hash && i.Rows() == 0 &&
-		l.Watermark == old.Watermark {
+		i.Position.comparing() || i.verifyRows(m) != nil ||
+		i.Position.Hash == i.old.position.Hash && i.Rows() == 0 && l.Watermark == old.Watermark {
 		return fmt.Errorf("header %d is older than header %d of the last import",
 			m.Chain.Final.Header.Height, l.Height)
 	}
@@ -145,6 +146,10 @@ func (i *Import) verifyRows(m *Message) error {
 	}
 	var complete bool
 	switch {
+	case i.Target.Kind == catalog.Table && src.replaced:
+		// The message may be a difference from the old rows, so the next one begins a full pass.
+		i.Position.Key, i.Position.Base, l.State, l.Detail = nil, 0, Waiting, ""
+		return nil
 	case i.Target.Kind == catalog.Table:
 		complete, err = i.copyTable(src, m)
 	case src.def.Kind == catalog.Stream:
@@ -167,6 +172,9 @@ func (i *Import) InPass() bool {
 // Pause discards the rows and pauses the link at the message's header. A later import resumes it.
 func (i *Import) Pause(reason string) {
 	l := i.old.link
+	if l.State != Paused && i.Rules.Supports(feature.NamedLinkProblems) {
+		l.PausedAt = i.Now
+	}
 	l.State, l.Detail, l.Updated = Paused, reason, i.Now
 	l.Height, l.Header, l.Time = i.Link.Height, i.Link.Header, i.Link.Time
 	*i.Link, i.Position, i.Columns, i.Added, i.Removed = l, i.old.position, nil, nil, nil
@@ -192,6 +200,7 @@ func (i *Import) Significant() bool {
 	p, old := &i.Position, &i.old
 	return i.ChangesStatus() || i.Link.Watermark != old.link.Watermark ||
 		p.Hash != old.position.Hash || !bytes.Equal(p.Key, old.position.Key) ||
+		p.Definition != old.position.Definition || p.Compared != old.position.Compared ||
 		i.Rows()+len(i.Removed) > 0 || old.server.Anchor == nil ||
 		!bytes.Equal(i.Server.Anchor.Header.NextValidatorsHash,
 			old.server.Anchor.Header.NextValidatorsHash)

@@ -48,6 +48,9 @@ func (i *Import) Request(rows, size int) *Request {
 		Name: o.Get(catalog.OptionLinkName), Table: i.Target.Kind == catalog.Table,
 		Key: p.Key, Rows: rows, Bytes: size,
 	}
+	if p.comparing() {
+		q.Key = p.ComparedKey
+	}
 	if i.InPass() {
 		q.Pass = i.Link.Height
 	}
@@ -141,7 +144,7 @@ func (p *prover) relation(def *catalog.Relation, base func() *ledger.Version) {
 			p.newEntries(def, end)
 		}
 	case def.Kind == catalog.View && def.AppendOnly:
-		if p.q.Source == 0 {
+		if p.q.Source == 0 || len(p.q.Key) == 0 {
 			p.m.Plan = get(p.v, units.KindCatalog, units.CatalogKey(def.ID, catalog.LeafPlan))
 		}
 		p.newEntries(def, endKey)

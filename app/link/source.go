@@ -9,6 +9,7 @@ import (
 	"weir/app/units"
 	"weir/internal/canon"
 	"weir/ledger/proof"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/row"
@@ -24,6 +25,8 @@ type source struct {
 	columns []int // the source's column for each visible column of the target after the first
 	// rowBytes is what a decoded row takes beyond its encoding.
 	rowBytes int64
+	// replaced reports that the pinned relation has another definition than in the last import.
+	replaced bool
 }
 
 func (s *source) root(u proof.Unit) (proof.Hash, error) {
@@ -65,7 +68,7 @@ func (i *Import) verifySource(m *Message) (*source, error) {
 	b, err := s.get(units.KindCatalog, units.CatalogKey(m.Source, catalog.LeafDefinition),
 		m.Definition)
 	if err == nil && b == nil && i.Link.Source != 0 {
-		return nil, obstacle("the source was dropped")
+		return nil, i.withRemedy("the source was dropped", "create it again, and run ADD FROM NETWORK")
 	}
 	if err == nil {
 		s.def, err = catalog.DecodeDefinition(b)
@@ -184,7 +187,8 @@ func (i *Import) matchColumns(s *source) (err error) {
 		c := &i.Target.Columns[own]
 		at, found := byName[c.Name]
 		if !found || ImportedType(s.def.Columns[at].Type) != ImportedType(c.Type) {
-			return obstacle(fmt.Sprintf("the source lacks column %d, or has another type for it", own+1))
+			return i.withRemedy(fmt.Sprintf("the source lacks column %d, or has another type for it", own+1),
+				"restore the column there, or link a new relation without it, which imports all rows again")
 		}
 		s.columns, i.Columns = append(s.columns, at), append(i.Columns, value.NewVec(c.Type, 0))
 		digest = canon.AppendString(canon.AppendU32(digest, uint32(at)), s.def.Columns[at].Fill)
@@ -195,8 +199,9 @@ func (i *Import) matchColumns(s *source) (err error) {
 		}
 	}
 	hash := sha256.Sum256(digest)
-	if i.Link.Source != 0 && hash != i.Position.Definition {
-		return obstacle("the source was replaced")
+	s.replaced = i.Link.Source != 0 && hash != i.Position.Definition
+	if s.replaced && (s.def.Kind == catalog.Stream || !i.Rules.Supports(feature.WidenedSources)) {
+		return i.withRemedy("the source was replaced", "check its columns, and run ADD FROM NETWORK")
 	}
 	i.Link.Source, i.Position.Definition = s.def.ID, hash
 	if slices.ContainsFunc(s.def.Key, func(k int) bool { return k >= len(s.def.Columns) }) {
@@ -206,6 +211,14 @@ func (i *Import) matchColumns(s *source) (err error) {
 		s.rowBytes += batch.FixedBytes(s.shape.Types)
 	}
 	return err
+}
+
+// withRemedy returns an obstacle. Its text is frozen without the remedy in earlier versions.
+func (i *Import) withRemedy(problem, remedy string) obstacle {
+	if i.Rules.Supports(feature.NamedLinkProblems) {
+		problem += ": " + remedy
+	}
+	return obstacle(problem)
 }
 
 // chargeRows charges for decoding and copying rows of the source that take size bytes.
@@ -233,6 +246,8 @@ type entryDecoder struct {
 	cols []*value.Vec
 	sel  []int32 // each row as often as its weight says
 	rows int32
+
+	imported []*value.Vec // the cols that the target has; set by lastHash
 }
 
 func (i *Import) newEntryDecoder(s *source) *entryDecoder {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"weir/app/units"
 	"weir/client/verify/comet"
@@ -11,7 +12,10 @@ import (
 	"weir/internal/canon"
 	"weir/internal/invariant"
 	"weir/ledger/proof"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
+	"weir/stream/value"
 	"weir/stream/window"
 )
 
@@ -95,6 +99,10 @@ type Link struct {
 	Rows      uint64   // inserted so far
 	Relay     [32]byte // the key that signed the last import
 	Updated   int64    // its block time
+	// PausedAt is the block time at which the link was last paused, or 0 if that is not recorded.
+	PausedAt int64
+	// Accepted lets the comparison in progress succeed although imported rows have changed.
+	Accepted bool
 }
 
 // NewLink returns a link that has imported nothing.
@@ -106,23 +114,34 @@ func NewLink(def *catalog.Relation, server string) *Link {
 // Unpin makes the link look up its source by name again, as of block time now. It keeps its
 // position.
 func (l *Link) Unpin(now int64) {
-	l.State, l.Detail, l.Source, l.Named = Waiting, "", 0, now
+	l.State, l.Detail, l.Source, l.Named, l.Accepted = Waiting, "", 0, now, false
 }
 
 // Imports returns the link's contribution to the status of its relation.
-func (l *Link) Imports(r Reader) catalog.Imports {
+func (l *Link) Imports(r Reader, cat *catalog.Catalog, rules protocol.Rules) catalog.Imports {
 	key := ServerKey(l.Server)
 	s := readServerHead(key, wire.NewReader(r.Get(key)))
 	m := catalog.Imports{Level: l.Level, Servers: []string{l.Server}}
+	name, state, detail, since := s.Name, l.State.String(), l.Detail, int64(0)
 	switch {
-	case l.State == Dropped:
+	case l.State == Dropped, l.State == Active && detail == "" && s.Frozen == "":
+		return m
 	case s.Frozen != "":
-		m.Problems = []string{fmt.Sprintf("%s is frozen at %d (%s)", s.Name, s.Height, s.Frozen)}
-	case l.Detail != "":
-		m.Problems = []string{fmt.Sprintf("%s is %s (%s)", s.Name, l.State, l.Detail)}
-	case l.State != Active:
-		m.Problems = []string{fmt.Sprintf("%s is %s", s.Name, l.State)}
+		state, detail, since = fmt.Sprint("frozen at ", s.Height), s.Frozen, l.Updated
+	case l.State == Paused:
+		since = l.PausedAt
 	}
+	if def := cat.ByID(l.Relation); def != nil && rules.Supports(feature.NamedLinkProblems) {
+		// Semicolons separate the problems in a status.
+		name = `the link of "` + strings.ReplaceAll(def.Name, ";", ",") + `" to ` + name
+		if since != 0 {
+			state += " since " + value.Format(value.NewTimestampTZ(since-since%1_000_000))
+		}
+	}
+	if detail != "" {
+		state += " (" + detail + ")"
+	}
+	m.Problems = []string{name + " is " + state}
 	return m
 }
 
@@ -137,6 +156,22 @@ type Position struct {
 	// of the source's tree that the copy equals from Key on, which header Base signs; 0 if none.
 	Hash proof.Hash
 	Base int64
+
+	// The rest is for a view that is imported into a stream. Imported covers its rows up to Key, and
+	// Order says what its keys mean. Hash is zero if the view has lost the row at Key.
+	Imported Summary
+	Order    proof.Hash
+	// Compared is zero unless the rows of another build are being compared with Imported. It then
+	// covers them up to ComparedKey.
+	Compared    Summary
+	ComparedKey []byte
+}
+
+// viewHashes returns the hashes that are stored only if one of them is not zero.
+func (p *Position) viewHashes() []*proof.Hash {
+	return []*proof.Hash{
+		&p.Imported.Build, &p.Imported.Sum, &p.Order, &p.Compared.Build, &p.Compared.Sum,
+	}
 }
 
 // Unit returns the unit with the positions of a relation's links, and with the origins of its rows.
@@ -196,7 +231,11 @@ func (l *Link) Encode() []byte {
 	for _, n := range []int64{l.Height, l.Time, l.Watermark, l.Updated, l.Named} {
 		b = canon.AppendVarint(b, n)
 	}
-	return append(append(canon.AppendUvarint(b, l.Rows), l.Header[:]...), l.Relay[:]...)
+	b = append(append(canon.AppendUvarint(b, l.Rows), l.Header[:]...), l.Relay[:]...)
+	if l.PausedAt != 0 || l.Accepted {
+		b = canon.AppendBool(canon.AppendVarint(b, l.PausedAt), l.Accepted)
+	}
+	return b
 }
 
 func decodeLink(key, b []byte) *Link {
@@ -208,7 +247,9 @@ func decodeLink(key, b []byte) *Link {
 		Named: r.Varint(), Rows: r.Uvarint(),
 	}
 	copy(l.Header[:], r.Take(len(l.Header)))
-	copy(l.Relay[:], r.Take(len(l.Relay)))
+	if copy(l.Relay[:], r.Take(len(l.Relay))); r.Len() > 0 {
+		l.PausedAt, l.Accepted = r.Varint(), r.Bool()
+	}
 	invariant.Check(r.Close() == nil && l.State <= Dropped, "link %x does not decode", key)
 	return l
 }
@@ -216,7 +257,14 @@ func decodeLink(key, b []byte) *Link {
 // Encode returns the stored form.
 func (p *Position) Encode() []byte {
 	b := canon.AppendVarint(canon.AppendString(nil, p.Key), p.Base)
-	return append(append(b, p.Definition[:]...), p.Hash[:]...)
+	b = append(append(b, p.Definition[:]...), p.Hash[:]...)
+	if p.Imported.Build == (proof.Hash{}) && !p.comparing() {
+		return b
+	}
+	for _, h := range p.viewHashes() {
+		b = append(b, h[:]...)
+	}
+	return canon.AppendString(b, p.ComparedKey)
 }
 
 // LoadPosition reads a position from its Unit.
@@ -225,7 +273,12 @@ func LoadPosition(from Getter, server string) (p Position) {
 		r := canon.NewReader(b)
 		p.Key, p.Base = r.Bytes(), r.Varint()
 		copy(p.Definition[:], r.Take(len(p.Definition)))
-		copy(p.Hash[:], r.Take(len(p.Hash)))
+		if copy(p.Hash[:], r.Take(len(p.Hash))); r.Len() > 0 {
+			for _, h := range p.viewHashes() {
+				copy(h[:], r.Take(len(h)))
+			}
+			p.ComparedKey = r.Bytes()
+		}
 		invariant.Check(r.Close() == nil, "the position of %q does not decode", server)
 	}
 	return p

@@ -98,12 +98,15 @@ func (i *Import) orderedByOffset(def *catalog.Relation, encodedPlan []byte) bool
 }
 
 // finalEntries returns the key below which the source's entries will not change, and its watermark.
-func (i *Import) finalEntries(s *source, m *Message) (end []byte, watermark int64, err error) {
+// The first message about a definition must prove its plan.
+func (i *Import) finalEntries(s *source, m *Message, first bool) (
+	end []byte, watermark int64, err error,
+) {
 	var entry []byte
 	switch {
 	case s.def.Kind != catalog.View:
 		return nil, 0, errUnordered
-	case !Windowed(s.def) && i.old.link.Source == 0:
+	case !Windowed(s.def) && first:
 		i.Budget.Charge(int64(len(m.Plan)), 0)
 		if s.def.AppendOnly && sha256.Sum256(m.Plan) != s.def.PlanHash {
 			return nil, 0, errors.New("the plan does not match the definition")
@@ -127,7 +130,11 @@ func (i *Import) finalEntries(s *source, m *Message) (end []byte, watermark int6
 
 // appendEntries imports the entries of a view after the last imported one.
 func (i *Import) appendEntries(s *source, m *Message) (complete bool, err error) {
-	end, watermark, err := i.finalEntries(s, m)
+	p, sums := &i.Position, i.Rules.Supports(feature.WidenedSources)
+	if sums && s.def.Kind == catalog.View && i.mustCompare(s) {
+		return false, i.compare(s, m)
+	}
+	end, watermark, err := i.finalEntries(s, m, i.old.link.Source == 0)
 	if err != nil {
 		return false, err
 	}
@@ -136,20 +143,29 @@ func (i *Import) appendEntries(s *source, m *Message) (complete bool, err error)
 		return false, err
 	}
 	complete = bytes.Compare(m.Hi, end) >= 0
+	if sums {
+		p.Imported.Build, p.Order = i.build(s), order(s.def, m.Chain.Final.Header.ChainID)
+		sums = len(p.Key) == 0 || p.Imported.Sum != proof.Hash{}
+	}
 	d := i.newEntryDecoder(s)
 	for _, e := range list {
 		if final := bytes.Compare(e.Key, end) < 0; !final || len(d.sel) >= int(m.Limit) {
 			complete = !final
 			break
 		}
-		if _, err := d.decode(e.Value); err != nil {
+		weight, err := d.decode(e.Value)
+		if err != nil {
 			return false, err
+		}
+		if sums {
+			i.Budget.Charge(hashWork, 0)
+			p.Imported.add(e.Key, d.lastHash(weight))
 		}
 	}
 	if d.rows > 0 {
 		last := list[d.rows-1]
-		i.Position.Key = last.Key
-		if i.Position.Hash, err = i.rowHash(s, last.Value); err != nil {
+		p.Key = last.Key
+		if p.Hash, err = i.rowHash(s, last.Value); err != nil {
 			return false, err
 		}
 	}
@@ -162,9 +178,9 @@ func (i *Import) appendEntries(s *source, m *Message) (complete bool, err error)
 	return complete, nil
 }
 
-// entriesAfter verifies a range that includes the last imported entry, and returns the later ones.
-func (i *Import) entriesAfter(s *source, m *Message) ([]proof.Entry, error) {
-	last := i.Position.Key
+// entriesFrom verifies a range that includes the key last, or the first key if that is empty, and
+// returns the entries from there on.
+func (s *source) entriesFrom(last []byte, m *Message) ([]proof.Entry, error) {
 	if len(last) == 0 && !bytes.Equal(m.Lo, lowestKey) ||
 		len(last) > 0 && (bytes.Compare(m.Lo, last) > 0 || bytes.Compare(m.Hi, last) <= 0) {
 		return nil, errGap
@@ -174,21 +190,33 @@ func (i *Import) entriesAfter(s *source, m *Message) ([]proof.Entry, error) {
 		return nil, err
 	}
 	list, err := verifyRange(root, m)
+	for len(list) > 0 && bytes.Compare(list[0].Key, last) < 0 {
+		list = list[1:]
+	}
+	return list, err
+}
+
+// entriesAfter verifies a range that includes the last imported entry, and returns the later ones.
+func (i *Import) entriesAfter(s *source, m *Message) ([]proof.Entry, error) {
+	last := i.Position.Key
+	list, err := s.entriesFrom(last, m)
 	if err != nil || len(last) == 0 {
 		return list, err
 	}
-	at := slices.IndexFunc(list, func(e proof.Entry) bool { return bytes.Equal(e.Key, last) })
-	if at < 0 {
+	if len(list) == 0 || !bytes.Equal(list[0].Key, last) {
+		if i.Position.Hash == (proof.Hash{}) {
+			return list, nil
+		}
 		return nil, errDiverged
 	}
-	hash := sha256.Sum256(list[at].Value) // the position may be from before feature.WidenedSources
+	hash := sha256.Sum256(list[0].Value) // the position may be from before feature.WidenedSources
 	if hash != i.Position.Hash {
-		hash, err = i.rowHash(s, list[at].Value)
+		hash, err = i.rowHash(s, list[0].Value)
 	}
 	if err == nil && hash != i.Position.Hash {
 		err = errDiverged
 	}
-	return list[at+1:], err
+	return list[1:], err
 }
 
 // rowHash returns the hash by which a position recognises an entry of a view.
@@ -201,12 +229,7 @@ func (i *Import) rowHash(s *source, entry []byte) ([32]byte, error) {
 	if err != nil {
 		return [32]byte{}, err
 	}
-	var imported []*value.Vec
-	for _, at := range s.columns {
-		imported = append(imported, d.cols[at])
-	}
-	prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(weight)) // no entry begins with 0
-	return sha256.Sum256(row.AppendRow(prefix, imported, 0)), nil
+	return d.lastHash(weight), nil
 }
 
 // logPosition is Position.Key for a source that is a stream.

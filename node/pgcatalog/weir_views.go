@@ -55,6 +55,7 @@ func Relation() *catalog.Relation {
 			{Name: "catch_up_until", Type: value.Of(value.TimestampTZ)},
 			{Name: "backlog", Type: number},
 			{Name: "warning", Type: text},
+			{Name: "link_problems", Type: text},
 		},
 	}
 }
@@ -110,6 +111,7 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 			kept, value.NewInt8(int64(limit)), excluded,
 			nextState(s, def.ID), waiting, value.NewText(s.Catalog().SchemaName(def.Schema)),
 			value.NewInt8(int64(def.DefinedUnder())), until, backlog, warning,
+			nullIfEmpty(strings.Join(st.Imports().Problems, "; ")),
 		})
 	}
 	return out

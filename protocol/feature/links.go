@@ -2,7 +2,10 @@ package feature
 
 // Links between networks.
 const (
-	// WidenedSources: a link into a stream recognises its last row by the columns that it imports, so
-	// it can continue after its source view has gained others.
+	// WidenedSources: a link recognises rows by the columns that it imports, and continues after its
+	// source view was replaced. A link into a stream first compares the rows that it has imported.
 	WidenedSources Since = 4
+	// NamedLinkProblems: the status of a relation names each link that has a problem, and says since
+	// when it has been paused or frozen.
+	NamedLinkProblems Since = 4
 )
