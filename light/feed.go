@@ -48,6 +48,7 @@ func (c feedSource) Open(ctx context.Context, r subscribe.Request) (subscribe.Ch
 	if f.def == nil {
 		return nil, &pgwire.Error{SQLState: "42P01", Message: "the relation does not exist"}
 	}
+	f.columns = subscribe.ColumnsOf(f.def, r.Query)
 	visible, fields := plan.Visible(r.Query.Schema()), plan.Types(r.Query.Schema())
 	for _, i := range visible {
 		f.types = append(f.types, fields[i])
@@ -68,6 +69,8 @@ type diffFeed struct {
 	def   *catalog.Relation
 	types []value.Type
 	key   []int // indexes of the key columns
+
+	columns *subscribe.Columns // as of height at
 
 	at   int64        // all changes up to this height have been computed
 	rows *batch.Batch // the query's result at that height; nil for a stream
@@ -123,6 +126,9 @@ func (f *diffFeed) Next(ctx context.Context) (*subscribe.Chunk, error) {
 	}
 	n := min(pieceRows, f.next.Len)
 	p := &subscribe.Chunk{Height: f.at, Rows: f.next.Slice(0, n), Complete: n == f.next.Len}
+	if f.def.Kind == catalog.View {
+		p.Columns = f.columns
+	}
 	p.Warnings = f.warner.Changed(f.warnings)
 	if f.next = f.next.Slice(n, f.next.Len); p.Complete {
 		f.next = nil
@@ -130,18 +136,32 @@ func (f *diffFeed) Next(ctx context.Context) (*subscribe.Chunk, error) {
 	return p, nil
 }
 
-// step waits for the next verified state and computes the changes up to it.
-func (f *diffFeed) step(ctx context.Context) error {
-	head, err := f.l.Next(ctx, f.at)
-	if err != nil {
-		return toSQLError(err)
-	}
-	if f.r.UpTo > 0 && head.State() > f.r.UpTo {
-		if head, err = f.l.Follower.At(ctx, f.r.UpTo); err != nil {
-			return toSQLError(noNodeError(err))
+// nextState waits for the next verified state, and skips those in which a view is being refilled.
+func (f *diffFeed) nextState(ctx context.Context) (*state, error) {
+	for after := f.at; ; {
+		head, err := f.l.Next(ctx, after)
+		if err != nil {
+			return nil, toSQLError(err)
+		}
+		if f.r.UpTo > 0 && head.State() > f.r.UpTo {
+			if head, err = f.l.Follower.At(ctx, f.r.UpTo); err != nil {
+				return nil, toSQLError(noNodeError(err))
+			}
+		}
+		s, err := f.l.open(ctx, head)
+		if err != nil {
+			return nil, err
+		}
+		after = s.Height()
+		if st, _ := s.Status(f.def.ID); st.State != catalog.Backfilling || after == f.r.UpTo {
+			return s, nil
 		}
 	}
-	s, err := f.l.open(ctx, head)
+}
+
+// step waits for the next verified state and computes the changes up to it.
+func (f *diffFeed) step(ctx context.Context) error {
+	s, err := f.nextState(ctx)
 	if err != nil {
 		return err
 	}
@@ -230,27 +250,39 @@ func (f *diffFeed) retracted(ctx context.Context, s *state) (*batch.Batch, error
 	return rows.Negate(), nil
 }
 
-// checkRelation returns an error if the feed's relation is dropped, replaced or retyped in s.
+// checkRelation returns an error if the feed cannot continue in s, and otherwise updates its
+// columns.
 func (f *diffFeed) checkRelation(s *state) error {
 	now := s.catalog.ByID(f.def.ID)
 	if now == nil {
 		return &pgwire.Error{SQLState: "42P01", Message: fmt.Sprintf(
 			"relation %q was dropped by height %d", f.def.Name, s.Height())}
 	}
-	if now.Kind == catalog.Table && subscribe.Retyped(f.def, now) {
-		return &pgwire.Error{
-			SQLState: "55000", Hint: "Restart with a snapshot.",
-			Message: fmt.Sprintf("a column of %q changed its type by height %d", f.def.Name, s.Height()),
-		}
+	columns, err := f.columns.Next(now, fmt.Sprint("by height ", s.Height()))
+	if err == nil {
+		f.columns = columns
 	}
-	if now.Kind == catalog.View && now.SQL != f.def.SQL {
-		return &pgwire.Error{
-			SQLState: "55000", Message: fmt.Sprintf(
-				"materialized view %q was replaced by height %d", f.def.Name, s.Height()),
-			Hint: "Subscribe again with a snapshot: the new view may have different columns.",
-		}
+	return err
+}
+
+// current returns the query with a scan of the view's current definition, whose columns may have
+// moved.
+func (f *diffFeed) current() plan.Node {
+	if f.def.Kind != catalog.View {
+		return f.r.Query
 	}
-	return nil
+	return plan.Transform(f.r.Query, func(n plan.Node) plan.Node {
+		s, ok := n.(*plan.Scan)
+		if !ok {
+			return n
+		}
+		moved := *s
+		moved.Version, moved.Columns = f.columns.Now.Version, nil
+		for _, i := range s.Columns {
+			moved.Columns = append(moved.Columns, f.columns.At[i])
+		}
+		return &moved
+	})
 }
 
 // answer evaluates the query in state s. If the relation has not changed, it returns the previous
@@ -271,7 +303,8 @@ func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
 		return nil, err
 	}
 	f.warnings = s.failedRows(f.r.Query)
-	env, err := s.env(ctx, f.r.Query)
+	query := f.current()
+	env, err := s.env(ctx, query)
 	if err != nil {
 		return nil, err
 	}
@@ -282,7 +315,7 @@ func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
 		}
 		f.root, f.meta = root, s.metadata
 	}
-	a, err := s.answer(f.r.Query, env, func(int64) error { return context.Cause(ctx) })
+	a, err := s.answer(query, env, func(int64) error { return context.Cause(ctx) })
 	if err != nil {
 		return nil, session.ClientError(err)
 	}

@@ -123,7 +123,7 @@ func TestRecvlogical(t *testing.T) {
 			catchUp()
 		}
 	}
-	// When a view's query is replaced, the slot sends a TRUNCATE and then all rows of the view.
+	// When a view's query is replaced, the slot sends the difference.
 	run(t, c, "CREATE MATERIALIZED VIEW",
 		"CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT 'piece' || right(item, 1) AS item FROM stock")
 	for n := 0; n < 4; {
@@ -139,13 +139,13 @@ func TestRecvlogical(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 4 {
-		for _, item := range []string{"item", "old", "piece"} {
-			if n := strings.Count(string(got), fmt.Sprint(item, i)); n != 1 {
+		for item, want := range map[string]int{"item": 1, "old": 2, "piece": 1} {
+			if n := strings.Count(string(got), fmt.Sprint(item, i)); n != want {
 				t.Errorf("%s%d is there %d times", item, i, n)
 			}
 		}
 	}
-	if n := strings.Count(string(got), "\nT\x00\x00\x00\x01\x00"); n != 1 {
+	if n := strings.Count(string(got), "\nT\x00\x00\x00\x01\x00"); n != 0 {
 		t.Errorf("there are %d TRUNCATEs", n)
 	}
 }

@@ -150,16 +150,6 @@ func TestObstaclesPauseTheLink(t *testing.T) {
 			"ALTER STREAM odd ADD FROM NETWORK north",
 		},
 		{
-			"levels", "CREATE OR REPLACE MATERIALIZED VIEW levels AS SELECT id AS n FROM stock",
-			"was replaced",
-			"", "ALTER TABLE levels ADD FROM NETWORK north",
-		},
-		{
-			"odd", "CREATE OR REPLACE MATERIALIZED VIEW odd AS " +
-				"SELECT at, item, note FROM sales WHERE item % 2 = 1",
-			"was replaced", "", "ALTER STREAM odd ADD FROM NETWORK north",
-		},
-		{
 			"odd", "ALTER MATERIALIZED VIEW odd SUSPEND", "suspended", "ALTER MATERIALIZED VIEW odd RESUME",
 			"",
 		},

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -32,9 +33,14 @@ type Feed struct {
 	// Network is the genesis hash of the network to follow; if it is empty, any network is accepted.
 	// It guards against a node that was reinitialised and has different blocks at the same heights.
 	Network api.Hex
-	// AllColumns ends the feed with SQLSTATE 55000 when its table gains a column, whose values in the
-	// existing rows no change would deliver.
+	// AllColumns ends the feed with SQLSTATE 55000 when its relation gains a column, whose values in
+	// the existing rows no change would deliver.
 	AllColumns bool
+	// Columns, if set, names the columns with which an earlier call began. The feed then has only
+	// these, even if the relation has gained others.
+	Columns []string
+	// Renamed is the last api.Changes.Renamed that an earlier call delivered, if any.
+	Renamed *api.Names
 }
 
 // Position records how far a changefeed has been delivered. The zero Position means the latest
@@ -65,6 +71,8 @@ func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Cha
 			return ctx.Err()
 		case err == nil:
 			return nil
+		case errors.Is(err, errSelect):
+			continue
 		case errors.As(err, &stop):
 			return stop.error
 		case errors.As(err, &apiErr) && apiErr.Status == http.StatusGone:
@@ -90,7 +98,11 @@ func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Cha
 // ErrNetwork reports that the nodes belong to a different network than Feed.Network.
 var ErrNetwork = errors.New("the nodes belong to another network now")
 
-// ErrColumns reports that the columns of the relation have changed since the feed started.
+// errSelect ends a connection so that the next one names the feed's columns. They are named only
+// if necessary, because a long list would exceed the node's limit on the length of a URL.
+var errSelect = errors.New("the relation has other columns")
+
+// ErrColumns reports that the relation no longer has the columns with which the feed started.
 var ErrColumns = errors.New("the columns have changed: start a new changefeed")
 
 // permanentError wraps an error that must not be retried, such as one from the deliver callback.
@@ -104,7 +116,8 @@ type follower struct {
 
 	at      Position
 	known   bool // at.Height is valid
-	columns []api.Column
+	begun   bool // the first event has been delivered
+	selects bool // requests name the columns
 
 	node  string // the node of the latest request
 	leave func()
@@ -113,10 +126,17 @@ type follower struct {
 // path returns the request path that resumes at the current position.
 func (w *follower) path() string {
 	q := url.Values{}
-	if w.feed.Relation != "" {
+	switch {
+	case w.feed.Renamed != nil:
+		q.Set("relation", w.feed.Renamed.Relation)
+	case w.feed.Relation != "":
 		q.Set("relation", w.feed.Relation)
-	} else {
+	default:
 		q.Set("query", w.feed.Query)
+	}
+	if w.selects {
+		list, _ := json.Marshal(w.expected()) // encoding strings cannot fail
+		q.Set("select", string(list))
 	}
 	if w.known {
 		q.Set("after", fmt.Sprint(w.at.Height))
@@ -131,6 +151,41 @@ func (w *follower) path() string {
 		q.Set("columns", "all")
 	}
 	return api.PathChanges + "?" + q.Encode()
+}
+
+// expected returns the names that the feed's columns have at the current position.
+func (w *follower) expected() []string {
+	if r := w.feed.Renamed; r != nil && len(r.Columns) == len(w.feed.Columns) {
+		return r.Columns
+	}
+	return w.feed.Columns
+}
+
+// begin checks the columns of a connection, and delivers those of the feed once. Their types need
+// no check, because a node ends a feed before the block that changes one.
+func (w *follower) begin(e *api.Changes) error {
+	var names []string
+	for _, c := range e.Columns {
+		names = append(names, c.Name)
+	}
+	switch {
+	case w.feed.Columns == nil:
+		w.feed.Columns = names
+	case slices.Equal(w.expected(), names):
+	case w.selects || w.feed.AllColumns:
+		return ErrColumns
+	default:
+		w.selects = true
+		return errSelect
+	}
+	if w.begun {
+		return nil
+	}
+	for i, name := range w.feed.Columns {
+		e.Columns[i].Name = name
+	}
+	w.at.Height, w.known, w.begun = e.Height, true, true
+	return w.deliver(e)
 }
 
 // once follows the feed over a single connection. It returns nil when the feed has reached UpTo.
@@ -151,6 +206,9 @@ func (w *follower) once(ctx context.Context) (progressed bool, err error) {
 	w.node = w.client.Node()
 	body, leave, err := w.client.Stream(ctx, w.path(), http.Header{"Accept": {"application/x-ndjson"}})
 	w.leave = leave
+	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "42703" && w.selects {
+		return false, &permanentError{ErrColumns}
+	}
 	if err != nil {
 		return false, err
 	}
@@ -168,7 +226,9 @@ func (w *follower) once(ctx context.Context) (progressed bool, err error) {
 		if e.Error != nil {
 			return progressed, w.feedError(e.Error)
 		}
-		if err := w.handleEvent(e, &skip); err != nil {
+		if err := w.handleEvent(e, &skip); errors.Is(err, errSelect) {
+			return progressed, err
+		} else if err != nil {
 			return progressed, &permanentError{err}
 		}
 		progressed = progressed || e.Columns == nil
@@ -199,17 +259,13 @@ func (w *follower) feedError(e *api.Error) error {
 // position.
 func (w *follower) handleEvent(e *api.Changes, skip *int64) error {
 	if e.Columns != nil {
-		if w.columns != nil {
-			if !slices.Equal(w.columns, e.Columns) {
-				return ErrColumns
-			}
-			return nil
-		}
-		w.columns, w.at.Height, w.known = e.Columns, e.Height, true
-		return w.deliver(e)
+		return w.begin(e)
 	}
 	if e.Warnings != nil {
 		return w.deliver(e)
+	}
+	if e.Renamed != nil {
+		w.feed.Renamed = e.Renamed
 	}
 	if *skip > 0 && len(e.Changes) == 0 && !w.at.Snapshot {
 		// This node is reporting heights below the partly delivered block, so the rows to skip are still

@@ -410,8 +410,9 @@ func testEnds(t *testing.T, w *singleNode) {
 		{"DROP TABLE %[1]s; CREATE TABLE %[1]s (id bigint PRIMARY KEY)", "was dropped and recreated "},
 		{"ALTER MATERIALIZED VIEW %s_v SUSPEND", "was suspended "},
 		{
-			"CREATE OR REPLACE MATERIALIZED VIEW %[1]s_v AS SELECT id + 1 AS id FROM %[1]s",
-			"was replaced ",
+			"CREATE OR REPLACE MATERIALIZED VIEW %[1]s_v AS SELECT id, 1 AS n FROM %[1]s, " +
+				"(VALUES (1), (2)) AS two (n)",
+			"changed its key ",
 		},
 	} {
 		name := fmt.Sprint("gone", i)

@@ -35,28 +35,31 @@ func TestResumedFeedDoesNotShiftColumnsUnderTheOldHeader(t *testing.T) {
 	feed := func(format string) (int, string, string) {
 		return appendFeed(t, w, filepath.Join(dir, format), "t", "--snapshot", "--output", format)
 	}
-	for _, change := range []string{"SELECT 1", "ALTER TABLE t RENAME COLUMN net TO gross"} {
-		w.run(t, change, "UPDATE t SET tax = tax + 1")
-		feed("csv") // a feed has the columns of the height at which it starts
+	for _, change := range []string{
+		"SELECT 1", "ALTER TABLE t RENAME COLUMN net TO gross", "ALTER TABLE t ADD more int",
+		"ALTER TABLE t RENAME TO u",
+	} {
+		w.run(t, change)
+		feed("csv")
 		feed("json")
 	}
-	last := w.run(t, "INSERT INTO t VALUES (2, 238, 38)")
-	status, written, messages := feed("csv")
-	if status == 0 || strings.Contains(written, "238") ||
-		!strings.Contains(messages, "from (id, net, tax) to (id, gross, tax)") {
-		t.Fatalf("status %d: %s%s", status, written, messages)
+	last := w.run(t, "INSERT INTO u VALUES (2, 200, 38, 7)")
+	for format, want := range map[string]string{
+		"csv":  fmt.Sprintf("\n%d,1,2,200,38\n", last),
+		"json": `"row":{"id":"2","net":"200","tax":"38"}`,
+	} {
+		if status, written, messages := feed(format); status != 0 || !strings.Contains(written, want) {
+			t.Errorf("%s, status %d: %s%s", format, status, written, messages)
+		}
 	}
-	_, from, _ := strings.Cut(messages, "--from-height ")
-	from, _, _ = strings.Cut(from, ",")
-	_, written, _ = appendFeed(t, w, filepath.Join(dir, "new"), "t", "--from-height", from,
-		"--output", "csv")
-	want := fmt.Sprintf("weir_height,weir_diff,id,gross,tax\n%d,1,2,238,38\n", last)
-	if written != want {
-		t.Errorf("the advised command writes %q, want %q", written, want)
-	}
-	if status, written, messages = feed("json"); status != 0 ||
-		!strings.Contains(written, `"gross":"238"`) || !strings.Contains(messages, "WARNING") {
-		t.Errorf("JSON, status %d: %s%s", status, written, messages)
+	w.run(t, "ALTER TABLE u DROP gross", "ALTER TABLE u ADD net int",
+		"INSERT INTO u (id, tax, net) VALUES (3, 19, 119)")
+	for range 2 {
+		status, written, messages := feed("csv")
+		if status == 0 || strings.Contains(written, "119") ||
+			!strings.Contains(messages, `column "gross" of "u" was dropped`) {
+			t.Fatalf("status %d: %s%s", status, written, messages)
+		}
 	}
 }
 

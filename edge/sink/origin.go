@@ -19,9 +19,10 @@ func origin(of *api.Status, f changes.Feed) string {
 
 // checkOrigin rejects a target that holds changes from a different origin.
 func (p Position) checkOrigin(of string) error {
-	if p.Height == 0 || p.Of == "" || p.Of == of {
+	has, _, _ := strings.Cut(p.Of, "\n") // the rest is a layout
+	if p.Height == 0 || has == "" || has == of {
 		return nil
 	}
 	return Permanent("the target has changes of %s, up to block %d, and these are of %s: give them a "+
-		"target of their own", p.Of, p.Height, of)
+		"target of their own", has, p.Height, of)
 }

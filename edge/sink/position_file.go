@@ -10,7 +10,7 @@ import (
 )
 
 // PositionFile stores the position of a sink whose target cannot store it. The file is locked, so
-// that two processes never run the same sink. It has two lines, the position and its origin:
+// that two processes never run the same sink. It has the position, and then Position.Of:
 //
 //	120,4
 //	usage of plant 3f2a9c0d41e8b57a
@@ -60,12 +60,13 @@ func (f *PositionFile) Load() (Position, error) {
 }
 
 // Save stores a position durably. The position has a fixed length and is within one sector, so a
-// crash leaves either the old or the new value. The origin never changes, and is synced first so
-// that a position never exists without it.
+// crash leaves either the old or the new value. Position.Of changes only at its end, and is synced
+// first so that a position never exists without it.
 func (f *PositionFile) Save(at Position) error {
 	if f.of != at.Of {
 		_, err := f.f.WriteAt([]byte(at.Of+"\n"), positionWidth+1)
-		if err := errors.Join(err, f.f.Sync()); err != nil {
+		end := int64(positionWidth + 1 + len(at.Of) + 1)
+		if err := errors.Join(err, f.f.Truncate(end), f.f.Sync()); err != nil {
 			return err
 		}
 		f.of = at.Of

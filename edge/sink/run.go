@@ -44,7 +44,8 @@ func (o *Options) applyDefaults() {
 // An empty target first receives a snapshot of the rows, as of f.From or else the latest height.
 // Run returns nil once it has reached f.UpTo.
 //
-// A target that holds changes from another relation or network is rejected.
+// A target that holds changes from another relation or network is rejected. A target keeps the
+// columns with which it began, under their first names, unless it is a Replacer.
 //
 // If the nodes have pruned the changes after the target's position, or the relation has been
 // recreated, a Replacer is reloaded with all rows. For other targets, Run returns an error that
@@ -88,6 +89,11 @@ type run struct {
 	wait   *backoff.Backoff
 
 	reload bool // the target's rows must be replaced
+	pinned bool // the target is a Replacer, but keeps its columns, since it lacks a new one
+
+	origin string
+	layout *layout // nil until it is known
+	name   string  // under which the changefeed was requested
 
 	events    <-chan *api.Changes
 	at        Position // position after the last written change
@@ -103,15 +109,12 @@ func (r *run) attempt(ctx context.Context) (err error) {
 	if r.committed, err = r.target.Position(ctx); err != nil {
 		return err
 	}
-	f := r.feed
-	if _, able := r.target.(Replacer); able && f.Relation != "" {
-		f.AllColumns = true
-	}
+	r.reload, r.replacing = r.reload || r.replacing, false
+	f := r.resumed(ctx)
 	if f.Network, err = r.checkOrigin(ctx); err != nil {
 		return err
 	}
 	r.at, r.written, r.due, r.policy = r.committed, 0, nil, r.target.CommitPolicy()
-	r.reload, r.replacing = r.reload || r.replacing, false
 	if r.reload {
 		r.at, f.From = Position{Of: r.at.Of}, changes.Position{Height: f.UpTo, Snapshot: true}
 	} else if r.at.Height > 0 || f.From.Height == 0 {
@@ -144,6 +147,31 @@ func (r *run) attempt(ctx context.Context) (err error) {
 	return r.handleFeedEnd(ctx, <-ended)
 }
 
+// resumed returns the changefeed with the names and columns that continue the target's rows.
+func (r *run) resumed(ctx context.Context) changes.Feed {
+	f, last := r.feed, r.layout
+	if r.layout = r.committed.layout(); r.reload && last != nil {
+		r.layout = last // it may know of a rename that has not been committed
+	}
+	if _, able := r.target.(Replacer); able && (r.reload || !r.pinned) {
+		f.AllColumns = f.Relation != ""
+	} else if r.layout != nil {
+		f.Columns = r.layout.Columns
+	}
+	if r.name, f.Renamed = f.Relation, r.layout.renamed(); f.Renamed == nil {
+		return f
+	}
+	if r.name = f.Renamed.Relation; f.Columns == nil {
+		f.Relation, f.Renamed = r.name, nil
+	}
+	if r.reload {
+		if _, err := r.client.Relation(ctx, r.feed.Relation); err == nil {
+			f.Relation, r.name = r.feed.Relation, r.feed.Relation
+		}
+	}
+	return f
+}
+
 // checkOrigin checks that the target's changes have the same origin as the changefeed, and returns
 // the network's genesis hash.
 func (r *run) checkOrigin(ctx context.Context) (api.Hex, error) {
@@ -151,10 +179,8 @@ func (r *run) checkOrigin(ctx context.Context) (api.Hex, error) {
 	if err != nil {
 		return nil, err
 	}
-	of := origin(now, r.feed)
-	err = r.committed.checkOrigin(of)
-	r.committed.Of = of
-	return now.GenesisHash, err
+	r.origin = origin(now, r.feed)
+	return now.GenesisHash, r.committed.checkOrigin(r.origin)
 }
 
 // prefetchEvents is the number of events that are buffered while the target is busy. A node sends
@@ -193,6 +219,10 @@ func (r *run) write(ctx context.Context, e *api.Changes) error {
 		return nil
 	}
 	p := r.at.advance(e)
+	if e.Renamed != nil {
+		r.layout.renames = append(r.layout.renames, rename{e.Height, *e.Renamed})
+		r.at.Of = r.layout.encode(r.origin)
+	}
 	if len(e.Changes) > 0 {
 		if err := r.target.Write(ctx, p); err != nil {
 			return err
@@ -233,33 +263,67 @@ const idleCommitBlocks = 100
 
 // begin prepares the target for the columns of the changefeed.
 func (r *run) begin(ctx context.Context, e *api.Changes) error {
-	rel := &api.Relation{Name: r.feed.Relation}
-	if r.feed.Relation != "" {
-		now, err := r.client.Relation(ctx, r.feed.Relation)
-		if refused, ok := errors.AsType[*api.Error](err); ok && refused.SQLState == "42P01" {
-			return r.handleCannotResume(ctx, refused) // dropped after the target's position
-		}
-		if err != nil {
-			return err
-		}
-		rel = withFeedColumns(now, e.Columns)
-	} else {
-		rel.Columns = columns(e.Columns)
+	resumes := !r.reload && r.layout.fits(e.Columns)
+	if !resumes && !r.reload && r.layout != nil && !r.layout.growsOnly() {
+		r.reload = true // the rows that the target has lack the new columns
+		return errRestart
 	}
-	if err := r.target.Begin(ctx, r.retype(rel)); err != nil {
+	now, err := r.relation(ctx)
+	refused, _ := errors.AsType[*api.Error](err)
+	switch gone := refused != nil && refused.SQLState == "42P01"; {
+	case gone && resumes: // the changefeed will tell whether it was renamed or dropped
+		now = &api.Relation{}
+	case gone:
+		return r.handleCannotResume(ctx, refused)
+	case err != nil:
+		return err
+	case resumes && r.layout.renamed() != nil && now.ID != r.layout.ID:
+		return r.handleCannotResume(ctx, &api.Error{
+			SQLState: "55000", Message: fmt.Sprintf("another relation is now named %q", now.Name),
+		})
+	}
+	rel, next := withFeedColumns(now, e.Columns), r.layout
+	if resumes {
+		rel.Kind, rel.Corrections, rel.Key = next.Kind, next.Corrections, next.Key
+	} else if next = layoutOf(rel); r.name != r.feed.Relation {
+		next.renames = []rename{{e.Height, api.Names{Relation: r.name, Columns: next.Columns}}}
+	}
+	if r.layout != nil { // a target may be named after the relation
+		rel.Name, next.Name = r.layout.Name, r.layout.Name
+	}
+	err = r.target.Begin(ctx, r.retype(rel))
+	if errors.Is(err, ErrNoColumn) && r.committed.Height > 0 && !r.pinned {
+		r.Log("%v; continuing with the columns that it has", err)
+		r.reload, r.pinned = false, true
+		return errRestart
+	}
+	if err != nil {
 		return err
 	}
-	r.policy = r.target.CommitPolicy()
+	r.layout, r.at.Of, r.policy = next, next.encode(r.origin), r.target.CommitPolicy()
 	if !r.reload {
 		return nil
 	}
-	r.reload, r.replacing = false, true
+	r.reload, r.replacing, r.pinned = false, true, false
 	return r.target.(Replacer).Replace(ctx)
+}
+
+// relation returns the relation that now has the configured name, or else the one that has the name
+// to which it was changed. For a query it returns an empty one.
+func (r *run) relation(ctx context.Context) (*api.Relation, error) {
+	if r.feed.Relation == "" {
+		return &api.Relation{}, nil
+	}
+	now, err := r.client.Relation(ctx, r.feed.Relation)
+	if names := r.layout.renamed(); err != nil && names != nil {
+		now, err = r.client.Relation(ctx, names.Relation)
+	}
+	return now, err
 }
 
 // commit commits the written changes with the current position.
 func (r *run) commit(ctx context.Context) error {
-	if r.at == r.committed {
+	if r.at.Height == r.committed.Height && r.at.Index == r.committed.Index && !r.replacing {
 		return nil
 	}
 	if err := r.target.Commit(ctx, r.at); err != nil {
@@ -285,7 +349,13 @@ func (r *run) handleFeedEnd(ctx context.Context, err error) error {
 	var refused *api.Error
 	switch {
 	case errors.Is(err, changes.ErrColumns):
-		return errRestart
+		if _, able := r.target.(Replacer); able && !r.pinned {
+			return errRestart
+		}
+		return r.handleCannotResume(ctx, &api.Error{
+			SQLState: "55000", Message: "the relation no longer has the columns of the target",
+			Hint: api.HintIncompatible,
+		})
 	case !errors.As(err, &refused):
 		return err
 	case refused.Status != http.StatusGone && refused.SQLState != "55000" &&
@@ -298,6 +368,8 @@ func (r *run) handleFeedEnd(ctx context.Context, err error) error {
 // handleCannotResume decides what to do when no node can resume the changefeed: retry, reload the
 // target or fail permanently.
 func (r *run) handleCannotResume(ctx context.Context, why *api.Error) error {
+	// Reloading would delete the rows of a stream that have expired since they were delivered.
+	keep := why.Hint == api.HintIncompatible && r.layout.growsOnly()
 	short := *why
 	short.Hint = "" // the hint is meant for interactive subscribers
 	why = &short
@@ -316,13 +388,11 @@ func (r *run) handleCannotResume(ctx context.Context, why *api.Error) error {
 		return fmt.Errorf("the target has changes up to block %d, and the network is at block %d: the "+
 			"node is behind", r.committed.Height, now.Height)
 	}
-	if r.feed.Relation != "" {
-		if _, err := r.client.Relation(ctx, r.feed.Relation); err != nil {
-			return &permanentError{fmt.Errorf("%w; the target keeps what it has up to block %d", why,
-				r.committed.Height)}
-		}
+	if _, err := r.relation(ctx); err != nil {
+		return &permanentError{fmt.Errorf("%w; the target keeps what it has up to block %d", why,
+			r.committed.Height)}
 	}
-	if _, able := r.target.(Replacer); !able {
+	if _, able := r.target.(Replacer); !able || keep {
 		return Permanent("%w; the target has all changes up to block %d and cannot resume: export to a "+
 			"new target, which gets all current rows but not the changes in between", why,
 			r.committed.Height)

@@ -2,6 +2,7 @@ package sink
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -29,7 +30,11 @@ type Target interface {
 	Close() error
 }
 
-// Replacer is a target whose entire contents can be replaced atomically.
+// ErrNoColumn is wrapped by the error of a Replacer's Begin if the target lacks one of the columns.
+var ErrNoColumn = errors.New("the target lacks a column")
+
+// Replacer is a target whose entire contents can be replaced atomically. It is reloaded when its
+// relation gains a column that it has too.
 type Replacer interface {
 	// Replace is called after Begin. It deletes the existing rows atomically with the next Commit.
 	// Before that commit, Run writes a complete snapshot.
@@ -57,7 +62,8 @@ type Position struct {
 	// delivered change.
 	Index int64
 	// Of is the origin of the changes: a relation and its network. Targets store it with the numbers,
-	// so that changes from two origins are never mixed. It is empty if it was not stored.
+	// so that changes from two origins are never mixed. Further lines describe the target's columns.
+	// It is empty if it was not stored.
 	Of string
 }
 

@@ -40,7 +40,8 @@ func (w *follower) catchUp(ctx context.Context, upTo int64) (advanced bool, err 
 		upTo = min(upTo, w.feed.UpTo)
 	}
 	n := min(upTo-w.at.height(), RunMax)
-	if w.singleStep || w.scan || w.delivered > 0 || w.feed.Every != 1 || n < 2 {
+	if w.singleStep || w.scan || w.delivered > 0 || w.filling > w.at.height() ||
+		w.feed.Every != 1 || n < 2 {
 		return false, nil
 	}
 	all, err := w.fetchSteps(ctx, int(n))

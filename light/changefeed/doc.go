@@ -7,9 +7,9 @@
 // leaves of its log.
 //
 // A difference proof covers a unit, not a name, so the catalog is verified at each height as well.
-// The feed ends if the relation is dropped, replaced or suspended, even though its old unit could
-// still be proven. If a table merely moves to new storage, the feed continues by comparing both
-// states.
+// The feed ends if the relation is dropped or suspended, or loses one of the feed's columns, even
+// though its old unit could still be proven. If the relation merely moves to new storage, as when
+// a view is replaced, the feed continues by comparing both states.
 //
 // Invariant: the changes delivered for a step depend only on its two heights, not on the nodes used
 // or on interruptions. A client can therefore resume from the last height that it received in full.

@@ -37,6 +37,11 @@ type Feed struct {
 	Snapshot bool   // first deliver the rows as of From
 	Every    int64  // blocks per step, at most EveryMax; only a step's net change is proven
 	UpTo     int64  // end with the last step that does not exceed this height; 0 means never
+
+	// Columns, if set, names the columns with which an earlier run began, and Renamed is the last
+	// api.Changes.Renamed that it delivered, if any.
+	Columns []string
+	Renamed *api.Names
 }
 
 // Proof identifies the states between which a step was proven.
@@ -53,6 +58,9 @@ type Deliver func(*api.Changes, *Proof) error
 // once all of them have sent invalid proofs. An *api.Error that did not come from a node explains
 // why the relation cannot be followed further.
 func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Deliver) error {
+	if feed.Renamed != nil {
+		feed.Relation = feed.Renamed.Relation
+	}
 	w := &follower{Light: light.New(f, 0), feed: feed, deliver: deliver}
 	wait := backoff.New()
 	for tries := 1; ; tries++ { // nodes may be busy
@@ -67,7 +75,7 @@ func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Del
 	wait.Reset()
 	var logged time.Time
 	for {
-		to := w.at.height() + feed.Every
+		to := max(w.at.height(), w.filling) + feed.Every
 		if w.scan {
 			to = w.at.height()
 		}
@@ -89,6 +97,9 @@ func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Del
 			continue
 		case ctx.Err() != nil:
 			return ctx.Err()
+		case errors.Is(err, errFilling):
+			w.filling = to
+			continue
 		case !w.isTransient(err):
 			return flatten(w.explain(ctx, err))
 		}
@@ -113,6 +124,7 @@ type follower struct {
 	scan       bool  // the snapshot as of at has yet to be delivered
 	delivered  int64 // rows of the next step that were delivered before a failure
 	singleStep bool  // the nodes cannot prove several steps in one response
+	filling    int64 // the last step that was skipped, because the view was being filled
 
 	warned []string // the warnings of the last step
 }
@@ -148,7 +160,11 @@ func (w *follower) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	return w.deliver(&api.Changes{Height: w.at.height(), Columns: w.at.columns()}, w.proof(w.at))
+	columns := w.at.columns()
+	for i := range min(len(columns), len(w.feed.Columns)) {
+		columns[i].Name = w.feed.Columns[i]
+	}
+	return w.deliver(&api.Changes{Height: w.at.height(), Columns: columns}, w.proof(w.at))
 }
 
 func headerID(h *lightclient.Head) string {
@@ -195,6 +211,10 @@ func (w *follower) emit(next *position, changes func(*changeBuffer) error) error
 	w.warned = next.warnings
 	out := &changeBuffer{skip: w.delivered, deliver: func(rows []api.RowChange, last bool) error {
 		e := &api.Changes{Height: next.height(), Snapshot: w.scan, Changes: rows, Whole: last}
+		if was, is := w.at.names, next.names; last &&
+			(was.Relation != is.Relation || !slices.Equal(was.Columns, is.Columns)) {
+			e.Renamed = &is
+		}
 		if err := w.deliver(e, proof); err != nil {
 			return &deliverError{err}
 		}

@@ -2,16 +2,19 @@ package changefeed
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"weir/app/entries"
-	"weir/app/units"
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/ledger/proof"
 	"weir/node/session"
+	"weir/node/subscribe"
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/sql"
 )
 
 // position describes the relation as of a verified header.
@@ -22,6 +25,11 @@ type position struct {
 	root    proof.Hash        // root of the rows' unit, if hasRoot
 	hasRoot bool              // false if unknown, or if the relation has never had a row
 	visible []int             // indexes of the feed's columns
+
+	first   []int              // those indexes in the feed's first definition
+	moved   *subscribe.Columns // from that definition to def
+	names   api.Names          // under which the feed can resume here
+	schemas *catalog.Catalog   // the catalog that def came from
 
 	catalog  *proof.Hash // root of the catalog that def came from; nil until fetched
 	warnings []string    // about failed rows, whose counts are in the catalog
@@ -58,12 +66,46 @@ func (w *follower) find(ctx context.Context, head *lightclient.Head) (*position,
 			Hint:     "Follow a materialized view over the stream, or SUBSCRIBE to it at a light node.",
 		}
 	}
-	p := &position{head: head, def: def, base: def, visible: def.ShownColumns()}
+	p := &position{head: head, def: def, base: def, schemas: s.Catalog()}
+	if p.first, err = w.selected(def); err != nil {
+		return nil, err
+	}
+	p.setColumns(subscribe.NewColumns(def, p.first))
 	if def.Of != 0 && def.Log() {
 		p.base = s.Catalog().ByID(def.Of)
 	}
 	return p, p.readStatus(s, fmt.Sprintf("at block %d", head.State()))
 }
+
+// selected returns the indexes of the feed's columns in its first definition.
+func (w *follower) selected(def *catalog.Relation) (out []int, err error) {
+	shown, names := def.ShownColumns(), w.feed.Columns
+	if names == nil {
+		return shown, nil
+	}
+	if w.feed.Renamed != nil {
+		names = w.feed.Renamed.Columns
+	}
+	for _, name := range names {
+		at := slices.IndexFunc(shown, func(i int) bool { return def.Columns[i].Name == name })
+		if at < 0 {
+			return nil, relationChanged("55000", def, fmt.Sprintf("has no column %q", name))
+		}
+		out = append(out, shown[at])
+	}
+	return out, nil
+}
+
+func (p *position) setColumns(c *subscribe.Columns) {
+	p.moved, p.visible = c, nil
+	for _, i := range p.first {
+		p.visible = append(p.visible, c.At[i])
+	}
+	p.names = api.Names{Relation: sql.Written(p.schemas, p.def), Columns: c.Names(p.first)}
+}
+
+// errFilling reports that a view cannot be read in a block, but will be in a later one.
+var errFilling = errors.New("the view is being filled")
 
 // readStatus sets the warnings, or returns an error if a query could not read the relation in s.
 func (p *position) readStatus(s session.State, when string) error {
@@ -101,7 +143,7 @@ func checkLive(def *catalog.Relation, s catalog.Status, when string) error {
 }
 
 // move resolves the relation at a later header. It fails unless this is still the same relation,
-// with the same columns.
+// and has the feed's columns.
 func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position, error) {
 	s, err := w.StateAt(ctx, head)
 	if err != nil {
@@ -116,7 +158,7 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 	if err != nil {
 		return nil, err
 	}
-	p := &position{head: head, def: cat.ByID(old.ID), base: w.at.base, visible: w.at.visible}
+	p := &position{head: head, def: cat.ByID(old.ID), base: w.at.base, first: w.at.first, schemas: cat}
 	switch {
 	case p.def == nil && cat.Named(catalog.Name{Schema: old.Schema, Name: old.Name}) != nil:
 		return nil, relationChanged("42P01", old, "was dropped and recreated "+when)
@@ -126,10 +168,18 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 		}
 	case named != nil && named.ID != old.ID: // a restart would continue with the other relation
 		return nil, relationChanged("55000", named, "was replaced "+when)
-	case p.def.Stored() && p.def.Kind != catalog.Table && units.RowsOf(p.def) != units.RowsOf(old):
-		return nil, relationChanged("55000", old, "was replaced "+when)
-	case !w.sameColumns(p.def):
-		return nil, relationChanged("55000", old, "changed its columns "+when)
+	}
+	moved, err := w.at.moved.Next(p.def, when)
+	if err == nil {
+		err = moved.CheckLabels(w.at.schemas, cat, when)
+	}
+	if err != nil {
+		return nil, err
+	}
+	p.setColumns(moved)
+	last := w.feed.UpTo > 0 && head.State()+w.feed.Every > w.feed.UpTo
+	if st, _ := s.Status(old.ID); st.State == catalog.Backfilling && !last {
+		return nil, errFilling
 	}
 	if p.def.Log() {
 		if p.base = cat.ByID(p.base.ID); p.base == nil {
@@ -144,18 +194,4 @@ func relationChanged(state string, def *catalog.Relation, what string) error {
 		SQLState: state, Message: fmt.Sprintf("relation %q %s", def.Name, what),
 		Hint: "Start again with a snapshot and a new state file.",
 	}
-}
-
-// sameColumns reports whether the feed's columns are unchanged. Added columns are allowed.
-func (w *follower) sameColumns(now *catalog.Relation) bool {
-	for _, i := range w.at.visible {
-		if i >= len(now.Columns) {
-			return false
-		}
-		a, b := &w.at.def.Columns[i], &now.Columns[i]
-		if a.Name != b.Name || a.Type != b.Type || b.Hidden {
-			return false
-		}
-	}
-	return true
 }

@@ -3,6 +3,7 @@ package changefeed
 import (
 	"bytes"
 	"context"
+	"slices"
 
 	"weir/app/units"
 	"weir/client/lightclient"
@@ -26,13 +27,18 @@ type side struct {
 	exists bool          // whether the unit exists
 	rows   []proof.Entry // fetched but not yet compared
 	end    []byte        // all entries below this key have been fetched
+	// visible are the feed's columns. Equal entries are equal rows only if both sides have the same.
+	visible []int
 }
 
 // emptySide returns the state of a relation that has no rows.
 func emptySide() *side { return &side{end: highest} }
 
 func (p *position) side() *side {
-	return &side{head: p.head, unit: units.RowsOf(p.def), root: p.root, exists: p.hasRoot, end: lowest}
+	return &side{
+		head: p.head, unit: units.RowsOf(p.def), root: p.root, exists: p.hasRoot, end: lowest,
+		visible: p.visible,
+	}
 }
 
 // readRoot fetches the root at p, from which the next difference starts.
@@ -161,7 +167,7 @@ func merge(old, now *side, end []byte, visit func(*proof.Change) error) error {
 		default:
 			c = proof.Change{Key: a.Key, Old: a.Value, New: b.Value}
 			old.rows, now.rows = old.rows[1:], now.rows[1:]
-			if bytes.Equal(a.Value, b.Value) {
+			if bytes.Equal(a.Value, b.Value) && slices.Equal(old.visible, now.visible) {
 				continue
 			}
 		}

@@ -64,6 +64,9 @@ func (f *changefeed) Next(ctx context.Context) (_ *subscribe.Chunk, err error) {
 	defer app.Recover(&err)
 	f.release()
 	p, err := f.next(ctx)
+	if c := f.columns(); err == nil && c != nil && c.Now.Kind == catalog.View {
+		p.Columns = c
+	}
 	if err == nil && f.failed != nil {
 		if err := f.failed.check(f.source.ledger(), p); err != nil {
 			f.ended = f.source.pruned(err, *f.from.position()) // the chunk cannot be read again
@@ -71,6 +74,14 @@ func (f *changefeed) Next(ctx context.Context) (_ *subscribe.Chunk, err error) {
 		}
 	}
 	return p, err
+}
+
+// columns returns the columns as of the position, or nil if the changefeed is closed.
+func (f *changefeed) columns() *subscribe.Columns {
+	if f.from == nil {
+		return nil
+	}
+	return f.from.position().columns
 }
 
 func (f *changefeed) next(ctx context.Context) (*subscribe.Chunk, error) {
@@ -101,6 +112,10 @@ func (f *changefeed) next(ctx context.Context) (*subscribe.Chunk, error) {
 		}
 		if at.height > f.reported { // report progress first: the subscriber may not need to wait
 			return f.progress(at.height), nil
+		}
+		if f.upTo > 0 && at.ahead >= f.upTo {
+			filling := relationState{def: at.state.def, state: catalog.Backfilling}
+			return nil, filling.checkReadable(f.upTo)
 		}
 		if err := f.wait(ctx, at); err != nil {
 			return nil, err
@@ -139,8 +154,8 @@ func (f *changefeed) wait(ctx context.Context, at *position) error {
 	short, cancel := context.WithTimeout(ctx, ProgressInterval)
 	defer cancel()
 	var err error
-	if f.upTo > 0 {
-		err = f.source.heights.Reach(short, at.height+1)
+	if f.upTo > 0 || at.ahead != 0 {
+		err = f.source.heights.Reach(short, max(at.height, at.ahead)+1)
 	} else {
 		err = f.source.watch.wait(short, at)
 	}

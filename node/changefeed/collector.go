@@ -2,19 +2,26 @@ package changefeed
 
 import (
 	"bytes"
+	"slices"
 
 	"weir/internal/invariant"
+	"weir/node/subscribe"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/row"
+	"weir/stream/value"
 )
 
 // collector builds a chunk from the entries of a tree, which it receives in key order.
 type collector struct {
+	def   *catalog.Relation // the definition in whose row space the rows are
 	rows  *batch.Builder
 	shape *row.Shape // set if entries may be encoded in older schema versions
 	keys  uint32     // number of keys so far
 	bytes int
+
+	old, now  *movedColumns // nil if those entries have the columns of def
+	reordered bool          // equal bytes in an old and a new entry do not mean equal rows
 
 	late       *addedKey // nil if rows are stored under the key that subscribers see
 	secondPass bool      // second pass: collect only the new versions of rows whose key changed
@@ -27,8 +34,37 @@ type collector struct {
 	done uint64
 }
 
-func newCollector(def *catalog.Relation, skip uint64) (*collector, error) {
-	g := &collector{skip: skip}
+// movedColumns decodes the entries of a view into the columns of an earlier definition.
+type movedColumns struct {
+	into []*value.Vec // for each column of an entry; those that were added are discarded
+	gone []*value.Vec // the columns that entries no longer have, which the query does not read
+}
+
+func newMovedColumns(c *subscribe.Columns, cols []*value.Vec) *movedColumns {
+	if !c.Moved() {
+		return nil
+	}
+	m := &movedColumns{}
+	for _, column := range c.Now.Columns {
+		m.into = append(m.into, value.NewVec(column.Type, 0))
+	}
+	for i, at := range c.At {
+		if at < 0 {
+			m.gone = append(m.gone, cols[i])
+		} else {
+			m.into[at] = cols[i]
+		}
+	}
+	return m
+}
+
+// newCollector returns a collector for the changes between two positions.
+func newCollector(from, to *position, skip uint64) (*collector, error) {
+	def := to.state.def
+	if def.Kind == catalog.View {
+		def = to.columns.Bound
+	}
+	g := &collector{def: def, skip: skip}
 	if def.Grows() {
 		var err error
 		if g.shape, err = row.NewShape(def.Growth()); err != nil {
@@ -36,6 +72,11 @@ func newCollector(def *catalog.Relation, skip uint64) (*collector, error) {
 		}
 	}
 	g.rows = batch.NewBuilder(typesOf(def), 0)
+	if def.Kind == catalog.View {
+		g.old = newMovedColumns(from.columns, g.rows.Cols)
+		g.now = newMovedColumns(to.columns, g.rows.Cols)
+		g.reordered = !slices.Equal(from.columns.At, to.columns.At)
+	}
 	var err error
 	g.late, err = addedKeyOf(def)
 	return g, err
@@ -52,7 +93,8 @@ func (g *collector) add(key, old, now []byte) bool {
 		return g.end(key, 0)
 	}
 	minus, plus := g.weight(old), g.weight(now)
-	if minus > 0 && plus > 0 && g.shape == nil && sameRow(old, now) { // only the multiplicity changed
+	// Check whether only the multiplicity has changed.
+	if minus > 0 && plus > 0 && g.shape == nil && !g.reordered && sameRow(old, now) {
 		both := min(minus, plus)
 		minus, plus = minus-both, plus-both
 	}
@@ -90,17 +132,27 @@ func (g *collector) capacity(size int) uint64 {
 }
 
 func (g *collector) take(entry []byte, weight int64) {
-	g.decode(entry)
+	if weight < 0 {
+		g.decode(entry, g.old)
+	} else {
+		g.decode(entry, g.now)
+	}
 	g.rows.Close(weight)
 	g.rows.Place(batch.Ordinal{Row: g.keys})
 	g.bytes += len(entry) * int(max(weight, -weight))
 }
 
-func (g *collector) decode(entry []byte) {
+func (g *collector) decode(entry []byte, moved *movedColumns) {
 	var err error
-	if g.shape != nil {
+	switch {
+	case g.shape != nil:
 		_, err = g.shape.DecodeEntryInto(g.rows.Cols, entry)
-	} else {
+	case moved != nil:
+		_, err = row.DecodeEntryInto(moved.into, entry)
+		for _, v := range moved.gone {
+			v.AppendNull()
+		}
+	default:
 		_, err = row.DecodeEntryInto(g.rows.Cols, entry)
 	}
 	invariant.Check(err == nil, "a stored entry does not decode: %v", err)

@@ -13,10 +13,11 @@
 // one.
 //
 // The engine's operators evaluate the query over batches of changes, so a changefeed returns the
-// same values as SELECT. Its columns are fixed when it is opened.
+// same values as SELECT. Its columns are fixed when it is opened; subscribe.Columns finds them in
+// later definitions.
 //
 // The package must never modify the ledger, delay a block, or poll.
 //
-// Invariant: for any heights a < b, the rows as of a plus the changes of the blocks after a up to b
-// equal the rows as of b.
+// Invariant: for any heights a < b at which the relation is readable, the rows as of a plus the
+// changes of the blocks after a up to b equal the rows as of b.
 package changefeed

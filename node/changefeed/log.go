@@ -25,13 +25,15 @@ type logRows struct {
 	offset uint64 // offset of the next row
 	open   int64  // height that has been partly returned, or 0
 	def    *catalog.Relation
-	end    *streamEnd // set if the stream was dropped
+	end    *streamEnd // set if the changefeed cannot reach the newest block
 }
 
-// streamEnd holds the height at which a stream was dropped, and the state before that block.
+// streamEnd holds the height at which a stream was dropped or changed incompatibly, and the state
+// before that block.
 type streamEnd struct {
 	height int64
 	last   *app.Snapshot
+	err    error
 }
 
 func (s *Source) openLog(def *catalog.Relation, r subscribe.Request) (*logRows, error) {
@@ -41,12 +43,12 @@ func (s *Source) openLog(def *catalog.Relation, r subscribe.Request) (*logRows, 
 	}
 	t := &logRows{source: s, scan: r.Snapshot, at: position{
 		height: r.After, within: r.Snapshot, relation: def.ID, unit: units.Log(of),
-		state: relationState{def: def},
+		state: relationState{def: def}, columns: subscribe.ColumnsOf(def, r.Query),
 	}}
-	if now.Catalog.ByID(def.ID) == nil {
-		if err := t.findEnd(now.Height()); err != nil {
-			return nil, err
-		}
+	if err := t.noteEnd(now); err != nil {
+		return nil, err
+	}
+	if t.end != nil {
 		now = t.end.last
 	}
 	var err error
@@ -118,7 +120,7 @@ func (t *logRows) next(ctx context.Context, tip int64) (*rawChunk, error) {
 	if t.end != nil {
 		now, tip = t.end.last, min(tip, t.end.height-1)
 		if !t.scan && t.at.height >= tip && t.at.height == t.end.height-1 {
-			return nil, dropped(t.at.state.def, t.end.height)
+			return nil, t.end.err
 		}
 	}
 	if def := now.Catalog.ByID(t.at.relation); def != t.def { // columns may have been added
@@ -131,34 +133,43 @@ func (t *logRows) next(ctx context.Context, tip int64) (*rawChunk, error) {
 	return t.read(now, tip)
 }
 
-// noteEnd sets t.end if the stream no longer exists in now.
+// noteEnd sets t.end if the changefeed cannot continue under the stream's definition in now.
 func (t *logRows) noteEnd(now *app.Snapshot) error {
-	if t.end != nil || now.Catalog.ByID(t.at.relation) != nil {
+	def := now.Catalog.ByID(t.at.relation)
+	if t.end != nil || def == t.at.columns.Now {
 		return nil
 	}
-	return t.findEnd(now.Height())
+	columns, err := continued(t.at.columns, def, now.Height())
+	if err == nil {
+		t.at.columns = columns
+		return nil
+	}
+	return t.findEnd(now.Height(), err)
 }
 
-// findEnd finds the block that dropped the stream.
-func (t *logRows) findEnd(newest int64) error {
+// findEnd finds the first block that the changefeed cannot pass. If that has been pruned, it
+// returns why, the error as of the newest block.
+func (t *logRows) findEnd(newest int64, why error) error {
 	l := t.at.state
 	for height := t.at.height + 1; height <= newest; height++ {
 		next, err := l.next(t.source.ledger(), t.at.relation, height)
 		if err != nil {
 			break
 		}
-		if next.def != nil {
-			l = next
+		if l = next; l.def != nil && l.def.Version < t.at.columns.Bound.Version {
+			continue // logical replication binds to a later definition
+		}
+		if _, err = continued(t.at.columns, l.def, height); err == nil {
 			continue
 		}
-		last, err := t.source.app.SnapshotAt(height - 1)
-		if err != nil {
-			return dropped(l.def, height)
+		last, failed := t.source.app.SnapshotAt(height - 1)
+		if failed != nil {
+			return err
 		}
-		t.end = &streamEnd{height, last}
+		t.end = &streamEnd{height, last, err}
 		return nil
 	}
-	return dropped(t.at.state.def, newest)
+	return why
 }
 
 // read returns rows of a single height, which is at most tip.

@@ -3,7 +3,6 @@ package changefeed
 import (
 	"bytes"
 	"fmt"
-	"slices"
 
 	"weir/app/units"
 	"weir/ledger"
@@ -100,48 +99,31 @@ func (l *relationState) checkReadable(height int64) error {
 	}
 }
 
-// checkContinues returns an error if a changefeed cannot continue past the block at height, which
-// leaves the relation in state next.
-func (l *relationState) checkContinues(next *relationState, height int64) error {
-	switch {
-	case next.def == nil:
-		return dropped(l.def, height)
-	case l.def == next.def || !replaced(l.def, next.def):
-		return next.checkReadable(height)
+// refilling reports whether a view is unreadable only until it has been filled. Protocol version 1
+// does not count, since it fills a view in place.
+func (l *relationState) refilling() bool {
+	return l.def != nil && l.def.Kind == catalog.View && l.def.Storage != 0 &&
+		l.state == catalog.Backfilling
+}
+
+// continued returns the columns of a changefeed after the block at height, which leaves the
+// relation with the definition def, or an error if the changefeed cannot continue past that block.
+func continued(c *subscribe.Columns, def *catalog.Relation, height int64) (
+	*subscribe.Columns, error,
+) {
+	switch old := c.Now; {
+	case def == nil:
+		return nil, dropped(old, height)
+	case def.Kind == catalog.View && def.Storage == 0 && old.SQL != def.SQL &&
+		old.PlanHash != def.PlanHash: // protocol version 1 refills the view in place
+		return nil, subscribe.Incompatible(
+			fmt.Sprintf("materialized view %q was replaced at height %d", old.Name, height))
 	}
-	if l.def.Kind == catalog.Table {
-		return &pgwire.Error{
-			SQLState: "55000",
-			Message:  fmt.Sprintf("a column of %q changed its type at height %d", l.def.Name, height),
-			Hint:     "Restart with a snapshot.",
-		}
-	}
-	return &pgwire.Error{
-		SQLState: "55000",
-		Message:  fmt.Sprintf("materialized view %q was replaced at height %d", l.def.Name, height),
-		Hint:     "Restart with a snapshot. The view may have different columns.",
-	}
+	return c.Next(def, fmt.Sprint("at height ", height))
 }
 
 func dropped(def *catalog.Relation, height int64) error {
 	return &pgwire.Error{
 		SQLState: "42P01", Message: fmt.Sprintf("relation %q was dropped at height %d", def.Name, height),
 	}
-}
-
-// replaced reports whether a view has a different query, or a column of a table has a different
-// type. A view that was only rebuilt because a view it reads was replaced does not count: its rows
-// change, but its columns do not.
-func replaced(old, now *catalog.Relation) bool {
-	if old.Kind == catalog.Table { // the new definition cannot decode the stored rows
-		return subscribe.Retyped(old, now)
-	}
-	if old.Kind != catalog.View {
-		return false
-	}
-	same := slices.EqualFunc(old.Columns, now.Columns, func(a, b catalog.Column) bool {
-		return a.Name == b.Name && a.Type == b.Type && a.Hidden == b.Hidden
-	})
-	return !same || !slices.Equal(old.Key, now.Key) ||
-		old.SQL != now.SQL && old.PlanHash != now.PlanHash
 }

@@ -119,7 +119,8 @@ paths:
           schema: { type: string, enum: ["1", "0", "true", "false"] }
         - $ref: "#/components/parameters/after"
         - { name: upto, in: query, description: Stop after this block., schema: { $ref: "#/components/schemas/Count" } }
-        - { name: columns, in: query, description: "With `all`, end when the table gains a column.", schema: { type: string } }
+        - { name: columns, in: query, description: "With `all`, end when the table or view gains a column.", schema: { type: string } }
+        - { name: select, in: query, description: "The columns to send, as a JSON array of names. Default: all.", schema: { type: string } }
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/search_path"
         - $ref: "#/components/parameters/search_path_of"
@@ -577,6 +578,13 @@ components:
         warnings: { type: array, items: { type: string }, description: "The views that omit failed rows." }
         whole: { type: boolean, description: "No more changes follow for this height." }
         error: { $ref: "#/components/schemas/Error", description: "Ends the changefeed." }
+        renamed: { $ref: "#/components/schemas/Names", description: "With `whole`, if the relation or one of the columns has a new name." }
+    Names:
+      type: object
+      required: [relation, columns]
+      properties:
+        relation: { type: string, description: "The `relation` with which to resume." }
+        columns: { type: array, items: { type: string }, description: "The `select` with which to resume." }
     RowChange:
       type: object
       required: [diff, row]

@@ -25,15 +25,25 @@ type publishedRelation struct {
 // same reports whether m and o differ at most by ordinary changes of rows.
 func (m publishedRelation) same(o publishedRelation) bool {
 	return m.ID == o.ID && m.Version == o.Version && m.live == o.live && m.Name == o.Name &&
-		m.Schema == o.Schema && !m.rebuilt(o) &&
+		m.Schema == o.Schema && m.Storage == o.Storage && !m.rebuilt(o) &&
 		slices.EqualFunc(m.Uniques, o.Uniques, func(a, b catalog.Unique) bool { return a.ID == b.ID })
 }
 
 // rebuilt reports whether the rows of a relation were replaced wholesale since old: it was created,
-// became readable again, was truncated or rewritten, or is a view whose query changed.
+// became readable again, was truncated or rewritten, or is a view whose columns changed.
 func (m publishedRelation) rebuilt(old publishedRelation) bool {
-	return m.live && !old.live || m.Storage != old.Storage || m.Kind == catalog.View &&
-		(m.PlanHash != old.PlanHash || m.SQL != old.SQL)
+	switch {
+	case m.live && !old.live:
+		return true
+	case m.Kind != catalog.View:
+		return m.Storage != old.Storage
+	case m.Storage == 0: // protocol version 1 refills a view in place
+		return m.PlanHash != old.PlanHash || m.SQL != old.SQL
+	}
+	return !slices.Equal(m.Key, old.Key) ||
+		!slices.EqualFunc(m.Columns, old.Columns, func(a, b catalog.Column) bool {
+			return a.Name == b.Name && a.Type == b.Type && a.Hidden == b.Hidden
+		})
 }
 
 // truncated reports whether a table has lost its rows since old, rather than had them rewritten.

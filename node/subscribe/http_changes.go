@@ -49,6 +49,10 @@ func (c httpChanges) appendTo(to []byte, e *api.Changes) []byte {
 	if e.Whole {
 		to = append(to, `,"whole":true`...)
 	}
+	if e.Renamed != nil {
+		names, _ := json.Marshal(e.Renamed) // encoding strings cannot fail
+		to = append(append(to, `,"renamed":`...), names...)
+	}
 	return append(to, "}\n"...)
 }
 

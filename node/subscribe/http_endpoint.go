@@ -18,13 +18,16 @@ import (
 	"weir/node/httpapi"
 	"weir/node/pgwire"
 	"weir/node/session"
+	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 )
 
 // This file serves changefeeds over HTTP.
 //
 //	GET /v1/changes ?relation=v | ?query=SELECT ...[&params=[...]] [&after=H] [&snapshot=1] [&upto=H]
+//	                [&select=["column",...]]
 //	  text/event-stream      "changes" events; the last one of a height has the height as its id
 //	  application/x-ndjson   the same events, one per line
 //
@@ -101,7 +104,7 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 		w.WriteHeader(http.StatusNoContent) // this status stops a browser from reconnecting
 		return nil
 	}
-	q, err := d.bind(r.Context(), a)
+	q, named, err := d.bind(r.Context(), a)
 	if err == nil {
 		err = checkPolicies(q)
 	}
@@ -132,7 +135,7 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 	if err := out.send(headerEvent(q), httpChanges{}); err != nil {
 		return nil // the client is gone
 	}
-	err = sendChunks(r.Context(), Paced(feed), q, open, out)
+	err = sendChunks(r.Context(), Paced(feed), q, open, newRenames(d.Sessions.Node, q, named), out)
 	if err == nil || r.Context().Err() != nil || errors.Is(err, errDisconnected) {
 		return nil
 	}
@@ -158,7 +161,8 @@ func headerEvent(q *session.Query) *api.Changes {
 
 // sendChunks sends the chunks of a changefeed.
 func sendChunks(
-	ctx context.Context, feed Changefeed, q *session.Query, open Request, out *writer,
+	ctx context.Context, feed Changefeed, q *session.Query, open Request, names *renames,
+	out *writer,
 ) error {
 	shown, complete := plan.Visible(q.Plan.Schema()), int64(-1)
 	for {
@@ -181,6 +185,9 @@ func sendChunks(
 		c := &api.Changes{
 			Height: p.Height, Whole: p.Complete, Snapshot: open.Snapshot && p.Height == open.After,
 		}
+		if c.Renamed, err = names.after(ctx, p); err != nil {
+			return err
+		}
 		if err := out.send(c, httpChanges{p.Rows, shown, q.Settings}); err != nil {
 			return err
 		}
@@ -191,7 +198,8 @@ func sendChunks(
 type httpParams struct {
 	relation, query string
 	params          api.Params
-	after, upTo     int64 // -1 if absent
+	selected        []string // names of columns; empty for all
+	after, upTo     int64    // -1 if absent
 	snapshot        bool
 	allColumns      bool
 	resuming        bool // the client is reconnecting with Last-Event-ID
@@ -207,6 +215,9 @@ func parseHTTPParams(r *http.Request) (a httpParams, err error) {
 	}
 	if text := q.Get("params"); text != "" && a.params.UnmarshalJSON([]byte(text)) != nil {
 		return a, badRequest(api.ErrParams.Error())
+	}
+	if text := q.Get("select"); text != "" && json.Unmarshal([]byte(text), &a.selected) != nil {
+		return a, badRequest("select must be a JSON array of column names")
 	}
 	switch q.Get("snapshot") {
 	case "", "0", "false":
@@ -243,33 +254,44 @@ func badRequest(message string) error {
 	return &api.Error{Status: http.StatusBadRequest, SQLState: "22023", Message: message}
 }
 
-// bind binds the requested query as of the starting height.
-func (d Endpoint) bind(ctx context.Context, a httpParams) (*session.Query, error) {
+// bind binds the requested query as of the starting height. It also returns the relation, if the
+// request names one.
+func (d Endpoint) bind(ctx context.Context, a httpParams) (
+	_ *session.Query, def *catalog.Relation, _ error,
+) {
 	state, err := StateAt(ctx, d.Sessions.Node, a.after)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	text := strings.TrimRight(a.query, "; \t\r\n")
+	from := "(" + text + "\n) AS feed"
 	if a.relation != "" {
 		cat := state.Catalog()
 		path, err := session.RequestPath(ctx, state)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if path != nil {
 			cat = cat.Along(path)
 		}
-		def := cat.Find(a.relation)
-		if def == nil {
+		if def = cat.Find(a.relation); def == nil {
 			e := &pgwire.Error{
 				SQLState: "42P01", Message: fmt.Sprintf("relation %q does not exist", a.relation),
 			}
 			if a.after >= 0 {
 				e.Message = fmt.Sprintf("relation %q did not exist at height %d", a.relation, a.after)
 			}
-			return nil, e
+			return nil, nil, e
 		}
-		text = "TABLE " + sql.Written(cat, def)
+		from = sql.Written(cat, def)
+		text = "TABLE " + from
+	}
+	if len(a.selected) > 0 {
+		var list []string
+		for _, name := range a.selected {
+			list = append(list, parse.QuoteIdent(name))
+		}
+		text = "SELECT " + strings.Join(list, ", ") + " FROM " + from
 	}
 	asOf := fmt.Sprintf("%s\nAS OF HEIGHT %d", text, state.Height())
 	q, err := d.Sessions.BindQuery(ctx, asOf, a.params...)
@@ -282,9 +304,9 @@ func (d Endpoint) bind(ctx context.Context, a httpParams) (*session.Query, error
 			// prefer an error that does not mention AS OF
 			err = plain
 		}
-		return nil, err
+		return nil, nil, err
 	}
-	return q, nil // Ask has also checked the caller's privileges
+	return q, def, nil // Ask has also checked the caller's privileges
 }
 
 // apiError converts an SQL error into an api.Error, and returns other errors unchanged.

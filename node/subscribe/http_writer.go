@@ -51,7 +51,7 @@ func (o *writer) close() { _ = o.rc.SetWriteDeadline(time.Time{}) }
 // send writes an event, with its rows if there are any.
 func (o *writer) send(c *api.Changes, rows httpChanges) error {
 	o.buf.Reset()
-	silent := c.Columns == nil && rows.empty()
+	silent := c.Columns == nil && c.Renamed == nil && rows.empty()
 	switch {
 	case o.lines:
 		o.event(c, rows)

@@ -19,6 +19,7 @@ type paced struct {
 	first   bool      // no complete chunk has been read yet
 	partial bool      // the last chunk did not complete its height
 	at      int64     // height of the last chunk
+	columns *Columns  // of the last chunk
 	last    time.Time // when a chunk was last returned
 }
 
@@ -35,8 +36,11 @@ func (f *paced) Next(ctx context.Context) (*Chunk, error) {
 		now := time.Now()
 		if late {
 			f.last = now
-			return &Chunk{Height: f.at, Rows: &batch.Batch{}, Complete: !f.first && !f.partial}, nil
+			return &Chunk{
+				Height: f.at, Rows: &batch.Batch{}, Complete: !f.first && !f.partial, Columns: f.columns,
+			}, nil
 		}
+		f.columns = p.Columns
 		empty := (p.Rows == nil || p.Rows.Len == 0) && p.Warnings == nil
 		redundant := empty && p.Complete && !f.first && !f.partial && now.Sub(f.last) < IdleWait
 		f.at, f.partial, f.first = p.Height, !p.Complete, f.first && !p.Complete

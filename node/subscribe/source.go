@@ -37,7 +37,7 @@ type Request struct {
 	// Resumable specifies that the subscriber resumes by binding the query again at a later height.
 	// The changefeed must then not pass a height at which the query would mean something else.
 	Resumable bool
-	// AllColumns specifies that the subscriber needs every column of a table, including later ones.
+	// AllColumns specifies that the subscriber needs the later columns of a table or view too.
 	AllColumns bool
 }
 
@@ -45,8 +45,8 @@ type Request struct {
 type Changefeed interface {
 	// Next waits for the next chunk. It returns io.EOF after the last chunk of a bounded changefeed.
 	// If ctx is cancelled, the position does not move, and the next call continues from there. If the
-	// relation is dropped, replaced or suspended, the changefeed ends with a *pgwire.Error that names
-	// the height.
+	// relation is dropped or suspended, or changes in a way that Columns rejects, the changefeed ends
+	// with a *pgwire.Error that names the height.
 	Next(ctx context.Context) (*Chunk, error)
 	Close()
 }
@@ -65,6 +65,8 @@ type Chunk struct {
 	// Warnings lists the views read by the changefeed that have omitted rows because of errors, as of
 	// Height. It is set in the first chunk, and again whenever the list changes.
 	Warnings []*pgwire.Error
+	// Columns is set for a materialized view. It is as of Height if the chunk is complete.
+	Columns *Columns
 }
 
 // Warner suppresses the repeated warnings of a changefeed.
@@ -77,10 +79,4 @@ func (w *Warner) Changed(now []*pgwire.Error) []*pgwire.Error {
 	}
 	w.last = now
 	return now
-}
-
-// Retyped reports whether a column of a table has changed its type, which must end a changefeed.
-func Retyped(old, now *catalog.Relation) bool {
-	return !slices.EqualFunc(old.Columns, now.Columns[:min(len(old.Columns), len(now.Columns))],
-		func(a, b catalog.Column) bool { return a.Type.Loose() == b.Type.Loose() })
 }

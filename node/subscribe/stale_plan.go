@@ -27,11 +27,19 @@ func (f *guarded) checkPlan(at session.State) error {
 	}
 	for _, id := range plan.Inputs(f.query) {
 		was, is := f.bound.ByID(id), now.ByID(id)
-		if f.keyed && was != nil && is != nil && !slices.Equal(was.ShownKey(), is.ShownKey()) {
+		if was == nil || is == nil {
+			continue
+		}
+		// The source checks the key of a view, whose columns can move.
+		if f.keyed && was.Kind != catalog.View && !slices.Equal(was.ShownKey(), is.ShownKey()) {
 			return changed("the key of", was.Name)
 		}
-		if f.allColumns && was != nil && is != nil && gainedColumn(was, is) {
+		if f.allColumns && gainedColumn(was, is) {
 			return changed("the columns of", was.Name)
+		}
+		err := ColumnsOf(was, f.query).CheckLabels(f.bound, now, fmt.Sprint("by height ", at.Height()))
+		if err != nil {
+			return err
 		}
 	}
 	for _, r := range plan.Readings(f.query) {
@@ -57,9 +65,12 @@ func (f *guarded) checkPlan(at session.State) error {
 	return nil
 }
 
-// gainedColumn reports whether a column was added to a table. Dropped columns keep their indexes.
+// gainedColumn reports whether a column was added to a table or view.
 func gainedColumn(was, is *catalog.Relation) bool {
-	for i, c := range is.Columns {
+	if is.Kind == catalog.View {
+		return len(is.ShownColumns()) > len(was.ShownColumns())
+	}
+	for i, c := range is.Columns { // dropped columns keep their indexes
 		if !c.Hidden && (i >= len(was.Columns) || was.Columns[i].Hidden) {
 			return is.Kind == catalog.Table
 		}

@@ -4,6 +4,7 @@ import type { Transport } from "./transport.js";
 import { count, malformed, nodeError, parseObject } from "./transport.js";
 import type { Column, Row } from "./values.js";
 import { readColumns, rowReader } from "./values.js";
+import type { ChangesResult } from "./verify/index.js";
 
 export interface FeedOptions {
   /** Resumes after this height: that of the last block that the program has processed. */
@@ -39,6 +40,13 @@ export interface ChangeBlock<R = Row> {
 export interface Cursor {
   after: number | undefined;
   snapshot: boolean;
+  /** The columns with which an unverified feed began, and the names under which it resumes. */
+  columns?: Column[];
+  renamed?: { relation: string; columns: string[] };
+  /** Set once the relation has other columns too. A long list would not fit in every URL. */
+  selects?: boolean;
+  /** The last result of a verified feed. */
+  verified?: ChangesResult;
 }
 
 /**
@@ -50,22 +58,16 @@ export async function* follow(
   options: FeedOptions,
   open: (cursor: Cursor) => AsyncIterable<ChangeBlock>,
 ): AsyncGenerator<ChangeBlock, void> {
-  const cursor = {
+  const cursor: Cursor = {
     after: options.after,
     snapshot: options.snapshot ?? options.after === undefined,
   };
   const done = () => !cursor.snapshot && (cursor.after ?? -1) >= (options.upTo ?? Infinity);
   const backoff = new Backoff(transport.retryFor);
-  let columns: string | undefined;
   while (!done()) {
     const began = performance.now();
     try {
       for await (const block of open(cursor)) {
-        if ((columns ??= JSON.stringify(block.columns)) !== JSON.stringify(block.columns)) {
-          throw new WeirError("55000", "the columns have changed", {
-            hint: "Start a new changefeed.",
-          });
-        }
         const advanced = block.snapshot || block.height > (cursor.after ?? -1);
         if (block.snapshot !== cursor.snapshot || (!advanced && block.changes.length > 0)) {
           throw malformed(`block ${block.height} of the changefeed is out of order`);
@@ -94,12 +96,21 @@ export async function* readChanges(
   cursor: Cursor,
   { upTo, signal }: FeedOptions,
 ): AsyncGenerator<ChangeBlock> {
-  const params = { ...source, after: cursor.after, snapshot: +cursor.snapshot, upto: upTo };
+  const { after, renamed } = cursor;
+  const names = JSON.stringify(renamed?.columns ?? cursor.columns?.map(({ name }) => name));
+  const params = {
+    ...(renamed ? { relation: renamed.relation } : source),
+    after,
+    snapshot: +cursor.snapshot,
+    upto: upTo,
+    select: cursor.selects ? names : undefined,
+  };
   let columns: Column[] | undefined;
   let read = rowReader([]);
   let changes: Change[] = [];
   let warnings: string[] = [];
   let size = 0;
+  let differs = false;
   for await (const line of transport.lines("/v1/changes", {
     params,
     accept: "application/x-ndjson",
@@ -115,7 +126,15 @@ export async function* readChanges(
     }
     const height = count(event.height, "height");
     if (!columns) {
-      columns = readColumns(event.columns);
+      const sent = readColumns(event.columns);
+      if (cursor.columns && JSON.stringify(sent.map(({ name }) => name)) !== names) {
+        differs = true;
+        if (!cursor.selects) break;
+        throw new WeirError("55000", "the columns have changed", {
+          hint: "Start a new changefeed.",
+        });
+      }
+      columns = cursor.columns ??= sent;
       read = rowReader(columns);
       cursor.after ??= height;
       continue;
@@ -128,6 +147,7 @@ export async function* readChanges(
       changes.push({ diff: change.diff, row: read(change.row) });
     }
     if (!event.whole) continue;
+    if (event.renamed) cursor.renamed = event.renamed as Cursor["renamed"];
     yield {
       height,
       snapshot: event.snapshot === true,
@@ -137,5 +157,9 @@ export async function* readChanges(
       verified: false,
     };
     [changes, warnings, size] = [[], [], 0];
+  }
+  if (differs) {
+    cursor.selects = true;
+    yield* readChanges(transport, source, cursor, { upTo, signal });
   }
 }

@@ -245,7 +245,7 @@ export class Trusted {
     let warned = "";
     try {
       for await (const part of this.#verifier.changes(name, {
-        after,
+        after: cursor.verified ?? after,
         snapshot,
         until: upTo,
         minHeight,
@@ -254,6 +254,7 @@ export class Trusted {
         const { height } = part;
         for (const { row, weight } of part.changes) changes.push({ diff: Number(weight), row });
         if (!part.complete) continue;
+        cursor.verified = part;
         columns = columnsOf(part.relation);
         this.#height = Math.max(this.#height, height);
         if (height === (cursor.after ??= height) && !part.snapshot) continue; // only the starting point

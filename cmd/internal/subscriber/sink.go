@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
-	"strings"
 
 	"weir/client/api"
 	"weir/internal/term"
@@ -69,9 +67,6 @@ func (s *sink) handle(e *api.Changes) error {
 			s.names[i] = c.Name
 		}
 		if s.state != nil {
-			if err := s.checkColumns(); err != nil {
-				return err
-			}
 			if err := s.state.begin(e.Height, s.snapshot, s.names); err != nil {
 				return err
 			}
@@ -97,28 +92,10 @@ func (s *sink) handle(e *api.Changes) error {
 	if s.state == nil {
 		return nil
 	}
+	if e.Renamed != nil {
+		s.state.Renamed = e.Renamed
+	}
 	return s.state.advance(e.Height, s.size)
-}
-
-// checkColumns refuses to resume if the output could not tell the new columns from the old ones. A
-// line of text or JSON names its own columns, and a new file gets a new header.
-func (s *sink) checkColumns() error {
-	st := s.state
-	if st.Columns == nil || slices.Equal(st.Columns, s.names) {
-		return nil
-	}
-	change := term.Printable(fmt.Sprintf("the columns have changed from (%s) to (%s)",
-		strings.Join(st.Columns, ", "), strings.Join(s.names, ", ")))
-	switch {
-	case s.skip > 0:
-		return fmt.Errorf("%s, and the last %d bytes of the output are an incomplete block: remove "+
-			"them, and run the command again", change, s.skip)
-	case st.Headed && st.Format == "csv":
-		return fmt.Errorf("%s, which the header of the output does not have: continue in a new file, "+
-			"with --from-height %d, a new --state and no --snapshot", change, st.Height)
-	}
-	fmt.Fprintln(s.warnings, "WARNING:", change)
-	return nil
 }
 
 // flush writes the buffered lines, skipping bytes that the file already contains.

@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"weir/client/api"
 )
 
 // state is the content of the state file of weir subscribe.
@@ -19,6 +21,8 @@ type state struct {
 	Headed   bool `json:"headed,omitempty"` // the header line has been written
 	// Columns are the names in the output so far. Files of release 0.2.0 and before lack them.
 	Columns []string `json:"columns,omitempty"`
+	// Renamed has the names of the relation and of those columns at Height, if one has changed.
+	Renamed *api.Names `json:"renamed,omitempty"`
 	// Output is the fileID of the output, or empty if that is not a file. Bytes is its size at Height.
 	Output string `json:"output,omitempty"`
 	Bytes  int64  `json:"bytes,omitempty"`

@@ -73,6 +73,7 @@ func (f *Subscription) Run(ctx context.Context, changed func(flag string) bool) 
 		}
 		if s.Height > 0 {
 			position = changes.Position{Height: s.Height, Snapshot: s.Snapshot}
+			feed.Columns, feed.Renamed = s.Columns, s.Renamed
 		}
 		if err := out.resume(s); err != nil {
 			return err
@@ -108,6 +109,10 @@ func (f *Subscription) finish(ctx context.Context, err error, out *sink) error {
 		strings.Contains(e.Hint, "with a snapshot") {
 		e.Hint += fmt.Sprintf(" %s resumes after block %d, even with --snapshot: use a new --state and "+
 			"a new output, because the snapshot repeats the rows that you have.", f.State, out.state.Height)
+	}
+	if errors.Is(err, changes.ErrColumns) && out.state != nil {
+		return fmt.Errorf("%w, in a new file, with --from-height %d, a new --state and no --snapshot",
+			err, out.state.Height)
 	}
 	if ctx.Err() == nil || !errors.Is(err, ctx.Err()) {
 		return err
@@ -167,6 +172,7 @@ func (f *Subscription) followWithProofs(
 				"with that trust root and --once", s.Trust)
 		}
 		feed.Header, s.Trust = s.Header, relied
+		feed.Columns, feed.Renamed = s.Columns, s.Renamed
 	}
 	log := slog.New(slog.NewTextHandler(f.Shell.Err, nil))
 	nodes, err := lightclient.Dial(f.Nodes, f.Connect, dir, log)

@@ -157,6 +157,8 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 		if _, err := t.tx.Exec(ctx, t.sql.create); err != nil {
 			return classify(err)
 		}
+	} else if err := t.checkColumns(ctx); err != nil {
+		return err
 	} else if err := t.castEnums(ctx, key); err != nil {
 		return classify(err)
 	}
@@ -187,6 +189,23 @@ func (t *Target) Begin(ctx context.Context, rel *api.Relation) error {
 	tx := t.tx
 	t.tx = nil
 	return classify(tx.Commit(ctx)) // the first change may not arrive for a long time
+}
+
+// checkColumns returns sink.ErrNoColumn if the table lacks a column of the relation.
+func (t *Target) checkColumns(ctx context.Context) error {
+	var names []string
+	err := t.tx.QueryRow(ctx, "SELECT array_agg(attname::text) FROM pg_attribute "+
+		"WHERE attrelid = to_regclass($1) AND NOT attisdropped", t.sql.table).Scan(&names)
+	if err != nil {
+		return classify(err)
+	}
+	for _, c := range t.rel.Columns {
+		if !slices.Contains(names, c.Name) {
+			return sink.Permanent("%w: add %q of type %s to table %s", sink.ErrNoColumn, c.Name, c.Type,
+				t.sql.table)
+		}
+	}
+	return nil
 }
 
 // castEnums adds casts for text columns that are enums, or arrays of them, in the target table.

@@ -1,6 +1,6 @@
 // The proven changes of a relation between two heights.
 import { compare, equal } from "../codec/bytes.js";
-import { decodeEntry } from "../codec/catalog.js";
+import { decodeEntry, type Definition } from "../codec/catalog.js";
 import { WeirError } from "../codec/errors.js";
 import { encodeRow } from "../codec/row.js";
 import { accessPath } from "./access.js";
@@ -14,25 +14,40 @@ export interface Position extends Source {
   root?: Uint8Array;
 }
 
+/** Returns the position in next of the column at position i of last, or -1. */
+function locate(last: Definition, next: Definition, i: number): number {
+  const { columns } = last;
+  // Added columns come before those that a stream's log supplies.
+  if (i >= columns.length) return i + next.columns.length - columns.length;
+  if (!isView(next) || next.storage === last.storage) return i;
+  // A new query can reorder the columns of a view.
+  if (columns[i].hidden) return next.key[last.key.indexOf(i)] ?? -1;
+  return next.columns.findIndex(({ name, hidden }) => !hidden && name === columns[i].name);
+}
+
+const isView = ({ kind }: Definition) => kind === "materialized view";
+
 /** Returns next with the feed's columns, or throws if its rows no longer continue those of last. */
 export function continued(last: Position, next: Source): Position {
-  const { positions, info } = last;
-  const shift = next.definition.columns.length - last.definition.columns.length;
-  // Added columns are ignored. They come before those that a stream's log supplies.
-  const moved = positions.map((i) => (i < last.definition.columns.length ? i : i + shift));
-  const sameColumns = info.columns.every((column, i) => {
-    const now = next.info.columns[next.positions.indexOf(moved[i])];
-    return JSON.stringify(now) === JSON.stringify(column);
-  });
-  const replaced =
-    !next.stream && info.kind !== "table" && next.definition.storage !== last.definition.storage;
-  if (replaced || !sameColumns) {
-    const change = replaced ? "was replaced" : "changed its columns";
-    throw new WeirError("55000", `"${info.name}" ${change} after height ${last.state.height}`, {
-      hint: "Start again with a snapshot.",
+  const { info, definition } = last;
+  const fail = (subject: string, change: string) => {
+    throw new WeirError("55000", `${subject} ${change} after height ${last.state.height}`, {
+      hint: "Start again with a snapshot, and discard the rows that you have.",
     });
+  };
+  const move = (i: number) => locate(definition, next.definition, i);
+  const positions = last.positions.map(move);
+  for (const [i, { name, type }] of info.columns.entries()) {
+    const subject = `column "${name}" of "${info.name}"`;
+    const now = next.info.columns[next.positions.indexOf(positions[i])];
+    if (!now) fail(subject, "was dropped");
+    if (JSON.stringify(now.type) !== JSON.stringify(type)) fail(subject, "changed its type");
+    if (now.name !== name && next.info.columns.some((other) => other.name === name))
+      fail(subject, "gave its name to another column");
   }
-  return { ...next, positions: moved, info: { ...next.info, columns: info.columns } };
+  if (isView(definition) && definition.key.map(move).join() !== next.definition.key.join())
+    fail(`"${info.name}"`, "changed its key");
+  return { ...next, positions, info: { ...next.info, columns: info.columns } };
 }
 
 /** Yields the net changes from last to next in pages, and sets next.root. */
@@ -55,7 +70,12 @@ export async function* changesBetween(last: Position, next: Position): AsyncGene
     yield changes.flatMap(({ before, after }) => {
       const old = before && decodeEntry(last.definition, before);
       const now = after && decodeEntry(next.definition, after);
-      if (old) old.weight = -old.weight;
+      if (old) {
+        const { values } = old;
+        old.weight = -old.weight;
+        old.values = [];
+        for (const [i, at] of next.positions.entries()) old.values[at] = values[last.positions[i]];
+      }
       if (!old || !now || !equal(shown(old), shown(now)))
         return [old, now].filter((row) => row !== undefined);
       const weight = old.weight + now.weight;
@@ -90,6 +110,6 @@ async function* entryChanges(last: Position, next: Position): AsyncGenerator<Ent
     const [before, after] = sides.map(({ entries }) =>
       entries.splice(0, entries.findLastIndex(({ key }) => compare(key, end) < 0) + 1),
     );
-    yield diffEntries(before, after);
+    yield diffEntries(before, after, last.positions.join() !== next.positions.join());
   }
 }

@@ -22,8 +22,11 @@ export interface EntryChange {
   after?: Uint8Array;
 }
 
-/** Returns the changes between two lists of entries in key order, by a merge join. */
-export function diffEntries(before: Entry[], after: Entry[]): EntryChange[] {
+/**
+ * Returns the changes between two lists of entries in key order, by a merge join. If the columns
+ * have moved, equal entries count as changes too.
+ */
+export function diffEntries(before: Entry[], after: Entry[], moved = false): EntryChange[] {
   const changes: EntryChange[] = [];
   for (let i = 0, j = 0; i < before.length || j < after.length;) {
     const order =
@@ -31,7 +34,7 @@ export function diffEntries(before: Entry[], after: Entry[]): EntryChange[] {
     const key = order < 0 ? before[i].key : after[j].key;
     const old = order <= 0 ? before[i++].value : undefined;
     const now = order >= 0 ? after[j++].value : undefined;
-    if (!old || !now || !equal(old, now)) changes.push({ key, before: old, after: now });
+    if (moved || !old || !now || !equal(old, now)) changes.push({ key, before: old, after: now });
   }
   return changes;
 }

@@ -67,8 +67,11 @@ export interface RangeOptions extends RowOptions, KeyConditions {
 }
 
 export interface ChangesOptions extends Pick<RowOptions, "metadata" | "minHeight" | "signal"> {
-  /** The height or the header of the last complete block received. The default is the newest. */
-  after?: number | string;
+  /**
+   * The height or the header of the last complete block received. The default is the newest. Given
+   * the result itself, the feed also keeps its columns.
+   */
+  after?: number | string | ChangesResult;
   /** Begins with all rows at that height. */
   snapshot?: boolean;
   /** Ends after this height. */
@@ -119,6 +122,9 @@ export interface ChangesResult extends Verified {
   /** Set in the last part of a height, after which a feed can be resumed from it. */
   complete: boolean;
 }
+
+/** The positions after the complete results of feeds. */
+const positions = new WeakMap<ChangesResult, Position>();
 
 const WITNESS_TIMEOUT_MS = 2000;
 const MAX_REMEMBERED_NAMES = 256;
@@ -256,12 +262,16 @@ export class Verifier {
     name: RelationName,
     options: ChangesOptions = {},
   ): AsyncGenerator<ChangesResult, void> {
-    const { after, until = Infinity, signal, metadata, minHeight } = options;
+    const { until = Infinity, signal, metadata, minHeight } = options;
+    const resumed = typeof options.after === "object" ? positions.get(options.after) : undefined;
+    const after = typeof options.after === "object" ? options.after.height : options.after;
     const height = typeof after === "string" ? Number(/^(\d+):/.exec(after)?.[1]) - 1 : after;
     try {
       refuseDemand(options);
       checkNumbers({ after: height, until });
-      let at: Position = (await this.open(name, { height, minHeight, signal, metadata })).source;
+      let at: Position = resumed
+        ? { ...resumed, state: new State(this.node, await this.head({ height, signal }), signal) }
+        : (await this.open(name, { height, minHeight, signal, metadata })).source;
       const same =
         typeof after !== "string" || after.toUpperCase() === nameOf(at.state.head.header);
       ensure(same, "chain", `the feed followed header ${after}, which this network does not have`);
@@ -276,7 +286,9 @@ export class Verifier {
           at.state = new State(this.node, head, signal);
           continue;
         }
-        const next = continued(at, await this.reopen(name, at, head, options));
+        const source = await this.reopen(name, at, head, options);
+        if (!source) continue;
+        const next = continued(at, source);
         const changed = failedRows(next) !== failedRows(at);
         yield* inParts(next, changesBetween(at, next), { always: changed });
         at = next;
@@ -357,13 +369,13 @@ export class Verifier {
     });
   }
 
-  /** Resolves a feed's relation at a later head, by its id. */
+  /** Resolves a feed's relation at a later head, by its id, unless it is being refilled there. */
   private reopen(
     requested: RelationName,
     last: Position,
     head: Head,
-    { signal, metadata }: ChangesOptions,
-  ): Promise<Source> {
+    { signal, metadata, until = Infinity }: ChangesOptions,
+  ): Promise<Source | undefined> {
     const { id, name } = last.info;
     return this.withCatalog(head, id, signal, async (catalog, state) => {
       const relation = await catalog.byId(id);
@@ -374,6 +386,7 @@ export class Verifier {
           hint: "Start again with a snapshot.",
         });
       }
+      if (relation?.status.state === "backfilling" && head.block.height < until) return undefined;
       if (relation) return openSource(state, catalog, relation, metadata);
       throw new WeirError(
         "42P01",
@@ -438,5 +451,8 @@ async function* inParts(
     if (changes.length > 0) yield { ...result, changes, complete: false };
     changes = page.map(({ values, weight }) => ({ row: toRow(source, values), weight }));
   }
-  if (always || changes.length > 0) yield { ...result, changes, complete: true };
+  if (!always && changes.length === 0) return;
+  const last = { ...result, changes, complete: true };
+  positions.set(last, source);
+  yield last;
 }

@@ -438,6 +438,26 @@ function testFeeds(env, verified) {
     else assert.deepEqual(await filtered, [appended]);
   });
 
+  test("a changefeed keeps its columns when its view is replaced and renamed", async () => {
+    const { db } = env;
+    await db.execute("CREATE TABLE prices (id int PRIMARY KEY, n int)");
+    await db.execute("INSERT INTO prices VALUES (1, 1), (2, 0)");
+    const view = "MATERIALIZED VIEW priced AS SELECT id";
+    const { height: after } = await db.execute(`CREATE ${view}, n FROM prices`);
+    await db.execute(`CREATE OR REPLACE ${view}, 2 * n AS n, 7 AS extra FROM prices`);
+    await db.execute("ALTER MATERIALIZED VIEW priced RENAME COLUMN n TO cents");
+    const { height: upTo } = await db.execute("INSERT INTO prices VALUES (3, 3)");
+    const blocks = await collect(db.subscribe("priced", { after, upTo }));
+    assert.deepEqual(
+      blocks.flatMap(({ changes }) => changes),
+      [
+        { diff: -1, row: { id: 1, n: 1 } },
+        { diff: 1, row: { id: 1, n: 2 } },
+        { diff: 1, row: { id: 3, n: 6 } },
+      ],
+    );
+  });
+
   test("a signal or close ends a waiting changefeed", async () => {
     const db = await env.connect();
     await db.execute("CREATE TABLE quiet (n int PRIMARY KEY)");

@@ -1,0 +1,136 @@
+package execute_test
+
+import (
+	"fmt"
+	"testing"
+
+	"weir/app/link"
+	"weir/protocol"
+	"weir/testnet/abcisim"
+)
+
+const (
+	replaceOdd     = "CREATE OR REPLACE MATERIALIZED VIEW odd AS SELECT at, "
+	replaceMinutes = "CREATE OR REPLACE MATERIALIZED VIEW minutes AS SELECT window_end, item, "
+	byMinute       = " FROM TUMBLE(sales, at, INTERVAL '1 minute') GROUP BY window_end, item " +
+		"EMIT ON WINDOW CLOSE"
+)
+
+// tradedPair returns networks whose links have imported several pieces of rows.
+func tradedPair(t *testing.T) (*source, *reader) {
+	s, r := pair(t)
+	r.rows = 2
+	s.MustExec("INSERT INTO stock VALUES (1, 2)")
+	s.sell(1, 1, 3, 5, 9)
+	s.nextMinute()
+	r.expectAll(s)
+	return s, r
+}
+
+// settle is sync for a link that may be waiting for its next message.
+func (r *reader) settle(relation string, s *source) *link.Link {
+	r.sync(relation, s)
+	return r.sync(relation, s)
+}
+
+func TestLinksContinueAcrossCompatibleChanges(t *testing.T) {
+	s, r := tradedPair(t)
+	for _, change := range []string{
+		"ALTER STREAM sales ADD extra int DEFAULT 4; ALTER TABLE stock ADD extra int",
+		replaceOdd + "item, note FROM sales WHERE item % 2 = 1",
+		replaceMinutes + "count(*) AS n, max(note) AS note" + byMinute,
+		"CREATE OR REPLACE MATERIALIZED VIEW levels AS SELECT id AS n FROM stock",
+	} {
+		s.sell(11)
+		s.MustExec(change)
+		s.nextMinute()
+		r.step("odd", s)
+		r.step("levels", s)
+		r.Restart()
+		r.expectAll(s)
+	}
+	s.MustExec("ALTER MATERIALIZED VIEW odd RENAME TO uneven")
+	s.sell(13)
+	r.sync("odd", s)
+	r.expectEqual("SELECT item FROM odd ORDER BY 1", s, "SELECT item FROM uneven ORDER BY 1")
+}
+
+func TestLinkPausesIfAnyImportedRowChanges(t *testing.T) {
+	const items = "SELECT '<' || string_agg(item::text, ' ' ORDER BY weir_offset) || '>' FROM odd"
+	s, r := tradedPair(t)
+	for _, query := range []string{ // none changes the last row
+		"item FROM sales WHERE item % 2 = 1 AND item <> 3",
+		"greatest(item, 2) AS item FROM sales WHERE item % 2 = 1",
+	} {
+		s.MustExec(replaceOdd + query)
+		contains(t, r.settle("odd", s).Detail, "changed rows that were already imported")
+	}
+	contains(t, r.Query("TABLE odd"), `the link of "odd" to north is paused since 2026-01-01 `)
+
+	// The source restores the rows.
+	s.MustExec(replaceOdd + "item FROM sales WHERE item % 2 = 1")
+	s.sell(11)
+	r.expectAll(s)
+
+	// The reader accepts a view that lacks the last imported row, and later one that has it again.
+	for i, bound := range []string{"11", "0"} {
+		s.MustExec(replaceOdd + "item FROM sales WHERE item % 2 = 1 AND item <> " + bound)
+		s.sell(13 + 2*i)
+		contains(t, r.settle("odd", s).State, "paused")
+		r.MustExec("ALTER STREAM odd ADD FROM NETWORK north")
+		contains(t, r.settle("odd", s).State, "active")
+	}
+	contains(t, r.Query(items), "<1 1 3 5 9 11 13 15>")
+
+	// An acceptance does not extend to a later replacement.
+	s.MustExec(replaceOdd + "item FROM sales WHERE item > 1")
+	r.settle("odd", s)
+	r.MustExec("ALTER STREAM odd ADD FROM NETWORK north")
+	s.MustExec(replaceOdd + "item FROM sales WHERE item > 3")
+	contains(t, r.settle("odd", s).State, "paused")
+
+	// Offsets of another stream cannot be accepted at all.
+	s.MustExec("CREATE STREAM other (at timestamptz, item int);" + replaceOdd + "item FROM other")
+	for range 2 {
+		contains(t, r.settle("odd", s).Detail, "another key or input")
+		r.MustExec("ALTER STREAM odd ADD FROM NETWORK north")
+	}
+}
+
+func TestLinkContinuesWithANewFormulaFromAWindowOn(t *testing.T) {
+	s, r := tradedPair(t)
+	s.MustExec(replaceMinutes + "2 * count(*) AS n" + byMinute)
+	contains(t, r.settle("minutes", s).State, "paused")
+	s.MustExec(replaceMinutes + "count(*) AS n" + byMinute)
+	s.MustExec("CREATE OR REPLACE MATERIALIZED VIEW minutes FROM WINDOW window_end = " +
+		"'2026-01-01 00:02Z' AS SELECT window_end, item, 2 * count(*) AS n" + byMinute)
+	s.nextMinute()
+	r.expectAll(s)
+	contains(t, r.Query("SELECT '<' || n || '>' FROM minutes WHERE item = 0"), "<2>")
+}
+
+func TestLinkThatIsStuckInVersion3ContinuesAfterTheUpgrade(t *testing.T) {
+	s := newSource(t, "north", sourceSQL, "version=3")
+	r := &reader{abcisim.Restarting(t, 3, "orgs=(alpha)"), link.MaxRows}
+	r.Block(nil)
+	r.SignAs("alpha")
+	r.MustExec(s.server() + ";" + readerSQL)
+	s.sell(1, 3)
+	s.nextMinute()
+	r.sync("minutes", s)
+	s.MustExec(replaceMinutes + "count(*) AS n, max(note) AS note" + byMinute)
+	s.nextMinute()
+	contains(t, r.sync("minutes", s).Detail, "was replaced")
+	r.MustExec("ALTER STREAM minutes ADD FROM NETWORK north")
+	contains(t, r.sync("minutes", s).Detail, "no longer has the last imported row")
+	r.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(4, %d, '%s')$$)", r.Height()+12,
+		protocol.UpgradeName("", 4)))
+	r.Command("exec as=alpha gateway", "CALL supports(4)")
+	r.Command("blocks n=12", "")
+	r.SignAs("alpha")
+	contains(t, r.settle("minutes", s).Detail, "ADD FROM NETWORK")
+	r.MustExec("ALTER STREAM minutes ADD FROM NETWORK north")
+	r.sync("minutes", s)
+	const rows = "SELECT window_end, item, n FROM minutes ORDER BY 1, 2"
+	r.expectEqual(rows, s, rows)
+}
