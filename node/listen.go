@@ -133,6 +133,7 @@ func (n *assembly) routes(b *backend) []httpapi.Route {
 		(&ranges.Server{
 			Memory: &n.sessions.Queries.Pool,
 			App:    n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead, OwnKey: b.ownKey,
+			MayReadPast: n.mayReadPast,
 			MayReadLanes: func(r *http.Request) error { return b.mayReadHashes(r.Context(), 0) },
 		}).Routes(),
 	), changes.Route(), subscribe.TicketRoute())
@@ -163,4 +164,13 @@ func (n *assembly) mayRead(r *http.Request, height int64, relation uint32) error
 		return apiError(err)
 	}
 	return apiError(authn.MayFetch(r.Context(), s, relation))
+}
+
+// mayReadPast is mayRead under the definitions at the given height.
+func (n *assembly) mayReadPast(r *http.Request, height int64, relation uint32) error {
+	s, err := n.sessions.Node.At(r.Context(), height)
+	if err == nil {
+		err = authn.MayFetch(r.Context(), s, relation)
+	}
+	return apiError(err)
 }

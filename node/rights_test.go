@@ -583,6 +583,25 @@ func (w *leakProbe) feedsOverRedefinedRelations(t *testing.T) {
 	}
 	nobody(t, "further ranges of a dropped stream",
 		w.get(t, "eve", "http://"+w.http+api.PathRanges, logRange(stream, from, 255)))
+	w.rowsOfAReplacedView(t)
+}
+
+// rowsOfAReplacedView requests the old rows of a view whose new query eve may read.
+func (w *leakProbe) rowsOfAReplacedView(t *testing.T) {
+	t.Helper()
+	w.exec(t, "CREATE MATERIALIZED VIEW opened AS SELECT v FROM secret", "CREATE TABLE plain (v text)")
+	q := wire.Request{Height: newest(t, w.network), Trees: []wire.Tree{
+		{Unit: units.RowsOf(w.relation(t, "opened")), Lo: []byte{1}, Hi: []byte{0xff}},
+	}}
+	w.exec(t, "CREATE OR REPLACE MATERIALIZED VIEW opened AS SELECT v FROM plain")
+	for path, body := range map[string][]byte{
+		api.PathRanges: q.Append(nil), changesPath("TABLE opened", q.Height, newest(t, w.network)): nil,
+	} {
+		got := w.get(t, "eve", "http://"+w.http+path, body)
+		if nobody(t, path, got); !bytes.Contains(got, []byte("42501")) {
+			t.Errorf("%s is not refused: %s", path, got)
+		}
+	}
 }
 
 // TestRPCFollowsAccess checks that CometBFT's RPC serves blocks only without access control or with

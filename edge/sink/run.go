@@ -365,6 +365,16 @@ func (r *run) handleFeedEnd(ctx context.Context, err error) error {
 	return r.handleCannotResume(ctx, refused)
 }
 
+// handleMissing handles a relation that does not have the name under which it is known. It may have
+// been renamed after the target's position, which only a changefeed from there can tell.
+func (r *run) handleMissing(why error) error {
+	if _, able := r.target.(Replacer); !able || r.pinned || r.committed.Height == 0 {
+		return &permanentError{why}
+	}
+	r.reload, r.replacing, r.pinned = false, false, true
+	return errRestart
+}
+
 // handleCannotResume decides what to do when no node can resume the changefeed: retry, reload the
 // target or fail permanently.
 func (r *run) handleCannotResume(ctx context.Context, why *api.Error) error {
@@ -376,7 +386,7 @@ func (r *run) handleCannotResume(ctx context.Context, why *api.Error) error {
 	if r.committed.Height == 0 || r.reload || r.replacing {
 		// the changefeed was not resuming from a position
 		if why.SQLState == "42P01" {
-			return &permanentError{why}
+			return r.handleMissing(why)
 		}
 		return why // for example, a view whose backfill is still running
 	}
@@ -389,8 +399,8 @@ func (r *run) handleCannotResume(ctx context.Context, why *api.Error) error {
 			"node is behind", r.committed.Height, now.Height)
 	}
 	if _, err := r.relation(ctx); err != nil {
-		return &permanentError{fmt.Errorf("%w; the target keeps what it has up to block %d", why,
-			r.committed.Height)}
+		return r.handleMissing(fmt.Errorf("%w; the target keeps what it has up to block %d", why,
+			r.committed.Height))
 	}
 	if _, able := r.target.(Replacer); !able || keep {
 		return Permanent("%w; the target has all changes up to block %d and cannot resume: export to a "+

@@ -76,6 +76,10 @@ func (f *changefeed) Next(ctx context.Context) (_ *subscribe.Chunk, err error) {
 	return p, err
 }
 
+// Start returns the height after which a changefeed that has just been opened begins. It is below
+// the requested one if the view was unreadable there.
+func (f *changefeed) Start() int64 { return f.from.position().height }
+
 // columns returns the columns as of the position, or nil if the changefeed is closed.
 func (f *changefeed) columns() *subscribe.Columns {
 	if f.from == nil {

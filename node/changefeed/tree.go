@@ -177,7 +177,7 @@ func (t *treeRows) changes(ctx context.Context) (*rawChunk, error) {
 	}
 	p := &rawChunk{def: g.def, rows: g.rows.Batch(), height: t.after.height, complete: !g.stop}
 	if g.newStorage && g.def.Kind == catalog.View && len(g.def.Key) == 0 {
-		p.rows.Ord = nil // the key is the whole row, so an added column separates equal rows
+		p.rows.Ord = nil // equal rows of a view without a key can be under different storage keys
 	}
 	none := p.rows.Len == 0 && !t.at.within
 	t.key, t.done, t.at.within = g.key, g.done, g.stop

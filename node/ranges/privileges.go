@@ -113,7 +113,12 @@ var errGone = &api.Error{
 func (c *check) rows(t *ranges.Tree) error {
 	def := relationOf(c.cat, t.Unit)
 	if def == nil {
-		def = c.formerTable(c.cat, t.Unit, c.q.Height)
+		def = c.formerRelation(c.cat, t.Unit, c.q.Height)
+		if def != nil && def.Kind == catalog.View {
+			if err := c.formerView(def, t); err != nil {
+				return err
+			}
+		}
 	}
 	if def == nil { // dropped since that height
 		return errGone
@@ -127,14 +132,31 @@ func (c *check) rows(t *ranges.Tree) error {
 	return c.MayRead(c.r, c.q.Height, def.ID)
 }
 
-// formerTable returns the table that had a unit at a height, before TRUNCATE or a load moved it to
-// new storage. It returns nil if that table no longer exists.
-func (s *Server) formerTable(cat *catalog.Catalog, u proof.Unit, height int64) *catalog.Relation {
+// formerView checks a request for the rows of a view's earlier query. That may have read other
+// relations, so each height needs its own check.
+func (c *check) formerView(def *catalog.Relation, t *ranges.Tree) error {
+	if c.q.Further > 0 {
+		return errGone
+	}
+	if t.Known != nil {
+		if err := c.MayReadPast(c.r, t.Known.Height, def.ID); err != nil {
+			return err
+		}
+	}
+	return c.MayReadPast(c.r, c.q.Height, def.ID)
+}
+
+// formerRelation returns the table or view that had a unit at a height, before TRUNCATE, a load or
+// a new query moved it to new storage. It returns nil if that relation no longer exists.
+func (s *Server) formerRelation(
+	cat *catalog.Catalog, u proof.Unit, height int64,
+) *catalog.Relation {
 	then, err := s.App.SnapshotAt(height)
 	if err != nil {
 		return nil
 	}
-	if def := relationOf(then.Catalog, u); def != nil && def.Kind == catalog.Table {
+	def := relationOf(then.Catalog, u)
+	if def != nil && (def.Kind == catalog.Table || def.Kind == catalog.View) {
 		return cat.ByID(def.ID)
 	}
 	return nil

@@ -42,6 +42,8 @@ type Server struct {
 	// MayRead returns an error if the caller lacks the privilege to read a relation. For a relation
 	// that has since been dropped, the privileges at the requested height apply.
 	MayRead func(r *http.Request, height int64, relation uint32) error
+	// MayReadPast is MayRead under the definitions at that height, as for AS OF HEIGHT.
+	MayReadPast func(r *http.Request, height int64, relation uint32) error
 	// OwnKey returns the leading key of the rows that the caller may have from a blinded tree.
 	OwnKey func(r *http.Request, at *app.Snapshot, def *catalog.Relation) (value.Datum, error)
 	// MayReadLanes returns an error if the caller may not read the records of transactions.

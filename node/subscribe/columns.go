@@ -69,7 +69,7 @@ func (c *Columns) Next(now *catalog.Relation, when string) (*Columns, error) {
 				fmt.Sprintf("column %q of %q %s %s", bound[i].Name, now.Name, problem, when))
 		}
 	}
-	if now.Kind == catalog.View && !next.sameKey() {
+	if now.Kind == catalog.View && !next.keepsKey() {
 		return nil, Incompatible(fmt.Sprintf("materialized view %q changed its key %s", now.Name, when))
 	}
 	return next, nil
@@ -119,9 +119,10 @@ func shownColumn(def *catalog.Relation, name string) int {
 	})
 }
 
-// sameKey reports whether Now stores rows under the same keys as Bound.
-func (c *Columns) sameKey() bool {
-	return slices.EqualFunc(c.Bound.Key, c.Now.Key, func(was, is int) bool { return c.At[was] == is })
+// keepsKey reports whether Now has the key of Bound, if that has one.
+func (c *Columns) keepsKey() bool {
+	return len(c.Bound.Key) == 0 ||
+		slices.EqualFunc(c.Bound.Key, c.Now.Key, func(was, is int) bool { return c.At[was] == is })
 }
 
 // Moved reports whether a row of Now differs from one of Bound in the number or order of columns.

@@ -37,6 +37,17 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 	if err != nil {
 		return nil, err
 	}
+	if early, ok := f.(interface{ Start() int64 }); ok && early.Start() < r.After {
+		// It retracts rows of that height, at which the view may have had another query.
+		then, err := g.Node.At(ctx, early.Start())
+		if err == nil {
+			err = g.checkAccess(then, r.Query)
+		}
+		if err != nil {
+			f.Close()
+			return nil, err
+		}
+	}
 	return &guarded{
 		Changefeed: f, source: g, query: r.Query, keyed: r.Keyed, bound: r.Catalog, checked: r.Catalog,
 		functions: r.Functions, resumable: r.Resumable, allColumns: r.AllColumns, upTo: r.UpTo,

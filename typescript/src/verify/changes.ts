@@ -45,7 +45,8 @@ export function continued(last: Position, next: Source): Position {
     if (now.name !== name && next.info.columns.some((other) => other.name === name))
       fail(subject, "gave its name to another column");
   }
-  if (isView(definition) && definition.key.map(move).join() !== next.definition.key.join())
+  const keyed = isView(definition) && definition.key.length > 0;
+  if (keyed && definition.key.map(move).join() !== next.definition.key.join())
     fail(`"${info.name}"`, "changed its key");
   return { ...next, positions, info: { ...next.info, columns: info.columns } };
 }
