@@ -94,6 +94,9 @@ func TestNoInterfaceShowsRowsWithoutSelect(t *testing.T) {
 			w.routes(t)
 			w.otherPorts(t)
 			w.feedsOverRedefinedRelations(t)
+			if version > 2 { // in version 2, any role can read a new view
+				w.rowsOfAReplacedView(t)
+			}
 		})
 	}
 }
@@ -583,15 +586,15 @@ func (w *leakProbe) feedsOverRedefinedRelations(t *testing.T) {
 	}
 	nobody(t, "further ranges of a dropped stream",
 		w.get(t, "eve", "http://"+w.http+api.PathRanges, logRange(stream, from, 255)))
-	w.rowsOfAReplacedView(t)
 }
 
 // rowsOfAReplacedView requests the old rows of a view whose new query eve may read.
 func (w *leakProbe) rowsOfAReplacedView(t *testing.T) {
 	t.Helper()
 	w.exec(t, "CREATE MATERIALIZED VIEW opened AS SELECT v FROM secret", "CREATE TABLE plain (v text)")
+	def := &catalog.Relation{Kind: catalog.View, Storage: w.relation(t, "opened").Storage}
 	q := wire.Request{Height: newest(t, w.network), Trees: []wire.Tree{
-		{Unit: units.RowsOf(w.relation(t, "opened")), Lo: []byte{1}, Hi: []byte{0xff}},
+		{Unit: units.RowsOf(def), Lo: []byte{1}, Hi: []byte{0xff}},
 	}}
 	w.exec(t, "CREATE OR REPLACE MATERIALIZED VIEW opened AS SELECT v FROM plain")
 	for path, body := range map[string][]byte{

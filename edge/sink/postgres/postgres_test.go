@@ -202,7 +202,7 @@ func refusals(t *testing.T, c *pgconn.PgConn) {
 	rows(t, c, `CREATE TABLE narrow (id bigint PRIMARY KEY); CREATE TABLE keyless (id bigint, v text);
 		CREATE TABLE full_one (id bigint PRIMARY KEY, v text); INSERT INTO full_one VALUES (1, 'x')`)
 	for options, want := range map[string]string{
-		"&table=narrow":    `column "v" of relation "narrow" does not exist`,
+		"&table=narrow":    `add "v" of type text to table "narrow"`,
 		"&table=keyless":   "no unique or exclusion constraint",
 		"&table=full_one":  "has rows already",
 		"&table=no.schema": `schema "no" does not exist`,
