@@ -133,7 +133,7 @@ func (n *assembly) routes(b *backend) []httpapi.Route {
 		(&ranges.Server{
 			Memory: &n.sessions.Queries.Pool,
 			App:    n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead, OwnKey: b.ownKey,
-			MayReadPast: n.mayReadPast,
+			MayReadPast:  n.mayReadPast,
 			MayReadLanes: func(r *http.Request) error { return b.mayReadHashes(r.Context(), 0) },
 		}).Routes(),
 	), changes.Route(), subscribe.TicketRoute())
