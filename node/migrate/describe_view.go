@@ -1,7 +1,6 @@
 package migrate
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -88,9 +87,14 @@ func scanned(cat *catalog.Catalog, view *catalog.Relation) map[string]string {
 	cat = cat.Along([]string{})
 	plan.Walk(p, func(n plan.Node) {
 		if scan, ok := n.(*plan.Scan); ok && cat.ByID(scan.Relation) != nil {
-			in := cat.Source(scan.Relation)
-			for _, f := range scan.Fields {
-				types[fmt.Sprint(relationName(cat, in), ".", quote(f.Name))] = deparse.TypeName(f.Type, cat)
+			in, name := cat.ByID(scan.Relation), relationName(cat, cat.Source(scan.Relation))
+			columns, now := in.RowSpace(), in.ColumnsAt(scan.Version)
+			for i, f := range scan.Fields {
+				// The plan has the names of its time. System columns of a stream move, but keep theirs.
+				if at := scan.Columns[i]; !f.Hidden && at < len(now) && now[at] >= 0 && now[at] < len(columns) {
+					f.Name = columns[now[at]].Name
+				}
+				types[name+"."+quote(f.Name)] = deparse.TypeName(f.Type, cat)
 			}
 		}
 	})

@@ -138,9 +138,9 @@ func (p *planner) converge(ctx context.Context) error {
 // is checked only at the end of a transaction. It reports whether it has.
 func (p *planner) dropReader(rej *tx.Reject) bool {
 	done := len(p.done)
+	_, reader, _ := strings.Cut(rej.Message, " because ")
 	for _, o := range p.current.objects {
-		if rej.SQLState == "2BP01" && o.isView() && p.readsReshaped(o) &&
-			strings.Contains(rej.Message, "because "+p.now.cat.Describe(o.relation)+" depends") {
+		if rej.SQLState == "2BP01" && o.isView() && strings.Contains(reader, `"`+o.schema+"."+o.bare+`"`) {
 			for _, view := range p.obstacles(o, change{}) {
 				_ = p.try(removal(view)) // otherwise the rejection is reported
 			}

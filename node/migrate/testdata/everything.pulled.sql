@@ -1,8 +1,8 @@
 CREATE FUNCTION shop.named(prefix text) RETURNS TABLE(id integer) LANGUAGE sql STABLE AS 'SELECT id FROM public.customers WHERE "Full Name" LIKE prefix || ''%''';
 
-CREATE FUNCTION shop.vat(x int) returns numeric LANGUAGE SQL strict AS ' SELECT shop.vat(x::numeric) ';
+CREATE FUNCTION shop.vat(x int) RETURNS numeric LANGUAGE SQL strict AS ' SELECT shop.vat(x::numeric) ';
 
-CREATE FUNCTION shop.vat(x numeric, rate numeric DEFAULT 0.19) returns numeric return round(x * rate, 2);
+CREATE FUNCTION shop.vat(x numeric, rate numeric DEFAULT 0.19) RETURNS numeric RETURN round(x * rate, 2);
 
 CREATE MATERIALIZED VIEW shop.daily WITH (key = (item, day), timezone = 'Europe/Berlin') AS
   SELECT at::date AS day, item, shop.vat(sum(n * eur)) AS vat
@@ -37,8 +37,8 @@ CREATE STREAM shop.clicks (
   at timestamp with time zone,
   CONSTRAINT clicks_n_check CHECK (n > 0),
   WATERMARK FOR at AS at - INTERVAL '00:05:00'
-) WITH (retention = '720:00:00', idle_timeout = '00:01:00', lineage = true);
-ALTER STREAM shop.clicks SET (backlog_retention = '72:00:00');
+) WITH (retention = '30 days', idle_timeout = '1 minute', lineage = true);
+ALTER STREAM shop.clicks SET (backlog_retention = '3 days');
 GRANT INSERT ON shop.clicks TO alice WRITERS (gate1, gate2);
 
 CREATE STREAM shop.payments (
@@ -90,7 +90,7 @@ CREATE TABLE shop.prices (
   item text NOT NULL,
   eur numeric,
   CONSTRAINT prices_pkey PRIMARY KEY (item)
-) WITH (history = true, history_retention = '9600:00:00');
+) WITH (history = true, history_retention = '400 days');
 ALTER TABLE shop.prices SET (blinded = true);
 REVOKE SELECT ON shop.prices FROM PUBLIC;
 
