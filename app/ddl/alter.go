@@ -26,7 +26,7 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 		d.abandons(s.Relation.Owner) {
 		return d.abandon(old)
 	}
-	if len(s.Relabeled) > 0 {
+	if s.Relabels {
 		return d.relabel(old, s)
 	}
 	d.keepBacklogRetention(s.Relation)

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/dml"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -16,6 +17,13 @@ const hintNewLabel = "Add the new label with ADD VALUE, and use it in new and up
 func (d *Runner) relabel(enum *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if rej := d.redefine(enum, s); rej != nil {
 		return rej
+	}
+	for _, l := range dml.Loads(d.s.System(units.KindMeta)) {
+		if d.s.ChargeDefinition(DefinitionBytes(l.Def)); sql.MayHoldEnum(l.Def, enum) {
+			rej := tx.RejectSQL("55000", "a bulk change with rows of type "+quote(enum)+" is in progress")
+			rej.Hint = "Try again when it has finished or expired."
+			return rej
+		}
 	}
 	d.relabeling = true
 	defer func() { d.relabeling = false }()

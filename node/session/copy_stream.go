@@ -56,11 +56,11 @@ func (s *session) copyIntoStream(ctx context.Context, state State, st *sql.Inser
 // setWatermarkHolds gives each part the lowest event time of the parts after it, so that committing
 // the part does not make their rows late.
 func setWatermarkHolds(statement context.Context, stream *catalog.Relation, parts []Rows) {
-	h := WatermarkHold{Statement: statement}
+	h, shown := WatermarkHold{Statement: statement}, stream.ShownColumns()
 	for i, part := range slices.Backward(parts) {
 		parts[i].Hold = h
 		for _, w := range stream.Watermarks {
-			h.Time = tx.HoldFor(h.Time, part.Cols[w.Column])
+			h.Time = tx.HoldFor(h.Time, part.Cols[slices.Index(shown, w.Column)])
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/longtest"
+	"weir/node/pgcatalog/deparse"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -102,10 +103,31 @@ func TestProducerOfAnOlderSchemaVersionKeepsWorking(t *testing.T) {
 func TestRejectedRowKeepsItsReasonWhenItsTransactionDropsTheCheck(t *testing.T) {
 	x := NewScript(t)
 	x.MustExec("CREATE STREAM s (n int CONSTRAINT positive CHECK (n > 0))")
+	x.DeclaredWork = 10_000
 	op, payload, _ := x.AppendOp(x.Snapshot().Catalog.Lookup("s"),
 		[][]value.Datum{{value.NewInt4(-1)}})
 	x.ExpectResults("ok", x.Sign([]*weirv1.Operation{
 		op, tx.StatementOp("ALTER STREAM s DROP CONSTRAINT positive"),
 	}, payload))
 	x.expect(x.Query("TABLE s_rejected"), "-1 | CHECK")
+}
+
+// A dump, and the tools that compare definitions, rely on this text.
+func TestTextOfAReaderChangesOnlyIfItNoticesMovedColumns(t *testing.T) {
+	x := NewScript(t)
+	x.MustExec(`CREATE TABLE t (a int PRIMARY KEY, b int, c int);
+		CREATE MATERIALIZED VIEW v AS SELECT a, b, c FROM t`)
+	const joined = "SELECT v.b, count(*) FROM v JOIN t USING (a) GROUP BY 1"
+	texts := [][2]string{
+		{joined, joined},
+		{"SELECT b FROM (SELECT * FROM v) x", "SELECT b FROM (SELECT a, b, NULL::integer AS c FROM v) x"},
+	}
+	for i, text := range texts {
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW r%d AS %s", i, text[0]))
+	}
+	x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT b, a, 1 AS d FROM t")
+	for i, text := range texts {
+		cat := x.Snapshot().Catalog
+		x.expect(deparse.View(cat.Lookup(fmt.Sprint("r", i)), cat, nil), text[1])
+	}
 }

@@ -33,3 +33,22 @@ func (s *source) useFormerLayout() {
 	}
 	s.def, s.reordered = &then, !slices.IsSorted(kept)
 }
+
+// ignoresLayouts reports whether views have only moved, lost or gained columns in ways that the
+// unchanged text cannot notice. Its plan may still differ in the order of intermediate columns.
+func (v *view) ignoresLayouts() bool {
+	return len(v.edits) == 0 && v.count(v.start, "natural") == 0 &&
+		slices.ContainsFunc(v.sources, func(s *source) bool { return s.reordered }) &&
+		!slices.ContainsFunc(v.sources, func(s *source) bool { return s.changed() && v.notices(s) })
+}
+
+// notices reports whether the text depends on more of a source than the columns that it names.
+func (v *view) notices(s *source) bool {
+	for i := range s.columnCount() {
+		if then, now := s.baseColumn(i); then != now && v.count(v.start, then)+v.count(v.start, now) > 0 {
+			return true
+		}
+	}
+	return s.alias != nil && len(items(s.alias.ColNames)) > 0 || s.first < 0 ||
+		v.is(s.first-1, "table") || v.readsWholeRows(s)
+}

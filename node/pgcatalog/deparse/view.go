@@ -46,7 +46,7 @@ func View(def *catalog.Relation, cat *catalog.Catalog, path []string) string {
 	}
 	want := v.bind(def.SQL, v.bindings)
 	got := v.bind(statement, nil)
-	if !want.equals(got) {
+	if !want.equals(got) && !(got != nil && v.ignoresLayouts()) {
 		statement = v.shadowed()
 		got = v.bind(statement, nil)
 	}
@@ -121,10 +121,10 @@ func (v *view) renamedInPlace() string {
 		if s.def == nil {
 			continue
 		}
-		visible := v.cat.Visible(s.def) && !slices.Contains(v.ctes, s.def.Name)
+		inPath := v.cat.Visible(v.cat.ByID(s.def.ID))
+		visible := inPath && !slices.Contains(v.ctes, s.def.Name)
 		schema := v.cat.SchemaName(s.def.Schema)
-		if !stillResolves(s.binding, s.def.Name, schema, visible || s.def.Name == s.name &&
-			v.cat.Visible(s.def)) {
+		if !stillResolves(s.binding, s.def.Name, schema, visible || s.def.Name == s.name && inPath) {
 			v.replace(s.first, s.last, qualified(schema, s.def.Name, visible))
 		}
 	}
@@ -168,7 +168,8 @@ func (v *view) renamedReference(r *reference) string {
 	}
 	now, _ := s.renamed(name)
 	ambiguous := slices.ContainsFunc(v.sources, func(o *source) bool {
-		return o.def != s.def && (o.nameIsNew(now) || now != name && hasColumn(o, now))
+		return (o.def == nil || o.def.ID != s.def.ID) &&
+			(o.nameIsNew(now) || now != name && hasColumn(o, now))
 	})
 	if now == "" || now == name && !(moved && len(r.parts) > 1) && !(ambiguous && len(r.parts) == 1) {
 		return ""

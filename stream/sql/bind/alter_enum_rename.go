@@ -59,8 +59,9 @@ type relabeling struct {
 	err  error
 }
 
-// renameLabel sets st.Relabeled.
+// renameLabel sets st.Relabels and st.Relabeled.
 func (b *binder) renameLabel(enum *catalog.Relation, from, to string, st *statement.Alter) error {
+	st.Relabels = true
 	b.Pay(b.catalog.Len())
 	l := &relabeling{b: b, enum: enum, from: from, to: to, next: b.catalog.Next().Clone()}
 	l.next.Replace(st.Relation)

@@ -27,8 +27,9 @@ type Alter struct {
 	Sequences []*catalog.Relation
 	// Roles lists the roles that the statement names in a policy. They must exist.
 	Roles []string
-	// Relabeled has the changes of other relations that follow from renaming a label of an enum, in
-	// dependency order. Reindexed has the new definitions of indexes that are rebuilt.
+	// Relabels is set if the statement renames a label of an enum. Relabeled then has the changes of
+	// other relations, in dependency order, and their Reindexed the new definitions of their indexes.
+	Relabels  bool
 	Relabeled []*Alter
 	Reindexed []*catalog.Index
 }
