@@ -60,6 +60,25 @@ func formerNames(o catalog.Binding, r *catalog.Relation) []string {
 	return names
 }
 
+// checkColumnsRemain rejects a temporary view, whose plan is n, if it uses a column that a
+// materialized view has lost. Validators do not know such a reader, so they cannot protect it.
+func (b *binder) checkColumnsRemain(view *catalog.Relation, n plan.Node, at int) (err error) {
+	usedScans(n, func(s *plan.Scan, used bool) {
+		in := b.catalog.ByID(s.Relation)
+		if !used || in == nil || !in.WasReshaped() {
+			return
+		}
+		now := in.ColumnsAt(s.Version)
+		for i, c := range s.Columns {
+			if now[c] < 0 {
+				err = b.errorf(at, stateNoColumn, "view %q uses column %q of %q, which has been dropped "+
+					"or retyped", view.Name, s.Fields[i].Name, in.Name)
+			}
+		}
+	})
+	return err
+}
+
 // lostEnum is the name of the enum in a lostColumn. No identifier is empty.
 const lostEnum = ""
 

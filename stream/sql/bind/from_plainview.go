@@ -67,6 +67,9 @@ func (b *binder) expandView(
 ) (plan.Node, error) {
 	b.info.Views = append(b.info.Views, r.ID)
 	n, err := b.instantiateView(b.decode(r.Plan), map[int]int{}, at)
+	if err == nil && catalog.IsTemporary(r.ID) {
+		err = b.checkColumnsRemain(r, n, at)
+	}
 	if err != nil {
 		return nil, err
 	}
