@@ -63,6 +63,9 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	if rej := d.checkOldReaders(old, s); rej != nil {
 		return rej
 	}
+	if d.inScript {
+		return d.changeWithSequences(s)
+	}
 	if d.computed != nil {
 		return d.alterComputed(old, s)
 	}

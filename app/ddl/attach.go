@@ -78,6 +78,13 @@ func (d *Runner) adoptLoad(
 	if rej := d.rebuildReaders(def); rej != nil {
 		return rej
 	}
+	return d.adoptStorage(l, def, uniques, checkReferences)
+}
+
+// adoptStorage is adoptLoad without rebuilding the views.
+func (d *Runner) adoptStorage(
+	l *dml.Load, def *catalog.Relation, uniques []catalog.Unique, checkReferences func() *tx.Reject,
+) *tx.Reject {
 	l.Forget(d.s)
 	next := *def
 	if next.Uniques = uniques; l.HasTableRows() {

@@ -30,6 +30,9 @@ func (d *Runner) attachResult(s *sql.Attach) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
+	if s.Next != nil {
+		return d.attachScript(s, r)
+	}
 	switch r.Statement.(type) {
 	case *sql.Alter, *sql.CreateTableAs:
 		d.computed = r
@@ -48,6 +51,31 @@ func (d *Runner) attachResult(s *sql.Attach) *tx.Reject {
 	return d.finishChange(r.Load, c)
 }
 
+// attachScript runs the ALTER TABLE statements of a script for their definitions alone, and then
+// gives the table the rows of the load, which reflect all statements.
+func (d *Runner) attachScript(s *sql.Attach, r *dml.Result) *tx.Reject {
+	d.inScript = true
+	defer func() { d.inScript = false }()
+	var all []Step
+	for _, text := range append([]string{s.Statement}, s.Next...) {
+		stmt, rej := d.s.Bind(text, d.s.Path)
+		if rej != nil {
+			return rej
+		}
+		if _, alters := stmt.(*sql.Alter); !alters {
+			continue
+		}
+		d.Text = text
+		steps, rej := d.Run(stmt)
+		if rej != nil {
+			return rej
+		}
+		all = append(all, steps...)
+	}
+	d.steps = all
+	return d.adoptResult(r, d.s.Catalog().ByID(r.Def.ID))
+}
+
 // adoptResult replaces the rows of a table with the result of a job.
 func (d *Runner) adoptResult(r *dml.Result, def *catalog.Relation) *tx.Reject {
 	uniques, ok := dml.LoadFits(r.Def, def)
@@ -55,9 +83,11 @@ func (d *Runner) adoptResult(r *dml.Result, def *catalog.Relation) *tx.Reject {
 		return dml.DefinitionChanged(def.Name)
 	}
 	d.Rows = int64(r.Rows)
-	return d.adoptLoad(r.Load, def, uniques, hintRewrite, func() *tx.Reject {
-		return r.CheckReferences(d.s, def.ID)
-	})
+	checkReferences := func() *tx.Reject { return r.CheckReferences(d.s, def.ID) }
+	if r.OnlyAlters() { // no column that a view reads changes
+		return d.adoptStorage(r.Load, def, uniques, checkReferences)
+	}
+	return d.adoptLoad(r.Load, def, uniques, hintRewrite, checkReferences)
 }
 
 // alterComputed is the end of redefine for rows that a job has rewritten. No column that a view

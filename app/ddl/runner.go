@@ -85,6 +85,7 @@ type Runner struct {
 	steps   []Step          // of the current statement
 	// computed holds the rows of the current ALTER TABLE or CREATE TABLE AS, if a job produced them.
 	computed *dml.Result
+	inScript bool             // a job has applied the current ALTER TABLE to rows that follow it
 	before   *catalog.Catalog // the catalog before the current statement
 	memo     memo
 }

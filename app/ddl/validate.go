@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -17,7 +18,8 @@ import (
 )
 
 // deferValidation schedules the validation of a large table's rows for the following blocks,
-// provided that the statement only adds constraints. It reports whether it did so.
+// provided that the statement only adds constraints. It reports whether it did so, or found
+// that there is nothing to validate.
 func (d *Runner) deferValidation(old *catalog.Relation, s *sql.Alter) (bool, *tx.Reject) {
 	now := d.s.Catalog().ByID(old.ID)
 	if now.Kind != catalog.Table || s.Set != nil {
@@ -26,6 +28,9 @@ func (d *Runner) deferValidation(old *catalog.Relation, s *sql.Alter) (bool, *tx
 	c := dml.AddedConstraints(old, now, s.Judged)
 	if c == nil || !d.isLarge(old.ID) {
 		return false, nil
+	}
+	if d.s.X.Rules.Supports(feature.NullColumnConstraints) && !s.Judged && onNullColumns(c, old, now) {
+		return true, nil
 	}
 	rej := table.TooManyRows()
 	before := c.Without(now)
@@ -44,6 +49,25 @@ func (d *Runner) deferValidation(old *catalog.Relation, s *sql.Alter) (bool, *tx
 	c.Save(d.s.System(units.KindMeta), old.ID)
 	d.Validating = old.ID
 	return true, nil
+}
+
+// onNullColumns reports whether each added key and foreign key has a new column that is NULL in all
+// existing rows, which then satisfy it and need no entries.
+func onNullColumns(c *dml.Validation, old, now *catalog.Relation) bool {
+	null := func(i int) bool { return i >= len(old.Columns) && len(now.Columns[i].Fill) == 0 }
+	for _, id := range c.Uniques {
+		u := now.UniqueBy(id)
+		if !u.OnColumns() || u.NullsNotDistinct || !slices.ContainsFunc(u.Columns, null) {
+			return false
+		}
+	}
+	for _, id := range c.References {
+		f := now.Reference(id)
+		if f.Full && len(f.Columns) > 1 || !slices.ContainsFunc(f.Columns, null) {
+			return false
+		}
+	}
+	return true
 }
 
 // isLarge reports whether a table has more rows than one statement may read.

@@ -29,6 +29,8 @@ import (
 // For other tables, the log restores the rows as of the first step; checkJoined rejects the
 // statement where that mix of two moments would show.
 //
+// A rewrite can also be a script of several statements; see job_script.go.
+//
 // Each step carries the text of the statement, and is rejected with 40001 if that no longer means
 // what it did at first.
 type Job struct {

@@ -12,8 +12,11 @@ import (
 // would delete an order that was inserted meanwhile together with its items. A row that was written
 // during the job must have the same outcome under both states of the joined tables.
 func (r *step) checkJoined(written []stored) *tx.Reject {
-	if len(written) == 0 || r.p.source == nil || !r.inputsWritten() {
+	if len(written) == 0 || r.p.source == nil && r.p.stages == nil || !r.inputsWritten() {
 		return nil
+	}
+	if r.p.stages != nil {
+		return conflict("the table and one that the statements join it with were written concurrently")
 	}
 	current := r.s.Overlay(units.RowsOf(r.p.table))
 	var rows []stored

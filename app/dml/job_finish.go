@@ -57,6 +57,9 @@ func Finish(s *writeset.State, st *sql.Attach) (*Result, *tx.Reject) {
 // IsPatch reports whether the load holds only the affected rows.
 func (r *Result) IsPatch() bool { return r.p.kind == jobPatch }
 
+// OnlyAlters reports whether the load holds the result of nothing but ALTER TABLE.
+func (r *Result) OnlyAlters() bool { return r.p.alters }
+
 // ApplyPatch updates or deletes the affected rows individually. The caller must finish with Done.
 func (r *Result) ApplyPatch(s *writeset.State) (*Change, *tx.Reject) {
 	if !r.Few() {
@@ -92,13 +95,25 @@ func (r *Result) ApplyPatch(s *writeset.State) (*Change, *tx.Reject) {
 // CheckReferences validates the foreign keys from and to the changed columns of a table that has
 // adopted the result.
 func (r *Result) CheckReferences(s *writeset.State, id uint32) *tx.Reject {
-	if !r.p.deletes {
-		if rej := CheckParents(s, s.Relation(id), r.p.changesNumber); rej != nil {
+	if r.p.stages == nil {
+		return r.p.checkReferences(s, id)
+	}
+	for _, p := range r.p.stages {
+		if rej := p.checkReferences(s, id); rej != nil {
 			return rej
 		}
 	}
-	if r.p.alters {
-		return CheckChildren(s, id, r.p.changesNumber)
+	return nil
+}
+
+func (p *program) checkReferences(s *writeset.State, id uint32) *tx.Reject {
+	if !p.deletes {
+		if rej := CheckParents(s, s.Relation(id), p.changesNumber); rej != nil {
+			return rej
+		}
 	}
-	return checkReferenced(s, id, r.p.changes)
+	if p.alters {
+		return CheckChildren(s, id, p.changesNumber)
+	}
+	return checkReferenced(s, id, p.changes)
 }

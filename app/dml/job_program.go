@@ -33,6 +33,12 @@ type program struct {
 	named   []int // the columns that SET names
 
 	drivers []driver // of an insert
+
+	// A script has stages, and their encoding under the catalogs that they were bound with. Its stmt
+	// is that of the last, and alters is set if they all have it.
+	stages  []*program
+	encoded []byte
+	isStage bool
 }
 
 // Fingerprint identifies what a statement does under a catalog. It rejects a statement that no job
@@ -68,10 +74,15 @@ func JobInputs(stmt sql.Statement) []uint32 {
 // compileJob returns the program of a statement. patch selects the kind for UPDATE and DELETE.
 func compileJob(cat *catalog.Catalog, stmt sql.Statement, patch bool) (*program, *tx.Reject) {
 	p := &program{stmt: stmt, kind: jobRewrite}
+	return p, p.compile(cat, patch)
+}
+
+// compile completes a program that has only its statement.
+func (p *program) compile(cat *catalog.Catalog, patch bool) *tx.Reject {
 	reason := p.read(cat, patch)
-	switch info := stmt.Common(); {
+	switch info := p.stmt.Common(); {
 	case reason != "":
-	case sql.Returns(stmt) != nil:
+	case sql.Returns(p.stmt) != nil:
 		reason = "It has a RETURNING clause."
 	case len(info.Parts) > 0:
 		reason = "It changes data in WITH."
@@ -90,9 +101,9 @@ func compileJob(cat *catalog.Catalog, stmt sql.Statement, patch bool) (*program,
 		reason = p.checkRewrite(cat)
 	}
 	if reason != "" {
-		return nil, NotInSteps(reason)
+		return NotInSteps(reason)
 	}
-	return p, nil
+	return nil
 }
 
 // read fills p from its statement. It returns the reason if a job cannot execute that.
@@ -132,6 +143,8 @@ func (p *program) read(cat *catalog.Catalog, patch bool) string {
 		p.kind = jobPatch
 	}
 	switch {
+	case key != nil && p.isStage:
+		p.where = p.keyAsCondition()
 	case key != nil:
 		return "It changes a single row."
 	case rescans:
@@ -162,7 +175,7 @@ func (p *program) readAlter(cat *catalog.Catalog, st *sql.Alter) string {
 	if slices.ContainsFunc(p.next.References, func(f catalog.Reference) bool { return f.ID == 0 }) {
 		return "It also adds a foreign key."
 	}
-	if p.set == nil { // the rows are only validated
+	if p.set == nil && !p.isStage { // the rows are only validated
 		if len(p.next.Columns) != len(p.table.Columns) {
 			return "It adds a column together with a constraint."
 		}
@@ -256,6 +269,9 @@ func (p *program) checkRewrite(cat *catalog.Catalog) string {
 
 // encode returns bytes that differ if two programs may have different effects.
 func (p *program) encode(cat *catalog.Catalog) []byte {
+	if p.stages != nil {
+		return append([]byte{0}, p.encoded...) // no kind is 0
+	}
 	b := canon.AppendBool([]byte{byte(p.kind)}, p.deletes)
 	defs := []*catalog.Relation{p.table, p.next}
 	for _, id := range JobInputs(p.stmt) {

@@ -86,6 +86,9 @@ func (r *step) catchUp(limit int) (done bool, rej *tx.Reject) {
 
 // process adds to the load what the statement makes of the given rows.
 func (r *step) process(rows []stored) *tx.Reject {
+	if r.p.stages != nil {
+		return r.processScript(rows)
+	}
 	outcomes, rej := r.evaluate(rows, true)
 	for i, o := range outcomes {
 		if rej != nil {
@@ -143,8 +146,11 @@ func (r *step) retract(rows []stored) *tx.Reject {
 		}
 		return nil
 	}
+	if r.p.stages != nil {
+		return r.retractScript(rows)
+	}
 	if !r.p.repeatable() {
-		return conflict("a row was updated concurrently, and the statement is volatile")
+		return volatileConflict()
 	}
 	outcomes, rej := r.evaluate(rows, r.p.movesRows())
 	if rej != nil {
@@ -168,6 +174,10 @@ func (r *step) retract(rows []stored) *tx.Reject {
 		r.w.Discard(key)
 	}
 	return nil
+}
+
+func volatileConflict() *tx.Reject {
+	return conflict("a row was updated concurrently, and the statement is volatile")
 }
 
 // repeatable reports whether evaluating a row again tells whether it was affected, and under which

@@ -64,18 +64,28 @@ func bindJob(s *writeset.State, st *sql.Attach) (*program, *tx.Reject) {
 		p := mergeProgram(s.Catalog().ByID(st.Table))
 		return p, p.authorize(s)
 	}
-	stmt, rej := s.Bind(st.Statement, s.Path)
-	if rej != nil {
-		return nil, rej
-	}
-	p, rej := compileJob(s.Catalog(), stmt, st.Patch)
+	p, rej := bindProgram(s, st)
 	if rej != nil {
 		return nil, rej
 	}
 	if p.table != nil && p.table.Name != st.Name || p.table == nil && p.next.Name != st.Name {
 		return nil, tx.RejectSQL("42601", "the statement does not write to "+strconv.Quote(st.Name))
 	}
+	if p.stages != nil { // each has been authorized
+		return p, nil
+	}
 	return p, p.authorize(s)
+}
+
+func bindProgram(s *writeset.State, st *sql.Attach) (*program, *tx.Reject) {
+	if st.Next != nil {
+		return bindScript(s, append([]string{st.Statement}, st.Next...))
+	}
+	stmt, rej := s.Bind(st.Statement, s.Path)
+	if rej != nil {
+		return nil, rej
+	}
+	return compileJob(s.Catalog(), stmt, st.Patch)
 }
 
 func mergeProgram(def *catalog.Relation) *program {
@@ -97,7 +107,7 @@ func openJob(s *writeset.State, id uint64, p *program) (l *Load, began bool, rej
 		return nil, false, rej
 	}
 	l.Job = &Job{kind: p.kind, fingerprint: p.fingerprint(s), began: s.Began}
-	for _, input := range JobInputs(p.stmt) {
+	for _, input := range p.inputs() {
 		if s.Catalog().ByID(input).Log() {
 			continue
 		}

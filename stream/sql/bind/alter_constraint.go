@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
@@ -22,13 +23,17 @@ func (b *binder) alterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
 		switch {
 		case !ok:
 		case n.Contype == ast.CONSTR_CHECK:
-			if n.SkipValidation {
-				return true, false, b.notValid(n)
+			if err := b.checkNotValid(n); err != nil {
+				return true, false, err
 			}
 			return true, true, b.bindExprs(r, &tableShape{scope: b.rowScope(r), checks: []check{{n, -1}}})
 		case n.Contype == ast.CONSTR_UNIQUE, n.Contype == ast.CONSTR_PRIMARY,
 			n.Contype == ast.CONSTR_FOREIGN:
 			return true, n.Contype == ast.CONSTR_PRIMARY, b.bindConstraints(r, []constraintDecl{{n, -1}})
+		}
+	case ast.AT_ValidateConstraint:
+		if b.rules.Supports(feature.NotValid) {
+			return true, false, b.validateConstraint(r, c.Name)
 		}
 	case ast.AT_DropConstraint:
 		return true, false, b.dropConstraint(r, c)
@@ -38,9 +43,36 @@ func (b *binder) alterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
 	return false, false, nil
 }
 
-func (b *binder) notValid(n *ast.Constraint) error {
-	return b.unsupported(n.Location(), "NOT VALID is",
-		"Omit it. Existing rows are always validated when the constraint is added.")
+// checkNotValid handles NOT VALID. Every constraint holds for all rows, so the clause cannot put
+// off the validation.
+func (b *binder) checkNotValid(n *ast.Constraint) error {
+	switch {
+	case !n.SkipValidation:
+	case b.rules.Supports(feature.NotValid):
+		b.notice("00000", "NOT VALID has no effect: existing rows are validated now",
+			"If some of them violate the constraint, correct them first.")
+	default:
+		return b.unsupported(n.Location(), "NOT VALID is",
+			"Omit it. Existing rows are always validated when the constraint is added.")
+	}
+	return nil
+}
+
+// validateConstraint binds VALIDATE CONSTRAINT, which only has to find the constraint.
+func (b *binder) validateConstraint(r *catalog.Relation, name string) error {
+	key, _ := r.PrimaryKey()
+	switch {
+	case slices.ContainsFunc(r.Checks, func(k catalog.Check) bool { return k.Name == name }),
+		slices.ContainsFunc(r.References, func(f catalog.Reference) bool { return f.Name == name }):
+		return nil
+	case name == key, slices.ContainsFunc(r.Uniques, func(u catalog.Unique) bool {
+		return u.Name == name && !u.Index
+	}):
+		return b.errorf(b.raw.Offset, stateWrongObject,
+			"constraint %q of relation %q is not a foreign key or check constraint", name, r.Name)
+	}
+	return b.errorf(b.raw.Offset, stateNoObject,
+		"constraint %q of relation %q does not exist", name, r.Name)
 }
 
 // setNotNull binds SET NOT NULL and DROP NOT NULL.

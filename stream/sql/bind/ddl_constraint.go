@@ -176,8 +176,8 @@ func (b *binder) reference(r *catalog.Relation, c constraintDecl) error {
 	if c.FkMatchtype == ast.FKCONSTR_MATCH_PARTIAL {
 		return b.unsupported(c.Location(), "MATCH PARTIAL is", "")
 	}
-	if c.SkipValidation {
-		return b.notValid(c.Constraint)
+	if err := b.checkNotValid(c.Constraint); err != nil {
+		return err
 	}
 	parent := r
 	if !b.namesNewTable(c.Pktable, r) {

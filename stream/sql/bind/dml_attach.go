@@ -16,6 +16,9 @@ import (
 func (b *binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
 	st := &statement.Attach{Name: s.Relation.RelName}
 	valid := !HasItems(s.Options) || b.rules.Supports(feature.Jobs) && loadOptions(s.Options, st)
+	if st.Next != nil && !b.rules.Supports(feature.JobScripts) {
+		valid = false
+	}
 	if st.Statement == "" {
 		r, err := b.writeTarget(s.Relation, "copy to", catalog.Table)
 		if err != nil {
@@ -44,6 +47,8 @@ func loadOptions(list *ast.NodeList, st *statement.Attach) bool {
 		switch {
 		case d.Defname == "statement" && st.Statement == "" && text != "":
 			st.Statement = text
+		case d.Defname == "next" && st.Statement != "" && text != "":
+			st.Next = append(st.Next, text)
 		case d.Defname == "step" && st.Step == 0:
 			rows, err := strconv.ParseInt(text, 10, 32)
 			if err != nil || rows < 1 {
@@ -56,5 +61,5 @@ func loadOptions(list *ast.NodeList, st *statement.Attach) bool {
 			return false
 		}
 	}
-	return !st.Patch || st.Statement != ""
+	return !st.Patch || st.Statement != "" && st.Next == nil
 }

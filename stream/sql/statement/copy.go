@@ -38,6 +38,8 @@ type Attach struct {
 	Load  uint64
 	// Statement is the text of the statement whose result the load holds, or "".
 	Statement string
+	// Next holds the statements that follow Statement on the same table, in a script.
+	Next []string
 	// Step is the number of rows to process, or 0 to attach the load.
 	Step int
 	// Patch specifies that the load of an UPDATE or DELETE holds only the affected rows.
