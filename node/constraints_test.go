@@ -25,7 +25,7 @@ func TestLateConstraintsAreAwaited(t *testing.T) {
 		{"INSERT INTO t SELECT i, i / 2 FROM generate_series(1, 100000) AS i", ""},
 		{"INSERT INTO t VALUES (100001, 50001)", ""},
 		{"ALTER TABLE t ADD UNIQUE (half)", "23505"},
-		{"BEGIN; ALTER TABLE t ADD PRIMARY KEY (id)", "54000"},
+		{"BEGIN; ALTER TABLE t ADD PRIMARY KEY (id)", ""},
 		{"ROLLBACK", ""},
 		{"ALTER TABLE ONLY t ADD CONSTRAINT t_pkey PRIMARY KEY (id)", ""},
 		{"INSERT INTO t VALUES (99999, 0) ON CONFLICT (id) DO UPDATE SET half = 0", ""},

@@ -90,7 +90,7 @@ func TestChangesLargerThanABlock(t *testing.T) {
 	_, err := c.Exec(t.Context(), "UPDATE t SET v = 1 / (id - 19999)")
 	refused(t, err, "22012", "division by zero", "")
 	for _, first := range []string{
-		"BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN; ALTER TABLE t ADD x int",
+		"BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN; ALTER TABLE t ADD x int; SAVEPOINT s",
 	} {
 		c.run(first)
 		_, err = c.Exec(t.Context(), "UPDATE t SET v = 2")

@@ -13,6 +13,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // This file plans writes that are too large for one transaction. Validators have two mechanisms for
@@ -28,6 +29,10 @@ import (
 //	INSERT ... SELECT, CREATE     job, or else a load   by retryInBulk
 //	TABLE AS                      of the query's rows
 //	UPDATE, DELETE, ALTER TABLE   job                   by retryInBulk
+//	the same, after others on     job of a script       by retryLarge
+//	its table in a transaction    (bulk_script.go)
+//
+// A write that neither can execute is narrowed if it changes few rows (bulk_narrow.go).
 //
 // The choice cannot be made at one moment. The size of a client's rows is known as they arrive, but
 // the work of a statement only once it has been rejected. A write must be retried only after a
@@ -54,6 +59,38 @@ func (s *session) retryCopyAsLoad(l *bulkLoad, statements int, refused error) bo
 		rej.SQLState == "23503" && statements > 1 && hasReference(l.target.Def, l.target.Def.ID))
 }
 
+// retryLarge handles a statement that run has failed to execute, and returns the error refused
+// unless the statement was too large for one block.
+func (p *prepared) retryLarge(
+	ctx context.Context, run writeFunc, b *bound, args []value.Datum, one bufferedStatement,
+	refused error, out pgwire.RowWriter,
+) (string, error) {
+	s := p.s
+	if !dml.TooLarge(tx.AsReject(refused)) {
+		return s.retryInBulk(ctx, b, one, refused, out)
+	}
+	rejected := func(err error, states ...string) bool {
+		rej := tx.AsReject(err)
+		return rej != nil && slices.Contains(states, rej.SQLState)
+	}
+	// A job of its own would validate the rows as they were before the transaction.
+	sc := s.scriptFor(ctx, b.state, one)
+	if _, alters := b.stmt.(*sql.Alter); alters && sc != nil {
+		return s.runScript(ctx, b, one, sc, out)
+	}
+	tag, err := s.retryInBulk(ctx, b, one, refused, out)
+	// Jobs and loads also refuse a role that is under policies, or has privileges only on columns.
+	if _, full := s.Sender.(BulkSender); rejected(err, "54000", "0A000", "42501") && full &&
+		!isDDL(b.stmt) && changesLargeTables(b.state) && s.vars.Isolation() != serializable {
+		text, _ := inlineParams(p, args) // it has succeeded for one
+		tag, err = p.writeNarrowed(ctx, run, b, text, err, out)
+	}
+	if sc = s.scriptFor(ctx, b.state, one); rejected(err, "54000") && sc != nil {
+		return s.runScript(ctx, b, one, sc, out)
+	}
+	return tag, err
+}
+
 // retryInBulk handles a statement that failed with refused, and returns that error unless the
 // statement was too large for one block. one is empty if the statement has no text for validators.
 func (s *session) retryInBulk(
@@ -63,7 +100,7 @@ func (s *session) retryInBulk(
 		return "", refused
 	}
 	cat, rej := b.state.Catalog(), tx.AsReject(refused)
-	if def := jobTarget(cat, b.stmt, rej); def != nil && one.Text != "" &&
+	if def := jobTarget(b.state, b.stmt, rej); def != nil && one.Text != "" &&
 		b.state.TxLimits().Rules.Supports(feature.Jobs) {
 		if err := s.checkJob(ctx, b, one.Text); err == nil {
 			n, computed, err := s.runJob(ctx, b, one, def, out)
@@ -71,8 +108,8 @@ func (s *session) retryInBulk(
 				return commandTag(b.stmt, n), err
 			}
 			refused = err
-		} else if dml.TooLarge(rej) {
-			refused = err // it says why no job is possible
+		} else if st, _ := b.stmt.(*sql.Alter); dml.TooLarge(rej) && (st == nil || st.Set != nil) {
+			refused = err // it says why no job is possible; a new constraint has a better hint
 		}
 	}
 	// Validators cannot validate what a query on this node has read, which SERIALIZABLE requires.
@@ -81,6 +118,12 @@ func (s *session) retryInBulk(
 		return "", refused
 	}
 	return s.withinTxn(ctx, func() (string, error) { return s.loadSelect(ctx, b, sel, refused, out) })
+}
+
+// changesLargeTables reports whether sessions use scripts, narrow statements, and validate
+// constraints in jobs. On networks without scripts they do none of that.
+func changesLargeTables(state State) bool {
+	return state.TxLimits().Rules.Supports(feature.JobScripts)
 }
 
 // mayRunJobs reports whether the session can use jobs now. A transaction must move to the newest
@@ -93,7 +136,8 @@ func (s *session) mayRunJobs(state State) bool {
 
 // jobTarget returns the table of a statement for which a job is worth trying after the given
 // rejection, or nil.
-func jobTarget(cat *catalog.Catalog, stmt sql.Statement, rej *tx.Reject) *catalog.Relation {
+func jobTarget(state State, stmt sql.Statement, rej *tx.Reject) *catalog.Relation {
+	cat := state.Catalog()
 	if inserts(stmt) && rej != nil && rej.SQLState == "54000" {
 		if st, ok := stmt.(*sql.Insert); ok {
 			return cat.ByID(st.Target)
@@ -118,7 +162,7 @@ func jobTarget(cat *catalog.Catalog, stmt sql.Statement, rej *tx.Reject) *catalo
 		}
 		old := cat.ByID(st.Relation.ID)
 		sameType := func(a, b catalog.Column) bool { return a.Type == b.Type }
-		if st.Set != nil ||
+		if st.Set != nil || changesLargeTables(state) ||
 			!slices.EqualFunc(old.Columns, st.Relation.Columns[:len(old.Columns)], sameType) {
 			return old
 		}
@@ -149,8 +193,7 @@ func (s *session) checkJob(ctx context.Context, b *bound, text string) error {
 	case !s.inOptimisticTxn() || s.txn.Buffer.Empty():
 		return nil
 	}
-	depends := dml.NotInSteps("It depends on earlier changes of its transaction.")
-	depends.Hint = "Commit those first."
+	depends := dependsOnTxn()
 	local, _ := s.txn.Local.(LoadImporter)
 	if local == nil || slices.ContainsFunc(inputs, func(id uint32) bool {
 		return local.Changed(&plan.Scan{Relation: id})
@@ -173,6 +216,12 @@ func (s *session) checkJob(ctx context.Context, b *bound, text string) error {
 		own = now
 	}
 	return nil
+}
+
+func dependsOnTxn() *tx.Reject {
+	rej := dml.NotInSteps("It depends on earlier changes of its transaction.")
+	rej.Hint = "Commit those first."
+	return rej
 }
 
 // prepareBulkLoad returns a load for the table and the columns of a COPY, or nil if none is

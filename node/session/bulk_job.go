@@ -14,7 +14,6 @@ import (
 	"weir/internal/sqlquote"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
-	"weir/stream/plan"
 	"weir/stream/sql"
 )
 
@@ -40,7 +39,9 @@ type job struct {
 	def  *catalog.Relation // the target; its ID is 0 if the statement creates it
 	into string            // its name in a statement
 
-	text   string // of the statement; "" for a merge
+	text   string       // of the statement; "" for a merge
+	next   []string     // the statements that follow it in a script
+	change *tableChange // of the statement in its transaction, or nil
 	path   []string
 	patch  bool
 	opened bool  // the load may exist
@@ -61,7 +62,7 @@ func (s *session) runJob(
 	for attempt := 1; ; {
 		j := &job{
 			s: s, to: to, id: to.NewLoadID(), def: def, text: one.Text, path: one.Path, patch: patch,
-			into: qualifiedName(b.state.Catalog(), def),
+			into: qualifiedName(b.state.Catalog(), def), change: one.Change,
 		}
 		if n, computed, err = j.run(ctx, b.stmt, out); err == nil {
 			return n, true, nil
@@ -109,6 +110,9 @@ func (j *job) statement(rows int) string {
 	}
 	if j.text != "" {
 		options = append(options, "statement "+sqlquote.Literal(j.text))
+	}
+	for _, text := range j.next {
+		options = append(options, "next "+sqlquote.Literal(text))
 	}
 	text := fmt.Sprintf("COPY %s FROM 'load:%d'", j.into, j.id)
 	if options != nil {
@@ -170,8 +174,7 @@ func (j *job) steps(ctx context.Context) (int64, error) {
 // explain adds a hint to the error of a row if the open transaction may have changed that row.
 func (j *job) explain(err error) error {
 	rej := tx.AsReject(err)
-	local, _ := j.s.txn.Local.(LoadImporter)
-	if rej == nil || local == nil || !local.Changed(&plan.Scan{Relation: j.def.ID}) ||
+	if rej == nil || j.next != nil || !j.s.txn.mayHaveChanged(j.def.ID) ||
 		!strings.HasPrefix(rej.SQLState, "22") && !strings.HasPrefix(rej.SQLState, "23") {
 		return err
 	}
@@ -208,6 +211,10 @@ func (j *job) attach(ctx context.Context, out pgwire.RowWriter) (int64, error) {
 	}
 	if err := s.txn.rebase(ctx); err != nil {
 		return 0, err
+	}
+	if j.change != nil {
+		change := *j.change
+		change.migrates, change.drop, one.Change = true, func() { j.drop(ctx, true) }, &change
 	}
 	n, err := s.runInTxn(ctx, one, &sql.Attach{}, out)
 	if err != nil {

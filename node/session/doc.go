@@ -133,8 +133,9 @@
 // (53200). [TxnMemory] limits the write set of one transaction to 64 MiB, and those of all open
 // transactions to 1 GiB (53200). The buffer of a transaction must also fit the protocol's limits on
 // operations and bytes (54000). A write that exceeds them, or the work of a block, is staged over
-// several blocks and attached atomically; bulk.go chooses how. Two things only resemble that, and
-// stage nothing: a small COPY is sent as INSERT statements, and a large text is parsed in pieces.
+// several blocks and attached atomically; bulk.go chooses how. Three things only resemble that, and
+// stage nothing: a small COPY is sent as INSERT statements, a large text is parsed in pieces, and a
+// write that changes few of the rows that it reads is narrowed to those.
 //
 // # Files
 //

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"weir/app/dml"
+	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/node/plancache"
 	"weir/stream/catalog"
@@ -38,9 +40,7 @@ func firstWord(raw *plancache.Raw) string {
 // Together implements pgwire.Joiner. It sends the calls as one transaction, or as several if they
 // exceed the limits of one. Their results are then those that validators computed. If the calls
 // need a local run, they use an implicit transaction instead.
-func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
-	_ []pgwire.Answer, err error,
-) {
+func (s *session) Together(ctx context.Context, calls []pgwire.Call) ([]pgwire.Answer, error) {
 	ctx, cancel := s.vars.WithStatementTimeout(ctx)
 	defer cancel()
 	rowsLocked := s.RowLocks.Any() // a call may have to wait for a row lock
@@ -48,23 +48,46 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 		(rowsLocked || s.mayNeedLocalRun(calls[0])) {
 		return s.executeEach(ctx, calls)
 	}
-	var answers []pgwire.Answer
-	var commitResult pgwire.Answer
-	ok := false
 	if rowsLocked || s.RunWritesLocally || s.txn.HasTemporaries() || insertsAfterRetraction(calls) {
-		ok, err = s.runImplicitTxn(ctx, func() (err error) {
-			answers, err = s.executeEach(ctx, calls)
-			return err
-		}, &resultCollector{&commitResult})
-	}
-	if ok {
-		if err == nil {
-			answers[0].Notices = append(answers[0].Notices, commitResult.Notices...)
-		} else if len(answers) == len(calls) { // the commit has failed
-			answers = nil
+		if answers, ok, err := s.togetherInTxn(ctx, calls); ok {
+			return answers, err
 		}
-		return answers, ClientError(err)
 	}
+	answers, tooLarge, err := s.sendTogether(ctx, calls)
+	if _, full := s.bulkSender(); !tooLarge || !full {
+		return answers, err
+	}
+	if len(calls) == 1 { // only Execute spreads or narrows a statement
+		return s.executeEach(ctx, calls)
+	}
+	if again, ok, err := s.togetherInTxn(ctx, calls); ok {
+		return again, err
+	}
+	return answers, err
+}
+
+// togetherInTxn executes the calls in an implicit transaction. ok is false if none can be opened.
+func (s *session) togetherInTxn(ctx context.Context, calls []pgwire.Call) (
+	answers []pgwire.Answer, ok bool, err error,
+) {
+	var commitResult pgwire.Answer
+	ok, err = s.runImplicitTxn(ctx, func() (err error) {
+		answers, err = s.executeEach(ctx, calls)
+		return err
+	}, &resultCollector{&commitResult})
+	if ok && err == nil {
+		answers[0].Notices = append(answers[0].Notices, commitResult.Notices...)
+	} else if len(answers) == len(calls) { // the commit has failed
+		answers = nil
+	}
+	return answers, ok, ClientError(err)
+}
+
+// sendTogether sends the calls without a local run. tooLarge means that none has had an effect,
+// because they were too large for one block.
+func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
+	_ []pgwire.Answer, tooLarge bool, err error,
+) {
 	defer s.trackStatement(calls[0].Prepared.(*prepared).raw.Text)(&err)
 	m := &pipelineBatch{s: s}
 	for i := 0; i < len(calls) && err == nil; i++ {
@@ -73,10 +96,11 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 	if err == nil {
 		err = m.send(ctx)
 	}
+	tooLarge = len(m.answers) == 0 && dml.TooLarge(tx.AsReject(err))
 	if err = ClientError(err); err != nil {
-		return append(m.answers, s.answersBefore(ctx, calls[len(m.answers):], err)...), err
+		return append(m.answers, s.answersBefore(ctx, calls[len(m.answers):], err)...), tooLarge, err
 	}
-	return m.answers, nil
+	return m.answers, false, nil
 }
 
 // answersBefore returns the answers of the calls that precede the one that caused a rejection, so

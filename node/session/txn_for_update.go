@@ -141,7 +141,14 @@ func (txn *transaction) validateLockedRows(
 		if len(keys[i]) == 0 {
 			continue
 		}
-		text, err := sql.WithCustomSettings(rowsByKeyQuery(cat, cat.ByID(h.Relation), keys[i]), q.Custom)
+		def, query := cat.ByID(h.Relation), ""
+		if len(keys[i]) > keysPerTerm && changesLargeTables(txn.Local) { // IN would take quadratic work
+			query = "SELECT * FROM " + sql.Written(cat, def) + " WHERE " +
+				keyList{cat, def, def.Name}.condition(keys[i])
+		} else {
+			query = rowsByKeyQuery(cat, def, keys[i])
+		}
+		text, err := sql.WithCustomSettings(query, q.Custom)
 		if err != nil {
 			return err
 		}

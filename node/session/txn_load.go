@@ -22,6 +22,12 @@ type TableProber interface {
 	IsEmpty(table uint32) (bool, error)
 }
 
+// mayHaveChanged reports whether the transaction may have written to or redefined a relation.
+func (txn *transaction) mayHaveChanged(relation uint32) bool {
+	local, _ := txn.Local.(LoadImporter)
+	return local != nil && !txn.Buffer.Empty() && local.Changed(&plan.Scan{Relation: relation})
+}
+
 // ImportLoad makes a staged load visible to the transaction. If the load has not been attached when
 // the transaction ends, drop is called.
 func (txn *transaction) ImportLoad(ctx context.Context, load uint64, drop func()) error {

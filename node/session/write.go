@@ -37,15 +37,24 @@ func (p *prepared) write(
 	if err != nil {
 		return s.retryInBulk(ctx, b, bufferedStatement{}, err, out)
 	}
+	one := s.outgoing(b, text)
+	if tag, err = run(s, ctx, one, b.stmt, out); err != nil {
+		return p.retryLarge(ctx, run, b, args, one, err, out)
+	}
+	return tag, nil
+}
+
+// outgoing returns a statement with the given text for validators.
+func (s *session) outgoing(b *bound, text string) bufferedStatement {
 	one := bufferedStatement{
 		Text: text, Role: s.assumedRole(), Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
 		Insert:      s.simpleInsertOf(b),
 		Independent: s.assumedRole() == "" && isIndependent(b.stmt, b.state.Catalog()),
 	}
-	if tag, err = run(s, ctx, one, b.stmt, out); err != nil {
-		return s.retryInBulk(ctx, b, one, err, out)
+	if s.inOptimisticTxn() {
+		one.Change = changeOf(b, text)
 	}
-	return tag, nil
+	return one
 }
 
 // withoutRows is a row writer that passes on only notices.
