@@ -71,6 +71,9 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 			return rej
 		}
 	}
+	if d.inScript {
+		return d.changeWithSequences(s)
+	}
 	if d.computed != nil {
 		return d.alterComputed(old, s)
 	}

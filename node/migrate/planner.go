@@ -140,7 +140,8 @@ func (p *planner) dropReader(rej *tx.Reject) bool {
 	done := len(p.done)
 	_, reader, _ := strings.Cut(rej.Message, " because ")
 	for _, o := range p.current.objects {
-		if rej.SQLState == "2BP01" && o.isView() && strings.Contains(reader, `"`+o.schema+"."+o.bare+`"`) {
+		if rej.SQLState == "2BP01" && o.isView() &&
+			strings.Contains(reader, `"`+o.schema+"."+o.bare+`"`) {
 			for _, view := range p.obstacles(o, change{}) {
 				_ = p.try(removal(view)) // otherwise the rejection is reported
 			}
@@ -248,8 +249,8 @@ func (p *planner) postpone(changes []change, failures []failure) bool {
 	return false
 }
 
-// readsReshaped reports whether an object reads a view that is about to get other columns or another
-// key.
+// readsReshaped reports whether an object reads a view that is about to get other columns or
+// another key.
 func (p *planner) readsReshaped(o *object) bool {
 	cat := p.trial.Catalog()
 	return slices.ContainsFunc(cat.Successors(), func(s *catalog.Relation) bool {

@@ -71,7 +71,8 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 			"changed; public.payroll hidden; ",
 		"DELETE FROM open WHERE k = 2": "public.open changed; public.chosen changed; " +
 			"public.payroll hidden; ",
-		"CREATE OR REPLACE MATERIALIZED VIEW closed AS SELECT -k AS k FROM open": "public.closed hidden; ",
+		"CREATE OR REPLACE MATERIALIZED VIEW closed AS SELECT -k AS k FROM open": "public.closed " +
+			"hidden; ",
 		"DROP TABLE own":               "public.own hidden; ",
 	} {
 		if got := summary(must(preview(text))(t)); got != want {
