@@ -52,7 +52,8 @@ func draw(seed func(choice int) uint64) (a api.Application, price string) {
 			pick("", "; COMMENT ON MATERIALIZED VIEW "+usage+" IS 'it''s'"),
 		"CREATE " + bills + " bills AS SELECT meter" + level + ", " + pick("gross", "abs") +
 			"(sum(" + kwh + " * " + price + ")) AS amount FROM " + usage +
-			" JOIN tariff USING (meter) GROUP BY meter" + level + pick("", "; GRANT SELECT ON bills TO alice"),
+			" JOIN tariff USING (meter) GROUP BY meter" + level +
+			pick("", "; GRANT SELECT ON bills TO alice"),
 		pick("", "CREATE MATERIALIZED VIEW total AS SELECT sum(amount) AS amount FROM bills",
 			"CREATE VIEW total AS SELECT max(amount) AS amount, count(*) AS n FROM bills"),
 		pick("", "CREATE MATERIALIZED VIEW hourly AS SELECT window_end, sum(wh) AS wh FROM TUMBLE("+
