@@ -54,8 +54,8 @@ func previewCommand(sh *shell) *cobra.Command {
 	}
 	f.add(sh, cmd)
 	cmd.Flags().Int64Var(&r.Proposal, "proposal", 0, "`number` of an open proposal")
-	cmd.Flags().StringVarP(&file, "script", "f", "", "`file` with a script")
-	cmd.Flags().IntVar(&r.Limit, "examples", 20, "how many changed rows of each relation to show")
+	cmd.Flags().StringVarP(&file, "script", "f", "", "`file` with the script")
+	cmd.Flags().IntVar(&r.Limit, "show", 20, "how many changed rows of each relation to show")
 	return cmd
 }
 
@@ -175,6 +175,6 @@ func printExamples(w io.Writer, d *api.RelationDifference) {
 	}
 	term.Table(w, header, cells, nil)
 	if more := d.Inserted + d.Deleted + d.Updated - int64(len(d.Rows)); more > 0 {
-		fmt.Fprintf(w, "... and %d more; --examples shows them\n", more)
+		fmt.Fprintf(w, "... and %d more; --show lists more\n", more)
 	}
 }

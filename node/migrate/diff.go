@@ -24,8 +24,8 @@ type change struct {
 	// detail is set if nothing has to wait for it either, as for a policy, which can read the views
 	// of its own table.
 	detail bool
-	scans   bool   // it reads all rows of the object
-	column  string // that it drops or retypes
+	scans  bool   // it reads all rows of the object
+	column string // that it drops or retypes
 
 	// retry returns a variant to try at once after a rejection, or nil.
 	retry func(*tx.Reject) *change

@@ -73,7 +73,7 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 			"public.payroll hidden; ",
 		"CREATE OR REPLACE MATERIALIZED VIEW closed AS SELECT -k AS k FROM open": "public.closed " +
 			"hidden; ",
-		"DROP TABLE own":               "public.own hidden; ",
+		"DROP TABLE own": "public.own hidden; ",
 	} {
 		if got := summary(must(preview(text))(t)); got != want {
 			t.Errorf("%s: %s", text, got)

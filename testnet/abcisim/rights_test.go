@@ -36,10 +36,10 @@ var nodeLocal = map[string]bool{
 
 // newer lists the statements whose privileges have tests of their own: see
 // TestMergeNeedsThePrivilegeOfEachAction, TestPrivilegesOnModels, TestChangingTrustNeedsAVote, and
-// the scenarios of groups and closing views in app/members.
+// the scenarios of groups, closing views and corrections.
 var newer = map[string]bool{
 	"Merge": true, "UploadBlob": true, "CreateModel": true, "DropModel": true,
-	"Server": true, "AlterLink": true, "GrantRole": true,
+	"Server": true, "AlterLink": true, "GrantRole": true, "Correction": true,
 	"create_closing_view": true, "close_period": true,
 }
 
