@@ -118,10 +118,18 @@ func (a *applier) run(ctx context.Context, application api.Application) error {
 		if len(now) > 0 && len(p.Approvals) > 0 {
 			return a.propose(ctx, p, now)
 		}
-		if err := a.execute(ctx, p, now); err != nil {
-			return err
+		if settled(p) {
+			return nil
 		}
-		if err := a.await(ctx, p.Schemas); err != nil || settled(p) {
+		suspended, err := a.admin.queryStrings(ctx,
+			"SELECT schema || '.' || name FROM weir_views WHERE state = 'suspended'")
+		if err == nil {
+			err = a.execute(ctx, p, now)
+		}
+		if err == nil {
+			err = a.await(ctx, p.Schemas, slices.Concat(suspended...))
+		}
+		if err != nil {
 			return err
 		}
 		last = p
@@ -139,7 +147,7 @@ func (a *applier) check(p, last *api.Plan) error {
 	case a.saved == nil:
 	case p.To != a.saved.To:
 		return errors.New("the plan is stale, because the folder or what it reads has changed" + again)
-	case last == nil && p.From != a.saved.From && p.From != a.saved.Next:
+	case last == nil && p.From != a.saved.From && !continues(p, a.saved):
 		return errors.New("the plan is stale, because the network's definitions have changed" + again)
 	}
 	for _, s := range p.Statements {
@@ -159,6 +167,24 @@ func (a *applier) check(p, last *api.Plan) error {
 		}
 	}
 	return nil
+}
+
+// continues reports whether p is what an interrupted run has left of a saved plan. The definitions
+// are known only after its first transaction, so later ones must keep to its deferred objects.
+func continues(p, saved *api.Plan) bool {
+	if p.From == saved.Next {
+		return true
+	}
+	return !slices.ContainsFunc(p.Statements, func(s api.PlannedStatement) bool {
+		deferred := false
+		for _, old := range saved.Statements {
+			if !old.Deferred && old.SQL == s.SQL {
+				return true
+			}
+			deferred = deferred || old.Deferred && old.Object == s.Object
+		}
+		return !deferred
+	})
 }
 
 func (a *applier) execute(ctx context.Context, p *api.Plan, statements []string) error {
@@ -182,23 +208,27 @@ func (a *applier) execute(ctx context.Context, p *api.Plan, statements []string)
 // pollViews is how often weir apply asks for the state of the views.
 const pollViews = 200 * time.Millisecond
 
-// await waits until the views of some schemas have their new queries and all their rows.
-func (a *applier) await(ctx context.Context, schemas []string) error {
+// await waits until the views of some schemas have their new queries and all their rows. It
+// fails for a view that stops, unless that was suspended before.
+func (a *applier) await(ctx context.Context, schemas, suspended []string) error {
 	began, told := time.Now(), time.Time{}
 	for {
-		rows, err := a.admin.queryStrings(ctx, "SELECT schema, name, next FROM weir_views "+
-			"WHERE state = 'backfilling' OR next IS NOT NULL ORDER BY 1, 2")
+		rows, err := a.admin.queryStrings(ctx, "SELECT schema, name, next, state, reason "+
+			"FROM weir_views WHERE state <> 'live' OR next IS NOT NULL ORDER BY 1, 2")
 		if err != nil {
 			return err
 		}
 		var names []string
 		for _, r := range rows {
-			if !slices.Contains(schemas, r[0]) {
-				continue
-			}
-			if names = append(names, r[0]+"."+r[1]); strings.HasPrefix(r[2], "suspended") {
-				return fmt.Errorf("the new query of %s.%s is %s, so the view does not have it yet: see "+
-					"weir_views, and correct the folder or RESUME the view", r[0], r[1], r[2])
+			const remedy = ": see weir_views, and correct the folder or RESUME the view"
+			switch name, next, state, reason := r[0]+"."+r[1], r[2], r[3], r[4]; {
+			case !slices.Contains(schemas, r[0]):
+			case strings.HasPrefix(next, "suspended"):
+				return fmt.Errorf("the new query of %s is %s"+remedy, name, next)
+			case state != "suspended" || next != "":
+				names = append(names, name)
+			case !slices.Contains(suspended, name):
+				return fmt.Errorf("%s has been suspended (%s)"+remedy, name, reason)
 			}
 		}
 		if len(names) == 0 {
@@ -232,8 +262,8 @@ func (a *applier) propose(ctx context.Context, p *api.Plan, statements []string)
 	if err := find("'open', 'approved'"); err != nil || a.result.Proposal != 0 {
 		return err
 	}
-	if a.admin.role = a.role; a.role != "" {
-		a.admin.org = a.role
+	if a.role != p.Role {
+		a.admin.org = a.role // the admin key's organisation, or the sub-role of --key
 	}
 	_, err := a.admin.run(ctx, "CALL propose("+sqlquote.Literal(script)+namedArgument("role", p.Role)+
 		namedArgument("at", a.at)+")")

@@ -41,7 +41,7 @@ func withJSON[In, Out any](
 ) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		return asQuery(s, w, r, func(ctx context.Context) (*Out, error) {
-			body, err := readBody(w, r, MaxApplicationBytes, "the application")
+			body, err := readBody(w, r, MaxApplicationBytes, "the application, which can have 8 MiB,")
 			if err != nil {
 				return nil, err
 			}

@@ -17,14 +17,10 @@ func (p *planner) result() *api.Plan {
 		Statements: []api.PlannedStatement{}, Affected: p.affected(),
 		From: p.initial.digest(), Next: p.current.digest(), To: p.desired.digest(),
 	}
-	var rows int64
 	for _, s := range p.done {
 		out.Statements = append(out.Statements, api.PlannedStatement{
 			SQL: s.sql, Object: s.object.name, Rebuilds: s.rebuilds, Loses: s.loses,
 		})
-		for _, r := range s.rebuilds {
-			rows += r.Rows
-		}
 	}
 	for _, c := range p.deferred {
 		out.Statements = append(out.Statements, api.PlannedStatement{
@@ -32,7 +28,11 @@ func (p *planner) result() *api.Plan {
 			Rebuilds: p.rebuilds(c, p.now.cat, p.now.cat),
 		})
 	}
-	if len(out.Statements) > 0 {
+	var rows int64
+	for _, s := range out.Statements {
+		for _, r := range s.Rebuilds {
+			rows += r.Rows
+		}
 		out.Blocks = 1 + rows/int64(p.snapshot.Params().BackfillRows)
 	}
 	for _, party := range p.parties {

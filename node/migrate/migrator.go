@@ -76,9 +76,21 @@ func organisations(s *app.Snapshot) (names []string) {
 	return names
 }
 
+func (m *Migrator) begin() error {
+	if m.today = m.Fork.Snapshot(); m.today.Catalog.Lookup(members.Orgs.Name) == nil {
+		return &api.Error{
+			SQLState: "0A000", Message: "plans and previews need protocol version 2 or later",
+			Hint: "Upgrade the network first.",
+		}
+	}
+	return nil
+}
+
 // Plan plans an application, and changes nothing on the fork.
 func (m *Migrator) Plan(ctx context.Context, a *api.Application) (*api.Plan, error) {
-	m.today = m.Fork.Snapshot()
+	if err := m.begin(); err != nil {
+		return nil, err
+	}
 	p, err := m.plan(ctx, a, m.screenPlan)
 	if err != nil {
 		return nil, err
@@ -106,7 +118,7 @@ func (m *Migrator) mayScan(cat *catalog.Catalog, ids []uint32, seen map[uint32]b
 		if seen[id] = true; !m.readable(id) {
 			rej := tx.RejectSQL("42501", "permission denied: the change reads "+nameOf(cat, o)+
 				", and you cannot read all of its rows")
-			rej.Hint = "Privileges that the change itself grants do not count. Ask its owner for SELECT."
+			rej.Hint = "Send the token of a role that can. Privileges that the change grants do not count."
 			return rej
 		}
 		if o.Function != nil || o.Relation.Kind == catalog.PlainView || o.Derived() {

@@ -68,7 +68,10 @@ func (g *goal) plan(ctx context.Context, fork *app.Fork, screen execute.Screen) 
 		p.block.Abort()
 		return nil, rej
 	}
-	err := p.converge(ctx)
+	var err error = needsScript{p.role}
+	if !p.hasScripts() || !p.trial.Joint().Collective(p.role) {
+		err = p.converge(ctx)
+	}
 	if needs, ok := errors.AsType[needsScript](err); ok {
 		p.block.Abort()
 		p = &planner{goal: g, block: fork.Begin(), role: needs.role, joint: true}
@@ -99,10 +102,7 @@ func (p *planner) pending() ([]change, error) {
 	}
 	d := &differ{
 		now: p.now, current: p.current, folder: p.folder, desired: p.desired,
-		party: func(role string) string { return role },
-	}
-	if p.snapshot.Catalog.Lookup(members.Orgs.Name) != nil {
-		d.party = p.trial.Joint().Party
+		party: p.trial.Joint().Party,
 	}
 	return d.diff()
 }
@@ -186,9 +186,11 @@ func (p *planner) tryAll(ctx context.Context, changes []change) (failures []fail
 	return failures, nil
 }
 
+func (g *goal) hasScripts() bool { return g.snapshot.Catalog.Lookup(members.Scripts.Name) != nil }
+
 // scriptFor returns the role whose script could have the rights that a statement lacks, or "".
 func (p *planner) scriptFor(rej *tx.Reject) string {
-	if p.joint || rej.Needs == "" || p.snapshot.Catalog.Lookup(members.Scripts.Name) == nil {
+	if p.joint || rej.Needs == "" || !p.hasScripts() {
 		return ""
 	}
 	if p.trial.Joint().Collective(rej.Needs) {

@@ -10,6 +10,7 @@ import (
 	"weir/app/auth"
 	"weir/app/execute"
 	"weir/app/members"
+	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/app/units"
@@ -28,14 +29,16 @@ const (
 type previewer struct {
 	*Migrator
 	limit int
-	// written has the tables whose rows a statement may change. It follows from the statements alone,
-	// since which rows they change can be a secret.
+	// written has the relations whose rows a statement may change. It follows from the statements
+	// alone, since which rows they change can be a secret.
 	written map[uint32]bool
 }
 
 // Preview makes a change on the fork, and returns how the result differs from the real state.
 func (m *Migrator) Preview(ctx context.Context, r *api.PreviewRequest) (*api.Preview, error) {
-	m.today = m.Fork.Snapshot()
+	if err := m.begin(); err != nil {
+		return nil, err
+	}
 	p := &previewer{m, cmp.Or(r.Limit, DefaultPreviewRows), map[uint32]bool{}}
 	var err error
 	switch {
@@ -67,6 +70,8 @@ func (p *previewer) screen(cat *catalog.Catalog, stmt sql.Statement, named []uin
 		// It does not scan the view that it replaces, which is hidden if the caller cannot read it.
 		return p.mayScan(cat, named, map[uint32]bool{st.Relation.ID: true})
 	case *sql.CreatePlainView, *sql.CreateIndex:
+	case *sql.AlterView:
+		p.written[st.View] = true
 	case *sql.Alter:
 		if st.Set != nil {
 			p.write(cat, st.Relation.ID)
@@ -244,7 +249,8 @@ func (p *previewer) relations(ctx context.Context) (out []api.RelationDifference
 		reached[r.ID] = reached[r.ID] || o.Derived() && reached[r.Of] || !o.Derived() &&
 			after.Upcoming(r.ID).MeaningToReaders() != before.Object(r.ID).MeaningToReaders()
 		// A view reveals more of its inputs to one who chooses the rows of some of them.
-		hidden[r.ID] = !p.readable(r.ID) || was != nil && !p.readable(was.ID)
+		hidden[r.ID] = !p.readable(r.ID) || was != nil && !p.readable(was.ID) ||
+			r.Kind == catalog.PlainView && p.mayScan(after, []uint32{r.ID}, map[uint32]bool{}) != nil
 		for _, in := range o.Reads() {
 			if r.Kind != catalog.Table && after.ByID(in) != nil {
 				reached[r.ID] = reached[r.ID] || reached[in]
@@ -252,6 +258,11 @@ func (p *previewer) relations(ctx context.Context) (out []api.RelationDifference
 					hidden[in] && (reached[in] || after.ByID(in).Kind == catalog.PlainView)
 			}
 		}
+		// A change of privileges can suspend a view, or let it catch up.
+		revoked := func(s *app.Snapshot) bool {
+			return statusOf(s, r.ID).Reason == replicated.ReasonRevoked
+		}
+		reached[r.ID] = reached[r.ID] || revoked(p.today) != revoked(p.Fork.Snapshot())
 		if reached[r.ID] {
 			if err := add(was, r, hidden[r.ID]); err != nil {
 				return nil, err

@@ -2,6 +2,7 @@ package migrate_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"sync"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/node/authn"
+	"weir/node/httpapi"
 	"weir/node/migrate"
 	"weir/node/nodetest"
 )
@@ -150,4 +152,26 @@ func TestPreviewLeavesNoTrace(t *testing.T) {
 	r.Limit++
 	_, err := n.client.Preview(t.Context(), r)
 	refused(t, err, "22023", "at most 10000 rows")
+}
+
+func TestPreviewShowsAViewThatARevokeSuspends(t *testing.T) {
+	n := start(t)
+	n.exec("CREATE TABLE t (a int); CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t;" +
+		"ALTER MATERIALIZED VIEW v OWNER TO alice")
+	r := api.PreviewRequest{SQL: "REVOKE SELECT ON t FROM PUBLIC"}
+	if got := summary(must(n.client.Preview(t.Context(), r))(t)); got != "public.v suspended; " {
+		t.Error(got)
+	}
+}
+
+func TestSizeOfAnApplicationIsLimited(t *testing.T) {
+	n := start(t)
+	const head, tail = `{"files": [{"path": "a.sql", "text": "CREATE TABLE t (a int)"}]`, "}"
+	for extra, want := range []int{http.StatusOK, http.StatusRequestEntityTooLarge} {
+		body := head + strings.Repeat(" ", httpapi.MaxApplicationBytes-len(head+tail)+extra) + tail
+		res := must(http.Post(n.node.URL()+api.PathPlan, "application/json", strings.NewReader(body)))(t)
+		if res.Body.Close(); res.StatusCode != want {
+			t.Errorf("%d bytes: status %d", len(body), res.StatusCode)
+		}
+	}
 }
