@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"encoding/base64"
 	"fmt"
 	"maps"
 	"slices"
@@ -24,6 +25,9 @@ type definitions struct {
 	privileges privileges
 	joint      map[string]auth.Joint
 	servers    map[uint32][]string // of each linked relation
+	// withModules puts the code of a function in WebAssembly in the place of its hash, for a network
+	// that may not have it.
+	withModules bool
 }
 
 // readDefinitions reads the definitions of a snapshot or a trial. A view that is being replaced has
@@ -199,9 +203,14 @@ func (p *describer) function(o *object, f *catalog.Function) {
 		}
 	}
 	settings := sql.RecordedSettings(f.Options)
+	body := normalise(sql.WithSettings(text, settings))
+	if m := f.Module(); m != nil && p.withModules && p.cat.Blob(m.Hash) != nil {
+		code := base64.StdEncoding.EncodeToString(p.cat.Blob(m.Hash).Bytes())
+		text = strings.Replace(text, m.Hash.String(), code, 1)
+	}
 	o.create = sql.WithSettings("CREATE "+text, settings)
 	o.parts = []part{{
-		class: classDefinition, body: normalise(o.create), inline: true,
+		class: classDefinition, body: body, inline: true,
 		alter: sql.WithSettings("CREATE OR REPLACE "+text, settings),
 	}}
 }

@@ -144,7 +144,7 @@ func (f *folder) home() string {
 func (f *folder) begin(now *definitions) error {
 	f.definitions = definitions{
 		cat: now.cat.Clone(), privileges: newPrivileges(), joint: maps.Clone(now.joint),
-		servers: map[uint32][]string{},
+		servers: map[uint32][]string{}, withModules: true,
 	}
 	maps.Copy(f.privileges.readers, now.privileges.readers)
 	for _, name := range f.schemas {
@@ -284,7 +284,9 @@ func (f *folder) define(stmt sql.Statement) error {
 		if st.Replaces != 0 {
 			return definedTwice(st.Function.Name)
 		}
-		st.Function.Owner = ""
+		if st.Function.Owner = ""; st.Module != nil {
+			f.cat.AddBlob(st.Module)
+		}
 		f.cat.CreateFunction(st.Function)
 		return nil
 	case *sql.CreateIndex:

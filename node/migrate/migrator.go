@@ -47,16 +47,12 @@ func Definitions(s *app.Snapshot, schemas []string) (*api.Definitions, error) {
 	if schemas == nil {
 		schemas = schemaNames(s.Catalog)
 	}
-	// In a network of one organisation, that owns whatever is in public.
-	sole := ""
-	if !s.Catalog.HasSchemas() || len(organisations(s)) == 1 {
-		sole = append(organisations(s), "weir")[0]
-	}
+	d, sole := readDefinitions(s.Catalog, s.Reader), soleOwner(s)
+	d.withModules = true
 	out := &api.Definitions{Height: s.Height(), Objects: []api.Definition{}}
-	for _, o := range readDefinitions(s.Catalog, s.Reader).model(schemas).objects {
+	for _, o := range d.model(schemas).objects {
 		out.Objects = append(out.Objects, api.Definition{
-			Schema: o.schema, Name: o.bare, Kind: o.kind,
-			SQL: script(o.statements(o.schemaOwner != "" || o.owner != sole)),
+			Schema: o.schema, Name: o.bare, Kind: o.kind, SQL: o.sql(sole),
 		})
 	}
 	for _, f := range s.Catalog.Functions("") {
@@ -67,13 +63,13 @@ func Definitions(s *app.Snapshot, schemas []string) (*api.Definitions, error) {
 	return out, nil
 }
 
-func organisations(s *app.Snapshot) (names []string) {
-	for _, r := range app.Roles(s) {
-		if r.Org == r.Name && r.Joint == nil {
-			names = append(names, r.Name)
-		}
+// soleOwner returns the organisation of a network that has only one, and otherwise "".
+func soleOwner(s *app.Snapshot) string {
+	orgs := slices.DeleteFunc(app.Roles(s), func(r app.Role) bool { return r.Org != r.Name })
+	if len(orgs) != 1 {
+		return ""
 	}
-	return names
+	return orgs[0].Name
 }
 
 func (m *Migrator) begin() error {

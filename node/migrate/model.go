@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"maps"
@@ -60,10 +61,11 @@ func (o *object) part(c class, name string) *part {
 	return &o.parts[i]
 }
 
-// statements returns the statements that define the object.
-func (o *object) statements(withOwner bool) []string {
+// sql returns the statements that define the object. They name its owner unless that is the one of
+// its schema, or publicOwner in public.
+func (o *object) sql(publicOwner string) string {
 	list := []string{o.create}
-	if withOwner && o.owner != "" && o.owner != o.schemaOwner {
+	if o.owner != "" && o.owner != cmp.Or(o.schemaOwner, publicOwner) {
 		list = append(list, o.transfer(o.owner))
 	}
 	for _, p := range o.parts {
@@ -71,7 +73,7 @@ func (o *object) statements(withOwner bool) []string {
 			list = append(list, p.add)
 		}
 	}
-	return list
+	return strings.Join(list, ";\n") + ";\n"
 }
 
 func (o *object) transfer(owner string) string {
@@ -80,8 +82,6 @@ func (o *object) transfer(owner string) string {
 	}
 	return o.alter() + "OWNER TO " + quote(owner)
 }
-
-func script(statements []string) string { return strings.Join(statements, ";\n") + ";\n" }
 
 // class is a kind of part. The words appear in messages.
 type class string
@@ -140,7 +140,7 @@ func (m *model) byID(id uint32) *object {
 func (m *model) digest() string {
 	h := sha256.New()
 	for _, key := range slices.Sorted(maps.Keys(m.byKey)) {
-		h.Write([]byte(script(m.byKey[key].statements(true))))
+		h.Write([]byte(m.byKey[key].sql("")))
 	}
 	return hex.EncodeToString(h.Sum(nil))
 }

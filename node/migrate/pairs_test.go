@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	pairs     = flag.Int("pairs", 8, "number of pairs of applications to draw")
+	pairs     = flag.Int("pairs", 12, "number of pairs of applications to draw")
 	firstPair = flag.Int("first-pair", 0, "seed of the first pair")
 	rewrite   = flag.Bool("rewrite", false, "rewrite the golden files")
 )
@@ -102,7 +102,7 @@ func TestApplyPreviewAndRollBack(t *testing.T) {
 func tryPair(live, fresh *network, seed uint64) {
 	a, before := draw(func(int) uint64 { return 2 * seed })
 	b, after := draw(func(choice int) uint64 {
-		return 2*seed + min(1, rand.New(rand.NewPCG(seed, uint64(choice))).Uint64N(2+seed%3))
+		return 2*seed + min(1, rand.New(rand.NewPCG(seed, uint64(choice))).Uint64N(2+seed%7))
 	})
 	if before != after { // A does not know of it, so the rollback must find it in the history
 		b.Renames = &api.SourceFile{Text: "ALTER TABLE tariff RENAME " + before + " TO " + after}
@@ -110,6 +110,11 @@ func tryPair(live, fresh *network, seed uint64) {
 	live.empty()
 	live.apply(a)
 	live.load(before)
+	// In some pairs the views have the only copy of their totals, until a plan says that it loses them.
+	erased, lost := seed%4 == 3, false
+	if erased {
+		live.exec("ERASE FROM readings WHERE weir_offset BETWEEN 0 AND 119")
+	}
 	for _, step := range []struct {
 		api.Application
 		price string
@@ -120,9 +125,13 @@ func tryPair(live, fresh *network, seed uint64) {
 		sameViews(live.T, "after the preview", live.views(), was)
 		for _, s := range live.apply(step.Application) {
 			live.Log(s.SQL)
+			lost = lost || erased && strings.Contains(s.Loses, "would compute from")
 		}
 		now := live.views()
 		checkPreview(live, preview, was, now)
+		if lost {
+			continue
+		}
 		fresh.empty()
 		fresh.apply(step.Application)
 		fresh.load(step.price)

@@ -1,11 +1,13 @@
 package migrate_test
 
 import (
+	"encoding/base64"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"weir/app/auth"
 	"weir/client/api"
 )
 
@@ -150,5 +152,18 @@ func TestNewFormulaCanLeaveEarlierPeriods(t *testing.T) {
 	n.gives("TABLE v", "2026-01-01|2", "2026-02-01|3")
 	if s := n.apply(app("", "4")); !strings.Contains(s[0].Loses, "earlier formulas") {
 		t.Errorf("%+v", s)
+	}
+}
+
+func TestFolderCarriesItsWebAssembly(t *testing.T) {
+	enable := func(g *auth.Genesis) { g.Parameters.Wasm = 1 }
+	first, second := start(t, enable), start(t, enable)
+	code := must(os.ReadFile("../../stream/wasm/testdata/rust.wasm"))(t)
+	first.apply(application(
+		"CREATE TABLE t (a int); CREATE MATERIALIZED VIEW v AS SELECT f(a, a) FROM t",
+		"CREATE AGGREGATE f(int8, int) RETURNS float8 STRICT LANGUAGE wasm AS '"+
+			base64.StdEncoding.EncodeToString(code)+"', 'vwap'"))
+	if second.apply(application(first.pull()...)); !slices.Equal(second.pull(), first.pull()) {
+		t.Error(second.pull())
 	}
 }

@@ -197,15 +197,15 @@ func (p *previewer) definitions() (out []api.DefinitionChange) {
 		return readDefinitions(s.Catalog, s.Reader).model(schemaNames(s.Catalog))
 	}
 	before, after := describe(p.today), describe(p.Fork.Snapshot())
-	paired := map[*object]bool{}
+	paired, sole := map[*object]bool{}, soleOwner(p.today)
 	for _, o := range after.objects {
-		c := api.DefinitionChange{Name: o.name, Kind: o.kind, After: script(o.statements(true))}
+		c := api.DefinitionChange{Name: o.name, Kind: o.kind, After: o.sql(sole)}
 		was := before.byKey[o.key()]
 		if renamed := before.byID(o.id); o.id != 0 && renamed != nil {
 			was = renamed
 		}
 		if was != nil && !paired[was] {
-			c.Before, paired[was] = script(was.statements(true)), true
+			c.Before, paired[was] = was.sql(sole), true
 		}
 		if c.Before != c.After {
 			out = append(out, c)
@@ -213,9 +213,7 @@ func (p *previewer) definitions() (out []api.DefinitionChange) {
 	}
 	for _, o := range before.objects {
 		if !paired[o] {
-			out = append(out, api.DefinitionChange{
-				Name: o.name, Kind: o.kind, Before: script(o.statements(true)),
-			})
+			out = append(out, api.DefinitionChange{Name: o.name, Kind: o.kind, Before: o.sql(sole)})
 		}
 	}
 	return out
