@@ -47,7 +47,7 @@ func applyCommand(sh *shell) *cobra.Command {
 			"approval of others, it opens a proposal instead. After an interruption, run it again.\n" +
 			"To roll back, apply an earlier version of the folder.",
 		Example: "  weir apply app\n  weir apply app --plan plan.json\n" +
-			"  weir apply app --at '2027-02-01 00:00+01'",
+			"  weir apply app --at 2027-02-01T00:00+01",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			application, err := a.read(args[0])

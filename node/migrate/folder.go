@@ -336,7 +336,7 @@ func (f *folder) alter(stmt sql.Statement) error {
 		for _, id := range st.Schemas {
 			for _, role := range st.Roles {
 				for _, p := range st.Privileges {
-					f.privileges.set(id, grant{role, privilegeNames[p], 0}, nil, st.Revoke)
+					f.privileges.set(id, grant{role, privilegeNames[p], ""}, nil, st.Revoke)
 				}
 			}
 		}

@@ -53,7 +53,7 @@ func draw(seed func(choice int) uint64) (a api.Application, price string) {
 		"CREATE " + bills + " bills AS SELECT meter" + level + ", " + pick("gross", "abs") +
 			"(sum(" + kwh + " * " + price + ")) AS amount FROM " + usage +
 			" JOIN tariff USING (meter) GROUP BY meter" + level +
-			pick("", "; GRANT SELECT ON bills TO alice"),
+			pick("", "; GRANT SELECT ON bills TO alice", "; GRANT SELECT (amount) ON bills TO alice"),
 		pick("", "CREATE MATERIALIZED VIEW total AS SELECT sum(amount) AS amount FROM bills",
 			"CREATE VIEW total AS SELECT max(amount) AS amount, count(*) AS n FROM bills"),
 		pick("", "CREATE MATERIALIZED VIEW hourly AS SELECT window_end, sum(wh) AS wh FROM TUMBLE("+

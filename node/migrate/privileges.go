@@ -23,7 +23,7 @@ const (
 // grant is one privilege of a role, which is "" for PUBLIC.
 type grant struct {
 	role, privilege string
-	column          int // from 1, or 0 for the whole relation
+	column          string // "" for the whole relation
 }
 
 // privileges has the grants on relations and schemas by their ids, each with its WRITERS. SELECT
@@ -72,11 +72,16 @@ func readPrivileges(roles entries.AuthUnit, cat *catalog.Catalog) privileges {
 			p.readers[g.Relation] = readersPrivate
 		}
 		for _, privilege := range g.Granted {
-			p.set(g.Relation, grant{g.Role, privilege, 0}, g.Writers, false)
+			p.set(g.Relation, grant{g.Role, privilege, ""}, g.Writers, false)
 		}
-		for column, list := range g.Columns {
-			for _, privilege := range list {
-				p.set(g.Relation, grant{g.Role, privilege, column + 1}, nil, false)
+		for i, list := range g.Columns {
+			// The positions are those of the old query until a view switches, and the rest go then.
+			name := cat.ByID(g.Relation).Columns[i].Name
+			if slices.ContainsFunc(cat.Upcoming(g.Relation).Relation.Columns,
+				func(c catalog.Column) bool { return c.Name == name }) {
+				for _, privilege := range list {
+					p.set(g.Relation, grant{g.Role, privilege, name}, nil, false)
+				}
 			}
 		}
 	}
@@ -96,15 +101,15 @@ func (p privileges) execute(r *catalog.Relation, g *sql.Grant) {
 		if r.Kind == catalog.Numbers && privilege == sql.PrivInsert {
 			name = "USAGE"
 		}
-		p.set(r.ID, grant{g.Role, name, 0}, g.Writers, g.Revoke)
+		p.set(r.ID, grant{g.Role, name, ""}, g.Writers, g.Revoke)
 	}
-	for i := range r.Columns {
+	for i, c := range r.Columns {
 		for name, has := range map[string]bool{
 			"SELECT": g.Columns.Select.Has(i), "INSERT": g.Columns.Insert.Has(i),
 			"UPDATE": g.Columns.Update.Has(i),
 		} {
 			if has {
-				p.set(r.ID, grant{g.Role, name, i + 1}, nil, g.Revoke)
+				p.set(r.ID, grant{g.Role, name, c.Name}, nil, g.Revoke)
 			}
 		}
 	}
@@ -153,15 +158,14 @@ func (p *describer) grants(o *object, id uint32, on string) {
 	all := p.privileges.grants[id]
 	for _, g := range slices.SortedFunc(maps.Keys(all), func(a, b grant) int {
 		return cmp.Or(cmp.Compare(a.role, b.role), cmp.Compare(a.privilege, b.privilege),
-			a.column-b.column)
+			cmp.Compare(a.column, b.column))
 	}) {
-		what, role, column := g.privilege, "PUBLIC", ""
+		what, role := g.privilege, "PUBLIC"
 		if g.role != "" {
 			role = quote(g.role)
 		}
-		if g.column > 0 {
-			column = o.relation.Columns[g.column-1].Name
-			what += " (" + quote(column) + ")"
+		if g.column != "" {
+			what += " (" + quote(g.column) + ")"
 		}
 		var writers string
 		for _, w := range all[g] {
@@ -172,7 +176,7 @@ func (p *describer) grants(o *object, id uint32, on string) {
 		}
 		what += " ON " + on
 		o.parts = append(o.parts, part{
-			class: classGrant, name: what + " TO " + role, body: writers, column: column,
+			class: classGrant, name: what + " TO " + role, body: writers, column: g.column,
 			add: "GRANT " + what + " TO " + role + writers, drop: "REVOKE " + what + " FROM " + role,
 		})
 	}
