@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
@@ -417,7 +418,7 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 	}
 	for _, target := range []string{
 		api.PathStatus, api.PathNetwork, api.PathGenesis, api.PathRelations, "/livez", "/readyz",
-		api.PathOpenAPI,
+		api.PathOpenAPI, api.PathDefinitions,
 		api.PathAppHash + height, api.PathHeaders + height, api.PathWay + height, api.PathAbove + height,
 		api.PathCosignatures + height, api.PathHeaderLog + height + "&from=1",
 		api.PathRelation + "?name=secret", api.PathLane + "?role=weir&writer=gw/node0&relation=events",
@@ -448,12 +449,38 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 	add("POST", probe{api.PathProve, sqlBody("SELECT count(*) FROM top"), true})
 	add("POST", probe{target: api.PathProve, body: sqlBody("TABLE kept")})
 	add("POST", probe{target: api.PathProve, body: sqlBody("TABLE parent")})
+	preview := func(text string, rows bool) {
+		add("POST", probe{api.PathPreview, fmt.Appendf(nil, `{"role": "weir", "sql": %q}`, text), rows})
+	}
+	preview("CREATE OR REPLACE VIEW visible AS SELECT id, v FROM secret", true)
+	preview("ALTER TABLE secret ADD CHECK (v::int > 0)", true)
+	preview("GRANT SELECT ON secret TO PUBLIC; DROP TABLE secret CASCADE", true)
+	preview("DELETE FROM parent", false)
+	add("POST", probe{api.PathPlan, w.withCheck(t, "secret", "v::int > 0"), true})
 	for _, name := range hiding {
+		column := cmp.Or(map[string]string{"total_errors": "input_text"}[name], "v")
+		preview("CREATE VIEW copy AS SELECT "+column+" FROM "+name, true)
 		add("POST", probe{api.PathQuery, sqlBody("TABLE " + name), true})
 		add("POST", probe{api.PathProve, sqlBody("TABLE " + name), true})
 		add("GET", probe{changesPath("TABLE "+name, w.before, w.now), nil, true})
 	}
 	return all
+}
+
+// withCheck returns a request to plan the network's own definitions, with one more constraint.
+func (w *leakProbe) withCheck(t *testing.T, table, condition string) []byte {
+	t.Helper()
+	var now api.Definitions
+	got := w.get(t, "", "http://"+w.http+api.PathDefinitions, nil)
+	if err := json.Unmarshal(got, &now); err != nil {
+		t.Fatal(err)
+	}
+	text := "ALTER TABLE " + table + " ADD CHECK (" + condition + ");"
+	for _, o := range now.Objects {
+		text += o.SQL
+	}
+	body, _ := json.Marshal(api.Application{Role: "weir", Files: []api.SourceFile{{Text: text}}})
+	return body
 }
 
 func (w *leakProbe) relation(t *testing.T, name string) (rel api.Relation) {

@@ -2,8 +2,10 @@ package migrate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"weir/app"
 	"weir/app/auth"
@@ -35,6 +37,7 @@ type Migrator struct {
 	Charge func(bytes int64) error
 
 	today *app.Snapshot // the real state when the fork was made
+	blind bool          // a statement of the plan has named a relation that the caller cannot read
 }
 
 // Definitions describes the given schemas of a snapshot, or all of them.
@@ -88,19 +91,38 @@ func (m *Migrator) Plan(ctx context.Context, a *api.Application) (*api.Plan, err
 		return nil, err
 	}
 	p, err := m.plan(ctx, a, m.screenPlan)
-	if err != nil {
+	if state := sqlState(err); m.blind &&
+		(strings.HasPrefix(state, "22") || strings.HasPrefix(state, "23")) {
+		return nil, &api.Error{ // its message can quote the row
+			SQLState: state, Message: "a row that you cannot read makes a statement of the plan fail",
+			Hint: "Send the token of a role that can read it.",
+		}
+	} else if err != nil {
 		return nil, err
 	}
 	defer p.block.Abort()
 	return p.result(), nil
 }
 
-// screenPlan keeps a plan from revealing whether hidden rows satisfy a constraint or a cast.
-func (m *Migrator) screenPlan(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject {
-	if st, ok := stmt.(*sql.Alter); m.Member || !ok || st.Set == nil && !st.Judged {
-		return nil
+func sqlState(err error) string {
+	if e, ok := errors.AsType[*api.Error](err); ok {
+		return e.SQLState
 	}
-	return m.mayScan(cat, named, map[uint32]bool{})
+	if rej := tx.AsReject(err); rej != nil {
+		return rej.SQLState
+	}
+	return ""
+}
+
+// screenPlan keeps a plan from revealing whether hidden rows satisfy a constraint or a cast. A
+// member may learn that much, as it would by proposing the statement.
+func (m *Migrator) screenPlan(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject {
+	rej := m.mayScan(cat, named, map[uint32]bool{})
+	if st, ok := stmt.(*sql.Alter); !m.Member && ok && (st.Set != nil || st.Judged) {
+		return rej
+	}
+	m.blind = m.blind || rej != nil
+	return nil
 }
 
 // mayScan returns a rejection unless the caller can read today all rows behind some objects. What

@@ -69,28 +69,30 @@ func (p *previewer) screen(cat *catalog.Catalog, stmt sql.Statement, named []uin
 	case *sql.CreateView:
 		// It does not scan the view that it replaces, which is hidden if the caller cannot read it.
 		return p.mayScan(cat, named, map[uint32]bool{st.Relation.ID: true})
-	case *sql.CreatePlainView, *sql.CreateIndex:
+	case *sql.CreatePlainView, *sql.CreateIndex, *sql.CreateTable, *sql.CreateFunction:
 	case *sql.AlterView:
 		p.written[st.View] = true
 	case *sql.Alter:
 		if st.Set != nil {
-			p.write(cat, st.Relation.ID)
+			p.written[st.Relation.ID] = true
 		}
 	default:
-		for _, id := range named {
-			p.write(cat, id)
+		// It may also write the tables that refer to these, and read those that their policies name.
+		named = slices.Clone(named)
+		for i := 0; i < len(named); i++ {
+			r := cat.ByID(named[i])
+			if r == nil || slices.Contains(named[:i], r.ID) {
+				continue
+			}
+			if named = append(named, r.PolicyUses()...); r.Kind == catalog.Table || r.Events() {
+				p.written[r.ID] = true
+			}
+			for _, child := range cat.ReferredBy(r.ID) {
+				named = append(named, child.ID)
+			}
 		}
 	}
 	return p.mayScan(cat, named, map[uint32]bool{})
-}
-
-func (p *previewer) write(cat *catalog.Catalog, id uint32) {
-	if r := cat.ByID(id); r != nil && !p.written[id] && (r.Kind == catalog.Table || r.Events()) {
-		p.written[id] = true
-		for _, child := range cat.ReferredBy(id) {
-			p.write(cat, child.ID)
-		}
-	}
 }
 
 func (p *previewer) runScript(ctx context.Context, r *api.PreviewRequest) error {
