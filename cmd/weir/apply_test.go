@@ -49,7 +49,8 @@ func TestPullPlanAndApply(t *testing.T) {
 	if text := expect(0, "+4", "preview", app); strings.Contains(text, "\x1b") {
 		t.Errorf("a row reaches the terminal as it is: %q", text)
 	}
-	expect(0, "", "sql", "-c", "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT note, a AS eur FROM t")
+	expect(0, "", "sql", "-c",
+		"CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT note, a AS eur FROM t")
 	expect(1, "network's definitions have changed", "apply", app, "--plan", saved)
 	expect(differs, "", "plan", app, "--out", saved)
 	edit("v.sql", "3 *", "5 *")

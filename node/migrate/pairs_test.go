@@ -110,7 +110,7 @@ func tryPair(live, fresh *network, seed uint64) {
 	live.empty()
 	live.apply(a)
 	live.load(before)
-	// In some pairs the views have the only copy of their totals, until a plan says that it loses them.
+	// In some pairs the views have the only copy of their totals, until a plan names their loss.
 	erased, lost := seed%4 == 3, false
 	if erased {
 		live.exec("ERASE FROM readings WHERE weir_offset BETWEEN 0 AND 119")

@@ -227,7 +227,7 @@ func (l *relabeling) view(old *catalog.Relation) *catalog.Relation {
 		}
 		probe := *old
 		probe.SQL = old.SQL[:t.Start] + invalid + old.SQL[t.End:]
-		_, err := l.b.replan(l.b.catalog.Next(), &probe)
+		_, err := l.b.replan(l.b.catalog.Next(), &probe) //weir:superlinear a name has at most 63 bytes
 		if err != nil && strings.Contains(l.b.asError(err).Message, "for enum "+l.enum.Name+":") {
 			view.SQL = view.SQL[:t.Start] + "'" + strings.ReplaceAll(renamed, "'", "''") + "'" +
 				view.SQL[t.End:]
