@@ -38,7 +38,8 @@ func TestPullPlanAndApply(t *testing.T) {
 		}
 	}
 	const differs = 3
-	expect(0, "", "sql", "-c", `CREATE TABLE t (a int, note text); INSERT INTO t VALUES (4, E'\x1b[2J');
+	expect(0, "", "sql", "-c", `CREATE TABLE t (a int, note text);
+		INSERT INTO t VALUES (4, E'\x1b[2J');
 		CREATE MATERIALIZED VIEW v AS SELECT note, 2 * a AS eur FROM t; CREATE TABLE "../../x" (a int)`)
 	expect(0, "4 files", "pull", app)
 	expect(2, "--overwrite", "pull", app)
