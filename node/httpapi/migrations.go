@@ -1,8 +1,11 @@
 package httpapi
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strings"
 
@@ -46,12 +49,23 @@ func withJSON[In, Out any](
 				return nil, err
 			}
 			var in In
-			if err := json.Unmarshal(body, &in); err != nil {
+			if err := cmp.Or(json.Unmarshal(body, &in), checkNoNull(body)); err != nil {
 				return nil, refuse(http.StatusBadRequest, stateBadInput, "invalid body: "+err.Error(),
 					"See "+api.PathOpenAPI+".")
 			}
 			return do(ctx, &in)
 		})
+	}
+}
+
+// checkNoNull refuses null, which json.Unmarshal takes for a missing member of any type.
+func checkNoNull(body []byte) error {
+	for d := json.NewDecoder(bytes.NewReader(body)); ; {
+		if token, err := d.Token(); err != nil {
+			return nil // the end, or an error that Unmarshal reports
+		} else if token == nil {
+			return errors.New("no member can be null")
+		}
 	}
 }
 

@@ -218,6 +218,9 @@ func (m *Migrator) plan(ctx context.Context, a *api.Application, screen execute.
 	if f, err = bindFolder(ctx, a.Files, now, f); err != nil {
 		return nil, err
 	}
+	if f.schemas == nil {
+		return nil, &api.Error{SQLState: "22023", Message: "the files define nothing"}
+	}
 	g := &goal{folder: f, schemas: f.schemas, snapshot: s}
 	if len(a.Schemas) > 0 {
 		g.schemas = slices.Compact(slices.Sorted(slices.Values(a.Schemas)))

@@ -112,6 +112,7 @@ func TestMistakesNameTheirPlace(t *testing.T) {
 		{"CREATE TABLE a (x int);\n\nCREATE TABEL b", "42601", "0.sql:3"},
 		{"CREATE TABLE a (x int); INSERT INTO a VALUES (1)", "0A000", "INSERT cannot be part"},
 		{"CREATE TABLE a (x int); GRANT INSERT ON other.t TO PUBLIC", "42809", "does not define other.t"},
+		{"-- nothing yet", "22023", "define nothing"},
 		{"CREATE TABLE kept (a int NOT NULL)", "23502", "SET NOT NULL"},
 		{"CREATE TABLE kept (a int); GRANT INSERT ON kept TO nobody", "28000", "nobody"},
 	} {

@@ -134,6 +134,8 @@ func (p *previewer) beginScript(ctx context.Context, b *execute.Block, r *api.Pr
 	list, err := sql.Parse(r.SQL)
 	if err != nil {
 		return nil, nil, statement.Refused(err)
+	} else if len(list) == 0 {
+		return nil, nil, tx.RejectSQL("42601", "the script has no statement")
 	}
 	t, rej := b.Trial(role, p.screen)
 	return t, list, rej
