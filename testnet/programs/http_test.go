@@ -71,7 +71,8 @@ func TestSchemathesis(t *testing.T) {
 		skipped := "^(followBlocks|followChanges)$" // their responses never end
 		if kind == "light" {
 			skipped += "|^(getCosignatures|getHeaderLog|describeSignIn|signIn)$" +
-				"|^(getHeaderChain|proveRanges|proveLink|getHeader|live|ready)$"
+				"|^(getHeaderChain|proveRanges|proveLink|getHeader|live|ready)$" +
+				"|^(getDefinitions|plan|preview)$"
 		}
 		d.run(t, t.TempDir(), program, "--config-file", config, "--no-color", "run",
 			url+"/v1/openapi.yaml", "--url", url, "--exclude-operation-id-regex", skipped)
