@@ -88,13 +88,13 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 	refused(t, err, "42501", "cannot read all of its rows")
 }
 
-// TestPreviewOfExpiredRowsUnderLoad needs the operator state of the real view, which is partly on
+// TestPreviewOfErasedRowsUnderLoad needs the operator state of the real view, which is partly on
 // disk, while blocks change it.
-func TestPreviewOfExpiredRowsUnderLoad(t *testing.T) {
+func TestPreviewOfErasedRowsUnderLoad(t *testing.T) {
 	often := func(g *auth.Genesis) { g.Parameters.CheckpointBlocks = 4 }
 	n := connect(t, nodetest.StartSmall(t, 1, often))
 	app := func(formula string) api.Application {
-		return application("CREATE STREAM s (k int, a int) WITH (retention_bytes = '1');" +
+		return application("CREATE STREAM s (k int, a int);" +
 			"CREATE MATERIALIZED VIEW v AS SELECT k, " + formula + " AS eur FROM s GROUP BY k;" +
 			"CREATE MATERIALIZED VIEW total AS SELECT sum(eur) AS eur FROM v")
 	}
@@ -102,7 +102,8 @@ func TestPreviewOfExpiredRowsUnderLoad(t *testing.T) {
 	for i := range 3 {
 		n.exec(fmt.Sprintf("INSERT INTO s SELECT g + %d, 1 FROM generate_series(1, 8000) g", i*8000))
 	}
-	for line(n.query("SELECT count(*) > 8000 FROM s").Rows[0]) == "t" {
+	n.exec("ERASE FROM s WHERE weir_offset BETWEEN 0 AND 23999")
+	for range 12 { // checkpoints, after which state can be evicted
 		n.exec("INSERT INTO s VALUES (1, 0)")
 	}
 	var load sync.WaitGroup
