@@ -70,7 +70,8 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 	for i, op := range r.Ops {
 		out.Height, out.Resend = max(out.Height, op.Height), op.Resend
 		for _, n := range op.Notices {
-			out.Notices = append(out.Notices, api.Notice(n))
+			out.Notices = append(out.Notices,
+				api.Notice{SQLState: n.SQLState, Message: n.Message, Hint: n.Hint})
 		}
 		if op.Checking != 0 {
 			out.Notices = append(out.Notices, api.Notice{

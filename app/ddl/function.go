@@ -106,6 +106,9 @@ func (d *Runner) dropFunctions(s *sql.DropFunction) *tx.Reject {
 		if rej := d.mayDropFunction(f); rej != nil {
 			return rej
 		}
+		if rej := d.dropTriggersOf(f, s.Cascade); rej != nil {
+			return rej
+		}
 		d.removeFunction(f)
 		gone = append(gone, f)
 	}

@@ -225,7 +225,7 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 	case *sql.RenameIndex:
 		rej = d.renameIndex(s)
 	case *sql.Truncate:
-		rej = d.truncate(s)
+		rej = d.truncateWithTriggers(s)
 	case *sql.CreateTableAs:
 		rej = d.createAs(s)
 	case *sql.Drop:

@@ -46,6 +46,7 @@ type Checker struct {
 	added         int            // rows stored so far
 	writers       []*table.Writer
 	writerOf      map[uint32]*table.Writer
+	triggers      *triggerQueue // nil if actions cannot fire triggers
 }
 
 // check is a pending check of constraint id of table of, for the given values.
@@ -121,8 +122,20 @@ func (ck *Checker) End() *tx.Reject {
 	return nil
 }
 
-// runDeferred runs the deferred checks of the constraints in ids, or all of them if ids is nil.
+// runDeferred runs the deferred checks and triggers of the constraints in ids, or all of them if
+// ids is nil. That includes those which the triggers defer in turn.
 func runDeferred(s *writeset.State, ids []uint32) *tx.Reject {
+	s.DeferredDepth++
+	defer func() { s.DeferredDepth-- }()
+	for {
+		if fired, rej := runDue(s, ids); rej != nil || !fired {
+			return rej
+		}
+	}
+}
+
+// runDue is one round of runDeferred. It reports whether it has fired a trigger.
+func runDue(s *writeset.State, ids []uint32) (fired bool, rej *tx.Reject) {
 	var due []*writeset.DeferredCheck
 	var rest *writeset.DeferredCheck
 	var keep []*writeset.DeferredCheck
@@ -139,13 +152,20 @@ func runDeferred(s *writeset.State, ids []uint32) *tx.Reject {
 		next.Prev = rest
 		rest = &next
 	}
+	all := s.DeferredChecks
+	s.DeferredChecks = rest
 	for _, u := range slices.Backward(due) {
-		if rej := runCheck(s, check{u.Table, u.ID, u.Values, u.Parent}); rej != nil {
-			return rej
+		if u.Fire != nil {
+			fired, rej = true, u.Fire()
+		} else {
+			rej = runCheck(s, check{u.Table, u.ID, u.Values, u.Parent})
+		}
+		if rej != nil {
+			s.DeferredChecks = all
+			return false, rej
 		}
 	}
-	s.DeferredChecks = rest
-	return nil
+	return fired, nil
 }
 
 // runCheck runs one check against the current write set. It passes if the constraint has been
@@ -298,10 +318,31 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 		w = ck.open(rel, ck)
 		ck.writerOf[l.child], ck.writers = w, append(ck.writers, w)
 	}
-	if action == catalog.Cascade && l.next == nil {
-		return w.DeleteRows(w.Lookup(keys, nil), nil)
+	deletes := action == catalog.Cascade && l.next == nil
+	rej := ck.beginAction(w, rel.Def, f, deletes)
+	if rej == nil && deletes {
+		rej = w.DeleteRows(w.Lookup(keys, nil), nil)
+	} else if rej == nil {
+		rej = ck.updateChildren(w, keys, l, action)
 	}
-	return ck.updateChildren(w, keys, l, action)
+	if rej == nil && w.RowByRow { // a trigger may have kept a child, which PostgreSQL would orphan
+		ck.enqueue(check{l.child, l.id, l.old, true}, f.Timing)
+	}
+	return rej
+}
+
+// beginAction makes a referential action fire the triggers of the child table.
+func (ck *Checker) beginAction(
+	w *table.Writer, child *catalog.Relation, f *catalog.Reference, deletes bool,
+) *tx.Reject {
+	if ck.triggers == nil {
+		return nil
+	}
+	t, rej := ck.triggers.attach(w, child)
+	if rej != nil || deletes {
+		return cmp.Or(rej, t.begin(catalog.OnDelete, nil))
+	}
+	return t.begin(catalog.OnUpdate, f.Columns)
 }
 
 // updateChildren runs an action that assigns new values to the child rows with the given keys.

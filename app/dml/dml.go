@@ -21,6 +21,7 @@ import (
 type Change struct {
 	w        *table.Writer
 	checker  *Checker
+	triggers *tableTriggers // nil if the table has none
 	returned *table.Returned
 	parts    []*Change // of the data-modifying statements in its WITH
 
@@ -54,7 +55,10 @@ func (c *Change) Done() *tx.Reject {
 
 // CheckDeferred runs the deferred constraint checks. It is called after the last operation of a
 // transaction, and when a session commits.
-func CheckDeferred(s *writeset.State) *tx.Reject { return runDeferred(s, nil) }
+func CheckDeferred(s *writeset.State) *tx.Reject {
+	s.Leases = nil // no client has seen the values that deferred triggers take
+	return runDeferred(s, nil)
+}
 
 // Rows returns the number of rows inserted, updated or deleted.
 func (c *Change) Rows() int64 {
@@ -102,7 +106,9 @@ func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, 
 	default:
 		return nil, false, nil
 	}
-	c, rej = (&run{s: s, parts: stmt.Common().Parts}).all(stmt, keep)
+	info := stmt.Common()
+	r := &run{s: s, parts: info.Parts, triggers: triggerQueue{s: s}, callsRoutines: info.CallsRoutines}
+	c, rej = r.all(stmt, keep)
 	return c, true, rej
 }
 
@@ -138,14 +144,11 @@ func setConstraints(s *writeset.State, st *sql.SetConstraints) (*Change, *tx.Rej
 
 // Read executes a query and adds its rows to the result digest.
 func Read(s *writeset.State, q *sql.Select) ([][]value.Datum, *tx.Reject) {
-	res, rej := s.Answer(q.Plan)
-	if rej != nil {
-		return nil, rej
-	}
-	for _, r := range res.Rows {
+	rows, rej := s.Select(q)
+	for _, r := range rows {
 		s.Digest.Row(r)
 	}
-	return res.Rows, nil
+	return rows, rej
 }
 
 // Writer returns a writer that does not enforce unique constraints or foreign keys, for rewriting a
@@ -180,6 +183,9 @@ func writer(
 	if ck != nil && s.X.Rules.Supports(feature.Constraints) {
 		w.Watch = ck.Watch(rel)
 	}
+	if ck != nil && rel.Def.HasTriggers() { // until a statement's triggerQueue takes over
+		w.Triggers = noTriggers{rel.Def}
+	}
 	return w
 }
 
@@ -187,6 +193,7 @@ func writer(
 func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, visible bool) *Change {
 	s := r.s
 	c := Open(s, rel, s.Budget, false)
+	c.checker.triggers, c.w.RowByRow = &r.triggers, r.callsRoutines
 	if s.Digest.CoversFoundRows() {
 		c.w.Readable = s.ReadableColumns(rel.Def)
 	}
@@ -204,6 +211,19 @@ func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, visible b
 	return c
 }
 
+// begin makes a change fire the triggers of its table, and fires those before the statement. It is
+// called once the rows have been found, since what those triggers write is not among them.
+func (r *run) begin(c *Change, id uint32, events catalog.Event, named []int) *tx.Reject {
+	t, rej := r.triggers.attach(c.w, r.s.Relation(id).Def)
+	if rej != nil {
+		return rej
+	}
+	if c.triggers = t; t.has(true, false, events) {
+		c.w.RowByRow = true // so that the writer notices rows that they have changed
+	}
+	return t.begin(events, named)
+}
+
 // findRows returns the rows that a statement targets, in key order. They come from its source
 // query, or else from its key or predicate.
 func (r *run) findRows(
@@ -211,7 +231,9 @@ func (r *run) findRows(
 	source plan.Node,
 ) ([]table.Row, *tx.Reject) {
 	s := r.s
-	if source == nil && len(r.parts) == 0 && s.Restricting(def.ID, s.Member.Role) == nil &&
+	guard := r.guardTarget(def.ID)
+	if source == nil && len(r.parts) == 0 && !(r.callsRoutines && where != nil) &&
+		s.Restricting(def.ID, s.Member.Role) == nil &&
 		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 ||
 			!s.X.Rules.Supports(feature.IndexedWrites)) {
 		if key == nil && where != nil && s.X.Rules.Supports(feature.AccessPaths) {
@@ -223,6 +245,9 @@ func (r *run) findRows(
 		source = sql.Changed(def, stmt)
 	}
 	rows, rej := s.AnswerAll(source)
+	if rej == nil {
+		rej = guard(len(rows.Rows), true)
+	}
 	if rej != nil {
 		return nil, rej
 	}
@@ -240,6 +265,9 @@ func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 	c := r.open(rel, st.Returning, keep, visible)
 	w, out := c.w, c.returned
 	old, rej := r.findRows(w, st, rel.Def, st.Key, st.Where, st.Source)
+	if rej == nil {
+		rej = r.begin(c, st.Target, catalog.OnUpdate, st.Named)
+	}
 	if rej != nil {
 		return nil, rej
 	}
@@ -265,6 +293,9 @@ func (r *run) deleteRows(st *sql.Delete, keep, visible bool) (*Change, *tx.Rejec
 	c := r.open(rel, st.Returning, keep, visible)
 	w, out := c.w, c.returned
 	old, rej := r.findRows(w, st, rel.Def, st.Key, st.Where, st.Source)
+	if rej == nil {
+		rej = r.begin(c, st.Target, catalog.OnDelete, nil)
+	}
 	if rej != nil {
 		return nil, rej
 	}
@@ -297,18 +328,49 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 			return nil, rej
 		}
 	}
-	rows, rej := insertedRows(s, st)
-	if rej != nil {
-		return nil, rej
+	// With routines, each row of VALUES is inserted before the next is evaluated.
+	interleaved := st.Routines && st.Rows != nil && st.Conflict == nil
+	var rows [][]value.Datum
+	if guard := r.guardTarget(st.Target); !interleaved {
+		if rows, rej = insertedRows(s, st); rej == nil {
+			rej = guard(len(rows), false)
+		}
+		if rej != nil {
+			return nil, rej
+		}
 	}
 	c := r.open(rel, st.Returning, keep, visible)
+	if rej := r.beginInsert(c, st); rej != nil {
+		return nil, rej
+	}
 	w, out := c.w, c.returned
 	w.Policies = s.Policies(st.Target, st.ReadsTarget())
 	w.Policies.Query(st.Checks, r.checkRows)
-	if rej := w.Policies.Finish(w.InsertRows(rows, st.Conflict, out)); rej != nil {
+	rej = w.InsertRows(rows, st.Conflict, out)
+	for i := 0; interleaved && i < len(st.Rows) && rej == nil; i++ {
+		var vals []value.Datum
+		if vals, rej = s.Eval(st.Rows[i]); rej == nil {
+			rej = w.InsertRows([][]value.Datum{vals}, nil, out)
+		}
+	}
+	if rej := w.Policies.Finish(rej); rej != nil {
 		return nil, rej
 	}
 	return c, nil
+}
+
+// beginInsert is begin for an INSERT.
+func (r *run) beginInsert(c *Change, st *sql.Insert) *tx.Reject {
+	on := st.Conflict
+	if on == nil || on.Set == nil {
+		return r.begin(c, st.Target, catalog.OnInsert, nil)
+	}
+	rej := r.begin(c, st.Target, catalog.OnInsert|catalog.OnUpdate, on.Named)
+	if rej == nil && on.Asked != nil && c.triggers.has(true, true, catalog.OnInsert) {
+		return tx.RejectSQL("0A000", "a subquery in ON CONFLICT DO UPDATE is not supported on a table "+
+			"with a BEFORE INSERT trigger")
+	}
+	return rej
 }
 
 // checkRows runs one of the sql.RowChecks. It charges for compiling the plan, which ON CONFLICT

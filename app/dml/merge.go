@@ -20,10 +20,17 @@ func (r *run) merge(st *sql.Merge) (*Change, *tx.Reject) {
 	if rej := s.MayReadAll(st.Target); rej != nil {
 		return nil, rej
 	}
+	guard := r.guardTarget(st.Target)
 	rows, rej := s.Answer(st.Source)
 	if rej != nil {
 		return nil, rej
 	}
 	c := r.open(s.Relation(st.Target), nil, false, false)
-	return c, c.w.Merge(rows.Rows, st.Actions)
+	return c, c.w.Merge(rows.Rows, st.Actions, func() *tx.Reject {
+		if rej := guard(len(rows.Rows), true); rej != nil {
+			return rej
+		}
+		events, named := mergeEvents(st)
+		return r.begin(c, st.Target, events, named)
+	})
 }

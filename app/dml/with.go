@@ -19,6 +19,9 @@ type run struct {
 	parts []*sql.Part
 	begun map[*sql.Part]bool
 	done  []executed // in execution order
+
+	triggers      triggerQueue
+	callsRoutines bool
 }
 
 // executed is a statement that has run but whose constraints have not been checked yet.
@@ -29,7 +32,7 @@ type executed struct {
 
 // hasSubqueries reports whether stmt runs queries other than the one that finds its rows.
 func hasSubqueries(stmt sql.Statement) bool {
-	if len(stmt.Common().Parts) > 0 || stmt.Common().Varying != "" {
+	if info := stmt.Common(); len(info.Parts) > 0 || info.Varying != "" || info.CallsRoutines {
 		return true
 	}
 	if st, ok := stmt.(*sql.Insert); ok && st.Conflict != nil && st.Conflict.Asked != nil {
@@ -53,6 +56,9 @@ func (r *run) all(stmt sql.Statement, keep bool) (*Change, *tx.Reject) {
 			rej = r.part(p)
 		}
 	}
+	if rej == nil {
+		rej = r.triggers.endStatements()
+	}
 	for _, d := range r.done {
 		if rej == nil {
 			rej = r.withSchema(d.stmt, d.Done())
@@ -60,6 +66,9 @@ func (r *run) all(stmt sql.Statement, keep bool) (*Change, *tx.Reject) {
 		if rej == nil && d.Change != main {
 			main.parts = append(main.parts, d.Change)
 		}
+	}
+	if rej == nil {
+		rej = r.triggers.fire()
 	}
 	return main, rej
 }
@@ -91,7 +100,7 @@ func (r *run) part(p *sql.Part) *tx.Reject {
 // one executes a statement after the parts whose rows it reads. Its result enters the result digest
 // only if it is visible to the client.
 func (r *run) one(stmt sql.Statement, keep, visible bool) (c *Change, rej *tx.Reject) {
-	for _, p := range plans(stmt) {
+	for _, p := range Plans(stmt) {
 		for _, number := range plan.GivenBy(p) {
 			i := slices.IndexFunc(r.parts, func(p *sql.Part) bool { return p.Number == number })
 			if i < 0 {
@@ -128,8 +137,8 @@ func (r *run) one(stmt sql.Statement, keep, visible bool) (c *Change, rej *tx.Re
 	return c, nil
 }
 
-// plans returns the query plans of a statement.
-func plans(stmt sql.Statement) (out []plan.Node) {
+// Plans returns the query plans of a statement, without those of its parts.
+func Plans(stmt sql.Statement) (out []plan.Node) {
 	add := func(p plan.Node) {
 		if p != nil {
 			out = append(out, p)

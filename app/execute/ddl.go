@@ -43,13 +43,14 @@ func (b *blockState) applySteps(steps []ddl.Step) {
 // read them earlier would receive them a second time as deltas.
 func (b *blockExecutor) applyAll(effects []effect, index int) []tx.OpResult {
 	res := make([]tx.OpResult, len(effects))
+	var runner *ddl.Runner
 	first := slices.IndexFunc(effects, func(e effect) bool {
-		_, ok := e.(*defineEffect)
-		return ok
+		runner = runnerOf(e)
+		return runner != nil
 	})
 	var regranted []uint32
 	if first >= 0 {
-		regranted = effects[first].(*defineEffect).runner.Regranted
+		regranted = runner.Regranted
 	}
 	// Check privileges before the effects, so that no row of the transaction reaches an unauthorized
 	// view, and again afterwards for the views that it creates or restarts.
@@ -70,12 +71,26 @@ func (b *blockExecutor) applyAll(effects []effect, index int) []tx.OpResult {
 	b.handOver()
 	b.promote()
 	b.linksChanged = true
-	runner := effects[first].(*defineEffect).runner
 	res[first].Notices = slices.Concat(res[first].Notices, runner.Notices,
 		b.x.BackfillNotices(runner.Created),
 		b.leftOutNotices(runner.Created), b.x.FailedRows(runner.Created),
 		ddl.AffectedViews(b.s, regranted, stopped), b.x.SuspensionNotices(b.stopped))
 	return res
+}
+
+// runnerOf returns the runner of an effect that is or contains DDL, and otherwise nil.
+func runnerOf(e effect) *ddl.Runner {
+	switch e := e.(type) {
+	case *defineEffect:
+		return e.runner
+	case callEffect:
+		for _, part := range flatten([]effect{e}) {
+			if runner := runnerOf(part); runner != nil {
+				return runner
+			}
+		}
+	}
+	return nil
 }
 
 // AwaitView implements ddl.Block. The view is backfilled once its inputs have been replaced.

@@ -202,7 +202,7 @@ func (b *blockExecutor) checkSigner(t *tx.Tx) (auth.Member, *tx.Reject) {
 // rowsWritten returns the number of rows that a transaction's batches and statements write.
 func (b *blockExecutor) rowsWritten(t *tx.Tx, effects []effect) uint64 {
 	n := t.QuotaRows(b.x.Rules)
-	for _, e := range effects {
+	for _, e := range flatten(effects) {
 		switch e := e.(type) {
 		case dmlEffect:
 			n += uint64(e.Rows())
@@ -274,6 +274,10 @@ func (b *blockExecutor) checkEnd(effects []effect, defs *ddl.Runner) *tx.Reject 
 	ddl.ChargeRegrants(b.s, defs.Regranted)
 	if rej := cmp.Or(dml.CheckDeferred(b.s), ddl.CheckReaders(b.s)); rej != nil {
 		return rej
+	}
+	if last := len(effects) - 1; b.x.Rules.Supports(feature.Triggers) && last >= 0 { // deferred ones
+		effects[last] = b.withNested(effects[last])
+		effects = flatten(effects)
 	}
 	definitions := 0
 	for _, e := range effects {

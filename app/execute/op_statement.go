@@ -8,6 +8,7 @@ import (
 	"weir/app/ddl"
 	"weir/app/dml"
 	"weir/app/members"
+	"weir/app/routine"
 	"weir/app/statement"
 	"weir/app/table"
 	"weir/app/tx"
@@ -58,6 +59,18 @@ func (b *blockExecutor) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl
 func (b *blockExecutor) checkBound(
 	t *tx.Tx, op *weirv1.Statement, stmt sql.Statement, defs *ddl.Runner,
 ) (effect, *tx.Reject) {
+	defer routine.Attach(b.s, defs, stmt)()
+	e, rej := b.runBound(t, op, stmt, defs)
+	if rej != nil {
+		return nil, rej.After(b.warnings())
+	}
+	return b.withNested(e), nil
+}
+
+// runBound executes a statement in the write set.
+func (b *blockExecutor) runBound(
+	t *tx.Tx, op *weirv1.Statement, stmt sql.Statement, defs *ddl.Runner,
+) (effect, *tx.Reject) {
 	if b.s.Digest = nil; len(op.GetShown()) > 0 {
 		b.s.Digest = table.NewResultDigest(t.Header.GetRepeatable())
 	}
@@ -89,7 +102,8 @@ func (b *blockExecutor) checkBound(
 		if !keep {
 			return queryEffect{rows: int64(len(rows))}, rej
 		}
-		return queryEffect{int64(len(rows)), rows, b.s.LastValues(), b.warnings()}, rej
+		return queryEffect{int64(len(rows)), rows, b.s.LastValues(), b.warnings(), returnedColumns(q)},
+			rej
 	}
 	if st, ok := stmt.(*sql.Savepoint); ok && b.x.Rules.Supports(feature.Savepoints) {
 		return savepoint{st: st}, nil
@@ -157,11 +171,13 @@ type queryEffect struct {
 	returned [][]value.Datum
 	drawn    []tx.Drawn
 	warnings []tx.Notice
+	columns  []tx.Column
 }
 
 func (e queryEffect) apply(b *blockState, _ int) tx.OpResult {
 	return tx.OpResult{
 		Height: b.height, Rows: e.rows, Returned: e.returned, Drawn: e.drawn, Notices: e.warnings,
+		Columns: e.columns,
 	}
 }
 

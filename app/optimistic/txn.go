@@ -10,6 +10,7 @@ import (
 	"weir/app/dml"
 	"weir/app/members"
 	"weir/app/replicated"
+	"weir/app/routine"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
@@ -117,6 +118,7 @@ func (t *Txn) SetSubject(subject string) { t.s.Subject = subject }
 // Run executes a statement. If from is not nil, it supplies volatile values. A rejected statement
 // changes nothing.
 func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result, rej *tx.Reject) {
+	t.s.Warnings = nil
 	m := t.s.Mark()
 	var names names
 	defer func() {
@@ -124,9 +126,9 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 			res, rej = nil, tx.Rejectf(tx.CodeInternal, "internal error in the statement")
 		}
 		if rej != nil {
+			rej = rej.After(t.s.Warnings)
+			rej.Private = rej.Private || len(names.temporary) > 0
 			t.s.Undo(m)
-			of := *rej
-			of.Private, rej = len(names.temporary) > 0, &of
 		} else {
 			res.Written, res.Needed = t.s.WrittenSince(m), t.s.NeededSince(m)
 		}
@@ -173,9 +175,11 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 	t.s.Digest = table.NewResultDigest(t.repeatable)
 	t.s.Calls = t.s.NewCalls(replicated.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.CallsLeft())
 	t.setVolatile(from)
-	t.s.Warnings = nil
+	t.s.Warnings, t.s.LeaseFailed = nil, false
+	defs := ddl.New(t.s)
+	defer routine.Attach(t.s, defs, stmt)()
 	defer func() {
-		if res != nil {
+		if t.s.TakeEffects(); res != nil {
 			res.Drawn, res.Notices = t.s.LastValues(), append(res.Notices, t.s.Warnings...)
 		}
 		if t.s.PayCalls(); rej == nil && t.s.Budget.Gone() {
@@ -203,7 +207,6 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 	if q, ok := stmt.(*sql.Select); ok {
 		return t.read(q)
 	}
-	defs := ddl.New(t.s)
 	if _, rej = defs.Run(stmt); rej != nil {
 		return nil, rej
 	}
@@ -218,15 +221,12 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 
 // read executes a query as validators will, and computes its result digest.
 func (t *Txn) read(q *sql.Select) (*Result, *tx.Reject) {
-	rows, rej := t.s.Answer(q.Plan)
+	rows, rej := dml.Read(t.s, q)
 	if rej != nil {
 		return nil, rej
 	}
-	for _, r := range rows.Rows {
-		t.s.Digest.Row(r)
-	}
-	n := int64(len(rows.Rows))
-	return &Result{Rows: n, Returned: rows.Rows, Digest: t.s.Digest.Sum(n)}, nil
+	n := int64(len(rows))
+	return &Result{Rows: n, Returned: rows, Digest: t.s.Digest.Sum(n)}, nil
 }
 
 // Restricting implements sql.RowSecurity.

@@ -22,6 +22,7 @@ func (s *Snapshot) State() *State {
 			Relations: maps.Clone(s.rels), Status: make(map[uint32]*catalog.Status, len(s.statuses)),
 			Segments: make(map[uint32]*Segments, len(s.marks)),
 			Indexes:  make(map[uint32][]*Index, len(s.indexes)),
+			Memo:     s.memo,
 			marked:   []uint32{}, // or Marked would write it
 		}
 		//weir:unordered copies one map into another

@@ -22,6 +22,7 @@ import (
 type Snapshot struct {
 	Version    *ledger.Version
 	Catalog    *catalog.Catalog
+	memo       *Memo
 	TimeMicros int64 // block time
 
 	rules    protocol.Rules
@@ -66,6 +67,7 @@ func (x *State) Snapshot(v *ledger.Version) *Snapshot {
 		queries: x.Engine.Frozen(), rels: x.shared.rels, statuses: x.shared.statuses,
 		marks: map[uint32][]window.Progress{}, entries: x.Engine.SavedEntries(),
 		erased: map[uint32][]Erased{}, indexes: x.liveIndexes(), backlogs: x.Backlogs,
+		memo: x.sessionMemo,
 	}
 	//weir:unordered copies one map into another
 	for id, l := range x.Segments {

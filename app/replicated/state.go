@@ -47,6 +47,10 @@ type State struct {
 	// replicated state.
 	Backlogs map[uint32]entries.BacklogSize
 
+	// Memo caches the plans of routines. That of sessions is separate, so that they cannot affect
+	// blocks.
+	Memo, sessionMemo *Memo
+
 	// These caches let a block skip relations that it has not touched. Their zero values force the
 	// full computation, so a restarted node cannot diverge.
 	CheckedEntries uint64   // the view_entries that all views are known to satisfy
@@ -87,6 +91,7 @@ func NewState(version uint32, params auth.Parameters) *State {
 		Engine: engine.New(engine.Config{Reuse: true}), Relations: map[uint32]*Relation{},
 		Status: map[uint32]*catalog.Status{}, Touched: map[uint32]bool{},
 		Segments: map[uint32]*Segments{}, Indexes: map[uint32][]*Index{},
+		Memo: &Memo{}, sessionMemo: &Memo{},
 		Attendance: Attendance{Present: map[string]uint64{}, Jailed: map[string]int64{}},
 	}
 }

@@ -45,7 +45,7 @@ func Refused(err error) *tx.Reject {
 			return tx.Rejectf(tx.CodeInternal, "%s", e.Message)
 		}
 		rej := tx.RejectSQL(e.SQLState, e.Message)
-		rej.Detail, rej.Hint = e.Detail, e.Hint
+		rej.Detail, rej.Hint, rej.Context = e.Detail, e.Hint, e.Context
 		return rej
 	}
 	if e, ok := errors.AsType[*catalog.Error](err); ok {
@@ -59,10 +59,10 @@ func Refused(err error) *tx.Reject {
 // QueryRefused converts the error of an ad hoc query into a rejection.
 func QueryRefused(err error) *tx.Reject {
 	if e, ok := errors.AsType[*value.Error](err); ok {
-		if e.SQLState == stateInternal {
+		if e.SQLState == stateInternal && !e.GetFields().Raised {
 			return tx.Rejectf(tx.CodeInternal, "%s", e.Msg)
 		}
-		return tx.RejectSQL(e.SQLState, e.Msg)
+		return tx.RejectError(e)
 	}
 	if why, ok := engine.IsUnsupported(err); ok {
 		return tx.RejectSQL("0A000", why)

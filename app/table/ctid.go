@@ -23,7 +23,7 @@ func (w *Writer) CheckCTIDs(ctid expr.Expr) (rej *tx.Reject) {
 		d, fault := expr.EvalRow(ctid, w.decode(entry), w.env)
 		switch {
 		case fault != nil:
-			rej = tx.RejectSQL(fault.SQLState, fault.Msg)
+			rej = tx.RejectError(fault)
 		case len(seen) == StatementRows:
 			rej = TooManyRows()
 			rej.Hint = "Identify the rows by their primary key instead of ctid."

@@ -55,7 +55,7 @@ func (w *Writer) recompute(vals, old []value.Datum) *tx.Reject {
 		if slices.ContainsFunc(w.inputsOf(i), func(c int) bool { return updated[c] }) {
 			var fault *value.Error
 			if vals[i], fault = expr.EvalRow(e, vals, w.env); fault != nil {
-				return tx.RejectSQL(fault.SQLState, fault.Msg)
+				return tx.RejectError(fault)
 			}
 		} else {
 			vals[i] = old[i]
@@ -105,7 +105,7 @@ func (w *Writer) computeSince(version uint32, vals []value.Datum) *tx.Reject {
 		}
 		d, fault := expr.EvalRow(e, vals, w.env)
 		if fault != nil {
-			return tx.RejectSQL(fault.SQLState, fault.Msg)
+			return tx.RejectError(fault)
 		}
 		vals[i] = d
 	}

@@ -13,7 +13,10 @@ const actionsPerUnit = 8
 // Merge executes the actions of a MERGE for the rows of its source query. It chooses the actions of
 // all rows first, and then deletes, updates and inserts in that order, so that a key which the
 // statement frees can be reused whatever the order of the source.
-func (w *Writer) Merge(rows [][]value.Datum, actions []sql.MergeAction) *tx.Reject {
+// chosen is called in between.
+func (w *Writer) Merge(
+	rows [][]value.Datum, actions []sql.MergeAction, chosen func() *tx.Reject,
+) *tx.Reject {
 	w.merging = true
 	defer func() { w.merging = false }()
 	m := merger{w: w, affected: map[string]bool{}}
@@ -25,6 +28,12 @@ func (w *Writer) Merge(rows [][]value.Datum, actions []sql.MergeAction) *tx.Reje
 		if rej != nil {
 			return rej
 		}
+	}
+	if rej := chosen(); rej != nil {
+		return rej
+	}
+	if w.RowByRow || w.Triggers != nil {
+		return m.inOrder()
 	}
 	if rej := w.DeleteRows(m.deleted, nil); rej != nil {
 		return rej
@@ -65,6 +74,22 @@ type merger struct {
 	affected         map[string]bool // keys of the rows in deleted and updated
 	deleted, updated []Row
 	inserted         [][]value.Datum
+	order            []sql.Privilege // the action for each row of the three lists
+}
+
+// inOrder executes the actions in the order of the source, which routines can observe.
+func (m *merger) inOrder() (rej *tx.Reject) {
+	for i := 0; i < len(m.order) && rej == nil; i++ {
+		switch m.order[i] {
+		case sql.PrivInsert:
+			rej, m.inserted = m.w.InsertRows(m.inserted[:1], nil, nil), m.inserted[1:]
+		case sql.PrivDelete:
+			rej, m.deleted = m.w.DeleteRows(m.deleted[:1], nil), m.deleted[1:]
+		default:
+			rej, m.updated = m.w.UpdateRows(m.updated[:1], nil, nil), m.updated[1:]
+		}
+	}
+	return rej
 }
 
 // add evaluates an action for a joined row.
@@ -75,7 +100,7 @@ func (m *merger) add(joined []value.Datum, a *sql.MergeAction) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	if a.Do == sql.PrivInsert {
+	if m.order = append(m.order, a.Do); a.Do == sql.PrivInsert {
 		m.inserted = append(m.inserted, next)
 		return nil
 	}

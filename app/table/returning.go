@@ -46,7 +46,7 @@ func (r *Returned) add(vals []value.Datum, env expr.Env) *tx.Reject {
 	}
 	out, fault := expr.ProjectRow(r.exprs, vals, env)
 	if fault != nil {
-		return tx.RejectSQL(fault.SQLState, fault.Msg)
+		return tx.RejectError(fault)
 	}
 	return r.emit(out)
 }

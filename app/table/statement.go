@@ -2,6 +2,7 @@ package table
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -21,7 +22,7 @@ func EvalAll(list []expr.Expr, row []value.Datum, env expr.Env) ([]value.Datum, 
 	for i, e := range list {
 		d, fault := expr.EvalRow(e, row, env)
 		if fault != nil {
-			return nil, tx.RejectSQL(fault.SQLState, fault.Msg)
+			return nil, tx.RejectError(fault)
 		}
 		out[i] = d
 	}
@@ -94,6 +95,10 @@ func (i *inserter) evalSubqueries(rows [][]value.Datum) *tx.Reject {
 // row inserts one row, or applies the ON CONFLICT action.
 func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 	w := i.w
+	vals, rej := w.before(catalog.OnInsert, nil, vals)
+	if rej != nil || vals == nil {
+		return rej
+	}
 	w.number(vals)
 	if rej := w.validate(vals); rej != nil {
 		return rej
@@ -127,7 +132,14 @@ func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 			"duplicate constrained values."
 		return rej
 	}
-	both := append(w.decode(w.overlay.Get(key)), vals...)
+	return i.update(at, key, vals)
+}
+
+// update applies DO UPDATE to the row with key, with which vals conflicts.
+func (i *inserter) update(at int, key []byte, vals []value.Datum) *tx.Reject {
+	w := i.w
+	old := Row{key: key, vals: w.decode(w.overlay.Get(key))}
+	both := append(slices.Clip(old.vals), vals...)
 	if rej := w.Policies.checkConflict(both); rej != nil { // before WHERE can probe a hidden row
 		return rej
 	}
@@ -143,7 +155,12 @@ func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	if rej := w.replace(key, next); rej != nil {
+	if w.RowByRow {
+		next, rej = w.updateRow(old, next)
+	} else {
+		rej = w.replace(key, next)
+	}
+	if rej != nil || next == nil {
 		return rej
 	}
 	if key, rej = w.key(next); rej != nil {
@@ -183,7 +200,7 @@ func (i *inserter) wrote(key []byte) {
 func holds(e expr.Expr, row []value.Datum, env expr.Env) (bool, *tx.Reject) {
 	d, fault := expr.EvalRow(e, row, env)
 	if fault != nil {
-		return false, tx.RejectSQL(fault.SQLState, fault.Msg)
+		return false, tx.RejectError(fault)
 	}
 	return !d.IsNull() && d.Bool(), nil
 }
@@ -192,6 +209,9 @@ func holds(e expr.Expr, row []value.Datum, env expr.Env) (bool, *tx.Reject) {
 // query computed. All old rows are removed before any new one is written, so that they can swap
 // keys.
 func (w *Writer) UpdateRows(old []Row, set []expr.Expr, out *Returned) (rej *tx.Reject) {
+	if w.RowByRow {
+		return w.updateEach(old, set, out)
+	}
 	width := len(w.rel.Def.Columns)
 	next := make([][]value.Datum, len(old))
 	for i, r := range old {
@@ -232,9 +252,16 @@ func (w *Writer) UpdateRows(old []Row, set []expr.Expr, out *Returned) (rej *tx.
 // DeleteRows deletes rows.
 func (w *Writer) DeleteRows(old []Row, out *Returned) *tx.Reject {
 	for _, r := range old {
+		if w.RowByRow {
+			if deleted, rej := w.beforeChange(catalog.OnDelete, r, nil); rej != nil {
+				return rej
+			} else if deleted == nil {
+				continue
+			}
+		}
 		w.remove(r.key, r.vals, nil)
 		w.rows++
-		if rej := w.spent(); rej != nil {
+		if rej := cmp.Or(w.spent(), w.after(catalog.OnDelete, r.vals, nil)); rej != nil {
 			return rej
 		}
 		if rej := out.add(slices.Concat(r.vals, r.found), w.env); rej != nil {
@@ -267,6 +294,9 @@ func (w *Writer) Found(rows [][]value.Datum) ([]Row, *tx.Reject) {
 			continue
 		}
 		entry := w.overlay.Get(key)
+		if entry == nil && w.RowByRow {
+			return nil, w.checkUnchanged(Row{key: key}, "changed")
+		}
 		invariant.Check(entry != nil, "a query found a row that table %d does not have",
 			w.rel.Def.ID)
 		out = append(out, Row{key, w.decode(entry), r[width:]})

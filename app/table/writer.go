@@ -41,6 +41,11 @@ type Writer struct {
 	// Watch enforces the table's unique constraints and the foreign keys from and to it. It is nil if
 	// there are none.
 	Watch Watcher
+	// Triggers fires the table's row triggers. It is nil if there are none.
+	Triggers Triggers
+	// RowByRow is set if routines run between the rows of a statement, and may use the table. Each row
+	// is then written before the next is computed, as in PostgreSQL.
+	RowByRow bool
 	// Number returns the next hidden row number, for a table created without a primary key.
 	Number func() int64
 	// Rules are those of the block.
@@ -227,6 +232,7 @@ func (w *Writer) Delete(vals []value.Datum) *tx.Reject {
 		}
 		w.remove(key, was, nil)
 		w.rows++
+		return w.after(catalog.OnDelete, was, nil)
 	}
 	return nil
 }
@@ -278,9 +284,14 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	}
 	w.rows++
 	if w.Watch != nil {
-		return w.Watch.Added(key, entry, vals, old)
+		if rej := w.Watch.Added(key, entry, vals, old); rej != nil {
+			return rej
+		}
 	}
-	return nil
+	if old == nil {
+		return w.after(catalog.OnInsert, nil, vals)
+	}
+	return w.after(catalog.OnUpdate, old, vals)
 }
 
 // remove deletes the existing row with key. next is the row that will replace it, or nil.
@@ -395,7 +406,7 @@ func (w *Writer) check(command catalog.Command, vals []value.Datum) *tx.Reject {
 		}
 		ok, err := checkRow(w.rel.Exprs[i], vals, w.env)
 		if err != nil {
-			return w.conceal(tx.RejectSQL(err.SQLState, err.Msg))
+			return w.conceal(tx.RejectError(err))
 		}
 		if !ok {
 			return w.conceal(replicated.CheckViolation(w.rel.Def, i, vals))

@@ -10,15 +10,20 @@ import (
 
 // Reject says why a transaction, a statement or a piece of genesis is refused: it is wrong,
 // nothing has changed, and every replica refuses it for the same reason. Code and SQLState are
-// agreed; Message is for people and never enters hashed bytes.
+// agreed; Message is for people, and enters hashed bytes only if a routine stores it.
 type Reject struct {
 	Code     uint32 // one of the Code constants
 	SQLState string // five characters
 	Message  string // one sentence
 	Detail   string // more about it, or empty
 	Hint     string // what to do instead, or empty
+	Context  string // the routines in which it occurred, a line for each
+	Raised   bool   // RAISE has chosen the SQLSTATE
 	Expected uint64 // of SEQ codes: the lane's next sequence number, of STAMP: its bits, else 0
 	Row      uint32 // of a part of a load: the row that is to blame, from 1 on; 0: none
+
+	// Notices are those that routines had raised before.
+	Notices []Notice
 
 	// Private: it is about relations that only the session has.
 	Private bool

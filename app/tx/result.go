@@ -81,7 +81,10 @@ type Drawn struct {
 }
 
 // Notice is a message that does not abort its statement.
-type Notice struct{ SQLState, Message, Hint string }
+type Notice struct {
+	SQLState, Message, Hint string
+	Level, Detail           string // of RAISE
+}
 
 // StateBodyKept is the SQLSTATE of the warning that stored definitions keep the old body of a
 // function.
@@ -89,6 +92,9 @@ const StateBodyKept = "01F02"
 
 // Severity returns WARNING for a notice about a result that may be wrong, and NOTICE otherwise.
 func (n Notice) Severity() string {
+	if n.Level != "" {
+		return n.Level
+	}
 	if strings.HasPrefix(n.SQLState, "01F") { // Weir's own subclass of warnings
 		return "WARNING"
 	}

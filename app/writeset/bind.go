@@ -56,15 +56,27 @@ func (s *State) bindCharged(text string, cat *catalog.Catalog, o sql.Options) (
 	if s.X.Rules.Has(legacy.UnmeteredPlanning) {
 		return s.legacyBind(text, cat, o)
 	}
+	var stmt sql.Statement
+	if rej := s.ChargeBinding(o, func(o sql.Options) (rej *tx.Reject) {
+		stmt, rej = statement.Bind(text, cat, o)
+		return rej
+	}); rej != nil {
+		return nil, rej
+	}
+	return stmt, nil
+}
+
+// ChargeBinding calls bind with meters in its options, and charges the budget for them.
+func (s *State) ChargeBinding(o sql.Options, bind func(sql.Options) *tx.Reject) *tx.Reject {
 	left := s.Budget.Within(cost.MaxWork)
 	o.Meter, o.Calls = cost.New(left), expr.NewMeter(math.MaxInt64, left)
 	o.Calls.Detailed, o.Calls.Patterns = true, true
-	stmt, rej := statement.Bind(text, cat, o)
+	rej := bind(o)
 	s.chargeMeter(o.Meter)
 	if s.Budget.Take(o.Calls.Units); o.Calls.Out() && rej == nil {
-		return nil, tx.RejectSQL("54001", cost.Exhausted{Units: left}.Error())
+		return tx.RejectSQL("54001", cost.Exhausted{Units: left}.Error())
 	}
-	return stmt, rej
+	return rej
 }
 
 // chargeMeter charges the budget for the work on a meter. A meter that ran out below cost.MaxWork

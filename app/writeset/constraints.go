@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/replicated"
+	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
 	"weir/stream/catalog"
@@ -19,6 +20,8 @@ type DeferredCheck struct {
 	ID     uint32
 	Values []value.Datum // of its columns
 	Parent bool          // caused by the removal of a parent row
+	// Fire is set instead of Values for a constraint trigger.
+	Fire func() *tx.Reject
 }
 
 // Timings holds the effect of SET CONSTRAINTS. It is immutable.

@@ -52,7 +52,7 @@ func (s *State) answer(p plan.Node) (*engine.Rows, *tx.Reject) {
 	}
 	rows, err := h.Answer(p)
 	if e, ok := errors.AsType[*value.Error](err); ok {
-		return nil, tx.RejectSQL(e.SQLState, e.Msg)
+		return nil, tx.RejectError(e)
 	}
 	return rows, Refusal(err)
 }

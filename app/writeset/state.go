@@ -63,6 +63,13 @@ type State struct {
 	// Watch is told the memory of evaluating statements, as in engine.Env. It is nil in blocks.
 	Watch func(held int64) error
 
+	// Routines runs the routines and triggers of the current statement. If it is nil, they are
+	// refused.
+	Routines Routines
+	// Active counts the statements that are running and use relations, including nested ones.
+	// DeferredDepth counts the nested calls that fire deferred triggers.
+	Active, DeferredDepth int
+
 	session     bool         // belongs to a session, and may have temporary relations
 	temporaries *Temporaries // as of the start of the transaction
 
@@ -113,6 +120,8 @@ type TxState struct {
 	// Leases supplies the current statement's sequence values. If it is nil, they all come from the
 	// counters.
 	Leases Leases
+	// LeaseFailed is set once they have run out. The session then runs the statement again.
+	LeaseFailed bool
 	// Seed returns the seed for random values, which are unavailable if it is nil. Randoms counts the
 	// values generated.
 	Seed        func() ([]byte, *value.Error)
@@ -121,6 +130,7 @@ type TxState struct {
 	Definitions int          // DDL statements so far
 
 	atCommit  map[uint32]sql.AtCommit         // ON COMMIT actions of temporary tables
+	effects   *Effect                         // the newest effect of a routine
 	saved     *savepoint                      // the newest savepoint
 	needed    []string                        // names of rows that must continue to exist
 	catalog   *catalog.Catalog                // nil means X.Catalog

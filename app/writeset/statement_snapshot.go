@@ -28,10 +28,7 @@ type past struct {
 // PinSnapshot makes queries see the current state, ignoring later writes, until release is called.
 func (s *State) PinSnapshot() (release func()) {
 	before := s.pinned
-	s.pinned = &statementSnapshot{
-		marks: s.Mark().overlays, past: map[ledger.Unit]*past{},
-		given: map[int][][]value.Datum{}, once: map[int][][]value.Datum{},
-	}
+	s.pinned = newStatementSnapshot(s.Mark().overlays, map[ledger.Unit]*past{})
 	return func() { s.pinned = before }
 }
 

@@ -110,7 +110,7 @@ func (d draws) Next(id uint32) (int64, *value.Error) {
 			// value would be repeated after an ALTER SEQUENCE in the same transaction.
 			d.s.SetCounter(def, Counter{Last: n, Called: true, Epoch: c.Epoch})
 		}
-		if ok || err != nil {
+		if d.s.LeaseFailed = err != nil; ok || err != nil {
 			return d.s.recordValue(id, n), err
 		}
 	}
@@ -241,8 +241,12 @@ func (s *State) AdvancedSequences() map[uint32]Counter {
 // RestoreSequences reapplies the sequence advances of a rejected transaction after its rollback. As
 // in PostgreSQL, a retry then gets past a value that is already taken.
 func (s *State) RestoreSequences(moved map[uint32]Counter) {
+	s.restoreSequences(s.X.Catalog, moved)
+}
+
+func (s *State) restoreSequences(cat *catalog.Catalog, moved map[uint32]Counter) {
 	for _, id := range slices.Sorted(maps.Keys(moved)) {
-		def := s.X.Catalog.ByID(id)
+		def := cat.ByID(id)
 		if def == nil || def.Sequence == nil {
 			continue
 		}

@@ -18,17 +18,17 @@ func ClientError(err error) error {
 	if e, ok := errors.AsType[*sql.Error](err); ok {
 		return &pgwire.Error{
 			SQLState: e.SQLState, Message: e.Message, Detail: e.Detail, Hint: e.Hint,
-			Position: e.Position,
+			Position: e.Position, Where: e.Context,
 		}
 	}
 	if e, ok := errors.AsType[*value.Error](err); ok {
-		return &pgwire.Error{SQLState: e.SQLState, Message: e.Msg}
+		err = tx.RejectError(e)
 	}
 	if e := tx.AsReject(err); e != nil {
 		return &pgwire.Error{
 			SQLState: e.SQLState, Message: e.Message, Detail: e.Detail, Hint: e.Hint,
 			Schema: e.Schema, Table: e.Table, Column: e.Column, DataType: e.DataType,
-			Constraint: e.Constraint,
+			Constraint: e.Constraint, Where: e.Context,
 		}
 	}
 	if errors.Is(err, context.Canceled) {
@@ -60,6 +60,7 @@ func Notices(list []tx.Notice) (out []*pgwire.Error) {
 	for _, n := range list {
 		out = append(out, &pgwire.Error{
 			Severity: n.Severity(), SQLState: n.SQLState, Message: n.Message, Hint: n.Hint,
+			Detail: n.Detail,
 		})
 	}
 	return out

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"weir/app/statement"
@@ -87,7 +86,7 @@ func (s *session) readVolatile(
 	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (string, error) {
 	q := &Query{Select: b.stmt.(*sql.Select), State: b.state}
-	if onlyRandom(q.Plan) {
+	if !q.CallsRoutines && onlyRandom(q.Plan) {
 		return s.selectRandom(ctx, q, out)
 	}
 	if err := s.checkPastRead(q); err != nil {
@@ -109,7 +108,7 @@ func (s *session) readVolatile(
 		return "", err
 	}
 	s.recordLastValues(done.LastValues)
-	return fmt.Sprintf("SELECT %d", done.Count), deliver(nil, done.Returned, out)
+	return commandTag(b.stmt, done.Count), deliver(done.Notices, done.Returned, out)
 }
 
 // sequenceReader returns the function with which the system catalogs read a sequence's state. It

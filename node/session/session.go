@@ -249,6 +249,7 @@ func (s *session) bindOver(
 		o.Rules, o.Collations = protocol.Rules{}, true
 	}
 	o.Settings, o.Caller = s.vars.Formats(), s.caller()
+	o.CheckBodies = s.vars["check_function_bodies"] != "off"
 	o.RowSecurity, _ = state.(sql.RowSecurity)
 	o.Barrier = s.barrier(state)
 	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings, role: o.Role}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
@@ -173,6 +174,9 @@ func (p *prepared) ParamsAs() []uint32 { return pgcatalog.OidParams(p.raw.Text) 
 // Columns implements pgwire.Prepared.
 func (p *prepared) Columns() []pgwire.Column {
 	if st := queryOf(p.stmt); st != nil {
+		if st.Command != "" && st.Columns == nil {
+			return nil
+		}
 		out := fieldColumns(st.Columns)
 		for i, c := range p.wireTypes {
 			out[i].As, out[i].Row = c.As, c.Row
@@ -208,6 +212,9 @@ func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.R
 ) {
 	defer p.s.trackStatement(p.raw.Text)(&err)
 	tag, err = p.withRestoreRights(ctx, func() (string, error) { return p.run(ctx, args, out) })
+	if rej := tx.AsReject(err); rej != nil {
+		err = cmp.Or(sendNotices(Notices(rej.Notices), out), err)
+	}
 	if err != nil {
 		return "", ClientError(err)
 	}

@@ -44,6 +44,9 @@ func commandTag(stmt sql.Statement, n int64) string {
 	if st, ok := stmt.(*sql.CreateTableAs); ok && st.Source == nil {
 		return st.Tag()
 	}
+	if st, ok := stmt.(*sql.Select); ok && st.Command != "" {
+		return st.Command
+	}
 	switch stmt.(type) {
 	case *sql.Insert:
 		return fmt.Sprintf("INSERT 0 %d", max(n, 0))

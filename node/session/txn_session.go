@@ -63,7 +63,7 @@ func (s *session) runInTxn(
 		return 0, err
 	}
 	s.recordLastValues(done.LastValues)
-	if info := stmt.Common(); info.Sets && len(info.Parts) == 0 {
+	if info := stmt.Common(); info.Sets && len(info.Parts) == 0 && !info.CallsRoutines {
 		s.setvals++
 	}
 	one.setValidatorText(done.Text)

@@ -67,7 +67,8 @@ func (withoutRows) Row([]value.Datum) error { return nil }
 // transaction begins and ends: through currval, a view or a deferred foreign key.
 func isIndependent(stmt sql.Statement, cat *catalog.Catalog) bool {
 	st, ok := stmt.(*sql.Insert)
-	if !ok || st.Kind != catalog.Table || st.Rows == nil || st.Conflict != nil || st.Sets ||
+	if !ok || st.Routines || st.Kind != catalog.Table || st.Rows == nil || st.Conflict != nil ||
+		st.Sets ||
 		st.Recalls || len(st.Parts) > 0 || st.Checks != nil ||
 		st.Returning != nil && st.Returning.Asked != nil {
 		return false

@@ -197,8 +197,13 @@ func DecodeFunction(b []byte) (*Function, error) {
 }
 
 // appendArgumentType appends kind, precision and scale; of an array the kind of its elements stands
-// for the precision, unless it keeps its modifier.
+// for the precision, unless it keeps its modifier. A record, or an array of records, is followed by
+// whether it is an array, and by its fields.
 func appendArgumentType(b []byte, t value.Type) []byte {
+	if t.Kind == value.Record || t.Elem == value.Record {
+		b = append(b, byte(value.Record), t.Precision, t.Scale)
+		return canon.AppendString(canon.AppendBool(b, t.Kind == value.Array), t.Fields)
+	}
 	if t.Kind == value.Array && !keepsModifier(t.ElemType()) {
 		return append(b, byte(t.Kind), byte(t.Elem), 0)
 	}
@@ -213,6 +218,15 @@ func keepsModifier(elem value.Type) bool {
 
 func readType(rd *canon.Reader) value.Type {
 	t := value.Type{Kind: value.Kind(rd.Byte()), Precision: rd.Byte(), Scale: rd.Byte()}
+	if t.Kind == value.Record {
+		if rd.Bool() {
+			t.Kind, t.Elem = value.Array, value.Record
+		}
+		if t.Fields = rd.String(); t.Validate() != nil {
+			rd.Fail(canon.ErrValue)
+		}
+		return t
+	}
 	if t.Kind == value.Array {
 		if t.Elem = value.Text; keepsModifier(t.ElemType()) {
 			return t

@@ -17,6 +17,8 @@ const (
 	ScalarFunction    FunctionKind = ""          // Body is an expression
 	AggregateFunction FunctionKind = "aggregate" // Body is an expression and its aggregate calls
 	TableFunction     FunctionKind = "table"     // Body is the canonical text of a query
+	SetFunction       FunctionKind = "set"       // a Routine that returns a set; no Body
+	Procedure         FunctionKind = "procedure" // a Routine for CALL; no Body
 )
 
 // Options of functions.
@@ -87,6 +89,7 @@ func (f *Function) Required() int {
 // SetDefaults stores the result of Defaults.
 func (f *Function) SetDefaults(list [][]byte) {
 	if len(list) == 0 {
+		f.Options = f.Options.With(optionDefaults, "")
 		return
 	}
 	b := canon.AppendUvarint(nil, uint64(len(list)))

@@ -105,6 +105,8 @@ func (o Object) Kind() string {
 		return "model"
 	case f.Kind() == AggregateFunction:
 		return "aggregate"
+	case f.Kind() == Procedure:
+		return "procedure"
 	default:
 		return "function"
 	}

@@ -133,6 +133,9 @@ func (h *VolatileEvaluator) materializeVolatile(p plan.Node) (plan.Node, error) 
 	if once, ok := p.(*plan.Once); ok {
 		return h.once(once)
 	}
+	if f, ok := p.(*plan.Flatten); ok && slices.ContainsFunc(f.Scalars(), expr.CallsRoutine) {
+		p = hoistArguments(f)
+	}
 	children := slices.Clone(p.Children())
 	for i, c := range children {
 		var err error
@@ -179,6 +182,30 @@ func (h *VolatileEvaluator) materializeVolatile(p plan.Node) (plan.Node, error) 
 		out.Rows = append(out.Rows, row)
 	}
 	return out, nil
+}
+
+// hoistArguments moves the arguments of set-returning functions into a projection below them.
+func hoistArguments(f *plan.Flatten) plan.Node {
+	below, above := &plan.Project{Input: f.Input}, &plan.Project{}
+	add := func(p *plan.Project, e expr.Expr, as plan.Field) {
+		p.Exprs, p.Names = append(p.Exprs, e), append(p.Names, as.Name)
+		p.Hide = append(p.Hide, as.Hidden)
+	}
+	width, args := plan.Width(f.Input), slices.Clone(f.Scalars())
+	for i, field := range f.Schema() {
+		if i < width {
+			add(below, expr.Column{Index: i, T: field.Type}, field)
+		} else {
+			i += len(args)
+		}
+		add(above, expr.Column{Index: i, T: field.Type}, field)
+	}
+	for i, e := range args {
+		add(below, e, plan.Field{Name: "argument"})
+		args[i] = expr.Column{Index: width + i, T: e.Type()}
+	}
+	above.Input = f.With([]plan.Node{below}).WithScalars(args)
+	return above
 }
 
 // once evaluates a subquery on first use and returns the cached rows afterwards.

@@ -53,6 +53,9 @@ func check(e Expr, input []value.Type, depth int) *value.Error {
 		if e.Fn == library.Try {
 			return checkTry(e)
 		}
+		if volatile.Untyped(e.Fn) != nil {
+			return checkRoutine(e)
+		}
 		return checkCall(e)
 	case *And:
 		return checkArgs(e.Args, value.Bool)

@@ -25,6 +25,12 @@ func EvalRow(e Expr, row []value.Datum, env fn.Env) (value.Datum, *value.Error) 
 		if e.Fn == library.Try {
 			return evalTry(e, row, env)
 		}
+		if e.Fn == volatile.Local {
+			return row[e.Args[0].(Const).D.I], nil
+		}
+		if e.Fn == volatile.Compute {
+			return evalCompute(e, row, env)
+		}
 		return evalCall(e, row, env)
 	case *And:
 		return evalAnd(e, row, env)

@@ -163,6 +163,9 @@ func (c *compiler) form(e Expr) node {
 		if e.Fn == library.Try {
 			return &tryNode{c.compile(e.Args[0]), c.compile(e.Args[1]), e.T}
 		}
+		if e.Fn == volatile.Compute {
+			return &computeNode{newComputation(e), c.compile(e.Args[1])}
+		}
 		f, _ := library.Find(e.Fn)
 		n := &callNode{
 			fn: e.Fn, f: f, args: c.all(e.Args), t: e.T, in: typesOf(f, e.Args),

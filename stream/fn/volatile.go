@@ -26,6 +26,14 @@ type SessionCaller interface {
 	Ask(name, a, b string) (string, *value.Error)
 }
 
+// RoutineCaller is implemented by a VolatileSource that can execute statements.
+type RoutineCaller interface {
+	// CallRoutine runs a routine, and returns its result or the rows of its set, of the given type.
+	CallRoutine(id uint32, args []value.Datum, types []value.Type, result value.Type) (
+		[]value.Datum, *value.Error,
+	)
+}
+
 // MarkVolatile marks f as volatile. Its calls are never constant-folded, and are evaluated exactly
 // once per row.
 func (f *Form) MarkVolatile() *Form {

@@ -10,7 +10,6 @@ import (
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/plan"
-	"weir/stream/sql/bind"
 	"weir/stream/sql/rewrite"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -21,8 +20,15 @@ func IsBarrierHint(hint string) bool {
 	return hint == statement.HintBarrier || hint == statement.HintViewFunction
 }
 
-// bindWithBarrier is Bind for options that have a Barrier.
-func bindWithBarrier(raw Raw, cat *catalog.Catalog, opts Options) (Statement, error) {
+// withRewriter calls bindWith with the rewriter of plans, which observes the Barrier of the
+// options.
+func withRewriter(
+	cat *catalog.Catalog, opts Options, bindWith func(func(plan.Node) plan.Node) (*Info, error),
+) error {
+	if opts.Barrier == nil {
+		_, err := bindWith(rewrite.Counting(opts.Calls, opts.Meter, opts.Rules))
+		return err
+	}
 	p := &guardingPlanner{
 		Barrier: opts.Barrier, cat: cat, rules: opts.Rules,
 		rewrite: rewrite.Counting(opts.Calls, opts.Meter, opts.Rules),
@@ -34,19 +40,19 @@ func bindWithBarrier(raw Raw, cat *catalog.Catalog, opts Options) (Statement, er
 			p.second = metered(Options{Meter: cost.New(2 * cost.MaxWork)})
 		}
 	}
-	st, err := bind.Bind(raw, cat, opts, rewriter)
+	info, err := bindWith(rewriter)
 	switch {
 	case err != nil:
-		return nil, err
+		return err
 	case p.unsafe:
-		return nil, &Error{
+		return &Error{
 			SQLState: "42501",
 			Message:  "validators would evaluate a condition that can fail for rows that are hidden",
 			Hint:     statement.HintBarrier,
 		}
 	}
-	st.Common().Unguarded = p.unguarded
-	return st, nil
+	info.Unguarded = p.unguarded
+	return nil
 }
 
 // guardingPlanner rewrites the plans of one statement.

@@ -256,10 +256,15 @@ func Skipping(text string) (lo, hi int, ok bool) { return parse.Skipping(text) }
 func Bind(raw Raw, cat *catalog.Catalog, opts Options) (st Statement, err error) {
 	defer guard(&err)
 	opts = metered(opts)
-	if opts.Barrier != nil {
-		return bindWithBarrier(raw, cat, opts)
+	if err = withRewriter(cat, opts, func(rewriter func(plan.Node) plan.Node) (*Info, error) {
+		if st, err = bind.Bind(raw, cat, opts, rewriter); err != nil {
+			return nil, err
+		}
+		return st.Common(), nil
+	}); err != nil {
+		return nil, err
 	}
-	return bind.Bind(raw, cat, opts, rewrite.Counting(opts.Calls, opts.Meter, opts.Rules))
+	return st, nil
 }
 
 // PolicyColumns returns the columns that the condition of a policy reads, by relation.

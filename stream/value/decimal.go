@@ -392,7 +392,7 @@ func (d Decimal) Rescale(precision, scale uint8) (Decimal, *Error) {
 		m, _ = m.mul(pow10[-drop])
 	}
 	if m.cmp(pow10[precision]) >= 0 {
-		return Decimal{}, &Error{StateOutOfRange, "numeric field overflow"}
+		return Decimal{}, &Error{SQLState: StateOutOfRange, Msg: "numeric field overflow"}
 	}
 	return rawDecimal(d.Coef.Hi < 0 && !m.isZero(), m, int(scale)), nil
 }

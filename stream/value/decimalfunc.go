@@ -6,14 +6,17 @@ import (
 
 // Errors of powers, roots and logarithms.
 var (
-	errSqrtNegative = &Error{"2201F", "cannot take square root of a negative number"}
-	errZeroPower    = &Error{"2201F", "zero raised to a negative power is undefined"}
+	errSqrtNegative = &Error{SQLState: "2201F", Msg: "cannot take square root of a negative number"}
+	errZeroPower    = &Error{SQLState: "2201F", Msg: "zero raised to a negative power is undefined"}
 	errComplexPower = &Error{
-		"2201F", "a negative number raised to a non-integer power yields a complex result",
+		SQLState: "2201F",
+		Msg:      "a negative number raised to a non-integer power yields a complex result",
 	}
-	errLogZero     = &Error{"2201E", "cannot take logarithm of zero"}
-	errLogNegative = &Error{"2201E", "cannot take logarithm of a negative number"}
-	errFactorial   = &Error{StateOutOfRange, "factorial of a negative number is undefined"}
+	errLogZero     = &Error{SQLState: "2201E", Msg: "cannot take logarithm of zero"}
+	errLogNegative = &Error{SQLState: "2201E", Msg: "cannot take logarithm of a negative number"}
+	errFactorial   = &Error{
+		SQLState: StateOutOfRange, Msg: "factorial of a negative number is undefined",
+	}
 )
 
 // Sqrt returns the square root with PostgreSQL's scale.

@@ -3,15 +3,37 @@ package value
 import "fmt"
 
 // Error is a scalar error: what PostgreSQL would raise for one value. In a view it is data (the
-// row moves to the error relation), in a statement it rejects. Msg never enters hashed bytes.
-type Error struct{ SQLState, Msg string }
+// row moves to the error relation), in a statement it rejects. Msg enters hashed bytes only if
+// a routine catches the error and stores it.
+type Error struct {
+	SQLState, Msg string
+	Fields        *ErrorFields // nil unless the error has passed through a routine or a domain
+}
+
+// ErrorFields are the optional fields of PostgreSQL's errors.
+type ErrorFields struct {
+	Detail, Hint string
+	// Context has a line for each routine that the error has left, innermost first.
+	Context                                     string
+	Schema, Table, Column, DataType, Constraint string
+	// Raised is set if RAISE chose the SQLSTATE, which then says nothing about limits or the node.
+	Raised bool
+}
+
+// GetFields returns a copy of the optional fields.
+func (e *Error) GetFields() (f ErrorFields) {
+	if e.Fields != nil {
+		f = *e.Fields
+	}
+	return f
+}
 
 // Error implements error.
 func (e *Error) Error() string { return e.Msg + " (SQLSTATE " + e.SQLState + ")" }
 
 // Errorf makes an Error.
 func Errorf(sqlState, format string, args ...any) *Error {
-	return &Error{sqlState, fmt.Sprintf(format, args...)}
+	return &Error{SQLState: sqlState, Msg: fmt.Sprintf(format, args...)}
 }
 
 // SQLSTATEs that values, expressions and encodings raise.
@@ -41,20 +63,24 @@ const (
 // Errors whose text PostgreSQL fixes. They are values, so that a kernel can raise one for many
 // rows without allocating.
 var (
-	ErrDivisionByZero   = &Error{StateDivisionByZero, "division by zero"}
-	ErrInt2Range        = &Error{StateOutOfRange, "smallint out of range"}
-	ErrInt4Range        = &Error{StateOutOfRange, "integer out of range"}
-	ErrInt8Range        = &Error{StateOutOfRange, "bigint out of range"}
-	ErrNumericRange     = &Error{StateOutOfRange, "value overflows numeric format"}
-	ErrFloatOverflow    = &Error{StateOutOfRange, "value out of range: overflow"}
-	ErrFloatUnderflow   = &Error{StateOutOfRange, "value out of range: underflow"}
-	ErrDateRange        = &Error{StateDatetimeOverflow, "date out of range"}
-	ErrTimestampRange   = &Error{StateDatetimeOverflow, "timestamp out of range"}
-	ErrIntervalRange    = &Error{StateDatetimeOverflow, "interval out of range"}
-	ErrTimeRange        = &Error{StateDatetimeOverflow, "time out of range"}
-	ErrTextInvalidUTF8  = &Error{StateBadUTF8, "invalid byte sequence for encoding \"UTF8\""}
-	ErrTextNUL          = &Error{StateBadUTF8, "invalid byte sequence for encoding \"UTF8\": 0x00"}
-	ErrRequestedTooLong = &Error{StateTooLarge, "requested length too large"}
+	ErrDivisionByZero  = &Error{SQLState: StateDivisionByZero, Msg: "division by zero"}
+	ErrInt2Range       = &Error{SQLState: StateOutOfRange, Msg: "smallint out of range"}
+	ErrInt4Range       = &Error{SQLState: StateOutOfRange, Msg: "integer out of range"}
+	ErrInt8Range       = &Error{SQLState: StateOutOfRange, Msg: "bigint out of range"}
+	ErrNumericRange    = &Error{SQLState: StateOutOfRange, Msg: "value overflows numeric format"}
+	ErrFloatOverflow   = &Error{SQLState: StateOutOfRange, Msg: "value out of range: overflow"}
+	ErrFloatUnderflow  = &Error{SQLState: StateOutOfRange, Msg: "value out of range: underflow"}
+	ErrDateRange       = &Error{SQLState: StateDatetimeOverflow, Msg: "date out of range"}
+	ErrTimestampRange  = &Error{SQLState: StateDatetimeOverflow, Msg: "timestamp out of range"}
+	ErrIntervalRange   = &Error{SQLState: StateDatetimeOverflow, Msg: "interval out of range"}
+	ErrTimeRange       = &Error{SQLState: StateDatetimeOverflow, Msg: "time out of range"}
+	ErrTextInvalidUTF8 = &Error{
+		SQLState: StateBadUTF8, Msg: "invalid byte sequence for encoding \"UTF8\"",
+	}
+	ErrTextNUL = &Error{
+		SQLState: StateBadUTF8, Msg: "invalid byte sequence for encoding \"UTF8\": 0x00",
+	}
+	ErrRequestedTooLong = &Error{SQLState: StateTooLarge, Msg: "requested length too large"}
 )
 
 // IntRangeError returns the out-of-range error of an integer kind.

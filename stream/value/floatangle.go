@@ -12,7 +12,7 @@ const piBits = fracBits + 1100
 // fixedPi is pi by Machin's formula, 16 atan(1/5) - 4 atan(1/239), with piBits bits.
 var fixedPi = machinPi()
 
-var errFloatInput = &Error{StateOutOfRange, "input is out of range"}
+var errFloatInput = &Error{SQLState: StateOutOfRange, Msg: "input is out of range"}
 
 func machinPi() *big.Int {
 	inverse := func(q, factor int64) *big.Int { // factor * atan(1/q)

@@ -8,7 +8,8 @@ import "slices"
 
 // ErrInfinite is the error for writing an infinite value on a network of protocol version 1 or 2.
 var ErrInfinite = &Error{
-	StateUnsupported, "writing infinite dates and timestamps needs protocol version 3",
+	SQLState: StateUnsupported,
+	Msg:      "writing infinite dates and timestamps needs protocol version 3",
 }
 
 // hasInfinity reports whether a kind has infinite values.

@@ -39,7 +39,7 @@ func parseJSON(p jsonParser) (string, *Error) {
 	return string(out), nil
 }
 
-var errJSON = &Error{StateBadText, "invalid input syntax for type json"}
+var errJSON = &Error{SQLState: StateBadText, Msg: "invalid input syntax for type json"}
 
 // jsonParser is a recursive-descent parser of RFC 8259 that writes canonical text as it goes.
 type jsonParser struct {
@@ -284,7 +284,7 @@ func (p *jsonParser) escape(out []byte) ([]byte, *Error) {
 	case !ok || r >= 0xDC00 && r < 0xE000:
 		return nil, errJSON
 	case r == 0:
-		return nil, &Error{"22P05", "unsupported Unicode escape sequence"}
+		return nil, &Error{SQLState: "22P05", Msg: "unsupported Unicode escape sequence"}
 	}
 	return utf8.AppendRune(out, r), nil
 }

@@ -200,7 +200,7 @@ func parseBytea(text string) (Datum, *Error) {
 			out = append(out, (rest[0]-'0')<<6|(rest[1]-'0')<<3|(rest[2]-'0'))
 			i += 3
 		default:
-			return NullDatum, &Error{StateBadText, "invalid input syntax for type bytea"}
+			return NullDatum, &Error{SQLState: StateBadText, Msg: "invalid input syntax for type bytea"}
 		}
 	}
 	return NewBytea(out), nil
@@ -220,7 +220,9 @@ func parseByteaHex(s string) (Datum, *Error) {
 		}
 		i++
 		if i == len(s) {
-			return NullDatum, &Error{StateBadParameter, "invalid hexadecimal data: odd number of digits"}
+			return NullDatum, &Error{
+				SQLState: StateBadParameter, Msg: "invalid hexadecimal data: odd number of digits",
+			}
 		}
 		lo, ok := hexDigit(s[i])
 		if !ok {

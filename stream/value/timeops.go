@@ -115,7 +115,8 @@ func TimestampFromEpoch(sec float64) (int64, *Error) {
 func Bin(stride IntervalValue, t, origin int64) (int64, *Error) {
 	if stride.Months != 0 {
 		return 0, &Error{
-			StateUnsupported, "timestamps cannot be binned into intervals containing months or years",
+			SQLState: StateUnsupported,
+			Msg:      "timestamps cannot be binned into intervals containing months or years",
 		}
 	}
 	w, ok := stride.Span().Int64()
@@ -123,7 +124,7 @@ func Bin(stride IntervalValue, t, origin int64) (int64, *Error) {
 	case !ok:
 		return 0, ErrIntervalRange
 	case w <= 0:
-		return 0, &Error{StateDatetimeOverflow, "stride must be greater than zero"}
+		return 0, &Error{SQLState: StateDatetimeOverflow, Msg: "stride must be greater than zero"}
 	}
 	_, rest := Int128FromInt64(t).Sub(Int128FromInt64(origin)).divSmall(uint64(w))
 	r, _ := rest.Int64()

@@ -93,6 +93,9 @@ func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 	if id == Try {
 		return tryForm, nil
 	}
+	if f := volatile.Untyped(id); f != nil {
+		return f, nil
+	}
 	if base, ok := BaseOf(id); ok {
 		return t.local(base)
 	}

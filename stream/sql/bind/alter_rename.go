@@ -26,6 +26,14 @@ func (b *binder) renameObject(s *ast.RenameStmt) (statement.Statement, error) {
 		if b.rules.Supports(feature.FunctionDependencies) {
 			return b.moveFunction(s.Object, "", s.Newname)
 		}
+	case ast.OBJECT_PROCEDURE, ast.OBJECT_ROUTINE:
+		if b.rules.Supports(feature.Routines) {
+			return b.moveFunction(s.Object, "", s.Newname)
+		}
+	case ast.OBJECT_TRIGGER:
+		if b.rules.Supports(feature.Triggers) {
+			return b.renameTrigger(s)
+		}
 	case ast.OBJECT_TYPE:
 		if b.rules.Supports(feature.EnumRenames) {
 			return b.moveEnum(s.Object, "", s.Newname)

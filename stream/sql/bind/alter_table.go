@@ -162,6 +162,9 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 		e.Detail = "This operation is not supported for " + kindWord(c.old.Kind) + "s."
 		return e
 	}
+	if triggerStates[cmd.Subtype] != 0 && c.b.rules.Supports(feature.Triggers) {
+		return c.enableTriggers(cmd)
+	}
 	if known, err := c.history(cmd); known {
 		return err
 	}
@@ -214,6 +217,11 @@ func (c *alteration) owner(n *ast.RoleSpec) (err error) {
 func (c *alteration) end() (statement.Statement, error) {
 	if len(c.b.params) > 0 {
 		return nil, c.b.errorf(0, stateNoParameter, "parameters are not allowed in a definition")
+	}
+	if c.next.HasTriggers() {
+		if err := c.editTriggers(c.followColumns); err != nil {
+			return nil, err
+		}
 	}
 	if err := c.b.checkDefinition(c.next, c.at); err != nil {
 		return nil, err

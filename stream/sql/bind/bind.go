@@ -93,6 +93,7 @@ func bindBy(
 func (b *binder) completeInfo(st statement.Statement) error {
 	info := &b.info
 	b.useLockedRows()
+	b.noteRoutines(st)
 	for _, n := range b.raw.Notices {
 		info.Notices = append(info.Notices,
 			statement.Notice{SQLState: "01000", Message: n.Message, Hint: n.Hint})
@@ -174,6 +175,10 @@ func (b *binder) since(tree ast.Stmt) feature.Since {
 	switch s := tree.(type) {
 	case *ast.CreatePolicyStmt, *ast.AlterPolicyStmt:
 		return feature.Policies
+	case *ast.DoStmt, *ast.AlterFunctionStmt:
+		return feature.Routines
+	case *ast.CreateTriggerStmt:
+		return feature.Triggers
 	case *ast.CreateSchemaStmt:
 		return feature.Schemas
 	case *ast.GrantRoleStmt:
@@ -214,6 +219,9 @@ var objectSince = map[ast.ObjectType]feature.Since{
 	ast.OBJECT_AGGREGATE:      feature.FunctionKinds,
 	ast.OBJECT_FOREIGN_SERVER: feature.Links,
 	ast.OBJECT_POLICY:         feature.Policies,
+	ast.OBJECT_PROCEDURE:      feature.Routines,
+	ast.OBJECT_ROUTINE:        feature.Routines,
+	ast.OBJECT_TRIGGER:        feature.Triggers,
 }
 
 // bindStatement dispatches on the kind of statement.
@@ -276,6 +284,8 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 		return b.alterSystem(s)
 	case *ast.CallStmt:
 		return b.callProcedure(s)
+	case *ast.DoStmt:
+		return b.doBlock(s)
 	case *ast.RefreshMatViewStmt:
 		if b.opts.Temporary {
 			return b.refresh(s)
@@ -309,6 +319,10 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 		return b.createIndex(s)
 	case *ast.CreateFunctionStmt:
 		return b.createFunction(s)
+	case *ast.AlterFunctionStmt:
+		return b.alterFunction(s)
+	case *ast.CreateTriggerStmt:
+		return b.createTrigger(s)
 	case *ast.CreateSeqStmt:
 		return b.createSequence(s)
 	case *ast.CreateEnumStmt:
@@ -390,8 +404,10 @@ func (b *binder) drop(s *ast.DropStmt) (statement.Statement, error) {
 		return b.dropSchema(s)
 	case ast.OBJECT_TYPE:
 		return b.dropTypes(s)
-	case ast.OBJECT_FUNCTION, ast.OBJECT_AGGREGATE:
+	case ast.OBJECT_FUNCTION, ast.OBJECT_AGGREGATE, ast.OBJECT_PROCEDURE, ast.OBJECT_ROUTINE:
 		return b.dropFunction(s)
+	case ast.OBJECT_TRIGGER:
+		return b.dropTrigger(s)
 	case ast.OBJECT_INDEX:
 		return b.dropIndex(s)
 	case ast.OBJECT_POLICY:
@@ -467,9 +483,9 @@ var insteadOf = map[string]string{
 	"CREATE TYPE":          "Use text with a CHECK, or jsonb.",
 	"CREATE SEQUENCE":      "Number the rows where you insert them.",
 	"CREATE POLICY":        "It needs protocol version 3.",
-	"CREATE TRIGGER":       useViews,
+	"CREATE TRIGGER":       needsRoutines,
 	"CREATE RULE":          useViews,
-	"DO":                   "Send the statements one by one. " + useViews,
+	"DO":                   needsRoutines,
 }
 
 // unknownStatement returns the error for an unsupported statement, named by its first words.

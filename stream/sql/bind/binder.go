@@ -108,6 +108,7 @@ type binder struct {
 	// NULL or another type then drops the modifier, and a redundant cast becomes a COALESCE.
 	exactModifiers bool
 	function       *catalog.Function // the function whose body is being bound, or nil
+	routine        *frame            // the fragment of a routine that is being bound, or nil
 	view           *catalog.Relation // the materialized view being defined, or nil
 	expansion      *expansion        // the call of a table function being bound, or nil
 	applying       []*policyFilter   // the policies being applied, outermost first
@@ -230,7 +231,10 @@ func (b *binder) asError(err error) *parse.Error {
 	case errors.As(err, &parseErr):
 		return parseErr
 	case errors.As(err, &val):
-		return &parse.Error{SQLState: val.SQLState, Message: val.Msg}
+		f := val.GetFields()
+		return &parse.Error{
+			SQLState: val.SQLState, Message: val.Msg, Detail: f.Detail, Hint: f.Hint, Context: f.Context,
+		}
 	case errors.As(err, &cat):
 		return &parse.Error{SQLState: cat.SQLState, Message: cat.Message, Hint: cat.Hint}
 	default:

@@ -31,6 +31,17 @@ func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 	if b.callsKind(f, catalog.AggregateFunction) {
 		return b.userAggregate(f, c)
 	}
+	if b.callsRoutine(f, returnsSet) {
+		return b.setRoutineCall(f, c)
+	}
+	if f.FuncVariadic && b.callsRoutine(f, (*catalog.Function).IsVariadic) {
+		user, args, err := b.resolveRoutine(f, c)
+		if err != nil {
+			return scalar{}, err
+		}
+		_, schema, name := b.calledIn(f)
+		return b.callUDF(at, schema, name, user, args, c)
+	}
 	if len(parts) > 2 || len(parts) == 2 && parts[0] != "pg_catalog" {
 		return b.qualifiedCall(f, parts, c)
 	}
@@ -62,6 +73,9 @@ func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 	}
 	if f.FuncVariadic {
 		return b.variadic(f, name, c)
+	}
+	if s, ok, err := b.builtinRoutineCall(f, name, c); ok {
+		return s, err
 	}
 	if s, ok, err := b.callerCall(f, name, c); ok {
 		return s, err

@@ -47,6 +47,7 @@ func (b *binder) overload(at int, list []*catalog.Function, args []scalar) (
 	*catalog.Function, error,
 ) {
 	b.Pay(len(list) * (1 + len(args)))
+	list = forArguments(list, args)
 	if !b.rules.Has(legacy.OverloadsResolvedByKind) && len(list) > 1 {
 		list = b.closestTypes(list, args)
 	}
@@ -99,6 +100,10 @@ func (b *binder) inline(
 ) (scalar, error) {
 	if d := b.function; d != nil && b.catalog.SameFunction(d) == f {
 		return scalar{}, b.unsupported(at, "a function that calls itself is", "")
+	}
+	if f.Interpreted() {
+		call, err := b.interpretedCall(at, f, args, noType, c)
+		return scalar{expr: call, at: at}, err
 	}
 	args, err := b.withDefaults(at, f, args, len(f.Args), c)
 	if err != nil {

@@ -19,10 +19,14 @@ func (b *binder) callUDF(
 		return scalar{}, b.wrongFunctionKind(at, f)
 	}
 	b.noteBinding(catalog.ClassFunction, schema, name, f.ID)
+	f, args, err := b.packVariadic(f, args, c)
+	if err != nil {
+		return scalar{}, err
+	}
 	if b.placeholders == nil {
 		return b.inline(at, f, args, c)
 	}
-	args, err := b.withDefaults(at, f, args, len(args), c) // Expand adds the trailing defaults
+	args, err = b.withDefaults(at, f, args, len(args), c) // Expand adds the trailing defaults
 	if err != nil {
 		return scalar{}, err
 	}

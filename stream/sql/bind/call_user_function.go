@@ -107,6 +107,11 @@ func (b *binder) resolveKind(
 
 // wrongFunctionKind returns the error for a function that cannot be called in this place.
 func (b *binder) wrongFunctionKind(at int, f *catalog.Function) error {
+	if f.Kind() == catalog.Procedure {
+		e := b.errorf(at, stateWrongObject, "%s is a procedure", f.Signature())
+		e.Hint = "To call a procedure, use CALL."
+		return e
+	}
 	if f.Kind() == catalog.TableFunction {
 		return b.unsupported(at, "table function "+f.Name+" outside FROM is",
 			"Call it in FROM. Its arguments can refer to the items to its left.")

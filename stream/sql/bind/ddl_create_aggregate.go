@@ -68,9 +68,19 @@ func (b *binder) aggregateBody(
 
 // checkKind checks the name of a function against those of other kinds.
 func (b *binder) checkKind(f *catalog.Function) error {
-	taken := f.Kind() != catalog.ScalarFunction && b.isBuiltin(f.Name)
+	// Procedures are resolved like scalar functions, and the two kinds of sets together.
+	group := func(f *catalog.Function) catalog.FunctionKind {
+		switch f.Kind() {
+		case catalog.Procedure:
+			return catalog.ScalarFunction
+		case catalog.SetFunction:
+			return catalog.TableFunction
+		}
+		return f.Kind()
+	}
+	taken := group(f) != catalog.ScalarFunction && b.isBuiltin(f.Name)
 	for _, o := range b.catalog.Within(f.Schema).Functions(f.Name) {
-		taken = taken || o.Kind() != f.Kind()
+		taken = taken || group(o) != group(f)
 	}
 	if !taken {
 		return nil
@@ -83,13 +93,13 @@ func (b *binder) checkKind(f *catalog.Function) error {
 
 // namesFunction reports whether ALTER of this type of object names a function.
 func (b *binder) namesFunction(t ast.ObjectType) bool {
-	return (t == ast.OBJECT_FUNCTION || t == ast.OBJECT_AGGREGATE) && b.rules.Supports(objectSince[t])
+	return (t == ast.OBJECT_FUNCTION || t == ast.OBJECT_AGGREGATE || t == ast.OBJECT_PROCEDURE ||
+		t == ast.OBJECT_ROUTINE) && b.rules.Supports(objectSince[t])
 }
 
-// checkAggregate rejects DROP AGGREGATE or ALTER AGGREGATE of another kind of function. The reverse
-// is allowed, because a dump names aggregates as functions.
-func (b *binder) checkAggregate(f *catalog.Function) error {
-	t := ast.OBJECT_FUNCTION
+// objectType returns the word by which the statement names a function.
+func (b *binder) objectType() ast.ObjectType {
+	t := ast.OBJECT_ROUTINE
 	switch s := b.raw.Tree.(type) {
 	case *ast.DropStmt:
 		t = s.RemoveType
@@ -99,10 +109,27 @@ func (b *binder) checkAggregate(f *catalog.Function) error {
 		t = s.ObjectType
 	case *ast.AlterOwnerStmt:
 		t = s.ObjectType
+	case *ast.AlterFunctionStmt:
+		t = s.ObjType
+	case *ast.CommentStmt:
+		t = s.Objtype
 	}
-	if t != ast.OBJECT_AGGREGATE || f.Kind() == catalog.AggregateFunction {
+	return t
+}
+
+// checkAggregate rejects DROP or ALTER of another kind of function than the statement says.
+// FUNCTION may name an aggregate, as a dump does.
+func (b *binder) checkAggregate(f *catalog.Function) error {
+	var problem string
+	switch t := b.objectType(); {
+	case t == ast.OBJECT_AGGREGATE && f.Kind() != catalog.AggregateFunction:
+		problem = "function %s is not an aggregate"
+	case t == ast.OBJECT_PROCEDURE && f.Kind() != catalog.Procedure:
+		problem = "%s is not a procedure"
+	case t == ast.OBJECT_FUNCTION && f.Kind() == catalog.Procedure:
+		problem = "%s is not a function"
+	default:
 		return nil
 	}
-	return b.errorf(b.raw.Offset, stateWrongObject, "function %s is not an aggregate",
-		f.Signature())
+	return b.errorf(b.raw.Offset, stateWrongObject, problem, f.Signature())
 }

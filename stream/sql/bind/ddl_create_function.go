@@ -22,11 +22,14 @@ import (
 // functions that it inlines. Exceeding it is SQLSTATE 54001.
 const maxFunctionNodes = 1024
 
-// useViews is the hint for triggers and procedural code, which Weir does not run.
-const useViews = "To keep derived rows up to date, use a materialized view."
+// The hints for rules, and for routines and triggers in earlier protocol versions.
+const (
+	useViews      = "To keep derived rows up to date, use a materialized view."
+	needsRoutines = "It needs protocol version 4."
+)
 
-// defineFunction binds CREATE FUNCTION and CREATE AGGREGATE.
-func (b *binder) defineFunction(s *ast.CreateFunctionStmt) (statement.Statement, error) {
+// defineInlined binds the definition of a function that is no routine.
+func (b *binder) defineInlined(s *ast.CreateFunctionStmt) (statement.Statement, error) {
 	at := b.raw.Offset
 	parts, _ := NameParts(s.FuncName)
 	schema, err := b.functionSchema(parts)
@@ -34,7 +37,7 @@ func (b *binder) defineFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		return nil, err
 	}
 	if s.IsProcedure {
-		return nil, b.unsupported(at, "CREATE PROCEDURE is", useViews)
+		return nil, b.unsupported(at, "CREATE PROCEDURE is", needsRoutines)
 	}
 	if b.raw.Clauses.Aggregate && !b.rules.Supports(feature.FunctionKinds) {
 		return nil, b.needsVersion3(at, "CREATE AGGREGATE")
@@ -70,7 +73,11 @@ func (b *binder) defineFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		return nil, b.unsupported(at, "overloading "+f.Name+" by types that are all stored as text is",
 			"Use another name, or drop the existing function first.")
 	}
-	if err := b.checkReplacement(old, f); err != nil {
+	check := b.checkReplacement
+	if old != nil && old.IsRoutine() {
+		check = b.checkRoutineReplacement
+	}
+	if err := check(old, f); err != nil {
 		return nil, err
 	}
 	st := &statement.CreateFunction{Function: f}
@@ -205,7 +212,8 @@ func (b *binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 }
 
 func (b *binder) noLanguage(name string) error {
-	return b.unsupported(b.raw.Offset, "language \""+name+"\" is", "Use LANGUAGE SQL. "+useViews)
+	return b.unsupported(b.raw.Offset, "language \""+name+"\" is",
+		"Use LANGUAGE sql, or from protocol version 4 on plpgsql.")
 }
 
 // checkNotBuiltin rejects a signature that a built-in function or special syntax already has, since
@@ -351,7 +359,10 @@ func (b *binder) bodyError(f *catalog.Function, err error) error {
 // dropFunction binds DROP FUNCTION. Without feature.FunctionDependencies, callers keep their
 // inlined copy of the body.
 func (b *binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
-	st := &statement.DropFunction{Aggregates: s.RemoveType == ast.OBJECT_AGGREGATE}
+	st := &statement.DropFunction{
+		Aggregates: s.RemoveType == ast.OBJECT_AGGREGATE,
+		Procedures: s.RemoveType == ast.OBJECT_PROCEDURE,
+	}
 	for _, n := range Items(s.Objects) {
 		o, ok := n.(*ast.ObjectWithArgs)
 		if !ok {
@@ -371,6 +382,24 @@ func (b *binder) dropFunction(s *ast.DropStmt) (statement.Statement, error) {
 	return st, nil
 }
 
+// identityArguments returns the types that identify a function. They include those of OUT
+// parameters only for a procedure.
+func (b *binder) identityArguments(o *ast.ObjectWithArgs) (list []*ast.TypeName) {
+	if !b.rules.Supports(feature.Routines) || !HasItems(o.ObjfuncArgs) {
+		for _, n := range Items(o.Objargs) {
+			list = append(list, n.(*ast.TypeName))
+		}
+		return list
+	}
+	for _, n := range o.ObjfuncArgs.Items {
+		if p := n.(*ast.FunctionParameter); p.Mode != ast.FUNC_PARAM_OUT ||
+			b.objectType() == ast.OBJECT_PROCEDURE {
+			list = append(list, p.ArgType)
+		}
+	}
+	return list
+}
+
 // functionNamed looks up the function that a statement names. If there is none and missingOK is
 // set, it returns nil.
 func (b *binder) functionNamed(o *ast.ObjectWithArgs, missingOK bool) (
@@ -384,12 +413,11 @@ func (b *binder) functionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 		}
 		in = b.catalog.Within(schema)
 	}
-	for _, n := range Items(o.Objargs) {
-		tn, ok := n.(*ast.TypeName)
-		if !ok {
-			return nil, b.errorf(b.raw.Offset, stateSyntax, "malformed DROP FUNCTION")
-		}
+	for _, tn := range b.identityArguments(o) {
 		t, err := b.signatureType(tn)
+		if err != nil && b.rules.Supports(feature.Routines) {
+			t, _, err = b.signatureTypeOf(tn)
+		}
 		if err != nil {
 			return nil, err
 		}

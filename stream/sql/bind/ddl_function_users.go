@@ -78,6 +78,8 @@ func (b *binder) payOptions(options catalog.Options, times int) {
 	}
 }
 
+const useCascade = "Use DROP ... CASCADE to drop the dependent objects too."
+
 // dropFunctionUsers adds to st the functions and views that call the dropped functions. Without
 // cascade, any caller is an error.
 func (b *binder) dropFunctionUsers(st *statement.DropFunction, cascade bool) error {
@@ -99,7 +101,6 @@ func (b *binder) dropOtherUsers(
 		e.Detail, e.Hint = user+" depends on it.", hint
 		return e
 	}
-	const useCascade = "Use DROP ... CASCADE to drop the dependent objects too."
 	var cascaded []string
 	all := b.withCallers(st.Functions)
 	for _, id := range all {

@@ -86,6 +86,9 @@ func (b *binder) rebindFunction(cat *catalog.Catalog, old *catalog.Function) (
 		if old.Kind() == catalog.TableFunction || old.Module() != nil {
 			return sub.rebindDefaults(s, *old)
 		}
+		if r := sub.routineOf(old); r != nil {
+			sub.along(r.Path)
+		}
 		s.Replace = true
 		s.FuncName = ast.NewNodeList(ast.NewString(cat.SchemaName(old.Schema)), ast.NewString(old.Name))
 		return sub.defineFunction(s)
@@ -94,7 +97,10 @@ func (b *binder) rebindFunction(cat *catalog.Catalog, old *catalog.Function) (
 		return nil, err
 	}
 	f, now := *old, st.(*statement.CreateFunction).Function
-	f.Body = now.Body
+	if f.Body = now.Body; now.IsRoutine() && !old.IsRoutine() {
+		return nil, b.unsupported(0, "a replacement after which a function cannot inline this one is",
+			"Drop that function first.")
+	}
 	f.SetDefaults(now.Defaults())
 	return &f, nil
 }

@@ -123,7 +123,7 @@ func (m *merge) action(
 	case ast.CMD_UPDATE:
 		a.Do = statement.PrivUpdate
 		m.b.Pay(4 * len(m.r.Columns))
-		a.Row, _, err = m.b.assignments(targets, m.r, sc)
+		a.Row, a.Named, err = m.b.assignments(targets, m.r, sc)
 	case ast.CMD_DELETE:
 		a.Do = statement.PrivDelete
 	}

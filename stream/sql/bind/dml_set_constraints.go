@@ -63,5 +63,10 @@ func constraintNamed(r *catalog.Relation, name string) (id uint32, t catalog.Tim
 			return f.ID, f.Timing, true
 		}
 	}
+	for _, t := range r.Triggers() {
+		if t.Constraint && t.Name == name {
+			return t.ConstraintID(r.ID), t.Timing, true
+		}
+	}
 	return 0, 0, !r.TakesConstraint(name)
 }

@@ -148,6 +148,9 @@ func (b *binder) columnRef(e *ast.ColumnRef, c *exprContext) (scalar, error) {
 	if c.match != nil {
 		return c.match.column(e)
 	}
+	if s, ok, err := b.variableRef(e, c); ok {
+		return s, err
+	}
 	if parts, star := NameParts(e.Fields); star && len(parts) == 1 {
 		return b.starRow(e, parts[0], c)
 	}

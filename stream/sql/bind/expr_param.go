@@ -10,6 +10,9 @@ import (
 // param binds $n, which is a parameter of the statement or, in a function body, an argument.
 func (b *binder) param(p *ast.ParamRef) (scalar, error) {
 	at := p.Location()
+	if b.seesVariables() {
+		return b.numberedVariable(p)
+	}
 	if f := b.function; f != nil && p.Number >= 1 && p.Number <= len(f.Args) {
 		return scalar{expr: expr.Column{Index: p.Number - 1, T: f.Args[p.Number-1].Type}, at: at}, nil
 	}

@@ -53,6 +53,9 @@ func (b *binder) expandStar(n ast.Node, c *exprContext) (
 		if !star || c.match != nil {
 			return nil, nil, false, nil
 		}
+		if list, names, ok, err = b.variableFields(c.scope, parts, e.Location()); ok {
+			return list, names, true, err
+		}
 		if len(parts) != 1 {
 			return nil, nil, true, b.noExpansion(e.Location())
 		}

@@ -14,9 +14,11 @@ import (
 // volatile reports whether two evaluations of a plan may differ.
 func (b *binder) volatile(n plan.Node) bool { return b.anyUncovered(n, expr.Draws) }
 
-// changesSequence reports whether each evaluation of a plan calls nextval or setval.
+// changesSequence reports whether each evaluation of a plan calls nextval, setval or a routine.
 func (b *binder) changesSequence(n plan.Node) bool {
-	return b.anyUncovered(n, expr.ChangesSequence)
+	return b.anyUncovered(n, func(e expr.Expr) bool {
+		return expr.ChangesSequence(e) || expr.CallsRoutine(e)
+	})
 }
 
 // mayBeVolatile is a fast path that avoids the search for volatile calls in most statements. Any

@@ -97,6 +97,9 @@ func (b *binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 			}
 			return b.readWith(c, n.Location())
 		}
+		if node, names = b.transitionTable(n.RelName); node != nil {
+			return node, names, b.countFrom(1, n.Location())
+		}
 	}
 	if err := b.countFrom(1, n.Location()); err != nil {
 		return nil, nil, err

@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/legacy"
+	"weir/stream/catalog"
 	"weir/stream/plan"
 )
 
@@ -14,6 +15,9 @@ const ordinality = "ordinality" // the column of WITH ORDINALITY
 func (b *binder) fromSet(
 	f *fromList, n *ast.RangeFunction, left *scope,
 ) (*scope, error) {
+	if c := functionOf(n); c != nil && b.callsRoutine(c, (*catalog.Function).IsRoutine) {
+		return b.fromRoutine(f, n, c, left)
+	}
 	if c := b.tableCall(n); c != nil {
 		return b.fromTableFunction(f, n, c, left)
 	}

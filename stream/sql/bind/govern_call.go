@@ -33,7 +33,7 @@ type procedureParameter struct {
 	kind value.Kind
 }
 
-// procedures lists all procedures by name. Package app/members implements them.
+// procedures lists the built-in procedures by name. Package app/members implements them.
 var procedures = map[string]procedure{
 	"add_key": {optional: 2, parameters: []procedureParameter{
 		{"role", value.Text}, {"key", value.Text}, {"writers", value.Text}, {"admin", value.Bool},
@@ -80,6 +80,11 @@ var procedures = map[string]procedure{
 // callProcedure binds CALL name(arguments).
 func (b *binder) callProcedure(s *ast.CallStmt) (statement.Statement, error) {
 	f := s.Funccall
+	if user, err := b.callsUserProcedure(f); err != nil {
+		return nil, err
+	} else if user {
+		return b.callUserProcedure(f)
+	}
 	name := strings.ToLower(LastPart(f.Funcname))
 	p, known := procedures[name]
 	if !known || !b.rules.Supports(p.since) {

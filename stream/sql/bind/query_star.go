@@ -11,6 +11,10 @@ func (b *binder) star(blk *block, ref *ast.ColumnRef, parts []string) error {
 	at := ref.Location()
 	first := len(blk.outs)
 	sc := blk.scope
+	if list, names, ok, err := b.variableFields(sc, parts, at); ok {
+		blk.outs, blk.names = append(blk.outs, list...), append(blk.names, names...)
+		return err
+	}
 	schema, parts, err := b.withoutSchema(parts, 1, at)
 	if err != nil {
 		return err

@@ -54,17 +54,25 @@ func (b *binder) valueRows(q *ast.SelectStmt, s *space) ([][]scalar, error) {
 		if !ok {
 			return nil, b.errorf(q.Location(), stateSyntax, "malformed VALUES")
 		}
-		row := make([]scalar, len(list.Items))
-		for i, n := range list.Items {
+		row := make([]scalar, 0, len(list.Items))
+		for _, n := range list.Items {
 			if _, ok := n.(*ast.SetToDefault); ok && b.inInsert {
-				row[i] = scalar{expr: expr.Const{}, at: n.Location(), isDefault: true}
+				row = append(row, scalar{expr: expr.Const{}, at: n.Location(), isDefault: true})
 				continue
+			}
+			if b.seesVariables() {
+				fields, _, star, err := b.expandStar(n, c)
+				if row = append(row, fields...); err != nil {
+					return nil, err
+				} else if star {
+					continue
+				}
 			}
 			s, err := b.bindExpr(n, c)
 			if err != nil {
 				return nil, err
 			}
-			row[i] = s
+			row = append(row, s)
 		}
 		if len(out) > 0 && len(row) != len(out[0]) {
 			return nil, b.errorf(list.Location(), stateSyntax,

@@ -26,6 +26,7 @@ type scalar struct {
 	literal string
 
 	isDefault bool // the keyword DEFAULT in a VALUES list of INSERT
+	variadic  bool // an argument that follows the keyword VARIADIC
 
 	// varchar marks a text, or an array of texts, that is the result of a cast to varchar.
 	varchar bool

@@ -27,8 +27,8 @@ func (b *binder) namedType(t *ast.TypeName) (_ value.Type, of uint32, _ error) {
 	return out, r.ID, err
 }
 
-// columnType returns the type of column i of r as namedType would.
-func (b *binder) columnType(r *catalog.Relation, i int) (_ value.Type, of uint32) {
+// namedColumnType returns the type of column i of r as namedType would.
+func (b *binder) namedColumnType(r *catalog.Relation, i int) (_ value.Type, of uint32) {
 	return r.Columns[i].Type, 0
 }
 

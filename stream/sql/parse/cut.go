@@ -29,6 +29,7 @@ func (c *cutter) cutAll() error {
 		cut   func() error
 		since feature.Since
 	}{
+		{c.cutAtomic, feature.Routines},
 		{c.cutUpload, feature.Models},
 		{c.cutStatementSet, feature.FlinkSQL},
 		{c.cutComments, feature.FlinkSQL},

@@ -11,6 +11,7 @@ type Error struct {
 	Message  string // one sentence, lower case, no full stop
 	Detail   string
 	Hint     string
+	Context  string // the place in the body of a routine
 	// Position is the 1-based character (not byte) of the whole text at which the fault lies;
 	// 0: unknown.
 	Position int

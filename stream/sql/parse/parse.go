@@ -121,10 +121,7 @@ func parseAll(
 	r.tryCasts = version.Supports(feature.TryCast)
 	var out []Raw
 	for len(toks) > 0 {
-		n := 0
-		for n < len(toks) && !toks[n].punct(';') {
-			n++
-		}
+		n := statementEnd(toks, syntax.Supports(feature.Routines))
 		if n > 0 {
 			raw, err := r.withSettings(toks[:n:n])
 			if err != nil {

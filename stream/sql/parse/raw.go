@@ -56,6 +56,8 @@ type Clauses struct {
 	Joins map[int]*JoinClause
 	// Aggregate is CREATE AGGREGATE ... RETURNS, which Tree has as CREATE FUNCTION.
 	Aggregate bool
+	// Atomic is the text between BEGIN ATOMIC and END in the definition of a routine.
+	Atomic *string
 	// Versioned is CREATE TABLE ... WITH SYSTEM VERSIONING.
 	Versioned bool
 	// Unversioned is ALTER TABLE ... DROP SYSTEM VERSIONING.

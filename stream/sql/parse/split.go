@@ -14,9 +14,12 @@ func Split(text string) (statements []string, rest string, open bool) {
 	plain, _ := plainBackticks(text) // Parse reports the error
 	lx := parser.NewLexer(plain)
 	start, content := 0, false
+	previous, atomic := 0, false // atomic is set inside BEGIN ATOMIC
 	for {
 		t := lx.NextToken()
-		switch {
+		ends := t.Type == parser.END_P && (previous == ';' || previous == parser.ATOMIC)
+		atomic = atomic && !ends || t.Type == parser.ATOMIC && previous == parser.BEGIN_P
+		switch previous = t.Type; {
 		case lx.HasErrors() || t.Type == parser.INVALID:
 			for _, err := range lx.GetErrors() {
 				open = open || strings.HasPrefix(err.Error(), "unterminated")
@@ -28,7 +31,7 @@ func Split(text string) (statements []string, rest string, open bool) {
 			return statements, "", false
 		case t.Type == parser.EOF:
 			return statements, strings.TrimSpace(text[start:]), false
-		case t.Type != ';':
+		case t.Type != ';' || atomic:
 			content = true
 			continue
 		case content:

@@ -24,6 +24,8 @@ type MergeAction struct {
 	// or 0 for DO NOTHING.
 	Do  Privilege
 	Row []expr.Expr // the new row of INSERT and UPDATE
+	// Named lists the columns that UPDATE assigns.
+	Named []int
 }
 
 // Tag implements Statement.

@@ -45,6 +45,9 @@ type Options struct {
 	Unordered bool
 	// Temporary enables temporary relations. It is set when a session binds the statement.
 	Temporary bool
+	// CheckBodies makes CREATE FUNCTION bind the statements of a routine in SQL, to report their
+	// errors early. It is for sessions; the definition is the same without it.
+	CheckBodies bool
 	// Path is the search path for unqualified names. If it is nil, they are looked up in public.
 	Path []string
 	// Bindings records what the names in the text referred to originally, if the text is a stored

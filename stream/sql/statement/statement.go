@@ -1,6 +1,8 @@
 package statement
 
 import (
+	"cmp"
+
 	"weir/stream/blob"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -36,6 +38,9 @@ type Info struct {
 	// sequence, or changes tables in WITH beside a query.
 	Draws, Sets bool
 	Recalls     bool // it asks what the session has drawn before
+	// CallsRoutines is set if it calls a routine that executes statements. Routines is also set if it
+	// may fire a trigger. For a query, Sets tells whether they may write.
+	CallsRoutines, Routines bool
 	// Rereads: it reads a WITH query with volatile functions more than once. RanksEnums: it orders
 	// enums in a way that legacy.EnumsSortAsText breaks. Sessions on older networks refuse both.
 	Rereads, RanksEnums bool
@@ -170,6 +175,8 @@ type CreateFunction struct {
 	Replaces uint32            // id of the function that it replaces, 0: none
 	// Module is the code of a function in WebAssembly, which may not be in the catalog yet.
 	Module *blob.Blob
+	// Alters is set for ALTER FUNCTION with options.
+	Alters bool
 	// Moves: it is ALTER FUNCTION, and Function is the one that it replaces under another name.
 	Moves bool
 	// Callers and Followers are the functions, and the plain views, tables and streams, that call the
@@ -182,6 +189,7 @@ type CreateFunction struct {
 type DropFunction struct {
 	Info
 	Aggregates bool // the statement is DROP AGGREGATE
+	Procedures bool // it is DROP PROCEDURE
 	Functions  []uint32
 	Relations  []uint32 // views that go with them, each before those that it reads
 }
@@ -302,6 +310,9 @@ type Select struct {
 	// rows.
 	Keys plan.Node
 	Held []Held
+	// Command is the tag of CALL or DO, or "". Plan then projects the call from one row, and Columns
+	// are the fields of its result.
+	Command string
 }
 
 // Explain shows the plan of a query, an INSERT or a view that a statement would create, or a view
@@ -499,7 +510,12 @@ func (s *AlterTable) Tag() string {
 
 // Tag implements Statement.
 func (s *CreateFunction) Tag() string {
-	if s.Moves {
+	switch procedure := s.Function != nil && s.Function.Kind() == catalog.Procedure; {
+	case procedure && (s.Moves || s.Alters):
+		return "ALTER PROCEDURE"
+	case procedure:
+		return "CREATE PROCEDURE"
+	case s.Moves || s.Alters:
 		return "ALTER FUNCTION"
 	}
 	if s.Function != nil && s.Function.Kind() == catalog.AggregateFunction {
@@ -512,6 +528,9 @@ func (s *CreateFunction) Tag() string {
 func (s *DropFunction) Tag() string {
 	if s.Aggregates {
 		return "DROP AGGREGATE"
+	}
+	if s.Procedures {
+		return "DROP PROCEDURE"
 	}
 	return "DROP FUNCTION"
 }
@@ -532,7 +551,7 @@ func (*Update) Tag() string { return "UPDATE" }
 func (*Delete) Tag() string { return "DELETE" }
 
 // Tag implements Statement.
-func (*Select) Tag() string { return "SELECT" }
+func (s *Select) Tag() string { return cmp.Or(s.Command, "SELECT") }
 
 // Tag implements Statement.
 func (*Explain) Tag() string { return "EXPLAIN" }

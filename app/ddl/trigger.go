@@ -1,0 +1,54 @@
+package ddl
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/app/dml"
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// truncateWithTriggers executes TRUNCATE. Its triggers can run no DDL, so they leave the Runner as
+// it is.
+func (d *Runner) truncateWithTriggers(s *sql.Truncate) *tx.Reject {
+	return dml.AroundTruncate(d.s, s.Tables, func() *tx.Reject { return d.truncate(s) })
+}
+
+// dropTriggersOf drops the triggers that call a function. Without cascade, they prevent dropping
+// it.
+func (d *Runner) dropTriggersOf(f *catalog.Function, cascade bool) *tx.Reject {
+	if r := f.Routine(); r == nil || r.Returns != catalog.ReturnsTrigger {
+		return nil
+	}
+	d.s.ChargeCatalog(1)
+	for _, def := range d.s.Catalog().All() {
+		d.s.Budget.Take(int64(len(def.Options.Get(catalog.OptionTriggers)) / 64))
+		list := def.Triggers()
+		calls := func(t catalog.Trigger) bool { return t.Function == f.ID }
+		i := slices.IndexFunc(list, calls)
+		if i < 0 {
+			continue
+		}
+		trigger := "trigger " + list[i].Name + " on table " + def.Name
+		if !cascade {
+			rej := tx.RejectSQL("2BP01",
+				"cannot drop function "+f.Signature()+" because other objects depend on it")
+			rej.Detail = trigger + " depends on function " + strconv.Quote(f.Name) + "."
+			rej.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
+			return rej
+		}
+		next := *def
+		next.Version++
+		next.SetTriggers(slices.DeleteFunc(list, calls))
+		if rej := d.alter(&sql.Alter{Relation: &next}); rej != nil {
+			return rej
+		}
+		d.Notices = append(d.Notices, tx.Notice{
+			SQLState: "00000",
+			Message:  "drop cascades to " + trigger,
+		})
+	}
+	return nil
+}

@@ -1,0 +1,336 @@
+package dml
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/app/writeset"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/expr"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// triggerQueue fires the triggers of one statement, with its parts and its referential actions.
+// BEFORE triggers fire at once. AFTER triggers are queued until the constraints have been checked.
+type triggerQueue struct {
+	s      *writeset.State
+	tables map[uint32]*tableTriggers
+	begun  []tableEvent // those whose BEFORE STATEMENT triggers have fired, but that have not ended
+	after  []*writeset.Firing
+}
+
+type tableEvent struct {
+	*tableTriggers
+	event catalog.Event
+}
+
+// tableTriggers implements table.Triggers for one table in one statement.
+type tableTriggers struct {
+	q     *triggerQueue
+	def   *catalog.Relation
+	list  []catalog.Trigger
+	row   value.Type
+	shown []int // the columns that are the fields of row
+	named []int // the columns that the current UPDATE assigns
+
+	begun       catalog.Event
+	transitions map[catalog.Event]*writeset.Transition
+}
+
+// attach makes a writer fire the triggers of its table. It returns nil if there are none.
+func (q *triggerQueue) attach(w *table.Writer, def *catalog.Relation) (*tableTriggers, *tx.Reject) {
+	if !def.HasTriggers() || q.s.Routines == nil {
+		return nil, nil
+	}
+	t := q.tables[def.ID]
+	if t == nil {
+		q.s.Budget.Charge(int64(len(def.Columns)/4+len(def.Options.Get(catalog.OptionTriggers))/64), 0)
+		row, err := def.RowType()
+		if err != nil {
+			return nil, tx.RejectError(err)
+		}
+		t = &tableTriggers{q: q, def: def, list: def.Triggers(), row: row, shown: def.ShownColumns()}
+		if q.tables == nil {
+			q.tables = map[uint32]*tableTriggers{}
+		}
+		q.tables[def.ID] = t
+	}
+	if w != nil {
+		w.Triggers, w.RowByRow = t, w.RowByRow || t.has(true, true, ^catalog.Event(0))
+	}
+	return t, nil
+}
+
+// has reports whether the table has an enabled trigger of a kind for one of some events.
+func (t *tableTriggers) has(before, forEachRow bool, e catalog.Event) bool {
+	return t != nil && slices.ContainsFunc(t.list, func(one catalog.Trigger) bool {
+		return one.Before == before && one.ForEachRow == forEachRow && one.Fires(e)
+	})
+}
+
+// begin fires the BEFORE STATEMENT triggers for each of some events, unless they have fired. named
+// lists the columns that an UPDATE assigns.
+func (t *tableTriggers) begin(events catalog.Event, named []int) *tx.Reject {
+	if t == nil {
+		return nil
+	}
+	t.named = withGenerated(t.def, named)
+	for e := catalog.OnInsert; e <= catalog.OnTruncate; e <<= 1 {
+		if events&^t.begun&e == 0 {
+			continue
+		}
+		t.begun, t.q.begun = t.begun|e, append(t.q.begun, tableEvent{t, e})
+		if slices.ContainsFunc(t.list, func(one catalog.Trigger) bool {
+			return one.Fires(e) && one.OldTable+one.NewTable != ""
+		}) {
+			if t.transitions == nil {
+				t.transitions = map[catalog.Event]*writeset.Transition{}
+			}
+			t.transitions[e] = &writeset.Transition{}
+		}
+		if rej := t.each(true, false, e, nil, nil, func(f *writeset.Firing) (bool, *tx.Reject) {
+			_, rej := t.q.s.Routines.Fire(f)
+			return true, rej
+		}); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// withGenerated adds the generated columns that depend on some columns.
+func withGenerated(def *catalog.Relation, named []int) []int {
+	for i, c := range def.Columns {
+		if !c.Computed || len(named) == 0 {
+			continue
+		}
+		if e, _, err := expr.DecodeExpr(c.Default); err == nil &&
+			slices.ContainsFunc(expr.Columns(e), func(c int) bool { return slices.Contains(named, c) }) {
+			named = append(slices.Clip(named), i)
+		}
+	}
+	return named
+}
+
+// each calls visit for the triggers of a kind that apply, in order, until it returns false. It may
+// replace Firing.New for the next one.
+func (t *tableTriggers) each(
+	before, forEachRow bool, e catalog.Event, old, next []value.Datum,
+	visit func(*writeset.Firing) (bool, *tx.Reject),
+) *tx.Reject {
+	s := t.q.s
+	if s.Budget.Charge(int64(len(t.list)/8), 0); !t.has(before, forEachRow, e) {
+		return nil
+	}
+	f := writeset.Firing{Table: t.def, Event: e, Row: t.row, Old: t.record(old), New: t.record(next)}
+	for i := range t.list {
+		one := &t.list[i]
+		if one.Before != before || one.ForEachRow != forEachRow || !one.Fires(e) ||
+			e == catalog.OnUpdate && one.Columns != nil &&
+				!slices.ContainsFunc(one.Columns, func(c int) bool { return slices.Contains(t.named, c) }) {
+			continue
+		}
+		f.Trigger, f.Transition = one, t.transitions[e]
+		ok, rej := s.Routines.Applies(&f)
+		if ok && rej == nil {
+			if ok, rej = visit(&f); !ok {
+				return rej
+			}
+		}
+		if rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+func (t *tableTriggers) fields(vals []value.Datum) []value.Datum {
+	t.q.s.Budget.Charge(0, engine.DatumBytes*int64(len(t.shown))+int64(value.TextBytes(vals)))
+	out := make([]value.Datum, len(t.shown))
+	for i, c := range t.shown {
+		out[i] = vals[c]
+	}
+	return out
+}
+
+func (t *tableTriggers) record(vals []value.Datum) value.Datum {
+	if vals == nil {
+		return value.NullDatum
+	}
+	return value.NewRecord(t.fields(vals))
+}
+
+// Before implements table.Triggers.
+func (t *tableTriggers) Before(
+	e catalog.Event, old, next []value.Datum,
+) ([]value.Datum, *tx.Reject) {
+	out := next
+	if e == catalog.OnDelete {
+		out = old
+	}
+	rej := t.each(true, true, e, old, next, func(f *writeset.Firing) (bool, *tx.Reject) {
+		returned, rej := t.q.s.Routines.Fire(f)
+		if rej != nil || returned.IsNull() {
+			out = nil
+			return false, rej
+		}
+		if e != catalog.OnDelete {
+			f.New = returned
+			for i, d := range value.RecordValues(returned) {
+				out[t.shown[i]] = d
+			}
+		}
+		return true, nil
+	})
+	return out, rej
+}
+
+// After implements table.Triggers.
+func (t *tableTriggers) After(e catalog.Event, old, next []value.Datum) *tx.Reject {
+	if rows := t.transitions[e]; rows != nil {
+		if old != nil {
+			rows.Old = append(rows.Old, t.fields(old))
+		}
+		if next != nil {
+			rows.New = append(rows.New, t.fields(next))
+		}
+	}
+	return t.each(false, true, e, old, next, t.q.enqueue)
+}
+
+// firingBytes is charged for each queued firing, besides its rows.
+const firingBytes = 512
+
+func (q *triggerQueue) enqueue(f *writeset.Firing) (bool, *tx.Reject) {
+	if !q.s.Budget.Charge(1, firingBytes) {
+		return false, table.BudgetExceeded()
+	}
+	q.after = append(q.after, new(*f))
+	return true, nil
+}
+
+// endStatements queues the AFTER STATEMENT triggers for the events that have begun, last first.
+func (q *triggerQueue) endStatements() *tx.Reject {
+	for _, b := range slices.Backward(q.begun) {
+		if rej := b.each(false, false, b.event, nil, nil, q.enqueue); rej != nil {
+			return rej
+		}
+	}
+	q.begun = nil
+	return nil
+}
+
+// fire ends the statement. It fires the queued triggers, or defers them.
+func (q *triggerQueue) fire() *tx.Reject {
+	if rej := q.endStatements(); rej != nil {
+		return rej
+	}
+	s := q.s
+	for _, f := range q.after {
+		if id := f.Trigger.ConstraintID(f.Table.ID); s.Timings.Deferred(id, f.Trigger.Timing) {
+			s.DeferredChecks = &writeset.DeferredCheck{
+				Prev: s.DeferredChecks, Table: f.Table.ID, ID: id, Fire: s.Routines.Defer(f),
+			}
+		} else if _, rej := s.Routines.Fire(f); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// AroundTruncate calls truncate between the triggers of some tables.
+func AroundTruncate(s *writeset.State, tables []uint32, truncate func() *tx.Reject) *tx.Reject {
+	q := &triggerQueue{s: s}
+	for _, id := range tables {
+		def := s.Catalog().ByID(id)
+		if def == nil || !def.HasTriggers() {
+			continue
+		}
+		rej := s.MayOwn(def)
+		if rej == nil && s.Routines == nil {
+			_, rej = noTriggers{def}.Before(catalog.OnTruncate, nil, nil)
+		}
+		if rej != nil {
+			return rej
+		}
+		t, rej := q.attach(nil, def)
+		if rej == nil {
+			rej = t.begin(catalog.OnTruncate, nil)
+		}
+		if rej != nil {
+			return rej
+		}
+	}
+	if rej := truncate(); rej != nil {
+		return rej
+	}
+	slices.Reverse(q.begun)
+	return q.fire()
+}
+
+// noTriggers is the table.Triggers of a writer that cannot fire any. It rejects a row for which one
+// would fire.
+type noTriggers struct{ def *catalog.Relation }
+
+// Before implements table.Triggers.
+func (n noTriggers) Before(e catalog.Event, old, next []value.Datum) ([]value.Datum, *tx.Reject) {
+	if e == catalog.OnDelete {
+		next = old
+	}
+	return next, n.After(e, nil, nil)
+}
+
+// After implements table.Triggers.
+func (n noTriggers) After(e catalog.Event, _, _ []value.Datum) *tx.Reject {
+	for _, t := range n.def.Triggers() {
+		if t.Fires(e) {
+			rej := tx.RejectSQL("0A000", "this way of writing cannot fire the trigger "+
+				strconv.Quote(t.Name)+" of table "+strconv.Quote(n.def.Name))
+			rej.Hint = "Use INSERT, UPDATE or DELETE, with as many rows as fit into a transaction."
+			return rej
+		}
+	}
+	return nil
+}
+
+// mergeEvents returns the events of a MERGE, and the columns that it may change in a row.
+func mergeEvents(st *sql.Merge) (events catalog.Event, named []int) {
+	for _, a := range st.Actions {
+		switch a.Do {
+		case sql.PrivInsert:
+			events |= catalog.OnInsert
+		case sql.PrivDelete:
+			events |= catalog.OnDelete
+		case sql.PrivUpdate:
+			events, named = events|catalog.OnUpdate, append(named, a.Named...)
+		}
+	}
+	return events, named
+}
+
+// guardTarget is for a statement that computes all its rows before it writes the first, where
+// PostgreSQL interleaves the two. The result must be called in between. It rejects the statement if
+// a routine could have noticed the difference, or has changed the rows that were found.
+func (r *run) guardTarget(id uint32) func(rows int, found bool) *tx.Reject {
+	s := r.s
+	if !r.callsRoutines || s.Routines == nil {
+		return func(int, bool) *tx.Reject { return nil }
+	}
+	reads, mark := s.Routines.Reads(id), s.Rows(id).Mark()
+	return func(rows int, found bool) *tx.Reject {
+		wrote := s.Rows(id).Mark() != mark
+		if (rows < 2 || !wrote && s.Routines.Reads(id) == reads) && !(wrote && found && rows > 0) {
+			return nil
+		}
+		rej := tx.RejectSQL("0A000", "calling a volatile function that uses "+
+			strconv.Quote(s.Relation(id).Def.Name)+
+			", in a statement that changes its rows, is not supported")
+		rej.Hint = "If it only reads, declare it STABLE. It then sees the rows as they were before the " +
+			"statement. Otherwise change one row at a time, or use a trigger."
+		return rej
+	}
+}

@@ -1,0 +1,326 @@
+package routine
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"weir/app/dml"
+	"weir/app/statement"
+	"weir/app/table"
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/cost"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	bytecode "weir/stream/routine"
+	"weir/stream/sql"
+	"weir/stream/sql/plpgsql"
+	"weir/stream/value"
+)
+
+// Compiled bodies and bound fragments are cached at two levels. executor.cache lasts for one
+// statement of a transaction, and is the same on all nodes: the first use of an entry is charged,
+// and later ones are not. Behind it, replicated.Memo saves the time of that first use, but not its
+// charge, which each entry records. An entry goes there only if it depends on nothing but the
+// catalog and its key.
+
+// compiled is a routine with its compiled body.
+type compiled struct {
+	*plpgsql.Unit
+	key any // its function, a doKey or a whenKey
+	f   *catalog.Function
+	r   *catalog.Routine
+	// setPath is the search path of its SET clause, or nil. ownPath is the one for a definer.
+	setPath, ownPath []string
+	work             int64
+}
+
+// The keys of compiled bodies, besides the *catalog.Function of a routine.
+type (
+	doKey   string
+	whenKey string
+)
+
+func (x *executor) compile(id uint32) (*compiled, *value.Error) {
+	f := x.s.Catalog().FunctionByID(id)
+	if f == nil || !f.IsRoutine() {
+		return nil, value.Errorf(value.StateUndefined, "routine %d does not exist", id)
+	}
+	return x.compiled(f, func(m *cost.Meter) (c *compiled, err error) {
+		m.Pay(f.RoutineBytes() / 8)
+		c = &compiled{f: f, r: f.Routine()}
+		if path, set := sql.RoutinePath(c.r); set {
+			c.setPath = path
+			if i := slices.Index(path, "$user"); i >= 0 {
+				path[i] = f.Owner
+			}
+		}
+		c.ownPath = append(slices.Clip(c.r.Path), x.s.Catalog().SchemaName(f.Schema), catalog.PublicName)
+		c.Unit, err = plpgsql.Compile(f, c.r, m)
+		return c, err
+	})
+}
+
+func (x *executor) compileDo(source string) (*compiled, *value.Error) {
+	return x.compiled(doKey(source), func(m *cost.Meter) (c *compiled, err error) {
+		c = &compiled{f: &catalog.Function{}, r: sql.DoRoutine(source)}
+		c.Unit, err = plpgsql.Compile(c.f, c.r, m)
+		return c, err
+	})
+}
+
+func (x *executor) compileWhen(text string) (*compiled, *value.Error) {
+	return x.compiled(whenKey(text), func(m *cost.Meter) (c *compiled, err error) {
+		c = &compiled{r: sql.DoRoutine(text)}
+		c.Unit, err = plpgsql.CompileWhen(text, m)
+		return c, err
+	})
+}
+
+// current discards the executor's cache if a nested statement has changed the catalog.
+func (x *executor) current() *catalog.Catalog {
+	if cat := x.s.Catalog(); cat != x.cached {
+		x.cache, x.cached = map[any]any{}, cat
+	}
+	return x.cached
+}
+
+// shared returns an entry of the node's cache, which holds only those of a committed catalog.
+func (x *executor) shared(key any) any { return x.s.X.Memo.Get(x.cached, key) }
+
+func (x *executor) share(key, entry any, work int64) {
+	if x.cached == x.s.X.Catalog {
+		x.s.X.Memo.Put(x.cached, key, entry, work*cost.Unit*cost.TickBytes)
+	}
+}
+
+func (x *executor) compiled(key any, compile func(*cost.Meter) (*compiled, error)) (
+	*compiled, *value.Error,
+) {
+	x.current()
+	c, _ := x.cache[key].(*compiled)
+	if c != nil {
+		return c, nil
+	}
+	if c, _ = x.shared(key).(*compiled); c != nil {
+		x.s.Budget.Take(c.work)
+	} else {
+		var err error
+		rej := x.s.Planning(func(m *cost.Meter) {
+			if c, err = compile(m); err == nil {
+				c.key, c.work = key, m.Used()
+			}
+		})
+		if rej == nil && err != nil {
+			rej = statement.Refused(err)
+		}
+		if rej != nil {
+			return nil, x.fail(rej)
+		}
+		x.share(key, c, c.work)
+	}
+	x.cache[key] = c
+	return c, nil
+}
+
+// fragmentKey identifies the bindings of a fragment that differ at most in what bound.fits
+// compares.
+type fragmentKey struct {
+	body       any // compiled.key; unlike the Unit, it does not depend on what was cached
+	fragment   int
+	role, path string
+	settings   value.Settings
+	private    bool
+}
+
+// maxVariants is the number of bindings that are cached for one fragmentKey.
+const maxVariants = 4
+
+// bound is a bound fragment. It is immutable.
+type bound struct {
+	// Fragment is nil if it can be bound only with the values of its variables, as for LIMIT n.
+	*sql.Fragment
+	value expr.Expr  // Fragment.Expr, with the variables as columns
+	rows  value.Type // Fragment.RowType
+	reads []uint32   // the relations that its statement reads
+
+	catalog *catalog.Catalog
+	uses    []int
+	types   []bytecode.Type // of uses
+	tables  []sql.Transition
+	caller  *expr.Caller // nil if it does not depend on the caller
+	work    int64
+}
+
+// fits reports whether binding the fragment now would give b.
+func (b *bound) fits(h *host, f *bytecode.Frame) bool {
+	for i, v := range b.uses {
+		if f.Types[v] != b.types[i] {
+			return false
+		}
+	}
+	s, c := h.s, b.caller
+	return b.catalog == s.Catalog() && slices.Equal(b.tables, h.tables) && (c == nil ||
+		c.Subject == s.Subject && c.SessionRole == s.Member.Session && maps.Equal(c.Settings, s.Custom))
+}
+
+// bind returns fragment i, bound for the current types of the variables.
+func (h *host) bind(f *bytecode.Frame, i int) (b *bound, rej *tx.Reject) {
+	if b = h.bound[i]; b == nil || !b.fits(h, f) {
+		if b, rej = h.generic(f, i); rej != nil {
+			return nil, rej
+		}
+		h.bound[i] = b
+	}
+	if h.steps += len(b.uses) / 8; b.Fragment != nil {
+		return b, nil
+	}
+	b, _, rej = h.bindNow(f, i, f.Values)
+	return b, rej
+}
+
+// generic returns the binding of a fragment that has placeholders for its variables.
+func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
+	h.current()
+	if h.steps += stepsPerUnit + len(h.path); h.f == nil || h.f.ID == 0 { // its key is its text
+		h.steps += len(h.r.Source) / 1024
+	}
+	key := fragmentKey{h.key, i, h.s.Member.Role, strings.Join(h.path, "\x00"), h.settings, h.private}
+	find := func(entry any) (list []*bound, b *bound) {
+		list, _ = entry.([]*bound)
+		if k := slices.IndexFunc(list, func(b *bound) bool { return b.fits(h, f) }); k >= 0 {
+			b = list[k]
+		}
+		return list, b
+	}
+	add := func(list []*bound, b *bound) []*bound {
+		return append([]*bound{b}, list[:min(len(list), maxVariants-1)]...)
+	}
+	own, b := find(h.cache[key])
+	if b != nil {
+		return b, nil
+	}
+	others, b := find(h.shared(key))
+	if b != nil {
+		h.s.Budget.Take(b.work)
+	} else {
+		var shareable bool
+		var rej *tx.Reject
+		if b, shareable, rej = h.bindNow(f, i, nil); h.s.Budget.Gone() {
+			return nil, table.BudgetExceeded()
+		}
+		switch {
+		case rej != nil: // the error is reported if it recurs with the values
+			b = &bound{catalog: h.cached, tables: h.tables}
+		case !isData(b.Statement): // DDL is changed by running it
+			return b.once(), nil
+		case shareable:
+			h.share(key, add(others, b), b.work)
+		}
+	}
+	h.cache[key] = add(own, b)
+	return b, nil
+}
+
+// once returns a copy of b that fits no later execution.
+func (b *bound) once() *bound {
+	out := *b
+	out.catalog = nil
+	return &out
+}
+
+// isData reports whether a statement, which may be nil, changes at most rows.
+func isData(stmt sql.Statement) bool {
+	switch stmt.(type) {
+	case nil, *sql.Select, *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge:
+		return true
+	}
+	return false
+}
+
+// bindNow binds a fragment and charges for that. shareable is set unless privileges were consulted.
+func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
+	b *bound, shareable bool, rej *tx.Reject,
+) {
+	s := h.s
+	b = &bound{catalog: s.Catalog(), tables: h.tables}
+	caller := &expr.Caller{Subject: s.Subject, SessionRole: s.Member.Session, Settings: s.Custom}
+	o, left := s.Binding(s.Member.Role), s.Budget.Left
+	o.Path, o.Settings, o.Caller, o.Temporary = h.path, h.settings, caller, false
+	if o.Path == nil {
+		o.Path = []string{catalog.PublicName}
+	}
+	if h.private {
+		o.Path = append(slices.Clip(o.Path), catalog.TemporaryName)
+	}
+	spy := &privilegeSpy{RowSecurity: o.RowSecurity, hides: o.Barrier.Hides, catalog: b.catalog}
+	o.RowSecurity, o.Barrier.Hides = spy, spy.Hides
+	temporary := false
+	cat := b.catalog.Telling(func(r *catalog.Relation) {
+		temporary = temporary ||
+			catalog.IsTemporary(r.ID)
+	})
+	rej = s.ChargeBinding(o, func(o sql.Options) *tx.Reject {
+		var err error
+		in := sql.Frame{Types: f.Types, Values: values, Tables: h.tables}
+		if b.Fragment, err = sql.BindFragment(h.Unit, i, in, cat, o); err != nil {
+			return statement.Refused(err)
+		}
+		return nil
+	})
+	if temporary {
+		rej = tx.RejectSQL("0A000", "a routine cannot use a temporary relation")
+		rej.Hint, rej.Private = "Validators do not have it. Use a permanent table, or an array.", true
+	}
+	if rej != nil {
+		return nil, false, rej
+	}
+	b.describe(f, caller)
+	b.work = left - s.Budget.Left
+	return b, !spy.asked, nil
+}
+
+// describe fills in what follows from b.Fragment.
+func (b *bound) describe(f *bytecode.Frame, caller *expr.Caller) {
+	b.uses, b.rows = b.Uses, b.RowType()
+	for _, v := range b.uses {
+		b.types = append(b.types, f.Types[v])
+	}
+	if b.Role || b.ReadsSettings {
+		b.caller = caller
+	}
+	if b.Expr != nil {
+		b.value = expr.Rewrite(b.Expr, func(e expr.Expr) expr.Expr {
+			if v := expr.VariableOf(e); v >= 0 {
+				return expr.Column{Index: v, T: e.Type()}
+			}
+			return e
+		})
+	}
+	for _, p := range dml.Plans(b.Statement) {
+		b.reads = append(b.reads, plan.Inputs(p)...)
+	}
+}
+
+// privilegeSpy notes whether binding has asked something that the catalog alone does not answer.
+type privilegeSpy struct {
+	sql.RowSecurity
+	hides   func(relation uint32) bool
+	catalog *catalog.Catalog
+	asked   bool
+}
+
+// Restricting implements sql.RowSecurity.
+func (p *privilegeSpy) Restricting(relation uint32, role string) *catalog.Relation {
+	if def := p.catalog.ByID(relation); def != nil && def.ActivePolicies() != "" {
+		p.asked = true
+	}
+	return p.RowSecurity.Restricting(relation, role)
+}
+
+// Hides is sql.Barrier.Hides.
+func (p *privilegeSpy) Hides(relation uint32) bool {
+	p.asked = true
+	return p.hides(relation)
+}

@@ -1,0 +1,18 @@
+// Package routine executes stored routines and triggers in a write set.
+//
+//	statement ─> call or trigger ─> stream/routine.Run ─> host ─> bound fragment ─> dml, ddl
+//	                  ▲                                                               │
+//	                  └───────────────────────────────────────────────────────────────┘
+//
+// [Attach] gives a write set the executor for one statement of a transaction. Blocks and sessions
+// use the same code, so a client in an explicit transaction sees what validators will compute.
+//
+// As in PostgreSQL, the statements of a body are bound when they are first reached. Their plans
+// have placeholders for the variables, and are cached until the catalog changes; see cache.go. What
+// a nested statement leaves to be applied is a writeset.Effect, whose value is a *dml.Change or a
+// [*Definition].
+//
+// A routine must never see temporary relations, which validators lack. A SECURITY DEFINER routine
+// or a trigger must never resolve a name through its caller's search path. Charges must never
+// depend on what a node has cached.
+package routine

@@ -1,0 +1,189 @@
+package routine
+
+import (
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/ddl"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/app/writeset"
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	bytecode "weir/stream/routine"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// MaxDepth limits the nesting of calls and triggers; exceeding it is SQLSTATE 54001.
+const MaxDepth = 256
+
+// executor runs the routines of one statement of a transaction. It implements writeset.Routines.
+type executor struct {
+	s    *writeset.State
+	defs *ddl.Runner
+	// writable is false for a query that was found not to write, and may be running on one node only.
+	writable bool
+	context                   // of the routine that is running, or else of the statement
+	cache    map[any]any      // see cache.go
+	cached   *catalog.Catalog // the catalog for which cache holds
+	reads    map[uint32]int   // see Reads
+	steps    int              // instructions that do not yet add up to a unit of work
+	// failed is set by an error that no handler may catch.
+	failed bool
+}
+
+// context is what a routine passes on to those that it calls.
+type context struct {
+	path     []string
+	settings value.Settings
+	// fixed is set inside a definer or a trigger, unless a SET clause has chosen the path. Each
+	// routine then uses its own path.
+	fixed bool
+	// private is set inside a definer or a trigger, where temporary relations hide nothing.
+	private         bool
+	depth, triggers int
+}
+
+// Attach lets s run the routines and triggers of a statement, until detach is called. defs runs
+// their DDL.
+func Attach(s *writeset.State, defs *ddl.Runner, stmt sql.Statement) (detach func()) {
+	if !s.X.Rules.Supports(feature.Routines) || s.Budget == nil {
+		return func() {}
+	}
+	info := stmt.Common()
+	x := &executor{s: s, defs: defs, context: context{path: info.Path, settings: info.Settings}}
+	switch stmt.(type) {
+	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge, *sql.Truncate:
+		x.writable = true
+	default:
+		x.writable = info.Sets
+	}
+	return x.attach(usesRelations(stmt))
+}
+
+// usesRelations reports whether a statement holds plans or writers over the present definitions
+// while its routines run.
+func usesRelations(stmt sql.Statement) bool {
+	q, ok := stmt.(*sql.Select)
+	return !ok || len(q.Parts) > 0 || q.CallsRoutines && len(plan.Inputs(q.Plan)) > 0
+}
+
+// attach makes x run the routines of the write set. active counts a statement in State.Active.
+func (x *executor) attach(active bool) (detach func()) {
+	s := x.s
+	routines, count := s.Routines, s.Active
+	if s.Routines = x; active {
+		s.Active++
+	}
+	return func() { s.Routines, s.Active = routines, count }
+}
+
+// Reads implements writeset.Routines.
+func (x *executor) Reads(relation uint32) int { return x.reads[relation] }
+
+// Call implements writeset.Routines.
+func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, result value.Type) (
+	[]value.Datum, *value.Error,
+) {
+	var c *compiled
+	var err *value.Error
+	switch id {
+	case catalog.TriggerDepthRoutine:
+		return []value.Datum{value.NewInt4(int32(x.triggers))}, nil
+	case catalog.DoRoutine:
+		c, err = x.compileDo(args[0].S)
+	default:
+		c, err = x.compile(id)
+	}
+	if err != nil {
+		return nil, err
+	}
+	set := c.f.Kind() == catalog.SetFunction
+	if c.f.Strict && slices.ContainsFunc(args, value.Datum.IsNull) {
+		if set {
+			return nil, nil
+		}
+		return []value.Datum{value.NullDatum}, nil
+	}
+	f := bytecode.NewFrame(c.Program)
+	for i, p := range c.r.Parameters {
+		f.Types[i] = bytecode.Type{Type: p.Type, Of: p.Of}
+		if r := x.s.Catalog().ByID(p.Of); r != nil && p.Type.Kind == value.Record && !p.Mode.Input() {
+			f.Types[i].Type, _ = r.RowType() // its columns may have changed
+		}
+	}
+	for i, k := range c.r.Passed(c.f) {
+		f.Values[k], f.Types[k].Type = args[i], types[i]
+	}
+	f.Types[c.Result] = bytecode.Type{Type: result, Of: c.r.ResultOf}
+	if err := x.run(&host{executor: x, compiled: c}, f); err != nil || set {
+		return f.Emitted, err
+	}
+	if c.r.Returns == catalog.ReturnsVoid {
+		return []value.Datum{value.NewText("")}, nil
+	}
+	return f.Values[c.Result : c.Result+1], nil
+}
+
+// run executes a routine with its own rights, search path and settings.
+func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
+	s, r := x.s, h.r
+	if x.depth == MaxDepth {
+		return value.Errorf(value.StateTooDeep,
+			"calls and triggers exceed the fixed limit of %d levels of nesting", MaxDepth)
+	}
+	defer func(c context, m auth.Member) { x.context, s.Member = c, m }(x.context, s.Member)
+	x.depth++
+	if h.firing != nil {
+		x.triggers++
+	}
+	if r.Definer || h.firing != nil {
+		x.fixed, x.private = true, true
+	}
+	if h.setPath != nil {
+		x.path, x.fixed = h.setPath, false
+	} else if (x.fixed || r.Atomic) && h.ownPath != nil { // a DO block has none
+		x.path = h.ownPath
+	}
+	for _, o := range r.Settings {
+		_, _ = x.settings.Set(o.Name, o.Value) // it knows only those that affect results
+	}
+	if r.Definer {
+		if rej := x.become(h.f.Owner); rej != nil {
+			return rej.ScalarError()
+		}
+	}
+	if r.Volatility != "volatile" {
+		h.snapshot = s.Snapshot()
+	}
+	h.bound = make([]*bound, len(h.Fragments))
+	return bytecode.Run(h.Program, f, h)
+}
+
+// become makes a role the current user. The signer's role remains the session user.
+func (x *executor) become(role string) *tx.Reject {
+	was := x.s.Member
+	if was.Role == role {
+		return nil
+	}
+	i, err := auth.LoadInfo(x.s.System(units.KindAuth), role)
+	x.s.Member = auth.Member{
+		Role: role, Org: i.Org, Rights: i.Rights & auth.Create, Gateway: was.Gateway, Stamp: was.Stamp,
+		Session: was.Session,
+	}
+	if was.Session == "" {
+		x.s.Member.Session = was.Role
+	}
+	return writeset.Refusal(err)
+}
+
+// fail converts the rejection of a nested statement to the error that a routine sees.
+func (x *executor) fail(rej *tx.Reject) *value.Error {
+	if rej == nil {
+		return nil
+	}
+	x.failed = x.failed || rej.Private
+	return rej.ScalarError()
+}

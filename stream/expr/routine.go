@@ -1,0 +1,202 @@
+package expr
+
+import (
+	"weir/stream/fn"
+	"weir/stream/fn/volatile"
+	"weir/stream/routine"
+	"weir/stream/value"
+)
+
+// MaxComputeWork limits one call of a routine that only computes, in units. It also holds where no
+// meter does, so that a verifier gets the result that validators got.
+const MaxComputeWork = 1_000_000
+
+var errComputeWork = value.Errorf(value.StateTooLarge,
+	"a call of a function exceeds the fixed limit of %d units of work", MaxComputeWork)
+
+// stepCalls is the price of an instruction, in calls.
+const stepCalls = 8
+
+// NewCompute returns the call of a routine that only computes a value. args is a row with the
+// initial values of its first variables. fragments holds the program's expressions, which read
+// variables by volatile.Local, and are evaluated only when the program asks. They are ordinary
+// operands all the same, so that rewrites for the session's settings reach them. Its last field
+// must be the variable with the result.
+func NewCompute(p *routine.Program, args, fragments *Row) Expr {
+	code := Const{D: value.NewBytea(p.Encode()), T: value.Of(value.Bytea)}
+	result := fragments.Args[len(fragments.Args)-1].Type()
+	return &Call{Fn: volatile.Compute, Args: []Expr{code, args, fragments}, T: result}
+}
+
+// NewVariable returns a call of volatile.Variable or volatile.Local.
+func NewVariable(f fn.Func, index int, t value.Type) Expr {
+	return &Call{Fn: f, Args: []Expr{letID(int64(index))}, T: t}
+}
+
+// VariableOf returns the number of the variable that e is, or -1.
+func VariableOf(e Expr) int {
+	if c, ok := e.(*Call); ok && c.Fn == volatile.Variable {
+		return int(c.Args[0].(Const).D.I)
+	}
+	return -1
+}
+
+// RoutineOf returns the id of the routine that e is a call of, or 0.
+func RoutineOf(e Expr) uint32 {
+	if c, ok := e.(*Call); ok && (c.Fn == volatile.Routine || c.Fn == volatile.RoutineRows) {
+		return uint32(c.Args[0].(Const).D.I)
+	}
+	return 0
+}
+
+// CallsRoutine reports whether a part of e calls a routine that executes statements.
+func CallsRoutine(e Expr) bool {
+	return Calls(e, volatile.Routine) || Calls(e, volatile.RoutineRows)
+}
+
+func checkRoutine(e *Call) *value.Error {
+	n, first := len(e.Args), Const{}
+	if n > 0 {
+		first, _ = e.Args[0].(Const)
+	}
+	var ok bool
+	switch e.Fn {
+	case volatile.Unpack:
+		ok = n == 1 && e.Args[0].Type().Kind == value.Bytea && e.T.Kind == value.Record
+	case volatile.Variable, volatile.Local:
+		ok = n == 1 && first.D.Kind == value.Int8 && first.D.I >= 0
+	case volatile.Routine:
+		ok = n >= 2 && first.D.Kind == value.Int8 && e.Args[1].Type() == e.T
+	case volatile.RoutineRows:
+		ok = n >= 2 && first.D.Kind == value.Int8 && e.T == value.ArrayOf(value.Of(value.Bytea))
+	case volatile.Compute:
+		ok = n == 3 && first.D.Kind == value.Bytea && e.Args[1].Type().Kind == value.Record &&
+			newComputation(e) != nil
+	}
+	if !ok {
+		return fn.Malformed("%s with %d arguments to %s", e.Fn, n, e.T)
+	}
+	return nil
+}
+
+// computation is a decoded call of volatile.Compute.
+type computation struct {
+	program   *routine.Program
+	fragments []Expr
+	t         value.Type
+}
+
+// newComputation returns nil if the call is malformed.
+func newComputation(e *Call) *computation {
+	fragments, ok := e.Args[2].(*Row)
+	if !ok || len(fragments.Args) == 0 {
+		return nil
+	}
+	p, err := routine.Decode([]byte(e.Args[0].(Const).D.S), len(fragments.Args))
+	if err != nil {
+		return nil
+	}
+	return &computation{p, fragments.Args, e.T}
+}
+
+// run calls the routine with a record of arguments, and charges the meter of env.
+func (c *computation) run(args value.Datum, env fn.Env) (value.Datum, *value.Error) {
+	outer := env.Meter
+	env.Meter = &fn.Meter{
+		Most: MaxComputeWork, Left: MaxComputeWork, Detailed: true, Patterns: true,
+		Interrupt: env.Interrupt,
+	}
+	exceeded := errComputeWork
+	if outer != nil {
+		if env.Meter.Interrupt == nil {
+			env.Meter.Interrupt = outer.Interrupt
+		}
+		if outer.Left < MaxComputeWork {
+			env.Meter.Left, exceeded = outer.Left, fn.ErrWork
+		}
+		defer func() { outer.Spend(1 + env.Meter.Units) }()
+	}
+	f := routine.NewFrame(c.program)
+	copy(f.Values, value.RecordValues(args))
+	h := &computeHost{c.fragments, env}
+	err := routine.Run(c.program, f, h)
+	if env.Meter.Out() {
+		return value.NullDatum, exceeded
+	}
+	if err != nil {
+		return value.NullDatum, err
+	}
+	return EvalRow(c.fragments[len(c.fragments)-1], f.Values, env)
+}
+
+func evalCompute(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Error) {
+	args, err := EvalRow(e.Args[1], row, env)
+	if err != nil {
+		return value.NullDatum, err
+	}
+	env.Meter.Calls(int64(len(e.Args[0].(Const).D.S))) // for decoding
+	return newComputation(e).run(args, env)
+}
+
+type computeNode struct {
+	*computation
+	args node
+}
+
+func (c *computeNode) eval(r *run, sel []int32, n int) fn.Operand {
+	defer r.release(r.held)
+	args := r.operand(c.args, sel, n)
+	r.costly++
+	out := value.NewVec(c.t, n)
+	for i := range n {
+		d, at := value.NullDatum, rowAt(sel, i)
+		if !r.failed.Get(at) {
+			var err *value.Error
+			if d, err = c.run(args.Vec.Datum(i&args.Mask), r.env); err != nil {
+				r.fail(at, volatile.Compute, err)
+			}
+		}
+		r.env.Meter.Made(int64(len(d.S)))
+		out.AppendDatum(d)
+		r.hold(int64(len(out.Bytes)))
+	}
+	return fn.Column(out)
+}
+
+// computeHost is the routine.Host of a program whose fragments are all expressions.
+type computeHost struct {
+	fragments []Expr
+	env       fn.Env
+}
+
+// Eval implements routine.Host.
+func (h *computeHost) Eval(f *routine.Frame, i int) (value.Datum, routine.Type, *value.Error) {
+	d, err := EvalRow(h.fragments[i], f.Values, h.env)
+	return d, routine.Type{Type: h.fragments[i].Type()}, err
+}
+
+// Execute implements routine.Host for a SELECT without FROM.
+func (h *computeHost) Execute(f *routine.Frame, i int) (routine.Result, *value.Error) {
+	d, t, err := h.Eval(f, i)
+	return routine.Result{Kind: routine.Query, Rows: []value.Datum{d}, Type: t.Type, Count: 1}, err
+}
+
+// Savepoint implements routine.Host. There is nothing to undo.
+func (*computeHost) Savepoint() (func(rollback bool) *value.Error, *value.Error) {
+	return func(bool) *value.Error { return nil }, nil
+}
+
+// Notify implements routine.Host. The binder admits only levels that no client sees.
+func (*computeHost) Notify(string, *value.Error) {}
+
+// Charge implements routine.Host.
+func (h *computeHost) Charge(steps, bytes int) *value.Error {
+	h.env.Meter.Calls(stepCalls * int64(steps))
+	if h.env.Meter.Made(int64(bytes)); h.env.Meter.Out() {
+		return fn.ErrWork
+	}
+	return nil
+}
+
+// Failed implements routine.Host.
+func (h *computeHost) Failed() bool { return h.env.Meter.Out() }

@@ -1,0 +1,215 @@
+package bind
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/volatile"
+	"weir/stream/routine"
+	"weir/stream/sql/plpgsql"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// maxComputationNodes limits the expression nodes of a routine that is inlined. A larger one is
+// interpreted.
+const maxComputationNodes = 16384
+
+// compileComputation gives a function that only computes a value a Body, so that it is inlined like
+// one in SQL and needs no transaction. It leaves any other function as it is. Errors in the body
+// are reported when a call reaches them.
+func (b *binder) compileComputation(f *catalog.Function, r *catalog.Routine, u *plpgsql.Unit) {
+	changing := func(p catalog.Parameter) bool { return p.Of != 0 } // the type may be altered
+	if f.Kind() != catalog.ScalarFunction || r.Writes || r.ResultOf != 0 ||
+		r.Returns != catalog.ReturnsValue && r.Returns != catalog.ReturnsOutputs ||
+		slices.ContainsFunc(r.Parameters, changing) ||
+		slices.ContainsFunc(r.Settings,
+			func(o catalog.Option) bool { return o.Name != SearchPathSetting }) ||
+		slices.ContainsFunc(u.Variables, func(v plpgsql.Variable) bool {
+			return v.Dynamic &&
+				v.Name != ""
+		}) {
+		return
+	}
+	c := &computation{b: b, f: f, r: r, u: u, types: frameTypes(f, r, u)}
+	c.fragments, c.cursors = make([]expr.Expr, len(u.Fragments)), make([]value.Type, u.Program.Cursors)
+	for i := range u.Program.Code {
+		if !c.follow(&u.Program.Code[i]) {
+			return
+		}
+	}
+	var args []expr.Expr
+	for _, p := range r.Parameters {
+		args = append(args, expr.Const{T: p.Type})
+	}
+	for i, k := range r.Passed(f) {
+		args[k] = ColumnAt(i, f.Args[i].Type)
+	}
+	for i, e := range c.fragments {
+		if e == nil { // the query of a cursor that is never opened
+			c.fragments[i] = boolConst(false)
+		}
+	}
+	given, fragments := plainRow(args), plainRow(append(c.fragments,
+		expr.NewVariable(volatile.Local, u.Result, f.Result)))
+	if given == nil || fragments == nil {
+		return
+	}
+	e := expr.NewCompute(u.Program, given, fragments)
+	if b.PayExpr(e); sizeOf(e, maxComputationNodes) > maxComputationNodes ||
+		r.Definer && expr.ReadsRole(e) || b.checkExpr(e, argumentTypes(f)) != nil {
+		return
+	}
+	b.info.SettingUses = append(b.info.SettingUses, c.info.SettingUses...)
+	f.Options = b.withBindings(f.Options, slices.Concat(b.info.Bindings, c.info.Bindings))
+	f.Body = expr.AppendExpr(nil, e)
+}
+
+// plainRow returns a row of expressions, or nil if that exceeds a limit.
+func plainRow(list []expr.Expr) *expr.Row {
+	fields := make([]value.Field, len(list))
+	for i, e := range list {
+		fields[i] = value.Field{Name: "f" + strconv.Itoa(i+1), Type: e.Type()}
+	}
+	t, err := value.RecordOf(fields)
+	if err != nil {
+		return nil
+	}
+	return &expr.Row{Args: list, T: t}
+}
+
+// frameTypes returns the types of a routine's variables when it starts.
+func frameTypes(f *catalog.Function, r *catalog.Routine, u *plpgsql.Unit) []routine.Type {
+	types := routine.NewFrame(u.Program).Types
+	for i, p := range r.Parameters {
+		types[i] = routine.Type{Type: p.Type, Of: p.Of}
+	}
+	types[u.Result] = routine.Type{Type: f.Result, Of: r.ResultOf}
+	return types
+}
+
+// computation binds the fragments of a routine in the order of its text. That gives the types that
+// they have at run time, because only variables of type record can change theirs.
+type computation struct {
+	b         *binder
+	f         *catalog.Function
+	r         *catalog.Routine
+	u         *plpgsql.Unit
+	types     []routine.Type
+	cursors   []value.Type // of their rows
+	fragments []expr.Expr
+	info      statement.Info // the Bindings and SettingUses of all fragments
+}
+
+// follow binds the fragments of an instruction, and reports whether it only computes.
+func (c *computation) follow(in *routine.Instruction) bool {
+	a, ok := in.Args, true
+	bind := func(i int) routine.Type {
+		t, computes := c.bind(i)
+		ok = ok && computes
+		return t
+	}
+	switch in.Op {
+	case routine.Assign, routine.Into:
+		c.types[a[0]] = bind(a[1])
+	case routine.JumpUnless:
+		bind(a[1])
+	case routine.Execute:
+		bind(a[0])
+	case routine.Open:
+		c.cursors[a[0]] = bind(a[1]).Type
+	case routine.OpenArray:
+		c.cursors[a[0]] = bind(a[1]).ElemType()
+	case routine.OpenRange:
+		bind(a[1])
+		bind(a[2])
+		c.cursors[a[0]] = bind(a[3]).Type
+	case routine.IfEmpty, routine.Next:
+		c.types[a[2]] = routine.Type{Type: c.cursors[a[1]]}
+	case routine.Fetch:
+		return false
+	case routine.Diagnostic:
+		if c.types[a[0]].Type = textType; in.Text[0] == routine.RowCount {
+			c.types[a[0]].Type = Int8Type
+		}
+	case routine.Raise:
+		for _, i := range a {
+			bind(i)
+		}
+		return ok && !slices.Contains([]string{"warning", "notice", "info"}, in.Text[0])
+	}
+	return ok
+}
+
+// bind binds a fragment as a part of a stored expression, and reports whether it only computes.
+func (c *computation) bind(i int) (t routine.Type, computes bool) {
+	fr := &frame{Frame: statement.Frame{Types: c.types}, unit: c.u, Fragment: &c.u.Fragments[i]}
+	raw, err := parseFragment(fr.Fragment, c.b.opts)
+	if err != nil || !isBareSelect(raw) {
+		return t, false
+	}
+	sub := c.b.bodyBinder(raw)
+	if path, set := SearchPath(c.r); set {
+		sub.along(path)
+	}
+	sub.routine, sub.function = fr, c.f
+	e, t, err := sub.fragmentValue()
+	if err != nil || expr.Draws(e) || sub.checkConsumed() != nil || t.Of != 0 ||
+		slices.ContainsFunc(sub.info.Bindings, func(o catalog.Binding) bool {
+			return o.Class == catalog.ClassRelation // %TYPE
+		}) {
+		return t, false
+	}
+	c.info.Bindings = append(c.info.Bindings, sub.info.Bindings...)
+	c.info.SettingUses = append(c.info.SettingUses, sub.info.SettingUses...)
+	c.fragments[i] = expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		if v := expr.VariableOf(e); v >= 0 {
+			return expr.NewVariable(volatile.Local, v, e.Type())
+		}
+		return e
+	})
+	return t, true
+}
+
+// SearchPath returns the search path that a routine's SET clause names.
+func SearchPath(r *catalog.Routine) (path []string, set bool) {
+	text, set := strings.CutSuffix(r.Settings.Get(SearchPathSetting), "\x00")
+	return strings.Split(text, "\x00"), set
+}
+
+// checkSQLBody reports the errors that PostgreSQL finds when a function in SQL is created. It stops
+// at the first statement that defines something, since the later ones may depend on that.
+func (b *binder) checkSQLBody(f *catalog.Function, r *catalog.Routine, u *plpgsql.Unit) error {
+	opts := b.bodyOptions()
+	if path, set := SearchPath(r); set {
+		opts.Path = path
+	}
+	cat := b.catalog.Clone() // it may call itself
+	self := *f
+	cat.CreateFunction(&self)
+	in := statement.Frame{Types: frameTypes(f, r, u)}
+	for i, fragment := range u.Fragments {
+		bound, err := Fragment(u, i, in, cat, opts, nil)
+		if err != nil && in.Values == nil && b.asError(err).SQLState == stateUnsupported {
+			return nil // it may need the values of the parameters
+		}
+		if err != nil && fragment.SQL == "" && r.Returns != catalog.ReturnsRecord {
+			e := b.errorf(0, "42P13", "return type mismatch in function declared to return %s", f.Result)
+			e.Detail = b.asError(err).Detail
+			return e
+		}
+		if err != nil && fragment.SQL != "" {
+			return b.bodyError(f, err)
+		}
+		if next := i + 1; err == nil && next < len(u.Fragments) && u.Fragments[next].SQL == "" {
+			in.Types[u.Fragments[next].Source].Type = bound.RowType()
+		}
+		if raw, _ := parseFragment(&fragment, opts); !takesVariables(raw.Tree) {
+			break
+		}
+	}
+	return nil
+}

@@ -1,0 +1,348 @@
+package bind
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/routine"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/plpgsql"
+	"weir/stream/sql/statement"
+)
+
+// triggers is a change to the triggers of a table.
+type triggers struct {
+	*alteration
+	list []catalog.Trigger
+}
+
+// editTriggers binds a statement that changes nothing but the triggers of a table.
+func (b *binder) editTriggers(
+	tag string, n *ast.RangeVar, missingOK bool, edit func(*triggers) error,
+) (statement.Statement, error) {
+	c, err := b.begin(n, ast.OBJECT_TABLE, missingOK)
+	if err != nil {
+		return nil, err
+	}
+	if c.st.What = tag; c.old == nil {
+		return c.st, nil
+	}
+	if err := c.editTriggers(edit); err != nil {
+		return nil, err
+	}
+	c.next.SQL = c.old.SQL
+	return c.end()
+}
+
+func (c *alteration) editTriggers(edit func(*triggers) error) error {
+	c.b.Pay(len(c.next.Options.Get(catalog.OptionTriggers)))
+	t := &triggers{c, c.next.Triggers()}
+	if err := edit(t); err != nil {
+		return err
+	}
+	slices.SortFunc(t.list, func(x, y catalog.Trigger) int { return strings.Compare(x.Name, y.Name) })
+	c.next.SetTriggers(t.list)
+	return nil
+}
+
+func (t *triggers) find(name string) (int, error) {
+	i := slices.IndexFunc(t.list, func(o catalog.Trigger) bool { return o.Name == name })
+	if i < 0 {
+		return -1, t.b.errorf(0, stateNoObject, "trigger %q for table %q does not exist", name,
+			t.old.Name)
+	}
+	return i, nil
+}
+
+func (t *triggers) duplicate(name string) error {
+	return t.b.errorf(0, "42710", "trigger %q for relation %q already exists", name, t.old.Name)
+}
+
+func (b *binder) createTrigger(s *ast.CreateTriggerStmt) (statement.Statement, error) {
+	return b.editTriggers("CREATE TRIGGER", s.Relation, false, func(t *triggers) error {
+		one, err := t.define(s)
+		if err != nil {
+			return err
+		}
+		switch i, _ := t.find(one.Name); {
+		case s.Replace && s.IsConstraint:
+			return b.unsupported(0, "CREATE OR REPLACE CONSTRAINT TRIGGER is", "")
+		case i >= 0 && (!s.Replace || t.list[i].Constraint):
+			return t.duplicate(one.Name)
+		case i >= 0:
+			t.list[i] = *one
+		case len(t.list) == catalog.MaxTriggers:
+			return b.limitf(0, stateProgramLimit, "a table can have at most %d triggers",
+				catalog.MaxTriggers)
+		default:
+			t.list = append(t.list, *one)
+		}
+		return nil
+	})
+}
+
+func (t *triggers) define(s *ast.CreateTriggerStmt) (*catalog.Trigger, error) {
+	b := t.b
+	one := &catalog.Trigger{
+		Name: s.Trigname, Before: s.Timing == ast.TRIGGER_TIMING_BEFORE, ForEachRow: s.Row,
+		Constraint: s.IsConstraint, Enabled: 'O', Events: catalog.Event(s.Events), // the same bits
+	}
+	switch {
+	case t.old.Kind != catalog.Table || t.old.Linked() || catalog.IsTemporary(t.old.ID):
+		return nil, b.unsupported(0, "a trigger on anything but a permanent table of this network is",
+			"Write through a procedure instead.")
+	case s.Timing == ast.TRIGGER_TIMING_INSTEAD:
+		return nil, b.errorf(0, stateWrongObject, "%q is a table", t.old.Name)
+	case s.Row && one.Events&catalog.OnTruncate != 0:
+		return nil, b.unsupported(0, "TRUNCATE FOR EACH ROW triggers are", "")
+	}
+	for _, n := range Items(s.Args) {
+		text, _ := settingText(n)
+		one.Args = append(one.Args, text)
+	}
+	for _, n := range Items(s.Columns) {
+		name, _ := settingText(n)
+		i, err := t.column(name)
+		if err == nil && slices.Contains(one.Columns, i) {
+			err = b.errorf(0, stateDuplicateColumn, "column %q specified more than once", name)
+		}
+		if one.Columns = append(one.Columns, i); err != nil {
+			return nil, err
+		}
+	}
+	readTriggerClauses(b.raw.Text, one)
+	f, err := b.functionNamed(&ast.ObjectWithArgs{Objname: s.Funcname}, false)
+	if err != nil {
+		return nil, err
+	}
+	if r := b.routineOf(f); r == nil || r.Returns != catalog.ReturnsTrigger {
+		return nil, b.errorf(0, "42P17", "function %s must return type trigger", f.Name)
+	}
+	one.Function = f.ID
+	return one, cmp.Or(t.transitionTables(s, one), t.checkWhen(one))
+}
+
+// readTriggerClauses reads the text of WHEN and the timing of a constraint trigger, which the
+// grammar drops.
+func readTriggerClauses(text string, one *catalog.Trigger) {
+	tokens, _ := parse.Tokens(text)
+	is := func(i int, word string) bool {
+		return tokens[i].Kind == parse.Word &&
+			tokens[i].Text == word
+	}
+	when := 0
+	for i := 4; i < len(tokens); i++ {
+		switch {
+		case is(i, "deferrable") && !is(i-1, "not"):
+			one.Timing = max(one.Timing, catalog.Deferrable)
+		case is(i, "deferred") && is(i-1, "initially"):
+			one.Timing = catalog.InitiallyDeferred
+		case is(i, "when") && when == 0:
+			when = i + 1
+		case when > 0 && is(i-1, "execute") && (is(i, "function") || is(i, "procedure")):
+			one.When = text[tokens[when+1].Start:tokens[i-3].End]
+		}
+	}
+}
+
+func (t *triggers) transitionTables(s *ast.CreateTriggerStmt, one *catalog.Trigger) error {
+	for _, n := range Items(s.Transitions) {
+		table := n.(*ast.TriggerTransition)
+		name, events, word := &one.OldTable, catalog.OnDelete, "OLD"
+		if table.IsNew {
+			name, events, word = &one.NewTable, catalog.OnInsert, "NEW"
+		}
+		switch invalid := func(m string) error { return t.b.errorf(0, "42P17", "%s", m) }; {
+		case !table.IsTable:
+			return t.b.unsupported(0, "ROW variable naming in the REFERENCING clause is", "")
+		case one.Before:
+			return invalid("transition table name can only be specified for an AFTER trigger")
+		case one.Events&(one.Events-1) != 0 || one.Events == catalog.OnTruncate || one.Columns != nil:
+			return t.b.unsupported(0,
+				"transition tables for TRUNCATE, for several events or with a column list are", "")
+		case one.Events&(events|catalog.OnUpdate) == 0:
+			return invalid(word + " TABLE can only be specified for an " + events.String() +
+				" or UPDATE trigger")
+		case *name != "" || table.Name == one.OldTable || table.Name == one.NewTable:
+			return invalid("a transition table or its name is specified more than once")
+		}
+		*name = table.Name
+	}
+	return nil
+}
+
+// checkWhen validates the condition of a trigger against the new definition of its table.
+func (t *triggers) checkWhen(one *catalog.Trigger) error {
+	if one.When == "" {
+		return nil
+	}
+	b := t.b
+	u, err := plpgsql.CompileWhen(one.When, b.Meter)
+	if err != nil {
+		return err
+	}
+	row, err := b.rowType(t.next)
+	if err != nil {
+		return err
+	}
+	in := statement.Frame{Types: make([]routine.Type, len(u.Variables))}
+	newRow, oldRow := len(in.Types)-2, len(in.Types)-1
+	in.Types[newRow].Type, in.Types[oldRow].Type = row, row
+	bound, err := Fragment(u, 0, in, b.catalog, b.bodyOptions(), nil)
+	invalid := func(m string) error { return b.errorf(0, "42P17", "%s", m) }
+	switch {
+	case err != nil:
+		e := *b.asError(err)
+		e.Position = 0
+		return &e
+	case bound.Statement != nil:
+		return b.errorf(0, stateUnsupported, "cannot use subquery in trigger WHEN condition")
+	case !one.ForEachRow && len(bound.Uses) > 0:
+		return invalid("statement trigger's WHEN condition cannot reference column values")
+	case one.Events&catalog.OnInsert != 0 && slices.Contains(bound.Uses, oldRow):
+		return invalid("INSERT trigger's WHEN condition cannot reference OLD values")
+	case one.Events&catalog.OnDelete != 0 && slices.Contains(bound.Uses, newRow):
+		return invalid("DELETE trigger's WHEN condition cannot reference NEW values")
+	}
+	return nil
+}
+
+func (b *binder) dropTrigger(s *ast.DropStmt) (statement.Statement, error) {
+	name, n := objectOnTable(s.Objects)
+	return b.editTriggers("DROP TRIGGER", n, s.MissingOk, func(t *triggers) error {
+		i, err := t.find(name)
+		if err == nil {
+			t.list = slices.Delete(t.list, i, i+1)
+		} else if s.MissingOk {
+			b.notice("00000",
+				fmt.Sprintf("trigger %q for relation %q does not exist, skipping", name, n.RelName), "")
+			return nil
+		}
+		return err
+	})
+}
+
+// objectOnTable splits the grammar's form of "name ON table".
+func objectOnTable(list *ast.NodeList) (name string, table *ast.RangeVar) {
+	parts, _ := NameParts(list)
+	parts = append([]string{"", ""}, parts...)
+	n := len(parts)
+	return parts[n-1], &ast.RangeVar{SchemaName: parts[n-3], RelName: parts[n-2]}
+}
+
+func (b *binder) renameTrigger(s *ast.RenameStmt) (statement.Statement, error) {
+	return b.editTriggers("ALTER TRIGGER", s.Relation, false, func(t *triggers) error {
+		if i, _ := t.find(s.Newname); i >= 0 {
+			return t.duplicate(s.Newname)
+		}
+		i, err := t.find(s.Subname)
+		if err == nil {
+			t.list[i].Name = s.Newname
+		}
+		return err
+	})
+}
+
+// triggerStates has the value of Trigger.Enabled for each subcommand of ALTER TABLE that sets it.
+var triggerStates = map[ast.AlterTableType]byte{
+	ast.AT_EnableTrig: 'O', ast.AT_EnableTrigAll: 'O', ast.AT_EnableTrigUser: 'O',
+	ast.AT_DisableTrig: 'D', ast.AT_DisableTrigAll: 'D', ast.AT_DisableTrigUser: 'D',
+	ast.AT_EnableAlwaysTrig: 'A', ast.AT_EnableReplicaTrig: 'R',
+}
+
+// enableTriggers binds ENABLE and DISABLE TRIGGER. Foreign keys are always enforced.
+func (c *alteration) enableTriggers(cmd *ast.AlterTableCmd) error {
+	return c.editTriggers(func(t *triggers) (err error) {
+		for i := range t.list {
+			if cmd.Name == "" || cmd.Name == t.list[i].Name {
+				t.list[i].Enabled = triggerStates[cmd.Subtype]
+			}
+		}
+		if cmd.Name != "" {
+			_, err = t.find(cmd.Name)
+		}
+		return err
+	})
+}
+
+// followColumns adapts the triggers of a table to its renamed columns. A trigger that names a
+// dropped column is dropped by CASCADE. Otherwise that, and changing the column's type, is
+// rejected.
+func (c *alteration) followColumns(t *triggers) error {
+	var kept []catalog.Trigger
+	for _, one := range t.list {
+		used := slices.Clone(one.Columns)
+		tokens, _ := parse.Tokens(one.When)
+		for k := len(tokens) - 1; k >= 2; k-- {
+			row, name := tokens[k-2].Text, tokens[k]
+			if i := columnNamed(c.old.Columns, name.Text); i >= 0 && tokens[k-1].Text == "." &&
+				(row == "new" || row == "old") {
+				if used = append(used, i); c.next.Columns[i].Name != name.Text {
+					one.When = one.When[:name.Start] + parse.QuoteIdent(c.next.Columns[i].Name) +
+						one.When[name.End:]
+				}
+			}
+		}
+		c.b.Pay(len(used) + len(tokens)*len(c.old.Columns)/16)
+		i := slices.IndexFunc(used, func(i int) bool {
+			return i < len(c.old.Columns) &&
+				(c.next.Columns[i].Dropped() || c.next.Columns[i].Type != c.old.Columns[i].Type)
+		})
+		switch {
+		case i < 0:
+			kept = append(kept, one)
+		case !c.next.Columns[used[i]].Dropped():
+			return c.b.errorf(0, stateUnsupported,
+				"cannot alter type of a column used in a trigger definition")
+		case !c.b.cascades():
+			e := c.b.errorf(0, stateDependents,
+				"cannot drop column %s of table %s because other objects depend on it",
+				c.old.Columns[used[i]].Name, c.old.Name)
+			e.Detail, e.Hint = "trigger "+one.Name+" depends on it.", useCascade
+			return e
+		default:
+			c.b.cascadeNotice([]string{"trigger " + one.Name + " on table " + c.old.Name})
+		}
+	}
+	t.list = kept
+	return nil
+}
+
+// mayFireTriggers reports whether a statement writes a table that has triggers, itself or through
+// the actions of foreign keys.
+func (b *binder) mayFireTriggers(st statement.Statement) bool {
+	var changed []uint32
+	if s, ok := st.(*statement.Truncate); ok {
+		changed = slices.Clone(s.Tables)
+	}
+	list := []statement.Statement{st}
+	for _, p := range b.info.Parts {
+		list = append(list, p.Statement)
+	}
+	for _, s := range list {
+		r := b.catalog.ByID(statement.Target(s))
+		if insert, ok := s.(*statement.Insert); ok && insert.Conflict == nil && r != nil {
+			if r.HasTriggers() {
+				return true
+			}
+		} else if r != nil {
+			changed = append(changed, r.ID)
+		}
+	}
+	for i := 0; i < len(changed); i++ {
+		if b.catalog.ByID(changed[i]).HasTriggers() {
+			return true
+		}
+		for _, child := range b.catalog.ReferredBy(changed[i]) {
+			if b.PaySearch(len(changed)); !slices.Contains(changed, child.ID) {
+				changed = append(changed, child.ID)
+			}
+		}
+	}
+	return false
+}

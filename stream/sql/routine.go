@@ -1,0 +1,49 @@
+package sql
+
+import (
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql/bind"
+	"weir/stream/sql/plpgsql"
+	"weir/stream/sql/statement"
+)
+
+// The types for binding the body of a routine.
+type (
+	Fragment   = statement.Fragment
+	Frame      = statement.Frame
+	Transition = statement.Transition
+)
+
+// FirstTransition is the number of the plan.Given of a trigger's first transition table.
+const FirstTransition = statement.FirstTransition
+
+// BindFragment is like Bind for fragment i of a routine.
+func BindFragment(u *plpgsql.Unit, i int, in Frame, cat *catalog.Catalog, opts Options) (
+	f *Fragment, err error,
+) {
+	defer guard(&err)
+	opts = metered(opts)
+	err = withRewriter(cat, opts, func(rewriter func(plan.Node) plan.Node) (*Info, error) {
+		if f, err = bind.Fragment(u, i, in, cat, opts, rewriter); err != nil {
+			return nil, err
+		}
+		return &f.Info, nil
+	})
+	return f, err
+}
+
+// MapExprs returns a copy of a statement with other expressions; see statement.MapExprs.
+func MapExprs(stmt Statement, f func(expr.Expr) expr.Expr, g func(plan.Node) plan.Node) Statement {
+	return statement.MapExprs(stmt, f, g)
+}
+
+// Target returns the relation whose rows a statement changes, or 0.
+func Target(stmt Statement) uint32 { return statement.Target(stmt) }
+
+// DoRoutine returns the routine that a DO block is.
+func DoRoutine(source string) *catalog.Routine { return bind.DoRoutine(source) }
+
+// RoutinePath returns the search path that a routine's SET clause names.
+func RoutinePath(r *catalog.Routine) (path []string, set bool) { return bind.SearchPath(r) }
