@@ -339,10 +339,21 @@ func (ck *Checker) beginAction(
 		return nil
 	}
 	t, rej := ck.triggers.attach(w, child)
-	if rej != nil || deletes {
-		return cmp.Or(rej, t.begin(catalog.OnDelete, nil))
+	if t == nil {
+		return rej
 	}
-	return t.begin(catalog.OnUpdate, f.Columns)
+	e := catalog.OnUpdate
+	if deletes {
+		e = catalog.OnDelete
+	}
+	// PostgreSQL would start new transition tables for the rows that follow the first firing.
+	if f.Parent == child.ID && slices.ContainsFunc(t.list, func(one catalog.Trigger) bool {
+		return one.Fires(e) && one.ForEachRow && one.OldTable+one.NewTable != ""
+	}) {
+		return tx.RejectSQL("0A000", "a row trigger with a transition table is not supported for the "+
+			"actions of a foreign key from a table to itself")
+	}
+	return t.begin(e, f.Columns)
 }
 
 // updateChildren runs an action that assigns new values to the child rows with the given keys.

@@ -19,7 +19,7 @@ import (
 type triggerQueue struct {
 	s      *writeset.State
 	tables map[uint32]*tableTriggers
-	begun  []tableEvent // those whose BEFORE STATEMENT triggers have fired, but that have not ended
+	begun  []tableEvent // those whose AFTER STATEMENT triggers have yet to be queued
 	after  []*writeset.Firing
 }
 
@@ -37,8 +37,8 @@ type tableTriggers struct {
 	shown []int // the columns that are the fields of row
 	named []int // the columns that the current UPDATE assigns
 
-	begun       catalog.Event
-	transitions map[catalog.Event]*writeset.Transition
+	begun, ended catalog.Event
+	transitions  map[catalog.Event]*writeset.Transition
 }
 
 // attach makes a writer fire the triggers of its table. It returns nil if there are none.
@@ -80,10 +80,13 @@ func (t *tableTriggers) begin(events catalog.Event, named []int) *tx.Reject {
 	}
 	t.named = withGenerated(t.def, named)
 	for e := catalog.OnInsert; e <= catalog.OnTruncate; e <<= 1 {
+		if events&e != 0 && !slices.Contains(t.q.begun, tableEvent{t, e}) {
+			t.q.begun = append(t.q.begun, tableEvent{t, e})
+		}
 		if events&^t.begun&e == 0 {
 			continue
 		}
-		t.begun, t.q.begun = t.begun|e, append(t.q.begun, tableEvent{t, e})
+		t.begun |= e
 		if slices.ContainsFunc(t.list, func(one catalog.Trigger) bool {
 			return one.Fires(e) && one.OldTable+one.NewTable != ""
 		}) {
@@ -216,6 +219,13 @@ func (q *triggerQueue) enqueue(f *writeset.Firing) (bool, *tx.Reject) {
 // endStatements queues the AFTER STATEMENT triggers for the events that have begun, last first.
 func (q *triggerQueue) endStatements() *tx.Reject {
 	for _, b := range slices.Backward(q.begun) {
+		if b.ended&b.event != 0 { // they fire once, after the last part or action
+			q.s.Budget.Charge(int64(len(q.after)/64), 0)
+			q.after = slices.DeleteFunc(q.after, func(f *writeset.Firing) bool {
+				return f.Table == b.def && f.Event == b.event && !f.Trigger.ForEachRow
+			})
+		}
+		b.ended |= b.event
 		if rej := b.each(false, false, b.event, nil, nil, q.enqueue); rej != nil {
 			return rej
 		}

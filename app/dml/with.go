@@ -56,9 +56,6 @@ func (r *run) all(stmt sql.Statement, keep bool) (*Change, *tx.Reject) {
 			rej = r.part(p)
 		}
 	}
-	if rej == nil {
-		rej = r.triggers.endStatements()
-	}
 	for _, d := range r.done {
 		if rej == nil {
 			rej = r.withSchema(d.stmt, d.Done())
@@ -129,6 +126,9 @@ func (r *run) one(stmt sql.Statement, keep, visible bool) (c *Change, rej *tx.Re
 	}
 	if rej == nil {
 		rej = c.evalReturning(r.s, sql.Returns(stmt))
+	}
+	if rej == nil {
+		rej = r.triggers.endStatements()
 	}
 	if rej != nil {
 		return nil, r.withSchema(stmt, rej)

@@ -121,7 +121,7 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 	if err := x.run(&host{executor: x, compiled: c}, f); err != nil || set {
 		return f.Emitted, err
 	}
-	if c.r.Returns == catalog.ReturnsVoid {
+	if c.r.Returns == catalog.ReturnsVoid && c.r.Language == catalog.PLpgSQL { // NULL in SQL
 		return []value.Datum{value.NewText("")}, nil
 	}
 	return f.Values[c.Result : c.Result+1], nil

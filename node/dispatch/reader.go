@@ -12,6 +12,9 @@ func statements(toks []parse.Token) iter.Seq[[]parse.Token] {
 	return func(yield func([]parse.Token) bool) {
 		first := 0
 		for i := 0; i <= len(toks); i++ {
+			if r := (Reader{Tokens: toks, At: i}); i > first && r.Word("begin", "atomic") {
+				i = parse.AtomicEnd(toks, i) // the body of a routine has semicolons
+			}
 			if r := (Reader{Tokens: toks[first:]}); i == first+4 &&
 				r.Word("execute", "statement", "set", "begin") { // no semicolon follows it
 				if !yield(toks[first:i:i]) {

@@ -332,6 +332,8 @@ func (b *binder) routineOptions(
 		r.Source, r.Atomic, bodies = b.raw.Text[standardBody(b.raw.Text):], true, bodies+1
 	}
 	switch {
+	case s.IsProcedure && (f.Strict || r.Volatility != "volatile"):
+		return b.errorf(b.raw.Offset, "42P13", "invalid attribute in procedure definition")
 	case !language && !r.Atomic:
 		return b.errorf(b.raw.Offset, "42P13", "no language specified")
 	case bodies != 1 || r.Atomic && r.Language != "sql":

@@ -48,7 +48,9 @@ func Fragment(
 		return err
 	}
 	// Most expressions need no plan. The attempt fails for subqueries, aggregates and sets.
-	if !isBareSelect(raw) || bindWith(evaluate) != nil {
+	if fr.SQL == "" {
+		err = bindWith(evaluate)
+	} else if !isBareSelect(raw) || bindWith(evaluate) != nil {
 		out.Expr = nil
 		err = bindWith(func(b *binder) (err error) {
 			if !takesVariables(raw.Tree) {
@@ -129,6 +131,10 @@ func takesVariables(tree ast.Stmt) bool {
 // fragmentValue binds a fragment that needs no plan, or the conversion of its query's value.
 func (b *binder) fragmentValue() (e expr.Expr, t routine.Type, err error) {
 	c := &exprContext{scope: &scope{}, clause: "a routine"}
+	if fr := b.routine; fr.Part.Argument() >= 0 && fr.argumentField() < 0 {
+		s, err := b.defaultToText(fr.variable(fr.Target, 0)) // it keeps its value
+		return s.expr, fr.typeOf(fr.Target), err
+	}
 	s, err := b.fragmentSource(c)
 	if err != nil {
 		return nil, t, err
@@ -204,6 +210,13 @@ func (b *binder) fragmentSource(c *exprContext) (scalar, error) {
 	return list[0], nil
 }
 
+// argumentField returns the field that a plpgsql.ArgumentPart selects, or -1.
+func (fr *frame) argumentField() int {
+	name := strconv.Itoa(fr.Part.Argument())
+	return slices.IndexFunc(fr.typeOf(fr.Source).RecordFields(),
+		func(f value.Field) bool { return f.Name == name })
+}
+
 // partOfVariable binds the value of a fragment that has a plpgsql.Part.
 func (b *binder) partOfVariable() (scalar, error) {
 	fr := b.routine
@@ -215,11 +228,7 @@ func (b *binder) partOfVariable() (scalar, error) {
 	case fr.Part == plpgsql.Whole:
 		return s, nil
 	case fr.Part.Argument() >= 0:
-		name := strconv.Itoa(fr.Part.Argument())
-		if index = slices.IndexFunc(fields,
-			func(f value.Field) bool { return f.Name == name }); index < 0 {
-			return fr.variable(fr.Target, 0), nil
-		}
+		index = fr.argumentField()
 	case s.typ().Kind != value.Record:
 		return s, b.errorf(0, stateMismatch, "cannot assign non-composite value to a row variable")
 	case index >= 0:

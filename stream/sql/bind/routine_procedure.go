@@ -102,9 +102,13 @@ func (b *binder) outputArgument(call *ast.FuncCall, i int, name string) (string,
 		case *ast.ParamRef:
 			parts = []string{"$" + strconv.Itoa(ref.Number)}
 		case *ast.ColumnRef:
-			parts, _ = NameParts(ref.Fields)
+			if splitSubscripts(ref) == nil {
+				parts, _ = NameParts(ref.Fields)
+			}
 		}
-		if _, used := b.lookupVariable(parts); used > 0 && used == len(parts) {
+		if v, used := b.lookupVariable(parts); used > 0 && b.routine.unit.Variables[v].Constant {
+			return "", b.errorf(0, "22005", "variable %q is declared CONSTANT", parts[used-1])
+		} else if used > 0 && used >= len(parts)-1 {
 			return strconv.Itoa(position), nil
 		}
 	}

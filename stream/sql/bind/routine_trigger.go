@@ -257,6 +257,11 @@ var triggerStates = map[ast.AlterTableType]byte{
 
 // enableTriggers binds ENABLE and DISABLE TRIGGER. Foreign keys are always enforced.
 func (c *alteration) enableTriggers(cmd *ast.AlterTableCmd) error {
+	if cmd.Subtype == ast.AT_DisableTrigAll &&
+		len(c.old.References)+len(c.b.catalog.ReferredBy(c.old.ID)) > 0 {
+		c.b.notice("01000", "foreign keys and their actions cannot be disabled",
+			"Drop the constraint, and add it again afterwards.")
+	}
 	return c.editTriggers(func(t *triggers) (err error) {
 		for i := range t.list {
 			if cmd.Name == "" || cmd.Name == t.list[i].Name {

@@ -18,6 +18,17 @@ func atomicEnd(toks []token, i int) int {
 	return len(toks)
 }
 
+// AtomicEnd is atomicEnd for the result of Tokens.
+func AtomicEnd(toks []Token, i int) int {
+	for k := i + 2; k < len(toks); k++ {
+		if t := toks[k-1]; toks[k].Kind == Word && toks[k].Text == "end" &&
+			(k == i+2 || t.Kind == Sign && t.Text == ";") {
+			return k
+		}
+	}
+	return len(toks)
+}
+
 // statementEnd returns the index of the semicolon that ends the first statement, or len(toks).
 func statementEnd(toks []token, atomic bool) (n int) {
 	for ; n < len(toks) && !toks[n].punct(';'); n++ {

@@ -102,7 +102,7 @@ func (c *compiler) exit(level int) {
 func (c *compiler) handlers() {
 	block := len(c.open) - 1
 	for _, v := range [][2]string{{"sqlstate", "returned_sqlstate"}, {"sqlerrm", "message_text"}} {
-		c.emitText(routine.Diagnostic, v[1:], c.declare(Variable{Name: v[0], constant: true}))
+		c.emitText(routine.Diagnostic, v[1:], c.declare(Variable{Name: v[0], Constant: true}))
 	}
 	defer c.enter(construct{leave: &routine.Instruction{Op: routine.EndCatch}})()
 	for c.expect("when"); ; {
@@ -161,7 +161,7 @@ func (c *compiler) declaration(declared map[string]bool) {
 	case c.is("no", "scroll", "cursor", "refcursor"):
 		c.cursorDeclaration(v)
 	default:
-		v.constant = c.accept("constant")
+		v.Constant = c.accept("constant")
 		f := c.declaredType(&v, "collate", "not", "default", ":=", "=", ";")
 		if c.accept("collate") {
 			if name := c.name(); name != "C" && name != "POSIX" && name != "default" {

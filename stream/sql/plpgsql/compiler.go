@@ -333,7 +333,7 @@ func (c *compiler) target() target {
 		c.fail("42601", "%q is not a known variable", c.tokens[c.pos].Text)
 	case v < 0:
 		c.unexpected()
-	case c.Variables[v].constant:
+	case c.Variables[v].Constant:
 		c.fail("22005", "variable %q is declared CONSTANT", c.Variables[v].Name)
 	}
 	for c.pos = next; ; {

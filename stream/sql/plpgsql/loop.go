@@ -120,7 +120,7 @@ type cursor struct {
 }
 
 func (c *compiler) cursorDeclaration(v Variable) {
-	v.cursor, v.constant = &cursor{name: v.Name, number: c.newCursor(), query: -1}, true
+	v.cursor, v.Constant = &cursor{name: v.Name, number: c.newCursor(), query: -1}, true
 	if !c.accept("refcursor") {
 		outer := c.scope
 		c.scope = c.scope.with(v.Name, -1)

@@ -131,8 +131,9 @@ func (c *compiler) call() {
 			c.pos += 2
 		}
 		v, next := c.lookup()
-		if c.skipTo(",", ")"); v >= 0 && c.pos == next && !c.Variables[v].constant {
-			outputs[position] = target{variable: v}
+		if c.skipTo(",", ")"); v >= 0 && !c.Variables[v].Constant &&
+			(c.pos == next || c.pos == next+2 && c.isAt(next, ".")) {
+			outputs[position] = target{v, c.text(next, c.pos)}
 		}
 		position++
 	}

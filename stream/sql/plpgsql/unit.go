@@ -35,9 +35,10 @@ var TriggerVariables = []string{
 type Variable struct {
 	Name string
 	// Dynamic is set if it takes the type of each value that is assigned to it, as a record does.
-	Dynamic           bool
-	constant, notNull bool
-	cursor            *cursor
+	Dynamic  bool
+	Constant bool
+	notNull  bool
+	cursor   *cursor
 }
 
 // Use says what a fragment is for, and so how its value is converted.

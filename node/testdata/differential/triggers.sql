@@ -1,0 +1,52 @@
+CREATE TABLE note (id int PRIMARY KEY, body text, edits int DEFAULT 0, size int GENERATED ALWAYS AS (length(body)) STORED)
+CREATE TABLE reply (id int PRIMARY KEY, note int REFERENCES note ON DELETE CASCADE ON UPDATE CASCADE)
+CREATE TABLE audit (n serial PRIMARY KEY, line text)
+CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF NEW.body = 'skip' THEN RETURN NULL; END IF; NEW.edits := coalesce(OLD.edits + 1, 0); NEW.body := trim(NEW.body); RETURN NEW; END $$
+CREATE FUNCTION record_it() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO audit (line) VALUES (concat_ws(' ', TG_NAME, TG_WHEN, TG_LEVEL, TG_OP, TG_TABLE_NAME, TG_ARGV[0], OLD, NEW, pg_trigger_depth())); RETURN coalesce(NEW, OLD); END $$
+CREATE TRIGGER touch BEFORE INSERT OR UPDATE ON note FOR EACH ROW EXECUTE FUNCTION touch()
+CREATE TRIGGER a AFTER INSERT OR UPDATE OR DELETE ON note FOR EACH ROW EXECUTE FUNCTION record_it('x')
+CREATE TRIGGER b BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON note EXECUTE PROCEDURE record_it()
+CREATE TRIGGER c AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON note EXECUTE FUNCTION record_it()
+CREATE TRIGGER d AFTER UPDATE OF body ON note FOR EACH ROW WHEN (OLD.body IS DISTINCT FROM NEW.body) EXECUTE FUNCTION record_it()
+CREATE TRIGGER e AFTER UPDATE OR DELETE ON reply FOR EACH ROW EXECUTE FUNCTION record_it()
+CREATE TRIGGER e AFTER DELETE ON reply EXECUTE FUNCTION record_it()
+CREATE TRIGGER f AFTER INSERT ON note FOR EACH ROW WHEN (OLD.id = 1) EXECUTE FUNCTION record_it()
+INSERT INTO note (id, body) VALUES (1, ' a '), (2, 'skip'), (3, 'c') RETURNING *
+INSERT INTO reply VALUES (1, 1), (2, 3)
+UPDATE note SET body = 'c' WHERE id = 1 RETURNING *
+UPDATE note SET body = 'c' WHERE id = 3
+UPDATE note SET body = 'none' WHERE false
+INSERT INTO note (id, body) VALUES (1, ' up'), (4, 'new') ON CONFLICT (id) DO UPDATE SET body = excluded.body || '!'
+MERGE INTO note USING (VALUES (5), (4)) v (k) ON id = k WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN INSERT (id) VALUES (k)
+UPDATE note SET id = 9 WHERE id = 3
+DELETE FROM note WHERE id = 1
+ALTER TABLE note RENAME COLUMN body TO words
+ALTER TABLE note DISABLE TRIGGER touch
+UPDATE note SET words = 'w' WHERE id = 9
+ALTER TABLE note ALTER COLUMN words TYPE varchar(9)
+DROP FUNCTION record_it
+TRUNCATE note CASCADE
+SELECT line FROM audit ORDER BY n
+DROP FUNCTION record_it CASCADE
+CREATE TABLE entry (id serial PRIMARY KEY, batch int, amount int)
+CREATE FUNCTION summed() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO audit (line) SELECT sum(n.amount - o.amount) FROM added n JOIN removed o USING (id); RETURN NULL; END $$
+CREATE TRIGGER summed AFTER UPDATE ON entry REFERENCING OLD TABLE AS removed NEW TABLE AS added EXECUTE FUNCTION summed()
+CREATE FUNCTION balanced() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF (SELECT sum(amount) FROM entry WHERE batch = NEW.batch) <> 0 THEN RAISE 'batch % is not balanced', NEW.batch; END IF; INSERT INTO audit (line) VALUES ('ok'); RETURN NULL; END $$
+CREATE CONSTRAINT TRIGGER balanced AFTER INSERT OR UPDATE ON entry DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION balanced()
+BEGIN
+INSERT INTO entry (batch, amount) VALUES (1, 5)
+INSERT INTO entry (batch, amount) VALUES (1, -5)
+COMMIT
+UPDATE entry SET amount = amount * 2
+BEGIN
+UPDATE entry SET amount = 1
+SET CONSTRAINTS balanced IMMEDIATE
+ROLLBACK
+BEGIN
+UPDATE entry SET amount = 1
+COMMIT
+SELECT batch, amount FROM entry
+SELECT line FROM audit WHERE length(line) < 4
+CREATE FUNCTION meddle() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN DELETE FROM entry WHERE id <> OLD.id; RETURN NEW; END $$
+CREATE TRIGGER meddle BEFORE UPDATE ON entry FOR EACH ROW EXECUTE FUNCTION meddle()
+UPDATE entry SET amount = 0
