@@ -24,6 +24,7 @@ const (
 // Options of functions.
 const (
 	OptionKind      = "weir.kind"
+	OptionComment   = "weir.comment"
 	optionFirstName = "weir.name"
 	optionColumns   = "weir.columns"
 	optionDefaults  = "weir.defaults"
@@ -113,7 +114,8 @@ func (f *Function) SameResult(o *Function) bool {
 // SameMeaning reports whether calls of two versions of a function bind alike.
 func (f *Function) SameMeaning(o *Function) bool {
 	if f.Kind() == TableFunction && // its text refers to objects and parameters by name
-		(!slices.Equal(f.Options, o.Options) || !slices.Equal(f.Args, o.Args)) {
+		(!slices.Equal(f.Options.With(OptionComment, ""), o.Options.With(OptionComment, "")) ||
+			!slices.Equal(f.Args, o.Args)) {
 		return false
 	}
 	return bytes.Equal(f.Body, o.Body) && f.Strict == o.Strict &&

@@ -163,7 +163,7 @@ var bookkeeping = []string{
 func (o Object) Meaning() Digest {
 	if o.Function != nil {
 		f := *o.Function
-		f.Name, f.Schema, f.Owner = "", Public, ""
+		f.Name, f.Schema, f.Owner, f.Options = "", Public, "", f.Options.With(OptionComment, "")
 		return sha256.Sum256(AppendFunction([]byte{byte(LeafFunction)}, &f))
 	}
 	if o.Relation == nil {

@@ -14,6 +14,7 @@ type (
 	Fragment   = statement.Fragment
 	Frame      = statement.Frame
 	Transition = statement.Transition
+	Variables  = statement.Variables
 )
 
 // FirstTransition is the number of the plan.Given of a trigger's first transition table.

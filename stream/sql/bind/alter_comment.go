@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
@@ -17,9 +18,11 @@ var commentable = []ast.ObjectType{
 	ast.OBJECT_TABCONSTRAINT,
 }
 
-// comment binds COMMENT ON. Comments are stored in the definition of a relation.
+// comment binds COMMENT ON. Comments are stored in the definition of a relation or a function.
 func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
-	if !slices.Contains(commentable, s.Objtype) {
+	onCode := b.rules.Supports(feature.Routines) &&
+		(b.namesFunction(s.Objtype) || s.Objtype == ast.OBJECT_TRIGGER)
+	if !onCode && !slices.Contains(commentable, s.Objtype) {
 		b.notice("01000", "this comment is not stored",
 			"Only comments on tables, views, columns, indexes and constraints are stored.")
 		return &statement.Release{What: "COMMENT"}, nil
@@ -27,6 +30,9 @@ func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 	if len(s.Comment) > catalog.MaxCommentBytes {
 		return nil, b.limitf(b.raw.Offset, stateProgramLimit, "a comment can have at most %d bytes",
 			catalog.MaxCommentBytes)
+	}
+	if onCode {
+		return b.commentCode(s.Object, strings.ToValidUTF8(s.Comment, ""))
 	}
 	list, _ := s.Object.(*ast.NodeList)
 	parts, _ := NameParts(list)
@@ -69,6 +75,34 @@ func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 		c.On, c.Name = catalog.OnConstraint, last
 	}
 	return commentOn(r, c), nil
+}
+
+// commentCode binds a comment on a function or a trigger.
+func (b *binder) commentCode(object ast.Node, text string) (statement.Statement, error) {
+	if list, ok := object.(*ast.NodeList); ok {
+		name, table := objectOnTable(list)
+		return b.editTriggers("COMMENT", table, false, func(t *triggers) error {
+			i, err := t.find(name)
+			if err == nil {
+				t.list[i].Comment = text
+			}
+			return err
+		})
+	}
+	old, err := b.functionNamed(object.(*ast.ObjectWithArgs), false)
+	if err != nil {
+		return nil, err
+	}
+	f := *old
+	f.Options = f.Options.With(catalog.OptionComment, text)
+	return &statement.CreateFunction{Function: &f, Replaces: old.ID, Comments: true}, nil
+}
+
+// keepComment gives a new definition the comment of the function that it replaces, if any.
+func keepComment(f, old *catalog.Function) {
+	if old != nil && old.Options.Get(catalog.OptionComment) != "" {
+		f.Options = f.Options.With(catalog.OptionComment, old.Options.Get(catalog.OptionComment))
+	}
 }
 
 // commentKinds maps the object types of COMMENT to relation kinds.

@@ -27,6 +27,10 @@ func Bind(
 	if usesPendingCatalog(&raw, opts) {
 		cat = cat.Next()
 	}
+	if v := opts.Variables; v != nil {
+		opts.Variables = nil
+		return bindBy(withVariables(v), &raw, cat, opts, rewriter)
+	}
 	return bindBy((*binder).ignoringStorage, &raw, cat, opts, rewriter)
 }
 

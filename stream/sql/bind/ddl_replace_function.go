@@ -21,7 +21,8 @@ func (b *binder) createFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 		return nil, err
 	}
 	st := bound.(*statement.CreateFunction)
-	if old := b.catalog.FunctionByID(st.Replaces); old != nil && old.IsModel() {
+	old := b.catalog.FunctionByID(st.Replaces)
+	if keepComment(st.Function, old); old != nil && old.IsModel() {
 		return nil, b.errorf(b.raw.Offset, stateWrongObject, "%q is a model", old.Name)
 	}
 	return st, b.rebindCallers(st)

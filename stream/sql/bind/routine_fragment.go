@@ -70,7 +70,7 @@ func Fragment(
 	}
 	slices.Sort(fr.uses)
 	out.Uses = slices.Compact(fr.uses)
-	return out, err
+	return out, explainMissingCatalog(err)
 }
 
 func projectOne(e expr.Expr) plan.Node {

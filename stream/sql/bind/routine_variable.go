@@ -24,6 +24,8 @@ type frame struct {
 	unit  *plpgsql.Unit
 	query *statement.Select // computes the value of an expression that needs a plan
 	uses  []int             // see statement.Fragment.Uses
+
+	references *[]statement.Reference // nil unless the statement has statement.Options.Variables
 }
 
 func (fr *frame) typeOf(v int) routine.Type {
@@ -73,6 +75,11 @@ func (b *binder) variableRef(ref *ast.ColumnRef, c *exprContext) (s scalar, ok b
 	if used == 0 || star && (used < len(parts) || !b.routine.isRow(v)) {
 		return s, false, nil
 	}
+	defer func() {
+		if ok && err == nil {
+			b.noteVariable(parts, star, false, ref.Location())
+		}
+	}()
 	s, err = b.fieldOfVariable(v, parts[used:], ref.Location())
 	if !b.namesColumn(c.scope, parts, star) {
 		return s, true, err
@@ -146,6 +153,7 @@ func (b *binder) variableFields(sc *scope, parts []string, at int) (
 	if s.untyped() {
 		return nil, nil, true, b.notAssigned(v)
 	}
+	b.noteVariable(parts, true, true, at)
 	for i, f := range s.typ().RecordFields() {
 		b.PayExpr(s.expr)
 		list = append(list, scalar{expr: &expr.Field{Arg: s.expr, Index: i, T: f.Type}, at: at})

@@ -48,6 +48,8 @@ type Options struct {
 	// CheckBodies makes CREATE FUNCTION bind the statements of a routine in SQL, to report their
 	// errors early. It is for sessions; the definition is the same without it.
 	CheckBodies bool
+	// Variables, if set, are those of the DO block that a session runs the statement for.
+	Variables *Variables
 	// Path is the search path for unqualified names. If it is nil, they are looked up in public.
 	Path []string
 	// Bindings records what the names in the text referred to originally, if the text is a stored

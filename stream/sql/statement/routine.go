@@ -6,6 +6,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/routine"
+	"weir/stream/sql/plpgsql"
 	"weir/stream/value"
 )
 
@@ -16,6 +17,24 @@ type Frame struct {
 	Values []value.Datum
 	// Tables are the transition tables of a trigger.
 	Tables []Transition
+}
+
+// Variables are those that one fragment of a routine can see. Frame must have their values.
+type Variables struct {
+	Unit     *plpgsql.Unit
+	Fragment int
+	Frame    Frame
+	// References is set by the binder.
+	References []Reference
+}
+
+// Reference is a name in a statement that stands for a variable or one of its fields.
+type Reference struct {
+	At      int    // its offset, which can be off by a token
+	Last    string // the last part of the name, or *
+	Expands bool   // it stands for the list of the fields
+	Value   value.Datum
+	Type    value.Type
 }
 
 // Transition is a transition table. Plans read table i as the plan.Given FirstTransition+i.

@@ -175,8 +175,8 @@ type CreateFunction struct {
 	Replaces uint32            // id of the function that it replaces, 0: none
 	// Module is the code of a function in WebAssembly, which may not be in the catalog yet.
 	Module *blob.Blob
-	// Alters is set for ALTER FUNCTION with options.
-	Alters bool
+	// Alters is set for ALTER FUNCTION with options, and Comments for COMMENT ON FUNCTION.
+	Alters, Comments bool
 	// Moves: it is ALTER FUNCTION, and Function is the one that it replaces under another name.
 	Moves bool
 	// Callers and Followers are the functions, and the plain views, tables and streams, that call the
@@ -511,6 +511,8 @@ func (s *AlterTable) Tag() string {
 // Tag implements Statement.
 func (s *CreateFunction) Tag() string {
 	switch procedure := s.Function != nil && s.Function.Kind() == catalog.Procedure; {
+	case s.Comments:
+		return "COMMENT"
 	case procedure && (s.Moves || s.Alters):
 		return "ALTER PROCEDURE"
 	case procedure:
