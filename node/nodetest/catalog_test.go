@@ -119,7 +119,7 @@ func TestExplainExecute(t *testing.T) {
 }
 
 func TestProceduralCodeIsRefusedWithAHint(t *testing.T) {
-	n := startViewNet(t, protocol.Newest)
+	n := startViewNet(t, 3)
 	const trigger, body = "TRIGGER g AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION f()",
 		" LANGUAGE plpgsql AS $$ BEGIN END $$"
 	for _, text := range []string{
@@ -131,7 +131,7 @@ func TestProceduralCodeIsRefusedWithAHint(t *testing.T) {
 	} {
 		_, err := n.try(text)
 		if e, ok := err.(*pgconn.PgError); !ok || e.Code != "0A000" ||
-			!strings.Contains(e.Hint, "materialized view") {
+			!strings.Contains(e.Hint, "version 4") && !strings.Contains(e.Hint, "materialized view") {
 			t.Errorf("%s: %#v", text, err)
 		}
 	}

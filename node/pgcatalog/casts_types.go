@@ -13,7 +13,7 @@ import (
 
 // This file resolves the names of types, for regtype and to_regtype.
 
-// absentTypes lists PostgreSQL's built-in types that have no row in Weir's pg_type. Clients compare
+// absentTypes lists PostgreSQL's built-in types that no value in Weir can have. Clients compare
 // with them, as in 'xml'::regtype, so their names must resolve.
 var absentTypes = map[string]struct{ oid, array int }{
 	"regproc": {24, 1008}, "cid": {29, 1012}, "xml": {142, 143},

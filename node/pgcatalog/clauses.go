@@ -32,6 +32,9 @@ type Constraint struct {
 func (c Clauses) Constraints() map[uint32][]Constraint {
 	out := map[uint32][]Constraint{}
 	c.t.eachConstraint(func(k constraint) {
+		if k.kind == "t" {
+			return
+		}
 		if k.kind == "c" {
 			for _, check := range k.of.Checks {
 				if check.Name == k.name && verifiesGenerated(k.of, check) {

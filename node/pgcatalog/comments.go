@@ -11,6 +11,16 @@ func (t *tables) descriptions() []row {
 	out := []row{{
 		"objoid": schemaPublic, "classoid": classSchema, "description": "standard public schema",
 	}}
+	for _, f := range userFunctions(t.Catalog()) {
+		if text := f.Options.Get(catalog.OptionComment); text != "" {
+			out = append(out, row{"objoid": int(f.ID), "classoid": classFunction, "description": text})
+		}
+	}
+	for _, g := range t.allTriggers() {
+		if g.Comment != "" {
+			out = append(out, row{"objoid": g.id, "classoid": classTrigger, "description": g.Comment})
+		}
+	}
 	for _, r := range t.Catalog().All() {
 		out = append(out, t.comments(r)...)
 		for _, w := range r.Watermarks {
@@ -88,7 +98,7 @@ func (t *tables) descriptionFunctions() []*catalog.Function {
 		}, number),
 		function("obj_description", &expr.Case{
 			Whens: []expr.Expr{call("=", argument(1, text), textOf("pg_proc"))},
-			Thens: []expr.Expr{ofFunction},
+			Thens: []expr.Expr{either(ofObject, ofFunction)},
 			Else:  ofObject, T: value.Of(text),
 		}, number, text),
 		function("col_description",

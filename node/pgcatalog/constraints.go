@@ -14,7 +14,7 @@ type constraint struct {
 	id      int
 	of      *catalog.Relation
 	name    string
-	kind    string // as in pg_constraint.contype: p, u, f or c
+	kind    string // as in pg_constraint.contype: p, u, f, c, or t for a trigger
 	columns []int  // the constrained columns, or those that a CHECK mentions
 	index   int    // the OID of the supporting index
 	check   string // the CHECK condition, in parentheses
@@ -76,6 +76,12 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 			c.setTiming(f.Timing)
 			visit(c)
 		}
+		for _, g := range triggersOf(r) {
+			if c := (constraint{id: g.id, of: r, name: g.Name, kind: "t"}); g.Constraint {
+				c.setTiming(g.Timing)
+				visit(c)
+			}
+		}
 	}
 }
 
@@ -131,7 +137,7 @@ func (t *tables) constraints() (out []row) {
 // The SQL keywords for the one-letter codes of pg_constraint.
 var (
 	constraintKinds = map[string]string{
-		"p": "PRIMARY KEY", "u": "UNIQUE", "f": "FOREIGN KEY", "c": "CHECK",
+		"p": "PRIMARY KEY", "u": "UNIQUE", "f": "FOREIGN KEY", "c": "CHECK", "t": "TRIGGER",
 	}
 	referenceActions = map[string]string{
 		"a": "NO ACTION", "r": "RESTRICT", "c": "CASCADE", "n": "SET NULL", "d": "SET DEFAULT",
@@ -143,11 +149,13 @@ func (c *constraint) text(cat *catalog.Catalog) string {
 	if c.kind == "c" {
 		return "CHECK " + c.comment + c.check
 	}
-	out := constraintKinds[c.kind] + " "
+	out := constraintKinds[c.kind]
 	if c.nullsEqual {
-		out += "NULLS NOT DISTINCT "
+		out += " NULLS NOT DISTINCT"
 	}
-	out += Columns(c.of, c.columns)
+	if c.kind != "t" {
+		out += " " + Columns(c.of, c.columns)
+	}
 	if c.parent != nil {
 		out += " REFERENCES " + displayName(cat, c.parent, c.parent.Name, cat.Visible(c.parent)) +
 			Columns(c.parent, c.referenced)
@@ -211,6 +219,9 @@ func (t *tables) withTable(line row, r *catalog.Relation) row {
 
 func (t *tables) infoConstraints() (out []row) {
 	t.eachConstraint(func(c constraint) {
+		if c.kind == "t" {
+			return
+		}
 		line := t.withTable(t.constraintRow(&c), c.of)
 		line["constraint_type"], line["enforced"] = constraintKinds[c.kind], "YES"
 		line["is_deferrable"], line["initially_deferred"] = yesNo[c.deferrable], yesNo[c.deferred]

@@ -1,10 +1,13 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"net/url"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/invariant"
 	"weir/stream/catalog"
@@ -53,6 +56,45 @@ func CommentedSettings(text string) *value.Settings {
 		}
 	}
 	return nil
+}
+
+const pathPrefix = "/* weir path: "
+
+// pathComment returns the comment with which a dump records the search path that a routine was
+// created under, or "".
+func (t *tables) pathComment(f *catalog.Function) string {
+	if !Dumping(t.Settings) || !f.IsRoutine() {
+		return ""
+	}
+	names := f.Routine().Path
+	for i := range names {
+		names[i] = url.QueryEscape(names[i])
+	}
+	return " " + pathPrefix + cmp.Or(strings.Join(names, ","), catalog.PublicName) + " */"
+}
+
+// RestoredPath returns the search path for a statement of a dump that creates a routine, whose body
+// can have unqualified names although the dump's path is empty. It is the one in the statement's
+// comment, or else that of the role. ok is false for any other statement.
+func RestoredPath(raw *parse.Raw, settings map[string]string, rolePath []string) (
+	path []string, ok bool,
+) {
+	if _, creates := raw.Tree.(*ast.CreateFunctionStmt); !creates || !Restoring(settings) {
+		return nil, false
+	}
+	toks, _ := parse.Tokens(raw.Text)
+	for i := 1; i < len(toks); i++ {
+		if _, list, found := strings.Cut(raw.Text[toks[i-1].End:toks[i].Start], pathPrefix); found {
+			list, _, _ = strings.Cut(list, " ")
+			for name := range strings.SplitSeq(list, ",") {
+				if name, err := url.QueryUnescape(name); err == nil {
+					path = append(path, name)
+				}
+			}
+			return path, true
+		}
+	}
+	return rolePath, true
 }
 
 // dependence describes the settings under which stored expressions were bound, as far as they

@@ -2,10 +2,12 @@ package pgcatalog
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"weir/node/pgcatalog/deparse"
+	"weir/node/pgwire"
 	"weir/stream/catalog"
 )
 
@@ -23,11 +25,46 @@ func autoCreated(r *catalog.Relation) bool {
 	return true
 }
 
-func (t *tables) extensions() []row {
-	return []row{{
-		"oid": extension, "extname": "weir", "extowner": firstRole, "extnamespace": schemaCatalog,
-		"extversion": "1",
-	}}
+// builtInExtensions are reported as installed, with these versions, because Weir has their
+// language or their functions.
+var builtInExtensions = [][2]string{
+	{catalog.PLpgSQL, "1.0"}, {"uuid-ossp", "1.1"}, {"pgcrypto", "1.3"},
+}
+
+// skippedExtensions has hints for the unavailable extensions that clients create whether or not
+// they use them. With IF NOT EXISTS they cause only a warning.
+var skippedExtensions = map[string]string{
+	"citext": "There is no type citext: use lower(x) in queries.",
+}
+
+func (t *tables) extensions() (out []row) {
+	for i, e := range append([][2]string{{"weir", "1"}}, builtInExtensions...) {
+		out = append(out, row{
+			"oid": extension + i, "extname": e[0], "extowner": firstRole, "extnamespace": schemaCatalog,
+			"extversion": e[1],
+		})
+	}
+	return out
+}
+
+// CreateExtension executes CREATE EXTENSION, which changes nothing.
+func CreateExtension(name string, ifNotExists bool, out pgwire.RowWriter) error {
+	e := &pgwire.Error{
+		SQLState: "0A000", Message: fmt.Sprintf("extension %q is not available", name),
+		Hint: skippedExtensions[name],
+	}
+	severity := "WARNING"
+	if slices.ContainsFunc(builtInExtensions, func(e [2]string) bool { return e[0] == name }) {
+		severity, e.SQLState = "NOTICE", "42710"
+		e.Message = fmt.Sprintf("extension %q already exists", name)
+	} else if e.Hint == "" {
+		return e
+	}
+	if !ifNotExists {
+		return e
+	}
+	e.Severity, e.Message = severity, e.Message+", skipping"
+	return out.Notice(e)
 }
 
 // dependencies returns the rows of pg_depend.
@@ -80,7 +117,8 @@ func (t *tables) dependencies() (out []row) {
 			}
 		}
 	}
-	return slices.Concat(out, t.sequenceOwners(), t.functionDependencies(), t.keyDependencies())
+	return slices.Concat(out, t.sequenceOwners(), t.functionDependencies(), t.keyDependencies(),
+		t.triggerDependencies())
 }
 
 const classFunction = 1255 // pg_proc
@@ -125,6 +163,14 @@ func (t *tables) keyDependencies() (out []row) {
 // relations, so that pg_dump creates those first.
 func (t *tables) functionDependencies() (out []row) {
 	for _, f := range userFunctions(t.Catalog()) {
+		for _, p := range append(deparse.Parameters(f), deparse.ResultType(f)) {
+			if r := t.Catalog().ByID(p.Of); r != nil {
+				out = append(out, row{
+					"classid": classFunction, "objid": int(f.ID), "refclassid": classTable,
+					"refobjid": int(r.ID), "deptype": "n",
+				})
+			}
+		}
 		for _, b := range deparse.FunctionBindings(f, t.Catalog()) {
 			if b.Class == catalog.ClassFunction {
 				out = append(out, row{

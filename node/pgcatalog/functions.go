@@ -10,7 +10,6 @@ import (
 	"sync"
 
 	"weir/internal/invariant"
-	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -33,6 +32,8 @@ func (t *tables) functions() []*catalog.Function {
 	}{
 		{[]string{"pg_get_", "weir_statement"}, t.aboutCatalog},
 		{[]string{"pg_get_ruledef"}, t.ruleFunctions},
+		{[]string{"pg_get_function"}, t.signatureFunctions},
+		{[]string{"pg_get_triggerdef"}, t.triggerFunctions},
 		{[]string{"pg_export_snapshot"}, t.exportSnapshot},
 		{[]string{"has_"}, t.relationRights},
 		{[]string{"pg_has_role"}, t.roleRights},
@@ -198,8 +199,8 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	}
 	cat := t.alongPath()
 	for _, f := range userFunctions(t.Catalog()) {
-		if statements[strconv.Itoa(int(f.ID))] = f.SQL; strings.Contains(t.Text, "functiondef") {
-			statements[strconv.Itoa(int(f.ID))] = deparse.Function(f, cat)
+		if t.mentions("weir_statement") {
+			statements[strconv.Itoa(int(f.ID))] = f.SQL
 		}
 	}
 	pretty := map[string]string{}
@@ -215,7 +216,6 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	add("pg_get_viewdef", lookup(views, id), number)
 	add("pg_get_viewdef", lookup(views, id), number, truth)
 	add("weir_statement", lookup(statements, id), number)
-	add("pg_get_functiondef", lookup(statements, id), number)
 	add("pg_get_indexdef", lookup(indexes, id), number)
 	add("pg_get_indexdef", &expr.Case{
 		Whens: []expr.Expr{call("=", argument(1, small), constant(0, value.Of(small)))},
@@ -226,13 +226,6 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 		Whens: []expr.Expr{argument(1, truth)}, Thens: []expr.Expr{lookup(pretty, id)},
 		Else: null(text), T: value.Of(text),
 	}, lookup(checks, id)), number, truth)
-	arguments, identities, results := t.signatures()
-	taken, given := lookup(arguments, id), lookup(results, id)
-	taken = either(taken, call("->>", builtin().arguments, cast(id, text)))
-	add("pg_get_function_arguments", taken, number)
-	add("pg_get_function_identity_arguments", either(lookup(identities, id), taken), number)
-	add("pg_get_function_result",
-		either(given, call("->>", builtin().results, cast(id, text))), number)
 	return out
 }
 
@@ -245,7 +238,7 @@ func plainAnswers() (out []*catalog.Function) {
 	add("pg_get_expr", argument(0, text), text, number)
 	add("pg_get_expr", argument(0, text), text, number, truth)
 	for _, name := range []string{
-		"function", "operator", "collation", "conversion", "opclass", "opfamily",
+		"operator", "collation", "conversion", "opclass", "opfamily",
 		"statistics_obj", "ts_config", "ts_dict", "ts_parser", "ts_template",
 	} {
 		add("pg_"+name+"_is_visible", constant(true, value.Of(truth)), number)
@@ -261,7 +254,6 @@ func plainAnswers() (out []*catalog.Function) {
 	add("pg_tablespace_size", null(number), number)
 	add("pg_tablespace_location", null(text), number)
 	add("pg_get_statisticsobjdef_columns", null(text), number)
-	add("pg_get_function_sqlbody", null(text), number)
 	add("getdatabaseencoding", textOf("UTF8"))
 	add("pg_char_to_encoding", constant(6, value.Of(small)), text)
 	add("obj_description", null(text), text, text)
@@ -269,8 +261,6 @@ func plainAnswers() (out []*catalog.Function) {
 	add("pg_get_partkeydef", null(text), number)
 	add("pg_relation_is_publishable", constant(true, value.Of(truth)), number)
 	add("pg_partition_ancestors", argument(0, number), number) // itself: there are no partitions
-	add("pg_get_triggerdef", null(text), number)
-	add("pg_get_triggerdef", null(text), number, truth)
 	add("pg_get_statisticsobjdef", null(text), number)
 	return out
 }

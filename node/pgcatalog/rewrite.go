@@ -79,8 +79,7 @@ var (
 		listeningChannels.String() + `(\s*(?:$|[;,)]|(?:FROM|WHERE|ORDER|LIMIT)\b))`)
 )
 
-// partitionAncestors matches a call in psql's query for triggers. Weir has neither partitions nor
-// triggers.
+// partitionAncestors matches a call in psql's query for triggers. Weir has no partitions.
 var partitionAncestors = regexp.MustCompile(
 	`pg_catalog\.pg_partition_ancestors\([\w.]+\)\s+WITH\s+ORDINALITY`)
 

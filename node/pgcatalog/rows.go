@@ -64,14 +64,10 @@ func (t *tables) rows() map[string]func() []row {
 				"collprovider": "c", "collencoding": -1, "collisdeterministic": true,
 			}}
 		},
-		"pg_language": func() []row {
-			return []row{
-				{"oid": 12, "lanname": "internal", "lanowner": firstRole},
-				{"oid": 14, "lanname": "sql", "lanowner": firstRole, "lanpltrusted": true},
-				{"oid": languageWasm, "lanname": "wasm", "lanowner": firstRole},
-			}
-		},
-		"information_schema.tables": t.infoTables, "information_schema.columns": t.infoColumns,
+		"pg_language": languageRows, "pg_trigger": t.triggers,
+		"information_schema.routines": t.infoRoutines, "information_schema.triggers": t.infoTriggers,
+		"information_schema.parameters": t.infoParameters,
+		"information_schema.tables":     t.infoTables, "information_schema.columns": t.infoColumns,
 		"information_schema.schemata":                t.infoSchemata,
 		"information_schema.table_constraints":       t.infoConstraints,
 		"information_schema.key_column_usage":        t.infoKeyColumns,
@@ -174,8 +170,7 @@ func (t *tables) classes() (out []row) {
 		if r.Kind == catalog.Table || strings.Contains(t.Text, "relispopulated") {
 			c["relreplident"] = IdentityKey
 		}
-		// Clients look for foreign keys where there are triggers, by which PostgreSQL keeps them.
-		c["relhastriggers"] = len(r.References) > 0 || len(t.Catalog().ReferredBy(r.ID)) > 0
+		c["relhastriggers"] = t.hasTriggers(r)
 		c["relrowsecurity"], c["relforcerowsecurity"] = r.ActivePolicies() != "", r.ForcesPolicies()
 		c["relhasindex"] = t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0
 		out = append(out, c)
@@ -278,6 +273,10 @@ func builtinTypes() (out []row) {
 		add(array, "_"+k.String(), "A", int(pgwire.OID(typ)), 0)
 	}
 	add(value.Of(value.Record), "record", "P", 0, 0)
+	for _, name := range []string{"void", "trigger"} {
+		r := add(value.Of(value.Int4), name, "P", 0, 0)
+		r["oid"], r["typtype"] = absentTypes[name].oid, "p"
+	}
 	for _, c := range catalogOnlyTypes {
 		r := add(c.Type, c.Name, c.Category, c.Elem, c.Array)
 		_, length := (&pgwire.Column{As: c.OID}).OnWire()
@@ -362,7 +361,7 @@ func (t *tables) tableRows() (out []row) {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "tablename": r.Name, "tableowner": r.Owner,
 				"hasindexes":  t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0,
-				"rowsecurity": r.ActivePolicies() != "",
+				"rowsecurity": r.ActivePolicies() != "", "hastriggers": t.hasTriggers(r),
 			})
 		}
 	}

@@ -92,6 +92,11 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 				hidden[digitsOf(int(pgwire.OID(r.Type())))] = ""
 			}
 		}
+		for _, f := range userFunctions(cat) {
+			if cat.FunctionLike(f) != f {
+				hidden[digitsOf(int(f.ID))] = ""
+			}
+		}
 		t.eachIndex(func(x index) {
 			if !x.visible(cat) {
 				hidden[strconv.Itoa(x.id)] = ""
@@ -118,5 +123,6 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 		}, truth),
 		function("pg_table_is_visible", isVisible, number),
 		function("pg_type_is_visible", isVisible, number),
+		function("pg_function_is_visible", isVisible, number),
 	}
 }

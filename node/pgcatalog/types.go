@@ -147,7 +147,7 @@ func ioFunctionPrefix(name string, elem int) string {
 		return "array_"
 	case name == "polygon":
 		return "poly_"
-	case k >= value.Date, k == value.Numeric:
+	case k >= value.Date, k == value.Numeric, name == "void", name == "trigger":
 		return name + "_"
 	}
 	for _, d := range Declared {

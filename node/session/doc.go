@@ -163,6 +163,7 @@
 //	explain*.go, erasures.go          EXPLAIN; SHOW ERASURES and checks for erased rows
 //	activity.go, errors.go            pg_stat_activity and the slow statement log; client errors
 //	host.go, anonymous.go             entry points for other packages and for HTTP requests
+//	do.go                             DO blocks that read system catalogs or temporary tables
 //	continuous.go                     INSERT ... SELECT from a stream, and statement sets
 //	legacy_*.go                       checks for networks with protocol version 1 or 2
 //

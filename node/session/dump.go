@@ -165,13 +165,15 @@ func (s *session) translateDump(ctx context.Context, raw *plancache.Raw) (string
 	return pgcatalog.Restored(raw.Text), nil
 }
 
-// runInstead runs the substitute for a statement of a dump, or refuses the statement. done is false
-// if it is to run as written.
+// runInstead interprets a DO block, runs the substitute for a statement of a dump, or refuses the
+// statement. done is false if it is to run as written.
 func (p *prepared) runInstead(ctx context.Context, b *bound, out pgwire.RowWriter) (
 	tag string, done bool, err error,
 ) {
 	st, alters := b.stmt.(*sql.AlterTable)
 	switch {
+	case b.block != nil:
+		return "DO", true, p.s.runBlock(ctx, b.block, out)
 	case b.substitute != nil:
 		tag, err = p.s.runSubstitute(ctx, b.substitute, out)
 		return tag, true, err
@@ -215,15 +217,23 @@ func (s *session) runSubstitute(
 
 // runText executes one statement that the session has composed.
 func (s *session) runText(ctx context.Context, text string, out pgwire.RowWriter) error {
-	raws, err := plancache.Parse(text)
+	_, err := s.runTagged(ctx, text, out)
+	return err
+}
+
+// runTagged is runText that also returns the command tag.
+func (s *session) runTagged(
+	ctx context.Context, text string, out pgwire.RowWriter,
+) (string, error) {
+	raws, err := plancache.ParseWithin(text, &s.Queries.Pool)
 	if err != nil {
-		return err
+		return "", err
 	}
 	p, err := (&parsedStatement{s, &raws[0]}).prepare(ctx, nil)
-	if err == nil {
-		_, err = p.run(ctx, nil, out)
+	if err != nil {
+		return "", err
 	}
-	return err
+	return p.run(ctx, nil, out)
 }
 
 // withRestoreRights calls run, which executes the statement. A dump gives each relation to its

@@ -20,6 +20,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/sql/plpgsql"
 	"weir/stream/value"
 )
 
@@ -176,6 +177,7 @@ type bound struct {
 	role    string         // current_user at bind time
 
 	substitute *pgcatalog.Substitute // what runs in place of a statement of a dump
+	block      *plpgsql.Unit         // a DO block that the session interprets; see do.go
 }
 
 // bind chooses the state that a statement reads and binds the statement against that state's
@@ -249,37 +251,23 @@ func (s *session) bindOver(
 		o.Rules, o.Collations = protocol.Rules{}, true
 	}
 	o.Settings, o.Caller = s.vars.Formats(), s.caller()
-	o.CheckBodies = s.vars["check_function_bodies"] != "off"
+	o.CheckBodies = !slices.Contains([]string{"off", "false"}, s.vars["check_function_bodies"])
 	o.RowSecurity, _ = state.(sql.RowSecurity)
 	o.Barrier = s.barrier(state)
 	b := &bound{state: state, pathSetting: s.vars[searchPath], formats: o.Settings, role: o.Role}
 	if rules.Supports(feature.Schemas) {
-		if b.path = s.vars.Path(rolePath); !slices.Equal(b.path, rolePath) {
+		b.path = s.vars.Path(rolePath)
+		if path, ok := pgcatalog.RestoredPath(&raw.Raw, s.vars, rolePath); ok {
+			b.path = path
+		}
+		if !slices.Equal(b.path, rolePath) {
 			b.validatorPath = b.path
 		}
 		o.Path = b.path
 	}
 	if s.vars != nil && raw.UsesSystemCatalog() {
-		source := s.catalogSource(state)
-		if source.Settings, err = s.visibleSettings(state, rolePath); err != nil {
-			return nil, err
-		}
-		source.Transactions, source.Path = xacts, o.Path
-		if cat, views := pgcatalog.Overlay(raw.Text, source); len(views) > 0 {
-			pgcatalog.Desugar(&raw.Raw, cat)
-			stmt, err := raw.Bind(cat, o)
-			if err == nil {
-				err = checkLateBinding(stmt, state.Catalog())
-			}
-			if err != nil {
-				return nil, err
-			}
-			if st := queryOf(stmt); st != nil && !stmt.Common().Draws {
-				wireTypes := pgcatalog.WireTypes(raw.Text, st.Plan)
-				st.Plan = views.Fill(st.Plan)
-				return &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes},
-					bindSystemSettings(st, raw.Text, o.Caller)
-			}
+		if system, err := s.bindSystem(state, raw, o, xacts, rolePath); system != nil || err != nil {
+			return system, err
 		}
 	}
 	written := s.txn.Local != nil || !s.txn.Buffer.Empty() // the state's row counts are then too low
@@ -295,10 +283,52 @@ func (s *session) bindOver(
 		b.stmt = &sql.Release{What: tag}
 		return b, nil
 	}
-	if err == nil {
-		err = s.checkBound(raw, b)
+	if err != nil {
+		return b, err
 	}
-	return b, err
+	if b.block = s.sessionBlock(raw, state); b.block != nil {
+		b.stmt = &sql.Release{What: "DO"}
+	}
+	return b, s.checkBound(raw, b)
+}
+
+// bindSystem binds a query over the system catalogs. It returns nil for any other statement.
+func (s *session) bindSystem(
+	state State, raw *plancache.Raw, o sql.Options, xacts pgcatalog.Transactions, rolePath []string,
+) (_ *bound, err error) {
+	source := s.catalogSource(state)
+	if source.Settings, err = s.visibleSettings(state, rolePath); err != nil {
+		return nil, err
+	}
+	source.Transactions, source.Path = xacts, o.Path
+	cat, views := pgcatalog.Overlay(raw.Text, source)
+	if len(views) == 0 {
+		return nil, nil
+	}
+	pgcatalog.Desugar(&raw.Raw, cat)
+	stmt, err := raw.Bind(cat, o)
+	if err == nil {
+		err = checkLateBinding(stmt, state.Catalog())
+	}
+	if err != nil {
+		return nil, err
+	}
+	if st := queryOf(stmt); st != nil && !stmt.Common().Draws {
+		wireTypes := pgcatalog.WireTypes(raw.Text, st.Plan)
+		st.Plan = views.Fill(st.Plan)
+		return &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes},
+			bindSystemSettings(st, raw.Text, o.Caller)
+	}
+	if stmt.Common().CallsRoutines {
+		if _, err := raw.Bind(state.Catalog(), o); err != nil {
+			return nil, &pgwire.Error{
+				SQLState: "0A000",
+				Message:  "a statement that calls a routine cannot use system catalogs or session functions",
+				Hint:     "Read their values first, and pass them as arguments. A DO block can do both.",
+			}
+		}
+	}
+	return nil, nil
 }
 
 // checkBound makes the checks that need the bound statement.

@@ -11,6 +11,9 @@ import (
 // FunctionBody returns the body of a function, using the current names of the objects that it
 // refers to under the catalog's search path.
 func FunctionBody(f *catalog.Function, cat *catalog.Catalog) string {
+	if f.IsRoutine() { // as in PostgreSQL, its names are resolved when it runs
+		return f.Routine().Source
+	}
 	if f.Kind() == catalog.TableFunction {
 		return tableQuery(f, cat)
 	}
@@ -27,7 +30,7 @@ func FunctionBody(f *catalog.Function, cat *catalog.Catalog) string {
 // are recorded.
 func FunctionBindings(f *catalog.Function, cat *catalog.Catalog) []catalog.Binding {
 	bindings, recorded := f.Options.Bindings()
-	if recorded {
+	if recorded || f.IsRoutine() {
 		return bindings
 	}
 	if t := newText(Body(f.SQL)); t != nil {
@@ -38,6 +41,9 @@ func FunctionBindings(f *catalog.Function, cat *catalog.Catalog) []catalog.Bindi
 
 // Function returns the CREATE FUNCTION statement for a function.
 func Function(f *catalog.Function, cat *catalog.Catalog) string {
+	if r := f.Routine(); r != nil {
+		return routine(f, r, cat)
+	}
 	if f.Kind() != catalog.ScalarFunction || f.Module() != nil {
 		return definition(f, cat)
 	}

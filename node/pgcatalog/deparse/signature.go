@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,12 +11,24 @@ import (
 	"weir/stream/value"
 )
 
+var modeWords = map[catalog.Mode]string{
+	catalog.Out: "OUT ", catalog.InOut: "INOUT ", catalog.Variadic: "VARIADIC ",
+}
+
 // Arguments returns the parameter list of a function, optionally with the defaults.
 func Arguments(f *catalog.Function, cat *catalog.Catalog, withDefaults bool) string {
-	parts := declarations(f.Args, cat)
-	if withDefaults && f.Required() < len(f.Args) {
-		for i, text := range defaults(f, cat) {
-			parts[f.Required()+i] += " DEFAULT " + text
+	var parts []string
+	defaults := Defaults(f, cat)
+	for i, p := range Parameters(f) {
+		part := modeWords[p.Mode] + declaration(p, cat)
+		if p.Mode == catalog.In && f.Kind() == catalog.Procedure {
+			part = "IN " + part
+		}
+		if withDefaults && defaults[i] != "" {
+			part += " DEFAULT " + defaults[i]
+		}
+		if p.Mode != catalog.TableOut {
+			parts = append(parts, part)
 		}
 	}
 	return strings.Join(parts, ", ")
@@ -23,24 +36,45 @@ func Arguments(f *catalog.Function, cat *catalog.Catalog, withDefaults bool) str
 
 // Result returns what follows RETURNS in the definition of a function.
 func Result(f *catalog.Function, cat *catalog.Catalog) string {
-	switch columns := f.Columns(); {
-	case columns == nil:
-		return TypeName(f.Result, cat)
-	case columns[0].Name == "":
-		return "SETOF " + TypeName(f.Result, cat)
-	default:
-		return "TABLE(" + strings.Join(declarations(columns, cat), ", ") + ")"
-	}
-}
-
-func declarations(list []catalog.Argument, cat *catalog.Catalog) []string {
-	out := make([]string, len(list))
-	for i, a := range list {
-		if out[i] = TypeName(a.Type, cat); a.Name != "" {
-			out[i] = expr.QuoteIdent(a.Name) + " " + out[i]
+	var columns []string
+	for _, p := range Parameters(f) {
+		if p.Mode == catalog.TableOut {
+			columns = append(columns, declaration(p, cat))
 		}
 	}
-	return out
+	name := cmp.Or(PseudoResult(f), ParameterType(ResultType(f), cat))
+	switch {
+	case columns != nil:
+		return "TABLE(" + strings.Join(columns, ", ") + ")"
+	case f.Kind() == catalog.TableFunction || f.Kind() == catalog.SetFunction:
+		return "SETOF " + name
+	}
+	return name
+}
+
+// ResultType returns the result of a function as a parameter without a name.
+func ResultType(f *catalog.Function) (p catalog.Parameter) {
+	if p.Type = f.Result; f.IsRoutine() {
+		p.Of = f.Routine().ResultOf
+	}
+	return p
+}
+
+// PseudoResult returns void, trigger or record if that is the result of a function, or else "".
+func PseudoResult(f *catalog.Function) string {
+	outputs := len(slices.DeleteFunc(Parameters(f), func(p catalog.Parameter) bool {
+		return !p.Mode.Output()
+	}))
+	switch r := f.Routine(); {
+	case outputs > 1, outputs == 1 && f.Kind() == catalog.Procedure:
+		return "record"
+	case r != nil:
+		return map[catalog.Returns]string{
+			catalog.ReturnsVoid: "void", catalog.ReturnsTrigger: "trigger",
+			catalog.ReturnsRecord: "record",
+		}[r.Returns]
+	}
+	return ""
 }
 
 // TypeName returns the name of a type under the search path of cat.
