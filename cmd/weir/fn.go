@@ -33,7 +33,8 @@ type moduleExport struct {
 
 const listFunctions = `SELECT n.nspname AS schema, p.proname AS name,
 	pg_get_function_arguments(p.oid) AS arguments, pg_get_function_result(p.oid) AS result,
-	CASE WHEN p.prokind = 'a' THEN 'aggregate' WHEN p.proretset THEN 'table' ELSE 'scalar' END AS kind,
+	CASE WHEN p.prokind = 'a' THEN 'aggregate' WHEN p.prokind = 'p' THEN 'procedure'
+		WHEN p.prorettype = 2279 THEN 'trigger' WHEN p.proretset THEN 'table' ELSE 'scalar' END AS kind,
 	l.lanname AS language, p.probin AS module
 FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l ON l.oid = p.prolang
 WHERE n.nspname NOT IN ('pg_catalog', 'information_schema') ORDER BY 1, 2, 3`

@@ -16,6 +16,7 @@ import (
 	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/sql"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 )
 
@@ -28,6 +29,8 @@ type definitions struct {
 	// withModules puts the code of a function in WebAssembly in the place of its hash, for a network
 	// that may not have it.
 	withModules bool
+	// home is the schema of a folder's unqualified definitions, and "" for a network.
+	home string
 }
 
 // readDefinitions reads the definitions of a snapshot or a trial. A view that is being replaced has
@@ -150,11 +153,7 @@ func (p *describer) header(def catalog.Object) *object {
 		id: def.ID(), relation: def.Relation, owner: def.Owner(), schemaOwner: p.schemaOwner(at.Schema),
 	}
 	if f := def.Function; f != nil {
-		types := make([]string, len(f.Args))
-		for i, a := range f.Args {
-			types[i] = deparse.TypeName(a.Type, p.cat)
-		}
-		o.name += "(" + strings.Join(types, ", ") + ")"
+		o.name += deparse.Signature(f, p.cat)
 	}
 	return o
 }
@@ -185,14 +184,32 @@ func (p *describer) object(def catalog.Object) *object {
 	if r := def.Relation; r != nil && r.Kind != catalog.Enum {
 		p.indexes(o)
 		p.rowSecurity(o)
+		p.triggers(o)
 		p.comments(o)
 		p.privilegesOn(o)
 	}
 	return o
 }
 
+// function describes a function. A plan runs under the path of its role, and the names in the body
+// of a routine cannot be qualified for it. One in another schema therefore gets a SET clause.
 func (p *describer) function(o *object, f *catalog.Function) {
-	text := deparse.Function(f, p.cat)
+	p.functionAsWritten(o, f)
+	r := f.Routine()
+	if r == nil || p.home == "" || o.schema == p.home || f.Schema == catalog.Public ||
+		r.Settings.Get(bind.SearchPathSetting) != "" {
+		return
+	}
+	pinned, written := *f, o.parts[0].body
+	r.Settings = r.Settings.With(bind.SearchPathSetting,
+		strings.Join(slices.Compact(r.Path), "\x00")+"\x00")
+	pinned.SetRoutine(r)
+	p.functionAsWritten(o, &pinned)
+	o.parts[0].alike = written
+}
+
+func (p *describer) functionAsWritten(o *object, f *catalog.Function) {
+	text := strings.TrimSpace(deparse.Function(f, p.cat))
 	t := tokenise(text)
 	if t.skip("create"); t.skip("or", "replace") || len(t) > 0 {
 		text = text[t[0].Start:]
@@ -213,6 +230,27 @@ func (p *describer) function(o *object, f *catalog.Function) {
 		class: classDefinition, body: body, inline: true,
 		alter: sql.WithSettings("CREATE OR REPLACE "+text, settings),
 	}}
+	o.comment(strings.ToUpper(o.kind)+" "+o.name, "", f.Options.Get(catalog.OptionComment))
+}
+
+var firing = map[byte]string{'D': "DISABLE", 'A': "ENABLE ALWAYS", 'R': "ENABLE REPLICA"}
+
+func (p *describer) triggers(o *object) {
+	for _, t := range o.relation.Triggers() {
+		text, name := deparse.Trigger(o.relation, &t, p.cat, true), quote(t.Name)
+		o.parts = append(o.parts, part{
+			class: classTrigger, name: t.Name, body: normalise(text), add: text,
+			drop: "DROP TRIGGER " + name + " ON " + o.name,
+		})
+		if verb := firing[t.Enabled]; verb != "" {
+			set := o.alter() + verb + " TRIGGER " + name
+			o.parts = append(o.parts, part{
+				class: classFiring, name: t.Name, body: verb, add: set, alter: set,
+				drop: o.alter() + "ENABLE TRIGGER " + name,
+			})
+		}
+		o.comment("TRIGGER "+name+" ON "+o.name, "", t.Comment)
+	}
 }
 
 func enum(o *object) {
@@ -247,12 +285,20 @@ func (p *describer) comments(o *object) {
 			}
 			on = "INDEX " + qualify(o.schema, x.Name)
 		}
-		set := "COMMENT ON " + on + " IS " + sqlquote.Literal(c.Text)
-		o.parts = append(o.parts, part{
-			class: classComment, name: on, body: c.Text, column: column, add: set, alter: set,
-			drop: "COMMENT ON " + on + " IS NULL",
-		})
+		o.comment(on, column, c.Text)
 	}
+}
+
+// comment adds a comment, unless its text is "".
+func (o *object) comment(on, column, text string) {
+	if text == "" {
+		return
+	}
+	set := "COMMENT ON " + on + " IS " + sqlquote.Literal(text)
+	o.parts = append(o.parts, part{
+		class: classComment, name: on, body: text, column: column, add: set, alter: set,
+		drop: "COMMENT ON " + on + " IS NULL",
+	})
 }
 
 func (p *describer) indexes(o *object) {

@@ -13,6 +13,7 @@ import (
 	"weir/app/members"
 	"weir/app/statement"
 	"weir/client/api"
+	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -111,7 +112,7 @@ func bindFolder(
 ) (*folder, error) {
 	var list, grants []*source
 	for _, file := range files {
-		statements, err := parseFile(file, f.home())
+		statements, err := parseFile(file, f.homeSchema())
 		if err != nil {
 			return nil, err
 		}
@@ -129,10 +130,39 @@ func bindFolder(
 	if err := f.begin(now); err != nil {
 		return nil, err
 	}
-	return f, cmp.Or(f.executeAll(ctx, list), f.executeAll(ctx, grants))
+	return f, cmp.Or(f.executeAll(ctx, calleesFirst(list)), f.executeAll(ctx, grants))
 }
 
-func (f *folder) home() string {
+// calleesFirst moves the functions and types that a function mentions in front of it. A function
+// can be defined without them, but views could then not call it.
+func calleesFirst(list []*source) (out []*source) {
+	byName, seen := map[string][]*source{}, map[*source]bool{}
+	for _, s := range list {
+		if s.kind == "function" || s.kind == kindType {
+			byName[s.name] = append(byName[s.name], s)
+		}
+	}
+	var visit func(*source)
+	visit = func(s *source) {
+		if seen[s] {
+			return
+		}
+		if seen[s] = true; s.kind == "function" {
+			for _, t := range tokenise(deparse.Body(s.raw.Text)) {
+				for _, named := range byName[t.Text] {
+					visit(named)
+				}
+			}
+		}
+		out = append(out, s)
+	}
+	for _, s := range list {
+		visit(s)
+	}
+	return out
+}
+
+func (f *folder) homeSchema() string {
 	if len(f.path) == 0 {
 		return catalog.PublicName
 	}
@@ -144,7 +174,7 @@ func (f *folder) home() string {
 func (f *folder) begin(now *definitions) error {
 	f.definitions = definitions{
 		cat: now.cat.Clone(), privileges: newPrivileges(), joint: maps.Clone(now.joint),
-		servers: map[uint32][]string{}, withModules: true,
+		servers: map[uint32][]string{}, withModules: true, home: f.homeSchema(),
 	}
 	maps.Copy(f.privileges.readers, now.privileges.readers)
 	for _, name := range f.schemas {
@@ -281,6 +311,11 @@ func (f *folder) define(stmt sql.Statement) error {
 	case *sql.CreateEnum:
 		return cmp.Or(f.numberType(st.Relation), f.create(st.Relation, false))
 	case *sql.CreateFunction:
+		if st.Alters || st.Comments {
+			st.Function.ID, st.Function.Owner = st.Replaces, f.cat.FunctionByID(st.Replaces).Owner
+			f.cat.MoveFunction(st.Function)
+			return f.defines(st.Replaces)
+		}
 		if st.Replaces != 0 {
 			return definedTwice(st.Function.Name)
 		}
@@ -344,8 +379,9 @@ func (f *folder) alter(stmt sql.Statement) error {
 	}
 	return &api.Error{
 		SQLState: "0A000", Message: "this " + stmt.Tag() + " cannot be part of an application's folder",
-		Hint: "A folder defines schemas, joint roles, relations, types and functions, with their " +
-			"privileges. Run other statements with weir sql. To drop an object, delete its definition.",
+		Hint: "A folder defines schemas, joint roles, relations, types, routines and triggers, with " +
+			"their privileges. Run other statements with weir sql. To drop an object, delete its " +
+			"definition.",
 	}
 }
 

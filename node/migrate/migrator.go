@@ -139,13 +139,26 @@ func (m *Migrator) mayScan(cat *catalog.Catalog, ids []uint32, seen map[uint32]b
 			rej.Hint = "Send the token of a role that can. Privileges that the change grants do not count."
 			return rej
 		}
-		if o.Function != nil || o.Relation.Kind == catalog.PlainView || o.Derived() {
-			if rej := m.mayScan(cat, o.Reads(), seen); rej != nil {
-				return rej
-			}
+		var behind []uint32
+		if o.Function != nil && o.Function.Interpreted() {
+			behind = reachable(cat)
+		} else if o.Function != nil || o.Relation.Kind == catalog.PlainView || o.Derived() {
+			behind = o.Reads()
+		}
+		if rej := m.mayScan(cat, behind, seen); rej != nil {
+			return rej
 		}
 	}
 	return nil
+}
+
+// reachable returns the relations that a routine may read or write. Its statements are bound when
+// they run, so those are all.
+func reachable(cat *catalog.Catalog) (ids []uint32) {
+	for _, r := range cat.All() {
+		ids = append(ids, r.ID)
+	}
+	return ids
 }
 
 // readable is MayRead for any object of the fork.
@@ -213,7 +226,9 @@ func (m *Migrator) plan(ctx context.Context, a *api.Application, screen execute.
 		return nil, err
 	}
 	f := &folder{role: role, path: path}
-	f.options = sql.Options{Rules: s.Rules(), LoadModules: m.Member && s.Params().Wasm != 0}
+	f.options = sql.Options{
+		Rules: s.Rules(), LoadModules: m.Member && s.Params().Wasm != 0, CheckBodies: true,
+	}
 	now := readDefinitions(s.Catalog, s.Reader)
 	if f, err = bindFolder(ctx, a.Files, now, f); err != nil {
 		return nil, err
@@ -230,7 +245,7 @@ func (m *Migrator) plan(ctx context.Context, a *api.Application, screen execute.
 		return !slices.Contains(f.schemas, name)
 	}))
 	g.initial = now.model(g.schemas)
-	if g.stated, err = parseRenames(a.Renames, f.home()); err != nil {
+	if g.stated, err = parseRenames(a.Renames, f.homeSchema()); err != nil {
 		return nil, err
 	}
 	if g.recorded, err = m.recordedRenames(ctx, s); err != nil {

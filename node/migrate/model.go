@@ -41,7 +41,7 @@ func namespace(kind string) string {
 	switch kind {
 	case kindRole, kindSchema, kindType:
 		return kind
-	case "function", "aggregate":
+	case "function", "aggregate", "procedure":
 		return "function"
 	}
 	return "relation"
@@ -99,6 +99,8 @@ const (
 	classOption     class = "option"
 	classLink       class = "link to"
 	classPolicy     class = "policy"
+	classTrigger    class = "trigger"
+	classFiring     class = "firing of trigger"
 	classComment    class = "comment on"
 	classReaders    class = "readers"
 	classGrant      class = "privilege"

@@ -291,10 +291,10 @@ func (p *planner) makeWay(failures []failure) bool {
 		if f.setsAside {
 			_ = p.try(setAside(p.current, have)) // otherwise the failure is reported
 		}
-		for _, policy := range have.parts { // they come back with the column's new type
-			if policy.class == classPolicy && f.column != "" &&
-				strings.Contains(policy.body, "\x00"+f.column+"\x00") {
-				_ = p.try(change{sql: policy.drop, object: have, removes: true})
+		for _, user := range have.parts { // they come back with the column's new type
+			if (user.class == classPolicy || user.class == classTrigger) && f.column != "" &&
+				strings.Contains(user.body, "\x00"+f.column+"\x00") {
+				_ = p.try(change{sql: user.drop, object: have, removes: true})
 			}
 		}
 		if f.dropsViews {

@@ -63,6 +63,9 @@ func (m *Migrator) Preview(ctx context.Context, r *api.PreviewRequest) (*api.Pre
 
 // screen requires that the caller can read all rows that a statement could reveal.
 func (p *previewer) screen(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject {
+	if stmt.Common().Routines {
+		named = reachable(cat)
+	}
 	switch st := stmt.(type) {
 	case *sql.Grant, *sql.Drop:
 		return nil

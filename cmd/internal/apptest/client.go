@@ -14,6 +14,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/sqlquote"
 	"weir/node"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 )
 
@@ -176,7 +177,11 @@ func needsAdminKey(it *item) bool {
 	case "grant", "revoke":
 		return it.find("on") < 0
 	}
-	return verb == "call"
+	if verb != "call" {
+		return false
+	}
+	list, err := parse.Parse(it.text)
+	return err == nil && bind.CallsBuiltIn(&list[0])
 }
 
 // run runs a statement as a role, by whichever means that role has on a real network.

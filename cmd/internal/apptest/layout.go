@@ -35,7 +35,15 @@ type definition struct {
 func (d *definition) creates() bool {
 	verb, i := d.verb()
 	return verb == "create" && d.about.name != "" && !d.words(i+1, "index") &&
-		!d.words(i+1, "unique") && !d.words(i+1, "policy")
+		!d.words(i+1, "unique") && !d.words(i+1, "policy") && !d.isTrigger()
+}
+
+// isTrigger reports whether a statement creates or changes a trigger, or comments on one.
+func (it *item) isTrigger() bool {
+	_, i := it.verb()
+	return it.words(i+1, "trigger") || it.words(i+1, "constraint", "trigger") ||
+		it.words(i+1, "or", "replace", "trigger") ||
+		it.words(i, "comment", "on", "trigger")
 }
 
 // parseDefinition finds out what a statement is about.
@@ -82,11 +90,19 @@ func withoutCutover(it item) item {
 	return it
 }
 
-// subject returns the object that a statement creates or changes, or the relation of an index or a
-// policy. i is the token of its verb.
+// subject returns the object that a statement creates or changes, or the relation of an index, a
+// policy or a trigger. i is the token of its verb.
 func subject(it *item, i int) object {
 	if it.words(i, "grant") || it.words(i, "revoke") {
 		i = it.find("on")
+	}
+	if it.isTrigger() {
+		for i += 3; i+1 < len(it.tokens) && !it.words(i-1, "on"); {
+			i++
+		}
+		if !it.words(i+1, ".") {
+			return object{publicSchema, it.tokens[i].Text}
+		}
 	}
 	for ; i+1 < len(it.tokens); i++ {
 		switch {
@@ -110,7 +126,7 @@ func subject(it *item, i int) object {
 // afterName has the words that show that the name of a statement's subject had no schema.
 var afterName = []string{
 	"(", "as", "to", "from", "is", "with", "using", "for", "add", "alter", "set", "owner", "owned",
-	"increment", "start",
+	"increment", "start", "enable", "disable",
 }
 
 // layout is the network that the definitions of an application imply.

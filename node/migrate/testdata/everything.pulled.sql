@@ -1,3 +1,21 @@
+CREATE FUNCTION public.fee(net numeric)
+ RETURNS numeric
+ LANGUAGE plpgsql
+ IMMUTABLE
+AS $function$ BEGIN RETURN shop.vat(net) + 1; END $function$;
+COMMENT ON FUNCTION public.fee(numeric) IS 'with tax';
+
+CREATE FUNCTION public.touch()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$ BEGIN NEW.placed := now(); RETURN NEW; END $function$;
+
+CREATE FUNCTION public.whole(VARIADIC ids integer[])
+ RETURNS SETOF public.customers
+ LANGUAGE sql
+ STABLE
+BEGIN ATOMIC SELECT * FROM customers WHERE id = ANY (ids); END;
+
 CREATE FUNCTION shop.named(prefix text) RETURNS TABLE(id integer) LANGUAGE sql STABLE AS 'SELECT id FROM public.customers WHERE "Full Name" LIKE prefix || ''%''';
 
 CREATE FUNCTION shop.vat(x int) RETURNS numeric LANGUAGE SQL strict AS ' SELECT shop.vat(x::numeric) ';
@@ -21,6 +39,13 @@ CREATE MATERIALIZED VIEW shop.hourly WITH (state_entries = 100000, on_error = 'f
   FROM tumble(shop.clicks, at, INTERVAL '1 hour')
   GROUP BY window_end, item
   EMIT ON WINDOW CLOSE;
+
+CREATE PROCEDURE public.pay(IN wanted integer, OUT paid numeric)
+ LANGUAGE plpgsql
+ SECURITY DEFINER
+ SET search_path TO 'shop'
+AS $procedure$
+BEGIN UPDATE orders SET state = 'it''s paid' WHERE id = wanted RETURNING gross INTO paid; END $procedure$;
 
 CREATE SCHEMA IF NOT EXISTS public;
 
@@ -81,6 +106,10 @@ ALTER TABLE shop.orders ADD CONSTRAINT orders_customer_fkey FOREIGN KEY (custome
 CREATE INDEX orders_customer_placed_idx ON shop.orders (customer, placed DESC) WHERE (state = 'new');
 CREATE POLICY own ON shop.orders AS PERMISSIVE FOR SELECT TO alice USING (customer IN (SELECT id FROM public.customers WHERE "Full Name" = CURRENT_USER));
 ALTER TABLE shop.orders ENABLE ROW LEVEL SECURITY;
+CREATE CONSTRAINT TRIGGER later AFTER INSERT ON shop.orders DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION public.touch('a');
+ALTER TABLE shop.orders DISABLE TRIGGER later;
+CREATE TRIGGER touch BEFORE UPDATE OF net ON shop.orders FOR EACH ROW WHEN (new.net > 0) EXECUTE FUNCTION public.touch();
+COMMENT ON TRIGGER touch ON shop.orders IS 'keeps placed';
 REVOKE SELECT ON shop.orders FROM PUBLIC;
 GRANT SELECT ON shop.orders TO alice;
 GRANT UPDATE (state) ON shop.orders TO alice;

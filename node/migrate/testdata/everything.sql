@@ -37,4 +37,14 @@ GRANT SELECT ON shop.daily TO PUBLIC;
 CREATE VIEW shop.people (number, name) WITH (security_invoker = true) AS SELECT id, "Full Name" FROM customers UNION ALL SELECT 0, 'nobody';
 CREATE VIEW everyone AS SELECT * FROM shop.people;
 CREATE TABLE shop.notes (note text);
-ALTER TABLE shop.notes OWNER TO alice
+ALTER TABLE shop.notes OWNER TO alice;
+CREATE FUNCTION fee(net numeric) RETURNS numeric LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN shop.vat(net) + 1; END $$;
+COMMENT ON FUNCTION fee IS 'with tax';
+CREATE PROCEDURE pay(wanted int, OUT paid numeric) LANGUAGE plpgsql SECURITY DEFINER SET search_path = shop AS $$
+BEGIN UPDATE orders SET state = 'it''s paid' WHERE id = wanted RETURNING gross INTO paid; END $$;
+CREATE FUNCTION whole(VARIADIC ids int[]) RETURNS SETOF customers LANGUAGE sql STABLE BEGIN ATOMIC SELECT * FROM customers WHERE id = ANY (ids); END;
+CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.placed := now(); RETURN NEW; END $$;
+CREATE TRIGGER touch BEFORE UPDATE OF net ON shop.orders FOR EACH ROW WHEN (NEW.net > 0) EXECUTE FUNCTION touch();
+COMMENT ON TRIGGER touch ON shop.orders IS 'keeps placed';
+CREATE CONSTRAINT TRIGGER later AFTER INSERT ON shop.orders INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION touch('a');
+ALTER TABLE shop.orders DISABLE TRIGGER later
