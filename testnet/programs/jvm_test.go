@@ -44,15 +44,18 @@ func TestFlyway(t *testing.T) {
 	installed(t, "jvm")
 	d := startDev(t)
 	const (
-		migrate = "migrated 4\nmigrated 0\n"
+		migrate = "migrated 5\nmigrated 0\n"
 		rest    = "1 Create person table SUCCESS\n2 Add people SUCCESS\n3 Add pets SUCCESS\n" +
-			"null People view SUCCESS\npending 4\nmigrated 4\n"
+			"4 Audit people SUCCESS\nnull People view SUCCESS\npending 5\nmigrated 5\n"
 		want = migrate + rest + migrate + "null << Flyway Schema Creation >> SUCCESS\n" + rest
 	)
 	if got := d.java(t, filepath.Join("testdata", "jvm"), "FlywayTutorial.java"); got != want {
 		t.Errorf("got:\n%swant:\n%s", got, want)
 	}
 	d.expect(t, "SELECT count(*), (SELECT count FROM app.pets) FROM public.people", "3|1")
+	d.expect(t, "SELECT name FROM app.person WHERE updated_at IS NOT NULL", "Dr. Foo")
+	d.expect(t, "SELECT op, old_row->>'name', new_row->>'name' FROM app.audit",
+		"UPDATE|Mr. Foo|Dr. Foo")
 }
 
 func TestLiquibase(t *testing.T) {
@@ -63,11 +66,12 @@ func TestLiquibase(t *testing.T) {
 	}
 	const own, generated = " --changelog-file=changelog.yaml", " --changelog-file=all.postgresql.sql"
 	steps := [][2]string{
+		{"update" + own, "Run:                          3"},
+		{"update" + own, "Previously run:               3"},
+		{"rollback-count 2" + own, ""},
+		{"status" + own, "2 changesets have not been applied"},
 		{"update" + own, "Run:                          2"},
-		{"update" + own, "Previously run:               2"},
-		{"rollback-count 1" + own, ""},
-		{"status" + own, "1 changeset has not been applied"},
-		{"update" + own, "Run:                          1"},
+		{"execute-sql --sql-file=audited.sql", "UPDATE | Anne |"},
 		{"snapshot", "person_company"},
 		{"generate-changelog" + generated, ""},
 		{"drop-all", ""},

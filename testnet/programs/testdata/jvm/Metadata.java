@@ -19,6 +19,10 @@ public class Metadata {
       CREATE VIEW names AS SELECT b FROM parent;
       CREATE MATERIALIZED VIEW counts AS SELECT a, count(*) FROM parent GROUP BY a;
       CREATE FUNCTION twice(n int) RETURNS int LANGUAGE sql RETURN n * 2;
+      CREATE FUNCTION split(n int, OUT tens int, OUT ones int) LANGUAGE sql AS 'SELECT n / 10, n % 10';
+      CREATE PROCEDURE add(n int, INOUT total bigint) LANGUAGE plpgsql AS $$ BEGIN
+        INSERT INTO parent (a) VALUES (n); total := total + n; END $$;
+      COMMENT ON PROCEDURE add IS 'Adds a parent';
       COMMENT ON TABLE parent IS 'Parents';
       COMMENT ON COLUMN parent.a IS 'A number'""";
 
@@ -40,9 +44,28 @@ public class Metadata {
     rows(r, omitted).forEach(line -> System.out.println(title + ": " + line));
   }
 
+  /** Calls routines through CallableStatement. */
+  static void call(Connection c) throws SQLException {
+    var twice = c.prepareCall("{? = call twice(?)}");
+    twice.registerOutParameter(1, Types.INTEGER);
+    twice.setInt(2, 21);
+    twice.execute();
+    var split = c.prepareCall("{call split(?, ?, ?)}");
+    split.setInt(1, twice.getInt(1));
+    split.registerOutParameter(2, Types.INTEGER);
+    split.registerOutParameter(3, Types.INTEGER);
+    split.execute();
+    var add = c.prepareCall("CALL add(?, ?)");
+    add.setInt(1, split.getInt(2));
+    add.setLong(2, split.getInt(3));
+    add.registerOutParameter(2, Types.BIGINT);
+    add.execute();
+    System.out.println("called: " + add.getLong(2));
+  }
+
   public static void main(String[] args) throws SQLException {
     try (var c = DriverManager.getConnection(args[0])) {
-      for (String statement : SCHEMA.split(";")) {
+      for (String statement : SCHEMA.split(";\n")) {
         c.createStatement().execute(statement);
       }
       var m = c.getMetaData();
@@ -64,7 +87,9 @@ public class Metadata {
       print("cross", m.getCrossReference(null, "public", "parent", null, "public", "child"));
       print("function", m.getFunctions(null, "public", "%"), "SPECIFIC_NAME");
       print("argument", m.getFunctionColumns(null, "public", "%", "%"), "SPECIFIC_NAME");
-      print("procedure", m.getProcedures(null, "public", "%"));
+      print("procedure", m.getProcedures(null, "public", "%"), "SPECIFIC_NAME");
+      print("parameter", m.getProcedureColumns(null, "public", "add", "%"), "SPECIFIC_NAME");
+      call(c);
       rows(m.getTypeInfo()).stream()
           .filter(t -> t.matches("_?(bool|int[248]|float[48]|numeric|text|varchar|bpchar|bytea|date"
               + "|time(stamp)?(tz)?|interval|uuid|jsonb?)\\|.*|mood\\|.*"))

@@ -47,3 +47,40 @@ databaseChangeLog:
               - column: {name: name}
         - createSequence: {sequenceName: tickets, startValue: 100}
         - createView: {viewName: names, selectQuery: SELECT name FROM person}
+  - changeSet:
+      id: 3
+      author: ann
+      changes:
+        - addColumn:
+            tableName: person
+            columns:
+              - column: {name: updated_at, type: timestamptz}
+        - createTable:
+            tableName: audit
+            columns:
+              - column: {name: op, type: text}
+              - column: {name: name, type: text}
+        - createProcedure:
+            procedureText: |
+              CREATE FUNCTION set_updated_at() RETURNS trigger LANGUAGE plpgsql AS $$
+              BEGIN
+                NEW.updated_at := now();
+                RETURN NEW;
+              END $$
+        - createProcedure:
+            procedureText: |
+              CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$
+              BEGIN
+                INSERT INTO audit VALUES (TG_OP, coalesce(NEW.name, OLD.name));
+                RETURN NULL;
+              END $$
+        - sql: |
+            CREATE TRIGGER set_updated_at BEFORE UPDATE ON person
+              FOR EACH ROW EXECUTE FUNCTION set_updated_at();
+            CREATE TRIGGER audit AFTER INSERT OR UPDATE OR DELETE ON person
+              FOR EACH ROW EXECUTE FUNCTION audit();
+            UPDATE person SET name = 'Anne'
+      rollback: |
+        DROP FUNCTION set_updated_at, audit CASCADE;
+        DROP TABLE audit;
+        ALTER TABLE person DROP COLUMN updated_at

@@ -1,0 +1,1 @@
+SELECT op, audit.name FROM audit, person WHERE updated_at IS NOT NULL
