@@ -33,6 +33,9 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 	if rej := d.redefine(old, s); rej != nil {
 		return rej
 	}
+	if rej := d.followDomain(s); rej != nil {
+		return rej
+	}
 	if rej := d.alteredRowSecurity(old, s); rej != nil {
 		return rej
 	}

@@ -161,7 +161,8 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	if rej == nil {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
-			d.checkDependencies(before), d.checkCatalogQuotas(before), d.checkNamed(before))
+			d.checkDependencies(before), d.checkCatalogQuotas(before), d.checkNamed(before),
+			d.checkTypes(before))
 	}
 	if rej == nil {
 		next := d.s.Catalog().NextID()

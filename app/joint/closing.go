@@ -75,6 +75,8 @@ func columnDefinition(cat *catalog.Catalog, c catalog.Column) string {
 		name = qualified(cat, catalog.Object{Relation: cat.TypeNumbered(n)}.Named())
 	} else if n := c.Type.ElemType().EnumNumber(); n > 0 {
 		name = qualified(cat, catalog.Object{Relation: cat.TypeNumbered(n)}.Named()) + "[]"
+	} else if c.Type.RowID() != 0 {
+		name = sql.TypeSQL(cat.Along([]string{}), c.Type, 0)
 	}
 	return sqlquote.Ident(c.Name) + " " + name
 }

@@ -105,6 +105,8 @@ func (c Context) closure(
 func dependencies(o catalog.Object, enums map[int]uint32, all bool) (ids []uint32) {
 	if all {
 		ids = o.Reads()
+	} else {
+		ids = o.Types()
 	}
 	if f := o.Function; f != nil {
 		for _, a := range slices.Concat(f.Args, f.Columns(), []catalog.Argument{{Type: f.Result}}) {

@@ -157,6 +157,9 @@ func (t *Txn) rowsAsText(q *sql.Select, rows [][]value.Datum) string {
 
 // typeName returns the name of a type in SQL. An enum needs its own, or it would sort as text.
 func (t *Txn) typeName(of value.Type) string {
+	if of.RowID() != 0 {
+		return sql.TypeSQL(t.Catalog().Along([]string{}), of, 0)
+	}
 	element, suffix := of, ""
 	if of.Kind == value.Array {
 		element, suffix = of.ElemType(), "[]"

@@ -36,6 +36,11 @@ func CheckLabels(
 	sorted := map[int][]string{}
 	for i, v := range cols {
 		c := def.Columns[i]
+		if v != nil && c.Type.HoldsRows() {
+			if rej := checkFields(cat, v, meter); rej != nil {
+				return rej
+			}
+		}
 		number, isArray := enumOf(c), c.Type.Kind == value.Array
 		if number == 0 || v == nil || isArray && !arrays {
 			continue
@@ -74,6 +79,64 @@ func CheckLabels(
 						"invalid input value for enum "+enum.Name+": "+strconv.Quote(d.S))
 				}
 			}
+		}
+	}
+	return nil
+}
+
+// checkFields rejects records with a field that its type does not allow. The codec of rows checks
+// neither labels nor, inside records, lengths and the syntax of the types that are stored as text.
+func checkFields(cat *catalog.Catalog, v *value.Vec, meter *batch.Budget) *tx.Reject {
+	work := int64(len(v.Type.Fields)/value.ElementBytes) + v.Elements(v.Len())/batch.KeyElements
+	if !meter.Charge(work, 0) {
+		return nil
+	}
+	var parts []*value.Vec
+	def := &catalog.Relation{}
+	add := func(t value.Type) {
+		parts = append(parts, value.NewVec(t, 0))
+		def.Columns = append(def.Columns, catalog.Column{Type: t})
+	}
+	if v.Type.Kind == value.Array {
+		add(v.Type.ElemType())
+	} else {
+		for f := range v.Type.EachField() {
+			add(f.Type)
+		}
+	}
+	for row := range v.Len() {
+		switch {
+		case v.IsNull(row):
+		case v.Type.Kind == value.Array:
+			for _, d := range value.ArrayElems(v.Datum(row)) {
+				parts[0].AppendDatum(d)
+			}
+		default:
+			for i, d := range value.RecordValues(v.Datum(row)) {
+				parts[i].AppendDatum(d)
+			}
+		}
+	}
+	for _, part := range parts {
+		rej := checkModifier(part, meter)
+		if part.Type.Kind == value.Array && part.Type.ElemType().Declared() {
+			rej = checkFields(cat, part, meter)
+		}
+		if rej != nil {
+			return rej
+		}
+	}
+	return CheckLabels(cat, def, parts, true, meter)
+}
+
+// checkModifier rejects values that do not fit their declared type.
+func checkModifier(v *value.Vec, meter *batch.Budget) *tx.Reject {
+	if !v.Type.Declared() || !meter.Charge(int64(len(v.Bytes)/value.ElementBytes), 0) {
+		return nil
+	}
+	for row := range v.Len() {
+		if fit, err := v.Type.Fit(v.Datum(row), false); err != nil || fit != v.Datum(row) {
+			return tx.RejectSQL("22P02", "a field of a record does not fit the type "+v.Type.String())
 		}
 	}
 	return nil

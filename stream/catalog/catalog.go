@@ -21,7 +21,7 @@ const (
 	Successor Kind = 9  // the next definition of a view (Of): see SuccessorOf
 	OnTime    Kind = 10 // <stream>_on_time
 	Numbers   Kind = 11 // a sequence
-	Enum      Kind = 12 // a type: see Labels
+	Enum      Kind = 12 // a type: an enum (see Labels), a composite type or a domain
 
 	Corrections Kind = 13 // <stream>_corrections
 )
@@ -60,6 +60,10 @@ type Column struct {
 	// Fill is the value of the column in rows of versions before Since, encoded as a row of this
 	// one column. Empty: NULL.
 	Fill []byte
+	// Domain is the id of the domain that the column or its elements are declared with, or 0. Type is
+	// then the base type. DomainDefault is set if Default is a copy of the domain's.
+	Domain        uint32
+	DomainDefault bool
 }
 
 // Hidden columns of a stream, in this order after its visible ones, in the stream's row space:

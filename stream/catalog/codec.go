@@ -36,7 +36,7 @@ var (
 // has the hash.
 //
 //	format, id u32, kind, of u32, version, name, owner, SQL,
-//	columns (name, type 3 bytes, an array's element kind, not null, hidden, default, since, fill),
+//	columns (name, domain, type, not null, hidden, default, since, fill),
 //	key, inputs u32 each, plan hash 32 bytes,
 //	nature (1 append only, 2 a table with history), emit on close, columns of a view or history
 //	with watermarks,
@@ -66,7 +66,7 @@ func AppendDefinition(b []byte, r *Relation) []byte {
 	b = canon.AppendUvarint(b, uint64(len(r.Columns)))
 	for _, c := range r.Columns {
 		b = canon.AppendString(b, c.Name)
-		b = appendColumnType(b, c.Type)
+		b = appendColumnType(appendDomain(b, c), c.Type)
 		b = canon.AppendBool(b, c.NotNull)
 		b = canon.AppendBool(b, c.Hidden)
 		b = canon.AppendString(b, c.Default)
@@ -199,7 +199,8 @@ func readShape(rd *canon.Reader, r *Relation) {
 		return
 	}
 	for range n {
-		c := Column{Name: rd.String(), Type: readColumnType(rd)}
+		c := Column{Name: rd.String()}
+		c.Type = readColumnType(rd, readDomain(rd, &c))
 		c.NotNull, c.Hidden = rd.Bool(), rd.Bool()
 		c.Default = exprBytes(rd)
 		c.Since = uint32(rd.Int(int(max(r.Version, 1))))

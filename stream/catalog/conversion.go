@@ -36,7 +36,7 @@ func readConversions(rd *canon.Reader, r *Relation) (out []Conversion) {
 	for range rd.Int(MaxConversions) {
 		out = append(out, Conversion{
 			Version: uint32(rd.Int(int(r.Version))), Column: rd.Int(len(r.Columns) - 1),
-			From: readColumnType(rd), Drops: rd.Bool(), Label: rd.String(), NewLabel: rd.String(),
+			From: readColumnType(rd, rd.Byte()), Drops: rd.Bool(), Label: rd.String(), NewLabel: rd.String(),
 		})
 	}
 	return out

@@ -34,8 +34,18 @@ func (r *Relation) Labels() []string {
 	return out
 }
 
-// Type returns the column type that an enum defines.
-func (r *Relation) Type() value.Type { return value.Enum(int(r.Number)) }
+// Type returns the type of the values of a type, or of the rows of a relation whose RowType is
+// valid. For a domain, that is its base type.
+func (r *Relation) Type() value.Type {
+	switch {
+	case r.IsEnum():
+		return value.Enum(int(r.Number))
+	case r.IsDomain():
+		return r.Columns[0].Type
+	}
+	t, _ := r.RowType()
+	return t
+}
 
 // TypeNamed looks up an enum by name in the search path. It returns nil if there is none.
 func (c *Catalog) TypeNamed(name string) *Relation {
@@ -54,7 +64,7 @@ func (c *Catalog) TypeNamed(name string) *Relation {
 // Enum returns the name of the enum that n stands for. ok is false if n is that of a relation.
 func (n Name) Enum() (name string, ok bool) { return strings.CutPrefix(n.Name, typePrefix) }
 
-// Types returns the enums in ascending order of ids.
+// Types returns the enums, composite types and domains in ascending order of ids.
 func (c *Catalog) Types() (out []*Relation) {
 	for _, r := range c.everything() {
 		if r.Kind == Enum {
@@ -90,16 +100,17 @@ func (c *Catalog) NumberType(r *Relation) error {
 	return nil
 }
 
-// TypedBy returns the relations that have a column of the given enum type or of an array of it.
+// TypedBy returns the relations and types that have a column of the given type or of an array of it.
 func (c *Catalog) TypedBy(enum *Relation) (out []*Relation) {
 	invariant.Check(enum.Kind == Enum, "relation %d is no type", enum.ID)
-	for _, r := range c.All() {
+	for _, r := range c.everything() {
 		if slices.ContainsFunc(r.Columns, func(col Column) bool {
 			t := col.Type
 			if t.Kind == value.Array {
 				t = t.ElemType()
 			}
-			return t.EnumNumber() == int(enum.Number) && !col.Dropped()
+			return (t.EnumNumber() == int(enum.Number) || t.RowID() == enum.ID || col.Domain == enum.ID) &&
+				!col.Dropped()
 		}) {
 			out = append(out, r)
 		}

@@ -41,15 +41,24 @@ func appendColumnType(b []byte, t value.Type) []byte {
 	if b = append(b, byte(t.Kind), t.Precision, t.Scale); t.Kind == value.Array {
 		b = append(b, byte(t.Elem))
 	}
+	if t.HoldsRows() {
+		b = canon.AppendString(b, t.Fields)
+	}
 	return b
 }
 
-func readColumnType(rd *canon.Reader) value.Type {
-	t := value.Type{Kind: value.Kind(rd.Byte()), Precision: rd.Byte(), Scale: rd.Byte()}
+// readColumnType reads the rest of a type whose first byte has been read.
+func readColumnType(rd *canon.Reader, kind byte) value.Type {
+	t := value.Type{Kind: value.Kind(kind), Precision: rd.Byte(), Scale: rd.Byte()}
 	if t.Kind == value.Array {
 		t.Elem = value.Kind(rd.Byte())
 	}
-	if t.Kind > value.Array || t.Elem >= value.Array || (t.Kind == value.Array) != t.Elem.Valid() {
+	if t.HoldsRows() {
+		if t.Fields = rd.String(); t.Validate() != nil {
+			rd.Fail(canon.ErrValue)
+		}
+	} else if t.Kind > value.Array || t.Elem >= value.Array ||
+		(t.Kind == value.Array) != t.Elem.Valid() {
 		rd.Fail(canon.ErrValue)
 	}
 	return t
@@ -68,7 +77,7 @@ func decodeLayout(text string) []FormerColumn {
 	rd, columns := canon.NewReader([]byte(text)), []FormerColumn{}
 	for range rd.Count() {
 		columns = append(columns, FormerColumn{
-			Type: readColumnType(rd), Hidden: rd.Bool(), Since: uint32(rd.Int(1<<32 - 1)),
+			Type: readColumnType(rd, rd.Byte()), Hidden: rd.Bool(), Since: uint32(rd.Int(1<<32 - 1)),
 			Now: rd.Int(widest) - 1,
 		})
 	}

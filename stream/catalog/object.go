@@ -118,6 +118,9 @@ func (o Object) Kind() string {
 	case Numbers:
 		return "sequence"
 	case Enum:
+		if o.Relation.IsDomain() {
+			return "domain"
+		}
 		return "type"
 	}
 	return "table"
@@ -144,7 +147,7 @@ func (o Object) Reads() (ids []uint32) {
 	for _, b := range bindings {
 		ids = append(ids, b.ID)
 	}
-	return ids
+	return append(ids, o.Types()...)
 }
 
 // Digest is a SHA-256 hash of a definition.
@@ -191,7 +194,7 @@ func (o Object) MeaningToReaders() Digest {
 	r.PlanCodec, r.Functions, r.Columns = 0, 0, slices.Clone(r.Columns)
 	for i := range r.Columns {
 		c := &r.Columns[i]
-		c.Default, c.Identity, c.Computed = nil, NoIdentity, false
+		c.Default, c.Identity, c.Computed, c.DomainDefault = nil, NoIdentity, false, false
 	}
 	r.Options = slices.DeleteFunc(slices.Clone(r.Options), func(e Option) bool {
 		return strings.HasPrefix(e.Name, "weir.") && e.Name != OptionRowSecurity

@@ -164,7 +164,7 @@ func (m *Meter) payShift(e expr.Expr) {
 
 func typeTicks(fields []plan.Field) (ticks int) {
 	for _, f := range fields {
-		if f.Type.Kind == value.Record {
+		if f.Type.HoldsRows() {
 			ticks += len(f.Type.Fields) / typeBytes
 		}
 	}

@@ -95,6 +95,7 @@ func checkArgs(args []Expr, k fn.Shape) *value.Error {
 func checkConst(e Const) *value.Error {
 	if !e.D.IsNull() && (e.D.Kind != e.T.Kind ||
 		e.T.Kind == value.Array && value.ArrayElem(e.D) != e.T.Elem ||
+		e.T.Elem == value.Record && !value.ValidArray(e.T.ElemType(), []byte(e.D.S)) ||
 		e.T.Kind == value.Record && !value.ValidRecord(e.T, []byte(e.D.S))) {
 		return fn.Malformed("constant of kind %s under type %s", e.D.Kind, e.T)
 	}
@@ -114,7 +115,7 @@ func checkCall(e *Call) *value.Error {
 			return fn.Malformed("argument %d of %s has type %s", i, e.Fn, a.Type())
 		}
 	}
-	if len(f.Args) > 0 && f.Args[0] == value.Record {
+	if len(f.Args) > 0 && fn.ElemOf(f.Args[0]) == value.Record {
 		return sameFields(e.WithoutSettings().Args, e.Args[0].Type())
 	}
 	return nil

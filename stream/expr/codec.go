@@ -95,10 +95,10 @@ func AppendExpr(dst []byte, e Expr) []byte {
 // AppendType appends the bytes of a type.
 func AppendType(dst []byte, t value.Type) []byte {
 	dst = append(dst, byte(t.Kind), t.Precision, t.Scale)
-	switch t.Kind {
-	case value.Array:
+	if t.Kind == value.Array {
 		dst = append(dst, byte(t.Elem))
-	case value.Record:
+	}
+	if t.HoldsRows() {
 		dst = append(binary.AppendUvarint(dst, uint64(len(t.Fields))), t.Fields...)
 	}
 	return dst
@@ -179,10 +179,10 @@ func (d *decoder) bytes() []byte {
 
 func (d *decoder) typ() value.Type {
 	t := value.Type{Kind: value.Kind(d.byte()), Precision: d.byte(), Scale: d.byte()}
-	switch t.Kind {
-	case value.Array:
+	if t.Kind == value.Array {
 		t.Elem = value.Kind(d.byte())
-	case value.Record:
+	}
+	if t.HoldsRows() {
 		t.Fields = string(d.bytes())
 	}
 	if t.Validate() != nil {

@@ -10,7 +10,8 @@ import (
 	"weir/stream/value"
 )
 
-// Enums returns the SQL name and the labels of the enum with a catalog number.
+// Enums returns the SQL name and the labels of the enum with a catalog number. For a negative
+// number, it returns the name of the domain or row type whose id is the opposite.
 type Enums func(number int) (name string, labels []string)
 
 // PrintSQL is like Print, but writes the calls that the binder has added as the SQL that they stand
@@ -46,6 +47,13 @@ func (p printer) source(e Expr) bool {
 		return p.typedConstant(e)
 	case *Coalesce: // with one argument it changes only the type
 		return len(e.Args) == 1 && p.relabelled(e.Args[0], e.T)
+	case *Row:
+		if e.T.RowID() != 0 {
+			p.WriteString("ROW(")
+			p.list(e.Args, ", ")
+			p.WriteString(")::" + p.typeName(e.T))
+			return true
+		}
 	case *Field:
 		p.format("(%)", e.Arg)
 		p.WriteString("." + QuoteIdent(e.Arg.Type().RecordFields()[e.Index].Name))
@@ -74,11 +82,17 @@ func elementOf(t value.Type) value.Type {
 
 func (p printer) typeName(t value.Type) string {
 	n := elementOf(t).EnumNumber()
+	if t.RowID() != 0 {
+		n = -int(t.RowID())
+	}
 	if n == 0 || p.enums == nil {
 		return t.String()
 	}
 	name, _ := p.enums(n)
-	return name + strings.TrimPrefix(t.String(), "text")
+	if t.Kind == value.Array {
+		name += "[]"
+	}
+	return name
 }
 
 func (p printer) cast(e Expr, to value.Type) {
@@ -97,7 +111,7 @@ func (p printer) typedConstant(e Const) bool {
 	case t.Collation() > 0:
 		plain := value.Type{Kind: e.T.Kind, Elem: e.T.Elem}
 		return p.relabelled(Const{D: e.D, T: plain}, e.T)
-	case !t.Read() && !t.IsChar() && t.EnumNumber() == 0 &&
+	case !t.Read() && !t.IsChar() && t.EnumNumber() == 0 && t.RowID() == 0 &&
 		(e.T.Kind != value.Numeric || strings.Contains(value.Format(e.D), ".")):
 		return false
 	case e.D.IsNull():
@@ -111,6 +125,8 @@ func (p printer) typedConstant(e Const) bool {
 // relabelled writes a change between two types that are stored as text.
 func (p printer) relabelled(e Expr, to value.Type) bool {
 	switch from := e.Type(); {
+	case to.RowID() != 0:
+		p.cast(e, to)
 	case elementOf(to).Kind != value.Text:
 		return false
 	case callName(e) == texts.PadChar: // a cast would remove the spaces again
@@ -179,6 +195,10 @@ func (p printer) sourceCall(e *Call) bool {
 	switch base, variadic := strings.CutPrefix(name, library.VariadicPrefix); {
 	case e.Fn == texts.SortKey, e.Fn == texts.SortedText, e.Fn == texts.EnumRanks:
 		p.expr(e.Args[0]) // comparisons add them again
+	case name == library.Checked:
+		p.checked(e)
+	case name == library.MapRows:
+		p.cast(e.Args[0], e.T)
 	case name == fn.CastName || name == texts.TrimChar || e.Fn == texts.EnumLabel ||
 		name == library.CutName || strings.HasPrefix(name, "read_array_"):
 		p.cast(castOperand(e), e.T)
@@ -199,6 +219,21 @@ func (p printer) sourceCall(e *Call) bool {
 		return false
 	}
 	return true
+}
+
+// checked writes a call of library.Checked as the cast to its domain.
+func (p printer) checked(e *Call) {
+	id, _ := e.Args[2].(Const)
+	if id.D.I == 0 || p.enums == nil {
+		p.expr(e.Args[0])
+		return
+	}
+	name, _ := p.enums(-int(max(id.D.I, -id.D.I)))
+	if id.D.I < 0 {
+		name += "[]"
+	}
+	p.format("(%)", e.Args[0])
+	p.WriteString("::" + name)
 }
 
 // castOperand skips the text through which the binder casts to timetz, since the session's

@@ -62,11 +62,11 @@ func checkField(e *Field) *value.Error {
 // sameFields refuses records among operands whose fields differ in number or type from those of
 // t; names and modifiers may.
 func sameFields(args []Expr, t value.Type) *value.Error {
-	if t.Kind != value.Record {
+	if !t.HoldsRows() {
 		return nil
 	}
 	for _, a := range args {
-		if a.Type().Kind == value.Record && value.CheckComparable(a.Type(), t) != nil {
+		if a.Type().HoldsRows() && value.CheckComparable(a.Type(), t) != nil {
 			return fn.Malformed("records of different fields")
 		}
 	}

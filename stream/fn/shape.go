@@ -38,10 +38,10 @@ func PlainType(s Shape) value.Type {
 	return value.Of(s)
 }
 
-// validShape reports whether s is a scalar kind, a record, or an array of a scalar kind.
+// validShape reports whether s is a scalar kind, a record, or an array of either.
 func validShape(s Shape) bool {
 	k := ElemOf(s)
-	return k.Valid() && (k < value.Array || s == value.Record)
+	return k.Valid() && k != value.Array
 }
 
 // appendShape appends the short name of a kind, followed by [] for an array.
@@ -81,5 +81,11 @@ func AllShapes() []Shape {
 	return out
 }
 
-// AllKinds returns every shape that a value can have: AllShapes, followed by record.
-func AllKinds() []Shape { return slices.Concat(AllShapes(), []Shape{value.Record}) }
+// Rows is the shape of an array of records.
+const Rows = value.Record | ArrayBit
+
+// ElemKinds returns the kinds that the elements of an array can have.
+func ElemKinds() []Shape { return append(ScalarKinds(), value.Record) }
+
+// AllKinds returns every shape that a value can have: AllShapes, followed by record and Rows.
+func AllKinds() []Shape { return slices.Concat(AllShapes(), []Shape{value.Record, Rows}) }

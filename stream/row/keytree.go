@@ -102,7 +102,7 @@ func (r *reader) keyRecord(t value.Type) value.Datum {
 }
 
 func (r *reader) keyArray(t value.Type) value.Datum {
-	r.require(t.Elem.Valid() && t.Elem < value.Array)
+	r.require(t.Elem.Valid() && t.Elem != value.Array)
 	var elems []value.Datum
 	for !r.bad {
 		if len(r.b) > 0 && r.b[0] == endArray {

@@ -285,3 +285,8 @@ const (
 	AlterServer  = statement.AlterServer
 	DropServer   = statement.DropServer
 )
+
+// TypeSQL returns the name of a domain, a row type or an array of one, and "" for other types.
+func TypeSQL(cat *catalog.Catalog, t value.Type, domain uint32) string {
+	return bind.TypeSQL(cat, t, domain)
+}

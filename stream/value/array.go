@@ -10,12 +10,13 @@ import (
 
 // ArrayOf returns the type of arrays whose elements have type elem.
 func ArrayOf(elem Type) Type {
-	return Type{Kind: Array, Elem: elem.Kind, Precision: elem.Precision, Scale: elem.Scale}
+	elem.Kind, elem.Elem = Array, elem.Kind
+	return elem
 }
 
 // ElemType returns the type of the elements of an array type.
 func (t Type) ElemType() Type {
-	return Type{Kind: t.Elem, Precision: t.Precision, Scale: t.Scale}
+	return Type{Kind: t.Elem, Precision: t.Precision, Scale: t.Scale, Fields: t.Fields}
 }
 
 // NewArray makes an array of elements that are NULL or values of type elem, of which there are at
@@ -204,7 +205,7 @@ func readArray(elem Type, s string) (elems []Datum, ok bool) {
 // elements, and their NULL bitmap, which is empty if none is NULL.
 func openArray(elem Type, s string) (r elemReader, count int, nulls string, ok bool) {
 	if len(s) == 0 || Kind(s[0]&^shaped) != elem.Kind || elem.Kind.Class() == ClassNone ||
-		elem.Kind >= Array {
+		elem.Kind == Array {
 		return r, 0, "", false
 	}
 	var dims []Dim

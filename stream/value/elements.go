@@ -39,6 +39,10 @@ func elementsWithin(depth int, values []Datum) (n int64) {
 			}
 			continue
 		case Array:
+			if ArrayElem(*d) == Record {
+				n += int64(ArrayLen(*d)) + elementsWithin(depth+1, ArrayElems(*d))
+				continue
+			}
 			if n += int64(ArrayLen(*d)); ArrayElem(*d) != JSONB {
 				continue
 			}
@@ -54,7 +58,7 @@ func (v *Vec) ElementsAt(i int) int64 {
 	switch {
 	case v.Type.Kind < JSONB || v.IsNull(i):
 		return 0
-	case v.Type.Kind == Record:
+	case v.Type.HoldsRows():
 		return Elements(v.Datum(i))
 	}
 	b := v.Text(i)

@@ -28,7 +28,7 @@ func ParseExact(text string, t Type) (Datum, *Error) {
 
 // HoldsJSONB reports whether t is jsonb, or an array or record that contains jsonb.
 func (t Type) HoldsJSONB() bool {
-	if t.Kind == Record {
+	if t.HoldsRows() {
 		for f := range t.EachField() {
 			if f.Type.HoldsJSONB() {
 				return true
@@ -46,7 +46,7 @@ func (d Datum) HasScaledJSON() bool {
 		return strings.IndexByte(d.S, '.') >= 0 && hasTrailingZero(d.S)
 	case d.Kind == Record:
 		parts = RecordValues(d)
-	case d.Kind == Array && ArrayElem(d) == JSONB:
+	case d.Kind == Array && (ArrayElem(d) == JSONB || ArrayElem(d) == Record):
 		parts = ArrayElems(d)
 	}
 	for _, p := range parts {
@@ -107,7 +107,7 @@ func (d Datum) TrimJSON() Datum {
 		for i, e := range elems {
 			elems[i] = e.TrimJSON()
 		}
-		d = NewShapedArray(Of(JSONB), ArrayDims(d), elems)
+		d = NewShapedArray(Of(ArrayElem(d)), ArrayDims(d), elems)
 	}
 	return d
 }

@@ -82,7 +82,7 @@ func (t Type) String() string {
 	if t.Kind >= NumKinds {
 		return t.Kind.String()
 	}
-	if t.Kind == Array && t.Elem.Valid() && t.Elem < Array {
+	if t.Kind == Array && t.Elem.Valid() && t.Elem != Array {
 		return t.ElemType().String() + "[]"
 	}
 	if name := t.declaredName(); name != "" {
@@ -107,6 +107,8 @@ func (t Type) Validate() *Error {
 		return Errorf(StateUnsupported, "type %d is unknown", t.Kind)
 	case t.Kind == Record:
 		return t.validateRecord()
+	case t.Kind == Array && t.Elem == Record:
+		return t.ElemType().validateRecord()
 	case t.Fields != "":
 		return Errorf(StateUnsupported, "type %s has no fields", t.Kind)
 	case t.Kind == Array && (!t.Elem.Valid() || t.Elem >= Array):

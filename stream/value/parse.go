@@ -46,6 +46,9 @@ func Parse(text string, t Type) (Datum, *Error) {
 	case Array:
 		d, err = parseArray(text, t, Parse)
 	default:
+		if t.RowID() != 0 {
+			return parseRecord(text, t, ParseExact)
+		}
 		err = Errorf(StateUnsupported, "type %s has no input form", t)
 	}
 	if err != nil {

@@ -3,6 +3,8 @@ package value
 import (
 	"encoding/binary"
 	"iter"
+	"slices"
+	"strings"
 )
 
 // Limits of the type of a record.
@@ -16,12 +18,55 @@ const (
 type Field struct {
 	Name string
 	Type Type
+	// Domain is the catalog id of the domain that the field or its elements are declared with, or 0.
+	Domain uint32
+}
+
+// In Type.Fields, an id of four bytes follows each of these marks. They are overlong varints, which
+// cannot be the length of a name.
+const (
+	rowMark    = "\x80\x00"
+	domainMark = "\x81\x00"
+)
+
+// RowType is like RecordOf for the composite type or the relation with a catalog id.
+func RowType(id uint32, fields []Field) (Type, *Error) {
+	t, err := RecordOf(fields)
+	if err != nil {
+		return t, err
+	}
+	t.Fields = RowTag(id) + t.Fields
+	return t, t.validateRecord()
+}
+
+// RowTag returns the bytes with which the Fields of a RowType begin.
+func RowTag(id uint32) string { return string(binary.BigEndian.AppendUint32([]byte(rowMark), id)) }
+
+// RowID returns the id of a RowType or of an array of one, and 0 for other types.
+func (t Type) RowID() uint32 {
+	r := elemReader{s: t.Fields}
+	return r.marked(rowMark)
+}
+
+// HoldsRows reports whether t is a record or an array of records.
+func (t Type) HoldsRows() bool { return t.Kind == Record || t.Elem == Record }
+
+// marked reads a mark and the id after it. It returns 0 if that mark is not next.
+func (r *elemReader) marked(mark string) uint32 {
+	if len(r.s) < len(mark)+4 || !strings.HasPrefix(r.s, mark) {
+		return 0
+	}
+	id := binary.BigEndian.Uint32([]byte(r.take(uint64(len(mark)) + 4)[len(mark):]))
+	r.bad = r.bad || id == 0
+	return id
 }
 
 // RecordOf returns the type of records with these fields. Its Fields is canonical: for each field
 //
+//	domainMark and the id of its domain, if it has one
 //	varint length of the name, name, kind, precision, scale
-//	of an array the kind of its elements; of a record varint length of its Fields, its Fields
+//	of an array the kind of its elements
+//	of a record or an array of records varint length of its Fields, its Fields
 //
 // Two types are == if and only if their fields have the same names and types.
 func RecordOf(fields []Field) (Type, *Error) {
@@ -31,12 +76,15 @@ func RecordOf(fields []Field) (Type, *Error) {
 	}
 	var b []byte
 	for _, f := range fields {
+		if f.Domain != 0 {
+			b = binary.BigEndian.AppendUint32(append(b, domainMark...), f.Domain)
+		}
 		b = append(binary.AppendUvarint(b, uint64(len(f.Name))), f.Name...)
 		b = append(b, byte(f.Type.Kind), f.Type.Precision, f.Type.Scale)
-		switch f.Type.Kind {
-		case Array:
+		if f.Type.Kind == Array {
 			b = append(b, byte(f.Type.Elem))
-		case Record:
+		}
+		if f.Type.HoldsRows() {
 			b = append(binary.AppendUvarint(b, uint64(len(f.Type.Fields))), f.Type.Fields...)
 		}
 		if len(b) > MaxRecordTypeBytes {
@@ -65,7 +113,7 @@ func (t Type) RecordFields() []Field {
 func (t Type) EachField() iter.Seq[Field] {
 	return func(yield func(Field) bool) {
 		r := elemReader{s: t.Fields}
-		for r.s != "" {
+		for r.marked(rowMark); r.s != ""; {
 			f := r.field()
 			if r.bad || !yield(f) {
 				return
@@ -76,18 +124,19 @@ func (t Type) EachField() iter.Seq[Field] {
 
 // field reads one field of a type.
 func (r *elemReader) field() Field {
-	f := Field{Name: r.take(r.uvarint())}
+	f := Field{Domain: r.marked(domainMark)}
+	f.Name = r.take(r.uvarint())
 	head := r.take(3)
 	if r.bad {
 		return Field{}
 	}
 	f.Type = Type{Kind: Kind(head[0]), Precision: head[1], Scale: head[2]}
-	switch f.Type.Kind {
-	case Array:
+	if f.Type.Kind == Array {
 		if elem := r.take(1); !r.bad {
 			f.Type.Elem = Kind(elem[0])
 		}
-	case Record:
+	}
+	if f.Type.HoldsRows() {
 		f.Type.Fields = r.take(r.uvarint())
 	}
 	return f
@@ -105,19 +154,23 @@ func (t Type) validateRecord() *Error {
 
 // validateFields judges fields, and those of records among them to a depth.
 func (t Type) validateFields(depth int) *Error {
-	if depth == 0 {
+	if depth <= 0 {
 		return errRecordType()
 	}
 	r, n := elemReader{s: t.Fields}, 0
-	for ; r.s != ""; n++ {
+	for r.marked(rowMark); r.s != ""; n++ {
 		f := r.field()
 		switch {
 		case r.bad || n == MaxRecordFields || CheckText(f.Name) != nil:
 			return Errorf(StateUnsupported, "a record has malformed fields")
-		case f.Type.Kind == Record && (f.Type.Precision != 0 || f.Type.Scale != 0):
+		case f.Type.HoldsRows() && (f.Type.Precision != 0 || f.Type.Scale != 0):
 			return Errorf(StateBadParameter, "type record takes no modifier")
 		case f.Type.Kind == Record:
 			if err := f.Type.validateFields(depth - 1); err != nil {
+				return err
+			}
+		case f.Type.Elem == Record: // the array doubles quotes too
+			if err := f.Type.validateFields(depth - 2); err != nil {
 				return err
 			}
 		default:
@@ -140,7 +193,7 @@ func CheckComparable(t, u Type) *Error {
 				"cannot compare dissimilar column types %s and %s at record column %d",
 				a.plain(), b.plain(), i+1)
 		}
-		if a.Kind == Record {
+		if a.HoldsRows() {
 			if err := CheckComparable(a, b); err != nil {
 				return err
 			}
@@ -156,7 +209,8 @@ func CheckComparable(t, u Type) *Error {
 func (t Type) plain() Type { return Type{Kind: t.Kind, Elem: t.Elem, Fields: t.Fields} }
 
 // CommonRecord is the type that records of two types share: the names are those of the first,
-// a modifier stays where both have it. ok is false if they cannot be compared.
+// a modifier stays where both have it. It is a RowType if one of them is, and can hold the values of
+// the other. Arrays of records give an array. ok is false if they cannot be compared.
 func CommonRecord(t, u Type) (common Type, ok bool) {
 	if t == u {
 		return t, true
@@ -164,16 +218,26 @@ func CommonRecord(t, u Type) (common Type, ok bool) {
 	if CheckComparable(t, u) != nil {
 		return Type{}, false
 	}
+	if t.Kind == Array {
+		common, ok = CommonRecord(t.ElemType(), u.ElemType())
+		return ArrayOf(common), ok
+	}
+	if t.RowID() == 0 && u.RowID() != 0 {
+		t, u = u, t
+	}
 	fields, other := t.RecordFields(), u.RecordFields()
 	for i := range fields {
 		f := &fields[i]
 		switch {
 		case f.Type == other[i].Type:
-		case f.Type.Kind == Record:
+		case f.Type.HoldsRows():
 			f.Type, _ = CommonRecord(f.Type, other[i].Type)
 		default:
 			f.Type = f.Type.plain()
 		}
+	}
+	if t.RowID() != 0 && slices.Equal(fields, t.RecordFields()) {
+		return t, true
 	}
 	common, err := RecordOf(fields)
 	return common, err == nil

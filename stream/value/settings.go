@@ -290,6 +290,14 @@ func (t Type) InputAspects() Aspects {
 		return IntervalInput
 	case Array:
 		return t.ElemType().InputAspects()
+	case Record:
+		var a Aspects
+		for f := range t.EachField() {
+			if t.RowID() != 0 { // other records have no input form
+				a |= f.Type.InputAspects()
+			}
+		}
+		return a
 	}
 	if t == TimeTZ() {
 		return ZoneOffset
@@ -311,7 +319,7 @@ func (t Type) OutputAspects() (a Aspects) {
 	case Float4, Float8:
 		return FloatText
 	case Array:
-		return Of(t.Elem).OutputAspects()
+		return t.ElemType().OutputAspects()
 	case Record:
 		for f := range t.EachField() {
 			a |= f.Type.OutputAspects()

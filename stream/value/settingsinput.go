@@ -15,6 +15,8 @@ func (s Settings) Parse(text string, t Type) (Datum, *Error) {
 	switch t.Kind {
 	case Array:
 		return parseShaped(text, t, s.Parse)
+	case Record:
+		return parseRecord(text, t, s.Parse)
 	case Interval:
 		d, err = s.parseInterval(text)
 	case Text:

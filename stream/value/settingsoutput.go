@@ -69,7 +69,7 @@ func (s Settings) replace(d Datum, f func(Datum) Datum, keepFloats bool) Datum {
 	switch {
 	case d.Kind == Record:
 		parts = RecordValues(d)
-	case d.Kind == Array && affects(ArrayElem(d)):
+	case d.Kind == Array && (ArrayElem(d) == Record || affects(ArrayElem(d))):
 		parts = ArrayElems(d)
 	case affects(d.Kind):
 		return f(d)
@@ -83,7 +83,7 @@ func (s Settings) replace(d Datum, f func(Datum) Datum, keepFloats bool) Datum {
 		return NewRecord(parts)
 	}
 	elem := Text
-	if keepFloats && ArrayElem(d).Class() == ClassFloat {
+	if ArrayElem(d) == Record || keepFloats && ArrayElem(d).Class() == ClassFloat {
 		elem = ArrayElem(d)
 	}
 	return NewShapedArray(Of(elem), ArrayDims(d), parts)

@@ -24,7 +24,7 @@ const (
 	UUID        Kind = 15
 	JSONB       Kind = 16
 	Array       Kind = 17 // of one dimension
-	Record      Kind = 18 // a row as a value; never of a stored column
+	Record      Kind = 18 // a row as a value; a stored column needs a RowType
 )
 
 // Type is a SQL type with its modifier.
@@ -36,7 +36,8 @@ type Type struct {
 	Precision, Scale uint8
 	// Elem is the kind of an array's elements, whose modifier is then Precision and Scale.
 	Elem Kind
-	// Fields has the names and types of a record's fields (RecordOf), so that == compares them.
+	// Fields has the names and types of the fields of a record, or of the records in an array
+	// (RecordOf), so that == compares them.
 	Fields string
 }
 

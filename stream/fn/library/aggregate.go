@@ -131,8 +131,6 @@ func aggregateCall(
 	switch {
 	case form.Array && like.Kind == value.Array: // the result has one more dimension
 		call.Result = like
-	case form.Array && like.Kind == value.Record:
-		return call, value.Errorf(value.StateUnsupported, "arrays of rows are not supported")
 	case form.Array:
 		call.Result = value.ArrayOf(like)
 	case form.Result == aggregates.Any:

@@ -12,7 +12,8 @@ import (
 func allCasts() []*fn.Form {
 	casts := slices.Concat(castFunctions(), textCastFunctions(), floatCastFunctions(),
 		timeCastFunctions(), jsonCastFunctions(), declaredCasts())
-	return slices.Concat(casts, arrayCasts(times.WithInfinity(casts)), roundingCasts())
+	return slices.Concat(casts, arrayCasts(times.WithInfinity(casts)), roundingCasts(),
+		domainFunctions())
 }
 
 // arrayCasts returns an element-wise array cast for each of the given scalar casts.

@@ -110,7 +110,7 @@ func CommonType(types []value.Type) (value.Type, error) {
 	for _, t := range types {
 		switch {
 		case t.Kind == value.Null || t == best:
-		case t.Kind == value.Record && best.Kind == value.Record:
+		case t.HoldsRows() && fn.ShapeOf(best) == fn.ShapeOf(t):
 			common, err := commonRecord(best, t)
 			if err != nil {
 				return value.Type{}, err
@@ -150,6 +150,10 @@ func CommonType(types []value.Type) (value.Type, error) {
 func commonRecord(t, u value.Type) (value.Type, error) {
 	if common, ok := value.CommonRecord(t, u); ok {
 		return common, nil
+	}
+	if t.Kind == value.Array {
+		common, err := commonRecord(t.ElemType(), u.ElemType())
+		return value.ArrayOf(common), err
 	}
 	x, y := t.RecordFields(), u.RecordFields()
 	if len(x) != len(y) {

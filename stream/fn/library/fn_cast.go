@@ -72,7 +72,7 @@ func castFunctions() []*fn.Form {
 	for _, k := range fn.AllKinds() {
 		switch k {
 		case value.Text:
-		case value.Record:
+		case value.Record, fn.Rows:
 			add(k, value.Text, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return x.TextResult(value.Format(a[0])) // quoting can double the length
 			})

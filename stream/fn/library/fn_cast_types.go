@@ -19,6 +19,15 @@ func textCastFunctions() []*fn.Form {
 			return value.Parse(a[0].S, x.Type)
 		})
 	}
+	for _, k := range []fn.Shape{value.Record, fn.Rows} {
+		m.add(value.Text, k, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if err := x.CheckInput(a[0].S); err != nil {
+				return value.NullDatum, err
+			}
+			return value.ParseExact(a[0].S, x.Type)
+		})
+		m.fs[len(m.fs)-1].Costs(fn.Work{Call: 1, Bytes: 8})
+	}
 	return m.fs
 }
 

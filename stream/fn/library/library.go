@@ -23,6 +23,8 @@ const Version = 0
 
 // table indexes the functions of the library. It is immutable once built.
 type table struct {
+	// rows has the overloads for arrays of records by name; see candidates.
+	rows     map[string][]*fn.Form
 	byID     map[fn.Func]*fn.Form
 	byName   map[string][]*fn.Form
 	variants map[string][]*fn.Form // by prefixed name; not callable from SQL
@@ -49,7 +51,9 @@ func Has(name string) bool {
 
 // Since returns the first protocol version that has a scalar function.
 func Since(id fn.Func) feature.Since {
-	if f, _ := Find(id); f != nil && f.About != nil {
+	if f, _ := Find(id); f != nil && overRows(f) {
+		return feature.UserTypes
+	} else if f != nil && f.About != nil {
 		return f.Since
 	}
 	return 0
@@ -66,14 +70,16 @@ func newTable(families ...[]*fn.Form) *table {
 	}
 	t := &table{
 		byID: make(map[fn.Func]*fn.Form, size), byName: map[string][]*fn.Form{},
-		variants: map[string][]*fn.Form{}, spelling: newSpelling(),
+		variants: map[string][]*fn.Form{}, rows: map[string][]*fn.Form{}, spelling: newSpelling(),
 	}
 	for _, fs := range families {
 		for _, f := range fs {
 			id := f.ID(f.Args)
 			invariant.Check(t.byID[id] == nil, "function %s is defined twice", id)
 			t.byID[id] = f
-			if !f.Hidden {
+			if !f.Hidden && overRows(f) {
+				t.rows[f.Name] = append(t.rows[f.Name], f)
+			} else if !f.Hidden {
 				t.byName[f.Name] = append(t.byName[f.Name], f)
 				t.learn(f)
 			} else if fn.Original(f.Name) != f.Name {
@@ -129,6 +135,9 @@ func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 // named returns the overloads of a function or of a variant.
 func (t *table) named(name string) []*fn.Form {
 	if forms := t.byName[name]; forms != nil {
+		if rows := t.rows[name]; rows != nil && rows[0].Variadic {
+			return slices.Concat(forms, rows)
+		}
 		return forms
 	}
 	return t.variants[name]

@@ -37,7 +37,7 @@ func resolve(
 		kinds[i] = fn.ShapeOf(t)
 	}
 	lib, isOp := library.meant(name, len(args))
-	all := library.byName[lib]
+	all := library.candidates(lib, kinds)
 	if prefix != "" {
 		all = library.variants[prefix+lib]
 	}
@@ -56,6 +56,10 @@ func resolve(
 		if kinds[i] == want[i] {
 			casts[i] = args[i]
 		}
+	}
+	if overRows(f) {
+		result, err = shareRowType(f, casts, args)
+		return f.ID(want), casts, result, err
 	}
 	if len(f.Args) > 0 && f.Args[0] == value.Record {
 		if err := recordsAlike(casts, args); err != nil {

@@ -31,7 +31,9 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 			if f.Hidden {
 				continue
 			}
-			t.forms = append(t.forms, f)
+			if !slices.Contains(f.Args, fn.Rows) {
+				t.forms = append(t.forms, f)
+			}
 			shadow := fn.Define(f.Name, value.Bool, nil, f.Args...)
 			shadow.ExactArrays = true
 			shadows = append(shadows, shadow.Added(f.Since))
@@ -65,7 +67,7 @@ func ResolveSet(name string, args []value.Type) (
 	for i, t := range args {
 		kinds[i] = fn.ShapeOf(t)
 	}
-	f, e := choose(setLibrary.scalars.byName[name], name, kinds, false)
+	f, e := choose(setLibrary.scalars.candidates(name, kinds), name, kinds, false)
 	if e != nil {
 		return "", nil, nil, describe(e, name, args, false)
 	}

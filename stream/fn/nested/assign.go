@@ -37,7 +37,7 @@ func assignFunctions() []*fn.Form {
 		fn.Define("set_member", value.JSONB, setMember, value.JSONB, value.JSONB, value.Text).
 			Costs(fn.Work{Bytes: readJSON / 2}),
 	}
-	for _, k := range fn.ScalarKinds() {
+	for _, k := range fn.ElemKinds() {
 		array, work := fn.ArrayOf(k), fn.Work{Bytes: readArray / 8} // a NULL element is one byte
 		forms = append(forms,
 			fn.Define("set_element", array, setElement, array, k, value.Int4).Costs(work),

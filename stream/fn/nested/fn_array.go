@@ -19,7 +19,7 @@ func elemsOf(d value.Datum) []value.Datum {
 // for each element kind.
 func arrayFunctions() []*fn.Form {
 	var fs []*fn.Form
-	for _, k := range fn.ScalarKinds() {
+	for _, k := range fn.ElemKinds() {
 		fs = append(fs, arrayMakers(k)...)
 		fs = append(fs, arrayMeasures(k)...)
 		fs = append(fs, arrayParts(k)...)
@@ -133,7 +133,7 @@ func arrayParts(k fn.Shape) []*fn.Form {
 // arraySearches returns the functions that search for elements.
 func arraySearches() []*fn.Form {
 	var fs []*fn.Form
-	for _, k := range fn.ScalarKinds() {
+	for _, k := range fn.ElemKinds() {
 		fs = append(fs, fn.Costing(elementWork(k),
 			slices.Concat(arrayPositions(k), arrayReplacers(k), arraySets(k)))...)
 	}

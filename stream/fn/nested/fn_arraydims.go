@@ -11,7 +11,7 @@ import (
 // arrayShapes returns the functions for multidimensional arrays.
 func arrayShapes() []*fn.Form {
 	var fs []*fn.Form
-	for _, k := range fn.ScalarKinds() {
+	for _, k := range fn.ElemKinds() {
 		fs = append(fs, shapeMakers(k)...)
 		fs = append(fs, filled(k)...)
 	}

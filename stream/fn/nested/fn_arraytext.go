@@ -19,7 +19,7 @@ func arrayTexts() []*fn.Form {
 				"string_to_array('xx~~yy~~zz', '~~')", "{xx,yy,zz}").
 			Example("string_to_array('xx~~yy~~zz', '~~', 'yy')", "{xx,NULL,zz}"),
 	}
-	for _, k := range fn.ScalarKinds() {
+	for _, k := range fn.ElemKinds() {
 		fs = append(fs,
 			fn.Define("array_to_string", t,
 				func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {

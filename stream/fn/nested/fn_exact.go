@@ -28,6 +28,7 @@ func exactFunctions() []*fn.Form {
 		fn.Define("wide_jsonb", j, exactJSONB, value.Record).Typed().Costs(convertWork),
 		fn.Define("pack", value.Bytea, pack, value.Record).Safe().Costs(fn.Work{Bytes: 256}),
 		fn.Define("unpack", value.Record, unpack, value.Bytea).Safe())
+	forms = append(forms, populateFunctions()...)
 	for _, k := range []fn.Shape{value.Numeric, value.Text} {
 		forms = append(forms, fn.Define("to_jsonb", j, exactJSONB, k).Typed().Costs(convertWork),
 			fn.Define("to_jsonb", j, exactJSONB, fn.ArrayOf(k)).Typed().Costs(convertWork))

@@ -26,6 +26,7 @@ func rowFunctions() []*fn.Form {
 		test("row_is_not_null", true).As("%s IS NOT NULL").In(fn.TopicComparisons).
 			Describe("Tests whether no field of a record is NULL.", "ROW(1, NULL) IS NOT NULL", "f"),
 		fn.Define("to_jsonb", value.JSONB, toJSON, value.Record).Typed(),
+		fn.Define("to_jsonb", value.JSONB, exactJSONB, fn.Rows).Typed().Costs(convertWork),
 		fn.Define("row_to_json", value.JSONB, toJSON, value.Record).Typed().
 			Describe("Converts a record to an object, which is returned as json.",
 				"row_to_json(ROW(1, 'foo'))", `{"f1":1,"f2":"foo"}`),

@@ -28,7 +28,7 @@ func arraySetFunctions() []*fn.SetForm {
 			"Splits a string at a delimiter into rows. Fields equal to the third argument become NULL.",
 			"string_to_table('xx~~yy~~zz', '~~', 'yy')", "xx\nNULL\nzz"))
 	}
-	for _, k := range fn.ScalarKinds() {
+	for _, k := range fn.ElemKinds() {
 		unnest := fn.SetForm{
 			Name: "unnest", Args: []fn.Shape{fn.ArrayOf(k)},
 			Columns: func(args []value.Type) []fn.SetColumn {

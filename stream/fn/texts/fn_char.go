@@ -52,7 +52,7 @@ func charFunctions() []*fn.Form {
 	both(TrimChar, func(s string) string { return strings.TrimRight(s, " ") })
 	both(CutChar, cutChar)
 	both(CutName, cutName)
-	for _, k := range []fn.Shape{t, list, value.Record} {
+	for _, k := range []fn.Shape{t, list, value.Record, fn.Rows} {
 		forms = append(forms, fn.Define(PadChar, k, padChar, k).Typed())
 	}
 	forms = append(forms, fn.Define(fn.CastName, list, eachText(networkText), list))

@@ -32,6 +32,9 @@ func (b *binder) addTableColumn(r *catalog.Relation, n *ast.ColumnDef) (
 	if err := b.bindExprs(r, sh); err != nil {
 		return nil, false, err
 	}
+	if err := b.applyDomain(r, i); err != nil {
+		return nil, false, err
+	}
 	if err := b.bindConstraints(r, sh.constraints); err != nil {
 		return nil, false, err
 	}

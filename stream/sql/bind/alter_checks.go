@@ -26,6 +26,9 @@ func checkOf(k catalog.Check) expr.Expr {
 // returns the names of the other checks that read the column.
 func (c *alteration) dropLengthChecks(i int) (others []string) {
 	c.next.Checks = slices.DeleteFunc(c.next.Checks, func(k catalog.Check) bool {
+		if k.OfDomain() { // applyDomains derives it again
+			return k.Name == catalog.DomainCheckName(i)
+		}
 		e := checkOf(k)
 		if cols := expr.Columns(e); len(cols) != 1 || cols[0] != i {
 			if slices.Contains(cols, i) {
@@ -84,7 +87,9 @@ func (c *alteration) parseCheck(k *catalog.Check) (parse.Raw, error) {
 
 // reprint regenerates the SQL text of a CHECK constraint with the current column names.
 func (c *alteration) reprint(k *catalog.Check) {
-	k.SQL = expr.Print(checkOf(*k), c.columnNames())
+	if !k.OfDomain() {
+		k.SQL = expr.Print(checkOf(*k), c.columnNames())
+	}
 }
 
 func (c *alteration) columnNames() []string {

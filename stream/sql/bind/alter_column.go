@@ -48,7 +48,7 @@ func (c *alteration) setDefault(cmd *ast.AlterTableCmd) error {
 	if err := c.checkNotGenerated(i, parse.IsNil(cmd.Def)); err != nil {
 		return err
 	}
-	if parse.IsNil(cmd.Def) {
+	if c.next.Columns[i].DomainDefault = false; parse.IsNil(cmd.Def) {
 		c.next.Columns[i].Default = nil
 		c.b.forgetTemplate(cmd.Name)
 		return nil
@@ -152,6 +152,15 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 		return err
 	}
 	col := &c.next.Columns[i]
+	if !isStorable(t) {
+		return c.b.pseudoTypeError(col.Name, c.at)
+	}
+	if col.DomainDefault {
+		col.Default, col.DomainDefault = nil, false
+	}
+	if col.Domain = c.b.domainNamed(name); col.Domain != 0 || t.HoldsRows() {
+		c.st.Judged, c.recheck[catalog.DomainCheckName(i)] = true, true
+	}
 	checks := c.dropLengthChecks(i)
 	// Enums and network addresses are stored as text, but not every text is a valid value.
 	parsed := !c.b.rules.Has(legacy.RetypeSkipsValidation) &&

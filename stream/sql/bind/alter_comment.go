@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
@@ -19,7 +20,9 @@ var commentable = []ast.ObjectType{
 
 // comment binds COMMENT ON. Comments are stored in the definition of a relation.
 func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
-	if !slices.Contains(commentable, s.Objtype) {
+	onType := b.rules.Supports(feature.UserTypes) &&
+		(b.namesType(s.Objtype) || s.Objtype == ast.OBJECT_DOMCONSTRAINT)
+	if !onType && !slices.Contains(commentable, s.Objtype) {
 		b.notice("01000", "this comment is not stored",
 			"Only comments on tables, views, columns, indexes and constraints are stored.")
 		return &statement.Release{What: "COMMENT"}, nil
@@ -27,6 +30,9 @@ func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 	if len(s.Comment) > catalog.MaxCommentBytes {
 		return nil, b.limitf(b.raw.Offset, stateProgramLimit, "a comment can have at most %d bytes",
 			catalog.MaxCommentBytes)
+	}
+	if onType {
+		return b.commentOnType(s)
 	}
 	list, _ := s.Object.(*ast.NodeList)
 	parts, _ := NameParts(list)
@@ -46,6 +52,11 @@ func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 		return b.commentIndex(rv, c)
 	}
 	r, err := b.relation(rv)
+	if err != nil && s.Objtype == ast.OBJECT_COLUMN && b.rules.Supports(feature.UserTypes) {
+		if t, _, missing := b.typeToAlter(namesOf(rv), catalog.Composite); missing == nil {
+			r, err = t, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}

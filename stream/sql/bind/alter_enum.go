@@ -88,6 +88,9 @@ func (b *binder) alterEnum(s *ast.AlterEnumStmt) (statement.Statement, error) {
 	if old == nil {
 		return nil, b.errorf(at, stateNoObject, "type %q does not exist", name)
 	}
+	if !old.IsEnum() {
+		return nil, b.errorf(at, stateWrongObject, "%s is not an enum", name)
+	}
 	st := &statement.Alter{What: "ALTER TYPE"}
 	next := *old
 	next.Columns, next.SQL = slices.Clone(old.Columns), old.SQL+"; "+b.raw.Canonical
@@ -204,9 +207,10 @@ func (b *binder) checkRenameLabel(enum *catalog.Relation) error {
 		"Drop the view, function or constraint, rename the value, and create it again.")
 }
 
-// dropTypes binds DROP TYPE. It does not cascade: a type can be dropped only when nothing uses it.
+// dropTypes binds DROP TYPE and DROP DOMAIN.
 func (b *binder) dropTypes(s *ast.DropStmt) (statement.Statement, error) {
-	st := &statement.Drop{Kind: catalog.Enum}
+	st := &statement.Drop{Kind: catalog.Enum, Domain: s.RemoveType == ast.OBJECT_DOMAIN}
+	drop := map[uint32]*catalog.Relation{}
 	for _, n := range Items(s.Objects) {
 		list, ok := n.(*ast.NodeList)
 		if t, isName := n.(*ast.TypeName); isName {
@@ -234,13 +238,21 @@ func (b *binder) dropTypes(s *ast.DropStmt) (statement.Statement, error) {
 			return nil, b.errorf(b.raw.Offset, stateNoObject, "type %q does not exist", name)
 		case !b.rules.Has(legacy.DropTypeMisreadsNames) && slices.Contains(st.Relations, r.ID):
 			continue
+		case st.Domain && !r.IsDomain():
+			return nil, b.errorf(b.raw.Offset, stateWrongObject, "%q is not a domain", name)
+		case !r.IsEnum():
+			drop[r.ID] = r
+			continue
 		}
 		if err := b.checkEnumUnused(r, nil, nil); err != nil {
 			return nil, err
 		}
 		st.Relations = append(st.Relations, r.ID)
 	}
-	return st, nil
+	if len(drop) == 0 {
+		return st, nil
+	}
+	return st, b.dropOtherTypes(st, drop, s.Behavior == ast.DropCascade)
 }
 
 // checkEnumUnused rejects dropping an enum that is used by anything but the relations and functions

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/substr"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -44,7 +46,19 @@ func (b *binder) moveEnum(object ast.Node, schema, name string) (statement.State
 	if other := b.catalog.Named(next.Named()); other != nil && (other != old || name != "") {
 		return nil, b.errorf(at, "42710", "type %q already exists", next.Name)
 	}
-	return &statement.Alter{What: "ALTER TYPE", Relation: &next}, nil
+	st := &statement.Alter{What: b.alterTypeTag(), Relation: &next}
+	if old.IsDomain() {
+		return st, b.followDomain(st, false, true)
+	}
+	return st, nil
+}
+
+// alterTypeTag returns the command tag of a statement that ALTER TYPE and ALTER DOMAIN share.
+func (b *binder) alterTypeTag() string {
+	if strings.HasPrefix(strings.ToUpper(b.raw.Canonical), "ALTER DOMAIN") {
+		return "ALTER DOMAIN"
+	}
+	return "ALTER TYPE"
 }
 
 // relabeling is the renaming of a label of an enum, which follows it into all definitions.
@@ -65,7 +79,7 @@ func (b *binder) renameLabel(enum *catalog.Relation, from, to string, st *statem
 	b.Pay(b.catalog.Len())
 	l := &relabeling{b: b, enum: enum, from: from, to: to, next: b.catalog.Next().Clone()}
 	l.next.Replace(st.Relation)
-	if err := l.checkFunctions(); err != nil {
+	if err := cmp.Or(l.checkFunctions(), l.checkTypes()); err != nil {
 		return err
 	}
 	all, _ := b.catalog.Next().InOrder()
@@ -123,6 +137,24 @@ func (l *relabeling) checkFunctions() error {
 		}
 	}
 	return nil
+}
+
+// checkTypes refuses if a composite type, a domain or the stored rows of a relation hold the enum.
+func (l *relabeling) checkTypes() error {
+	if !l.b.rules.Supports(feature.UserTypes) {
+		return nil
+	}
+	for _, l.user = range l.b.definitions() {
+		l.b.PaySearch(1 + len(l.user.Columns))
+		if l.user.Kind == catalog.Enum && MayHoldEnum(l.user, l.enum) ||
+			slices.ContainsFunc(l.user.Columns, func(c catalog.Column) bool {
+				l.b.PaySearch(len(c.Type.Fields))
+				return !c.Dropped() && mayMention([]byte(c.Type.Fields), l.enum)
+			}) {
+			l.refuse("uses it in a composite type or a domain", hintAddLabel)
+		}
+	}
+	return l.err
 }
 
 // named reports whether stored text names the enum, or a relation that may hold it.

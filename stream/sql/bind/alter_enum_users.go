@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/internal/substr"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -17,7 +18,7 @@ func (b *binder) relationsOver(enum *catalog.Relation) []*catalog.Relation {
 		return out
 	}
 	out = append(out, b.catalog.Next().Users(enum.ID)...)
-	for _, r := range b.catalog.All() {
+	for _, r := range b.definitions() {
 		b.PaySearch(1 + len(r.Columns))
 		if r.HasPolicyQueries() {
 			if b.payOptions(r.Options, 1); slices.Contains(r.PolicyUses(), enum.ID) {
@@ -25,6 +26,10 @@ func (b *binder) relationsOver(enum *catalog.Relation) []*catalog.Relation {
 			}
 		}
 		if r.Of == 0 && slices.ContainsFunc(storedExprs(r), func(code []byte) bool {
+			if !enum.IsEnum() {
+				b.PaySearch(len(code))
+				return mayName(code, enum.ID)
+			}
 			if !b.rules.Has(legacy.MemberUsesUpLimits) { // decoding all would be unaffordable
 				if b.PaySearch(len(code)); !mayMention(code, enum) {
 					return false
@@ -38,6 +43,14 @@ func (b *binder) relationsOver(enum *catalog.Relation) []*catalog.Relation {
 	return out
 }
 
+// definitions returns the relations, followed by the types if those can have expressions.
+func (b *binder) definitions() []*catalog.Relation {
+	if !b.rules.Supports(feature.UserTypes) {
+		return b.catalog.All()
+	}
+	return append(b.catalog.All(), b.catalog.Types()...)
+}
+
 // storedExprs returns the encoded expressions of a table or stream, some of which may be empty.
 // Unlike a view, these do not record the types that they name.
 func storedExprs(r *catalog.Relation) (out [][]byte) {
@@ -47,7 +60,9 @@ func storedExprs(r *catalog.Relation) (out [][]byte) {
 		}
 	}
 	for _, k := range r.Checks {
-		out = append(out, k.Expr)
+		if !k.OfDomain() {
+			out = append(out, k.Expr)
+		}
 	}
 	for _, u := range r.Uniques {
 		out = append(out, u.Where)
@@ -93,6 +108,9 @@ func TakesEnum(f *catalog.Function, enum *catalog.Relation) bool {
 
 // holdsEnum reports whether t is the type of an enum, or an array of it.
 func holdsEnum(t value.Type, enum *catalog.Relation) bool {
+	if !enum.IsEnum() {
+		return t.RowID() == enum.ID
+	}
 	return t == enum.Type() || t == value.ArrayOf(enum.Type())
 }
 

@@ -19,7 +19,7 @@ func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) 
 	}
 	switch o := s.Object.(type) {
 	case *ast.NodeList:
-		if s.ObjectType == ast.OBJECT_TYPE {
+		if b.namesType(s.ObjectType) {
 			return b.typeOwner(o, owner)
 		}
 	case *ast.ObjectWithArgs:
@@ -42,6 +42,11 @@ func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) 
 		}
 	}
 	return nil, nil
+}
+
+// namesType reports whether a statement on the given kind of object looks up a type.
+func (b *binder) namesType(kind ast.ObjectType) bool {
+	return kind == ast.OBJECT_TYPE || kind == ast.OBJECT_DOMAIN && b.rules.Supports(feature.UserTypes)
 }
 
 // functionOrModel looks up the object of ALTER FUNCTION ... OWNER TO. There is no ALTER MODEL.
@@ -94,7 +99,7 @@ func (b *binder) typeOwner(list *ast.NodeList, owner string) (statement.Statemen
 	}
 	next := *old
 	next.Owner = owner
-	return &statement.Alter{What: "ALTER TYPE", Relation: &next}, nil
+	return &statement.Alter{What: b.alterTypeTag(), Relation: &next}, nil
 }
 
 // transfer completes OWNER TO for an object of the given kind. Naming the current owner changes

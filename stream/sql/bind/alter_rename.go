@@ -26,9 +26,17 @@ func (b *binder) renameObject(s *ast.RenameStmt) (statement.Statement, error) {
 		if b.rules.Supports(feature.FunctionDependencies) {
 			return b.moveFunction(s.Object, "", s.Newname)
 		}
-	case ast.OBJECT_TYPE:
-		if b.rules.Supports(feature.EnumRenames) {
+	case ast.OBJECT_TYPE, ast.OBJECT_DOMAIN:
+		if b.namesType(s.RenameType) && b.rules.Supports(feature.EnumRenames) {
 			return b.moveEnum(s.Object, "", s.Newname)
+		}
+	case ast.OBJECT_ATTRIBUTE:
+		if b.rules.Supports(feature.UserTypes) {
+			return b.renameAttribute(s)
+		}
+	case ast.OBJECT_DOMCONSTRAINT:
+		if b.rules.Supports(feature.UserTypes) {
+			return b.renameDomainConstraint(s)
 		}
 	case ast.OBJECT_POLICY:
 		if b.rules.Supports(feature.Policies) {
@@ -144,7 +152,7 @@ func (b *binder) setSchema(s *ast.AlterObjectSchemaStmt) (statement.Statement, e
 	if b.namesFunction(s.ObjectType) && b.rules.Supports(feature.FunctionDependencies) {
 		return b.moveFunction(s.Object, s.NewSchema, "")
 	}
-	if s.ObjectType == ast.OBJECT_TYPE && b.rules.Supports(feature.EnumRenames) {
+	if b.namesType(s.ObjectType) && b.rules.Supports(feature.EnumRenames) {
 		return b.moveEnum(s.Object, s.NewSchema, "")
 	}
 	switch s.ObjectType {

@@ -121,6 +121,12 @@ func (b *binder) addColumnVersion(r *catalog.Relation, n *ast.ColumnDef, missing
 			return err
 		}
 	}
+	checks := len(r.Checks)
+	if err := b.applyDomain(r, len(r.Columns)-1); err != nil {
+		return err
+	} else if len(r.Checks) > checks {
+		return b.unsupported(at, "adding a column of a domain with constraints to a stream is", "")
+	}
 	if len(c.Default) > 0 {
 		fill, err := expr.EvalRow(b.defaultOf(r, *c), nil, b.env())
 		if err != nil {

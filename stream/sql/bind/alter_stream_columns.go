@@ -150,6 +150,8 @@ func (c *alteration) widenColumn(cmd *ast.AlterTableCmd) error {
 	switch {
 	case i >= len(c.old.Columns) || was.Type != c.old.Columns[i].Type:
 		return c.alteredTwice()
+	case c.b.domainNamed(name) != was.Domain || was.Domain != 0 && t != was.Type:
+		return c.b.unsupported(c.at, "changing the domain of a stream's column is", hintNewColumn)
 	case length > 0 || !parse.IsNil(def.RawDefault) || was.Computed ||
 		t != was.Type && !holdsExactly(t, was.Type):
 		return c.b.unsupported(c.at, "a conversion of a stream's rows that can fail or lose values is",

@@ -176,6 +176,8 @@ func (b *binder) since(tree ast.Stmt) feature.Since {
 		return feature.Policies
 	case *ast.CreateSchemaStmt:
 		return feature.Schemas
+	case *ast.CompositeTypeStmt, *ast.CreateDomainStmt, *ast.AlterDomainStmt:
+		return feature.UserTypes
 	case *ast.GrantRoleStmt:
 		return feature.RoleMembership
 	case *ast.CreateRoleStmt, *ast.AlterRoleSetStmt, *ast.DropRoleStmt, *ast.AlterSystemStmt,
@@ -210,6 +212,7 @@ var objectSince = map[ast.ObjectType]feature.Since{
 	ast.OBJECT_SCHEMA:         feature.Schemas,
 	ast.OBJECT_SEQUENCE:       feature.Sequences,
 	ast.OBJECT_TYPE:           2,
+	ast.OBJECT_DOMAIN:         feature.UserTypes,
 	ast.OBJECT_VIEW:           2,
 	ast.OBJECT_AGGREGATE:      feature.FunctionKinds,
 	ast.OBJECT_FOREIGN_SERVER: feature.Links,
@@ -313,11 +316,20 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 		return b.createSequence(s)
 	case *ast.CreateEnumStmt:
 		return b.createEnum(s)
+	case *ast.CompositeTypeStmt:
+		return b.createComposite(s)
+	case *ast.CreateDomainStmt:
+		return b.createDomain(s)
+	case *ast.AlterDomainStmt:
+		return b.alterDomain(s)
 	case *ast.CreatePolicyStmt:
 		return b.createPolicy(s)
 	case *ast.CreateForeignServerStmt:
 		return b.createServer(s)
 	case *ast.AlterTableStmt:
+		if s.Objtype == ast.OBJECT_TYPE && b.rules.Supports(feature.UserTypes) {
+			return b.alterAttributes(s)
+		}
 		if !b.raw.Clauses.Stream ||
 			b.rules.Supports(feature.Policies) && slices.ContainsFunc(b.commands(s), setsRowSecurity) {
 			return b.alterRelation(s)
@@ -388,7 +400,7 @@ func (b *binder) drop(s *ast.DropStmt) (statement.Statement, error) {
 	switch s.RemoveType {
 	case ast.OBJECT_SCHEMA:
 		return b.dropSchema(s)
-	case ast.OBJECT_TYPE:
+	case ast.OBJECT_TYPE, ast.OBJECT_DOMAIN:
 		return b.dropTypes(s)
 	case ast.OBJECT_FUNCTION, ast.OBJECT_AGGREGATE:
 		return b.dropFunction(s)

@@ -99,6 +99,7 @@ type binder struct {
 	alone       bool               // binding a view for its own plan only; see replan
 	inPlainView bool               // binding a plain view; others are not expanded
 	inserted    []int              // the columns for which the current INSERT has values
+	insertParts map[int][]ast.Node // the fields and subscripts in its column list, by position
 	inInsert    bool               // binding INSERT's VALUES, which allow DEFAULT
 	inDefault   bool               // binding a column default
 	sorting     bool               // order.ByRanks is running

@@ -3,6 +3,7 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/aggregates"
@@ -179,7 +180,7 @@ func (b *binder) aggregateArgs(
 	for i, a := range args {
 		types[i] = a.typ()
 	}
-	sig, verr := library.ResolveAggregate(call.name, types)
+	sig, verr := b.resolveAggregate(call.name, types)
 	if verr != nil {
 		return b.overloadError(f, verr)
 	}
@@ -237,7 +238,7 @@ func (b *binder) keepEnum(
 func (b *binder) keepChar(call *aggCall, args []scalar, es []expr.Expr) {
 	last := len(args) - 1
 	t := args[last].typ()
-	if b.rules.Has(legacy.CharBecomesText) || !t.HasChar() || t.Kind == value.Record {
+	if b.rules.Has(legacy.CharBecomesText) || !t.HasChar() || t.HoldsRows() {
 		return
 	}
 	switch call.function {
@@ -346,4 +347,15 @@ func (b *binder) grouping(f *ast.GroupingFunc, c *exprContext) (scalar, error) {
 	return scalar{
 		expr: ColumnAt(groupingBase+len(c.aggregates.groupings)-1, int4Type), at: at,
 	}, nil
+}
+
+// resolveAggregate selects the overload of a built-in aggregate that the protocol version has.
+func (b *binder) resolveAggregate(
+	name string, args []value.Type,
+) (library.AggregateCall, *value.Error) {
+	call, err := library.ResolveAggregate(name, args)
+	if err == nil && call.Result.Elem == value.Record && !b.rules.Supports(feature.UserTypes) {
+		err = value.Errorf(value.StateUnsupported, "arrays of rows are not supported")
+	}
+	return call, err
 }

@@ -128,6 +128,13 @@ func (b *binder) resolveSetCall(
 	if err := b.checkNotOutranked(f, args); err != nil {
 		return plan.SetCall{}, nil, err
 	}
+	if name := calledName(f); b.populates(name, "_recordset") {
+		rows, err := b.populate(name, args, f.Location())
+		if err != nil {
+			return plan.SetCall{}, nil, err
+		}
+		return b.resolveSet("unnest", []scalar{rows}, f.Location())
+	}
 	if name := b.jsonName(f); name != "" && len(args) == 1 {
 		if args, ok, err := b.asJSONText(args); err != nil {
 			return plan.SetCall{}, nil, err

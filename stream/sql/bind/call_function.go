@@ -162,6 +162,9 @@ func (b *binder) builtinCall(
 	f *ast.FuncCall, name string, args []scalar, c *exprContext,
 ) (_ scalar, err error) {
 	at := f.Location()
+	if b.populates(name, "_record") {
+		return b.populate(name, args, at)
+	}
 	if name == "age" && len(args) == 1 {
 		return b.ageOf(args[0], c)
 	}

@@ -87,6 +87,10 @@ func (b *binder) setField(
 	if err != nil {
 		return scalar{}, true, err
 	}
+	if len(call.columns) == 1 && call.columns[0].Type.Kind == value.Record {
+		s, err = b.field(call.scalar(0, e.Location()), name.SVal, e.Location())
+		return s, true, err
+	}
 	if len(call.columns) == 1 {
 		return scalar{}, true, b.errorf(e.Location(), stateWrongObject,
 			"column notation .%s applied to type %s, which is not a composite type", name.SVal,

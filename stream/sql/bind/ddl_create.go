@@ -52,6 +52,9 @@ func (b *binder) newDefinition(
 
 // checkDefinition stores the templates of a finished definition and validates it.
 func (b *binder) checkDefinition(r *catalog.Relation, at int) error {
+	if err := b.applyDomains(r); err != nil {
+		return err
+	}
 	b.storeTemplates(r)
 	seen := map[string]bool{}
 	for _, c := range r.Columns {
@@ -248,6 +251,9 @@ func (b *binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	if err != nil {
 		return err
 	}
+	if !isStorable(t) {
+		return b.pseudoTypeError(n.Colname, at)
+	}
 	if length > 0 {
 		out.checks = append(out.checks, check{lengthCheck(n, length), len(r.Columns)})
 	}
@@ -262,7 +268,9 @@ func (b *binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 		}
 	}
 	i := len(r.Columns)
-	r.Columns = append(r.Columns, catalog.Column{Name: n.Colname, Type: t, NotNull: n.IsNotNull})
+	r.Columns = append(r.Columns, catalog.Column{
+		Name: n.Colname, Type: t, NotNull: n.IsNotNull, Domain: b.domainNamed(typeName),
+	})
 	out.scope.cols = append(out.scope.cols, scopeColumn{
 		table: r.Name, name: n.Colname, typ: t, index: i,
 	})

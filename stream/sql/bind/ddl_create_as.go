@@ -55,7 +55,7 @@ func (b *binder) createTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 		return nil, err
 	}
 	for i, t := range types {
-		if t.Kind == value.Record {
+		if !isStorable(t) {
 			return nil, b.pseudoTypeError(names[i], at)
 		}
 		r.Columns = append(r.Columns, catalog.Column{Name: names[i], Type: t})

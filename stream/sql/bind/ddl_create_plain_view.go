@@ -50,7 +50,7 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	n = b.storedTypes(n, r)
 	for i, f := range n.Schema() {
-		if f.Type.Kind == value.Record {
+		if !isStorable(f.Type) {
 			return nil, b.pseudoTypeError(names[i], at)
 		}
 		r.Columns = append(r.Columns, catalog.Column{Name: names[i], Type: f.Type})

@@ -89,7 +89,7 @@ func (b *binder) materializedColumns(r *catalog.Relation, n plan.Node, into *ast
 		if f.Hidden {
 			names = append(names, unusedName(f.Name, names))
 		}
-		if f.Type.Kind == value.Record {
+		if !isStorable(f.Type) {
 			return b.pseudoTypeError(names[i], into.Rel.Location())
 		}
 		r.Columns = append(r.Columns,

@@ -38,7 +38,7 @@ func (b *binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 		&exprContext{scope: &scope{}, clause: "DEFAULT", noTime: noTime})
 	// A list of labels stays in the expression, where ALTER TYPE ... ADD VALUE looks for it.
 	if d, ok := b.constantOf(e); ok && len(b.listedEnums) == listed {
-		if d.IsNull() {
+		if d.IsNull() && c.Domain == 0 { // NULL overrides the default of a domain
 			return nil, nil
 		}
 		e = expr.Const{D: d, T: c.Type}

@@ -20,7 +20,7 @@ var kindWords = map[catalog.Kind]string{
 	catalog.Late: "late relation", catalog.Rejected: "rejected relation",
 	catalog.OnTime: "on-time relation", catalog.Corrections: "corrections relation",
 	catalog.Errors: "error relation", catalog.History: "history", catalog.PlainView: "view",
-	catalog.Numbers: "sequence",
+	catalog.Numbers: "sequence", catalog.Enum: "type",
 }
 
 // kindWord returns the name of a relation kind for use in messages.

@@ -42,7 +42,7 @@ func (b *binder) inferTypes(r *catalog.Relation, sh *tableShape) error {
 		if b.info.Notices = notices; err != nil {
 			return err
 		}
-		if s.typ().Kind == value.Record {
+		if !isStorable(s.typ()) {
 			return b.pseudoTypeError(r.Columns[d.col].Name, d.expr.Location())
 		}
 		r.Columns[d.col].Type, sh.scope.cols[d.col].typ = s.typ(), s.typ()

@@ -30,7 +30,7 @@ func (b *binder) indexExpression(r *catalog.Relation, n ast.Node) (catalog.Index
 	case r.Kind != catalog.Table:
 		err = b.unsupported(at, "an index on an expression of a materialized view is",
 			"Add the expression to the view's query as a column, and index that.")
-	case e.Type().Kind == value.Record:
+	case !isStorable(e.Type()):
 		err = b.pseudoTypeError("row", at)
 	}
 	if err != nil {

@@ -41,10 +41,10 @@ func (b *binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 				"column %q specified more than once", c.Name)
 		}
 		to[i] = len(r.Columns)
-		column := catalog.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull}
+		column := catalog.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull, Domain: c.Domain}
 		identity := c.Identity != catalog.NoIdentity && !b.rules.Has(legacy.LikeSharesIdentity)
 		if !c.Computed && !identity && has(ast.CREATE_TABLE_LIKE_DEFAULTS) {
-			column.Default = c.Default
+			column.Default, column.DomainDefault = c.Default, c.DomainDefault
 		}
 		if c.Computed && has(ast.CREATE_TABLE_LIKE_GENERATED) {
 			column.Default, column.Computed = c.Default, true
@@ -160,7 +160,7 @@ func (b *binder) likeChecks(src, r *catalog.Relation, to map[int]int, all bool) 
 	for i, c := range r.Columns {
 		names[i] = c.Name
 	}
-	for _, k := range src.Checks {
+	for _, k := range src.DeclaredChecks() {
 		if !all && !b.limitsVarchar(src, k) {
 			continue
 		}

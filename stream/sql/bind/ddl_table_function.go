@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -150,6 +151,10 @@ func (b *binder) bodyOptions() statement.Options {
 // readers returns the table functions whose text names a relation for which is holds.
 func (b *binder) readers(is func(id uint32) bool) (out []*catalog.Function) {
 	for _, f := range b.catalog.Functions("") {
+		if b.rules.Supports(feature.UserTypes) && b.namesDropped(f, is) {
+			out = append(out, f)
+			continue
+		}
 		if f.Kind() != catalog.TableFunction {
 			continue
 		}

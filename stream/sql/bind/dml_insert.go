@@ -127,21 +127,26 @@ func (b *binder) insertSource(
 // insertColumns returns the indexes of the target columns, in the order of the column list.
 func (b *binder) insertColumns(list *ast.NodeList, r *catalog.Relation) ([]int, error) {
 	var out []int
+	b.insertParts = map[int][]ast.Node{}
 	for _, n := range Items(list) {
 		t, ok := n.(*ast.ResTarget)
 		if !ok {
 			continue
 		}
-		if HasItems(t.Indirection) {
+		part := HasItems(t.Indirection)
+		if part && !b.rules.Supports(feature.UserTypes) {
 			return nil, b.unsupported(n.Location(), "assigning to a part of a column is", "")
 		}
 		i, err := b.targetColumn(r, t.Name, n.Location())
 		if err != nil {
 			return nil, err
 		}
-		if slices.Contains(out, i) {
+		if at := slices.Index(out, i); at >= 0 && (!part || b.insertParts[at] == nil) {
 			return nil, b.errorf(n.Location(), stateDuplicateColumn,
 				"column %q specified more than once", t.Name)
+		}
+		if part {
+			b.insertParts[len(out)] = t.Indirection.Items
 		}
 		out = append(out, i)
 	}
@@ -212,7 +217,7 @@ func (b *binder) insertRow(
 	b.inserted = cols[:len(row)]
 	out := make([]expr.Expr, len(r.Columns))
 	for i, s := range row {
-		if s.isDefault {
+		if s.isDefault && b.insertParts[i] == nil {
 			continue
 		}
 		c := r.Columns[cols[i]]
@@ -227,7 +232,7 @@ func (b *binder) insertRow(
 			e.Hint = "Use OVERRIDING SYSTEM VALUE to override."
 			return nil, e
 		}
-		e, err := b.assignTo(s, c)
+		e, err := b.insertValue(s, c, out[cols[i]], b.insertParts[i])
 		if err != nil {
 			return nil, err
 		}
@@ -239,6 +244,20 @@ func (b *binder) insertRow(
 		}
 	}
 	return out, nil
+}
+
+// insertValue assigns s to a column, or to the part that path selects. old has the parts that the
+// row has assigned so far, or is nil.
+func (b *binder) insertValue(
+	s scalar, c catalog.Column, old expr.Expr, path []ast.Node,
+) (expr.Expr, error) {
+	if path == nil {
+		return b.assignTo(s, c)
+	}
+	if old == nil {
+		old = expr.Const{T: c.Type}
+	}
+	return b.assignPath(c, old, path, s, &exprContext{scope: &scope{}, clause: "INSERT"})
 }
 
 // identityError returns the error for assigning to a column that is GENERATED ALWAYS AS IDENTITY.

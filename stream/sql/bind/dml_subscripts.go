@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/nested"
@@ -18,6 +19,9 @@ func (b *binder) assignPart(
 	t *ast.ResTarget, col catalog.Column, old expr.Expr, s scalar, c *exprContext,
 ) (expr.Expr, error) {
 	at := t.Location()
+	if b.rules.Supports(feature.UserTypes) {
+		return b.assignPath(col, old, t.Indirection.Items, s, c)
+	}
 	var path []*ast.A_Indices
 	for _, n := range t.Indirection.Items {
 		index, ok := n.(*ast.A_Indices)
@@ -28,6 +32,13 @@ func (b *binder) assignPart(
 		}
 		path = append(path, index)
 	}
+	return b.assignSubscripts(col, old, path, s, c)
+}
+
+func (b *binder) assignSubscripts(
+	col catalog.Column, old expr.Expr, path []*ast.A_Indices, s scalar, c *exprContext,
+) (expr.Expr, error) {
+	at := s.at
 	switch {
 	case s.isDefault:
 		return nil, b.errorf(at, stateUnsupported, "cannot set an array element to DEFAULT")

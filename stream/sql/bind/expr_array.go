@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -27,7 +28,7 @@ func (b *binder) array(e *ast.ArrayExpr, to *value.Type, c *exprContext) (scalar
 		if s.typ().Kind == value.Array {
 			return scalar{}, b.unsupported(s.at, "arrays of more than one dimension are", "Use jsonb.")
 		}
-		if s.typ().Kind == value.Record {
+		if s.typ().Kind == value.Record && !b.rules.Supports(feature.UserTypes) {
 			return scalar{}, b.unsupported(s.at, "arrays of rows are", "Use jsonb.")
 		}
 	}
@@ -107,6 +108,16 @@ func (b *binder) applyIndirection(
 	arg ast.Node, path []ast.Node, at int, c *exprContext,
 ) (scalar, error) {
 	s, err := b.bindExpr(arg, c)
+	if err != nil {
+		return scalar{}, err
+	}
+	return b.followPath(s, path, at, c)
+}
+
+// followPath applies subscripts and field selections to s.
+func (b *binder) followPath(
+	s scalar, path []ast.Node, at int, c *exprContext,
+) (_ scalar, err error) {
 	for len(path) > 0 {
 		if err != nil {
 			return scalar{}, err

@@ -13,6 +13,18 @@ import (
 
 // typeCast binds CAST(x AS t), x::t and t 'literal'.
 func (b *binder) typeCast(e *ast.TypeCast, c *exprContext) (scalar, error) {
+	s, err := b.baseCast(e, c)
+	if err != nil || isRecordName(e.TypeName) {
+		return s, err
+	}
+	if s.domain = b.domainNamed(e.TypeName); s.domain != 0 || s.typ().RowID() != 0 {
+		s.expr, err = b.checkDomains(s.expr, s.domain)
+	}
+	return s, err
+}
+
+// baseCast is typeCast without the constraints of domains.
+func (b *binder) baseCast(e *ast.TypeCast, c *exprContext) (scalar, error) {
 	if isRecordName(e.TypeName) {
 		return b.recordCast(e, c)
 	}

@@ -103,8 +103,13 @@ func (b *binder) field(s scalar, name string, at int) (scalar, error) {
 	}
 	for i, f := range s.typ().RecordFields() {
 		if f.Name == name {
-			return fieldAt(s, i, at), nil
+			s = fieldAt(s, i, at)
+			s.domain = f.Domain
+			return s, nil
 		}
+	}
+	if t := b.namedText(s.typ(), 0); t != "" {
+		return scalar{}, b.errorf(at, stateNoColumn, "column %q not found in data type %s", name, t)
 	}
 	return scalar{}, b.errorf(at, stateNoColumn,
 		"could not identify column %q in record data type", name)

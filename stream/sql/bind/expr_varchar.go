@@ -47,7 +47,7 @@ func (b *binder) columnType(name *ast.TypeName) (value.Type, error) {
 // char(n) and varchar(n) lose their lengths, but do not become text.
 func (b *binder) signatureType(name *ast.TypeName) (value.Type, error) {
 	t, err := b.typeName(name)
-	if err != nil || b.rules.Has(legacy.CharBecomesText) || t.EnumNumber() > 0 {
+	if err != nil || b.rules.Has(legacy.CharBecomesText) || t.EnumNumber() > 0 || t.HoldsRows() {
 		return t, err
 	}
 	switch last := LastPart(name.Names); {

@@ -200,6 +200,9 @@ func (b *binder) markTable(sc *scope, n *ast.RangeVar, s *plan.Scan) {
 	if r != nil && !r.Beside() && len(s.Fields) == len(r.Columns) && len(s.Through) == 0 &&
 		len(b.raw.Clauses.Matches) == 0 && (n.SchemaName != "" || b.findWith(n.RelName) == nil) {
 		sc.markTable(r)
+		for i := range min(len(sc.cols), len(r.Columns)) {
+			sc.cols[i].domain = r.Columns[i].Domain
+		}
 	}
 }
 

@@ -48,6 +48,9 @@ func (b *binder) fromSet(
 	if n.Ordinality {
 		node.Fields = append(node.Fields, plan.Field{Name: ordinality, Type: Int8Type})
 	}
+	if rows, names, ok := b.expandRows(node); ok {
+		return b.addAliased(f, rows, table, names, n.Alias, n.Location())
+	}
 	return b.setNames(f, n, node, table)
 }
 

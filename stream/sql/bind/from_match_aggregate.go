@@ -6,7 +6,6 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/legacy"
-	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
@@ -78,7 +77,7 @@ func (mb *matchBinder) fold(f *ast.FuncCall, name string) (v plan.Nav, err error
 	if v.Symbol, v.Col, err = mb.row(ref); err != nil {
 		return v, err
 	}
-	sig, fault := library.ResolveAggregate(name, []value.Type{mb.in[v.Col].Type})
+	sig, fault := mb.b.resolveAggregate(name, []value.Type{mb.in[v.Col].Type})
 	if fault != nil {
 		return v, mb.b.overloadError(f, fault)
 	}

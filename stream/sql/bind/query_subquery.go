@@ -3,6 +3,7 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -127,7 +128,7 @@ func (b *binder) arrayQuery(
 	if t.Kind == value.Array && b.rules.Has(legacy.ArraysHaveOneDimension) {
 		return scalar{}, b.unsupported(at, "an array of arrays is", "")
 	}
-	if t.Kind == value.Record {
+	if t.Kind == value.Record && !b.rules.Supports(feature.UserTypes) {
 		return scalar{}, b.unsupported(at, "an array of rows is", "Use jsonb_agg.")
 	}
 	out := value.ArrayOf(t)

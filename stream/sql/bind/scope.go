@@ -25,6 +25,8 @@ type scopeColumn struct {
 	joined   bool // belongs to a join with an alias, whose row is never NULL
 	sole     bool // the result of a scalar function in FROM, which is also its whole row
 
+	domain uint32 // see scalar
+
 	ambiguous bool // see markInputWindowTime
 
 	// castOf is the Index of the column that this one converts to the common type of USING, or nil.
@@ -248,5 +250,5 @@ func (sc *scope) hasColumn(name string) bool {
 
 func (c scopeColumn) scalar(at int) scalar {
 	c.use()
-	return scalar{expr: ColumnAt(c.index, c.typ), at: at}
+	return scalar{expr: ColumnAt(c.index, c.typ), at: at, domain: c.domain}
 }

@@ -19,6 +19,7 @@ func (b *binder) knows(since feature.Since) bool {
 // isSet reports whether f calls a set-returning function.
 func (b *binder) isSet(f *ast.FuncCall) bool {
 	since, ok := library.SetSince(calledName(f))
+	ok = ok || b.populates(calledName(f), "_recordset")
 	return ok && b.knows(since) &&
 		(!inUserSchema(f.Funcname) || b.rules.Has(legacy.BuiltinHidesUserFunction))
 }

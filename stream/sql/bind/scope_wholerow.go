@@ -58,6 +58,7 @@ func (b *binder) rowOfTable(sc, level *scope, table string, at int) (scalar, err
 		return scalar{}, err
 	}
 	s, err := b.record(fields, names, at)
+	s = b.asTableRow(s, level, table)
 	nullable, marker := false, -1
 	// A dropped column is unnamed too, but a real marker follows it.
 	marked := b.rules.Has(legacy.DroppedColumnNullsRow) || slices.Contains(b.markers, table)

@@ -158,7 +158,10 @@ func (b *binder) withCharFields(t value.Type, types []value.Type) (value.Type, e
 	if !slices.ContainsFunc(types, value.Type.HasChar) {
 		return t, nil
 	}
-	if t.Kind != value.Record {
+	if t.RowID() != 0 {
+		return t, nil
+	}
+	if !t.HoldsRows() {
 		if !t.HasChar() {
 			t = withElement(t, value.UnboundedChar())
 		}
@@ -168,7 +171,7 @@ func (b *binder) withCharFields(t value.Type, types []value.Type) (value.Type, e
 	b.Pay(columnTicks * len(fields) * len(types))
 	sources := make([][]value.Type, len(fields))
 	for _, u := range types {
-		if u.Kind == value.Record {
+		if u.HoldsRows() {
 			for i, f := range u.RecordFields() {
 				sources[i] = append(sources[i], f.Type)
 			}
@@ -180,11 +183,11 @@ func (b *binder) withCharFields(t value.Type, types []value.Type) (value.Type, e
 			return t, err
 		}
 	}
-	t, err := value.RecordOf(fields)
+	row, err := value.RecordOf(fields)
 	if err != nil {
 		return t, err
 	}
-	return t, nil
+	return withElement(t, row), nil
 }
 
 // selectsStrings reports whether the named function returns only strings that occur in its
@@ -290,7 +293,7 @@ func (b *binder) padChars(name string, args []scalar) ([]scalar, error) {
 
 // withSpaces is like Padded, but returns a string as text and an array as text[].
 func (b *binder) withSpaces(e expr.Expr) expr.Expr {
-	if e = b.padded(e); e.Type().Kind == value.Record {
+	if e = b.padded(e); e.Type().HoldsRows() {
 		return e
 	}
 	return relabel(e, withElement(e.Type(), textType))

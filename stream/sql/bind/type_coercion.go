@@ -35,6 +35,9 @@ type scalar struct {
 	// be inferred.
 	textParam bool
 
+	// domain is the id of the domain of a column, a field or a cast, for pg_typeof; or 0.
+	domain uint32
+
 	// fields holds the fields of a row constructor or a whole-row reference to a FROM item.
 	fields []scalar
 }
@@ -65,7 +68,9 @@ func (b *binder) coerceUntyped(s scalar, t value.Type) (scalar, error) {
 	}
 	if s.param > 0 {
 		e, err := b.typedParam(s.param, t, s.at)
-		if err == nil && !b.rules.Has(legacy.EnumsSortAsText) && plan.HasEnum(t) {
+		if c, ok := e.(expr.Const); ok && t.HoldsRows() {
+			err = b.checkLabels(c.D, t, s.at)
+		} else if err == nil && !b.rules.Has(legacy.EnumsSortAsText) && plan.HasEnum(t) {
 			return b.asEnum(scalar{expr: e, at: s.at}, t) // the parameter itself is a text[]
 		}
 		return scalar{expr: e, at: s.at}, err
@@ -242,6 +247,9 @@ func (b *binder) castTo(s scalar, t value.Type, explicit bool) (expr.Expr, error
 	if s.typ() == t {
 		return s.expr, nil
 	}
+	if t.RowID() != 0 || t.Elem == value.Record {
+		return b.castRows(s, t, explicit)
+	}
 	if s.literal != "" && (t.Kind == value.Float4 || t.Kind == value.Float8) {
 		d, err := parseDatum(s.literal, t)
 		if err != nil {
@@ -332,6 +340,11 @@ func (b *binder) applyBuiltin(at int, name string, args []scalar) (scalar, error
 	}
 	if s, ok, err := b.correctedCall(at, name, args); ok {
 		return s, err
+	}
+	if name == "pg_typeof" && len(args) == 1 {
+		if t := b.namedText(args[0].typ(), args[0].domain); t != "" {
+			return scalar{expr: expr.Const{D: value.NewText(t), T: textType}, at: at}, nil
+		}
 	}
 	if name == "pg_typeof" && len(args) == 1 && !b.rules.Has(legacy.TypeofSaysText) &&
 		args[0].typ().Kind == value.Text && args[0].typ().Declared() {
@@ -433,7 +446,7 @@ func (b *binder) makeCall(
 func (b *binder) rowArgs(name string, args []scalar) ([]scalar, error) {
 	builds := name == "jsonb_build_array" || name == "jsonb_build_object"
 	if !slices.ContainsFunc(args, func(s scalar) bool {
-		return s.typ().Kind == value.Record || builds && b.losesValue(s.typ())
+		return s.typ().HoldsRows() || builds && b.losesValue(s.typ())
 	}) {
 		return args, nil
 	}
@@ -487,7 +500,7 @@ func (b *binder) unifyFrom(list []scalar, first, at int) ([]expr.Expr, value.Typ
 		types[i] = s.typ()
 	}
 	t, err := library.CommonType(types)
-	if err == nil && t.Kind == value.Record && !b.rules.Has(legacy.CharBecomesText) {
+	if err == nil && t.HoldsRows() && !b.rules.Has(legacy.CharBecomesText) {
 		t, err = b.withCharFields(t, types)
 	}
 	if err != nil {

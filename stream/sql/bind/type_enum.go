@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -13,8 +14,8 @@ import (
 	"weir/stream/value"
 )
 
-// enumNamed returns the enum that a type name refers to, or nil.
-func (b *binder) enumNamed(t *ast.TypeName) *catalog.Relation {
+// definitionNamed returns the user-defined type or the relation that a type name refers to, or nil.
+func (b *binder) definitionNamed(t *ast.TypeName) *catalog.Relation {
 	parts, _ := NameParts(t.Names)
 	in, written := b.catalog, ""
 	if len(parts) == 2 {
@@ -32,6 +33,9 @@ func (b *binder) enumNamed(t *ast.TypeName) *catalog.Relation {
 	r := b.recordedType(written, name)
 	if r == nil && (written != "" || !b.hidesEnum(name)) {
 		r = in.TypeNamed(name)
+	}
+	if r == nil && (written != "" || !reservesTypeName(name)) {
+		r = b.relationAsType(in, name)
 	}
 	if r != nil {
 		b.noteBinding(catalog.ClassType, written, name, r.ID)
@@ -87,7 +91,7 @@ func (b *binder) typeText(t value.Type) string {
 	if r := b.enumOf(t); r != nil {
 		return r.Name
 	}
-	return t.String()
+	return cmp.Or(b.namedText(t, 0), t.String())
 }
 
 // castToEnum converts text to an enum value. Text that is not one of the labels is an error
@@ -191,17 +195,27 @@ func (b *binder) rankOperands(name string, args []scalar) ([]scalar, error) {
 func EnumsOf(cat *catalog.Catalog) expr.Enums {
 	known := map[int]*catalog.Relation{}
 	return func(number int) (string, []string) {
-		if known[number] == nil {
+		if number < 0 {
+			known[number] = cat.ByID(uint32(-number))
+		} else if known[number] == nil {
 			known[number] = cat.TypeNumbered(number)
 		}
 		r := known[number]
 		if r == nil {
 			return "text", nil
 		}
-		name := expr.QuoteIdent(r.Name)
-		if cat.TypeNamed(r.Name) != r || isBuiltinType(r.Name) {
-			name = expr.QuoteIdent(cat.SchemaName(r.Schema)) + "." + name
-		}
-		return name, r.Labels()
+		return typeSQL(cat, r), r.Labels()
 	}
+}
+
+// typeSQL returns the name of a type or row type that is valid under the search path of cat.
+func typeSQL(cat *catalog.Catalog, r *catalog.Relation) string {
+	name, found := expr.QuoteIdent(r.Name), cat.TypeNamed(r.Name)
+	if r.Kind != catalog.Enum && found == nil && !reservesTypeName(r.Name) {
+		found = cat.Lookup(r.Name)
+	}
+	if found != r || isBuiltinType(r.Name) {
+		name = expr.QuoteIdent(cat.SchemaName(r.Schema)) + "." + name
+	}
+	return name
 }

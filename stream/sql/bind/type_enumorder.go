@@ -22,7 +22,7 @@ func (b *binder) rank(e expr.Expr) expr.Expr {
 	if t.Kind == value.Record && plan.HasRank(t) {
 		return b.recordRank(e)
 	}
-	if plan.HasSortKey(t) {
+	if plan.HasSortKey(t) || t.Elem == value.Record && plan.HasEnum(t) {
 		return b.sortKey(e)
 	}
 	b.info.RanksEnums = b.info.RanksEnums || b.sorting && plan.HasEnum(t)
@@ -101,6 +101,9 @@ func (b *binder) enumAmong(list []scalar) (value.Type, bool) {
 func (b *binder) checkLabels(d value.Datum, t value.Type, at int) error {
 	if b.rules.Has(legacy.EnumLabelsUnchecked) || d.IsNull() {
 		return nil
+	}
+	if t.RowID() != 0 {
+		return b.checkFieldLabels(d, t, at)
 	}
 	r, elems := b.enumOf(ElementOf(t)), []value.Datum{d}
 	if r == nil {
@@ -195,6 +198,9 @@ func (b *binder) enumOperands(op string, args []scalar) ([]scalar, error) {
 		return args, nil
 	}
 	records, t, err := b.unify(args, args[0].at)
+	if err == nil && t.Kind == value.Array {
+		err = b.noOrder(t, args[0].at)
+	}
 	if err != nil {
 		return nil, err
 	}

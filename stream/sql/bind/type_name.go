@@ -37,8 +37,8 @@ func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
 	at := t.Location()
 	parts, _ := NameParts(t.Names)
 	name := parts[len(parts)-1]
-	if r := b.enumNamed(t); r != nil {
-		return r.Type(), nil
+	if r := b.definitionNamed(t); r != nil {
+		return b.definedType(r, t)
 	}
 	// The element of an array may be an enum with a schema.
 	enumArray := !b.rules.Has(legacy.EnumArrayNeedsBareName) && HasItems(t.ArrayBounds)
@@ -169,7 +169,13 @@ func (b *binder) arrayType(t *ast.TypeName) (value.Type, error) {
 	if err != nil {
 		return out, err
 	}
-	return value.ArrayOf(out), nil
+	if out.Kind == value.Array {
+		return out, b.unsupported(t.Location(), "an array of a domain over an array is", "")
+	}
+	if out = value.ArrayOf(out); out.HoldsRows() && out.RowID() == 0 {
+		return out, b.unsupported(t.Location(), "an array of the rows of a temporary relation is", "")
+	}
+	return out, nil
 }
 
 // withTypmod applies the type modifier of t to the type out.

@@ -54,7 +54,7 @@ func withoutModifier(t value.Type) value.Type {
 	switch elem := ElementOf(t); {
 	case elem.Bits() > 0:
 		return withElement(t, value.Spelled(texttype.Bits))
-	case elem.Read() || plan.HasEnum(t) || t.Kind == value.Record:
+	case elem.Read() || plan.HasEnum(t) || t.HoldsRows():
 		return t
 	case t.IsChar():
 		return value.UnboundedChar()

@@ -32,6 +32,8 @@ type Alter struct {
 	Relabels  bool
 	Relabeled []*Alter
 	Reindexed []*catalog.Index
+	// Followers has the changes of the tables and streams that follow from the change of a domain.
+	Followers []*Alter
 }
 
 // Truncate deletes all rows of some tables.

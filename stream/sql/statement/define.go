@@ -10,14 +10,19 @@ type CreatePlainView struct {
 	Rebuilt []*CreateView
 }
 
-// CreateEnum defines an enum type.
+// CreateEnum defines an enum, a composite type or a domain.
 type CreateEnum struct {
 	Info
-	Relation *catalog.Relation // as in CreateStream; its columns are the labels
+	Relation *catalog.Relation // as in CreateStream
 }
 
 // Tag implements Statement.
-func (*CreateEnum) Tag() string { return "CREATE TYPE" }
+func (s *CreateEnum) Tag() string {
+	if s.Relation != nil && s.Relation.IsDomain() {
+		return "CREATE DOMAIN"
+	}
+	return "CREATE TYPE"
+}
 
 func (*CreateEnum) isStatement() {}
 

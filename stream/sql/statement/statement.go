@@ -202,6 +202,7 @@ type DropIndex struct {
 // Drop removes relations with all that derives from them.
 type Drop struct {
 	Info
+	Domain    bool         // the statement is DROP DOMAIN
 	Kind      catalog.Kind // Stream, Table or View
 	Relations []uint32     // in an order in which each can be dropped: dependents first
 	Functions []uint32     // table functions that read them, and their callers
@@ -483,6 +484,9 @@ func (s *Drop) Tag() string {
 	case catalog.Numbers:
 		return "DROP SEQUENCE"
 	case catalog.Enum:
+		if s.Domain {
+			return "DROP DOMAIN"
+		}
 		return "DROP TYPE"
 	default:
 		return "DROP TABLE"

@@ -1,0 +1,94 @@
+package ddl
+
+import (
+	"bytes"
+	"slices"
+
+	"weir/app/tx"
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/sql"
+)
+
+// followDomain changes the tables and streams whose columns hold a domain that has been altered.
+// The signer must own them, or a domain would be a way to constrain the rows of others.
+func (d *Runner) followDomain(s *sql.Alter) *tx.Reject {
+	for _, one := range s.Followers {
+		old := d.s.Catalog().ByID(one.Relation.ID)
+		d.s.ChargeCatalog(1)
+		if one.Judged && d.isLarge(old.ID) { // a later failure could not undo the domain's change
+			rej := tx.RejectSQL("54000", "table "+quote(old)+" is too large to be validated by ALTER DOMAIN")
+			rej.Hint = "Add a CHECK constraint to the table instead."
+			return rej
+		}
+		if rej := d.redefine(old, one); rej != nil {
+			rej.Detail = "The domain is used by " + d.before.Describe(old) + "."
+			return rej
+		}
+	}
+	return nil
+}
+
+// checkTypes rejects a statement that has dropped or changed what a column, a signature or a domain
+// has a copy of: a row type, a domain, or the body of a function.
+func (d *Runner) checkTypes(before *catalog.Catalog) *tx.Reject {
+	if !d.s.X.Rules.Supports(feature.UserTypes) {
+		return nil
+	}
+	now, stale := d.s.Catalog(), map[uint32]bool{}
+	for _, id := range now.Changed(before) {
+		was, is := before.Upcoming(id), now.Upcoming(id)
+		if rej := d.mayName(is.Owner(), without(is.Types(), was.Types())); rej != nil {
+			return rej
+		}
+		if was.Exists() && !sameCopy(was, is) {
+			stale[id] = true
+		}
+	}
+	if len(stale) == 0 {
+		return nil
+	}
+	d.s.ChargeCatalog(1)
+	var users []catalog.Object
+	for _, r := range slices.Concat(now.All(), now.Types(), now.Successors()) {
+		users = append(users, catalog.Object{Relation: r})
+	}
+	for _, f := range now.Functions("") {
+		users = append(users, catalog.Object{Function: f})
+	}
+	for _, user := range users {
+		ids := user.Types()
+		if r := user.Relation; r != nil && r.IsDomain() {
+			ids = append(ids, sql.Callees(r)...)
+		}
+		for _, id := range ids {
+			if stale[id] && !user.Derived() && !catalog.IsTemporary(user.ID()) {
+				return staleCopy(before.Object(id), now.Object(id).Exists(), user)
+			}
+		}
+	}
+	return nil
+}
+
+// sameCopy reports whether copies of the earlier definition of an object are still right.
+func sameCopy(was, is catalog.Object) bool {
+	switch {
+	case !is.Exists():
+		return false
+	case was.Function != nil:
+		return bytes.Equal(was.Function.Body, is.Function.Body) &&
+			was.Function.Strict == is.Function.Strict
+	}
+	return was.Relation.Type() == is.Relation.Type()
+}
+
+func staleCopy(used catalog.Object, exists bool, user catalog.Object) *tx.Reject {
+	name := func(o catalog.Object) string { return o.Kind() + " " + o.Named().Name }
+	rej := tx.RejectSQL("2BP01", "cannot drop "+name(used)+" because other objects depend on it")
+	if exists {
+		rej = tx.RejectSQL("0A000", "cannot alter "+name(used)+" because "+name(user)+" uses it")
+	}
+	rej.Detail = name(user) + " depends on " + name(used)
+	rej.Hint = "Drop the column, attribute, constraint or function that uses it first."
+	return rej
+}
