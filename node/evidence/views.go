@@ -13,6 +13,13 @@ import (
 // proveViews proves the definitions of the plain views that a query refers to.
 func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) error {
 	for _, id := range views {
+		if r := snap.Catalog.ByID(id); r.Kind != catalog.PlainView && r.Kind != catalog.Enum &&
+			r.Kind != catalog.View {
+			return &api.Error{
+				SQLState: "0A000", Hint: "Cast to a composite type, or query it without a proof.",
+				Message: fmt.Sprintf("a query that names the row type of %q cannot be proven", r.Name),
+			}
+		}
 		lo, hi := verify.ViewRange(id)
 		leaves, err := snap.Version.ProveRange(app.CatalogUnit(), lo, hi)
 		if err != nil {

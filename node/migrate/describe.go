@@ -173,8 +173,12 @@ func (p *describer) object(def catalog.Object) *object {
 	switch r := def.Relation; {
 	case r == nil:
 		p.function(o, def.Function)
-	case r.Kind == catalog.Enum:
+	case r.IsEnum():
 		enum(o)
+	case r.IsComposite():
+		p.composite(o)
+	case r.IsDomain():
+		p.domain(o)
 	case r.Kind == catalog.Numbers:
 		p.sequence(o)
 	case o.isView():
@@ -187,6 +191,8 @@ func (p *describer) object(def catalog.Object) *object {
 		p.rowSecurity(o)
 		p.comments(o)
 		p.privilegesOn(o)
+	} else if r != nil {
+		p.comments(o)
 	}
 	return o
 }
@@ -239,7 +245,9 @@ func (p *describer) comments(o *object) {
 			column = r.Columns[c.Number].Name
 			on = "COLUMN " + o.name + "." + quote(column)
 		case catalog.OnConstraint:
-			on = "CONSTRAINT " + quote(c.Name) + " ON " + o.name
+			if on = "CONSTRAINT " + quote(c.Name) + " ON " + o.name; r.IsDomain() {
+				on = "CONSTRAINT " + quote(c.Name) + " ON DOMAIN " + o.name
+			}
 		case catalog.OnIndex:
 			x := p.cat.IndexByID(c.Number)
 			if x == nil {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"weir/node/pgcatalog"
-	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -53,7 +52,7 @@ var serialTypes = map[value.Kind]string{
 func (p *describer) column(o *object, i int, settings value.Settings) string {
 	r := o.relation
 	c, at := r.Columns[i], len(o.parts)
-	name, typ := quote(c.Name), deparse.TypeName(c.Type, p.cat)
+	name, typ := quote(c.Name), p.columnType(c)
 	alter, clauses := o.alter()+"ALTER COLUMN "+name+" ", typ
 	attribute := func(of class, body, add, drop, change string) {
 		o.parts = append(o.parts, part{

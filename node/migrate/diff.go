@@ -125,9 +125,14 @@ func (d *differ) compare(have, want *object) {
 			(owner != have.owner || strings.HasSuffix(p.name, " TO "+quote(owner)))
 	}
 	switch {
-	case want.kind == kindType:
-		d.compareLabels(have, want)
+	case want.kind == kindType && have.relation.IsEnum() != want.relation.IsEnum():
+		d.add(setAside(d.current, have))
 		return
+	case want.kind == kindType && want.relation.IsEnum():
+		if !d.compareLabels(have, want) {
+			return
+		}
+		skip = func(p *part) bool { return p.class == classLabel }
 	case want.isView():
 		replaces, granted := d.compareQueries(have, want), skip
 		skip = func(p *part) bool {
@@ -138,18 +143,19 @@ func (d *differ) compare(have, want *object) {
 	d.compareParts(have, want, skip)
 }
 
-// compareLabels adds labels to an enum. For any other change, a new type replaces it.
-func (d *differ) compareLabels(have, want *object) {
+// compareLabels adds labels to an enum. For any other change, a new type replaces it. It
+// reports whether the enum stays.
+func (d *differ) compareLabels(have, want *object) bool {
 	old := have.relation.Labels()
 	kept := slices.DeleteFunc(want.relation.Labels(), func(l string) bool {
 		return !slices.Contains(old, l)
 	})
 	if !slices.Equal(kept, old) {
 		d.add(setAside(d.current, have))
-		return
+		return false
 	}
 	for i, p := range want.parts {
-		if have.part(classLabel, p.name) != nil {
+		if p.class != classLabel || have.part(classLabel, p.name) != nil {
 			continue
 		}
 		if i == 0 && len(old) > 0 {
@@ -157,6 +163,7 @@ func (d *differ) compareLabels(have, want *object) {
 		}
 		d.add(change{sql: p.add, object: want})
 	}
+	return true
 }
 
 func setAside(current *model, o *object) change {

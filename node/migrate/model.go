@@ -16,6 +16,7 @@ const (
 	kindRole             = "role"
 	kindSchema           = "schema"
 	kindType             = "type"
+	kindDomain           = "domain"
 	kindMaterializedView = "materialized view"
 )
 
@@ -41,6 +42,8 @@ func namespace(kind string) string {
 	switch kind {
 	case kindRole, kindSchema, kindType:
 		return kind
+	case kindDomain:
+		return kindType
 	case "function", "aggregate":
 		return "function"
 	}
@@ -102,6 +105,7 @@ const (
 	classComment    class = "comment on"
 	classReaders    class = "readers"
 	classGrant      class = "privilege"
+	classAttribute  class = "attribute"
 	classLabel      class = "label"
 	classDefinition class = "definition" // of a view, function, sequence or role, as a whole
 )

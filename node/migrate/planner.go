@@ -276,7 +276,7 @@ func (p *planner) awaitsSwitch(f failure) bool {
 		old := cat.ByID(s.Of)
 		return old.ID == have.id || old.Options.Calls(have.id) ||
 			have.relation != nil && slices.Contains(cat.Users(have.id), old) ||
-			have.kind == kindType && slices.Contains(cat.TypedBy(have.relation), old)
+			namespace(have.kind) == kindType && slices.Contains(cat.TypedBy(have.relation), old)
 	})
 }
 

@@ -81,7 +81,7 @@ func (t *tokens) name(home string) (schema, name string) {
 func (t *tokens) kind() string {
 	for _, kind := range []string{
 		kindMaterializedView, "view", "table", "stream", "source", "sequence", "function", "aggregate",
-		kindType, kindSchema, kindRole,
+		kindType, kindDomain, kindSchema, kindRole,
 	} {
 		if t.skip(strings.Fields(kind)...) {
 			return kind

@@ -92,7 +92,12 @@ func (t *tables) typeCasts() []*catalog.Function {
 		return nil
 	}
 	enums, cat := typeKeys{}, t.alongPath()
-	for _, r := range cat.Types() {
+	for _, r := range t.namedTypes() {
+		visible := cat.TypeNamed(r.Name) == r || cat.TypeNamed(r.Name) == nil && cat.Visible(r)
+		enums.add(cat.SchemaName(r.Schema), r.Name, visible, typeOID(r), typeOID(r)+1)
+		enums.add(cat.SchemaName(r.Schema), "_"+r.Name, visible, typeOID(r)+1, 0)
+	}
+	for _, r := range t.enumDefinitions() {
 		visible := cat.TypeNamed(r.Name) == r
 		enums.add(cat.SchemaName(r.Schema), r.Name, visible, int(pgwire.OID(r.Type())), 0)
 	}

@@ -11,6 +11,7 @@ func (t *tables) descriptions() []row {
 	out := []row{{
 		"objoid": schemaPublic, "classoid": classSchema, "description": "standard public schema",
 	}}
+	out = append(out, t.typeComments()...)
 	for _, r := range t.Catalog().All() {
 		out = append(out, t.comments(r)...)
 		for _, w := range r.Watermarks {

@@ -37,6 +37,7 @@ type constraint struct {
 const constraintIDsPerRelation = 1 << 8
 
 func (t *tables) eachConstraint(visit func(constraint)) {
+	t.eachDomainConstraint(visit)
 	for _, r := range t.Catalog().All() {
 		n := int(r.ID) * constraintIDsPerRelation
 		if t.keyed(r) {
@@ -106,6 +107,9 @@ func (t *tables) constraints() (out []row) {
 			"condeferrable": c.deferrable, "condeferred": c.deferred, "convalidated": !c.separate,
 			"conrelid": int(c.of.ID), "conindid": c.index, "conislocal": true, "connoinherit": c.kind != "c",
 			"confupdtype": " ", "confdeltype": " ", "confmatchtype": " ",
+		}
+		if c.of.IsDomain() {
+			line["conrelid"], line["contypid"] = 0, typeOID(c.of)
 		}
 		if len(c.columns) > 0 {
 			line["conkey"] = numbers(c.of, c.columns)
@@ -211,6 +215,9 @@ func (t *tables) withTable(line row, r *catalog.Relation) row {
 
 func (t *tables) infoConstraints() (out []row) {
 	t.eachConstraint(func(c constraint) {
+		if c.of.IsDomain() {
+			return
+		}
 		line := t.withTable(t.constraintRow(&c), c.of)
 		line["constraint_type"], line["enforced"] = constraintKinds[c.kind], "YES"
 		line["is_deferrable"], line["initially_deferred"] = yesNo[c.deferrable], yesNo[c.deferred]

@@ -55,7 +55,7 @@ func (t *tables) dumpedChecks(r *catalog.Relation) []catalog.Check {
 	var elements, options []string
 	switch {
 	case autoCreated(r):
-		return r.Checks
+		return r.DeclaredChecks()
 	case r.Kind == catalog.Stream:
 		name, elements, options = streamMarker, watermarkClauses(r), streamOptions(r)
 	case r.Kind == catalog.Table && r.Versioned:
@@ -69,7 +69,7 @@ func (t *tables) dumpedChecks(r *catalog.Relation) []catalog.Check {
 	case r.Kind == catalog.Table && r.RowNumber() < 0: // nor would a later key organise the rows
 		name, elements = keyMarker, []string{keyClause(r)}
 	default:
-		return r.Checks
+		return r.DeclaredChecks()
 	}
 	rest := "(" + strings.Join(elements, ", ") + ")"
 	if len(options) > 0 {
@@ -82,7 +82,7 @@ func (t *tables) dumpedChecks(r *catalog.Relation) []catalog.Check {
 		Name: name, SQL: "(" + sqlquote.Literal(rest) + " IS NOT NULL)",
 		Expr: expr.AppendExpr(nil, textOf(rest)),
 	}
-	written := slices.DeleteFunc(slices.Clone(r.Checks), func(c catalog.Check) bool {
+	written := slices.DeleteFunc(r.DeclaredChecks(), func(c catalog.Check) bool {
 		return verifiesGenerated(r, c)
 	})
 	return append(written, marker)
@@ -108,7 +108,7 @@ func (t *tables) checks(r *catalog.Relation) []catalog.Check {
 	if Dumping(t.Settings) {
 		return t.dumpedChecks(r)
 	}
-	return r.Checks
+	return r.DeclaredChecks()
 }
 
 func watermarkClauses(r *catalog.Relation) (out []string) {

@@ -130,7 +130,7 @@ func tableSettings(r *catalog.Relation) (d dependence) {
 			d, _ = d.with(dependenceOf(c.Default))
 		}
 	}
-	for _, c := range r.Checks {
+	for _, c := range r.DeclaredChecks() {
 		d, _ = d.with(dependenceOf(c.Expr))
 	}
 	return d
@@ -170,7 +170,7 @@ func otherSettings(r *catalog.Relation) (columns, checks []string) {
 			add(&columns, c.Name, c.Default)
 		}
 	}
-	for _, c := range r.Checks {
+	for _, c := range r.DeclaredChecks() {
 		add(&checks, c.Name, c.Expr)
 	}
 	return columns, checks

@@ -2,17 +2,23 @@ package pgcatalog
 
 import (
 	"maps"
+	"slices"
 	"strconv"
 
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
 
+func (t *tables) enumDefinitions() []*catalog.Relation {
+	return slices.DeleteFunc(t.Catalog().Types(), func(r *catalog.Relation) bool { return !r.IsEnum() })
+}
+
 // enumTypes returns the rows of pg_type for user-defined enum types.
 func (t *tables) enumTypes() (out []row) {
-	for _, r := range t.Catalog().Types() {
+	for _, r := range t.enumDefinitions() {
 		id := int(pgwire.OID(r.Type()))
 		enum := row{
 			"oid": id, "typname": r.Name, "typnamespace": schemaID(r.Schema), "typowner": t.owner(r.Owner),
@@ -42,7 +48,7 @@ func enumArrayOID(enum value.Type) int { return int(pgwire.OID(enum)) + value.Ma
 
 // enums returns the rows of pg_enum.
 func (t *tables) enums() (out []row) {
-	for _, r := range t.Catalog().Types() {
+	for _, r := range t.enumDefinitions() {
 		id := int(pgwire.OID(r.Type()))
 		for i, label := range r.Labels() {
 			out = append(out, row{
@@ -56,7 +62,11 @@ func (t *tables) enums() (out []row) {
 // typeNames returns a map from the OIDs of all types, including enums, to their names.
 func (t *tables) typeNames() map[string]string {
 	names, cat := typeNamesByOID(), t.alongPath()
-	for _, r := range cat.Types() {
+	for _, r := range t.namedTypes() {
+		name, _ := bind.EnumsOf(cat)(-int(r.ID))
+		names[strconv.Itoa(typeOID(r))], names[strconv.Itoa(typeOID(r)+1)] = name, name+"[]"
+	}
+	for _, r := range t.enumDefinitions() {
 		visible := cat.TypeNamed(r.Name) == r
 		name := displayName(cat, r, r.Name, visible)
 		names[strconv.Itoa(int(pgwire.OID(r.Type())))] = name
@@ -65,9 +75,10 @@ func (t *tables) typeNames() map[string]string {
 	return names
 }
 
-// enumNames extends format_type with the user-defined enum types.
+// enumNames extends format_type with the user-defined types.
 func (t *tables) enumNames(f *catalog.Function) {
-	if f.Name == "format_type" && t.mentions(f.Name) && len(t.Catalog().Types()) > 0 {
+	if f.Name == "format_type" && t.mentions(f.Name) &&
+		(t.RowTypes || len(t.Catalog().Types()) > 0) {
 		f.Body = expr.AppendExpr(nil, formatType(t.typeNames()))
 	}
 }

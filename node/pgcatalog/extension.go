@@ -80,7 +80,8 @@ func (t *tables) dependencies() (out []row) {
 			}
 		}
 	}
-	return slices.Concat(out, t.sequenceOwners(), t.functionDependencies(), t.keyDependencies())
+	return slices.Concat(out, t.sequenceOwners(), t.functionDependencies(), t.keyDependencies(),
+		t.typeDependencies())
 }
 
 const classFunction = 1255 // pg_proc

@@ -76,7 +76,6 @@ func (t *tables) infoColumns() (out []row) {
 			line := row{
 				"table_catalog": t.Database, "table_schema": schemaOf(t.Catalog(), r), "table_name": r.Name,
 				"column_name": c.Name, "ordinal_position": n + 1, "is_nullable": nullable,
-				"udt_catalog": t.Database, "udt_schema": "pg_catalog",
 				"is_self_referencing": "NO", "is_identity": "NO", "is_generated": "NEVER",
 				"is_updatable": updatable, "identity_cycle": "NO", "dtd_identifier": strconv.Itoa(n + 1),
 			}
@@ -86,14 +85,7 @@ func (t *tables) infoColumns() (out []row) {
 			} else if text != "" {
 				line["column_default"] = text
 			}
-			maps.Copy(line, infoSchemaType(c.Type))
-			if c.Type.Collation() > 0 {
-				line["collation_name"] = "C"
-			}
-			if e := t.enumOf(c.Type); e != nil {
-				line["data_type"], line["udt_name"] = "USER-DEFINED", e.Name
-				line["udt_schema"] = t.Catalog().SchemaName(e.Schema)
-			}
+			maps.Copy(line, t.infoType(c))
 			out = append(out, line)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"weir/stream/value"
 )
 
-// Weir has no arrays of rows, but PostgREST and other tools collect the catalogs with
+// Protocol version 3 has no arrays of rows, but PostgREST and other tools collect the catalogs with
 // array_agg(ROW(...)). In such a query the array holds the text form of each row, so its own text
 // form is that of a record[]. The row type is recovered from the plan for the binary format.
 

@@ -75,6 +75,8 @@ func (t *tables) rows() map[string]func() []row {
 		"information_schema.schemata":                t.infoSchemata,
 		"information_schema.table_constraints":       t.infoConstraints,
 		"information_schema.key_column_usage":        t.infoKeyColumns,
+		"information_schema.domains":                 t.infoDomains,
+		"information_schema.attributes":              t.infoAttributes,
 		"information_schema.views":                   t.infoViews,
 		"information_schema.sequences":               t.infoSequences,
 		"information_schema.check_constraints":       t.infoChecks,
@@ -91,7 +93,7 @@ func (t *tables) rows() map[string]func() []row {
 func (t *tables) roles() []string {
 	if t.owners == nil {
 		users, system := []string{t.Role}, []string(nil)
-		for _, r := range t.Catalog().All() {
+		for _, r := range append(t.Catalog().All(), t.Catalog().Types()...) {
 			switch {
 			case r.System():
 				system = append(system, r.Owner)
@@ -178,6 +180,14 @@ func (t *tables) classes() (out []row) {
 		c["relhastriggers"] = len(r.References) > 0 || len(t.Catalog().ReferredBy(r.ID)) > 0
 		c["relrowsecurity"], c["relforcerowsecurity"] = r.ActivePolicies() != "", r.ForcesPolicies()
 		c["relhasindex"] = t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0
+		if t.hasRowType(r) {
+			c["reltype"] = typeOID(r)
+		}
+		out = append(out, c)
+	}
+	for _, r := range t.composites() {
+		c := t.class(int(r.ID), r.Name, "c", r, len(visible(r)))
+		c["reltype"], c["relam"], c["relreplident"] = typeOID(r), 0, "n"
 		out = append(out, c)
 	}
 	t.eachIndex(func(x index) {
@@ -211,15 +221,13 @@ func (t *tables) attributes() (out []row) {
 	if t.mentions("attacl", "*") { // they take time to collect
 		grants = t.grants()
 	}
-	for _, r := range t.Catalog().All() {
+	for _, r := range append(t.Catalog().All(), t.composites()...) {
 		for n, i := range visible(r) {
 			c := r.Columns[i]
 			a := attribute(int(r.ID), n+1, c.Name, c.Type)
 			a["attnotnull"], a["atthasdef"] = c.NotNull,
 				DefaultText(t.alongPath(), r, i) != ""
-			if c.Type.Kind == value.Array && c.Type.ElemType().EnumNumber() > 0 && t.dumpsEnumArrays() {
-				a["atttypid"] = enumArrayOID(c.Type.ElemType())
-			}
+			a["atttypid"], a["atttypmod"] = t.columnOID(c)
 			if c.Type.Collation() > 0 {
 				a["attcollation"] = collationC
 			}
@@ -248,13 +256,15 @@ func attribute(of, number int, name string, typ value.Type) row {
 	}
 }
 
-func (t *tables) types() []row { return append(builtinTypes(), t.enumTypes()...) }
+func (t *tables) types() []row {
+	return slices.Concat(builtinTypes(), t.enumTypes(), t.namedTypeRows())
+}
 
 func builtinTypes() (out []row) {
 	add := func(typ value.Type, name, category string, elem, array int) row {
 		length, byValue := typeSize(typ)
 		kind := "b"
-		if typ.Kind == value.Record {
+		if typ.HoldsRows() {
 			kind = "p"
 		}
 		out = append(out, row{
@@ -277,7 +287,8 @@ func builtinTypes() (out []row) {
 		add(typ, k.String(), typeCategory(k), 0, int(pgwire.OID(array)))
 		add(array, "_"+k.String(), "A", int(pgwire.OID(typ)), 0)
 	}
-	add(value.Of(value.Record), "record", "P", 0, 0)
+	add(value.Of(value.Record), "record", "P", 0, int(pgwire.OIDRecords))
+	add(value.ArrayOf(value.Of(value.Record)), "_record", "P", recordType, 0)
 	for _, c := range catalogOnlyTypes {
 		r := add(c.Type, c.Name, c.Category, c.Elem, c.Array)
 		_, length := (&pgwire.Column{As: c.OID}).OnWire()

@@ -3,7 +3,6 @@ package pgcatalog
 import (
 	"strconv"
 
-	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -85,11 +84,15 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 		for _, r := range cat.All() {
 			if !cat.Visible(r) {
 				hidden[strconv.Itoa(int(r.ID))] = ""
+				hidden[digitsOf(typeOID(r))], hidden[digitsOf(typeOID(r)+1)] = "", ""
 			}
 		}
 		for _, r := range cat.Types() {
 			if cat.TypeNamed(r.Name) != r {
-				hidden[digitsOf(int(pgwire.OID(r.Type())))] = ""
+				hidden[digitsOf(typeOID(r))], hidden[strconv.Itoa(int(r.ID))] = "", ""
+				if !r.IsEnum() {
+					hidden[digitsOf(typeOID(r)+1)] = ""
+				}
 			}
 		}
 		t.eachIndex(func(x index) {

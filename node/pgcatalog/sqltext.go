@@ -118,6 +118,8 @@ func constantText(cat *catalog.Catalog, d value.Datum, t value.Type) string {
 			return text
 		}
 		name = value.Of(t.Kind).String()
+	case t.RowID() != 0:
+		name = bind.TypeSQL(cat, t, 0)
 	case t.EnumNumber() > 0:
 		name, _ = bind.EnumsOf(cat)(t.EnumNumber())
 	case bind.ElementOf(t).EnumNumber() > 0: // version 2 cannot name its type with a schema

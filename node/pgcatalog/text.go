@@ -44,7 +44,7 @@ func (t *tables) viewQuery(def *catalog.Relation) string {
 // or what it is computed by; "" if it has none.
 func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	c := r.Columns[i]
-	if len(c.Default) == 0 || c.Identity != catalog.NoIdentity {
+	if len(c.Default) == 0 || c.DomainDefault || c.Identity != catalog.NoIdentity {
 		return ""
 	}
 	e, _, err := expr.DecodeExpr(c.Default)

@@ -70,7 +70,7 @@ func OID(t value.Type) int {
 		return anyElement
 	case t.Kind == value.Array && t.Elem == value.Null:
 		return anyArray
-	case t.Kind == value.Record:
+	case t.Kind == value.Record && t.RowID() == 0:
 		return recordType
 	}
 	return int(pgwire.OID(t))
@@ -92,7 +92,9 @@ func typeName(t value.Type) string {
 // typeNamesByOID returns a map from type OIDs to names.
 func typeNamesByOID() map[string]string {
 	out := map[string]string{}
-	for _, t := range []value.Type{{}, {Kind: value.Array}, value.Of(value.Record)} {
+	for _, t := range []value.Type{
+		{}, {Kind: value.Array}, value.Of(value.Record), value.ArrayOf(value.Of(value.Record)),
+	} {
 		out[strconv.Itoa(OID(t))] = typeName(t)
 	}
 	for k := value.Bool; k < value.Array; k++ {

@@ -297,7 +297,7 @@ func (k keyList) among(keys [][]value.Datum, c int) string {
 		}
 		t := k.def.Columns[k.def.Key[c]].Type
 		if _, padded := t.Length(); !padded && !t.Read() && t.EnumNumber() == 0 &&
-			t.Kind != value.Array { // the others are not sorted in their SQL order
+			t.Kind != value.Array && t.Kind != value.Record { // the others are not sorted in their SQL order
 			term = k.between(c, keys[:n]) + " AND " + term
 		}
 		terms, keys = append(terms, term), keys[n:]

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -97,7 +98,8 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		if c.Hidden {
 			continue
 		}
-		one := expr.QuoteIdent(c.Name) + " " + typeText(c.Type, cat)
+		one := expr.QuoteIdent(c.Name) + " " +
+			cmp.Or(sql.TypeSQL(cat.Along([]string{}), c.Type, c.Domain), typeText(c.Type, cat))
 		if c.NotNull {
 			one += " NOT NULL"
 		}
@@ -116,7 +118,7 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		}
 		parts = append(parts, one+" "+pgcatalog.Columns(def, u.Columns))
 	}
-	for _, c := range def.Checks {
+	for _, c := range def.DeclaredChecks() {
 		parts = append(parts, "CHECK ("+c.SQL+")")
 	}
 	return `CREATE TABLE "rows of COPY" (` + strings.Join(parts, ", ") + ")"

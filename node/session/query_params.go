@@ -47,7 +47,10 @@ func literalType(d value.Datum, t value.Type) value.Type {
 // paramLiteral returns the literal that replaces a parameter. NULL keeps its type too, which can
 // decide that of an expression such as coalesce($1, 1) / 2.
 func paramLiteral(d value.Datum, t value.Type) string {
-	if d.IsNull() && t.Kind != value.Null && t.Kind != value.Record {
+	if t.RowID() != 0 && !d.IsNull() { // its type is inferred, as the parameter's was
+		return sqlquote.Literal(value.Format(d))
+	}
+	if d.IsNull() && t.Kind != value.Null && !t.HoldsRows() {
 		return "NULL::" + t.String()
 	}
 	return pgcatalog.Literal(d, literalType(d, t))
@@ -85,9 +88,10 @@ func (q *Query) Inlined(text string) (string, error) {
 		if !d.IsNull() {
 			literals[i] = sqlquote.Literal(value.Format(d))
 		}
-		// The name of an enum is not at hand, so its type is inferred, as the parameter's was.
+		// The name of a user's type is not at hand, so it is inferred, as for the parameter.
 		t := q.Params[i]
-		if t.EnumNumber() == 0 && (t.Kind != value.Array || t.ElemType().EnumNumber() == 0) {
+		if t.RowID() == 0 && t.EnumNumber() == 0 &&
+			(t.Kind != value.Array || t.ElemType().EnumNumber() == 0) {
 			literals[i] += "::" + literalType(d, t).String()
 		}
 		literals[i] = "(" + literals[i] + ")"

@@ -47,7 +47,7 @@ func Parse(text string, t Type) (Datum, *Error) {
 		d, err = parseArray(text, t, Parse)
 	default:
 		if t.RowID() != 0 {
-			return parseRecord(text, t, ParseExact)
+			return ParseRecord(text, t)
 		}
 		err = Errorf(StateUnsupported, "type %s has no input form", t)
 	}

@@ -1,5 +1,8 @@
 package value
 
+// ParseRecord is like ParseExact for a record, but does not need a RowType.
+func ParseRecord(text string, t Type) (Datum, *Error) { return parseRecord(text, t, ParseExact) }
+
 // parseRecord reads the text form of a record, as record_in in PostgreSQL's rowtypes.c does. read
 // parses the fields.
 func parseRecord(text string, t Type, read func(string, Type) (Datum, *Error)) (Datum, *Error) {

@@ -7,6 +7,7 @@ import (
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
 
@@ -45,7 +46,13 @@ func declarations(list []catalog.Argument, cat *catalog.Catalog) []string {
 
 // TypeName returns the name of a type under the search path of cat.
 func TypeName(t value.Type, cat *catalog.Catalog) string {
+	if name := bind.TypeSQL(cat, t, 0); name != "" {
+		return name
+	}
 	for _, r := range cat.Types() {
+		if !r.IsEnum() {
+			continue
+		}
 		name := qualified(cat.SchemaName(r.Schema), r.Name, cat.TypeNamed(r.Name) == r)
 		if r.Type() == t {
 			return name

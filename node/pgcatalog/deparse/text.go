@@ -151,8 +151,8 @@ func (t *text) objectAt(
 			return functionName(f, cat)
 		}
 	case r == nil:
-	case r.Kind == catalog.Enum && named && t.isType(first, i):
-		visible := cat.TypeNamed(r.Name) == r
+	case (r.Kind == catalog.Enum || b.Class == catalog.ClassType) && named && t.isType(first, i):
+		visible := cat.TypeNamed(r.Name) == r || r.Kind != catalog.Enum && cat.Visible(r)
 		if !stillResolves(b, r.Name, cat.SchemaName(r.Schema), visible) {
 			return qualified(cat.SchemaName(r.Schema), r.Name, visible)
 		}

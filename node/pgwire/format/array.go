@@ -54,6 +54,9 @@ func Parse(t value.Type, b []byte, what string) (value.Datum, error) {
 	if t.Kind == value.Array {
 		return parseArray(t, b, what)
 	}
+	if t.Kind == value.Record {
+		return parseRow(t, b, what)
+	}
 	if t.Spelling() > 0 {
 		return parseTextBacked(t, b, what)
 	}
@@ -75,7 +78,8 @@ func parseArray(t value.Type, b []byte, what string) (value.Datum, error) {
 	if count > value.MaxDims || flags > 1 {
 		return value.Datum{}, bad
 	}
-	if oid != OID(t.ElemType()) && (!known || elem.Kind != t.Elem) {
+	domain := oid >= NamedOID(0) && !t.HoldsRows() // its elements are sent as the base type
+	if oid != OID(t.ElemType()) && !domain && (!known || elem.Kind != t.Elem) {
 		return value.Datum{}, Errorf("42804", "binary data has array element type %d instead of "+
 			"expected %d", oid, typeInfos[t.Elem].oid)
 	}
@@ -103,7 +107,12 @@ func parseArray(t value.Type, b []byte, what string) (value.Datum, error) {
 			return value.Datum{}, bad
 		}
 		var err error
-		if elems[i], err = parseElem(t.Elem, oid, b[:size], what); err != nil {
+		if t.HoldsRows() || domain {
+			elems[i], err = Parse(t.ElemType(), b[:size], what)
+		} else {
+			elems[i], err = parseElem(t.Elem, oid, b[:size], what)
+		}
+		if err != nil {
 			return value.Datum{}, err
 		}
 		if t.Elem == value.Numeric && t.Precision > 0 {

@@ -42,7 +42,11 @@ func infoOf(t value.Type) typeInfo {
 		return info
 	}
 	switch {
-	case t.Kind == value.Array && t.Elem < value.Array:
+	case t.RowID() != 0 && t.Kind == value.Array:
+		return typeInfo{oid: NamedOID(t.RowID()) + 1, size: -1}
+	case t.RowID() != 0:
+		return typeInfo{oid: NamedOID(t.RowID()), size: -1}
+	case t.Kind == value.Array && t.Elem < value.NumKinds:
 		return typeInfo{oid: typeInfos[t.Elem].array, size: -1}
 	case t.Kind < value.Array || t.Kind == value.Record:
 		return typeInfos[t.Kind]
@@ -60,6 +64,10 @@ func OID(t value.Type) uint32 {
 
 // firstEnum is below the ids of enums.
 const firstEnum = 1 << 24
+
+// NamedOID returns the OID of the domain or row type with a catalog id. That of its array is the
+// next one.
+func NamedOID(id uint32) uint32 { return 2*firstEnum + 2*id }
 
 // OnWire returns how a column's type is named on the wire; a size of -1 is a variable one.
 func (c *Column) OnWire() (oid uint32, size int16) {

@@ -502,3 +502,14 @@ func (b *binder) dropOtherTypes(
 	}
 	return nil
 }
+
+// TypesNamed returns the ids of the types that the columns, defaults and checks of r may have.
+func TypesNamed(cat *catalog.Catalog, r *catalog.Relation) (ids []uint32) {
+	for _, t := range cat.Types() {
+		names := func(code []byte) bool { return mayName(code, t.ID) }
+		if t != r && (t.IsEnum() && MayHoldEnum(r, t) || slices.ContainsFunc(storedExprs(r), names)) {
+			ids = append(ids, t.ID)
+		}
+	}
+	return ids
+}

@@ -77,7 +77,7 @@ func (b *binder) relationAsType(cat *catalog.Catalog, name string) *catalog.Rela
 	if !b.rules.Supports(feature.UserTypes) {
 		return nil
 	}
-	if r := cat.Lookup(name); r != nil && !r.System() && r.Kind != catalog.Numbers {
+	if r := cat.Lookup(name); r != nil && !r.System() && r.Kind != catalog.Numbers && r.Of == 0 {
 		return r
 	}
 	return nil

@@ -98,6 +98,9 @@ func (n *network) typeName(t value.Type) string {
 	if t.Kind == value.Array {
 		return n.typeName(t.ElemType()) + "[]"
 	}
+	if r := n.cat.ByID(t.RowID()); r != nil {
+		return n.qualified(r, r.Name)
+	}
 	if t.EnumNumber() > 0 {
 		enum := n.cat.TypeNumbered(t.EnumNumber())
 		return n.qualified(enum, enum.Name)

@@ -42,6 +42,9 @@ const TEXT_BACKED_NAMES =
     ",",
   );
 
+const RECORD = 18;
+const DOMAIN_MARKS = [0x80, 0x81];
+
 const CHAR = 0x4000;
 const JSON_TEXT = 0x8000;
 const TEXT_BACKED = 0xff00;
@@ -156,8 +159,15 @@ function checked(type: Type): Type {
 
 /** Reads the type of a column. */
 export function readType(reader: Reader): Type {
-  const [kind, modifier] = [reader.u8(), reader.u16()];
-  return checked(
-    kind === Kind.Array ? { kind, modifier, element: reader.u8() } : { kind, modifier },
-  );
+  let kind = reader.u8();
+  if (DOMAIN_MARKS.includes(kind)) {
+    reader.u32(); // values of a domain are those of its base type, which follows
+    kind = reader.u8();
+  }
+  const modifier = reader.u16();
+  const element = kind === Kind.Array ? reader.u8() : undefined;
+  if (kind === RECORD || element === RECORD) {
+    throw new UnsupportedError("relations with a column of a composite type are not supported");
+  }
+  return checked(element === undefined ? { kind, modifier } : { kind, modifier, element });
 }
