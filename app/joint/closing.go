@@ -8,6 +8,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 

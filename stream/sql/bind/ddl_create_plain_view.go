@@ -11,7 +11,6 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/statement"
-	"weir/stream/value"
 )
 
 // definePlainView binds CREATE [OR REPLACE] VIEW ... AS SELECT. The view stores its plan, with
