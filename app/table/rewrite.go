@@ -79,8 +79,9 @@ func (w *Writer) ValidateExisting(vals []value.Datum) *tx.Reject {
 func (w *Writer) existingRowError(rej *tx.Reject, vals []value.Datum) *tx.Reject {
 	out, def := *rej, w.rel.Def
 	out.Detail = ""
-	switch rej.SQLState {
-	case "23502":
+	switch state := rej.SQLState; {
+	case rej.Object.Table == "" && strings.Contains(rej.Message, "domain "): // see Check.OfDomain
+	case state == "23502":
 		c := 0
 		for i, col := range def.Columns {
 			if vals[i].IsNull() && (col.NotNull || w.isKey(i)) {
@@ -90,7 +91,7 @@ func (w *Writer) existingRowError(rej *tx.Reject, vals []value.Datum) *tx.Reject
 		}
 		out.Message = "column " + strconv.Quote(def.Columns[c].Name) + " of relation " +
 			strconv.Quote(def.Name) + " contains null values"
-	case "23514":
+	case state == "23514":
 		for _, k := range def.Checks {
 			if strings.HasSuffix(rej.Message, " "+strconv.Quote(k.Name)) {
 				out.Message = "check constraint " + strconv.Quote(k.Name) + " of relation " +

@@ -24,7 +24,7 @@ func (t Type) HasUnboundedChar() bool {
 func (t Type) contains(is func(Type) bool) bool {
 	switch t.Kind {
 	case Array:
-		return is(t.ElemType())
+		return t.ElemType().contains(is)
 	case Record:
 		for f := range t.EachField() {
 			if f.Type.contains(is) {

@@ -109,6 +109,8 @@ var stateMessages = map[string]string{
 	"2203C": "SQL/JSON object not found",
 	"22P02": "invalid input syntax",
 	"22P05": "character has no equivalent in the encoding",
+	"23502": "a domain does not allow null values",
+	"23514": "a value violates a check constraint of its domain",
 	"54000": "a value is too large, or a function call takes too much work",
 	"54001": "a value is nested too deeply",
 	"72000": "the history of the table does not cover the time",

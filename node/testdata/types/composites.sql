@@ -35,7 +35,7 @@ INSERT INTO t (id, r.v) VALUES (7, 'abcd')
 SELECT * FROM t
 SELECT id, p IS NULL, p IS NOT NULL, p IS DISTINCT FROM NULL, (p).n, (r).p.s, (r).ps[1].s, ps[2].n, (r).c FROM t
 SELECT string_agg(id::text, ',' ORDER BY p, id), string_agg(id::text, ',' ORDER BY ps DESC, id) FROM t
-SELECT id FROM t WHERE p = '(10,b)' OR p < (1, 'a')::pair
+SELECT id FROM t WHERE p = '(10,b)'::pair OR p < (1, 'a')::pair
 SELECT id FROM t WHERE p = ROW(10, 'b'::text) OR (3, 'z')::pair = ANY (ps)
 SELECT p, count(*) FROM t GROUP BY p
 SELECT DISTINCT ps FROM t
@@ -65,7 +65,7 @@ SELECT * FROM keyed
 SELECT ARRAY[ROW(1, 'a'::text), ROW(2, 'b c'::text)], ARRAY[[p, p]], array_fill(p, ARRAY[2]) FROM t WHERE id = 2
 SELECT ps || p, p || ps, ps || ps, array_append(ps, NULL), array_remove(ps, ps[1]), ps[1:1], cardinality(ps), array_position(ps, ps[2]), ps @> ps[1:1], array_to_string(ps, ';') FROM t
 SELECT array_agg(p ORDER BY id), array_agg(DISTINCT p), to_jsonb(array_agg(t ORDER BY id)), jsonb_agg(ps ORDER BY id) FROM t
-SELECT ARRAY(SELECT p FROM t ORDER BY id), ARRAY(SELECT ROW(id, id + 1) FROM t ORDER BY id)::pair[]
+SELECT ARRAY(SELECT p FROM t ORDER BY id), ARRAY(SELECT ROW(id, id + 1) FROM t ORDER BY id)
 SELECT array_to_json(array_agg(v))::text FROM (VALUES (1, 'Rex')) v (id, name)
 SELECT id, u.* FROM t, unnest(ps) u
 SELECT u.a, u.s, u.ordinality FROM t, unnest(ps) WITH ORDINALITY u (a)

@@ -33,6 +33,9 @@ func (b *binder) defineFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 	if err != nil {
 		return nil, err
 	}
+	if err := b.checkInlinable(s); err != nil {
+		return nil, err
+	}
 	if s.IsProcedure {
 		return nil, b.unsupported(at, "CREATE PROCEDURE is", useViews)
 	}

@@ -395,7 +395,9 @@ func (b *binder) followDomain(st *statement.Alter, validate, renames bool) error
 	defer func() { b.catalog = before }()
 	b.Pay(before.Len())
 	b.catalog = before.Clone()
-	b.catalog.Replace(st.Relation)
+	if _, err := b.catalog.Change(st.Relation); err != nil {
+		return b.positioned(b.raw.Offset, err)
+	}
 	for _, id := range holders {
 		old := before.ByID(id)
 		if old.Kind != catalog.Table && old.Kind != catalog.Stream ||

@@ -17,6 +17,9 @@ func (b *binder) fromSet(
 	if c := b.tableCall(n); c != nil {
 		return b.fromTableFunction(f, n, c, left)
 	}
+	if c := functionOf(n); c != nil && !HasItems(n.ColDefList) && b.mayReturnRow(c) {
+		return b.fromRow(f, n, c, left)
+	}
 	if q, err := b.fromScalar(n); q != nil || err != nil {
 		if err != nil {
 			return nil, err

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
+	"weir/stream/value"
 )
 
 // setStar expands (f(x)).* for a set-returning function f. ok is false for other expressions.
@@ -21,6 +22,13 @@ func (b *binder) setStar(blk *block, n ast.Node) (ok bool, err error) {
 	call, err := b.collectSet(f, blk.ctx("SELECT"))
 	if err != nil {
 		return true, err
+	}
+	if len(call.columns) == 1 && call.columns[0].Type.Kind == value.Record {
+		for i, field := range call.columns[0].Type.RecordFields() {
+			blk.outs = append(blk.outs, fieldAt(call.scalar(0, e.Location()), i, e.Location()))
+			blk.names = append(blk.names, field.Name)
+		}
+		return true, nil
 	}
 	if len(call.columns) == 1 {
 		return true, b.errorf(e.Location(), stateWrongObject, "type %s is not composite",

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -23,11 +24,10 @@ func (b *binder) castRows(s scalar, t value.Type, explicit bool) (expr.Expr, err
 	case have.Kind == value.Text && t.RowID() != 0 &&
 		(explicit && !have.Read() && have.EnumNumber() == 0 || s.textParam):
 		call := &expr.Call{Fn: fn.CastID(value.Text, fn.ShapeOf(t)), Args: []expr.Expr{s.expr}, T: t}
-		if e := b.localize(call, s); plan.HasEnum(t) {
-			return (&validity{b: b, labels: true}).wrap(e, 0)
-		} else {
-			return e, nil
+		if !plan.HasEnum(t) {
+			return b.localize(call, s), nil
 		}
+		return (&validity{b: b, labels: true}).wrap(b.localize(call, s), 0)
 	case fn.ShapeOf(have) != fn.ShapeOf(t):
 		return nil, b.cannotCast(s, t, explicit, "")
 	}
@@ -254,4 +254,63 @@ func (b *binder) expandRows(n plan.Node) (_ plan.Node, names []string, ok bool) 
 		}
 	}
 	return p, p.Names, ok && len(p.Names) > 0
+}
+
+// mayReturnRow reports whether a call may be that of a scalar function with a row type.
+func (b *binder) mayReturnRow(call *ast.FuncCall) bool {
+	return b.populates(calledName(call), "_record") || b.rules.Supports(feature.UserTypes) &&
+		!b.isSet(call) && slices.ContainsFunc(b.catalog.Functions(LastPart(call.Funcname)),
+		func(f *catalog.Function) bool { return f.Result.Kind == value.Record })
+}
+
+// fromRow binds such a call in FROM. A row has a column for each field.
+func (b *binder) fromRow(
+	f *fromList, n *ast.RangeFunction, call *ast.FuncCall, left *scope,
+) (*scope, error) {
+	at, name := n.Location(), LastPart(call.Funcname)
+	s, err := b.bindExpr(call, &exprContext{scope: &scope{outer: left}, clause: inFrom})
+	if err = cmp.Or(err, b.countFrom(1, at)); err != nil {
+		return nil, err
+	}
+	p := &plan.Project{Input: oneRow(), Exprs: []expr.Expr{s.expr}, Names: []string{name}}
+	if n.Alias != nil {
+		p.Names[0] = n.Alias.AliasName
+	}
+	if n.Ordinality {
+		p.Exprs = append(p.Exprs, expr.Const{D: value.NewInt8(1), T: Int8Type})
+		p.Names = append(p.Names, ordinality)
+	}
+	rows, names, _ := b.expandRows(p)
+	return b.addAliased(f, rows, name, slices.Clone(names), n.Alias, at)
+}
+
+// checkInlinable refuses the signature of a function that is no routine if it needs the checks of a
+// domain, or the current columns of a relation.
+func (b *binder) checkInlinable(s *ast.CreateFunctionStmt) error {
+	if !b.rules.Supports(feature.UserTypes) {
+		return nil
+	}
+	names := []*ast.TypeName{s.ReturnType}
+	for _, n := range Items(s.Parameters) {
+		names = append(names, n.(*ast.FunctionParameter).ArgType)
+	}
+	for _, name := range names {
+		if name == nil || name.PctType {
+			continue
+		}
+		elem := *name
+		elem.ArrayBounds = nil
+		r := b.definitionNamed(&elem)
+		if r != nil && !r.IsEnum() && (!r.IsComposite() || name.Setof || hasDomain(r.Type())) {
+			return b.unsupported(name.Location(), "the type "+r.Name+" in this kind of function is",
+				"Use LANGUAGE sql or plpgsql.")
+		}
+	}
+	return nil
+}
+
+func hasDomain(t value.Type) bool {
+	return slices.ContainsFunc(t.RecordFields(), func(f value.Field) bool {
+		return f.Domain != 0 || hasDomain(f.Type)
+	})
 }

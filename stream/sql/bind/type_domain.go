@@ -59,10 +59,7 @@ func (v *validity) of(e expr.Expr, domain uint32) (list []expr.Expr) {
 // constraints returns the conditions of a domain and of the domains below it. As in PostgreSQL,
 // the innermost come first, checks are in the order of their names, and errors name the outermost.
 func (v *validity) constraints(e expr.Expr, d *catalog.Relation) (list []expr.Expr) {
-	b, name, notNull := v.b, typeSQL(v.b.catalog.Along([]string{}), d), false
-	if d.Schema == catalog.Public { // the message must not depend on the search path
-		name = expr.QuoteIdent(d.Name)
-	}
+	b, name, notNull := v.b, expr.QuoteIdent(d.Name), false
 	require := func(condition expr.Expr, constraint string) expr.Expr {
 		return &expr.Call{Fn: library.Require, T: boolType, Args: []expr.Expr{
 			condition, expr.Const{D: value.NewText(name), T: textType},
