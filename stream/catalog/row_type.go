@@ -34,14 +34,14 @@ func (r *Relation) IsDomain() bool {
 }
 
 // RowType returns the type of the rows of a relation or composite type. It has a field for each
-// shown column. That of a temporary relation has no id, since validators do not know the relation.
+// shown column.
 func (r *Relation) RowType() (value.Type, *value.Error) {
 	var fields []value.Field
 	for _, i := range r.ShownColumns() {
 		c := &r.Columns[i]
 		fields = append(fields, value.Field{Name: c.Name, Type: c.Type, Domain: c.Domain})
 	}
-	if IsTemporary(r.ID) || r.ID == 0 {
+	if r.ID == 0 {
 		return value.RecordOf(fields)
 	}
 	return value.RowType(r.ID, fields)

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -85,7 +86,7 @@ func (b *binder) starOf(e *ast.A_Indirection, c *exprContext) ([]scalar, []strin
 	}
 	var list []scalar
 	var names []string
-	for i, f := range s.typ().RecordFields() {
+	for i, f := range cmp.Or(s.aliased, s.typ()).RecordFields() {
 		if err := b.countRepeat(s); err != nil {
 			return nil, nil, err
 		}
@@ -101,10 +102,10 @@ func (b *binder) field(s scalar, name string, at int) (scalar, error) {
 		return scalar{}, b.errorf(at, stateWrongObject,
 			"column notation .%s applied to type %s, which is not a composite type", name, s.typ())
 	}
-	for i, f := range s.typ().RecordFields() {
+	for i, f := range cmp.Or(s.aliased, s.typ()).RecordFields() {
 		if f.Name == name {
 			s = fieldAt(s, i, at)
-			s.domain = f.Domain
+			s.domain = cmp.Or(f.Domain, s.domain)
 			return s, nil
 		}
 	}

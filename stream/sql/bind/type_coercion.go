@@ -40,6 +40,9 @@ type scalar struct {
 
 	// fields holds the fields of a row constructor or a whole-row reference to a FROM item.
 	fields []scalar
+	// aliased has the names by which the fields of a whole-row reference are selected, if its type is
+	// that of a table.
+	aliased value.Type
 }
 
 func (s scalar) typ() value.Type { return s.expr.Type() }

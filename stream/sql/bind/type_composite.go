@@ -115,19 +115,21 @@ func (b *binder) checkFieldLabels(d value.Datum, t value.Type, at int) error {
 	return nil
 }
 
-// asTableRow gives a whole-row reference the row type of its table.
+// asTableRow gives a whole-row reference the row type of its table, unless validators do not know
+// that table. As in PostgreSQL, the fields then do not have the names of column aliases.
 func (b *binder) asTableRow(s scalar, level *scope, table string) scalar {
 	at := slices.IndexFunc(level.cols, func(c scopeColumn) bool {
 		return c.table == table && c.firstOf != nil && !c.joined
 	})
 	row, ok := s.expr.(*expr.Row)
-	if !ok || at < 0 || !b.rules.Supports(feature.UserTypes) || level.cols[at].firstOf.System() {
+	if !ok || at < 0 || !b.rules.Supports(feature.UserTypes) || level.cols[at].firstOf.System() ||
+		catalog.IsTemporary(level.cols[at].firstOf.ID) {
 		return s
 	}
 	t, err := b.rowType(level.cols[at].firstOf)
 	if err == nil && slices.EqualFunc(t.RecordFields(), row.T.RecordFields(),
-		func(x, y value.Field) bool { return x.Name == y.Name && x.Type == y.Type }) {
-		s.expr = &expr.Row{Args: row.Args, T: t}
+		func(x, y value.Field) bool { return x.Type == y.Type }) {
+		s.expr, s.aliased = &expr.Row{Args: row.Args, T: t}, row.T
 	}
 	return s
 }

@@ -172,10 +172,7 @@ func (b *binder) arrayType(t *ast.TypeName) (value.Type, error) {
 	if out.Kind == value.Array {
 		return out, b.unsupported(t.Location(), "an array of a domain over an array is", "")
 	}
-	if out = value.ArrayOf(out); out.HoldsRows() && out.RowID() == 0 {
-		return out, b.unsupported(t.Location(), "an array of the rows of a temporary relation is", "")
-	}
-	return out, nil
+	return value.ArrayOf(out), nil
 }
 
 // withTypmod applies the type modifier of t to the type out.
