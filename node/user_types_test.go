@@ -127,9 +127,10 @@ func TestUserTypesNeedVersion4(t *testing.T) {
 	}, "CREATE TABLE t (n int, a int[])")
 	for text, state := range map[string]string{
 		"CREATE TYPE pair AS (n int)": "0A000", "CREATE DOMAIN d AS int": "0A000",
-		"SELECT NULL::t": "42704", "SELECT ARRAY[t] FROM t": "0A000",
-		"SELECT array_agg(t) FROM t": "0A000", "SELECT array_fill(t, a) FROM t": "42883",
-		"INSERT INTO t (a[1]) VALUES (1)": "0A000",
+		"CREATE TABLE u (r t)": "42704", "DELETE FROM t WHERE ARRAY[t] IS NULL": "0A000",
+		"CREATE VIEW v AS SELECT array_agg(t)::text FROM t": "0A000",
+		"DELETE FROM t WHERE array_fill(t, a) IS NULL":      "42883",
+		"INSERT INTO t (a[1]) VALUES (1)":                   "0A000",
 	} {
 		if _, err := c.Exec(t.Context(), text); stateOfTyped(err) != state {
 			t.Errorf("%s: %v, want %s", text, err, state)

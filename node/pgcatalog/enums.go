@@ -77,8 +77,7 @@ func (t *tables) typeNames() map[string]string {
 
 // enumNames extends format_type with the user-defined types.
 func (t *tables) enumNames(f *catalog.Function) {
-	if f.Name == "format_type" && t.mentions(f.Name) &&
-		(t.RowTypes || len(t.Catalog().Types()) > 0) {
+	if f.Name == "format_type" && t.mentions(f.Name) {
 		f.Body = expr.AppendExpr(nil, formatType(t.typeNames()))
 	}
 }

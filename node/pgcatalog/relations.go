@@ -48,8 +48,6 @@ type Source struct {
 	ReadsAll func(relations []uint32) bool
 	// EnumArrays is set if the network can restore an array of an enum that is named with its schema.
 	EnumArrays bool
-	// RowTypes is set if the name of a relation is also a type.
-	RowTypes bool
 	// DumpsRows is set once the session's pg_dump has shown that it dumps rows; see AsksForRows.
 	DumpsRows bool
 	Transactions

@@ -180,7 +180,7 @@ func (t *tables) classes() (out []row) {
 		c["relhastriggers"] = len(r.References) > 0 || len(t.Catalog().ReferredBy(r.ID)) > 0
 		c["relrowsecurity"], c["relforcerowsecurity"] = r.ActivePolicies() != "", r.ForcesPolicies()
 		c["relhasindex"] = t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0
-		if t.hasRowType(r) {
+		if hasRowType(r) {
 			c["reltype"] = typeOID(r)
 		}
 		out = append(out, c)

@@ -17,14 +17,14 @@ import (
 const classType = 1247 // pg_type
 
 // hasRowType reports whether the name of a relation is also that of a type.
-func (t *tables) hasRowType(r *catalog.Relation) bool {
-	return t.RowTypes && !autoCreated(r) && r.Kind != catalog.Numbers && !catalog.IsTemporary(r.ID)
+func hasRowType(r *catalog.Relation) bool {
+	return !autoCreated(r) && r.Kind != catalog.Numbers && !catalog.IsTemporary(r.ID)
 }
 
 // namedTypes returns the composite types, the domains, and the relations that have a row type.
 func (t *tables) namedTypes() []*catalog.Relation {
 	return slices.Concat(slices.DeleteFunc(t.Catalog().Types(), (*catalog.Relation).IsEnum),
-		slices.DeleteFunc(t.Catalog().All(), func(r *catalog.Relation) bool { return !t.hasRowType(r) }))
+		slices.DeleteFunc(t.Catalog().All(), func(r *catalog.Relation) bool { return !hasRowType(r) }))
 }
 
 // composites returns the composite types, which have rows in pg_class and pg_attribute.

@@ -336,7 +336,6 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 		DumpsRows:  s.dump.dumpsRows,
 		EnumArrays: !state.TxLimits().Rules.Has(legacy.EnumArrayNeedsBareName),
-		RowTypes:   state.TxLimits().Rules.Supports(feature.UserTypes),
 		ReadsAll:   func(relations []uint32) bool { return readsAll(state, s.currentRole(), relations) },
 	}
 	if s.role != "" { // not for an Anonymous session

@@ -323,7 +323,11 @@ func (b *binder) coalesce(e *ast.CoalesceExpr, c *exprContext) (scalar, error) {
 	if err != nil {
 		return scalar{}, err
 	}
-	return scalar{expr: &expr.Coalesce{Args: args, T: t}, at: e.Location()}, nil
+	out := scalar{expr: &expr.Coalesce{Args: args, T: t}, at: e.Location(), domain: list[0].domain}
+	if slices.ContainsFunc(list, func(s scalar) bool { return s.domain != out.domain }) {
+		out.domain = 0
+	}
+	return out, nil
 }
 
 // unifiedCall binds a function whose arguments are coerced to their common type.

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -346,6 +347,7 @@ func (b *binder) applyBuiltin(at int, name string, args []scalar) (scalar, error
 	}
 	if name == "pg_typeof" && len(args) == 1 {
 		if t := b.namedText(args[0].typ(), args[0].domain); t != "" {
+			b.info.Views = append(b.info.Views, cmp.Or(args[0].domain, args[0].typ().RowID()))
 			return scalar{expr: expr.Const{D: value.NewText(t), T: textType}, at: at}, nil
 		}
 	}
