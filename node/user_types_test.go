@@ -110,7 +110,6 @@ func TestTypesInUseRefuseChanges(t *testing.T) {
 		"ALTER DOMAIN level SET NOT NULL":                                "0A000",
 		"CREATE OR REPLACE FUNCTION odd(n int) RETURNS bool RETURN true": "0A000",
 		"CREATE STREAM items (i item)":                                   "0A000",
-		"SELECT rest FROM orders ORDER BY 1":                             "0A000",
 		"DROP DOMAIN pos CASCADE":                                        "2BP01",
 		"DROP TABLE orders CASCADE":                                      "2BP01",
 		"ALTER DOMAIN level DROP CONSTRAINT level_check":                 "",

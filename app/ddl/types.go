@@ -8,6 +8,7 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // followDomain changes the tables and streams whose columns hold a domain that has been altered.
@@ -62,12 +63,25 @@ func (d *Runner) checkTypes(before *catalog.Catalog) *tx.Reject {
 			ids = append(ids, sql.Callees(r)...)
 		}
 		for _, id := range ids {
-			if stale[id] && !user.Derived() && !catalog.IsTemporary(user.ID()) {
-				return staleCopy(before.Object(id), now.Object(id).Exists(), user)
+			if !stale[id] || user.Derived() || catalog.IsTemporary(user.ID()) {
+				continue
+			}
+			if exists := now.Object(id).Exists(); !exists || !followsChanges(user.Function) {
+				return staleCopy(before.Object(id), exists, user)
 			}
 		}
 	}
 	return nil
+}
+
+// followsChanges reports whether f is a routine whose calls look its types up. That excludes the
+// types of several output parameters.
+func followsChanges(f *catalog.Function) bool {
+	if f == nil || !f.Interpreted() {
+		return false
+	}
+	return f.Result.RowID() != 0 || !slices.ContainsFunc(f.Result.RecordFields(),
+		func(field value.Field) bool { return field.Type.HoldsRows() })
 }
 
 // sameCopy reports whether copies of the earlier definition of an object are still right.

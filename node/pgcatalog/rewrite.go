@@ -168,15 +168,22 @@ func replaceInCode(pattern *regexp.Regexp, text, template string) string {
 }
 
 // asyncpg looks up unknown types and all their component types with a recursive query over pg_type.
-// In Weir the only components are array elements, whose types asyncpg knows, so a flat query
-// suffices.
+// Its recursion is correlated, which Weir does not support. This query returns the same types.
 var (
 	asyncpgTypeQuery = regexp.MustCompile(`(?s)^\s*WITH RECURSIVE typeinfo_tree\(.*?` +
 		`ti\.oid = any\(([^()]*)\).*\stypeinfo_tree\s+ORDER BY\s+depth DESC\s*;?\s*$`)
-	asyncpgTypeReplacement = `SELECT t.oid, n.nspname AS ns, t.typname AS name, t.typtype AS kind, ` +
-		`NULL::int8 AS basetype, t.typelem AS elemtype, ',' AS elemdelim, NULL::int8 AS range_subtype, ` +
-		`NULL::text[] AS attrtypoids, NULL::text[] AS attrnames, 0 AS depth, ` +
+	asyncpgTypeReplacement = `WITH RECURSIVE parts AS (` +
+		`SELECT t.oid AS whole, a.atttypid AS part, a.attnum, a.attname::text AS attname FROM pg_type t ` +
+		`JOIN pg_attribute a ON a.attrelid = t.typrelid AND t.typtype = 'c' UNION ALL ` +
+		`SELECT oid, typelem + typbasetype, 0, NULL FROM pg_type WHERE typelem + typbasetype > 0), ` +
+		`tree (oid, depth) AS (SELECT oid, 0 FROM pg_type WHERE oid = ANY($1) UNION ` +
+		`SELECT part, depth + 1 FROM tree JOIN parts ON whole = oid) ` +
+		`SELECT t.oid, n.nspname AS ns, t.typname AS name, t.typtype AS kind, ` +
+		`nullif(t.typbasetype, 0) AS basetype, t.typelem AS elemtype, ',' AS elemdelim, ` +
+		`NULL::int8 AS range_subtype, (SELECT array_agg(part ORDER BY attnum) FROM parts ` +
+		`WHERE whole = t.oid AND attnum > 0) AS attrtypoids, (SELECT array_agg(attname ORDER BY attnum) ` +
+		`FROM parts WHERE whole = t.oid AND attnum > 0) AS attrnames, tree.depth, ` +
 		`NULL::text AS basetype_name, t.typelem::regtype AS elemtype_name, ` +
-		`NULL::text AS range_subtype_name FROM pg_type t JOIN pg_namespace n ON n.oid = t.typnamespace ` +
-		`WHERE t.oid = ANY($1)`
+		`NULL::text AS range_subtype_name FROM tree JOIN pg_type t ON t.oid = tree.oid ` +
+		`JOIN pg_namespace n ON n.oid = t.typnamespace ORDER BY depth DESC`
 )

@@ -48,7 +48,8 @@ func (r *Relation) RowType() (value.Type, *value.Error) {
 }
 
 // Types returns the ids of the domains and row types that the columns of a relation or the
-// signature of a function have. They are not sorted, and may repeat.
+// signature of a function have, and of the types that a function names. They are not sorted, and may
+// repeat.
 func (o Object) Types() (ids []uint32) {
 	var add func(t value.Type, domain uint32)
 	add = func(t value.Type, domain uint32) {
@@ -66,6 +67,12 @@ func (o Object) Types() (ids []uint32) {
 	if f := o.Function; f != nil {
 		for _, a := range slices.Concat(f.Args, f.Columns(), []Argument{{Type: f.Result}}) {
 			add(a.Type, 0)
+		}
+		bindings, _ := f.Options.Bindings()
+		for _, b := range bindings {
+			if b.Class == ClassType {
+				ids = append(ids, b.ID)
+			}
 		}
 	} else if r := o.Relation; r != nil {
 		for i := range r.Columns {

@@ -197,6 +197,8 @@ func (p printer) sourceCall(e *Call) bool {
 		p.expr(e.Args[0]) // comparisons add them again
 	case name == library.Checked:
 		p.checked(e)
+	case name == library.MapRows && e.T.RowID() == 0: // ranks, or a common type
+		p.expr(e.Args[0])
 	case name == library.MapRows:
 		p.cast(e.Args[0], e.T)
 	case name == fn.CastName || name == texts.TrimChar || e.Fn == texts.EnumLabel ||

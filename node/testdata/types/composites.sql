@@ -40,6 +40,7 @@ SELECT id FROM t WHERE p = ROW(10, 'b'::text) OR (3, 'z')::pair = ANY (ps)
 SELECT p, count(*) FROM t GROUP BY p
 SELECT DISTINCT ps FROM t
 SELECT coalesce(p, '(5,c)'), CASE WHEN id = 2 THEN ps ELSE ARRAY[p] END, pg_typeof(coalesce(ps, '{}'))::text FROM t
+SELECT ARRAY[ROW('happy'::mood)] > ARRAY[ROW('ok'::mood)], (SELECT array_agg(m ORDER BY ARRAY[ROW(m)]) FROM unnest(enum_range(NULL::mood)) m)
 SELECT to_jsonb(t), to_json(r)::text, to_jsonb(ps), jsonb_build_object('a', ps), json_build_array(ps)::text FROM t
 SET timezone = 'Asia/Tokyo'
 SELECT r, r::text, ARRAY[r], to_jsonb(ARRAY[r]), ('(,,,,,,2024-01-01 10:00,,)'::rich).at FROM t
@@ -96,6 +97,12 @@ CREATE FUNCTION label(k keyed) RETURNS text LANGUAGE sql AS 'SELECT to_jsonb(k):
 SELECT swap(p), swap((1, 'abc')), swap('(2,de)') FROM t
 SELECT * FROM swap('(2,de)')
 ALTER TABLE keyed ADD COLUMN last int DEFAULT 3
+CREATE FUNCTION label(p pair) RETURNS text LANGUAGE sql RETURN (p).s
+CREATE FUNCTION all_keyed() RETURNS SETOF keyed LANGUAGE sql AS 'SELECT * FROM keyed'
+CREATE FUNCTION total(ps pair[]) RETURNS pair LANGUAGE plpgsql AS $$DECLARE p pair; r pair := (0, ''); BEGIN FOREACH p IN ARRAY coalesce(ps, '{}') LOOP r.n := r.n + coalesce(p.n, 0); END LOOP; ps[1].s := 'x'; r.s := ps::text; RETURN r; END$$
+ALTER TABLE keyed DROP COLUMN more
+SELECT label(k), label(k.p) FROM all_keyed() k
+SELECT total(ps) FROM t
 SELECT label(k) FROM keyed k
 DROP TABLE keyed
 DROP TABLE keyed CASCADE

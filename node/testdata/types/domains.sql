@@ -100,6 +100,8 @@ CREATE FUNCTION half(n positive) RETURNS positive LANGUAGE sql IMMUTABLE RETURN 
 SELECT half(4)
 SELECT half(0)
 SELECT half(1)
+CREATE FUNCTION less(n int) RETURNS text LANGUAGE plpgsql AS $$DECLARE v positive := 1; name text; BEGIN v := n - 1; RETURN v; EXCEPTION WHEN check_violation THEN GET STACKED DIAGNOSTICS name = CONSTRAINT_NAME; RETURN name; END$$
+SELECT less(1), less(2)
 CREATE FUNCTION is_even(n int) RETURNS bool LANGUAGE sql IMMUTABLE RETURN n % 2 = 0
 CREATE DOMAIN even AS int CHECK (is_even(VALUE))
 SELECT 3::even

@@ -51,14 +51,16 @@ func domainFunctions() []*fn.Form {
 }
 
 func require(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	switch {
-	case a[0].IsNull() || a[0].Bool():
+	if a[0].IsNull() || a[0].Bool() {
 		return value.NewBool(true), nil
-	case a[2].S == "":
-		return value.NullDatum, value.Errorf("23502", "domain %s does not allow null values", a[1].S)
 	}
-	return value.NullDatum, value.Errorf("23514", "value for domain %s violates check constraint %q",
-		a[1].S, a[2].S)
+	domain, constraint := a[1].S, a[2].S
+	err := value.Errorf("23514", "value for domain %s violates check constraint %q", domain, constraint)
+	if constraint == "" {
+		err = value.Errorf("23502", "domain %s does not allow null values", domain)
+	}
+	err.Fields = &value.ErrorFields{DataType: domain, Constraint: constraint}
+	return value.NullDatum, err
 }
 
 // decodedBody is what a call keeps in its Context for the next row.

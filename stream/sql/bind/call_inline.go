@@ -47,6 +47,7 @@ func (b *binder) overload(at int, list []*catalog.Function, args []scalar) (
 	*catalog.Function, error,
 ) {
 	b.Pay(len(list) * (1 + len(args)))
+	list = forArguments(list, args)
 	if !b.rules.Has(legacy.OverloadsResolvedByKind) && len(list) > 1 {
 		list = b.closestTypes(list, args)
 	}
@@ -61,6 +62,9 @@ func (b *binder) overload(at int, list []*catalog.Function, args []scalar) (
 		for i, a := range args {
 			t := f.Args[i].Type
 			same := a.typ().Kind == t.Kind && (a.typ().Elem == t.Elem || t.Elem == value.Null)
+			if row := a.typ().RowID(); row != t.RowID() && t.RowID() != 0 { // only ROW(...) is converted
+				ok, same = ok && row == 0, false
+			}
 			ok = ok && (a.at != omitted || i >= f.Required())
 			exact = exact && (a.at == omitted || same || a.untyped() && t.Kind == value.Text)
 			ok = ok && (same || a.untyped() || library.ImplicitlyCastable(a.typ(), t) ||
@@ -99,6 +103,10 @@ func (b *binder) inline(
 ) (scalar, error) {
 	if d := b.function; d != nil && b.catalog.SameFunction(d) == f {
 		return scalar{}, b.unsupported(at, "a function that calls itself is", "")
+	}
+	if f.Interpreted() {
+		call, err := b.interpretedCall(at, f, args, noType, c)
+		return scalar{expr: call, at: at}, err
 	}
 	args, err := b.withDefaults(at, f, args, len(f.Args), c)
 	if err != nil {

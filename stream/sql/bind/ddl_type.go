@@ -475,11 +475,7 @@ func (b *binder) cascadeTypes(st *statement.Drop, drop map[uint32]*catalog.Relat
 // that is being dropped.
 func (b *binder) namesDropped(f *catalog.Function, dropped func(id uint32) bool) bool {
 	b.payOptions(f.Options, 1)
-	list, _ := f.Options.Bindings()
-	return slices.ContainsFunc(catalog.Object{Function: f}.Types(), dropped) ||
-		slices.ContainsFunc(list, func(o catalog.Binding) bool {
-			return o.Class == catalog.ClassType && dropped(o.ID)
-		})
+	return slices.ContainsFunc(catalog.Object{Function: f}.Types(), dropped)
 }
 
 // dropOtherTypes adds the composite types and domains in drop to a DROP statement.

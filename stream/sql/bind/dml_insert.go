@@ -257,7 +257,7 @@ func (b *binder) insertValue(
 	if old == nil {
 		old = expr.Const{T: c.Type}
 	}
-	return b.assignPath(c, old, path, s, &exprContext{scope: &scope{}, clause: "INSERT"})
+	return b.assignWithin(c, old, path, s, &exprContext{scope: &scope{}, clause: "INSERT"})
 }
 
 // identityError returns the error for assigning to a column that is GENERATED ALWAYS AS IDENTITY.

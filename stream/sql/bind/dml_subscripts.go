@@ -20,7 +20,7 @@ func (b *binder) assignPart(
 ) (expr.Expr, error) {
 	at := t.Location()
 	if b.rules.Supports(feature.UserTypes) {
-		return b.assignPath(col, old, t.Indirection.Items, s, c)
+		return b.assignWithin(col, old, t.Indirection.Items, s, c)
 	}
 	var path []*ast.A_Indices
 	for _, n := range t.Indirection.Items {

@@ -165,13 +165,13 @@ func (b *binder) assignField(
 	}
 	var err error
 	field := catalog.Column{Name: name, Type: fields[at].Type}
-	row.Args[at], err = b.assignPath(field, row.Args[at], path[1:], s, c)
+	row.Args[at], err = b.assignWithin(field, row.Args[at], path[1:], s, c)
 	return row, err
 }
 
-// assignPath returns the value of old after s has been assigned to the part that a path of
+// assignWithin returns the value of old after s has been assigned to the part that a path of
 // subscripts and field names selects.
-func (b *binder) assignPath(
+func (b *binder) assignWithin(
 	col catalog.Column, old expr.Expr, path []ast.Node, s scalar, c *exprContext,
 ) (expr.Expr, error) {
 	indices := subscriptsOf(path)
@@ -191,7 +191,7 @@ func (b *binder) assignPath(
 		err = b.countRepeat(elem)
 	}
 	if err == nil {
-		elem.expr, err = b.assignPath(catalog.Column{Name: col.Name, Type: elem.typ()}, elem.expr,
+		elem.expr, err = b.assignWithin(catalog.Column{Name: col.Name, Type: elem.typ()}, elem.expr,
 			path[len(indices):], s, c)
 	}
 	if err != nil {

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,7 +23,13 @@ func (b *binder) rank(e expr.Expr) expr.Expr {
 	if t.Kind == value.Record && plan.HasRank(t) {
 		return b.recordRank(e)
 	}
-	if plan.HasSortKey(t) || t.Elem == value.Record && plan.HasEnum(t) {
+	if t.Elem == value.Record && plan.HasRank(t) {
+		rank := b.rank(ColumnAt(0, t.ElemType()))
+		body, err := b.encodeBody(rank)
+		b.sortErr = cmp.Or(b.sortErr, err)
+		return hiddenCall(library.MapRows, value.ArrayOf(rank.Type()), e, body)
+	}
+	if plan.HasSortKey(t) {
 		return b.sortKey(e)
 	}
 	b.info.RanksEnums = b.info.RanksEnums || b.sorting && plan.HasEnum(t)
@@ -198,9 +205,6 @@ func (b *binder) enumOperands(op string, args []scalar) ([]scalar, error) {
 		return args, nil
 	}
 	records, t, err := b.unify(args, args[0].at)
-	if err == nil && t.Kind == value.Array {
-		err = b.noOrder(t, args[0].at)
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -27,8 +27,8 @@ func (b *binder) namedType(t *ast.TypeName) (_ value.Type, of uint32, _ error) {
 	return out, of, nil
 }
 
-// typeOfColumn returns the type of column i of r as namedType would.
-func (b *binder) typeOfColumn(r *catalog.Relation, i int) (_ value.Type, of uint32) {
+// namedColumnType returns the type of column i of r as namedType would.
+func (b *binder) namedColumnType(r *catalog.Relation, i int) (_ value.Type, of uint32) {
 	c := r.Columns[i]
 	if c.Domain != 0 {
 		return c.Type, c.Domain
@@ -68,6 +68,8 @@ func (b *binder) definedType(r *catalog.Relation, t *ast.TypeName) (value.Type, 
 		return noType, b.unsupported(t.Location(), "SETOF is", "")
 	case r.IsDomain():
 		return r.Type(), nil
+	case r.Kind != catalog.Enum && b.function != nil: // the body would keep its present columns
+		return noType, b.unsupported(t.Location(), "a row type in this kind of function is", "")
 	}
 	return b.rowType(r)
 }
