@@ -60,6 +60,8 @@ func WireTypes(text string, n plan.Node) (out []pgwire.Column) {
 		}
 		if o.row.Kind == value.Record {
 			as = pgwire.OIDRecords
+		} else if o.oids {
+			as = pgwire.OIDOids
 		}
 		out = append(out, pgwire.Column{As: as, Row: o.row})
 	}

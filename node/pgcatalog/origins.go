@@ -19,6 +19,7 @@ type Column struct {
 	Relation uint32
 	Index    int
 	row      value.Type // of the rows that the column holds as text; see rowElement
+	oids     bool       // it is an array_agg of a column of type oid
 }
 
 // OriginOf returns the source of each visible output column of a plan.
@@ -54,7 +55,9 @@ func columnsFrom(n plan.Node) []Column {
 		}
 		for _, c := range n.Calls {
 			if out = append(out, Column{}); c.Type.Kind == value.Array && c.Arg >= 0 {
-				out[len(out)-1].row = in[c.Arg].row
+				arg := in[c.Arg]
+				types := special[arg.Relation]
+				out[len(out)-1] = Column{row: arg.row, oids: types != nil && types[arg.Index] == "oid"}
 			}
 		}
 	case *plan.Join:

@@ -172,18 +172,18 @@ func replaceInCode(pattern *regexp.Regexp, text, template string) string {
 var (
 	asyncpgTypeQuery = regexp.MustCompile(`(?s)^\s*WITH RECURSIVE typeinfo_tree\(.*?` +
 		`ti\.oid = any\(([^()]*)\).*\stypeinfo_tree\s+ORDER BY\s+depth DESC\s*;?\s*$`)
-	asyncpgTypeReplacement = `WITH RECURSIVE parts AS (` +
-		`SELECT t.oid AS whole, a.atttypid AS part, a.attnum, a.attname::text AS attname FROM pg_type t ` +
-		`JOIN pg_attribute a ON a.attrelid = t.typrelid AND t.typtype = 'c' UNION ALL ` +
-		`SELECT oid, typelem + typbasetype, 0, NULL FROM pg_type WHERE typelem + typbasetype > 0), ` +
+	asyncpgTypeReplacement = `WITH RECURSIVE parts AS (SELECT t.oid AS whole, a.atttypid AS part ` +
+		`FROM pg_type t JOIN pg_attribute a ON a.attrelid = t.typrelid UNION ALL ` +
+		`SELECT oid, typelem + typbasetype FROM pg_type WHERE typelem + typbasetype > 0), ` +
 		`tree (oid, depth) AS (SELECT oid, 0 FROM pg_type WHERE oid = ANY($1) UNION ` +
 		`SELECT part, depth + 1 FROM tree JOIN parts ON whole = oid) ` +
 		`SELECT t.oid, n.nspname AS ns, t.typname AS name, t.typtype AS kind, ` +
 		`nullif(t.typbasetype, 0) AS basetype, t.typelem AS elemtype, ',' AS elemdelim, ` +
-		`NULL::int8 AS range_subtype, (SELECT array_agg(part ORDER BY attnum) FROM parts ` +
-		`WHERE whole = t.oid AND attnum > 0) AS attrtypoids, (SELECT array_agg(attname ORDER BY attnum) ` +
-		`FROM parts WHERE whole = t.oid AND attnum > 0) AS attrnames, tree.depth, ` +
+		`NULL::int8 AS range_subtype, a.attrtypoids, a.attrnames, tree.depth, ` +
 		`NULL::text AS basetype_name, t.typelem::regtype AS elemtype_name, ` +
 		`NULL::text AS range_subtype_name FROM tree JOIN pg_type t ON t.oid = tree.oid ` +
-		`JOIN pg_namespace n ON n.oid = t.typnamespace ORDER BY depth DESC`
+		`JOIN pg_namespace n ON n.oid = t.typnamespace LEFT JOIN (SELECT attrelid, ` +
+		`array_agg(atttypid ORDER BY attnum) AS attrtypoids, ` +
+		`array_agg(attname::text ORDER BY attnum) AS attrnames FROM pg_attribute GROUP BY attrelid) a ` +
+		`ON a.attrelid = t.typrelid ORDER BY depth DESC`
 )

@@ -63,7 +63,8 @@ func (b *binder) overload(at int, list []*catalog.Function, args []scalar) (
 			t := f.Args[i].Type
 			same := a.typ().Kind == t.Kind && (a.typ().Elem == t.Elem || t.Elem == value.Null)
 			if row := a.typ().RowID(); row != t.RowID() && t.RowID() != 0 { // only ROW(...) is converted
-				ok, same = ok && row == 0, false
+				same = false
+				ok = ok && row == 0 && (a.untyped() || len(a.typ().RecordFields()) == len(t.RecordFields()))
 			}
 			ok = ok && (a.at != omitted || i >= f.Required())
 			exact = exact && (a.at == omitted || same || a.untyped() && t.Kind == value.Text)

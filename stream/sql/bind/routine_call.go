@@ -60,11 +60,14 @@ func (b *binder) packVariadic(f *catalog.Function, args []scalar, c *exprContext
 	last := len(declared.Args) - 1
 	elements := ast.NewNodeList()
 	for _, a := range args[last:] {
-		elements.Append(&boundOperand{scalar: a})
+		elements.Append(operandOf(a))
 	}
 	array, err := b.array(&ast.ArrayExpr{Elements: elements}, &declared.Args[last].Type, c)
 	return declared, append(args[:last:last], array), err
 }
+
+// operandOf returns a syntax node that stands for a bound expression.
+func operandOf(s scalar) ast.Node { return &boundOperand{ast.NewA_Const(nil, s.at), s} }
 
 // resolveRoutine resolves a call among user-defined routines and functions of any kind.
 func (b *binder) resolveRoutine(call *ast.FuncCall, c *exprContext) (
