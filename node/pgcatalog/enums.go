@@ -13,7 +13,8 @@ import (
 )
 
 func (t *tables) enumDefinitions() []*catalog.Relation {
-	return slices.DeleteFunc(t.Catalog().Types(), func(r *catalog.Relation) bool { return !r.IsEnum() })
+	return slices.DeleteFunc(t.Catalog().Types(),
+		func(r *catalog.Relation) bool { return !r.IsEnum() })
 }
 
 // enumTypes returns the rows of pg_type for user-defined enum types.

@@ -100,7 +100,7 @@ func (c *Catalog) NumberType(r *Relation) error {
 	return nil
 }
 
-// TypedBy returns the relations and types that have a column of the given type or of an array of it.
+// TypedBy returns the relations and types with a column of the given type or of an array of it.
 func (c *Catalog) TypedBy(enum *Relation) (out []*Relation) {
 	invariant.Check(enum.Kind == Enum, "relation %d is no type", enum.ID)
 	for _, r := range c.everything() {

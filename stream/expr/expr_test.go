@@ -136,7 +136,7 @@ func checkMetered(
 	for i, r := range rows {
 		want, wantErr := expr.EvalRow(e, r, naive)
 		if got := byRow[i]; (got == nil) != (wantErr == nil) ||
-			got != nil && *got != *wantErr {
+			got != nil && (got.Error() != wantErr.Error() || got.GetFields() != wantErr.GetFields()) {
 			t.Fatalf("%s row %d: error %v, naive %v", expr.Print(e, nil), i, got, wantErr)
 		}
 		stored := row.AppendRowDatums(nil, []value.Datum{want})

@@ -139,7 +139,7 @@ func TestRowChecks(t *testing.T) {
 		"coalesce":           &expr.Coalesce{Args: []expr.Expr{row, other}, T: row.T},
 		"constant":           expr.Const{D: value.NewRecord([]value.Datum{one.D}), T: row.T},
 		"case":               &expr.Case{Whens: []expr.Expr{eq(row, row)}, Thens: other1, T: row.T},
-		"array of records":   expr.Const{T: value.Type{Kind: value.Array, Elem: value.Record}},
+		"array of arrays":    expr.Const{T: value.Type{Kind: value.Array, Elem: value.Array}},
 		"record with a size": expr.Const{T: value.Type{Kind: value.Record, Precision: 1}},
 	} {
 		if expr.Check(e, nil) == nil {

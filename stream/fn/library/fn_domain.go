@@ -55,7 +55,8 @@ func require(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		return value.NewBool(true), nil
 	}
 	domain, constraint := a[1].S, a[2].S
-	err := value.Errorf("23514", "value for domain %s violates check constraint %q", domain, constraint)
+	err := value.Errorf("23514", "value for domain %s violates check constraint %q", domain,
+		constraint)
 	if constraint == "" {
 		err = value.Errorf("23502", "domain %s does not allow null values", domain)
 	}

@@ -375,7 +375,8 @@ func (b *binder) checkNoCasts(domain *catalog.Relation) error {
 	if user == "" {
 		return nil
 	}
-	return b.unsupported(b.raw.Offset, "changing the constraints of a domain that "+user+" casts to is",
+	return b.unsupported(b.raw.Offset,
+		"changing the constraints of a domain that "+user+" casts to is",
 		"Drop that, alter the domain, and create it again.")
 }
 

@@ -70,11 +70,7 @@ func (b *binder) arrayOf(elems []expr.Expr, t value.Type, at int) (scalar, error
 	}
 	var out *scalar
 	for lo := 0; lo < len(elems); lo += fn.MaxArgs {
-		var part []scalar
-		for _, e := range elems[lo:min(lo+fn.MaxArgs, len(elems))] {
-			part = append(part, scalar{expr: e, at: at})
-		}
-		s, err := b.apply(at, "ARRAY[]", part...)
+		s, err := b.arrayCall(elems[lo:min(lo+fn.MaxArgs, len(elems))], t, at)
 		if err == nil && out != nil {
 			s, err = b.apply(at, "||", *out, s)
 		}
@@ -84,6 +80,18 @@ func (b *binder) arrayOf(elems []expr.Expr, t value.Type, at int) (scalar, error
 		out = &s
 	}
 	return *out, nil
+}
+
+// arrayCall builds an array of at most fn.MaxArgs elements of type t.
+func (b *binder) arrayCall(elems []expr.Expr, t value.Type, at int) (scalar, error) {
+	if t.Kind == value.Record {
+		return scalar{expr: hiddenCall("array", value.ArrayOf(t), elems...), at: at}, nil
+	}
+	var list []scalar
+	for _, e := range elems {
+		list = append(list, scalar{expr: e, at: at})
+	}
+	return b.apply(at, "ARRAY[]", list...)
 }
 
 // indirection binds a[i], a[i:j], jsonb subscripts and field selections.

@@ -23,7 +23,7 @@ func (b *binder) typedParam(n int, t value.Type, at int) (expr.Expr, error) {
 		return nil, b.unsupported(at, "a parameter of type record is", "Give it a type: $1::text.")
 	}
 	paramType := t
-	if !t.HoldsRows() && !t.Read() && t.ElemType().Spelling() == 0 { // a parameter has no type modifier
+	if !t.HoldsRows() && !t.Read() && t.ElemType().Spelling() == 0 { // a parameter has no modifier
 		paramType = value.Type{Kind: t.Kind, Elem: t.Elem}
 	}
 	b.params[n-1] = paramType

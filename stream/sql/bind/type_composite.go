@@ -230,7 +230,8 @@ func (b *binder) populate(name string, args []scalar, at int) (scalar, error) {
 		e, err = b.castTo(scalar{expr: e, at: at}, textType, true)
 	}
 	if err == nil {
-		e, err = b.castRows(scalar{expr: hiddenCall(function, textType, args[0].expr, e), at: at}, t, true)
+		literal := hiddenCall(function, textType, args[0].expr, e)
+		e, err = b.castRows(scalar{expr: literal, at: at}, t, true)
 	}
 	if err == nil {
 		e, err = b.checkDomains(e, 0)

@@ -173,7 +173,8 @@ func (b *binder) applyDomain(r *catalog.Relation, i int) error {
 		return v.err
 	}
 	code, err := b.encodeExpr(allOf(list))
-	r.Checks = append(slices.Clip(r.Checks), catalog.Check{Name: catalog.DomainCheckName(i), Expr: code})
+	r.Checks = append(slices.Clip(r.Checks),
+		catalog.Check{Name: catalog.DomainCheckName(i), Expr: code})
 	return err
 }
 
