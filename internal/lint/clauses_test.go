@@ -37,8 +37,9 @@ var unreadFields = map[string]string{
 		ColumnDef.Compression ColumnDef.Storage* ColumnDef.Fdwoptions CommonTableExpr.Ctematerialized
 		Constraint.Indexspace DropStmt.Concurrent IndexStmt.Concurrent
 		RefreshMatViewStmt.Concurrent`,
-	"there is no inheritance and no composite type": `
+	"there is no inheritance and no typed table": `
 		Constraint.IsNoInherit RangeVar.Inh RenameStmt.Behavior`,
+	"nothing depends on the constraint of a domain": `AlterDomainStmt.Behavior`,
 	"without ADMIN OPTION, no membership depends on another": `GrantRoleStmt.Behavior`,
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"weir/node/pgwire"
-	"weir/node/pgwire/format"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/bind"
@@ -38,7 +37,7 @@ func typeOID(r *catalog.Relation) int {
 	if r.IsEnum() {
 		return int(pgwire.OID(r.Type()))
 	}
-	return int(format.NamedOID(r.ID))
+	return int(pgwire.NamedOID(r.ID))
 }
 
 // columnOID returns the OID and the modifier of the type that a column is declared with.

@@ -29,5 +29,8 @@ const (
 // OID returns the pg_type OID of a type.
 func OID(t value.Type) uint32 { return format.OID(t) }
 
+// NamedOID returns the OID of the domain or row type with a catalog id.
+func NamedOID(id uint32) uint32 { return format.NamedOID(id) }
+
 // TypeModifier returns the atttypmod of a type.
 func TypeModifier(t value.Type) int32 { return format.TypeModifier(t) }

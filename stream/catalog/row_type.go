@@ -48,8 +48,8 @@ func (r *Relation) RowType() (value.Type, *value.Error) {
 }
 
 // Types returns the ids of the domains and row types that the columns of a relation or the
-// signature of a function have, and of the types that a function names. They are not sorted, and may
-// repeat.
+// signature of a function have, and of the types that a function names. They are not sorted, and
+// may repeat.
 func (o Object) Types() (ids []uint32) {
 	var add func(t value.Type, domain uint32)
 	add = func(t value.Type, domain uint32) {

@@ -209,8 +209,8 @@ func CheckComparable(t, u Type) *Error {
 func (t Type) plain() Type { return Type{Kind: t.Kind, Elem: t.Elem, Fields: t.Fields} }
 
 // CommonRecord is the type that records of two types share: the names are those of the first,
-// a modifier stays where both have it. It is a RowType if one of them is, and can hold the values of
-// the other. Arrays of records give an array. ok is false if they cannot be compared.
+// a modifier stays where both have it. It is a RowType if one of them is, and can hold the values
+// of the other. Arrays of records give an array. ok is false if they cannot be compared.
 func CommonRecord(t, u Type) (common Type, ok bool) {
 	if t == u {
 		return t, true

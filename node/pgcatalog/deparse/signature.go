@@ -7,7 +7,7 @@ import (
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/sql/bind"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -46,7 +46,7 @@ func declarations(list []catalog.Argument, cat *catalog.Catalog) []string {
 
 // TypeName returns the name of a type under the search path of cat.
 func TypeName(t value.Type, cat *catalog.Catalog) string {
-	if name := bind.TypeSQL(cat, t, 0); name != "" {
+	if name := sql.TypeSQL(cat, t, 0); name != "" {
 		return name
 	}
 	for _, r := range cat.Types() {

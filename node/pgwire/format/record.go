@@ -47,8 +47,8 @@ func appendRecord(dst []byte, t value.Type, d value.Datum) []byte {
 	return dst
 }
 
-// fieldOID returns the OID of a field's type. Some drivers compare it with that in pg_attribute. For
-// an array, the field does not tell whether its domain is over the array or over the elements.
+// fieldOID returns the OID of a field's type. Some drivers compare it with that in pg_attribute.
+// For an array, the field does not tell whether its domain is over the array or over the elements.
 func fieldOID(f value.Field) uint32 {
 	if f.Domain != 0 && f.Type.Kind != value.Array {
 		return NamedOID(f.Domain)

@@ -328,14 +328,6 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 		return b.createTrigger(s)
 	case *ast.CreateSeqStmt:
 		return b.createSequence(s)
-	case *ast.CreateEnumStmt:
-		return b.createEnum(s)
-	case *ast.CompositeTypeStmt:
-		return b.createComposite(s)
-	case *ast.CreateDomainStmt:
-		return b.createDomain(s)
-	case *ast.AlterDomainStmt:
-		return b.alterDomain(s)
 	case *ast.CreatePolicyStmt:
 		return b.createPolicy(s)
 	case *ast.CreateForeignServerStmt:
@@ -354,8 +346,6 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 		return b.alterTable(s)
 	case *ast.AlterSeqStmt:
 		return b.alterSequence(s)
-	case *ast.AlterEnumStmt:
-		return b.alterEnum(s)
 	case *ast.AlterPolicyStmt:
 		return b.alterPolicy(s)
 	case *ast.AlterForeignServerStmt:
@@ -370,6 +360,23 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 		return b.comment(s)
 	case *ast.DropStmt:
 		return b.drop(s)
+	}
+	return b.typeStatement(tree)
+}
+
+// typeStatement continues definitionStatement with the statements that define types.
+func (b *binder) typeStatement(tree ast.Stmt) (statement.Statement, error) {
+	switch s := tree.(type) {
+	case *ast.CreateEnumStmt:
+		return b.createEnum(s)
+	case *ast.AlterEnumStmt:
+		return b.alterEnum(s)
+	case *ast.CompositeTypeStmt:
+		return b.createComposite(s)
+	case *ast.CreateDomainStmt:
+		return b.createDomain(s)
+	case *ast.AlterDomainStmt:
+		return b.alterDomain(s)
 	}
 	return b.sessionStatement(tree)
 }

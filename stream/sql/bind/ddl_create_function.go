@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -33,10 +34,7 @@ func (b *binder) defineInlined(s *ast.CreateFunctionStmt) (statement.Statement, 
 	at := b.raw.Offset
 	parts, _ := NameParts(s.FuncName)
 	schema, err := b.functionSchema(parts)
-	if err != nil {
-		return nil, err
-	}
-	if err := b.checkInlinable(s); err != nil {
+	if err = cmp.Or(err, b.checkInlinable(s)); err != nil {
 		return nil, err
 	}
 	if s.IsProcedure {
