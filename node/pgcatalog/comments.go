@@ -21,6 +21,7 @@ func (t *tables) descriptions() []row {
 			out = append(out, row{"objoid": g.id, "classoid": classTrigger, "description": g.Comment})
 		}
 	}
+	out = append(out, t.typeComments()...)
 	for _, r := range t.Catalog().All() {
 		out = append(out, t.comments(r)...)
 		for _, w := range r.Watermarks {

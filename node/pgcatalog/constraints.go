@@ -37,6 +37,7 @@ type constraint struct {
 const constraintIDsPerRelation = 1 << 8
 
 func (t *tables) eachConstraint(visit func(constraint)) {
+	t.eachDomainConstraint(visit)
 	for _, r := range t.Catalog().All() {
 		n := int(r.ID) * constraintIDsPerRelation
 		if t.keyed(r) {
@@ -112,6 +113,9 @@ func (t *tables) constraints() (out []row) {
 			"condeferrable": c.deferrable, "condeferred": c.deferred, "convalidated": !c.separate,
 			"conrelid": int(c.of.ID), "conindid": c.index, "conislocal": true, "connoinherit": c.kind != "c",
 			"confupdtype": " ", "confdeltype": " ", "confmatchtype": " ",
+		}
+		if c.of.IsDomain() {
+			line["conrelid"], line["contypid"] = 0, typeOID(c.of)
 		}
 		if len(c.columns) > 0 {
 			line["conkey"] = numbers(c.of, c.columns)
@@ -219,7 +223,7 @@ func (t *tables) withTable(line row, r *catalog.Relation) row {
 
 func (t *tables) infoConstraints() (out []row) {
 	t.eachConstraint(func(c constraint) {
-		if c.kind == "t" {
+		if c.kind == "t" || c.of.IsDomain() {
 			return
 		}
 		line := t.withTable(t.constraintRow(&c), c.of)

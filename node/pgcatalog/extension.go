@@ -118,7 +118,7 @@ func (t *tables) dependencies() (out []row) {
 		}
 	}
 	return slices.Concat(out, t.sequenceOwners(), t.functionDependencies(), t.keyDependencies(),
-		t.triggerDependencies())
+		t.typeDependencies(), t.triggerDependencies())
 }
 
 const classFunction = 1255 // pg_proc

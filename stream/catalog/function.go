@@ -76,7 +76,8 @@ func (c *Catalog) SameFunction(f *Function) *Function {
 // SameKinds reports whether two functions have the same signature as far as the catalog can tell.
 func (f *Function) SameKinds(o *Function) bool {
 	return slices.EqualFunc(o.Args, f.Args, func(a, b Argument) bool { // an enum counts as text
-		return a.Type.Kind == b.Type.Kind && a.Type.Elem == b.Type.Elem
+		return a.Type.Kind == b.Type.Kind && a.Type.Elem == b.Type.Elem &&
+			a.Type.RowID() == b.Type.RowID()
 	})
 }
 

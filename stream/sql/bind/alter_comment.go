@@ -22,7 +22,9 @@ var commentable = []ast.ObjectType{
 func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 	onCode := b.rules.Supports(feature.Routines) &&
 		(b.namesFunction(s.Objtype) || s.Objtype == ast.OBJECT_TRIGGER)
-	if !onCode && !slices.Contains(commentable, s.Objtype) {
+	onType := b.rules.Supports(feature.UserTypes) &&
+		(b.namesType(s.Objtype) || s.Objtype == ast.OBJECT_DOMCONSTRAINT)
+	if !onCode && !onType && !slices.Contains(commentable, s.Objtype) {
 		b.notice("01000", "this comment is not stored",
 			"Only comments on tables, views, columns, indexes and constraints are stored.")
 		return &statement.Release{What: "COMMENT"}, nil
@@ -33,6 +35,9 @@ func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 	}
 	if onCode {
 		return b.commentCode(s.Object, strings.ToValidUTF8(s.Comment, ""))
+	}
+	if onType {
+		return b.commentOnType(s)
 	}
 	list, _ := s.Object.(*ast.NodeList)
 	parts, _ := NameParts(list)
@@ -52,6 +57,11 @@ func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 		return b.commentIndex(rv, c)
 	}
 	r, err := b.relation(rv)
+	if err != nil && s.Objtype == ast.OBJECT_COLUMN && b.rules.Supports(feature.UserTypes) {
+		if t, _, missing := b.typeToAlter(namesOf(rv), catalog.Composite); missing == nil {
+			r, err = t, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}

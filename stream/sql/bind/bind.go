@@ -185,6 +185,8 @@ func (b *binder) since(tree ast.Stmt) feature.Since {
 		return feature.Triggers
 	case *ast.CreateSchemaStmt:
 		return feature.Schemas
+	case *ast.CompositeTypeStmt, *ast.CreateDomainStmt, *ast.AlterDomainStmt:
+		return feature.UserTypes
 	case *ast.GrantRoleStmt:
 		return feature.RoleMembership
 	case *ast.CreateRoleStmt, *ast.AlterRoleSetStmt, *ast.DropRoleStmt, *ast.AlterSystemStmt,
@@ -219,6 +221,7 @@ var objectSince = map[ast.ObjectType]feature.Since{
 	ast.OBJECT_SCHEMA:         feature.Schemas,
 	ast.OBJECT_SEQUENCE:       feature.Sequences,
 	ast.OBJECT_TYPE:           2,
+	ast.OBJECT_DOMAIN:         feature.UserTypes,
 	ast.OBJECT_VIEW:           2,
 	ast.OBJECT_AGGREGATE:      feature.FunctionKinds,
 	ast.OBJECT_FOREIGN_SERVER: feature.Links,
@@ -329,13 +332,14 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 		return b.createTrigger(s)
 	case *ast.CreateSeqStmt:
 		return b.createSequence(s)
-	case *ast.CreateEnumStmt:
-		return b.createEnum(s)
 	case *ast.CreatePolicyStmt:
 		return b.createPolicy(s)
 	case *ast.CreateForeignServerStmt:
 		return b.createServer(s)
 	case *ast.AlterTableStmt:
+		if s.Objtype == ast.OBJECT_TYPE && b.rules.Supports(feature.UserTypes) {
+			return b.alterAttributes(s)
+		}
 		if !b.raw.Clauses.Stream ||
 			b.rules.Supports(feature.Policies) && slices.ContainsFunc(b.commands(s), setsRowSecurity) {
 			return b.alterRelation(s)
@@ -346,8 +350,6 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 		return b.alterTable(s)
 	case *ast.AlterSeqStmt:
 		return b.alterSequence(s)
-	case *ast.AlterEnumStmt:
-		return b.alterEnum(s)
 	case *ast.AlterPolicyStmt:
 		return b.alterPolicy(s)
 	case *ast.AlterForeignServerStmt:
@@ -362,6 +364,23 @@ func (b *binder) definitionStatement(tree ast.Stmt) (statement.Statement, error)
 		return b.comment(s)
 	case *ast.DropStmt:
 		return b.drop(s)
+	}
+	return b.typeStatement(tree)
+}
+
+// typeStatement continues definitionStatement with the statements that define types.
+func (b *binder) typeStatement(tree ast.Stmt) (statement.Statement, error) {
+	switch s := tree.(type) {
+	case *ast.CreateEnumStmt:
+		return b.createEnum(s)
+	case *ast.AlterEnumStmt:
+		return b.alterEnum(s)
+	case *ast.CompositeTypeStmt:
+		return b.createComposite(s)
+	case *ast.CreateDomainStmt:
+		return b.createDomain(s)
+	case *ast.AlterDomainStmt:
+		return b.alterDomain(s)
 	}
 	return b.sessionStatement(tree)
 }
@@ -406,7 +425,7 @@ func (b *binder) drop(s *ast.DropStmt) (statement.Statement, error) {
 	switch s.RemoveType {
 	case ast.OBJECT_SCHEMA:
 		return b.dropSchema(s)
-	case ast.OBJECT_TYPE:
+	case ast.OBJECT_TYPE, ast.OBJECT_DOMAIN:
 		return b.dropTypes(s)
 	case ast.OBJECT_FUNCTION, ast.OBJECT_AGGREGATE, ast.OBJECT_PROCEDURE, ast.OBJECT_ROUTINE:
 		return b.dropFunction(s)

@@ -139,7 +139,7 @@ func (b *binder) applyToSortKeys(
 // operandKey returns the sort key of a value that is compared with one of type t.
 func (b *binder) operandKey(s scalar, t value.Type, at int) (e expr.Expr, err error) {
 	switch have := s.typ(); {
-	case t.Kind == value.Record && have.Kind == value.Record:
+	case t.HoldsRows() && have.HoldsRows():
 		if e, err = b.castTo(s, t, true); err != nil {
 			return nil, err
 		}
