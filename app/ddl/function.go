@@ -6,6 +6,7 @@ import (
 	"weir/app/dml"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -106,11 +107,18 @@ func (d *Runner) dropFunctions(s *sql.DropFunction) *tx.Reject {
 		if rej := d.mayDropFunction(f); rej != nil {
 			return rej
 		}
-		d.removeFunction(f)
+		d.dropFunction(f)
 		gone = append(gone, f)
 	}
 	d.warnOfCopies(gone)
 	return nil
+}
+
+// dropFunction removes a function together with the grants on it.
+func (d *Runner) dropFunction(f *catalog.Function) {
+	if d.removeFunction(f); d.s.X.Rules.Supports(feature.Routines) {
+		d.addStep(func(b Block) { b.DropGrants(f.ID) })
+	}
 }
 
 func (d *Runner) removeFunction(f *catalog.Function) {

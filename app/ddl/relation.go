@@ -184,6 +184,12 @@ func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 	d.s.Budget.Take(int64(len(all.Also)))
 	closings := d.s.X.ClosingLimit()
 	for _, s := range append([]*sql.Grant{all}, all.Also...) {
+		if f := d.s.Catalog().FunctionByID(s.Relation); f != nil {
+			if rej := d.grantExecute(s, f); rej != nil {
+				return rej
+			}
+			continue
+		}
 		def := d.s.Catalog().ByID(s.Relation)
 		if def == nil {
 			return unknown(s.Relation)

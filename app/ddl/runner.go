@@ -49,7 +49,7 @@ type Block interface {
 	Revoked(relation uint32, roles []string, limit int)
 	// AdvanceWatermark raises watermark k of a stream to at least the given time.
 	AdvanceWatermark(stream uint32, k int, to int64)
-	// DropGrants deletes all grants on a relation or a schema.
+	// DropGrants deletes all grants on a relation, a function or a schema.
 	DropGrants(id uint32)
 	// Stage adds a table's delta to the current segment.
 	Stage(relation uint32, delta *batch.Batch)

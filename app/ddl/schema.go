@@ -49,7 +49,7 @@ func (d *Runner) schema(stmt sql.Statement) *tx.Reject {
 				}
 			}
 			gone = append(gone, f)
-			d.removeFunction(f)
+			d.dropFunction(f)
 		}
 		d.warnOfCopies(gone)
 		d.addStep(func(b Block) {

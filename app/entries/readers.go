@@ -45,7 +45,7 @@ type refusal struct {
 
 // Check returns a 42501 rejection unless role may read all the relations. The empty role is
 // anonymous and can read only public relations. Relations in the query of a plain view are read
-// with the privileges of the view's owner.
+// with the privileges of the view's owner. A reading of a function requires EXECUTE.
 func (r *Readers) Check(role string, relations []plan.Reading) error {
 	for _, read := range relations {
 		if read.By == "" {
@@ -145,8 +145,8 @@ func (r *Readers) needs(read plan.Reading) (
 			return nil, nil, err
 		}
 		return last.needs(read)
-	case def == nil:
-		return nil, nil, nil // the query reports that it does not exist
+	case def == nil: // if it is no function either, the query reports that it does not exist
+		return nil, nil, r.checkExecute(r.Catalog.FunctionByID(id), role)
 	case def.Kind == catalog.Errors && !r.OpenErrors:
 		// Its rows quote the failed input rows, including values that the view does not expose.
 		inputs := r.currentAndPast(def.Of,

@@ -57,9 +57,9 @@ func Roles(unit auth.Lister) (out []Role) {
 	return out
 }
 
-// Grant lists a role's privileges on a relation or a schema, by their SQL names.
+// Grant lists a role's privileges on an object, by their SQL names.
 type Grant struct {
-	Relation uint32 // or the id of a schema
+	Relation uint32 // or the id of a schema or a function
 	Role     string // "" means PUBLIC
 	Rights   []string
 	Granted  []string // Rights without the implicit SELECT
@@ -81,7 +81,7 @@ type AuthUnit interface {
 	auth.Scanner
 }
 
-// Grants returns all privileges on relations and then on schemas, sorted by object and role. It
+// Grants returns all privileges on relations, schemas and functions, sorted by object and role. It
 // includes implicit SELECT privileges, such as those of PUBLIC or the owner. reading specifies
 // whether the protocol version has SELECT privileges.
 func Grants(r AuthUnit, cat *catalog.Catalog, reading bool) (out []Grant) {
@@ -135,6 +135,9 @@ func Grants(r AuthUnit, cat *catalog.Catalog, reading bool) (out []Grant) {
 		for _, role := range slices.Sorted(maps.Keys(given[s.ID])) {
 			out = append(out, grantOf(s.ID, role, given[s.ID][role], schemaRights))
 		}
+	}
+	for _, f := range cat.Functions("") {
+		out = append(out, executeGrants(r, f, given[f.ID])...)
 	}
 	return out
 }

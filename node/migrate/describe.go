@@ -187,6 +187,8 @@ func (p *describer) object(def catalog.Object) *object {
 		p.rowSecurity(o)
 		p.comments(o)
 		p.privilegesOn(o)
+	} else if r == nil && !def.Function.IsModel() {
+		p.executePrivileges(o)
 	}
 	return o
 }

@@ -26,8 +26,8 @@ type grant struct {
 	column          string // "" for the whole relation
 }
 
-// privileges has the grants on relations and schemas by their ids, each with its WRITERS. SELECT
-// for PUBLIC is in readers instead.
+// privileges has the grants on objects by their ids, each with its WRITERS. SELECT
+// and EXECUTE for PUBLIC are in readers instead.
 type privileges struct {
 	grants  map[uint32]map[grant][]string
 	readers map[uint32]string
@@ -38,6 +38,12 @@ func newPrivileges() privileges {
 }
 
 func (p privileges) set(id uint32, g grant, writers []string, revoke bool) {
+	if g == (grant{privilege: "EXECUTE"}) {
+		if p.readers[id] = readersDefault; revoke {
+			p.readers[id] = readersPrivate
+		}
+		return
+	}
 	if g.privilege == "SELECT" {
 		public := g == grant{privilege: "SELECT"}
 		switch {
@@ -65,7 +71,7 @@ func (p privileges) set(id uint32, g grant, writers []string, revoke bool) {
 func readPrivileges(roles entries.AuthUnit, cat *catalog.Catalog) privileges {
 	p := newPrivileges()
 	for _, g := range entries.Grants(roles, cat, true) {
-		if r := cat.ByID(g.Relation); r != nil && r.Owner == g.Role {
+		if r := cat.Object(g.Relation); r.Exists() && r.Owner() == g.Role {
 			g.Granted = nil
 		}
 		if inherits, _ := auth.InheritsReaders(roles, g.Relation); g.Restricted && !inherits {
@@ -91,11 +97,15 @@ func readPrivileges(roles entries.AuthUnit, cat *catalog.Catalog) privileges {
 var privilegeNames = map[sql.Privilege]string{
 	sql.PrivInsert: "INSERT", sql.PrivSelect: "SELECT", sql.PrivUpdate: "UPDATE",
 	sql.PrivDelete: "DELETE", sql.PrivReferences: "REFERENCES", sql.PrivCreate: "CREATE",
-	sql.PrivUsage: "USAGE", sql.PrivRetract: "RETRACT",
+	sql.PrivUsage: "USAGE", sql.PrivRetract: "RETRACT", sql.PrivExecute: "EXECUTE",
 }
 
 // execute records a GRANT or REVOKE of the folder.
 func (p privileges) execute(r *catalog.Relation, g *sql.Grant) {
+	if r == nil {
+		p.set(g.Relation, grant{g.Role, privilegeNames[sql.PrivExecute], ""}, nil, g.Revoke)
+		return
+	}
 	for _, privilege := range g.Privileges {
 		name := privilegeNames[privilege]
 		if r.Kind == catalog.Numbers && privilege == sql.PrivInsert {
@@ -140,6 +150,18 @@ func (p *describer) privilegesOn(o *object) {
 			p.grants(o, seq.ID, "SEQUENCE "+relationName(p.cat, seq))
 		}
 	}
+}
+
+// executePrivileges adds the privileges on a function.
+func (p *describer) executePrivileges(o *object) {
+	on := "ROUTINE " + o.name
+	if p.privileges.readers[o.id] == readersPrivate {
+		o.parts = append(o.parts, part{
+			class: classGrant, name: "EXECUTE withheld from PUBLIC",
+			add: "REVOKE EXECUTE ON " + on + " FROM PUBLIC", drop: "GRANT EXECUTE ON " + on + " TO PUBLIC",
+		})
+	}
+	p.grants(o, o.id, on)
 }
 
 // public reports whether every role can read a relation.

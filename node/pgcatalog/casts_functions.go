@@ -20,9 +20,21 @@ func (t *tables) functionCasts() []*catalog.Function {
 	if !t.mentions(functionMentions...) {
 		return nil
 	}
+	names, signatures, byName, bySignature := t.functionNames()
+	out := aliasCasts(regproc, names, lookup(byName, functionKey()))
+	if t.mentions("regprocedure") {
+		id := signatureID(bySignature, t.typeNames())
+		out = append(out, aliasCasts("regprocedure", signatures, id)...)
+	}
+	return out
+}
+
+// functionNames returns the names and signatures of all functions by OID, and their OIDs by
+// functionKey.
+func (t *tables) functionNames() (names, signatures, byName, bySignature map[string]string) {
 	cat, types := t.alongPath(), t.typeNames()
-	names, signatures := map[string]string{}, map[string]string{}
-	byName, bySignature := map[string]string{}, map[string]string{}
+	names, signatures = map[string]string{}, map[string]string{}
+	byName, bySignature = map[string]string{}, map[string]string{}
 	for _, p := range t.procs() {
 		id, name := strconv.Itoa(p["oid"].(int)), expr.QuoteIdent(p["proname"].(string))
 		qualified := "pg_catalog." + name
@@ -46,11 +58,7 @@ func (t *tables) functionCasts() []*catalog.Function {
 		}
 	}
 	maps.DeleteFunc(byName, func(_, id string) bool { return id == "" })
-	out := aliasCasts(regproc, names, lookup(byName, functionKey()))
-	if t.mentions("regprocedure") {
-		out = append(out, aliasCasts("regprocedure", signatures, signatureID(bySignature, types))...)
-	}
-	return out
+	return names, signatures, byName, bySignature
 }
 
 var withoutSpacesAndQuotes = strings.NewReplacer(" ", "", `"`, "")

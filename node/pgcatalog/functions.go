@@ -19,7 +19,7 @@ import (
 const (
 	text, number  = value.Text, value.Int8
 	small, truth  = value.Int4, value.Bool
-	readingRights = `(?i)(^|,)\s*(SELECT|USAGE|CONNECT|EXECUTE|SET)\s*(,|$)`
+	readingRights = `(?i)(^|,)\s*(SELECT|USAGE|CONNECT|SET)\s*(,|$)`
 )
 
 // functions are those of pg_catalog that clients call, as functions that a query takes over like
@@ -35,6 +35,7 @@ func (t *tables) functions() []*catalog.Function {
 		{[]string{"pg_get_ruledef"}, t.ruleFunctions},
 		{[]string{"pg_export_snapshot"}, t.exportSnapshot},
 		{[]string{"has_"}, t.relationRights},
+		{[]string{"has_function_privilege"}, t.functionRights},
 		{[]string{"pg_has_role"}, t.roleRights},
 		{[]string{"_wal_", "pg_get_replica"}, t.positions},
 		{[]string{"acldefault"}, t.defaultAccess},
@@ -286,8 +287,7 @@ func formatType(types map[string]string) expr.Expr {
 // rights say that everybody reads everything, and nothing about changes, which the network judges.
 func rights() (out []*catalog.Function) {
 	for _, name := range []string{
-		"has_schema_privilege", "has_database_privilege", "has_function_privilege",
-		"has_parameter_privilege",
+		"has_schema_privilege", "has_database_privilege", "has_parameter_privilege",
 	} {
 		for _, args := range [][]value.Kind{
 			{text, text},

@@ -13,9 +13,10 @@ import (
 // aclLetters lists the privileges with their letters in pg_class.relacl, in PostgreSQL's order.
 var aclLetters = []string{
 	"INSERT a", "SELECT r", "UPDATE w", "DELETE d", "REFERENCES x", "USAGE U", "CREATE C",
+	"EXECUTE X",
 }
 
-// grants returns the network's grants by relation or schema. pg_dump sees only those that were
+// grants returns the network's grants by object. pg_dump sees only those that were
 // made, because granting an implicit SELECT would change who else can read the relation.
 func (t *tables) grants() map[uint32][]Grant {
 	out := map[uint32][]Grant{}
@@ -64,23 +65,26 @@ func schemaAccess(grants []Grant, owner string, public bool) any {
 	return accessList(list, owner)
 }
 
-// ownerRights lists the privileges that the owner of a new relation, sequence or schema is granted,
-// by the letters of acldefault.
+// ownerRights lists the privileges that the owner of a new object is granted, by the letters
+// of acldefault.
 var ownerRights = map[string][]string{
 	"r": {"INSERT", "UPDATE", "DELETE"}, "s": {"UPDATE", "USAGE"}, "n": {"USAGE", "CREATE"},
+	"f": {"EXECUTE"},
 }
 
 var publicSelect = Grant{Rights: []string{"SELECT"}}
 
 // defaultAccess returns the function acldefault. By default a relation can be changed by its owner
-// and read by everyone. Functions and types have no access lists.
+// and read by everyone. Everyone can call a function. Types have no access lists.
 func (t *tables) defaultAccess() []*catalog.Function {
 	const between = "\x01" // a separator that occurs in no name
 	lists := map[string]string{}
 	for i, name := range t.roles() {
 		for kind, own := range ownerRights {
 			list := []Grant{{Role: name, Rights: own}}
-			if kind != "n" && !Dumping(t.Settings) {
+			if kind == "f" {
+				list = []Grant{{Rights: own}, list[0]}
+			} else if kind != "n" && !Dumping(t.Settings) {
 				list = append(list, publicSelect)
 			}
 			lists[kind+strconv.Itoa(firstRole+i)] = strings.Join(accessList(list, name), between)

@@ -18,7 +18,7 @@ const languageWasm = 15
 
 // procs returns the rows of pg_proc: the built-in functions and the user-defined ones.
 func (t *tables) procs() []row {
-	out := slices.Clone(builtin().procs)
+	out, grants := slices.Clone(builtin().procs), t.grants()
 	for _, f := range userFunctions(t.Catalog()) {
 		types := make([]int, len(f.Args))
 		names := make([]string, len(f.Args))
@@ -37,6 +37,7 @@ func (t *tables) procs() []row {
 			"prorettype": int(pgwire.OID(f.Result)), "proargtypes": types, "proargnames": named,
 			"prosrc": deparse.FunctionBody(f, t.alongPath()),
 		}
+		r["proacl"] = functionAccess(grants[f.ID], f)
 		if m := f.Module(); m != nil {
 			r["prolang"], r["probin"], r["prosrc"] = languageWasm, m.Hash.String(), m.Export
 			if code := t.Catalog().Blob(m.Hash); code != nil && Dumping(t.Settings) {

@@ -15,7 +15,7 @@ const (
 	HistTx
 	HistRole
 	HistKey
-	numStampedColumns
+	HistCall // only if the history RecordsCalls
 
 	NumHistoryColumns = HistHeight
 )
@@ -25,6 +25,8 @@ const (
 	// OptionVersions is "transaction" if the history has a version for each transaction. One that was
 	// made before protocol version 3 has a version for each block time.
 	OptionVersions = "history_versions"
+	// optionCalls is "true" if the history has the column HistCall, as from protocol version 4.
+	optionCalls = "weir.history_calls"
 	// OptionSince is the block time, in microseconds, from which on the history is complete.
 	OptionSince = "history_since"
 	// OptionGap says why the table may have had rows before that time: GapAdded or GapPruned.
@@ -48,16 +50,26 @@ func (r *Relation) SetPerTransaction() {
 	r.Versioned, r.Options = true, r.Options.With(OptionVersions, "transaction")
 }
 
+// RecordsCalls reports whether the history of a table records the routine that made each change.
+func (r *Relation) RecordsCalls() bool { return r.Options.Get(optionCalls) != "" }
+
+// SetRecordsCalls completes SetPerTransaction for a history that RecordsCalls.
+func (r *Relation) SetRecordsCalls() { r.Options = r.Options.With(optionCalls, "true") }
+
 // ClearHistory takes the history away from a table that is being defined.
 func (r *Relation) ClearHistory() {
 	r.Versioned, r.Retention = false, Retention{}
-	r.Options = r.Options.With(OptionVersions, "").With(OptionSince, "").With(OptionGap, "")
+	r.Options = r.Options.With(OptionVersions, "").With(OptionSince, "").With(OptionGap, "").
+		With(optionCalls, "")
 }
 
 // HistoryColumns is how many columns the history of a table has in front of the table's.
 func (r *Relation) HistoryColumns() int {
-	if r.PerTransaction() {
-		return numStampedColumns
+	switch {
+	case r.RecordsCalls():
+		return HistCall + 1
+	case r.PerTransaction():
+		return HistCall
 	}
 	return NumHistoryColumns
 }
@@ -98,6 +110,8 @@ func historyOf(t *Relation) *Relation {
 		HistTx:        {Name: "weir_tx", Type: value.Of(value.Int4), NotNull: true},
 		HistRole:      {Name: "weir_role", Type: value.Of(value.Text)},
 		HistKey:       {Name: "weir_key", Type: value.Of(value.Text)},
+		// It is hidden, so that SELECT * has the same columns as in older histories.
+		HistCall: {Name: "weir_call", Type: value.Of(value.Text), Hidden: true},
 	}[:front], nullable(t.Columns)...)
 	key := make([]int, 0, len(t.Key)+3)
 	for _, k := range t.Key {
@@ -119,6 +133,7 @@ type Stamp struct {
 	Tx     int32  // position of the transaction in its block; NoTx: there is none
 	Role   string // "": unknown
 	Key    string // public key of the signer, in hexadecimal; "": none
+	Call   string // the outermost routine that was running; "": none
 }
 
 // NoTx is Stamp.Tx of the first version of a row that is older than the history.
@@ -149,6 +164,9 @@ func (r *Relation) StampedVersion(vals []value.Datum, by Stamp, deleted bool) []
 	out[HistDeleted] = value.NewBool(deleted)
 	if front > HistHeight {
 		copy(out[HistHeight:], by.values())
+	}
+	if front > HistCall && by.Call != "" {
+		out[HistCall] = value.NewText(by.Call)
 	}
 	if !deleted {
 		copy(out[front:], vals)

@@ -176,6 +176,7 @@ const (
 	PrivCreate     = statement.PrivCreate
 	PrivUsage      = statement.PrivUsage
 	PrivRetract    = statement.PrivRetract
+	PrivExecute    = statement.PrivExecute
 )
 
 // Parse splits a text into its statements and parses each. Empty statements are left out. The

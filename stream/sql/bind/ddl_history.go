@@ -37,7 +37,9 @@ func (b *binder) setHistory(r *catalog.Relation, on bool) {
 	case !on:
 		r.ClearHistory()
 	case b.rules.Supports(feature.Histories):
-		r.SetPerTransaction()
+		if r.SetPerTransaction(); b.rules.Supports(feature.Routines) {
+			r.SetRecordsCalls()
+		}
 	default:
 		r.Versioned = true
 	}

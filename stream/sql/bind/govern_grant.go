@@ -21,6 +21,9 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 	if s.Objtype == ast.OBJECT_SCHEMA && b.rules.Supports(feature.Schemas) {
 		return b.grantSchema(s)
 	}
+	if routineTargets[s.Objtype] != "" && b.rules.Supports(feature.Routines) {
+		return b.grantExecute(s)
+	}
 	if err := b.checkGrant(s); err != nil {
 		return nil, err
 	}

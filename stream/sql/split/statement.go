@@ -86,7 +86,7 @@ func (s *splitter) atHome(id uint32, text string) error {
 
 func (s *splitter) grant(g *sql.Grant, text string) error {
 	if !slices.Equal(g.Privileges, []sql.Privilege{sql.PrivSelect}) && len(g.Also) == 0 &&
-		g.Columns.Select == "" {
+		g.Columns.Select == "" && !slices.Contains(g.Privileges, sql.PrivExecute) {
 		return s.atHome(g.Relation, text)
 	}
 	if err := s.wherever(text); err != nil {

@@ -356,6 +356,7 @@ const (
 	PrivReferences Privilege = 7
 	// PrivRetract is DELETE on a stream with corrections, for the rows that the role has produced.
 	PrivRetract Privilege = 8
+	PrivExecute Privilege = 9
 )
 
 // MaxGrants is how many pairs of a relation and a role one GRANT or REVOKE can name; else 54000.
@@ -365,10 +366,10 @@ const (
 	MaxFormerGrants = 256
 )
 
-// Grant gives rights on a relation to a role, or takes them back.
+// Grant gives rights on a relation or a function to a role, or takes them back.
 type Grant struct {
 	Info
-	Relation   uint32 // 0: the schemas that the statement names have none
+	Relation   uint32 // or a function; 0: the schemas that the statement names have none
 	Name       string
 	Role       string      // "": PUBLIC, which is every role
 	Privileges []Privilege // ascending, without repeats

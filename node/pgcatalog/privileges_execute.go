@@ -1,0 +1,65 @@
+package pgcatalog
+
+import (
+	"slices"
+	"strconv"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// functionAccess returns pg_proc.proacl, which is NULL for a function with the default privileges.
+func functionAccess(grants []Grant, f *catalog.Function) any {
+	if len(grants) == 0 {
+		return nil
+	}
+	return accessList(grants, f.Owner)
+}
+
+// functionRights returns the overloads of has_function_privilege.
+func (t *tables) functionRights() (out []*catalog.Function) {
+	// Only the functions that PUBLIC cannot call have entries: one alone, and one for each role.
+	may, grants := map[string]string{}, t.grants()
+	for _, f := range userFunctions(t.Catalog()) {
+		if len(grants[f.ID]) == 0 || !grants[f.ID][0].Restricted {
+			continue
+		}
+		id := strconv.Itoa(int(f.ID))
+		may[id] = "false"
+		for _, m := range t.members() {
+			if slices.ContainsFunc(grants[f.ID], func(g Grant) bool {
+				return g.Role == m.Name || slices.Contains(m.Groups, g.Role)
+			}) {
+				may[m.Name+keySeparator+id] = "true"
+			}
+			if m.Name == f.Owner && m.Org != "" {
+				may[m.Org+keySeparator+id] = "true"
+			}
+		}
+	}
+	_, _, _, bySignature := t.functionNames()
+	byText := signatureID(bySignature, t.typeNames())
+	for _, first := range [][]value.Kind{nil, {text}, {number}} {
+		role, at := textOf(t.Role), len(first)
+		if at > 0 {
+			role = t.roleArgument(0, first[0])
+		}
+		for _, kind := range []value.Kind{text, number} {
+			id := argument(at, number)
+			if kind == text {
+				id = expr.Remap(byText, func(int) int { return at })
+			}
+			known := call("=", cast(id, text), cast(id, text)) // NULL for an unknown signature
+			has := &expr.Coalesce{T: value.Of(text), Args: []expr.Expr{
+				lookup(may, keyOf(role, id)), lookup(may, keyOf(id)), cast(known, text),
+			}}
+			body := &expr.And{Args: []expr.Expr{
+				call("=", has, textOf("true")), asksFor(argument(at+1, text), textOf("EXECUTE")),
+			}}
+			args := slices.Concat(first, []value.Kind{kind, text})
+			out = append(out, function("has_function_privilege", body, args...))
+		}
+	}
+	return out
+}

@@ -1,0 +1,94 @@
+package bind
+
+import (
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/sql/statement"
+)
+
+// routineTargets has the word for each kind of object on which EXECUTE can be granted.
+var routineTargets = map[ast.ObjectType]string{
+	ast.OBJECT_FUNCTION: "function", ast.OBJECT_PROCEDURE: "procedure", ast.OBJECT_ROUTINE: "routine",
+}
+
+// grantExecute binds GRANT and REVOKE on functions and procedures.
+func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
+	at := b.raw.Offset
+	switch {
+	case s.GrantOption:
+		return nil, b.unsupported(at, "WITH GRANT OPTION is", "")
+	case s.Targtype == ast.ACL_TARGET_DEFAULTS || b.raw.Clauses.Writers != nil:
+		return nil, b.unsupported(at, "this kind of GRANT is", "")
+	}
+	for _, n := range Items(s.Privileges) {
+		switch p, _ := n.(*ast.AccessPriv); {
+		case p == nil:
+		case HasItems(p.Cols):
+			return nil, b.errorf(at, "0LP01", "column privileges are only valid for relations")
+		case !strings.EqualFold(p.PrivName, "execute"):
+			return nil, b.errorf(at, "0LP01", "invalid privilege type %s for %s",
+				strings.ToUpper(p.PrivName), routineTargets[s.Objtype])
+		}
+	}
+	functions, err := b.grantedFunctions(s)
+	if err != nil {
+		return nil, err
+	}
+	if n := len(functions) * len(Items(s.Grantees)); n > b.maxGrants() {
+		return nil, b.limitf(at, stateProgramLimit, "a statement can change at most %d grants",
+			b.maxGrants())
+	} else if n == 0 {
+		return &statement.Grant{Revoke: !s.IsGrant}, nil
+	}
+	var all []*statement.Grant
+	for _, f := range functions {
+		for _, n := range s.Grantees.Items {
+			role, err := b.grantee(n)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, &statement.Grant{
+				Relation: f.ID, Name: f.Name, Role: role, Revoke: !s.IsGrant,
+				Privileges: []statement.Privilege{statement.PrivExecute},
+			})
+		}
+	}
+	all[0].Also = all[1:]
+	return all[0], nil
+}
+
+// grantedFunctions returns the functions that a GRANT names, individually or by schema.
+func (b *binder) grantedFunctions(s *ast.GrantStmt) (out []*catalog.Function, err error) {
+	fits := func(f *catalog.Function) bool {
+		return s.Objtype == ast.OBJECT_ROUTINE ||
+			(f.Kind() == catalog.Procedure) == (s.Objtype == ast.OBJECT_PROCEDURE)
+	}
+	for _, object := range Items(s.Objects) {
+		if o, named := object.(*ast.ObjectWithArgs); named {
+			f, err := b.functionNamed(o, false)
+			if err != nil {
+				return nil, err
+			}
+			if !fits(f) {
+				return nil, b.errorf(b.raw.Offset, stateWrongObject, "%s is not a %s", f.Signature(),
+					routineTargets[s.Objtype])
+			}
+			out = append(out, f)
+			continue
+		}
+		id, err := b.schema(objectName(object), b.raw.Offset)
+		if err != nil {
+			return nil, err
+		}
+		_, all := b.catalog.InSchema(id)
+		for _, f := range all {
+			if !f.IsModel() && fits(f) {
+				out = append(out, f)
+			}
+		}
+	}
+	return out, nil
+}
