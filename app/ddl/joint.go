@@ -36,12 +36,23 @@ func (d *Runner) checkAgreed(before *catalog.Catalog) *tx.Reject {
 	return m.RecordDefinitions(before, after, changed, d.Text, by)
 }
 
-// revokeFromHandedOver revokes all privileges to write the relations that a collective has just
-// taken over. Their former owner could have granted any, unseen by those who approve.
+// revokeFromHandedOver revokes all privileges to write the relations, and to call the definers, that
+// a collective has just taken over. Their former owner could have granted any, unseen by those who
+// approve.
 func (d *Runner) revokeFromHandedOver(c joint.Context, before *catalog.Catalog, changed []uint32) {
 	for _, id := range changed {
 		was, now := before.Object(id), d.s.Catalog().Object(id)
-		if was.Relation == nil || was.Owner() == now.Owner() || !c.Collective(now.Owner()) {
+		if !was.Exists() || was.Owner() == now.Owner() || !c.Collective(now.Owner()) {
+			continue
+		}
+		if f := now.Function; f != nil && f.IsRoutine() && f.Routine().Definer {
+			auth.RevokeExecute(c.Auth, id)
+			d.Notices = append(d.Notices, tx.Notice{
+				SQLState: "01000", Hint: "A script can GRANT EXECUTE again, after OWNER TO.",
+				Message: "only its owner can now call " + joint.Describe(d.s.Catalog(), now),
+			})
+		}
+		if was.Relation == nil {
 			continue
 		}
 		roles := mustRead(auth.RevokeWrites(c.Auth, id, now.Owner()))

@@ -28,10 +28,10 @@ type Dependencies []Dependency
 // that the script names or changes, and copied those whose rows it takes. It depends on those rows
 // if they are in a table that one organisation could change after the others have approved.
 func (c Context) Record(cat *catalog.Catalog, used, copied []uint32) (out Dependencies) {
-	rows := c.closure(cat, copied, func(o, _ catalog.Object) bool {
+	rows := c.closure(cat, copied, nil, func(o, _ catalog.Object) bool {
 		return !o.Data() && !c.Collective(o.Owner())
 	})
-	for _, id := range c.closure(cat, used, func(o, _ catalog.Object) bool {
+	for _, id := range c.closure(cat, used, nil, func(o, _ catalog.Object) bool {
 		return !o.Data() || c.Collective(o.Owner())
 	}) {
 		o := cat.Upcoming(id)

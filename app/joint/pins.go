@@ -64,9 +64,11 @@ func Describe(cat *catalog.Catalog, o catalog.Object) string {
 
 // closure visits the roots and what they depend on, breadth first, each once. visit gets an object
 // and the one through which it was reached, and reports whether to follow all its dependencies.
-// Otherwise only the types of its columns are followed. closure returns the ids in ascending order.
+// Otherwise only the types of its columns are followed. If ignores is not nil, it can exclude what
+// the source of a routine names. closure returns the ids in ascending order.
 func (c Context) closure(
-	cat *catalog.Catalog, roots []uint32, visit func(o, from catalog.Object) bool,
+	cat *catalog.Catalog, roots []uint32, ignores func(routine, named uint32) bool,
+	visit func(o, from catalog.Object) bool,
 ) []uint32 {
 	type edge struct {
 		id   uint32
@@ -96,6 +98,13 @@ func (c Context) closure(
 			c.pay(def)
 			for _, id := range dependencies(def, enums, all) {
 				queue = append(queue, edge{id, o})
+			}
+		}
+		if f := o.Function; all && f != nil && f.Interpreted() {
+			for _, id := range c.namedBy(cat, f) {
+				if ignores == nil || !ignores(f.ID, id) {
+					queue = append(queue, edge{id, o})
+				}
 			}
 		}
 	}
@@ -130,6 +139,9 @@ func dependencies(o catalog.Object, enums map[int]uint32, all bool) (ids []uint3
 			ids = append(ids, key.Parent)
 		}
 		ids = append(ids, sql.Callees(o.Relation)...)
+		for _, t := range o.Relation.Triggers() {
+			ids = append(ids, t.Function)
+		}
 	}
 	return ids
 }
@@ -152,20 +164,28 @@ func (c Context) Repin(cat *catalog.Catalog, role string, changed []uint32) (
 ) {
 	old := pinned(c.Auth.Get(auth.PinsKey(role)))
 	roots := cat.ObjectsOf(role)
+	touched := func(id uint32) bool {
+		_, found := slices.BinarySearch(changed, id)
+		return found
+	}
 	if role == c.Network { // what it has inherited was never agreed on, and must pin nothing
-		roots = slices.DeleteFunc(roots, func(id uint32) bool {
-			_, touched := slices.BinarySearch(changed, id)
-			return !touched && !old.has(id)
-		})
+		roots = slices.DeleteFunc(roots, func(id uint32) bool { return !touched(id) && !old.has(id) })
+	}
+	// An object that somebody has since given a name in an agreed source was never agreed on.
+	ignores := func(routine, named uint32) bool {
+		return old.has(routine) && !touched(routine) && !old.has(named) && !touched(named)
 	}
 	var now pinned
-	for _, id := range c.closure(cat, roots, func(o, from catalog.Object) bool {
+	for _, id := range c.closure(cat, roots, ignores, func(o, from catalog.Object) bool {
 		if !old.has(o.ID()) && !(o.Relation != nil && o.Relation.System()) {
 			owners = append(owners, o.Owner())
 		}
 		collective := c.Collective(o.Owner())
 		if rej == nil && !collective && !o.Data() {
 			rej = dependsOnOne(cat, from, o)
+		}
+		if f := o.Function; rej == nil && f != nil && f.Interpreted() && touched(f.ID) {
+			rej = c.checkSearchPath(cat, o)
 		}
 		if collective && o.Relation != nil {
 			for _, key := range o.Relation.References { // its actions would change these rows
@@ -219,7 +239,8 @@ func (c Context) CheckPins(
 		pins := pinned(c.Auth.Get(key))
 		c.Budget.Charge(int64(len(changed)/16), 0)
 		for _, id := range changed {
-			if was := before.Upcoming(id); pins.has(id) && c.redefines(was, after.Upcoming(id)) {
+			was, now := before.Upcoming(id), after.Upcoming(id)
+			if pins.has(id) && (c.redefines(was, now) || c.renamesForRoutine(before, role, was, now)) {
 				rej = tx.RejectSQL("42501", fmt.Sprintf("%s is part of the rules of %q, and cannot be "+
 					"changed or dropped without its approval", Describe(before, was), role))
 				rej.Hint, rej.Needs = HintPropose(role), role

@@ -1,0 +1,113 @@
+package entries
+
+import (
+	"bytes"
+	"slices"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/volatile"
+	"weir/stream/plan"
+)
+
+// Calls collects the functions that a statement calls itself, or through the plain views, inlined
+// functions and defaults that become part of it. It omits what the statements of routines call.
+type Calls struct {
+	Catalog *catalog.Catalog
+	// Functions has a reading for each function; see Readers.Check.
+	Functions []plan.Reading
+	// Indirect lists the calls of interpreted routines that a definition has chosen.
+	Indirect []IndirectCall
+	// Visited counts the work, as in Readers.
+	Visited int64
+
+	below map[uint32][]*catalog.Function // the results of visit
+}
+
+// IndirectCall is a call of an interpreted routine by a view, a function or a table's default.
+type IndirectCall struct {
+	From    catalog.Object
+	Routine *catalog.Function
+}
+
+// Add adds the functions among the bindings of a statement, and its plain views.
+func (c *Calls) Add(bindings []catalog.Binding, views []uint32) {
+	for _, b := range bindings {
+		if b.Class == catalog.ClassFunction {
+			c.visit(b.ID)
+		}
+	}
+	for _, id := range views {
+		c.visit(id)
+	}
+}
+
+// AddDefaults adds the interpreted routines in the defaults of a table.
+func (c *Calls) AddDefaults(table *catalog.Relation) {
+	var ids []uint32
+	for _, col := range table.Columns {
+		if len(col.Default) > 0 && bytes.Contains(col.Default, []byte(volatile.Routine)) {
+			e, _, _ := expr.DecodeExpr(col.Default)
+			ids, c.Visited = appendRoutines(ids, e), c.Visited+int64(len(col.Default)/bytesPerLookup)
+		}
+	}
+	c.follow(catalog.Object{Relation: table}, ids)
+}
+
+// bytesPerLookup is the size of a definition that can be decoded in the time of a lookup.
+const bytesPerLookup = 32
+
+func appendRoutines(ids []uint32, e expr.Expr) []uint32 {
+	expr.Walk(e, func(e expr.Expr) bool {
+		if id := expr.RoutineOf(e); id != 0 {
+			ids = append(ids, id)
+		}
+		return true
+	})
+	return ids
+}
+
+// visit returns the interpreted routines that an object is or calls, one for each owner.
+func (c *Calls) visit(id uint32) []*catalog.Function {
+	o := c.Catalog.Object(id)
+	found, seen := c.below[id]
+	if c.Visited++; seen || o.Function == nil &&
+		(o.Relation == nil || o.Relation.Kind != catalog.PlainView) {
+		return found
+	}
+	if c.below == nil {
+		c.below = map[uint32][]*catalog.Function{}
+	}
+	c.below[id] = nil // definitions of protocol version 2 can form a cycle
+	f, options := o.Function, catalog.Options(nil)
+	if f == nil {
+		options = o.Relation.Options
+	} else {
+		c.Functions, options = append(c.Functions, plan.Reading{Relation: id}), f.Options
+	}
+	if f == nil || !f.Interpreted() {
+		c.Visited += int64(options.BindingBytes() / bytesPerLookup)
+		c.below[id] = c.follow(o, o.Reads())
+		return c.below[id]
+	}
+	var ids []uint32
+	for _, code := range f.Defaults() { // the caller evaluates them
+		e, _, _ := expr.DecodeExpr(code)
+		ids, c.Visited = appendRoutines(ids, e), c.Visited+int64(len(code)/bytesPerLookup)
+	}
+	c.below[id] = append(c.follow(o, ids), f)
+	return c.below[id]
+}
+
+// follow is visit for all that a definition names.
+func (c *Calls) follow(from catalog.Object, ids []uint32) (out []*catalog.Function) {
+	for _, id := range ids {
+		for _, f := range c.visit(id) {
+			c.Visited += 1 + int64(len(out)/16)
+			if !slices.ContainsFunc(out, func(o *catalog.Function) bool { return o.Owner == f.Owner }) {
+				out, c.Indirect = append(out, f), append(c.Indirect, IndirectCall{from, f})
+			}
+		}
+	}
+	return out
+}

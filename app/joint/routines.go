@@ -1,0 +1,103 @@
+package joint
+
+import (
+	"fmt"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/tx"
+	"weir/stream/catalog"
+	"weir/stream/sql/parse"
+)
+
+// The statements of a routine are bound when they run, so its definition has no bindings to pin.
+// Instead, a script pins the objects that the source appears to name, and a collective's routine
+// can use nothing but what is pinned.
+
+// Pins are the objects that a collective has pinned.
+type Pins struct {
+	Role string
+	ids  pinned
+}
+
+// LoadPins returns the pins of a collective.
+func (c Context) LoadPins(role string) *Pins { return &Pins{role, c.Auth.Get(auth.PinsKey(role))} }
+
+// Has reports whether an object is pinned.
+func (p *Pins) Has(id uint32) bool { return p.ids.has(id) }
+
+// sourceBytesPerUnit is the size of a source that can be split into tokens for one unit of work.
+const sourceBytesPerUnit = 16
+
+// namedBy returns the objects that the source of an interpreted routine may name.
+func (c Context) namedBy(cat *catalog.Catalog, f *catalog.Function) (ids []uint32) {
+	r := f.Routine()
+	c.Budget.Charge(int64(len(r.Source)/sourceBytesPerUnit), 0)
+	scanned := 0
+	cat = cat.Counting(func(entries int) { scanned += entries })
+	defer func() { c.Budget.Charge(int64(scanned/16), 0) }()
+	tokens, _ := parse.Tokens(r.Source)
+	along, seen := cat.Along(r.SearchPath()), map[[2]string]bool{}
+	for i, t := range tokens {
+		in, schema := along, ""
+		if i >= 2 && tokens[i-1].Kind == parse.Sign && tokens[i-1].Text == "." {
+			id, isSchema := cat.SchemaNamed(tokens[i-2].Text)
+			if !isSchema {
+				continue
+			}
+			in, schema = cat.Within(id), tokens[i-2].Text
+		}
+		if t.Kind != parse.Word && t.Kind != parse.Quoted || seen[[2]string{schema, t.Text}] {
+			continue
+		}
+		seen[[2]string{schema, t.Text}] = true
+		if def := in.TypeNamed(t.Text); def != nil {
+			ids = append(ids, def.ID)
+		}
+		if _, used := slices.BinarySearch(r.Names, t.Text); !used && schema == "" {
+			continue // a variable or a column
+		}
+		if def := in.Lookup(t.Text); def != nil {
+			ids = append(ids, def.ID)
+		}
+		for _, callee := range in.FunctionsWithHidden(t.Text) {
+			ids = append(ids, callee.ID)
+		}
+	}
+	return ids
+}
+
+// checkSearchPath rejects a routine of a collective whose names an organisation could hide.
+func (c Context) checkSearchPath(cat *catalog.Catalog, o catalog.Object) *tx.Reject {
+	for _, name := range o.Function.Routine().SearchPath() {
+		id, _ := cat.SchemaNamed(name)
+		if s := cat.SchemaByID(id); s != nil && !c.Collective(s.Owner) {
+			rej := tx.RejectSQL("42P17", fmt.Sprintf("the search path of %s cannot have the schema %q, "+
+				"which %q alone controls", Describe(cat, o), name, s.Owner))
+			rej.Hint = "Give the routine a SET search_path without it, and qualify the names."
+			return rej
+		}
+	}
+	return nil
+}
+
+// renamesForRoutine reports whether an object gains or loses a name that a routine of a collective
+// mentions. That would exchange one pinned object for another.
+func (c Context) renamesForRoutine(cat *catalog.Catalog, role string, was, now catalog.Object) bool {
+	if was.Named() == now.Named() {
+		return false
+	}
+	all := cat.Functions("")
+	c.Budget.Charge(int64(len(all)/16), 0)
+	return slices.ContainsFunc(all, func(f *catalog.Function) bool {
+		if f.Owner != role || !f.Interpreted() {
+			return false
+		}
+		source := f.Routine().Source
+		c.Budget.Charge(int64(len(source)/sourceBytesPerUnit), 0)
+		tokens, _ := parse.Tokens(source)
+		return slices.ContainsFunc(tokens, func(t parse.Token) bool {
+			return t.Text == was.Named().Name || t.Text == now.Named().Name
+		})
+	})
+}
