@@ -1,0 +1,230 @@
+package writeset
+
+import (
+	"cmp"
+	"encoding/hex"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"weir/app/auth"
+	"weir/app/joint"
+	"weir/app/tx"
+	"weir/app/units"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/value"
+)
+
+// Organisations distrust each other, so neither a routine's owner nor its caller may gain the
+// other's rights through it. The party of a role is its organisation, or else the role itself.
+// docs/spec/grants.md specifies the rules.
+
+// code describes the routines and triggers that are running. Its zero value stands for none.
+// Savepoints share its slices, so they are copy-on-write.
+type code struct {
+	running bool
+	call    string // the outermost routine
+	caller  string // the role to which histories attribute changes
+	// confining lists the owners of the code since the last definer, if they belong to other parties
+	// than the current user.
+	confining []author
+	// pins is set while the innermost routine is a collective's, and has all that it may use.
+	pins *joint.Pins
+	// borrowed is set while session_user belongs to another party than the innermost definer.
+	borrowed bool
+	// anonymous is set once the caller's identity has been withheld. own then has the identity that
+	// the text of the current statement still reads, if any.
+	anonymous bool
+	own       *expr.Caller
+	// used collects the relations that the innermost definer has read or written.
+	used map[uint32]bool
+	// watching lists the owners of views and functions that can pass what the current statement reads
+	// to a routine that writes.
+	watching []author
+}
+
+// author is the owner of code.
+type author struct{ role, party string }
+
+func (s *State) authorOf(role string) (a author, collective bool) {
+	m, err := auth.LoadMembership(s.System(units.KindAuth), role)
+	Refusal(err)
+	return author{role, cmp.Or(m.Org, role)}, m.Joint() || m.Org == "" && role == s.Network()
+}
+
+func (s *State) partyOf(role string) string {
+	if role == s.Member.Role && s.Member.Org != "" {
+		return s.Member.Org
+	}
+	a, _ := s.authorOf(role)
+	return a.party
+}
+
+// Rights are the identity and the limits with which statements run.
+type Rights struct {
+	member  auth.Member
+	subject string
+	code    code
+}
+
+// Rights returns the current rights.
+func (s *State) Rights() Rights { return Rights{s.Member, s.Subject, s.code} }
+
+// Restore returns to earlier rights.
+func (s *State) Restore(r Rights) { s.Member, s.Subject, s.code = r.member, r.subject, r.code }
+
+// Foreign reports whether code of several parties is running.
+func (r Rights) Foreign() bool {
+	return r.code.borrowed || r.code.anonymous || len(r.code.confining) > 0
+}
+
+// Key returns all of the rights that affects how a statement is bound, apart from the identity.
+func (r Rights) Key() (key string) {
+	for _, a := range r.code.confining {
+		key += a.role + "\x00"
+	}
+	if r.code.borrowed {
+		key += "\x00"
+	}
+	return key
+}
+
+// EnterDefinition starts code that a role has chosen, such as the triggers of its table. It runs
+// with the current user's privileges. The caller must Restore the rights afterwards.
+func (s *State) EnterDefinition(owner string) {
+	c := &s.code
+	if !c.running {
+		c.running, c.caller = true, s.Member.Role
+	}
+	c.pins, c.own, c.watching = nil, nil, nil
+	a, collective := s.authorOf(owner)
+	if collective {
+		c.pins = s.Members().Joint().LoadPins(owner)
+	}
+	if a.party == s.partyOf(s.Member.Role) {
+		return
+	}
+	if c.borrowed {
+		s.withholdIdentity()
+	}
+	if !slices.Contains(c.confining, a) {
+		c.confining = append(slices.Clip(c.confining), a)
+	}
+}
+
+// withholdIdentity makes the current user the session's, without a subject or a key.
+func (s *State) withholdIdentity() {
+	s.Member.Session, s.Subject = "", ""
+	s.code.borrowed, s.code.anonymous, s.code.caller = false, true, s.Member.Role
+}
+
+// EnterRoutine starts a routine. If it succeeds, the caller must pass the routine's outcome through
+// Leave.
+func (s *State) EnterRoutine(f *catalog.Function, definer bool) *tx.Reject {
+	outer := s.Rights()
+	s.EnterDefinition(f.Owner)
+	c := &s.code
+	if c.call == "" {
+		c.call = expr.QuoteIdent(s.Catalog().SchemaName(f.Schema)) + "." + f.Signature()
+	}
+	if s.Observe != nil {
+		// A script pins its own routines only at its end, and the others approve what they use.
+		if s.Observe(f.ID); s.X.Catalog.FunctionByID(f.ID) != f {
+			c.pins = nil
+		}
+	}
+	var rej *tx.Reject
+	if definer {
+		rej = s.enterDefiner(f, outer.code.confining)
+	}
+	if rej != nil {
+		s.Restore(outer)
+	}
+	return rej
+}
+
+func (s *State) enterDefiner(f *catalog.Function, confining []author) *tx.Reject {
+	c := &s.code
+	if rej := s.confinedTo(confining, f.Owner, "call "+f.Name); rej != nil {
+		return rej
+	}
+	i, err := auth.LoadInfo(s.System(units.KindAuth), f.Owner)
+	// The network also owns what others have abandoned or left behind.
+	if Refusal(err) != nil || i.Absent || c.pins != nil && !c.pins.Has(f.ID) {
+		rej := tx.RejectSQL("42501", fmt.Sprintf("nobody lends the privileges of %q to %s", f.Owner,
+			f.Name))
+		rej.Hint = "Its owner is absent, or has inherited it. The owner can define it again."
+		return rej
+	}
+	session := cmp.Or(s.Member.Session, s.Member.Role)
+	c.borrowed = s.partyOf(session) != cmp.Or(i.Org, f.Owner)
+	c.confining, c.used = nil, map[uint32]bool{}
+	if f.Owner == s.Member.Role {
+		return nil
+	}
+	s.Member = auth.Member{
+		Role: f.Owner, Org: i.Org, Rights: i.Rights & (auth.Create | auth.Modules),
+		Gateway: s.Member.Gateway, Stamp: s.Member.Stamp, Session: session,
+	}
+	return nil
+}
+
+// Resume continues with the rights of code that has returned, for an event that it has deferred.
+// The caller must pass the outcome through Leave.
+func (s *State) Resume(r Rights) {
+	if s.Restore(r); r.code.used != nil {
+		s.code.used = maps.Clone(r.code.used)
+		s.Budget.Take(int64(len(r.code.used) / rightsPerUnit))
+	}
+}
+
+// Leave restores the rights from before a call, and returns its error without the values that those
+// rights do not allow to read.
+func (s *State) Leave(outer Rights, definer bool, err *value.Error) *value.Error {
+	used := s.code.used
+	if s.Restore(outer); !definer || used == nil {
+		return err
+	}
+	if s.code.used != nil {
+		maps.Copy(s.code.used, used)
+		s.Budget.Take(int64(len(used) / rightsPerUnit))
+	}
+	if err == nil || err.GetFields().Raised {
+		return err
+	}
+	r := s.Readers(s.Catalog())
+	defer s.payRights(r)
+	for _, id := range slices.Sorted(maps.Keys(used)) {
+		if r.Check(s.Member.Role, []plan.Reading{{Relation: id}}) != nil {
+			return concealed(err)
+		}
+	}
+	return err
+}
+
+// valueFree lists the SQLSTATEs and classes whose messages quote nothing but names and limits.
+var valueFree = []string{"21", "23", "40", "42501", "53", "54", "57", "P0"}
+
+func concealed(err *value.Error) *value.Error {
+	f := err.GetFields()
+	out := &value.Error{SQLState: err.SQLState, Msg: err.Msg, Fields: &f}
+	f.Detail = ""
+	if !slices.ContainsFunc(valueFree, func(s string) bool { return strings.HasPrefix(err.SQLState, s) }) {
+		out.Msg = "a statement fails in a routine that uses hidden rows"
+		f.Hint = "Roles that can read all the relations that the routine uses see the full message."
+	}
+	return out
+}
+
+// CurrentKey returns the signer's key in hexadecimal, or "" if there is none or it is withheld.
+// inText is set for a call in the text of a routine's statement.
+func (s *State) CurrentKey(inText bool) string {
+	if s.Signer == (auth.Key{}) || s.Member.Network ||
+		s.code.anonymous && (!inText || s.code.own == nil) {
+		return ""
+	}
+	return hex.EncodeToString(s.Signer[:])
+}

@@ -1,0 +1,250 @@
+package writeset
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+
+	"weir/app/entries"
+	"weir/app/joint"
+	"weir/app/tx"
+	"weir/protocol/feature"
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/volatile"
+	"weir/stream/plan"
+	"weir/stream/sql"
+)
+
+func confined(a author, action string) *tx.Reject {
+	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: code that %q owns cannot %s with "+
+		"the privileges of another organisation", a.role, action))
+	rej.Hint = "It can change only the tables of its own organisation, and read only what its owner " +
+		"can. A SECURITY DEFINER routine has the privileges of its owner instead."
+	return rej
+}
+
+// confinedTo rejects an action on an object unless its owner belongs to the party of all authors.
+func (s *State) confinedTo(authors []author, owner, action string) *tx.Reject {
+	for _, a := range authors {
+		if a.party != s.partyOf(owner) {
+			return confined(a, action)
+		}
+	}
+	return nil
+}
+
+// MayAct rejects an action of a routine that is no query or change of rows, such as DDL.
+func (s *State) MayAct(action string) *tx.Reject {
+	if len(s.code.confining) > 0 {
+		return confined(s.code.confining[0], action)
+	}
+	if s.code.pins != nil && s.Member.Parties == nil { // its pins would be out of date
+		rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: a routine of %q can %s only in an "+
+			"approved script", s.code.pins.Role, action))
+		rej.Hint = joint.HintPropose(s.code.pins.Role)
+		return rej
+	}
+	return nil
+}
+
+// use records that running code uses an object, and rejects one that a collective has not pinned.
+func (s *State) use(id uint32) *tx.Reject {
+	c, o := &s.code, s.Catalog().Object(id)
+	if c.used != nil && o.Relation != nil {
+		c.used[id] = true
+	}
+	if s.Observe != nil {
+		s.Observe(id)
+	}
+	if o.Derived() {
+		o = s.Catalog().Object(o.Relation.Of)
+	}
+	if c.pins == nil || !o.Exists() || c.pins.Has(o.ID()) || o.Relation != nil && o.Relation.System() ||
+		s.Observe != nil && o.Owner() == c.pins.Role {
+		return nil
+	}
+	rej := tx.RejectSQL("42P17", fmt.Sprintf("a routine of %q cannot use %s, which is no part of its "+
+		"agreed rules", c.pins.Role, joint.Describe(s.Catalog(), o)))
+	rej.Hint = "Propose CREATE OR REPLACE of the routine, with the schema of that name."
+	return rej
+}
+
+// mayChange checks that the running code may change a table or a sequence.
+func (s *State) mayChange(def *catalog.Relation) *tx.Reject {
+	if !s.code.running {
+		return nil
+	}
+	return cmp.Or(s.confinedTo(s.code.confining, def.Owner, "change "+def.Name), s.use(def.ID))
+}
+
+// codeMayRead checks the readings of a statement against the owners of the running code.
+func (s *State) codeMayRead(r *entries.Readers, list []plan.Reading) *tx.Reject {
+	authors := slices.Concat(s.code.confining, s.code.watching)
+	for _, read := range list {
+		def := s.Catalog().ByID(read.Relation)
+		if s.code.running && read.By == "" && def != nil {
+			if rej := s.use(def.ID); rej != nil {
+				return rej
+			}
+		} else if s.code.used != nil && def != nil && read.Policies != "" {
+			s.code.used[def.ID] = true
+		}
+		for _, a := range authors {
+			if def != nil && !s.authorMayRead(r, a, def, read) {
+				return confined(a, "read "+def.Name)
+			}
+		}
+	}
+	return nil
+}
+
+func (s *State) authorMayRead(
+	r *entries.Readers, a author, def *catalog.Relation, read plan.Reading,
+) bool {
+	// Policies and views that depend on the caller would show it the caller's rows, not its owner's.
+	varies := read.Policies != "" || def.Kind == catalog.PlainView &&
+		(s.readsIdentity(def.Plan) || bytes.Contains(def.Plan, []byte("current_user")))
+	if varies && s.partyOf(def.Owner) != a.party {
+		return false
+	}
+	own := r.UnderPolicies(def.ID, a.role)
+	own.Named = read.Named
+	return read.By != "" || (own.Policies == "" || s.partyOf(def.Owner) == a.party) &&
+		r.Check(a.role, []plan.Reading{own}) == nil
+}
+
+// readsIdentity reports whether an encoded expression or the text of a query may read the session's
+// role, subject or key.
+func (s *State) readsIdentity(code []byte) bool {
+	s.Budget.Take(int64(len(code) >> 10))
+	return slices.ContainsFunc(
+		[]string{"session_user", "current_subject", "current_key", string(volatile.Routine)},
+		func(name string) bool { return bytes.Contains(code, []byte(name)) })
+}
+
+// MayCall checks the functions that a bound statement or fragment calls. It must precede each
+// execution.
+func (s *State) MayCall(infos ...*sql.Info) *tx.Reject {
+	s.code.watching = nil
+	c, writes := entries.Calls{Catalog: s.Catalog()}, s.code.running
+	for _, info := range infos {
+		for _, b := range info.Bindings {
+			if s.code.running && b.Class != catalog.ClassRelation {
+				if rej := s.use(b.ID); rej != nil {
+					return rej
+				}
+			}
+		}
+		c.Add(info.Bindings, info.Views)
+		writes = writes || info.Sets
+	}
+	return s.checkCalls(&c, writes)
+}
+
+// mayCallStatement is MayCall for a statement that a client has sent.
+func (s *State) mayCallStatement(stmt sql.Statement) *tx.Reject {
+	if !s.X.Rules.Supports(feature.Routines) {
+		return nil
+	}
+	info := *stmt.Common()
+	switch stmt.(type) {
+	case *sql.CreateFunction, *sql.CreatePlainView: // their callers need the privilege
+		return nil
+	case *sql.Select:
+	default:
+		info.Sets = true
+	}
+	return s.MayCall(&info)
+}
+
+// mayCallDefaults checks the routines that the defaults of a table call.
+func (s *State) mayCallDefaults(def *catalog.Relation) *tx.Reject {
+	if !s.X.Rules.Supports(feature.Routines) || !s.Catalog().HasFunctions() {
+		return nil
+	}
+	c := entries.Calls{Catalog: s.Catalog()}
+	c.AddDefaults(def)
+	return s.checkCalls(&c, false)
+}
+
+// checkCalls checks EXECUTE, and that no definition of another party calls a routine that is not its
+// own, which would take the call for the caller's. writes is set if the routines may write.
+func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
+	if s.Budget.Take(c.Visited / rightsPerUnit); len(c.Functions) == 0 {
+		return nil
+	}
+	r := s.Readers(s.Catalog())
+	defer s.payRights(r)
+	if rej := Refusal(r.Check(s.Member.Role, c.Functions)); rej != nil {
+		return rej
+	}
+	for _, a := range s.code.confining {
+		if rej := Refusal(r.Check(a.role, c.Functions)); rej != nil {
+			return rej
+		}
+	}
+	for _, call := range c.Indirect {
+		a, _ := s.authorOf(call.From.Owner())
+		if a.party == s.partyOf(s.Member.Role) {
+			continue
+		}
+		if rej := s.confinedTo([]author{a}, call.Routine.Owner, "call "+call.Routine.Name); rej != nil {
+			rej.Detail = "The call is part of " + joint.Describe(s.Catalog(), call.From) + "."
+			return rej
+		}
+		if writes && !slices.Contains(s.code.watching, a) {
+			s.code.watching = append(slices.Clip(s.code.watching), a)
+		}
+	}
+	return nil
+}
+
+// ShowsIdentity reports whether a statement of a definer would show the identity of its caller to
+// the objects of a third party. It must then be bound and executed after WithholdIdentity.
+func (s *State) ShowsIdentity(stmt sql.Statement, infos ...*sql.Info) bool {
+	if !s.code.borrowed {
+		return false
+	}
+	cat, party := s.Catalog(), s.partyOf(s.Member.Role)
+	c, written := entries.Calls{Catalog: cat}, []uint32{sql.Target(stmt)}
+	var ids []uint32
+	for _, info := range infos {
+		c.Add(info.Bindings, info.Views)
+		ids = append(ids, info.Views...)
+		for _, p := range info.Parts {
+			written = append(written, sql.Target(p.Statement))
+		}
+	}
+	sql.MapExprs(stmt, func(e expr.Expr) expr.Expr { return e }, func(n plan.Node) plan.Node {
+		if scan, ok := n.(*plan.Scan); ok && scan.Policies != "" {
+			ids = append(ids, cmp.Or(cat.ByID(scan.Relation).Of, scan.Relation))
+		}
+		return n
+	})
+	for _, f := range c.Functions {
+		ids = append(ids, f.Relation)
+	}
+	s.Budget.Take((c.Visited + int64(len(ids))) / rightsPerUnit)
+	return slices.ContainsFunc(slices.Concat(written, ids), func(id uint32) bool {
+		o := cat.Object(id)
+		switch f, r := o.Function, o.Relation; {
+		case !o.Exists():
+			return false
+		case f != nil && !s.readsIdentity(slices.Concat(append(f.Defaults(), f.Body)...)):
+			return false
+		case r != nil && !slices.Contains(written, id) && !s.readsIdentity(r.Plan) &&
+			!s.readsIdentity([]byte(r.ActivePolicies())):
+			return false
+		}
+		return s.partyOf(o.Owner()) != party
+	})
+}
+
+// WithholdIdentity hides the caller of a definer from the objects that one statement uses, but not
+// from its text. The caller must Restore the rights afterwards.
+func (s *State) WithholdIdentity() {
+	s.code.own = &expr.Caller{Subject: s.Subject, SessionRole: s.Member.Session}
+	s.withholdIdentity()
+}
