@@ -85,7 +85,10 @@ func (c *Calls) visit(id uint32) []*catalog.Function {
 	} else {
 		c.Functions, options = append(c.Functions, plan.Reading{Relation: id}), f.Options
 	}
-	if f == nil || !f.Interpreted() {
+	// A definer calls with the privileges of its owner.
+	if f != nil && !f.Interpreted() && f.IsRoutine() && f.Routine().Definer {
+		c.Visited += int64(f.RoutineBytes() / bytesPerLookup)
+	} else if f == nil || !f.Interpreted() {
 		c.Visited += int64(options.BindingBytes() / bytesPerLookup)
 		c.below[id] = c.follow(o, o.Reads())
 		return c.below[id]
@@ -95,7 +98,9 @@ func (c *Calls) visit(id uint32) []*catalog.Function {
 		e, _, _ := expr.DecodeExpr(code)
 		ids, c.Visited = appendRoutines(ids, e), c.Visited+int64(len(code)/bytesPerLookup)
 	}
-	c.below[id] = append(c.follow(o, ids), f)
+	if c.below[id] = c.follow(o, ids); f.Interpreted() {
+		c.below[id] = append(c.below[id], f)
+	}
 	return c.below[id]
 }
 

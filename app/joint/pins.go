@@ -64,8 +64,8 @@ func Describe(cat *catalog.Catalog, o catalog.Object) string {
 
 // closure visits the roots and what they depend on, breadth first, each once. visit gets an object
 // and the one through which it was reached, and reports whether to follow all its dependencies.
-// Otherwise only the types of its columns are followed. If ignores is not nil, it can exclude what
-// the source of a routine names. closure returns the ids in ascending order.
+// Otherwise only the types of its columns are followed. If ignores is not nil, it can exclude some
+// of the lazyNames. closure returns the ids in ascending order.
 func (c Context) closure(
 	cat *catalog.Catalog, roots []uint32, ignores func(routine, named uint32) bool,
 	visit func(o, from catalog.Object) bool,
@@ -100,9 +100,9 @@ func (c Context) closure(
 				queue = append(queue, edge{id, o})
 			}
 		}
-		if f := o.Function; all && f != nil && f.Interpreted() {
-			for _, id := range c.namedBy(cat, f) {
-				if ignores == nil || !ignores(f.ID, id) {
+		if all {
+			for _, id := range c.lazyNames(cat, o) {
+				if ignores == nil || !ignores(o.ID(), id) {
 					queue = append(queue, edge{id, o})
 				}
 			}

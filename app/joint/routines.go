@@ -7,6 +7,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/stream/catalog"
+	"weir/stream/sql"
 	"weir/stream/sql/parse"
 )
 
@@ -15,13 +16,10 @@ import (
 // can use nothing but what is pinned.
 
 // Pins are the objects that a collective has pinned.
-type Pins struct {
-	Role string
-	ids  pinned
-}
+type Pins struct{ ids pinned }
 
 // LoadPins returns the pins of a collective.
-func (c Context) LoadPins(role string) *Pins { return &Pins{role, c.Auth.Get(auth.PinsKey(role))} }
+func (c Context) LoadPins(role string) *Pins { return &Pins{c.Auth.Get(auth.PinsKey(role))} }
 
 // Has reports whether an object is pinned.
 func (p *Pins) Has(id uint32) bool { return p.ids.has(id) }
@@ -29,15 +27,39 @@ func (p *Pins) Has(id uint32) bool { return p.ids.has(id) }
 // sourceBytesPerUnit is the size of a source that can be split into tokens for one unit of work.
 const sourceBytesPerUnit = 16
 
-// namedBy returns the objects that the source of an interpreted routine may name.
-func (c Context) namedBy(cat *catalog.Catalog, f *catalog.Function) (ids []uint32) {
+// lazyNames returns the objects that the source of an interpreted routine, or the conditions of a
+// table's triggers, may name.
+func (c Context) lazyNames(cat *catalog.Catalog, o catalog.Object) (ids []uint32) {
+	if f := o.Function; f != nil && f.Interpreted() {
+		return c.namedBy(cat, f.Routine().Source, searchPath(cat, f))
+	} else if f != nil {
+		return nil
+	}
+	for _, t := range o.Relation.Triggers() {
+		if f := cat.FunctionByID(t.Function); t.When != "" && f != nil {
+			path := append([]string{cat.SchemaName(o.Relation.Schema)}, searchPath(cat, f)...)
+			ids = append(ids, c.namedBy(cat, t.When, path)...)
+		}
+	}
+	return ids
+}
+
+// searchPath returns the path along which a collective's routine resolves its names.
+func searchPath(cat *catalog.Catalog, f *catalog.Function) []string {
 	r := f.Routine()
-	c.Budget.Charge(int64(len(r.Source)/sourceBytesPerUnit), 0)
+	if path, set := sql.RoutinePath(r); set {
+		return path
+	}
+	return append(r.Path, cat.SchemaName(f.Schema), catalog.PublicName)
+}
+
+func (c Context) namedBy(cat *catalog.Catalog, source string, path []string) (ids []uint32) {
+	c.Budget.Charge(int64(len(source)/sourceBytesPerUnit), 0)
 	scanned := 0
 	cat = cat.Counting(func(entries int) { scanned += entries })
 	defer func() { c.Budget.Charge(int64(scanned/16), 0) }()
-	tokens, _ := parse.Tokens(r.Source)
-	along, seen := cat.Along(r.SearchPath()), map[[2]string]bool{}
+	tokens, _ := parse.Tokens(source)
+	along, seen := cat.Along(path), map[[2]string]bool{}
 	for i, t := range tokens {
 		in, schema := along, ""
 		if i >= 2 && tokens[i-1].Kind == parse.Sign && tokens[i-1].Text == "." {
@@ -54,9 +76,6 @@ func (c Context) namedBy(cat *catalog.Catalog, f *catalog.Function) (ids []uint3
 		if def := in.TypeNamed(t.Text); def != nil {
 			ids = append(ids, def.ID)
 		}
-		if _, used := slices.BinarySearch(r.Names, t.Text); !used && schema == "" {
-			continue // a variable or a column
-		}
 		if def := in.Lookup(t.Text); def != nil {
 			ids = append(ids, def.ID)
 		}
@@ -69,7 +88,7 @@ func (c Context) namedBy(cat *catalog.Catalog, f *catalog.Function) (ids []uint3
 
 // checkSearchPath rejects a routine of a collective whose names an organisation could hide.
 func (c Context) checkSearchPath(cat *catalog.Catalog, o catalog.Object) *tx.Reject {
-	for _, name := range o.Function.Routine().SearchPath() {
+	for _, name := range searchPath(cat, o.Function) {
 		id, _ := cat.SchemaNamed(name)
 		if s := cat.SchemaByID(id); s != nil && !c.Collective(s.Owner) {
 			rej := tx.RejectSQL("42P17", fmt.Sprintf("the search path of %s cannot have the schema %q, "+

@@ -31,8 +31,10 @@ type code struct {
 	// confining lists the owners of the code since the last definer, if they belong to other parties
 	// than the current user.
 	confining []author
-	// pins is set while the innermost routine is a collective's, and has all that it may use.
-	pins *joint.Pins
+	// collective is the owner of the innermost code if that is a joint role or the network. pins then
+	// has all that the code may use, unless the running script has defined it.
+	collective string
+	pins       *joint.Pins
 	// borrowed is set while session_user belongs to another party than the innermost definer.
 	borrowed bool
 	// anonymous is set once the caller's identity has been withheld. own then has the identity that
@@ -76,33 +78,41 @@ func (s *State) Rights() Rights { return Rights{s.Member, s.Subject, s.code} }
 // Restore returns to earlier rights.
 func (s *State) Restore(r Rights) { s.Member, s.Subject, s.code = r.member, r.subject, r.code }
 
-// Foreign reports whether code of several parties is running.
-func (r Rights) Foreign() bool {
-	return r.code.borrowed || r.code.anonymous || len(r.code.confining) > 0
-}
+// Confined reports whether the code runs with the privileges of another party.
+func (r Rights) Confined() bool { return len(r.code.confining) > 0 }
 
-// Key returns all of the rights that affects how a statement is bound, apart from the identity.
+// Collective returns the owner of the innermost code if that is a joint role or the network.
+func (r Rights) Collective() string { return r.code.collective }
+
+// Key identifies what the limits and a withheld identity change in the binding of a statement.
 func (r Rights) Key() (key string) {
 	for _, a := range r.code.confining {
 		key += a.role + "\x00"
 	}
-	if r.code.borrowed {
-		key += "\x00"
+	if own := r.code.own; r.code.anonymous {
+		key += "\x00" + r.member.Session + "\x00" + own.GetSessionRole() + "\x00" + own.GetSubject()
 	}
 	return key
+}
+
+// EnterBlock starts a DO block, which belongs to the code that contains it. The caller must Restore
+// the rights afterwards.
+func (s *State) EnterBlock() {
+	if c := &s.code; !c.running {
+		c.running, c.caller = true, s.Member.Role
+	}
 }
 
 // EnterDefinition starts code that a role has chosen, such as the triggers of its table. It runs
 // with the current user's privileges. The caller must Restore the rights afterwards.
 func (s *State) EnterDefinition(owner string) {
+	s.EnterBlock()
 	c := &s.code
-	if !c.running {
-		c.running, c.caller = true, s.Member.Role
-	}
-	c.pins, c.own, c.watching = nil, nil, nil
 	a, collective := s.authorOf(owner)
-	if collective {
-		c.pins = s.Members().Joint().LoadPins(owner)
+	if c.own, c.watching = nil, nil; !collective {
+		c.collective, c.pins = "", nil
+	} else if c.collective != owner || c.pins == nil {
+		c.collective, c.pins = owner, s.Members().Joint().LoadPins(owner)
 	}
 	if a.party == s.partyOf(s.Member.Role) {
 		return
@@ -121,10 +131,14 @@ func (s *State) withholdIdentity() {
 	s.code.borrowed, s.code.anonymous, s.code.caller = false, true, s.Member.Role
 }
 
-// EnterRoutine starts a routine. If it succeeds, the caller must pass the routine's outcome through
-// Leave.
-func (s *State) EnterRoutine(f *catalog.Function, definer bool) *tx.Reject {
+// EnterRoutine starts a routine, as a trigger of the table if that is not nil. If it succeeds, the
+// caller must pass the routine's outcome through Leave.
+func (s *State) EnterRoutine(f *catalog.Function, definer bool, table *catalog.Relation) *tx.Reject {
 	outer := s.Rights()
+	if table != nil && table.Owner != f.Owner {
+		s.EnterDefinition(table.Owner)
+	}
+	confining := s.code.confining
 	s.EnterDefinition(f.Owner)
 	c := &s.code
 	if c.call == "" {
@@ -136,12 +150,14 @@ func (s *State) EnterRoutine(f *catalog.Function, definer bool) *tx.Reject {
 			c.pins = nil
 		}
 	}
-	var rej *tx.Reject
-	if definer {
-		rej = s.enterDefiner(f, outer.code.confining)
+	if !definer {
+		return nil
 	}
+	rej := s.enterDefiner(f, confining)
 	if rej != nil {
 		s.Restore(outer)
+	} else if table != nil { // it gets the rows as OLD and NEW
+		c.used[table.ID] = true
 	}
 	return rej
 }

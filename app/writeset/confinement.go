@@ -40,10 +40,10 @@ func (s *State) MayAct(action string) *tx.Reject {
 	if len(s.code.confining) > 0 {
 		return confined(s.code.confining[0], action)
 	}
-	if s.code.pins != nil && s.Member.Parties == nil { // its pins would be out of date
+	if role := s.code.collective; role != "" && s.Member.Parties == nil { // it would outdate the pins
 		rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: a routine of %q can %s only in an "+
-			"approved script", s.code.pins.Role, action))
-		rej.Hint = joint.HintPropose(s.code.pins.Role)
+			"approved script", role, action))
+		rej.Hint = joint.HintPropose(role)
 		return rej
 	}
 	return nil
@@ -58,15 +58,17 @@ func (s *State) use(id uint32) *tx.Reject {
 	if s.Observe != nil {
 		s.Observe(id)
 	}
-	if o.Derived() {
-		o = s.Catalog().Object(o.Relation.Of)
+	if r := o.Relation; o.Derived() {
+		o = s.Catalog().Object(r.Of)
+	} else if r != nil && r.Sequence != nil && r.Sequence.Table != 0 {
+		o = s.Catalog().Object(r.Sequence.Table)
 	}
 	if c.pins == nil || !o.Exists() || c.pins.Has(o.ID()) || o.Relation != nil && o.Relation.System() ||
-		s.Observe != nil && o.Owner() == c.pins.Role {
+		s.Observe != nil && o.Owner() == c.collective {
 		return nil
 	}
 	rej := tx.RejectSQL("42P17", fmt.Sprintf("a routine of %q cannot use %s, which is no part of its "+
-		"agreed rules", c.pins.Role, joint.Describe(s.Catalog(), o)))
+		"agreed rules", c.collective, joint.Describe(s.Catalog(), o)))
 	rej.Hint = "Propose CREATE OR REPLACE of the routine, with the schema of that name."
 	return rej
 }
@@ -143,6 +145,9 @@ func (s *State) MayCall(infos ...*sql.Info) *tx.Reject {
 	return s.checkCalls(&c, writes)
 }
 
+// EndStatement lifts the limits that MayCall has put on a statement that a client has sent.
+func (s *State) EndStatement() { s.code.watching = nil }
+
 // mayCallStatement is MayCall for a statement that a client has sent.
 func (s *State) mayCallStatement(stmt sql.Statement) *tx.Reject {
 	if !s.X.Rules.Supports(feature.Routines) {
@@ -202,8 +207,9 @@ func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
 }
 
 // ShowsIdentity reports whether a statement of a definer would show the identity of its caller to
-// the objects of a third party. It must then be bound and executed after WithholdIdentity.
-func (s *State) ShowsIdentity(stmt sql.Statement, infos ...*sql.Info) bool {
+// the objects of a third party. It must then be bound and executed after WithholdIdentity. reads
+// lists the relations that its plans read.
+func (s *State) ShowsIdentity(stmt sql.Statement, reads []uint32, infos ...*sql.Info) bool {
 	if !s.code.borrowed {
 		return false
 	}
@@ -217,12 +223,11 @@ func (s *State) ShowsIdentity(stmt sql.Statement, infos ...*sql.Info) bool {
 			written = append(written, sql.Target(p.Statement))
 		}
 	}
-	sql.MapExprs(stmt, func(e expr.Expr) expr.Expr { return e }, func(n plan.Node) plan.Node {
-		if scan, ok := n.(*plan.Scan); ok && scan.Policies != "" {
-			ids = append(ids, cmp.Or(cat.ByID(scan.Relation).Of, scan.Relation))
+	for _, id := range reads {
+		if r := cat.ByID(id); r != nil {
+			ids = append(ids, cmp.Or(r.Of, id))
 		}
-		return n
-	})
+	}
 	for _, f := range c.Functions {
 		ids = append(ids, f.Relation)
 	}
@@ -234,8 +239,8 @@ func (s *State) ShowsIdentity(stmt sql.Statement, infos ...*sql.Info) bool {
 			return false
 		case f != nil && !s.readsIdentity(slices.Concat(append(f.Defaults(), f.Body)...)):
 			return false
-		case r != nil && !slices.Contains(written, id) && !s.readsIdentity(r.Plan) &&
-			!s.readsIdentity([]byte(r.ActivePolicies())):
+		case r != nil && !slices.Contains(written, id) && !s.readsIdentity([]byte(r.ActivePolicies())) &&
+			(r.Kind != catalog.PlainView || !s.readsIdentity(r.Plan)):
 			return false
 		}
 		return s.partyOf(o.Owner()) != party

@@ -58,6 +58,7 @@ type Script struct {
 	actor         *actor // the signer, in a network of organisations
 	bits          int    // exact number of leading zero bits of signing digests; 0 for any
 	role          string // of SET ROLE
+	subject       string // of a customer
 	keyring       keyring
 	path          []string         // search path; nil for the role's default
 	compared      *catalog.Catalog // last catalog that was compared with the ledger
@@ -84,8 +85,8 @@ type scriptedSeq struct {
 //	  as signs as another role, or with an organisation's admin key or gateway key. whole applies
 //	  all rows of a batch or none. work is the declared work, and stamp is the number of leading
 //	  zero bits of the signing digest.
-//	exec role=name
-//	  Runs the statements as after SET ROLE.
+//	exec [role=name] [subject=org/name]
+//	  Runs the statements as after SET ROLE, or for a customer.
 //	exec path=(a, b), query path=(a, b)
 //	  Sets the search path.
 //	together
@@ -315,7 +316,8 @@ func (x *Script) options(d *datadriven.TestData) {
 	}
 	d.MaybeScanArgs(x.t, "version", &x.SchemaVersion)
 	d.MaybeScanArgs(x.t, "work", &x.DeclaredWork)
-	x.bits, x.role = 0, ""
+	x.bits, x.role, x.subject = 0, "", ""
+	d.MaybeScanArgs(x.t, "subject", &x.subject)
 	d.MaybeScanArgs(x.t, "role", &x.role)
 	d.MaybeScanArgs(x.t, "stamp", &x.bits)
 	x.path = nil
@@ -468,7 +470,7 @@ func (x *Script) Sign(ops []*weirv1.Operation, payload []byte) []byte {
 	for {
 		h := &weirv1.Header{
 			Role: role, ValidUntil: uint64(len(x.history) + 100), Nonce: x.world.nonce,
-			Quota: x.declared(ops), Operations: ops,
+			Quota: x.declared(ops), Operations: ops, Subject: x.subject,
 		}
 		if snap := x.nodes[0].app.Snapshot(); snap != nil {
 			tx.Pack(h, snap.TxLimits())
