@@ -107,6 +107,9 @@ func (d *Runner) dropFunctions(s *sql.DropFunction) *tx.Reject {
 		if rej := d.mayDropFunction(f); rej != nil {
 			return rej
 		}
+		if rej := d.dropTriggersOf(f, s.Cascade); rej != nil {
+			return rej
+		}
 		d.dropFunction(f)
 		gone = append(gone, f)
 	}
