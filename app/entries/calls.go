@@ -54,6 +54,13 @@ func (c *Calls) AddDefaults(table *catalog.Relation) {
 	c.follow(catalog.Object{Relation: table}, ids)
 }
 
+// AddExpr adds the interpreted routines in an expression.
+func (c *Calls) AddExpr(e expr.Expr) {
+	for _, id := range appendRoutines(nil, e) {
+		c.visit(id)
+	}
+}
+
 // bytesPerLookup is the size of a definition that can be decoded in the time of a lookup.
 const bytesPerLookup = 32
 

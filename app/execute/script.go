@@ -136,6 +136,9 @@ type scriptRun struct {
 	settings value.Settings
 	named    []uint32 // the objects that its names refer to
 	copied   []uint32 // those whose rows it copies or takes over
+	// reached has the objects that its routines have used, and hidden the first that screen rejected.
+	reached map[uint32]bool
+	hidden  *tx.Reject
 }
 
 func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
@@ -146,10 +149,22 @@ func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
 	}
 	b.s.Author = members.Author{Proposal: sc.ID, Approvers: sc.Approvers}
 	r := &scriptRun{blockExecutor: b, t: t, sc: sc, defs: ddl.New(b.s)}
+	r.reached, b.s.Observe = map[uint32]bool{}, r.observe
 	if sc.At == 0 {
 		r.defs.Signature = t.Signature()
 	}
 	return r
+}
+
+// observe makes the script depend on an object that one of its routines uses.
+func (r *scriptRun) observe(id uint32) {
+	if r.reached[id] {
+		return
+	}
+	r.reached[id], r.named, r.copied = true, append(r.named, id), append(r.copied, id)
+	if r.screen != nil && r.hidden == nil {
+		r.hidden = r.screen(r.s.Catalog(), &sql.Select{}, []uint32{id})
+	}
 }
 
 // run executes the script, and returns what it depends on.
@@ -298,8 +313,8 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		return rej
 	}
 	e, rej := r.checkBound(r.t, op, stmt, r.defs)
-	if r.s.PayCalls(); rej != nil {
-		return rej
+	if r.s.PayCalls(); rej != nil || r.hidden != nil {
+		return cmp.Or(r.hidden, rej) // the outcome would reveal the rows
 	}
 	r.effects, r.named = append(r.effects, e), append(r.named, named...)
 	switch st := stmt.(type) {

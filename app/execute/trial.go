@@ -121,7 +121,7 @@ func (t *Trial) End() (parties []string, _ *tx.Reject) {
 	r := t.run
 	rej := t.check(func() *tx.Reject {
 		rej := r.checkEnd(r.effects, r.defs)
-		if !r.planning {
+		if rej = cmp.Or(r.hidden, rej); !r.planning {
 			return rej
 		}
 		return cmp.Or(rej, r.repin(r.s.Catalog().Changed(t.before)))

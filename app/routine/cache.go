@@ -127,11 +127,11 @@ func (x *executor) compiled(key any, compile func(*cost.Meter) (*compiled, error
 // fragmentKey identifies the bindings of a fragment that differ at most in what bound.fits
 // compares.
 type fragmentKey struct {
-	body       any // compiled.key; unlike the Unit, it does not depend on what was cached
-	fragment   int
-	role, path string
-	settings   value.Settings
-	private    bool
+	body               any // compiled.key; unlike the Unit, it does not depend on what was cached
+	fragment           int
+	role, rights, path string
+	settings           value.Settings
+	private            bool
 }
 
 // maxVariants is the number of bindings that are cached for one fragmentKey.
@@ -141,9 +141,10 @@ const maxVariants = 4
 type bound struct {
 	// Fragment is nil if it can be bound only with the values of its variables, as for LIMIT n.
 	*sql.Fragment
-	value expr.Expr  // Fragment.Expr, with the variables as columns
-	rows  value.Type // Fragment.RowType
-	reads []uint32   // the relations that its statement reads
+	value expr.Expr   // Fragment.Expr, with the variables as columns
+	rows  value.Type  // Fragment.RowType
+	reads []uint32    // the relations that its statement reads
+	infos []*sql.Info // of Expr and Statement
 
 	catalog *catalog.Catalog
 	uses    []int
@@ -165,8 +166,23 @@ func (b *bound) fits(h *host, f *bytecode.Frame) bool {
 		c.Subject == s.Subject && c.SessionRole == s.Member.Session && maps.Equal(c.Settings, s.Custom))
 }
 
-// bind returns fragment i, bound for the current types of the variables.
+// bind returns fragment i, bound for the current types of the variables, if the functions in it may be
+// called. It may change the rights for that fragment, so the caller must restore them.
 func (h *host) bind(f *bytecode.Frame, i int) (b *bound, rej *tx.Reject) {
+	if b, rej = h.lookUp(f, i); rej == nil && h.s.ShowsIdentity(b.Statement, b.reads, b.infos...) {
+		usual := h.bound[i]
+		h.bound[i] = nil
+		h.s.WithholdIdentity()
+		b, rej = h.lookUp(f, i)
+		h.bound[i] = usual
+	}
+	if rej != nil {
+		return nil, rej
+	}
+	return b, h.s.MayCall(b.infos...)
+}
+
+func (h *host) lookUp(f *bytecode.Frame, i int) (b *bound, rej *tx.Reject) {
 	if b = h.bound[i]; b == nil || !b.fits(h, f) {
 		if b, rej = h.generic(f, i); rej != nil {
 			return nil, rej
@@ -186,7 +202,7 @@ func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
 	if h.steps += stepsPerUnit + len(h.path); h.f == nil || h.f.ID == 0 { // its key is its text
 		h.steps += len(h.r.Source) / 1024
 	}
-	key := fragmentKey{h.key, i, h.s.Member.Role, strings.Join(h.path, "\x00"), h.settings, h.private}
+	key := fragmentKey{h.key, i, h.s.Member.Role, h.s.Rights().Key(), strings.Join(h.path, "\x00"), h.settings, h.private}
 	find := func(entry any) (list []*bound, b *bound) {
 		list, _ = entry.([]*bound)
 		if k := slices.IndexFunc(list, func(b *bound) bool { return b.fits(h, f) }); k >= 0 {
@@ -284,6 +300,9 @@ func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
 // describe fills in what follows from b.Fragment.
 func (b *bound) describe(f *bytecode.Frame, caller *expr.Caller) {
 	b.uses, b.rows = b.Uses, b.RowType()
+	if b.infos = []*sql.Info{&b.Info}; b.Expr != nil && b.Statement != nil {
+		b.infos = append(b.infos, b.Statement.Common())
+	}
 	for _, v := range b.uses {
 		b.types = append(b.types, f.Types[v])
 	}

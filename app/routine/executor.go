@@ -3,10 +3,8 @@ package routine
 import (
 	"slices"
 
-	"weir/app/auth"
 	"weir/app/ddl"
 	"weir/app/tx"
-	"weir/app/units"
 	"weir/app/writeset"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
@@ -60,7 +58,11 @@ func Attach(s *writeset.State, defs *ddl.Runner, stmt sql.Statement) (detach fun
 	default:
 		x.writable = info.Sets
 	}
-	return x.attach(usesRelations(stmt))
+	end := x.attach(usesRelations(stmt))
+	return func() {
+		end()
+		s.EndStatement()
+	}
 }
 
 // usesRelations reports whether a statement holds plans or writers over the present definitions
@@ -92,6 +94,11 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 	switch id {
 	case catalog.TriggerDepthRoutine:
 		return []value.Datum{value.NewInt4(int32(x.triggers))}, nil
+	case catalog.KeyRoutine:
+		if key := x.s.CurrentKey(args[0].Bool()); key != "" {
+			return []value.Datum{value.NewText(key)}, nil
+		}
+		return nil, nil
 	case catalog.DoRoutine:
 		c, err = x.compileDo(args[0].S)
 	default:
@@ -134,11 +141,18 @@ func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 		return value.Errorf(value.StateTooDeep,
 			"calls and triggers exceed the fixed limit of %d levels of nesting", MaxDepth)
 	}
-	defer func(c context, m auth.Member) { x.context, s.Member = c, m }(x.context, s.Member)
-	x.depth++
-	if h.firing != nil {
-		x.triggers++
+	defer func(c context) { x.context = c }(x.context)
+	outer := s.Rights()
+	var table *catalog.Relation
+	if x.depth++; h.firing != nil {
+		x.triggers, table = x.triggers+1, h.firing.Table
 	}
+	if h.f.ID == 0 {
+		s.EnterBlock()
+	} else if rej := s.EnterRoutine(h.f, r.Definer, table); rej != nil {
+		return rej.ScalarError()
+	}
+	x.separate(outer)
 	if r.Definer || h.firing != nil {
 		x.fixed, x.private = true, true
 	}
@@ -150,33 +164,23 @@ func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 	for _, o := range r.Settings {
 		_, _ = x.settings.Set(o.Name, o.Value) // it knows only those that affect results
 	}
-	if r.Definer {
-		if rej := x.become(h.f.Owner); rej != nil {
-			return rej.ScalarError()
-		}
-	}
 	if r.Volatility != "volatile" {
 		h.snapshot = s.Snapshot()
 	}
 	h.bound = make([]*bound, len(h.Fragments))
-	return bytecode.Run(h.Program, f, h)
+	return s.Leave(outer, r.Definer, bytecode.Run(h.Program, f, h))
 }
 
-// become makes a role the current user. The signer's role remains the session user.
-func (x *executor) become(role string) *tx.Reject {
-	was := x.s.Member
-	if was.Role == role {
-		return nil
+// separate keeps the caller from choosing what the names in another party's code mean, and the time
+// zone and formats of a collective's code. outer has the rights from before the code was entered.
+func (x *executor) separate(outer writeset.Rights) {
+	now := x.s.Rights()
+	if now.Confined() || now.Collective() != "" {
+		x.fixed, x.private = true, true
 	}
-	i, err := auth.LoadInfo(x.s.System(units.KindAuth), role)
-	x.s.Member = auth.Member{
-		Role: role, Org: i.Org, Rights: i.Rights & auth.Create, Gateway: was.Gateway, Stamp: was.Stamp,
-		Session: was.Session,
+	if role := now.Collective(); role != "" && role != outer.Collective() {
+		x.settings = value.Settings{}
 	}
-	if was.Session == "" {
-		x.s.Member.Session = was.Role
-	}
-	return writeset.Refusal(err)
 }
 
 // fail converts the rejection of a nested statement to the error that a routine sees.

@@ -87,6 +87,7 @@ func (h *host) Notify(level string, e *value.Error) {
 
 // Eval implements Host.
 func (h *host) Eval(f *bytecode.Frame, i int) (d value.Datum, t bytecode.Type, err *value.Error) {
+	defer h.s.Restore(h.s.Rights())
 	b, rej := h.bind(f, i)
 	if rej != nil {
 		return d, t, h.fail(rej)
@@ -112,6 +113,7 @@ func (h *host) Eval(f *bytecode.Frame, i int) (d value.Datum, t bytecode.Type, e
 
 // Execute implements Host.
 func (h *host) Execute(f *bytecode.Frame, i int) (res bytecode.Result, err *value.Error) {
+	defer h.s.Restore(h.s.Rights())
 	b, rej := h.bind(f, i)
 	var rows [][]value.Datum
 	if rej == nil && b.Statement == nil {
@@ -194,6 +196,11 @@ func (h *host) execute(f *bytecode.Frame, b *bound, i int) ([][]value.Datum, int
 // run.
 func (h *host) checkAllowed(stmt sql.Statement) *tx.Reject {
 	q, query := stmt.(*sql.Select)
+	if _, timing := stmt.(*sql.SetConstraints); !timing && !isData(stmt) {
+		if rej := h.s.MayAct("run " + stmt.Tag()); rej != nil {
+			return rej
+		}
+	}
 	switch stmt.(type) {
 	case *sql.Begin, *sql.Commit, *sql.Rollback, *sql.Savepoint:
 		return tx.RejectSQL("0A000", "a routine cannot control transactions")

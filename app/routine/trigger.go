@@ -3,7 +3,6 @@ package routine
 import (
 	"slices"
 
-	"weir/app/auth"
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/stream/catalog"
@@ -26,6 +25,10 @@ func (x *executor) Applies(f *writeset.Firing) (bool, *tx.Reject) {
 		return false, tx.RejectError(err)
 	}
 	defer func(c context) { x.context = c }(x.context)
+	outer := x.s.Rights()
+	defer x.s.Restore(outer)
+	x.s.EnterDefinition(f.Table.Owner)
+	x.separate(outer)
 	x.fixed, x.private = true, true
 	x.path = append([]string{x.s.Catalog().SchemaName(f.Table.Schema)}, function.ownPath...)
 	frame := bytecode.NewFrame(c.Program)
@@ -97,7 +100,7 @@ func (x *executor) setVariables(frame *bytecode.Frame, first int, f *writeset.Fi
 // Defer implements writeset.Routines.
 func (x *executor) Defer(f *writeset.Firing) func() *tx.Reject {
 	s := x.s
-	queued, member, custom := x.context, s.Member, s.Custom
+	queued, rights, custom := x.context, s.Rights(), s.Custom
 	return func() *tx.Reject {
 		def := s.Catalog().ByID(f.Table.ID)
 		if def == nil || def != f.Table && !slices.ContainsFunc(def.Triggers(),
@@ -105,13 +108,19 @@ func (x *executor) Defer(f *writeset.Firing) func() *tx.Reject {
 			return nil // the trigger has been dropped
 		}
 		defer x.attach(true)()
-		defer func(c context, m auth.Member, settings map[string]string) {
-			x.context, s.Member, s.Custom = c, m, settings
-		}(x.context, s.Member, s.Custom)
+		defer func(c context, custom map[string]string) {
+			x.context, s.Custom = c, custom
+		}(x.context, s.Custom)
 		// It is nested in whatever fires it now, not in what has queued it.
-		x.path, x.settings, s.Member, s.Custom = queued.path, queued.settings, member, custom
+		x.path, x.settings, s.Custom = queued.path, queued.settings, custom
 		x.depth += s.DeferredDepth
+		outer := s.Rights()
+		s.Resume(rights)
 		_, rej := x.Fire(f)
+		if err := s.Leave(outer, true, x.fail(rej)); err != nil {
+			rej = tx.RejectError(err)
+			rej.Private = x.failed
+		}
 		return rej
 	}
 }

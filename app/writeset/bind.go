@@ -44,7 +44,7 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 	o.Path = path
 	stmt, rej := s.bindCharged(text, cat, o)
 	if rej == nil {
-		s.Custom = stmt.Common().Custom
+		s.Custom, rej = stmt.Common().Custom, s.mayCallStatement(stmt)
 	}
 	return stmt, rej
 }

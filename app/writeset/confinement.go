@@ -174,6 +174,13 @@ func (s *State) mayCallDefaults(def *catalog.Relation) *tx.Reject {
 	return s.checkCalls(&c, false)
 }
 
+// mayCallAll checks EXECUTE on the interpreted routines in an expression.
+func (s *State) mayCallAll(e expr.Expr) *tx.Reject {
+	c := entries.Calls{Catalog: s.Catalog()}
+	c.AddExpr(e)
+	return s.checkCalls(&c, false)
+}
+
 // checkCalls checks EXECUTE, and that no definition of another party calls a routine that is not its
 // own, which would take the call for the caller's. writes is set if the routines may write.
 func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
@@ -188,6 +195,15 @@ func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
 	for _, a := range s.code.confining {
 		if rej := Refusal(r.Check(a.role, c.Functions)); rej != nil {
 			return rej
+		}
+	}
+	for _, read := range c.Functions {
+		f := s.Catalog().FunctionByID(read.Relation)
+		if s.Budget.Take(int64(len(f.Body) >> 10)); !bytes.Contains(f.Body, []byte("setval(")) {
+			continue
+		}
+		if a, _ := s.authorOf(f.Owner); a.party != s.partyOf(s.Member.Role) {
+			return confined(a, "call setval")
 		}
 	}
 	for _, call := range c.Indirect {

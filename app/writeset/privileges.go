@@ -60,6 +60,13 @@ func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
 	if !may && !s.mayWriteColumns(rel.Def, members.RightOf(p), a) {
 		return nil, tx.RejectSQL("42501", "permission denied for "+rel.Def.Name)
 	}
+	rej := s.mayChange(rel.Def)
+	if rej == nil && (p == sql.PrivInsert || p == sql.PrivUpdate) {
+		rej = s.mayCallDefaults(rel.Def)
+	}
+	if rej != nil {
+		return nil, rej
+	}
 	if p != sql.PrivInsert { // the row count reveals which rows match
 		return rel, s.MayReadColumns(id, a.Reads)
 	}
@@ -107,6 +114,9 @@ func (s *State) payRights(r *entries.Readers) {
 // the table, as PostgreSQL does. Messages are not hashed, so this applies in all versions and is
 // not charged.
 func (s *State) Conceal(def *catalog.Relation, rej *tx.Reject) *tx.Reject {
+	if rej != nil && s.code.used != nil { // a foreign key may have led there
+		s.code.used[def.ID] = true
+	}
 	if rej == nil || s.Reads(def) {
 		return rej
 	}
@@ -146,6 +156,11 @@ func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
 			return catalog.IsTemporary(r.Relation)
 		})
 	}
+	r := s.Readers(s.Catalog())
+	defer s.payRights(r)
+	if rej := s.codeMayRead(r, relations); rej != nil {
+		return rej
+	}
 	if s.Member.Session != "" { // Revoked takes the current user to be the signer
 		for i := range relations {
 			relations[i].By = cmp.Or(relations[i].By, s.Member.Role)
@@ -155,8 +170,6 @@ func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
 		return tx.RejectSQL("40001",
 			"could not serialize access due to a concurrent change of privileges or policies")
 	}
-	r := s.Readers(s.Catalog())
-	defer s.payRights(r)
 	return Refusal(r.Check(s.Member.Role, relations))
 }
 

@@ -1,8 +1,9 @@
 package writeset
 
 import (
+	"cmp"
 	"encoding/binary"
-	"encoding/hex"
+	"slices"
 
 	"weir/app/auth"
 	"weir/app/members"
@@ -81,6 +82,9 @@ type TxState struct {
 	Member auth.Member // the signer's role
 	// Author has the proposal that is being executed, if any.
 	Author members.Author
+	// Observe is set while a script runs. It is told each routine that runs, and the objects that its
+	// statements use.
+	Observe func(id uint32)
 	// Tx is the transaction's index in the block, and Signer is the public key that signed it.
 	Tx     int32
 	Signer auth.Key
@@ -129,6 +133,7 @@ type TxState struct {
 	Sequences   *SequenceUse // nil until a sequence is used
 	Definitions int          // DDL statements so far
 
+	code      code                            // the routines that are running
 	atCommit  map[uint32]sql.AtCommit         // ON COMMIT actions of temporary tables
 	effects   *Effect                         // the newest effect of a routine
 	saved     *savepoint                      // the newest savepoint
@@ -254,10 +259,8 @@ func (s *State) Begin() { s.TxState = TxState{Began: s.Now} }
 // Stamp returns the time, position and signer of the transaction. Statements of the network itself
 // have no key.
 func (s *State) Stamp() catalog.Stamp {
-	by := catalog.Stamp{Time: s.Now, Height: s.Height, Tx: s.Tx, Role: s.Member.Role}
-	if s.Signer != (auth.Key{}) && !s.Member.Network {
-		by.Key = hex.EncodeToString(s.Signer[:])
-	}
+	by := catalog.Stamp{Time: s.Now, Height: s.Height, Tx: s.Tx, Call: s.code.call}
+	by.Role, by.Key = cmp.Or(s.code.caller, s.Member.Role), s.CurrentKey(false)
 	return by
 }
 
@@ -310,7 +313,7 @@ func (s *State) Names() schema.Names {
 
 // Binding returns the options for binding a role's statements.
 func (s *State) Binding(role string) sql.Options {
-	o := sql.Options{Rules: s.X.Rules, Role: role}
+	o := sql.Options{Rules: s.X.Rules, Role: role, OwnCaller: s.code.own}
 	if s.Subject != "" || s.Member.Session != "" {
 		o.Caller = &expr.Caller{Subject: s.Subject, SessionRole: s.Member.Session}
 	}
@@ -326,7 +329,8 @@ func (s *State) Binding(role string) sql.Options {
 			if inBlocks {
 				defer s.payRights(r)
 			}
-			return r.Check(role, []plan.Reading{{Relation: id}}) != nil
+			hides := func(a author) bool { return r.Check(a.role, []plan.Reading{{Relation: id}}) != nil }
+			return hides(author{role: role}) || slices.ContainsFunc(s.code.confining, hides)
 		}}
 	}
 	return o

@@ -42,8 +42,13 @@ type draws struct{ s *State }
 // the table's owner, who could otherwise call setval with the signer's privileges.
 func (s *State) EvalAs(owner string, e expr.Expr) ([]value.Datum, *tx.Reject) {
 	if !s.X.Rules.Has(legacy.SetDefaultAsSigner) && owner != s.Member.Role {
-		defer func(signer auth.Member) { s.Member = signer }(s.Member)
-		s.Member = auth.Member{Role: owner}
+		defer s.Restore(s.Rights())
+		if s.Member = (auth.Member{Role: owner}); expr.CallsRoutine(e) {
+			s.withholdIdentity()
+			if rej := s.mayCallAll(e); rej != nil {
+				return nil, rej
+			}
+		}
 	}
 	return s.Eval([]expr.Expr{e})
 }
@@ -53,6 +58,13 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 	def := s.Catalog().ByID(id)
 	if def == nil || def.Sequence == nil {
 		return nil, value.Errorf("42P01", "sequence %d does not exist", id)
+	}
+	rej := s.mayChange(def)
+	if rej == nil && want == auth.Update && len(s.code.confining) > 0 {
+		rej = s.MayAct("call setval")
+	}
+	if rej != nil {
+		return nil, rej.ScalarError()
 	}
 	if s.Sequences == nil {
 		s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]string{}}

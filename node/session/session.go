@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"weir/app/entries"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/node/authn"
@@ -277,8 +278,8 @@ func (s *session) bindOver(
 			if st := queryOf(stmt); st != nil && !stmt.Common().Draws {
 				wireTypes := pgcatalog.WireTypes(raw.Text, st.Plan)
 				st.Plan = views.Fill(st.Plan)
-				return &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes},
-					bindSystemSettings(st, raw.Text, o.Caller)
+				b = &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes}
+				return b, cmp.Or(bindSystemSettings(st, raw.Text, o.Caller), s.checkExecute(b))
 			}
 		}
 	}
@@ -311,7 +312,26 @@ func (s *session) checkBound(raw *plancache.Raw, b *bound) error {
 			return err
 		}
 	}
-	return cmp.Or(s.checkCustomer(b), s.checkContinuous(raw, b))
+	return cmp.Or(s.checkCustomer(b), s.checkContinuous(raw, b), s.checkExecute(b))
+}
+
+// checkExecute checks the functions of a query, or of rows for a stream. Validators check those of
+// the statements that they run.
+func (s *session) checkExecute(b *bound) error {
+	info := b.stmt.Common()
+	if q := queryOf(b.stmt); q != nil {
+		info = q.Common()
+	} else if _, insert := b.stmt.(*sql.Insert); !insert {
+		return nil
+	}
+	calls := entries.Calls{Catalog: b.state.Catalog()}
+	calls.Add(info.Bindings, info.Views)
+	for _, f := range calls.Functions {
+		if err := b.state.MayRead(s.currentRole(), &plan.Scan{Relation: f.Relation}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // QueryChecker is a State that can refuse a bound query, for reasons that its plan does not show.

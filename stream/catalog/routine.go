@@ -9,6 +9,8 @@ const optionRoutine = "weir.routine"
 const (
 	DoRoutine           = 1 // takes the source of a DO block
 	TriggerDepthRoutine = 2
+	// KeyRoutine is current_key(). Its argument is true in the text of a routine's statement.
+	KeyRoutine = 16
 )
 
 // Routine is the part of a function or procedure that only routines have. A routine's statements

@@ -332,7 +332,7 @@ func (b *binder) systemValue(
 			if f.Op == ast.SVFOP_SESSION_USER && b.rules.Supports(feature.RoleMembership) {
 				call = &expr.Call{Fn: library.SessionUser, T: textType, Args: []expr.Expr{call}}
 			}
-			e, err := b.withRole(call, name, c.clause, f.Location())
+			e, err := b.withRole(b.withOwnCaller(call, c), name, c.clause, f.Location())
 			return scalar{expr: e, at: f.Location()}, true, err
 		}
 		if !system {

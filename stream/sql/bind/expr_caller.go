@@ -8,6 +8,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/sql/parse"
@@ -19,6 +20,9 @@ import (
 func (b *binder) callerCall(f *ast.FuncCall, name string, c *exprContext) (
 	_ scalar, ok bool, err error,
 ) {
+	if s, ok, err := b.keyCall(f, name, c); ok {
+		return s, true, err
+	}
 	call, n := &expr.Call{Fn: library.CurrentSubject, T: textType}, len(Items(f.Args))
 	system := false
 	switch {
@@ -47,8 +51,33 @@ func (b *binder) callerCall(f *ast.FuncCall, name string, c *exprContext) (
 			return scalar{}, true, err
 		}
 	}
-	e, err := b.withRole(call, name, c.clause, f.Location())
+	e, err := b.withRole(b.withOwnCaller(call, c), name, c.clause, f.Location())
 	return scalar{expr: e, at: f.Location()}, true, err
+}
+
+// inOwnText reports whether an expression is written in a routine's statement, and is not stored.
+func (b *binder) inOwnText(c *exprContext) bool {
+	return b.frame != nil && b.expansion == nil && len(b.applying) == 0 && !b.storesRole(c.clause)
+}
+
+// withOwnCaller applies Options.OwnCaller to a call in the text.
+func (b *binder) withOwnCaller(call expr.Expr, c *exprContext) expr.Expr {
+	if b.opts.OwnCaller == nil || !b.inOwnText(c) || expr.SettingOf(call) != "" {
+		return call
+	}
+	b.usesRole = true
+	return expr.WithCaller(call, b.opts.OwnCaller)
+}
+
+// keyCall binds current_key(). A function of that name that a user has defined takes precedence.
+func (b *binder) keyCall(f *ast.FuncCall, name string, c *exprContext) (_ scalar, ok bool, _ error) {
+	if name != "current_key" || HasItems(f.Args) || !b.rules.Supports(feature.Routines) ||
+		len(Items(f.Funcname)) == 1 && b.userDefined(name) {
+		return scalar{}, false, nil
+	}
+	b.hasVolatile = true
+	call := routineCall(catalog.KeyRoutine, textType, boolConst(b.inOwnText(c)))
+	return scalar{expr: call, at: f.Location()}, true, b.checkRoutinePlace(f.Location(), name, c)
 }
 
 // settingCall binds current_setting. Its arguments must be constants, so that a session knows which

@@ -124,6 +124,7 @@ func (t *triggers) define(s *ast.CreateTriggerStmt) (*catalog.Trigger, error) {
 		return nil, b.errorf(0, "42P17", "function %s must return type trigger", f.Name)
 	}
 	one.Function = f.ID
+	b.noteBinding(catalog.ClassFunction, "", f.Name, f.ID) // the statement needs EXECUTE on it
 	return one, cmp.Or(t.transitionTables(s, one), t.checkWhen(one))
 }
 
