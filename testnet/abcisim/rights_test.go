@@ -128,6 +128,13 @@ func rightsNetwork(t *testing.T, known bool) *Script {
 		CREATE STREAM s (id int); CREATE STREAM free_stream (id int); INSERT INTO s VALUES (1);
 		CREATE MATERIALIZED VIEW v AS SELECT id FROM t; CREATE INDEX x ON t (id);
 		CREATE FUNCTION f(a int) RETURNS int LANGUAGE sql AS 'SELECT a'; INSERT INTO t VALUES (1)`)
+	must("alpha", `DO $do$ BEGIN CREATE TABLE fired (id int);
+		CREATE FUNCTION g() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+		CREATE TRIGGER g BEFORE INSERT ON fired FOR EACH ROW EXECUTE FUNCTION g();
+		CREATE PROCEDURE definer() SECURITY DEFINER LANGUAGE sql AS 'DELETE FROM alpha.t';
+		CREATE PROCEDURE invoker() LANGUAGE sql AS 'DELETE FROM alpha.t';
+		CREATE PROCEDURE private() LANGUAGE sql AS 'SELECT 1';
+		REVOKE EXECUTE ON PROCEDURE private FROM PUBLIC; END $do$`)
 	must("alpha_part", "CREATE TABLE part_table (id int PRIMARY KEY)")
 	must("gamma/gamma-admin", "CALL propose('ALTER SYSTEM SET views = 200')")
 	return x
