@@ -36,9 +36,9 @@ func (d *Runner) checkAgreed(before *catalog.Catalog) *tx.Reject {
 	return m.RecordDefinitions(before, after, changed, d.Text, by)
 }
 
-// revokeFromHandedOver revokes all privileges to write the relations, and to call the definers, that
-// a collective has just taken over. Their former owner could have granted any, unseen by those who
-// approve.
+// revokeFromHandedOver revokes all privileges to write the relations, and to call the definers,
+// that a collective has just taken over. Their former owner could have granted any, unseen by those
+// who approve.
 func (d *Runner) revokeFromHandedOver(c joint.Context, before *catalog.Catalog, changed []uint32) {
 	for _, id := range changed {
 		was, now := before.Object(id), d.s.Catalog().Object(id)

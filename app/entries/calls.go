@@ -92,21 +92,14 @@ func (c *Calls) visit(id uint32) []*catalog.Function {
 	} else {
 		c.Functions, options = append(c.Functions, plan.Reading{Relation: id}), f.Options
 	}
-	// A definer calls with the privileges of its owner.
-	if f != nil && !f.Interpreted() && f.IsRoutine() && f.Routine().Definer {
+	switch {
+	case f != nil && f.Interpreted():
+		c.below[id] = []*catalog.Function{f}
+	case f != nil && f.IsRoutine() && f.Routine().Definer: // it calls with its owner's privileges
 		c.Visited += int64(f.RoutineBytes() / bytesPerLookup)
-	} else if f == nil || !f.Interpreted() {
+	default:
 		c.Visited += int64(options.BindingBytes() / bytesPerLookup)
 		c.below[id] = c.follow(o, o.Reads())
-		return c.below[id]
-	}
-	var ids []uint32
-	for _, code := range f.Defaults() { // the caller evaluates them
-		e, _, _ := expr.DecodeExpr(code)
-		ids, c.Visited = appendRoutines(ids, e), c.Visited+int64(len(code)/bytesPerLookup)
-	}
-	if c.below[id] = c.follow(o, ids); f.Interpreted() {
-		c.below[id] = append(c.below[id], f)
 	}
 	return c.below[id]
 }

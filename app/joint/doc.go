@@ -7,7 +7,8 @@
 //   - The pins of a collective are its objects and all that those depend on ([Context.Repin]). No
 //     statement may change the meaning of a pinned object unless that collective is one of its
 //     parties ([Context.CheckPins]). Of what belongs to a single organisation, only streams, tables
-//     and enums can be pinned. Anything else could change without DDL, as by a rebuild.
+//     and enums can be pinned. Anything else could change without DDL, as by a rebuild. Its
+//     routines bind their names when they run, and can then use nothing else ([Pins]).
 //   - The [Dependencies] of a proposal are the definitions that its script used when it was made.
 //     If one of them changes, the proposal lapses.
 //

@@ -102,7 +102,9 @@ func (c Context) checkSearchPath(cat *catalog.Catalog, o catalog.Object) *tx.Rej
 
 // renamesForRoutine reports whether an object gains or loses a name that a routine of a collective
 // mentions. That would exchange one pinned object for another.
-func (c Context) renamesForRoutine(cat *catalog.Catalog, role string, was, now catalog.Object) bool {
+func (c Context) renamesForRoutine(
+	cat *catalog.Catalog, role string, was, now catalog.Object,
+) bool {
 	if was.Named() == now.Named() {
 		return false
 	}

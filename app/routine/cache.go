@@ -166,7 +166,7 @@ func (b *bound) fits(h *host, f *bytecode.Frame) bool {
 		c.Subject == s.Subject && c.SessionRole == s.Member.Session && maps.Equal(c.Settings, s.Custom))
 }
 
-// bind returns fragment i, bound for the current types of the variables, if the functions in it may be
+// bind returns fragment i, bound for the current types of the variables, if its functions may be
 // called. It may change the rights for that fragment, so the caller must restore them.
 func (h *host) bind(f *bytecode.Frame, i int) (b *bound, rej *tx.Reject) {
 	if b, rej = h.lookUp(f, i); rej == nil && h.s.ShowsIdentity(b.Statement, b.reads, b.infos...) {
@@ -202,7 +202,8 @@ func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
 	if h.steps += stepsPerUnit + len(h.path); h.f == nil || h.f.ID == 0 { // its key is its text
 		h.steps += len(h.r.Source) / 1024
 	}
-	key := fragmentKey{h.key, i, h.s.Member.Role, h.s.Rights().Key(), strings.Join(h.path, "\x00"), h.settings, h.private}
+	rights, path := h.s.Rights().Key(), strings.Join(h.path, "\x00")
+	key := fragmentKey{h.key, i, h.s.Member.Role, rights, path, h.settings, h.private}
 	find := func(entry any) (list []*bound, b *bound) {
 		list, _ = entry.([]*bound)
 		if k := slices.IndexFunc(list, func(b *bound) bool { return b.fits(h, f) }); k >= 0 {

@@ -133,7 +133,9 @@ func (s *State) withholdIdentity() {
 
 // EnterRoutine starts a routine, as a trigger of the table if that is not nil. If it succeeds, the
 // caller must pass the routine's outcome through Leave.
-func (s *State) EnterRoutine(f *catalog.Function, definer bool, table *catalog.Relation) *tx.Reject {
+func (s *State) EnterRoutine(
+	f *catalog.Function, definer bool, table *catalog.Relation,
+) *tx.Reject {
 	outer := s.Rights()
 	if table != nil && table.Owner != f.Owner {
 		s.EnterDefinition(table.Owner)
@@ -228,7 +230,8 @@ func concealed(err *value.Error) *value.Error {
 	f := err.GetFields()
 	out := &value.Error{SQLState: err.SQLState, Msg: err.Msg, Fields: &f}
 	f.Detail = ""
-	if !slices.ContainsFunc(valueFree, func(s string) bool { return strings.HasPrefix(err.SQLState, s) }) {
+	begins := func(prefix string) bool { return strings.HasPrefix(err.SQLState, prefix) }
+	if !slices.ContainsFunc(valueFree, begins) {
 		out.Msg = "a statement fails in a routine that uses hidden rows"
 		f.Hint = "Roles that can read all the relations that the routine uses see the full message."
 	}

@@ -20,8 +20,8 @@ import (
 func confined(a author, action string) *tx.Reject {
 	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: code that %q owns cannot %s with "+
 		"the privileges of another organisation", a.role, action))
-	rej.Hint = "It can change only the tables of its own organisation, and read only what its owner " +
-		"can. A SECURITY DEFINER routine has the privileges of its owner instead."
+	rej.Hint = "It can change only the tables of its own organisation, and read only what its " +
+		"owner can. A SECURITY DEFINER routine has the privileges of its owner instead."
 	return rej
 }
 
@@ -41,8 +41,8 @@ func (s *State) MayAct(action string) *tx.Reject {
 		return confined(s.code.confining[0], action)
 	}
 	if role := s.code.collective; role != "" && s.Member.Parties == nil { // it would outdate the pins
-		rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: a routine of %q can %s only in an "+
-			"approved script", role, action))
+		rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: a routine of %q can %s only in "+
+			"an approved script", role, action))
 		rej.Hint = joint.HintPropose(role)
 		return rej
 	}
@@ -63,18 +63,18 @@ func (s *State) use(id uint32) *tx.Reject {
 	} else if r != nil && r.Sequence != nil && r.Sequence.Table != 0 {
 		o = s.Catalog().Object(r.Sequence.Table)
 	}
-	if c.pins == nil || !o.Exists() || c.pins.Has(o.ID()) || o.Relation != nil && o.Relation.System() ||
-		s.Observe != nil && o.Owner() == c.collective {
+	if c.pins == nil || !o.Exists() || c.pins.Has(o.ID()) ||
+		o.Relation != nil && o.Relation.System() || s.Observe != nil && o.Owner() == c.collective {
 		return nil
 	}
-	rej := tx.RejectSQL("42P17", fmt.Sprintf("a routine of %q cannot use %s, which is no part of its "+
-		"agreed rules", c.collective, joint.Describe(s.Catalog(), o)))
+	rej := tx.RejectSQL("42P17", fmt.Sprintf("a routine of %q cannot use %s, which is no part of "+
+		"its agreed rules", c.collective, joint.Describe(s.Catalog(), o)))
 	rej.Hint = "Propose CREATE OR REPLACE of the routine, with the schema of that name."
 	return rej
 }
 
-// mayChange checks that the running code may change a table or a sequence.
-func (s *State) mayChange(def *catalog.Relation) *tx.Reject {
+// MayChange checks that the running code may change a table or a sequence.
+func (s *State) MayChange(def *catalog.Relation) *tx.Reject {
 	if !s.code.running {
 		return nil
 	}
@@ -181,8 +181,8 @@ func (s *State) mayCallAll(e expr.Expr) *tx.Reject {
 	return s.checkCalls(&c, false)
 }
 
-// checkCalls checks EXECUTE, and that no definition of another party calls a routine that is not its
-// own, which would take the call for the caller's. writes is set if the routines may write.
+// checkCalls checks EXECUTE, and that no definition of another party calls a routine that is not
+// its own, which would take the call for the caller's. writes is set if the routines may write.
 func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
 	if s.Budget.Take(c.Visited / rightsPerUnit); len(c.Functions) == 0 {
 		return nil
@@ -250,17 +250,20 @@ func (s *State) ShowsIdentity(stmt sql.Statement, reads []uint32, infos ...*sql.
 	s.Budget.Take((c.Visited + int64(len(ids))) / rightsPerUnit)
 	return slices.ContainsFunc(slices.Concat(written, ids), func(id uint32) bool {
 		o := cat.Object(id)
-		switch f, r := o.Function, o.Relation; {
-		case !o.Exists():
-			return false
-		case f != nil && !s.readsIdentity(slices.Concat(append(f.Defaults(), f.Body)...)):
-			return false
-		case r != nil && !slices.Contains(written, id) && !s.readsIdentity([]byte(r.ActivePolicies())) &&
-			(r.Kind != catalog.PlainView || !s.readsIdentity(r.Plan)):
-			return false
-		}
-		return s.partyOf(o.Owner()) != party
+		return o.Exists() && (slices.Contains(written, id) || s.seesIdentity(o)) &&
+			s.partyOf(o.Owner()) != party
 	})
+}
+
+// seesIdentity reports whether reading a relation or inlining a function may read the identity.
+func (s *State) seesIdentity(o catalog.Object) bool {
+	if f := o.Function; f != nil {
+		return s.readsIdentity(slices.Concat(append(f.Defaults(), f.Body)...))
+	}
+	r := o.Relation
+	policies := r.ActivePolicies()
+	return policies != "" && (r.HasPolicyQueries() || s.readsIdentity([]byte(policies))) ||
+		r.Kind == catalog.PlainView && s.readsIdentity(r.Plan)
 }
 
 // WithholdIdentity hides the caller of a definer from the objects that one statement uses, but not

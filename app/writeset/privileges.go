@@ -60,7 +60,7 @@ func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
 	if !may && !s.mayWriteColumns(rel.Def, members.RightOf(p), a) {
 		return nil, tx.RejectSQL("42501", "permission denied for "+rel.Def.Name)
 	}
-	rej := s.mayChange(rel.Def)
+	rej := s.MayChange(rel.Def)
 	if rej == nil && (p == sql.PrivInsert || p == sql.PrivUpdate) {
 		rej = s.mayCallDefaults(rel.Def)
 	}

@@ -59,7 +59,7 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 	if def == nil || def.Sequence == nil {
 		return nil, value.Errorf("42P01", "sequence %d does not exist", id)
 	}
-	rej := s.mayChange(def)
+	rej := s.MayChange(def)
 	if rej == nil && want == auth.Update && len(s.code.confining) > 0 {
 		rej = s.MayAct("call setval")
 	}

@@ -158,7 +158,8 @@ func (p *describer) executePrivileges(o *object) {
 	if p.privileges.readers[o.id] == readersPrivate {
 		o.parts = append(o.parts, part{
 			class: classGrant, name: "EXECUTE withheld from PUBLIC",
-			add: "REVOKE EXECUTE ON " + on + " FROM PUBLIC", drop: "GRANT EXECUTE ON " + on + " TO PUBLIC",
+			add:  "REVOKE EXECUTE ON " + on + " FROM PUBLIC",
+			drop: "GRANT EXECUTE ON " + on + " TO PUBLIC",
 		})
 	}
 	p.grants(o, o.id, on)

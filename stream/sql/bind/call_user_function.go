@@ -163,6 +163,9 @@ func (b *binder) instantiateFunction(
 // checkStable rejects a stored expression that reads the time where that is not allowed, and
 // records its volatile calls as if the statement had made them itself.
 func (b *binder) checkStable(at int, e expr.Expr, c *exprContext) (err error) {
+	if c.noTime && expr.CallsRoutine(e) {
+		return b.checkRoutinePlace(at, "a routine through another function", c)
+	}
 	// The functions of a session are volatile too, but validators never see them.
 	if !b.rules.Has(legacy.VolatileBodyUnnoticed) && expr.Draws(e) && !expr.Calls(e, volatile.Ask) {
 		if b.inView && !b.inPlainView {

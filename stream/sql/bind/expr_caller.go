@@ -70,7 +70,9 @@ func (b *binder) withOwnCaller(call expr.Expr, c *exprContext) expr.Expr {
 }
 
 // keyCall binds current_key(). A function of that name that a user has defined takes precedence.
-func (b *binder) keyCall(f *ast.FuncCall, name string, c *exprContext) (_ scalar, ok bool, _ error) {
+func (b *binder) keyCall(f *ast.FuncCall, name string, c *exprContext) (
+	_ scalar, ok bool, _ error,
+) {
 	if name != "current_key" || HasItems(f.Args) || !b.rules.Supports(feature.Routines) ||
 		len(Items(f.Funcname)) == 1 && b.userDefined(name) {
 		return scalar{}, false, nil

@@ -27,8 +27,8 @@ type Options struct {
 	// Caller has the subject and the custom settings, to which a SET STATEMENT prefix can add. It may
 	// be nil.
 	Caller *expr.Caller
-	// OwnCaller, if set, replaces Caller for session_user and current_subject() in the statement's own
-	// text, but not in the definitions that it uses.
+	// OwnCaller, if set, replaces Caller for session_user and current_subject() in the statement's
+	// own text, but not in the definitions that it uses.
 	OwnCaller *expr.Caller
 	// Syntax makes the binder record the syntax trees of arguments in Info.SettingUses.
 	Syntax bool
