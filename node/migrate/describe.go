@@ -193,6 +193,8 @@ func (p *describer) object(def catalog.Object) *object {
 		p.privilegesOn(o)
 	} else if r != nil {
 		p.comments(o)
+	} else if !def.Function.IsModel() {
+		p.executePrivileges(o)
 	}
 	return o
 }

@@ -39,9 +39,11 @@ func languageOf(f *catalog.Function) string {
 
 // procs returns the rows of pg_proc: the built-in functions and the user-defined ones.
 func (t *tables) procs() []row {
-	out := slices.Clone(builtin().procs)
+	out, grants := slices.Clone(builtin().procs), t.grants()
 	for _, f := range userFunctions(t.Catalog()) {
-		out = append(out, t.proc(f))
+		r := t.proc(f)
+		r["proacl"] = functionAccess(grants[f.ID], f)
+		out = append(out, r)
 	}
 	return out
 }
