@@ -163,14 +163,6 @@ func (t *tables) keyDependencies() (out []row) {
 // relations, so that pg_dump creates those first.
 func (t *tables) functionDependencies() (out []row) {
 	for _, f := range userFunctions(t.Catalog()) {
-		for _, p := range append(deparse.Parameters(f), deparse.ResultType(f)) {
-			if r := t.Catalog().ByID(p.Of); r != nil {
-				out = append(out, row{
-					"classid": classFunction, "objid": int(f.ID), "refclassid": classTable,
-					"refobjid": int(r.ID), "deptype": "n",
-				})
-			}
-		}
 		for _, b := range deparse.FunctionBindings(f, t.Catalog()) {
 			if b.Class == catalog.ClassFunction {
 				out = append(out, row{

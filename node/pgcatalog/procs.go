@@ -8,11 +8,9 @@ import (
 	"strings"
 
 	"weir/node/pgcatalog/deparse"
-	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/bind"
-	"weir/stream/value"
 )
 
 // languages has the OIDs of pg_language. PostgreSQL does not have wasm.
@@ -53,10 +51,10 @@ func (t *tables) proc(f *catalog.Function) row {
 		"oid": int(f.ID), "proname": f.Name, "pronamespace": schemaID(f.Schema),
 		"proowner": t.owner(f.Owner), "prolang": languages[languageOf(f)], "prokind": "f",
 		"proisstrict": f.Strict, "provolatile": "s", "proparallel": "s", "procost": 100,
-		"pronargdefaults": len(f.Args) - f.Required(), "prorettype": resultOID(f),
+		"pronargdefaults": len(f.Args) - f.Required(), "prorettype": t.resultOID(f),
 		"prosrc": deparse.FunctionBody(f, t.alongPath()), "proretset": false, "prosecdef": false,
 	}
-	addParameters(r, f)
+	t.addParameters(r, f)
 	if m := f.Module(); m != nil {
 		r["probin"], r["prosrc"] = m.Hash.String(), m.Export
 		if code := t.Catalog().Blob(m.Hash); code != nil && Dumping(t.Settings) {
@@ -123,17 +121,31 @@ func configuration(r *catalog.Routine) (out []string) {
 	return out
 }
 
+// asColumn returns a column with the type of a parameter.
+func (t *tables) asColumn(p catalog.Parameter) catalog.Column {
+	if r := t.Catalog().ByID(p.Of); r != nil && r.IsDomain() {
+		return catalog.Column{Type: p.Type, Domain: p.Of}
+	}
+	return catalog.Column{Type: p.Type}
+}
+
+func (t *tables) parameterOID(p catalog.Parameter) int {
+	id, _ := t.columnOID(t.asColumn(p))
+	return id
+}
+
 // addParameters adds the columns of pg_proc that describe the parameters of a function.
-func addParameters(r row, f *catalog.Function) {
+func (t *tables) addParameters(r row, f *catalog.Function) {
 	inputs, all, modes, names := []int{}, []int(nil), []string(nil), []string(nil)
 	for _, p := range deparse.Parameters(f) {
-		id := int(pgwire.OID(p.Type))
+		id := t.parameterOID(p)
 		all, modes, names = append(all, id), append(modes, string(rune(p.Mode))), append(names, p.Name)
 		if p.Mode.Input() {
 			inputs = append(inputs, id)
 		}
 		if p.Mode == catalog.Variadic {
-			r["provariadic"] = int(pgwire.OID(p.Type.ElemType()))
+			p.Type = p.Type.ElemType()
+			r["provariadic"] = t.parameterOID(p)
 		}
 	}
 	r["pronargs"], r["proargtypes"] = len(inputs), inputs
@@ -145,10 +157,10 @@ func addParameters(r row, f *catalog.Function) {
 	}
 }
 
-func resultOID(f *catalog.Function) int {
+func (t *tables) resultOID(f *catalog.Function) int {
 	switch name := deparse.PseudoResult(f); name {
 	case "":
-		return int(pgwire.OID(f.Result))
+		return t.parameterOID(deparse.ResultType(f))
 	case "record":
 		return recordType
 	default:
@@ -200,19 +212,17 @@ func (t *tables) specificRow(f *catalog.Function) row {
 }
 
 // addType adds the columns of information_schema for the type of a parameter or a result.
-func (t *tables) addType(line row, prefix string, typ value.Type, of uint32) {
-	builtIn, schema := infoSchemaType(typ), "pg_catalog"
-	line["data_type"], line[prefix+"name"] = builtIn["data_type"], builtIn["udt_name"]
-	named := t.Catalog().ByID(of)
-	if named == nil {
-		named = t.enumOf(typ)
+func (t *tables) addType(line row, prefix string, p catalog.Parameter) {
+	described := t.infoType(t.asColumn(p))
+	if described["domain_name"] != nil { // unlike that of a column, it is not resolved
+		described["data_type"] = "USER-DEFINED"
+		described["udt_schema"], described["udt_name"] =
+			described["domain_schema"], described["domain_name"]
 	}
-	if named != nil && typ.Kind != value.Array {
-		at := catalog.Object{Relation: named}.Named()
-		line["data_type"], line[prefix+"name"] = "USER-DEFINED", at.Name
-		schema = t.Catalog().SchemaName(at.Schema)
+	line["data_type"] = described["data_type"]
+	for _, part := range []string{"udt_catalog", "udt_schema", "udt_name"} {
+		line[prefix+part] = described[part]
 	}
-	line[prefix+"catalog"], line[prefix+"schema"] = t.Database, schema
 }
 
 // infoRoutines returns the rows of information_schema.routines for user-defined functions.
@@ -236,7 +246,7 @@ func (t *tables) infoRoutines() (out []row) {
 		if f.Kind() != catalog.Procedure {
 			line["routine_type"], line["is_null_call"] = "FUNCTION", yesNo[f.Strict]
 			line["dtd_identifier"] = "0"
-			t.addType(line, "type_udt_", f.Result, deparse.ResultType(f).Of)
+			t.addType(line, "type_", deparse.ResultType(f))
 			if name := deparse.PseudoResult(f); name != "" {
 				line["data_type"], line["type_udt_name"] = name, name
 			}
@@ -265,7 +275,7 @@ func (t *tables) infoParameters() (out []row) {
 				"as_locator": "NO", "parameter_name": orNull(p.Name), "dtd_identifier": digitsOf(i + 1),
 				"parameter_default": orNull(defaults[i]),
 			})
-			t.addType(line, "udt_", p.Type, p.Of)
+			t.addType(line, "", p)
 			out = append(out, line)
 		}
 	}

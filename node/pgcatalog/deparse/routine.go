@@ -1,12 +1,13 @@
 package deparse
 
 import (
+	"cmp"
 	"strings"
 
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/value"
+	"weir/stream/sql/bind"
 )
 
 // Parameters returns the parameters of any function in all modes, as pg_proc lists them.
@@ -46,17 +47,7 @@ func Defaults(f *catalog.Function, cat *catalog.Catalog) []string {
 
 // ParameterType returns the name of the type of a parameter.
 func ParameterType(p catalog.Parameter, cat *catalog.Catalog) string {
-	r := cat.ByID(p.Of)
-	if r == nil {
-		return TypeName(p.Type, cat)
-	}
-	at := catalog.Object{Relation: r}.Named()
-	visible := cat.Visible(r) || cat.TypeNamed(at.Name) == r
-	name := qualified(cat.SchemaName(at.Schema), at.Name, visible)
-	if p.Type.Elem == value.Record {
-		name += "[]"
-	}
-	return name
+	return cmp.Or(bind.TypeSQL(cat, p.Type, p.Of), TypeName(p.Type, cat))
 }
 
 // Signature returns the types by which ALTER and DROP name a function.

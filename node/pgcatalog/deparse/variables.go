@@ -66,7 +66,7 @@ func InlineVariables(
 	}
 	for _, r := range references {
 		first, last := t.locate(r.At, r.Last)
-		if first < 0 || r.Type.Elem == value.Record {
+		if first < 0 || r.Type.Elem == value.Record && r.Type.RowID() == 0 {
 			return "", &parse.Error{
 				SQLState: "0A000", Hint: "Move this statement to a DO block of its own.",
 				Message: "this use of " + expr.QuoteIdent(r.Last) +
@@ -87,7 +87,7 @@ func literal(d value.Datum, t value.Type, cat *catalog.Catalog) string {
 	switch {
 	case t.Kind == value.Null:
 		return "NULL"
-	case t.Kind == value.Record: // ROW would lose the names of the fields
+	case t.Kind == value.Record && t.RowID() == 0: // ROW would lose the names of the fields
 		out := "(SELECT weir_row FROM (SELECT " + fieldLiterals(d, t, cat, true) + ") weir_row"
 		if d.IsNull() {
 			out += " WHERE false"

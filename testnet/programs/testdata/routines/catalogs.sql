@@ -14,10 +14,10 @@
 \dd
 SELECT proname, lanname, prokind, prosecdef, proisstrict, proretset, provolatile, pronargs,
     pronargdefaults, provariadic::regtype, prorettype::regtype, oidvectortypes(proargtypes),
-    proallargtypes, proargmodes, proargnames, proconfig, procost, prorows, md5(prosrc),
+    cardinality(proallargtypes), proargmodes, proargnames, proconfig, procost, prorows, md5(prosrc),
     pg_get_function_identity_arguments(p.oid), p.oid::regprocedure
   FROM pg_proc p JOIN pg_language l ON l.oid = prolang JOIN pg_namespace n ON n.oid = pronamespace
-  WHERE nspname IN ('public', 'bank') AND proname <> 'accounts' ORDER BY 1;
+  WHERE nspname IN ('public', 'bank') ORDER BY 1;
 SELECT tgname, tgrelid::regclass, tgfoid::regproc, tgtype, tgenabled, tgisinternal, tgdeferrable,
     tginitdeferred, tgnargs, tgattr, tgargs, tgqual IS NULL, tgoldtable, tgnewtable,
     tgconstraint <> 0, pg_get_triggerdef(oid), pg_get_triggerdef(oid, true)

@@ -69,6 +69,7 @@ ALTER TABLE account DISABLE TRIGGER silent;
 CREATE CONSTRAINT TRIGGER total AFTER INSERT OR UPDATE ON account DEFERRABLE INITIALLY DEFERRED
   FOR EACH ROW EXECUTE FUNCTION check_total();
 COMMENT ON PROCEDURE move_money IS 'moves money';
+REVOKE EXECUTE ON PROCEDURE move_money FROM PUBLIC;
 COMMENT ON FUNCTION fee(numeric) IS 'in euros';
 COMMENT ON TRIGGER total ON account IS 'money is never made';
 CALL move_money(1, 2, 5);
@@ -76,6 +77,10 @@ CREATE FUNCTION accounts() RETURNS SETOF account LANGUAGE plpgsql STABLE AS $$
 BEGIN
   RETURN QUERY TABLE account;
 END $$;
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE TYPE pair AS (a int, b text);
+CREATE FUNCTION describe(n positive, list pair[], OUT p pair, OUT m positive) LANGUAGE plpgsql
+  AS 'BEGIN p := list[n]; m := n; END';
 CREATE FUNCTION bank.logged() RETURNS bigint LANGUAGE sql
 BEGIN ATOMIC
   SELECT count(*) FROM bank.audit;
