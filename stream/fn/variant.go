@@ -12,6 +12,8 @@ const (
 	JSONVariant    = "json."    // takes and returns json, which preserves its text
 	CollateVariant = "collate." // uses a collation or an encoding; never evaluated by validators
 	FlinkVariant   = "flink."   // a function of Flink SQL; there is no original
+	// FallbackVariant is called unless a user has defined the name; there is no original.
+	FallbackVariant = "fallback."
 )
 
 // Variants turns forms into variants by prefixing their names and hiding them.
@@ -33,7 +35,7 @@ func SetVariants(prefix string, forms []*SetForm) []*SetForm {
 // Original returns a function name without its variant prefix.
 func Original(name string) string {
 	for _, prefix := range [...]string{
-		UnicodeVariant, ExactVariant, JSONVariant, CollateVariant, FlinkVariant,
+		UnicodeVariant, ExactVariant, JSONVariant, CollateVariant, FlinkVariant, FallbackVariant,
 	} {
 		name = strings.TrimPrefix(name, prefix)
 	}

@@ -46,3 +46,18 @@ DO $$ BEGIN EXECUTE 'SELECT 1'; END $$ #refused
 DO $$ BEGIN CREATE TYPE state AS ENUM ('new', 'done'); CREATE TABLE job (s state); INSERT INTO job VALUES ('new'); END $$
 DO $$ BEGIN INSERT INTO job VALUES ('done'); CREATE TYPE state AS ENUM ('x'); EXCEPTION WHEN duplicate_object THEN ALTER TABLE job ADD COLUMN n int DEFAULT 4; END $$
 TABLE job
+-- What applications build identifiers and lock keys from.
+SELECT hashtext(left('the quick brown fox jumps över', n)), hashtextextended(left('the quick brown fox jumps över', n), n * -77) FROM generate_series(0, 30) n
+SELECT int2send((-2)::int2), int4send(258), int8send(-5), uuid_send('a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11')
+SELECT h::bit(64)::bigint, h::bit(32)::int, h::bit(32)::bigint, h::bit(7)::int FROM (VALUES ('x' || md5('b')), ('xF'), ('101'), ('b11'), (''), (NULL)) v(h)
+SELECT 'xg'::text::bit(8)::int
+SELECT 'xff'::text::bit(33)::int
+CREATE FUNCTION has_uuidv7() RETURNS bool IMMUTABLE LANGUAGE sql AS $$ SELECT EXISTS (SELECT * FROM pg_proc WHERE proname = 'uuidv7') $$
+SELECT has_uuidv7()
+CREATE FUNCTION uuidv7() RETURNS int RETURN 7
+SELECT has_uuidv7()
+CREATE FUNCTION category(name varchar) RETURNS varchar IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN RETURN split_part(category.name, '-', 1); END $$
+CREATE TABLE categorised (name text, kind text GENERATED ALWAYS AS (category(name)) STORED)
+CREATE UNIQUE INDEX ON categorised (category(name))
+INSERT INTO categorised VALUES ('a-1'), ('b-1') RETURNING kind
+INSERT INTO categorised VALUES ('a-2')

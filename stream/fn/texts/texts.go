@@ -19,7 +19,7 @@ func Functions() []*fn.Form {
 			textBuilders()),
 		fn.Costing(pairsWork, fn.Under(fn.TopicPatterns, likeFunctions())),
 		unicodeFunctions(), exactFunctions(), collateFunctions(), convertFunctions(), ctidFunctions(),
-		charFunctions(),
+		charFunctions(), fallbackFunctions(),
 	))
 }
 

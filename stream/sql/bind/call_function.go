@@ -119,6 +119,9 @@ func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scala
 	if b.fillsGapsWith(name) {
 		return b.gapCall(f, name, c)
 	}
+	if b.callsFallback(name) {
+		return b.fallbackCall(at, name, Items(f.Args), c)
+	}
 	if b.callsFlink(f) {
 		return b.flinkCall(f, name, c)
 	}

@@ -9,6 +9,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
+	"weir/stream/fn/volatile"
 	"weir/stream/index"
 	"weir/stream/value"
 )
@@ -97,7 +98,8 @@ func isVariable(e expr.Expr) bool {
 // immutable reports whether the root of e depends only on its operands.
 func immutable(e expr.Expr) bool {
 	call, ok := e.(*expr.Call)
-	if !ok || call.Fn == library.SettingsFunc { // the call that takes the settings decides
+	if !ok || call.Fn == volatile.Local ||
+		call.Fn == library.SettingsFunc { // the call that takes the settings decides
 		return true
 	}
 	if base := call.WithoutSettings(); base != call {

@@ -19,6 +19,9 @@ func (b *binder) typeCast(e *ast.TypeCast, c *exprContext) (scalar, error) {
 	if s, ok, err := b.shortCast(e, c); ok {
 		return s, err
 	}
+	if s, ok, err := b.bitsCast(e, c); ok {
+		return s, err
+	}
 	if s, ok, err := b.systemCast(e, c); ok {
 		return s, err
 	}

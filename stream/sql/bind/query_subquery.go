@@ -21,6 +21,9 @@ func (b *binder) subLink(e *ast.SubLink, c *exprContext) (scalar, error) {
 		}
 		return b.arrayQuery(q, at, c)
 	}
+	if exists, ok := b.probeFunction(e, c); ok {
+		return scalar{expr: boolConst(exists), at: at}, nil
+	}
 	n, err := b.subqueryNode(e, c)
 	if err != nil {
 		return scalar{}, err
