@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -33,7 +34,7 @@ func (b *binder) defineInlined(s *ast.CreateFunctionStmt) (statement.Statement, 
 	at := b.raw.Offset
 	parts, _ := NameParts(s.FuncName)
 	schema, err := b.functionSchema(parts)
-	if err != nil {
+	if err = cmp.Or(err, b.checkInlinable(s)); err != nil {
 		return nil, err
 	}
 	if s.IsProcedure {
@@ -147,7 +148,7 @@ func (b *binder) functionSchema(parts []string) (uint32, error) {
 // plainType returns t without its type modifier. An enum keeps it, since the body and its callers
 // need the order of its labels.
 func (b *binder) plainType(t value.Type) value.Type {
-	if !b.rules.Has(legacy.SignaturesLoseEnums) && plan.HasEnum(t) {
+	if !b.rules.Has(legacy.SignaturesLoseEnums) && plan.HasEnum(t) || t.HoldsRows() {
 		return t
 	}
 	if !b.rules.Supports(feature.ArrayParameters) {

@@ -21,6 +21,9 @@ func (b *binder) fromSet(
 	if c := b.tableCall(n); c != nil {
 		return b.fromTableFunction(f, n, c, left)
 	}
+	if c := functionOf(n); c != nil && !HasItems(n.ColDefList) && b.mayReturnRow(c) {
+		return b.fromRow(f, n, c, left)
+	}
 	if q, err := b.fromScalar(n); q != nil || err != nil {
 		if err != nil {
 			return nil, err
@@ -51,6 +54,9 @@ func (b *binder) fromSet(
 	}
 	if n.Ordinality {
 		node.Fields = append(node.Fields, plan.Field{Name: ordinality, Type: Int8Type})
+	}
+	if rows, names, ok := b.expandRows(node); ok {
+		return b.addAliased(f, rows, table, names, n.Alias, n.Location())
 	}
 	return b.setNames(f, n, node, table)
 }

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -21,6 +22,12 @@ func (b *binder) rank(e expr.Expr) expr.Expr {
 	t := e.Type()
 	if t.Kind == value.Record && plan.HasRank(t) {
 		return b.recordRank(e)
+	}
+	if t.Elem == value.Record && plan.HasRank(t) {
+		rank := b.rank(ColumnAt(0, t.ElemType()))
+		body, err := b.encodeBody(rank)
+		b.sortErr = cmp.Or(b.sortErr, err)
+		return hiddenCall(library.MapRows, value.ArrayOf(rank.Type()), e, body)
 	}
 	if plan.HasSortKey(t) {
 		return b.sortKey(e)
@@ -101,6 +108,9 @@ func (b *binder) enumAmong(list []scalar) (value.Type, bool) {
 func (b *binder) checkLabels(d value.Datum, t value.Type, at int) error {
 	if b.rules.Has(legacy.EnumLabelsUnchecked) || d.IsNull() {
 		return nil
+	}
+	if t.RowID() != 0 {
+		return b.checkFieldLabels(d, t, at)
 	}
 	r, elems := b.enumOf(ElementOf(t)), []value.Datum{d}
 	if r == nil {
