@@ -147,12 +147,20 @@ const ResentLog = "resent"
 // its block.
 func NonceInfo(nonce uint64) string { return strconv.FormatUint(nonce, 36) }
 
-// abciResults keeps of each result what is agreed: the code. The message is in the log field and
-// the nonce in the info field, which are not hashed; there is no data and no gas.
+// CallMessages returns the JSON form of the tx.CallMessages in the result of a call.
+func CallMessages(r *abci.ExecTxResult) string { return r.Events[0].Attributes[0].Value }
+
+// abciResults keeps of each result what is agreed: the code, and the outcome of a call as data. The
+// message is in the log field, the nonce in the info field, and the messages of a call in an event,
+// none of which is hashed. There is no gas.
 func abciResults(results []tx.Result, raws [][]byte) []*abci.ExecTxResult {
 	out := make([]*abci.ExecTxResult, len(results))
 	for i, r := range results {
-		out[i] = &abci.ExecTxResult{}
+		out[i] = &abci.ExecTxResult{Data: r.Outcome}
+		if r.Outcome != nil {
+			messages := []abci.EventAttribute{{Key: "messages", Value: r.CallMessages()}}
+			out[i].Events = []abci.Event{{Type: "call", Attributes: messages}}
+		}
 		if _, nonce, ok := tx.NonceOf(raws[i]); ok {
 			out[i].Info = NonceInfo(nonce)
 		}

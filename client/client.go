@@ -272,7 +272,7 @@ func (c *Client) call(ctx context.Context, method, path string, body []byte) ([]
 		return nil, err
 	}
 	api.SearchPathOf(ctx).AddTo(req.URL)
-	if body != nil && path != api.PathTx {
+	if body != nil && path != api.PathTx && !strings.HasPrefix(path, api.PathCall) {
 		req.Header.Set("Content-Type", "application/json")
 	}
 	res, err := c.http.Do(req)

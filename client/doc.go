@@ -10,6 +10,9 @@
 // the network applies each exactly once whatever is sent twice. Keys live in the home's keys/,
 // one file each, readable by their owner alone.
 //
+// A Signer also calls procedures. The outcome of a call stays in the results of its block, so the
+// same bytes can be sent again to learn it.
+//
 // The package trusts the node it talks to for answers that it does not verify; evidence files
 // are checked by client/verify, which trusts nobody.
 //

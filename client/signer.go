@@ -35,6 +35,7 @@ type Signer struct {
 	rules  protocol.Rules // as the signer began: what they allow, later ones do
 	// patience is how long an undecided transaction is sent again.
 	patience time.Duration
+	callWork uint64       // see SetCallWork
 	height   atomic.Int64 // highest block that this signer heard of
 	stamp    atomic.Int64 // zero bits that the role asks of visitors
 }
@@ -45,7 +46,7 @@ func (c *Client) NewSigner(ctx context.Context, key *Key, role string) (*Signer,
 	if err != nil {
 		return nil, err
 	}
-	s := &Signer{client: c, key: key, role: role, patience: DefaultPatience}
+	s := &Signer{client: c, key: key, role: role, patience: DefaultPatience, callWork: DefaultCallWork}
 	s.domain.ChainID, s.rules = st.ChainID, protocol.For(uint32(st.ProtocolVersion))
 	if copy(s.domain.GenesisHash[:], st.GenesisHash) != tx.HashSize ||
 		len(st.GenesisHash) != tx.HashSize {

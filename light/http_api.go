@@ -162,6 +162,11 @@ func (s systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.An
 	return s.state.Query(p, watch)
 }
 
+// BeginRead implements session.RoutineReader.
+func (systemOnly) BeginRead(context.Context, string) (session.ReadTxn, error) {
+	return nil, session.ErrNoRoutines
+}
+
 // QueryArrow implements httpapi.ArrowQuerier.
 func (d *httpBackend) QueryArrow(
 	ctx context.Context, w io.Writer, warning string, q api.Query,

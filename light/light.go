@@ -34,6 +34,8 @@ type Light struct {
 	validate func(now Verified, r session.Rows) (row int, err error)
 	// if nil, explicit transactions can only read
 	try Try
+	// Read, if set, lets queries call routines that run queries; see light/write.
+	Read Read
 
 	cache *rangeCache
 	roots rootCache

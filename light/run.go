@@ -53,6 +53,7 @@ type Options struct {
 	// Sender creates the sender that signs the writes of sessions until ctx is cancelled; see
 	// light/write. If it is nil, sessions are read-only.
 	Sender func(ctx context.Context, l *Light) (session.Sender, error)
+	Read   Read // see Light
 	// Subject is the customer whose token the nodes are given, or "". It cannot be set with Sender.
 	Subject string
 	// Keep lists the tables and views to replicate locally, in at most KeepBytes of memory.
@@ -69,7 +70,7 @@ func (o *Options) open() (*Light, error) {
 		return nil, err
 	}
 	l := New(f, o.MaxLag)
-	l.Demand = o.Demand
+	l.Demand, l.Read = o.Demand, o.Read
 	if len(o.Sealed) > 0 {
 		if err := l.Open(o.Sealed, o.Identities); err != nil {
 			return nil, err

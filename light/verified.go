@@ -210,6 +210,23 @@ type Try func(
 	on Verified, role string, began int64, found bool, own session.TempRelations,
 ) (session.LocalTxn, error)
 
+// Read is session.RoutineReader for a verified state.
+type Read func(ctx context.Context, on Verified, role string) (session.ReadTxn, error)
+
+// BeginRead implements session.RoutineReader.
+func (s *state) BeginRead(ctx context.Context, role string) (session.ReadTxn, error) {
+	if s.l.Read == nil {
+		return nil, session.ErrNoRoutines
+	}
+	if !s.l.Demand.Empty() { // only the query itself has been checked against it
+		return nil, &pgwire.Error{
+			SQLState: "0A000", Hint: "Query the relations directly, or through a view.",
+			Message: "with --rules or --approved-by, a query cannot call a routine that runs queries",
+		}
+	}
+	return s.l.Read(ctx, Verified{s}, role)
+}
+
 // txnState is a state on which explicit transactions can execute their statements.
 type txnState struct{ *state }
 

@@ -64,14 +64,19 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 	if rej := r.Rejected; rej != nil {
 		out.Code, out.SQLState, out.Message = rej.Code, rej.SQLState, rej.Message
 		out.Hint, out.Expected = rej.Hint, rej.Expected
+		if rej.Context != "" {
+			out.Detail, out.Context = rej.Detail, rej.Context
+		}
+		for _, n := range rej.Notices {
+			out.Notices = append(out.Notices, answers.Notice(n))
+		}
 		return out, nil
 	}
 	appends := 0
 	for i, op := range r.Ops {
 		out.Height, out.Resend = max(out.Height, op.Height), op.Resend
 		for _, n := range op.Notices {
-			out.Notices = append(out.Notices,
-				api.Notice{SQLState: n.SQLState, Message: n.Message, Hint: n.Hint})
+			out.Notices = append(out.Notices, answers.Notice(n))
 		}
 		if op.Checking != 0 {
 			out.Notices = append(out.Notices, api.Notice{

@@ -436,6 +436,7 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 			`{"trust": 1000000, "rows": 100, "bytes": 100000, "name": ` + source + `}`), true})
 	}
 	add("POST", probe{target: api.PathTx, body: []byte("unsigned")})
+	add("POST", probe{target: api.PathCall, body: []byte("unsigned")})
 	add("POST", probe{target: api.PathReport, body: []byte("no headers")})
 	for _, text := range []string{
 		"TABLE visible", "TABLE pg_stat_activity", "EXPLAIN ANALYZE TABLE secret",

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"context"
+
 	"weir/node/answers"
 	"weir/node/session"
 	"weir/stream/batch"
@@ -15,6 +17,11 @@ type systemOnly struct{ *state }
 var _ session.Inspector = (*systemOnly)(nil)
 
 func restrictToSystem(s session.State) session.State { return &systemOnly{s.(*state)} }
+
+// BeginRead implements session.RoutineReader. A routine could read any relation.
+func (s *systemOnly) BeginRead(context.Context, string) (session.ReadTxn, error) {
+	return nil, session.ErrNoRoutines
+}
 
 // Query implements session.State.
 func (s *systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {

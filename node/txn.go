@@ -1,6 +1,8 @@
 package node
 
 import (
+	"context"
+
 	"weir/app/optimistic"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -17,15 +19,26 @@ func (s *state) BeginLocal(role string, began int64, repeatable bool, temp sessi
 	_ session.LocalTxn, err error,
 ) {
 	defer s.recoverRead(&err)
-	on := optimistic.FromSnapshot(s.Snapshot)
-	on.Revoked = func(read plan.Reading) bool {
-		return s.Snapshot.Revoked(s.app.Snapshot(), role, read)
-	}
+	on := s.readAs(role)
 	t, err := writepath.BeginLocalTxn(on, s.recovering, s.key, role, began, repeatable, temp)
 	if err != nil {
 		return nil, err
 	}
 	return &txnState{s, t}, nil
+}
+
+// BeginRead implements session.RoutineReader.
+func (s *state) BeginRead(_ context.Context, role string) (_ session.ReadTxn, err error) {
+	defer s.recoverRead(&err)
+	return writepath.BeginRead(s.readAs(role), s.recovering, s.key, role)
+}
+
+func (s *state) readAs(role string) optimistic.ReadSnapshot {
+	on := optimistic.FromSnapshot(s.Snapshot)
+	on.Revoked = func(read plan.Reading) bool {
+		return s.Snapshot.Revoked(s.app.Snapshot(), role, read)
+	}
+	return on
 }
 
 // recovering is the writepath.Guard for a snapshot of this node.

@@ -8,6 +8,7 @@ import (
 	"weir/app/ddl"
 	"weir/app/dml"
 	"weir/app/lane"
+	"weir/app/outcome"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
@@ -31,6 +32,7 @@ type blockExecutor struct {
 	frames   zstd.Decoder             // holds the payload that was decompressed last
 	wants    func(hash [32]byte) bool // whose RETURNING rows to keep; may be nil
 	appended []effect                 // the appends of the current transaction so far
+	outcome  *outcome.Outcome         // of the current transaction, if it is a call
 }
 
 // effect is a validated operation. Applying it cannot fail.
@@ -74,14 +76,13 @@ func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 		}
 		b.s.Undo(m)
 		b.s.RestoreSequences(moved)
-		b.recordRejection(t, rej)
-		res.Rejected = rej
+		res.Rejected, res.Outcome = rej, b.takeOutcome(rej, b.recordRejection(t, rej))
 		return res
 	case before != nil:
 		res.Ops = Resent(t, before)
 		return res
 	}
-	res.Ops = b.applyAll(effects, index)
+	res.Ops, res.Outcome = b.applyAll(effects, index), b.takeOutcome(nil, true)
 	firsts := make([]uint64, len(t.Batches))
 	for i := range t.Batches {
 		firsts[i] = res.Ops[t.Batches[i].Operation].FirstOffset
@@ -113,15 +114,16 @@ func Resent(t *tx.Tx, o *lane.Outcome) []tx.OpResult {
 
 // recordRejection records the hash of a rejected body until it expires, so that it cannot be
 // applied later. It skips bodies that can never be replayed, and those of unauthorised signers.
-func (b *blockExecutor) recordRejection(t *tx.Tx, rej *tx.Reject) {
+func (b *blockExecutor) recordRejection(t *tx.Tx, rej *tx.Reject) (recorded bool) {
 	switch rej.Code {
 	case tx.CodeAlreadyRejected, tx.CodeExpired, tx.CodeValidUntilTooFar, tx.CodeNonceUsed,
 		tx.CodeTooManyNonces, tx.CodeUnknownRole, tx.CodeKeyNotInRole, tx.CodeStamp,
 		tx.CodeImportEarly:
-		return
+		return false
 	}
 	err := lane.Remember(b.lanes, t, uint64(b.height))
 	invariant.Check(err == nil, "a refused body cannot be remembered: %v", err)
+	return true
 }
 
 // leavesSequences reports whether a rejected transaction keeps its sequence advances. It does not
@@ -149,7 +151,7 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 	if o.Resend {
 		return nil, &o, nil
 	}
-	if skip != nil {
+	if b.beginOutcome(t); skip != nil {
 		if skip.Panic != nil {
 			panic(skip.Panic) // recovered and logged like any other panic
 		}
@@ -239,7 +241,9 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 			e, rej = b.checkChange(t, &lanes[0])
 			lanes = lanes[1:]
 		case *weirv1.Operation_Statement:
-			e, rej = b.checkWithSavepoints(t, k.Statement, defs, effects)
+			if e, rej = b.checkWithSavepoints(t, k.Statement, defs, effects); rej == nil {
+				rej = b.recordRows(e)
+			}
 		case *weirv1.Operation_Stage:
 			e, rej = b.checkStage(t)
 		case *weirv1.Operation_Import:

@@ -25,12 +25,13 @@ type dmlEffect struct {
 	drawn    []tx.Drawn
 	warnings []tx.Notice
 	columns  []tx.Column // of RETURNING
+	returned [][]value.Datum
 }
 
 func (e dmlEffect) apply(b *blockState, _ int) tx.OpResult {
 	e.Deltas(b.stage)
 	return tx.OpResult{
-		Rows: e.Rows(), Height: b.height, Returned: e.Returned(), Drawn: e.drawn, Notices: e.warnings,
+		Rows: e.Rows(), Height: b.height, Returned: e.returned, Drawn: e.drawn, Notices: e.warnings,
 		Columns: e.columns,
 	}
 }
@@ -83,7 +84,7 @@ func (b *blockExecutor) runBound(
 		return nil, rej
 	}
 	b.s.Warnings = nil
-	keep := b.wants != nil && b.wants(t.Hash)
+	keep := b.outcome != nil || b.wants != nil && b.wants(t.Hash)
 	if c, ok, rej := dml.Run(b.s, stmt, keep); ok {
 		if rej != nil {
 			return nil, rej
@@ -91,6 +92,7 @@ func (b *blockExecutor) runBound(
 		out := dmlEffect{Change: c, warnings: b.warnings()}
 		if keep {
 			out.drawn, out.columns = b.s.LastValues(), returnedColumns(stmt)
+			out.returned = c.Returned()
 		}
 		return out, b.detectConflict(op, c.Rows())
 	}

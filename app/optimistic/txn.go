@@ -66,19 +66,41 @@ func Begin(
 	on ReadSnapshot, key auth.Key, role string, began int64, repeatable bool,
 	temp *writeset.Temporaries,
 ) (*Txn, error) {
+	t := newTxn(on, key, began, repeatable)
+	m, err := auth.CheckMember(t.s.System(units.KindAuth), key, role)
+	if err != nil {
+		return nil, err
+	}
+	t.s.Member = m
+	t.s.Adopt(temp)
+	t.s.Budget = t.budget()
+	return t, nil
+}
+
+// BeginRead starts a transaction that is never sent, so key need not belong to role. It has the
+// role's privileges, and none of a key's rights. The empty role has only those of PUBLIC.
+func BeginRead(on ReadSnapshot, key auth.Key, role string) (*Txn, error) {
+	t := newTxn(on, key, 0, false)
+	if role != "" {
+		info, err := auth.LoadInfo(t.s.System(units.KindAuth), role)
+		if err != nil {
+			return nil, err
+		}
+		t.s.Member = auth.Member{Role: role, Org: info.Org}
+	}
+	t.s.Adopt(nil)
+	t.s.Budget = t.budget()
+	return t, nil
+}
+
+func newTxn(on ReadSnapshot, key auth.Key, began int64, repeatable bool) *Txn {
 	if began == 0 {
 		began = on.Now
 	}
 	t := &Txn{on: on, repeatable: repeatable, began: began, key: key, epochs: map[uint32]uint32{}}
 	t.s = writeset.New(on.X, on.Base, on.Height+1, on.Now)
-	m, err := auth.CheckMember(t.s.System(units.KindAuth), key, role)
-	if err != nil {
-		return nil, err
-	}
-	t.s.Member, t.s.Signer, t.s.Began, t.s.Revoked = m, key, began, on.Revoked
-	t.s.Adopt(temp)
-	t.s.Budget = t.budget()
-	return t, nil
+	t.s.Signer, t.s.Began, t.s.Revoked = key, began, on.Revoked
+	return t
 }
 
 // budget returns the work budget for all statements of a transaction.

@@ -7,7 +7,7 @@ import (
 )
 
 // Committed describes the effects of a committed block to this node's clients. Of a transaction's
-// result, only the code is part of consensus.
+// result, only the code and the outcome are part of consensus.
 type Committed struct {
 	Height     int64
 	TimeMicros int64
@@ -44,6 +44,7 @@ type Result struct {
 	Hash     [32]byte   // SHA-256 of the transaction's bytes
 	Rejected *Reject    // nil if it was applied
 	Ops      []OpResult // one per operation, if it was applied
+	Outcome  []byte     // of a call that this block has decided; see package outcome
 }
 
 // OpResult is the outcome of one operation.

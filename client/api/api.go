@@ -58,7 +58,10 @@ type Error struct {
 	Code     uint32 `json:"code"`
 	SQLState string `json:"sqlstate"`
 	Message  string `json:"message"`
+	Detail   string `json:"detail,omitempty"`
 	Hint     string `json:"hint,omitempty"`
+	// Context has a line for each routine in which the error occurred, innermost first.
+	Context string `json:"context,omitempty"`
 	// Position is the character of the statement at which it went wrong, from 1; 0: none is known.
 	Position int `json:"position,omitempty"`
 	// Expected is how many zero bits a stamp needs, if that is why a transaction was refused.
@@ -68,12 +71,19 @@ type Error struct {
 	Status int `json:"-"`
 }
 
-// Error renders the message with its SQLSTATE.
+// Error renders the message with its SQLSTATE and hint, and from a routine with all its fields.
 func (e *Error) Error() string {
+	text := fmt.Sprintf("%s (SQLSTATE %s)", e.Message, e.SQLState)
 	if e.Hint != "" {
-		return fmt.Sprintf("%s (SQLSTATE %s). %s", e.Message, e.SQLState, e.Hint)
+		text += ". " + e.Hint
 	}
-	return fmt.Sprintf("%s (SQLSTATE %s)", e.Message, e.SQLState)
+	if e.Context == "" {
+		return text
+	}
+	if e.Detail != "" {
+		text += "\nDETAIL: " + e.Detail
+	}
+	return text + "\nCONTEXT: " + e.Context
 }
 
 // Receipt is the network's final word on one transaction. Code 0 is a success. A rejection has
@@ -88,6 +98,9 @@ type Receipt struct {
 	Message  string `json:"message,omitempty"`
 	Hint     string `json:"hint,omitempty"`
 	Expected uint64 `json:"expected,omitempty"` // as in Error
+	// Detail and Context are set for an error in a routine or a trigger.
+	Detail  string `json:"detail,omitempty"`
+	Context string `json:"context,omitempty"`
 	// Resend says that the rows were in already and this is their original receipt.
 	Resend bool `json:"resend,omitempty"`
 	// FirstOffset is the stream offset of the first row, for a body with one Append.
@@ -110,6 +123,9 @@ type Notice struct {
 	SQLState string `json:"sqlstate"`
 	Message  string `json:"message"`
 	Hint     string `json:"hint,omitempty"`
+	// Severity, such as NOTICE or WARNING, and Detail are set by RAISE.
+	Severity string `json:"severity,omitempty"`
+	Detail   string `json:"detail,omitempty"`
 }
 
 // Err returns the rejection as an error, nil for a success.
@@ -119,6 +135,7 @@ func (r *Receipt) Err() error {
 	}
 	return &Error{
 		Code: r.Code, SQLState: r.SQLState, Message: r.Message, Hint: r.Hint, Expected: r.Expected,
+		Detail: r.Detail, Context: r.Context,
 	}
 }
 

@@ -96,6 +96,9 @@ func Provable(q *sql.Select) error {
 		return &api.Error{SQLState: "0A000", Message: message, Hint: hint}
 	}
 	switch why, unprovable := errors.AsType[*refusal.Error](verify.Provable(q.Plan)); {
+	case q.CallsRoutines:
+		return reject("a query that calls a routine which executes statements cannot be proven",
+			"Prove the query inside it, or a view of that. A function that only computes can be proven.")
 	case q.Collates:
 		return reject("a query with a language-specific collation cannot be proven",
 			"Prove it without COLLATE.")

@@ -37,6 +37,20 @@ func FuzzOptionalParts(f *testing.F) {
 	}, build(f, lineage), build(f, blinded), functions)
 }
 
+func FuzzCall(f *testing.F) {
+	seed := verify.CallProof{
+		ChainID: "c", Transaction: []byte{1}, Outcome: []byte{2}, Path: []verify.Sibling{{Left: true}},
+		Chain: newWorld(f, 3).evidence(f, 1024, 1).Chain,
+	}
+	fuzztest.Canonical(f, func(b []byte) ([]byte, bool) {
+		p, err := verify.DecodeCall(b)
+		if err != nil {
+			return nil, false
+		}
+		return p.Encode(), true
+	}, seed.Encode())
+}
+
 func FuzzAbove(f *testing.F) {
 	seed := verify.Above{
 		Chain: newWorld(f, 3).evidence(f, 1024, 1).Chain,

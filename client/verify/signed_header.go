@@ -44,14 +44,19 @@ func (e *Evidence) signer(header []byte, lf *leaf.Leaf) (key [comet.KeySize]byte
 	if lf.Signer != nil && !bytes.Equal(lf.Signer, key[:]) {
 		return key, errors.New("the log names another signing key")
 	}
-	const ed25519 = 1
 	chainID, genesis := e.domainAt(lf.Height)
-	digest := sha256.Sum256(slices.Concat([]byte("weir/tx/1"), []byte{ed25519, byte(len(chainID))},
-		[]byte(chainID), genesis[:], header))
+	digest := signingDigest(chainID, genesis, header)
 	if !comet.VerifySignature(&key, digest[:], &lf.Signature) {
 		return key, errors.New("the signature of its producer is invalid")
 	}
 	return key, nil
+}
+
+// signingDigest returns what the signer of a transaction header signs.
+func signingDigest(chainID string, genesis comet.Hash, header []byte) comet.Hash {
+	const ed25519 = 1
+	return sha256.Sum256(slices.Concat([]byte("weir/tx/1"), []byte{ed25519, byte(len(chainID))},
+		[]byte(chainID), genesis[:], header))
 }
 
 // field returns an occurrence of a field of a protobuf message, counted from 0: the bytes of a

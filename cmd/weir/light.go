@@ -21,6 +21,7 @@ import (
 	"weir/cmd/internal/cli"
 	"weir/cmd/internal/sqlshell"
 	"weir/light"
+	"weir/light/write"
 	"weir/node"
 )
 
@@ -143,7 +144,7 @@ func runLight(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 	if o.Subject = cmp.Or(f.subject, sh.tokens.subject); o.Subject != "" && signs != nil {
 		return cli.Usagef("--key cannot be combined with a customer's token: write through a full node")
 	}
-	if signs != nil {
+	if o.Read = write.NewReader(); signs != nil {
 		o.Sender = signs.Sender
 	}
 	return serveLight(sh.out, cmd, f, o)

@@ -54,6 +54,7 @@ func verifyCommand(sh *shell) *cobra.Command {
 		Long: "Verifies a proof file using only the genesis file or header that you trust, without\n" +
 			"contacting any node. Exit status 0 means that the printed answer is proven to be correct\n" +
 			"and complete. Exit status 1 means that the file proves nothing.\n" +
+			"For the proof of a call, it prints whether a block has applied or rejected the call.\n" +
 			"It records the newest header that it has seen of each network, and refuses a file that\n" +
 			"conflicts with it.\n" +
 			"With --against it compares two files, and writes " + attackFile + " if they conflict.\n" +
@@ -104,12 +105,19 @@ func verifyFile(ctx context.Context, sh *shell, name string, f *verifyFlags) err
 	if o.MaxMemory == 0 {
 		return usagef("--max-memory must be at least 1 MiB")
 	}
+	file, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	if verdict.IsCall(file) {
+		return verifyCall(sh, name, file, o, f)
+	}
 	o.Watch = func(int64) error { return ctx.Err() }
 	// Garbage would otherwise double the memory that the limit allows.
 	before := debug.SetMemoryLimit(-1)
 	debug.SetMemoryLimit(min(before, o.MaxMemory+o.MaxMemory/4+baseMemory))
 	defer debug.SetMemoryLimit(before)
-	v, err := verifyBytes(sh, name, o, f.witness)
+	v, err := verifyBytes(sh, name, file, o, f.witness)
 	if err != nil {
 		return err
 	}
@@ -182,12 +190,8 @@ func (f *verifyFlags) options() (o verdict.Options, err error) {
 
 // verifyBytes verifies the contents of a file.
 func verifyBytes(
-	sh *shell, name string, o verdict.Options, witness policyFlag,
+	sh *shell, name string, evidence []byte, o verdict.Options, witness policyFlag,
 ) (*verdict.Verdict, error) {
-	evidence, err := os.ReadFile(name)
-	if err != nil {
-		return nil, err
-	}
 	v, err := sh.parts.verify(evidence, o)
 	if err == nil {
 		err = witness.require(name, evidence, v)
@@ -207,15 +211,15 @@ type compared struct {
 
 // compare says whether two files that are both proven can be true together.
 func compare(sh *shell, a, b string, o verdict.Options) error {
-	if _, err := verifyBytes(sh, b, o, policyFlag{}); err != nil {
-		return err
-	}
 	var files [2][]byte
 	for i, name := range []string{a, b} {
 		var err error
 		if files[i], err = os.ReadFile(name); err != nil {
 			return err
 		}
+	}
+	if _, err := verifyBytes(sh, b, files[1], o, policyFlag{}); err != nil {
+		return err
 	}
 	attack, heights, err := verdict.Compare(files[0], files[1], o)
 	if err != nil {
@@ -276,8 +280,5 @@ func printVerdict(sh *shell, v *verdict.Verdict) {
 	for _, s := range v.CompleteFrom {
 		fmt.Fprintf(sh.out, "complete from: %s\n", term.Printable(s))
 	}
-	fmt.Fprintln(sh.out, "\nproven, relying on:")
-	for _, s := range v.ReliedOn {
-		fmt.Fprintf(sh.out, "  - %s\n", term.Printable(s))
-	}
+	printReliedOn(sh, v.ReliedOn)
 }

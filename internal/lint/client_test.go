@@ -12,7 +12,7 @@ var serverSide = []string{"app/...", "consensus/...", "node/...", "light/...", "
 // appFormats are the exceptions: packages under app that define formats, not the state machine.
 var appFormats = []string{
 	"app/headertree", "app/leaf", "app/logproof", "app/logrows", "app/zstd", "protocol", "app/tx",
-	"app/units", "app/blind",
+	"app/units", "app/blind", "app/outcome",
 }
 
 // deprecatedAlias forwards to light/changefeed, and is kept for programs of earlier releases.

@@ -27,7 +27,9 @@ const (
 type failure struct {
 	SQLState string `json:"sqlstate"`
 	Message  string `json:"message"`
+	Detail   string `json:"detail,omitempty"`
 	Hint     string `json:"hint,omitempty"`
+	Context  string `json:"context,omitempty"`
 	Position int    `json:"position,omitempty"`
 	Reason   string `json:"reason,omitempty"` // the name of a refusal.Code
 	// Committed is how many rows of a failed writer's source are known to be committed.
@@ -68,6 +70,7 @@ func describe(err error) *failure {
 	}
 	if e, ok := errors.AsType[*api.Error](err); ok {
 		out := &failure{SQLState: e.SQLState, Message: e.Message, Hint: e.Hint, Position: e.Position}
+		out.Detail, out.Context = e.Detail, e.Context
 		if e.SQLState == "58000" && e.Message == lightclient.ErrNobody.Error() {
 			out.SQLState = stateUnreachable // had all nodes lied, the verifier would have stopped
 		}

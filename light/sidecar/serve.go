@@ -159,6 +159,8 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 		return call(ctx, r, checkKey)
 	case "verify":
 		return call(ctx, r, verifyFile)
+	case "verify_call":
+		return call(ctx, r, verifyCall)
 	case "model_versions":
 		return call(ctx, r, modelVersions)
 	case "convert_model":
@@ -182,6 +184,10 @@ func (s *server) dispatch(ctx context.Context, r *request) (reply, error) {
 		return call(ctx, r, bounded(c, c.query))
 	case "execute":
 		return call(ctx, r, bounded(c, c.execute))
+	case "prepare_call":
+		return call(ctx, r, bounded(c, c.prepareCall))
+	case "call":
+		return call(ctx, r, bounded(c, c.callProcedure))
 	case "prove":
 		return call(ctx, r, bounded(c, c.prove))
 	case "import_model":

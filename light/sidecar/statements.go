@@ -81,14 +81,10 @@ func (c *connection) execute(ctx context.Context, a sqlArgs, _ []byte) (reply, e
 	if len(statements) == 0 {
 		return reply{}, fail("42601", "there is no statement to execute")
 	}
-	if err := c.catchUp(ctx); err != nil {
-		return reply{}, err
-	}
-	signer, err := c.reader.NewSigner(ctx, c.key, c.role)
+	signer, err := c.signer(ctx)
 	if err != nil {
 		return reply{}, err
 	}
-	signer.SetPatience(c.timeout)
 	receipt, err := signer.ExecAll(ctx, statements)
 	if err != nil {
 		return reply{}, err

@@ -20,6 +20,7 @@ import (
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/light"
+	"weir/light/write"
 )
 
 // trustRoot is a genesis file, or HEIGHT:HASH of a header.
@@ -83,7 +84,7 @@ func startVerifier(ctx context.Context, a *connectArgs) (*verifier, error) {
 	}
 	v := &verifier{Follower: f, ctx: ctx, stopped: make(chan struct{})}
 	node := light.New(f, 0)
-	node.MaxProofMemory = int64(a.MaxMemoryMiB) << 20
+	node.MaxProofMemory, node.Read = int64(a.MaxMemoryMiB)<<20, write.NewReader()
 	v.handler = node.Handler()
 	go func() {
 		defer close(v.stopped)

@@ -33,10 +33,10 @@ type verifiedBase struct {
 
 // newBase returns the base for a verified state, together with the in-memory state that statements
 // need.
-func (s *Sender) newBase(
+func (r *relationCache) newBase(
 	ctx context.Context, v light.Verified,
 ) (*verifiedBase, optimistic.ReadSnapshot, error) {
-	x, err := s.rules.state(v)
+	x, err := r.state(v)
 	g := &verifiedBase{StateReader: v.NewReader(ctx), v: v, units: map[ledger.Unit]ledger.Reader{}}
 	return g, optimistic.ReadSnapshot{X: x, Base: g, Height: v.Height(), Now: v.Now()}, err
 }

@@ -32,7 +32,7 @@ func (s *Sender) try(
 	if err := s.checkRole(role); err != nil {
 		return nil, err
 	}
-	g, on, err := s.newBase(s.ctx, v)
+	g, on, err := s.rules.newBase(s.ctx, v)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +91,7 @@ func (s *Sender) retrace(
 	err error,
 ) {
 	defer recoverError(&err)
-	g, on, err := s.newBase(ctx, v)
+	g, on, err := s.rules.newBase(ctx, v)
 	if err != nil {
 		return err
 	}

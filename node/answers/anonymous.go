@@ -37,7 +37,8 @@ func EvaluateAny(
 		return r, nil
 	}
 	no, ok := errors.AsType[*pgwire.Error](session.ClientError(refused))
-	if !ok || !slices.Contains(sessionSQLStates, no.SQLState) {
+	if _, ran := refused.(routineError); ran || !ok ||
+		!slices.Contains(sessionSQLStates, no.SQLState) {
 		return nil, refused
 	}
 	if err := authn.RequireAuthenticated(ctx); err != nil {

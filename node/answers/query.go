@@ -58,7 +58,14 @@ func Evaluate(
 		out.Fields = append(out.Fields, value.Field{Name: f.Name, Type: f.Type})
 	}
 	var missing []*pgwire.Error
-	if q.Draws {
+	var raised []*pgwire.Error
+	if q.CallsRoutines {
+		done, err := n.CallRoutines(ctx, q, text)
+		if err != nil {
+			return nil, routineError{err}
+		}
+		out.Rows, raised = heldRows{arrowipc.FromRows(out.Fields, done.Returned)}, done.Notices
+	} else if q.Draws {
 		var rows *engine.Rows
 		if rows, missing, err = n.AnswerVolatile(ctx, q); err == nil {
 			out.Rows = heldRows{arrowipc.FromRows(out.Fields, rows.Rows)}
@@ -70,6 +77,9 @@ func Evaluate(
 		return nil, err
 	}
 	for _, n := range q.Notices {
+		out.Notices = append(out.Notices, n.Message)
+	}
+	for _, n := range raised {
 		out.Notices = append(out.Notices, n.Message)
 	}
 	for _, n := range missing {
@@ -136,12 +146,13 @@ func Error(err error) error {
 	if e := tx.AsReject(err); e != nil {
 		return &api.Error{
 			Code: e.Code, SQLState: e.SQLState, Message: e.Message, Hint: e.Hint,
-			Expected: e.Expected,
+			Expected: e.Expected, Detail: e.Detail, Context: e.Context,
 		}
 	}
 	if e, ok := errors.AsType[*pgwire.Error](session.ClientError(err)); ok {
 		out := &api.Error{
 			SQLState: e.SQLState, Message: e.Message, Hint: e.Hint, Position: e.Position,
+			Detail: e.Detail, Context: e.Where,
 		}
 		switch e.SQLState {
 		case "53200": // other queries are using the memory

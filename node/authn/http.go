@@ -23,7 +23,7 @@ var openRoutes = []string{
 	api.PathStatus, api.PathAppHash, api.PathCosignatures, api.PathHeaderLog,
 	api.PathEvents, api.PathGenesis, api.PathOpenAPI,
 	api.PathNetwork, "/livez", "/readyz", // for supervisors
-	api.PathTx, api.PathRelation, api.PathLane, // signed transactions
+	api.PathTx, api.PathCall, api.PathRelation, api.PathLane, // signed transactions
 	"/", PathSignIn, // the console, whose pages ask for a token
 }
 

@@ -267,6 +267,27 @@ paths:
             application/json:
               schema: { anyOf: [{ $ref: "#/components/schemas/Receipt" }, { $ref: "#/components/schemas/Error" }] }
         default: { $ref: "#/components/responses/Error" }
+  /v1/call:
+    post:
+      tags: [Writes]
+      operationId: call
+      summary: Submits a signed call of a procedure, and returns its outcome.
+      description: |
+        Sending the same bytes again is always safe, and repeats the outcome. Status 504 means that it is not known yet, and 410 that
+        this node no longer has the block. With status 422, no block has executed the call; if the code is 11, none ever will.
+        A light node returns only outcomes whose proofs it has verified.
+      security: []
+      parameters:
+        - { name: proof, in: query, description: Adds a proof file., schema: { type: boolean } }
+      requestBody:
+        description: A transaction whose only statement begins with `/* weir:outcome */` and a space.
+        required: true
+        content: { application/octet-stream: { schema: { $ref: "#/components/schemas/Binary" } } }
+      responses:
+        "200":
+          description: A block has applied or rejected the call.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Outcome" } } }
+        default: { $ref: "#/components/responses/Error" }
   /v1/relation:
     get:
       tags: [Writes]
@@ -576,7 +597,7 @@ components:
         columns: { type: array, items: { $ref: "#/components/schemas/Column" } }
         rows: { type: array, items: { $ref: "#/components/schemas/Row" } }
         height: { type: integer, description: "The block as of which the rows were read." }
-        notices: { type: array, items: { type: string }, description: "Warnings, such as those about failed rows of views." }
+        notices: { type: array, items: { type: string }, description: "Warnings, such as those about failed rows of views, and the messages of `RAISE`." }
         linearizable: { type: boolean, description: "Confirms that the read was linearizable." }
     Lineage:
       type: object
@@ -742,7 +763,9 @@ components:
         code: { type: integer, description: "The stable code of a rejection, or 0." }
         sqlstate: { type: string }
         message: { type: string }
+        detail: { type: string }
         hint: { type: string, description: "What to do." }
+        context: { type: string, description: "A line for each routine in which the error occurred, innermost first." }
         position: { type: integer, description: "The character of the statement at which the error is, counted from 1." }
         expected: { type: integer, description: "The number of zero bits that a stamp needs, if that is why a transaction was rejected." }
     Changes:
@@ -799,6 +822,8 @@ components:
         message: { type: string }
         hint: { type: string }
         expected: { type: integer, description: "As in an error." }
+        detail: { type: string, description: "Of an error in a routine or a trigger." }
+        context: { type: string, description: "As in an error." }
         resend: { type: boolean, description: "The rows had already been committed, and this is their original receipt." }
         first_offset: { type: integer, description: "The stream offset of the first row." }
         late: { type: integer, description: "The number of late rows." }
@@ -806,6 +831,23 @@ components:
         reasons: { type: object, additionalProperties: { type: integer }, description: "Rejected rows by reason." }
         on_time_from: { type: string, format: date-time, description: "For a new producer: the event time from which its rows are on time." }
         notices: { type: array, items: { $ref: "#/components/schemas/Notice" } }
+    Outcome:
+      type: object
+      required: [transaction, hash, height, code, sqlstate]
+      properties:
+        transaction: { type: string, contentEncoding: base64, description: "The signed call." }
+        hash: { $ref: "#/components/schemas/Hex", description: "SHA-256 of the transaction." }
+        height: { type: integer, description: "The block that has executed it." }
+        code: { type: integer, description: "0 if it was applied. With 44, it has declared too little work." }
+        sqlstate: { type: string, description: "`00000` if it was applied." }
+        columns: { type: array, items: { $ref: "#/components/schemas/Column" } }
+        rows: { type: array, items: { $ref: "#/components/schemas/Row" }, description: "One row with the OUT values." }
+        message: { type: string, description: "Of a rejection. A proof covers neither this nor the next four members." }
+        detail: { type: string }
+        hint: { type: string }
+        context: { type: string, description: "As in an error." }
+        notices: { type: array, items: { $ref: "#/components/schemas/Notice" } }
+        proof: { type: string, contentEncoding: base64, description: "The proof file, if one was asked for." }
     Notice:
       type: object
       required: [sqlstate, message]
@@ -813,6 +855,8 @@ components:
         sqlstate: { type: string }
         message: { type: string }
         hint: { type: string }
+        severity: { type: string, description: "The level of a `RAISE`, such as `WARNING`." }
+        detail: { type: string }
     Relation:
       type: object
       required: [id, name, kind, version, columns, key]

@@ -228,6 +228,7 @@ func TestSchemasMatchGoTypes(t *testing.T) {
 		api.Ticket{},
 		api.Block{},
 		api.Receipt{},
+		api.Outcome{},
 		api.Lane{},
 		api.Relations{},
 		api.AppHash{},

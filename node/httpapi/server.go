@@ -91,6 +91,9 @@ func New(b Backend, o Options) *Server {
 	if from, ok := b.(Tracer); ok {
 		s.routes = append(s.routes, Route{"POST " + api.PathWhy, s.why(from)})
 	}
+	if to, ok := b.(Caller); ok {
+		s.routes = append(s.routes, Route{"POST " + api.PathCall, s.call(to)})
+	}
 	if m, ok := b.(Migrator); ok {
 		s.routes = append(s.routes, s.migrationRoutes(m)...)
 	}

@@ -11,6 +11,25 @@ import (
 // submit takes one raw transaction and answers after its block is committed: 200 with the
 // receipt, 422 with the rejection as a receipt, 504 if no block decided it in time.
 func (s *Server) submit(w http.ResponseWriter, r *http.Request) error {
+	return s.withTransaction(w, r, func(ctx context.Context, raw []byte) error {
+		receipt, err := s.backend.Submit(ctx, raw)
+		if err != nil {
+			return err
+		}
+		status := http.StatusOK
+		if receipt.Code != 0 {
+			status = http.StatusUnprocessableEntity
+			s.failed(r, receipt.SQLState, receipt.Message)
+		}
+		writeJSON(w, status, receipt)
+		return nil
+	})
+}
+
+// withTransaction passes the body of a request to send, within the limits of submissions.
+func (s *Server) withTransaction(
+	w http.ResponseWriter, r *http.Request, send func(context.Context, []byte) error,
+) error {
 	if err := s.submissions.enter("submissions waiting"); err != nil {
 		return err
 	}
@@ -21,21 +40,12 @@ func (s *Server) submit(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), s.limits.SubmitWait)
 	defer cancel()
-	receipt, err := s.backend.Submit(ctx, raw)
-	switch {
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+	err = send(ctx, raw)
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		return refuse(http.StatusGatewayTimeout, stateUnknown,
 			"outcome unknown: send the same bytes again", "")
-	case err != nil:
-		return err
 	}
-	status := http.StatusOK
-	if receipt.Code != 0 {
-		status = http.StatusUnprocessableEntity
-		s.failed(r, receipt.SQLState, receipt.Message)
-	}
-	writeJSON(w, status, receipt)
-	return nil
+	return err
 }
 
 // readBody reads a request's body of at most limit bytes.

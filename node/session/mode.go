@@ -34,7 +34,8 @@ import (
 //	                transaction, or outside one while                locked  transaction ends (3)
 //	                this node has row locks                          rows (3)
 //	VolatileRead    a query that calls nextval or      yes           no      none
-//	                random outside a transaction
+//	                random outside a transaction, or
+//	                that readsThroughRoutines
 //	CommitThenRead  a query of a stream or view after  chosen again after the writes have committed
 //	                writes in an implicit transaction
 //	SessionCall     a query that calls pg_notify, an   yes           no      none
@@ -70,6 +71,8 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 		switch {
 		case s.readsPendingWrites(b.state.Catalog(), st.Plan):
 			return modeCommitThenRead
+		case s.readsThroughRoutines(st, text):
+			return modeVolatileRead
 		case b.system && s.resources != nil && plan.Draws(st.Plan):
 			return modeSessionCall
 		case st.Draws:

@@ -85,7 +85,7 @@ func (s *session) lastValuesFor(stmt sql.Statement) []tx.Numbers {
 func (s *session) readVolatile(
 	ctx context.Context, p *prepared, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (string, error) {
-	q := &Query{Select: b.stmt.(*sql.Select), State: b.state}
+	q := &Query{Select: b.stmt.(*sql.Select), State: b.state, login: s.role}
 	if !q.CallsRoutines && onlyRandom(q.Plan) {
 		return s.selectRandom(ctx, q, out)
 	}
@@ -96,19 +96,31 @@ func (s *session) readVolatile(
 	if err != nil {
 		return "", err
 	}
-	t, err := b.state.(OptimisticState).BeginLocal(s.role, 0, false, nil)
-	if err != nil {
-		return "", err
-	}
-	t.SetSubject(s.subject)
-	done, err := runWithRefill(ctx, t, bufferedStatement{
+	one := bufferedStatement{
 		Text: text, Role: s.assumedRole(), Path: b.validatorPath, Volatile: s.newVolatileSource(b.stmt),
-	}, s.Lease)
+	}
+	var done *RunResult
+	if q.CallsRoutines {
+		done, err = s.callRoutines(ctx, q, one)
+	} else {
+		done, err = s.readSequences(ctx, q, one)
+	}
 	if err != nil {
 		return "", err
 	}
 	s.recordLastValues(done.LastValues)
 	return commandTag(b.stmt, done.Count), deliver(done.Notices, done.Returned, out)
+}
+
+func (s *session) readSequences(ctx context.Context, q *Query, one bufferedStatement) (
+	*RunResult, error,
+) {
+	t, err := q.State.(OptimisticState).BeginLocal(s.role, 0, false, nil)
+	if err != nil {
+		return nil, err
+	}
+	t.SetSubject(s.subject)
+	return runWithRefill(ctx, t, one, s.Lease)
 }
 
 // sequenceReader returns the function with which the system catalogs read a sequence's state. It

@@ -139,10 +139,14 @@ func (txn *transaction) runIn(
 	return done, step.Cause(err)
 }
 
+type statementRunner interface {
+	Run(text string, path []string, from *VolatileSource) (*RunResult, error)
+}
+
 // runWithRefill runs a statement in t. Whenever the cached sequence values run out, it leases more
 // and runs the statement again with the same earlier values.
 func runWithRefill(
-	ctx context.Context, t LocalTxn, one bufferedStatement,
+	ctx context.Context, t statementRunner, one bufferedStatement,
 	lease func(ctx context.Context, sequence, count uint32) (tx.Numbers, error),
 ) (*RunResult, error) {
 	for {

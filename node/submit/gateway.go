@@ -38,9 +38,8 @@ type Gateway struct {
 	pipelines map[tx.Lane]*pipeline
 	groupers  map[string]*grouper // by role
 
-	run       uint32 // random; it marks the IDs of the loads that this process begins
-	ids       *txIDs
-	searching chan struct{} // a semaphore that allows one status search at a time
+	run uint32 // random; it marks the IDs of the loads that this process begins
+	ids *txIDs
 }
 
 // NewGateway returns the gateway of the node with the given name. state is the application state
@@ -54,7 +53,7 @@ func NewGateway(name string, key crypto.Signer, d tx.Domain, state []byte, s *Su
 	}
 	g := &Gateway{
 		name: name, key: key, domain: d, sub: s, pipelines: map[tx.Lane]*pipeline{},
-		ids: newTxIDs(genesis.Gateways), searching: make(chan struct{}, 1), run: rand.Uint32() >> 8,
+		ids: newTxIDs(genesis.Gateways), run: rand.Uint32() >> 8,
 		groupers: map[string]*grouper{},
 	}
 	g.ctx, g.Close = context.WithCancel(context.Background())

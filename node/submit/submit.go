@@ -36,13 +36,16 @@ type Submitter struct {
 	chain Chain
 	since atomic.Uint64 // the height at which the node first caught up, or 0 if it has not
 
-	release chan struct{} // signalled when out-of-order batches may have become ready
+	release   chan struct{} // signalled when out-of-order batches may have become ready
+	searching chan struct{} // holds a token while old blocks are searched
 }
 
 // New returns a Submitter for a node's application. h must receive the application's committed
 // blocks.
 func New(a *app.App, h *Hub, c Chain) *Submitter {
-	return &Submitter{app: a, hub: h, chain: c, release: make(chan struct{}, 1)}
+	return &Submitter{
+		app: a, hub: h, chain: c, release: make(chan struct{}, 1), searching: make(chan struct{}, 1),
+	}
 }
 
 // Submit submits a transaction and returns its result once a block has decided it. Rejection at

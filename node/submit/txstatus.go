@@ -60,8 +60,8 @@ func (g *Gateway) searchBlocks(
 	ctx context.Context, id, to uint64,
 ) (status string, complete bool, err error) {
 	select {
-	case g.searching <- struct{}{}:
-		defer func() { <-g.searching }()
+	case g.sub.searching <- struct{}{}:
+		defer func() { <-g.sub.searching }()
 	case <-ctx.Done():
 		return "", false, context.Cause(ctx)
 	}

@@ -106,7 +106,7 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 	}
 	q, named, err := d.bind(r.Context(), a)
 	if err == nil {
-		err = checkPolicies(q)
+		err = checkFollowable(q)
 	}
 	if err != nil {
 		return apiError(err)
@@ -298,7 +298,7 @@ func (d Endpoint) bind(ctx context.Context, a httpParams) (
 	if err != nil {
 		q, plain := d.Sessions.BindQuery(ctx, text, a.params...)
 		if plain == nil {
-			plain = checkPolicies(q)
+			plain = checkFollowable(q)
 		}
 		if plain != nil {
 			// prefer an error that does not mention AS OF

@@ -54,8 +54,15 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 	}, nil
 }
 
-// checkPolicies refuses a query under a policy that can hide or show a row which has not changed.
-func checkPolicies(q *session.Query) error {
+// checkFollowable refuses a query whose result for a row can change although the row has not:
+// because of a routine, or of a policy.
+func checkFollowable(q *session.Query) error {
+	if q.CallsRoutines {
+		return &pgwire.Error{
+			SQLState: "0A000", Hint: "Subscribe to a materialized view of the query inside it.",
+			Message: "a query that calls a routine which executes statements cannot be followed",
+		}
+	}
 	if q.Varying == "" {
 		return nil
 	}

@@ -72,7 +72,7 @@ func request(q *session.Query, st *subscribeStmt) (Request, error) {
 		Query: q.Plan, Catalog: q.State.Catalog(), After: q.State.Height(), Snapshot: !st.NoSnapshot,
 		Keyed: st.Upsert, Functions: q.Callable,
 	}
-	if err := checkPolicies(q); err != nil {
+	if err := checkFollowable(q); err != nil {
 		return r, err
 	}
 	if q.Sets {

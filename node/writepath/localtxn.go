@@ -44,6 +44,17 @@ func BeginLocalTxn(
 	return t, nil
 }
 
+// BeginRead starts a transaction that is never sent; see session.RoutineReader.
+func BeginRead(on optimistic.ReadSnapshot, guard Guard, key auth.Key, role string) (
+	session.ReadTxn, error,
+) {
+	t := &LocalTxn{guard: guard}
+	return t, guard(func() (err error) {
+		t.Txn, err = optimistic.BeginRead(on, key, role)
+		return err
+	})
+}
+
 // Exclusive marks t as a state that changes between queries, so that a session waits for a
 // cancelled query to finish.
 func (t *LocalTxn) Exclusive() {}

@@ -1,5 +1,7 @@
 import { bytesToHex, randomBytes } from "@noble/hashes/utils.js";
 
+import type { Outcome } from "./call.js";
+import { callText } from "./call.js";
 import type { Demand } from "./demand.js";
 import { demandOf, hasDemand, refuseDemand } from "./demand.js";
 import { AuthorizationError, integerOption, WeirError } from "./errors.js";
@@ -18,6 +20,7 @@ import { Trusted } from "./trusted.js";
 import type { Input, Row } from "./values.js";
 import { checkText, toText } from "./values.js";
 import { waitForView } from "./views.js";
+import { defaultCallWork, prepareCall, submitCall } from "./write/caller.js";
 import type { Receipt } from "./write/signer.js";
 import { Signer } from "./write/signer.js";
 import type { InputRow } from "./write/target.js";
@@ -39,6 +42,13 @@ export interface CallOptions {
 
 /** `rules` and `approvedBy` each replace the connection's option of that name. */
 export interface QueryOptions extends CallOptions, Demand {}
+
+export interface ProcedureOptions extends CallOptions {
+  /** Adds a proof file to the outcome. */
+  proof?: boolean;
+  /** The work that the call declares at first. If it needs more, it takes a further block. */
+  work?: number;
+}
 
 /** Refuses a demand where no answer is verified. */
 function checkUnverified(options: Demand): void {
@@ -178,6 +188,43 @@ export class Connection {
     { signal }: CallOptions = {},
   ): Promise<Receipt> {
     return this.#signing().execute(splitStatements(inline(sql, params)), signal);
+  }
+
+  /**
+   * Signs a call of a procedure, and waits until a block has executed it, exactly once. To choose
+   * among overloads, add the types to the name, as in "pay(text, numeric)". An OUT parameter takes
+   * null. A rejection throws a DatabaseError with an `outcome`.
+   */
+  async call<R = Row>(
+    procedure: string,
+    args: readonly Input[] = [],
+    { proof = false, work, signal }: ProcedureOptions = {},
+  ): Promise<Outcome<R>> {
+    const request = await this.prepareCall(procedure, args, { work, signal });
+    const outcome = await submitCall(this.#signing(), request, { sent: false, proof, signal });
+    return outcome as Outcome<R>;
+  }
+
+  /** Signs a call without sending it. Save the request before submitCall, to be able to resume. */
+  async prepareCall(
+    procedure: string,
+    args: readonly Input[] = [],
+    { work = defaultCallWork, signal }: Omit<ProcedureOptions, "proof"> = {},
+  ): Promise<Uint8Array> {
+    const sql = callText(procedure, args);
+    return prepareCall(this.#signing(), sql, integerOption("work", work, 1), signal);
+  }
+
+  /**
+   * Is like call for a request from prepareCall. Submitting it again repeats its outcome. SQLSTATE
+   * WE001 means that the request has expired without being applied.
+   */
+  async submitCall<R = Row>(
+    request: Uint8Array,
+    { proof = false, signal }: Omit<ProcedureOptions, "work"> = {},
+  ): Promise<Outcome<R>> {
+    const outcome = await submitCall(this.#signing(), request, { sent: true, proof, signal });
+    return outcome as Outcome<R>;
   }
 
   /**

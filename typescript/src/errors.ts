@@ -1,9 +1,13 @@
+import type { Outcome } from "./call.js";
 import { WeirError } from "./codec/index.js";
 
 export { WeirError };
 
 export interface ErrorDetails {
   hint?: string | undefined;
+  detail?: string | undefined;
+  context?: string | undefined;
+  outcome?: Outcome | undefined;
   code?: number | undefined;
   status?: number | undefined;
   position?: number | undefined;
@@ -19,12 +23,20 @@ export class DatabaseError extends WeirError {
   declare readonly status?: number;
   /** The character of the statement at which the error is, from 1. */
   declare readonly position?: number;
+  declare readonly detail?: string;
+  /** The routines and lines in which the error was raised. */
+  declare readonly context?: string;
+  /** If a block has rejected a call: its height, notices and proof. */
+  declare readonly outcome?: Outcome;
 
   constructor(sqlstate: string, message: string, details: ErrorDetails = {}) {
     super(sqlstate, message, details);
     this.code = details.code ?? 0;
     if (details.status) this.status = details.status;
     if (details.position) this.position = details.position;
+    if (details.detail) this.detail = details.detail;
+    if (details.context) this.context = details.context;
+    if (details.outcome) this.outcome = details.outcome;
   }
 }
 

@@ -1,3 +1,5 @@
+export type { Notice, Outcome, ProvenCall } from "./call.js";
+export { verifyCall } from "./call.js";
 export type { JsonTree, Value } from "./codec/index.js";
 export {
   BoundedArray,
@@ -8,7 +10,13 @@ export {
   Time,
   Timestamp,
 } from "./codec/index.js";
-export type { CallOptions, Connection, ConnectOptions, QueryOptions } from "./connection.js";
+export type {
+  CallOptions,
+  Connection,
+  ConnectOptions,
+  ProcedureOptions,
+  QueryOptions,
+} from "./connection.js";
 export { connect } from "./connection.js";
 export type { Demand, Rule, Rules } from "./demand.js";
 export {

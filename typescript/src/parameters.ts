@@ -4,7 +4,7 @@ import { WeirError } from "./errors.js";
 import { tokenize } from "./lexer.js";
 
 /** Returns a constant of unknown type, which takes its type from its context as a parameter does. */
-function literal(text: string | null): string {
+export function literal(text: string | null): string {
   if (text === null) return "(NULL)";
   const quoted = text.replaceAll("'", "''");
   return text.includes("\\") ? `(E'${quoted.replaceAll("\\", "\\\\")}')` : `('${quoted}')`;

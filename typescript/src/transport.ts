@@ -269,7 +269,9 @@ export function nodeError(body: Record<string, unknown>, status?: number): WeirE
   const text = (value: unknown) => (typeof value === "string" ? value : undefined);
   const number = (value: unknown) => (typeof value === "number" ? value : undefined);
   const error = classify(text(body.sqlstate) ?? "08P01", text(body.message) ?? "unknown error", {
+    detail: text(body.detail),
     hint: text(body.hint),
+    context: text(body.context),
     code: number(body.code),
     position: number(body.position),
     status,

@@ -2,6 +2,8 @@
 // and queries through the Go verifier.
 import { sha256 } from "@noble/hashes/sha2.js";
 
+import type { Outcome } from "./call.js";
+import { checkCall, sameCall } from "./call.js";
 import type { Timestamp } from "./codec/index.js";
 import { equal, toHex, Reader, toUtf8, typeName, Writer } from "./codec/index.js";
 import type { Demand, Lists } from "./demand.js";
@@ -320,6 +322,35 @@ export class Trusted {
       const body = record.take(40).subarray(8);
       return bodies.some((sent) => equal(sent, body));
     });
+  }
+
+  /** Returns what the proof in a reported outcome proves about a call, with the node's notices. */
+  async confirmCall(request: Uint8Array, reported: Outcome, signal?: AbortSignal): Promise<Outcome> {
+    const { call, transaction } = await checkCall(reported.proof ?? new Uint8Array());
+    if (!sameCall(transaction, request)) {
+      throw new VerificationError("proof", "the node has proven another call");
+    }
+    const { header } = await this.#read(async (verifier) => ({
+      header: await verifier.headerAfter(call.height, signal),
+      height: call.height,
+    }));
+    if (header !== call.header) {
+      throw new VerificationError("chain", `the proof ends in header ${call.header}, not ${header}`);
+    }
+    return { ...call, notices: reported.notices };
+  }
+
+  /** Reports whether the state at which a call has expired proves that its nonce was never used. */
+  async confirmExpiry(header: Header, signal?: AbortSignal): Promise<boolean> {
+    const key = new Writer().u8(LaneKey.nonce).raw(header.signer).bigEndian(header.nonce, 8);
+    const height = Number(header.validUntil);
+    try {
+      const newest = await this.#read((v) => v.network({ signal }));
+      if (newest.height + 1 < height) return false; // headers lag one block behind
+      return !(await this.#read((v) => v.laneEntry(key.finish(), { height, signal }))).value;
+    } catch {
+      return false;
+    }
   }
 
   /** `matches` reads a record up to the height at which it was written. */

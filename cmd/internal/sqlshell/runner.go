@@ -137,6 +137,9 @@ func (r *Runner) ask(ctx context.Context, statement string, in io.Reader, out io
 ) {
 	a, err := r.session.Run(ctx, statement, in, out)
 	if err != nil {
+		for _, n := range a.Notices {
+			fmt.Fprintln(r.Shell.Err, term.Printable(n))
+		}
 		return nil, err
 	}
 	notices, err := r.sealed.Open(ctx, a.Columns, a.Rows)
@@ -164,7 +167,8 @@ func (r *Runner) Run(ctx context.Context, statement string) error {
 		}
 		// Without a token the HTTP API is anonymous, whereas a session has the role's privileges.
 		denied := no != nil && (no.SQLState == "42501" || no.SQLState == "28000")
-		if denied && r.Key == "" && !r.HasToken() && r.connect(ctx) == nil {
+		inRoutine := no != nil && no.Context != "" // it may need to know its caller
+		if (denied || inRoutine) && r.Key == "" && !r.HasToken() && r.connect(ctx) == nil {
 			break
 		}
 		if err != nil {

@@ -162,6 +162,9 @@ func toAPIError(err error) error {
 	if e.Detail != "" {
 		out.Message += ": " + e.Detail
 	}
+	if strings.Contains(e.Where, " function ") { // the messages of COPY say where they occur
+		out.Context = e.Where
+	}
 	return out
 }
 

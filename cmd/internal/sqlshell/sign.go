@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"weir/app/tx"
 	"weir/client/api"
+	"weir/internal/term"
 	"weir/stream/sql/parse"
 )
 
@@ -79,12 +82,49 @@ func (r *Runner) submit(ctx context.Context, verb string, statements []string) e
 		if r.signer, err = r.client.NewSigner(ctx, key, r.Role); err != nil {
 			return err
 		}
+		r.signer.SetCallWork(tx.UndeclaredWork) // it fits the blocks of any network
+	}
+	if r.signer.SupportsCalls() && slices.Contains([]string{"CALL", "DO", "SELECT"}, verb) {
+		// A visitor's transaction needs a stamp, which only ExecAll computes.
+		err := r.call(ctx, verb, statements[0])
+		if e, ok := errors.AsType[*api.Error](err); !ok || e.Code != tx.CodeStamp {
+			return err
+		}
 	}
 	done, err := r.signer.ExecAll(ctx, statements)
 	if err != nil {
 		return err
 	}
-	return r.Shell.Print(done, func() {
-		fmt.Fprintf(r.Shell.Out, "%s: committed in block %d\n", verb, done.Height)
+	r.printRaised(done.Notices)
+	return r.Shell.Print(done, func() { r.printCommit(verb, done.Height) })
+}
+
+// call signs a statement that may return rows, and prints them.
+func (r *Runner) call(ctx context.Context, verb, statement string) error {
+	o, err := r.signer.ExecOutcome(ctx, statement)
+	if o != nil {
+		r.printRaised(o.Notices)
+	}
+	if err != nil {
+		return err
+	}
+	return r.Shell.Print(o, func() {
+		if o.Columns != nil {
+			printRows(r.Shell.Out, o.Columns, o.Rows)
+		}
+		r.printCommit(verb, o.Height)
 	})
+}
+
+func (r *Runner) printCommit(verb string, height int64) {
+	fmt.Fprintf(r.Shell.Out, "%s: committed in block %d\n", verb, height)
+}
+
+// printRaised prints the notices that routines and triggers have raised.
+func (r *Runner) printRaised(notices []api.Notice) {
+	for _, n := range notices {
+		if n.Severity != "" {
+			fmt.Fprintln(r.Shell.Err, term.Printable(n.Severity+": "+n.Message))
+		}
+	}
 }

@@ -11,6 +11,7 @@ import importlib
 from types import ModuleType
 from typing import TYPE_CHECKING
 
+from weir._call import CallProof, Outcome, verify_call
 from weir._connection import Connection, Receipt, connect
 from weir._function import Function, function
 from weir._keys import Key
@@ -35,6 +36,7 @@ from weir.errors import (
     OutcomeUnknownError,
     ProgrammingError,
     RequestTimeoutError,
+    RoutineError,
     SidecarError,
     TranslationError,
     UnavailableError,
@@ -55,6 +57,7 @@ else:
 
 __all__ = [
     "AuthorizationError",
+    "CallProof",
     "Changes",
     "ConflictError",
     "Connection",
@@ -70,6 +73,7 @@ __all__ = [
     "ModelUse",
     "NotSupportedError",
     "OperationalError",
+    "Outcome",
     "OutcomeUnknownError",
     "ProgrammingError",
     "Proof",
@@ -78,6 +82,7 @@ __all__ = [
     "Result",
     "RoutedWriter",
     "Router",
+    "RoutineError",
     "Rules",
     "SidecarError",
     "Subscription",
@@ -92,4 +97,5 @@ __all__ = [
     "connect",
     "function",
     "verify",
+    "verify_call",
 ]

@@ -12,7 +12,8 @@ import weakref
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Self, TypedDict, Unpack
 
-from weir import _create, _models, _values, _views, errors
+from weir import _call, _create, _models, _values, _views, errors
+from weir._call import Outcome
 from weir._frames import Frame
 from weir._http import Node
 from weir._keys import Key, StrPath, home_directory
@@ -136,6 +137,33 @@ class Connection:
     def execute(self, sql: str, params: Params = ()) -> Receipt:
         """Signs statements as one transaction, and waits until it is committed."""
         return Receipt(**self._sidecar().call("execute", _values.statement(sql, params)).result)
+
+    def call(
+        self, procedure: str, args: Params = (), *, proof: bool = False, work: int | None = None
+    ) -> Outcome:
+        """Signs a call of a procedure, and waits until a block has executed it, exactly once.
+
+        `procedure` is a name as in SQL. To choose among overloads, add the types, as in
+        "pay(text, numeric)". An OUT parameter takes None. A rejection raises an error with an
+        `outcome`. `proof` adds a proof file. `work` is what the call declares at first.
+        """
+        request = _call.arguments(procedure, args, work) | {"proof": proof}
+        return _call.applied(self._sidecar().call("call", request), self.verified)
+
+    def prepare_call(self, procedure: str, args: Params = (), *, work: int | None = None) -> bytes:
+        """Signs a call without sending it. Save the request before `submit_call`, to resume."""
+        request = _call.arguments(procedure, args, work)
+        return bytes(self._sidecar().call("prepare_call", request).body)
+
+    def submit_call(self, request: bytes, *, proof: bool = False) -> Outcome:
+        """Is `call` for a request from `prepare_call`. Submitting it again repeats its outcome.
+
+        SQLSTATE WE001 means that the request has expired without being applied.
+        """
+        if not isinstance(request, bytes) or not request:
+            raise errors.DataError("22023", "request must be the bytes from prepare_call")
+        reply = self._sidecar().call("call", {"proof": proof}, request)
+        return _call.applied(reply, self.verified)
 
     def wait_for_view(self, name: str, *, timeout: float | None = None) -> None:
         """Waits until a view has read its existing inputs, after CREATE, OR REPLACE or RESUME.

@@ -25,7 +25,7 @@ from weir._models import Model, ModelSource
 from weir._trust import Trust
 from weir._values import Params
 
-__all__ = ["Connection", "Subscription", "Writer", "connect", "verify"]
+__all__ = ["Connection", "Subscription", "Writer", "connect", "verify", "verify_call"]
 
 _T = TypeVar("_T")
 _Resource = TypeVar("_Resource", bound=AbstractAsyncContextManager[Any])
@@ -181,6 +181,19 @@ class Connection:
     async def execute(self, sql: str, params: Params = ()) -> weir.Receipt:
         return await _run(lambda: self._connection.execute(sql, params))
 
+    async def call(
+        self, procedure: str, args: Params = (), *, proof: bool = False, work: int | None = None
+    ) -> weir.Outcome:
+        return await _run(lambda: self._connection.call(procedure, args, proof=proof, work=work))
+
+    async def prepare_call(
+        self, procedure: str, args: Params = (), *, work: int | None = None
+    ) -> bytes:
+        return await _run(lambda: self._connection.prepare_call(procedure, args, work=work))
+
+    async def submit_call(self, request: bytes, *, proof: bool = False) -> weir.Outcome:
+        return await _run(lambda: self._connection.submit_call(request, proof=proof))
+
     async def wait_for_view(self, name: str, *, timeout: float | None = None) -> None:
         await _run(lambda: self._connection.wait_for_view(name, timeout=timeout))
 
@@ -326,3 +339,8 @@ async def verify(
             approved_by=approved_by,
         )
     )
+
+
+async def verify_call(file: StrPath | bytes, trust: Trust) -> weir.CallProof:
+    """See `weir.verify_call`."""
+    return await _run(lambda: weir.verify_call(file, trust))

@@ -1,7 +1,10 @@
 """The exceptions of the package. Each has an SQLSTATE, which determines its class."""
 
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from weir._call import Outcome
 
 
 class WeirWarning(UserWarning):
@@ -14,6 +17,11 @@ class Error(Exception):
     sqlstate: str
     message: str
     hint: str | None
+    detail: str | None = None
+    context: str | None = None
+    """The routines and lines in which the error was raised."""
+    outcome: "Outcome | None" = None
+    """If a block has rejected a call: its height, notices and proof."""
     position: int | None = None
     """The character of the statement at which the error was found, from 1."""
     committed: int | None = None
@@ -42,6 +50,10 @@ class IntegrityError(Error):
 
 class ProgrammingError(Error):
     """The statement is wrong, or names something that does not exist."""
+
+
+class RoutineError(Error):
+    """A routine has raised an exception of the class P0, as RAISE EXCEPTION does by default."""
 
 
 class NotSupportedError(Error):
@@ -110,6 +122,7 @@ _CLASSES: dict[str, type[Error]] = {
     "57014": RequestTimeoutError,
     "57P01": UnavailableError,
     "57P03": UnavailableError,
+    "P0": RoutineError,
     "XX001": VerificationError,
 }
 
@@ -120,6 +133,7 @@ def from_json(body: Mapping[str, Any]) -> Error:
     kind = _CLASSES.get(state) or _CLASSES.get(state[:2], OperationalError)
     error = kind(state, str(body["message"]), body.get("hint"))
     error.position, error.committed = body.get("position"), body.get("committed")
+    error.detail, error.context = body.get("detail"), body.get("context")
     if isinstance(error, VerificationError):
         error.reason = body.get("reason")
     return error

@@ -31,6 +31,8 @@ export interface Header {
   validatorsHash: Uint8Array;
   nextValidatorsHash: Uint8Array;
   appHash: Uint8Array;
+  /** The Merkle root of the results of the preceding block. */
+  resultsHash: Uint8Array;
 }
 
 export interface Vote {
@@ -137,7 +139,7 @@ export function readHeader(reader: Reader): Header {
   const [chainId, height] = [readChainId(reader), reader.count64()];
   const [time, lastBlock] = [readTime(reader), readBlockId(reader)];
   const hashes = reader.repeat(8, () => readHash(reader));
-  const [, , validatorsHash, nextValidatorsHash, , appHash] = hashes;
+  const [, , validatorsHash, nextValidatorsHash, , appHash, resultsHash] = hashes;
   wellFormed(height > 0, "a header has the height 0");
   wellFormed(
     validatorsHash.length > 0 && nextValidatorsHash.length > 0,
@@ -162,6 +164,7 @@ export function readHeader(reader: Reader): Header {
     validatorsHash,
     nextValidatorsHash,
     appHash,
+    resultsHash,
   };
 }
 

@@ -196,6 +196,11 @@ export class Verifier {
     });
   }
 
+  /** Returns HEIGHT:HASH of the header after a block, whose state need not be retained. */
+  headerAfter(height: number, signal?: AbortSignal): Promise<string> {
+    return refusing(async () => nameOf((await this.head({ height, signal })).header));
+  }
+
   /** Returns the default search path of a role: the schema of its organisation, then public. */
   searchPathOf(role: string): Promise<Verified & { searchPath: string[] }> {
     return refusing(async () => {

@@ -20,8 +20,8 @@ export interface Receipt {
 /** Signatures expire this many blocks ahead. The limit is 1,000, and nodes may lag. */
 const validBlocks = 800;
 /** The work of statements that declare none, and the most that a block has room for. */
-const undeclaredWork = 1000;
-const maxWork = 1_999_999;
+export const undeclaredWork = 1000;
+export const maxWork = 1_999_999;
 /** The SQLSTATE of a transaction that others in its block left no work for. */
 const crowded = "53000";
 
@@ -45,7 +45,7 @@ export class Signer {
     const { network } = this;
     await network.refresh(signal);
     const path = network.protocol >= 2 ? network.searchPath : undefined;
-    const header = this.#header(statements.map((sql) => ({ kind: "statement", sql, path })));
+    const header = this.header(statements.map((sql) => ({ kind: "statement", sql, path })));
     const bodies: Uint8Array[] = [];
     const backoff = new Backoff(network.transport.retryFor);
     const attempts = new Attempts(network, backoff, signal);
@@ -95,7 +95,7 @@ export class Signer {
     const attempts = new Attempts(network, backoff, signal);
     let reply: Reply | undefined;
     for (let first = false; !reply;) {
-      const header = await this.#stamped(this.#header([batch]), signal);
+      const header = await this.#stamped(this.header([batch]), signal);
       try {
         reply = await attempts.submit(
           await signEnvelope(this.key, network.domain, header, [payload]),
@@ -121,7 +121,8 @@ export class Signer {
     return { ...reply, height: network.acknowledged(height ?? reply.height), verified: !!trusted };
   }
 
-  #header(operations: Header["operations"]): Header {
+  /** Returns a header with a new nonce. */
+  header(operations: Header["operations"]): Header {
     return {
       signer: hexToBytes(this.key.publicKey),
       role: this.role,
