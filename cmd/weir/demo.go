@@ -61,14 +61,15 @@ func demoCommand(sh *shell) *cobra.Command {
 		RunE:    run(demo.Fraud),
 	}
 	marketplace := marketplaceCommand(run(demo.Marketplace))
-	for _, c := range []*cobra.Command{cmd, charging, fraud, marketplace} {
+	clearing := clearingCommand(run(demo.Clearing))
+	for _, c := range []*cobra.Command{cmd, charging, fraud, marketplace, clearing} {
 		c.Flags().BoolVar(&keep, "keep-running", false,
 			"keep the network running and print how to use it")
 		cli.Formerly(c, "keep-running", "keep")
 		c.Flags().IntVar(&basePort, "base-port", 0,
 			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}
-	cmd.AddCommand(charging, fraud, marketplace, demoSendCommand(sh))
+	cmd.AddCommand(charging, fraud, marketplace, clearing, demoSendCommand(sh))
 	return cmd
 }
 
@@ -81,6 +82,20 @@ func marketplaceCommand(run func(*cobra.Command, []string) error) *cobra.Command
 			"settlement down to its own orders. Everything is removed at the end, unless\n" +
 			"--keep-running is given.",
 		Example: "  weir demo marketplace\n  weir demo marketplace --keep-running",
+		Args:    cobra.NoArgs,
+		RunE:    run,
+	}
+}
+
+func clearingCommand(run func(*cobra.Command, []string) error) *cobra.Command {
+	return &cobra.Command{
+		Use:   "clearing",
+		Short: "Move money between four banks, through one procedure that they own together",
+		Long: "Runs one validator each for four simulated banks. Only a jointly owned procedure can\n" +
+			"write their accounts, so an overdraft and a direct UPDATE are refused. The banks then\n" +
+			"make concurrent transfers while a validator is killed, and the proven total never\n" +
+			"changes. Everything is removed at the end, unless --keep-running is given.",
+		Example: "  weir demo clearing\n  weir demo clearing --keep-running",
 		Args:    cobra.NoArgs,
 		RunE:    run,
 	}

@@ -89,6 +89,7 @@ func TestFormerFlagNames(t *testing.T) {
 		{"audit", "to", "to-height"},
 		{"demo", "keep", "keep-running"},
 		{"demo charging", "keep", "keep-running"},
+		{"demo clearing", "keep", "keep-running"},
 		{"demo fraud", "keep", "keep-running"},
 		{"demo marketplace", "keep", "keep-running"},
 		{"keys add", "command", "signing-command"},

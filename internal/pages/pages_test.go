@@ -173,7 +173,7 @@ var readers = []struct {
 	{
 		"biller",
 		[]string{"go install ", "export PATH="},
-		[]string{"docs/guides/charging.md", "docs/guides/fraud.md"},
+		[]string{"docs/guides/charging.md", "docs/guides/fraud.md", "docs/guides/clearing.md"},
 		nil,
 	},
 	{
