@@ -8,6 +8,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 )
 
@@ -116,7 +117,8 @@ func (r *reading) relationsAmong(toks []token, names []longName) (_ map[string]b
 	found := map[string]bool{}
 	if toks[0].is("drop") { // DROP has lists of names instead of RangeVars
 		for _, n := range names {
-			found[n.placeholder] = true
+			arrayType := n.more && toks[n.end].punct('[') && r.rules.Supports(feature.UserTypes)
+			found[n.placeholder] = !arrayType
 		}
 		return found, true
 	}
