@@ -57,3 +57,11 @@ INSERT INTO invoice (v) VALUES (1), (2), (3)
 INSERT INTO invoice (v) SELECT i FROM generate_series(1, 2) i #refused
 UPDATE invoice SET v = next_number() WHERE n = 1
 TABLE invoice
+-- Subqueries in the arguments of a function in FROM.
+CREATE TABLE counted (n int PRIMARY KEY)
+CREATE FUNCTION count_in(first int, more int DEFAULT 0) RETURNS SETOF counted LANGUAGE sql AS 'INSERT INTO counted SELECT generate_series(first, first + more) RETURNING *'
+SELECT * FROM count_in((SELECT count(*)::int FROM counted), more => (SELECT 1) + 1)
+SELECT * FROM count_in((SELECT max(n) + 1 FROM counted)) WITH ORDINALITY AS c(a, b)
+SELECT c.n, g FROM counted c LEFT JOIN generate_series(2, (SELECT max(n) FROM counted WHERE n <= c.n)) g ON true
+SELECT * FROM unnest(ARRAY(SELECT n FROM counted ORDER BY n DESC)) WITH ORDINALITY ORDER BY ordinality
+SELECT * FROM generate_series(1, (SELECT n FROM counted))

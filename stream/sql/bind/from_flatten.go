@@ -15,6 +15,9 @@ const ordinality = "ordinality" // the column of WITH ORDINALITY
 func (b *binder) fromSet(
 	f *fromList, n *ast.RangeFunction, left *scope,
 ) (*scope, error) {
+	if q := b.hoistSubqueries(n); q != nil {
+		return b.fromSubquery(f, q, left)
+	}
 	if c := functionOf(n); c != nil && b.callsRoutine(c, (*catalog.Function).IsRoutine) {
 		return b.fromRoutine(f, n, c, left)
 	}
