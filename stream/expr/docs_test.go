@@ -238,7 +238,7 @@ type family struct {
 
 // families are tried in this order.
 var families = []family{
-	{"any", true, kindNames(fn.AllKinds()...)},
+	{"any", true, kindNames(append(fn.AllShapes(), value.Record)...)},
 	{"any", false, kindNames(fn.ScalarKinds()...)},
 	{"number", false, kindNames(value.Int2, value.Int4, value.Int8, value.Numeric, value.Float4,
 		value.Float8)},
