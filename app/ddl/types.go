@@ -37,7 +37,15 @@ func (d *Runner) checkTypes(before *catalog.Catalog) *tx.Reject {
 		return nil
 	}
 	now, stale := d.s.Catalog(), map[uint32]bool{}
-	for _, id := range now.Changed(before) {
+	changed := now.Changed(before)
+	if before.HasTemporaries() {
+		for _, r := range before.All() {
+			if catalog.IsTemporary(r.ID) && now.ByID(r.ID) != r {
+				changed = append(changed, r.ID)
+			}
+		}
+	}
+	for _, id := range changed {
 		was, is := before.Upcoming(id), now.Upcoming(id)
 		if rej := d.mayName(is.Owner(), without(is.Types(), was.Types())); rej != nil {
 			return rej
@@ -63,7 +71,7 @@ func (d *Runner) checkTypes(before *catalog.Catalog) *tx.Reject {
 			ids = append(ids, sql.Callees(r)...)
 		}
 		for _, id := range ids {
-			if !stale[id] || user.Derived() || catalog.IsTemporary(user.ID()) {
+			if !stale[id] || user.Derived() {
 				continue
 			}
 			if exists := now.Object(id).Exists(); !exists || !followsChanges(user.Function) {

@@ -243,7 +243,7 @@ func inlineParams(p *prepared, args []value.Datum) (string, error) {
 	}
 	literals := make([]string, len(args))
 	for i, a := range args {
-		literals[i] = paramLiteral(a, p.Params()[i])
+		literals[i] = paramLiteral(a, p.Params()[i], p.rowTypes)
 	}
 	return sql.Inline(p.raw.Text, literals)
 }

@@ -11,13 +11,21 @@ import (
 	"weir/node/pgwire/format"
 	"weir/protocol"
 	"weir/protocol/legacy"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
 
 // declaredType returns the type of a parameter that the client has declared, or the zero type if it
 // must be inferred.
-func declaredType(oid uint32, rules protocol.Rules) value.Type {
+func declaredType(oid uint32, rules protocol.Rules, cat *catalog.Catalog) value.Type {
+	if id, array := format.NamedID(oid); id != 0 && cat.ByID(id) != nil {
+		if t := cat.ByID(id).Type(); !array {
+			return baseType(t)
+		} else if t.Kind != value.Array {
+			return value.ArrayOf(baseType(t))
+		}
+	}
 	for _, t := range []value.Type{value.JSONText(), value.UnboundedChar()} {
 		switch {
 		case rules.Has(legacy.JSONIsJSONB) || rules.Has(legacy.CharBecomesText):
@@ -29,6 +37,15 @@ func declaredType(oid uint32, rules protocol.Rules) value.Type {
 	}
 	t, _ := format.TypeByOID(oid)
 	return t
+}
+
+// baseType returns the type of a parameter that is declared with a type whose values have type t. It
+// has no modifier, since the value is checked where it is assigned.
+func baseType(t value.Type) value.Type {
+	if t.HoldsRows() || t.Read() {
+		return t
+	}
+	return value.Type{Kind: t.Kind, Elem: t.Elem}
 }
 
 // literalType returns the type of the literal that replaces a parameter of type t and value d. A
@@ -46,14 +63,23 @@ func literalType(d value.Datum, t value.Type) value.Type {
 
 // paramLiteral returns the literal that replaces a parameter. NULL keeps its type too, which can
 // decide that of an expression such as coalesce($1, 1) / 2.
-func paramLiteral(d value.Datum, t value.Type) string {
-	if t.RowID() != 0 && !d.IsNull() { // its type is inferred, as the parameter's was
-		return sqlquote.Literal(value.Format(d))
+func paramLiteral(d value.Datum, t value.Type, cat *catalog.Catalog) string {
+	if t.RowID() != 0 {
+		return rowLiteral(d, t, cat)
 	}
 	if d.IsNull() && t.Kind != value.Null && !t.HoldsRows() {
 		return "NULL::" + t.String()
 	}
 	return pgcatalog.Literal(d, literalType(d, t))
+}
+
+// rowLiteral returns a literal of a row type, or of an array of one.
+func rowLiteral(d value.Datum, t value.Type, cat *catalog.Catalog) string {
+	text := "NULL"
+	if !d.IsNull() {
+		text = sqlquote.Literal(value.Format(d))
+	}
+	return text + "::" + sql.TypeSQL(cat.Along([]string{}), t, 0)
 }
 
 // ParseParams parses parameter values in text format, where nil is NULL.
@@ -88,10 +114,11 @@ func (q *Query) Inlined(text string) (string, error) {
 		if !d.IsNull() {
 			literals[i] = sqlquote.Literal(value.Format(d))
 		}
-		// The name of a user's type is not at hand, so it is inferred, as for the parameter.
+		// The name of an enum is not at hand, so its type is inferred, as the parameter's was.
 		t := q.Params[i]
-		if t.RowID() == 0 && t.EnumNumber() == 0 &&
-			(t.Kind != value.Array || t.ElemType().EnumNumber() == 0) {
+		if t.RowID() != 0 {
+			literals[i] = rowLiteral(d, t, q.State.Catalog())
+		} else if t.EnumNumber() == 0 && (t.Kind != value.Array || t.ElemType().EnumNumber() == 0) {
 			literals[i] += "::" + literalType(d, t).String()
 		}
 		literals[i] = "(" + literals[i] + ")"

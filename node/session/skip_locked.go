@@ -8,9 +8,11 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
+	"weir/stream/value"
 )
 
 // Clients take jobs from a queue with a single statement: UPDATE jobs ... WHERE id = (SELECT id
@@ -88,15 +90,16 @@ func (s *session) lockAndInline(ctx context.Context, text string) (string, error
 	if err != nil {
 		return "", evaluationError(err)
 	}
-	return valuesQuery(q, &a), nil
+	return valuesQuery(q, &a, state.Catalog()), nil
 }
 
 // valuesQuery returns a query that produces the given rows with the columns of q.
-func valuesQuery(q *sql.Select, a *pgwire.Answer) string {
+func valuesQuery(q *sql.Select, a *pgwire.Answer, cat *catalog.Catalog) string {
 	var names, none, rows []string
 	for _, f := range q.Columns {
 		name := expr.QuoteIdent(f.Name)
-		names, none = append(names, name), append(none, "NULL::"+f.Type.String()+" AS "+name)
+		names, none = append(names, name), append(none,
+			paramLiteral(value.NullDatum, f.Type, cat)+" AS "+name)
 	}
 	if len(a.Rows) == 0 {
 		return "SELECT " + strings.Join(none, ", ") + " WHERE false"
@@ -104,7 +107,9 @@ func valuesQuery(q *sql.Select, a *pgwire.Answer) string {
 	for _, r := range a.Rows {
 		list := make([]string, len(r))
 		for i, d := range r {
-			if list[i] = pgcatalog.Literal(d, q.Columns[i].Type); d.IsNull() {
+			if t := q.Columns[i].Type; t.RowID() != 0 {
+				list[i] = rowLiteral(d, t, cat)
+			} else if list[i] = pgcatalog.Literal(d, t); d.IsNull() {
 				list[i] += "::" + q.Columns[i].Type.String()
 			}
 		}

@@ -94,7 +94,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		return nil, err
 	}
 	for _, oid := range oids {
-		declared = append(declared, declaredType(oid, state.TxLimits().Rules))
+		declared = append(declared, declaredType(oid, state.TxLimits().Rules, state.Catalog()))
 	}
 	b, err := t.s.bindOver(state, raw, sql.Options{ParamTypes: declared}, pgcatalog.Transactions{})
 	if err != nil {
@@ -102,6 +102,9 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 	}
 	p := &prepared{s: t.s, raw: raw, stmt: b.stmt, wireTypes: b.wireTypes}
 	p.directive = pgcatalog.IsDirective(t.raw.Text)
+	if slices.ContainsFunc(p.Params(), value.Type.HoldsRows) {
+		p.rowTypes = state.Catalog()
+	}
 	if !b.system {
 		p.cat, p.bound = b.state.Catalog(), b
 	}
@@ -110,6 +113,8 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 
 // prepared is a prepared statement of a session.
 type prepared struct {
+	rowTypes *catalog.Catalog // names the row types of the parameters; nil if none has one
+
 	s     *session
 	raw   *plancache.Raw
 	stmt  sql.Statement    // as bound for its description

@@ -134,3 +134,11 @@ func TypeModifier(t value.Type) int32 {
 	}
 	return -1
 }
+
+// NamedID is the inverse of NamedOID, for a type or its array. id is 0 for other OIDs.
+func NamedID(oid uint32) (id uint32, array bool) {
+	if oid < NamedOID(0) {
+		return 0, false
+	}
+	return (oid - NamedOID(0)) / 2, oid%2 == 1
+}

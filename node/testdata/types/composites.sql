@@ -98,7 +98,7 @@ SELECT swap(p), swap((1, 'abc')), swap('(2,de)') FROM t
 SELECT * FROM swap('(2,de)')
 ALTER TABLE keyed ADD COLUMN last int DEFAULT 3
 CREATE FUNCTION label(p pair) RETURNS text LANGUAGE sql RETURN (p).s
-CREATE FUNCTION all_keyed() RETURNS SETOF keyed LANGUAGE sql AS 'SELECT * FROM keyed'
+CREATE FUNCTION all_keyed() RETURNS SETOF keyed LANGUAGE plpgsql AS 'BEGIN RETURN QUERY SELECT * FROM keyed; END'
 CREATE FUNCTION total(ps pair[]) RETURNS pair LANGUAGE plpgsql AS $$DECLARE p pair; r pair := (0, ''); BEGIN FOREACH p IN ARRAY coalesce(ps, '{}') LOOP r.n := r.n + coalesce(p.n, 0); END LOOP; ps[1].s := 'x'; r.s := ps::text; RETURN r; END$$
 ALTER TABLE keyed DROP COLUMN more
 SELECT label(k), label(k.p) FROM all_keyed() k

@@ -35,7 +35,9 @@ func (b *binder) resultColumns(
 	}
 	element := *t
 	element.Setof = false
+	b.inSetOf = true
 	scalar, err := b.signatureType(&element)
+	b.inSetOf = false
 	if err == nil {
 		if len(declared) == 0 {
 			declared = []catalog.Argument{{Type: withoutModifier(scalar)}}

@@ -302,9 +302,9 @@ func (b *binder) checkInlinable(s *ast.CreateFunctionStmt) error {
 			continue
 		}
 		elem := *name
-		elem.ArrayBounds = nil
+		elem.ArrayBounds, b.inSetOf = nil, name.Setof
 		r := b.definitionNamed(&elem)
-		if r != nil && !r.IsEnum() && (!r.IsComposite() || name.Setof || hasDomain(r.Type())) {
+		if b.inSetOf = false; r != nil && !r.IsEnum() && (!r.IsComposite() || name.Setof || hasDomain(r.Type())) {
 			return b.unsupported(name.Location(), "the type "+r.Name+" in this kind of function is",
 				"Use LANGUAGE sql or plpgsql.")
 		}

@@ -76,7 +76,7 @@ func (b *binder) definedType(r *catalog.Relation, t *ast.TypeName) (value.Type, 
 
 // relationAsType returns the relation whose row type has the given name in cat, or nil.
 func (b *binder) relationAsType(cat *catalog.Catalog, name string) *catalog.Relation {
-	if !b.rules.Supports(feature.UserTypes) {
+	if !b.rules.Supports(feature.UserTypes) || b.inSetOf {
 		return nil
 	}
 	if r := cat.Lookup(name); r != nil && !r.System() && r.Kind != catalog.Numbers && r.Of == 0 {
