@@ -108,6 +108,11 @@ func (s *session) explainGraph(
 		return nil, nil
 	}
 	switch {
+	case st.Analyze && st.Select != nil && st.Select.CallsRoutines:
+		return nil, &pgwire.Error{
+			SQLState: "0A000", Hint: "Use EXPLAIN without ANALYZE.",
+			Message: "EXPLAIN ANALYZE cannot run a routine that executes statements",
+		}
 	case st.Analyze:
 		return s.analyze(ctx, state, st)
 	case st.What == sql.ExplainCircuit:
