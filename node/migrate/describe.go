@@ -193,7 +193,7 @@ func (p *describer) object(def catalog.Object) *object {
 		p.privilegesOn(o)
 	} else if r != nil {
 		p.comments(o)
-	} else if !def.Function.IsModel() {
+	} else if r == nil && !def.Function.IsModel() {
 		p.executePrivileges(o)
 	}
 	return o
