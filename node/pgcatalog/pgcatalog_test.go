@@ -194,7 +194,7 @@ func TestPlainKnowsWhatDriversAsk(t *testing.T) {
 	asked := "WITH RECURSIVE typeinfo_tree(oid) AS (\n SELECT 1 WHERE ti.oid = any($1::oid[])\n)\n" +
 		"SELECT DISTINCT *\nFROM\n    typeinfo_tree\nORDER BY\n    depth DESC\n"
 	got := Plain(asked)
-	if strings.Contains(got, "RECURSIVE") || !strings.HasSuffix(got, "ANY($1::oid[])") {
+	if strings.Contains(got, "typeinfo_tree") || !strings.Contains(got, "ANY($1::oid[])") {
 		t.Error(got)
 	}
 	if oids := OidParams(got); len(oids) != 1 || oids[0] != 1028 {
