@@ -47,7 +47,7 @@ func (d *Runner) checkTypes(before *catalog.Catalog) *tx.Reject {
 	}
 	for _, id := range changed {
 		was, is := before.Upcoming(id), now.Upcoming(id)
-		if rej := d.mayName(is.Owner(), without(is.Types(), was.Types())); rej != nil {
+		if rej := d.mayHold(is, without(is.Types(), was.Types())); rej != nil {
 			return rej
 		}
 		if was.Exists() && !sameCopy(was, is) {
@@ -80,6 +80,21 @@ func (d *Runner) checkTypes(before *catalog.Catalog) *tx.Reject {
 		}
 	}
 	return nil
+}
+
+// mayHold checks that an object may use some types. A column keeps the relation whose row type it
+// has from being altered, so the two must have the same owner.
+func (d *Runner) mayHold(o catalog.Object, types []uint32) *tx.Reject {
+	for _, id := range types {
+		r := d.s.Catalog().ByID(id)
+		if o.Relation != nil && r != nil && r.Kind != catalog.Enum && r.Owner != o.Owner() {
+			rej := tx.RejectSQL("0A000", "a column with the row type of another owner's relation "+
+				quote(r)+" is not supported")
+			rej.Hint = "Use a composite type, or jsonb."
+			return rej
+		}
+	}
+	return d.mayName(o.Owner(), types)
 }
 
 // followsChanges reports whether f is a routine whose calls look its types up. That excludes the

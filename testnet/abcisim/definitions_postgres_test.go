@@ -31,7 +31,6 @@ var weirOnly = map[string]bool{
 	"CREATE STREAM events (id int)":                                              true,
 	"WITH x AS (INSERT INTO events VALUES (1)) SELECT 1":                         true,
 	"WITH x AS (DELETE FROM b RETURNING id) INSERT INTO events SELECT id FROM x": true,
-	"CREATE TYPE composite AS (a int)":                                           true,
 }
 
 // TestDefinitionsEqualPostgres runs the DDL scenarios on PostgreSQL 15. Statements must have the
