@@ -167,7 +167,10 @@ type Position struct {
 	ComparedKey []byte
 }
 
-// viewHashes returns the hashes that are stored only if one of them is not zero.
+// ofView reports whether the position has the fields for a view, which are stored only then.
+func (p *Position) ofView() bool { return p.Imported.Build != (proof.Hash{}) || p.comparing() }
+
+// viewHashes returns the hashes among those fields.
 func (p *Position) viewHashes() []*proof.Hash {
 	return []*proof.Hash{
 		&p.Imported.Build, &p.Imported.Sum, &p.Order, &p.Compared.Build, &p.Compared.Sum,
@@ -249,6 +252,7 @@ func decodeLink(key, b []byte) *Link {
 	copy(l.Header[:], r.Take(len(l.Header)))
 	if copy(l.Relay[:], r.Take(len(l.Relay))); r.Len() > 0 {
 		l.PausedAt, l.Accepted = r.Varint(), r.Bool()
+		invariant.Check(l.PausedAt != 0 || l.Accepted, "link %x stores an empty extension", key)
 	}
 	invariant.Check(r.Close() == nil && l.State <= Dropped, "link %x does not decode", key)
 	return l
@@ -258,7 +262,7 @@ func decodeLink(key, b []byte) *Link {
 func (p *Position) Encode() []byte {
 	b := canon.AppendVarint(canon.AppendString(nil, p.Key), p.Base)
 	b = append(append(b, p.Definition[:]...), p.Hash[:]...)
-	if p.Imported.Build == (proof.Hash{}) && !p.comparing() {
+	if !p.ofView() {
 		return b
 	}
 	for _, h := range p.viewHashes() {
@@ -278,6 +282,7 @@ func LoadPosition(from Getter, server string) (p Position) {
 				copy(h[:], r.Take(len(h)))
 			}
 			p.ComparedKey = r.Bytes()
+			invariant.Check(p.ofView(), "the position of %q stores hashes without a build", server)
 		}
 		invariant.Check(r.Close() == nil, "the position of %q does not decode", server)
 	}

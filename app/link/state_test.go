@@ -23,6 +23,9 @@ func FuzzState(f *testing.F) {
 	origin := Origin{Rows: [][]byte{{1, 2}, {3}}}
 	tagged := func(kind byte, b []byte) []byte { return append([]byte{kind}, b...) }
 
+	// Optional fields that are present but zero are never written, so they must not decode.
+	f.Add(tagged(linkKeys, append(link.Encode(), 0, 0)))
+	f.Add(tagged(positionKeys, append(position.Encode(), make([]byte, 5*32+1)...)))
 	fuzztest.Stored(f, func(b []byte) ([]byte, bool) {
 		switch kind, b := b[0], b[1:]; kind {
 		case serverKeys:
