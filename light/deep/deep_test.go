@@ -150,7 +150,10 @@ func TestTotalIsFollowedThroughTwoLinks(t *testing.T) {
 
 // A demand with the name of a link applies to its source, which the file must then follow.
 func checkDemands(t *testing.T, f *file, top *network, v *verdict.Verdict) {
-	northern := v.Parts[0].Verdict.Parts[0].Verdict.Rules.Hash
+	// Parts are in the order of the lineage, which depends on which link imported its rows first.
+	shops := v.Parts[0].Verdict.Parts
+	north := slices.IndexFunc(shops, func(p verdict.Part) bool { return p.Server == "north" })
+	northern := shops[north].Verdict.Rules.Hash
 	for entry, met := range map[string]bool{
 		"region/north/" + northern: true, "region/north/" + v.Rules.Hash: false,
 		"region/south/" + northern: false, "nowhere/" + northern: false, northern: false,
