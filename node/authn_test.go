@@ -156,7 +156,7 @@ func (n *network) lock(t *testing.T) {
 	go func() {
 		ended <- node.Run(ctx, node.Options{
 			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, HTTP: n.http, Access: new(config.Access),
-			TLS: config.TLS{Cert: authn.CertFile, Key: authn.KeyFile},
+			TLS: config.TLS{Cert: authn.CertFile, Key: authn.KeyFile}, SharedProcess: true,
 		})
 	}()
 	t.Cleanup(func() {

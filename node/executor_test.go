@@ -21,7 +21,7 @@ func (n *network) startWithSessions(t *testing.T) *session.Sessions {
 	go func() {
 		defer close(ended)
 		err := node.Run(t.Context(), node.Options{
-			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg,
+			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, SharedProcess: true,
 		}.WithChanges(func(_ subscribe.Source, s session.Node) { states <- s }))
 		if err != nil {
 			t.Error(err)

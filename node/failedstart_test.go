@@ -69,7 +69,7 @@ func TestFailedStartDuringSnapshot(t *testing.T) {
 	})
 	err = node.Run(t.Context(), node.Options{
 		Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, Ledger: config.Ledger{SnapshotBlocks: 1},
-		Log: slog.New(lineHook{slog.DiscardHandler, "offering a snapshot", long}),
+		Log: slog.New(lineHook{slog.DiscardHandler, "offering a snapshot", long}), SharedProcess: true,
 	}.WithPeerView(func(seen abci.Application) abci.Application {
 		a = seen.(*app.App)
 		return seen

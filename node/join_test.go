@@ -59,7 +59,7 @@ func (m *member) run(name string) {
 	ended := make(chan error, 1)
 	go func() {
 		ended <- node.Run(ctx, node.Options{
-			Home: m.home, Name: name, Gateway: m.key, PG: m.pg, HTTP: m.http,
+			Home: m.home, Name: name, Gateway: m.key, PG: m.pg, HTTP: m.http, SharedProcess: true,
 			Ledger: config.Ledger{HistoryBlocks: 50, CacheMiB: 64, SnapshotBlocks: 1},
 		})
 	}()

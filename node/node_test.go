@@ -131,8 +131,8 @@ func (n *network) start(t *testing.T) {
 	go func() {
 		o := node.Options{
 			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, HTTP: n.http,
-			Metrics: n.metrics,
-			Ledger:  config.Ledger{HistoryBlocks: n.history, FrozenCopies: n.copies, Relations: n.relations},
+			Metrics: n.metrics, SharedProcess: true,
+			Ledger: config.Ledger{HistoryBlocks: n.history, FrozenCopies: n.copies, Relations: n.relations},
 		}
 		if n.adjust != nil {
 			n.adjust(&o)

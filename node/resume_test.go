@@ -83,7 +83,7 @@ func (n *network) serve(t *testing.T) *server {
 	ended := make(chan error, 1)
 	go func() {
 		ended <- node.Run(ctx, node.Options{
-			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, HTTP: n.http,
+			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, HTTP: n.http, SharedProcess: true,
 			Ledger: config.Ledger{SnapshotBlocks: 1, HistoryBlocks: 10_000},
 		}.WithPeerView(func(a abci.Application) abci.Application {
 			s.Application = a

@@ -148,7 +148,7 @@ func (w *leakProbe) serve(t *testing.T, access *config.Access) {
 	go func() {
 		ended <- node.Run(ctx, node.Options{
 			Home: w.home, Name: "node0", Gateway: w.key, PG: w.pg, HTTP: w.http, Metrics: w.metrics,
-			Access: access, Ledger: config.Ledger{HistoryBlocks: 10_000},
+			Access: access, Ledger: config.Ledger{HistoryBlocks: 10_000}, SharedProcess: true,
 		}.WithRoutes(func(r []httpapi.Route) { served <- r }))
 	}()
 	select {

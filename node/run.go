@@ -68,6 +68,9 @@ type Options struct {
 	// Fault, if set, runs at the start of each transaction of a block. Tests make a faulty release
 	// with it.
 	Fault func(raw []byte)
+	// SharedProcess means that the heap is not the node's alone, as in most tests. The budgets then
+	// limit the node's requests and caches, but not the process.
+	SharedProcess bool
 
 	view  func(abci.Application) abci.Application // of tests: what CometBFT gets for the application
 	feeds func(subscribe.Source, session.Node)    // of tests: gets what there is of changes and states
@@ -111,7 +114,9 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, a.Drain()) }()
-	defer config.FollowBudgets(o.budgets(a))()
+	if !o.SharedProcess {
+		defer config.FollowBudgets(o.budgets(a))()
+	}
 	around, err := newPeerAllowlist(a, &states{app: a, hub: h}, gen.AppState, o.Home, o.Peers, o.Log)
 	if err != nil {
 		return err
@@ -228,7 +233,9 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 	from := &states{n.app, n.hub, n.key, n.store, n.relay}
 	to := sender{n.app, gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
-	n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
+	if !n.opts.SharedProcess {
+		n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
+	}
 	n.sessions.Freshness = freshness{n.chain.ReadIndex()}
 	n.sessions.Advisory = &session.AdvisoryLocks{
 		Network: replicatedLocks{from, to}, Local: &n.sessions.RowLocks,

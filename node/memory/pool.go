@@ -57,6 +57,10 @@ func (p *Pool) Start() *Account {
 	if a == nil {
 		return nil
 	}
+	// With a stale sample, the request would be blamed for what grew while the node had no requests.
+	if p.All != 0 && int64(time.Since(epoch)) >= p.nextSample.Load() {
+		p.headroom()
+	}
 	a.liveAtStart, a.stopped = p.live.Load(), make(chan struct{})
 	p.mu.Lock()
 	defer p.mu.Unlock()

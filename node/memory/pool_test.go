@@ -121,8 +121,7 @@ func TestUnaccountedGrowthIsCancelled(t *testing.T) {
 }
 
 func TestSmallQueriesSurviveOtherPressure(t *testing.T) {
-	p := poolUnder(func() int64 { return 2000 * mib })
-	p.headroom() // the memory was taken before the query started
+	p := poolUnder(func() int64 { return 2000 * mib }) // taken before the query starts
 	if err := p.Start().Set(t.Context(), 100*mib); err != nil {
 		t.Error(err)
 	}
