@@ -107,14 +107,25 @@ func TestProgramsEqualPostgres(t *testing.T) {
 // With -v it reports the statements that Weir refuses and the constructs that were never generated:
 //
 //	go test ./node -v -timeout 0 -run TestSearchPrograms -sqldiff.statements 1000000
-func TestSearchPrograms(t *testing.T) {
+func TestSearchPrograms(t *testing.T) { search(t, sqldiff.New) }
+
+// TestSearchRoutines is the same for programs that define routines and triggers.
+func TestSearchRoutines(t *testing.T) {
+	r := search(t, sqldiff.NewForRoutines)
+	if r == nil || r.Accepted < r.Statements*3/4 {
+		t.Error("the programs compare too little")
+	}
+}
+
+type testerMaker func(weir, postgres *pgconn.PgConn) (*sqldiff.Tester, error)
+
+func search(t *testing.T, maker testerMaker) (report *sqldiff.Report) {
 	reference := referenceDatabase(t)
 	seed, start, seen := *searchSeed, time.Now(), map[string]int{}
 	shrink := func(d *sqldiff.Difference) bool {
 		seen[d.Kind]++
 		return seen[d.Kind] <= *searchShrink
 	}
-	var report *sqldiff.Report
 	more := func() bool {
 		return report == nil || report.Statements < *searchStatements &&
 			(*searchTime == 0 || time.Since(start) < *searchTime)
@@ -123,7 +134,7 @@ func TestSearchPrograms(t *testing.T) {
 		// The store is in memory and keeps every block, so each network runs only some programs.
 		first := seed
 		t.Run(fmt.Sprint("from ", seed), func(t *testing.T) {
-			tester := newProvingTester(t, reference)
+			tester := newProvingTesterOf(t, reference, maker)
 			if report != nil {
 				tester.Continue(report)
 			}
@@ -144,10 +155,11 @@ func TestSearchPrograms(t *testing.T) {
 			t.Log(report.Summary())
 		})
 		if seed == first { // a server could not be reached
-			return
+			return report
 		}
 	}
 	t.Log(report)
+	return report
 }
 
 // referenceDatabase starts PostgreSQL and returns the connection string of a database with Weir's
@@ -164,8 +176,12 @@ func referenceDatabase(t *testing.T) string {
 
 // newProvingTester starts Weir without consensus, and also verifies a proof of each query.
 func newProvingTester(t *testing.T, reference string) *sqldiff.Tester {
+	return newProvingTesterOf(t, reference, sqldiff.New)
+}
+
+func newProvingTesterOf(t *testing.T, reference string, maker testerMaker) *sqldiff.Tester {
 	address, a := node.ServeApplication(t, newestVersion)
-	tester, proofs := newTester(t, address, reference), 0
+	tester, proofs := newTesterOf(t, address, reference, maker), 0
 	o := sql.Options{Role: "weir", Path: []string{"p"}}
 	tester.ProveWith(func(text string) error {
 		proven, err := abcisim.CheckProof(a.Snapshot(), text, o)
@@ -183,11 +199,18 @@ func newProvingTester(t *testing.T, reference string) *sqldiff.Tester {
 }
 
 func newTester(t *testing.T, address, reference string) *sqldiff.Tester {
-	connect := func(dsn string) *pgconn.PgConn {
-		var c *pgconn.PgConn
-		var err error
+	return newTesterOf(t, address, reference, sqldiff.New)
+}
+
+func newTesterOf(t *testing.T, address, reference string, maker testerMaker) *sqldiff.Tester {
+	connect := func(dsn string) (c *pgconn.PgConn) {
+		config, err := pgconn.ParseConfig(dsn)
+		if err != nil {
+			t.Fatal(err)
+		}
+		config.OnNotice = sqldiff.RecordNotice
 		eventually(t, "PostgreSQL recovered", func() bool { // a few programs crash it
-			c, err = pgconn.Connect(t.Context(), dsn)
+			c, err = pgconn.ConnectConfig(t.Context(), config)
 			refusal, ok := errors.AsType[*pgconn.PgError](err)
 			return !ok || refusal.Code != "57P03"
 		})
@@ -197,7 +220,7 @@ func newTester(t *testing.T, address, reference string) *sqldiff.Tester {
 		t.Cleanup(func() { _ = c.Close(context.Background()) })
 		return c
 	}
-	tester, err := sqldiff.New(connect("postgres://weir@"+address+"/weir"), connect(reference))
+	tester, err := maker(connect("postgres://weir@"+address+"/weir"), connect(reference))
 	if err != nil {
 		t.Fatal(err)
 	}

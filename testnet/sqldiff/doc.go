@@ -19,4 +19,5 @@
 // With -sqldiff.restore, programs continue on a restored dump after each change of the schema.
 // TestSearchRestores compares a network with its restored dump, for what PostgreSQL lacks; see
 // restore.go. TestTenantsEqualPostgres compares policies that read settings; see tenants.go.
+// TestSearchRoutines compares functions, procedures and triggers; see routines.go.
 package sqldiff

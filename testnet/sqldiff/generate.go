@@ -26,6 +26,8 @@ type env struct {
 	column string    // the column of target that was named last
 	depth  int       // nesting depth of expressions
 	levels int       // nesting depth of rules
+
+	context []string // the words that enclosing productions have set
 }
 
 type scope struct {
@@ -69,7 +71,7 @@ func (g *generator) expand(symbol string, e *env) (n *node) {
 		n = hooks[symbol](g, e)
 	case e.levels < maxLevels:
 		for try := 0; try < 4 && n == nil; try++ {
-			n = g.produce(g.choose(g.grammar[symbol]), *e)
+			n = g.produce(g.choose(g.grammar[symbol], e.context), *e)
 		}
 	}
 	if n != nil {
@@ -78,7 +80,10 @@ func (g *generator) expand(symbol string, e *env) (n *node) {
 	return n
 }
 
-func (g *generator) choose(productions []*production) *production {
+func (g *generator) choose(productions []*production, context []string) *production {
+	productions = slices.DeleteFunc(slices.Clone(productions), func(p *production) bool {
+		return !p.appliesIn(context)
+	})
 	total := 0
 	for _, p := range productions {
 		total += p.weight
@@ -92,6 +97,7 @@ func (g *generator) choose(productions []*production) *production {
 
 func (g *generator) produce(p *production, e env) *node {
 	e.levels++
+	e.context = p.inner(e.context)
 	shared, before, used := e.scope, *e.scope, len(g.used)
 	n := &node{children: make([]*node, len(p.parts)), flags: p.flags}
 	for _, first := range []bool{true, false} {

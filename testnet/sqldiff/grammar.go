@@ -24,6 +24,9 @@ import (
 //	(:a|b:)      one of the alternatives
 //	#flag        sets a flag on the statement; see flags
 //
+// It may begin with [a !b +c -d]. The production then applies only where the context has the word a
+// and lacks b, and its parts are expanded in a context with c and without d.
+//
 //go:embed grammar
 var grammarFiles embed.FS
 
@@ -55,6 +58,28 @@ type production struct {
 	weight     int
 	flags      flags
 	parts      []part
+	context    []string // the words in its brackets
+}
+
+// appliesIn reports whether a context meets the conditions of the production.
+func (p *production) appliesIn(context []string) bool {
+	return !slices.ContainsFunc(p.context, func(word string) bool {
+		name, absent := strings.CutPrefix(word, "!")
+		return word[0] != '+' && word[0] != '-' && slices.Contains(context, name) == absent
+	})
+}
+
+// inner returns the context of the production's parts.
+func (p *production) inner(context []string) []string {
+	for _, word := range p.context {
+		switch word[0] {
+		case '+':
+			context = append(slices.Clip(context), word[1:])
+		case '-':
+			context = slices.DeleteFunc(slices.Clone(context), func(w string) bool { return w == word[1:] })
+		}
+	}
+	return context
 }
 
 // part is either a choice of texts or a symbol.
@@ -76,6 +101,7 @@ const (
 	programGrammar = "grammar/*.txt"
 	sessionGrammar = "grammar/session/*.txt"
 	policyGrammar  = "grammar/policies/*.txt"
+	routineGrammar = "grammar/routines/*.txt"
 	restoreGrammar = "grammar/restore/*.txt"
 )
 
@@ -160,6 +186,9 @@ func flagsOf(text string) (f flags) {
 func newProduction(rule string, weight int, text string) *production {
 	p := &production{rule: rule, text: text, weight: weight, flags: flagsOf(text)}
 	text = flagPattern.ReplaceAllString(text, "")
+	if words, rest, ok := strings.Cut(text, "] "); ok && text[0] == '[' {
+		p.context, text = strings.Fields(words[1:]), rest
+	}
 	for {
 		at := partPattern.FindStringIndex(text)
 		if at == nil {

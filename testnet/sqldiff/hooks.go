@@ -102,7 +102,7 @@ func (g *generator) oneOf(texts []string) *node {
 }
 
 func (g *generator) anyType() *sqlType {
-	p := g.choose(g.grammar["type"])
+	p := g.choose(g.grammar["type"], nil)
 	g.used = append(g.used, p)
 	return types[p.text]
 }

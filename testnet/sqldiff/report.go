@@ -15,6 +15,7 @@ type Report struct {
 	Statements int // sent to both systems
 	Accepted   int // accepted by both
 	Refused    int // rejected only by Weir
+	Failed     int // rejected by both
 
 	grammar  grammar
 	uses     map[*production]int
@@ -53,6 +54,9 @@ func (r *Report) count(req request, weir, postgres *result) {
 			}
 		}
 	}
+	if weir.err != nil && postgres.err != nil {
+		r.Failed++
+	}
 	r.refusal(req, weir, postgres)
 }
 
@@ -84,8 +88,9 @@ func (r *Report) countUses(productions []*production, accepted bool) {
 
 // Summary returns the counts on one line.
 func (r *Report) Summary() string {
-	return fmt.Sprintf("%d programs, %d statements: %d accepted by both, %d refused by Weir alone",
-		r.Programs, r.Statements, r.Accepted, r.Refused)
+	return fmt.Sprintf(
+		"%d programs, %d statements: %d accepted by both, %d rejected by both, %d refused by Weir alone",
+		r.Programs, r.Statements, r.Accepted, r.Failed, r.Refused)
 }
 
 // String lists the errors that only Weir raised, and the productions and functions that were not
@@ -105,6 +110,9 @@ func (r *Report) String() string {
 				fmt.Fprintf(&b, "never accepted by both: %s: %s\n", rule, p.text)
 			}
 		}
+	}
+	if r.grammar["int.expression"] == nil { // only that grammar draws on the library
+		return b.String()
 	}
 	var missing []string
 	for _, f := range functions() {

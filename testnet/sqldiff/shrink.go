@@ -30,7 +30,7 @@ func (t *Tester) shrink(ctx context.Context, program []statement, d *Difference)
 
 // fails replays a program, and reports whether its last statement shows the difference.
 func (s *shrinker) fails(ctx context.Context, program []statement) bool {
-	r := &run{weir: s.weir, postgres: s.postgres}
+	r := &run{weir: s.weir, postgres: s.postgres, routines: s.routines}
 	if s.replays++; s.replays > maxReplays || r.begin(ctx) != nil {
 		return false
 	}
@@ -77,6 +77,11 @@ func (s *shrinker) simplify(ctx context.Context, program []statement, n *node) {
 	}
 }
 
+// simplest has a replacement for some rules of routine programs.
+var simplest = map[string]string{
+	"stmt": "NULL;", "stmts": "NULL;", "trigger_step": "NULL;", "term": "1", "predicate": "true",
+}
+
 func smallerForms(n *node) (forms []*node) {
 	switch {
 	case n.optional:
@@ -95,6 +100,9 @@ func smallerForms(n *node) (forms []*node) {
 		if t.name == "bool" {
 			forms = append(forms, text("true"))
 		}
+	}
+	if least, ok := simplest[n.symbol]; ok && n.String() != least {
+		forms = append(forms, text(least))
 	}
 	n.walk(func(c *node) {
 		if c != n && c.symbol == n.symbol && len(forms) < 5 {

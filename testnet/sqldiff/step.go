@@ -42,6 +42,7 @@ type run struct {
 	inherited      flags   // flags inherited from the queries of views
 	restarts       int     // number of times that the sequences were realigned
 	strict         bool    // see RunScript
+	routines       bool    // see routines.go
 	changedSchema  bool    // the open transaction has run DDL
 	cascaded       flags   // cascades, if an accepted statement of the open transaction had it
 	undumped       bool    // there has been DDL since the last restore
@@ -68,6 +69,11 @@ func (r *run) begin(ctx context.Context) error {
 		if err := r.both(ctx, sql); err != nil {
 			return fmt.Errorf("%s: %w", sql, err)
 		}
+	}
+	r.weir.takeNotices()
+	r.postgres.takeNotices()
+	if r.routines {
+		return r.defineRoutines(ctx)
 	}
 	return nil
 }
@@ -100,6 +106,11 @@ func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) 
 	r.report.count(req, weir, postgres)
 	if err := r.outcome(ctx, f, weir, postgres); err != nil {
 		return false, err
+	}
+	if r.routines || r.strict {
+		if err := r.compareMessages(weir, postgres); err != nil {
+			return false, err
+		}
 	}
 	if len(req.params) == 0 {
 		if err := r.checkProof(req.sql, weir); err != nil {

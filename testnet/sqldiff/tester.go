@@ -15,11 +15,16 @@ type Tester struct {
 
 	grammar        grammar
 	weir, postgres *server
+	routines       bool // see routines.go
 }
 
 // New returns a tester for two connections. PostgreSQL's database needs the locale C.UTF-8.
 func New(weir, postgres *pgconn.PgConn) (*Tester, error) {
-	g, err := loadGrammar(programGrammar)
+	return newTester(weir, postgres, programGrammar)
+}
+
+func newTester(weir, postgres *pgconn.PgConn, files string) (*Tester, error) {
+	g, err := loadGrammar(files)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +48,7 @@ const programLength = 150
 // Run generates and runs the program for a seed. If the systems differ, it returns a *Difference,
 // whose program has been shrunk if shrink returned true for it.
 func (t *Tester) Run(ctx context.Context, seed uint64, shrink func(*Difference) bool) error {
-	r := &run{weir: t.weir, postgres: t.postgres, report: t.Report}
+	r := &run{weir: t.weir, postgres: t.postgres, report: t.Report, routines: t.routines}
 	if err := r.begin(ctx); err != nil {
 		return err
 	}
@@ -83,6 +88,10 @@ func (t *Tester) Run(ctx context.Context, seed uint64, shrink func(*Difference) 
 // nextRule returns the start symbol for statement i.
 func (r *run) nextRule(i int) string {
 	switch status := r.postgres.TxStatus(); {
+	case r.routines && i < len(foreignKeys):
+		return foreignKeys[i]
+	case r.routines && i < firstDefinitions:
+		return "definition"
 	case i == 0:
 		return "setting"
 	case status == failed:
