@@ -39,7 +39,8 @@ type Checker struct {
 	open  func(rel *replicated.Relation, ck *Checker) *table.Writer
 
 	parentChanges []parentChange // changes that await their referential actions, in order
-	checks        []check        // due at the end of the statement, in order
+	checks        []queuedCheck  // due at the end of the statement, in order
+	overdue       []check        // those of NO ACTION that precede a trigger which is already queued
 	unvalidated   *tx.Reject     // set if a lookup used a constraint that is still being validated
 	fault         *tx.Reject     // set if removing rows has exhausted the budget for function calls
 	acted         int            // child rows changed by referential actions
@@ -56,6 +57,12 @@ type check struct {
 	parent bool // caused by the removal of a parent row
 }
 
+// queuedCheck is a check that runs before the AFTER trigger with the given position.
+type queuedCheck struct {
+	check
+	position int
+}
+
 // parentChange is a deleted or updated parent row, together with a foreign key that may reference
 // it. next is nil for a deletion.
 type parentChange struct {
@@ -64,6 +71,7 @@ type parentChange struct {
 	cascades  bool // it is an update with ON UPDATE CASCADE
 	batch     int  // equal for rows that were all removed before any of them was stored again
 	collides  bool // its children would join those of a parent whose action has yet to run
+	position  int  // as in queuedCheck
 }
 
 // newChecker returns the Checker for a statement. open creates writers for child tables. With
@@ -84,38 +92,59 @@ func (ck *Checker) Deltas(stage func(relation uint32, delta *batch.Batch)) {
 
 // enqueue queues a check for the end of the statement or of the transaction.
 func (ck *Checker) enqueue(c check, timing catalog.Timing) {
+	ck.enqueueAt(c, timing, ck.triggers.position())
+}
+
+func (ck *Checker) enqueueAt(c check, timing catalog.Timing, position int) {
 	if ck.atEnd || ck.s.Timings.Deferred(c.id, timing) {
 		ck.s.DeferredChecks = &writeset.DeferredCheck{
 			Prev: ck.s.DeferredChecks, Table: c.of, ID: c.id, Values: c.vals, Parent: c.parent,
 		}
 		return
 	}
+	if position < ck.triggers.position() {
+		ck.overdue = append(ck.overdue, c)
+		return
+	}
 	if n := len(ck.checks); n > 0 && ck.checks[n-1].id == c.id && ck.checks[n-1].parent == c.parent &&
 		slices.EqualFunc(ck.checks[n-1].vals, c.vals, same) {
 		return // consecutive rows often share a parent
 	}
-	ck.checks = append(ck.checks, c)
+	ck.checks = append(ck.checks, queuedCheck{c, position})
 }
 
 // End finishes the statement. It runs the referential actions, and then the immediate checks.
-func (ck *Checker) End() *tx.Reject {
+func (ck *Checker) End() *tx.Reject { return ck.runBefore(0) }
+
+// runBefore runs the actions and checks that precede the AFTER trigger with a position. It is
+// called for each position in turn, since in PostgreSQL they are triggers in the same queue.
+func (ck *Checker) runBefore(position int) *tx.Reject {
 	if ck.unvalidated != nil {
 		return ck.unvalidated
 	}
 	if ck.fault != nil {
 		return ck.fault
 	}
-	ck.orderCascades()
-	for i := 0; i < len(ck.parentChanges); i++ {
+	if position == 0 {
+		ck.orderCascades()
+	}
+	for len(ck.parentChanges) > 0 && ck.parentChanges[0].position <= position {
 		if ck.s.Budget.Gone() {
 			return table.BudgetExceeded()
 		}
-		if rej := ck.runAction(&ck.parentChanges[i]); rej != nil || ck.fault != nil {
+		l := &ck.parentChanges[0]
+		ck.parentChanges = ck.parentChanges[1:]
+		if rej := ck.runAction(l); rej != nil || ck.fault != nil {
 			return cmp.Or(rej, ck.fault)
 		}
 	}
-	for _, c := range ck.checks {
-		if rej := runCheck(ck.s, c); rej != nil {
+	for ; len(ck.overdue) > 0; ck.overdue = ck.overdue[1:] {
+		if rej := runCheck(ck.s, ck.overdue[0]); rej != nil {
+			return rej
+		}
+	}
+	for ; len(ck.checks) > 0 && ck.checks[0].position <= position; ck.checks = ck.checks[1:] {
+		if rej := runCheck(ck.s, ck.checks[0].check); rej != nil {
 			return rej
 		}
 	}
@@ -288,7 +317,7 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 		action = f.OnDelete
 	}
 	if action == catalog.NoAction {
-		ck.enqueue(check{l.child, l.id, l.old, true}, f.Timing)
+		ck.enqueueAt(check{l.child, l.id, l.old, true}, f.Timing, l.position)
 		return nil
 	}
 	vals, fits := coerceInts(l.old, typesOf(rel.Def, f.Columns))
@@ -301,10 +330,13 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 		limit = 1
 	}
 	keys := childrenOf(ck.s, rel.Def, f, vals, int(limit))
-	if len(keys) == 0 {
+	deletes := action == catalog.Cascade && l.next == nil
+	switch {
+	case len(keys) == 0 && action == catalog.Restrict:
 		return nil
-	}
-	if action == catalog.Restrict {
+	case len(keys) == 0: // its statement triggers fire all the same
+		return ck.triggers.inAction(nil, rel.Def, f, deletes, func() *tx.Reject { return nil })
+	case action == catalog.Restrict:
 		return stillReferenced(ck.s, rel.Def, f, l.old)
 	}
 	if l.collides {
@@ -318,31 +350,19 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 		w = ck.open(rel, ck)
 		ck.writerOf[l.child], ck.writers = w, append(ck.writers, w)
 	}
-	deletes := action == catalog.Cascade && l.next == nil
-	rej := ck.beginAction(w, rel.Def, f, deletes)
-	if rej == nil && deletes {
-		rej = w.DeleteRows(w.Lookup(keys, nil), nil)
-	} else if rej == nil {
+	var rej *tx.Reject
+	if deletes {
+		rows := w.Lookup(keys, nil)
+		rej = ck.triggers.inAction(w, rel.Def, f, true, func() *tx.Reject {
+			return w.DeleteRows(rows, nil)
+		})
+	} else {
 		rej = ck.updateChildren(w, keys, l, action)
 	}
 	if rej == nil && w.RowByRow { // a trigger may have kept a child, which PostgreSQL would orphan
 		ck.enqueue(check{l.child, l.id, l.old, true}, f.Timing)
 	}
 	return rej
-}
-
-// beginAction makes a referential action fire the triggers of the child table.
-func (ck *Checker) beginAction(
-	w *table.Writer, child *catalog.Relation, f *catalog.Reference, deletes bool,
-) *tx.Reject {
-	if ck.triggers == nil {
-		return nil
-	}
-	t, rej := ck.triggers.attach(w, child)
-	if rej != nil || deletes {
-		return cmp.Or(rej, t.begin(catalog.OnDelete, nil))
-	}
-	return t.begin(catalog.OnUpdate, f.Columns)
 }
 
 // updateChildren runs an action that assigns new values to the child rows with the given keys.
@@ -374,7 +394,9 @@ func (ck *Checker) updateChildren(
 		return out
 	})
 	if rej == nil {
-		rej = w.UpdateRows(rows, nil, nil)
+		rej = ck.triggers.inAction(w, def, def.Reference(l.id), false, func() *tx.Reject {
+			return w.UpdateRows(rows, nil, nil)
+		})
 	}
 	if rej == nil && action == catalog.SetDefault {
 		// Children whose default equals their old value did not change, so no check was queued for them.

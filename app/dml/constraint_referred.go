@@ -82,6 +82,7 @@ func (w *watcher) queueActions(vals, next []value.Datum) {
 		}
 		w.checker.s.Budget.Charge(0, 2*engine.DatumBytes*int64(len(r.key.To)))
 		l := parentChange{child: r.child, id: r.key.ID, old: must(pick(vals, r.key.To))}
+		l.position = w.checker.triggers.position()
 		if next != nil {
 			l.next = must(pick(next, r.key.To))
 			l.cascades, l.batch = r.key.OnUpdate == catalog.Cascade, w.checker.added

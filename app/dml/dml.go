@@ -218,10 +218,8 @@ func (r *run) begin(c *Change, id uint32, events catalog.Event, named []int) *tx
 	if rej != nil {
 		return rej
 	}
-	if c.triggers = t; t.has(true, false, events) {
-		c.w.RowByRow = true // so that the writer notices rows that they have changed
-	}
-	return t.begin(events, named)
+	c.triggers = t
+	return t.beginWith(c.w, events, named)
 }
 
 // findRows returns the rows that a statement targets, in key order. They come from its source

@@ -15,12 +15,14 @@ import (
 )
 
 // triggerQueue fires the triggers of one statement, with its parts and its referential actions.
-// BEFORE triggers fire at once. AFTER triggers are queued until the constraints have been checked.
+// BEFORE triggers fire at once. AFTER triggers are queued, and take turns with the checks and
+// actions of foreign keys in the order of the rows that caused them.
 type triggerQueue struct {
 	s      *writeset.State
 	tables map[uint32]*tableTriggers
-	begun  []tableEvent // those whose BEFORE STATEMENT triggers have fired, but that have not ended
-	after  []*writeset.Firing
+	begun  []tableEvent       // those whose BEFORE STATEMENT triggers have fired, but that have not ended
+	after  []*writeset.Firing // Trigger is nil in one that has been cancelled or deferred
+	acting bool               // a referential action is running
 }
 
 type tableEvent struct {
@@ -39,6 +41,7 @@ type tableTriggers struct {
 
 	begun       catalog.Event
 	transitions map[catalog.Event]*writeset.Transition
+	ends        map[catalog.Event][]*writeset.Firing // the AFTER STATEMENT firings in the queue
 }
 
 // attach makes a writer fire the triggers of its table. It returns nil if there are none.
@@ -54,6 +57,7 @@ func (q *triggerQueue) attach(w *table.Writer, def *catalog.Relation) (*tableTri
 			return nil, tx.RejectError(err)
 		}
 		t = &tableTriggers{q: q, def: def, list: def.Triggers(), row: row, shown: def.ShownColumns()}
+		t.ends = map[catalog.Event][]*writeset.Firing{}
 		if q.tables == nil {
 			q.tables = map[uint32]*tableTriggers{}
 		}
@@ -134,7 +138,7 @@ func (t *tableTriggers) each(
 				!slices.ContainsFunc(one.Columns, func(c int) bool { return slices.Contains(t.named, c) }) {
 			continue
 		}
-		f.Trigger, f.Transition = one, t.transitions[e]
+		f.Trigger, f.Transition, f.InAction = one, t.transitions[e], before && t.q.acting
 		ok, rej := s.Routines.Applies(&f)
 		if ok && rej == nil {
 			if ok, rej = visit(&f); !ok {
@@ -213,10 +217,67 @@ func (q *triggerQueue) enqueue(f *writeset.Firing) (bool, *tx.Reject) {
 	return true, nil
 }
 
+// position returns the number of AFTER triggers that have been queued. q may be nil.
+func (q *triggerQueue) position() int {
+	if q == nil {
+		return 0
+	}
+	return len(q.after)
+}
+
+// beginWith is begin for the statement of a writer, which may be nil.
+func (t *tableTriggers) beginWith(w *table.Writer, events catalog.Event, named []int) *tx.Reject {
+	if w == nil || !t.has(true, false, events) {
+		return t.begin(events, named)
+	}
+	w.RowByRow = true // so that the writer notices rows that they have changed
+	defer w.Observe()()
+	return t.begin(events, named)
+}
+
+// inAction calls change, which is a referential action, between the triggers of the child table.
+func (q *triggerQueue) inAction(
+	w *table.Writer, child *catalog.Relation, f *catalog.Reference, deletes bool,
+	change func() *tx.Reject,
+) *tx.Reject {
+	if q == nil || !child.HasTriggers() || q.s.Routines == nil {
+		return change()
+	}
+	e, named := catalog.OnUpdate, f.Columns
+	if deletes {
+		e, named = catalog.OnDelete, nil
+	}
+	q.acting = true
+	defer func() { q.acting, q.begun = false, nil }()
+	t, rej := q.attach(w, child)
+	if rej == nil {
+		rej = t.beginWith(w, e, named)
+	}
+	if rej == nil {
+		rej = change()
+	}
+	if rej != nil {
+		return rej
+	}
+	return t.end(e)
+}
+
+// end queues the AFTER STATEMENT triggers for an event. It cancels those that are still queued from
+// an earlier part or action, so that they fire once, after all rows.
+func (t *tableTriggers) end(e catalog.Event) *tx.Reject {
+	for _, f := range t.ends[e] {
+		f.Trigger = nil
+	}
+	first := len(t.q.after)
+	rej := t.each(false, false, e, nil, nil, t.q.enqueue)
+	t.ends[e] = slices.Clone(t.q.after[first:])
+	return rej
+}
+
 // endStatements queues the AFTER STATEMENT triggers for the events that have begun, last first.
 func (q *triggerQueue) endStatements() *tx.Reject {
 	for _, b := range slices.Backward(q.begun) {
-		if rej := b.each(false, false, b.event, nil, nil, q.enqueue); rej != nil {
+		if rej := b.end(b.event); rej != nil {
 			return rej
 		}
 	}
@@ -224,22 +285,51 @@ func (q *triggerQueue) endStatements() *tx.Reject {
 	return nil
 }
 
-// fire ends the statement. It fires the queued triggers, or defers them.
-func (q *triggerQueue) fire() *tx.Reject {
-	if rej := q.endStatements(); rej != nil {
-		return rej
-	}
-	s := q.s
-	for _, f := range q.after {
-		if id := f.Trigger.ConstraintID(f.Table.ID); s.Timings.Deferred(id, f.Trigger.Timing) {
-			s.DeferredChecks = &writeset.DeferredCheck{
-				Prev: s.DeferredChecks, Table: f.Table.ID, ID: id, Fire: s.Routines.Defer(f),
+// fire fires the queued triggers, and calls check before each position and after the last. That
+// may queue further triggers, which form the next round.
+func (q *triggerQueue) fire(check func(position int) *tx.Reject) *tx.Reject {
+	for i, round := 0, 0; ; i++ {
+		if i == round {
+			round = q.deferFrom(i)
+		}
+		if rej := check(i); rej != nil || i == len(q.after) {
+			return rej
+		}
+		if i == round {
+			round = q.deferFrom(i)
+		}
+		f := q.after[i]
+		if f.Trigger == nil {
+			continue
+		}
+		if f.Trigger.OldTable+f.Trigger.NewTable != "" {
+			// Its transition tables must not change any more, so a later action is a new statement.
+			if t := q.tables[f.Table.ID]; t.transitions[f.Event] == f.Transition {
+				t.begun, t.ends[f.Event] = t.begun&^f.Event, nil
 			}
-		} else if _, rej := s.Routines.Fire(f); rej != nil {
+		}
+		if _, rej := q.s.Routines.Fire(f); rej != nil {
 			return rej
 		}
 	}
-	return nil
+}
+
+// deferFrom moves the deferred triggers from a position on to the transaction's queue, and returns
+// the position after the last.
+func (q *triggerQueue) deferFrom(position int) int {
+	s := q.s
+	for _, f := range q.after[position:] {
+		if f.Trigger == nil {
+			continue
+		}
+		if id := f.Trigger.ConstraintID(f.Table.ID); s.Timings.Deferred(id, f.Trigger.Timing) {
+			s.DeferredChecks = &writeset.DeferredCheck{
+				Prev: s.DeferredChecks, Table: f.Table.ID, ID: id, Fire: s.Routines.Defer(new(*f)),
+			}
+			f.Trigger = nil
+		}
+	}
+	return len(q.after)
 }
 
 // AroundTruncate calls truncate between the triggers of some tables.
@@ -269,7 +359,10 @@ func AroundTruncate(s *writeset.State, tables []uint32, truncate func() *tx.Reje
 		return rej
 	}
 	slices.Reverse(q.begun)
-	return q.fire()
+	if rej := q.endStatements(); rej != nil {
+		return rej
+	}
+	return q.fire(func(int) *tx.Reject { return nil })
 }
 
 // noTriggers is the table.Triggers of a writer that cannot fire any. It rejects a row for which one

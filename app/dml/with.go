@@ -60,17 +60,27 @@ func (r *run) all(stmt sql.Statement, keep bool) (*Change, *tx.Reject) {
 		rej = r.triggers.endStatements()
 	}
 	for _, d := range r.done {
-		if rej == nil {
-			rej = r.withSchema(d.stmt, d.Done())
-		}
 		if rej == nil && d.Change != main {
 			main.parts = append(main.parts, d.Change)
 		}
 	}
 	if rej == nil {
-		rej = r.triggers.fire()
+		rej = r.triggers.fire(r.checkBefore)
 	}
 	return main, rej
+}
+
+// checkBefore is Checker.runBefore for the statement and its parts.
+func (r *run) checkBefore(position int) *tx.Reject {
+	for _, d := range r.done {
+		if d.checker == nil { // a SELECT
+			continue
+		}
+		if rej := d.checker.runBefore(position); rej != nil {
+			return r.withSchema(d.stmt, rej)
+		}
+	}
+	return nil
 }
 
 // withSchema adds the schema name to a rejection that names a table.

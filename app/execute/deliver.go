@@ -3,6 +3,7 @@ package execute
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"weir/app/auth"
 	"weir/app/ddl"
@@ -272,11 +273,16 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 // checkEnd makes the checks that follow the last operation of a transaction or a script.
 func (b *blockExecutor) checkEnd(effects []effect, defs *ddl.Runner) *tx.Reject {
 	ddl.ChargeRegrants(b.s, defs.Regranted)
+	unreported := b.warnings()
+	b.s.Warnings = nil
 	if rej := cmp.Or(dml.CheckDeferred(b.s), ddl.CheckReaders(b.s)); rej != nil {
-		return rej
+		return rej.After(slices.Concat(unreported, b.s.Warnings))
 	}
 	if last := len(effects) - 1; b.x.Rules.Supports(feature.Triggers) && last >= 0 { // deferred ones
 		effects[last] = b.withNested(effects[last])
+		if len(b.s.Warnings) > 0 {
+			effects[last] = callEffect{main: effects[last], notices: b.s.Warnings}
+		}
 		effects = flatten(effects)
 	}
 	definitions := 0

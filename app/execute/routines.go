@@ -1,6 +1,8 @@
 package execute
 
 import (
+	"slices"
+
 	"weir/app/dml"
 	"weir/app/routine"
 	"weir/app/tx"
@@ -9,12 +11,14 @@ import (
 
 // callEffect is an operation together with the statements that its routines and triggers have run.
 type callEffect struct {
-	main   effect
-	nested []effect
+	main    effect
+	nested  []effect
+	notices []tx.Notice // of deferred triggers, which follow the last operation
 }
 
 func (e callEffect) apply(b *blockState, index int) tx.OpResult {
 	res := e.main.apply(b, index)
+	res.Notices = append(slices.Clip(res.Notices), e.notices...)
 	for _, n := range e.nested {
 		n.apply(b, index)
 	}

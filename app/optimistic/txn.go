@@ -315,8 +315,9 @@ func (t *Txn) Hide(rows []string) { t.s.Hide(rows) }
 
 // CheckDeferred runs the deferred constraint checks.
 func (t *Txn) CheckDeferred() error {
+	t.s.Warnings = nil // validators report those of the triggers, unless one fails here
 	if rej := cmp.Or(dml.CheckDeferred(t.s), ddl.CheckReaders(t.s)); rej != nil {
-		return rej
+		return rej.After(t.s.Warnings)
 	}
 	return nil
 }

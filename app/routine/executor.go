@@ -121,7 +121,7 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 	if err := x.run(&host{executor: x, compiled: c}, f); err != nil || set {
 		return f.Emitted, err
 	}
-	if c.r.Returns == catalog.ReturnsVoid {
+	if c.r.Returns == catalog.ReturnsVoid && c.r.Language == catalog.PLpgSQL { // in SQL it is NULL
 		return []value.Datum{value.NewText("")}, nil
 	}
 	return f.Values[c.Result : c.Result+1], nil
@@ -137,7 +137,9 @@ func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 	defer func(c context, m auth.Member) { x.context, s.Member = c, m }(x.context, s.Member)
 	x.depth++
 	if h.firing != nil {
-		x.triggers++
+		if x.triggers++; h.firing.InAction {
+			x.triggers++
+		}
 	}
 	if r.Definer || h.firing != nil {
 		x.fixed, x.private = true, true

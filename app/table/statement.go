@@ -125,7 +125,8 @@ func (i *inserter) row(at int, vals []value.Datum) *tx.Reject {
 		return w.duplicate(key)
 	case i.on.Set == nil:
 		return nil
-	case i.written[string(key)], w.Touched != nil && w.Touched(key), i.newConflict(at):
+	case i.written[string(key)], w.foreign[string(key)], w.Touched != nil && w.Touched(key),
+		i.newConflict(at):
 		rej := tx.RejectSQL("21000",
 			"ON CONFLICT DO UPDATE command cannot affect row a second time")
 		rej.Hint = "Ensure that no rows proposed for insertion within the same command have " +
@@ -309,6 +310,7 @@ func (w *Writer) Found(rows [][]value.Datum) ([]Row, *tx.Reject) {
 // of each.
 func (w *Writer) Lookup(keys [][]byte, next func(old []value.Datum) []value.Datum) []Row {
 	var out []Row
+	w.foreign = nil
 	for _, key := range keys {
 		entry := w.overlay.Get(key)
 		if entry == nil {

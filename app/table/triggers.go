@@ -22,12 +22,33 @@ type Triggers interface {
 func (w *Writer) before(e catalog.Event, old, next []value.Datum) ([]value.Datum, *tx.Reject) {
 	switch {
 	case w.Triggers != nil:
+		defer w.Observe()()
 		return w.Triggers.Before(e, old, next)
 	case next == nil:
 		return old, nil
 	}
 	return next, nil
 }
+
+// Observe takes the rows that are written until done is called for those of a trigger.
+func (w *Writer) Observe() (done func()) {
+	mark := w.overlay.Mark()
+	return func() {
+		if w.overlay.Mark() == mark {
+			return
+		}
+		if w.foreign == nil {
+			w.foreign = map[string]bool{}
+		}
+		w.overlay.Since(mark, func(key string) {
+			w.Wide.Charge(0, int64(foreignBytes+len(key)))
+			w.foreign[key] = true
+		})
+	}
+}
+
+// foreignBytes is charged for each entry of Writer.foreign, besides its key.
+const foreignBytes = 64
 
 func (w *Writer) after(e catalog.Event, old, next []value.Datum) *tx.Reject {
 	if w.Triggers == nil {
@@ -39,7 +60,7 @@ func (w *Writer) after(e catalog.Event, old, next []value.Datum) *tx.Reject {
 // checkUnchanged rejects the change of a row that a routine has changed since the statement found
 // it. One of the two changes would be lost.
 func (w *Writer) checkUnchanged(r Row, verb string) *tx.Reject {
-	if entry := w.overlay.Get(r.key); entry != nil &&
+	if entry := w.overlay.Get(r.key); entry != nil && !w.foreign[string(r.key)] &&
 		bytes.Equal(row.AppendRowDatums(nil, w.take(entry)), row.AppendRowDatums(nil, r.vals)) {
 		return nil
 	}

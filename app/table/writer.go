@@ -46,6 +46,7 @@ type Writer struct {
 	// RowByRow is set if routines run between the rows of a statement, and may use the table. Each row
 	// is then written before the next is computed, as in PostgreSQL.
 	RowByRow bool
+	foreign  map[string]bool // keys that BEFORE triggers have written since the rows were found
 	// Number returns the next hidden row number, for a table created without a primary key.
 	Number func() int64
 	// Rules are those of the block.

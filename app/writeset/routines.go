@@ -38,6 +38,8 @@ type Firing struct {
 	Old, New value.Datum
 	// Transition has the rows of the whole statement. It is nil unless the trigger names them.
 	Transition *Transition
+	// InAction is set if it fires within a referential action, which pg_trigger_depth counts.
+	InAction bool
 }
 
 // Transition holds the rows that a statement has removed from a table and added to it, as the

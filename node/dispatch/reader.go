@@ -10,7 +10,7 @@ import (
 // statements splits tokens at semicolons, and skips empty statements.
 func statements(toks []parse.Token) iter.Seq[[]parse.Token] {
 	return func(yield func([]parse.Token) bool) {
-		first := 0
+		first, atomic := 0, false // atomic is set inside BEGIN ATOMIC
 		for i := 0; i <= len(toks); i++ {
 			if r := (Reader{Tokens: toks[first:]}); i == first+4 &&
 				r.Word("execute", "statement", "set", "begin") { // no semicolon follows it
@@ -19,7 +19,12 @@ func statements(toks []parse.Token) iter.Seq[[]parse.Token] {
 				}
 				first = i
 			}
-			if i < len(toks) && (toks[i].Kind != parse.Sign || toks[i].Text != ";") {
+			if i > first {
+				r := Reader{Tokens: toks[i-1:]}
+				ends := atomic && (r.Sign(";") || r.Word("atomic")) && r.Word("end")
+				atomic = atomic && !ends || r.Word("begin", "atomic")
+			}
+			if i < len(toks) && (atomic || toks[i].Kind != parse.Sign || toks[i].Text != ";") {
 				continue
 			}
 			if i > first && !yield(toks[first:i:i]) {

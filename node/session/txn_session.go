@@ -69,7 +69,8 @@ func (s *session) runInTxn(
 	one.setValidatorText(done.Text)
 	_, query := stmt.(*sql.Select)
 	one.ReadOnly = query && !stmt.Common().Sets
-	if !stmt.Common().Draws || !query || s.mustValidate(stmt, one.Text) {
+	if !stmt.Common().Draws || !query || stmt.Common().CallsRoutines ||
+		s.mustValidate(stmt, one.Text) {
 		one.Digest = done.Digest
 	}
 	if err := s.txn.Buffer.Add(one, isDDL(stmt)); err != nil {

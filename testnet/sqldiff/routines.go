@@ -123,11 +123,14 @@ func (r *result) raised() string {
 	return ""
 }
 
+// refusals are the SQLSTATEs of what Weir does not support, such as a LIMIT that is not constant.
+var refusals = []string{"0A000", "2BP01", "42P10"}
+
 // compareMessages compares the errors and notices of a statement, unless Weir has refused it.
 func (r *run) compareMessages(weir, postgres *result) error {
 	a, b := r.weir.takeNotices(), r.postgres.takeNotices()
 	switch w, p := weir.state(), postgres.state(); {
-	case w == "0A000", w == "2BP01", w == "" && p != "": // outcome has dealt with the last
+	case slices.Contains(refusals, w), w == "" && p != "": // outcome has dealt with the latter
 	case w != p:
 		return differ(fmt.Sprintf("error %s, not %q", w, p), weir, postgres)
 	case weir.raised() != postgres.raised():

@@ -46,6 +46,9 @@ func (r *result) state() string {
 const connectionFailure = "08006"
 
 func (r *result) String() string {
+	if e, ok := errors.AsType[*pgconn.PgError](r.err); ok {
+		return strings.TrimSpace(e.Error() + " " + e.Detail + " " + e.Where)
+	}
 	if r.err != nil {
 		return r.err.Error()
 	}
@@ -137,9 +140,9 @@ func compare(a, b *result, inOrder bool) string {
 	return ""
 }
 
-// readAs maps types to an equivalent that drivers read in the same way: varchar, char and regtype
-// to text, and likewise their arrays.
-var readAs = map[uint32]uint32{1042: 25, 1043: 25, 2206: 25, 1014: 1009, 1015: 1009}
+// readAs maps types to an equivalent that drivers read in the same way: varchar, char, regtype and
+// void to text, and likewise their arrays.
+var readAs = map[uint32]uint32{1042: 25, 1043: 25, 2206: 25, oidVoid: 25, 1014: 1009, 1015: 1009}
 
 // sameType compares type OIDs, ignoring user-defined types, whose OIDs differ.
 func sameType(weir, postgres uint32) bool {

@@ -60,7 +60,7 @@ func (b *binder) packVariadic(f *catalog.Function, args []scalar, c *exprContext
 	last := len(declared.Args) - 1
 	elements := ast.NewNodeList()
 	for _, a := range args[last:] {
-		elements.Append(&boundOperand{scalar: a})
+		elements.Append(&boundOperand{ast.NewA_ConstNull(a.at), a})
 	}
 	array, err := b.array(&ast.ArrayExpr{Elements: elements}, &declared.Args[last].Type, c)
 	return declared, append(args[:last:last], array), err

@@ -206,7 +206,7 @@ func (b *binder) assignPath(old scalar, path []ast.Node, s scalar, c *exprContex
 	if n < 0 {
 		n = len(path)
 	}
-	part, err := b.applyIndirection(&boundOperand{scalar: old}, path[:n], 0, c)
+	part, err := b.applyIndirection(&boundOperand{ast.NewA_ConstNull(0), old}, path[:n], 0, c)
 	if err == nil {
 		part.expr, err = b.assignPath(part, path[n:], s, c)
 	}
