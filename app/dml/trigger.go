@@ -20,7 +20,7 @@ import (
 type triggerQueue struct {
 	s      *writeset.State
 	tables map[uint32]*tableTriggers
-	begun  []tableEvent       // those whose BEFORE STATEMENT triggers have fired, but that have not ended
+	begun  []tableEvent       // those whose AFTER STATEMENT triggers have yet to be queued
 	after  []*writeset.Firing // Trigger is nil in one that has been cancelled or deferred
 	acting bool               // a referential action is running
 }
@@ -84,10 +84,13 @@ func (t *tableTriggers) begin(events catalog.Event, named []int) *tx.Reject {
 	}
 	t.named = withGenerated(t.def, named)
 	for e := catalog.OnInsert; e <= catalog.OnTruncate; e <<= 1 {
+		if events&e != 0 && !slices.Contains(t.q.begun, tableEvent{t, e}) {
+			t.q.begun = append(t.q.begun, tableEvent{t, e})
+		}
 		if events&^t.begun&e == 0 {
 			continue
 		}
-		t.begun, t.q.begun = t.begun|e, append(t.q.begun, tableEvent{t, e})
+		t.begun |= e
 		if slices.ContainsFunc(t.list, func(one catalog.Trigger) bool {
 			return one.Fires(e) && one.OldTable+one.NewTable != ""
 		}) {

@@ -10,8 +10,11 @@ import (
 // statements splits tokens at semicolons, and skips empty statements.
 func statements(toks []parse.Token) iter.Seq[[]parse.Token] {
 	return func(yield func([]parse.Token) bool) {
-		first, atomic := 0, false // atomic is set inside BEGIN ATOMIC
+		first := 0
 		for i := 0; i <= len(toks); i++ {
+			if r := (Reader{Tokens: toks, At: i}); i > first && r.Word("begin", "atomic") {
+				i = parse.AtomicEnd(toks, i) // the body of a routine has semicolons
+			}
 			if r := (Reader{Tokens: toks[first:]}); i == first+4 &&
 				r.Word("execute", "statement", "set", "begin") { // no semicolon follows it
 				if !yield(toks[first:i:i]) {
@@ -19,12 +22,7 @@ func statements(toks []parse.Token) iter.Seq[[]parse.Token] {
 				}
 				first = i
 			}
-			if i > first {
-				r := Reader{Tokens: toks[i-1:]}
-				ends := atomic && (r.Sign(";") || r.Word("atomic")) && r.Word("end")
-				atomic = atomic && !ends || r.Word("begin", "atomic")
-			}
-			if i < len(toks) && (atomic || toks[i].Kind != parse.Sign || toks[i].Text != ";") {
+			if i < len(toks) && (toks[i].Kind != parse.Sign || toks[i].Text != ";") {
 				continue
 			}
 			if i > first && !yield(toks[first:i:i]) {

@@ -119,7 +119,7 @@ func (l *Linear) Step(def *catalog.Relation, rows *batch.Batch, env Env) (
 	d, _ := l.prog.Circuit.Step(ctx, func(uint32) operator.Delta { return in })
 	if errs := ctx.Errors.Rows(); errs != nil {
 		if fault := FirstError(errs.Consolidate()); fault != nil {
-			return nil, fault
+			return nil, ctx.Errors.Explain(fault)
 		}
 	}
 	if d.Rows == nil {

@@ -36,7 +36,7 @@ func (f *Filter) Step(ctx *Context, in []Delta) Delta {
 	}
 	sel, errs := f.pred.Filter(b, ctx.Env)
 	for _, e := range errs {
-		ctx.Errors.Add(f.op, FilterExpression, e.Err.SQLState, b.Cols, e.Row, b.Weight(e.Row))
+		ctx.Errors.AddError(f.op, FilterExpression, e, b)
 	}
 	if len(sel) < b.Len {
 		b = b.Select(sel)

@@ -31,10 +31,11 @@ const (
 )
 
 // catchable reports whether a handler may see an error. Limits, conflicts and faults of a node are
-// not caught, since they need not recur wherever and whenever the routine runs again.
+// not caught, since they need not recur wherever and whenever the routine runs again. Nor is what Weir
+// does not support, or a handler would turn that into a result that PostgreSQL does not give.
 func catchable(err *value.Error) bool {
 	return err.GetFields().Raised ||
-		!slices.Contains([]string{"40", "53", "54", "57", "58", "XX"}, err.SQLState[:2])
+		!slices.Contains([]string{"0A", "40", "53", "54", "57", "58", "XX"}, err.SQLState[:2])
 }
 
 func matches(condition, state string) bool {

@@ -89,7 +89,7 @@ func step(w *worker, c *circuit.Circuit, in []*batch.Batch) *batch.Batch {
 func failOnErrors(w *worker) {
 	if errs := w.ctx.Errors.Rows(); errs != nil {
 		if err := engine.FirstError(errs.Consolidate()); err != nil {
-			must(err)
+			must(w.ctx.Errors.Explain(err))
 		}
 		w.ctx.Errors = operator.NewErrors()
 	}

@@ -45,12 +45,13 @@ const (
 	cascades                    // Weir may drop additional views with a column, with a notice
 	upserts                     // it has ON CONFLICT DO UPDATE
 	refused                     // in scripts only: Weir does not support it
+	extended                    // in scripts only: it is sent with the extended protocol
 )
 
 var flagNames = map[string]flags{
 	"read": reads, "ordered": ordered, "lazy": lazy, "ddl": defines, "joined": joined,
 	"update": reordered, "call": calls, "lease": leases, "refused": refused,
-	"cascade": cascades, "upsert": upserts,
+	"cascade": cascades, "upsert": upserts, "extended": extended,
 }
 
 type production struct {

@@ -107,7 +107,7 @@ func (r *run) step(ctx context.Context, s statement) (accepted bool, err error) 
 	if err := r.outcome(ctx, f, weir, postgres); err != nil {
 		return false, err
 	}
-	if r.routines || r.strict {
+	if r.routines || r.strict && f&refused == 0 {
 		if err := r.compareMessages(weir, postgres); err != nil {
 			return false, err
 		}
