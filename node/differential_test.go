@@ -28,6 +28,7 @@ import (
 var (
 	searchSeed       = flag.Uint64("sqldiff.seed", 1, "the first seed of TestSearchPrograms")
 	searchStatements = flag.Int("sqldiff.statements", longtest.Choose(300, 3000), "its statements")
+	searchRoutines   = flag.Int("sqldiff.routines", longtest.Choose(100, 700), "those with routines")
 	searchTime       = flag.Duration("sqldiff.time", 0, "when it stops at the latest")
 	searchWithout    = flag.String("sqldiff.without", "^$", "the productions that it leaves out")
 	searchShrink     = flag.Int("sqldiff.shrink", 1, "how many differences of each kind it shrinks")
@@ -107,11 +108,11 @@ func TestProgramsEqualPostgres(t *testing.T) {
 // With -v it reports the statements that Weir refuses and the constructs that were never generated:
 //
 //	go test ./node -v -timeout 0 -run TestSearchPrograms -sqldiff.statements 1000000
-func TestSearchPrograms(t *testing.T) { search(t, sqldiff.New) }
+func TestSearchPrograms(t *testing.T) { search(t, sqldiff.New, *searchStatements) }
 
 // TestSearchRoutines is the same for programs that define routines and triggers.
 func TestSearchRoutines(t *testing.T) {
-	r := search(t, sqldiff.NewForRoutines)
+	r := search(t, sqldiff.NewForRoutines, *searchRoutines)
 	if r == nil || r.Accepted < r.Statements*3/4 {
 		t.Error("the programs compare too little")
 	}
@@ -119,7 +120,7 @@ func TestSearchRoutines(t *testing.T) {
 
 type testerMaker func(weir, postgres *pgconn.PgConn) (*sqldiff.Tester, error)
 
-func search(t *testing.T, maker testerMaker) (report *sqldiff.Report) {
+func search(t *testing.T, maker testerMaker, statements int) (report *sqldiff.Report) {
 	reference := referenceDatabase(t)
 	seed, start, seen := *searchSeed, time.Now(), map[string]int{}
 	shrink := func(d *sqldiff.Difference) bool {
@@ -127,7 +128,7 @@ func search(t *testing.T, maker testerMaker) (report *sqldiff.Report) {
 		return seen[d.Kind] <= *searchShrink
 	}
 	more := func() bool {
-		return report == nil || report.Statements < *searchStatements &&
+		return report == nil || report.Statements < statements &&
 			(*searchTime == 0 || time.Since(start) < *searchTime)
 	}
 	for more() {

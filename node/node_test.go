@@ -132,7 +132,9 @@ func (n *network) start(t *testing.T) {
 		o := node.Options{
 			Home: n.home, Name: "node0", Gateway: n.key, PG: n.pg, HTTP: n.http,
 			Metrics: n.metrics, SharedProcess: true,
-			Ledger: config.Ledger{HistoryBlocks: n.history, FrozenCopies: n.copies, Relations: n.relations},
+			Ledger: config.Ledger{
+				HistoryBlocks: n.history, FrozenCopies: n.copies, Relations: n.relations,
+			},
 		}
 		if n.adjust != nil {
 			n.adjust(&o)

@@ -69,6 +69,8 @@ func (m *machine) cursorStep(in *Instruction) *value.Error {
 		return m.openRange(c, a[1:4], a[4] == 1)
 	case Fetch:
 		return m.fetch(c, a[1], a[2], a[3] == 1)
+	case Count:
+		m.count = c.count
 	case Close:
 		if !declared {
 			m.setFound(c.count > 0)

@@ -31,8 +31,8 @@ const (
 )
 
 // catchable reports whether a handler may see an error. Limits, conflicts and faults of a node are
-// not caught, since they need not recur wherever and whenever the routine runs again. Nor is what Weir
-// does not support, or a handler would turn that into a result that PostgreSQL does not give.
+// not caught, since they need not recur wherever and whenever the routine runs again. Nor is what
+// Weir lacks, or a handler would turn that into a result that PostgreSQL does not give.
 func catchable(err *value.Error) bool {
 	return err.GetFields().Raised ||
 		!slices.Contains([]string{"0A", "40", "53", "54", "57", "58", "XX"}, err.SQLState[:2])
@@ -145,6 +145,9 @@ func (m *machine) raise(in *Instruction) *value.Error {
 	}
 	if !hasMessage {
 		e.Msg = cmp.Or(condition, e.SQLState)
+	}
+	if level == Failure && e.SQLState == value.StateUnsupported { // so that it is not caught
+		e.Fields.Raised = false
 	}
 	if level == Exception || level == Failure {
 		return e

@@ -52,6 +52,8 @@ const (
 	Diagnostic
 	// Emit adds the value of a variable to the set that the routine returns.
 	Emit
+	// Count makes the number of a cursor's rows the ROW_COUNT.
+	Count
 )
 
 // operands lists what the Args of each operation are: a variable, cursor, fragment, jump target or
@@ -60,6 +62,7 @@ var operands = [...]string{
 	Assign: "vf", Jump: "t", JumpUnless: "tf", Execute: "fn", Into: "vfn", Open: "cf",
 	OpenArray: "cf", OpenRange: "cfffn", IfEmpty: "tcv", Next: "tcv", Fetch: "cvfn", Close: "c",
 	Try: "t", EndTry: "", Catch: "t", EndCatch: "", Rethrow: "", Raise: "", Diagnostic: "v", Emit: "v",
+	Count: "c",
 }
 
 // Instruction is one step of a program.

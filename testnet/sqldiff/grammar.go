@@ -77,7 +77,8 @@ func (p *production) inner(context []string) []string {
 		case '+':
 			context = append(slices.Clip(context), word[1:])
 		case '-':
-			context = slices.DeleteFunc(slices.Clone(context), func(w string) bool { return w == word[1:] })
+			removed := func(w string) bool { return w == word[1:] }
+			context = slices.DeleteFunc(slices.Clone(context), removed)
 		}
 	}
 	return context

@@ -88,9 +88,8 @@ func (r *Report) countUses(productions []*production, accepted bool) {
 
 // Summary returns the counts on one line.
 func (r *Report) Summary() string {
-	return fmt.Sprintf(
-		"%d programs, %d statements: %d accepted by both, %d rejected by both, %d refused by Weir alone",
-		r.Programs, r.Statements, r.Accepted, r.Failed, r.Refused)
+	return fmt.Sprintf("%d programs, %d statements: %d accepted by both, %d rejected by both, "+
+		"%d refused by Weir alone", r.Programs, r.Statements, r.Accepted, r.Failed, r.Refused)
 }
 
 // String lists the errors that only Weir raised, and the productions and functions that were not

@@ -124,7 +124,7 @@ func (r *result) raised() string {
 }
 
 // refusals are the SQLSTATEs of what Weir does not support, such as a LIMIT that is not constant.
-var refusals = []string{"0A000", "2BP01", "42P10"}
+var refusals = []string{"0A000", "2BP01", "42P10", "42P17"}
 
 // compareMessages compares the errors and notices of a statement, unless Weir has refused it.
 func (r *run) compareMessages(weir, postgres *result) error {

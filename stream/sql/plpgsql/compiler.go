@@ -193,6 +193,7 @@ func (c *compiler) returnRows(text string, part Part) {
 		c.emit(routine.Jump, next)
 	}
 	c.land(next)
+	c.emit(routine.Count, rows)
 	c.emit(routine.Close, rows)
 }
 
