@@ -146,6 +146,9 @@ func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 	var table *catalog.Relation
 	if x.depth++; h.firing != nil {
 		x.triggers, table = x.triggers+1, h.firing.Table
+		if h.firing.InAction {
+			x.triggers++
+		}
 	}
 	if h.f.ID == 0 {
 		s.EnterBlock()

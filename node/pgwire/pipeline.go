@@ -2,6 +2,7 @@ package pgwire
 
 import (
 	"context"
+	"errors"
 	"slices"
 )
 
@@ -128,8 +129,28 @@ func (c *conn) runAtomically(all []*deferredCall) error {
 			return err
 		}
 	}
+	if e, ok := errors.AsType[*NoticedError](err); ok {
+		out := c.newWriter(c.ctx, nil, nil)
+		for _, n := range e.Notices {
+			if err := out.Notice(n); err != nil {
+				return err
+			}
+		}
+		return e.Err
+	}
 	return err
 }
+
+// NoticedError is an error of Joiner.Together, with the notices that precede it.
+type NoticedError struct {
+	Notices []*Error
+	Err     error
+}
+
+func (e *NoticedError) Error() string { return e.Err.Error() }
+
+// Unwrap returns Err.
+func (e *NoticedError) Unwrap() error { return e.Err }
 
 // sendResult sends the result of a deferred call, followed by the output that was buffered after
 // it.

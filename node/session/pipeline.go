@@ -80,7 +80,7 @@ func (s *session) togetherInTxn(ctx context.Context, calls []pgwire.Call) (
 	} else if len(answers) == len(calls) { // the commit has failed
 		answers = nil
 	}
-	return answers, ok, ClientError(err)
+	return answers, ok, pipelineError(err)
 }
 
 // sendTogether sends the calls without a local run. tooLarge means that none has had an effect,
@@ -97,10 +97,26 @@ func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
 		err = m.send(ctx)
 	}
 	tooLarge = len(m.answers) == 0 && dml.TooLarge(tx.AsReject(err))
-	if err = ClientError(err); err != nil {
+	if err = pipelineError(err); err != nil {
 		return append(m.answers, s.answersBefore(ctx, calls[len(m.answers):], err)...), tooLarge, err
 	}
 	return m.answers, false, nil
+}
+
+// pipelineError is ClientError for calls that have no row writer for the notices of a rejection.
+func pipelineError(err error) error {
+	if rej := tx.AsReject(err); rej != nil {
+		return afterNotices(ClientError(err), Notices(rej.Notices))
+	}
+	return ClientError(err)
+}
+
+// afterNotices returns err with the notices that the failed call has raised.
+func afterNotices(err error, notices []*pgwire.Error) error {
+	if len(notices) == 0 {
+		return err
+	}
+	return &pgwire.NoticedError{Notices: notices, Err: err}
 }
 
 // answersBefore returns the answers of the calls that precede the one that caused a rejection, so

@@ -66,7 +66,7 @@ func (s *session) executeEach(ctx context.Context, calls []pgwire.Call) ([]pgwir
 	for i, c := range calls {
 		var err error
 		if out[i].Tag, err = c.Prepared.Execute(ctx, c.Args, &resultCollector{&out[i]}); err != nil {
-			return out[:i], err
+			return out[:i], afterNotices(err, out[i].Notices)
 		}
 	}
 	return out, nil

@@ -156,7 +156,7 @@ func (e *Engine) query(p plan.Node, env Env) (*Answer, error) {
 		for i := range errs.Len {
 			res.Errors += errs.Weight(i)
 		}
-		res.Fault = FirstError(errs)
+		res.Fault = ctx.Errors.Explain(FirstError(errs))
 	}
 	return res, res.collect(ctx, out.Rows, prog.Sort)
 }

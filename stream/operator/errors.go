@@ -39,6 +39,8 @@ type Errors struct {
 	input []byte
 	text  []byte
 	ctx   *Context // that pays for them; nil: none
+	// raised has the error of RAISE with the least message for each SQLSTATE; see Explain.
+	raised map[string]*value.Error
 }
 
 // ErrorWork is the work of recording a failed row, beside one unit for each of its columns.
@@ -73,6 +75,27 @@ func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i i
 	e.b.Cols[3].AppendBytes(e.input)
 	e.b.Cols[4].AppendBytes([]byte(CutText(string(e.text), MaxErrorText)))
 	e.b.Close(weight)
+}
+
+// AddError is Add for the error of an expression, which may have called a routine.
+func (e *Errors) AddError(op int, expression string, of fn.RowError, b *batch.Batch) {
+	err := of.Err
+	if old := e.raised[err.SQLState]; err.GetFields().Raised && (old == nil || err.Msg < old.Msg) {
+		if e.raised == nil {
+			e.raised = map[string]*value.Error{}
+		}
+		e.raised[err.SQLState] = err
+	}
+	e.Add(op, expression, err.SQLState, b.Cols, of.Row, b.Weight(of.Row))
+}
+
+// Explain returns what a routine has raised with the SQLSTATE of a query's error, or else that
+// error, which may be nil. Error rows have no messages.
+func (e *Errors) Explain(fault *value.Error) *value.Error {
+	if fault != nil && e.raised[fault.SQLState] != nil {
+		return e.raised[fault.SQLState]
+	}
+	return fault
 }
 
 // AddFrom records row i of an error relation as a failure of another operator.

@@ -210,7 +210,7 @@ func (f *Flatten) arguments(ctx *Context, b *batch.Batch) ([][]*value.Vec, value
 					continue
 				}
 				failed.Set(e.Row)
-				ctx.Errors.Add(f.op, string(call.Fn), e.Err.SQLState, b.Cols, e.Row, b.Weight(e.Row))
+				ctx.Errors.AddError(f.op, string(call.Fn), e, b)
 			}
 		}
 	}

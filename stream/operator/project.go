@@ -125,7 +125,7 @@ func (p *Project) rows(ctx *Context, b *batch.Batch) *batch.Batch {
 			}
 			seen.Set(e.Row)
 			failed = append(failed, e)
-			ctx.Errors.Add(p.op, p.names[j], e.Err.SQLState, b.Cols, e.Row, b.Weight(e.Row))
+			ctx.Errors.AddError(p.op, p.names[j], e, b)
 		}
 	}
 	res := &batch.Batch{

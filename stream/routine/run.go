@@ -184,6 +184,9 @@ func (m *machine) step(in *Instruction) *value.Error {
 	case Diagnostic:
 		return m.diagnostic(in)
 	case Emit:
+		if t := m.Types[a[0]].Type; t.Kind == value.Record && m.Values[a[0]].IsNull() {
+			m.Values[a[0]] = nullRow(t)
+		}
 		m.Emitted = append(m.Emitted, m.Values[a[0]])
 		return m.host.Charge(0, 2*datumBytes+len(m.Values[a[0]].S))
 	default:
@@ -203,6 +206,9 @@ func (m *machine) execute(in *Instruction) *value.Error {
 	}
 	if m.count = res.Count; res.Kind != Utility {
 		m.setFound(res.Count > 0)
+	}
+	if in.Op == Into && res.Kind == Query { // PostgreSQL stops at the first row, or the second
+		m.count = min(m.count, 1+int64(in.Args[2]))
 	}
 	returns, flag := res.Type.Kind != value.Null, in.Args[n-1] == 1
 	switch {

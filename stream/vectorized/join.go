@@ -5,6 +5,7 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/expr"
+	"weir/stream/fn/volatile"
 	"weir/stream/operator/join"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -217,7 +218,8 @@ func (h *hashJoin) substitute(row []value.Datum) expr.Expr {
 	varies := func(e expr.Expr) bool { return !isConst(e) }
 	cond := expr.Substitute(h.node.Residual, append(probe, build...))
 	return expr.Rewrite(cond, func(e expr.Expr) expr.Expr {
-		if c, ok := e.(*expr.Call); ok && !slices.ContainsFunc(c.Args, varies) {
+		c, ok := e.(*expr.Call)
+		if ok && c.Fn != volatile.Local && !slices.ContainsFunc(c.Args, varies) {
 			if d, err := expr.EvalRow(c, nil, h.worker(0).ctx.Env); err == nil {
 				return expr.Const{D: d, T: c.T}
 			}

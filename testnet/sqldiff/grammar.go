@@ -24,6 +24,9 @@ import (
 //	(:a|b:)      one of the alternatives
 //	#flag        sets a flag on the statement; see flags
 //
+// It may begin with [a !b +c -d]. The production then applies only where the context has the word a
+// and lacks b, and its parts are expanded in a context with c and without d.
+//
 //go:embed grammar
 var grammarFiles embed.FS
 
@@ -42,12 +45,13 @@ const (
 	cascades                    // Weir may drop additional views with a column, with a notice
 	upserts                     // it has ON CONFLICT DO UPDATE
 	refused                     // in scripts only: Weir does not support it
+	extended                    // in scripts only: it is sent with the extended protocol
 )
 
 var flagNames = map[string]flags{
 	"read": reads, "ordered": ordered, "lazy": lazy, "ddl": defines, "joined": joined,
 	"update": reordered, "call": calls, "lease": leases, "refused": refused,
-	"cascade": cascades, "upsert": upserts,
+	"cascade": cascades, "upsert": upserts, "extended": extended,
 }
 
 type production struct {
@@ -55,6 +59,29 @@ type production struct {
 	weight     int
 	flags      flags
 	parts      []part
+	context    []string // the words in its brackets
+}
+
+// appliesIn reports whether a context meets the conditions of the production.
+func (p *production) appliesIn(context []string) bool {
+	return !slices.ContainsFunc(p.context, func(word string) bool {
+		name, absent := strings.CutPrefix(word, "!")
+		return word[0] != '+' && word[0] != '-' && slices.Contains(context, name) == absent
+	})
+}
+
+// inner returns the context of the production's parts.
+func (p *production) inner(context []string) []string {
+	for _, word := range p.context {
+		switch word[0] {
+		case '+':
+			context = append(slices.Clip(context), word[1:])
+		case '-':
+			removed := func(w string) bool { return w == word[1:] }
+			context = slices.DeleteFunc(slices.Clone(context), removed)
+		}
+	}
+	return context
 }
 
 // part is either a choice of texts or a symbol.
@@ -76,6 +103,7 @@ const (
 	programGrammar = "grammar/*.txt"
 	sessionGrammar = "grammar/session/*.txt"
 	policyGrammar  = "grammar/policies/*.txt"
+	routineGrammar = "grammar/routines/*.txt"
 	restoreGrammar = "grammar/restore/*.txt"
 )
 
@@ -160,6 +188,9 @@ func flagsOf(text string) (f flags) {
 func newProduction(rule string, weight int, text string) *production {
 	p := &production{rule: rule, text: text, weight: weight, flags: flagsOf(text)}
 	text = flagPattern.ReplaceAllString(text, "")
+	if words, rest, ok := strings.Cut(text, "] "); ok && text[0] == '[' {
+		p.context, text = strings.Fields(words[1:]), rest
+	}
 	for {
 		at := partPattern.FindStringIndex(text)
 		if at == nil {

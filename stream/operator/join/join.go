@@ -200,7 +200,7 @@ func (p *pairing) judge(ctx *operator.Context, b *batch.Batch) (sel []int32, all
 	ctx.Judged(b)
 	sel, errs := p.residual.Filter(b, ctx.Env)
 	for _, e := range errs {
-		ctx.Errors.Add(p.op, JoinExpression, e.Err.SQLState, b.Cols, e.Row, b.Weight(e.Row))
+		ctx.Errors.AddError(p.op, JoinExpression, e, b)
 	}
 	return sel, false
 }
