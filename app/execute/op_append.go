@@ -30,6 +30,7 @@ type appendEffect struct {
 	verdict    window.Verdict
 	rejected   value.Bitmap // rows rejected for any reason
 	from       *link.Link   // set for imported rows
+	caller     *caller      // set for the rows of a routine
 	onTimeFrom *int64       // see lateHint
 }
 
@@ -156,6 +157,12 @@ func (e *appendEffect) leaf(b *blockState, txIndex int) leaf.Leaf {
 	}
 	if e.from != nil {
 		lf.HeaderHash = e.from.Header
+		return lf
+	}
+	if c := e.caller; c != nil {
+		if e.rel.Def.KeepsSigners() && c.key != [tx.KeySize]byte{} {
+			lf.Signer = c.key[:]
+		}
 		return lf
 	}
 	copy(lf.Signature[:], e.t.Signature())

@@ -1,17 +1,13 @@
 package execute
 
 import (
-	"crypto/sha256"
-
 	"weir/app/dml"
 	"weir/app/link"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger"
-	"weir/ledger/eventlog"
 	"weir/stream/batch"
 	"weir/stream/catalog"
-	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -93,35 +89,20 @@ func (e *importEffect) changeTable(b *blockExecutor, rel *replicated.Relation) (
 	return dml.CheckDeferred(b.s)
 }
 
-// appendRows turns imported rows into as many batches as a log needs. It decodes them again, as it
-// would a producer's, so that whatever the log stores is certain to be readable.
+// appendRows validates imported rows as it would a producer's atomic batches.
 func (e *importEffect) appendRows(
 	b *blockExecutor, rel *replicated.Relation, t *tx.Tx, rows *batch.Batch,
 ) *tx.Reject {
-	b.s.Budget.Charge(rel.OpenWork+int64(rows.Len), rows.MeteredBytes())
-	if half := rows.Len / 2; half > 0 &&
-		(rows.Len > link.MaxRows || rows.MeteredBytes() > eventlog.PayloadMax/4) {
-		if rej := e.appendRows(b, rel, t, rows.Slice(0, half)); rej != nil {
+	lane := tx.Lane{Role: b.s.Network(), Writer: e.Server.Name, Relation: rel.Def.ID}
+	return b.unsignedAppends(rel, t, lane, rows, func(a *appendEffect) *tx.Reject {
+		a.from = e.Link
+		a.classify(b)
+		if rej := a.checkAtomic(b); rej != nil {
 			return rej
 		}
-		return e.appendRows(b, rel, t, rows.Slice(half, rows.Len))
-	}
-	payload := row.EncodePayload(rows.Cols, rows.Len)
-	a := &appendEffect{rel: rel, t: t, payload: payload, from: e.Link, batch: &tx.Batch{
-		Lane:          tx.Lane{Role: b.s.Network(), Writer: e.Server.Name, Relation: rel.Def.ID},
-		SchemaVersion: rel.Def.Version, Rows: uint32(rows.Len), RawLength: uint32(len(payload)),
-		PayloadHash: sha256.Sum256(payload), Whole: true,
-	}}
-	var err error
-	if a.cols, _, err = rel.Log.DecodeUnpacked(rel.Def.Version, payload, rows.Len, nil); err != nil {
-		return tx.RejectSQL("22000", "the imported rows are invalid")
-	}
-	a.classify(b)
-	if rej := a.checkAtomic(b); rej != nil {
-		return rej
-	}
-	e.rows = append(e.rows, a)
-	return a.fits(b)
+		e.rows = append(e.rows, a)
+		return a.fits(b)
+	})
 }
 
 func (e *importEffect) apply(b *blockState, txIndex int) tx.OpResult {

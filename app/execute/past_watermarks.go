@@ -22,6 +22,10 @@ func lateStreams(e effect) (out []uint32) {
 		for _, rows := range e.rows {
 			out = append(out, lateStreams(rows)...)
 		}
+	case *sideEffects:
+		for _, rows := range e.appends {
+			out = append(out, lateStreams(rows)...)
+		}
 	case dmlEffect:
 		return e.Corrected()
 	}

@@ -47,13 +47,14 @@ type Leaf struct {
 	Signature      [64]byte
 	PayloadHash    [32]byte
 	// Signer is the public key of 32 bytes that made Signature, if the stream keeps it. Header is
-	// then the signed header, unless that is too long or has more than batches of rows.
+	// then the signed header, unless that is too long or has more than batches of rows. For the rows
+	// of a routine, Signer is the key that signed the call.
 	Signer, Header []byte
 }
 
-// Imported reports whether the rows came from another network. They have no signature then, and
-// HeaderHash is that of the header that proved them.
-func (l *Leaf) Imported() bool { return l.Signature == [64]byte{} }
+// Unsigned reports whether the rows were imported from another network, or inserted by a routine.
+// HeaderHash is then that of the header that proved them, or that of the calling transaction.
+func (l *Leaf) Unsigned() bool { return l.Signature == [64]byte{} }
 
 // Marks are the watermarks on one column before the transaction.
 type Marks struct{ Stream, Producer int64 }

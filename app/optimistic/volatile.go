@@ -19,11 +19,13 @@ type VolatileSource interface {
 	Seed(of func(nonce uint64) []byte) []byte
 	// Known returns the last sequence values that the session obtained earlier.
 	Known() []tx.Numbers
+	// Locker grants the locks of routines, whose outcomes are inputs of a statement too.
+	writeset.Locker
 }
 
 // setVolatile sets the source of volatile values for the next statement.
 func (t *Txn) setVolatile(from VolatileSource) {
-	if from == nil { // no client sees the results
+	if t.s.Locker = from; from == nil { // no client sees the results
 		t.s.Leases, t.s.Seed = nil, func() ([]byte, *value.Error) {
 			return writeset.SeedOf(t.key, 0),
 				nil

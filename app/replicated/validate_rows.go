@@ -108,17 +108,25 @@ func (s *Snapshot) ValidateRows(stream, version uint32, cols []*value.Vec, n int
 func (r *Relation) ValidateRows(
 	cols []*value.Vec, n int, now, ahead int64,
 ) (row int, rej *tx.Reject) {
-	version := r.Def.Version
+	if i := r.FirstInvalid(cols, n, expr.Env{Now: now}, now, ahead); i >= 0 {
+		return i, r.Refusal(cols, i, r.Def.Version, now, ahead)
+	}
+	return 0, nil
+}
+
+// FirstInvalid is ValidateRows with an environment for the checks, and without the reason. It
+// returns -1 if all rows are valid.
+func (r *Relation) FirstInvalid(cols []*value.Vec, n int, env expr.Env, now, ahead int64) int {
 	var out value.Bitmap
 	for _, wm := range r.Def.Watermarks {
 		times := cols[wm.Column : wm.Column+1]
 		out = out.Or(window.NewWatermarks(window.Config{}).Classify(times, now, ahead).Rejected)
 	}
-	r.Reject(&out, cols, n, version, expr.Env{Now: now})
+	r.Reject(&out, cols, n, r.Def.Version, env)
 	for i := range n {
 		if out.Get(i) {
-			return i, r.Refusal(cols, i, version, now, ahead)
+			return i
 		}
 	}
-	return 0, nil
+	return -1
 }

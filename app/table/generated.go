@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
@@ -27,6 +28,18 @@ func computed(def *catalog.Relation) (out map[int]expr.Expr) {
 		out[i] = e
 	}
 	return out
+}
+
+// ComputeGenerated evaluates the generated columns of new rows for a stream.
+func ComputeGenerated(rel *replicated.Relation, rows [][]value.Datum, env expr.Env) *tx.Reject {
+	env.Limits = rel.Def.Limits()
+	w := &Writer{rel: rel, env: env, computed: computed(rel.Def)}
+	for _, vals := range rows {
+		if rej := w.compute(vals); rej != nil {
+			return rej
+		}
+	}
+	return nil
 }
 
 // compute evaluates the generated columns of a new row.

@@ -1,6 +1,7 @@
 package tx
 
 import (
+	"iter"
 	"strings"
 
 	"weir/stream/value"
@@ -72,6 +73,9 @@ type OpResult struct {
 	Drawn []Drawn
 	// Said is the message of a NOTIFY, for this node's listeners.
 	Said *Said
+	// Nested has the results of the appends and notifications of the transaction's routines. Only its
+	// last operation has them.
+	Nested []OpResult
 }
 
 // Drawn is the last value taken from a sequence.
@@ -99,4 +103,20 @@ func (n Notice) Severity() string {
 type Column struct {
 	Name string
 	Type value.Type
+}
+
+// WithNested iterates over the results of operations, each followed by its Nested results.
+func WithNested(ops []OpResult) iter.Seq[*OpResult] {
+	return func(yield func(*OpResult) bool) {
+		for i := range ops {
+			if !yield(&ops[i]) {
+				return
+			}
+			for k := range ops[i].Nested {
+				if !yield(&ops[i].Nested[k]) {
+					return
+				}
+			}
+		}
+	}
 }

@@ -15,6 +15,19 @@ type Message struct {
 	Session          uint32 // the sender, as numbered by its node; 0 if none
 }
 
+// Check validates the channel and the payload as PostgreSQL does.
+func (m Message) Check() *Reject {
+	switch {
+	case m.Channel == "":
+		return RejectSQL("22023", "channel name cannot be empty")
+	case len(m.Channel) > ChannelBytes:
+		return RejectSQL("22023", "channel name too long")
+	case len(m.Payload) > MessageBytes:
+		return RejectSQL("22023", "payload string too long")
+	}
+	return nil
+}
+
 // Said is a message from a committed transaction.
 type Said struct {
 	Message

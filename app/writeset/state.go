@@ -110,6 +110,9 @@ type TxState struct {
 	DeferredChecks *DeferredCheck
 	Timings        *Timings
 
+	// Locker grants the locks of routines. If it is nil, they get every lock.
+	Locker Locker
+
 	// Leases supplies the current statement's sequence values. If it is nil, they all come from the
 	// counters.
 	Leases Leases
@@ -120,12 +123,13 @@ type TxState struct {
 	Sequences   *SequenceUse // nil until a sequence is used
 	Definitions int          // DDL statements so far
 
-	atCommit  map[uint32]sql.AtCommit         // ON COMMIT actions of temporary tables
-	saved     *savepoint                      // the newest savepoint
-	needed    []string                        // names of rows that must continue to exist
-	catalog   *catalog.Catalog                // nil means X.Catalog
-	relations map[uint32]*replicated.Relation // created or altered; nil if dropped
-	engine    *engine.Engine                  // over those relations; built lazily
+	sideEffects *SideEffect                     // the newest
+	atCommit    map[uint32]sql.AtCommit         // ON COMMIT actions of temporary tables
+	saved       *savepoint                      // the newest savepoint
+	needed      []string                        // names of rows that must continue to exist
+	catalog     *catalog.Catalog                // nil means X.Catalog
+	relations   map[uint32]*replicated.Relation // created or altered; nil if dropped
+	engine      *engine.Engine                  // over those relations; built lazily
 }
 
 // Erasure is a range of a stream that a transaction erases.
@@ -253,7 +257,7 @@ func (s *State) Stamp() catalog.Stamp {
 
 // Size returns the approximate memory use of all writes and temporary relations.
 func (s *State) Size() (n int64) {
-	n = s.temporaries.Size()
+	n = s.temporaries.Size() + s.sideEffects.bytes()
 	for _, o := range s.order {
 		n += o.Size()
 	}

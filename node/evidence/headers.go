@@ -33,7 +33,7 @@ func (p *Prover) transactions(height int64) ([][]byte, error) {
 
 // header returns the header of the transaction that appended a batch, or nil if its block is gone.
 func (h *Headers) header(lf *leaf.Leaf) (_ tx.RawHeader, err error) {
-	if lf.Imported() {
+	if lf.Unsigned() {
 		return nil, nil
 	}
 	if lf.Height != h.height {

@@ -145,11 +145,12 @@ func (t *Traced) Format(settings value.Settings, headers *Headers) (out *api.Lin
 	if out.Notices, err = t.notices(); err != nil {
 		return nil, err
 	}
-	unknown := 0
+	unknown, computed := 0, 0
 	var last struct { // consecutive rows are usually in one batch
 		stream     uint32
 		first, end int64
 		key        []byte
+		unsigned   bool
 	}
 	out.Rows = verdict.FormatLineage(t.Rows, settings, func(r *lineage.Row) []byte {
 		stream, offset := t.src.streamOf(r.Relation).ID, r.Vals[lineage.OffsetColumn(r.Relation)].I
@@ -161,12 +162,21 @@ func (t *Traced) Format(settings value.Settings, headers *Headers) (out *api.Lin
 			last.stream, last.first = stream, int64(lf.FirstOffset)
 			last.end = last.first + int64(lf.Rows)
 			last.key, err = headers.signer(lf)
+			last.unsigned = lf.Unsigned()
 		}
-		if last.key == nil && !t.src.streamOf(r.Relation).Linked() {
+		switch {
+		case t.src.streamOf(r.Relation).Linked():
+		case last.unsigned:
+			computed++
+		case last.key == nil:
 			unknown++
 		}
 		return last.key
 	})
+	if computed > 0 {
+		out.Notices = append(out.Notices, fmt.Sprintf("Routines inserted %d rows, so no producer has "+
+			"signed them. A stream created WITH (lineage = true) keeps the key of each caller.", computed))
+	}
 	if unknown > 0 {
 		out.Notices = append(out.Notices, fmt.Sprintf("The signing keys of %d rows are unknown, because "+
 			"this node no longer has their blocks. A stream created WITH (lineage = true) keeps them.",

@@ -104,8 +104,7 @@ func (m *Metrics) Registry() prometheus.Registerer { return m.registry }
 // Committed updates the counters for a committed block. name returns the name of a relation.
 func (m *Metrics) Committed(c *tx.Committed, name func(id uint32) string) {
 	for i := range c.Txs {
-		for k := range c.Txs[i].Ops {
-			op := &c.Txs[i].Ops[k]
+		for op := range tx.WithNested(c.Txs[i].Ops) {
 			if op.Relation == 0 || op.Resend || op.Rows == 0 {
 				continue
 			}

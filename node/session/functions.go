@@ -126,10 +126,7 @@ func (c *functionCaller) call(name, a, b string) (string, error) {
 		return boolResult(c.signal(name, a))
 	}
 	if c.Locks == nil && name != "pg_advisory_unlock_all" {
-		return "", &pgwire.Error{
-			SQLState: "0A000", Message: "advisory locks are not supported here",
-			Hint: "They require a full node and protocol version 2 or later.",
-		}
+		return "", errNoAdvisoryLocks
 	}
 	if name == "pg_advisory_unlock_all" {
 		if c.Locks != nil {
@@ -138,6 +135,11 @@ func (c *functionCaller) call(name, a, b string) (string, error) {
 		return "", nil
 	}
 	return c.lock(name, a, b)
+}
+
+var errNoAdvisoryLocks = &pgwire.Error{
+	SQLState: "0A000", Message: "advisory locks are not supported here",
+	Hint: "They require a full node and protocol version 2 or later.",
 }
 
 // currentSetting fails only for a custom setting. Tools also ask for settings of PostgreSQL that
@@ -253,20 +255,4 @@ func (c *functionCaller) signal(name, arg string) (bool, error) {
 
 func notMemberError(what string) error {
 	return &pgwire.Error{SQLState: "42501", Message: "must be a member of the role whose " + what}
-}
-
-// checkMessage validates the channel and the payload of a notification as PostgreSQL does.
-func checkMessage(channel, payload string) error {
-	why := ""
-	switch {
-	case channel == "":
-		why = "channel name cannot be empty"
-	case len(channel) > tx.ChannelBytes:
-		why = "channel name too long"
-	case len(payload) > tx.MessageBytes:
-		why = "payload string too long"
-	default:
-		return nil
-	}
-	return &pgwire.Error{SQLState: "22023", Message: why}
 }

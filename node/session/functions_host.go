@@ -70,10 +70,10 @@ func (s *session) SendLockStep(ctx context.Context, l tx.LockStep) error {
 
 // Notify implements FunctionHost.
 func (s *session) Notify(ctx context.Context, channel, payload string) error {
-	if err := checkMessage(channel, payload); err != nil {
-		return err
-	}
 	m := tx.Message{Channel: channel, Payload: payload, Session: s.pid}
+	if rej := m.Check(); rej != nil {
+		return rej
+	}
 	if s.inOptimisticTxn() {
 		return s.txn.Buffer.AddMessage(m)
 	}

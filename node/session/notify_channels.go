@@ -40,8 +40,8 @@ func (c *Channels) Committed(b *tx.Committed) {
 // deliver delivers the notifications of one transaction. Duplicates are delivered once.
 func (c *Channels) deliver(ops []tx.OpResult) {
 	var seen map[[2]string]bool
-	for i := range ops {
-		msg := ops[i].Said
+	for op := range tx.WithNested(ops) {
+		msg := op.Said
 		if msg == nil || len(c.listeners[msg.Channel]) == 0 {
 			continue
 		}

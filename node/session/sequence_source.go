@@ -20,6 +20,8 @@ type VolatileSource struct {
 
 	Rows uint32 // the number of rows that the statement is known to insert; a minimum for leases
 
+	routineLocks
+
 	sequences map[uint32]*sequenceValues
 	order     []uint32 // the sequences, in order of first use
 	exhausted uint32   // the sequence whose cached values ran out, or 0
@@ -81,7 +83,7 @@ func (d *VolatileSource) Rewind() {
 		s := d.sequences[id]
 		s.next, s.used, s.total = 0, 0, 0
 	}
-	d.exhausted = 0
+	d.exhausted, d.wanted = 0, nil
 }
 
 // Refill leases more values of the sequence that ran out during the last run. more is false if none

@@ -31,6 +31,8 @@ type txnSession interface {
 	Variables() Vars
 	// Lease leases count values of a sequence for this node.
 	Lease(ctx context.Context, sequence, count uint32) (tx.Numbers, error)
+	// LockForTxn takes an advisory lock until the transaction ends. It waits unless try is set.
+	LockForTxn(ctx context.Context, l tx.Lock, try bool) (bool, error)
 }
 
 // transaction holds the state of a session's open transaction, explicit or implicit, and the
@@ -57,6 +59,7 @@ type transaction struct {
 	series          insertSeries  // see bulk_series.go
 	seriesMemory    memoryAccount // the memory of its rows
 	sawRowNumbers   bool          // see noteCTIDs
+	lockedTable     bool          // a routine has, so later queries are validated as under SERIALIZABLE
 }
 
 // newTxn returns the transaction state for a new session.
@@ -71,7 +74,7 @@ func newTxn(
 // Reset discards the transaction's writes and savepoints. Its row locks remain held until Release.
 func (txn *transaction) Reset() {
 	txn.Buffer, txn.Local, txn.savepoints, txn.caught = txnBuffer{}, nil, nil, nil
-	txn.sawRowNumbers, txn.temporary = false, txn.committedTemp
+	txn.sawRowNumbers, txn.lockedTable, txn.temporary = false, false, txn.committedTemp
 	txn.memory.Release()
 	txn.discardSeries()
 }

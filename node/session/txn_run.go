@@ -20,6 +20,16 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 		}
 		undo := t.Mark()
 		done, err := txn.runIn(ctx, t, one)
+		if from := one.Volatile; from != nil {
+			txn.lockedTable = txn.lockedTable || from.table
+			if from.wanted != nil { // even an error may be due to not having waited
+				undo()
+				if err := txn.takeRoutineLocks(ctx, &from.routineLocks); err != nil {
+					return nil, err
+				}
+				continue
+			}
+		}
 		if err == nil && txn.locks.TryAcquire(txn.owner, done.Locks) == nil {
 			if err := txn.checkValidated(done); err != nil {
 				return nil, err

@@ -26,7 +26,7 @@ func (s *session) mustValidate(stmt sql.Statement, text string) bool {
 		return false
 	}
 	q, ok := stmt.(*sql.Select)
-	return s.vars.Isolation() == serializable ||
+	return s.vars.Isolation() == serializable || s.txn.lockedTable ||
 		ok && (q.Keys == nil || plan.Draws(q.Plan)) && lockingClause.MatchString(text)
 }
 

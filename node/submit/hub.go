@@ -99,8 +99,8 @@ type Summary struct {
 func summarize(c *app.Committed) Summary {
 	s := Summary{Height: c.Height, TimeMicros: c.TimeMicros, AppHash: c.AppHash, Txs: len(c.Txs)}
 	for _, t := range c.Txs {
-		for i := range t.Ops {
-			if op := &t.Ops[i]; op.Relation != 0 && !op.Resend {
+		for op := range tx.WithNested(t.Ops) {
+			if op.Relation != 0 && !op.Resend {
 				s.Rows += op.Rows
 			}
 		}

@@ -32,7 +32,7 @@ var schema = []string{
 //	[sep|text]       text repeated Count times, with # for the index, joined by sep
 //	{in|left|right}  in, nested Count times between left and right
 //
-// Semicolons separate statements. Kinds without a text are in operations.
+// Semicolons outside $$ separate statements. Kinds without a text are in operations.
 type kind struct{ name, text string }
 
 const (
@@ -296,7 +296,8 @@ var others = []kind{
 // idle lets the empty blocks after a program close all windows of s at once.
 const idle = "ALTER STREAM s SET (idle_timeout = '1 minute')"
 
-var allKinds = slices.Concat(definitions, views, loads, statements, modules, models, others)
+var allKinds = slices.Concat(
+	definitions, views, loads, statements, modules, models, others, routines)
 
 // expand returns the statements of a kind. vars holds pairs of placeholders and their values.
 func (k kind) expand(count int, vars ...string) []string {
@@ -305,7 +306,7 @@ func (k kind) expand(count int, vars ...string) []string {
 	for {
 		at := strings.IndexAny(text, "[{")
 		if at < 0 {
-			return strings.Split(b.String()+text, ";")
+			return splitStatements(b.String() + text)
 		}
 		b.WriteString(text[:at])
 		end := strings.IndexAny(text, "]}")

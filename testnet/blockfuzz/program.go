@@ -69,9 +69,10 @@ func Generate(r *rand.Rand) Program {
 		}
 	}
 	add(r.IntN(3), definitions)
-	add(r.IntN(3), views, modules, models)
+	add(r.IntN(3), views, modules, models, routines)
 	add(1+r.IntN(2), loads)
-	add(1+r.IntN(4), definitions, views, loads, statements, statements, modules, models, others)
+	add(1+r.IntN(4), definitions, views, loads, statements, statements, modules, models, others,
+		routines)
 	return p
 }
 
