@@ -33,6 +33,9 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
+	if rej := dml.RefuseTriggers(rel.Def, catalog.OnInsert, "a bulk load"); rej != nil {
+		return rej
+	}
 	l, rej := dml.FindLoad(d.s, s.Load)
 	if rej != nil {
 		return rej

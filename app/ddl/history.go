@@ -153,6 +153,10 @@ func (d *Runner) eraseKey(s *sql.Delete) *tx.Reject {
 	if rej := d.s.MayOwn(def); rej != nil {
 		return rej
 	}
+	// A trigger could keep the row, or copy what is to be erased.
+	if rej := dml.RefuseTriggers(def, catalog.OnDelete, "ERASE"); rej != nil {
+		return rej
+	}
 	c, _, rej := dml.Run(d.s, s, false)
 	if rej != nil {
 		return rej

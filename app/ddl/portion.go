@@ -30,6 +30,10 @@ func (d *Runner) correctHistory(s *sql.Correction) *tx.Reject {
 	if def.Linked() {
 		return writeset.ReadOnlyLink(def)
 	}
+	const changes = catalog.OnInsert | catalog.OnUpdate | catalog.OnDelete
+	if rej := dml.RefuseTriggers(def, changes, "FOR PORTION OF"); rej != nil {
+		return rej
+	}
 	from, to, rej := d.correctedPeriod(s, def)
 	if rej != nil {
 		return rej

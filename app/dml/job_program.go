@@ -80,6 +80,11 @@ func compileJob(cat *catalog.Catalog, stmt sql.Statement, patch bool) (*program,
 // compile completes a program that has only its statement.
 func (p *program) compile(cat *catalog.Catalog, patch bool) *tx.Reject {
 	reason := p.read(cat, patch)
+	if reason == "" {
+		if rej := p.checkRoutines(); rej != nil {
+			return rej
+		}
+	}
 	switch info := p.stmt.Common(); {
 	case reason != "":
 	case sql.Returns(p.stmt) != nil:

@@ -198,7 +198,7 @@ func shape(def *catalog.Relation) []byte {
 	out.PlanCodec, out.Functions = 0, 0 // their effects are in the expressions
 	out.ClearHistory()
 	out.Options = slices.DeleteFunc(slices.Clone(out.Options), func(o catalog.Option) bool {
-		return o.Name == catalog.OptionErased || bind.IsTemplate(o)
+		return o.Name == catalog.OptionErased || o.Name == catalog.OptionTriggers || bind.IsTemplate(o)
 	})
 	out.Columns = slices.Clone(def.Columns)
 	for i := range out.Columns {

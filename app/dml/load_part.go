@@ -254,6 +254,11 @@ func (p *Part) insertRows(s *writeset.State, w *table.Writer) *tx.Reject {
 	next := int64(p.op.GetFirst())
 	w.Number = func() int64 { return next }
 	at, list := p.defaults()
+	if slices.ContainsFunc(list, expr.CallsRoutine) {
+		rej := tx.RejectSQL("0A000", "a load cannot use a default that calls a routine with statements")
+		rej.Hint = "Give values for that column, or use INSERT."
+		return rej
+	}
 	vals := make([]value.Datum, len(p.Cols))
 	one := [][]value.Datum{vals}
 	texts := make([]string, len(p.Cols)) // one copy of a column, instead of one of each value

@@ -22,6 +22,12 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 	if rej != nil {
 		return nil, rej
 	}
+	if s.HasAppended(st.Target) {
+		rej := tx.RejectSQL("0A000", fmt.Sprintf("cannot delete from stream %q after a routine of the "+
+			"same transaction has inserted into it", stream.Def.Name))
+		rej.Hint = sql.OwnRowsHint
+		return nil, rej
+	}
 	found, rej := s.AnswerAll(st.Source)
 	if rej == nil && onlyOwn {
 		rej = r.checkProduced(stream.Def, found.Rows)

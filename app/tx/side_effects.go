@@ -91,6 +91,19 @@ func checkLock(l *weirv1.Lock) *Reject {
 	return nil
 }
 
+// LockBusy returns the rejection for a routine that would have to wait for an advisory lock.
+func LockBusy() *Reject {
+	rej := RejectSQL("55P03", "a routine could not obtain an advisory lock")
+	rej.Detail, rej.Hint = "Another session holds the lock, and a block cannot wait.", "Try again."
+	return rej
+}
+
+// IsLockBusy reports whether err is LockBusy.
+func IsLockBusy(err error) bool {
+	rej := AsReject(err)
+	return rej != nil && rej.SQLState == "55P03" && rej.Message == LockBusy().Message
+}
+
 // LockLapsed returns the rejection for a transaction whose session has lost an advisory lock.
 // Another session may already be doing the work that the lock protects.
 func LockLapsed() *Reject {

@@ -33,6 +33,7 @@ import (
 //	its table in a transaction    (bulk_script.go)
 //
 // A write that neither can execute is narrowed if it changes few rows (bulk_narrow.go).
+// That is the only one of these ways for a write that fires triggers.
 //
 // The choice cannot be made at one moment. The size of a client's rows is known as they arrive, but
 // the work of a statement only once it has been rejected. A write must be retried only after a
@@ -66,6 +67,9 @@ func (p *prepared) retryLarge(
 	refused error, out pgwire.RowWriter,
 ) (string, error) {
 	s := p.s
+	if b.stmt.Common().CallsRoutines { // no other way can run them
+		return "", refused
+	}
 	if !dml.TooLarge(tx.AsReject(refused)) {
 		return s.retryInBulk(ctx, b, one, refused, out)
 	}
@@ -109,7 +113,7 @@ func (s *session) retryInBulk(
 			}
 			refused = err
 		} else if st, _ := b.stmt.(*sql.Alter); dml.TooLarge(rej) && (st == nil || st.Set != nil) {
-			refused = err // it says why no job is possible; a new constraint has a better hint
+			refused = whyNoJob(b.stmt, rej, err) // a new constraint has a better hint
 		}
 	}
 	// Validators cannot validate what a query on this node has read, which SERIALIZABLE requires.
@@ -118,6 +122,18 @@ func (s *session) retryInBulk(
 		return "", refused
 	}
 	return s.withinTxn(ctx, func() (string, error) { return s.loadSelect(ctx, b, sel, refused, out) })
+}
+
+// whyNoJob returns the error for a statement that was too large, and that checkJob has refused. If
+// triggers may have used up the work, it keeps the message that names the limit.
+func whyNoJob(stmt sql.Statement, tooLarge *tx.Reject, noJob error) error {
+	why := tx.AsReject(noJob)
+	if why == nil || !stmt.Common().Routines {
+		return noJob
+	}
+	out := *tooLarge
+	out.Detail, out.Hint = why.Detail, why.Hint
+	return &out
 }
 
 // changesLargeTables reports whether sessions use scripts, narrow statements, and validate

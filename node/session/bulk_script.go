@@ -66,7 +66,7 @@ func changeOf(b *bound, text string) *tableChange {
 		return nil
 	}
 	if r := sql.Returns(b.stmt); len(info.Parts) > 0 || r != nil && r.Asked != nil ||
-		info.Varying != "" {
+		info.Varying != "" || info.Routines {
 		return nil // it reads or writes more than c says
 	}
 	if stage {

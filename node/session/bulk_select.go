@@ -32,7 +32,7 @@ type selectLoad struct {
 func selectLoadFor(stmt sql.Statement, cat *catalog.Catalog, err error) *selectLoad {
 	// Only a rejection guarantees that the statement had no effect.
 	if rej := tx.AsReject(err); rej == nil || rej.SQLState != "54000" ||
-		stmt.Common().Draws || len(stmt.Common().Parts) > 0 {
+		stmt.Common().Draws || stmt.Common().Routines || len(stmt.Common().Parts) > 0 {
 		return nil
 	}
 	var def *catalog.Relation

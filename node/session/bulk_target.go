@@ -36,12 +36,13 @@ type bulkTarget struct {
 // newBulkTarget returns the target for a COPY. The open transaction may have created or altered the
 // table, so it takes two catalogs: now as the transaction sees it, and committed as validators see
 // it. bind binds a statement against the latter. The result is nil if validators cannot validate
-// the rows before the transaction commits.
+// the rows before the transaction commits, or if inserting them runs routines.
 func newBulkTarget(
 	st *sql.Copy, now, committed *catalog.Catalog, bind func(text string) (sql.Statement, error),
 ) *bulkTarget {
 	def := now.ByID(st.Table)
-	if def == nil || def.Kind != catalog.Table || def.System() || catalog.IsTemporary(def.ID) {
+	if def == nil || def.Kind != catalog.Table || def.System() || catalog.IsTemporary(def.ID) ||
+		def.Fires(catalog.OnInsert) {
 		return nil
 	}
 	t := &bulkTarget{Def: def, Into: st.Into, columns: st.Columns, types: st.Types}
@@ -64,6 +65,9 @@ func newBulkTarget(
 		if len(c.Default) > 0 && !slices.Contains(given, i) {
 			defaults = true
 			e, _, err := expr.DecodeExpr(c.Default)
+			if err == nil && expr.CallsRoutine(e) {
+				return nil
+			}
 			_, constant := e.(expr.Const)
 			t.sequential = t.sequential || err != nil || !constant && !c.Computed
 		}

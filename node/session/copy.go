@@ -107,6 +107,9 @@ func (p *prepared) copyIn(
 		return "", err
 	}
 	texts, ends, err := insertTexts(st, rows, copyTextScale(state, st))
+	if err == nil {
+		texts, err = forTriggers(state, st, texts)
+	}
 	if err == nil && len(texts) > 0 {
 		err = p.s.copyIn(ctx, texts, out)
 	}
@@ -114,11 +117,11 @@ func (p *prepared) copyIn(
 		done := func() ([]byte, error) { return nil, pgwire.ErrCopyDone }
 		return p.s.bulkCopy(ctx, st, load, data, done, out)
 	}
-	if bad, ok := errors.AsType[*badText](err); ok {
+	if bad, ok := errors.AsType[*badText](err); ok && len(rows) > 0 {
 		err = p.s.findBadRow(ctx, bad, st, rows, ends)
 	}
 	if err != nil {
-		return "", withCopyLine(err, st, rows)
+		return "", withCopyLine(withCopyHint(state, st, err), st, rows)
 	}
 	return fmt.Sprintf("COPY %d", len(rows)), nil
 }
@@ -195,7 +198,8 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 	if s.status == pgwire.TxBlock {
 		return s.copyInTxn(ctx, texts, bound, out)
 	}
-	if s.txn.HasTemporaries() || s.assumedRole() != "" {
+	// Routines depend on the session's search path and settings, and may wait for locks.
+	if s.txn.HasTemporaries() || s.assumedRole() != "" || bound[0].Routines {
 		insert := func() error { return s.copyInTxn(ctx, texts, bound, out) }
 		_, err := s.runImplicitTxn(ctx, insert, out)
 		return err

@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"strings"
 
+	"weir/app/dml"
+	"weir/app/tx"
 	"weir/internal/sqlquote"
 	"weir/node/pgwire"
 	"weir/protocol/feature"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -19,31 +22,55 @@ import (
 const (
 	copyTextBytes  = 60 << 10 // below the limit of 64 KiB for a statement
 	copyTextTokens = 16_000   // below the limit of 16,384 tokens
+	largeTextScale = 32       // below the limits of 4 MiB and 524,288 tokens
 
 	// maxInlineCopyBytes is the size of COPY data above which a bulk load is used, if one is possible.
 	maxInlineCopyBytes = 128 << 10
 )
 
 // copyTextScale returns the factor by which the statements of a COPY may exceed the usual size. A
-// row may refer to a later one of its table, which must then be in the same statement.
+// row may refer to a later one of its table, which must then be in the same statement. Triggers
+// must see all rows as one statement too.
 func copyTextScale(state State, st *sql.Copy) int {
 	def := state.Catalog().ByID(st.Table)
-	if def != nil && hasReference(def, def.ID) &&
+	if def != nil && (hasReference(def, def.ID) || def.Fires(catalog.OnInsert)) &&
 		state.TxLimits().Rules.Supports(feature.LargeValues) {
-		return 32 // below the limits of 4 MiB and 524,288 tokens
+		return largeTextScale
 	}
 	return 1
+}
+
+// forTriggers returns the statements of a COPY if they fire the triggers of its table as one
+// statement would.
+func forTriggers(state State, st *sql.Copy, texts []string) ([]string, error) {
+	switch def := state.Catalog().ByID(st.Table); {
+	case def == nil || !def.Fires(catalog.OnInsert) || len(texts) == 1:
+		return texts, nil
+	case len(texts) == 0:
+		nulls := strings.Repeat(", NULL", len(st.Columns))[1:]
+		return []string{insertHead(st) + " SELECT" + nulls + " WHERE false"}, nil
+	}
+	return nil, tx.RejectSQL("54000", fmt.Sprintf(
+		"COPY into a table with triggers exceeds the fixed limit of %d KiB or %d tokens as an INSERT",
+		largeTextScale*copyTextBytes>>10, largeTextScale*copyTextTokens))
+}
+
+// withCopyHint says what to do about a COPY that is too large because of triggers.
+func withCopyHint(state State, st *sql.Copy, err error) error {
+	e, ok := errors.AsType[*pgwire.Error](ClientError(err))
+	def := state.Catalog().ByID(st.Table)
+	if !ok || e.SQLState != "54000" || def == nil || !def.Fires(catalog.OnInsert) {
+		return err
+	}
+	hinted := *e
+	hinted.Hint = "Copy the rows in parts, or use weir load. " + dml.HintTriggers
+	return &hinted
 }
 
 // insertTexts returns INSERT statements for the rows. ends[i] is the index after the last row of
 // statement i.
 func insertTexts(st *sql.Copy, rows [][]*string, scale int) (out []string, ends []int, err error) {
-	names := make([]string, len(st.Columns))
-	for i, c := range st.Columns {
-		names[i] = expr.QuoteIdent(c)
-	}
-	head := "INSERT INTO " + st.Into + " (" + strings.Join(names, ", ") +
-		")" + map[bool]string{true: " OVERRIDING SYSTEM VALUE"}[st.Identity] + " VALUES "
+	head := insertHead(st) + " VALUES "
 	var b strings.Builder
 	tokens := 0
 	for i, row := range rows {
@@ -67,7 +94,7 @@ func insertTexts(st *sql.Copy, rows [][]*string, scale int) (out []string, ends 
 		}
 		if b.Len() == 0 {
 			b.WriteString(head)
-			tokens = len(names) * 2
+			tokens = len(st.Columns) * 2
 		} else {
 			b.WriteString(", ")
 		}
@@ -78,6 +105,16 @@ func insertTexts(st *sql.Copy, rows [][]*string, scale int) (out []string, ends 
 		out, ends = append(out, b.String()), append(ends, len(rows))
 	}
 	return out, ends, nil
+}
+
+// insertHead returns the part of a COPY's INSERT that precedes the rows.
+func insertHead(st *sql.Copy) string {
+	names := make([]string, len(st.Columns))
+	for i, c := range st.Columns {
+		names[i] = expr.QuoteIdent(c)
+	}
+	return "INSERT INTO " + st.Into + " (" + strings.Join(names, ", ") +
+		")" + map[bool]string{true: " OVERRIDING SYSTEM VALUE"}[st.Identity]
 }
 
 func columnCountError(st *sql.Copy, row []*string) error {

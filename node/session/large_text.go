@@ -137,7 +137,12 @@ func (t largeInsert) Execute(ctx context.Context, _ []value.Datum, out pgwire.Ro
 }
 
 func (t largeInsert) run(ctx context.Context, out pgwire.RowWriter) (string, error) {
-	if !t.s.inOptimisticTxn() { // the pieces would not be atomic
+	first, err := t.prepare(ctx, 0, nil)
+	if err != nil {
+		return "", err
+	}
+	// The pieces would not be atomic, or each would fire the triggers of a statement.
+	if !t.s.inOptimisticTxn() || first.stmt.Common().Routines {
 		whole := largeStatement{s: t.s, text: t.text, outline: parse.Outline{Span: t.outline.Span}}
 		p, err := whole.prepare(ctx, 0, nil)
 		if err != nil {

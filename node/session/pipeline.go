@@ -53,8 +53,8 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) ([]pgwire.A
 			return answers, err
 		}
 	}
-	answers, tooLarge, err := s.sendTogether(ctx, calls)
-	if _, full := s.bulkSender(); !tooLarge || !full {
+	answers, needsRun, err := s.sendTogether(ctx, calls)
+	if _, full := s.bulkSender(); !needsRun || !full {
 		return answers, err
 	}
 	if len(calls) == 1 { // only Execute spreads or narrows a statement
@@ -83,10 +83,10 @@ func (s *session) togetherInTxn(ctx context.Context, calls []pgwire.Call) (
 	return answers, ok, ClientError(err)
 }
 
-// sendTogether sends the calls without a local run. tooLarge means that none has had an effect,
-// because they were too large for one block.
+// sendTogether sends the calls without a local run. needsRun means that none has had an effect,
+// because they were too large for one block or have to wait for a lock.
 func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
-	_ []pgwire.Answer, tooLarge bool, err error,
+	_ []pgwire.Answer, needsRun bool, err error,
 ) {
 	defer s.trackStatement(calls[0].Prepared.(*prepared).raw.Text)(&err)
 	m := &pipelineBatch{s: s}
@@ -96,9 +96,9 @@ func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
 	if err == nil {
 		err = m.send(ctx)
 	}
-	tooLarge = len(m.answers) == 0 && dml.TooLarge(tx.AsReject(err))
+	needsRun = len(m.answers) == 0 && (dml.TooLarge(tx.AsReject(err)) || tx.IsLockBusy(err))
 	if err = ClientError(err); err != nil {
-		return append(m.answers, s.answersBefore(ctx, calls[len(m.answers):], err)...), tooLarge, err
+		return append(m.answers, s.answersBefore(ctx, calls[len(m.answers):], err)...), needsRun, err
 	}
 	return m.answers, false, nil
 }

@@ -12,9 +12,9 @@ import (
 	"weir/stream/value"
 )
 
-// simpleInsert is an INSERT ... VALUES into a table, without ON CONFLICT or RETURNING. Validators
-// parse and bind every statement of a transaction, so consecutive simple inserts, such as those of
-// a driver's batch, are coalesced into one statement.
+// simpleInsert is an INSERT ... VALUES into a table, without ON CONFLICT, RETURNING, triggers or
+// routines. Validators parse and bind every statement of a transaction, so consecutive simple
+// inserts, such as those of a driver's batch, are coalesced into one statement.
 type simpleInsert struct {
 	into   string // "INSERT INTO ... VALUES"; inserts with the same prefix can be coalesced
 	rows   string
@@ -34,7 +34,7 @@ const tokensPerSequenceCall = 16
 func asSimpleInsert(stmt sql.Statement, cat *catalog.Catalog) *simpleInsert {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || st.Kind != catalog.Table || st.Conflict != nil || st.Returning != nil ||
-		st.Rows == nil || len(st.Parts) > 0 || st.Checks != nil || st.Custom != nil {
+		st.Rows == nil || len(st.Parts) > 0 || st.Checks != nil || st.Custom != nil || st.Routines {
 		return nil
 	}
 	def := cat.ByID(st.Target)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -38,7 +39,11 @@ func (p *prepared) write(
 		return s.retryInBulk(ctx, b, bufferedStatement{}, err, out)
 	}
 	one := s.outgoing(b, text)
-	if tag, err = run(s, ctx, one, b.stmt, out); err != nil {
+	tag, err = run(s, ctx, one, b.stmt, out)
+	if s.status == 0 && tx.IsLockBusy(err) { // only a local run can wait for the lock
+		tag, err = s.writeImplicitTxn(ctx, one, b.stmt, out)
+	}
+	if err != nil {
 		return p.retryLarge(ctx, run, b, args, one, err, out)
 	}
 	return tag, nil
@@ -64,11 +69,11 @@ type withoutRows struct{ pgwire.RowWriter }
 func (withoutRows) Row([]value.Datum) error { return nil }
 
 // isIndependent reports whether a statement is an INSERT ... VALUES that cannot observe where its
-// transaction begins and ends: through currval, a view or a deferred foreign key.
+// transaction begins and ends: through currval, a view, a routine or a deferred foreign key.
 func isIndependent(stmt sql.Statement, cat *catalog.Catalog) bool {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || st.Kind != catalog.Table || st.Rows == nil || st.Conflict != nil || st.Sets ||
-		st.Recalls || len(st.Parts) > 0 || st.Checks != nil ||
+		st.Recalls || st.Routines || len(st.Parts) > 0 || st.Checks != nil ||
 		st.Returning != nil && st.Returning.Asked != nil {
 		return false
 	}

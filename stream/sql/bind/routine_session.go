@@ -1,0 +1,111 @@
+package bind
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/sql/statement"
+	"weir/stream/value"
+)
+
+// This file binds, in the body of a routine, what is otherwise the business of a session:
+// notifications and locks.
+
+// lockFunctions lists the advisory lock functions that a routine can call.
+var lockFunctions = []string{
+	"pg_advisory_xact_lock", "pg_advisory_xact_lock_shared",
+	"pg_try_advisory_xact_lock", "pg_try_advisory_xact_lock_shared",
+}
+
+// sessionOnly has a hint for each function that needs a session, by the start of its name.
+var sessionOnly = [][2]string{
+	{"pg_advisory_lock", hintXactLock}, {"pg_try_advisory_lock", hintXactLock},
+	{"pg_advisory_unlock", hintXactLock},
+	{"pg_sleep", "A routine runs within a block, which cannot wait. Sleep in the client."},
+	{"pg_cancel_backend", hintNoSession}, {"pg_terminate_backend", hintNoSession},
+	{"pg_backend_pid", hintNoSession}, {"pg_listening_channels", hintNoSession},
+	{"inet_client_", hintNoSession}, {"inet_server_", hintNoSession},
+}
+
+const (
+	hintXactLock  = "Use pg_advisory_xact_lock, or take the lock before the call."
+	hintNoSession = "Validators execute routines, and have no session. Pass values as arguments."
+)
+
+// sessionCall binds the call of a session function in a routine.
+func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
+	_ scalar, ok bool, err error,
+) {
+	if b.frame == nil || len(Items(f.Funcname)) == 1 && b.userDefined(name) {
+		return scalar{}, false, nil
+	}
+	for _, s := range sessionOnly {
+		if strings.HasPrefix(name, s[0]) {
+			return scalar{}, true, b.unsupported(f.Location(), name+" in a routine is", s[1])
+		}
+	}
+	id, result, types := uint32(catalog.NotifyRoutine), textType, []value.Type{textType, textType}
+	var list []expr.Expr
+	switch try := strings.HasPrefix(name, "pg_try"); {
+	case slices.Contains(lockFunctions, name):
+		id, types = catalog.AdvisoryLockRoutine, []value.Type{int4Type, int4Type}
+		list = []expr.Expr{boolConst(try), boolConst(strings.HasSuffix(name, "_shared"))}
+		if len(Items(f.Args)) == 1 {
+			types = []value.Type{Int8Type}
+		}
+		if try {
+			result = boolType
+		}
+	case name != "pg_notify":
+		return scalar{}, false, nil
+	}
+	args, err := b.exprs(f.Args, c)
+	if err != nil {
+		return scalar{}, true, err
+	}
+	if len(args) != len(types) {
+		return scalar{}, true, b.noFunction(f, args)
+	}
+	for i, a := range args {
+		if !a.untyped() && a.typ().Kind != value.Null && (types[i] == textType) != (a.typ().Kind == value.Text) {
+			return scalar{}, true, b.noFunction(f, args)
+		}
+		e, err := b.coerceImplicit(a, types[i])
+		if list = append(list, e); err != nil {
+			return scalar{}, true, err
+		}
+	}
+	b.hasVolatile = true
+	return scalar{expr: routineCall(id, result, list...), at: f.Location()}, true,
+		b.checkRoutinePlace(f.Location(), name, c)
+}
+
+// sessionStatement binds NOTIFY or LOCK TABLE in a routine. It returns nil for other statements.
+func (b *binder) sessionStatement() (statement.Statement, error) {
+	text := func(s string) expr.Expr { return expr.Const{D: value.NewText(s), T: textType} }
+	var command string
+	var call expr.Expr
+	switch s := b.raw.Tree.(type) {
+	case *ast.NotifyStmt:
+		command = "NOTIFY"
+		call = routineCall(catalog.NotifyRoutine, textType, text(s.Conditionname), text(s.Payload))
+	case *ast.LockStmt:
+		args := []expr.Expr{boolConst(s.Mode != ast.AccessShareLock)}
+		for _, n := range Items(s.Relations) {
+			r, err := b.relation(n.(*ast.RangeVar))
+			if err != nil {
+				return nil, err
+			}
+			args = append(args, number(int64(r.ID)))
+		}
+		command, call = "LOCK TABLE", routineCall(catalog.LockTableRoutine, textType, args...)
+	default:
+		return nil, nil
+	}
+	b.hasVolatile = true
+	return &statement.Select{Command: command, Plan: projectOne(call)}, nil
+}
