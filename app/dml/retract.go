@@ -23,8 +23,8 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 		return nil, rej
 	}
 	if s.HasAppended(st.Target) {
-		rej := tx.RejectSQL("0A000", fmt.Sprintf("cannot delete from stream %q after a routine of the "+
-			"same transaction has inserted into it", stream.Def.Name))
+		rej := tx.RejectSQL("0A000", fmt.Sprintf("cannot delete from stream %q in a transaction that "+
+			"has inserted into it, if a routine does either", stream.Def.Name))
 		rej.Hint = sql.OwnRowsHint
 		return nil, rej
 	}

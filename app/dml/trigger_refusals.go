@@ -7,6 +7,7 @@ import (
 	"weir/app/tx"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/sql"
 )
 
 // Loads and jobs compute rows over many blocks, and may compute some of them twice. The effects of
@@ -18,7 +19,7 @@ const HintTriggers = "To bypass the triggers, the table's owner can run ALTER TA
 
 // RefuseTriggers rejects a way of writing, named by what, if the table has triggers for the events.
 func RefuseTriggers(def *catalog.Relation, events catalog.Event, what string) *tx.Reject {
-	if !def.Fires(events) {
+	if !sql.Fires(def, events) {
 		return nil
 	}
 	rej := tx.RejectSQL("0A000", fmt.Sprintf("%s cannot fire the triggers of table %q", what, def.Name))
@@ -39,7 +40,7 @@ func (p *program) checkRoutines() *tx.Reject {
 	case p.deletes:
 		event = catalog.OnDelete
 	}
-	if !p.table.Fires(event) {
+	if !sql.Fires(p.table, event) {
 		return nil
 	}
 	rej := NotInSteps(fmt.Sprintf("Table %q has triggers, which must run in one block.", p.table.Name))

@@ -83,7 +83,7 @@ func (e *importEffect) changeTable(b *blockExecutor, rel *replicated.Relation) (
 		}
 		origins.Set(o.Key, o.Encode())
 	}
-	if e.rows, rej = []effect{&changeEffect{c}}, c.Done(); rej != nil {
+	if e.rows, rej = []effect{&changeEffect{Change: c}}, c.Done(); rej != nil {
 		return rej
 	}
 	return dml.CheckDeferred(b.s)

@@ -24,8 +24,8 @@ const RoutineWriter = "routine"
 // unit for each column.
 const leafWork = 24
 
-// sideEffects holds the appends and notifications of a transaction's routines. It follows the
-// effects of the operations, and applyAll merges its result into that of the last one.
+// sideEffects holds the appends and notifications of a transaction's routines. It is nested in
+// the effect of the last operation.
 type sideEffects struct {
 	appends  []*appendEffect
 	messages []*tx.Said

@@ -120,7 +120,7 @@ func (t *Trial) Joint() joint.Context { return t.run.s.Members().Joint() }
 func (t *Trial) End() (parties []string, _ *tx.Reject) {
 	r := t.run
 	rej := t.check(func() *tx.Reject {
-		rej := r.checkEnd(r.effects, r.defs)
+		rej := r.checkEnd(r.t, r.effects, r.defs)
 		if !r.planning {
 			return rej
 		}

@@ -47,8 +47,12 @@ func (s *State) TakeSideEffects() (out []*SideEffect) {
 	return out
 }
 
-// HasAppended reports whether a routine of the transaction has inserted rows into a stream.
+// HasAppended reports whether the transaction has rows for a stream that the current statement
+// cannot be checked against: those of routines, and within a routine those of batches too.
 func (s *State) HasAppended(stream uint32) bool {
+	if s.InRoutine() && slices.Contains(s.Batches, stream) {
+		return true
+	}
 	for e := s.sideEffects; e != nil; e = e.before {
 		if s.Budget.Charge(0, savepointBytes); e.Stream != nil && e.Stream.Def.ID == stream {
 			return true
@@ -66,3 +70,6 @@ type Locker interface {
 	// LockTable is called for LOCK TABLE in a mode that excludes writers.
 	LockTable()
 }
+
+// InRoutine reports whether the current statement is one of a routine.
+func (s *State) InRoutine() bool { return s.Routines != nil && s.Routines.Running() }

@@ -63,6 +63,13 @@ type State struct {
 	// Watch is told the memory of evaluating statements, as in engine.Env. It is nil in blocks.
 	Watch func(held int64) error
 
+	// Routines runs the routines and triggers of the current statement. If it is nil, they are
+	// refused.
+	Routines Routines
+	// Active counts the statements that are running and use relations, including nested ones.
+	// DeferredDepth counts the nested calls that fire deferred triggers.
+	Active, DeferredDepth int
+
 	session     bool         // belongs to a session, and may have temporary relations
 	temporaries *Temporaries // as of the start of the transaction
 
@@ -110,12 +117,16 @@ type TxState struct {
 	DeferredChecks *DeferredCheck
 	Timings        *Timings
 
+	// Batches lists the streams to which earlier operations append.
+	Batches []uint32
 	// Locker grants the locks of routines. If it is nil, they get every lock.
 	Locker Locker
 
 	// Leases supplies the current statement's sequence values. If it is nil, they all come from the
 	// counters.
 	Leases Leases
+	// LeaseFailed is set once they have run out. The session then runs the statement again.
+	LeaseFailed bool
 	// Seed returns the seed for random values, which are unavailable if it is nil. Randoms counts the
 	// values generated.
 	Seed        func() ([]byte, *value.Error)
@@ -130,6 +141,7 @@ type TxState struct {
 	catalog     *catalog.Catalog                // nil means X.Catalog
 	relations   map[uint32]*replicated.Relation // created or altered; nil if dropped
 	engine      *engine.Engine                  // over those relations; built lazily
+	effects     *Effect                         // the newest effect of a routine
 }
 
 // Erasure is a range of a stream that a transaction erases.

@@ -42,7 +42,7 @@ func newBulkTarget(
 ) *bulkTarget {
 	def := now.ByID(st.Table)
 	if def == nil || def.Kind != catalog.Table || def.System() || catalog.IsTemporary(def.ID) ||
-		def.Fires(catalog.OnInsert) {
+		sql.Fires(def, catalog.OnInsert) {
 		return nil
 	}
 	t := &bulkTarget{Def: def, Into: st.Into, columns: st.Columns, types: st.Types}

@@ -33,7 +33,7 @@ const (
 // must see all rows as one statement too.
 func copyTextScale(state State, st *sql.Copy) int {
 	def := state.Catalog().ByID(st.Table)
-	if def != nil && (hasReference(def, def.ID) || def.Fires(catalog.OnInsert)) &&
+	if def != nil && (hasReference(def, def.ID) || sql.Fires(def, catalog.OnInsert)) &&
 		state.TxLimits().Rules.Supports(feature.LargeValues) {
 		return largeTextScale
 	}
@@ -44,7 +44,7 @@ func copyTextScale(state State, st *sql.Copy) int {
 // statement would.
 func forTriggers(state State, st *sql.Copy, texts []string) ([]string, error) {
 	switch def := state.Catalog().ByID(st.Table); {
-	case def == nil || !def.Fires(catalog.OnInsert) || len(texts) == 1:
+	case def == nil || !sql.Fires(def, catalog.OnInsert) || len(texts) == 1:
 		return texts, nil
 	case len(texts) == 0:
 		nulls := strings.Repeat(", NULL", len(st.Columns))[1:]
@@ -59,7 +59,7 @@ func forTriggers(state State, st *sql.Copy, texts []string) ([]string, error) {
 func withCopyHint(state State, st *sql.Copy, err error) error {
 	e, ok := errors.AsType[*pgwire.Error](ClientError(err))
 	def := state.Catalog().ByID(st.Table)
-	if !ok || e.SQLState != "54000" || def == nil || !def.Fires(catalog.OnInsert) {
+	if !ok || e.SQLState != "54000" || def == nil || !sql.Fires(def, catalog.OnInsert) {
 		return err
 	}
 	hinted := *e

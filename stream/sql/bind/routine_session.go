@@ -6,7 +6,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -14,6 +13,13 @@ import (
 
 // This file binds, in the body of a routine, what is otherwise the business of a session:
 // notifications and locks.
+
+// The ids of built-in routines, besides those in package catalog.
+const (
+	NotifyRoutine       = 100 // takes a channel and a payload
+	AdvisoryLockRoutine = 101 // takes whether it only tries, whether it is shared, and the key
+	LockTableRoutine    = 102 // takes whether it excludes writers, and the ids of relations
+)
 
 // lockFunctions lists the advisory lock functions that a routine can call.
 var lockFunctions = []string{
@@ -40,7 +46,8 @@ const (
 func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 	_ scalar, ok bool, err error,
 ) {
-	if b.frame == nil || len(Items(f.Funcname)) == 1 && b.userDefined(name) {
+	if b.frame == nil || !strings.HasPrefix(name, "pg_") && !strings.HasPrefix(name, "inet_") ||
+		len(Items(f.Funcname)) == 1 && b.userDefined(name) && b.catalog.SystemFunctions(name) == nil {
 		return scalar{}, false, nil
 	}
 	for _, s := range sessionOnly {
@@ -48,11 +55,11 @@ func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 			return scalar{}, true, b.unsupported(f.Location(), name+" in a routine is", s[1])
 		}
 	}
-	id, result, types := uint32(catalog.NotifyRoutine), textType, []value.Type{textType, textType}
+	id, result, types := uint32(NotifyRoutine), textType, []value.Type{textType, textType}
 	var list []expr.Expr
 	switch try := strings.HasPrefix(name, "pg_try"); {
 	case slices.Contains(lockFunctions, name):
-		id, types = catalog.AdvisoryLockRoutine, []value.Type{int4Type, int4Type}
+		id, types = AdvisoryLockRoutine, []value.Type{int4Type, int4Type}
 		list = []expr.Expr{boolConst(try), boolConst(strings.HasSuffix(name, "_shared"))}
 		if len(Items(f.Args)) == 1 {
 			types = []value.Type{Int8Type}
@@ -71,7 +78,9 @@ func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 		return scalar{}, true, b.noFunction(f, args)
 	}
 	for i, a := range args {
-		if !a.untyped() && a.typ().Kind != value.Null && (types[i] == textType) != (a.typ().Kind == value.Text) {
+		k := a.typ().Kind
+		fits := k == types[i].Kind || types[i] != textType && (k == value.Int2 || k == value.Int4)
+		if !fits && !a.untyped() && k != value.Null {
 			return scalar{}, true, b.noFunction(f, args)
 		}
 		e, err := b.coerceImplicit(a, types[i])
@@ -84,15 +93,15 @@ func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 		b.checkRoutinePlace(f.Location(), name, c)
 }
 
-// sessionStatement binds NOTIFY or LOCK TABLE in a routine. It returns nil for other statements.
-func (b *binder) sessionStatement() (statement.Statement, error) {
+// notifyOrLock binds NOTIFY or LOCK TABLE in a routine. It returns nil for other statements.
+func (b *binder) notifyOrLock() (statement.Statement, error) {
 	text := func(s string) expr.Expr { return expr.Const{D: value.NewText(s), T: textType} }
 	var command string
 	var call expr.Expr
 	switch s := b.raw.Tree.(type) {
 	case *ast.NotifyStmt:
 		command = "NOTIFY"
-		call = routineCall(catalog.NotifyRoutine, textType, text(s.Conditionname), text(s.Payload))
+		call = routineCall(NotifyRoutine, textType, text(s.Conditionname), text(s.Payload))
 	case *ast.LockStmt:
 		args := []expr.Expr{boolConst(s.Mode != ast.AccessShareLock)}
 		for _, n := range Items(s.Relations) {
@@ -102,7 +111,7 @@ func (b *binder) sessionStatement() (statement.Statement, error) {
 			}
 			args = append(args, number(int64(r.ID)))
 		}
-		command, call = "LOCK TABLE", routineCall(catalog.LockTableRoutine, textType, args...)
+		command, call = "LOCK TABLE", routineCall(LockTableRoutine, textType, args...)
 	default:
 		return nil, nil
 	}
