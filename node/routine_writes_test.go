@@ -1,0 +1,75 @@
+package node_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+func TestSessionsFireStatementTriggersOnce(t *testing.T) {
+	c := connectTo(t, newNetwork(t).url())
+	runEach(t, c, "CREATE TABLE t (n int, v text)", "CREATE TABLE log (id serial, n bigint)",
+		"CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS "+
+			"'BEGIN INSERT INTO log (n) SELECT count(*) FROM added; RETURN NULL; END'",
+		"CREATE TRIGGER f AFTER INSERT ON t REFERENCING NEW TABLE AS added EXECUTE FUNCTION f()")
+	wide := strings.Repeat("x", 10_000)
+	for _, rows := range []int{0, 30, 300} {
+		data := strings.NewReader(strings.Repeat("1\t"+wide+"\n", rows))
+		_, err := c.CopyFrom(t.Context(), data, "COPY t FROM STDIN")
+		if strings.Contains(fmt.Sprint(err), "fixed limit of 1920 KiB") != (rows == 300) {
+			t.Errorf("COPY of %d rows: %v", rows, err)
+		}
+	}
+	runEach(t, c, "INSERT INTO t VALUES (0, '')"+strings.Repeat(", (2, '"+wide+"')", 39),
+		"BEGIN", "INSERT INTO t VALUES (3)", "INSERT INTO t VALUES (4)", "COMMIT",
+		"INSERT INTO t VALUES (5); INSERT INTO t VALUES (6), (7)")
+	expectAll(t, c, "SELECT string_agg(n::text, ',' ORDER BY id) FROM log", "0,30,40,1,1,1,2")
+}
+
+func TestRoutinesNotifyAtCommit(t *testing.T) {
+	config, err := pgconn.ParseConfig(newNetwork(t).url())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	config.OnNotification = func(_ *pgconn.PgConn, n *pgconn.Notification) {
+		got = append(got, n.Payload)
+	}
+	c, err := pgconn.ConnectConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close(t.Context())
+	runEach(t, c, "LISTEN c",
+		"CREATE FUNCTION f(p text) RETURNS void LANGUAGE sql AS $$ SELECT pg_notify('c', p) $$",
+		"BEGIN", "SELECT f('rolled back')", "ROLLBACK",
+		"BEGIN", "SELECT f('a')", "SELECT f('a')", "COMMIT",
+		"DO $$ BEGIN BEGIN PERFORM f('undone'); RAISE 'x'; EXCEPTION WHEN OTHERS THEN NOTIFY c, 'b'; "+
+			"END; END $$", "SELECT f('c')", "SELECT 1")
+	if text := strings.Join(got, " "); text != "a b c" {
+		t.Errorf("got notifications %q", text)
+	}
+}
+
+func TestLocksOfRoutinesLastUntilCommit(t *testing.T) {
+	url := newNetwork(t).url()
+	a, b := connectTo(t, url), connectTo(t, url)
+	runEach(t, a, "CREATE TABLE t (n int)", "INSERT INTO t VALUES (0)",
+		"CREATE PROCEDURE take() LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock(1); END'",
+		"CREATE FUNCTION try() RETURNS bool LANGUAGE sql AS 'SELECT pg_try_advisory_xact_lock(1)'",
+		"CREATE PROCEDURE lock_t() LANGUAGE plpgsql AS 'BEGIN LOCK TABLE t; END'",
+		"BEGIN", "CALL take()")
+	expectAll(t, b, "SELECT try()", "f", "BEGIN", "", "SELECT try()", "f", "COMMIT", "",
+		"SET lock_timeout = 50", "", "CALL take()", "55P03", "RESET lock_timeout", "")
+	waiting := b.Exec(t.Context(), "CALL take()")
+	runEach(t, a, "COMMIT")
+	if err := waiting.Close(); err != nil {
+		t.Error(err)
+	}
+	runEach(t, a, "BEGIN", "CALL lock_t()", "SELECT n FROM t")
+	runEach(t, b, "UPDATE t SET n = n + 1")
+	runEach(t, a, "INSERT INTO t VALUES (1)")
+	expectAll(t, a, "COMMIT", "40001")
+}
