@@ -44,12 +44,13 @@ func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
 }
 
 // IsRowError reports whether the network rejected a batch because of its rows: an invalid value, a
-// duplicate key, a violated constraint, or too much work for one transaction. Some rows of the
-// batch may still be valid.
+// duplicate key, a violated constraint, an exception of a trigger, or too much work for one
+// transaction. Some rows of the batch may still be valid.
 func IsRowError(err error) bool {
 	var e *api.Error
 	return errors.As(err, &e) && e.Code == tx.CodeSQL && (strings.HasPrefix(e.SQLState, "22") ||
-		strings.HasPrefix(e.SQLState, "23") || e.SQLState == "54000")
+		strings.HasPrefix(e.SQLState, "23") || strings.HasPrefix(e.SQLState, "P0") ||
+		e.SQLState == "54000")
 }
 
 // TableChange is the part of a multi-table transaction that changes one table.

@@ -57,8 +57,9 @@ func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	b.txWork += tx.BaseWork + t.Rows()
 	if hasStatement(t) {
 		b.flush() // end the segment, so that the statement sees all earlier rows
-	} else {
-		b.stepForTriggers(t)
+	} else if b.stepsForTriggers(t) {
+		b.flush()
+		defer func() { b.poolUsed += stepWork }() // the first of a block must find the pool full
 	}
 	m := b.s.Mark()
 	defer b.s.Begin()

@@ -103,15 +103,12 @@ func (b *blockState) mayFireTriggers(table uint32) bool {
 	return b.x.Rules.Supports(feature.Triggers) && b.edges().triggered[table]
 }
 
-// stepForTriggers ends the segment before a transaction without SQL whose triggers may read views,
-// as long as the pool can pay for that.
-func (b *blockExecutor) stepForTriggers(t *tx.Tx) {
-	if b.poolUsed < b.pool() && slices.ContainsFunc(t.Batches, func(in tx.Batch) bool {
+// stepsForTriggers reports whether the segment ends before a transaction without SQL, because its
+// triggers may read views. It does as long as the pool can pay for that.
+func (b *blockExecutor) stepsForTriggers(t *tx.Tx) bool {
+	return b.poolUsed < b.pool() && slices.ContainsFunc(t.Batches, func(in tx.Batch) bool {
 		return in.Change && b.mayFireTriggers(in.Lane.Relation)
-	}) {
-		b.poolUsed += stepWork
-		b.flush()
-	}
+	})
 }
 
 // checkStepped rejects a Change whose triggers could see outdated views.

@@ -53,7 +53,7 @@ func TestTypedChangesFireTriggers(t *testing.T) {
 // Each change of a block must see views that reflect the earlier ones, and get random values of its
 // own, although it has no statement.
 func TestTriggersOfTypedChangesInOneBlock(t *testing.T) {
-	x := abcisim.NewScript(t)
+	x := abcisim.NewScript(t, "block_work=100000")
 	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE u (id uuid PRIMARY KEY);
 		CREATE MATERIALIZED VIEW c AS SELECT count(*) AS n FROM t;
 		CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN

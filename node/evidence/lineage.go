@@ -175,7 +175,7 @@ func (t *Traced) Format(settings value.Settings, headers *Headers) (out *api.Lin
 	})
 	if computed > 0 {
 		out.Notices = append(out.Notices, fmt.Sprintf("Routines inserted %d rows, so no producer has "+
-			"signed them. A stream created WITH (lineage = true) keeps the key of each caller.", computed))
+			"signed them. A key that is shown is that of the caller.", computed))
 	}
 	if unknown > 0 {
 		out.Notices = append(out.Notices, fmt.Sprintf("The signing keys of %d rows are unknown, because "+

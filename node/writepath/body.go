@@ -57,7 +57,8 @@ func RaiseWork(w *session.Write, work *uint64, limits tx.Limits) *tx.Reject {
 		return nil
 	}
 	rej := tx.Rejectf(tx.CodeBlockWork,
-		"the transaction needs more than %d units of work, the limit of a block", limits.Work)
+		"the transaction needs more than %d units of work, the limit of a block (block_work)",
+		limits.Work)
 	rej.Hint = "Split it into smaller transactions."
 	if len(w.Statements) == 1 {
 		rej.Hint = cmp.Or(ddl.WorkHint(limits.Rules, w.Statements[0]), rej.Hint)

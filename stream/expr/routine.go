@@ -14,6 +14,10 @@ const MaxComputeWork = 1_000_000
 var errComputeWork = value.Errorf(value.StateTooLarge,
 	"a call of a function exceeds the fixed limit of %d units of work", MaxComputeWork)
 
+// computeWeight is what a unit of a routine costs its caller. Expressions that are evaluated for one
+// row at a time take that much longer than views are allowed for their units.
+const computeWeight = 3
+
 // stepCalls is the price of an instruction, in calls.
 const stepCalls = 8
 
@@ -111,10 +115,10 @@ func (c *computation) run(args value.Datum, env fn.Env) (value.Datum, *value.Err
 		if env.Meter.Interrupt == nil {
 			env.Meter.Interrupt = outer.Interrupt
 		}
-		if outer.Left < MaxComputeWork {
-			env.Meter.Left, exceeded = outer.Left, fn.ErrWork
+		if left := outer.Left / computeWeight; left < MaxComputeWork {
+			env.Meter.Left, exceeded = left, fn.ErrWork
 		}
-		defer func() { outer.Spend(1 + env.Meter.Units) }()
+		defer func() { outer.Spend(1 + computeWeight*env.Meter.Units) }()
 	}
 	f := routine.NewFrame(c.program)
 	copy(f.Values, value.RecordValues(args))

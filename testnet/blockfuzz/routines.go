@@ -24,6 +24,7 @@ const (
 	eachRow  = "FOR EACH ROW"
 	// repeatedly begins a loop that outlasts any budget at the larger sizes.
 	repeatedly = "FOR i IN 1 .. $N * $K LOOP "
+	longSum    = "[ + |(i - i)]"
 	callPure   = view + "SELECT id, r$I(a) AS c FROM $R"
 )
 
@@ -31,6 +32,9 @@ const (
 var routines = []kind{
 	{"empty loop", do("BEGIN " + repeatedly + "FOR j IN 1 .. $W LOOP END LOOP; END LOOP; END")},
 	{"assignments", do("DECLARE n int := 0; BEGIN " + repeatedly + "[ |n := n % 7 + #;] END LOOP; END")},
+	{"long expression", do("DECLARE n int := 0; BEGIN " + repeatedly + "n := " + longSum +
+		"; END LOOP; END")},
+	{"long condition", do("DECLARE n bool; BEGIN " + repeatedly + "n := [ OR |n]; END LOOP; END")},
 	{"growing variable", do("DECLARE s text := ''; BEGIN " + repeatedly +
 		"s := s || repeat('x', $W); END LOOP; END")},
 	{"growing array", do("DECLARE l text ARRAY; BEGIN " + repeatedly +
@@ -86,6 +90,10 @@ var routines = []kind{
 		" EXECUTE FUNCTION r$I()]"},
 	{"pure loop", pure("BEGIN FOR i IN 1 .. $W LOOP [ |n := n % 7 + #;] END LOOP; RETURN n; END") +
 		callPure},
+	{"pure expression", pure("BEGIN FOR i IN 1 .. $W LOOP n := "+longSum+"; END LOOP; RETURN n; END") +
+		callPure},
+	{"pure condition", pure("DECLARE b bool; BEGIN FOR i IN 1 .. $W LOOP b := [ OR |b]; END LOOP; "+
+		"RETURN n; END") + callPure},
 	{"pure empty loop", pure("BEGIN FOR i IN 1 .. $W LOOP END LOOP; RETURN n; END") + callPure},
 	{"pure variables", pure("DECLARE [ |v# int;] BEGIN RETURN n; END") + callPure},
 	{"pure texts", pure("DECLARE s text := ''; BEGIN FOR i IN 1 .. $K LOOP "+
