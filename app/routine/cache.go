@@ -144,6 +144,7 @@ type bound struct {
 	// Fragment is nil if it can be bound only with the values of its variables, as for LIMIT n.
 	*sql.Fragment
 	value expr.Expr  // Fragment.Expr, with the variables as columns
+	calls int64      // its expr.RoutineSurcharge
 	rows  value.Type // Fragment.RowType
 	reads []uint32   // the relations that its statement reads
 
@@ -301,6 +302,7 @@ func (b *bound) describe(f *bytecode.Frame, caller *expr.Caller) {
 			}
 			return e
 		})
+		b.calls = expr.RoutineSurcharge(b.value)
 	}
 	for _, p := range dml.Plans(b.Statement) {
 		b.reads = append(b.reads, plan.Inputs(p)...)

@@ -148,6 +148,7 @@ func (h *host) evaluate(b *bound, variables []value.Datum) (value.Datum, *value.
 	if b.CallsRoutines {
 		defer h.s.UseSnapshot(h.snapshot)()
 	}
+	h.s.Calls.Calls(b.calls)
 	return expr.EvalRow(b.value, variables, h.s.Env())
 }
 

@@ -86,10 +86,15 @@ func ProvenLineage(rep *verify.Report, settings value.Settings) *api.Lineage {
 				"The producers' signatures on %d of the %d batches of %q in the file are valid.",
 				in.Signed, in.Batches, name))
 		}
-		if in.Signed < in.Batches && !in.Def.Linked() {
+		if in.Unsigned > 0 && !in.Def.Linked() {
+			out.Notices = append(out.Notices, fmt.Sprintf("Routines wrote %d of the %d batches of %q, so "+
+				"no producer has signed them. A key that is shown is that of the caller.",
+				in.Unsigned, in.Batches, name))
+		}
+		if in.Signed+in.Unsigned < in.Batches && !in.Def.Linked() {
 			out.Notices = append(out.Notices, fmt.Sprintf("The signatures on %d of the %d batches of %q "+
 				"were not checked: the file lacks their transaction headers.",
-				in.Batches-in.Signed, in.Batches, name))
+				in.Batches-in.Signed-in.Unsigned, in.Batches, name))
 		}
 		if in.Read && !partial && in.Def.Kind != catalog.View {
 			out.Checked = append(out.Checked, fmt.Sprintf(

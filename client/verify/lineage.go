@@ -41,8 +41,9 @@ type Input struct {
 	Read, Partial bool
 	KeptFrom      uint64 // the first offset of a stream that has not expired
 	// Batches is the number of batches of a stream in the file. Signed counts those whose signatures
-	// were verified; the file lacks the transaction headers of the others.
-	Batches, Signed int
+	// were verified, and Unsigned those that were imported or written by routines. The file lacks the
+	// transaction headers of the others.
+	Batches, Signed, Unsigned int
 
 	ranges  []provenRange
 	batches []provenBatch
@@ -270,6 +271,9 @@ func (e *Evidence) proveBatches(
 		}
 		if p.key = p.leaf.Signer; len(b.Header) == 0 {
 			b.Header = p.leaf.Header
+		}
+		if p.leaf.Unsigned() {
+			in.Unsigned++
 		}
 		if in.Batches++; len(b.Header) > 0 {
 			key, err := e.signer(b.Header, p.leaf)

@@ -14,12 +14,27 @@ const MaxComputeWork = 1_000_000
 var errComputeWork = value.Errorf(value.StateTooLarge,
 	"a call of a function exceeds the fixed limit of %d units of work", MaxComputeWork)
 
-// computeWeight is what a unit of a routine costs its caller. Expressions that are evaluated for one
-// row at a time take that much longer than views are allowed for their units.
-const computeWeight = 3
-
 // stepCalls is the price of an instruction, in calls.
 const stepCalls = 8
+
+// rowCalls is what a routine pays for each call in an expression, besides the price of EvalRow. That
+// is calibrated for statements, which also pay for their rows.
+const rowCalls = 24
+
+// RoutineSurcharge returns the calls that a routine pays for evaluating e.
+func RoutineSurcharge(e Expr) (calls int64) {
+	Walk(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		if !ok || c.Fn == volatile.Local {
+			return true
+		}
+		if calls += rowCalls; c.Fn == volatile.Compute { // it pays for its own fragments
+			calls += RoutineSurcharge(c.Args[1])
+		}
+		return c.Fn != volatile.Compute
+	})
+	return calls
+}
 
 // NewCompute returns the call of a routine that only computes a value. args is a row with the
 // initial values of its first variables. fragments holds the program's expressions, which read
@@ -88,6 +103,7 @@ type computation struct {
 	program   *routine.Program
 	fragments []Expr
 	t         value.Type
+	calls     []int64 // the RoutineSurcharge of each fragment
 }
 
 // newComputation returns nil if the call is malformed.
@@ -100,7 +116,11 @@ func newComputation(e *Call) *computation {
 	if err != nil {
 		return nil
 	}
-	return &computation{p, fragments.Args, e.T}
+	c := &computation{p, fragments.Args, e.T, make([]int64, len(fragments.Args))}
+	for i, f := range c.fragments {
+		c.calls[i] = RoutineSurcharge(f)
+	}
+	return c
 }
 
 // run calls the routine with a record of arguments, and charges the meter of env.
@@ -115,14 +135,14 @@ func (c *computation) run(args value.Datum, env fn.Env) (value.Datum, *value.Err
 		if env.Meter.Interrupt == nil {
 			env.Meter.Interrupt = outer.Interrupt
 		}
-		if left := outer.Left / computeWeight; left < MaxComputeWork {
-			env.Meter.Left, exceeded = left, fn.ErrWork
+		if outer.Left < MaxComputeWork {
+			env.Meter.Left, exceeded = outer.Left, fn.ErrWork
 		}
-		defer func() { outer.Spend(1 + computeWeight*env.Meter.Units) }()
+		defer func() { outer.Spend(1 + env.Meter.Units) }()
 	}
 	f := routine.NewFrame(c.program)
 	copy(f.Values, value.RecordValues(args))
-	h := &computeHost{c.fragments, env}
+	h := &computeHost{c, env}
 	err := routine.Run(c.program, f, h)
 	if env.Meter.Out() {
 		return value.NullDatum, exceeded
@@ -138,8 +158,12 @@ func evalCompute(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Er
 	if err != nil {
 		return value.NullDatum, err
 	}
-	env.Meter.Calls(int64(len(e.Args[0].(Const).D.S))) // for decoding
-	return newComputation(e).run(args, env)
+	c, decoding := newComputation(e), int64(len(e.Args[0].(Const).D.S))
+	for _, n := range c.calls {
+		decoding += n / 8
+	}
+	env.Meter.Calls(decoding)
+	return c.run(args, env)
 }
 
 type computeNode struct {
@@ -169,12 +193,13 @@ func (c *computeNode) eval(r *run, sel []int32, n int) fn.Operand {
 
 // computeHost is the routine.Host of a program whose fragments are all expressions.
 type computeHost struct {
-	fragments []Expr
-	env       fn.Env
+	*computation
+	env fn.Env
 }
 
 // Eval implements routine.Host.
 func (h *computeHost) Eval(f *routine.Frame, i int) (value.Datum, routine.Type, *value.Error) {
+	h.env.Meter.Calls(h.calls[i])
 	d, err := EvalRow(h.fragments[i], f.Values, h.env)
 	return d, routine.Type{Type: h.fragments[i].Type()}, err
 }
