@@ -22,7 +22,8 @@ func RefuseTriggers(def *catalog.Relation, events catalog.Event, what string) *t
 	if !sql.Fires(def, events) {
 		return nil
 	}
-	rej := tx.RejectSQL("0A000", fmt.Sprintf("%s cannot fire the triggers of table %q", what, def.Name))
+	rej := tx.RejectSQL("0A000",
+		fmt.Sprintf("%s cannot fire the triggers of table %q", what, def.Name))
 	rej.Hint = HintTriggers
 	return rej
 }

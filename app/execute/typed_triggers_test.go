@@ -42,7 +42,8 @@ func TestTypedChangesFireTriggers(t *testing.T) {
 		CREATE TRIGGER b AFTER UPDATE ON t FOR EACH ROW EXECUTE FUNCTION log();
 		CREATE TRIGGER c AFTER INSERT ON t EXECUTE FUNCTION log();
 		CREATE TRIGGER d AFTER DELETE ON child FOR EACH ROW EXECUTE FUNCTION log()`)
-	x.Block([][]byte{signChange(x, "t", []row.Op{row.OpUpsert, row.OpInsert, row.OpDelete, row.OpUpsert},
+	ops := []row.Op{row.OpUpsert, row.OpInsert, row.OpDelete, row.OpUpsert}
+	x.Block([][]byte{signChange(x, "t", ops,
 		[2]int32{1, 10}, [2]int32{3, -1}, [2]int32{2, 0}, [2]int32{4, 40})})
 	expectText(t, x.Query("SELECT array_agg(v ORDER BY id) FROM t"), "{12,41}")
 	expectText(t, x.Query("SELECT string_agg(what, ', ' ORDER BY weir_offset) FROM log"),
@@ -53,7 +54,7 @@ func TestTypedChangesFireTriggers(t *testing.T) {
 // Each change of a block must see views that reflect the earlier ones, and get random values of its
 // own, although it has no statement.
 func TestTriggersOfTypedChangesInOneBlock(t *testing.T) {
-	x := abcisim.NewScript(t, "block_work=100000")
+	x := abcisim.NewScript(t, "block_work=40000", "batch_rows=512")
 	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE u (id uuid PRIMARY KEY);
 		CREATE MATERIALIZED VIEW c AS SELECT count(*) AS n FROM t;
 		CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN

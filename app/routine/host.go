@@ -149,7 +149,11 @@ func (h *host) evaluate(b *bound, variables []value.Datum) (value.Datum, *value.
 		defer h.s.UseSnapshot(h.snapshot)()
 	}
 	h.s.Calls.Calls(b.calls)
-	return expr.EvalRow(b.value, variables, h.s.Env())
+	d, err := expr.EvalRow(b.value, variables, h.s.Env())
+	if h.s.Calls.Out() { // report the limit of the transaction
+		err = h.Charge(0, 0)
+	}
+	return d, err
 }
 
 // execute runs the statement of a fragment, and returns its rows and its row count.

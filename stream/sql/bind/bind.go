@@ -236,7 +236,7 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 	if c.CreateModel != nil {
 		return b.createModel(c.CreateModel)
 	}
-	if b.frame != nil {
+	if b.routine != nil {
 		if st, err := b.notifyOrLock(); st != nil || err != nil {
 			return st, err
 		}

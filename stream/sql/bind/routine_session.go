@@ -46,7 +46,7 @@ const (
 func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 	_ scalar, ok bool, err error,
 ) {
-	if b.frame == nil || !strings.HasPrefix(name, "pg_") && !strings.HasPrefix(name, "inet_") ||
+	if b.routine == nil || !strings.HasPrefix(name, "pg_") && !strings.HasPrefix(name, "inet_") ||
 		len(Items(f.Funcname)) == 1 && b.userDefined(name) && b.catalog.SystemFunctions(name) == nil {
 		return scalar{}, false, nil
 	}
