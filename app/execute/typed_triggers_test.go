@@ -54,7 +54,7 @@ func TestTypedChangesFireTriggers(t *testing.T) {
 // Each change of a block must see views that reflect the earlier ones, and get random values of its
 // own, although it has no statement.
 func TestTriggersOfTypedChangesInOneBlock(t *testing.T) {
-	x := abcisim.NewScript(t, "block_work=40000", "batch_rows=512")
+	x := abcisim.NewScript(t, "block_work=65536", "batch_rows=512")
 	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE u (id uuid PRIMARY KEY);
 		CREATE MATERIALIZED VIEW c AS SELECT count(*) AS n FROM t;
 		CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN

@@ -31,10 +31,11 @@ const (
 // routines run procedural code that is slow or large for its price.
 var routines = []kind{
 	{"empty loop", do("BEGIN " + repeatedly + "FOR j IN 1 .. $W LOOP END LOOP; END LOOP; END")},
-	{"assignments", do("DECLARE n int := 0; BEGIN " + repeatedly + "[ |n := n % 7 + #;] END LOOP; END")},
-	{"long expression", do("DECLARE n int := 0; BEGIN " + repeatedly + "n := " + longSum +
+	{"assignments", do("DECLARE n int := 0; BEGIN " + repeatedly +
+		"[ |n := n % 7 + #;] END LOOP; END")},
+	{"routine expression", do("DECLARE n int := 0; BEGIN " + repeatedly + "n := " + longSum +
 		"; END LOOP; END")},
-	{"long condition", do("DECLARE n bool; BEGIN " + repeatedly + "n := [ OR |n]; END LOOP; END")},
+	{"routine condition", do("DECLARE n bool; BEGIN " + repeatedly + "n := [ OR |n]; END LOOP; END")},
 	{"growing variable", do("DECLARE s text := ''; BEGIN " + repeatedly +
 		"s := s || repeat('x', $W); END LOOP; END")},
 	{"growing array", do("DECLARE l text ARRAY; BEGIN " + repeatedly +
