@@ -15,8 +15,9 @@ var typedEvents = [...]catalog.Event{
 	row.OpDelete: catalog.OnDelete,
 }
 
-// RunTyped executes a typed change with the given operations, whose rows write passes to the writer.
-// It fires triggers as one statement. Its constraints are checked at the end of the transaction.
+// RunTyped executes a typed change with the given operations, whose rows write passes to the
+// writer. It fires triggers as one statement. Its constraints are checked at the end of the
+// transaction.
 func RunTyped(
 	s *writeset.State, rel *replicated.Relation, ops []row.Op, write func(*table.Writer) *tx.Reject,
 ) (c *Change, rej *tx.Reject) {

@@ -59,7 +59,7 @@ type transaction struct {
 	series          insertSeries  // see bulk_series.go
 	seriesMemory    memoryAccount // the memory of its rows
 	sawRowNumbers   bool          // see noteCTIDs
-	lockedTable     bool          // a routine has, so later queries are validated as under SERIALIZABLE
+	lockedTable     bool          // by LOCK TABLE in a routine; later queries are validated
 }
 
 // newTxn returns the transaction state for a new session.

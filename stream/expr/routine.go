@@ -17,8 +17,8 @@ var errComputeWork = value.Errorf(value.StateTooLarge,
 // stepCalls is the price of an instruction, in calls.
 const stepCalls = 8
 
-// rowCalls is what a routine pays for each call in an expression, besides the price of EvalRow. That
-// is calibrated for statements, which also pay for their rows.
+// rowCalls is what a routine pays for each call in an expression, besides the price of EvalRow.
+// That is calibrated for statements, which also pay for their rows.
 const rowCalls = 24
 
 // RoutineSurcharge returns the calls that a routine pays for evaluating e.

@@ -35,6 +35,8 @@ var sessionOnly = [][2]string{
 	{"pg_cancel_backend", hintNoSession}, {"pg_terminate_backend", hintNoSession},
 	{"pg_backend_pid", hintNoSession}, {"pg_listening_channels", hintNoSession},
 	{"inet_client_", hintNoSession}, {"inet_server_", hintNoSession},
+	{"txid_current", hintNoSession}, {"pg_current_xact_id", hintNoSession},
+	{"set_config", "Set it before the call, or use a variable."},
 }
 
 const (
@@ -46,19 +48,23 @@ const (
 func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 	_ scalar, ok bool, err error,
 ) {
-	if b.routine == nil || !strings.HasPrefix(name, "pg_") && !strings.HasPrefix(name, "inet_") ||
+	if b.routine == nil {
+		return scalar{}, false, nil
+	}
+	refused := slices.IndexFunc(sessionOnly, func(s [2]string) bool {
+		return strings.HasPrefix(name, s[0])
+	})
+	if refused < 0 && name != "pg_notify" && !slices.Contains(lockFunctions, name) ||
 		len(Items(f.Funcname)) == 1 && b.userDefined(name) && b.catalog.SystemFunctions(name) == nil {
 		return scalar{}, false, nil
 	}
-	for _, s := range sessionOnly {
-		if strings.HasPrefix(name, s[0]) {
-			return scalar{}, true, b.unsupported(f.Location(), name+" in a routine is", s[1])
-		}
+	if refused >= 0 {
+		return scalar{}, true,
+			b.unsupported(f.Location(), name+" in a routine is", sessionOnly[refused][1])
 	}
 	id, result, types := uint32(NotifyRoutine), textType, []value.Type{textType, textType}
 	var list []expr.Expr
-	switch try := strings.HasPrefix(name, "pg_try"); {
-	case slices.Contains(lockFunctions, name):
+	if try := strings.HasPrefix(name, "pg_try"); name != "pg_notify" {
 		id, types = AdvisoryLockRoutine, []value.Type{int4Type, int4Type}
 		list = []expr.Expr{boolConst(try), boolConst(strings.HasSuffix(name, "_shared"))}
 		if len(Items(f.Args)) == 1 {
@@ -67,8 +73,6 @@ func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 		if try {
 			result = boolType
 		}
-	case name != "pg_notify":
-		return scalar{}, false, nil
 	}
 	args, err := b.exprs(f.Args, c)
 	if err != nil {
