@@ -49,7 +49,7 @@ type Block interface {
 	Revoked(relation uint32, roles []string, limit int)
 	// AdvanceWatermark raises watermark k of a stream to at least the given time.
 	AdvanceWatermark(stream uint32, k int, to int64)
-	// DropGrants deletes all grants on a relation or a schema.
+	// DropGrants deletes all grants on a relation, a function or a schema.
 	DropGrants(id uint32)
 	// Stage adds a table's delta to the current segment.
 	Stage(relation uint32, delta *batch.Batch)
@@ -161,7 +161,8 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	if rej == nil {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
-			d.checkDependencies(before), d.checkCatalogQuotas(before), d.checkNamed(before))
+			d.checkDependencies(before), d.checkCatalogQuotas(before), d.checkNamed(before),
+			d.checkTypes(before))
 	}
 	if rej == nil {
 		next := d.s.Catalog().NextID()

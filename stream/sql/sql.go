@@ -176,6 +176,7 @@ const (
 	PrivCreate     = statement.PrivCreate
 	PrivUsage      = statement.PrivUsage
 	PrivRetract    = statement.PrivRetract
+	PrivExecute    = statement.PrivExecute
 )
 
 // Parse splits a text into its statements and parses each. Empty statements are left out. The
@@ -290,3 +291,8 @@ const (
 	AlterServer  = statement.AlterServer
 	DropServer   = statement.DropServer
 )
+
+// TypeSQL returns the name of a domain, a row type or an array of one, and "" for other types.
+func TypeSQL(cat *catalog.Catalog, t value.Type, domain uint32) string {
+	return bind.TypeSQL(cat, t, domain)
+}

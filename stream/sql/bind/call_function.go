@@ -122,6 +122,9 @@ func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scala
 	if b.fillsGapsWith(name) {
 		return b.gapCall(f, name, c)
 	}
+	if b.callsFallback(name) {
+		return b.fallbackCall(at, name, Items(f.Args), c)
+	}
 	if b.callsFlink(f) {
 		return b.flinkCall(f, name, c)
 	}
@@ -179,6 +182,9 @@ func (b *binder) builtinCall(
 	f *ast.FuncCall, name string, args []scalar, c *exprContext,
 ) (_ scalar, err error) {
 	at := f.Location()
+	if b.populates(name, "_record") {
+		return b.populate(name, args, at)
+	}
 	if name == "age" && len(args) == 1 {
 		return b.ageOf(args[0], c)
 	}
@@ -335,7 +341,7 @@ func (b *binder) systemValue(
 			if f.Op == ast.SVFOP_SESSION_USER && b.rules.Supports(feature.RoleMembership) {
 				call = &expr.Call{Fn: library.SessionUser, T: textType, Args: []expr.Expr{call}}
 			}
-			e, err := b.withRole(call, name, c.clause, f.Location())
+			e, err := b.withRole(b.withOwnCaller(call, c), name, c.clause, f.Location())
 			return scalar{expr: e, at: f.Location()}, true, err
 		}
 		if !system {

@@ -11,7 +11,6 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/statement"
-	"weir/stream/value"
 )
 
 // definePlainView binds CREATE [OR REPLACE] VIEW ... AS SELECT. The view stores its plan, with
@@ -50,7 +49,7 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	n = b.storedTypes(n, r)
 	for i, f := range n.Schema() {
-		if f.Type.Kind == value.Record {
+		if !isStorable(f.Type) {
 			return nil, b.pseudoTypeError(names[i], at)
 		}
 		r.Columns = append(r.Columns, catalog.Column{Name: names[i], Type: f.Type})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -27,7 +28,7 @@ func (b *binder) array(e *ast.ArrayExpr, to *value.Type, c *exprContext) (scalar
 		if s.typ().Kind == value.Array {
 			return scalar{}, b.unsupported(s.at, "arrays of more than one dimension are", "Use jsonb.")
 		}
-		if s.typ().Kind == value.Record {
+		if s.typ().Kind == value.Record && !b.rules.Supports(feature.UserTypes) {
 			return scalar{}, b.unsupported(s.at, "arrays of rows are", "Use jsonb.")
 		}
 	}
@@ -69,11 +70,7 @@ func (b *binder) arrayOf(elems []expr.Expr, t value.Type, at int) (scalar, error
 	}
 	var out *scalar
 	for lo := 0; lo < len(elems); lo += fn.MaxArgs {
-		var part []scalar
-		for _, e := range elems[lo:min(lo+fn.MaxArgs, len(elems))] {
-			part = append(part, scalar{expr: e, at: at})
-		}
-		s, err := b.apply(at, "ARRAY[]", part...)
+		s, err := b.arrayCall(elems[lo:min(lo+fn.MaxArgs, len(elems))], t, at)
 		if err == nil && out != nil {
 			s, err = b.apply(at, "||", *out, s)
 		}
@@ -83,6 +80,18 @@ func (b *binder) arrayOf(elems []expr.Expr, t value.Type, at int) (scalar, error
 		out = &s
 	}
 	return *out, nil
+}
+
+// arrayCall builds an array of at most fn.MaxArgs elements of type t.
+func (b *binder) arrayCall(elems []expr.Expr, t value.Type, at int) (scalar, error) {
+	if t.Kind == value.Record {
+		return scalar{expr: hiddenCall("array", value.ArrayOf(t), elems...), at: at}, nil
+	}
+	var list []scalar
+	for _, e := range elems {
+		list = append(list, scalar{expr: e, at: at})
+	}
+	return b.apply(at, "ARRAY[]", list...)
 }
 
 // indirection binds a[i], a[i:j], jsonb subscripts and field selections.
@@ -107,6 +116,16 @@ func (b *binder) applyIndirection(
 	arg ast.Node, path []ast.Node, at int, c *exprContext,
 ) (scalar, error) {
 	s, err := b.bindExpr(arg, c)
+	if err != nil {
+		return scalar{}, err
+	}
+	return b.followPath(s, path, at, c)
+}
+
+// followPath applies subscripts and field selections to s.
+func (b *binder) followPath(
+	s scalar, path []ast.Node, at int, c *exprContext,
+) (_ scalar, err error) {
 	for len(path) > 0 {
 		if err != nil {
 			return scalar{}, err

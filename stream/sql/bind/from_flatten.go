@@ -15,11 +15,17 @@ const ordinality = "ordinality" // the column of WITH ORDINALITY
 func (b *binder) fromSet(
 	f *fromList, n *ast.RangeFunction, left *scope,
 ) (*scope, error) {
+	if q := b.hoistSubqueries(n); q != nil {
+		return b.fromSubquery(f, q, left)
+	}
 	if c := functionOf(n); c != nil && b.callsRoutine(c, (*catalog.Function).IsRoutine) {
 		return b.fromRoutine(f, n, c, left)
 	}
 	if c := b.tableCall(n); c != nil {
 		return b.fromTableFunction(f, n, c, left)
+	}
+	if c := functionOf(n); c != nil && !HasItems(n.ColDefList) && b.mayReturnRow(c) {
+		return b.fromRow(f, n, c, left)
 	}
 	if q, err := b.fromScalar(n); q != nil || err != nil {
 		if err != nil {
@@ -51,6 +57,9 @@ func (b *binder) fromSet(
 	}
 	if n.Ordinality {
 		node.Fields = append(node.Fields, plan.Field{Name: ordinality, Type: Int8Type})
+	}
+	if rows, names, ok := b.expandRows(node); ok {
+		return b.addAliased(f, rows, table, names, n.Alias, n.Location())
 	}
 	return b.setNames(f, n, node, table)
 }

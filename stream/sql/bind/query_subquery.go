@@ -3,6 +3,7 @@ package bind
 import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -20,6 +21,9 @@ func (b *binder) subLink(e *ast.SubLink, c *exprContext) (scalar, error) {
 			return scalar{}, err
 		}
 		return b.arrayQuery(q, at, c)
+	}
+	if exists, ok := b.probeFunction(e, c); ok {
+		return scalar{expr: boolConst(exists), at: at}, nil
 	}
 	n, err := b.subqueryNode(e, c)
 	if err != nil {
@@ -127,7 +131,7 @@ func (b *binder) arrayQuery(
 	if t.Kind == value.Array && b.rules.Has(legacy.ArraysHaveOneDimension) {
 		return scalar{}, b.unsupported(at, "an array of arrays is", "")
 	}
-	if t.Kind == value.Record {
+	if t.Kind == value.Record && !b.rules.Supports(feature.UserTypes) {
 		return scalar{}, b.unsupported(at, "an array of rows is", "Use jsonb_agg.")
 	}
 	out := value.ArrayOf(t)

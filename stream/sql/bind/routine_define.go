@@ -134,7 +134,7 @@ func (b *binder) checkRoutineReplacement(old, f *catalog.Function) error {
 		if len(columns) > 1 {
 			fields := make([]value.Field, len(columns))
 			for i, c := range columns {
-				fields[i] = value.Field(c)
+				fields[i] = value.Field{Name: c.Name, Type: c.Type}
 			}
 			t, _ = value.RecordOf(fields)
 		}
