@@ -311,6 +311,9 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
+	if st.Kind == catalog.Stream && s.InRoutine() {
+		return r.appendRows(rel, st)
+	}
 	if st.Kind != catalog.Table {
 		return nil, tx.RejectSQL("0A000",
 			"rows are added to a stream by an append operation, not by a signed statement")

@@ -22,6 +22,12 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 	if rej != nil {
 		return nil, rej
 	}
+	if s.HasAppended(st.Target) {
+		rej := tx.RejectSQL("0A000", fmt.Sprintf("cannot delete from stream %q in a transaction that "+
+			"has inserted into it, if a routine does either", stream.Def.Name))
+		rej.Hint = sql.OwnRowsHint
+		return nil, rej
+	}
 	found, rej := s.AnswerAll(st.Source)
 	if rej == nil && onlyOwn {
 		rej = r.checkProduced(stream.Def, found.Rows)

@@ -60,6 +60,9 @@ func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	b.txWork += tx.BaseWork + t.Rows()
 	if hasStatement(t) {
 		b.flush() // end the segment, so that the statement sees all earlier rows
+	} else if b.stepsForTriggers(t) {
+		b.flush()
+		defer func() { b.poolUsed += stepWork }() // the first of a block must find the pool full
 	}
 	m := b.s.Mark()
 	defer b.s.Begin()
@@ -168,9 +171,13 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 	}
 	b.s.Budget = b.newBudget(t)
 	b.s.Seed = func() ([]byte, *value.Error) {
-		return writeset.SeedOf(t.Signer(), t.Header.GetNonce()), nil
+		seed := writeset.SeedOf(t.Signer(), t.Header.GetNonce())
+		if !t.Laneless && b.x.Rules.Supports(feature.Triggers) { // its nonce need not be unique
+			seed = append(seed, t.Body[:]...)
+		}
+		return seed, nil
 	}
-	b.s.Calls = b.meter(t)
+	b.s.Calls, b.s.Locker = b.meter(t), b.newLocker(t)
 	allowed := b.limitToPool(t)
 	defer b.chargePool(allowed)
 	rej = b.withinBudget(func() (rej *tx.Reject) {
@@ -209,6 +216,10 @@ func (b *blockExecutor) rowsWritten(t *tx.Tx, effects []effect) uint64 {
 		switch e := e.(type) {
 		case dmlEffect:
 			n += uint64(e.Rows())
+		case *sideEffects:
+			for _, a := range e.appends {
+				n += uint64(a.batch.Rows)
+			}
 		case *importEffect:
 			n += uint64(e.Rows())
 		case stepEffect:
@@ -237,9 +248,10 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		switch k := op.GetKind().(type) {
 		case *weirv1.Operation_Append:
 			e, rej = b.checkAppend(t, &lanes[0])
+			b.s.Batches = append(b.s.Batches, lanes[0].Lane.Relation)
 			lanes, b.appended = lanes[1:], append(b.appended, e)
 		case *weirv1.Operation_Change:
-			e, rej = b.checkChange(t, &lanes[0])
+			e, rej = b.checkChange(t, &lanes[0], defs)
 			lanes = lanes[1:]
 		case *weirv1.Operation_Statement:
 			if e, rej = b.checkWithSavepoints(t, k.Statement, defs, effects); rej == nil {
@@ -271,11 +283,11 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		}
 		effects = append(effects, e)
 	}
-	return effects, b.checkEnd(effects, defs)
+	return effects, b.checkEnd(t, effects, defs)
 }
 
 // checkEnd makes the checks that follow the last operation of a transaction or a script.
-func (b *blockExecutor) checkEnd(effects []effect, defs *ddl.Runner) *tx.Reject {
+func (b *blockExecutor) checkEnd(t *tx.Tx, effects []effect, defs *ddl.Runner) *tx.Reject {
 	ddl.ChargeRegrants(b.s, defs.Regranted)
 	unreported := b.warnings()
 	b.s.Warnings = nil
@@ -283,7 +295,13 @@ func (b *blockExecutor) checkEnd(effects []effect, defs *ddl.Runner) *tx.Reject 
 		return rej.After(slices.Concat(unreported, b.s.Warnings))
 	}
 	if last := len(effects) - 1; b.x.Rules.Supports(feature.Triggers) && last >= 0 { // deferred ones
-		effects[last] = b.withNested(effects[last])
+		side, rej := b.checkSideEffects(t)
+		if rej != nil {
+			return rej
+		}
+		if effects[last] = b.withNested(effects[last]); side != nil {
+			effects[last] = callEffect{main: effects[last], nested: []effect{side}}
+		}
 		if len(b.s.Warnings) > 0 {
 			effects[last] = callEffect{main: effects[last], notices: b.s.Warnings}
 		}

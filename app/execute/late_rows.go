@@ -3,6 +3,7 @@ package execute
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"weir/app/leaf"
 	"weir/app/replicated"
@@ -17,6 +18,8 @@ import (
 type catalogEdges struct {
 	of               *catalog.Catalog
 	derived, readers map[uint32][]*catalog.Relation
+	// triggered has the tables with triggers and, if there are any, those that foreign keys refer to.
+	triggered map[uint32]bool
 }
 
 // edges returns the edges of the current catalog. A change replaces that, and never modifies it.
@@ -25,8 +28,18 @@ func (b *blockState) edges() *catalogEdges {
 	if e.of == b.x.Catalog {
 		return e
 	}
-	*e = catalogEdges{b.x.Catalog, map[uint32][]*catalog.Relation{}, map[uint32][]*catalog.Relation{}}
+	*e = catalogEdges{
+		b.x.Catalog, map[uint32][]*catalog.Relation{}, map[uint32][]*catalog.Relation{},
+		map[uint32]bool{},
+	}
+	triggers := slices.ContainsFunc(e.of.All(), (*catalog.Relation).HasTriggers)
 	for _, r := range e.of.All() {
+		if r.HasTriggers() {
+			e.triggered[r.ID] = true
+		}
+		for i := 0; triggers && i < len(r.References); i++ {
+			e.triggered[r.References[i].Parent] = true
+		}
 		e.derived[r.Of] = append(e.derived[r.Of], r)
 		for _, in := range r.Inputs {
 			if list := e.readers[in]; len(list) == 0 || list[len(list)-1] != r {

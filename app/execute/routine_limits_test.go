@@ -75,7 +75,8 @@ func TestViewsAndProofsCallFunctionsThatCompute(t *testing.T) {
 		EXCEPTION WHEN numeric_value_out_of_range THEN steps := -1; END $$;
 		CREATE FUNCTION reads() RETURNS bigint LANGUAGE sql AS 'SELECT count(*) FROM t';
 		CREATE MATERIALIZED VIEW v AS SELECT id, collatz(n) FROM t`)
-	x.ExecAndRestart("INSERT INTO t VALUES (1, 27), (2, NULL), (3, 9223372036854775807), (4, -1)", "ok")
+	x.ExecAndRestart("INSERT INTO t VALUES (1, 27), (2, NULL), (3, 9223372036854775807), (4, -1)",
+		"ok")
 	x.ExecAndRestart("INSERT INTO t VALUES (5, 6)", "ok")
 	expectText(t, x.Query("SELECT array_agg(collatz ORDER BY id) FROM v"), "{111,NULL,-1,8}")
 	expectText(t, x.Query("SELECT * FROM v_errors"), "22023")

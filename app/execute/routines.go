@@ -20,7 +20,8 @@ func (e callEffect) apply(b *blockState, index int) tx.OpResult {
 	res := e.main.apply(b, index)
 	res.Notices = append(slices.Clip(res.Notices), e.notices...)
 	for _, n := range e.nested {
-		n.apply(b, index)
+		done := n.apply(b, index)
+		res.Nested, res.Notices = append(res.Nested, done.Nested...), append(res.Notices, done.Notices...)
 	}
 	return res
 }

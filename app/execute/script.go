@@ -86,6 +86,7 @@ type scriptEffect struct {
 func (e scriptEffect) apply(_ *blockState, index int) (out tx.OpResult) {
 	for _, res := range e.executor.applyAll(e.effects, index) {
 		out.Height, out.Notices = res.Height, append(out.Notices, res.Notices...)
+		out.Nested = append(out.Nested, res.Nested...)
 	}
 	return out
 }
@@ -147,6 +148,7 @@ func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
 	b.s.Seed = func() ([]byte, *value.Error) {
 		return fmt.Appendf(nil, "weir script %d %d", sc.ID, b.height), nil
 	}
+	b.s.Locker = nil // it belongs to no organisation
 	b.s.Author = members.Author{Proposal: sc.ID, Approvers: sc.Approvers}
 	r := &scriptRun{blockExecutor: b, t: t, sc: sc, defs: ddl.New(b.s)}
 	r.reached, b.s.Observe = map[uint32]bool{}, r.observe
@@ -190,7 +192,7 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 		}
 	}
 	changed := r.s.Catalog().Changed(before)
-	if rej := cmp.Or(r.checkEnd(r.effects, r.defs), r.repin(changed)); rej != nil {
+	if rej := cmp.Or(r.checkEnd(r.t, r.effects, r.defs), r.repin(changed)); rej != nil {
 		return nil, rej
 	}
 	c := r.s.Members().Joint()

@@ -104,7 +104,9 @@ func (x *executor) compiled(key any, compile func(*cost.Meter) (*compiled, error
 		return c, nil
 	}
 	if c, _ = x.shared(key).(*compiled); c != nil {
-		x.s.Budget.Take(c.work)
+		if !x.s.Budget.Take(c.work) {
+			return nil, x.fail(table.BudgetExceeded())
+		}
 	} else {
 		var err error
 		rej := x.s.Planning(func(m *cost.Meter) {
@@ -145,6 +147,7 @@ type bound struct {
 	rows  value.Type  // Fragment.RowType
 	reads []uint32    // the relations that its statement reads
 	infos []*sql.Info // of Expr and Statement
+	calls int64       // the expr.RoutineSurcharge of value
 
 	catalog *catalog.Catalog
 	uses    []int
@@ -220,7 +223,9 @@ func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
 	}
 	others, b := find(h.shared(key))
 	if b != nil {
-		h.s.Budget.Take(b.work)
+		if !h.s.Budget.Take(b.work) { // stop where binding would have
+			return nil, table.BudgetExceeded()
+		}
 	} else {
 		var shareable bool
 		var rej *tx.Reject
@@ -317,6 +322,7 @@ func (b *bound) describe(f *bytecode.Frame, caller *expr.Caller) {
 			}
 			return e
 		})
+		b.calls = expr.RoutineSurcharge(b.value)
 	}
 	for _, p := range dml.Plans(b.Statement) {
 		b.reads = append(b.reads, plan.Inputs(p)...)

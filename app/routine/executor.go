@@ -85,6 +85,9 @@ func (x *executor) attach(active bool) (detach func()) {
 // Reads implements writeset.Routines.
 func (x *executor) Reads(relation uint32) int { return x.reads[relation] }
 
+// Running implements writeset.Routines.
+func (x *executor) Running() bool { return x.depth > 0 }
+
 // Call implements writeset.Routines.
 func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, result value.Type) (
 	[]value.Datum, *value.Error,
@@ -99,6 +102,8 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 			return []value.Datum{value.NewText(key)}, nil
 		}
 		return nil, nil
+	case sql.NotifyRoutine, sql.AdvisoryLockRoutine, sql.LockTableRoutine:
+		return x.callBuiltin(id, args)
 	case catalog.DoRoutine:
 		c, err = x.compileDo(args[0].S)
 	default:

@@ -150,7 +150,12 @@ func (h *host) evaluate(b *bound, variables []value.Datum) (value.Datum, *value.
 	if b.CallsRoutines {
 		defer h.s.UseSnapshot(h.snapshot)()
 	}
-	return expr.EvalRow(b.value, variables, h.s.Env())
+	h.s.Calls.Calls(b.calls)
+	d, err := expr.EvalRow(b.value, variables, h.s.Env())
+	if h.s.Calls.Out() { // report the limit of the transaction
+		err = h.Charge(0, 0)
+	}
+	return d, err
 }
 
 // execute runs the statement of a fragment, and returns its rows and its row count.

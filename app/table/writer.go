@@ -216,26 +216,19 @@ func (w *Writer) number(vals []value.Datum) {
 
 // Delete removes the row with the key in vals, if it exists. Other columns are ignored.
 func (w *Writer) Delete(vals []value.Datum) *tx.Reject {
-	var key []byte
-	var rej *tx.Reject
-	if w.rel.Def.RowNumber() >= 0 {
-		key, rej = w.findByPrimaryKey(vals)
-	} else {
-		key, rej = w.key(vals)
-	}
-	if rej != nil || key == nil {
+	old, rej := w.rowWithKey(vals)
+	if old.vals == nil {
 		return rej
 	}
-	if old := w.overlay.Get(key); old != nil {
-		was := w.take(old)
-		if ok, rej := w.Policies.mayDelete(was); !ok {
-			return rej
-		}
-		w.remove(key, was, nil)
-		w.rows++
-		return w.after(catalog.OnDelete, was, nil)
+	if ok, rej := w.Policies.mayDelete(old.vals); !ok {
+		return rej
 	}
-	return nil
+	if w.RowByRow {
+		return w.DeleteRows([]Row{old}, nil)
+	}
+	w.remove(old.key, old.vals, nil)
+	w.rows++
+	return w.after(catalog.OnDelete, old.vals, nil)
 }
 
 // replace updates the existing row with oldKey to vals. The key may change.

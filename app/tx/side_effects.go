@@ -15,6 +15,19 @@ type Message struct {
 	Session          uint32 // the sender, as numbered by its node; 0 if none
 }
 
+// Check validates the channel and the payload as PostgreSQL does.
+func (m Message) Check() *Reject {
+	switch {
+	case m.Channel == "":
+		return RejectSQL("22023", "channel name cannot be empty")
+	case len(m.Channel) > ChannelBytes:
+		return RejectSQL("22023", "channel name too long")
+	case len(m.Payload) > MessageBytes:
+		return RejectSQL("22023", "payload string too long")
+	}
+	return nil
+}
+
 // Said is a message from a committed transaction.
 type Said struct {
 	Message
@@ -76,6 +89,19 @@ func checkLock(l *weirv1.Lock) *Reject {
 		return Rejectf(CodeMalformed, "a lock operation needs a session and an action")
 	}
 	return nil
+}
+
+// LockBusy returns the rejection for a routine that would have to wait for an advisory lock.
+func LockBusy() *Reject {
+	rej := RejectSQL("55P03", "a routine could not obtain an advisory lock")
+	rej.Detail, rej.Hint = "Another session holds the lock, and a block cannot wait.", "Try again."
+	return rej
+}
+
+// IsLockBusy reports whether err is LockBusy.
+func IsLockBusy(err error) bool {
+	rej := AsReject(err)
+	return rej != nil && rej.SQLState == "55P03" && rej.Message == LockBusy().Message
 }
 
 // LockLapsed returns the rejection for a transaction whose session has lost an advisory lock.

@@ -26,6 +26,8 @@ type Routines interface {
 	Defer(f *Firing) func() *tx.Reject
 	// Reads counts the statements of volatile routines so far that have read a relation.
 	Reads(relation uint32) int
+	// Running reports whether the current statement is one of a routine.
+	Running() bool
 }
 
 // Firing is one occasion on which a trigger fires.

@@ -121,6 +121,11 @@ type TxState struct {
 	DeferredChecks *DeferredCheck
 	Timings        *Timings
 
+	// Batches lists the streams to which earlier operations append.
+	Batches []uint32
+	// Locker grants the locks of routines. If it is nil, they get every lock.
+	Locker Locker
+
 	// Leases supplies the current statement's sequence values. If it is nil, they all come from the
 	// counters.
 	Leases Leases
@@ -141,6 +146,8 @@ type TxState struct {
 	catalog   *catalog.Catalog                // nil means X.Catalog
 	relations map[uint32]*replicated.Relation // created or altered; nil if dropped
 	engine    *engine.Engine                  // over those relations; built lazily
+
+	sideEffects *SideEffect // the newest
 }
 
 // Erasure is a range of a stream that a transaction erases.
@@ -266,7 +273,7 @@ func (s *State) Stamp() catalog.Stamp {
 
 // Size returns the approximate memory use of all writes and temporary relations.
 func (s *State) Size() (n int64) {
-	n = s.temporaries.Size()
+	n = s.temporaries.Size() + s.sideEffects.bytes()
 	for _, o := range s.order {
 		n += o.Size()
 	}

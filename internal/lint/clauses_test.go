@@ -39,7 +39,11 @@ var unreadFields = map[string]string{
 		RefreshMatViewStmt.Concurrent`,
 	"there is no inheritance and no typed table": `
 		Constraint.IsNoInherit RangeVar.Inh RenameStmt.Behavior`,
-	"nothing depends on the constraint of a domain": `AlterDomainStmt.Behavior`,
+	"the binder reads it from the text of the statement": `
+		AlterFunctionStmt.Actions CreateTriggerStmt.WhenClause CreateTriggerStmt.Deferrable
+		CreateTriggerStmt.Initdeferred`,
+	"PostgreSQL uses it only for foreign keys":               `CreateTriggerStmt.Constrrel`,
+	"nothing depends on the constraint of a domain":          `AlterDomainStmt.Behavior`,
 	"without ADMIN OPTION, no membership depends on another": `GrantRoleStmt.Behavior`,
 }
 

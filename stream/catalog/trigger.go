@@ -1,7 +1,8 @@
 package catalog
 
 import (
-	"hash/fnv"
+	"crypto/sha256"
+	"encoding/binary"
 
 	"weir/internal/canon"
 )
@@ -64,9 +65,8 @@ func (t *Trigger) Fires(e Event) bool {
 
 // ConstraintID returns the number by which SET CONSTRAINTS refers to a trigger of a table.
 func (t *Trigger) ConstraintID(table uint32) uint32 {
-	h := fnv.New32a()
-	h.Write(canon.AppendString(canon.AppendU32(nil, table), t.Name))
-	return h.Sum32() | 3<<30 // above the ids of other constraints
+	sum := sha256.Sum256(canon.AppendString(canon.AppendU32(nil, table), t.Name))
+	return binary.BigEndian.Uint32(sum[:]) | 3<<30 // above the ids of other constraints
 }
 
 // HasTriggers reports whether a relation has any trigger, enabled or not.

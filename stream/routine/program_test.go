@@ -38,3 +38,12 @@ func TestDecodeValidatesOperands(t *testing.T) {
 		}
 	}
 }
+
+func FuzzDecode(f *testing.F) {
+	f.Add((&Program{Variables: 1, Code: []Instruction{{Op: Assign, Args: []int{0, 0}}}}).Encode())
+	f.Fuzz(func(t *testing.T, b []byte) {
+		if p, err := Decode(b, 4); err == nil && !bytes.Equal(p.Encode(), b) {
+			t.Errorf("%x is encoded as %x", b, p.Encode())
+		}
+	})
+}

@@ -48,3 +48,13 @@ func DoRoutine(source string) *catalog.Routine { return bind.DoRoutine(source) }
 
 // RoutinePath returns the search path that a routine's SET clause names.
 func RoutinePath(r *catalog.Routine) (path []string, set bool) { return bind.SearchPath(r) }
+
+// The ids of the built-in routines for notifications and locks.
+const (
+	NotifyRoutine       = bind.NotifyRoutine
+	AdvisoryLockRoutine = bind.AdvisoryLockRoutine
+	LockTableRoutine    = bind.LockTableRoutine
+)
+
+// Fires reports whether a relation has an enabled trigger for one of some events.
+func Fires(r *catalog.Relation, events catalog.Event) bool { return bind.Fires(r, events) }

@@ -77,6 +77,9 @@ func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 	if s, ok, err := b.builtinRoutineCall(f, name, c); ok {
 		return s, err
 	}
+	if s, ok, err := b.sessionCall(f, name, c); ok {
+		return s, err
+	}
 	if s, ok, err := b.callerCall(f, name, c); ok {
 		return s, err
 	}

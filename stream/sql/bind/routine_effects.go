@@ -116,7 +116,7 @@ func (b *binder) compileBody(f *catalog.Function, r *catalog.Routine) (*plpgsql.
 }
 
 // writingFunctions lists the built-in functions whose effects only a block can have.
-var writingFunctions = []string{"setval"}
+var writingFunctions = append([]string{"setval", "pg_notify"}, lockFunctions...)
 
 // scanFragment parses a fragment of r, and adds to its Writes and Names.
 func (b *binder) scanFragment(f *plpgsql.Fragment, r *catalog.Routine) error {

@@ -120,7 +120,7 @@ func isBareSelect(raw *parse.Raw) bool {
 func takesVariables(tree ast.Stmt) bool {
 	switch s := tree.(type) {
 	case *ast.SelectStmt, *ast.InsertStmt, *ast.UpdateStmt, *ast.DeleteStmt, *ast.MergeStmt,
-		*ast.CallStmt:
+		*ast.CallStmt, *ast.NotifyStmt, *ast.LockStmt:
 		return true
 	case *ast.CreateTableAsStmt:
 		return s.ObjType != ast.OBJECT_MATVIEW

@@ -333,7 +333,7 @@ func (b *binder) mayFireTriggers(st statement.Statement) bool {
 	for _, s := range list {
 		r := b.catalog.ByID(statement.Target(s))
 		if insert, ok := s.(*statement.Insert); ok && insert.Conflict == nil && r != nil {
-			if r.HasTriggers() {
+			if b.fires(r, catalog.OnInsert) {
 				return true
 			}
 		} else if r != nil {
@@ -341,7 +341,7 @@ func (b *binder) mayFireTriggers(st statement.Statement) bool {
 		}
 	}
 	for i := 0; i < len(changed); i++ {
-		if b.catalog.ByID(changed[i]).HasTriggers() {
+		if b.fires(b.catalog.ByID(changed[i]), ^catalog.Event(0)) {
 			return true
 		}
 		for _, child := range b.catalog.ReferredBy(changed[i]) {
@@ -351,4 +351,14 @@ func (b *binder) mayFireTriggers(st statement.Statement) bool {
 		}
 	}
 	return false
+}
+
+// Fires reports whether a relation has an enabled trigger for one of some events.
+func Fires(r *catalog.Relation, events catalog.Event) bool {
+	return slices.ContainsFunc(r.Triggers(), func(t catalog.Trigger) bool { return t.Fires(events) })
+}
+
+func (b *binder) fires(r *catalog.Relation, events catalog.Event) bool {
+	b.Pay(len(r.Options.Get(catalog.OptionTriggers)) / 8)
+	return Fires(r, events)
 }
