@@ -11,8 +11,8 @@ import (
 // meter does, so that a verifier gets the result that validators got.
 const MaxComputeWork = 1_000_000
 
-var errComputeWork = value.Errorf(value.StateTooLarge,
-	"a call of a function exceeds the fixed limit of %d units of work", MaxComputeWork)
+var errComputeWork = routine.WithContext(value.Errorf(value.StateTooLarge,
+	"a call of a function exceeds the fixed limit of %d units of work", MaxComputeWork), "")
 
 // stepCalls is the price of an instruction, in calls.
 const stepCalls = 8

@@ -39,7 +39,7 @@ type Errors struct {
 	input []byte
 	text  []byte
 	ctx   *Context // that pays for them; nil: none
-	// raised has the error of RAISE with the least message for each SQLSTATE; see Explain.
+	// raised has the error of a routine or a domain with the least message for each SQLSTATE; see Explain.
 	raised map[string]*value.Error
 }
 
@@ -80,7 +80,7 @@ func (e *Errors) Add(op int, expression, sqlState string, cols []*value.Vec, i i
 // AddError is Add for the error of an expression, which may have called a routine.
 func (e *Errors) AddError(op int, expression string, of fn.RowError, b *batch.Batch) {
 	err := of.Err
-	if old := e.raised[err.SQLState]; err.GetFields().Raised && (old == nil || err.Msg < old.Msg) {
+	if old := e.raised[err.SQLState]; err.Fields != nil && (old == nil || err.Msg < old.Msg) {
 		if e.raised == nil {
 			e.raised = map[string]*value.Error{}
 		}

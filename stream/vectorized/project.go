@@ -47,7 +47,7 @@ func (e *evaluator) at(c *chunk, sel []int32) *value.Vec {
 		e.in.Cols[i] = c.cols[i].narrow(c.n, sel, &e.rows).flat(&e.bufs[k])
 	}
 	v, errs := e.prog.Eval(&e.in, e.ctx.Env)
-	if len(errs) > 0 && errs[0].Err.GetFields().Raised {
+	if len(errs) > 0 && errs[0].Err.Fields != nil {
 		must(errs[0].Err)
 	} else if len(errs) > 0 {
 		must(engine.ScalarError(errs[0].Err.SQLState, e.name))

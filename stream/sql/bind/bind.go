@@ -278,6 +278,13 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 		return b.setConstraints(s)
 	case *ast.ExplainStmt:
 		return b.explain(s)
+	}
+	return b.utilityStatement(b.raw.Tree)
+}
+
+// utilityStatement continues bindStatement with the statements about roles, calls and maintenance.
+func (b *binder) utilityStatement(tree ast.Stmt) (statement.Statement, error) {
+	switch s := tree.(type) {
 	case *ast.GrantStmt:
 		return b.grant(s)
 	case *ast.GrantRoleStmt:
@@ -307,7 +314,7 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 			return b.maintenance(s)
 		}
 	}
-	return b.definitionStatement(b.raw.Tree)
+	return b.definitionStatement(tree)
 }
 
 // definitionStatement continues bindStatement with the statements that change the catalog.

@@ -154,6 +154,12 @@ func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scala
 		return scalar{}, b.unsupported(at, strings.ToUpper(name)+" is",
 			"Use "+window+" in FROM, which adds the columns window_start and window_end.")
 	}
+	return b.overloadedCall(f, name, c)
+}
+
+// overloadedCall binds a call whose arguments select a built-in or user-defined function.
+func (b *binder) overloadedCall(f *ast.FuncCall, name string, c *exprContext) (scalar, error) {
+	at := f.Location()
 	if b.namesUserParameters(f) {
 		return b.userFunctionCall(f, b.catalog, "", c)
 	}

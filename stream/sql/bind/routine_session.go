@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/sql/parse"
+	"weir/stream/sql/plpgsql"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
 )
@@ -15,9 +16,9 @@ import (
 func withVariables(v *statement.Variables) func(*binder) (statement.Statement, error) {
 	return func(b *binder) (statement.Statement, error) {
 		if v.References = nil; takesVariables(b.raw.Tree) {
+			u := v.Unit.(*plpgsql.Unit)
 			b.routine = &frame{
-				Frame: v.Frame, unit: v.Unit, Fragment: &v.Unit.Fragments[v.Fragment],
-				references: &v.References,
+				Frame: v.Frame, unit: u, Fragment: &u.Fragments[v.Fragment], references: &v.References,
 			}
 		}
 		return b.ignoringStorage()

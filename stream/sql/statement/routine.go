@@ -6,7 +6,6 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/routine"
-	"weir/stream/sql/plpgsql"
 	"weir/stream/value"
 )
 
@@ -21,7 +20,7 @@ type Frame struct {
 
 // Variables are those that one fragment of a routine can see. Frame must have their values.
 type Variables struct {
-	Unit     *plpgsql.Unit
+	Unit     any // a *plpgsql.Unit, whose package needs the parser
 	Fragment int
 	Frame    Frame
 	// References is set by the binder.
