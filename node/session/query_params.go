@@ -39,8 +39,8 @@ func declaredType(oid uint32, rules protocol.Rules, cat *catalog.Catalog) value.
 	return t
 }
 
-// baseType returns the type of a parameter that is declared with a type whose values have type t. It
-// has no modifier, since the value is checked where it is assigned.
+// baseType returns the type of a parameter that is declared with a type whose values have type t.
+// It has no modifier, since the value is checked where it is assigned.
 func baseType(t value.Type) value.Type {
 	if t.HoldsRows() || t.Read() {
 		return t

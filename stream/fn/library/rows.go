@@ -14,7 +14,8 @@ func overRows(f *fn.Form) bool { return f.Result == fn.Rows || slices.Contains(f
 // part only if an argument calls for them, so that untyped arguments resolve as in protocol
 // version 3, which lacks them. The binder builds ARRAY[...] of records by itself.
 func (t *table) candidates(name string, kinds []fn.Shape) []*fn.Form {
-	if slices.Contains(kinds, fn.Rows) || name == "array_fill" && slices.Contains(kinds, value.Record) {
+	if slices.Contains(kinds, fn.Rows) ||
+		name == "array_fill" && slices.Contains(kinds, value.Record) {
 		return slices.Concat(t.byName[name], t.rows[name])
 	}
 	return t.byName[name]

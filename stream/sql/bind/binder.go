@@ -101,7 +101,7 @@ type binder struct {
 	inserted    []int              // the columns for which the current INSERT has values
 	insertParts map[int][]ast.Node // the fields and subscripts in its column list, by position
 	inInsert    bool               // binding INSERT's VALUES, which allow DEFAULT
-	inSetOf     bool               // binding the type after SETOF, in which a relation stands for its columns
+	inSetOf     bool               // binding SETOF t, where a relation is no row type
 	inDefault   bool               // binding a column default
 	sorting     bool               // order.ByRanks is running
 	lateness    int64              // the view's allowed_lateness in µs, or 0

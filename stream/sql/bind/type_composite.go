@@ -304,7 +304,8 @@ func (b *binder) checkInlinable(s *ast.CreateFunctionStmt) error {
 		elem := *name
 		elem.ArrayBounds, b.inSetOf = nil, name.Setof
 		r := b.definitionNamed(&elem)
-		if b.inSetOf = false; r != nil && !r.IsEnum() && (!r.IsComposite() || name.Setof || hasDomain(r.Type())) {
+		b.inSetOf = false
+		if r != nil && !r.IsEnum() && (!r.IsComposite() || name.Setof || hasDomain(r.Type())) {
 			return b.unsupported(name.Location(), "the type "+r.Name+" in this kind of function is",
 				"Use LANGUAGE sql or plpgsql.")
 		}
