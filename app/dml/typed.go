@@ -32,10 +32,11 @@ func RunTyped(
 	if rej == nil {
 		rej = write(c.w)
 	}
-	for _, finish := range []func() *tx.Reject{r.triggers.endStatements, c.Done, r.triggers.fire} {
-		if rej == nil {
-			rej = finish()
-		}
+	if rej == nil {
+		rej = r.triggers.endStatements()
+	}
+	if rej == nil {
+		rej = r.triggers.fire(c.checker.runBefore)
 	}
 	return c, rej
 }

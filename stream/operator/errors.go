@@ -39,7 +39,7 @@ type Errors struct {
 	input []byte
 	text  []byte
 	ctx   *Context // that pays for them; nil: none
-	// raised has the error of a routine or a domain with the least message for each SQLSTATE; see Explain.
+	// raised has, for each SQLSTATE, the least error of a routine or a domain; see Explain.
 	raised map[string]*value.Error
 }
 
