@@ -36,7 +36,7 @@ var unreadFields = map[string]string{
 	"it is about storage, locks or plans, and changes no result": `
 		ColumnDef.Compression ColumnDef.Storage* ColumnDef.Fdwoptions CommonTableExpr.Ctematerialized
 		Constraint.Indexspace DropStmt.Concurrent IndexStmt.Concurrent
-		RefreshMatViewStmt.Concurrent`,
+		LockStmt.Nowait RefreshMatViewStmt.Concurrent`,
 	"there is no inheritance and no typed table": `
 		Constraint.IsNoInherit RangeVar.Inh RenameStmt.Behavior`,
 	"nothing depends on the constraint of a domain": `AlterDomainStmt.Behavior`,

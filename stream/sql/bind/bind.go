@@ -239,11 +239,6 @@ func (b *binder) bindStatement() (statement.Statement, error) {
 	if c.CreateModel != nil {
 		return b.createModel(c.CreateModel)
 	}
-	if b.routine != nil {
-		if st, err := b.notifyOrLock(); st != nil || err != nil {
-			return st, err
-		}
-	}
 	if !b.rules.Supports(b.since(b.raw.Tree)) {
 		return b.legacyStatement(b.raw.Tree)
 	}

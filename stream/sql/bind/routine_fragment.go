@@ -53,6 +53,9 @@ func Fragment(
 	} else if !isBareSelect(raw) || bindWith(evaluate) != nil {
 		out.Expr = nil
 		err = bindWith(func(b *binder) (err error) {
+			if out.Statement, err = b.notifyOrLock(); out.Statement != nil || err != nil {
+				return err
+			}
 			if !takesVariables(raw.Tree) {
 				b.routine = nil
 			}
@@ -120,7 +123,7 @@ func isBareSelect(raw *parse.Raw) bool {
 func takesVariables(tree ast.Stmt) bool {
 	switch s := tree.(type) {
 	case *ast.SelectStmt, *ast.InsertStmt, *ast.UpdateStmt, *ast.DeleteStmt, *ast.MergeStmt,
-		*ast.CallStmt, *ast.NotifyStmt, *ast.LockStmt:
+		*ast.CallStmt:
 		return true
 	case *ast.CreateTableAsStmt:
 		return s.ObjType != ast.OBJECT_MATVIEW
