@@ -65,3 +65,8 @@ SELECT * FROM count_in((SELECT max(n) + 1 FROM counted)) WITH ORDINALITY AS c(a,
 SELECT c.n, g FROM counted c LEFT JOIN generate_series(2, (SELECT max(n) FROM counted WHERE n <= c.n)) g ON true
 SELECT * FROM unnest(ARRAY(SELECT n FROM counted ORDER BY n DESC)) WITH ORDINALITY ORDER BY ordinality
 SELECT * FROM generate_series(1, (SELECT n FROM counted))
+CREATE FUNCTION pairs(most int) RETURNS TABLE (n int, twice int) LANGUAGE sql AS 'SELECT n, 2 * n FROM counted WHERE n <= most'
+CREATE FUNCTION singles(most int) RETURNS SETOF int LANGUAGE sql AS 'SELECT n FROM counted WHERE n <= most'
+SELECT pairs(2)
+SELECT singles(2) ORDER BY 1 DESC
+SELECT 1 IN (SELECT singles((SELECT 2)))

@@ -36,7 +36,7 @@ func fallbackFunctions() []*fn.Form {
 		total("hashtextextended", value.Int8, func(a []value.Datum) value.Datum {
 			return value.NewInt8(int64(lookup3(a[0].S, uint64(a[1].I))))
 		}, value.Text, value.Int8),
-		fn.Define("bits", value.Int8, leadingBits, value.Text, value.Int4),
+		fn.Define("bits", value.Int8, leadingBits, value.Text, value.Int4).Costs(fn.Work{Bytes: 8}),
 	})
 }
 

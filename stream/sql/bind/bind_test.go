@@ -159,7 +159,7 @@ func TestGoldens(t *testing.T) {
 	datadriven.Walk(t, "testdata/bind", func(t *testing.T, path string) {
 		cat := newCatalog(t)
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			opts := sql.Options{Role: "weir"}
+			opts := sql.Options{Role: "weir", CheckBodies: true}
 			for _, a := range d.CmdArgs {
 				if a.Key == "params" {
 					for _, v := range a.Vals {

@@ -94,6 +94,10 @@ func describeDDL(b *strings.Builder, cat *catalog.Catalog, st sql.Statement) {
 			fmt.Fprintf(b, "%s returns a table\n", s.Function.Signature())
 			return
 		}
+		if f := s.Function; f.IsRoutine() {
+			fmt.Fprintf(b, "%s is a routine, interpreted=%t\n", f.Signature(), f.Interpreted())
+			return
+		}
 		e, _, err := expr.DecodeExpr(s.Function.Body)
 		if err != nil {
 			panic(err)

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -63,4 +64,30 @@ func (b *binder) mentionsSubquery(n ast.Node) (found bool) {
 		return !found
 	})
 	return found
+}
+
+// tableCallToFrom rewrites SELECT f(x), for a table function, to SELECT f FROM f(x) f. It returns
+// any other query unchanged.
+func (b *binder) tableCallToFrom(q *ast.SelectStmt) *ast.SelectStmt {
+	if len(Items(q.TargetList)) != 1 || HasItems(q.FromClause) ||
+		!b.rules.Supports(feature.Routines) {
+		return q
+	}
+	target, _ := q.TargetList.Items[0].(*ast.ResTarget)
+	if target == nil {
+		return q
+	}
+	call, _ := target.Val.(*ast.FuncCall)
+	if call == nil || !b.callsKind(call, catalog.TableFunction) {
+		return q
+	}
+	const table = "weir.function"
+	item := ast.NewRangeFunction(false, false, false, ast.NewNodeList(ast.NewNodeList(call)),
+		ast.NewAlias(table, nil), nil)
+	item.SetLocation(call.Location())
+	out := *q
+	out.FromClause = ast.NewNodeList(item)
+	out.TargetList = ast.NewNodeList(ast.NewResTarget(
+		cmp.Or(target.Name, LastPart(call.Funcname)), ast.NewColumnRef(ast.NewString(table))))
+	return &out
 }

@@ -44,6 +44,7 @@ func (b *binder) block(q *ast.SelectStmt) (*block, error) {
 	if err := b.unsupportedClauses(q); err != nil {
 		return nil, err
 	}
+	q = b.tableCallToFrom(q)
 	blk := &block{seen: map[int]int{}}
 	var err error
 	nows := len(b.viewNows)

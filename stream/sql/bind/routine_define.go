@@ -137,6 +137,8 @@ func (b *binder) checkRoutineReplacement(old, f *catalog.Function) error {
 				fields[i] = value.Field{Name: c.Name, Type: c.Type}
 			}
 			t, _ = value.RecordOf(fields)
+		} else if t.Kind == value.Record && (was == nil || now == nil) {
+			t, _ = value.RecordOf(t.RecordFields()) // a table function does not keep the type's name
 		}
 		key = [3]any{returnsSet(f) || columns != nil, catalog.ReturnsValue, t}
 		if r != nil && r.Returns != catalog.ReturnsOutputs {
@@ -154,7 +156,7 @@ func (b *binder) checkRoutineReplacement(old, f *catalog.Function) error {
 	}
 	compared.SetDefaults(f.Defaults())
 	for i, a := range old.Args {
-		if a.Name != "" && a.Name != f.Args[i].Name {
+		if a.Name != "" && a.Name != f.Args[i].Name && compared.Result != noType {
 			return b.errorf(b.raw.Offset, "42P13", "cannot change name of input parameter %q", a.Name)
 		}
 	}
