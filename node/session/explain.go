@@ -9,6 +9,7 @@ import (
 
 	"weir/node/pgwire"
 	"weir/stream/engine"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -108,7 +109,7 @@ func (s *session) explainGraph(
 		return nil, nil
 	}
 	switch {
-	case st.Analyze && st.Select != nil && st.Select.CallsRoutines:
+	case st.Analyze && callsRoutine(st.Plan):
 		return nil, &pgwire.Error{
 			SQLState: "0A000", Hint: "Use EXPLAIN without ANALYZE.",
 			Message: "EXPLAIN ANALYZE cannot run a routine that executes statements",
@@ -164,4 +165,9 @@ func (s *session) analyze(
 	g.Info = append(g.Info, fmt.Sprintf("rows: %d", a.Len()),
 		fmt.Sprintf("time: %.3f ms", time.Since(start).Seconds()*1000))
 	return g, nil
+}
+
+func callsRoutine(n plan.Node) bool {
+	return slices.ContainsFunc(n.Scalars(), expr.CallsRoutine) ||
+		slices.ContainsFunc(n.Children(), callsRoutine)
 }
