@@ -3,7 +3,6 @@ package routine
 import (
 	_ "embed"
 	"strings"
-	"sync"
 
 	"weir/internal/canon"
 )
@@ -146,7 +145,7 @@ func Decode(b []byte, fragments int) (*Program, error) {
 //go:embed conditions.txt
 var conditionList string
 
-var conditions = sync.OnceValue(func() map[string][]string {
+var conditions = func() map[string][]string {
 	out := map[string][]string{}
 	for line := range strings.Lines(conditionList) {
 		if f := strings.Fields(line); f[0] != "#" {
@@ -154,10 +153,10 @@ var conditions = sync.OnceValue(func() map[string][]string {
 		}
 	}
 	return out
-})
+}()
 
 // Condition returns the SQLSTATEs with a name such as unique_violation. A few names have two.
-func Condition(name string) []string { return conditions()[name] }
+func Condition(name string) []string { return conditions[name] }
 
 // IsSQLState reports whether s consists of five digits or capital letters.
 func IsSQLState(s string) bool {
