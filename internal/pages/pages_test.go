@@ -133,6 +133,7 @@ var readers = []struct {
 		[]string{
 			"docs/sql/streams.md", "docs/sql/tables.md", "docs/sql/indexes.md", "docs/sql/objects.md",
 			"docs/sql/user-functions.md",
+			"docs/sql/routines.md", "docs/sql/triggers.md", "docs/sql/types.md",
 			"docs/sql/retention.md", "docs/sql/queries.md", "docs/sql/row-patterns.md",
 			"docs/sql/forecasting.md",
 			"docs/sql/proofs.md", "docs/sql/changing-data.md", "docs/sql/transactions.md",

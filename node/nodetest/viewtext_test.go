@@ -257,8 +257,9 @@ func TestOldBodyIsNeverKeptSilently(t *testing.T) {
 	n.run("CREATE OR REPLACE MATERIALIZED VIEW kept AS SELECT vat(net) FROM sale")
 	n.refuses(create+"7", "0A000", `materialized view "public.kept"`)
 	n.run("DROP MATERIALIZED VIEW kept", "CREATE FUNCTION f(x int) RETURNS int RETURN vat(x)")
-	n.refuses(create+"f(x)", "0A000", "calls itself")
-	n.run("CREATE STREAM s (a int CHECK (f(a) > 0))")
+	n.run(create + "f(x)")
+	n.refuses("SELECT f(1)", "54001", "256 levels")
+	n.run(create+"19", "CREATE STREAM s (a int CHECK (f(a) > 0))")
 	n.refuses(create+"7", "0A000", `stream "s"`)
 
 	old := startViewNet(t, 2)
