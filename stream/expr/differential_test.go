@@ -261,12 +261,14 @@ func beyondWeir(sql string, pg, weir answer) bool {
 	return pg.typ == "numeric" && len(strings.Trim(pg.text, "-")) > value.MaxPrecision
 }
 
-// closeFloats reports whether two floats are the same but for their last digits: the functions of
-// C's library are not rounded correctly.
+// closeFloats reports whether two floats, or arrays of them, are the same but for their last
+// digits: the functions of C's library are not rounded correctly.
 func closeFloats(a, b string) bool {
-	x, err1 := strconv.ParseFloat(strings.Trim(a, `"'{}`), 64)
-	y, err2 := strconv.ParseFloat(strings.Trim(b, `"'{}`), 64)
-	return err1 == nil && err2 == nil && math.Abs(x-y) <= 1e-14*math.Abs(x)
+	return slices.EqualFunc(strings.Split(a, ","), strings.Split(b, ","), func(a, b string) bool {
+		x, err1 := strconv.ParseFloat(strings.Trim(a, `"'{}`), 64)
+		y, err2 := strconv.ParseFloat(strings.Trim(b, `"'{}`), 64)
+		return a == b || err1 == nil && err2 == nil && math.Abs(x-y) <= 1e-14*math.Abs(x)
+	})
 }
 
 // excerpt shortens a text for a failure.
