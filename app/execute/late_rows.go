@@ -29,7 +29,9 @@ func (b *blockState) edges() *catalogEdges {
 		return e
 	}
 	*e = catalogEdges{
-		b.x.Catalog, map[uint32][]*catalog.Relation{}, map[uint32][]*catalog.Relation{},
+		b.x.Catalog,
+		map[uint32][]*catalog.Relation{},
+		map[uint32][]*catalog.Relation{},
 		map[uint32]bool{},
 	}
 	triggers := slices.ContainsFunc(e.of.All(), (*catalog.Relation).HasTriggers)

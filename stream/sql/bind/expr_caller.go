@@ -55,9 +55,9 @@ func (b *binder) callerCall(f *ast.FuncCall, name string, c *exprContext) (
 	return scalar{expr: e, at: f.Location()}, true, err
 }
 
-// inOwnText reports whether an expression is written in a routine's statement, and is not stored.
+// inOwnText reports whether an expression is written in the statement itself, and is not stored.
 func (b *binder) inOwnText(c *exprContext) bool {
-	return b.frame != nil && b.expansion == nil && len(b.applying) == 0 && !b.storesRole(c.clause)
+	return b.expansion == nil && len(b.applying) == 0 && !b.storesRole(c.clause)
 }
 
 // withOwnCaller applies Options.OwnCaller to a call in the text.

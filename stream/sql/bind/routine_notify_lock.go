@@ -29,13 +29,18 @@ var lockFunctions = []string{
 
 // sessionOnly has a hint for each function that needs a session, by the start of its name.
 var sessionOnly = [][2]string{
-	{"pg_advisory_lock", hintXactLock}, {"pg_try_advisory_lock", hintXactLock},
+	{"pg_advisory_lock", hintXactLock},
+	{"pg_try_advisory_lock", hintXactLock},
 	{"pg_advisory_unlock", hintXactLock},
 	{"pg_sleep", "A routine runs within a block, which cannot wait. Sleep in the client."},
-	{"pg_cancel_backend", hintNoSession}, {"pg_terminate_backend", hintNoSession},
-	{"pg_backend_pid", hintNoSession}, {"pg_listening_channels", hintNoSession},
-	{"inet_client_", hintNoSession}, {"inet_server_", hintNoSession},
-	{"txid_current", hintNoSession}, {"pg_current_xact_id", hintNoSession},
+	{"pg_cancel_backend", hintNoSession},
+	{"pg_terminate_backend", hintNoSession},
+	{"pg_backend_pid", hintNoSession},
+	{"pg_listening_channels", hintNoSession},
+	{"inet_client_", hintNoSession},
+	{"inet_server_", hintNoSession},
+	{"txid_current", hintNoSession},
+	{"pg_current_xact_id", hintNoSession},
 	{"set_config", "Set it before the call, or use a variable."},
 }
 

@@ -62,7 +62,8 @@ func (v *validity) constraints(e expr.Expr, d *catalog.Relation) (list []expr.Ex
 	b, name, notNull := v.b, expr.QuoteIdent(d.Name), false
 	require := func(condition expr.Expr, constraint string) expr.Expr {
 		return &expr.Call{Fn: library.Require, T: boolType, Args: []expr.Expr{
-			condition, expr.Const{D: value.NewText(name), T: textType},
+			condition,
+			expr.Const{D: value.NewText(name), T: textType},
 			expr.Const{D: value.NewText(constraint), T: textType},
 		}}
 	}
