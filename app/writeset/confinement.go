@@ -123,6 +123,7 @@ func (s *State) readsIdentity(code []byte) bool {
 	s.Budget.Take(int64(len(code) >> 10))
 	return slices.ContainsFunc(
 		[]string{"session_user", "current_subject", "current_key", string(volatile.Routine)},
+		//weir:superlinear the names are short constants
 		func(name string) bool { return bytes.Contains(code, []byte(name)) })
 }
 

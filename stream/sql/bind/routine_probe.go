@@ -1,16 +1,24 @@
 package bind
 
 import (
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
 )
 
-var functionProbe = regexp.MustCompile(
-	`^SELECT (?:\* |1 )?FROM (?:pg_catalog\.)?pg_proc WHERE proname = '(\w+)'$`)
+// probedName returns the name that the text of a query looks up in pg_proc, or "".
+func probedName(text string) string {
+	head, name, _ := strings.Cut(text, "pg_proc WHERE proname = '")
+	name, rest, _ := strings.Cut(name, "'")
+	if rest != "" || !slices.Contains([]string{"SELECT FROM ", "SELECT * FROM ", "SELECT 1 FROM "},
+		strings.TrimSuffix(head, "pg_catalog.")) {
+		return ""
+	}
+	return name
+}
 
 // laterFunctions came after PostgreSQL 15. The list must not change within a protocol version.
 var laterFunctions = []string{
@@ -30,12 +38,12 @@ func (b *binder) probeFunction(e *ast.SubLink, c *exprContext) (exists, ok bool)
 	if from, _ := q.FromClause.Items[0].(*ast.RangeVar); from == nil || from.RelName != "pg_proc" {
 		return false, false
 	}
-	m := functionProbe.FindStringSubmatch(q.SqlString())
-	if m == nil {
+	name := probedName(q.SqlString())
+	if name == "" {
 		return false, false
 	}
 	all := b.catalog.Functions("")
 	b.Pay(len(all))
-	exists = slices.ContainsFunc(all, func(f *catalog.Function) bool { return f.Name == m[1] })
-	return exists, exists || slices.Contains(laterFunctions, m[1])
+	exists = slices.ContainsFunc(all, func(f *catalog.Function) bool { return f.Name == name })
+	return exists, exists || slices.Contains(laterFunctions, name)
 }

@@ -1,8 +1,8 @@
 package bind
 
 import (
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -48,13 +48,18 @@ func (b *binder) noteVariable(parts []string, star, expands bool, at int) {
 	*fr.references = append(*fr.references, r)
 }
 
-// missingCatalog matches the errors for the names that only sessions have.
-var missingCatalog = regexp.MustCompile(`^(relation|schema|function) "?(pg_|information_schema)`)
+// missesCatalog reports whether an error message is about a name that only sessions have.
+func missesCatalog(message string) bool {
+	kind, name, _ := strings.Cut(message, " ")
+	name = strings.TrimPrefix(name, `"`)
+	return (kind == "relation" || kind == "schema" || kind == "function") &&
+		(strings.HasPrefix(name, "pg_") || strings.HasPrefix(name, "information_schema"))
+}
 
 // explainMissingCatalog replaces the error for such a name in a routine.
 func explainMissingCatalog(err error) error {
 	e, ok := err.(*parse.Error)
-	if !ok || !missingCatalog.MatchString(e.Message) {
+	if !ok || !missesCatalog(e.Message) {
 		return err
 	}
 	return &parse.Error{
