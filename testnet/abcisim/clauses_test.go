@@ -28,7 +28,7 @@ func TestClausesOfDefinitionsAreNotIgnored(t *testing.T) {
 		{"CREATE TABLE n (k text COMPRESSION other)", "22023"},
 		{"GRANT USAGE ON SCHEMA public TO PUBLIC WRITERS (w)", "42601"},
 		{function + "'SELECT 1 AS OF HEIGHT 1'", "0A000"},
-		{function + "'SELECT abs(1 IGNORE NULLS)'", "42601"},
+		{function + "'SELECT abs(1 IGNORE NULLS)'; DO 'BEGIN PERFORM f(); END'", "42601"},
 	} {
 		x.expect(c[0]+": "+x.Exec(c[0], false), c[1])
 	}

@@ -53,7 +53,7 @@ const (
 func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 	_ scalar, ok bool, err error,
 ) {
-	if b.routine == nil {
+	if b.routine == nil || b.routine.references != nil {
 		return scalar{}, false, nil
 	}
 	refused := slices.IndexFunc(sessionOnly, func(s [2]string) bool {
@@ -61,6 +61,9 @@ func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 	})
 	if refused < 0 && name != "pg_notify" && !slices.Contains(lockFunctions, name) ||
 		len(Items(f.Funcname)) == 1 && b.userDefined(name) && b.catalog.SystemFunctions(name) == nil {
+		return scalar{}, false, nil
+	}
+	if refused >= 0 && b.catalog.SystemFunctions(name) != nil { // a DO block that a session runs
 		return scalar{}, false, nil
 	}
 	if refused >= 0 {
