@@ -133,7 +133,7 @@ func (d *Runner) alterRows(
 			return writer.Rewrite(rows, s.Set, !d.s.X.Rules.Has(legacy.RewriteSkipsHistory))
 		}
 		d.addStep(func(b Block) { writer.Deltas(b.Stage) })
-	case s.Judged:
+	case s.Verify:
 		writer := dml.Writer(d.s, now, d.s.Budget)
 		writer.KeptChecks, w = s.KeptChecks, writer.ValidateAll
 	}

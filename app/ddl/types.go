@@ -17,7 +17,7 @@ func (d *Runner) followDomain(s *sql.Alter) *tx.Reject {
 	for _, one := range s.Followers {
 		old := d.s.Catalog().ByID(one.Relation.ID)
 		d.s.ChargeCatalog(1)
-		if one.Judged && d.isLarge(old.ID) { // a later failure could not undo the domain's change
+		if one.Verify && d.isLarge(old.ID) { // a later failure could not undo the domain's change
 			rej := tx.RejectSQL("54000", "table "+quote(old)+" is too large to be validated by ALTER DOMAIN")
 			rej.Hint = "Add a CHECK constraint to the table instead."
 			return rej

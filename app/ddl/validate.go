@@ -25,11 +25,11 @@ func (d *Runner) deferValidation(old *catalog.Relation, s *sql.Alter) (bool, *tx
 	if now.Kind != catalog.Table || s.Set != nil {
 		return false, nil
 	}
-	c := dml.AddedConstraints(old, now, s.Judged)
+	c := dml.AddedConstraints(old, now, s.Verify)
 	if c == nil || !d.isLarge(old.ID) {
 		return false, nil
 	}
-	if d.s.X.Rules.Supports(feature.NullColumnConstraints) && !s.Judged && onNullColumns(c, old, now) {
+	if d.s.X.Rules.Supports(feature.NullColumnConstraints) && !s.Verify && onNullColumns(c, old, now) {
 		return true, nil
 	}
 	rej := table.TooManyRows()

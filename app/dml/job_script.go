@@ -149,7 +149,7 @@ func (p *program) volatile() bool {
 func (r *step) runStages(rows []stored) (_ []stored, affected int64, rej *tx.Reject) {
 	for _, p := range r.p.stages {
 		st, _ := p.stmt.(*sql.Alter)
-		if affected = 0; len(rows) == 0 || st != nil && st.Set == nil && !st.Judged {
+		if affected = 0; len(rows) == 0 || st != nil && st.Set == nil && !st.Verify {
 			continue // stored rows are valid under the new definition
 		}
 		r.s.Custom = p.stmt.Common().Custom

@@ -118,7 +118,7 @@ func sqlState(err error) string {
 // member may learn that much, as it would by proposing the statement.
 func (m *Migrator) screenPlan(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject {
 	rej := m.mayScan(cat, named, map[uint32]bool{})
-	if st, ok := stmt.(*sql.Alter); !m.Member && ok && (st.Set != nil || st.Judged) {
+	if st, ok := stmt.(*sql.Alter); !m.Member && ok && (st.Set != nil || st.Verify) {
 		return rej
 	}
 	m.blind = m.blind || rej != nil

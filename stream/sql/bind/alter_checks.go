@@ -73,7 +73,7 @@ func (c *alteration) rebind(names []string, col int) error {
 			return err
 		}
 		c.reprint(k)
-		c.st.Judged, c.recheck[k.Name] = true, true
+		c.st.Verify, c.recheck[k.Name] = true, true
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func (c *alteration) addColumn(cmd *ast.AlterTableCmd) error {
 	if c.added[last] = c.next.Columns[last]; fill != nil {
 		c.set[last] = fill
 	}
-	c.st.Judged = c.st.Judged || validate
+	c.st.Verify = c.st.Verify || validate
 	return nil
 }
 
@@ -159,7 +159,7 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 		col.Default, col.DomainDefault = nil, false
 	}
 	if col.Domain = c.b.domainNamed(name); col.Domain != 0 || t.HoldsRows() {
-		c.st.Judged, c.recheck[catalog.DomainCheckName(i)] = true, true
+		c.st.Verify, c.recheck[catalog.DomainCheckName(i)] = true, true
 	}
 	checks := c.dropLengthChecks(i)
 	// Enums and network addresses are stored as text, but not every text is a valid value.
@@ -178,7 +178,7 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 			return err
 		}
 	}
-	c.st.Judged = c.st.Judged || length > 0
+	c.st.Verify = c.st.Verify || length > 0
 	c.retyped = append(c.retyped, retyped{i, checks})
 	return c.b.addLengthCheck(c.next, i, length)
 }

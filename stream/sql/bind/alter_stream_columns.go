@@ -64,7 +64,7 @@ func (b *binder) alterStreamColumns(s *ast.AlterTableStmt) (statement.Statement,
 	if len(c.next.ShownColumns()) == 0 {
 		return nil, b.unsupported(c.at, "a stream without columns is", "")
 	}
-	c.next.Oldest, c.st.Judged = c.old.Oldest, false
+	c.next.Oldest, c.st.Verify = c.old.Oldest, false
 	return c.end()
 }
 

@@ -188,7 +188,7 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	if err != nil {
 		return err
 	}
-	c.st.Judged = c.st.Judged || validate
+	c.st.Verify = c.st.Verify || validate
 	if !known {
 		return c.b.unsupported(c.at, "this form of ALTER TABLE is", "")
 	}

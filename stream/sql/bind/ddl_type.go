@@ -423,7 +423,7 @@ func (b *binder) followDomain(st *statement.Alter, validate, renames bool) error
 		next.Version++
 		c := &alteration{b: b, old: old, next: &next}
 		st.Followers = append(st.Followers,
-			&statement.Alter{Relation: &next, Judged: validate, KeptChecks: c.keptChecks()})
+			&statement.Alter{Relation: &next, Verify: validate, KeptChecks: c.keptChecks()})
 	}
 	return nil
 }

@@ -18,8 +18,8 @@ type Alter struct {
 	// Set rewrites the existing rows. It holds one expression over the old columns for each column of
 	// the new definition, and is nil if the stored rows stay unchanged.
 	Set []expr.Expr
-	// Judged is set if existing rows must be validated against the constraints of the new definition.
-	Judged bool
+	// Verify is set if existing rows must be validated against the constraints of the new definition.
+	Verify bool
 	// KeptChecks is true for each CHECK constraint of Relation that the statement does not affect.
 	// Existing rows are not validated against those.
 	KeptChecks []bool
