@@ -168,6 +168,8 @@ func abciResults(results []tx.Result, raws [][]byte) []*abci.ExecTxResult {
 			out[i].Code, out[i].Log = r.Rejected.Code, r.Rejected.Error()
 		} else if len(r.Ops) > 0 && r.Ops[0].Resend {
 			out[i].Log = ResentLog
+		} else if r.Group {
+			out[i].Log = groupLog(r.Ops)
 		}
 	}
 	return out

@@ -47,25 +47,25 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	if len(answer.Rows) == 0 {
+	if len(answer) == 0 {
 		return tx.RejectSQL("22023", "the query returns no rows to train on")
 	}
 	types := plan.Types(s.Source.Schema())
-	if work := training.EncodeWork(len(answer.Rows), types); work > 0 {
+	if work := training.EncodeWork(len(answer), types); work > 0 {
 		d.s.Budget.Take(work)
 	}
-	options, err := training.Encode(s.Training, types, answer.Rows)
+	options, err := training.Encode(s.Training, types, answer)
 	if err != nil {
 		return tx.RejectSQL("22023", err.Error())
 	}
 	m := s.Function.Model()
-	m.Height, m.Rows = d.s.Height, int64(len(answer.Rows))
+	m.Height, m.Rows = d.s.Height, int64(len(answer))
 	sql.SetModel(s.Function, m)
 	if rej := d.createFunction(&s.CreateFunction); rej != nil {
 		return rej
 	}
-	d.s.Budget.Take(training.BeginWork(len(answer.Rows), len(answer.Rows[0])))
-	training.Begin(unit, s.Function.ID, options, answer.Rows)
+	d.s.Budget.Take(training.BeginWork(len(answer), len(answer[0])))
+	training.Begin(unit, s.Function.ID, options, answer)
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "00000",
 		Message:  fmt.Sprintf("model %q is being trained in the background", s.Function.Name),

@@ -157,7 +157,7 @@ func (d *Runner) createAs(s *sql.CreateTableAs) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	rows := answer.Rows
+	rows := answer
 	for i, r := range rows { // add the hidden row number, which the insert sets
 		rows[i] = append(r[:len(r):len(r)], value.Datum{})
 	}

@@ -230,10 +230,15 @@ func (r *run) findRows(
 ) ([]table.Row, *tx.Reject) {
 	s := r.s
 	guard := r.guardTarget(def.ID)
-	if source == nil && len(r.parts) == 0 && !(r.callsRoutines && where != nil) &&
-		s.Restricting(def.ID, s.Member.Role) == nil &&
-		(key != nil || where == nil || len(s.Indexes(def.ID)) == 0 ||
-			!s.X.Rules.Supports(feature.IndexedWrites)) {
+	plain := source == nil && len(r.parts) == 0 && !(r.callsRoutines && where != nil) &&
+		s.Restricting(def.ID, s.Member.Role) == nil
+	if plain && key == nil && where != nil && !r.callsRoutines {
+		if rows, ok := s.LookUp(def, where); ok {
+			return w.Found(rows)
+		}
+	}
+	if plain && (key != nil || where == nil || len(s.Indexes(def.ID)) == 0 ||
+		!s.X.Rules.Supports(feature.IndexedWrites)) {
 		if key == nil && where != nil && s.X.Rules.Supports(feature.AccessPaths) {
 			return w.Matching(nil, where, s.KeyRanges(sql.Changed(def, stmt), def.ID)...)
 		}
@@ -387,11 +392,7 @@ func (r *run) checkRows(q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *t
 // result.
 func insertedRows(s *writeset.State, st *sql.Insert) ([][]value.Datum, *tx.Reject) {
 	if st.Rows == nil {
-		rows, rej := s.Answer(st.Source)
-		if rej != nil {
-			return nil, rej
-		}
-		return rows.Rows, nil
+		return s.Answer(st.Source)
 	}
 	out := make([][]value.Datum, len(st.Rows))
 	for i, list := range st.Rows {

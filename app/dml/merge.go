@@ -26,8 +26,8 @@ func (r *run) merge(st *sql.Merge) (*Change, *tx.Reject) {
 		return nil, rej
 	}
 	c := r.open(s.Relation(st.Target), nil, false, false)
-	return c, c.w.Merge(rows.Rows, st.Actions, func() *tx.Reject {
-		if rej := guard(len(rows.Rows), true); rej != nil {
+	return c, c.w.Merge(rows, st.Actions, func() *tx.Reject {
+		if rej := guard(len(rows), true); rej != nil {
 			return rej
 		}
 		events, named := mergeEvents(st)

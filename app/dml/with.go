@@ -197,5 +197,5 @@ func queryOver(
 	if rej != nil {
 		return nil, rej
 	}
-	return out.Rows, nil
+	return out, nil
 }

@@ -2,6 +2,7 @@ package execute
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -28,6 +29,7 @@ type blockExecutor struct {
 	Failpoint func(phase string, hash [32]byte)
 
 	results  []tx.Result              // one for each transaction so far, in block order
+	position int32                    // of the next SQL transaction; see writeset.TxState
 	txWork   uint64                   // work used by transactions; only reported
 	poolUsed int64                    // work taken from the shared pool, even by rejected transactions
 	frames   zstd.Decoder             // holds the payload that was decompressed last
@@ -45,6 +47,7 @@ type effect interface {
 // changes no state.
 func (b *blockExecutor) Refuse(hash [32]byte, rej *tx.Reject) {
 	b.results, b.delivered = append(b.results, tx.Result{Hash: hash, Rejected: rej}), true
+	b.position++
 }
 
 // Deliver validates the next transaction and applies it atomically. A rejected transaction changes
@@ -66,6 +69,7 @@ func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	}
 	m := b.s.Mark()
 	defer b.s.Begin()
+	defer func() { b.position++ }()
 	var effects []effect
 	var before *lane.Outcome
 	rej := b.contain(func() string { return nameOf(t) }, func() (rej *tx.Reject) {
@@ -74,19 +78,18 @@ func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	})
 	switch {
 	case rej != nil:
-		var moved map[uint32]writeset.Counter
-		if b.leavesSequences(rej) {
-			moved = b.s.AdvancedSequences()
-		}
-		b.s.Undo(m)
-		b.s.RestoreSequences(moved)
+		b.undoRejected(m, rej)
 		res.Rejected, res.Outcome = rej, b.takeOutcome(rej, b.recordRejection(t, rej))
 		return res
 	case before != nil:
 		res.Ops = Resent(t, before)
 		return res
 	}
-	res.Ops, res.Outcome = b.applyAll(effects, index), b.takeOutcome(nil, true)
+	if res.Group = t.Header.GetGroup(); res.Group {
+		res.Ops = b.runGroup(t, index)
+	} else {
+		res.Ops, res.Outcome = b.applyAll(effects, index), b.takeOutcome(nil, true)
+	}
 	firsts := make([]uint64, len(t.Batches))
 	for i := range t.Batches {
 		firsts[i] = res.Ops[t.Batches[i].Operation].FirstOffset
@@ -95,6 +98,16 @@ func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 	invariant.Check(err == nil, "the lanes of an accepted body cannot move: %v", err)
 	b.failpoint(PhaseApply, t.Hash)
 	return res
+}
+
+// undoRejected rolls back a rejected transaction to its start, except for its sequence advances.
+func (b *blockExecutor) undoRejected(start writeset.Mark, rej *tx.Reject) {
+	var moved map[uint32]writeset.Counter
+	if b.leavesSequences(rej) {
+		moved = b.s.AdvancedSequences()
+	}
+	b.s.Undo(start)
+	b.s.RestoreSequences(moved)
 }
 
 // Resent returns the original receipts of a transaction that was already applied.
@@ -146,8 +159,7 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 	if rej != nil {
 		return nil, nil, rej
 	}
-	b.s.Begin()
-	b.s.Member, b.s.Tx, b.s.Signer = m, int32(len(b.results)), t.Signer()
+	b.beginTx(t, m)
 	o, err := lane.JudgeBody(b.lanes, t, uint64(b.height), b.x.TxLimits())
 	if rej := writeset.Refusal(err); rej != nil {
 		return nil, nil, rej
@@ -161,12 +173,28 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 		}
 		return nil, nil, skip.Reject
 	}
+	if !t.Header.GetGroup() {
+		effects, rej = b.checkBody(t, 0)
+	}
+	return effects, nil, rej
+}
+
+// beginTx starts a transaction of a member in the write set.
+func (b *blockExecutor) beginTx(t *tx.Tx, m auth.Member) {
+	b.s.Begin()
+	b.s.Member, b.s.Tx, b.s.Position, b.s.Signer = m, int32(len(b.results)), b.position, t.Signer()
+}
+
+// checkBody validates the operations of a transaction whose signer and nonce have been accepted.
+// inGroup is the index of a statement in its group.
+func (b *blockExecutor) checkBody(t *tx.Tx, inGroup int) (effects []effect, rej *tx.Reject) {
+	m := b.s.Member
 	if rej := b.setStartTime(t); rej != nil {
-		return nil, nil, rej
+		return nil, rej
 	}
 	if b.s.Subject = t.Header.GetSubject(); b.s.Subject != "" {
 		if rej := b.s.Members().CheckSubject(m, b.s.Subject); rej != nil {
-			return nil, nil, rej
+			return nil, rej
 		}
 	}
 	b.s.Budget = b.newBudget(t)
@@ -174,6 +202,8 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 		seed := writeset.SeedOf(t.Signer(), t.Header.GetNonce())
 		if !t.Laneless && b.x.Rules.Supports(feature.Triggers) { // its nonce need not be unique
 			seed = append(seed, t.Body[:]...)
+		} else if t.Header.GetGroup() {
+			seed = binary.BigEndian.AppendUint32(seed, uint32(inGroup))
 		}
 		return seed, nil
 	}
@@ -185,13 +215,13 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 		return rej
 	})
 	if over := b.checkOverrun(t, allowed); over != nil {
-		return nil, nil, over
+		return nil, over
 	}
 	b.failpoint(PhaseValidate, t.Hash)
 	if rej == nil && b.x.Rules.Supports(feature.Members) {
 		rej = writeset.Refusal(m.TakeRows(b.auth, b.rowsWritten(t, effects), b.now))
 	}
-	return effects, nil, rej
+	return effects, rej
 }
 
 // checkSigner checks the privileges that a transaction's batches need. The rejection of a member is

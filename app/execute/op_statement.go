@@ -47,6 +47,9 @@ func (b *blockExecutor) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl
 		return nil, rej
 	}
 	stmt, rej := b.s.Bind(text, op.GetPath())
+	if rej == nil {
+		rej = checkInGroup(t, stmt)
+	}
 	if rej != nil {
 		return nil, rej
 	}

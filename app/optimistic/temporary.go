@@ -119,7 +119,7 @@ func (t *Txn) inlineTemporaries(text string, read []*catalog.Relation) (string, 
 		if rej != nil {
 			return "", rej
 		}
-		ctes[i] = expr.QuoteIdent(r.Name) + t.rowsAsText(q.(*sql.Select), rows.Rows)
+		ctes[i] = expr.QuoteIdent(r.Name) + t.rowsAsText(q.(*sql.Select), rows)
 	}
 	out, ok := sql.With(text, strings.Join(ctes, ", "))
 	if !ok {

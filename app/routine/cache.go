@@ -19,11 +19,9 @@ import (
 	"weir/stream/value"
 )
 
-// Compiled bodies and bound fragments are cached at two levels. executor.cache lasts for one
-// statement of a transaction, and is the same on all nodes: the first use of an entry is charged,
-// and later ones are not. Behind it, replicated.Memo saves the time of that first use, but not its
-// charge, which each entry records. An entry goes there only if it depends on nothing but the
-// catalog and its key.
+// Compiled bodies and bound fragments go into the plan caches of the write set and the node; see
+// writeset.State.PaidPlan. A fragment that depends on privileges, or that failed to bind, is cached
+// only in the executor, which lasts for one statement of a transaction.
 
 // compiled is a routine with its compiled body.
 type compiled struct {
@@ -78,32 +76,14 @@ func (x *executor) compileWhen(text string) (*compiled, *value.Error) {
 	})
 }
 
-// current discards the executor's cache if a nested statement has changed the catalog.
-func (x *executor) current() *catalog.Catalog {
-	if cat := x.s.Catalog(); cat != x.cached {
-		x.cache, x.cached = map[any]any{}, cat
-	}
-	return x.cached
-}
-
-// shared returns an entry of the node's cache, which holds only those of a committed catalog.
-func (x *executor) shared(key any) any { return x.s.X.Memo.Get(x.cached, key) }
-
-func (x *executor) share(key, entry any, work int64) {
-	if x.cached == x.s.X.Catalog {
-		x.s.X.Memo.Put(x.cached, key, entry, work*cost.Unit*cost.TickBytes)
-	}
-}
-
 func (x *executor) compiled(key any, compile func(*cost.Meter) (*compiled, error)) (
 	*compiled, *value.Error,
 ) {
-	x.current()
-	c, _ := x.cache[key].(*compiled)
+	c, _ := x.s.PaidPlan(key).(*compiled)
 	if c != nil {
 		return c, nil
 	}
-	if c, _ = x.shared(key).(*compiled); c != nil {
+	if c, _ = x.s.SharedPlan(key).(*compiled); c != nil {
 		if !x.s.Budget.Take(c.work) {
 			return nil, x.fail(table.BudgetExceeded())
 		}
@@ -120,9 +100,9 @@ func (x *executor) compiled(key any, compile func(*cost.Meter) (*compiled, error
 		if rej != nil {
 			return nil, x.fail(rej)
 		}
-		x.share(key, c, c.work)
+		x.s.SharePlan(key, c, c.work)
 	}
-	x.cache[key] = c
+	x.s.KeepPlan(key, c)
 	return c, nil
 }
 
@@ -201,12 +181,14 @@ func (h *host) lookUp(f *bytecode.Frame, i int) (b *bound, rej *tx.Reject) {
 
 // generic returns the binding of a fragment that has placeholders for its variables.
 func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
-	h.current()
+	if cat := h.s.Catalog(); cat != h.cached { // a nested statement may have changed it
+		h.cache, h.cached = nil, cat
+	}
 	if h.steps += stepsPerUnit + len(h.path); h.f == nil || h.f.ID == 0 { // its key is its text
 		h.steps += len(h.r.Source) / 1024
 	}
 	rights, path := h.s.Rights().Key(), strings.Join(h.path, "\x00")
-	key := fragmentKey{h.key, i, h.s.Member.Role, rights, path, h.settings, h.private}
+	var key any = fragmentKey{h.key, i, h.s.Member.Role, rights, path, h.settings, h.private}
 	find := func(entry any) (list []*bound, b *bound) {
 		list, _ = entry.([]*bound)
 		if k := slices.IndexFunc(list, func(b *bound) bool { return b.fits(h, f) }); k >= 0 {
@@ -217,29 +199,37 @@ func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
 	add := func(list []*bound, b *bound) []*bound {
 		return append([]*bound{b}, list[:min(len(list), maxVariants-1)]...)
 	}
+	paid, b := find(h.s.PaidPlan(key))
+	if b != nil {
+		return b, nil
+	}
 	own, b := find(h.cache[key])
 	if b != nil {
 		return b, nil
 	}
-	others, b := find(h.shared(key))
+	others, b := find(h.s.SharedPlan(key))
 	if b != nil {
 		if !h.s.Budget.Take(b.work) { // stop where binding would have
 			return nil, table.BudgetExceeded()
 		}
-	} else {
-		var shareable bool
-		var rej *tx.Reject
-		if b, shareable, rej = h.bindNow(f, i, nil); h.s.Budget.Gone() {
-			return nil, table.BudgetExceeded()
-		}
-		switch {
-		case rej != nil: // the error is reported if it recurs with the values
-			b = &bound{catalog: h.cached, tables: h.tables}
-		case !isData(b.Statement): // DDL is changed by running it
-			return b.once(), nil
-		case shareable:
-			h.share(key, add(others, b), b.work)
-		}
+		h.s.KeepPlan(key, add(paid, b))
+		return b, nil
+	}
+	b, shareable, rej := h.bindNow(f, i, nil)
+	switch {
+	case h.s.Budget.Gone():
+		return nil, table.BudgetExceeded()
+	case rej != nil: // the error is reported if it recurs with the values
+		b = &bound{catalog: h.cached, tables: h.tables}
+	case !isData(b.Statement): // DDL is changed by running it
+		return b.once(), nil
+	case shareable:
+		h.s.SharePlan(key, add(others, b), b.work)
+		h.s.KeepPlan(key, add(paid, b))
+		return b, nil
+	}
+	if h.cache == nil {
+		h.cache = map[any]any{}
 	}
 	h.cache[key] = add(own, b)
 	return b, nil

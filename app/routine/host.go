@@ -16,6 +16,7 @@ import (
 	"weir/stream/plan"
 	bytecode "weir/stream/routine"
 	"weir/stream/sql"
+	"weir/stream/sql/template"
 	"weir/stream/value"
 )
 
@@ -235,7 +236,7 @@ func (h *host) define(
 	if _, noop := stmt.(*sql.Release); noop {
 		return 0, nil
 	}
-	if s.Subject != "" {
+	if s.NeedsStep = true; s.Subject != "" {
 		return 0, tx.NotForCustomers(stmt.Tag())
 	}
 	if s.Active > 1 { // this one is among them
@@ -269,38 +270,13 @@ func (h *host) define(
 }
 
 // instantiate replaces the placeholders of a cached statement with the values of the variables and
-// the rows of the transition tables. It folds the calls that then are constant, since only
-// constants select a range of keys.
+// the rows of the transition tables.
 func (h *host) instantiate(
 	f *bytecode.Frame, stmt sql.Statement,
 ) (out sql.Statement, rej *tx.Reject) {
 	env := h.s.Env()
 	rej = h.s.Planning(func(m *cost.Meter) {
-		fill := func(e expr.Expr) expr.Expr {
-			m.Pay(2)
-			if v := expr.VariableOf(e); v >= 0 {
-				m.Pay(len(f.Values[v].S) / cost.TickBytes)
-				return expr.Const{D: f.Values[v], T: e.Type()}
-			}
-			if isFoldable(e) {
-				if d, err := expr.EvalRow(e, nil, env); err == nil {
-					return expr.Const{D: d, T: e.Type()}
-				}
-			}
-			return e
-		}
-		out = sql.MapExprs(stmt, func(e expr.Expr) expr.Expr { return expr.Rewrite(e, fill) },
-			func(n plan.Node) plan.Node {
-				m.Pay(leafTicks)
-				g, ok := n.(*plan.Given)
-				if !ok || g.Number < sql.FirstTransition {
-					return n
-				}
-				rows := h.firing.Transition
-				return plan.Fill(g, func(number int) [][]value.Datum {
-					return [][][]value.Datum{rows.Old, rows.New}[number-sql.FirstTransition]
-				})
-			})
+		out, _ = template.Fill(stmt, f.Values, env, m, h.fillTransition)
 		for _, p := range dml.Plans(out) {
 			m.PayCompile(p)
 		}
@@ -308,17 +284,14 @@ func (h *host) instantiate(
 	return out, rej
 }
 
-// leafTicks is the price of copying the nodes of a plan, for each of its leaves.
-const leafTicks = 32
-
-// isFoldable reports whether e is a call or a field over constants.
-func isFoldable(e expr.Expr) bool {
-	switch e.(type) {
-	case *expr.Call, *expr.Field:
-		return !slices.ContainsFunc(expr.Children(e), func(c expr.Expr) bool {
-			_, constant := c.(expr.Const)
-			return !constant
-		}) && expr.IsConst(e)
+// fillTransition returns the rows of a leaf that is a transition table, and any other unchanged.
+func (h *host) fillTransition(n plan.Node) plan.Node {
+	g, ok := n.(*plan.Given)
+	if !ok || g.Number < sql.FirstTransition {
+		return n
 	}
-	return false
+	rows := h.firing.Transition
+	return plan.Fill(g, func(number int) [][]value.Datum {
+		return [][][]value.Datum{rows.Old, rows.New}[number-sql.FirstTransition]
+	})
 }

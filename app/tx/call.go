@@ -13,7 +13,7 @@ import (
 // Protocol versions without routines ignore that.
 func (t *Tx) IsCall() bool {
 	ops := t.Header.GetOperations()
-	return len(ops) == 1 && len(t.Header.GetTexts()) == 0 &&
+	return len(ops) == 1 && !t.Header.GetGroup() && len(t.Header.GetTexts()) == 0 &&
 		strings.HasPrefix(ops[0].GetStatement().GetSql(), outcome.Marker)
 }
 

@@ -54,6 +54,7 @@ var laterFields = map[protoreflect.FullName]feature.Since{
 	"weir.v1.Append.hold":       feature.WatermarkHolds,
 	"weir.v1.Append.whole":      feature.WholeAppends,
 	"weir.v1.Header.began":      feature.ConflictDetection,
+	"weir.v1.Header.group":      feature.Groups,
 	"weir.v1.Header.repeatable": feature.ConflictDetection,
 	"weir.v1.Header.subject":    feature.Subjects,
 	"weir.v1.Header.texts":      feature.PackedStatements,

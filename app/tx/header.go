@@ -1,6 +1,7 @@
 package tx
 
 import (
+	"cmp"
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -31,7 +32,7 @@ func checkHeader(h *weirv1.Header, lim Limits) *Reject {
 		return Rejectf(CodeTooManyOperations, "the body has %d operations, more than %d",
 			n, lim.Operations)
 	}
-	return checkSubject(h)
+	return cmp.Or(checkSubject(h), checkGroup(h))
 }
 
 // CheckName returns a *Reject unless name may name a role or a writer: 1 to NameBytes bytes of

@@ -46,6 +46,7 @@ type Result struct {
 	Rejected *Reject    // nil if it was applied
 	Ops      []OpResult // one per operation, if it was applied
 	Outcome  []byte     // of a call that this block has decided; see package outcome
+	Group    bool       // it is a group, whose statements have been executed
 }
 
 // OpResult is the outcome of one operation.
@@ -77,6 +78,10 @@ type OpResult struct {
 	// Nested has the results of the appends and notifications of the transaction's routines. Only its
 	// last operation has them.
 	Nested []OpResult
+	// Failure is set for a statement of a group that was rejected. Work is what such a statement has
+	// used, whether or not it failed.
+	Failure *Reject
+	Work    uint64
 }
 
 // Drawn is the last value taken from a sequence.

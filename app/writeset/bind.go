@@ -27,7 +27,7 @@ func (s *State) Bind(text string, searchPath []string) (sql.Statement, *tx.Rejec
 }
 
 // BindObserving is like Bind, and also calls found, if it is not nil, for each relation that a name
-// resolves to.
+// resolves to. Outside scripts it may omit that for a statement without temporary relations.
 func (s *State) BindObserving(text string, searchPath []string, found func(*catalog.Relation)) (
 	sql.Statement, *tx.Reject,
 ) {
@@ -42,7 +42,10 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 		return nil, rej
 	}
 	o.Path = path
-	stmt, rej := s.bindCharged(text, cat, o)
+	stmt, rej := s.fromTemplate(text, o)
+	if stmt == nil && rej == nil {
+		stmt, rej = s.bindCharged(text, cat, o)
+	}
 	if rej == nil {
 		s.Custom, rej = stmt.Common().Custom, s.mayCallStatement(stmt)
 	}

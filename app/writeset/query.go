@@ -35,6 +35,10 @@ func (s *State) Env() expr.Env {
 
 // QueryEnv returns the environment for a query, which includes all writes so far.
 func (s *State) QueryEnv(p plan.Node) engine.Env {
+	s.NeedsStep = s.NeedsStep || slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
+		def := s.Catalog().ByID(id)
+		return def == nil || !def.Grows()
+	})
 	env := engine.Env{
 		BlockTime: s.Began, Rules: s.X.Rules, Replayed: true, WatermarksOf: s.Base.WatermarksOf,
 		CallWork:  replicated.CallWork(s.X.Rules, &s.X.Params),
@@ -96,15 +100,22 @@ func (r rows) Relation(id uint32) state.Reader {
 
 // Answer evaluates the query of a statement, charging the transaction's budget. It strips the
 // hidden columns.
-func (s *State) Answer(source plan.Node) (*engine.Rows, *tx.Reject) {
-	rows, rej := s.AnswerAll(source)
+func (s *State) Answer(source plan.Node) ([][]value.Datum, *tx.Reject) {
+	source = s.filled(source)
+	if rej := s.MayRead(source); rej != nil {
+		return nil, rej
+	}
+	if rows, ok := s.answerPoint(source); ok {
+		return rows, nil
+	}
+	all, rej := s.answerLive(source)
 	if rej != nil {
 		return nil, rej
 	}
-	for i, r := range rows.Rows {
-		rows.Rows[i] = r[:len(rows.Visible)]
+	for i, r := range all.Rows {
+		all.Rows[i] = r[:len(all.Visible)]
 	}
-	return rows, nil
+	return all.Rows, nil
 }
 
 // AnswerAll is like Answer, but keeps the hidden columns.
@@ -113,6 +124,11 @@ func (s *State) AnswerAll(source plan.Node) (*engine.Rows, *tx.Reject) {
 	if rej := s.MayRead(source); rej != nil {
 		return nil, rej
 	}
+	return s.answerLive(source)
+}
+
+// answerLive evaluates a plan that the role may read, unless one of its relations is not live.
+func (s *State) answerLive(source plan.Node) (*engine.Rows, *tx.Reject) {
 	source, rej := s.Readable(source)
 	if rej != nil {
 		return nil, rej

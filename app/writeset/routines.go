@@ -99,11 +99,7 @@ func (s *State) Select(q *sql.Select) ([][]value.Datum, *tx.Reject) {
 	if q.CallsRoutines && s.pinned == nil { // it must not see what they write
 		defer s.PinSnapshot()()
 	}
-	rows, rej := s.Answer(q.Plan)
-	if rej != nil {
-		return nil, rej
-	}
-	return rows.Rows, nil
+	return s.Answer(q.Plan)
 }
 
 // Snapshot is what the queries of a statement see. The zero value stands for all writes so far.

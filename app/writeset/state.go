@@ -71,6 +71,12 @@ type State struct {
 	// DeferredDepth counts the nested calls that fire deferred triggers.
 	Active, DeferredDepth int
 
+	// NeedsStep is set when a statement reads or changes something that a step of the engine may
+	// change or depend on: a relation other than a table or a history, or a definition. Undo does not
+	// reset it.
+	NeedsStep bool
+
+	plans       planCache
 	session     bool         // belongs to a session, and may have temporary relations
 	temporaries *Temporaries // as of the start of the transaction
 
@@ -88,6 +94,8 @@ type TxState struct {
 	// Tx is the transaction's index in the block, and Signer is the public key that signed it.
 	Tx     int32
 	Signer auth.Key
+	// Position is like Tx, but counts each statement of a group. Histories record it.
+	Position int32
 	// AfterTxs is set for a proposal, which runs after all transactions of its block. Its Tx is 0.
 	AfterTxs bool
 	// Subject is the customer for whom the signer acts, or "".
@@ -266,7 +274,7 @@ func (s *State) Begin() { s.TxState = TxState{Began: s.Now} }
 // Stamp returns the time, position and signer of the transaction. Statements of the network itself
 // have no key.
 func (s *State) Stamp() catalog.Stamp {
-	by := catalog.Stamp{Time: s.Now, Height: s.Height, Tx: s.Tx, Call: s.code.call}
+	by := catalog.Stamp{Time: s.Now, Height: s.Height, Tx: s.Position, Call: s.code.call}
 	by.Role, by.Key = cmp.Or(s.code.caller, s.Member.Role), s.CurrentKey(false)
 	return by
 }

@@ -33,6 +33,17 @@ func (b *Block) Applied(t *tx.Tx) bool {
 	return len(b.events) > before
 }
 
+// Group adds the acts that the statements of a group have performed or attempted.
+func (b *Block) Group(t *tx.Tx, results []tx.OpResult) {
+	for i := range results {
+		if why := results[i].Failure; why != nil {
+			b.Rejected(t.Statement(i, 0), why)
+		} else {
+			b.add(t, actionsOf(t.Header.GetOperations()[i]), "")
+		}
+	}
+}
+
 // Rejected adds the acts that a transaction attempted, up to the limits.
 func (b *Block) Rejected(t *tx.Tx, why *tx.Reject) {
 	for _, op := range t.Header.GetOperations() {

@@ -140,6 +140,9 @@ func erasuresOf(raw []byte, height int64, version uint64) (list []Erasure) {
 
 // Erasures returns the ERASE statements of a transaction in the block of a height.
 func Erasures(t *tx.Tx, height int64) (list []Erasure) {
+	if t.Header.GetGroup() { // it succeeds although validators reject such a statement in it
+		return nil
+	}
 	for _, op := range t.Header.GetOperations() {
 		text := op.GetStatement().GetSql()
 		if strings.Contains(strings.ToLower(text), "erase") {

@@ -54,9 +54,9 @@ type Write struct {
 	Lease          *tx.Numbers    // if set, the write only leases this many values of a sequence
 	LocalRun       *LocalRun      // set if the statements have already run locally
 	SideEffects    tx.Beside      // notifications and advisory lock operations
-	// Independent marks a single statement that has the same effect if it shares a transaction with
-	// other such statements.
-	Independent bool
+	// Autocommit marks a single statement that reads and writes rows, and has not run locally.
+	// Independent is also set if it has the same effect in one SQL transaction with others.
+	Autocommit, Independent bool
 }
 
 // Outcome is the result of a committed write.

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"slices"
 	"sync"
 
 	"weir/app/tx"
@@ -33,7 +34,14 @@ func (c *Channels) Committed(b *tx.Committed) {
 		return
 	}
 	for i := range b.Txs {
-		c.deliver(b.Txs[i].Ops)
+		t := &b.Txs[i]
+		if !t.Group {
+			c.deliver(t.Ops)
+			continue
+		}
+		for one := range slices.Chunk(t.Ops, 1) {
+			c.deliver(one)
+		}
 	}
 }
 

@@ -83,6 +83,12 @@ func isIndependent(stmt sql.Statement, cat *catalog.Catalog) bool {
 	})
 }
 
+// isData reports whether a statement is a query, a call or a change to rows.
+func isData(stmt sql.Statement) bool {
+	_, query := stmt.(*sql.Select)
+	return query || sql.Target(stmt) != 0
+}
+
 // writeDirect sends a statement outside a transaction, and returns the validators' result.
 func (s *session) writeDirect(
 	ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
@@ -94,6 +100,7 @@ func (s *session) writeDirect(
 	}
 	one.Text = one.validatorText()
 	w := newWrite(nil, []bufferedStatement{one})
+	w.Autocommit = isData(stmt)
 	w.Independent = one.Independent && len(w.SequenceValues[0]) == 0
 	done, err := s.send(ctx, w)
 	if err != nil {

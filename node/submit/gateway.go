@@ -118,7 +118,7 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 	case len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty():
 		w.Alone = w.TxnID != 0 // the ID belongs to this write only
 		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
-	case w.groupable() && s != nil && s.Rules().Supports(feature.DeclaredWork):
+	case s != nil && w.groupable(s.Rules()):
 		group := g.grouper(w.Role)
 		group.add(w)
 		defer group.done()
@@ -238,15 +238,19 @@ func (g *Gateway) send(ops []*weirv1.Operation, payloads [][]byte, work uint64, 
 		return nil, tx.Rejectf(tx.CodePoolFull, "the network has no block yet")
 	}
 	b = &signedTxn{writes: of, until: uint64(s.Height() + ValidBlocks)}
-	id := of[0].TxnID
+	id, numbered := of[0].TxnID, 1
+	group := len(of) > 1 && of[0].Autocommit && s.Rules().Supports(feature.Groups)
+	if group {
+		numbered = len(of)
+	}
 	if id == 0 {
-		id = g.ids.next(b.until, kindImmediate)
+		id = g.ids.next(b.until, kindImmediate, numbered)
 	} else if b.until > writepath.ValidUntil(id) {
 		return nil, ErrIDExpired
 	}
 	h := &weirv1.Header{
 		Role: of[0].Role, ValidUntil: b.until, Nonce: id, Operations: ops, Quota: work,
-		Subject: of[0].Subject,
+		Subject: of[0].Subject, Group: group,
 	}
 	if run := of[0].LocalRun; run != nil {
 		h.Began, h.Repeatable = uint64(run.Began), run.Repeatable
@@ -257,8 +261,8 @@ func (g *Gateway) send(ops []*weirv1.Operation, payloads [][]byte, work uint64, 
 		return nil, err
 	}
 	hash := sha256.Sum256(raw)
-	for _, w := range of {
-		w.Signed(writepath.SignedTx{Hash: hash, ID: id, Until: b.until})
+	for i, w := range of {
+		w.Signed(writepath.SignedTx{Hash: hash, ID: id + uint64(i%numbered), Until: b.until})
 	}
 	b.result, b.forget, err = g.sub.post(g.ctx, raw)
 	return b, err

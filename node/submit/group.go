@@ -9,30 +9,45 @@ import (
 	"weir/app/tx"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol"
+	"weir/protocol/feature"
 )
 
 const (
 	// groupFrom is the number of undecided statements of a role beyond which they are grouped. Fewer
 	// would save too little to make up for the linger.
 	groupFrom = 8
-	// maxGroupStatements statements of maxGroupedText bytes fit the default transaction and block.
-	maxGroupStatements = 64
-	maxGroupedText     = 2 << 10
+	// groupingLasts is how long grouping continues after that. Clients that wait for the same block
+	// all become idle at once, and would otherwise start each round without it.
+	groupingLasts = 200 * time.Millisecond
+	// A group has at most maxGroupStatements statements of maxGroupedText bytes, and is sent once it
+	// has maxGroupBytes. It then fits the default transaction and block.
+	maxGroupStatements = 256
+	maxGroupedText     = 4 << 10
+	maxGroupBytes      = 48 << 10
 )
 
-// grouper implements group commit for the independent statements of one role. Sharing a transaction
-// saves each validator a signature check, a nonce record and a step of the views per statement.
+// grouper implements group commit for the single statements of one role. Sharing a signed
+// transaction saves each validator a signature check, a nonce record and a step of the views per
+// statement. With feature.Groups, each statement still commits or fails by itself. Before that, only
+// independent ones can share a transaction, and they are sent again singly if one fails.
 type grouper struct {
 	g *Gateway
 
 	mu        sync.Mutex
 	undecided int
+	busyUntil time.Time
 	queue     []*write
+	bytes     int         // of the statements in queue
+	timer     *time.Timer // sends queue; nil if that is empty
+	usualWork uint64      // a moving average of the work that a statement has used
 }
 
-// groupable reports whether a write can share a transaction with other statements.
-func (w *write) groupable() bool {
-	return w.Independent && len(w.Statements[0]) <= maxGroupedText && w.SideEffects.Empty()
+// groupable reports whether a write can share a signed transaction with other statements.
+func (w *write) groupable(r protocol.Rules) bool {
+	shares := w.Autocommit && r.Supports(feature.Groups) ||
+		w.Independent && r.Supports(feature.DeclaredWork)
+	return shares && len(w.Statements[0]) <= maxGroupedText && w.SideEffects.Empty()
 }
 
 func (g *Gateway) grouper(role string) *grouper {
@@ -49,11 +64,43 @@ func (g *Gateway) grouper(role string) *grouper {
 func (c *grouper) add(w *write) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.undecided++; c.undecided <= groupFrom {
-		go c.g.sendAlone(w)
-	} else if c.queue = append(c.queue, w); len(c.queue) == 1 {
-		time.AfterFunc(linger, c.flush)
+	now := time.Now()
+	if c.undecided++; c.undecided > groupFrom {
+		c.busyUntil = now.Add(groupingLasts)
 	}
+	if now.After(c.busyUntil) {
+		go c.g.sendAlone(w)
+		return
+	}
+	c.enqueue(w)
+}
+
+// enqueue adds a write to the next group. The caller must hold mu.
+func (c *grouper) enqueue(w *write) {
+	c.queue, c.bytes = append(c.queue, w), c.bytes+len(w.Statements[0])
+	switch {
+	case len(c.queue) == maxGroupStatements || c.bytes >= maxGroupBytes:
+		c.flush()
+	case c.timer == nil:
+		c.timer = time.AfterFunc(linger, func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.flush()
+		})
+	}
+}
+
+// flush sends the queue. The caller must hold mu.
+func (c *grouper) flush() {
+	if c.timer != nil {
+		c.timer.Stop()
+	}
+	if len(c.queue) == 1 {
+		go c.g.sendAlone(c.queue[0])
+	} else if len(c.queue) > 1 {
+		go c.send(c.queue, c.usualWork)
+	}
+	c.queue, c.bytes, c.timer = nil, 0, nil
 }
 
 func (c *grouper) done() {
@@ -62,26 +109,21 @@ func (c *grouper) done() {
 	c.undecided--
 }
 
-func (c *grouper) flush() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for group := range slices.Chunk(c.queue, maxGroupStatements) {
-		go c.g.sendGroup(group)
-	}
-	c.queue = nil
-}
-
-// sendGroup sends statements in one transaction. If that is rejected, each is sent again on its
+// send sends statements in one transaction. If all of it is rejected, each is sent again on its
 // own, so that only the faulty ones fail.
-func (g *Gateway) sendGroup(group []*write) {
+func (c *grouper) send(group []*write, usualWork uint64) {
+	g := c.g
 	if group = writepath.BeginAll(group); len(group) == 0 {
 		return
 	}
 	var ops []*weirv1.Operation
 	var work uint64
 	for _, w := range group {
-		ops, work = append(ops, writepath.StatementOps(&w.Write)...), work+max(w.work, tx.UndeclaredWork)
+		ops = append(ops, writepath.StatementOps(&w.Write)...)
+		work += max(w.work, tx.UndeclaredWork, 2*usualWork)
 	}
+	// The first statement pays for binding, and half a block leaves room for other groups.
+	work = min(work+firstStatementWork, g.sub.app.Snapshot().TxLimits().Work/2)
 	b, err := g.send(ops, nil, work, group)
 	if err != nil {
 		failAll(group, err)
@@ -90,14 +132,48 @@ func (g *Gateway) sendGroup(group []*write) {
 	defer b.forget()
 	select {
 	case r := <-b.result:
-		if r.Rejected == nil && !retryable(&r) {
+		switch {
+		case r.Group:
+			c.finish(group, r)
+		case r.Rejected == nil && !retryable(&r):
 			splitResults(group, r)
-			return
-		}
-		for _, w := range writepath.RetryAll(group) {
-			go g.sendAlone(w)
+		default:
+			for _, w := range writepath.RetryAll(group) {
+				go g.sendAlone(w)
+			}
 		}
 	case <-g.ctx.Done():
+	}
+}
+
+// firstStatementWork is declared in addition for a group.
+const firstStatementWork = 16 * tx.UndeclaredWork
+
+// finish gives each write of a group its own result, or sends it again if the group was the cause of
+// its failure.
+func (c *grouper) finish(group []*write, r app.TxResult) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i, w := range group {
+		op := &r.Ops[i]
+		own := app.TxResult{Hash: r.Hash, Rejected: op.Failure}
+		if op.Work > 0 {
+			c.usualWork = (15*c.usualWork + op.Work) / 16
+		}
+		switch {
+		case op.Failure == nil:
+			own.Ops = r.Ops[i : i+1 : i+1]
+			w.Finish(own, nil)
+		case op.Failure.Code != tx.CodeBlockWork && op.Failure.Code != tx.CodeDDLNotAlone &&
+			!retryable(&own):
+			w.Finish(own, op.Failure)
+		case !w.Retry():
+		case op.Work == 0 && i > 0: // the statements before it have used up the work
+			c.enqueue(w)
+		default:
+			w.work = max(w.work, op.Work)
+			go c.g.sendAlone(w)
+		}
 	}
 }
 

@@ -68,12 +68,12 @@ func newTxIDs(genesis []auth.Gateway) *txIDs {
 	return &txIDs{gateways: genesis, open: map[uint64]bool{}, gatewayNumber: -1}
 }
 
-// next returns an ID that is valid up to height until.
-func (s *txIDs) next(until uint64, kind idKind) uint64 {
+// next returns the first of count consecutive IDs that are valid up to height until.
+func (s *txIDs) next(until uint64, kind idKind, count int) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	gateway := uint64(max(s.gatewayNumber, 0)) // a gateway without a number signs nothing
-	id := s.generator.Next(until, gateway<<kindBits|uint64(kind), tagBits)
+	id := s.generator.NextRange(until, gateway<<kindBits|uint64(kind), tagBits, count)
 	if kind == kindReserved {
 		s.open[id] = true
 	}
@@ -92,9 +92,9 @@ func (g *Gateway) Number(writes bool) uint64 {
 	until := g.height() + ReservedIDBlocks + ValidBlocks
 	g.gatewayNumber()
 	if writes {
-		return g.ids.next(until, kindReserved)
+		return g.ids.next(until, kindReserved, 1)
 	}
-	return g.ids.next(until, kindReadOnly)
+	return g.ids.next(until, kindReadOnly, 1)
 }
 
 // height returns the height of the last block whose results can be read.

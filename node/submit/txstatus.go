@@ -76,11 +76,12 @@ func (g *Gateway) searchBlocks(
 		}
 		complete = complete && kept
 		for i, r := range results {
-			if r.Info != app.NonceInfo(id) || statusOf(r) == "" {
+			status := statusIn(r, id)
+			if status == "" {
 				continue
 			}
 			if signed, err := g.signedByIssuer(id, h, i); signed || err != nil {
-				return statusOf(r), true, err
+				return status, true, err
 			}
 		}
 	}
@@ -97,6 +98,21 @@ func (g *Gateway) signedByIssuer(id uint64, height int64, i int) (bool, error) {
 	signer, _, _ := tx.NonceOf(b.Txs[i])
 	key, known := g.keyAt(decodeID(id).gateway)
 	return known && auth.Key(signer) == key, nil
+}
+
+// statusIn returns the status that a result implies for an ID, or "". The statements of a group
+// have consecutive IDs from its nonce on. If an entire group is rejected, its IDs are never used
+// again, and all but the first count as aborted once they expire.
+func statusIn(r *abci.ExecTxResult, id uint64) string {
+	switch applied, found := app.GroupOutcome(r, id); {
+	case found && applied:
+		return writepath.Committed
+	case found:
+		return writepath.Aborted
+	case r.Info == app.NonceInfo(id):
+		return statusOf(r)
+	}
+	return ""
 }
 
 // statusOf returns the status that a transaction's result implies. It returns "" if the gateway may

@@ -33,14 +33,23 @@ type IDGenerator struct {
 
 // Next returns an ID that is valid up to height until, with a tag that is tagBits wide.
 func (g *IDGenerator) Next(until, tag uint64, tagBits int) uint64 {
+	return g.NextRange(until, tag, tagBits, 1)
+}
+
+// NextRange is Next for the first of count consecutive IDs, which must be far fewer than the counter
+// has values.
+func (g *IDGenerator) NextRange(until, tag uint64, tagBits, count int) uint64 {
 	g.seed.Do(func() {
 		var start [8]byte
 		_, _ = rand.Read(start[:]) // never fails
 		g.counter.Store(binary.BigEndian.Uint64(start[:]))
 	})
 	counterBits := serialBits - tagBits
-	counter := g.counter.Add(1) & (1<<counterBits - 1)
-	return until&(1<<heightBits-1)<<serialBits | tag<<counterBits | counter
+	for before := uint64(count - 1); ; { // a range must not wrap around into the tag
+		if last := g.counter.Add(uint64(count)) & (1<<counterBits - 1); last >= before {
+			return until&(1<<heightBits-1)<<serialBits | tag<<counterBits | (last - before)
+		}
+	}
 }
 
 // ValidUntil returns the last height at which the transaction with an ID can be applied.

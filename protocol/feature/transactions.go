@@ -27,4 +27,10 @@ const (
 	WatermarkHolds Since = 3
 	// InfiniteTimes: dates and timestamps can be infinite.
 	InfiniteTimes Since = 3
+	// Groups: one signed transaction can carry statements that commit or fail separately.
+	Groups Since = 4
+	// Templates: statements that differ only in their literals are bound once in a block.
+	Templates Since = 4
+	// PointLookups: a statement finds a row by its key or a unique index without building a circuit.
+	PointLookups Since = 4
 )

@@ -144,7 +144,9 @@ type Header struct {
 	Repeatable bool   `protobuf:"varint,8,opt,name=repeatable,proto3" json:"repeatable,omitempty"` // what was shown covers the rows that UPDATE and DELETE found, too
 	Texts      []byte `protobuf:"bytes,9,opt,name=texts,proto3" json:"texts,omitempty"`            // a frame of Zstandard: the texts of statements that have a length, in order
 	// The customer for whom the signer acts, as organisation/name. From protocol version 4 on.
-	Subject       string `protobuf:"bytes,10,opt,name=subject,proto3" json:"subject,omitempty"`
+	Subject string `protobuf:"bytes,10,opt,name=subject,proto3" json:"subject,omitempty"`
+	// Each operation is a statement that commits or fails by itself. From protocol version 4 on.
+	Group         bool `protobuf:"varint,11,opt,name=group,proto3" json:"group,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -247,6 +249,13 @@ func (x *Header) GetSubject() string {
 		return x.Subject
 	}
 	return ""
+}
+
+func (x *Header) GetGroup() bool {
+	if x != nil {
+		return x.Group
+	}
+	return false
 }
 
 // Operation is one step of a body.
@@ -1486,7 +1495,7 @@ var File_weir_v1_header_proto protoreflect.FileDescriptor
 
 const file_weir_v1_header_proto_rawDesc = "" +
 	"\n" +
-	"\x14weir/v1/header.proto\x12\aweir.v1\"\x9b\x02\n" +
+	"\x14weir/v1/header.proto\x12\aweir.v1\"\xb1\x02\n" +
 	"\x06Header\x12\x16\n" +
 	"\x06signer\x18\x01 \x01(\fR\x06signer\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x1f\n" +
@@ -1503,7 +1512,8 @@ const file_weir_v1_header_proto_rawDesc = "" +
 	"repeatable\x12\x14\n" +
 	"\x05texts\x18\t \x01(\fR\x05texts\x12\x18\n" +
 	"\asubject\x18\n" +
-	" \x01(\tR\asubject\"\xbb\x03\n" +
+	" \x01(\tR\asubject\x12\x14\n" +
+	"\x05group\x18\v \x01(\bR\x05group\"\xbb\x03\n" +
 	"\tOperation\x12)\n" +
 	"\x06append\x18\x01 \x01(\v2\x0f.weir.v1.AppendH\x00R\x06append\x12)\n" +
 	"\x06change\x18\x02 \x01(\v2\x0f.weir.v1.ChangeH\x00R\x06change\x122\n" +

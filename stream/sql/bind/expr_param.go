@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/expr"
+	"weir/stream/fn/volatile"
 	"weir/stream/value"
 )
 
@@ -32,6 +33,9 @@ func (b *binder) param(p *ast.ParamRef) (scalar, error) {
 	t := b.params[p.Number-1]
 	if t.Kind == value.Null {
 		return scalar{expr: expr.Const{}, param: p.Number, at: at}, nil
+	}
+	if b.opts.Placeholders {
+		return scalar{expr: expr.NewVariable(volatile.Variable, p.Number-1, t), at: at}, nil
 	}
 	e, err := b.typedParam(p.Number, t, at)
 	return scalar{expr: e, at: at, textParam: ElementOf(t) == textType}, err

@@ -1,0 +1,177 @@
+package writeset
+
+import (
+	"slices"
+	"strings"
+
+	"weir/protocol/feature"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/engine"
+	"weir/stream/expr"
+	"weir/stream/index"
+	"weir/stream/plan"
+	"weir/stream/row"
+	"weir/stream/state"
+	"weir/stream/value"
+)
+
+// Most statements of a transaction use one row, and building a circuit for it takes several times
+// as long as the rest. A point lookup reads the row directly. It declines whenever it cannot be sure
+// of the result, including after any error, and the circuit then runs as usual.
+
+// pointWork is the work of a point lookup, in addition to its reads and calls.
+const pointWork = 4
+
+// LookUp returns the rows of a table that satisfy a condition over all its columns, which are at
+// most one. It checks no privileges. ok is false unless equalities in the condition fix the key or
+// the columns of a unique index.
+func (s *State) LookUp(def *catalog.Relation, where expr.Expr) (rows [][]value.Datum, ok bool) {
+	if !s.X.Rules.Supports(feature.PointLookups) || def.Kind != catalog.Table ||
+		s.Substitutes[def.ID] != nil || s.relations[def.ID] != nil || expr.Draws(where) {
+		return nil, false
+	}
+	from, lo, hi := s.pointRange(def, equalities(nil, where))
+	if from == nil {
+		return nil, false
+	}
+	rel, ok := s.Relation(def.ID), true
+	s.Budget.Charge(pointWork, 0)
+	visit := func(_, entry []byte) bool {
+		if entry == nil {
+			return true
+		}
+		s.Budget.Charge(int64(len(rel.Types)/16),
+			engine.DatumBytes*int64(len(rel.Types))+engine.FillBytes(def, 0)+int64(len(entry)))
+		_, vals, err := rel.Shape.DecodeEntry(entry)
+		if ok = err == nil && rows == nil; ok { // a deferred constraint allows duplicates
+			s.Budget.ChargeElements(1, batch.ReadElements, vals...)
+			rows = append(rows, vals)
+		}
+		return ok
+	}
+	if hi == nil {
+		from.ProbeSorted([][]byte{lo}, func(_ int, entry []byte) { visit(nil, entry) })
+	} else {
+		from.Scan(lo, hi, visit)
+	}
+	if !ok || rows == nil {
+		return nil, ok
+	}
+	d, fault := expr.EvalRow(where, rows[0], s.Env())
+	if fault != nil || d.IsNull() || !d.Bool() {
+		return nil, fault == nil
+	}
+	return rows, true
+}
+
+// equality requires a column to have a value.
+type equality struct {
+	column int
+	value  value.Datum
+}
+
+// equalities appends those conjuncts of e that compare a column with a scalar of its own kind.
+func equalities(list []equality, e expr.Expr) []equality {
+	switch e := e.(type) {
+	case *expr.And:
+		for _, arg := range e.Args {
+			list = equalities(list, arg)
+		}
+	case *expr.Call:
+		if !strings.HasPrefix(string(e.Fn), "eq(") {
+			break
+		}
+		column, isColumn := e.Args[0].(expr.Column)
+		c, isConst := e.Args[1].(expr.Const)
+		if isColumn && isConst && c.D.Kind == column.T.Kind && c.D.Kind < value.JSONB {
+			list = append(list, equality{column.Index, c.D})
+		}
+	}
+	return list
+}
+
+// pointRange returns where the row with some values is stored: at the key lo if hi is nil, and else
+// between them. from is nil if no key or index serves.
+func (s *State) pointRange(def *catalog.Relation, equal []equality) (
+	from state.Reader, lo, hi []byte,
+) {
+	parts := func(columns []int) (out [][]byte) {
+		for _, c := range columns {
+			i := slices.IndexFunc(equal, func(e equality) bool { return e.column == c })
+			if i < 0 {
+				return nil
+			}
+			out = append(out, row.AppendKeyDatum(nil, equal[i].value))
+		}
+		return out
+	}
+	if key := parts(def.Key); key != nil {
+		return rows{s}.Relation(def.ID), slices.Concat([]byte{row.KeyTag}, slices.Concat(key...)), nil
+	}
+	for i := range def.Uniques {
+		u := &def.Uniques[i]
+		if u.Where != nil || !u.OnColumns() || u.AllowsDuplicates {
+			continue
+		}
+		for _, x := range s.X.Indexes[def.ID] {
+			if x.Def.ID != u.ID || x.Filling {
+				continue
+			}
+			if key := parts(u.Columns); key != nil {
+				lo, hi = index.Bounds(x.Def, key, nil, nil)
+				return indexes{s}.Index(u.ID), lo, hi
+			}
+		}
+	}
+	return nil, nil, nil
+}
+
+// answerPoint is Answer for a plan that only filters a table and computes columns from its row.
+// The caller must have checked the privileges.
+func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
+	root := p
+	if sort, ok := p.(*plan.Sort); ok && sort.Limit != 0 && sort.Offset == 0 {
+		p = sort.Input // a single row needs no sorting
+	}
+	project, _ := p.(*plan.Project)
+	if project == nil || slices.ContainsFunc(project.Exprs, expr.Draws) {
+		return nil, false
+	}
+	filter, _ := project.Input.(*plan.Filter)
+	if filter == nil {
+		return nil, false
+	}
+	scan, _ := filter.Input.(*plan.Scan)
+	if scan == nil {
+		return nil, false
+	}
+	def := s.Catalog().ByID(scan.Relation)
+	if def == nil || def.Version != scan.Version || !isPrefix(scan.Columns) {
+		return nil, false
+	}
+	if rows, ok = s.LookUp(def, filter.Pred); rows == nil {
+		return nil, ok
+	}
+	out := make([]value.Datum, 0, len(project.Exprs))
+	for i, f := range root.Schema() {
+		d, fault := expr.EvalRow(project.Exprs[i], rows[0], s.Env())
+		if fault != nil {
+			return nil, false
+		}
+		if s.Budget.Charge(0, engine.DatumBytes+int64(len(d.S))); !f.Hidden {
+			out = append(out, d)
+		}
+	}
+	return [][]value.Datum{out}, true
+}
+
+// isPrefix reports whether a list is 0, 1, 2, ...
+func isPrefix(columns []int) bool {
+	for i, c := range columns {
+		if c != i {
+			return false
+		}
+	}
+	return true
+}

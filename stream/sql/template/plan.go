@@ -1,0 +1,175 @@
+package template
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"weir/stream/catalog"
+	"weir/stream/cost"
+	"weir/stream/expr"
+	"weir/stream/plan"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// Plan is a statement that is bound with variables for its literals. It is immutable.
+type Plan struct {
+	stmt  sql.Statement
+	types []value.Type
+}
+
+// literalKinds are the types whose literals are read in the same way as parameters.
+var literalKinds = []value.Kind{
+	value.Bool, value.Int2, value.Int4, value.Int8, value.Float4, value.Float8, value.Numeric,
+	value.Text, value.Bytea, value.UUID, value.JSONB, value.Date, value.Timestamp, value.TimestampTZ,
+}
+
+// Bind binds the statements with the key of a shape. It returns nil if that fails, or if the result
+// would depend on privileges. It depends on nothing but the key, the catalog and the options, of
+// which it never calls RowSecurity and Barrier.
+func Bind(shape Shape, cat *catalog.Catalog, o sql.Options) *Plan {
+	text, types := withParameters(shape.Key)
+	raws, err := sql.ParseAs(text, o)
+	if err != nil || len(raws) != 1 {
+		return nil
+	}
+	rights := &rightsProbe{catalog: cat}
+	if o.RowSecurity != nil {
+		o.RowSecurity = rights
+	}
+	if o.Barrier != nil {
+		o.Barrier = &sql.Barrier{Frozen: o.Barrier.Frozen, Hides: rights.hides}
+	}
+	temporary := false
+	cat = cat.Telling(func(r *catalog.Relation) { temporary = temporary || catalog.IsTemporary(r.ID) })
+	if o.ParamTypes, o.Args = types, nil; slices.Contains(types, value.Type{}) {
+		described, err := sql.Bind(raws[0], cat, o)
+		if err != nil {
+			return nil
+		}
+		o.ParamTypes = described.Common().Params
+	}
+	if len(o.ParamTypes) != len(types) || slices.ContainsFunc(o.ParamTypes, func(t value.Type) bool {
+		return t != value.Of(t.Kind) || !slices.Contains(literalKinds, t.Kind)
+	}) {
+		return nil
+	}
+	o.Placeholders = true
+	stmt, err := sql.Bind(raws[0], cat, o)
+	if err != nil || rights.asked || temporary || len(stmt.Common().Notices) > 0 {
+		return nil
+	}
+	if q, ok := stmt.(*sql.Select); ok && !q.CallsRoutines || !ok && sql.Target(stmt) == 0 {
+		return nil // a built-in function, or a procedure of the network, may need constants
+	}
+	stmt.Common().Params, stmt.Common().Unbound = nil, false
+	return &Plan{stmt, o.ParamTypes}
+}
+
+// withParameters returns the text of a key with $1, $2, ... for its literals, and their types.
+func withParameters(key string) (string, []value.Type) {
+	var text strings.Builder
+	var types []value.Type
+	for {
+		before, rest, found := strings.Cut(key, "\x00")
+		if text.WriteString(before); !found {
+			return text.String(), types
+		}
+		types, key = append(types, value.Of(value.Kind(rest[0]))), rest[1:]
+		text.WriteString(" $" + strconv.Itoa(len(types)) + " ")
+	}
+}
+
+// rightsProbe notes whether the binder asks something that the catalog alone does not answer.
+type rightsProbe struct {
+	catalog *catalog.Catalog
+	asked   bool
+}
+
+// Restricting implements sql.RowSecurity.
+func (p *rightsProbe) Restricting(relation uint32, _ string) *catalog.Relation {
+	if def := p.catalog.ByID(relation); def != nil && def.ActivePolicies() != "" {
+		p.asked = true
+	}
+	return nil
+}
+
+func (p *rightsProbe) hides(uint32) bool {
+	p.asked = true
+	return false
+}
+
+// Instantiate returns the statement of a shape, or nil if a literal is invalid or a constant
+// expression fails. p may be nil. The caller must be inside m.Run.
+func (p *Plan) Instantiate(shape Shape, env expr.Env, m *cost.Meter) sql.Statement {
+	if p == nil {
+		return nil
+	}
+	values := make([]value.Datum, len(p.types))
+	for i, text := range shape.literals {
+		var err *value.Error
+		switch t := p.types[i]; t.Kind {
+		case value.Date, value.Timestamp, value.TimestampTZ:
+			if len(text) < 5 || text[4] != '-' { // not ISO 8601, so perhaps a word such as 'now'
+				return nil
+			}
+			values[i], err = p.stmt.Common().Settings.Parse(text, t)
+		default:
+			values[i], err = value.ParseExact(text, t)
+		}
+		if m.Pay(len(text) + len(values[i].S)); err != nil {
+			return nil
+		}
+	}
+	stmt, failed := Fill(p.stmt, values, env, m, func(n plan.Node) plan.Node { return n })
+	if failed {
+		return nil
+	}
+	return stmt
+}
+
+// leafTicks is the price of copying the nodes of a plan, for each of its leaves.
+const leafTicks = 32
+
+// Fill returns a copy of a statement with values for its variables, and with the leaves of its
+// plans passed through leaf. It folds the calls that then are constant, since only constants select
+// a range of keys. failed is set if one of them remains because it raises an error.
+func Fill(
+	stmt sql.Statement, values []value.Datum, env expr.Env, m *cost.Meter,
+	leaf func(plan.Node) plan.Node,
+) (_ sql.Statement, failed bool) {
+	fill := func(e expr.Expr) expr.Expr {
+		m.Pay(2)
+		if v := expr.VariableOf(e); v >= 0 {
+			m.Pay(len(values[v].S) / cost.TickBytes)
+			return expr.Const{D: values[v], T: e.Type()}
+		}
+		if isFoldable(e) {
+			d, err := expr.EvalRow(e, nil, env)
+			if err == nil {
+				return expr.Const{D: d, T: e.Type()}
+			}
+			failed = true
+		}
+		return e
+	}
+	stmt = sql.MapExprs(stmt, func(e expr.Expr) expr.Expr { return expr.Rewrite(e, fill) },
+		func(n plan.Node) plan.Node {
+			m.Pay(leafTicks)
+			return leaf(n)
+		})
+	return stmt, failed
+}
+
+// isFoldable reports whether e is a call or a field over constants.
+func isFoldable(e expr.Expr) bool {
+	switch e.(type) {
+	case *expr.Call, *expr.Field:
+		return !slices.ContainsFunc(expr.Children(e), func(c expr.Expr) bool {
+			_, constant := c.(expr.Const)
+			return !constant
+		}) && expr.IsConst(e)
+	}
+	return false
+}
