@@ -160,9 +160,11 @@ func (a *crashApp) FinalizeBlock(
 	return &abci.ResponseFinalizeBlock{TxResults: results, AppHash: a.hash[:]}, nil
 }
 
+func (a *crashApp) Checkpointing() bool { return a.height%a.every == 0 }
+
 // Commit acknowledges the block, live or re-executed. One write to a pipe is atomic.
 func (a *crashApp) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit, error) {
-	if a.height%a.every == 0 {
+	if a.Checkpointing() {
 		if err := a.save(); err != nil {
 			return nil, err
 		}

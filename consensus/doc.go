@@ -26,8 +26,11 @@
 //
 // # Invariants
 //
-// Every synced write by CometBFT is a synced write to the underlying ledger/store database. The
-// application relies on this when it acknowledges a block without a sync of its own.
+// A block is synced to the underlying ledger/store database before it is executed. The application
+// relies on this when it acknowledges a block without a sync of its own.
+//
+// A vote or proposal is durable in the write-ahead log, and then in the signing state, before it is
+// sent.
 //
 // A consensus failure closes the channel returned by Node.Failed, and the process must then exit.
 package consensus

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/client/api"
+	"weir/internal/atomicfile"
 )
 
 // Inspect queries a running node over its HTTP API: its peers, whether it signs blocks, and its
@@ -141,7 +141,7 @@ func aboveSigningState(stateFile string, height int64) bool {
 	var state struct {
 		Height int64 `json:"height,string"`
 	}
-	text, err := os.ReadFile(stateFile)
+	text, err := atomicfile.ReadSector(stateFile)
 	return err == nil && json.Unmarshal(text, &state) == nil && state.Height < height
 }
 

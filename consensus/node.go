@@ -93,6 +93,7 @@ type Node struct {
 	background sync.RWMutex // see unlessStopping
 
 	remote     *remoteValidator // nil: it has its validator key
+	record     *signingRecord   // nil with a remote signer
 	persistent string           // peers of config.toml
 	rpc        *rpcServer       // nil: CometBFT serves its RPC itself
 }
@@ -158,6 +159,7 @@ func build(
 	}
 	n.installRelay(c.BlockBytes)
 	n.installProposalFilter()
+	n.installValidatorCache()
 	if err := n.openHistory(&c); err != nil {
 		return nil, err
 	}
@@ -289,6 +291,9 @@ func (n *Node) provider(conf *Config) cfg.DBProvider {
 			db, err = openEvidence(db, n.copied["blockstore"], n.states)
 			n.evidence = evidenceStore{db, n.states}
 			db = n.evidence
+		}
+		if app, ok := conf.App.(Checkpointer); ok && err == nil && c.ID == "state" {
+			db = lazyResponses{db, app}
 		}
 		if err == nil && c.ID == "state" {
 			n.states = sm.NewStore(db, sm.StoreOptions{})

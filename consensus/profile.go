@@ -103,7 +103,7 @@ func setProduction(c *cfg.Config, port int) {
 func setProductionTiming(c *cfg.Config) {
 	c.P2P.SendRate, c.P2P.RecvRate = 100_000_000, 100_000_000
 	c.P2P.FlushThrottleTimeout = 100 * time.Microsecond
-	c.Consensus.PeerGossipSleepDuration = 10 * time.Millisecond
+	c.Consensus.PeerGossipSleepDuration = 25 * time.Millisecond // it only repairs losses
 	c.Consensus.TimeoutPropose = 2 * time.Second
 	c.Consensus.TimeoutProposeDelta = 500 * time.Millisecond
 	c.Consensus.TimeoutPrevote = time.Second

@@ -8,6 +8,7 @@ import (
 	cstypes "github.com/cometbft/cometbft/consensus/types"
 	"github.com/cometbft/cometbft/crypto/tmhash"
 	cmtlog "github.com/cometbft/cometbft/libs/log"
+	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/types"
 )
 
@@ -28,11 +29,19 @@ type proposalFilter struct {
 	cmtlog.Logger
 	chainID string
 	round   *cstypes.RoundState
+	// validate validates a block but for the signatures of its last commit. CometBFT remembers a valid
+	// block, and does not validate it again.
+	validate func(*types.Block)
 }
 
 func (n *Node) installProposalFilter() {
 	state := n.book.view.state.(*cs.State)
-	state.Logger = proposalFilter{state.Logger, n.node.GenesisDoc().ChainID, &state.RoundState}
+	executor, last := blockExecutor(state), privateField(state, "state").(*sm.State)
+	state.Logger = proposalFilter{
+		Logger: state.Logger, chainID: n.node.GenesisDoc().ChainID, round: &state.RoundState,
+		// CometBFT finds and reports an error again.
+		validate: func(b *types.Block) { _ = executor.ValidateBlockSkipLastCommit(*last, b) },
+	}
 }
 
 // Info implements log.Logger.
@@ -43,9 +52,13 @@ func (f proposalFilter) Info(msg string, kv ...any) {
 	if msg != proposalMessage || hasQuorum(r) {
 		return
 	}
-	err := errors.Join(checkEncoding(r.ProposalBlock, r.ProposalBlockParts), f.checkLastCommit(),
+	err := errors.Join(checkEncoding(r.ProposalBlock, r.ProposalBlockParts),
 		checkTime(r.ProposalBlock))
-	if err == nil {
+	if err == nil && lastCommitIsCounted(r) {
+		f.validate(r.ProposalBlock)
+		return
+	}
+	if err = errors.Join(err, f.checkLastCommit()); err == nil {
 		return
 	}
 	f.Error("discarded a malformed proposal", "height", r.Height, "round", r.Round,
@@ -90,6 +103,30 @@ func checkEncoding(block *types.Block, parts *types.PartSet) error {
 		return errEncoding
 	}
 	return nil
+}
+
+// lastCommitIsCounted reports whether the last commit of the proposed block is a quorum of votes
+// that this node has verified already, as it nearly always is.
+func lastCommitIsCounted(r *cstypes.RoundState) bool {
+	c, counted := r.ProposalBlock.LastCommit, r.LastCommit
+	if counted == nil || c.Height != counted.GetHeight() || c.Round != counted.GetRound() ||
+		len(c.Signatures) != counted.Size() || !c.BlockID.Equals(r.ProposalBlock.LastBlockID) {
+		return false
+	}
+	var power int64
+	for i, s := range c.Signatures {
+		if s.BlockIDFlag == types.BlockIDFlagAbsent {
+			continue
+		}
+		v := counted.GetByIndex(int32(i))
+		if v == nil || s.BlockIDFlag != types.BlockIDFlagCommit || !v.BlockID.Equals(c.BlockID) ||
+			!v.Timestamp.Equal(s.Timestamp) || !bytes.Equal(v.Signature, s.Signature) ||
+			!bytes.Equal(v.ValidatorAddress, s.ValidatorAddress) {
+			return false
+		}
+		power += r.LastValidators.Validators[i].VotingPower
+	}
+	return power > r.LastValidators.TotalVotingPower()*2/3
 }
 
 // checkLastCommit checks the fields of the last commit that only its signatures determine.

@@ -10,7 +10,6 @@ import (
 	cfg "github.com/cometbft/cometbft/config"
 	"github.com/cometbft/cometbft/crypto"
 	"github.com/cometbft/cometbft/crypto/ed25519"
-	"github.com/cometbft/cometbft/privval"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	blocks "github.com/cometbft/cometbft/store"
 	"github.com/cometbft/cometbft/types"
@@ -66,18 +65,13 @@ func (n *Node) newSigner(c *cfg.Config, chainID string, o *Config) (*doubleSignG
 	if g.key == nil || !g.key.PubKey().Equals(s.key.PubKey) {
 		return nil, errors.New("consensus: the validator key has not been decrypted")
 	}
-	pv := privval.NewFilePV(g.key, "", c.PrivValidatorStateFile())
-	to := &pv.LastSignState
-	to.Height, to.Round, to.Step = s.state.Height, s.state.Round, s.state.Step
-	to.Signature, to.SignBytes = s.state.Signature, s.state.SignBytes
-	g.PrivValidator, g.heights = pv, heights
-	if heights > 0 {
-		// After a power failure the signing state may be out of date, but the WAL is synced.
-		last, err := s.LastSigned(c.Consensus.WalFile(), chainID)
-		if err == nil {
-			g.signed = max(g.signed, last.Height)
-		}
+	if err := s.catchUp(c, chainID); err != nil {
+		return nil, err
 	}
+	n.record = &signingRecord{
+		signer: s, path: c.PrivValidatorStateFile(), chainID: chainID, deferred: true,
+	}
+	g.PrivValidator, g.heights, g.signed = localValidator{g.key, n.record}, heights, s.state.Height
 	return g, nil
 }
 

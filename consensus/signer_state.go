@@ -14,10 +14,11 @@ import (
 	"github.com/cometbft/cometbft/crypto/ed25519"
 	cmtjson "github.com/cometbft/cometbft/libs/json"
 	"github.com/cometbft/cometbft/libs/protoio"
-	"github.com/cometbft/cometbft/libs/tempfile"
 	"github.com/cometbft/cometbft/privval"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	"github.com/cometbft/cometbft/types"
+
+	"weir/internal/atomicfile"
 )
 
 // This file verifies and repairs a validator's signing state, from priv_validator_key.json,
@@ -59,7 +60,7 @@ func loadSigner(c *cfg.Config) (*signer, error) {
 		return nil, fmt.Errorf("consensus: validator key %s: %w", path, err)
 	}
 	path = c.PrivValidatorStateFile()
-	if b, err = os.ReadFile(path); err == nil {
+	if b, err = atomicfile.ReadSector(path); err == nil {
 		err = cmtjson.Unmarshal(b, &s.state)
 	}
 	if err == nil {
@@ -142,16 +143,35 @@ func voteStep(t cmtproto.SignedMsgType) int8 {
 // Address returns the validator's address.
 func (s *signer) Address() types.Address { return s.key.PubKey.Address() }
 
-// Replace overwrites the signing state with last, as CometBFT does.
+// Replace durably overwrites the signing state with last, in the format of CometBFT.
 func (s *signer) Replace(path string, last *privval.FilePVLastSignState) error {
 	text, err := cmtjson.MarshalIndent(last, "", "  ")
 	if err == nil {
-		err = tempfile.WriteFileAtomic(path, text, 0o600)
+		err = atomicfile.WriteSector(path, text)
 	}
 	if err != nil {
 		return fmt.Errorf("consensus: signing state: %w", err)
 	}
 	return nil
+}
+
+// catchUp advances the signing state to the last message in the WAL. A crash can come between the
+// two writes, and a replay would then send a message that the state lacks.
+func (s *signer) catchUp(c *cfg.Config, chainID string) error {
+	files, err := walFiles(c.Consensus.WalFile())
+	if err != nil {
+		return err
+	}
+	if _, err := os.Stat(files[len(files)-1]); err != nil { // the head has just been rotated
+		files = files[:len(files)-1]
+	}
+	// Nothing is logged between the two writes, so damage after the last message rules that out.
+	last, err := s.lastSignedAmong(files[max(0, len(files)-2):], chainID)
+	if err != nil || bytes.Equal(last.Signature, s.state.Signature) || !s.follows(last, &s.state) {
+		return nil
+	}
+	s.state = *last
+	return s.Replace(c.PrivValidatorStateFile(), last)
 }
 
 // LastSigned returns the last vote or proposal that the validator signed, searching the WAL files
@@ -162,6 +182,12 @@ func (s *signer) LastSigned(wal, chainID string) (*privval.FilePVLastSignState, 
 	if err != nil {
 		return nil, err
 	}
+	return s.lastSignedAmong(files, chainID)
+}
+
+func (s *signer) lastSignedAmong(files []string, chainID string) (
+	*privval.FilePVLastSignState, error,
+) {
 	for _, path := range slices.Backward(files) {
 		last, err := s.lastSignedIn(path, chainID)
 		if err != nil {

@@ -113,7 +113,7 @@ func (n *Node) prepareWAL(log *slog.Logger) error {
 	if err := claimQuorums(round.Votes, votes); err != nil {
 		return err
 	}
-	n.wal, err = installWAL(n.book.view.state.(*cs.State), head)
+	n.wal, err = installWAL(n.book.view.state.(*cs.State), head, n.record)
 	return err
 }
 

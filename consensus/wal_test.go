@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"log/slog"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	cfg "github.com/cometbft/cometbft/config"
 	cs "github.com/cometbft/cometbft/consensus"
 	"github.com/cometbft/cometbft/crypto/ed25519"
 	"github.com/cometbft/cometbft/privval"
@@ -167,6 +169,30 @@ func TestSigningStateIsNotRecoveredFromAnOlderOrImitatedVote(t *testing.T) {
 		last, err := walSigner().LastSigned(writeWAL(t, files), "test")
 		if err != nil || last.Height != 10 {
 			t.Errorf("got %+v, %v", last, err)
+		}
+	}
+}
+
+// A crash can come after a vote is in the WAL, and before it is in the signing state.
+func TestSigningStateCatchesUpWithTheWAL(t *testing.T) {
+	for _, c := range []struct {
+		files        map[string]string
+		stored, want int64
+	}{
+		{map[string]string{"": ownVote(t, 10, walKey)}, 9, 10},
+		{map[string]string{".000": ownVote(t, 10, walKey)}, 9, 10},
+		{map[string]string{"": ownVote(t, 10, walKey)}, 11, 11},
+		{map[string]string{"": ownVote(t, 10, ed25519.GenPrivKey())}, 9, 9},
+		{nil, 9, 9},
+	} {
+		conf, s := cfg.DefaultConfig(), walSigner()
+		conf.Consensus.SetWalFile(writeWAL(t, c.files))
+		conf.PrivValidatorState = filepath.Join(t.TempDir(), "state")
+		s.state.Height = c.stored
+		err := errors.Join(s.Replace(conf.PrivValidatorState, &s.state), s.catchUp(conf, "test"))
+		saved := !aboveSigningState(conf.PrivValidatorState, c.want)
+		if err != nil || s.state.Height != c.want || !saved {
+			t.Errorf("from %d to %d, want %d; saved: %t, %v", c.stored, s.state.Height, c.want, saved, err)
 		}
 	}
 }

@@ -30,19 +30,6 @@ type countedVotesWAL struct {
 	message cs.WALMessage // that holds vote
 }
 
-// installWAL opens the WAL of a state machine that has not started. The machine stops the WAL
-// only if it has run.
-func installWAL(state *cs.State, head string) (cs.WAL, error) {
-	inner, err := state.OpenWAL(head)
-	if err != nil {
-		return nil, err
-	}
-	w := &countedVotesWAL{WAL: inner}
-	*privateField(state, "wal").(*cs.WAL) = w
-	listeners := *privateField(state, "evsw").(*events.EventSwitch)
-	return w, listeners.AddListenerForEvent("wal", types.EventVote, w.counted)
-}
-
 // Write implements consensus.WAL.
 func (w *countedVotesWAL) Write(m cs.WALMessage) error {
 	if v := peerVote(m); v != nil {

@@ -1,6 +1,7 @@
 package testnet
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net"
@@ -41,6 +42,12 @@ func (d Deployment) Check() error {
 		return err
 	}
 	return wan.Link{RoundTrip: d.Slow}.Check()
+}
+
+// Has reports whether d has the links of want, and its profile if it names one.
+func (d Deployment) Has(want Deployment) bool {
+	want.Profile = cmp.Or(want.Profile, d.Profile)
+	return d == want
 }
 
 func (d Deployment) emulated() bool { return d.Link != wan.Link{} || d.Slow > 0 }

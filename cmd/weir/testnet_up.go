@@ -13,6 +13,7 @@ import (
 
 	"weir/client/api"
 	"weir/cmd/internal/cli"
+	"weir/consensus"
 	"weir/protocol"
 	"weir/testnet"
 )
@@ -30,8 +31,8 @@ func testnetUpCommand(sh *shell, f *testnetFlags) *cobra.Command {
 			"until weir testnet down. The ports of node i are 10*i above those of node 0.\n" +
 			"A stopped network of an earlier protocol version is restarted with this binary and\n" +
 			"upgraded, unless --protocol names its version.\n" +
-			"With --rtt, --bandwidth, --loss or --slow, a new network emulates links between sites, and\n" +
-			"its default profile is production instead of local.",
+			"With --rtt, --bandwidth, --loss or --slow, a new network emulates links between sites.\n" +
+			"A new network has the production profile unless --profile names another.",
 		Example: "  weir testnet up -n 4\n  weir testnet up -n 7 --dir /tmp/seven --base-port 30000\n" +
 			"  weir testnet up --rtt 80ms --bandwidth 100",
 		Args: cobra.NoArgs,
@@ -93,7 +94,7 @@ func openOrCreate(sh *shell, f *testnetFlags, o testnet.Options, basePort int) (
 	}
 	if files, err := os.ReadDir(dir); err == nil && len(files) > 0 {
 		net, err := testnet.Open(dir)
-		if err == nil && o.Deployment != (testnet.Deployment{}) && o.Deployment != net.Deployment {
+		if err == nil && o.Deployment != (testnet.Deployment{}) && !net.Deployment.Has(o.Deployment) {
 			return nil, fmt.Errorf("%s already has a network with other links or another profile: "+
 				"weir testnet down --remove deletes it", dir)
 		}
@@ -102,6 +103,7 @@ func openOrCreate(sh *shell, f *testnetFlags, o testnet.Options, basePort int) (
 	if o.Ports, err = testnet.ChoosePorts(basePort, o.Nodes); err != nil {
 		return nil, err
 	}
+	o.Deployment.Profile = cmp.Or(o.Deployment.Profile, consensus.Production)
 	o.Dir, o.ChainID, o.Homes = dir, "weir-testnet", sh.parts.homes
 	return testnet.Create(o)
 }

@@ -16,13 +16,15 @@ import (
 // for them. Liveness thus does not depend on the fast path.
 const maxHold = 5 * time.Second
 
-// voteHold is the same for votes, counted from the first vote of a height. Without it, every node
-// relays every vote before it learns that the peer has it.
-const voteHold = 250 * time.Millisecond
+// Votes are held back for two round trips from the first vote of a height, within these bounds.
+// Otherwise every node would relay every vote to every peer.
+const minVoteHold, maxVoteHold = 250 * time.Millisecond, time.Second
 
 // link is a peer that supports this protocol. CometBFT's gossip sends to the peer through it.
 type link struct {
 	p2p.Peer
+	roundTrip func() time.Duration
+
 	wants   atomic.Int64 // the height up to which the peer has asked for block parts
 	changed signal       // wants or the peer's round has changed
 	fetches chan int64   // heights that the peer has asked for
@@ -50,7 +52,12 @@ func (l *link) Send(e p2p.Envelope) bool {
 	case *cmtcons.BlockPart:
 		due = l.hold(m)
 	case *cmtcons.Vote:
-		due = l.wants.Load() >= m.Vote.Height || l.votes.elapsed(m.Vote.Height) >= voteHold
+		if m.Vote.Height < l.state().GetHeight() {
+			return true // the peer has decided that height
+		}
+		held := l.votes.elapsed(m.Vote.Height)
+		due = l.wants.Load() >= m.Vote.Height ||
+			held >= minVoteHold && held >= min(2*l.roundTrip(), maxVoteHold)
 	}
 	return due && l.Peer.Send(e)
 }

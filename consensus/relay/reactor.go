@@ -1,7 +1,6 @@
 package relay
 
 import (
-	"context"
 	"crypto/sha256"
 	"fmt"
 	"sync"
@@ -9,6 +8,7 @@ import (
 
 	cs "github.com/cometbft/cometbft/consensus"
 	cstypes "github.com/cometbft/cometbft/consensus/types"
+	"github.com/cometbft/cometbft/libs/events"
 	"github.com/cometbft/cometbft/p2p"
 	cmtcons "github.com/cometbft/cometbft/proto/tendermint/consensus"
 	ssproto "github.com/cometbft/cometbft/proto/tendermint/statesync"
@@ -38,8 +38,9 @@ type Config struct {
 	Address    types.Address // of this node's validator key
 	Pool       Pool
 	Blocks     sm.BlockStore
-	Events     *types.EventBus
 	RoundState func() *cstypes.RoundState
+	// Listen replaces the handler that CometBFT's reactor has for an event of consensus.
+	Listen func(event string, handle events.EventCallback) error
 
 	InitialHeight int64
 	MaxBlockBytes func() int64 // bounds the encoding of the next block
@@ -69,12 +70,10 @@ func New(comet *cs.Reactor, conf Config) *Reactor {
 
 // Start implements p2p.Reactor.
 func (r *Reactor) Start() error {
-	events, err := r.conf.Events.SubscribeUnbuffered(context.Background(), linkKey, eventQuery{})
-	if err != nil {
+	if err := r.Reactor.Start(); err != nil {
 		return err
 	}
-	go r.observe(events)
-	if err := r.Reactor.Start(); err != nil {
+	if err := r.listen(); err != nil { // no peer connects before the reactors have started
 		return err
 	}
 	go (&driver{Reactor: r}).run()
@@ -97,7 +96,10 @@ func (r *Reactor) InitPeer(peer p2p.Peer) p2p.Peer {
 	if info, _ := peer.NodeInfo().(p2p.DefaultNodeInfo); !info.HasChannel(pushChannel) {
 		return r.Reactor.InitPeer(peer)
 	}
-	l := &link{Peer: peer, changed: make(signal, 1), fetches: make(chan int64, maxFetchBlocks)}
+	l := &link{
+		Peer: peer, roundTrip: r.RoundTrip, changed: make(signal, 1),
+		fetches: make(chan int64, maxFetchBlocks),
+	}
 	r.Reactor.InitPeer(l)
 	peer.Set(linkKey, l)
 	return peer

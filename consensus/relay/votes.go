@@ -12,38 +12,6 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// eventQuery selects the events of consensus that the Reactor observes.
-type eventQuery struct{}
-
-func (eventQuery) String() string { return linkKey }
-
-func (eventQuery) Matches(events map[string][]string) (bool, error) {
-	return slices.ContainsFunc(events[types.EventTypeKey], func(kind string) bool {
-		return kind == types.EventVote || kind == types.EventNewRoundStep ||
-			kind == types.EventNewRound || kind == types.EventValidBlock
-	}), nil
-}
-
-// observe handles events until the event bus stops. Consensus waits for it, so it must never wait
-// for consensus or for a peer.
-func (r *Reactor) observe(events types.Subscription) {
-	for {
-		select {
-		case <-events.Canceled():
-			return
-		case event := <-events.Out():
-			switch event.Events()[types.EventTypeKey][0] {
-			case types.EventVote:
-				r.pushVote(event.Data().(types.EventDataVote).Vote)
-				continue
-			case types.EventNewRoundStep:
-				r.recordStep(event.Data().(types.EventDataRoundState))
-			}
-			r.wake.notify()
-		}
-	}
-}
-
 type voteKey struct {
 	height           int64
 	round, validator int32
@@ -79,15 +47,15 @@ func (r *Reactor) pushVote(v *types.Vote) {
 	r.broadcast(newMessage(kindVote, v.Height, v.Round, marshal(v.ToProto())), sender)
 }
 
-func (r *Reactor) recordStep(at types.EventDataRoundState) {
+func (r *Reactor) recordStep(at *cstypes.RoundState) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch at.Step {
-	case cstypes.RoundStepNewHeight.String():
+	case cstypes.RoundStepNewHeight:
 		maps.DeleteFunc(r.senders, func(k voteKey, _ p2p.ID) bool { return k.height < at.Height-1 })
-	case cstypes.RoundStepPrevote.String():
+	case cstypes.RoundStepPrevote:
 		r.delays.began = time.Now()
-	case cstypes.RoundStepCommit.String():
+	case cstypes.RoundStepCommit:
 		r.delays.end(time.Now())
 	}
 }
