@@ -3,6 +3,7 @@ package node_test
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,8 @@ import (
 	"weir/node"
 	"weir/node/session"
 	"weir/node/subscribe"
+	"weir/stream/engine"
+	"weir/stream/value"
 )
 
 // startWithSessions runs the node, and returns sessions that read its states directly.
@@ -81,7 +84,9 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 		{"SELECT k FROM t WHERE id = 7", "point lookup", "point lookup"},
 		{"SELECT k, count(*) FROM t GROUP BY k", "vectorized", "vectorized"},
 		{"SELECT max_by(k, id) FROM s", "vectorized", "vectorized"},
-		{"SELECT count(*) FROM t WHERE k = 3", "vectorized", "vectorized"}, // read through the index
+		{"SELECT count(*) FROM t WHERE k = 3", "vectorized", "vectorized"},         // read through the index
+		{"SELECT id FROM t WHERE k = 3", "point lookup, vectorized", "vectorized"}, // several rows
+		{"SELECT id FROM t WHERE k = 10", "point lookup, vectorized", "point lookup"},
 		// also loads the stream into the cache
 		{"SELECT sum(id + k) FROM s", "vectorized", "vectorized"},
 		{"SELECT k FROM s WHERE id = 7", "point lookup, vectorized", "point lookup"},
@@ -121,5 +126,66 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 			t.Errorf("%s; %s: EXPLAIN names %q, want %q", q.before, q.text, got, q.want)
 		}
 		run(t, c, "ROLLBACK", "ROLLBACK")
+	}
+}
+
+// TestPointLookupThroughAnIndex compares each query with one that another executor answers.
+func TestPointLookupThroughAnIndex(t *testing.T) {
+	n := makeNetwork(t, func(*parameters) {})
+	sessions := n.startWithSessions(t)
+	c := n.reach(t)
+	defer c.Close(context.Background())
+	if _, err := c.Exec(t.Context(), `CREATE TABLE t (id int, a int, s text, long text, e int);
+		INSERT INTO t SELECT g, nullif(g % 3, 2), chr(97 + g % 4), repeat('x', 1100 * (g % 2)) || g, g
+		FROM generate_series(1, 9) g`); err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{
+		"ALTER TABLE t ADD PRIMARY KEY (id)", "CREATE INDEX ON t (a)", "CREATE INDEX ON t (long)",
+		"CREATE INDEX ON t (s DESC, a NULLS FIRST)", "CREATE INDEX ON t ((e + 1))",
+		"ALTER TABLE t ADD COLUMN added int DEFAULT 7", "UPDATE t SET id = 10 WHERE id = 9",
+		"CREATE MATERIALIZED VIEW bag AS SELECT s FROM t WHERE id < 6", "CREATE INDEX ON bag (s)",
+	} {
+		if _, err := c.Exec(t.Context(), text); err != nil {
+			t.Fatal(text, err)
+		}
+	}
+	answer := func(text string) (string, bool) {
+		q, err := sessions.BindQuery(t.Context(), text)
+		if err != nil {
+			t.Fatal(text, err)
+		}
+		a, _, err := sessions.Answer(t.Context(), q)
+		if err != nil {
+			t.Fatal(text, err)
+		}
+		defer a.Free()
+		var rows [][]value.Datum
+		for i := range a.Len() {
+			rows = append(rows, a.Batch(i, i+1).Row(0))
+		}
+		return fmt.Sprint(rows), a.Executor == engine.PointLookup
+	}
+	long := strings.Repeat("x", 1100)
+	for from, lookup := range map[string]bool{
+		"t WHERE id = 5":                 true,
+		"t WHERE id = 9":                 true,
+		"t WHERE id = 10":                true,
+		"t WHERE id = 5 AND e = 6":       true,
+		"t WHERE a = 1 AND s = 'a'":      true,
+		"t WHERE a = 2":                  true,
+		"t WHERE long = '4'":             true,
+		"bag WHERE s = 'c'":              true,
+		"bag WHERE s = 'b'":              false, // one entry with two copies
+		"t WHERE a = 1":                  false,
+		"t WHERE s = 'a'":                false,
+		"t WHERE e = 4":                  false,
+		"t WHERE long = '" + long + "3'": false, // the keys are cut, and so equal
+	} {
+		got, used := answer("SELECT * FROM " + from)
+		want, also := answer("SELECT * FROM " + from + " AND s >= ''")
+		if got != want || used != lookup || also {
+			t.Errorf("%.40s: point lookup %v:\n got %s\nwant %s", from, used, got, want)
+		}
 	}
 }

@@ -51,7 +51,7 @@ func (s *Snapshot) Stream(
 // Find answers a query by a point lookup, after checking that it is Readable. It returns nil if
 // the query needs another executor, and the caller then uses Stream.
 func (s *Snapshot) Find(p plan.Node) (a *engine.Answer, err error) {
-	q, ok := s.queries.Lookup(p)
+	q, ok := s.queries.Lookup(p, s)
 	if !ok {
 		return nil, nil
 	}
@@ -64,6 +64,9 @@ func (s *Snapshot) Find(p plan.Node) (a *engine.Answer, err error) {
 		cached := s.pieces()
 		cached.cachedOnly = true
 		return engine.LookupStream(q, cached, QueryRows), nil
+	}
+	if q.Index != nil {
+		return s.queries.LookupStored(q, s.Index(q.Index.ID)), nil
 	}
 	return s.queries.LookupStored(q, s.Version.Reader(units.RowsOf(def))), nil
 }

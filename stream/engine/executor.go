@@ -3,9 +3,12 @@ package engine
 import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/point"
+	"weir/stream/row"
 	"weir/stream/state"
+	"weir/stream/value"
 )
 
 // Executor identifies a way to evaluate an ad hoc query. All executors return the same rows.
@@ -13,7 +16,7 @@ type Executor uint8
 
 // The executors, in order of preference.
 const (
-	// PointLookup reads one row by its key, or by an integer column of a stream (package point).
+	// PointLookup reads one row by its key, an index or an integer column of a stream (package point).
 	PointLookup Executor = iota + 1
 	// Vectorized evaluates plans in parallel, with bounded memory (package vectorized).
 	Vectorized
@@ -66,17 +69,17 @@ func heldBackByRows(n plan.Node, col int) bool {
 }
 
 // Executors returns the preferred executor for a query, followed by its fallback if it can decline.
-// A point lookup in a stream does so when several rows match or the stream is not cached.
+// A point lookup does so when several rows match, or if it reads a stream that is not cached.
 // Executors reads no rows, so EXPLAIN reveals nothing about them.
 func (e *Engine) Executors(p plan.Node, env Env) []Executor {
 	general := Circuit
 	if env.vectorizes(p) {
 		general = Vectorized
 	}
-	switch q, ok := e.Lookup(p); {
+	switch q, ok := e.Lookup(p, env.Indexes); {
 	case !ok || !env.PointLookups || env.Budget != nil:
 		return []Executor{general}
-	case e.rels[q.Scan.Relation].def.Kind == catalog.Table:
+	case e.rels[q.Scan.Relation].def.Kind == catalog.Table && q.Index == nil:
 		return []Executor{PointLookup}
 	}
 	return []Executor{PointLookup, general}
@@ -85,8 +88,8 @@ func (e *Engine) Executors(p plan.Node, env Env) []Executor {
 // Lookup reports whether a query is a point lookup in the current version of its relation, and
 // returns the argument for LookupStored or LookupStream. It is separate from Answer because a
 // lookup is too short to be worth an Env or a goroutine that can be cancelled.
-func (e *Engine) Lookup(p plan.Node) (point.Query, bool) {
-	q, ok := point.Of(p)
+func (e *Engine) Lookup(p plan.Node, indexes point.Indexes) (point.Query, bool) {
+	q, ok := point.Of(p, indexes)
 	if !ok {
 		return q, false
 	}
@@ -94,10 +97,39 @@ func (e *Engine) Lookup(p plan.Node) (point.Query, bool) {
 	return q, r != nil && r.def.Version == q.Scan.Version
 }
 
-// LookupStored runs a point lookup in a table or view. It returns nil if the lookup declines.
+// LookupStored runs a point lookup in a table or view. rows are the entries of q.Index, or else of
+// the relation. It returns nil if the lookup declines.
 func (e *Engine) LookupStored(q point.Query, rows state.Reader) *Answer {
 	lo, hi := q.Range()
-	return lookupAnswer(q, q.Result(e.Decode(q.Scan.Relation, rows, lo, hi)))
+	r := e.rels[q.Scan.Relation]
+	var found struct {
+		row    []value.Datum
+		copies uint64
+	}
+	rows.Scan(lo, hi, func(_, entry []byte) bool {
+		if found.copies++; found.copies == 1 {
+			found.copies, found.row = r.datums(entry)
+		}
+		return found.copies == 1
+	})
+	if found.copies > 1 {
+		return nil
+	}
+	return lookupAnswer(q, q.Result(r.types, found.row))
+}
+
+// datums decodes a stored entry.
+func (r *relation) datums(entry []byte) (weight uint64, values []value.Datum) {
+	var err error
+	if r.shape != nil {
+		weight, values, err = r.shape.DecodeEntry(entry)
+	} else {
+		weight, values, err = row.DecodeEntry(r.types, entry)
+	}
+	if err != nil {
+		panic(operator.Conflict{Reason: "a stored entry does not decode"})
+	}
+	return weight, values
 }
 
 // LookupStream runs a point lookup in a stream of at most maxRows rows. It returns nil if the

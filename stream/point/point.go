@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/stream/batch"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/index"
 	"weir/stream/plan"
@@ -13,14 +14,16 @@ import (
 )
 
 // Query is a point lookup: it selects columns of the row in which certain columns equal constants.
-// Those columns include the entire key or, for a stream, an integer or time column.
+// Those columns include the entire key, all columns of an index or, for a stream, an integer or
+// time column.
 type Query struct {
-	Scan *plan.Scan
+	Scan  *plan.Scan
+	Index *catalog.Index // the index to read; nil for the relation itself
 
 	root    plan.Node
 	columns []int // the output columns, as indexes into the row space
 	equal   []equality
-	key     []byte   // the key to fetch, for a table or view
+	lo, hi  []byte   // the keys to read, for a table or view
 	sought  equality // for a stream, the equality that is checked against zone maps
 }
 
@@ -30,8 +33,13 @@ type equality struct {
 	value  value.Datum
 }
 
-// Of converts a plan to a Query. ok is false if the plan is not a point lookup.
-func Of(p plan.Node) (q Query, ok bool) {
+// Indexes lists the indexes of a relation that have all its rows.
+type Indexes interface {
+	Indexes(relation uint32) []*catalog.Index
+}
+
+// Of converts a plan to a Query. ok is false if the plan is not a point lookup. indexes may be nil.
+func Of(p plan.Node, indexes Indexes) (q Query, ok bool) {
 	q.root = p
 	if sort, ok := p.(*plan.Sort); ok && sort.Limit != 0 && sort.Offset == 0 {
 		p = sort.Input // a single row needs no sorting
@@ -45,7 +53,7 @@ func Of(p plan.Node) (q Query, ok bool) {
 		return q, false
 	}
 	q.Scan, ok = filter.Input.(*plan.Scan)
-	if !ok || !q.addEqualities(filter.Pred) || !q.chooseAccessPath() {
+	if !ok || !q.addEqualities(filter.Pred) || !q.chooseAccessPath(indexes) {
 		return q, false
 	}
 	if project == nil {
@@ -86,9 +94,9 @@ func (q *Query) addEqualities(e expr.Expr) bool {
 	return true
 }
 
-// chooseAccessPath builds the key, or picks the column to search a stream by. It reports whether
-// that is possible.
-func (q *Query) chooseAccessPath() bool {
+// chooseAccessPath finds the keys to read, or picks the column to search a stream by. It reports
+// whether that is possible.
+func (q *Query) chooseAccessPath(indexes Indexes) bool {
 	if !q.Scan.Stored {
 		for _, q.sought = range q.equal {
 			if q.sought.value.Kind.Class() == value.ClassInt {
@@ -97,16 +105,48 @@ func (q *Query) chooseAccessPath() bool {
 		}
 		return false
 	}
-	q.key = append(make([]byte, 0, 32), row.KeyTag)
+	return q.chooseKey() || indexes != nil && q.chooseIndex(indexes.Indexes(q.Scan.Relation))
+}
+
+// chooseKey reports whether the equalities fix the relation's key.
+func (q *Query) chooseKey() bool {
+	if len(q.Scan.Key) == 0 {
+		return false
+	}
+	key := append(make([]byte, 0, 32), row.KeyTag)
 	for _, column := range q.Scan.Key {
 		i := slices.IndexFunc(q.equal, func(e equality) bool { return e.column == column })
 		if i < 0 {
 			return false
 		}
-		q.key = row.AppendKeyDatum(q.key, q.equal[i].value)
+		key = row.AppendKeyDatum(key, q.equal[i].value)
 	}
-	q.key = row.StoredKey(q.key)
-	return len(q.Scan.Key) > 0
+	q.lo = row.StoredKey(key)
+	q.hi = index.After(q.lo)
+	return true
+}
+
+// chooseIndex picks the widest index whose columns the equalities all fix, if there is one.
+func (q *Query) chooseIndex(all []*catalog.Index) bool {
+	equalityOf := func(c catalog.IndexColumn) int { // an expression has no column number
+		return slices.IndexFunc(q.equal,
+			func(e equality) bool { return q.Scan.Columns[e.column] == c.Column })
+	}
+	for _, x := range all {
+		if (q.Index == nil || len(x.Columns) > len(q.Index.Columns)) &&
+			!slices.ContainsFunc(x.Columns, func(c catalog.IndexColumn) bool { return equalityOf(c) < 0 }) {
+			q.Index = x
+		}
+	}
+	if q.Index == nil {
+		return false
+	}
+	parts := make([][]byte, len(q.Index.Columns))
+	for i, c := range q.Index.Columns {
+		parts[i] = row.AppendKeyDatum(nil, q.equal[equalityOf(c)].value)
+	}
+	q.lo, q.hi = index.Bounds(q.Index, parts, nil, nil)
+	return true
 }
 
 // passes reports whether row i of b, which is in the row space, satisfies all equalities.
@@ -119,17 +159,21 @@ func (q *Query) passes(b *batch.Batch, i int) bool {
 // Schema returns the columns of the result.
 func (q Query) Schema() []plan.Field { return q.root.Schema() }
 
-// Range returns the keys lo <= key < hi to read from a stored relation.
-func (q Query) Range() (lo, hi []byte) { return q.key, index.After(q.key) }
+// Range returns the keys lo <= key < hi to read from the Index, or from a stored relation.
+func (q Query) Range() (lo, hi []byte) { return q.lo, q.hi }
 
-// Result filters and projects the rows that were read from Range. It returns nil if the key has
-// several rows.
-func (q Query) Result(b *batch.Batch) *batch.Batch {
-	if b.Len > 1 || b.Weights != nil {
-		return nil
+// Result filters and projects the only row in Range, or nil if there is none. types are those of
+// the row space.
+func (q Query) Result(types []value.Type, found []value.Datum) *batch.Batch {
+	if found == nil || slices.ContainsFunc(q.equal, func(e equality) bool {
+		return !value.Equal(found[q.Scan.Columns[e.column]], e.value)
+	}) {
+		return &batch.Batch{}
 	}
-	if b.Len > 0 && !q.passes(b, 0) {
-		b = &batch.Batch{Cols: b.Cols}
+	out := &batch.Batch{Len: 1, Cols: make([]*value.Vec, len(q.columns))}
+	for i, c := range q.columns {
+		out.Cols[i] = value.NewVec(types[c], 1)
+		out.Cols[i].AppendDatum(found[c])
 	}
-	return b.Project(q.columns)
+	return out
 }

@@ -78,7 +78,7 @@ func TestPointEqualsCircuit(t *testing.T) {
 			if err != nil {
 				t.Fatal(text, err)
 			}
-			q, ok := point.Of(p)
+			q, ok := point.Of(p, nil)
 			if ok != direct {
 				t.Fatalf("%s is of one row by its key: %v", text, ok)
 			}
@@ -106,8 +106,8 @@ func TestChoosingALookupAllocatesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	var ok bool
-	want := testing.AllocsPerRun(100, func() { _, ok = point.Of(p) })
-	if got := testing.AllocsPerRun(100, func() { _, ok = m.Eng.Lookup(p) }); !ok || got > want {
+	want := testing.AllocsPerRun(100, func() { _, ok = point.Of(p, nil) })
+	if got := testing.AllocsPerRun(100, func() { _, ok = m.Eng.Lookup(p, nil) }); !ok || got > want {
 		t.Errorf("lookup: %v, with %v allocations, want %v", ok, got, want)
 	}
 }

@@ -59,7 +59,7 @@ func (l *log) searched(t *testing.T, text string, most int64) bool {
 	if err != nil {
 		t.Fatal(text, err)
 	}
-	q, ok := point.Of(p)
+	q, ok := point.Of(p, nil)
 	if !ok {
 		t.Fatalf("%s is not of one row", text)
 	}
