@@ -55,7 +55,7 @@ type conn struct {
 	// of the session, see Connection.SetVariableSource; nil: none change
 	variables func(name string) string
 	formats   func() value.Settings // see Connection.SetFormatSource; nil: the defaults
-	told      map[string]string     // what the client knows of them
+	told      []string              // what the client knows of reportedVariables
 
 	next <-chan received // the message behind a statement that speaks both ways; nil: not read yet
 
@@ -99,13 +99,10 @@ func (c *conn) run() {
 	unhook := context.AfterFunc(c.server.ctx, func() {
 		time.AfterFunc(lingerTime, func() { raw.Close() })
 	})
-	var reader sync.WaitGroup
 	err := c.negotiateTLS()
 	if err == nil {
-		reader.Go(func() { c.in.ReadAhead(c.net, c.ctx.Done(), c.end) })
+		c.in.Start(c.net, c.ctx.Done(), c.end)
 		err = c.serve()
-	} else {
-		c.in.SkipReadAhead()
 	}
 	c.closePortals()
 	c.deallocateAll()
@@ -122,7 +119,6 @@ func (c *conn) run() {
 	unhook()
 	c.end()
 	c.net.Close()
-	reader.Wait()
 }
 
 // farewell tells the client why its connection ends.
@@ -134,25 +130,20 @@ func (c *conn) farewell(e *Error) {
 		return
 	}
 	half, ok := c.net.(interface{ CloseWrite() error })
-	if !ok || half.CloseWrite() != nil || c.net.SetReadDeadline(time.Now().Add(lingerTime)) != nil {
-		return
+	if ok && half.CloseWrite() == nil {
+		c.in.Drain(lingerTime)
 	}
-	c.in.Drain()
 }
 
 // serve returns nil when the client has gone in order, an *Error that it has to be told, or
 // what else ended the connection.
 func (c *conn) serve() error {
-	if err := c.net.SetReadDeadline(time.Now().Add(c.server.config.Limits.Startup)); err != nil {
-		return err
-	}
+	c.in.Until = time.Now().Add(c.server.config.Limits.Startup)
 	ok, err := c.startup()
 	if err != nil || !ok {
 		return err
 	}
-	if err := c.net.SetReadDeadline(time.Time{}); err != nil {
-		return err
-	}
+	c.in.Until = time.Time{}
 	c.messages.SetMaxBodyLen(c.server.config.Limits.MessageBytes)
 	for {
 		m, err := c.receive()

@@ -3,13 +3,13 @@
 // It turns messages into calls and rows into messages; it knows no SQL, holds no agreed state
 // and decides nothing about meaning. The backend splits, binds and executes.
 //
-//	client -> input (one chunk ahead) -> conn: one message at a time -> Session, Prepared
+//	client -> clientReader            -> conn: one message at a time -> Session, Prepared
 //	client <- output (64 KiB writes)  <- resultWriter: rows to DataRow  <------'
 //
-// A connection is one goroutine that serves it and one that reads ahead, so that the end of the
-// connection cancels what runs. A portal with a row limit runs a read as a coroutine (iter.Pull),
-// which stands still inside its RowWriter when the limit is reached. Any other statement runs to
-// completion, and the portal holds its rows; see Strategy.
+// One goroutine reads and serves a connection. During a long statement another reads ahead, so that
+// the end of the connection cancels what runs. A portal with a row limit runs a read as a coroutine
+// (iter.Pull), which stands still inside its RowWriter when the limit is reached. Any other
+// statement runs to completion, and the portal holds its rows; see Strategy.
 //
 // Beyond Backend, Session and Prepared there are optional interfaces: a Session may be a Joiner,
 // a Prepared a CopyOut, and the RowWriter that it is given is a Flusher. Over TLS and by SCRAM a

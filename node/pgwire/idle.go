@@ -83,7 +83,7 @@ func (c *conn) prepareIdleWait() {
 	c.in.Expect()
 	s := c.defaultIdlePolicy()
 	if c.quiet && c.idler != nil {
-		s.Wakeup, s.OnWakeup = c.idler.Wakeup(), c.notifyNow
+		s.Wakeup, s.Notifier = c.idler.Wakeup(), c
 		if d, why := c.idler.IdleTimeout(); d > 0 && (s.Limit < 0 || d < s.Limit) {
 			s.Limit, s.TimeoutErr = d, why
 		}

@@ -14,6 +14,7 @@ import (
 type output struct {
 	conn    net.Conn
 	timeout time.Duration
+	until   time.Time       // the write deadline of conn
 	charset *format.Charset // the client's encoding; nil for UTF-8
 	buf     []byte
 	held    bool  // nothing is written: answers are still missing in buf
@@ -50,7 +51,11 @@ func (o *output) flush() error {
 	if len(o.buf) == 0 || o.held {
 		return nil
 	}
-	err := o.conn.SetWriteDeadline(time.Now().Add(o.timeout))
+	var err error
+	if time.Until(o.until) < o.timeout { // a little slack saves most writes the change of a timer
+		o.until = time.Now().Add(o.timeout).Add(o.timeout / 256)
+		err = o.conn.SetWriteDeadline(o.until)
+	}
 	if err == nil {
 		_, err = o.conn.Write(o.buf)
 	}

@@ -18,7 +18,7 @@ var (
 // tlsHandshake is the first byte from a client that uses direct TLS negotiation.
 const tlsHandshake = 0x16
 
-// negotiateTLS answers requests for encryption. It must run before read-ahead starts, because the
+// negotiateTLS answers requests for encryption. It must run before the reader starts, because the
 // bytes after the answer belong to the TLS handshake.
 func (c *conn) negotiateTLS() error {
 	if err := c.net.SetDeadline(time.Now().Add(c.server.config.Limits.Startup)); err != nil {

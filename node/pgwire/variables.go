@@ -11,17 +11,17 @@ import (
 
 // reportedVariable is a variable whose value is sent in a ParameterStatus message at startup and
 // after each change.
-type reportedVariable struct{ name, initial string }
+type reportedVariable struct{ name, lower, initial string }
 
 // reportedVariables lists the reported variables that a session can change.
 var reportedVariables = []reportedVariable{
-	{"application_name", ""},
-	{"client_encoding", "UTF8"},
-	{"DateStyle", "ISO, MDY"},
-	{"default_transaction_read_only", "off"},
-	{"IntervalStyle", "postgres"},
-	{"standard_conforming_strings", "on"},
-	{"TimeZone", "UTC"},
+	{"application_name", "application_name", ""},
+	{"client_encoding", "client_encoding", "UTF8"},
+	{"DateStyle", "datestyle", "ISO, MDY"},
+	{"default_transaction_read_only", "default_transaction_read_only", "off"},
+	{"IntervalStyle", "intervalstyle", "postgres"},
+	{"standard_conforming_strings", "standard_conforming_strings", "on"},
+	{"TimeZone", "timezone", "UTC"},
 }
 
 // reportVariables sends a ParameterStatus message for each variable that has changed since it was
@@ -30,12 +30,12 @@ func (c *conn) reportVariables() error {
 	if c.variables == nil {
 		return nil
 	}
-	for _, v := range reportedVariables {
-		now := c.variables(strings.ToLower(v.name))
-		if now == c.told[v.name] {
+	for i, v := range reportedVariables {
+		now := c.variables(v.lower)
+		if now == c.told[i] {
 			continue
 		}
-		c.told[v.name] = now
+		c.told[i] = now
 		if err := c.out.send(&pgproto3.ParameterStatus{Name: v.name, Value: now}); err != nil {
 			return err
 		}
@@ -45,19 +45,19 @@ func (c *conn) reportVariables() error {
 
 // initialParameters returns the ParameterStatus messages that are sent at startup.
 func (c *conn) initialParameters(p StartupParams) []pgproto3.BackendMessage {
-	c.told = map[string]string{}
+	c.told = make([]string, len(reportedVariables))
 	var out []pgproto3.BackendMessage
 	add := func(name, val string) {
 		out = append(out, &pgproto3.ParameterStatus{Name: name, Value: val})
 	}
-	for _, v := range reportedVariables {
+	for i, v := range reportedVariables {
 		val := v.initial
 		if c.variables != nil {
-			val = c.variables(strings.ToLower(v.name))
+			val = c.variables(v.lower)
 		} else if v.name == "application_name" {
 			val = p.ApplicationName
 		}
-		c.told[v.name] = val
+		c.told[i] = val
 		add(v.name, val)
 	}
 	add("in_hot_standby", "off")

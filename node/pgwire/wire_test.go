@@ -380,6 +380,10 @@ func TestTimeLimits(t *testing.T) {
 	half := login(t, addr)
 	half.nc.Write([]byte{'Q', 0, 0})
 	closed(half, "E"+stateProtocol)
+	behind := login(t, addr) // the incomplete message arrives together with the one before
+	behind.nc.Write([]byte{'S', 0, 0, 0, 4, 'Q', 0, 0})
+	behind.until("Z")
+	closed(behind, "E"+stateProtocol)
 	closed(login(t, addr), "E"+stateIdle)
 }
 
