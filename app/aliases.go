@@ -109,7 +109,7 @@ type Unit = ledger.Unit
 
 // PathOf returns the default search path of a role. A nil path means only the schema public.
 func PathOf(s *Snapshot, role string) ([]string, error) {
-	return schema.Path(s.Catalog, s.Reader(units.KindAuth), role, nil)
+	return schema.Path(s.Catalog, s.AuthReader(), role, nil)
 }
 
 // PathOfGateway returns the default search path of the organisation that owns the node with the

@@ -7,6 +7,7 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/state"
 )
 
 // MayRead returns an error unless role may read all relations that p reads in s. The empty role is
@@ -63,5 +64,20 @@ func (s *Snapshot) readersIn(newest *Snapshot) *entries.Readers {
 }
 
 func (s *Snapshot) readers() *entries.Readers {
-	return &entries.Readers{Catalog: s.Catalog, Grants: s.Reader(units.KindAuth)}
+	return &entries.Readers{Catalog: s.Catalog, Grants: s.AuthReader()}
+}
+
+// AuthReader returns a reader for roles and privileges. Every statement needs one, and it is much
+// smaller than the Overlay of Reader.
+func (s *Snapshot) AuthReader() auth.Reader {
+	return prober{s.Version.Reader(units.System(units.KindAuth))}
+}
+
+type prober struct{ unit state.Reader }
+
+// Probe implements auth.Reader.
+func (p prober) Probe(key []byte) (value []byte, found bool, err error) {
+	var out []byte
+	p.unit.ProbeSorted([][]byte{key}, func(_ int, v []byte) { out = v })
+	return out, out != nil, nil
 }

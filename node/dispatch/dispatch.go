@@ -185,7 +185,8 @@ func MayBeginWith(text string, keywords []string) bool {
 	if end < 0 {
 		end = len(text)
 	}
-	if end == 0 || slices.Contains(keywords, strings.ToLower(text[:end])) {
+	if end == 0 || slices.ContainsFunc(keywords,
+		func(k string) bool { return len(k) == end && strings.EqualFold(k, text[:end]) }) {
 		return true
 	}
 	_, after, _ := strings.Cut(text, ";")

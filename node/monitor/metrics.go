@@ -30,6 +30,7 @@ type Metrics struct {
 	submit     prometheus.Histogram
 	queries    *prometheus.CounterVec   // labels: door (the endpoint), outcome
 	query      *prometheus.HistogramVec // label: door
+	endpoints  map[string]endpointMetrics
 	proofs     prometheus.Counter
 	feeds      feeds
 
@@ -84,11 +85,14 @@ func NewMetrics(state func() MetricsState) *Metrics {
 	m.feeds.init()
 	m.panics.WithLabelValues(tx.InTransaction)
 	m.panics.WithLabelValues(tx.InView)
+	m.endpoints = map[string]endpointMetrics{}
 	for _, endpoint := range []string{PostgreSQL, HTTP, Proof} { // export zeros from the start
 		for _, outcome := range []string{"ok", "refused", "failed"} {
 			m.queries.WithLabelValues(endpoint, outcome)
 		}
-		m.query.WithLabelValues(endpoint)
+		m.endpoints[endpoint] = endpointMetrics{
+			m.query.WithLabelValues(endpoint), m.queries.WithLabelValues(endpoint, outcome("")),
+		}
 	}
 	m.registry.MustRegister(m.rows, m.changes, m.rejections, m.execute, m.submit, m.queries, m.query,
 		m.panics, m.proofs, m.feeds.open, m.feeds.ended, &scrape{state, &m.feeds},
@@ -167,10 +171,21 @@ const (
 // Queried records a statement's duration, which is 0 if it never ran, and its SQLSTATE, which is
 // empty on success.
 func (m *Metrics) Queried(endpoint string, d time.Duration, sqlstate string) {
+	e := m.endpoints[endpoint]
 	if d > 0 {
-		m.query.WithLabelValues(endpoint).Observe(d.Seconds())
+		e.seconds.Observe(d.Seconds())
 	}
-	m.queries.WithLabelValues(endpoint, outcome(sqlstate)).Inc()
+	if sqlstate == "" {
+		e.succeeded.Inc()
+	} else {
+		m.queries.WithLabelValues(endpoint, outcome(sqlstate)).Inc()
+	}
+}
+
+// endpointMetrics saves every statement the search for its labels.
+type endpointMetrics struct {
+	seconds   prometheus.Observer
+	succeeded prometheus.Counter
 }
 
 // outcome classifies an SQLSTATE as a client error ("refused") or one that needs the operator's

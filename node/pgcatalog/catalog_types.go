@@ -74,6 +74,9 @@ var oidParam = regexp.MustCompile(`(?i)\$(\d{1,4})\s*::\s*(?:pg_catalog\.)?oid\b
 // OidParams returns the type OID for each parameter that text casts to oid or oid[], and 0 for the
 // others. Clients send those parameters in the wire format of these types.
 func OidParams(text string) (out []uint32) {
+	if !strings.Contains(text, "::") {
+		return nil
+	}
 	for _, m := range findInCode(oidParam, text) {
 		n, _ := strconv.Atoi(text[m[2]:m[3]])
 		if n == 0 {

@@ -25,15 +25,24 @@ type Column struct {
 // OriginOf returns the source of each visible output column of a plan.
 func OriginOf(n plan.Node) (out []Column) {
 	all := columnsFrom(n)
-	for _, i := range plan.Visible(n.Schema()) {
-		out = append(out, all[i])
+	out = all[:0]
+	for i, f := range n.Schema() {
+		if !f.Hidden {
+			out = append(out, all[i])
+		}
 	}
 	return out
 }
 
 // columnsFrom returns the source of each output column of a plan, including hidden ones.
 func columnsFrom(n plan.Node) []Column {
-	out := make([]Column, 0, len(n.Schema()))
+	switch n := n.(type) {
+	case *plan.Filter:
+		return columnsFrom(n.Input)
+	case *plan.Sort:
+		return columnsFrom(n.Input)
+	}
+	out := make([]Column, 0, plan.Width(n))
 	switch n := n.(type) {
 	case *plan.Scan:
 		for _, c := range n.Columns {
@@ -64,10 +73,10 @@ func columnsFrom(n plan.Node) []Column {
 		if out = append(out, columnsFrom(n.Left)...); !n.Kind.Half() {
 			out = append(out, columnsFrom(n.Right)...)
 		}
-	case *plan.Filter, *plan.Sort, *plan.TopN, *plan.Over, *plan.Flatten: // these only append columns
+	case *plan.TopN, *plan.Over, *plan.Flatten: // these only append columns
 		out = append(out, columnsFrom(n.Children()[0])...)
 	}
-	return append(out, make([]Column, len(n.Schema())-len(out))...)
+	return append(out, make([]Column, plan.Width(n)-len(out))...)
 }
 
 // Origins returns, for each visible output column of a query, the relation and column number that

@@ -110,9 +110,16 @@ func orderGdescRows(text string) string {
 // maxCommandLength is the length below which a text is compared with commandRewrites.
 const maxCommandLength = 200
 
+// mayBeCommand is a fast prefilter for commandRewrites, which all begin with SHOW or DESC.
+func mayBeCommand(text string) bool {
+	text = strings.TrimLeft(text, " \t\n\f\r`")
+	return len(text) >= 4 && (strings.EqualFold(text[:4], "SHOW") ||
+		strings.EqualFold(text[:4], "DESC"))
+}
+
 // Plain applies this file's rewrites to a query text. Most texts are returned unchanged.
 func Plain(text string) string {
-	if len(text) < maxCommandLength {
+	if len(text) < maxCommandLength && mayBeCommand(text) {
 		command := text
 		if !strings.Contains(text, `"`) { // a plain name means the same in backticks
 			command = strings.ReplaceAll(text, "`", "")
@@ -123,10 +130,10 @@ func Plain(text string) string {
 			}
 		}
 	}
-	if gdesc.MatchString(text) {
+	if strings.HasPrefix(text, "SELECT name AS ") && gdesc.MatchString(text) {
 		return orderGdescRows(text)
 	}
-	if asyncpgTypeQuery.MatchString(text) {
+	if strings.Contains(text, "typeinfo_tree") && asyncpgTypeQuery.MatchString(text) {
 		return asyncpgTypeQuery.ReplaceAllString(text, asyncpgTypeReplacement)
 	}
 	if strings.Contains(text, "pg_") { // skip the regular expressions for ordinary queries

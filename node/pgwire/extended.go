@@ -20,6 +20,10 @@ type statement struct {
 	hints    []uint32
 	parsed   Statement
 
+	// Computed when they are first needed, since every execution needs them.
+	paramOIDs   []uint32
+	description *pgproto3.RowDescription
+
 	planBytes int64 // see Sized
 
 	text string
@@ -30,7 +34,7 @@ type statement struct {
 // describe asks the prepared statement what it takes and gives.
 func (s *statement) describe() {
 	s.params, s.columns = s.prepared.Params(), s.prepared.Columns()
-	s.copies = copiesOut(s.prepared)
+	s.copies, s.paramOIDs, s.description = copiesOut(s.prepared), nil, nil
 	if p, ok := s.prepared.(CatalogParams); ok {
 		s.as = p.ParamsAs()
 	}
@@ -218,6 +222,9 @@ func (c *conn) checkDescribable(s *statement) error {
 
 // oids are the types in which the client sends the parameters.
 func (s *statement) oids() []uint32 {
+	if s.paramOIDs != nil {
+		return s.paramOIDs
+	}
 	oids := make([]uint32, len(s.params))
 	for i, t := range s.params {
 		oids[i] = OID(t)
@@ -231,6 +238,7 @@ func (s *statement) oids() []uint32 {
 			oids[i] = s.as[i]
 		}
 	}
+	s.paramOIDs = oids
 	return oids
 }
 
@@ -238,7 +246,13 @@ func (c *conn) describeRows(s *statement, formats []int16) error {
 	if s.columns == nil || s.copies {
 		return c.out.send(&pgproto3.NoData{})
 	}
-	return c.out.send(rowDescription(s.prepared, s.columns, formats))
+	if s.description == nil {
+		s.description = rowDescription(s.prepared, s.columns, formats)
+	}
+	for i := range s.description.Fields {
+		s.description.Fields[i].Format = formats[i]
+	}
+	return c.out.send(s.description)
 }
 
 func (c *conn) execute(m *pgproto3.Execute) error {
@@ -255,8 +269,10 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 	if p.finished || p.cursor != nil {
 		return c.executeAgain(p)
 	}
-	if err := c.prefetchQueries(p.statement.prepared); err != nil {
-		return err
+	if len(c.portals) > 1 {
+		if err := c.prefetchQueries(p.statement.prepared); err != nil {
+			return err
+		}
 	}
 	limit := int(m.MaxRows)
 	if p.statement.columns == nil || p.statement.copies { // PostgreSQL suspends neither

@@ -156,7 +156,8 @@ func (p *portal) close() {
 // prefetchQueries starts the queries that are bound but have not run, before next executes. A query
 // reads the state as of its Bind message, so it must not see what later statements write.
 func (c *conn) prefetchQueries(next Prepared) error {
-	if strategyOf(next) == OneSelect || endsTxn(next) || c.txStatus() == TxFailed {
+	if len(c.portals) == 0 || strategyOf(next) == OneSelect || endsTxn(next) ||
+		c.txStatus() == TxFailed {
 		return nil
 	}
 	for _, p := range c.portals {

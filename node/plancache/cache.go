@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/multigres/multigres/go/common/parser/ast"
+
 	"weir/node/memory"
 	"weir/node/pgcatalog"
 	"weir/stream/sql"
@@ -17,6 +19,7 @@ const (
 	MaxTemplates = 64   // query templates; the least recently used one is evicted
 	MaxBytes     = 4096 // length of a cacheable query string
 	MaxPlans     = 8    // plans per template, for different options; the oldest is evicted
+	MaxControl   = 8    // spellings of BEGIN, COMMIT and ROLLBACK; the first ones stay
 	// MaxPlanBytes is the estimated memory of a cacheable plan. Inlined functions can make that of a
 	// short text very large.
 	MaxPlanBytes = 256 << 10
@@ -28,6 +31,7 @@ type Cache struct {
 	Memory *memory.Pool
 
 	templates map[string]*template
+	control   map[string]sql.Raw // transaction control statements, by their query strings
 	clock     uint64
 	key       []byte
 }
@@ -43,12 +47,29 @@ type Raw struct {
 	template    *template // nil if the statement cannot be cached
 	queryString string    // the query string that contains the statement
 	literals    []literal
+
+	checked string // the Text for which system is valid
+	system  bool   // see UsesSystemCatalog
 }
 
 // UsesSystemCatalog reports whether the statement may refer to the system catalogs; see
 // pgcatalog.Needed. A statement with a template never does, even if one of its string literals
 // looks like a catalog name.
-func (r *Raw) UsesSystemCatalog() bool { return r.template == nil && pgcatalog.Needed(r.Text) }
+func (r *Raw) UsesSystemCatalog() bool {
+	if r.template != nil || isControl(&r.Raw) {
+		return false
+	}
+	if r.checked != r.Text {
+		r.checked, r.system = r.Text, pgcatalog.Needed(r.Text)
+	}
+	return r.system
+}
+
+// isControl reports whether a statement begins or ends a transaction.
+func isControl(raw *sql.Raw) bool {
+	st, ok := raw.Tree.(*ast.TransactionStmt)
+	return ok && st.SavepointName == "" && st.Gid == ""
+}
 
 // ReadOnly is like sql.Raw.ReadOnly, but also works after a cache hit. Only queries have templates.
 func (r *Raw) ReadOnly() bool { return r.template != nil || r.Raw.ReadOnly() }
@@ -62,6 +83,9 @@ type literal struct {
 // Parse splits a query string into its statements, after rewriting the introspection queries that
 // the binder does not support. It skips the parser if the cache has a template for the text.
 func (k *Cache) Parse(text string) ([]Raw, error) {
+	if raw, ok := k.control[text]; ok {
+		return []Raw{{Raw: raw}}, nil
+	}
 	text = pgcatalog.Plain(text)
 	literals, ok := k.extractLiterals(text)
 	if s := k.templates[string(k.key)]; ok && s != nil {
@@ -78,6 +102,11 @@ func (k *Cache) Parse(text string) ([]Raw, error) {
 		if s := templateOf(&raws[0].Raw, text, literals); s != nil {
 			raws[0].template, raws[0].queryString, raws[0].literals = s, text, literals
 			k.insert(s)
+		} else if isControl(&raws[0].Raw) && len(k.control) < MaxControl {
+			if k.control == nil {
+				k.control = map[string]sql.Raw{}
+			}
+			k.control[text] = raws[0].Raw
 		}
 	}
 	return raws, nil

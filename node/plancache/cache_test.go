@@ -233,3 +233,49 @@ func TestLimits(t *testing.T) {
 		}
 	}
 }
+
+// TestEveryOptionIsCompared fails when sql.Options gets a field that sameOptions ignores.
+func TestEveryOptionIsCompared(t *testing.T) {
+	for field := range reflect.TypeFor[sql.Options]().Fields() {
+		var changed sql.Options
+		switch v := reflect.ValueOf(&changed).Elem().FieldByIndex(field.Index); {
+		case field.Name == "Args" || field.Name == "RowSecurity" || field.Name == "Barrier":
+			continue
+		case field.Name == "Rules":
+			changed.Rules = protocol.For(1)
+		case field.Name == "Settings":
+			changed.Settings.Set(value.DateStyle, "German")
+		case v.Kind() == reflect.Bool:
+			v.SetBool(true)
+		case v.Kind() == reflect.String:
+			v.SetString("x")
+		case v.Kind() == reflect.Slice:
+			v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		case v.Kind() == reflect.Pointer:
+			v.Set(reflect.New(v.Type().Elem()))
+		}
+		if sameOptions(&changed, &sql.Options{}) || !sameOptions(&changed, new(changed)) {
+			t.Errorf("%s is not compared", field.Name)
+		}
+	}
+}
+
+func TestTransactionControlIsParsedOnce(t *testing.T) {
+	var k Cache
+	cat := catalogOf(t, "CREATE TABLE t"+columns)
+	for i, text := range []string{
+		"BEGIN", "begin;", " BEGIN READ ONLY", "START TRANSACTION ISOLATION LEVEL SERIALIZABLE",
+		"COMMIT", "END;", "COMMIT AND CHAIN", "ROLLBACK", "ABORT",
+	} {
+		for _, uncached := range []string{"SAVEPOINT a", "ROLLBACK TO a", "BEGIN; COMMIT"} {
+			agree(t, &k, uncached, cat, sql.Options{})
+		}
+		agree(t, &k, text, cat, sql.Options{})
+		agree(t, &k, text, cat, sql.Options{})
+		first, _ := k.Parse(text)
+		second, _ := k.Parse(text)
+		if cached := first[0].Tree == second[0].Tree; cached != (i < MaxControl) {
+			t.Errorf("statement %d, %q: cached is %v", i+1, text, cached)
+		}
+	}
+}

@@ -6,7 +6,7 @@
 //
 // The cache has two levels. A query template, keyed by the text with its literals removed, saves
 // parsing. Templates are evicted in LRU order. Each template holds a few bound plans, which save
-// binding.
+// binding. The syntax trees of BEGIN, COMMIT and ROLLBACK are kept too.
 //
 // The plan cache accepts queries over one relation whose WHERE clause is a conjunction that
 // compares columns with literals or parameters. For such a query, the structure of the plan does

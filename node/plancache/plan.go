@@ -65,16 +65,31 @@ func (r *Raw) bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 // find returns the plan that was bound with the same catalog and options, or nil.
 func (s *template) find(cat *catalog.Catalog, o sql.Options) *cachedPlan {
 	args := o.Args
-	o.Args, o.RowSecurity, o.Barrier = nil, nil, nil
 	for _, k := range s.plans {
 		differs := func(i int) bool { return args != nil && args[i] != k.args[i] }
 		if k.cat.Value() == cat && (k.args == nil) == (args == nil) && len(k.args) == len(args) &&
-			!slices.ContainsFunc(s.limitParams, differs) && reflect.DeepEqual(&k.options, &o) {
+			!slices.ContainsFunc(s.limitParams, differs) && sameOptions(&k.options, &o) {
 			return k
 		}
 	}
 	return nil
 }
+
+// sameOptions reports whether two sets of options are equal, apart from Args, RowSecurity and
+// Barrier. reflect.DeepEqual would take longer than a point lookup.
+func sameOptions(a, b *sql.Options) bool {
+	return a.LoadModules == b.LoadModules && a.Rules == b.Rules && a.Settings == b.Settings &&
+		a.Syntax == b.Syntax && a.Role == b.Role && a.Collations == b.Collations &&
+		a.Unordered == b.Unordered && a.Temporary == b.Temporary && a.CheckBodies == b.CheckBodies &&
+		slices.Equal(a.ParamTypes, b.ParamTypes) &&
+		(a.Path == nil) == (b.Path == nil) && slices.Equal(a.Path, b.Path) &&
+		sameTarget(a.Caller, b.Caller) && sameTarget(a.OwnCaller, b.OwnCaller) &&
+		sameTarget(a.Variables, b.Variables) && sameTarget(a.Meter, b.Meter) &&
+		sameTarget(a.Parts, b.Parts) && sameTarget(a.Calls, b.Calls) &&
+		(a.Bindings == nil && b.Bindings == nil || reflect.DeepEqual(a.Bindings, b.Bindings))
+}
+
+func sameTarget[T any](a, b *T) bool { return a == b || reflect.DeepEqual(a, b) }
 
 // cachePlan caches a bound query if the conjuncts of its filter correspond to the template's terms
 // and contain each value unchanged.

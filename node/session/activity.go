@@ -37,6 +37,7 @@ type Activity struct {
 // must be modified only through update.
 type activityEntry struct {
 	activity *Activity
+	mu       sync.Mutex // taken after that of activity
 	pgcatalog.Activity
 }
 
@@ -48,7 +49,7 @@ func (a *Activity) register(p pgwire.StartupParams) *activityEntry {
 		a.sessions = map[*activityEntry]bool{}
 	}
 	now := time.Now()
-	s := &activityEntry{a, pgcatalog.Activity{
+	s := &activityEntry{activity: a, Activity: pgcatalog.Activity{
 		PID: p.PID, Role: p.User, Subject: p.Subject, Application: p.ApplicationName, Client: p.Client,
 		State: "idle", Connected: now, StateChange: now,
 	}}
@@ -68,39 +69,43 @@ func (s *activityEntry) unregister() {
 // update modifies the entry under the lock.
 func (s *activityEntry) update(change func(*pgcatalog.Activity)) {
 	if s != nil {
-		s.activity.mu.Lock()
-		defer s.activity.mu.Unlock()
+		s.mu.Lock()
+		defer s.mu.Unlock()
 		change(&s.Activity)
 	}
 }
 
 const abortedState = "idle in transaction (aborted)"
 
-// beginStatement marks the session as active, until the returned function is called with the
-// session's transaction status after the statement.
-func (s *activityEntry) beginStatement(text string) (done func(status byte)) {
-	text, start := truncateStatement(text), time.Now()
+// beginStatement marks the session as active, and returns the time.
+func (s *activityEntry) beginStatement(text string) (start time.Time) {
+	text, start = truncateStatement(text), time.Now()
 	s.update(func(a *pgcatalog.Activity) {
 		a.State, a.Query, a.QueryStart, a.StateChange = "active", text, start, start
 	})
-	return func(status byte) {
-		now := time.Now()
-		s.update(func(a *pgcatalog.Activity) {
-			a.StateChange = now
-			switch status {
-			case pgwire.TxIdle:
-				a.State, a.TxnStart = "idle", time.Time{}
-				return
-			case pgwire.TxFailed:
-				a.State = abortedState
-			default:
-				a.State = "idle in transaction"
-			}
-			if a.TxnStart.IsZero() {
-				a.TxnStart = start
-			}
-		})
-	}
+	return start
+}
+
+// endStatement records the session's transaction status after a statement, and returns how long
+// that has taken.
+func (s *activityEntry) endStatement(start time.Time, status byte) time.Duration {
+	now := time.Now()
+	s.update(func(a *pgcatalog.Activity) {
+		a.StateChange = now
+		switch status {
+		case pgwire.TxIdle:
+			a.State, a.TxnStart = "idle", time.Time{}
+			return
+		case pgwire.TxFailed:
+			a.State = abortedState
+		default:
+			a.State = "idle in transaction"
+		}
+		if a.TxnStart.IsZero() {
+			a.TxnStart = start
+		}
+	})
+	return now.Sub(start)
 }
 
 // List returns the entries of all sessions, in the order in which they connected.
@@ -108,7 +113,7 @@ func (a *Activity) List() (out []pgcatalog.Activity) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for one := range a.sessions {
-		out = append(out, one.Activity)
+		one.update(func(a *pgcatalog.Activity) { out = append(out, *a) })
 	}
 	slices.SortFunc(out, func(x, y pgcatalog.Activity) int {
 		return cmp.Or(x.Connected.Compare(y.Connected), cmp.Compare(x.PID, y.PID))
@@ -153,16 +158,18 @@ func truncateStatement(text string) string {
 // trackStatement records that the session is running a statement, until the returned function is
 // called with the statement's error.
 func (s *session) trackStatement(text string) (done func(*error)) {
-	start, ended := time.Now(), s.activity.beginStatement(text)
-	return func(err *error) {
-		ended(s.TxStatus())
-		if errors.Is(*err, pgwire.ErrPortalClosed) { // the client has all the rows that it wants
-			*err = nil
-		}
-		s.Activity.logIfSlow(truncateStatement(text), s.role, s.pid, time.Since(start))
-		s.Activity.reportDone(time.Since(start), ClientError(*err))
-		if s.Activity.Ran != nil && s.activity != nil {
-			s.Activity.Ran(s.activity.Client, s.role, text, ClientError(*err))
-		}
+	start := s.activity.beginStatement(text)
+	return func(err *error) { s.finishStatement(text, start, err) }
+}
+
+func (s *session) finishStatement(text string, start time.Time, err *error) {
+	took := s.activity.endStatement(start, s.TxStatus())
+	if errors.Is(*err, pgwire.ErrPortalClosed) { // the client has all the rows that it wants
+		*err = nil
+	}
+	s.Activity.logIfSlow(truncateStatement(text), s.role, s.pid, took)
+	s.Activity.reportDone(took, ClientError(*err))
+	if s.Activity.Ran != nil && s.activity != nil {
+		s.Activity.Ran(s.activity.Client, s.role, text, ClientError(*err))
 	}
 }

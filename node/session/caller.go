@@ -37,14 +37,8 @@ func (c customerSender) Send(ctx context.Context, w Write) (*Outcome, error) {
 // caller returns what statements know of the session beside its current role, or nil if nothing.
 func (s *session) caller() *expr.Caller {
 	var settings map[string]string
-	for name, text := range s.vars {
-		if !sql.IsCustomSetting(name) {
-			continue
-		}
-		if settings == nil {
-			settings = map[string]string{}
-		}
-		settings[name] = text
+	if s.hadCustom {
+		settings = s.vars.custom()
 	}
 	sessionRole := ""
 	if s.currentRole() != s.role {
@@ -53,6 +47,20 @@ func (s *session) caller() *expr.Caller {
 		return nil
 	}
 	return &expr.Caller{Subject: s.subject, SessionRole: sessionRole, Settings: settings}
+}
+
+// custom returns the application's own settings, or nil if there are none.
+func (v Vars) custom() (settings map[string]string) {
+	for name, text := range v {
+		if !sql.IsCustomSetting(name) {
+			continue
+		}
+		if settings == nil {
+			settings = map[string]string{}
+		}
+		settings[name] = text
+	}
+	return settings
 }
 
 // checkCustomer refuses early what validators would refuse a customer.

@@ -1,11 +1,23 @@
 package session
 
 import (
+	"slices"
+
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
+
+// describes reports whether another binding of the statement has the same result columns.
+func (p *prepared) describes(b *bound) bool {
+	was, now := queryOf(p.stmt), queryOf(b.stmt)
+	if was != nil && now != nil && p.wireTypes == nil && b.wireTypes == nil &&
+		slices.Equal(was.Columns, now.Columns) {
+		return true
+	}
+	return slices.Equal((&prepared{stmt: b.stmt, wireTypes: b.wireTypes}).Columns(), p.Columns())
+}
 
 // Origins implements pgwire.Origins for statements that read or write stored relations.
 func (p *prepared) Origins() []pgwire.Origin {

@@ -15,6 +15,9 @@ import (
 // to the *pgwire.Error that the client sees. It must return internal errors unchanged, so that
 // package pgwire logs them and does not reveal their details.
 func ClientError(err error) error {
+	if err == nil {
+		return nil
+	}
 	if e, ok := errors.AsType[*sql.Error](err); ok {
 		return &pgwire.Error{
 			SQLState: e.SQLState, Message: e.Message, Detail: e.Detail, Hint: e.Hint,

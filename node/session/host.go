@@ -51,8 +51,8 @@ var ErrNotStoredQuery error = &pgwire.Error{
 // Run implements Host. It does not log slow statements, because these statements may wait for
 // changes.
 func (s *session) Run(ctx context.Context, text string, do func(context.Context) error) error {
-	ended := s.activity.beginStatement(text)
-	defer func() { ended(s.TxStatus()) }()
+	start := s.activity.beginStatement(text)
+	defer func() { s.activity.endStatement(start, s.TxStatus()) }()
 	ctx, cancel := s.vars.WithStatementTimeout(ctx)
 	defer cancel()
 	err := s.checkNotAborted(&plancache.Raw{})

@@ -3,7 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"strconv"
 
 	"weir/client/api"
 	"weir/node/authn"
@@ -161,7 +161,7 @@ func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter
 		}
 		lo += part.Len
 	}
-	return fmt.Sprintf("SELECT %d", to.rows), nil
+	return "SELECT " + strconv.Itoa(to.rows), nil
 }
 
 // rowSender sends the result of a query to a client.

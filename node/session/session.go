@@ -85,7 +85,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	if err := s.checkLogin(ctx); err != nil {
 		return nil, err
 	}
-	s.initial = maps.Clone(s.vars)
+	s.initial, s.hadCustom = maps.Clone(s.vars), s.vars.custom() != nil
 	s.txn = newTxn(s, s.role, s.pid, &n.Queries, &n.RowLocks, &n.TxnMemory)
 	s.setSubject(p.Subject)
 	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
@@ -111,6 +111,7 @@ type session struct {
 	askedPath api.SearchPath // of an HTTP request; it replaces the role's default
 
 	initial    Vars          // the settings at connection time
+	hadCustom  bool          // vars has had a custom setting; only the login and Assign add any
 	lagWarning *pgwire.Error // the warning for the most recently chosen state, or nil
 
 	lastValues []tx.Numbers    // the last value taken from each sequence, most recent last

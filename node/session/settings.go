@@ -24,7 +24,9 @@ func (s *session) Assign(st *sql.Set) (string, error) {
 	if s.status != 0 && s.rollbackVars == nil {
 		s.rollbackVars = maps.Clone(s.vars)
 	}
-	return s.varScope().Assign(st)
+	now, err := s.varScope().Assign(st)
+	s.hadCustom = s.hadCustom || s.vars.custom() != nil
+	return now, err
 }
 
 // show executes SHOW.

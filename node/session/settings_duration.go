@@ -107,16 +107,21 @@ func (v Vars) withTimeout(ctx context.Context, name, state, message string) (
 // limit, and the error that then terminates it.
 func (v Vars) IdleTimeout(inTxn bool) (time.Duration, *pgwire.Error) {
 	if inTxn {
-		return v.Duration(idleInTxnTimeout), &pgwire.Error{
-			Severity: "FATAL", SQLState: "25P03",
-			Message: "terminating connection due to idle-in-transaction timeout",
-		}
+		return v.Duration(idleInTxnTimeout), errIdleInTxn
 	}
-	return v.Duration(sessionTimeout), &pgwire.Error{
+	return v.Duration(sessionTimeout), errIdleSession
+}
+
+var (
+	errIdleInTxn = &pgwire.Error{
+		Severity: "FATAL", SQLState: "25P03",
+		Message: "terminating connection due to idle-in-transaction timeout",
+	}
+	errIdleSession = &pgwire.Error{
 		Severity: "FATAL", SQLState: "57P05",
 		Message: "terminating connection due to idle-session timeout",
 	}
-}
+)
 
 type lagKey struct{}
 
@@ -141,6 +146,10 @@ func Lag(ctx context.Context) time.Duration {
 
 // Duration returns the value of a duration setting. Stored values are always valid.
 func (v Vars) Duration(name string) time.Duration {
-	d, _ := ParseTime(name, v[name])
+	text := v[name]
+	if text == "0" || text == "" {
+		return 0
+	}
+	d, _ := ParseTime(name, text)
 	return d
 }

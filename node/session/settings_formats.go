@@ -11,13 +11,21 @@ import (
 
 // Formats returns the settings that affect how values are parsed, computed and formatted.
 func (v Vars) Formats() (s value.Settings) {
-	for _, name := range value.SettingNames() {
-		if text := v[name]; text != "" && text != s.Get(name) {
-			_, _ = s.Set(name, text) // cannot fail, because Normalize has validated the value
+	for _, d := range defaultFormats {
+		if text := v[d.name]; text != "" && text != d.text {
+			_, _ = s.Set(d.name, text) // cannot fail, because Normalize has validated the value
 		}
 	}
 	return s
 }
+
+// defaultFormats lists the settings of Formats, with their default values.
+var defaultFormats = func() (all []struct{ name, text string }) {
+	for _, name := range value.SettingNames() {
+		all = append(all, struct{ name, text string }{name, value.Settings{}.Get(name)})
+	}
+	return all
+}()
 
 // supportedValues covers the settings that change results in PostgreSQL but have no effect in Weir.
 // It lists the values under which PostgreSQL gives Weir's results, in lower case and without

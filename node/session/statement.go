@@ -137,7 +137,7 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 		return nil, err
 	}
 	_, query := p.stmt.(*sql.Select)
-	if (query || isWrite(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
+	if (query || isWrite(p.stmt) || isTxnControl(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
 		p.stmt.Common().Restricted == "" && !p.stmt.Common().Unguarded &&
 		p.bound.role == p.s.currentRole() && !p.stmt.Common().ReadsSettings &&
 		p.bound.pathSetting == p.s.vars[searchPath] && p.bound.formats == p.s.vars.Formats() {
@@ -158,7 +158,7 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Equal((&prepared{stmt: b.stmt, wireTypes: b.wireTypes}).Columns(), p.Columns()) {
+	if !p.describes(b) {
 		return nil, &pgwire.Error{
 			SQLState: "0A000", Message: "cached plan must not change result type",
 			Hint: "Prepare the statement again: a relation that it reads has changed.",

@@ -28,6 +28,15 @@ func isWrite(stmt sql.Statement) bool {
 	return false
 }
 
+// isTxnControl reports whether a statement begins or ends a transaction.
+func isTxnControl(stmt sql.Statement) bool {
+	switch stmt.(type) {
+	case *sql.Begin, *sql.Commit, *sql.Rollback:
+		return true
+	}
+	return false
+}
+
 // isDDL reports whether a write changes anything other than rows.
 func isDDL(stmt sql.Statement) bool {
 	switch stmt.(type) {

@@ -73,6 +73,8 @@ func Width(n Node) int {
 		return len(n.GroupBy) + len(n.Calls)
 	case *Filter:
 		return Width(n.Input)
+	case *Sort:
+		return Width(n.Input)
 	case *Over:
 		return Width(n.Input) + len(n.Calls)
 	case *Join:

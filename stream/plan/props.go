@@ -46,8 +46,17 @@ func Inputs(n Node) []uint32 {
 // Walk visits a plan, parents before children, children left to right.
 func Walk(n Node, visit func(Node)) {
 	visit(n)
-	for _, c := range n.Children() {
-		Walk(c, visit)
+	switch n := n.(type) { // Children allocates, and every query walks over these several times
+	case *Filter:
+		Walk(n.Input, visit)
+	case *Project:
+		Walk(n.Input, visit)
+	case *Sort:
+		Walk(n.Input, visit)
+	default:
+		for _, c := range n.Children() {
+			Walk(c, visit)
+		}
 	}
 }
 

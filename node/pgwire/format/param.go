@@ -2,6 +2,7 @@ package format
 
 import (
 	"fmt"
+	"strconv"
 
 	"weir/stream/value"
 )
@@ -64,7 +65,10 @@ func ParseParams(
 		if b == nil {
 			continue
 		}
-		t, what := types[i], fmt.Sprintf("bind parameter %d", i+1)
+		t, what := types[i], ""
+		if fs[i] == Binary {
+			what = "bind parameter " + strconv.Itoa(i+1)
+		}
 		if t.HasUnboundedChar() { // read as text, which keeps its trailing spaces
 			t = value.Type{Kind: t.Kind, Elem: t.Elem}
 		}
