@@ -60,9 +60,7 @@ func (a *adminActs) committed(c *app.Committed) {
 		case result.Rejected != nil:
 			block.Rejected(t, result.Rejected)
 		case result.Ops[0].Resend:
-		case result.Group:
-			block.Group(t, result.Ops)
-		case block.Applied(t) && erasures == nil:
+		case block.Applied(t, result.Ops) && erasures == nil:
 			erasures = backup.Erasures(t, c.Height)
 		}
 	}

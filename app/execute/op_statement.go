@@ -32,7 +32,7 @@ func (e dmlEffect) apply(b *blockState, _ int) tx.OpResult {
 	e.Deltas(b.stage)
 	return tx.OpResult{
 		Rows: e.Rows(), Height: b.height, Returned: e.returned, Drawn: e.drawn, Notices: e.warnings,
-		Columns: e.columns,
+		Columns: e.columns, Routine: true,
 	}
 }
 
@@ -182,7 +182,7 @@ type queryEffect struct {
 func (e queryEffect) apply(b *blockState, _ int) tx.OpResult {
 	return tx.OpResult{
 		Height: b.height, Rows: e.rows, Returned: e.returned, Drawn: e.drawn, Notices: e.warnings,
-		Columns: e.columns,
+		Columns: e.columns, Routine: true,
 	}
 }
 

@@ -18,7 +18,7 @@ type callEffect struct {
 
 func (e callEffect) apply(b *blockState, index int) tx.OpResult {
 	res := e.main.apply(b, index)
-	res.Notices = append(slices.Clip(res.Notices), e.notices...)
+	res.Notices, res.Defines = append(slices.Clip(res.Notices), e.notices...), runnerOf(e) != nil
 	for _, n := range e.nested {
 		done := n.apply(b, index)
 		res.Nested, res.Notices = append(res.Nested, done.Nested...), append(res.Notices, done.Notices...)

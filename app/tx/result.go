@@ -59,6 +59,8 @@ type OpResult struct {
 	Height      int64 // of the block that applied it; earlier for a resend
 	Resend      bool
 	Part        bool // the operation is a part of a load
+	// Routine is set for a query, a call or a change to rows, and Defines if its routines ran DDL.
+	Routine, Defines bool
 	// OnTimeFrom is set if rows are late because their producer is new or returning, and other
 	// producers are ahead. It is the earliest event time, in Unix microseconds, that would have been
 	// on time.

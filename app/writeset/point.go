@@ -27,11 +27,22 @@ const pointWork = 4
 // most one. It checks no privileges. ok is false unless equalities in the condition fix the key or
 // the columns of a unique index.
 func (s *State) LookUp(def *catalog.Relation, where expr.Expr) (rows [][]value.Datum, ok bool) {
+	return s.lookUp(def, nil, where)
+}
+
+// lookUp is LookUp for the given columns of the table, or for all if columns is nil.
+func (s *State) lookUp(def *catalog.Relation, columns []int, where expr.Expr) (
+	rows [][]value.Datum, ok bool,
+) {
 	if !s.X.Rules.Supports(feature.PointLookups) || def.Kind != catalog.Table ||
 		s.Substitutes[def.ID] != nil || s.relations[def.ID] != nil || expr.Draws(where) {
 		return nil, false
 	}
-	from, lo, hi := s.pointRange(def, equalities(nil, where))
+	equal := equalities(make([]equality, 0, 4), where)
+	for i := 0; columns != nil && i < len(equal); i++ {
+		equal[i].column = columns[equal[i].column]
+	}
+	from, lo, hi := s.pointRange(def, equal)
 	if from == nil {
 		return nil, false
 	}
@@ -57,6 +68,12 @@ func (s *State) LookUp(def *catalog.Relation, where expr.Expr) (rows [][]value.D
 	}
 	if !ok || rows == nil {
 		return nil, ok
+	}
+	if all := rows[0]; columns != nil {
+		rows[0] = make([]value.Datum, len(columns))
+		for i, c := range columns {
+			rows[0][i] = all[c]
+		}
 	}
 	d, fault := expr.EvalRow(where, rows[0], s.Env())
 	if fault != nil || d.IsNull() || !d.Bool() {
@@ -147,10 +164,10 @@ func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
 		return nil, false
 	}
 	def := s.Catalog().ByID(scan.Relation)
-	if def == nil || def.Version != scan.Version || !isPrefix(scan.Columns) {
+	if def == nil || def.Version != scan.Version {
 		return nil, false
 	}
-	if rows, ok = s.LookUp(def, filter.Pred); rows == nil {
+	if rows, ok = s.lookUp(def, scan.Columns, filter.Pred); rows == nil {
 		return nil, ok
 	}
 	out := make([]value.Datum, 0, len(project.Exprs))
@@ -164,14 +181,4 @@ func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
 		}
 	}
 	return [][]value.Datum{out}, true
-}
-
-// isPrefix reports whether a list is 0, 1, 2, ...
-func isPrefix(columns []int) bool {
-	for i, c := range columns {
-		if c != i {
-			return false
-		}
-	}
-	return true
 }

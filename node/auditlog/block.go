@@ -24,24 +24,21 @@ type Block struct {
 	suppressed                    int // transactions
 }
 
-// Applied adds the administrative acts of a transaction, and reports whether it has any.
-func (b *Block) Applied(t *tx.Tx) bool {
+// Applied adds the administrative acts of a transaction with the results of its operations, and
+// reports whether it has any.
+func (b *Block) Applied(t *tx.Tx, results []tx.OpResult) bool {
 	before := len(b.events)
-	for _, op := range t.Header.GetOperations() {
-		b.add(t, actionsOf(op), "")
-	}
-	return len(b.events) > before
-}
-
-// Group adds the acts that the statements of a group have performed or attempted.
-func (b *Block) Group(t *tx.Tx, results []tx.OpResult) {
-	for i := range results {
-		if why := results[i].Failure; why != nil {
-			b.Rejected(t.Statement(i, 0), why)
-		} else {
-			b.add(t, actionsOf(t.Header.GetOperations()[i]), "")
+	for i, op := range t.Header.GetOperations() {
+		switch r := &results[i]; {
+		case r.Failure != nil && r.Failure.Code == tx.CodeDDLNotAlone:
+			b.Rejected(t.Statement(i, 0), r.Failure)
+		case r.Defines:
+			b.add(t, actions(op.GetStatement().GetSql(), true), "")
+		case r.Failure == nil && !r.Routine:
+			b.add(t, actionsOf(op), "")
 		}
 	}
+	return len(b.events) > before
 }
 
 // Rejected adds the acts that a transaction attempted, up to the limits.
@@ -54,13 +51,13 @@ func (b *Block) Rejected(t *tx.Tx, why *tx.Reject) {
 			}
 			b.rejectedBytes += len(text)
 		}
-		actions := actionsOf(op)
-		if b.rejectedEvents+len(actions) > MaxRejectedEvents {
+		acts := actionsOf(op)
+		if b.rejectedEvents+len(acts) > MaxRejectedEvents {
 			b.suppressed++
 			return
 		}
-		b.rejectedEvents += len(actions)
-		b.add(t, actions, "SQLSTATE "+why.SQLState) // the message may quote rows
+		b.rejectedEvents += len(acts)
+		b.add(t, acts, "SQLSTATE "+why.SQLState) // the message may quote rows
 	}
 }
 
@@ -76,8 +73,8 @@ func (b *Block) Events() []Event {
 	})
 }
 
-func (b *Block) add(t *tx.Tx, actions []string, failure string) {
-	for _, action := range actions {
+func (b *Block) add(t *tx.Tx, acts []string, failure string) {
+	for _, action := range acts {
 		b.events = append(b.events, Event{
 			Kind: Transaction, Role: t.Header.GetRole(), Subject: fmt.Sprintf("%x", t.Header.GetSigner()),
 			Action: action, Height: b.Height, Tx: fmt.Sprintf("%x", t.Hash), Error: failure,

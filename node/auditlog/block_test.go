@@ -29,7 +29,7 @@ func TestLimitsOnRejectedTransactions(t *testing.T) {
 		var applied, rejected Block
 		for _, text := range c.texts {
 			one := &tx.Tx{Header: &weirv1.Header{Operations: []*weirv1.Operation{tx.StatementOp(text)}}}
-			applied.Applied(one)
+			applied.Applied(one, make([]tx.OpResult, 1))
 			rejected.Rejected(one, tx.RejectSQL("42501", "denied"))
 		}
 		counts := map[string]int{}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/stream/sql"
 	"weir/stream/sql/parse"
 )
 
@@ -14,11 +15,16 @@ var routineVerbs = strings.Fields(`select insert update delete begin commit with
 	close show explain reset discard listen unlisten notify lock subscribe advance analyze vacuum (`)
 
 // Administrative returns the administrative statements of a text as the log shows them. Constants
-// may be rows or secrets, so they become ?, except in GRANT, REVOKE and CALL.
-func Administrative(text string) (actions []string) {
+// may be rows or secrets, so they become ?, except in GRANT, REVOKE and the network's procedures.
+func Administrative(text string) []string {
 	if isPlainRoutine(text) {
 		return nil
 	}
+	return actions(text, false)
+}
+
+// actions is Administrative. With all, it also returns the other statements.
+func actions(text string, all bool) (list []string) {
 	tokens, err := parse.Tokens(text)
 	if err != nil { // protocol versions 1 and 2 can execute a text that takes too long to read
 		return []string{"unreadable statement"}
@@ -28,11 +34,17 @@ func Administrative(text string) (actions []string) {
 		if one, tokens = cut(tokens, parse.Sign, ";"); len(one) > 1 && one[0].Text == "set" {
 			_, one = cut(one, parse.Word, "for") // of SET STATEMENT; nothing remains of a plain SET
 		}
-		if len(one) > 0 && !slices.Contains(routineVerbs, one[0].Text) {
-			actions = append(actions, redact(text, one))
+		if len(one) > 0 && (all || !slices.Contains(routineVerbs, one[0].Text) && !isUserCall(one)) {
+			list = append(list, redact(text, one))
 		}
 	}
-	return actions
+	return list
+}
+
+// isUserCall reports whether a statement is a CALL whose name no procedure of the network has.
+func isUserCall(tokens []parse.Token) bool {
+	name, _ := cut(tokens, parse.Sign, "(")
+	return tokens[0].Text == "call" && !sql.IsNetworkProcedure(strings.ToLower(name[len(name)-1].Text))
 }
 
 // isPlainRoutine recognises most routine statements without the lexer.
@@ -58,7 +70,8 @@ func cut(tokens []parse.Token, kind parse.TokenKind, text string) (before, after
 // redact also drops comments, with which a client could push a statement beyond MaxFieldBytes.
 func redact(text string, tokens []parse.Token) string {
 	var b strings.Builder
-	verbatim := slices.Contains([]string{"grant", "revoke", "call"}, tokens[0].Text)
+	verbatim := slices.Contains([]string{"grant", "revoke", "call"}, tokens[0].Text) &&
+		!isUserCall(tokens)
 	for i, t := range tokens {
 		if i > 0 && t.Start > tokens[i-1].End {
 			b.WriteByte(' ')

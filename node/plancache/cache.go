@@ -11,6 +11,7 @@ import (
 	"weir/node/memory"
 	"weir/node/pgcatalog"
 	"weir/stream/sql"
+	generic "weir/stream/sql/template"
 	"weir/stream/value"
 )
 
@@ -43,10 +44,13 @@ type Raw struct {
 	// Memory, if set, accounts for binding. PlanBytes estimates what the last binding has built.
 	Memory    *memory.Pool
 	PlanBytes int64
+	// LacksPlan is set if the last binding of a write has found that no such statement has a plan.
+	LacksPlan bool
 
 	template    *template // nil if the statement cannot be cached
 	queryString string    // the query string that contains the statement
 	literals    []literal
+	shape       generic.Shape // of a write or a call, which has no literals
 
 	checked string // the Text for which system is valid
 	system  bool   // see UsesSystemCatalog
@@ -71,8 +75,8 @@ func isControl(raw *sql.Raw) bool {
 	return ok && st.SavepointName == "" && st.Gid == ""
 }
 
-// ReadOnly is like sql.Raw.ReadOnly, but also works after a cache hit. Only queries have templates.
-func (r *Raw) ReadOnly() bool { return r.template != nil || r.Raw.ReadOnly() }
+// ReadOnly is like sql.Raw.ReadOnly, but also works after a cache hit.
+func (r *Raw) ReadOnly() bool { return r.template != nil && !r.template.writes || r.Raw.ReadOnly() }
 
 // literal is a number or a string that follows a comparison operator.
 type literal struct {
@@ -85,6 +89,9 @@ type literal struct {
 func (k *Cache) Parse(text string) ([]Raw, error) {
 	if raw, ok := k.control[text]; ok {
 		return []Raw{{Raw: raw}}, nil
+	}
+	if raw := k.ParseWrite(text); raw != nil {
+		return []Raw{*raw}, nil
 	}
 	text = pgcatalog.Plain(text)
 	literals, ok := k.extractLiterals(text)

@@ -13,6 +13,7 @@ import (
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/sql/bind"
+	generic "weir/stream/sql/template"
 	"weir/stream/value"
 )
 
@@ -22,12 +23,19 @@ type cachedPlan struct {
 	options sql.Options                   // without Args, RowSecurity and Barrier
 	args    []value.Datum
 	query   sql.Select
-	terms   []expr.Expr // the conjuncts of its filter
+	generic *generic.Plan // replaces query for a write or a call; nil if that has none
+	terms   []expr.Expr   // the conjuncts of its filter
 }
 
 // Bind is equivalent to sql.Bind, but uses and fills the plan cache.
 func (r *Raw) Bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 	if r.template == nil || o.Parts != nil || o.Calls != nil {
+		return r.bind(cat, o)
+	}
+	if r.shape.Key != "" {
+		if stmt := r.bindWrite(cat, o); stmt != nil {
+			return stmt, nil
+		}
 		return r.bind(cat, o)
 	}
 	k := r.template.find(cat, o)
@@ -49,6 +57,7 @@ func (r *Raw) bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 		if err != nil {
 			return nil, err
 		}
+		raws[0].Settings, raws[0].Custom = r.Settings, r.Custom
 		r.Raw = raws[0]
 	}
 	if o.Meter != nil {
@@ -79,6 +88,7 @@ func (s *template) find(cat *catalog.Catalog, o sql.Options) *cachedPlan {
 // Barrier. reflect.DeepEqual would take longer than a point lookup.
 func sameOptions(a, b *sql.Options) bool {
 	return a.LoadModules == b.LoadModules && a.Rules == b.Rules && a.Settings == b.Settings &&
+		a.Placeholders == b.Placeholders &&
 		a.Syntax == b.Syntax && a.Role == b.Role && a.Collations == b.Collations &&
 		a.Unordered == b.Unordered && a.Temporary == b.Temporary && a.CheckBodies == b.CheckBodies &&
 		slices.Equal(a.ParamTypes, b.ParamTypes) &&
@@ -111,7 +121,11 @@ func (r *Raw) cachePlan(q *sql.Select, cat *catalog.Catalog, o sql.Options) {
 			return
 		}
 	}
-	s := r.template
+	r.template.add(k)
+}
+
+// add stores a plan, and evicts those for other catalogs and, if necessary, the oldest.
+func (s *template) add(k *cachedPlan) {
 	s.plans = slices.DeleteFunc(s.plans, func(old *cachedPlan) bool { return old.cat != k.cat })
 	if s.plans = append(s.plans, k); len(s.plans) > MaxPlans {
 		s.plans = slices.Delete(s.plans, 0, 1)

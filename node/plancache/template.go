@@ -19,6 +19,7 @@ type template struct {
 	canonical     string // the Canonical text of the first such query
 	terms         []term // the conjuncts of WHERE, in written order
 	limitParams   []int  // parameters of LIMIT and OFFSET, whose values are part of a plan
+	writes        bool   // it is not a query
 	plans         []*cachedPlan
 	lastUsed      uint64
 }

@@ -156,20 +156,20 @@ func truncateStatement(text string) string {
 }
 
 // trackStatement records that the session is running a statement, until the returned function is
-// called with the statement's error.
-func (s *session) trackStatement(text string) (done func(*error)) {
+// called with the statement's error. routine is set if it is known not to be administrative.
+func (s *session) trackStatement(text string, routine bool) (done func(*error)) {
 	start := s.activity.beginStatement(text)
-	return func(err *error) { s.finishStatement(text, start, err) }
+	return func(err *error) { s.finishStatement(text, start, routine, err) }
 }
 
-func (s *session) finishStatement(text string, start time.Time, err *error) {
+func (s *session) finishStatement(text string, start time.Time, routine bool, err *error) {
 	took := s.activity.endStatement(start, s.TxStatus())
 	if errors.Is(*err, pgwire.ErrPortalClosed) { // the client has all the rows that it wants
 		*err = nil
 	}
 	s.Activity.logIfSlow(truncateStatement(text), s.role, s.pid, took)
 	s.Activity.reportDone(took, ClientError(*err))
-	if s.Activity.Ran != nil && s.activity != nil {
+	if s.Activity.Ran != nil && s.activity != nil && !routine {
 		s.Activity.Ran(s.activity.Client, s.role, text, ClientError(*err))
 	}
 }

@@ -120,7 +120,7 @@ func isSessionLocal(raw *plancache.Raw) bool {
 // localState returns the state against which a session-local statement is bound.
 func (s *session) localState(ctx context.Context) (State, error) {
 	if s.txn.Local != nil || s.asOf != nil {
-		return s.newest(ctx)
+		return s.current(ctx)
 	}
 	return s.Node.Newest(WithLag(ctx, MaxTimeout), s.lastWrite)
 }

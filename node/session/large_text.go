@@ -127,7 +127,7 @@ func (largeInsert) Columns() []pgwire.Column { return nil }
 func (t largeInsert) Execute(ctx context.Context, _ []value.Datum, out pgwire.RowWriter) (
 	tag string, err error,
 ) {
-	defer t.s.trackStatement(t.text[t.outline.Start:t.outline.End])(&err)
+	defer t.s.trackStatement(t.text[t.outline.Start:t.outline.End], false)(&err)
 	ctx, cancel := t.s.vars.WithStatementTimeout(ctx)
 	defer cancel()
 	if tag, err = t.s.withinTxn(ctx, func() (string, error) { return t.run(ctx, out) }); err != nil {

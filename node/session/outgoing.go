@@ -16,7 +16,10 @@ import (
 func (s *session) validatorText(ctx context.Context, p *prepared, b *bound, args []value.Datum) (
 	string, error,
 ) {
-	text, err := inlineParams(p, args)
+	text, err := b.inlined, error(nil)
+	if text == "" {
+		text, err = inlineParams(p, args)
+	}
 	if err == nil && s.numbersOutOfOrder(ctx, b) {
 		text, err = s.rewriteAsValues(ctx, b, text)
 	}
@@ -24,6 +27,31 @@ func (s *session) validatorText(ctx context.Context, p *prepared, b *bound, args
 		return "", err
 	}
 	return s.withSettings(b.state, b.stmt, text)
+}
+
+// bindInlined binds a write or a call with its parameters inlined, which validators need anyway, so
+// that it has a cached plan. It returns nil if the statement must be bound as it is, which also
+// reports any error.
+func (p *prepared) bindInlined(state State, args []value.Datum) *bound {
+	if len(args) == 0 || p.untemplated || p.raw.Settings != nil || !isData(p.stmt) ||
+		p.raw.ReadOnly() && !p.stmt.Common().Sets ||
+		!state.TxLimits().Rules.Supports(feature.Templates) {
+		return nil
+	}
+	text, err := inlineParams(p, args)
+	if err != nil {
+		return nil
+	}
+	raw := p.s.plans.ParseWrite(text)
+	if p.untemplated = raw == nil; p.untemplated {
+		return nil
+	}
+	b, err := p.s.bindOver(state, raw, sql.Options{}, pgcatalog.Transactions{})
+	if err != nil || !p.describes(b) || p.s.checkRowSecurity(b.stmt) != nil {
+		return nil
+	}
+	b.inlined, p.untemplated = text, raw.LacksPlan
+	return b
 }
 
 // withSettings rewrites a statement so that validators interpret it as the session bound it. From

@@ -88,7 +88,7 @@ func (s *session) togetherInTxn(ctx context.Context, calls []pgwire.Call) (
 func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
 	_ []pgwire.Answer, needsRun bool, err error,
 ) {
-	defer s.trackStatement(calls[0].Prepared.(*prepared).raw.Text)(&err)
+	defer s.trackStatement(calls[0].Prepared.(*prepared).raw.Text, true)(&err)
 	m := &pipelineBatch{s: s}
 	for i := 0; i < len(calls) && err == nil; i++ {
 		err = m.add(ctx, calls[i])
@@ -269,8 +269,9 @@ func (m *pipelineBatch) send(ctx context.Context) error {
 	done := &Outcome{}
 	list, indexes := m.buffer.Coalesce()
 	if len(m.buffer.Rows)+len(list) > 0 {
-		var err error
-		if done, err = m.s.send(ctx, newWrite(m.buffer.Rows, list)); err != nil {
+		w, err := newWrite(m.buffer.Rows, list), error(nil)
+		w.Autocommit = len(w.Rows) == 0 && len(list) == 1
+		if done, err = m.s.send(ctx, w); err != nil {
 			return err
 		}
 		m.s.client.Committed()

@@ -28,6 +28,7 @@ type RowLockTable struct {
 	// the number of entries in rows that are not rows; see nonRowLockName
 	nonRows int
 	waiting map[uint32]*LockOwner // the waiting owners, by session PID
+	passed  map[string]*undecided // the last transaction that has passed on each lock
 }
 
 // nonRowLockName returns the lock name for something other than a row, such as an advisory lock.
@@ -48,9 +49,11 @@ type lockEntry struct {
 	shared []*LockOwner
 }
 
-// LockOwner holds locks on behalf of a session. RowLockTable.mu guards all fields except PID.
+// LockOwner holds locks on behalf of a session. RowLockTable.mu guards all fields except PID and
+// behind, which only the session uses.
 type LockOwner struct {
-	PID uint32 // the session's PID
+	PID    uint32       // the session's PID
+	behind []*undecided // see Behind
 
 	parent   *LockOwner                   // for a child, the owner of the session's row locks
 	held     []heldLock                   // in order of acquisition
@@ -105,6 +108,7 @@ func (l *RowLockTable) TryAcquire(o *LockOwner, r RowLockSet) (holder *LockOwner
 	if holder = l.holder(o, r); holder != nil {
 		return holder
 	}
+	l.follow(o, r)
 	for _, name := range r.Exclusive {
 		if at := l.entry(name); at.owner == nil {
 			at.owner, o.held = o, append(o.held, heldLock{name, false})
@@ -194,7 +198,7 @@ func (l *RowLockTable) Unavailable(
 func (l *RowLockTable) Any() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.rows) > l.nonRows
+	return len(l.rows) > l.nonRows || len(l.passed) > 0
 }
 
 // Wait blocks until the holder of a lock that conflicts with r releases locks, and returns
@@ -219,6 +223,16 @@ func (l *RowLockTable) Wait(ctx context.Context, o *LockOwner, r RowLockSet) err
 	}
 	delete(l.waiting, o.PID)
 	return err
+}
+
+// Acquire waits until it has acquired all the locks for o.
+func (l *RowLockTable) Acquire(ctx context.Context, o *LockOwner, r RowLockSet) error {
+	for l.TryAcquire(o, r) != nil {
+		if err := l.Wait(ctx, o, r); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // enqueue registers o as a waiter, and returns the channel that is closed to wake it. The channel
@@ -269,6 +283,10 @@ func (l *RowLockTable) Count(o *LockOwner) int {
 func (l *RowLockTable) Release(o *LockOwner, keep int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.release(o, keep)
+}
+
+func (l *RowLockTable) release(o *LockOwner, keep int) {
 	if len(o.held) <= keep {
 		return
 	}

@@ -178,6 +178,9 @@ type bound struct {
 	formats value.Settings // the session's format settings at bind time
 	role    string         // current_user at bind time
 
+	inlined  string // the text with its parameters, if it was bound from that
+	commutes bool   // it runs in a transaction that can pass on its locks; see txn_commute.go
+
 	substitute *pgcatalog.Substitute // what runs in place of a statement of a dump
 	block      *plpgsql.Unit         // a DO block that the session interprets; see do.go
 }
@@ -211,12 +214,23 @@ func (s *session) stateFor(ctx context.Context, raw *plancache.Raw) (State, erro
 	if err := s.checkFreshness(ctx); err != nil {
 		return nil, err
 	}
+	if changesRows(raw) { // whether it commutes is known once it is bound
+		return s.current(ctx)
+	}
 	return s.newest(ctx)
 }
 
 // newest returns the state for a statement without AS OF HEIGHT. That is the open transaction's
 // local state or snapshot if it has one, and otherwise the node's newest state.
 func (s *session) newest(ctx context.Context) (State, error) {
+	if _, err := s.txn.catchUp(ctx); err != nil {
+		return nil, err
+	}
+	return s.current(ctx)
+}
+
+// current is newest for a statement that may commute, or that reads no rows.
+func (s *session) current(ctx context.Context) (State, error) {
 	if s.txn.Local != nil {
 		return s.txn.Local, nil
 	}

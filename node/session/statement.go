@@ -121,9 +121,10 @@ type prepared struct {
 	cat   *catalog.Catalog // the catalog that it was bound against; nil for a system query
 	bound *bound           // the result of that binding; nil for a system query
 
-	wireTypes []pgwire.Column // see bound.wireTypes
-	partial   bool            // it is a piece of a largeInsert
-	directive bool            // it was a directive of a dump
+	wireTypes   []pgwire.Column // see bound.wireTypes
+	untemplated bool            // bindInlined has declined it
+	partial     bool            // it is a piece of a largeInsert
+	directive   bool            // it was a directive of a dump
 }
 
 var _ pgwire.CatalogParams = (*prepared)(nil)
@@ -144,6 +145,9 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 		b := *p.bound
 		b.state = state
 		return &b, nil
+	}
+	if b := p.bindInlined(state, args); b != nil {
+		return b, nil
 	}
 	var xacts pgcatalog.Transactions
 	if p.raw.UsesSystemCatalog() {
@@ -215,7 +219,7 @@ func fieldColumns(fields []plan.Field) []pgwire.Column {
 func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
 	tag string, err error,
 ) {
-	defer p.s.trackStatement(p.raw.Text)(&err)
+	defer p.s.trackStatement(p.raw.Text, isData(p.stmt) && firstWord(p.raw) != "DO")(&err)
 	tag, err = p.withRestoreRights(ctx, func() (string, error) { return p.run(ctx, args, out) })
 	if rej := tx.AsReject(err); rej != nil {
 		err = cmp.Or(sendNotices(Notices(rej.Notices), out), err)
@@ -246,6 +250,14 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	b, err := p.rebind(ctx, args)
 	if err != nil {
 		return "", err
+	}
+	if b.commutes = s.inOptimisticTxn() && !s.txn.usesSnapshot() && commutes(b); !b.commutes &&
+		!isSessionLocal(p.raw) {
+		if moved, err := s.txn.catchUp(ctx); err != nil {
+			return "", err
+		} else if moved {
+			return p.run(ctx, args, out)
+		}
 	}
 	if tag, done, err := p.runInstead(ctx, b, out); done {
 		return tag, err

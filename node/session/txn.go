@@ -59,6 +59,7 @@ type transaction struct {
 	series          insertSeries  // see bulk_series.go
 	seriesMemory    memoryAccount // the memory of its rows
 	sawRowNumbers   bool          // see noteCTIDs
+	passFrom        int           // the number of its locks that it cannot pass on, or noneToPass
 	lockedTable     bool          // by LOCK TABLE in a routine; later queries are validated
 }
 
@@ -68,6 +69,7 @@ func newTxn(
 ) transaction {
 	return transaction{
 		session: s, role: role, queries: q, locks: l, nodeMemory: r, owner: newLockOwner(pid),
+		passFrom: noneToPass,
 	}
 }
 

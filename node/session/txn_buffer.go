@@ -63,6 +63,8 @@ type bufferedStatement struct {
 	localOnly bool   // it involves only temporary relations and is not sent
 
 	Independent bool // see Write
+	// Commutes is described in txn_commute.go. Inserts is set if the statement is an INSERT.
+	Commutes, Inserts bool
 }
 
 // setValidatorText sets the text that validators execute. An empty text means that the statement is

@@ -159,6 +159,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 	var w Write
 	keepTemporaries := func() {}
 	if !failed && !empty {
+		defer s.txn.PassLocks()()
 		if w, err = s.commitWrite(ctx); err == nil {
 			s.txnID = 0 // the write now owns the ID, so resetTxn must not release it
 		}

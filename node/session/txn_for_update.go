@@ -44,7 +44,15 @@ func (txn *transaction) SelectForUpdate(
 			return err
 		}
 		rows := wanted(names...)
-		if txn.locks.TryAcquire(txn.owner, rows) == nil {
+		locked := txn.locks.TryAcquire(txn.owner, rows) == nil
+		if locked && txn.owner.Behind() {
+			undo()
+			if _, err := txn.catchUp(ctx); err != nil {
+				return err
+			}
+			continue
+		}
+		if locked {
 			err := sendRows(t)
 			if undo(); err != nil || standalone {
 				return err

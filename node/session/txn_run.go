@@ -13,6 +13,11 @@ import (
 func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunResult, error) {
 	ctx, cancel := txn.session.Variables().WithLockTimeout(ctx)
 	defer cancel()
+	if !one.Commutes {
+		txn.passFrom = noneToPass
+	} else if txn.passFrom == noneToPass {
+		txn.passFrom = txn.locks.Count(txn.owner)
+	}
 	for {
 		t, err := txn.localTxn(ctx)
 		if err != nil {
@@ -30,19 +35,30 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 				continue
 			}
 		}
-		if err == nil && txn.locks.TryAcquire(txn.owner, done.Locks) == nil {
+		locked := err == nil && txn.locks.TryAcquire(txn.owner, done.Locks) == nil
+		// An error or a missing row may be due to being behind, and so may a key that seems free.
+		trusted := !txn.owner.Behind() || one.Commutes && locked && done.Count > 0 &&
+			!(one.Inserts && txn.locks.Passed(done.Locks.Exclusive))
+		if locked && trusted {
 			if err := txn.checkValidated(done); err != nil {
 				return nil, err
 			}
 			return done, txn.memory.Resize(txn.nodeMemory, t.Size())
 		}
 		needed, duplicateKey := txn.blockedOn(ctx, t, one, done, err)
-		if undo(); needed == nil {
+		if undo(); needed == nil && trusted {
 			txn.recordError(one, err)
 			return nil, err
 		}
-		if err := txn.locks.Wait(ctx, txn.owner, *needed); err != nil {
-			return nil, err
+		if needed != nil && !locked {
+			if err := txn.locks.Acquire(ctx, txn.owner, *needed); err != nil {
+				return nil, err
+			}
+		}
+		if needed == nil || locked || !one.Commutes {
+			if err := txn.owner.AwaitPredecessors(ctx); err != nil {
+				return nil, err
+			}
 		}
 		if !txn.usesSnapshot() {
 			err = txn.rebase(ctx)
@@ -126,8 +142,13 @@ func (txn *transaction) AwaitRowLocks(ctx context.Context, one bufferedStatement
 		}
 		done, err := txn.runIn(ctx, t, one)
 		needed, _ := txn.blockedOn(ctx, t, one, done, err)
-		if needed == nil || txn.locks.Holder(txn.owner, *needed) == nil {
+		if needed == nil {
 			return nil
+		}
+		if txn.locks.Holder(txn.owner, *needed) == nil {
+			txn.locks.Follow(txn.owner, *needed)
+			defer func() { txn.owner.behind = nil }()
+			return txn.owner.AwaitPredecessors(ctx)
 		}
 		if err := txn.locks.Wait(ctx, txn.owner, *needed); err != nil {
 			return err

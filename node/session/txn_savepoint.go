@@ -135,5 +135,6 @@ func (txn *transaction) Refresh(ctx context.Context) error {
 // not attach.
 func (txn *transaction) Release() {
 	txn.locks.Release(txn.owner, 0)
+	txn.passFrom, txn.owner.behind = noneToPass, nil
 	txn.runCleanups()
 }

@@ -24,7 +24,7 @@ func (s *session) ReadState(ctx context.Context) (State, error) {
 			Message:  "cannot write, lock rows or call volatile functions after SET TRANSACTION SNAPSHOT",
 		}
 	}
-	return s.newest(ctx)
+	return s.current(ctx)
 }
 
 // Latest implements txnSession.

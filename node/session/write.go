@@ -57,7 +57,8 @@ func (s *session) outgoing(b *bound, text string) bufferedStatement {
 		Independent: s.assumedRole() == "" && isIndependent(b.stmt, b.state.Catalog()),
 	}
 	if s.inOptimisticTxn() {
-		one.Change = changeOf(b, text)
+		one.Change, one.Commutes = changeOf(b, text), b.commutes
+		_, one.Inserts = b.stmt.(*sql.Insert)
 	}
 	return one
 }

@@ -43,6 +43,9 @@ func MapExprs(stmt Statement, f func(expr.Expr) expr.Expr, g func(plan.Node) pla
 // Target returns the relation whose rows a statement changes, or 0.
 func Target(stmt Statement) uint32 { return statement.Target(stmt) }
 
+// IsNetworkProcedure reports whether a built-in procedure has a name.
+func IsNetworkProcedure(name string) bool { return bind.IsNetworkProcedure(name) }
+
 // DoRoutine returns the routine that a DO block is.
 func DoRoutine(source string) *catalog.Routine { return bind.DoRoutine(source) }
 

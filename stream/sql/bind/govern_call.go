@@ -77,6 +77,12 @@ var procedures = map[string]procedure{
 	"supports": {parameters: []procedureParameter{{"version", value.Int4}}},
 }
 
+// IsNetworkProcedure reports whether a built-in procedure has a name.
+func IsNetworkProcedure(name string) bool {
+	_, known := procedures[name]
+	return known
+}
+
 // callProcedure binds CALL name(arguments).
 func (b *binder) callProcedure(s *ast.CallStmt) (statement.Statement, error) {
 	f := s.Funccall

@@ -45,10 +45,11 @@ func Scan(text string) (shape Shape, ok bool) {
 	if len(text) > MaxBytes || strings.IndexByte(text, 0) >= 0 || !utf8.ValidString(text) {
 		return shape, false
 	}
-	s := scanner{text: text, key: make([]byte, 0, 256), literals: make([]string, 0, 8)}
+	s := scanner{text: text}
 	if !s.start() {
 		return shape, false
 	}
+	s.key, s.literals = make([]byte, 0, 256), make([]string, 0, 8)
 	for s.at < len(text) {
 		if !s.token() {
 			return shape, false
