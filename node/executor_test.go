@@ -84,8 +84,8 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 		{"SELECT k FROM t WHERE id = 7", "point lookup", "point lookup"},
 		{"SELECT k, count(*) FROM t GROUP BY k", "vectorized", "vectorized"},
 		{"SELECT max_by(k, id) FROM s", "vectorized", "vectorized"},
-		{"SELECT count(*) FROM t WHERE k = 3", "vectorized", "vectorized"},         // read through the index
-		{"SELECT id FROM t WHERE k = 3", "point lookup, vectorized", "vectorized"}, // several rows
+		{"SELECT count(*) FROM t WHERE k = 3", "vectorized", "vectorized"},
+		{"SELECT id FROM t WHERE k = 3", "point lookup, vectorized", "vectorized"},
 		{"SELECT id FROM t WHERE k = 10", "point lookup, vectorized", "point lookup"},
 		// also loads the stream into the cache
 		{"SELECT sum(id + k) FROM s", "vectorized", "vectorized"},

@@ -81,7 +81,7 @@ func sameOptions(a, b *sql.Options) bool {
 	return a.LoadModules == b.LoadModules && a.Rules == b.Rules && a.Settings == b.Settings &&
 		a.Syntax == b.Syntax && a.Role == b.Role && a.Collations == b.Collations &&
 		a.Unordered == b.Unordered && a.Temporary == b.Temporary && a.CheckBodies == b.CheckBodies &&
-		slices.Equal(a.ParamTypes, b.ParamTypes) &&
+		a.Placeholders == b.Placeholders && slices.Equal(a.ParamTypes, b.ParamTypes) &&
 		(a.Path == nil) == (b.Path == nil) && slices.Equal(a.Path, b.Path) &&
 		sameTarget(a.Caller, b.Caller) && sameTarget(a.OwnCaller, b.OwnCaller) &&
 		sameTarget(a.Variables, b.Variables) && sameTarget(a.Meter, b.Meter) &&

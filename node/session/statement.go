@@ -137,7 +137,8 @@ func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, erro
 		return nil, err
 	}
 	_, query := p.stmt.(*sql.Select)
-	if (query || isWrite(p.stmt) || isTxnControl(p.stmt)) && len(p.Params()) == 0 && p.cat == state.Catalog() &&
+	if (query || isWrite(p.stmt) || isTxnControl(p.stmt)) &&
+		len(p.Params()) == 0 && p.cat == state.Catalog() &&
 		p.stmt.Common().Restricted == "" && !p.stmt.Common().Unguarded &&
 		p.bound.role == p.s.currentRole() && !p.stmt.Common().ReadsSettings &&
 		p.bound.pathSetting == p.s.vars[searchPath] && p.bound.formats == p.s.vars.Formats() {
