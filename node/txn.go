@@ -55,11 +55,13 @@ type txnState struct {
 
 var _ session.LoadImporter = (*txnState)(nil)
 
-// Find implements session.Finder. It declines, because a point lookup in the underlying snapshot
-// would miss the transaction's own writes.
-func (t *txnState) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
+// Find implements session.Finder.
+func (t *txnState) Find(p plan.Node) (*engine.Answer, error) {
+	a, err := t.Txn.Find(p)
+	return a, t.readError(err)
+}
 
-// Stream hides the method of the underlying snapshot, which would miss them too.
+// Stream hides the method of the underlying snapshot, which would miss the transaction's writes.
 func (t *txnState) Stream() {}
 
 // StillValid implements session.LocalTxn.

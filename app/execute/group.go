@@ -50,7 +50,7 @@ func (g *groupRun) check(i int) (effects []effect, rej *tx.Reject) {
 	}
 	one, start, used := g.t.Statement(i, g.left), g.s.Mark(), g.txWork
 	g.beginTx(one, g.signer)
-	g.s.NeedsStep = false
+	g.s.InGroup, g.s.NeedsStep = true, false
 	rej = g.contain(func() string { return nameOf(one) }, func() (rej *tx.Reject) {
 		effects, rej = g.checkBody(one, i)
 		return rej

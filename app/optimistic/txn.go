@@ -294,7 +294,23 @@ func (t *Txn) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answe
 	return a, err
 }
 
-// Executors returns the executors that Answer tries for a plan. A transaction has no point lookups.
+// Find answers a query of a table by a point lookup. It returns nil if the query needs Answer.
+func (t *Txn) Find(p plan.Node) (a *engine.Answer, err error) {
+	defer replicated.Recover(&err)
+	defer t.unmetered()()
+	env := t.s.QueryEnv(p)
+	q, ok := t.s.Engine().Lookup(p, env.Indexes)
+	switch {
+	case !ok, t.s.Catalog() != t.on.X.Catalog,
+		t.s.Catalog().ByID(q.Scan.Relation).Kind != catalog.Table:
+		return nil, nil
+	case q.Index != nil:
+		return t.s.Engine().LookupStored(q, env.Indexes.Index(q.Index.ID)), nil
+	}
+	return t.s.Engine().LookupStored(q, env.Relations.Relation(q.Scan.Relation)), nil
+}
+
+// Executors returns the executors that Answer tries for a plan.
 func (t *Txn) Executors(p plan.Node) []engine.Executor {
 	return t.s.Engine().Executors(p, engine.Env{Vectorized: t.on.Executor})
 }

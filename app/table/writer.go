@@ -80,7 +80,7 @@ type Writer struct {
 	Conceal func(*tx.Reject) *tx.Reject
 	// Policies, if set, checks the rows of a signer whom row-level security restricts.
 	Policies *Policies
-	// NoDeltas disables the collection of deltas. Rows may then only be inserted.
+	// NoDeltas disables the collection of the table's delta, if no view can need it.
 	NoDeltas bool
 	// BeforeWrite, if set, is called before the row with a key is written or removed.
 	BeforeWrite func(key []byte)
@@ -103,7 +103,7 @@ type Watcher interface {
 // time.
 func NewWriter(rel *replicated.Relation, rows *replicated.Overlay, now int64) *Writer {
 	return &Writer{
-		rel: rel, overlay: rows, delta: batch.NewBuilder(rel.Types, 0), env: expr.Env{Now: now},
+		rel: rel, overlay: rows, env: expr.Env{Now: now},
 		computed: computed(rel.Def), fill: engine.FillBytes(rel.Def, 0),
 	}
 }
@@ -116,10 +116,22 @@ func (w *Writer) Rows() int64 { return w.rows }
 
 // Deltas passes the deltas of the table and of its history to stage.
 func (w *Writer) Deltas(stage func(relation uint32, delta *batch.Batch)) {
-	stage(w.rel.Def.ID, w.delta.Batch())
+	if w.delta != nil {
+		stage(w.rel.Def.ID, w.delta.Batch())
+	}
 	if w.history != nil {
 		stage(w.history.rel.Def.ID, w.history.delta.Batch())
 	}
+}
+
+func (w *Writer) addDelta(vals []value.Datum, weight int64) {
+	if w.NoDeltas {
+		return
+	}
+	if w.delta == nil {
+		w.delta = batch.NewBuilder(w.rel.Types, 2)
+	}
+	w.delta.Add(vals, weight)
 }
 
 // Insert adds a row with all visible columns. With upsert, it replaces a row with the same key.
@@ -156,7 +168,7 @@ func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 		if rej != nil {
 			return rej
 		}
-		w.delta.Add(was, -1)
+		w.addDelta(was, -1)
 		if w.Watch != nil {
 			w.Watch.Removed(key, was, vals)
 		}
@@ -270,9 +282,7 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 	w.chargeCopies(entry)
 	w.chargeKeys(vals)
 	w.set(key, entry)
-	if !w.NoDeltas {
-		w.delta.Add(vals, 1)
-	}
+	w.addDelta(vals, 1)
 	if rej := w.history.add(w.rel.Def, vals, false); rej != nil {
 		return rej
 	}
@@ -295,7 +305,7 @@ func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.Wide.Charge(w.rel.RowWork, 0)
 	w.chargeCopies(nil)
 	w.chargeKeys(vals)
-	w.delta.Add(vals, -1)
+	w.addDelta(vals, -1)
 	w.set(key, nil)
 	w.history.add(w.rel.Def, vals, true)
 	if w.Watch != nil {

@@ -96,6 +96,8 @@ type TxState struct {
 	Signer auth.Key
 	// Position is like Tx, but counts each statement of a group. Histories record it.
 	Position int32
+	// InGroup is set for a statement of a group, which never commits with a new definition.
+	InGroup bool
 	// AfterTxs is set for a proposal, which runs after all transactions of its block. Its Tx is 0.
 	AfterTxs bool
 	// Subject is the customer for whom the signer acts, or "".

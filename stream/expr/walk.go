@@ -51,13 +51,17 @@ func Walk(e Expr, visit func(Expr) bool) {
 // types.
 func Rewrite(e Expr, f func(Expr) Expr) Expr {
 	old := Children(e)
-	kids := make([]Expr, len(old))
-	changed := false
+	var kids []Expr // nil until one has changed
 	for i, c := range old {
-		kids[i] = Rewrite(c, f)
-		changed = changed || kids[i] != c
+		next := Rewrite(c, f)
+		if kids == nil && next != c {
+			kids = slices.Clone(old)
+		}
+		if kids != nil {
+			kids[i] = next
+		}
 	}
-	if changed {
+	if kids != nil {
 		e = withChildren(e, kids)
 	}
 	e = f(e)

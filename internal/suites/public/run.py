@@ -83,7 +83,8 @@ class Postgres:
 
     name = "postgres"
 
-    def __init__(self, work):
+    def __init__(self, work, settings=("fsync=off", "jit=off", "max_prepared_transactions=10")):
+        self.settings = settings
         found = [pathlib.Path(d) for d in os.environ["PATH"].split(":") + ["/usr/lib/postgresql/15/bin"]]
         self.bin = next((d for d in found if (d / "initdb").exists()), None)
         if self.bin is None:
@@ -107,9 +108,8 @@ class Postgres:
         self.port = free_port()
         log = open(self.work / "postgres.log", "w")
         self.process = subprocess.Popen(
-            [self.bin / "postgres", "-D", self.data, "-p", str(self.port), "-k", "", "-c", "fsync=off",
-             "-c", "listen_addresses=127.0.0.1", "-c", "timezone=UTC", "-c", "jit=off",
-             "-c", "max_prepared_transactions=10"],
+            [self.bin / "postgres", "-D", self.data, "-p", str(self.port), "-k", "",
+             "-c", "listen_addresses=127.0.0.1", "-c", "timezone=UTC", *(f"--{s}" for s in self.settings)],
             stdout=log, stderr=log, cwd="/", start_new_session=True, **user)
         wait_for(self.port, self.process, log.name)
 
