@@ -17,8 +17,8 @@ import (
 )
 
 // Most statements of a transaction use one row, and building a circuit for it takes several times
-// as long as the rest. A point lookup reads the row directly. It declines whenever it cannot be sure
-// of the result, including after any error, and the circuit then runs as usual.
+// as long as the rest. A point lookup reads the row directly. It declines whenever it cannot be
+// sure of the result, including after any error, and the circuit then runs as usual.
 
 // pointWork is the work of a point lookup, in addition to its reads and calls.
 const pointWork = 4

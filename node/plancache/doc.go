@@ -15,5 +15,7 @@
 // search path, the protocol version's rules and the parameter types. Privileges are not part of a
 // plan, and are checked at every execution.
 //
+// Short writes and calls have the generic plans of package stream/sql/template instead.
+//
 // The package must never return a different statement or a different error than sql.Bind would.
 package plancache

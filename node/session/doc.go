@@ -30,7 +30,7 @@
 // A statement passes through these steps:
 //
 //  1. Parse splits the query string into statements. The plan cache (node/plancache) skips parsing,
-//     and later binding, for a query that differs from an earlier one only in its values.
+//     and later binding, for a statement that differs from an earlier one only in its values.
 //  2. Prepare chooses a state and binds the statement against its catalog, to determine the types
 //     of the parameters and of the result. For a query over pg_catalog, node/pgcatalog adds the
 //     system relations.
@@ -107,7 +107,8 @@
 // PostgreSQL makes it wait. Each node therefore has a [RowLockTable]. A statement first runs, and
 // then locks the rows that it wrote. If another session holds one of those locks, the statement is
 // undone, waits, and runs again. Locks are held until the transaction ends or rolls back to an
-// earlier savepoint. Deadlocks are detected in the wait-for graph (SQLSTATE 40P01).
+// earlier savepoint, except that COMMIT passes on those of its last additions before it is decided.
+// Deadlocks are detected in the wait-for graph (SQLSTATE 40P01).
 //
 // Row locks are local to a node, and correctness never depends on them. Transactions on different
 // nodes do not wait for each other, and conflict detection decides between them. Advisory locks,
@@ -155,6 +156,7 @@
 //	txn_*.go (the others)             the buffer, savepoints, FOR UPDATE, temporary relations, memory
 //	xactid.go                         pg_current_xact_id and pg_xact_status
 //	rowlock.go, skip_locked.go        the lock table and deadlock detection; SKIP LOCKED in writes
+//	txn_commute.go, rowlock_pass.go   early lock release for statements that commute
 //	sequence*.go                      the sequence cache and volatile values
 //	copy*.go, bulk*.go                COPY FROM; writes that take several blocks
 //	functions*.go, resources.go       functions with side effects, such as pg_notify and pg_sleep

@@ -248,17 +248,9 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 			return "", err
 		}
 	}
-	b, err := p.rebind(ctx, args)
+	b, err := p.bindCaughtUp(ctx, args)
 	if err != nil {
 		return "", err
-	}
-	if b.commutes = s.inOptimisticTxn() && !s.txn.usesSnapshot() && commutes(b); !b.commutes &&
-		!isSessionLocal(p.raw) {
-		if moved, err := s.txn.catchUp(ctx); err != nil {
-			return "", err
-		} else if moved {
-			return p.run(ctx, args, out)
-		}
 	}
 	if tag, done, err := p.runInstead(ctx, b, out); done {
 		return tag, err

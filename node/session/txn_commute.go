@@ -76,17 +76,41 @@ func isAddition(e expr.Expr, column int) bool {
 		return false
 	}
 	own, isColumn := call.Args[0].(expr.Column)
-	amount, isConst := call.Args[1].(expr.Const)
-	if !isColumn || own.Index != column || !isConst || amount.D.IsNull() || rounding == nil {
-		return isColumn && own.Index == column && isConst
+	if !isColumn || own.Index != column || !expr.IsConst(call.Args[1]) {
+		return false
 	}
-	rounded, fault := expr.EvalRow(
-		&expr.Call{Fn: rounding.Fn, Args: []expr.Expr{amount}, T: rounding.T}, nil, expr.Env{})
-	return fault == nil && rounded.Kind == amount.D.Kind && value.Compare(rounded, amount.D) == 0
+	if rounding == nil {
+		return true
+	}
+	env := expr.Env{Meter: expr.NewMeter(amountWork, amountWork)}
+	amount, fault := expr.EvalRow(call.Args[1], nil, env)
+	rounded, lost := expr.EvalRow(
+		&expr.Call{Fn: rounding.Fn, Args: call.Args[1:], T: rounding.T}, nil, env)
+	return fault == nil && lost == nil && !amount.IsNull() && rounded.Kind == amount.Kind &&
+		value.Compare(rounded, amount) == 0
 }
+
+// amountWork bounds the evaluation of that constant.
+const amountWork = 1000
 
 // noneToPass is transaction.passFrom after a statement that does not commute.
 const noneToPass = -1
+
+// bindCaughtUp is rebind on a state that the statement may use.
+func (p *prepared) bindCaughtUp(ctx context.Context, args []value.Datum) (*bound, error) {
+	s := p.s
+	b, err := p.rebind(ctx, args)
+	if err != nil || !s.inOptimisticTxn() || isSessionLocal(p.raw) {
+		return b, err
+	}
+	if b.commutes = !s.txn.usesSnapshot() && commutes(b); b.commutes {
+		return b, nil
+	}
+	if moved, err := s.txn.catchUp(ctx); err != nil || !moved {
+		return b, err
+	}
+	return p.rebind(ctx, args)
+}
 
 // catchUp prepares for a statement that does not commute. It reports whether the local state has
 // changed.

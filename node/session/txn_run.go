@@ -18,7 +18,7 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 	} else if txn.passFrom == noneToPass {
 		txn.passFrom = txn.locks.Count(txn.owner)
 	}
-	for {
+	for first := txn.Local == nil; ; first = false {
 		t, err := txn.localTxn(ctx)
 		if err != nil {
 			return nil, err
@@ -39,7 +39,7 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 		// An error or a missing row may be due to being behind, and so may a key that seems free.
 		trusted := !txn.owner.Behind() || one.Commutes && locked && done.Count > 0 &&
 			!(one.Inserts && txn.locks.Passed(done.Locks.Exclusive))
-		if locked && trusted {
+		if locked && trusted && !(first && txn.missedRelease(ctx, done)) {
 			if err := txn.checkValidated(done); err != nil {
 				return nil, err
 			}
@@ -50,15 +50,14 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 			txn.recordError(one, err)
 			return nil, err
 		}
-		if needed != nil && !locked {
-			if err := txn.locks.Acquire(ctx, txn.owner, *needed); err != nil {
-				return nil, err
-			}
+		if err = nil; !locked && needed != nil {
+			err = txn.locks.Acquire(ctx, txn.owner, *needed)
 		}
-		if needed == nil || locked || !one.Commutes {
-			if err := txn.owner.AwaitPredecessors(ctx); err != nil {
-				return nil, err
-			}
+		if err == nil && (!one.Commutes || !trusted && (locked || needed == nil)) {
+			err = txn.owner.AwaitPredecessors(ctx)
+		}
+		if err != nil {
+			return nil, err
 		}
 		if !txn.usesSnapshot() {
 			err = txn.rebase(ctx)
@@ -70,6 +69,16 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 			return nil, err
 		}
 	}
+}
+
+// missedRelease reports whether the previous owner of a statement's locks may have committed after
+// its snapshot was taken. Only the first statement is checked, which has nothing to replay.
+func (txn *transaction) missedRelease(ctx context.Context, done *RunResult) bool {
+	if txn.usesSnapshot() || len(done.Locks.Exclusive) == 0 || len(done.Digest) == 0 {
+		return false
+	}
+	now, err := txn.session.Latest(ctx)
+	return err == nil && now.Height() > txn.Local.Height()
 }
 
 // checkAfterWait is called after a transaction with a snapshot has waited for a row lock. It

@@ -14,10 +14,10 @@
 //
 // A [Gateway] signs with the node's gateway key for sessions that have no key of their own. It uses
 // group commit: rows that sessions of one role insert into a stream concurrently share a
-// transaction, and several transactions per lane are in flight. Many concurrent inserts into tables
-// share transactions too. If a shared transaction is rejected, its writes are retried one by one.
-// If a transaction expires, it is signed again. A session therefore sees only the outcome of its
-// own rows, within a time limit.
+// transaction, and several transactions per lane are in flight. Concurrent single statements
+// share transactions too, as groups. If a shared transaction is rejected, its writes are retried
+// one by one. If a transaction expires, it is signed again. A session therefore sees only the
+// outcome of its own rows, within a time limit.
 //
 // A transaction ID encodes the range of blocks that can contain the transaction. A Gateway can
 // therefore find the status of a transaction that any node signed by searching the results of those

@@ -29,8 +29,8 @@ const (
 
 // grouper implements group commit for the single statements of one role. Sharing a signed
 // transaction saves each validator a signature check, a nonce record and a step of the views per
-// statement. With feature.Groups, each statement still commits or fails by itself. Before that, only
-// independent ones can share a transaction, and they are sent again singly if one fails.
+// statement. With feature.Groups, each statement still commits or fails by itself. Before that,
+// only independent ones can share a transaction, and they are sent again singly if one fails.
 type grouper struct {
 	g *Gateway
 
@@ -149,8 +149,8 @@ func (c *grouper) send(group []*write, usualWork uint64) {
 // firstStatementWork is declared in addition for a group.
 const firstStatementWork = 16 * tx.UndeclaredWork
 
-// finish gives each write of a group its own result, or sends it again if the group was the cause of
-// its failure.
+// finish gives each write of a group its own result, or sends it again if the group was the cause
+// of its failure.
 func (c *grouper) finish(group []*write, r app.TxResult) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

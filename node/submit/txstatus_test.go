@@ -211,13 +211,13 @@ func TestLimitsOfNumbers(t *testing.T) {
 		t.Errorf("a question has read %d blocks, want %d", b.asked, StatusSearchBlocks)
 	}
 	latest := other.height() + StatusSearchBlocks
-	next := b.gate.ids.next(latest+1, kindReserved)
+	next := b.gate.ids.next(latest+1, kindReserved, 1)
 	wantStatus(t, other, "what a node that fetches blocks has not got", next, writepath.InProgress)
 	b.settled(other)
 	latest = other.height() + StatusSearchBlocks
-	wantStatus(t, other, "what can still come", b.gate.ids.next(latest, kindReserved),
+	wantStatus(t, other, "what can still come", b.gate.ids.next(latest, kindReserved, 1),
 		writepath.InProgress)
-	wantStatus(t, other, "what nobody gives yet", b.gate.ids.next(latest+1, kindReserved), "")
+	wantStatus(t, other, "what nobody gives yet", b.gate.ids.next(latest+1, kindReserved, 1), "")
 }
 
 // waiting returns the number of transactions in the mempool.

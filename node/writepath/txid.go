@@ -36,8 +36,8 @@ func (g *IDGenerator) Next(until, tag uint64, tagBits int) uint64 {
 	return g.NextRange(until, tag, tagBits, 1)
 }
 
-// NextRange is Next for the first of count consecutive IDs, which must be far fewer than the counter
-// has values.
+// NextRange is Next for the first of count consecutive IDs, which must be far fewer than the
+// counter has values.
 func (g *IDGenerator) NextRange(until, tag uint64, tagBits, count int) uint64 {
 	g.seed.Do(func() {
 		var start [8]byte

@@ -40,3 +40,12 @@ func (b *binder) param(p *ast.ParamRef) (scalar, error) {
 	e, err := b.typedParam(p.Number, t, at)
 	return scalar{expr: e, at: at, textParam: ElementOf(t) == textType}, err
 }
+
+// needsLiteral fails if parameters stand for literals, in a place where a literal would be bound
+// differently.
+func (b *binder) needsLiteral(s scalar) error {
+	if !b.opts.Placeholders {
+		return nil
+	}
+	return b.unsupported(s.at, "a placeholder in this position is", "")
+}

@@ -133,6 +133,9 @@ func (b *binder) checkLabels(d value.Datum, t value.Type, at int) error {
 func (b *binder) asEnum(s scalar, t value.Type) (scalar, error) {
 	s, err := b.coerceUntyped(s, value.Type{Kind: t.Kind, Elem: t.Elem})
 	c, constant := s.expr.(expr.Const)
+	if err == nil && !constant && s.typ() != t {
+		err = b.needsLiteral(s)
+	}
 	if err != nil || !constant || !holdsText(c.T, t) {
 		return s, err
 	}
@@ -164,11 +167,14 @@ func holdsText(have, t value.Type) bool {
 // unifyEnums coerces the constants in list to an enum type, if all other scalars have that type.
 func (b *binder) unifyEnums(list []scalar) ([]scalar, error) {
 	t, ok := b.enumAmong(list)
-	if !ok || slices.ContainsFunc(list, func(s scalar) bool {
+	if !ok {
+		return list, nil
+	}
+	if i := slices.IndexFunc(list, func(s scalar) bool {
 		_, constant := s.expr.(expr.Const)
 		return !constant && s.typ() != t
-	}) {
-		return list, nil
+	}); i >= 0 {
+		return list, b.needsLiteral(list[i])
 	}
 	out := make([]scalar, len(list))
 	for i, s := range list {

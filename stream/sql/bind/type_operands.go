@@ -79,6 +79,9 @@ func (b *binder) coerceRepeatedOperand(s scalar, t value.Type) (scalar, error) {
 	if !b.rules.Has(legacy.ComparedLiteralIsCut) && s.param == 0 {
 		return s, nil
 	}
+	if err := b.needsLiteral(s); err != nil && s.param > 0 {
+		return s, err
+	}
 	return b.coerceOperand(s, t)
 }
 

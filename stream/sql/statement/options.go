@@ -21,7 +21,7 @@ type Options struct {
 	// Args holds the parameter values, whose types must be those that an earlier Bind of the same
 	// statement returned in Info.Params. If it is nil, the statement is bound only to be described.
 	Args []value.Datum
-	// Placeholders binds the parameters as variables, whose types must all be declared.
+	// Placeholders binds the parameters that have a type as variables. They stand for literals.
 	Placeholders bool
 	// Settings are the session's settings, such as its time zone and DateStyle. A SET STATEMENT prefix
 	// in the text replaces them.

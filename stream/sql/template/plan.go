@@ -43,7 +43,8 @@ func Bind(shape Shape, cat *catalog.Catalog, o sql.Options) *Plan {
 	}
 	temporary := false
 	cat = cat.Telling(func(r *catalog.Relation) { temporary = temporary || catalog.IsTemporary(r.ID) })
-	if o.ParamTypes, o.Args = types, nil; slices.Contains(types, value.Type{}) {
+	o.ParamTypes, o.Args, o.Placeholders = types, nil, true
+	if slices.Contains(types, value.Type{}) {
 		described, err := sql.Bind(raws[0], cat, o)
 		if err != nil {
 			return nil
@@ -55,7 +56,6 @@ func Bind(shape Shape, cat *catalog.Catalog, o sql.Options) *Plan {
 	}) {
 		return nil
 	}
-	o.Placeholders = true
 	stmt, err := sql.Bind(raws[0], cat, o)
 	if err != nil || rights.asked || temporary || len(stmt.Common().Notices) > 0 {
 		return nil

@@ -32,6 +32,7 @@ type scanner struct {
 	copied   int // the text before this offset is in key
 	literals []string
 
+	inserts bool   // it is an INSERT
 	call    bool   // the next parenthesis holds the arguments of the statement's routine
 	operand bool   // a literal here would be an operand, and not a part of other syntax
 	word    string // the previous token, if it is a word
@@ -82,7 +83,8 @@ func (s *scanner) start() bool {
 	if strings.EqualFold(first, "delete") {
 		return strings.EqualFold(s.nextWord(), "from")
 	}
-	return isOneOf(first, "insert", "update")
+	s.inserts = strings.EqualFold(first, "insert")
+	return s.inserts || strings.EqualFold(first, "update")
 }
 
 func (s *scanner) nextWord() string {
@@ -145,8 +147,10 @@ func (s *scanner) token() bool {
 func (s *scanner) keyword(word string) bool {
 	s.word, s.operand = word, isOneOf(word, "where", "and", "or", "not", "between")
 	s.closed = s.closed || isOneOf(word, "returning", "conflict", "order", "group", "limit", "offset")
-	return !isOneOf(word, "select", "from", "using", "table", "union", "intersect", "except", "into") ||
-		strings.EqualFold(word, "into") && len(s.literals) == 0 && !s.call
+	if strings.EqualFold(word, "into") {
+		return s.inserts
+	}
+	return !isOneOf(word, "select", "from", "using", "table", "union", "intersect", "except")
 }
 
 // quoted consumes a string or a quoted identifier.
