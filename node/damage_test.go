@@ -80,7 +80,7 @@ var corruptions = [][]corruption{
 	},
 	{
 		{"data/state.db/*.sst", half, "data/state.db", mend},
-		{"data/priv_validator_state.json", half, "data/priv_validator_state.json", mend},
+		{"data/priv_validator_state.json", inText, "data/priv_validator_state.json", mend},
 	},
 	{
 		{"data/state.db/MANIFEST-*", flipMiddle, "data/state.db", mend},
