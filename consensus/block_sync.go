@@ -1,11 +1,14 @@
 package consensus
 
 import (
+	"context"
 	"reflect"
 	"sync"
 	"time"
+	_ "unsafe" // for go:linkname
 
 	"github.com/cometbft/cometbft/blocksync"
+	"github.com/cometbft/cometbft/libs/service"
 	"github.com/cometbft/cometbft/p2p"
 	bcproto "github.com/cometbft/cometbft/proto/tendermint/blocksync"
 	sm "github.com/cometbft/cometbft/state"
@@ -40,6 +43,8 @@ func (r *delayedBlockSync) Start() error {
 			if r.node.fillHistory(&st) != nil {
 				return
 			}
+			awaitPeerHeights(r.node.source.Context(), poolOf(r.Reactor), st.Validators.Size())
+			hasten(r.Reactor)
 			if err := r.Reactor.Start(); err != nil {
 				r.node.alarm.Raise(err)
 			}
@@ -57,10 +62,55 @@ func (r *delayedBlockSync) Stop() error {
 	return r.Reactor.Stop()
 }
 
-// peerHeightsEvery is the interval of pollPeerHeights. Block sync begins to fetch after 3 s, and
-// checks every second whether it has caught up. The second poll therefore comes just in time, and
-// later ones cannot keep coming just before that check.
-const peerHeightsEvery = 1550 * time.Millisecond
+const (
+	// peerHeightsEvery is the interval of pollPeerHeights. Consensus fetches any later blocks.
+	peerHeightsEvery = 250 * time.Millisecond
+	// caughtUpEvery is how often block sync checks whether it has caught up.
+	caughtUpEvery = 50 * time.Millisecond
+	// peerHeightsWait bounds awaitPeerHeights. It is when CometBFT first checks that.
+	peerHeightsWait = time.Second
+	// peerConnWait is how long CometBFT waits for peers before it fetches a block.
+	peerConnWait = 3 * time.Second
+)
+
+// awaitPeerHeights waits until as many peers have reported their heights as this node needs for a
+// quorum. One peer could be as far behind as this node, and block sync would then end without the
+// blocks that the check for double signing reads.
+func awaitPeerHeights(ctx context.Context, pool *blocksync.BlockPool, validators int) {
+	reported := func() int {
+		defer lockPrivate(pool).Unlock()
+		return reflect.ValueOf(privateField(pool, "peers")).Elem().Len()
+	}
+	ctx, cancel := context.WithTimeout(ctx, peerHeightsWait)
+	defer cancel()
+	for ctx.Err() == nil && reported() < validators*2/3 {
+		time.Sleep(caughtUpEvery / 5)
+	}
+}
+
+// hasten makes a block sync that has not started fetch at once, and end as soon as it can.
+func hasten(r *blocksync.Reactor) {
+	pool := poolOf(r)
+	*privateField(r, "intervalSwitchToConsensus").(*time.Duration) = caughtUpEvery
+	*privateField(&pool.BaseService, "impl").(*service.Service) = eagerPool{pool}
+}
+
+type eagerPool struct{ *blocksync.BlockPool }
+
+// OnStart implements service.Service. It differs from the pool's own method only in the start time,
+// which cannot be changed once the goroutine runs.
+func (p eagerPool) OnStart() error {
+	lock := lockPrivate(p.BlockPool)
+	*privateField(p.BlockPool, "startTime").(*time.Time) = time.Now().Add(-peerConnWait)
+	lock.Unlock()
+	go request(p.BlockPool)
+	return nil
+}
+
+// request is the routine of a pool that requests blocks.
+//
+//go:linkname request github.com/cometbft/cometbft/blocksync.(*BlockPool).makeRequestersRoutine
+func request(*blocksync.BlockPool)
 
 // pollPeerHeights asks the peers for their heights while block sync runs. CometBFT asks only every
 // 10 s, so it would stop at the heights from when the peers connected, and leave the blocks since

@@ -3,10 +3,12 @@ package consensus
 import (
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	cmtdb "github.com/cometbft/cometbft-db"
 	"github.com/cometbft/cometbft/blocksync"
+	"github.com/cometbft/cometbft/p2p"
 	sm "github.com/cometbft/cometbft/state"
 	blocks "github.com/cometbft/cometbft/store"
 	"github.com/cometbft/cometbft/types"
@@ -86,4 +88,36 @@ func TestBlockSyncSurvivesLosingThePeerOfTheBlockItValidates(t *testing.T) {
 	if waitHeight(t, late, height); losses.Load() == 0 {
 		t.Skip("on this slow machine, block sync gave up before its first block")
 	}
+}
+
+func TestBlockSyncFetchesOnceAQuorumHasReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := blocksync.NewReactor(true, false, sm.State{InitialHeight: 1}, nil,
+			blocks.NewBlockStore(cmtdb.NewMemDB()), nil, 0, blocksync.NopMetrics())
+		pool := poolOf(r)
+		for _, c := range []struct {
+			peer p2p.ID
+			wait time.Duration
+		}{{"a", peerHeightsWait}, {"b", 0}} {
+			pool.SetPeerRange(c.peer, 1, 1)
+			began := time.Now()
+			if awaitPeerHeights(t.Context(), pool, 4); time.Since(began).Round(time.Second) != c.wait {
+				t.Errorf("it waits %v after peer %s", time.Since(began), c.peer)
+			}
+		}
+		requests := make(chan blocksync.BlockRequest, 2)
+		*privateField(pool, "requestsCh").(*chan<- blocksync.BlockRequest) = requests
+		hasten(r)
+		began := time.Now()
+		if err := pool.Start(); err != nil {
+			t.Fatal(err)
+		}
+		if <-requests; time.Since(began) > caughtUpEvery {
+			t.Errorf("the first request takes %v", time.Since(began))
+		}
+		if err := pool.Stop(); err != nil {
+			t.Error(err)
+		}
+		time.Sleep(time.Minute) // the pool's goroutines end
+	})
 }

@@ -15,7 +15,7 @@ import (
 // redialEvery, because a node that has just started has no peers. Up to the same amount of random
 // jitter is added, so that two nodes do not keep dialling each other at the same moment.
 const (
-	firstRedial = redialEvery / 16
+	firstRedial = redialEvery / 64
 	redialEvery = 2 * time.Second
 )
 
