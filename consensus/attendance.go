@@ -23,7 +23,8 @@ type Attendance struct {
 	highest    int64             // highest peer height, sampled around the last block
 	sampled    time.Time         // when highest was sampled
 
-	executing bool // whether the next block is being executed
+	executing bool      // whether the next block is being executed
+	expected  time.Time // when the last sleep of the network ended, or will end
 
 	searchMu    sync.Mutex
 	beforeStart map[string]signedAt // signatures from before startup, by address; nil until loaded
@@ -78,6 +79,13 @@ func (w *attendanceApp) FinalizeBlock(ctx context.Context, r *abci.RequestFinali
 		w.took(now.Sub(begun))
 	}
 	return res, nil
+}
+
+// expect notes that no block is missed before a time.
+func (b *Attendance) expect(at time.Time) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.expected = at
 }
 
 func (b *Attendance) begin() time.Time {

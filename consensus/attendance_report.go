@@ -20,7 +20,7 @@ import (
 // AttendanceReport describes the network as seen from this node.
 type AttendanceReport struct {
 	Height     int64         // of the last block, or 0 if there is none
-	SinceBlock time.Duration // time since the last block arrived
+	SinceBlock time.Duration // time since the last block arrived, or the network woke
 	StalledFor time.Duration // the same, capped at this node's uptime
 	// Executing is the height of the block being executed, or 0 if there is none.
 	Executing  int64
@@ -96,7 +96,8 @@ func (b *Attendance) Report() AttendanceReport {
 func (b *Attendance) lastBlockReport(now time.Time) (AttendanceReport, *nodeView, int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	r := AttendanceReport{Height: b.height, SinceBlock: max(0, now.Sub(b.arrived))}
+	r := AttendanceReport{Height: b.height}
+	r.SinceBlock = max(0, min(now.Sub(b.arrived), now.Sub(b.expected)))
 	r.StalledFor = min(r.SinceBlock, now.Sub(b.started))
 	if b.executing {
 		r.Executing = b.height + 1

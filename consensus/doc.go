@@ -11,6 +11,7 @@
 //     block fails or hangs.
 //   - Liveness. Attendance tracks which validators are signing, the pacemaker adapts timeouts to
 //     the measured delay and skips a proposer that is down, and disconnected peers are redialled.
+//   - Sleep. A network without clients and deadlines makes fewer empty blocks.
 //   - Double signing protection. The signing state is verified at startup and can be rebuilt from
 //     the write-ahead log, and a validator refuses to sign if another node has used its key.
 //   - Joining. State sync is resumable, retries its header servers, and requires signatures from

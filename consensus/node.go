@@ -89,6 +89,7 @@ type Node struct {
 	source *headerSource
 	join   *joining // nil: it does not join by state sync
 
+	sleeper    *sleeper // nil in a Machine, and while blocks are replayed at startup
 	evidence   evidenceStore
 	background sync.RWMutex // see unlessStopping
 
@@ -242,6 +243,7 @@ func (n *Node) run(app *fetchApp, c *Config) error {
 	if err := n.restrictRPC(c.RPC); err != nil {
 		return err
 	}
+	n.installSleeper(c.App)
 	if err := n.node.Start(); err != nil {
 		return errors.Join(err, n.rpc.Close())
 	}

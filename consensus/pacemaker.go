@@ -21,6 +21,7 @@ type pacemaker struct {
 	missed     map[string]int // consecutive commits missed, by validator address
 	blockTime  time.Time      // of the previous block
 	lingerEnd  time.Time      // until then, a proposer with an empty mempool waits for a transaction
+	active     bool           // the previous block had transactions, or changed consensus
 }
 
 const (
@@ -58,7 +59,19 @@ func (p *pacemaker) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBl
 	if p.blockTime = r.Time; len(r.Txs) > 0 {
 		p.lingerEnd = time.Now().Add(t.linger)
 	}
+	p.active = len(r.Txs) > 0 || len(res.ValidatorUpdates) > 0 || res.ConsensusParamUpdates != nil
 	return res, nil
+}
+
+// Commit implements abci.Application.
+func (p *pacemaker) Commit(
+	ctx context.Context, r *abci.RequestCommit,
+) (*abci.ResponseCommit, error) {
+	res, err := p.Application.Commit(ctx, r)
+	if s := p.node.sleeper; s != nil && err == nil {
+		s.committed(p.active || !p.node.pool.Empty())
+	}
+	return res, err
 }
 
 // PrepareProposal implements abci.Application. A block with transactions is followed at once by one
@@ -67,6 +80,9 @@ func (p *pacemaker) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBl
 func (p *pacemaker) PrepareProposal(ctx context.Context, r *abci.RequestPrepareProposal) (
 	*abci.ResponsePrepareProposal, error,
 ) {
+	if s := p.node.sleeper; s != nil && s.outdated() {
+		return &abci.ResponsePrepareProposal{}, nil
+	}
 	if arrival := p.node.pool.Arrival(); p.node.pool.Empty() {
 		select {
 		case <-arrival:

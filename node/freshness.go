@@ -2,8 +2,10 @@ package node
 
 import (
 	"context"
+	"net/http"
 	"time"
 
+	"weir/consensus"
 	"weir/consensus/readindex"
 	"weir/node/answers"
 	"weir/node/httpapi"
@@ -15,14 +17,15 @@ const WarnLag = 5 * time.Second
 
 // freshness implements session.Freshness with the ReadIndex protocol, which asks the validators for
 // their heights.
-type freshness struct{ index *readindex.Reactor }
+type freshness struct{ chain *consensus.Node }
 
 // Lag implements session.Freshness.
 func (f freshness) Lag(ctx context.Context, limit time.Duration) (time.Duration, bool) {
 	if limit == 0 || limit > WarnLag {
 		limit = WarnLag
 	}
-	lag := f.index.Lag(ctx, limit)
+	f.chain.Wake(ctx)
+	lag := f.chain.ReadIndex().Lag(ctx, limit)
 	if lag == readindex.Unknown {
 		return session.UnknownLag, true
 	}
@@ -30,7 +33,20 @@ func (f freshness) Lag(ctx context.Context, limit time.Duration) (time.Duration,
 }
 
 // Sync implements session.Freshness.
-func (f freshness) Sync(ctx context.Context) error { return f.index.Confirm(ctx) }
+func (f freshness) Sync(ctx context.Context) error {
+	f.chain.Wake(ctx)
+	return f.chain.ReadIndex().Confirm(ctx)
+}
+
+// waking wakes the network for each request, except for the probes of a supervisor.
+func (n *assembly) waking(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if p := r.URL.Path; p != "/livez" && p != "/readyz" {
+			n.chain.Wake(r.Context())
+		}
+		next.ServeHTTP(w, r)
+	})
+}
 
 // CheckFresh implements httpapi.FreshnessChecker.
 func (b *backend) CheckFresh(ctx context.Context, want httpapi.Freshness) (

@@ -105,7 +105,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.RequestClientCerts(tlsConfig),
 		Origins: n.opts.Origins, Failed: authenticator.RequestFailed,
 		Guard: func(next http.Handler) http.Handler {
-			next = authenticator.Handler(next)
+			next = authenticator.Handler(n.waking(next))
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {
 				next = authn.Hosts(n.opts.Names, next)
 			}

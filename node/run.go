@@ -236,7 +236,7 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 	if !n.opts.SharedProcess {
 		n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
 	}
-	n.sessions.Freshness = freshness{n.chain.ReadIndex()}
+	n.sessions.Freshness = freshness{n.chain}
 	n.sessions.Advisory = &session.AdvisoryLocks{
 		Network: replicatedLocks{from, to}, Local: &n.sessions.RowLocks,
 	}

@@ -33,10 +33,14 @@ func (sh *shell) networkCommand() *cobra.Command {
 		"measure latency against load instead, and plot it to this .svg, .png or .pdf file")
 	allViews := cmd.Flags().Bool("all-views", false,
 		"measure the throughput with all 23 Nexmark queries as views instead")
-	cmd.MarkFlagsMutuallyExclusive("plot", "all-views")
+	idle := cmd.Flags().Bool("idle", false,
+		"measure disk use without clients instead: 90s awake, then --duration asleep")
+	cmd.MarkFlagsMutuallyExclusive("plot", "all-views", "idle")
 	sh.setBenchmark(cmd, func(ctx context.Context) ([]bench.Figure, error) {
 		measure := bench.Network
 		switch {
+		case *idle:
+			measure = bench.Idle
 		case *allViews:
 			measure = bench.AllViews
 		case slices.Contains([]string{".svg", ".png", ".pdf"}, filepath.Ext(*plot)):

@@ -11,7 +11,7 @@ import (
 )
 
 // haltedAfter is the time without a block after which the network counts as halted. An idle network
-// produces one block per second.
+// produces one block per second, and the time that it sleeps does not count.
 const haltedAfter = 10 * time.Second
 
 // problem returns a one-sentence diagnosis, or "" if nothing is wrong.

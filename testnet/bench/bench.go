@@ -37,6 +37,8 @@ type Config struct {
 	// Deployment and Down describe the network that Local starts. Its last Down nodes are killed.
 	Deployment testnet.Deployment
 	Down       int
+
+	processes []*testnet.Node // of the validators that run; set by Local
 }
 
 // The bounds of a configuration.

@@ -76,7 +76,7 @@ func Local[T any](ctx context.Context, nodes int, weir string, cfg Config,
 				return err
 			}
 		}
-		cfg.Nodes, cfg.Role = net.URLs()[:up], testnet.OwnerRole
+		cfg.Nodes, cfg.Role, cfg.processes = net.URLs()[:up], testnet.OwnerRole, net.Nodes[:up]
 		cfg.SQL = fmt.Sprintf("postgresql://%s@127.0.0.1:%d/weir?sslmode=disable", cfg.Role,
 			net.Nodes[0].Ports.PG)
 		for _, n := range net.Nodes[:up] {
