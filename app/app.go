@@ -43,7 +43,8 @@ type Config struct {
 	// its RETURNING are kept for OnCommit. It must not block.
 	Wants func(hash [32]byte) bool
 	// Now, if set, is this node's clock, in microseconds since 1970 UTC, by which it foretells whether
-	// a quota has room and enforces the deadlines of erasures for readers. No block reads it.
+	// a quota has room, enforces the deadlines of erasures for readers, and times blocks in order
+	// to pace its proposals. No block reads it.
 	Now func() int64
 	// CrashPoint, if set, is called at each named step of writing a checkpoint; tests die there.
 	CrashPoint func(name string)
@@ -113,6 +114,7 @@ type App struct {
 	published atomic.Pointer[replicated.Snapshot]
 	running   sync.Mutex   // held while FinalizeBlock or InitChain changes state
 	pressure  backpressure // owned by the consensus connection
+	pacing    pacing       // likewise
 	pasts     pasts
 	snaps     snapshots
 	joining   *joining     // the snapshot that is being restored; under running

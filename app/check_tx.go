@@ -42,7 +42,8 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 	}
 	if err == nil {
 		a.verifier(s.TxLimits()).Pin(t, r.Tx)
-		return &abci.ResponseCheckTx{Data: t.Hash[:]}, nil // by which nodes name it
+		// The mempool names it by its hash, and tells small transactions by a GasUsed of 0.
+		return &abci.ResponseCheckTx{Data: t.Hash[:], GasUsed: bulkShare(s, t)}, nil
 	}
 	if rej := tx.AsReject(err); rej != nil {
 		return refusedTx(rej), nil
@@ -194,6 +195,7 @@ func (a *App) verifier(lim tx.Limits) *tx.Verifier {
 func (a *App) advancePool(s *replicated.Snapshot, results []tx.Result) error {
 	next := uint64(s.Height()) + 1
 	if p := a.pool.Load(); p != nil {
+		a.endPacing(s)
 		var rejected [][tx.HashSize]byte
 		for i := range results {
 			if results[i].Rejected != nil {

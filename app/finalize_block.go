@@ -35,6 +35,7 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 		return nil, fmt.Errorf("block %d came where block %d was expected", r.Height, last+1)
 	}
 	a.executed = true
+	a.beginPacing(r)
 	done, err := a.executeContained(r)
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"slices"
 
 	abci "github.com/cometbft/cometbft/abci/types"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -23,6 +24,10 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 		return &abci.ResponsePrepareProposal{}, nil
 	}
 	b.LimitRows(a.pressure.rows)
+	b.LimitBulk(a.pacing.Limit(r.Height, slices.ContainsFunc(r.Txs, func(raw []byte) bool {
+		t, err := open(raw)
+		return err == nil && t.Size().Small()
+	})))
 	s := a.Snapshot()
 	left := int64(cost.MaxWork) + 1 // for planning that the protocol version does not count
 	screens := &proposalScreen{cache: &a.screened, left: cost.MaxWork}
@@ -50,6 +55,41 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 		return nil, err
 	}
 	return &abci.ResponsePrepareProposal{Txs: txs}, nil
+}
+
+// pacing times blocks for the Pacer. Without Config.Now, proposals are not paced.
+type pacing struct {
+	pool.Pacer
+	began int64
+	txs   [][]byte // of the block being executed
+}
+
+func (a *App) beginPacing(r *abci.RequestFinalizeBlock) {
+	if a.cfg.Now != nil {
+		a.pacing.began, a.pacing.txs = a.cfg.Now(), r.Txs
+	}
+}
+
+// endPacing reports a committed block to the Pacer.
+func (a *App) endPacing(s *Snapshot) {
+	if a.cfg.Now == nil {
+		return
+	}
+	o := pool.Observation{Height: s.Height(), Began: a.pacing.began, Ended: a.cfg.Now()}
+	for _, raw := range a.pacing.txs {
+		if t, err := a.verifier(s.TxLimits()).Open(raw); err == nil { // cached by the execution
+			share := bulkShare(s, t)
+			o.Bulk, o.Small = o.Bulk+share, o.Small || share == 0
+		}
+	}
+	a.pacing.txs = nil
+	a.pacing.Observe(o)
+}
+
+func bulkShare(s *Snapshot, t *tx.Tx) int64 {
+	params := s.Params()
+	lim := pool.BlockLimits{Bytes: uint64(params.BlockBytes), Work: params.BlockWork}
+	return lim.BulkShare(t)
 }
 
 // proposal starts a block over committed state; nil before the first block.

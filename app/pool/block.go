@@ -38,6 +38,7 @@ type Block struct {
 	members   Members // who take turns; nil: the roles do
 
 	rowLimits, rows map[uint32]uint64 // by relation; see LimitRows
+	bulkLimit, bulk int64             // see LimitBulk
 }
 
 // LimitRows makes Select stop adding batches for a relation once it has the given number of rows.
@@ -50,8 +51,11 @@ func (b *Block) LimitRows(limits map[uint32]uint64) {
 // smallShare is the fraction of a row limit that is left for small batches.
 const smallShare = 64
 
-// throttled reports whether t would exceed a row limit.
+// throttled reports whether t would exceed a row limit, or the limit on bulk transactions.
 func (b *Block) throttled(t *tx.Tx) bool {
+	if b.bulkLimit > 0 && b.bulk >= b.bulkLimit && !t.Size().Small() {
+		return true
+	}
 	for i := range t.Batches {
 		id, n := t.Batches[i].Lane.Relation, uint64(t.Batches[i].Rows)
 		limit, limited := b.rowLimits[id]
@@ -105,6 +109,7 @@ func (b *Block) Add(t *tx.Tx) error {
 	b.bytes += uint64(len(t.Raw))
 	b.unpacked += t.Unpacked
 	b.work += t.Work()
+	b.bulk += b.limits.BulkShare(t)
 	b.count++
 	return nil
 }

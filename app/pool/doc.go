@@ -11,6 +11,7 @@
 // (Block.Add) over committed state and earlier transactions of the block, each assumed to apply,
 // so what Select returns every node with the same committed state accepts. They execute nothing.
 // What bodies declare for their SQL counts towards the work of a block, and roles take turns.
+// A Pacer keeps this node's proposals short while small transactions arrive beside bulk loads.
 //
 // It must never let the pool's content decide a proposal's validity, or hold more than its limits.
 package pool
