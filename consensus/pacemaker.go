@@ -67,7 +67,7 @@ func (p *pacemaker) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBl
 func (p *pacemaker) PrepareProposal(ctx context.Context, r *abci.RequestPrepareProposal) (
 	*abci.ResponsePrepareProposal, error,
 ) {
-	if arrival := p.node.pool.Arrival(); p.node.pool.Empty() {
+	if arrival := p.node.pool.Awaited(); arrival != nil {
 		select {
 		case <-arrival:
 		case <-time.After(time.Until(p.lingerEnd)):

@@ -120,6 +120,13 @@ func (p *Pool) advance(remove map[uint64]bool) {
 			p.applied.add(e.id.short())
 		}
 	}
+	var small, bulk bool
+	for _, d := range p.decided {
+		if e := p.byFingerprint[d.fingerprint]; e != nil {
+			small, bulk = small || !e.bulk, bulk || e.bulk
+		}
+	}
+	p.mixed = small && bulk
 	var late []id
 	p.order = slices.DeleteFunc(p.order, func(e *entry) bool {
 		if remove[e.fingerprint] {

@@ -18,6 +18,7 @@
 //   - Peers that run a release without this protocol receive every transaction in full, as CometBFT
 //     would send it.
 //
-// The package treats transactions as opaque bytes, and no replicated state depends on it. The
-// memory that a peer can make a node use is bounded by the limits of the pool.
+// The package treats transactions as opaque bytes, of which CheckTx says whether they are small,
+// and no replicated state depends on it. The memory that a peer can make a node use is bounded by
+// the limits of the pool.
 package gossip

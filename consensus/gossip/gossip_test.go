@@ -206,7 +206,7 @@ func TestLimitsOfLists(t *testing.T) {
 			}
 		}
 	}
-	if len(l.wanted) != 10 || len(l.missing) != 10 {
+	if len(l.wanted) != 10 || len(l.missing) != 9 { // the pool has space for nine more
 		t.Errorf("the link keeps %d and %d ids", len(l.wanted), len(l.missing))
 	}
 	if longest := maxPeers * (2*p2p.IDByteLength + 1); max(longest, maxIDs*len(id{}))+32 > maxControl {

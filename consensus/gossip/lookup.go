@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"crypto/sha256"
+	"slices"
 
 	"github.com/cometbft/cometbft/p2p"
 )
@@ -36,10 +37,29 @@ func (p *Pool) Empty() bool {
 func (p *Pool) Arrival() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.arrival == nil {
-		p.arrival = make(chan struct{})
+	return ensure(&p.arrival)
+}
+
+// Awaited returns nil if the pool has what a proposer would wait for, and otherwise a channel that
+// is closed when that arrives. After a block with both small and bulk transactions it is a small
+// one, since the backlog of a load would otherwise keep a client's next write out of this block.
+func (p *Pool) Awaited() <-chan struct{} {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case p.mixed && !slices.ContainsFunc(p.order, func(e *entry) bool { return !e.bulk }):
+		return ensure(&p.smallArrival)
+	case len(p.order) == 0:
+		return ensure(&p.arrival)
 	}
-	return p.arrival
+	return nil
+}
+
+func ensure(c *chan struct{}) chan struct{} {
+	if *c == nil {
+		*c = make(chan struct{})
+	}
+	return *c
 }
 
 // Connected reports whether a peer has listed another node among its own peers.

@@ -3,6 +3,7 @@ package gossip
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -19,19 +20,23 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// toggleApp accepts either all transactions or none.
+// toggleApp accepts either all transactions or none. Those named "bulk" are not small.
 type toggleApp struct {
 	abci.BaseApplication
 	refuses atomic.Bool
 	checks  atomic.Int64
 }
 
-func (a *toggleApp) CheckTx(context.Context, *abci.RequestCheckTx) (*abci.ResponseCheckTx, error) {
-	defer a.checks.Add(1)
+func (a *toggleApp) CheckTx(_ context.Context, r *abci.RequestCheckTx) (
+	*abci.ResponseCheckTx, error,
+) {
+	if r.Type == abci.CheckTxType_New {
+		defer a.checks.Add(1)
+	}
 	if a.refuses.Load() {
 		return &abci.ResponseCheckTx{Code: 7, Log: "not now"}, nil
 	}
-	return &abci.ResponseCheckTx{}, nil
+	return &abci.ResponseCheckTx{GasUsed: int64(strings.Count(string(r.Tx), "bulk"))}, nil
 }
 
 // member is a node without consensus. It has CometBFT's mempool and switch, and the test commits

@@ -29,6 +29,7 @@ type entry struct {
 	seq         uint64 // sequence number in order of arrival, from 1
 	from        p2p.ID // the sending peer; empty if submitted to this node
 	since       int64  // the value of Pool.blocks on arrival
+	bulk        bool   // CheckTx reported a GasUsed above 0; otherwise the transaction is small
 }
 
 // Pool is the mempool: the transactions that the application has accepted, in order of arrival. It
@@ -57,6 +58,8 @@ type Pool struct {
 	hasSentinel   bool      // whether the sentinel is in cometPool
 	links         map[p2p.ID]*link
 	arrival       chan struct{} // see Arrival; nil if it has not been requested
+	smallArrival  chan struct{} // the same for small transactions
+	mixed         bool          // the last block had both small and bulk transactions
 }
 
 // NewPool returns an empty pool with the limits in c, and modifies c so that CometBFT's mempool can
@@ -93,6 +96,11 @@ func (p *Pool) enter(ctx context.Context, raw []byte, from p2p.ID) (*abci.Respon
 		return nil, mempool.ErrTxTooLarge{Max: p.conf.MaxTxBytes, Actual: len(raw)}
 	}
 	e := &entry{raw: raw, fingerprint: maphash.Bytes(p.seed, raw), from: from}
+	if from != "" && p.precheck(e) == nil {
+		// A recheck admits nothing, but makes the application verify the transaction and cache it.
+		// Doing that first keeps the hashing and the signature from delaying commits and other peers.
+		_, _ = p.Application.CheckTx(ctx, &abci.RequestCheckTx{Tx: raw, Type: abci.CheckTxType_Recheck})
+	}
 	p.admitMu.Lock()
 	defer p.admitMu.Unlock()
 	res, err := p.admit(ctx, e)
@@ -120,7 +128,7 @@ func (p *Pool) admit(ctx context.Context, e *entry) (*abci.ResponseCheckTx, erro
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.last++
-	e.seq, e.since = p.last, p.blocks
+	e.seq, e.since, e.bulk = p.last, p.blocks, res.GasUsed > 0
 	p.order, p.bytes = append(p.order, e), p.bytes+int64(len(e.raw))
 	p.byID[e.id], p.byFingerprint[e.fingerprint] = e, e
 	for _, l := range p.links {
@@ -130,8 +138,17 @@ func (p *Pool) admit(ctx context.Context, e *entry) (*abci.ResponseCheckTx, erro
 		close(p.arrival)
 		p.arrival = nil
 	}
+	if p.smallArrival != nil && !e.bulk {
+		close(p.smallArrival)
+		p.smallArrival = nil
+	}
 	return res, nil
 }
+
+// peerReserve is the fraction of the pool that only peers can fill. Pools hold about the same
+// transactions, so all nodes stop accepting from clients while they can still accept what the
+// others have. A node that lacks a transaction cannot rebuild a compact block.
+const peerReserve = 4
 
 // precheck rejects a duplicate, and any entry that would exceed the pool's limits.
 func (p *Pool) precheck(e *entry) error {
@@ -140,9 +157,13 @@ func (p *Pool) precheck(e *entry) error {
 	if p.byFingerprint[e.fingerprint] != nil || p.applied.has(e.fingerprint) {
 		return mempool.ErrTxInCache
 	}
-	if len(p.order) >= p.conf.Size || p.bytes+int64(len(e.raw)) > p.conf.MaxTxsBytes {
+	count, size := p.conf.Size, p.conf.MaxTxsBytes
+	if e.from == "" {
+		count, size = count-count/peerReserve, size-size/peerReserve
+	}
+	if len(p.order) >= count || p.bytes+int64(len(e.raw)) > size {
 		return mempool.ErrMempoolIsFull{
-			NumTxs: len(p.order), MaxTxs: p.conf.Size, TxsBytes: p.bytes, MaxTxsBytes: p.conf.MaxTxsBytes,
+			NumTxs: len(p.order), MaxTxs: count, TxsBytes: p.bytes, MaxTxsBytes: size,
 		}
 	}
 	return nil

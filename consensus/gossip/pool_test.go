@@ -77,7 +77,7 @@ func TestTransactionByRPC(t *testing.T) {
 func TestLimitsOfThePool(t *testing.T) {
 	m := newMember(t, func(c *cfg.MempoolConfig) { c.Size, c.MaxTxsBytes, c.MaxTxBytes = 3, 100, 50 })
 	submit := func(first byte, size int) error {
-		_, err := m.pool.Submit(t.Context(), append(make([]byte, size-1), first))
+		_, err := m.pool.enter(t.Context(), append(make([]byte, size-1), first), "peer")
 		return err
 	}
 	full := func(err error) bool { return errors.As(err, &mempool.ErrMempoolIsFull{}) }
@@ -93,6 +93,7 @@ func TestLimitsOfThePool(t *testing.T) {
 	if !full(submit(3, 2)) || submit(3, 1) != nil {
 		t.Error("the limit is not 100 bytes")
 	}
+	m.pool.toRetry = retryQueue{}
 	m.commit(m.proposes()[0])
 	if submit(4, 1) != nil || !full(submit(5, 1)) {
 		t.Error("the limit is not three transactions")
@@ -100,6 +101,55 @@ func TestLimitsOfThePool(t *testing.T) {
 	if n, size := len(m.pool.order), m.pool.bytes; n != 3 || size != 51 {
 		t.Errorf("it has %d transactions, %d bytes", n, size)
 	}
+}
+
+func TestClientsLeaveAQuarterToPeers(t *testing.T) {
+	for name, sizes := range map[string][]int{"count": {1, 1, 1, 1, 1, 1}, "bytes": {74, 1}} {
+		m := newMember(t, func(c *cfg.MempoolConfig) { c.Size, c.MaxTxsBytes = 8, 100 })
+		for i, size := range sizes {
+			m.submit(string(append(make([]byte, size-1), byte(i))))
+		}
+		if _, err := m.pool.Submit(t.Context(), []byte("x")); !errors.As(err,
+			&mempool.ErrMempoolIsFull{}) {
+			t.Errorf("%s: from a client: %v", name, err)
+		}
+		if _, err := m.pool.enter(t.Context(), []byte("x"), "peer"); err != nil {
+			t.Errorf("%s: from a peer: %v", name, err)
+		}
+	}
+}
+
+func TestOffersThatWouldNotFitAreNotRequested(t *testing.T) {
+	m, l := newMember(t, func(c *cfg.MempoolConfig) { c.MaxTxsBytes = 12 }), &link{}
+	m.submit("four")
+	for i := range byte(3) {
+		m.pool.handleID(l, kindHave, id{i})
+	}
+	if len(l.missing) != 2 {
+		t.Errorf("%d offers are requested", len(l.missing))
+	}
+}
+
+func TestProposerAwaitsASmallTransactionAfterAMixedBlock(t *testing.T) {
+	m := newMember(t, nil)
+	m.submit("bulk1", "bulk2", "bulk3", "a")
+	if m.commit("bulk1"); m.pool.Awaited() != nil {
+		t.Error("it waits after a block without small transactions")
+	}
+	m.commit("bulk2", "a")
+	awaited := m.pool.Awaited()
+	for _, next := range []string{"bulk4", "b"} {
+		m.submit(next)
+		select {
+		case <-awaited:
+			if next != "b" || m.pool.Awaited() != nil {
+				t.Errorf("the wait ends with %s, or begins again", next)
+			}
+			return
+		default:
+		}
+	}
+	t.Error("a small transaction does not end the wait")
 }
 
 // TestRetryQueueLimits tests each limit at n and n+1.

@@ -149,13 +149,20 @@ func (p *Pool) handleControl(l *link, kind uint32, list []byte) error {
 	return nil
 }
 
+// hasSpaceFor reports whether n more transactions of the pool's average size would fit. An offer
+// does not state a size. p.mu must be held.
+func (p *Pool) hasSpaceFor(n int) bool {
+	average := p.bytes / int64(max(len(p.order), 1))
+	return len(p.order)+n <= p.conf.Size && p.bytes+int64(n)*average <= p.conf.MaxTxsBytes
+}
+
 // handleID processes one id of an offer or a request. p.mu must be held.
 func (p *Pool) handleID(l *link, kind uint32, i id) {
 	held, limit := p.byID[i] != nil, p.conf.Size
 	switch {
 	case kind == kindWant && held && len(l.wanted) < limit && p.conf.Broadcast:
 		l.wanted = append(l.wanted, i)
-	case kind == kindHave && !held && len(l.missing) < limit && len(p.order) < limit &&
+	case kind == kindHave && !held && p.hasSpaceFor(len(l.missing)+1) &&
 		!p.applied.has(i.short()) && !p.requested.has(i.short()):
 		p.requested.add(i.short())
 		l.missing = append(l.missing, i)
