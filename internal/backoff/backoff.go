@@ -2,6 +2,7 @@ package backoff
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 )
 
@@ -20,9 +21,10 @@ func New() *Backoff { return &Backoff{next: initialDelay} }
 // Reset restores the initial delay.
 func (p *Backoff) Reset() { p.next = initialDelay }
 
-// Wait sleeps for the current delay and doubles it. It returns ctx.Err() if ctx is done first.
+// Wait sleeps for the current delay, give or take a half, and doubles it. The jitter spreads out
+// clients that were refused together. It returns ctx.Err() if ctx is done first.
 func (p *Backoff) Wait(ctx context.Context) error {
-	t := time.NewTimer(p.next)
+	t := time.NewTimer(p.next/2 + rand.N(p.next+1))
 	defer t.Stop()
 	p.next = min(2*p.next, maxDelay)
 	select {

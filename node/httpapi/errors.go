@@ -21,6 +21,9 @@ const (
 	stateNoSuch    = "42704" // undefined_object
 )
 
+// stateNoCapacity is insufficient_resources, which the backend gives under overload.
+const stateNoCapacity = "53000"
+
 // refuse builds an error that the server itself found.
 func refuse(status int, sqlstate, message, hint string) *api.Error {
 	return &api.Error{Status: status, SQLState: sqlstate, Message: message, Hint: hint}
@@ -52,10 +55,15 @@ func writeError(w http.ResponseWriter, e *api.Error) {
 	if status == 0 {
 		status = http.StatusUnprocessableEntity
 	}
-	if status == http.StatusServiceUnavailable {
+	setRetryAfter(w, status, e.SQLState)
+	writeJSON(w, status, e)
+}
+
+// setRetryAfter tells the caller when to repeat a request that was refused for lack of capacity.
+func setRetryAfter(w http.ResponseWriter, status int, sqlstate string) {
+	if status == http.StatusServiceUnavailable || sqlstate == stateNoCapacity {
 		w.Header().Set("Retry-After", "1")
 	}
-	writeJSON(w, status, e)
 }
 
 // writeJSON sends v. A failure to write means that the caller is gone.

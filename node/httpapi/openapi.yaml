@@ -262,7 +262,7 @@ paths:
           description: The transaction is committed.
           content: { application/json: { schema: { $ref: "#/components/schemas/Receipt" } } }
         "422":
-          description: The transaction is rejected, and has changed nothing.
+          description: The transaction is rejected, and has changed nothing. With code 40 the node is overloaded, and `Retry-After` says when to send it again.
           content:
             application/json:
               schema: { anyOf: [{ $ref: "#/components/schemas/Receipt" }, { $ref: "#/components/schemas/Error" }] }

@@ -20,6 +20,7 @@ func (s *Server) submit(w http.ResponseWriter, r *http.Request) error {
 		if receipt.Code != 0 {
 			status = http.StatusUnprocessableEntity
 			s.failed(r, receipt.SQLState, receipt.Message)
+			setRetryAfter(w, status, receipt.SQLState)
 		}
 		writeJSON(w, status, receipt)
 		return nil
@@ -53,7 +54,7 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64, what string) 
 	if r.ContentLength > limit {
 		return nil, tooLong(what)
 	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
+	body, err := readAll(http.MaxBytesReader(w, r.Body, limit), r.ContentLength)
 	var long *http.MaxBytesError
 	switch {
 	case errors.As(err, &long):
@@ -65,6 +66,20 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64, what string) 
 	}
 	endReading(w)
 	return body, nil
+}
+
+// maxPreallocated is the longest body for which memory is allocated before it arrives, since
+// declaring a length costs the sender nothing.
+const maxPreallocated = 128 << 10
+
+// readAll is io.ReadAll without its copying, if the length is known and small.
+func readAll(r io.Reader, length int64) ([]byte, error) {
+	if length <= 0 || length > maxPreallocated {
+		return io.ReadAll(r)
+	}
+	body := make([]byte, length)
+	_, err := io.ReadFull(r, body)
+	return body, err
 }
 
 // endReading lifts the limit on the time to send a request once it is here whole: the wait for its

@@ -40,9 +40,16 @@ func firstWord(raw *plancache.Raw) string {
 // Together implements pgwire.Joiner. It sends the calls as one transaction, or as several if they
 // exceed the limits of one. Their results are then those that validators computed. If the calls
 // need a local run, they use an implicit transaction instead.
-func (s *session) Together(ctx context.Context, calls []pgwire.Call) ([]pgwire.Answer, error) {
+func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
+	_ []pgwire.Answer, err error,
+) {
 	ctx, cancel := s.vars.WithStatementTimeout(ctx)
 	defer cancel()
+	ctx, leave, err := s.admitInserts(ctx, calls)
+	if err != nil {
+		return nil, ClientError(err)
+	}
+	defer func() { leave(err == nil) }()
 	rowsLocked := s.RowLocks.Any() // a call may have to wait for a row lock
 	if s.status != 0 || len(calls) == 1 &&
 		(rowsLocked || s.mayNeedLocalRun(calls[0])) {

@@ -9,6 +9,9 @@
 // when a block decides it, or a rejection when it expires. Waiters are woken by commits and never
 // poll.
 //
+// Both a Submitter and a Gateway first pass a write through admission control, which lets it wait
+// or refuses it while the network is behind; see docs/design/load.md.
+//
 // A [Hub] receives each committed block, wakes the waiters, and retains recent blocks for
 // everything that follows the chain.
 //

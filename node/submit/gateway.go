@@ -112,6 +112,11 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 	if s == nil || !s.Rules().Supports(feature.Subjects) {
 		w.Subject = "" // nothing can read it
 	}
+	leave, err := g.admit(ctx, w)
+	if err != nil {
+		g.Forget(what.TxnID)
+		return app.TxResult{}, err
+	}
 	switch {
 	case w.Subject != "": // a transaction has one subject, so it cannot be shared
 		go g.sendAlone(w)
@@ -126,6 +131,7 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 		go g.sendAlone(w)
 	}
 	r, err := w.Await(ctx, g.ctx.Done())
+	leave(err == nil)
 	if _, inFlight := errors.AsType[*writepath.UndecidedError](err); inFlight && w.TxnID != 0 {
 		go g.forgetWhenDecided(w)
 	} else {

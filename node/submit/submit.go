@@ -2,6 +2,7 @@ package submit
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"strings"
@@ -36,6 +37,7 @@ type Submitter struct {
 	chain Chain
 	since atomic.Uint64 // the height at which the node first caught up, or 0 if it has not
 
+	admission *admission
 	release   chan struct{} // signalled when out-of-order batches may have become ready
 	searching chan struct{} // holds a token while old blocks are searched
 }
@@ -45,28 +47,70 @@ type Submitter struct {
 func New(a *app.App, h *Hub, c Chain) *Submitter {
 	return &Submitter{
 		app: a, hub: h, chain: c, release: make(chan struct{}, 1), searching: make(chan struct{}, 1),
+		admission: newAdmission(h.Height),
 	}
 }
 
 // Submit submits a transaction and returns its result once a block has decided it. Rejection at
 // admission and expiry are also returned as results. If ctx ends first, the outcome is unknown.
 func (s *Submitter) Submit(ctx context.Context, raw []byte) (app.TxResult, error) {
-	result, forget, err := s.post(ctx, raw)
+	place := s.ticketFor(raw)
+	if place != nil && !s.admission.enter(ctx, place, QueueWait) {
+		return app.TxResult{Rejected: overloaded()}, nil
+	}
+	committed := false
+	defer func() { s.admission.leave(place, committed) }()
+	result, forget, err := s.postAdmitted(ctx, raw, place)
 	if err != nil {
 		return app.TxResult{}, err
 	}
 	defer forget()
 	select {
 	case r := <-result:
+		committed = r.Rejected == nil && !retryable(&r)
 		return r, nil
 	case <-ctx.Done():
 		return app.TxResult{}, ctx.Err()
 	}
 }
 
-// post submits a transaction and returns the channel on which its result will arrive. The caller
-// must call forget.
+// ticketFor returns the ticket that a transaction needs, or nil if it adds nothing to the mempool,
+// because it is there already or is malformed. The header is not verified yet, but a forged one
+// holds its place only until it is.
+func (s *Submitter) ticketFor(raw []byte) *ticket {
+	snap := s.app.Snapshot()
+	if snap == nil || s.chain.PrecheckTx(raw) != nil {
+		return nil
+	}
+	t, err := tx.Peek(raw, snap.TxLimits())
+	if err != nil {
+		return nil
+	}
+	place := &ticket{key: flowKey{role: t.Header.GetRole()}, share: shareOf(snap, t.Size())}
+	if !t.Size().Small() {
+		place.key.kind = bulkFlow
+	}
+	if len(t.Batches) > 0 {
+		place.lane, place.key.relation = t.Batches[0].Lane, t.Batches[0].Lane.Relation
+	}
+	return place
+}
+
+func shareOf(snap *app.Snapshot, size tx.Size) int64 {
+	p := snap.Params()
+	return max(size.Share(uint64(p.BlockBytes), p.BlockWork), tx.WholeBlock/int64(max(p.BlockTxs, 1)))
+}
+
+// post submits a transaction of the gateway, whose writes have been admitted, and returns the
+// channel on which its result will arrive. The caller must call forget.
 func (s *Submitter) post(ctx context.Context, raw []byte) (
+	result <-chan app.TxResult, forget func(), err error,
+) {
+	return s.postAdmitted(ctx, raw, nil)
+}
+
+// postAdmitted is post for a transaction that may have a ticket of its own.
+func (s *Submitter) postAdmitted(ctx context.Context, raw []byte, place *ticket) (
 	result <-chan app.TxResult, forget func(), err error,
 ) {
 	// Producers retry while the mempool is full. Verifying each attempt would starve the blocks.
@@ -85,6 +129,7 @@ func (s *Submitter) post(ctx context.Context, raw []byte) (
 	}
 	result, forget = s.hub.expect(offered.Hash, offered.Until)
 	if offered.Waiting {
+		s.admission.park(place, offered.Hash)
 		return result, forget, nil
 	}
 	rej, err := s.addToMempool(ctx, raw)
@@ -145,8 +190,10 @@ func mempoolFull(err error) *tx.Reject {
 	if !ok {
 		return nil
 	}
-	return tx.Rejectf(tx.CodePoolFull, "the mempool of this node is full: %d transactions, %d bytes",
+	rej := tx.Rejectf(tx.CodePoolFull, "the mempool of this node is full: %d transactions, %d bytes",
 		full.NumTxs, full.TxsBytes)
+	rej.Hint = retryHint
+	return rej
 }
 
 // wake makes Run check the batches that are waiting for their predecessors.
@@ -176,6 +223,7 @@ func (s *Submitter) Run(ctx context.Context) {
 			if err != nil {
 				break
 			}
+			s.admission.unpark(sha256.Sum256(raw))
 			_, err = s.addToMempool(ctx, raw)
 		}
 		if len(txs) > 0 {
