@@ -80,8 +80,8 @@ func Network(ctx context.Context, cfg Config) ([]Figure, error) {
 		{idle, stream},
 		{latency, stream},
 		{inserts, stream},
-		{throughput, stream},
-		{throughput, stream + viewed},
+		{loaded, stream},
+		{loaded, stream + viewed},
 	} {
 		f, err := p.run(ctx, c, cfg, p.stream)
 		if err != nil {
@@ -157,24 +157,37 @@ func idle(ctx context.Context, c *client.Client, cfg Config, _ string) ([]Figure
 
 // latency commits one-row batches one after the other.
 func latency(ctx context.Context, c *client.Client, cfg Config, stream string) ([]Figure, error) {
-	took, err := singleRows(ctx, c, cfg, stream)
+	took, err := singleRows(c, cfg, stream)(ctx, during(cfg.Phase))
 	return latencyFigures("commit latency", took), err
 }
 
 // throughput sends as much as the network takes, or the rate of cfg.
-func throughput(
-	ctx context.Context, c *client.Client, cfg Config, stream string,
-) ([]Figure, error) {
+func throughput(ctx context.Context, w *writers) ([]Figure, error) {
 	name := "throughput"
-	plain, live := strings.CutSuffix(stream, viewed)
-	if live {
+	if strings.HasSuffix(w.stream, viewed) {
 		name = "throughput, three views live"
 	}
-	got, err := newWriters(cfg, stream).send(ctx, c, plain)
-	return append([]Figure{
-		{name, got.perSecond, "events/s"},
-		{name + ": one row beside it, p50", ms(quantile(got.latencies, 0.5)), "ms"},
-	}, got.used.figures(name, got.rows, len(cfg.Metrics))...), err
+	got, err := w.send(ctx, nil)
+	return append([]Figure{{name, got.perSecond, "events/s"}},
+		got.used.figures(name, got.rows, len(w.cfg.Metrics))...), err
+}
+
+// loaded measures the throughput alone, and then beside single writes, which are INSERT statements
+// if cfg allows it.
+func loaded(ctx context.Context, c *client.Client, cfg Config, stream string) ([]Figure, error) {
+	w, plain := newWriters(cfg, stream), strings.TrimSuffix(stream, viewed)
+	figures, err := throughput(ctx, w)
+	if err != nil {
+		return nil, err
+	}
+	alone, single := figures[0], singleRows(c, cfg, plain)
+	if cfg.SQL != "" {
+		single = singleInserts(cfg, plain)
+	}
+	got, err := w.send(ctx, single)
+	figures = append(figures, latencyFigures(alone.Name+": one row beside it,", got.latencies)...)
+	kept := 100 * got.perSecond / max(alone.Value, 1)
+	return append(figures, Figure{alone.Name + ": kept beside single rows", kept, "%"}), err
 }
 
 // quantile returns the q-quantile of sorted samples by the nearest-rank method, 0 of none.

@@ -55,7 +55,7 @@ func TestSteadyKeepsItsRate(t *testing.T) {
 func TestNetwork(t *testing.T) {
 	chain, cfg := served(t)
 	figures, err := Network(t.Context(), cfg)
-	if err != nil || len(figures) != 8 {
+	if err != nil || len(figures) != 14 {
 		t.Fatal(figures, err)
 	}
 	var sent float64

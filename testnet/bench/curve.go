@@ -21,7 +21,7 @@ func Curve(ctx context.Context, cfg Config, file string) (figures []Figure, err 
 		return nil, err
 	}
 	defer c.Close()
-	unloaded, err := singleRows(ctx, c, cfg, stream)
+	unloaded, err := singleRows(c, cfg, stream)(ctx, during(cfg.Phase))
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +30,7 @@ func Curve(ctx context.Context, cfg Config, file string) (figures []Figure, err 
 		w, points := newWriters(cfg, series[1]), make(plotter.XYs, curveSteps+1)
 		points[0].Y = ms(quantile(unloaded, 0.5))
 		for step := curveSteps; step > 0; step-- {
-			got, err := w.send(ctx, c, stream)
+			got, err := w.send(ctx, singleRows(c, cfg, stream))
 			if err != nil {
 				return nil, err
 			}

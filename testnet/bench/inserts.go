@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -16,25 +15,25 @@ func inserts(ctx context.Context, _ *client.Client, cfg Config, stream string) (
 	if cfg.SQL == "" {
 		return nil, nil
 	}
-	conn, err := pgx.Connect(ctx, cfg.SQL)
-	if err != nil {
-		return nil, err
-	}
-	defer conn.Close(ctx)
-	table := stream + "_table"
-	if _, err := conn.Exec(ctx, "CREATE TABLE "+table+" (id int PRIMARY KEY)"); err != nil {
-		return nil, err
-	}
-	var took []time.Duration
-	for end := time.Now().Add(cfg.Phase); time.Now().Before(end); {
-		text, start := fmt.Sprintf("INSERT INTO %s VALUES (%d)", table, len(took)), time.Now()
-		if _, err := conn.Exec(ctx, text); err != nil {
+	took, err := singleInserts(cfg, stream)(ctx, during(cfg.Phase))
+	return latencyFigures("INSERT into a table", took), err
+}
+
+// singleInserts returns a probe that inserts into the table of a benchmark.
+func singleInserts(cfg Config, stream string) probe {
+	return func(ctx context.Context, more func() bool) ([]time.Duration, error) {
+		conn, err := pgx.Connect(ctx, cfg.SQL)
+		if err != nil {
 			return nil, err
 		}
-		took = append(took, time.Since(start))
+		defer conn.Close(ctx)
+		id := time.Now().UnixMicro() // above those of earlier phases
+		return timeEach(more, func() error {
+			id++
+			_, err := conn.Exec(ctx, fmt.Sprintf("INSERT INTO %s_table VALUES (%d)", stream, id))
+			return err
+		})
 	}
-	slices.Sort(took)
-	return latencyFigures("INSERT into a table", took), nil
 }
 
 // latencyFigures summarises sorted latencies.

@@ -34,7 +34,7 @@ func ViewRate(ctx context.Context, cfg Config) ([]Figure, error) {
 		return nil, err
 	}
 	defer c.Close()
-	figures, err := throughput(ctx, c, cfg, stream+viewed)
+	figures, err := throughput(ctx, newWriters(cfg, stream+viewed))
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ func Steady(ctx context.Context, cfg Config, views bool, progress func()) ([]Par
 	cfg.Phase /= SteadyParts
 	w, start, parts := newWriters(cfg, loaded), time.Now(), make([]Part, SteadyParts)
 	for i := range parts {
-		got, err := w.send(ctx, c, stream)
+		got, err := w.send(ctx, singleRows(c, cfg, stream))
 		if err != nil {
 			return nil, err
 		}

@@ -55,9 +55,9 @@ var views = []string{"totals", "most", "hours"}
 // viewed is the name suffix of the stream that the three views read.
 const viewed = "_viewed"
 
-// declare returns the DDL of a benchmark: two identical streams, and three views over one of them.
-// The views compute the total per place, the maximum per place, and counts per place and hour on
-// window close.
+// declare returns the DDL of a benchmark: a table, two identical streams, and three views over one
+// of them. The views compute the total per place, the maximum per place, and counts per place and
+// hour on window close.
 func (l workload) declare(stream string) []string {
 	columns := " (" + l.columns + ", WATERMARK FOR " + l.time + " AS " + l.time +
 		" - INTERVAL '1 minute')"
@@ -69,6 +69,7 @@ func (l workload) declare(stream string) []string {
 	return []string{
 		"CREATE STREAM " + stream + columns,
 		"CREATE STREAM " + v + columns,
+		"CREATE TABLE " + stream + "_table (id bigint PRIMARY KEY)",
 		view("totals", "SELECT %[2]s, count(*) AS n, sum(%[3]s) AS total FROM %[1]s GROUP BY %[2]s"),
 		view("most", "SELECT %[2]s, max(%[3]s) AS most FROM %[1]s GROUP BY %[2]s"),
 		view("hours", "SELECT window_start, window_end, %[2]s, count(*) AS n, avg(%[3]s) AS mean "+

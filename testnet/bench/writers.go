@@ -31,31 +31,45 @@ type phaseResult struct {
 	rows      int // acknowledged rows
 	perSecond float64
 	used      resourceUsage
-	latencies []time.Duration // sorted latencies of another writer's single rows during the phase
+	latencies []time.Duration // sorted latencies of the probe
 }
 
-// send generates load for one phase, and concurrently measures the latency of single rows on the
-// stream probed.
-func (w *writers) send(
-	ctx context.Context, c *client.Client, probed string,
-) (s phaseResult, err error) {
+// probe makes single writes one after another while more is true, and returns their sorted
+// latencies.
+type probe func(ctx context.Context, more func() bool) ([]time.Duration, error)
+
+// during returns a function that is true for a duration from its first call.
+func during(d time.Duration) func() bool {
+	end := sync.OnceValue(func() time.Time { return time.Now().Add(d) })
+	return func() bool { return time.Now().Before(end()) }
+}
+
+// send generates load for one phase. Unless beside is nil, it runs until the last row of the load
+// is acknowledged.
+func (w *writers) send(ctx context.Context, beside probe) (s phaseResult, err error) {
 	before, err := readUsage(ctx, w.cfg.Metrics)
 	if err != nil {
 		return s, err
 	}
 	var rows atomic.Int64
-	var all, probe sync.WaitGroup
+	var all, prober sync.WaitGroup
+	var done atomic.Bool
 	errs, start := make([]error, w.cfg.Writers+2), time.Now()
 	for i := range w.cfg.Writers {
 		all.Go(func() {
 			errs[i] = w.flood(ctx, i, start, func(_ *api.Receipt, n int) { rows.Add(int64(n)) })
 		})
 	}
-	probe.Go(func() { s.latencies, errs[w.cfg.Writers] = singleRows(ctx, c, w.cfg, probed) })
+	if more := during(w.cfg.Phase); beside != nil {
+		prober.Go(func() {
+			s.latencies, errs[w.cfg.Writers] = beside(ctx, func() bool { return more() || !done.Load() })
+		})
+	}
 	all.Wait()
+	done.Store(true)
 	s.rows = int(rows.Load())
 	s.perSecond = float64(s.rows) / time.Since(start).Seconds()
-	probe.Wait()
+	prober.Wait()
 	s.used, errs[w.cfg.Writers+1] = readUsage(ctx, w.cfg.Metrics)
 	s.used = s.used.since(before)
 	return s, cmp.Or(errs...)
@@ -104,25 +118,26 @@ func (w *writers) flood(
 	return out.Flush()
 }
 
-// singleRows commits single rows one after another for one phase, and returns their sorted
-// latencies.
-func singleRows(
-	ctx context.Context, c *client.Client, cfg Config, stream string,
-) (took []time.Duration, err error) {
-	w, err := c.NewWriter(ctx, client.WriterConfig{
-		Key: cfg.Key, Role: cfg.Role, Writer: "bench-latency", Relation: stream, InFlight: 1,
-	})
-	if err != nil {
-		return nil, err
-	}
-	defer w.Close()
-	next := workloads[cfg.Rows].source(0, w.Schema())
-	for end := time.Now().Add(cfg.Phase); time.Now().Before(end); {
-		start := time.Now()
-		if err := w.Write(next(1)); err != nil {
+// singleRows returns a probe that commits signed batches of one row.
+func singleRows(c *client.Client, cfg Config, stream string) probe {
+	return func(ctx context.Context, more func() bool) ([]time.Duration, error) {
+		w, err := c.NewWriter(ctx, client.WriterConfig{
+			Key: cfg.Key, Role: cfg.Role, Writer: "bench-latency", Relation: stream, InFlight: 1,
+		})
+		if err != nil {
 			return nil, err
 		}
-		if err := w.Flush(); err != nil {
+		defer w.Close()
+		next := workloads[cfg.Rows].source(0, w.Schema())
+		return timeEach(more, func() error { return cmp.Or(w.Write(next(1)), w.Flush()) })
+	}
+}
+
+// timeEach repeats write while more is true, and returns its sorted latencies.
+func timeEach(more func() bool, write func() error) (took []time.Duration, err error) {
+	for more() {
+		start := time.Now()
+		if err := write(); err != nil {
 			return nil, err
 		}
 		took = append(took, time.Since(start))

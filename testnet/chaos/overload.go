@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 // OverloadOptions describe an overload run.
 type OverloadOptions struct {
 	Duration time.Duration     // of the overload
+	Patience time.Duration     // how long a producer then tries to get a request admitted
 	Progress func(step string) // called at each step
 }
 
@@ -32,6 +34,8 @@ type OverloadReport struct {
 	LatencyBefore time.Duration  `json:"latency_before_ns"`
 	LatencyAfter  time.Duration  `json:"latency_after_ns"`
 	Recovery      time.Duration  `json:"recovery_ns"` // until the latency was normal again
+
+	SaturationAfter float64 `json:"saturation_after"` // measured again after the recovery
 
 	overload band
 	samples  []Sample
@@ -77,13 +81,15 @@ func Overload(ctx context.Context, net *testnet.Network, o OverloadOptions) (
 		}
 	})
 	f := &flood{run: r, ctx: ctx}
-	report.Saturation = f.saturate(o)
-	exceeded := f.overload(o, report)
+	exceeded, err := f.measure(o, report)
 	recovered := r.checkLatency(ctx, 4*o.Duration, report)
+	if err == nil { // the stores have grown, and the machine's speed may have changed
+		report.SaturationAfter, err = f.throughput(o, f.saturating, o.Duration/3, report.Saturation)
+	}
 	ended := r.checkIdle(idle)
 	stop()
-	if sampler.Wait(); ctx.Err() != nil {
-		return nil, ctx.Err()
+	if sampler.Wait(); ctx.Err() != nil || err != nil {
+		return nil, cmp.Or(ctx.Err(), err)
 	}
 	report.Checks = slices.Concat(
 		[]Check{exceeded, report.checkOutcomes(r.history), r.checkStored(ctx)},
@@ -92,30 +98,64 @@ func Overload(ctx context.Context, net *testnet.Network, o OverloadOptions) (
 	return report, nil
 }
 
-// saturate doubles the number of producers until that no longer raises the throughput by a tenth.
-func (f *flood) saturate(o OverloadOptions) (best float64) {
-	for producers := 16; f.ctx.Err() == nil; producers *= 2 {
-		start := f.now()
-		f.closedLoop(producers, o.Duration/6)
-		_, rate := f.rates(start, f.now())
-		o.Progress(fmt.Sprintf("%d producers: %.0f rows per second", producers, rate))
-		if rate <= 1.1*best || producers == 512 {
-			return max(rate, best)
-		}
-		best = rate
+// measure finds the saturating rate, and then offers the overload.
+func (f *flood) measure(o OverloadOptions, report *OverloadReport) (exceeded Check, err error) {
+	if f.prepared, err = newRequests(f.ctx, f.net); err != nil {
+		return exceeded, err
 	}
-	return best
+	if report.Saturation, err = f.saturate(o); err != nil {
+		return exceeded, err
+	}
+	return f.overload(o, report)
+}
+
+// saturate doubles the number of producers until that no longer raises the throughput by a tenth.
+// It returns the throughput that the best number sustains, which is lower than in a short burst,
+// since the stores begin to compact.
+func (f *flood) saturate(o OverloadOptions) (sustained float64, err error) {
+	best := 0.0
+	for producers, growing := 16, true; growing && producers <= 512; producers *= 2 {
+		rate, err := f.throughput(o, producers, o.Duration/15, best)
+		if err != nil {
+			return 0, err
+		}
+		if growing = rate > 1.1*best; rate >= best {
+			best, f.saturating = rate, producers
+		}
+	}
+	return f.throughput(o, f.saturating, o.Duration/3, best)
+}
+
+// throughput returns the rate of producers that wait for their answers, given an estimate of it.
+func (f *flood) throughput(o OverloadOptions, producers int, d time.Duration, estimate float64) (
+	float64, error,
+) {
+	enough := max(2*estimate/requestRows, 200)*d.Seconds() + float64(producers)
+	if err := f.prepare(enough, requestTimeout); err != nil {
+		return 0, err
+	}
+	start := f.now()
+	f.closedLoop(producers, d)
+	_, rate := f.rates(start, f.now())
+	f.drain()
+	o.Progress(fmt.Sprintf("%d producers for %v: %.0f rows per second", producers,
+		d.Round(100*time.Millisecond), rate))
+	return rate, nil
 }
 
 // overload offers the load. If the network takes half of it, the machine has become faster since
 // the saturating rate was measured, and the overload is repeated with the new rate.
-func (f *flood) overload(o OverloadOptions, report *OverloadReport) Check {
+func (f *flood) overload(o OverloadOptions, report *OverloadReport) (Check, error) {
 	const attempts = 4
 	for attempt := 1; ; attempt++ {
 		o.Progress(fmt.Sprintf("offering %.0f rows per second for %v", overloadFactor*report.Saturation,
 			o.Duration))
+		rate := overloadFactor * max(report.Saturation/requestRows, 1)
+		if err := f.prepare(rate*o.Duration.Seconds()+1, o.Patience); err != nil {
+			return Check{}, err
+		}
 		start := f.now()
-		f.openLoop(overloadFactor*max(report.Saturation/requestRows, 1), o.Duration)
+		f.openLoop(rate, o.Duration)
 		report.overload = band{"overload", start, max(f.now(), start+o.Duration)}
 		o.Progress("waiting for the answers")
 		f.drain()
@@ -124,7 +164,7 @@ func (f *flood) overload(o OverloadOptions, report *OverloadReport) Check {
 		c.expect(report.Offered > 2*report.Acknowledged, "it took %.0f of %.0f rows per second",
 			report.Acknowledged, report.Offered)
 		if c.Passed() || attempt == attempts || f.ctx.Err() != nil {
-			return c
+			return c, nil
 		}
 		report.Saturation = report.Acknowledged
 	}
@@ -170,8 +210,10 @@ var backPressure = map[string]string{
 	"53000": "told to retry later (53000)",
 	"53300": "refused, too many sessions (53300)",
 	"57014": "not accepted in time, and told to retry later (57014)",
-	"08007": "told to check the outcome later (08007)",
 }
+
+// unknownOutcome is the SQLSTATE of a write that may still be applied. Overload must not cause it.
+const unknownOutcome = "08007"
 
 func (r *OverloadReport) checkOutcomes(history []Operation) Check {
 	c := Check{Name: "producers wait, or get an error that says when to retry"}
@@ -185,10 +227,11 @@ func (r *OverloadReport) checkOutcomes(history []Operation) Check {
 		} else if op.Outcome != OK {
 			outcome = ""
 		}
-		if c.expect(outcome != "", "%s", op.Error); outcome == "" {
-			outcome = "failed in another way"
+		if c.expect(outcome != "", "%s", op.Error); op.Outcome == Unknown && outcome == "" {
+			outcome = "outcome unknown"
 		}
-		if op.Start >= r.overload.from {
+		outcome = cmp.Or(outcome, "failed in another way")
+		if op.Start >= r.overload.from && op.Start <= r.overload.to {
 			r.Outcomes[outcome]++
 		}
 	}

@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"context"
-	crand "crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,9 +9,11 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	weir "weir/client"
 	"weir/client/api"
+	"weir/internal/backoff"
 )
 
 const overloadSchema = `;
@@ -20,8 +21,6 @@ CREATE STREAM flood (request bigint, place int, filler bytea);
 CREATE MATERIALIZED VIEW places AS SELECT place, count(*) AS n FROM flood GROUP BY place`
 
 const (
-	// A request has about 64 KiB that do not compress.
-	requestRows, fillerBytes = 500, 128
 	// maxProducers bounds the requests of each kind that are under way. It exceeds the sessions that
 	// four nodes accept, and the batches that fit in a mempool.
 	maxProducers = 1400
@@ -35,9 +34,8 @@ const notSent = "not sent, because all producers were waiting"
 // producer sends one request at a time, as an SQL insert or as a signed batch.
 type producer struct {
 	client
-	name   string
 	api    *weir.Client
-	writer *weir.Writer
+	buffer []byte
 }
 
 // flood is a pool of producers. It grows with the requests under way, so a slow answer does not
@@ -46,6 +44,10 @@ type flood struct {
 	*run
 	ctx      context.Context
 	requests sync.WaitGroup
+	prepared *requests
+	patience time.Duration // see OverloadOptions
+
+	saturating int // the number of producers with the highest throughput
 
 	pool    sync.Mutex
 	idle    [2][]*producer // SQL, and signed
@@ -65,10 +67,7 @@ func (f *flood) take(kind int) *producer {
 		return nil
 	}
 	f.created[kind]++
-	return &producer{
-		client: client{run: f.run, node: f.created[kind] % len(f.net.Nodes)},
-		name:   fmt.Sprint("flood", f.created[kind]),
-	}
+	return &producer{client: client{run: f.run, node: f.created[kind] % len(f.net.Nodes)}}
 }
 
 // request sends the next request, and records its outcome.
@@ -80,52 +79,70 @@ func (f *flood) request() {
 		f.record(&op, &pgconn.PgError{Severity: "ERROR", Message: notSent})
 		return
 	}
-	random := make([]byte, requestRows*fillerBytes)
-	_, _ = crand.Read(random) // never fails
 	ctx, cancel := context.WithTimeout(f.ctx, requestTimeout)
 	defer cancel()
-	op.Node = p.node
-	if fillers := slices.Collect(slices.Chunk(random, fillerBytes)); kind == 0 {
-		f.record(&op, p.insert(ctx, op.Value, fillers))
+	if op.Node = p.node; isSigned(op.Value) {
+		f.record(&op, f.submit(ctx, p, op.Value))
 	} else {
-		f.record(&op, p.submit(f.ctx, op.Value, fillers))
+		f.record(&op, f.insert(ctx, p, op.Value))
 	}
 	f.pool.Lock()
 	defer f.pool.Unlock()
 	f.idle[kind] = append(f.idle[kind], p)
 }
 
-func (p *producer) insert(ctx context.Context, request int64, fillers [][]byte) error {
-	err := p.connect(ctx)
-	if err == nil {
-		_, err = p.conn.Exec(ctx, "INSERT INTO flood SELECT $1, get_byte(f, 0), f "+
-			"FROM unnest($2::bytea[]) f", request, fillers)
+// insert sends a request as a prepared statement. Its statement_timeout cancels it only if it has
+// not been submitted by then.
+func (f *flood) insert(ctx context.Context, p *producer, request int64) error {
+	if p.conn == nil || p.conn.IsClosed() {
+		err := p.connect(ctx)
+		if err == nil {
+			_, err = p.conn.Prepare(ctx, "flood",
+				"INSERT INTO flood SELECT $1::bigint, get_byte(f, 0), f FROM unnest($2::bytea[]) f")
+		}
+		if err == nil {
+			_, err = p.conn.Exec(ctx, fmt.Sprint("SET statement_timeout = ", f.patience.Milliseconds()))
+		}
+		if err != nil {
+			p.client.disconnect()
+			return err
+		}
+	}
+	params := [][]byte{fmt.Append(nil, request), f.prepared.arrays[request%fillerSets]}
+	formats := []int16{pgtype.TextFormatCode, pgtype.BinaryFormatCode}
+	_, err := p.conn.PgConn().ExecPrepared(ctx, "flood", params, formats, nil).Close()
+	return err
+}
+
+// submit sends a request as a signed batch, and again after a refusal while patience lasts.
+func (f *flood) submit(ctx context.Context, p *producer, request int64) error {
+	raw, err := f.prepared.batch(request, p.buffer)
+	p.buffer = raw
+	if err == nil && p.api == nil {
+		p.api, err = weir.New(f.net.Nodes[p.node].HTTP())
+	}
+	for wait, end := backoff.New(), f.now()+f.patience; err == nil; err = wait.Wait(ctx) {
+		_, err := p.api.Submit(ctx, raw)
+		if errors.Is(err, weir.ErrOutcomeUnknown) {
+			return &pgconn.PgError{Severity: "ERROR", Code: unknownOutcome, Message: err.Error()}
+		}
+		e, refused := errors.AsType[*api.Error](err)
+		if !refused {
+			return err
+		}
+		if backPressure[e.SQLState] == "" || f.now() >= end {
+			return &pgconn.PgError{Severity: "ERROR", Code: e.SQLState, Message: e.Message}
+		}
 	}
 	return err
 }
 
-// submit uses the Go client, which waits and sends a batch again while the node has no room for it.
-func (p *producer) submit(ctx context.Context, request int64, fillers [][]byte) (err error) {
-	if p.writer == nil {
-		p.disconnect()
-		p.api, p.writer, err = p.newWriter(ctx, p.node,
-			weir.WriterConfig{Writer: p.name, Relation: "flood", Patience: requestTimeout})
-	}
-	if err == nil {
-		cols := p.writer.Schema().NewColumns(len(fillers))
-		for _, filler := range fillers {
-			cols[0].AppendInt(request)
-			cols[1].AppendInt(int64(filler[0]))
-			cols[2].AppendBytes(filler)
-		}
-		if err = errors.Join(p.writer.Write(cols), p.writer.Flush()); err != nil {
-			p.writer = nil
-		}
-	}
-	if e, ok := errors.AsType[*api.Error](err); ok {
-		return &pgconn.PgError{Severity: "ERROR", Code: e.SQLState, Message: e.Message}
-	}
-	return err
+// prepare makes n requests ready for producers with the given patience. It first waits for all
+// requests under way.
+func (f *flood) prepare(n float64, patience time.Duration) error {
+	f.drain()
+	f.patience = patience
+	return f.prepared.prepare(f.ctx, f.next(Append)+1, int(n))
 }
 
 func (p *producer) disconnect() {

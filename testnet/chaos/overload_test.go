@@ -10,6 +10,7 @@ func TestOnlyClearErrorsCountAsBackPressure(t *testing.T) {
 		"FATAL: too many sessions (SQLSTATE 53300)": true,
 		"ERROR: " + notSent + " (SQLSTATE )":        true,
 		"ERROR: internal error (SQLSTATE XX000)":    false,
+		"ERROR: not known yet (SQLSTATE 08007)":     false,
 		"unexpected EOF":                            false,
 	} {
 		history := []Operation{{Outcome: OK}, {Outcome: Failed, Error: text}}
