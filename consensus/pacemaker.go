@@ -83,7 +83,7 @@ func (p *pacemaker) PrepareProposal(ctx context.Context, r *abci.RequestPrepareP
 	if s := p.node.sleeper; s != nil && s.outdated() {
 		return &abci.ResponsePrepareProposal{}, nil
 	}
-	if arrival := p.node.pool.Arrival(); p.node.pool.Empty() {
+	if arrival := p.node.pool.Awaited(); arrival != nil {
 		select {
 		case <-arrival:
 		case <-time.After(time.Until(p.lingerEnd)):
