@@ -2,8 +2,6 @@ package ledger
 
 import (
 	"maps"
-	"slices"
-	"sync"
 	"sync/atomic"
 
 	"weir/internal/invariant"
@@ -51,17 +49,14 @@ func newJournal(height uint64) *journal {
 }
 
 // entries returns the contents of the journal's leaves, in order.
-func (j *journal) entries() (leaves []pages.Entries) {
+func (j *journal) entries() (leaves []pages.Chunk) {
 	j.state.EachPage(func(level int, _ pages.ID, loc pages.Loc) {
 		if level == 0 {
-			leaves = append(leaves, pages.LeafEntries(j.bodies[loc]))
+			leaves = append(leaves, pages.LeafChunk(j.bodies[loc]))
 		}
 	})
 	return leaves
 }
-
-// journalParts recycles the memory in which a block's entries are encoded before they become pages.
-var journalParts = sync.Pool{New: func() any { return new(layout.JournalPart) }}
 
 // journalKeeper collects the pages of one block's part of a journal.
 type journalKeeper struct {
@@ -101,19 +96,14 @@ func (b *Block) Journal(ops []layout.OpChanges) {
 	b.change()
 	invariant.Check(b.journal == nil, "a block has two parts of the journal")
 	old := b.ledger.journal
-	c := journalParts.Get().(*layout.JournalPart).Encode(old.parts, ops)
-	defer journalParts.Put(c)
-	if len(c.Changes) == 0 {
+	k := journalKeeper{old: old, bodies: map[pages.Loc][]byte{}}
+	state, size, err := layout.AppendJournal(old.state, old.parts, ops, &k)
+	invariant.Check(err == nil, "journal: %v", err)
+	if state == old.state {
 		return
 	}
-	k := journalKeeper{old: old, bodies: map[pages.Loc][]byte{}}
 	next := *old
-	var err error
-	separators := slices.ContainsFunc(ops, func(op layout.OpChanges) bool { return op.Separators })
-	next.state, err = old.state.ApplyAs(separators, c.Changes, &k)
-	invariant.Check(err == nil, "journal: %v", err)
-	next.parts++
-	next.bytes += c.Bytes
+	next.state, next.parts, next.bytes = state, old.parts+1, old.bytes+size
 	b.journal, b.journaled = &next, &k
 }
 

@@ -20,7 +20,7 @@ type packed struct {
 
 // pack makes and writes the pages of operators as of the last durable checkpoint: those that it
 // has, under its journal, whose leaves are given if they are in memory. It runs once for each.
-func (l *Ledger) pack(leaves []pages.Entries) {
+func (l *Ledger) pack(leaves []pages.Chunk) {
 	d := l.durable.Load()
 	p := &packed{Packed: layout.Packed{
 		Height: d.version.height, States: map[Unit]*pages.State{},
@@ -38,12 +38,12 @@ func (l *Ledger) pack(leaves []pages.Entries) {
 }
 
 func (l *Ledger) packInto(
-	p *packed, d *durable, leaves []pages.Entries, w *layout.PageWriter,
+	p *packed, d *durable, leaves []pages.Chunk, w *layout.PageWriter,
 ) (err error) {
 	journal, gone := d.states[layout.JournalUnit], p.Keeper
 	var nets map[Unit]*layout.OpNet
 	if leaves != nil {
-		nets, err = layout.NetJournal(leaves)
+		nets = layout.NetJournal(leaves)
 	} else {
 		nets, err = layout.ReadJournal(journal, &gone)
 	}
@@ -88,7 +88,7 @@ func (l *Ledger) packInto(
 // checkpoint, which cannot do without them.
 //
 // Errors: those of the store.
-func (l *Ledger) packNow(leaves []pages.Entries) error {
+func (l *Ledger) packNow(leaves []pages.Chunk) error {
 	if l.pack(leaves); l.unpacked != nil && !layout.IsDamage(l.unpacked) {
 		return l.unpacked
 	}

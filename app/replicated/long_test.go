@@ -15,10 +15,12 @@ func TestLongestEntryFitsTheJournal(t *testing.T) {
 	longest := pages.Change{
 		Key: make([]byte, state.MaxLongKey), Value: make([]byte, state.MaxLongValue),
 	}
-	c := new(layout.JournalPart).Encode(0, []layout.OpChanges{
-		{Unit: units.Operator(1, 1), Changes: []pages.Change{longest}},
-	}).Changes[0]
-	if len(c.Key) != pages.StateKeyMax || len(c.Value) != pages.StateValueMax {
-		t.Errorf("the journal has a key of %d bytes and a value of %d", len(c.Key), len(c.Value))
+	op := layout.OpChanges{Unit: units.Operator(1, 1), Changes: []pages.Change{longest}}
+	keyLen, valueLen := 0, 0
+	op.Encode(0, func(keyHead, key, valueHead, value []byte) {
+		keyLen, valueLen = len(keyHead)+len(key), len(valueHead)+len(value)
+	})
+	if keyLen != pages.StateKeyMax || valueLen != pages.StateValueMax {
+		t.Errorf("the journal has a key of %d bytes and a value of %d", keyLen, valueLen)
 	}
 }

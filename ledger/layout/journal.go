@@ -1,9 +1,9 @@
 package layout
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
-	"slices"
 
 	"weir/internal/invariant"
 	"weir/ledger/pages"
@@ -41,71 +41,60 @@ const (
 // journalHead is the length of the prefix that precedes the operator's key in a journal key.
 const journalHead = 4 + proof.UnitSize + 1
 
-// JournalPart holds the journal entries of one block. The zero value is empty.
-type JournalPart struct {
-	number  uint32
-	Changes []pages.Change
-	memory  []byte
-	arena   []byte // the part of memory from the current entry on
-	Bytes   int
-}
+// The first byte of a journal entry's value.
+var deletedMark, writtenMark = []byte{0}, []byte{1}
 
-// Encode replaces the entries by a block's changes, reusing their memory, and returns p. number is
-// the part's sequence number since the last checkpoint, and ops must be sorted by unit.
-func (p *JournalPart) Encode(number uint32, ops []OpChanges) *JournalPart {
-	n, size := 0, 0
+// AppendJournal returns the journal with a block's changes, and their size in bytes of keys and
+// values. number is the part's sequence number since the last checkpoint, and ops must be sorted by
+// unit. Without any change it returns the journal itself.
+//
+// Errors: those of pages.State.Append.
+func AppendJournal(
+	journal *pages.State, number uint32, ops []OpChanges, k pages.Keeper,
+) (next *pages.State, size int, err error) {
+	changes, separators := false, false
 	for i := range ops {
 		op := &ops[i]
 		invariant.Check(op.Unit.IsState() && op.Unit != JournalUnit && (i == 0 ||
 			ops[i-1].Unit.Compare(op.Unit) < 0), "operator state %x", op.Unit[:])
-		n += 1 + len(op.Changes)
-		for k := range op.Changes {
-			size += len(op.Changes[k].Key) + len(op.Changes[k].Value)
-		}
+		changes, separators = changes || op.Gone || len(op.Changes) > 0, separators || op.Separators
 	}
-	p.memory = slices.Grow(p.memory, size+n*(journalHead+1))
-	p.number, p.Changes, p.arena, p.Bytes = number, slices.Grow(p.Changes[:0], n), p.memory, 0
-	for i := range ops {
-		op := &ops[i]
-		if op.Gone {
-			p.head(op.Unit, journalGone)
-			p.end(len(p.arena))
-		}
-		tag := byte(journalEntry)
-		if op.Separators {
-			tag = journalSeparated
-		}
-		for k := range op.Changes {
-			p.entry(op.Unit, tag, &op.Changes[k])
-		}
+	if !changes {
+		return journal, 0, nil
 	}
-	return p
+	floor := binary.BigEndian.AppendUint32(nil, number)
+	next, err = journal.Append(separators, floor, func(add pages.AddFunc) {
+		for i := range ops {
+			size += ops[i].Encode(number, add)
+		}
+	}, k)
+	return next, size, err
 }
 
-func (p *JournalPart) entry(u Unit, tag byte, c *pages.Change) {
-	p.head(u, tag)
-	p.arena = append(p.arena, c.Key...)
-	at := len(p.arena)
-	if c.Value == nil {
-		p.arena = append(p.arena, 0)
-	} else {
-		p.arena = append(append(p.arena, 1), c.Value...)
+// Encode passes the journal entries of the changes to add in ascending order, and returns their
+// size in bytes of keys and values. number is that of the part.
+func (op *OpChanges) Encode(number uint32, add pages.AddFunc) (size int) {
+	head := binary.BigEndian.AppendUint32(make([]byte, 0, journalHead), number)
+	head = append(append(head, op.Unit[:]...), journalGone)
+	if op.Gone {
+		add(head, nil, nil, nil)
+		size = journalHead
 	}
-	p.end(at)
-}
-
-// head starts an entry by writing the prefix of its key.
-func (p *JournalPart) head(u Unit, tag byte) {
-	p.arena = p.arena[len(p.arena):]
-	p.arena = binary.BigEndian.AppendUint32(p.arena, p.number)
-	p.arena = append(append(p.arena, u[:]...), tag)
-}
-
-// end completes the entry whose value starts at offset at of the arena.
-func (p *JournalPart) end(at int) {
-	to := len(p.arena)
-	p.Changes = appendChange(p.Changes, p.arena[:at:at], p.arena[at:to:to])
-	p.Bytes += to
+	if head[journalHead-1] = journalEntry; op.Separators {
+		head[journalHead-1] = journalSeparated
+	}
+	for i := range op.Changes {
+		c, mark := &op.Changes[i], writtenMark
+		if c.Value == nil {
+			mark = deletedMark
+		}
+		add(head, c.Key, mark, c.Value)
+		size += journalHead + len(c.Key) + len(mark) + len(c.Value)
+		if i > 0 && bytes.Compare(op.Changes[i-1].Key, c.Key) >= 0 {
+			invariant.Fail("operator state is not sorted")
+		}
+	}
+	return size
 }
 
 // appendChange appends a change field by field, because copying a freshly built struct literal

@@ -2,6 +2,7 @@ package layout
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"slices"
 
@@ -28,46 +29,53 @@ func ReadJournal(s *pages.State, k pages.Keeper) (map[Unit]*OpNet, error) {
 	if s == nil {
 		s = pages.EmptyState()
 	}
-	var chunks []pages.Entries
-	var chunk pages.Entries
+	var chunks []pages.Chunk
+	var chunk pages.Chunk
+	var malformed error
 	err := s.Scan(k, func(key, value []byte) bool {
-		if chunk = chunk.Append(key, value); len(chunk) >= chunkBytes {
-			chunks, chunk = append(chunks, slices.Clone(chunk)), chunk[:0]
+		_, _, _, malformed = JournalEntry(key, value)
+		if chunk.Add(key, value); len(chunk.Entries) >= chunkBytes {
+			chunks = append(chunks, pages.Chunk{Entries: slices.Clone(chunk.Entries), Len: chunk.Len})
+			chunk = pages.Chunk{Entries: chunk.Entries[:0]}
 		}
-		return true
+		return malformed == nil
 	})
+	err = cmp.Or(err, malformed)
 	if err != nil {
 		return nil, err
 	}
-	return NetJournal(append(chunks, chunk))
+	return NetJournal(append(chunks, chunk)), nil
 }
 
-// NetJournal computes the net changes by operator from all entries of a journal, in order. The
-// changes are slices of the chunks.
-//
-// Errors: ErrCorrupt.
-func NetJournal(chunks []pages.Entries) (map[Unit]*OpNet, error) {
+// NetJournal computes the net changes by operator from all entries of a journal, in order. They
+// must be well formed. The changes are slices of the chunks.
+func NetJournal(chunks []pages.Chunk) map[Unit]*OpNet {
 	nets := map[Unit]*OpNet{}
 	var head []byte // of the keys of the current run
 	var net *OpNet
 	var run *journalRun
-	for i, chunk := range chunks {
-		for len(chunk) > 0 {
-			key, value, rest := chunk.Cut()
-			op, opKey, _, err := JournalEntry(key, value)
-			if err != nil {
-				return nil, err
+	for i := range chunks {
+		// A chunk that the current run passes through need not be read.
+		if run != nil && i+1 < len(chunks) && chunks[i+1].Len > 0 {
+			if key, _, _ := chunks[i+1].Cut(); bytes.HasPrefix(key, head) {
+				run.left, net.entries = run.left+chunks[i].Len, net.entries+chunks[i].Len
+				continue
 			}
+		}
+		for chunk := chunks[i].Entries; len(chunk) > 0; {
+			key, _, rest := chunk.Cut()
+			gone := key[journalHead-1] == journalGone
 			if !bytes.Equal(head, key[:journalHead]) {
-				if head, net = key[:journalHead], nets[op]; net == nil || opKey == nil {
-					net = &OpNet{Gone: opKey == nil}
+				op := Unit(key[4:])
+				if head, net = key[:journalHead], nets[op]; net == nil || gone {
+					net = &OpNet{Gone: gone}
 					nets[op] = net
 				}
 				net.Separators = net.Separators || key[journalHead-1] == journalSeparated
 				run = &journalRun{chunk: chunk, later: chunks[i+1:], order: len(net.runs)}
 				net.runs = append(net.runs, run)
 			}
-			if chunk = rest; opKey != nil {
+			if chunk = rest; !gone {
 				run.left++
 				net.entries++
 			}
@@ -76,7 +84,7 @@ func NetJournal(chunks []pages.Entries) (map[Unit]*OpNet, error) {
 	for _, u := range slices.SortedFunc(maps.Keys(nets), Unit.Compare) {
 		nets[u].merge()
 	}
-	return nets, nil
+	return nets
 }
 
 // journalRun is a cursor over the entries that one block wrote for one operator.
@@ -85,8 +93,11 @@ type journalRun struct {
 	order      int    // a later block has a greater one
 	left       int    // entries after the current one
 	chunk      pages.Entries
-	later      []pages.Entries
+	later      []pages.Chunk
+	read       byte // keeps the reads of next from being optimised away
 }
+
+const cacheLine = 64
 
 // next moves to the next change, if there is one.
 func (r *journalRun) next() bool {
@@ -94,7 +105,11 @@ func (r *journalRun) next() bool {
 		return false
 	}
 	for len(r.chunk) == 0 {
-		r.chunk, r.later = r.later[0], r.later[1:]
+		r.chunk, r.later = r.later[0].Entries, r.later[1:]
+		// Parsing would wait for one cache line after another; these reads overlap.
+		for i := 0; i < len(r.chunk); i += cacheLine {
+			r.read ^= r.chunk[i]
+		}
 	}
 	key, value, rest := r.chunk.Cut()
 	r.key, r.value, r.chunk = key[journalHead:], value[1:], rest
@@ -123,15 +138,26 @@ func (n *OpNet) merge() {
 	}
 	out := make([]pages.Change, 0, n.entries)
 	for len(heap) > 0 {
-		r := heap[0]
+		r, second := heap[0], min(1, len(heap)-1)
 		if len(out) == 0 || !bytes.Equal(out[len(out)-1].Key, r.key) {
 			out = appendChange(out, r.key, r.value)
 		}
-		if !r.next() {
+		if len(heap) > 2 && heap[2].before(heap[1]) {
+			second = 2
+		}
+		// Keys that grow with time give long stretches from one run, at one comparison each.
+		more := r.next()
+		for ; more && (second == 0 || r.before(heap[second])); more = r.next() {
+			out = appendChange(out, r.key, r.value)
+		}
+		if more {
+			heap[0], heap[second] = heap[second], r
+			siftDown(heap, second)
+		} else {
 			heap[0] = heap[len(heap)-1]
 			heap = heap[:len(heap)-1]
+			siftDown(heap, 0)
 		}
-		siftDown(heap, 0)
 	}
 	n.Changes, n.runs = out, nil
 }

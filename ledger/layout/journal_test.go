@@ -24,8 +24,7 @@ func TestJournalNets(t *testing.T) {
 			written map[string]string // "" means deleted
 		}
 		want := map[Unit]*state{}
-		var part JournalPart
-		chunks := []pages.Entries{nil}
+		chunks := []pages.Chunk{{}}
 		for number := range rapid.IntRange(0, 7).Draw(t, "parts") {
 			var ops []OpChanges
 			for i := range rapid.IntRange(0, 3).Draw(t, "ops") {
@@ -48,16 +47,16 @@ func TestJournalNets(t *testing.T) {
 				}
 				ops = append(ops, op)
 			}
-			for _, c := range part.Encode(uint32(number), ops).Changes {
-				chunks[len(chunks)-1] = chunks[len(chunks)-1].Append(c.Key, c.Value)
+			for _, c := range encoded(uint32(number), ops...) {
+				chunks[len(chunks)-1].Add(c.Key, c.Value)
 				if rapid.Bool().Draw(t, "cut") {
-					chunks = append(chunks, nil)
+					chunks = append(chunks, pages.Chunk{})
 				}
 			}
 		}
-		got, err := NetJournal(chunks)
-		if err != nil || len(got) != len(want) {
-			t.Fatalf("%d operators, want %d, %v", len(got), len(want), err)
+		got := NetJournal(chunks)
+		if len(got) != len(want) {
+			t.Fatalf("%d operators, want %d", len(got), len(want))
 		}
 		for _, u := range slices.SortedFunc(maps.Keys(want), Unit.Compare) {
 			written := map[string]string{}
@@ -84,7 +83,7 @@ func FuzzJournalEntry(f *testing.F) {
 		{Unit: u, Changes: []pages.Change{{Key: []byte("k"), Value: []byte("v")}}},
 		{Unit: u, Changes: []pages.Change{{Key: []byte{}, Value: nil}}},
 	} {
-		c := new(JournalPart).Encode(7, []OpChanges{op}).Changes[0]
+		c := encoded(7, op)[0]
 		f.Add(c.Key, c.Value)
 	}
 	f.Fuzz(func(t *testing.T, key, value []byte) {
@@ -96,11 +95,23 @@ func FuzzJournalEntry(f *testing.F) {
 		if !c.Gone {
 			c.Changes = []pages.Change{{Key: opKey, Value: opValue}}
 		}
-		again := new(JournalPart).Encode(binary.BigEndian.Uint32(key), []OpChanges{c}).Changes
+		again := encoded(binary.BigEndian.Uint32(key), c)
 		if len(again) != 1 || !bytes.Equal(again[0].Key, key) || !bytes.Equal(again[0].Value, value) {
 			t.Fatalf("%x %x is written as %x", key, value, again)
 		}
 	})
+}
+
+// encoded returns the entries of a part of the journal.
+func encoded(number uint32, ops ...OpChanges) (entries []pages.Change) {
+	for _, op := range ops {
+		op.Encode(number, func(keyHead, key, valueHead, value []byte) {
+			entries = append(entries, pages.Change{
+				Key: slices.Concat(keyHead, key), Value: slices.Concat(valueHead, value),
+			})
+		})
+	}
+	return entries
 }
 
 // opUnit returns the unit of operator i's state.

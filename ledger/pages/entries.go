@@ -6,8 +6,22 @@ import "encoding/binary"
 // it must have been encoded by this process.
 type Entries []byte
 
-// LeafEntries returns the entries of a leaf that State.Apply has put.
-func LeafEntries(stored []byte) Entries { return stored[packedHead:] }
+// Chunk is a known number of entries.
+type Chunk struct {
+	Entries
+	Len int
+}
+
+// LeafChunk returns the entries of a leaf that State.Apply has put.
+func LeafChunk(stored []byte) Chunk {
+	return Chunk{stored[packedHead:], int(binary.BigEndian.Uint16(stored[2:]))}
+}
+
+// Add appends an entry.
+func (c *Chunk) Add(key, value []byte) {
+	c.Entries = appendField(appendField(c.Entries, key), value)
+	c.Len++
+}
 
 // Append adds an entry.
 func (e Entries) Append(key, value []byte) Entries {

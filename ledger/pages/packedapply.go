@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/ledger/multisha"
 )
 
 // Apply returns the state after net changes with strictly ascending keys. Writing the value that
@@ -28,12 +29,33 @@ func (s *State) Apply(changes []Change, k Keeper) (*State, error) {
 // ApplyAs is like Apply. With separators, the references to new leaves hold only as much of a long
 // key as is needed to find the leaf. Otherwise inner pages take twice the size of long keys.
 func (s *State) ApplyAs(separators bool, changes []Change, k Keeper) (*State, error) {
-	check(changes)
 	if len(changes) == 0 {
 		return s, nil
 	}
-	memory := leafRuns.Get().(*leafRun)
-	w := packer{k: k, run: *memory, separators: separators}
+	return s.apply(&packer{k: k, separators: separators}, changes)
+}
+
+// AddFunc takes an entry whose key and value each consist of a head and a rest. It keeps no slice.
+type AddFunc func(keyHead, key, valueHead, value []byte)
+
+// Append returns the same state as ApplyAs for new entries at the end, but encodes them straight
+// into pages. All keys of the state must be below floor. entries must add at least one entry, with
+// strictly ascending keys from floor on.
+func (s *State) Append(
+	separators bool, floor []byte, entries func(add AddFunc), k Keeper,
+) (*State, error) {
+	last := &s.root
+	for last.kid != nil {
+		last = &last.kid.refs[len(last.kid.refs)-1]
+	}
+	invariant.Check(bytes.Compare(last.key, floor) < 0, "appended entries precede the last leaf")
+	// Deleting floor changes nothing, and leads to the last leaf.
+	return s.apply(&packer{k: k, separators: separators, tail: entries}, []Change{{Key: floor}})
+}
+
+func (s *State) apply(w *packer, changes []Change) (*State, error) {
+	memory, k := leafRuns.Get().(*leafRun), w.k
+	w.run = *memory
 	w.resident, _ = k.(ResidentKeeper)
 	w.run.reset()
 	defer func() {
@@ -63,18 +85,6 @@ func (s *State) ApplyAs(separators bool, changes []Change, k Keeper) (*State, er
 	return &State{root}, nil
 }
 
-// check asserts what operator state is made of: the engine that made it is part of this node.
-func check(changes []Change) {
-	for i := range changes {
-		c := &changes[i]
-		invariant.Check(i == 0 || bytes.Compare(changes[i-1].Key, c.Key) < 0,
-			"operator state is not sorted")
-		if len(c.Key) > StateKeyMax || len(c.Value) > StateValueMax {
-			invariant.Fail("operator state entry of %d and %d bytes", len(c.Key), len(c.Value))
-		}
-	}
-}
-
 // packer is one Apply under way.
 type packer struct {
 	k    Keeper
@@ -86,15 +96,57 @@ type packer struct {
 
 	resident   ResidentKeeper // k, if it is one
 	separators bool
+	tail       func(AddFunc) // of Append: the entries that follow the changes
+	last       *Change       // the latest change that was merged
+	unhashed   int           // fresh leaves pushed since some were last finished
 }
 
-// push adds a page. The one before can be joined with nothing any more and is finished; the
-// first may still be joined with what stands before its parent.
+// push adds a page. Those before it can be joined with nothing any more and are finished, leaves as
+// soon as they fill the lanes of multisha. The first may still be joined with what stands before
+// its parent.
 func (w *packer) push(r ref) {
-	if n := len(w.out); n > 1 {
+	switch n := len(w.out); {
+	case n <= 1:
+		w.unhashed = 0
+	case w.out[n-1].kid != nil:
 		w.finish(&w.out[n-1])
+	case w.out[n-1].fresh:
+		if w.unhashed++; w.unhashed == multisha.Lanes {
+			w.finishLeaves(w.out[1:], multisha.Lanes)
+			w.unhashed = 0
+		}
 	}
 	w.out = append(w.out, r)
+}
+
+// finishLeaves hashes and stores the last fresh ones of some leaves, at most n.
+func (w *packer) finishLeaves(leaves []ref, n int) {
+	from := len(leaves)
+	for ; from > 0 && n > 0; from-- {
+		if leaves[from-1].fresh {
+			n--
+		}
+	}
+	var group [multisha.Lanes]*ref
+	var bodies [multisha.Lanes][]byte
+	var ids [multisha.Lanes]ID
+	for leaves = leaves[from:]; len(leaves) > 0; {
+		for n = 0; n < len(group) && len(leaves) > 0; leaves = leaves[1:] {
+			if r := &leaves[0]; r.fresh {
+				group[n], bodies[n] = r, r.body
+				n++
+			}
+		}
+		multisha.Sum(ids[:], bodies[:n])
+		for i, r := range group[:n] {
+			w.storeLeaf(r, ids[i])
+		}
+	}
+}
+
+func (w *packer) storeLeaf(r *ref, id ID) {
+	r.id, r.loc = id, w.k.Put(r.body)
+	r.body, r.fresh = nil, false
 }
 
 // finish hashes and stores a fresh page and all fresh ones below.
@@ -103,17 +155,18 @@ func (w *packer) finish(r *ref) {
 		return
 	}
 	if r.kid == nil {
-		r.id = sha256.Sum256(r.body)
-		r.loc = w.k.Put(r.body)
-		r.body, r.fresh = nil, false
+		w.storeLeaf(r, sha256.Sum256(r.body))
 		return
 	}
 	invariant.Check(len(r.kid.refs) >= minRefs && len(r.kid.refs) <= StatePageLen,
 		"an inner state page of %d references", len(r.kid.refs))
+	if r.kid.level == 1 {
+		w.finishLeaves(r.kid.refs, len(r.kid.refs))
+	}
 	for i := range r.kid.refs {
 		w.finish(&r.kid.refs[i])
 	}
-	w.buf = r.kid.append(w.buf[:0])
+	w.buf = r.kid.append(slices.Grow(w.buf[:0], int(r.cost)))
 	r.id = sha256.Sum256(w.buf)
 	if w.resident != nil {
 		r.loc, r.fresh = w.resident.Place(), false

@@ -2,6 +2,7 @@ package pages
 
 import (
 	"bytes"
+	"encoding/binary"
 	"slices"
 	"sync"
 
@@ -39,13 +40,25 @@ func (r *leafRun) begin(leaf *ref) {
 	}
 }
 
-// add encodes an entry.
-func (r *leafRun) add(key, value []byte) {
-	start := len(r.data)
-	if size := len(key) + len(value); size > cap(r.data)-start {
-		r.data = slices.Grow(r.data, size+start) // append would grow it by only a quarter
+// add encodes an entry; see AddFunc.
+func (r *leafRun) add(keyHead, key, valueHead, value []byte) {
+	keyLen, valueLen := len(keyHead)+len(key), len(valueHead)+len(value)
+	if keyLen > StateKeyMax || valueLen > StateValueMax {
+		invariant.Fail("operator state entry of %d and %d bytes", keyLen, valueLen)
 	}
-	r.data = appendField(appendField(r.data, key), value)
+	b, start := r.data, len(r.data)
+	if size := keyLen + valueLen + 2*binary.MaxVarintLen32; size > cap(b)-start {
+		b = slices.Grow(b, size+start) // append would grow it by only a quarter
+	}
+	b = binary.AppendUvarint(b, uint64(keyLen))
+	if len(keyHead) > 0 {
+		b = append(b, keyHead...)
+	}
+	b = binary.AppendUvarint(append(b, key...), uint64(valueLen))
+	for _, c := range valueHead { // too short for a call of memmove
+		b = append(b, c)
+	}
+	r.data = append(b, value...)
 	r.ends = append(r.ends, uint32(len(r.data)))
 	r.cost += costOf(len(r.data) - start)
 }
@@ -79,6 +92,11 @@ func (w *packer) merge(l *leaf, changes []Change) (changed bool) {
 	at, n := 0, len(l.spans)
 	for i := range changes {
 		c := &changes[i]
+		// The changes come from this node's engine. They are checked here, where they are in the cache.
+		if w.last != nil && bytes.Compare(w.last.Key, c.Key) >= 0 {
+			invariant.Fail("operator state is not sorted")
+		}
+		w.last = c
 		next, found := l.find(c.Key, at)
 		w.run.take(l, at, next)
 		at = next
@@ -87,7 +105,7 @@ func (w *packer) merge(l *leaf, changes []Change) (changed bool) {
 		}
 		changed = true
 		if c.Value != nil {
-			w.run.add(c.Key, c.Value)
+			w.run.add(nil, c.Key, nil, c.Value)
 		}
 		if found {
 			at++
@@ -97,7 +115,19 @@ func (w *packer) merge(l *leaf, changes []Change) (changed bool) {
 		}
 	}
 	w.run.take(l, at, n)
+	if w.tail != nil && len(changes) > 0 {
+		invariant.Check(at == n && !changed, "appended entries are not at the end of operator state")
+		w.tail(w.append)
+		return true
+	}
 	return changed
+}
+
+// append is the AddFunc of Append.
+func (w *packer) append(keyHead, key, valueHead, value []byte) {
+	if w.run.add(keyHead, key, valueHead, value); w.run.cost >= spillCost {
+		w.spill()
+	}
 }
 
 // find returns the first entry, from on, whose key is not below key, and whether it has it.
