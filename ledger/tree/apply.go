@@ -237,6 +237,10 @@ func (w *writer) merge(p *Page, batch []Change) (r run, changed bool) {
 			w.keep(p, at, next)
 			at = next
 		}
+		if i == 0 && (at == n || bytes.Compare(batch[len(batch)-1].Key, p.Key(at)) < 0) {
+			changed = w.insert(batch)
+			break
+		}
 		switch {
 		case old == nil && c.Value == nil:
 			continue
@@ -254,6 +258,22 @@ func (w *writer) merge(p *Page, batch []Change) (r run, changed bool) {
 	}
 	w.keep(p, at, n)
 	return run{rows: w.rows[start:len(w.rows):len(w.rows)]}, changed
+}
+
+// insert appends the rows of changes whose keys the leaf does not have, and reports if there are
+// any.
+func (w *writer) insert(batch []Change) bool {
+	start := len(w.rows)
+	rows := w.rows[:start+len(batch)] // dropRows has cleared them
+	n := start
+	for i := range batch {
+		if c := &batch[i]; c.Value != nil {
+			rows[n].key, rows[n].value = c.Key, c.Value
+			n++
+		}
+	}
+	w.rows = rows[:n]
+	return n > start
 }
 
 // keep appends the rows from..to of a leaf, with their hashes where they are known.

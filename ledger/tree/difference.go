@@ -98,7 +98,7 @@ func (n *subtree) hash() *proof.Hash {
 	for range n.level {
 		at, count = at+count, (count+1)/2
 	}
-	return &n.page.hashes[at+int(n.i)]
+	return &n.page.allHashes()[at+int(n.i)]
 }
 
 // span returns the range of the page's entries that the node covers.

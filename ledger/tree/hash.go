@@ -39,6 +39,8 @@ const groupPages = multisha.Lanes
 type hasher struct {
 	leaves leafQueue
 	inners innerQueue
+	bare   [groupPages][2 * Fanout]proof.Hash // the hashes of bare leaves while they are computed
+	read   byte                               // keeps the reads of entries from being optimised away
 }
 
 var hashers = sync.Pool{New: func() any {
@@ -79,13 +81,30 @@ func (h *hasher) pages(group []*Page) {
 	}
 	h.fill(trees[:len(group)])
 	for _, p := range group {
-		p.fresh, p.base, p.aligned, p.hashed = 0, nil, false, true
+		if p.base, p.aligned, p.hashed = nil, false, true; p.bare {
+			p.root[0] = p.Hash()
+			p.hashes = p.root[:]
+		} else {
+			p.fresh = 0
+		}
 	}
 }
 
 // entries hashes the fresh entries of leaves.
 func (h *hasher) entries(group []*Page) {
+	// The leaves have left the processor's cache since Apply made them. These reads do not depend on
+	// one another, so their misses overlap.
+	read := h.read
 	for _, p := range group {
+		for m := p.fresh; m != 0; m &= m - 1 {
+			read ^= p.body[p.at[bits.TrailingZeros32(m)]]
+		}
+	}
+	h.read = read
+	for k, p := range group {
+		if p.bare {
+			p.hashes = h.bare[k][:hashCount(p.Len())]
+		}
 		for m := p.fresh; m != 0; m &= m - 1 {
 			i := bits.TrailingZeros32(m)
 			key, value := p.Entry(i)

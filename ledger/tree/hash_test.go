@@ -3,6 +3,7 @@ package tree
 import (
 	"bytes"
 	"math/rand"
+	"slices"
 	"testing"
 )
 
@@ -42,5 +43,38 @@ func TestBatchedHashes(t *testing.T) {
 		if round%3 != 1 && tr.Root() != naiveRoot(tr.root.Page()) {
 			t.Fatalf("wrong root in round %d", round)
 		}
+	}
+}
+
+// TestBareLeaves checks that appended leaves keep only their roots until a proof cuts through one,
+// and that a write gives the new leaf all its hashes.
+func TestBareLeaves(t *testing.T) {
+	rows := map[string][]byte{}
+	for i := range 1000 {
+		rows[string(userKey(i))] = []byte{1}
+	}
+	tr := mustApply(t, New(), sortedBatch(rows))
+	tr.Root()
+	leaf := func(tr *Tree, i int) *Page {
+		p := tr.root.Page()
+		for p.level > 0 {
+			p = p.kids[p.floor(0, userKey(i))].Page()
+		}
+		return p
+	}
+	if _, err := tr.ProveRange(userKey(100), userKey(900)); err != nil {
+		t.Fatal(err)
+	}
+	if p := leaf(tr, 500); len(p.hashes) != 1 || p.restored.Load() != nil {
+		t.Errorf("a leaf within the range has its hashes")
+	}
+	p := leaf(tr, 500)
+	loaded, err := LoadLeaf(p.body, p.Len())
+	if err != nil || !slices.Equal(p.allHashes(), loaded.hashes) {
+		t.Errorf("the restored hashes differ from those of a loaded leaf: %v", err)
+	}
+	next := mustApply(t, tr, []Change{{Key: userKey(500), Value: []byte{2}}})
+	if next.Root() != naiveRoot(next.root.Page()) || leaf(next, 500).bare {
+		t.Errorf("after a write, the root is wrong or the leaf is bare")
 	}
 }

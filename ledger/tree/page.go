@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"slices"
+	"sync/atomic"
 
 	"weir/ledger/proof"
 )
@@ -26,6 +27,13 @@ type Page struct {
 	base    *Page  // until hashed: a hashed page that this one resembles
 	aligned bool   // entries that are not fresh stand at the same place in base, as long as this
 	hashed  bool
+
+	// A bare leaf was made of new rows only. Most such leaves are never written or proved again, and
+	// their hashes would take more memory than their rows. It keeps only the root in hashes, and all
+	// its entries stay fresh.
+	bare     bool
+	root     [1]proof.Hash                // the memory of a bare leaf's hashes
+	restored atomic.Pointer[[]proof.Hash] // all hashes of a bare leaf, once a proof has needed them
 
 	from origin // of a leaf
 }
@@ -63,7 +71,7 @@ func (p *Page) Fill() []uint8 { return p.fill }
 // Size is about how many bytes of memory the page takes.
 func (p *Page) Size() int {
 	const fixed = 256
-	return fixed + len(p.body) + 4*len(p.at) + 32*len(p.hashes) + 113*len(p.kids)
+	return fixed + len(p.body) + 4*len(p.at) + 32*hashCount(p.Len()) + 113*len(p.kids)
 }
 
 // Body returns the encoded entries of a leaf.
@@ -133,26 +141,55 @@ type row struct {
 	hash       *proof.Hash
 }
 
+// emptyLeaf returns a leaf with room for a body of the given size. The offsets are allocated with
+// the page, which saves the collector an object and a search a cache miss.
+func emptyLeaf(size int, base *Page, epoch uint32) *Page {
+	leaf := new(struct {
+		page Page
+		at   [Fanout]uint32
+	})
+	p := &leaf.page
+	p.at, p.body, p.base, p.from.epoch = leaf.at[:0], make([]byte, 0, size), hashedBase(base), epoch
+	return p
+}
+
 // newLeaf makes a leaf of at most Fanout rows of the given encoded size, copying them.
 func newLeaf(rows []row, size int, base *Page, epoch uint32) *Page {
-	p := &Page{
-		at:     make([]uint32, len(rows)),
-		hashes: make([]proof.Hash, hashCount(len(rows))),
-		base:   hashedBase(base),
-	}
-	p.from.epoch = epoch
-	body := make([]byte, 0, size)
+	p := emptyLeaf(size, base, epoch)
+	body, at := p.body, p.at[:len(rows)]
 	for i := range rows {
-		p.at[i] = uint32(len(body))
+		at[i] = uint32(len(body))
 		body = appendField(appendField(body, rows[i].key), rows[i].value)
-		if rows[i].hash != nil {
-			p.hashes[i] = *rows[i].hash
-		} else {
+		if rows[i].hash == nil {
 			p.fresh |= 1 << i
 		}
 	}
-	p.body = body
+	p.body, p.at = body, at
+	// The limit bounds what the first later write or proof has to hash again.
+	if p.bare = p.fresh == 1<<len(rows)-1 && p.base == nil && size <= LeafBytes; p.bare {
+		return p
+	}
+	p.hashes = make([]proof.Hash, hashCount(len(rows)))
+	for i := range rows {
+		if rows[i].hash != nil {
+			p.hashes[i] = *rows[i].hash
+		}
+	}
 	return p
+}
+
+// allHashes returns the binary tree of a hashed page. It is safe for concurrent use.
+func (p *Page) allHashes() []proof.Hash {
+	if !p.bare {
+		return p.hashes
+	}
+	if hashes := p.restored.Load(); hashes != nil {
+		return *hashes
+	}
+	hashes := make([]proof.Hash, hashCount(p.Len()))
+	(&Page{body: p.body, at: p.at, hashes: hashes, fresh: p.fresh}).rehash()
+	p.restored.Store(&hashes)
+	return hashes
 }
 
 // newInner makes an inner page over at least one child. What base, the page that it replaces, has
@@ -221,9 +258,13 @@ func (p *Page) setKeys(base *Page, in []int8) {
 	}
 }
 
-// hashedBase skips pages of the same block that were never hashed.
+// hashedBase skips pages of the same block that were never hashed. A bare leaf has no hashes to
+// offer.
 func hashedBase(p *Page) *Page {
-	if p == nil || p.hashed {
+	switch {
+	case p == nil || p.bare:
+		return nil
+	case p.hashed:
 		return p
 	}
 	return p.base

@@ -68,14 +68,10 @@ func fieldLen(f []byte) int { return (bits.Len64(uint64(len(f))|1)+6)/7 + len(f)
 // edited returns the leaf of n entries and a body of a size that edits make of p in an epoch.
 func (p *Page) edited(edits []edit, n, size int, epoch uint32) *Page {
 	under, all, stale := p.since(epoch)
-	q := &Page{
-		body:   make([]byte, 0, size),
-		at:     make([]uint32, 0, n),
-		hashes: make([]proof.Hash, hashCount(n)),
-		base:   hashedBase(p),
-	}
+	q := emptyLeaf(size, p, epoch)
+	q.hashes = make([]proof.Hash, hashCount(n))
 	q.aligned = q.base != nil && (p.hashed || p.aligned)
-	q.from.epoch, q.from.under, q.from.kept = epoch, under, all
+	q.from.under, q.from.kept = under, all
 	from := 0
 	for i := range edits {
 		e := &edits[i]
@@ -111,7 +107,9 @@ func (q *Page) copyRun(p *Page, from, to int, stale uint32) {
 	for _, at := range p.at[from:to] {
 		q.at = append(q.at, at+shift)
 	}
-	copy(q.hashes[first:], p.hashes[from:to])
+	if !p.bare {
+		copy(q.hashes[first:], p.hashes[from:to])
+	}
 	run := uint32(1<<(to-from) - 1)
 	q.fresh |= p.fresh >> from & run << first
 	q.from.fresh |= stale >> from & run << first

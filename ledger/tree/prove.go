@@ -64,7 +64,7 @@ func (g *rangeProver) page(p *Page) {
 			g.w.Row(key, value)
 		}
 	}
-	d.write(p.hashes, p.Len())
+	d.page(p)
 }
 
 // RangeSize returns the length of the proof that ProveRange makes, without making it: cheap enough
@@ -112,7 +112,7 @@ func (g *rangeMeter) page(p *Page) {
 			g.size += p.end(i) - int(p.at[i])
 		}
 	}
-	d.write(p.hashes, n)
+	d.page(p)
 }
 
 // pruner writes the binary tree over n entries, leaving out what lies outside from..to.
@@ -120,6 +120,18 @@ type pruner struct {
 	w        *proof.Builder
 	from, to int
 	entry    func(i int)
+}
+
+// noHashes stands in for the hashes of a page of which nothing is left out, so that none is read.
+var noHashes [2 * Fanout]proof.Hash
+
+// page writes the binary tree of a page.
+func (d *pruner) page(p *Page) {
+	if n := p.Len(); d.from == 0 && d.to == n-1 {
+		d.write(noHashes[:], n)
+	} else {
+		d.write(p.allHashes(), n)
+	}
 }
 
 func (d *pruner) write(hashes []proof.Hash, n int) {
@@ -195,7 +207,7 @@ func (t *Tree) Path(key []byte) (value []byte, path []proof.Step, ok bool) {
 		break
 	}
 	for i := len(pages) - 1; i >= 0; i-- {
-		path = appendSteps(path, pages[i].hashes, pages[i].Len(), at[i])
+		path = appendSteps(path, pages[i].allHashes(), pages[i].Len(), at[i])
 	}
 	return value, path, true
 }
