@@ -14,8 +14,10 @@ import (
 // of the rewritten chunks and one comparison of pointers for each other.
 func (v Version) Changes(before Version, visit func(key, value []byte)) {
 	old, now := before.Cursor(), v.Cursor()
-	for {
-		for old.skipShared(&now) {
+	for touched := -1; ; {
+		if old.skipShared(&now); now.at.branch != touched {
+			touched = now.at.branch
+			old.touchPatches(&now)
 		}
 		if key, value := now.nextBefore(&old); key != nil {
 			visit(key, value)
@@ -96,63 +98,104 @@ func diffChunks(a, b *chunk, i, j spot, visit func(key, value []byte)) (_, _ spo
 // stops at the end of the base and returns the spots there, because the other version may have any
 // later key in its next chunk.
 func diffPatches(a, b *chunk, visit func(key, value []byte)) (i, j spot) {
-	end := a.base.len()
-	for {
-		x, y := a.patchEntry(i.patch), b.patchEntry(j.patch)
-		if x.base == end && y.base == end {
-			return x.spot, y.spot
+	end, n, m := a.base.len(), a.patch.len(), b.patch.len()
+	for x, y := 0, 0; ; {
+		var oldKey, old, newKey, now []byte // values with their marks
+		oldAt, newAt := end, end
+		if x < n {
+			oldKey, old = a.patch.entry(x)
+			oldAt = int(old[0])
 		}
-		order := cmp.Compare(x.base, y.base)
+		if y < m {
+			newKey, now = b.patch.entry(y)
+			newAt = int(now[0])
+		}
+		if oldAt == end && newAt == end {
+			return spot{end, x}, spot{end, y}
+		}
+		order := cmp.Compare(oldAt, newAt)
 		if order == 0 {
-			order = bytes.Compare(a.patch.key(i.patch), b.patch.key(j.patch))
+			order = bytes.Compare(oldKey, newKey)
 		}
-		var key []byte
-		if order <= 0 {
-			key = a.patch.key(i.patch)
-			i.patch++
-		} else {
-			x = found{spot: y.spot, inBase: y.inBase}
+		var was, is []byte
+		switch {
+		case order < 0:
+			newKey, was, is = oldKey, written(old), a.overridden(old)
+			x++
+		case order > 0:
+			was, is = a.overridden(now), written(now)
+			y++
+		default:
+			was, is = written(old), written(now)
+			x, y = x+1, y+1
 		}
-		if order >= 0 {
-			key = b.patch.key(j.patch)
-			j.patch++
-		} else {
-			y = found{spot: x.spot, inBase: x.inBase}
-		}
-		if was, is := a.value(x), b.value(y); (was == nil) != (is == nil) || !bytes.Equal(was, is) {
-			visit(key, is)
+		if (was == nil) != (is == nil) || !bytes.Equal(was, is) {
+			visit(newKey, is)
 		}
 	}
 }
 
-// patchEntry locates entry i of the patch, or the end of the chunk if there is none.
-func (c *chunk) patchEntry(i int) found {
-	if i == c.patch.len() {
-		return found{spot: c.last()}
+// written returns the value that a marked value of a patch gives its key, nil for none.
+func written(marked []byte) []byte {
+	if marked[1] == deletes {
+		return nil
 	}
-	at, what := c.marked(i)
-	return found{spot: spot{at, i}, inBase: what != inserts, inPatch: true}
+	return marked[markBytes:]
 }
 
-// skipShared moves both cursors over the branch or chunk at whose start they stand, if it is one
-// and the same.
-func (c *Cursor) skipShared(d *Cursor) bool {
-	a, b := c.v.at(c.at), d.v.at(d.at)
-	if a == nil || b == nil || !a.base.is(b.base) || !a.patch.is(b.patch) ||
-		c.pos != d.pos || c.pos != a.start() ||
-		a.evicted() && !bytes.Equal(c.v.low(c.at), d.v.low(d.at)) {
-		return false
+// overridden returns the value in the base that a marked value of a patch hides, nil for none.
+func (c *chunk) overridden(marked []byte) []byte {
+	if marked[1] == inserts {
+		return nil
 	}
-	if c.at.chunk == 0 && d.at.chunk == 0 {
-		if n := sameBranches(c.v.branches[c.at.branch:], d.v.branches[d.at.branch:]); n > 0 {
-			c.enter(place{branch: c.at.branch + n})
-			d.enter(place{branch: d.at.branch + n})
-			return true
+	return c.base.value(int(marked[0]))
+}
+
+// touchPatches reads the patches that differ between the rest of the branches at two cursors, so
+// that their cache misses overlap; see lookahead. The result keeps the reads from being optimised
+// away.
+//
+//go:noinline
+func (c *Cursor) touchPatches(d *Cursor) (read byte) {
+	if c.v.at(c.at) == nil || d.v.at(d.at) == nil {
+		return 0
+	}
+	a, b := c.v.branches[c.at.branch].links[c.at.chunk:], d.v.branches[d.at.branch].links[d.at.chunk:]
+	for i := range min(len(a), len(b)) {
+		if x, y := &a[i], &b[i]; !x.patch.is(y.patch) {
+			read ^= x.patch.touch(len(x.patch)) ^ y.patch.touch(len(y.patch)) ^ y.base.touch(1)
 		}
 	}
-	c.enter(c.v.next(c.at))
-	d.enter(d.v.next(d.at))
-	return true
+	return read
+}
+
+// skipShared moves both cursors over the branches and chunks that are one and the same, if they
+// stand at the start of one. It compares pointers, and does not read the chunks that it passes.
+func (c *Cursor) skipShared(d *Cursor) {
+	i, j := c.at, d.at
+	if c.pos != d.pos || !c.v.shares(i, &d.v, j) || c.pos != c.v.at(i).start() {
+		return
+	}
+	for ok := true; ok; ok = c.v.shares(i, &d.v, j) {
+		n := 0
+		if i.chunk == 0 && j.chunk == 0 {
+			n = sameBranches(c.v.branches[i.branch:], d.v.branches[j.branch:])
+		}
+		if n > 0 {
+			i.branch, j.branch = i.branch+n, j.branch+n
+		} else {
+			i, j = c.v.next(i), d.v.next(j)
+		}
+	}
+	c.enter(i)
+	d.enter(j)
+}
+
+// shares reports whether the chunk at i is also the chunk of w at j.
+func (v *Version) shares(i place, w *Version, j place) bool {
+	a, b := v.at(i), w.at(j)
+	return a != nil && b != nil && a.base.is(b.base) && a.patch.is(b.patch) &&
+		(!a.evicted() || bytes.Equal(v.low(i), w.low(j)))
 }
 
 // skipEqual moves over the equal entries at i and j, and over as many that follow as it can compare

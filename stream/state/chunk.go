@@ -159,10 +159,7 @@ func (c *chunk) seek(key []byte, from spot) found {
 // value is that of a key that was sought, nil if it is not there.
 func (c *chunk) value(f found) []byte {
 	if f.inPatch {
-		if v := c.patch.value(f.patch); v[1] != deletes {
-			return v[markBytes:]
-		}
-		return nil
+		return written(c.patch.value(f.patch))
 	}
 	if f.inBase {
 		return c.base.value(f.base)

@@ -81,3 +81,18 @@ func (p page) touch(to int) (read byte) {
 	}
 	return read
 }
+
+// maxTouchedKeys is the most keys for which reading all at once is faster than a binary search that
+// waits for one after the other.
+const maxTouchedKeys = 64
+
+// touchKeys reads the first byte of the keys from..to-1. The result keeps the reads from being
+// optimised away.
+//
+//go:noinline
+func (p page) touchKeys(from, to int) (read byte) {
+	for at, end := p.places(from), p.places(to); at < end; at += 2 * word {
+		read ^= p[min(int(p.number(at)), len(p)-1)] // the last entry may be empty
+	}
+	return read
+}

@@ -82,6 +82,8 @@ func (p page) seek(key []byte, from int) (i int, found bool) {
 			lo, hi = hi+1, hi+step
 		}
 		hi = min(hi, n)
+	} else if lo, hi = p.tied(heads, n, h); hi-lo > 2 && hi-lo <= maxTouchedKeys {
+		p.touchKeys(lo, hi)
 	}
 	for lo < hi {
 		mid := int(uint(lo+hi) / 2)
@@ -94,6 +96,21 @@ func (p page) seek(key []byte, from int) (i int, found bool) {
 		}
 	}
 	return lo, false
+}
+
+// tied returns the range of the n entries whose head is h.
+func (p page) tied(heads, n int, h uint32) (lo, hi int) {
+	for hi = n; lo < hi; {
+		if mid := int(uint(lo+hi) / 2); p.number(heads+word*mid) < h {
+			lo = mid + 1
+		} else {
+			hi = mid
+		}
+	}
+	for hi < n && p.number(heads+word*hi) == h {
+		hi++
+	}
+	return lo, hi
 }
 
 // compare compares key i, first by its head, with a key of head h.
