@@ -22,6 +22,17 @@ func (l *counts) Reset(groups int) { l.local = zeroed(l.local, groups) }
 
 // Add implements Linear.
 func (l *counts) Add(in *Input) {
+	if in.Filter != nil && in.Arg == nil && in.Extra == nil {
+		// A branch on the filter would often be mispredicted.
+		for i, g := range in.Of {
+			w := in.weight(i)
+			if in.Filter.Ints[i] == 0 {
+				w = 0
+			}
+			l.local[g] += w
+		}
+		return
+	}
 	for i, g := range in.Of {
 		if in.takes(i) {
 			l.local[g] += in.weight(i)
@@ -51,6 +62,15 @@ func (l *counts) Append(dst []byte) []byte { return binary.AppendVarint(dst, l.n
 // Result implements Linear.
 func (l *counts) Result(aggregates.ID, value.Type) (value.Datum, *value.Error) {
 	return value.NewInt8(l.now), nil
+}
+
+// CountOf returns the count that a Linear has in hand, or nil if it is not a plain count. Reading
+// it is much cheaper than Result.
+func CountOf(l Linear) *int64 {
+	if c, ok := l.(*counts); ok {
+		return &c.now
+	}
+	return nil
 }
 
 func cutVarint(b []byte) (int64, []byte) {

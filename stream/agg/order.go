@@ -78,13 +78,13 @@ func (o Order) Equal(p Order) bool {
 }
 
 // Takes reports whether row i takes part.
-func (o Order) Takes(cols []*value.Vec, i int) bool {
+func (o *Order) Takes(cols []*value.Vec, i int) bool {
 	return (o.Filter < 0 || cols[o.Filter].Ints[i] != 0) &&
 		(o.Nulls || !cols[o.Args[0]].IsNull(i)) && !(o.Extra && cols[o.Args[1]].IsNull(i))
 }
 
 // AppendKey appends the key of row i.
-func (o Order) AppendKey(dst []byte, cols []*value.Vec, i int) []byte {
+func (o *Order) AppendKey(dst []byte, cols []*value.Vec, i int) []byte {
 	for _, k := range o.Keys {
 		dst = AppendSortKey(dst, k, cols[k.Col], i)
 	}
@@ -95,7 +95,7 @@ func (o Order) AppendKey(dst []byte, cols []*value.Vec, i int) []byte {
 }
 
 // appendForm appends what tells row i apart from equal rows.
-func (o Order) appendForm(dst []byte, cols []*value.Vec, i int) []byte {
+func (o *Order) appendForm(dst []byte, cols []*value.Vec, i int) []byte {
 	scaled := func(a int) bool { return cols[a].HasScaledJSONAt(i) }
 	if o.Exact || o.Scaled && slices.ContainsFunc(o.Args, scaled) {
 		return o.appendRow(dst, cols, i)
@@ -104,14 +104,14 @@ func (o Order) appendForm(dst []byte, cols []*value.Vec, i int) []byte {
 }
 
 // AppendRest appends what the run keeps of row i beside its key.
-func (o Order) AppendRest(dst []byte, cols []*value.Vec, i int) []byte {
+func (o *Order) AppendRest(dst []byte, cols []*value.Vec, i int) []byte {
 	if !o.Carry {
 		return dst
 	}
 	return o.appendRow(dst, cols, i)
 }
 
-func (o Order) appendRow(dst []byte, cols []*value.Vec, i int) []byte {
+func (o *Order) appendRow(dst []byte, cols []*value.Vec, i int) []byte {
 	var at [2]*value.Vec
 	for k, a := range o.Args {
 		at[k] = cols[a]

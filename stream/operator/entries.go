@@ -17,14 +17,25 @@ type Entries struct {
 	Rows    []int32
 	Weights []int64
 
-	items []item   // memory of Sort
-	ctx   *Context // of a query that may be ended, else nil
+	items  []item         // memory of Sort
+	writes []state.Change // memory of AddTo
+	ctx    *Context       // of a query that may be ended, else nil
 }
 
 // NewEntries returns an empty list with room for n keys.
 func (c *Context) NewEntries(n, keySize int) *Entries {
 	e := NewEntries(n, keySize)
 	e.watched(c)
+	return e
+}
+
+// ReuseEntries is NewEntries in the memory of a list that an operator keeps as Scratch, if there is
+// one. A query gets new memory, because its reservation ends with the step.
+func (c *Context) ReuseEntries(e *Entries, n, keySize int) *Entries {
+	if e == nil || c.Watch != nil {
+		return c.NewEntries(n, keySize)
+	}
+	e.reserve(n, keySize)
 	return e
 }
 
@@ -83,7 +94,9 @@ func (e *Entries) Close(row int, weight int64) {
 const entryBytes = 52
 
 // Memory returns the size of the list's buffers.
-func (e *Entries) Memory() int { return cap(e.Arena) + entryBytes*cap(e.ends) }
+func (e *Entries) Memory() int {
+	return cap(e.Arena) + entryBytes*cap(e.ends) + state.ChangeBytes*cap(e.writes)
+}
 
 func (e *Entries) Key(i int32) []byte {
 	start := uint32(0)

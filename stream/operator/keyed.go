@@ -17,8 +17,14 @@ type Keyed struct {
 }
 
 // AddTo adds the weights of the consolidated entries to a state, and returns the resulting writes.
+// They are valid until the next call for the same Entries.
 func (k Keyed) AddTo(r *state.Runs) []state.Change {
-	writes := make([]state.Change, len(k.Order))
+	if len(k.Order) == 0 {
+		return nil
+	}
+	clear(k.Entries.writes) // stale ones would keep an outgrown arena in memory
+	k.Entries.writes = Resize(k.Entries.writes, len(k.Order))
+	writes := k.Entries.writes
 	for i, at := range k.Order {
 		writes[i].Key = k.Entries.Key(at)
 	}

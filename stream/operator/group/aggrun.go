@@ -80,9 +80,12 @@ func (r *groupRun) step(ctx *operator.Context, b *batch.Batch, of []int32, t *op
 // passing are the filters that let row i in.
 func (r *groupRun) passing(b *batch.Batch, i int) (passes uint64) {
 	for f, col := range r.filters {
-		if col < 0 || b.Cols[col].Ints[i] != 0 {
-			passes |= 1 << f
+		bit := uint64(1)
+		if col >= 0 { // without a branch on the value, which would often be mispredicted
+			v := b.Cols[col].Ints[i]
+			bit = uint64(v|-v) >> 63
 		}
+		passes |= bit << (f % maxFilters)
 	}
 	return passes
 }

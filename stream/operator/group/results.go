@@ -32,6 +32,7 @@ type groupResult struct {
 	d         value.Datum
 	key, rest []byte // nil: NULL
 	group     int32  // an ordered call: the local group that d belongs to, -1: none
+	count     *int64 // set if the result is a count, which needs neither d nor find
 }
 
 func (a *Aggregate) emitter(ctx *operator.Context, in *batch.Batch, groups int) *emitter {
@@ -45,6 +46,12 @@ func (a *Aggregate) emitter(ctx *operator.Context, in *batch.Batch, groups int) 
 	for c, call := range a.calls {
 		o.results = append(o.results, value.NewVec(call.Type, 2*groups))
 		o.now[c].group = -1
+		switch from := a.from[c]; from.kind {
+		case fromRows:
+			o.now[c].count = &a.now.rows
+		case fromSum:
+			o.now[c].count = agg.CountOf(a.sums[from.at].Linear)
+		}
 	}
 	return o
 }
@@ -70,6 +77,9 @@ func (a *Aggregate) cursors(before bool) []state.Cursor {
 // the whole group to the error relation. Cursors only move forward: groups come in key order.
 func (o *emitter) emit(key []byte, g int32, weight int64) {
 	for c := range o.a.calls {
+		if o.now[c].count != nil {
+			continue
+		}
 		if err := o.find(c, key, g, weight); err != nil {
 			o.fail(g, o.a.calls[c].Name, err.SQLState, weight)
 			return
@@ -77,6 +87,8 @@ func (o *emitter) emit(key []byte, g int32, weight int64) {
 	}
 	for c, from := range o.a.from {
 		switch n := &o.now[c]; {
+		case n.count != nil:
+			o.results[c].AppendInt(*n.count)
 		case from.kind != fromFirst && from.kind != fromEnd:
 			o.ctx.Allocate(int64(min(len(n.d.S), agg.MaxResult))) // its Meter has counted the rest
 			appendResult(o.results[c], &n.d)
@@ -115,8 +127,6 @@ func (o *emitter) find(c int, key []byte, g int32, weight int64) (err *value.Err
 		cursor = &o.after[c]
 	}
 	switch from.kind {
-	case fromRows:
-		n.d = value.NewInt8(a.now.rows)
 	case fromSum:
 		call.ChargeLinear()
 		n.d, err = a.sums[from.at].Result(call.Func, call.Type)

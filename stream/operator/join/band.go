@@ -227,6 +227,9 @@ func (w *sliding) slide(lo, hi int64) {
 	w.cur.Seek(w.at(lo))
 	for w.at(hi); ; w.cur.Next() {
 		k, stored, ok := w.cur.Under(w.prefix)
+		if !ok {
+			hi = math.MaxInt64 // the key has no further rows, so its later entries need not seek
+		}
 		if !ok || !upTo(k, w.key) {
 			break
 		}

@@ -62,7 +62,20 @@ func newPairing(s JoinSpec) pairing {
 }
 
 // NewJoin returns an inner join.
-func NewJoin(s JoinSpec) *Join { return &Join{newPairing(s)} }
+func NewJoin(s JoinSpec) *Join {
+	j := &Join{newPairing(s)}
+	j.ReleaseScratch()
+	return j
+}
+
+// ScratchBytes implements operator.Scratch.
+func (j *Join) ScratchBytes() int { return j.left.scratchBytes() + j.right.scratchBytes() }
+
+// ReleaseScratch implements operator.Scratch.
+func (j *Join) ReleaseScratch() {
+	j.left.resetScratch()
+	j.right.resetScratch()
+}
 
 // Name implements Operator.
 func (j *Join) Name() string { return "join" }
@@ -80,6 +93,7 @@ func (j *Join) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	oldLeft := j.left.rows.Version()
 	a := j.left.absorb(ctx, in[0].Rows)
 	b := j.right.absorb(ctx, in[1].Rows)
+	allNew := j.left.rows.Version().Len()-oldLeft.Len() == len(a.Order)
 	var parts []*batch.Batch
 	if p := j.match(ctx, a, j.right.rows.Version(), false); p != nil {
 		parts = append(parts, p)
@@ -89,11 +103,12 @@ func (j *Join) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	}
 	out := operator.Delta{Marks: j.outMarks(in)}
 	if len(parts) > 0 {
-		var pairs *batch.Batch
-		if len(parts) == 1 { // entries of a netted delta and of a run: each is there once
-			pairs = parts[0].Distinct()
+		// Within a part each pair occurs once. It can be in both only if its left row is in a and A.
+		pairs := batch.Concat(j.types, parts...)
+		if len(parts) == 1 || allNew {
+			pairs = pairs.Distinct()
 		} else {
-			pairs = batch.Concat(j.types, parts...).Consolidate()
+			pairs = pairs.Consolidate()
 		}
 		if sel, all := j.judge(ctx, pairs); !all {
 			pairs = pairs.Select(sel)

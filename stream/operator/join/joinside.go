@@ -26,7 +26,27 @@ type side struct {
 	counted bool  // an entry also has the weight of what its row matches
 	types   []value.Type
 	rows    state.Runs
+
+	// Memory that steps reuse. Both are nil unless the operator is an operator.Scratch.
+	scratch *operator.Entries // for the delta
+	decoded []*value.Vec      // for the rows that a probe reads
 }
+
+// resetScratch gives the side new, empty memory for reuse.
+func (s *side) resetScratch() {
+	s.scratch, s.decoded = new(operator.Entries), batch.NewBuilder(s.types, 0).Cols
+}
+
+func (s *side) scratchBytes() int {
+	n := s.scratch.Memory()
+	for _, c := range s.decoded {
+		n += cap(c.Bytes) + 4*cap(c.Offs) + 8*(cap(c.Ints)+cap(c.Floats)) + 24*(cap(c.Decs)+cap(c.Ivs))
+	}
+	return n
+}
+
+// timeKeyBytes is the length of a time or a bucket in a key.
+const timeKeyBytes = 9
 
 // sort encodes a delta.
 func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
@@ -34,16 +54,20 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 		return operator.Keyed{}
 	}
 	ctx.Sorting(b)
-	k := operator.Keyed{
-		Batch: b, Entries: ctx.NewEntries(b.Len, 48), Cuts: make([]uint32, 0, b.Len),
-	}
 	keys := make([]*value.Vec, len(s.keys))
 	for i, c := range s.keys {
 		keys[i] = b.Cols[c]
 	}
+	size := 1 + operator.KeySize(keys, b.Len)
+	if !s.bare {
+		size += operator.KeySize(b.Cols, b.Len)
+	}
 	var times *value.Vec
 	if s.time >= 0 {
-		times = b.Cols[s.time]
+		times, size = b.Cols[s.time], size+2*timeKeyBytes
+	}
+	k := operator.Keyed{
+		Batch: b, Entries: ctx.ReuseEntries(s.scratch, b.Len, size), Cuts: make([]uint32, 0, b.Len),
 	}
 	key, rows := row.NewEncoder(keys), row.NewEncoder(b.Cols)
 	for i := range b.Len {
@@ -98,7 +122,13 @@ type found struct {
 }
 
 func (s *side) found(ctx *operator.Context, capacity int) *found {
-	return &found{ctx: ctx, cols: batch.NewBuilder(s.types, capacity).Cols}
+	if s.decoded == nil || ctx.Watch != nil { // see operator.Context.ReuseEntries
+		return &found{ctx: ctx, cols: batch.NewBuilder(s.types, capacity).Cols}
+	}
+	for _, c := range s.decoded {
+		c.Reset()
+	}
+	return &found{ctx: ctx, cols: s.decoded}
 }
 
 // read appends an entry; head is how much of its key stands before the row. Every row that is read

@@ -132,10 +132,10 @@ func (k *keyEncoder) end(l *laid, begun []byte, at cut, i int) {
 	l.cuts = append(l.cuts, at)
 }
 
-// lay encodes a delta.
-func (o *Order) lay(ctx *operator.Context, b *batch.Batch) *laid {
+// lay encodes a delta, in the memory of scratch unless that is nil.
+func (o *Order) lay(ctx *operator.Context, b *batch.Batch, scratch *operator.Entries) *laid {
 	k := o.encoder(b)
-	l := &laid{b: b, e: ctx.NewEntries(b.Len, k.size), cuts: make([]cut, 0, b.Len)}
+	l := &laid{b: b, e: ctx.ReuseEntries(scratch, b.Len, k.size), cuts: make([]cut, 0, b.Len)}
 	for i := range b.Len {
 		begun, at := k.begin(l.e.Arena, i)
 		k.end(l, begun, at, i)

@@ -54,7 +54,7 @@ func TestKeysOrderAsValues(t *testing.T) {
 				want = value.CompareNulls(a[i], b[i], false)
 			}
 		}
-		l := o.lay(&operator.Context{}, batch.New(valuetest.Columns(types, [][]value.Datum{a, b})))
+		l := o.lay(&operator.Context{}, batch.New(valuetest.Columns(types, [][]value.Datum{a, b})), nil)
 		ka, kb := l.e.Key(0), l.e.Key(1)
 		if c := bytes.Compare(ka[:l.cuts[0].row], kb[:l.cuts[1].row]); c != want {
 			t.Fatalf("%v and %v compare %d, their keys %d\n%x\n%x", a, b, want, c, ka, kb)

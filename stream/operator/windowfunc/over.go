@@ -176,7 +176,7 @@ func (o *Over) States() []state.Operator {
 func (o *Over) Step(ctx *operator.Context, in []operator.Delta) operator.Delta {
 	out := operator.Delta{Marks: orderMarks(&o.spec.Order, o.spec.Timed, len(o.types), in[0].Marks)}
 	if b := in[0].Rows; b != nil {
-		l := o.spec.lay(ctx, b)
+		l := o.spec.lay(ctx, b, nil)
 		o.rows.Version().Prefetch(len(l.order), l.key)
 		w := newOverWalk(ctx, o, l)
 		for i := 0; i < len(l.order); {

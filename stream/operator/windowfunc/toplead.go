@@ -16,10 +16,10 @@ import (
 func (t *TopN) lay(ctx *operator.Context, b *batch.Batch) *laid {
 	if !t.spec.AppendOnly || t.rest || t.bound == math.MaxInt64 ||
 		slices.ContainsFunc(b.Weights, func(w int64) bool { return w <= 0 }) {
-		return t.spec.lay(ctx, b)
+		return t.spec.lay(ctx, b, &t.keys)
 	}
 	k := t.spec.encoder(b)
-	all := &laid{e: ctx.NewEntries(b.Len, k.front), cuts: make([]cut, b.Len)}
+	all := &laid{e: ctx.ReuseEntries(&t.fronts, b.Len, k.front), cuts: make([]cut, b.Len)}
 	for i := range b.Len {
 		all.e.Arena, all.cuts[i] = k.begin(all.e.Arena, i)
 		all.e.Close(i, 1)
@@ -27,7 +27,7 @@ func (t *TopN) lay(ctx *operator.Context, b *batch.Batch) *laid {
 	all.order = all.e.Sorted()
 	rows, ends := t.leading(all)
 
-	l := &laid{b: b, e: ctx.NewEntries(len(rows), k.size), cuts: make([]cut, 0, len(rows))}
+	l := &laid{b: b, e: ctx.ReuseEntries(&t.keys, len(rows), k.size), cuts: make([]cut, 0, len(rows))}
 	for n, i := range rows {
 		k.end(l, append(l.e.Arena, all.e.Key(i)...), all.cuts[i], int(i))
 		rows[n] = int32(n)

@@ -21,7 +21,7 @@ func TestLeftOutRowsChangeNothing(t *testing.T) {
 		ctx := &operator.Context{MaxRows: 1 << 30, Env: fn.Env{Meter: fn.NewMeter(1, 1<<40)}}
 		l := top.lay(ctx, b)
 		if all == 1 {
-			l = top.spec.lay(ctx, b)
+			l = top.spec.lay(ctx, b, nil)
 		}
 		walked[all] += len(l.order)
 		out := top.walk(ctx, l)

@@ -50,7 +50,15 @@ type TopN struct {
 	skip  int64 // nor do the first rows
 	rest  bool  // the output is what does not pass
 	rows  state.Runs
+
+	fronts, keys operator.Entries // memory of lay
 }
+
+// ScratchBytes implements operator.Scratch.
+func (t *TopN) ScratchBytes() int { return t.fronts.Memory() + t.keys.Memory() }
+
+// ReleaseScratch implements operator.Scratch.
+func (t *TopN) ReleaseScratch() { t.fronts, t.keys = operator.Entries{}, operator.Entries{} }
 
 // NewTopN returns the operator.
 func NewTopN(s TopNSpec) *TopN {
