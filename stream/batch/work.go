@@ -20,19 +20,19 @@ func (b *Batch) Work() int64 {
 // nil if that is zero for all rows.
 func Extra(cols []*value.Vec) []int32 {
 	var wide []*value.Vec
-	longest := uint32(0) // an upper bound on the size of a row
+	total := 0
 	for _, c := range cols {
-		if c.Type.Kind.Class() != value.ClassBytes || c.Len() == 0 {
-			continue
+		if c.Type.Kind.Class() == value.ClassBytes && c.Len() > 0 {
+			wide, total = append(wide, c), total+int(c.Offs[c.Len()]-c.Offs[0])
 		}
-		bits, from := uint32(0), c.Offs[0]
-		for _, to := range c.Offs[1 : c.Len()+1] {
-			bits |= to - from // the OR of all lengths is an upper bound on their maximum
-			from = to
-		}
-		wide, longest = append(wide, c), longest+min(bits, WorkBytes)
 	}
-	if longest < WorkBytes {
+	if total < WorkBytes {
+		return nil
+	}
+	// No row is wide if no group of neighbours is. Groups of half the limit on average mostly show
+	// that.
+	stride := max(1, WorkBytes/2*wide[0].Len()/total)
+	if widest(wide, stride) < WorkBytes || stride > 1 && widest(wide, 1) < WorkBytes {
 		return nil
 	}
 	out := make([]int32, wide[0].Len())
@@ -44,4 +44,17 @@ func Extra(cols []*value.Vec) []int32 {
 		out[i] = int32(size / WorkBytes)
 	}
 	return out
+}
+
+// widest returns an upper bound on the bytes in each group of stride rows.
+func widest(cols []*value.Vec, stride int) (size int) {
+	for _, c := range cols {
+		offs := c.Offs[:c.Len()+1]
+		longest, from := uint32(0), offs[0]
+		for i := stride; i < len(offs); i += stride {
+			longest, from = max(longest, offs[i]-from), offs[i]
+		}
+		size += int(max(longest, offs[len(offs)-1]-from))
+	}
+	return size
 }

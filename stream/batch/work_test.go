@@ -32,3 +32,24 @@ func TestWideRowsAreMoreWork(t *testing.T) {
 		}
 	}
 }
+
+// TestOneWideRowAmongShortOnes puts a row at and below the limit in every position, since Extra
+// first examines groups of rows.
+func TestOneWideRowAmongShortOnes(t *testing.T) {
+	const rows = 300
+	for wide := range rows {
+		for extra, size := range []int{WorkBytes - 1, WorkBytes} {
+			c := value.NewVec(value.Of(value.Text), 0)
+			for i := range rows {
+				if i == wide {
+					c.AppendBytes(make([]byte, size))
+				} else {
+					c.AppendBytes(make([]byte, i%3))
+				}
+			}
+			if got := (&Batch{Cols: []*value.Vec{c}, Len: rows}).Work(); got != int64(rows+extra) {
+				t.Fatalf("%d bytes in row %d: work %d", size, wide, got)
+			}
+		}
+	}
+}
