@@ -48,6 +48,7 @@ func boolFunctions() []*fn.Form {
 	return fs
 }
 
+//go:noinline // if it were inlined, the calls in its closures would not be
 func nullTest(name string, k value.Kind, want bool) *fn.Form {
 	return fn.Define(name, value.Bool,
 		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {

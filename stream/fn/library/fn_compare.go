@@ -131,6 +131,8 @@ func comparison(name string, k value.Kind, compare comparator, ok [3]bool) *fn.F
 
 // compareDecimals returns a kernel that compares coefficients directly if the scales are equal. A
 // constant is first rescaled to match the first row, since all rows usually have the same scale.
+//
+//go:noinline // if it were inlined, the calls in its closures would not be
 func compareDecimals(truth [3]int64) fn.Kernel {
 	return func(c *fn.KernelCall) {
 		a, b := c.Args[0], c.Args[1]
@@ -157,6 +159,8 @@ func compareDecimals(truth [3]int64) fn.Kernel {
 
 // compareInts returns the kernel for an integer comparison. The two most common, = and <, have
 // specialised loops; the others use the truth table.
+//
+//go:noinline // if it were inlined, the calls in its closures would not be
 func compareInts(name string, truth [3]int64) fn.Kernel {
 	switch name {
 	case "eq":
@@ -164,9 +168,7 @@ func compareInts(name string, truth [3]int64) fn.Kernel {
 			a, b := c.Args[0], c.Args[1]
 			x, y, out := a.Vec.Ints, b.Vec.Ints, c.Out.Ints
 			for i := range out {
-				if x[i&a.Mask] == y[i&b.Mask] {
-					out[i] = 1
-				}
+				out[i] = oneIf(x[i&a.Mask] == y[i&b.Mask])
 			}
 		}
 	case "lt":
@@ -174,9 +176,7 @@ func compareInts(name string, truth [3]int64) fn.Kernel {
 			a, b := c.Args[0], c.Args[1]
 			x, y, out := a.Vec.Ints, b.Vec.Ints, c.Out.Ints
 			for i := range out {
-				if x[i&a.Mask] < y[i&b.Mask] {
-					out[i] = 1
-				}
+				out[i] = oneIf(x[i&a.Mask] < y[i&b.Mask])
 			}
 		}
 	}
@@ -185,15 +185,17 @@ func compareInts(name string, truth [3]int64) fn.Kernel {
 		x, y, out := a.Vec.Ints, b.Vec.Ints, c.Out.Ints
 		for i := range out {
 			p, q := x[i&a.Mask], y[i&b.Mask]
-			r := 1
-			if p < q {
-				r = 0
-			} else if p > q {
-				r = 2
-			}
-			out[i] = truth[r]
+			out[i] = truth[oneIf(p >= q)+oneIf(p > q)]
 		}
 	}
+}
+
+// oneIf compiles to no branch, which the outcome of a comparison would often mispredict.
+func oneIf(b bool) int64 {
+	if b {
+		return 1
+	}
+	return 0
 }
 
 func distinctTest(name string, k value.Kind, want bool) *fn.Form {

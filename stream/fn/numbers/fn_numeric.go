@@ -71,6 +71,7 @@ func numericFunctions() []*fn.Form {
 
 func clampScale(n int64) int { return int(max(min(n, 1000), -1000)) }
 
+//go:noinline // if it were inlined, the calls in its closures would not be
 func numericBinary(
 	name string, op func(a, b value.Decimal) (value.Decimal, *value.Error),
 ) *fn.Form {

@@ -1,6 +1,8 @@
 package texts
 
 import (
+	"encoding/binary"
+	"math/bits"
 	"strings"
 	"unicode/utf8"
 
@@ -69,6 +71,8 @@ func right(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 }
 
 // measure defines a function that returns a count, such as the length, for a text or bytea.
+//
+//go:noinline // if it were inlined, the calls in its closures would not be
 func measure(name string, k value.Kind, count func([]byte) int) *fn.Form {
 	return fn.Define(name, value.Int4,
 		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -206,16 +210,28 @@ func searchFunctions() []*fn.Form {
 }
 
 // appendPart is the appender for split_part. Fields are usually short, so it finds a one-byte
-// separator with an inline loop rather than a function call.
+// separator with an inline loop over words rather than a function call.
 func appendPart(_ *fn.Context, dst []byte, args []fn.Operand, i int) ([]byte, *value.Error) {
 	s, sep, n := args[0].Text(i), args[1].Text(i), args[2].Vec.Ints[i&args[2].Mask]
 	if len(sep) != 1 || n <= 0 {
 		part, err := splitPart(string(s), string(sep), n)
 		return append(dst, part...), err
 	}
-	from := 0
-	for at, c := range s {
-		if c != sep[0] {
+	from, at := 0, 0
+	for ; at+8 <= len(s); at += 8 {
+		const low = 0x7F7F7F7F7F7F7F7F
+		x := binary.LittleEndian.Uint64(s[at:]) ^ 0x0101010101010101*uint64(sep[0])
+		// found has a bit for each byte of x that is zero.
+		for found := ^(x&low + low | x | low); found != 0; found &= found - 1 {
+			end := at + bits.TrailingZeros64(found)/8
+			if n--; n == 0 {
+				return append(dst, s[from:end]...), nil
+			}
+			from = end + 1
+		}
+	}
+	for ; at < len(s); at++ {
+		if s[at] != sep[0] {
 			continue
 		}
 		if n--; n == 0 {

@@ -43,6 +43,8 @@ func isASCII[S fn.BytesOrString](s S) bool {
 
 // unicodeCase defines a case conversion. lo to hi are the ASCII letters that mapping changes, for
 // the ASCII fast path.
+//
+//go:noinline // if it were inlined, the calls in its closures would not be
 func unicodeCase(name string, lo, hi byte, mapping func(rune) rune) *fn.Form {
 	return textMap(name, func(s string) string {
 		return string(ctype.AppendMapped(nil, s, mapping))

@@ -514,6 +514,7 @@ func exactly(take func(*value.Datum) fields) func(*value.Datum) fields {
 	}
 }
 
+//go:noinline // if it were inlined, the calls in its closures would not be
 func timeFormat(k fn.Shape, take func(d *value.Datum) fields) *fn.Form {
 	return fn.Define("to_char", value.Text,
 		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
