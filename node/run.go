@@ -197,9 +197,8 @@ func (o *Options) openStore(onFailure func(error)) (*store.Store, error) {
 	if err := home.CheckBackend(o.Home, o.Backend); err != nil {
 		return nil, err
 	}
-	kv, err := store.Open(o.Backend, home.StoreName, home.Data(o.Home), store.Options{
-		OpenFiles: o.OpenTables, OnFailure: onFailure, CompressBulks: o.Ledger.Compress,
-	})
+	kv, err := store.Open(o.Backend, home.StoreName, home.Data(o.Home),
+		store.Options{OpenFiles: o.OpenTables, OnFailure: onFailure})
 	if err != nil {
 		return nil, home.Running(o.Home, fmt.Errorf("opening the ledger's store: %w", err))
 	}

@@ -134,12 +134,9 @@ func (b *pebbleBulk) table(class byte) (*bulkTable, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := b.p.opts.MakeWriterOptions(0, b.p.db.FormatMajorVersion().MaxTableFormat())
-	if !b.p.compressBulks { // Snappy takes half of a checkpoint's time
-		options.Compression = sstable.NoCompression
-	}
-	file := tableFile{f, bufio.NewWriterSize(f, tableBuffer)}
-	t := &bulkTable{class: class, w: sstable.NewWriter(file, options)}
+	format := b.p.db.FormatMajorVersion().MaxTableFormat()
+	t := &bulkTable{class: class, w: sstable.NewWriter(
+		tableFile{f, bufio.NewWriterSize(f, tableBuffer)}, b.p.opts.MakeWriterOptions(0, format))}
 	b.tables, b.paths = append(b.tables, t), append(b.paths, path)
 	return t, nil
 }

@@ -43,9 +43,6 @@ type Options struct {
 	MemTableSize int64 // bytes of one memtable; MemTableSizeDefault
 	OpenFiles    int   // tables that are kept open; OpenFilesDefault
 	ReadOnly     bool  // nothing is written, and the store must exist
-	// CompressBulks compresses the tables of a Bulk when they are written. Otherwise their entries
-	// are compressed only if a compaction rewrites them. For Pebble only.
-	CompressBulks bool
 
 	// OnFailure, if set, is called with an ErrFailed when the store fails, which a read or background
 	// work can also cause. It may be called more than once, and must not block.

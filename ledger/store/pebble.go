@@ -30,8 +30,6 @@ type pebbleDB struct {
 	onFailure func(error) // may be nil
 	//weir:goroutine waits for the disk; no answer depends on it
 	dead chan struct{} // closed at the first failure
-
-	compressBulks bool // see Options
 }
 
 // compactions is the number of compactions that may run at once.
@@ -48,7 +46,7 @@ func openPebble(name, dir string, o Options) (dbm.DB, error) {
 	//weir:goroutine waits for the disk; no answer depends on it
 	p := &pebbleDB{path: path, onFailure: o.OnFailure, dead: make(chan struct{})}
 	po := p.options(o)
-	p.opts, p.fs, p.compressBulks = po, o.FS, o.CompressBulks
+	p.opts, p.fs = po, o.FS
 	defer po.Cache.Unref()
 	defer func() { _ = po.TableCache.Unref() }() // the last reference only if no table was opened
 	err := checkManifests(o.FS, path)

@@ -174,23 +174,3 @@ func TestCrash(t *testing.T) {
 		t.Fatalf("a read after the crash gives %v", err)
 	}
 }
-
-func TestCompressBulks(t *testing.T) {
-	const size = 1 << 20
-	for _, compress := range []bool{false, true} {
-		kv, err := OpenPebbleWith("s", t.TempDir(), Options{CompressBulks: compress})
-		if err != nil {
-			t.Fatal(err)
-		}
-		b := kv.Bulk()
-		err = errors.Join(b.Set([]byte("k"), make([]byte, size)), b.Commit())
-		value, _, readErr := kv.Get([]byte("k"))
-		totals, totalsErr := kv.Totals()
-		if err := errors.Join(err, readErr, totalsErr, kv.Close()); err != nil {
-			t.Fatal(err)
-		}
-		if len(value) != size || totals.Tables < size != compress {
-			t.Errorf("compress %v: read %d bytes from tables of %d", compress, len(value), totals.Tables)
-		}
-	}
-}

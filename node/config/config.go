@@ -225,33 +225,26 @@ func (c *Config) Text() string {
 		c.Storage.Backend)
 	set("Number of table files that each store keeps open. 0: 1000.", "open_tables",
 		c.Storage.OpenTables)
-	c.Ledger.write(&b)
-	return b.String()
-}
-
-func (l *Ledger) write(b *strings.Builder) {
-	set := func(comment, key string, value any) { writeSetting(b, comment, key, value) }
 	b.WriteString("# History that this node retains, and its memory limits.\n[ledger]\n")
 	set("Number of heights below the last checkpoint that AS OF HEIGHT can read.", "history_blocks",
-		l.HistoryBlocks)
-	set("Size of the page cache, in MiB.", "cache_mib", l.CacheMiB)
+		c.Ledger.HistoryBlocks)
+	set("Size of the page cache, in MiB.", "cache_mib", c.Ledger.CacheMiB)
 	set("Memory limit for the state of views, in MiB; the rest stays on disk. 0: automatic.",
-		"state_mib", l.StateMiB)
+		"state_mib", c.Ledger.StateMiB)
 	set("Blocks between snapshots for joining nodes. Use the same value on all nodes. 0: off.",
-		"snapshot_blocks", l.SnapshotBlocks)
+		"snapshot_blocks", c.Ledger.SnapshotBlocks)
 	set("Maximum number of frozen copies, which maintenance commands read while the node runs.",
-		"frozen_copies", l.FrozenCopies)
-	set("Compress checkpoints. Busy views need half the disk and a tenth more CPU time.",
-		"compress", l.Compress)
+		"frozen_copies", c.Ledger.FrozenCopies)
 	b.WriteString("# A lower history_blocks for individual tables and views.\n")
-	if len(l.Relations) == 0 {
+	if len(c.Ledger.Relations) == 0 {
 		b.WriteString("# [ledger.relations]\n# positions = 1000\n")
-		return
+		return b.String()
 	}
 	b.WriteString("[ledger.relations]\n")
-	list, err := toml.Marshal(l.Relations) // names may need quotes of its own kind
+	list, err := toml.Marshal(c.Ledger.Relations) // names may need quotes of its own kind
 	invariant.Check(err == nil, "a map of numbers: %v", err)
 	b.Write(list)
+	return b.String()
 }
 
 func writeSetting(b *strings.Builder, comment, key string, value any) {

@@ -17,8 +17,6 @@ type Ledger struct {
 	SnapshotBlocks uint64 `toml:"snapshot_blocks"`
 	// FrozenCopies is how many frozen copies of the home there can be at a time.
 	FrozenCopies int `toml:"frozen_copies"`
-	// Compress trades processor time for disk space by compressing checkpoints as they are written.
-	Compress bool `toml:"compress"`
 	// Relations has HistoryBlocks for single stored relations, by name, of which less is to be kept.
 	Relations map[string]uint64 `toml:"relations"`
 }
