@@ -21,6 +21,7 @@ type pacemaker struct {
 	missed     map[string]int // consecutive commits missed, by validator address
 	blockTime  time.Time      // of the previous block
 	lingerEnd  time.Time      // until then, a proposer with an empty mempool waits for a transaction
+	replying   time.Duration  // added to that for the many clients of a long block
 	active     bool           // the previous block had transactions, or changed consensus
 }
 
@@ -31,6 +32,8 @@ const (
 	// attendanceInterval is how often a busy network waits for the precommits of slow validators,
 	// which would otherwise be reported as silent, and eventually be jailed.
 	attendanceInterval = silentFor * 4 / 5
+	// maxReplying bounds the estimate of the time that a node takes to answer the clients of a block.
+	maxReplying = 50 * time.Millisecond
 )
 
 func newPacemaker(app abci.Application, n *Node, c *cfg.ConsensusConfig) *pacemaker {
@@ -58,6 +61,7 @@ func (p *pacemaker) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBl
 	t.apply(p.live)
 	if p.blockTime = r.Time; len(r.Txs) > 0 {
 		p.lingerEnd = time.Now().Add(t.linger)
+		p.replying = min(2*next.execution, maxReplying, t.propose/4)
 	}
 	p.active = len(r.Txs) > 0 || len(res.ValidatorUpdates) > 0 || res.ConsensusParamUpdates != nil
 	return res, nil
@@ -84,9 +88,13 @@ func (p *pacemaker) PrepareProposal(ctx context.Context, r *abci.RequestPrepareP
 		return &abci.ResponsePrepareProposal{}, nil
 	}
 	if arrival := p.node.pool.Awaited(); arrival != nil {
+		wait := time.Until(p.lingerEnd)
+		if p.node.pool.Empty() {
+			wait += p.replying
+		}
 		select {
 		case <-arrival:
-		case <-time.After(time.Until(p.lingerEnd)):
+		case <-time.After(wait):
 		}
 	}
 	return p.Application.PrepareProposal(ctx, r)

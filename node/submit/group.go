@@ -20,6 +20,10 @@ const (
 	// groupingLasts is how long grouping continues after that. Clients that wait for the same block
 	// all become idle at once, and would otherwise start each round without it.
 	groupingLasts = 200 * time.Millisecond
+	// With gatherFrom busy clients, a group waits up to maxGathering for those of the groups before
+	// it.
+	gatherFrom   = 64
+	maxGathering = 100 * time.Millisecond
 	// A group has at most maxGroupStatements statements of maxGroupedText bytes, and is sent once it
 	// has maxGroupBytes. It then fits the default transaction and block.
 	maxGroupStatements = 256
@@ -40,6 +44,10 @@ type grouper struct {
 	queue     []*write
 	bytes     int         // of the statements in queue
 	timer     *time.Timer // sends queue; nil if that is empty
+	opened    time.Time   // when the first of them came
+	seen      int         // the length of queue when timer last fired
+	inFlight  int         // groups
+	returning int         // clients that have their results, and are expected to send another statement
 	usualWork uint64      // a moving average of the work that a statement has used
 }
 
@@ -65,6 +73,7 @@ func (c *grouper) add(w *write) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
+	c.returning = max(0, c.returning-1)
 	if c.undecided++; c.undecided > groupFrom {
 		c.busyUntil = now.Add(groupingLasts)
 	}
@@ -82,11 +91,29 @@ func (c *grouper) enqueue(w *write) {
 	case len(c.queue) == maxGroupStatements || c.bytes >= maxGroupBytes:
 		c.flush()
 	case c.timer == nil:
-		c.timer = time.AfterFunc(linger, func() {
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			c.flush()
-		})
+		c.opened, c.seen = time.Now(), 0
+		c.timer = time.AfterFunc(linger, c.lingered)
+	case c.inFlight == 0 && c.returning == 0 && len(c.queue) >= gatherFrom:
+		c.flush()
+	}
+}
+
+// lingered sends the queue, unless it is gathering. Busy clients that wait for their results
+// otherwise split into sets that take turns, so that each statement waits for two blocks and
+// validators make twice as many.
+func (c *grouper) lingered() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	arriving := c.returning > 0 && (c.seen < len(c.queue) || c.undecided > len(c.queue))
+	switch {
+	case c.timer == nil: // it has been sent meanwhile
+	case c.undecided+c.returning >= gatherFrom && (c.inFlight > 0 || arriving) &&
+		time.Since(c.opened) < maxGathering:
+		c.seen = len(c.queue)
+		c.timer.Reset(linger)
+	default:
+		c.returning = 0
+		c.flush()
 	}
 }
 
@@ -98,6 +125,7 @@ func (c *grouper) flush() {
 	if len(c.queue) == 1 {
 		go c.g.sendAlone(c.queue[0])
 	} else if len(c.queue) > 1 {
+		c.inFlight++
 		go c.send(c.queue, c.usualWork)
 	}
 	c.queue, c.bytes, c.timer = nil, 0, nil
@@ -113,6 +141,11 @@ func (c *grouper) done() {
 // own, so that only the faulty ones fail.
 func (c *grouper) send(group []*write, usualWork uint64) {
 	g := c.g
+	defer func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.inFlight--
+	}()
 	if group = writepath.BeginAll(group); len(group) == 0 {
 		return
 	}
@@ -154,6 +187,7 @@ const firstStatementWork = 16 * tx.UndeclaredWork
 func (c *grouper) finish(group []*write, r app.TxResult) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.returning += len(group)
 	for i, w := range group {
 		op := &r.Ops[i]
 		own := app.TxResult{Hash: r.Hash, Rejected: op.Failure}
