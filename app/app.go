@@ -16,6 +16,7 @@ import (
 	"weir/app/pool"
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/internal/stages"
 	"weir/ledger"
 	"weir/ledger/store"
 	"weir/stream/engine"
@@ -78,8 +79,13 @@ type Config struct {
 	// nodes, rounded up to checkpoints; 0: none is offered. Nodes with the same number offer the
 	// same snapshots.
 	SnapshotBlocks uint64
-	// Each, if set, runs f for 0 to n-1 on several processors and returns when all are done.
+	// Each, if set, runs f for 0 to n-1 on several processors and returns when all are done. It must
+	// allow f to call it.
 	Each func(n int, f func(i int))
+	// Clock, if set, returns monotonic nanoseconds, by which the stages of blocks are timed. OnTimed,
+	// if set, is called with the times at the end of every Commit.
+	Clock   func() int64
+	OnTimed func(*stages.Times)
 }
 
 // App is the state machine behind CometBFT. FinalizeBlock, Commit and InitChain come one at a
@@ -177,7 +183,7 @@ func (a *App) openState() (led *ledger.Ledger, x *replicated.State, r *residency
 	cfg := a.cfg
 	opts := ledger.Options{
 		CrashPoint: cfg.CrashPoint, Versions: cfg.Versions, Window: cfg.Window, Shorter: a.shorter,
-		CacheBytes: cfg.CacheBytes, Go: cfg.Beside, Each: cfg.Each, Below: cfg.Below,
+		CacheBytes: cfg.CacheBytes, Go: cfg.Beside, Each: cfg.Each, Below: cfg.Below, Clock: cfg.Clock,
 	}
 	for {
 		if led, err = ledger.Open(cfg.Store, opts); err != nil {

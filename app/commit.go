@@ -7,6 +7,7 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/internal/invariant"
+	"weir/internal/stages"
 )
 
 // Commit publishes the executed block to readers and acknowledges it. Only a block with a
@@ -15,6 +16,9 @@ func (a *App) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit
 	b := a.pending
 	invariant.Check(b != nil, "Commit without a block")
 	a.pending = nil
+	task := b.Task()
+	task.Resume()
+	task.Enter(stages.Commit)
 	did := b.Summary()
 	if err := a.saveDroppedErasures(did.Height); err != nil {
 		return nil, fmt.Errorf("committing block %d: %w", did.Height, err)
@@ -39,6 +43,9 @@ func (a *App) Commit(context.Context, *abci.RequestCommit) (*abci.ResponseCommit
 	a.executed = false
 	a.running.Unlock()
 	low, err := a.retainHeight()
+	if a.cfg.OnTimed != nil {
+		a.cfg.OnTimed(new(task.Pause()))
+	}
 	return &abci.ResponseCommit{RetainHeight: low}, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"weir/app/members"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/stages"
 )
 
 // This file contains panics during block execution. A panic during the validation of a transaction,
@@ -85,10 +86,15 @@ func (a *App) attempt(r *abci.RequestFinalizeBlock, c culprits) (res attempt, er
 		return res, err
 	}
 	defer func() { res.panicked = invariant.Contain(recover()) }()
+	b.Task().Enter(stages.Decode)
+	opened := a.openAhead(b, r.Txs)
+	b.DecodeAhead(opened)
+	b.Task().Enter(stages.Transactions)
 	for i, raw := range r.Txs {
 		res.begun = i + 1
-		a.deliver(b, raw, c.rejection(i))
+		a.deliver(b, raw, opened[i], c.rejection(i))
 	}
+	b.Task().Enter(stages.Maintenance)
 	res.updates = b.RunGovernance()
 	b.Finish()
 	return res, nil

@@ -16,6 +16,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/stages"
 	"weir/protocol"
 	"weir/protocol/feature"
 )
@@ -40,6 +41,7 @@ func (a *App) FinalizeBlock(_ context.Context, r *abci.RequestFinalizeBlock) (
 		return nil, err
 	}
 	b, changes := done.block, done.updates
+	defer b.Task().Pause() // until Commit
 	b.Seal()
 	a.pending = b
 	a.pressure.observe(a.state, b)
@@ -121,10 +123,33 @@ func consensusParams(version uint32, p *auth.Parameters) *cmtproto.ConsensusPara
 	return out
 }
 
-// deliver decodes and verifies a transaction before it is judged. What does not decode, or is not
-// signed, has no author: it leaves no trace at all.
-func (a *App) deliver(b *execute.Block, raw []byte, skip *execute.Exclusion) {
-	t, err := a.verifier(a.state.TxLimits()).Open(raw)
+// maxOpenTasks limits the tasks of openAhead. One for each transaction would cost more than finding
+// it in the verifier's cache, which has most of them unless the block is being replayed.
+const maxOpenTasks = 64
+
+// openAhead decodes and verifies the transactions of a block in parallel. An element of the result
+// is nil if that fails or panics, which deliver repeats in the transaction's turn.
+func (a *App) openAhead(b *execute.Block, raws [][]byte) []*tx.Tx {
+	verifier, opened := a.verifier(a.state.TxLimits()), make([]*tx.Tx, len(raws))
+	tasks := min(maxOpenTasks, len(raws))
+	b.Task().Run(tasks, func(_ *stages.Task, first int) {
+		defer func() { invariant.Contain(recover()) }()
+		for i := first; i < len(raws); i += tasks {
+			if t, err := verifier.Open(raws[i]); err == nil {
+				opened[i] = t
+			}
+		}
+	})
+	return opened
+}
+
+// deliver executes a transaction. t is its result of openAhead. A transaction that does not decode,
+// or is not signed, has no author and leaves no trace.
+func (a *App) deliver(b *execute.Block, raw []byte, t *tx.Tx, skip *execute.Exclusion) {
+	var err error
+	if t == nil {
+		t, err = a.verifier(a.state.TxLimits()).Open(raw)
+	}
 	if err != nil {
 		rej := tx.AsReject(err)
 		invariant.Check(rej != nil, "decoding a transaction failed with %v", err)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/internal/stages"
 	"weir/ledger/eventlog"
 	"weir/ledger/layout"
 	"weir/ledger/pages"
@@ -22,6 +23,7 @@ type Block struct {
 	set     []tree.TopChange         // by which top differs from the base's; set by Root
 	saved   *checkpoint              // set by Checkpoint
 	shape   tree.Shape               // set by SetShape
+	task    *stages.Task
 
 	journal    *journal       // set by Journal, if something changed
 	journaled  *journalKeeper // its new pages
@@ -71,30 +73,73 @@ func (b *Block) Create(u Unit) {
 // created if it does not exist and the batch is not empty.
 //
 // Errors: tree.ErrBatch; the block is unchanged.
-func (b *Block) Apply(u Unit, batch []tree.Change) error {
+func (b *Block) Apply(u Unit, batch []tree.Change) error { return b.ApplyAll(Write{u, batch}) }
+
+// Write is a batch of net changes for one tree.
+type Write struct {
+	Unit    Unit
+	Changes []tree.Change
+}
+
+// parallelChanges is the number of changes from which writing them is worth several processors.
+const parallelChanges = 256
+
+// ApplyAll is Apply for several different trees, which it writes in parallel.
+func (b *Block) ApplyAll(writes ...Write) error {
 	b.change()
-	invariant.Check(u.IsTree(), "unit %x is not a tree", u[:])
-	if len(batch) == 0 {
-		return nil
+	type update struct {
+		Write
+		old, next *tree.Tree
+		done      []byte
+		err       error
 	}
-	old := tree.New()
-	if c := b.get(u); c != nil {
-		old = c.Tree
-	}
-	next, err := old.ApplyAs(b.shape, batch)
-	if err != nil {
-		return fmt.Errorf("unit %x: %w", u[:], err)
-	}
-	if next != old || b.get(u) == nil {
-		b.touched[u] = &layout.Content{Unit: u, Tree: next}
-		b.replaced += next.Replaced() - old.Replaced()
-		b.superseded += next.Superseded() - old.Superseded()
-		if b.done[u] == nil {
-			b.done[u] = layout.AppendShape(nil, b.shape)
+	var all []update
+	changes := 0
+	for _, w := range writes {
+		invariant.Check(w.Unit.IsTree(), "unit %x is not a tree", w.Unit[:])
+		if changes += len(w.Changes); len(w.Changes) > 0 {
+			all = append(all, update{Write: w, old: b.treeOf(w.Unit), done: b.done[w.Unit]})
 		}
-		b.done[u] = layout.AppendBatch(b.done[u], batch)
+	}
+	var task *stages.Task
+	if changes >= parallelChanges {
+		task = b.task
+		slices.SortStableFunc(all, func(x, y update) int { return len(y.Changes) - len(x.Changes) })
+	}
+	task.Run(2*len(all), func(task *stages.Task, i int) {
+		switch u := &all[i/2]; {
+		case i%2 == 0:
+			u.next, u.err = u.old.ApplyWith(task, b.shape, u.Changes)
+		case u.done == nil:
+			u.done = layout.AppendBatch(layout.AppendShape(nil, b.shape), u.Changes)
+		default:
+			u.done = layout.AppendBatch(u.done, u.Changes)
+		}
+	})
+	for i := range all {
+		if u := &all[i]; u.err != nil {
+			return fmt.Errorf("unit %x: %w", u.Unit[:], u.err)
+		}
+	}
+	for i := range all {
+		u := &all[i]
+		now := b.get(u.Unit)
+		invariant.Check(now == nil || now.Tree == u.old, "unit %x is written twice", u.Unit[:])
+		if u.next != u.old || now == nil {
+			b.touched[u.Unit], b.done[u.Unit] = &layout.Content{Unit: u.Unit, Tree: u.next}, u.done
+			b.replaced += u.next.Replaced() - u.old.Replaced()
+			b.superseded += u.next.Superseded() - u.old.Superseded()
+		}
 	}
 	return nil
+}
+
+// treeOf returns a tree as the block has it so far, or a new one.
+func (b *Block) treeOf(u Unit) *tree.Tree {
+	if c := b.get(u); c != nil {
+		return c.Tree
+	}
+	return tree.New()
 }
 
 // Footprint returns tree.Tree.Footprint for a tree as the block has it so far.
@@ -180,8 +225,8 @@ func (b *Block) Reader(u Unit) Reader {
 	return empty{}
 }
 
-// Run runs n independent pieces of work on the processors that the ledger hashes with.
-func (b *Block) Run(n int, work func(i int)) { b.ledger.each(n, work) }
+// Task returns the task of the ledger's writer, which began with the block.
+func (b *Block) Task() *stages.Task { return b.task }
 
 // Log returns a log as the block has it so far, nil when it does not exist.
 func (b *Block) Log(u Unit) *eventlog.Log {
@@ -225,9 +270,9 @@ func (b *Block) Checkpoint(height uint64) {
 // pageIDs puts the root page id of every tree into what a checkpoint adds to the app hash.
 func (b *Block) pageIDs(s *checkpoint) {
 	contents := b.contents()
-	b.ledger.each(len(contents), func(i int) {
+	b.task.Run(len(contents), func(task *stages.Task, i int) {
 		if t := contents[i].Tree; t != nil {
-			t.Root()
+			t.RootWith(task)
 		}
 	})
 	var parts []*tree.Ref // most of the work may be in one tree
@@ -236,7 +281,7 @@ func (b *Block) pageIDs(s *checkpoint) {
 			parts = pages.AppendUnnamed(parts, t.Ref())
 		}
 	}
-	b.ledger.each(len(parts), func(i int) { pages.SetIDs(parts[i]) })
+	b.task.Run(len(parts), func(_ *stages.Task, i int) { pages.SetIDs(parts[i]) })
 	for i := range contents {
 		if c := &contents[i]; c.Tree != nil {
 			s.set[c.Unit.PageIDUnit()] = pages.SetIDs(c.Tree.Ref())
@@ -266,6 +311,18 @@ func (b *Block) contents() []layout.Content {
 	return append(out, b.base.contents[at:]...)
 }
 
+// HashTrees hashes the pages that the block has written so far, which Root then need not do. It may
+// run beside Journal.
+func (b *Block) HashTrees(task *stages.Task) {
+	var trees []*tree.Tree
+	for _, u := range slices.SortedFunc(maps.Keys(b.touched), Unit.Compare) {
+		if c := b.touched[u]; c != nil && c.Tree != nil && !c.Tree.Hashed() {
+			trees = append(trees, c.Tree)
+		}
+	}
+	task.Run(len(trees), func(task *stages.Task, i int) { trees[i].RootWith(task) })
+}
+
 // Root returns the app hash after this block and ends its changes. Each changed page is hashed
 // once.
 func (b *Block) Root() Hash {
@@ -274,16 +331,11 @@ func (b *Block) Root() Hash {
 		return b.top.Root()
 	}
 	set := map[Unit]*Hash{}
-	touched := slices.SortedFunc(maps.Keys(b.touched), Unit.Compare)
-	roots := make([]Hash, len(touched))
-	b.ledger.each(len(touched), func(i int) {
-		if c := b.touched[touched[i]]; c != nil {
-			roots[i] = c.Root()
-		}
-	})
-	for i, u := range touched {
-		if set[u] = nil; b.touched[u] != nil {
-			set[u] = &roots[i]
+	b.HashTrees(b.task)
+	//weir:unordered fills a map
+	for u, c := range b.touched {
+		if set[u] = nil; c != nil {
+			set[u] = new(c.Root())
 		}
 	}
 	if b.saved != nil {

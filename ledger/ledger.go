@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"weir/internal/invariant"
+	"weir/internal/stages"
 	"weir/ledger/layout"
 	"weir/ledger/pages"
 	"weir/ledger/store"
@@ -38,8 +39,10 @@ type Options struct {
 	// writes it. One checkpoint is written at a time.
 	Go func(func())
 	// Each, when set, runs f for 0 to n-1, perhaps in parallel, and returns when all are done.
-	// It spreads the hashing of units over processors.
+	// It spreads the work of blocks and checkpoints over processors, and must allow f to call it.
 	Each func(n int, f func(i int))
+	// Clock, when set, returns monotonic nanoseconds for the times of Block.Task.
+	Clock func() int64
 	// ReadOnly opens a ledger whose store is not to be written to. It takes no blocks.
 	ReadOnly bool
 	// CrashPoint, when set, is called at each named step of writing a checkpoint, the Point
@@ -134,6 +137,7 @@ func (l *Ledger) Begin() *Block {
 	l.trim()
 	return &Block{
 		ledger: l, base: l.Latest(), touched: map[Unit]*layout.Content{}, done: map[Unit][]byte{},
+		task: stages.Start(l.opts.Each, l.opts.Clock),
 	}
 }
 

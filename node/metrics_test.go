@@ -84,6 +84,12 @@ func TestMetrics(t *testing.T) {
 			t.Errorf("there is no %s", line)
 		}
 	}
+	for _, name := range []string{"work", "critical_path"} {
+		sample := `\nweir_block_` + name + `_seconds_total\{stage="views"\} [0.]*[1-9]`
+		if !regexp.MustCompile(sample).MatchString(text) {
+			t.Errorf("there is no %s", sample)
+		}
+	}
 	checkAsked(t, text)
 }
 

@@ -105,7 +105,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	h, bounds, count := submit.NewHub(), &retention{log: o.Log}, newNodeMetrics()
 	conf, channels := o.application(open), &session.Channels{}
 	conf.Domain, conf.Founders, conf.Store, conf.Retain = gen.Domain, gen.Founders, kv, bounds.low
-	conf.OnCommit, conf.Wants = told(channels, count.committed(h)), h.Waits
+	conf.OnCommit, conf.Wants, conf.OnTimed = told(channels, count.committed(h)), h.Waits, count.Timed
 	queries := newQueryScheduler()
 	conf.Executor, conf.OnCommit = o.executor(queries), queries.observe(conf.OnCommit)
 	monitor, admin := o.monitor(&conf), watchAdminActs(&o, gen, &conf)
@@ -256,7 +256,9 @@ func (n *assembly) closeSessions() {
 func (o *Options) application(ctx context.Context) app.Config {
 	config.LimitMemory()
 	config.TuneGC()
+	started := time.Now()
 	return app.Config{
+		Clock: func() int64 { return int64(time.Since(started)) },
 		Log: o.Log, Now: func() int64 { return time.Now().UnixMicro() },
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
 		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: backgroundRunner(ctx), Each: home.Each,

@@ -104,7 +104,8 @@ func (b *blockState) fill(id uint32) {
 		if reading := env.Budget; reading != nil {
 			cost += max(work-reading.Left, work-reading.Bytes/engine.ViewUnitBytes)
 		}
-		b.applyView(&res.ViewResult, writes)
+		b.applyWrites(writes)
+		b.recordView(&res.ViewResult)
 		b.x.Engine.Accept()
 		b.changed = true
 		chunk := int64(res.RowsUsed)

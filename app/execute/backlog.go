@@ -229,7 +229,8 @@ func (b *blockState) catchUp(def *catalog.Relation) bool {
 		b.failPiece(id, work, engine.ReasonBudget)
 		return true
 	}
-	b.applyView(&res.ViewResult, writes)
+	b.applyWrites(writes)
+	b.recordView(&res.ViewResult)
 	b.x.Engine.Accept()
 	if b.noteBacklog(id); res.Done {
 		b.caughtUp(def)

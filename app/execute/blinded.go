@@ -70,7 +70,7 @@ func (t *blindedTree) progress() []byte {
 
 // blindedWrite converts the net changes of a relation's rows into those of its blinded tree, if it
 // has one. rows is the number of changes that the tree's backfill has reached, and of new fences.
-func (b *blockState) blindedWrite(id uint32, net []state.Change) (w treeWrite, rows int) {
+func (b *blockState) blindedWrite(id uint32, net []state.Change) (w ledger.Write, rows int) {
 	r := b.x.Relations[id]
 	if r == nil || r.Def.Blinding() == 0 {
 		return w, 0
@@ -89,7 +89,8 @@ func (b *blockState) blindedWrite(id uint32, net []state.Change) (w treeWrite, r
 	if t.phase >= fencingSubjects {
 		fences = t.secret.SubjectFences(r.Def, net, b.ledger.Reader(t.unit))
 	}
-	return treeWrite{t.unit, blind.Merge(t.secret.Rows(r.Def, net), fences)}, len(net) + len(fences)
+	w = ledger.Write{Unit: t.unit, Changes: blind.Merge(t.secret.Rows(r.Def, net), fences)}
+	return w, len(net) + len(fences)
 }
 
 // maintainBlinded creates, drops and backfills blinded trees so that they match the catalog. It
@@ -155,7 +156,8 @@ func (t *blindedTree) backfill(roles []state.Change) {
 	}
 	for t.phase == copyingRows && b.fillLeft > 0 {
 		rows := t.read(b.ledger.Reader(units.RowsOf(t.def)), []byte{units.Tag}, blind.Weight)
-		b.applyFilled(treeWrite{t.unit, t.secret.Rows(t.def, rows)}, blind.Weight*int64(len(rows)))
+		w := ledger.Write{Unit: t.unit, Changes: t.secret.Rows(t.def, rows)}
+		b.applyFilled(w, blind.Weight*int64(len(rows)))
 	}
 	for t.phase == fencingRoles && b.fillLeft > 0 {
 		t.fenceRoles(t.read(b.auth, auth.RolePrefix(), 1))
@@ -174,7 +176,7 @@ func (t *blindedTree) backfill(roles []state.Change) {
 		// Each row is charged for two fences, which is known before the batch is written.
 		rows := t.read(b.ledger.Reader(units.RowsOf(t.def)), []byte{units.Tag}, fenceRows)
 		fences := t.secret.SubjectFences(t.def, rows, b.ledger.Reader(t.unit))
-		b.applyFilled(treeWrite{t.unit, fences}, fenceRows*int64(len(rows)))
+		b.applyFilled(ledger.Write{Unit: t.unit, Changes: fences}, fenceRows*int64(len(rows)))
 	}
 }
 
@@ -220,5 +222,5 @@ func (t *blindedTree) fenceRoles(roles []state.Change) {
 func (t *blindedTree) fence(keys []value.Datum) {
 	rows := fenceRows * int64(len(keys))
 	t.b.fillLeft -= rows
-	t.b.applyFilled(treeWrite{t.unit, t.secret.Fences(keys)}, rows)
+	t.b.applyFilled(ledger.Write{Unit: t.unit, Changes: t.secret.Fences(keys)}, rows)
 }

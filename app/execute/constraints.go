@@ -45,10 +45,3 @@ func sortedUnits(of map[ledger.Unit]bool) []ledger.Unit {
 		return slices.Compare(x[:], y[:])
 	})
 }
-
-// applyConstraintEntries writes the changed constraint entries to the ledger.
-func (b *blockMaintenance) applyConstraintEntries() {
-	for _, u := range b.s.ConstraintUnits() {
-		b.apply(u, b.s.Overlay(u).Net())
-	}
-}

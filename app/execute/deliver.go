@@ -33,6 +33,7 @@ type blockExecutor struct {
 	txWork   uint64                   // work used by transactions; only reported
 	poolUsed int64                    // work taken from the shared pool, even by rejected transactions
 	frames   zstd.Decoder             // holds the payload that was decompressed last
+	ahead    map[*tx.Batch]decoded    // see DecodeAhead
 	wants    func(hash [32]byte) bool // whose RETURNING rows to keep; may be nil
 	appended []effect                 // the appends of the current transaction so far
 	outcome  *outcome.Outcome         // of the current transaction, if it is a call

@@ -10,6 +10,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/ledger"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -111,7 +112,7 @@ func (b *blockMaintenance) fillIndex(k *replicated.Index, limit int) {
 	})
 	def := b.x.Relations[k.Def.Of].Def
 	entries := index.Fill(def, k.Def, b.x.Decoder(def.ID), rows)
-	b.applyFilled(treeWrite{units.Index(k.Def.ID), entries}, int64(len(rows)))
+	b.applyFilled(ledger.Write{Unit: units.Index(k.Def.ID), Changes: entries}, int64(len(rows)))
 	b.fillLeft -= int64(limit) + size/replicated.FillRowBytes
 	if !k.Filling {
 		b.fillLeft += int64(limit - len(rows))

@@ -14,6 +14,8 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/internal/stages"
+	"weir/ledger"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -77,17 +79,7 @@ func (b *blockMaintenance) finish() {
 		sweepLocks(b.lanes, b.now)
 	}
 	b.applyLoads()
-	for _, id := range slices.Sorted(maps.Keys(b.s.AllWritten())) {
-		if b.x.Relations[id] != nil {
-			net := b.s.Rows(id).Net()
-			b.rows += uint64(len(net))
-			if len(net) > 0 && b.x.Rules.Supports(feature.JointRoles) {
-				joint.Context{Auth: b.auth}.RowsChanged(id)
-			}
-			b.applyWrites(b.writesOf(id, net))
-		}
-	}
-	b.applyConstraintEntries()
+	b.writeTables()
 	b.fillIndexes()
 	b.maintainBlinded()
 	b.train() // last, since it can take the whole backfill budget for days
@@ -100,6 +92,28 @@ func (b *blockMaintenance) finish() {
 		b.meta.Set(units.MetaNextID, binary.BigEndian.AppendUint32(nil, next))
 	}
 	b.writeSystem()
+}
+
+// writeTables writes the changed rows of tables, and the entries of their indexes and constraints,
+// to the ledger.
+func (b *blockMaintenance) writeTables() {
+	task := b.Task()
+	defer task.Enter(task.Enter(stages.Trees))
+	var trees []ledger.Write
+	for _, id := range slices.Sorted(maps.Keys(b.s.AllWritten())) {
+		if b.x.Relations[id] != nil {
+			net := b.s.Rows(id).NetWith(task)
+			b.rows += uint64(len(net))
+			if len(net) > 0 && b.x.Rules.Supports(feature.JointRoles) {
+				joint.Context{Auth: b.auth}.RowsChanged(id)
+			}
+			trees = append(trees, b.writesOf(id, net).trees...)
+		}
+	}
+	for _, u := range b.s.ConstraintUnits() {
+		trees = append(trees, ledger.Write{Unit: u, Changes: b.s.Overlay(u).NetWith(task)})
+	}
+	b.applyTrees(trees...)
 }
 
 // replacedPerByte is the size of replaced leaves that counts as one byte towards checkpoint_work.
@@ -126,7 +140,7 @@ func (b *blockMaintenance) Seal() {
 	if b.x.Rules.Supports(feature.HeaderTree) && !b.recovery {
 		b.x.Headers.Add(uint64(b.height), [32]byte(b.head.Hash))
 	}
-	b.x.JournalStates(b.ledger)
+	b.journalAndHash()
 	b.x.Work.Journal = uint64(b.ledger.JournalBytes())
 	checkpoint := b.x.Work.Due(b.x.Params) || b.retention.Overdue() || b.upgraded() ||
 		b.needsCheckpoint || b.idleCheckpointDue()
@@ -136,13 +150,29 @@ func (b *blockMaintenance) Seal() {
 	b.apply(units.System(units.KindRetention), b.retention.Leaves.Net())
 	if checkpoint {
 		b.saveCounts()
+		b.Task().Enter(stages.Checkpoint)
 		b.ledger.Checkpoint(uint64(b.height))
 		b.x.Work = replicated.Work{}
 	}
+	b.Task().Enter(stages.Hash)
 	b.appHash = b.ledger.Root()
+	b.Task().Enter(stages.Maintenance)
 	if b.s.Agenda.Params != nil {
 		b.x.Params = *b.s.Agenda.Params
 	}
+}
+
+// journalAndHash journals the changes of operator state while the trees are hashed.
+func (b *blockMaintenance) journalAndHash() {
+	b.Task().Run(2, func(task *stages.Task, i int) {
+		if i == 0 {
+			task.Enter(stages.Journal)
+			b.x.JournalStates(b.ledger, task)
+		} else {
+			task.Enter(stages.Hash)
+			b.ledger.HashTrees(task)
+		}
+	})
 }
 
 // idleCheckpointDue reports whether idle_blocks blocks have passed since the last checkpoint.

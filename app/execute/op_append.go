@@ -49,10 +49,11 @@ func (b *blockExecutor) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject)
 	if in.FirstSeq == 1 && in != &t.Batches[0] {
 		b.s.Budget.Charge(int64(replicated.ProducerWork*len(rel.Def.Watermarks)), 0)
 	}
-	e := &appendEffect{rel: rel, t: t, batch: in, payload: t.Payloads[in.Operation]}
-	if e.cols, rej = b.decodeRows(rel, t, in); rej != nil {
+	d, rej := b.rowsOf(rel, t, in)
+	if rej != nil {
 		return nil, rej
 	}
+	e := &appendEffect{rel: rel, t: t, batch: in, payload: t.Payloads[in.Operation], cols: d.cols}
 	if !b.x.Rules.Has(legacy.EnumLabelsUnchecked) {
 		if rej = b.checkEnumLabels(rel.Def, e.cols); rej != nil {
 			return nil, rej
@@ -68,26 +69,6 @@ func (b *blockExecutor) checkAppend(t *tx.Tx, in *tx.Batch) (effect, *tx.Reject)
 	}
 	e.onTimeFrom = e.lateHint()
 	return e, nil
-}
-
-// decodeRows decompresses and decodes the columns of a batch.
-func (b *blockExecutor) decodeRows(rel *replicated.Relation, t *tx.Tx, in *tx.Batch) (
-	[]*value.Vec, *tx.Reject,
-) {
-	raw, rej := b.unpack(t, in)
-	if rej != nil {
-		return nil, rej
-	}
-	cols, n, err := rel.Log.DecodeUnpacked(in.SchemaVersion, raw, int(in.Rows), nil)
-	if err != nil || b.unsupportedPayload(raw, cols) {
-		return nil, tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as rows of %q",
-			rel.Def.Name)
-	}
-	if n != int(in.Rows) {
-		return nil, tx.Rejectf(tx.CodeRowCount, "the payload has %d rows, but the header says %d",
-			n, in.Rows)
-	}
-	return cols, nil
 }
 
 // classify marks the rows that are late or rejected.

@@ -35,19 +35,11 @@ func (b *blockExecutor) checkChange(t *tx.Tx, in *tx.Batch, defs *ddl.Runner) (
 	if rej != nil {
 		return nil, rej
 	}
-	raw, rej := b.unpack(t, in)
+	d, rej := b.rowsOf(rel, t, in)
 	if rej != nil {
 		return nil, rej
 	}
-	ops, cols, n, err := table.DecodeChanges(rel, in.SchemaVersion, raw, int(in.Rows))
-	if err != nil || b.unsupportedPayload(raw, cols) {
-		return nil, tx.Rejectf(tx.CodeBadPayload, "the payload cannot be decoded as changes of %q",
-			rel.Def.Name)
-	}
-	if n != int(in.Rows) {
-		return nil, tx.Rejectf(tx.CodeRowCount, "the payload has %d rows, but the header says %d",
-			n, in.Rows)
-	}
+	ops, cols, n := d.ops, d.cols, int(in.Rows)
 	if rej := b.checkEnumLabels(rel.Def, cols); rej != nil {
 		return nil, rej
 	}
@@ -77,6 +69,9 @@ func (b *blockExecutor) writeChanges(
 	w.Policies = b.s.Policies(def.ID, byKey)
 	vals := make([]value.Datum, len(cols))
 	rights, rej := b.changeRights(in, def)
+	if rej == nil && len(ops) >= aheadMinRows {
+		w.LookAhead(b.Task(), cols, len(ops))
+	}
 	for i := 0; i < len(ops) && rej == nil; i++ {
 		if !rights.Has(neededFor[ops[i]]) {
 			return tx.RejectSQL("42501", "permission denied for "+def.Name)

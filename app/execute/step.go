@@ -1,9 +1,12 @@
 package execute
 
 import (
+	"sync"
+
 	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/internal/invariant"
+	"weir/internal/stages"
 	"weir/ledger"
 	"weir/ledger/eventlog"
 	"weir/protocol/legacy"
@@ -20,10 +23,12 @@ func (b *blockState) flush() {
 	if moved := b.updateWatermarks(); !moved && len(b.segment) == 0 && !b.x.Engine.Due(b.now) {
 		return
 	}
+	task := b.Task()
+	defer task.Enter(task.Enter(stages.Views))
 	seg := engine.Segment{
 		Height: b.height, BlockTime: b.now, Rules: b.x.Rules, Deltas: b.segment,
 		Relations: b.x.BlockRows(b.ledger), Watermarks: b.pendingMarks, Indexes: b.copiesOf,
-		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: b.ledger,
+		CallWork: replicated.CallWork(b.x.Rules, &b.x.Params), Runner: subtasks{task},
 	}
 	if !b.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		seg.Budget, seg.Freeing = viewBudget{b}, &b.freeing
@@ -32,19 +37,26 @@ func (b *blockState) flush() {
 	if backlogs != nil {
 		seg.Budget = engine.BacklogBudget{Budget: seg.Budget, Backlogs: backlogs}
 	}
+	var mu sync.Mutex
 	writes := map[uint32]rowWrites{}
 	seg.Storage = func(v *engine.ViewResult, limit int64) int64 {
-		writes[v.ID] = b.viewWrites(v)
-		return b.pageWork(limit, writes[v.ID].trees...)
+		w := b.viewWrites(v)
+		mu.Lock()
+		writes[v.ID] = w
+		mu.Unlock()
+		return b.pageWork(limit, w.trees...)
 	}
 	res, err := b.x.Engine.Step(seg)
 	invariant.Check(err == nil, "the engine refused a segment: %v", err)
+	var trees []ledger.Write
 	for i := range res.Views {
 		v := &res.Views[i]
-		if b.applyView(v, writes[v.ID]); !v.Filling {
+		if b.recordView(v); !v.Filling {
 			b.charge(v, writes[v.ID].indexed)
 		}
+		trees = append(trees, writes[v.ID].trees...)
 	}
+	b.applyTrees(trees...)
 	b.x.Engine.Accept()
 	clear(b.unstepped)
 	b.noteSuspended(res.Suspensions) // the engine has already stopped them and their dependents
@@ -57,6 +69,17 @@ func (b *blockState) flush() {
 	b.suspendOverBudget(res)
 	b.pendingMarks = map[uint32][]int64{}
 	b.segment = map[uint32][]*batch.Batch{}
+}
+
+// Task returns the task that executes the block.
+func (b *blockState) Task() *stages.Task { return b.ledger.Task() }
+
+// subtasks implements engine.Runner.
+type subtasks struct{ task *stages.Task }
+
+// Run implements engine.Runner.
+func (s subtasks) Run(n int, work func(i int)) {
+	s.task.Run(n, func(_ *stages.Task, i int) { work(i) })
 }
 
 // copiesOf returns the number of index entries that a row of a view is charged for.
@@ -87,15 +110,22 @@ func (b *blockState) isRead(stream uint32) bool { return b.x.Engine.Reads(stream
 
 // apply writes the net changes of a unit to the ledger.
 func (b *blockState) apply(u ledger.Unit, net []state.Change) {
-	if len(net) == 0 {
-		return
+	if len(net) > 0 {
+		b.applyTrees(ledger.Write{Unit: u, Changes: net})
 	}
-	err := b.ledger.Apply(u, net)
-	invariant.Check(err == nil, "unit %x refused its changes: %v", u[:], err)
-	b.changed = true
-	if !b.x.Rules.Has(legacy.LateCheckpoints) {
-		for i := range net { // large entries stay in memory until the checkpoint, like payloads
-			size := len(net[i].Key) + len(net[i].Value)
+}
+
+// applyTrees writes the net changes of different units to the ledger, in parallel.
+func (b *blockState) applyTrees(writes ...ledger.Write) {
+	defer b.Task().Enter(b.Task().Enter(stages.Trees))
+	err := b.ledger.ApplyAll(writes...)
+	invariant.Check(err == nil, "a tree refused its changes: %v", err)
+	for _, w := range writes {
+		if b.changed = b.changed || len(w.Changes) > 0; b.x.Rules.Has(legacy.LateCheckpoints) {
+			continue
+		}
+		for _, c := range w.Changes { // large entries stay in memory until the checkpoint, like payloads
+			size := len(c.Key) + len(c.Value)
 			b.payload += max(0, size-rowBytes)
 			b.written += size + entryOverhead
 		}

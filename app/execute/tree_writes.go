@@ -14,16 +14,10 @@ import (
 	"weir/stream/state"
 )
 
-// treeWrite is a batch of net changes for one tree.
-type treeWrite struct {
-	unit ledger.Unit
-	net  []state.Change
-}
-
 // rowWrites holds the changes of stored rows for all trees that have a copy of them. They are
 // computed first, so that their cost is known before any page is copied.
 type rowWrites struct {
-	trees   []treeWrite
+	trees   []ledger.Write
 	indexed int // the number of index entries that they count as
 }
 
@@ -33,7 +27,7 @@ func (b *blockState) writesOf(id uint32, net []state.Change) (w rowWrites) {
 		return w
 	}
 	rows := b.x.RowsOf(id)
-	w.trees = append(w.trees, treeWrite{rows, net})
+	w.trees = append(w.trees, ledger.Write{Unit: rows, Changes: net})
 	if blinded, n := b.blindedWrite(id, net); n > 0 {
 		w.trees, w.indexed = append(w.trees, blinded), blind.Weight*n
 	}
@@ -41,7 +35,7 @@ func (b *blockState) writesOf(id uint32, net []state.Change) (w rowWrites) {
 		m := index.NewMoves(b.x.Relations[id].Def, b.x.Decoder(id), net, b.ledger.Reader(rows))
 		for _, k := range list {
 			moved := m.Of(k.Def, k.Limit())
-			w.trees = append(w.trees, treeWrite{units.Index(k.Def.ID), moved})
+			w.trees = append(w.trees, ledger.Write{Unit: units.Index(k.Def.ID), Changes: moved})
 			w.indexed += len(moved)
 		}
 	}
@@ -57,27 +51,23 @@ func (b *blockState) viewWrites(v *engine.ViewResult) rowWrites {
 	return w
 }
 
-func (b *blockState) applyWrites(w rowWrites) {
-	for _, t := range w.trees {
-		b.apply(t.unit, t.net)
-	}
-}
+func (b *blockState) applyWrites(w rowWrites) { b.applyTrees(w.trees...) }
 
 // pageWork returns the work of copying the pages that the writes change, or any amount above limit
 // if it exceeds that.
-func (b *blockState) pageWork(limit int64, writes ...treeWrite) (work int64) {
+func (b *blockState) pageWork(limit int64, writes ...ledger.Write) (work int64) {
 	if b.x.Rules.Has(legacy.UnmeteredPages) {
 		return 0
 	}
 	for _, t := range writes {
-		work += b.ledger.Footprint(t.unit, t.net, (limit-work+1)*batch.UnitBytes) / batch.UnitBytes
+		work += b.ledger.Footprint(t.Unit, t.Changes, (limit-work+1)*batch.UnitBytes) / batch.UnitBytes
 	}
 	return work
 }
 
 // applyFilled writes a chunk of the backfill of an index or a blinded tree. The chunk has already
 // been charged as the given number of rows, and is charged more if its pages cost more.
-func (b *blockState) applyFilled(w treeWrite, charged int64) {
+func (b *blockState) applyFilled(w ledger.Write, charged int64) {
 	b.fillLeft -= max(0, b.pageWork(math.MaxInt32, w)/replicated.FillRowWork-charged)
-	b.apply(w.unit, w.net)
+	b.applyTrees(w)
 }

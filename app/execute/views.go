@@ -180,9 +180,8 @@ func (b *blockState) putDefinition(def *catalog.Relation) {
 	}
 }
 
-// applyView writes the net changes of one view to the ledger. w is its viewWrites.
-func (b *blockState) applyView(v *engine.ViewResult, w rowWrites) {
-	b.applyWrites(w)
+// recordView records all results of a view's step but its viewWrites.
+func (b *blockState) recordView(v *engine.ViewResult) {
 	if len(v.Changes) > 0 {
 		b.changes[v.ID] += len(v.Changes)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"weir/internal/stages"
 	"weir/ledger/tree"
 	"weir/stream/batch"
 	"weir/stream/state"
@@ -35,6 +36,7 @@ type Overlay struct {
 
 	budget **batch.Budget // see ChargeTo
 	paths  *tree.PathSet  // see MeterPages; Undo leaves it alone, as it does the budget
+	ahead  []tree.Lookup  // see LookAhead
 }
 
 // write is an undo log record, with the previous value of a key.
@@ -66,7 +68,12 @@ func (o *Overlay) MeterPages() {
 
 // ChargePages charges for the pages that a write to key will copy.
 func (o *Overlay) ChargePages(key []byte) {
-	if o.paths != nil && o.metered() {
+	if o.paths == nil || !o.metered() {
+		return
+	}
+	if l := o.lookedUp(key); l != nil {
+		o.charge(0, o.paths.AddKnown(l))
+	} else {
 		o.charge(0, o.paths.Add(key))
 	}
 }
@@ -84,12 +91,17 @@ func (o *Overlay) Get(key []byte) []byte {
 	if !o.follows(key) {
 		o.dequeue()
 	}
+	known := o.lookedUp(key)
 	if v, ok := o.cur[string(key)]; ok {
 		o.charge(0, int64(len(key)+len(v)))
 		return v
 	}
 	if o.absent != nil && bytes.Compare(key, o.absent) >= 0 {
 		return nil
+	}
+	if known != nil {
+		o.charge(ProbeWork, int64(len(key)+len(known.Value)))
+		return known.Value
 	}
 	var out []byte
 	o.base.ProbeSorted([][]byte{key}, func(_ int, v []byte) { out = bytes.Clone(v) })
@@ -246,7 +258,10 @@ func (o *Overlay) Undo(mark int) {
 
 // Net returns the net changes as one sorted batch. It omits writes and deletions that leave base
 // unchanged, so that equal states produce equal batches.
-func (o *Overlay) Net() []state.Change {
+func (o *Overlay) Net() []state.Change { return o.NetWith(nil) }
+
+// NetWith is Net for an overlay on the ledger, which subtasks of task search in parallel.
+func (o *Overlay) NetWith(task *stages.Task) []state.Change {
 	all := o.sorted()
 	probe := make([][]byte, sort.Search(len(all), func(i int) bool {
 		return o.baseEnd != nil && bytes.Compare(all[i].Key, o.baseEnd) >= 0
@@ -254,15 +269,19 @@ func (o *Overlay) Net() []state.Change {
 	for i := range probe {
 		probe[i] = all[i].Key
 	}
+	unchanged := make([]bool, len(all))
+	compare := func(i int, old []byte) {
+		unchanged[i] = (all[i].Value == nil) == (old == nil) && bytes.Equal(all[i].Value, old)
+	}
+	o.probeBase(task, probe, compare)
 	out := all[:0]
-	keep := func(i int, old []byte) {
-		if v := all[i].Value; (v == nil) != (old == nil) || !bytes.Equal(v, old) {
+	for i := range all {
+		if i >= len(probe) {
+			compare(i, nil)
+		}
+		if !unchanged[i] {
 			out = append(out, all[i])
 		}
-	}
-	o.base.ProbeSorted(probe, keep)
-	for i := len(probe); i < len(all); i++ {
-		keep(i, nil)
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"weir/app/units"
+	"weir/internal/stages"
 	"weir/ledger"
 	"weir/ledger/tree"
 	"weir/protocol"
@@ -64,18 +65,18 @@ func (r ledgerRows) Relation(id uint32) state.Reader { return r.l.Reader(units.R
 // JournalStates records in b the changes to the engine's operator state since the previous call, in
 // one unit per operator. It resets the engine's change tracking, so b must be committed.
 func JournalStates(b *ledger.Block, e *engine.Engine) {
-	journalStates(b, e, protocol.Rules{}, nil, func(id engine.StreamID) ledger.Unit {
+	journalStates(b, b.Task(), e, protocol.Rules{}, nil, func(id engine.StreamID) ledger.Unit {
 		return units.Operator(uint64(id.Relation), id.Stream)
 	})
 }
 
 // JournalStates is like the function of that name, but identifies operators by the storage ids of
 // their relations, which change when a view is replaced.
-func (x *State) JournalStates(b *ledger.Block) {
+func (x *State) JournalStates(b *ledger.Block, task *stages.Task) {
 	if !x.Rules.Has(legacy.CheapLargeStates) {
 		x.Engine.WeighChanged()
 	}
-	journalStates(b, x.Engine, x.Rules, x.droppedStates, x.OperatorUnit)
+	journalStates(b, task, x.Engine, x.Rules, x.droppedStates, x.OperatorUnit)
 	x.droppedStates = nil
 }
 
@@ -96,28 +97,35 @@ func (x *State) DropStates(def *catalog.Relation) {
 	}
 }
 
-// changeLists recycles the list of a block's changes to operator state.
+// diffTasks limits the tasks that compare operator states, of which there may be thousands.
+const diffTasks = 64
+
+// changeLists recycles the lists in which tasks collect changes of operator state.
 var changeLists = sync.Pool{New: func() any { return new([]state.Change) }}
 
 func journalStates(
-	b *ledger.Block, e *engine.Engine, rules protocol.Rules, gone []ledger.Unit,
+	b *ledger.Block, task *stages.Task, e *engine.Engine, rules protocol.Rules, gone []ledger.Unit,
 	unit func(engine.StreamID) ledger.Unit,
 ) {
-	var ops []ledger.OpChanges
-	list := changeLists.Get().(*[]state.Change)
-	all, start := *list, 0
-	last := engine.StreamID{} // matches no relation
-	e.SaveChanges(func(relation uint32, stream int, key, value []byte) {
-		if s := (engine.StreamID{Relation: relation, Stream: stream}); s != last {
-			ops = append(ops, ledger.OpChanges{Unit: unit(s)})
-			last, start = s, len(all)
+	streams := e.ChangedStreams()
+	ops := make([]ledger.OpChanges, len(streams))
+	lists := make([]*[]state.Change, min(diffTasks, len(streams)))
+	task.Run(len(lists), func(_ *stages.Task, first int) {
+		list := changeLists.Get().(*[]state.Change)
+		all := *list
+		for i := first; i < len(streams); i += len(lists) {
+			start := len(all)
+			streams[i].Changes(func(key, value []byte) {
+				if len(all) == cap(all) { // append would grow it by only a quarter
+					all = slices.Grow(all, 8+len(all))
+				}
+				all = state.AppendChange(all, key, value)
+			})
+			ops[i] = ledger.OpChanges{Unit: unit(streams[i].StreamID), Changes: all[start:]}
 		}
-		if len(all) == cap(all) { // append would grow it by only a quarter
-			all = slices.Grow(all, 8+len(all))
-		}
-		all = state.AppendChange(all, key, value)
-		ops[len(ops)-1].Changes = all[start:]
+		lists[first], *list = list, all
 	})
+	ops = slices.DeleteFunc(ops, func(op ledger.OpChanges) bool { return len(op.Changes) == 0 })
 	for _, s := range e.Gone() {
 		gone = append(gone, unit(s))
 	}
@@ -130,7 +138,9 @@ func journalStates(
 	slices.SortFunc(ops, func(a, b ledger.OpChanges) int { return a.Unit.Compare(b.Unit) })
 	e.Saved()
 	b.Journal(ops)
-	clear(all) // the entries would keep replaced pages in memory
-	*list = all[:0]
-	changeLists.Put(list)
+	for _, list := range lists {
+		clear(*list) // the entries would keep replaced pages in memory
+		*list = (*list)[:0]
+		changeLists.Put(list)
+	}
 }

@@ -2,10 +2,33 @@ package table
 
 import (
 	"weir/app/tx"
+	"weir/internal/stages"
+	"weir/ledger/tree"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
 )
+
+// LookAhead announces the n rows of a typed change, so that their keys are searched in parallel.
+func (w *Writer) LookAhead(task *stages.Task, cols []*value.Vec, n int) {
+	if w.rel.Def.RowNumber() >= 0 {
+		return // the keys are not known yet
+	}
+	var keyCols []*value.Vec
+	for _, c := range w.rel.Def.Key {
+		if keyCols = append(keyCols, cols[c]); cols[c].Type.Kind >= value.JSONB {
+			return // encoding documents and arrays has not been paid for
+		}
+	}
+	lookups, encoder := make([]tree.Lookup, n), row.NewEncoder(keyCols)
+	keys := make([]byte, 0, 16*n)
+	for i := range lookups {
+		start := len(keys)
+		keys = encoder.AppendKey(append(keys, row.KeyTag), i)
+		lookups[i].Key = keys[start:]
+	}
+	w.overlay.LookAhead(task, lookups)
+}
 
 // Apply applies one row of a typed change. An upsert fires triggers as INSERT ... ON CONFLICT DO
 // UPDATE does.

@@ -76,6 +76,8 @@ func TestRefuses(t *testing.T) {
 		"--repeat must be at least 1":            {"feed", "--repeat", "0"},
 		"a rate of -1 rows a second":             {"steady", "--rate", "-1"},
 		"--events must be at least 1":            {"engine", "--events", "0"},
+		"1 cores, but there must be at least 2":  {"engine", "--cores", "1"},
+		"q0 to q22, all and table":               {"engine", "--cores", "2", "--workloads", "q"},
 		"101 panels, but there must be 1 to 100": {"light", "--panels", "101"},
 		"--mib is 0":                             {"join", "--mib", "0"},
 		"an epoch of 1ms, but it must be 3s to":  {"members", "--epoch", "1ms"},

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"weir/internal/invariant"
+	"weir/internal/stages"
 	"weir/ledger/proof"
 )
 
@@ -22,10 +23,15 @@ func (t *Tree) Apply(batch []Change) (*Tree, error) { return t.ApplyAs(ByCount, 
 //
 // Errors: ErrBatch.
 func (t *Tree) ApplyAs(shape Shape, batch []Change) (*Tree, error) {
+	return t.ApplyWith(nil, shape, batch)
+}
+
+// ApplyWith is ApplyAs, with a large batch divided among subtasks of task.
+func (t *Tree) ApplyWith(task *stages.Task, shape Shape, batch []Change) (*Tree, error) {
 	if err := checkBatch(batch); err != nil || len(batch) == 0 {
 		return t, err
 	}
-	next := t.apply(shape, batch)
+	next := t.apply(task, shape, batch)
 	if invariant.Expensive && next != t {
 		next.checkShape()
 	}
@@ -33,11 +39,9 @@ func (t *Tree) ApplyAs(shape Shape, batch []Change) (*Tree, error) {
 }
 
 // apply is ApplyAs for a valid batch.
-func (t *Tree) apply(shape Shape, batch []Change) *Tree {
-	w := writers.Get().(*writer)
+func (t *Tree) apply(task *stages.Task, shape Shape, batch []Change) *Tree {
+	w := newWriter(task, t.epoch, shape, t.root, batch)
 	defer w.release()
-	w.epoch, w.shape = t.epoch, shape
-	w.ahead = prefetcher{root: t.root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
 	base := t.root.Page()
 	r, changed := w.rewrite(base, batch)
 	if !changed {
@@ -103,6 +107,7 @@ type writer struct {
 	epoch uint32
 	shape Shape
 	ahead prefetcher
+	task  *stages.Task
 
 	replaced   int64 // see Tree.Replaced
 	superseded int64 // see Tree.Superseded
@@ -110,6 +115,14 @@ type writer struct {
 
 // writers recycles the rows, which for an append take as much memory as the new entries.
 var writers = sync.Pool{New: func() any { return new(writer) }}
+
+// newWriter returns a writer for a batch of the tree under root. It must be released.
+func newWriter(task *stages.Task, epoch uint32, shape Shape, root *Ref, batch []Change) *writer {
+	w := writers.Get().(*writer)
+	w.task, w.epoch, w.shape = task, epoch, shape
+	w.ahead = prefetcher{root: root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
+	return w
+}
 
 // dropRows empties the rows, so that they keep no page or batch in memory.
 func (w *writer) dropRows() {
@@ -132,7 +145,7 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 		}
 		return r, changed
 	}
-	out := make([]*Ref, 0, len(p.kids)+1)
+	out, children := make([]*Ref, 0, len(p.kids)+1), w.rewriteChildren(p, batch)
 	var small run // an under-full run that waits for its right neighbour
 	for i, kid := range p.kids {
 		var part []Change
@@ -169,7 +182,7 @@ func (w *writer) rewrite(p *Page, batch []Change) (r run, changed bool) {
 					continue
 				}
 			}
-			if r, touched = w.rewrite(base, part); !touched && !waits {
+			if r, touched = w.rewriteChild(children, i, base, part); !touched && !waits {
 				out = append(out, kid)
 				continue
 			}

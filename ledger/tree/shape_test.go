@@ -50,7 +50,7 @@ func TestShortEntriesDoNotReadLongNeighbours(t *testing.T) {
 				m[k], model[k] = v[:min(len(v), 20)], v[:min(len(v), 20)]
 			}
 			// ApplyAs would read all pages to check them, under the build tag invariants.
-			tr = tr.apply(BySize, sortedBatch(m))
+			tr = tr.apply(nil, BySize, sortedBatch(m))
 			tr.Root()
 		}
 		gap := 40 * rapid.IntRange(0, n-1).Draw(rt, "gap")

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"weir/app/tx"
+	"weir/internal/stages"
 )
 
 // maxRelations is the number of relations that get their own label value.
@@ -27,6 +28,7 @@ type Metrics struct {
 	rejections *prometheus.CounterVec // label: code
 	panics     *prometheus.CounterVec // label: in
 	execute    prometheus.Histogram
+	work, path [stages.Count]prometheus.Counter
 	submit     prometheus.Histogram
 	queries    *prometheus.CounterVec   // labels: door (the endpoint), outcome
 	query      *prometheus.HistogramVec // label: door
@@ -83,6 +85,7 @@ func NewMetrics(state func() MetricsState) *Metrics {
 		names: map[string]bool{},
 	}
 	m.feeds.init()
+	m.registerStages()
 	m.panics.WithLabelValues(tx.InTransaction)
 	m.panics.WithLabelValues(tx.InView)
 	m.endpoints = map[string]endpointMetrics{}
@@ -151,6 +154,29 @@ func (m *Metrics) label(name string) string {
 
 // Executed records the execution time of a block.
 func (m *Metrics) Executed(d time.Duration) { m.execute.Observe(d.Seconds()) }
+
+func (m *Metrics) registerStages() {
+	work := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "weir_block_work_seconds_total",
+		Help: "Time spent in each stage of blocks, summed over all cores.",
+	}, []string{"stage"})
+	path := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "weir_block_critical_path_seconds_total",
+		Help: "The part of that work which more cores cannot shorten.",
+	}, []string{"stage"})
+	for s := range stages.Count {
+		m.work[s], m.path[s] = work.WithLabelValues(s.String()), path.WithLabelValues(s.String())
+	}
+	m.registry.MustRegister(work, path)
+}
+
+// Timed records the stages of a block.
+func (m *Metrics) Timed(t *stages.Times) {
+	for s := range stages.Count {
+		m.work[s].Add(time.Duration(t.Work[s]).Seconds())
+		m.path[s].Add(time.Duration(t.Path[s]).Seconds())
+	}
+}
 
 // Submitted records the time until a transaction was decided, and the name of its rejection code,
 // if any.

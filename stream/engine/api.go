@@ -57,6 +57,7 @@ type Segment struct {
 	Indexes func(view uint32) int
 	// Storage, if set, is called with each view's result, and returns the work of storing it. That is
 	// the minimum of Meter.Cost. If it exceeds limit, the view's remaining budget, the view fails.
+	// It may be called for several views at once, and again for one view, whose last call counts.
 	Storage func(v *ViewResult, limit int64) int64
 	// Budget says what each view may do in the step, and needs CallWork. If it is nil, only Limits
 	// apply, bytes are not metered, and idle views run too.

@@ -36,14 +36,29 @@ func (id StreamID) Compare(o StreamID) int {
 // that was suspended, resumed, refilled, or dropped and defined anew under its id differs from
 // what is stored like any other.
 func (e *Engine) SaveChanges(visit func(relation uint32, stream int, key, value []byte)) {
-	for _, id := range e.Changed() {
-		for _, s := range e.streams(id) {
-			s.version.Changes(e.saved.find(id, s.stream), func(key, value []byte) {
-				visit(id, s.stream, key, value)
-			})
-		}
+	for _, c := range e.ChangedStreams() {
+		c.Changes(func(key, value []byte) { visit(c.Relation, c.Stream, key, value) })
 	}
 }
+
+// ChangedStream is a stream whose entries may differ from the saved ones.
+type ChangedStream struct {
+	StreamID
+	now, saved state.Version
+}
+
+// ChangedStreams returns the streams that SaveChanges compares, in its order.
+func (e *Engine) ChangedStreams() (out []ChangedStream) {
+	for _, id := range e.Changed() {
+		for _, s := range e.streams(id) {
+			out = append(out, ChangedStream{StreamID{id, s.stream}, s.version, e.saved.find(id, s.stream)})
+		}
+	}
+	return out
+}
+
+// Changes is the stream's part of SaveChanges. It may run beside that of other streams.
+func (c *ChangedStream) Changes(visit func(key, value []byte)) { c.now.Changes(c.saved, visit) }
 
 // Gone lists the streams that had entries when Saved or Load came last and have none, ascending. A
 // stream without entries is not one: whether a view is empty, suspended, dropped or was never there

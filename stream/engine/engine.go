@@ -73,6 +73,10 @@ type view struct {
 	heir    *heir // nil unless it is a successor that reads the view that it will replace
 	retired bool  // see Retire
 
+	// rowWork estimates the work for each input row, or is 0. It differs between nodes, and decides
+	// only the shares of speculative runs.
+	rowWork int64
+
 	// These are computed once, since no budget pays for walking the plan again.
 	retracts bool  // its plan has a plan.Retract
 	timed    bool  // see circuit.Circuit.Timed

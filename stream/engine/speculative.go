@@ -1,6 +1,9 @@
 package engine
 
 import (
+	"cmp"
+	"slices"
+
 	"weir/stream/catalog"
 	"weir/stream/operator"
 	"weir/stream/state"
@@ -12,14 +15,23 @@ import (
 // view a share of both allowances. A run that stays well within its shares is identical to the run
 // that the view would make under any larger allowance, so its result is kept. Any other run is
 // discarded and repeated in the view's turn. The results therefore equal those of serial execution,
-// and at most half an allowance is wasted.
+// whatever the shares are, and at most three quarters of an allowance are wasted.
 
 const (
 	// speculateMinRows is the number of input rows from which a view's step is worth running on
 	// another processor.
 	speculateMinRows = 64
-	// speculateWorkDivisor limits speculative runs to this fraction of the remaining work.
-	speculateWorkDivisor = 2
+	// The shares of the remaining work are counted in workParts. Views divide estimatedParts by their
+	// estimated work, and equalParts equally. Together that is more than the half to which
+	// back-pressure limits a block.
+	workParts, estimatedParts, equalParts = 1024, 672, 96
+	// The estimate of a view's work for each row starts at initialRowWork. It rises at once, and falls
+	// by 1/rowWorkDecay in a step, since closing windows costs much in a few steps.
+	initialRowWork, rowWorkDecay = 16, 16
+	// rowWorkScale is the denominator of view.rowWork.
+	rowWorkScale = 16
+	// These prevent overflows.
+	maxRowWork, maxSharedWork = 1 << 16, 1 << 40
 	// speculateMinFreeing is the smallest share of the freeing allowance with which a view runs
 	// speculatively.
 	speculateMinFreeing = 8
@@ -40,6 +52,46 @@ type attempt struct {
 	left    int64 // remainder of freeing after the run
 	out     outcome
 	fault   any // a panic caused by a local fault, to be re-raised in the caller of Step
+
+	input   int64 // number of input rows, if the view is a candidate for speculation
+	storage int64 // the result of Segment.Storage for out, if stored is set
+	stored  bool
+}
+
+// estimate returns the work that the view is expected to do, multiplied by rowWorkScale.
+func (a *attempt) estimate() int64 {
+	return max(1, a.input) * cmp.Or(a.view.rowWork, initialRowWork*rowWorkScale)
+}
+
+// learn updates the estimate of a view's work after its turn. If its share was too small, the view
+// may need more than it is charged in the end, because operators reserve work.
+func (a *attempt) learn(repeated bool) {
+	if a.input < speculateMinRows || a.out.failed != "" {
+		return
+	}
+	v, work := a.view, a.out.res.Meter.Cost
+	if repeated {
+		work = max(work, a.work+a.work/2)
+	}
+	v.rowWork = min(maxRowWork, max(1+work*rowWorkScale/a.input, v.rowWork-v.rowWork/rowWorkDecay))
+}
+
+// shareWork divides the work budget among the attempts, and sorts the longest first.
+func shareWork(busy []*attempt, budget Budget) {
+	slices.SortStableFunc(busy, func(a, b *attempt) int {
+		return cmp.Compare(b.estimate(), a.estimate())
+	})
+	if budget == nil {
+		return
+	}
+	var total int64
+	for _, a := range busy {
+		total += a.estimate()
+	}
+	for _, a := range busy {
+		left := min(max(0, budget.Left(a.view.id)), maxSharedWork)
+		a.work = (left*(estimatedParts*a.estimate()/total) + left*equalParts/int64(len(busy))) / workParts
+	}
 }
 
 // speculate runs the attempts speculatively in parallel, if that is likely to pay off.
@@ -52,10 +104,8 @@ func (e *Engine) speculate(all []attempt, seg Segment, plan *schedule) {
 	if _, isSerial := run.(serial); isSerial || len(busy) < 2 {
 		return
 	}
+	shareWork(busy, seg.Budget)
 	for _, a := range busy {
-		if seg.Budget != nil {
-			a.work = max(0, seg.Budget.Left(a.view.id)) / int64(speculateWorkDivisor*len(busy))
-		}
 		if seg.Freeing != nil {
 			a.freeing = *seg.Freeing / int64(len(busy))
 			if a.left = a.freeing; a.freeing < speculateMinFreeing {
@@ -73,11 +123,22 @@ func (e *Engine) speculate(all []attempt, seg Segment, plan *schedule) {
 			workLimit = a.work + 1
 		}
 		a.out, a.ran = e.guard(a, private, workLimit), true
+		a.storeAhead(seg)
 	})
 	for _, a := range busy {
 		if a.fault != nil {
 			panic(a.fault)
 		}
+	}
+}
+
+// storeAhead calls Segment.Storage for a speculative run. If that panics, inTurn calls it again,
+// provided that it keeps the run.
+func (a *attempt) storeAhead(seg Segment) {
+	defer func() { _ = recover() }()
+	if seg.Storage != nil && a.out.failed == "" {
+		a.storage = seg.Storage(&a.out.res, a.work)
+		a.stored = a.storage <= a.work
 	}
 }
 
@@ -99,7 +160,7 @@ func (e *Engine) speculationCandidates(
 			rows, readsPast = rows+n, readsPast || late && n > 0 && e.Peers(v.id) != nil
 		}
 		if !readsPast && (!onlyLarge || rows >= speculateMinRows) {
-			out = append(out, &all[i])
+			out, all[i].input = append(out, &all[i]), int64(rows)
 		}
 	}
 	return out

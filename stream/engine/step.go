@@ -162,8 +162,9 @@ func (e *Engine) inTurn(a *attempt, seg Segment) {
 		left = max(0, seg.Budget.Left(a.view.id))
 		tooMuch = left + 1
 	}
+	repeated := a.ran && !a.valid(seg, left)
 	switch {
-	case a.ran && a.valid(seg, left):
+	case a.ran && !repeated:
 		if seg.Freeing != nil {
 			*seg.Freeing += a.left - a.freeing
 		}
@@ -171,17 +172,20 @@ func (e *Engine) inTurn(a *attempt, seg Segment) {
 		a.view.prog.Circuit.Discard()
 		fallthrough
 	default:
-		a.out = e.guard(a, seg, tooMuch)
+		a.out, a.stored = e.guard(a, seg, tooMuch), false
 	}
 	if seg.backlogs() != nil {
 		a.out = a.view.checkEntries(a.out)
 	}
 	if seg.Storage != nil && a.out.failed == "" {
-		work := seg.Storage(&a.out.res, left)
-		if a.out.res.Meter.Cost = max(a.out.res.Meter.Cost, work); work > left {
+		if !a.stored {
+			a.storage = seg.Storage(&a.out.res, left)
+		}
+		if a.out.res.Meter.Cost = max(a.out.res.Meter.Cost, a.storage); a.storage > left {
 			a.out = outcome{failed: ReasonBudget}
 		}
 	}
+	a.learn(repeated)
 	if seg.Budget == nil {
 		return
 	}

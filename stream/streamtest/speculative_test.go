@@ -30,9 +30,12 @@ func TestViewsSideBySideChangeNothing(t *testing.T) {
 		beside.run = parallel{}
 		beside.eng = beside.engine(engine.Limits{})
 		for i, s := range h.steps {
-			work := rapid.OneOf(rapid.Int64Range(0, 600), rapid.Just[int64](1<<20)).Draw(t, "work")
+			work := rapid.OneOf(rapid.Int64Range(0, 600), rapid.Int64Range(600, 6000),
+				rapid.Just[int64](1<<20)).Draw(t, "work")
 			freeing := rapid.Int64Range(0, 100).Draw(t, "freeing")
-			if want, got := inTurn.traced(s, work, freeing), beside.traced(s, work, freeing); got != want {
+			rules := protocol.For(rapid.Uint32Range(2, protocol.Newest).Draw(t, "version"))
+			want := inTurn.traced(s, rules, work, freeing)
+			if got := beside.traced(s, rules, work, freeing); got != want {
 				t.Fatalf("step %d side by side:\n%s\nin turn:\n%s", i, got, want)
 			}
 		}
@@ -40,9 +43,12 @@ func TestViewsSideBySideChangeNothing(t *testing.T) {
 }
 
 // traced runs a step and describes every outcome that validators must agree on.
-func (w *world) traced(s step, work, freeing int64) string {
+func (w *world) traced(s step, rules protocol.Rules, work, freeing int64) string {
 	seg, budget := w.segment(s), &sharedBudget{work}
-	seg.Rules, seg.Budget, seg.Freeing, seg.CallWork = protocol.For(2), budget, &freeing, 10_000
+	seg.Rules, seg.Budget, seg.Freeing, seg.CallWork = rules, budget, &freeing, 10_000
+	seg.Storage = func(v *engine.ViewResult, limit int64) int64 {
+		return min(100*int64(len(v.Changes)), limit+1)
+	}
 	res, err := w.eng.Step(seg)
 	must(err)
 	var out strings.Builder

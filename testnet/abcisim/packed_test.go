@@ -233,3 +233,23 @@ func TestFirstReader(t *testing.T) {
 		t.Errorf("its successor has %q", got)
 	}
 }
+
+// TestBatchAfterAlter checks that rows which were decoded ahead get a column that an earlier
+// transaction of their block has added.
+func TestBatchAfterAlter(t *testing.T) {
+	x := NewScript(t, "")
+	x.Exec(visits, false)
+	x.Block([][]byte{
+		x.SignSQL("ALTER STREAM visits ADD COLUMN site text DEFAULT 'old'"),
+		x.SignSQL("CREATE MATERIALIZED VIEW sites AS SELECT site, count(*) FROM visits GROUP BY site"),
+		x.signedBatchOf200("visits", packedSpec(t, row.EncodePayload(visitRows(0), 200))),
+	})
+	for i, r := range x.LastBlock.Txs {
+		if r.Rejected != nil {
+			t.Fatalf("transaction %d: %v %v", i, r.Rejected, x.LastBlock.Panics)
+		}
+	}
+	if got := x.Query("SELECT site || count FROM sites"); !strings.Contains(got, "old196") {
+		t.Error(got)
+	}
+}

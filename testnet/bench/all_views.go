@@ -14,13 +14,7 @@ import (
 
 // AllViews measures the throughput of a network that maintains all Nexmark queries at once.
 func AllViews(ctx context.Context, cfg Config) ([]Figure, error) {
-	statements := strings.Split(strings.TrimRight(nexmark.Schema(), ";\n"), ";")
-	statements = append(statements,
-		"INSERT INTO side_input SELECT i, 'side-' || i FROM generate_series(0, 9999) i")
-	for _, q := range nexmark.Queries() {
-		statements = append(statements, "CREATE MATERIALIZED VIEW "+q.Name+" AS "+q.SQL)
-	}
-	c, err := declare(ctx, cfg, statements)
+	c, err := declare(ctx, cfg, nexmarkStatements(nexmark.Queries()))
 	if err != nil {
 		return nil, err
 	}
@@ -46,6 +40,17 @@ func AllViews(ctx context.Context, cfg Config) ([]Figure, error) {
 		}
 	}
 	return append(figures, used.since(before).figures(name, events, len(cfg.Metrics))...), nil
+}
+
+// nexmarkStatements returns the statements that create the Nexmark schema and a view of each query.
+func nexmarkStatements(queries []nexmark.Query) []string {
+	statements := strings.Split(strings.TrimRight(nexmark.Schema(), ";\n"), ";")
+	statements = append(statements,
+		"INSERT INTO side_input SELECT i, 'side-' || i FROM generate_series(0, 9999) i")
+	for _, q := range queries {
+		statements = append(statements, "CREATE MATERIALIZED VIEW "+q.Name+" AS "+q.SQL)
+	}
+	return statements
 }
 
 // sendEvents commits persons, auctions and bids for one phase, with a writer for each stream.

@@ -133,29 +133,40 @@ type lane struct {
 	last [32]byte // hash of the previous batch's payload
 }
 
+// statementWork is the work that a statement declares.
+const statementWork = 1_000_000
+
 // send adds a transaction with one operation to the next block.
 func (c *chain) send(op *weirv1.Operation, payloads ...[]byte) error {
 	c.nonce++
-	raw, err := tx.Sign(chainKey, c.nodes[0].cfg.Domain, &weirv1.Header{
+	h := &weirv1.Header{
 		Role: "weir", ValidUntil: uint64(c.height) + 100, Nonce: c.nonce,
 		Operations: []*weirv1.Operation{op},
-	}, payloads)
+	}
+	if op.GetStatement() != nil {
+		h.Quota = statementWork
+	}
+	raw, err := tx.Sign(chainKey, c.nodes[0].cfg.Domain, h, payloads)
 	c.txs = append(c.txs, raw)
 	return err
 }
 
 // insert sends rows to a stream.
 func (c *chain) insert(stream string, n int, cols ...*value.Vec) error {
-	at, payload := c.lanes[stream], row.EncodePayload(cols, n)
-	c.lanes[stream] = lane{at.rows + uint64(n), sha256.Sum256(payload)}
-	return c.send(tx.AppendOp(tx.Spec{
-		Relation: c.nodes[0].app.Snapshot().Catalog.Lookup(stream).ID, SchemaVersion: 1, Writer: "w",
-		FirstSeq: at.rows + 1, Rows: uint32(n), Previous: at.last, Payload: payload,
-	}), payload)
+	return c.sendBatch(tx.AppendOp, stream, n, tx.Spec{Payload: row.EncodePayload(cols, n)})
 }
 
-// advance executes the pending transactions on all nodes, and rotates which node goes first.
-func (c *chain) advance(ctx context.Context) (*abci.RequestFinalizeBlock, error) {
+// sendBatch sends the payload of s, which has n rows, as the next batch of a relation's lane.
+func (c *chain) sendBatch(op func(tx.Spec) *weirv1.Operation, to string, n int, s tx.Spec) error {
+	at := c.lanes[to]
+	c.lanes[to] = lane{at.rows + uint64(n), sha256.Sum256(s.Payload)}
+	s.Relation, s.SchemaVersion, s.Writer = c.nodes[0].app.Snapshot().Catalog.Lookup(to).ID, 1, "w"
+	s.FirstSeq, s.Rows, s.Previous = at.rows+1, uint32(n), at.last
+	return c.send(op(s), s.Payload)
+}
+
+// next returns the block of the pending transactions.
+func (c *chain) next() *abci.RequestFinalizeBlock {
 	c.height++
 	hash := sha256.Sum256(fmt.Append(nil, c.height))
 	b := &abci.RequestFinalizeBlock{
@@ -163,6 +174,12 @@ func (c *chain) advance(ctx context.Context) (*abci.RequestFinalizeBlock, error)
 		Hash: hash[:],
 	}
 	c.txs = nil
+	return b
+}
+
+// advance executes the pending transactions on all nodes, and rotates which node goes first.
+func (c *chain) advance(ctx context.Context) (*abci.RequestFinalizeBlock, error) {
+	b := c.next()
 	var first []byte
 	for i := range c.nodes {
 		got, err := c.nodes[(i+int(c.height))%len(c.nodes)].execute(ctx, b)

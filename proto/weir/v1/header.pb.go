@@ -13,11 +13,12 @@
 package weirv1
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -1629,28 +1630,31 @@ func file_weir_v1_header_proto_rawDescGZIP() []byte {
 	return file_weir_v1_header_proto_rawDescData
 }
 
-var file_weir_v1_header_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_weir_v1_header_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
-var file_weir_v1_header_proto_goTypes = []any{
-	(Compression)(0),    // 0: weir.v1.Compression
-	(LockAction)(0),     // 1: weir.v1.LockAction
-	(*Header)(nil),      // 2: weir.v1.Header
-	(*Operation)(nil),   // 3: weir.v1.Operation
-	(*Rows)(nil),        // 4: weir.v1.Rows
-	(*Append)(nil),      // 5: weir.v1.Append
-	(*Change)(nil),      // 6: weir.v1.Change
-	(*Statement)(nil),   // 7: weir.v1.Statement
-	(*Numbers)(nil),     // 8: weir.v1.Numbers
-	(*Run)(nil),         // 9: weir.v1.Run
-	(*Stage)(nil),       // 10: weir.v1.Stage
-	(*Import)(nil),      // 11: weir.v1.Import
-	(*Lease)(nil),       // 12: weir.v1.Lease
-	(*Notify)(nil),      // 13: weir.v1.Notify
-	(*Lock)(nil),        // 14: weir.v1.Lock
-	(*Govern)(nil),      // 15: weir.v1.Govern
-	(*SuspendView)(nil), // 16: weir.v1.SuspendView
-	(*ResumeView)(nil),  // 17: weir.v1.ResumeView
-}
+var (
+	file_weir_v1_header_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+	file_weir_v1_header_proto_msgTypes  = make([]protoimpl.MessageInfo, 16)
+	file_weir_v1_header_proto_goTypes   = []any{
+		Compression(0),      // 0: weir.v1.Compression
+		LockAction(0),       // 1: weir.v1.LockAction
+		(*Header)(nil),      // 2: weir.v1.Header
+		(*Operation)(nil),   // 3: weir.v1.Operation
+		(*Rows)(nil),        // 4: weir.v1.Rows
+		(*Append)(nil),      // 5: weir.v1.Append
+		(*Change)(nil),      // 6: weir.v1.Change
+		(*Statement)(nil),   // 7: weir.v1.Statement
+		(*Numbers)(nil),     // 8: weir.v1.Numbers
+		(*Run)(nil),         // 9: weir.v1.Run
+		(*Stage)(nil),       // 10: weir.v1.Stage
+		(*Import)(nil),      // 11: weir.v1.Import
+		(*Lease)(nil),       // 12: weir.v1.Lease
+		(*Notify)(nil),      // 13: weir.v1.Notify
+		(*Lock)(nil),        // 14: weir.v1.Lock
+		(*Govern)(nil),      // 15: weir.v1.Govern
+		(*SuspendView)(nil), // 16: weir.v1.SuspendView
+		(*ResumeView)(nil),  // 17: weir.v1.ResumeView
+	}
+)
+
 var file_weir_v1_header_proto_depIdxs = []int32{
 	3,  // 0: weir.v1.Header.operations:type_name -> weir.v1.Operation
 	5,  // 1: weir.v1.Operation.append:type_name -> weir.v1.Append
