@@ -86,7 +86,7 @@ func (m Member) TakeRows(st State, rows uint64, now int64) error {
 		return nil
 	}
 	names, perMinute, err := m.quotas(st)
-	if err == nil {
+	if err == nil && len(names) > 0 {
 		err = m.CheckRows(st, rows, now)
 	}
 	if err != nil {

@@ -80,7 +80,7 @@ type parentChange struct {
 func newChecker(
 	s *writeset.State, atEnd bool, open func(*replicated.Relation, *Checker) *table.Writer,
 ) *Checker {
-	return &Checker{s: s, atEnd: atEnd, open: open, writerOf: map[uint32]*table.Writer{}}
+	return &Checker{s: s, atEnd: atEnd, open: open}
 }
 
 // Deltas passes the deltas that referential actions made in child tables to stage.
@@ -348,6 +348,9 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 	w := ck.writerOf[l.child]
 	if w == nil {
 		w = ck.open(rel, ck)
+		if ck.writerOf == nil {
+			ck.writerOf = map[uint32]*table.Writer{}
+		}
 		ck.writerOf[l.child], ck.writers = w, append(ck.writers, w)
 	}
 	var rej *tx.Reject

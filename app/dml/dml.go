@@ -235,7 +235,7 @@ func (r *run) findRows(
 		s.Restricting(def.ID, s.Member.Role) == nil
 	if plain && key == nil && where != nil && !r.callsRoutines {
 		if rows, ok := s.LookUp(def, where); ok {
-			return w.Found(rows)
+			return w.Current(rows)
 		}
 	}
 	if plain && (key != nil || where == nil || len(s.Indexes(def.ID)) == 0 ||

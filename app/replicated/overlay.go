@@ -103,9 +103,18 @@ func (o *Overlay) Get(key []byte) []byte {
 		o.charge(ProbeWork, int64(len(key)+len(known.Value)))
 		return known.Value
 	}
+	out := o.fromBase(key)
+	o.charge(ProbeWork, int64(len(key)+len(out)))
+	return out
+}
+
+// fromBase returns a copy of the value of key in base.
+func (o *Overlay) fromBase(key []byte) []byte {
+	if t, ok := o.base.(*tree.Tree); ok {
+		return bytes.Clone(t.Get(key))
+	}
 	var out []byte
 	o.base.ProbeSorted([][]byte{key}, func(_ int, v []byte) { out = bytes.Clone(v) })
-	o.charge(ProbeWork, int64(len(key)+len(out)))
 	return out
 }
 

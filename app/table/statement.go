@@ -306,6 +306,15 @@ func (w *Writer) Found(rows [][]value.Datum) ([]Row, *tx.Reject) {
 	return out, nil
 }
 
+// Current is Found for at most one row that has just been read from the table, with all columns.
+func (w *Writer) Current(rows [][]value.Datum) ([]Row, *tx.Reject) {
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	key, rej := w.key(rows[0])
+	return []Row{{key: key, vals: rows[0]}}, rej
+}
+
 // Lookup returns the existing rows with the given keys. For an update, next computes the new values
 // of each.
 func (w *Writer) Lookup(keys [][]byte, next func(old []value.Datum) []value.Datum) []Row {

@@ -39,6 +39,19 @@ func (p *Page) probe(a *prefetcher, keys [][]byte, first int, visit func(i int, 
 	}
 }
 
+// Get is ProbeSorted for one key, without allocating.
+func (t *Tree) Get(key []byte) []byte {
+	p := t.root.Page()
+	for p.level > 0 {
+		child := p.kids[max(p.floor(0, key), 0)]
+		if child.excludes(key) {
+			return nil
+		}
+		p = child.Page()
+	}
+	return p.match(p.ceil(0, key), key)
+}
+
 // excludes reports whether the page is an oversized leaf with another key, and so need not be read.
 func (r *Ref) excludes(key []byte) bool { return r.Oversized() && !bytes.Equal(r.first, key) }
 
