@@ -185,6 +185,9 @@ func checkTree(rt *rapid.T, tr *Tree, model map[string][]byte) {
 	probe = append(probe, []byte{0xFF})
 	seen := 0
 	tr.ProbeSorted(probe, func(i int, v []byte) {
+		if got := tr.Get(probe[i]); !bytes.Equal(got, v) || (got == nil) != (v == nil) {
+			rt.Fatalf("Get(%x) = %x, but ProbeSorted finds %x", probe[i], got, v)
+		}
 		if i != seen || !bytes.Equal(v, model[string(probe[i])]) {
 			rt.Fatalf("probe %d of %x gives %x", i, probe[i], v)
 		}
