@@ -1,7 +1,6 @@
 package app
 
 import (
-	"strconv"
 	"strings"
 
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -26,16 +25,12 @@ func groupLog(ops []tx.OpResult) string {
 	return string(log)
 }
 
-// GroupOutcome reports whether a result is that of a group with a statement whose index is id minus
-// the nonce, and whether that statement was applied.
-func GroupOutcome(r *abci.ExecTxResult, id uint64) (applied, found bool) {
+// InGroup reports whether a result is that of a group with a statement at an index, and whether
+// that statement was applied.
+func InGroup(r *abci.ExecTxResult, index uint64) (applied, found bool) {
 	letters, ok := strings.CutPrefix(r.Log, groupPrefix)
-	if !ok || r.Code != 0 {
+	if !ok || r.Code != 0 || index >= uint64(len(letters)) {
 		return false, false
 	}
-	nonce, err := strconv.ParseUint(r.Info, 36, 64)
-	if err != nil || id-nonce >= uint64(len(letters)) {
-		return false, false
-	}
-	return letters[id-nonce] == statementApplied, true
+	return letters[index] == statementApplied, true
 }

@@ -35,7 +35,7 @@ func (s *State) Env() expr.Env {
 
 // QueryEnv returns the environment for a query, which includes all writes so far.
 func (s *State) QueryEnv(p plan.Node) engine.Env {
-	s.NeedsStep = s.NeedsStep || slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
+	s.NeedsStep = s.NeedsStep || p == nil || slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
 		def := s.Catalog().ByID(id)
 		return def == nil || !def.Grows()
 	})

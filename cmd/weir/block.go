@@ -74,6 +74,9 @@ func printBlock(out io.Writer, r *maintenance.BlockReport) {
 
 func printOperation(out io.Writer, op maintenance.BlockOperation) {
 	fmt.Fprintf(out, "  %s", op.Kind)
+	if op.Rejected {
+		fmt.Fprint(out, ", rejected")
+	}
 	if op.Relation != 0 {
 		fmt.Fprintf(out, ": %s for relation %d", cli.Count(int(op.Rows), "row"), op.Relation)
 	}

@@ -9,6 +9,7 @@ import (
 	"math"
 	"time"
 
+	"weir/app"
 	"weir/app/tx"
 	"weir/consensus"
 	"weir/node/home"
@@ -48,6 +49,8 @@ type BlockOperation struct {
 	SQL      string `json:"sql,omitempty"`
 	Relation uint32 `json:"relation,omitempty"`
 	Rows     uint32 `json:"rows,omitempty"`
+	// Rejected is set for a statement that has failed in a group.
+	Rejected bool `json:"rejected,omitempty"`
 }
 
 // BlockResult is the outcome of a transaction.
@@ -95,6 +98,10 @@ func Block(dir string, height int64) (r *BlockReport, err error) {
 		t := describeTx(raw, r.Protocol)
 		if t.Index = i; i < len(results) {
 			t.Result = &BlockResult{Code: results[i].Code, Message: results[i].Log}
+			for k := range t.Operations {
+				applied, grouped := app.InGroup(results[i], uint64(k))
+				t.Operations[k].Rejected = grouped && !applied
+			}
 		}
 		r.Transactions = append(r.Transactions, t)
 	}

@@ -278,6 +278,8 @@ func (m *pipelineBatch) send(ctx context.Context) error {
 	if len(m.buffer.Rows)+len(list) > 0 {
 		w, err := newWrite(m.buffer.Rows, list), error(nil)
 		w.Autocommit = len(w.Rows) == 0 && len(list) == 1
+		w.Routines = slices.ContainsFunc(m.stmts,
+			func(st sql.Statement) bool { return st.Common().Routines })
 		if done, err = m.s.send(ctx, w); err != nil {
 			return err
 		}

@@ -101,7 +101,7 @@ func (s *session) writeDirect(
 	}
 	one.Text = one.validatorText()
 	w := newWrite(nil, []bufferedStatement{one})
-	w.Autocommit = isData(stmt)
+	w.Autocommit, w.Routines = isData(stmt), stmt.Common().Routines
 	w.Independent = one.Independent && len(w.SequenceValues[0]) == 0
 	done, err := s.send(ctx, w)
 	if err != nil {

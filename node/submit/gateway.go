@@ -163,6 +163,9 @@ func (g *Gateway) sendAlone(w *write) {
 		batchers[i] = lanes[i].Batcher
 	}
 	defer writepath.LockLanes(batchers)()
+	if w.Routines { // or binding them would cost most such writes a rejected attempt
+		w.work = max(w.work, min(bindingWork, g.sub.app.Snapshot().TxLimits().Work/2))
+	}
 	for w.Begin() {
 		r, err := g.attempt(w, lanes)
 		if errors.Is(err, errClosedInFlight) {

@@ -73,6 +73,7 @@ func (c *grouper) add(w *write) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
+	last := c.returning == 1
 	c.returning = max(0, c.returning-1)
 	if c.undecided++; c.undecided > groupFrom {
 		c.busyUntil = now.Add(groupingLasts)
@@ -81,7 +82,9 @@ func (c *grouper) add(w *write) {
 		go c.g.sendAlone(w)
 		return
 	}
-	c.enqueue(w)
+	if c.enqueue(w); last && c.inFlight == 0 { // nobody else is expected
+		c.flush()
+	}
 }
 
 // enqueue adds a write to the next group. The caller must hold mu.
@@ -93,8 +96,6 @@ func (c *grouper) enqueue(w *write) {
 	case c.timer == nil:
 		c.opened, c.seen = time.Now(), 0
 		c.timer = time.AfterFunc(linger, c.lingered)
-	case c.inFlight == 0 && c.returning == 0 && len(c.queue) >= gatherFrom:
-		c.flush()
 	}
 }
 
@@ -156,7 +157,7 @@ func (c *grouper) send(group []*write, usualWork uint64) {
 		work += max(w.work, tx.UndeclaredWork, 2*usualWork)
 	}
 	// The first statement pays for binding, and half a block leaves room for other groups.
-	work = min(work+firstStatementWork, g.sub.app.Snapshot().TxLimits().Work/2)
+	work = min(work+bindingWork, g.sub.app.Snapshot().TxLimits().Work/2)
 	b, err := g.send(ops, nil, work, group)
 	if err != nil {
 		failAll(group, err)
@@ -179,8 +180,8 @@ func (c *grouper) send(group []*write, usualWork uint64) {
 	}
 }
 
-// firstStatementWork is declared in addition for a group.
-const firstStatementWork = 16 * tx.UndeclaredWork
+// bindingWork is declared for the first use of statements and routines in a block.
+const bindingWork = 16 * tx.UndeclaredWork
 
 // finish gives each write of a group its own result, or sends it again if the group was the cause
 // of its failure.

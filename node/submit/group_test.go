@@ -9,6 +9,7 @@ import (
 	"weir/app"
 	"weir/app/tx"
 	"weir/node/writepath"
+	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/stream/value"
 )
@@ -180,5 +181,19 @@ func TestSizeOfAGroup(t *testing.T) {
 		if _, txns := b.grouped(statements...); txns != 1+extra {
 			t.Errorf("%d statements took %d transactions", len(statements), txns)
 		}
+	}
+}
+
+func TestClientCannotSubmitAGroup(t *testing.T) {
+	b := newManualChain(t, protocol.Newest)
+	raw, err := writepath.Sign(b.keys["n"], b.domain, &weirv1.Header{
+		Role: "weir", ValidUntil: 100, Nonce: 1, Group: true,
+		Operations: []*weirv1.Operation{tx.StatementOp("INSERT INTO t VALUES (NULL)")},
+	}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r, err := b.gate.sub.Submit(t.Context(), raw); err != nil || r.Rejected == nil {
+		t.Errorf("got %+v, %v", r, err)
 	}
 }

@@ -54,7 +54,10 @@ func New(a *app.App, h *Hub, c Chain) *Submitter {
 // Submit submits a transaction and returns its result once a block has decided it. Rejection at
 // admission and expiry are also returned as results. If ctx ends first, the outcome is unknown.
 func (s *Submitter) Submit(ctx context.Context, raw []byte) (app.TxResult, error) {
-	place := s.ticketFor(raw)
+	place, rej := s.ticketFor(raw)
+	if rej != nil {
+		return app.TxResult{Rejected: rej}, nil
+	}
 	if place != nil && !s.admission.enter(ctx, place, QueueWait) {
 		return app.TxResult{Rejected: overloaded()}, nil
 	}
@@ -76,15 +79,20 @@ func (s *Submitter) Submit(ctx context.Context, raw []byte) (app.TxResult, error
 
 // ticketFor returns the ticket that a transaction needs, or nil if it adds nothing to the mempool,
 // because it is there already or is malformed. The header is not verified yet, but a forged one
-// holds its place only until it is.
-func (s *Submitter) ticketFor(raw []byte) *ticket {
+// holds its place only until it is. A group is refused, since a receipt could not say which of its
+// statements have failed.
+func (s *Submitter) ticketFor(raw []byte) (*ticket, *tx.Reject) {
 	snap := s.app.Snapshot()
 	if snap == nil || s.chain.PrecheckTx(raw) != nil {
-		return nil
+		return nil, nil
 	}
 	t, err := tx.Peek(raw, snap.TxLimits())
 	if err != nil {
-		return nil
+		return nil, nil
+	}
+	if t.Header.GetGroup() {
+		return nil, tx.Rejectf(tx.CodeMalformed,
+			"only the gateway of a node can send a group: sign each statement by itself")
 	}
 	place := &ticket{key: flowKey{role: t.Header.GetRole()}, share: shareOf(snap, t.Size())}
 	if !t.Size().Small() {
@@ -93,7 +101,7 @@ func (s *Submitter) ticketFor(raw []byte) *ticket {
 	if len(t.Batches) > 0 {
 		place.lane, place.key.relation = t.Batches[0].Lane, t.Batches[0].Lane.Relation
 	}
-	return place
+	return place, nil
 }
 
 func shareOf(snap *app.Snapshot, size tx.Size) int64 {

@@ -2,6 +2,7 @@ package submit
 
 import (
 	"context"
+	"strconv"
 	"strings"
 
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -104,7 +105,8 @@ func (g *Gateway) signedByIssuer(id uint64, height int64, i int) (bool, error) {
 // have consecutive IDs from its nonce on. If an entire group is rejected, its IDs are never used
 // again, and all but the first count as aborted once they expire.
 func statusIn(r *abci.ExecTxResult, id uint64) string {
-	switch applied, found := app.GroupOutcome(r, id); {
+	nonce, _ := strconv.ParseUint(r.Info, 36, 64) // see app.NonceInfo; every group has one
+	switch applied, found := app.InGroup(r, id-nonce); {
 	case found && applied:
 		return writepath.Committed
 	case found:
