@@ -47,7 +47,7 @@ type grouper struct {
 	opened    time.Time   // when the first of them came
 	seen      int         // the length of queue when timer last fired
 	inFlight  int         // groups
-	returning int         // clients that have their results, and are expected to send another statement
+	returning int         // clients that have their results, and should soon send more
 	usualWork uint64      // a moving average of the work that a statement has used
 }
 
