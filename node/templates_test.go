@@ -26,6 +26,7 @@ var (
 		"'2026-03-29 02:30:00.6'", "'2026-03-29 02:30:00+05'", "'epoch'", "'03/04/2026'", "'7'::int",
 		"'ab '::text", "'ab'::varchar(1)", "'2026-01-02'::date", "'1.005'::numeric(4,2)", "NULL",
 		"'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11'", "1 / 0", "2147483647 + 1", "7 / 2", "'a' || 'b'",
+		"1 / coalesce(0, 0)", "1 / CASE WHEN 1 = 1 AND 2 = 2 THEN 0 END", "coalesce(7, 1 / 0)",
 	}
 	templateForms = []string{
 		"INSERT INTO t@ (c) VALUES (%s), (%s) RETURNING c", "UPDATE t@ SET c = %s WHERE c <> %s",

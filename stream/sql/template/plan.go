@@ -133,8 +133,8 @@ func (p *Plan) Instantiate(shape Shape, env expr.Env, m *cost.Meter) sql.Stateme
 const leafTicks = 32
 
 // Fill returns a copy of a statement with values for its variables, and with the leaves of its
-// plans passed through leaf. It folds the calls that then are constant, since only constants select
-// a range of keys. failed is set if one of them remains because it raises an error.
+// plans passed through leaf. It folds the operations that then are constant, since only constants
+// select a range of keys. failed is set if one of them remains because it raises an error.
 func Fill(
 	stmt sql.Statement, values []value.Datum, env expr.Env, m *cost.Meter,
 	leaf func(plan.Node) plan.Node,
@@ -162,14 +162,14 @@ func Fill(
 	return stmt, failed
 }
 
-// isFoldable reports whether e is a call or a field over constants.
+// isFoldable reports whether e is an operation over constants. Forms such as COALESCE count too, or
+// the failure of a call above them would go unnoticed in a statement that changes no row.
 func isFoldable(e expr.Expr) bool {
-	switch e.(type) {
-	case *expr.Call, *expr.Field:
-		return !slices.ContainsFunc(expr.Children(e), func(c expr.Expr) bool {
-			_, constant := c.(expr.Const)
-			return !constant
-		}) && expr.IsConst(e)
+	if _, folded := e.(expr.Const); folded {
+		return false
 	}
-	return false
+	return !slices.ContainsFunc(expr.Children(e), func(c expr.Expr) bool {
+		_, constant := c.(expr.Const)
+		return !constant
+	}) && expr.IsConst(e)
 }
