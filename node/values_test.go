@@ -54,8 +54,7 @@ func TestValueRefusals(t *testing.T) {
 		"INSERT INTO short VALUES ('abc')", "23514",
 		`SELECT w FROM t ORDER BY w COLLATE "de_DE"`, "",
 		"SELECT 1e40 * 2::float8, 1e40 > 1, 1e-40::float8 + 1", "2e+40|t|1",
-		"SELECT 1e40 + 1", "22003",
-		"SELECT 1e-40::text", "22003")
+		"SELECT 1e4000 + 1", "22003")
 	for _, text := range []string{
 		"CREATE TABLE u (w text" + german + ")",
 		`CREATE TABLE u (w char(2) COLLATE "C")`,

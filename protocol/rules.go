@@ -12,6 +12,7 @@ import (
 type Rules struct {
 	version uint32 // 0 for the newest, so that equal rules are equal values
 	without legacy.Group
+	narrow  bool // see OnNetwork
 }
 
 // For returns the rules of a version that Known accepts.
@@ -40,6 +41,17 @@ func (r Rules) Without(g legacy.Group) Rules {
 	}
 	return r
 }
+
+// OnNetwork returns the rules for a query that reads a network with the given rules. If that lacks
+// wide numerics, so does the query: it computes what the network's views and writes would, and
+// earlier releases can verify its proof. No block is executed under the result.
+func (r Rules) OnNetwork(network Rules) Rules {
+	r.narrow = r.WideNumerics() && !network.WideNumerics()
+	return r
+}
+
+// WideNumerics reports whether statements are bound with feature.WideNumerics.
+func (r Rules) WideNumerics() bool { return !r.narrow && r.Supports(feature.WideNumerics) }
 
 // PlanCodec returns the version of the encoding of plans in views and proof files.
 func (r Rules) PlanCodec() uint32 { return min(r.Version(), 2) }

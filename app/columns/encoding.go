@@ -113,7 +113,8 @@ func (e *encoder) appendColumn(b []byte, v *value.Vec) []byte {
 		b = e.appendEach(b, n, func(i int) int64 {
 			return v.Decs[i].Coef.Hi ^ int64(v.Decs[i].Coef.Lo)>>63
 		})
-		return e.appendEach(b, n, func(i int) int64 { return int64(v.Decs[i].Scale) })
+		b = e.appendEach(b, n, func(i int) int64 { return int64(v.Decs[i].Scale) })
+		return value.AppendWide(b, v.Decs[:n])
 	case value.ClassInterval:
 		b = e.appendEach(b, n, func(i int) int64 { return int64(v.Ivs[i].Months) })
 		b = e.appendEach(b, n, func(i int) int64 { return int64(v.Ivs[i].Days) })
@@ -212,7 +213,7 @@ func resized[T any](s []T, n int) []T { return slices.Grow(s[:0], n)[:n] }
 
 func decodeDecimals(low packed, b []byte, out []value.Decimal) []value.Decimal {
 	high, b := cutInts(b)
-	scales, _ := cutInts(b)
+	scales, wide := cutInts(b)
 	out = resized(out, low.n)
 	var buf block
 	for at := 0; at < low.n; at += blockLen {
@@ -220,6 +221,9 @@ func decodeDecimals(low packed, b []byte, out []value.Decimal) []value.Decimal {
 		part := out[at:][:len(xs)]
 		for i, x := range xs {
 			d := &part[i]
+			if d.Scale == value.WideScale { // left over in the reused memory
+				*d = value.Decimal{}
+			}
 			d.Coef.Hi, d.Coef.Lo, d.Scale = x>>63, uint64(x), uint8(scales.base)
 		}
 		if high.width > 0 || high.base != 0 {
@@ -232,6 +236,9 @@ func decodeDecimals(low packed, b []byte, out []value.Decimal) []value.Decimal {
 				part[i].Scale = uint8(x)
 			}
 		}
+	}
+	if len(wide) > 0 {
+		value.RestoreWide(wide, out)
 	}
 	return out
 }

@@ -95,6 +95,6 @@ func (m *memory) remove(e *list.Element) {
 
 // sizeOf returns the memory allocated for a column, including unused capacity.
 func sizeOf(v *value.Vec) int64 {
-	return int64(8*(cap(v.Nulls)+cap(v.Ints)+cap(v.Floats)) + 24*cap(v.Decs) + 16*cap(v.Ivs) +
-		4*cap(v.Offs) + cap(v.Bytes))
+	return int64(8*(cap(v.Nulls)+cap(v.Ints)+cap(v.Floats)) + 32*cap(v.Decs) + 16*cap(v.Ivs) +
+		4*cap(v.Offs) + cap(v.Bytes) + v.WideBytes())
 }

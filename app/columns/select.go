@@ -92,7 +92,11 @@ func decodeRows(t value.Type, column []byte, rows []int32, v *value.Vec) *value.
 		}
 	case value.ClassDecimal:
 		high, b := cutInts(b)
-		scales, _ := cutInts(b)
+		scales, wide := cutInts(b)
+		if len(wide) > 0 {
+			v.AppendAt(decodeColumn(t, column, &value.Vec{}), rows)
+			return v
+		}
 		for _, i := range rows {
 			x := first.at(i)
 			coef := value.Int128{Hi: x>>63 ^ high.at(i), Lo: uint64(x)}

@@ -69,8 +69,8 @@ func (j *Checker) fit(
 	switch {
 	case d.IsNull():
 		return nil
-	case t.Kind == value.Numeric && t.Precision > 0:
-		fitted.D, err = d.D.Rescale(t.Precision, t.Scale)
+	case t.Kind == value.Numeric:
+		fitted.D, err = t.FitNumeric(d.D)
 	case t.Declared() && !t.Read() && t.EnumNumber() == 0:
 		fitted, err = t.Fit(*d, false)
 	}

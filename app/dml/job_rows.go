@@ -237,7 +237,7 @@ func (r *step) evaluate(rows []stored, withNext bool) ([]outcome, *tx.Reject) {
 
 func textBytes(vals []value.Datum) (n int64) {
 	for i := range vals {
-		n += int64(len(vals[i].S))
+		n += int64(vals[i].VarBytes())
 	}
 	return n
 }
@@ -325,7 +325,7 @@ func (r *step) replaceScans(rows [][]value.Datum) plan.Node {
 			for _, vals := range rows {
 				size := engine.DatumBytes * int64(len(scan.Columns))
 				for _, c := range scan.Columns {
-					size += int64(len(vals[c].S))
+					size += int64(vals[c].VarBytes())
 				}
 				r.s.Budget.Charge(0, size)
 			}

@@ -191,6 +191,7 @@ func (p *Part) decode(s *writeset.State, payload []byte) *tx.Reject {
 // Unsupported reports whether decoded columns have a value that the protocol version cannot store.
 func Unsupported(r protocol.Rules, cols []*value.Vec) bool {
 	return tx.RefusesArrays(r, cols) || tx.RefusesNumbers(r, cols) ||
+		!r.WideNumerics() && slices.ContainsFunc(cols, (*value.Vec).HasWideNumeric) ||
 		r.Has(legacy.JSONBRoundsNumbers) && slices.ContainsFunc(cols, (*value.Vec).HasWideJSON) ||
 		!r.Supports(feature.InfiniteTimes) && slices.ContainsFunc(cols, (*value.Vec).HasInfinite)
 }

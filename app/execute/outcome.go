@@ -51,7 +51,7 @@ func (b *blockExecutor) recordRows(e effect) *tx.Reject {
 		texts := make([]*string, len(columns))
 		for i, c := range columns {
 			// Charge before formatting: each level of records and arrays can double the quotes.
-			b.s.Budget.Charge(0, int64(len(row[i].S))<<nesting(c.Type))
+			b.s.Budget.Charge(0, int64(row[i].VarBytes())<<nesting(c.Type))
 			text := value.Format(row[i])
 			if !fits(1, len(text)) {
 				return errOutcomeSize()

@@ -261,6 +261,12 @@ func (d *entryDecoder) decode(entry []byte) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	wide := func(c *value.Vec) bool {
+		return c.Type.HoldsNumbers() && c.Datum(c.Len()-1).HasWideNumeric()
+	}
+	if !d.i.Rules.WideNumerics() && slices.ContainsFunc(d.cols, wide) {
+		return 0, row.ErrMalformed
+	}
 	if weight == 0 || weight > MaxRows {
 		return 0, obstacle(fmt.Sprintf("a row of the source occurs more than %d times", MaxRows))
 	}

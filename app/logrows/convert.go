@@ -85,8 +85,9 @@ func convert(v *value.Vec, changes []catalog.Conversion, to value.Type) *value.V
 }
 
 func widened(v *value.Vec, to value.Type) *value.Vec {
-	if v.Type.Kind.Class() != to.Kind.Class() ||
-		to.Kind == value.Numeric && to.Precision > 0 && to.Scale != v.Type.Scale {
+	_, from := v.Type.NumericModifier()
+	if p, s := to.NumericModifier(); v.Type.Kind.Class() != to.Kind.Class() ||
+		to.Kind == value.Numeric && p > 0 && s != from {
 		return mapped(v, to, func(d value.Datum) value.Datum { return catalog.Widen(d, to) })
 	}
 	out := *v

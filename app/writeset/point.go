@@ -176,7 +176,7 @@ func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
 		if fault != nil {
 			return nil, false
 		}
-		if s.Budget.Charge(0, engine.DatumBytes+int64(len(d.S))); !f.Hidden {
+		if s.Budget.Charge(0, engine.DatumBytes+int64(d.VarBytes())); !f.Hidden {
 			out = append(out, d)
 		}
 	}

@@ -36,6 +36,18 @@ func checkSQL(rep *verify.Report, want []byte) error {
 // checkSQLIn changes the report only if it succeeds.
 func checkSQLIn(dialect verify.Dialect, rep *verify.Report, want []byte) error {
 	rules := dialects[dialect]
+	narrow := rules.OnNetwork(protocol.For(uint32(rep.Protocol)))
+	err := checkSQLUnder(dialect, narrow, rep, want)
+	// A network that has been upgraded also computes exactly over its earlier heights.
+	if err != nil && narrow != rules && checkSQLUnder(dialect, rules, rep, want) == nil {
+		return nil
+	}
+	return err
+}
+
+func checkSQLUnder(
+	dialect verify.Dialect, rules protocol.Rules, rep *verify.Report, want []byte,
+) error {
 	q, err := bindText(rep, rules)
 	if err != nil {
 		return err

@@ -63,7 +63,8 @@ func verifyQuery(file []byte, root comet.Root, o verify.Options) (*verify.Report
 func verifyInNewestDialect(file []byte, root comet.Root, o verify.Options, old *verify.Report) (
 	*verify.Report, error,
 ) {
-	q, err := bindText(old, dialects[verify.NewestDialect])
+	network := protocol.For(uint32(old.Protocol))
+	q, err := bindText(old, dialects[verify.NewestDialect].OnNetwork(network))
 	if err != nil {
 		return nil, err
 	}

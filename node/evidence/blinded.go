@@ -15,6 +15,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/internal/sqlquote"
+	"weir/protocol"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -45,7 +46,9 @@ func (p *Prover) ProveOwn(
 		return nil, verdict.Provable(st)
 	}
 	prove := func(text string) ([]byte, error) {
-		q, err := sql.Query(text, snap.Catalog, sql.Options{Path: st.Path, Collations: true})
+		q, err := sql.Query(text, snap.Catalog, sql.Options{
+			Rules: protocol.Rules{}.OnNetwork(snap.Rules()), Path: st.Path, Collations: true,
+		})
 		if err != nil || !slices.Equal(q.Columns, st.Columns) ||
 			!slices.Equal(plan.Inputs(q.Plan), plan.Inputs(st.Plan)) {
 			return nil, errForeignRange

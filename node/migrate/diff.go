@@ -350,7 +350,9 @@ func mayRound(from, to value.Type) bool {
 	case to.Kind == value.Text, integer(from) && (integer(to) || to.Kind == value.Numeric):
 		return false
 	case from.Kind == value.Numeric && to.Kind == value.Numeric:
-		return to.Precision != 0 && (from.Precision == 0 || to.Scale < from.Scale)
+		precision, scale := from.NumericModifier()
+		p, s := to.NumericModifier()
+		return p != 0 && (precision == 0 || s < scale)
 	}
 	return from.Kind != value.Float4 || to.Kind != value.Float8
 }

@@ -19,8 +19,9 @@ func infoSchemaType(t value.Type) map[string]any {
 	case value.Array:
 		line["data_type"], line["udt_name"] = "ARRAY", "_"+t.Elem.String()
 	case value.Numeric:
-		if line["numeric_precision_radix"] = 10; t.Precision > 0 {
-			line["numeric_precision"], line["numeric_scale"] = int(t.Precision), int(t.Scale)
+		line["numeric_precision_radix"] = 10
+		if p, s := t.NumericModifier(); p > 0 { // PostgreSQL 15 does not decode a negative scale
+			line["numeric_precision"], line["numeric_scale"] = p, s&(1<<11-1)
 		}
 	case value.Date:
 		line["datetime_precision"] = 0

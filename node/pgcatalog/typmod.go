@@ -28,7 +28,8 @@ func typmodCases() (whens, thens []expr.Expr) {
 	length := call("-", typmod, whole(4))
 	add(value.Type{Kind: value.Numeric, Precision: 1}, 0,
 		call("||", call("||", cast(call(">>", length, whole(16)), text), textOf(",")),
-			cast(call("&", length, whole(1<<11-1)), text)))
+			cast(call("-", call("#", call("&", length, whole(1<<11-1)), whole(1<<10)), whole(1<<10)),
+				text))) // the scale has 11 bits with a sign
 	add(value.Varchar(1), 4, cast(length, text))
 	add(value.Char(1), 4, cast(length, text))
 	add(value.VarBit(1), 0, cast(typmod, text))

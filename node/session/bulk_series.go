@@ -84,7 +84,7 @@ func insertBytes(text string, args []value.Datum) int {
 	const literalBytes = 16 // a number, or the quotes and the cast of a string
 	n := len(text)
 	for i := range args {
-		n += literalBytes + len(args[i].S)
+		n += literalBytes + args[i].VarBytes()
 	}
 	return n
 }
@@ -188,7 +188,7 @@ func (s *session) keepRows(
 	for _, r := range rows {
 		for i, c := range into.columns {
 			into.cols[i].AppendDatum(r[c])
-			series.size += 8 + int64(len(r[c].S))
+			series.size += 8 + int64(r[c].VarBytes())
 		}
 	}
 	return true, s.txn.seriesMemory.resizeWithin(s.txn.nodeMemory, series.size, maxBulkRowBytes)

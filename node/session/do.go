@@ -149,7 +149,7 @@ func (h *blockHost) Eval(f *routine.Frame, fragment int) (value.Datum, routine.T
 	if err != nil {
 		return d, t, h.fail(err)
 	}
-	return d, t, h.Charge(0, len(d.S))
+	return d, t, h.Charge(0, d.VarBytes())
 }
 
 // eval runs an expression as a query. It then converts the value as validators do, by binding the

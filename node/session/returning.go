@@ -60,7 +60,7 @@ func convertRows(rows [][]value.Datum, from, to []pgwire.Column) [][]value.Datum
 			}
 			if from[at].Type == c.Type {
 				out[i][j] = r[at]
-			} else if d, err := value.Parse(value.Format(r[at]), c.Type); err == nil {
+			} else if d, err := value.ParseLossless(value.Format(r[at]), c.Type); err == nil {
 				out[i][j] = d
 			}
 		}

@@ -264,7 +264,7 @@ func (s *session) bindOver(
 	o.Role, o.Rules = s.currentRole(), rules.Without(legacy.Screened)
 	o.Temporary = rules.Supports(feature.TemporaryTables) && s.role != ""
 	if raw.ReadOnly() { // validators that replay a query bind its text themselves
-		o.Rules, o.Collations = protocol.Rules{}, true
+		o.Rules, o.Collations = protocol.Rules{}.OnNetwork(rules), true
 	}
 	o.Settings, o.Caller = s.vars.Formats(), s.caller()
 	o.CheckBodies = !slices.Contains([]string{"off", "false"}, s.vars["check_function_bodies"])

@@ -167,7 +167,7 @@ func (a *Accumulator) Result() (value.Datum, *value.Error) {
 		a.linear.Load(a.base)
 		a.linear.Merge(0)
 		c.ChargeLinear()
-		return a.linear.Result(c.Func, c.Type)
+		return c.ResultOf(a.linear)
 	}
 	list := a.list
 	if c.Func.Def().Family == aggregates.Extreme {

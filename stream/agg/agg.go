@@ -23,6 +23,7 @@ type Call struct {
 	// the arguments, ascending with NULLs last, then by their row encoding.
 	OrderBy []Key
 	Type    value.Type // of the result
+	Wide    bool       // a numeric result is exact, and not rounded to 38 digits
 	Meter   Meter      // nil: nothing is charged
 }
 

@@ -16,8 +16,8 @@
 //	extreme   min, max, first_value, last_value: the first or last row of an order
 //	ordered   string_agg, mode, percentile_cont, ...: folded over the rows in order
 //
-// Integers and numerics accumulate exactly in 256 bits, their squares in as many bits as it takes,
-// floats exactly in fixed point over the whole range of a double. A result is rounded once;
+// Integers and numerics accumulate exactly in 256 bits, their squares and wide numerics in as
+// many bits as it takes, floats exactly in fixed point over the whole range of a double. A result is rounded once;
 // overflow is judged on the result of the step only, so the order and cut of a step's rows cannot
 // matter.
 //

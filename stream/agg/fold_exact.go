@@ -16,7 +16,8 @@ var (
 // deduplicated.
 func sumOnce(additive aggregates.ID) Fold {
 	return func(c Call, cols []*value.Vec, weights []int64) (value.Datum, *value.Error) {
-		sum := NewAccumulator(Call{Func: additive, Extra: -1, Filter: -1, Type: c.Type},
+		sum := NewAccumulator(
+			Call{Func: additive, Extra: -1, Filter: -1, Type: c.Type, Wide: c.Wide, Meter: c.Meter},
 			[]value.Type{cols[0].Type})
 		for i, w := range weights {
 			if w > 0 {

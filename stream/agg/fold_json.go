@@ -81,7 +81,7 @@ func newJSON(size *resultSize, text []byte, t value.Type) (value.Datum, *value.E
 	if t.Kind.Class() == value.ClassFloat {
 		parse = value.ParseJSON
 	} else if t.Kind == value.JSONB {
-		parse = value.ParseExactJSON
+		parse = value.ParseLosslessJSON
 	}
 	raw := value.Datum{Kind: value.JSONB, S: string(text)}
 	size.raise(&size.length, value.Elements(raw))
@@ -108,7 +108,9 @@ func appendJSON(dst []byte, d value.Datum) []byte {
 		}
 		return append(dst, "false"...)
 	case value.Int2, value.Int4, value.Int8, value.Numeric:
-		return value.AppendText(dst, d)
+		if d.D.IsFinite() {
+			return value.AppendText(dst, d)
+		}
 	case value.Float4, value.Float8:
 		if d.F == d.F && !math.IsInf(d.F, 0) {
 			return value.AppendText(dst, d)

@@ -45,7 +45,7 @@ type Linear interface {
 	AddTo(g int32)
 	// Append appends the state in hand; equal states give equal bytes.
 	Append(dst []byte) []byte
-	// Result is what a function makes of the state in hand.
+	// Result is what a function makes of the state in hand, without wide numerics: see ResultOf.
 	Result(f aggregates.ID, t value.Type) (value.Datum, *value.Error)
 }
 
@@ -78,6 +78,9 @@ func NewLinear(c Call, in []value.Type) Linear {
 	l := s.make(arg)
 	if r, ok := l.(*regression); ok {
 		r.call = c
+	}
+	if n, ok := l.(narrowState); ok && (arg.Kind == value.Numeric || s.costly) {
+		return &mixed{narrowState: n, call: c}
 	}
 	return l
 }

@@ -81,7 +81,7 @@ func (s *Stack) Result() (value.Datum, *value.Error) {
 // addition to its argument.
 func (s *Stack) Extra() int {
 	if best := s.best(); best != nil {
-		return len(best.S)
+		return best.VarBytes()
 	}
 	return 0
 }

@@ -16,7 +16,7 @@ var summing = keep(&state{make: func(arg value.Type) Linear {
 	case arg.Kind == value.Interval:
 		return &grouped[spanTotal, *spanTotal]{}
 	case arg.Kind == value.Numeric && arg.Precision == 0:
-		return &grouped[total, *total]{}
+		return &totals{}
 	}
 	return newExact(arg)
 }}, aggregates.Sum, aggregates.Avg)
@@ -242,7 +242,7 @@ func SumResult(f aggregates.ID, t value.Type, n int64, total value.Int256, scale
 				return divide(all, scale, count, at)
 			})
 		}
-		d, err = d.Div(value.DecimalFromInt64(n))
+		d, err = d.Div38(value.DecimalFromInt64(n))
 	}
 	if err != nil {
 		return value.Datum{}, err

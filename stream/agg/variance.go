@@ -15,7 +15,7 @@ var _ = keep(&state{costly: true, make: func(arg value.Type) Linear {
 	if arg.Kind == value.Float4 || arg.Kind == value.Float8 {
 		return &grouped[floatSquares, *floatSquares]{}
 	}
-	return &grouped[squares, *squares]{}
+	return &squareSums{}
 }}, aggregates.StddevPop, aggregates.StddevSamp, aggregates.VarPop, aggregates.VarSamp)
 
 // squares is the state of stddev and variance over integers and numerics: for each display scale
@@ -209,7 +209,7 @@ func (s *squares) small(f aggregates.ID, n int64, sample bool) (value.Datum, boo
 	if err != nil || int(d.Scale) != 2*int(p.scale) {
 		return value.Datum{}, false
 	}
-	q, err := d.Div(value.DecimalFromInt64(n * less))
+	q, err := d.Div38(value.DecimalFromInt64(n * less))
 	if err != nil || q.Scale == value.MaxPrecision || digitsOf(q) == value.MaxPrecision {
 		return value.Datum{}, false // perhaps cut
 	}

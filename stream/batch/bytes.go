@@ -7,7 +7,7 @@ import "weir/stream/value"
 // estimates actual memory use.
 
 // FixedBytes returns the metered size of a row with the given types, excluding the contents of its
-// texts, documents and arrays.
+// texts, documents, arrays and wide numerics.
 func FixedBytes(types []value.Type) (n int64) {
 	for _, t := range types {
 		n += fixedBytes(t)
@@ -31,7 +31,7 @@ func (b *Batch) MeteredBytes() (n int64) {
 		return 0
 	}
 	for _, c := range b.Cols {
-		n += int64(b.Len) * fixedBytes(c.Type)
+		n += int64(b.Len)*fixedBytes(c.Type) + int64(c.WideBytes())
 		if c.Type.Kind.Class() == value.ClassBytes {
 			n += int64(c.Offs[b.Len] - c.Offs[0])
 		}
@@ -44,6 +44,11 @@ func (b *Batch) MeteredBytes() (n int64) {
 func GatheredBytes(cols []*value.Vec, sel []int32) (n int64) {
 	for _, c := range cols {
 		n += int64(len(sel)) * fixedBytes(c.Type)
+		if c.Decs != nil && c.Type.Precision == 0 {
+			for _, i := range sel {
+				n += int64(c.Decs[i].WideBytes())
+			}
+		}
 		if c.Type.Kind.Class() != value.ClassBytes {
 			continue
 		}

@@ -6,7 +6,7 @@ import "weir/stream/value"
 func Bytes(c *value.Vec) int64 {
 	const wide = 32 // size of a Decimal
 	return int64(8*(len(c.Nulls)+len(c.Ints)+len(c.Floats)) + wide*len(c.Decs) + 4*len(c.Offs) +
-		len(c.Bytes) + 16*len(c.Ivs))
+		len(c.Bytes) + 16*len(c.Ivs) + c.WideBytes())
 }
 
 // Size estimates the memory used by the batch.

@@ -81,9 +81,7 @@ func Widen(d value.Datum, to value.Type) value.Datum {
 		if d.Kind != value.Numeric {
 			d = value.NewDecimal(value.DecimalFromInt64(d.I))
 		}
-		if to.Precision > 0 {
-			d.D, _ = d.D.Rescale(to.Precision, to.Scale) // it fits
-		}
+		d.D, _ = to.FitNumeric(d.D) // it fits
 	case d.Kind == value.Numeric:
 		n, _ := d.D.Int64()
 		d = value.NewInt(to.Kind, n)

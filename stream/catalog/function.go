@@ -208,7 +208,7 @@ func appendArgumentType(b []byte, t value.Type) []byte {
 	if t.Kind == value.Array && !keepsModifier(t.ElemType()) {
 		return append(b, byte(t.Kind), byte(t.Elem), 0)
 	}
-	return append(b, byte(t.Kind), t.Precision, t.Scale)
+	return t.AppendHead(b)
 }
 
 // keepsModifier reports whether an array of elem is encoded with the modifier of elem. The first
@@ -218,7 +218,7 @@ func keepsModifier(elem value.Type) bool {
 }
 
 func readType(rd *canon.Reader) value.Type {
-	t := value.Type{Kind: value.Kind(rd.Byte()), Precision: rd.Byte(), Scale: rd.Byte()}
+	t := value.ReadTypeHead(rd.Byte)
 	if t.Kind == value.Record {
 		if rd.Bool() {
 			t.Kind, t.Elem = value.Array, value.Record

@@ -38,7 +38,7 @@ func (c FormerColumn) In(view *Relation) int {
 }
 
 func appendColumnType(b []byte, t value.Type) []byte {
-	if b = append(b, byte(t.Kind), t.Precision, t.Scale); t.Kind == value.Array {
+	if b = t.AppendHead(b); t.Kind == value.Array {
 		b = append(b, byte(t.Elem))
 	}
 	if t.HoldsRows() {
@@ -49,7 +49,7 @@ func appendColumnType(b []byte, t value.Type) []byte {
 
 // readColumnType reads the rest of a type whose first byte has been read.
 func readColumnType(rd *canon.Reader, kind byte) value.Type {
-	t := value.Type{Kind: value.Kind(kind), Precision: rd.Byte(), Scale: rd.Byte()}
+	t := value.ReadTypeModifier(kind, rd.Byte)
 	if t.Kind == value.Array {
 		t.Elem = value.Kind(rd.Byte())
 	}

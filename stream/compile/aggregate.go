@@ -40,7 +40,7 @@ func (c *compiler) aggregate(op int, n *plan.Aggregate) (built, error) {
 func AggCall(c plan.AggCall) agg.Call {
 	out := agg.Call{
 		Func: c.Func, Arg: c.Arg, Extra: c.Extra, Filter: c.Filter,
-		Distinct: c.Distinct, Type: c.Type,
+		Distinct: c.Distinct, Type: c.Type, Wide: c.Wide,
 	}
 	for _, k := range c.OrderBy {
 		out.OrderBy = append(out.OrderBy, agg.Key(k))

@@ -114,7 +114,7 @@ func (m *Meter) payLists(n plan.Node) {
 		for _, row := range n.Rows {
 			m.Pay(1)
 			for i := range row {
-				m.Pay(1 + len(row[i].S)/constantBytes)
+				m.Pay(1 + row[i].VarBytes()/constantBytes)
 			}
 		}
 		m.Pay(len(n.Rows) * typeTicks(n.Fields))

@@ -94,7 +94,7 @@ func AppendExpr(dst []byte, e Expr) []byte {
 
 // AppendType appends the bytes of a type.
 func AppendType(dst []byte, t value.Type) []byte {
-	dst = append(dst, byte(t.Kind), t.Precision, t.Scale)
+	dst = t.AppendHead(dst)
 	if t.Kind == value.Array {
 		dst = append(dst, byte(t.Elem))
 	}
@@ -178,7 +178,7 @@ func (d *decoder) bytes() []byte {
 }
 
 func (d *decoder) typ() value.Type {
-	t := value.Type{Kind: value.Kind(d.byte()), Precision: d.byte(), Scale: d.byte()}
+	t := value.ReadTypeHead(d.byte)
 	if t.Kind == value.Array {
 		t.Elem = value.Kind(d.byte())
 	}

@@ -89,7 +89,7 @@ func (p printer) constant(e Const) {
 		p.WriteString("true")
 	case k == value.Bool:
 		p.WriteString("false")
-	case k == value.Int4 || k == value.Numeric:
+	case k == value.Int4 || k == value.Numeric && e.D.D.IsFinite():
 		p.WriteString(value.Format(e.D))
 	default:
 		p.WriteString(sqlquote.Literal(value.Format(e.D)))

@@ -184,7 +184,7 @@ func (c *computeNode) eval(r *run, sel []int32, n int) fn.Operand {
 				r.fail(at, volatile.Compute, err)
 			}
 		}
-		r.env.Meter.Made(int64(len(d.S)))
+		r.env.Meter.Made(int64(d.VarBytes()))
 		out.AppendDatum(d)
 		r.hold(int64(len(out.Bytes)))
 	}

@@ -35,6 +35,8 @@ type Context struct {
 	paid  growth
 	// Blob is the model or module that the call runs, if any.
 	Blob *blob.Blob
+	// Wide is set if numerics are exact, and not rounded to 38 digits (see WideSuffix).
+	Wide bool
 }
 
 // Scalar computes a function for one row. A strict function is never called with NULL.

@@ -57,7 +57,10 @@ func (e *eval) binary(n *node, j value.JSON, out *items) result {
 	if !e.read(&x) || !e.read(&y) {
 		return failed
 	}
-	d, err := compute(n.name, x, y)
+	d, err := e.compute(n.name, x, y)
+	if e.wide && !e.charge(digitCalls*(len(x.Wide)+len(y.Wide)+d.WideBytes())) {
+		return failed
+	}
 	if err != nil {
 		e.err = err
 		return failed
@@ -65,27 +68,36 @@ func (e *eval) binary(n *node, j value.JSON, out *items) result {
 	return e.next(n, numberItem(d), out)
 }
 
-// compute applies an operator. Numbers that no numeric has room for are rounded, or an error.
-func compute(op string, x, y value.JSON) (value.Decimal, *value.Error) {
-	a, err := x.Numeric()
+// number returns the value of a number. Unless e.wide is set, one that is wide is rounded, or an
+// error.
+func (e *eval) number(j value.JSON) (value.Decimal, *value.Error) {
+	if e.wide {
+		return j.Exact(), nil
+	}
+	return j.Numeric()
+}
+
+// operators has each operator as it rounds to 38 digits, and as it is exact.
+var operators = map[string][2]func(a, b value.Decimal) (value.Decimal, *value.Error){
+	"+": {value.Decimal.Add38, value.Decimal.Add}, "-": {value.Decimal.Sub38, value.Decimal.Sub},
+	"*": {value.Decimal.Mul38, value.Decimal.Mul}, "/": {value.Decimal.Div38, value.Decimal.Div},
+	"%": {value.Decimal.Mod, value.Decimal.Mod},
+}
+
+// compute applies an operator.
+func (e *eval) compute(op string, x, y value.JSON) (value.Decimal, *value.Error) {
+	a, err := e.number(x)
 	if err != nil {
 		return a, err
 	}
-	b, err := y.Numeric()
+	b, err := e.number(y)
 	if err != nil {
 		return b, err
 	}
-	switch op {
-	case "+":
-		return a.Add(b)
-	case "-":
-		return a.Sub(b)
-	case "*":
-		return a.Mul(b)
-	case "/":
-		return a.Div(b)
+	if e.wide {
+		return operators[op][1](a, b)
 	}
-	return a.Mod(b)
+	return operators[op][0](a, b)
 }
 
 func (e *eval) unary(n *node, j value.JSON, out *items) result {
@@ -128,10 +140,8 @@ func (e *eval) unary(n *node, j value.JSON, out *items) result {
 func negated(j value.JSON) value.JSON {
 	if j.Wide == "" {
 		j.Num = j.Num.Neg()
-	} else if rest, neg := strings.CutPrefix(j.Wide, "-"); neg {
-		j.Wide = rest
 	} else {
-		j.Wide = "-" + j.Wide
+		j.Wide = j.Exact().Neg().String()
 	}
 	return j
 }
@@ -176,7 +186,7 @@ func (e *eval) method(n *node, j value.JSON, out *items, unwrap bool) result {
 		return e.fail(stateNotNumeric,
 			"jsonpath item method ."+n.name+"() can only be applied to a numeric value")
 	}
-	num, err := j.Numeric()
+	num, err := e.number(j)
 	d := num.Abs()
 	switch {
 	case err != nil:
@@ -207,7 +217,11 @@ func (e *eval) double(n *node, j value.JSON, out *items) result {
 			return e.fail(stateNotNumeric, "string argument of jsonpath item method .double() is not "+
 				"a valid representation of a double precision number")
 		}
-		num, err := value.DecimalFromFloat(value.Float8, d.F)
+		convert := value.DecimalFromFloat
+		if e.wide {
+			convert = value.NumericFromFloat
+		}
+		num, err := convert(value.Float8, d.F)
 		if err != nil {
 			e.err = err
 			return failed

@@ -38,7 +38,7 @@ func isOther(s string, at int) bool {
 }
 
 // lex takes a path apart.
-func lex(s string) ([]token, *value.Error) {
+func lex(s string, wide bool) ([]token, *value.Error) {
 	var out []token
 	at := 0
 	for at < len(s) {
@@ -64,7 +64,7 @@ func lex(s string) ([]token, *value.Error) {
 			}
 			out, at = append(out, t), end
 		case c >= '0' && c <= '9' || c == '.' && at+1 < len(s) && s[at+1] >= '0' && s[at+1] <= '9':
-			t, end, err := number(s, at)
+			t, end, err := number(s, at, wide)
 			if err != nil {
 				return nil, err
 			}
@@ -106,7 +106,7 @@ func variable(s string, at int) (token, int, *value.Error) {
 }
 
 // number reads 12, 1.5, .5, 1. and 1e3.
-func number(s string, at int) (token, int, *value.Error) {
+func number(s string, at int, wide bool) (token, int, *value.Error) {
 	start := at
 	digits := func() {
 		for at < len(s) && s[at] >= '0' && s[at] <= '9' {
@@ -139,7 +139,11 @@ func number(s string, at int) (token, int, *value.Error) {
 	if isOther(s, at) {
 		return token{}, 0, syntaxError("trailing junk after numeric literal in jsonpath")
 	}
-	d, err := value.ParseDecimal(s[start:at])
+	parse := value.ParseDecimal
+	if wide {
+		parse = value.ParseNumeric
+	}
+	d, err := parse(s[start:at])
 	return token{kind: kind, num: d}, at, err
 }
 

@@ -14,12 +14,17 @@ const (
 	stepCalls   = 12  // calls per step
 	doubleCalls = 128 // for .double(), which parses and prints a float
 	textBytes   = 4   // bytes of a string or a wide number that count as one call when it is read
+	digitCalls  = 8   // for each digit of a wide number in exact arithmetic
 	// matcherSteps is what creating the matcher of a regular expression counts as.
 	matcherSteps = 1000
 )
 
 // Metered returns a copy of the path whose evaluations charge m.
-func (p *Path) Metered(m Meter) *Path { return &Path{strict: p.strict, root: p.root, meter: m} }
+func (p *Path) Metered(m Meter) *Path {
+	metered := *p
+	metered.meter = m
+	return &metered
+}
 
 // charge reports whether the meter, if there is one, covers the given number of calls.
 func (e *eval) charge(calls int) bool {

@@ -9,21 +9,26 @@ import (
 
 // Parse reads a path. Errors are 42601, 22P02 for an empty text, 2201B for a bad regular
 // expression, 0A000 for datetime() and the flag x, and those of the limits.
-func Parse(text string) (*Path, *value.Error) { return parse(text, regex.Compile) }
+func Parse(text string) (*Path, *value.Error) { return parse(text, regex.Compile, false) }
 
 // ParseUnicode is Parse with the character classes and the case mapping of Unicode in like_regex.
-func ParseUnicode(text string) (*Path, *value.Error) { return parse(text, regex.CompileUnicode) }
+func ParseUnicode(text string) (*Path, *value.Error) {
+	return parse(text, regex.CompileUnicode, false)
+}
+
+// ParseWide is ParseUnicode for a path whose numbers are exact instead of rounded to 38 digits.
+func ParseWide(text string) (*Path, *value.Error) { return parse(text, regex.CompileUnicode, true) }
 
 type regexCompiler func(pattern, flags string) (*regex.Regexp, *value.Error)
 
-func parse(text string, compile regexCompiler) (*Path, *value.Error) {
+func parse(text string, compile regexCompiler, wide bool) (*Path, *value.Error) {
 	if len(text) > MaxPath {
 		return nil, value.Errorf(value.StateTooLarge, "a path is longer than %d bytes", MaxPath)
 	}
 	if err := value.CheckText(text); err != nil {
 		return nil, err
 	}
-	tokens, err := lex(text)
+	tokens, err := lex(text, wide)
 	if err != nil {
 		return nil, err
 	}
@@ -31,7 +36,7 @@ func parse(text string, compile regexCompiler) (*Path, *value.Error) {
 		return nil, value.Errorf(value.StateBadText, "invalid input syntax for type jsonpath: %q", text)
 	}
 	p := &parser{tokens: tokens, compile: compile}
-	path := &Path{}
+	path := &Path{wide: wide}
 	if p.keyword("strict") {
 		path.strict = true
 	} else {

@@ -17,7 +17,7 @@ func (p *parser) primary() (*node, *value.Error) {
 		return p.steps(&node{kind: kVariable, name: t.text})
 	case tNumber, tInteger:
 		return p.steps(&node{
-			kind: kLiteral, item: value.JSON{Kind: value.JSONNumber, Num: t.num},
+			kind: kLiteral, item: numberItem(t.num),
 		})
 	case tWord:
 		return p.wordOperand()

@@ -32,6 +32,7 @@ type eval struct {
 	current    value.JSON // @
 	size       int        // of the innermost array that is subscripted
 	lax        bool
+	wide       bool // see ParseWide
 	ignore     bool // structural errors
 	steps      int
 	meter      Meter
@@ -91,6 +92,7 @@ func (p *Path) start(root, vars value.JSON) (*eval, *value.Error) {
 	}
 	return &eval{
 		root: root, vars: vars, current: root, lax: !p.strict, ignore: !p.strict, meter: p.meter,
+		wide: p.wide,
 	}, nil
 }
 
@@ -370,7 +372,7 @@ func (e *eval) position(n *node, j value.JSON) (int64, bool) {
 	if !e.read(&seq.list[0]) {
 		return 0, false
 	}
-	num, wide := seq.list[0].Numeric()
+	num, wide := e.number(seq.list[0])
 	d, err := num.Trunc(0)
 	if wide != nil {
 		err = wide
@@ -383,6 +385,4 @@ func (e *eval) position(n *node, j value.JSON) (int64, bool) {
 	return v, true
 }
 
-func numberItem(d value.Decimal) value.JSON {
-	return value.JSON{Kind: value.JSONNumber, Num: d}
-}
+func numberItem(d value.Decimal) value.JSON { return value.JSONFromNumeric(d) }

@@ -17,6 +17,7 @@ type Path struct {
 	strict bool
 	root   *node
 	meter  Meter // nil if evaluation is not charged
+	wide   bool  // see ParseWide
 }
 
 type kind uint8

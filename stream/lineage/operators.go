@@ -29,7 +29,7 @@ func (t *tracer) derive(vals []value.Datum, weight int64, from ...*item) *item {
 func (t *tracer) hold(vals []value.Datum) {
 	steps := rowSteps
 	for _, d := range vals {
-		steps += valueSteps + len(d.S)/4
+		steps += valueSteps + d.VarBytes()/4
 	}
 	t.held += 4 * int64(steps)
 	t.charge(steps)

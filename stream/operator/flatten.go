@@ -170,7 +170,7 @@ func (s *sets) arguments(c, i int) []value.Datum {
 func setRowBytes(r []value.Datum) int64 {
 	size := 0
 	for i := range r {
-		size += datumBytes + len(r[i].S)
+		size += datumBytes + r[i].VarBytes()
 	}
 	return int64(size)
 }

@@ -137,7 +137,7 @@ func (x *expansion) integers(i int) bool {
 func (x *expansion) add(r []value.Datum) {
 	for j := range r {
 		x.made.Cols[j].AppendDatum(r[j])
-		x.bytes += len(r[j].S)
+		x.bytes += r[j].VarBytes()
 	}
 	x.endRow()
 }

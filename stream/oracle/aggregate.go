@@ -59,7 +59,7 @@ func (e *evaluator) fold(
 			e.fail(op, n.Names[len(head)+i], err.SQLState, Row{head, 1})
 			return nil, false
 		}
-		vals, size = append(vals, d), size+int64(len(d.S))
+		vals, size = append(vals, d), size+int64(d.VarBytes())
 		e.poll()
 		e.reserve(size)
 	}

@@ -19,7 +19,7 @@ func fold(
 	if len(list) == 0 && c.Func != plan.CountStar && c.Func != plan.Count {
 		return value.Datum{}, nil
 	}
-	call := aggregates.Call{Type: c.Type, Limits: limits}
+	call := aggregates.Call{Type: c.Type, Wide: c.Wide, Limits: limits}
 	if c.Arg >= 0 {
 		call.Arg = in[c.Arg].Type
 	}

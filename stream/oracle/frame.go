@@ -16,7 +16,7 @@ func (p *partition) bounds(f plan.Frame, i int) (lo, hi int) {
 
 func negativeOffset(b plan.Bound) bool {
 	d := b.Offset
-	return d.I < 0 || d.F < 0 || d.D.Sign() < 0 || d.V.Span().Sign() < 0
+	return d.I < 0 || d.F < 0 || d.D.Sign() < 0 || d.D.IsNaN() || d.V.Span().Sign() < 0
 }
 
 // inFrame reports whether row i sees row k.
@@ -74,10 +74,12 @@ func (p *partition) rangeSide(b plan.Bound, current, r []value.Datum) int {
 		c = value.Compare(v, base)
 	} else if base.Kind == value.Date {
 		c = compareDate(v, base.I, b.Offset.V, plus)
-	} else if bound, beyond := shiftedValue(base, b.Offset, plus); beyond {
+	} else if bound, beyond := shiftedValue(base, b, plus); beyond && v.D.IsFinite() {
 		c = map[bool]int{true: -1, false: 1}[plus]
-	} else if math.IsNaN(bound.F) && !math.IsNaN(base.F) {
-		if math.IsNaN(v.F) { // an infinite offset from an infinity reaches everything else
+	} else if beyond {
+		c = v.D.Sign()
+	} else if isNaN(bound) && !isNaN(base) {
+		if isNaN(v) { // an infinite offset from an infinity reaches everything else
 			c = 1
 		}
 	} else {
@@ -88,6 +90,8 @@ func (p *partition) rangeSide(b plan.Bound, current, r []value.Datum) int {
 	}
 	return c
 }
+
+func isNaN(d value.Datum) bool { return math.IsNaN(d.F) || d.D.IsNaN() }
 
 // compareDate compares a date with a finite one plus or minus an offset. Dates go beyond the range
 // of timestamps.
@@ -118,15 +122,19 @@ func compareWide(v, bound value.Datum) int {
 }
 
 // shiftedValue is base plus or minus an offset; beyond: it has left the range of its type.
-func shiftedValue(base, off value.Datum, plus bool) (d value.Datum, beyond bool) {
+func shiftedValue(base value.Datum, b plan.Bound, plus bool) (d value.Datum, beyond bool) {
 	var err *value.Error
+	off := b.Offset
 	switch {
 	case base.Kind.IsInteger():
 		x, y := value.DecimalFromInt64(base.I), value.DecimalFromInt64(off.I)
 		d.D, err = x.Add(signed(y, plus))
 		d.Kind = value.Numeric
-	case base.Kind == value.Numeric:
+	case base.Kind == value.Numeric && b.Wide:
 		d.D, err = base.D.Add(signed(off.D, plus))
+		d.Kind = value.Numeric
+	case base.Kind == value.Numeric:
+		d.D, err = base.D.Add38(signed(off.D, plus))
 		d.Kind = value.Numeric
 	case base.Kind == value.Float4 || base.Kind == value.Float8:
 		by := off.F

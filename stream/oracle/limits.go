@@ -93,7 +93,7 @@ func (e *evaluator) row(vals []value.Datum, weight int64) Row {
 // sizeOf includes shared strings, since Consolidate copies them.
 func sizeOf(vals []value.Datum) (bytes int64) {
 	for i := range vals {
-		bytes += datumBytes + int64(len(vals[i].S))
+		bytes += datumBytes + int64(vals[i].VarBytes())
 	}
 	return bytes
 }

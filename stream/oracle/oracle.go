@@ -292,7 +292,7 @@ next:
 				e.fail(op, n.Names[j], err.SQLState, r)
 				continue next
 			}
-			vals[j], size = d, size+int64(len(d.S))
+			vals[j], size = d, size+int64(d.VarBytes())
 			e.reserve(size)
 		}
 		out = append(out, e.row(vals, r.Weight))

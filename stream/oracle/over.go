@@ -31,7 +31,7 @@ func (e *evaluator) over(op int, n *plan.Over) ([]Row, []int64) {
 					e.fail(op, n.Names[k], err.SQLState, Row{r, 1})
 					continue next
 				}
-				vals, size = append(vals, d), size+int64(len(d.S))
+				vals, size = append(vals, d), size+int64(d.VarBytes())
 				e.reserve(size)
 			}
 			out = append(out, e.row(vals, 1))

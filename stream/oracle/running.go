@@ -48,7 +48,7 @@ func (p *partition) extend(
 		for _, a := range added {
 			r.sum.Add(aggregates.Input{Arg: a.Vals[c.Arg], Weight: 1})
 		}
-		call := aggregates.Call{Type: c.Type, Arg: p.in[c.Arg].Type}
+		call := aggregates.Call{Type: c.Type, Wide: c.Wide, Arg: p.in[c.Arg].Type}
 		return r.sum.Result(call, c.Func == aggregates.Avg)
 	case len(r.rows) > 2 && (c.Func == aggregates.Min || c.Func == aggregates.Max):
 		sorted := sortedBytewise(nil, []int{c.Arg}, r.rows)

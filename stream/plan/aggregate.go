@@ -23,6 +23,9 @@ type AggCall struct {
 	// without it, go by the canonical encoding of the arguments, ascending.
 	OrderBy []SortKey
 	Type    value.Type
+	// Wide is set if a numeric result is exact. Otherwise it is rounded to 38 digits, as in protocol
+	// versions 1 to 3, unless an input is wide.
+	Wide bool
 }
 
 // Call returns a call without modifiers over a column (-1 for count(*)).
@@ -250,6 +253,9 @@ func (n *Aggregate) encode(b []byte) []byte {
 	return appendStrings(b, n.Names)
 }
 
+// wideFlag marks AggCall.Wide in the byte of Distinct, and Bound.Wide in that of its kind.
+const wideFlag = 0x80
+
 // appendCall appends a call to a plan, whose first byte says by which codec.
 func appendCall(b []byte, c AggCall) []byte {
 	if b[0] == CodecVersion {
@@ -260,7 +266,9 @@ func appendCall(b []byte, c AggCall) []byte {
 		b = canon.AppendUvarint(b, uint64(c.Func))
 		b = appendInts(b, c.args())
 	}
-	b = canon.AppendBool(b, c.Distinct)
+	if b = canon.AppendBool(b, c.Distinct); c.Wide {
+		b[len(b)-1] |= wideFlag
+	}
 	b = appendPlus1(b, int64(c.Filter))
 	b = appendSortKeys(b, c.OrderBy)
 	return appendType(b, c.Type)
@@ -294,7 +302,10 @@ func (r *reader) call() AggCall {
 			r.Fail(canon.ErrValue)
 		}
 	}
-	c.Distinct = r.Bool()
+	flags := r.Byte()
+	if c.Distinct, c.Wide = flags&1 != 0, flags&wideFlag != 0; flags&^wideFlag > 1 {
+		r.Fail(canon.ErrValue)
+	}
 	c.Filter = r.col() - 1
 	c.OrderBy = r.sortKeys()
 	c.Type = r.typ()

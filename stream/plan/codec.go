@@ -123,7 +123,7 @@ func appendInts(b []byte, list []int) []byte {
 func appendPlus1(b []byte, v int64) []byte { return canon.AppendUvarint(b, uint64(v+1)) }
 
 func appendType(b []byte, t value.Type) []byte {
-	b = append(b, byte(t.Kind), t.Precision, t.Scale)
+	b = t.AppendHead(b)
 	if t.Kind == value.Array {
 		b = append(b, byte(t.Elem))
 	}
@@ -215,7 +215,7 @@ func (r *reader) ints() []int {
 }
 
 func (r *reader) typ() value.Type {
-	t := value.Type{Kind: value.Kind(r.Byte()), Precision: r.Byte(), Scale: r.Byte()}
+	t := value.ReadTypeHead(r.Byte)
 	if t.Kind == value.Array {
 		t.Elem = value.Kind(r.Byte())
 	}
@@ -225,7 +225,7 @@ func (r *reader) typ() value.Type {
 		}
 	}
 	if t.Kind >= value.NumKinds || t.Elem >= value.NumKinds || t.Elem == value.Array ||
-		(t.Kind == value.Array) != t.Elem.Valid() {
+		(t.Kind == value.Array) != t.Elem.Valid() || t.HasWideModifier() && t.Validate() != nil {
 		r.Fail(canon.ErrValue)
 	}
 	return t

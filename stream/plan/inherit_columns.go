@@ -199,7 +199,8 @@ func matchAggregate(old Node, n *Aggregate, below []int) (columns []int, ok bool
 		c, at := call.Moved(to), missing
 		if i := slices.IndexFunc(was.Calls, func(o AggCall) bool {
 			return o.Func == c.Func && o.Arg == c.Arg && o.Extra == c.Extra && o.Filter == c.Filter &&
-				o.Distinct == c.Distinct && o.Type == c.Type && slices.Equal(o.OrderBy, c.OrderBy)
+				o.Distinct == c.Distinct && o.Wide == c.Wide && o.Type == c.Type &&
+				slices.Equal(o.OrderBy, c.OrderBy)
 		}); i >= 0 {
 			at = len(groups) + i
 		}

@@ -60,6 +60,8 @@ const (
 type Bound struct {
 	Kind   BoundKind
 	Offset value.Datum
+	// Wide is set if a numeric offset is added exactly, and not rounded to 38 digits.
+	Wide bool
 }
 
 // FrameExclude says which rows around the current one leave the frame.
@@ -332,7 +334,9 @@ func (n *Over) encode(b []byte) []byte {
 }
 
 func appendBound(b []byte, x Bound) []byte {
-	b = append(b, byte(x.Kind))
+	if b = append(b, byte(x.Kind)); x.Wide {
+		b[len(b)-1] |= wideFlag
+	}
 	b = canon.AppendBool(b, !x.Offset.IsNull())
 	if x.Offset.IsNull() {
 		return b
@@ -361,7 +365,8 @@ func (r *reader) over(depth int) Node {
 }
 
 func (r *reader) bound() Bound {
-	b := Bound{Kind: BoundKind(r.Byte())}
+	kind := r.Byte()
+	b := Bound{Kind: BoundKind(kind &^ wideFlag), Wide: kind&wideFlag != 0}
 	if !r.Bool() {
 		return b
 	}

@@ -219,7 +219,7 @@ func (r *reader) commonInto(cols []*value.Vec, nulls []byte, j int) int {
 func holdsShort(t *value.Type, scale uint8) bool {
 	const digits = 9
 	return scale <= value.MaxPrecision &&
-		(t.Precision == 0 || t.Precision >= digits && scale == t.Scale)
+		(t.Precision >= digits && scale == t.Scale || t.Precision == 0 && !t.HasWideModifier())
 }
 
 func (r *reader) int(k value.Kind) int64 {
@@ -229,8 +229,7 @@ func (r *reader) int(k value.Kind) int64 {
 	return v
 }
 
-// decimal reads a coefficient of at most 127 bits; a value under numeric(p,s) has scale s and
-// at most p digits.
+// decimal reads a numeric that the modifier of t leaves as it is.
 func (r *reader) decimal(t value.Type) value.Decimal {
 	d, n := value.ReadDecimal(r.b)
 	if n == 0 {
@@ -238,19 +237,8 @@ func (r *reader) decimal(t value.Type) value.Decimal {
 		return value.Decimal{}
 	}
 	r.take(n)
-	r.require(validDecimal(d, t))
+	r.require(t.HoldsNumeric(d))
 	return d
-}
-
-func validDecimal(d value.Decimal, t value.Type) bool {
-	if !d.Valid() {
-		return false
-	}
-	if t.Precision == 0 {
-		return true
-	}
-	e, err := d.Rescale(t.Precision, t.Scale)
-	return err == nil && e == d
 }
 
 func (r *reader) float(k value.Kind) float64 {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
+	"slices"
 	"unicode/utf8"
 
 	"weir/stream/value"
@@ -155,6 +156,9 @@ func (r *payloadReader) decimals(t value.Type, n, k int) *value.Vec {
 	if k == 0 {
 		return value.NewVecLen(t, n)
 	}
+	if len(r.b) > 0 && r.b[0] == scaleWide {
+		return r.mixedDecimals(t, n, k)
+	}
 	scales := r.scales(t, k)
 	wide := r.byte()
 	if !r.must(wide <= coefWide, "the coefficients have an unknown form") {
@@ -174,7 +178,23 @@ func (r *payloadReader) decimals(t value.Type, n, k int) *value.Vec {
 	for i, c := range ints {
 		v.Decs[i].Coef = value.Int128{Hi: c >> 63, Lo: uint64(c)}
 	}
-	setScales(v.Decs[:k], scales)
+	if setScales(v.Decs[:k], scales); t.HasWideModifier() {
+		misfit := func(d value.Decimal) bool { return !t.HoldsNumeric(d) }
+		r.must(!slices.ContainsFunc(v.Decs[:k], misfit), "a value is out of range")
+	}
+	return v
+}
+
+// mixedDecimals reads a column in which some numeric is wide.
+func (r *payloadReader) mixedDecimals(t value.Type, n, k int) *value.Vec {
+	if r.byte(); !r.must(k <= len(r.b)/2, "the numerics end early") {
+		return nil
+	}
+	v := value.NewVecLen(t, n)
+	for i := 0; i < k && !r.bad; i++ {
+		v.Decs[i] = r.decimal(t)
+	}
+	r.must(v.HasWideNumeric(), "no numeric is wide")
 	return v
 }
 
@@ -243,7 +263,7 @@ func (r *payloadReader) wideDecimals(t value.Type, n, k int, scales []byte) *val
 		ds[i].Coef.Lo = binary.LittleEndian.Uint64(b[16*i:])
 		ds[i].Coef.Hi = int64(binary.LittleEndian.Uint64(b[16*i+8:]))
 		_, narrow := ds[i].Coef.Int64()
-		valid, needed = valid && validDecimal(ds[i], t), needed || !narrow
+		valid, needed = valid && t.HoldsNumeric(ds[i]), needed || !narrow
 	}
 	r.must(valid, "a value is out of range")
 	r.must(needed, "the coefficients are wider than they need to be")

@@ -119,9 +119,25 @@ func (r *reader) keyFloat(k value.Kind) float64 {
 }
 
 func (r *reader) keyDecimal(t value.Type) value.Decimal {
+	start := *r
+	d := r.keyNarrow()
+	if r.bad {
+		*r = start
+		d = r.keyNumber()
+	}
+	if t.Precision == 0 && !t.HasWideModifier() {
+		return d
+	}
+	e, err := t.FitNumeric(d)
+	r.require(err == nil && e.Cmp(d) == 0)
+	return e
+}
+
+// keyNarrow is a faster keyNumber that fails for a wide number.
+func (r *reader) keyNarrow() value.Decimal {
 	head := r.byte()
 	if head == decZero {
-		return value.Decimal{Scale: t.Scale}
+		return value.Decimal{}
 	}
 	var flip byte
 	exp := int(head) - 0x81 - decExpBias
@@ -152,10 +168,10 @@ func (r *reader) keyDecimal(t value.Type) value.Decimal {
 		scale--
 		n--
 	}
-	return r.finishDecimal(t, coef, n, scale, flip != 0)
+	return r.finishDecimal(coef, n, scale, flip != 0)
 }
 
-func (r *reader) finishDecimal(t value.Type, c value.Int256, n, scale int, neg bool) value.Decimal {
+func (r *reader) finishDecimal(c value.Int256, n, scale int, neg bool) value.Decimal {
 	if scale < 0 { // trailing zeros before the point
 		var ok bool
 		c, ok = c.MulPow10(min(-scale, 77))
@@ -171,11 +187,6 @@ func (r *reader) finishDecimal(t value.Type, c value.Int256, n, scale int, neg b
 	}
 	d, err := c.Decimal(scale)
 	r.require(err == nil && int(d.Scale) == scale)
-	if t.Precision > 0 {
-		e, err := d.Rescale(t.Precision, t.Scale)
-		r.require(err == nil && e.Cmp(d) == 0)
-		d = e
-	}
 	return d
 }
 

@@ -32,7 +32,7 @@ func (e *PayloadError) SQLState() string { return value.StateBadBinary }
 // DecodePayload decodes what Format.Payload makes of columns of the given types, and nothing else:
 // ranges, typmods, text and canonical form are all checked. Errors are *PayloadError, or
 // *value.Error with SQLSTATE 54000 for more than maxRows rows. The columns share no storage with
-// b. They take at most 200 bytes of memory for a byte of b (a NULL numeric: 24 for a bit).
+// b. They take at most 260 bytes of memory for a byte of b (a NULL numeric: 32 for a bit).
 //
 // The caller judges the size of rows: CheckRowSize.
 func DecodePayload(types []value.Type, b []byte, maxRows int) (

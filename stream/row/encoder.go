@@ -30,6 +30,9 @@ func Bounds(cols []*value.Vec, n int) (one, all int) {
 			fixed += 8
 		default:
 			fixed += 2 * binary.MaxVarintLen64 // numeric or interval
+			if wide := c.WideBytes(); wide > 0 {
+				one, all = one+widest(c), all+wide
+			}
 		}
 	}
 	return one + fixed, all + n*fixed

@@ -15,7 +15,7 @@ func IsCanonical(t value.Type, d value.Datum) bool {
 	case value.JSONB:
 		return !d.HasScaledJSON()
 	case value.Numeric:
-		return t.Precision > 0 || d.D == d.D.Trim()
+		return t.Precision > 0 || t.HasWideModifier() || d.D == d.D.Trim()
 	case value.Interval:
 		return d.V == Canonical(t, d).V
 	case value.Array, value.Record:

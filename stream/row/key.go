@@ -145,6 +145,9 @@ func appendKeyDecimal(dst []byte, d value.Decimal) []byte {
 	if sign == 0 {
 		return append(dst, decZero)
 	}
+	if d.IsWide() {
+		return appendKeyWide(dst, d)
+	}
 	var buf [40]byte
 	digits, exp := appendDigits(buf[:0], d)
 	digits = bytes.TrimRight(digits, "\x00")

@@ -66,10 +66,7 @@ func appendKeyJSON(dst []byte, j value.JSON) []byte {
 	case value.JSONString:
 		return appendKeyBytes(append(dst, jsonString), j.Str)
 	case value.JSONNumber:
-		if j.Wide != "" {
-			return appendKeyWide(append(dst, jsonNumber), j)
-		}
-		return appendKeyDecimal(append(dst, jsonNumber), j.Num)
+		return appendKeyDecimal(append(dst, jsonNumber), j.Exact())
 	case value.JSONBool:
 		if j.Bool {
 			return append(dst, jsonTrue)
@@ -168,7 +165,9 @@ func (r *reader) keyJSONValue(depth int) value.JSON {
 	case jsonString:
 		return value.JSON{Kind: value.JSONString, Str: string(r.keyBytes(value.Text))}
 	case jsonNumber:
-		return r.keyNumber()
+		d := r.keyNumber()
+		r.require(d.IsFinite())
+		return value.JSONFromNumeric(d)
 	case jsonFalse:
 		return value.JSON{Kind: value.JSONBool}
 	case jsonTrue:

@@ -2,23 +2,36 @@ package row
 
 import (
 	"encoding/binary"
+	"strings"
 
 	"weir/stream/value"
 )
 
-// A jsonb number that does not fit in a numeric is encoded in a key like a numeric with more
-// digits. An exponent outside the range of numeric takes two additional bytes. For a large
-// exponent, they follow a first byte above that of any numeric. For a small one, they follow the
-// smallest first byte and a marker that cannot begin a digit sequence.
+// A wide number is encoded in a key like a narrow one with more digits. An exponent outside the
+// narrow range takes two additional bytes. For a large exponent, they follow a first byte above
+// that of any narrow number. For a small one, they follow the smallest first byte and a marker that
+// cannot begin a digit sequence.
 const (
 	wideExp     = 76 // first byte minus 0x81 for magnitudes of 0.d1d2.. * 10^39 and above
 	tinyMark    = 0x01
 	wideExpBias = 1 << 14
+
+	decNegInf = 0x10
+	decInf    = 0xE0
+	decNaN    = 0xE1
 )
 
-// appendKeyWide appends the key encoding of a jsonb number that does not fit in a numeric.
-func appendKeyWide(dst []byte, j value.JSON) []byte {
-	neg, digits, exp := j.Digits()
+// appendKeyWide appends the key encoding of a wide number that is not zero.
+func appendKeyWide(dst []byte, d value.Decimal) []byte {
+	switch {
+	case d.IsNaN():
+		return append(dst, decNaN)
+	case d.IsInf() > 0:
+		return append(dst, decInf)
+	case d.IsInf() < 0:
+		return append(dst, decNegInf)
+	}
+	digits, exp := d.AppendDigits(nil)
 	at := len(dst)
 	switch e := exp + decExpBias; {
 	case e < 0:
@@ -28,14 +41,15 @@ func appendKeyWide(dst []byte, j value.JSON) []byte {
 	default:
 		dst = binary.BigEndian.AppendUint16(append(dst, 0x81+wideExp), uint16(exp+wideExpBias))
 	}
-	if len(digits)%2 != 0 {
-		digits += "0"
+	for digits[len(digits)-1] == 0 {
+		digits = digits[:len(digits)-1]
 	}
-	for i := 0; i < len(digits); i += 2 {
-		dst = append(dst, (digits[i]-'0')*10+digits[i+1]-'0'+1)
+	digits = append(digits, 0) // pads the last pair
+	for i := 0; i+1 < len(digits); i += 2 {
+		dst = append(dst, digits[i]*10+digits[i+1]+1)
 	}
 	dst = append(dst, 0)
-	if neg {
+	if d.Sign() < 0 {
 		dst[at] = -dst[at]
 		for i := range dst[at+1:] {
 			dst[at+1+i] ^= 0xFF
@@ -44,11 +58,16 @@ func appendKeyWide(dst []byte, j value.JSON) []byte {
 	return dst
 }
 
-// keyNumber decodes a jsonb number from a key.
-func (r *reader) keyNumber() value.JSON {
+// keyNumber decodes a number of any width from a key. It has no trailing zeros.
+func (r *reader) keyNumber() value.Decimal {
 	head := r.byte()
-	if head == decZero {
-		return value.JSON{Kind: value.JSONNumber}
+	switch head {
+	case decZero:
+		return value.Decimal{}
+	case decNaN:
+		return value.NumericNaN()
+	case decInf, decNegInf:
+		return value.NumericInf(int(head) - decZero)
 	}
 	flip := byte(0)
 	if head < decZero {
@@ -63,16 +82,17 @@ func (r *reader) keyNumber() value.JSON {
 		r.require(tiny == (exp < -decExpBias) && (tiny || exp+decExpBias >= wideExp))
 		c = r.byte() ^ flip
 	}
-	r.require(head <= 0x81+wideExp)
-	var digits []byte
+	r.require(head > decZero && head <= 0x81+wideExp && c > 10)
+	var pairs []byte
 	for ; c != 0 && !r.bad; c = r.byte() ^ flip {
-		r.require(c <= 100 && len(digits) <= value.MaxWideJSON)
-		digits = append(digits, '0'+(c-1)/10, '0'+(c-1)%10)
+		r.require(c <= 100)
+		pairs = append(pairs, '0'+(c-1)/10, '0'+(c-1)%10)
 	}
-	if n := len(digits); n > 0 && digits[n-1] == '0' { // the last pair was padded
-		digits = digits[:n-1]
+	digits := strings.TrimSuffix(string(pairs), "0") // the last pair may be padded
+	if r.require(!strings.HasSuffix(digits, "0")); r.bad {
+		return value.Decimal{}
 	}
-	j, ok := value.JSONDigits(flip != 0, string(digits), exp)
-	r.require(ok)
-	return j
+	d, err := value.DecimalFromDigits(flip != 0, digits, len(digits)-exp)
+	r.require(err == nil)
+	return d
 }

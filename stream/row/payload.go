@@ -119,7 +119,7 @@ func (f Format) Changes(ops []Op, cols []*value.Vec, n int) []byte {
 func roomFor(cols []*value.Vec, n int) int {
 	size := 32
 	for _, c := range cols {
-		size += 32 + 4*n
+		size += 32 + 4*n + c.WideBytes()
 		if c.Type.Kind.Class() == value.ClassFloat {
 			size += 4 * n
 		}
@@ -273,11 +273,21 @@ func appendFrame(dst []byte, vs []int64) []byte {
 const (
 	scaleOne  = 0 // one scale for all values
 	scaleEach = 1 // a byte for each value; not all are equal
+	scaleWide = 2 // neither part: each value as in a row; some value is wide
 	coefFrame = 0 // a frame
 	coefWide  = 1 // 16 bytes each, little endian; some value needs more than 8
 )
 
 func appendDecimals(dst []byte, scratch []int64, c *value.Vec) (out []byte, grown []int64) {
+	if c.HasWideNumeric() {
+		dst = append(dst, scaleWide)
+		for i, d := range c.Decs {
+			if !c.IsNull(i) {
+				dst = d.AppendBinary(dst)
+			}
+		}
+		return dst, scratch
+	}
 	form, coefs, first := byte(scaleOne), byte(coefFrame), -1
 	for i, d := range c.Decs {
 		if c.IsNull(i) {

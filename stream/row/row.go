@@ -12,7 +12,8 @@ import (
 // whole bytes), then each value that is not NULL:
 //
 //	bool, integers, date, time, timestamps   zigzag varint
-//	numeric                                  scale byte, zigzag varint of the coefficient
+//	numeric                                  scale byte, zigzag varint of the coefficient;
+//	                                         if wide: 0xFF, varint length, text
 //	float4, float8                           4, 8 bytes little endian
 //	uuid                                     16 bytes
 //	text, bytea, jsonb, arrays, records      varint length, bytes (value.NewArray, value.NewRecord)
@@ -138,7 +139,7 @@ func Longest(cols []*value.Vec) int {
 	const number = 3 * binary.MaxVarintLen64 // an interval; numerics and lengths take less
 	n := (len(cols)+7)/8 + len(cols)*number
 	for _, c := range cols {
-		if c.Type.Kind.Class() != value.ClassBytes {
+		if n += widest(c); c.Type.Kind.Class() != value.ClassBytes {
 			continue
 		}
 		most := uint32(0)
@@ -148,6 +149,16 @@ func Longest(cols []*value.Vec) int {
 		n += int(most)
 	}
 	return n
+}
+
+// widest returns the greatest WideBytes of the values in a column.
+func widest(c *value.Vec) (most int) {
+	if c.WideBytes() > 0 {
+		for _, d := range c.Decs {
+			most = max(most, d.WideBytes())
+		}
+	}
+	return most
 }
 
 // floatWidth is the number of bytes of a float kind.

@@ -70,13 +70,13 @@ func TestHostileInput(t *testing.T) {
 		}, bind.MaxRepeated + 1, "54001"},
 		{"digits of a number", func(n int) string {
 			return "SELECT " + strings.Repeat("9", n)
-		}, value.MaxPrecision, "22003"},
+		}, value.MaxNumericDigits, "22003"},
 		{"exponent of a number", func(n int) string {
 			return fmt.Sprintf("SELECT 1e%d", n)
-		}, 308, "22003"}, // beyond numeric's it is a float
+		}, value.MaxNumericDigits - 1, "22003"},
 		{"digits of a product", func(n int) string {
 			return fmt.Sprintf("SELECT 1e%d * 10", n-2) // which has n digits
-		}, value.MaxPrecision, "22003"},
+		}, value.MaxNumericDigits, "22003"},
 		{"code points", func(n int) string {
 			b := []byte{0xf0 | byte(n>>18), 0x80 | byte(n>>12&0x3f), 0x80 | byte(n>>6&0x3f), 0xbf}
 			return fmt.Sprintf("SELECT convert_from('\\x%x'::bytea, 'UTF8')", b)

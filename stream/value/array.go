@@ -16,7 +16,8 @@ func ArrayOf(elem Type) Type {
 
 // ElemType returns the type of the elements of an array type.
 func (t Type) ElemType() Type {
-	return Type{Kind: t.Elem, Precision: t.Precision, Scale: t.Scale, Fields: t.Fields}
+	t.Kind, t.Elem = t.Elem, Null
+	return t
 }
 
 // NewArray makes an array of elements that are NULL or values of type elem, of which there are at
@@ -126,11 +127,7 @@ func validElem(t Type, d Datum) bool {
 		lo, hi := t.Kind.StoredRange()
 		return d.I >= lo && d.I <= hi
 	case ClassDecimal:
-		if !d.D.Valid() {
-			return false
-		}
-		e, err := d.D.Rescale(t.Precision, t.Scale)
-		return err == nil && e == d.D
+		return t.HoldsNumeric(d.D)
 	case ClassBytes:
 		switch t.Kind {
 		case Text:
@@ -274,8 +271,12 @@ func (r *elemReader) float(k Kind) float64 {
 	return f
 }
 
-// AppendBinary appends the scale as a byte and the coefficient as a zigzag varint.
+// AppendBinary appends the scale as a byte and the coefficient as a zigzag varint, or else
+// WideScale, a length and the text of a wide value.
 func (d Decimal) AppendBinary(dst []byte) []byte {
+	if d.IsWide() {
+		return d.appendWide(dst)
+	}
 	dst = append(dst, d.Scale)
 	s := uint64(d.Coef.Hi >> 63)
 	lo, hi := d.Coef.Lo<<1^s, (uint64(d.Coef.Hi)<<1|d.Coef.Lo>>63)^s
@@ -289,6 +290,9 @@ func (d Decimal) AppendBinary(dst []byte) []byte {
 // ReadDecimal reads what AppendBinary makes from the front of b and returns how many bytes it
 // took, 0 if the bytes are malformed. The caller judges the value: Decimal.Valid.
 func ReadDecimal[S string | []byte](b S) (d Decimal, n int) {
+	if len(b) > 0 && b[0] == WideScale {
+		return readWide(b)
+	}
 	var lo, hi uint64
 	for i := 1; i < len(b); i++ {
 		c, shift := uint64(b[i]), uint(7*(i-1))

@@ -112,15 +112,7 @@ func decimalFromBig(neg bool, n *big.Int, scale int) Decimal {
 }
 
 // fraction returns d as p/q.
-func (d Decimal) fraction() (p, q *big.Int) {
-	m := d.Coef.mag()
-	p = new(big.Int).Lsh(new(big.Int).SetUint64(m[1]), 64)
-	p.Or(p, new(big.Int).SetUint64(m[0]))
-	if d.Coef.Hi < 0 {
-		p.Neg(p)
-	}
-	return p, bigPow10(int(d.Scale))
-}
+func (d Decimal) fraction() (p, q *big.Int) { return d.BigInt(), bigPow10(d.DisplayScale()) }
 
 // fixed returns d in fixed point.
 func (d Decimal) fixed() *big.Int {

@@ -21,17 +21,26 @@ func (d Decimal) Float32() float64 {
 	return f
 }
 
-// DecimalFromFloat reads the first 15 (float4: 6) significant digits of f, as PostgreSQL's cast
+// NumericFromFloat reads the first 15 (float4: 6) significant digits of f, as PostgreSQL's cast
 // to numeric does.
+func NumericFromFloat(k Kind, f float64) (Decimal, *Error) {
+	return decimalFromFloat(k, f, ParseNumeric)
+}
+
+// DecimalFromFloat is NumericFromFloat with a narrow result, as in protocol versions 1 to 3.
 func DecimalFromFloat(k Kind, f float64) (Decimal, *Error) {
 	if math.IsNaN(f) || math.IsInf(f, 0) {
 		return Decimal{}, Errorf(StateUnsupported, "numeric NaN and infinity are not supported")
 	}
+	return decimalFromFloat(k, f, ParseDecimal)
+}
+
+func decimalFromFloat(k Kind, f float64, parse func(string) (Decimal, *Error)) (Decimal, *Error) {
 	digits := 15
 	if k == Float4 {
 		digits = 6
 	}
-	d, err := ParseDecimal(strconv.FormatFloat(f, 'g', digits, 64))
+	d, err := parse(strconv.FormatFloat(f, 'g', digits, 64))
 	if err != nil {
 		return Decimal{}, err
 	}

@@ -69,7 +69,7 @@ func (t Type) Variable() bool { return t.HoldsJSONB() || t.VariableBesideJSONB()
 func (t Type) VariableBesideJSONB() bool {
 	switch t.Kind {
 	case Numeric:
-		return t.Precision == 0
+		return t.Precision == 0 && !t.HasWideModifier()
 	case Interval, Float4, Float8:
 		return true
 	case Record:

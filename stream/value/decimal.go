@@ -76,14 +76,24 @@ func DecimalFromInt64(v int64) Decimal { return Decimal{Coef: Int128FromInt64(v)
 
 // Valid reports whether d obeys the invariants of Decimal; only decoders need it.
 func (d Decimal) Valid() bool {
-	return d.Scale <= MaxPrecision && d.Coef.mag().wide().cmp(pow10[MaxPrecision]) < 0
+	return d.IsWide() || d.Scale <= MaxPrecision && d.Coef.mag().wide().cmp(pow10[MaxPrecision]) < 0
 }
 
-// Sign returns -1, 0 or +1.
-func (d Decimal) Sign() int { return d.Coef.Sign() }
+// Sign returns -1, 0 or +1. The sign of NaN is +1.
+func (d Decimal) Sign() int {
+	if d.Coef.Hi == wideZero {
+		return 0
+	}
+	return d.Coef.Sign()
+}
 
 // Neg returns -d.
-func (d Decimal) Neg() Decimal { return Decimal{d.Coef.Neg(), d.Scale} }
+func (d Decimal) Neg() Decimal {
+	if d.IsWide() {
+		return d.negWide()
+	}
+	return Decimal{Coef: d.Coef.Neg(), Scale: d.Scale}
+}
 
 // Abs returns |d|.
 func (d Decimal) Abs() Decimal {
@@ -102,11 +112,14 @@ func (d Decimal) small() bool {
 
 // Cmp orders by value: 1.0 equals 1.00.
 func (d Decimal) Cmp(e Decimal) int {
-	if d.Scale == e.Scale {
+	if d.Scale == e.Scale && d.Scale != WideScale {
 		return d.Coef.Cmp(e.Coef)
 	}
 	if x, y, ok := alignSmall(d, e); ok {
 		return x.Cmp(y)
+	}
+	if d.IsWide() || e.IsWide() {
+		return d.cmpWide(e)
 	}
 	ds, es := d.Sign(), e.Sign()
 	if ds != es {
@@ -150,10 +163,14 @@ func align(d, e Decimal) (a, b u256, scale int) {
 	return a, b, int(d.Scale)
 }
 
-// Add returns d + e at the greater of their scales.
-func (d Decimal) Add(e Decimal) (Decimal, *Error) {
+// Add38 is Add with a result that is rounded to 38 digits, unless an operand is wide. The same
+// holds for the other methods with this suffix.
+func (d Decimal) Add38(e Decimal) (Decimal, *Error) {
 	if d.Scale == e.Scale && d.small() && e.small() {
-		return Decimal{d.Coef.Add(e.Coef), d.Scale}, nil
+		return Decimal{Coef: d.Coef.Add(e.Coef), Scale: d.Scale}, nil
+	}
+	if d.IsWide() || e.IsWide() {
+		return d.Add(e)
 	}
 	a, b, scale := align(d, e)
 	dn, en := d.Coef.Hi < 0, e.Coef.Hi < 0
@@ -169,16 +186,19 @@ func (d Decimal) Add(e Decimal) (Decimal, *Error) {
 	return fitDecimal(en, s, scale)
 }
 
-// Sub returns d - e at the greater of their scales.
-func (d Decimal) Sub(e Decimal) (Decimal, *Error) { return d.Add(e.Neg()) }
+// Sub38 returns d - e at the greater of their scales.
+func (d Decimal) Sub38(e Decimal) (Decimal, *Error) { return d.Add38(e.Neg()) }
 
-// Mul returns d * e at the sum of their scales.
-func (d Decimal) Mul(e Decimal) (Decimal, *Error) {
+// Mul38 returns d * e at the sum of their scales.
+func (d Decimal) Mul38(e Decimal) (Decimal, *Error) {
 	scale := int(d.Scale) + int(e.Scale)
 	if d.small() && e.small() && scale <= MaxPrecision {
 		x, _ := d.Coef.Int64()
 		y, _ := e.Coef.Int64()
-		return Decimal{mulInt64(x, y), uint8(scale)}, nil // at most 2^124, which has 38 digits
+		return Decimal{Coef: mulInt64(x, y), Scale: uint8(scale)}, nil // at most 2^124: 38 digits
+	}
+	if d.IsWide() || e.IsWide() {
+		return d.Mul(e)
 	}
 	p := mul128(d.Coef.mag(), e.Coef.mag())
 	return fitDecimal(d.Coef.Hi < 0 != (e.Coef.Hi < 0), p, scale)
@@ -194,11 +214,18 @@ func (d Decimal) nbase() (weight, first int) {
 	if v, ok := d.Coef.Int64(); ok && v > 0 {
 		return nbaseSmall(uint64(v), int(d.Scale))
 	}
-	m := d.Coef.mag().wide()
-	n := m.digits()
-	if n == 0 {
+	if d.Sign() == 0 {
 		return 0, 0
 	}
+	if d.IsWide() {
+		top := d.exponent() - 1
+		for _, c := range (d.coefficient() + "000")[:top&3+1] {
+			first = 10*first + int(c-'0')
+		}
+		return top >> 2, first
+	}
+	m := d.Coef.mag().wide()
+	n := m.digits()
 	top := n - int(d.Scale) - 1 // decimal exponent of the first digit
 	weight = top >> 2
 	keep := top - 4*weight + 1 // decimal digits within the first base-10000 digit
@@ -233,16 +260,21 @@ func divScale(d, e Decimal) int {
 	if f1 <= f2 {
 		qweight--
 	}
-	return max(minSigDigits-qweight*4, int(d.Scale), int(e.Scale), 0)
+	return max(minSigDigits-qweight*4, d.DisplayScale(), e.DisplayScale(), 0)
 }
 
-// Div returns d / e with PostgreSQL's result scale, cut to 38 digits.
-func (d Decimal) Div(e Decimal) (Decimal, *Error) {
-	if e.Sign() == 0 {
-		return Decimal{}, ErrDivisionByZero
+// Div38 returns d / e with PostgreSQL's result scale, cut to 38 digits.
+func (d Decimal) Div38(e Decimal) (Decimal, *Error) {
+	if d.IsWide() || e.IsWide() || e.Sign() == 0 {
+		return d.Div(e)
 	}
+	return d.divAt(e, divScale(d, e))
+}
+
+// divAt divides narrow values. The result has the given scale if that is narrow too.
+func (d Decimal) divAt(e Decimal, scale int) (Decimal, *Error) {
 	neg := d.Coef.Hi < 0 != (e.Coef.Hi < 0)
-	shift, scale := int(d.Scale)-int(e.Scale), divScale(d, e)
+	shift := int(d.Scale) - int(e.Scale)
 	if q, ok := divSmall(d.Coef, e.Coef, scale-shift); ok && scale <= MaxPrecision {
 		return Decimal{Coef: q, Scale: uint8(scale)}, nil
 	}
@@ -308,34 +340,27 @@ func divRound(a, b u256, exp int) u256 {
 	return q
 }
 
-// Mod returns the remainder of d / e truncated toward zero; it has d's sign.
-func (d Decimal) Mod(e Decimal) (Decimal, *Error) {
-	if e.Sign() == 0 {
-		return Decimal{}, ErrDivisionByZero
-	}
-	a, b, scale := align(d, e)
-	_, r := a.div(b)
-	return fitDecimal(d.Coef.Hi < 0, r, scale)
-}
-
-// Quotient returns d / e truncated toward zero to an integer.
-func (d Decimal) Quotient(e Decimal) (Decimal, *Error) {
-	if e.Sign() == 0 {
-		return Decimal{}, ErrDivisionByZero
+// Quotient38 returns d / e truncated toward zero to an integer.
+func (d Decimal) Quotient38(e Decimal) (Decimal, *Error) {
+	if d.IsWide() || e.IsWide() || e.Sign() == 0 {
+		return d.Quotient(e)
 	}
 	a, b, _ := align(d, e)
 	q, _ := a.div(b)
 	return fitDecimal(d.Coef.Hi < 0 != (e.Coef.Hi < 0) && !q.isZero(), q, 0)
 }
 
-// Round rounds half away from zero to scale digits after the point; a negative scale rounds
+// Round38 rounds half away from zero to scale digits after the point; a negative scale rounds
 // before the point. The result has that scale, or 0.
-func (d Decimal) Round(scale int) (Decimal, *Error) { return d.rescale(scale, true) }
+func (d Decimal) Round38(scale int) (Decimal, *Error) { return d.rescale(scale, true) }
 
-// Trunc cuts to scale digits after the point, toward zero.
-func (d Decimal) Trunc(scale int) (Decimal, *Error) { return d.rescale(scale, false) }
+// Trunc38 cuts to scale digits after the point, toward zero.
+func (d Decimal) Trunc38(scale int) (Decimal, *Error) { return d.rescale(scale, false) }
 
 func (d Decimal) rescale(scale int, round bool) (Decimal, *Error) {
+	if d.IsWide() {
+		return d.toScale(scale, round)
+	}
 	scale = max(min(scale, MaxPrecision), -MaxPrecision-1)
 	m := d.Coef.mag().wide()
 	neg := d.Coef.Hi < 0
@@ -382,6 +407,9 @@ func (d Decimal) Rescale(precision, scale uint8) (Decimal, *Error) {
 			return Decimal{Coef: Int128FromInt64(c * int64(pow10[up][0])), Scale: scale}, nil
 		}
 	}
+	if d.IsWide() {
+		return d.fit(int(precision), int(scale))
+	}
 	if d.Scale == scale && d.Coef.mag().wide().cmp(pow10[precision]) < 0 {
 		return d, nil
 	}
@@ -392,7 +420,7 @@ func (d Decimal) Rescale(precision, scale uint8) (Decimal, *Error) {
 		m, _ = m.mul(pow10[-drop])
 	}
 	if m.cmp(pow10[precision]) >= 0 {
-		return Decimal{}, &Error{SQLState: StateOutOfRange, Msg: "numeric field overflow"}
+		return Decimal{}, errFieldOverflow
 	}
 	return rawDecimal(d.Coef.Hi < 0 && !m.isZero(), m, int(scale)), nil
 }
@@ -401,6 +429,9 @@ func (d Decimal) Rescale(precision, scale uint8) (Decimal, *Error) {
 func (d Decimal) Trim() Decimal {
 	if d.Scale == 0 {
 		return d
+	}
+	if d.IsWide() {
+		return d.trimWide()
 	}
 	m := d.Coef.mag().wide()
 	scale := d.Scale
@@ -428,6 +459,9 @@ func (d Decimal) Int64() (int64, bool) {
 
 // AppendText appends the decimal form with Scale digits after the point.
 func (d Decimal) AppendText(dst []byte) []byte {
+	if d.IsWide() {
+		return append(dst, d.wide.Value()...)
+	}
 	if d.Coef.Hi < 0 {
 		dst = append(dst, '-')
 	}
@@ -454,11 +488,23 @@ func (a u128) divSmall10() (u128, uint64) {
 }
 
 // String returns the decimal form.
-func (d Decimal) String() string { return string(d.AppendText(nil)) }
+func (d Decimal) String() string {
+	if d.IsWide() {
+		return d.wide.Value()
+	}
+	return string(d.AppendText(nil))
+}
 
 // AppendDigits appends the significant decimal digits of |d| (0..9 each, no leading zero, none
-// for zero) and returns the exponent E of d = 0.DIGITS * 10^E.
+// for zero) and returns the exponent E of d = 0.DIGITS * 10^E. d must be finite.
 func (d Decimal) AppendDigits(dst []byte) (digits []byte, exp int) {
+	if d.IsWide() {
+		text := d.coefficient()
+		for i := range len(text) {
+			dst = append(dst, text[i]-'0')
+		}
+		return dst, len(text) - d.DisplayScale()
+	}
 	m := d.Coef.mag()
 	var buf [40]byte
 	i := len(buf)

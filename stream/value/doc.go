@@ -6,7 +6,8 @@
 // Arrays have one dimension and start at 1; a jsonb is a text in a canonical form, and JSON is
 // its tree.
 //
-// Invariants: numeric is a 128-bit coefficient with a scale of 0..38 and at most 38 digits;
+// Invariants: a numeric that fits is a 128-bit coefficient of at most 38 digits with a scale of
+// 0..38, and any other is wide (numeric.go);
 // text is valid UTF-8 without NUL; timestamps are microseconds since 1970-01-01 UTC, dates days
 // since then; comparison is PostgreSQL's under the C collation, and equal values (1.0 and 1.00, in
 // jsonb too) encode to equal keys.

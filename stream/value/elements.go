@@ -88,7 +88,7 @@ func (v *Vec) Elements(rows int) (n int64) {
 // a row can be far too large to encode.
 func TextBytes(values []Datum) (n int) {
 	for i := range values {
-		n += len(values[i].S)
+		n += values[i].VarBytes()
 	}
 	return n
 }

@@ -79,7 +79,7 @@ func (f DateField) Of(d Datum) (Decimal, *Error) {
 }
 
 // scaled is v * 10^-scale.
-func scaled(v int64, scale uint8) Decimal { return Decimal{Int128FromInt64(v), scale} }
+func scaled(v int64, scale uint8) Decimal { return Decimal{Coef: Int128FromInt64(v), Scale: scale} }
 
 func extractTimestamp(u unit, d Datum) (Decimal, bool) {
 	days, inDay := SplitTimestamp(d.I)
@@ -87,11 +87,11 @@ func extractTimestamp(u unit, d Datum) (Decimal, bool) {
 	case unitEpoch:
 		return scaled(d.I, 6), true
 	case unitJulian:
-		frac, err := DecimalFromInt64(inDay).Div(DecimalFromInt64(MicrosPerDay))
+		frac, err := DecimalFromInt64(inDay).Div38(DecimalFromInt64(MicrosPerDay))
 		if err != nil {
 			return Decimal{}, false
 		}
-		r, err := DecimalFromInt64(days + unixJulian).Add(frac)
+		r, err := DecimalFromInt64(days + unixJulian).Add38(frac)
 		return r, err == nil
 	case unitZone, unitZoneHour, unitZoneMinute:
 		return Decimal{}, d.Kind == TimestampTZ
@@ -214,7 +214,7 @@ func extractInterval(u unit, v IntervalValue) (Decimal, bool) {
 		// a year has 365.25 days and a month 30: in quarter days, to stay in integers
 		quarters := 1461*years + 120*months + 4*int64(v.Days)
 		us := mulInt64(quarters, MicrosPerDay/4).Add(Int128FromInt64(v.Micros))
-		return Decimal{us, 6}, true
+		return Decimal{Coef: us, Scale: 6}, true
 	default:
 		return Decimal{}, false
 	}

@@ -120,7 +120,7 @@ func (v *Vec) CompareAt(i int, w *Vec, j int) int {
 func (v *Vec) CompareRepresentation(i, j int) int {
 	switch v.Type.Kind.Class() {
 	case ClassDecimal:
-		return cmp.Compare(v.Decs[i].Scale, v.Decs[j].Scale)
+		return cmp.Compare(v.Decs[i].DisplayScale(), v.Decs[j].DisplayScale())
 	case ClassFloat:
 		return cmp.Compare(math.Float64bits(v.Floats[i]), math.Float64bits(v.Floats[j]))
 	case ClassBytes:

@@ -28,6 +28,12 @@ func ParseExactJSON(s string) (string, *Error) {
 	return parseJSON(jsonParser{in: s, wide: true, scaled: true})
 }
 
+// ParseLosslessJSON is ParseExactJSON, but every number is the numeric that ParseNumeric reads.
+// Networks take such values since version 4.
+func ParseLosslessJSON(s string) (string, *Error) {
+	return parseJSON(jsonParser{in: s, lossless: true})
+}
+
 func parseJSON(p jsonParser) (string, *Error) {
 	out, err := p.value(nil, 0)
 	if err != nil {
@@ -47,7 +53,8 @@ type jsonParser struct {
 	pos  int
 	wide bool // numbers keep their digits
 
-	scaled bool // and their trailing zeros
+	scaled   bool // and their trailing zeros
+	lossless bool // numbers are numerics of any width
 }
 
 func (p *jsonParser) space() {
@@ -196,6 +203,10 @@ func (p *jsonParser) number(dst []byte) ([]byte, *Error) {
 			return nil, errJSON
 		}
 		p.pos += n
+	}
+	if p.lossless {
+		d, err := ParseNumeric(p.in[start:p.pos])
+		return d.AppendText(dst), err
 	}
 	if p.wide && (exponent || p.pos-start > MaxPrecision) {
 		if s := wide(p.in[start:p.pos]); s != "" {

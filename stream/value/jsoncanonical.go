@@ -3,10 +3,11 @@ package value
 import (
 	"bytes"
 	"cmp"
+	"strings"
 )
 
-// IsCanonicalJSON reports whether b is what ParseExactJSON returns. It takes one pass, because the
-// documents of a signed batch are validated before anything is charged for them.
+// IsCanonicalJSON reports whether b is what ParseLosslessJSON returns. It takes one pass, because
+// the documents of a signed batch are validated before anything is charged for them.
 func IsCanonicalJSON(b []byte) bool {
 	rest, ok := skipCanonical(b, 0)
 	return ok && len(rest) == 0 && ValidText(b)
@@ -143,6 +144,6 @@ func skipCanonicalNumber(b []byte) (rest []byte, ok bool) {
 	if len(number) <= MaxPrecision {
 		return rest, true
 	}
-	text, err := ParseExactJSON(string(number)) // which may round it or drop trailing zeros
-	return rest, err == nil && text == string(number)
+	ok, _ = measureText(strings.TrimPrefix(string(number), "-"))
+	return rest, ok
 }

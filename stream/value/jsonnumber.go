@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// MaxWideJSON is the maximum number of digits of a wide number. A wide number is a jsonb number
-// that does not fit in a numeric, as is true of most of the range of double precision. It is stored
-// as its digits. A number with more digits than this is converted as a numeric would be.
+// MaxWideJSON is the maximum number of digits of a wide number in protocol versions 2 and 3. A wide
+// number is a jsonb number that does not fit in a narrow numeric, as is true of most of the range
+// of double precision. These versions convert a longer number as they would a numeric.
 const MaxWideJSON = 400
 
 // numberParts represents 0.digits * 10^exp. digits has no leading or trailing zeros, and is empty
@@ -81,26 +81,27 @@ func NewJSONNumber(text string) (JSON, *Error) {
 	return j, err
 }
 
-// JSONDigits returns the number 0.digits * 10^exp, where digits consists of ASCII digits. ok is
-// false if digits has a leading or trailing zero or the number is too long.
-func JSONDigits(neg bool, digits string, exp int) (j JSON, ok bool) {
-	p := numberParts{neg, digits, exp}
-	n := len(digits)
-	if n == 0 || digits[0] == '0' || digits[n-1] == '0' || max(n, exp, n-exp) > MaxWideJSON {
-		return JSON{}, false
+// JSONFromNumeric returns the number d, or a string if d is not finite.
+func JSONFromNumeric(d Decimal) JSON {
+	switch {
+	case !d.IsWide():
+		return JSON{Kind: JSONNumber, Num: d}
+	case d.IsFinite():
+		return JSON{Kind: JSONNumber, Wide: d.String()}
 	}
-	j, err := NewJSONNumber(p.text())
-	return j, err == nil
+	return JSON{Kind: JSONString, Str: d.String()}
 }
 
-// Digits is the inverse of JSONDigits.
-func (j JSON) Digits() (neg bool, digits string, exp int) {
-	p, _ := partsOf(string(j.AppendText(nil)))
-	return p.neg, p.digits, p.exp
+// Exact returns the value of a number.
+func (j JSON) Exact() Decimal {
+	if j.Wide == "" {
+		return j.Num
+	}
+	return newWide(j.Wide)
 }
 
-// Numeric converts a number to a numeric, rounding it if it is wide. It fails with SQLSTATE 22003
-// if the number is too large.
+// Numeric converts a number to a narrow numeric, rounding it if it is wide. It fails with SQLSTATE
+// 22003 if the number is too large.
 func (j JSON) Numeric() (Decimal, *Error) {
 	if j.Wide == "" {
 		return j.Num, nil

@@ -116,7 +116,9 @@ func AppendJSONWith(dst []byte, t Type, d Datum, separator string) []byte {
 		}
 		return append(dst, "false"...)
 	case Int2, Int4, Int8, Numeric, JSONB:
-		return AppendText(dst, d)
+		if d.D.IsFinite() {
+			return AppendText(dst, d)
+		}
 	case Float4, Float8:
 		if d.F == d.F && !math.IsInf(d.F, 0) {
 			return AppendText(dst, d)

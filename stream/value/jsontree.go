@@ -76,10 +76,8 @@ func (p *jsonParser) tree() JSON {
 	n := p.run("0123456789-.", -1)
 	text := p.in[p.pos : p.pos+n]
 	p.pos += n
-	if n > MaxPrecision {
-		j, _ := NewJSONNumber(text)
-		j.Scaled = true
-		return j
+	if n > MaxPrecision && isWideText(text) {
+		return JSON{Kind: JSONNumber, Wide: text, Scaled: true}
 	}
 	d, _ := ParseDecimal(text)
 	return JSON{Kind: JSONNumber, Num: d, Scaled: true}

@@ -88,8 +88,8 @@ func (t Type) String() string {
 	if name := t.declaredName(); name != "" {
 		return name
 	}
-	if t.Kind == Numeric && t.Precision > 0 {
-		return "numeric(" + strconv.Itoa(int(t.Precision)) + "," + strconv.Itoa(int(t.Scale)) + ")"
+	if p, s := t.NumericModifier(); t.Kind == Numeric && p > 0 {
+		return "numeric(" + strconv.Itoa(p) + "," + strconv.Itoa(s) + ")"
 	}
 	return sqlNames[t.Kind]
 }
@@ -97,7 +97,7 @@ func (t Type) String() string {
 // Of returns the type of kind k without a modifier.
 func Of(k Kind) Type { return Type{Kind: k} }
 
-// MaxPrecision is the largest precision and scale of numeric.
+// MaxPrecision is the largest precision and scale of a narrow numeric.
 const MaxPrecision = 38
 
 // Validate reports whether t is a type that columns of a query may have.
@@ -105,6 +105,8 @@ func (t Type) Validate() *Error {
 	switch {
 	case !t.Kind.Valid():
 		return Errorf(StateUnsupported, "type %d is unknown", t.Kind)
+	case t.HasWideModifier() && t.Elem != Numeric:
+		return t.validateWideModifier()
 	case t.Kind == Record:
 		return t.validateRecord()
 	case t.Kind == Array && t.Elem == Record:

@@ -24,7 +24,10 @@ func Parse(text string, t Type) (Datum, *Error) {
 	case Int2, Int4, Int8:
 		d, err = parseInteger(text, t.Kind)
 	case Numeric:
-		d, err = parseNumeric(text, t)
+		if t.HasWideModifier() { // no protocol version that rounds has such a type
+			return parseNumeric(text, t, ParseNumeric)
+		}
+		d, err = parseNumeric(text, t, ParseDecimal)
 	case Float4, Float8:
 		d, err = parseFloat(text, t.Kind)
 	case Text:
@@ -146,10 +149,10 @@ func parseInteger(text string, k Kind) (Datum, *Error) {
 	return NewInt(k, v), nil
 }
 
-func parseNumeric(text string, t Type) (Datum, *Error) {
-	d, err := ParseDecimal(text)
+func parseNumeric(text string, t Type, parse func(string) (Decimal, *Error)) (Datum, *Error) {
+	d, err := parse(text)
 	if err == nil {
-		d, err = d.Rescale(t.Precision, t.Scale)
+		d, err = t.FitNumeric(d)
 	}
 	return NewDecimal(d), err
 }

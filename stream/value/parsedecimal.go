@@ -14,7 +14,8 @@ func syntaxError(t Kind, s string) *Error {
 const maxExponent = 1 << 20
 
 // ParseDecimal reads a numeric literal: sign, digits with an optional point, optional exponent,
-// white space around. Digits that do not fit in 38 are rounded away if they are fraction digits.
+// white space around. Digits that do not fit in 38 are rounded away if they are fraction digits,
+// as in protocol versions 1 to 3. ParseNumeric is exact.
 func ParseDecimal(text string) (Decimal, *Error) {
 	s := trimSpace(text)
 	neg := false

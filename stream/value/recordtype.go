@@ -80,7 +80,7 @@ func RecordOf(fields []Field) (Type, *Error) {
 			b = binary.BigEndian.AppendUint32(append(b, domainMark...), f.Domain)
 		}
 		b = append(binary.AppendUvarint(b, uint64(len(f.Name))), f.Name...)
-		b = append(b, byte(f.Type.Kind), f.Type.Precision, f.Type.Scale)
+		b = f.Type.AppendHead(b)
 		if f.Type.Kind == Array {
 			b = append(b, byte(f.Type.Elem))
 		}
@@ -122,15 +122,20 @@ func (t Type) EachField() iter.Seq[Field] {
 	}
 }
 
+func (r *elemReader) byte() byte {
+	if s := r.take(1); s != "" {
+		return s[0]
+	}
+	return 0
+}
+
 // field reads one field of a type.
 func (r *elemReader) field() Field {
 	f := Field{Domain: r.marked(domainMark)}
 	f.Name = r.take(r.uvarint())
-	head := r.take(3)
-	if r.bad {
+	if f.Type = ReadTypeHead(r.byte); r.bad {
 		return Field{}
 	}
-	f.Type = Type{Kind: Kind(head[0]), Precision: head[1], Scale: head[2]}
 	if f.Type.Kind == Array {
 		if elem := r.take(1); !r.bad {
 			f.Type.Elem = Kind(elem[0])
@@ -163,7 +168,7 @@ func (t Type) validateFields(depth int) *Error {
 		switch {
 		case r.bad || n == MaxRecordFields || CheckText(f.Name) != nil:
 			return Errorf(StateUnsupported, "a record has malformed fields")
-		case f.Type.HoldsRows() && (f.Type.Precision != 0 || f.Type.Scale != 0):
+		case f.Type.HoldsRows() && f.Type != f.Type.Unmodified():
 			return Errorf(StateBadParameter, "type record takes no modifier")
 		case f.Type.Kind == Record:
 			if err := f.Type.validateFields(depth - 1); err != nil {
@@ -191,7 +196,7 @@ func CheckComparable(t, u Type) *Error {
 		if a.Kind != b.Kind || a.Elem != b.Elem {
 			return Errorf(StateMismatch,
 				"cannot compare dissimilar column types %s and %s at record column %d",
-				a.plain(), b.plain(), i+1)
+				a.Unmodified(), b.Unmodified(), i+1)
 		}
 		if a.HoldsRows() {
 			if err := CheckComparable(a, b); err != nil {
@@ -204,9 +209,6 @@ func CheckComparable(t, u Type) *Error {
 	}
 	return nil
 }
-
-// plain is the type without the modifier of numeric.
-func (t Type) plain() Type { return Type{Kind: t.Kind, Elem: t.Elem, Fields: t.Fields} }
 
 // CommonRecord is the type that records of two types share: the names are those of the first,
 // a modifier stays where both have it. It is a RowType if one of them is, and can hold the values
@@ -233,7 +235,7 @@ func CommonRecord(t, u Type) (common Type, ok bool) {
 		case f.Type.HoldsRows():
 			f.Type, _ = CommonRecord(f.Type, other[i].Type)
 		default:
-			f.Type = f.Type.plain()
+			f.Type = f.Type.Unmodified()
 		}
 	}
 	if t.RowID() != 0 && slices.Equal(fields, t.RecordFields()) {

@@ -1,5 +1,9 @@
 package value
 
+import (
+	"unique"
+)
+
 // Kind is a SQL type without its modifier. The numbers are frozen: they stand in encoded plans,
 // catalogs and payloads.
 type Kind uint8
@@ -30,12 +34,13 @@ const (
 // Type is a SQL type with its modifier.
 type Type struct {
 	Kind Kind
-	// Precision and Scale are those of numeric(p,s); Precision 0 means numeric without a
-	// modifier, whose values each carry their own scale. In other types they are the modifier of one
-	// that is declared (declared.go).
+	// Precision and Scale are those of numeric(p,s) if 0 <= s <= p <= MaxPrecision. All values are
+	// then NaN, or narrow with that scale. Otherwise both are 0: see NumericModifier. In other types
+	// they are the modifier of one that is declared (declared.go).
 	Precision, Scale uint8
 	// Elem is the kind of an array's elements, whose modifier is then Precision and Scale.
 	Elem Kind
+	wide wideModifier
 	// Fields has the names and types of the fields of a record, or of the records in an array
 	// (RecordOf), so that == compares them.
 	Fields string
@@ -47,11 +52,13 @@ type Int128 struct {
 	Lo uint64
 }
 
-// Decimal is Coef * 10^-Scale, with Scale in 0..38 and |Coef| < 10^38.
+// Decimal is a numeric. Unless IsWide, it is Coef * 10^-Scale, with Scale in 0..38 and
+// |Coef| < 10^38. Two are == if they have the same value and scale.
 // Scale is the display scale (1.50 has 2); comparison and keys ignore trailing zeros.
 type Decimal struct {
 	Coef  Int128
 	Scale uint8
+	wide  unique.Handle[string] // the text of a wide value (numeric.go)
 }
 
 // IntervalValue is PostgreSQL's interval: three parts that do not convert into each other

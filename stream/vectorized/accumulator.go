@@ -51,7 +51,8 @@ func newAccumulator(c plan.AggCall, in []value.Type) accumulator {
 	case extreme:
 		return &extremes{greatest: c.Func == plan.Max, kept: value.NewVec(in[c.Arg], 0)}
 	}
-	return &additive{call: c, linear: agg.NewLinear(compile.AggCall(c), in)}
+	call := compile.AggCall(c)
+	return &additive{call: call, linear: agg.NewLinear(call, in)}
 }
 
 // grown extends s to n elements, setting the new ones to fresh. It doubles the capacity, since the
@@ -251,9 +252,10 @@ func (t *singles) results(to *value.Vec, lo, hi int) *value.Error {
 
 // additive computes all other additive aggregates with the states of package agg.
 type additive struct {
-	call   plan.AggCall
+	call   agg.Call
 	linear agg.Linear
 	groups int
+	wide   int64 // bytes of wide numerics in the states, at most
 	bufs   [2]*value.Vec
 	mu     sync.Mutex // guards the group that linear has in hand
 }
@@ -261,7 +263,11 @@ type additive struct {
 // additiveBytes is the approximate size of such a state per group.
 const additiveBytes = 160
 
-func (t *additive) size() int64              { return additiveBytes * int64(t.groups) }
+func (t *additive) size() int64 {
+	const widest = 6 * value.MaxNumericDigits // a sum and its square
+	return additiveBytes*int64(t.groups) + min(t.wide, widest*int64(t.groups))
+}
+
 func (t *additive) stateTypes() []value.Type { return []value.Type{byteaType} }
 
 func (t *additive) grow(groups int) {
@@ -275,6 +281,7 @@ func (t *additive) add(args []column, of []int32) {
 		in.Extra = args[1].flat(&t.bufs[1])
 	}
 	t.linear.Add(&in)
+	t.wide += 3 * int64(in.Arg.WideBytes())
 }
 
 func (t *additive) state(lo, hi int) []*value.Vec {
@@ -290,7 +297,10 @@ func (t *additive) state(lo, hi int) []*value.Vec {
 
 func (t *additive) merge(states []column, of []int32) {
 	for i, g := range of {
-		t.linear.Load(states[0].vec.Text(states[0].row(i)))
+		state := states[0].vec.Text(states[0].row(i))
+		if t.linear.Load(state); len(state) > additiveBytes {
+			t.wide += int64(len(state))
+		}
 		t.linear.AddTo(g)
 	}
 }
@@ -301,7 +311,7 @@ func (t *additive) results(to *value.Vec, lo, hi int) *value.Error {
 	for g := lo; g < hi; g++ {
 		t.linear.Load(nil)
 		t.linear.Merge(int32(g))
-		d, err := t.linear.Result(t.call.Func, t.call.Type)
+		d, err := t.call.ResultOf(t.linear)
 		if err != nil {
 			return err
 		}

@@ -41,6 +41,7 @@ func appendBlock(dst []byte, b *batch.Batch) []byte {
 			field(func(i int) int64 { return int64(v.Decs[i].Coef.Lo) })
 			field(func(i int) int64 { return v.Decs[i].Coef.Hi })
 			field(func(i int) int64 { return int64(v.Decs[i].Scale) })
+			dst = value.AppendWide(dst, v.Decs)
 		case value.ClassInterval:
 			field(func(i int) int64 { return int64(v.Ivs[i].Months) })
 			field(func(i int) int64 { return int64(v.Ivs[i].Days) })
@@ -105,6 +106,7 @@ func decodeBlock(data []byte, types []value.Type, n int) (*batch.Batch, error) {
 			field(func(i int, x int64) { v.Decs[i].Coef.Lo = uint64(x) })
 			field(func(i int, x int64) { v.Decs[i].Coef.Hi = x })
 			field(func(i int, x int64) { v.Decs[i].Scale = uint8(x) })
+			data = value.RestoreWide(data, v.Decs)
 		case value.ClassInterval:
 			field(func(i int, x int64) { v.Ivs[i].Months = int32(x) })
 			field(func(i int, x int64) { v.Ivs[i].Days = int32(x) })

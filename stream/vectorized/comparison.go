@@ -154,7 +154,7 @@ func decimalTest(index int, d value.Decimal, outcomes uint) test {
 
 // scaled returns the coefficient of d at a scale, if that is exact and fits in 64 bits.
 func scaled(d value.Decimal, scale uint8) (int64, bool) {
-	if scale < d.Scale {
+	if scale < d.Scale || scale == value.WideScale {
 		return 0, false
 	}
 	wide, ok := value.Int256FromInt128(d.Coef).MulPow10(int(scale - d.Scale))

@@ -2,8 +2,10 @@ package vectorized
 
 import (
 	"math/bits"
+	"strings"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/operator"
 	"weir/stream/value"
 )
@@ -25,7 +27,7 @@ type fixedPoint struct {
 // maxWidth is the greatest width of a result.
 const maxWidth = 62
 
-var fixedPointOps = map[expr.Func]byte{
+var fixedPointOps = map[string]byte{
 	"add(numeric,numeric)": '+', "sub(numeric,numeric)": '-', "mul(numeric,numeric)": '*',
 }
 
@@ -39,7 +41,7 @@ func fixedPointOf(e expr.Expr) *fixedPoint {
 			return &fixedPoint{leaf: e}
 		}
 	case *expr.Call:
-		if op := fixedPointOps[e.Fn]; op != 0 {
+		if op := fixedPointOps[strings.TrimSuffix(string(e.Fn), fn.WideSuffix)]; op != 0 {
 			if l, r := fixedPointOf(e.Args[0]), fixedPointOf(e.Args[1]); l != nil && r != nil {
 				return &fixedPoint{op: op, left: l, right: r}
 			}
@@ -116,7 +118,7 @@ func (f *fixedPoint) load(col column) bool {
 	return odd == 0
 }
 
-// numerics returns the values as a vector of type t, reusing buf.
+// numerics returns the values as a vector of type t, reusing buf, which holds no wide value.
 func (f *fixedPoint) numerics(t value.Type, buf *[]value.Decimal) *value.Vec {
 	*buf = operator.Resize(*buf, len(f.values))
 	out, scale := *buf, f.scale

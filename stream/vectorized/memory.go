@@ -61,8 +61,8 @@ func (x *execution) blockBytes() int64 {
 func sizeOf(cols ...*value.Vec) int64 {
 	n := 0
 	for _, v := range cols {
-		n += 8*(cap(v.Nulls)+cap(v.Ints)+cap(v.Floats)) + 24*cap(v.Decs) + 16*cap(v.Ivs) +
-			4*cap(v.Offs) + cap(v.Bytes)
+		n += 8*(cap(v.Nulls)+cap(v.Ints)+cap(v.Floats)) + 32*cap(v.Decs) + 16*cap(v.Ivs) +
+			4*cap(v.Offs) + cap(v.Bytes) + v.WideBytes()
 	}
 	return int64(n)
 }
@@ -71,7 +71,7 @@ func sizeOf(cols ...*value.Vec) int64 {
 func usedBy(cols ...*value.Vec) int64 {
 	n := 0
 	for _, v := range cols {
-		n += 8*(len(v.Ints)+len(v.Floats)) + 24*len(v.Decs) + 16*len(v.Ivs)
+		n += 8*(len(v.Ints)+len(v.Floats)) + 32*len(v.Decs) + 16*len(v.Ivs) + v.WideBytes()
 		if len(v.Offs) > 0 {
 			n += 4*v.Len() + int(v.Offs[v.Len()]-v.Offs[0])
 		}

@@ -101,7 +101,7 @@ func abbreviate(k plan.SortKey, v *value.Vec, i int) (word uint64) {
 		default: // including -0
 			word = math.Float64bits(f) | 1<<63
 		}
-	case v.Decs != nil && v.Type.Precision > 0: // all values have the same scale
+	case v.Decs != nil && v.Type.Precision > 0: // one scale; NaN has a large coefficient
 		c := v.Decs[i].Coef
 		if word = c.Lo ^ 1<<63; c.Hi != int64(c.Lo)>>63 {
 			word = ^uint64(c.Hi >> 63)

@@ -19,6 +19,9 @@ type sums struct {
 	others [][]wideSum
 	wide   int // number of elements in others
 	buf    []int64
+
+	moments     map[int32]*agg.Moments // the wide numerics of each group that has some
+	momentBytes int64
 }
 
 // sum is a row count and a 128-bit sum, which cannot overflow.
@@ -47,7 +50,26 @@ type wideSum struct {
 const wideSumBytes = 1 + 8 + 32
 
 func (t *sums) grow(groups int) { t.of = grown(t.of, groups, sum{}) }
-func (t *sums) size() int64     { return int64(24*(cap(t.of)+cap(t.others)) + 48*t.wide) }
+
+func (t *sums) size() int64 {
+	return int64(24*(cap(t.of)+cap(t.others))+48*t.wide) + t.momentBytes
+}
+
+// addMoments changes the wide numerics of a group.
+func (t *sums) addMoments(g int32, add func(*agg.Moments)) {
+	const emptyBytes = 160
+	if t.moments == nil {
+		t.moments = map[int32]*agg.Moments{}
+	}
+	m := t.moments[g]
+	if m == nil {
+		m, t.momentBytes = &agg.Moments{}, t.momentBytes+emptyBytes
+		t.moments[g] = m
+	}
+	before := m.Size()
+	add(m)
+	t.momentBytes += m.Size() - before
+}
 
 func (t *sums) add(args []column, of []int32) {
 	if args[0].vec.Type.Kind == value.Numeric {
@@ -86,6 +108,8 @@ func (t *sums) addDecimals(col column, of []int32) {
 		switch x := int64(d.Coef.Lo); {
 		case d.Coef.Hi == x>>63 && t.takes(d.Scale):
 			all[of[i]] = all[of[i]].plus(x)
+		case d.IsWide():
+			t.addMoments(of[i], func(m *agg.Moments) { m.Add(*d, 1, false) })
 		default:
 			t.addWide(of[i], wideSum{d.Scale, 1, value.Int256FromInt128(d.Coef)})
 		}
@@ -151,6 +175,9 @@ func (t *sums) state(lo, hi int) (cols []*value.Vec) {
 	for i, s := range t.of[lo:hi] {
 		cols[0].Ints[i], cols[1].Ints[i], cols[2].Ints[i] = s.n, s.hi, int64(s.lo)
 		cols[3].Ints[i] = int64(t.scale)
+		if m := t.moments[int32(lo+i)]; m != nil {
+			rest.Bytes = m.Append(rest.Bytes)
+		}
 		for _, w := range t.othersOf(lo + i) {
 			rest.Bytes = binary.LittleEndian.AppendUint64(append(rest.Bytes, w.scale), uint64(w.n))
 			for _, word := range w.total {
@@ -174,7 +201,14 @@ func (t *sums) merge(states []column, of []int32) {
 		default:
 			t.addWide(g, s.widen(scale))
 		}
-		for b := states[4].vec.Text(states[4].row(i)); len(b) > 0; b = b[wideSumBytes:] {
+		b := states[4].vec.Text(states[4].row(i))
+		if len(b) > 0 {
+			var wide agg.Moments
+			if b = wide.Load(b); !wide.IsEmpty() {
+				t.addMoments(g, func(m *agg.Moments) { m.Merge(&wide) })
+			}
+		}
+		for ; len(b) > 0; b = b[wideSumBytes:] {
 			w := wideSum{scale: b[0], n: int64(binary.LittleEndian.Uint64(b[1:]))}
 			for k := range w.total {
 				w.total[k] = binary.LittleEndian.Uint64(b[9+8*k:])
@@ -188,24 +222,41 @@ func (t *sums) results(to *value.Vec, lo, hi int) *value.Error {
 	plain := t.call.Func == plan.Sum && t.call.Type.Kind == value.Numeric
 	for g := lo; g < hi; g++ {
 		s, others := t.of[g], t.othersOf(g)
-		if plain && others == nil && s.n > 0 && s.hi == int64(s.lo)>>63 {
+		if plain && others == nil && t.moments == nil && s.n > 0 && s.hi == int64(s.lo)>>63 {
 			to.AppendDecimal(value.Decimal{Coef: value.Int128{Hi: s.hi, Lo: s.lo}, Scale: t.scale})
 			continue
 		}
-		all := s.widen(t.scale)
-		if others != nil {
-			var ok bool
-			if all, ok = total(append([]wideSum{all}, others...)); !ok {
-				return value.ErrNumericRange
-			}
-		}
-		d, err := agg.SumResult(t.call.Func, t.call.Type, all.n, all.total, int(all.scale))
+		d, err := t.result(s.widen(t.scale), others, t.moments[int32(g)])
 		if err != nil {
 			return err
 		}
 		to.AppendDatum(d)
 	}
 	return nil
+}
+
+// result computes the call for a group. wide may be nil.
+func (t *sums) result(first wideSum, others []wideSum, wide *agg.Moments) (
+	d value.Datum, err *value.Error,
+) {
+	all, ok := first, true
+	if others != nil {
+		all, ok = total(append([]wideSum{first}, others...))
+	}
+	if err = value.ErrNumericRange; ok {
+		d, err = agg.SumResult(t.call.Func, t.call.Type, all.n, all.total, int(all.scale))
+	}
+	if wide == nil && !(t.call.Wide && agg.MayBeRounded(&d, err)) {
+		return d, err
+	}
+	var exact agg.Moments
+	if wide != nil {
+		exact.Merge(wide)
+	}
+	for _, p := range append([]wideSum{first}, others...) {
+		exact.AddTotal(p.scale, p.n, p.total)
+	}
+	return exact.Result(t.call.Func)
 }
 
 // total adds sums at the greatest scale that occurs. ok is false if that overflows.

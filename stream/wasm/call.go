@@ -34,6 +34,9 @@ func (in *instance) allocate(size int64) (address uint32, memory []byte, err *va
 func (in *instance) pass(s *Signature, args []value.Datum, buffer int) (uint32, *value.Error) {
 	size, inMemory := int64(buffer), buffer > 0
 	for i := range args {
+		if args[i].Kind != value.JSONB && args[i].HasWideNumeric() {
+			return 0, errWide
+		}
 		if _, ok := direct(s.Args[i].Kind); !ok {
 			size, inMemory = size+int64(encodedSize(args[i])), true
 		}

@@ -89,6 +89,10 @@ func readInt128(b []byte) value.Int128 {
 	return value.Int128{Lo: le.Uint64(b), Hi: int64(le.Uint64(b[8:]))}
 }
 
+// errWide is the error for an argument that the interface of modules cannot represent.
+var errWide = value.Errorf(value.StateUnsupported, "a WebAssembly function cannot take numeric "+
+	"NaN, infinity or values of more than 38 digits: round the argument, or pass it as text")
+
 // fixedSize returns the length of the values of a kind in memory, or 0 if it varies.
 func fixedSize(k value.Kind) int {
 	switch k {
@@ -129,7 +133,7 @@ func decodeValue(t value.Type, b []byte) (d value.Datum, err *value.Error) {
 	case t.Kind == value.Numeric:
 		n := value.Decimal{Coef: readInt128(b), Scale: b[int128Bytes]}
 		if valid = n.Valid(); valid {
-			n, err = n.Rescale(t.Precision, t.Scale)
+			n, err = t.FitNumeric(n)
 		}
 		d = value.NewDecimal(n)
 	case t.Kind == value.Interval:
@@ -142,8 +146,8 @@ func decodeValue(t value.Type, b []byte) (d value.Datum, err *value.Error) {
 			d.S, err = value.ParseExactJSON(d.S)
 		}
 	default:
-		valid = t.Kind != value.Array || value.ValidArray(t.ElemType(), b)
 		d = value.NewBytes(t.Kind, b)
+		valid = t.Kind != value.Array || value.ValidArray(t.ElemType(), b) && !d.HasWideNumeric()
 	}
 	if !valid {
 		err = value.Errorf(value.StateBadBinary, "WebAssembly function returned an invalid %s", t)

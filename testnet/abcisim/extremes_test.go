@@ -61,6 +61,8 @@ func TestProofsAndViewsAgreeOnExtremeValues(t *testing.T) {
 	for _, c := range []struct{ kind, values, by string }{
 		{"bigint", "-9223372036854775808,-1,0,9223372036854775807", "9223372036854775807"},
 		{"numeric", "-9e37,-1e-30,0,0.5,8e37,9e37", "9e37"},
+		{"numeric", "-Infinity,-9e3999,-1e-60,0,1e38,9e3999,Infinity,NaN", "9e3999"},
+		{"numeric", "-Infinity,1e-30,1e30,Infinity,NaN", "'Infinity'::numeric"},
 		{"float8", "-Infinity,-1.7e308,-0,0,5e-324,1.7e308,Infinity,NaN", "'Infinity'::float8"},
 		{"interval", "-178000000 years,-1 us,0,2562047788 hours,178000000 years", "interval '1 day'"},
 		{"timestamp", times + ",infinity", "interval '2 days'"},

@@ -157,10 +157,7 @@ func dropCommonRows(a, b *result) {
 	}
 }
 
-// maxDigits is the precision of Weir's numeric.
-const maxDigits = 38
-
-// sameRow compares rows, with a tolerance for floats and for numerics beyond Weir's precision.
+// sameRow compares rows, with a tolerance for floats.
 func sameRow(oids []uint32, a, b []string) bool {
 	for i := range a {
 		if a[i] == b[i] {
@@ -170,7 +167,7 @@ func sameRow(oids []uint32, a, b []string) bool {
 		switch {
 		case oids[i] == oidFloat4:
 			tolerance = 1e-6
-		case oids[i] != oidFloat8 && (oids[i] != oidNumeric || len(b[i]) <= maxDigits):
+		case oids[i] != oidFloat8:
 			return false
 		}
 		x, errX := strconv.ParseFloat(a[i], 64)

@@ -13,7 +13,7 @@ type sqlType struct {
 }
 
 const (
-	oidFloat4, oidFloat8, oidNumeric = 700, 701, 1700
+	oidFloat4, oidFloat8 = 700, 701
 	oidFirstUser                     = 16384
 )
 

@@ -129,8 +129,8 @@ func TypeModifier(t value.Type) int32 {
 	if t.Declared() {
 		return declaredModifier(t)
 	}
-	if t.Precision > 0 {
-		return int32(t.Precision)<<16 | int32(t.Scale) + 4
+	if p, s := t.NumericModifier(); p > 0 {
+		return int32(p<<16|s&0x7ff) + 4
 	}
 	return -1
 }

@@ -91,6 +91,9 @@ const (
 type Call struct {
 	Arg  value.Type // type of the argument
 	Type value.Type // type of the result
+	// Wide is set if a numeric result is exact. Otherwise it is rounded to 38 digits, unless an input
+	// is wide.
+	Wide bool
 	// Limits bounds results that grow with their group.
 	Limits *fn.Limits
 }

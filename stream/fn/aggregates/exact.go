@@ -22,7 +22,9 @@ func rational(d value.Datum) *big.Rat {
 	return new(big.Rat).SetInt64(d.I)
 }
 
-func isFinite(d value.Datum) bool { return !math.IsNaN(d.F) && !math.IsInf(d.F, 0) }
+func isFinite(d value.Datum) bool {
+	return !math.IsNaN(d.F) && !math.IsInf(d.F, 0) && d.D.IsFinite()
+}
 
 func times(r *big.Rat, n int64) *big.Rat { return new(big.Rat).Mul(r, new(big.Rat).SetInt64(n)) }
 
@@ -67,13 +69,17 @@ func roundedAt(x *big.Rat, scale int) *big.Int {
 	return n
 }
 
-// toNumeric converts x to a numeric with the given display scale, reducing the scale if the result
-// would exceed 38 digits.
-func toNumeric(x *big.Rat, scale int) (value.Datum, *value.Error) {
-	return fitScale(scale, func(to int) *big.Int { return roundedAt(x, to) })
+// toNumeric converts x to a numeric with the given display scale. Unless wide is set, it reduces the
+// scale if the result would exceed 38 digits.
+func toNumeric(x *big.Rat, scale int, wide bool) (value.Datum, *value.Error) {
+	return fitScale(scale, wide, func(to int) *big.Int { return roundedAt(x, to) })
 }
 
-func fitScale(scale int, at func(scale int) *big.Int) (value.Datum, *value.Error) {
+func fitScale(scale int, wide bool, at func(scale int) *big.Int) (value.Datum, *value.Error) {
+	if wide {
+		d, err := value.DecimalFromBig(at(scale), scale)
+		return value.NewDecimal(d), err
+	}
 	for to := min(scale, value.MaxPrecision); to >= 0; to-- {
 		m := at(to)
 		if new(big.Int).Abs(m).Cmp(power(value.MaxPrecision)) >= 0 {
@@ -84,7 +90,7 @@ func fitScale(scale int, at func(scale int) *big.Int) (value.Datum, *value.Error
 		if err != nil {
 			return value.Datum{}, err
 		}
-		d, err = d.Round(to)
+		d, err = d.Round38(to)
 		return value.NewDecimal(d), err
 	}
 	return value.Datum{}, value.ErrNumericRange

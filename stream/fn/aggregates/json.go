@@ -54,7 +54,7 @@ func jsonNaive(c Call, list []Input, object bool) (value.Datum, *value.Error) {
 			parse = value.ParseJSON // this parser rounds numbers
 		}
 		if g.Arg.Kind == value.JSONB && !object || g.Extra.Kind == value.JSONB {
-			parse = value.ParseExactJSON
+			parse = value.ParseLosslessJSON
 		}
 		members = append(members, one)
 		size += len(one)
@@ -84,7 +84,8 @@ func jsonOf(d value.Datum) string {
 		text = value.Format(d)
 	}
 	switch {
-	case d.IsNull() || d.Kind == value.JSONB || d.Kind.IsInteger() || d.Kind == value.Numeric:
+	case d.IsNull() || d.Kind == value.JSONB || d.Kind.IsInteger(),
+		d.Kind == value.Numeric && d.D.IsFinite():
 		return text
 	case d.Kind == value.Bool:
 		return fmt.Sprint(d.Bool())

@@ -52,6 +52,7 @@ type ExactSum struct {
 	count     int64
 	finite    big.Rat
 	scale     int
+	wide      bool       // some value is a wide numeric
 	nonFinite float64    // the sum of NaNs and infinities, which takes precedence
 	parts     [3]big.Int // months, days and microseconds
 }
@@ -67,7 +68,9 @@ func (s *ExactSum) Add(g Input) {
 		}
 	case isFinite(g.Arg):
 		s.finite.Add(&s.finite, times(rational(g.Arg), g.Weight))
-		s.scale = max(s.scale, int(g.Arg.D.Scale))
+		s.scale, s.wide = max(s.scale, g.Arg.D.DisplayScale()), s.wide || g.Arg.D.IsWide()
+	case g.Arg.Kind == value.Numeric:
+		s.nonFinite = float64(s.nonFinite + g.Arg.D.Float())
 	default:
 		s.nonFinite = float64(s.nonFinite + g.Arg.F)
 	}
@@ -88,11 +91,14 @@ func (s *ExactSum) Result(c Call, mean bool) (value.Datum, *value.Error) {
 			return value.Datum{}, value.ErrInt8Range
 		}
 		return value.NewInt8(sum.Num().Int64()), nil
+	case s.nonFinite != 0:
+		d, err := value.NumericFromFloat(value.Float8, s.nonFinite)
+		return value.NewDecimal(d), err
 	case !mean:
-		return toNumeric(sum, scale)
+		return toNumeric(sum, scale, c.Wide || s.wide)
 	}
 	n := new(big.Rat).SetInt64(s.count)
-	return toNumeric(new(big.Rat).Quo(sum, n), divisionScale(sum, scale, n))
+	return toNumeric(new(big.Rat).Quo(sum, n), divisionScale(sum, scale, n), c.Wide || s.wide)
 }
 
 func (s *ExactSum) float(c Call, mean bool) (value.Datum, *value.Error) {

@@ -67,10 +67,13 @@ func variance(c Call, list []Input, sample, deviation bool) (value.Datum, *value
 	scale := 0
 	var xs []Input
 	for _, g := range list {
+		if !g.Arg.D.IsFinite() {
+			return value.NewDecimal(value.NumericNaN()), nil
+		}
 		if !isFinite(g.Arg) {
 			return value.NewFloat(c.Type.Kind, math.NaN()), nil
 		}
-		scale = max(scale, int(g.Arg.D.Scale))
+		scale, c.Wide = max(scale, g.Arg.D.DisplayScale()), c.Wide || g.Arg.D.IsWide()
 		xs = append(xs, Input{Arg: g.Arg, Extra: g.Arg, Weight: g.Weight})
 	}
 	num, den := comoment(xs, n), denominator(n, sample)
@@ -90,10 +93,10 @@ func variance(c Call, list []Input, sample, deviation bool) (value.Datum, *value
 	}
 	at := divisionScale(num, 2*scale, den)
 	if !deviation {
-		return toNumeric(v, at)
+		return toNumeric(v, at, c.Wide)
 	}
 	v.SetFrac(roundedAt(v, at), power(at))
-	return fitScale(at, func(to int) *big.Int {
+	return fitScale(at, c.Wide, func(to int) *big.Int {
 		up := v.Num() // floor(4 * v * 10^(2*to))
 		up = new(big.Int).Mul(up, new(big.Int).Mul(big.NewInt(4), power(2*to)))
 		up.Quo(up, v.Denom())

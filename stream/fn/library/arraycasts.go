@@ -35,8 +35,8 @@ func arrayCasts(casts []*fn.Form) []*fn.Form {
 
 func castElems(op fn.Scalar, to fn.Shape) fn.Scalar {
 	return func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		sub := &fn.Context{Env: x.Env, Type: x.Type.ElemType()}
-		elems := value.ArrayElems(a[0])
+		sub := &fn.Context{Env: x.Env, Type: x.Type.ElemType(), Wide: x.Wide}
+		elems, wide := value.ArrayElems(a[0]), 0
 		for i, e := range elems {
 			if e.IsNull() {
 				continue
@@ -45,7 +45,9 @@ func castElems(op fn.Scalar, to fn.Shape) fn.Scalar {
 			if err != nil {
 				return value.NullDatum, err
 			}
-			elems[i] = d
+			if elems[i], wide = d, wide+d.D.WideBytes(); d.D.IsWide() && !x.Fits(wide) {
+				return value.NullDatum, x.TooLong()
+			}
 		}
 		return x.ShapedResult(to, value.ArrayDims(a[0]), elems)
 	}

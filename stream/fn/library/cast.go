@@ -81,7 +81,7 @@ func ImplicitlyCastable(from, to value.Type) bool {
 // An untyped literal (kind Null) is read with value.Parse instead, and NULL is typed in place.
 func Cast(from, to value.Type, explicit bool) (fn.Func, error) {
 	have, want := fn.ShapeOf(from), fn.ShapeOf(to)
-	if have == want && (to.Precision|to.Scale == 0 || from == to) || have == value.Null {
+	if have == want && (to == to.Unmodified() || from == to) || have == value.Null {
 		return "", nil
 	}
 	c := assignmentCast

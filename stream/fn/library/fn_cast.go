@@ -12,13 +12,53 @@ func castToNumeric(c *fn.KernelCall) {
 	a, t := c.Args[0], c.Ctx.Type
 	for i := range c.Out.Decs {
 		d := value.DecimalFromInt64(a.Vec.Ints[i&a.Mask])
-		if t.Precision != 0 {
+		if t.Precision != 0 || t.HasWideModifier() {
 			var err *value.Error
-			if d, err = d.Rescale(t.Precision, t.Scale); err != nil {
+			if d, err = fitNumeric(c.Ctx, d); err != nil {
 				c.Fail(i, err)
 			}
 		}
 		c.Out.Decs[i] = d
+	}
+}
+
+// fitNumeric applies the modifier of x.Type.
+func fitNumeric(x *fn.Context, d value.Decimal) (value.Decimal, *value.Error) {
+	fitted, err := x.Type.FitNumeric(d)
+	if d.IsWide() || fitted.IsWide() {
+		x.ChargeNumerics(d, fitted)
+	}
+	return fitted, err
+}
+
+// castNumeric converts a numeric to x.Type, which is a number of kind k.
+func castNumeric(x *fn.Context, k value.Kind, d value.Decimal) (value.Datum, *value.Error) {
+	if k == value.Numeric {
+		d, err := fitNumeric(x, d)
+		return value.NewDecimal(d), err
+	}
+	if d.IsWide() {
+		if x.ChargeNumerics(d); !k.IsInteger() {
+			return value.Parse(d.String(), value.Of(k)) // which checks the range
+		}
+		if err := numbers.CheckFinite(d, k); err != nil {
+			return value.NullDatum, err
+		}
+	}
+	switch k {
+	case value.Float4:
+		return value.NewFloat(k, d.Float32()), nil
+	case value.Float8:
+		return value.NewFloat(k, d.Float()), nil
+	}
+	v, ok := d.Int64()
+	return numbers.IntResult(k, v, ok)
+}
+
+// numericTo returns the cast from numeric to the numbers of kind k.
+func numericTo(k value.Kind) fn.Scalar {
+	return func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		return castNumeric(x, k, a[0].D)
 	}
 }
 
@@ -40,19 +80,12 @@ func castFunctions() []*fn.Form {
 			}
 		}
 		add(from, value.Numeric, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			d, err := value.DecimalFromInt64(a[0].I).Rescale(x.Type.Precision, x.Type.Scale)
+			d, err := fitNumeric(x, value.DecimalFromInt64(a[0].I))
 			return value.NewDecimal(d), err
 		}).Fast(castToNumeric)
-		add(value.Numeric, from, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			v, ok := a[0].D.Int64()
-			return numbers.IntResult(from, v, ok)
-		})
+		add(value.Numeric, from, numericTo(from))
 	}
-	add(value.Numeric, value.Numeric,
-		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			d, err := a[0].D.Rescale(x.Type.Precision, x.Type.Scale)
-			return value.NewDecimal(d), err
-		})
+	add(value.Numeric, value.Numeric, numericTo(value.Numeric))
 	add(value.Int4, value.Bool, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		return value.NewBool(a[0].I != 0), nil
 	})

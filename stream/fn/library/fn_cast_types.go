@@ -16,7 +16,7 @@ func textCastFunctions() []*fn.Form {
 			if err := x.ChargeInput(a[0].S); err != nil {
 				return value.NullDatum, err
 			}
-			return value.Parse(a[0].S, x.Type)
+			return x.Parse(a[0].S, value.Parse)
 		})
 	}
 	for _, k := range []fn.Shape{value.Record, fn.Rows} {
@@ -24,7 +24,7 @@ func textCastFunctions() []*fn.Form {
 			if err := x.CheckInput(a[0].S); err != nil {
 				return value.NullDatum, err
 			}
-			return value.ParseExact(a[0].S, x.Type)
+			return x.Parse(a[0].S, value.ParseExact)
 		})
 		m.fs[len(m.fs)-1].Costs(fn.Work{Call: 1, Bytes: 8})
 	}
@@ -111,16 +111,15 @@ func floatCastFunctions() []*fn.Form {
 				return value.NewInt(in, v), err
 			})
 		}
-		m.add(value.Numeric, fl, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			if fl == value.Float4 {
-				return value.NewFloat(fl, a[0].D.Float32()), nil
-			}
-			return value.NewFloat(fl, a[0].D.Float()), nil
-		})
+		m.add(value.Numeric, fl, numericTo(fl))
 		m.add(fl, value.Numeric, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			d, err := value.DecimalFromFloat(fl, a[0].F)
+			convert := value.DecimalFromFloat
+			if x.Wide {
+				convert = value.NumericFromFloat
+			}
+			d, err := convert(fl, a[0].F)
 			if err == nil {
-				d, err = d.Rescale(x.Type.Precision, x.Type.Scale)
+				d, err = fitNumeric(x, d)
 			}
 			return value.NewDecimal(d), err
 		})

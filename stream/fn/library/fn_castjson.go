@@ -3,7 +3,6 @@ package library
 import (
 	"weir/stream/fn"
 	"weir/stream/fn/nested"
-	"weir/stream/fn/numbers"
 	"weir/stream/value"
 )
 
@@ -32,29 +31,17 @@ func jsonCastFunctions() []*fn.Form {
 				}
 				return value.Parse(j.Wide, x.Type)
 			}
+			if x.Wide {
+				return castNumeric(x, k, j.Exact())
+			}
 			d, err := j.Numeric()
 			if err != nil {
 				return value.NullDatum, err
 			}
-			return numberAs(k, x.Type, d)
+			return castNumeric(x, k, d)
 		})
 	}
 	return m.fs
-}
-
-// numberAs makes a number of kind k, with the modifier of t if it is a numeric.
-func numberAs(k fn.Shape, t value.Type, d value.Decimal) (value.Datum, *value.Error) {
-	switch {
-	case k.IsInteger():
-		v, ok := d.Int64()
-		return numbers.IntResult(k, v, ok)
-	case k == value.Float4:
-		return value.NewFloat(k, d.Float32()), nil
-	case k == value.Float8:
-		return value.NewFloat(k, d.Float()), nil
-	}
-	d, err := d.Rescale(t.Precision, t.Scale)
-	return value.NewDecimal(d), err
 }
 
 func jsonCastError(j value.JSON, to fn.Shape) *value.Error {

@@ -137,15 +137,15 @@ func compareDecimals(truth [3]int64) fn.Kernel {
 	return func(c *fn.KernelCall) {
 		a, b := c.Args[0], c.Args[1]
 		xs, ys := a.Vec.Decs, b.Vec.Decs
-		if b.Mask == 0 && c.Rows > 1 && xs[0].Scale > ys[0].Scale {
+		if b.Mask == 0 && c.Rows > 1 && xs[0].Scale > ys[0].Scale && !xs[0].IsWide() {
 			zero := value.Decimal{Scale: xs[0].Scale}
-			if y, err := ys[0].Add(zero); err == nil && y.Cmp(ys[0]) == 0 {
+			if y, err := ys[0].Add38(zero); err == nil && y.Cmp(ys[0]) == 0 {
 				ys = []value.Decimal{y}
 			}
 		}
 		for i := range c.Out.Ints {
 			x, y := &xs[i&a.Mask], &ys[i&b.Mask]
-			if x.Scale != y.Scale {
+			if x.Scale != y.Scale || x.Scale == value.WideScale {
 				c.Out.Ints[i] = truth[x.Cmp(*y)+1]
 				continue
 			}

@@ -28,6 +28,7 @@ type table struct {
 	byID     map[fn.Func]*fn.Form
 	byName   map[string][]*fn.Form
 	variants map[string][]*fn.Form // by prefixed name; not callable from SQL
+	wide     map[fn.Func]*fn.Form  // see fn.WideSuffix
 	spelling
 }
 
@@ -37,7 +38,7 @@ var library = newTable(
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
 	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(), flink.Functions(),
 	exactCompareFunctions(),
-)
+).withWidePaths()
 
 // Find returns the overload with the given ID and the kinds of its arguments, or nil if there is
 // none.
@@ -87,6 +88,7 @@ func newTable(families ...[]*fn.Form) *table {
 			}
 		}
 	}
+	t.wide = wideForms(t.byID)
 	return t
 }
 
@@ -94,6 +96,9 @@ func newTable(families ...[]*fn.Form) *table {
 // ANY/ALL and VARIADIC forms on demand.
 func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 	if f := t.byID[id]; f != nil {
+		return f, f.Args
+	}
+	if f := t.wide[id]; f != nil {
 		return f, f.Args
 	}
 	if id == Try {

@@ -113,7 +113,7 @@ func writesJSON(f *fn.Form) bool {
 // inZone is like times.InZone, but also handles casts of arrays.
 func (t *table) inZone(id fn.Func, f *fn.Form) times.Local {
 	if f.Name != fn.CastName || !fn.IsArray(f.Args[0]) || !fn.IsArray(f.Result) {
-		return times.InZone(id, f)
+		return times.InZone(fn.Func(strings.TrimSuffix(string(id), fn.WideSuffix)), f)
 	}
 	elem := fn.CastID(fn.ElemOf(f.Args[0]), fn.ElemOf(f.Result))
 	if local := times.InZone(elem, t.byID[elem]); local != nil {
@@ -165,7 +165,13 @@ func readLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *
 	if err := x.CheckInput(a[0].S); err != nil {
 		return value.NullDatum, err
 	}
-	return s.Parse(a[0].S, x.Type)
+	if !x.Wide {
+		return s.Parse(a[0].S, x.Type)
+	}
+	if err := x.ChargeExpansion(a[0].S); err != nil {
+		return value.NullDatum, err
+	}
+	return s.ParseLossless(a[0].S, x.Type)
 }
 
 // localBytes is the number of bytes of arguments and result for which a local form is charged one
@@ -203,12 +209,16 @@ func (t *table) local(id fn.Func) (*fn.Form, []fn.Shape) {
 	if f.Work.Bytes == 0 || f.Work.Bytes > localBytes {
 		f.Work.Bytes = localBytes
 	}
-	return f.Prepared(func(consts []*value.Datum) fn.Scalar {
+	f.Prepared(func(consts []*value.Datum) fn.Scalar {
 		if consts[last] == nil {
 			return nil
 		}
 		return under(consts[last].S)
-	}), f.Args
+	})
+	if t.wide[id] != nil {
+		f = f.Widened()
+	}
+	return f, f.Args
 }
 
 // localSeries returns the local forms of the series functions over timestamptz.

@@ -117,9 +117,19 @@ func (s series) numerics(c *fn.Context, a []value.Datum, emit func([]value.Datum
 	if len(a) == 3 {
 		step = a[2].D
 	}
-	sign := step.Sign()
+	for i, what := range []string{"start value", "stop value", "step size"}[:len(a)] {
+		if a[i].D.IsNaN() {
+			return value.Errorf(value.StateBadParameter, "%s cannot be NaN", what)
+		} else if !a[i].D.IsFinite() {
+			return value.Errorf(value.StateBadParameter, "%s cannot be infinity", what)
+		}
+	}
+	sign, add := step.Sign(), value.Decimal.Add38
 	if sign == 0 {
 		return errZeroStep
+	}
+	if c.Wide {
+		add = value.Decimal.Add
 	}
 	count := int64(0)
 	for x := a[0].D; s.has(x.Cmp(a[1].D), sign); {
@@ -128,8 +138,11 @@ func (s series) numerics(c *fn.Context, a []value.Datum, emit func([]value.Datum
 		}
 		emit([]value.Datum{value.NewDecimal(x)})
 		var err *value.Error
-		if x, err = x.Add(step); err != nil {
+		if x, err = add(x, step); err != nil {
 			return err
+		}
+		if c.ChargeNumerics(x, step); x.IsWide() && c.Env.Meter.Overdrawn() {
+			return fn.ErrWork
 		}
 	}
 	return nil

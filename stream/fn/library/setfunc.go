@@ -43,6 +43,9 @@ func newSetTable(families ...[]*fn.SetForm) *setTable {
 	for _, f := range localSeries() { // these can be looked up only by ID
 		t.byID[f.ID()] = f
 	}
+	for _, f := range wideSets() {
+		t.byID[f.ID()+fn.WideSuffix] = f.Widened()
+	}
 	return t
 }
 

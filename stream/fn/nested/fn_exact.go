@@ -20,7 +20,7 @@ func exactFunctions() []*fn.Form {
 		if err := x.CheckInput(a[0].S); err != nil {
 			return value.NullDatum, err
 		}
-		return value.ParseExact(a[0].S, x.Type)
+		return x.Parse(a[0].S, value.ParseExact)
 	}
 	forms := append(jsonPathFunctions(exactPaths),
 		fn.Define("wide_jsonb", j, parse, value.Text),
@@ -44,7 +44,14 @@ func exactJSONB(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if err != nil {
 		return d, err
 	}
-	if d, err = value.ParseExact(d.S, value.Of(value.JSONB)); !x.Fits(len(d.S)) {
+	parse := value.ParseExact
+	if x.Wide || a[0].HasWideNumeric() {
+		if err := x.ChargeExpansion(d.S); err != nil {
+			return value.NullDatum, err
+		}
+		parse = value.ParseLossless
+	}
+	if d, err = parse(d.S, value.Of(value.JSONB)); !x.Fits(len(d.S)) {
 		return value.NullDatum, x.TooLong()
 	}
 	return d, err

@@ -28,7 +28,16 @@ type pathDialect struct {
 var (
 	legacyPaths = pathDialect{parse: jsonpath.Parse}
 	exactPaths  = pathDialect{parse: jsonpath.ParseUnicode, scaled: true}
+	widePaths   = pathDialect{parse: jsonpath.ParseWide, scaled: true}
 )
+
+// WidePathFunctions returns the variants of the path functions whose arithmetic is exact.
+func WidePathFunctions() []*fn.Form {
+	return fn.Variants(fn.ExactVariant, jsonPathFunctions(widePaths))
+}
+
+// WidePathSets is like WidePathFunctions for set-returning functions.
+func WidePathSets() []*fn.SetForm { return fn.SetVariants(fn.ExactVariant, jsonPathSets(widePaths)) }
 
 // pathScalar implements a scalar SQL/JSON path function.
 type pathScalar func(c pathCall) (value.Datum, *value.Error)

@@ -32,7 +32,7 @@ func wideFunctions() []*fn.Form {
 				if err := x.CheckInput(a[0].S); err != nil {
 					return value.NullDatum, err
 				}
-				return value.ParseWide(a[0].S, x.Type)
+				return x.Parse(a[0].S, value.ParseWide)
 			}, value.Text))
 	}
 	for _, f := range fs {

@@ -103,7 +103,7 @@ func jsonOf(d value.Datum, wide bool) value.JSON {
 	case value.Int2, value.Int4, value.Int8:
 		return value.JSON{Kind: value.JSONNumber, Num: value.DecimalFromInt64(d.I)}
 	case value.Numeric:
-		return value.JSON{Kind: value.JSONNumber, Num: d.D}
+		return value.JSONFromNumeric(d.D)
 	case value.Float4, value.Float8:
 		if wide && d.F == d.F && !math.IsInf(d.F, 0) {
 			j, _ := value.NewJSONNumber(value.Format(d)) // no float has too many digits

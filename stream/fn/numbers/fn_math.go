@@ -7,19 +7,17 @@ import (
 
 // mathFunctions returns powers, roots, logarithms and related functions of numeric and float8.
 func mathFunctions() []*fn.Form {
-	n, f8 := value.Numeric, value.Float8
-	type decimalOp func(value.Decimal) (value.Decimal, *value.Error)
+	f8 := value.Float8
+	type decimal = value.Decimal
 	type floatOp func(float64) (float64, *value.Error)
 	var fs []*fn.Form
 	add := func(f *fn.Form) *fn.Form {
 		fs = append(fs, f)
 		return f
 	}
-	decimal := func(name string, op decimalOp) *fn.Form {
-		return add(fn.Define(name, n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			d, err := op(a[0].D)
-			return value.NewDecimal(d), err
-		}, n))
+	power := func(exact, narrow binaryOp) operation { return operation{exact, narrow, true} }
+	unary := func(name string, exact, narrow func(decimal) (decimal, *value.Error)) *fn.Form {
+		return add(power(ofOne(exact), ofOne(narrow)).unary(name))
 	}
 	float := func(name string, op floatOp) *fn.Form {
 		return add(fn.Define(name, f8, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -27,18 +25,16 @@ func mathFunctions() []*fn.Form {
 			return value.NewFloat(f8, f), err
 		}, f8))
 	}
-	log10 := func(d value.Decimal) (value.Decimal, *value.Error) {
-		return value.DecimalFromInt64(10).Log(d)
-	}
-	decimal("sqrt", value.Decimal.Sqrt).Costs(fn.Units(7)).Operator("|/").
+	ten := value.DecimalFromInt64(10)
+	unary("sqrt", decimal.Sqrt, decimal.Sqrt38).Costs(fn.Units(7)).Operator("|/").
 		Describe("Returns the square root.", "sqrt(2)", "1.4142135623730951").
 		Example("|/ 25", "5")
-	decimal("exp", value.Decimal.Exp).Costs(fn.Units(25)).
+	unary("exp", decimal.Exp, decimal.Exp38).Costs(fn.Units(25)).
 		Describe("Returns e raised to a power.", "exp(1.0)", "2.7182818284590452")
-	decimal("ln", value.Decimal.Ln).Costs(fn.Units(60)).
+	unary("ln", decimal.Ln, decimal.Ln38).Costs(fn.Units(60)).
 		Describe("Returns the natural logarithm.", "ln(2.0)", "0.6931471805599453")
-	decimal("log", log10).Costs(fn.Units(100))
-	decimal("log10", log10).Costs(fn.Units(100)).
+	unary("log", ten.Log, ten.Log38).Costs(fn.Units(100))
+	unary("log10", ten.Log, ten.Log38).Costs(fn.Units(100)).
 		Describe("Returns the logarithm to base 10.", "log10(1000)", "3")
 	float("sqrt", value.FloatSqrt).Costs(fn.Units(7))
 	float("cbrt", value.FloatCbrt).Costs(fn.Units(80)).Operator("||/").
@@ -49,32 +45,36 @@ func mathFunctions() []*fn.Form {
 	float("log", value.FloatLog10).Costs(fn.Units(100))
 	float("log10", value.FloatLog10).Costs(fn.Units(100))
 	return append(fs,
-		numericBinary("log", value.Decimal.Log).Costs(fn.Units(100)).
+		power(decimal.Log, decimal.Log38).binary("log").Costs(fn.Units(100)).
 			Describe("Returns the logarithm to base 10, or to the given base.", "log(100)", "2").
 			Example("log(2.0, 64.0)", "6.0000000000000000"),
-		numericBinary("power", value.Decimal.Power).Costs(fn.Units(150)).Also("pow").Operator("^").
+		power(decimal.Power, decimal.Power38).binary("power").Costs(fn.Units(150)).
+			Also("pow").Operator("^").
 			Describe("Raises the first number to the power of the second.", "power(9, 3)", "729").
 			Example("2 ^ 0.5", "1.4142135623730950"),
 		fn.Define("power", f8, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			f, err := value.FloatPower(a[0].F, a[1].F)
 			return value.NewFloat(f8, f), err
 		}, f8, f8).Costs(fn.Units(120)),
-		fn.Define("min_scale", value.Int4,
-			func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				return value.NewInt4(int32(a[0].D.MinScale())), nil
-			}, n).Safe().
+		scaleFunction("min_scale", decimal.MinScale).
 			Describe("Returns the minimum scale that represents the value.", "min_scale(8.4100)", "2"),
-		fn.Define("factorial", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			d, err := value.Factorial(a[0].I)
-			return value.NewDecimal(d), err
-		}, value.Int8).
+		operation{exact: ofInteger(value.Factorial), narrow: ofInteger(value.Factorial38)}.
+			define("factorial", value.Int8).
 			Describe("Returns the factorial.", "factorial(5)", "120"),
-		numericBinary("gcd", value.Decimal.GCD).Costs(fn.Units(5)).
+		operation{exact: decimal.GCD, narrow: decimal.GCD38}.binary("gcd").Costs(fn.Units(5)).
 			Describe("Returns the greatest common divisor.", "gcd(1071, 462)", "21"),
-		numericBinary("lcm", value.Decimal.LCM).Costs(fn.Units(7)).
+		operation{exact: decimal.LCM, narrow: decimal.LCM38}.binary("lcm").Costs(fn.Units(7)).
 			Describe("Returns the least common multiple.", "lcm(1071, 462)", "23562"),
 		bucketFunction(),
 	)
+}
+
+// ofInteger adapts a function of a bigint.
+func ofInteger(op func(int64) (value.Decimal, *value.Error)) binaryOp {
+	return func(_, d value.Decimal) (value.Decimal, *value.Error) {
+		n, _ := d.Int64()
+		return op(n)
+	}
 }
 
 // errBucket returns an invalid_argument_for_width_bucket_function error.
@@ -83,10 +83,15 @@ func errBucket(msg string) *value.Error { return &value.Error{SQLState: "2201G",
 func bucketFunction() *fn.Form {
 	n := value.Numeric
 	return fn.Define("width_bucket", value.Int4,
-		func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			x.ChargeNumerics(a[0].D, a[1].D, a[2].D)
 			switch {
 			case a[3].I <= 0:
 				return value.NullDatum, errBucket("count must be greater than zero")
+			case a[0].D.IsNaN() || a[1].D.IsNaN() || a[2].D.IsNaN():
+				return value.NullDatum, errBucket("operand, lower bound, and upper bound cannot be NaN")
+			case !a[1].D.IsFinite() || !a[2].D.IsFinite():
+				return value.NullDatum, errBucket("lower and upper bounds must be finite")
 			case a[1].D.Cmp(a[2].D) == 0:
 				return value.NullDatum, errBucket("lower bound cannot equal upper bound")
 			}

@@ -19,9 +19,7 @@ func numberFormats() []*fn.Form {
 	}{
 		{value.Int4, formatInt},
 		{value.Int8, formatInt},
-		{value.Numeric, func(n *numberFormat, d value.Datum) (value.Datum, *value.Error) {
-			return formatDecimal(n, d.D)
-		}},
+		{value.Numeric, nil},
 		{value.Float4, formatFloat},
 		{value.Float8, formatFloat},
 	} {
@@ -33,6 +31,9 @@ func numberFormats() []*fn.Form {
 				n, err := readNumberFormat(x, a[1].S)
 				if err != nil {
 					return value.NullDatum, err
+				}
+				if f.write == nil {
+					return formatDecimal(x, n, a[0].D)
 				}
 				return f.write(n, a[0])
 			}, f.kind, t).
@@ -48,7 +49,8 @@ func numberFormats() []*fn.Form {
 			if err != nil {
 				return value.NullDatum, err
 			}
-			d, err := readNumber(n, a[0].S)
+			d, err := readNumber(n, a[0].S, x.Wide)
+			x.ChargeNumerics(d)
 			return value.NewDecimal(d), err
 		}, t, t).
 		Describe("Converts a string to a number according to a format.",
@@ -128,40 +130,70 @@ func formatInt(n *numberFormat, d value.Datum) (value.Datum, *value.Error) {
 	return digitsResult(n, text)
 }
 
-func formatDecimal(n *numberFormat, d value.Decimal) (value.Datum, *value.Error) {
-	switch {
+func formatDecimal(x *fn.Context, n *numberFormat, d value.Decimal) (value.Datum, *value.Error) {
+	switch x.ChargeNumerics(d); {
 	case n.roman:
+		if err := CheckFinite(d, value.Int4); err != nil {
+			return value.NullDatum, err
+		}
 		v, ok := d.Int64()
 		if !ok || v != int64(int32(v)) {
 			return value.NullDatum, value.ErrInt4Range
 		}
 		return writeNumber(n, romanNumber(v), 0, false)
+	case n.scientific && !d.IsFinite():
+		return scientificFloat(n, d.Float())
 	case n.scientific:
 		return value.NewText(scientific(d, n.post)), nil
 	}
 	if n.shifted {
-		for range n.multi {
-			var err *value.Error
-			if d, err = d.Mul(value.DecimalFromInt64(10)); err != nil {
-				return value.NullDatum, err
-			}
+		var err *value.Error
+		if d, err = timesPowerOfTen(d, n.multi, x.Wide); err != nil {
+			return value.NullDatum, err
 		}
+		x.ChargeNumerics(d)
 		n.pre += n.multi
 	}
-	if n.post < int(d.Scale) {
+	if n.post < d.DisplayScale() {
 		var err *value.Error
 		if d, err = d.Round(n.post); err != nil {
 			return value.NullDatum, err
 		}
 	}
 	text := d.String()
-	if missing := n.post - int(d.Scale); missing > 0 {
-		if d.Scale == 0 {
+	if missing := n.post - d.DisplayScale(); missing > 0 && d.IsFinite() {
+		if d.DisplayScale() == 0 {
 			text += "."
 		}
 		text += strings.Repeat("0", missing)
 	}
 	return digitsResult(n, text)
+}
+
+// timesPowerOfTen returns d * 10^n. Unless wide is set, a narrow value is rounded in each step.
+func timesPowerOfTen(d value.Decimal, n int, wide bool) (_ value.Decimal, err *value.Error) {
+	if wide || d.IsWide() {
+		unit, err := value.DecimalFromDigits(false, "1", -n)
+		if err != nil {
+			return d, err
+		}
+		return d.Mul(unit)
+	}
+	for ; n > 0 && err == nil; n-- {
+		d, err = d.Mul38(value.DecimalFromInt64(10))
+	}
+	return d, err
+}
+
+// CheckFinite returns the error for converting NaN or an infinity to an integer of kind k.
+func CheckFinite(d value.Decimal, k value.Kind) *value.Error {
+	switch {
+	case d.IsFinite():
+		return nil
+	case d.IsNaN():
+		return value.Errorf(value.StateUnsupported, "cannot convert NaN to %s", value.Of(k))
+	}
+	return value.Errorf(value.StateUnsupported, "cannot convert infinity to %s", value.Of(k))
 }
 
 // scientific writes d with one digit before the point and post behind it.

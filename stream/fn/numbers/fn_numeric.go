@@ -9,30 +9,31 @@ import (
 // numericFunctions returns the operators and functions of numeric.
 func numericFunctions() []*fn.Form {
 	n, i4 := value.Numeric, value.Int4
-	unary := func(name string, op func(d value.Decimal) (value.Decimal, *value.Error)) *fn.Form {
-		return fn.Define(name, n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			d, err := op(a[0].D)
-			return value.NewDecimal(d), err
-		}, n)
+	type decimal = value.Decimal
+	unary := func(name string, op func(decimal) (decimal, *value.Error)) *fn.Form {
+		return exactly(ofOne(op)).unary(name)
 	}
-	type decimalOp func(value.Decimal) (value.Decimal, *value.Error)
-	total := func(op func(d value.Decimal) value.Decimal) decimalOp {
-		return func(d value.Decimal) (value.Decimal, *value.Error) { return op(d), nil }
+	total := func(op func(d decimal) decimal) func(decimal) (decimal, *value.Error) {
+		return func(d decimal) (decimal, *value.Error) { return op(d), nil }
 	}
 	return []*fn.Form{
-		numericBinary("add", value.Decimal.Add),
-		numericBinary("sub", value.Decimal.Sub),
-		numericBinary("mul", value.Decimal.Mul),
-		numericBinary("div", value.Decimal.Div).
+		operation{exact: decimal.Add, narrow: decimal.Add38}.binary("add"),
+		operation{exact: decimal.Sub, narrow: decimal.Sub38}.binary("sub"),
+		operation{exact: decimal.Mul, narrow: decimal.Mul38}.binary("mul"),
+		operation{exact: decimal.Div, narrow: decimal.Div38}.binary("div").
 			Example("7 / 2.0", "3.5000000000000000"),
-		numericBinary("mod", value.Decimal.Mod).Costs(fn.Units(5)),
-		numericBinary("quotient", value.Decimal.Quotient).Also("div").OnlyOperator().
+		exactly(decimal.Mod).binary("mod").Costs(fn.Units(5)),
+		operation{exact: decimal.Quotient, narrow: decimal.Quotient38}.binary("quotient").
+			Also("div").OnlyOperator().
 			Describe("Returns the integer quotient, truncated towards zero.", "div(9, 4)",
 				"2"),
 		unary("neg", total(value.Decimal.Neg)).Safe(),
 		unary("pos", total(func(d value.Decimal) value.Decimal { return d })).Safe(),
 		unary("abs", total(value.Decimal.Abs)).Safe(),
 		unary("sign", total(func(d value.Decimal) value.Decimal {
+			if d.IsNaN() {
+				return d
+			}
 			return value.DecimalFromInt64(int64(d.Sign()))
 		})).Safe().
 			Describe("Returns the sign of the argument: -1, 0 or 1.", "sign(-8.4)", "-1"),
@@ -44,24 +45,16 @@ func numericFunctions() []*fn.Form {
 			Example("floor(-42.8)", "-43"),
 		unary("round", func(d value.Decimal) (value.Decimal, *value.Error) { return d.Round(0) }),
 		unary("trunc", func(d value.Decimal) (value.Decimal, *value.Error) { return d.Trunc(0) }),
-		fn.Define("round", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			d, err := a[0].D.Round(clampScale(a[1].I))
-			return value.NewDecimal(d), err
-		}, n, i4).
+		operation{exact: atScale(decimal.Round), narrow: atScale(decimal.Round38)}.define("round", n, i4).
 			Describe("Rounds to the nearest integer, or to the given number of decimal places. Ties round "+
 				"away from zero, or to even for floats.",
 				"round(42.4382, 2)", "42.44").
 			Example("round(2.5)", "3"),
-		fn.Define("trunc", n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			d, err := a[0].D.Trunc(clampScale(a[1].I))
-			return value.NewDecimal(d), err
-		}, n, i4).
+		operation{exact: atScale(decimal.Trunc), narrow: atScale(decimal.Trunc38)}.define("trunc", n, i4).
 			Describe("Truncates towards zero to an integer, or to the given number of decimal places.",
 				"trunc(-42.8)", "-42").
 			Example("trunc(42.4382, 2)", "42.43"),
-		fn.Define("scale", i4, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return value.NewInt(i4, int64(a[0].D.Scale)), nil
-		}, n).Safe().
+		scaleFunction("scale", decimal.DisplayScale).
 			Describe("Returns the scale: the number of digits in the fractional part.",
 				"scale(8.4100)", "4"),
 		unary("trim_scale", total(value.Decimal.Trim)).Safe().
@@ -69,25 +62,24 @@ func numericFunctions() []*fn.Form {
 	}
 }
 
-func clampScale(n int64) int { return int(max(min(n, 1000), -1000)) }
+// atScale adapts a function that takes a scale.
+func atScale(op func(value.Decimal, int) (value.Decimal, *value.Error)) binaryOp {
+	return func(d, scale value.Decimal) (value.Decimal, *value.Error) {
+		const most = value.MaxNumericDigits + 1
+		n, _ := scale.Int64()
+		return op(d, int(max(min(n, most), -most)))
+	}
+}
 
-//go:noinline // if it were inlined, the calls in its closures would not be
-func numericBinary(
-	name string, op func(a, b value.Decimal) (value.Decimal, *value.Error),
-) *fn.Form {
-	n := value.Numeric
-	return fn.Define(name, n, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-		d, err := op(a[0].D, a[1].D)
-		return value.NewDecimal(d), err
-	}, n, n).Fast(func(c *fn.KernelCall) {
-		a, b := c.Args[0], c.Args[1]
-		x, y, out := a.Vec.Decs, b.Vec.Decs, c.Out.Decs
-		for i := range out {
-			d, err := op(x[i&a.Mask], y[i&b.Mask])
-			out[i] = d
-			if err != nil {
-				c.Fail(i, err)
+// scaleFunction returns a function that counts digits after the point. It is NULL unless its
+// argument is finite.
+func scaleFunction(name string, count func(value.Decimal) int) *fn.Form {
+	return fn.Define(name, value.Int4,
+		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if !a[0].D.IsFinite() {
+				return value.NullDatum, nil
 			}
-		}
-	})
+			x.ChargeNumerics(a[0].D)
+			return value.NewInt4(int32(count(a[0].D))), nil
+		}, value.Numeric).Safe()
 }

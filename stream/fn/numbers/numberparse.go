@@ -20,7 +20,7 @@ type numberReader struct {
 	readDec  bool
 }
 
-func readNumber(n *numberFormat, in string) (value.Decimal, *value.Error) {
+func readNumber(n *numberFormat, in string, wide bool) (value.Decimal, *value.Error) {
 	if n.scientific {
 		return value.Decimal{}, &value.Error{
 			SQLState: value.StateUnsupported, Msg: `"EEEE" not supported for input`,
@@ -39,24 +39,28 @@ func readNumber(n *numberFormat, in string) (value.Decimal, *value.Error) {
 		r.part(p)
 	}
 	text := string(r.sign) + strings.TrimSuffix(string(r.digits), ".")
-	d, err := value.ParseDecimal(text)
+	parse, power, mul := value.ParseDecimal, value.Decimal.Power38, value.Decimal.Mul38
+	if wide {
+		parse, power, mul = value.ParseNumeric, value.Decimal.Power, value.Decimal.Mul
+	}
+	d, err := parse(text)
 	if err != nil {
 		return d, err
 	}
-	if d, err = d.Round(r.readPost); err != nil {
+	if d, err = d.Round38(r.readPost); err != nil {
 		return d, err
 	}
-	if whole := n.pre + n.multi; whole < value.MaxPrecision && !wholeFits(d, whole) {
+	if whole := n.pre + n.multi; !wholeFits(d, whole) {
 		return d, &value.Error{SQLState: value.StateOutOfRange, Msg: "numeric field overflow"}
 	}
 	if !n.shifted {
 		return d, nil
 	}
-	unit, err := value.DecimalFromInt64(10).Power(value.DecimalFromInt64(int64(-n.multi)))
+	unit, err := power(value.DecimalFromInt64(10), value.DecimalFromInt64(int64(-n.multi)))
 	if err != nil {
 		return d, err
 	}
-	return d.Mul(unit)
+	return mul(d, unit)
 }
 
 // wholeFits reports whether d has at most n digits before the point.

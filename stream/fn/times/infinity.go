@@ -43,8 +43,8 @@ func infinityRule(f *fn.Form) fn.Scalar {
 			return value.NullDatum, nil
 		}
 	case f.Name == "extract" || f.Name == "date_part":
-		return func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return infiniteField(a[0].S, a[1], f.Result)
+		return func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return infiniteField(a[0].S, a[1], f.Result, x.Wide)
 		}
 	case dated(f.Result):
 		return func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -68,7 +68,9 @@ func infinityRule(f *fn.Form) fn.Scalar {
 
 // infiniteField extracts a field from an infinite time. The result is infinite for monotonically
 // increasing fields, and NULL for cyclic ones.
-func infiniteField(name string, d value.Datum, result value.Kind) (value.Datum, *value.Error) {
+func infiniteField(
+	name string, d value.Datum, result value.Kind, wide bool,
+) (value.Datum, *value.Error) {
 	finite := value.NewInt(d.Kind, 0)
 	if result == value.Float8 && d.Kind == value.Date {
 		finite.Kind = value.Timestamp
@@ -76,6 +78,9 @@ func infiniteField(name string, d value.Datum, result value.Kind) (value.Datum, 
 	field := value.DateFieldNamed(name)
 	if _, err := field.Of(finite); err != nil || !field.Grows() {
 		return value.NullDatum, err
+	}
+	if result == value.Numeric && wide {
+		return value.NewDecimal(value.NumericInf(d.Infinite())), nil
 	}
 	if result == value.Numeric {
 		return value.NullDatum, value.Errorf(value.StateUnsupported,

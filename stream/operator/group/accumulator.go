@@ -95,6 +95,7 @@ type sumFold struct {
 	call  Call
 	n     int64
 	parts []scaleSum // ascending scale, none without values
+	wide  agg.Moments // the wide numerics, which n does not count
 }
 
 type scaleSum struct {
@@ -103,7 +104,7 @@ type scaleSum struct {
 	total value.Int256
 }
 
-func (f *sumFold) Reset() { f.n, f.parts = 0, f.parts[:0] }
+func (f *sumFold) Reset() { f.n, f.parts, f.wide = 0, f.parts[:0], agg.Moments{} }
 
 func (f *sumFold) Add(cols []*value.Vec, i int) { f.add(cols, i, 1) }
 
@@ -117,10 +118,14 @@ func (f *sumFold) add(cols []*value.Vec, i int, w int64) {
 		return
 	}
 	scale, coef := uint8(0), value.Int128{}
-	if c := cols[f.call.Arg]; c.Type.Kind == value.Numeric {
-		scale, coef = c.Decs[i].Scale, c.Decs[i].Coef
-	} else {
+	if c := cols[f.call.Arg]; c.Type.Kind != value.Numeric {
 		coef = value.Int128FromInt64(c.Ints[i])
+	} else if d := &c.Decs[i]; d.IsWide() {
+		f.call.ChargeWide(f.wide.Size() + int64(d.WideBytes()))
+		f.wide.Add(*d, w, false)
+		return
+	} else {
+		scale, coef = d.Scale, d.Coef
 	}
 	k, ok := slices.BinarySearchFunc(f.parts, scale,
 		func(p scaleSum, scale uint8) int { return int(p.scale) - int(scale) })
@@ -137,6 +142,19 @@ func (f *sumFold) add(cols []*value.Vec, i int, w int64) {
 }
 
 func (f *sumFold) Result() (value.Datum, *value.Error) {
+	d, err := f.narrowResult()
+	if f.wide.IsEmpty() && !(f.call.Wide && agg.MayBeRounded(&d, err)) {
+		return d, err
+	}
+	all := f.wide.Clone()
+	for _, p := range f.parts {
+		all.AddTotal(p.scale, p.n, p.total)
+	}
+	f.call.ChargeWide(2 * all.Size()) // also for Append
+	return all.Result(f.call.Func)
+}
+
+func (f *sumFold) narrowResult() (value.Datum, *value.Error) {
 	if f.n == 0 {
 		return value.Datum{}, nil
 	}
@@ -152,9 +170,10 @@ func (f *sumFold) Result() (value.Datum, *value.Error) {
 	return agg.SumResult(f.call.Func, f.call.Type, f.n, total, scale)
 }
 
-// Append writes the number of scales, then each: scale, values, 32 bytes of their total.
+// Append writes the wide numerics, if any, and the number of scales, then each: scale, values, 32
+// bytes of their total.
 func (f *sumFold) Append(dst []byte) []byte {
-	dst = append(dst, byte(len(f.parts)))
+	dst = append(f.wide.Append(dst), byte(len(f.parts)))
 	for _, p := range f.parts {
 		dst = binary.AppendUvarint(append(dst, p.scale), uint64(p.n))
 		for _, w := range p.total {
@@ -166,6 +185,7 @@ func (f *sumFold) Append(dst []byte) []byte {
 
 func (f *sumFold) Load(b []byte) []byte {
 	f.Reset()
+	b = f.wide.Load(b)
 	count := int(b[0])
 	b = b[1:]
 	for range count {

@@ -47,6 +47,9 @@ func (f *countFold) Merge(other Merger) { f.n += other.(*countFold).n }
 func (f *sumFold) AddTimes(cols []*value.Vec, i int, times int64) { f.add(cols, i, times) }
 
 func (f *sumFold) Merge(other Merger) {
+	if wide := &other.(*sumFold).wide; !wide.IsEmpty() {
+		f.wide.Merge(wide)
+	}
 	for _, o := range other.(*sumFold).parts {
 		k, ok := slices.BinarySearchFunc(f.parts, o.scale,
 			func(p scaleSum, scale uint8) int { return int(p.scale) - int(scale) })

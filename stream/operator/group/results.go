@@ -129,7 +129,7 @@ func (o *emitter) find(c int, key []byte, g int32, weight int64) (err *value.Err
 	switch from.kind {
 	case fromSum:
 		call.ChargeLinear()
-		n.d, err = a.sums[from.at].Result(call.Func, call.Type)
+		n.d, err = call.ResultOf(a.sums[from.at].Linear)
 	case fromFirst:
 		f := a.firsts[from.at]
 		if n.key, n.rest = nil, f.rest; f.set {

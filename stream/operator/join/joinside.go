@@ -40,7 +40,8 @@ func (s *side) resetScratch() {
 func (s *side) scratchBytes() int {
 	n := s.scratch.Memory()
 	for _, c := range s.decoded {
-		n += cap(c.Bytes) + 4*cap(c.Offs) + 8*(cap(c.Ints)+cap(c.Floats)) + 24*(cap(c.Decs)+cap(c.Ivs))
+		n += cap(c.Bytes) + 4*cap(c.Offs) + 8*(cap(c.Ints)+cap(c.Floats)) + 24*cap(c.Ivs) +
+			32*cap(c.Decs) + c.WideBytes()
 	}
 	return n
 }

@@ -127,7 +127,7 @@ func (m *partialMatch) aggregate(i int) value.Datum {
 	a.pushes = a.pushes[:n]
 	for _, r := range set[n:] {
 		d := &m.rows[r.row][v.Call.Arg]
-		charge(m.ctx, update+bytesWork(len(d.S)+a.Extra()))
+		charge(m.ctx, update+bytesWork(d.VarBytes()+a.Extra()))
 		a.Push(d)
 		a.pushes = append(a.pushes, r.push)
 	}

@@ -28,7 +28,7 @@ func bytesWork(n int) int64 { return int64(n + n/2) }
 
 func sizeOf(row []value.Datum) (n int) {
 	for i := range row {
-		n += len(row[i].S)
+		n += row[i].VarBytes()
 	}
 	return n
 }

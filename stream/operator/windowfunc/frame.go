@@ -21,7 +21,7 @@ func checkFrame(f *plan.Frame) *value.Error {
 func negative(d value.Datum) bool {
 	switch d.Kind.Class() {
 	case value.ClassDecimal:
-		return d.D.Sign() < 0
+		return d.D.Sign() < 0 || d.D.IsNaN()
 	case value.ClassFloat:
 		return !(d.F >= 0)
 	case value.ClassInterval:
@@ -112,6 +112,7 @@ func (u *units) beyond(v, base value.Datum, b plan.Bound, key rangeKey, end bool
 	if v.IsNull() {
 		return !key.NullsFirst
 	}
+	key.wide = b.Wide
 	c := key.compareShifted(v, base, b.Offset, b.Kind == plan.Following)
 	return c > 0 || c == 0 && !end
 }
@@ -122,13 +123,14 @@ type rangeKey struct {
 	// overflows is set in the writes and views of protocol versions 1 and 2, where dates beyond the
 	// range of timestamps wrap around.
 	overflows bool
+	wide      bool // see plan.Bound
 }
 
 func (w *overWalk) rangeKey() rangeKey {
 	if len(w.o.spec.Keys) == 0 {
 		return rangeKey{}
 	}
-	return rangeKey{w.o.spec.Keys[0], w.ctx.Env.Limits == fn.LimitsV2}
+	return rangeKey{OrderKey: w.o.spec.Keys[0], overflows: w.ctx.Env.Limits == fn.LimitsV2}
 }
 
 // compareShifted compares v, in the direction of an order, with base moved by an offset of at
@@ -139,7 +141,7 @@ func (k rangeKey) compareShifted(v, base, off value.Datum, forward bool) int {
 	c := 0
 	switch v.Kind.Class() {
 	case value.ClassDecimal:
-		c = compareDecimal(v.D, base.D, off.D, add)
+		c = compareDecimal(v.D, base.D, off.D, add, k.wide)
 	case value.ClassFloat:
 		c = compareFloat(v.F, base.F, off.F, add)
 	case value.ClassInterval:
@@ -165,13 +167,25 @@ func over(add bool) int {
 	return 1
 }
 
-func compareDecimal(v, base, off value.Decimal, add bool) int {
+func compareDecimal(v, base, off value.Decimal, add, wide bool) int {
+	if v.IsNaN() || base.IsNaN() { // as for floats
+		return v.Cmp(base)
+	}
 	if !add {
 		off = off.Neg()
 	}
-	sum, err := base.Add(off)
-	if err != nil {
+	plus := value.Decimal.Add38
+	if wide {
+		plus = value.Decimal.Add
+	}
+	sum, err := plus(base, off)
+	switch {
+	case err != nil && v.IsInf() != 0:
+		return v.IsInf()
+	case err != nil:
 		return over(add)
+	case sum.IsNaN():
+		return 0
 	}
 	return v.Cmp(sum)
 }

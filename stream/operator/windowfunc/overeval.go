@@ -135,8 +135,8 @@ func (v *overEval) row(unit int) int { return v.w.rowOf(&v.w.list[v.u.entry[unit
 // datum is the value of a column for a unit.
 func (v *overEval) datum(col, unit int) value.Datum {
 	d := v.w.rows.Cols[col].Datum(v.row(unit))
-	v.w.ctx.Copy(len(d.S))
-	v.w.ctx.Allocate(int64(len(d.S)))
+	v.w.ctx.Copy(d.VarBytes())
+	v.w.ctx.Allocate(int64(d.VarBytes()))
 	return d
 }
 
@@ -208,7 +208,7 @@ func (v *overEval) set(i, c int, f group.Accumulator, own bool) {
 		return
 	}
 	v.vals[c][i] = d
-	v.w.grow(len(d.S))
+	v.w.grow(d.VarBytes())
 }
 
 // grown reports whether set has counted the results of a call.

@@ -187,15 +187,17 @@ func convertedFill(c catalog.Column, convert func(value.Datum) value.Datum) []by
 // holdsExactly reports whether every value of the type from is one of another type t.
 func holdsExactly(t, from value.Type) bool {
 	digits := map[value.Kind]int{value.Int2: 5, value.Int4: 10, value.Int8: 19}[from.Kind]
+	precision, scale := from.NumericModifier()
 	if from.Kind == value.Numeric {
-		digits = int(from.Precision) - int(from.Scale)
+		digits = precision - scale
 	}
 	switch {
 	case from.Kind.IsInteger() && t.Kind.IsInteger():
 		return from.Kind < t.Kind
 	case t.Kind == value.Numeric &&
-		(from.Kind.IsInteger() || from.Kind == t.Kind && from.Precision > 0):
-		return t.Precision == 0 || t.Scale >= from.Scale && int(t.Precision)-int(t.Scale) >= digits
+		(from.Kind.IsInteger() || from.Kind == t.Kind && precision > 0):
+		p, s := t.NumericModifier()
+		return p == 0 || s >= scale && p-s >= digits
 	case from.Kind == value.Float4:
 		return t.Kind == value.Float8
 	}
@@ -208,8 +210,10 @@ func holdsExactly(t, from value.Type) bool {
 
 // storedAlike reports whether widening leaves the encoding of a row as it is.
 func storedAlike(from, to value.Type) bool {
-	return from.Kind == to.Kind && (to.Kind != value.Numeric || to.Precision == 0 ||
-		to.Scale == from.Scale) || from.Kind.IsInteger() && to.Kind.IsInteger()
+	_, scale := from.NumericModifier()
+	p, s := to.NumericModifier()
+	return from.Kind == to.Kind && (to.Kind != value.Numeric || p == 0 || s == scale) ||
+		from.Kind.IsInteger() && to.Kind.IsInteger()
 }
 
 // streamUsers is like users for a stream. A dropped column is NULL in new rows, so a view does not

@@ -19,6 +19,7 @@ func (b *binder) exactAggregate(
 	call *aggCall, f *ast.FuncCall, args []scalar,
 ) error {
 	t := call.arg.Type()
+	call.wide = b.exactResult(call.function, t)
 	if f.AggWithinGroup && plan.HasSortKey(t) && t.Kind != value.Text &&
 		!b.rules.Has(legacy.TextBackedSortsAsText) {
 		return b.unsupported(call.at, call.name+" over these arrays or rows is", "")

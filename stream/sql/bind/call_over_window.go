@@ -125,6 +125,9 @@ func (b *binder) frame(w *boundWindow, d *ast.WindowDef) error {
 	if has(ast.FRAMEOPTION_END_OFFSET) {
 		f.End.Offset, err = b.frameOffset(w, d.EndOffset, "ending")
 	}
+	for _, bound := range []*plan.Bound{&f.Start, &f.End} {
+		bound.Wide = bound.Offset.Kind == value.Numeric && b.rules.WideNumerics()
+	}
 	return err
 }
 
@@ -226,5 +229,5 @@ func negativeDistance(d value.Datum) bool {
 	if err != nil {
 		return false
 	}
-	return value.Compare(d, zero) < 0 || d.Kind.Class() == value.ClassFloat && d.F != d.F
+	return value.Compare(d, zero) < 0 || d.F != d.F || d.D.IsNaN()
 }

@@ -32,6 +32,7 @@ type aggCall struct {
 	// volatileFilter postpones Guard until toPlan has made Filter a column, so that it is evaluated
 	// once for each row.
 	volatileFilter bool
+	wide           bool // see plan.AggCall
 }
 
 // orderExpr is one ORDER BY item, as an expression.
@@ -122,7 +123,7 @@ func (a *aggCall) toPlan(pre *preProject) plan.AggCall {
 		a = &once
 	}
 	call := plan.Call(a.function, -1, a.typ)
-	call.Distinct = a.distinct
+	call.Distinct, call.Wide = a.distinct, a.wide
 	if a.arg != nil {
 		call.Arg = pre.column(a.arg, "arg")
 	}

@@ -186,7 +186,8 @@ func (b *binder) subscript(
 
 // withModifier gives an array element the type modifier of its array.
 func (b *binder) withModifier(out, array scalar) scalar {
-	if call, ok := out.expr.(*expr.Call); ok && array.typ().Precision > 0 {
+	if call, ok := out.expr.(*expr.Call); ok &&
+		(array.typ().Precision > 0 || array.typ().HasWideModifier()) {
 		out.expr = &expr.Call{Fn: call.Fn, Args: call.Args, T: array.typ().ElemType()}
 	}
 	return out

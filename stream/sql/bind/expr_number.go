@@ -14,8 +14,7 @@ import (
 const floatDigits = 17
 
 // number binds a numeric literal that does not fit an integer. As in PostgreSQL it becomes a bigint
-// or a numeric, except that values such as 1e40 and 1e-40, which a numeric cannot hold, become
-// double precision.
+// or a numeric. Protocol versions 2 and 3 make values such as 1e40 and 1e-40 double precision.
 func (b *binder) number(text string, at int) (scalar, error) {
 	if i, err := strconv.ParseInt(text, 10, 64); err == nil {
 		// Of this number, only the absolute value overflows an integer.
@@ -27,6 +26,17 @@ func (b *binder) number(text string, at int) (scalar, error) {
 	text = strings.ReplaceAll(text, "_", "")
 	out := scalar{at: at}
 	t := value.Of(value.Numeric)
+	if b.rules.WideNumerics() {
+		d, err := value.ParseLossless(text, t)
+		if err != nil {
+			return scalar{}, b.positioned(at, err)
+		}
+		if b.Pay(d.VarBytes()); d.D.Sign() != 0 {
+			out.literal = text
+		}
+		out.expr = expr.Const{D: d, T: t}
+		return out, nil
+	}
 	if !b.rules.Has(legacy.WideLiteralsRejected) {
 		out.literal = text
 		if digits, exact := numericDigits(text); !exact && digits <= floatDigits {

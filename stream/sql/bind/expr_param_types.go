@@ -52,6 +52,9 @@ func (b *binder) paramConst(n int, t value.Type, at int) (expr.Expr, error) {
 		return nil, b.errorf(at, stateMismatch, "parameter $%d is of type %s but was given %s", n, t,
 			value.Type{Kind: c.D.Kind})
 	}
+	if !b.rules.WideNumerics() && c.D.HasWideNumeric() {
+		return nil, b.positioned(at, value.ErrWideNumeric)
+	}
 	if err := b.checkFinite(c.D); err != nil {
 		return nil, b.positioned(at, err)
 	}

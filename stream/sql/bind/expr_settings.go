@@ -58,19 +58,23 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 	if err := b.checkArrayLiteral(text, t); err != nil {
 		return value.Datum{}, err
 	}
+	parse := value.Settings.Parse
+	if b.rules.WideNumerics() {
+		parse = value.Settings.ParseLossless
+	}
 	if x := b.expansion; x != nil && x.literals != nil {
-		d, err := x.literals.Parse(text, t)
+		d, err := parse(*x.literals, text, t)
 		if err != nil {
 			return d, err
 		}
 		return d, nil
 	}
-	d, err := b.opts.Settings.Parse(text, t)
+	d, err := parse(b.opts.Settings, text, t)
 	if err != nil {
 		return d, err
 	}
 	if b.opts.Settings.Only(t.InputAspects()) != (value.Settings{}) {
-		if plain, err := (value.Settings{}).Parse(text, t); err != nil || plain != d {
+		if plain, err := parse(value.Settings{}, text, t); err != nil || plain != d {
 			b.info.SettingUses = append(b.info.SettingUses,
 				statement.SettingUse{At: at, Literal: text, Value: value.Format(d)})
 		}
@@ -92,9 +96,9 @@ func (b *binder) checkFinite(d value.Datum) error {
 }
 
 // localize returns the local form of a call if it depends on the settings, and the call itself
-// otherwise. args are the scalars of its arguments, if known.
+// otherwise. It also applies exact. args are the scalars of its arguments, if known.
 func (b *binder) localize(call *expr.Call, args ...scalar) expr.Expr {
-	if !b.rules.Supports(feature.SessionZones) && (!b.tracing() || b.followsSession()) {
+	if b.exact(call); !b.rules.Supports(feature.SessionZones) && (!b.tracing() || b.followsSession()) {
 		return call
 	}
 	types := make([]value.Type, len(call.Args))

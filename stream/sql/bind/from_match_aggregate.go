@@ -91,7 +91,7 @@ func (mb *matchBinder) fold(f *ast.FuncCall, name string) (v plan.Nav, err error
 			"Aggregate one of its elements or fields, computed in a subquery.")
 	}
 	v.Call, v.Type = plan.Call(sig.Func, v.Col, sig.Result), sig.Result
-	v.Call.Distinct = f.AggDistinct
+	v.Call.Distinct, v.Call.Wide = f.AggDistinct, mb.b.exactResult(sig.Func, sig.Casts[0])
 	v.Col = 0
 	return v, nil
 }

@@ -176,7 +176,7 @@ func (b *binder) evalConstant(e expr.Expr) (d value.Datum, constant bool, err *v
 	b.Times(decodePasses, func() { b.PayExpr(e) })
 	b.PayPatterns(e)
 	d, err = expr.EvalRow(e, nil, b.env())
-	b.Pay(len(d.S) / 2)
+	b.Pay(d.VarBytes() / 2)
 	return d, true, err
 }
 

@@ -114,9 +114,11 @@ func (b *binder) literal(text string, t value.Type, at int) (value.Datum, error)
 	parse := value.ParseExact
 	if b.rules.Has(legacy.JSONBLosesZeros) {
 		parse = value.ParseWide
+	} else if b.rules.WideNumerics() {
+		parse = value.ParseLossless
 	}
 	d, err := parse(text, t)
-	b.Pay(len(d.S)) // jsonb expands numbers with exponents
+	b.Pay(d.VarBytes()) // exponents are expanded
 	if err != nil {
 		return value.Datum{}, err
 	}
@@ -128,6 +130,9 @@ const textBytesPerTick = 16
 
 // checkArrayLiteral refuses an array with more elements than the protocol version can store.
 func (b *binder) checkArrayLiteral(text string, t value.Type) *value.Error {
+	if b.rules.WideNumerics() && t.Kind != value.Numeric && t.HoldsNumbers() {
+		b.Pay(value.Expansion(text, t))
+	}
 	limits := fn.LimitsFor(b.rules.Supports(feature.LargeValues))
 	return value.CheckArrayInput(text, t, limits.MaxArray())
 }
@@ -516,7 +521,7 @@ func (b *binder) unifyFrom(list []scalar, first, at int) ([]expr.Expr, value.Typ
 	if !b.rules.Has(legacy.MergedLiteralIsRounded) && rounds &&
 		(slices.ContainsFunc(list, isUntypedValue) ||
 			b.exactModifiers && slices.ContainsFunc(list, scalar.untyped)) {
-		t.Precision, t.Scale = 0, 0 // a literal may have more digits than the modifier allows
+		t = t.Unmodified() // a literal may have more digits than the modifier allows
 	}
 	out := make([]expr.Expr, len(list))
 	for i, s := range list {

@@ -188,6 +188,17 @@ func (b *binder) withTypmod(out value.Type, name string, t *ast.TypeName) (value
 		if len(mods) > 1 {
 			s = mods[1]
 		}
+		if b.rules.WideNumerics() && len(mods) <= 2 && p != 0 {
+			out = value.NumericType(int(p), int(s))
+			if err := out.Validate(); err != nil {
+				return out, b.positioned(at, err)
+			}
+			return out, nil
+		}
+		if b.rules.WideNumerics() {
+			return out, b.errorf(at, stateBadParameter,
+				"NUMERIC takes a precision between 1 and %d, and a scale", value.MaxNumericPrecision)
+		}
 		if p < 1 || p > value.MaxPrecision || s < 0 || s > p || len(mods) > 2 {
 			return out, b.errorf(at, stateBadParameter,
 				"NUMERIC precision must be between 1 and %d and its scale between 0 and the precision",

@@ -8,6 +8,7 @@ import (
 	"weir/stream/fn"
 	"weir/stream/fn/library"
 	"weir/stream/fn/texts"
+	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -26,6 +27,29 @@ func (b *binder) variant(id expr.Func, args ...value.Type) expr.Func {
 	return id
 }
 
+// exact makes a call compute numerics exactly, if the protocol version does. It returns the call.
+func (b *binder) exact(call *expr.Call) *expr.Call {
+	if b.rules.WideNumerics() {
+		call.Fn = library.Wide(call.Fn, call.T)
+	}
+	return call
+}
+
+// exactResult reports whether a call of an aggregate over values of type t needs plan.AggCall.Wide.
+// The sum of numerics of up to 19 digits, and every result over smaller integers, has at most 38.
+func (b *binder) exactResult(f plan.AggFunc, t value.Type) bool {
+	switch f {
+	case plan.Sum:
+		return b.rules.WideNumerics() && t.Kind == value.Numeric &&
+			(t.Precision == 0 || t.Precision > 19)
+	case plan.Avg:
+		return b.rules.WideNumerics() && t.Kind == value.Numeric
+	case plan.StddevPop, plan.StddevSamp, plan.VarPop, plan.VarSamp:
+		return b.rules.WideNumerics() && (t.Kind == value.Numeric || t.Kind == value.Int8)
+	}
+	return false
+}
+
 // setVariant is like Variant for set-returning functions.
 func (b *binder) setVariant(id fn.SetFunc, args ...value.Type) fn.SetFunc {
 	if !b.rules.Has(legacy.InexactFunctions) {
@@ -33,6 +57,9 @@ func (b *binder) setVariant(id fn.SetFunc, args ...value.Type) fn.SetFunc {
 	}
 	if b.unicodeFor(args) {
 		id = library.SetVariant(fn.UnicodeVariant, id)
+	}
+	if b.rules.WideNumerics() {
+		id = library.WideSet(id)
 	}
 	return id
 }
@@ -53,8 +80,8 @@ func typesOf(list []scalar) []value.Type {
 	return types
 }
 
-// isWide reports whether s is a numeric literal that Weir binds as double precision because it does
-// not fit a numeric. PostgreSQL would read it as numeric.
+// isWide reports whether s is a numeric literal that protocol versions 2 and 3 bind as double
+// precision because it has more than 38 digits.
 func isWide(s scalar) bool { return s.literal != "" && s.typ().Kind == value.Float8 }
 
 // checkWide rejects arithmetic on a wide literal (see isWide), unless PostgreSQL would use floats

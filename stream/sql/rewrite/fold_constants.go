@@ -56,7 +56,7 @@ func (r rewriter) call(e *expr.Call) expr.Expr {
 	r.Pay(cost.Unit)
 	r.PayPatterns(e)
 	d, err := expr.EvalRow(e, nil, fn.Env{Meter: r.calls})
-	r.Pay(len(d.S) / 2)
+	r.Pay(d.VarBytes() / 2)
 	if err != nil {
 		return e
 	}

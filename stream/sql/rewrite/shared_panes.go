@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -142,12 +143,12 @@ func (p *panes) split(c plan.AggCall, name string) bool {
 			return false
 		}
 		part := c
-		part.Func, part.Type = plan.Sum, wide
+		part.Func, part.Type, part.Wide = plan.Sum, wide, false
 		if c.Func == plan.Sum {
 			p.add(part, name, plan.Sum, c.Type)
 			break
 		}
-		p.addAverage(part, name)
+		p.addAverage(part, name, c.Wide)
 	default:
 		return false
 	}
@@ -175,14 +176,16 @@ func (p *panes) merged(part plan.AggCall, name string, merge plan.AggFunc, t val
 }
 
 // addAverage adds sum and count, and divides as avg does. The sum is NULL where the count is 0.
-func (p *panes) addAverage(part plan.AggCall, name string) {
+func (p *panes) addAverage(part plan.AggCall, name string, wide bool) {
 	num := value.Of(value.Numeric)
 	sum := p.merged(part, name, plan.Sum, num)
 	part.Func, part.Type = plan.Count, value.Of(value.Int8)
 	count := p.merged(part, name, plan.Sum, num)
-	p.outs = append(p.outs, &expr.Call{
-		Fn: "div(numeric,numeric)", Args: []expr.Expr{sum, count}, T: num,
-	})
+	div := &expr.Call{Fn: "div(numeric,numeric)", Args: []expr.Expr{sum, count}, T: num}
+	if wide {
+		div.Fn += fn.WideSuffix
+	}
+	p.outs = append(p.outs, div)
 	p.avg = true
 }
 

@@ -115,10 +115,13 @@ func (p *Plan) Instantiate(shape Shape, env expr.Env, m *cost.Meter) sql.Stateme
 				return nil
 			}
 			values[i], err = p.stmt.Common().Settings.Parse(text, t)
-		default:
-			values[i], err = value.ParseExact(text, t)
+		default: // every version with templates has wide numerics
+			if t.HoldsNumbers() {
+				m.Pay(value.Expansion(text, t))
+			}
+			values[i], err = value.ParseLossless(text, t)
 		}
-		if m.Pay(len(text) + len(values[i].S)); err != nil {
+		if m.Pay(len(text) + values[i].VarBytes()); err != nil {
 			return nil
 		}
 	}
@@ -142,7 +145,7 @@ func Fill(
 	fill := func(e expr.Expr) expr.Expr {
 		m.Pay(2)
 		if v := expr.VariableOf(e); v >= 0 {
-			m.Pay(len(values[v].S) / cost.TickBytes)
+			m.Pay(values[v].VarBytes() / cost.TickBytes)
 			return expr.Const{D: values[v], T: e.Type()}
 		}
 		if isFoldable(e) {

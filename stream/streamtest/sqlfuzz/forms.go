@@ -265,9 +265,14 @@ func (g *generator) numerics() *piece {
 	one := func() *piece {
 		return put(other, "CAST("+g.one("CAST(% AS numeric) / 3", "CAST(% AS numeric(10,2)) * 1.25",
 			"round(CAST(% AS numeric) * 2.345, 2)", "CAST(% AS numeric) - 0.10",
-			"CAST(% AS numeric) / 7.000", "trunc(CAST(% AS numeric) / 4, 1)")+" AS text)", g.int(cols, 1))
+			"CAST(% AS numeric) / 7.000", "trunc(CAST(% AS numeric) / 4, 1)",
+			"CAST(% AS numeric) * 1e30 + 1e-30", "CAST(% AS numeric) / 7e40",
+			"CAST(% AS numeric) * CAST('Infinity' AS numeric)")+" AS text)", g.int(cols, 1))
 	}
+	arg := g.one("CAST(% AS numeric(12,3))", "CAST(% AS numeric(65,30)) * 1e8", "% * 1e36 + 0.25",
+		"coalesce(CAST(nullif(%, 1) AS numeric(12,3)), CAST('NaN' AS numeric(12,3)))",
+		"coalesce(1e-50 * nullif(%, 2), CAST('-Infinity' AS numeric))")
 	return put(wholeQuery, "SELECT % AS c1, % AS c2, CAST("+g.one("sum", "avg", "max", "min")+
-		"(CAST(% AS numeric(12,3))) AS text) AS c3 FROM %% GROUP BY 1, 2", one(), one(), g.int(cols, 1),
+		"("+arg+") AS text) AS c3 FROM %% GROUP BY 1, 2", one(), one(), g.int(cols, 1),
 		from, g.where(cols))
 }

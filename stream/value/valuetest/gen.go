@@ -156,6 +156,20 @@ func Decimal(t *rapid.T, ty value.Type, label string) value.Decimal {
 	return value.Decimal{Scale: ty.Scale}
 }
 
+// WideDecimal draws a numeric that may be wide, often near the boundary or near another one.
+func WideDecimal(t *rapid.T) value.Decimal {
+	text := rapid.OneOf(
+		rapid.SampledFrom([]string{"NaN", "Infinity", "-Infinity", "0", "0e-39", "1", "-1"}),
+		rapid.StringMatching(`-?[019]{1,3}(\.(0{36,40}|9{36,40})[015]?)?(e-?(3[5-9]|40))?`),
+		rapid.StringMatching(`-?[0-9]{1,45}(\.[0-9]{0,45})?(e-?[0-9]{1,3})?`),
+	).Draw(t, "numeric")
+	d, err := value.ParseNumeric(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d
+}
+
 // Float draws a float with the edges.
 func Float(t *rapid.T, label string) float64 {
 	if rapid.Bool().Draw(t, label+" edge") {

@@ -4,23 +4,14 @@ import (
 	"math/big"
 )
 
-// Errors of powers, roots and logarithms.
-var (
-	errSqrtNegative = &Error{SQLState: "2201F", Msg: "cannot take square root of a negative number"}
-	errZeroPower    = &Error{SQLState: "2201F", Msg: "zero raised to a negative power is undefined"}
-	errComplexPower = &Error{
-		SQLState: "2201F",
-		Msg:      "a negative number raised to a non-integer power yields a complex result",
-	}
-	errLogZero     = &Error{SQLState: "2201E", Msg: "cannot take logarithm of zero"}
-	errLogNegative = &Error{SQLState: "2201E", Msg: "cannot take logarithm of a negative number"}
-	errFactorial   = &Error{
-		SQLState: StateOutOfRange, Msg: "factorial of a negative number is undefined",
-	}
-)
+// Protocol versions 1 to 3 round every result to 38 digits, and so do the plans that they stored.
+// Such a plan can meet wide values after an upgrade, and then computes exactly.
 
-// Sqrt returns the square root with PostgreSQL's scale.
-func (d Decimal) Sqrt() (Decimal, *Error) {
+// Sqrt38 returns the square root with PostgreSQL's scale.
+func (d Decimal) Sqrt38() (Decimal, *Error) {
+	if d.IsWide() {
+		return d.Sqrt()
+	}
 	if d.Sign() < 0 {
 		return Decimal{}, errSqrtNegative
 	}
@@ -49,8 +40,11 @@ func (d Decimal) Sqrt() (Decimal, *Error) {
 	}
 }
 
-// Exp returns e^d with PostgreSQL's scale: 16 significant digits at least.
-func (d Decimal) Exp() (Decimal, *Error) {
+// Exp38 returns e^d with PostgreSQL's scale: 16 significant digits at least.
+func (d Decimal) Exp38() (Decimal, *Error) {
+	if d.IsWide() {
+		return d.Exp()
+	}
 	x := d.fixed()
 	m, k := fixedExp(x)
 	return roundFixed(m, k, max(minSigDigits-resultWeight(x), int(d.Scale), 0))
@@ -67,23 +61,13 @@ func resultWeight(x *big.Int) int {
 	return int(max(w.Int64(), -2000))
 }
 
-func (d Decimal) checkLog() *Error {
-	switch d.Sign() {
-	case 0:
-		return errLogZero
-	case -1:
-		return errLogNegative
-	}
-	return nil
-}
-
-// lnWeight estimates the decimal weight of ln d (estimate_ln_dweight of PostgreSQL's numeric.c).
-func (d Decimal) lnWeight(ln *big.Int) int {
-	nine, eleven := Decimal{Int128FromInt64(9), 1}, Decimal{Int128FromInt64(11), 1}
+// lnWeight38 estimates the decimal weight of ln d (estimate_ln_dweight of PostgreSQL's numeric.c).
+func (d Decimal) lnWeight38(ln *big.Int) int {
+	nine, eleven := scaled(9, 1), scaled(11, 1)
 	if d.Cmp(nine) < 0 || d.Cmp(eleven) > 0 {
 		return tenExponent(ln)
 	}
-	x, err := d.Sub(DecimalFromInt64(1))
+	x, err := d.Sub38(DecimalFromInt64(1))
 	if err != nil || x.Sign() == 0 {
 		return 0
 	}
@@ -100,17 +84,23 @@ func (d Decimal) fixedLn() *big.Int {
 	return fixedLn(p, q)
 }
 
-// Ln returns the natural logarithm with PostgreSQL's scale.
-func (d Decimal) Ln() (Decimal, *Error) {
+// Ln38 returns the natural logarithm with PostgreSQL's scale.
+func (d Decimal) Ln38() (Decimal, *Error) {
+	if d.IsWide() {
+		return d.Ln()
+	}
 	if err := d.checkLog(); err != nil {
 		return Decimal{}, err
 	}
 	ln := d.fixedLn()
-	return roundFixed(ln, 0, max(minSigDigits-d.lnWeight(ln), int(d.Scale), 0))
+	return roundFixed(ln, 0, max(minSigDigits-d.lnWeight38(ln), int(d.Scale), 0))
 }
 
-// Log returns the logarithm of e to base d with PostgreSQL's scale.
-func (d Decimal) Log(e Decimal) (Decimal, *Error) {
+// Log38 returns the logarithm of e to base d with PostgreSQL's scale.
+func (d Decimal) Log38(e Decimal) (Decimal, *Error) {
+	if d.IsWide() || e.IsWide() {
+		return d.Log(e)
+	}
 	for _, x := range []Decimal{d, e} {
 		if err := x.checkLog(); err != nil {
 			return Decimal{}, err
@@ -120,15 +110,15 @@ func (d Decimal) Log(e Decimal) (Decimal, *Error) {
 	if base.Sign() == 0 {
 		return Decimal{}, ErrDivisionByZero
 	}
-	weight := e.lnWeight(num) - d.lnWeight(base)
+	weight := e.lnWeight38(num) - d.lnWeight38(base)
 	return roundFraction(num, base, max(minSigDigits-weight, int(d.Scale), int(e.Scale), 0))
 }
 
-// isInteger reports whether d has no fraction.
-func (d Decimal) isInteger() bool { return d.Trim().Scale == 0 }
-
-// Power returns d^e with PostgreSQL's scale.
-func (d Decimal) Power(e Decimal) (Decimal, *Error) {
+// Power38 returns d^e with PostgreSQL's scale.
+func (d Decimal) Power38(e Decimal) (Decimal, *Error) {
+	if d.IsWide() || e.IsWide() {
+		return d.Power(e)
+	}
 	switch {
 	case d.Sign() == 0 && e.Sign() < 0:
 		return Decimal{}, errZeroPower
@@ -136,7 +126,7 @@ func (d Decimal) Power(e Decimal) (Decimal, *Error) {
 		return Decimal{}, errComplexPower
 	}
 	if n, ok := e.Int64(); ok && e.isInteger() && int64(int32(n)) == n {
-		return d.powerInt(n)
+		return d.powerInt38(n)
 	}
 	if d.Sign() == 0 {
 		return Decimal{Scale: minSigDigits}, nil
@@ -157,8 +147,8 @@ func (d Decimal) Power(e Decimal) (Decimal, *Error) {
 	return roundFixed(m, k, max(minSigDigits-resultWeight(x), int(d.Scale), int(e.Scale), 0))
 }
 
-// powerInt multiplies exactly as long as the digits are few, and otherwise goes by logarithms.
-func (d Decimal) powerInt(n int64) (Decimal, *Error) {
+// powerInt38 multiplies exactly as long as the digits are few, and otherwise goes by logarithms.
+func (d Decimal) powerInt38(n int64) (Decimal, *Error) {
 	scale := max(minSigDigits, int(d.Scale))
 	p, q := d.fraction()
 	switch {
@@ -184,18 +174,21 @@ func (d Decimal) powerInt(n int64) (Decimal, *Error) {
 	return roundFixed(m, k, scale)
 }
 
-// MinScale returns the least scale that holds d.
-func (d Decimal) MinScale() int { return int(d.Trim().Scale) }
-
-// GCD returns the greatest common divisor, at the greater of the scales.
-func (d Decimal) GCD(e Decimal) (Decimal, *Error) {
-	a, b, scale := bigAlign(d, e)
+// GCD38 returns the greatest common divisor, at the greater of the scales.
+func (d Decimal) GCD38(e Decimal) (Decimal, *Error) {
+	if d.IsWide() || e.IsWide() {
+		return d.GCD(e)
+	}
+	a, b, scale := aligned(d.Abs(), e.Abs())
 	return roundFraction(a.GCD(nil, nil, a, b), bigPow10(scale), scale)
 }
 
-// LCM returns the least common multiple, at the greater of the scales.
-func (d Decimal) LCM(e Decimal) (Decimal, *Error) {
-	a, b, scale := bigAlign(d, e)
+// LCM38 returns the least common multiple, at the greater of the scales.
+func (d Decimal) LCM38(e Decimal) (Decimal, *Error) {
+	if d.IsWide() || e.IsWide() {
+		return d.LCM(e)
+	}
+	a, b, scale := aligned(d.Abs(), e.Abs())
 	if a.Sign() == 0 || b.Sign() == 0 {
 		return Decimal{Scale: uint8(scale)}, nil
 	}
@@ -203,18 +196,8 @@ func (d Decimal) LCM(e Decimal) (Decimal, *Error) {
 	return roundFraction(a.Mul(a.Quo(a, g), b), bigPow10(scale), scale)
 }
 
-// bigAlign returns the magnitudes at the greater scale.
-func bigAlign(d, e Decimal) (a, b *big.Int, scale int) {
-	scale = int(max(d.Scale, e.Scale))
-	a, _ = d.Abs().fraction()
-	b, _ = e.Abs().fraction()
-	a.Mul(a, bigPow10(scale-int(d.Scale)))
-	b.Mul(b, bigPow10(scale-int(e.Scale)))
-	return a, b, scale
-}
-
-// Factorial returns n!.
-func Factorial(n int64) (Decimal, *Error) {
+// Factorial38 returns n!.
+func Factorial38(n int64) (Decimal, *Error) {
 	switch {
 	case n < 0:
 		return Decimal{}, errFactorial
@@ -222,26 +205,4 @@ func Factorial(n int64) (Decimal, *Error) {
 		return Decimal{}, ErrNumericRange
 	}
 	return roundFraction(new(big.Int).MulRange(1, n), bigOne, 0)
-}
-
-// Bucket returns the bucket of d among count equal ones between lo and hi, 0 before and count + 1
-// behind them: width_bucket. The caller has checked that lo and hi differ and count > 0.
-func (d Decimal) Bucket(lo, hi Decimal, count int64) int64 {
-	sign := lo.Cmp(hi)
-	switch {
-	case d.Cmp(lo) == sign:
-		return 0
-	case d.Cmp(hi) != sign:
-		return count + 1
-	}
-	scale := max(d.Scale, lo.Scale, hi.Scale)
-	at := func(x Decimal) *big.Int {
-		p, _ := x.fraction()
-		return p.Mul(p, bigPow10(int(scale-x.Scale)))
-	}
-	n := at(d)
-	n.Sub(n, at(lo)).Mul(n, big.NewInt(count))
-	w := at(hi)
-	w.Sub(w, at(lo))
-	return n.Quo(n, w).Int64() + 1
 }
