@@ -41,7 +41,7 @@ func TestNumericsEqualPostgres(t *testing.T) {
 	operations := strings.Fields(`a+b a-b a*b a/b a%b div(a,b) a<b a=b gcd(a,b) lcm(a,b) sqrt(a)
 		exp(a) ln(a) log(a) log(a,b) a^b a^n round(a,n) trunc(a,n) ceil(a) floor(a) -a trim_scale(a)
 		min_scale(a) a::numeric(60,20) a::numeric(20,2) a::int8 a::float8 a::real a::float8::numeric
-		width_bucket(a,b,0,7) to_char(a,'9.999EEEE') to_jsonb(a)
+		width_bucket(a,-b,b,7) to_char(a,'9.999EEEE') to_jsonb(a)
 		(SELECT(sum(x),avg(x),stddev(x),var_pop(x))FROM(VALUES(a),(b),(a))v(x))`)
 	r, differences := rand.New(rand.NewPCG(1, 1)), 0
 	for range longtest.Choose(60, 600) {

@@ -67,7 +67,7 @@ func rejectedOthers() []rejection {
 		{num, "01 01 01 | 03 00 | 00 02 02 02 01 00", "unknown form"},
 		{value.Of(value.Numeric), "01 01 01 | 03 00 | 00 27 00 02 01 00", "above 38"},
 		{value.Of(value.Numeric), "01 02 01 | 03 00 | 01 03 03 00 02 01 00 00", "all are the same"},
-		{value.Of(value.Numeric), "01 01 01 | 03 00 | 02 03 00 02 01 00", "unknown form"},
+		{value.Of(value.Numeric), "01 01 01 | 03 00 | 03 03 00 02 01 00", "unknown form"},
 		{
 			value.Of(value.Numeric), "01 01 01 | 03 00 | 00 00 01" + strings.Repeat("00", 16),
 			"wider",

@@ -61,22 +61,22 @@ func TestDecimalArithmetic(t *testing.T) {
 			}
 		}
 		wide := max(int(a.Scale), int(b.Scale))
-		sum, err := a.Add(b)
+		sum, err := a.Add38(b)
 		check("+", sum, err, new(big.Rat).Add(x, y), wide)
-		diff, err := a.Sub(b)
+		diff, err := a.Sub38(b)
 		check("-", diff, err, new(big.Rat).Sub(x, y), wide)
-		prod, err := a.Mul(b)
+		prod, err := a.Mul38(b)
 		check("*", prod, err, new(big.Rat).Mul(x, y), int(a.Scale)+int(b.Scale))
 		if c := a.Cmp(b); c != x.Cmp(y) {
 			t.Fatalf("%s <=> %s: %d", a, b, c)
 		}
 		if b.Sign() == 0 {
-			if _, err := a.Div(b); err != value.ErrDivisionByZero {
+			if _, err := a.Div38(b); err != value.ErrDivisionByZero {
 				t.Fatalf("%s / 0: %v", a, err)
 			}
 			return
 		}
-		quo, err := a.Div(b)
+		quo, err := a.Div38(b)
 		check("/", quo, err, new(big.Rat).Quo(x, y), wide)
 		q := new(big.Rat).Quo(x, y)
 		whole := new(big.Rat).SetInt(new(big.Int).Quo(q.Num(), q.Denom()))
@@ -90,7 +90,7 @@ func TestDecimalRounding(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := valuetest.Decimal(t, value.Of(value.Numeric), "d")
 		scale := rapid.IntRange(0, 38).Draw(t, "scale")
-		if r, err := d.Round(scale); err == nil && rat(r).Cmp(rounded(rat(d), int(r.Scale))) != 0 {
+		if r, err := d.Round38(scale); err == nil && rat(r).Cmp(rounded(rat(d), int(r.Scale))) != 0 {
 			t.Fatalf("round(%s, %d) = %s", d, scale, r)
 		}
 		ty := valuetest.Type(t, "type")
@@ -117,7 +117,7 @@ func TestDecimalLimits(t *testing.T) {
 	if _, err := value.ParseDecimal(nines + "9"); err != value.ErrNumericRange {
 		t.Fatalf("39 digits: %v", err)
 	}
-	if _, err := d.Add(value.DecimalFromInt64(1)); err != value.ErrNumericRange {
+	if _, err := d.Add38(value.DecimalFromInt64(1)); err != value.ErrNumericRange {
 		t.Fatalf("10^38: %v", err)
 	}
 }

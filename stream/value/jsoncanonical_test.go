@@ -9,7 +9,7 @@ import (
 
 func checkCanonical(t *testing.T, text string) {
 	t.Helper()
-	parsed, err := ParseExactJSON(text)
+	parsed, err := ParseLosslessJSON(text)
 	if got, want := IsCanonicalJSON([]byte(text)), err == nil && parsed == text; got != want {
 		t.Fatalf("%q is canonical: %v, but it parses to %q, %v", text, got, parsed, err)
 	}

@@ -69,11 +69,11 @@ func TestWideArithmeticIsMeteredByItsSize(t *testing.T) {
 	x.MustExec("CREATE TABLE t (id int PRIMARY KEY, v numeric); CREATE TABLE out (b boolean)")
 	x.MustExec("INSERT INTO t VALUES (1, 2.5), (2, 2.5 + 1e-999)")
 	for _, e := range []string{"v * (v + i)", "ln(v + i)", "sum(v) OVER (ORDER BY i)"} {
-		var work [2]int64
+		var work [2]uint64
 		for i := range work {
 			x.Block([][]byte{x.SignSQL(fmt.Sprintf(`INSERT INTO out SELECT bool_and(b) FROM (SELECT
 				%s > 0 AS b FROM t, generate_series(1, 20) i WHERE id = %d) x`, e, i+1))})
-			work[i] = x.LastBlock.Txs[0].Work
+			work[i] = x.LastBlock.TxWork
 		}
 		if work[1] < work[0]+20*100 {
 			t.Errorf("%s costs %d when narrow, and %d when wide", e, work[0], work[1])

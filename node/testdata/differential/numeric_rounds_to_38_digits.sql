@@ -11,7 +11,7 @@ SELECT variance(x), stddev(x) FROM (VALUES (9223372036854775807), (-922337203685
 SELECT id, sum(v) OVER w, avg(wei) OVER w, stddev(v) OVER w FROM wallet WINDOW w AS (ORDER BY id ROWS 1 PRECEDING) #read
 SELECT id, count(*) OVER (ORDER BY v RANGE BETWEEN 1e-30 FOLLOWING AND 'Infinity' FOLLOWING), count(*) OVER (ORDER BY wei RANGE 1e40 PRECEDING) FROM wallet #read
 SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'wallet'::regclass AND attnum > 0 #read
-SELECT column_name::text, numeric_precision::int, numeric_scale::int FROM information_schema.columns WHERE table_name = 'wallet' #read
+SELECT numeric_precision::int, numeric_scale::int FROM information_schema.columns WHERE table_name = 'wallet' #read
 -- Views follow insertions and retractions of wide values.
 CREATE MATERIALIZED VIEW totals AS SELECT id % 2 AS odd, sum(wei) AS w, avg(v) AS a, stddev(v) AS s, max(v) AS m, sum(cents) AS c, count(cents) AS n FROM wallet GROUP BY 1
 CREATE MATERIALIZED VIEW by_value AS SELECT v, count(*) AS n, sum(v * price) AS p FROM wallet GROUP BY v

@@ -8,6 +8,7 @@ import (
 
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
+	"weir/stream/sql/parse"
 	"weir/stream/texttype"
 	"weir/stream/value"
 )
@@ -231,6 +232,15 @@ func (b *binder) typmods(t *ast.TypeName) ([]int64, error) {
 	}
 	var out []int64
 	for _, n := range t.Typmods.Items {
+		// Only the scale of a numeric, which is the second modifier, can be negative.
+		if e, ok := n.(*ast.A_Expr); ok && len(out) == 1 && b.rules.WideNumerics() &&
+			parse.IsNil(e.Lexpr) && LastPart(e.Name) == "-" {
+			if k, ok := e.Rexpr.(*ast.A_Const); ok {
+				if lit, ok := negated(k); ok {
+					n = lit
+				}
+			}
+		}
 		if c, ok := n.(*ast.A_Const); ok {
 			if i, ok := c.Val.(*ast.Integer); ok {
 				out = append(out, int64(i.IVal))
