@@ -8,6 +8,7 @@ import (
 
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
+	"weir/stream/sql/parse"
 	"weir/stream/texttype"
 	"weir/stream/value"
 )
@@ -188,6 +189,17 @@ func (b *binder) withTypmod(out value.Type, name string, t *ast.TypeName) (value
 		if len(mods) > 1 {
 			s = mods[1]
 		}
+		if b.rules.WideNumerics() && len(mods) <= 2 && p != 0 {
+			out = value.NumericType(int(p), int(s))
+			if err := out.Validate(); err != nil {
+				return out, b.positioned(at, err)
+			}
+			return out, nil
+		}
+		if b.rules.WideNumerics() {
+			return out, b.errorf(at, stateBadParameter,
+				"NUMERIC takes a precision between 1 and %d, and a scale", value.MaxNumericPrecision)
+		}
 		if p < 1 || p > value.MaxPrecision || s < 0 || s > p || len(mods) > 2 {
 			return out, b.errorf(at, stateBadParameter,
 				"NUMERIC precision must be between 1 and %d and its scale between 0 and the precision",
@@ -220,6 +232,15 @@ func (b *binder) typmods(t *ast.TypeName) ([]int64, error) {
 	}
 	var out []int64
 	for _, n := range t.Typmods.Items {
+		// Only the scale of a numeric, which is the second modifier, can be negative.
+		if e, ok := n.(*ast.A_Expr); ok && len(out) == 1 && b.rules.WideNumerics() &&
+			parse.IsNil(e.Lexpr) && LastPart(e.Name) == "-" {
+			if k, ok := e.Rexpr.(*ast.A_Const); ok {
+				if lit, ok := negated(k); ok {
+					n = lit
+				}
+			}
+		}
 		if c, ok := n.(*ast.A_Const); ok {
 			if i, ok := c.Val.(*ast.Integer); ok {
 				out = append(out, int64(i.IVal))
