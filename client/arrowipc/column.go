@@ -106,6 +106,9 @@ func (c *column) dataType() arrow.DataType {
 	case value.Record:
 		return arrow.StructOf(fieldsOf(c.children)...)
 	}
+	if c.Type.Kind.Ranged() {
+		return arrow.BinaryTypes.String
+	}
 	return plainTypes[c.Type.Kind]
 }
 

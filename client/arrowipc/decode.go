@@ -122,7 +122,9 @@ func fromText(at func(int) string, t value.Type) getter {
 	case value.Date, value.Time, value.Timestamp, value.TimestampTZ, value.Interval:
 		parse = parseTemporal
 	default:
-		return nil
+		if parse = value.Parse; !t.Kind.Ranged() {
+			return nil
+		}
 	}
 	return func(i int) (value.Datum, *value.Error) { return parse(at(i), t) }
 }

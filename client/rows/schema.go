@@ -105,7 +105,7 @@ func ParseType(text string) (value.Type, error) {
 
 // kindOf returns the kind that prints as name, Null if none does.
 func kindOf(name string) value.Kind {
-	for k := value.Null + 1; k < value.Array; k++ {
+	for _, k := range value.ScalarKinds() {
 		if value.Of(k).String() == name {
 			return k
 		}

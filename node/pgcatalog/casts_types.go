@@ -22,9 +22,7 @@ var absentTypes = map[string]struct{ oid, array int }{
 	"regclass": {2205, 2210}, "regtype": {2206, 2211}, "cstring": {cstringType, 1263},
 	"void": {2278, 0}, "trigger": {2279, 0}, "internal": {internalType, 0},
 	"anyenum": {anyEnum, 0}, "tsvector": {3614, 3643}, "tsquery": {3615, 3645},
-	"regconfig": {3734, 3735}, "event_trigger": {3838, 0}, "int4range": {3904, 3905},
-	"numrange": {3906, 3907}, "tsrange": {3908, 3909}, "tstzrange": {3910, 3911},
-	"daterange": {3912, 3913}, "int8range": {3926, 3927}, "jsonpath": {4072, 4073},
+	"regconfig": {3734, 3735}, "event_trigger": {3838, 0}, "jsonpath": {4072, 4073},
 	"regnamespace": {4089, 4090}, "regrole": {4096, 4097}, "xid8": {5069, 271},
 }
 

@@ -57,7 +57,7 @@ func (t *tables) rows() map[string]func() []row {
 		"pg_tables": t.tableRows, "pg_matviews": t.matviews, "pg_views": t.plainViews,
 		"pg_get_keywords": keywords, "pg_timezone_names": timeZones,
 		"pg_policy": t.policies, "pg_policies": t.policyRows,
-		"pg_rewrite": t.rules, "pg_enum": t.enums, "pg_tablespace": t.tablespaces,
+		"pg_rewrite": t.rules, "pg_enum": t.enums, "pg_range": t.ranges, "pg_tablespace": t.tablespaces,
 		"pg_collation": func() []row {
 			return []row{{
 				"oid": collationC, "collname": "C", "collnamespace": schemaCatalog, "collowner": firstRole,
@@ -259,8 +259,13 @@ func builtinTypes() (out []row) {
 	add := func(typ value.Type, name, category string, elem, array int) row {
 		length, byValue := typeSize(typ)
 		kind := "b"
-		if typ.HoldsRows() {
+		switch {
+		case typ.HoldsRows():
 			kind = "p"
+		case typ.Kind.IsRange():
+			kind = "r"
+		case typ.Kind.IsMultirange():
+			kind = "m"
 		}
 		out = append(out, row{
 			"oid": int(pgwire.OID(typ)), "typname": name, "typnamespace": schemaCatalog,
@@ -276,7 +281,7 @@ func builtinTypes() (out []row) {
 		}
 		return out[len(out)-1]
 	}
-	for k := value.Bool; k < value.Array; k++ {
+	for _, k := range value.ScalarKinds() {
 		typ := value.Of(k)
 		array := value.ArrayOf(typ)
 		add(typ, k.String(), typeCategory(k), 0, int(pgwire.OID(array)))

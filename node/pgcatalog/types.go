@@ -97,7 +97,7 @@ func typeNamesByOID() map[string]string {
 	} {
 		out[strconv.Itoa(OID(t))] = typeName(t)
 	}
-	for k := value.Bool; k < value.Array; k++ {
+	for _, k := range value.ScalarKinds() {
 		for _, typ := range []value.Type{value.Of(k), value.ArrayOf(value.Of(k))} {
 			out[strconv.Itoa(int(pgwire.OID(typ)))] = typ.String()
 		}
@@ -147,6 +147,10 @@ func ioFunctionPrefix(name string, elem int) string {
 	switch k, _ := value.KindByName(name); {
 	case elem != 0 && strings.HasPrefix(name, "_"):
 		return "array_"
+	case k.IsRange():
+		return "range_"
+	case k.IsMultirange():
+		return "multirange_"
 	case name == "polygon":
 		return "poly_"
 	case k >= value.Date, k == value.Numeric, name == "void", name == "trigger":
@@ -173,6 +177,9 @@ func typeCategory(k value.Kind) string {
 		return "D"
 	case value.Interval:
 		return "T"
+	}
+	if k.Ranged() {
+		return "R"
 	}
 	return "U"
 }

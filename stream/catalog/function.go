@@ -234,7 +234,7 @@ func readType(rd *canon.Reader) value.Type {
 		}
 		t = value.Type{Kind: t.Kind, Elem: value.Kind(t.Precision)}
 	}
-	if t.Kind > value.Array || t.Elem > value.JSONB {
+	if t.Kind >= value.NumKinds || t.Elem > value.JSONB && !t.Elem.Ranged() {
 		rd.Fail(canon.ErrValue)
 	}
 	return t

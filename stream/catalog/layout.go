@@ -57,7 +57,7 @@ func readColumnType(rd *canon.Reader, kind byte) value.Type {
 		if t.Fields = rd.String(); t.Validate() != nil {
 			rd.Fail(canon.ErrValue)
 		}
-	} else if t.Kind > value.Array || t.Elem >= value.Array ||
+	} else if t.Kind >= value.NumKinds || t.Elem >= value.Array && !t.Elem.Ranged() ||
 		(t.Kind == value.Array) != t.Elem.Valid() {
 		rd.Fail(canon.ErrValue)
 	}

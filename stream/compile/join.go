@@ -46,6 +46,11 @@ func (c *compiler) join(op int, n *plan.Join) (built, error) {
 			return l, err
 		}
 	}
+	if o := n.Overlap(); o != nil {
+		if spec.LeftAxis, spec.RightAxis, err = Axes(o); err != nil {
+			return l, err
+		}
+	}
 	if c.plain(n) {
 		if once := join.NewOnce(spec); once != nil {
 			return c.add(once, 0, timed, l.at, r.at), nil
@@ -70,4 +75,14 @@ func joinOperator(n *plan.Join, spec join.JoinSpec) operator.Operator {
 		plan.LeftJoin: join.LeftShape, plan.FullJoin: join.FullShape,
 		plan.SemiJoin: join.SemiShape, plan.AntiJoin: join.AntiShape,
 	}[n.Kind])
+}
+
+// Axes compiles the operands of a join on ranges.
+func Axes(o *plan.Overlap) (left, right *join.Axis, err error) {
+	left = &join.Axis{Null: o.Left.Null, Empty: o.Left.Empty}
+	right = &join.Axis{Null: o.Right.Null, Empty: o.Right.Empty, Right: true}
+	if left.Operand, err = expr.Compile(o.Left.Expr); err == nil {
+		right.Operand, err = expr.Compile(o.Right.Expr)
+	}
+	return left, right, err
 }

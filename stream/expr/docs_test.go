@@ -26,9 +26,9 @@ returns the same result for each example. The results t and f mean true and fals
 
 In the signatures, *any* stands for any type. It is the same type throughout a signature, and is the
 element type of *any[]*. *number* is any numeric type, *integer* is int2, int4 or int8, and
-*timestamp(tz)* is timestamp or timestamptz. Arguments in brackets are optional, and an ellipsis
-marks an argument that can be repeated. Casts work as in PostgreSQL, and arrays are cast element by
-element.
+*timestamp(tz)* is timestamp or timestamptz. A *range*, *multirange* and *element* have the same
+type of bounds. Arguments in brackets are optional, and an ellipsis marks an argument that can be
+repeated. Casts work as in PostgreSQL, and arrays are cast element by element.
 `
 
 // topicNotes are what the declarations cannot say of a topic.
@@ -38,6 +38,9 @@ var topicNotes = map[fn.Topic]string{
 		"`x op ANY (array)` and `x op ALL (array)` apply an operator to x and each element.",
 	fn.TopicTimes: "Like `now()`, `current_date`, `localtime`, `localtimestamp` and " +
 		"`statement_timestamp()` are based on\nthe block time.",
+	fn.TopicRanges: "[Ranges](ranges.md) also have `lower`, `upper`, `unnest`, `range_agg`, " +
+		"`range_intersect_agg`, the comparisons,\nand the operators `@>`, `<@`, `&&`, `<<`, `>>`, " +
+		"`+`, `*` and `-`, which are listed in other sections.",
 	fn.TopicJSON: "Functions that PostgreSQL provides for both json and jsonb are listed under " +
 		"their\n" +
 		"jsonb names. The json names, such as `json_build_object`, are also available.",
@@ -94,7 +97,7 @@ func functionsPage(all []library.Function) string {
 			b.WriteString(functionLine(f))
 		}
 	}
-	for topic := fn.TopicComparisons; topic <= fn.TopicJSON; topic++ {
+	for topic := fn.TopicComparisons; topic <= fn.TopicRanges; topic++ {
 		section(topic.String(), topicNotes[topic], func(f library.Function) bool {
 			return f.Kind == library.Scalar && f.Topic == topic
 		})
@@ -297,6 +300,20 @@ func (f family) fold(list []overload) []overload {
 	return list
 }
 
+// foldRanges lets the overloads for ranges of int4 stand for those of all range types.
+func foldRanges(list []overload) (out []overload) {
+	for _, o := range list {
+		if len(o.args) == 0 || !strings.Contains(strings.Join(o.args, " "), "range") {
+			out = append(out, o)
+		} else if strings.HasPrefix(o.args[0], "int4") {
+			o = family{}.rename(o, "int4range", "range")
+			o = family{}.rename(o, "int4multirange", "multirange")
+			out = append(out, family{}.rename(o, "int4", "element"))
+		}
+	}
+	return out
+}
+
 // without removes what stands at the places, but for the first of them.
 func without(list []overload, places []int) []overload {
 	var out []overload
@@ -361,6 +378,9 @@ func overloads(f library.Function) []overload {
 	}
 	for _, family := range families {
 		list = family.fold(list)
+	}
+	if k, _ := value.KindByName(f.Name); !k.Ranged() {
+		list = foldRanges(list)
 	}
 	slices.SortStableFunc(list, func(a, b overload) int { return len(a.args) - len(b.args) })
 	if f.Written != "" {

@@ -27,13 +27,14 @@ const (
 	TopicFormats
 	TopicArrays
 	TopicJSON
+	TopicRanges
 )
 
 // String returns the heading of the section.
 func (t Topic) String() string {
 	return [...]string{
 		"Other functions", "Comparisons and conditions", "Numbers", "Text", "Patterns",
-		"Bytes and hashes", "Dates and times", "Formats", "Arrays", "JSON",
+		"Bytes and hashes", "Dates and times", "Formats", "Arrays", "JSON", "Ranges",
 	}[t]
 }
 

@@ -64,13 +64,7 @@ func ShapeByName(name string) (Shape, bool) {
 }
 
 // ScalarKinds returns all kinds other than array and record, in ascending order.
-func ScalarKinds() []Shape {
-	var out []Shape
-	for k := value.Bool; k < value.Array; k++ {
-		out = append(out, k)
-	}
-	return out
-}
+func ScalarKinds() []Shape { return value.ScalarKinds() }
 
 // AllShapes returns the scalar kinds, followed by the array of each.
 func AllShapes() []Shape {

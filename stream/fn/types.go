@@ -63,6 +63,7 @@ type Form struct {
 	// Ambient is set if the result also depends on the Env, so that a call is never constant.
 	Ambient bool
 	// ExactArrays is set if array arguments are not implicitly cast, as with PostgreSQL's anyarray.
+	// The same then holds for the other arguments of a function that takes a range.
 	ExactArrays bool
 	// NeedsTypes is set if the function needs its argument types in Context.In.
 	NeedsTypes bool

@@ -207,6 +207,9 @@ func (n *Join) describe() string {
 	if n.Residual != nil {
 		text += " where " + expr.Print(n.Residual, names(n.Pairs()))
 	}
+	if n.Overlap() != nil {
+		text += " by interval index"
+	}
 	if b := n.Band; b != nil {
 		l, r := n.Left.Schema()[b.Left].Name, n.Right.Schema()[b.Right].Name
 		text += fmt.Sprintf(" band %s - %s in [%s, %s]", l, r,

@@ -87,7 +87,7 @@ func (q *Query) addEqualities(e expr.Expr) bool {
 		return false
 	}
 	// Comparing composite values can yield NULL, and its work is metered.
-	if k := c.D.Kind; k == value.Array || k == value.Record || k == value.JSONB {
+	if c.D.Kind >= value.JSONB {
 		return false
 	}
 	q.equal = append(q.equal, equality{column.Index, c.D})

@@ -309,7 +309,7 @@ func validBytes(t value.Type, b []byte) bool {
 	case value.UUID:
 		return len(b) == 16
 	}
-	return true
+	return !t.Kind.Ranged() || value.ValidRanges(t.Kind, string(b))
 }
 
 func (r *reader) interval() value.IntervalValue {

@@ -333,11 +333,12 @@ func (r *payloadReader) checkBytes(v *value.Vec) {
 			r.must(err == nil && fit == d, "a text does not fit the type of its column")
 		}
 	}
-	if v.Type.Kind == value.Array || v.Type.Kind == value.Record {
+	if v.Type.Kind == value.Array || v.Type.Kind == value.Record || v.Type.Kind.Ranged() {
 		ok := true
 		for i := range v.Len() {
 			ok = ok && (v.IsNull(i) || validBytes(v.Type, v.Text(i)))
 		}
+		r.must(ok || !v.Type.Kind.Ranged(), "a range is not canonical")
 		r.must(ok, "an array or a record is not canonical")
 		return
 	}

@@ -76,6 +76,9 @@ func (r *reader) keyDatum(t value.Type) value.Datum {
 		case value.Record:
 			return r.keyRecord(t)
 		}
+		if t.Kind.Ranged() {
+			return r.keyRanges(t.Kind)
+		}
 		d.S = string(r.keyBytes(t.Kind))
 	case value.ClassInterval:
 		d.V = r.keyInterval()

@@ -18,7 +18,7 @@ func IsCanonical(t value.Type, d value.Datum) bool {
 		return t.Precision > 0 || d.D == d.D.Trim()
 	case value.Interval:
 		return d.V == Canonical(t, d).V
-	case value.Array, value.Record:
+	case value.Array, value.Record, value.NumRange, value.NumMultirange:
 		return !t.Variable() || d.S == Canonical(t, d).S
 	}
 	return true

@@ -48,6 +48,9 @@ func AppendKeyColumn(dst []byte, c *value.Vec, i int) []byte {
 		case value.Array, value.JSONB, value.Record:
 			return appendKeyTree(dst, c.Datum(i))
 		}
+		if c.Type.Kind.Ranged() {
+			return appendKeyRanges(dst, c.Datum(i))
+		}
 		return appendKeyBytes(dst, c.Text(i))
 	default:
 		return appendKeySpan(dst, c.Ivs[i].Span())
@@ -82,6 +85,9 @@ func AppendKeyDatum(dst []byte, d value.Datum) []byte {
 			return append(dst, d.S...)
 		case value.Array, value.JSONB, value.Record:
 			return appendKeyTree(dst, d)
+		}
+		if d.Kind.Ranged() {
+			return appendKeyRanges(dst, d)
 		}
 		return appendKeyBytes(dst, d.S)
 	default:

@@ -142,6 +142,7 @@ func validElem(t Type, d Datum) bool {
 		case Record:
 			return ValidRecord(t, []byte(d.S))
 		}
+		return !t.Kind.Ranged() || ValidRanges(t.Kind, d.S)
 	}
 	return true
 }

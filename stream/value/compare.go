@@ -31,6 +31,9 @@ func Compare(a, b Datum) int {
 		case Record:
 			return CompareRecords(a, b)
 		}
+		if a.Kind.Ranged() {
+			return CompareRanges(a, b)
+		}
 		return strings.Compare(a.S, b.S)
 	default:
 		return a.V.Cmp(b.V)
@@ -70,7 +73,7 @@ func (t Type) VariableBesideJSONB() bool {
 	switch t.Kind {
 	case Numeric:
 		return t.Precision == 0
-	case Interval, Float4, Float8:
+	case Interval, Float4, Float8, NumRange, NumMultirange:
 		return true
 	case Record:
 		for f := range t.EachField() {

@@ -52,6 +52,9 @@ func AppendText(dst []byte, d Datum) []byte {
 		}
 		return appendDated(dst, days, tail)
 	}
+	if d.Kind.Ranged() {
+		return append(dst, d.S...)
+	}
 	return d.V.AppendText(dst)
 }
 

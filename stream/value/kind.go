@@ -14,12 +14,12 @@ const (
 	ClassInt                   // bool, int2, int4, int8, date, time, timestamp, timestamptz
 	ClassDecimal               // numeric
 	ClassFloat                 // float4, float8
-	ClassBytes                 // text, bytea, uuid, jsonb, arrays, records
+	ClassBytes                 // text, bytea, uuid, jsonb, arrays, records, ranges
 	ClassInterval              // interval
 )
 
 // NumKinds is one more than the largest Kind.
-const NumKinds = 19
+const NumKinds = 31
 
 var kindClass = [NumKinds]Class{
 	Bool: ClassInt, Int2: ClassInt, Int4: ClassInt, Int8: ClassInt, Numeric: ClassDecimal,
@@ -27,6 +27,12 @@ var kindClass = [NumKinds]Class{
 	Date: ClassInt, Time: ClassInt, Timestamp: ClassInt, TimestampTZ: ClassInt,
 	Interval: ClassInterval, UUID: ClassBytes, JSONB: ClassBytes,
 	Array: ClassBytes, Record: ClassBytes,
+	Int4Range: ClassBytes, Int8Range: ClassBytes,
+	NumRange: ClassBytes, DateRange: ClassBytes,
+	TSRange: ClassBytes, TSTZRange: ClassBytes,
+	Int4Multirange: ClassBytes, Int8Multirange: ClassBytes,
+	NumMultirange: ClassBytes, DateMultirange: ClassBytes,
+	TSMultirange: ClassBytes, TSTZMultirange: ClassBytes,
 }
 
 var kindNames = [NumKinds]string{
@@ -34,7 +40,13 @@ var kindNames = [NumKinds]string{
 	Numeric: "numeric", Float4: "float4", Float8: "float8", Text: "text", Bytea: "bytea",
 	Date: "date", Time: "time", Timestamp: "timestamp", TimestampTZ: "timestamptz",
 	Interval: "interval", UUID: "uuid", JSONB: "jsonb", Array: "array",
-	Record: "record",
+	Record:    "record",
+	Int4Range: "int4range", Int8Range: "int8range",
+	NumRange: "numrange", DateRange: "daterange",
+	TSRange: "tsrange", TSTZRange: "tstzrange",
+	Int4Multirange: "int4multirange", Int8Multirange: "int8multirange",
+	NumMultirange: "nummultirange", DateMultirange: "datemultirange",
+	TSMultirange: "tsmultirange", TSTZMultirange: "tstzmultirange",
 }
 
 var sqlNames = [NumKinds]string{
@@ -48,6 +60,20 @@ var sqlNames = [NumKinds]string{
 
 // Valid reports whether k is a known kind other than Null.
 func (k Kind) Valid() bool { return k > Null && k < NumKinds }
+
+// IsScalar reports whether k is a valid kind other than array and record.
+func (k Kind) IsScalar() bool { return k.Valid() && k != Array && k != Record }
+
+// ScalarKinds returns the kinds for which IsScalar holds, in ascending order.
+func ScalarKinds() []Kind {
+	out := make([]Kind, 0, NumKinds)
+	for k := Bool; k < NumKinds; k++ {
+		if k.IsScalar() {
+			out = append(out, k)
+		}
+	}
+	return out
+}
 
 // Class returns the storage class of k.
 func (k Kind) Class() Class {
@@ -85,6 +111,9 @@ func (t Type) String() string {
 	if t.Kind == Array && t.Elem.Valid() && t.Elem != Array {
 		return t.ElemType().String() + "[]"
 	}
+	if t.Kind.Ranged() {
+		return t.Kind.String()
+	}
 	if name := t.declaredName(); name != "" {
 		return name
 	}
@@ -111,7 +140,7 @@ func (t Type) Validate() *Error {
 		return t.ElemType().validateRecord()
 	case t.Fields != "":
 		return Errorf(StateUnsupported, "type %s has no fields", t.Kind)
-	case t.Kind == Array && (!t.Elem.Valid() || t.Elem >= Array):
+	case t.Kind == Array && !t.Elem.IsScalar():
 		return Errorf(StateUnsupported, "arrays of type %d are not supported", t.Elem)
 	case t.Kind == Array:
 		return t.ElemType().Validate()

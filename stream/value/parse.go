@@ -46,6 +46,9 @@ func Parse(text string, t Type) (Datum, *Error) {
 	case Array:
 		d, err = parseArray(text, t, Parse)
 	default:
+		if t.Kind.Ranged() {
+			return Settings{}.parseRanges(text, t.Kind)
+		}
 		if t.RowID() != 0 {
 			return ParseRecord(text, t)
 		}

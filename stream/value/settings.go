@@ -302,6 +302,9 @@ func (t Type) InputAspects() Aspects {
 	if t == TimeTZ() {
 		return ZoneOffset
 	}
+	if t.Kind.Ranged() {
+		return Of(t.Kind.Subtype()).InputAspects()
+	}
 	return 0
 }
 
@@ -324,6 +327,9 @@ func (t Type) OutputAspects() (a Aspects) {
 		for f := range t.EachField() {
 			a |= f.Type.OutputAspects()
 		}
+	}
+	if t.Kind.Ranged() {
+		return Of(t.Kind.Subtype()).OutputAspects()
 	}
 	return a
 }

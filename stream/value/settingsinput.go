@@ -10,6 +10,9 @@ func (s Settings) Parse(text string, t Type) (Datum, *Error) {
 	if err := CheckText(text); err != nil {
 		return NullDatum, err
 	}
+	if t.Kind.Ranged() {
+		return s.parseRanges(text, t.Kind)
+	}
 	var d Datum
 	var err *Error
 	switch t.Kind {

@@ -25,6 +25,8 @@ func (s Settings) AppendText(dst []byte, d Datum) []byte {
 			digits = 6
 		}
 		return strconv.AppendFloat(dst, d.F, 'g', max(digits+1-int(s.fewer), 1), 64)
+	case k.Subtype().hasInfinity():
+		return s.appendRanges(dst, k, Ranges(d))
 	case k == Array || k == Record:
 		d = s.Output(d)
 	}
@@ -38,11 +40,15 @@ func (s Settings) Output(d Datum) Datum {
 	return s.replace(d, func(d Datum) Datum { return NewText(s.Format(d)) }, false)
 }
 
-// OutputJSON is like Output for conversion to JSON, in which dates always use ISO 8601 and floats
-// remain numbers.
+// OutputJSON is like Output for conversion to JSON, in which dates outside ranges always use ISO
+// 8601 and floats remain numbers.
 func (s Settings) OutputJSON(d Datum) Datum {
+	styled := s
 	s.style, s.order = styleISO, orderMDY
-	return s.replace(d, func(d Datum) Datum {
+	return styled.replace(d, func(d Datum) Datum {
+		if d.Kind.Ranged() {
+			return NewText(styled.Format(d))
+		}
 		if d.Kind.Class() == ClassFloat {
 			if rounded, err := parseFloat(s.Format(d), d.Kind); err == nil {
 				return rounded
@@ -61,10 +67,16 @@ func (s Settings) OutputJSON(d Datum) Datum {
 	}, true)
 }
 
-// replace applies f to the values that the settings affect. keepFloats must be set if f maps floats
-// to floats.
-func (s Settings) replace(d Datum, f func(Datum) Datum, keepFloats bool) Datum {
-	affects := func(k Kind) bool { return s.Only(Of(k).OutputAspects()) != Settings{} }
+// replace applies f to the values that the settings affect. If json is set, f maps floats to floats,
+// and DateStyle affects only ranges.
+func (s Settings) replace(d Datum, f func(Datum) Datum, json bool) Datum {
+	affects := func(k Kind) bool {
+		a := Of(k).OutputAspects()
+		if json && !k.Ranged() {
+			a &^= DateOutput
+		}
+		return s.Only(a) != Settings{}
+	}
 	var parts []Datum
 	switch {
 	case d.Kind == Record:
@@ -77,13 +89,13 @@ func (s Settings) replace(d Datum, f func(Datum) Datum, keepFloats bool) Datum {
 		return d
 	}
 	for i, p := range parts {
-		parts[i] = s.replace(p, f, keepFloats)
+		parts[i] = s.replace(p, f, json)
 	}
 	if d.Kind == Record {
 		return NewRecord(parts)
 	}
 	elem := Text
-	if ArrayElem(d) == Record || keepFloats && ArrayElem(d).Class() == ClassFloat {
+	if ArrayElem(d) == Record || json && ArrayElem(d).Class() == ClassFloat {
 		elem = ArrayElem(d)
 	}
 	return NewShapedArray(Of(elem), ArrayDims(d), parts)

@@ -27,6 +27,22 @@ const (
 	Record      Kind = 18 // a row as a value; a stored column needs a RowType
 )
 
+// The kinds of ranges and multiranges; see range.go.
+const (
+	Int4Range Kind = 19 + iota
+	Int8Range
+	NumRange
+	DateRange
+	TSRange
+	TSTZRange
+	Int4Multirange
+	Int8Multirange
+	NumMultirange
+	DateMultirange
+	TSMultirange
+	TSTZMultirange
+)
+
 // Type is a SQL type with its modifier.
 type Type struct {
 	Kind Kind
@@ -64,7 +80,8 @@ type IntervalValue struct {
 // Datum is one SQL value. Kind Null is SQL NULL; otherwise the field of the kind's class is set:
 // I for bool (0, 1), the integers, date (days), time, timestamp and timestamptz (microseconds);
 // D for numeric; F for the floats (NaN canonical, -0 kept out of keys); S for text, bytea, uuid
-// (16 bytes), jsonb (canonical text), arrays (NewArray) and records (NewRecord); V for interval.
+// (16 bytes), jsonb and ranges (canonical text), arrays (NewArray) and records (NewRecord); V for
+// interval.
 type Datum struct {
 	Kind Kind
 	I    int64

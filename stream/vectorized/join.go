@@ -20,6 +20,7 @@ type hashJoin struct {
 	node         *plan.Join
 	build, probe joinSide
 	buildsLeft   bool
+	overlap      *plan.Overlap // nil unless the join is on ranges
 	out          *stage
 	probers      []*prober
 }
@@ -40,7 +41,7 @@ func (x *execution) join(n *plan.Join, only []restriction, out *stage) {
 	left := joinSide{n.Left, plan.Types(n.Left.Schema()), n.LeftKeys, n.Kind != plan.InnerJoin}
 	right := joinSide{n.Right, plan.Types(n.Right.Schema()), n.RightKeys, n.Kind == plan.FullJoin}
 	h := &hashJoin{
-		execution: x, node: n, build: right, probe: left, out: out,
+		execution: x, node: n, build: right, probe: left, out: out, overlap: n.Overlap(),
 		probers: make([]*prober, len(x.workers)),
 	}
 	probeOnly, buildOnly := splitRestrictions(n, len(left.types), only)
@@ -99,7 +100,7 @@ func tableBytes(s *spool) int64 { return s.bytes + joinRowBytes*s.rows }
 // run joins the build side with the rows that probe pushes.
 func (h *hashJoin) run(build *spool, probe func(out *stage)) {
 	if tableBytes(build) <= h.available(build.memory.bytes) {
-		t := h.newTable(build.concat(0, len(build.blocks)))
+		t := h.newTable(h.worker(0), build.concat(0, len(build.blocks)))
 		defer t.memory.set(0)
 		probe(h.stage(func(w *worker) consumer {
 			p := h.prober(w)
@@ -160,7 +161,7 @@ func (h *hashJoin) joinInPasses(p *prober, build, probe *spool, limit int64) {
 				break
 			}
 		}
-		t, rest := h.newTable(build.concat(lo, hi)), matched
+		t, rest := h.newTable(p.worker, build.concat(lo, hi)), matched
 		lo, last = hi, hi == len(build.blocks)
 		for i := range probe.blocks {
 			h.check()

@@ -16,12 +16,13 @@ type joinTable struct {
 	keys keyTable
 	// The rows with key k are rows[starts[k]:starts[k+1]]. Both are nil if key k is only in row k.
 	starts, rows []int32
-	width        int      // upper bound on the variable-length bytes of a row
-	matched      [][]bool // by worker and row, if the build side is tracked
+	width        int       // upper bound on the variable-length bytes of a row
+	matched      [][]bool  // by worker and row, if the build side is tracked
+	tree         *spanTree // nil unless the join is on ranges
 	memory       account
 }
 
-func (h *hashJoin) newTable(b *batch.Batch) *joinTable {
+func (h *hashJoin) newTable(w *worker, b *batch.Batch) *joinTable {
 	t := &joinTable{
 		Batch: b, keys: keyTable{seed: h.Seed}, matched: make([][]bool, len(h.workers)),
 		memory: account{x: h.execution},
@@ -41,10 +42,14 @@ func (h *hashJoin) newTable(b *batch.Batch) *joinTable {
 		}
 		ids = append(ids, t.keys.insert(key)...)
 	})
-	if t.keys.count < b.Len || !slices.IsSorted(ids) {
+	if t.keys.count < b.Len || !slices.IsSorted(ids) || h.overlap != nil {
 		t.groupRows(ids)
 	}
 	t.memory.set(sizeOf(b.Cols...) + t.keys.size() + int64(4*(len(t.starts)+len(t.rows))+b.Len))
+	if h.overlap != nil {
+		t.memory.set(t.memory.bytes + spanRowBytes*int64(b.Len))
+		h.indexSpans(w, t)
+	}
 	return t
 }
 
@@ -66,10 +71,12 @@ func (t *joinTable) groupRows(ids []int32) {
 // prober is the probe side of a hash join on one worker.
 type prober struct {
 	*hashJoin
-	id       int
-	next     consumer
-	residual *predicate // nil if there is none
-	key      keyBuffer
+	worker      *worker
+	next        consumer
+	residual    *predicate // nil if there is none
+	key         keyBuffer
+	axis        *join.Axis // nil unless the join is on ranges
+	overlapping []int32
 
 	// The buffered pairs, and the flags of the rows of each side that have a match.
 	probeRows, buildRows       []int32
@@ -82,9 +89,12 @@ type prober struct {
 
 func (h *hashJoin) prober(w *worker) *prober {
 	if h.probers[w.id] == nil {
-		p := &prober{hashJoin: h, id: w.id, next: h.out.on(w)}
+		p := &prober{hashJoin: h, worker: w, next: h.out.on(w)}
 		if h.node.Residual != nil {
 			p.residual = h.newPredicate(w, h.node.Residual, join.JoinExpression)
+		}
+		if h.overlap != nil {
+			_, p.axis = h.axes()
 		}
 		h.probers[w.id] = p
 	}
@@ -103,10 +113,10 @@ func (p *prober) join(t *joinTable, c *chunk) {
 
 // match emits the pairs of a chunk, and flags the rows of tracked sides that are part of one.
 func (p *prober) match(t *joinTable, c *chunk, matched []bool) {
-	if p.build.tracked && t.matched[p.id] == nil {
-		t.matched[p.id] = make([]bool, t.Len)
+	if p.build.tracked && t.matched[p.worker.id] == nil {
+		t.matched[p.worker.id] = make([]bool, t.Len)
 	}
-	p.probeMatched, p.buildMatched = matched, t.matched[p.id]
+	p.probeMatched, p.buildMatched = matched, t.matched[p.worker.id]
 	p.key.load(c, p.probe.keys)
 	ids := t.keys.find(&p.key)
 	switch {
@@ -140,6 +150,10 @@ func (p *prober) enumerate(t *joinTable, c *chunk, ids []int32) {
 		p.emitPairs(t, p.some.of(c, probeRows), probeRows, buildRows)
 		probeRows, buildRows = probeRows[:0], buildRows[:0]
 	}
+	var spans []join.Span
+	if p.axis != nil {
+		spans = p.axis.Spans(c.batch(), p.worker.ctx.Env)
+	}
 	for i, id := range ids {
 		if id == absent {
 			continue
@@ -147,6 +161,10 @@ func (p *prober) enumerate(t *joinTable, c *chunk, ids []int32) {
 		rows := ids[i : i+1]
 		if t.rows != nil {
 			rows = t.rows[t.starts[id]:t.starts[id+1]]
+		}
+		if spans != nil {
+			p.overlapping = t.tree.appendOverlapping(p.overlapping[:0], rows, spans[i])
+			rows = p.overlapping
 		}
 		if half && p.buildsLeft && p.residual == nil && p.buildMatched[rows[0]] {
 			continue // all rows of a key are matched together

@@ -38,7 +38,7 @@ func direct(k value.Kind) (t instrument.ValueType, ok bool) {
 // checkType refuses the types whose values cannot be validated here. The labels of an enum, for
 // example, are in the catalog.
 func checkType(t value.Type) *value.Error {
-	if t.Kind == value.Null || t.Kind == value.Record || t.EnumNumber() > 0 ||
+	if t.Kind == value.Null || t.Kind == value.Record || t.EnumNumber() > 0 || t.HoldsRanges() ||
 		t.Kind == value.Array && (t.Elem == value.Record || t.ElemType().Declared()) {
 		return value.Errorf(value.StateUnsupported, "WebAssembly functions cannot use type %s", t)
 	}

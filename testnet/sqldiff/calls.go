@@ -34,6 +34,8 @@ func argumentType(t value.Type) *sqlType {
 	switch {
 	case t.Kind == value.Null:
 		return types["int"]
+	case t.Kind.Ranged():
+		return types[t.Kind.String()]
 	case t.Kind == value.Array && t.Elem == value.Text:
 		return types["texts"]
 	case t.Kind == value.Array && (t.Elem == value.Null || t.Elem == value.Int4):

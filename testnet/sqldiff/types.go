@@ -36,6 +36,18 @@ var typeList = []*sqlType{
 	{name: "texts", sql: "text[]", oids: []uint32{1009}},
 	{name: "bytea", sql: "bytea", oids: []uint32{17}},
 	{name: "uuid", sql: "uuid", oids: []uint32{2950}},
+	{name: "int4range", sql: "int4range", oids: []uint32{3904}},
+	{name: "int4multirange", sql: "int4multirange", oids: []uint32{4451}},
+	{name: "int8range", sql: "int8range", oids: []uint32{3926}},
+	{name: "int8multirange", sql: "int8multirange", oids: []uint32{4536}},
+	{name: "numrange", sql: "numrange", oids: []uint32{3906}},
+	{name: "nummultirange", sql: "nummultirange", oids: []uint32{4532}},
+	{name: "daterange", sql: "daterange", oids: []uint32{3912}},
+	{name: "datemultirange", sql: "datemultirange", oids: []uint32{4535}},
+	{name: "tsrange", sql: "tsrange", oids: []uint32{3908}},
+	{name: "tsmultirange", sql: "tsmultirange", oids: []uint32{4533}},
+	{name: "tstzrange", sql: "tstzrange", oids: []uint32{3910}},
+	{name: "tstzmultirange", sql: "tstzmultirange", oids: []uint32{4534}},
 }
 
 var types = func() map[string]*sqlType {

@@ -48,6 +48,9 @@ func AppendBinary(dst []byte, d value.Datum) []byte {
 	case value.JSONB:
 		dst = append(dst, jsonbVersion)
 	}
+	if d.Kind.Ranged() {
+		return appendRanges(dst, d)
+	}
 	return append(dst, d.S...)
 }
 
@@ -132,6 +135,12 @@ func parseBinaryVar(k value.Kind, b []byte, what string) (value.Datum, error) {
 			return value.Datum{}, err
 		}
 		return value.NewText(s), nil
+	}
+	if k.IsRange() {
+		return parseRange(k, b, what)
+	}
+	if k.IsMultirange() {
+		return parseMultirange(k, b, what)
 	}
 	return value.Datum{}, Errorf(stateUnsupported, "no binary format for type %s", value.Of(k))
 }

@@ -16,7 +16,7 @@ import (
 // its own binary form reads back to.
 func FuzzBinaryParameter(f *testing.F) {
 	var all []value.Type
-	for k := value.Bool; k < value.Array; k++ {
+	for _, k := range value.ScalarKinds() {
 		all = append(all, value.Of(k))
 	}
 	for s := texttype.Type(1); s.Valid(); s++ {
@@ -32,6 +32,7 @@ func FuzzBinaryParameter(f *testing.F) {
 		for _, text := range []string{
 			"1", "2026-03-04 05:06:07+02", "a0eebc999c0b4ef8bb6d6bb9bd380a11", "10.0.0.0/8", "::1",
 			"08:00:2b:01:02:03", "(1,2)", "((1,2),(3,4))", "{1,2,3}", "<(1,2),3>",
+			"empty", "(1,5]", "{(,1),[3,4)}", "[2026-03-04,infinity]", "{[2026-03-04,)}",
 		} {
 			if d, err := value.Parse(text, typ); err == nil {
 				f.Add(uint8(i), encode(typ, d))

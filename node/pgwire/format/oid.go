@@ -29,6 +29,19 @@ var typeInfos = [value.NumKinds]typeInfo{
 	value.UUID:        {2950, 16, 2951},
 	value.JSONB:       {3802, -1, 3807},
 	value.Record:      {2249, -1, 2287},
+
+	value.Int4Range:      {3904, -1, 3905},
+	value.Int8Range:      {3926, -1, 3927},
+	value.NumRange:       {3906, -1, 3907},
+	value.DateRange:      {3912, -1, 3913},
+	value.TSRange:        {3908, -1, 3909},
+	value.TSTZRange:      {3910, -1, 3911},
+	value.Int4Multirange: {4451, -1, 6150},
+	value.Int8Multirange: {4536, -1, 6157},
+	value.NumMultirange:  {4532, -1, 6151},
+	value.DateMultirange: {4535, -1, 6155},
+	value.TSMultirange:   {4533, -1, 6152},
+	value.TSTZMultirange: {4534, -1, 6153},
 }
 
 // infoOf returns how a type is named on the wire.
@@ -48,7 +61,7 @@ func infoOf(t value.Type) typeInfo {
 		return typeInfo{oid: NamedOID(t.RowID()), size: -1}
 	case t.Kind == value.Array && t.Elem < value.NumKinds:
 		return typeInfo{oid: typeInfos[t.Elem].array, size: -1}
-	case t.Kind < value.Array || t.Kind == value.Record:
+	case t.Kind < value.NumKinds && t.Kind != value.Array:
 		return typeInfos[t.Kind]
 	}
 	return typeInfo{}
@@ -109,7 +122,7 @@ func TypeByOID(oid uint32) (t value.Type, ok bool) {
 	if oid > firstEnum && oid <= firstEnum+value.MaxEnum {
 		return value.Enum(int(oid - firstEnum)), true
 	}
-	for k := value.Bool; k < value.Array; k++ {
+	for _, k := range value.ScalarKinds() {
 		switch oid {
 		case typeInfos[k].oid:
 			return value.Of(k), true

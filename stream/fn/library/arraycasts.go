@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/fn"
+	"weir/stream/fn/ranges"
 	"weir/stream/fn/times"
 	"weir/stream/value"
 )
@@ -11,7 +12,7 @@ import (
 // allCasts returns the casts of scalars and of arrays.
 func allCasts() []*fn.Form {
 	casts := slices.Concat(castFunctions(), textCastFunctions(), floatCastFunctions(),
-		timeCastFunctions(), jsonCastFunctions(), declaredCasts())
+		timeCastFunctions(), jsonCastFunctions(), declaredCasts(), ranges.Casts())
 	return slices.Concat(casts, arrayCasts(times.WithInfinity(casts)), roundingCasts(),
 		domainFunctions())
 }

@@ -63,7 +63,7 @@ func castable(from, to fn.Shape, c castContext) bool {
 		return castable(fn.ElemOf(from), fn.ElemOf(to), c)
 	case to == value.Text:
 		return c >= assignmentCast
-	case from == value.Text:
+	case from == value.Text, from.IsRange() && to == from.MultirangeKind():
 		return c >= explicitCast
 	}
 	need, ok := castRules[[2]value.Kind{from, to}]

@@ -2,6 +2,7 @@ package library
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -65,10 +66,11 @@ func (f Function) Query(e fn.Example) string {
 // reference, pg_proc and tests are generated from it.
 func Catalog() []Function {
 	var out []Function
-	//weir:unordered the result is sorted below
-	for name, forms := range library.byName {
+	names := maps.Clone(library.ranges)
+	maps.Copy(names, library.byName)
+	for _, name := range slices.Sorted(maps.Keys(names)) {
 		f := Function{Name: name, Kind: Scalar}
-		for _, form := range forms {
+		for _, form := range slices.Concat(library.byName[name], library.ranges[name]) {
 			f.Forms = append(f.Forms, signature(form))
 			if form.About != nil {
 				f.About = merged(f.About, *form.About)

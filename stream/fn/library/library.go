@@ -11,6 +11,7 @@ import (
 	"weir/stream/fn/flink"
 	"weir/stream/fn/nested"
 	"weir/stream/fn/numbers"
+	"weir/stream/fn/ranges"
 	"weir/stream/fn/texts"
 	"weir/stream/fn/times"
 	"weir/stream/fn/volatile"
@@ -25,6 +26,7 @@ const Version = 0
 type table struct {
 	// rows has the overloads for arrays of records by name; see candidates.
 	rows     map[string][]*fn.Form
+	ranges   map[string][]*fn.Form // likewise those for ranges, multiranges and their arrays
 	byID     map[fn.Func]*fn.Form
 	byName   map[string][]*fn.Form
 	variants map[string][]*fn.Form // by prefixed name; not callable from SQL
@@ -36,7 +38,7 @@ var library = newTable(
 	fn.Under(fn.TopicComparisons, boolFunctions(), countFunctions(), compareFunctions()),
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
 	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(), flink.Functions(),
-	exactCompareFunctions(),
+	exactCompareFunctions(), ranges.Functions(),
 )
 
 // Find returns the overload with the given ID and the kinds of its arguments, or nil if there is
@@ -71,6 +73,7 @@ func newTable(families ...[]*fn.Form) *table {
 	t := &table{
 		byID: make(map[fn.Func]*fn.Form, size), byName: map[string][]*fn.Form{},
 		variants: map[string][]*fn.Form{}, rows: map[string][]*fn.Form{}, spelling: newSpelling(),
+		ranges: map[string][]*fn.Form{},
 	}
 	for _, fs := range families {
 		for _, f := range fs {
@@ -79,6 +82,9 @@ func newTable(families ...[]*fn.Form) *table {
 			t.byID[id] = f
 			if !f.Hidden && overRows(f) {
 				t.rows[f.Name] = append(t.rows[f.Name], f)
+			} else if !f.Hidden && overRanges(f) {
+				t.ranges[f.Name] = append(t.ranges[f.Name], f)
+				t.learn(f)
 			} else if !f.Hidden {
 				t.byName[f.Name] = append(t.byName[f.Name], f)
 				t.learn(f)
@@ -138,9 +144,12 @@ func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 // named returns the overloads of a function or of a variant.
 func (t *table) named(name string) []*fn.Form {
 	if forms := t.byName[name]; forms != nil {
-		if rows := t.rows[name]; rows != nil && rows[0].Variadic {
-			return slices.Concat(forms, rows)
+		if more := t.ranges[name]; more != nil && more[0].Variadic {
+			return slices.Concat(forms, t.rows[name], more)
 		}
+		return forms
+	}
+	if forms := t.ranges[name]; forms != nil {
 		return forms
 	}
 	return t.variants[name]

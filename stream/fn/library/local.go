@@ -77,7 +77,7 @@ func DependenceOf(id fn.Func, args []value.Type, result value.Type) (d Dependenc
 		for _, t := range args {
 			d.Aspects |= t.OutputAspects()
 		}
-		if writesJSON(f) {
+		if writesJSON(f) && !slices.ContainsFunc(args, value.Type.HoldsRanges) {
 			d.Aspects &^= value.DateOutput
 		}
 	}

@@ -257,13 +257,18 @@ func reachable(all []*fn.Form, kinds []fn.Shape) []*fn.Form {
 		ok := true
 		for i, k := range kinds {
 			ok = ok && (k == value.Null || k == f.Arg(i) || f.TakesAny(i) ||
-				castable(k, f.Arg(i), implicitCast) && !(f.ExactArrays && fn.IsArray(k)))
+				castable(k, f.Arg(i), implicitCast) && !takesNoCast(f, k))
 		}
 		if ok {
 			out = append(out, f)
 		}
 	}
 	return out
+}
+
+// takesNoCast reports whether f takes an argument of shape k only without a cast.
+func takesNoCast(f *fn.Form, k fn.Shape) bool {
+	return f.ExactArrays && (fn.IsArray(k) || slices.ContainsFunc(f.Args, value.Kind.Ranged))
 }
 
 // best keeps the candidates with the highest score.
@@ -371,6 +376,9 @@ func narrowSame(cands []*fn.Form, kinds []fn.Shape) []*fn.Form {
 func category(k fn.Shape) byte {
 	if fn.IsArray(k) {
 		return 'A'
+	}
+	if k.Ranged() {
+		return 'R'
 	}
 	switch k {
 	case value.Record:

@@ -10,10 +10,20 @@ import (
 // overRows reports whether f takes or returns an array of records.
 func overRows(f *fn.Form) bool { return f.Result == fn.Rows || slices.Contains(f.Args, fn.Rows) }
 
-// candidates returns the overloads among which a call is resolved. Those for arrays of records take
-// part only if an argument calls for them, so that untyped arguments resolve as in protocol
-// version 3, which lacks them. The binder builds ARRAY[...] of records by itself.
+// overRanges reports whether f takes or returns a range, a multirange or an array of them.
+func overRanges(f *fn.Form) bool { return ranged(f.Result) || slices.ContainsFunc(f.Args, ranged) }
+
+func ranged(s fn.Shape) bool { return fn.ElemOf(s).Ranged() }
+
+// candidates returns the overloads among which a call is resolved. Those for arrays of records and
+// for ranges take part only if an argument or the name calls for them, so that untyped arguments
+// resolve as in protocol version 3, which lacks them. The binder builds ARRAY[...] of records by
+// itself.
 func (t *table) candidates(name string, kinds []fn.Shape) []*fn.Form {
+	more := t.ranges[name]
+	if more != nil && (slices.ContainsFunc(kinds, ranged) || more[0].Result.String() == name) {
+		return slices.Concat(t.byName[name], more)
+	}
 	if slices.Contains(kinds, fn.Rows) ||
 		name == "array_fill" && slices.Contains(kinds, value.Record) {
 		return slices.Concat(t.byName[name], t.rows[name])

@@ -7,13 +7,16 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/fn"
 	"weir/stream/fn/nested"
+	"weir/stream/fn/ranges"
 	"weir/stream/fn/texts"
 	"weir/stream/fn/times"
 	"weir/stream/value"
 )
 
 // setLibrary is never modified after initialisation.
-var setLibrary = newSetTable(seriesFunctions(), texts.Sets(), nested.Sets(), times.Sets())
+var setLibrary = newSetTable(
+	seriesFunctions(), texts.Sets(), nested.Sets(), times.Sets(), ranges.Sets(),
+)
 
 type setTable struct {
 	forms []*fn.SetForm

@@ -37,10 +37,10 @@ func Sets() []*fn.SetForm {
 // another.
 var pairsWork = fn.Work{Bytes: readJSON, Product: 500}
 
-// elementWork returns the cost of functions that compare array elements. jsonb elements and
-// records cost more, because each comparison parses them.
+// elementWork returns the cost of functions that compare array elements. jsonb elements,
+// ranges and records cost more, because each comparison parses them.
 func elementWork(k fn.Shape) fn.Work {
-	if k == value.JSONB || k == value.Record {
+	if k == value.JSONB || k == value.Record || k.Ranged() {
 		return fn.Work{Bytes: 4, Product: 60}
 	}
 	return fn.Work{Bytes: readArray}

@@ -1,5 +1,5 @@
 // Package join implements the incremental operators that have two inputs: equi-joins, band joins on
-// time, as-of joins, their outer, semi and anti forms, and the set operations.
+// time, joins on ranges, as-of joins, their outer, semi and anti forms, and the set operations.
 //
 // The joins are symmetric: each side's rows are stored, sorted by join key. With a and b the input
 // deltas, A and B the sums of all earlier deltas, and ' marking a value after the step, the output

@@ -21,6 +21,8 @@ type JoinSpec struct {
 	Timed    int
 	Band     *Band         // nil: none
 	Residual *expr.Program // over the columns of both sides; nil: true
+	// LeftAxis and RightAxis are set if only rows with overlapping spans can satisfy Residual.
+	LeftAxis, RightAxis *Axis
 	// KeepsRows is set if changes can arrive below the marks, so that no row is freed.
 	KeepsRows bool
 }
@@ -47,8 +49,8 @@ type pairing struct {
 func newPairing(s JoinSpec) pairing {
 	p := pairing{
 		op: s.Op, residual: s.Residual, timed: s.Timed, band: s.Band, keepsRows: s.KeepsRows,
-		left:  side{keys: s.LeftKeys, types: s.Left, time: -1},
-		right: side{keys: s.RightKeys, types: s.Right, time: -1},
+		left:  side{keys: s.LeftKeys, types: s.Left, time: -1, axis: s.LeftAxis},
+		right: side{keys: s.RightKeys, types: s.Right, time: -1, axis: s.RightAxis},
 		types: append(append([]value.Type{}, s.Left...), s.Right...),
 	}
 	if b := s.Band; b != nil {
@@ -146,6 +148,10 @@ func (p *pairing) other(flip bool) *side {
 // meet reads what the entries of a delta meet on the other side.
 func (p *pairing) meet(f *found, d operator.Keyed, other state.Version, flip bool, visit visitor) {
 	s := p.other(flip)
+	if s.axis != nil {
+		s.meetOverlapping(f, d, other, visit)
+		return
+	}
 	if p.band == nil {
 		s.meet(f, d, other, visit)
 		return

@@ -13,7 +13,7 @@ import (
 
 // side is one input of a join: a run of
 //
-//	[bucket of time ++] join key [++ time] ++ row -> weight [, matches]
+//	[bucket of time ++] join key [++ time or span] ++ row -> weight [, matches]
 //
 // The time is the column of a band, if the join has one. It orders the rows of a key, so that a
 // probe reads only those in reach; buckets before the key let whole ranges of time be freed at
@@ -22,6 +22,7 @@ type side struct {
 	keys    []int // join key columns, in the order of the encoding
 	time    int   // column of the band, -1: none
 	bucket  int64 // microseconds of a bucket, 0: none
+	axis    *Axis // nil unless the join is on ranges
 	bare    bool  // rows are not kept, only their weights by key
 	counted bool  // an entry also has the weight of what its row matches
 	types   []value.Type
@@ -66,6 +67,12 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 	if s.time >= 0 {
 		times, size = b.Cols[s.time], size+2*timeKeyBytes
 	}
+	var spans []Span
+	if s.axis != nil {
+		spans, size = s.axis.Spans(b, ctx.Env), size+spanKeyBytes
+		ctx.Afford(0) // an operand that has run out of budget has no valid span
+		ctx.Parse(b, 1)
+	}
 	k := operator.Keyed{
 		Batch: b, Entries: ctx.ReuseEntries(s.scratch, b.Len, size), Cuts: make([]uint32, 0, b.Len),
 	}
@@ -84,6 +91,9 @@ func (s *side) sort(ctx *operator.Context, b *batch.Batch) operator.Keyed {
 		k.Cuts = append(k.Cuts, uint32(len(k.Entries.Arena)-start))
 		if times != nil {
 			k.Entries.Arena = row.AppendKeyColumn(k.Entries.Arena, times, i)
+		}
+		if spans != nil {
+			k.Entries.Arena = appendSpan(k.Entries.Arena, spans[i].level(), spans[i])
 		}
 		if !s.bare {
 			k.Entries.Arena = rows.Append(k.Entries.Arena, i)

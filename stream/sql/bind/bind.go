@@ -520,6 +520,10 @@ var insteadOf = map[string]string{
 
 // unknownStatement returns the error for an unsupported statement, named by its first words.
 func (b *binder) unknownStatement() error {
+	if _, ok := b.raw.Tree.(*ast.CreateRangeStmt); ok && b.rules.Supports(feature.Ranges) {
+		return b.unsupported(b.raw.Offset, "CREATE TYPE ... AS RANGE is",
+			"Use a built-in range type, such as numrange, or a domain over it.")
+	}
 	words := strings.FieldsFunc(strings.ToUpper(b.raw.Canonical), func(r rune) bool {
 		return !unicode.IsLetter(r)
 	})

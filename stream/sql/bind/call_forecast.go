@@ -12,10 +12,11 @@ import (
 )
 
 // callsAggregate reports whether f calls an aggregate function. The names of the forecasting
-// functions were free in earlier releases, so a user's function keeps every call that it could
-// have: one with neither the syntax of an aggregate nor the schema pg_catalog.
+// and range aggregates were free in earlier releases, so a user's function keeps every call that it
+// could have: one with neither the syntax of an aggregate nor the schema pg_catalog.
 func (b *binder) callsAggregate(f *ast.FuncCall, name string) bool {
-	if def := aggregates.Forecast(name); def == nil || !b.knows(def.Since) {
+	if def := library.AggregateNamed(name); def == nil || !b.knows(def.Since) ||
+		!def.Forecast && !aggregatesRanges(name) {
 		return b.isAggregate(name)
 	}
 	return f.Over != nil || HasItems(f.AggOrder) || !parse.IsNil(f.AggFilter) ||

@@ -116,6 +116,9 @@ func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scala
 	if s, ok, err := b.functionCast(f, name, c); ok {
 		return s, err
 	}
+	if s, ok, err := b.rangeCall(f, name, c); ok {
+		return s, err
+	}
 	if s, ok, err := b.modelCall(f, name, c); ok {
 		return s, err
 	}

@@ -21,7 +21,8 @@ import (
 // functions cannot share it, because the kind of a call is chosen before its arguments are bound.
 func (b *binder) isBuiltin(name string) bool {
 	call := ast.NewFuncCall(ast.NewNodeList(ast.NewString(name)), nil, 0)
-	return library.Has(name) || b.isSet(call) || b.isAggregate(name) || windows.ByName(name) != nil ||
+	return library.Has(name) || b.isSet(call) || windows.ByName(name) != nil ||
+		b.isAggregate(name) && !aggregatesRanges(name) ||
 		calledName(call) != name || b.jsonName(call) != "" ||
 		strings.HasPrefix(name, "regr_") || slices.Contains(castNames, name)
 }

@@ -222,11 +222,13 @@ func (b *binder) noLanguage(name string) error {
 func (b *binder) checkNotBuiltin(f *catalog.Function) error {
 	types := argumentTypes(f)
 	_, casts, _, err := library.Resolve(f.Name, types)
-	exact := err == nil
+	k, _ := value.KindByName(f.Name)
+	exact := err == nil && !k.Ranged() // see rangeCall
 	for i := range casts {
 		exact = exact && casts[i] == types[i]
 	}
-	aggregate := aggregates.ByName(f.Name) != nil || !b.rules.Has(legacy.JSONAggregatesNotReserved) &&
+	def := aggregates.ByName(f.Name)
+	aggregate := def != nil && !aggregatesRanges(def.Name) || !b.rules.Has(legacy.JSONAggregatesNotReserved) &&
 		(f.Name == "json_agg" || f.Name == "json_object_agg")
 	switch f.Name {
 	case "now", "transaction_timestamp", "statement_timestamp", "tumble", "hop", "cumulate",

@@ -180,7 +180,7 @@ func (b *binder) localJSON(args []scalar) (out []scalar, err error) {
 	out = slices.Clone(args)
 	for i, s := range args {
 		k := s.typ().Kind
-		if k != value.TimestampTZ && k != value.Interval && k != value.Bytea ||
+		if k != value.TimestampTZ && k != value.Interval && k != value.Bytea && !k.Ranged() ||
 			!(b.followsSession() && b.rules.Supports(feature.SessionZones)) &&
 				b.opts.Settings.Only(s.typ().OutputAspects()) == (value.Settings{}) {
 			continue

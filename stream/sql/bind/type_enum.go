@@ -53,7 +53,8 @@ func (b *binder) hidesEnum(name string) bool {
 	}
 	_, alias := typeAliases[name]
 	_, flink := flinkTypes[name]
-	return isBuiltinType(name) || (alias || flink) && b.inStoredText()
+	_, ranged := b.rangeKind(name)
+	return isBuiltinType(name) || (alias || flink || ranged) && b.inStoredText()
 }
 
 // isBuiltinType reports whether pg_catalog has a type of that name.

@@ -77,6 +77,9 @@ func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
 		k, ok = alias.kind, true
 	}
 	if !ok {
+		k, ok = b.rangeKind(name)
+	}
+	if !ok {
 		return value.Type{}, b.errorf(at, stateNoObject, "type %q does not exist", name)
 	}
 	return b.withTypmod(value.Type{Kind: k}, name, t)

@@ -373,6 +373,9 @@ func zeroOf(t value.Type) (expr.Expr, bool) {
 	if t.Kind == value.Record { // a row of NULLs is a value
 		return expr.Const{D: value.NewRecord(make([]value.Datum, len(t.RecordFields()))), T: t}, true
 	}
+	if t.Kind.Ranged() {
+		return expr.Const{D: value.FromRanges(t.Kind, nil), T: t}, true
+	}
 	d, err := value.Parse(zeroTexts[t.Kind], t)
 	return expr.Const{D: d, T: t}, err == nil
 }

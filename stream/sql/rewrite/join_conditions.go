@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 )
 
@@ -19,9 +20,27 @@ func (r rewriter) joinConditions(n plan.Node) plan.Node {
 			return r.takeFilter(n, j)
 		}
 	case *plan.Join:
-		return r.splitResidual(n)
+		return rangeTestFirst(r.splitResidual(n))
 	}
 	return n
+}
+
+// rangeTestFirst moves a test of ranges that cannot fail in front of the conditions that can, where
+// it spares the join from testing all pairs; see plan.Overlap.
+func rangeTestFirst(j *plan.Join) *plan.Join {
+	conds := residuals(j)
+	i := slices.IndexFunc(conds, func(c expr.Expr) bool {
+		return plan.IsRangeTest(c) && !expr.CanFail(c) && spans(c, plan.Width(j.Left))
+	})
+	if i <= 0 || j.Overlap() != nil {
+		return j
+	}
+	c := *j
+	c.Residual = conjunction(slices.Concat(conds[i:i+1], conds[:i], conds[i+1:]))
+	if c.Overlap() == nil || len(conds) > fn.MaxArgs {
+		return j
+	}
+	return &c
 }
 
 // takeFilter moves the whole filter, so that its conditions stay in their order and fail for the
@@ -72,7 +91,7 @@ func conjunction(conds []expr.Expr) expr.Expr {
 	return &expr.And{Args: conds}
 }
 
-func (r rewriter) splitResidual(j *plan.Join) plan.Node {
+func (r rewriter) splitResidual(j *plan.Join) *plan.Join {
 	if j.Residual == nil {
 		return j
 	}

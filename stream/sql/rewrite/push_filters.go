@@ -34,17 +34,7 @@ func (r rewriter) pushFilters(n plan.Node) plan.Node {
 	return filtered(r.below(f.Input, down), stay)
 }
 
-func conjuncts(e expr.Expr) []expr.Expr {
-	a, ok := e.(*expr.And)
-	if !ok {
-		return []expr.Expr{e}
-	}
-	var out []expr.Expr
-	for _, c := range a.Args {
-		out = append(out, conjuncts(c)...)
-	}
-	return out
-}
+func conjuncts(e expr.Expr) []expr.Expr { return plan.Conjuncts(e) }
 
 // filtered puts conditions over a node, pushing them further if they can go.
 func filtered(n plan.Node, conds []expr.Expr) plan.Node {

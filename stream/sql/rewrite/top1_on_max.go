@@ -117,7 +117,7 @@ func inexact(t value.Type) bool {
 	case value.Numeric:
 		return t.Precision == 0
 	case value.Interval, value.Float4, value.Float8, value.Array,
-		value.Record:
+		value.Record, value.NumRange, value.NumMultirange:
 		return true
 	}
 	return false

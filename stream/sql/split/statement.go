@@ -157,7 +157,7 @@ func (s *splitter) base(r *catalog.Relation, st statement) error {
 		return fmt.Errorf("%s is %s here, but %s in an earlier relation: give it one type",
 			quote(s.By), t, s.keyType)
 	}
-	if t.Read() || slices.Contains([]value.Kind{
+	if t.Read() || t.Kind.Ranged() || slices.Contains([]value.Kind{
 		value.Float4, value.Float8, value.Time, value.Interval, value.JSONB, value.Array, value.Record,
 	}, t.Kind) {
 		return fmt.Errorf("rows cannot be routed by a value of type %s: split by another column", t)

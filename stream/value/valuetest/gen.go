@@ -26,7 +26,7 @@ func Type(t *rapid.T, label string) value.Type {
 func typeWithin(t *rapid.T, label string, depth int) value.Type {
 	kinds := Kinds()
 	if depth == 0 {
-		kinds = kinds[:value.Record-value.Bool]
+		kinds = append(value.ScalarKinds(), value.Array)
 	}
 	ty := value.Of(rapid.SampledFrom(kinds).Draw(t, label))
 	if ty.Kind == value.Record {
@@ -42,7 +42,7 @@ func typeWithin(t *rapid.T, label string, depth int) value.Type {
 		return ty
 	}
 	if ty.Kind == value.Array {
-		elem := rapid.SampledFrom(Kinds()[:value.Array-value.Bool]).Draw(t, label+" element")
+		elem := rapid.SampledFrom(value.ScalarKinds()).Draw(t, label+" element")
 		ty.Elem = elem
 	}
 	if (ty.Kind == value.Numeric || ty.Elem == value.Numeric) && rapid.Bool().Draw(t, "modifier") {
@@ -168,6 +168,9 @@ func Float(t *rapid.T, label string) float64 {
 }
 
 func byteValue(t *rapid.T, k value.Kind, label string) value.Datum {
+	if k.Ranged() {
+		return ranges(t, k, label)
+	}
 	switch k {
 	case value.UUID:
 		return value.NewBytes(k, rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, label))
@@ -184,4 +187,30 @@ func byteValue(t *rapid.T, k value.Kind, label string) value.Datum {
 	}
 	return value.NewText(rapid.StringOfN(rapid.RuneFrom([]rune("abAB %_\\é0")), 0, 6, -1).
 		Draw(t, label))
+}
+
+// ranges draws a range or a multirange.
+func ranges(t *rapid.T, k value.Kind, label string) value.Datum {
+	count := 1
+	if k.IsMultirange() {
+		count = rapid.IntRange(0, 3).Draw(t, label+" ranges")
+	}
+	var all []value.Range
+	for range count {
+		var bounds [2]value.Bound
+		for i := range bounds {
+			if rapid.IntRange(0, 5).Draw(t, label+" bounded") > 0 {
+				bounds[i].Value = Datum(t, value.Of(k.Subtype()), label+" bound")
+			}
+			bounds[i].Inclusive = rapid.Bool().Draw(t, label+" inclusive")
+		}
+		d, err := value.NewRange(k, bounds[0], bounds[1])
+		if err != nil {
+			d, err = value.NewRange(k, bounds[1], bounds[0])
+		}
+		if err == nil { // the greatest integer cannot be included
+			all = append(all, value.Ranges(d)...)
+		}
+	}
+	return value.FromRanges(k, value.UniteRanges(all))
 }

@@ -1,0 +1,4 @@
+package feature
+
+// Ranges: there are range and multirange types, with their functions and aggregates.
+const Ranges Since = 4
