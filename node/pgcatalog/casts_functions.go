@@ -118,10 +118,12 @@ func ioFunctions(first int) (out []row) {
 	modifier := []int{oid, OID(value.Of(small))}
 	addAll("array_", anyArray, modifier...)
 	addAll("enum_", anyEnum, oid)
+	addAll("range_", anyRange, modifier...)
+	addAll("multirange_", anyMultirange, modifier...)
 	for _, r := range builtinTypes() {
 		stem := strings.TrimSuffix(r["typinput"].(string), "in")
 		switch stem {
-		case "array_":
+		case "array_", "range_", "multirange_":
 		case "record_", "numeric_", "varchar", "bpchar", "varbit_", "interval_", "time_", "timetz_",
 			"timestamp_", "timestamptz_":
 			addAll(stem, r["oid"].(int), modifier...)

@@ -24,6 +24,7 @@ var absentTypes = map[string]struct{ oid, array int }{
 	"anyenum": {anyEnum, 0}, "tsvector": {3614, 3643}, "tsquery": {3615, 3645},
 	"regconfig": {3734, 3735}, "event_trigger": {3838, 0}, "jsonpath": {4072, 4073},
 	"regnamespace": {4089, 4090}, "regrole": {4096, 4097}, "xid8": {5069, 271},
+	"anyrange": {anyRange, 0}, "anymultirange": {anyMultirange, 0},
 }
 
 const cstringType, internalType, anyEnum = 2275, 2281, 3500

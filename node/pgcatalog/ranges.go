@@ -2,6 +2,9 @@ package pgcatalog
 
 import "weir/stream/value"
 
+// The OIDs of PostgreSQL's pseudo-types for ranges.
+const anyRange, anyMultirange = 3831, 4537
+
 // rangeSupport has the operator class of each range type's subtype, and whether the type has a
 // canonical function.
 var rangeSupport = map[value.Kind]struct {

@@ -3,6 +3,7 @@ package expr_test
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -25,12 +26,18 @@ func TestDeclaredWork(t *testing.T) {
 			listed[id] = work
 		}
 	}
-	for _, id := range library.Functions() {
-		f, _ := library.Find(id)
-		if got := workWords(f); got != listed[string(id)] {
-			t.Errorf("%s\t%s\nbut version 2 has %q", id, got, listed[string(id)])
+	var ids []string
+	subtype := regexp.MustCompile(`(?:int4|int8|num|date|ts|tstz)((?:multi)?range)`)
+	for _, overload := range library.Functions() {
+		f, _ := library.Find(overload)
+		id := subtype.ReplaceAllString(string(overload), "*$1")
+		if got := workWords(f); got != listed[id] {
+			t.Errorf("%s\t%s\nbut version 2 has %q", id, got, listed[id])
 		}
-		delete(listed, string(id))
+		ids = append(ids, id)
+	}
+	for _, id := range ids {
+		delete(listed, id)
 	}
 	for _, f := range aggregates.All() {
 		id, got := "aggregate "+f.Name, fmt.Sprintf("row=%d result=%d", f.Work.Row, f.Work.Result)

@@ -19,7 +19,7 @@ import (
 var (
 	diffSeed  = flag.Uint64("diff.seed", 1, "seed of the expressions asked of PostgreSQL")
 	diffOnly  = flag.String("diff.only", "", "ask only for functions of these names, with commas")
-	diffCount = flag.Int("diff.n", longtest.Choose(2000, 8000), "expressions to ask PostgreSQL")
+	diffCount = flag.Int("diff.n", longtest.Choose(4000, 12000), "expressions to ask PostgreSQL")
 )
 
 // pools are texts that literals of a kind are read from; some are refused.
@@ -135,6 +135,9 @@ func askedFor(fn expr.Func) bool {
 
 // literalText draws the text of a literal of type t; some are refused.
 func literalText(r *rand.Rand, t value.Type) string {
+	if t.Kind.Ranged() {
+		return rangeText(r, t.Kind)
+	}
 	if t.Kind != value.Array {
 		return pools[t.Kind][r.IntN(len(pools[t.Kind]))]
 	}
@@ -150,6 +153,24 @@ func literalText(r *rand.Rand, t value.Type) string {
 		}
 	}
 	return "{" + strings.Join(parts, ",") + "}"
+}
+
+// rangeText draws a range or a multirange with few different bounds, so that they often coincide.
+func rangeText(r *rand.Rand, k value.Kind) string {
+	if k.IsMultirange() {
+		parts := make([]string, r.IntN(4))
+		for i := range parts {
+			parts[i] = rangeText(r, k.RangeKind())
+		}
+		return "{" + strings.Join(parts, ", ") + "}"
+	}
+	bounds := []string{"", "-3", "0", "1", "2", "7", ""}
+	if k >= value.DateRange {
+		bounds = []string{"", "1999-12-31", "2024-02-28", "2024-02-29", "2024-03-01 10:00", ""}
+	}
+	lower := r.IntN(len(bounds) - 1)
+	upper := max(1, lower+r.IntN(len(bounds)-lower))
+	return string("[("[r.IntN(2)]) + bounds[lower] + "," + bounds[upper] + string("])"[r.IntN(2)])
 }
 
 // randomTerm draws an expression of type k.

@@ -21,6 +21,15 @@ var pgTypes = map[uint32]string{
 	1009: "text[]", 1021: "float4[]", 1022: "float8[]", 1182: "date[]", 1183: "time[]",
 	1115: "timestamp[]", 1185: "timestamptz[]", 1187: "interval[]", 1231: "numeric[]",
 	2951: "uuid[]", 3807: "jsonb[]",
+	3904: "int4range", 3905: "int4range[]", 3926: "int8range", 3927: "int8range[]",
+	3906: "numrange", 3907: "numrange[]", 3912: "daterange", 3913: "daterange[]",
+	3908: "tsrange", 3909: "tsrange[]", 3910: "tstzrange", 3911: "tstzrange[]",
+	4451: "int4multirange", 6150: "int4multirange[]",
+	4536: "int8multirange", 6157: "int8multirange[]",
+	4532: "nummultirange", 6151: "nummultirange[]",
+	4535: "datemultirange", 6155: "datemultirange[]",
+	4533: "tsmultirange", 6152: "tsmultirange[]",
+	4534: "tstzmultirange", 6153: "tstzmultirange[]",
 }
 
 // askPostgres evaluates t there.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"math"
 	"strings"
+	"slices"
 	"testing"
 
 	"weir/stream/row"
@@ -14,7 +15,7 @@ import (
 // fuzzTypes makes at most 8 column types of a fuzzer's bytes; numerics get modifiers, and bytes
 // from 0xF0 on are records of the types so far.
 func fuzzTypes(b []byte) []value.Type {
-	kinds := valuetest.Kinds()[:value.Record-value.Bool]
+	kinds := slices.Delete(valuetest.Kinds(), int(value.Record-1), int(value.Record))
 	var types []value.Type
 	for _, c := range b[:min(len(b), 8)] {
 		if c >= 0xF0 {

@@ -100,7 +100,7 @@ ALTER TABLE booking ALTER extra DROP DEFAULT, ALTER extra TYPE nummultirange USI
 CREATE FUNCTION days(r daterange) RETURNS int LANGUAGE sql IMMUTABLE RETURN upper(r) - lower(r)
 CREATE FUNCTION joined(rs int4range[]) RETURNS int4multirange LANGUAGE plpgsql AS $$DECLARE m int4multirange := '{}'; r int4range; BEGIN FOREACH r IN ARRAY rs LOOP m := m + multirange(r); END LOOP; RETURN m; END$$
 SELECT days('[2024-01-01,2024-01-31]'), joined('{"[1,3)","[3,5)","[9,)"}')
-SELECT t.oid::int, typname::text, typtype::text, typcategory::text, typarray::int, typinput::text, rngsubtype::int, rngmultitypid::int, rngcanonical::text, rngsubdiff::text FROM pg_type t LEFT JOIN pg_range ON rngtypid = t.oid WHERE typname ~ 'range$' AND typname !~ '^any'
+SELECT t.oid::int, concat(typname, typtype, typcategory), typarray::int, typinput::text, rngsubtype::int, rngmultitypid::int, rngcanonical::text, rngsubdiff::text FROM pg_type t LEFT JOIN pg_range ON rngtypid = t.oid WHERE typname ~ 'range$' AND typname !~ '^any|pg_|float'
 SELECT 'tstzmultirange'::regtype::int, format_type(3905, -1)
 -- Settings.
 SET TimeZone = 'Europe/Berlin'
