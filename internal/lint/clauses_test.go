@@ -29,7 +29,7 @@ var unreadFields = map[string]string{
 		AlterOwnerStmt.Relation AlterRoleStmt.Action AlterTableCmd.Num CTECycleClause.*
 		CTESearchClause.* Constraint.Exclusions Constraint.AccessMethod Constraint.WhereClause
 		DefElem.Defaction IndexElem.Opclassopts PartitionBoundSpec.* PartitionSpec.*
-		SQLValueFunction.TypeMod SortBy.UseOp TransactionStmt.Gid`,
+		SQLValueFunction.TypeMod SortBy.UseOp TransactionStmt.Gid CreateRangeStmt.*`,
 	"another field, or another package, has the same": `
 		Constraint.InitiallyValid CreateRoleStmt.StmtType CreateTableAsStmt.IsSelectInto
 		FuncCall.Funcformat ObjectWithArgs.ObjfuncArgs UnlistenStmt.Conditionname`,

@@ -181,7 +181,8 @@ func TestOwnFunctionsAreListed(t *testing.T) {
 	for name, want := range map[string]string{
 		"array_length": "f[2277 23]->23 ", "bit_and": "a[21]->21 a[23]->23 a[20]->20 ",
 		"lag": "w[2283]->2283 w[2283 23]->2283 w[2283 23 2283]->2283 ", "every": "a[16]->16 ",
-		"unnest": "f[2277]->2283 ", "row_number": "w[]->20 ",
+		"row_number": "w[]->20 ", "unnest": "f[2277]->2283 f[4451]->3904 f[4536]->3926 f[4532]->3906 " +
+			"f[4535]->3912 f[4533]->3908 f[4534]->3910 ",
 	} {
 		if got[name] != want {
 			t.Errorf("%s: %s, not %s", name, got[name], want)

@@ -46,6 +46,16 @@ func extremes(t *testing.T, ty value.Type) (out []value.Datum) {
 		for _, n := range []int64{0, lo, lo + 1, hi - 1, hi, max(lo, -1), 1} {
 			out = append(out, value.NewInt(k, n))
 		}
+	case k.Ranged():
+		rs := []value.Datum{value.FromRanges(k.RangeKind(), nil)}
+		for _, d := range append(extremes(t, value.Of(k.Subtype())), value.NullDatum) {
+			if r, err := value.NewRange(k.RangeKind(), value.Bound{Value: d}, value.Bound{}); err == nil {
+				rs = append(rs, r)
+			}
+		}
+		for _, r := range rs {
+			out = append(out, value.FromRanges(k, value.Ranges(r)))
+		}
 	case k == value.Numeric:
 		nines := strings.Repeat("9", 38)
 		parse("0", nines, "-"+nines, "0."+nines, "-1e-38", "0.5")

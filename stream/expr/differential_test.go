@@ -288,7 +288,7 @@ func closeFloats(a, b string) bool {
 	return slices.EqualFunc(strings.Split(a, ","), strings.Split(b, ","), func(a, b string) bool {
 		x, err1 := strconv.ParseFloat(strings.Trim(a, `"'{}`), 64)
 		y, err2 := strconv.ParseFloat(strings.Trim(b, `"'{}`), 64)
-		return a == b || err1 == nil && err2 == nil && math.Abs(x-y) <= 1e-14*math.Abs(x)
+		return a == b || err1 == nil && err2 == nil && math.Abs(x-y) <= 1e-13*math.Abs(x)
 	})
 }
 

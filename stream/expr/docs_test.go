@@ -38,9 +38,9 @@ var topicNotes = map[fn.Topic]string{
 		"`x op ANY (array)` and `x op ALL (array)` apply an operator to x and each element.",
 	fn.TopicTimes: "Like `now()`, `current_date`, `localtime`, `localtimestamp` and " +
 		"`statement_timestamp()` are based on\nthe block time.",
-	fn.TopicRanges: "[Ranges](ranges.md) also have `lower`, `upper`, `unnest`, `range_agg`, " +
-		"`range_intersect_agg`, the comparisons,\nand the operators `@>`, `<@`, `&&`, `<<`, `>>`, " +
-		"`+`, `*` and `-`, which are listed in other sections.",
+	fn.TopicRanges: "Other sections list what [ranges](ranges.md) share with other types: `lower` " +
+		"and `upper` (the bounds), `@>`, `<@`, `&&`,\n`<<` and `>>` (entirely before and after), " +
+		"`+`, `*` and `-` (union, intersection and difference), `unnest` and the aggregates.",
 	fn.TopicJSON: "Functions that PostgreSQL provides for both json and jsonb are listed under " +
 		"their\n" +
 		"jsonb names. The json names, such as `json_build_object`, are also available.",

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"math"
 	"strings"
-	"slices"
 	"testing"
 
 	"weir/stream/row"
@@ -15,7 +14,7 @@ import (
 // fuzzTypes makes at most 8 column types of a fuzzer's bytes; numerics get modifiers, and bytes
 // from 0xF0 on are records of the types so far.
 func fuzzTypes(b []byte) []value.Type {
-	kinds := slices.Delete(valuetest.Kinds(), int(value.Record-1), int(value.Record))
+	kinds := valuetest.Kinds()[:value.Record-value.Bool]
 	var types []value.Type
 	for _, c := range b[:min(len(b), 8)] {
 		if c >= 0xF0 {

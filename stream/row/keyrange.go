@@ -3,9 +3,9 @@ package row
 import "weir/stream/value"
 
 // A range in a key is endRanges if it is empty, and otherwise its two bounds. A bound is its value
-// with the tag of a column, then 0 or 1: the 1 marks an exclusive lower or an inclusive upper bound.
-// A missing lower bound is tagUnbounded, and a missing upper bound tagNull. A multirange is its
-// ranges, then endRanges.
+// with the tag of a column, then 0 or 1: the 1 marks an exclusive lower or an inclusive upper
+// bound. A missing lower bound is tagUnbounded, and a missing upper bound tagNull. A multirange is
+// its ranges, then endRanges.
 const (
 	endRanges    = 0x01
 	tagUnbounded = 0x02

@@ -38,8 +38,8 @@ func FuzzRanges(f *testing.F) {
 
 // TestRangeBoundsReadLikeTheirSubtype covers the fast path for dates and timestamps.
 func TestRangeBoundsReadLikeTheirSubtype(t *testing.T) {
-	shape := rapid.StringMatching(
-		`(0000|0001|1969|2023|2024)-[01][0-3]-[0-3][019]( [02][034]:[056]0:[056]0(\.[059]{0,7})?)?(\+00)?`)
+	shape := rapid.StringMatching(`(0000|0001|1969|2023|2024)-[01][0-3]-[0-3][019]` +
+		`( [02][034]:[056]0:[056]0(\.[059]{0,7})?)?(\+00)?`)
 	rapid.Check(t, func(t *rapid.T) {
 		for _, k := range []value.Kind{value.DateRange, value.TSRange, value.TSTZRange} {
 			text := shape.Draw(t, "bound")

@@ -67,8 +67,8 @@ func (s Settings) OutputJSON(d Datum) Datum {
 	}, true)
 }
 
-// replace applies f to the values that the settings affect. If json is set, f maps floats to floats,
-// and DateStyle affects only ranges.
+// replace applies f to the values that the settings affect. If json is set, f maps floats to
+// floats, and DateStyle affects only ranges.
 func (s Settings) replace(d Datum, f func(Datum) Datum, json bool) Datum {
 	affects := func(k Kind) bool {
 		a := Of(k).OutputAspects()

@@ -29,18 +29,18 @@ const (
 
 // The kinds of ranges and multiranges; see range.go.
 const (
-	Int4Range Kind = 19 + iota
-	Int8Range
-	NumRange
-	DateRange
-	TSRange
-	TSTZRange
-	Int4Multirange
-	Int8Multirange
-	NumMultirange
-	DateMultirange
-	TSMultirange
-	TSTZMultirange
+	Int4Range      Kind = 19
+	Int8Range      Kind = 20
+	NumRange       Kind = 21
+	DateRange      Kind = 22
+	TSRange        Kind = 23
+	TSTZRange      Kind = 24
+	Int4Multirange Kind = 25
+	Int8Multirange Kind = 26
+	NumMultirange  Kind = 27
+	DateMultirange Kind = 28
+	TSMultirange   Kind = 29
+	TSTZMultirange Kind = 30
 )
 
 // Type is a SQL type with its modifier.

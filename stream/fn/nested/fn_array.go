@@ -255,7 +255,7 @@ func arraySets(k fn.Shape) []*fn.Form {
 				in := memberTest(elemsOf(a[0]))
 				return value.NewBool(slices.ContainsFunc(elemsOf(a[1]), in)), nil
 			}, ak, ak).Safe().Matching().Infix("&&").OnlyOperator().
-			Describe("Tests whether two arrays have an element in common.",
+			Describe("Tests whether two arrays or ranges have an element in common.",
 				"ARRAY[1, 4, 3] && ARRAY[2, 1]", "t"),
 	}
 }

@@ -106,12 +106,12 @@ func jsonTests() []*fn.Form {
 		fn.Define("contains", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return contains(a[0], a[1])
 		}, j, j).Safe().Costs(pairsWork).Infix("@>").OnlyOperator().
-			Describe("Tests whether the first array or jsonb contains the second.",
+			Describe("Tests whether the first array, range or jsonb contains the second.",
 				`'{"a": 1, "b": 2}'::jsonb @> '{"b": 2}'::jsonb`, "t"),
 		fn.Define("contained", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return contains(a[1], a[0])
 		}, j, j).Safe().Costs(pairsWork).Infix("<@").OnlyOperator().
-			Describe("Tests whether the second array or jsonb contains the first.",
+			Describe("Tests whether the second array, range or jsonb contains the first.",
 				"ARRAY[2, 7] <@ ARRAY[1, 7, 4, 2, 6]", "t"),
 		fn.Define("jsonb_exists", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return value.NewBool(jsonExists(value.ReadJSON(a[0].S), a[1].S)), nil

@@ -227,9 +227,9 @@ func (b *binder) checkNotBuiltin(f *catalog.Function) error {
 	for i := range casts {
 		exact = exact && casts[i] == types[i]
 	}
-	def := aggregates.ByName(f.Name)
-	aggregate := def != nil && !aggregatesRanges(def.Name) || !b.rules.Has(legacy.JSONAggregatesNotReserved) &&
-		(f.Name == "json_agg" || f.Name == "json_object_agg")
+	aggregate := aggregates.ByName(f.Name) != nil && !aggregatesRanges(f.Name) ||
+		!b.rules.Has(legacy.JSONAggregatesNotReserved) &&
+			(f.Name == "json_agg" || f.Name == "json_object_agg")
 	switch f.Name {
 	case "now", "transaction_timestamp", "statement_timestamp", "tumble", "hop", "cumulate",
 		"session", "timezone":

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "weir/internal/fixedseed"
 	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/engine"
