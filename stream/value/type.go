@@ -31,6 +31,22 @@ const (
 	Record      Kind = 18 // a row as a value; a stored column needs a RowType
 )
 
+// The kinds of ranges and multiranges; see range.go.
+const (
+	Int4Range      Kind = 19
+	Int8Range      Kind = 20
+	NumRange       Kind = 21
+	DateRange      Kind = 22
+	TSRange        Kind = 23
+	TSTZRange      Kind = 24
+	Int4Multirange Kind = 25
+	Int8Multirange Kind = 26
+	NumMultirange  Kind = 27
+	DateMultirange Kind = 28
+	TSMultirange   Kind = 29
+	TSTZMultirange Kind = 30
+)
+
 // Type is a SQL type with its modifier.
 type Type struct {
 	Kind Kind
@@ -71,7 +87,8 @@ type IntervalValue struct {
 // Datum is one SQL value. Kind Null is SQL NULL; otherwise the field of the kind's class is set:
 // I for bool (0, 1), the integers, date (days), time, timestamp and timestamptz (microseconds);
 // D for numeric; F for the floats (NaN canonical, -0 kept out of keys); S for text, bytea, uuid
-// (16 bytes), jsonb (canonical text), arrays (NewArray) and records (NewRecord); V for interval.
+// (16 bytes), jsonb and ranges (canonical text), arrays (NewArray) and records (NewRecord); V for
+// interval.
 type Datum struct {
 	Kind Kind
 	I    int64
