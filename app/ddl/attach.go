@@ -56,7 +56,8 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	switch {
 	case merged, empty && !def.Versioned && l.Refers(def) && !(followed && few):
 		return d.adoptLoad(l, def, uniques, HintCopy, func() *tx.Reject {
-			return dml.CheckParents(d.s, d.s.Relation(def.ID), func(int) bool { return true })
+			all := func(*catalog.Reference) bool { return true }
+			return dml.CheckParents(d.s, d.s.Relation(def.ID), all)
 		})
 	case few:
 		return d.insertLoad(l, rel)

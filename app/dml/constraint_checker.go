@@ -17,7 +17,7 @@ import (
 	"weir/stream/value"
 )
 
-// Checker enforces the UNIQUE and FOREIGN KEY constraints that one statement touches.
+// Checker enforces the UNIQUE, EXCLUDE and FOREIGN KEY constraints that one statement touches.
 //
 // Each constraint has its own unit of entries, so that one lookup finds a conflicting row or the
 // children of a parent:
@@ -25,6 +25,7 @@ import (
 //	constraint  key                            value
 //	UNIQUE      the columns                    row keys, each prefixed with its length
 //	REFERENCES  the columns, then the row key  01
+//	EXCLUDE     see overlapGroup
 //
 // Columns longer than maxEntryBytes are hashed. A row with NULL in the columns has no entry, except
 // under NULLS NOT DISTINCT. Between transactions, a UNIQUE entry lists exactly one row.
@@ -208,10 +209,13 @@ func runCheck(s *writeset.State, c check) *tx.Reject {
 		return table.BudgetExceeded()
 	}
 	if u := rel.Def.UniqueBy(c.id); u != nil {
+		if u.Exclusion.Overlap != 0 {
+			return groupOf(s, rel.Def, u, c.vals).recheck()
+		}
 		if len(holders(s.ConstraintEntries(rel.Def, u.ID).Get(entryKey(c.vals)))) > 1 {
-			rej := uniqueViolation(rel.Def, u, c.vals)
+			rej := uniqueViolation(s, rel.Def, u, c.vals)
 			rej.Schema = s.Catalog().SchemaName(rel.Def.Schema)
-			return s.Conceal(rel.Def, rej)
+			return rej
 		}
 		return nil
 	}

@@ -17,7 +17,7 @@ func CheckChildren(s *writeset.State, parent uint32, rewritten func(column int) 
 	j := newChecker(s, false, nil)
 	for _, child := range s.Catalog().ReferredBy(parent) {
 		for _, f := range child.References {
-			if f.Parent != parent || !slices.ContainsFunc(f.To, rewritten) {
+			if f.Parent != parent || f.NotValid || !slices.ContainsFunc(f.To, rewritten) {
 				continue
 			}
 			f.Timing = catalog.Immediate

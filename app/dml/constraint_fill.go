@@ -26,7 +26,7 @@ func Fill(s *writeset.State, old *catalog.Relation, rel *replicated.Relation) *t
 		}
 	}
 	for i := range rel.Def.References {
-		if r := &rel.Def.References[i]; moved || old.Reference(r.ID) == nil {
+		if r := &rel.Def.References[i]; moved || needsValidation(old, r) {
 			f.references = append(f.references, r)
 		}
 	}
@@ -41,6 +41,13 @@ func Fill(s *writeset.State, old *catalog.Relation, rel *replicated.Relation) *t
 		f.uniques = nil
 	}
 	return f.scan(rel)
+}
+
+// needsValidation reports whether a foreign key is new since the definition old, or no longer NOT
+// VALID.
+func needsValidation(old *catalog.Relation, f *catalog.Reference) bool {
+	was := old.Reference(f.ID)
+	return was == nil || was.NotValid && !f.NotValid
 }
 
 // RefersToNewKey reports whether one of the foreign keys finds its parents through one of the
@@ -91,10 +98,19 @@ func (f *Filler) Row(key []byte, vals []value.Datum) *tx.Reject {
 		if at == nil {
 			continue
 		}
+		if u.Exclusion.Overlap != 0 {
+			if rej := f.fillRanges(u, key, picked); rej != nil {
+				return rej
+			}
+			continue
+		}
 		entries := f.s.ConstraintEntries(f.def, u.ID)
 		has := holders(entries.Get(at))
 		if len(has) == 1 && bytes.Equal(has[0], key) {
 			continue
+		}
+		if len(has) > 0 && u.Excludes() {
+			return f.exclusionFails(u, picked, picked)
 		}
 		if len(has) > 0 {
 			rej := tx.RejectSQL("23505", "could not create unique index "+strconv.Quote(u.Name))
@@ -107,13 +123,16 @@ func (f *Filler) Row(key []byte, vals []value.Datum) *tx.Reject {
 	}
 	for _, r := range f.references {
 		picked, nulls := pick(vals, r.Columns)
-		if nulls > 0 && (!r.Full || nulls == len(picked)) {
+		if nulls > 0 && (!r.Full || nulls == len(picked) || r.NotValid) {
 			continue
 		}
 		if nulls > 0 {
 			return partialNull(f.s, f.def, r, picked)
 		}
 		f.s.ConstraintEntries(f.def, r.ID).Set(append(entryKey(picked), key...), []byte{1})
+		if r.NotValid {
+			continue
+		}
 		if rej := runCheck(f.s, check{f.def.ID, r.ID, picked, false}); rej != nil {
 			return rej
 		}

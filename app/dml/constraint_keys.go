@@ -55,9 +55,14 @@ func (c *conditions) uniqueKey(
 func callsExhausted() *tx.Reject { return tx.RejectSQL(fn.ErrWork.SQLState, fn.ErrWork.Msg) }
 
 // uniqueViolation returns the rejection for a second row with the given values in a constraint.
-func uniqueViolation(def *catalog.Relation, u *catalog.Unique, picked []value.Datum) *tx.Reject {
+func uniqueViolation(
+	s *writeset.State, def *catalog.Relation, u *catalog.Unique, picked []value.Datum,
+) *tx.Reject {
+	if u.Excludes() {
+		return exclusionViolation(s, def, u, picked, picked)
+	}
 	keys, columns := keyColumns(def, u)
-	return replicated.UniqueViolation(keys, u.Name, columns, picked)
+	return s.Conceal(def, replicated.UniqueViolation(keys, u.Name, columns, picked))
 }
 
 // keyColumns returns, for messages, a relation whose columns are those of a constraint, and their

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
-	"slices"
 
 	"weir/app/replicated"
 	"weir/app/table"
@@ -26,14 +25,14 @@ const ParentWork = 4
 // CheckParents validates the foreign keys of a table that has adopted a load's rows and entries.
 // They could not be checked earlier, because parent rows can change until then. The entries are
 // sorted by parent, so a skip scan makes the work proportional to the number of parents rather than
-// rows. Only foreign keys with a changed column are checked.
+// rows. Only the foreign keys that due selects are checked.
 func CheckParents(
-	s *writeset.State, rel *replicated.Relation, changed func(column int) bool,
+	s *writeset.State, rel *replicated.Relation, due func(*catalog.Reference) bool,
 ) *tx.Reject {
 	ck := newChecker(s, false, nil)
 	for i := range rel.Def.References {
 		f := &rel.Def.References[i]
-		if !slices.ContainsFunc(f.Columns, changed) {
+		if !due(f) {
 			continue
 		}
 		if rej := ck.parents(rel, f); rej != nil {

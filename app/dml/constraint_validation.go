@@ -15,11 +15,14 @@ import (
 
 // Validation tracks constraints that were added to a table with more than table.StatementRows rows.
 // They apply to new rows immediately, while the existing rows are validated in key order over
-// several blocks. If a row violates one of them, all are removed again.
+// several blocks. If a row violates one of them, all are removed again, or become NOT
+// VALID again.
 type Validation struct {
 	Uniques, References []uint32 // constraint ids
 	Checks              []string // constraint names
 	NotNull             []int    // column indexes
+	// Declared names those of the checks and foreign keys that existed before, as NOT VALID.
+	Declared []string
 
 	Read  []byte     // last key validated; empty at the start
 	Fault *tx.Reject // the violation that removed the constraints, or nil
@@ -29,8 +32,9 @@ type Validation struct {
 // FaultBlocks is the number of blocks for which a failed validation can still be queried.
 const FaultBlocks = 1000
 
-// AddedConstraints returns the constraints that are in now but not in old, or nil if there are
-// none. CHECK and NOT NULL constraints are included only if rowChecks is set.
+// AddedConstraints returns the constraints that are in now but not in old, or NOT VALID only
+// there. It returns nil if there are none. CHECK and NOT NULL constraints are included only if
+// rowChecks is set.
 func AddedConstraints(old, now *catalog.Relation, rowChecks bool) *Validation {
 	c := &Validation{}
 	for _, u := range now.Uniques {
@@ -39,14 +43,20 @@ func AddedConstraints(old, now *catalog.Relation, rowChecks bool) *Validation {
 		}
 	}
 	for _, f := range now.References {
-		if old.Reference(f.ID) == nil {
-			c.References = append(c.References, f.ID)
+		if !needsValidation(old, &f) {
+			continue
+		}
+		if c.References = append(c.References, f.ID); old.Reference(f.ID) != nil {
+			c.Declared = append(c.Declared, f.Name)
 		}
 	}
 	for _, k := range now.Checks {
-		known := func(o catalog.Check) bool { return o.Name == k.Name }
-		if rowChecks && !slices.ContainsFunc(old.Checks, known) {
-			c.Checks = append(c.Checks, k.Name)
+		at := slices.IndexFunc(old.Checks, func(o catalog.Check) bool { return o.Name == k.Name })
+		if !rowChecks || at >= 0 && (k.NotValid || !old.Checks[at].NotValid) {
+			continue
+		}
+		if c.Checks = append(c.Checks, k.Name); at >= 0 {
+			c.Declared = append(c.Declared, k.Name)
 		}
 	}
 	for i, col := range old.Columns {
@@ -60,18 +70,25 @@ func AddedConstraints(old, now *catalog.Relation, rowChecks bool) *Validation {
 	return c
 }
 
-// Without returns a copy of def without the constraints under validation.
+// Without returns a copy of def as it was before the constraints under validation.
 func (c *Validation) Without(def *catalog.Relation) *catalog.Relation {
 	next := *def
 	next.Uniques = slices.DeleteFunc(slices.Clone(def.Uniques), func(u catalog.Unique) bool {
 		return slices.Contains(c.Uniques, u.ID)
 	})
-	next.References = slices.DeleteFunc(slices.Clone(def.References), func(f catalog.Reference) bool {
-		return slices.Contains(c.References, f.ID)
-	})
-	next.Checks = slices.DeleteFunc(slices.Clone(def.Checks), func(k catalog.Check) bool {
-		return slices.Contains(c.Checks, k.Name)
-	})
+	next.References, next.Checks = nil, nil
+	for _, f := range def.References {
+		declared := slices.Contains(c.Declared, f.Name)
+		if f.NotValid = f.NotValid || declared; declared || !slices.Contains(c.References, f.ID) {
+			next.References = append(next.References, f)
+		}
+	}
+	for _, k := range def.Checks {
+		declared := slices.Contains(c.Declared, k.Name)
+		if k.NotValid = k.NotValid || declared; declared || !slices.Contains(c.Checks, k.Name) {
+			next.Checks = append(next.Checks, k)
+		}
+	}
 	next.Columns = slices.Clone(def.Columns)
 	for _, i := range c.NotNull {
 		next.Columns[i].NotNull = false
@@ -132,6 +149,9 @@ func ReadValidation(meta *replicated.Overlay, of uint32) *Validation {
 			Schema: rd.String(), Table: rd.String(), Column: rd.String(), Constraint: rd.String(),
 		})
 	}
+	for rd.Len() > 0 && rd.Err() == nil {
+		c.Declared = append(c.Declared, rd.String())
+	}
 	invariant.Check(rd.Close() == nil, "what is being checked in table %d does not decode", of)
 	return c
 }
@@ -175,6 +195,9 @@ func (c *Validation) Save(meta *replicated.Overlay, of uint32) {
 		for _, text := range []string{f.Schema, f.Table, f.Column, f.Constraint} {
 			b = canon.AppendString(b, text)
 		}
+	}
+	for _, name := range c.Declared {
+		b = canon.AppendString(b, name)
 	}
 	meta.Set(units.ValidationKey(of), b)
 }

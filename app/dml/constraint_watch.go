@@ -113,10 +113,16 @@ func (w *watcher) Added(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 		if at == nil {
 			continue
 		}
+		if u.Exclusion.Overlap != 0 {
+			if rej := w.addRanges(u, key, picked); rej != nil {
+				return rej
+			}
+			continue
+		}
 		entries := w.checker.s.ConstraintEntries(w.def, u.ID)
 		old := entries.Get(at)
 		if old != nil && u.Timing == catalog.Immediate && !w.checker.atEnd {
-			return w.checker.s.Conceal(w.def, uniqueViolation(w.def, u, picked))
+			return uniqueViolation(w.checker.s, w.def, u, picked)
 		}
 		if !w.checker.s.Budget.Take(entryWork(old)) && old != nil {
 			return table.BudgetExceeded()
@@ -176,11 +182,13 @@ func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
 			continue
 		}
 		// A row whose expression fails has no entry. It exists only while its index is being validated.
-		at, _, _ := w.where.uniqueKey(w.checker.s, w.def, u, vals)
+		at, picked, _ := w.where.uniqueKey(w.checker.s, w.def, u, vals)
 		if calls := w.checker.s.Calls; calls.IsDetailed() && calls.Out() {
 			w.checker.fault = callsExhausted()
 		}
-		if at != nil {
+		if at != nil && u.Exclusion.Overlap != 0 {
+			groupOf(w.checker.s, w.def, u, picked).remove(key)
+		} else if at != nil {
 			entries := w.checker.s.ConstraintEntries(w.def, u.ID)
 			old := entries.Get(at)
 			entries.Set(at, withoutHolder(old, key))
@@ -222,11 +230,15 @@ func (w *watcher) Holder(constraint uint32, vals []value.Datum) []byte {
 			u.AllowsDuplicates {
 			continue
 		}
-		at, _, rej := w.where.uniqueKey(w.checker.s, w.def, u, vals)
+		at, picked, rej := w.where.uniqueKey(w.checker.s, w.def, u, vals)
 		if rej != nil {
 			return nil // inserting the row reports the error
 		}
-		if at != nil {
+		if at != nil && u.Exclusion.Overlap != 0 {
+			if other := groupOf(w.checker.s, w.def, u, picked).conflict(nil); other != nil {
+				return other.rowKey
+			}
+		} else if at != nil {
 			if entry := w.checker.s.ConstraintEntries(w.def, u.ID).Get(at); entry != nil {
 				return holders(entry)[0]
 			}

@@ -8,6 +8,7 @@ import (
 	"weir/app/writeset"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -262,11 +263,15 @@ func (r *run) findRows(
 func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
 	rel, rej := s.TargetColumns(st.Target, sql.PrivUpdate,
-		writeset.Access{Reads: st.Reads, Written: st.Named})
+		writeset.Access{Reads: st.Reads, Written: st.Named, Through: st.Through})
 	if rej != nil {
 		return nil, rej
 	}
 	c := r.open(rel, st.Returning, keep, visible)
+	views, rej := r.throughViews(c, rel.Def, st.Through)
+	if rej != nil {
+		return nil, rej
+	}
 	w, out := c.w, c.returned
 	old, rej := r.findRows(w, st, rel.Def, st.Key, st.Where, st.Source)
 	if rej == nil {
@@ -275,10 +280,10 @@ func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
-	w.Policies = s.Policies(st.Target, st.Restriction == sql.ByCommandAndSelect)
+	w.Policies = s.PoliciesThrough(st.Through, st.Target, st.Restriction == sql.ByCommandAndSelect)
 	w.Policies.Query(st.Checks, r.checkRows)
 	w.Named = st.Named
-	if rej := w.Policies.Finish(w.UpdateRows(old, st.Set, out)); rej != nil {
+	if rej := views.finish(w.Policies.Finish(w.UpdateRows(old, st.Set, out))); rej != nil {
 		return nil, rej
 	}
 	return c, nil
@@ -290,11 +295,15 @@ func (r *run) deleteRows(st *sql.Delete, keep, visible bool) (*Change, *tx.Rejec
 	if rel := s.Relation(st.Target); rel != nil && rel.Def.Corrected() {
 		return r.retract(rel, st, keep, visible)
 	}
-	rel, rej := s.TargetColumns(st.Target, sql.PrivDelete, writeset.Access{Reads: st.Reads})
+	rel, rej := s.TargetColumns(st.Target, sql.PrivDelete,
+		writeset.Access{Reads: st.Reads, Through: st.Through})
 	if rej != nil {
 		return nil, rej
 	}
 	c := r.open(rel, st.Returning, keep, visible)
+	if _, rej := r.throughViews(c, rel.Def, st.Through); rej != nil {
+		return nil, rej
+	}
 	w, out := c.w, c.returned
 	old, rej := r.findRows(w, st, rel.Def, st.Key, st.Where, st.Source)
 	if rej == nil {
@@ -312,8 +321,8 @@ func (r *run) deleteRows(st *sql.Delete, keep, visible bool) (*Change, *tx.Rejec
 // insert executes INSERT on a table.
 func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	s := r.s
-	rel, rej := s.TargetColumns(st.Target, sql.PrivInsert,
-		writeset.Access{Reads: st.Reads, Written: st.Named})
+	access := writeset.Access{Reads: st.Reads, Written: st.Named, Through: st.Through}
+	rel, rej := s.TargetColumns(st.Target, sql.PrivInsert, access)
 	if rej != nil {
 		return nil, rej
 	}
@@ -325,15 +334,18 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 			"rows are added to a stream by an append operation, not by a signed statement")
 	}
 	if st.Conflict != nil && st.Conflict.Set != nil {
-		access := writeset.Access{Reads: st.Reads, Written: st.Conflict.Named}
+		access.Written = st.Conflict.Named
 		if _, rej := s.TargetColumns(st.Target, sql.PrivUpdate, access); rej != nil {
 			return nil, rej
 		}
 	}
 	if st.Returning != nil {
-		if rej := s.MayReadColumns(st.Target, st.Reads); rej != nil {
+		if rej := s.MayReadTarget(st.Target, access); rej != nil {
 			return nil, rej
 		}
+	}
+	if rej := checkConstants(s, st); rej != nil {
+		return nil, rej
 	}
 	// With routines, each row of VALUES is inserted before the next is evaluated.
 	interleaved := st.Routines && st.Rows != nil && st.Conflict == nil
@@ -347,11 +359,15 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 		}
 	}
 	c := r.open(rel, st.Returning, keep, visible)
-	if rej := r.beginInsert(c, st); rej != nil {
+	views, rej := r.throughViews(c, rel.Def, st.Through)
+	if rej == nil {
+		rej = r.beginInsert(c, st)
+	}
+	if rej != nil {
 		return nil, rej
 	}
 	w, out := c.w, c.returned
-	w.Policies = s.Policies(st.Target, st.ReadsTarget())
+	w.Policies = s.PoliciesThrough(st.Through, st.Target, st.ReadsTarget())
 	w.Policies.Query(st.Checks, r.checkRows)
 	rej = w.InsertRows(rows, st.Conflict, out)
 	for i := 0; interleaved && i < len(st.Rows) && rej == nil; i++ {
@@ -360,10 +376,29 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 			rej = w.InsertRows([][]value.Datum{vals}, nil, out)
 		}
 	}
-	if rej := w.Policies.Finish(rej); rej != nil {
+	if rej := views.finish(w.Policies.Finish(rej)); rej != nil {
 		return nil, rej
 	}
 	return c, nil
+}
+
+// checkConstants rejects an INSERT whose VALUES have a constant that fails, before it takes any
+// value of a sequence. PostgreSQL finds those when it plans the statement.
+func checkConstants(s *writeset.State, st *sql.Insert) *tx.Reject {
+	if !st.Draws || s.X.Rules.Has(legacy.FailedConstantsTakeValues) {
+		return nil
+	}
+	for _, row := range st.Rows {
+		for i, e := range row {
+			if _, folded := e.(expr.Const); folded || !expr.IsConst(e) {
+				continue
+			}
+			if _, rej := s.Eval(row[i : i+1]); rej != nil {
+				return rej
+			}
+		}
+	}
+	return nil
 }
 
 // beginInsert is begin for an INSERT.

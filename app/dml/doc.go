@@ -1,5 +1,5 @@
-// Package dml executes INSERT, UPDATE, DELETE and MERGE on tables, enforces UNIQUE and FOREIGN KEY
-// constraints, and stages bulk loads.
+// Package dml executes INSERT, UPDATE, DELETE and MERGE on tables, enforces UNIQUE, EXCLUDE and
+// FOREIGN KEY constraints, and stages bulk loads.
 //
 // [Run] takes a bound statement and a write set. It finds, validates and writes the rows, and
 // returns a [Change] with the row count, the RETURNING rows and the deltas. During block execution,

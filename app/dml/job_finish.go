@@ -108,7 +108,7 @@ func (r *Result) CheckReferences(s *writeset.State, id uint32) *tx.Reject {
 
 func (p *program) checkReferences(s *writeset.State, id uint32) *tx.Reject {
 	if !p.deletes {
-		if rej := CheckParents(s, s.Relation(id), p.changesNumber); rej != nil {
+		if rej := CheckParents(s, s.Relation(id), p.affects); rej != nil {
 			return rej
 		}
 	}
@@ -116,4 +116,17 @@ func (p *program) checkReferences(s *writeset.State, id uint32) *tx.Reject {
 		return CheckChildren(s, id, p.changesNumber)
 	}
 	return checkReferenced(s, id, p.changes)
+}
+
+// affects reports whether a foreign key of the table must be validated after the statement.
+func (p *program) affects(f *catalog.Reference) bool {
+	changed := slices.ContainsFunc(f.Columns, p.changesNumber)
+	if !p.alters {
+		return changed
+	}
+	next := p.next.Reference(f.ID) // f is as the last statement of a script has left it
+	if next != nil && needsValidation(p.table, next) {
+		return true
+	}
+	return changed && !f.NotValid
 }

@@ -89,6 +89,8 @@ func (p *program) compile(cat *catalog.Catalog, patch bool) *tx.Reject {
 	case reason != "":
 	case sql.Returns(p.stmt) != nil:
 		reason = "It has a RETURNING clause."
+	case sql.ThroughOf(p.stmt) != nil:
+		reason = "It writes through a view."
 	case len(info.Parts) > 0:
 		reason = "It changes data in WITH."
 	case len(info.CTIDs) > 0 || info.Recalls:

@@ -207,7 +207,7 @@ func shape(def *catalog.Relation) []byte {
 	}
 	out.Checks = slices.Clone(def.Checks)
 	for i := range out.Checks {
-		out.Checks[i].Name, out.Checks[i].SQL = "", ""
+		out.Checks[i] = catalog.Check{Expr: out.Checks[i].Expr}
 	}
 	slices.SortFunc(out.Checks, func(x, y catalog.Check) int { return bytes.Compare(x.Expr, y.Expr) })
 	return catalog.AppendDefinition(nil, &out)
@@ -240,7 +240,7 @@ func LoadFits(loaded, table *catalog.Relation) (uniques []catalog.Unique, ok boo
 		for ; at < len(taken); at++ {
 			j := &loaded.Uniques[at]
 			if !taken[at] && slices.Equal(j.Columns, u.Columns) && slices.Equal(j.Keys, u.Keys) &&
-				j.AllowsDuplicates == u.AllowsDuplicates &&
+				j.AllowsDuplicates == u.AllowsDuplicates && j.Exclusion == u.Exclusion &&
 				j.NullsNotDistinct == u.NullsNotDistinct && bytes.Equal(j.Where, u.Where) {
 				break
 			}

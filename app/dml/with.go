@@ -39,7 +39,7 @@ func hasSubqueries(stmt sql.Statement) bool {
 		return true
 	}
 	r := sql.Returns(stmt)
-	return r != nil && r.Asked != nil
+	return r != nil && r.Asked != nil || sql.ThroughOf(stmt).Plans() != nil
 }
 
 // all executes the statement and its parts. The returned Change includes those of the parts.
@@ -172,7 +172,7 @@ func Plans(stmt sql.Statement) (out []plan.Node) {
 	if r := sql.Returns(stmt); r != nil && r.Asked != nil {
 		add(r.Asked.Plan)
 	}
-	return out
+	return append(out, sql.ThroughOf(stmt).Plans()...)
 }
 
 // evalReturning evaluates a RETURNING clause that contains subqueries.

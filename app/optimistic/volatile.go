@@ -14,6 +14,8 @@ type VolatileSource interface {
 	// Next returns the next value that the node has leased from a sequence in the given epoch. ok is
 	// false if there is none.
 	Next(sequence, epoch uint32, step int64) (n int64, ok bool)
+	// Unused returns how many of the leased values up to last are known not to have been handed out.
+	Unused(sequence, epoch uint32, last, step int64) uint32
 	// Seed returns the seed for random values, by calling of with the nonce that the transaction will
 	// have.
 	Seed(of func(nonce uint64) []byte) []byte
@@ -58,6 +60,11 @@ func (l leases) Take(id uint32, def *catalog.Sequence, at writeset.Counter) (
 		return 0, true, value.Errorf("55000", "this node has no leased values of sequence %d", id)
 	}
 	return n, true, nil
+}
+
+// Unused lets a query see the last value that was handed out, rather than the end of a lease.
+func (l leases) Unused(id uint32, def *catalog.Sequence, at writeset.Counter) uint32 {
+	return l.from.Unused(id, at.Epoch, at.Last, def.Increment)
 }
 
 // epoch returns the epoch of a sequence in the snapshot, or 0 if it does not exist there.

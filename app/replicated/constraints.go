@@ -28,6 +28,13 @@ func CheckViolation(def *catalog.Relation, check int, vals []value.Datum) *tx.Re
 	return rej
 }
 
+// CheckOptionViolation returns the error for a row of a table that a view would not show.
+func CheckOptionViolation(def *catalog.Relation, view string, vals []value.Datum) *tx.Reject {
+	rej := tx.RejectSQL("44000", "new row violates check option for view "+strconv.Quote(view))
+	rej.Detail = failingRow(def, vals)
+	return rej
+}
+
 // UniqueViolation returns the error for a row that violates a unique constraint.
 func UniqueViolation(
 	def *catalog.Relation, constraint string, columns []int, vals []value.Datum,

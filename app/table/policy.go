@@ -40,9 +40,11 @@ const (
 	policyRowBytes  = 64
 )
 
-// NewPolicies returns the policies of def for env.Role. If reads is set, rows must also pass the
+// NewPolicies returns the policies of def for a role. If reads is set, rows must also pass the
 // policies for SELECT.
-func NewPolicies(def *catalog.Relation, reads bool, env expr.Env, budget *batch.Budget) *Policies {
+func NewPolicies(
+	def *catalog.Relation, role string, reads bool, env expr.Env, budget *batch.Budget,
+) *Policies {
 	size := int64(len(def.ActivePolicies()))
 	budget.Charge(size/policyOpenBytes, 0)
 	p := &Policies{
@@ -50,7 +52,7 @@ func NewPolicies(def *catalog.Relation, reads bool, env expr.Env, budget *batch.
 		rowWork: 1 + (size+int64(len(def.Columns)))/policyRowBytes,
 		using:   map[catalog.Command]expr.Expr{}, check: map[catalog.Command]expr.Expr{},
 	}
-	set := policy.For(def, env.Role, env.Role).CalledBy(env.Caller)
+	set := policy.For(def, role, env.Role).CalledBy(env.Caller)
 	visible := set.Using(catalog.ForSelect)
 	for _, c := range []catalog.Command{catalog.ForInsert, catalog.ForUpdate, catalog.ForDelete} {
 		if p.using[c], p.check[c] = set.Using(c), set.Check(c); reads {

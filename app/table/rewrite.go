@@ -69,7 +69,7 @@ func (w *Writer) ValidateExisting(vals []value.Datum) *tx.Reject {
 	if rej := w.computeAdded(vals); rej != nil {
 		return w.existingRowError(w.conceal(rej), vals)
 	}
-	if rej := w.check(catalog.ForInsert, vals); rej != nil {
+	if rej := w.check(catalog.ForInsert, vals, true); rej != nil {
 		return w.existingRowError(rej, vals)
 	}
 	return nil

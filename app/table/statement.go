@@ -75,7 +75,7 @@ func (i *inserter) evalSubqueries(rows [][]value.Datum) *tx.Reject {
 		key, taken := i.conflictingRow(key, i.w.overlay.Get(key) != nil, vals)
 		if taken {
 			old := i.w.decode(i.w.overlay.Get(key))
-			if rej := i.w.Policies.checkConflict(old); rej != nil {
+			if rej := i.w.checkConflict(old); rej != nil {
 				return rej
 			}
 			both = append(both, append(old, vals...))
@@ -141,7 +141,7 @@ func (i *inserter) update(at int, key []byte, vals []value.Datum) *tx.Reject {
 	w := i.w
 	old := Row{key: key, vals: w.decode(w.overlay.Get(key))}
 	both := append(slices.Clip(old.vals), vals...)
-	if rej := w.Policies.checkConflict(both); rej != nil { // before WHERE can probe a hidden row
+	if rej := w.checkConflict(old.vals); rej != nil { // before WHERE can probe a hidden row
 		return rej
 	}
 	if i.answers != nil {
@@ -169,6 +169,14 @@ func (i *inserter) update(at int, key []byte, vals []value.Datum) *tx.Reject {
 	}
 	i.wrote(key)
 	return i.out.add(next, w.env)
+}
+
+// checkConflict rejects DO UPDATE of a row that policies or views hide.
+func (w *Writer) checkConflict(old []value.Datum) *tx.Reject {
+	if rej := w.Policies.checkConflict(old); rej != nil || w.Views == nil {
+		return rej
+	}
+	return w.Views.CheckConflict(old)
 }
 
 // conflictingRow returns the key of the row that conflicts with a new row under the ON CONFLICT

@@ -80,6 +80,8 @@ type Writer struct {
 	Conceal func(*tx.Reject) *tx.Reject
 	// Policies, if set, checks the rows of a signer whom row-level security restricts.
 	Policies *Policies
+	// Views, if set, checks the rows of a write through views.
+	Views ViewChecker
 	// NoDeltas disables the collection of the table's delta, if no view can need it.
 	NoDeltas bool
 	// BeforeWrite, if set, is called before the row with a key is written or removed.
@@ -97,6 +99,14 @@ type Watcher interface {
 	// Holder returns the key of the row that conflicts with vals in a unique constraint, or nil. If
 	// constraint is 0, it checks all constraints that can arbitrate ON CONFLICT.
 	Holder(constraint uint32, vals []value.Datum) []byte
+}
+
+// ViewChecker tests rows against the conditions of the views that a statement writes through.
+type ViewChecker interface {
+	// CheckNew is called after a row is stored.
+	CheckNew(vals []value.Datum) *tx.Reject
+	// CheckConflict is called for an existing row before ON CONFLICT DO UPDATE reads it.
+	CheckConflict(old []value.Datum) *tx.Reject
 }
 
 // NewWriter returns a Writer for a table, whose rows are in the given overlay. now is the block
@@ -292,6 +302,11 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 			return rej
 		}
 	}
+	if w.Views != nil {
+		if rej := w.Views.CheckNew(vals); rej != nil {
+			return rej
+		}
+	}
 	if old == nil {
 		return w.after(catalog.OnInsert, nil, vals)
 	}
@@ -384,11 +399,12 @@ func (w *Writer) validateFor(command catalog.Command, vals, old []value.Datum) *
 	if rej := w.recompute(vals, old); rej != nil {
 		return w.conceal(rej)
 	}
-	return w.check(command, vals)
+	return w.check(command, vals, false)
 }
 
 // check checks the policies for a command, NOT NULL, the size of a row and the CHECK constraints.
-func (w *Writer) check(command catalog.Command, vals []value.Datum) *tx.Reject {
+// An existing row is exempt from those that are NOT VALID.
+func (w *Writer) check(command catalog.Command, vals []value.Datum, existing bool) *tx.Reject {
 	if rej := w.Policies.CheckNew(command, vals); rej != nil {
 		return w.conceal(rej)
 	}
@@ -405,7 +421,7 @@ func (w *Writer) check(command catalog.Command, vals []value.Datum) *tx.Reject {
 		return BudgetExceeded()
 	}
 	for i := range w.rel.Def.Checks {
-		if w.KeptChecks != nil && w.KeptChecks[i] {
+		if w.KeptChecks != nil && w.KeptChecks[i] || existing && w.rel.Def.Checks[i].NotValid {
 			continue
 		}
 		ok, err := checkRow(w.rel.Exprs[i], vals, w.env)

@@ -23,11 +23,18 @@ func (s *State) Restricting(relation uint32, role string) *catalog.Relation {
 // Policies returns the checks for the signer's writes to a relation, or nil if no policies restrict
 // the signer. reads is as for table.NewPolicies.
 func (s *State) Policies(relation uint32, reads bool) *table.Policies {
-	def := s.Restricting(relation, s.Member.Role)
+	return s.PoliciesThrough(nil, relation, reads)
+}
+
+// PoliciesThrough is like Policies for a write through views, to which the policies for the owner
+// of the last apply. via may be nil.
+func (s *State) PoliciesThrough(via *sql.Through, relation uint32, reads bool) *table.Policies {
+	role := s.writer(via)
+	def := s.Restricting(relation, role)
 	if def == nil {
 		return nil
 	}
-	return table.NewPolicies(def, reads, s.Env(), s.Budget)
+	return table.NewPolicies(def, role, reads, s.Env(), s.Budget)
 }
 
 // Target is TargetUnderPolicies for a caller that does not apply policies. It rejects a signer whom

@@ -53,14 +53,10 @@ func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
 	if rel.Def.Linked() {
 		return nil, ReadOnlyLink(rel.Def)
 	}
-	may, err := auth.May(s.System(units.KindAuth), id, s.Member.Role, members.RightOf(p))
-	if rej := Refusal(err); rej != nil {
-		return nil, rej
+	role, rej := s.passViews(p, a)
+	if rej == nil {
+		rej = s.mayWrite(rel.Def, role, p, a)
 	}
-	if !may && !s.mayWriteColumns(rel.Def, members.RightOf(p), a) {
-		return nil, tx.RejectSQL("42501", "permission denied for "+rel.Def.Name)
-	}
-	rej := s.MayChange(rel.Def)
 	if rej == nil && (p == sql.PrivInsert || p == sql.PrivUpdate) {
 		rej = s.mayCallDefaults(rel.Def)
 	}
@@ -68,9 +64,22 @@ func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
 		return nil, rej
 	}
 	if p != sql.PrivInsert { // the row count reveals which rows match
-		return rel, s.MayReadColumns(id, a.Reads)
+		return rel, s.MayReadTarget(id, a)
 	}
 	return rel, nil
+}
+
+// mayWrite checks that a role has the privilege p on a relation, and that the running code may use
+// it.
+func (s *State) mayWrite(def *catalog.Relation, role string, p sql.Privilege, a Access) *tx.Reject {
+	may, err := auth.May(s.System(units.KindAuth), def.ID, role, members.RightOf(p))
+	if rej := Refusal(err); rej != nil {
+		return rej
+	}
+	if !may && !s.mayWriteColumns(def, role, members.RightOf(p), a) {
+		return tx.RejectSQL("42501", "permission denied for "+def.Name)
+	}
+	return s.MayChange(def)
 }
 
 // ReadOnlyLink rejects a change to a relation whose rows only imports may write.

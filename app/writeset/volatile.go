@@ -26,6 +26,12 @@ type Leases interface {
 	)
 }
 
+// localLeases is the Leases of a session, whose node knows how much of its last lease is left.
+type localLeases interface {
+	// Unused returns how many of the values up to at.Last have not been handed out.
+	Unused(sequence uint32, def *catalog.Sequence, at Counter) uint32
+}
+
 // SequenceUse tracks a transaction's use of sequences, for currval and lastval. It is not
 // replicated state.
 type SequenceUse struct {
@@ -78,7 +84,7 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 	if err == nil && rights&(want|auth.Update) == 0 && def.Sequence.Table != 0 {
 		rights, err = auth.RightsOn(roles, def.Sequence.Table, s.Member.Role)
 		if want == auth.Insert && rights&(want|auth.Update) == 0 {
-			rights |= s.columnsOn(def.Sequence.Table).Rights()
+			rights |= s.columnsOn(def.Sequence.Table, s.Member.Role).Rights()
 		}
 		// The writers of a table may call nextval on its sequences, but not setval.
 		if want == auth.Update && !s.X.Rules.Has(legacy.TableWritersSetSequences) &&
@@ -209,7 +215,17 @@ func (d draws) Counter(id uint32) (last int64, called bool, err *value.Error) {
 	if def == nil || def.Sequence == nil {
 		return 0, false, value.Errorf("42P01", "sequence %d does not exist", id)
 	}
-	c := d.s.Counter(def)
+	c, q := d.s.Counter(def), def.Sequence
+	// Values are leased in order, so no node has handed out one beyond the result. A cycle breaks that.
+	if l, ok := d.s.Leases.(localLeases); ok && c.Called && !q.Cycle {
+		if n := int64(l.Unused(id, q, c)); n > 0 {
+			next := c.Last - (n-1)*q.Increment
+			if last := next - q.Increment; (last < next) == (q.Increment > 0) && c.Issued(q, last) {
+				return last, true, nil
+			}
+			return next, false, nil
+		}
+	}
 	return c.Last, c.Called, nil
 }
 

@@ -27,7 +27,7 @@ var unreadFields = map[string]string{
 		SetToDefault.* SubLink.SubLinkId TypeName.TypeOid TypeName.Typemod VacuumRelation.Oid`,
 	"it comes only with a form that is refused": `
 		AlterOwnerStmt.Relation AlterRoleStmt.Action AlterTableCmd.Num CTECycleClause.*
-		CTESearchClause.* Constraint.Exclusions Constraint.AccessMethod Constraint.WhereClause
+		CTESearchClause.*
 		DefElem.Defaction IndexElem.Opclassopts PartitionBoundSpec.* PartitionSpec.*
 		SQLValueFunction.TypeMod SortBy.UseOp TransactionStmt.Gid`,
 	"another field, or another package, has the same": `

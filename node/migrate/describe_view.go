@@ -28,6 +28,9 @@ func (p *describer) view(o *object) {
 	if r.Invoker() {
 		fixed(catalog.OptionInvoker, "true")
 	}
+	if option := r.Options.Get(catalog.OptionCheck); option != "" {
+		fixed(catalog.OptionCheck, option)
+	}
 	if r.Kind == catalog.View {
 		p.viewOptions(o, fixed)
 	} else {

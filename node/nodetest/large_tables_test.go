@@ -50,6 +50,7 @@ func TestLargeTable(t *testing.T) {
 	t.Run("few rows are written", func(t *testing.T) { writesFewRows(connectTo(t, n)) })
 	t.Run("concurrent updates are kept", func(t *testing.T) { keepsConcurrentUpdates(t, n) })
 	t.Run("privileges and policies hold", func(t *testing.T) { keepsPrivileges(t, n) })
+	t.Run("constraints are validated later", func(t *testing.T) { validatesLater(connectTo(t, n)) })
 	t.Run("a migration is atomic", func(t *testing.T) { migrates(connectTo(t, n), connectTo(t, n)) })
 }
 
@@ -149,6 +150,35 @@ func keepsPrivileges(t *testing.T, n *nodetest.Network) {
 	owner.outcome("[20][1020]SELECT 2", "SELECT id FROM event WHERE kind = 20 AND v = 0 ORDER BY 1")
 }
 
+func validatesLater(c *copier) {
+	const valid = "SELECT string_agg(convalidated::text, ' ' ORDER BY conname) FROM pg_constraint " +
+		"WHERE conname IN ('small', 'known')"
+	c.run("CREATE TABLE kind AS SELECT generate_series(-1, 998) AS id",
+		"ALTER TABLE kind ADD PRIMARY KEY (id)",
+		"ALTER TABLE event ADD CONSTRAINT small CHECK (id < 102000) NOT VALID",
+		"ALTER TABLE event ADD CONSTRAINT known FOREIGN KEY (kind) REFERENCES kind NOT VALID")
+	c.outcome("23503", "DELETE FROM kind WHERE id = 998")
+	c.outcome("23514", "ALTER TABLE event VALIDATE CONSTRAINT small")
+	c.outcome("23503", "ALTER TABLE event VALIDATE CONSTRAINT known")
+	c.run("BEGIN")
+	c.outcome("23503", "ALTER TABLE event VALIDATE CONSTRAINT known")
+	c.run("ROLLBACK")
+	c.ask("false false", valid)
+	c.run("INSERT INTO kind VALUES (999)", "ALTER TABLE event VALIDATE CONSTRAINT known")
+	c.ask("true false", valid)
+	c.run("ALTER TABLE event DROP CONSTRAINT small, DROP CONSTRAINT known",
+		"CREATE VIEW events AS SELECT * FROM event")
+	c.outcome("54000", "UPDATE events SET v = 0")
+	c.outcome("UPDATE 1", "UPDATE events SET v = v WHERE id = 500")
+
+	const apart = "ALTER TABLE event ADD CONSTRAINT apart " +
+		"EXCLUDE USING gist (kind WITH =, int4range(id, id + %d) WITH &&) WHERE (kind = 500)"
+	c.outcome("23P01", fmt.Sprintf(apart, 1001))
+	c.run(fmt.Sprintf(apart, 1000))
+	c.outcome("23P01", "INSERT INTO event VALUES (102001, 500)")
+	c.run("ALTER TABLE event DROP CONSTRAINT apart", "DROP VIEW events")
+}
+
 func migrates(c, other *copier) {
 	c.run("CREATE MATERIALIZED VIEW total AS SELECT count(*) AS n FROM event",
 		"BEGIN", "ALTER TABLE event ADD next int")
@@ -166,7 +196,7 @@ func migrates(c, other *copier) {
 	c.run("BEGIN", "ALTER TABLE event ADD later int")
 	c.outcome("23502", "ALTER TABLE event ALTER later SET NOT NULL")
 	c.run("ROLLBACK", "BEGIN")
-	c.outcome("23514", "ALTER TABLE event ADD CHECK (id > 0) NOT VALID")
+	c.outcome("23514", "ALTER TABLE event ADD CHECK (id > 0)")
 	c.run("ROLLBACK")
 	c.outcome("42703", "SELECT later FROM event")
 

@@ -14,13 +14,15 @@ type constraint struct {
 	id      int
 	of      *catalog.Relation
 	name    string
-	kind    string // as in pg_constraint.contype: p, u, f, c, or t for a trigger
+	kind    string // as in pg_constraint.contype: p, u, x, f, c, or t for a trigger
 	columns []int  // the constrained columns, or those that a CHECK mentions
 	index   int    // the OID of the supporting index
 	check   string // the CHECK condition, in parentheses
 	comment string // precedes it in a dump; see settingsComment
 	// separate makes pg_dump add the CHECK with a statement of its own, as if it were not validated.
 	separate bool
+	notValid bool
+	excludes string // an EXCLUDE constraint, without its timing
 
 	deferrable, deferred bool
 
@@ -51,6 +53,7 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 			visit(constraint{
 				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: checkColumns(c.Expr),
 				check: checkText(t.alongPath(), r, c), comment: comment, separate: separate,
+				notValid: c.NotValid,
 			})
 		}
 		for _, u := range r.Uniques {
@@ -64,6 +67,12 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 			if u.Primary {
 				c.kind = "p"
 			}
+			if u.Excludes() {
+				c.kind, c.columns, c.excludes = "x", nil, ExclusionText(t.alongPath(), r, &u)
+				for _, k := range u.Keys {
+					c.columns = append(c.columns, k.Column)
+				}
+			}
 			c.setTiming(u.Timing)
 			visit(c)
 		}
@@ -71,7 +80,7 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 			c := constraint{
 				id: int(f.ID) * constraintIDsPerRelation, of: r, name: f.Name, kind: "f", columns: f.Columns,
 				parent: t.Catalog().ByID(f.Parent), referenced: f.To, full: f.Full, set: f.Set,
-				onUpdate: string(rune(f.OnUpdate)), onDelete: string(rune(f.OnDelete)),
+				onUpdate: string(rune(f.OnUpdate)), onDelete: string(rune(f.OnDelete)), notValid: f.NotValid,
 			}
 			c.index = t.uniqueIndex(c.parent, f.To)
 			c.setTiming(f.Timing)
@@ -94,7 +103,8 @@ func (t *tables) uniqueIndex(r *catalog.Relation, columns []int) int {
 	}
 	for _, x := range t.Catalog().Indexes(r.ID) {
 		u := r.UniqueBy(x.ID)
-		if u != nil && r.Condition(x) == nil && slices.Equal(sorted(u.Columns), columns) {
+		if u != nil && u.OnColumns() && r.Condition(x) == nil &&
+			 slices.Equal(sorted(u.Columns), columns) {
 			return int(x.ID)
 		}
 	}
@@ -110,7 +120,8 @@ func (t *tables) constraints() (out []row) {
 	t.eachConstraint(func(c constraint) {
 		line := row{
 			"oid": c.id, "conname": c.name, "connamespace": schemaID(c.of.Schema), "contype": c.kind,
-			"condeferrable": c.deferrable, "condeferred": c.deferred, "convalidated": !c.separate,
+			"condeferrable": c.deferrable, "condeferred": c.deferred,
+			"convalidated": !c.separate && !c.notValid,
 			"conrelid": int(c.of.ID), "conindid": c.index, "conislocal": true, "connoinherit": c.kind != "c",
 			"confupdtype": " ", "confdeltype": " ", "confmatchtype": " ",
 		}
@@ -151,13 +162,13 @@ var (
 // text returns the constraint in the syntax of ALTER TABLE ... ADD.
 func (c *constraint) text(cat *catalog.Catalog) string {
 	if c.kind == "c" {
-		return "CHECK " + c.comment + c.check
+		return "CHECK " + c.comment + c.check + c.validity()
 	}
-	out := constraintKinds[c.kind]
+	out := constraintKinds[c.kind] + c.excludes
 	if c.nullsEqual {
 		out += " NULLS NOT DISTINCT"
 	}
-	if c.kind != "t" {
+	if c.kind != "t" && c.kind != "x" {
 		out += " " + Columns(c.of, c.columns)
 	}
 	if c.parent != nil {
@@ -182,7 +193,14 @@ func (c *constraint) text(cat *catalog.Catalog) string {
 	if c.deferred {
 		out += " INITIALLY DEFERRED"
 	}
-	return out
+	return out + c.validity()
+}
+
+func (c *constraint) validity() string {
+	if c.notValid {
+		return " NOT VALID"
+	}
+	return ""
 }
 
 // doublyParenthesised returns a condition in two pairs of parentheses, as pg_get_constraintdef does
@@ -223,7 +241,7 @@ func (t *tables) withTable(line row, r *catalog.Relation) row {
 
 func (t *tables) infoConstraints() (out []row) {
 	t.eachConstraint(func(c constraint) {
-		if c.kind == "t" || c.of.IsDomain() {
+		if c.kind == "t" || c.kind == "x" || c.of.IsDomain() {
 			return
 		}
 		line := t.withTable(t.constraintRow(&c), c.of)
@@ -242,7 +260,7 @@ var yesNo = map[bool]string{true: "YES", false: "NO"}
 func (t *tables) infoKeyColumns() (out []row) {
 	t.eachConstraint(func(c constraint) {
 		for n, i := range c.columns {
-			if c.kind == "c" {
+			if c.kind == "c" || c.kind == "x" {
 				return
 			}
 			line := t.withTable(t.constraintRow(&c), c.of)
@@ -318,6 +336,9 @@ func sorted(columns []int) []int {
 // columns.
 func (t *tables) infoUsage() (out []row) {
 	t.eachConstraint(func(c constraint) {
+		if c.kind == "x" {
+			return
+		}
 		of, columns := c.of, c.columns
 		if c.parent != nil {
 			of, columns = c.parent, c.referenced

@@ -26,9 +26,9 @@ func autoCreated(r *catalog.Relation) bool {
 }
 
 // builtInExtensions are reported as installed, with these versions, because Weir has their
-// language or their functions.
+// language, their functions or their constraints.
 var builtInExtensions = [][2]string{
-	{catalog.PLpgSQL, "1.0"}, {"uuid-ossp", "1.1"}, {"pgcrypto", "1.3"},
+	{catalog.PLpgSQL, "1.0"}, {"uuid-ossp", "1.1"}, {"pgcrypto", "1.3"}, {"btree_gist", "1.7"},
 }
 
 // skippedExtensions has hints for the unavailable extensions that clients create whether or not

@@ -22,7 +22,7 @@ type index struct {
 	valid   bool
 	def     *catalog.Index // nil for a primary key
 
-	nullsEqual, deferrable bool
+	nullsEqual, deferrable, excludes bool
 }
 
 func (t *tables) eachIndex(visit func(index)) {
@@ -43,7 +43,7 @@ func (t *tables) eachIndex(visit func(index)) {
 		i.unique = r.IsUnique(x)
 		if u := r.UniqueBy(x.ID); u != nil {
 			i.primary, i.nullsEqual = u.Primary, u.NullsNotDistinct
-			i.deferrable = u.Timing != catalog.Immediate
+			i.deferrable, i.excludes = u.Timing != catalog.Immediate, u.Excludes()
 		}
 		for _, c := range x.Columns {
 			option := 0
@@ -77,7 +77,7 @@ func (t *tables) indexes() (out []row) {
 		out = append(out, row{
 			"indpred": condition, "indexrelid": x.id, "indrelid": int(x.of.ID), "indnatts": len(x.columns),
 			"indnkeyatts": len(x.columns), "indisunique": x.unique, "indisprimary": x.primary,
-			"indimmediate": !x.deferrable, "indnullsnotdistinct": x.nullsEqual,
+			"indimmediate": !x.deferrable, "indnullsnotdistinct": x.nullsEqual, "indisexclusion": x.excludes,
 			"indisvalid": x.valid, "indisready": true, "indislive": true,
 			"indkey": numbers(x.of, x.columns), "indoption": x.options, "indexprs": x.expressions(),
 			"indclass": make([]int, len(x.columns)), "indcollation": make([]int, len(x.columns)),

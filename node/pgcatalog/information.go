@@ -1,10 +1,14 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"maps"
+	"slices"
 	"strconv"
+	"strings"
 
 	"weir/stream/catalog"
+	"weir/stream/sql/bind"
 )
 
 func (t *tables) infoSchemata() (out []row) {
@@ -30,7 +34,7 @@ func (t *tables) infoTables() (out []row) {
 		case "m":
 			kind, insertable = "MATERIALIZED VIEW", "NO"
 		case "v":
-			kind, insertable = "VIEW", "NO"
+			kind, insertable = "VIEW", yes(slices.Contains(t.updatableColumns(r), true))
 		case "r":
 			if r.Schema == catalog.Temporary {
 				kind = "LOCAL TEMPORARY"
@@ -47,10 +51,12 @@ func (t *tables) infoTables() (out []row) {
 func (t *tables) infoViews() (out []row) {
 	for _, r := range t.Catalog().All() {
 		if r.Kind == catalog.View || r.Kind == catalog.PlainView {
+			updatable := yes(slices.Contains(t.updatableColumns(r), true))
 			out = append(out, row{
 				"table_catalog": t.Database, "table_schema": schemaOf(t.Catalog(), r), "table_name": r.Name,
-				"view_definition": t.viewQuery(r), "check_option": "NONE", "is_updatable": "NO",
-				"is_insertable_into": "NO",
+				"view_definition": t.viewQuery(r), "is_updatable": updatable, "is_insertable_into": updatable,
+				"check_option": strings.ToUpper(cmp.Or(r.Options.Get(catalog.OptionCheck), "none")),
+				"is_trigger_updatable": "NO", "is_trigger_deletable": "NO", "is_trigger_insertable_into": "NO",
 			})
 		}
 	}
@@ -63,13 +69,10 @@ func (t *tables) infoColumns() (out []row) {
 		if r.Sequence != nil {
 			continue
 		}
-		updatable := "NO"
-		if r.Kind == catalog.Table {
-			updatable = "YES"
-		}
+		inView := t.updatableColumns(r)
 		for n, i := range visible(r) {
 			c := r.Columns[i]
-			nullable := "YES"
+			nullable, updatable := "YES", yes(r.Kind == catalog.Table || inView != nil && inView[i])
 			if c.NotNull {
 				nullable = "NO"
 			}
@@ -90,4 +93,13 @@ func (t *tables) infoColumns() (out []row) {
 		}
 	}
 	return out
+}
+
+// updatableColumns is bind.UpdatableColumns for any relation. It binds the view's query, so it
+// returns nil if the question does not ask for the result.
+func (t *tables) updatableColumns(r *catalog.Relation) []bool {
+	if r.Kind != catalog.PlainView || !t.mentions("updatable", "insertable", "*", "table ") {
+		return nil
+	}
+	return bind.UpdatableColumns(r, t.Catalog(), t.Rules)
 }

@@ -138,6 +138,10 @@ func (t *tables) updatable() []*catalog.Function {
 			masks[digitsOf(int(r.ID))] = digitsOf(updates | inserts | deletes)
 		case r.Kind == catalog.Stream:
 			masks[digitsOf(int(r.ID))] = digitsOf(inserts)
+		case slices.Contains(t.updatableColumns(r), true):
+			masks[digitsOf(int(r.ID))] = digitsOf(updates | inserts | deletes)
+		case t.updatableColumns(r) != nil:
+			masks[digitsOf(int(r.ID))] = digitsOf(deletes)
 		}
 	}
 	mask := cast(either(lookup(masks, argument(0, number)), textOf("0")), small)

@@ -8,6 +8,7 @@ import (
 
 	"weir/internal/invariant"
 	"weir/node/pgwire"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -30,6 +31,7 @@ type State interface {
 type Source struct {
 	State
 	Height    int64 // of the state
+	Rules     protocol.Rules
 	Role      string
 	Subject   string // of a customer, or ""
 	Database  string

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"maps"
 	"fmt"
 	"slices"
 	"strings"
@@ -115,10 +116,6 @@ func (t *tables) roles() []string {
 func (t *tables) owner(name string) int { return firstRole + max(0, slices.Index(t.roles(), name)) }
 
 func (t *tables) class(id int, name, kind string, of *catalog.Relation, columns int) row {
-	am := heap
-	if kind == "i" {
-		am = btree
-	}
 	schema := schemaID(of.Schema)
 	if of.System() {
 		schema = schemaCatalog
@@ -130,7 +127,7 @@ func (t *tables) class(id int, name, kind string, of *catalog.Relation, columns 
 	return row{
 		"oid": id, "relname": name, "relnamespace": schema,
 		"relowner": t.owner(of.Owner),
-		"relam":    am, "relfilenode": id, "reltuples": -1, "relkind": kind,
+		"relam":    heap, "relfilenode": id, "reltuples": -1, "relkind": kind,
 		"relpersistence": persistence,
 		"relnatts":       columns, "relispopulated": true, "relreplident": "d",
 	}
@@ -138,7 +135,8 @@ func (t *tables) class(id int, name, kind string, of *catalog.Relation, columns 
 
 // reloptions are the options that a dump repeats in WITH (...).
 func reloptions(r *catalog.Relation) (list []string) {
-	for _, name := range append(value.SettingNames(), catalog.OptionOnError, catalog.OptionInvoker) {
+	for _, name := range append(value.SettingNames(), catalog.OptionOnError, catalog.OptionInvoker,
+		catalog.OptionCheck) {
 		if to := r.Options.Get(name); to != "" {
 			list = append(list, name+"="+to)
 		}
@@ -186,7 +184,9 @@ func (t *tables) classes() (out []row) {
 		out = append(out, c)
 	}
 	t.eachIndex(func(x index) {
-		out = append(out, t.class(x.id, x.name, "i", x.of, len(x.columns)))
+		c := t.class(x.id, x.name, "i", x.of, len(x.columns))
+		c["relam"] = indexMethods[indexMethod(x.of, x.def)]
+		out = append(out, c)
 	})
 	return out
 }
@@ -361,9 +361,11 @@ func (t *tables) settings() (out []row) {
 }
 
 func (t *tables) methods() []row {
-	return []row{
-		{"oid": heap, "amname": "heap", "amtype": "t"}, {"oid": btree, "amname": "btree", "amtype": "i"},
+	out := []row{{"oid": heap, "amname": "heap", "amtype": "t"}}
+	for _, name := range slices.Sorted(maps.Keys(indexMethods)) {
+		out = append(out, row{"oid": indexMethods[name], "amname": name, "amtype": "i"})
 	}
+	return out
 }
 
 func (t *tables) tableRows() (out []row) {

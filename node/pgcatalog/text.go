@@ -69,7 +69,8 @@ func IndexText(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index) st
 		nulls = " NULLS NOT DISTINCT"
 	}
 	return create + expr.QuoteIdent(x.Name) + " ON " + displayName(cat, def, def.Name, false) +
-		" USING btree " + IndexColumns(cat, def, x) + nulls + Condition(cat, def, x, " WHERE ")
+		" USING " + indexMethod(def, x) + " " + IndexColumns(cat, def, x) + nulls +
+		Condition(cat, def, x, " WHERE ")
 }
 
 // KeyText is the statement that would create the index of a table's primary key.

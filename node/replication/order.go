@@ -215,7 +215,7 @@ func uniquesOf(r *catalog.Relation) (out []unique) {
 		if u.Primary && slices.Equal(u.Columns, r.ShownKey()) {
 			continue // an update keeps its key
 		}
-		if u.AllowsDuplicates {
+		if u.AllowsDuplicates || u.Exclusion.Overlap != 0 { // equal ranges can be empty
 			continue
 		}
 		made := unique{nullsNotDistinct: u.NullsNotDistinct}

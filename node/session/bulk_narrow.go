@@ -200,6 +200,9 @@ func (f fragment) verb() int {
 
 // write narrows a statement without its WITH clause.
 func (n *narrower) write(f fragment, stmt sql.Statement) string {
+	if sql.ThroughOf(stmt) != nil { // the text cannot name the columns of the table
+		return f.mapQueries(n.subquery)
+	}
 	cat := n.state.Catalog()
 	switch st := stmt.(type) {
 	case *sql.Insert:

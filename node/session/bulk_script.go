@@ -35,6 +35,9 @@ type tableChange struct {
 
 // changeOf returns the tableChange of a statement with the given text for validators, or nil.
 func changeOf(b *bound, text string) *tableChange {
+	if sql.ThroughOf(b.stmt) != nil {
+		return nil
+	}
 	cat, info := b.state.Catalog(), b.stmt.Common()
 	c := &tableChange{reads: dml.JobInputs(b.stmt)}
 	stage := sql.Returns(b.stmt) == nil && len(info.CTIDs) == 0 && !info.Recalls

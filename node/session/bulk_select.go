@@ -41,7 +41,8 @@ func selectLoadFor(stmt sql.Statement, cat *catalog.Catalog, err error) *selectL
 	case *sql.CreateTableAs:
 		def, s.Source = st.Relation, st.Source
 	case *sql.Insert:
-		if st.Kind == catalog.Table && st.Rows == nil && st.Conflict == nil && st.Returning == nil {
+		if st.Kind == catalog.Table && st.Rows == nil && st.Conflict == nil && st.Returning == nil &&
+			st.Through == nil {
 			def, s.Source = cat.ByID(st.Target), st.Source
 		}
 	}

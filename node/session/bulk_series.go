@@ -73,7 +73,7 @@ func plainInsert(stmt sql.Statement) *sql.Insert {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || st.Kind != catalog.Table || st.Rows == nil || st.Conflict != nil ||
 		st.Returning != nil || len(st.Parts) > 0 || st.Sets || st.Routines ||
-		catalog.IsTemporary(st.Target) {
+		st.Through != nil || catalog.IsTemporary(st.Target) {
 		return nil
 	}
 	return st

@@ -113,8 +113,11 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		parts = append(parts, "PRIMARY KEY "+pgcatalog.Columns(def, def.Key))
 	}
 	for _, u := range def.Uniques {
+		if u.Excludes() {
+			parts = append(parts, pgcatalog.ExclusionText(cat.Along([]string{}), def, &u))
+		}
 		if !u.OnColumns() {
-			continue // CREATE TABLE cannot declare it, so the load will not fit
+			continue // CREATE TABLE cannot declare an index, so the load will not fit
 		}
 		one := "UNIQUE"
 		if u.NullsNotDistinct {

@@ -120,6 +120,7 @@ func (s *session) readSequences(ctx context.Context, q *Query, one bufferedState
 		return nil, err
 	}
 	t.SetSubject(s.subject)
+	one.Volatile.Local = true
 	return runWithRefill(ctx, t, one, s.Lease)
 }
 
@@ -137,7 +138,8 @@ func (s *session) sequenceReader(state State) func(*catalog.Relation) (int64, bo
 			return 0, false
 		}
 		query := "SELECT last_value, is_called FROM " + sql.Written(state.Catalog(), r)
-		result, err := local.Run(statement.WithRole(query, s.assumedRole()), nil, &VolatileSource{})
+		result, err := local.Run(statement.WithRole(query, s.assumedRole()), nil,
+			&VolatileSource{Cache: &s.Sequences, Local: true})
 		if err != nil {
 			return 0, false
 		}

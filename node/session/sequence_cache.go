@@ -71,6 +71,22 @@ func (r *SequenceCache) take(sequence, epoch, count uint32, step int64) (n tx.Nu
 	return n, true
 }
 
+// unused returns the number of values at the end of the newest lease that nobody has taken, if that
+// lease ends at last.
+func (r *SequenceCache) unused(sequence, epoch uint32, last, step int64) uint32 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.sequences[sequence]
+	if p == nil || len(p.left) == 0 {
+		return 0
+	}
+	l := p.left[len(p.left)-1]
+	if l.Epoch != epoch || l.First+int64(l.Count-1)*step != last {
+		return 0
+	}
+	return l.Count
+}
+
 // fill requests a lease unless at least the given number of values is cached. Only one request per
 // sequence is in flight at a time.
 func (r *SequenceCache) fill(

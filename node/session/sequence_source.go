@@ -20,6 +20,7 @@ type VolatileSource struct {
 
 	Rows uint32 // the number of rows that the statement is known to insert; a minimum for leases
 
+	Local bool // the statement runs only on this node
 	routineLocks
 
 	sequences map[uint32]*sequenceValues
@@ -72,6 +73,15 @@ func (d *VolatileSource) Next(sequence, epoch uint32, step int64) (n int64, ok b
 	}
 	s.total++
 	return n, true
+}
+
+// Unused returns how many of the values up to last, the state of a sequence, nobody has taken. It
+// is 0 for a statement that validators will run again, since they know only the leases.
+func (d *VolatileSource) Unused(sequence, epoch uint32, last, step int64) uint32 {
+	if d.Cache == nil || !d.Local {
+		return 0
+	}
+	return d.Cache.unused(sequence, epoch, last, step)
 }
 
 // Known returns the session's last sequence values, for currval and lastval.

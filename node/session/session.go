@@ -398,6 +398,7 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
 		State: state, Role: s.currentRole(), Database: Database, PID: s.pid, Client: s.client,
 		Height:     state.Height(),
+		Rules:      state.TxLimits().Rules,
 		Subject:    s.subject,
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 		DumpsRows:  s.dump.dumpsRows,

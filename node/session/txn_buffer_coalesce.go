@@ -34,6 +34,7 @@ const tokensPerSequenceCall = 16
 func asSimpleInsert(stmt sql.Statement, cat *catalog.Catalog) *simpleInsert {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || st.Kind != catalog.Table || st.Conflict != nil || st.Returning != nil ||
+		st.Through != nil ||
 		st.Rows == nil || len(st.Parts) > 0 || st.Checks != nil || st.Custom != nil || st.Routines {
 		return nil
 	}

@@ -110,7 +110,7 @@ func (txn *transaction) blockedOn(
 		return &done.Locks, false
 	}
 	rej := tx.AsReject(err)
-	if rej == nil || rej.SQLState != "23505" {
+	if rej == nil || rej.SQLState != "23505" && rej.SQLState != "23P01" {
 		return nil, false
 	}
 	others := txn.locks.ExclusiveOfOthers(txn.owner)

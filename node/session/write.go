@@ -74,7 +74,7 @@ func (withoutRows) Row([]value.Datum) error { return nil }
 func isIndependent(stmt sql.Statement, cat *catalog.Catalog) bool {
 	st, ok := stmt.(*sql.Insert)
 	if !ok || st.Kind != catalog.Table || st.Rows == nil || st.Conflict != nil || st.Sets ||
-		st.Recalls || st.Routines || len(st.Parts) > 0 || st.Checks != nil ||
+		st.Recalls || st.Routines || len(st.Parts) > 0 || st.Checks != nil || st.Through != nil ||
 		st.Returning != nil && st.Returning.Asked != nil {
 		return false
 	}

@@ -27,6 +27,8 @@ const (
 	UniqueViewIndexes Since = 3
 	// StorageParameters: PostgreSQL's storage parameters and clauses are validated and ignored.
 	StorageParameters Since = 3
+	// Exclusions: a table can have EXCLUDE constraints.
+	Exclusions Since = 4
 )
 
 // Streams and views.

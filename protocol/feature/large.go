@@ -7,7 +7,6 @@ const (
 	// NullColumnConstraints: a key or a foreign key on a new column that is NULL in all rows needs no
 	// validation, so it can be added to a large table with that column, and in any transaction.
 	NullColumnConstraints Since = 4
-	// NotValid: ADD CONSTRAINT accepts and ignores NOT VALID, and VALIDATE CONSTRAINT has nothing left
-	// to do.
+	// NotValid: ADD CONSTRAINT ... NOT VALID leaves the existing rows to VALIDATE CONSTRAINT.
 	NotValid Since = 4
 )

@@ -14,4 +14,7 @@ const (
 	Merge Since = 3
 	// SubscriptAssignment: SET can assign to a part of an array or of jsonb.
 	SubscriptAssignment Since = 3
+	// UpdatableViews: INSERT, UPDATE and DELETE can name a simple plain view, which can have defaults
+	// and a check option.
+	UpdatableViews Since = 4
 )

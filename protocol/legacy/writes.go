@@ -23,6 +23,9 @@ const (
 	ConflictUsesFirstIndex = fixedIn3 | screened
 	// ReturningStarNotExpanded: RETURNING (t.*) is not expanded to columns.
 	ReturningStarNotExpanded = fixedIn3
+	// FailedConstantsTakeValues: an INSERT takes values of sequences before a constant in its VALUES
+	// fails, such as one that is too large for its column.
+	FailedConstantsTakeValues = fixedIn4
 	// CopyRepeatsColumn: the column list of COPY can name a column twice.
 	CopyRepeatsColumn = fixedIn3 | screened
 	// BinaryCopyOutRejected: COPY ... TO has no binary format.

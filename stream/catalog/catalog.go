@@ -98,6 +98,8 @@ type Check struct {
 	Name string
 	SQL  string
 	Expr []byte
+	// NotValid is set if rows that are older than the constraint may violate it.
+	NotValid bool
 }
 
 // Relation is the definition of a relation: what its definition leaf in the ledger says.

@@ -12,6 +12,7 @@ const (
 	bitOptions   = 8 // options follow all other fields
 	// bitFormerShapes makes readers that do not know layouts and conversions refuse the definition.
 	bitFormerShapes = 16
+	bitNotValid     = 32 // a flag for each check and each foreign key follows, before the options
 )
 
 // appendFormat4 encodes the fields that format 4 of a definition adds after those of format 3.
@@ -28,7 +29,13 @@ func appendFormat4(b []byte, r *Relation) []byte {
 	if r.hasFormerShapes() {
 		bits |= bitFormerShapes
 	}
+	if r.hasNotValid() {
+		bits |= bitNotValid
+	}
 	b = appendUses(canon.AppendUvarint(appendConstraints(append(b, bits), r), r.StateEntries), r)
+	if bits&bitNotValid != 0 {
+		r.eachNotValid(func(flag *bool) { b = canon.AppendBool(b, *flag) })
+	}
 	if len(r.Options) > 0 {
 		b = appendOptions(b, r.Options)
 	}
@@ -45,12 +52,31 @@ func readFormat4(rd *canon.Reader, r *Relation) {
 	r.ShowsLate = bits&bitShowsLate != 0
 	readConstraints(rd, r)
 	r.StateEntries = rd.Uvarint()
-	if bits&^(bitShowsLate|bitOptions|bitFormerShapes) != 0 || r.ShowsLate && r.Kind != Stream {
+	if bits&^(bitShowsLate|bitOptions|bitFormerShapes|bitNotValid) != 0 ||
+		r.ShowsLate && r.Kind != Stream {
 		rd.Fail(canon.ErrValue)
 	}
 	readUses(rd, r)
+	if bits&bitNotValid != 0 {
+		r.eachNotValid(func(flag *bool) { *flag = rd.Bool() })
+	}
 	if bits&bitOptions != 0 {
 		r.Options = readOptions(rd)
 		checkConversions(rd, r)
 	}
+}
+
+// eachNotValid visits the field NotValid of each check, and then of each foreign key.
+func (r *Relation) eachNotValid(visit func(flag *bool)) {
+	for i := range r.Checks {
+		visit(&r.Checks[i].NotValid)
+	}
+	for i := range r.References {
+		visit(&r.References[i].NotValid)
+	}
+}
+
+func (r *Relation) hasNotValid() (found bool) {
+	r.eachNotValid(func(flag *bool) { found = found || *flag })
+	return found
 }

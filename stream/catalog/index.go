@@ -190,7 +190,7 @@ func (r *Relation) Condition(x *Index) []byte {
 // IsUnique reports whether an index of r was declared unique.
 func (r *Relation) IsUnique(x *Index) bool {
 	u := r.UniqueBy(x.ID)
-	return x.CoversKey || u != nil && !u.AllowsDuplicates
+	return x.CoversKey || u != nil && !u.AllowsDuplicates && !u.Excludes()
 }
 
 // DecodeIndex reads the definition leaf of an index. It accepts only what AppendIndex writes.

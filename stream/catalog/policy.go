@@ -17,6 +17,8 @@ const (
 	OptionBlinded = "blinded"
 	// OptionInvoker is "true" for a plain view that reads with the privileges of its reader.
 	OptionInvoker = "security_invoker"
+	// OptionCheck is "local" or "cascaded" for a plain view WITH CHECK OPTION.
+	OptionCheck = "check_option"
 )
 
 // Limits of row-level security. Exceeding one is SQLSTATE 54000.

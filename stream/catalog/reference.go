@@ -28,6 +28,7 @@ type Reference struct {
 	Set      []int // columns named in ON DELETE SET NULL or SET DEFAULT; empty means all
 	Full     bool  // MATCH FULL: either all columns are NULL or none is
 	Timing   Timing
+	NotValid bool // as in Check; those rows have entries all the same
 }
 
 // AppendReferences appends the encoding of foreign keys to b:

@@ -45,7 +45,20 @@ type Unique struct {
 	// AllowsDuplicates marks an index on expressions that is not unique. It is a constraint all the
 	// same, because the table cannot have a row for which an expression fails. It has no entries.
 	AllowsDuplicates bool
+	// Exclusion is set for an EXCLUDE constraint, which always has Keys.
+	Exclusion Exclusion
 }
+
+// Exclusion describes an EXCLUDE constraint. Its zero value stands for none.
+type Exclusion struct {
+	Method string // the declared access method, which only the system catalogs use
+	// Overlap is the position among the keys, counted from 1, of the range that is compared with &&.
+	// All other keys are compared with =. It is 0 if all are.
+	Overlap int
+}
+
+// Excludes reports whether u is an EXCLUDE constraint.
+func (u *Unique) Excludes() bool { return u.Exclusion.Method != "" }
 
 // OnColumns reports whether the constraint makes Columns unique, as opposed to expressions.
 func (u *Unique) OnColumns() bool { return u.Keys == nil }
@@ -74,7 +87,8 @@ func (u *Unique) Unit() uint32 {
 // AppendUniques appends the encoding of unique constraints to b:
 //
 //	id u32, name, columns, timing, bits (1 primary, 2 NULLs not distinct, 4 an index,
-//	8 Entries follows, 16 Where follows, 32 Keys and Calls follow, 64 allows duplicates)
+//	8 Entries follows, 16 Where follows, 32 Keys and Calls follow, 64 allows duplicates,
+//	128 the method and the position of && follow)
 func AppendUniques(b []byte, list []Unique) []byte {
 	b = canon.AppendUvarint(b, uint64(len(list)))
 	for _, u := range list {
@@ -92,6 +106,9 @@ func AppendUniques(b []byte, list []Unique) []byte {
 			for _, id := range u.Calls {
 				b = canon.AppendU32(b, id)
 			}
+		}
+		if u.Excludes() {
+			b = canon.AppendUvarint(canon.AppendString(b, u.Exclusion.Method), uint64(u.Exclusion.Overlap))
 		}
 	}
 	return b
@@ -117,7 +134,10 @@ func ReadUniques(rd *canon.Reader, lastColumn int) (out []Unique) {
 				u.Calls = append(u.Calls, rd.U32())
 			}
 		}
-		if u.Timing > InitiallyDeferred || len(u.Columns) == 0 && u.OnColumns() {
+		if b&128 != 0 {
+			u.Exclusion = Exclusion{Method: rd.String(), Overlap: rd.Int(len(u.Keys))}
+		}
+		if u.Timing > InitiallyDeferred || (len(u.Columns) == 0 || u.Excludes()) && u.OnColumns() {
 			rd.Fail(canon.ErrValue)
 		}
 		out = append(out, u)
@@ -128,7 +148,7 @@ func ReadUniques(rd *canon.Reader, lastColumn int) (out []Unique) {
 func (u *Unique) bits() (b byte) {
 	for i, set := range []bool{
 		u.Primary, u.NullsNotDistinct, u.Index, u.Entries != 0, len(u.Where) > 0, !u.OnColumns(),
-		u.AllowsDuplicates,
+		u.AllowsDuplicates, u.Excludes(),
 	} {
 		if set {
 			b |= 1 << i

@@ -71,6 +71,8 @@ type (
 	Asked           = statement.Asked
 	Update          = statement.Update
 	Delete          = statement.Delete
+	Through         = statement.Through
+	ViewFilter      = statement.ViewFilter
 	Merge           = statement.Merge
 	MergeAction     = statement.MergeAction
 	CTID            = statement.CTID
@@ -145,6 +147,9 @@ const (
 func Temporary(cat *catalog.Catalog, stmt Statement) (all, some bool) {
 	return statement.Temporary(cat, stmt)
 }
+
+// ThroughOf returns the views that a statement writes through, or nil.
+func ThroughOf(stmt Statement) *Through { return statement.ThroughOf(stmt) }
 
 // MaxGrants is how many pairs of a relation and a role one GRANT or REVOKE can name.
 const MaxGrants = statement.MaxGrants

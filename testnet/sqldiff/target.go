@@ -13,6 +13,12 @@ func (g *generator) target(e *env, alias string) *node {
 		return nil
 	}
 	e.target = pick(g, g.schema.tables)
+	// The columns of a view do not say which defaults come from sequences.
+	if alias != "" && len(g.schema.views) > 0 && len(g.schema.sequences) == 0 {
+		if v := pick(g, g.schema.views); strings.HasPrefix(v.name, "u") { // meant to be updatable
+			e.target = v
+		}
+	}
 	e.scope.add(alias, e.target.columns)
 	if alias == "" {
 		return text(e.target.name)

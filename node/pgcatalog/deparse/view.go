@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,7 +34,7 @@ func View(def *catalog.Relation, cat *catalog.Catalog, path []string) string {
 	if path != nil {
 		cat = cat.Along(path)
 	}
-	def = withExplicitLiterals(def, cat, path)
+	def = withExplicitLiterals(withoutCheckOption(def), cat, path)
 	v := readView(def, cat, path)
 	if v == nil {
 		return Query(def.SQL)
@@ -51,6 +52,15 @@ func View(def *catalog.Relation, cat *catalog.Catalog, path []string) string {
 		got = v.bind(statement, nil)
 	}
 	return v.withColumnNames(statement, got)
+}
+
+var checkOption = regexp.MustCompile(`(?i) WITH (LOCAL |CASCADED )?CHECK OPTION$`)
+
+// withoutCheckOption removes the clause that follows the query of a view. Its options have that.
+func withoutCheckOption(def *catalog.Relation) *catalog.Relation {
+	out := *def
+	out.SQL = checkOption.ReplaceAllString(def.SQL, "")
+	return &out
 }
 
 // withExplicitLiterals rewrites the literals of a plain view that were parsed with its session's

@@ -94,6 +94,9 @@ func rowScope(r *catalog.Relation) *scope {
 // targetScope is the metered form of the function rowScope, for scopes that a statement may build
 // many times.
 func (b *binder) rowScope(r *catalog.Relation) *scope {
+	if b.viewOf(r) != nil {
+		return b.targetScope(r, nil)
+	}
 	b.Pay(8 * len(r.Columns))
 	return rowScope(r)
 }

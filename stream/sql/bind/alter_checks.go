@@ -132,7 +132,9 @@ func (c *alteration) keptChecks() (kept []bool) {
 	}
 	old := map[string][]byte{}
 	for _, k := range c.old.Checks {
-		old[k.Name] = k.Expr
+		if !k.NotValid {
+			old[k.Name] = k.Expr
+		}
 	}
 	for _, k := range c.next.Checks {
 		kept = append(kept, !c.recheck[k.Name] && slices.Equal(old[k.Name], k.Expr))

@@ -26,14 +26,23 @@ func (b *binder) alterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
 			if err := b.checkNotValid(n); err != nil {
 				return true, false, err
 			}
-			return true, true, b.bindExprs(r, &tableShape{scope: b.rowScope(r), checks: []check{{n, -1}}})
-		case n.Contype == ast.CONSTR_UNIQUE, n.Contype == ast.CONSTR_PRIMARY,
-			n.Contype == ast.CONSTR_FOREIGN:
+			err = b.bindExprs(r, &tableShape{scope: b.rowScope(r), checks: []check{{n, -1}}})
+			if err == nil {
+				r.Checks[len(r.Checks)-1].NotValid = n.SkipValidation
+			}
+			return true, !n.SkipValidation, err
+		case n.Contype == ast.CONSTR_FOREIGN:
+			if err = b.bindConstraints(r, []constraintDecl{{n, -1}}); err == nil {
+				r.References[len(r.References)-1].NotValid = n.SkipValidation
+			}
+			return true, false, err
+		case n.Contype == ast.CONSTR_UNIQUE, n.Contype == ast.CONSTR_PRIMARY, b.isExclusion(n):
 			return true, n.Contype == ast.CONSTR_PRIMARY, b.bindConstraints(r, []constraintDecl{{n, -1}})
 		}
 	case ast.AT_ValidateConstraint:
 		if b.rules.Supports(feature.NotValid) {
-			return true, false, b.validateConstraint(r, c.Name)
+			validate, err = b.validateConstraint(r, c.Name)
+			return true, validate, err
 		}
 	case ast.AT_DropConstraint:
 		return true, false, b.dropConstraint(r, c)
@@ -43,35 +52,35 @@ func (b *binder) alterConstraint(r *catalog.Relation, c *ast.AlterTableCmd) (
 	return false, false, nil
 }
 
-// checkNotValid handles NOT VALID. Every constraint holds for all rows, so the clause cannot put
-// off the validation.
+// checkNotValid rejects NOT VALID in the protocol versions that lack it.
 func (b *binder) checkNotValid(n *ast.Constraint) error {
-	switch {
-	case !n.SkipValidation:
-	case b.rules.Supports(feature.NotValid):
-		b.notice("00000", "NOT VALID has no effect: existing rows are validated now",
-			"If some of them violate the constraint, correct them first.")
-	default:
-		return b.unsupported(n.Location(), "NOT VALID is",
-			"Omit it. Existing rows are always validated when the constraint is added.")
+	if !n.SkipValidation || b.rules.Supports(feature.NotValid) {
+		return nil
 	}
-	return nil
+	return b.unsupported(n.Location(), "NOT VALID is",
+		"Omit it. Existing rows are always validated when the constraint is added.")
 }
 
-// validateConstraint binds VALIDATE CONSTRAINT, which only has to find the constraint.
-func (b *binder) validateConstraint(r *catalog.Relation, name string) error {
-	key, _ := r.PrimaryKey()
-	switch {
-	case slices.ContainsFunc(r.Checks, func(k catalog.Check) bool { return k.Name == name }),
-		slices.ContainsFunc(r.References, func(f catalog.Reference) bool { return f.Name == name }):
-		return nil
-	case name == key, slices.ContainsFunc(r.Uniques, func(u catalog.Unique) bool {
-		return u.Name == name && !u.Index
-	}):
-		return b.errorf(b.raw.Offset, stateWrongObject,
+// validateConstraint binds VALIDATE CONSTRAINT. verify is the value for statement.Alter.Verify,
+// which a foreign key does not need.
+func (b *binder) validateConstraint(r *catalog.Relation, name string) (verify bool, _ error) {
+	for i, k := range r.Checks {
+		if k.Name == name {
+			r.Checks[i].NotValid = false
+			return k.NotValid, nil
+		}
+	}
+	for i, f := range r.References {
+		if f.Name == name {
+			r.References[i].NotValid = false
+			return false, nil
+		}
+	}
+	if !r.TakesConstraint(name) {
+		return false, b.errorf(b.raw.Offset, stateWrongObject,
 			"constraint %q of relation %q is not a foreign key or check constraint", name, r.Name)
 	}
-	return b.errorf(b.raw.Offset, stateNoObject,
+	return false, b.errorf(b.raw.Offset, stateNoObject,
 		"constraint %q of relation %q does not exist", name, r.Name)
 }
 

@@ -29,6 +29,12 @@ func (c *alteration) rebindIndexes(col int) error {
 				return e
 			}
 		}
+		if retyped := *u; u.Excludes() {
+			retyped.Keys = keys
+			if err := c.b.checkExclusion(c.next, &retyped, c.at); err != nil {
+				return err
+			}
+		}
 		if slices.Equal(keys, u.Keys) && c.set[col] == nil {
 			continue
 		}

@@ -1,7 +1,9 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -14,6 +16,18 @@ import (
 func (b *binder) plainViewOptions(r *catalog.Relation, list *ast.NodeList, reset bool) error {
 	for _, n := range Items(list) {
 		d := n.(*ast.DefElem)
+		if d.Defname == catalog.OptionCheck {
+			option := strings.ToLower(optionText(d))
+			if reset {
+				option = ""
+			} else if option != "local" && option != "cascaded" {
+				e := b.errorf(0, stateBadParameter, "invalid value for enum option %q: %s", d.Defname,
+					optionText(d))
+				e.Detail = `Valid values are "local" and "cascaded".`
+				return e
+			}
+			r.Options = r.Options.With(d.Defname, option)
+		}
 		if d.Defname != catalog.OptionInvoker {
 			continue
 		}
@@ -33,7 +47,8 @@ func (b *binder) plainViewOptions(r *catalog.Relation, list *ast.NodeList, reset
 func (b *binder) checkPlainViewOptions(list *ast.NodeList) error {
 	for _, n := range Items(list) {
 		if d, ok := n.(*ast.DefElem); !ok || d.Defname != "security_barrier" &&
-			(d.Defname != catalog.OptionInvoker || !b.rules.Supports(feature.InvokerViews)) {
+			(d.Defname != catalog.OptionInvoker || !b.rules.Supports(feature.InvokerViews)) &&
+			(d.Defname != catalog.OptionCheck || !b.rules.Supports(feature.UpdatableViews)) {
 			return b.unsupported(n.Location(), "this option of a view is", "")
 		}
 	}
@@ -55,7 +70,7 @@ func (c *alteration) plainViewOptions(cmd *ast.AlterTableCmd) error {
 	if err := c.b.plainViewOptions(c.next, list, cmd.Subtype == ast.AT_ResetRelOptions); err != nil {
 		return err
 	}
-	return c.b.checkInvokerChange(c.old, c.next)
+	return cmp.Or(c.b.checkCheckOption(c.next), c.b.checkInvokerChange(c.old, c.next))
 }
 
 // checkInvokerChange refuses to change security_invoker under a materialized view, whose definition

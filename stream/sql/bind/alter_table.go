@@ -156,6 +156,10 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	if c.setsViewOptions(cmd) {
 		return c.viewOptions(cmd)
 	}
+	if c.old.Kind == catalog.PlainView && cmd.Subtype == ast.AT_ColumnDefault &&
+		c.b.rules.Supports(feature.UpdatableViews) {
+		return c.setViewDefault(cmd)
+	}
 	if c.old.Kind != catalog.Table {
 		e := c.b.errorf(c.at, stateWrongObject, "ALTER action cannot be performed on relation %q",
 			c.old.Name)

@@ -158,6 +158,7 @@ type binder struct {
 	enums        map[int]*catalog.Relation           // enums used, by type number
 	syntax       map[syntaxKey]ast.Node              // see recordSyntax
 	named        map[uint32]*plan.Named              // see namedIn
+	viewTargets  map[*catalog.Relation]*viewTarget   // see viewOf
 	noLateRows   map[uint32]bool                     // views already found to read no late rows
 }
 

@@ -142,7 +142,7 @@ func (b *binder) unique(r *catalog.Relation, c constraintDecl, first int) error 
 		Primary: c.Contype == ast.CONSTR_PRIMARY,
 	}
 	duplicate := func(o catalog.Unique) bool {
-		return slices.Equal(o.Columns, columns) && o.Timing == u.Timing &&
+		return slices.Equal(o.Columns, columns) && o.Timing == u.Timing && !o.Excludes() &&
 			o.NullsNotDistinct == u.NullsNotDistinct
 	}
 	if !b.rules.Has(legacy.DuplicateUniqueKept) && !u.Primary && c.Conname == "" &&
@@ -337,6 +337,8 @@ func (b *binder) bindConstraints(r *catalog.Relation, list []constraintDecl) err
 				continue
 			case foreign:
 				err = b.reference(r, c)
+			case c.Contype == ast.CONSTR_EXCLUSION:
+				err = b.exclusion(r, c.Constraint)
 			default:
 				err = b.unique(r, c, first)
 			}

@@ -181,7 +181,7 @@ type tableShape struct {
 	likes       int              // number of LIKE clauses bound so far
 	indexes     []*catalog.Index // indexes copied by LIKE
 	keyName     string           // the declared name of the PRIMARY KEY constraint
-	constraints []constraintDecl // UNIQUE and FOREIGN KEY constraints
+	constraints []constraintDecl // UNIQUE, EXCLUDE and FOREIGN KEY constraints
 }
 
 // check is an unbound CHECK constraint on column col, or on the table if col is negative.
@@ -316,7 +316,8 @@ func (b *binder) constraint(
 		// Rows cannot be stored by a key that may have duplicates.
 		deferrableKey := c.Contype == ast.CONSTR_PRIMARY && timingOf(c) != catalog.Immediate &&
 			!b.rules.Has(legacy.DeferrableMisapplied)
-		if c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN || deferrableKey {
+		if c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN || deferrableKey ||
+			b.isExclusion(c) {
 			out.constraints = append(out.constraints, constraintDecl{c, col})
 			return nil
 		}
@@ -368,6 +369,9 @@ func (b *binder) constraint(
 	case ast.CONSTR_IDENTITY, ast.CONSTR_GENERATED:
 		return b.unsupported(at, "GENERATED columns are", "Compute the value in a view.")
 	default:
+		if b.isExclusion(c) {
+			return b.unsupported(at, "EXCLUDE on a stream is", "Use a table.")
+		}
 		return b.unsupported(at, "this kind of constraint is", "")
 	}
 	return nil

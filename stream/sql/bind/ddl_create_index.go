@@ -52,7 +52,7 @@ func (b *binder) createIndex(s *ast.IndexStmt) (statement.Statement, error) {
 			return nil, err
 		}
 	}
-	where, err := b.indexCondition(s, r)
+	where, err := b.indexCondition(s.WhereClause, r)
 	if err != nil {
 		return nil, err
 	}
@@ -76,11 +76,11 @@ func (b *binder) createIndex(s *ast.IndexStmt) (statement.Statement, error) {
 
 // indexCondition binds the predicate of a partial index. The predicate must be unable to fail,
 // since it is evaluated whenever a row is inserted or deleted.
-func (b *binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, error) {
-	if parse.IsNil(s.WhereClause) {
+func (b *binder) indexCondition(where ast.Node, r *catalog.Relation) ([]byte, error) {
+	if parse.IsNil(where) {
 		return nil, nil
 	}
-	e, err := b.bindCondition(s.WhereClause, &exprContext{
+	e, err := b.bindCondition(where, &exprContext{
 		scope: b.rowScope(r), clause: "index predicate", noTime: true,
 	})
 	if err != nil {
@@ -91,7 +91,7 @@ func (b *binder) indexCondition(s *ast.IndexStmt, r *catalog.Relation) ([]byte, 
 		rest = expr.Rewrite(rest, withoutWidening)
 	}
 	if expr.CanFail(rest) || expr.Draws(e) {
-		return nil, b.unsupported(s.WhereClause.Location(), "an index predicate that can fail is",
+		return nil, b.unsupported(where.Location(), "an index predicate that can fail is",
 			"Use comparisons, IN, LIKE and IS NULL.")
 	}
 	return b.encodeExpr(e)

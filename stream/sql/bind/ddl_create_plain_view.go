@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"slices"
 
@@ -21,7 +22,7 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	if !ok {
 		return nil, b.unsupported(at, "this query of a view is", "")
 	}
-	if s.WithCheckOption != ast.NO_CHECK_OPTION {
+	if s.WithCheckOption != ast.NO_CHECK_OPTION && !b.rules.Supports(feature.UpdatableViews) {
 		return nil, b.unsupported(at, "WITH CHECK OPTION is", "Views cannot be written to.")
 	}
 	if err := b.checkPlainViewOptions(s.Options); err != nil {
@@ -29,7 +30,7 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	}
 	r, _, err := b.newDefinition(s.View, catalog.PlainView, false)
 	if err == nil {
-		err = b.plainViewOptions(r, s.Options, false)
+		err = cmp.Or(b.plainViewOptions(r, s.Options, false), b.viewCheckOption(s, r))
 	}
 	if err != nil {
 		return nil, err
@@ -107,8 +108,14 @@ func (b *binder) replacesPlain(r *catalog.Relation, at int) error {
 // since their rows were computed by the old query.
 func (b *binder) checkReplacePlain(r *catalog.Relation, at int) error {
 	old := b.catalog.ByID(r.ID)
-	if err := b.keepsColumns(old, r, at); err != nil || slices.Equal(old.Plan, r.Plan) {
+	if err := b.keepsColumns(old, r, at); err != nil {
 		return err
+	}
+	for i, c := range old.Columns {
+		r.Columns[i].Default = c.Default
+	}
+	if slices.Equal(old.Plan, r.Plan) {
+		return nil
 	}
 	// including pending ones
 	users := slices.Concat(b.catalog.Users(r.ID), b.catalog.Next().Users(r.ID))

@@ -185,6 +185,9 @@ func (b *binder) likeExpressionIndex(u catalog.Unique, r *catalog.Relation, to m
 	b.setKeys(&u, keys)
 	u.ID, u.Entries = 0, 0
 	name := b.indexName(r, &catalog.Index{Columns: keys})
+	if u.Excludes() {
+		name, _ = b.exclusionName(r, &ast.Constraint{}, keys) // only a declared name can be taken
+	}
 	u.Name = name
 	taken := func(o catalog.Unique) bool { b.Pay(1); return o.Name == u.Name }
 	for n := 1; slices.ContainsFunc(r.Uniques, taken); n++ {

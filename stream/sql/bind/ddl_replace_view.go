@@ -20,6 +20,9 @@ func (b *binder) createPlainView(s *ast.ViewStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	st := bound.(*statement.CreatePlainView)
+	if err := b.checkCheckOption(st.Relation); err != nil {
+		return nil, err
+	}
 	old := b.catalog.ByID(st.Relation.ID)
 	if err := b.checkInvokerChange(old, st.Relation); err != nil {
 		return nil, err

@@ -283,7 +283,10 @@ func (b *binder) alterDomain(s *ast.AlterDomainStmt) (statement.Statement, error
 	case s.Subtype == 'N', s.Subtype == 'O':
 		r.Columns[0].NotNull = s.Subtype == 'O'
 	case s.Subtype == 'C':
-		err = cmp.Or(b.checkNotValid(k), b.domainConstraint(r, k))
+		if err = b.domainConstraint(r, k); k.SkipValidation {
+			b.notice("00000", "NOT VALID has no effect on a domain: existing rows are validated now",
+				"If some of them violate the constraint, correct them first.")
+		}
 	case at < 0 && s.MissingOk:
 		b.notice("00000", b.noDomainConstraint(r, s.Name).Message+", skipping", "")
 		return &statement.Alter{What: st.What}, nil

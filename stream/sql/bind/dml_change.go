@@ -19,6 +19,7 @@ type changedRows struct {
 	b     *binder
 	r     *catalog.Relation
 	scan  *plan.Scan // of r
+	reads *plan.Named // of r, or of the view that the statement names
 	list  *fromList
 	scope *scope
 	joins bool // the statement has FROM or USING
@@ -43,7 +44,10 @@ func (b *binder) bindChangedRows(
 	}
 	ch.scan, ch.scope = scan, b.targetScope(r, target.Alias)
 	if !r.Corrected() {
-		scan.Named = b.namedIn(r)
+		ch.reads = b.namedIn(r)
+	}
+	if scan.Through = b.pathTo(r); scan.Through == nil {
+		scan.Named = ch.reads
 	}
 	ch.list.addItem(scan, ch.scope.tables[0], columnNames(r), target.Location())
 	ch.scope.outer, ch.scope.space = b.outer, ch.list.space
@@ -109,7 +113,7 @@ func columnNames(r *catalog.Relation) []string {
 // needsSource reports whether the affected rows must be found by a query.
 func (ch *changedRows) needsSource() bool {
 	return ch.joins || ch.list.space.subqueries > 0 || ch.r.Corrected() || ch.keyRange ||
-		ch.scan.Policies != ""
+		ch.scan.Policies != "" || ch.scan.Through != nil
 }
 
 // returning binds RETURNING over the target row and the columns of FROM.

@@ -45,10 +45,10 @@ func (b *binder) onConflict(
 	both := &scope{
 		cols: slices.Clone(sc.cols), tables: append(slices.Clone(sc.tables), excluded),
 	}
-	for i, col := range r.Columns {
+	for i, col := range sc.cols {
 		both.cols = append(both.cols, scopeColumn{
-			table: excluded, name: col.Name, typ: col.Type, index: len(r.Columns) + i,
-			hidden: col.Hidden, named: sc.cols[i].named, position: i,
+			table: excluded, name: col.name, typ: col.typ, index: len(r.Columns) + col.index,
+			hidden: col.hidden, named: col.named, position: i, computed: col.computed,
 		})
 	}
 	b.useArbiter(out, r)
@@ -105,10 +105,17 @@ func (b *binder) inferArbiter(
 	}
 	rowKey := r.RowNumber() < 0
 	if name := c.Infer.Conname; name != "" {
+		if named := b.namedTarget(r); named != r { // a view has no constraints
+			r, rowKey = named, false
+		}
 		if rowKey && name == catalog.KeyName(r) {
 			return &statement.Conflict{}, nil
 		}
 		for _, u := range r.Uniques {
+			if u.Name == name && u.Excludes() && c.Action == ast.ONCONFLICT_UPDATE {
+				return nil, b.errorf(b.raw.Offset, stateWrongObject,
+					"ON CONFLICT DO UPDATE not supported with exclusion constraints")
+			}
 			if u.Name == name && !u.Index {
 				return b.arbiter(&u)
 			}
@@ -125,14 +132,17 @@ func (b *binder) inferArbiter(
 		}
 		i := -1
 		if e.Name != "" {
-			if i = columnNamed(r.Columns, e.Name); i < 0 {
+			if i = columnNamed(b.namedTarget(r).Columns, e.Name); i < 0 {
 				return nil, b.errorf(b.raw.Offset, stateNoColumn, "column %q does not exist", e.Name)
 			}
 		}
-		key := catalog.IndexColumn{Column: i}
-		if e.Name == "" && b.rules.Supports(feature.ExpressionIndexes) {
+		key, source := catalog.IndexColumn{Column: i}, e.Expr
+		if e.Name != "" && b.viewOf(r) != nil { // the column may stand for an expression
+			source = ast.NewColumnRef(ast.NewString(e.Name))
+		}
+		if !parse.IsNil(source) && b.rules.Supports(feature.ExpressionIndexes) {
 			var err error
-			if key, err = b.indexExpression(r, e.Expr); err != nil {
+			if key, err = b.indexExpression(r, source); err != nil {
 				return nil, err
 			}
 		}
@@ -151,7 +161,7 @@ func (b *binder) inferArbiter(
 		return nil, err
 	}
 	return b.strongestArbiter(slices.DeleteFunc(slices.Clone(r.Uniques), func(u catalog.Unique) bool {
-		if u.AllowsDuplicates || u.Where != nil && !bytes.Equal(u.Where, where) {
+		if u.AllowsDuplicates || u.Excludes() || u.Where != nil && !bytes.Equal(u.Where, where) {
 			return true
 		}
 		if u.OnColumns() {
@@ -196,8 +206,12 @@ func (b *binder) arbiterPredicate(c *ast.InferClause, r *catalog.Relation) ([]by
 	if parse.IsNil(c.WhereClause) {
 		return nil, nil
 	}
+	sc := rowScope(r)
+	if b.viewOf(r) != nil {
+		sc = b.rowScope(r)
+	}
 	e, err := b.bindCondition(c.WhereClause, &exprContext{
-		scope: rowScope(r), clause: "index predicate", noTime: true,
+		scope: sc, clause: "index predicate", noTime: true,
 	})
 	if err != nil {
 		return nil, err

@@ -15,6 +15,7 @@ import (
 )
 
 // writeTarget looks up the target relation of a statement, which must have one of the given kinds.
+// For a plain view it returns the table under it; see viewOf.
 func (b *binder) writeTarget(
 	n *ast.RangeVar, verb string, kinds ...catalog.Kind,
 ) (*catalog.Relation, error) {
@@ -24,6 +25,10 @@ func (b *binder) writeTarget(
 	}
 	if slices.Contains(kinds, r.Kind) {
 		return r, nil
+	}
+	if r.Kind == catalog.PlainView && b.rules.Supports(feature.UpdatableViews) &&
+		slices.Contains([]string{"insert into", "update", deleteVerb}, verb) {
+		return b.viewTable(r, verb, n.Location())
 	}
 	e := b.errorf(n.Location(), stateWrongObject, "cannot %s %q", verb, r.Name)
 	switch r.Kind {
@@ -56,11 +61,11 @@ func (b *binder) insert(s *ast.InsertStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	defer leave()
-	cols, err := b.insertColumns(s.Cols, r)
+	cols, err := b.insertColumns(s.Cols, b.namedTarget(r))
 	if err != nil {
 		return nil, err
 	}
-	b.restricting(r.ID, nil) // sets Info.Restricted; the writer checks the rows
+	b.restricting(r.ID, b.pathTo(r)) // sets Info.Restricted; the writer checks the rows
 	b.override = s.Override
 	st := &statement.Insert{Target: r.ID, Name: r.Name, Kind: r.Kind}
 	if err := b.insertSource(s, r, cols, st); err != nil {
@@ -79,6 +84,13 @@ func (b *binder) insert(s *ast.InsertStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	if st.Checks, err = b.insertChecks(r, st); err != nil {
+		return nil, err
+	}
+	tested := newRows
+	if st.Conflict != nil && st.Conflict.Set != nil {
+		tested = newAndConflictingRows
+	}
+	if st.Through, err = b.throughOf(r, tested); err != nil {
 		return nil, err
 	}
 	if st.Rows != nil {
@@ -200,7 +212,8 @@ func targetFields(r *catalog.Relation) []plan.Field {
 func (b *binder) insertRow(
 	row []scalar, r *catalog.Relation, cols []int, listed bool, at int,
 ) ([]expr.Expr, error) {
-	if !listed && b.rules.Supports(feature.FlinkSQL) && len(row) < len(cols) &&
+	v := b.viewOf(r)
+	if !listed && b.rules.Supports(feature.FlinkSQL) && len(row) < len(cols) && v == nil &&
 		!slices.ContainsFunc(row, func(s scalar) bool { return s.isDefault }) {
 		if physical := b.physicalColumns(r, cols); len(physical) == len(row) {
 			cols = physical
@@ -212,6 +225,12 @@ func (b *binder) insertRow(
 	}
 	if len(row) < len(cols) && listed {
 		return nil, b.errorf(at, stateSyntax, "INSERT has more target columns than expressions")
+	}
+	if v != nil {
+		var err error
+		if cols, err = v.insertedColumns(b, cols, len(row)); err != nil {
+			return nil, err
+		}
 	}
 	b.Pay(4 * len(r.Columns))
 	b.inserted = cols[:len(row)]

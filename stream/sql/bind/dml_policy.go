@@ -10,12 +10,24 @@ import (
 	"weir/stream/sql/statement"
 )
 
-// restrict filters the target by the policies for a command. As in PostgreSQL, those for SELECT
-// apply too if the statement reads a column of the target, as it does in SET if setReads is true.
+// restrict filters the target by its policies, and then by the views that lead to it.
 func (ch *changedRows) restrict(
 	command catalog.Command, setReads bool, ret *statement.Returning,
 ) (statement.Restriction, error) {
-	def, set := ch.b.restricting(ch.r.ID, nil)
+	v := ch.b.viewOf(ch.r)
+	out, err := ch.filterByPolicies(command, setReads || v.hasFilter(), ret)
+	if err == nil && v != nil {
+		err = ch.filterByViews(v)
+	}
+	return out, err
+}
+
+// filterByPolicies applies the policies for a command. As in PostgreSQL, those for SELECT apply too
+// if the statement reads a column of the target, as it does in SET if setReads is true.
+func (ch *changedRows) filterByPolicies(
+	command catalog.Command, setReads bool, ret *statement.Returning,
+) (statement.Restriction, error) {
+	def, set := ch.b.restricting(ch.r.ID, ch.scan.Through)
 	if def == nil {
 		return statement.Unrestricted, nil
 	}
@@ -28,7 +40,7 @@ func (ch *changedRows) restrict(
 		out = statement.ByCommandAndSelect
 	}
 	ch.scan.Policies = def.ActivePolicies()
-	filter, err := ch.b.bindPolicies(def, set, nil, func(s policy.Set) []expr.Expr {
+	filter, err := ch.b.bindPolicies(def, set, ch.scan.Through, func(s policy.Set) []expr.Expr {
 		return s.Write(command, false, out == statement.ByCommandAndSelect)
 	})
 	if err == nil {
@@ -62,13 +74,13 @@ func (b *binder) rowChecks(
 	if !r.HasPolicyQueries() {
 		return nil, nil
 	}
-	def, set := b.restricting(r.ID, nil)
+	def, set := b.restricting(r.ID, b.pathTo(r))
 	var out statement.RowChecks
 	for _, c := range checks {
 		if def == nil || !set.NeedsQuery(c.Command, c.New, reads) {
 			continue
 		}
-		filter, err := b.bindPolicies(def, set, nil, func(s policy.Set) []expr.Expr {
+		filter, err := b.bindPolicies(def, set, b.pathTo(r), func(s policy.Set) []expr.Expr {
 			return s.Write(c.Command, c.New, reads)
 		})
 		if err != nil {

@@ -17,6 +17,9 @@ func (b *binder) withPortion(bound statement.Statement, err error) (statement.St
 	if p.Period.Name != "system_time" {
 		return nil, b.unsupported(p.Period.At, "FOR PORTION OF a period other than SYSTEM_TIME is", "")
 	}
+	if statement.ThroughOf(bound) != nil {
+		return nil, b.unsupported(p.At, "FOR PORTION OF through a view is", "Name the table.")
+	}
 	var st *statement.Correction
 	var assigned []int
 	simple := false // the statement needs only the version at hand

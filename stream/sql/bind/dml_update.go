@@ -27,7 +27,7 @@ func (b *binder) update(s *ast.UpdateStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	st := &statement.Update{Target: ch.r.ID, Name: ch.r.Name, Reads: ch.scan.Named}
+	st := &statement.Update{Target: ch.r.ID, Name: ch.r.Name, Reads: ch.reads}
 	if st.Set, st.Named, err = b.assignments(s.TargetList, ch.r, ch.scope); err != nil {
 		return nil, err
 	}
@@ -46,6 +46,9 @@ func (b *binder) update(s *ast.UpdateStmt) (statement.Statement, error) {
 	st.Checks, err = b.rowChecks(ch.r, st.Restriction == statement.ByCommandAndSelect,
 		statement.RowCheck{Command: catalog.ForUpdate, New: true})
 	if err != nil {
+		return nil, err
+	}
+	if st.Through, err = b.throughOf(ch.r, newRows); err != nil {
 		return nil, err
 	}
 	if ch.needsSource() {
@@ -70,11 +73,14 @@ func (b *binder) deleteRow(s *ast.DeleteStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	st := &statement.Delete{Target: ch.r.ID, Name: ch.r.Name, Reads: ch.scan.Named}
+	st := &statement.Delete{Target: ch.r.ID, Name: ch.r.Name, Reads: ch.reads}
 	if st.Returning, err = ch.returning(s.ReturningList); err != nil {
 		return nil, err
 	}
 	if st.Restriction, err = ch.restrict(catalog.ForDelete, false, st.Returning); err != nil {
+		return nil, err
+	}
+	if st.Through, err = b.throughOf(ch.r, noRows); err != nil {
 		return nil, err
 	}
 	if ch.needsSource() {
@@ -90,6 +96,11 @@ func (b *binder) deleteRow(s *ast.DeleteStmt) (statement.Statement, error) {
 
 // targetScope has the visible columns of a relation in place.
 func (b *binder) targetScope(r *catalog.Relation, alias *ast.Alias) *scope {
+	if v := b.viewOf(r); v != nil {
+		sc := b.targetScope(b.namedTarget(r), alias)
+		sc.overTable(v.columns[0])
+		return sc
+	}
 	name, schema := r.Name, b.schemaOf(r)
 	if alias != nil {
 		name, schema = alias.AliasName, ""
@@ -143,13 +154,13 @@ func (b *binder) assignments(
 		if part && !b.rules.Supports(feature.SubscriptAssignment) {
 			return nil, nil, b.needsVersion3(n.Location(), "assigning to a part of a column")
 		}
-		i, err := b.targetColumn(r, t.Name, n.Location())
+		i, declared, err := b.setColumn(r, t.Name, n.Location())
 		switch {
 		case err != nil:
 			return nil, nil, err
 		case out[i] != nil && !(part && inParts[i]):
 			return nil, nil, b.errorf(n.Location(), stateSyntax,
-				"multiple assignments to same column %q", t.Name)
+				"multiple assignments to same column %q", r.Columns[i].Name)
 		}
 		c := &exprContext{scope: sc, clause: "UPDATE"}
 		s, err := b.setValue(t.Val, c)
@@ -157,7 +168,7 @@ func (b *binder) assignments(
 			return nil, nil, err
 		}
 		if s.isDefault && !part {
-			out[i] = b.defaultOf(r, r.Columns[i])
+			out[i] = b.defaultOf(r, declared)
 			continue
 		}
 		if r.Columns[i].Computed {
@@ -186,6 +197,22 @@ func (b *binder) assignments(
 		}
 	}
 	return out, named, b.checkAssignedConstants(out...)
+}
+
+// setColumn looks up the column of r to which SET assigns, and the definition that has its default.
+// As in PostgreSQL, that of a view does not fall back on the table's.
+func (b *binder) setColumn(r *catalog.Relation, name string, at int) (int, catalog.Column, error) {
+	named := b.namedTarget(r)
+	i, err := b.targetColumn(named, name, at)
+	if err != nil {
+		return 0, catalog.Column{}, err
+	}
+	declared := named.Columns[i]
+	if v := b.viewOf(r); v != nil {
+		i, err = v.assign(b, i, false)
+		declared.Type = r.Columns[i].Type
+	}
+	return i, declared, err
 }
 
 // byKey splits WHERE into the value of each key column and what else it asks of the row. The key

@@ -128,20 +128,25 @@ func (b *binder) parsePolicyQuery(text string) (*parse.Raw, error) {
 	return raws[0].Merged()
 }
 
-// policyCondition binds the WHERE clause of raw over the columns of the relation in its FROM
-// clause. No name of the statement is visible in it.
-func (b *binder) policyCondition(raw *parse.Raw, s *space, x *expansion) (expr.Expr, error) {
+// enterText makes the binder read a stored text, apart from the statement, until leave is called.
+func (b *binder) enterText(raw *parse.Raw, x *expansion) (leave func()) {
 	was := *b
 	b.raw, b.expansion, b.outer, b.with, b.recursion = raw, x, nil, nil, nil
 	b.consumed, b.boundTimes, b.enclosing, b.depth = nil, nil, nil, 0
 	b.inInsert, b.exactModifiers, b.qualifying, b.hasVolatile = false, false, nil, false
-	defer func() {
+	return func() {
 		b.raw, b.expansion, b.outer, b.with = was.raw, was.expansion, was.outer, was.with
 		b.recursion, b.consumed, b.boundTimes = was.recursion, was.consumed, was.boundTimes
 		b.enclosing, b.depth, b.inInsert = was.enclosing, was.depth, was.inInsert
 		b.exactModifiers, b.qualifying = was.exactModifiers, was.qualifying
 		b.hasVolatile = was.hasVolatile
-	}()
+	}
+}
+
+// policyCondition binds the WHERE clause of raw over the columns of the relation in its FROM
+// clause. No name of the statement is visible in it.
+func (b *binder) policyCondition(raw *parse.Raw, s *space, x *expansion) (expr.Expr, error) {
+	defer b.enterText(raw, x)()
 	q := raw.Tree.(*ast.SelectStmt)
 	name := q.FromClause.Items[0].(*ast.RangeVar)
 	r, err := b.relation(name)
@@ -157,9 +162,7 @@ func (b *binder) policyCondition(raw *parse.Raw, s *space, x *expansion) (expr.E
 	e, err := b.bindCondition(q.WhereClause, &exprContext{scope: sc, clause: "policy expressions"})
 	switch {
 	case err != nil:
-		failed := *b.asError(err)
-		failed.Position = 0 // it does not refer to the text of the statement
-		return nil, &failed
+		return nil, withoutPosition(b.asError(err))
 	case b.hasVolatile:
 		return nil, b.unsupported(0, "a volatile function in a policy is", "")
 	case len(b.locks) > 0:

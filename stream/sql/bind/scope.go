@@ -7,6 +7,7 @@ import (
 
 	"weir/protocol/feature"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -31,6 +32,10 @@ type scopeColumn struct {
 
 	// castOf is the Index of the column that this one converts to the common type of USING, or nil.
 	castOf *int
+
+	// computed is set for a column of a view that is written through. index is then where the row of
+	// its table begins.
+	computed *viewColumn
 
 	firstOf *catalog.Relation // the table whose columns start with this one; see markTable
 
@@ -250,5 +255,13 @@ func (sc *scope) hasColumn(name string) bool {
 
 func (c scopeColumn) scalar(at int) scalar {
 	c.use()
-	return scalar{expr: ColumnAt(c.index, c.typ), at: at, domain: c.domain}
+	return scalar{expr: c.value(), at: at, domain: c.domain}
+}
+
+// value returns the expression for a reference to the column.
+func (c scopeColumn) value() expr.Expr {
+	if c.computed != nil {
+		return c.computed.at(c.index, expr.Const{T: c.typ})
+	}
+	return ColumnAt(c.index, c.typ)
 }

@@ -18,7 +18,7 @@ import (
 // namedIn returns the columns of r that the statement has named so far, or nil if they are not
 // tracked. Stored plans do not record them.
 func (b *binder) namedIn(r *catalog.Relation) *plan.Named {
-	if b.opts.RowSecurity == nil || b.inView || b.inPlainView || r.Of != 0 ||
+	if r = b.namedTarget(r); b.opts.RowSecurity == nil || b.inView || b.inPlainView || r.Of != 0 ||
 		!b.rules.Supports(feature.ColumnPrivileges) {
 		return nil
 	}
@@ -86,6 +86,9 @@ func needWholeRows(named *plan.Named) {
 // useArbiter records that ON CONFLICT DO UPDATE reads the columns of its conflict target.
 func (b *binder) useArbiter(c *statement.Conflict, r *catalog.Relation) {
 	named := b.namedIn(r)
+	if b.viewOf(r) != nil {
+		return // inferArbiter has recorded the view's columns
+	}
 	if c.Constraint == 0 {
 		useColumns(named, r.Key...)
 	} else if u := r.UniqueBy(c.Constraint); u != nil && u.OnColumns() && u.Where == nil {

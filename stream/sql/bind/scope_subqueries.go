@@ -38,15 +38,16 @@ func (b *binder) outerColumn(sc *scope, c scopeColumn, at int) (scalar, error) {
 		name = c.table + "." + c.name
 	}
 	b.PaySearch(len(b.outerRefs))
+	ref := c.value()
+	column, plain := ref.(expr.Column)
 	for id, o := range b.outerRefs {
-		if o.space == sc.space && o.sub == nil {
-			if have, ok := o.expr.(expr.Column); ok && have.Index == c.index {
+		if o.space == sc.space && o.sub == nil && plain {
+			if have, ok := o.expr.(expr.Column); ok && have.Index == column.Index {
 				return scalar{expr: expr.Outer{ID: id, T: c.typ}, at: at}, nil
 			}
 		}
 	}
-	e := b.newOuterRef(outerRef{space: sc.space, expr: ColumnAt(c.index, c.typ), name: name, at: at},
-		c.typ)
+	e := b.newOuterRef(outerRef{space: sc.space, expr: ref, name: name, at: at}, c.typ)
 	return scalar{expr: e, at: at}, nil
 }
 

@@ -182,7 +182,16 @@ func (s *splitter) constraints(r *catalog.Relation) error {
 	}
 	name, columns := r.PrimaryKey()
 	for _, u := range append([]catalog.Unique{{Name: name, Columns: columns}}, r.Uniques...) {
-		if u.Name != "" && len(u.Columns) > 0 && !slices.Contains(d.project(u.Columns).keys, fullKey) {
+		if u.Excludes() { // rows conflict only if they agree in the columns that are compared with =
+			u.Columns = []int{}
+			for i, k := range u.Keys {
+				if k.Expr == "" && i+1 != u.Exclusion.Overlap {
+					u.Columns = append(u.Columns, k.Column)
+				}
+			}
+		}
+		if u.Name != "" && (len(u.Columns) > 0 || u.Excludes()) &&
+			!slices.Contains(d.project(u.Columns).keys, fullKey) {
 			return fmt.Errorf("%s would be unique only within each part: add %s to its columns",
 				quote(u.Name), quote(s.By))
 		}

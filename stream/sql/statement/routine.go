@@ -71,7 +71,7 @@ func MapExprs(stmt Statement, f func(expr.Expr) expr.Expr, g func(plan.Node) pla
 		out := *st
 		out.Source, out.Returning, out.Checks = m.plan(st.Source), m.returning(st.Returning),
 			m.checks(st.Checks)
-		out.Rows, stmt = mapList(st.Rows, m.list), &out
+		out.Rows, out.Through, stmt = mapList(st.Rows, m.list), m.through(st.Through), &out
 		if st.Conflict != nil {
 			on := *st.Conflict
 			on.Set, on.Where, on.Asked, out.Conflict = m.list(on.Set), m.expr(on.Where), m.asked(on.Asked),
@@ -81,6 +81,7 @@ func MapExprs(stmt Statement, f func(expr.Expr) expr.Expr, g func(plan.Node) pla
 		out := *st
 		out.Source, out.Returning, out.Checks = m.plan(st.Source), m.returning(st.Returning),
 			m.checks(st.Checks)
+		out.Through = m.through(st.Through)
 		out.Key, out.Where, out.Set, stmt = m.list(st.Key), m.expr(st.Where), m.list(st.Set), &out
 	case *Delete:
 		out := *st

@@ -235,6 +235,8 @@ type Insert struct {
 	// it reads, as in plan.Scan.Named.
 	Named []int
 	Reads *plan.Named
+	// Through is set if the statement names a view, and Target is the table under it.
+	Through *Through
 }
 
 // Conflict says what INSERT does with a row whose place is taken.
@@ -283,6 +285,7 @@ type Update struct {
 	// Restriction is set if policies apply to the target. There is then a Source.
 	Restriction Restriction
 	Checks      RowChecks
+	Through     *Through // as in Insert; there is then a Source
 }
 
 // Delete removes rows of a table.
@@ -298,6 +301,7 @@ type Delete struct {
 	Reads     *plan.Named // as in Insert
 
 	Restriction Restriction // as in Update
+	Through     *Through    // as in Update
 }
 
 // Select is a query.

@@ -1,0 +1,24 @@
+package execute_test
+
+import (
+	"testing"
+
+	"weir/stream/row"
+	"weir/testnet/abcisim"
+)
+
+// The rows of a signed batch may pass through an overlap, but not end in one.
+func TestTypedChangesKeepRangesApart(t *testing.T) {
+	x := abcisim.NewScript(t)
+	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY, v int,
+			EXCLUDE USING gist (int4range(v, v + 10) WITH &&));
+		INSERT INTO t VALUES (1, 0), (2, 10)`)
+	upserts := []row.Op{row.OpUpsert, row.OpUpsert}
+	x.Block([][]byte{
+		signChange(x, "t", upserts, [2]int32{1, 5}, [2]int32{2, 15}),
+		signChange(x, "t", upserts, [2]int32{3, 50}, [2]int32{1, 6}),
+		signChange(x, "t", upserts[:1], [2]int32{4, 24}),
+		signChange(x, "t", upserts[:1], [2]int32{5, 25}),
+	})
+	expectText(t, x.Query("SELECT array_agg(v ORDER BY id) FROM t"), "{5,15,25}")
+}
