@@ -104,7 +104,7 @@ func (t *tables) uniqueIndex(r *catalog.Relation, columns []int) int {
 	for _, x := range t.Catalog().Indexes(r.ID) {
 		u := r.UniqueBy(x.ID)
 		if u != nil && u.OnColumns() && r.Condition(x) == nil &&
-			 slices.Equal(sorted(u.Columns), columns) {
+			slices.Equal(sorted(u.Columns), columns) {
 			return int(x.ID)
 		}
 	}
@@ -122,7 +122,7 @@ func (t *tables) constraints() (out []row) {
 			"oid": c.id, "conname": c.name, "connamespace": schemaID(c.of.Schema), "contype": c.kind,
 			"condeferrable": c.deferrable, "condeferred": c.deferred,
 			"convalidated": !c.separate && !c.notValid,
-			"conrelid": int(c.of.ID), "conindid": c.index, "conislocal": true, "connoinherit": c.kind != "c",
+			"conrelid":     int(c.of.ID), "conindid": c.index, "conislocal": true, "connoinherit": c.kind != "c",
 			"confupdtype": " ", "confdeltype": " ", "confmatchtype": " ",
 		}
 		if c.of.IsDomain() {

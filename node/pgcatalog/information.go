@@ -55,7 +55,7 @@ func (t *tables) infoViews() (out []row) {
 			out = append(out, row{
 				"table_catalog": t.Database, "table_schema": schemaOf(t.Catalog(), r), "table_name": r.Name,
 				"view_definition": t.viewQuery(r), "is_updatable": updatable, "is_insertable_into": updatable,
-				"check_option": strings.ToUpper(cmp.Or(r.Options.Get(catalog.OptionCheck), "none")),
+				"check_option":         strings.ToUpper(cmp.Or(r.Options.Get(catalog.OptionCheck), "none")),
 				"is_trigger_updatable": "NO", "is_trigger_deletable": "NO", "is_trigger_insertable_into": "NO",
 			})
 		}

@@ -1,8 +1,8 @@
 package pgcatalog
 
 import (
-	"maps"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 

@@ -16,8 +16,7 @@ import (
 // weirOnly lists the scenario statements that PostgreSQL lacks or interprets differently, and that
 // are not sent to it. docs/sql/differences.md has the reasons.
 var weirOnly = map[string]bool{
-	"DELETE FROM v": true, "CREATE VIEW rows AS SELECT t FROM t": true,
-	"CREATE VIEW c AS SELECT k FROM t WITH CHECK OPTION":                         true,
+	"CREATE VIEW rows AS SELECT t FROM t":                                        true,
 	"CREATE OR REPLACE VIEW w AS SELECT key, total, more FROM w":                 true,
 	"CREATE OR REPLACE VIEW w AS SELECT key, total, more FROM new":               true,
 	"ALTER TABLE things OWNER TO fleet":                                          true,

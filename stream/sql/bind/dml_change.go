@@ -18,7 +18,7 @@ import (
 type changedRows struct {
 	b     *binder
 	r     *catalog.Relation
-	scan  *plan.Scan // of r
+	scan  *plan.Scan  // of r
 	reads *plan.Named // of r, or of the view that the statement names
 	list  *fromList
 	scope *scope
