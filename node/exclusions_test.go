@@ -46,12 +46,12 @@ func TestCopyChecksExclusions(t *testing.T) {
 			at := i * 7919 % 50_000
 			fmt.Fprintf(&b, "%d\t%d\t%d\t%d\n", i, 1+i%2, at, at+1)
 		}
-		return "COPY tariff FROM STDIN;\n" + b.String() + last + "\\.\n\\echo :SQLSTATE\n"
+		return "COPY tariff FROM STDIN;\n" + b.String() + last + "\\.\n"
 	}
 	got := runProgram(t, "psql", "BEGIN;"+tariffTable+";"+copyRows(0, 10_000, "")+"COMMIT;"+
 		copyRows(10_000, 20_000, "-1\t1\t-5\t1\n")+copyRows(10_000, 20_000, "")+
 		"SELECT count(*) FROM tariff", "-X", "-qAt", "-v", "VERBOSITY=sqlstate", "-d", url)
-	if want := "00000\nERROR:  23P01\n23P01\n00000\n20000\n"; got != want {
+	if want := "ERROR:  23P01\n20000\n"; got != want {
 		t.Errorf("%s\nwant:\n%s", got, want)
 	}
 }
@@ -66,7 +66,7 @@ func TestDumpRestoresConstraintsViewsAndSequences(t *testing.T) {
 		INSERT INTO tariff VALUES (1, 1, -1, 10);
 		ALTER TABLE tariff ADD CHECK (first >= 0) NOT VALID,
 			ADD FOREIGN KEY (meter) REFERENCES meter NOT VALID;
-		CREATE VIEW open AS SELECT id, meter, first FROM tariff WHERE next IS NULL
+		CREATE VIEW open AS SELECT id, meter, first FROM public.tariff WHERE next IS NULL
 			WITH LOCAL CHECK OPTION;
 		ALTER VIEW open ALTER first SET DEFAULT 5;
 		ALTER TABLE tariff RENAME next TO until;

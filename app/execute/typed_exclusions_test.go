@@ -1,9 +1,11 @@
 package execute_test
 
 import (
+	"strings"
 	"testing"
 
 	"weir/stream/row"
+	"weir/stream/value"
 	"weir/testnet/abcisim"
 )
 
@@ -21,4 +23,27 @@ func TestTypedChangesKeepRangesApart(t *testing.T) {
 		signChange(x, "t", upserts[:1], [2]int32{5, 25}),
 	})
 	expectText(t, x.Query("SELECT array_agg(v ORDER BY id) FROM t"), "{5,15,25}")
+}
+
+func TestBoundOfExclusionIsLimited(t *testing.T) {
+	const limit = 1024
+	digits := 1
+	for ; ; digits++ {
+		d, err := value.Parse(strings.Repeat("9", digits+1), value.Of(value.Numeric))
+		if err != nil {
+			t.Skip("no numeric reaches the limit")
+		}
+		if len(row.AppendKeyDatum(nil, d))+1 > limit { // a byte tells whether it is inclusive
+			break
+		}
+	}
+	x := abcisim.NewScript(t)
+	x.MustExec("CREATE TABLE t (r numrange, EXCLUDE USING gist (r WITH &&))")
+	insert := func(digits int) string {
+		return "INSERT INTO t VALUES ('(," + strings.Repeat("9", digits) + ")')"
+	}
+	if got := x.Exec(insert(digits+1), false); !strings.Contains(got, "limit of 1024 bytes") {
+		t.Error(got)
+	}
+	x.MustExec(insert(digits))
 }

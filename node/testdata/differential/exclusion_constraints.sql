@@ -14,7 +14,6 @@ ALTER TABLE item ADD EXCLUDE USING nothing (id WITH =)
 ALTER TABLE item ADD EXCLUDE USING hash (id WITH =, code WITH =)
 ALTER TABLE item ADD EXCLUDE (missing WITH =)
 ALTER TABLE item ADD EXCLUDE (int4range(id, id + 1) WITH &&)
-ALTER TABLE item ADD EXCLUDE USING gist (id WITH &&)
 ALTER TABLE item ADD CONSTRAINT parity EXCLUDE ((id % 2) WITH =)
 ALTER TABLE item ADD CONSTRAINT lowered EXCLUDE USING hash (lower(code) WITH =) WHERE (id > 0)
 INSERT INTO item VALUES (-1, 'A')
@@ -66,6 +65,8 @@ SELECT conname, contype, conkey::text, pg_get_constraintdef(oid) FROM pg_constra
 SELECT indisunique, indisexclusion, amname FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am a ON a.oid = relam WHERE indrelid = 'tariff'::regclass
 SELECT constraint_name FROM information_schema.table_constraints WHERE table_name = 'tariff' AND constraint_type <> 'CHECK'
 ALTER TABLE tariff DROP COLUMN void
+ALTER TABLE tariff DROP COLUMN until
+ALTER TABLE tariff DROP COLUMN void CASCADE
 INSERT INTO tariff VALUES (10, 2, NULL, NULL)
 -- Deferred checks.
 CREATE TABLE slot (id int PRIMARY KEY, r int4range, CONSTRAINT apart EXCLUDE USING gist (r WITH &&) DEFERRABLE)

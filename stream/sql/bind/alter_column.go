@@ -2,6 +2,7 @@ package bind
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -83,7 +84,8 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 	if err := c.dropPolicies(i, cmd.Behavior == ast.DropCascade); err != nil {
 		return err
 	}
-	if err := c.dropGenerated(i, cmd.Behavior == ast.DropCascade); err != nil {
+	cascade := cmd.Behavior == ast.DropCascade
+	if err := cmp.Or(c.dropGenerated(i, cascade), c.checkExclusionsOf(i, cascade)); err != nil {
 		return err
 	}
 	for _, x := range c.b.catalog.Indexes(c.old.ID) {

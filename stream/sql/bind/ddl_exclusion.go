@@ -125,3 +125,24 @@ func (b *binder) checkExclusion(r *catalog.Relation, u *catalog.Unique, at int) 
 	}
 	return nil
 }
+
+// checkExclusionsOf rejects dropping a column without CASCADE if an EXCLUDE constraint reads it
+// only in an expression or its predicate, as PostgreSQL does.
+func (c *alteration) checkExclusionsOf(column int, cascade bool) error {
+	for _, u := range c.next.Uniques {
+		if !u.Excludes() || !slices.Contains(u.Columns, column) && !reads(u.Where, column) ||
+			slices.ContainsFunc(u.Keys, func(k catalog.IndexColumn) bool { return k.Column == column }) {
+			continue
+		}
+		what := "constraint " + u.Name + " on table " + c.next.Name
+		if cascade {
+			c.b.notice("00000", "drop cascades to "+what, "")
+			continue
+		}
+		of := "column " + c.next.Columns[column].Name + " of table " + c.next.Name
+		e := c.b.errorf(0, stateDependents, "cannot drop %s because other objects depend on it", of)
+		e.Detail, e.Hint = what+" depends on "+of, "Use DROP ... CASCADE to drop the constraint too."
+		return e
+	}
+	return nil
+}

@@ -108,9 +108,10 @@ func (b *binder) openViews(view *catalog.Relation, verb string, at int) (*viewTa
 	switch {
 	case r.Kind == catalog.Stream:
 		return nil, b.unsupported(at, "writing to a stream through a view is", instead)
-	case r.System() || catalog.IsTemporary(view.ID) && !catalog.IsTemporary(r.ID):
-		return nil, b.unsupported(at, "writing through a temporary view to a permanent table, or to "+
-			"a system table through a view, is", instead)
+	case r.System():
+		return nil, b.unsupported(at, "writing to a system table through a view is", instead)
+	case catalog.IsTemporary(view.ID) && !catalog.IsTemporary(r.ID): // validators lack the view
+		return nil, b.unsupported(at, "writing to a permanent table through a temporary view is", instead)
 	}
 	b.payDefinition(r)
 	table := *r
