@@ -74,7 +74,7 @@ func TestDumpRestoresConstraintsViewsAndSequences(t *testing.T) {
 	runPSQL(t, second, runProgram(t, "pg_dump", "", "-d", first))
 	const look = "TABLE tariff;\n\\d tariff\n\\d meter\n\\d+ open\n"
 	before, after := runPSQL(t, first, look), runPSQL(t, second, look)
-	if before != after || strings.Count(after, "NOT VALID") != 2 ||
+	if before != after || strings.Count(after, "NOT VALID") != 3 ||
 		strings.Count(after, "EXCLUDE") != 2 || !strings.Contains(after, "check_option=local") {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
 	}

@@ -216,7 +216,7 @@ func (d draws) Counter(id uint32) (last int64, called bool, err *value.Error) {
 		return 0, false, value.Errorf("42P01", "sequence %d does not exist", id)
 	}
 	c, q := d.s.Counter(def), def.Sequence
-	// Values are leased in order, so no node has handed out one beyond the result. A cycle breaks that.
+	// Values are leased in order, so no node has handed out a later one, unless they cycle.
 	if l, ok := d.s.Leases.(localLeases); ok && c.Called && !q.Cycle {
 		if n := int64(l.Unused(id, q, c)); n > 0 {
 			next := c.Last - (n-1)*q.Increment

@@ -121,8 +121,8 @@ func (t *tables) constraints() (out []row) {
 		line := row{
 			"oid": c.id, "conname": c.name, "connamespace": schemaID(c.of.Schema), "contype": c.kind,
 			"condeferrable": c.deferrable, "condeferred": c.deferred,
-			"convalidated": !c.separate && !c.notValid,
-			"conrelid":     int(c.of.ID), "conindid": c.index, "conislocal": true, "connoinherit": c.kind != "c",
+			"convalidated": !c.separate && !c.notValid, "conrelid": int(c.of.ID), "conindid": c.index,
+			"conislocal": true, "connoinherit": c.kind != "c",
 			"confupdtype": " ", "confdeltype": " ", "confmatchtype": " ",
 		}
 		if c.of.IsDomain() {

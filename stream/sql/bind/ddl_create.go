@@ -313,11 +313,7 @@ func (b *binder) constraint(
 		if ok, err := b.attribute(c, out); ok || err != nil {
 			return err
 		}
-		// Rows cannot be stored by a key that may have duplicates.
-		deferrableKey := c.Contype == ast.CONSTR_PRIMARY && timingOf(c) != catalog.Immediate &&
-			!b.rules.Has(legacy.DeferrableMisapplied)
-		if c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN || deferrableKey ||
-			b.isExclusion(c) {
+		if b.hasEntries(c) {
 			out.constraints = append(out.constraints, constraintDecl{c, col})
 			return nil
 		}
@@ -375,6 +371,15 @@ func (b *binder) constraint(
 		return b.unsupported(at, "this kind of constraint is", "")
 	}
 	return nil
+}
+
+// hasEntries reports whether a constraint of a table becomes a catalog.Unique or catalog.Reference.
+func (b *binder) hasEntries(c *ast.Constraint) bool {
+	// Rows cannot be stored by a key that may have duplicates.
+	deferrableKey := c.Contype == ast.CONSTR_PRIMARY && timingOf(c) != catalog.Immediate &&
+		!b.rules.Has(legacy.DeferrableMisapplied)
+	return c.Contype == ast.CONSTR_UNIQUE || c.Contype == ast.CONSTR_FOREIGN || deferrableKey ||
+		b.isExclusion(c)
 }
 
 func (b *binder) primaryKey(

@@ -103,25 +103,8 @@ func (b *binder) inferArbiter(
 	if c.Infer == nil {
 		return &statement.Conflict{Any: true}, nil
 	}
-	rowKey := r.RowNumber() < 0
-	if name := c.Infer.Conname; name != "" {
-		if named := b.namedTarget(r); named != r { // a view has no constraints
-			r, rowKey = named, false
-		}
-		if rowKey && name == catalog.KeyName(r) {
-			return &statement.Conflict{}, nil
-		}
-		for _, u := range r.Uniques {
-			if u.Name == name && u.Excludes() && c.Action == ast.ONCONFLICT_UPDATE {
-				return nil, b.errorf(b.raw.Offset, stateWrongObject,
-					"ON CONFLICT DO UPDATE not supported with exclusion constraints")
-			}
-			if u.Name == name && !u.Index {
-				return b.arbiter(&u)
-			}
-		}
-		return nil, b.errorf(b.raw.Offset, stateNoObject,
-			"constraint %q for table %q does not exist", name, r.Name)
+	if c.Infer.Conname != "" {
+		return b.namedArbiter(c, b.namedTarget(r))
 	}
 	var cols []int
 	var keys []catalog.IndexColumn
@@ -153,7 +136,7 @@ func (b *binder) inferArbiter(
 	same := func(columns []int) bool {
 		return slices.Equal(cols, slices.Sorted(slices.Values(columns)))
 	}
-	if rowKey && same(r.Key) {
+	if r.RowNumber() < 0 && same(r.Key) {
 		return &statement.Conflict{}, nil
 	}
 	where, err := b.arbiterPredicate(c.Infer, r)
@@ -169,6 +152,27 @@ func (b *binder) inferArbiter(
 		}
 		return !containsKeys(keys, u.Keys) || !containsKeys(u.Keys, keys)
 	}))
+}
+
+// namedArbiter is inferArbiter for ON CONSTRAINT. r may be a view, which has no constraints.
+func (b *binder) namedArbiter(
+	c *ast.OnConflictClause, r *catalog.Relation,
+) (*statement.Conflict, error) {
+	name := c.Infer.Conname
+	if r.Kind == catalog.Table && r.RowNumber() < 0 && name == catalog.KeyName(r) {
+		return &statement.Conflict{}, nil
+	}
+	for _, u := range r.Uniques {
+		if u.Name == name && u.Excludes() && c.Action == ast.ONCONFLICT_UPDATE {
+			return nil, b.errorf(b.raw.Offset, stateWrongObject,
+				"ON CONFLICT DO UPDATE not supported with exclusion constraints")
+		}
+		if u.Name == name && !u.Index {
+			return b.arbiter(&u)
+		}
+	}
+	return nil, b.errorf(b.raw.Offset, stateNoObject,
+		"constraint %q for table %q does not exist", name, r.Name)
 }
 
 // containsKeys reports whether all of some are among all, in any position and sort order.

@@ -99,6 +99,7 @@ export interface IndexDefinition {
 const SHOWS_LATE_ROWS = 1;
 const HAS_OPTIONS = 8;
 const HAS_FORMER_SHAPES = 16;
+const HAS_NOT_VALID = 32;
 
 function unknown(what: string, n: number): never {
   throw new UnsupportedError(`the catalog has the unknown ${what} ${n}`);
@@ -138,27 +139,26 @@ export function decodeDefinition(bytes: Uint8Array): Definition {
   r.take(32 + 1 + 1); // the plan's hash, append-only, EMIT ON WINDOW CLOSE
   r.list(() => r.varint()); // the columns that carry a watermark
   definition.watermarks = r.list(() => [r.varint(), r.zigzag(), r.bool()] as const).map(([c]) => c);
-  r.list(() => [r.bytes(), r.bytes(), r.bytes()]); // checks
+  const checks = r.list(() => [r.bytes(), r.bytes(), r.bytes()]);
   r.repeat(4, () => r.bigVarint()); // plan codec, function library, retention in time and bytes
-  if (format === 4) readFormat4(r, definition);
+  if (format === 4) readFormat4(r, definition, checks.length);
   r.end();
   const exists = (column: number) => column < definition.columns.length;
   wellFormed(definition.key.every(exists), "a key has a column that does not exist");
   return definition;
 }
 
-function readFormat4(r: Reader, definition: Definition): void {
+function readFormat4(r: Reader, definition: Definition, checks: number): void {
   const numbers = () => r.list(() => r.varint());
   definition.storage = r.bigEndian(8) || definition.storage;
   definition.schema = r.u32();
   const bits = r.u8();
-  const known = SHOWS_LATE_ROWS | HAS_OPTIONS | HAS_FORMER_SHAPES;
+  const known = SHOWS_LATE_ROWS | HAS_OPTIONS | HAS_FORMER_SHAPES | HAS_NOT_VALID;
   if (bits & ~known) unknown("bits of a definition", bits);
   definition.showsLateRows = (bits & SHOWS_LATE_ROWS) !== 0;
   r.bytes(); // the name of the primary key
   r.list(() => {
     const [index, , , , flags] = [r.u32(), r.bytes(), numbers(), r.u8(), r.u8()];
-    if (flags >= 128) unknown("bits of a unique constraint", flags);
     if (flags & 1) definition.primaryIndex = index;
     if (flags & 8) r.u32();
     if (flags & 16) r.bytes();
@@ -166,9 +166,12 @@ function readFormat4(r: Reader, definition: Definition): void {
       r.list(() => readIndexColumn(r));
       r.list(() => r.u32());
     }
+    if (flags & 128) {
+      r.bytes(); // the access method of EXCLUDE
+      r.varint(); // the position of &&
+    }
   });
-  // Foreign keys, then a view's limit on state entries.
-  r.list(() => [
+  const foreignKeys = r.list(() => [
     r.u32(),
     r.bytes(),
     numbers(),
@@ -178,7 +181,7 @@ function readFormat4(r: Reader, definition: Definition): void {
     numbers(),
     r.take(2),
   ]);
-  r.bigVarint();
+  r.bigVarint(); // a view's limit on state entries
   definition.oldestWritable = r.varint();
   r.varint(); // the number of an enum
   r.list(() => r.u32()); // uses
@@ -195,6 +198,7 @@ function readFormat4(r: Reader, definition: Definition): void {
     r.take(1 + 4);
     r.varint();
   }
+  if (bits & HAS_NOT_VALID) r.repeat(checks + foreignKeys.length, () => r.bool());
   if (bits & HAS_OPTIONS) definition.options = new Map(r.list(() => [r.text(), r.bytes()]));
   const conversions = definition.options.get("weir.conversions");
   for (const conversion of conversions ? decodeConversions(conversions) : []) {
