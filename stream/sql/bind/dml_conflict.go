@@ -45,10 +45,10 @@ func (b *binder) onConflict(
 	both := &scope{
 		cols: slices.Clone(sc.cols), tables: append(slices.Clone(sc.tables), excluded),
 	}
-	for i, col := range r.Columns {
+	for i, col := range sc.cols {
 		both.cols = append(both.cols, scopeColumn{
-			table: excluded, name: col.Name, typ: col.Type, index: len(r.Columns) + i,
-			hidden: col.Hidden, named: sc.cols[i].named, position: i,
+			table: excluded, name: col.name, typ: col.typ, index: len(r.Columns) + col.index,
+			hidden: col.hidden, named: col.named, position: i, computed: col.computed,
 		})
 	}
 	b.useArbiter(out, r)
@@ -103,18 +103,8 @@ func (b *binder) inferArbiter(
 	if c.Infer == nil {
 		return &statement.Conflict{Any: true}, nil
 	}
-	rowKey := r.RowNumber() < 0
-	if name := c.Infer.Conname; name != "" {
-		if rowKey && name == catalog.KeyName(r) {
-			return &statement.Conflict{}, nil
-		}
-		for _, u := range r.Uniques {
-			if u.Name == name && !u.Index {
-				return b.arbiter(&u)
-			}
-		}
-		return nil, b.errorf(b.raw.Offset, stateNoObject,
-			"constraint %q for table %q does not exist", name, r.Name)
+	if c.Infer.Conname != "" {
+		return b.namedArbiter(c, b.namedTarget(r))
 	}
 	var cols []int
 	var keys []catalog.IndexColumn
@@ -125,14 +115,17 @@ func (b *binder) inferArbiter(
 		}
 		i := -1
 		if e.Name != "" {
-			if i = columnNamed(r.Columns, e.Name); i < 0 {
+			if i = columnNamed(b.namedTarget(r).Columns, e.Name); i < 0 {
 				return nil, b.errorf(b.raw.Offset, stateNoColumn, "column %q does not exist", e.Name)
 			}
 		}
-		key := catalog.IndexColumn{Column: i}
-		if e.Name == "" && b.rules.Supports(feature.ExpressionIndexes) {
+		key, source := catalog.IndexColumn{Column: i}, e.Expr
+		if e.Name != "" && b.viewOf(r) != nil { // the column may stand for an expression
+			source = ast.NewColumnRef(ast.NewString(e.Name))
+		}
+		if !parse.IsNil(source) && b.rules.Supports(feature.ExpressionIndexes) {
 			var err error
-			if key, err = b.indexExpression(r, e.Expr); err != nil {
+			if key, err = b.indexExpression(r, source); err != nil {
 				return nil, err
 			}
 		}
@@ -143,7 +136,7 @@ func (b *binder) inferArbiter(
 	same := func(columns []int) bool {
 		return slices.Equal(cols, slices.Sorted(slices.Values(columns)))
 	}
-	if rowKey && same(r.Key) {
+	if r.RowNumber() < 0 && same(r.Key) {
 		return &statement.Conflict{}, nil
 	}
 	where, err := b.arbiterPredicate(c.Infer, r)
@@ -151,7 +144,7 @@ func (b *binder) inferArbiter(
 		return nil, err
 	}
 	return b.strongestArbiter(slices.DeleteFunc(slices.Clone(r.Uniques), func(u catalog.Unique) bool {
-		if u.AllowsDuplicates || u.Where != nil && !bytes.Equal(u.Where, where) {
+		if u.AllowsDuplicates || u.Excludes() || u.Where != nil && !bytes.Equal(u.Where, where) {
 			return true
 		}
 		if u.OnColumns() {
@@ -159,6 +152,27 @@ func (b *binder) inferArbiter(
 		}
 		return !containsKeys(keys, u.Keys) || !containsKeys(u.Keys, keys)
 	}))
+}
+
+// namedArbiter is inferArbiter for ON CONSTRAINT. r may be a view, which has no constraints.
+func (b *binder) namedArbiter(
+	c *ast.OnConflictClause, r *catalog.Relation,
+) (*statement.Conflict, error) {
+	name := c.Infer.Conname
+	if r.Kind == catalog.Table && r.RowNumber() < 0 && name == catalog.KeyName(r) {
+		return &statement.Conflict{}, nil
+	}
+	for _, u := range r.Uniques {
+		if u.Name == name && u.Excludes() && c.Action == ast.ONCONFLICT_UPDATE {
+			return nil, b.errorf(b.raw.Offset, stateWrongObject,
+				"ON CONFLICT DO UPDATE not supported with exclusion constraints")
+		}
+		if u.Name == name && !u.Index {
+			return b.arbiter(&u)
+		}
+	}
+	return nil, b.errorf(b.raw.Offset, stateNoObject,
+		"constraint %q for table %q does not exist", name, r.Name)
 }
 
 // containsKeys reports whether all of some are among all, in any position and sort order.
@@ -196,8 +210,12 @@ func (b *binder) arbiterPredicate(c *ast.InferClause, r *catalog.Relation) ([]by
 	if parse.IsNil(c.WhereClause) {
 		return nil, nil
 	}
+	sc := rowScope(r)
+	if b.viewOf(r) != nil {
+		sc = b.rowScope(r)
+	}
 	e, err := b.bindCondition(c.WhereClause, &exprContext{
-		scope: rowScope(r), clause: "index predicate", noTime: true,
+		scope: sc, clause: "index predicate", noTime: true,
 	})
 	if err != nil {
 		return nil, err
