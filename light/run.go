@@ -184,7 +184,7 @@ func (l *Light) newSessions(log *slog.Logger) *session.Sessions {
 	return &session.Sessions{
 		Node: l, Sender: readOnlySender{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
 		Queries:  session.QueryRunner{Pool: memory.Pool{Each: queryBytes, All: queriesBytes}},
-		Activity: session.Activity{Log: log, Slow: time.Second},
+		Activity: session.Activity{Started: time.Now(), Log: log, Slow: time.Second},
 	}
 }
 

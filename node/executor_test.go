@@ -57,11 +57,12 @@ func explainLines(t *testing.T, c *pgx.Conn, text string) []string {
 // and checks that the text and JSON formats agree.
 func explainedExecutors(t *testing.T, c *pgx.Conn, text string) []string {
 	t.Helper()
-	var g session.Graph
+	var graphs []session.Graph
 	raw := strings.Join(explainLines(t, c, "(FORMAT JSON) "+text), "\n")
-	if err := json.Unmarshal([]byte(raw), &g); err != nil || g.Executor == nil {
+	if err := json.Unmarshal([]byte(raw), &graphs); err != nil || graphs[0].Executor == nil {
 		t.Fatalf("%s: %v, no executor in %s", text, err, raw)
 	}
+	g := graphs[0]
 	lines, want := explainLines(t, c, text), g.Executor.Lines()
 	if !slices.Equal(lines[len(lines)-len(want):], want) {
 		t.Errorf("%s: the text %q does not end with %q", text, lines, want)

@@ -134,8 +134,9 @@ func lag(s *app.Snapshot, view *catalog.Relation) *time.Duration {
 // node runs.
 type nodeMetrics struct {
 	*monitor.Metrics
-	node atomic.Pointer[assembly] // nil until the node runs
-	work recentWork
+	node   atomic.Pointer[assembly] // nil until the node runs
+	work   recentWork
+	writes writeCounter
 }
 
 func newNodeMetrics() *nodeMetrics {
@@ -154,9 +155,11 @@ func newNodeMetrics() *nodeMetrics {
 // before the restart.
 func (c *nodeMetrics) committed(h *submit.Hub) func(*app.Committed) {
 	return func(did *app.Committed) {
-		h.Committed(did)
 		n := c.node.Load()
-		if n == nil {
+		if n != nil { // before the writers learn of the block
+			c.writes.committed(did, n.app.Snapshot().Catalog)
+		}
+		if h.Committed(did); n == nil {
 			return
 		}
 		c.work.committed(did)

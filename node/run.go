@@ -236,7 +236,7 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 	if !n.opts.SharedProcess {
 		n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
 	}
-	n.sessions.Freshness = freshness{n.chain}
+	n.sessions.Freshness, n.sessions.Writes = freshness{n.chain}, n.count.writes.of
 	n.sessions.Advisory = &session.AdvisoryLocks{
 		Network: replicatedLocks{from, to}, Local: &n.sessions.RowLocks,
 	}
@@ -259,7 +259,7 @@ func (o *Options) application(ctx context.Context) app.Config {
 	started := time.Now()
 	return app.Config{
 		Clock: func() int64 { return int64(time.Since(started)) },
-		Log: o.Log, Now: func() int64 { return time.Now().UnixMicro() },
+		Log:   o.Log, Now: func() int64 { return time.Now().UnixMicro() },
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
 		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: backgroundRunner(ctx), Each: home.Each,
 		StateBytes: config.StateBytes(o.Ledger, config.Available()), Columns: o.columnOptions(),
@@ -285,7 +285,8 @@ func sessions(o *Options, from session.Node, to session.Sender) *session.Session
 		Queries: session.QueryRunner{Pool: memory.Pool{
 			Each: int64(q.QueryMiB) << 20, All: int64(q.QueriesMiB) << 20,
 		}},
-		Activity: session.Activity{Log: o.Log, Slow: time.Duration(q.Slow)},
+		Activity: session.Activity{Started: time.Now(), Log: o.Log, Slow: time.Duration(q.Slow)},
+		Settings: o.postgresSettings(),
 	}
 }
 

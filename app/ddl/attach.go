@@ -56,6 +56,7 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	switch {
 	case merged, empty && !def.Versioned && l.Refers(def) && !(followed && few):
 		return d.adoptLoad(l, def, uniques, HintCopy, func() *tx.Reject {
+			d.s.Rows(def.ID).Counts.Inserted += int64(l.Rows)
 			return dml.CheckParents(d.s, d.s.Relation(def.ID), func(int) bool { return true })
 		})
 	case few:

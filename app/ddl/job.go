@@ -41,7 +41,16 @@ func (d *Runner) attachResult(s *sql.Attach) *tx.Reject {
 		return d.attach(&sql.Attach{Table: r.Def.ID, Load: r.ID})
 	}
 	if !r.IsPatch() {
-		return d.adoptResult(r, d.s.Catalog().ByID(r.Def.ID))
+		if rej := d.adoptResult(r, d.s.Catalog().ByID(r.Def.ID)); rej != nil {
+			return rej
+		}
+		switch counts := &d.s.Rows(r.Def.ID).Counts; r.Statement.(type) {
+		case *sql.Update:
+			counts.Updated += d.Rows
+		case *sql.Delete:
+			counts.Deleted += d.Rows
+		}
+		return nil
 	}
 	c, rej := r.ApplyPatch(d.s)
 	if rej != nil {

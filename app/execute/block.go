@@ -78,6 +78,7 @@ type blockState struct {
 	inputRows   map[uint32]uint64 // see InputRows
 	panics      []tx.Panic
 	cachedEdges catalogEdges // see edges
+	writeCounts map[uint32]tx.WriteCounts
 }
 
 // Begin starts a block on top of the replicated state x. If wants is not nil, it reports whether a
@@ -146,7 +147,7 @@ func (b *Block) Abort() { b.ledger.Discard() }
 func (b *Block) Summary() *tx.Committed {
 	return &tx.Committed{
 		Height: b.height, TimeMicros: b.now, AppHash: b.appHash, Txs: b.results, Work: b.viewWork.Done,
-		Changes: b.changes, ViewWork: b.costs, Panics: b.panics,
+		Changes: b.changes, ViewWork: b.costs, Panics: b.panics, Writes: b.writeCounts,
 		Idle:   !b.changed && len(b.results) == 0 && b.fillRows == b.fillLeft,
 		TxWork: b.txWork, FillRows: uint64(b.fillRows - b.fillLeft),
 	}

@@ -100,8 +100,10 @@ func (b *blockMaintenance) writeTables() {
 	task := b.Task()
 	defer task.Enter(task.Enter(stages.Trees))
 	var trees []ledger.Write
+	b.writeCounts = make(map[uint32]tx.WriteCounts, len(b.s.AllWritten()))
 	for _, id := range slices.Sorted(maps.Keys(b.s.AllWritten())) {
 		if b.x.Relations[id] != nil {
+			b.writeCounts[id] = b.s.Rows(id).Counts
 			net := b.s.Rows(id).NetWith(task)
 			b.rows += uint64(len(net))
 			if len(net) > 0 && b.x.Rules.Supports(feature.JointRoles) {

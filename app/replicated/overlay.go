@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"weir/app/tx"
 	"weir/internal/stages"
 	"weir/ledger/tree"
 	"weir/stream/batch"
@@ -37,6 +38,10 @@ type Overlay struct {
 	budget **batch.Budget // see ChargeTo
 	paths  *tree.PathSet  // see MeterPages; Undo leaves it alone, as it does the budget
 	ahead  []tree.Lookup  // see LookAhead
+
+	// Counts is for statistics, and must never affect replicated state. Undo leaves it alone, because
+	// PostgreSQL too counts the rows of transactions that fail.
+	Counts tx.WriteCounts
 }
 
 // write is an undo log record, with the previous value of a key.

@@ -293,8 +293,10 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 		}
 	}
 	if old == nil {
+		w.overlay.Counts.Inserted++
 		return w.after(catalog.OnInsert, nil, vals)
 	}
+	w.overlay.Counts.Updated++
 	return w.after(catalog.OnUpdate, old, vals)
 }
 
@@ -306,7 +308,9 @@ func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.chargeCopies(nil)
 	w.chargeKeys(vals)
 	w.addDelta(vals, -1)
-	w.set(key, nil)
+	if w.set(key, nil); next == nil {
+		w.overlay.Counts.Deleted++
+	}
 	w.history.add(w.rel.Def, vals, true)
 	if w.Watch != nil {
 		w.Watch.Removed(key, vals, next)

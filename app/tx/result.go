@@ -24,7 +24,12 @@ type Committed struct {
 	Panics           []Panic
 	// Idle is set if the block had no transaction and nothing to maintain.
 	Idle bool
+	// Writes counts the rows that the block has written, by table.
+	Writes map[uint32]WriteCounts
 }
+
+// WriteCounts is the number of rows that have been written to a relation, for statistics.
+type WriteCounts struct{ Inserted, Updated, Deleted int64 }
 
 // Panic is an internal error that failed one transaction or one view instead of the node.
 type Panic struct {

@@ -2,13 +2,10 @@ package commands
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"weir/node/dispatch"
 	"weir/node/pgwire"
 	"weir/stream/sql/parse"
-	"weir/stream/value"
 )
 
 // explain parses EXPLAIN [options] EXECUTE name [(values)]. It returns nil for any other EXPLAIN,
@@ -25,9 +22,6 @@ func (s *connection) explain(r *dispatch.Reader) (pgwire.Statement, error) {
 		return nil, nil
 	}
 	prefix := r.Text[options[0].Start:options[len(options)-1].End]
-	json := slices.ContainsFunc(options, func(t parse.Token) bool {
-		return strings.EqualFold(t.Text, "json")
-	})
 	return s.withPrepared(r, func(ctx context.Context, e *execution) (pgwire.Prepared, error) {
 		oids := make([]uint32, len(e.Prepared.Params()))
 		for i, t := range e.Prepared.Params() {
@@ -36,9 +30,6 @@ func (s *connection) explain(r *dispatch.Reader) (pgwire.Statement, error) {
 		var err error
 		if e.Prepared, err = s.inner.Prepare(ctx, prefix+" "+s.preparedText(e.name), oids); err != nil {
 			return nil, withoutPosition(err)
-		}
-		if json {
-			return jsonPlan{e}, nil
 		}
 		return e, nil
 	})
@@ -59,37 +50,4 @@ func (s *connection) preparedText(name string) string {
 		return r.SourceFrom(r.At + 1) // after AS
 	}
 	return ""
-}
-
-// jsonPlan returns a plan as PostgreSQL does, in one json value that is an array. The query macros
-// of sqlx decode it so.
-type jsonPlan struct{ pgwire.Prepared }
-
-// Columns implements pgwire.Prepared.
-func (jsonPlan) Columns() []pgwire.Column {
-	return []pgwire.Column{{Name: "QUERY PLAN", Type: value.JSONText()}}
-}
-
-// Execute implements pgwire.Prepared.
-func (p jsonPlan) Execute(ctx context.Context, args []value.Datum, out pgwire.RowWriter) (
-	string, error,
-) {
-	plan := &lineCollector{RowWriter: out}
-	tag, err := p.Prepared.Execute(ctx, args, plan)
-	if err != nil {
-		return "", err
-	}
-	return tag, out.Row([]value.Datum{value.NewText("[" + strings.Join(plan.lines, "\n") + "]")})
-}
-
-// lineCollector is a row writer that stores the lines of EXPLAIN.
-type lineCollector struct {
-	pgwire.RowWriter
-	lines []string
-}
-
-// Row implements pgwire.RowWriter.
-func (c *lineCollector) Row(row []value.Datum) error {
-	c.lines = append(c.lines, row[0].S)
-	return nil
 }

@@ -71,6 +71,18 @@ func TestCatalogsEqualPostgres(t *testing.T) {
 	}
 }
 
+func TestAdministrationToolsConnect(t *testing.T) {
+	pg, n := &viewSession{t: t, conn: postgres.Start(t)}, startViewNet(t, protocol.Newest)
+	pg.run(catalogScript(t, "schema")...)
+	n.run(catalogScript(t, "schema")...)
+	for _, text := range catalogScript(t, "tools") {
+		got, err := n.try(text)
+		if want := pg.run(text); err != nil || got != want {
+			t.Errorf("%s\n got %s, %v\nwant %s", text, got, err, want)
+		}
+	}
+}
+
 func TestRelationsInACatalogQuery(t *testing.T) {
 	var union func(n int) string
 	union = func(n int) string {

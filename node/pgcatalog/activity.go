@@ -1,8 +1,10 @@
 package pgcatalog
 
 import (
+	"crypto/tls"
 	"net"
 	"strconv"
+	"strings"
 	"time"
 
 	"weir/internal/invariant"
@@ -24,6 +26,7 @@ type Activity struct {
 	QueryStart, StateChange time.Time // when the query started, and when State last changed
 	// the session that holds the row lock this one is waiting for, or 0
 	WaitsFor uint32
+	TLS      *tls.ConnectionState // nil if the connection is not encrypted
 }
 
 // PublicRow returns the columns of pg_stat_activity that PostgreSQL shows to other roles.
@@ -51,32 +54,49 @@ func (a *Activity) Row() map[string]any {
 	}
 	if !a.TxnStart.IsZero() {
 		r["xact_start"] = a.TxnStart
+	} else if a.State == "active" {
+		r["xact_start"] = a.QueryStart
 	}
 	if a.WaitsFor != 0 {
 		r["wait_event_type"], r["wait_event"] = "Lock", "tuple"
+	} else if strings.HasPrefix(a.State, "idle") {
+		r["wait_event_type"], r["wait_event"] = "Client", "ClientRead"
 	}
 	return r
 }
 
-// activity returns the rows of pg_stat_activity. A role sees the details of its own sessions, and
-// an organisation also those of its sub-roles. A customer sees only her own.
-func (t *tables) activity() (out []row) {
-	if t.Sessions == nil {
-		return nil
-	}
-	visible := map[string]bool{t.Role: true}
+// ownRoles returns the roles whose activity the session may see: its own, and for an organisation
+// also its sub-roles.
+func (t *tables) ownRoles() map[string]bool {
+	own := map[string]bool{t.Role: true}
 	for _, m := range t.members() {
-		visible[m.Name] = m.Name == t.Role || m.Org == t.Role
+		own[m.Name] = m.Name == t.Role || m.Org == t.Role
 	}
+	return own
+}
+
+// eachSession visits the sessions of the node. detailed is set for those of ownRoles, but for a
+// customer only for her own.
+func (t *tables) eachSession(visit func(a Activity, detailed bool)) {
+	if t.Sessions == nil {
+		return
+	}
+	own := t.ownRoles()
 	for _, a := range t.Sessions() {
-		r := a.Row()
-		if !visible[a.Role] || a.Subject != t.Subject && (a.Role == t.Role || t.Subject != "") {
-			r = a.PublicRow()
-			r["client_port"] = value.NullDatum // an omitted number would default to 0
+		visit(a, own[a.Role] && (a.Subject == t.Subject || a.Role != t.Role && t.Subject == ""))
+	}
+}
+
+// activity returns the rows of pg_stat_activity.
+func (t *tables) activity() (out []row) {
+	t.eachSession(func(a Activity, detailed bool) {
+		r := a.PublicRow()
+		if detailed {
+			r = a.Row()
 		}
 		r["datid"], r["datname"], r["usesysid"] = database, t.Database, t.owner(a.Role)
 		out = append(out, r)
-	}
+	})
 	return out
 }
 

@@ -99,7 +99,9 @@ func (t *tables) typeCasts() []*catalog.Function {
 	}
 	for _, r := range t.enumDefinitions() {
 		visible := cat.TypeNamed(r.Name) == r
-		enums.add(cat.SchemaName(r.Schema), r.Name, visible, int(pgwire.OID(r.Type())), 0)
+		array := enumArrayOID(r.Type())
+		enums.add(cat.SchemaName(r.Schema), r.Name, visible, int(pgwire.OID(r.Type())), array)
+		enums.add(cat.SchemaName(r.Schema), "_"+r.Name, visible, array, 0)
 	}
 	name := argument(0, text)
 	identifiers := parseIdent(name, constant(false, value.Of(truth)))

@@ -102,6 +102,12 @@ func (t *tables) descriptionFunctions() []*catalog.Function {
 			Thens: []expr.Expr{either(ofObject, ofFunction)},
 			Else:  ofObject, T: value.Of(text),
 		}, number, text),
+		function("obj_description", expr.Rewrite(ofObject, func(e expr.Expr) expr.Expr {
+			if e == argument(0, number) {
+				return t.relationID()
+			}
+			return e
+		}), text, text),
 		function("col_description",
 			lookup(byKey, key(textOf(digitsOf(classTable)), cast(argument(1, small), text))), number, small),
 	}

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"reflect"
 	"regexp"
 	"slices"
@@ -75,6 +76,9 @@ func (d desugarer) node(n ast.Node) ast.Node {
 		convertCastOperand(n)
 		d.indexLiteral(n)
 	case *ast.A_Expr:
+		if subtractsLSNs(n) {
+			return callOf("pg_wal_lsn_diff", n.Lexpr, n.Rexpr)
+		}
 		compareOIDs(n)
 	case *ast.FuncCall:
 		return d.call(n)
@@ -138,6 +142,10 @@ func (d desugarer) call(f *ast.FuncCall) ast.Node {
 			attribute.Fields.Items[1] = ast.NewString(column)
 			return attribute
 		}
+	case name == "pg_column_size" && len(args) == 1:
+		f.Args = ast.NewNodeList(callOf("pg_typeof", args[0]), castTo(args[0], "text"))
+	case name == "pg_partition_ancestors" && len(args) == 1: // there are no partitions
+		return callOf("unnest", callOf(noRelations, asOID(args[0])))
 	case name == "array_agg" && d.readsCatalog:
 		if _, ok := bind.StripParens(args[0]).(*ast.RowExpr); ok {
 			args[0] = rowElement(args[0])
@@ -163,8 +171,13 @@ func expansion(array ast.Node) ast.Node {
 	return out
 }
 
-// tableFunction replaces a catalog function in FROM. pg_get_keywords is a relation of
-// relations.txt.
+// functionRelations maps the functions without arguments that return rows to their relations.
+var functionRelations = map[string]string{
+	"pg_get_keywords": "pg_get_keywords", "pg_show_all_settings": "pg_settings",
+	"pg_ls_waldir": "pg_ls_waldir", "pg_lock_status": "pg_locks",
+}
+
+// tableFunction replaces a catalog function in FROM.
 func tableFunction(n *ast.RangeFunction) ast.Node {
 	items := bind.Items(n.Functions)
 	if len(items) != 1 || n.Ordinality {
@@ -176,9 +189,9 @@ func tableFunction(n *ast.RangeFunction) ast.Node {
 	}
 	switch f := list.Items[0].(type) {
 	case *ast.FuncCall:
-		if name := bind.LastPart(f.Funcname); name == "pg_get_keywords" && !bind.HasItems(f.Args) {
-			out := ast.NewRangeVar(name, "pg_catalog", "")
-			out.Alias = n.Alias
+		if name := bind.LastPart(f.Funcname); functionRelations[name] != "" && !bind.HasItems(f.Args) {
+			out := ast.NewRangeVar(functionRelations[name], "pg_catalog", "")
+			out.Alias = cmp.Or(n.Alias, ast.NewAlias(name, nil))
 			out.SetLocation(n.Location())
 			return out
 		}

@@ -28,12 +28,14 @@ func (t *tables) enumTypes() (out []row) {
 			"typstorage": "p", "typinput": "enum_in", "typoutput": "enum_out",
 			"typreceive": "enum_recv", "typsend": "enum_send",
 		}
-		if out = append(out, enum); t.dumpsEnumArrays() {
+		if out = append(out, enum); t.showsEnumArrays() {
 			array := maps.Clone(enum)
 			enum["typarray"] = enumArrayOID(r.Type())
 			maps.Copy(array, row{
 				"oid": enum["typarray"], "typname": "_" + r.Name, "typtype": "b", "typcategory": "A",
-				"typelem": id,
+				"typelem": id, "typarray": 0, "typlen": -1, "typbyval": false, "typstorage": "x",
+				"typinput": "array_in", "typoutput": "array_out", "typreceive": "array_recv",
+				"typsend": "array_send",
 			})
 			out = append(out, array)
 		}
@@ -41,11 +43,11 @@ func (t *tables) enumTypes() (out []row) {
 	return out
 }
 
-func (t *tables) dumpsEnumArrays() bool { return t.EnumArrays && Dumping(t.Settings) }
+// showsEnumArrays is false in a dump that could not be restored with arrays of enums. It shows them
+// as varchar[].
+func (t *tables) showsEnumArrays() bool { return t.EnumArrays || !Dumping(t.Settings) }
 
-// enumArrayOID returns the OID that a dump sees for the array type of an enum. Other clients see
-// varchar[], as on the wire, which they can decode without loading the type.
-func enumArrayOID(enum value.Type) int { return int(pgwire.OID(enum)) + value.MaxEnum + 1 }
+func enumArrayOID(enum value.Type) int { return int(pgwire.OID(value.ArrayOf(enum))) }
 
 // enums returns the rows of pg_enum.
 func (t *tables) enums() (out []row) {

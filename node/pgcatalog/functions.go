@@ -16,9 +16,8 @@ import (
 )
 
 const (
-	text, number  = value.Text, value.Int8
-	small, truth  = value.Int4, value.Bool
-	readingRights = `(?i)(^|,)\s*(SELECT|USAGE|CONNECT|SET)\s*(,|$)`
+	text, number = value.Text, value.Int8
+	small, truth = value.Int4, value.Bool
 )
 
 // functions are those of pg_catalog that clients call, as functions that a query takes over like
@@ -36,12 +35,20 @@ func (t *tables) functions() []*catalog.Function {
 		{[]string{"pg_get_triggerdef"}, t.triggerFunctions},
 		{[]string{"pg_export_snapshot"}, t.exportSnapshot},
 		{[]string{"has_"}, t.relationRights},
+		{[]string{"_privilege"}, t.otherRights},
 		{[]string{"has_function_privilege"}, t.functionRights},
 		{[]string{"pg_has_role"}, t.roleRights},
 		{[]string{"_wal_", "pg_get_replica"}, t.positions},
 		{[]string{"acldefault"}, t.defaultAccess},
 		{[]string{"_description"}, t.descriptionFunctions},
 		{[]string{"weir_kind"}, t.kindName},
+		{[]string{"_size"}, t.sizeFunctions},
+		{[]string{"pg_column_size"}, t.columnSize},
+		{[]string{"inet_", "_time"}, t.serverFunctions},
+		{[]string{"_encoding"}, encodingFunctions},
+		{[]string{"lsn"}, lsnFunctions},
+		{[]string{"frozenxid", "minmxid"}, ageFunctions},
+		{[]string{"pg_relation_is_publishable"}, t.publishable},
 		{[]string{"oidvectortypes"}, t.vectorTypes},
 		{[]string{"pg_relation_is_updatable"}, t.updatable},
 		{[]string{"pg_identify_object"}, t.identifyObject},
@@ -71,7 +78,7 @@ func (t *tables) mentions(parts ...string) bool {
 var fixed = sync.OnceValue(func() []*catalog.Function {
 	return slices.Concat([]*catalog.Function{
 		function("format_type", formatType(typeNamesByOID()), number, small),
-	}, plainAnswers(), rights(), fixedCasts(), driverFunctions(), typmodFunctions())
+	}, plainAnswers(), fixedCasts(), driverFunctions(), typmodFunctions())
 })
 
 // function makes a function whose columns are its arguments.
@@ -169,8 +176,6 @@ func (t *tables) aboutSession() []*catalog.Function {
 		function("pg_backend_pid", constant(int(t.PID), value.Of(small))),
 		t.blocking(),
 		function("pg_is_in_recovery", constant(false, value.Of(truth))),
-		function("inet_server_addr", null(text)), function("inet_server_port", null(small)),
-		function("inet_client_addr", null(text)), function("inet_client_port", null(small)),
 	}
 }
 
@@ -213,7 +218,9 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	})
 	part := call("||", call("||", cast(id, text), textOf(":")), cast(argument(1, small), text))
 	add("pg_get_serial_sequence", t.serialSequence(), text, text)
-	add("pg_get_userbyid", lookup(roles, id), number)
+	unknown := call("||", call("||", textOf("unknown (OID="), cast(id, text)), textOf(")"))
+	add("pg_get_userbyid", either(lookup(roles, id), unknown), number)
+	add("pg_get_viewdef", lookup(views, id), number, small)
 	add("pg_get_viewdef", lookup(views, id), number)
 	add("pg_get_viewdef", lookup(views, id), number, truth)
 	add("weir_statement", lookup(statements, id), number)
@@ -235,61 +242,41 @@ func plainAnswers() (out []*catalog.Function) {
 	add := func(name string, body expr.Expr, args ...value.Kind) {
 		out = append(out, function(name, body, args...))
 	}
-	add("pg_encoding_to_char", textOf("UTF8"), small)
-	add("pg_get_expr", argument(0, text), text, number)
+	id, never := argument(0, number), constant(false, value.Of(truth))
+	add("pg_get_expr", argument(0, text), text, number) // the catalogs hold expressions as SQL
 	add("pg_get_expr", argument(0, text), text, number, truth)
 	for _, name := range []string{
-		"operator", "collation", "conversion", "opclass", "opfamily",
+		"operator", "conversion", "opclass", "opfamily",
 		"statistics_obj", "ts_config", "ts_dict", "ts_parser", "ts_template",
 	} {
-		add("pg_"+name+"_is_visible", constant(true, value.Of(truth)), number)
+		add("pg_"+name+"_is_visible", null(truth), number)
 	}
-	for _, name := range []string{
-		"pg_relation_size", "pg_table_size", "pg_indexes_size", "pg_total_relation_size",
-	} {
-		add(name, null(number), number)
-	}
-	add("pg_size_pretty", cast(argument(0, number), text), number)
-	add("pg_database_size", null(number), text)
-	add("pg_database_size", null(number), number)
-	add("pg_tablespace_size", null(number), number)
-	add("pg_tablespace_location", null(text), number)
+	add("pg_collation_is_visible",
+		cast(lookup(map[string]string{digitsOf(collationC): "true"}, id), truth), number)
+	add("pg_tablespace_location", lookup(map[string]string{digitsOf(tablespace): ""}, id), number)
 	add("pg_get_statisticsobjdef_columns", null(text), number)
-	add("getdatabaseencoding", textOf("UTF8"))
-	add("pg_char_to_encoding", constant(6, value.Of(small)), text)
-	add("obj_description", null(text), text, text)
-	add("shobj_description", null(text), number, text)
-	add("pg_get_partkeydef", null(text), number)
-	add("pg_relation_is_publishable", constant(true, value.Of(truth)), number)
-	add("pg_partition_ancestors", argument(0, number), number) // itself: there are no partitions
 	add("pg_get_statisticsobjdef", null(text), number)
+	add("pg_get_partkeydef", null(text), number)
+	add("pg_partition_root", null(number), number)
+	add(noRelations, constant([]int{}, value.ArrayOf(value.Of(number))), number)
+	add("shobj_description", null(text), number, text)
+	add("getdatabaseencoding", textOf("UTF8"))
+	add("pg_is_wal_replay_paused", never)
+	add("pg_last_xact_replay_timestamp", null(value.TimestampTZ))
+	add("pg_jit_available", never)
 	return out
 }
+
+// noRelations is a function that returns an empty array of OIDs.
+const noRelations = "pg_weir_no_relations"
 
 // formatType returns the body of format_type, given the names of the types by OID.
 func formatType(types map[string]string) expr.Expr {
 	whens, thens := typmodCases()
+	id := argument(0, number)
+	types["0"] = "-"
 	return &expr.Case{
-		Whens: whens, Thens: thens, Else: lookup(types, argument(0, number)), T: value.Of(text),
+		Whens: append(whens, call("is_null", id)), Thens: append(thens, null(text)),
+		Else: either(lookup(types, id), textOf("???")), T: value.Of(text),
 	}
-}
-
-// rights say that everybody reads everything, and nothing about changes, which the network judges.
-func rights() (out []*catalog.Function) {
-	for _, name := range []string{
-		"has_schema_privilege", "has_database_privilege", "has_parameter_privilege",
-	} {
-		for _, args := range [][]value.Kind{
-			{text, text},
-			{number, text},
-			{text, text, text},
-			{text, number, text},
-			{number, number, text},
-			{number, text, text},
-		} {
-			reads := call("~", argument(len(args)-1, text), textOf(readingRights))
-			out = append(out, function(name, reads, args...))
-		}
-	}
-	return out
 }

@@ -2,6 +2,7 @@ package pgcatalog
 
 import (
 	_ "embed"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
@@ -51,6 +52,7 @@ type Source struct {
 	// DumpsRows is set once the session's pg_dump has shown that it dumps rows; see AsksForRows.
 	DumpsRows bool
 	Transactions
+	Server
 }
 
 // relations are the definitions, which never change; special has the types of their columns that
@@ -75,6 +77,8 @@ func Over(cat *catalog.Catalog, s Source) (*catalog.Catalog, []View) {
 	var all []View
 	t := &tables{Source: s}
 	made := t.rows()
+	maps.Copy(made, t.statistics())
+	maps.Copy(made, t.inventories())
 	for _, def := range relations {
 		rows := made[def.Name]
 		all = append(all, View{Def: def, Rows: func() [][]value.Datum {
@@ -134,7 +138,7 @@ func typeNamed(name string) value.Type {
 }
 
 // row has the values of a relation's columns by name; what it does not have is false, 0 or NULL,
-// in information_schema always NULL.
+// in information_schema and in statistics always NULL.
 type row = map[string]any
 
 // filled puts rows in the order of the columns.
@@ -151,7 +155,7 @@ func filled(def *catalog.Relation, rows []row) [][]value.Datum {
 				known++
 			case special[def.ID][i] == regproc:
 				v = noFunction
-			case schema == "information_schema": // where NULL says that there is nothing to say
+			case schema == "information_schema", strings.HasPrefix(def.Name, "pg_stat"):
 				continue
 			}
 			out[n][i] = datum(v, c.Type)
@@ -185,6 +189,8 @@ func datum(v any, t value.Type) value.Datum {
 		return value.NewBool(v)
 	case time.Time:
 		return value.NewTimestampTZ(v.UnixMicro())
+	case float64:
+		return value.NewFloat(t.Kind, v)
 	case int:
 		return integer(t.Kind, v)
 	case []int:

@@ -1,13 +1,10 @@
 package pgcatalog
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
-	"weir/app/auth"
 	"weir/node/pgwire"
-	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -17,9 +14,10 @@ const (
 	schemaCatalog = 11
 	schemaPublic  = 2200
 	schemaInfo    = 13000
-	database      = 5
+	database      = 16384 // pgAdmin hides lower ones as system objects
 	heap, btree   = 2, 403
 	collationC    = 950
+	tablespace    = 1663
 	firstRole     = 10
 
 	firstPublication = 6100
@@ -36,7 +34,8 @@ const (
 // tables makes the rows of relations.
 type tables struct {
 	Source
-	owners []string // see roles
+	owners []string     // see roles
+	sizes  map[int]Size // see allSizes
 }
 
 // rows has a function for each relation that is not empty.
@@ -188,7 +187,7 @@ func (t *tables) classes() (out []row) {
 	t.eachIndex(func(x index) {
 		out = append(out, t.class(x.id, x.name, "i", x.of, len(x.columns)))
 	})
-	return out
+	return t.withSizes(out)
 }
 
 // visible are the positions of the columns that * shows; the number of a column is its place among
@@ -244,6 +243,7 @@ func defaultID(r *catalog.Relation, n int) int { return int(r.ID)*256 + n }
 func attribute(of, number int, name string, typ value.Type) row {
 	length, byValue := typeSize(typ)
 	return row{
+		"attndims": map[bool]int{true: 1}[typ.Kind == value.Array],
 		"attrelid": of, "attname": name, "atttypid": int(pgwire.OID(typ)), "attstattarget": -1,
 		"attlen": length, "attbyval": byValue, "attnum": number,
 		"atttypmod": int(pgwire.TypeModifier(typ)), "attcacheoff": -1, "attstorage": "p", "attalign": "i",
@@ -321,42 +321,18 @@ func (t *tables) databases() []row {
 	return []row{{
 		"oid": database, "datname": t.Database, "datdba": firstRole, "encoding": 6,
 		"datlocprovider": "c", "datallowconn": true, "datconnlimit": -1, "datcollate": "C",
-		"datctype": "C", "dattablespace": 1663,
+		"datctype": "C", "dattablespace": tablespace,
 	}}
 }
 
 func (t *tables) tablespaces() []row {
-	return []row{{"oid": 1663, "spcname": "pg_default", "spcowner": firstRole}}
+	return []row{{"oid": tablespace, "spcname": "pg_default", "spcowner": firstRole}}
 }
 
 func (t *tables) users() (out []row) {
 	for i, name := range t.roles() {
 		out = append(out, row{"usename": name, "usesysid": firstRole + i})
 	}
-	return out
-}
-
-func (t *tables) settings() (out []row) {
-	defaults := auth.DefaultParameters()
-	ranges := defaults.SafeRanges(protocol.For(protocol.Newest))
-	for name, setting := range t.Settings {
-		r := row{
-			"name": name, "setting": setting, "category": "Session", "short_desc": "",
-			"context": "user", "vartype": "string", "source": "session", "boot_val": setting,
-			"reset_val": setting,
-		}
-		if auth.IsVoted(name) { // sighup is PostgreSQL's context for what ALTER SYSTEM changes at once
-			r["category"], r["context"], r["source"] = "Network", "sighup", "vote"
-		}
-		if i := slices.IndexFunc(ranges, func(p auth.Range) bool { return p.Name == name }); i >= 0 {
-			r["vartype"], r["boot_val"] = "integer", fmt.Sprint(ranges[i].Value)
-			r["min_val"], r["max_val"] = fmt.Sprint(ranges[i].Min), fmt.Sprint(ranges[i].Max)
-		}
-		out = append(out, r)
-	}
-	slices.SortFunc(out, func(a, b row) int {
-		return strings.Compare(a["name"].(string), b["name"].(string))
-	})
 	return out
 }
 

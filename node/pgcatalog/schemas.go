@@ -90,7 +90,9 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 		for _, r := range cat.Types() {
 			if cat.TypeNamed(r.Name) != r {
 				hidden[digitsOf(typeOID(r))], hidden[strconv.Itoa(int(r.ID))] = "", ""
-				if !r.IsEnum() {
+				if r.IsEnum() {
+					hidden[digitsOf(enumArrayOID(r.Type()))] = ""
+				} else {
 					hidden[digitsOf(typeOID(r)+1)] = ""
 				}
 			}

@@ -88,6 +88,7 @@ func defaultText(cat *catalog.Catalog, e expr.Expr, t value.Type) string {
 		sequenceOf(cast.Args[0]) != 0 {
 		e = cast.Args[0] // the cast of a serial column is implicit
 	}
+	e = withoutTimeCasts(e)
 	// A sequence is stored by its ID. It is printed like a column whose name is its literal.
 	var literals []string
 	e = expr.Rewrite(e, func(e expr.Expr) expr.Expr {
@@ -102,6 +103,17 @@ func defaultText(cat *catalog.Catalog, e expr.Expr, t value.Type) string {
 		return &call
 	})
 	return expr.PrintSQL(e, literals, bind.EnumsOf(cat))
+}
+
+// withoutTimeCasts removes the precision that assignment gives to the default of a time column.
+func withoutTimeCasts(e expr.Expr) expr.Expr {
+	if k := e.Type().Kind; k == value.Text || !e.Type().Declared() {
+		return e
+	}
+	if args := expr.Children(e); len(args) == 1 && args[0].Type() == value.Of(e.Type().Kind) {
+		return args[0]
+	}
+	return e
 }
 
 // constantText formats a constant. Booleans and non-negative numbers are unquoted. Other values are
@@ -124,6 +136,8 @@ func constantText(cat *catalog.Catalog, d value.Datum, t value.Type) string {
 		name, _ = bind.EnumsOf(cat)(t.EnumNumber())
 	case bind.ElementOf(t).EnumNumber() > 0: // version 2 cannot name its type with a schema
 		return sqlquote.Literal(text)
+	case t == value.ArrayOf(value.SixDigits(t.Elem)) && t.Elem != value.Text:
+		name = value.ArrayOf(value.Of(t.Elem)).String()
 	case padded:
 		name = "bpchar"
 	case length > 0 || t == value.UnboundedVarchar():

@@ -39,19 +39,25 @@ func infoSchemaType(t value.Type) map[string]any {
 // addDeclaredType adds the length, precision and name of a declared type, such as varchar(n), to
 // line, which is a row of information_schema.columns.
 func addDeclaredType(line map[string]any, t value.Type) {
-	if !t.Declared() {
-		return
-	}
-	if n, _ := t.Length(); n > 0 {
-		line["character_maximum_length"] = n
-	}
-	if t.Kind != value.Text {
-		line["datetime_precision"] = t.Digits()
-		line["data_type"] = value.Of(t.Kind).String()
-	}
 	for _, d := range Declared {
-		if pgwire.OID(d.Type) == pgwire.OID(t) {
-			line["udt_name"] = d.Name
+		switch pgwire.OID(t) {
+		case pgwire.OID(d.Type):
+			line["data_type"], line["udt_name"] = d.SQL, d.Name
+		case pgwire.OID(value.ArrayOf(d.Type)):
+			line["udt_name"] = "_" + d.Name
 		}
+	}
+	n, _ := t.Length()
+	switch {
+	case n > 0:
+		line["character_maximum_length"], line["character_octet_length"] = n, 4*n
+	case t.Bits() > 0:
+		line["character_maximum_length"] = t.Bits()
+	case t == value.TimeTZ():
+		line["datetime_precision"] = 6
+	case t.Kind == value.Text && !t.Read() && t.EnumNumber() == 0:
+		line["character_octet_length"] = 1 << 30
+	case t.Kind != value.Text && t.Declared():
+		line["data_type"], line["datetime_precision"] = value.Of(t.Kind).String(), t.Digits()
 	}
 }

@@ -47,8 +47,8 @@ func (t *tables) columnOID(c catalog.Column) (oid, modifier int) {
 		return typeOID(d) + 1, -1
 	case d != nil:
 		return typeOID(d), -1
-	case c.Type.Kind == value.Array && c.Type.ElemType().EnumNumber() > 0 && t.dumpsEnumArrays():
-		return enumArrayOID(c.Type.ElemType()), -1
+	case c.Type.Kind == value.Array && c.Type.ElemType().EnumNumber() > 0 && !t.showsEnumArrays():
+		return OID(value.ArrayOf(value.UnboundedVarchar())), -1
 	}
 	return int(pgwire.OID(c.Type)), int(pgwire.TypeModifier(c.Type))
 }
@@ -180,7 +180,7 @@ func (t *tables) infoType(c catalog.Column) row {
 	if c.Type.Collation() > 0 {
 		line["collation_name"] = "C"
 	}
-	r, d := t.enumOf(c.Type), t.Catalog().ByID(c.Domain)
+	r, d := t.enumOf(bind.ElementOf(c.Type)), t.Catalog().ByID(c.Domain)
 	switch {
 	case d != nil && d.Type().Kind != c.Type.Kind:
 		r = d

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"log/slog"
 	"slices"
@@ -21,8 +22,9 @@ const loggedBytes = 1024
 // Activity tracks the statements of a node's sessions for pg_stat_activity, and logs slow
 // statements.
 type Activity struct {
-	Log  *slog.Logger
-	Slow time.Duration // statements that take at least this long are logged; 0 disables logging
+	Started time.Time // when the node started
+	Log     *slog.Logger
+	Slow    time.Duration // statements that take at least this long are logged; 0 disables logging
 	// Done, if set, is called when a session's statement ends. took is 0 if the statement failed
 	// before it ran.
 	Done func(took time.Duration, err error)
@@ -31,6 +33,7 @@ type Activity struct {
 
 	mu       sync.Mutex
 	sessions map[*activityEntry]bool
+	closed   map[string]pgcatalog.Usage // the totals of the sessions that have ended, by role
 }
 
 // activityEntry is one session's row of pg_stat_activity. It is nil for an anonymous session, and
@@ -39,19 +42,21 @@ type activityEntry struct {
 	activity *Activity
 	mu       sync.Mutex // taken after that of activity
 	pgcatalog.Activity
+	usage   pgcatalog.Usage
+	counted bool // the transaction of the current statement is in usage
 }
 
 // register adds an entry for a new session.
-func (a *Activity) register(p pgwire.StartupParams) *activityEntry {
+func (a *Activity) register(p pgwire.StartupParams, secure *tls.ConnectionState) *activityEntry {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.sessions == nil {
-		a.sessions = map[*activityEntry]bool{}
+		a.sessions, a.closed = map[*activityEntry]bool{}, map[string]pgcatalog.Usage{}
 	}
 	now := time.Now()
 	s := &activityEntry{activity: a, Activity: pgcatalog.Activity{
 		PID: p.PID, Role: p.User, Subject: p.Subject, Application: p.ApplicationName, Client: p.Client,
-		State: "idle", Connected: now, StateChange: now,
+		State: "idle", Connected: now, StateChange: now, TLS: secure,
 	}}
 	a.sessions[s] = true
 	return s
@@ -62,6 +67,11 @@ func (s *activityEntry) unregister() {
 	if s != nil {
 		s.activity.mu.Lock()
 		defer s.activity.mu.Unlock()
+		if s.activity.sessions[s] {
+			total := s.activity.closed[s.Role]
+			total.Add(s.totals())
+			s.activity.closed[s.Role] = total
+		}
 		delete(s.activity.sessions, s)
 	}
 }
@@ -81,6 +91,9 @@ const abortedState = "idle in transaction (aborted)"
 func (s *activityEntry) beginStatement(text string) (start time.Time) {
 	text, start = truncateStatement(text), time.Now()
 	s.update(func(a *pgcatalog.Activity) {
+		if s.counted = false; !a.TxnStart.IsZero() {
+			s.usage.IdleInTxn += start.Sub(a.StateChange)
+		}
 		a.State, a.Query, a.QueryStart, a.StateChange = "active", text, start, start
 	})
 	return start
@@ -92,6 +105,7 @@ func (s *activityEntry) endStatement(start time.Time, status byte) time.Duration
 	now := time.Now()
 	s.update(func(a *pgcatalog.Activity) {
 		a.StateChange = now
+		s.usage.Active += now.Sub(start)
 		switch status {
 		case pgwire.TxIdle:
 			a.State, a.TxnStart = "idle", time.Time{}
@@ -166,6 +180,11 @@ func (s *session) finishStatement(text string, start time.Time, routine bool, er
 	took := s.activity.endStatement(start, s.TxStatus())
 	if errors.Is(*err, pgwire.ErrPortalClosed) { // the client has all the rows that it wants
 		*err = nil
+	}
+	if *err == nil && s.status == 0 { // Abort counts a failure, which can also precede the statement
+		s.activity.endAutocommit(true)
+	} else if e, ok := errors.AsType[*pgwire.Error](*err); ok && e.SQLState == "40P01" {
+		s.activity.update(func(*pgcatalog.Activity) { s.activity.usage.Deadlocks++ })
 	}
 	s.Activity.logIfSlow(truncateStatement(text), s.role, s.pid, took)
 	s.Activity.reportDone(took, ClientError(*err))

@@ -23,7 +23,7 @@ const (
 )
 
 // databaseOID is the OID of the database in pg_database.
-const databaseOID = 5
+const databaseOID = 16384
 
 // maxLockStepsPerTxn is the maximum number of lock operations that are sent in one transaction.
 const maxLockStepsPerTxn = 500

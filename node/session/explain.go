@@ -15,7 +15,7 @@ import (
 	"weir/stream/value"
 )
 
-// explain executes EXPLAIN. It returns one row for each line of output.
+// explain executes EXPLAIN. It returns one row for each line of output, or one json value.
 func (s *session) explain(
 	ctx context.Context, state State, st *sql.Explain, out pgwire.RowWriter,
 ) (string, error) {
@@ -27,13 +27,12 @@ func (s *session) explain(
 	if g != nil {
 		g.Executor = executor
 	}
+	if st.Format == sql.FormatJSON {
+		return "EXPLAIN", s.explainJSON(state, st, g, out)
+	}
 	text := st.Text
 	switch {
 	case text != "" || g == nil:
-	case st.Format == sql.FormatJSON:
-		if text, err = g.JSON(); err != nil {
-			return "", err
-		}
 	case st.Format == sql.FormatDOT:
 		text = g.DOT()
 	default:
@@ -162,8 +161,9 @@ func (s *session) analyze(
 		g.Nodes[i].Rows = &d.Nodes[i].Rows
 		g.Nodes[i].Micros = float64(d.Nodes[i].Nanos) / 1000
 	}
+	g.took = time.Since(start)
 	g.Info = append(g.Info, fmt.Sprintf("rows: %d", a.Len()),
-		fmt.Sprintf("time: %.3f ms", time.Since(start).Seconds()*1000))
+		fmt.Sprintf("time: %.3f ms", g.took.Seconds()*1000))
 	return g, nil
 }
 

@@ -1,10 +1,10 @@
 package session
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"weir/node/pgcatalog"
 	"weir/stream/catalog"
@@ -21,6 +21,8 @@ type Graph struct {
 	Info  []string    `json:"info,omitempty"`
 	// Executor is set for the plan of a query. Text omits it.
 	Executor *Executor `json:"executor,omitempty"`
+
+	took time.Duration // of EXPLAIN ANALYZE
 }
 
 // GraphNode describes an operator. Statistics that are not known are omitted.
@@ -37,6 +39,9 @@ type GraphNode struct {
 	Reads  uint64  `json:"state_reads,omitempty"`
 	Rows   *int64  `json:"rows,omitempty"`
 	Micros float64 `json:"microseconds,omitempty"`
+
+	plan     plan.Node // nil in a circuit
+	relation uint32    // the one that it reads, or 0
 }
 
 // statistics formats the node's state size, disk usage and row count.
@@ -53,15 +58,6 @@ func (n *GraphNode) statistics() string {
 		list = append(list, fmt.Sprintf("rows: %d, time: %.3f ms", *n.Rows, n.Micros/1000))
 	}
 	return strings.Join(list, "; ")
-}
-
-// JSON renders the graph as a JSON object.
-func (g *Graph) JSON() (string, error) {
-	raw, err := json.MarshalIndent(g, "", "  ")
-	if err != nil {
-		return "", fmt.Errorf("encode the plan as JSON: %w", err)
-	}
-	return string(raw), nil
 }
 
 // Text renders the graph with one line for each node.
@@ -113,7 +109,7 @@ func circuitGraph(cat *catalog.Catalog, d *engine.Drawing) *Graph {
 			label += " " + r.Name
 		}
 		g.Nodes = append(g.Nodes, GraphNode{
-			ID: i, Label: label, In: n.In, Entries: n.Entries, Bytes: n.Bytes,
+			ID: i, Label: label, In: n.In, Entries: n.Entries, Bytes: n.Bytes, relation: n.Relation,
 		})
 		if u, at := n.Usage, &g.Nodes[i]; u.Away > 0 {
 			at.Memory, at.Disk, at.Reads = u.Memory, u.Away, u.Reads
@@ -159,7 +155,11 @@ func planGraph(n plan.Node) *Graph {
 		for _, c := range n.Children() {
 			in = append(in, visit(c))
 		}
-		g.Nodes = append(g.Nodes, GraphNode{ID: len(g.Nodes), Label: plan.Describe(n), In: in})
+		one := GraphNode{ID: len(g.Nodes), Label: plan.Describe(n), In: in, plan: n}
+		if scan, ok := n.(*plan.Scan); ok {
+			one.relation = scan.Relation
+		}
+		g.Nodes = append(g.Nodes, one)
 		return len(g.Nodes) - 1
 	}
 	visit(n)

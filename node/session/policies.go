@@ -40,6 +40,12 @@ func readsAll(state State, role string, relations []uint32) bool {
 	})
 }
 
+// readsAll is the function of that name for the session, whose token may be limited to some
+// relations.
+func (s *session) readsAll(state State, relations []uint32) bool {
+	return !slices.ContainsFunc(relations, s.barrier(state).Hides)
+}
+
 // barrier returns the security barrier for the plans that this node runs on a state. Those of
 // validators are checked by app/writeset.
 func (s *session) barrier(state State) *sql.Barrier {

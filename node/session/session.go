@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"weir/app/entries"
@@ -48,6 +49,10 @@ type Sessions struct {
 	RunWritesLocally bool           // the Sender cannot report results; see needsLocalRun
 	// Subject is that of all sessions of a light node that has a customer's token.
 	Subject string
+	// Settings has the values of PostgreSQL's settings that describe this node.
+	Settings map[string]string
+	// Writes, if set, returns the rows that blocks have written to a relation since the node started.
+	Writes func(relation uint32) (inserted, updated, deleted int64)
 
 	staleStreams staleStreams
 }
@@ -91,7 +96,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
 	s.client.SetFormatSource(s.vars.Formats)
 	s.client.SetStatementTimeout(func() time.Duration { return s.vars.Duration(statementTimeout) })
-	s.activity = n.Activity.register(p)
+	s.activity = n.Activity.register(p, s.client.Endpoints().TLS)
 	s.initResources()
 	return s, nil
 }
@@ -317,6 +322,12 @@ func (s *session) bindSystem(
 		return nil, err
 	}
 	source.Transactions, source.Path = xacts, o.Path
+	if strings.Contains(strings.ToLower(raw.Text), "settings") {
+		source.Defaults = s.withServerSettings(defaultSettings().Displayed(rolePath))
+		if source.Initial = source.Defaults; s.initial != nil {
+			source.Initial = s.withServerSettings(s.initial.Displayed(rolePath))
+		}
+	}
 	cat, views := pgcatalog.Overlay(raw.Text, source)
 	if len(views) == 0 {
 		return nil, nil
@@ -402,9 +413,11 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 		Version:    "PostgreSQL " + s.vars["server_version"] + " (Weir)",
 		DumpsRows:  s.dump.dumpsRows,
 		EnumArrays: !state.TxLimits().Rules.Has(legacy.EnumArrayNeedsBareName),
-		ReadsAll:   func(relations []uint32) bool { return readsAll(state, s.currentRole(), relations) },
+		ReadsAll:   func(relations []uint32) bool { return s.readsAll(state, relations) },
+		Server:     pgcatalog.Server{Started: s.Activity.Started, Writes: s.Writes},
 	}
 	if s.role != "" { // not for an Anonymous session
+		out.Usage = s.Activity.Usage
 		out.Functions, out.LastValue = s.resources.Functions(), s.sequenceReader(state)
 		if s.Advisory != nil {
 			out.Locks = func() []map[string]any { return s.Advisory.Rows(s.role) }
@@ -435,6 +448,9 @@ func endsTxn(raw *plancache.Raw) bool {
 
 // Abort implements pgwire.Session. Only package pgwire calls it, when it sends an error.
 func (s *session) Abort() {
+	if s.status == 0 {
+		s.activity.endAutocommit(false)
+	}
 	if s.status != pgwire.TxBlock {
 		return
 	}

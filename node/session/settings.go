@@ -3,7 +3,9 @@ package session
 import (
 	"context"
 	"maps"
+	"strconv"
 
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/sql"
 )
@@ -26,6 +28,7 @@ func (s *session) Assign(st *sql.Set) (string, error) {
 	}
 	now, err := s.varScope().Assign(st)
 	s.hadCustom = s.hadCustom || s.vars.custom() != nil
+	s.activity.update(func(a *pgcatalog.Activity) { a.Application = s.vars["application_name"] })
 	return now, err
 }
 
@@ -46,15 +49,35 @@ func (s *session) show(ctx context.Context, st *sql.Show, out pgwire.RowWriter) 
 	return writeSettings(all, st, out)
 }
 
-// visibleSettings returns the settings that SHOW and pg_settings list: those of the session, and
-// the network's parameters in the given state. rolePath is the role's default search path.
+// visibleSettings returns the settings that SHOW and pg_settings list: those of the session and its
+// node, and the network's parameters in the given state. rolePath is the role's default search
+// path.
 func (s *session) visibleSettings(state State, rolePath []string) (Vars, error) {
+	all := s.withServerSettings(s.vars.Displayed(rolePath))
 	network, ok := state.(interface {
 		Voted() (map[string]string, error)
 	})
 	if !ok {
-		return s.vars.Displayed(rolePath), nil
+		return all, nil
 	}
 	voted, err := network.Voted()
-	return s.vars.Displayed(rolePath).With(voted), err
+	maps.Copy(all, voted)
+	return all, err
+}
+
+// withServerSettings returns a copy of a session's settings with those that describe its node.
+func (s *session) withServerSettings(own Vars) Vars {
+	all := Vars(pgcatalog.ConstantSettings())
+	maps.Copy(all, s.Settings)
+	if at := s.client.Endpoints(); at.MaxSessions > 0 {
+		all["max_connections"], all["ssl"] = strconv.Itoa(at.MaxSessions), onOff[at.OffersTLS]
+		all["port"], all["session_authorization"] = strconv.Itoa(int(at.Server.Port())), s.role
+	}
+	for name, to := range own {
+		// The end of SET LOCAL leaves an empty value if the session had none before.
+		if _, known := all[name]; !known || to != "" && !pgcatalog.SettingNamed(name).Fixed() {
+			all[name] = to
+		}
+	}
+	return all
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"weir/app/auth"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -17,7 +18,10 @@ func writeSettings(vars Vars, st *sql.Show, out pgwire.RowWriter) error {
 	name := strings.ToLower(st.Name)
 	if name == "all" {
 		for _, k := range slices.Sorted(maps.Keys(vars)) {
-			err := out.Row([]value.Datum{value.NewText(k), value.NewText(vars[k]), value.NewText("")})
+			s := pgcatalog.SettingNamed(k)
+			err := out.Row([]value.Datum{
+				value.NewText(s.Name), value.NewText(vars[k]), value.NewText(s.Description),
+			})
 			if err != nil {
 				return err
 			}

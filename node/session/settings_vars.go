@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/app/auth"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/sql"
 )
@@ -110,12 +111,7 @@ func isReadOnlySetting(name string) bool {
 
 // settingDisplayName returns the name of a setting with PostgreSQL's capitalisation.
 func settingDisplayName(name string) string {
-	for _, n := range []string{"TimeZone", "DateStyle", "IntervalStyle"} {
-		if strings.EqualFold(n, name) {
-			return n
-		}
-	}
-	return strings.ToLower(name)
+	return pgcatalog.SettingNamed(strings.ToLower(name)).Name
 }
 
 // The settings that make the current transaction, and later ones, read-only.
@@ -135,11 +131,3 @@ var (
 	}
 	onOff = map[bool]string{true: "on", false: "off"}
 )
-
-// With returns a copy of the settings that includes the network's parameters.
-func (v Vars) With(voted map[string]string) Vars {
-	out := make(Vars, len(v)+len(voted))
-	maps.Copy(out, v)
-	maps.Copy(out, voted)
-	return out
-}

@@ -195,6 +195,9 @@ func (p *prepared) Columns() []pgwire.Column {
 	}
 	switch st := p.stmt.(type) {
 	case *sql.Explain:
+		if st.Format == sql.FormatJSON {
+			return []pgwire.Column{{Name: "QUERY PLAN", Type: value.JSONText()}}
+		}
 		return []pgwire.Column{{Name: "QUERY PLAN", Type: value.Of(value.Text)}}
 	case *sql.Show:
 		if strings.ToLower(st.Name) == erasuresName {

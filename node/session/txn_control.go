@@ -154,6 +154,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 	failed, empty, idle := s.status == pgwire.TxFailed, s.txn.Buffer.Empty(), s.status == 0
 	defer func() {
 		s.txn.Release()
+		s.activity.endTxn(err == nil && !failed)
 		s.resources.End(err == nil && !failed, err == nil && !failed && !empty)
 	}()
 	var w Write
@@ -198,6 +199,7 @@ func (s *session) rollback(out pgwire.RowWriter) (string, error) {
 	s.resetTxn()
 	s.undoSettings(undo)
 	s.txn.Release()
+	s.activity.endTxn(false)
 	s.resources.End(false, false)
 	if idle {
 		return "ROLLBACK", out.Notice(noTransaction)

@@ -63,6 +63,9 @@ const (
 	CharLosesPadding = fixedIn3
 	// DistinctFromCountsSpaces: IS DISTINCT FROM compares a char(n) with a literal's trailing spaces.
 	DistinctFromCountsSpaces = fixedIn3
+	// TypesLoseDeclaredNames: varchar[] becomes text[], timestamp(6) becomes timestamp, and a query
+	// returns a cast to varchar as text. pg_typeof calls them so, and an untyped literal text.
+	TypesLoseDeclaredNames = fixedIn4
 	// VarcharBecomesText: the trailing spaces of a varchar count when it is compared with a char(n).
 	VarcharBecomesText = fixedIn3
 )

@@ -123,6 +123,7 @@ func skipFunction(fn expr.Func) bool {
 	return f.Volatile || f.Ambient || fn == expr.NowFunc || name == "concat" || name == "concat_ws" ||
 		strings.Contains(name, ".") || // a variant: package node compares those
 		name == "pg_typeof" || name == "parse_ident" || name == "wide_jsonb" ||
+		name == "pg_size_pretty" ||
 		name == "enum_ranks" || name == "enum_labels" ||
 		name == "round_relative" || strings.Contains(string(fn), "record")
 }

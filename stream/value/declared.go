@@ -15,7 +15,7 @@ import (
 //	text   0 text; 1..MaxLength varchar(n); charBit varchar; charBit + n char(n); jsonText json;
 //	       jsonText + n enum n; above MaxEnum, a text-backed type (textbacked.go, varbit.go)
 //	       or a collation, or anyChar
-//	times  0 for all six fractional digits; n + 1 for a precision of n
+//	times  0 without a declared precision, which means six digits; n + 1 for a precision of n
 //
 // A char(n) is stored without trailing spaces, which are insignificant in PostgreSQL too. They are
 // added only on output (see Type.Padded).
@@ -70,6 +70,10 @@ func Rounded(k Kind, digits int) Type {
 	}
 	return withModifier(k, digits+1)
 }
+
+// SixDigits returns a time or interval type that is declared with the greatest precision. It
+// differs from the type without a modifier only in its name.
+func SixDigits(k Kind) Type { return withModifier(k, 6+1) }
 
 // Declared reports whether t has a modifier to which values of its kind must be coerced. It is
 // false for arrays, whose modifier applies to their elements.
@@ -182,6 +186,8 @@ func DeclaredNamed(name string) (Type, bool) {
 		for _, k := range []Kind{Time, Timestamp, TimestampTZ, Interval} {
 			if sqlNames[k] == stem+rest && n < 6 {
 				t = Rounded(k, n)
+			} else if sqlNames[k] == stem+rest {
+				t = SixDigits(k)
 			}
 		}
 	}
@@ -191,7 +197,7 @@ func DeclaredNamed(name string) (Type, bool) {
 // validModifier reports whether the modifier of a declared type is valid.
 func (t Type) validModifier() bool {
 	if t.Kind != Text {
-		return t.modifier() <= 6
+		return t.Digits() <= 6
 	}
 	if s := t.modifier() - jsonText - MaxEnum; s > 0 {
 		return t.Spelling().Valid() || t.Collation() > 0 || t == UnboundedChar()

@@ -33,6 +33,7 @@ func TestDeclaredTypes(t *testing.T) {
 			"1969-12-31 23:59:59.5", "1969-12-31 23:59:59",
 		},
 		{value.Rounded(value.Time, 1), "time(1) without time zone", "10:00:00.25", "10:00:00.3"},
+		{value.SixDigits(value.Time), "time(6) without time zone", "10:00:00.000001", "10:00:00.000001"},
 		{value.Rounded(value.Interval, 2), "interval(2)", "-0.015 s", "-00:00:00.02"},
 		{
 			value.Rounded(value.TimestampTZ, 5), "timestamp(5) with time zone", "2024-01-01 00:00+00",
@@ -55,7 +56,7 @@ func TestDeclaredTypes(t *testing.T) {
 		}
 	}
 	for _, name := range []string{
-		"character(0)", "character varying(16384)", "time(6)", "text(3)", "",
+		"character(0)", "character varying(16384)", "time(7) without time zone", "text(3)", "",
 		"bit varying(0)", "bit varying(129)",
 	} {
 		if of, ok := value.DeclaredNamed(name); ok {

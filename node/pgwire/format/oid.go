@@ -59,11 +59,17 @@ func OID(t value.Type) uint32 {
 	if n := t.EnumNumber(); n > 0 {
 		return firstEnum + uint32(n)
 	}
+	if t.Kind == value.Array && t.ElemType().EnumNumber() > 0 {
+		return firstEnumArray + uint32(t.ElemType().EnumNumber())
+	}
 	return infoOf(t).oid
 }
 
-// firstEnum is below the ids of enums.
-const firstEnum = 1 << 24
+// firstEnum is below the ids of enums, and firstEnumArray below those of their arrays.
+const (
+	firstEnum      = 1 << 24
+	firstEnumArray = firstEnum + value.MaxEnum + 1
+)
 
 // NamedOID returns the OID of the domain or row type with a catalog id. That of its array is the
 // next one.
@@ -108,6 +114,9 @@ func TypeByOID(oid uint32) (t value.Type, ok bool) {
 	}
 	if oid > firstEnum && oid <= firstEnum+value.MaxEnum {
 		return value.Enum(int(oid - firstEnum)), true
+	}
+	if oid > firstEnumArray && oid <= firstEnumArray+value.MaxEnum { // it is checked where it is used
+		return value.ArrayOf(value.Of(value.Text)), true
 	}
 	for k := value.Bool; k < value.Array; k++ {
 		switch oid {

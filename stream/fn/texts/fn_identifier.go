@@ -7,13 +7,13 @@ import (
 	"weir/stream/value"
 )
 
-// identifiers returns parse_ident, which is available only in queries of a node's system catalogs
-// and not in views.
+// identifiers returns parse_ident and the functions on sizes, which are available only in queries
+// of a node's system catalogs and not in views.
 func identifiers() []*fn.Form {
 	one := fn.Define("parse_ident", fn.ArrayOf(value.Text), parseIdent, value.Text)
 	two := fn.Define("parse_ident", fn.ArrayOf(value.Text), parseIdent, value.Text, value.Bool)
 	one.Hidden, two.Hidden = true, true
-	return []*fn.Form{one, two}
+	return append(sizes(), one, two)
 }
 
 // parseIdent splits a qualified name such as public."Trips" into its identifiers. Trailing text is

@@ -198,6 +198,8 @@ func holdsExactly(t, from value.Type) bool {
 		return t.Precision == 0 || t.Scale >= from.Scale && int(t.Precision)-int(t.Scale) >= digits
 	case from.Kind == value.Float4:
 		return t.Kind == value.Float8
+	case onlyRenames(from, t):
+		return true
 	}
 	plain := func(t value.Type) bool {
 		n, _ := t.Length()

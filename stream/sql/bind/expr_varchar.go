@@ -40,6 +40,10 @@ func (b *binder) columnType(name *ast.TypeName) (value.Type, error) {
 	if !b.rules.Has(legacy.VarcharBecomesText) && t == textType && LastPart(name.Names) == "varchar" {
 		t = value.UnboundedVarchar()
 	}
+	if !b.rules.Has(legacy.TypesLoseDeclaredNames) && t == value.ArrayOf(textType) &&
+		LastPart(name.Names) == "varchar" {
+		t = value.ArrayOf(value.UnboundedVarchar())
+	}
 	return t, err
 }
 

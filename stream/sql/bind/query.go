@@ -31,7 +31,7 @@ func (b *binder) project(r *rows) (plan.Node, error) {
 	return p, nil
 }
 
-// projectColumns is like project for a subquery, whose columns keep the type varchar.
+// projectColumns is like project, but the columns keep the type varchar.
 func (b *binder) projectColumns(r *rows) (plan.Node, error) {
 	for i, s := range r.outs {
 		r.outs[i] = b.keepVarchar(s)

@@ -25,7 +25,11 @@ func (o *ordering) hasLimit() bool { return o.sort.Limit >= 0 || o.sort.Offset >
 
 // node builds the projection of the query. Outputs that are only sort keys are hidden.
 func (o *ordering) node(b *binder) (plan.Node, error) {
-	n, err := b.project(o.rows)
+	project := b.projectColumns
+	if b.rules.Has(legacy.TypesLoseDeclaredNames) {
+		project = b.project
+	}
+	n, err := project(o.rows)
 	if p, ok := n.(*plan.Project); ok && len(p.Exprs) > o.visible {
 		p.Hide = make([]bool, len(p.Exprs))
 		for i := o.visible; i < len(p.Exprs); i++ {

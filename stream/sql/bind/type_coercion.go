@@ -202,6 +202,9 @@ func (b *binder) coerceDeclared(s scalar, t value.Type, explicit bool) (scalar, 
 
 // applyTypmod converts e, which already has the kind of t, to the declared type t.
 func (b *binder) applyTypmod(e expr.Expr, t value.Type, explicit bool) expr.Expr {
+	if t == value.SixDigits(t.Kind) && t.Kind != value.Text { // there is nothing to round
+		return relabel(e, t)
+	}
 	fn := library.CastID(t.Kind)
 	if n, _ := t.Length(); n > 0 && explicit {
 		fn = library.CutID
@@ -349,6 +352,11 @@ func (b *binder) applyBuiltin(at int, name string, args []scalar) (scalar, error
 	if name == "pg_typeof" && len(args) == 1 {
 		if t := b.namedText(args[0].typ(), args[0].domain); t != "" {
 			b.info.Views = append(b.info.Views, cmp.Or(args[0].domain, args[0].typ().RowID()))
+			return scalar{expr: expr.Const{D: value.NewText(t), T: textType}, at: at}, nil
+		}
+	}
+	if name == "pg_typeof" && len(args) == 1 && !b.rules.Has(legacy.TypesLoseDeclaredNames) {
+		if t := b.declaredName(args[0]); t != "" {
 			return scalar{expr: expr.Const{D: value.NewText(t), T: textType}, at: at}, nil
 		}
 	}

@@ -134,13 +134,13 @@ func (b *binder) declaredType(name string, t *ast.TypeName) (out value.Type, ok 
 			return out, true, b.errorf(at, stateBadParameter, "%s(%d) precision must not be negative",
 				strings.ToUpper(name), mods[0])
 		}
-		return value.Rounded(k, int(min(mods[0], 6))), true, nil
+		return b.timeType(k, mods[0]), true, nil
 	case k == value.Interval && !b.rules.Has(legacy.IntervalFieldsIgnored) && cutsFields(mods):
 		return out, true, b.unsupported(at, "an interval type that drops fields is",
 			"Use interval with date_trunc, and write the units into literals: INTERVAL '90 minutes'.")
 	case k == value.Interval && len(mods) == 2 &&
 		(mods[0] == ast.INTERVAL_FULL_RANGE || !b.rules.Has(legacy.IntervalFieldsIgnored)):
-		return value.Rounded(k, int(min(max(mods[1], 0), 6))), true, nil
+		return b.timeType(k, max(mods[1], 0)), true, nil
 	}
 	return out, false, nil
 }

@@ -40,3 +40,25 @@ SELECT conname::text, k.pairs FROM pg_constraint JOIN LATERAL (SELECT array_agg(
 SELECT proname::text, array_agg((coalesce(name, ''), type::regtype::text, CASE type WHEN 'bit'::regtype THEN 1 WHEN 'character[]'::regtype THEN 2 END, i <= pronargs - pronargdefaults, coalesce(mode = 'v', false)) ORDER BY i) FROM pg_proc p, unnest(proargnames, proargtypes, proargmodes) WITH ORDINALITY u (name, type, mode, i) WHERE proname IN ('twice', 'mixed') AND prorettype <> 'trigger'::regtype AND has_function_privilege(p.oid, 'execute') GROUP BY 1 ORDER BY 1
 -- EXPLAIN EXECUTE fails as EXECUTE does.
 EXPLAIN EXECUTE missing
+-- Sizes, encodings and positions.
+SELECT n, pg_size_pretty(n), pg_size_pretty(-n), pg_size_pretty(n + 0.5) FROM unnest(ARRAY[0, 1, 10239, 10240, 10751, 10752, 5242880, 10485247, 10485248, 10736893951, 10736893952, 10994579406847, 10994579406848, 11258449312612351, 11258449312612352, 9223372036854775807, NULL]) n ORDER BY 1
+SELECT pg_size_pretty(1e30), pg_size_pretty(sum(a)) FROM parent
+SELECT s, pg_size_bytes(s) FROM unnest(ARRAY['1', ' 1.5 kB ', '-.5gb', '1.PB', '+1e3 MB', '1E-2TB', '2.5 bytes', '-2.5', NULL]) s ORDER BY 2
+SELECT pg_size_bytes('1 AB')
+SELECT pg_size_bytes('kB')
+SELECT pg_size_bytes('1e')
+SELECT pg_size_bytes('9000 PB')
+SELECT pg_column_size(1), pg_column_size(1::int8), pg_column_size(true), pg_column_size(now()), pg_column_size('äb'::text), pg_column_size('\x0102'::bytea), pg_column_size('glad'::mood), pg_column_size(NULL::int)
+SELECT n, pg_column_size(n::numeric) FROM unnest(ARRAY['0', '1', '-12345', '10000', '1.5', '0.00001', '100000000.00', '10000.0001', '123456789.123456789']) n ORDER BY n::numeric
+SELECT pg_relation_size('child'), pg_relation_size('child', 'fsm'), pg_relation_size(999999), pg_relation_size('other."Odd Table"'), pg_indexes_size(quote_ident('other') || '."Odd Table"'), pg_relation_size('pg_tables')
+SELECT n, pg_encoding_to_char(n), pg_char_to_encoding(pg_encoding_to_char(n)) FROM generate_series(-1, 42) n ORDER BY 1
+SELECT pg_char_to_encoding('utf-8'), pg_char_to_encoding('Windows1252'), pg_char_to_encoding('iso-8859-15'), pg_encoding_to_char(NULL), pg_char_to_encoding(NULL)
+SELECT pg_wal_lsn_diff('16/B374D848', '0/ff'), '1/0'::pg_lsn - '0/1', pg_current_wal_lsn() - '0/0' >= 0
+-- Functions that once returned a constant or their argument.
+SELECT format_type(987654, NULL), format_type(0, NULL), format_type(NULL, NULL), pg_get_userbyid(987654), pg_collation_is_visible(950), pg_operator_is_visible(987654), pg_tablespace_location(1663)
+SELECT pg_typeof('word'), pg_typeof(NULL), pg_typeof('a'::varchar), pg_typeof('{a}'::varchar(3)[]), pg_typeof('{glad}'::mood[]), pg_typeof('odd'::other."Odd Mood"), pg_typeof('{a}'::char(2)[]), pg_typeof('{}'::json[]), pg_typeof(now()::timestamp(6))
+SELECT 'mood[]'::regtype, to_regtype('_mood'), typname, typinput, typlen, typelem::regtype FROM pg_type WHERE oid = (SELECT typarray FROM pg_type WHERE typname = 'mood')
+SELECT relname, pg_relation_is_publishable(oid), pg_partition_root(oid) FROM pg_class WHERE relname IN ('child', 'child_a', 'used') ORDER BY 1
+SELECT count(*) FROM (SELECT pg_partition_ancestors('child'::regclass)) s
+SELECT has_schema_privilege('other', 'CREATE'), has_schema_privilege('pg_catalog', 'usage'), has_schema_privilege(987654::oid, 'usage'), has_database_privilege(current_database(), 'CREATE'), has_sequence_privilege('used', 'USAGE'), has_type_privilege('mood', 'USAGE')
+SELECT name, setting, unit, vartype, context FROM pg_show_all_settings() WHERE name IN ('block_size', 'statement_timeout', 'track_activity_query_size', 'row_security', 'IntervalStyle') ORDER BY lower(name)

@@ -1,0 +1,103 @@
+package pgcatalog
+
+import (
+	"slices"
+	"strings"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/value"
+)
+
+// otherRights returns the functions that report privileges on schemas, the database, sequences and
+// the objects that every role may use.
+func (t *tables) otherRights() (out []*catalog.Function) {
+	// rights returns those of a role on an object, as asksFor takes them. Objects are identified by
+	// the texts of their OIDs and by their names.
+	add := func(object string, rights func(role, object expr.Expr) expr.Expr) {
+		name := "has_" + object + "_privilege"
+		if !t.mentions(name) {
+			return
+		}
+		for _, first := range [][]value.Kind{nil, {text}, {number}} {
+			role, at := textOf(t.Role), len(first)
+			if at > 0 {
+				role = t.roleArgument(0, first[0])
+			}
+			for _, kind := range []value.Kind{text, number} {
+				have := rights(role, argument(at, kind))
+				out = append(out, function(name, &expr.Case{
+					Whens: []expr.Expr{call("is_null", have)}, Thens: []expr.Expr{null(truth)},
+					Else: asksFor(argument(at+1, text), have), T: value.Of(truth),
+				}, slices.Concat(first, []value.Kind{kind, text})...))
+			}
+		}
+	}
+	always := func(rights string) func(_, _ expr.Expr) expr.Expr {
+		return func(_, _ expr.Expr) expr.Expr { return textOf(rights) }
+	}
+	add("type", always("USAGE"))
+	add("language", always("USAGE"))
+	add("parameter", always("SET"))
+	add("tablespace", always("CREATE"))
+	add("database", t.databaseRights)
+	add("schema", t.schemaRights)
+	add("sequence", t.sequenceRights)
+	return out
+}
+
+func (t *tables) databaseRights(role, _ expr.Expr) expr.Expr {
+	const open = "CONNECT|TEMP|TEMPORARY"
+	byRole := map[string]string{}
+	for _, m := range t.members() {
+		if m.Creates {
+			byRole[m.Name] = open + "|CREATE"
+		}
+	}
+	return either(lookup(byRole, role), textOf(open))
+}
+
+// schemaRights follows MayCreate of package app/schema. Every role has USAGE.
+func (t *tables) schemaRights(role, schema expr.Expr) expr.Expr {
+	all, grants, orgs := t.members(), t.grants(), map[string]string{}
+	several := 0
+	for _, m := range all {
+		if orgs[m.Name] = m.Org; m.Org == m.Name {
+			several++
+		}
+	}
+	usage, create := map[string]string{}, map[string]string{}
+	for _, n := range t.namespaces() {
+		usage[n["nspname"].(string)], usage[digitsOf(n["oid"].(int))] = "USAGE", "USAGE"
+	}
+	public := &catalog.Schema{ID: catalog.Public, Name: catalog.PublicName}
+	for _, s := range append([]*catalog.Schema{public}, t.Catalog().Schemas()...) {
+		for _, m := range all {
+			granted := slices.ContainsFunc(grants[s.ID], func(g Grant) bool {
+				return slices.Contains(g.Rights, "CREATE") &&
+					(g.Role == "" || g.Role == m.Name || g.Role == m.Org || slices.Contains(m.Groups, g.Role))
+			})
+			if granted || s.Owner == m.Name || orgs[s.Owner] == m.Name ||
+				m.Creates && (s == public && several <= 1 || s != public && s.Owner == m.Org) {
+				for _, key := range []string{s.Name, digitsOf(schemaID(s.ID))} {
+					create[m.Name+keySeparator+key] = "USAGE|CREATE"
+				}
+			}
+		}
+	}
+	return either(lookup(create, keyOf(role, schema)), lookup(usage, schema))
+}
+
+func (t *tables) sequenceRights(role, sequence expr.Expr) expr.Expr {
+	if at := sequence.(expr.Column).Index; sequence.Type().Kind == text {
+		sequence = expr.Remap(t.relationID(), func(int) int { return at })
+	}
+	whole, _ := t.rightsByKey()
+	open := map[string]string{}
+	t.eachSequence(func(r *catalog.Relation, _ *catalog.Sequence) {
+		id := digitsOf(int(r.ID))
+		open[id] = strings.TrimSuffix("NONE|"+whole[keySeparator+id], "|")
+	})
+	own := either(call("||", textOf("|"), lookup(whole, keyOf(role, sequence))), textOf(""))
+	return call("||", lookup(open, sequence), own)
+}

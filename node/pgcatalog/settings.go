@@ -1,0 +1,119 @@
+package pgcatalog
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"weir/app/auth"
+	"weir/protocol"
+	"weir/stream/value"
+)
+
+// settingsText has a line for each setting: its name, type, unit, context, constant default and
+// description. The default is empty if the session or the node provides one.
+//
+//go:embed settings.txt
+var settingsText string
+
+// Setting describes a configuration parameter.
+type Setting struct {
+	Name, Description   string
+	kind, unit, context string
+}
+
+// Fixed reports whether a session's value for the setting must not hide the node's.
+func (s Setting) Fixed() bool { return s.context != "" && s.context != "user" }
+
+// knownSettings and constantSettings are keyed by lower-case name.
+var knownSettings, constantSettings = func() (map[string]Setting, map[string]string) {
+	known, constant := map[string]Setting{}, map[string]string{}
+	for line := range strings.Lines(settingsText) {
+		f := strings.Split(strings.TrimSpace(line), "|")
+		key := strings.ToLower(f[0])
+		known[key] = Setting{Name: f[0], kind: f[1], unit: f[2], context: f[3], Description: f[5]}
+		if f[4] != "" {
+			constant[key] = strings.Trim(f[4], "'")
+		}
+	}
+	return known, constant
+}()
+
+// SettingNamed describes the setting with a lower-case name. Of an unknown one it has only the name.
+func SettingNamed(name string) Setting { return cmp.Or(knownSettings[name], Setting{Name: name}) }
+
+// ConstantSettings returns the defaults that are the same on every node, of settings that sessions
+// do not read.
+func ConstantSettings() map[string]string { return maps.Clone(constantSettings) }
+
+// settingUnits has the units of memory in bytes, and those of time in milliseconds.
+var settingUnits = map[string]int64{
+	"B": 1, "kB": 1 << 10, "8kB": 8 << 10, "MB": 1 << 20, "GB": 1 << 30, "TB": 1 << 40,
+	"ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000, "d": 86_400_000,
+}
+
+// normal returns a value as pg_settings shows it: a number in the setting's unit, or on or off. ok
+// is false if it is not of the setting's type, which SET does not check if it has no effect.
+func (s Setting) normal(shown string) (_ string, ok bool) {
+	switch s.kind {
+	case "bool":
+		d, err := value.Parse(shown, value.Of(truth))
+		if err != nil {
+			return shown, false
+		}
+		return map[bool]string{true: "on", false: "off"}[d.Bool()], true
+	case "integer":
+		digits := strings.TrimRight(shown, "BkMGTmsinhd ")
+		n, err := strconv.ParseInt(digits, 10, 32)
+		unit := settingUnits[strings.TrimSpace(shown[len(digits):])]
+		if err != nil || digits == shown || unit == 0 || s.unit == "" {
+			return shown, err == nil && digits == shown
+		}
+		return strconv.FormatInt(n*unit/settingUnits[s.unit], 10), true
+	}
+	return shown, s.kind != ""
+}
+
+// settings returns the rows of pg_settings.
+func (t *tables) settings() (out []row) {
+	defaults := auth.DefaultParameters()
+	ranges := defaults.SafeRanges(protocol.For(protocol.Newest))
+	for _, name := range slices.Sorted(maps.Keys(t.Settings)) {
+		s := SettingNamed(name)
+		setting, typed := s.normal(t.Settings[name])
+		boot, _ := s.normal(t.Defaults[name])
+		reset, _ := s.normal(t.Initial[name])
+		r := row{
+			"name": s.Name, "setting": setting, "category": "Session", "short_desc": s.Description,
+			"context": cmp.Or(s.context, "user"), "vartype": "string", "source": "default",
+			"boot_val": boot, "reset_val": reset, "sourceline": value.NullDatum,
+		}
+		if typed {
+			r["vartype"] = s.kind
+		}
+		if s.unit != "" {
+			r["unit"] = s.unit
+		}
+		switch {
+		case s.Fixed():
+			r["category"] = "Node"
+		case auth.IsVoted(name): // sighup is PostgreSQL's context for what ALTER SYSTEM changes at once
+			r["category"], r["context"], r["source"] = "Network", "sighup", "vote"
+			r["boot_val"], r["reset_val"] = setting, setting
+		case setting != reset:
+			r["source"] = "session"
+		case setting != boot:
+			r["source"] = "client"
+		}
+		if i := slices.IndexFunc(ranges, func(p auth.Range) bool { return p.Name == name }); i >= 0 {
+			r["vartype"], r["boot_val"] = "integer", fmt.Sprint(ranges[i].Value)
+			r["min_val"], r["max_val"] = fmt.Sprint(ranges[i].Min), fmt.Sprint(ranges[i].Max)
+		}
+		out = append(out, r)
+	}
+	return out
+}
