@@ -9,8 +9,29 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
 
+	"weir/app/auth"
+	"weir/client"
 	"weir/protocol"
 )
+
+// startWithRoles starts a network, and runs statements that need an admin key.
+func startWithRoles(t *testing.T, statements ...string) *viewNet {
+	key, err := client.GenerateKey("admin")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := startViewNet(t, protocol.Newest, func(g *auth.Genesis) {
+		g.Roles[0].Keys = []auth.RoleKey{{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true}}
+	})
+	admin, err := n.web.NewSigner(t.Context(), key, "weir")
+	for i := 0; i < len(statements) && err == nil; i++ {
+		_, err = admin.Exec(t.Context(), statements[i])
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
 
 // sessionOf connects as another role.
 func (n *viewNet) sessionOf(role string) *viewSession {
@@ -42,7 +63,7 @@ func TestSizesFollowTheRows(t *testing.T) {
 		{"SELECT n_live_tup FROM pg_stat_user_tables WHERE relname = 's'", 5035},
 		{"SELECT pg_table_size('t')", 20000 * 110},
 		{"SELECT pg_relation_size('t_v')", 20000 * 215},
-		{"SELECT pg_relation_size('s')", 5035 * 33},
+		{"SELECT pg_relation_size('s')", 5035 * 16}, // compressed
 	} {
 		got := n.run(c.what)
 		n.expect(fmt.Sprintf("SELECT %s BETWEEN 0.75 * %d AND 1.25 * %[2]d", got, c.want), "t")
@@ -54,8 +75,8 @@ func TestSizesFollowTheRows(t *testing.T) {
 }
 
 func TestStatisticsCountWrites(t *testing.T) {
-	n := startViewNet(t, protocol.Newest)
-	n.run("CREATE TABLE t (id int PRIMARY KEY, v int)", "CREATE STREAM s (v int)", "CREATE ROLE app",
+	n := startWithRoles(t, "CREATE ROLE app")
+	n.run("CREATE TABLE t (id int PRIMARY KEY, v int)", "CREATE STREAM s (v int)",
 		"GRANT INSERT ON t TO app", "INSERT INTO t SELECT i, 0 FROM generate_series(1, 10) i",
 		"UPDATE t SET v = 1 WHERE id <= 3", "BEGIN; DELETE FROM t WHERE id > 8; COMMIT",
 		"INSERT INTO t VALUES (1, 2), (11, 2) ON CONFLICT (id) DO UPDATE SET v = 2",
@@ -78,8 +99,8 @@ func TestStatisticsCountWrites(t *testing.T) {
 }
 
 func TestStatisticsRevealNoHiddenRows(t *testing.T) {
-	n := startViewNet(t, protocol.Newest)
-	n.run("CREATE ROLE guest", "CREATE TABLE closed (id text PRIMARY KEY, v int UNIQUE)",
+	n := startWithRoles(t, "CREATE ROLE guest")
+	n.run("CREATE TABLE closed (id text PRIMARY KEY, v int UNIQUE)",
 		"CREATE TABLE guarded (id text PRIMARY KEY, v int)", "CREATE TABLE partly (id text, v int)",
 		"CREATE STREAM events (id text, v int)", "CREATE VIEW few AS SELECT v FROM closed WHERE v < 0",
 		"CREATE MATERIALIZED VIEW copied AS SELECT * FROM closed",
@@ -146,11 +167,11 @@ func TestSettingsDescribeTheNode(t *testing.T) {
 
 // TestSchemaPrivilegesPredictCreate compares the privilege functions with what the network allows.
 func TestSchemaPrivilegesPredictCreate(t *testing.T) {
-	n := startViewNet(t, protocol.Newest)
-	n.run("CREATE ROLE plain", "CREATE ROLE granted", "CREATE ROLE member", "CREATE ROLE maker CREATEDB",
-		"CREATE ROLE owner", "GRANT granted TO member", "CREATE SCHEMA a", "CREATE SCHEMA b",
+	n := startWithRoles(t, "CREATE ROLE plain", "CREATE ROLE granted", "CREATE ROLE member",
+		"CREATE ROLE maker", "ALTER ROLE maker SET may_create = on", "CREATE ROLE owner",
+		"GRANT granted TO member", "CREATE SCHEMA a", "CREATE SCHEMA b",
 		"GRANT CREATE ON SCHEMA a TO granted", "ALTER SCHEMA b OWNER TO owner")
-	for _, role := range []string{"weir", "plain", "granted", "member", "maker"} {
+	for _, role := range []string{"weir", "plain", "granted", "member", "maker", "owner"} {
 		s := n.sessionOf(role)
 		predicts := func(function, statement string) {
 			_, err := s.try(statement)

@@ -76,8 +76,9 @@ func (d desugarer) node(n ast.Node) ast.Node {
 		convertCastOperand(n)
 		d.indexLiteral(n)
 	case *ast.A_Expr:
-		if subtractsLSNs(n) {
-			return callOf("pg_wal_lsn_diff", n.Lexpr, n.Rexpr)
+		if subtractsLSNs(n) { // it remains an operation, which has no column name
+			n.Lexpr = callOf("pg_wal_lsn_diff", n.Lexpr, n.Rexpr)
+			n.Rexpr = ast.NewA_Const(ast.NewInteger(0), n.Location())
 		}
 		compareOIDs(n)
 	case *ast.FuncCall:
