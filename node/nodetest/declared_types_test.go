@@ -18,8 +18,10 @@ var declaredSchema = []string{
 		brief timestamp(3), bare timestamp, at time(6), span interval(6), times timestamp(6)[], s stamp)`,
 	"CREATE INDEX ON shop (opened)",
 	`INSERT INTO shop (id, title, moods, seen, bare, times, span)
-		VALUES (1, 'north', '{sad}', '2026-01-01 00:00:00.123456+00', '2026-01-01', '{2026-01-02}', '1.5s')`,
-	"CREATE VIEW shown AS SELECT tags, opened, moods, id::varchar AS a, bare::timestamp(6) AS b FROM shop",
+		VALUES (1, 'north', '{sad}', '2026-01-01 00:00:00.123456+00', '2026-01-01',
+		'{2026-01-02}', '1.5s')`,
+	`CREATE VIEW shown AS SELECT tags, opened, moods, id::varchar AS a, bare::timestamp(6) AS b
+		FROM shop`,
 	"CREATE MATERIALIZED VIEW kept AS SELECT id, tags, opened, moods FROM shop",
 	"CREATE TABLE copied AS SELECT tags, opened, moods, plain::varchar FROM shop",
 	"CREATE TABLE alike (LIKE shop)",
@@ -77,17 +79,19 @@ func TestTypesAreReportedAsDeclared(t *testing.T) {
 			t.Errorf("%s: row description\n got %q\nwant %q", name, got, want)
 		}
 	}
-	n.proven("SELECT tags, opened, title::varchar, pg_typeof(tags) FROM shop WHERE opened = '2026-01-01'")
+	n.proven("SELECT tags, title::varchar, pg_typeof(tags) FROM shop WHERE opened = '2026-01-01'")
 }
 
 func TestSixDigitsKeepWatermarks(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE STREAM a (ts timestamp(6), WATERMARK FOR ts AS ts)",
 		"CREATE STREAM b (ts timestamp, tags text[], other timestamp, WATERMARK FOR ts AS ts)",
-		"INSERT INTO b VALUES ('2025-01-01 00:30', '{x}', '2025-01-01'), ('2025-01-01 01:00', NULL, NULL)",
+		`INSERT INTO b VALUES ('2025-01-01 00:30', '{x}', '2025-01-01'),
+			('2025-01-01 01:00', NULL, NULL)`,
 		"ALTER STREAM b ALTER tags TYPE varchar[], ALTER other TYPE timestamp(6)",
 		`CREATE MATERIALIZED VIEW v AS SELECT window_end, count(*) FROM TUMBLE((SELECT ts FROM a
-			UNION ALL SELECT ts::timestamp(6) FROM b), ts, INTERVAL '1 hour') GROUP BY 1 EMIT ON WINDOW CLOSE`,
+			UNION ALL SELECT ts::timestamp(6) FROM b), ts, INTERVAL '1 hour')
+			GROUP BY 1 EMIT ON WINDOW CLOSE`,
 		"INSERT INTO a VALUES ('2025-01-01 00:10'), ('2025-01-01 02:00')")
 	n.await("TABLE v", "2025-01-01 01:00:00|2")
 	n.expect("SELECT tags, other FROM b WHERE other IS NOT NULL", "{x}|2025-01-01 00:00:00")

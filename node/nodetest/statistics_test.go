@@ -21,7 +21,9 @@ func startWithRoles(t *testing.T, statements ...string) *viewNet {
 		t.Fatal(err)
 	}
 	n := startViewNet(t, protocol.Newest, func(g *auth.Genesis) {
-		g.Roles[0].Keys = []auth.RoleKey{{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true}}
+		g.Roles[0].Keys = []auth.RoleKey{{
+			Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true,
+		}}
 	})
 	admin, err := n.web.NewSigner(t.Context(), key, "weir")
 	for i := 0; i < len(statements) && err == nil; i++ {
@@ -53,7 +55,8 @@ func TestSizesFollowTheRows(t *testing.T) {
 		"m|7|1;t|300|5")
 	n.run("INSERT INTO t SELECT i, repeat('x', 100) FROM generate_series(301, 20000) i")
 	for i := range 40 { // batches of very different sizes
-		n.run(fmt.Sprintf("INSERT INTO s SELECT md5(i::text) FROM generate_series(1, %d) i", 1+i%8/7*999))
+		rows := 1 + i%8/7*999
+		n.run(fmt.Sprintf("INSERT INTO s SELECT md5(i::text) FROM generate_series(1, %d) i", rows))
 	}
 	for _, c := range []struct {
 		what string
@@ -81,8 +84,8 @@ func TestStatisticsCountWrites(t *testing.T) {
 		"UPDATE t SET v = 1 WHERE id <= 3", "BEGIN; DELETE FROM t WHERE id > 8; COMMIT",
 		"INSERT INTO t VALUES (1, 2), (11, 2) ON CONFLICT (id) DO UPDATE SET v = 2",
 		"INSERT INTO s VALUES (1), (2)")
-	const counts = "SELECT relname, n_tup_ins, n_tup_upd, n_tup_del, n_live_tup FROM pg_stat_user_tables"
-	n.expect(counts+" ORDER BY 1", "s|2|0|0|2;t|11|4|2|9")
+	n.expect(`SELECT relname, n_tup_ins, n_tup_upd, n_tup_del, n_live_tup FROM pg_stat_user_tables
+		ORDER BY 1`, "s|2|0|0|2;t|11|4|2|9")
 
 	app := n.sessionOf("app")
 	app.run("SELECT 1", "BEGIN", "INSERT INTO t VALUES (20, 0)", "COMMIT", "BEGIN", "ROLLBACK",
@@ -90,12 +93,15 @@ func TestStatisticsCountWrites(t *testing.T) {
 	app.refuses("SELECT nothing", "42703", "")
 	app.refuses("INSERT INTO t VALUES (20, 0)", "23505", "")
 	app.refuses("SELECT 1; SELECT 1 / 0", "22012", "")
-	app.expect("SELECT xact_commit, xact_rollback, sessions, numbackends FROM pg_stat_database", "3|4|1|2")
+	app.refuses("SELECT nothing", "42703", "")
+	app.expect("SELECT xact_commit, xact_rollback, sessions, numbackends FROM pg_stat_database",
+		"3|5|1|2")
 
 	n.run("CREATE TABLE big (id int PRIMARY KEY, v int)", // these take several blocks
 		"INSERT INTO big SELECT i, 0 FROM generate_series(1, 120000) i",
 		"UPDATE big SET v = 1 WHERE id > 5000")
-	n.expect("SELECT n_tup_ins, n_tup_upd FROM pg_stat_user_tables WHERE relname = 'big'", "120000|115000")
+	n.expect("SELECT n_tup_ins, n_tup_upd FROM pg_stat_user_tables WHERE relname = 'big'",
+		"120000|115000")
 }
 
 func TestStatisticsRevealNoHiddenRows(t *testing.T) {

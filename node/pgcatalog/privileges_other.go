@@ -57,7 +57,7 @@ func (t *tables) databaseRights(role, _ expr.Expr) expr.Expr {
 	return either(lookup(byRole, role), textOf(open))
 }
 
-// schemaRights follows MayCreate of package app/schema. Every role has USAGE.
+// schemaRights follows MayDefine and MayCreate of package app/schema. Every role has USAGE.
 func (t *tables) schemaRights(role, schema expr.Expr) expr.Expr {
 	all, grants, orgs := t.members(), t.grants(), map[string]string{}
 	several := 0
@@ -71,13 +71,19 @@ func (t *tables) schemaRights(role, schema expr.Expr) expr.Expr {
 		usage[n["nspname"].(string)], usage[digitsOf(n["oid"].(int))] = "USAGE", "USAGE"
 	}
 	public := &catalog.Schema{ID: catalog.Public, Name: catalog.PublicName}
-	for _, s := range append([]*catalog.Schema{public}, t.Catalog().Schemas()...) {
-		for _, m := range all {
-			granted := slices.ContainsFunc(grants[s.ID], func(g Grant) bool {
+	schemas := append([]*catalog.Schema{public}, t.Catalog().Schemas()...)
+	for _, m := range all {
+		granted := func(s *catalog.Schema) bool {
+			return slices.ContainsFunc(grants[s.ID], func(g Grant) bool {
 				return slices.Contains(g.Rights, "CREATE") &&
 					(g.Role == "" || g.Role == m.Name || g.Role == m.Org || slices.Contains(m.Groups, g.Role))
 			})
-			if granted || s.Owner == m.Name || orgs[s.Owner] == m.Name ||
+		}
+		if !m.Creates && !slices.ContainsFunc(schemas, granted) {
+			continue
+		}
+		for _, s := range schemas {
+			if granted(s) || s.Owner == m.Name || orgs[s.Owner] == m.Name ||
 				m.Creates && (s == public && several <= 1 || s != public && s.Owner == m.Org) {
 				for _, key := range []string{s.Name, digitsOf(schemaID(s.ID))} {
 					create[m.Name+keySeparator+key] = "USAGE|CREATE"

@@ -43,7 +43,7 @@ var knownSettings, constantSettings = func() (map[string]Setting, map[string]str
 	return known, constant
 }()
 
-// SettingNamed describes the setting with a lower-case name. Of an unknown one it has only the name.
+// SettingNamed describes the setting with a lower-case name. An unknown one has only that name.
 func SettingNamed(name string) Setting { return cmp.Or(knownSettings[name], Setting{Name: name}) }
 
 // ConstantSettings returns the defaults that are the same on every node, of settings that sessions

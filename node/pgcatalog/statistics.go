@@ -115,8 +115,8 @@ func (t *tables) countRows(r *catalog.Relation, line row) {
 		line["n_live_tup"] = int(size.Rows)
 	}
 	if t.countsWrites(r) {
-		inserted, updated, deleted := t.Writes(r.ID)
-		line["n_tup_ins"], line["n_tup_upd"], line["n_tup_del"] = int(inserted), int(updated), int(deleted)
+		i, u, d := t.Writes(r.ID)
+		line["n_tup_ins"], line["n_tup_upd"], line["n_tup_del"] = int(i), int(u), int(d)
 	}
 }
 

@@ -11,12 +11,13 @@ import (
 // endTxn counts a transaction that has ended.
 func (s *activityEntry) endTxn(committed bool) {
 	s.update(func(a *pgcatalog.Activity) {
-		if s.counted = true; committed {
+		// An implicit transaction ends after its last statement, and Abort follows a failure.
+		if s.counted = a.State == "active" || !committed; committed {
 			s.usage.Commits++
 		} else {
 			s.usage.Rollbacks++
 		}
-		if a.State != "active" { // an implicit transaction ends after its last statement
+		if a.State != "active" {
 			a.State, a.TxnStart = "idle", time.Time{}
 		}
 	})

@@ -18,9 +18,10 @@ import (
 // TestPostgresExporter scrapes Prometheus's exporter with its default collectors.
 func TestPostgresExporter(t *testing.T) {
 	program := filepath.Join(installed(t, "postgres-exporter"), "bin", "postgres_exporter")
+	requireSuccess(t, "pg_recvlogical", "--version")
 	d := startDev(t)
 	d.exec(t, "CREATE TABLE crate (id int PRIMARY KEY); INSERT INTO crate VALUES (1), (2), (3)")
-	d.exec(t, "SELECT pg_create_logical_replication_slot('slot', 'pgoutput')")
+	d.run(t, "", "pg_recvlogical", "-d", "weir", "--slot", "slot", "--create-slot", "-P", "pgoutput")
 
 	address := "127.0.0.1:" + strconv.Itoa(nodetest.ReservePorts(t))
 	var log bytes.Buffer
