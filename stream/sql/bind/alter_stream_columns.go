@@ -200,6 +200,8 @@ func holdsExactly(t, from value.Type) bool {
 		return p == 0 || s >= scale && p-s >= digits
 	case from.Kind == value.Float4:
 		return t.Kind == value.Float8
+	case onlyRenames(from, t):
+		return true
 	}
 	plain := func(t value.Type) bool {
 		n, _ := t.Length()
