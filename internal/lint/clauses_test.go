@@ -59,9 +59,11 @@ func TestBinderReadsEveryClause(t *testing.T) {
 	read, nodes := map[types.Object]bool{}, map[string]*types.Struct{}
 	for _, p := range loaded {
 		for id, o := range p.TypesInfo.Uses {
-			// The locator visits all fields, only to find their positions.
+			// The locator visits all fields, only to find their positions, and unsupportedNode refuses
+			// every node that it names.
+			file := filepath.Base(p.Fset.Position(id.Pos()).Filename)
 			if o.Pkg() == nil || !strings.HasSuffix(o.Pkg().Path(), "/parser/ast") ||
-				strings.HasPrefix(filepath.Base(p.Fset.Position(id.Pos()).Filename), "locate") {
+				strings.HasPrefix(file, "locate") || file == "refusal_expressions.go" {
 				continue
 			}
 			read[o] = true

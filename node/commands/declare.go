@@ -99,7 +99,10 @@ func (d *declaration) Execute(ctx context.Context, args []value.Datum, out pgwir
 		}
 		of, ok := d.s.inner.Host.(materializer)
 		if !ok {
-			return &pgwire.Error{SQLState: "0A000", Message: "cursors are not supported here"}
+			return &pgwire.Error{
+				SQLState: "0A000", Message: "cursors are not supported here",
+				Hint: "Use a session of the PostgreSQL protocol, or page with ORDER BY and LIMIT.",
+			}
 		}
 		a, notices, err := of.Materialize(ctx, d.Prepared, args)
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"weir/node/pgcatalog/deparse"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
+	"weir/stream/sql/bind"
 )
 
 // extension is the OID of a fictitious, preinstalled extension. Relations that the network creates
@@ -58,6 +59,7 @@ func CreateExtension(name string, ifNotExists bool, out pgwire.RowWriter) error 
 		severity, e.SQLState = "NOTICE", "42710"
 		e.Message = fmt.Sprintf("extension %q already exists", name)
 	} else if e.Hint == "" {
+		e.Hint = cmp.Or(bind.ExtensionHint(name), "Write functions in SQL, PL/pgSQL or WebAssembly.")
 		return e
 	}
 	if !ifNotExists {

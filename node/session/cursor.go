@@ -18,6 +18,7 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 	if !ok || queryOf(stmt.stmt) == nil || len(stmt.stmt.Common().Parts) > 0 {
 		return nil, nil, &pgwire.Error{
 			SQLState: "0A000", Message: "a cursor requires a query that does not modify data",
+			Hint: "Run the statement itself, with RETURNING.",
 		}
 	}
 	if err := s.endSeries(ctx, discardWriter{}); err != nil {

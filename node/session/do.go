@@ -248,7 +248,8 @@ func emptyResult(stmt sql.Statement) (r routine.Result, _ error) {
 	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge:
 		r.Kind = routine.Change
 	case *sql.Begin, *sql.Commit, *sql.Rollback, *sql.Savepoint, *sql.Copy, *sql.Discard:
-		return r, value.Errorf("0A000", "%s is not supported in a DO block", stmt.Tag())
+		return r, value.Errorf("0A000", "%s is not supported in a DO block", stmt.Tag()).
+			WithHint("Run it as a statement of its own.")
 	}
 	var fields []value.Field
 	for _, c := range (&prepared{stmt: stmt}).Columns() {

@@ -62,7 +62,10 @@ func (n *Sessions) CheckFresh(ctx context.Context, maxLag time.Duration, lineari
 
 func (n *Sessions) sync(ctx context.Context) error {
 	if n.Freshness == nil {
-		return &pgwire.Error{SQLState: "0A000", Message: "linearizable reads are not supported here"}
+		return &pgwire.Error{
+			SQLState: "0A000", Message: "linearizable reads are not supported here",
+			Hint: "Connect to a node of the network.",
+		}
 	}
 	wait, cancel := context.WithTimeout(ctx, SyncWait)
 	defer cancel()

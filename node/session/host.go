@@ -46,6 +46,7 @@ func (s *session) Bound(ctx context.Context, p pgwire.Prepared, args []value.Dat
 // network's relations.
 var ErrNotStoredQuery error = &pgwire.Error{
 	SQLState: "0A000", Message: "only queries over stored relations can be followed",
+	Hint: "Poll the system catalogs with ordinary queries.",
 }
 
 // Run implements Host. It does not log slow statements, because these statements may wait for

@@ -67,6 +67,7 @@ func (s *session) checkPastRead(q *Query) error {
 		return &pgwire.Error{
 			SQLState: "0A000", Message: fmt.Sprintf(
 				"a query with AS OF HEIGHT cannot use sequences under the policies of %q", q.Restricted),
+			Hint: "Call the functions of sequences in a query of their own.",
 		}
 	}
 	return q.State.MayRead(s.currentRole(), q.Plan)

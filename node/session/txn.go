@@ -114,6 +114,7 @@ func (txn *transaction) localTxn(ctx context.Context) (LocalTxn, error) {
 	if g == nil {
 		return nil, &pgwire.Error{
 			SQLState: "0A000", Message: "cannot write in a transaction that reads a past state",
+			Hint: "Write in another transaction.",
 		}
 	}
 	t, err := g.BeginLocal(txn.role, 0, txn.usesSnapshot(), txn.temporary)

@@ -51,7 +51,10 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 		}
 	case *sql.Deallocate, *sql.CreateSchema: // nothing to do
 	default:
-		return "", &pgwire.Error{SQLState: "0A000", Message: stmt.Tag() + " is not supported"}
+		return "", &pgwire.Error{
+			SQLState: "0A000", Message: stmt.Tag() + " is not supported",
+			Hint: "Run it in a session of a node, outside routines and scripts.",
+		}
 	}
 	return stmt.Tag(), nil
 }

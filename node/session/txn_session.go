@@ -22,6 +22,7 @@ func (s *session) ReadState(ctx context.Context) (State, error) {
 		return nil, &pgwire.Error{
 			SQLState: "0A000",
 			Message:  "cannot write, lock rows or call volatile functions after SET TRANSACTION SNAPSHOT",
+			Hint:     "Use another transaction for that.",
 		}
 	}
 	return s.current(ctx)

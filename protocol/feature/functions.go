@@ -15,6 +15,10 @@ const (
 	CTID Since = 3
 	// CurrentUser: writes and definitions can read current_user.
 	CurrentUser Since = 3
+	// ExtendedArguments: regular expressions have lookaround, JSON paths datetime(), and time zones
+	// POSIX rules and abbreviations whose offset changes. There are the _tz functions of JSON paths,
+	// and set-returning functions take named arguments.
+	ExtendedArguments Since = 4
 	// FunctionCasts: a cast can be written as a call, such as date(x).
 	FunctionCasts Since = 3
 	// FunctionKinds: a user-defined function can be an aggregate or a table function.

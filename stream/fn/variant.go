@@ -14,7 +14,13 @@ const (
 	FlinkVariant   = "flink."   // a function of Flink SQL; there is no original
 	// FallbackVariant is called unless a user has defined the name; there is no original.
 	FallbackVariant = "fallback."
+	// ExtendedVariant accepts the patterns, paths and zones that version 4 has added. It precedes any
+	// other prefix.
+	ExtendedVariant = "extended."
 )
+
+// LocalPrefix names the form of a function that takes the session's settings as its last argument.
+const LocalPrefix = "local."
 
 // Variants turns forms into variants by prefixing their names and hiding them.
 func Variants(prefix string, forms []*Form) []*Form {
@@ -35,7 +41,8 @@ func SetVariants(prefix string, forms []*SetForm) []*SetForm {
 // Original returns a function name without its variant prefix.
 func Original(name string) string {
 	for _, prefix := range [...]string{
-		UnicodeVariant, ExactVariant, JSONVariant, CollateVariant, FlinkVariant, FallbackVariant,
+		ExtendedVariant, UnicodeVariant, ExactVariant, JSONVariant, CollateVariant, FlinkVariant,
+		FallbackVariant,
 	} {
 		name = strings.TrimPrefix(name, prefix)
 	}

@@ -155,7 +155,7 @@ var typeNames = [...]string{
 func (e *eval) method(n *node, j value.JSON, out *items, unwrap bool) result {
 	switch n.name {
 	case "type":
-		return e.next(n, value.JSON{Kind: value.JSONString, Str: typeNames[j.Kind]}, out)
+		return e.next(n, value.JSON{Kind: value.JSONString, Str: e.typeName(j)}, out)
 	case "size":
 		size := 1
 		switch {
@@ -176,6 +176,8 @@ func (e *eval) method(n *node, j value.JSON, out *items, unwrap bool) result {
 	switch n.name {
 	case "keyvalue":
 		return e.keyValue(n, j, out)
+	case "datetime":
+		return e.datetime(n, j, out)
 	case "double":
 		if !e.charge(doubleCalls) {
 			return failed

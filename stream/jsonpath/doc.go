@@ -6,5 +6,5 @@
 //
 // Lax mode unwraps arrays and takes structural faults for absence; strict mode makes them errors.
 // A path has at most MaxPath bytes and MaxDepth levels, a call MaxSteps steps; nothing here loops
-// or grows beyond them. The method datetime() is not supported.
+// or grows beyond them. Only ParseExtended accepts the method datetime().
 package jsonpath

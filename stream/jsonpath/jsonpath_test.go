@@ -84,13 +84,13 @@ func FuzzParse(f *testing.F) {
 	for _, s := range []string{
 		"$.a[*] ? (@.b > 1 && exists(@.c)).type()", "strict $.**{1 to last}", `$ ? (@ starts with "a")`,
 		`-($x + 1) * 2`, `$."a\u0062" like_regex "a" flag "i"`, "$[0, 1 to last - 1]",
-		"(1 == 1) is unknown", "-$.**",
+		"(1 == 1) is unknown", "-$.**", `"1:2+3".datetime("HH24:MITZH") < "01:02:03".datetime()`,
 	} {
 		f.Add(s)
 	}
 	doc := value.ReadJSON(`{"a": [{"b": 1}, {"b": "x"}], "c": null}`)
 	f.Fuzz(func(t *testing.T, s string) {
-		p, err := jsonpath.Parse(s)
+		p, err := jsonpath.ParseExtended(s)
 		if err != nil {
 			return
 		}

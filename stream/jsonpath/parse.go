@@ -9,34 +9,37 @@ import (
 
 // Parse reads a path. Errors are 42601, 22P02 for an empty text, 2201B for a bad regular
 // expression, 0A000 for datetime() and the flag x, and those of the limits.
-func Parse(text string) (*Path, *value.Error) { return parse(text, regex.Compile, false) }
+func Parse(text string) (*Path, *value.Error) { return parse(text, parser{compile: regex.Compile}) }
 
 // ParseUnicode is Parse with the character classes and the case mapping of Unicode in like_regex.
 func ParseUnicode(text string) (*Path, *value.Error) {
-	return parse(text, regex.CompileUnicode, false)
+	return parse(text, parser{compile: regex.CompileUnicode})
 }
 
-// ParseWide is ParseUnicode for a path whose numbers are exact instead of rounded to 38 digits.
-func ParseWide(text string) (*Path, *value.Error) { return parse(text, regex.CompileUnicode, true) }
+// ParseExtended is ParseUnicode with datetime(), with lookaround in like_regex, and with numbers
+// that are exact instead of rounded to 38 digits.
+func ParseExtended(text string) (*Path, *value.Error) {
+	return parse(text, parser{compile: regex.CompileUnicodeExtended, extended: true})
+}
 
 type regexCompiler func(pattern, flags string) (*regex.Regexp, *value.Error)
 
-func parse(text string, compile regexCompiler, wide bool) (*Path, *value.Error) {
+func parse(text string, p parser) (*Path, *value.Error) {
 	if len(text) > MaxPath {
 		return nil, value.Errorf(value.StateTooLarge, "a path is longer than %d bytes", MaxPath)
 	}
 	if err := value.CheckText(text); err != nil {
 		return nil, err
 	}
-	tokens, err := lex(text, wide)
+	tokens, err := lex(text, p.extended)
 	if err != nil {
 		return nil, err
 	}
 	if len(tokens) == 1 {
 		return nil, value.Errorf(value.StateBadText, "invalid input syntax for type jsonpath: %q", text)
 	}
-	p := &parser{tokens: tokens, compile: compile}
-	path := &Path{wide: wide}
+	p.tokens = tokens
+	path := &Path{wide: p.extended}
 	if p.keyword("strict") {
 		path.strict = true
 	} else {
@@ -54,6 +57,7 @@ func parse(text string, compile regexCompiler, wide bool) (*Path, *value.Error) 
 // parser is a recursive descent over the grammar of PostgreSQL's jsonpath_gram.y.
 type parser struct {
 	compile    regexCompiler
+	extended   bool // see ParseExtended
 	tokens     []token
 	at         int
 	depth      int
@@ -243,6 +247,7 @@ func regexFlags(flags string) (string, *value.Error) {
 		return "", &value.Error{
 			SQLState: value.StateUnsupported,
 			Msg:      `XQuery "x" flag (expanded regular expressions) is not implemented`,
+			Fields:   &value.ErrorFields{Hint: "Write the pattern without white space."},
 		}
 	case dotAll && lines:
 		return own + "w", nil

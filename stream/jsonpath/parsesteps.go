@@ -135,9 +135,7 @@ func (p *parser) dot() (*node, *value.Error) {
 	}
 	name := strings.ToLower(t.text)
 	if name == "datetime" {
-		return nil, &value.Error{
-			SQLState: value.StateUnsupported, Msg: "the method datetime() of paths is not supported",
-		}
+		return p.datetime()
 	}
 	if !methods[name] {
 		p.at--

@@ -158,6 +158,9 @@ func (e *eval) pair(n *node, a, b value.JSON) truth {
 		}
 		return truthOf(ok)
 	}
+	if a.Kind == jsonDatetime && b.Kind == jsonDatetime {
+		return e.compareMoments(n.name, a, b)
+	}
 	return compare(n.name, a, b)
 }
 
@@ -191,6 +194,11 @@ func compare(op string, a, b value.JSON) truth {
 	default:
 		return isUnknown
 	}
+	return ordered(op, order)
+}
+
+// ordered applies a comparison operator to the order of its operands.
+func ordered(op string, order int) truth {
 	switch op {
 	case "==":
 		return truthOf(order == 0)

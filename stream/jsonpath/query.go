@@ -1,6 +1,7 @@
 package jsonpath
 
 import (
+	"weir/stream/fn/times"
 	"weir/stream/regex"
 	"weir/stream/value"
 )
@@ -32,7 +33,7 @@ type eval struct {
 	current    value.JSON // @
 	size       int        // of the innermost array that is subscripted
 	lax        bool
-	wide       bool // see ParseWide
+	wide       bool // see ParseExtended
 	ignore     bool // structural errors
 	steps      int
 	meter      Meter
@@ -40,6 +41,8 @@ type eval struct {
 	objects    int64          // that keyvalue() met
 	err        *value.Error   // the last error
 	fatal      *value.Error   // an error that silence does not cover
+	zone       *value.Settings
+	moments    []times.Moment // see jsonDatetime
 }
 
 // items collects items; nil asks only whether there is one.
@@ -64,6 +67,7 @@ func (p *Path) Query(root, vars value.JSON, steps *int) (
 	out := &items{}
 	e.run(p.root, root, out)
 	e.tell(steps)
+	e.spell(out.list)
 	return out.list, e.fatal != nil, e.failure()
 }
 
@@ -92,7 +96,7 @@ func (p *Path) start(root, vars value.JSON) (*eval, *value.Error) {
 	}
 	return &eval{
 		root: root, vars: vars, current: root, lax: !p.strict, ignore: !p.strict, meter: p.meter,
-		wide: p.wide,
+		wide: p.wide, zone: p.zone,
 	}, nil
 }
 
@@ -294,7 +298,7 @@ func (e *eval) anyLevel(n *node, j value.JSON, out *items) result {
 			return res
 		}
 	}
-	if j.Kind >= value.JSONArray {
+	if j.Kind == value.JSONArray || j.Kind == value.JSONObject {
 		return e.each(n.next, j, out, level{
 			at: 1, from: n.from, to: n.to, ignore: true, unwrap: e.lax,
 		})

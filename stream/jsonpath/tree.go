@@ -1,6 +1,7 @@
 package jsonpath
 
 import (
+	"weir/stream/fn/times"
 	"weir/stream/regex"
 	"weir/stream/value"
 )
@@ -16,8 +17,9 @@ const (
 type Path struct {
 	strict bool
 	root   *node
-	meter  Meter // nil if evaluation is not charged
-	wide   bool  // see ParseWide
+	meter  Meter           // nil if evaluation is not charged
+	zone   *value.Settings // see InZone; may be nil
+	wide   bool            // see ParseExtended
 }
 
 type kind uint8
@@ -57,6 +59,10 @@ type node struct {
 	from, to int        // of kAnyLevel
 	re       *regex.Regexp
 	next     *node
+
+	// Both are nil if datetime() has no template. As in PostgreSQL, a bad one fails only when used.
+	template    *times.Template
+	badTemplate *value.Error
 }
 
 // anyLast is the level "last" of .**{...}.

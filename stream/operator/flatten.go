@@ -79,9 +79,9 @@ func (f *Flatten) flatten(ctx *Context, b *batch.Batch) *batch.Batch {
 		if failed.Get(i) {
 			continue
 		}
-		height, fn, err := sets.call(i)
+		height, id, err := sets.call(i)
 		if err != nil {
-			ctx.Errors.Add(f.op, string(fn), err.SQLState, b.Cols, i, b.Weight(i))
+			ctx.Errors.AddError(f.op, string(id), fn.RowError{Row: i, Err: err}, b)
 			continue
 		}
 		if height == 0 && f.spec.Outer {

@@ -125,7 +125,8 @@ func (p *parser) octalOrReference() (rune, bool) {
 		if n > p.groups {
 			p.fail(malformed("invalid backreference number"))
 		} else {
-			p.fail(unsupported("back-references"))
+			p.fail(unsupported("back-references",
+				"Capture both parts with regexp_match, and compare them."))
 		}
 		return 0, false
 	}

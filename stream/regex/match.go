@@ -20,6 +20,8 @@ type Matcher struct {
 	stack []int32
 	loc   []int // of the last Find
 	mids  []int // scratch of boundary
+	// marks has a bit for each byte offset of text and each look that needs a pass; see mark.
+	marks []uint64
 }
 
 // threads is a sparse set of instructions, with the place where each thread began.
@@ -62,6 +64,9 @@ func (m *Matcher) Match(text string) (bool, *value.Error) {
 		m.scanned(len(text))
 		return substr.Index(text, m.re.literal) >= 0, nil
 	}
+	if !m.mark() {
+		return false, errSteps
+	}
 	begin, err := m.leftmost(0, true)
 	return begin >= 0, err
 }
@@ -70,7 +75,21 @@ func (m *Matcher) Match(text string) (bool, *value.Error) {
 // match and of each group, -1 for a group that has no part in it. loc is nil if there is none, and
 // valid until the next call.
 func (m *Matcher) Find(text string, from int) (loc []int, err *value.Error) {
-	m.begin(text)
+	if m.begin(text); !m.mark() {
+		return nil, errSteps
+	}
+	return m.find(from)
+}
+
+// FindNext is Find in the text of the last Find, which must not have failed. It does not evaluate
+// the lookarounds again, so that finding all matches stays linear.
+func (m *Matcher) FindNext(from int) (loc []int, err *value.Error) {
+	m.begin(m.text)
+	return m.find(from)
+}
+
+func (m *Matcher) find(from int) (loc []int, err *value.Error) {
+	text := m.text
 	if m.re.literal != "" {
 		i := substr.Index(text[from:], m.re.literal)
 		if i < 0 {
@@ -90,9 +109,9 @@ func (m *Matcher) Find(text string, from int) (loc []int, err *value.Error) {
 	}
 	end := -1
 	if m.re.root.prefer == preferShort {
-		end = m.shortest(0, len(m.re.prog), begin, len(text))
+		end = m.shortest(0, m.re.root.hi, begin, len(text))
 	} else {
-		end = m.longest(0, len(m.re.prog), begin, len(text))
+		end = m.longest(0, m.re.root.hi, begin, len(text))
 	}
 	m.loc = append(m.loc[:0], begin, end)
 	for range 2 * m.re.groups {
@@ -110,7 +129,7 @@ func (m *Matcher) Find(text string, from int) (loc []int, err *value.Error) {
 func (m *Matcher) leftmost(from int, any bool) (int, *value.Error) {
 	m.now.clear()
 	best := int32(-1)
-	accept := int32(len(m.re.prog))
+	accept := int32(m.re.root.hi)
 	for pos := from; ; {
 		if len(m.now.dense) == 0 && m.re.first != nil {
 			pos = m.skip(pos)
@@ -238,6 +257,9 @@ func (m *Matcher) holds(a assertion, pos int) bool {
 		return pos == 0 || m.text[pos-1] == '\n'
 	case atLineEnd:
 		return pos == len(m.text) || m.text[pos] == '\n'
+	}
+	if a >= firstLook {
+		return m.sees(&m.re.looks[a-firstLook], pos)
 	}
 	before, after := m.wordAround(pos)
 	switch a {

@@ -115,7 +115,7 @@ func (c *class) mayOverlap(d *class) bool {
 // steps, because that error is part of the results that networks of protocol version 1 agree on.
 func (m *Matcher) findOnePass(from int) (loc []int, ok bool) {
 	n := len(m.text) + 1
-	if m.re.strides == nil || n > m.re.straightUpTo {
+	if m.re.strides == nil || n > m.re.straightUpTo || m.re.looks != nil {
 		return nil, false
 	}
 	m.loc = slices.Grow(m.loc[:0], 2+2*m.re.groups)[:2+2*m.re.groups]

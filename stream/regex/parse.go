@@ -1,6 +1,7 @@
 package regex
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -20,8 +21,9 @@ func malformed(why string) *value.Error {
 	return value.Errorf(stateBadRegex, "invalid regular expression: %s", why)
 }
 
-func unsupported(what string) *value.Error {
-	return value.Errorf(value.StateUnsupported, "regular expressions with %s are not supported", what)
+func unsupported(what, hint string) *value.Error {
+	return value.Errorf(value.StateUnsupported, "regular expressions with %s are not supported", what).
+		WithHint(hint)
 }
 
 // options are the flags of a pattern.
@@ -75,6 +77,11 @@ type parser struct {
 	err    *value.Error
 
 	unicode bool // see CompileUnicode
+
+	lookaround bool   // it is allowed
+	looks      []look // inner ones first
+	inLook     bool   // parentheses do not capture
+	reversed   bool   // branches are built from right to left, for a lookahead
 }
 
 func (p *parser) fail(err *value.Error) {
@@ -113,7 +120,8 @@ func (p *parser) parse() *node {
 		p.embedded()
 	}
 	if p.o.unhandled != 0 {
-		p.fail(unsupported("basic or extended syntax (flags b, e)"))
+		p.fail(unsupported("basic or extended syntax (flags b, e)",
+			"Leave out the flag, and write the pattern in the advanced syntax."))
 	}
 	if p.o.quoted {
 		var subs []*node
@@ -171,6 +179,9 @@ func (p *parser) branch() *node {
 			return n
 		}
 		subs = append(subs, p.quantified(n))
+	}
+	if p.reversed {
+		slices.Reverse(subs)
 	}
 	return concat(subs)
 }
@@ -260,10 +271,9 @@ func (p *parser) char(r rune) *node {
 
 func (p *parser) parenthesis() *node {
 	p.pos++
-	for _, look := range []string{"?=", "?!", "?<=", "?<!"} {
-		if p.has(look) {
-			p.fail(unsupported("look-around"))
-			return &node{}
+	for _, opening := range []string{"?=", "?!", "?<=", "?<!"} {
+		if p.accept(opening) {
+			return p.look(opening)
 		}
 	}
 	plain := p.accept("?:")
@@ -272,7 +282,7 @@ func (p *parser) parenthesis() *node {
 		return &node{}
 	}
 	index := 0
-	if !plain {
+	if plain = plain || p.inLook; !plain {
 		p.groups++
 		index = p.groups
 	}

@@ -42,7 +42,8 @@ const (
 // Regexp is a compiled pattern. It is immutable and may be used by several goroutines.
 type Regexp struct {
 	root         *node
-	prog         []instruction
+	prog         []instruction // root, then the bodies of looks
+	looks        []look
 	groups       int
 	unicode      bool      // see CompileUnicode
 	literal      string    // that the whole pattern is; "" if it is more or empty
@@ -68,6 +69,16 @@ func CompileUnicode(pattern, flags string) (*Regexp, *value.Error) {
 	return compilePattern(&parser{s: pattern, unicode: true}, flags)
 }
 
+// CompileExtended is Compile with lookahead and lookbehind, which protocol version 4 has added.
+func CompileExtended(pattern, flags string) (*Regexp, *value.Error) {
+	return compilePattern(&parser{s: pattern, lookaround: true}, flags)
+}
+
+// CompileUnicodeExtended is CompileUnicode with lookahead and lookbehind.
+func CompileUnicodeExtended(pattern, flags string) (*Regexp, *value.Error) {
+	return compilePattern(&parser{s: pattern, unicode: true, lookaround: true}, flags)
+}
+
 func compilePattern(p *parser, flags string) (*Regexp, *value.Error) {
 	for i, r := range flags {
 		if r >= utf8.RuneSelf || !p.o.set(flags[i]) {
@@ -82,9 +93,14 @@ func compilePattern(p *parser, flags string) (*Regexp, *value.Error) {
 	if p.err != nil {
 		return nil, p.err
 	}
-	re := &Regexp{root: root, groups: p.groups, unicode: p.unicode}
+	re := &Regexp{root: root, groups: p.groups, unicode: p.unicode, looks: p.looks}
 	if !re.compile(root) {
 		return nil, errProgram
+	}
+	for _, l := range re.looks {
+		if !re.compile(l.body) {
+			return nil, errProgram
+		}
 	}
 	re.literal = literalOf(root)
 	re.first = re.firstOf()
@@ -246,7 +262,7 @@ func (re *Regexp) firstOf() *class {
 	for len(stack) > 0 {
 		pc := stack[len(stack)-1]
 		stack = stack[:len(stack)-1]
-		if pc == len(re.prog) {
+		if pc == re.root.hi {
 			return nil // a match may be empty
 		}
 		if seen[pc] {

@@ -115,12 +115,13 @@ func refuses(pattern string) bool {
 func FuzzCompile(f *testing.F) {
 	f.Add("(a|ab)(c|bcd)*?", "abcd", "i")
 	f.Add(`[[:alpha:]\d-]{2,3}\m$`, "a1-\n", "n")
+	f.Add(`(?<=a(?!b.))(c)(?=d|$)`, "acd", "")
 	f.Add(`\x41\u0042\103(?:)+`, "ABC", "x")
 	f.Fuzz(func(t *testing.T, pattern, text, flags string) {
 		if !utf8.ValidString(pattern) || !utf8.ValidString(text) || len(text) > 300 {
 			return
 		}
-		re, err := regex.Compile(pattern, flags)
+		re, err := regex.CompileExtended(pattern, flags)
 		if err != nil {
 			return
 		}

@@ -14,7 +14,7 @@ const (
 )
 
 // assertion is a condition on a place of the text.
-type assertion uint8
+type assertion uint16
 
 const (
 	atStart     assertion = iota // of the text
@@ -25,6 +25,7 @@ const (
 	atWordEnd                    // \M
 	atWordEdge                   // \y
 	notWordEdge                  // \Y
+	firstLook                    // plus i: Regexp.looks[i] holds
 )
 
 // preference says which of several matches from one place is taken.

@@ -46,7 +46,8 @@ func (f dateFault) err(t Type, text string) *Error {
 	case faultZoneRange:
 		return Errorf(stateZoneDisplacement, "time zone displacement out of range: %q", text)
 	case faultClock:
-		return Errorf(StateUnsupported, "%q depends on when it is read: use now()", text)
+		return Errorf(StateUnsupported, "%q depends on when it is read: use now()", text).
+			WithHint("Use now() or current_date, and add or subtract an interval.")
 	case faultInfinite:
 		return Errorf(StateUnsupported, "infinite values of type %s are not supported", t)
 	case faultZoneUnknown:
@@ -80,11 +81,13 @@ type dateParser struct {
 	timeOnly         bool
 	expectTime       bool // after the T of ISO 8601
 	epoch            bool
+	extended         bool // see Settings.extended
+	dynamic          bool // place was named by an abbreviation
 }
 
 func (s Settings) parseDated(text string, k Kind) (Datum, *Error) {
 	fields, ok := splitDateTime(text)
-	p := &dateParser{fields: fields, order: s.order}
+	p := &dateParser{fields: fields, order: s.order, extended: s.extended}
 	fault := faultFormat
 	if ok {
 		fault = p.run()
@@ -118,14 +121,9 @@ func (s Settings) parseDated(text string, k Kind) (Datum, *Error) {
 
 // readTime reads a time of day for a type, with seconds east of UTC.
 func readTime(text string, t Type) (micros, east int64, err *Error) {
-	fields, ok := splitDateTime(text)
-	p := &dateParser{fields: fields, timeOnly: true}
-	fault := faultFormat
-	if ok {
-		fault = p.run()
-	}
-	if fault != faultNone {
-		return 0, 0, fault.err(t, text)
+	p, err := Settings{}.timeOfDay(text, t)
+	if err != nil {
+		return 0, 0, err
 	}
 	return p.clock(), p.zone, nil
 }

@@ -7,7 +7,7 @@ import "fmt"
 // a routine catches the error and stores it.
 type Error struct {
 	SQLState, Msg string
-	Fields        *ErrorFields // nil unless the error has passed through a routine or a domain
+	Fields        *ErrorFields // nil unless it has a hint, or has passed through a routine or domain
 }
 
 // ErrorFields are the optional fields of PostgreSQL's errors.
@@ -26,6 +26,14 @@ func (e *Error) GetFields() (f ErrorFields) {
 		f = *e.Fields
 	}
 	return f
+}
+
+// WithHint returns a copy of e with a hint. A query reports such an error in its own words, and not
+// by StateMessage.
+func (e *Error) WithHint(hint string) *Error {
+	fields := e.GetFields()
+	fields.Hint = hint
+	return &Error{SQLState: e.SQLState, Msg: e.Msg, Fields: &fields}
 }
 
 // Error implements error.

@@ -157,7 +157,7 @@ func ParseLossless(text string, t Type) (Datum, *Error) {
 // ParseLossless is like the function ParseLossless under the settings s.
 func (s Settings) ParseLossless(text string, t Type) (Datum, *Error) {
 	switch {
-	case t.InputAspects() == 0:
+	case t.InputAspects() == 0 && t.Kind != Time:
 		return ParseLossless(text, t)
 	case !t.HoldsRows():
 		return s.Parse(text, t)

@@ -18,6 +18,8 @@ type Settings struct {
 	intervals intervalStyle
 	escape    bool // bytea_output is escape
 	fewer     int8 // 1 - extra_float_digits if that is positive, otherwise 0
+	// extended is set only while Parse runs: a text may have any zone that PostgreSQL knows.
+	extended bool
 }
 
 // The names of the settings.

@@ -2,9 +2,19 @@ package value
 
 import "strings"
 
-// Parse is like ParseExact under the settings s. It also accepts infinite dates and timestamps.
+// Parse is like ParseExact under the settings s. It also accepts infinite dates and timestamps, and
+// all of PostgreSQL's names of zones.
 func (s Settings) Parse(text string, t Type) (Datum, *Error) {
-	if t.InputAspects() == 0 {
+	s.extended = true
+	return s.parse(text, t)
+}
+
+// ParseLegacy is Parse for protocol version 3, whose texts have no POSIX rules and no abbreviations
+// with a changing offset.
+func (s Settings) ParseLegacy(text string, t Type) (Datum, *Error) { return s.parse(text, t) }
+
+func (s Settings) parse(text string, t Type) (Datum, *Error) {
+	if t.InputAspects() == 0 && !(s.extended && t.Kind == Time) {
 		return ParseExact(text, t)
 	}
 	if err := CheckText(text); err != nil {
@@ -17,13 +27,19 @@ func (s Settings) Parse(text string, t Type) (Datum, *Error) {
 	var err *Error
 	switch t.Kind {
 	case Array:
-		return parseShaped(text, t, s.Parse)
+		return parseShaped(text, t, s.parse)
 	case Record:
-		return parseRecord(text, t, s.Parse)
+		return parseRecord(text, t, s.parse)
 	case Interval:
 		d, err = s.parseInterval(text)
 	case Text:
 		return s.parseTimeTZ(text)
+	case Time:
+		p, err := Settings{extended: true}.timeOfDay(text, Of(Time))
+		if err != nil {
+			return NullDatum, err
+		}
+		d = NewInt(Time, p.clock())
 	default:
 		switch word := trimSpace(text); {
 		case strings.EqualFold(word, "infinity"):
@@ -63,26 +79,24 @@ func (s Settings) parseInterval(text string) (Datum, *Error) {
 // uses the offset of the current day. The engine has no clock, so without a date it can do this
 // only for zones whose offset no longer changes.
 func (s Settings) parseTimeTZ(text string) (Datum, *Error) {
-	fields, ok := splitDateTime(text)
-	p := &dateParser{fields: fields, order: s.order, timeOnly: true}
-	fault := faultFormat
-	if ok {
-		fault = p.run()
+	p, err := s.timeOfDay(text, TimeTZ())
+	if err != nil {
+		return NullDatum, err
 	}
-	if fault != faultNone {
-		return NullDatum, fault.err(TimeTZ(), text)
+	where := "its zone"
+	if p.mask&hasZone == 0 {
+		p.place, where = s.zone, "zone "+s.zoneName
 	}
 	switch {
-	case p.mask&hasZone != 0 || s.zone == nil:
+	case p.place == nil:
 	case p.mask&hasDate == hasDate:
-		p.place = s.zone
 		p.zone = p.offset(DaysFromCivil(p.year, int(p.month), int(p.day)))
 	default:
-		offset, steady := s.zone.Steady()
+		offset, steady := p.place.Steady()
 		if !steady {
 			return NullDatum, Errorf(StateUnsupported,
-				"the offset of time %q in zone %s depends on the day: write it with an offset", text,
-				s.zoneName)
+				"the offset of time %q in %s depends on the day: write it with an offset", text, where).
+				WithHint("Or write a date before it.")
 		}
 		p.zone = int64(offset)
 	}

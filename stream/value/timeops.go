@@ -117,6 +117,7 @@ func Bin(stride IntervalValue, t, origin int64) (int64, *Error) {
 		return 0, &Error{
 			SQLState: StateUnsupported,
 			Msg:      "timestamps cannot be binned into intervals containing months or years",
+			Fields:   &ErrorFields{Hint: "Use date_trunc for months, quarters and years."},
 		}
 	}
 	w, ok := stride.Span().Int64()

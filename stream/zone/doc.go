@@ -6,7 +6,8 @@
 // release is in Release. gen makes zones.bin of the zoneinfo.zip of a Go distribution.
 //
 // A zone is a list of transitions, with their abbreviations, and the rule that holds after the last
-// one; Parse also makes a zone of a POSIX rule alone.
+// one; Parse also makes a zone of a POSIX rule alone, and Dynamic one of an abbreviation such as
+// MSK, whose offset has changed.
 //
 // Local times that a zone skips or repeats are read as PostgreSQL reads them: a skipped one with
 // the offset before the transition, a repeated one with the offset after it.

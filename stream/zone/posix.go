@@ -29,14 +29,20 @@ func Parse(text string) (name string, z *Zone) {
 	if z = p.zone(); p.bad || p.rest != "" {
 		return "", nil
 	}
+	z.extended = p.extended
 	return name, z
 }
 
-// posix parses a POSIX rule. It follows tzparse in the tz database's localtime.c, but does not
-// support Julian days.
+// Extended reports whether the rule of a zone, which may be nil, needs protocol version 4: it
+// counts the days of the year, or has other characters than letters in an unquoted abbreviation.
+func (z *Zone) Extended() bool { return z != nil && z.extended }
+
+// posix parses a POSIX rule. It follows tzparse in the tz database's localtime.c. Abbreviations
+// have fewer characters than there, so that a rule needs no quoting in a list of settings.
 type posix struct {
-	rest string
-	bad  bool
+	rest     string
+	bad      bool
+	extended bool
 }
 
 const (
@@ -58,7 +64,20 @@ func (p *posix) zone() *Zone {
 	}
 	z.begin = p.day()
 	z.end = p.day()
+	p.bad = p.bad || (z.begin.month == 0 || z.end.month == 0) && !z.changesWithinYear()
 	return z
+}
+
+// changesWithinYear reports whether the two transitions of a rule are distinct, and fall into the
+// year that they belong to, as ruled assumes.
+func (z *Zone) changesWithinYear() bool {
+	for _, y := range [...]int64{2023, 2024} { // a common year and a leap year
+		begin, end := z.year(y)
+		if begin == end || yearOf(begin+int64(z.std)) != y || yearOf(end+int64(z.std)) != y {
+			return false
+		}
+	}
+	return true
 }
 
 func (p *posix) skip(prefix string) (ok bool) {
@@ -78,7 +97,10 @@ func (p *posix) span(of string) string {
 
 func (p *posix) label() string {
 	if !p.skip("<") {
-		return p.span(letters)
+		const others = " /_."
+		s := p.span(letters + others)
+		p.extended = p.extended || strings.ContainsAny(s, others)
+		return s
 	}
 	s := p.span(letters + digits + "+-:")
 	p.expect(">")
@@ -112,15 +134,22 @@ func (p *posix) seconds() int64 {
 	return n
 }
 
-// day parses ,Mm.w.d[/time].
+// day parses a comma, then Mm.w.d, Jn or n, and an optional /time.
 func (p *posix) day() yearDay {
 	d := yearDay{second: 2 * 3600}
-	p.expect(",M")
-	d.month = p.number(1, 12)
-	p.expect(".")
-	d.week = p.number(1, 5)
-	p.expect(".")
-	if d.day = p.number(0, 6); p.skip("/") {
+	switch p.expect(","); {
+	case p.skip("M"):
+		d.month = p.number(1, 12)
+		p.expect(".")
+		d.week = p.number(1, 5)
+		p.expect(".")
+		d.day = p.number(0, 6)
+	case p.skip("J"):
+		d.week, d.day = 1, p.number(1, 365)-1
+	default:
+		d.day = p.number(0, 365)
+	}
+	if p.extended = p.extended || d.month == 0; p.skip("/") {
 		d.second = p.seconds()
 	}
 	return d

@@ -35,9 +35,13 @@ type Zone struct {
 	// The abbreviations that go with offset, first, std and dst.
 	label                          []string
 	firstLabel, stdLabel, dstLabel string
+
+	place    *Zone // see Place; nil unless this is the meaning of a dynamic abbreviation
+	extended bool  // see Extended
 }
 
 // yearDay is a moment of the year: the week-th day of a month (5: the last), and seconds into it.
+// If month is 0, day counts from 1 January, which is 0; week is then 1 if 29 February is left out.
 type yearDay struct{ month, week, day, second int64 }
 
 type set struct {
@@ -138,6 +142,9 @@ func (z *Zone) OffsetsSince(utc int64) []int32 {
 
 // Local is the seconds east of UTC that a local time has, in seconds since 1970 as if it were UTC.
 func (z *Zone) Local(local int64) int32 {
+	if z.place != nil {
+		return z.At(local - int64(z.place.Local(local)))
+	}
 	const day = 24 * 3600
 	prev := local - day
 	before := z.At(prev)
@@ -211,6 +218,14 @@ func (z *Zone) year(y int64) (begin, end int64) {
 
 // in is the moment in a year, in seconds since 1970 as if local time were UTC.
 func (d yearDay) in(year int64) int64 {
+	if d.month == 0 {
+		const march = 31 + 28
+		day := daysFromCivil(year, 1, 1) + d.day
+		if d.week == 1 && d.day >= march {
+			day = daysFromCivil(year, 3, 1) + d.day - march
+		}
+		return day*24*3600 + d.second
+	}
 	first := daysFromCivil(year, d.month, 1)
 	next := daysFromCivil(year, d.month+1, 1)
 	day := first + mod(d.day-(first+4), 7) + (d.week-1)*7 // 1970-01-01 was a Thursday

@@ -12,7 +12,7 @@ import (
 // Functions returns all functions in this package.
 func Functions() []*fn.Form {
 	text, ts, i4 := value.Text, value.Timestamp, value.Int4
-	return fn.Variants(fn.FlinkVariant, []*fn.Form{
+	return append(fn.Variants(fn.FlinkVariant, []*fn.Form{
 		fn.Define("date_format", text, dateFormat, ts, text).Costs(fn.Work{Call: 1, Bytes: 16}),
 		fn.Define("parse_timestamp", ts, parseTimestamp, text, text).Costs(fn.Work{Call: 1, Bytes: 16}),
 		fn.Define("timestampdiff", i4, timestampDiff, text, ts, ts).Costs(fn.Work{Bytes: 128}),
@@ -20,9 +20,8 @@ func Functions() []*fn.Form {
 		fn.Define("truncate", value.Float8, truncate, value.Float8, i4).Costs(fn.Work{Call: 16}),
 		fn.Define("split_index", text, splitIndex, text, text, i4).
 			Costs(fn.Work{Bytes: 64, Product: 2000}),
-		fn.Define("regexp_extract", text, regexpExtract, text, text, i4).
-			Costs(fn.Work{Bytes: 64, Steps: true}),
-	})
+		regexpExtract(false),
+	}), fn.Variants(fn.ExtendedVariant+fn.FlinkVariant, []*fn.Form{regexpExtract(true)})...)
 }
 
 // UnitSize returns the length of a time unit, either in months or in microseconds. Both are 0 if

@@ -21,13 +21,21 @@ type matcher struct {
 	steps     int
 	added     []int // for each instruction, 1 + the position at which a thread last reached it
 	now, next []thread
+	marks     [][]byte // for each look, a bit for each position at which its code matches
 }
 
 // regexpExtract returns a group of the first match, or NULL if there is none.
-func regexpExtract(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+func regexpExtract(lookaround bool) *fn.Form {
+	return fn.Define("regexp_extract", value.Text,
+		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return extract(x, a, lookaround)
+		}, value.Text, value.Text, value.Int4).Costs(fn.Work{Bytes: 64, Steps: true})
+}
+
+func extract(x *fn.Context, a []value.Datum, lookaround bool) (value.Datum, *value.Error) {
 	m, _ := x.Cache.(*matcher)
 	if m == nil || x.CacheKey != a[1].S {
-		m = &matcher{program: compile(a[1].S)}
+		m = &matcher{program: compile(a[1].S, lookaround)}
 		m.added = make([]int, len(m.code)+1)
 		x.Cache, x.CacheKey = m, strings.Clone(a[1].S)
 	}
@@ -37,7 +45,7 @@ func regexpExtract(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	}
 	m.text, m.group, m.steps = a[0].S, int(a[2].I), 0
 	match, ok := m.find(int(min(regex.MaxSteps, x.CallsLeft()))) // a step costs more than a call
-	x.Steps, m.text = x.Steps+m.steps, ""
+	x.Steps, m.text, m.marks = x.Steps+m.steps, "", nil
 	switch {
 	case !ok:
 		return value.NullDatum, value.Errorf(value.StateTooLarge,
@@ -50,6 +58,9 @@ func regexpExtract(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 
 // find returns the thread of the first match. ok is false if it exceeds maxSteps.
 func (m *matcher) find(maxSteps int) (match thread, ok bool) {
+	if m.looks != nil && !m.mark(maxSteps) {
+		return match, false
+	}
 	clear(m.added)
 	match, m.next = thread{-1, -1, -1}, m.next[:0]
 	for at := 0; m.steps <= maxSteps; {
@@ -95,6 +106,10 @@ func (m *matcher) add(t thread, at int) {
 				t.start = at
 			} else if in.x == 2*m.group+1 {
 				t.end = at
+			}
+		case opLook:
+			if (m.marks[in.x][at/8]>>(at%8)&1 != 0) == m.looks[in.x].negated {
+				return
 			}
 		case opAssert:
 			if m.steps++; !m.holds(in.x, at) {

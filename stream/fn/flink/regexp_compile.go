@@ -11,7 +11,7 @@ import (
 )
 
 // Java takes the first alternative that matches, where PostgreSQL takes the longest, so package
-// regex would extract other substrings. This file compiles Java's syntax, without look-around,
+// regex would extract other substrings. This file compiles Java's syntax, without
 // back-references, possessive quantifiers and Unicode properties, for the matcher in regexp.go.
 
 type opcode uint8
@@ -22,6 +22,7 @@ const (
 	opJump                 // continue at x
 	opSave                 // record the position: x is twice the group, plus 1 at its end
 	opAssert               // x is one of ^, $, z, b and B
+	opLook                 // program.looks[x] holds
 )
 
 // instruction is a step of a program. Targets are relative, so fragments can be concatenated.
@@ -49,34 +50,39 @@ type compiler struct {
 	fold   bool // (?i), which in Java concerns only ASCII
 	work   int  // instructions copied
 	err    *value.Error
+
+	lookaround bool   // it is allowed
+	looks      []look // inner ones first
+	reversed   bool   // sequences are emitted from right to left, for a lookahead
 }
 
 // CheckRegexp returns the error that regexp_extract raises for a pattern, if any, and the steps
 // that it took to find out.
-func CheckRegexp(pattern string) (steps int, err *value.Error) {
-	p := compile(pattern)
+func CheckRegexp(pattern string, lookaround bool) (steps int, err *value.Error) {
+	p := compile(pattern, lookaround)
 	return p.work, p.err
 }
 
 // program is a compiled pattern, or the reason why there is none.
 type program struct {
-	code []instruction
-	work int // the steps of compiling it
-	err  *value.Error
+	code  []instruction
+	looks []look
+	work  int // the steps of compiling it
+	err   *value.Error
 }
 
-func compile(pattern string) *program {
+func compile(pattern string, lookaround bool) *program {
 	if len(pattern) > regex.MaxPattern {
 		return &program{err: value.Errorf(value.StateTooLarge,
 			"a regular expression can have at most %d bytes", regex.MaxPattern)}
 	}
-	c := &compiler{work: 4 * len(pattern)}
+	c := &compiler{work: 4 * len(pattern), lookaround: lookaround}
 	c.rest, c.fold = strings.CutPrefix(pattern, "(?i)")
 	f := c.capture(0)
 	if c.rest != "" {
 		c.invalid("unmatched )")
 	}
-	return &program{code: f.code, work: c.work, err: c.err}
+	return &program{code: f.code, looks: c.looks, work: c.work, err: c.err}
 }
 
 func (c *compiler) fail(err *value.Error) {
@@ -90,7 +96,8 @@ func (c *compiler) invalid(why string) {
 }
 
 func (c *compiler) unsupported(what string) {
-	c.fail(value.Errorf(value.StateUnsupported, "%s in a regular expression is not supported", what))
+	c.fail(value.Errorf(value.StateUnsupported, "%s in a regular expression is not supported", what).
+		WithHint("Write the pattern without it, or use regexp_match, which has PostgreSQL's syntax."))
 }
 
 func (c *compiler) take(prefix string) (ok bool) {
@@ -132,6 +139,9 @@ func (c *compiler) alternatives() (f fragment) {
 	first := fragment{nullable: true}
 	for c.rest != "" && c.rest[0] != '|' && c.rest[0] != ')' {
 		part := c.quantified(c.atom())
+		if c.reversed {
+			first, part = part, first
+		}
 		c.emit(&first, part.code...)
 		first.nullable = first.nullable && part.nullable
 	}
@@ -234,16 +244,23 @@ func (c *compiler) atom() fragment {
 
 // group compiles what follows an opening parenthesis.
 func (c *compiler) group() (f fragment) {
+	start := c.rest
 	named := len(c.rest) > 2 && strings.HasPrefix(c.rest, "?<") && isLetter(rune(c.rest[2]))
 	switch {
 	case c.take("?:"):
 		f = c.alternatives()
+	case c.lookaround && (c.take("?=") || c.take("?!")):
+		f = c.look(look{ahead: true, negated: start[1] == '!'})
+	case c.lookaround && (c.take("?<=") || c.take("?<!")):
+		f = c.look(look{negated: start[2] == '!'})
 	case named:
 		_, c.rest, _ = strings.Cut(c.rest, ">")
 		fallthrough
 	case !strings.HasPrefix(c.rest, "?"):
 		c.groups++
 		f = c.capture(c.groups)
+	case c.lookaround:
+		c.unsupported("an atomic group, or a flag other than a leading (?i)")
 	default:
 		c.unsupported("look-around, an atomic group, or a flag other than a leading (?i)")
 	}

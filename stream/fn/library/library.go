@@ -40,7 +40,7 @@ var library = newTable(
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
 	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(), flink.Functions(),
 	exactCompareFunctions(), ranges.Functions(),
-).withWidePaths()
+)
 
 // Find returns the overload with the given ID and the kinds of its arguments, or nil if there is
 // none.
@@ -114,7 +114,7 @@ func (t *table) find(id fn.Func) (*fn.Form, []fn.Shape) {
 		return f, nil
 	}
 	if base, ok := BaseOf(id); ok {
-		return t.local(base)
+		return t.local(base, strings.HasPrefix(string(id), extendedPrefix))
 	}
 	name, rest, ok := strings.Cut(string(id), "(")
 	list, ok2 := strings.CutSuffix(rest, ")")

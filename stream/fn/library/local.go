@@ -14,7 +14,10 @@ import (
 // "local.cast(timestamptz,text):date" is "cast(timestamptz):date" evaluated in the time zone given
 // by that argument.
 
-const localPrefix = "local."
+const localPrefix = fn.LocalPrefix
+
+// extendedPrefix replaces localPrefix in a cast from text that knows the zones of version 4.
+const extendedPrefix = localPrefix + fn.ExtendedVariant
 
 // SettingsFunc is a placeholder for the settings argument in stored expressions, such as column
 // defaults, that use the settings of the session that evaluates them. The binder replaces it. If it
@@ -33,12 +36,22 @@ func LocalOf[ID fn.Func | fn.SetFunc](id ID) ID {
 	return ID(localPrefix + strings.Replace(string(id), ")", ",text)", 1))
 }
 
-// BaseOf is the inverse of LocalOf. ok is false if id is not a local form.
+// ExtendedCast returns the local form of a cast from text that accepts all of PostgreSQL's time
+// zones. ok is false unless id is a cast whose text can have a zone.
+func ExtendedCast(id fn.Func, result value.Type) (_ fn.Func, ok bool) {
+	if f := library.byID[id]; f == nil || !readsText(f) || !result.ReadsZone() {
+		return id, false
+	}
+	return LocalOf(fn.ExtendedVariant + id), true
+}
+
+// BaseOf is the inverse of LocalOf and ExtendedCast. ok is false if id is not a local form.
 func BaseOf[ID fn.Func | fn.SetFunc](id ID) (base ID, ok bool) {
 	rest, ok := strings.CutPrefix(string(id), localPrefix)
 	if !ok {
 		return id, false
 	}
+	rest = strings.TrimPrefix(rest, fn.ExtendedVariant)
 	head, tail, ok := strings.Cut(rest, ",text)")
 	if !ok || strings.HasPrefix(rest, localPrefix) {
 		return id, false
@@ -56,6 +69,9 @@ type Dependence struct {
 // DependenceOf returns how a call with the given argument and result types depends on session
 // settings. The result is zero if the function has no local form.
 func DependenceOf(id fn.Func, args []value.Type, result value.Type) (d Dependence) {
+	if strings.Contains(string(id), "_tz(") && library.byID[LocalOf(id)] != nil {
+		return Dependence{Aspects: value.ZoneOffset}
+	}
 	if !slices.ContainsFunc(args, writesBySettings) && result.InputAspects() == 0 {
 		return d
 	}
@@ -131,7 +147,13 @@ func overElements(local times.Local, to fn.Shape) times.Local {
 }
 
 // localScalar returns the implementation of the local form of f, or nil if f has none.
-func (t *table) localScalar(id fn.Func, f *fn.Form) times.Local {
+func (t *table) localScalar(id fn.Func, f *fn.Form, extended bool) times.Local {
+	readLocal := reader(value.Settings.ParseLegacy)
+	if extended {
+		if readLocal = reader(value.Settings.Parse); !readsText(f) {
+			return nil
+		}
+	}
 	if local := t.inZone(id, f); local != nil {
 		return local
 	}
@@ -161,17 +183,21 @@ func (t *table) localScalar(id fn.Func, f *fn.Form) times.Local {
 	}
 }
 
-func readLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	if err := x.CheckInput(a[0].S); err != nil {
-		return value.NullDatum, err
+func reader(
+	parse func(value.Settings, string, value.Type) (value.Datum, *value.Error),
+) times.Local {
+	return func(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		if err := x.CheckInput(a[0].S); err != nil {
+			return value.NullDatum, err
+		}
+		if !x.Wide {
+			return parse(s, a[0].S, x.Type)
+		}
+		if err := x.ChargeExpansion(a[0].S); err != nil {
+			return value.NullDatum, err
+		}
+		return s.ParseLossless(a[0].S, x.Type)
 	}
-	if !x.Wide {
-		return s.Parse(a[0].S, x.Type)
-	}
-	if err := x.ChargeExpansion(a[0].S); err != nil {
-		return value.NullDatum, err
-	}
-	return s.ParseLossless(a[0].S, x.Type)
 }
 
 // localBytes is the number of bytes of arguments and result for which a local form is charged one
@@ -179,12 +205,12 @@ func readLocal(s value.Settings, x *fn.Context, a []value.Datum) (value.Datum, *
 const localBytes = 32
 
 // local constructs the local form of a function.
-func (t *table) local(id fn.Func) (*fn.Form, []fn.Shape) {
+func (t *table) local(id fn.Func, extended bool) (*fn.Form, []fn.Shape) {
 	base, kinds := t.find(id)
 	if base == nil || len(kinds) == 0 {
 		return nil, nil
 	}
-	scalar, last := t.localScalar(id, base), len(kinds)
+	scalar, last := t.localScalar(id, base, extended), len(kinds)
 	if scalar == nil {
 		return nil, nil
 	}
@@ -201,7 +227,11 @@ func (t *table) local(id fn.Func) (*fn.Form, []fn.Shape) {
 			return scalar(s, x, a[:last])
 		}
 	}
-	f := fn.Define(localPrefix+base.Name, base.Result,
+	prefix := localPrefix
+	if extended {
+		prefix = extendedPrefix
+	}
+	f := fn.Define(prefix+base.Name, base.Result,
 		func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 			return under(a[last].S)(x, a)
 		}, append(slices.Clone(kinds), value.Text)...)

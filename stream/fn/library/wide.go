@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"weir/stream/fn"
-	"weir/stream/fn/nested"
 	"weir/stream/value"
 )
 
@@ -31,8 +30,7 @@ func rounds(f *fn.Form) bool {
 	case name == "to_jsonb" || name == "wide_jsonb":
 		return arg == value.Text || arg == value.Record
 	default:
-		return name == "to_char" && arg == value.Numeric ||
-			strings.HasPrefix(f.Name, fn.ExactVariant+"jsonb_path_")
+		return name == "to_char" && arg == value.Numeric
 	}
 }
 
@@ -46,14 +44,6 @@ func wideForms(byID map[fn.Func]*fn.Form) map[fn.Func]*fn.Form {
 		}
 	}
 	return out
-}
-
-// withWidePaths replaces the wide forms of the path functions, which parse their paths differently.
-func (t *table) withWidePaths() *table {
-	for _, f := range nested.WidePathFunctions() {
-		t.wide[f.ID(f.Args)+fn.WideSuffix] = f.Widened()
-	}
-	return t
 }
 
 // Wide returns the function that protocol version 4 calls in place of id, whose result has type t.
@@ -75,7 +65,6 @@ func WideSet(id fn.SetFunc) fn.SetFunc {
 
 // wideSets returns the set-returning functions that round without fn.Context.Wide.
 func wideSets() []*fn.SetForm {
-	series := slices.DeleteFunc(seriesFunctions(),
+	return slices.DeleteFunc(seriesFunctions(),
 		func(f *fn.SetForm) bool { return f.Args[0] != value.Numeric })
-	return append(series, nested.WidePathSets()...)
 }

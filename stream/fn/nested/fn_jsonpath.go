@@ -23,21 +23,16 @@ type pathDialect struct {
 	parse func(text string) (*jsonpath.Path, *value.Error)
 	// scaled is set if numbers that a path computes keep their trailing zeros.
 	scaled bool
+	// zoned is set for the _tz functions, and local if their last argument has the session's settings.
+	zoned, local bool
 }
 
 var (
 	legacyPaths = pathDialect{parse: jsonpath.Parse}
 	exactPaths  = pathDialect{parse: jsonpath.ParseUnicode, scaled: true}
-	widePaths   = pathDialect{parse: jsonpath.ParseWide, scaled: true}
+
+	extendedPaths = pathDialect{parse: jsonpath.ParseExtended, scaled: true}
 )
-
-// WidePathFunctions returns the variants of the path functions whose arithmetic is exact.
-func WidePathFunctions() []*fn.Form {
-	return fn.Variants(fn.ExactVariant, jsonPathFunctions(widePaths))
-}
-
-// WidePathSets is like WidePathFunctions for set-returning functions.
-func WidePathSets() []*fn.SetForm { return fn.SetVariants(fn.ExactVariant, jsonPathSets(widePaths)) }
 
 // pathScalar implements a scalar SQL/JSON path function.
 type pathScalar func(c pathCall) (value.Datum, *value.Error)
@@ -48,6 +43,14 @@ func (d pathDialect) call(x *fn.Context, p *jsonpath.Path, a []value.Datum, sile
 	c := pathCall{x: x, path: p, root: value.ReadJSON(a[0].S), silent: silent, steps: &x.Steps}
 	if c.scaled = d.scaled; x.Env.Meter.IsDetailed() {
 		c.path = p.Metered(x)
+	}
+	if d.zoned {
+		var s value.Settings
+		if d.local {
+			s, _ = value.ReadSettings(a[len(a)-1].S) // the binder has written them
+			a = a[:len(a)-1]
+		}
+		c.path = c.path.InZone(&s)
 	}
 	if !silent { // the operators have no variables and treat references to them as null
 		c.vars = value.JSON{Kind: value.JSONObject}

@@ -13,7 +13,9 @@ func Functions() []*fn.Form {
 	return slices.Concat(
 		fn.Costing(fn.Work{Bytes: readJSON}, fn.Under(fn.TopicJSON,
 			rowFunctions(), jsonAccess(), jsonChanges(), laxFunctions(), jsonMeasures(), jsonBuilders(),
-			wideFunctions(), jsonPathFunctions(legacyPaths), exactFunctions(), jsonTextFunctions())),
+			wideFunctions(), jsonPathFunctions(legacyPaths), exactFunctions(), jsonTextFunctions(),
+			fn.Variants(fn.ExtendedVariant+fn.ExactVariant, jsonPathFunctions(extendedPaths)),
+			zonedPathFunctions())),
 		fn.Costing(fn.Work{Bytes: readArray},
 			fn.Under(fn.TopicArrays, arrayFunctions(), arraySearches(), arrayTexts(),
 				arrayShapes())),
@@ -30,7 +32,8 @@ const (
 // Sets returns the set-returning functions.
 func Sets() []*fn.SetForm {
 	return slices.Concat(arraySetFunctions(), jsonSets(), jsonPathSets(legacyPaths),
-		fn.SetVariants(fn.ExactVariant, jsonPathSets(exactPaths)), jsonTextSets())
+		fn.SetVariants(fn.ExactVariant, jsonPathSets(exactPaths)), jsonTextSets(),
+		fn.SetVariants(fn.ExtendedVariant+fn.ExactVariant, jsonPathSets(extendedPaths)), zonedPathSets())
 }
 
 // pairsWork is the cost of functions that may compare each part of one argument with each part of

@@ -24,11 +24,13 @@ func readNumber(n *numberFormat, in string, wide bool) (value.Decimal, *value.Er
 	if n.scientific {
 		return value.Decimal{}, &value.Error{
 			SQLState: value.StateUnsupported, Msg: `"EEEE" not supported for input`,
+			Fields: &value.ErrorFields{Hint: "Cast the text to numeric."},
 		}
 	}
 	if n.roman {
 		return value.Decimal{}, &value.Error{
 			SQLState: value.StateUnsupported, Msg: `"RN" not supported for input`,
+			Fields: &value.ErrorFields{Hint: "Look Roman numerals up in a table."},
 		}
 	}
 	r := numberReader{numberFormat: n, in: in, sign: ' '}

@@ -16,11 +16,8 @@ var caseWork = fn.Work{Bytes: 96}
 // unicodeFunctions returns the Unicode variants of all functions that depend on character classes
 // or case.
 func unicodeFunctions() []*fn.Form {
-	compile := compiler(regex.CompileUnicode)
 	forms := slices.Concat(
-		slices.DeleteFunc(regexOperators(compile),
-			func(f *fn.Form) bool { return f.Work.Recompile == 0 }),
-		regexFunctions(compile), regexPositions(compile),
+		regexForms(regex.CompileUnicode),
 		fn.Costing(caseWork, []*fn.Form{
 			unicodeCase("lower", 'A', 'Z', ctype.ToLower), unicodeCase("upper", 'a', 'z', ctype.ToUpper),
 			textMap("initcap", unicodeInitcap),

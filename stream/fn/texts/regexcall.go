@@ -14,7 +14,7 @@ type pattern struct {
 	global bool
 }
 
-// compiler is regex.Compile or regex.CompileUnicode.
+// compiler is regex.Compile or one of its variants.
 type compiler func(pattern, flags string) (*regex.Regexp, *value.Error)
 
 // regexOptions say where a function finds its pattern and flags among its arguments.
@@ -97,11 +97,17 @@ func eachMatch(
 	x *fn.Context, m *regex.Matcher, s string, from int, plain bool, visit func(loc []int) bool,
 ) *value.Error {
 	last := 0
-	for from <= len(s) {
+	for first := true; from <= len(s); first = false {
 		if !x.AffordsSteps(m.Spent()) { // the fast paths of Find ignore its allowance
 			return fn.ErrWork
 		}
-		loc, err := m.Find(s, from)
+		var loc []int
+		var err *value.Error
+		if first {
+			loc, err = m.Find(s, from)
+		} else {
+			loc, err = m.FindNext(from)
+		}
 		if err != nil {
 			return err
 		}

@@ -20,13 +20,24 @@ func Functions() []*fn.Form {
 		fn.Costing(pairsWork, fn.Under(fn.TopicPatterns, likeFunctions())),
 		unicodeFunctions(), exactFunctions(), collateFunctions(), convertFunctions(), ctidFunctions(),
 		charFunctions(), fallbackFunctions(),
+		fn.Variants(fn.ExtendedVariant, append(regexForms(regex.CompileExtended),
+			fn.Variants(fn.UnicodeVariant, regexForms(regex.CompileUnicodeExtended))...)),
 	))
 }
 
 // Sets returns the set-returning functions.
 func Sets() []*fn.SetForm {
 	return slices.Concat(regexSets(regex.Compile),
-		fn.SetVariants(fn.UnicodeVariant, regexSets(regex.CompileUnicode)))
+		fn.SetVariants(fn.UnicodeVariant, regexSets(regex.CompileUnicode)),
+		fn.SetVariants(fn.ExtendedVariant, append(regexSets(regex.CompileExtended),
+			fn.SetVariants(fn.UnicodeVariant, regexSets(regex.CompileUnicodeExtended))...)))
+}
+
+// regexForms returns the scalar functions that compile a regular expression.
+func regexForms(by compiler) []*fn.Form {
+	return slices.Concat(
+		slices.DeleteFunc(regexOperators(by), func(f *fn.Form) bool { return f.Work.Recompile == 0 }),
+		regexFunctions(by), regexPositions(by))
 }
 
 // pairsWork is the cost of functions that may compare each character of one text with each

@@ -50,7 +50,7 @@ func miscFunctions() []*fn.Form {
 			value.Text).Added(2).
 			Example("make_timestamptz(2013, 7, 15, 8, 15, 23.5, 'Europe/Berlin')",
 				"2013-07-15 06:15:23.5+00"))
-	return append(append(fs, zoneFunctions()...), overlapsFunctions()...)
+	return append(append(fs, zoneFunctions(timeZoneOf)...), overlapsFunctions()...)
 }
 
 func makeTimestampTZ(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {

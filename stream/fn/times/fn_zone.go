@@ -1,10 +1,12 @@
 package times
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
 	"weir/stream/fn"
+	"weir/stream/fn/numbers"
 	"weir/stream/value"
 	"weir/stream/zone"
 )
@@ -43,6 +45,57 @@ func timeZoneOf(name string) (timeZone, *value.Error) {
 	return timeZone{offset: total * value.MicrosPerSecond}, nil
 }
 
+// zoneReader is timeZoneOf or extendedZoneOf.
+type zoneReader func(name string) (timeZone, *value.Error)
+
+// extendedZoneOf is timeZoneOf with POSIX rules, and abbreviations whose offset has changed.
+func extendedZoneOf(name string) (timeZone, *value.Error) {
+	if offset, ok := zone.Abbreviation(name); ok {
+		return timeZone{offset: int64(offset) * value.MicrosPerSecond}, nil
+	}
+	if z := zone.Dynamic(name); z != nil {
+		return timeZone{zone: z}, nil
+	}
+	if _, z := zone.Parse(name); z != nil {
+		return timeZone{zone: z}, nil
+	}
+	return timeZoneOf(name) // for its error
+}
+
+// extendedFunctions returns the variants that read their zone with extendedZoneOf.
+func extendedFunctions() []*fn.Form {
+	i4 := value.Int4
+	forms := slices.DeleteFunc(zoneFunctions(extendedZoneOf),
+		func(f *fn.Form) bool { return f.Args[0] != value.Text })
+	forms = append(forms, fn.Define("make_timestamptz", value.TimestampTZ, makeInZone,
+		i4, i4, i4, i4, i4, value.Float8, value.Text))
+	work := fn.Work{Call: 1, Bytes: 32}
+	return fn.Variants(fn.ExtendedVariant, WithInfinity(fn.Costing(work, forms)))
+}
+
+// makeInZone is make_timestamptz with a zone, in which a signed number is positive to the east. It
+// follows parse_sane_timezone in PostgreSQL's timestamp.c.
+func makeInZone(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	local, err := makeTimestampTZ(x, a[:6])
+	if err != nil {
+		return value.NullDatum, err
+	}
+	name := a[6].S
+	east, err := value.ZoneOffsetOf(name)
+	z := timeZone{offset: east * value.MicrosPerSecond}
+	switch {
+	case err == nil:
+	case err.SQLState != value.StateBadDatetime || name != "" && numbers.IsDigit(name[0]):
+		return value.NullDatum, value.Errorf(value.StateBadParameter,
+			"invalid numeric time zone %q", name)
+	default:
+		if z, err = extendedZoneOf(name); err != nil {
+			return value.NullDatum, err
+		}
+	}
+	return instant(moved(local.I, -z.local(local.I)))
+}
+
 // at is the microseconds that the zone is east of UTC at a time.
 func (z timeZone) at(utc int64) int64 {
 	if z.zone == nil {
@@ -73,7 +126,7 @@ func moved(v, offset int64) (int64, *value.Error) {
 }
 
 // zoneFunctions are AT TIME ZONE and date_trunc in a zone.
-func zoneFunctions() []*fn.Form {
+func zoneFunctions(zoneOf zoneReader) []*fn.Form {
 	ts, tz, t := value.Timestamp, value.TimestampTZ, value.Text
 	var fs []*fn.Form
 	for _, k := range []fn.Shape{ts, tz} {
@@ -91,7 +144,7 @@ func zoneFunctions() []*fn.Form {
 		}
 		fs = append(fs,
 			fn.Define("timezone", to, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-				z, err := timeZoneOf(a[0].S)
+				z, err := zoneOf(a[0].S)
 				if err != nil {
 					return value.NullDatum, err
 				}
@@ -110,18 +163,23 @@ func zoneFunctions() []*fn.Form {
 				return shift(a[1].I, timeZone{offset: v.Micros - v.Micros%value.MicrosPerSecond})
 			}, value.Interval, k))
 	}
-	return append(fs, fn.Define("date_trunc", tz, truncInZone, t, tz, t).
+	return append(fs, fn.Define("date_trunc", tz, truncInZone(zoneOf), t, tz, t).
 		Example("date_trunc('day', timestamptz '2001-02-16 20:38:40+00', 'Australia/Sydney')",
 			"2001-02-16 13:00:00+00"))
 }
 
 // truncInZone is date_trunc of local time. What begins a day has the offset of its own time.
-func truncInZone(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	z, err := timeZoneOf(a[2].S)
-	if err != nil {
-		return value.NullDatum, err
+func truncInZone(zoneOf zoneReader) fn.Scalar {
+	return func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		z, err := zoneOf(a[2].S)
+		if err != nil {
+			return value.NullDatum, err
+		}
+		if z.zone != nil {
+			z.zone = z.zone.Place() // here PostgreSQL takes MSK for Moscow, summer time included
+		}
+		return z.truncate(a[0].S, a[1].I)
 	}
-	return z.truncate(a[0].S, a[1].I)
 }
 
 func (z timeZone) truncate(field string, t int64) (value.Datum, *value.Error) {

@@ -221,7 +221,8 @@ func (s *timeScan) field(i int, p timePart) *value.Error {
 		return nil
 	case "OF", "TZ":
 		return value.Errorf(value.StateUnsupported,
-			"formatting field %q is only supported in to_char", p.text)
+			"formatting field %q is only supported in to_char", p.text).
+			WithHint("Read an offset with TZH:TZM, or cast the text to timestamptz.")
 	case "AM", "PM":
 		s.twelve = true
 		return s.named("pm", halfNames, 0, p)

@@ -17,7 +17,8 @@ import (
 func (c *alteration) addColumn(cmd *ast.AlterTableCmd) error {
 	def, ok := cmd.Def.(*ast.ColumnDef)
 	if !ok {
-		return c.b.unsupported(c.at, "this form of ADD COLUMN is", "")
+		return c.b.unsupported(c.at, "this form of ADD COLUMN is",
+			"Write ADD COLUMN name type, followed by its constraints.")
 	}
 	if columnNamed(c.next.Columns, def.Colname) >= 0 {
 		if !cmd.MissingOk {

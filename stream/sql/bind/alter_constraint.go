@@ -203,7 +203,7 @@ func (b *binder) uniqueIndex(
 		for _, c := range x.Columns {
 			if slices.Contains(u.Columns, c.Column) {
 				return nil, b.unsupported(s.Relation.Location(),
-					"repeating a column in a unique index is", "")
+					"repeating a column in a unique index is", "Name each column once.")
 			}
 			u.Columns = append(u.Columns, c.Column)
 		}

@@ -41,7 +41,8 @@ func (b *binder) moveEnum(object ast.Node, schema, name string) (statement.State
 		return nil, err
 	}
 	if next.Schema == catalog.Temporary {
-		return nil, b.unsupported(at, "moving a type into the temporary schema is", "")
+		return nil, b.unsupported(at, "moving a type into the temporary schema is",
+			"Move it into a permanent schema.")
 	}
 	if other := b.catalog.Named(next.Named()); other != nil && (other != old || name != "") {
 		return nil, b.errorf(at, "42710", "type %q already exists", next.Name)

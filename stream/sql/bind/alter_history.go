@@ -24,7 +24,8 @@ func (c *alteration) history(cmd *ast.AlterTableCmd) (known bool, err error) {
 	case !c.b.rules.Supports(feature.Histories):
 		return true, c.b.needsVersion3(c.at, "changing the history of a table")
 	case c.old.Schema == catalog.Temporary:
-		return true, c.b.unsupported(c.at, "changing the history of a temporary table is", "")
+		return true, c.b.unsupported(c.at, "changing the history of a temporary table is",
+			"Use a permanent table.")
 	case !options && drops != c.next.Versioned:
 		state := map[bool]string{true: "has no history", false: "has a history already"}[drops]
 		return true, c.b.errorf(c.at, "55000", "table %q %s", c.old.Name, state)

@@ -54,7 +54,8 @@ func (c *alteration) identity(cmd *ast.AlterTableCmd) error {
 		def, ok := cmd.Def.(*ast.Constraint)
 		switch {
 		case !ok:
-			return c.b.unsupported(c.at, "this form of ALTER COLUMN is", "")
+			return c.b.unsupported(c.at, "this form of ALTER COLUMN is",
+				"Write ADD GENERATED ALWAYS AS IDENTITY, or BY DEFAULT.")
 		case col.Identity != catalog.NoIdentity:
 			return c.b.errorf(c.at, "55000", "column %q of relation %q is already an identity column",
 				col.Name, c.next.Name)

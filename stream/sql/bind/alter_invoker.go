@@ -49,7 +49,9 @@ func (b *binder) checkPlainViewOptions(list *ast.NodeList) error {
 		if d, ok := n.(*ast.DefElem); !ok || d.Defname != "security_barrier" &&
 			(d.Defname != catalog.OptionInvoker || !b.rules.Supports(feature.InvokerViews)) &&
 			(d.Defname != catalog.OptionCheck || !b.rules.Supports(feature.UpdatableViews)) {
-			return b.unsupported(n.Location(), "this option of a view is", "")
+			return b.unsupported(n.Location(), "this option of a view is",
+				"The options are security_barrier and, from protocol version 4 on, security_invoker "+
+					"and check_option.")
 		}
 	}
 	return nil

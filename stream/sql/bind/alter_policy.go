@@ -123,7 +123,8 @@ func (p *policies) rename(from, to string) error {
 func (b *binder) dropPolicy(s *ast.DropStmt) (statement.Statement, error) {
 	parts, _ := NameParts(s.Objects) // the parts of the relation's name, then the policy
 	if len(parts) != 2 && len(parts) != 3 {
-		return nil, b.unsupported(b.raw.Offset, "a database name in DROP POLICY is", "")
+		return nil, b.unsupported(b.raw.Offset, "a database name in DROP POLICY is",
+			"Name the relation as schema.name.")
 	}
 	name, n := parts[len(parts)-1], &ast.RangeVar{RelName: parts[len(parts)-2]}
 	if len(parts) == 3 {
@@ -197,7 +198,8 @@ func (p *policies) condition(n ast.Node) ([]byte, error) {
 		return nil, err
 	case p.b.callsUDF || p.b.runsBlobs:
 		return nil, p.b.unsupported(n.Location(),
-			"a user-defined function or a model in a policy is", "")
+			"a user-defined function or a model in a policy is",
+			"Write the condition with built-in functions.")
 	case p.b.info.RanksEnums:
 		return nil, p.b.unsupported(n.Location(), "the order of an enum in a policy is", "Use = or IN.")
 	case defaultFollowsSession(e):

@@ -75,11 +75,13 @@ func (p *policies) query(condition string) (*catalog.PolicyQuery, error) {
 		}
 	}
 	if slices.ContainsFunc(names, func(o catalog.Binding) bool { return catalog.IsTemporary(o.ID) }) {
-		return nil, b.unsupported(0, "a temporary relation in such a policy is", "")
+		return nil, b.unsupported(0, "a temporary relation in such a policy is",
+			"Use a permanent table.")
 	}
 	for _, o := range names { // validators do not have these
 		if f := b.catalog.FunctionByID(o.ID); f != nil && f.SQL == "" {
-			return nil, b.unsupported(0, "the function "+f.Name+" in a policy is", "")
+			return nil, b.unsupported(0, "the function "+f.Name+" in a policy is",
+				"Call a built-in or user-defined function, which validators have too.")
 		}
 	}
 	q := &catalog.PolicyQuery{SQL: text, Options: sub.withBindings(nil, names)}

@@ -57,7 +57,8 @@ func (b *binder) renameObject(s *ast.RenameStmt) (statement.Statement, error) {
 			return c.renameConstraint(s)
 		})
 	}
-	return nil, b.unsupported(b.raw.Offset, "this kind of RENAME is", "")
+	return nil, b.unsupported(b.raw.Offset, "ALTER "+s.RenameType.String()+" ... RENAME is",
+		"Create one with the new name, and move the contents and users of the old one to it.")
 }
 
 // applyRename applies a rename to a new definition of the relation that s names.
@@ -166,7 +167,8 @@ func (b *binder) setSchema(s *ast.AlterObjectSchemaStmt) (statement.Statement, e
 	switch s.ObjectType {
 	case ast.OBJECT_TABLE, ast.OBJECT_VIEW, ast.OBJECT_MATVIEW, ast.OBJECT_SEQUENCE:
 	default:
-		return nil, b.unsupported(b.raw.Offset, "SET SCHEMA for this kind of object is", "")
+		return nil, b.unsupported(b.raw.Offset, "ALTER "+s.ObjectType.String()+" ... SET SCHEMA is",
+			"Create it in the other schema too, and let its users refer to that one.")
 	}
 	c, err := b.begin(s.Relation, s.ObjectType, s.MissingOk)
 	if err != nil {

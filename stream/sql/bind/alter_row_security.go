@@ -61,7 +61,8 @@ func (c *alteration) forcePolicies(force bool) error {
 func (c *alteration) setBlinded(cmd *ast.AlterTableCmd) error {
 	list, option := Items(cmd.Def.(*ast.NodeList)), ""
 	if len(list) > 1 {
-		return c.b.unsupported(c.at, "changing blinded together with other options is", "")
+		return c.b.unsupported(c.at, "changing blinded together with other options is",
+			"Change it in a statement of its own.")
 	}
 	on, ok := booleanOption(list[0].(*ast.DefElem))
 	if !ok {

@@ -111,7 +111,8 @@ func (b *binder) addColumnVersion(r *catalog.Relation, n *ast.ColumnDef, missing
 		return err
 	}
 	if len(sh.checks) > 0 || sh.key != nil || len(sh.computed) > 0 {
-		return b.unsupported(at, "a constraint other than NOT NULL on an added column is", "")
+		return b.unsupported(at, "a constraint other than NOT NULL on an added column is",
+			"Add the column first, and then a CHECK with ADD CONSTRAINT.")
 	}
 	c := &r.Columns[len(r.Columns)-1]
 	c.Since = r.Version
@@ -125,7 +126,8 @@ func (b *binder) addColumnVersion(r *catalog.Relation, n *ast.ColumnDef, missing
 	if err := b.applyDomain(r, len(r.Columns)-1); err != nil {
 		return err
 	} else if len(r.Checks) > checks {
-		return b.unsupported(at, "adding a column of a domain with constraints to a stream is", "")
+		return b.unsupported(at, "adding a column of a domain with constraints to a stream is",
+			"Add a column of the base type, and then a CHECK with ADD CONSTRAINT.")
 	}
 	if len(c.Default) > 0 {
 		fill, err := expr.EvalRow(b.defaultOf(r, *c), nil, b.env())

@@ -39,7 +39,8 @@ func (b *binder) alterStreamColumns(s *ast.AlterTableStmt) (statement.Statement,
 		return c.st, nil
 	}
 	if c.st.What = (&statement.AlterTable{Stream: true}).Tag(); c.old.Linked() {
-		return nil, b.unsupported(c.at, "changing the columns or constraints of a linked stream is", "")
+		return nil, b.unsupported(c.at, "changing the columns or constraints of a linked stream is",
+			"Read it through a view that has the columns and conditions that you need.")
 	}
 	for _, cmd := range b.commands(s) {
 		b.payDefinition(c.next)
@@ -62,7 +63,8 @@ func (b *binder) alterStreamColumns(s *ast.AlterTableStmt) (statement.Statement,
 		return nil, b.positioned(c.at, err)
 	}
 	if len(c.next.ShownColumns()) == 0 {
-		return nil, b.unsupported(c.at, "a stream without columns is", "")
+		return nil, b.unsupported(c.at, "a stream without columns is",
+			"Add the new column before you drop the last one.")
 	}
 	c.next.Oldest, c.st.Verify = c.old.Oldest, false
 	return c.end()
@@ -97,13 +99,15 @@ func (c *alteration) streamSubcommand(cmd *ast.AlterTableCmd) error {
 	case ast.AT_AddConstraint:
 		n, ok := cmd.Def.(*ast.Constraint)
 		if !ok || n.Contype != ast.CONSTR_CHECK {
-			return b.unsupported(c.at, "a constraint other than CHECK on a stream is", "")
+			return b.unsupported(c.at, "a constraint other than CHECK on a stream is",
+				"Use a table for keys, or remove duplicates in a view.")
 		}
 		return b.bindExprs(c.next, &tableShape{scope: b.rowScope(c.next), checks: []check{{n, -1}}})
 	case ast.AT_DropConstraint:
 		return c.dropStreamCheck(cmd)
 	}
-	return b.unsupported(c.at, "this form of ALTER STREAM is", "")
+	return b.unsupported(c.at, "ALTER STREAM ... "+subcommandName(cmd)+" is",
+		"A stream can add, drop and widen columns, and change its defaults, checks and options.")
 }
 
 func (c *alteration) setStreamDefault(cmd *ast.AlterTableCmd) error {
@@ -112,7 +116,8 @@ func (c *alteration) setStreamDefault(cmd *ast.AlterTableCmd) error {
 	}
 	code := c.next.Columns[columnNamed(c.next.Columns, cmd.Name)].Default
 	if len(code) > 0 && expr.Draws(c.b.storedExpr(code)) {
-		return c.b.unsupported(c.at, "random values and sequences in a stream are", "")
+		return c.b.unsupported(c.at, "random values and sequences in a stream are",
+			"Let the producer supply the value. The column weir_offset numbers the rows.")
 	}
 	return nil
 }

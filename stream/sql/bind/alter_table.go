@@ -194,7 +194,7 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	}
 	c.st.Verify = c.st.Verify || validate
 	if !known {
-		return c.b.unsupported(c.at, "this form of ALTER TABLE is", "")
+		return c.b.unsupportedSubcommand(c.at, cmd)
 	}
 	return nil
 }
@@ -207,7 +207,8 @@ func (c *alteration) column(name string) (int, error) {
 			c.next.Name)
 	}
 	if c.next.Columns[i].Hidden {
-		return 0, c.b.unsupported(c.at, "changing the system column "+parse.QuoteIdent(name)+" is", "")
+		return 0, c.b.unsupported(c.at, "changing the system column "+parse.QuoteIdent(name)+" is",
+			"Add a column of your own.")
 	}
 	return i, nil
 }

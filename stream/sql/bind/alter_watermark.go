@@ -100,7 +100,8 @@ func (b *binder) advanceWatermark(r *catalog.Relation, a *parse.AlterWatermark) 
 		st.Advances = append(st.Advances, statement.Advance{Stream: r.ID, Watermark: k, To: to})
 	}
 	if b.hasVolatile {
-		return nil, b.unsupported(a.To.Location(), "random values and sequences in a watermark are", "")
+		return nil, b.unsupported(a.To.Location(), "random values and sequences in a watermark are",
+			"Give the time as a constant.")
 	}
 	return st, nil
 }

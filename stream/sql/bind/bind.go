@@ -2,8 +2,6 @@ package bind
 
 import (
 	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -110,7 +108,8 @@ func (b *binder) completeInfo(st statement.Statement) error {
 			info.Draws, info.Sets = true, true
 		}
 		if q.AsOf != nil && info.Sets && !b.rules.Has(legacy.UnusedClausesIgnored) {
-			return b.unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
+			return b.unsupported(0, "AS OF HEIGHT in a query that changes data is",
+				"Read the past state in a query of its own, and write its rows with INSERT or COPY.")
 		}
 	}
 	slices.Sort(info.Bases)
@@ -482,7 +481,8 @@ func (b *binder) checkClausePlacement() error {
 		return b.unsupported(0, "creating a stream or a table with history from a query is",
 			"Create it with a column list and use INSERT ... SELECT, or use CREATE MATERIALIZED VIEW.")
 	case c.AsOf != nil && query.IntoClause != nil:
-		return b.unsupported(0, "AS OF HEIGHT in a query that changes data is", "")
+		return b.unsupported(0, "AS OF HEIGHT in a query that changes data is",
+			"Read the past state in a query of its own, and write its rows with INSERT or COPY.")
 	case c.Writers != nil && grant.Objtype != ast.OBJECT_TABLE:
 		return b.errorf(c.Writers[0].At, stateSyntax,
 			"WRITERS belongs to GRANT INSERT on a stream")
@@ -494,57 +494,4 @@ func (b *binder) checkClausePlacement() error {
 			"EMIT ON WINDOW CLOSE and OR REPLACE belong to CREATE MATERIALIZED VIEW")
 	}
 	return nil
-}
-
-// insteadOf maps the first words of unsupported PostgreSQL statements to hints.
-var insteadOf = map[string]string{
-	"TRUNCATE": "Use DELETE FROM.",
-	"PREPARE":  "Drivers prepare statements through the protocol.",
-	"EXECUTE":  "Drivers prepare statements through the protocol.",
-	"DECLARE":  "Drivers read results in parts through the protocol.",
-	"FETCH":    "Drivers read results in parts through the protocol.",
-	"VACUUM":   "Weir does not need it.",
-	"ANALYZE":  "Weir does not need it.",
-	"REINDEX":  "Weir does not need it.",
-	"CLUSTER":  "Weir does not need it.",
-
-	"REFRESH MATERIALIZED": "Weir does not need it: views are updated in every block.",
-	"CREATE SCHEMA":        "There is one schema, public.",
-	"CREATE TYPE":          "Use text with a CHECK, or jsonb.",
-	"CREATE SEQUENCE":      "Number the rows where you insert them.",
-	"CREATE POLICY":        "It needs protocol version 3.",
-	"CREATE TRIGGER":       needsRoutines,
-	"CREATE RULE":          useViews,
-	"DO":                   needsRoutines,
-}
-
-// unknownStatement returns the error for an unsupported statement, named by its first words.
-func (b *binder) unknownStatement() error {
-	if _, ok := b.raw.Tree.(*ast.CreateRangeStmt); ok && b.rules.Supports(feature.Ranges) {
-		return b.unsupported(b.raw.Offset, "CREATE TYPE ... AS RANGE is",
-			"Use a built-in range type, such as numrange, or a domain over it.")
-	}
-	words := strings.FieldsFunc(strings.ToUpper(b.raw.Canonical), func(r rune) bool {
-		return !unicode.IsLetter(r)
-	})
-	if len(words) == 0 {
-		return b.unsupported(b.raw.Offset, "this statement is", "")
-	}
-	for len(words) > 2 && words[0] == "CREATE" &&
-		slices.Contains([]string{"OR", "REPLACE", "CONSTRAINT"}, words[1]) {
-		words = slices.Delete(words, 1, 2)
-	}
-	name := words[0]
-	switch name {
-	case "CREATE", "ALTER", "DROP", "REFRESH":
-		name = strings.Join(words[:min(2, len(words))], " ")
-	}
-	hint := insteadOf[name]
-	if name == "CREATE AGGREGATE" && b.rules.Supports(feature.FunctionKinds) {
-		return b.unsupported(b.raw.Offset, "CREATE AGGREGATE with SFUNC is", aggregateHint)
-	}
-	if name == "REFRESH MATERIALIZED" {
-		name += " VIEW"
-	}
-	return b.unsupported(b.raw.Offset, name+" is", hint)
 }

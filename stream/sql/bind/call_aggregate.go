@@ -138,7 +138,7 @@ func (b *binder) checkAggregateSyntax(f *ast.FuncCall, name string) error {
 	at := f.Location()
 	switch {
 	case f.FuncVariadic:
-		return b.unsupported(at, "VARIADIC is", "")
+		return b.unsupported(at, "VARIADIC is", "Pass the elements as separate arguments.")
 	case f.AggStar && name != "count":
 		return b.errorf(at, "42883", "function %s() does not exist", name)
 	case !f.AggStar && name == "count" && !HasItems(f.Args):
@@ -227,7 +227,8 @@ func (b *binder) keepEnum(
 	switch {
 	case b.rules.Has(legacy.EnumsSortAsText) || !plan.HasEnum(t):
 	case f.AggWithinGroup && t.EnumNumber() == 0:
-		return b.unsupported(f.Location(), call.name+" over arrays or rows with enums is", "")
+		return b.unsupported(f.Location(), call.name+" over arrays or rows with enums is",
+			"Aggregate the enum itself.")
 	case f.AggWithinGroup || call.function == plan.Min || call.function == plan.Max:
 		es[last], call.typ = args[last].expr, t
 	}

@@ -22,7 +22,8 @@ func (b *binder) exactAggregate(
 	call.wide = b.exactResult(call.function, t)
 	if f.AggWithinGroup && plan.HasSortKey(t) && t.Kind != value.Text &&
 		!b.rules.Has(legacy.TextBackedSortsAsText) {
-		return b.unsupported(call.at, call.name+" over these arrays or rows is", "")
+		return b.unsupported(call.at, call.name+" over these arrays or rows is",
+			"Aggregate one of their elements or fields.")
 	}
 	if call.function == plan.StringAgg && b.rules.Supports(feature.Collations) {
 		call.typ = collatedType(call.typ, t.Collation())

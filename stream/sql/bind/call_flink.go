@@ -263,7 +263,7 @@ func (x *flinkExpansion) matches(text, pattern scalar) scalar {
 
 func (x *flinkExpansion) extract(text, pattern, group scalar) scalar {
 	return x.flink("regexp_extract", text, x.checked(pattern, func(p string) *value.Error {
-		steps, err := flink.CheckRegexp(p)
+		steps, err := flink.CheckRegexp(p, x.b.rules.Supports(feature.ExtendedArguments))
 		x.b.Pay(steps)
 		return err
 	}), group)

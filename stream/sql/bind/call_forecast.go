@@ -72,7 +72,7 @@ func (b *binder) checkForecast(f *ast.FuncCall, def *aggregates.Function, args i
 	at := f.Location()
 	switch {
 	case f.AggDistinct:
-		return b.unsupported(at, "DISTINCT in "+def.Name+" is", "")
+		return b.unsupported(at, "DISTINCT in "+def.Name+" is", "Remove the duplicates in a subquery.")
 	case args-1 > aggregates.MaxFeatures:
 		return b.errorf(at, "54023", "%s can have at most %d features (MaxFeatures)", def.Name,
 			aggregates.MaxFeatures)

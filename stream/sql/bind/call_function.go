@@ -91,7 +91,8 @@ func (b *binder) variadic(
 	f *ast.FuncCall, name string, c *exprContext,
 ) (scalar, error) {
 	if b.rules.Has(legacy.VariadicRejected) {
-		return scalar{}, b.unsupported(f.Location(), "VARIADIC is", "")
+		return scalar{}, b.unsupported(f.Location(), "VARIADIC is",
+			"Pass the elements as separate arguments.")
 	}
 	args, err := b.exprs(f.Args, c)
 	if err != nil {
@@ -170,7 +171,7 @@ func (b *binder) overloadedCall(f *ast.FuncCall, name string, c *exprContext) (s
 	if err != nil {
 		return scalar{}, err
 	}
-	args, err := b.exprs(list, c)
+	args, err := b.exprs(b.pathAsText(name, list), c)
 	if err != nil {
 		return scalar{}, err
 	}
@@ -183,7 +184,7 @@ func (b *binder) overloadedCall(f *ast.FuncCall, name string, c *exprContext) (s
 	}
 	name = LastPart(f.Funcname) // not the jsonb counterpart of a json function
 	s, err = b.orUserCall(err, at, name, args, c)
-	return s, b.withCastHint(err, name, len(args))
+	return s, b.withAlternative(b.withCastHint(err, name, len(args)), name, args)
 }
 
 // builtinCall applies a built-in scalar function to its bound arguments.
@@ -260,7 +261,8 @@ func (b *binder) valueFunction(
 			return s, err
 		}
 		name := cmp.Or(valueFunctionNames[f.Op], "this function of time or session")
-		return scalar{}, b.unsupported(f.Location(), name+" in this statement is", "")
+		return scalar{}, b.unsupported(f.Location(), name+" in this statement is",
+			"Compute the value in the client, and pass it as a constant or a parameter.")
 	}
 	return b.blockTime(kind, f.Location(), c)
 }
@@ -271,7 +273,8 @@ func (b *binder) blockTime(kind value.Kind, at int, c *exprContext) (scalar, err
 		return b.viewTime(kind, at, c)
 	}
 	if c.noTime {
-		return scalar{}, b.unsupported(at, "now() in "+c.clause+" is", "")
+		return scalar{}, b.unsupported(at, "now() in "+c.clause+" is",
+			"Use a constant, or a column whose default is now().")
 	}
 	b.usesNow = true
 	s, err := b.apply(at, "now")

@@ -214,7 +214,8 @@ func (b *binder) gapConstant(n ast.Node, t value.Type) (expr.Expr, error) {
 		return nil, err
 	}
 	if expr.Draws(s.expr) {
-		return nil, b.unsupported(s.at, "a volatile function in "+clause+" is", "")
+		return nil, b.unsupported(s.at, "a volatile function in "+clause+" is",
+			"Compute the value in the client, and pass it as a constant or a parameter.")
 	}
 	return b.coerceImplicit(s, t)
 }

@@ -32,7 +32,8 @@ func (b *binder) bindExpansion(
 	args, err := b.exprs(f.Args, c)
 	for _, a := range args {
 		if expr.Draws(a.expr) {
-			return s, b.unsupported(a.at, "a volatile direct argument of an aggregate is", "")
+			return s, b.unsupported(a.at, "a volatile direct argument of an aggregate is",
+				"Compute the value in the client, and pass it as a constant or a parameter.")
 		}
 	}
 	c.aggregates.hypothetical = append(c.aggregates.hypothetical, args...)
@@ -54,7 +55,8 @@ func (b *binder) isHypothetical(f *ast.FuncCall, name string) (bool, error) {
 		for _, n := range Items(f.AggOrder) {
 			if by := n.(*ast.SortBy); by.SortbyDir == ast.SORTBY_USING &&
 				!b.rules.Has(legacy.HypotheticalIgnoresUsing) {
-				return false, b.unsupported(by.Location(), "ORDER BY ... USING is", "")
+				return false, b.unsupported(by.Location(), "ORDER BY ... USING is",
+					"Write ASC for USING <, and DESC for USING >.")
 			}
 		}
 		if args == keys {

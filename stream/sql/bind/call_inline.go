@@ -103,7 +103,8 @@ func (b *binder) inline(
 	at int, f *catalog.Function, args []scalar, c *exprContext,
 ) (scalar, error) {
 	if d := b.function; d != nil && b.catalog.SameFunction(d) == f {
-		return scalar{}, b.unsupported(at, "a function that calls itself is", "")
+		return scalar{}, b.unsupported(at, "a function that calls itself is",
+			"Use WITH RECURSIVE, or LANGUAGE plpgsql.")
 	}
 	if f.Interpreted() {
 		call, err := b.interpretedCall(at, f, args, noType, c)

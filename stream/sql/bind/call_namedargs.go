@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/fn"
@@ -81,6 +82,14 @@ var laterParameters = map[string][]namedParameter{
 
 var pathParameters = []namedParameter{{"target", ""}, {"path", ""}, {"vars", "{}"}, {"silent", "f"}}
 
+// builtinParameters looks a function up in namedParameters, or its counterpart without _tz.
+func (b *binder) builtinParameters(name string) []namedParameter {
+	if strings.HasPrefix(name, "jsonb_path_") && b.rules.Supports(feature.ExtendedArguments) {
+		name = strings.TrimSuffix(name, "_tz")
+	}
+	return namedParameters[name]
+}
+
 // parametersOf are the parameters of the first function that has as many as there are arguments,
 // and all names that these have.
 func parametersOf(list []*catalog.Function, args []ast.Node) ([]namedParameter, bool) {
@@ -116,7 +125,8 @@ func (b *binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 	if f.Args == nil || !slices.ContainsFunc(f.Args.Items, isNamed) {
 		return f.Args, nil
 	}
-	params, ok := namedParameters[strings.ToLower(name)]
+	params := b.builtinParameters(strings.ToLower(name))
+	ok := params != nil
 	if user := b.namesUserParameters(f); user || !ok && !b.rules.Has(legacy.NamedArgumentsRejected) {
 		if params, ok = laterParameters[strings.ToLower(name)]; user || !ok {
 			in, schema := b.catalog, ""
@@ -127,7 +137,8 @@ func (b *binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 		}
 	}
 	if !ok {
-		return nil, b.unsupported(f.Location(), "named arguments of "+name+" are", "")
+		return nil, b.unsupported(f.Location(), "named arguments of "+name+" are",
+			"Pass the arguments by position.")
 	}
 	given := make([]ast.Node, len(params))
 	last := 0
@@ -174,7 +185,7 @@ func (b *binder) namesUserParameters(f *ast.FuncCall) bool {
 	name := calledName(f)
 	return !b.rules.Has(legacy.OverloadsResolvedByKind) &&
 		slices.ContainsFunc(Items(f.Args), isNamed) &&
-		(inUserSchema(f.Funcname) || namedParameters[name] == nil && laterParameters[name] == nil)
+		(inUserSchema(f.Funcname) || b.builtinParameters(name) == nil && laterParameters[name] == nil)
 }
 
 // namedOverload is like overload for the arguments that positional has arranged. It considers only

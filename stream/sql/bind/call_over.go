@@ -99,7 +99,8 @@ func (b *binder) overAggregate(
 	at := f.Location()
 	switch {
 	case f.AggWithinGroup || library.AggregateNamed(call.name).WithinGroup:
-		return b.unsupported(at, "OVER for ordered-set aggregate "+call.name+" is", "")
+		return b.unsupported(at, "OVER for ordered-set aggregate "+call.name+" is",
+			"Compute it with GROUP BY in a subquery, and join that.")
 	case f.AggDistinct || call.name == library.ApproxCount:
 		return b.errorf(at, stateUnsupported, "DISTINCT is not implemented for window functions")
 	case HasItems(f.AggOrder):

@@ -207,7 +207,8 @@ func (b *binder) rangeOffset(key value.Type, s scalar) (value.Kind, error) {
 		want = value.Interval
 	default:
 		return want, b.unsupported(s.at,
-			"RANGE with offset PRECEDING/FOLLOWING for column type "+key.String()+" is", "")
+			"RANGE with offset PRECEDING/FOLLOWING for column type "+key.String()+" is",
+			"Order by a number or a time, or use ROWS or GROUPS.")
 	}
 	if !s.untyped() && !library.ImplicitlyCastable(s.typ(), value.Of(want)) {
 		e := b.errorf(s.at, stateUnsupported, "RANGE with offset PRECEDING/FOLLOWING is not "+

@@ -67,7 +67,7 @@ func (b *binder) noFunction(f *ast.FuncCall, args []scalar) error {
 		strings.Join(types, ", "))
 	e.Hint = "No function matches the given name and argument types. " +
 		"You might need to add explicit type casts."
-	return e
+	return b.withAlternative(e, LastPart(f.Funcname), args)
 }
 
 // calledSchema returns the catalog in which a qualified call looks for its function.

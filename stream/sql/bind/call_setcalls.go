@@ -55,7 +55,7 @@ func (b *binder) collectSet(f *ast.FuncCall, c *exprContext) (*setCall, error) {
 	if err := b.countFrom(1, f.Location()); err != nil {
 		return nil, err
 	}
-	args, err := b.exprs(f.Args, c)
+	args, err := b.setArguments(f, c)
 	if err != nil {
 		return nil, err
 	}
@@ -195,6 +195,7 @@ func (b *binder) resolveSet(
 		}
 		call.Args = append(call.Args, e)
 	}
+	call.Fn = b.extendSet(call.Fn, call.Args)
 	return b.localizeSet(call), cols, nil
 }
 
@@ -207,7 +208,7 @@ func (b *binder) checkPlainCall(f *ast.FuncCall) error {
 		return b.errorf(f.Location(), stateWrongObject, "%s is not an aggregate function", name)
 	}
 	if f.FuncVariadic {
-		return b.unsupported(f.Location(), "VARIADIC is", "")
+		return b.unsupported(f.Location(), "VARIADIC is", "Pass the elements as separate arguments.")
 	}
 	return nil
 }

@@ -9,7 +9,8 @@ import (
 // appendSortKey appends to s a key on column col, with the direction and NULL ordering of by.
 func (b *binder) appendSortKey(s *plan.Sort, by *ast.SortBy, col int) error {
 	if by.SortbyDir == ast.SORTBY_USING {
-		return b.unsupported(by.Location(), "ORDER BY ... USING is", "")
+		return b.unsupported(by.Location(), "ORDER BY ... USING is",
+			"Write ASC for USING <, and DESC for USING >.")
 	}
 	desc := by.SortbyDir == ast.SORTBY_DESC
 	k := plan.SortKey{Col: col, Desc: desc, NullsFirst: desc}

@@ -127,9 +127,10 @@ func (b *binder) userAggregateContext(
 		return nil, b.unsupported(at, "ORDER BY in a user-defined aggregate is",
 			"Pass the sort key as an argument, and write ORDER BY in the body of "+name+".")
 	case f.FuncVariadic:
-		return nil, b.unsupported(at, "VARIADIC is", "")
+		return nil, b.unsupported(at, "VARIADIC is", "Pass the elements as separate arguments.")
 	case c.match != nil:
-		return nil, b.unsupported(at, "a user-defined aggregate in MATCH_RECOGNIZE is", "")
+		return nil, b.unsupported(at, "a user-defined aggregate in MATCH_RECOGNIZE is",
+			"Use built-in aggregates in MEASURES, and combine their results outside.")
 	case f.Over == nil:
 		return &exprContext{
 			scope: c.scope, clause: "an aggregate", inAggregate: true, seen: c.seen,

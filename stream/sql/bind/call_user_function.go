@@ -21,6 +21,10 @@ import (
 // functions cannot share it, because the kind of a call is chosen before its arguments are bound.
 func (b *binder) isBuiltin(name string) bool {
 	call := ast.NewFuncCall(ast.NewNodeList(ast.NewString(name)), nil, 0)
+	if strings.HasPrefix(name, "jsonb_path_") && b.builtinParameters(name) == nil &&
+		strings.HasSuffix(name, "_tz") {
+		return false // the version lacks it
+	}
 	return library.Has(name) || b.isSet(call) || windows.ByName(name) != nil ||
 		b.isAggregate(name) && !aggregatesRanges(name) ||
 		calledName(call) != name || b.jsonName(call) != "" ||

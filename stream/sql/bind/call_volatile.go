@@ -35,7 +35,8 @@ func (b *binder) volatileCall(
 		return s, true, b.unsupported(at, name+"() in a materialized view is",
 			"Every validator must get the same value.")
 	case c.noTime:
-		return s, true, b.unsupported(at, name+"() in "+c.clause+" is", "")
+		return s, true, b.unsupported(at, name+"() in "+c.clause+" is",
+			"Store its result in a column, and use that column.")
 	}
 	b.hasVolatile = true
 	b.info.Recalls = b.info.Recalls || name == "currval" || name == "lastval"

@@ -131,7 +131,8 @@ func (b *binder) constraintName(
 // the same statement has declared.
 func (b *binder) unique(r *catalog.Relation, c constraintDecl, first int) error {
 	if HasItems(c.Including) || c.Indexname != "" {
-		return b.unsupported(c.Location(), "INCLUDE and USING INDEX are", "")
+		return b.unsupported(c.Location(), "INCLUDE and USING INDEX are",
+			"Write UNIQUE (columns). Its index includes all columns.")
 	}
 	columns, err := b.constraintColumns(r, c, c.Keys)
 	if err != nil {
@@ -174,7 +175,7 @@ func (b *binder) reference(r *catalog.Relation, c constraintDecl) error {
 		return err
 	}
 	if c.FkMatchtype == ast.FKCONSTR_MATCH_PARTIAL {
-		return b.unsupported(c.Location(), "MATCH PARTIAL is", "")
+		return b.unsupported(c.Location(), "MATCH PARTIAL is", "Use MATCH SIMPLE or MATCH FULL.")
 	}
 	if err := b.checkNotValid(c.Constraint); err != nil {
 		return err

@@ -27,14 +27,16 @@ func (b *binder) newDefinition(
 		if _, _, err := b.resolveNewName(n); err != nil {
 			return nil, false, err
 		}
-		return nil, false, b.unsupported(n.Location(), "temporary and unlogged relations are", "")
+		return nil, false, b.unsupported(n.Location(), "temporary and unlogged relations are",
+			"Create an ordinary table, and drop it when you no longer need it.")
 	}
 	schema, name, err := b.resolveNewName(n) // UNLOGGED is ignored: every table is durable
 	if err != nil {
 		return nil, false, err
 	}
 	if schema == catalog.Temporary && kind != catalog.Table && kind != catalog.PlainView {
-		return nil, false, b.unsupported(n.Location(), "temporary streams and materialized views are", "")
+		return nil, false, b.unsupported(n.Location(), "temporary streams and materialized views are",
+			"Use a temporary table or a temporary view.")
 	}
 	r = &catalog.Relation{
 		Schema: schema, Name: name, Kind: kind, Owner: b.opts.Role, Version: 1, SQL: b.raw.Canonical,
@@ -83,14 +85,15 @@ func (b *binder) checkDefinition(r *catalog.Relation, at int) error {
 func (b *binder) tableOptions(s *ast.CreateStmt, r *catalog.Relation) error {
 	at := s.Relation.Location()
 	switch {
-	case HasItems(s.InhRelations):
-		return b.unsupported(at, "INHERITS is", "")
+	case HasItems(s.InhRelations) && s.PartBound == nil:
+		return b.unsupported(at, "INHERITS is",
+			"Copy the columns with LIKE parent, and combine the tables in a view with UNION ALL.")
 	case s.PartSpec != nil || s.PartBound != nil:
-		return b.unsupported(at, "partitioning is", "")
+		return b.unsupported(at, "partitioning is", hintPartitions)
 	case s.OfTypename != nil:
-		return b.unsupported(at, "typed tables are", "")
+		return b.unsupported(at, "typed tables are", "List the columns.")
 	case s.TableSpaceName != "" || s.AccessMethod != "":
-		return b.unsupported(at, "TABLESPACE and USING are", "")
+		return b.unsupported(at, "TABLESPACE and USING are", hintStorage)
 	}
 	for _, n := range Items(s.Options) {
 		d, ok := n.(*ast.DefElem)
@@ -214,7 +217,8 @@ func (b *binder) shape(s *ast.CreateStmt, r *catalog.Relation) (*tableShape, err
 				return nil, err
 			}
 		default:
-			return nil, b.unsupported(n.Location(), "this kind of element in a column list is", "")
+			return nil, b.unsupported(n.Location(), "this kind of element in a column list is",
+				"List columns, constraints and LIKE.")
 		}
 	}
 	for _, c := range append(constraints, s.Constraints...) {
@@ -259,7 +263,7 @@ func (b *binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	}
 	if !b.rules.Supports(feature.Collations) && n.Collclause != nil &&
 		LastPart(n.Collclause.Collname) != "C" {
-		return b.unsupported(at, `collations other than "C" are`, "")
+		return b.unsupported(at, `collations other than "C" are`, hintUpgrade)
 	}
 	b.Pay(2*columnTicks + len(r.Columns)/4)
 	for _, c := range r.Columns {
@@ -361,14 +365,16 @@ func (b *binder) constraint(
 		}
 		return b.unsupported(at, "UNIQUE is", hint)
 	case ast.CONSTR_FOREIGN:
-		return b.unsupported(at, "FOREIGN KEY is", "")
+		return b.unsupported(at, "FOREIGN KEY is",
+			"Use a table, or find the rows without a parent in a view.")
 	case ast.CONSTR_IDENTITY, ast.CONSTR_GENERATED:
 		return b.unsupported(at, "GENERATED columns are", "Compute the value in a view.")
 	default:
 		if b.isExclusion(c) {
 			return b.unsupported(at, "EXCLUDE on a stream is", "Use a table.")
 		}
-		return b.unsupported(at, "this kind of constraint is", "")
+		return b.unsupported(at, "this kind of constraint is",
+			"Use CHECK, NOT NULL, UNIQUE, PRIMARY KEY or FOREIGN KEY, or check the rule in a trigger.")
 	}
 	return nil
 }
@@ -442,7 +448,8 @@ func (b *binder) bindExprs(r *catalog.Relation, sh *tableShape) error {
 			return err
 		}
 		if b.hasVolatile && r.Kind == catalog.Stream {
-			return b.unsupported(d.expr.Location(), "random values and sequences in a stream are", "")
+			return b.unsupported(d.expr.Location(), "random values and sequences in a stream are",
+				"Let the producer supply the value. The column weir_offset numbers the rows.")
 		}
 	}
 	b.usesNow, b.hasVolatile = false, false // defaults are evaluated by INSERT

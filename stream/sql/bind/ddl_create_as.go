@@ -25,9 +25,11 @@ func (b *binder) createTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	q, ok := s.Query.(*ast.SelectStmt)
 	switch {
 	case !ok:
-		return nil, b.unsupported(at, "CREATE TABLE AS with a statement other than a query is", "")
+		return nil, b.unsupported(at, "CREATE TABLE AS with a statement other than a query is",
+			"Write the query itself after AS.")
 	case HasItems(s.Into.Options) || s.Into.TableSpaceName != "" || s.Into.AccessMethod != "":
-		return nil, b.unsupported(at, "an option of CREATE TABLE AS is", "")
+		return nil, b.unsupported(at, "an option of CREATE TABLE AS is",
+			"Use CREATE TABLE with the option, and then INSERT ... SELECT.")
 	}
 	r, exists, err := b.newDefinition(rel, catalog.Table, s.IfNotExists)
 	if err != nil || exists {

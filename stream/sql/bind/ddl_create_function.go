@@ -136,7 +136,8 @@ func (b *binder) functionSchema(parts []string) (uint32, error) {
 	switch {
 	case len(parts) > 2,
 		!b.rules.Supports(feature.Schemas) && len(parts) == 2 && parts[0] != catalog.PublicName:
-		return 0, b.unsupported(at, "names with a schema are", "")
+		return 0, b.unsupported(at, "names with a schema are",
+			"Leave out the database, and before protocol version 2 the schema.")
 	case !b.rules.Supports(feature.Schemas):
 		return catalog.Public, nil
 	case len(parts) == 2:
@@ -195,7 +196,7 @@ func (b *binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 			}
 			if table || !b.rules.Supports(feature.FunctionKinds) || !marksAggregate(d) {
 				what := strings.ToUpper(d.Defname) + " of a function is"
-				return "", nil, b.unsupported(at, what, "")
+				return "", nil, b.unsupported(at, what, "Leave out the clause, or use LANGUAGE plpgsql.")
 			}
 			aggregate = true
 		}
@@ -324,7 +325,8 @@ func (b *binder) selectBody(f *catalog.Function, text string) (ast.Node, *parse.
 	}
 	if len(raws) != 1 || !b.rules.Has(legacy.UnusedClausesIgnored) &&
 		(raws[0].Clauses.AsOf != nil || raws[0].Clauses.EmitOnClose) {
-		return nil, nil, b.unsupported(b.raw.Offset, "a function body other than a single SELECT is", "")
+		return nil, nil, b.unsupported(b.raw.Offset, "a function body other than a single SELECT is",
+			"Write one SELECT without AS OF HEIGHT and EMIT, or use LANGUAGE plpgsql.")
 	}
 	q, ok := raws[0].Tree.(*ast.SelectStmt)
 	if !ok || HasItems(q.FromClause) || HasItems(q.ValuesLists) || q.WithClause != nil ||

@@ -46,7 +46,8 @@ func (b *binder) createIndex(s *ast.IndexStmt) (statement.Statement, error) {
 	}
 	for _, n := range Items(s.IndexIncludingParams) { // every index includes all columns anyway
 		if e, ok := n.(*ast.IndexElem); ok && e.Name == "" {
-			return nil, b.unsupported(n.Location(), "an expression in INCLUDE is", "")
+			return nil, b.unsupported(n.Location(), "an expression in INCLUDE is",
+				"Leave it out: every index includes all columns.")
 		}
 		if _, err := b.indexColumn(r, n); err != nil {
 			return nil, err
@@ -130,15 +131,16 @@ func (b *binder) checkIndexKind(s *ast.IndexStmt) error {
 		return b.unsupported(at, "a unique index is", "The primary key of a table is unique.")
 	case s.AccessMethod != "" && s.AccessMethod != "btree":
 		return b.unsupported(at, "access method "+strconv.Quote(s.AccessMethod)+" is",
-			"Every index is a btree.")
+			"Every index is a btree, also of an expression. To search arrays, jsonb or words, index a "+
+				"materialized view of their elements.")
 	case !parse.IsNil(s.WhereClause) && !b.rules.Supports(feature.IndexClauses):
 		return b.unsupported(at, "a partial index is", "Index a materialized view of those rows.")
 	case HasItems(s.IndexIncludingParams) && !b.rules.Supports(feature.IndexClauses):
 		return b.unsupported(at, "INCLUDE is", "Every index already includes all columns.")
 	case HasItems(s.Options):
-		return b.unsupported(at, "an option of an index is", "")
+		return b.unsupported(at, "an option of an index is", hintStorage)
 	case s.TableSpace != "":
-		return b.unsupported(at, "TABLESPACE is", "")
+		return b.unsupported(at, "TABLESPACE is", hintStorage)
 	}
 	return nil
 }
@@ -162,7 +164,8 @@ func (b *binder) indexColumn(r *catalog.Relation, n ast.Node) (c catalog.IndexCo
 		return c, b.unsupported(at, "COLLATE is", "Text sorts by its bytes.")
 	case HasItems(e.Opclass) &&
 		!(b.rules.Supports(feature.IndexClauses) && bytewise(LastPart(e.Opclass))):
-		return c, b.unsupported(at, "an operator class is", "")
+		return c, b.unsupported(at, "an operator class is",
+			"Leave it out: an index is ordered as its type is.")
 	}
 	c.Column = -1
 	for i, col := range r.Columns {

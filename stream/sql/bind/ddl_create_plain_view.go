@@ -20,7 +20,7 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	at := s.View.Location()
 	q, ok := s.Query.(*ast.SelectStmt)
 	if !ok {
-		return nil, b.unsupported(at, "this query of a view is", "")
+		return nil, b.unsupported(at, "this query of a view is", "Write a SELECT after AS.")
 	}
 	if s.WithCheckOption != ast.NO_CHECK_OPTION && !b.rules.Supports(feature.UpdatableViews) {
 		return nil, b.unsupported(at, "WITH CHECK OPTION is", "Views cannot be written to.")
@@ -64,7 +64,8 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	r.Uses = append(plan.Inputs(n), b.info.Views...) // the relations and enums that it depends on
 	if r.Schema != catalog.Temporary && slices.ContainsFunc(r.Uses, catalog.IsTemporary) {
 		if r.Schema, r.ID = catalog.Temporary, 0; s.Replace {
-			return nil, b.unsupported(at, "replacing a view by one over temporary relations is", "")
+			return nil, b.unsupported(at, "replacing a view by one over temporary relations is",
+				"Create a temporary view.")
 		}
 		b.notice("00000", "view \""+r.Name+"\" will be a temporary view", "")
 	}

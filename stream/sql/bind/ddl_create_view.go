@@ -185,9 +185,10 @@ func (b *binder) materializedViewOptions(r *catalog.Relation, into *ast.IntoClau
 	}
 	switch {
 	case into.SkipData:
-		return b.unsupported(into.Rel.Location(), "WITH NO DATA is", "")
+		return b.unsupported(into.Rel.Location(), "WITH NO DATA is",
+			"Leave it out: the view is filled in the background.")
 	case into.AccessMethod != "" || into.TableSpaceName != "":
-		return b.unsupported(into.Rel.Location(), "TABLESPACE and USING are", "")
+		return b.unsupported(into.Rel.Location(), "TABLESPACE and USING are", hintStorage)
 	}
 	return nil
 }

@@ -17,7 +17,8 @@ func (b *binder) defaultExpr(n ast.Node, c catalog.Column, noTime bool) ([]byte,
 	s, err := b.bindExpr(n, &exprContext{scope: &scope{}, clause: "DEFAULT", noTime: noTime})
 	if err != nil {
 		if e := b.asError(err); e.SQLState == stateNoColumn {
-			return nil, b.unsupported(n.Location(), "a column reference in DEFAULT is", "")
+			return nil, b.unsupported(n.Location(), "a column reference in DEFAULT is",
+				"Use GENERATED ALWAYS AS (...) STORED, or a BEFORE INSERT trigger.")
 		}
 		return nil, err
 	}

@@ -46,7 +46,7 @@ func (b *binder) dropRelations(s *ast.DropStmt) (statement.Statement, error) {
 	case s.RemoveType == ast.OBJECT_SEQUENCE:
 		st.Kind = catalog.Numbers
 	default:
-		return nil, b.unsupported(b.raw.Offset, "this kind of DROP is", "")
+		return nil, b.unknownStatement()
 	}
 	drop := map[uint32]*catalog.Relation{}
 	for _, n := range Items(s.Objects) {

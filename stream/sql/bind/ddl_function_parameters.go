@@ -33,7 +33,7 @@ func (b *binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 			return b.unsupported(at, "this mode of a parameter is",
 				"Use IN parameters, and RETURNS TABLE (...) for several results.")
 		default:
-			return b.unsupported(at, "parameters other than IN without a default are", "")
+			return b.unsupported(at, "parameters other than IN without a default are", hintUpgrade)
 		}
 		t, err := resolve(p.ArgType)
 		if err != nil {
@@ -60,7 +60,7 @@ func (b *binder) functionSignature(s *ast.CreateFunctionStmt, f *catalog.Functio
 	case s.ReturnType == nil:
 		return b.errorf(at, "42P13", "function result type must be specified")
 	case set && !b.rules.Supports(feature.FunctionKinds):
-		return b.unsupported(at, "a function that returns rows is", "")
+		return b.unsupported(at, "a function that returns rows is", hintUpgrade)
 	case set:
 		return b.resultColumns(f, s.ReturnType, columns)
 	}
@@ -124,7 +124,8 @@ func (b *binder) parameterDefault(f *catalog.Function, n ast.Node) ([]byte, erro
 		return nil, err
 	}
 	if expr.Draws(e) {
-		return nil, b.unsupported(s.at, "a volatile default of a parameter is", "")
+		return nil, b.unsupported(s.at, "a volatile default of a parameter is",
+			"Pass the value in each call.")
 	}
 	b.info.Bindings = append(b.info.Bindings, sub.info.Bindings...)
 	b.info.SettingUses = append(b.info.SettingUses, sub.info.SettingUses...)

@@ -25,7 +25,8 @@ func (b *binder) indexExpression(r *catalog.Relation, n ast.Node) (catalog.Index
 	col, plain := e.(expr.Column)
 	switch {
 	case slices.ContainsFunc(expr.Columns(e), func(i int) bool { return r.Columns[i].Hidden }):
-		err = b.unsupported(at, "an index on a system column is", "")
+		err = b.unsupported(at, "an index on a system column is",
+			"Store the value in a column of your own, and index that.")
 	case plain && col.T == r.Columns[col.Index].Type:
 		return catalog.IndexColumn{Column: col.Index}, nil
 	case r.Kind != catalog.Table:

@@ -20,7 +20,7 @@ import (
 // INCLUDING selects.
 func (b *binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableShape) error {
 	if !b.rules.Supports(feature.TableLike) {
-		return b.unsupported(n.Location(), "LIKE in a column list is", "")
+		return b.unsupported(n.Location(), "LIKE in a column list is", "List the columns.")
 	}
 	src, err := b.relation(n.Relation)
 	if err != nil {

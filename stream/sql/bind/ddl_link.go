@@ -24,7 +24,7 @@ func (b *binder) createServer(s *ast.CreateForeignServerStmt) (statement.Stateme
 
 func (b *binder) alterServer(s *ast.AlterForeignServerStmt) (statement.Statement, error) {
 	if s.HasVersion || s.Version != "" {
-		return nil, b.unsupported(b.raw.Offset, "the VERSION of a server is", "")
+		return nil, b.unsupported(b.raw.Offset, "the VERSION of a server is", "Leave it out.")
 	}
 	return b.serverOptions(s.Options,
 		&statement.Server{Action: statement.AlterServer, Names: []string{s.Servername}})

@@ -30,7 +30,8 @@ func (b *binder) defineModel(s *parse.CreateModel, query *ast.SelectStmt) (
 		return nil, err
 	}
 	if schema == catalog.Temporary {
-		return nil, b.unsupported(s.Name.At, "a temporary model is", "")
+		return nil, b.unsupported(s.Name.At, "a temporary model is",
+			"Create a permanent model, and drop it when you no longer need it.")
 	}
 	f := &catalog.Function{
 		Schema: schema, Name: s.Name.Name, Owner: b.opts.Role, SQL: b.raw.Canonical,

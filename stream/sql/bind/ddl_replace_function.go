@@ -37,7 +37,8 @@ func (b *binder) rebindCallers(st *statement.CreateFunction) error {
 	}
 	changed := b.withCallers([]uint32{old.ID})
 	if slices.ContainsFunc(changed, f.Options.Calls) {
-		return b.unsupported(b.raw.Offset, "a function that calls itself is", "")
+		return b.unsupported(b.raw.Offset, "a function that calls itself is",
+			"Use WITH RECURSIVE, or LANGUAGE plpgsql.")
 	}
 	if old.SameMeaning(&f) {
 		return nil

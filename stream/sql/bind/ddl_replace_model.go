@@ -17,7 +17,8 @@ func (b *binder) createModel(s *parse.CreateModel) (statement.Statement, error) 
 			query, _ = as.Query.(*ast.SelectStmt)
 		}
 		if query == nil {
-			return nil, b.unsupported(s.Name.At, "training on anything but the rows of a query is", "")
+			return nil, b.unsupported(s.Name.At, "training on anything but the rows of a query is",
+				"Write a SELECT after AS.")
 		}
 	}
 	st, err := b.defineModel(s, query)

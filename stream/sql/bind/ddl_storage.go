@@ -186,14 +186,14 @@ func (f *storageFilter) checkElement(n ast.Node) {
 			f.err = f.b.errorf(n.Location(), stateBadParameter, "invalid compression method %q",
 				n.Compression)
 		} else if HasItems(n.Fdwoptions) {
-			f.err = f.b.unsupported(n.Location(), "OPTIONS of a column are", "")
+			f.err = f.b.unsupported(n.Location(), "OPTIONS of a column are", "Leave them out.")
 		}
 		for _, c := range Items(n.Constraints) {
 			f.checkElement(c)
 		}
 	case *ast.Constraint:
 		if n.Indexspace != "" && n.Indexspace != defaultTablespace {
-			f.err = f.b.unsupported(n.Location(), "TABLESPACE is", "")
+			f.err = f.b.unsupported(n.Location(), "TABLESPACE is", hintStorage)
 		} else if n.Contype == ast.CONSTR_PRIMARY || n.Contype == ast.CONSTR_UNIQUE {
 			f.rejectAll(f.options(n.Options, indexParameter, false))
 		}

@@ -65,7 +65,7 @@ func (b *binder) resultColumns(
 		declared = append(declared, catalog.Argument{Name: c.Name, Type: withoutModifier(c.Type)})
 	}
 	if len(declared) == 0 {
-		return b.unsupported(at, "SETOF a relation without columns is", "")
+		return b.unsupported(at, "SETOF a relation without columns is", "Use RETURNS TABLE (...).")
 	}
 	f.SetColumns(declared)
 	return nil
@@ -103,11 +103,13 @@ func (b *binder) tableBody(f *catalog.Function, text string, tree ast.Node) erro
 		return b.bodyError(f, err)
 	}
 	if len(sub.locks) > 0 {
-		return b.unsupported(b.raw.Offset, "FOR UPDATE in a function is", "")
+		return b.unsupported(b.raw.Offset, "FOR UPDATE in a function is",
+			"Lock the rows in the calling query, or use LANGUAGE plpgsql.")
 	}
 	for _, o := range sub.info.Bindings {
 		if catalog.IsTemporary(o.ID) {
-			return b.unsupported(b.raw.Offset, "a function that reads a temporary relation is", "")
+			return b.unsupported(b.raw.Offset, "a function that reads a temporary relation is",
+				"Use a permanent table, or pass the rows as an array.")
 		}
 	}
 	f.Body = []byte(raw.Canonical)

@@ -30,7 +30,8 @@ func (b *binder) newType(list *ast.NodeList, kind string) (*catalog.Relation, er
 	}
 	switch in := b.catalog.Within(schema); {
 	case schema == catalog.Temporary:
-		return nil, b.unsupported(b.raw.Offset, "temporary types are", "")
+		return nil, b.unsupported(b.raw.Offset, "temporary types are",
+			"Create a permanent type, and drop it when you no longer need it.")
 	case in.TypeNamed(name) != nil || b.relationAsType(in, name) != nil:
 		return nil, b.errorf(b.raw.Offset, "42710", "type %q already exists", name)
 	}
@@ -58,7 +59,8 @@ func (b *binder) declaredColumn(
 	switch {
 	case err != nil:
 	case length > 0:
-		err = b.unsupported(t.Location(), "COLLATE on an attribute or domain with a length is", "")
+		err = b.unsupported(t.Location(), "COLLATE on an attribute or domain with a length is",
+			"Use text with the collation, and a CHECK on its length.")
 	case !isStorable(c.Type):
 		err = b.pseudoTypeError(name, t.Location())
 	}
@@ -208,7 +210,8 @@ func (b *binder) createDomain(s *ast.CreateDomainStmt) (statement.Statement, err
 		k, ok := n.(*ast.Constraint)
 		switch {
 		case !ok:
-			return nil, b.unsupported(n.Location(), "this clause of a domain is", "")
+			return nil, b.unsupported(n.Location(), "this clause of a domain is",
+				"A domain can have DEFAULT, NOT NULL, CHECK and COLLATE.")
 		case k.Contype == ast.CONSTR_DEFAULT && seen[k.Contype]:
 			return nil, b.errorf(k.Location(), stateSyntax, "multiple default expressions")
 		}
@@ -418,7 +421,8 @@ func (b *binder) followDomain(st *statement.Alter, validate, renames bool) error
 		case slices.Equal(catalog.AppendDefinition(nil, old), catalog.AppendDefinition(nil, &next)):
 			continue
 		case catalog.IsTemporary(id):
-			return b.unsupported(b.raw.Offset, "altering a domain that a temporary table uses is", "")
+			return b.unsupported(b.raw.Offset, "altering a domain that a temporary table uses is",
+				"Alter it in a session without such a table.")
 		case validate && old.Kind == catalog.Stream:
 			return b.unsupported(b.raw.Offset, "adding a constraint to a domain that "+b.dependent(old)+
 				" uses is", "Its existing rows cannot be validated. Add a CHECK constraint to the stream.")

@@ -7,6 +7,7 @@ import (
 
 	"weir/protocol/feature"
 	"weir/stream/catalog"
+	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
@@ -17,7 +18,7 @@ import (
 // viewSetting binds a view option that overrides a session setting, such as WITH (timezone = ...).
 func (b *binder) viewSetting(r *catalog.Relation, d *ast.DefElem) error {
 	text, _ := settingText(d.Arg)
-	if _, err := b.opts.Settings.Set(d.Defname, text); err != nil {
+	if err := parse.Set(&b.opts.Settings, d.Defname, text, b.rules); err != nil {
 		return b.positioned(d.Location(), err)
 	}
 	r.Options = r.Options.With(d.Defname, b.opts.Settings.Get(d.Defname))

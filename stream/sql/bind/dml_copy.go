@@ -51,7 +51,8 @@ func (b *binder) copyRows(s *ast.CopyStmt) (statement.Statement, error) {
 		q.SortClause = b.copyOrder(s.Relation)
 	}
 	if !ok {
-		return nil, b.unsupported(at, "COPY of a statement other than a query is", "")
+		return nil, b.unsupported(at, "COPY of a statement other than a query is",
+			"Run the statement itself, with RETURNING.")
 	}
 	st, err := b.selectStatement(q)
 	if err != nil {

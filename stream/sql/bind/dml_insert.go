@@ -147,7 +147,8 @@ func (b *binder) insertColumns(list *ast.NodeList, r *catalog.Relation) ([]int, 
 		}
 		part := HasItems(t.Indirection)
 		if part && !b.rules.Supports(feature.UserTypes) {
-			return nil, b.unsupported(n.Location(), "assigning to a part of a column is", "")
+			return nil, b.unsupported(n.Location(), "assigning to a part of a column is",
+				"Assign the whole value.")
 		}
 		i, err := b.targetColumn(r, t.Name, n.Location())
 		if err != nil {

@@ -15,7 +15,8 @@ func (b *binder) withPortion(bound statement.Statement, err error) (statement.St
 		return bound, err
 	}
 	if p.Period.Name != "system_time" {
-		return nil, b.unsupported(p.Period.At, "FOR PORTION OF a period other than SYSTEM_TIME is", "")
+		return nil, b.unsupported(p.Period.At, "FOR PORTION OF a period other than SYSTEM_TIME is",
+			"Split the rows with UPDATE and INSERT in one transaction.")
 	}
 	if statement.ThroughOf(bound) != nil {
 		return nil, b.unsupported(p.At, "FOR PORTION OF through a view is", "Name the table.")
@@ -36,7 +37,8 @@ func (b *binder) withPortion(bound statement.Statement, err error) (statement.St
 	}
 	if !simple || b.hasVolatile {
 		return nil, b.unsupported(p.At, "FOR PORTION OF with a join, a subquery, RETURNING, a volatile "+
-			"function or row-level security is", "")
+			"function or row-level security is",
+			"Find the rows in a query first, and name them by their keys.")
 	}
 	if st.From, _, err = b.systemTimeBound(p.From); err != nil {
 		return nil, err
@@ -57,9 +59,10 @@ func (b *binder) checkCorrectable(r *catalog.Relation, assigned []int, at int) e
 	case !r.Versioned:
 		return b.errorf(at, stateWrongObject, "%q is not a table with history", r.Name)
 	case catalog.IsTemporary(r.ID):
-		return b.unsupported(at, "FOR PORTION OF on a temporary table is", "")
+		return b.unsupported(at, "FOR PORTION OF on a temporary table is", "Use a permanent table.")
 	case !r.PerTransaction(): // a correction would overwrite the version of the same time
-		return b.unsupported(at, "correcting a history from before protocol version 3 is", "")
+		return b.unsupported(at, "correcting a history from before protocol version 3 is",
+			"Record the correction as a new version, with UPDATE.")
 	case slices.ContainsFunc(assigned, inKey):
 		return b.unsupported(at, "changing the primary key with FOR PORTION OF is",
 			"The versions of a row are identified by its key.")

@@ -15,7 +15,8 @@ import (
 func (b *binder) modifyingCTE(c *ast.CommonTableExpr, s *withQuery) error {
 	switch {
 	case !b.rules.Supports(feature.WritesInWith):
-		return b.unsupported(c.Location(), "statements that change data in WITH are", "")
+		return b.unsupported(c.Location(), "statements that change data in WITH are",
+			"Run them one after another in a transaction.")
 	case b.topWith == nil || !slices.Contains(b.topWith.Ctes.Items, ast.Node(c)):
 		return b.errorf(c.Location(), stateUnsupported,
 			"WITH clause containing a data-modifying statement must be at the top level")
@@ -77,5 +78,6 @@ func (b *binder) modifyingStatement(c *ast.CommonTableExpr) (statement.Statement
 	case *ast.DeleteStmt:
 		return b.deleteRow(s)
 	}
-	return nil, b.unsupported(c.Location(), "this statement in WITH is", "")
+	return nil, b.unsupported(c.Location(), "MERGE in WITH is",
+		"Use SELECT, INSERT, UPDATE or DELETE.")
 }

@@ -139,7 +139,7 @@ func (b *binder) dispatch(n ast.Node, c *exprContext) (scalar, error) {
 		return scalar{}, b.errorf(e.Location(), stateSyntax,
 			"DEFAULT is not allowed in this context")
 	default:
-		return scalar{}, b.unsupported(n.Location(), "this kind of expression is", "")
+		return scalar{}, b.unsupportedNode(n)
 	}
 }
 

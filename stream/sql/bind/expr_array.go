@@ -228,6 +228,7 @@ func (b *binder) quantifiedArray(e *ast.A_Expr, c *exprContext) (scalar, error) 
 	}
 	fn = b.variant(fn, l.typ(), r.typ())
 	call := &expr.Call{Fn: fn, Args: []expr.Expr{x, list}, T: boolType}
+	b.extend(call)
 	return scalar{expr: call, at: e.Location()}, nil
 }
 

@@ -98,7 +98,8 @@ func (b *binder) settingCall(f *ast.FuncCall, c *exprContext) (*expr.Call, error
 		var constant bool
 		if given[i], constant = b.constantOf(e); !constant || given[i].IsNull() {
 			return nil, b.unsupported(args[i].at,
-				"current_setting with a variable or NULL argument in a write or a definition is", "")
+				"current_setting with a variable or NULL argument in a write or a definition is",
+				"Write the name as a constant.")
 		}
 	}
 	name := strings.ToLower(given[0].S)

@@ -44,7 +44,8 @@ func (b *binder) operator(e *ast.A_Expr, c *exprContext) (scalar, error) {
 	case ast.AEXPR_OP_ANY, ast.AEXPR_OP_ALL:
 		return b.quantifiedArray(e, c)
 	default:
-		return scalar{}, b.unsupported(e.Location(), "this operator is", "")
+		return scalar{}, b.unsupported(e.Location(), "this operator is",
+			"Write it as a call of a function.")
 	}
 }
 
@@ -121,14 +122,23 @@ func (b *binder) binary(e *ast.A_Expr, name string, c *exprContext) (scalar, err
 	if err != nil {
 		return scalar{}, err
 	}
-	return b.apply(e.Location(), name, l, r)
+	s, err := b.apply(e.Location(), name, l, r)
+	if err != nil && !l.typ().IsJSON() && l.typ().Kind != value.JSONB {
+		err = b.withAlternative(err, name, nil)
+	}
+	return s, err
 }
 
 func (b *binder) operands(e *ast.A_Expr, c *exprContext) (l, r scalar, err error) {
 	if l, err = b.bindExpr(e.Lexpr, c); err != nil {
 		return l, r, err
 	}
-	r, err = b.bindExpr(e.Rexpr, c)
+	right := e.Rexpr
+	if _, cast := right.(*ast.TypeCast); cast &&
+		(LastPart(e.Name) == "@?" || LastPart(e.Name) == "@@") {
+		right = b.asPathText(right)
+	}
+	r, err = b.bindExpr(right, c)
 	return l, r, err
 }
 

@@ -47,5 +47,5 @@ func (b *binder) needsLiteral(s scalar) error {
 	if !b.opts.Placeholders {
 		return nil
 	}
-	return b.unsupported(s.at, "a placeholder in this position is", "")
+	return b.unsupported(s.at, "a placeholder in this position is", "Write a constant.")
 }

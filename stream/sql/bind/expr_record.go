@@ -74,7 +74,7 @@ func (b *binder) expandStar(n ast.Node, c *exprContext) (
 }
 
 func (b *binder) noExpansion(at int) error {
-	return b.unsupported(at, `row expansion via "*" here is`, "")
+	return b.unsupported(at, `row expansion via "*" here is`, "List the fields.")
 }
 
 // starOf expands (r).* to the fields of the record.

@@ -51,7 +51,8 @@ func (b *binder) withRole(e expr.Expr, name, clause string, at int) (expr.Expr, 
 			return e
 		}), nil
 	case b.opts.Role == "" && user:
-		return nil, b.unsupported(at, name+" without a role is", "")
+		return nil, b.unsupported(at, name+" without a role is",
+			"Run the statement in a session, or write the name of the role.")
 	}
 	b.usesRole = true
 	return expr.WithRole(b.withCaller(e), b.opts.Role), nil

@@ -78,7 +78,8 @@ func (b *binder) rowOperator(e *ast.A_Expr, c *exprContext) (scalar, error) {
 	case ast.AEXPR_NOT_DISTINCT:
 		return b.rowPairwise("is_not_distinct", allOf, l, r, e.Location())
 	}
-	return scalar{}, b.unsupported(e.Location(), "this operator between rows is", "")
+	return scalar{}, b.unsupported(e.Location(), "this operator between rows is",
+		"Compare the fields one by one.")
 }
 
 // rowPair binds the fields of two row constructors.
@@ -103,7 +104,8 @@ func (b *binder) sameWidth(x, y []scalar, at int) error {
 	case len(x) != len(y):
 		return b.errorf(at, stateSyntax, "unequal number of entries in row expressions")
 	case len(x) == 0:
-		return b.unsupported(at, "comparison of rows of zero length is", "")
+		return b.unsupported(at, "comparison of rows of zero length is",
+			"Give the rows at least one field.")
 	}
 	return nil
 }

@@ -58,23 +58,19 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 	if err := b.checkArrayLiteral(text, t); err != nil {
 		return value.Datum{}, err
 	}
-	parse := value.Settings.Parse
-	if b.rules.WideNumerics() {
-		parse = value.Settings.ParseLossless
-	}
 	if x := b.expansion; x != nil && x.literals != nil {
-		d, err := parse(*x.literals, text, t)
+		d, err := b.parseUnder(*x.literals, text, t)
 		if err != nil {
 			return d, err
 		}
 		return d, nil
 	}
-	d, err := parse(b.opts.Settings, text, t)
+	d, err := b.parseUnder(b.opts.Settings, text, t)
 	if err != nil {
 		return d, err
 	}
 	if b.opts.Settings.Only(t.InputAspects()) != (value.Settings{}) {
-		if plain, err := parse(value.Settings{}, text, t); err != nil || plain != d {
+		if plain, err := b.parseUnder(value.Settings{}, text, t); err != nil || plain != d {
 			b.info.SettingUses = append(b.info.SettingUses,
 				statement.SettingUse{At: at, Literal: text, Value: value.Format(d)})
 		}
@@ -84,6 +80,9 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 
 // readsLocally reports whether literals of type t must be parsed by localLiteral.
 func (b *binder) readsLocally(t value.Type) bool {
+	if t.Kind == value.Time {
+		return b.rules.Supports(feature.ExtendedArguments)
+	}
 	return t.InputAspects() != 0 && (b.rules.Supports(feature.SessionZones) || b.tracing())
 }
 
@@ -106,6 +105,14 @@ func (b *binder) localize(call *expr.Call, args ...scalar) expr.Expr {
 		types[i] = a.Type()
 	}
 	d := library.DependenceOf(call.Fn, types, call.T)
+	if id, ok := library.ExtendedCast(call.Fn, call.T); ok &&
+		b.rules.Supports(feature.ExtendedArguments) {
+		var settings expr.Expr = expr.Const{D: value.NewText(""), T: textType}
+		if d.Aspects != 0 {
+			settings, _ = b.settingsArg(d.Aspects, call, args)
+		}
+		return &expr.Call{Fn: id, Args: append(slices.Clip(call.Args), settings), T: call.T}
+	}
 	if d == (library.Dependence{}) || b.ignoresSettings(call) {
 		return call
 	}
@@ -168,7 +175,8 @@ func (b *binder) localizeSet(call plan.SetCall) plan.SetCall {
 	if !library.HasLocalSet(call.Fn) {
 		return call
 	}
-	if step, ok := call.Args[2].(expr.Const); ok && step.D.V.Months == 0 && step.D.V.Days == 0 {
+	if step, ok := call.Args[len(call.Args)-1].(expr.Const); ok &&
+		strings.HasPrefix(string(call.Fn), "generate_series") && step.D.V.Months|step.D.V.Days == 0 {
 		return call
 	}
 	if settings, ok := b.settingsArg(value.ZoneOffset, nil, nil); ok {

@@ -78,7 +78,7 @@ func (b *binder) fromNode(f *fromList, n ast.Node, left *scope) (*scope, error) 
 	case *ast.JoinExpr:
 		return b.fromJoin(f, n, left)
 	default:
-		return nil, b.unsupported(n.Location(), "this kind of FROM item is", "")
+		return nil, b.unsupportedNode(n)
 	}
 }
 
@@ -286,7 +286,8 @@ func (b *binder) fromSubquery(
 ) (*scope, error) {
 	q, ok := n.Subquery.(*ast.SelectStmt)
 	if !ok {
-		return nil, b.unsupported(n.Location(), "this kind of FROM item is", "")
+		return nil, b.unsupported(n.Location(), "this kind of FROM item is",
+			"Write a SELECT in the parentheses.")
 	}
 	if err := b.countFrom(1, n.Location()); err != nil {
 		return nil, err

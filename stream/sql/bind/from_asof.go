@@ -32,7 +32,8 @@ func (b *binder) asofJoin(
 	f *fromList, j *ast.JoinExpr, clause *parse.JoinClause, left *scope,
 ) (*scope, error) {
 	if j.Jointype != ast.JOIN_INNER && j.Jointype != ast.JOIN_LEFT {
-		return nil, b.unsupported(clause.At, "an as-of join other than INNER and LEFT is", "")
+		return nil, b.unsupported(clause.At, "an as-of join other than INNER and LEFT is",
+			"Exchange the sides, and use a LEFT join.")
 	}
 	table, err := b.versionedSide(clause, j.Rarg)
 	if err != nil {
@@ -58,7 +59,8 @@ func (b *binder) asofJoin(
 		return nil, err
 	}
 	if len(b.outerColumns(f.space, r.node)) > 0 {
-		return nil, b.unsupported(clause.At, "LATERAL in an as-of join is", "")
+		return nil, b.unsupported(clause.At, "LATERAL in an as-of join is",
+			"Move the reference to the left side into ON.")
 	}
 	m := &asofMatch{b: b, clause: clause}
 	m.lp, m.rp = l.positions(f.space.width), r.positions(f.space.width)

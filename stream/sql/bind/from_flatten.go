@@ -42,7 +42,7 @@ func (b *binder) fromSet(
 	node := &plan.Flatten{Input: oneRow(), Ordinality: n.Ordinality}
 	table := LastPart(calls[0].Funcname)
 	for _, call := range calls {
-		args, err := b.exprs(call.Args, c)
+		args, err := b.setArguments(call, c)
 		if err != nil {
 			return nil, err
 		}
@@ -70,15 +70,18 @@ func (b *binder) setCallsOf(n *ast.RangeFunction) ([]*ast.FuncCall, error) {
 	for _, item := range Items(n.Functions) {
 		list, ok := item.(*ast.NodeList)
 		if !ok || len(list.Items) == 0 {
-			return nil, b.unsupported(n.Location(), "this kind of function in FROM is", "")
+			return nil, b.unsupported(n.Location(), "this kind of function in FROM is",
+				"Call it in a subquery, as in FROM (SELECT ...) AS t.")
 		}
 		call, ok := list.Items[0].(*ast.FuncCall)
 		if !ok {
-			return nil, b.unsupported(n.Location(), "this kind of function in FROM is", "")
+			return nil, b.unsupported(n.Location(), "this kind of function in FROM is",
+				"Call it in a subquery, as in FROM (SELECT ...) AS t.")
 		}
 		if len(list.Items) > 1 {
 			if defs, ok := list.Items[1].(*ast.NodeList); ok && HasItems(defs) {
-				return nil, b.unsupported(n.Location(), "a column definition list is", "")
+				return nil, b.unsupported(n.Location(), "a column definition list is",
+					"Name the columns in the alias, as in AS t (a, b), and cast them in the select list.")
 			}
 		}
 		if err := b.checkPlainCall(call); err != nil {
@@ -101,7 +104,8 @@ func (b *binder) setCallsOf(n *ast.RangeFunction) ([]*ast.FuncCall, error) {
 		}
 	}
 	if len(out) == 0 {
-		return nil, b.unsupported(n.Location(), "this kind of function in FROM is", "")
+		return nil, b.unsupported(n.Location(), "this kind of function in FROM is",
+			"Call it in a subquery, as in FROM (SELECT ...) AS t.")
 	}
 	return out, b.countFrom(len(out), out[0].Location())
 }

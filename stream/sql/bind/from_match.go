@@ -138,7 +138,8 @@ func (mb *matchBinder) pattern(p *parse.Pattern) (*plan.Pattern, error) {
 	}
 	if out.Empty() {
 		return nil, mb.b.unsupported(p.Parts[0].Symbol.At,
-			"repeating a part of a pattern that can match no rows is", "")
+			"repeating a part of a pattern that can match no rows is",
+			"Repeat a part that needs a row: write A* for (A?)*.")
 	}
 	return &plan.Pattern{
 		Kind: plan.PatternRepeat, Parts: []*plan.Pattern{out}, Min: p.Min, Max: p.Max,
@@ -375,7 +376,8 @@ func (mb *matchBinder) checkCall(f *ast.FuncCall, most int) error {
 	case mb.b.rules.Has(legacy.WindowCallSyntaxIgnored):
 		return nil
 	case len(Items(f.Args)) > most:
-		return mb.b.unsupported(f.Location(), "an argument of "+LastPart(f.Funcname)+" is", "")
+		return mb.b.unsupported(f.Location(), "an argument of "+LastPart(f.Funcname)+" is",
+			"Call it with fewer arguments.")
 	}
 	return mb.b.checkPlainCall(f)
 }

@@ -47,7 +47,8 @@ func (mb *matchBinder) aggregateForm(f *ast.FuncCall, name string) error {
 			"Define a separate symbol for these rows.")
 	}
 	if HasItems(f.AggOrder) || f.AggWithinGroup {
-		return mb.b.unsupported(f.Location(), "ORDER BY in an aggregate of MATCH_RECOGNIZE is", "")
+		return mb.b.unsupported(f.Location(), "ORDER BY in an aggregate of MATCH_RECOGNIZE is",
+			"Leave it out: rows are aggregated in the order of the match.")
 	}
 	return nil
 }

@@ -45,7 +45,8 @@ func (b *binder) callsModel(f *ast.FuncCall) bool {
 func (b *binder) fromModel(f *fromList, n *ast.RangeFunction) (*scope, error) {
 	q, name := modelQuery{at: n.Location()}, LastPart(functionOf(n).Funcname)
 	if n.Lateral || n.Ordinality || HasItems(n.ColDefList) {
-		return nil, b.unsupported(q.at, "this use of "+strings.ToUpper(name)+" is", "")
+		return nil, b.unsupported(q.at, "this use of "+strings.ToUpper(name)+" is",
+			"Leave out LATERAL, WITH ORDINALITY and the column definition list.")
 	}
 	if err := b.checkPlainCall(functionOf(n)); err != nil {
 		return nil, err
@@ -260,7 +261,8 @@ func (b *binder) label(q *modelQuery, descriptor ast.Node) (expr.Expr, error) {
 	case q.model.Task == model.Clustering:
 		return nil, b.errorf(at, stateBadParameter, "clustering has no label: write DESCRIPTOR()")
 	case q.model.Task == model.Regression && len(q.model.Outputs) > 1:
-		return nil, b.unsupported(at, "ML_EVALUATE of a model with several targets is", "")
+		return nil, b.unsupported(at, "ML_EVALUATE of a model with several targets is",
+			"Compute the error of each target from ML_PREDICT.")
 	case len(columns) == 1 && columns[0].typ().Kind == value.Text && q.model.Labels == value.Text:
 		return b.textLabel(q, columns[0])
 	case len(columns) != 1 || !isFeature(columns[0].typ()):

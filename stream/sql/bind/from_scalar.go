@@ -23,7 +23,8 @@ func (b *binder) fromScalar(n *ast.RangeFunction) (*ast.RangeSubselect, error) {
 		if ok {
 			return b.fromRecords(n, call)
 		}
-		return nil, b.unsupported(n.Location(), "a column definition list is", "")
+		return nil, b.unsupported(n.Location(), "a column definition list is",
+			"Name the columns in the alias, as in AS t (a, b), and cast them in the select list.")
 	}
 	if parse.IsNil(list.Items[0]) || ok && b.isSet(call) {
 		return nil, nil
@@ -80,7 +81,7 @@ func (b *binder) fromRecords(
 	for _, item := range Items(n.ColDefList) {
 		d, ok := item.(*ast.ColumnDef)
 		if !ok {
-			return nil, b.unsupported(at, "this column definition is", "")
+			return nil, b.unsupported(at, "this column definition is", "Write a name and a type.")
 		}
 		t, err := b.typeName(d.TypeName)
 		if err != nil {

@@ -139,7 +139,8 @@ func (b *binder) systemTimeBound(n ast.Node) (_ expr.Expr, at int, _ error) {
 		return nil, 0, err
 	}
 	if b.hasVolatile {
-		return nil, 0, b.unsupported(s.at, "a volatile function in AS OF is", "")
+		return nil, 0, b.unsupported(s.at, "a volatile function in AS OF is",
+			"Compute the value in the client, and pass it as a constant or a parameter.")
 	}
 	b.hasVolatile = hadVolatile
 	t, err := b.coerceImplicit(s, timeType)

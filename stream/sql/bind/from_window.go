@@ -29,7 +29,8 @@ func (b *binder) fromFunction(f *fromList, n *ast.RangeFunction) (*scope, error)
 	at := n.Location()
 	call := functionOf(n)
 	if call == nil || n.Lateral || n.Ordinality || HasItems(n.ColDefList) {
-		return nil, b.unsupported(at, "this kind of function in FROM is", "")
+		return nil, b.unsupported(at, "this kind of function in FROM is",
+			"Call it in a subquery, as in FROM (SELECT ...) AS t.")
 	}
 	name := LastPart(call.Funcname)
 	spec, ok := windowFunctions[name]
@@ -288,7 +289,7 @@ func (b *binder) windowSizes(w *plan.Window, args []ast.Node, intervals int) err
 // constantInterval evaluates a constant interval.
 func (b *binder) constantInterval(n ast.Node, what string) (v value.IntervalValue, _ error) {
 	if _, named := n.(*ast.NamedArgExpr); named {
-		return v, b.unsupported(n.Location(), "named arguments are", "")
+		return v, b.unsupported(n.Location(), "named arguments are", "Pass the arguments by position.")
 	}
 	s, err := b.bindExpr(n, &exprContext{scope: &scope{}, clause: "this place"})
 	if err != nil {

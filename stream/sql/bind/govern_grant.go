@@ -88,11 +88,16 @@ func (b *binder) checkGrant(s *ast.GrantStmt) error {
 	several := len(Items(s.Objects)) != 1 || len(Items(s.Grantees)) != 1
 	switch {
 	case !s.IsGrant && !b.rules.Supports(feature.Members):
-		return b.unsupported(at, "REVOKE is", "")
+		return b.unsupported(at, "REVOKE is", hintUpgrade)
 	case s.GrantOption:
-		return b.unsupported(at, "WITH GRANT OPTION is", "")
+		return b.unsupported(at, "WITH GRANT OPTION is",
+			"Let the owner grant the privilege to each role.")
+	case s.Objtype != ast.OBJECT_TABLE && !b.supportedTarget(s):
+		return b.unsupported(at, "GRANT ON "+s.Objtype.String()+" is",
+			"Grant privileges on existing relations, sequences, functions and schemas.")
 	case !b.supportedTarget(s) || !HasItems(s.Objects) || !HasItems(s.Grantees):
-		return b.unsupported(at, "this kind of GRANT is", "")
+		return b.unsupported(at, "this kind of GRANT is",
+			"Grant privileges on existing relations, sequences, functions and schemas.")
 	case several && !b.rules.Supports(feature.Members):
 		return b.unsupported(at, "GRANT on several relations or to several roles is",
 			"Write one GRANT for each.")

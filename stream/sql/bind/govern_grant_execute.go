@@ -19,9 +19,11 @@ func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
 	at := b.raw.Offset
 	switch {
 	case s.GrantOption:
-		return nil, b.unsupported(at, "WITH GRANT OPTION is", "")
+		return nil, b.unsupported(at, "WITH GRANT OPTION is",
+			"Let the owner grant the privilege to each role.")
 	case s.Targtype == ast.ACL_TARGET_DEFAULTS || b.raw.Clauses.Writers != nil:
-		return nil, b.unsupported(at, "this kind of GRANT is", "")
+		return nil, b.unsupported(at, "this kind of GRANT is",
+			"Grant privileges on existing relations, sequences, functions and schemas.")
 	}
 	for _, n := range Items(s.Privileges) {
 		switch p, _ := n.(*ast.AccessPriv); {

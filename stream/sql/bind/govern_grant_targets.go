@@ -28,7 +28,8 @@ func (b *binder) grantTargets(s *ast.GrantStmt) (out []*catalog.Relation, err er
 		}
 		rv, ok := object.(*ast.RangeVar)
 		if !ok {
-			return nil, b.unsupported(b.raw.Offset, "this kind of GRANT is", "")
+			return nil, b.unsupported(b.raw.Offset, "this kind of GRANT is",
+				"Grant privileges on existing relations, sequences, functions and schemas.")
 		}
 		r, err := b.relation(rv)
 		if err != nil {

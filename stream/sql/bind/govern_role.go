@@ -126,7 +126,8 @@ func (b *binder) setting(s *ast.VariableSetStmt) (name, value string, err error)
 	}
 	value, ok := settingText(s.Args.Items[0])
 	if !ok || value == "" {
-		return "", "", b.unsupported(b.raw.Offset, "this value of a setting is", "")
+		return "", "", b.unsupported(b.raw.Offset, "this value of a setting is",
+			"Write a word, a number or a string.")
 	}
 	return strings.ToLower(s.Name), value, nil
 }

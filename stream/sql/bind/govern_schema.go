@@ -156,7 +156,8 @@ var schemaPrivileges = map[string]statement.Privilege{
 func (b *binder) grantSchema(s *ast.GrantStmt) (statement.Statement, error) {
 	at := b.raw.Offset
 	if s.GrantOption {
-		return nil, b.unsupported(at, "WITH GRANT OPTION is", "")
+		return nil, b.unsupported(at, "WITH GRANT OPTION is",
+			"Let the owner grant the privilege to each role.")
 	}
 	st := &statement.GrantSchema{Revoke: !s.IsGrant}
 	for _, n := range Items(s.Objects) {

@@ -28,7 +28,7 @@ func (b *binder) legacyStatement(tree ast.Stmt) (statement.Statement, error) {
 	case *ast.AlterTableStmt: // as limited as ALTER STREAM
 		return b.alterTable(s)
 	case *ast.DropStmt:
-		return nil, b.unsupported(b.raw.Offset, "this kind of DROP is", "")
+		return nil, b.unsupported(b.raw.Offset, "DROP "+s.RemoveType.String()+" is", hintUpgrade)
 	case *ast.CreateSchemaStmt: // applications send this, and every network has the schema public
 		if s.IfNotExists && s.Schemaname == catalog.PublicName &&
 			!b.rules.Has(legacy.DriverStatementsRejected) {

@@ -22,7 +22,7 @@ func (b *binder) sessionKnowsV1(since feature.Since) bool {
 func (b *binder) collateV2(e *ast.CollateClause, c *exprContext) (scalar, error) {
 	if name := LastPart(e.Collname); name != "C" && name != "POSIX" &&
 		name != "ucs_basic" && name != "default" {
-		return scalar{}, b.unsupported(e.Location(), `collations other than "C" are`, "")
+		return scalar{}, b.unsupported(e.Location(), `collations other than "C" are`, hintUpgrade)
 	}
 	return b.bindExpr(e.Arg, c)
 }

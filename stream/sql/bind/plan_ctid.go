@@ -47,7 +47,8 @@ func (b *binder) findCTID(sc, level *scope, table string, at int) (s scalar, ok 
 		return s, true, b.unsupported(at, "ctid in a view is",
 			"Use the primary key, or "+catalog.RowNumberColumn+" if the table has none.")
 	case level != sc && level.space == nil:
-		return s, true, b.unsupported(at, "a correlated subquery in this context is", "")
+		return s, true, b.unsupported(at, "a correlated subquery in this context is",
+			"Join the relation in FROM instead.")
 	}
 	r := level.cols[first].firstOf
 	needWholeRows(level.cols[first].named)

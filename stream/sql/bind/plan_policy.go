@@ -53,7 +53,8 @@ func (b *binder) selectPolicy(
 	}
 	if len(b.locks) > 0 && !locksWhatItSees(set) {
 		return nil, "", b.unsupported(0,
-			"a locking clause over a relation whose policies for SELECT and UPDATE differ is", "")
+			"a locking clause over a relation whose policies for SELECT and UPDATE differ is",
+			"Leave it out, and use a SERIALIZABLE transaction.")
 	}
 	f, err = b.bindPolicies(def, set, through, func(s policy.Set) []expr.Expr {
 		return []expr.Expr{s.Using(catalog.ForSelect)}
@@ -118,7 +119,8 @@ func (b *binder) restrictScan(s *plan.Scan) (plan.Node, error) {
 		outside := func(c int) bool { return !slices.Contains(parent.Key, c) }
 		if slices.ContainsFunc(filter.columns, outside) {
 			return s, b.unsupported(0,
-				"reading a history under a policy on columns outside the primary key is", "")
+				"reading a history under a policy on columns outside the primary key is",
+				"Base the policy on columns of the primary key.")
 		}
 		shift = parent.HistoryColumns()
 	}

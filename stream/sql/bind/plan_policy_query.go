@@ -164,9 +164,10 @@ func (b *binder) policyCondition(raw *parse.Raw, s *space, x *expansion) (expr.E
 	case err != nil:
 		return nil, withoutPosition(b.asError(err))
 	case b.hasVolatile:
-		return nil, b.unsupported(0, "a volatile function in a policy is", "")
+		return nil, b.unsupported(0, "a volatile function in a policy is",
+			"Store its result in a column, and use that column.")
 	case len(b.locks) > 0:
-		return nil, b.unsupported(0, "a locking clause in a policy is", "")
+		return nil, b.unsupported(0, "a locking clause in a policy is", "Leave it out.")
 	}
 	return e, nil
 }

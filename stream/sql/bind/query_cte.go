@@ -59,7 +59,8 @@ func (b *binder) bindCTE(s *withQuery) error {
 	}
 	q, ok := c.Ctequery.(*ast.SelectStmt)
 	if !ok && b.inBody {
-		return b.unsupported(c.Location(), "statements that change data in WITH are", "")
+		return b.unsupported(c.Location(), "statements that change data in WITH are",
+			"Run them one after another in a transaction.")
 	} else if !ok {
 		return b.modifyingCTE(c, s)
 	}

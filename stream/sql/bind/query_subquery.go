@@ -43,7 +43,8 @@ func (b *binder) subLink(e *ast.SubLink, c *exprContext) (scalar, error) {
 	case ast.ANY_SUBLINK, ast.ALL_SUBLINK:
 		return b.quantified(e, n, c)
 	}
-	return scalar{}, b.unsupported(at, "this kind of subquery is", "")
+	return scalar{}, b.unsupported(at, "this kind of subquery is",
+		"Use a scalar subquery, EXISTS, IN, ANY, ALL or ARRAY with a SELECT.")
 }
 
 // subqueryIn checks that the context allows a subquery, and returns the subquery's syntax tree.
@@ -58,7 +59,8 @@ func (b *binder) subqueryIn(e *ast.SubLink, c *exprContext) (*ast.SelectStmt, er
 	c.scope.space.subqueries++
 	q, ok := e.Subselect.(*ast.SelectStmt)
 	if !ok {
-		return nil, b.unsupported(at, "this kind of subquery is", "")
+		return nil, b.unsupported(at, "this kind of subquery is",
+			"Use a scalar subquery, EXISTS, IN, ANY, ALL or ARRAY with a SELECT.")
 	}
 	return q, nil
 }
@@ -129,7 +131,7 @@ func (b *binder) arrayQuery(
 	}
 	t := n.Schema()[0].Type
 	if t.Kind == value.Array && b.rules.Has(legacy.ArraysHaveOneDimension) {
-		return scalar{}, b.unsupported(at, "an array of arrays is", "")
+		return scalar{}, b.unsupported(at, "an array of arrays is", "Use jsonb_agg.")
 	}
 	if t.Kind == value.Record && !b.rules.Supports(feature.UserTypes) {
 		return scalar{}, b.unsupported(at, "an array of rows is", "Use jsonb_agg.")

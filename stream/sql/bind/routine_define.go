@@ -172,7 +172,8 @@ func (b *binder) signatureTypeOf(name *ast.TypeName) (t value.Type, of uint32, e
 	} else if last := parts[len(parts)-1]; strings.HasPrefix(last, "any") || last == "refcursor" ||
 		last == "record" || last == "event_trigger" {
 		if t, of, err = b.namedType(&plain); err != nil {
-			err = b.unsupported(name.Location(), "a parameter or result of type "+last+" is", "")
+			err = b.unsupported(name.Location(), "a parameter or result of type "+last+" is",
+				"Use a concrete type, with one overload for each.")
 		}
 	} else {
 		t, of, err = b.namedType(&plain)
@@ -325,7 +326,8 @@ func (b *binder) routineOptions(
 			}
 		case "parallel", "leakproof", "cost", "rows": // hints for PostgreSQL's planner
 		default:
-			return b.unsupported(b.raw.Offset, strings.ToUpper(d.Defname)+" of a function is", "")
+			return b.unsupported(b.raw.Offset, strings.ToUpper(d.Defname)+" of a function is",
+				"Leave out the clause.")
 		}
 	}
 	if body := b.raw.Clauses.Atomic; body != nil {

@@ -71,7 +71,8 @@ func (b *binder) createTrigger(s *ast.CreateTriggerStmt) (statement.Statement, e
 		}
 		switch i, _ := t.find(one.Name); {
 		case s.Replace && s.IsConstraint:
-			return b.unsupported(0, "CREATE OR REPLACE CONSTRAINT TRIGGER is", "")
+			return b.unsupported(0, "CREATE OR REPLACE CONSTRAINT TRIGGER is",
+				"Drop and create the trigger in one transaction.")
 		case i >= 0 && (!s.Replace || t.list[i].Constraint):
 			return t.duplicate(one.Name)
 		case i >= 0:
@@ -99,7 +100,7 @@ func (t *triggers) define(s *ast.CreateTriggerStmt) (*catalog.Trigger, error) {
 	case s.Timing == ast.TRIGGER_TIMING_INSTEAD:
 		return nil, b.errorf(0, stateWrongObject, "%q is a table", t.old.Name)
 	case s.Row && one.Events&catalog.OnTruncate != 0:
-		return nil, b.unsupported(0, "TRUNCATE FOR EACH ROW triggers are", "")
+		return nil, b.unsupported(0, "TRUNCATE FOR EACH ROW triggers are", "Use FOR EACH STATEMENT.")
 	}
 	for _, n := range Items(s.Args) {
 		text, _ := settingText(n)
@@ -160,12 +161,14 @@ func (t *triggers) transitionTables(s *ast.CreateTriggerStmt, one *catalog.Trigg
 		}
 		switch invalid := func(m string) error { return t.b.errorf(0, "42P17", "%s", m) }; {
 		case !table.IsTable:
-			return t.b.unsupported(0, "ROW variable naming in the REFERENCING clause is", "")
+			return t.b.unsupported(0, "ROW variable naming in the REFERENCING clause is",
+				"Use OLD TABLE or NEW TABLE.")
 		case one.Before:
 			return invalid("transition table name can only be specified for an AFTER trigger")
 		case one.Events&(one.Events-1) != 0 || one.Events == catalog.OnTruncate || one.Columns != nil:
 			return t.b.unsupported(0,
-				"transition tables for TRUNCATE, for several events or with a column list are", "")
+				"transition tables for TRUNCATE, for several events or with a column list are",
+				"Create one trigger for each event, without a column list.")
 		case one.Events&(events|catalog.OnUpdate) == 0:
 			return invalid(word + " TABLE can only be specified for an " + events.String() +
 				" or UPDATE trigger")

@@ -95,7 +95,8 @@ func (b *binder) resolveNewName(n *ast.RangeVar) (schema uint32, name string, er
 func (b *binder) newTemporary(n *ast.RangeVar) (schema uint32, name string, err error) {
 	switch {
 	case !b.opts.Temporary:
-		return 0, "", b.unsupported(n.Location(), "temporary relations are", "")
+		return 0, "", b.unsupported(n.Location(), "temporary relations are",
+			"Create them in a session, outside routines and scripts.")
 	case n.SchemaName != "" && n.SchemaName != catalog.TemporaryName:
 		return 0, "", b.errorf(n.Location(), "42P16",
 			"cannot create temporary relation in non-temporary schema")

@@ -30,7 +30,8 @@ type subquery struct {
 // outerColumn returns an outer reference to column c of the enclosing scope sc.
 func (b *binder) outerColumn(sc *scope, c scopeColumn, at int) (scalar, error) {
 	if sc.space == nil {
-		return scalar{}, b.unsupported(at, "a correlated subquery in this context is", "")
+		return scalar{}, b.unsupported(at, "a correlated subquery in this context is",
+			"Join the relation in FROM instead.")
 	}
 	c.use()
 	name := c.name

@@ -101,7 +101,8 @@ func (b *binder) explained(s *ast.ExplainStmt, out *statement.Explain) (plan.Nod
 		return b.finds(b.merge(q))
 	}
 	if analyze {
-		return nil, b.unsupported(b.raw.Offset, "EXPLAIN ANALYZE of other than a query is", "")
+		return nil, b.unsupported(b.raw.Offset, "EXPLAIN ANALYZE of other than a query is",
+			"Use EXPLAIN without ANALYZE, or analyse the query alone.")
 	}
 	return nil, b.unsupported(b.raw.Offset, "EXPLAIN of this statement is",
 		"EXPLAIN shows queries, changes of rows, CREATE MATERIALIZED VIEW and MATERIALIZED VIEW name.")
@@ -186,7 +187,8 @@ func (b *binder) explainView(
 			r.Name)
 	}
 	if out.Analyze {
-		return nil, b.unsupported(b.raw.Offset, "EXPLAIN ANALYZE of other than a query is", "")
+		return nil, b.unsupported(b.raw.Offset, "EXPLAIN ANALYZE of other than a query is",
+			"Use EXPLAIN without ANALYZE, or analyse the query alone.")
 	}
 	out.What, out.View = statement.ExplainRunning, r.ID
 	return out, nil

@@ -63,7 +63,9 @@ func (b *binder) transaction(s *ast.TransactionStmt) (statement.Statement, error
 	case ast.TRANS_STMT_SAVEPOINT, ast.TRANS_STMT_RELEASE, ast.TRANS_STMT_ROLLBACK_TO:
 		return savepoint(s), nil
 	default:
-		return nil, b.unsupported(b.raw.Offset, "two-phase commit is", "")
+		return nil, b.unsupported(b.raw.Offset, "two-phase commit is",
+			"Use COMMIT. To deliver changes to another system, write them to a table and "+
+				"subscribe to it.")
 	}
 }
 
@@ -81,13 +83,14 @@ func (b *binder) setVariable(s *ast.VariableSetStmt) (statement.Statement, error
 	case ast.VAR_SET_MULTI:
 		return b.setTransaction(s, out)
 	default:
-		return nil, b.unsupported(b.raw.Offset, "SET ... FROM CURRENT is", "")
+		return nil, b.unsupported(b.raw.Offset, "SET ... FROM CURRENT is", "Write the value.")
 	}
 	var list []string
 	for _, n := range Items(s.Args) {
 		text, ok := settingText(n)
 		if !ok {
-			return nil, b.unsupported(b.raw.Offset, "this value of a setting is", "")
+			return nil, b.unsupported(b.raw.Offset, "this value of a setting is",
+				"Write a word, a number or a string.")
 		}
 		if cast, ok := n.(*ast.TypeCast); ok && out.Name == value.TimeZone {
 			mods, _ := b.typmods(cast.TypeName)

@@ -237,7 +237,8 @@ func (b *binder) castDeclared(s scalar, t value.Type, explicit bool) (expr.Expr,
 	}
 	if !b.rules.Has(legacy.BoxCastReadsText) && s.typ().Spelling() == texttype.Box &&
 		t.Spelling() == texttype.Polygon { // their texts list different corners
-		return nil, b.unsupported(s.at, "a cast of a box to a polygon is", "")
+		return nil, b.unsupported(s.at, "a cast of a box to a polygon is",
+			"Write the polygon as a list of its corners.")
 	}
 	if t == value.TimeTZ() && s.typ().Kind != value.Text {
 		return b.castTimeTZ(s)
@@ -457,6 +458,7 @@ func (b *binder) makeCall(
 	}
 	call := &expr.Call{Fn: b.variant(fn, casts...), Args: out, T: result}
 	b.anyEncoding(call)
+	b.extend(call)
 	err = b.collateCall(call, args, at)
 	return scalar{expr: b.localize(call, args...), at: at}, err
 }

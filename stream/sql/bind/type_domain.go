@@ -30,7 +30,8 @@ func (v *validity) of(e expr.Expr, domain uint32) (list []expr.Expr) {
 	switch {
 	case v.err != nil:
 	case domain != 0 && d == nil:
-		v.err = b.unsupported(0, "using a domain whose definition is not at hand is", "")
+		v.err = b.unsupported(0, "using a domain whose definition is not at hand is",
+			"Cast the value to the base type.")
 	case d != nil && (t.Kind != value.Array || d.Type().Kind == value.Array):
 		return v.constraints(e, d)
 	case t.Kind == value.Array:
@@ -166,7 +167,8 @@ func (b *binder) applyDomain(r *catalog.Relation, i int) error {
 	}
 	if b.inheritDefault(c); r.Kind == catalog.Stream && c.DomainDefault &&
 		expr.Draws(b.storedExpr(c.Default)) {
-		return b.unsupported(0, "random values and sequences in a stream are", "")
+		return b.unsupported(0, "random values and sequences in a stream are",
+			"Let the producer supply the value. The column weir_offset numbers the rows.")
 	}
 	v := &validity{b: b}
 	list := v.of(ColumnAt(i, c.Type), c.Domain)

@@ -44,14 +44,14 @@ func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
 	// The element of an array may be an enum with a schema.
 	enumArray := !b.rules.Has(legacy.EnumArrayNeedsBareName) && HasItems(t.ArrayBounds)
 	if !enumArray && (len(parts) > 2 || len(parts) == 2 && parts[0] != "pg_catalog") {
-		return value.Type{}, b.errorf(at, stateNoObject, "type %q does not exist",
-			strings.Join(parts, "."))
+		return value.Type{}, b.noType(at, strings.Join(parts, "."), name)
 	}
 	if t.PctType && !b.rules.Has(legacy.PercentTypeIgnored) {
 		return value.Type{}, b.unsupported(at, "%TYPE is", "Name the type.")
 	}
 	if t.Setof {
-		return value.Type{}, b.unsupported(at, "SETOF is", "")
+		return value.Type{}, b.unsupported(at, "SETOF is",
+			"Use an array, or RETURNS TABLE (...) in a function.")
 	}
 	if t.ArrayBounds != nil && len(t.ArrayBounds.Items) > 0 {
 		return b.arrayType(t)
@@ -69,7 +69,7 @@ func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
 	case "json":
 		return value.Type{}, b.unsupported(at, "type json is", "Use jsonb.")
 	case "record":
-		return value.Type{}, b.unsupported(at, "type record here is", "")
+		return value.Type{}, b.unsupported(at, "type record here is", "Use a composite type, or jsonb.")
 	case "bpchar", "char":
 		return value.Type{}, b.unsupported(at, "type character(n) is", "Use text.")
 	}
@@ -81,7 +81,7 @@ func (b *binder) typeName(t *ast.TypeName) (value.Type, error) {
 		k, ok = b.rangeKind(name)
 	}
 	if !ok {
-		return value.Type{}, b.errorf(at, stateNoObject, "type %q does not exist", name)
+		return value.Type{}, b.noType(at, name, name)
 	}
 	return b.withTypmod(value.Type{Kind: k}, name, t)
 }
@@ -93,8 +93,8 @@ func (b *binder) declaredType(name string, t *ast.TypeName) (out value.Type, ok 
 		return out, false, nil
 	}
 	mods, err := b.typmods(t)
-	if err != nil {
-		return out, true, err
+	if err != nil { // those of geography(Point) say less than that the type is missing
+		return out, absentHint(name) == "" || !b.rules.Supports(feature.ExtendedArguments), err
 	}
 	at := t.Location()
 	if s, ok := texttype.Named(name); s == texttype.TID && !b.rules.Supports(feature.CTID) {
@@ -174,7 +174,8 @@ func (b *binder) arrayType(t *ast.TypeName) (value.Type, error) {
 		return out, err
 	}
 	if out.Kind == value.Array {
-		return out, b.unsupported(t.Location(), "an array of a domain over an array is", "")
+		return out, b.unsupported(t.Location(), "an array of a domain over an array is",
+			"Use an array of several dimensions, or jsonb.")
 	}
 	return value.ArrayOf(out), nil
 }

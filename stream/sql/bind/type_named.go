@@ -65,11 +65,13 @@ func (b *binder) definedType(r *catalog.Relation, t *ast.TypeName) (value.Type, 
 		return noType, b.errorf(t.Location(), stateSyntax, "type modifier is not allowed for type %q",
 			r.Name)
 	case t.Setof:
-		return noType, b.unsupported(t.Location(), "SETOF is", "")
+		return noType, b.unsupported(t.Location(), "SETOF is",
+			"Use an array, or RETURNS TABLE (...) in a function.")
 	case r.IsDomain():
 		return r.Type(), nil
 	case r.Kind != catalog.Enum && b.function != nil: // the body would keep its present columns
-		return noType, b.unsupported(t.Location(), "a row type in this kind of function is", "")
+		return noType, b.unsupported(t.Location(), "a row type in this kind of function is",
+			"Use LANGUAGE sql or plpgsql.")
 	}
 	return b.rowType(r)
 }

@@ -31,7 +31,8 @@ func (b *binder) correctedCall(
 	case len(args) > 1:
 		return s, false, nil
 	case name == "length" && (spelling == texttype.LSeg || spelling == texttype.Path):
-		err = b.unsupported(at, "the length of a "+args[0].typ().String()+" is", "")
+		err = b.unsupported(at, "the length of a "+args[0].typ().String()+" is",
+			"Store the coordinates as numbers, and compute it with sqrt.")
 	case name == "bit_length" && bits:
 		s, err = b.apply(at, "length", args...)
 	case name == "octet_length" && bits:

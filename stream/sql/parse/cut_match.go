@@ -227,7 +227,8 @@ func (r *matchReader) list() (out []ast.Node, err error) {
 		}
 		if r.c.words(last-1, "desc") {
 			r.at = last - 1
-			return nil, r.unsupported("descending order in MATCH_RECOGNIZE is not supported", "")
+			return nil, r.unsupported("descending order in MATCH_RECOGNIZE is not supported",
+				"Order by the time, ascending, and write the pattern from its first row to its last.")
 		}
 		e, err := r.c.expression(r.c.toks[r.at:last])
 		if err != nil {

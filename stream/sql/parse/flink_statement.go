@@ -21,7 +21,7 @@ func (t *translator) statement() error {
 		}
 		t.index++
 	}
-	if _, rest, err := cutSettings(t.source, t.toks); err == nil {
+	if _, rest, err := cutSettings(t.source, t.toks, plainSyntax); err == nil {
 		t.toks = rest
 	}
 	switch {

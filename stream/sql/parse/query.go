@@ -51,7 +51,7 @@ func oneQuery(text string, toks []token, rules protocol.Rules, meter *cost.Meter
 	if len(first) != 1 {
 		return Raw{}, errNotOne
 	}
-	_, rest, err := cutSettings(text, toks)
+	_, rest, err := cutSettings(text, toks, rules)
 	if err != nil {
 		return Raw{}, err
 	}

@@ -39,13 +39,15 @@ func cutPrefix(source string, toks []token, rules protocol.Rules) (
 	if custom != nil && rest[0].start != toks[0].start { // the prefix had nothing else
 		return new(value.Settings), custom, rest, nil
 	}
-	s, rest, err = cutSettings(source, rest)
+	s, rest, err = cutSettings(source, rest, rules)
 	return s, custom, rest, err
 }
 
 // cutSettings parses a SET STATEMENT ... FOR prefix, and returns the settings and the remaining
 // tokens. The settings are nil if there is no such prefix.
-func cutSettings(source string, toks []token) (s *value.Settings, rest []token, err error) {
+func cutSettings(source string, toks []token, rules protocol.Rules) (
+	s *value.Settings, rest []token, err error,
+) {
 	if len(toks) < 4 || !toks[0].is("set") || !toks[1].is("statement") || !toks[3].punct('=') {
 		return nil, toks, nil
 	}
@@ -55,7 +57,7 @@ func cutSettings(source string, toks []token) (s *value.Settings, rest []token, 
 			!rest[3].punct(',') && !rest[3].is("for") {
 			return nil, nil, syntaxAt(source, rest[0], "syntax error")
 		}
-		if _, bad := s.Set(rest[0].str, rest[2].str); bad != nil {
+		if bad := Set(s, rest[0].str, rest[2].str, rules); bad != nil {
 			return nil, nil, &Error{
 				SQLState: bad.SQLState, Message: bad.Msg, Position: position(source, rest[0].start),
 			}
@@ -64,6 +66,15 @@ func cutSettings(source string, toks []token) (s *value.Settings, rest []token, 
 			return s, rest[4:], nil
 		}
 	}
+}
+
+// Set is Settings.Set with the time zones that a protocol version knows.
+func Set(s *value.Settings, name, to string, rules protocol.Rules) *value.Error {
+	_, err := s.Set(name, to)
+	if err == nil && s.Zone().Extended() && !rules.Supports(feature.ExtendedArguments) {
+		return value.Errorf(value.StateBadParameter, "invalid value for parameter %q: %q", name, to)
+	}
+	return err
 }
 
 // SettingsOf returns the settings in the SET STATEMENT prefix of the first statement in a text.
