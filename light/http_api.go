@@ -21,6 +21,7 @@ import (
 	"weir/node/httpapi"
 	"weir/node/memory"
 	"weir/node/session"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -130,6 +131,7 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 	}
 	out := answers.Relation(def)
 	out.BatchRows = session.BatchRows(s.Catalog(), def, s.TxLimits())
+	out.WideNumerics = s.TxLimits().Rules.Supports(feature.WideNumerics)
 	return &out, nil
 }
 

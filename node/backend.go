@@ -23,6 +23,7 @@ import (
 	"weir/node/monitor"
 	"weir/node/session"
 	"weir/node/submit"
+	"weir/protocol/feature"
 )
 
 // Version is what this binary calls itself.
@@ -219,6 +220,7 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 	}
 	out := answers.Relation(def)
 	out.BatchRows = session.BatchRows(s.Catalog, def, s.TxLimits())
+	out.WideNumerics = s.TxLimits().Rules.Supports(feature.WideNumerics)
 	return &out, nil
 }
 

@@ -320,6 +320,8 @@ type Relation struct {
 	// BatchRows, if set, is the number of rows beyond which a batch may need more work than a block
 	// has, because of the table's indexes and constraints.
 	BatchRows int `json:"batch_rows,omitempty"`
+	// WideNumerics is set if the network accepts numerics of more than 38 digits, NaN and infinities.
+	WideNumerics bool `json:"wide_numerics,omitempty"`
 }
 
 // Lane is the state of one (role, writer, relation). A lane that never was has LastSeq 0.

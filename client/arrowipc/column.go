@@ -1,6 +1,8 @@
 package arrowipc
 
 import (
+	"bytes"
+
 	"github.com/apache/arrow-go/v18/arrow"
 
 	"weir/stream/value"
@@ -11,11 +13,15 @@ type column struct {
 	value.Field
 	children []*column
 
-	// For a numeric without a declared scale: the most digits that any of its values has before and
-	// after the point.
-	scanned      bool
-	whole, scale int
+	// For a numeric without a declared scale: the most digits that any of its values has before the
+	// point, after it, and after it without trailing zeros.
+	scanned              bool
+	whole, scale, needed int
+	wide, nonFinite      bool // some value is such
 }
+
+// maxDecimal256 is the precision of Arrow's widest decimal.
+const maxDecimal256 = 76
 
 func newColumn(f value.Field) *column {
 	c := &column{Field: f}
@@ -46,13 +52,8 @@ func (c *column) scan(v *value.Vec) {
 		return
 	}
 	if c.unconstrained() {
-		var buf [48]byte
 		for _, d := range v.Decs {
-			c.scale = max(c.scale, int(d.Scale))
-			if d.Sign() != 0 {
-				digits := value.Decimal{Coef: d.Coef}.Abs().AppendText(buf[:0])
-				c.whole = max(c.whole, len(digits)-int(d.Scale))
-			}
+			c.scanNumeric(d)
 		}
 		return
 	}
@@ -65,12 +66,39 @@ func (c *column) scan(v *value.Vec) {
 	}
 }
 
-// decimal returns the precision and scale of a numeric column, or 0 if it is written as text.
-func (c *column) decimal() (precision, scale uint8) {
-	if c.unconstrained() && c.scanned && c.whole+c.scale <= value.MaxPrecision {
-		return value.MaxPrecision, uint8(c.scale)
+func (c *column) scanNumeric(d value.Decimal) {
+	if !d.IsFinite() {
+		c.nonFinite = true
+		return
 	}
-	return c.Type.Precision, c.Type.Scale
+	var buf [48]byte
+	whole, fraction, _ := bytes.Cut(d.AppendText(buf[:0]), []byte{'.'})
+	c.whole = max(c.whole, len(bytes.TrimLeft(whole, "-0")))
+	c.scale = max(c.scale, len(fraction))
+	c.needed = max(c.needed, len(bytes.TrimRight(fraction, "0")))
+	c.wide = c.wide || d.IsWide()
+}
+
+// decimal returns the precision and scale of a numeric column, or 0 if it is written as text.
+func (c *column) decimal() (precision, scale int) {
+	precision, scale = c.Type.NumericModifier()
+	switch {
+	case precision > 0:
+		whole := max(precision-scale, 0)
+		if scale = max(scale, 0); whole+scale <= maxDecimal256 {
+			return whole + scale, scale
+		}
+	case !c.scanned || c.nonFinite:
+	case c.whole+c.scale <= value.MaxPrecision:
+		return value.MaxPrecision, c.scale
+	case c.wide: // results without wide values keep the types that they have in every release
+		for _, precision := range []int{value.MaxPrecision, maxDecimal256} {
+			if c.whole+c.needed <= precision {
+				return precision, min(c.scale, precision-c.whole)
+			}
+		}
+	}
+	return 0, 0
 }
 
 // plainTypes has the Arrow types of the kinds whose modifier makes no difference.
@@ -99,6 +127,9 @@ func (c *column) dataType() arrow.DataType {
 		precision, scale := c.decimal()
 		if precision == 0 {
 			return arrow.BinaryTypes.String
+		}
+		if precision > value.MaxPrecision {
+			return &arrow.Decimal256Type{Precision: int32(precision), Scale: int32(scale)}
 		}
 		return &arrow.Decimal128Type{Precision: int32(precision), Scale: int32(scale)}
 	case value.Array:

@@ -116,7 +116,7 @@ func fromText(at func(int) string, t value.Type) getter {
 			return t.Fit(value.NewText(s), false)
 		}
 	case value.Bool, value.Int2, value.Int4, value.Int8, value.UUID, value.JSONB:
-		parse = value.Settings{}.Parse
+		parse = value.Settings{}.ParseLossless
 	case value.Numeric:
 		parse = parseNumeric
 	case value.Date, value.Time, value.Timestamp, value.TimestampTZ, value.Interval:

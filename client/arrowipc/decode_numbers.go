@@ -8,6 +8,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/decimal128"
 
 	"weir/stream/value"
 )
@@ -82,11 +83,9 @@ func fromIntegers[T int8 | int16 | int32 | int64 | uint8 | uint16 | uint32](
 func fromDecimals(at func(int) value.Int128, scale int32, t value.Type) getter {
 	return func(i int) (value.Datum, *value.Error) {
 		d := value.Decimal{Coef: at(i), Scale: uint8(scale)}
-		if scale < 0 || scale > value.MaxPrecision {
-			return parseScaled(value.Decimal{Coef: d.Coef}.String(), scale, t)
-		}
-		if !d.Valid() {
-			return value.NullDatum, value.ErrNumericRange
+		if scale < 0 || scale > value.MaxPrecision || !d.Valid() {
+			n := decimal128.New(d.Coef.Hi, d.Coef.Lo)
+			return parseScaled(n.BigInt().String(), scale, t)
 		}
 		return fitDecimal(d, t)
 	}
@@ -131,38 +130,36 @@ func holdsAsReal(f float64) bool {
 
 // parseNumeric converts the text of a decimal number to the number type t.
 func parseNumeric(text string, t value.Type) (value.Datum, *value.Error) {
-	d, fault := value.ParseDecimal(text)
+	d, fault := value.ParseNumeric(text)
 	if fault != nil {
 		return value.NullDatum, fault
-	}
-	// Only a long text or an exponent can have digits beyond those that a numeric keeps.
-	if len(text) > value.MaxPrecision || strings.ContainsAny(text, "eE") {
-		if significant(text) != significant(d.String()) {
-			return value.NullDatum, inexact(text, t)
-		}
 	}
 	return fitDecimal(d, t)
 }
 
-// significant returns the significant digits in the text of a number.
-func significant(text string) string {
-	mantissa, _, _ := strings.Cut(strings.ToLower(text), "e")
-	return strings.Trim(strings.ReplaceAll(mantissa, ".", ""), "0+- \t\r\n")
+// narrowed returns a value for a network whose numerics have at most 38 digits.
+func narrowed(d value.Datum, t value.Type) (value.Datum, *value.Error) {
+	text := value.Format(d)
+	out, fault := value.Settings{}.Parse(text, t)
+	if fault == nil && value.Compare(out, d) != 0 {
+		fault = inexact(text, t)
+	}
+	return out, fault
 }
 
 // fitDecimal converts d to the number type t.
 func fitDecimal(d value.Decimal, t value.Type) (value.Datum, *value.Error) {
 	switch t.Kind {
 	case value.Numeric:
-		d, fault := rescale(d, t.Precision, t.Scale)
+		d, fault := rescale(d, t)
 		return value.NewDecimal(d), fault
 	case value.Float4, value.Float8:
 		f, bits := d.Float(), 64
 		if t.Kind == value.Float4 {
 			f, bits = d.Float32(), 32
 		}
-		for _, digits := range []int{-1, int(d.Scale)} { // as it is printed, or as it is stored
-			back, fault := value.ParseDecimal(strconv.FormatFloat(f, 'f', digits, bits))
+		for _, digits := range []int{-1, d.DisplayScale()} { // as it is printed, or as it is stored
+			back, fault := value.ParseNumeric(strconv.FormatFloat(f, 'f', digits, bits))
 			if fault == nil && back.Cmp(d) == 0 {
 				return value.NewFloat(t.Kind, f), nil
 			}
@@ -170,7 +167,7 @@ func fitDecimal(d value.Decimal, t value.Type) (value.Datum, *value.Error) {
 		return value.NullDatum, inexact(d.String(), t)
 	}
 	whole := d.Trim()
-	if whole.Scale > 0 {
+	if whole.DisplayScale() > 0 {
 		return value.NullDatum, inexact(d.String(), t)
 	}
 	x, ok := whole.Coef.Int64()
@@ -180,13 +177,12 @@ func fitDecimal(d value.Decimal, t value.Type) (value.Datum, *value.Error) {
 	return value.NewInt(t.Kind, x), nil
 }
 
-// rescale is Decimal.Rescale without rounding.
-func rescale(d value.Decimal, precision, scale uint8) (value.Decimal, *value.Error) {
-	out, fault := d.Rescale(precision, scale)
-	if fault == nil && (out.Scale >= d.Scale || out.Cmp(d) == 0) {
+// rescale is Type.FitNumeric without rounding.
+func rescale(d value.Decimal, t value.Type) (value.Decimal, *value.Error) {
+	out, fault := t.FitNumeric(d)
+	if fault == nil && (out == d || out.Cmp(d) == 0) {
 		return out, nil
 	}
-	t := value.Type{Kind: value.Numeric, Precision: precision, Scale: scale}
 	if fault != nil {
 		return d, outOfRange(d.String(), t)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
+	"github.com/apache/arrow-go/v18/arrow/decimal256"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
 	"weir/stream/value"
@@ -176,13 +177,21 @@ func (c *column) encodeDecimals(v *value.Vec) ([][]byte, *value.Error) {
 			return v.Decs[i].AppendText(dst)
 		}))
 	}
-	out := make([]uint64, 2*v.Len())
-	for i, d := range v.Decs {
-		d, fault := rescale(d, precision, scale)
-		if fault != nil {
+	t := value.NumericType(precision, scale)
+	out := make([]uint64, 0, 2*v.Len())
+	for _, d := range v.Decs {
+		d, fault := rescale(d, t)
+		switch {
+		case fault != nil:
 			return nil, fault
+		case !d.IsFinite():
+			return nil, value.Errorf(value.StateUnsupported, "an Arrow decimal cannot hold NaN")
+		case precision > value.MaxPrecision:
+			words := decimal256.FromBigInt(d.BigInt()).Array()
+			out = append(out, words[:]...)
+		default:
+			out = append(out, d.Coef.Lo, uint64(d.Coef.Hi))
 		}
-		out[2*i], out[2*i+1] = d.Coef.Lo, uint64(d.Coef.Hi)
 	}
 	return [][]byte{arrow.GetBytes(out)}, nil
 }

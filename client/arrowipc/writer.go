@@ -53,9 +53,8 @@ func NewWriter(out io.Writer, fields []value.Field, metadata map[string]string) 
 }
 
 // Scan shows the writer the entire result before the first Write. A numeric without a declared
-// scale then becomes a decimal128 with the largest scale among its values, if 38 digits hold them
-// all. Otherwise, and without Scan, it is written as text. batches is not run if no column needs
-// it.
+// scale then becomes a decimal with the largest scale among its values, if one holds them all.
+// Otherwise, and without Scan, it is written as text. batches is not run if no column needs it.
 func (w *Writer) Scan(batches iter.Seq[*batch.Batch]) {
 	needed := false
 	for _, c := range w.columns {

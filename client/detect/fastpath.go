@@ -115,7 +115,7 @@ func plainDecimal(text string, t value.Type) (d value.Decimal, ok bool) {
 		}
 		n = n*10 + int64(c)
 	}
-	if seen == 0 {
+	if seen == 0 || t.HasWideModifier() {
 		return d, false
 	}
 	scale := 0

@@ -68,7 +68,7 @@ func (r *Parser) KindsOf(text string) Kinds {
 	if strings.Trim(bare, "0123456789+-.,'eE \u00a0\u202f") == "" {
 		for _, mark := range []byte(".,") {
 			if plain, ok := plainNumber(bare, mark); ok {
-				if kinds := NumberKinds(plain); kinds != 0 {
+				if kinds := r.NumberKinds(plain); kinds != 0 {
 					if plain != bare { // 1,250 is an integer only under one decimal mark
 						kinds &^= IsInt
 					}
@@ -80,8 +80,9 @@ func (r *Parser) KindsOf(text string) Kinds {
 	return r.Zoned(dateKinds(text))
 }
 
-// NumberKinds returns the types that hold a number in SQL syntax.
-func NumberKinds(text string) (kinds Kinds) {
+// NumberKinds returns the types that hold a number in SQL syntax. One with an exponent counts as a
+// numeric only within 38 digits, since it would otherwise be stored as hundreds of zeros.
+func (r *Parser) NumberKinds(text string) (kinds Kinds) {
 	digits := strings.TrimLeft(text, "+-")
 	if len(digits) > 1 && digits[0] == '0' && digits[1]-'0' <= 9 {
 		return 0
@@ -93,7 +94,11 @@ func NumberKinds(text string) (kinds Kinds) {
 	}
 	for _, is := range []Kinds{IsNumber, IsFloat} {
 		t := is.Type()
-		if d, err := value.Parse(text, t); err == nil && !Rounds(text, t, d) {
+		parse := value.Parse
+		if r.wide && !strings.ContainsAny(text, "eEnN") {
+			parse = value.ParseLossless
+		}
+		if d, err := parse(text, t); err == nil && !Rounds(text, t, d) {
 			kinds |= is
 		}
 	}

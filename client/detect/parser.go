@@ -24,6 +24,7 @@ type Parser struct {
 	zoneName       string
 	units          []string
 	refusal        *Refusal
+	wide           bool // see Options.WideNumerics
 	rounded        bool // see Rounded
 	shifted        bool // a timestamp with an offset was converted to UTC
 
@@ -49,7 +50,7 @@ type sample struct {
 
 // NewParser returns a Parser with the given options.
 func NewParser(opt Options) *Parser {
-	r := &Parser{zoneName: opt.Zone, units: opt.Unit}
+	r := &Parser{zoneName: opt.Zone, units: opt.Unit, wide: opt.WideNumerics}
 	r.dates.answer, r.decimal.answer = opt.Dates, opt.Decimal
 	if opt.Zone != "" {
 		r.zone = zone.Find(opt.Zone)
@@ -107,18 +108,20 @@ func (r *Parser) Typed(text string, t value.Type) (d value.Datum, reason string)
 	return r.parse(text, t)
 }
 
-// Parse parses a value for a relation as SQL does. A relation without a storage ID, which dates
-// from protocol version 1, cannot store jsonb numbers outside the range of numeric, so they are
-// rounded.
-func Parse(storage uint64, text string, t value.Type) (value.Datum, *value.Error) {
-	if storage == 0 {
-		return value.Parse(text, t)
+// sql parses text in SQL syntax.
+func (r *Parser) sql(text string, t value.Type) (d value.Datum, reason string) {
+	var err *value.Error
+	switch {
+	case r.zone != nil && t.Kind.Subtype() == value.TimestampTZ:
+		var s value.Settings
+		if _, err = s.Set("timezone", r.zoneName); err == nil {
+			d, err = s.ParseLossless(text, t)
+		}
+	case r.wide:
+		d, err = value.ParseLossless(text, t)
+	default:
+		d, err = value.Parse(text, t)
 	}
-	return value.ParseExact(text, t)
-}
-
-func parse(text string, t value.Type) (value.Datum, string) {
-	d, err := value.Parse(text, t)
 	if err != nil {
 		return d, err.Msg
 	}
@@ -127,7 +130,7 @@ func parse(text string, t value.Type) (value.Datum, string) {
 
 // parse parses text in SQL syntax, and records whether t rounds it.
 func (r *Parser) parse(text string, t value.Type) (value.Datum, string) {
-	d, reason := parse(text, t)
+	d, reason := r.sql(text, t)
 	if reason == "" && Rounds(text, t, d) {
 		r.rounded = true
 	}
@@ -164,7 +167,7 @@ func (r *Parser) number(text string, t value.Type) (value.Datum, string) {
 		return r.parseNumber(plain, t)
 	})
 	if reason != "" && r.decimal.answer != "," {
-		if _, inSQL := parse(text, t); inSQL != "" { // report the error that SQL would
+		if _, inSQL := r.sql(text, t); inSQL != "" { // report the error that SQL would
 			reason = inSQL
 		}
 	}

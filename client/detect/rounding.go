@@ -22,7 +22,8 @@ func Rounds(text string, t value.Type, d value.Datum) bool {
 	switch t.Kind {
 	case value.Numeric:
 		digits, exponent := significand(text)
-		return digits != "" && -exponent > int(d.D.Scale)
+		_, scale := t.NumericModifier() // a negative one rounds to tens, hundreds and so on
+		return digits != "" && d.D.IsFinite() && -exponent > d.D.DisplayScale()+min(scale, 0)
 	case value.Float4, value.Float8:
 		return !floatHolds(text, d.F, t.Kind)
 	case value.Date:

@@ -100,6 +100,7 @@ func describe(in io.ReaderAt, config FileConfig, key []string) ([]Column, error)
 	if err != nil {
 		return nil, err
 	}
+	schema.Relation.WideNumerics = config.WideNumerics
 	src, err := openOnce(in, schema, config)
 	if err != nil {
 		return nil, err

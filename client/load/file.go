@@ -160,6 +160,7 @@ func OpenFile(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 
 func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, error) {
 	config.Checked = cmp.Or(config.Checked, maxChecked)
+	config.WideNumerics = schema.Relation.WideNumerics
 	if err := config.Check(); err != nil {
 		return nil, err
 	}
@@ -205,7 +206,7 @@ var errEmpty = &rows.InputError{Line: 1, Reason: "the file has no header with co
 // wasLoaded reports whether some rows of a file have been committed, based on the beginning of the
 // file.
 func wasLoaded(in io.ReaderAt, schema *rows.Schema, config FileConfig) bool {
-	config.Checked, config.Follow = headBytes, false
+	config.Checked, config.Follow, config.WideNumerics = headBytes, false, schema.Relation.WideNumerics
 	f := &File{
 		limit: math.MaxInt64, config: config, schema: schema, parser: detect.NewParser(config.Options),
 	}

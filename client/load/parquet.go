@@ -294,7 +294,7 @@ func (c *parquetColumn) field(text string, values []parquet.Value, target value.
 	}
 	f := fieldOf(text)
 	if c.listLevel > 0 && (target.Kind == value.JSONB || target.IsJSON()) {
-		if list, err := value.Parse(f.Text, c.sqlType()); err == nil {
+		if list, err := value.ParseLossless(f.Text, c.sqlType()); err == nil {
 			f.Text = string(value.AppendJSON(nil, c.sqlType(), list))
 		}
 	}

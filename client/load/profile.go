@@ -134,7 +134,7 @@ func (p *profile) observeTyped(text string, kind value.Kind, line int) {
 	case value.Bool:
 		kinds = detect.IsBool
 	case value.Numeric:
-		kinds = detect.NumberKinds(text)
+		kinds = p.parser.NumberKinds(text)
 	case value.Float8:
 		kinds, p.digits = detect.IsFloat, true
 	case value.Date:

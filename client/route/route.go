@@ -109,7 +109,7 @@ func (r Routing) Compile(t value.Type) (*Router, error) {
 			texts, kind = r.Bounds[i-1:i], "bound"
 		}
 		for _, text := range texts {
-			d, err := value.ParseExact(text, t)
+			d, err := value.ParseLossless(text, t)
 			if err != nil {
 				return nil, fmt.Errorf("a %s of part %s: %s", kind, name, err.Msg)
 			}

@@ -38,6 +38,19 @@ func NewSchema(rel *api.Relation) (*Schema, error) {
 	return s, nil
 }
 
+// Parse parses a value for the relation as SQL does on its network. A relation without a storage
+// ID, which dates from protocol version 1, cannot store jsonb numbers of more than 38 digits, so
+// they are rounded.
+func (s *Schema) Parse(text string, t value.Type) (value.Datum, *value.Error) {
+	switch {
+	case s.Relation.WideNumerics:
+		return value.ParseLossless(text, t)
+	case s.Relation.Storage == 0:
+		return value.Parse(text, t)
+	}
+	return value.ParseExact(text, t)
+}
+
 // IsTable reports whether rows are found by a key and can be replaced.
 func (s *Schema) IsTable() bool { return s.Relation.Kind == "table" }
 
@@ -94,9 +107,9 @@ func ParseType(text string) (value.Type, error) {
 	}
 	p, s, _ := strings.Cut(strings.TrimSuffix(mods, ")"), ",")
 	s = cmp.Or(s, "0")
-	precision, err1 := strconv.ParseUint(strings.TrimSpace(p), 10, 8)
-	scale, err2 := strconv.ParseUint(strings.TrimSpace(s), 10, 8)
-	t.Precision, t.Scale = uint8(precision), uint8(scale)
+	precision, err1 := strconv.ParseInt(strings.TrimSpace(p), 10, 16)
+	scale, err2 := strconv.ParseInt(strings.TrimSpace(s), 10, 16)
+	t = value.NumericType(int(precision), int(scale))
 	if err1 != nil || err2 != nil || kind != value.Numeric || t.Validate() != nil {
 		return value.Type{}, fmt.Errorf("type %q is not known", text)
 	}

@@ -119,8 +119,8 @@ func (r *reader) appendTo(to *value.Vec) error {
 		return nil
 	case to.Type.Kind == value.Numeric:
 		d := from.Decs[0]
-		as, err := d.Rescale(to.Type.Precision, to.Type.Scale)
-		if err == nil && as.Trim() == d.Trim() {
+		as, err := to.Type.FitNumeric(d)
+		if err == nil && as.Cmp(d) == 0 {
 			to.AppendDecimal(as)
 			return nil
 		}

@@ -21,7 +21,7 @@ var errPlain = errors.New("the decrypted data is not a valid value")
 // one-column row, and padding.
 func appendPlain(dst []byte, col []*value.Vec, i int) []byte {
 	base, t := len(dst), col[0].Type
-	dst = append(dst, byte(t.Kind), t.Precision, t.Scale)
+	dst = t.AppendHead(dst)
 	if t.Kind == value.Array {
 		dst = append(dst, byte(t.Elem))
 	}
@@ -39,13 +39,13 @@ func readPlain(b []byte) (t value.Type, row []byte, err error) {
 	if len(b)%padTo != 0 || len(b)-len(end) >= padTo || len(end) < 5 || end[len(end)-1] != padding {
 		return t, nil, errPlain
 	}
-	t = value.Type{Kind: value.Kind(b[0]), Precision: b[1], Scale: b[2]}
-	row = end[3 : len(end)-1]
-	if t.Kind == value.Array {
-		t.Elem, row = value.Kind(row[0]), row[1:]
+	at := 0
+	next := func() byte { at++; return b[at-1] } // b has at least padTo bytes
+	if t = value.ReadTypeHead(next); t.Kind == value.Array {
+		t.Elem = value.Kind(next())
 	}
-	if t.Kind == value.Record || t.Validate() != nil {
+	if at >= len(end) || t.Kind == value.Record || t.Validate() != nil {
 		return t, nil, errPlain
 	}
-	return t, row, nil
+	return t, end[at : len(end)-1], nil
 }

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/client/detect"
 	"weir/edge/record"
 	"weir/stream/value"
 )
@@ -88,7 +87,7 @@ func (s *Decoder) convertScalar(from scalar, t value.Type, untyped bool) (value.
 
 // literal parses an SQL literal.
 func (s *Decoder) literal(text string, t value.Type) (value.Datum, error) {
-	d, err := detect.Parse(s.schema.Relation.Storage, text, t)
+	d, err := s.schema.Parse(text, t)
 	if err != nil {
 		return d, errors.New(err.Msg)
 	}

@@ -56,7 +56,7 @@ func parseDigits(text string) (n int64, scale int, ok bool) {
 func parseNumericFast(text string, t value.Type) (d value.Datum, ok bool) {
 	n, scale, ok := parseDigits(text)
 	scale = max(scale, 0)
-	if !ok || t.Precision > 0 && (scale > int(t.Scale) || t.Precision > 18) {
+	if !ok || t.HasWideModifier() || t.Precision > 0 && (scale > int(t.Scale) || t.Precision > 18) {
 		return d, false
 	}
 	if t.Precision > 0 {

@@ -14,7 +14,7 @@ import (
 )
 
 // maxDecimalDigits limits the scale and the bytes of an encoded decimal, which determine the length
-// of its text. A numeric has at most 38 digits.
+// of its text.
 const maxDecimalDigits = 1000
 
 // scalar is a value whose logical type has been applied. text is its SQL literal, except that a

@@ -41,6 +41,9 @@ func encodePage(b []byte, c *value.Vec) (p page, err error) {
 	if c.Type.Kind == value.Time && slices.Contains(c.Ints, microsPerDay) {
 		return p, errors.New("has the time 24:00:00, which Iceberg cannot represent")
 	}
+	if c.Type.Kind == value.Numeric && c.HasWideNumeric() {
+		return p, errors.New("has NaN, which an Iceberg decimal cannot represent")
+	}
 	return page{values: len(definitions), raw: appendPlain(appendLevels(b, definitions), c)}, nil
 }
 

@@ -123,7 +123,7 @@ func parseColumn(rows [][]*string, column int, t value.Type) (values []value.Dat
 	values, ok = make([]value.Datum, len(rows)), true
 	for i, row := range rows {
 		if column < len(row) && row[column] != nil && t.Kind != value.Null {
-			d, err := value.ParseExact(*row[column], t)
+			d, err := value.ParseLossless(*row[column], t)
 			if ok = ok && err == nil; err == nil {
 				values[i] = d
 			}

@@ -178,7 +178,7 @@ func (f *feed) add(rows []api.RowChange) error {
 			d, c := value.NullDatum, f.columns[i+1]
 			if text != nil {
 				var fault *value.Error
-				if d, fault = (value.Settings{}).Parse(*text, c.Type); fault != nil {
+				if d, fault = (value.Settings{}).ParseLossless(*text, c.Type); fault != nil {
 					return fail(fault.SQLState, "column %q of the feed: %s", c.Name, fault.Msg)
 				}
 			}

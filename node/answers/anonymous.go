@@ -68,7 +68,7 @@ func EvaluateAny(
 	if err != nil || len(p.Columns()) == 0 {
 		return nil, refused
 	}
-	args, err := session.ParseParams(p.Params(), params, settings)
+	args, err := session.ParseParams(at, p.Params(), params, settings)
 	if err != nil {
 		return nil, err
 	}

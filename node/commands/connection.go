@@ -44,7 +44,7 @@ type connection struct {
 // firstKeywords lists the keywords with which this package's statements begin.
 var firstKeywords = []string{
 	"prepare", "execute", "deallocate", "declare", "fetch", "move", "close", "lock", "create",
-	"discard", "listen", "unlisten", "notify", "explain",
+	"discard", "listen", "unlisten", "notify", "explain", "copy",
 }
 
 // hasLink reports whether the words FROM NETWORK occur.
@@ -83,6 +83,8 @@ func (s *connection) statement(r *dispatch.Reader) (pgwire.Statement, error) {
 		return s.fetch(r, true)
 	case r.Word("close"):
 		return s.close(r)
+	case r.Word("copy"):
+		return s.copyReturning(r)
 	case r.Word("lock"):
 		return s.lock(r)
 	case r.Word("create", "extension"):

@@ -1,6 +1,7 @@
 // Package commands implements the PostgreSQL statements that affect only a session and its node,
 // and that validators never parse: PREPARE, EXECUTE and DEALLOCATE, cursors over queries, LISTEN
-// and NOTIFY, DISCARD ALL, LOCK TABLE, CREATE EXTENSION and EXPLAIN ROW.
+// and NOTIFY, DISCARD ALL, LOCK TABLE, CREATE EXTENSION, EXPLAIN ROW, and COPY of the rows that a
+// write returns.
 //
 // It is an extension of node/dispatch. The inner session, which consists of the later extensions
 // and the session itself, runs the queries that these statements contain.

@@ -870,6 +870,7 @@ components:
         storage: { type: integer, description: "Changes when the relation is truncated." }
         corrections: { type: boolean, description: "The stream's rows can be retracted." }
         batch_rows: { type: integer, description: "A batch with more rows may need more work than a block has." }
+        wide_numerics: { type: boolean, description: "The network accepts a `numeric` of more than 38 digits, NaN and infinities." }
     RelationColumn:
       type: object
       required: [name, type, not_null]

@@ -142,7 +142,7 @@ func TestLargeCopyFollowsTheZone(t *testing.T) {
 func TestNoSettingIsAcceptedAndIgnored(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	for name, to := range map[string]string{
-		"client_encoding": "LATIN1", "standard_conforming_strings": "off", "array_nulls": "off",
+		"standard_conforming_strings": "off", "array_nulls": "off",
 		"transform_null_equals": "on", "lc_numeric": "de_DE", "session_replication_role": "replica",
 		"timezone_abbreviations": "India",
 	} {

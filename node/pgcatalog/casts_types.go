@@ -87,7 +87,7 @@ var builtinTypeKeys = sync.OnceValue(func() typeKeys {
 
 // typeCasts returns the casts to regtype.
 func (t *tables) typeCasts() []*catalog.Function {
-	if !t.mentions("regtype") {
+	if !t.mentions("regtype", "pg_typeof") {
 		return nil
 	}
 	enums, cat := typeKeys{}, t.alongPath()

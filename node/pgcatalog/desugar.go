@@ -253,6 +253,10 @@ func convertCastOperand(c *ast.TypeCast) {
 	case "text", "varchar", "name":
 		c.Arg = asName(c.Arg)
 	case "oid", "int4", "int8", regproc, "regprocedure":
+		if f, ok := bind.StripParens(c.Arg).(*ast.FuncCall); ok &&
+			bind.LastPart(f.Funcname) == "pg_typeof" { // it returns the name as text
+			c.Arg = castTo(c.Arg, "regtype")
+		}
 		c.Arg = asOID(c.Arg)
 	}
 }

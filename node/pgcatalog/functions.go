@@ -174,6 +174,7 @@ func (t *tables) aboutSession() []*catalog.Function {
 		function("current_user", textOf(t.Role)), function("current_role", textOf(t.Role)),
 		function("session_user", textOf(t.Role)), function("user", textOf(t.Role)),
 		function("pg_backend_pid", constant(int(t.PID), value.Of(small))),
+		function("pg_client_encoding", textOf(t.Settings["client_encoding"])),
 		t.blocking(),
 		function("pg_is_in_recovery", constant(false, value.Of(truth))),
 	}

@@ -35,6 +35,8 @@ type conn struct {
 	secret  [4]byte
 	session Session
 
+	replication bool // the client has asked for a replication connection
+
 	statements map[string]*statement
 	portals    map[string]*portal
 	skipping   bool // an extended message failed: ignore everything up to Sync
@@ -51,11 +53,10 @@ type conn struct {
 	statementBytes int64         // of the named statements
 	memory         MemoryAccount // nil until they exceed FreeStatementBytes
 
-	timeout func() time.Duration // of statements; nil: none
-	// of the session, see Connection.SetVariableSource; nil: none change
-	variables func(name string) string
-	formats   func() value.Settings // see Connection.SetFormatSource; nil: the defaults
-	told      []string              // what the client knows of reportedVariables
+	timeout func() time.Duration  // of statements; nil: none
+	formats func() value.Settings // see Connection.SetFormatSource; nil: the defaults
+	narrow  func() bool           // see Connection.SetNarrowNumerics
+	told    []string              // what the client knows of reportedVariables
 
 	next <-chan received // the message behind a statement that speaks both ways; nil: not read yet
 
@@ -224,9 +225,6 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 	}
 	switch m := m.(type) {
 	case *pgproto3.Query:
-		if c.out.charset != nil {
-			return c.encodedQuery(m.String)
-		}
 		return c.simple(m.String)
 	case *pgproto3.Flush:
 		if err := c.runDeferredInTxn(); err != nil {
@@ -241,9 +239,6 @@ func (c *conn) dispatch(m pgproto3.FrontendMessage) error {
 		})
 	case *pgproto3.CopyData, *pgproto3.CopyDone, *pgproto3.CopyFail:
 		return nil // leftovers of a COPY that failed
-	}
-	if c.out.charset != nil {
-		return fatalf(stateUnsupported, "the extended query protocol needs client_encoding UTF8")
 	}
 	return c.extended(m)
 }
@@ -271,6 +266,9 @@ func (c *conn) extended(m pgproto3.FrontendMessage) error {
 }
 
 func (c *conn) extendedMessage(m pgproto3.FrontendMessage) (err error) {
+	if err := c.decodeMessage(m); err != nil {
+		return err
+	}
 	switch m := m.(type) {
 	case *pgproto3.Parse:
 		err = c.parse(m)

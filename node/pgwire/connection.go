@@ -240,6 +240,6 @@ func (n *Connection) Cancel(pid uint32) bool {
 // It is called after each statement, to report changes to the client in ParameterStatus messages.
 func (n *Connection) SetVariableSource(get func(name string) string) {
 	if n != nil {
-		n.c.variables = get
+		n.c.out.variables = get
 	}
 }

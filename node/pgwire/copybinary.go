@@ -26,6 +26,15 @@ func (w *resultWriter) copyBinaryRow(n int, at func(j int) (value.Datum, bool)) 
 		}
 		open := w.open()
 		w.out.buf = format.AppendColumn(w.out.buf, w.columns[j], d, format.Binary)
+		if w.charset != nil {
+			w.scratch = append(w.scratch[:0], w.out.buf[open:]...)
+			buf, err := w.charset.EncodeColumn(w.out.buf[:open], w.columns[j], w.scratch, format.Binary)
+			if err != nil {
+				w.out.buf = w.out.buf[:start]
+				return err
+			}
+			w.out.buf = buf
+		}
 		w.shut(open)
 	}
 	return w.finish(start)

@@ -49,7 +49,7 @@ func (c *conn) takeCopy(p *portal, in CopyIn) error {
 func (c *conn) copyIn(ctx context.Context, p CopyIn, out RowWriter, extended bool) (string, error) {
 	ask := &pgproto3.CopyInResponse{ColumnFormatCodes: make([]uint16, p.CopiesIn())}
 	binary := p.CopyFormat().Binary != nil
-	code, err := c.out.copyCharset(p.CopyFormat().Encoding)
+	code, err := c.out.copyCharset(p.CopyFormat())
 	if err != nil {
 		return "", err
 	}
@@ -117,6 +117,9 @@ func (c *conn) copyData(ctx context.Context) ([]byte, error) {
 		case *pgproto3.CopyDone:
 			return nil, ErrCopyDone
 		case *pgproto3.CopyFail:
+			if err := c.decodeTexts(&m.Message); err != nil {
+				return nil, err
+			}
 			return nil, errorf(stateCancelled, "COPY from stdin failed: %s", m.Message)
 		case *pgproto3.Flush, *pgproto3.Sync:
 		default:

@@ -31,9 +31,14 @@ func (w *resultWriter) beginCopy(p Prepared) error {
 		w.format = f.CopyFormat()
 	}
 	var err error
-	if w.charset, err = w.out.copyCharset(w.format.Encoding); err != nil {
+	if w.charset, err = w.out.copyCharset(w.format); err != nil {
 		return err
 	}
+	quoted, err := quotedColumns(w.format, w.columns)
+	if err != nil {
+		return err
+	}
+	defer func() { w.quoted = quoted }()                                              // not for the header
 	m := &pgproto3.CopyOutResponse{ColumnFormatCodes: make([]uint16, len(w.columns))} // all text
 	if w.format.Binary != nil {
 		m.OverallFormat = 1
@@ -56,17 +61,18 @@ func (w *resultWriter) beginCopy(p Prepared) error {
 	})
 }
 
-// findCharset finds the encoding of a COPY.
-func findCharset(name string) (*format.Charset, error) {
-	c, ok := format.FindCharset(name)
-	if !ok {
-		err := errorf(stateBadParameter,
-			`argument to option "encoding" must be a valid encoding name`)
-		err.Hint = "Use UTF8, LATIN1 to LATIN10, WIN1250 to WIN1258, WIN866, KOI8R, KOI8U, GBK, " +
-			"GB18030, EUC_CN, BIG5, SJIS, EUC_JP, EUC_KR or UHC."
-		return nil, err
+// quotedColumns resolves the option FORCE_QUOTE. The binder cannot, because it does not see the
+// columns of statements such as SUBSCRIBE.
+func quotedColumns(f CopyFormat, columns []Column) ([]bool, error) {
+	quoted := slices.Repeat([]bool{f.ForceQuoteAll}, len(columns))
+	for _, name := range f.ForceQuote {
+		j := slices.IndexFunc(columns, func(c Column) bool { return c.Name == name })
+		if j < 0 {
+			return nil, errorf(stateNoColumn, "column %q does not exist", name)
+		}
+		quoted[j] = true
 	}
-	return c, nil
+	return quoted, nil
 }
 
 // copyRow writes one line of COPY data.
@@ -89,7 +95,8 @@ func (w *resultWriter) copyRow(n int, at func(j int) (value.Datum, bool)) error 
 			w.out.buf = append(w.out.buf, w.format.Null...)
 		case w.format.CSV:
 			w.scratch = w.appendValue(w.scratch[:0], j, d, format.Text)
-			w.out.buf = format.AppendCSV(w.out.buf, w.scratch, w.format, n == 1)
+			force := j < len(w.quoted) && w.quoted[j] || n == 1 && string(w.scratch) == `\.`
+			w.out.buf = format.AppendCSV(w.out.buf, w.scratch, w.format, force)
 		default:
 			w.scratch = w.appendValue(w.scratch[:0], j, d, format.Text)
 			w.out.buf = format.AppendCopyText(w.out.buf, w.scratch, w.format.Delimiter)

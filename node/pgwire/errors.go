@@ -21,6 +21,7 @@ const (
 	stateBadPassword      = "28P01" // invalid_password
 	stateNoPortal         = "34000" // invalid_cursor_name
 	stateSyntax           = "42601" // syntax_error
+	stateNoColumn         = "42703" // undefined_column
 	stateNoParameter      = "42P02" // undefined_parameter
 	stateDuplicatePortal  = "42P03" // duplicate_cursor
 	stateDuplicate        = "42P05" // duplicate_prepared_statement

@@ -159,8 +159,12 @@ func (c *conn) bind(m *pgproto3.Bind) error {
 	for _, v := range m.Parameters {
 		p.bytes += len(v)
 	}
+	err = c.out.charset().DecodeParams(s.params, m.ParameterFormatCodes, m.Parameters)
+	if err != nil {
+		return err
+	}
 	p.args, err = format.ParseParams(s.params, s.oids(), m.ParameterFormatCodes, m.Parameters,
-		c.parseText)
+		format.Input{Settings: c.inputSettings(s.params), Narrow: c.narrow})
 	if err != nil {
 		return err
 	}
@@ -291,7 +295,7 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 		return c.takeCopy(p, in)
 	}
 	paging := limit > 0 && strategyOf(p.statement.prepared) != RunToCompletion
-	if p.unstarted() && c.pipelineContinues(paging) {
+	if p.unstarted() && (c.commitsAfterRows(p.statement.prepared) || c.pipelineContinues(paging)) {
 		c.beginImplicit()
 	}
 	var suspended bool

@@ -14,11 +14,14 @@ import (
 type output struct {
 	conn    net.Conn
 	timeout time.Duration
-	until   time.Time       // the write deadline of conn
-	charset *format.Charset // the client's encoding; nil for UTF-8
+	until   time.Time // the write deadline of conn
 	buf     []byte
 	held    bool  // nothing is written: answers are still missing in buf
 	err     error // the first write error; nothing is written after it
+
+	variables    func(name string) string // see Connection.SetVariableSource; may be nil
+	encodingName string                   // client_encoding when charset was last called
+	encoding     *format.Charset          // the encoding of that name
 }
 
 // writeError is the end of a connection, not a fault of a statement.
@@ -29,8 +32,9 @@ func (e *writeError) Unwrap() error { return e.err }
 
 // send appends a message and writes when enough has come together.
 func (o *output) send(m pgproto3.BackendMessage) error {
-	if o.charset != nil {
-		m = o.encodeMessage(m)
+	m, err := o.encodeMessage(m)
+	if err != nil {
+		return err
 	}
 	buf, err := m.Encode(o.buf)
 	if err != nil {

@@ -63,7 +63,7 @@ func (c *conn) skipAfter(calls []*deferredCall) {
 // transaction. It reports whether it did. No output is sent to the client in the meantime.
 func (c *conn) deferCall(p *portal, limit int) bool {
 	s := p.statement
-	if limit > 0 || !c.joins([]Statement{s.parsed}) {
+	if limit > 0 || !c.joins([]Statement{s.parsed}) || c.commitsAfterRows(s.prepared) {
 		return false
 	}
 	p.finished, c.out.held = true, true

@@ -32,8 +32,10 @@ type resultWriter struct {
 	copy    bool                     // rows are COPY data
 	headed  bool                     // the binary header of COPY is sent
 	format  CopyFormat
-	charset *format.Charset
-	scratch []byte // of copyRow
+	quoted  []bool          // by column: FORCE_QUOTE applies; nil for none
+	charset *format.Charset // of the rows that are being sent; nil for UTF-8
+	scratch []byte          // of copyRow and encodeRow
+	failed  error           // why head could not be sent
 
 	settings value.Settings // of the session when the result began
 
@@ -156,7 +158,7 @@ func (w *resultWriter) appendValue(dst []byte, j int, d value.Datum, code int16)
 
 // begin opens a DataRow and returns where it starts.
 func (w *resultWriter) begin() int {
-	_ = w.describe() // if it fails, so does the next write
+	_ = w.describe() // finish reports the error
 	start := len(w.out.buf)
 	w.out.buf = append(w.out.buf, 'D', 0, 0, 0, 0)
 	w.out.buf = binary.BigEndian.AppendUint16(w.out.buf, uint16(len(w.columns)))
@@ -175,10 +177,9 @@ func (w *resultWriter) shut(at int) {
 
 // finish closes the DataRow, writes when enough has come together, and pauses at the limit.
 func (w *resultWriter) finish(start int) error {
-	if w.out.charset != nil && !w.copy {
-		if err := w.out.encodeRow(start); err != nil {
-			return err
-		}
+	if w.failed != nil {
+		w.out.buf = w.out.buf[:start]
+		return w.failed
 	}
 	binary.BigEndian.PutUint32(w.out.buf[start+1:], uint32(len(w.out.buf)-start-1))
 	if err := w.ctx.Err(); err != nil && (w.committed == nil || !*w.committed) {
@@ -203,10 +204,19 @@ func (w *resultWriter) finish(start int) error {
 	return nil
 }
 
-// emit counts the row that begins at start, and writes when enough has come together.
+// emit counts the row that begins at start, and writes when enough has come together. Rows are
+// converted only here, since client_encoding can change while a portal holds them.
 func (w *resultWriter) emit(start int) error {
+	if w.sent == 0 && !w.copy {
+		w.charset = w.out.charset()
+	}
 	if w.sent++; w.mute {
 		w.out.buf = w.out.buf[:start]
+	}
+	if w.charset != nil && !w.copy && len(w.out.buf) > start {
+		if err := w.encodeRow(start); err != nil {
+			return err
+		}
 	}
 	if len(w.out.buf) >= flushBytes {
 		return w.out.flush()
@@ -250,12 +260,10 @@ func (w *resultWriter) Flush() error {
 
 // describe sends the description that is due. See Constant for what waits.
 func (w *resultWriter) describe() error {
-	if w.head == nil {
-		return nil
+	if w.head != nil {
+		w.head, w.failed = nil, w.out.send(w.head)
 	}
-	head := w.head
-	w.head = nil
-	return w.out.send(head)
+	return w.failed
 }
 
 // Redescribe implements Redescriber.

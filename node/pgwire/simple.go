@@ -3,6 +3,7 @@ package pgwire
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
@@ -33,6 +34,9 @@ func (c *conn) cycle(serve func() error) error {
 
 func (c *conn) simpleStatements(sql string) error {
 	c.putStatement("", nil)
+	if err := c.decodeTexts(&sql); err != nil {
+		return err
+	}
 	if err := value.CheckText(sql); err != nil {
 		return err
 	}
@@ -45,11 +49,15 @@ func (c *conn) simpleStatements(sql string) error {
 	}
 	if len(statements) > 1 && c.joins(statements) {
 		calls, err := c.prepareAll(statements)
-		if err == nil {
+		converted := func(w *deferredCall) bool { return c.commitsAfterRows(w.call.Prepared) }
+		if err == nil && !slices.ContainsFunc(calls, converted) {
 			return c.runAtomically(calls)
 		}
 		// The results of earlier statements precede the error, which then rolls them back.
 		if !c.beginImplicit() {
+			if err == nil {
+				err = c.runAtomically(calls)
+			}
 			return err
 		}
 	}
@@ -119,6 +127,9 @@ func (c *conn) simpleStatement(s Statement, last bool) error {
 	}
 	if err != nil {
 		return err
+	}
+	if c.commitsAfterRows(p) {
+		c.beginImplicit()
 	}
 	c.cancelable(cancel, func() {
 		if both, ok := p.(CopyBoth); ok {

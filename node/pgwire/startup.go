@@ -64,7 +64,7 @@ func (c *conn) openSession(p *StartupParams) error {
 	if err := c.server.register(c); err != nil {
 		return err
 	}
-	c.adoptEncoding(p.Options)
+	c.replication = strings.EqualFold(p.Options["replication"], "database")
 	p.PID, p.Subject = c.pid, c.login.Customer
 	if at := c.net.RemoteAddr(); at != nil {
 		p.Client = at.String()

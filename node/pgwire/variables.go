@@ -1,11 +1,11 @@
 package pgwire
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"weir/node/pgwire/format"
 	"weir/stream/value"
 )
 
@@ -27,11 +27,11 @@ var reportedVariables = []reportedVariable{
 // reportVariables sends a ParameterStatus message for each variable that has changed since it was
 // last reported.
 func (c *conn) reportVariables() error {
-	if c.variables == nil {
+	if c.out.variables == nil {
 		return nil
 	}
 	for i, v := range reportedVariables {
-		now := c.variables(v.lower)
+		now := c.out.variables(v.lower)
 		if now == c.told[i] {
 			continue
 		}
@@ -52,8 +52,8 @@ func (c *conn) initialParameters(p StartupParams) []pgproto3.BackendMessage {
 	}
 	for i, v := range reportedVariables {
 		val := v.initial
-		if c.variables != nil {
-			val = c.variables(v.lower)
+		if c.out.variables != nil {
+			val = c.out.variables(v.lower)
 		} else if v.name == "application_name" {
 			val = p.ApplicationName
 		}
@@ -85,14 +85,17 @@ func (c *conn) settings() value.Settings {
 	return c.formats()
 }
 
-// parseText parses a parameter in text format.
-func (c *conn) parseText(t value.Type, text string) (value.Datum, error) {
-	if c.formats == nil || t.InputAspects() == 0 {
-		return format.ParseValue(t, text)
+// inputSettings returns the session's settings if they affect how one of the types is parsed.
+func (c *conn) inputSettings(types []value.Type) value.Settings {
+	if !slices.ContainsFunc(types, func(t value.Type) bool { return t.InputAspects() != 0 }) {
+		return value.Settings{}
 	}
-	d, err := c.formats().Parse(text, t)
-	if err != nil {
-		return value.Datum{}, err
+	return c.settings()
+}
+
+// SetNarrowNumerics registers the function for format.Input.Narrow.
+func (n *Connection) SetNarrowNumerics(narrow func() bool) {
+	if n != nil {
+		n.c.narrow = narrow
 	}
-	return d, nil
 }

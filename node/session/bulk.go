@@ -266,6 +266,7 @@ func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad,
 	}
 	t.Fill, t.Settings = fill, st.Settings
 	t.Finite = !now.TxLimits().Rules.Supports(feature.InfiniteTimes)
+	t.Narrow = !now.TxLimits().Rules.Supports(feature.WideNumerics)
 	return newBulkLoad(ctx, to, s.role, t, now.Now(), now.TxLimits(), func() error {
 		_, err := s.checkLargeLoad(ctx, t.Def, t.part.Relation != 0)
 		return err

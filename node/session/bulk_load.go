@@ -123,9 +123,11 @@ func newBulkLoad(
 	return l
 }
 
-// Copy adds the data of a COPY. head is the data that the session has already read, and more
-// returns the rest.
-func (l *bulkLoad) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) error {
+// Copy adds the data of a COPY. keep is its copyFilter, head is the data that the session has
+// already read, and more returns the rest.
+func (l *bulkLoad) Copy(
+	f pgwire.CopyFormat, keep func([]*string) (bool, error), head []byte, more pgwire.CopyData,
+) error {
 	n := len(l.target.columns) - len(l.target.Fill)
 	parsed := make([]*value.Vec, n)
 	for i := range parsed {
@@ -133,7 +135,8 @@ func (l *bulkLoad) Copy(f pgwire.CopyFormat, head []byte, more pgwire.CopyData) 
 	}
 	l.hasLines = true
 	rows := format.NewCopyStream(f, l.target.columns[:n], parsed)
-	rows.Settings, rows.Finite = l.target.Settings, l.target.Finite
+	rows.Settings, rows.Finite, rows.Keep = l.target.Settings, l.target.Finite, keep
+	rows.Narrow = func() bool { return l.target.Narrow }
 	add := func() error { return l.add(l.target.Fill, rows.Line) }
 	for last := false; ; {
 		if err := rows.Read(head, last, add); err != nil {

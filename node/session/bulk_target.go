@@ -25,6 +25,7 @@ type bulkTarget struct {
 	// infinite dates and times.
 	Settings value.Settings
 	Finite   bool
+	Narrow   bool // numerics have at most 38 digits
 
 	part         tx.Part // the fields that all parts share
 	columns      []string

@@ -40,7 +40,7 @@ func (p *prepared) CopiesOut() bool {
 // CopyFormat implements pgwire.CopyFormatted.
 func (p *prepared) CopyFormat() pgwire.CopyFormat {
 	st, _ := p.asCopy()
-	return copyFormat(st)
+	return p.s.copyFormat(st)
 }
 
 // CopiesIn implements pgwire.CopyIn.
@@ -98,9 +98,13 @@ func (p *prepared) copyIn(
 	if err != nil {
 		return "", err
 	}
-	rows, err := format.ReadCopy(data, copyFormat(st))
+	all, err := format.ReadCopy(data, p.s.copyFormat(st))
 	if err != nil {
 		return "", err
+	}
+	rows, origins, err := filterRows(ctx, st, all)
+	if err != nil {
+		return "", p.s.withCopyLine(err, st, all)
 	}
 	state, err := p.s.newest(ctx)
 	if err != nil {
@@ -120,8 +124,11 @@ func (p *prepared) copyIn(
 	if bad, ok := errors.AsType[*badText](err); ok && len(rows) > 0 {
 		err = p.s.findBadRow(ctx, bad, st, rows, ends)
 	}
+	if bad, ok := errors.AsType[*badRow](err); ok && bad.At < len(origins) {
+		bad.At = origins[bad.At]
+	}
 	if err != nil {
-		return "", withCopyLine(withCopyHint(state, st, err), st, rows)
+		return "", p.s.withCopyLine(withCopyHint(state, st, err), st, all)
 	}
 	return fmt.Sprintf("COPY %d", len(rows)), nil
 }
@@ -131,8 +138,8 @@ func (s *session) bulkCopy(
 	ctx context.Context, st *sql.Copy, l *bulkLoad, data []byte, more pgwire.CopyData,
 	out pgwire.RowWriter,
 ) (string, error) {
-	err := s.finishLoad(ctx, l, l.Copy(copyFormat(st), data, more), out)
-	return fmt.Sprintf("COPY %d", l.Rows), withCopyLine(err, st, nil)
+	err := s.finishLoad(ctx, l, l.Copy(s.copyFormat(st), copyFilter(st), data, more), out)
+	return fmt.Sprintf("COPY %d", l.Rows), s.withCopyLine(err, st, nil)
 }
 
 // badText is the error of a statement from insertTexts that cannot be bound, with the statement's

@@ -60,7 +60,7 @@ func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string
 			SQLState: "25006", Message: what + " is not a query", Hint: hint,
 		}
 	}
-	args, err := ParseParams(st.Params, params, st.Settings)
+	args, err := ParseParams(b.state, st.Params, params, st.Settings)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
 	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -83,7 +84,13 @@ func rowLiteral(d value.Datum, t value.Type, cat *catalog.Catalog) string {
 }
 
 // ParseParams parses parameter values in text format, where nil is NULL.
-func ParseParams(types []value.Type, params []*string, s value.Settings) ([]value.Datum, error) {
+func ParseParams(
+	state State, types []value.Type, params []*string, s value.Settings,
+) ([]value.Datum, error) {
+	parse := s.Parse
+	if state.TxLimits().Rules.Supports(feature.WideNumerics) {
+		parse = s.ParseLossless
+	}
 	if len(params) != len(types) {
 		return nil, &pgwire.Error{
 			SQLState: "08P01", Message: fmt.Sprintf(
@@ -96,7 +103,7 @@ func ParseParams(types []value.Type, params []*string, s value.Settings) ([]valu
 			continue
 		}
 		var fault *value.Error
-		if args[i], fault = s.Parse(*text, types[i]); fault != nil {
+		if args[i], fault = parse(*text, types[i]); fault != nil {
 			return nil, &pgwire.Error{
 				SQLState: fault.SQLState, Message: fmt.Sprintf("parameter $%d: %s", i+1, fault.Msg),
 			}

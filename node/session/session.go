@@ -95,6 +95,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 	s.setSubject(p.Subject)
 	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
 	s.client.SetFormatSource(s.vars.Formats)
+	s.client.SetNarrowNumerics(func() bool { return s.narrowNumerics(ctx) })
 	s.client.SetStatementTimeout(func() time.Duration { return s.vars.Duration(statementTimeout) })
 	s.activity = n.Activity.register(p, s.client.Endpoints().TLS)
 	s.initResources()
@@ -377,8 +378,10 @@ func (s *session) checkExecute(b *bound) error {
 	info := b.stmt.Common()
 	if q := queryOf(b.stmt); q != nil {
 		info = q.Common()
-	} else if _, insert := b.stmt.(*sql.Insert); !insert {
-		return nil
+	} else if c, ok := b.stmt.(*sql.Copy); !ok || c.Where == nil {
+		if _, insert := b.stmt.(*sql.Insert); !insert {
+			return nil
+		}
 	}
 	calls := entries.Calls{Catalog: b.state.Catalog()}
 	calls.Add(info.Bindings, info.Views)

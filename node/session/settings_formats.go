@@ -31,7 +31,6 @@ var defaultFormats = func() (all []struct{ name, text string }) {
 // It lists the values under which PostgreSQL gives Weir's results, in lower case and without
 // hyphens or underscores.
 var supportedValues = map[string][]string{
-	"client_encoding":             {"utf8", "unicode", "sqlascii"},
 	"standard_conforming_strings": {"on"},
 	readSuspended:                 {"off", "on"},
 	"array_nulls":                 {"on"},
@@ -58,6 +57,9 @@ func (v Vars) Normalize(name, text string) (string, error) {
 		}
 		return shown, nil
 	}
+	if name == clientEncoding {
+		return encodingName(text)
+	}
 	values := supportedValues[name]
 	if values == nil {
 		return text, nil
@@ -66,16 +68,11 @@ func (v Vars) Normalize(name, text string) (string, error) {
 	if on, ok := boolSpellings[word]; ok {
 		word, text = onOff[on], onOff[on]
 	}
-	switch {
-	case !slices.Contains(values, word):
+	if !slices.Contains(values, word) {
 		return "", &pgwire.Error{
 			SQLState: "0A000", Message: fmt.Sprintf("%s = %q is not supported", name, text),
 			Hint: fmt.Sprintf("Use %s = %s.", name, strings.ToUpper(values[0])),
 		}
-	case word == "sqlascii": // means no conversion
-		return "SQL_ASCII", nil
-	case name == "client_encoding":
-		return "UTF8", nil
 	}
 	return text, nil
 }

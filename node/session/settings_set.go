@@ -33,9 +33,6 @@ func (p varScope) Assign(st *sql.Set) (now string, err error) {
 			return "", err
 		}
 	}
-	if st.Value == "" && !st.Reset && strings.HasSuffix(st.Name, transactionIsolation) {
-		return "", nil // only [NOT] DEFERRABLE, which changes nothing
-	}
 	name, before := strings.ToLower(st.Name), maps.Clone(p.Vars)
 	if err := p.set(st); err != nil {
 		return "", err
@@ -137,6 +134,9 @@ func (p varScope) store(name, to string) error {
 	}
 	if name == transactionIsolation || name == defaultIsolation {
 		return p.setIsolation(name, to)
+	}
+	if name == transactionDeferrable || name == defaultDeferrable {
+		return p.setDeferrable(name, to)
 	}
 	if name == linearizable {
 		return p.setLinearizable(to)

@@ -7,9 +7,17 @@ import (
 	"weir/node/pgwire"
 )
 
-// SetModes applies the access mode and the isolation level of BEGIN. An empty string leaves the
-// mode unchanged.
-func (p varScope) SetModes(readOnly, isolation string) error {
+// The settings that DEFERRABLE changes.
+const (
+	transactionDeferrable = "transaction_deferrable"
+	defaultDeferrable     = "default_transaction_deferrable"
+)
+
+// SetModes applies the modes of BEGIN. An empty string leaves the mode unchanged.
+func (p varScope) SetModes(readOnly, isolation, deferrable string) error {
+	if deferrable != "" {
+		p.Vars[transactionDeferrable] = deferrable
+	}
 	if readOnly != "" {
 		if err := p.setReadOnly(transactionReadOnly, readOnly); err != nil {
 			return err
@@ -42,6 +50,18 @@ func (p varScope) setReadOnly(name, to string) error {
 		}
 	}
 	p.Vars[transactionReadOnly] = onOff[on]
+	return nil
+}
+
+// setDeferrable sets transaction_deferrable or its default.
+func (p varScope) setDeferrable(name, to string) error {
+	on, known := boolSpellings[strings.ToLower(to)]
+	if !known {
+		return notBoolean(name)
+	}
+	if p.Vars[name] = onOff[on]; !p.InTxn {
+		p.Vars[transactionDeferrable] = p.Vars[defaultDeferrable]
+	}
 	return nil
 }
 

@@ -27,6 +27,7 @@ func defaultSettings() Vars {
 		"transaction_read_only": "off", "is_superuser": "off", "statement_timeout": "0",
 		"lock_timeout": "0", "lc_collate": "C", "lc_ctype": "C", "bytea_output": "hex",
 		"jit": "off", "wal_level": "logical", "wal_segment_size": "16MB", "data_directory_mode": "0700",
+		transactionDeferrable: "off", defaultDeferrable: "off",
 		commitWait: defaultCommitWait, idleInTxnTimeout: defaultIdleInTxnTimeout, sessionTimeout: "0",
 		MaxLag: "0", linearizable: "off", readSuspended: "off", roleSetting: noRole,
 	}

@@ -134,6 +134,7 @@ func (s *session) endAndChain(
 		}
 	}
 	next := sql.Begin{ReadOnly: s.vars[transactionReadOnly], Isolation: s.vars[transactionIsolation]}
+	next.Deferrable = s.vars[transactionDeferrable]
 	tag, err := end()
 	s.client.EndTransaction(tag == "COMMIT")
 	if chain && err == nil {
@@ -144,7 +145,7 @@ func (s *session) endAndChain(
 
 // setModes applies the access mode and the isolation level that BEGIN specifies.
 func (s *session) setModes(st *sql.Begin) error {
-	return s.varScope().SetModes(st.ReadOnly, st.Isolation)
+	return s.varScope().SetModes(st.ReadOnly, st.Isolation, st.Deferrable)
 }
 
 // commit sends everything that the transaction has buffered as one atomic write. An aborted
@@ -232,4 +233,5 @@ func (s *session) undoSettings(before Vars) {
 func (s *session) resetModes() {
 	s.vars[transactionReadOnly] = s.vars[defaultReadOnly]
 	s.vars[transactionIsolation] = s.vars[defaultIsolation]
+	s.vars[transactionDeferrable] = s.vars[defaultDeferrable]
 }

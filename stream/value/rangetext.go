@@ -153,7 +153,7 @@ func (p *rangeParser) boundValue(text string) (Datum, *Error) {
 	if d, ok := parseStoredTime(text, p.subtype); ok {
 		return d, nil
 	}
-	return p.settings.Parse(text, Of(p.subtype))
+	return p.settings.ParseLossless(text, Of(p.subtype))
 }
 
 // parseStoredTime is the fast path for a date or timestamp of the years 1 to 9999 as Format prints

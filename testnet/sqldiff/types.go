@@ -14,7 +14,7 @@ type sqlType struct {
 
 const (
 	oidFloat4, oidFloat8 = 700, 701
-	oidFirstUser                     = 16384
+	oidFirstUser         = 16384
 )
 
 var typeList = []*sqlType{

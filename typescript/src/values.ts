@@ -2,6 +2,7 @@
 import type { Type, Value } from "./codec/index.js";
 import { BoundedArray, CalendarDate, Decimal, Interval, Json, Kind } from "./codec/index.js";
 import { parseType, Time, Timestamp, toHex, toValue } from "./codec/index.js";
+import { parseNumeric } from "./codec/value.js";
 import { DataError } from "./errors.js";
 import { malformed } from "./transport.js";
 
@@ -25,7 +26,7 @@ function parserOf(name: string): (text: string) => Value {
   }
   // box[] separates its elements with semicolons, and a result's numeric may exceed a column's.
   if (name === "box[]") return (text) => text;
-  if (type.kind === Kind.Numeric) return (text) => Decimal.parse(text);
+  if (type.kind === Kind.Numeric) return parseNumeric;
   if (type.kind === Kind.Jsonb || name === "json") return (text) => new Json(text);
   // toValue pads a char(n), as PostgreSQL does and the HTTP API does not.
   if (type.kind === Kind.Text && !name.startsWith("character(")) return (text) => text;

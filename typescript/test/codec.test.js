@@ -143,10 +143,10 @@ test("values may reach their limits but not exceed them", () => {
   const nested = (n) => (n === 0 ? 1 : [nested(n - 1)]);
   for (const [type, limit, make] of [
     ["jsonb", 64, nested],
-    ["jsonb", 400, (n) => "9".repeat(n)],
+    ["jsonb", 4000, (n) => "9".repeat(n)],
     ["integer[]", 6, nested],
     ["integer[]", 262_144, (n) => Array(n).fill(0)],
-    ["numeric", 38, (n) => "9".repeat(n)],
+    ["numeric", 4000, (n) => "9".repeat(n)],
   ]) {
     const types = [parseType(type)];
     const row = [toValue(types[0], make(limit))];

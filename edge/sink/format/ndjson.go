@@ -59,7 +59,7 @@ func (f *ndjson) Write(r *Row) error {
 			f.buf = appendValue(f.buf, *v, f.types[i].Kind)
 			continue
 		}
-		d, err := value.Settings{}.Parse(*v, f.types[i])
+		d, err := value.Settings{}.ParseLossless(*v, f.types[i])
 		if err != nil {
 			return err
 		}
@@ -111,9 +111,9 @@ func appendValue(to []byte, text string, kind value.Kind) []byte {
 	switch kind {
 	case value.Bool:
 		return strconv.AppendBool(to, text == "t")
-	case value.Int2, value.Int4, value.Int8, value.Numeric, value.JSONB:
+	case value.Int2, value.Int4, value.Int8, value.JSONB:
 		return append(to, text...)
-	case value.Float4, value.Float8:
+	case value.Numeric, value.Float4, value.Float8:
 		if last := text[len(text)-1]; last >= '0' && last <= '9' { // NaN and Infinity must be quoted
 			return append(to, text...)
 		}

@@ -98,7 +98,8 @@ func newParquet(
 }
 
 // leaf returns the Parquet type for an SQL type. Types without an equivalent are stored in their
-// SQL text form. So is a numeric without a declared scale, because each value has its own.
+// SQL text form. So is a numeric without a declared scale, because each value has its own, and one
+// with more than 38 digits, which few readers support.
 func leaf(t value.Type) parquet.Node {
 	switch t.Kind {
 	case value.Bool:
@@ -171,9 +172,14 @@ func (f *parquetWriter) Write(r *Row) error {
 				continue
 			}
 		}
-		d, err := value.Settings{}.Parse(*v, c.t)
+		d, err := value.Settings{}.ParseLossless(*v, c.t)
 		if err != nil {
 			return err
+		}
+		if precision, _ := c.t.NumericModifier(); precision > 0 && !c.t.HasWideModifier() &&
+			d.HasWideNumeric() {
+			return fmt.Errorf("column %q has NaN, which a Parquet decimal cannot hold: export it as CSV "+
+				"or NDJSON, or cast it to text", c.name)
 		}
 		if c.t.Kind != value.Array {
 			c.values = append(c.values, c.value(d, c.t, *v).Level(0, 1, at))
@@ -198,7 +204,7 @@ func (f *parquetWriter) Write(r *Row) error {
 // unscaled parses a number of up to 18 characters, ignoring its decimal point. This works because a
 // type such as numeric(10,2) always prints the same number of decimals.
 func unscaled(text string) (n int64, ok bool) {
-	if len(text) > 18 {
+	if len(text) > 18 || text == "NaN" {
 		return 0, false
 	}
 	digits := strings.TrimPrefix(text, "-")

@@ -44,7 +44,7 @@ func rowBytes(vals []value.Datum) (n int) {
 		n += len(v.S) + 9
 		switch v.Kind {
 		case value.Numeric, value.Interval:
-			n += 16
+			n += 16 + v.D.WideBytes()
 		}
 	}
 	return n

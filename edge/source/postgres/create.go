@@ -34,7 +34,7 @@ func weirType(name string) string {
 	if elem, ok := strings.CutSuffix(name, "[]"); ok {
 		return weirType(elem) + "[]"
 	}
-	if t, err := client.ParseType(name); err == nil && t.Kind != value.Record {
+	if t, err := client.ParseType(name); err == nil && onEveryNetwork(t) {
 		return name
 	}
 	bare, rest, _ := strings.Cut(name, "(")
@@ -47,8 +47,13 @@ func weirType(name string) string {
 	case strings.HasPrefix(bare, "interval"):
 		return "interval"
 	}
-	if t, err := client.ParseType(bare); err == nil && t.Kind != value.Record {
+	if t, err := client.ParseType(bare); err == nil && onEveryNetwork(t) {
 		return bare
 	}
 	return "text"
+}
+
+// onEveryNetwork reports whether a column can have a type under every protocol version.
+func onEveryNetwork(t value.Type) bool {
+	return t.Kind != value.Record && !t.Kind.Ranged() && !t.HasWideModifier()
 }

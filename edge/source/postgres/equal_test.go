@@ -280,6 +280,16 @@ func TestRefusedBeforePublishing(t *testing.T) {
 	w.awaitEqual("TABLE hidden")
 }
 
+func TestWideNumericsAndRangesAreCopied(t *testing.T) {
+	w := newFixture(t)
+	w.exec(`CREATE TABLE t (id numeric PRIMARY KEY, p numeric(65,30), list numeric[], r tstzrange);
+		INSERT INTO t VALUES (1e60, 1e34 + 1e-30, '{NaN,1e-70}', '[2026-01-01,)')`)
+	defer w.start("")()
+	w.awaitEqual("TABLE t")
+	w.exec("INSERT INTO t VALUES ('NaN', 'NaN'), ('-Infinity', 1); UPDATE t SET id = id + 1")
+	w.awaitEqual("SELECT * FROM t ORDER BY id")
+}
+
 // advice matches a statement that the source asks the user to run in the network.
 var advice = regexp.MustCompile(`run (ALTER TABLE .*?) (in the network|there)`)
 

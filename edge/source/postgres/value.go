@@ -35,7 +35,7 @@ func (t *table) parse(c *column, text []byte) (value.Datum, error) {
 		return value.NullDatum, nil
 	}
 	typ := t.schema.Types[c.at]
-	d, invalid := value.Settings{}.Parse(string(text), typ)
+	d, invalid := t.parseText(string(text), typ)
 	switch {
 	case invalid != nil:
 		return value.NullDatum, fmt.Errorf("%.60q: %s", text, invalid.Msg)
@@ -45,6 +45,14 @@ func (t *table) parse(c *column, text []byte) (value.Datum, error) {
 		return value.NullDatum, fmt.Errorf("%.60q would be stored as %.60q", text, value.Format(d))
 	}
 	return d, nil
+}
+
+// parseText parses PostgreSQL's output with the numerics that the network has.
+func (t *table) parseText(text string, typ value.Type) (value.Datum, *value.Error) {
+	if t.rules.Supports(feature.WideNumerics) {
+		return value.Settings{}.ParseLossless(text, typ)
+	}
+	return value.Settings{}.Parse(text, typ)
 }
 
 // valueError adds the row and the remedies to an error of parse.

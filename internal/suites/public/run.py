@@ -30,6 +30,9 @@ IBIS = ["ibis-framework[postgres,duckdb]==12.0.0", "sqlglot==28.10.1", "psycopg[
         "pandas==3.1.2", "pyarrow==26.0.1", "polars==2.2.0", "duckdb==2.0.1", "pytest==9.2.0",
         "pytest-mock==3.17.0", "pytest-snapshot==0.9.0", "filelock==4.2.11", "hypothesis==6.170.15",
         "pytz==2026.6"]
+# The source archives of psycopg on PyPI lack its tests, so they come from Debian's stable release.
+PSYCOPG, PSYCOPG_RELEASE = "3.2.6", "trixie"
+PSYCOPG_PYTHON = [f"psycopg[binary]=={PSYCOPG}", "pytest==8.3.5", "anyio==4.9.0", "numpy==2.2.4"]
 # The other files of Ibis' backend tests read data files, download examples, or run no query.
 IBIS_FILES = ["aggregation", "api", "array", "asof_join", "binary", "client", "column", "conditionals",
               "dataframe_interchange", "dot_sql", "export", "expr_caching", "generic", "impure",
@@ -48,6 +51,7 @@ PARTS = {
                "annotations", "ordering", "sessions_tests"],
     "applications": ["alembic", "django", "gorm", "node"],
     "ibis": ["backends"],
+    "psycopg": ["types", "pq", "cursor", "copy", "other"],
 }
 
 
@@ -228,9 +232,32 @@ class Suites:
         (metadata / "METADATA").write_text("Name: weir-sql\nVersion: 0\n")
         (metadata / "entry_points.txt").write_text("[ibis.backends]\nweir = weir.ibis\n")
 
+    def install_psycopg(self):
+        folder = self.work / "psycopg"
+        marker, wanted = folder / "installed", "\n".join(PSYCOPG_PYTHON)
+        if marker.exists() and marker.read_text() == wanted:
+            return
+        call(sys.executable, "-m", "venv", "--clear", folder)
+        call(folder / "bin/pip", "install", "-q", "--no-compile", *PSYCOPG_PYTHON)
+        # A private state of apt, with the machine's own mirror, leaves the system's untouched.
+        mirrors = subprocess.check_output(
+            ["apt-get", "indextargets", "--no-release-info", "--format", "$(REPO_URI)"], text=True)
+        mirror = next(m for m in mirrors.split() if m.endswith("/debian/"))
+        (folder / "lists/partial").mkdir(parents=True)
+        (folder / "sources.list").write_text(
+            f"deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] {mirror} {PSYCOPG_RELEASE} main\n")
+        apt = ["apt-get", "-qq", f"-oDir::Etc::SourceList={folder}/sources.list", "-oDir::Etc::SourceParts=-",
+               f"-oDir::State::Lists={folder}/lists", f"-oDir::Cache={folder}"]
+        call(*apt, "update")
+        call(*apt, "source", "--download-only", "psycopg3", cwd=folder)
+        (folder / "source").mkdir()
+        call("tar", "xf", f"../psycopg3_{PSYCOPG}.orig.tar.xz", "--strip-components=1", "--wildcards",
+             "--no-wildcards-match-slash", "*/tests", "*/pyproject.toml", cwd=folder / "source")
+        marker.write_text(wanted)
+
     def install(self, name):
         {"pgx": self.install_pgx, "pgtypes": self.install_pgx, "ibis": self.install_ibis,
-         "applications": self.install_applications}.get(name, self.install_python)()
+         "applications": self.install_applications, "psycopg": self.install_psycopg}.get(name, self.install_python)()
 
     def run(self, name, part, server, out, seconds):
         port = server.fresh()
@@ -270,6 +297,18 @@ class Suites:
                        "-p", "no:cacheprovider", "-q", "--tb=no", "--disable-warnings", "--rootdir=.",
                        "--confcutdir=../..", *(f"test_{name}.py" for name in IBIS_FILES)],
                       self.ibis_packages / "ibis/backends/tests", env, deadline, out.with_suffix(".log"))
+
+    def _psycopg(self, part, server, out, env, deadline):
+        source = self.work / "psycopg/source"
+        files = [source / "tests" / part] if part in ("types", "pq") else [
+            file for file in sorted(source.glob("tests/test_*.py"))
+            if next((p for p in ("cursor", "copy") if file.name.startswith(f"test_{p}")), "other") == part]
+        env |= {"PSYCOPG_TEST_DSN": f"host=127.0.0.1 port={server.port} user=weir dbname=weir",
+                "SUITES_LEFT_OUT": "|".join(p.pattern for suite, p in left_out() if suite == "psycopg")}
+        self._limited([self.work / "psycopg/bin/python", "-m", "pytest", "-p", "suites_pytest",
+                       "-p", "suites_psycopg", "--cache-clear", "-q", "--tb=no",
+                       "--continue-on-collection-errors", *files],
+                      source, env, deadline, out.with_suffix(".log"))
 
     def _django(self, part, server, out, env, deadline):
         self._limited([self.python, "runtests.py", "--settings=suites_django", "--keepdb", "--noinput",

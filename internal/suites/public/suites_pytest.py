@@ -1,4 +1,4 @@
-"""A pytest plugin that records the outcomes of the suites of SQLAlchemy and Ibis."""
+"""A pytest plugin that records the outcomes of the suites of SQLAlchemy, Ibis and psycopg."""
 import re
 
 import outcomes

@@ -60,7 +60,20 @@ func Parse(t value.Type, b []byte, what string) (value.Datum, error) {
 	if t.Spelling() > 0 {
 		return parseTextBacked(t, b, what)
 	}
-	return parseBinary(t.Kind, b, what)
+	d, err := parseBinary(t.Kind, b, what)
+	if err == nil && t.Kind == value.Numeric {
+		return fitNumeric(t, d)
+	}
+	return d, err
+}
+
+// fitNumeric applies the modifier of a numeric type.
+func fitNumeric(t value.Type, d value.Datum) (value.Datum, error) {
+	n, err := t.FitNumeric(d.D)
+	if err != nil {
+		return value.Datum{}, err
+	}
+	return value.NewDecimal(n), nil
 }
 
 func parseArray(t value.Type, b []byte, what string) (value.Datum, error) {
@@ -115,12 +128,10 @@ func parseArray(t value.Type, b []byte, what string) (value.Datum, error) {
 		if err != nil {
 			return value.Datum{}, err
 		}
-		if t.Elem == value.Numeric && t.Precision > 0 {
-			d, err := elems[i].D.Rescale(t.Precision, t.Scale)
-			if err != nil {
+		if t.Elem == value.Numeric {
+			if elems[i], err = fitNumeric(t.ElemType(), elems[i]); err != nil {
 				return value.Datum{}, err
 			}
-			elems[i].D = d
 		}
 		b = b[size:]
 	}

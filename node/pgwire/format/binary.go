@@ -124,11 +124,7 @@ func parseBinaryVar(k value.Kind, b []byte, what string) (value.Datum, error) {
 		if len(b) == 0 || b[0] != jsonbVersion {
 			return value.Datum{}, Errorf(stateBadBinary, "unsupported jsonb version in %s", what)
 		}
-		s, err := value.ParseExactJSON(string(b[1:]))
-		if err != nil {
-			return value.Datum{}, err
-		}
-		return value.Datum{Kind: k, S: s}, nil
+		return Input{}.Text(value.Of(k), string(b[1:]))
 	case value.Text, value.Null:
 		s := string(b)
 		if err := value.CheckText(s); err != nil {

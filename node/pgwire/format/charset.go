@@ -2,6 +2,7 @@ package format
 
 import (
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/charmap"
@@ -54,74 +55,90 @@ func (t singleByte) encode(dst []byte, r rune) ([]byte, bool) {
 // bytes that Windows leaves undefined as control characters.
 type codePage struct{ singleByte }
 
+func (t codePage) encode(dst []byte, r rune) ([]byte, bool) {
+	dst, ok := t.singleByte.encode(dst, r)
+	return dst, ok && r >= 0xa0
+}
+
 func (t codePage) decode(char []byte) (rune, bool) {
 	r, ok := t.singleByte.decode(char)
 	return r, ok && r >= 0xa0
 }
 
-var charsets = map[string]*Charset{
-	"": nil, "utf8": nil, "unicode": nil, "sqlascii": nil,
-	"iso88595":    {"ISO_8859_5", singleByte{charmap.ISO8859_5}},
-	"iso88596":    {"ISO_8859_6", singleByte{charmap.ISO8859_6}},
-	"iso88597":    {"ISO_8859_7", singleByte{charmap.ISO8859_7}},
-	"iso88598":    {"ISO_8859_8", singleByte{charmap.ISO8859_8}},
-	"iso88591":    {"LATIN1", singleByte{charmap.ISO8859_1}},
-	"latin1":      {"LATIN1", singleByte{charmap.ISO8859_1}},
-	"iso88592":    {"LATIN2", singleByte{charmap.ISO8859_2}},
-	"latin2":      {"LATIN2", singleByte{charmap.ISO8859_2}},
-	"latin3":      {"LATIN3", singleByte{charmap.ISO8859_3}},
-	"latin4":      {"LATIN4", singleByte{charmap.ISO8859_4}},
-	"iso88599":    {"LATIN5", singleByte{charmap.ISO8859_9}},
-	"latin5":      {"LATIN5", singleByte{charmap.ISO8859_9}},
-	"latin6":      {"LATIN6", singleByte{charmap.ISO8859_10}},
-	"latin7":      {"LATIN7", singleByte{charmap.ISO8859_13}},
-	"latin8":      {"LATIN8", singleByte{charmap.ISO8859_14}},
-	"iso885915":   {"LATIN9", singleByte{charmap.ISO8859_15}},
-	"latin9":      {"LATIN9", singleByte{charmap.ISO8859_15}},
-	"latin10":     {"LATIN10", singleByte{charmap.ISO8859_16}},
-	"koi8r":       {"KOI8R", singleByte{charmap.KOI8R}},
-	"koi8u":       {"KOI8U", singleByte{charmap.KOI8U}},
-	"win866":      {"WIN866", codePage{singleByte{charmap.CodePage866}}},
-	"win874":      {"WIN874", codePage{singleByte{charmap.Windows874}}},
-	"win1250":     {"WIN1250", codePage{singleByte{charmap.Windows1250}}},
-	"windows1250": {"WIN1250", codePage{singleByte{charmap.Windows1250}}},
-	"win1251":     {"WIN1251", codePage{singleByte{charmap.Windows1251}}},
-	"windows1251": {"WIN1251", codePage{singleByte{charmap.Windows1251}}},
-	"win1252":     {"WIN1252", codePage{singleByte{charmap.Windows1252}}},
-	"windows1252": {"WIN1252", codePage{singleByte{charmap.Windows1252}}},
-	"win1253":     {"WIN1253", codePage{singleByte{charmap.Windows1253}}},
-	"win1254":     {"WIN1254", codePage{singleByte{charmap.Windows1254}}},
-	"win1255":     {"WIN1255", codePage{singleByte{charmap.Windows1255}}},
-	"win1256":     {"WIN1256", codePage{singleByte{charmap.Windows1256}}},
-	"win1257":     {"WIN1257", codePage{singleByte{charmap.Windows1257}}},
-	"win1258":     {"WIN1258", codePage{singleByte{charmap.Windows1258}}},
-	"gbk":         {"GBK", gbk},
-	"win936":      {"GBK", gbk},
-	"windows936":  {"GBK", gbk},
-	"gb18030":     {"GB18030", gb18030},
-	"euccn":       {"EUC_CN", eucCN},
-	"big5":        {"BIG5", big5},
-	"win950":      {"BIG5", big5},
-	"windows950":  {"BIG5", big5},
-	"sjis":        {"SJIS", shiftJIS},
-	"shiftjis":    {"SJIS", shiftJIS},
-	"mskanji":     {"SJIS", shiftJIS},
-	"win932":      {"SJIS", shiftJIS},
-	"windows932":  {"SJIS", shiftJIS},
-	"eucjp":       {"EUC_JP", eucJP},
-	"euckr":       {"EUC_KR", eucKR},
-	"uhc":         {"UHC", uhc},
-	"win949":      {"UHC", uhc},
-	"windows949":  {"UHC", uhc},
-}
+// charsets has the encodings under all their names, as cleanName writes them.
+var charsets = func() map[string]*Charset {
+	all := map[string]*Charset{"": nil, "utf8": nil, "unicode": nil, "sqlascii": nil}
+	for c, aliases := range map[*Charset]string{
+		{"ISO_8859_5", singleByte{charmap.ISO8859_5}}:          "",
+		{"ISO_8859_6", singleByte{charmap.ISO8859_6}}:          "",
+		{"ISO_8859_7", singleByte{charmap.ISO8859_7}}:          "",
+		{"ISO_8859_8", singleByte{charmap.ISO8859_8}}:          "",
+		{"LATIN1", singleByte{charmap.ISO8859_1}}:              "iso88591",
+		{"LATIN2", singleByte{charmap.ISO8859_2}}:              "iso88592",
+		{"LATIN3", singleByte{charmap.ISO8859_3}}:              "iso88593",
+		{"LATIN4", singleByte{charmap.ISO8859_4}}:              "iso88594",
+		{"LATIN5", singleByte{charmap.ISO8859_9}}:              "iso88599",
+		{"LATIN6", singleByte{charmap.ISO8859_10}}:             "iso885910",
+		{"LATIN7", singleByte{charmap.ISO8859_13}}:             "iso885913",
+		{"LATIN8", singleByte{charmap.ISO8859_14}}:             "iso885914",
+		{"LATIN9", singleByte{charmap.ISO8859_15}}:             "iso885915",
+		{"LATIN10", singleByte{charmap.ISO8859_16}}:            "iso885916",
+		{"KOI8R", singleByte{charmap.KOI8R}}:                   "koi8",
+		{"KOI8U", singleByte{charmap.KOI8U}}:                   "",
+		{"WIN866", codePage{singleByte{charmap.CodePage866}}}:  "windows866 alt",
+		{"WIN874", codePage{singleByte{charmap.Windows874}}}:   "windows874",
+		{"WIN1250", codePage{singleByte{charmap.Windows1250}}}: "windows1250",
+		{"WIN1251", codePage{singleByte{charmap.Windows1251}}}: "windows1251 win",
+		{"WIN1252", codePage{singleByte{charmap.Windows1252}}}: "windows1252",
+		{"WIN1253", codePage{singleByte{charmap.Windows1253}}}: "windows1253",
+		{"WIN1254", codePage{singleByte{charmap.Windows1254}}}: "windows1254",
+		{"WIN1255", codePage{singleByte{charmap.Windows1255}}}: "windows1255",
+		{"WIN1256", codePage{singleByte{charmap.Windows1256}}}: "windows1256",
+		{"WIN1257", codePage{singleByte{charmap.Windows1257}}}: "windows1257",
+		{"WIN1258", codePage{singleByte{charmap.Windows1258}}}: "windows1258 abc tcvn tcvn5712 vscii",
+		{"GBK", gbk}:         "win936 windows936",
+		{"GB18030", gb18030}: "",
+		{"EUC_CN", eucCN}:    "",
+		{"BIG5", big5}:       "win950 windows950",
+		{"SJIS", shiftJIS}:   "shiftjis mskanji win932 windows932",
+		{"EUC_JP", eucJP}:    "",
+		{"EUC_KR", eucKR}:    "",
+		{"UHC", uhc}:         "win949 windows949",
+	} {
+		for _, name := range append(strings.Fields(aliases), cleanName(c.name)) {
+			all[name] = c
+		}
+	}
+	return all
+}()
 
-// FindCharset looks up an encoding by name, ignoring case, spaces, hyphens and underscores.
+// FindCharset looks up an encoding by name, ignoring case and punctuation.
 func FindCharset(name string) (c *Charset, ok bool) {
-	c, ok = charsets[nameSeparators.Replace(strings.ToLower(name))]
+	c, ok = charsets[cleanName(name)]
 	return c, ok
 }
 
-var nameSeparators = strings.NewReplacer("-", "", "_", "", " ", "")
+func cleanName(name string) string {
+	return strings.Map(func(r rune) rune {
+		if r < utf8.RuneSelf && !unicode.IsLetter(r) && !unicode.IsDigit(r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, name)
+}
+
+// UnknownCharset returns the error for a name that FindCharset does not find. invalid is the
+// message if PostgreSQL does not know the name either.
+func UnknownCharset(name, invalid string) *Error {
+	err := Errorf(stateBadParameter, "%s", invalid)
+	switch cleanName(name) {
+	case "euctw", "eucjis2004", "shiftjis2004", "johab", "muleinternal":
+		err = Errorf(stateUnsupported, "the encoding %s is not supported", strings.ToUpper(name))
+	}
+	err.Hint = "Use UTF8, LATIN1 to LATIN10, ISO_8859_5 to ISO_8859_8, WIN1250 to WIN1258, " +
+		"WIN866, WIN874, KOI8R, KOI8U, GBK, GB18030, EUC_CN, BIG5, SJIS, EUC_JP, EUC_KR or UHC."
+	return err
+}
 
 // Decode converts text to UTF-8. Unless last is set, the text may end inside a character, whose
 // bytes are then returned as rest. With an error, out is the text before the invalid character.

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"strings"
 
 	"weir/stream/value"
@@ -12,9 +13,20 @@ type CopyFormat struct {
 	Match       []string // the column names that the header must have; nil accepts any
 	Delimiter   byte     // separates values
 	Null        string
-	Encoding    string       // as PostgreSQL names it; "" is UTF8
+	Encoding    string       // as PostgreSQL names it; "" is the client's
 	Binary      []value.Type // the column types for the binary format; nil for text and CSV
+	Client      *Charset     // the encoding of the texts in binary values that are read
+
+	Quote, Escape byte     // of CSV; 0 means a double quote, and the same as Quote
+	ForceQuote    []string // the columns whose values are always written in quotes
+	ForceQuoteAll bool
+	// The columns, by position, in which Null without quotes is a value, and those in which Null in
+	// quotes is NULL.
+	ForceNotNull, ForceNull []int
 }
+
+func (f *CopyFormat) quote() byte  { return cmp.Or(f.Quote, '"') }
+func (f *CopyFormat) escape() byte { return cmp.Or(f.Escape, f.quote()) }
 
 // TextCopy is the default format of COPY.
 var TextCopy = CopyFormat{Delimiter: '\t', Null: `\N`}
@@ -22,9 +34,9 @@ var TextCopy = CopyFormat{Delimiter: '\t', Null: `\N`}
 // ReadCopy parses UTF-8 COPY data into rows of text values, with nil for NULL.
 func ReadCopy(data []byte, f CopyFormat) (rows [][]*string, err error) {
 	if f.Binary != nil {
-		return binaryRows(data, f.Binary)
+		return binaryRows(data, f.Binary, f.Client)
 	}
-	lines := copyLines{rest: data, csv: f.CSV}
+	lines := newCopyLines(data, f)
 	if f.Header {
 		line, _, err := lines.next()
 		if err != nil {
@@ -45,7 +57,7 @@ func ReadCopy(data []byte, f CopyFormat) (rows [][]*string, err error) {
 		if err != nil || !ok {
 			return rows, err
 		}
-		row, err := copyFields(line, f)
+		row, err := copyValues(line, f)
 		if err != nil {
 			return nil, err
 		}

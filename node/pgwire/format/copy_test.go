@@ -116,7 +116,7 @@ func FuzzReadCopy(f *testing.F) {
 				case c == nil:
 					b = append(b, format.Null...)
 				case csv:
-					b = AppendCSV(b, []byte(*c), format, len(r) == 1)
+					b = AppendCSV(b, []byte(*c), format, len(r) == 1 && *c == `\.`)
 				default:
 					b = AppendCopyText(b, []byte(*c), format.Delimiter)
 				}

@@ -14,7 +14,7 @@ const (
 )
 
 // binaryRows parses COPY's binary format into rows of text values, with nil for NULL.
-func binaryRows(data []byte, types []value.Type) (rows [][]*string, err error) {
+func binaryRows(data []byte, types []value.Type, code *Charset) (rows [][]*string, err error) {
 	bad := Errorf(stateBadCopy, "COPY data are not in binary format")
 	if len(data) < copyHeaderSize || !bytes.HasPrefix(data, []byte(CopySignature)) {
 		return nil, bad
@@ -26,7 +26,7 @@ func binaryRows(data []byte, types []value.Type) (rows [][]*string, err error) {
 	data = data[more:]
 	vals := make([]value.Datum, len(types))
 	for {
-		n, end, err := binaryRow(data, types, vals)
+		n, end, err := binaryRow(data, types, code, vals)
 		switch {
 		case err != nil:
 			return nil, err
@@ -35,20 +35,26 @@ func binaryRows(data []byte, types []value.Type) (rows [][]*string, err error) {
 		case n == 0:
 			return nil, Errorf(stateBadCopy, "unexpected EOF in COPY data")
 		}
-		row := make([]*string, len(vals))
-		for i, d := range vals {
-			if !d.IsNull() {
-				text := string(value.AppendText(nil, d))
-				row[i] = &text
-			}
-		}
-		rows, data = append(rows, row), data[n:]
+		rows, data = append(rows, textsOf(vals)), data[n:]
 	}
+}
+
+// textsOf returns the text forms of values, with nil for NULL.
+func textsOf(vals []value.Datum) []*string {
+	row := make([]*string, len(vals))
+	for i, d := range vals {
+		if !d.IsNull() {
+			row[i] = new(string(value.AppendText(nil, d)))
+		}
+	}
+	return row
 }
 
 // binaryRow decodes one row into vals and returns its size in bytes, or 0 if data holds only a part
 // of it. end reports that data starts with the trailer.
-func binaryRow(data []byte, types []value.Type, vals []value.Datum) (n int, end bool, err error) {
+func binaryRow(
+	data []byte, types []value.Type, code *Charset, vals []value.Datum,
+) (n int, end bool, err error) {
 	if len(data) < 2 {
 		return 0, false, nil
 	}
@@ -75,7 +81,10 @@ func binaryRow(data []byte, types []value.Type, vals []value.Datum) (n int, end 
 		if int64(len(data)-n) < int64(size) {
 			return 0, false, nil
 		}
-		field := data[n : n+int(size)]
+		field, err := code.decodeBinary(types[i], data[n:n+int(size)])
+		if err != nil {
+			return 0, false, err
+		}
 		if vals[i], err = Parse(types[i], field, ""); err != nil {
 			// Formatting the column's name takes longer than parsing a value.
 			_, err = Parse(types[i], field, fmt.Sprintf("column %d of COPY", i+1))

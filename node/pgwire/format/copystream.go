@@ -15,8 +15,10 @@ const MaxCopyRow = 16 << 20
 // CopyStream incrementally parses rows from chunks of UTF-8 COPY data. It buffers only an
 // incomplete row.
 type CopyStream struct {
-	Settings value.Settings // the settings with which text values are parsed
-	Finite   bool           // infinite dates and times are refused
+	Input
+	Finite bool // infinite dates and times are refused
+	// Keep decides whether a row is appended. If it is nil, all are.
+	Keep func(row []*string) (bool, error)
 
 	// Line is the 1-based line number of the last row read, or of the row that caused an error.
 	Line int
@@ -29,6 +31,8 @@ type CopyStream struct {
 	incomplete int    // length of the buffered data when it last held no complete row
 	pastHeader bool
 	ended      bool
+	skipped    bool // Keep has declined the last row
+	unusual    bool // the options rule out the fast path of text
 	cols       []*value.Vec
 	vals       []value.Datum // a row of the binary format
 }
@@ -40,8 +44,9 @@ func NewCopyStream(f CopyFormat, columns []string, cols []*value.Vec) *CopyStrea
 		types[i] = v.Type
 	}
 	return &CopyStream{
-		format: f, columns: columns, cols: cols, types: types, lines: copyLines{csv: f.CSV},
+		format: f, columns: columns, cols: cols, types: types, lines: newCopyLines(nil, f),
 		pastHeader: !f.Header && f.Binary == nil, vals: make([]value.Datum, len(types)),
+		unusual: f.quote() != '"' || f.escape() != '"' || f.ForceNotNull != nil || f.ForceNull != nil,
 	}
 }
 
@@ -71,7 +76,7 @@ func (s *CopyStream) Read(data []byte, last bool, row func() error) error {
 		if s.ended {
 			break
 		}
-		if !s.pastHeader {
+		if !s.pastHeader || s.skipped {
 			s.pastHeader = true
 			continue
 		}
@@ -89,7 +94,7 @@ func (s *CopyStream) next(last bool) (complete bool, err error) {
 		return s.binary(last)
 	}
 	rest := s.lines.rest
-	n, open := lineLength(rest, s.format.CSV)
+	n, open := s.lines.length()
 	if !last && (n >= len(rest) || n+1 == len(rest) && rest[n] == '\r') {
 		return false, nil
 	}
@@ -121,6 +126,9 @@ func (s *CopyStream) next(last bool) (complete bool, err error) {
 
 // text parses the values of a line in text or CSV format.
 func (s *CopyStream) text(line []byte) error {
+	if s.unusual || s.Keep != nil {
+		return s.escaped(0, line)
+	}
 	special := byte('\\')
 	if s.format.CSV {
 		special = '"'
@@ -171,14 +179,23 @@ func fieldLength(b []byte, delimiter byte) (n int) {
 
 // escaped parses the rest of a line, from value first on, with any escapes or quotes.
 func (s *CopyStream) escaped(first int, rest []byte) error {
-	row, err := copyFields(rest, s.format)
-	for i := 0; i < len(row) && err == nil; i++ {
+	row, err := copyValues(rest, s.format)
+	if err == nil && s.Keep != nil {
+		err = s.filter(row)
+	}
+	for i := 0; i < len(row) && err == nil && !s.skipped; i++ {
 		var text []byte
 		if row[i] != nil {
 			text = []byte(*row[i])
 		}
 		err = s.set(first+i, text, row[i] == nil, i+1 == len(row))
 	}
+	return err
+}
+
+func (s *CopyStream) filter(row []*string) error {
+	keep, err := s.Keep(row)
+	s.skipped = !keep
 	return err
 }
 
@@ -190,7 +207,7 @@ func (s *CopyStream) set(i int, text []byte, null, last bool) error {
 	if null {
 		s.cols[i].AppendNull()
 	} else if !appendCanonical(s.cols[i], text) {
-		d, err := s.Settings.Parse(string(text), s.types[i])
+		d, err := s.Text(s.types[i], string(text))
 		if err != nil {
 			return err
 		}
@@ -234,7 +251,7 @@ func (s *CopyStream) binary(last bool) (complete bool, err error) {
 		s.lines.rest = data[size:]
 		return true, nil
 	}
-	n, end, err := binaryRow(data, s.types, s.vals)
+	n, end, err := binaryRow(data, s.types, s.format.Client, s.vals)
 	switch {
 	case err != nil:
 		s.Line++
@@ -242,8 +259,13 @@ func (s *CopyStream) binary(last bool) (complete bool, err error) {
 	case n > 0:
 		s.Line++
 		s.lines.rest = data[n:]
-		for i := 0; i < len(s.vals) && err == nil; i++ {
-			err = s.append(i, s.vals[i])
+		if s.Keep != nil {
+			err = s.filter(textsOf(s.vals))
+		}
+		for i := 0; i < len(s.vals) && err == nil && !s.skipped; i++ {
+			if s.vals[i], err = s.fit(s.types[i], s.vals[i]); err == nil {
+				err = s.append(i, s.vals[i])
+			}
 		}
 		return true, err
 	case end || last && len(data) == 0: // the trailer is optional

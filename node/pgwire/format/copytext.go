@@ -2,6 +2,7 @@ package format
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 
 	"weir/stream/value"
@@ -13,11 +14,17 @@ type copyLines struct {
 	rest    []byte
 	csv     bool
 	lineEnd string // "" until the first line has been read
+
+	quote, escape byte // of CSV
+}
+
+func newCopyLines(data []byte, f CopyFormat) copyLines {
+	return copyLines{rest: data, csv: f.CSV, quote: f.quote(), escape: f.escape()}
 }
 
 // next returns the next line without its terminator. A line that consists of \. ends the data.
 func (l *copyLines) next() (line []byte, ok bool, err error) {
-	n, open := lineLength(l.rest, l.csv)
+	n, open := l.length()
 	return l.take(n, open)
 }
 
@@ -35,22 +42,23 @@ func (l *copyLines) take(n int, open bool) (line []byte, ok bool, err error) {
 // shortLine is the length up to which the end of a line is found by vectorized searches.
 const shortLine = 4 << 10
 
-// lineLength returns the length of the first line without its terminator, and whether the data ends
+// length returns the length of the next line without its terminator, and whether the data ends
 // inside quotes.
-func lineLength(data []byte, csv bool) (n int, open bool) {
+func (l *copyLines) length() (n int, open bool) {
+	data, csv, doubled := l.rest, l.csv, l.quote == l.escape
 	// Most lines end at the first newline. The search is bounded, since lines may end in \r alone.
 	if end := bytes.IndexByte(data[:min(len(data), shortLine)], '\n'); end >= 0 {
 		line := bytes.TrimSuffix(data[:end], []byte{'\r'})
-		if bytes.IndexByte(line, '\r') < 0 && (csv && bytes.Count(line, []byte{'"'})%2 == 0 ||
-			!csv && bytes.IndexByte(line, '\\') < 0) {
+		if bytes.IndexByte(line, '\r') < 0 && (!csv && bytes.IndexByte(line, '\\') < 0 ||
+			csv && doubled && bytes.Count(line, []byte{l.quote})%2 == 0) {
 			return len(line), false
 		}
 	}
 	for ; n < len(data); n++ {
 		switch c := data[n]; {
-		case c == '"' && csv:
+		case c == l.quote && csv:
 			open = !open
-		case c == '\\' && !csv:
+		case c == '\\' && !csv, c == l.escape && open:
 			n++ // an escaped character does not end the line
 		case open:
 		case c == '\n' || c == '\r':
@@ -88,6 +96,20 @@ func (l *copyLines) end(at int) error {
 		err.Hint = "Use quoted CSV field to represent " + name + "."
 	}
 	return err
+}
+
+// copyValues is copyFields for a line that is not the header.
+func copyValues(line []byte, f CopyFormat) ([]*string, error) {
+	row, err := copyFields(line, f)
+	for i, v := range row {
+		switch {
+		case v == nil && slices.Contains(f.ForceNotNull, i):
+			row[i] = new(f.Null)
+		case v != nil && *v == f.Null && slices.Contains(f.ForceNull, i):
+			row[i] = nil
+		}
+	}
+	return row, err
 }
 
 // copyFields splits a line into its fields.
@@ -169,6 +191,7 @@ func numericEscape(text []byte) (c byte, n int) {
 func csvFields(line []byte, f CopyFormat) (row []*string) {
 	var b []byte
 	quoted, open := false, false
+	quote, escape := f.quote(), f.escape()
 	for i := 0; i <= len(line); i++ {
 		switch {
 		case i == len(line) || line[i] == f.Delimiter && !open:
@@ -178,10 +201,10 @@ func csvFields(line []byte, f CopyFormat) (row []*string) {
 				row = append(row, nil)
 			}
 			b, quoted = b[:0], false
-		case open && line[i] == '"' && i+1 < len(line) && line[i+1] == '"':
-			b = append(b, '"')
+		case open && line[i] == escape && i+1 < len(line) && (line[i+1] == quote || line[i+1] == escape):
 			i++
-		case line[i] == '"':
+			b = append(b, line[i])
+		case line[i] == quote:
 			open, quoted = !open, true
 		default:
 			b = append(b, line[i])

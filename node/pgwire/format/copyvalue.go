@@ -20,7 +20,7 @@ func appendCanonical(v *value.Vec, text []byte) (ok bool) {
 		ok = ok && scale == 0 && lo <= x && x <= hi
 	case value.Numeric:
 		x, whole, scale, ok = scanNumber(text)
-		if t.Precision > 0 {
+		if ok = ok && !t.HasWideModifier(); t.Precision > 0 {
 			for ok = ok && whole <= int(t.Precision)-int(t.Scale) && scale <= int(t.Scale) &&
 				whole+int(t.Scale) <= maxDigits; ok && scale < int(t.Scale); scale++ {
 				x *= 10

@@ -1,21 +1,22 @@
 package format
 
-import "bytes"
+import "slices"
 
-// AppendCSV appends a CSV value, quoted if it would otherwise be ambiguous.
-func AppendCSV(dst, text []byte, f CopyFormat, alone bool) []byte {
-	if string(text) != f.Null && !(alone && string(text) == `\.`) &&
-		!bytes.ContainsAny(text, "\"\r\n") && bytes.IndexByte(text, f.Delimiter) < 0 {
+// AppendCSV appends a CSV value, quoted if force is set or it would otherwise be ambiguous.
+func AppendCSV(dst, text []byte, f CopyFormat, force bool) []byte {
+	quote, escape := f.quote(), f.escape()
+	special := func(c byte) bool { return c == f.Delimiter || c == quote || c == '\r' || c == '\n' }
+	if !force && string(text) != f.Null && !slices.ContainsFunc(text, special) {
 		return append(dst, text...)
 	}
-	dst = append(dst, '"')
+	dst = append(dst, quote)
 	for _, c := range text {
-		if c == '"' {
-			dst = append(dst, '"')
+		if c == quote || c == escape {
+			dst = append(dst, escape)
 		}
 		dst = append(dst, c)
 	}
-	return append(dst, '"')
+	return append(dst, quote)
 }
 
 // AppendCopyText appends a value, escaped for COPY's text format.

@@ -20,7 +20,21 @@ const (
 	numericMaxScale = 0x3FFF
 )
 
+// nonFinite has the values whose sign word stands for all of them.
+var nonFinite = map[uint16]value.Decimal{
+	numericNaN: value.NumericNaN(), numericPosInf: value.NumericInf(1),
+	numericNegInf: value.NumericInf(-1),
+}
+
 func appendNumeric(dst []byte, d value.Decimal) []byte {
+	switch {
+	case d.IsNaN():
+		return append(dst, 0, 0, 0, 0, numericNaN>>8, 0, 0, 0)
+	case d.IsInf() > 0: // PostgreSQL reads a scale of 32 from the bits that mark an infinity
+		return append(dst, 0, 0, 0, 0, numericPosInf>>8, 0, 0, 32)
+	case d.IsInf() < 0:
+		return append(dst, 0, 0, 0, 0, numericNegInf>>8, 0, 0, 32)
+	}
 	var room [2*value.MaxPrecision + 4]byte
 	text := d.AppendText(room[:0])
 	sign := uint16(0)
@@ -34,7 +48,11 @@ func appendNumeric(dst []byte, d value.Decimal) []byte {
 			break
 		}
 	}
-	var digits [2*value.MaxPrecision/baseDigits + 2]uint16
+	var narrow [2*value.MaxPrecision/baseDigits + 2]uint16
+	digits := narrow[:]
+	if d.IsWide() {
+		digits = make([]uint16, len(text)/baseDigits+2)
+	}
 	n, weight := 0, (len(whole)+baseDigits-1)/baseDigits-1
 	for i := range weight + 1 {
 		end := len(whole) - (weight-i)*baseDigits
@@ -62,7 +80,7 @@ func appendNumeric(dst []byte, d value.Decimal) []byte {
 	dst = binary.BigEndian.AppendUint16(dst, uint16(n-lo))
 	dst = binary.BigEndian.AppendUint16(dst, uint16(weight))
 	dst = binary.BigEndian.AppendUint16(dst, sign)
-	dst = binary.BigEndian.AppendUint16(dst, uint16(d.Scale))
+	dst = binary.BigEndian.AppendUint16(dst, uint16(d.DisplayScale()))
 	for _, v := range digits[lo:n] {
 		dst = binary.BigEndian.AppendUint16(dst, v)
 	}
@@ -76,8 +94,8 @@ func digit(text []byte) (v uint16) {
 	return v
 }
 
-// parseNumeric writes the number as decimal text and lets value.ParseDecimal judge it, so that
-// rounding and overflow are those of a text parameter.
+// parseNumeric writes the number as decimal text and parses that, so that its limits are those
+// of a text parameter.
 func parseNumeric(b []byte) (value.Decimal, error) {
 	if len(b) < numericHeader {
 		return value.Decimal{}, Errorf(stateBadBinary, "insufficient data left in message")
@@ -88,7 +106,7 @@ func parseNumeric(b []byte) (value.Decimal, error) {
 	switch sign {
 	case 0, numericNegative:
 	case numericNaN, numericPosInf, numericNegInf:
-		return value.Decimal{}, Errorf(stateUnsupported, "numeric NaN and Infinity are not supported")
+		return nonFinite[sign], nil
 	default:
 		return value.Decimal{}, Errorf(stateBadBinary, "invalid sign in external \"numeric\" value")
 	}
@@ -106,7 +124,7 @@ func parseNumeric(b []byte) (value.Decimal, error) {
 	if sign == numericNegative {
 		text = append([]byte{'-'}, text...)
 	}
-	d, verr := value.ParseDecimal(string(text))
+	d, verr := value.ParseNumeric(string(text))
 	if verr != nil {
 		return value.Decimal{}, verr
 	}
@@ -122,8 +140,8 @@ func numericText(digits []byte, weight, scale int) ([]byte, error) {
 	if len(digits) == 0 {
 		weight = -1
 	}
-	if weight > value.MaxPrecision/baseDigits {
-		return nil, value.ErrNumericRange
+	if weight > value.MaxNumericDigits/baseDigits {
+		return nil, value.ErrNumericLimit
 	}
 	at := func(i int) (int, error) {
 		if i < 0 || 2*i >= len(digits) {

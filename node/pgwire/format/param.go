@@ -13,15 +13,32 @@ const (
 	Binary int16 = 1
 )
 
-// ParseText parses the text form of a value, as PostgreSQL's input function for its type does.
-type ParseText func(t value.Type, text string) (value.Datum, error)
+// Input reads the values that a client sends.
+type Input struct {
+	Settings value.Settings
+	// Narrow reports whether the network's numerics have at most 38 digits. It is called only for a
+	// value where that matters. nil means that they do not.
+	Narrow func() bool
+}
 
-func ParseValue(t value.Type, text string) (value.Datum, error) {
-	d, err := value.Settings{}.Parse(text, t)
+// Text parses the text form of a value, as PostgreSQL's input function for its type does.
+func (in Input) Text(t value.Type, text string) (value.Datum, error) {
+	d, err := in.Settings.ParseLossless(text, t)
+	if (err != nil || d.HasWideNumeric()) && in.Narrow != nil && in.Narrow() {
+		d, err = in.Settings.Parse(text, t)
+	}
 	if err != nil {
 		return value.Datum{}, err
 	}
 	return d, nil
+}
+
+// fit limits the numerics in a value that has arrived in binary form, as Text would.
+func (in Input) fit(t value.Type, d value.Datum) (value.Datum, error) {
+	if !d.HasWideNumeric() || in.Narrow == nil || !in.Narrow() {
+		return d, nil
+	}
+	return Input{Narrow: in.Narrow}.Text(t, value.Format(d))
 }
 
 // Codes expands the format codes of a Bind message to n values. No code means text for all of them,
@@ -54,7 +71,7 @@ func Codes(codes []int16, n int, what string) ([]int16, error) {
 // ParseParams decodes the parameters of a Bind message, in which nil means NULL. oids lists the
 // types in which the client sends them. The result does not alias raw.
 func ParseParams(
-	types []value.Type, oids []uint32, codes []int16, raw [][]byte, parse ParseText,
+	types []value.Type, oids []uint32, codes []int16, raw [][]byte, in Input,
 ) ([]value.Datum, error) {
 	fs, err := Codes(codes, len(types), "parameter")
 	if err != nil {
@@ -80,7 +97,10 @@ func ParseParams(
 		case fs[i] == Binary:
 			args[i], err = Parse(t, b, what)
 		default:
-			args[i], err = parseParamText(t, string(b), parse)
+			args[i], err = parseParamText(t, string(b), in)
+		}
+		if err == nil && fs[i] == Binary {
+			args[i], err = in.fit(t, args[i])
 		}
 		if err != nil {
 			return nil, err
@@ -89,12 +109,12 @@ func ParseParams(
 	return args, nil
 }
 
-func parseParamText(t value.Type, s string, parse ParseText) (value.Datum, error) {
+func parseParamText(t value.Type, s string, in Input) (value.Datum, error) {
 	if err := value.CheckText(s); err != nil {
 		return value.Datum{}, err
 	}
 	if t == value.TimeTZ() {
-		return parse(t, s)
+		return in.Text(t, s)
 	}
 	if t.Kind == value.Text && t.Read() {
 		d, err := t.Fit(value.NewText(s), false)
@@ -106,5 +126,5 @@ func parseParamText(t value.Type, s string, parse ParseText) (value.Datum, error
 	if t.Kind == value.Text || t.Kind == value.Null {
 		return value.NewText(s), nil
 	}
-	return parse(t, s)
+	return in.Text(t, s)
 }

@@ -88,7 +88,7 @@ func parseRow(t value.Type, b []byte, what string) (value.Datum, error) {
 			return value.Datum{}, err
 		}
 		if f.Type.Precision|f.Type.Scale != 0 { // the input function applies the modifier
-			if values[i], err = ParseValue(f.Type, value.Format(values[i])); err != nil {
+			if values[i], err = (Input{}).Text(f.Type, value.Format(values[i])); err != nil {
 				return value.Datum{}, err
 			}
 		}

@@ -111,7 +111,8 @@ class Result:
         return frame
 
     def to_polars(self) -> pl.DataFrame:
-        """Returns a Polars frame. Intervals become durations, and UUIDs and JSON strings."""
+        """Returns a Polars frame. Intervals become durations. UUIDs, JSON, and numerics beyond
+        Polars' 38 digits become strings."""
         import polars as pl
 
         columns = list(map(_for_polars, self._table.schema, self._table.columns))
@@ -228,9 +229,9 @@ def _is_numeric(field: pa.Field) -> bool:
 
 
 def _has_numeric_text(field: pa.Field) -> bool:
-    """Whether a field has numerics as strings, because they need more than 38 digits together."""
+    """Whether a field has numerics as strings, because no decimal type of Arrow holds them."""
     if pa.types.is_string(field.type):
-        return (field.metadata or {}).get(b"weir.type") == b"numeric"
+        return (field.metadata or {}).get(b"weir.type", b"").startswith(b"numeric")
     return any(_has_numeric_text(field.type.field(i)) for i in range(field.type.num_fields))
 
 
@@ -249,7 +250,27 @@ def _for_polars(field: pa.Field, column: pa.ChunkedArray) -> pa.Array | pa.Chunk
         return pa.array([v and str(v) for v in column.to_pylist()], pa.string())
     if isinstance(field.type, pa.BaseExtensionType):
         return column.cast(field.type.storage_type)
+    if (kind := _without_decimal256(field.type)) != field.type:
+        return pa.array([_decimals_as_text(field, v) for v in column.to_pylist()], kind)
     return _durations(field, column, "Polars") if pa.types.is_interval(field.type) else column
+
+
+def _without_decimal256(kind: pa.DataType) -> pa.DataType:
+    if pa.types.is_list(kind):
+        return pa.list_(kind.value_field.with_type(_without_decimal256(kind.value_type)))
+    if pa.types.is_struct(kind):
+        return pa.struct([f.with_type(_without_decimal256(f.type)) for f in kind])
+    return pa.string() if pa.types.is_decimal256(kind) else kind
+
+
+def _decimals_as_text(field: pa.Field, value: Any) -> Any:
+    if value is None:
+        return None
+    if isinstance(value, list):
+        return [_decimals_as_text(field.type.value_field, v) for v in value]
+    if isinstance(value, dict):
+        return {f.name: _decimals_as_text(f, value[f.name]) for f in field.type}
+    return f"{value:f}" if pa.types.is_decimal256(field.type) else value
 
 
 def _durations(field: pa.Field, column: pa.ChunkedArray, target: str) -> pa.Array:

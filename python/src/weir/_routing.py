@@ -18,7 +18,7 @@ _MASK = (1 << 64) - 1
 _EPOCH = datetime.datetime(1970, 1, 1, tzinfo=datetime.UTC)
 _NUMBER = re.compile(r"\s*[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d{1,2})?\s*", re.ASCII)
 _TIME = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d(\.\d{1,6})?)?(Z|[-+]\d\d(:\d\d)?)?)?")
-_DIGITS = 38
+_DIGITS = 4000  # of a numeric, on each side of the point
 
 
 class Routing:
@@ -81,7 +81,7 @@ class Routing:
 def _converter(sql_type: str) -> Callable[[Any], Key | None]:
     """Returns a function from a value to what the column stores. The function returns None for a
     value that the sidecar might round or read in another way."""
-    modifiers = [int(n) for n in re.findall(r"(?<=[(,])\d+", sql_type)]
+    modifiers = [int(n) for n in re.findall(r"(?<=[(,])-?\d+", sql_type)]
     match re.sub(r"\(.*\)", "", sql_type):
         case "smallint" | "integer" | "bigint":
             return lambda v: v if type(v) is int else _number(v, 0)
@@ -112,7 +112,8 @@ def _number(value: Any, scale: int) -> Key | None:
         return None
     number = decimal.Decimal(str(value))
     whole, _, fraction = _plain(number).lstrip("-0").partition(".")
-    return number if len(fraction) <= min(scale, _DIGITS - len(whole)) else None
+    places = len(fraction) or len(whole.rstrip("0")) - len(whole)
+    return number if not number or (places <= scale and len(whole) <= _DIGITS) else None
 
 
 def _bytes(value: Any) -> Key | None:

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -25,14 +26,14 @@ func (b *binder) copyRows(s *ast.CopyStmt) (statement.Statement, error) {
 	case s.Filename != "" || s.IsProgram:
 		return nil, b.unsupported(at, "COPY with a file on the server is",
 			"Use STDIN or STDOUT, or psql's \\copy.")
-	case !parse.IsNil(s.WhereClause):
+	case !parse.IsNil(s.WhereClause) && !b.rules.Supports(feature.CopyOptions):
 		return nil, b.unsupported(at, "COPY ... WHERE is", "")
 	}
 	out := &statement.Copy{Delimiter: '\t', Null: `\N`}
 	if err := b.copyOptions(s, out); err != nil {
 		return nil, err
 	}
-	if err := b.checkCopyColumns(s); err != nil {
+	if err := b.checkCopyColumns(s.Attlist); err != nil {
 		return nil, err
 	}
 	if s.IsFrom {
@@ -59,13 +60,13 @@ func (b *binder) copyRows(s *ast.CopyStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	out.Query = st.(*statement.Select)
-	return out, nil
+	return out, b.copyForcedColumns(s, out)
 }
 
 // checkCopyColumns rejects a column list that names a column twice.
-func (b *binder) checkCopyColumns(s *ast.CopyStmt) error {
+func (b *binder) checkCopyColumns(list *ast.NodeList) error {
 	seen := map[string]bool{}
-	for _, n := range Items(s.Attlist) {
+	for _, n := range Items(list) {
 		name := LastPart(ast.NewNodeList(n))
 		if seen[name] && !b.rules.Has(legacy.CopyRepeatsColumn) {
 			return b.errorf(b.raw.Offset, stateDuplicateColumn,
@@ -137,7 +138,10 @@ func (b *binder) copyFrom(s *ast.CopyStmt, out *statement.Copy) error {
 			out.Columns, out.Types = append(out.Columns, c.Name), append(out.Types, c.Type)
 		}
 	}
-	return nil
+	if err := b.copyForcedColumns(s, out); err != nil {
+		return err
+	}
+	return b.copyWhere(s, r, out)
 }
 
 // copyOptions binds the format options.
@@ -174,12 +178,17 @@ func (b *binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
 		case name == "freeze" && (b.opts.Temporary || b.rules.Supports(feature.StorageParameters)):
 			// Rows need no freezing.
 		case name == "delimiter", name == "null",
+			slices.Contains(csvOptions, name) && b.rules.Supports(feature.CopyOptions),
 			(name == "quote" || name == "escape") && text == `"`:
-		case name == "quote", name == "escape", name == "freeze", strings.HasPrefix(name, "force_"):
+		case name == "quote", name == "escape", name == "freeze",
+			strings.HasPrefix(name, "force_") && !b.rules.Supports(feature.CopyOptions):
 			return b.unsupported(b.raw.Offset, "COPY with "+name+" '"+text+"' is", "")
 		default:
 			return b.errorf(b.raw.Offset, stateSyntax, "option %q not recognized", name)
 		}
+	}
+	if err := b.copyQuotes(s, given, out); err != nil {
+		return err
 	}
 	return b.copyDelimiters(given, out)
 }
@@ -209,7 +218,11 @@ func (b *binder) copyDelimiters(given map[string]string, out *statement.Copy) er
 		out.Delimiter, out.Null = ',', ""
 	}
 	if delimiter, ok := given["delimiter"]; ok {
-		if len(delimiter) != 1 || strings.ContainsAny(delimiter, "\"\\\r\n") {
+		reserved := "\"\\\r\n"
+		if b.rules.Supports(feature.CopyOptions) {
+			reserved = map[bool]string{false: "\\"}[out.CSV] + "\r\n"
+		}
+		if len(delimiter) != 1 || strings.ContainsAny(delimiter, reserved) {
 			return b.errorf(b.raw.Offset, stateBadParameter,
 				"COPY delimiter must be a single one-byte character")
 		}
@@ -217,6 +230,13 @@ func (b *binder) copyDelimiters(given map[string]string, out *statement.Copy) er
 	}
 	if null, ok := given["null"]; ok {
 		out.Null = null
+	}
+	if quote := cmp.Or(out.Quote, '"'); out.CSV && quote == out.Delimiter {
+		return b.errorf(b.raw.Offset, stateBadParameter, "COPY delimiter and quote must be different")
+	}
+	if out.Quote != 0 && strings.IndexByte(out.Null, out.Quote) >= 0 {
+		return b.errorf(b.raw.Offset, stateUnsupported,
+			"CSV quote character must not appear in the NULL specification")
 	}
 	if out.Binary && out.Header {
 		return b.errorf(b.raw.Offset, stateUnsupported, "cannot specify HEADER in BINARY mode")

@@ -33,7 +33,7 @@ func (b *binder) varchar(t *ast.TypeName) (length int, plain *ast.TypeName) {
 // columnType resolves the type of a column. Unlike a cast, a column keeps an unbounded varchar
 // distinct from text.
 func (b *binder) columnType(name *ast.TypeName) (value.Type, error) {
-	t, err := b.typeName(name)
+	t, err := b.typeName(b.oidAsBigint(name))
 	if err == nil && t == withElement(t, textType) {
 		b.warnOfChar(name, "a column", "bpchar", "char")
 	}

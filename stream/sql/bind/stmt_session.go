@@ -53,8 +53,9 @@ func (b *binder) transaction(s *ast.TransactionStmt) (statement.Statement, error
 	switch s.Kind {
 	case ast.TRANS_STMT_BEGIN, ast.TRANS_STMT_START:
 		return &statement.Begin{
-			ReadOnly: readOnly(s.Options), Isolation: isolation(s.Options),
-			Start: s.Kind == ast.TRANS_STMT_START, StatementSet: b.raw.Clauses.StatementSet,
+			ReadOnly: booleanMode(s.Options, "transaction_read_only"), Isolation: isolation(s.Options),
+			Deferrable: booleanMode(s.Options, "transaction_deferrable"),
+			Start:      s.Kind == ast.TRANS_STMT_START, StatementSet: b.raw.Clauses.StatementSet,
 		}, nil
 	case ast.TRANS_STMT_COMMIT:
 		return &statement.Commit{Chain: s.Chain}, nil
@@ -111,10 +112,10 @@ func (b *binder) setVariable(s *ast.VariableSetStmt) (statement.Statement, error
 	return out, nil
 }
 
-// readOnly is what transaction modes say about writes: "on", "off" or nothing.
-func readOnly(modes *ast.NodeList) (out string) {
+// booleanMode returns the value of a transaction mode: "on", "off", or "" if it is absent.
+func booleanMode(modes *ast.NodeList, name string) (out string) {
 	for _, n := range Items(modes) {
-		if d, ok := n.(*ast.DefElem); ok && d.Defname == "transaction_read_only" {
+		if d, ok := n.(*ast.DefElem); ok && d.Defname == name {
 			text, _ := settingText(d.Arg)
 			out = map[bool]string{true: "on", false: "off"}[text == "true"]
 		}
@@ -132,8 +133,7 @@ func isolation(modes *ast.NodeList) (out string) {
 	return out
 }
 
-// setTransaction sets how isolated the transaction is, or each one of the session, and whether it
-// may write. DEFERRABLE changes nothing.
+// setTransaction sets the modes of the transaction, or the defaults of the session.
 func (b *binder) setTransaction(
 	s *ast.VariableSetStmt, out *statement.Set,
 ) (statement.Statement, error) {
@@ -141,15 +141,15 @@ func (b *binder) setTransaction(
 	if s.Name != "TRANSACTION" {
 		before = "default_"
 	}
-	level, writes := isolation(s.Args), readOnly(s.Args)
-	if writes != "" {
-		out.Name, out.Value = before+"transaction_read_only", writes
-		if level != "" {
-			out.Also = &statement.Set{Name: before + "transaction_isolation", Value: level}
+	out.Name, out.Value = before+"transaction_isolation", isolation(s.Args)
+	for _, name := range []string{"transaction_deferrable", "transaction_read_only"} {
+		if to := booleanMode(s.Args, name); to != "" {
+			if out.Value != "" {
+				out.Also = &statement.Set{Name: out.Name, Value: out.Value, Also: out.Also}
+			}
+			out.Name, out.Value = before+name, to
 		}
-		return out, nil
 	}
-	out.Name, out.Value = before+"transaction_isolation", level
 	return out, nil
 }
 

@@ -1,6 +1,9 @@
 package statement
 
-import "weir/stream/value"
+import (
+	"weir/stream/expr"
+	"weir/stream/value"
+)
 
 // Copy transfers rows from a client to a table or stream, or from a query to a client.
 type Copy struct {
@@ -19,6 +22,14 @@ type Copy struct {
 	Encoding    string
 	Delimiter   byte
 	Null        string
+
+	Quote, Escape byte // of CSV; 0 means the default
+	ForceQuoteAll bool
+	ForceQuote    []string // names of result columns
+	// ForceNotNull and ForceNull have positions in Columns.
+	ForceNotNull, ForceNull []int
+	// Where selects the input rows. It reads Columns by position, and is nil if all rows are copied.
+	Where expr.Expr
 }
 
 // Tag implements Statement.

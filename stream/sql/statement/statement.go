@@ -426,6 +426,8 @@ type Begin struct {
 	ReadOnly  string // "on", "off", or empty for the session's default
 	Isolation string // such as "repeatable read"; empty for the session's default
 	Start     bool   // as START TRANSACTION
+	// Deferrable is like ReadOnly. It is only recorded, since a read-only transaction never fails.
+	Deferrable string
 	// StatementSet marks the transaction as a statement set of Flink.
 	StatementSet bool
 }

@@ -2,7 +2,7 @@
 import { Reader } from "./bytes.js";
 import { Decimal } from "./decimal.js";
 import { Kind, readType, type Type } from "./types.js";
-import { BoundedArray, type Value } from "./value.js";
+import { BoundedArray, type Value, withScaleOf } from "./value.js";
 
 export interface Conversion {
   /** The first schema version whose batches do not need it. */
@@ -47,9 +47,8 @@ function relabel(value: Value, c: Conversion): Value {
 }
 
 function widen(value: Value, to: Type): Value {
-  const integer = typeof value === "number" || typeof value === "bigint";
-  if (integer && to.kind === Kind.Bigint) return BigInt(value);
-  const exact = integer && to.kind === Kind.Numeric ? new Decimal(BigInt(value)) : value;
-  const scaled = exact instanceof Decimal && to.modifier !== 0;
-  return scaled ? (exact.withScale(to.modifier & 0xff) ?? exact) : exact;
+  const integer = Number.isInteger(value) || typeof value === "bigint";
+  if (integer && to.kind === Kind.Bigint) return BigInt(value as number);
+  const exact = integer && to.kind === Kind.Numeric ? new Decimal(BigInt(value as number)) : value;
+  return exact instanceof Decimal ? (withScaleOf(to, exact) ?? exact) : exact;
 }

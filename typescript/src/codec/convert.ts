@@ -2,7 +2,7 @@
 import { fromHex, toHex } from "./bytes.js";
 import { Decimal } from "./decimal.js";
 import { ValueError } from "./errors.js";
-import { checkText, formatJsonb, Json, parseJson } from "./json.js";
+import { checkText, formatJsonb, isNarrow, Json, parseJson } from "./json.js";
 import {
   CalendarDate,
   DAY,
@@ -16,6 +16,7 @@ import {
   elementType,
   isJsonText,
   isPadded,
+  isRange,
   Kind,
   maxLength,
   type Type,
@@ -37,8 +38,10 @@ import {
   padded,
   shortestReal,
   toInteger,
+  parseNumeric,
   trimSpaces,
   type Value,
+  withScaleOf,
 } from "./value.js";
 
 /** The newest protocol version that this release knows. */
@@ -62,6 +65,7 @@ export function toValue(type: Type, input: unknown, protocol = LATEST_PROTOCOL):
 
 function convert(type: Type, input: unknown, protocol: number): Value | undefined {
   const text = typeof input === "string" ? input : undefined;
+  if (isRange(type)) return text;
   switch (type.kind) {
     case Kind.Boolean:
       if (text !== undefined && /^(t|true|f|false)$/i.test(text)) return /^t/i.test(text);
@@ -71,7 +75,7 @@ function convert(type: Type, input: unknown, protocol: number): Value | undefine
     case Kind.Bigint:
       return toWholeNumber(type, input);
     case Kind.Numeric:
-      return toNumeric(type, input);
+      return toNumeric(type, input, protocol);
     case Kind.Real:
     case Kind.Double:
       return toFloat(type, input);
@@ -87,7 +91,7 @@ function convert(type: Type, input: unknown, protocol: number): Value | undefine
       if (text === undefined || !/^([0-9a-f]{4}-?){7}[0-9a-f]{4}$/i.test(text)) return undefined;
       return formatUuid(fromHex(text.replaceAll("-", "")));
     case Kind.Jsonb:
-      return toJson(input, (json) => formatJsonb(parseJson(json), protocol >= 3));
+      return toJson(input, (json) => formatJsonb(parseJson(json), protocol));
     case Kind.Array:
       return toArray(type, text === undefined ? input : parseArray(text), protocol);
     case Kind.Interval:
@@ -131,12 +135,13 @@ function toWholeNumber(type: Type, input: unknown): Value | undefined {
   return fromInteger(type.kind, n);
 }
 
-function toNumeric(type: Type, input: unknown): Value | undefined {
-  const decimal = toDecimal(input);
-  if (!decimal) return undefined;
-  const n = type.modifier === 0 ? decimal : decimal.withScale(type.modifier & 0xff);
-  if (!n) throw wouldRound(type);
-  if (!fitsType(type, n)) throw outOfRange(type);
+/** NaN and the infinities must be strings, since such a number is usually a mistake. */
+function toNumeric(type: Type, input: unknown, protocol: number): Value | undefined {
+  const given = typeof input === "string" && protocol >= 4 ? parseNumeric(input) : toDecimal(input);
+  if (given === undefined) return undefined;
+  const n = withScaleOf(type, given);
+  if (n === undefined) throw wouldRound(type);
+  if (!fitsType(type, n) || (protocol < 4 && !isNarrow(n))) throw outOfRange(type);
   return n;
 }
 

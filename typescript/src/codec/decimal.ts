@@ -1,7 +1,7 @@
 import { ValueError } from "./errors.js";
 
 /** Bounds the digits that an exponent can demand. */
-const MAX_EXPONENT = 1000;
+const MAX_EXPONENT = 4000;
 
 /** An exact decimal number, coefficient / 10^scale. As in PostgreSQL, 1.50 keeps its last zero. */
 export class Decimal {

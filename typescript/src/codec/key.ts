@@ -1,21 +1,21 @@
 // The order-preserving key encoding: docs/spec/rows.md#key.
 import { concat, decodeAll, equal, fromUtf8, type Reader, toUtf8, Writer } from "./bytes.js";
 import { Decimal } from "./decimal.js";
-import { MalformedError, wellFormed } from "./errors.js";
-import { formatJsonb, Json, type JsonTree, MAX_JSON_DEPTH, MAX_JSON_DIGITS } from "./json.js";
+import { MalformedError, UnsupportedError, wellFormed } from "./errors.js";
+import { formatJsonb, Json, type JsonTree, MAX_JSON_DEPTH } from "./json.js";
 import {
   contentOf,
   decodedInteger,
   decodedInterval,
-  decodedNumeric,
   fromContent,
   readValue,
   writeValue,
 } from "./row.js";
 import { DAY, Interval } from "./time.js";
-import { elementType, Kind, type Type } from "./types.js";
+import { elementType, isRange, Kind, MAX_NUMERIC_DIGITS, type Type, typeName } from "./types.js";
 import {
   type BoundedArray,
+  fitsType,
   flatten,
   floatBits,
   floatFromBits,
@@ -23,8 +23,10 @@ import {
   hasValidShape,
   isPlain,
   nest,
+  type Numeric,
   toInteger,
   type Value,
+  withScaleOf,
 } from "./value.js";
 
 /** The first byte of every key. */
@@ -44,6 +46,12 @@ const JsonTag = {
   Object: 8,
 };
 const EXPONENT_BIAS = 1 << 14;
+/** The single bytes that stand for the numerics that are not finite. */
+const NON_FINITE = new Map([
+  [0x10, -Infinity],
+  [0xe0, Infinity],
+  [0xe1, NaN],
+]);
 
 export function encodeKey(types: readonly Type[], values: readonly Value[]): Uint8Array {
   return concat([KEY_PREFIX], ...values.map((value, i) => encodeKeyColumn(types[i], value)));
@@ -91,7 +99,16 @@ function readSigned(reader: Reader, size: number): bigint {
   return reader.bigEndian(size) - signBit(size);
 }
 
+function checkKeyType(type: Type): void {
+  if (!isRange(type)) return;
+  throw new UnsupportedError(
+    `keys of type ${typeName(type)} are not supported`,
+    "Use a query instead.",
+  );
+}
+
 function writeColumn(writer: Writer, type: Type, value: Value): void {
+  checkKeyType(type);
   writer.u8(value === null ? NULL_LAST : NOT_NULL);
   if (value === null) return;
   switch (type.kind) {
@@ -99,7 +116,7 @@ function writeColumn(writer: Writer, type: Type, value: Value): void {
       writer.u8(Number(value));
       return;
     case Kind.Numeric:
-      return writeNumber(writer, value as Decimal);
+      return writeNumber(writer, value as Numeric);
     case Kind.Real:
     case Kind.Double: {
       const size = floatSize(type);
@@ -128,14 +145,17 @@ function writeColumn(writer: Writer, type: Type, value: Value): void {
 }
 
 function readColumn(reader: Reader, type: Type): Value {
+  checkKeyType(type);
   if (reader.u8() === NULL_LAST) return null;
   switch (type.kind) {
     case Kind.Boolean:
       return reader.bool();
     case Kind.Numeric: {
-      const number = readNumber(reader);
-      const n = type.modifier === 0 ? number : (number.withScale(type.modifier & 0xff) ?? number);
-      return decodedNumeric(type, n.coefficient, n.scale);
+      const special = NON_FINITE.get(reader.data[reader.position]);
+      if (special !== undefined) reader.u8();
+      const n = withScaleOf(type, special ?? readNumber(reader));
+      if (n !== undefined && fitsType(type, n)) return n;
+      throw new MalformedError("a numeric does not fit its type");
     }
     case Kind.Real:
     case Kind.Double: {
@@ -151,7 +171,7 @@ function readColumn(reader: Reader, type: Type): Value {
     case Kind.Interval:
       return canonicalInterval(readSigned(reader, 16));
     case Kind.Jsonb:
-      return new Json(formatJsonb(readJson(reader, 0), false));
+      return new Json(formatJsonb(readJson(reader, 0), 4));
     case Kind.Array:
       return readArray(reader, elementType(type));
     default:
@@ -184,7 +204,11 @@ function readEscaped(reader: Reader): Uint8Array {
   }
 }
 
-function writeNumber(writer: Writer, n: Decimal): void {
+function writeNumber(writer: Writer, n: Numeric): void {
+  if (typeof n === "number") {
+    for (const [byte, special] of NON_FINITE) if (Object.is(n, special)) writer.u8(byte);
+    return;
+  }
   if (n.coefficient === 0n) {
     writer.u8(0x80);
     return;
@@ -218,8 +242,8 @@ function readNumber(reader: Reader): Decimal {
   }
   let digits = "";
   for (; byte !== 0; byte = next()) digits += String(byte - 1).padStart(2, "0");
-  const longest = Math.max(exponent, digits.length - 1, digits.length - exponent - 1);
-  wellFormed(longest <= MAX_JSON_DIGITS, "a number has too many digits");
+  const longest = Math.max(exponent, digits.replace(/0$/, "").length - exponent);
+  wellFormed(longest <= MAX_NUMERIC_DIGITS, "a number has too many digits");
   return Decimal.parse(`${sign > 0x80 ? "" : "-"}0.${digits}e${exponent}`).normalize();
 }
 

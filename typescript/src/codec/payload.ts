@@ -2,6 +2,7 @@
 import { bitAt, decodeAll, equal, type Reader, Writer } from "./bytes.js";
 import type { Decimal } from "./decimal.js";
 import { UnsupportedError, wellFormed } from "./errors.js";
+import { isNarrow } from "./json.js";
 import {
   contentOf,
   decodedInteger,
@@ -14,7 +15,7 @@ import {
 } from "./row.js";
 import type { Interval } from "./time.js";
 import { Kind, type Type } from "./types.js";
-import { inRange, toInteger, type Value } from "./value.js";
+import { inRange, toInteger, type Numeric, type Value } from "./value.js";
 
 /** What a row of a change does to its table. */
 export const Op = { Insert: 1, Upsert: 2, Delete: 3 } as const;
@@ -39,6 +40,9 @@ const Codec = {
   Ops: 8,
   Delta: 9,
 };
+
+/** The form of a numeric column in which some value is not narrow. */
+const WIDE_FORM = 2;
 
 /** The upper limit of the parameter batch_rows. */
 const MAX_ROWS = 1 << 20;
@@ -151,7 +155,7 @@ function writeValues(writer: Writer, type: Type, codec: number, values: Value[])
       writer.bitmap(values as boolean[]);
       return;
     case Codec.Numeric:
-      return writeNumerics(writer, values as Decimal[]);
+      return writeNumerics(writer, type, values as Numeric[]);
     case Codec.Bytes: {
       const contents = values.map((value) => contentOf(type, value));
       const lengths = contents.map((content) => BigInt(content.length));
@@ -199,7 +203,13 @@ function readValues(reader: Reader, type: Type, codec: number, count: number): V
   }
 }
 
-function writeNumerics(writer: Writer, values: Decimal[]): void {
+function writeNumerics(writer: Writer, type: Type, all: Numeric[]): void {
+  if (!all.every(isNarrow)) {
+    writer.u8(WIDE_FORM);
+    for (const value of all) writeValue(writer, type, value);
+    return;
+  }
+  const values = all as Decimal[];
   const scales = values.map((n) => n.scale);
   if (scales.every((scale) => scale === scales[0])) writer.u8(0).u8(scales[0]);
   else writer.u8(1).raw(scales);
@@ -209,7 +219,9 @@ function writeNumerics(writer: Writer, values: Decimal[]): void {
 }
 
 function readNumerics(reader: Reader, type: Type, count: number): Value[] {
-  const scales = reader.bool() ? reader.take(count) : new Uint8Array(count).fill(reader.u8());
+  const form = reader.u8();
+  if (form === WIDE_FORM) return reader.repeat(count, () => readValue(reader, type));
+  const scales = form === 1 ? reader.take(count) : new Uint8Array(count).fill(reader.u8());
   const coefficients = reader.bool()
     ? reader.repeat(count, () => BigInt.asIntN(128, reader.littleEndian(16)))
     : readFrame(reader, count);

@@ -2,9 +2,9 @@
 import { bitAt, decodeAll, fromHex, fromUtf8, type Reader, toUtf8, Writer } from "./bytes.js";
 import { Decimal } from "./decimal.js";
 import { MalformedError, ValueError, wellFormed } from "./errors.js";
-import { formatJsonb, Json, parseJson } from "./json.js";
+import { formatJsonb, isNarrow, Json, parseJson } from "./json.js";
 import { Interval } from "./time.js";
-import { elementType, isJsonText, isPadded, Kind, type Type } from "./types.js";
+import { elementType, isJsonText, isPadded, isRange, Kind, MAX_NUMERIC_DIGITS, type Type } from "./types.js";
 import {
   type BoundedArray,
   fitsInterval,
@@ -20,7 +20,9 @@ import {
   isPlain,
   MAX_ELEMENTS,
   nest,
+  type Numeric,
   padded,
+  parseNumeric,
   toInteger,
   trimSpaces,
   type Value,
@@ -28,6 +30,8 @@ import {
 
 /** Added to the element kind of an array whose dimensions follow. */
 const SHAPED = 64;
+/** Stands in place of the scale of a numeric that is not narrow, whose text follows. */
+const WIDE = 0xff;
 
 export function encodeRow(types: readonly Type[], values: readonly Value[]): Uint8Array {
   const writer = new Writer().bitmap(values.map((value) => value === null));
@@ -45,13 +49,14 @@ export function decodeRow(types: readonly Type[], bytes: Uint8Array): Value[] {
 }
 
 /** Reports whether the values of a type are encoded as bytes with a length. */
-export function hasLength({ kind }: Type): boolean {
-  return kind === Kind.Text || kind === Kind.Bytea || kind === Kind.Jsonb || kind === Kind.Array;
+export function hasLength(type: Type): boolean {
+  const kinds: number[] = [Kind.Text, Kind.Bytea, Kind.Jsonb, Kind.Array];
+  return kinds.includes(type.kind) || isRange(type);
 }
 
 export function writeValue(writer: Writer, type: Type, value: Value): void {
   if (hasLength(type)) writer.bytes(contentOf(type, value));
-  else if (value instanceof Decimal) writer.u8(value.scale).zigzag(value.coefficient);
+  else if (type.kind === Kind.Numeric) writeNumeric(writer, value as Numeric);
   else if (value instanceof Interval) {
     writer.zigzag(BigInt(value.months)).zigzag(BigInt(value.days)).zigzag(value.micros);
   } else if (type.kind === Kind.Uuid) writer.raw(fromHex((value as string).replaceAll("-", "")));
@@ -60,11 +65,28 @@ export function writeValue(writer: Writer, type: Type, value: Value): void {
   } else writer.zigzag(toInteger(value));
 }
 
+function writeNumeric(writer: Writer, n: Numeric): void {
+  if (n instanceof Decimal && isNarrow(n)) writer.u8(n.scale).zigzag(n.coefficient);
+  else writer.u8(WIDE).bytes(toUtf8(n.toString()));
+}
+
+function readWideNumeric(reader: Reader, type: Type): Numeric {
+  const bytes = reader.bytes();
+  wellFormed(bytes.length <= 2 * MAX_NUMERIC_DIGITS + 2, "a numeric has too many digits");
+  const text = fromUtf8(bytes);
+  wellFormed(/^(NaN|-?Infinity|-?\d+(\.\d+)?)$/.test(text), "a numeric is invalid");
+  const n = parseNumeric(text);
+  wellFormed(!isNarrow(n) && n.toString() === text, "a numeric is not canonical");
+  wellFormed(fitsType(type, n), "a numeric does not fit its type");
+  return n;
+}
+
 export function readValue(reader: Reader, type: Type): Value {
   if (hasLength(type)) return fromContent(type, reader.bytes());
   switch (type.kind) {
     case Kind.Numeric: {
       const scale = reader.u8();
+      if (scale === WIDE) return readWideNumeric(reader, type);
       return decodedNumeric(type, reader.zigzag(), scale);
     }
     case Kind.Interval:
@@ -90,7 +112,7 @@ export function decodedInteger(type: Type, n: bigint): Value {
 
 export function decodedNumeric(type: Type, coefficient: bigint, scale: number): Decimal {
   const n = new Decimal(coefficient, scale);
-  wellFormed(fitsType(type, n), "a numeric does not fit its type");
+  wellFormed(isNarrow(n) && fitsType(type, n), "a numeric does not fit its type");
   return n;
 }
 
@@ -127,8 +149,9 @@ export function fromContent(type: Type, bytes: Uint8Array): Value {
   wellFormed(!bytes.includes(0), "a text contains NUL");
   const text = fromUtf8(bytes);
   if (type.kind === Kind.Text) return isJsonText(type) ? new Json(text) : padded(type, text);
+  if (isRange(type)) return text; // validators have checked its form
   try {
-    if (formatJsonb(parseJson(text), true) === text) return new Json(text);
+    if (formatJsonb(parseJson(text), 4) === text) return new Json(text);
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;
   }

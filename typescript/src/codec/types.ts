@@ -1,6 +1,6 @@
 // SQL types: docs/spec/plans.md#types.
 import type { Reader } from "./bytes.js";
-import { UnsupportedError } from "./errors.js";
+import { UnsupportedError, wellFormed } from "./errors.js";
 
 /** The kinds of values, with the numbers that encodings use. */
 export const Kind = {
@@ -42,7 +42,15 @@ const TEXT_BACKED_NAMES =
     ",",
   );
 
+/** The ranges and then the multiranges, from the kind FIRST_RANGE on. Their values are strings. */
+const RANGE_NAMES = ["range", "multirange"].flatMap((suffix) =>
+  ["int4", "int8", "num", "date", "ts", "tstz"].map((prefix) => prefix + suffix),
+);
+const FIRST_RANGE = 19;
+
 const RECORD = 18;
+/** Added to a kind whose numeric modifier does not fit in two bytes. */
+const WIDE_MODIFIER = 0x80;
 const DOMAIN_MARKS = [0x80, 0x81];
 
 const CHAR = 0x4000;
@@ -54,7 +62,27 @@ const COLLATE_C = 0xff40;
 const VARBIT = 0xff7e;
 const MAX_VARBIT = 128;
 
+/** The digits of a narrow numeric, the only kind before protocol version 4. */
 export const MAX_PRECISION = 38;
+/** The digits of any numeric, on each side of the point. */
+export const MAX_NUMERIC_DIGITS = 4000;
+const MAX_DECLARED_PRECISION = 1000;
+
+function packNumeric(precision: number, scale: number): number {
+  const narrow = precision <= MAX_PRECISION && scale >= 0 && scale <= precision;
+  return narrow ? precision * 256 + scale : (precision << 16) | (scale & 0xffff);
+}
+
+/** Returns the p and s of numeric(p,s), which are 0 without a modifier. */
+export function numericModifier({ modifier }: Type): [precision: number, scale: number] {
+  if (modifier <= 0xffff) return [modifier >> 8, modifier & 0xff];
+  return [modifier >> 16, (modifier << 16) >> 16];
+}
+
+/** Reports whether the type is a range or a multirange. */
+export function isRange({ kind }: Type): boolean {
+  return kind >= FIRST_RANGE && kind < FIRST_RANGE + RANGE_NAMES.length;
+}
 
 export function elementType(array: Type): Type {
   return { kind: array.element ?? 0, modifier: array.modifier };
@@ -88,8 +116,9 @@ export function maxLength(type: Type): number {
 export function typeName(type: Type): string {
   const { kind, modifier } = type;
   if (kind === Kind.Array) return `${typeName(elementType(type))}[]`;
+  if (isRange(type)) return RANGE_NAMES[kind - FIRST_RANGE];
   if (modifier === 0) return NAMES[kind];
-  if (kind === Kind.Numeric) return `numeric(${modifier >> 8},${modifier & 0xff})`;
+  if (kind === Kind.Numeric) return `numeric(${numericModifier(type).join()})`;
   if (kind !== Kind.Text) return NAMES[kind].replace(/^\w+/, `$&(${modifier - 1})`);
   if (modifier === CHAR) return "character varying";
   if (modifier === BPCHAR) return "bpchar";
@@ -106,7 +135,7 @@ export function parseType(name: string): Type {
     const { kind, modifier } = parseType(name.slice(0, -2));
     return checked({ kind: Kind.Array, modifier, element: kind });
   }
-  const [given = "", first, second] = /\((\d{1,5})(?:,(\d{1,2}))?\)/.exec(name) ?? [];
+  const [given = "", first, second] = /\((\d{1,5})(?:,(-?\d{1,4}))?\)/.exec(name) ?? [];
   const stem = name.replace(given, "");
   const n = Number(first ?? 0);
   let type: Type = { kind: Kind.Text, modifier: 0 };
@@ -118,7 +147,9 @@ export function parseType(name: string): Type {
   else if (TEXT_BACKED_NAMES.includes(stem)) {
     type = { ...type, modifier: TEXT_BACKED + TEXT_BACKED_NAMES.indexOf(stem) };
   } else if (stem === "numeric") {
-    type = { kind: Kind.Numeric, modifier: n * 256 + Number(second ?? 0) };
+    type = { kind: Kind.Numeric, modifier: packNumeric(n, Number(second ?? 0)) };
+  } else if (RANGE_NAMES.includes(stem)) {
+    type = { kind: FIRST_RANGE + RANGE_NAMES.indexOf(stem), modifier: 0 };
   } else type = { kind: NAMES.indexOf(stem), modifier: given ? n + 1 : 0 };
   if (!isKnown(type) || typeName(type) !== name) {
     throw new UnsupportedError(`type ${JSON.stringify(name)} is unknown`);
@@ -131,8 +162,11 @@ function isKnown(type: Type): boolean {
   switch (kind) {
     case Kind.Array:
       return type.element !== Kind.Array && isKnown(elementType(type));
-    case Kind.Numeric:
-      return modifier >> 8 <= MAX_PRECISION && (modifier & 0xff) <= modifier >> 8;
+    case Kind.Numeric: {
+      const [precision, scale] = numericModifier(type);
+      const valid = Math.max(precision, Math.abs(scale)) <= MAX_DECLARED_PRECISION;
+      return valid && modifier >= 0 && modifier === packNumeric(precision, scale);
+    }
     case Kind.Time:
     case Kind.Timestamp:
     case Kind.Timestamptz:
@@ -146,7 +180,7 @@ function isKnown(type: Type): boolean {
         (modifier > VARBIT && modifier <= VARBIT + MAX_VARBIT)
       );
     default:
-      return kind >= Kind.Boolean && kind < Kind.Array && modifier === 0;
+      return ((kind >= Kind.Boolean && kind < Kind.Array) || isRange(type)) && modifier === 0;
   }
 }
 
@@ -164,7 +198,10 @@ export function readType(reader: Reader): Type {
     reader.u32(); // values of a domain are those of its base type, which follows
     kind = reader.u8();
   }
-  const modifier = reader.u16();
+  const wide = kind >= WIDE_MODIFIER;
+  const modifier = wide ? reader.u32() : reader.u16();
+  if (wide) kind -= WIDE_MODIFIER;
+  wellFormed(wide === modifier > 0xffff, "the modifier of a type is not canonical");
   const element = kind === Kind.Array ? reader.u8() : undefined;
   if (kind === RECORD || element === RECORD) {
     throw new UnsupportedError("relations with a column of a composite type are not supported");

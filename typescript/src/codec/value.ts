@@ -1,6 +1,6 @@
 // How JavaScript represents the values of each SQL type.
 import { toHex } from "./bytes.js";
-import type { Decimal } from "./decimal.js";
+import { Decimal } from "./decimal.js";
 import { fitsNumeric, type Json } from "./json.js";
 import {
   CalendarDate,
@@ -13,11 +13,12 @@ import {
   Time,
   Timestamp,
 } from "./time.js";
-import { isPadded, Kind, maxLength, type Type } from "./types.js";
+import { isPadded, Kind, maxLength, numericModifier, type Type } from "./types.js";
 
 /**
  * A value of a column. smallint, integer, real and double precision are numbers; bigint is a
  * bigint; uuid, enums and types such as inet are strings; arrays of several dimensions are nested.
+ * A numeric is a Decimal, but a number if it is NaN or infinite. Ranges are strings.
  */
 export type Value =
   | null
@@ -137,9 +138,28 @@ export function fromInteger(kind: number, n: bigint): Value {
   }
 }
 
-export function fitsType(type: Type, n: Decimal): boolean {
+/** A value of type numeric. NaN and the infinities are numbers. */
+export type Numeric = Decimal | number;
+
+/** Parses the text of a numeric. */
+export function parseNumeric(text: string): Numeric {
+  return /^(NaN|-?Infinity)$/.test(text) ? Number(text) : Decimal.parse(text);
+}
+
+/** Gives a number the scale of a numeric type. Returns undefined if that would round it. */
+export function withScaleOf(type: Type, n: Numeric): Numeric | undefined {
+  if (type.modifier === 0 || typeof n === "number") return n;
+  const [, scale] = numericModifier(type);
+  const scaled = n.withScale(Math.max(scale, 0));
+  return scale < 0 && scaled && scaled.coefficient % 10n ** BigInt(-scale) !== 0n ? undefined : scaled;
+}
+
+export function fitsType(type: Type, n: Numeric): boolean {
+  if (typeof n === "number") return type.modifier === 0 || Number.isNaN(n);
   if (type.modifier === 0) return fitsNumeric(n);
-  return n.scale === (type.modifier & 0xff) && n.digits.length <= type.modifier >> 8;
+  const [precision, scale] = numericModifier(type);
+  const whole = n.coefficient === 0n ? -Infinity : n.digits.length - n.scale;
+  return withScaleOf(type, n) === n && whole <= precision - scale;
 }
 
 export function fitsInterval(months: bigint, days: bigint, micros: bigint): boolean {

@@ -1,5 +1,6 @@
 import type { Type, Value } from "../codec/index.js";
 import { BoundedArray, encodePayload, Op, Timestamp, toValue } from "../codec/index.js";
+import { isRange } from "../codec/types.js";
 import { DataError, WeirError } from "../errors.js";
 import type { Input } from "../values.js";
 
@@ -150,6 +151,11 @@ export class Target {
     const value = toValue(column.type, input, this.#protocol);
     if (value === null && this.#checksNulls && (column.notNull || column.watermark || column.key)) {
       throw new WeirError("23502", "it cannot be null");
+    }
+    if (value !== null && isRange({ kind: column.type.element ?? column.type.kind, modifier: 0 })) {
+      throw new WeirError("0A000", "signed rows of this package cannot contain ranges", {
+        hint: "Use execute with INSERT.",
+      });
     }
     if (column.labels) checkLabels(column.labels, value);
     return value;

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 import json
+import re
 import uuid
 from typing import Any
 
@@ -17,6 +18,7 @@ from ibis.expr.schema import Schema
 from ibis.formats.pandas import PandasData
 
 _MICROSECOND_SCALE = 6
+_MAX_PRECISION = 76  # of Arrow's decimals
 _SUBDAY_UNITS = ("s", "ms", "us", "ns")
 
 
@@ -32,7 +34,11 @@ class WeirType(PostgresType):  # type: ignore[misc]
             return dt.Array(cls.from_string(text[:-2]), nullable=nullable)
         if text.startswith("interval"):
             return dt.Interval("us", nullable=nullable)
-        if text == "time with time zone":
+        if declared := re.fullmatch(r"numeric\((\d+),(-?\d+)\)", text):
+            precision, scale = map(int, declared.groups())
+            if not 0 <= scale <= precision <= _MAX_PRECISION:
+                text = "numeric"
+        if text == "time with time zone" or text.endswith("range"):
             return dt.String(nullable=nullable)
         dtype = super().from_string(text, nullable=nullable)
         # Enums, geometric types and the like are read and written as text.
