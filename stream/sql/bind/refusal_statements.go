@@ -8,8 +8,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"github.com/multigres/multigres/go/common/parser/ast"
-
 	"weir/protocol/feature"
 )
 
