@@ -66,6 +66,30 @@ func timeZones() (out []row) {
 	return out
 }
 
+// daylightAbbreviations are those that PostgreSQL's default set marks as daylight saving time.
+var daylightAbbreviations = strings.Fields(`ACDT ACSST ADT AEDT AESST AKDT ALMST AWSST AZOST BDST
+	BRST BST CADT CDT CEST CETDST CHADT CLST EDT EEST EETDST EGST FJST FNST IDT KDT KGST MDT MEST MESZ
+	METDST MSD MUST NDT NZDT PDT PKST PMDT PYST SADT ULAST UYST UZST WADT WDT WETDST WGST YEKST`)
+
+// zoneAbbreviations returns the rows of pg_timezone_abbrevs, with today's offsets.
+func zoneAbbreviations() (out []row) {
+	now := time.Now()
+	for _, name := range zone.Abbreviations() {
+		name = strings.ToUpper(name)
+		offset, _ := zone.Abbreviation(name)
+		daylight := slices.Contains(daylightAbbreviations, name)
+		if z := zone.Dynamic(name); z != nil {
+			offset = z.At(now.Unix())
+			daylight = offset > z.Place().Winter() && z.Place().Label(now.Unix()) == name
+		}
+		out = append(out, row{
+			"abbrev": name, "is_dst": daylight,
+			"utc_offset": value.NewInterval(value.IntervalValue{Micros: int64(offset) * 1e6}),
+		})
+	}
+	return out
+}
+
 // sqlFunction defines a function from the text that follows CREATE FUNCTION.
 func sqlFunction(definition string) *catalog.Function {
 	raws, err := sql.Parse("CREATE FUNCTION " + definition)

@@ -25,6 +25,7 @@ var ErrNumericLimit = &Error{
 	SQLState: StateOutOfRange,
 	Msg: "value overflows numeric format: the limit is 4000 digits before the point and 4000 " +
 		"after it",
+	Fields: &ErrorFields{Hint: "Round the operands, or compute with double precision."},
 }
 
 // ErrWideNumeric is the error for a wide value on a network of protocol version 1, 2 or 3.

@@ -3,6 +3,7 @@ package zone
 import (
 	_ "embed"
 	"encoding/binary"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -59,6 +60,13 @@ func Find(name string) *Zone { return tables.zones[lower(name)] }
 func Abbreviation(name string) (int32, bool) {
 	offset, ok := tables.shorts[lower(name)]
 	return offset, ok
+}
+
+// Abbreviations returns what Abbreviation and Dynamic know, in lower case and ascending.
+func Abbreviations() []string {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(tables.shorts)), maps.Keys(dynamic))
+	slices.Sort(names)
+	return names
 }
 
 // Names are all names, ascending.

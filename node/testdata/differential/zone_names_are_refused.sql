@@ -37,3 +37,5 @@ INSERT INTO stamped VALUES (3, '1999-12-31 23:00 SGT')
 SELECT * FROM stamped
 SELECT * FROM local_times
 RESET timezone
+SELECT abbrev, utc_offset, is_dst FROM pg_timezone_abbrevs WHERE abbrev IN ('CEST', 'CET', 'MSK', 'NZDT', 'Z') ORDER BY abbrev
+SELECT count(*) FROM pg_timezone_abbrevs
