@@ -1,0 +1,27 @@
+package weir.codec;
+
+import java.util.List;
+import weir.error.UnsupportedException;
+
+/**
+ * The status of a relation: docs/spec/catalog.md#status.
+ *
+ * @param state LIVE, BACKFILLING or SUSPENDED
+ * @param reason why it is suspended, or a summary of its links
+ * @param completeFrom empty if no rows are missing
+ * @param failedRows the number of rows that a view omits
+ */
+public record Status(int state, String reason, List<Long> completeFrom, long failedRows) {
+  public static final int LIVE = 1;
+  public static final int BACKFILLING = 2;
+  public static final int SUSPENDED = 3;
+
+  public static Status decode(byte[] leaf) {
+    In in = new In(leaf);
+    int format = in.u8();
+    if (format != 2) {
+      throw UnsupportedException.unknown("the status format", format);
+    }
+    return new Status(in.u8(), in.text(), in.list(in::varint), in.varint());
+  }
+}

@@ -1,0 +1,61 @@
+package weir.proof;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import weir.codec.Bytes;
+import weir.value.Json;
+
+/**
+ * Where a chain of trust starts: at a genesis file, or at a header.
+ *
+ * @param height the height of the header, or 0 for a genesis file
+ * @param hash the hash of the header or of the file
+ * @param since when its trust period began, or null if the user has named it, so that it does not expire
+ * @param genesis what a genesis file says, or null
+ */
+public record Root(long height, byte[] hash, Instant since, Genesis genesis) {
+  /**
+   * What a verifier reads from a genesis file: docs/spec/consensus.md#genesis-files.
+   *
+   * @param chainId the name of the network
+   * @param initialHeight the height of the first block
+   * @param validators the first set
+   */
+  public record Genesis(String chainId, long initialHeight, Validators validators) {}
+
+  static Root of(Header header) {
+    return new Root(header.height(), header.hash(), header.time(), null);
+  }
+
+  /** Parses a genesis file. It throws some RuntimeException if that is invalid. */
+  public static Root ofGenesis(byte[] file) {
+    Map<?, ?> document = (Map<?, ?>) Json.parse(new String(file, UTF_8), true);
+    Validators validators = Validators.of(((List<?>) document.get("validators")).stream()
+        .map(entry -> member((Map<?, ?>) entry)).sorted(Validators.ORDER).toList());
+    long initial = document.get("initial_height") instanceof String text ? Long.parseLong(text) : 1;
+    Instant time = OffsetDateTime.parse((String) document.get("genesis_time")).toInstant();
+    return new Root(0, Bytes.sha256(file), time,
+        new Genesis(((String) document.get("chain_id")).toString(), Math.max(initial, 1), validators));
+  }
+
+  private static Validators.Member member(Map<?, ?> entry) {
+    Map<?, ?> key = (Map<?, ?>) entry.get("pub_key");
+    Validators.Member member = new Validators.Member(Base64.getDecoder().decode((String) key.get("value")),
+        Long.parseLong((String) entry.get("power")));
+    if (!"tendermint/PubKeyEd25519".equals(key.get("type")) || entry.get("address") instanceof String address
+        && !address.isEmpty() && !address.equalsIgnoreCase(Bytes.hex(member.address()))) {
+      throw new IllegalArgumentException("a validator has no Ed25519 key, or the address of another");
+    }
+    return member;
+  }
+
+  public boolean is(Header header) {
+    return height == header.height() && Arrays.equals(hash, header.hash());
+  }
+}

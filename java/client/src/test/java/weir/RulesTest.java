@@ -1,0 +1,66 @@
+package weir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import weir.error.AuthorizationException;
+import weir.error.VerificationException;
+
+class RulesTest extends NetworkTest {
+  @Test
+  void rulesEqualThoseOfGoAndAreDemanded() throws Exception {
+    SigningKey key = SigningKey.generate();
+    client.call("propose", "CREATE ROLE beta ADMIN '" + key.publicKey() + "'");
+    Client beta = network.builder().signAs("beta", key).build();
+    client = network.builder().build(); // each organisation now has a schema
+    execute("CREATE TYPE plan AS ENUM ('home')",
+        "CREATE TABLE sessions (id serial PRIMARY KEY, kwh numeric(50,3) DEFAULT 0 CHECK (kwh >= 0), p plan, "
+            + "during tstzrange, twice int GENERATED ALWAYS AS (2 * id) STORED, UNIQUE (p, id), "
+            + "EXCLUDE USING gist (id WITH =, during WITH &&))",
+        "ALTER TABLE sessions ADD CHECK (id > 0) NOT VALID", "COMMENT ON TABLE sessions IS 'private'",
+        "INSERT INTO sessions (kwh) VALUES (10)", "CREATE MATERIALIZED VIEW mine AS SELECT id, 2 * kwh AS eur FROM sessions");
+    client.call("propose", """
+        CREATE ROLE clearing JOINT (weir, beta);
+        CREATE DOMAIN price AS numeric(6,2) DEFAULT 1 CHECK (VALUE > 0);
+        CREATE TYPE pair AS (a int, b text);
+        CREATE TABLE zone (z int PRIMARY KEY);
+        CREATE TABLE tariff (id serial PRIMARY KEY, rate price, note pair, z int REFERENCES zone);
+        INSERT INTO tariff (rate) VALUES (3);
+        CREATE FUNCTION gross(n numeric, tags text[] DEFAULT '{}') RETURNS numeric RETURN n * 1.2;
+        CREATE MATERIALIZED VIEW due AS
+          SELECT id, gross(rate * kwh) AS eur FROM weir.sessions JOIN tariff USING (id)""");
+    beta.call("vote", 2, true);
+    await("due");
+    await("mine");
+
+    for (String view : List.of("clearing.due", "mine", "sessions", "clearing.tariff")) {
+      Path file = network.dir.resolve(view + ".weir");
+      network.weir("prove", "--node", network.urls.get(0), "TABLE " + view, "-o", file.toString());
+      Rules rules = client.rules(view);
+      assertTrue(network.weir("verify", "--trust", network.genesis().toString(), "--output", "json", file.toString())
+          .contains(rules.hash()), view);
+      ProofFile proof = ProofFile.verify(Files.readAllBytes(file), Trust.genesis(network.genesis()));
+      assertEquals(rules, proof.rules().orElseThrow());
+      assertEquals(List.of(client.range(view, KeyRange.all()).rows()), List.copyOf(proof.rows().values()));
+    }
+    Rules.Rule due = client.rules("clearing.due").objects().stream().filter(r -> r.name().equals("due")).findAny().get();
+    assertEquals(List.of("clearing", List.of("beta", "weir"), List.of(2L), List.of("beta", "weir")),
+        List.of(due.owner(), due.members(), due.proposals(), due.approvers()));
+
+    Client strict = network.builder().require(Rules.Demand.approvedBy("beta")).build();
+    assertEquals(1, strict.range("clearing.due", KeyRange.all()).rows().size());
+    refused(VerificationException.class, "XX001", "beta has not approved", () -> strict.get("mine", 1));
+    Changefeed feed = network.builder().require(Rules.Demand.hash(client.rules("mine").hash())).build().changes("mine").open();
+    execute("CREATE OR REPLACE MATERIALIZED VIEW mine AS SELECT id, 9 * kwh AS eur FROM sessions");
+    refused(VerificationException.class, "XX001", "other definitions", () -> {
+      while (true) {
+        feed.poll().ifPresent(page -> assertEquals(List.of(), page.changes()));
+      }
+    });
+    refused(AuthorizationException.class, "42501", "", () -> beta.execute("DROP TABLE weir.sessions"));
+  }
+}

@@ -1,0 +1,231 @@
+package weir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import weir.codec.Bytes;
+import weir.error.AuthorizationException;
+import weir.error.ConflictException;
+import weir.error.DataException;
+import weir.error.RejectedException;
+import weir.error.SchemaChangedException;
+import weir.error.UnsupportedException;
+import weir.error.VerificationException;
+import weir.error.WeirException;
+import weir.value.Interval;
+import weir.value.ShapedArray;
+import weir.value.Texts;
+
+class WriterTest extends NetworkTest {
+  private static final Object[][] VALUES = {
+    {"boolean", true}, {"smallint", (short) -7}, {"integer", Integer.MIN_VALUE}, {"bigint", Long.MAX_VALUE},
+    {"numeric", new BigDecimal("1.50")}, {"numeric", Double.NaN}, {"numeric(10,2)", new BigDecimal("-0.10")},
+    {"numeric(78,0)", BigDecimal.valueOf(2).pow(255)}, {"numeric(38,0)", new BigDecimal("-" + "9".repeat(38))},
+    {"real", 1.5f}, {"float8", -0.0}, {"text", "a'\\\"\r\n\t😀"}, {"varchar(2)", "😀😀"}, {"bytea", new byte[] {0, -1}},
+    {"date", LocalDate.of(-43, 3, 15)}, {"date", LocalDate.MAX}, {"time", LocalTime.MAX},
+    {"timestamp", LocalDateTime.of(12_026, 1, 2, 3, 4, 0, 5000)}, {"timestamptz", Instant.ofEpochSecond(-1, 1000)},
+    {"timestamptz", Instant.MIN}, {"interval", new Interval(-14, 3, -1)}, {"uuid", new UUID(-1, 2)},
+    {"jsonb", "{\"b\": 1.50, \"aa\": [null, \"\\n\"]}"}, {"json", "{ \"a\":1 }"}, {"inet", "10.0.0.1"},
+    {"text[]", Arrays.asList("NULL", null, "a,\"}")}, {"daterange", "[2026-01-01,2026-02-01)"},
+    {"integer[]", new ShapedArray(List.of(1, 2, 3, 4), List.of(2, 2), List.of(0, 1))},
+  };
+
+  @Test
+  void valuesEqualThoseThatSqlStores() {
+    Object[] row = Arrays.stream(VALUES).map(pair -> pair[1]).toArray();
+    List<String> columns = new ArrayList<>();
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < row.length; i++) {
+      columns.add("c" + i + " " + VALUES[i][0]);
+      names.add("c" + i);
+    }
+    String list = String.join(", ", columns);
+    execute("CREATE STREAM typed_stream (" + list + ")", "CREATE TABLE typed_table (" + list + ")",
+        "CREATE PROCEDURE add_typed(" + list + ") LANGUAGE sql AS 'INSERT INTO typed_table VALUES ("
+            + String.join(", ", names) + ")'");
+    client.call("add_typed", row);
+    for (String relation : List.of("typed_stream", "typed_table")) {
+      try (Writer writer = client.writer(relation).open()) {
+        writer.write(row);
+        writer.write(new Object[row.length]);
+      }
+      assertEquals(query("TABLE " + relation), client.range(relation, KeyRange.all()).rows());
+      assertEquals(new weir.value.Row(List.of(), row), query("TABLE " + relation).get(0));
+    }
+    assertEquals(query("TABLE typed_table").get(0), query("TABLE typed_table").get(1));
+  }
+
+  @Test
+  void valuesThatDoNotFitFailOnlyTheirRow() {
+    execute("CREATE TYPE mood AS ENUM ('ok')",
+        "CREATE STREAM strict (i smallint, n numeric(4,2), v varchar(2), m mood, t timestamptz, r int4range)");
+    Object[][] cases = {
+      {0, 32_768, "22003"}, {0, 1.0, "42804"}, {1, new BigDecimal("0.001"), "22003"}, {1, 100, "22003"},
+      {1, 0.5, "42804"}, {1, new BigDecimal("1e999999999"), "22003"}, {2, "abc", "22001"}, {2, "\ud800", "22021"},
+      {3, "bad", "22P02"}, {4, LocalDateTime.MIN, "42804"}, {4, "2026-01-01 00:00:00", "22P02"},
+    };
+    try (Writer writer = client.writer("strict").open()) {
+      for (Object[] c : cases) {
+        Object[] row = new Object[6];
+        row[(int) c[0]] = c[1];
+        refused(DataException.class, (String) c[2], "column \"", () -> writer.write(row));
+      }
+      writer.write(32_767, 99, "ab  ", "ok", null, "[1,3)");
+    }
+    assertEquals("[32767, 99.00, ab, ok, null, [1,3)]", text("TABLE strict"));
+    Writer writer = client.writer("strict").columns("r").open();
+    writer.write("[1,2]");
+    assertTrue(org.junit.jupiter.api.Assertions.assertThrows(DataException.class, writer::flush).hint().contains("Ranges"));
+    execute("CREATE TABLE defaults (id int PRIMARY KEY, n int DEFAULT 1, twice int GENERATED ALWAYS AS (2 * id) STORED)");
+    refused(UnsupportedException.class, "0A000", "default", () -> client.writer("defaults").columns("id").open());
+    try (Writer other = client.writer("defaults").columns("n", "id").open()) {
+      other.write(5, 1);
+      other.upsert(6, 1);
+      other.write(7, 2);
+      other.delete(2);
+    }
+    assertEquals("[{id=1, n=6, twice=2}]", query("TABLE defaults").toString());
+  }
+
+  @Test
+  void compressedBatchesOfAnyShapeAreAccepted() {
+    execute("CREATE STREAM blobs (b bytea)");
+    Random random = new Random(1);
+    long total = 0;
+    try (Writer writer = client.writer("blobs").open()) {
+      for (int i = 0; i < 150; i++) {
+        byte[] value = new byte[1000 + random.nextInt(i % 10 == 0 ? 400_000 : 5000)];
+        int symbols = 1 + random.nextInt(i % 3 == 0 ? 3 : 255);
+        int period = 1 + random.nextInt(i % 2 == 0 ? 50 : value.length);
+        for (int k = 0; k < value.length; k++) {
+          value[k] = k >= period && random.nextInt(20) > 0 ? value[k - period] : (byte) random.nextInt(symbols);
+        }
+        total += value.length;
+        Encoder encoder = client.encoder("blobs");
+        encoder.add(Encoder.Op.INSERT, (Object) value);
+        writer.send(encoder.finish(), null);
+      }
+    }
+    assertEquals("[" + total + "]", text("SELECT sum(length(b)) FROM blobs"));
+  }
+
+  @Test
+  void lostRequestsAndRepliesDoubleNothing() throws Exception {
+    execute("CREATE STREAM lossy (n int)", "CREATE TABLE counter AS SELECT 0 AS n",
+        "CREATE PROCEDURE bump(OUT total int) LANGUAGE sql AS 'UPDATE counter SET n = n + 1 RETURNING n'");
+    try (Proxy proxy = new Proxy(network.urls.get(0)); Client faulty = network.builder(proxy.url()).build()) {
+      AtomicInteger requests = new AtomicInteger();
+      proxy.behaviour = (path, honest) -> {
+        int turn = path.equals("/v1/tx") || path.equals("/v1/call") ? requests.incrementAndGet() % 3 : 0;
+        Proxy.Reply reply = turn == 1 ? null : honest.call();
+        return turn == 2 ? new Proxy.Reply(502, Bytes.utf8("<html>")) : reply;
+      };
+      try (Writer writer = faulty.writer("lossy").open()) {
+        for (int i = 0; i < 100_000; i++) {
+          writer.write(i);
+        }
+        assertEquals(100_000, writer.flush().rows());
+      }
+      byte[] request = faulty.prepareCall("bump", (Object) null);
+      for (Client each : List.of(faulty, client)) {
+        assertEquals(1, each.submit(request).rows().get(0).get("total"));
+      }
+    }
+    assertEquals("[100000, 100000]", text("SELECT count(*), count(DISTINCT n) FROM lossy"));
+  }
+
+  @Test
+  void aWriterResumesAfterACrash() {
+    execute("CREATE STREAM resumed (n int, at timestamptz, WATERMARK FOR at AS at)");
+    Writer crashed = client.writer("resumed").name("meter").open();
+    Writer rival = client.writer("resumed").name("meter").open();
+    for (int i = 0; i < 10; i++) {
+      crashed.write(i, Instant.ofEpochSecond(i));
+      if (i == 6) {
+        crashed.flush();
+      }
+    }
+    rival.write(-1, Instant.EPOCH);
+    refused(ConflictException.class, "55000", "one program at a time", rival::flush);
+    for (int run = 0; run < 2; run++) {
+      try (Writer writer = client.writer("resumed").name("meter").resume().open()) {
+        assertEquals(run == 0 ? 7 : 10, writer.position());
+        for (int i = 0; i < 10; i++) {
+          writer.write(i, Instant.ofEpochSecond(i));
+        }
+      }
+    }
+    assertEquals("[10, 45]", text("SELECT count(*), sum(n) FROM resumed"));
+  }
+
+  @Test
+  void aFalseAcknowledgementIsNoticed() throws Exception {
+    execute("CREATE STREAM unwritten (n int)");
+    try (Proxy proxy = new Proxy(network.urls.get(0)); Client deceived = network.builder(proxy.url()).build()) {
+      proxy.behaviour = (path, honest) ->
+          path.equals("/v1/tx") ? new Proxy.Reply(200, Bytes.utf8("{\"code\": 0, \"height\": 1}")) : honest.call();
+      Writer writer = deceived.writer("unwritten").open();
+      writer.write(1);
+      refused(VerificationException.class, "XX001", "that the state lacks", writer::flush);
+      assertEquals(0, writer.position());
+    }
+  }
+
+  @Test
+  void storedBatchesSurviveAChangeOfTheSchemaOrAreRefused() {
+    execute("CREATE TABLE evolving (id int PRIMARY KEY, n int, old text)");
+    Encoder encoder = client.encoder("evolving", "id", "n");
+    encoder.add(Encoder.Op.UPSERT, 1, 2);
+    List<Batch> batches = List.of(Batch.deserialize(encoder.finish().get(0).serialize()));
+    Writer stale = client.writer("evolving").open();
+    execute("ALTER TABLE evolving DROP old", "ALTER TABLE evolving ALTER n TYPE numeric(5,1)");
+    stale.write(2, 2, "x");
+    refused(SchemaChangedException.class, "55000", "Open the writer again", stale::flush);
+    try (Writer writer = client.writer("evolving").name("w").open()) {
+      writer.send(batches, List.of(new Position("", "file", 17, 1, new byte[] {1})));
+    }
+    assertEquals("[1, 2.0]", text("TABLE evolving"));
+    assertEquals(17, client.writer("evolving").name("w").open().position("file").orElseThrow().next());
+    execute("ALTER TABLE evolving DROP n");
+    refused(SchemaChangedException.class, "55000", "no longer fit",
+        () -> client.writer("evolving").open().send(batches, null));
+  }
+
+  @Test
+  void aWrongKeyIsNamed() {
+    execute("CREATE STREAM guarded (n int)");
+    SigningKey stranger = SigningKey.generate();
+    try (Client other = network.builder().signAs("weir", stranger).build()) {
+      Writer writer = other.writer("guarded").open();
+      writer.write(1);
+      refused(AuthorizationException.class, "28000", stranger.publicKey(), writer::flush);
+      refused(AuthorizationException.class, "28000", "weir_keys", () -> other.execute(NOTHING));
+      byte[] foreign = client.prepareCall("p");
+      refused(WeirException.class, "22023", "this key", () -> other.submit(foreign));
+    }
+  }
+
+  @Test
+  void callsDeclareMoreWorkAndProveTheirOutcomes() {
+    execute("CREATE TABLE sums (n numeric)");
+    Outcome outcome = client.execute("INSERT INTO sums SELECT sum(g) FROM generate_series(1, 50000) g RETURNING n");
+    assertEquals("1250025000", Texts.format(outcome.rows().get(0).get(0)));
+    Outcome offline = Outcome.verify(outcome.proof(), Trust.genesis(network.genesis()));
+    assertEquals(List.of(outcome.rows(), "weir"), List.of(offline.rows(), offline.role()));
+    assertNotEquals(0, refused(RejectedException.class, "22012", "", () -> client.execute("UPDATE sums SET n = n / 0")).code());
+    refused(WeirException.class, "42602", "", () -> client.call("p(); DROP TABLE t; --"));
+  }
+}

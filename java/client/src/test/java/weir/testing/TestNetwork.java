@@ -1,0 +1,93 @@
+package weir.testing;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import weir.Client;
+import weir.SigningKey;
+import weir.Trust;
+
+/** A network of processes of the program in WEIR_BINARY. It needs no JUnit, so that other programs can use it. */
+public final class TestNetwork implements AutoCloseable {
+  public static final String BINARY = System.getenv("WEIR_BINARY");
+
+  public final Path dir;
+  public final List<String> urls;
+
+  public TestNetwork(int nodes, String... options) {
+    try {
+      dir = Files.createTempDirectory("weir-java");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    List<String> up = new ArrayList<>(List.of("up", "-n", "" + nodes, "--output", "json", "--base-port",
+        "" + (10_000 + 100 * new java.util.Random().nextInt(100))));
+    up.addAll(List.of(options));
+    urls = Pattern.compile("\"http\": (\\d+)").matcher(testnet(up.toArray(String[]::new))).results()
+        .map(port -> "http://127.0.0.1:" + port.group(1)).toList();
+  }
+
+  public static int freePort() throws IOException {
+    try (java.net.ServerSocket socket = new java.net.ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  public static HttpServer localServer() throws IOException {
+    return HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  }
+
+  public static String run(String... command) {
+    try {
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      String output = new String(process.getInputStream().readAllBytes());
+      if (process.waitFor() != 0) {
+        throw new IllegalStateException(List.of(command) + ": " + output);
+      }
+      return output;
+    } catch (IOException | InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  public String testnet(String... arguments) {
+    return run(Stream.concat(Stream.of(BINARY, "testnet", "--dir", dir.toString()), Stream.of(arguments))
+        .toArray(String[]::new));
+  }
+
+  /** Runs a command of weir in the home of the first node. */
+  public String weir(String... arguments) {
+    return run(Stream.concat(Stream.of(BINARY, "--home", dir.resolve("node0").toString()), Stream.of(arguments))
+        .toArray(String[]::new));
+  }
+
+  public Path genesis() {
+    return dir.resolve("node0/config/genesis.json");
+  }
+
+  public Path keyFile() {
+    return dir.resolve("keys/weir.json");
+  }
+
+  public Client.Builder builder(String... addresses) {
+    return Client.builder(addresses.length > 0 ? addresses : urls.toArray(String[]::new))
+        .trust(Trust.genesis(genesis())).signAs("weir", SigningKey.load(keyFile()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    testnet("down");
+    try (Stream<Path> files = Files.walk(dir)) {
+      files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+    }
+  }
+}
