@@ -120,7 +120,8 @@ func TestParseType(t *testing.T) {
 	for text, want := range map[string]string{
 		"bigint": "bigint", "numeric(10,2)": "numeric(10,2)", "numeric(5)": "numeric(5,0)",
 		"timestamp without time zone": "timestamp without time zone", "numeric": "numeric",
-		"nothing": "", "bigint(3)": "", "numeric(39,0)": "", "numeric(": "", "numeric(1,999)": "",
+		"nothing": "", "bigint(3)": "", "numeric(1001,0)": "", "numeric(": "",
+		"numeric(1,1001)": "", "numeric(78,0)": "numeric(78,0)",
 	} {
 		got, err := client.ParseType(text)
 		if want == "" && err == nil || want != "" && (err != nil || got.String() != want) {

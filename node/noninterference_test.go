@@ -290,7 +290,8 @@ func (w *twin) metadata(string) string {
 		&list); err != nil {
 		w.t.Error(err)
 	}
-	out := w.script("SELECT relname, reltuples FROM pg_class; TABLE pg_stats; SHOW ERASURES")
+	out := w.script("SELECT relname, reltuples FROM pg_class WHERE relname NOT LIKE 'ticks%'; " +
+		"TABLE pg_stats; SHOW ERASURES")
 	for _, r := range list.Relations {
 		if r.Name != "ticks" {
 			r.Work = 0 // it depends on when the rows arrived

@@ -11,10 +11,11 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// randomNumeric returns a literal near a boundary of the narrow values, a long one or a special one.
+// randomNumeric returns a literal that is nearly wide, long or special.
 func randomNumeric(r *rand.Rand) string {
 	digits := func(lengths ...int) string {
-		b, set := make([]byte, lengths[r.IntN(len(lengths))]), []string{"0123456789", "09", "0", "9"}[r.IntN(7)%4]
+		b := make([]byte, lengths[r.IntN(len(lengths))])
+		set := []string{"0123456789", "09", "0", "9"}[r.IntN(7)%4]
 		for i := range b {
 			b[i] = set[r.IntN(len(set))]
 		}
@@ -31,7 +32,8 @@ func randomNumeric(r *rand.Rand) string {
 	case 4, 5, 6, 7:
 		return fmt.Sprintf("%s%d.%s", sign, r.IntN(1+r.IntN(300)), digits(0, 0, 1, 2, 7))
 	}
-	return sign + "0" + digits(0, 1, 19, 37, 38, 39, 80, 400) + "." + digits(0, 1, 19, 38, 39, 80, 1100)
+	return sign + "0" + digits(0, 1, 19, 37, 38, 39, 80, 400) + "." +
+		digits(0, 1, 19, 38, 39, 80, 1100)
 }
 
 // TestNumericsEqualPostgres compares the digits and scale of each operation on random operands.

@@ -18,7 +18,7 @@ func TestWideNumericsAreExactWhereTheNetworkHasThem(t *testing.T) {
 		{"numeric", text, `"NaN"`, "NaN", "! NaN"},
 		{
 			"numeric", cents, `"AQAAAAAAAAAAAAAAAAAAAAAA"`,
-			"871122859317602466466238995025326621327.36", "! range",
+			"871122859317602466466238995025326621327.36", "! overflows",
 		},
 		{"numeric(50,3)", text, `"1.5"`, "1.500", ""},
 		{"numeric(50,3)", text, `"1.0005"`, "! would round", ""},

@@ -135,7 +135,7 @@ var readers = []struct {
 			"docs/sql/user-functions.md",
 			"docs/sql/routines.md", "docs/sql/triggers.md", "docs/sql/types.md",
 			"docs/sql/retention.md", "docs/sql/queries.md", "docs/sql/row-patterns.md",
-			"docs/sql/forecasting.md",
+			"docs/sql/forecasting.md", "docs/sql/ranges.md",
 			"docs/sql/proofs.md", "docs/sql/changing-data.md", "docs/sql/transactions.md",
 			"docs/sql/sessions.md", "docs/sql/text.md", "docs/sql/time-zones.md", "docs/sql/values.md",
 		},

@@ -51,7 +51,8 @@ func TestSizesFollowTheRows(t *testing.T) {
 		"CREATE STREAM s (v text)", "CREATE MATERIALIZED VIEW m AS SELECT id FROM t WHERE id <= 7")
 	n.expect("SELECT pg_total_relation_size('t'), pg_relation_size('s')", "0|0")
 	n.run("INSERT INTO t SELECT i, repeat('x', 100) FROM generate_series(1, 300) i")
-	n.expect("SELECT relname, reltuples, relpages FROM pg_class WHERE relname IN ('t', 'm') ORDER BY 1",
+	n.expect(
+		"SELECT relname, reltuples, relpages FROM pg_class WHERE relname IN ('t', 'm') ORDER BY 1",
 		"m|7|1;t|300|5")
 	n.run("INSERT INTO t SELECT i, repeat('x', 100) FROM generate_series(301, 20000) i")
 	for i := range 40 { // batches of very different sizes

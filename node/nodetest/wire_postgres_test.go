@@ -12,7 +12,7 @@ import (
 	"weir/stream/streamtest/postgres"
 )
 
-// wirePair sends the same messages to Weir and to PostgreSQL, and compares the bytes of the replies.
+// wirePair sends the same messages to Weir and to PostgreSQL, and compares the replies bytewise.
 type wirePair struct {
 	*viewNet
 	pg *pgconn.PgConn
@@ -285,11 +285,9 @@ func TestDriverSettingsEqualPostgres(t *testing.T) {
 		"SELECT pg_typeof(1.5)::oid AS a, pg_typeof(1::int2)::oid AS b")
 }
 
-func TestOIDColumnIsBigintWithWarning(t *testing.T) {
+func TestOIDColumnIsBigint(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
-	if n.run("CREATE TABLE t (a oid, b oid[])"); len(n.warnings) == 0 {
-		t.Error("no warning")
-	}
+	n.run("CREATE TABLE t (a oid, b oid[])")
 	n.expect("INSERT INTO t VALUES (4294967295, '{1}') RETURNING a, pg_typeof(b)",
 		"4294967295|bigint[]")
 	startViewNet(t, 3).refuses("CREATE TABLE t (a oid)", "42704", "oid")

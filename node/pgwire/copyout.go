@@ -38,7 +38,8 @@ func (w *resultWriter) beginCopy(p Prepared) error {
 	if err != nil {
 		return err
 	}
-	defer func() { w.quoted = quoted }()                                              // not for the header
+	defer func() { w.quoted = quoted }() // not for the header
+
 	m := &pgproto3.CopyOutResponse{ColumnFormatCodes: make([]uint16, len(w.columns))} // all text
 	if w.format.Binary != nil {
 		m.OverallFormat = 1

@@ -50,7 +50,7 @@ func TestTxnMemoryLimits(t *testing.T) {
 
 func TestClosedSessionReleasesTheMemoryOfItsTemporaryTables(t *testing.T) {
 	n := &Sessions{}
-	s := &session{Sessions: n, activity: n.Activity.register(pgwire.StartupParams{})}
+	s := &session{Sessions: n, activity: n.Activity.register(pgwire.StartupParams{}, nil)}
 	s.txn = newTxn(s, "", 1, &n.Queries, &n.RowLocks, &n.TxnMemory)
 	if err := s.txn.temporaryMemory.Resize(&n.TxnMemory, 100); err != nil {
 		t.Fatal(err)

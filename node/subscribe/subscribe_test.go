@@ -189,6 +189,8 @@ func TestStatements(t *testing.T) {
 
 // TestRefusals checks the error messages of invalid statements.
 func TestRefusals(t *testing.T) {
+	const onlyStored = "0A000 only queries over stored relations can be followed " +
+		"Poll the system catalogs with ordinary queries."
 	n := serve(t)
 	n.Block(t, "CREATE TABLE secret (id int PRIMARY KEY)")
 	n.put(t, "a", 1)
@@ -202,9 +204,9 @@ func TestRefusals(t *testing.T) {
 			"SUBSCRIBE (SELECT count(*) FROM t)",
 			"0A000 the query needs state of its own Make it a materialized view.",
 		},
-		{"SUBSCRIBE (DELETE FROM t)", "0A000 only queries over stored relations can be followed"},
+		{"SUBSCRIBE (DELETE FROM t)", onlyStored},
 		{"SUBSCRIBE secret", `42501 permission denied for relation "secret"`},
-		{"SUBSCRIBE pg_class", "0A000 only queries over stored relations can be followed"},
+		{"SUBSCRIBE pg_class", onlyStored},
 		{
 			"SUBSCRIBE t UP TO HEIGHT 2",
 			"22023 UP TO HEIGHT 2 is below the starting height 3",

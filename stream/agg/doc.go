@@ -17,9 +17,9 @@
 //	ordered   string_agg, mode, percentile_cont, ...: folded over the rows in order
 //
 // Integers and numerics accumulate exactly in 256 bits, their squares and wide numerics in as
-// many bits as it takes, floats exactly in fixed point over the whole range of a double. A result is rounded once;
-// overflow is judged on the result of the step only, so the order and cut of a step's rows cannot
-// matter.
+// many bits as it takes, floats exactly in fixed point over the whole range of a double. A result
+// is rounded once; overflow is checked on the result of the step only, so the order and cut of a
+// step's rows cannot matter.
 //
 // It must never keep anything that depends on the order in which rows arrive.
 package agg

@@ -123,7 +123,7 @@ func skipFunction(fn expr.Func) bool {
 	return f.Volatile || f.Ambient || fn == expr.NowFunc || name == "concat" || name == "concat_ws" ||
 		strings.Contains(name, ".") || // a variant: package node compares those
 		name == "pg_typeof" || name == "parse_ident" || name == "wide_jsonb" ||
-		name == "pg_size_pretty" ||
+		strings.HasPrefix(name, "pg_size_") || // package node compares these too
 		name == "enum_ranks" || name == "enum_labels" ||
 		name == "round_relative" || strings.Contains(string(fn), "record")
 }
@@ -241,6 +241,9 @@ func beyondWeir(sql string, pg, weir answer) bool {
 		has(`"timezone"`, `"date_trunc"`) && weir.state == value.StateUnsupported,
 		// a text such as 1e+30 is a POSIX rule there
 		has(`"timezone"`, `"date_trunc"`) && has("1e") && weir.state == value.StateBadParameter,
+		// only variants, which package node compares, have these right
+		has(`"timezone"(pg_catalog.`) && weir.state == value.StateBadParameter,
+		has("'rm rm fmrm'") && has("'-1 month'"),
 		// unchecked there
 		has(`"make_interval"`) && weir.state == value.StateDatetimeOverflow,
 		// encodings but UTF8

@@ -41,7 +41,8 @@ func TestWideNumericVectors(t *testing.T) {
 			all = append(all, one[0])
 			col.AppendDatum(d)
 		}
-		out = append(out, newVector("payload", types, all, row.EncodePayload([]*value.Vec{col}, len(all))),
+		out = append(out,
+			newVector("payload", types, all, row.EncodePayload([]*value.Vec{col}, len(all))),
 			newVector("type, without the kind of its elements", types, nil, c.t.AppendHead(nil)))
 	}
 	golden(t, "numerics.json", out)
@@ -53,7 +54,8 @@ func TestWideNumericsRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a := value.NewDecimal(valuetest.WideDecimal(t))
 		b := value.NewDecimal(valuetest.WideDecimal(t))
-		key, other := row.AppendKeyDatums(nil, []value.Datum{a}), row.AppendKeyDatums(nil, []value.Datum{b})
+		key := row.AppendKeyDatums(nil, []value.Datum{a})
+		other := row.AppendKeyDatums(nil, []value.Datum{b})
 		if cmp.Compare(bytes.Compare(key, other), 0) != value.Compare(a, b) {
 			t.Fatalf("keys %x and %x", key, other)
 		}
@@ -80,11 +82,21 @@ func TestMalformedWideNumerics(t *testing.T) {
 		t    value.Type
 		text string
 	}{
-		{num, ""}, {num, "nan"}, {num, "-NaN"}, {num, "1.5"}, {num, "1e40"}, {num, "01" + zeros},
-		{num, "+1" + zeros}, {num, "1" + zeros + "."}, {num, "." + zeros}, {num, "-0." + zeros},
+		{num, ""},
+		{num, "nan"},
+		{num, "-NaN"},
+		{num, "1.5"},
+		{num, "1e40"},
+		{num, "01" + zeros},
+		{num, "+1" + zeros},
+		{num, "1" + zeros + "."},
+		{num, "." + zeros},
+		{num, "-0." + zeros},
 		{num, strings.Repeat("1", value.MaxNumericDigits+1)},
-		{value.NumericType(10, 2), "Infinity"}, {value.NumericType(40, 0), "1" + zeros},
-		{value.NumericType(60, 1), "1" + zeros}, {value.NumericType(60, -2), "1" + zeros + "1"},
+		{value.NumericType(10, 2), "Infinity"},
+		{value.NumericType(40, 0), "1" + zeros},
+		{value.NumericType(60, 1), "1" + zeros},
+		{value.NumericType(60, -2), "1" + zeros + "1"},
 	} {
 		text := row.AppendRowDatums(nil, []value.Datum{value.NewText(c.text)})
 		b := append([]byte{0, value.WideScale}, text[1:]...)
@@ -97,7 +109,8 @@ func TestMalformedWideNumerics(t *testing.T) {
 		t.Error("a payload without wide values may have their form")
 	}
 	wrongScale := row.EncodePayload([]*value.Vec{value.NewVecLen(num, 1)}, 1)
-	if _, _, err := row.DecodePayload([]value.Type{value.NumericType(65, 30)}, wrongScale, 1); err == nil {
+	scaled := []value.Type{value.NumericType(65, 30)}
+	if _, _, err := row.DecodePayload(scaled, wrongScale, 1); err == nil {
 		t.Error("a narrow value need not have the scale of its wide modifier")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"weir/stream/engine"
+	"weir/protocol"
 	"weir/stream/expr"
 	"weir/stream/sql"
 	"weir/stream/sql/bind"
@@ -18,10 +19,14 @@ import (
 // answered.
 func outcome(t *testing.T, s *scenario, text string) string {
 	t.Helper()
+	options := scenarioOptions
+	if strings.HasPrefix(text, "SELECT 99") || strings.HasPrefix(text, "SELECT 1e") {
+		options.Rules = protocol.For(protocol.Newest) // earlier versions have no wide numerics
+	}
 	raws, err := sql.Parse(text)
 	if err == nil {
 		var st sql.Statement
-		if st, err = sql.Bind(raws[0], s.cat, scenarioOptions); err == nil {
+		if st, err = sql.Bind(raws[0], s.cat, options); err == nil {
 			got, failed := s.eng.Query(st.(*sql.Select).Plan, s.env())
 			switch {
 			case failed != nil:

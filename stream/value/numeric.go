@@ -60,9 +60,9 @@ func newWide(text string) Decimal {
 	} else if text[0] == '0' && allZeros(text[2:]) {
 		hi = wideZero
 	}
-	return Decimal{
-		Coef: Int128{hi, HashBytes(0, []byte(text))}, Scale: WideScale, wide: unique.Make(text),
-	}
+	//weir:superlinear the hash is not that of a table, and the text is compared too
+	hash := HashBytes(0, []byte(text))
+	return Decimal{Coef: Int128{hi, hash}, Scale: WideScale, wide: unique.Make(text)}
 }
 
 func allZeros(s string) bool { return strings.Count(s, "0") == len(s) }

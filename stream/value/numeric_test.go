@@ -26,13 +26,13 @@ func TestNumericLimit(t *testing.T) {
 	largest := numeric(t, nines+"."+nines)
 	tiny := numeric(t, "1e-4000")
 	for name, op := range map[string]func() (value.Decimal, *value.Error){
-		"before the point": func() (value.Decimal, *value.Error) { return value.ParseNumeric("1" + nines) },
-		"after the point":  func() (value.Decimal, *value.Error) { return value.ParseNumeric("1e-4001") },
-		"sum":              func() (value.Decimal, *value.Error) { return largest.Add(tiny) },
-		"product":          func() (value.Decimal, *value.Error) { return tiny.Mul(numeric(t, "0.1")) },
-		"rounding":         func() (value.Decimal, *value.Error) { return largest.Round(most - 1) },
-		"padding":          func() (value.Decimal, *value.Error) { return tiny.Round(most + 1) },
-		"factorial":        func() (value.Decimal, *value.Error) { return value.Factorial(1465) },
+		"whole digits": func() (value.Decimal, *value.Error) { return value.ParseNumeric("1" + nines) },
+		"fraction":     func() (value.Decimal, *value.Error) { return value.ParseNumeric("1e-4001") },
+		"sum":          func() (value.Decimal, *value.Error) { return largest.Add(tiny) },
+		"product":      func() (value.Decimal, *value.Error) { return tiny.Mul(numeric(t, "0.1")) },
+		"rounding":     func() (value.Decimal, *value.Error) { return largest.Round(most - 1) },
+		"padding":      func() (value.Decimal, *value.Error) { return tiny.Round(most + 1) },
+		"factorial":    func() (value.Decimal, *value.Error) { return value.Factorial(1465) },
 		"power": func() (value.Decimal, *value.Error) {
 			return numeric(t, "10").Power(numeric(t, "4000"))
 		},

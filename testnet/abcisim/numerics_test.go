@@ -12,7 +12,8 @@ import (
 
 // The script compares each view with the evaluator of proofs after every block.
 func TestNumericsAroundUpgrade(t *testing.T) {
-	const long, rounded = "99999999999999999999.000000000000000001", "100000000000000000000.00000000000000000"
+	const long = "99999999999999999999.000000000000000001"
+	const rounded = "100000000000000000000.00000000000000000"
 	const totals = "SELECT sum(v) AS s, sum(v * v) AS squares, stddev(v) AS d FROM t WHERE id < 5"
 	x := NewScript(t, "version=3 orgs=(alpha)")
 	x.SignAs("alpha")

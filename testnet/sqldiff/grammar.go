@@ -95,7 +95,7 @@ type grammar map[string][]*production
 
 var (
 	flagPattern = regexp.MustCompile(` #([a-z]+)`)
-	partPattern = regexp.MustCompile(`<(\^?)(@?[a-zT][a-z0-9_.]*)([?,]?)>|\(:(.*?):\)`)
+	partPattern = regexp.MustCompile(`<(\^?)(@?[a-zT](?:[a-z_.][a-z0-9_.]*)?)([?,]?)>|\(:(.*?):\)`)
 )
 
 // The files of each grammar.

@@ -185,6 +185,12 @@ func (r *run) rehearse(ctx context.Context, req request) *result {
 	return res
 }
 
+// aggregatesNothing reports whether a result is one row of several NULLs.
+func aggregatesNothing(r *result) bool {
+	return len(r.rows) == 1 && len(r.rows[0]) > 1 &&
+		!slices.ContainsFunc(r.rows[0], func(v string) bool { return v != null })
+}
+
 // outcome compares the responses of the two systems to a statement.
 func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) error {
 	switch w, p := weir.state(), postgres.state(); {
@@ -207,6 +213,7 @@ func (r *run) outcome(ctx context.Context, f flags, weir, postgres *result) erro
 		}
 		return nil
 	case p[:2] == "22" && strings.HasSuffix(weir.tag, " 0"): // PostgreSQL folds constants first
+	case p[:2] == "22" && aggregatesNothing(weir): // and before an aggregate over no rows
 	case p[:2] == "22" && f&upserts != 0: // even in a DO UPDATE that no row reaches
 	case !tolerated(f, p) && !lenient.MatchString(postgres.err.Error()):
 		return differ("accepted, not "+p, weir, postgres)

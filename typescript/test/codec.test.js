@@ -57,6 +57,17 @@ for (const [file, version] of [
   });
 }
 
+test("numerics.json", () => {
+  for (const { name, types: names, rows: given, hex } of vectors("numerics.json")) {
+    if (name.startsWith("type")) continue;
+    const types = names.map(parseType);
+    const rows = given.map((row) => parse(types, row));
+    const encode = { row: codec.encodeRow, key: codec.encodeKey }[name];
+    const bytes = encode?.(types, rows[0]) ?? codec.encodePayload(types, { format: 1, rows });
+    assert.equal(toHex(bytes), hex, `${name} ${given[0]}`);
+  }
+});
+
 test("JavaScript data converts exactly", () => {
   for (const [type, input, text, protocol] of [
     ["bigint", 2n ** 63n - 1n, "9223372036854775807"],

@@ -25,6 +25,7 @@ import { vectorDirectory, vectors } from "./support/vectors.js";
 /** The vector files that no test in this file reads. */
 const elsewhere = {
   "row.json": "checked in codec.test.js",
+  "numerics.json": "checked in codec.test.js",
   "key.json": "checked in codec.test.js",
   "payload.json": "checked in codec.test.js",
   "payload2.json": "checked in codec.test.js",

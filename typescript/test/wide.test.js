@@ -38,7 +38,7 @@ test("wide numerics are exact in signed rows, results and verified ranges", asyn
   await db.execute("CREATE TABLE periods (r daterange PRIMARY KEY)");
   await db.execute("INSERT INTO periods VALUES ('[2026-01-01,)')");
   assert.deepEqual((await db.query("TABLE periods")).rows, [{ r: "[2026-01-01,)" }]);
-  await assert.rejects(db.range("periods"), /daterange/);
+  await assert.rejects(db.range("periods", { prefix: ["[2026-01-01,)"] }), { sqlstate: "0A000" });
 });
 
 test("the limits of a numeric depend on the protocol version", () => {

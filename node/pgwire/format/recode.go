@@ -7,7 +7,9 @@ import (
 )
 
 // EncodeColumn converts a value as AppendColumn has written it, and appends it to dst.
-func (c *Charset) EncodeColumn(dst []byte, col Column, b []byte, code int16) ([]byte, *value.Error) {
+func (c *Charset) EncodeColumn(
+	dst []byte, col Column, b []byte, code int16,
+) ([]byte, *value.Error) {
 	switch {
 	case code == Text:
 		return c.Encode(dst, b)

@@ -24,7 +24,7 @@ SELECT sum(DISTINCT fee), avg(DISTINCT took) FROM loan WHERE id > 3;
 SELECT mode() WITHIN GROUP (ORDER BY took), percentile_disc(1) WITHIN GROUP (ORDER BY fee), mode() WITHIN GROUP (ORDER BY doc) FROM loan;
 SELECT id, (SELECT doc FROM loan i WHERE i.id = o.id) FROM loan o ORDER BY id;
 WITH RECURSIVE r (took, fee) AS (SELECT interval '20 days', 1.50 UNION SELECT took + '20 days', fee FROM r WHERE took < '50 days') SELECT * FROM r ORDER BY 1;
-WITH RECURSIVE r (x) AS (SELECT 1.50 UNION SELECT x * 1.0 FROM r) SELECT * FROM r;
+WITH RECURSIVE r (x) AS (SELECT 1.50 UNION SELECT x + 0.000 FROM r) SELECT * FROM r;
 SELECT * FROM keyless ORDER BY took;
 SELECT * FROM by_took ORDER BY took;
 SELECT * FROM kinds ORDER BY took;

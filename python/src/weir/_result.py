@@ -231,7 +231,7 @@ def _is_numeric(field: pa.Field) -> bool:
 def _has_numeric_text(field: pa.Field) -> bool:
     """Whether a field has numerics as strings, because no decimal type of Arrow holds them."""
     if pa.types.is_string(field.type):
-        return (field.metadata or {}).get(b"weir.type", b"").startswith(b"numeric")
+        return bool((field.metadata or {}).get(b"weir.type", b"").startswith(b"numeric"))
     return any(_has_numeric_text(field.type.field(i)) for i in range(field.type.num_fields))
 
 

@@ -69,8 +69,8 @@ func roundedAt(x *big.Rat, scale int) *big.Int {
 	return n
 }
 
-// toNumeric converts x to a numeric with the given display scale. Unless wide is set, it reduces the
-// scale if the result would exceed 38 digits.
+// toNumeric converts x to a numeric with the given display scale. Unless wide is set, it reduces
+// the scale if the result would exceed 38 digits.
 func toNumeric(x *big.Rat, scale int, wide bool) (value.Datum, *value.Error) {
 	return fitScale(scale, wide, func(to int) *big.Int { return roundedAt(x, to) })
 }

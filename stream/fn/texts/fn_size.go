@@ -2,7 +2,6 @@ package texts
 
 import (
 	"math/big"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,28 +46,42 @@ func sizePretty(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	return value.NewText(size.String() + " " + sizeUnits[unit]), nil
 }
 
-var sizeText = regexp.MustCompile(`(?s)^\s*([-+]?(?:\d+\.?\d*|\.\d+))(?:[eE]([-+]?\d+))?(.*)$`)
+// cutNumber splits a text behind its sign and the digits, and perhaps points, that follow.
+func cutNumber(s string, points bool) (number, rest string) {
+	i := 0
+	for ; i < len(s); i++ {
+		if c := s[i]; (c < '0' || c > '9') && (i > 0 || c != '+' && c != '-') && (c != '.' || !points) {
+			break
+		}
+	}
+	return s[:i], s[i:]
+}
 
 // maxSizeDigits bounds the work of both functions.
 const maxSizeDigits = 100
 
 func sizeBytes(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	m, unit := sizeText.FindStringSubmatch(a[0].S), -1
-	if m != nil {
-		name := strings.TrimSpace(m[3])
-		unit = slices.IndexFunc(sizeUnits, func(u string) bool {
-			return name == "" || strings.EqualFold(u, name)
-		})
+	number, rest := cutNumber(strings.TrimSpace(a[0].S), true)
+	exponent := 0
+	if rest != "" && rest[0]|0x20 == 'e' {
+		var digits string
+		digits, rest = cutNumber(rest[1:], false)
+		if exponent, _ = strconv.Atoi(digits); strings.Trim(digits, "+-") == "" {
+			number = ""
+		}
 	}
-	if unit < 0 {
+	name := strings.TrimSpace(rest)
+	unit := slices.IndexFunc(sizeUnits, func(u string) bool {
+		return name == "" || strings.EqualFold(u, name)
+	})
+	if unit < 0 || strings.Trim(number, "+-.") == "" || strings.Count(number, ".") > 1 {
 		return value.NullDatum, value.Errorf(value.StateBadParameter, "invalid size: %q", a[0].S)
 	}
 	outOfRange := value.Errorf("22003", "bigint out of range")
-	exponent, _ := strconv.Atoi(m[2])
-	if exponent < -maxSizeDigits || exponent > maxSizeDigits || len(m[1]) > maxSizeDigits {
+	if exponent < -maxSizeDigits || exponent > maxSizeDigits || len(number) > maxSizeDigits {
 		return value.NullDatum, outOfRange
 	}
-	size, _ := new(big.Rat).SetString(m[1] + "e" + strconv.Itoa(exponent))
+	size, _ := new(big.Rat).SetString(number + "e" + strconv.Itoa(exponent))
 	size.Mul(size, big.NewRat(1<<(10*unit), 1))
 	n, err := strconv.ParseInt(size.FloatString(0), 10, 64) // it rounds half away from zero
 	if err != nil {

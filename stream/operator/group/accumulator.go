@@ -94,7 +94,7 @@ func (f *countFold) Load(b []byte) []byte {
 type sumFold struct {
 	call  Call
 	n     int64
-	parts []scaleSum // ascending scale, none without values
+	parts []scaleSum  // ascending scale, none without values
 	wide  agg.Moments // the wide numerics, which n does not count
 }
 

@@ -222,7 +222,7 @@ func (b *binder) copyDelimiters(given map[string]string, out *statement.Copy) er
 		if b.rules.Supports(feature.CopyOptions) {
 			reserved = map[bool]string{false: "\\"}[out.CSV] + "\r\n"
 		}
-		if len(delimiter) != 1 || strings.ContainsAny(delimiter, reserved) {
+		if len(delimiter) != 1 || strings.IndexByte(reserved, delimiter[0]) >= 0 {
 			return b.errorf(b.raw.Offset, stateBadParameter,
 				"COPY delimiter must be a single one-byte character")
 		}

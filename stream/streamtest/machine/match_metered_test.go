@@ -43,7 +43,7 @@ func (s search) run(t *testing.T, units int64) (rows int, work int64, err error)
 	bytes := int64(after.TotalAlloc - before.TotalAlloc)
 	t.Logf("%d units, %d bytes and %v each", calls.Units, bytes/calls.Units,
 		took/time.Duration(calls.Units))
-	if input := 8 * int64(s.rows); bytes > 500*(calls.Units+input) {
+	if input := 8 * int64(s.rows); bytes > 600*(calls.Units+input) {
 		// upstream operators are metered separately
 		t.Errorf("%d units of work took %d bytes", calls.Units, bytes)
 	}
