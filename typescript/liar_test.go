@@ -13,3 +13,10 @@ func TestClientRefusesEveryLie(t *testing.T) {
 	client.Dir = builtPackage(t)
 	liar.Start(t).CheckProgram(t, client, liar.Query, liar.Current)
 }
+
+func TestRefusesTheSameMutantsAsGo(t *testing.T) {
+	t.Parallel()
+	verifier := exec.Command("node", "test/support/verdicts.js")
+	verifier.Dir = builtPackage(t)
+	liar.CheckMutants(t, verifier, false)
+}

@@ -18,7 +18,7 @@ var folderLevels = [][]string{
 	{"node"},
 	{"light", "edge"},
 	{"testnet"},
-	{"cmd", "packaging", "python", "typescript"},
+	{"cmd", "java", "packaging", "python", "typescript"},
 }
 
 // upwardExceptions maps each package that imports a higher folder to what it may import there.

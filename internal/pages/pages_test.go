@@ -297,6 +297,8 @@ func TestEveryPageIsRead(t *testing.T) {
 	known := []string{"docs/operations/halted.md"} // needs a faulty release: see TestHaltedDocument
 	// The tests of the npm package run this one.
 	known = append(known, "docs/guides/typescript.md")
+	// The tests of the Java packages run these.
+	known = append(known, "docs/guides/java.md", "docs/guides/flink-connector.md")
 	// internal/drills follows these.
 	known = append(known, "docs/operations/kubernetes.md", "docs/operations/runbooks.md")
 	for _, r := range readers {

@@ -58,6 +58,9 @@ func TestRelease(t *testing.T) {
 	want := []string{
 		"weir-sql-" + version + ".tgz",
 		"dbt_weir-" + version + "-py3-none-any.whl",
+		"weir-client-" + version + ".jar", "weir-client-" + version + "-sources.jar",
+		"weir-client-" + version + "-javadoc.jar", "weir-client-" + version + ".pom",
+		"weir-parent-" + version + ".pom", "weir-flink-" + version + ".jar",
 		name + ".cdx.json", name + ".tar.gz",
 		strings.Replace(name, "weir", "weir-bench", 1) + ".cdx.json",
 		strings.Replace(name, "weir", "weir-edge", 1) + ".cdx.json", deb, wheel,

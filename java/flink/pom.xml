@@ -39,7 +39,6 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <minimizeJar>true</minimizeJar>
               <dependencyReducedPomLocation>${project.build.directory}/pom.xml</dependencyReducedPomLocation>
               <artifactSet>
                 <excludes>
@@ -47,12 +46,6 @@
                 </excludes>
               </artifactSet>
               <filters>
-                <filter>
-                  <artifact>weir:weir-client</artifact>
-                  <includes>
-                    <include>weir/**</include>
-                  </includes>
-                </filter>
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <excludes>

@@ -3,6 +3,7 @@ package weir;
 import java.util.List;
 import weir.codec.In;
 import weir.codec.Out;
+import weir.error.UnsupportedException;
 import weir.value.Column;
 import weir.value.Kind;
 import weir.value.Type;
@@ -55,7 +56,7 @@ public final class Batch {
     return In.all(bytes, in -> {
       int format = in.u8();
       if (format != FORMAT) {
-        throw weir.error.UnsupportedException.unknown("the format of a batch", format);
+        throw UnsupportedException.unknown("the format of a batch", format);
       }
       return new Batch(in.u32(), in.u32(), in.list(() -> {
         String name = in.text();

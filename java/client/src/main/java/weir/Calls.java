@@ -143,7 +143,8 @@ final class Calls {
       return header;
     });
     PROOF.require(Arrays.equals(proven.transaction().header(), Envelope.Signed.decode(transaction).header())
-        && Arrays.equals(proven.domain().genesisHash(), network.domain().genesisHash()), "the node has proven another call");
+        && Arrays.equals(proven.domain().genesisHash(), network.domain().genesisHash()),
+            "the node has proven another call");
     return proven.outcome();
   }
 }

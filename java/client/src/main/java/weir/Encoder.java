@@ -151,13 +151,11 @@ public final class Encoder {
     for (int i = 0; i < values.length; i++) {
       int at = supplied.get(i);
       row[at] = isComputed[at] || op == Op.DELETE && !isKey[at] ? null : convert(at, values[i]);
-      size += row[at] instanceof String text ? 2L * text.length() : row[at] instanceof byte[] b ? b.length
-          : row[at] instanceof List<?> list ? 16L * list.size() : 8;
+      size += row[at] == null ? 0 : sizeOf(types.get(at), row[at]);
     }
-    for (int i = 0; i < row.length; i++) {
-      // A stream can divert such a row, so it decides itself.
-      if (row[i] == null && isTable() && !isComputed[i]
-          && (isKey[i] || op != Op.DELETE && relation.columns().get(i).notNull())) {
+    // A stream can divert a row that lacks a value, so it decides itself.
+    for (int i = 0; i < row.length && isTable(); i++) {
+      if (row[i] == null && !isComputed[i] && (isKey[i] || op != Op.DELETE && relation.columns().get(i).notNull())) {
         throw new DataException("23502", "column \"" + relation.columns().get(i).name() + "\" cannot be null", "");
       }
     }
@@ -165,6 +163,14 @@ public final class Encoder {
     rows.add(row);
     bytes += size;
     return rows.size() >= maxRows || bytes >= MAX_RAW_BYTES ? finish() : List.of();
+  }
+
+  /** Estimates the size of a value, which only decides when a batch is full. */
+  private static long sizeOf(Type type, Object value) {
+    if (type.kind() == Kind.ARRAY) {
+      return Rows.elements(value).stream().mapToLong(e -> e == null ? 0 : sizeOf(type.scalar(), e)).sum();
+    }
+    return value instanceof String text ? 2L * text.length() : value instanceof byte[] bytes ? bytes.length : 8;
   }
 
   private Object convert(int column, Object input) {
@@ -226,7 +232,8 @@ public final class Encoder {
   static Batch convert(Network network, State state, Relation now, Batch batch) {
     String name = Relation.quote(now.schema(), now.name());
     try {
-      Encoder encoder = open(network, state, name, batch.supplied.stream().map(i -> batch.columns.get(i).name()).toList());
+      Encoder encoder =
+          open(network, state, name, batch.supplied.stream().map(i -> batch.columns.get(i).name()).toList());
       encoder.maxRows = MAX_ROWS;
       Payload old = Payload.decode(batch.columns.stream().map(Column::type).toList(), batch.payload);
       List<Batch> parts = new ArrayList<>();

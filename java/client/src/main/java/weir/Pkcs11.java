@@ -51,7 +51,8 @@ final class Pkcs11 implements UnaryOperator<byte[]> {
   @Override
   public synchronized byte[] apply(byte[] message) {
     if (refused) {
-      throw SigningKey.invalid("the token \"" + label + "\" has refused the PIN", "Correct it, and load the key again.");
+      throw SigningKey.invalid("the token \"" + label + "\" has refused the PIN",
+          "Correct it, and load the key again.");
     }
     slot = slot == null ? findSlot() : slot;
     return run(message, "--slot", slot, "--pin", "env:" + PIN_VARIABLE, "--sign", "--mechanism", "EDDSA", "--id", id);
@@ -69,7 +70,8 @@ final class Pkcs11 implements UnaryOperator<byte[]> {
         return heading.group(1);
       }
     }
-    throw SigningKey.invalid("the token \"" + label + "\" is not present", "pkcs11-tool --list-slots shows those that are.");
+    throw SigningKey.invalid("the token \"" + label + "\" is not present",
+        "pkcs11-tool --list-slots shows those that are.");
   }
 
   private byte[] run(byte[] input, String... arguments) {

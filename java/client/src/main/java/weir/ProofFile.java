@@ -212,7 +212,8 @@ public final class ProofFile {
     long lost = stream.status().completeFrom().stream().findFirst().orElse(0L);
     int next = 0;
     for (Leaf leaf : run.leaves().stream().map(Leaf::decode).toList()) {
-      if (next < batches.payloads.size() && Arrays.equals(Bytes.sha256(batches.payloads.get(next)), leaf.payloadHash())) {
+      if (next < batches.payloads.size()
+          && Arrays.equals(Bytes.sha256(batches.payloads.get(next)), leaf.payloadHash())) {
         PROOF.require(leaf.first() >= lost, "the file has rows that may have expired or been erased");
         List<Object[]> batch = leaf.decodeRows(stream.definition(), batches.payloads.get(next++));
         for (int i = 0; i < batch.size(); i++) {
@@ -240,7 +241,8 @@ public final class ProofFile {
     }
     for (Item view : items(VIEWS, 1, 256)) {
       named.add(view.id);
-      checks.add(() -> Catalog.Relation.of(catalog(view.proof, Catalog.leaves(view.id, Catalog.DEFINITION, Catalog.PLAN))));
+      checks.add(() ->
+          Catalog.Relation.of(catalog(view.proof, Catalog.leaves(view.id, Catalog.DEFINITION, Catalog.PLAN))));
     }
     list(FUNCTIONS, 1, 1024, () -> {
       Supplier<List<Trees.Entry>> name = readName(in.u32(), Catalog.FUNCTION_NAMES);
@@ -290,7 +292,8 @@ public final class ProofFile {
       List<byte[]> path = in.repeat(in.u8(), () -> in.take(32));
       if (!root.is(state)) {
         byte[] chainRoot = Trees.verifyUnits(units, chain.verify(root).appHash()).apply(Range.unit(Range.CHAIN));
-        Trees.verifyHeaderPath(Trees.verifyKey(tree, chainRoot, Bytes.of(0x10, 0x0b)), state.height(), state.hash(), path);
+        Trees.verifyHeaderPath(Trees.verifyKey(tree, chainRoot, Bytes.of(0x10, 0x0b)), state.height(), state.hash(),
+            path);
       }
     }
     byte[] message = Bytes.concat(Bytes.utf8("weir/witness/1"), state.hash());
@@ -302,7 +305,8 @@ public final class ProofFile {
 
   private static void requireState(Header header, long height, String chainId, byte[] genesisHash, Root root) {
     CHAIN.require(header.height() == height + 1, "the header of the file does not sign its height");
-    CHAIN.require(header.chainId().equals(chainId) && (root.genesis() == null || Arrays.equals(genesisHash, root.hash())),
+    CHAIN.require(header.chainId()
+        .equals(chainId) && (root.genesis() == null || Arrays.equals(genesisHash, root.hash())),
         "the file is from another network");
   }
 
@@ -339,7 +343,8 @@ public final class ProofFile {
         Catalog.Relation stream =
             Catalog.Relation.of(Trees.decodeRange(leaves).of(range, sides.get(1).rootOf.apply(range.unit())));
         byte[] unit = Range.unit(Range.LOG, id, 0);
-        List<Log> logs = Log.verifyConsistency(in.blob(), sides.get(0).rootOf.apply(unit), sides.get(1).rootOf.apply(unit));
+        List<Log> logs =
+            Log.verifyConsistency(in.blob(), sides.get(0).rootOf.apply(unit), sides.get(1).rootOf.apply(unit));
         return new Consistency(stream.definition().name(), sides.get(0).height, logs.get(0).next(), sides.get(1).height,
             logs.get(1).next());
       });

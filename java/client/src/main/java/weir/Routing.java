@@ -17,6 +17,7 @@ import weir.error.DataException;
 import weir.error.UnsupportedException;
 import weir.error.WeirException;
 import weir.value.Integers;
+import weir.value.Kind;
 import weir.value.Texts;
 import weir.value.Type;
 import weir.value.Values;
@@ -95,7 +96,7 @@ public record Routing(String column, List<String> parts, Map<String, List<String
       if (key == null) {
         return new byte[1];
       }
-      return Bytes.concat(Bytes.of(1), switch (type.isOpaqueText() ? weir.value.Kind.NULL : type.kind()) {
+      return Bytes.concat(Bytes.of(1), switch (type.isOpaqueText() ? Kind.NULL : type.kind()) {
         case BOOLEAN, SMALLINT, INTEGER, BIGINT, DATE, TIMESTAMP, TIMESTAMPTZ -> Bytes.utf8("" + Integers.of(key));
         case NUMERIC -> Bytes.utf8(Texts.format(key instanceof BigDecimal d ? d.stripTrailingZeros() : key));
         case TEXT -> Bytes.utf8((String) key);

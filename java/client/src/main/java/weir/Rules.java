@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import weir.codec.Bytes;
 import weir.codec.CatalogObject;
 import weir.codec.Definition;
@@ -55,7 +56,7 @@ public record Rules(String hash, List<Rule> objects) {
 
     /** Demands the approval of organisations. */
     public static Demand approvedBy(String first, String... others) {
-      return new Demand(java.util.stream.Stream.concat(List.of(first).stream(), List.of(others).stream()).toList(),
+      return new Demand(Stream.concat(List.of(first).stream(), List.of(others).stream()).toList(),
           List.of());
     }
 

@@ -46,7 +46,8 @@ record Source(Network network, State state, Definition definition, Definition st
     Catalog.Relation base = d.kind() == Definition.ON_TIME ? catalog.relation(d.parent()) : relation;
     boolean inLog = base.definition().kind() == Definition.STREAM;
     if (!inLog && !d.isStored()) {
-      throw new UnsupportedException("the " + d.kindName() + " \"" + d.name() + "\" cannot be verified by key", USE_SQL);
+      throw new UnsupportedException("the " + d.kindName() + " \"" + d.name() + "\" cannot be verified by key",
+          USE_SQL);
     }
     relation.requireLive();
     if (d.kind() == Definition.ERRORS) {

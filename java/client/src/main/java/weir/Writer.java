@@ -203,7 +203,8 @@ public final class Writer implements AutoCloseable {
     Nodes.Backoff backoff = nodes.backoff();
     byte[] transaction = null;
     for (boolean inDoubt = false, isNext = preceding == null; failure == null; ) {
-      transaction = transaction != null ? transaction : signer.sign(signer.envelope(height.get(), 0, operations), payloads);
+      transaction = transaction != null ? transaction
+          : signer.sign(signer.envelope(height.get(), 0, operations), payloads);
       Nodes.Response response = nodes.send("/v1/tx", transaction);
       int code = response.code();
       if (response.status() == 200 && code == 0) {
@@ -289,7 +290,8 @@ public final class Writer implements AutoCloseable {
         unconfirmed = null;
       } catch (WeirException e) {
         failure = !(e instanceof NodeException) ? e
-            : new OutcomeUnknownException("a node has acknowledged the rows, but none has proven them", RESUME).because(e);
+            : new OutcomeUnknownException("a node has acknowledged the rows, but none has proven them", RESUME)
+                .because(e);
         throw failure;
       }
     }
@@ -335,7 +337,9 @@ public final class Writer implements AutoCloseable {
       return this;
     }
 
-    /** Sets the name under which the network counts the rows. Use it in one program at a time. The default is random. */
+    /**
+     * Sets the name under which the network counts the rows. Use it in one program at a time. The default is random.
+     */
     public Builder name(String writer) {
       name = writer;
       return this;

@@ -39,8 +39,9 @@ class KeysTest extends NetworkTest {
 
   @Test
   void aTokenSignsAndGetsOneWrongPin(@TempDir Path dir) throws Exception {
-    String configuration = System.getenv("SOFTHSM2_CONF");
-    assumeTrue(Files.exists(Path.of(MODULE)) && configuration != null, "install softhsm2 and opensc");
+    String configuration = System.getenv("SOFTHSM2_CONF"); // the build sets it
+    assumeTrue(Files.exists(Path.of(MODULE)) && configuration != null && configuration.endsWith("test-tokens.conf"),
+        "install softhsm2 and opensc");
     Files.writeString(Path.of(configuration), "directories.tokendir = " + dir + "\n");
     TestNetwork.run("softhsm2-util", "--init-token", "--free", "--label", "weir", "--pin", "1234", "--so-pin", "5678");
     TestNetwork.run("pkcs11-tool", "--module", MODULE, "--token-label", "weir", "--pin", "1234", "--keypairgen",
@@ -60,6 +61,7 @@ class KeysTest extends NetworkTest {
     Path file = Files.writeString(dir.resolve("key.json"), "\ufeff" + text.replace("\n", "\r\n"));
     assertEquals(SigningKey.load(network.keyFile()).publicKey(), SigningKey.load(file).publicKey());
     Files.writeString(file, text.substring(0, text.length() - 5));
-    assertFalse(refused(AuthorizationException.class, "28000", "no plain", () -> SigningKey.load(file)).getCause() != null);
+    assertFalse(refused(AuthorizationException.class, "28000", "no plain", () -> SigningKey.load(file))
+        .getCause() != null);
   }
 }

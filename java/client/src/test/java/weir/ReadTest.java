@@ -1,12 +1,10 @@
 package weir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,7 +37,8 @@ class ReadTest extends NetworkTest {
         KeyRange.prefix(1).above(3).below(1), "WHERE false",
         KeyRange.all().index("by_c").above(x + 2).limit(9), "WHERE c > '" + x + "2' ORDER BY c DESC, a, b LIMIT 9",
         KeyRange.prefix((Object) null).index("by_c"), "WHERE c IS NULL ORDER BY a, b")
-        .forEach((range, sql) -> assertEquals(query("SELECT * FROM grid " + sql), client.range("grid", range).rows(), sql));
+        .forEach((range, sql) ->
+            assertEquals(query("SELECT * FROM grid " + sql), client.range("grid", range).rows(), sql));
     assertTrue(client.get("GRID", 1, 2).row().isPresent());
     assertTrue(client.get("public.\"grid\"", 1, 20).row().isEmpty());
     refused(WeirException.class, "22023", "(a, b)", () -> client.get("grid", 1));
@@ -110,7 +109,8 @@ class ReadTest extends NetworkTest {
       long height = client.execute(NOTHING).height();
       for (String name : names) {
         Changefeed.Builder builder = client.changes(name).columns("id", "g").resume(cursors.get(name));
-        cursors.put(name, follow((random.nextBoolean() ? builder.coalesce() : builder).open(), models.get(name), height));
+        cursors.put(name,
+            follow((random.nextBoolean() ? builder.coalesce() : builder).open(), models.get(name), height));
         assertEquals(multiset("SELECT id, g FROM " + name), models.get(name), name + " after " + change);
       }
     }
@@ -155,8 +155,10 @@ class ReadTest extends NetworkTest {
 
   @Test
   void failedRowsAreReported() throws Exception {
-    execute("CREATE TABLE divisor (n int PRIMARY KEY)", "CREATE MATERIALIZED VIEW lax AS SELECT n, 1 / n AS q FROM divisor",
-        "CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT n FROM lax", "INSERT INTO divisor VALUES (0)");
+    execute("CREATE TABLE divisor (n int PRIMARY KEY)",
+        "CREATE MATERIALIZED VIEW lax AS SELECT n, 1 / n AS q FROM divisor",
+        "CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT n FROM lax",
+            "INSERT INTO divisor VALUES (0)");
     await("exact");
     assertEquals(List.of("view \"lax\" omits 1 failed rows"), client.get("lax", 1).warnings());
     refused(WeirException.class, "22000", "lax_errors", () -> client.get("exact", 1));
@@ -165,7 +167,8 @@ class ReadTest extends NetworkTest {
   @Test
   void noChangedByteOfAnAnswerChangesTheResult() throws Exception {
     execute("CREATE TABLE honest (id int PRIMARY KEY, n int)", "CREATE STREAM honest_log (n int)",
-        "INSERT INTO honest SELECT i, i FROM generate_series(1, 99) i", "DO $$ BEGIN INSERT INTO honest_log VALUES (1), (2); END $$");
+        "INSERT INTO honest SELECT i, i FROM generate_series(1, 99) i",
+            "DO $$ BEGIN INSERT INTO honest_log VALUES (1), (2); END $$");
     long before = client.height();
     long after = client.execute("UPDATE honest SET n = 0 WHERE id = 7").height();
     Random random = new Random(1);

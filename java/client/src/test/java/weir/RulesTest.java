@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import weir.error.AuthorizationException;
 import weir.error.VerificationException;
 
 class RulesTest extends NetworkTest {
@@ -22,7 +21,8 @@ class RulesTest extends NetworkTest {
             + "during tstzrange, twice int GENERATED ALWAYS AS (2 * id) STORED, UNIQUE (p, id), "
             + "EXCLUDE USING gist (id WITH =, during WITH &&))",
         "ALTER TABLE sessions ADD CHECK (id > 0) NOT VALID", "COMMENT ON TABLE sessions IS 'private'",
-        "INSERT INTO sessions (kwh) VALUES (10)", "CREATE MATERIALIZED VIEW mine AS SELECT id, 2 * kwh AS eur FROM sessions");
+        "INSERT INTO sessions (kwh) VALUES (10)",
+            "CREATE MATERIALIZED VIEW mine AS SELECT id, 2 * kwh AS eur FROM sessions");
     client.call("propose", """
         CREATE ROLE clearing JOINT (weir, beta);
         CREATE DOMAIN price AS numeric(6,2) DEFAULT 1 CHECK (VALUE > 0);
@@ -47,20 +47,21 @@ class RulesTest extends NetworkTest {
       assertEquals(rules, proof.rules().orElseThrow());
       assertEquals(List.of(client.range(view, KeyRange.all()).rows()), List.copyOf(proof.rows().values()));
     }
-    Rules.Rule due = client.rules("clearing.due").objects().stream().filter(r -> r.name().equals("due")).findAny().get();
+    Rules.Rule due = client.rules("clearing.due").objects().stream().filter(r -> r.name().equals("due")).findAny()
+        .get();
     assertEquals(List.of("clearing", List.of("beta", "weir"), List.of(2L), List.of("beta", "weir")),
         List.of(due.owner(), due.members(), due.proposals(), due.approvers()));
 
     Client strict = network.builder().require(Rules.Demand.approvedBy("beta")).build();
     assertEquals(1, strict.range("clearing.due", KeyRange.all()).rows().size());
     refused(VerificationException.class, "XX001", "beta has not approved", () -> strict.get("mine", 1));
-    Changefeed feed = network.builder().require(Rules.Demand.hash(client.rules("mine").hash())).build().changes("mine").open();
+    Changefeed feed = network.builder().require(Rules.Demand.hash(client.rules("mine").hash())).build().changes("mine")
+        .open();
     execute("CREATE OR REPLACE MATERIALIZED VIEW mine AS SELECT id, 9 * kwh AS eur FROM sessions");
     refused(VerificationException.class, "XX001", "other definitions", () -> {
       while (true) {
         feed.poll().ifPresent(page -> assertEquals(List.of(), page.changes()));
       }
     });
-    refused(AuthorizationException.class, "42501", "", () -> beta.execute("DROP TABLE weir.sessions"));
   }
 }

@@ -37,6 +37,7 @@ import weir.codec.Keys;
 import weir.codec.Payload;
 import weir.codec.Rows;
 import weir.codec.Zstd;
+import weir.error.VerificationException;
 import weir.error.WeirException;
 import weir.proof.AccessPath;
 import weir.proof.Difference;
@@ -98,7 +99,8 @@ class VectorsTest {
   }
 
   private static Object[] parse(List<Type> types, JsonElement row) {
-    return IntStream.range(0, list(row).size()).mapToObj(i -> Values.convert(types.get(i), texts(row).get(i))).toArray();
+    return IntStream.range(0, list(row).size()).mapToObj(i -> Values.convert(types.get(i), texts(row).get(i)))
+        .toArray();
   }
 
   /** Asserts that a proof is accepted, but not with a byte changed, removed or added. */
@@ -202,7 +204,7 @@ class VectorsTest {
     }
     for (JsonObject v : objects(file("leaves"))) {
       assertEquals(numbers(text(v.get("Name")))[0], Log.Run.decode(bytes(v, "Hex")).leaves().size());
-      assertUnique(bytes(v, "Hex"), proof -> weir.error.VerificationException.Reason.PROOF.require(
+      assertUnique(bytes(v, "Hex"), proof -> VerificationException.Reason.PROOF.require(
           Arrays.equals(Log.Run.decode(proof).log().root(), logRoot(numbers(text(v.get("Step")))[0])), ""));
     }
     for (JsonObject v : objects(file("log-leaf"))) {
@@ -210,7 +212,8 @@ class VectorsTest {
       List<byte[]> bitmaps = Stream.of("Late", "Rejected").map(name -> text(l.get(name)))
           .map(bitmap -> bitmap == null ? null : Base64.getDecoder().decode(bitmap)).toList();
       assertEquals(json(new Leaf(l.get("Relation").getAsInt(), l.get("Schema").getAsInt(),
-          text(l.get("Role")) + "/" + text(l.get("Writer")), l.get("Height").getAsLong(), l.get("TimeMicros").getAsLong(),
+          text(l.get("Role")) + "/" + text(l.get("Writer")), l.get("Height").getAsLong(),
+              l.get("TimeMicros").getAsLong(),
           l.get("FirstOffset").getAsLong(), l.get("Rows").getAsInt(), bitmaps.get(0), bitmaps.get(1),
           new Gson().fromJson(l.get("PayloadHash"), byte[].class))), json(Leaf.decode(bytes(v, "hex"))));
     }
@@ -240,7 +243,8 @@ class VectorsTest {
 
   private static AccessPath.Cut cut(JsonElement given) {
     return given == null || given.isJsonNull() ? null
-        : new AccessPath.Cut(bytes(given.getAsJsonObject(), "Part"), given.getAsJsonObject().get("Past").getAsBoolean());
+        : new AccessPath.Cut(bytes(given.getAsJsonObject(), "Part"),
+            given.getAsJsonObject().get("Past").getAsBoolean());
   }
 
   @Test
@@ -248,14 +252,18 @@ class VectorsTest {
     List<Type> types = Stream.of("bigint", "integer", "text").map(Type::parse).toList();
     for (JsonObject v : objects(file("index"))) {
       AccessPath path = AccessPath.of(new Index(0, 0, "", objects(v.get("Columns")).stream().map(c -> new Index.Part(
-          c.get("Column").getAsInt(), c.get("Desc").getAsBoolean(), c.get("NullsFirst").getAsBoolean(), false)).toList()));
+          c.get("Column").getAsInt(), c.get("Desc").getAsBoolean(), c.get("NullsFirst").getAsBoolean(), false))
+              .toList()));
       if (v.has("Values")) {
         Object[] row = parse(types, v.get("Values"));
-        byte[] key = path.key(path.parts().stream().map(p -> Keys.column(types.get(p.column()), row[p.column()])).toList());
-        assertEquals(text(v.get("Key")), hex(Bytes.head(key, path.keyBytes())) + hex(Keys.column(types.get(0), row[0])));
+        byte[] key =
+            path.key(path.parts().stream().map(p -> Keys.column(types.get(p.column()), row[p.column()])).toList());
+        assertEquals(text(v.get("Key")),
+            hex(Bytes.head(key, path.keyBytes())) + hex(Keys.column(types.get(0), row[0])));
       } else {
         Range range = path.stored(
-            path.range(texts(v.get("Points")).stream().map(Bytes::unhex).toList(), cut(v.get("From")), cut(v.get("To"))));
+            path.range(texts(v.get("Points")).stream().map(Bytes::unhex).toList(), cut(v.get("From")),
+                cut(v.get("To"))));
         assertEquals(text(v.get("Lo")) + text(v.get("Hi")), hex(range.lo()) + hex(range.hi()));
       }
     }
@@ -274,9 +282,11 @@ class VectorsTest {
       }
     }
     JsonObject first = objects(all.get("accepted")).get(0);
-    assertEquals(text(first.get("signature")), hex(SigningKey.ofSeed(bytes(all, "private_key_seed")).sign(bytes(first, "digest"))));
+    assertEquals(text(first.get("signature")),
+        hex(SigningKey.ofSeed(bytes(all, "private_key_seed")).sign(bytes(first, "digest"))));
     byte[] payload = Bytes.utf8("row");
-    byte[] append = new Envelope.Part(1024, 1, "w1", 1, 1, Bytes.EMPTY, Bytes.sha256(payload), payload).append(false, false, 0);
+    byte[] append = new Envelope.Part(1024, 1, "w1", 1, 1, Bytes.EMPTY, Bytes.sha256(payload), payload)
+        .append(false, false, 0);
     List<JsonObject> headers = objects(file("header").getAsJsonObject().get("accepted"));
     assertArrayEquals(append, Envelope.of(bytes(headers.get(0), "header")).operations().get(0));
     headers.forEach(v -> assertEquals(text(v.get("header")), hex(Envelope.of(bytes(v, "header")).header())));
@@ -310,7 +320,8 @@ class VectorsTest {
     for (JsonObject v : objects(all.get("Evidence"))) {
       List<String> proven = new ArrayList<>();
       ProofFile.verify(bytes(v, "File"), trust).rows().values().forEach(rows -> rows.forEach(row -> proven.add(
-          row.values().stream().limit(2).map(x -> x == null || x instanceof String ? x : Integers.of(x)).toList().toString())));
+          row.values().stream().limit(2).map(x -> x == null || x instanceof String ? x : Integers.of(x)).toList()
+              .toString())));
       for (JsonElement row : list(JsonParser.parseString(text(v.get("Rows"))))) {
         String expected = objects(row).stream().limit(2).map(d -> d.get("Kind").getAsInt() == 0 ? null
             : text(d.get(d.get("Kind").getAsInt() == 8 ? "S" : "I"))).toList().toString();

@@ -2,6 +2,7 @@ package weir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
@@ -88,8 +89,10 @@ class WriterTest extends NetworkTest {
     assertEquals("[32767, 99.00, ab, ok, null, [1,3)]", text("TABLE strict"));
     Writer writer = client.writer("strict").columns("r").open();
     writer.write("[1,2]");
-    assertTrue(org.junit.jupiter.api.Assertions.assertThrows(DataException.class, writer::flush).hint().contains("Ranges"));
-    execute("CREATE TABLE defaults (id int PRIMARY KEY, n int DEFAULT 1, twice int GENERATED ALWAYS AS (2 * id) STORED)");
+    assertTrue(assertThrows(DataException.class, writer::flush).hint()
+        .contains("Ranges"));
+    execute("CREATE TABLE defaults (id int PRIMARY KEY, n int DEFAULT 1, "
+        + "twice int GENERATED ALWAYS AS (2 * id) STORED)");
     refused(UnsupportedException.class, "0A000", "default", () -> client.writer("defaults").columns("id").open());
     try (Writer other = client.writer("defaults").columns("n", "id").open()) {
       other.write(5, 1);
@@ -225,7 +228,8 @@ class WriterTest extends NetworkTest {
     assertEquals("1250025000", Texts.format(outcome.rows().get(0).get(0)));
     Outcome offline = Outcome.verify(outcome.proof(), Trust.genesis(network.genesis()));
     assertEquals(List.of(outcome.rows(), "weir"), List.of(offline.rows(), offline.role()));
-    assertNotEquals(0, refused(RejectedException.class, "22012", "", () -> client.execute("UPDATE sums SET n = n / 0")).code());
+    assertNotEquals(0,
+        refused(RejectedException.class, "22012", "", () -> client.execute("UPDATE sums SET n = n / 0")).code());
     refused(WeirException.class, "42602", "", () -> client.call("p(); DROP TABLE t; --"));
   }
 }

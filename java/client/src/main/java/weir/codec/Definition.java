@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import weir.error.UnsupportedException;
 import weir.value.Column;
 import weir.value.Kind;
@@ -251,7 +252,7 @@ public final class Definition extends CatalogObject {
 
   /** Returns the positions of the columns that * shows. */
   public List<Integer> visible() {
-    return java.util.stream.IntStream.range(0, fields.size()).filter(i -> !fields.get(i).hidden).boxed().toList();
+    return IntStream.range(0, fields.size()).filter(i -> !fields.get(i).hidden).boxed().toList();
   }
 
   /** Returns the columns by which rows are stored. If there are none, they are stored by all. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import weir.value.Integers;
 import weir.value.Interval;
 import weir.value.Kind;
@@ -92,9 +93,13 @@ public record Payload(List<Object[]> rows, byte[] ops) {
         writeFrame(out, longs(values, v -> ((Interval) v).micros()));
       }
       case STRINGS -> {
-        List<byte[]> contents = values.stream().map(v -> Rows.content(type, v)).toList();
-        writeFrame(out, longs(contents, content -> content.length));
-        contents.forEach(out::raw);
+        Out contents = new Out();
+        writeFrame(out, longs(values, v -> {
+          byte[] content = Rows.content(type, v);
+          contents.raw(content);
+          return content.length;
+        }));
+        out.raw(contents.finish());
       }
       default -> values.forEach(v -> Rows.write(out, type, v));
     }
@@ -113,8 +118,13 @@ public record Payload(List<Object[]> rows, byte[] ops) {
     if (numbers.length == 0) {
       return;
     }
-    long least = Arrays.stream(numbers).min().getAsLong();
-    long span = Arrays.stream(numbers).max().getAsLong() - least;
+    long least = Long.MAX_VALUE;
+    long greatest = Long.MIN_VALUE;
+    for (long n : numbers) {
+      least = Math.min(least, n);
+      greatest = Math.max(greatest, n);
+    }
+    long span = greatest - least;
     int width = span >>> 8 == 0 ? 1 : span >>> 16 == 0 ? 2 : span >>> 32 == 0 ? 4 : 8;
     out.zigzag(least).u8(width);
     for (long n : numbers) {
@@ -123,21 +133,28 @@ public record Payload(List<Object[]> rows, byte[] ops) {
   }
 
   private static void writeNumerics(Out out, Type type, List<Object> values) {
-    if (values.stream().anyMatch(Rows::isWide)) {
-      out.u8(2);
-      values.forEach(v -> Rows.write(out, type, v));
-      return;
+    byte[] scales = new byte[values.size()];
+    long[] coefficients = new long[values.size()];
+    boolean mixed = false;
+    boolean large = false;
+    for (int i = 0; i < scales.length; i++) {
+      if (Rows.isWide(values.get(i))) {
+        out.u8(2);
+        values.forEach(v -> Rows.write(out, type, v));
+        return;
+      }
+      BigDecimal d = (BigDecimal) values.get(i);
+      scales[i] = (byte) d.scale();
+      coefficients[i] = d.scaleByPowerOfTen(d.scale()).longValue();
+      mixed |= scales[i] != scales[0];
+      large |= d.precision() > 18 && d.unscaledValue().bitLength() >= 64;
     }
-    long[] scales = longs(values, v -> ((BigDecimal) v).scale());
-    boolean mixed = Arrays.stream(scales).anyMatch(scale -> scale != scales[0]);
-    out.bool(mixed);
-    Arrays.stream(scales, 0, mixed ? scales.length : 1).forEach(scale -> out.u8((int) scale));
-    List<BigInteger> coefficients = values.stream().map(v -> ((BigDecimal) v).unscaledValue()).toList();
-    if (coefficients.stream().allMatch(c -> c.bitLength() < 64)) {
-      writeFrame(out.u8(0), longs(coefficients, BigInteger::longValue));
+    out.bool(mixed).raw(mixed ? scales : Bytes.head(scales, 1)).bool(large);
+    if (large) {
+      values.stream().map(v -> ((BigDecimal) v).unscaledValue())
+          .forEach(c -> out.littleEndian(c.longValue(), 8).littleEndian(c.shiftRight(64).longValue(), 8));
     } else {
-      out.u8(1);
-      coefficients.forEach(c -> out.littleEndian(c.longValue(), 8).littleEndian(c.shiftRight(64).longValue(), 8));
+      writeFrame(out, coefficients);
     }
   }
 
@@ -156,7 +173,7 @@ public record Payload(List<Object[]> rows, byte[] ops) {
         int codec = column.u8();
         MALFORMED.require(codec == codec(kind, (first + 1) / 2), "a column has the codec of another type");
         byte[] nulls = column.bool() ? column.bitmap(count) : null;
-        int[] present = java.util.stream.IntStream.range(0, count).filter(row -> !Bytes.bit(nulls, row)).toArray();
+        int[] present = IntStream.range(0, count).filter(row -> !Bytes.bit(nulls, row)).toArray();
         Object[] values = present.length == 0 ? null : readValues(column, codec, kind, present.length);
         for (int k = 0; k < present.length; k++) {
           rows[present[k]][i] = values[k];

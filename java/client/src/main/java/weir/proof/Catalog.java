@@ -3,6 +3,7 @@ package weir.proof;
 import static weir.error.VerificationException.Reason.CHAIN;
 import static weir.error.VerificationException.Reason.PROOF;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -183,7 +184,7 @@ public record Catalog(Function<Range, List<Entry>> read) {
   public List<String> searchPathOf(String role) {
     byte[] membership = value(Range.ROLES, Bytes.concat(Bytes.of(0x27), Bytes.utf8(role)));
     String organisation = membership == null ? ""
-        : new String(Bytes.tail(membership, 8 + 1 + 1), java.nio.charset.StandardCharsets.UTF_8);
+        : new String(Bytes.tail(membership, 8 + 1 + 1), StandardCharsets.UTF_8);
     return organisation.isEmpty() ? List.of("public") : List.of(organisation, "public");
   }
 

@@ -2,11 +2,13 @@ package weir.value;
 
 import java.math.BigDecimal;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Period;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -26,7 +28,7 @@ public final class Texts {
       Pattern.compile("(\\d{4,7})-(\\d\\d)-(\\d\\d)(?:[ T]([\\d:.]+)(Z|[-+][\\d:]+)?)?( BC)?");
   private static final Pattern INTERVAL = Pattern.compile("(?:([-+]?\\d+) years? ?)?(?:([-+]?\\d+) mons? ?)?"
       + "(?:([-+]?\\d+) days? ?)?(?:([-+]?)(\\d+):(\\d\\d):(\\d\\d(?:\\.\\d{1,6})?))?");
-  private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  private static final Pattern UUID_TEXT = Pattern.compile("\\{?((?:\\p{XDigit}{4}-?){8})}?");
 
   private Texts() {}
 
@@ -43,7 +45,8 @@ public final class Texts {
 
   private static Object parseOrThrow(Type type, String text) {
     return switch (type.kind()) {
-      case BOOLEAN -> List.of(false, true).get(List.of("f", "t", "false", "true").indexOf(text) % 2);
+      case BOOLEAN -> List.of(false, true).get(
+          List.of("f", "t", "false", "true", "0", "1").indexOf(text.toLowerCase(Locale.ROOT)) % 2);
       case SMALLINT -> Short.valueOf(text);
       case INTEGER -> Integer.valueOf(text);
       case BIGINT -> Long.valueOf(text);
@@ -54,7 +57,10 @@ public final class Texts {
       case TIME -> text.equals("24:00:00") ? LocalTime.MAX : LocalTime.parse(text);
       case DATE, TIMESTAMP, TIMESTAMPTZ -> parseTimestamp(type.kind(), text);
       case INTERVAL -> parseInterval(match(INTERVAL, text));
-      case UUID -> UUID.fromString(match(UUID_TEXT, text).group());
+      case UUID -> {
+        String digits = match(UUID_TEXT, text).group(1).replace("-", "");
+        yield new UUID(HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, 32));
+      }
       case ARRAY -> parseArray(type.scalar(), text);
       default -> text;
     };
@@ -148,8 +154,10 @@ public final class Texts {
     } else if (value instanceof OffsetDateTime || value instanceof ZonedDateTime) {
       return format(Values.convert(Type.of(Kind.TIMESTAMPTZ), value));
     } else if (value instanceof Interval v) {
-      return String.format(Locale.ROOT, "%+d mons %+d days %+d microseconds", v.months(), v.days(), v.micros());
-    } else if (value instanceof java.time.Duration || value instanceof java.time.Period) {
+      return String.format(Locale.ROOT, "%+d mons %+d days %s%02d:%02d:%09.6f", v.months(), v.days(),
+          v.micros() < 0 ? "-" : "+", Math.abs(v.micros() / 3_600_000_000L), Math.abs(v.micros() / 60_000_000 % 60),
+          BigDecimal.valueOf(Math.abs(v.micros() % 60_000_000), 6));
+    } else if (value instanceof Duration || value instanceof Period) {
       return format(Values.convert(Type.of(Kind.INTERVAL), value));
     } else if (value instanceof Object[] array) {
       return format(Arrays.asList(array));

@@ -25,6 +25,9 @@ public final class Values {
   /** PostgreSQL rounds times away from the start of 2000, here in microseconds since 1970. */
   private static final long POSTGRES_EPOCH = 946_684_800_000_000L;
 
+  /** Times that are less far from 1970 are in range. */
+  private static final long SAFE_SECONDS = 1L << 37;
+
   private Values() {}
 
   /**
@@ -34,8 +37,11 @@ public final class Values {
    * @throws DataException if the type has no such value
    */
   public static Object convert(Type type, Object input) {
-    if (input == null) {
-      return null;
+    if (input == null || isStoredAsItIs(type, input)) {
+      return input;
+    }
+    if (type.kind() == Kind.TEXT && input instanceof String text) {
+      return text(type, text);
     }
     Object in = input instanceof String text ? Texts.parse(type, text) : input;
     Object value;
@@ -49,6 +55,20 @@ public final class Values {
           "The documentation of weir.value.Kind lists the class of each type.");
     }
     return value;
+  }
+
+  /** Recognises the most common inputs that need no conversion. */
+  private static boolean isStoredAsItIs(Type type, Object in) {
+    return switch (type.kind()) {
+      case INTEGER -> in instanceof Integer;
+      case BIGINT -> in instanceof Long;
+      case DOUBLE -> in instanceof Double;
+      case NUMERIC -> in instanceof BigDecimal d && d.scale() == type.scale() && d.scale() >= 0
+          && d.precision() <= type.modifier();
+      case TIMESTAMPTZ -> in instanceof Instant t && type.modifier() == 0 && t.getNano() % 1000 == 0
+          && Math.abs(t.getEpochSecond()) < SAFE_SECONDS;
+      default -> false;
+    };
   }
 
   private static Object convertOrNull(Type type, Object in) {

@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import weir.Client;
@@ -30,14 +32,14 @@ public final class TestNetwork implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     List<String> up = new ArrayList<>(List.of("up", "-n", "" + nodes, "--output", "json", "--base-port",
-        "" + (10_000 + 100 * new java.util.Random().nextInt(100))));
+        "" + (10_000 + 100 * new Random().nextInt(100))));
     up.addAll(List.of(options));
     urls = Pattern.compile("\"http\": (\\d+)").matcher(testnet(up.toArray(String[]::new))).results()
         .map(port -> "http://127.0.0.1:" + port.group(1)).toList();
   }
 
   public static int freePort() throws IOException {
-    try (java.net.ServerSocket socket = new java.net.ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }
   }

@@ -48,7 +48,8 @@ final class BatchWriter<T> implements StatefulSinkWriter<T, String>, CommittingS
     run = UUID.nameUUIDFromBytes((sink.token + context.getJobInfo().getJobId()).getBytes(UTF_8));
     epoch = context.getRestoredCheckpointId().orElse(0) + 1;
     names = new TreeSet<>(restored);
-    String name = sink.parts.get(0).get("sink.name", names.isEmpty() ? "flink." + run : names.first(), "", text -> text);
+    String name = sink.parts.get(0)
+        .get("sink.name", names.isEmpty() ? "flink." + run : names.first(), "", text -> text);
     names.add(name);
     writer = name + "-" + context.getTaskInfo().getIndexOfThisSubtask();
     for (Settings settings : sink.parts) {

@@ -45,7 +45,8 @@ final class Columns implements Serializable {
 
   Columns(RowType row) {
     this.row = row;
-    getters = IntStream.range(0, row.getFieldCount()).mapToObj(i -> RowData.createFieldGetter(row.getTypeAt(i).copy(true), i))
+    getters = IntStream.range(0, row.getFieldCount())
+        .mapToObj(i -> RowData.createFieldGetter(row.getTypeAt(i).copy(true), i))
         .toArray(RowData.FieldGetter[]::new);
   }
 
@@ -145,7 +146,8 @@ final class Columns implements Serializable {
       case BIGINT -> value instanceof Long ? value : decimal(value).longValueExact();
       case DECIMAL -> {
         DecimalType d = (DecimalType) type;
-        DecimalData data = DecimalData.fromBigDecimal(decimal(value).setScale(d.getScale()), d.getPrecision(), d.getScale());
+        DecimalData data =
+            DecimalData.fromBigDecimal(decimal(value).setScale(d.getScale()), d.getPrecision(), d.getScale());
         yield exactIf(data != null, data);
       }
       case DATE -> Math.toIntExact(((LocalDate) value).toEpochDay());

@@ -1,6 +1,7 @@
 package weir.flink;
 
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ final class FeedReader<T> implements SourceReader<T, Feed> {
         .resume(start.cursor().isEmpty() ? null : start.cursor());
     builder = start.after() == 0 ? builder.snapshot() : builder.after(start.after());
     feed = (start.until() == 0 ? builder : builder.until(start.until())).open();
-    eventTime = java.util.Arrays.asList(source.columns).indexOf(client.describe(relation).watermark());
+    eventTime = Arrays.asList(source.columns).indexOf(client.describe(relation).watermark());
   }
 
   private Optional<Changes> fetch() {

@@ -45,7 +45,8 @@ final class Settings implements Serializable {
   private Settings(Map<String, String> all, String part) {
     this.part = part;
     options = new TreeMap<>(all);
-    NETWORK.forEach(name -> options.compute(name, (key, value) -> all.getOrDefault("part." + part + "." + name, value)));
+    NETWORK.forEach(name ->
+        options.compute(name, (key, value) -> all.getOrDefault("part." + part + "." + name, value)));
     require("url");
     String trust = require("trust");
     try {
@@ -105,14 +106,16 @@ final class Settings implements Serializable {
   }
 
   WeirException invalid(String name, String expected) {
-    return new WeirException("22023", "the option '" + name + "' is '" + get(name) + "'", "It must be " + expected + ".");
+    return new WeirException("22023", "the option '" + name + "' is '" + get(name) + "'",
+        "It must be " + expected + ".");
   }
 
   /** Returns the routing, or null if there are no parts. */
   Routing routing() {
     List<String> parts = split(get("parts"));
     Map<String, List<String>> values = new HashMap<>();
-    parts.stream().filter(p -> get("route.values." + p) != null).forEach(p -> values.put(p, split(get("route.values." + p))));
+    parts.stream().filter(p -> get("route.values." + p) != null)
+        .forEach(p -> values.put(p, split(get("route.values." + p))));
     return parts.isEmpty() ? null
         : new Routing(require("route.column"), parts, values, split(get("route.bounds")), get("route.default"));
   }
@@ -129,7 +132,8 @@ final class Settings implements Serializable {
         .require(new Rules.Demand(split(get("approved-by")), split(get("rules"))));
     Map<String, Function<Duration, Client.Builder>> limits = Map.of("timeout", builder::timeout,
         "retry-for", builder::retryFor, "max-age", builder::maxAge, "trust-period", builder::trustPeriod);
-    limits.forEach((name, set) -> get(name, builder, "a duration such as '30 s'", set.compose(TimeUtils::parseDuration)));
+    limits.forEach((name, set) ->
+        get(name, builder, "a duration such as '30 s'", set.compose(TimeUtils::parseDuration)));
     if (get("token-file") != null) {
       builder.token(this::token);
     }

@@ -2,6 +2,7 @@ package weir.flink;
 
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ public final class WeirSink<T> implements Sink<T>, SupportsWriterState<T, String
 
   private static Object[] fields(Row row) {
     Object[] fields = new Object[row.getArity()];
-    java.util.Arrays.setAll(fields, row::getField);
+    Arrays.setAll(fields, row::getField);
     return fields;
   }
 

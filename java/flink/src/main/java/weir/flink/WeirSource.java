@@ -75,7 +75,8 @@ public final class WeirSource<T> implements Source<T, Feed, List<Feed>>, ResultT
     List<Column> read = columnsOf(settings, List.of(columns));
     TypeInformation<?>[] types = read.stream().map(c -> typeOf(c.type())).toArray(TypeInformation<?>[]::new);
     List<String> names = read.stream().map(Column::name).toList();
-    return new WeirSource<>(settings, names, false, Types.ROW_NAMED(names.toArray(String[]::new), types), (kind, row) -> {
+    return new WeirSource<>(settings, names, false, Types.ROW_NAMED(names.toArray(String[]::new), types),
+        (kind, row) -> {
       Object[] fields = new Object[row.columns().size()];
       Arrays.setAll(fields, i -> field(row.columns().get(i), row.columns().get(i).type(), row.get(i)));
       return Row.ofKind(kind, fields);

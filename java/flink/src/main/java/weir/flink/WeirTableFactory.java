@@ -1,5 +1,6 @@
 package weir.flink;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class WeirTableFactory implements DynamicTableSourceFactory, Dynami
   }
 
   private static Map<String, String> options(Context context) {
-    Map<String, String> options = new java.util.HashMap<>(context.getCatalogTable().getOptions());
+    Map<String, String> options = new HashMap<>(context.getCatalogTable().getOptions());
     options.putIfAbsent("relation", '"' + context.getObjectIdentifier().getObjectName().replace("\"", "\"\"") + '"');
     return options;
   }
