@@ -17,10 +17,11 @@ const speedRows = 6_000_000
 func BenchmarkBesideGo(b *testing.B) {
 	jar := built(b)
 	n := startNetwork(b, b.TempDir(), 4)
-	run(b, command("", filepath.Join(workDir, "weir"), "sql", "--home", n.dir, "--node", n.url, "-c", `
-		CREATE STREAM readings (meter bigint, at timestamptz, kwh numeric(10,3), site text);
-		CREATE TABLE tariffs (id int PRIMARY KEY, price numeric);
-		INSERT INTO tariffs SELECT g, g / 7.0 FROM generate_series(1, 100000) g`, "--key", "weir"))
+	run(b, command("", filepath.Join(workDir, "weir"), "sql", "--home", n.dir, "--node", n.url,
+		"--key", "weir",
+		"-c", "CREATE STREAM readings (meter bigint, at timestamptz, kwh numeric(10,3), site text)",
+		"-c", "CREATE TABLE tariffs (id int PRIMARY KEY, price numeric)",
+		"-c", "INSERT INTO tariffs SELECT g, g / 7.0 FROM generate_series(1, 100000) g"))
 	var goRates, javaRates, micros float64
 	for b.Loop() {
 		writeInGo(b, n, speedRows/2)

@@ -8,7 +8,7 @@ import (
 
 func sqlCommand(sh *shell) *cobra.Command {
 	var f sqlshell.Options
-	var command string
+	var commands []string
 	cmd := &cobra.Command{
 		Use:   "sql",
 		Short: "Run SQL, from a prompt or a script",
@@ -27,14 +27,20 @@ func sqlCommand(sh *shell) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			r := sh.sqlRunner(f)
 			defer r.Close()
-			if cmd.Flags().Changed("command") {
-				return r.RunScript(cmd.Context(), command)
+			if len(commands) == 0 {
+				return r.RunInput(cmd.Context())
 			}
-			return r.RunInput(cmd.Context())
+			for _, command := range commands {
+				if err := r.RunScript(cmd.Context(), command); err != nil {
+					return err
+				}
+			}
+			return nil
 		},
 	}
 	sh.sessionFlags(cmd, &f)
-	cmd.Flags().StringVarP(&command, "command", "c", "", "the statements to run")
+	cmd.Flags().StringArrayVarP(&commands, "command", "c", nil,
+		"the `statements` to run; can be repeated")
 	unsealFlags(cmd, &f.Unseal)
 	return cmd
 }

@@ -29,6 +29,11 @@ func TestSQLTakesWhatPsqlSends(t *testing.T) {
 				t.Errorf("%s\nexit %d\n%s", c[0], status, out)
 			}
 		}
+		_, out := o.weir("sql", "--node", o.node, "-c", "DELETE FROM t WHERE id IN (7, 8)",
+			"-c", "INSERT INTO t VALUES (7)")
+		if out != "DELETE 1\nINSERT 0 1\n" {
+			t.Errorf("with -c twice: %q", out)
+		}
 		status, out := o.weir("sql", "--node", o.node, "-c", "INSERT INTO t VALUES (7)")
 		if status != exitFailed || !strings.Contains(out, "SQLSTATE 23505") {
 			t.Errorf("a refusal: exit %d\n%s", status, out)

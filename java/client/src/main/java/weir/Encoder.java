@@ -140,6 +140,17 @@ public final class Encoder {
    * @throws DataException if a value does not fit its column. The row is then not added
    */
   public List<Batch> add(Op op, Object... values) {
+    Object[] row = validate(op, values);
+    for (int i = 0; i < row.length; i++) {
+      bytes += row[i] == null ? 0 : sizeOf(types.get(i), row[i]);
+    }
+    ops[rows.size()] = (byte) (op.ordinal() + 1);
+    rows.add(row);
+    return rows.size() >= maxRows || bytes >= MAX_RAW_BYTES ? finish() : List.of();
+  }
+
+  /** Returns the row that the relation would store. */
+  Object[] validate(Op op, Object[] values) {
     if (op != Op.INSERT && (!isTable() || relation.key().isEmpty())) {
       throw new WeirException("42809", "\"" + relation.name() + "\" is not a table with a primary key", "Only insert.");
     } else if (values.length != supplied.size()) {
@@ -147,11 +158,9 @@ public final class Encoder {
           "Name the columns when you open the writer.");
     }
     Object[] row = new Object[types.size()];
-    long size = 0;
     for (int i = 0; i < values.length; i++) {
       int at = supplied.get(i);
       row[at] = isComputed[at] || op == Op.DELETE && !isKey[at] ? null : convert(at, values[i]);
-      size += row[at] == null ? 0 : sizeOf(types.get(at), row[at]);
     }
     // A stream can divert a row that lacks a value, so it decides itself.
     for (int i = 0; i < row.length && isTable(); i++) {
@@ -159,10 +168,7 @@ public final class Encoder {
         throw new DataException("23502", "column \"" + relation.columns().get(i).name() + "\" cannot be null", "");
       }
     }
-    ops[rows.size()] = (byte) (op.ordinal() + 1);
-    rows.add(row);
-    bytes += size;
-    return rows.size() >= maxRows || bytes >= MAX_RAW_BYTES ? finish() : List.of();
+    return row;
   }
 
   /** Estimates the size of a value, which only decides when a batch is full. */

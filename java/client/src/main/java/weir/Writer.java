@@ -124,6 +124,7 @@ public final class Writer implements AutoCloseable {
   private void add(Encoder.Op op, Object[] values) {
     checkUsable();
     if (skip > 0) {
+      encoder.validate(op, values); // a row that the earlier run has refused does not count
       skip--;
     } else {
       sendAll(encoder.add(op, values), null);

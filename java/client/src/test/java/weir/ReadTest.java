@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import weir.error.AuthorizationException;
 import weir.error.NodeException;
 import weir.error.SchemaChangedException;
 import weir.error.UnsupportedException;
@@ -151,6 +152,43 @@ class ReadTest extends NetworkTest {
     assertEquals(1, client.changes("timed").after(height).open().poll().orElseThrow().changes().size());
     assertEquals("window_end", client.describe("closed").watermark());
     assertTrue(client.changes("closed").snapshot().open().poll().orElseThrow().watermark().getEpochSecond() > 30);
+  }
+
+  @Test
+  void erasedRowsAreSkippedOnlyWithAWarning() {
+    execute("CREATE STREAM visits (n int)");
+    long before = client.height();
+    try (Writer writer = client.writer("visits").open()) {
+      for (int n = 0; n < 3; n++) {
+        writer.write(n);
+        writer.flush();
+      }
+    }
+    execute("ERASE FROM visits WHERE weir_offset = 1", "ALTER STREAM visits ALTER n TYPE bigint",
+        "ALTER STREAM visits ADD m int DEFAULT 4");
+    Answer answer = client.range("visits", KeyRange.all());
+    assertEquals("[{n=0, m=4}, {n=2, m=4}]", answer.rows().toString());
+    assertEquals(query("TABLE visits"), answer.rows());
+    assertEquals(1, answer.warnings().size());
+    Map<Row, Long> snapshot = new HashMap<>();
+    follow(client.changes("visits").snapshot().open(), snapshot, answer.height());
+    assertEquals(multiset("TABLE visits"), snapshot);
+    refused(NodeException.class, "22023", "erased", () -> client.get("visits", 1));
+    refused(NodeException.class, "22023", "erased", () -> client.changes("visits").after(before).open().poll());
+  }
+
+  @Test
+  void aRestrictedRoleReadsOnlyItsOwnRows() {
+    execute("CREATE ROLE alice", "CREATE TABLE bills (customer text, month int, PRIMARY KEY (customer, month))",
+        "ALTER TABLE bills ENABLE ROW LEVEL SECURITY, SET (blinded = true)",
+        "CREATE POLICY own ON bills USING (customer = current_user)",
+        "INSERT INTO bills SELECT c, m FROM unnest('{a,alice,bob}'::text[]) c, generate_series(1, 3) m");
+    String token = network.weir("token", "create", "--role", "alice").strip();
+    Client alice = network.builder().token(() -> token).build();
+    assertEquals(3, alice.range("bills", KeyRange.prefix("alice")).rows().size());
+    assertEquals(2, alice.range("bills", KeyRange.prefix("alice").above(1)).rows().size());
+    assertTrue(alice.get("bills", "alice", 9).row().isEmpty());
+    refused(AuthorizationException.class, "42501", "", () -> alice.get("bills", "bob", 1));
   }
 
   @Test

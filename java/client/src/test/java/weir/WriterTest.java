@@ -166,12 +166,46 @@ class WriterTest extends NetworkTest {
     for (int run = 0; run < 2; run++) {
       try (Writer writer = client.writer("resumed").name("meter").resume().open()) {
         assertEquals(run == 0 ? 7 : 10, writer.position());
+        refused(DataException.class, "42804", "", () -> writer.write(1.5, Instant.EPOCH));
         for (int i = 0; i < 10; i++) {
           writer.write(i, Instant.ofEpochSecond(i));
         }
       }
     }
     assertEquals("[10, 45]", text("SELECT count(*), sum(n) FROM resumed"));
+  }
+
+  @Test
+  void storedBatchesDoNotMakeOneAnotherLate() {
+    execute("CREATE STREAM unordered (at timestamptz, WATERMARK FOR at AS at)");
+    Encoder encoder = client.encoder("unordered");
+    List<Batch> batches = new ArrayList<>();
+    for (int second : new int[] {9, 0, 5}) {
+      encoder.add(Encoder.Op.INSERT, Instant.ofEpochSecond(second));
+      batches.addAll(encoder.finish());
+    }
+    try (Writer writer = client.writer("unordered").divertInvalidRows().open()) {
+      writer.send(batches, null);
+      assertEquals(0, writer.flush().late());
+      writer.write(Instant.EPOCH);
+      writer.write((Object) null);
+      Writer.Receipt receipt = writer.flush();
+      assertEquals(List.of(5L, 1L, 1L), List.of(receipt.rows(), receipt.late(), receipt.rejected()));
+    }
+    assertEquals(query("SELECT * FROM unordered ORDER BY weir_offset"), client.range("unordered", KeyRange.all()).rows());
+    assertEquals(3, client.range("unordered_on_time", KeyRange.all()).rows().size());
+  }
+
+  @Test
+  void numericsHaveTheirLimit() {
+    execute("CREATE STREAM wide (n numeric)");
+    try (Writer writer = client.writer("wide").open()) {
+      writer.write(new BigDecimal("1e3999"));
+      writer.write(new BigDecimal("1e-4000"));
+      refused(DataException.class, "22003", "4000", () -> writer.write(new BigDecimal("1e4000")));
+      refused(DataException.class, "22003", "4000", () -> writer.write(new BigDecimal("1e-4001")));
+    }
+    assertEquals("[8001]", text("SELECT length(sum(n)::text) FROM wide"));
   }
 
   @Test
