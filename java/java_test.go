@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"weir/internal/longtest"
+	"weir/testnet"
 	"weir/testnet/liar"
 )
 
@@ -131,11 +132,13 @@ type testNetwork struct{ dir, url, genesis, key string }
 
 func startNetwork(t testing.TB, dir string, nodes int) testNetwork {
 	weir := filepath.Join(workDir, "weir")
-	out := run(t, command("", weir, "testnet", "up", "--dir", dir, "-n", fmt.Sprint(nodes),
-		"--base-port", fmt.Sprint(9400+os.Getpid()%5*100+10*nodes), "--output", "json"))
+	ports, err := testnet.RandomPorts(nodes)
+	must(t, err)
+	run(t, command("", weir, "testnet", "up", "--dir", dir, "-n", fmt.Sprint(nodes),
+		"--base-port", fmt.Sprint(ports.PG)))
 	t.Cleanup(func() { run(t, command("", weir, "testnet", "down", "--dir", dir)) })
 	return testNetwork{
-		dir, "http://127.0.0.1:" + regexp.MustCompile(`"http": (\d+)`).FindStringSubmatch(out)[1],
+		dir, fmt.Sprint("http://127.0.0.1:", ports.HTTP),
 		filepath.Join(dir, "node0/config/genesis.json"), filepath.Join(dir, "keys/weir.json"),
 	}
 }

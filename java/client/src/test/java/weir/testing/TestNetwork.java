@@ -32,7 +32,7 @@ public final class TestNetwork implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     List<String> up = new ArrayList<>(List.of("up", "-n", "" + nodes, "--output", "json", "--base-port",
-        "" + (10_000 + 100 * new Random().nextInt(100))));
+        "" + (10_000 + 50 * new Random().nextInt(58)))); // no other tests use these ports
     up.addAll(List.of(options));
     urls = Pattern.compile("\"http\": (\\d+)").matcher(testnet(up.toArray(String[]::new))).results()
         .map(port -> "http://127.0.0.1:" + port.group(1)).toList();
