@@ -31,7 +31,7 @@ func FuzzRanges(f *testing.F) {
 			t.Fatalf("%s %q becomes %q, which is not canonical", k, text, d.S)
 		}
 		if value.ValidRanges(k, text) != (err == nil && d.S == text) {
-			t.Fatalf("%s %q is misjudged", k, text)
+			t.Fatalf("%s %q is validated wrongly", k, text)
 		}
 	})
 }

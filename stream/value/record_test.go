@@ -183,13 +183,18 @@ func FuzzRecordBytes(f *testing.F) {
 	})})
 	f.Add(typ.Fields, []byte(d.S))
 	f.Add("", []byte{0})
+	f.Add("\x80\x00\x00\x00\x04\x00"+typ.Fields, []byte(d.S))
 	f.Add(typ.Fields[:3], []byte{1, 0})
 	f.Fuzz(func(t *testing.T, fields string, b []byte) {
 		typ := value.Type{Kind: value.Record, Fields: fields}
 		if typ.Validate() != nil {
 			return
 		}
-		if again, err := value.RecordOf(typ.RecordFields()); err != nil || again != typ {
+		want := typ
+		if typ.RowID() != 0 { // the fields of a row type follow its mark and its id
+			want.Fields = fields[2+4:]
+		}
+		if again, err := value.RecordOf(typ.RecordFields()); err != nil || again != want {
 			t.Fatalf("%q becomes %q, %v", typ.Fields, again.Fields, err)
 		}
 		if !value.ValidRecord(typ, b) {
