@@ -183,8 +183,8 @@ public final class FlinkCheck {
     Path stranger = network.dir.resolve("node0/keys/stranger.json");
     refused("AuthorizationException", SigningKey.load(stranger).publicKey(),
         () -> run(flink, "INSERT INTO amounts /*+ OPTIONS('key' = '" + stranger + "') */ VALUES (2, 1)"));
-    refused("WeirException", "sink.buffer-size, 1000 bytes", () -> run(flink, "INSERT INTO retyped "
-        + "/*+ OPTIONS('sink.buffer-size' = '1000') */ (t) VALUES (REPEAT(UUID(), 40000))"));
+    refused("WeirException", "sink.buffer-size, 20 bytes", () -> run(flink, "INSERT INTO retyped "
+        + "/*+ OPTIONS('sink.buffer-size' = '20') */ (t) VALUES (UUID())"));
     String named = "INSERT INTO amounts /*+ OPTIONS('sink.name' = 'once') */ VALUES (2, 1)";
     run(flink, named);
     refused("ConflictException", "another sink.name", () -> run(flink, named));

@@ -103,7 +103,11 @@ final class BatchWriter<T> implements StatefulSinkWriter<T, String>, CommittingS
         : kind == RowKind.DELETE || kind == RowKind.UPDATE_BEFORE ? Encoder.Op.DELETE : Encoder.Op.UPSERT;
     Object[] values = sink.values.apply(record);
     Part part = parts.get(router == null ? 0 : router.route(values[routed]));
-    for (Batch batch : part.encoder.add(op, values)) {
+    buffer(part, part.encoder.add(op, values));
+  }
+
+  private void buffer(Part part, List<Batch> batches) {
+    for (Batch batch : batches) {
       part.batches.add(batch);
       buffered += batch.bytes();
     }
@@ -122,7 +126,7 @@ final class BatchWriter<T> implements StatefulSinkWriter<T, String>, CommittingS
   public Collection<Commit> prepareCommit() {
     List<Commit> commits = new ArrayList<>();
     for (Part part : parts) {
-      part.batches.addAll(part.encoder.finish());
+      buffer(part, part.encoder.finish());
       if (!part.batches.isEmpty() || ended) {
         commits.add(new Commit(part.name, writer, part.source, run, epoch, List.copyOf(part.batches), ended));
       }
