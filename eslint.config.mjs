@@ -10,7 +10,7 @@ const globals = require("globals");
 const using = (files, names) => ({ files, languageOptions: { globals: names } });
 
 export default [
-  { ignores: ["typescript", "web/packages", "web/verify/wasm_exec.js", "packaging/site/assets/iframe-worker-*.js"] },
+  { ignores: ["bin", "typescript", "web/packages", "web/verify/wasm_exec.js", "packaging/site/assets/iframe-worker-*.js"] },
   js.configs.recommended,
   using(["web/**/*.js"], globals.browser),
   using(["**/*.mjs", "**/testdata/**/*.js"], globals.node),

@@ -57,7 +57,7 @@ func (t *tables) rows() map[string]func() []row {
 		"pg_tables": t.tableRows, "pg_matviews": t.matviews, "pg_views": t.plainViews,
 		"pg_get_keywords": keywords, "pg_timezone_names": timeZones,
 		"pg_timezone_abbrevs": zoneAbbreviations,
-		"pg_policy": t.policies, "pg_policies": t.policyRows,
+		"pg_policy":           t.policies, "pg_policies": t.policyRows,
 		"pg_rewrite": t.rules, "pg_enum": t.enums, "pg_range": t.ranges, "pg_tablespace": t.tablespaces,
 		"pg_collation": func() []row {
 			return []row{{

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"weir/stream/engine"
 	"weir/protocol"
+	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/sql"
 	"weir/stream/sql/bind"

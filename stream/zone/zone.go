@@ -64,6 +64,7 @@ func Abbreviation(name string) (int32, bool) {
 
 // Abbreviations returns what Abbreviation and Dynamic know, in lower case and ascending.
 func Abbreviations() []string {
+	//weir:unordered the result is sorted
 	names := slices.AppendSeq(slices.Collect(maps.Keys(tables.shorts)), maps.Keys(dynamic))
 	slices.Sort(names)
 	return names

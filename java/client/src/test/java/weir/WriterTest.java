@@ -192,7 +192,8 @@ class WriterTest extends NetworkTest {
       Writer.Receipt receipt = writer.flush();
       assertEquals(List.of(5L, 1L, 1L), List.of(receipt.rows(), receipt.late(), receipt.rejected()));
     }
-    assertEquals(query("SELECT * FROM unordered ORDER BY weir_offset"), client.range("unordered", KeyRange.all()).rows());
+    assertEquals(query("SELECT * FROM unordered ORDER BY weir_offset"),
+        client.range("unordered", KeyRange.all()).rows());
     assertEquals(3, client.range("unordered_on_time", KeyRange.all()).rows().size());
   }
 
