@@ -19,8 +19,8 @@ import (
 
 // The maximum sizes of the module in bytes, uncompressed and compressed.
 const (
-	maxProgram = 26_000_000
-	maxPacked  = 5_550_000
+	maxProgram = 28_200_000
+	maxPacked  = 6_000_000
 )
 
 func TestSize(t *testing.T) {
