@@ -147,7 +147,10 @@ describe("blinded relations", () => {
     for (let i = 0; i < 25; i++) {
       const altered = mutate(file, from + random(200), random);
       if (i < 8) await assert.rejects(verifyProof(altered, { trust }), VerificationError);
-      await assert.rejects(verifyInputs(altered, trust), VerificationError);
+      // An inserted or removed byte can shift a header, whose protocol is then unknown.
+      await assert.rejects(verifyInputs(altered, trust), {
+        name: /^(Verification|Unsupported)Error$/,
+      });
     }
   });
 
