@@ -31,7 +31,7 @@ func TestBoundOfExclusionIsLimited(t *testing.T) {
 	for ; ; digits++ {
 		d, err := value.Parse(strings.Repeat("9", digits+1), value.Of(value.Numeric))
 		if err != nil {
-			t.Skip("no numeric reaches the limit")
+			t.Fatalf("no numeric reaches the limit: %v", err)
 		}
 		if len(row.AppendKeyDatum(nil, d))+1 > limit { // a byte tells whether it is inclusive
 			break
