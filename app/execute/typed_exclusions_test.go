@@ -29,7 +29,7 @@ func TestBoundOfExclusionIsLimited(t *testing.T) {
 	const limit = 1024
 	digits := 1
 	for ; ; digits++ {
-		d, err := value.Parse(strings.Repeat("9", digits+1), value.Of(value.Numeric))
+		d, err := value.ParseLossless(strings.Repeat("9", digits+1), value.Of(value.Numeric))
 		if err != nil {
 			t.Fatalf("no numeric reaches the limit: %v", err)
 		}
