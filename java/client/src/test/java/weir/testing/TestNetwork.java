@@ -31,11 +31,27 @@ public final class TestNetwork implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    List<String> up = new ArrayList<>(List.of("up", "-n", "" + nodes, "--output", "json", "--base-port",
-        "" + (10_000 + 50 * new Random().nextInt(58)))); // no other tests use these ports
-    up.addAll(List.of(options));
-    urls = Pattern.compile("\"http\": (\\d+)").matcher(testnet(up.toArray(String[]::new))).results()
+    urls = Pattern.compile("\"http\": (\\d+)").matcher(start(nodes, options)).results()
         .map(port -> "http://127.0.0.1:" + port.group(1)).toList();
+  }
+
+  /**
+   * Tries random ports in a range that only the Java tests use. Larger networks have a part of their own, since the
+   * ports of a validator that a test has killed look free.
+   */
+  private String start(int nodes, String... options) {
+    for (int attempt = 1; ; attempt++) {
+      int port = nodes == 1 ? 10_000 + 10 * new Random().nextInt(200) : 12_000 + 50 * new Random().nextInt(18);
+      List<String> up = new ArrayList<>(List.of("up", "-n", "" + nodes, "--output", "json", "--base-port", "" + port));
+      up.addAll(List.of(options));
+      try {
+        return testnet(up.toArray(String[]::new));
+      } catch (IllegalStateException e) {
+        if (attempt == 10 || !e.getMessage().contains("choose other ports")) {
+          throw e;
+        }
+      }
+    }
   }
 
   public static int freePort() throws IOException {
