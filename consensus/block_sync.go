@@ -84,7 +84,10 @@ func awaitPeerHeights(ctx context.Context, pool *blocksync.BlockPool, validators
 	ctx, cancel := context.WithTimeout(ctx, peerHeightsWait)
 	defer cancel()
 	for ctx.Err() == nil && reported() < validators*2/3 {
-		time.Sleep(caughtUpEvery / 5)
+		select {
+		case <-ctx.Done():
+		case <-time.After(caughtUpEvery / 5):
+		}
 	}
 }
 
@@ -133,7 +136,7 @@ func pollPeerHeights(peers p2p.Broadcaster, syncing func() bool, end <-chan stru
 
 // setStartHeight tells block sync the height at which it will begin after state sync.
 //
-// CometBFT v0.40.0 leaves that at 1. It then takes the snapshot for blocks that it fetched long
+// CometBFT v0.40 leaves that at 1. It then takes the snapshot for blocks that it fetched long
 // ago, concludes that its peers have stalled, and switches to consensus before its first request is
 // answered. A node that is far behind a busy network may never catch up there. The field has no
 // setter, and CometBFT's node does not let a custom reactor take over after state sync.

@@ -89,7 +89,7 @@ type Node struct {
 	source *headerSource
 	join   *joining // nil: it does not join by state sync
 
-	sleeper    *sleeper // nil in a Machine, and while blocks are replayed at startup
+	sleeper    *sleeper // nil in some Machines, and while blocks are replayed at startup
 	evidence   evidenceStore
 	background sync.RWMutex // see unlessStopping
 
@@ -160,6 +160,7 @@ func build(
 	}
 	n.installRelay(c.BlockBytes)
 	n.installProposalFilter()
+	n.installBlockTime()
 	n.installValidatorCache()
 	if err := n.openHistory(&c); err != nil {
 		return nil, err
@@ -322,21 +323,26 @@ func (n *Node) unlessStopping(f func()) {
 
 // Stop ends the node and closes its stores.
 func (n *Node) Stop() error {
-	n.source.Close()
-	n.remote.close()
-	_ = n.rpc.Close() // nothing is lost with a listener
-	n.background.Lock()
+	n.stopBackground()
 	defer n.background.Unlock()
-	// CometBFT stops reactors in any order, so block sync could start consensus after its stop.
-	if r, ok := n.node.Switch().Reactor(blockSync); ok {
-		_ = r.Stop() // it cannot fail
-	}
 	if err := n.node.Stop(); err != nil {
 		return fmt.Errorf("consensus: stop: %w", err)
 	}
 	n.node.Wait()
 	n.closeWAL()
 	return n.trust.Close()
+}
+
+// stopBackground ends what must not outlast the reactors. It returns with n.background locked.
+func (n *Node) stopBackground() {
+	n.source.Close()
+	n.remote.close()
+	_ = n.rpc.Close() // nothing is lost with a listener
+	n.background.Lock()
+	// CometBFT stops reactors in any order, so block sync could start consensus after its stop.
+	if r, ok := n.node.Switch().Reactor(blockSync); ok {
+		_ = r.Stop() // it cannot fail
+	}
 }
 
 // Failed is closed when consensus has failed for good (a wrong app hash, say); Err then has

@@ -53,7 +53,7 @@ func (f proposalFilter) Info(msg string, kv ...any) {
 		return
 	}
 	err := errors.Join(checkEncoding(r.ProposalBlock, r.ProposalBlockParts),
-		checkTime(r.ProposalBlock))
+		checkTime(r.ProposalBlock), checkMedian(r.ProposalBlock, r.LastValidators))
 	if err == nil && lastCommitIsCounted(r) {
 		f.validate(r.ProposalBlock)
 		return

@@ -95,9 +95,9 @@ func electionStep(present []Validator, wanted []Candidate, o ElectionOptions) []
 }
 
 // MedianFactor returns the factor, 1 or 2, that powers need so that less than a third of them
-// cannot choose the time of a block. CometBFT v0.40.0 rounds the position of the median down, so in
-// a commit of 2f+1 units it is that of f backdated ones (GHSA-xhmq-g59g-c4cv). Such a commit needs
-// a total of 3f+1, and powers without a common factor.
+// cannot choose the time of a block. With legacy.MedianRoundsDown, the median of a commit of 2f+1
+// units is that of f backdated ones (GHSA-xhmq-g59g-c4cv). Such a commit needs a total of 3f+1, and
+// powers without a common factor.
 func MedianFactor(powers []int64) int64 {
 	var sum, gcd int64
 	for _, p := range powers {

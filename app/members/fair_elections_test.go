@@ -122,7 +122,7 @@ func TestNewcomerIsNotRoundedOutForever(t *testing.T) {
 }
 
 // backdates reports whether less than a third of the power can set the time of some commit, as
-// CometBFT computes it.
+// protocol versions 2 and 3 compute it.
 func (w *world) backdates() bool {
 	early, all := time.Unix(1, 0), w.comet.TotalVotingPower()
 	for signers := range 1 << len(w.present) {
@@ -138,7 +138,8 @@ func (w *world) backdates() bool {
 					times, signed = append(times, cmttime.NewWeightedTime(at, v.Power)), signed+v.Power
 				}
 			}
-			if 3*lying < all && 3*signed > 2*all && cmttime.WeightedMedian(times, signed).Equal(early) {
+			median := cmttime.WeightedMedianLegacy(times, signed)
+			if 3*lying < all && 3*signed > 2*all && median.Equal(early) {
 				return true
 			}
 		}
@@ -161,7 +162,7 @@ func TestLessThanAThirdCannotBackdateBlocks(t *testing.T) {
 		}
 	}
 	if exposed == 0 {
-		t.Error("no set was exposed in version 2: has CometBFT corrected its median?")
+		t.Error("no set was exposed in version 2")
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 // names it. Another version of the consensus engine may hash, time out or gossip differently:
 // moving it is a change of its own: see docs/design/versions.md.
 var pins = []struct{ file, module, version string }{
-	{"go.mod", "github.com/cometbft/cometbft", "v0.40.0"},
+	{"go.mod", "github.com/cometbft/cometbft", "v0.40.1"},
 	{"go.mod", "github.com/cosmos/cosmos-db", "v1.1.3"},
 	{"go.mod", "github.com/tetratelabs/wazero", "v1.12.0"},
 	{"go.mod", "golang.org/x/text", "v0.43.0"},

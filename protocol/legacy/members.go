@@ -73,4 +73,8 @@ const (
 	// that are hidden from its signer, or skips the policies of a table function in a view.
 	// Test: testnet/abcisim.TestBlocksExposeHiddenRows
 	BlocksExposeHiddenRows = fixedIn4
+	// MedianRoundsDown: the time of a block is that of the first precommit that brings the power to
+	// half of the commit's, rounded down, instead of above half.
+	// Test: consensus.TestProtocolVersionSelectsTheMedianOfBlockTimes
+	MedianRoundsDown = fixedIn4
 )
