@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	cmtdb "github.com/cometbft/cometbft-db"
@@ -17,11 +18,13 @@ import (
 )
 
 // Machine is a node without sockets, for simulations on virtual time. It has the state machine,
-// WAL, stores, signer, mempool and recovery of a real node, but its caller carries the messages.
+// WAL, stores, signer, mempool and recovery of a real node, but its caller carries the messages:
+// either those that Gossip selects, which is deterministic, or those that its reactors send.
 type Machine struct {
 	*Node
 	state *cs.State
 	dbs   map[string]cmtdb.DB // as Config.DBWrap has returned them
+	joins bool                // it waits for Join
 }
 
 // InitMachine creates a home of the production profile with a given validator key. With twin, the
@@ -43,29 +46,61 @@ func InitMachine(home string, genesis, key []byte, twin bool) error {
 // StartMachine is Start for a Machine, whose votes carry the time of a clock that is ahead by skew.
 // A negative skew makes it faulty: its votes can precede their block. c.DBWrap must be set. A home
 // that SetJoin has configured waits for Join.
-func StartMachine(ctx context.Context, c Config, skew time.Duration) (m *Machine, err error) {
+func StartMachine(ctx context.Context, c Config, skew time.Duration) (*Machine, error) {
+	return buildMachine(ctx, c, skew, func(m *Machine) error {
+		reactor := m.node.ConsensusReactor()
+		st, err := m.states.Load()
+		if err = errors.Join(err, reactor.Start()); err == nil && reactor.WaitSync() && !m.joins {
+			reactor.SwitchToConsensus(st, false)
+		}
+		return err
+	})
+}
+
+// StartMachineWithReactors is StartMachine for a machine that runs all the reactors of a node. They
+// draw from the runtime's randomness, so a run cannot be repeated exactly. See Connect.
+func StartMachineWithReactors(ctx context.Context, c Config, skew time.Duration) (*Machine, error) {
+	return buildMachine(ctx, c, skew, func(m *Machine) error {
+		// Virtual time stands still while a goroutine waits for a mutex, and a proposer waits for
+		// transactions with the state locked. Other goroutines only read that.
+		lock := privateField(m.state, "mtx").(sync.Locker)
+		aroundProposals(m.state, func(propose func()) {
+			lock.Unlock()
+			defer lock.Lock()
+			propose()
+		})
+		m.installSleeper(c.App)
+		return m.node.Switch().Start()
+	})
+}
+
+func buildMachine(
+	ctx context.Context, c Config, skew time.Duration, start func(*Machine) error,
+) (m *Machine, err error) {
 	m = &Machine{dbs: map[string]cmtdb.DB{}}
 	wrap := c.DBWrap
 	c.DBWrap = func(name string, db cmtdb.DB) (_ cmtdb.DB, err error) {
 		m.dbs[name], err = wrap(name, db)
 		return m.dbs[name], err
 	}
-	m.Node, err = build(ctx, c, func(n *Node, _ *fetchApp, _ *Config) error {
-		m.state = n.book.view.state.(*cs.State)
+	_, err = build(ctx, c, func(n *Node, _ *fetchApp, _ *Config) error {
+		m.Node, m.state = n, n.book.view.state.(*cs.State)
 		m.state.SetPrivValidator(skewedSigner{n.node.PrivValidator(), skew})
-		reactor := n.node.ConsensusReactor()
 		st, err := n.states.Load()
-		joins := n.node.Config().StateSync.Enable && st.LastBlockHeight == 0
-		if err = errors.Join(err, reactor.Start()); err == nil && reactor.WaitSync() && !joins {
-			reactor.SwitchToConsensus(st, false)
+		if err != nil {
+			return err
 		}
-		return err
+		m.joins = m.Syncing() && n.node.Config().StateSync.Enable && st.LastBlockHeight == 0
+		return start(m)
 	})
 	return m, err
 }
 
 // Joining reports whether the machine waits for Join.
-func (m *Machine) Joining() bool { return m.node.ConsensusReactor().WaitSync() }
+func (m *Machine) Joining() bool { return m.joins }
+
+// Syncing reports whether the machine waits for Join, or is in block sync.
+func (m *Machine) Syncing() bool { return m.node.ConsensusReactor().WaitSync() }
 
 // Join starts a machine whose application has restored the snapshot of a height. It makes the same
 // writes as state sync, with the headers of a peer that is at least two blocks further.
@@ -95,8 +130,13 @@ func (m *Machine) Join(peer *Machine, height int64) (err error) {
 	if err != nil {
 		return err
 	}
-	m.node.ConsensusReactor().SwitchToConsensus(st, true)
-	return nil
+	if m.joins = false; !m.node.Switch().IsRunning() {
+		m.node.ConsensusReactor().SwitchToConsensus(st, true)
+		return nil
+	}
+	r, _ := m.node.Switch().Reactor(blockSync)
+	setStartHeight(r.(*delayedBlockSync).Reactor, height+1)
+	return r.(*delayedBlockSync).Enable(st)
 }
 
 type skewedSigner struct {
@@ -122,7 +162,12 @@ func (m *Machine) DelayNextHeight(d time.Duration) {
 // Stop ends the state machine. It leaves the stores open, which are in memory.
 func (m *Machine) Stop() error {
 	defer m.closeWAL()
-	return m.node.ConsensusReactor().Stop()
+	if !m.node.Switch().IsRunning() {
+		return m.node.ConsensusReactor().Stop()
+	}
+	m.stopBackground()
+	defer m.background.Unlock()
+	return m.node.Switch().Stop()
 }
 
 // Round returns the height and round that the machine is deciding.

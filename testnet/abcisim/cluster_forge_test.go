@@ -35,14 +35,14 @@ func (c *cluster) forgedProposal(from, to *replica) []consensus.Message {
 	return []consensus.Message{{Name: fmt.Sprint("forged ", p.Height, p.Round), Deliver: deliver}}
 }
 
-// malleate encodes a block with a change that its hash does not cover, or with the latest time.
+// malleate encodes a block with a change that its hash does not cover, or with another time.
 func (c *cluster) malleate(block *types.Block) ([]byte, error) {
 	b, err := block.ToProto()
 	if err != nil {
 		return nil, err
 	}
 	var suffix []byte
-	switch c.rng.IntN(5) {
+	switch c.rng.IntN(6) {
 	case 0:
 		b.LastCommit.Round++
 	case 1:
@@ -51,6 +51,12 @@ func (c *cluster) malleate(block *types.Block) ([]byte, error) {
 		b.LastCommit.BlockID.PartSetHeader.Total++
 	case 3:
 		b.Header.Time = time.Date(10000, 1, 1, 0, 0, 0, -1, time.UTC)
+	case 4: // as with the median of another protocol version
+		for _, s := range b.LastCommit.Signatures {
+			if s.Timestamp.After(block.Time) || s.Timestamp.Before(block.Time) && !s.Timestamp.IsZero() {
+				b.Header.Time = s.Timestamp
+			}
+		}
 	default:
 		suffix = []byte{15 << 3, 0} // an unknown field
 	}

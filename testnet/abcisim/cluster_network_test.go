@@ -34,7 +34,7 @@ func (c *cluster) upTo(d time.Duration) time.Duration {
 	return time.Duration(c.rng.Int64N(int64(d) + 1))
 }
 
-// gossip sends each replica what its neighbours have and it lacks.
+// gossip sends each replica what its neighbours have and it lacks, unless their reactors do.
 func (c *cluster) gossip() {
 	now := time.Now()
 	for _, from := range c.replicas {
@@ -42,8 +42,11 @@ func (c *cluster) gossip() {
 			if from == to || !from.running() || !to.running() || from.side != to.side || from.mute {
 				continue
 			}
-			messages := from.process.machine.Gossip(to.process.machine)
-			for _, m := range append(c.forgedProposal(from, to), messages...) {
+			messages := c.forgedProposal(from, to)
+			if c.mesh == nil {
+				messages = append(messages, from.process.machine.Gossip(to.process.machine)...)
+			}
+			for _, m := range messages {
 				t := transmission{from.process, to.process, m.Name}
 				if m.Payload && from.withholds || now.Before(c.sent[t]) {
 					continue

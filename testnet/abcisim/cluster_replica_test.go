@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"regexp"
+	"sync"
 	"sync/atomic"
 	"testing/synctest"
 	"time"
@@ -56,7 +57,8 @@ type process struct {
 	executing  execution
 	committed  []execution // not yet checked
 
-	stepsLeft int // until the power fails; 0: it does not
+	power     sync.Mutex // keeps all goroutines from writing and sending while the disk is copied
+	stepsLeft int        // until the power fails; 0: it does not
 	// remains is the disk at the moment of the failure. Whatever the process does later is ignored.
 	remains *disk
 	err     error
@@ -72,12 +74,20 @@ type execution struct {
 
 // step is a moment at which the power may fail.
 func (p *process) step() {
+	p.power.Lock()
+	defer p.power.Unlock()
 	if p.stepsLeft--; p.stepsLeft == 0 {
-		p.losePower()
+		p.keepRemains()
 	}
 }
 
 func (p *process) losePower() {
+	p.power.Lock()
+	defer p.power.Unlock()
+	p.keepRemains()
+}
+
+func (p *process) keepRemains() {
 	if p.remains == nil {
 		remains, err := p.disk.afterPowerLoss(p.rng)
 		p.remains, p.err = remains, errors.Join(p.err, err)
@@ -128,7 +138,7 @@ func (r *replica) powered() bool { return r.process != nil && r.process.remains 
 
 // running reports whether a replica takes part in consensus.
 func (r *replica) running() bool {
-	return r.powered() && r.process.machine.Err() == nil && !r.process.machine.Joining()
+	return r.powered() && r.process.machine.Err() == nil && !r.process.machine.Syncing()
 }
 
 // guarded calls f, which uses a replica's application as a session does. If that finds the ledger
@@ -165,7 +175,11 @@ func (c *cluster) boot(r *replica) (err error) {
 			return mirror(db, poweredStore{r.disk.store(name), p})
 		},
 	}
-	if p.machine, err = consensus.StartMachine(context.Background(), config, r.skew); err != nil {
+	start := consensus.StartMachine
+	if c.mesh != nil {
+		start = consensus.StartMachineWithReactors
+	}
+	if p.machine, err = start(context.Background(), config, r.skew); err != nil {
 		return err
 	}
 	p.started.Store(p.machine)
@@ -212,6 +226,8 @@ func (c *cluster) supervise(r *replica) error {
 			c.stopped(r, fmt.Errorf("%s has stopped: %w", r.name, exit)))
 	case p.machine.Joining():
 		return c.fetchSnapshot(r)
+	case p.machine.Syncing(): // it replays its WAL afterwards
+		return p.err
 	}
 	return errors.Join(p.err, r.checkVotes())
 }

@@ -23,6 +23,7 @@ import (
 type cluster struct {
 	*sim // with the reference node
 	wires
+	*mesh    // nil unless the replicas run their reactors
 	clients
 	feeds    followers
 	bug      string
@@ -35,7 +36,7 @@ type cluster struct {
 // clusterCounts are the events that only some seeds have. The default seeds must have each.
 var clusterCounts = []string{
 	"corruptions", "forged proposals", "imports", "joins by snapshot", "models", "modules",
-	"partitions", "power losses",
+	"partitions", "power losses", "upgrades",
 }
 
 // Planted bugs, which the checks must find.
@@ -60,7 +61,7 @@ func (c *cluster) logf(format string, args ...any) {
 
 // newCluster returns four validators. The seed selects the protocol version, and whether a fifth
 // replica is a candidate or a twin. Elections could give a twin a third of the power.
-func newCluster(seed uint64, bug string) (c *cluster, err error) {
+func newCluster(seed uint64, bug string, reactors bool) (c *cluster, err error) {
 	c = &cluster{sim: &sim{rng: rand.New(rand.NewPCG(seed, 40))}, bug: bug, counts: map[string]int{}}
 	for _, name := range clusterCounts {
 		c.counts[name] = 0
@@ -74,7 +75,7 @@ func newCluster(seed uint64, bug string) (c *cluster, err error) {
 	} else if bug == twoTwins {
 		names = append(names, "v1")
 	}
-	genesis, err := c.found(2 + uint32(min(1, seed%3)))
+	genesis, err := c.found([]uint32{2, 4, 3, 4, 4, 3}[seed%6])
 	if err != nil {
 		return nil, err
 	}
@@ -98,6 +99,9 @@ func newCluster(seed uint64, bug string) (c *cluster, err error) {
 	}
 	if c.governs { // a twin and a validator without its WAL would be two faults
 		c.fragile = c.replicas[c.rng.IntN(len(c.replicas))]
+	}
+	if reactors {
+		c.mesh = c.newMesh()
 	}
 	c.nodes = []*node{newNode()}
 	c.nodes[0].state = 0
@@ -149,7 +153,9 @@ func (c *cluster) advance() error {
 	if err := errors.Join(c.followFeeds(), c.relay()); err != nil {
 		return err
 	}
-	c.gossip()
+	if c.gossip(); c.mesh != nil {
+		return errors.Join(c.deliver(), c.carry(), c.checkReads())
+	}
 	return c.deliver()
 }
 
@@ -162,7 +168,7 @@ func (c *cluster) runFaults() error {
 			r.side = 1
 		}
 	}
-	for time.Since(start) < faultsDuration {
+	for range faultsDuration / clusterTick {
 		if err := c.advance(); err != nil {
 			return err
 		}
@@ -206,6 +212,8 @@ func (c *cluster) runRecovery() error {
 		if r.running() {
 			height, round := r.process.machine.Round()
 			state += fmt.Sprintf("; %s is at %d/%d", r.name, height, round)
+		} else if r.powered() {
+			state += fmt.Sprintf("; %s is syncing at %d", r.name, r.acknowledged)
 		}
 	}
 	for _, source := range linkSources {

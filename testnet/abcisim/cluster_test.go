@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"reflect"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -26,7 +27,8 @@ var (
 	clusterLog = flag.Bool("cluster-log", false, "print the events of a cluster")
 )
 
-// clusterEnv makes the test binary run one cluster. Its value is a planted bug, replays, or empty.
+// clusterEnv makes the test binary run one cluster. Its value is a planted bug, a kind of run such as
+// replays, or empty.
 const clusterEnv = "WEIR_CLUSTER"
 
 type clusterOutcome struct {
@@ -38,13 +40,18 @@ func TestCluster(t *testing.T) {
 	if bug, child := os.LookupEnv(clusterEnv); child {
 		runClusterAndExit(t, bug)
 	}
+	searchClusters(t, "")
+}
+
+func searchClusters(t *testing.T, kind string) {
+	test := t.Name()
 	sums, first := map[string]int{}, cmp.Or(*seed, 3) // seeds 3 to 5 have every kind of event
 	for s := first; s < first+*clusters; s++ {
 		t.Run(fmt.Sprint("seed ", s), func(t *testing.T) {
-			outcome, err := spawnCluster(t, s, "")
+			outcome, err := spawnCluster(t, s, kind)
 			if err != nil {
-				t.Fatalf("%v\nrun it again: go test ./testnet/abcisim -run 'TestCluster$' -v -seed %d "+
-					"-clusters 1 -cluster-log", err, s)
+				t.Fatalf("%v\nrun it again: go test ./testnet/abcisim -run '%s$' -v -seed %d "+
+					"-clusters 1 -cluster-log", err, test, s)
 			}
 			for name, n := range outcome.Counts {
 				sums[name] += n
@@ -54,7 +61,8 @@ func TestCluster(t *testing.T) {
 	}
 	t.Log(sums)
 	for name, n := range sums {
-		if n == 0 && *seed == 0 {
+		// With reactors, a seed does not decide which of the rare events happen.
+		if n == 0 && *seed == 0 && (kind != withReactors || slices.Contains(meshCounts, name)) {
 			t.Errorf("no seed has %s", name)
 		}
 	}
@@ -101,7 +109,7 @@ func spawnCluster(
 	var result bytes.Buffer
 	cmd.Stdout, cmd.Stderr = os.Stdout, &result
 	if err := cmd.Run(); err != nil {
-		return o, fmt.Errorf("seed %d: %.4000s", seed, &result)
+		return o, fmt.Errorf("seed %d: %.8000s", seed, &result)
 	}
 	return o, json.Unmarshal(result.Bytes(), &o)
 }
@@ -110,14 +118,21 @@ func runClusterAndExit(t *testing.T, bug string) {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // or the WAL would start that in the bubble
 	synctest.Test(t, func(*testing.T) {
 		time.Sleep(time.Until(start))
-		c, err := newCluster(*seed, bug)
+		reactors := bug == withReactors
+		if reactors {
+			bug = ""
+		}
+		c, err := newCluster(*seed, bug, reactors)
+		if err == nil && reactors && *seed%4 == 0 { // the elections of odd seeds keep them awake
+			err = c.runSleep()
+		}
 		if err == nil {
 			err = c.runFaults()
 		}
 		if err == nil {
 			err = c.runRecovery()
 		}
-		if err == nil && *recordTo != "" {
+		if err == nil && *recordTo != "" && !reactors {
 			err = c.record()
 		}
 		if err == nil {

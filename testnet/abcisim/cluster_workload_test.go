@@ -78,10 +78,11 @@ func (c *cluster) signedOps(
 
 func (c *cluster) version() uint64 { return c.nodes[0].rules }
 
-// offer submits a transaction to most replicas. Mempools are not connected, and may refuse it.
+// offer submits a transaction to most replicas, or to few if their mempools are connected. They may
+// refuse it.
 func (c *cluster) offer(raw []byte) {
 	for _, r := range c.replicas {
-		if r.running() && c.rng.IntN(4) > 0 {
+		if r.running() && (c.rng.IntN(4) > 0) == (c.mesh == nil) {
 			err := r.guarded(func() error {
 				if code, log, _ := r.process.machine.SubmitTx(context.Background(), raw); code != 0 {
 					c.logf("%s refuses a transaction: %.200s", r.name, log)
@@ -156,7 +157,7 @@ func (c *cluster) work() {
 		c.offer(c.resendable[c.rng.IntN(len(c.resendable))])
 	case k == 4 && c.governs:
 		c.changeValidators()
-	case k == 5 && c.version() == 2:
+	case k == 5 && c.version() < uint64(protocol.Newest) && c.rng.IntN(4) > 0:
 		c.upgrade()
 	case k == 5: // for a network that has upgraded
 		c.offer(c.signed(w.owner, "CALL propose($$ALTER SYSTEM SET wasm = 1$$)"))
@@ -192,14 +193,15 @@ func (c *cluster) changeValidators() {
 	c.offer(c.signed(c.world.owner, call))
 }
 
-// upgrade proposes version 3, and announces it for each node.
+// upgrade proposes the next version, and announces it for each node.
 func (c *cluster) upgrade() {
+	next := uint32(c.version() + 1)
 	if len(c.chain) >= c.upgradeAt {
 		c.upgradeAt = len(c.chain) + 12
 	}
-	c.offer(c.signed(c.world.owner, fmt.Sprintf("CALL propose($$CALL upgrade(3, %d, '%s')$$)",
-		c.upgradeAt, protocol.UpgradeName("", 3))))
+	c.offer(c.signed(c.world.owner, fmt.Sprintf("CALL propose($$CALL upgrade(%d, %d, '%s')$$)",
+		next, c.upgradeAt, protocol.UpgradeName("", next))))
 	for _, r := range c.replicas {
-		c.offer(c.signed(keyOf("gateway "+r.name), "CALL supports(3)"))
+		c.offer(c.signed(keyOf("gateway "+r.name), fmt.Sprintf("CALL supports(%d)", next)))
 	}
 }
