@@ -42,7 +42,7 @@ func separate(n Node) *Project {
 	return out
 }
 
-// shapes numbers subtrees like Subtrees, but ignores names and the marks of earlier grafts.
+// shapes numbers subtrees like Subtrees, but ignores names, rounding and the marks of earlier grafts.
 type shapes struct {
 	subtrees Subtrees
 	bare     map[Node]Node
@@ -62,7 +62,7 @@ func (s *shapes) strip(n Node) Node {
 	for i, c := range kids {
 		kids[i] = s.strip(c)
 	}
-	out := n.With(kids)
+	out := roundingNode(n.With(kids))
 	switch n := out.(type) {
 	case *Scan:
 		c := *n
@@ -109,7 +109,7 @@ func chainOf(n Node, pay Pay) (c chain) {
 		c = chainOf(n.Input, pay)
 		pred := expr.Substitute(n.Pred, c.outputs)
 		pay(pred)
-		c.conditions = appendExpr(append(c.conditions, tagFilter), pred)
+		c.conditions = appendExpr(append(c.conditions, tagFilter), rounding(pred))
 	case *EmitOnClose:
 		c = chainOf(n.Input, pay)
 		bare := *n
@@ -117,7 +117,7 @@ func chainOf(n Node, pay Pay) (c chain) {
 		c.conditions = bare.encode(c.conditions)
 		for _, col := range n.Passed() {
 			pay(c.outputs[col])
-			c.conditions = appendExpr(c.conditions, c.outputs[col])
+			c.conditions = appendExpr(c.conditions, rounding(c.outputs[col]))
 		}
 	default:
 		return chain{base: n, outputs: separate(n).Exprs}
@@ -136,16 +136,15 @@ func graftRows(old, next Node, keepAll bool, pay Pay) *Graft {
 	if !slices.Equal(was.conditions, is.conditions) || !new(shapes).equal(was.base, is.base) {
 		return nil
 	}
-	encode := func(e expr.Expr) string { return string(expr.AppendExpr(nil, e)) }
 	wanted := map[string]bool{}
 	for _, e := range is.outputs {
-		wanted[encode(e)] = true
+		wanted[exprKey(e)] = true
 	}
 	// An expression that can fail may stay only if next evaluates it unconditionally too.
 	stored, needed := map[string]int{}, make([]bool, len(was.outputs))
 	for i, e := range slices.Backward(was.outputs) {
-		if needed[i] = keepAll || wanted[encode(e)] || !expr.CanFail(e); needed[i] {
-			stored[encode(e)] = i
+		if needed[i] = keepAll || wanted[exprKey(e)] || !expr.CanFail(e); needed[i] {
+			stored[exprKey(e)] = i
 		}
 	}
 	g := &Graft{From: 1, To: 2, Same: len(is.outputs) >= len(was.outputs)}
@@ -163,7 +162,7 @@ func graftRows(old, next Node, keepAll bool, pay Pay) *Graft {
 			original := expr.Substitute(e, both)
 			pay(original)
 			_, constant := e.(expr.Const) // some functions need one as their argument
-			if at, ok := stored[encode(original)]; ok && !constant {
+			if at, ok := stored[exprKey(original)]; ok && !constant {
 				return expr.Column{Index: width + at, T: e.Type()}
 			}
 			return e
@@ -173,7 +172,7 @@ func graftRows(old, next Node, keepAll bool, pay Pay) *Graft {
 		}
 		e = expr.Shift(e, -width)
 		g.Same = g.Same && !expr.CanFail(e) &&
-			(i >= len(was.outputs) || expr.Equal(is.outputs[i], was.outputs[i]))
+			(i >= len(was.outputs) || exprKey(is.outputs[i]) == exprKey(was.outputs[i]))
 		out.Exprs, out.Names = append(out.Exprs, e), append(out.Names, f.Name)
 		out.Hide = append(out.Hide, f.Hidden)
 	}

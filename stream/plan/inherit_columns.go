@@ -37,10 +37,10 @@ func (m *matcher) match(old, next Node) (columns []int, ok bool) {
 	over := chainOf(rebased(next, picked(was.base, below, is.base)), m.pay)
 	stored := map[string]int{}
 	for i, e := range slices.Backward(was.outputs) {
-		stored[string(expr.AppendExpr(nil, e))] = i
+		stored[exprKey(e)] = i
 	}
 	for i, e := range over.outputs {
-		at, found := stored[string(expr.AppendExpr(nil, e))]
+		at, found := stored[exprKey(e)]
 		if !found || readsMissing(is.outputs[i], below) {
 			at = missing
 		}
@@ -199,8 +199,7 @@ func matchAggregate(old Node, n *Aggregate, below []int) (columns []int, ok bool
 		c, at := call.Moved(to), missing
 		if i := slices.IndexFunc(was.Calls, func(o AggCall) bool {
 			return o.Func == c.Func && o.Arg == c.Arg && o.Extra == c.Extra && o.Filter == c.Filter &&
-				o.Distinct == c.Distinct && o.Wide == c.Wide && o.Type == c.Type &&
-				slices.Equal(o.OrderBy, c.OrderBy)
+				o.Distinct == c.Distinct && o.Type == c.Type && slices.Equal(o.OrderBy, c.OrderBy)
 		}); i >= 0 {
 			at = len(groups) + i
 		}
@@ -256,7 +255,7 @@ func GraftColumns(old, next Node, places []int, pay Pay) *Graft {
 	g.Same = !slices.ContainsFunc(g.Plan.Scalars(), expr.CanFail)
 	outputs := chainOf(next, pay).outputs
 	for i, at := range places {
-		g.Same = g.Same && (at < 0 || expr.Equal(was.outputs[i], outputs[at]))
+		g.Same = g.Same && (at < 0 || exprKey(was.outputs[i]) == exprKey(outputs[at]))
 	}
 	return g
 }

@@ -36,18 +36,8 @@ func (b *binder) exact(call *expr.Call) *expr.Call {
 }
 
 // exactResult reports whether a call of an aggregate over values of type t needs plan.AggCall.Wide.
-// The sum of numerics of up to 19 digits, and every result over smaller integers, has at most 38.
 func (b *binder) exactResult(f plan.AggFunc, t value.Type) bool {
-	switch f {
-	case plan.Sum:
-		return b.rules.WideNumerics() && t.Kind == value.Numeric &&
-			(t.Precision == 0 || t.Precision > 19)
-	case plan.Avg:
-		return b.rules.WideNumerics() && t.Kind == value.Numeric
-	case plan.StddevPop, plan.StddevSamp, plan.VarPop, plan.VarSamp:
-		return b.rules.WideNumerics() && (t.Kind == value.Numeric || t.Kind == value.Int8)
-	}
-	return false
+	return b.rules.WideNumerics() && plan.CanRound(f, t)
 }
 
 // setVariant is like Variant for set-returning functions.
