@@ -17,32 +17,56 @@ import (
 	"weir/testnet"
 )
 
-// lastOfVersion2 is the last commit that knows nothing of protocol version 3.
-const lastOfVersion2 = "7a0b1c6"
+// release is the last commit that knows nothing of the protocol version after its own.
+type release struct {
+	commit  string
+	version int64
+	// insert adds the second row of counter, in a way that only the next version accepts.
+	insert string
+	// changed is the query of a view whose meaning changes with that version, and its results.
+	changed, before, after string
+}
 
-// viewQueries are the materialized views that the old release creates. Only the meaning of shouted
-// changes with version 3.
+// viewQueries are the materialized views that keep their meaning.
 var viewQueries = map[string]string{
 	"totals":  "SELECT id % 7 AS k, count(*) AS n, sum(id) AS total FROM events GROUP BY 1",
 	"joined":  "SELECT p.id FROM payments p JOIN events e ON e.id = p.id",
 	"balance": "SELECT sum(n) AS n FROM counter",
-	"shouted": "SELECT id, upper(name) AS name FROM counter",
 }
 
-// TestRollingUpgradeFromVersion2 follows the page on upgrading under load. Four validators of the
-// old release get the current binary one at a time, and then vote for protocol version 3.
 func TestRollingUpgradeFromVersion2(t *testing.T) {
+	upgradeFrom(t, release{
+		commit: "7a0b1c6", version: 2,
+		insert: "MERGE INTO counter c USING (VALUES (2)) v (id) ON c.id = v.id " +
+			"WHEN NOT MATCHED THEN INSERT VALUES (v.id, 0, 'ü')",
+		changed: "SELECT id, upper(name) FROM counter", before: "[1,é][2,ü]", after: "[1,É][2,Ü]",
+	})
+}
+
+// The old release has CometBFT v0.40.0, which stops at a block with the corrected median time.
+func TestRollingUpgradeFromVersion3(t *testing.T) {
+	upgradeFrom(t, release{
+		commit: "9f56d294", version: 3,
+		insert:  "INSERT INTO counter VALUES (2, 0, int4range(1, 2)::text)",
+		changed: "SELECT id, sign(id * 1e-20 * 1e-20) FROM counter",
+		before:  "[1,0][2,0]", after: "[1,1][2,1]",
+	})
+}
+
+// upgradeFrom follows the page on upgrading under load. Four validators of an old release get the
+// current binary one at a time, and then vote for the next protocol version.
+func upgradeFrom(t *testing.T, from release) {
 	longtest.Require(t, "builds two programs and runs four validators")
 	t.Parallel()
 	dir := t.TempDir()
-	before, today := old(t, lastOfVersion2), today(t)
+	before, today := old(t, from.commit), today(t)
 	n := begin(t, before, filepath.Join(dir, "net"))
 	t.Cleanup(func() {
 		if err := n.Down(); err != nil {
 			t.Error(err)
 		}
 	})
-	u := newUpgrade(t, n)
+	u := newUpgrade(t, n, from)
 	statements, batches := u.load()
 	batches.await(10)
 	statements.await(10)
@@ -54,16 +78,14 @@ func TestRollingUpgradeFromVersion2(t *testing.T) {
 		batches.await(5)
 		agree(t, n)
 	}
-	const merge = "MERGE INTO counter c USING (VALUES (2)) v (id) ON c.id = v.id " +
-		"WHEN NOT MATCHED THEN INSERT VALUES (v.id, 0, 'ü')"
-	if _, err := u.signer.Exec(t.Context(), merge); err == nil {
-		t.Error("version 2 accepts MERGE")
+	if _, err := u.signer.Exec(t.Context(), from.insert); err == nil {
+		t.Errorf("version %d accepts %s", from.version, from.insert)
 	}
-	st := wait(t, n, 2)
-	run(t, today, "--home", n.Dir, "--node", n.Nodes[1].HTTP(), "vote", "upgrade", "3", "--height",
-		fmt.Sprint(st.Height+100))
-	wait(t, n, 3)
-	u.exec(merge)
+	st := wait(t, n, from.version)
+	run(t, today, "--home", n.Dir, "--node", n.Nodes[1].HTTP(), "vote", "upgrade",
+		fmt.Sprint(from.version+1), "--height", fmt.Sprint(st.Height+100))
+	wait(t, n, from.version+1)
+	u.exec(from.insert)
 	statements.await(10)
 	batches.await(10)
 	statements.end()
@@ -79,6 +101,7 @@ func TestRollingUpgradeFromVersion2(t *testing.T) {
 
 type upgrade struct {
 	t      *testing.T
+	from   release
 	n      *testnet.Network
 	key    *client.Key
 	client *client.Client
@@ -86,20 +109,20 @@ type upgrade struct {
 	height int64 // of the last statement of exec
 }
 
-func newUpgrade(t *testing.T, n *testnet.Network) *upgrade {
-	if st := wait(t, n, 2); st.ProtocolVersion != 2 {
+func newUpgrade(t *testing.T, n *testnet.Network, from release) *upgrade {
+	if st := wait(t, n, from.version); st.ProtocolVersion != from.version {
 		t.Fatalf("the network starts with version %d", st.ProtocolVersion)
 	}
 	key, err := client.HomeKeys(n.Dir).Load("weir")
 	if err != nil {
 		t.Fatal(err)
 	}
-	u := &upgrade{t: t, n: n, key: key}
+	u := &upgrade{t: t, from: from, n: n, key: key}
 	u.client, u.signer = newSigner(t, n, key)
 	// Neither payments nor events has a key, so a write that is applied twice would show.
 	u.exec("CREATE TABLE payments (id bigint)", "CREATE STREAM events (id bigint)",
 		"CREATE TABLE counter (id int PRIMARY KEY, n bigint, name text)",
-		"INSERT INTO counter VALUES (1, 0, 'é')")
+		"INSERT INTO counter VALUES (1, 0, 'é')", "CREATE MATERIALIZED VIEW changed AS "+from.changed)
 	for name, query := range viewQueries {
 		u.exec("CREATE MATERIALIZED VIEW " + name + " AS " + query)
 	}
@@ -194,17 +217,16 @@ func (u *upgrade) checkWrites(statements, batches int64) {
 // checkViews finds and replaces the old views as the page on upgrading describes.
 func (u *upgrade) checkViews() {
 	for name, query := range viewQueries {
-		if name != "shouted" {
-			u.expect("TABLE "+name, u.rows(query))
-		}
+		u.expect("TABLE "+name, u.rows(query))
 	}
-	const outdated = "SELECT name FROM weir_views WHERE protocol_version < 3"
-	u.expect(outdated, "[balance][joined][shouted][totals]")
-	u.expect("TABLE shouted", "[1,é][2,ü]")
+	outdated := fmt.Sprint("SELECT name FROM weir_views WHERE protocol_version <= ", u.from.version)
+	u.expect(outdated, "[balance][changed][joined][totals]")
+	u.expect("TABLE changed", u.from.before)
+	u.exec("CREATE OR REPLACE MATERIALIZED VIEW changed AS " + u.from.changed)
 	for name, query := range viewQueries {
 		u.exec("CREATE OR REPLACE MATERIALIZED VIEW " + name + " AS " + query)
 		u.expect("TABLE "+name, u.rows(query))
 	}
 	u.expect(outdated, "")
-	u.expect("TABLE shouted", "[1,É][2,Ü]")
+	u.expect("TABLE changed", u.from.after)
 }
