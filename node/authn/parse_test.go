@@ -61,3 +61,9 @@ func FuzzTokens(f *testing.F) {
 	}
 	roundTrip(f, parseToken, Token.text)
 }
+
+func FuzzCustomers(f *testing.F) {
+	f.Add(`{"role": "a", "key": "0123456789abcdef0123456789abcdef"}`)
+	f.Add(`{"subject": "alpha/ada", "revoked": "2030-01-02T03:04:05Z"}`)
+	roundTrip(f, parseCustomerEntry, customersFile.text)
+}

@@ -23,7 +23,7 @@ import (
 type cluster struct {
 	*sim // with the reference node
 	wires
-	*mesh    // nil unless the replicas run their reactors
+	*mesh // nil unless the replicas run their reactors
 	clients
 	feeds    followers
 	bug      string

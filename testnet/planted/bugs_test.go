@@ -14,6 +14,7 @@ type search struct{ pkg, args string }
 
 var (
 	cluster    = search{"testnet/abcisim", "-test.run=TestCluster$ -seed=1 -clusters=60"}
+	reactors   = search{"testnet/abcisim", "-test.run=TestClusterWithReactors -seed=2 -clusters=60"}
 	slowBlocks = search{"testnet/blockfuzz", "-test.run=TestSweep -sweep"}
 	postgres   = search{"node", "-test.run=TestSearchPrograms -sqldiff.statements=20000"}
 )
@@ -48,6 +49,39 @@ var bugs = []struct {
 		}
 		return blocks.NewBlockStore(synced{blockDB})`,
 	}, cluster, `does not restart: .*last commit`},
+	{"no-fallback-from-compact-blocks", edit{
+		"consensus/relay/reactor.go", "	l := linkOf(e.Src)\n",
+		`l := linkOf(e.Src)
+		if _, part := e.Message.(*cmtcons.BlockPart); planted == "no-fallback-from-compact-blocks" &&
+			(part || e.ChannelID == fetchChannel) {
+			return
+		}
+		`,
+	}, reactors, `no progress`},
+	{"dropped-synced-blocks", edit{
+		"consensus/block_sync_filter.go", "if !pool.IsRunning() {",
+		`if !pool.IsRunning() || planted == "dropped-synced-blocks" {`,
+	}, reactors, `is syncing at`},
+	{"unchecked-list", edit{
+		"consensus/gossip/reactor.go", "if len(list)%len(id{}) != 0 ||",
+		`if len(list)%len(id{}) != 0 && planted != "unchecked-list" ||`,
+	}, reactors, `runtime error: .* on channel 58`},
+	{"read-without-quorum", edit{
+		"consensus/readindex/round.go", "		if t.confirmed() {",
+		`if t.confirmed() || planted == "read-without-quorum" && len(t.heights) > 0 {`,
+	}, reactors, `stale read`},
+	{"write-after-sleep", edit{
+		"consensus/pacemaker.go", "s != nil && s.outdated() {",
+		`s != nil && s.outdated() && planted != "write-after-sleep" {`,
+	}, reactors, `outdated time`},
+	{"timeouts-stay-short", edit{
+		"consensus/timeouts.go", "	c.TimeoutCommit, c.SkipTimeoutCommit = t.commit, t.skipCommit\n",
+		`c.TimeoutCommit, c.SkipTimeoutCommit = t.commit, t.skipCommit
+		if planted == "timeouts-stay-short" && t.propose == 0 {
+			c.TimeoutProposeDelta = 0
+		}
+		`,
+	}, reactors, `no progress`},
 	{"unmetered-loop", edit{
 		"stream/operator/pattern/match.go", "	s := newMatchSearch(ctx, m.spec, m.in)\n",
 		`s := newMatchSearch(ctx, m.spec, m.in)

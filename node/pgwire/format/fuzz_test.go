@@ -84,3 +84,37 @@ func FuzzCharset(f *testing.F) {
 		}
 	})
 }
+
+// FuzzRecode converts the texts inside a binary parameter, which has not been validated yet.
+func FuzzRecode(f *testing.F) {
+	texts := value.ArrayOf(value.Of(value.Text))
+	record, _ := value.RecordOf([]value.Field{
+		{Name: "a", Type: texts}, {Name: "b", Type: value.Of(value.Int4)},
+	})
+	types := []value.Type{texts, record, value.ArrayOf(record)}
+	c := charsets["LATIN1"]
+	list := value.NewArray(value.Of(value.Text), []value.Datum{value.NewText("é"), {}})
+	row := value.NewRecord([]value.Datum{list, value.NewInt4(1)})
+	for i, d := range []value.Datum{list, row, value.NewArray(record, []value.Datum{row, {}})} {
+		b, err := c.EncodeColumn(nil, Column{Type: types[i]}, AppendBinary(nil, d), Binary)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(uint8(i), b)
+	}
+	f.Fuzz(func(t *testing.T, which uint8, b []byte) {
+		typ := types[int(which)%len(types)]
+		fuzztest.Bounded(t, len(b), func() {
+			decoded, err := c.decodeBinary(typ, b)
+			if err != nil {
+				return
+			}
+			if _, err := Parse(typ, decoded, "parameter"); err != nil {
+				return
+			}
+			if back, err := c.EncodeColumn(nil, Column{Type: typ}, decoded, Binary); !bytes.Equal(back, b) {
+				t.Errorf("%x becomes %x, and then %x: %v", b, decoded, back, err)
+			}
+		})
+	})
+}
