@@ -42,6 +42,41 @@ func (n *Node) installProposalFilter() {
 		// CometBFT finds and reports an error again.
 		validate: func(b *types.Block) { _ = executor.ValidateBlockSkipLastCommit(*last, b) },
 	}
+	step := privateField(state, "doPrevote").(*func(int64, int32))
+	prevote := *step
+	*step = func(height int64, round int32) {
+		if block := state.ProposalBlock; block != nil && namesAnotherProposer(&state.RoundState) {
+			state.Logger.Info("voting against a block that names another proposer", "height", height,
+				"round", round, "proposer", state.Validators.GetProposer().Address)
+			state.ProposalBlock = nil // it is kept, in case a quorum of an earlier release decides on it
+			defer func() { state.ProposalBlock = block }()
+		}
+		prevote(height, round)
+	}
+}
+
+// namesAnotherProposer reports whether a new block names another validator than the round's
+// proposer, which CometBFT accepts. That validator would count as present, and escape jailing.
+//
+// A block that is proposed again keeps its author. It has the prevotes of more than a third of the
+// power, so an honest validator has checked it. To demand a quorum could need an equivocator's vote.
+func namesAnotherProposer(r *cstypes.RoundState) bool {
+	if bytes.Equal(r.ProposalBlock.ProposerAddress, r.Validators.GetProposer().Address) {
+		return false
+	}
+	id := types.BlockID{Hash: r.ProposalBlock.Hash(), PartSetHeader: r.ProposalBlockParts.Header()}
+	for round := range r.Round + 1 {
+		voters, power := r.Votes.Prevotes(round).BitArrayByBlockID(id), int64(0)
+		for i, v := range r.Validators.Validators {
+			if voters.GetIndex(i) {
+				power += v.VotingPower
+			}
+		}
+		if power > r.Validators.TotalVotingPower()/3 {
+			return false
+		}
+	}
+	return true
 }
 
 // Info implements log.Logger.

@@ -51,6 +51,14 @@ type variant func(*cmtproto.Block) []byte
 func original(*cmtproto.Block) []byte     { return nil }
 func unknownField(*cmtproto.Block) []byte { return []byte{15 << 3, 0} }
 
+func (v *scriptedValidator) propose(height int64, id types.BlockID, parts *types.PartSet) {
+	p := types.NewProposal(height, 0, -1, id)
+	signature, err := v.PrivKey.Sign(types.ProposalSignBytes("t", p.ToProto()))
+	v.must(err)
+	p.Signature = signature
+	v.must(v.follower.Propose(p, parts))
+}
+
 // decide proposes one variant of the next block, votes for another, and waits for the follower.
 func (v *scriptedValidator) decide(proposed, decided variant) {
 	m, last := v.follower, &types.Commit{}
@@ -71,10 +79,7 @@ func (v *scriptedValidator) decide(proposed, decided variant) {
 		return types.BlockID{Hash: block.Hash(), PartSetHeader: parts.Header()}, parts
 	}
 	id, parts := encode(proposed)
-	p := types.NewProposal(height, 0, -1, id)
-	p.Signature, err = v.PrivKey.Sign(types.ProposalSignBytes("t", p.ToProto()))
-	v.must(err)
-	v.must(m.Propose(p, parts))
+	v.propose(height, id, parts)
 
 	id, parts = encode(decided)
 	vote := types.MakeVoteNoError(v.T, v.MockPV, "t", 0, height, 0, cmtproto.PrecommitType, id,
@@ -118,6 +123,29 @@ func TestProposalFromTheYear9999DoesNotStopAValidator(t *testing.T) {
 
 func TestNodeFollowsAQuorumForAProposalThatItDiscarded(t *testing.T) {
 	newScriptedValidator(t).decide(unknownField, unknownField)
+}
+
+func TestValidatorVotesAgainstABlockThatNamesAnotherProposer(t *testing.T) {
+	for _, forged := range []bool{false, true} {
+		v := newScriptedValidator(t)
+		m, author := v.follower, v.PrivKey.PubKey().Address()
+		if forged {
+			author = m.book.view.address
+		}
+		block, err := m.state.GetState().MakeBlock(1, nil, &types.Commit{}, nil, author)
+		v.must(err)
+		parts, err := block.MakePartSet(types.BlockPartSizeBytes)
+		v.must(err)
+		v.propose(1, types.BlockID{Hash: block.Hash(), PartSetHeader: parts.Header()}, parts)
+		var vote *types.Vote
+		awaitTrue(t, "the follower votes", func() bool {
+			vote = m.state.GetRoundState().Votes.Prevotes(0).GetByAddress(m.book.view.address)
+			return vote != nil
+		})
+		if vote.BlockID.IsZero() != forged {
+			t.Errorf("forged: %t, but the prevote is %v", forged, vote)
+		}
+	}
 }
 
 func TestOnlyOneSplitOfABlockIsCanonical(t *testing.T) {

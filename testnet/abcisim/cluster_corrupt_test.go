@@ -18,8 +18,8 @@ type route struct {
 
 // corrupt returns what a faulty replica sends in the place of its packets. For the whole run, it
 // withholds some routes, such as that of the transactions to which its compact blocks refer, and
-// changes all packets of others in the same way, such as by claiming a greater height. Elsewhere it
-// changes a few packets, and repeats old ones.
+// changes all packets of others in the same way, or claims a greater height. Elsewhere it changes a
+// few packets, and repeats old ones.
 func (c *cluster) corrupt(
 	from, to *replica, s *stream, packets []consensus.Packet,
 ) (out []consensus.Packet) {
@@ -36,7 +36,10 @@ func (c *cluster) corrupt(
 		case habit%16 == 2:
 			c.counts["corrupt packets"]++
 			p.Bytes = mutateMessage(rand.New(rand.NewPCG(habit, 0)), p.Bytes)
-		case k < 4 || !known && k < 20: // or rare kinds would hardly ever be changed
+		case habit%16 < 10 && reportsHeight[p.Kind]:
+			c.counts["corrupt packets"]++
+			p.Bytes = overstateHeight(p.Bytes, []uint64{1, 2, 1000, 1 << 40}[habit>>8%4])
+		case k < 4 || k < 40 && (!known || p.Kind == "blocksync.BlockResponse"): // these are rare
 			c.counts["corrupt packets"]++
 			changed := p
 			changed.Bytes = mutateMessage(c.rng, p.Bytes)
@@ -51,6 +54,23 @@ func (c *cluster) corrupt(
 		out = append(out, p)
 	}
 	return out
+}
+
+// reportsHeight has the kinds of packets from which a node learns how far a peer is.
+var reportsHeight = map[string]bool{"blocksync.StatusResponse": true, "consensus.NewRoundStep": true}
+
+// overstateHeight adds to the first field of a wrapped message.
+func overstateHeight(message []byte, by uint64) []byte {
+	_, _, tag := protowire.ConsumeTag(message)
+	inner, _ := protowire.ConsumeBytes(message[tag:])
+	var height uint64
+	if len(inner) > 0 && inner[0] == 1<<3 { // 0 is omitted
+		var n int
+		height, n = protowire.ConsumeVarint(inner[1:])
+		inner = inner[1+n:]
+	}
+	inner = append(protowire.AppendVarint([]byte{1 << 3}, height+by), inner...)
+	return protowire.AppendBytes(slices.Clone(message[:tag]), inner)
 }
 
 // mutateMessage changes, repeats or removes one field of a protobuf message, at any depth. Other

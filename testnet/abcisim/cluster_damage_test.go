@@ -23,7 +23,10 @@ func (c *cluster) tamper(r *replica) error {
 	case 2:
 		return c.corruptFile(r, filepath.Join(r.disk.home, "data", "cs.wal", "wal"))
 	case 3:
-		if !r.damaged { // without both this and the WAL, the operator must recreate it by hand
+		// Without both this and the WAL, the operator must recreate it by hand. A candidate that has
+		// never voted may not have flushed a record.
+		log, _ := os.ReadFile(filepath.Join(r.disk.home, "data", "cs.wal", "wal"))
+		if !r.damaged && len(log) > 100 {
 			return c.corruptFile(r, filepath.Join(r.disk.home, "data", "priv_validator_state.json"))
 		}
 	case 4, 5:

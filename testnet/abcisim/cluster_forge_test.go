@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	cmted25519 "github.com/cometbft/cometbft/crypto/ed25519"
 	"github.com/cometbft/cometbft/types"
 
 	"weir/consensus"
@@ -35,14 +36,14 @@ func (c *cluster) forgedProposal(from, to *replica) []consensus.Message {
 	return []consensus.Message{{Name: fmt.Sprint("forged ", p.Height, p.Round), Deliver: deliver}}
 }
 
-// malleate encodes a block with a change that its hash does not cover, or with another time.
+// malleate encodes a block with a change that its hash does not cover, or with another time or author.
 func (c *cluster) malleate(block *types.Block) ([]byte, error) {
 	b, err := block.ToProto()
 	if err != nil {
 		return nil, err
 	}
 	var suffix []byte
-	switch c.rng.IntN(6) {
+	switch c.rng.IntN(7) {
 	case 0:
 		b.LastCommit.Round++
 	case 1:
@@ -57,6 +58,8 @@ func (c *cluster) malleate(block *types.Block) ([]byte, error) {
 				b.Header.Time = s.Timestamp
 			}
 		}
+	case 5:
+		b.Header.ProposerAddress = cmted25519.PrivKey(c.council.key("v3")).PubKey().Address()
 	default:
 		suffix = []byte{15 << 3, 0} // an unknown field
 	}

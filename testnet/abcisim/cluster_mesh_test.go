@@ -57,7 +57,7 @@ type flight struct {
 // meshCounts are the events that every run with reactors has.
 var meshCounts = []string{
 	"compact blocks", "confirmed reads", "corrupt packets", "disconnections", "requests for parts",
-	"sleeps", "synced blocks", "ticks with adaptive timeouts", "withheld packets",
+	"synced blocks", "ticks with adaptive timeouts", "withheld packets",
 }
 
 // countedKinds names some kinds of packets.

@@ -15,7 +15,8 @@
 // store (in memory, with the losses of a power cut) are the real ones. A failure names its seed
 // and how to run it again.
 //
-// TestCluster puts real consensus machines in the place of the walk: see
+// TestCluster puts real consensus machines in the place of the walk, and TestClusterWithReactors
+// connects them through the reactors of a deployed node: see
 // docs/reference/reliability.md.
 //
 // [Script] drives the same nodes with SQL instead of a random walk, and [RunScripts] runs scenario
