@@ -40,6 +40,7 @@ func TestEachAnomalyIsFound(t *testing.T) {
 		"own write":       {func(h history) { h[2].Saw = 1 }, nil, "own writes"},
 		"stale read":      {func(h history) { h[4].Saw = 0 }, nil, "linearizable"},
 		"aborted read":    {func(h history) { h[3].Outcome = Failed }, nil, "linearizable"},
+		"lost addition":   {func(h history) { h[2].Value-- }, nil, "additions"},
 		"lost update":     {func(h history) { h[5].Saw++ }, nil, "REPEATABLE"},
 		"wrong view":      {func(h history) { h[5].Value++ }, nil, "REPEATABLE"},
 		"write skew":      {func(h history) { h[6].Saw = 0 }, nil, "SERIALIZABLE"},

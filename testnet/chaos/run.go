@@ -44,6 +44,8 @@ type run struct {
 	rng   *rand.Rand
 	began time.Time
 
+	procedures bool // the protocol version has them
+
 	disks   *disks // nil if none will fail
 	active  []*Fault
 	mayExit map[int]bool // the processes whose disk has been full or has failed
@@ -77,9 +79,14 @@ func Run(ctx context.Context, net *testnet.Network, o Options) (_ *Report, err e
 	if err := r.openLinks(); err != nil {
 		return nil, err
 	}
-	if err := r.start(ctx, true, schema); err != nil {
+	if err := r.start(ctx, true, schema+tallySchema); err != nil {
 		return nil, err
 	}
+	err = r.exec(ctx, 0, addEvent)
+	if e, ok := errors.AsType[*pgconn.PgError](err); err != nil && (!ok || e.Code != "0A000") {
+		return nil, fmt.Errorf("create the procedure: %w", err)
+	}
+	r.procedures = err == nil
 	load, stop := context.WithCancel(context.Background())
 	var clients sync.WaitGroup
 	for i := range len(workloads) * len(net.Nodes) {

@@ -15,7 +15,7 @@ const (
 	Write    Kind = "write"    // sets register Key to Value
 	Read     Kind = "read"     // Saw is register Key, read linearizably
 	Append   Kind = "append"   // adds event Value to a stream
-	Count    Kind = "count"    // Saw is the number of events, from a view
+	Count    Kind = "count"    // Saw is the number of events, from a view; Value is the tally's error
 	Transfer Kind = "transfer" // moves Value between accounts, under REPEATABLE READ
 	Audit    Kind = "audit"    // Saw is the sum of the accounts, and Value that of a view over them
 	// Saw doctors were on call; one leaves if another stays, under SERIALIZABLE
@@ -38,10 +38,20 @@ CREATE TABLE doctors (id int PRIMARY KEY, on_call bool);
 INSERT INTO accounts SELECT g - 1, %d FROM generate_series(1, %d) g;
 INSERT INTO doctors VALUES (0, true), (1, true)`, money/accounts, accounts)
 
+// tallySchema has a row that counts the events which were added together with it.
+const tallySchema = `;
+CREATE TABLE tally (id int PRIMARY KEY, n bigint);
+INSERT INTO tally VALUES (0, 0);
+CREATE MATERIALIZED VIEW tallied AS SELECT count(*) AS n FROM events WHERE id % 3 > 0`
+
+const addEvent = `CREATE PROCEDURE add_event(event bigint) LANGUAGE sql AS $$
+  INSERT INTO events VALUES (event); UPDATE tally SET n = n + 1 WHERE id = 0 $$`
+
 // workload chooses an operation and performs it. Each has one client at each node.
 type workload func(context.Context, *client, *Operation) error
 
-var workloads = []workload{registers, events, bank, doctors}
+// Only the sessions of one node wait for each other's row locks, so events has two there.
+var workloads = []workload{registers, events, events, bank, doctors}
 
 func registers(ctx context.Context, c *client, op *Operation) error {
 	serial := c.next(Write)
@@ -61,12 +71,28 @@ func registers(ctx context.Context, c *client, op *Operation) error {
 
 func (c *client) returning() string { return []string{"", " RETURNING id"}[c.rng.IntN(2)] }
 
-func events(ctx context.Context, c *client, op *Operation) error {
+// events adds events by a statement, which shares a signature with others; by a call; or by
+// a transaction that passes its row lock on before it is decided.
+func events(ctx context.Context, c *client, op *Operation) (err error) {
 	if op.Kind = Count; c.rng.IntN(3) == 0 {
-		return c.conn.QueryRow(ctx, "SELECT n FROM counted").Scan(&op.Saw)
+		return c.conn.QueryRow(ctx, "SELECT c.n, t.n - v.n FROM counted c, tally t, tallied v").
+			Scan(&op.Saw, &op.Value)
 	}
-	op.Kind, op.Value = Append, c.next(Append)
-	_, err := c.conn.Exec(ctx, "INSERT INTO events VALUES ($1)", op.Value)
+	const insert = "INSERT INTO events VALUES ($1)"
+	switch op.Kind, op.Value = Append, c.next(Append); {
+	case op.Value%3 == 0:
+		_, err = c.conn.Exec(ctx, insert, op.Value)
+	case op.Value%3 == 1 && c.procedures:
+		_, err = c.conn.Exec(ctx, "CALL add_event($1)", op.Value)
+	default:
+		err = pgx.BeginFunc(ctx, c.conn, func(tx pgx.Tx) error {
+			if _, err := tx.Exec(ctx, insert, op.Value); err != nil {
+				return err
+			}
+			_, err := tx.Exec(ctx, "UPDATE tally SET n = n + 1 WHERE id = 0")
+			return err
+		})
+	}
 	return err
 }
 
