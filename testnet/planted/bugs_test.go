@@ -58,9 +58,14 @@ var bugs = []struct {
 		}
 		`,
 	}, reactors, `no progress`},
-	{"dropped-synced-blocks", edit{
-		"consensus/block_sync_filter.go", "if !pool.IsRunning() {",
-		`if !pool.IsRunning() || planted == "dropped-synced-blocks" {`,
+	{"block-sync-waits-for-every-peer", edit{
+		"consensus/block_sync.go", "	ctx, cancel := context.WithTimeout(ctx, peerHeightsWait)\n",
+		`wait := peerHeightsWait
+		if planted == "block-sync-waits-for-every-peer" {
+			wait, validators = time.Hour, 6
+		}
+		ctx, cancel := context.WithTimeout(ctx, wait)
+		`,
 	}, reactors, `is syncing at`},
 	{"unchecked-list", edit{
 		"consensus/gossip/reactor.go", "if len(list)%len(id{}) != 0 ||",
