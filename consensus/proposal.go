@@ -59,7 +59,7 @@ func (n *Node) installProposalFilter() {
 // proposer, which CometBFT accepts. That validator would count as present, and escape jailing.
 //
 // A block that is proposed again keeps its author. It has the prevotes of more than a third of the
-// power, so an honest validator has checked it. To demand a quorum could need an equivocator's vote.
+// power, so an honest validator has checked it. A quorum could need an equivocator's vote.
 func namesAnotherProposer(r *cstypes.RoundState) bool {
 	if bytes.Equal(r.ProposalBlock.ProposerAddress, r.Validators.GetProposer().Address) {
 		return false

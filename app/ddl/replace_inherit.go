@@ -63,8 +63,8 @@ func (d *Runner) inherit(s *sql.CreateView) (def *catalog.Relation, same bool, _
 	if s.Cutover == nil && g.Rounds(s.Plan) {
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "01000",
-			Message: "materialized view " + quote(old) + " keeps operators from before protocol version 4, " +
-				"which round numerics to 38 digits",
+			Message: "materialized view " + quote(old) + " keeps operators from before protocol " +
+				"version 4, which round numerics to 38 digits",
 			Hint: "They hold the results of expired rows. FROM WINDOW makes later windows exact.",
 		})
 	}

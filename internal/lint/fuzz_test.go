@@ -20,7 +20,6 @@ var notFuzzed = map[string]string{
 	"edge/serialserver": "checks the options of an address that edge/settings has parsed",
 	"edge/sink":         "splits a setting, and calls strconv",
 	"edge/sink/files":   "splits a setting, and calls strconv",
-	"stream/fn/times":   "stream/jsonpath fuzzes its templates, through datetime()",
 	"lake/scan":         "calls the decoders of stream/row, for rows that a proof covers",
 	"internal/tlspin":   "calls encoding/pem and crypto/x509",
 	"node/dispatch":     "calls the parser of stream/sql/parse; node/subscribe fuzzes Split",

@@ -42,7 +42,7 @@ func separate(n Node) *Project {
 	return out
 }
 
-// shapes numbers subtrees like Subtrees, but ignores names, rounding and the marks of earlier grafts.
+// shapes numbers subtrees like Subtrees, but ignores names, rounding and earlier grafts.
 type shapes struct {
 	subtrees Subtrees
 	bare     map[Node]Node

@@ -57,7 +57,9 @@ func (c *cluster) corrupt(
 }
 
 // reportsHeight has the kinds of packets from which a node learns how far a peer is.
-var reportsHeight = map[string]bool{"blocksync.StatusResponse": true, "consensus.NewRoundStep": true}
+var reportsHeight = map[string]bool{
+	"blocksync.StatusResponse": true, "consensus.NewRoundStep": true,
+}
 
 // overstateHeight adds to the first field of a wrapped message.
 func overstateHeight(message []byte, by uint64) []byte {

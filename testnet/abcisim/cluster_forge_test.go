@@ -36,7 +36,8 @@ func (c *cluster) forgedProposal(from, to *replica) []consensus.Message {
 	return []consensus.Message{{Name: fmt.Sprint("forged ", p.Height, p.Round), Deliver: deliver}}
 }
 
-// malleate encodes a block with a change that its hash does not cover, or with another time or author.
+// malleate encodes a block with a change that its hash does not cover, or with another time or
+// author.
 func (c *cluster) malleate(block *types.Block) ([]byte, error) {
 	b, err := block.ToProto()
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 // withReactors selects a cluster whose replicas run all the reactors of a deployed node.
 const withReactors = "reactors"
 
-// TestClusterWithReactors has the faults, workload and checks of TestCluster. The seed selects them,
-// but not the order of goroutines, so a failure may take several runs to repeat.
+// TestClusterWithReactors has the faults, workload and checks of TestCluster. The seed selects
+// them, but not the order of goroutines, so a failure may take several runs to repeat.
 func TestClusterWithReactors(t *testing.T) { searchClusters(t, withReactors) }
 
 // mesh connects the reactors of all replicas. Like TCP, a connection keeps the order of its
@@ -224,8 +224,8 @@ func (c *cluster) checkReads() (err error) {
 // between blocks at which operators are alerted.
 const idleDuration, haltAlert = 2 * time.Minute, 30 * time.Second
 
-// runSleep leaves a new network without clients. It must make blocks all the same, and must not give
-// the first write the time at which it fell asleep.
+// runSleep leaves a new network without clients. It must make blocks all the same, and must not
+// give the first write the time at which it fell asleep.
 func (c *cluster) runSleep() error {
 	c.heal()
 	defer func(faulty []*replica) { c.faulty = faulty }(c.faulty)

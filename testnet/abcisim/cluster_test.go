@@ -27,8 +27,8 @@ var (
 	clusterLog = flag.Bool("cluster-log", false, "print the events of a cluster")
 )
 
-// clusterEnv makes the test binary run one cluster. Its value is a planted bug, a kind of run such as
-// replays, or empty.
+// clusterEnv makes the test binary run one cluster. Its value is a planted bug, a kind of run such
+// as replays, or empty.
 const clusterEnv = "WEIR_CLUSTER"
 
 type clusterOutcome struct {

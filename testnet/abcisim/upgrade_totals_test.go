@@ -8,34 +8,37 @@ import (
 	"weir/protocol"
 )
 
-// TestViewOfVersion3KeepsItsTotalsWhenReplaced backs docs/operations/upgrade.md. Each view has a twin
-// over a stream that forgets nothing.
+// amountViews are queries of a stream, in which ? is a factor that changes.
+var amountViews = []struct {
+	query  string
+	rounds bool
+}{
+	{"SELECT customer, ? * count(*) AS x, sum(p) AS p FROM %s GROUP BY 1", false},
+	{"SELECT customer, ? * sum(kwh) AS x FROM %s GROUP BY 1", true},
+	{"SELECT customer, ? * avg(p) AS x FROM %s GROUP BY 1", true},
+	{"SELECT customer, ? * sum(0.3 * kwh) AS x FROM %s WHERE kwh * 2 > 1 GROUP BY 1", true},
+	{"SELECT customer, ? * sum(price * kwh) AS x FROM %s JOIN tariffs USING (customer) " +
+		"GROUP BY 1 HAVING sum(kwh) > 0", true},
+	{"SELECT at::date, ? * round(sum(kwh), 2) AS x, count(DISTINCT p) FROM %s GROUP BY 1", true},
+	{"SELECT window_start, sum(0.3 * kwh) AS y, ? * sum(0.3 * kwh) AS x " +
+		"FROM TUMBLE(%s, at, interval '1 hour') GROUP BY 1 EMIT ON WINDOW CLOSE", true},
+}
+
+// TestViewOfVersion3KeepsItsTotalsWhenReplaced backs docs/operations/upgrade.md. Each view has a
+// twin over a stream that forgets nothing.
 func TestViewOfVersion3KeepsItsTotalsWhenReplaced(t *testing.T) {
-	const hourly = "FROM TUMBLE(%s, at, interval '1 hour') GROUP BY 1 EMIT ON WINDOW CLOSE"
-	// A ? is the formula, which changes twice.
-	views := []struct {
-		query  string
-		rounds bool
-	}{
-		{"SELECT customer, ? * count(*) AS x, sum(p) AS p FROM %s GROUP BY 1", false},
-		{"SELECT customer, ? * sum(kwh) AS x FROM %s GROUP BY 1", true},
-		{"SELECT customer, ? * avg(p) AS x FROM %s GROUP BY 1", true},
-		{"SELECT customer, ? * sum(0.3 * kwh) AS x FROM %s WHERE kwh * 2 > 1 GROUP BY 1", true},
-		{"SELECT customer, ? * sum(price * kwh) AS x FROM %s JOIN tariffs USING (customer) " +
-			"GROUP BY 1 HAVING sum(kwh) > 0", true},
-		{"SELECT at::date, ? * round(sum(kwh), 2) AS x, count(DISTINCT customer) FROM %s GROUP BY 1", true},
-		{"SELECT window_start, sum(0.3 * kwh) AS y, ? * sum(0.3 * kwh) AS x " + hourly, true},
-	}
 	x := Restarting(t, 3, "orgs=(alpha) segment_leaves=1")
 	x.SignAs("alpha")
-	const columns = "(customer text, kwh numeric, p numeric(12,2), at timestamptz, WATERMARK FOR at AS at)"
+	const columns = "(customer text, kwh numeric, p numeric(12,2), at timestamptz, " +
+		"WATERMARK FOR at AS at)"
 	x.MustExec("CREATE STREAM lossy " + columns + " WITH (retention = '1 second')")
 	x.MustExec("CREATE STREAM whole " + columns)
 	x.MustExec("CREATE TABLE tariffs (customer text PRIMARY KEY, price numeric(8,4))")
 	x.MustExec("INSERT INTO tariffs VALUES ('a', 0.3), ('b', 0.45)")
 	define := func(i int, stream, factor string) string {
-		query := fmt.Sprintf(strings.ReplaceAll(views[i].query, "?", factor), stream)
-		return x.Exec(fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s%d AS %s", stream, i, query), false)
+		query := fmt.Sprintf(strings.ReplaceAll(amountViews[i].query, "?", factor), stream)
+		const replace = "CREATE OR REPLACE MATERIALIZED VIEW %s%d AS %s"
+		return x.Exec(fmt.Sprintf(replace, stream, i, query), false)
 	}
 	hour := 0
 	write := func() {
@@ -47,7 +50,7 @@ func TestViewOfVersion3KeepsItsTotalsWhenReplaced(t *testing.T) {
 		x.Command("blocks n=3 wait=60", "")
 		x.SignAs("alpha")
 	}
-	for i := range views {
+	for i := range amountViews {
 		define(i, "lossy", "1")
 		define(i, "whole", "1")
 	}
@@ -59,7 +62,7 @@ func TestViewOfVersion3KeepsItsTotalsWhenReplaced(t *testing.T) {
 	x.Command("blocks n=12", "")
 	x.SignAs("alpha")
 	for _, factor := range []string{"1", "2", "3.5"} {
-		for i, v := range views {
+		for i, v := range amountViews {
 			out := define(i, "lossy", factor)
 			if errorsOf(out) != "" || strings.Contains(out, "38 digits") != v.rounds {
 				t.Errorf("%s, with %s: %s", v.query, factor, out)
@@ -70,7 +73,7 @@ func TestViewOfVersion3KeepsItsTotalsWhenReplaced(t *testing.T) {
 		}
 		write()
 		x.Restart()
-		for i, v := range views {
+		for i, v := range amountViews {
 			const query = "SELECT * FROM %s%d ORDER BY 1"
 			got, want := x.Query(fmt.Sprintf(query, "lossy", i)), x.Query(fmt.Sprintf(query, "whole", i))
 			if got != want {
