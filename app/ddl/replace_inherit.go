@@ -45,7 +45,7 @@ func (d *Runner) inherit(s *sql.CreateView) (def *catalog.Relation, same bool, _
 		rej = d.s.Planning(func(m *cost.Meter) { g = d.graft(m, old, s) })
 	}
 	switch {
-	case !needed && (g == nil || !g.Same || g.Rounds(s.Plan)):
+	case !needed && (g == nil || !g.Same || g.Outdated(s.Plan)):
 		return s.Relation, false, nil
 	case rej != nil && s.Cutover != nil:
 		return nil, false, rej
@@ -60,12 +60,12 @@ func (d *Runner) inherit(s *sql.CreateView) (def *catalog.Relation, same bool, _
 	if err := cmp.Or(plan.Check(g.Plan), engine.CanRun(g.Plan)); err != nil {
 		return nil, false, statement.QueryRefused(err)
 	}
-	if s.Cutover == nil && g.Rounds(s.Plan) {
+	if s.Cutover == nil && g.Outdated(s.Plan) {
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "01000",
 			Message: "materialized view " + quote(old) + " keeps operators from before protocol " +
-				"version 4, which round numerics to 38 digits",
-			Hint: "They hold the results of expired rows. FROM WINDOW makes later windows exact.",
+				"version 4, with their meaning, such as rounding numerics to 38 digits",
+			Hint: "They hold the results of expired rows. FROM WINDOW gives later windows the new one.",
 		})
 	}
 	return def, g.Same, d.s.PayRestart(old, def, def) // both circuits are compiled again

@@ -42,7 +42,7 @@ func separate(n Node) *Project {
 	return out
 }
 
-// shapes numbers subtrees like Subtrees, but ignores names, rounding and earlier grafts.
+// shapes numbers subtrees like Subtrees, but ignores names, versions of calls and earlier grafts.
 type shapes struct {
 	subtrees Subtrees
 	bare     map[Node]Node
@@ -62,7 +62,7 @@ func (s *shapes) strip(n Node) Node {
 	for i, c := range kids {
 		kids[i] = s.strip(c)
 	}
-	out := roundingNode(n.With(kids))
+	out := asInVersion3(n.With(kids))
 	switch n := out.(type) {
 	case *Scan:
 		c := *n
@@ -109,7 +109,7 @@ func chainOf(n Node, pay Pay) (c chain) {
 		c = chainOf(n.Input, pay)
 		pred := expr.Substitute(n.Pred, c.outputs)
 		pay(pred)
-		c.conditions = appendExpr(append(c.conditions, tagFilter), rounding(pred))
+		c.conditions = appendExpr(append(c.conditions, tagFilter), expr.AsInVersion3(pred))
 	case *EmitOnClose:
 		c = chainOf(n.Input, pay)
 		bare := *n
@@ -117,7 +117,7 @@ func chainOf(n Node, pay Pay) (c chain) {
 		c.conditions = bare.encode(c.conditions)
 		for _, col := range n.Passed() {
 			pay(c.outputs[col])
-			c.conditions = appendExpr(c.conditions, rounding(c.outputs[col]))
+			c.conditions = appendExpr(c.conditions, expr.AsInVersion3(c.outputs[col]))
 		}
 	default:
 		return chain{base: n, outputs: separate(n).Exprs}

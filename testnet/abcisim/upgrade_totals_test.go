@@ -20,6 +20,7 @@ var amountViews = []struct {
 	{"SELECT customer, ? * sum(price * kwh) AS x FROM %s JOIN tariffs USING (customer) " +
 		"GROUP BY 1 HAVING sum(kwh) > 0", true},
 	{"SELECT at::date, ? * round(sum(kwh), 2) AS x, count(DISTINCT p) FROM %s GROUP BY 1", true},
+	{"SELECT (at::text)::timestamptz, ? * count(*) AS x FROM %s GROUP BY 1", true},
 	{"SELECT window_start, sum(0.3 * kwh) AS y, ? * sum(0.3 * kwh) AS x " +
 		"FROM TUMBLE(%s, at, interval '1 hour') GROUP BY 1 EMIT ON WINDOW CLOSE", true},
 }
@@ -56,11 +57,7 @@ func TestViewOfVersion3KeepsItsTotalsWhenReplaced(t *testing.T) {
 	}
 	write()
 	write()
-	x.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(4, %d, '%s')$$)", x.Height()+12,
-		protocol.UpgradeName("", 4)))
-	x.supports("alpha")
-	x.Command("blocks n=12", "")
-	x.SignAs("alpha")
+	x.upgradeToVersion4()
 	for _, factor := range []string{"1", "2", "3.5"} {
 		for i, v := range amountViews {
 			out := define(i, "lossy", factor)
@@ -80,5 +77,38 @@ func TestViewOfVersion3KeepsItsTotalsWhenReplaced(t *testing.T) {
 				t.Fatalf("%s, with %s:\n%s\nwant:\n%s", v.query, factor, got, want)
 			}
 		}
+	}
+}
+
+func (x *Script) upgradeToVersion4() {
+	x.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(4, %d, '%s')$$)", x.Height()+12,
+		protocol.UpgradeName("", 4)))
+	x.supports("alpha")
+	x.Command("blocks n=12", "")
+	x.SignAs("alpha")
+}
+
+func TestOnConflictFindsExpressionIndexesOfVersion3(t *testing.T) {
+	keys := []string{
+		"round(a, 2)", "(d->>'k')::numeric", "jsonb_path_query_first(d, '$.k')", "extract(year FROM at)",
+	}
+	x := NewScript(t, "version=3 orgs=(alpha)")
+	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE t (a numeric, d jsonb, at timestamp, n int)")
+	for _, key := range keys {
+		x.MustExec("CREATE UNIQUE INDEX ON t ((" + key + "))")
+	}
+	const insert = `INSERT INTO t VALUES (1, '{"k": 1}', '2026-01-01', 0)`
+	x.MustExec(insert)
+	x.upgradeToVersion4()
+	for _, key := range keys {
+		x.MustExec(insert + " ON CONFLICT ((" + key + ")) DO UPDATE SET n = t.n + 1")
+	}
+	if got := x.Query("SELECT n FROM t"); !strings.Contains(got, fmt.Sprint(len(keys))) {
+		t.Errorf("after %d updates: %s", len(keys), got)
+	}
+	out := x.Exec(insert+" ON CONFLICT ((round(a, 3))) DO NOTHING", false)
+	if !strings.Contains(out, "42P10") {
+		t.Errorf("another expression: %s", out)
 	}
 }

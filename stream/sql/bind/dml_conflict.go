@@ -144,13 +144,13 @@ func (b *binder) inferArbiter(
 		return nil, err
 	}
 	return b.strongestArbiter(slices.DeleteFunc(slices.Clone(r.Uniques), func(u catalog.Unique) bool {
-		if u.AllowsDuplicates || u.Excludes() || u.Where != nil && !bytes.Equal(u.Where, where) {
+		if u.AllowsDuplicates || u.Excludes() || u.Where != nil && !b.sameCode(u.Where, where) {
 			return true
 		}
 		if u.OnColumns() {
 			return !same(u.Columns)
 		}
-		return !containsKeys(keys, u.Keys) || !containsKeys(u.Keys, keys)
+		return !b.containsKeys(keys, u.Keys) || !b.containsKeys(u.Keys, keys)
 	}))
 }
 
@@ -176,12 +176,22 @@ func (b *binder) namedArbiter(
 }
 
 // containsKeys reports whether all of some are among all, in any position and sort order.
-func containsKeys(all, some []catalog.IndexColumn) bool {
+func (b *binder) containsKeys(all, some []catalog.IndexColumn) bool {
 	return !slices.ContainsFunc(some, func(k catalog.IndexColumn) bool {
 		return !slices.ContainsFunc(all, func(o catalog.IndexColumn) bool {
-			return o.Column == k.Column && o.Expr == k.Expr
+			return o.Column == k.Column && b.sameCode([]byte(o.Expr), []byte(k.Expr))
 		})
 	})
+}
+
+// sameCode reports whether two encoded expressions, which may be empty, stand for the same text. An
+// index of protocol version 3 must remain an arbiter, although its calls are no longer bound.
+func (b *binder) sameCode(x, y []byte) bool {
+	if equal := bytes.Equal(x, y); equal || len(x) == 0 || len(y) == 0 ||
+		!b.rules.Supports(feature.WideNumerics) {
+		return equal
+	}
+	return b.equal(expr.AsInVersion3(b.storedExpr(x)), expr.AsInVersion3(b.storedExpr(y)))
 }
 
 // strongestArbiter chooses, among unique indexes on the same columns, one that detects the
