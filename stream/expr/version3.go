@@ -7,7 +7,7 @@ import (
 )
 
 // AsInVersion3 returns the expression that protocol version 3 has in the place of e. It rounds
-// numerics to 38 digits, and knows fewer patterns and time zones. It serves only to recognise stored
+// numerics to 38 digits, and knows fewer patterns and time zones. It serves to recognise stored
 // definitions of that version, and must not be evaluated instead of e.
 func AsInVersion3(e Expr) Expr {
 	return Rewrite(e, func(e Expr) Expr {
