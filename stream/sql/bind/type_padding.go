@@ -381,7 +381,8 @@ func (b *binder) paddedUnnest(n *plan.Flatten, i int) (plan.Node, error) {
 
 // storedTypes gives the visible columns of a query the types that they have in the new relation r.
 // A bpchar is stored as text. A view that is replaced keeps its text columns, because earlier
-// protocol versions inferred text for more expressions.
+// protocol versions inferred text for more expressions. A plain view likewise keeps a time without
+// the precision 6, which they dropped.
 func (b *binder) storedTypes(n plan.Node, r *catalog.Relation) plan.Node {
 	if b.rules.Has(legacy.CharBecomesText) {
 		return n
@@ -398,9 +399,13 @@ func (b *binder) storedTypes(n plan.Node, r *catalog.Relation) plan.Node {
 	for i, f := range fields {
 		elem, plain := ElementOf(f.Type), withElement(f.Type, textType)
 		length, padded := elem.Length()
-		wasText := i < len(old) && old[i].Type == plain &&
+		keeps := i < len(old) && old[i].Type == plain &&
 			(padded || length > 0 || elem == value.UnboundedVarchar())
-		if f.Hidden || !wasText && (elem != value.UnboundedChar() || r.Kind == catalog.PlainView) {
+		if r.Kind == catalog.PlainView && i < len(old) && onlyRenames(old[i].Type, f.Type) &&
+			elem == value.SixDigits(elem.Kind) {
+			keeps, plain = true, old[i].Type
+		}
+		if f.Hidden || !keeps && (elem != value.UnboundedChar() || r.Kind == catalog.PlainView) {
 			continue
 		}
 		if p == nil {

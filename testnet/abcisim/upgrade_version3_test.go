@@ -112,3 +112,16 @@ func TestOnConflictFindsExpressionIndexesOfVersion3(t *testing.T) {
 		t.Errorf("another expression: %s", out)
 	}
 }
+
+func TestPlainViewOfVersion3CanBeReplacedByItsOwnText(t *testing.T) {
+	const view = "CREATE OR REPLACE VIEW v AS SELECT at::timestamp(6) AS at FROM t"
+	x := NewScript(t, "version=3 orgs=(alpha)")
+	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE t (at timestamp); " + view + "; CREATE VIEW above AS TABLE v; " +
+		"CREATE MATERIALIZED VIEW latest AS SELECT max(at) FROM above")
+	x.upgradeToVersion4()
+	x.MustExec(view + "; INSERT INTO t VALUES ('2026-01-01 00:00:00.123456')")
+	if got := x.Query("TABLE latest"); !strings.Contains(got, "00:00:00.123456") {
+		t.Error(got)
+	}
+}
