@@ -12,10 +12,11 @@ type Generator struct {
 	serial int    // see $I
 	nextID int    // see $F
 	view   string // see $V
+	ids    int    // see $T
 }
 
 // NewGenerator returns a generator for a network that has executed Schema.
-func NewGenerator() *Generator { return &Generator{nextID: 1, view: "t"} }
+func NewGenerator() *Generator { return &Generator{nextID: 1, view: "t", ids: 1000} }
 
 // Schema returns the statements that create the relations on which all others work.
 func Schema() []string { return slices.Clone(schema) }
@@ -41,7 +42,8 @@ func (g *Generator) Small(r *rand.Rand) []string {
 func (g *Generator) expand(k kind, s Step) []string {
 	texts := k.expand(s.Count, "$R", names[s.Rel], "$O", names[s.Other],
 		"$N", strconv.Itoa(s.Rows), "$W", strconv.Itoa(s.Width), "$K", strconv.Itoa(s.Count),
-		"$I", strconv.Itoa(g.serial), "$F", strconv.Itoa(g.nextID), "$V", g.view)
+		"$I", strconv.Itoa(g.serial), "$F", strconv.Itoa(g.nextID), "$V", g.view,
+		"$T", strconv.Itoa(g.ids))
 	if strings.HasPrefix(k.text, view) {
 		g.view = "v" + strconv.Itoa(g.serial)
 	}

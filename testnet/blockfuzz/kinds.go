@@ -29,7 +29,9 @@ var schema = []string{
 //	$I               a number that is unique to each repetition
 //	$F               the first of $N ids that are unique to each repetition
 //	$V               the view that was defined last
-//	[sep|text]       text repeated Count times, with # for the index, joined by sep
+//	$T               the number of ids that scattered kinds choose from
+//	[sep|text]       text repeated Count times and joined by sep, with # for the index
+//	                 and _@ for _ and the previous index
 //	{in|left|right}  in, nested Count times between left and right
 //
 // Semicolons outside $$ separate statements. Kinds without a text are in operations.
@@ -297,7 +299,7 @@ var others = []kind{
 const idle = "ALTER STREAM s SET (idle_timeout = '1 minute')"
 
 var allKinds = slices.Concat(
-	definitions, views, loads, statements, modules, models, others, routines)
+	definitions, views, loads, statements, modules, models, others, routines, additions, scattered)
 
 // expand returns the statements of a kind. vars holds pairs of placeholders and their values.
 func (k kind) expand(count int, vars ...string) []string {
@@ -316,7 +318,8 @@ func (k kind) expand(count int, vars ...string) []string {
 		} else {
 			item := strings.Join(parts[1:], "|")
 			for i := 1; i <= count; i++ {
-				if b.WriteString(strings.ReplaceAll(item, "#", strconv.Itoa(i))); i < count {
+				previous := strings.ReplaceAll(item, "_@", "_"+strconv.Itoa(i-1))
+				if b.WriteString(strings.ReplaceAll(previous, "#", strconv.Itoa(i))); i < count {
 					b.WriteString(parts[0])
 				}
 			}

@@ -26,6 +26,9 @@ const (
 	UnitAllocation  = 1536
 	FixedTime       = 60 * time.Millisecond
 	FixedAllocation = 64 << 20
+	// UnitRead and FixedRead bound the bytes that a block reads from the store.
+	UnitRead  = 1024
+	FixedRead = 1 << 20
 	// FillRowUnits is the number of work units that one row of backfill_rows corresponds to.
 	FillRowUnits = 8
 	// ReferenceTime is the duration of reference on the machine of docs/reference/performance.md.
@@ -40,6 +43,7 @@ type Block struct {
 	Elapsed   time.Duration
 	Allocated uint64
 	Memory    uint64 // peak growth of the live heap
+	Read      uint64 // bytes from the store
 }
 
 // txUnits returns the block's metered work outside views.
@@ -48,8 +52,13 @@ func (b *Block) txUnits() uint64 { return b.TxWork + FillRowUnits*b.FillRows }
 // Load returns the highest ratio of the block's usage to a bound. A value above 1 is a violation.
 func (b *Block) Load() float64 {
 	allowed := FixedTime + time.Duration(b.txUnits())*TxUnitTime + time.Duration(b.Work)*ViewUnitTime
-	return max(b.Size(), float64(b.Time)/float64(allowed),
+	return max(b.Size(), b.ReadLoad(), float64(b.Time)/float64(allowed),
 		float64(b.Allocated)/float64(FixedAllocation+(b.txUnits()+b.Work)*UnitAllocation))
+}
+
+// ReadLoad is like Load, but considers only reads, which do not depend on the machine's speed.
+func (b *Block) ReadLoad() float64 {
+	return float64(b.Read) / float64(FixedRead+(b.txUnits()+b.Work)*UnitRead)
 }
 
 // Size is like Load, but considers only BlockTime and BlockMemory.
@@ -64,13 +73,11 @@ func (b *Block) String() string {
 			rejected++
 		}
 	}
-	return fmt.Sprintf("block %d: load %.2f, %v (%v of processors), %d MiB allocated, %d MiB live; "+
-		"work of "+
-		"transactions %d "+
-		"(%d of %d rejected), of views %d, %d rows filled", b.Height, b.Load(),
+	return fmt.Sprintf("block %d: load %.2f, %v (%v of processors), %d MiB allocated, %d MiB live, "+
+		"%d MiB read; work of transactions %d (%d of %d rejected), of views %d, %d rows filled",
+		b.Height, b.Load(),
 		b.Elapsed.Round(time.Millisecond), b.Time.Round(time.Millisecond), b.Allocated>>20,
-		b.Memory>>20, b.TxWork, rejected, len(b.Txs),
-		b.Work, b.FillRows)
+		b.Memory>>20, b.Read>>20, b.TxWork, rejected, len(b.Txs), b.Work, b.FillRows)
 }
 
 func heap() (allocated, live uint64) {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -29,6 +30,7 @@ type network struct {
 	now    time.Time
 	nonce  uint64
 	last   *tx.Committed
+	disk   *countingStore
 }
 
 // The role owns all relations. The clerk has only the privileges that it is granted, and is subject
@@ -39,21 +41,23 @@ var genesisTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 var clerkKey = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 
-// newNetwork starts a network of the newest protocol version, with the default budgets divided by
-// scale. The options can change the node's configuration and the parameters.
-func newNetwork(scale uint64, options ...func(*app.Config, *auth.Parameters)) (*network, error) {
+// unstarted returns a network without its application.
+func unstarted() *network {
 	seed := sha256.Sum256([]byte("blockfuzz"))
-	n := &network{
+	return &network{
 		key: ed25519.NewKeyFromSeed(seed[:]), domain: tx.Domain{ChainID: "blockfuzz", GenesisHash: seed},
 		now: genesisTime,
 	}
+}
+
+// newNetwork starts a network of the newest protocol version, with the default budgets divided by
+// scale. The options can change the node's configuration and the parameters.
+func newNetwork(scale uint64, options ...func(*app.Config, *auth.Parameters)) (*network, error) {
+	n := unstarted()
 	p := auth.ParametersOf(protocol.Newest)
 	p.BlockWork, p.ViewWork, p.StepRows = p.BlockWork/scale, p.ViewWork/scale, p.StepRows/scale
 	p.BackfillRows, p.Wasm = p.BackfillRows/scale, 1
-	cfg := app.Config{
-		Domain: n.domain, Store: store.NewMemory(), Each: inParallel, Versions: 1,
-		OnCommit: func(c *tx.Committed) { n.last = c },
-	}
+	cfg := n.config(store.NewMemory())
 	for _, option := range options {
 		option(&cfg, &p)
 	}
@@ -90,6 +94,34 @@ func newNetwork(scale uint64, options ...func(*app.Config, *auth.Parameters)) (*
 	return n, n.commit()
 }
 
+// config returns the configuration of the network's node.
+func (n *network) config(kv store.KV) app.Config {
+	n.disk = &countingStore{KV: kv}
+	return app.Config{
+		Domain: n.domain, Store: n.disk, Each: inParallel, Versions: 1,
+		OnCommit: func(c *tx.Committed) { n.last = c },
+	}
+}
+
+// countingStore counts the bytes that are read from a store.
+type countingStore struct {
+	store.KV
+	read atomic.Uint64
+}
+
+func (s *countingStore) Get(key []byte) (value []byte, ok bool, err error) {
+	value, ok, err = s.KV.Get(key)
+	s.read.Add(uint64(len(value)))
+	return value, ok, err
+}
+
+func (s *countingStore) Scan(lo, hi []byte, visit func(key, value []byte) error) error {
+	return s.KV.Scan(lo, hi, func(key, value []byte) error {
+		s.read.Add(uint64(len(value)))
+		return visit(key, value)
+	})
+}
+
 // inParallel runs work on all processors, as a node does.
 func inParallel(n int, f func(i int)) {
 	var wg sync.WaitGroup
@@ -113,13 +145,14 @@ type body struct {
 	rows     int
 	// restricted is set if the clerk signs it.
 	restricted bool
+	group      bool // its statements commit or fail separately
 }
 
 // sign signs a transaction that declares the given work for its SQL.
 func (n *network) sign(b *body, work uint64) ([]byte, error) {
 	n.nonce++
 	h := &weirv1.Header{
-		Role: role, ValidUntil: uint64(n.height + 100), Nonce: n.nonce, Operations: b.ops,
+		Role: role, ValidUntil: uint64(n.height + 100), Nonce: n.nonce, Operations: b.ops, Group: b.group,
 	}
 	key := n.key
 	if b.restricted {

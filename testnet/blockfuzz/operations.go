@@ -43,10 +43,17 @@ var preparations = map[string]string{
 		columns + ") FROM NETWORK self TABLE $R",
 	"imported stream": createServer + "CREATE STREAM IF NOT EXISTS copy_of_s (network text, id int, " +
 		columns + ") FROM NETWORK self STREAM s",
+	"inherited state":        createInherited,
+	"replaced from a window": createInherited,
+	"signed call of a function": "CREATE OR REPLACE FUNCTION called(n int) RETURNS SETOF $R " +
+		"LANGUAGE plpgsql AS $$ BEGIN UPDATE k SET a = n WHERE false; RETURN QUERY TABLE $R; END $$",
+	"renamed labels":        "CREATE TYPE e AS ENUM ('l'); ALTER TABLE $R ADD COLUMN e e DEFAULT 'l'",
 	"corrections":           createCorrected,
 	"corrected windows":     createCorrected,
 	"corrections by offset": createCorrected,
 }
+
+const createInherited = "CREATE MATERIALIZED VIEW IF NOT EXISTS i AS " + inherited
 
 // createCorrected creates the stream c, which a step then fills before its statements.
 const createCorrected = "CREATE STREAM IF NOT EXISTS c (id int, " + columns +

@@ -69,10 +69,10 @@ func Generate(r *rand.Rand) Program {
 		}
 	}
 	add(r.IntN(3), definitions)
-	add(r.IntN(3), views, modules, models, routines)
+	add(r.IntN(3), views, modules, models, routines, additions)
 	add(1+r.IntN(2), loads)
 	add(1+r.IntN(4), definitions, views, loads, statements, statements, modules, models, others,
-		routines)
+		routines, additions, scattered)
 	return p
 }
 

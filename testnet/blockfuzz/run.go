@@ -25,6 +25,14 @@ type run struct {
 // views run.
 const idleBlocks = 3
 
+// A Runner executes a program, and returns the measurements of each block.
+type Runner func(Program) ([]Block, error)
+
+// InMemory returns Run for a scale.
+func InMemory(scale int) Runner {
+	return func(p Program) ([]Block, error) { return Run(p, scale) }
+}
+
 // Run executes a program on a new network, with the default budgets divided by scale, and returns
 // the measurements of each block.
 func Run(p Program, scale int) ([]Block, error) {
@@ -43,6 +51,11 @@ func (r *run) execute(p Program) ([]Block, error) {
 	if err := r.flush(); err != nil {
 		return nil, err
 	}
+	return r.steps(p)
+}
+
+// steps runs a program.
+func (r *run) steps(p Program) ([]Block, error) {
 	r.blocks = nil
 	for _, s := range p {
 		if err := r.prepare(s); err != nil {
@@ -120,6 +133,7 @@ func (r *run) step(s Step) {
 			r.typed(s)
 		} else {
 			r.add(r.expand(k, s), s.Join == SameTx || s.Join == OneTx && i > 0)
+			r.pending[len(r.pending)-1].group = strings.HasPrefix(k.name, groupOf)
 		}
 	}
 }
@@ -174,8 +188,9 @@ func (r *run) flush() error {
 // in the background.
 func (r *run) block(txs [][]byte) error {
 	var err error
+	read := r.disk.read.Load()
 	b := measure(func() { err = r.finalize(txs) })
-	if err == nil {
+	if b.Read = r.disk.read.Load() - read; err == nil {
 		err = r.commit()
 	}
 	if err != nil {

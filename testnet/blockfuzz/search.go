@@ -53,10 +53,10 @@ const normalisedAbove = time.Second
 
 // Try runs a program and returns its worst block. If that exceeds a bound, the best of three runs
 // counts, since a garbage collection or another process may have interfered.
-func Try(p Program, scale int) (best Finding, err error) {
+func Try(p Program, runner Runner) (best Finding, err error) {
 	for run := range 3 {
 		runtime.GC()
-		blocks, err := Run(p, scale)
+		blocks, err := runner(p)
 		if err != nil {
 			return best, fmt.Errorf("%w in\n%v", err, p)
 		}
@@ -80,11 +80,11 @@ func Try(p Program, scale int) (best Finding, err error) {
 // Search generates the program for a seed and mutates it repeatedly, keeping each mutation that
 // makes it worse. It stops at the first failure, and shrinks that program. It calls trying with
 // each program before running it.
-func Search(seed uint64, mutations, scale int, trying func(Program)) (Finding, error) {
+func Search(seed uint64, mutations int, runner Runner, trying func(Program)) (Finding, error) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	try := func(p Program) (Finding, error) {
 		trying(p)
-		return Try(p, scale)
+		return Try(p, runner)
 	}
 	score := func(f *Finding) float64 { return f.Block.Load() }
 	if seed%2 == 0 {

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"runtime/debug"
 	"runtime/pprof"
 	"sync/atomic"
@@ -20,7 +21,18 @@ var (
 	sweep     = flag.Bool("sweep", false, "run TestSweep")
 	firstSeed = flag.Uint64("seed", 1, "the first seed")
 	scaleFlag = flag.Int("scale", 0, "divide the default budgets by this; 0: 1 with -search, else 10")
+	rowsFlag  = flag.Int("rows", 0, "search and sweep over a state on disk with so many rows")
+	dirFlag   = flag.String("dir", "", "keep the state for -rows in this directory, for later runs")
+	kindsFlag = flag.String("kinds", "", "sweep only the kinds that match this regular expression")
 )
+
+// newRunner returns the runner that the flags select.
+func newRunner(t *testing.T, scale int) Runner {
+	if *rowsFlag == 0 {
+		return InMemory(scale)
+	}
+	return newStored(t, *dirFlag, *rowsFlag, scale).Run
+}
 
 // watch exits the process if a program runs for too long, since its block might never return.
 func watch(t *testing.T) (trying func(Program)) {
@@ -61,11 +73,12 @@ func TestSearch(t *testing.T) {
 	if *scaleFlag > 0 {
 		scale = *scaleFlag
 	}
+	runner := newRunner(t, scale)
 	trying, began := watch(t), time.Now()
 	var worst, slowest, largest Finding
 	seed := *firstSeed
 	for ; *searchFor == 0 && seed < *firstSeed+seeds || time.Since(began) < *searchFor; seed++ {
-		f, err := Search(seed, mutations, scale, trying)
+		f, err := Search(seed, mutations, runner, trying)
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
@@ -96,19 +109,23 @@ func TestSweep(t *testing.T) {
 	if !*sweep {
 		t.Skip("it takes minutes: pass -sweep")
 	}
+	runner := newRunner(t, cmp.Or(*scaleFlag, 10))
 	trying := watch(t)
 	var worst Finding
-	for i, p := range Sweep() {
+	for i, p := range Sweep(regexp.MustCompile(*kindsFlag)) {
 		if uint64(i+1) < *firstSeed {
 			continue
 		}
 		trying(p)
-		f, err := Try(p, cmp.Or(*scaleFlag, 10))
+		f, err := Try(p, runner)
 		if err != nil {
 			t.Fatalf("seed %d: %v", i+1, err)
 		}
 		if f.Failed() {
-			t.Fatalf("seed %d: %v", i+1, &f)
+			if t.Errorf("seed %d: %v", i+1, &f); *kindsFlag == "" {
+				return
+			}
+			continue
 		}
 		t.Logf("seed %d passed with a load of %.2f", i+1, f.Block.Load()) // -seed resumes
 		if worst.Program == nil || f.Block.Load() > worst.Block.Load() {
@@ -138,6 +155,10 @@ func TestEveryKindRuns(t *testing.T) {
 			}
 			if rej := last.Txs[0].Rejected; rej != nil {
 				why = rej.Error()
+				continue
+			}
+			if op := last.Txs[0].Ops; len(op) > 0 && op[0].Failure != nil && k.name != groupOf+"failures" {
+				why = op[0].Failure.Error()
 				continue
 			}
 			why = ""

@@ -1,6 +1,9 @@
 package blockfuzz
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // shapes are the sizes at which a sweep tries each kind. Each makes other terms of a cost dominate:
 // rows, bytes, parts, the product of all three, transactions, and the weights of rows.
@@ -16,13 +19,15 @@ var shapes = []Step{
 // Indexes in names.
 const table, other, stream, duplicated = 0, 1, 4, 5
 
-// Sweep returns a program for each kind in each shape. It runs the kind between two loads, and then
-// deletes the rows. A random search would take hours to draw every kind with large sizes.
-func Sweep() []Program {
+// Sweep returns a program for each matching kind in each shape. It runs the kind between two loads,
+// and then deletes the rows. A random search would take hours to draw every kind with large sizes.
+func Sweep(kinds *regexp.Regexp) []Program {
 	var programs []Program
 	for _, k := range allKinds {
 		for _, shape := range shapes {
-			programs = append(programs, around(k, shape))
+			if kinds.MatchString(k.name) {
+				programs = append(programs, around(k, shape))
+			}
 		}
 	}
 	return programs
