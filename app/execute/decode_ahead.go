@@ -36,27 +36,7 @@ var decoders = sync.Pool{New: func() any { return new(zstd.Decoder) }}
 // changes no result: whatever fails here, or is outdated by its turn, is decoded again then.
 // Elements of txs may be nil.
 func (b *blockExecutor) DecodeAhead(txs []*tx.Tx) {
-	type job struct {
-		t  *tx.Tx
-		in *tx.Batch
-		decoded
-	}
-	var jobs []job
-	left := int64(aheadBytes)
-	for _, t := range txs {
-		for i := 0; t != nil && i < len(t.Batches); i++ {
-			in := &t.Batches[i]
-			rel := b.x.Relations[in.Lane.Relation]
-			if in.Rows < aheadMinRows || rel == nil || in.SchemaVersion != rel.Def.Version ||
-				rel.Def.Kind != kindOf(in) {
-				continue
-			}
-			size := int64(in.RawLength) + int64(in.Rows)*batch.FixedBytes(rel.Types)
-			if left -= size; left >= 0 {
-				jobs = append(jobs, job{t, in, decoded{rel: rel}})
-			}
-		}
-	}
+	jobs := aheadJobs(txs, b.x.Relations)
 	b.Task().Run(len(jobs), func(_ *stages.Task, i int) {
 		defer func() { invariant.Contain(recover()) }() // it will panic again in its transaction
 		j := &jobs[i]
@@ -68,6 +48,33 @@ func (b *blockExecutor) DecodeAhead(txs []*tx.Tx) {
 			b.ahead[j.in] = j.decoded
 		}
 	}
+}
+
+// aheadJob is a batch that is decoded ahead of its transaction.
+type aheadJob struct {
+	t  *tx.Tx
+	in *tx.Batch
+	decoded
+}
+
+// aheadJobs selects the batches to decode ahead.
+func aheadJobs(txs []*tx.Tx, relations map[uint32]*replicated.Relation) (jobs []aheadJob) {
+	left := int64(aheadBytes)
+	for _, t := range txs {
+		for i := 0; t != nil && i < len(t.Batches); i++ {
+			in := &t.Batches[i]
+			rel := relations[in.Lane.Relation]
+			if in.Rows < aheadMinRows || rel == nil || in.SchemaVersion != rel.Def.Version ||
+				rel.Def.Kind != kindOf(in) {
+				continue
+			}
+			size := int64(in.RawLength) + int64(in.Rows)*batch.FixedBytes(rel.Types)
+			if left -= size; left >= 0 {
+				jobs = append(jobs, aheadJob{t, in, decoded{rel: rel}})
+			}
+		}
+	}
+	return jobs
 }
 
 // kindOf returns the kind of relation that a batch can write to.
