@@ -54,4 +54,10 @@ const (
 	// REVOKE INSERT and DROP ROLE pay for searching those of all roles.
 	// Test: testnet/abcisim.TestProducersCloseAtOnce
 	ProducersCloseAtOnce = fixedIn4
+	// UnmeteredSeeks: a view pays nothing for the operator state around the keys that it seeks, so a
+	// block can read or copy all of it. Test: testnet/blockfuzz.TestUnmeteredSeeks
+	UnmeteredSeeks = fixedIn4
+	// UnmeteredLeafReads: transactions pay nothing for the leaves in which they look up keys, however
+	// many there are. Test: testnet/blockfuzz.TestUnmeteredLeafReads
+	UnmeteredLeafReads = fixedIn4
 )

@@ -8,6 +8,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/fn"
 	"weir/stream/operator"
+	"weir/stream/state"
 	"weir/stream/window"
 )
 
@@ -27,6 +28,11 @@ const (
 	StepWork = 16
 	// TreeWork is the fixed work of modifying a Merkle tree, which copies a path to its root.
 	TreeWork = 32
+	// ExtentWork is charged, as bytes, for each extent of operator state in which a step seeks. A byte
+	// of it costs as much as one of a page that is copied.
+	ExtentWork = state.ExtentBytes / batch.UnitBytes
+	// SmallViewEntries is the entry count up to which a view pays for no extents.
+	SmallViewEntries = 2048
 )
 
 // outcome is the result of running one view, or the reason why it failed.
@@ -77,6 +83,12 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 		ctx.Env.Meter = fn.NewMeter(seg.CallWork, (tooMuch-1)/ViewCallWeight).WithPatterns(patterns)
 		ctx.Env.Meter.Detailed = true
 		ctx.Errors.ChargeTo(ctx)
+		if !seg.Rules.Has(legacy.UnmeteredSeeks) && e.StateEntries(v.id) > SmallViewEntries {
+			v.meterSeeks(&state.Meter{
+				Charge:   func(n int) { ctx.Charge(0, int64(n)*ExtentWork*ViewUnitBytes) },
+				Prefetch: int(min(tooMuch, math.MaxInt32) * batch.UnitBytes),
+			})
+		}
 		return ctx, e.drain(v, ctx)
 	}
 	moved := e.drain(v, ctx) // free of charge
@@ -88,10 +100,18 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 	return ctx, moved
 }
 
+// meterSeeks sets the meter of all states of the view.
+func (v *view) meterSeeks(m *state.Meter) {
+	for _, s := range v.prog.Circuit.States() {
+		state.RunsOf(s).Meter(m)
+	}
+}
+
 // run steps a view's circuit and computes the net changes to the view's stored rows and errors.
 func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	v := a.view
 	e.observeGroups(v)
+	defer v.meterSeeks(nil)
 	ctx, moved := e.begin(v, seg, tooMuch)
 	drained := ctx.Done - ctx.Inner
 	out, work := e.stepCircuit(a, ctx)

@@ -8,7 +8,7 @@ const SmallState = 1 << 20
 const (
 	entryMemory  = 3 * word  // a key head and two offsets
 	linkMemory   = 64 + 8    // a link and its key head
-	branchMemory = 128 + 2*8 // a branch and its pointers in two roots
+	branchMemory = 128 + 4*8 // a branch, and its pointers and offsets in two roots
 )
 
 // BufferPool keeps operator state within a memory limit by evicting chunks with the CLOCK

@@ -273,23 +273,36 @@ func (b *builder) cut(n int) {
 }
 
 func (b *builder) grow(br *branch) {
-	b.extend(br)
+	start := b.extend(br)
+	b.v.ends = append(b.v.ends, start+br.cost)
 	b.v.add(br.size)
 }
 
-func (b *builder) extend(branches ...*branch) {
+// extend appends branches, and returns the cost of the entries before them.
+func (b *builder) extend(branches ...*branch) (start int) {
 	if b.v.branches == nil {
 		n := len(b.old.branches)
 		b.v.branches = make([]*branch, 0, n+n/16+1)
+		b.v.ends = make([]int, 0, cap(b.v.branches))
+	}
+	if n := len(b.v.ends); n > 0 {
+		start = b.v.ends[n-1]
 	}
 	b.v.branches = append(b.v.branches, branches...)
+	return start
 }
 
 // shareBranches takes the branches from..to-1 of the old version over, and looks into none: the new
 // size is the old one, less the branches that are not shared, and with the new ones.
 func (b *builder) shareBranches(from, to int) {
 	b.lose(from)
-	b.extend(b.old.branches[from:to]...)
+	shift := b.extend(b.old.branches[from:to]...)
+	if from > 0 {
+		shift -= b.old.ends[from-1]
+	}
+	for _, end := range b.old.ends[from:to] {
+		b.v.ends = append(b.v.ends, end+shift)
+	}
 	b.sized = to
 }
 

@@ -5,9 +5,10 @@ import "bytes"
 // Cursor seeks forward through one version: each key it seeks is at or above the one before, so
 // a sorted batch of probes walks the version once.
 type Cursor struct {
-	v   Version
-	at  place
-	pos spot // settled
+	v    Version
+	at   place
+	pos  spot  // settled
+	paid *link // a chunk in which seeks cost nothing more
 }
 
 // Cursor returns a cursor before the first entry.
@@ -35,7 +36,11 @@ func (c *Cursor) Seek(key []byte) {
 		c.at, c.pos = next, spot{}
 	}
 	l := c.v.use(c.at)
-	c.move(l, l.settle(l.seek(key, c.pos).spot))
+	to := l.settle(l.seek(key, c.pos).spot)
+	if !c.v.free() && l != c.paid && c.v.reach(c.at, l.costBefore(to)) {
+		c.paid = l
+	}
+	c.move(l, to)
 }
 
 // move goes to a spot of the chunk l, at which the cursor is, or from its end to the next.

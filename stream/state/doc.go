@@ -13,7 +13,7 @@
 // Operator state that a checkpoint contains can be evicted from memory, and is reloaded from a
 // Store when it is next read (reload.go). The buffer pool chooses the chunks to evict with the
 // CLOCK algorithm (buffer_pool.go, tally.go). Outside this package, eviction affects only timing
-// and Usage.
+// and Usage. What a step is charged for its seeks depends on the entries alone (extents.go).
 //
 // There is no per-key Get on either: batches of sorted keys are merged, not looked up.
 package state

@@ -60,17 +60,13 @@ func (r *Runs) edit(
 	n int, key func(i int) []byte, f func(i int, old []byte) (value []byte, write bool),
 	grow func(b *builder, from int),
 ) {
-	v, none, b := r.cur, &link{}, r.build()
+	v, none, b := r.Version(), &link{}, r.build()
 	v.fetch(n, key)
 	ahead := lookahead{v: v, n: n, key: key}
 	for i := 0; i < n; {
 		at, from := ahead.find(i), spot{}
-		l := v.at(at)
-		if l == nil {
-			l = none
-		}
 		if v.beside(at, key(i)) {
-			if i > 0 {
+			if v.reachBeside(at, key(i)); i > 0 {
 				checkOrder(key(i-1), key(i))
 			}
 			if value, write := f(i, nil); write && value != nil {
@@ -79,6 +75,10 @@ func (r *Runs) edit(
 			}
 			i++
 			continue
+		}
+		l, paid := v.open(at), v.free()
+		if l == nil {
+			l = none
 		}
 		e := edited{at: at, link: l, comes: l.size()}
 		end := len(v.branches) == 0 || v.at(v.next(at)) == nil // nothing is behind this chunk
@@ -89,13 +89,18 @@ func (r *Runs) edit(
 			}
 			var o op // no literal: see AppendChange
 			o.key, o.found = k, l.seek(k, from)
-			from = o.behind()
+			if from = o.behind(); !paid {
+				paid = v.reach(at, l.costBefore(o.spot))
+			}
 			old, write := l.value(o.found), false
 			if o.value, write = f(i, old); write && (old != nil || o.value != nil) {
 				r.noteLong(k, o.value)
 				e.add(b, &o, old)
 			}
 			if end && e.rewrites && e.from == l.last() {
+				if !paid && i+1 < n { // the remaining keys are all at the end
+					v.reach(at, int(l.cost))
+				}
 				grow(b, i+1)
 				i = n
 				break

@@ -91,7 +91,7 @@ func (r *Runs) Open(store Store, leaves iter.Seq[Leaf]) {
 // goroutine can use it. It reloads the chunks that are evicted now from store. It takes time in
 // proportion to the number of chunks, and copies no entries.
 func (v Version) Fork(store Store) Version {
-	fork := Version{branches: make([]*branch, len(v.branches)), size: v.size}
+	fork := Version{branches: make([]*branch, len(v.branches)), ends: v.ends, size: v.size}
 	fork.shelf = &loader{store: store}
 	for i, br := range v.branches {
 		own := *br
@@ -145,7 +145,7 @@ func (v Version) readAhead(p place) {
 	s.load(list)
 }
 
-// fetch reloads the chunks that contain n ascending keys in a single read.
+// fetch reloads the chunks that contain n ascending keys in a single read, as far as a Meter allows.
 func (v Version) fetch(n int, key func(i int) []byte) {
 	if v.shelf == nil || len(v.branches) == 0 {
 		return
@@ -160,7 +160,7 @@ func (v Version) fetch(n int, key func(i int) []byte) {
 		if v.beside(at, key(i)) {
 			continue
 		}
-		if l.used, last = true, at; l.evicted() {
+		if l.used, last = true, at; l.evicted() && v.extents.mayPrefetch(l) {
 			list = append(list, v.missing(at))
 		}
 	}

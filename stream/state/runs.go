@@ -26,17 +26,24 @@ type Runs struct {
 	turn          uint8 // counts checkpoints, and goes round: see Pot
 	usage         Usage
 	long          [][]byte // keys of writes that were too long: see TooLong
+	extents       *extents // see Meter; cur and accepted do not have it
 }
 
 // Version is one immutable version of a Runs. The zero value is empty.
 type Version struct {
 	branches []*branch
+	ends     []int // of each branch, the cost of the entries up to its end
 	size
-	shelf *loader // nil if no chunk has ever been evicted
+	shelf   *loader  // nil if no chunk has ever been evicted
+	extents *extents // nil unless seeks are metered
 }
 
 // Version returns the current version, writes that are not accepted included.
-func (r *Runs) Version() Version { return r.cur }
+func (r *Runs) Version() Version {
+	v := r.cur
+	v.extents = r.extents
+	return v
+}
 
 // Accepted implements Operator: the version of the last Accept.
 func (r *Runs) Accepted() Version { return r.accepted }
@@ -270,18 +277,21 @@ func (v Version) Len() int { return v.entries }
 func (v Version) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	ahead := lookahead{v: v, n: len(keys), key: func(i int) []byte { return keys[i] }}
 	v.fetch(ahead.n, ahead.key)
-	at, from := place{}, spot{}
+	at, from, paid := place{}, spot{}, v.free()
 	for i, key := range keys {
 		if next := ahead.find(i); next != at {
-			at, from = next, spot{}
+			at, from, paid = next, spot{}, v.free()
 		}
-		c := v.at(at)
-		if c == nil || v.beside(at, key) {
+		if v.entries == 0 || v.beside(at, key) {
+			v.reachBeside(at, key)
 			visit(i, nil)
 			continue
 		}
+		c := v.open(at)
 		f := c.seek(key, from)
-		from = f.spot
+		if from = f.spot; !paid {
+			paid = v.reach(at, c.costBefore(from))
+		}
 		visit(i, c.value(f))
 	}
 }
@@ -296,7 +306,11 @@ func (v Version) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
 	below := func(key, value []byte) bool {
 		return (hi == nil || bytes.Compare(key, hi) < 0) && visit(key, value)
 	}
-	for from := c.settle(c.seek(lo, spot{}).spot); c != nil && c.each(from, below); {
+	from := c.settle(c.seek(lo, spot{}).spot)
+	if !v.free() {
+		v.reach(at, c.costBefore(from))
+	}
+	for c != nil && c.each(from, below) {
 		at = v.next(at)
 		if c = v.open(at); c != nil {
 			from = c.start()
