@@ -37,6 +37,7 @@ type Overlay struct {
 
 	budget **batch.Budget // see ChargeTo
 	paths  *tree.PathSet  // see MeterPages; Undo leaves it alone, as it does the budget
+	reads  meteredTree    // see MeterReads
 	ahead  []tree.Lookup  // see LookAhead
 
 	// Counts is for statistics, and must never affect replicated state. Undo leaves it alone, because
@@ -104,7 +105,7 @@ func (o *Overlay) Get(key []byte) []byte {
 	if o.absent != nil && bytes.Compare(key, o.absent) >= 0 {
 		return nil
 	}
-	if known != nil {
+	if o.reads.count(key, known); known != nil {
 		o.charge(ProbeWork, int64(len(key)+len(known.Value)))
 		return known.Value
 	}

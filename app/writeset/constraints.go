@@ -87,7 +87,7 @@ func (s *State) Row(relation uint32, key []byte) (entry []byte) {
 	if s.written[relation] {
 		return s.Rows(relation).Get(key)
 	}
-	s.reader(s.RowsOf(relation)).ProbeSorted([][]byte{key}, func(_ int, v []byte) {
+	s.meteredReader(s.RowsOf(relation)).ProbeSorted([][]byte{key}, func(_ int, v []byte) {
 		entry = slices.Clone(v)
 	})
 	return entry

@@ -31,7 +31,7 @@ func (x indexes) Indexes(relation uint32) []*catalog.Index {
 
 // Index implements engine.Indexes.
 func (x indexes) Index(id uint32) state.Reader {
-	return x.s.seen(units.Index(id))
+	return rows{x.s, true}.seen(units.Index(id))
 }
 
 // Key implements engine.Keys.

@@ -124,7 +124,8 @@ func (s *State) pointRange(def *catalog.Relation, equal []equality) (
 		return out
 	}
 	if key := parts(def.Key); key != nil {
-		return rows{s}.Relation(def.ID), slices.Concat([]byte{row.KeyTag}, slices.Concat(key...)), nil
+		return rows{s, true}.Relation(def.ID),
+			slices.Concat([]byte{row.KeyTag}, slices.Concat(key...)), nil
 	}
 	for i := range def.Uniques {
 		u := &def.Uniques[i]

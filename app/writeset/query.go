@@ -7,6 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/ledger"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/barrier"
@@ -43,7 +44,7 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 		BlockTime: s.Began, Rules: s.X.Rules, Replayed: true, WatermarksOf: s.Base.WatermarksOf,
 		CallWork:  replicated.CallWork(s.X.Rules, &s.X.Params),
 		Limits:    fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
-		Relations: rows{s}, History: history{s.logs()},
+		Relations: rows{s, p != nil}, History: history{s.logs()},
 	}
 	if r, ok := s.Base.(Remote); ok {
 		env.History = r.History(p)
@@ -64,7 +65,7 @@ func (s *State) logs() replicated.History {
 // below the State. Reading them is not metered, so they are only for queries that validators do not
 // execute.
 func (s *State) Pieces(base *replicated.Snapshot) engine.Pieces {
-	return base.PiecesOf(s.Engine(), s.Relation, rows{s}, s.logs())
+	return base.PiecesOf(s.Engine(), s.Relation, rows{s, false}, s.logs())
 }
 
 // history reads logs for a transaction. A read error is local to this node, so it is raised as a
@@ -79,7 +80,19 @@ func (h history) Rows(id uint32, after int64, limit int) (*batch.Batch, int64, b
 }
 
 // rows reads tables through their overlays, and everything else from the base.
-type rows struct{ s *State }
+type rows struct {
+	s *State
+	// counted is set for the queries of statements. A backfill reads in order, and pays for the pages
+	// of its view when it writes them.
+	counted bool
+}
+
+func (r rows) base(u ledger.Unit) state.Reader {
+	if r.counted && r.s.Budget.Meters() {
+		return r.s.meteredReader(u)
+	}
+	return r.s.reader(u)
+}
 
 // Relation implements state.Relations.
 func (r rows) Relation(id uint32) state.Reader {
@@ -88,14 +101,14 @@ func (r rows) Relation(id uint32) state.Reader {
 	}
 	// A view may reuse the ids of a table that was written to and then rolled back.
 	if r.s.written[id] && r.s.Relation(id) != nil && r.s.Relation(id).Def.Grows() {
-		return r.s.seen(r.s.RowsOf(id))
+		return r.seen(r.s.RowsOf(id))
 	}
 	// A view that is about to be rebuilt may have new storage, which is empty until the commit.
 	if old := r.s.X.Relations[id]; old != nil &&
 		(old.Def.Kind == catalog.View || old.Def.Kind == catalog.Errors) {
-		return r.s.reader(r.s.X.RowsOf(id))
+		return r.base(r.s.X.RowsOf(id))
 	}
-	return r.s.reader(r.s.RowsOf(id))
+	return r.base(r.s.RowsOf(id))
 }
 
 // Answer evaluates the query of a statement, charging the transaction's budget. It strips the

@@ -22,6 +22,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/state"
 	"weir/stream/value"
 )
 
@@ -55,6 +56,7 @@ type State struct {
 
 	overlays map[ledger.Unit]*replicated.Overlay
 	order    []*replicated.Overlay // the overlays, in order of creation
+	reads    *replicated.ReadMeter // see readMeter
 	units    []ledger.Unit         // their units, in the same order
 	written  map[uint32]bool       // relations whose rows have an overlay
 	pinned   *statementSnapshot    // what queries see; nil means all writes
@@ -198,6 +200,7 @@ func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 		o = replicated.NewOverlay(s.reader(u))
 		o.ChargeTo(&s.Budget)
 		s.meterPages(u, o)
+		o.MeterReads(s.readMeter(u), u)
 		s.overlays[u], s.order, s.units = o, append(s.order, o), append(s.units, u)
 	}
 	return o
@@ -207,6 +210,22 @@ func (s *State) meterPages(u ledger.Unit, o *replicated.Overlay) {
 	if !s.X.Rules.Has(legacy.UnmeteredPages) && u != units.System(u[0]) {
 		o.MeterPages()
 	}
+}
+
+// readMeter returns the meter for reads of a unit, or nil if they are not counted.
+func (s *State) readMeter(u ledger.Unit) *replicated.ReadMeter {
+	if s.X.Rules.Has(legacy.UnmeteredLeafReads) || u == units.System(u[0]) {
+		return nil
+	}
+	if s.reads == nil {
+		s.reads = replicated.NewReadMeter(&s.Budget)
+	}
+	return s.reads
+}
+
+// meteredReader is like reader, but counts the leaves that it reads.
+func (s *State) meteredReader(u ledger.Unit) state.Reader {
+	return s.readMeter(u).Reader(u, s.reader(u))
 }
 
 // Refund restores an earlier budget, for undone statements that a session will not send. All pages

@@ -44,10 +44,11 @@ func (s *State) filled(p plan.Node) plan.Node {
 }
 
 // seen returns a reader for a unit as queries see it.
-func (s *State) seen(u ledger.Unit) state.Reader {
+func (r rows) seen(u ledger.Unit) state.Reader {
+	s := r.s
 	o := s.overlays[u]
 	if o == nil {
-		return s.reader(u)
+		return r.base(u)
 	}
 	if s.pinned == nil {
 		return o
