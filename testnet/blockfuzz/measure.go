@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/cputime"
 )
@@ -26,9 +27,15 @@ const (
 	UnitAllocation  = 1536
 	FixedTime       = 60 * time.Millisecond
 	FixedAllocation = 64 << 20
-	// UnitRead and FixedRead bound the bytes that a block reads from the store.
-	UnitRead  = 1024
-	FixedRead = 1 << 20
+	// A block may read UnitRead bytes from the store for each unit, plus FixedRead and its free leaves.
+	// Each byte that it reads allows it ReadTime and ReadAllocation more.
+	UnitRead       = 1024
+	FixedRead      = 1 << 20
+	ReadTime       = 10 * time.Nanosecond
+	ReadAllocation = 6
+	// It may reload a chunk of operator state for every ChunkUnits of its views, plus FixedChunks.
+	ChunkUnits  = 32
+	FixedChunks = 64
 	// FillRowUnits is the number of work units that one row of backfill_rows corresponds to.
 	FillRowUnits = 8
 	// ReferenceTime is the duration of reference on the machine of docs/reference/performance.md.
@@ -44,6 +51,7 @@ type Block struct {
 	Allocated uint64
 	Memory    uint64 // peak growth of the live heap
 	Read      uint64 // bytes from the store
+	Chunks    uint64 // of operator state that were reloaded
 }
 
 // txUnits returns the block's metered work outside views.
@@ -51,14 +59,21 @@ func (b *Block) txUnits() uint64 { return b.TxWork + FillRowUnits*b.FillRows }
 
 // Load returns the highest ratio of the block's usage to a bound. A value above 1 is a violation.
 func (b *Block) Load() float64 {
-	allowed := FixedTime + time.Duration(b.txUnits())*TxUnitTime + time.Duration(b.Work)*ViewUnitTime
+	allowed := FixedTime + time.Duration(b.txUnits())*TxUnitTime +
+		time.Duration(b.Work)*ViewUnitTime + time.Duration(b.Read)*ReadTime
 	return max(b.Size(), b.ReadLoad(), float64(b.Time)/float64(allowed),
-		float64(b.Allocated)/float64(FixedAllocation+(b.txUnits()+b.Work)*UnitAllocation))
+		float64(b.Allocated)/float64(FixedAllocation+(b.txUnits()+b.Work)*UnitAllocation+
+			b.Read*ReadAllocation))
 }
+
+// lookupUnits is the least work of a row that looks up a key.
+const lookupUnits = 3
 
 // ReadLoad is like Load, but considers only reads, which do not depend on the machine's speed.
 func (b *Block) ReadLoad() float64 {
-	return float64(b.Read) / float64(FixedRead+(b.txUnits()+b.Work)*UnitRead)
+	free := min(b.txUnits()/lookupUnits, replicated.FreeLeaves) * replicated.LeafBytes
+	return max(float64(b.Read)/float64(FixedRead+free+(b.txUnits()+b.Work)*UnitRead),
+		float64(b.Chunks)/float64(FixedChunks+b.Work/ChunkUnits))
 }
 
 // Size is like Load, but considers only BlockTime and BlockMemory.
@@ -74,10 +89,12 @@ func (b *Block) String() string {
 		}
 	}
 	return fmt.Sprintf("block %d: load %.2f, %v (%v of processors), %d MiB allocated, %d MiB live, "+
-		"%d MiB read; work of transactions %d (%d of %d rejected), of views %d, %d rows filled",
+		"%d MiB and %d chunks read; work of transactions %d (%d of %d rejected), of views %d, "+
+		"%d rows filled",
 		b.Height, b.Load(),
 		b.Elapsed.Round(time.Millisecond), b.Time.Round(time.Millisecond), b.Allocated>>20,
-		b.Memory>>20, b.Read>>20, b.TxWork, rejected, len(b.Txs), b.Work, b.FillRows)
+		b.Memory>>20, b.Read>>20, b.Chunks,
+		b.TxWork, rejected, len(b.Txs), b.Work, b.FillRows)
 }
 
 func heap() (allocated, live uint64) {

@@ -53,8 +53,14 @@ func unstarted() *network {
 // newNetwork starts a network of the newest protocol version, with the default budgets divided by
 // scale. The options can change the node's configuration and the parameters.
 func newNetwork(scale uint64, options ...func(*app.Config, *auth.Parameters)) (*network, error) {
+	return newNetworkOf(protocol.Newest, scale, options...)
+}
+
+func newNetworkOf(version uint32, scale uint64, options ...func(*app.Config, *auth.Parameters)) (
+	*network, error,
+) {
 	n := unstarted()
-	p := auth.ParametersOf(protocol.Newest)
+	p := auth.ParametersOf(version)
 	p.BlockWork, p.ViewWork, p.StepRows = p.BlockWork/scale, p.ViewWork/scale, p.StepRows/scale
 	p.BackfillRows, p.Wasm = p.BackfillRows/scale, 1
 	cfg := n.config(store.NewMemory())
@@ -62,7 +68,7 @@ func newNetwork(scale uint64, options ...func(*app.Config, *auth.Parameters)) (*
 		option(&cfg, &p)
 	}
 	state, err := json.Marshal(auth.Genesis{
-		ProtocolVersion: protocol.Newest, Parameters: p, Gateways: []auth.Gateway{},
+		ProtocolVersion: version, Parameters: p, Gateways: []auth.Gateway{},
 		Roles: []auth.Role{{
 			Name: role, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{},
 			Keys: []auth.RoleKey{{

@@ -188,7 +188,7 @@ func (r *run) flush() error {
 // in the background.
 func (r *run) block(txs [][]byte) error {
 	var err error
-	read := r.disk.read.Load()
+	read, chunks := r.disk.read.Load(), r.app.StateUsage().Reads
 	b := measure(func() { err = r.finalize(txs) })
 	if b.Read = r.disk.read.Load() - read; err == nil {
 		err = r.commit()
@@ -196,7 +196,10 @@ func (r *run) block(txs [][]byte) error {
 	if err != nil {
 		return fmt.Errorf("block %d: %w", r.height, err)
 	}
-	b.Committed = r.last
+	// With more relations, a node reports the chunks of several blocks at once.
+	if b.Committed = r.last; r.app.Snapshot().Catalog.Len() <= 128 {
+		b.Chunks = r.app.StateUsage().Reads - chunks
+	}
 	r.blocks = append(r.blocks, b)
 	return nil
 }

@@ -107,7 +107,7 @@ func (r *run) fill(rows, block int) error {
 			return err
 		}
 	}
-	return nil
+	return r.app.Ledger().Pack() // or each copy would
 }
 
 // Run is a Runner.
@@ -184,7 +184,8 @@ var scattered = []kind{
 	{"scattered backward ranges", eachScattered("PERFORM max(id) FROM $R WHERE id < i")},
 	{"scattered view reads", eachScattered("PERFORM a FROM $V WHERE id = i")},
 	{"scattered offsets", eachScattered("PERFORM x FROM s WHERE weir_offset = i")},
-	{"scattered conflicts", into + scatteredRows + " ON CONFLICT DO NOTHING"},
+	{"scattered conflicts", "INSERT INTO $R (id) SELECT " + scatteredID + numbers +
+		" ON CONFLICT DO NOTHING"},
 	{"scattered references", "CREATE TABLE c$I (r int REFERENCES $R); INSERT INTO c$I SELECT id " +
 		"FROM (SELECT " + scatteredID + " AS id" + numbers + ") q WHERE id <= (SELECT max(id) FROM $R)"},
 	{"scattered upserts", into + scatteredRows + " ON CONFLICT (id) DO UPDATE SET x = 'z$I'"},

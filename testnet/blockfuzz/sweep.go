@@ -2,6 +2,7 @@ package blockfuzz
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -16,6 +17,10 @@ var shapes = []Step{
 	{Rows: 8, Width: 4, Count: 2, Repeat: 1, Rel: duplicated},
 }
 
+// manyLookups is a further shape for the scattered kinds. Under the default budgets, it can read
+// more leaves than are free.
+var manyLookups = Step{Rows: 90_000, Width: 4, Count: 2, Repeat: 8}
+
 // Indexes in names.
 const table, other, stream, duplicated = 0, 1, 4, 5
 
@@ -24,10 +29,15 @@ const table, other, stream, duplicated = 0, 1, 4, 5
 func Sweep(kinds *regexp.Regexp) []Program {
 	var programs []Program
 	for _, k := range allKinds {
+		if !kinds.MatchString(k.name) {
+			continue
+		}
 		for _, shape := range shapes {
-			if kinds.MatchString(k.name) {
-				programs = append(programs, around(k, shape))
-			}
+			programs = append(programs, around(k, shape))
+		}
+		if s := manyLookups; slices.Contains(scattered, k) {
+			s.Kind, s.Other, s.Join = k.name, other, OneTx
+			programs = append(programs, Program{s})
 		}
 	}
 	return programs
