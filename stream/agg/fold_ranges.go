@@ -52,8 +52,9 @@ func rangeResult(c *Call, rs []value.Range, weights []int64) (value.Datum, *valu
 	if len(rs) > value.MaxRanges {
 		return value.Datum{}, value.ErrTooManyRanges
 	}
+	c.charge(0, rangeBytes*int64(len(rs))) // formatting a range takes as long as parsing it
 	d, size := value.FromRanges(c.Type.Kind, rs), newResultSize(c, 2)
-	if !size.fits(len(d.S)) {
+	if c.parse(value.Elements(d)); !size.fits(len(d.S)) {
 		return value.Datum{}, size.tooLarge()
 	}
 	return d, nil
