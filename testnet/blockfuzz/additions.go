@@ -51,6 +51,9 @@ var additions = []kind{
 		"range_intersect_agg(" + span + ") AS i FROM $R GROUP BY a"},
 	{"running range aggregate", view + "SELECT id, isempty(range_agg(int4range(2 * id, 2 * id + 1)) " +
 		"OVER (ORDER BY id)) AS e FROM $R"},
+	{"running aggregate of periods", view + "SELECT id, isempty(range_agg(tstzrange(ts + id * " +
+		"INTERVAL '1 hour', ts + id * INTERVAL '1 hour' + INTERVAL '1 second')) OVER (ORDER BY id)) " +
+		"AS e FROM $R"},
 	{"multiranges", sink + "$R, " + islands + " q (m) WHERE [ OR |isempty(m * m - " +
 		"int4multirange(int4range(id, id + #)) + m)]"},
 	{"overlap join", view + "SELECT count(*) AS n FROM (SELECT " + span + " AS p FROM $R) l JOIN " +
