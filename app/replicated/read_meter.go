@@ -10,8 +10,8 @@ import (
 // A lookup costs a few units, but ten times as much time if its leaf is not in memory. Whether it
 // is differs between nodes, so a block counts each leaf that it has not read recently.
 const (
-	// FreeLeaves is the number of leaves that a block reads without charge. It lets one statement check
-	// a foreign key for as many rows as it may read, however large the parent is.
+	// FreeLeaves is the number of leaves that a block reads without charge. It lets one statement
+	// check a foreign key for as many rows as it may read, however large the parent is.
 	FreeLeaves = 100_000
 	// LeafBytes is charged for each further leaf.
 	LeafBytes = 8 << 10

@@ -40,7 +40,7 @@ func TestExtentsDependOnEntriesAlone(t *testing.T) {
 		lengths := rapid.SampledFrom([][]int{
 			{1}, {1, 1, 1, 200}, {1, 1, 1, 1, 3000, ExtentBytes - 8, longCost - 9, longCost - 8, 200_000},
 		}).Draw(t, "lengths")
-		value := func() string { return strings.Repeat("v", rapid.SampledFrom(lengths).Draw(t, "length")) }
+		value := func() string { return strings.Repeat("v", rapid.SampledFrom(lengths).Draw(t, "n")) }
 		for i := range rapid.IntRange(0, c.space/2).Draw(t, "entries") {
 			if c.cur[fmt.Sprintf("%05d", 2*i)] = "x"; i%100 == 0 {
 				c.cur[fmt.Sprintf("%05d", 2*i)] = value()

@@ -145,7 +145,7 @@ func (v Version) readAhead(p place) {
 	s.load(list)
 }
 
-// fetch reloads the chunks that contain n ascending keys in a single read, as far as a Meter allows.
+// fetch reloads the chunks that contain n ascending keys in one read, as far as a Meter allows.
 func (v Version) fetch(n int, key func(i int) []byte) {
 	if v.shelf == nil || len(v.branches) == 0 {
 		return

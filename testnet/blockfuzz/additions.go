@@ -35,7 +35,8 @@ var additions = []kind{
 	{"signed call of a function", call + "SELECT [,|x AS c#] FROM called($I)"},
 
 	{"wide products", view + "SELECT id, [ + |sign(w * (w + #))] AS n" + withWide},
-	{"wide quotients", view + "SELECT id, [ + |sign(z / (w + #)) + sign(z % (w + #))] AS n" + withWide},
+	{"wide quotients", view + "SELECT id, [ + |sign(z / (w + #)) + sign(z % (w + #))] AS n" +
+		withWide},
 	{"wide powers", view + "SELECT id, [ + |sign(power(1 + 1 / w, id + #))] AS n" + withWide},
 	{"wide roots", view + "SELECT id, [ + |sign(sqrt(z + #)) + sign(ln(w + #))] AS n" + withWide},
 	{"wide exponents", sink + "$R WHERE [ OR |exp((id + #) % 4000 + 0.5) < 0 OR " +
@@ -86,5 +87,6 @@ var additions = []kind{
 		"CREATE OR REPLACE MATERIALIZED VIEW $V AS SELECT x, id FROM $R WHERE a <> -$I"},
 	{"stream column changes", "[;|ALTER STREAM s ADD COLUMN c$I_# int DEFAULT #; ALTER STREAM s " +
 		"ALTER COLUMN c$I_# TYPE numeric; ALTER STREAM s DROP COLUMN c$I_#];" + sink + "s"},
-	{"renamed labels", "[;|ALTER TYPE e RENAME VALUE 'l' TO 'm'; ALTER TYPE e RENAME VALUE 'm' TO 'l']"},
+	{"renamed labels", "[;|ALTER TYPE e RENAME VALUE 'l' TO 'm';" +
+		"ALTER TYPE e RENAME VALUE 'm' TO 'l']"},
 }

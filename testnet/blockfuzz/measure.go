@@ -27,8 +27,8 @@ const (
 	UnitAllocation  = 1536
 	FixedTime       = 60 * time.Millisecond
 	FixedAllocation = 64 << 20
-	// A block may read UnitRead bytes from the store for each unit, plus FixedRead and its free leaves.
-	// Each byte that it reads allows it ReadTime and ReadAllocation more.
+	// A block may read UnitRead bytes from the store for each unit, plus FixedRead and its free
+	// leaves. Each byte that it reads allows it ReadTime and ReadAllocation more.
 	UnitRead       = 1024
 	FixedRead      = 1 << 20
 	ReadTime       = 10 * time.Nanosecond

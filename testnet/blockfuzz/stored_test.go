@@ -40,10 +40,10 @@ func TestScatteredKindsPayForTheirReads(t *testing.T) {
 			t.Errorf("%s does not reach the store: %v, %v", k.name, rej, cold)
 		}
 		if cold.ReadLoad() > 1 {
-			t.Errorf("%s reads more than it pays for: %v", k.name, cold)
+			t.Fatalf("%s reads more than it pays for: %v", k.name, cold)
 		}
 		if cold.AppHash != warm.AppHash || cold.TxWork != warm.TxWork || cold.Work != warm.Work {
-			t.Errorf("%s depends on what is in memory:\n%v\n%v", k.name, cold, warm)
+			t.Fatalf("%s depends on what is in memory:\n%v\n%v", k.name, cold, warm)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func init() {
 			"stream/state/extents.go", "	if added > 0 {\n",
 			`if added > 0 && planted != "free-seeks" {
 			`,
-		}, stored, `scattered state reads reads more than it pays for`},
+		}, stored, `scattered appends reads more than it pays for`},
 		{"price-of-residency", edit{
 			"stream/state/runs.go", "	v.extents = r.extents\n",
 			`if planted != "price-of-residency" || v.shelf != nil {
