@@ -1,6 +1,10 @@
 package blockfuzz
 
-import "strings"
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
 
 // shapes are the sizes at which a sweep tries each kind. Each makes other terms of a cost dominate:
 // rows, bytes, parts, the product of all three, transactions, and the weights of rows.
@@ -13,16 +17,27 @@ var shapes = []Step{
 	{Rows: 8, Width: 4, Count: 2, Repeat: 1, Rel: duplicated},
 }
 
+// manyLookups is a further shape for the scattered kinds. Under the default budgets, it can read
+// more leaves than are free.
+var manyLookups = Step{Rows: 90_000, Width: 4, Count: 2, Repeat: 8}
+
 // Indexes in names.
 const table, other, stream, duplicated = 0, 1, 4, 5
 
-// Sweep returns a program for each kind in each shape. It runs the kind between two loads, and then
-// deletes the rows. A random search would take hours to draw every kind with large sizes.
-func Sweep() []Program {
+// Sweep returns a program for each matching kind in each shape. It runs the kind between two loads,
+// and then deletes the rows. A random search would take hours to draw every kind with large sizes.
+func Sweep(kinds *regexp.Regexp) []Program {
 	var programs []Program
 	for _, k := range allKinds {
+		if !kinds.MatchString(k.name) {
+			continue
+		}
 		for _, shape := range shapes {
 			programs = append(programs, around(k, shape))
+		}
+		if s := manyLookups; slices.Contains(scattered, k) {
+			s.Kind, s.Other, s.Join = k.name, other, OneTx
+			programs = append(programs, Program{s})
 		}
 	}
 	return programs
