@@ -18,6 +18,8 @@ type Calls struct {
 	Functions []plan.Reading
 	// Indirect lists the calls of interpreted routines that a definition has chosen.
 	Indirect []IndirectCall
+	// Sequences lists the changes of sequences that a definition has chosen.
+	Sequences []SequenceCall
 	// Visited counts the work, as in Readers.
 	Visited int64
 
@@ -28,6 +30,12 @@ type Calls struct {
 type IndirectCall struct {
 	From    catalog.Object
 	Routine *catalog.Function
+}
+
+// SequenceCall is a call of nextval or setval by a view, a function or a default.
+type SequenceCall struct {
+	From catalog.Object
+	Next *catalog.Relation // the sequence of nextval; nil for setval
 }
 
 // Add adds the functions among the bindings of a statement, and its plain views.
@@ -42,10 +50,16 @@ func (c *Calls) Add(bindings []catalog.Binding, views []uint32) {
 	}
 }
 
-// AddDefaults adds the interpreted routines in the defaults of a table.
+// AddDefaults adds the interpreted routines and the calls of setval in the defaults of a table.
+// nextval is left out, since a default can name a sequence only with a privilege on it.
 func (c *Calls) AddDefaults(table *catalog.Relation) {
 	var ids []uint32
 	for _, col := range table.Columns {
+		from := catalog.Object{Relation: table}
+		if col.DomainDefault {
+			from = c.Catalog.Object(col.Domain)
+		}
+		c.addSequences(from, col.Default, nil)
 		if len(col.Default) > 0 && bytes.Contains(col.Default, []byte(volatile.Routine)) {
 			e, _, _ := expr.DecodeExpr(col.Default)
 			ids, c.Visited = appendRoutines(ids, e), c.Visited+int64(len(col.Default)/bytesPerLookup)
@@ -63,6 +77,9 @@ func (c *Calls) AddExpr(e expr.Expr) {
 
 // bytesPerLookup is the size of a definition that can be decoded in the time of a lookup.
 const bytesPerLookup = 32
+
+// bytesPerSearch is the size of one that can be searched for a name in that time.
+const bytesPerSearch = 1024
 
 func appendRoutines(ids []uint32, e expr.Expr) []uint32 {
 	expr.Walk(e, func(e expr.Expr) bool {
@@ -99,9 +116,32 @@ func (c *Calls) visit(id uint32) []*catalog.Function {
 		c.Visited += int64(f.RoutineBytes() / bytesPerLookup)
 	default:
 		c.Visited += int64(options.BindingBytes() / bytesPerLookup)
-		c.below[id] = c.follow(o, o.Reads())
+		reads := o.Reads()
+		if f != nil {
+			c.addSequences(o, f.Body, reads)
+		} else {
+			c.addSequences(o, o.Relation.Plan, reads)
+		}
+		c.below[id] = c.follow(o, reads)
 	}
 	return c.below[id]
+}
+
+// addSequences adds the changes of sequences in the encoded plan or expression of a definition.
+// named lists the objects that it names.
+func (c *Calls) addSequences(from catalog.Object, code []byte, named []uint32) {
+	if bytes.Contains(code, []byte(volatile.Set)) {
+		c.Sequences = append(c.Sequences, SequenceCall{From: from})
+	}
+	c.Visited += int64(len(code) / bytesPerSearch)
+	if len(named) == 0 || !bytes.Contains(code, []byte(volatile.Next)) {
+		return
+	}
+	for _, id := range named {
+		if r := c.Catalog.ByID(id); r != nil && r.Sequence != nil {
+			c.Sequences = append(c.Sequences, SequenceCall{from, r})
+		}
+	}
 }
 
 // follow is visit for all that a definition names.

@@ -10,6 +10,7 @@ import (
 	"weir/app/joint"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/volatile"
@@ -165,9 +166,9 @@ func (s *State) mayCallStatement(stmt sql.Statement) *tx.Reject {
 	return s.MayCall(&info)
 }
 
-// mayCallDefaults checks the routines that the defaults of a table call.
+// mayCallDefaults checks what the defaults of a table call.
 func (s *State) mayCallDefaults(def *catalog.Relation) *tx.Reject {
-	if !s.X.Rules.Supports(feature.Routines) || !s.Catalog().HasFunctions() {
+	if !s.X.Rules.Supports(feature.Routines) {
 		return nil
 	}
 	c := entries.Calls{Catalog: s.Catalog()}
@@ -185,8 +186,9 @@ func (s *State) mayCallAll(e expr.Expr) *tx.Reject {
 // checkCalls checks EXECUTE, and that no definition of another party calls a routine that is not
 // its own, which would take the call for the caller's. writes is set if the routines may write.
 func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
-	if s.Budget.Take(c.Visited / rightsPerUnit); len(c.Functions) == 0 {
-		return nil
+	s.Budget.Take(c.Visited / rightsPerUnit)
+	if rej := s.checkSequences(c.Sequences); rej != nil || len(c.Functions) == 0 {
+		return rej
 	}
 	r := s.Readers(s.Catalog())
 	defer s.payRights(r)
@@ -196,15 +198,6 @@ func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
 	for _, a := range s.code.confining {
 		if rej := Refusal(r.Check(a.role, c.Functions)); rej != nil {
 			return rej
-		}
-	}
-	for _, read := range c.Functions {
-		f := s.Catalog().FunctionByID(read.Relation)
-		if s.Budget.Take(int64(len(f.Body) >> 10)); !bytes.Contains(f.Body, []byte("setval(")) {
-			continue
-		}
-		if a, _ := s.authorOf(f.Owner); a.party != s.partyOf(s.Member.Role) {
-			return confined(a, "call setval")
 		}
 	}
 	for _, call := range c.Indirect {
@@ -218,6 +211,21 @@ func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
 		}
 		if writes && !slices.Contains(s.code.watching, a) {
 			s.code.watching = append(slices.Clip(s.code.watching), a)
+		}
+	}
+	return nil
+}
+
+// checkSequences confines the views, inlined functions and defaults of other parties like their
+// routines. Once they are part of a plan, Sequence cannot tell their calls from the statement's.
+func (s *State) checkSequences(calls []entries.SequenceCall) *tx.Reject {
+	for _, call := range calls {
+		switch a, _ := s.authorOf(call.From.Owner()); {
+		case a.party == s.partyOf(s.Member.Role) || s.X.Rules.Has(legacy.DefinitionsChangeSequences):
+		case call.Next == nil:
+			return confined(a, "call setval")
+		case a.party != s.partyOf(call.Next.Owner):
+			return confined(a, "change "+call.Next.Name)
 		}
 	}
 	return nil
