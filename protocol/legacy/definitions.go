@@ -157,4 +157,7 @@ const (
 	PublicMeansSigner = fixedIn3 | screened
 	// CallIgnoresSyntax: CALL ignores the procedure's schema, and DISTINCT, ORDER BY and VARIADIC.
 	CallIgnoresSyntax = fixedIn3 | screened
+	// UnsupportedOwnerPanics: OWNER TO for the schema public, a database or another object without an
+	// owner is an internal error.
+	UnsupportedOwnerPanics = fixedIn4
 )

@@ -10,7 +10,7 @@ import (
 )
 
 // alterOwner binds OWNER TO for types, functions and schemas, which pg_dump emits after each of
-// them. It returns nil for any other object.
+// them.
 func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) {
 	at := b.raw.Offset
 	owner, err := b.newOwner(at, s.Newowner)
@@ -41,7 +41,11 @@ func (b *binder) alterOwner(s *ast.AlterOwnerStmt) (statement.Statement, error) 
 			}
 		}
 	}
-	return nil, nil
+	if b.rules.Has(legacy.UnsupportedOwnerPanics) {
+		return nil, nil
+	}
+	return nil, b.unsupported(at, "changing the owner of this object is",
+		"Relations, types, routines and schemas other than public can change their owners.")
 }
 
 // namesType reports whether a statement on the given kind of object looks up a type.
