@@ -106,6 +106,12 @@ func idsOf(bindings []catalog.Binding) (ids []uint32) {
 	return ids
 }
 
+// namedBy returns the objects that a function keeps from being dropped, such as a table whose row
+// type it takes.
+func namedBy(f *catalog.Function) []uint32 {
+	return append(idsOf(f.Names()), catalog.Object{Function: f}.Types()...)
+}
+
 // without returns the ids that are not in the sorted list known.
 func without(ids, known []uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(ids), func(id uint32) bool {
@@ -143,7 +149,7 @@ func (d *Runner) deniedBelow(id uint32) (denied *catalog.Relation) {
 	switch f := cat.FunctionByID(id); {
 	case f != nil:
 		d.s.Budget.Charge(int64(f.Options.BindingBytes()>>7), 0)
-		owner, ids = f.Owner, idsOf(f.Names())
+		owner, ids = f.Owner, namedBy(f)
 	case r == nil:
 	case r.Of != 0:
 		return d.deniedBelow(r.Of)
@@ -273,7 +279,7 @@ func (d *Runner) revokedUnder(owner string, on uint32) *catalog.Relation {
 // returns only the inputs, and the time since which it has been behind them.
 func (d *Runner) dependenciesOf(id uint32) (owner string, ids []uint32, behindSince *int64) {
 	if f := d.before.FunctionByID(id); f != nil {
-		return f.Owner, append(d.called(f.Options), idsOf(f.Names())...), nil
+		return f.Owner, append(d.called(f.Options), namedBy(f)...), nil
 	}
 	r := d.before.ByID(id)
 	if r == nil || r.Kind != catalog.PlainView && r.Kind != catalog.View {
