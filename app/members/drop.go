@@ -43,7 +43,7 @@ func dropRole(s *State, who auth.Member, d *sql.DropRole) *tx.Reject {
 			rej.Hint = "Propose it: CALL propose('DROP ROLE ...')."
 		default:
 			if rej = s.returnStake(name, i.Org); rej == nil {
-				rej = s.dropSubRole(name)
+				rej = s.dropSubRole(name, i.Org)
 			}
 		}
 		if rej != nil {
@@ -53,8 +53,9 @@ func dropRole(s *State, who auth.Member, d *sql.DropRole) *tx.Reject {
 	return nil
 }
 
-// dropSubRole drops a sub-role that owns no objects and has no open producers.
-func (s *State) dropSubRole(name string) *tx.Reject {
+// dropSubRole drops a sub-role that owns no objects, and has no open producers on the streams of
+// its organisation.
+func (s *State) dropSubRole(name, org string) *tx.Reject {
 	s.pay(s.Defined.Len())
 	owned := ""
 	for _, r := range s.Defined.All() {
@@ -89,7 +90,14 @@ func (s *State) dropSubRole(name string) *tx.Reject {
 		return rej
 	}
 	s.Budget.Charge(s.ProducerSearchWork(replicated.AllStreams), 0)
-	if stream, producer := s.OpenProducer(name); producer != "" {
+	stream, producer := s.OpenProducer(replicated.AllStreams, name)
+	if producer != "" && !s.Rules.Has(legacy.ForeignProducerKeepsRole) {
+		// Any organisation can open a producer for the role, by a grant on a stream of its own.
+		if stream, producer = s.openProducerAt(org, name); producer == "" {
+			s.closeProducersOf(name)
+		}
+	}
+	if producer != "" {
 		rej := tx.RejectSQL("55006", "role "+strconv.Quote(name)+" still sends rows to "+
 			strconv.Quote(s.Catalog.ByID(stream).Name)+" as "+strconv.Quote(producer))
 		rej.Hint = "Close the producer, or wait until it is idle."
@@ -97,6 +105,27 @@ func (s *State) dropSubRole(name string) *tx.Reject {
 	}
 	s.deleteRoles(name)
 	return nil
+}
+
+// openProducerAt is OpenProducer for the streams of an organisation.
+func (s *State) openProducerAt(org, role string) (stream uint32, producer string) {
+	s.Budget.Charge(s.ProducerSearchWork(replicated.AllStreams), 0)
+	for _, r := range s.Defined.All() {
+		if stream, producer = s.OpenProducer(r.ID, role); producer != "" {
+			if owner, _ := s.info(r.Owner); owner != nil && owner.Org == org {
+				return stream, producer
+			}
+		}
+	}
+	return 0, ""
+}
+
+// closeProducersOf closes as many producers of a role as a statement may. Any others time out.
+func (s *State) closeProducersOf(role string) {
+	roles, limit := []string{role}, s.ClosingLimit()
+	n := s.CountProducers(replicated.AllStreams, roles, limit)
+	s.Budget.Charge(int64(n)*replicated.ProducerWork, 0)
+	s.deferred = append(s.deferred, func() { s.CloseProducers(replicated.AllStreams, roles, n) })
 }
 
 // deleteRoles deletes roles. Their keys and grants follow in CleanUp.

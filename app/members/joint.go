@@ -112,7 +112,7 @@ func (s *State) dropJoint(who auth.Member, name string) *tx.Reject {
 	if rej := requireParty(who, name); rej != nil {
 		return rej
 	}
-	if rej := s.dropSubRole(name); rej != nil {
+	if rej := s.dropSubRole(name, name); rej != nil {
 		return rej
 	}
 	s.forgetJoint(name)

@@ -70,10 +70,10 @@ func (x *State) CountProducers(stream uint32, roles []string, limit int) (n int)
 	return n
 }
 
-// OpenProducer returns the first of a role's open producers, which hold back their streams'
-// watermarks. name is empty if there is none.
-func (x *State) OpenProducer(role string) (stream uint32, name string) {
-	x.visitOpen(AllStreams, []string{role}, 1, func(id uint32, _ *window.Producers, names []string) {
+// OpenProducer returns the first of a role's open producers on a stream, or on AllStreams. These
+// hold back the watermarks. name is empty if there is none.
+func (x *State) OpenProducer(on uint32, role string) (stream uint32, name string) {
+	x.visitOpen(on, []string{role}, 1, func(id uint32, _ *window.Producers, names []string) {
 		stream, name = id, names[0]
 	})
 	return stream, name

@@ -73,4 +73,7 @@ const (
 	// that are hidden from its signer, or skips the policies of a table function in a view.
 	// Test: testnet/abcisim.TestBlocksExposeHiddenRows
 	BlocksExposeHiddenRows = fixedIn4
+	// ForeignProducerKeepsRole: an open producer on another organisation's stream, which that one can
+	// open by a grant, keeps a role from being dropped.
+	ForeignProducerKeepsRole = fixedIn4
 )
