@@ -1,8 +1,10 @@
 package writeset
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
+	"slices"
 
 	"weir/app/auth"
 	"weir/app/tx"
@@ -51,6 +53,41 @@ func (s *State) passViews(p sql.Privilege, a Access) (role string, _ *tx.Reject)
 		}
 	}
 	return role, nil
+}
+
+// confineViews lets a view of another party lend its owner's privileges on a third party's table,
+// but not borrow the writer's. Its owner could otherwise point it at the writer's own rows.
+func (s *State) confineViews(table *catalog.Relation, via *sql.Through) *tx.Reject {
+	if via == nil {
+		return nil
+	}
+	for i, v := range via.Views {
+		a, _ := s.authorOf(s.Catalog().ByID(v.ID).Owner)
+		if a.party == s.partyOf(s.Member.Role) || a.party == s.partyOf(table.Owner) {
+			continue
+		}
+		borrows := v.Owner == "" || s.seesWriter(table) // "" stands for security_invoker
+		for _, below := range via.Views[i+1:] {
+			borrows = borrows || below.Owner == "" || s.seesWriter(s.Catalog().ByID(below.ID))
+		}
+		if borrows {
+			return confined(a, "change "+table.Name)
+		}
+	}
+	return nil
+}
+
+// seesWriter reports whether a write to a table or view may depend on the role that makes it.
+func (s *State) seesWriter(r *catalog.Relation) bool {
+	code := slices.Concat(r.Plan, []byte(r.ActivePolicies()))
+	for _, c := range r.Columns {
+		code = append(code, c.Default...)
+	}
+	for _, c := range r.Checks {
+		code = append(code, c.Expr...)
+	}
+	return r.HasTriggers() || r.HasPolicyQueries() || s.readsIdentity(code) ||
+		bytes.Contains(code, []byte("current_user"))
 }
 
 // checkLender rejects a write through a view whose owner has not chosen to lend its privileges. The
