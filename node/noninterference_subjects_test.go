@@ -31,5 +31,5 @@ func TestNonInterferenceOfCustomers(t *testing.T) {
 		expectOutcome(t, w.alice, "SELECT count(*) FROM blinded JOIN events USING (id)",
 			"SELECT 1 [[5]]")
 	}
-	probeTwins(t, *twinSeed, pair, *twinProbes/2)
+	probeTwins(t, *twinSeed, pair, *twinProbes/2, (*twinGen).probe)
 }

@@ -65,13 +65,16 @@ type twinProbe struct {
 }
 
 func compareTwins(t *testing.T, seed uint64) {
-	probeTwins(t, seed, [2]*twin{newTwin(t, seed, 1), newTwin(t, seed, 2)}, *twinProbes)
+	probeTwins(t, seed, [2]*twin{newTwin(t, seed, 1), newTwin(t, seed, 2)}, *twinProbes,
+		(*twinGen).probe)
 }
 
-func probeTwins(t *testing.T, seed uint64, pair [2]*twin, probes int) {
+func probeTwins(t *testing.T, seed uint64, pair [2]*twin, probes int,
+	draw func(g *twinGen, i int) twinProbe,
+) {
 	g, outcomes := newTwinGen(seed, 3), map[string]int{}
 	for i := range probes {
-		p := g.probe(i)
+		p := draw(g, i)
 		var got [2]string
 		var both sync.WaitGroup
 		for k, w := range pair {
@@ -95,7 +98,8 @@ func probeTwins(t *testing.T, seed uint64, pair [2]*twin, probes int) {
 	}
 }
 
-var timeInText = regexp.MustCompile(`height"?:? ?\d+|[0-9.]+ ?(ms|µs|us)\b|debt: \d+ rows`)
+var timeInText = regexp.MustCompile(
+	`Time": ?[0-9.e-]+|height"?:? ?\d+|[0-9.]+ ?(ms|µs|us)\b|debt: \d+ rows`)
 
 func maskTime(text string) string { return timeInText.ReplaceAllString(text, "#") }
 
