@@ -27,6 +27,14 @@ function locate(last: Definition, next: Definition, i: number): number {
 
 const isView = ({ kind }: Definition) => kind === "materialized view";
 
+/**
+ * Counts the labels that were renamed in a column of a stream, whose log retracts no row. Other
+ * relations are rewritten, so their feeds replace the rows.
+ */
+function relabelings({ stream }: Source, position: number): number {
+  return stream?.columns.at(position)?.conversions?.filter(({ label }) => label).length ?? 0;
+}
+
 /** Returns next with the feed's columns, or throws if its rows no longer continue those of last. */
 export function continued(last: Position, next: Source): Position {
   const { info, definition } = last;
@@ -42,6 +50,8 @@ export function continued(last: Position, next: Source): Position {
     const now = next.info.columns[next.positions.indexOf(positions[i])];
     if (!now) fail(subject, "was dropped");
     if (JSON.stringify(now.type) !== JSON.stringify(type)) fail(subject, "changed its type");
+    if (relabelings(next, positions[i]) !== relabelings(last, last.positions[i]))
+      fail(subject, "had a label renamed");
     if (now.name !== name && next.info.columns.some((other) => other.name === name))
       fail(subject, "gave its name to another column");
   }

@@ -198,6 +198,10 @@ public final class Changefeed {
       Column column = all.get(i);
       out.text(column.name()).text(column.type().toString()).varint(column.type().modifier())
           .varint(d.kind() == Definition.VIEW || i >= d.fields().size() ? 0 : i);
+      // A log retracts no row that has an old label. Other relations are rewritten, and their rows replaced.
+      if (source.stream() != null && source.stream().relabelings(i) > 0) {
+        out.i64(source.stream().relabelings(i));
+      }
     }
     d.key().forEach(i -> out.text(d.kind() == Definition.VIEW ? d.column(i).name() : i.toString()));
     return Bytes.hex(Bytes.head(Bytes.sha256(out.finish()), 8));

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import weir.error.AuthorizationException;
 import weir.error.NodeException;
@@ -130,6 +132,22 @@ class ReadTest extends NetworkTest {
       refused(SchemaChangedException.class, "55000", "snapshot", () -> follow(feed, new HashMap<>(), height));
       refused(SchemaChangedException.class, "55000", "snapshot", () -> client.changes("shaped").resume(cursor).open());
     }
+  }
+
+  @Test
+  void aFeedNeverHasBothNamesOfARenamedLabel() {
+    execute("CREATE TYPE mood AS ENUM ('old')", "CREATE STREAM moods (m mood)", "CREATE TABLE felt (m mood)",
+        "INSERT INTO felt VALUES ('old')");
+    Changefeed stream = client.changes("moods").snapshot().open();
+    Changefeed table = client.changes("felt").snapshot().open();
+    String cursor = stream.poll().orElseThrow().cursor();
+    table.poll().orElseThrow();
+    long height = client.execute("ALTER TYPE mood RENAME VALUE 'old' TO 'new'").height();
+    refused(SchemaChangedException.class, "55000", "snapshot", () -> follow(stream, new HashMap<>(), height));
+    refused(SchemaChangedException.class, "55000", "snapshot", () -> client.changes("moods").resume(cursor).open());
+    Changes.Change change = Stream.generate(table::poll).flatMap(Optional::stream)
+        .flatMap(page -> page.changes().stream()).findFirst().orElseThrow();
+    assertEquals(List.of("old", "new"), List.of(change.before().get("m"), change.after().get("m")));
   }
 
   @Test

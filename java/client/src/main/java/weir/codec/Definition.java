@@ -309,6 +309,11 @@ public final class Definition extends CatalogObject {
     return kind == TABLE && generated.getOrDefault(column, 0) == STORED;
   }
 
+  /** Counts the labels that have been renamed in a column of a stream. */
+  public long relabelings(int column) {
+    return conversionsOf(column).stream().filter(c -> !c.label.isEmpty()).count();
+  }
+
   private List<Conversion> conversionsOf(int column) {
     return conversions.getOrDefault(column, List.of());
   }
