@@ -3,14 +3,17 @@ package client
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"time"
 
 	"weir/app/outcome"
 	"weir/app/tx"
 	"weir/client/api"
+	"weir/client/verify/wire"
 	"weir/internal/backoff"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
@@ -109,7 +112,8 @@ func (s *Signer) submitCall(ctx context.Context, request []byte, sent bool) (*ap
 	}
 }
 
-// ProveCall fetches the proof file of an outcome. It is not verified here; see verdict.VerifyCall.
+// ProveCall fetches the proof file of an outcome. It checks that the file is about that very call,
+// but does not verify it; see verdict.VerifyCall.
 func (c *Client) ProveCall(ctx context.Context, o *api.Outcome) ([]byte, error) {
 	proven, err := c.awaitOutcome(ctx, o.Transaction, true, true, DefaultPatience)
 	if err != nil {
@@ -126,6 +130,10 @@ func (c *Client) awaitOutcome(
 	for pruned := 0; ; {
 		at := c.next.Load()
 		o, err := c.SendCall(ctx, raw, proof)
+		if err == nil && !(sameCall(o.Transaction, raw) && (!proof || sameCall(callIn(o.Proof), raw))) {
+			// The genuine proof of an earlier call with the same text would pass for this one's.
+			return nil, errors.Join(ErrOutcomeUnknown, errors.New("the node has answered for another call"))
+		}
 		if err == nil || codeOf(err) == tx.CodeExpired { // a node says so only if no block has it
 			return o, err
 		}
@@ -151,6 +159,21 @@ func (c *Client) awaitOutcome(
 			return nil, errors.Join(ErrOutcomeUnknown, err)
 		}
 	}
+}
+
+// sameCall reports whether two signed calls differ at most in their signatures.
+func sameCall(a, b []byte) bool {
+	const headerAt = 70 // see docs/spec/envelope.md
+	return len(a) > headerAt && len(a) == len(b) && bytes.Equal(a[headerAt:], b[headerAt:])
+}
+
+// callIn returns the transaction in the proof file of a call, or nil if that is malformed.
+func callIn(file []byte) []byte {
+	r := wire.NewReader(file)
+	r.Take(len("WEIRCALL\x00"))
+	r.Short(math.MaxUint8, "the chain id")
+	r.Take(sha256.Size) // the genesis hash
+	return r.Blob(len(file), "the transaction")
 }
 
 // SendCall sends a signed call once, to one node. It returns the outcome even of a rejected call

@@ -186,7 +186,7 @@ function readAgreed(reader: Reader) {
 }
 
 /** Verifies the proof of a call. Without a root, the caller must check its `header`. */
-export function checkCall(
+function checkCall(
   file: Uint8Array,
   root?: TrustRoot,
 ): Promise<{ call: ProvenCall; transaction: Uint8Array }> {
@@ -228,9 +228,15 @@ export function checkCall(
   });
 }
 
-/** Reports whether two signed calls differ at most in their signatures. */
-export function sameCall(a: Uint8Array, b: Uint8Array): boolean {
-  return equal(a.subarray(headerAt), b.subarray(headerAt));
+/**
+ * Verifies the proof in a reported outcome, except for its `header`. Its call must differ from the
+ * request at most in the signature.
+ */
+export async function checkProofOf(request: Uint8Array, reported: Outcome): Promise<ProvenCall> {
+  const { call, transaction } = await checkCall(reported.proof ?? new Uint8Array());
+  const same = equal(transaction.subarray(headerAt), request.subarray(headerAt));
+  ensure(same, "proof", "the node has proven another call");
+  return call;
 }
 
 /**

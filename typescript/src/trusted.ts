@@ -3,7 +3,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 
 import type { Outcome } from "./call.js";
-import { checkCall, sameCall } from "./call.js";
+import { checkProofOf } from "./call.js";
 import type { Timestamp } from "./codec/index.js";
 import { equal, toHex, Reader, toUtf8, typeName, Writer } from "./codec/index.js";
 import type { Demand, Lists } from "./demand.js";
@@ -326,10 +326,7 @@ export class Trusted {
 
   /** Returns what the proof in a reported outcome proves about a call, with the node's notices. */
   async confirmCall(request: Uint8Array, reported: Outcome, signal?: AbortSignal): Promise<Outcome> {
-    const { call, transaction } = await checkCall(reported.proof ?? new Uint8Array());
-    if (!sameCall(transaction, request)) {
-      throw new VerificationError("proof", "the node has proven another call");
-    }
+    const call = await checkProofOf(request, reported);
     const { header } = await this.#read(async (verifier) => ({
       header: await verifier.headerAfter(call.height, signal),
       height: call.height,

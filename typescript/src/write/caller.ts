@@ -1,5 +1,5 @@
 import type { Outcome } from "../call.js";
-import { openCall, readOutcome, rejectionOf } from "../call.js";
+import { checkProofOf, openCall, readOutcome, rejectionOf } from "../call.js";
 import { toHex } from "../codec/index.js";
 import { Code, DatabaseError, isTransient, OutcomeUnknownError, WeirError } from "../errors.js";
 import { Backoff } from "../retry.js";
@@ -76,6 +76,8 @@ async function awaitOutcome(
       sent = true;
       const body = parseObject(response);
       const reported = readOutcome(body);
+      // The genuine proof of an earlier call with the same text would pass for this one's.
+      if (proof && !trusted) await checkProofOf(request, reported);
       return { outcome: (await trusted?.confirmCall(request, reported, signal)) ?? reported, body };
     } catch (error) {
       const { code = 0, status = 500 } = error instanceof DatabaseError ? error : {};
