@@ -113,6 +113,12 @@ func TestRefusesTheSameMutantsAsGo(t *testing.T) {
 	liar.CheckMutants(t, command("", "java", "-cp", built(t), "testdata/Verdicts.java"), true)
 }
 
+func TestClientRefusesEveryLie(t *testing.T) {
+	t.Parallel()
+	client := command("", "java", "-cp", built(t), "testdata/AskLiar.java")
+	liar.StartNewest(t).CheckProgram(t, client, liar.Call, liar.Rows, liar.Feed)
+}
+
 func TestFlinkCluster(t *testing.T) {
 	longtest.Require(t, "runs a Flink cluster and four validators")
 	t.Parallel()

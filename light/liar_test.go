@@ -11,6 +11,21 @@ import (
 	"weir/testnet/liar"
 )
 
+func TestLightNodeRefusesFalseRows(t *testing.T) {
+	node := liar.StartNewest(t)
+	w := &world{url: node.Honest.URL(), root: node.Honest.Root(t)}
+	node.Check(t, func(q liar.Question) (string, error) {
+		n := w.light(t, w.root, node.URL)
+		n.Nodes.Wait = requestTimeout
+		n.reach(t, w)
+		r, err := n.newHTTPBackend(n.sessions).Query(t.Context(), "SELECT sum(n) FROM "+q.Subject)
+		if err != nil {
+			return "", err
+		}
+		return *r.Rows[0][0], nil
+	}, liar.Rows)
+}
+
 func TestLightNodeRefusesEveryLie(t *testing.T) {
 	node := liar.Start(t)
 	w, ctx := &world{url: node.Honest.URL(), root: node.Honest.Root(t)}, t.Context()

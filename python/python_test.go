@@ -59,6 +59,8 @@ func TestPytest(t *testing.T) {
 	t.Run("package", func(t *testing.T) { pytest(t, python, binary, "tests", "--ignore=tests/lake") })
 	t.Run("lying node", func(t *testing.T) {
 		askLiar(t, python, binary, liar.Query, liar.Current, liar.Lineage)
+		liar.StartNewest(t).CheckProgram(t, liarClient(python, binary), liar.Query, liar.Agreed,
+			liar.Call)
 	})
 	t.Run("lake", func(t *testing.T) {
 		longtest.Require(t, "starts Spark")
@@ -72,9 +74,13 @@ func TestPytest(t *testing.T) {
 }
 
 func askLiar(t *testing.T, python, binary string, kinds ...liar.Kind) {
+	liar.Start(t).CheckProgram(t, liarClient(python, binary), kinds...)
+}
+
+func liarClient(python, binary string) *exec.Cmd {
 	client := exec.Command(python, "tests/ask_liar.py")
 	client.Env = append(os.Environ(), "WEIR_BINARY="+binary, "PYTHONPATH=src", "PYTHONWARNINGS=ignore")
-	liar.Start(t).CheckProgram(t, client, kinds...)
+	return client
 }
 
 func pytest(t *testing.T, python, binary string, args ...string) {

@@ -14,6 +14,18 @@ func TestClientRefusesEveryLie(t *testing.T) {
 	liar.Start(t).CheckProgram(t, client, liar.Query, liar.Current)
 }
 
+func TestClientRefusesTheLiesOfTheNewestVersion(t *testing.T) {
+	t.Parallel()
+	node := liar.StartNewest(t)
+	client := exec.Command("node", "test/support/ask-liar.js")
+	client.Dir = builtPackage(t)
+	node.CheckProgram(t, client, liar.Query, liar.Agreed, liar.Call, liar.Rows, liar.Feed)
+
+	client = exec.Command("node", "test/support/ask-liar.js", "--untrusted")
+	client.Dir = builtPackage(t)
+	node.CheckProgram(t, client, liar.Call)
+}
+
 func TestRefusesTheSameMutantsAsGo(t *testing.T) {
 	t.Parallel()
 	verifier := exec.Command("node", "test/support/verdicts.js")

@@ -23,15 +23,29 @@ def scan(question: dict[str, Any]) -> int:
     return sum(len(batch) for part in reader.partitions() for batch in reader.read(part))
 
 
+def call(connection: weir.Connection, procedure: str) -> object:
+    try:
+        return connection.call(procedure, [None]).values["n"]
+    except weir.Error as error:
+        if error.outcome is None:
+            raise
+        return error.sqlstate
+
+
 def answer(question: dict[str, Any]) -> object:
     if question["kind"] == "scan":
         return scan(question)
     trust = question["genesis"]
-    with weir.connect(question["url"], trust=trust, home=question["home"]) as connection:
+    key = question["key"] or None
+    with weir.connect(question["url"], trust=trust, home=question["home"], key=key) as connection:
+        if question["kind"] == "call":
+            return call(connection, question["subject"])
         if question["kind"] == "lineage":
             [row] = connection.why(question["subject"], complete=True).rows
             return 1 + len(row.inputs)
         file = connection.prove(question["subject"])
+    if question["kind"] == "agreed":
+        return weir.verify(file, trust=trust, rules=question["rules"]).rows[0][0]
     try:
         proof = weir.verify(file, trust=trust)
     except weir.Error as error:

@@ -35,6 +35,10 @@ const (
 	Lineage     Kind = "lineage"     // the number of rows in the complete lineage
 	Scan        Kind = "scan"        // the number of rows of the relation
 	Consistency Kind = "consistency" // nothing
+	Agreed      Kind = "agreed"      // as for Query, but under the demand for Question.Rules
+	Call        Kind = "call"        // the OUT value of a procedure, or the SQLSTATE of its proven rejection
+	Rows        Kind = "rows"        // the sum of the column n, from rows that are read by key
+	Feed        Kind = "feed"        // the change of that sum in a changefeed, from one height to another
 )
 
 // Question is what a client is to ask the node, with verification.
@@ -43,8 +47,11 @@ type Question struct {
 	URL     string `json:"url"`
 	Genesis string `json:"genesis"` // the path of the genesis file
 	Home    string `json:"home"`    // an empty directory, in which no node has been banned yet
-	Subject string `json:"subject"` // a query or a relation
-	From    int64  `json:"from"`    // the older height of a consistency proof
+	Subject string `json:"subject"` // a query, a relation or a procedure
+	From    int64  `json:"from"`    // the older height of a consistency proof or a changefeed
+	To      int64  `json:"to"`      // the last height of a changefeed
+	Rules   string `json:"rules"`   // the hash of the definitions that the client has agreed to
+	Key     string `json:"key"`     // the path of a key of the role weir
 }
 
 // Node is a network of one validator behind a proxy that lies on request.
@@ -52,13 +59,14 @@ type Node struct {
 	Honest *nodetest.Network
 	URL    string
 
-	t      *testing.T
-	client *client.Client
-	conn   *pgconn.PgConn
-	from   int64
-	lies   []lie
-	active atomic.Pointer[lie]
-	told   atomic.Int32
+	t              *testing.T
+	client         *client.Client
+	conn           *pgconn.PgConn
+	from, to       int64
+	rules, keyFile string
+	lies           []lie
+	active         atomic.Pointer[lie]
+	told           atomic.Int32
 }
 
 // lie is a well-formed answer to another question than the one about its subject.
@@ -70,6 +78,10 @@ type lie struct {
 	// proof returns the file to send. A lie without one replaces parameters of the request.
 	proof      func(ctx context.Context) (*verify.Evidence, error)
 	parameters map[string]string
+	// reply takes the place of both. It can pass requests to the honest node.
+	reply func(request []byte, honest func([]byte) []byte) (status int, answer any)
+	// correctable is set if the answer also proves the truth, which a client may then return.
+	correctable bool
 }
 
 const refused = "(refused)"
@@ -77,9 +89,13 @@ const refused = "(refused)"
 // Start runs a node until the test ends. It has protocol version 2, on which a prover has the most
 // choices.
 func Start(t *testing.T) *Node {
-	n := &Node{t: t, Honest: nodetest.Start(t, func(g *auth.Genesis) {
-		g.ProtocolVersion, g.Parameters = 2, auth.ParametersOf(2)
-	})}
+	n := start(t, func(g *auth.Genesis) { g.ProtocolVersion, g.Parameters = 2, auth.ParametersOf(2) })
+	n.lies = n.prepare()
+	return n
+}
+
+func start(t *testing.T, found func(*auth.Genesis)) *Node {
+	n := &Node{t: t, Honest: nodetest.Start(t, found)}
 	n.conn = n.connect()
 	proxy := proxytest.New(t, n.Honest.URL())
 	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the client has gone
@@ -87,7 +103,6 @@ func Start(t *testing.T) *Node {
 	var err error
 	n.client, err = client.New(n.serve(honest))
 	n.must(err)
-	n.lies = n.prepare()
 	n.URL = n.serve(func(w http.ResponseWriter, r *http.Request) {
 		if l := n.active.Load(); l != nil && r.URL.Path == routes[l.kind] {
 			n.tell(l, w, r, honest)
@@ -118,7 +133,8 @@ func (n *Node) serve(h http.HandlerFunc) (url string) {
 func (n *Node) hurry(next http.Handler) http.HandlerFunc {
 	conn, mu := n.connect(), new(sync.Mutex)
 	return func(w http.ResponseWriter, r *http.Request) {
-		if p := r.URL.Path; p == api.PathProve || p == api.PathWhy || p == api.PathConsistency {
+		switch r.URL.Path {
+		case api.PathProve, api.PathWhy, api.PathConsistency, api.PathCall:
 			defer time.AfterFunc(20*time.Millisecond, func() {
 				mu.Lock()
 				defer mu.Unlock()
@@ -131,10 +147,15 @@ func (n *Node) hurry(next http.Handler) http.HandlerFunc {
 
 var routes = map[Kind]string{
 	Query: api.PathProve, Current: api.PathProve, Lineage: api.PathWhy, Scan: api.PathRelation,
-	Consistency: api.PathConsistency,
+	Consistency: api.PathConsistency, Agreed: api.PathProve, Call: api.PathCall,
+	Rows: api.PathRanges, Feed: api.PathRanges,
 }
 
 func (n *Node) tell(l *lie, w http.ResponseWriter, r *http.Request, honest http.Handler) {
+	if l.reply != nil {
+		n.replyTo(l, w, r, honest)
+		return
+	}
 	if l.proof == nil {
 		n.told.Add(1)
 		r = r.Clone(r.Context())
@@ -187,8 +208,8 @@ func (n *Node) Check(t *testing.T, ask func(Question) (string, error), kinds ...
 		if !slices.Contains(kinds, l.kind) {
 			continue
 		}
-		if n.active.Store(nil); !answered[l.subject] {
-			answered[l.subject] = true
+		if n.active.Store(nil); !answered[string(l.kind)+l.subject] {
+			answered[string(l.kind)+l.subject] = true
 			got, err := ask(n.question(t, &l))
 			if err != nil && l.truth != refused || err == nil && got != l.truth {
 				t.Errorf("%s: the honest node's answer is %q, %v, want %s", l.subject, got, err, l.truth)
@@ -197,7 +218,7 @@ func (n *Node) Check(t *testing.T, ask func(Question) (string, error), kinds ...
 		n.told.Store(0)
 		n.active.Store(&l)
 		got, err := ask(n.question(t, &l))
-		if t.Logf("%s: %v", l.name, err); err == nil {
+		if t.Logf("%s: %v", l.name, err); err == nil && (!l.correctable || got != l.truth) {
 			t.Errorf("%s: the lie is accepted, with the answer %q", l.name, got)
 		} else if n.told.Load() == 0 {
 			t.Errorf("%s: the client failed before the lie was told: %v", l.name, err)
@@ -222,7 +243,9 @@ func (n *Node) CheckUnaffected(t *testing.T, ask func(Question) (string, error),
 }
 
 func (n *Node) question(t *testing.T, l *lie) Question {
-	return Question{l.kind, n.URL, n.Honest.GenesisFile(), t.TempDir(), l.subject, n.from}
+	return Question{
+		l.kind, n.URL, n.Honest.GenesisFile(), t.TempDir(), l.subject, n.from, n.to, n.rules, n.keyFile,
+	}
 }
 
 // CheckProgram is Check for a client in another language. The program reads a Question as JSON from

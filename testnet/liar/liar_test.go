@@ -2,6 +2,7 @@ package liar
 
 import (
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -23,6 +24,13 @@ func askInGo(t *testing.T, q Question) (string, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	options := verdict.Options{Genesis: genesis}
+	switch q.Kind {
+	case Call:
+		return callInGo(t, c, q, options)
+	case Agreed:
+		options.Rules = []string{q.Rules}
+	}
 	asked := verdict.Question{SQL: q.Subject, MinHeight: q.From, Complete: q.Kind == Lineage}
 	l := &api.Lineage{}
 	if asked.Complete {
@@ -33,7 +41,7 @@ func askInGo(t *testing.T, q Question) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	v, err := verdict.Verify(l.Proof, verdict.Options{Genesis: genesis})
+	v, err := verdict.Verify(l.Proof, options)
 	if err == nil {
 		err = asked.Check(v)
 	}
@@ -43,6 +51,37 @@ func askInGo(t *testing.T, q Question) (string, error) {
 		return strconv.Itoa(len(v.Lineage.Rows)), nil
 	}
 	return *v.Answer.Rows[0][0], nil
+}
+
+func callInGo(t *testing.T, c *client.Client, q Question, o verdict.Options) (string, error) {
+	key, err := client.KeysIn(filepath.Dir(q.Key)).Load("caller")
+	if err != nil {
+		t.Fatal(err)
+	}
+	signer, err := c.NewSigner(t.Context(), key, "weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	outcome, err := signer.Call(t.Context(), q.Subject, nil)
+	if outcome == nil {
+		return "", err
+	}
+	file, err := c.ProveCall(t.Context(), outcome)
+	if err != nil {
+		return "", err
+	}
+	proven, err := verdict.VerifyCall(file, o)
+	if err != nil {
+		return "", err
+	} else if proven.Outcome.Code != 0 {
+		return proven.Outcome.SQLState, nil
+	}
+	return *proven.Outcome.Rows[0][0], nil
+}
+
+func TestLiesOfTheNewestVersion(t *testing.T) {
+	StartNewest(t).Check(t, func(q Question) (string, error) { return askInGo(t, q) },
+		Query, Agreed, Call)
 }
 
 func TestLies(t *testing.T) {

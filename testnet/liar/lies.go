@@ -47,6 +47,10 @@ func (n *Node) now(query string) *verify.Evidence {
 	return e
 }
 
+func known(e *verify.Evidence) prover {
+	return func(context.Context) (*verify.Evidence, error) { return e, nil }
+}
+
 // labelled replaces the SQL text, which no signature covers.
 func labelled(text string) func(*verify.Evidence) {
 	return func(e *verify.Evidence) { e.SQL = text }
@@ -59,7 +63,7 @@ func (n *Node) heightLies() []lie {
 	n.Exec("UPDATE stock SET n = 0")
 	return []lie{{
 		name: "an old state", kind: Current, subject: query, truth: "0",
-		proof: func(context.Context) (*verify.Evidence, error) { return old, nil },
+		proof: known(old),
 	}}
 }
 
@@ -160,12 +164,17 @@ func (n *Node) relationLies() []lie {
 	n.from = n.now("SELECT 1").Height
 	n.Exec("INSERT INTO parts VALUES (666)")
 	n.now("SELECT 1") // the header of all these statements exists
-	with := func(name, value string) map[string]string { return map[string]string{name: value} }
+	with := func(name string, kind Kind, subject, truth, parameter, value string) lie {
+		return lie{
+			name: name, kind: kind, subject: subject, truth: truth,
+			parameters: map[string]string{parameter: value},
+		}
+	}
 	return []lie{
-		{"a table with a dot in its name", Scan, "acme.orders", "3", nil, with("name", `"acme.orders"`)},
-		{"a table in another case", Scan, "Parts", "2", nil, with("name", "parts")},
-		{"a table in another schema", Scan, "PARTS", "1", nil, with("name", "evil.parts")},
-		{"another stream", Consistency, "payments", "", nil, with("stream", "clicks")},
-		{"a later height", Consistency, "payments", "", nil, with("from", fmt.Sprint(n.from+1))},
+		with("a table with a dot in its name", Scan, "acme.orders", "3", "name", `"acme.orders"`),
+		with("a table in another case", Scan, "Parts", "2", "name", "parts"),
+		with("a table in another schema", Scan, "PARTS", "1", "name", "evil.parts"),
+		with("another stream", Consistency, "payments", "", "stream", "clicks"),
+		with("a later height", Consistency, "payments", "", "from", fmt.Sprint(n.from+1)),
 	}
 }

@@ -27,15 +27,46 @@ async function checkInputs(url, trust, sql) {
 }
 
 /**
- * @param {{kind: string, url: string, genesis: string, subject: string}} question
+ * Calls a procedure. Without a trust root for the connection, the program verifies the file.
+ * @param {weir.Connection} connection
+ * @param {string} procedure
+ * @param {Uint8Array} trust
+ */
+async function call(connection, procedure, trust) {
+  const outcome = await connection.call(procedure, [null], { proof: true }).catch((error) => {
+    if (error.outcome) return error.outcome;
+    throw error;
+  });
+  const proven = outcome.verified ? outcome : await weir.verifyCall(outcome.proof, { trust });
+  return proven.applied ? proven.values.n : proven.sqlstate;
+}
+
+/**
+ * @param {{kind: string, url: string, genesis: string, subject: string, from: number, to: number,
+ *   rules: string, key: string}} question
  * @returns {Promise<unknown>}
  */
-async function answer({ url, genesis, subject }) {
+async function answer({ kind, url, genesis, subject, from, to, rules, key }) {
   const trust = await readFile(genesis);
   if (subject.includes("FROM clicks")) await checkInputs(url, trust, subject);
-  const connection = await weir.connect(url, { trust });
+  const connection = await weir.connect(url, {
+    ...(!process.argv.includes("--untrusted") && { trust }),
+    ...(key && { key: weir.Key.parse(await readFile(key)), role: "weir" }),
+  });
   try {
-    return Object.values((await connection.query(subject)).rows[0])[0];
+    if (kind === "call") return await call(connection, subject, trust);
+    let sum = 0;
+    if (kind === "rows") {
+      for (const { n } of (await connection.range(subject)).rows) sum += Number(n);
+      return sum;
+    }
+    if (kind === "feed") {
+      for await (const { changes } of connection.subscribe(subject, { after: from, upTo: to }))
+        for (const { diff, row } of changes) sum += diff * Number(row.n);
+      return sum;
+    }
+    const { rows } = await connection.query(subject, [], kind === "agreed" ? { rules } : {});
+    return Object.values(rows[0])[0];
   } finally {
     connection.close();
   }
