@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"weir/app/auth"
 	"weir/app/ddl"
@@ -32,10 +33,41 @@ func (x *voteExecutor) Plan(sc *members.Script) (joint.Dependencies, *tx.Reject)
 	if !x.alone {
 		return nil, notAlone()
 	}
-	defer x.b.s.Undo(x.b.s.Mark())
+	mark, proposer := x.b.s.Mark(), x.b.s.Member
 	r := x.b.newScriptRun(x.t, sc)
 	r.planning = true
-	return r.run()
+	used, rej := func() (joint.Dependencies, *tx.Reject) {
+		defer x.b.s.Undo(mark)
+		return r.run()
+	}()
+	if rej != nil {
+		x.b.s.Member = proposer
+		rej = r.conceal(rej)
+	}
+	return used, rej
+}
+
+// conceal removes values from the rejection of a proposed script, unless the proposer may read all
+// relations that it has used. The trial has the privileges of parties that have approved nothing.
+func (r *scriptRun) conceal(rej *tx.Reject) *tx.Reject {
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.named, r.last)))) {
+		def := r.s.Catalog().ByID(id)
+		if def == nil || def.Kind == catalog.Enum || def.Sequence != nil ||
+			r.s.Reads(def) && r.s.MayReadAll(id) == nil {
+			continue
+		}
+		out := *rej
+		out.Detail, out.Notices = "", nil
+		if rej.Raised {
+			out.SQLState, out.Object = "P0001", tx.Object{}
+		}
+		if rej.Raised || strings.HasPrefix(rej.SQLState, "22") { // data errors can quote operands
+			out.Message = "the script fails after it has used hidden rows"
+			out.Hint = "Roles that can read all of " + def.Name + " see the full message."
+		}
+		return &out
+	}
+	return rej
 }
 
 // Run implements members.Executor.
@@ -136,6 +168,7 @@ type scriptRun struct {
 	effects  []effect
 	settings value.Settings
 	named    []uint32 // the objects that its names refer to
+	last     []uint32 // those of the last statement, even if it has failed
 	copied   []uint32 // those whose rows it copies or takes over
 	// reached has the objects that its routines have used, and hidden the first that screen rejected.
 	reached map[uint32]bool
@@ -298,7 +331,7 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	for _, binding := range stmt.Common().Bindings {
 		named = append(named, binding.ID)
 	}
-	if r.screen != nil {
+	if r.last = named; r.screen != nil {
 		if rej := r.screen(r.s.Catalog(), stmt, named); rej != nil {
 			return rej
 		}
