@@ -45,10 +45,10 @@ var dishonestSetUp = []honestStep{
 		CREATE VIEW booked AS SELECT id, v FROM slots WHERE who = session_user;
 		GRANT ALL ON booked TO mallory;
 		CREATE FUNCTION audit() RETURNS trigger SECURITY DEFINER LANGUAGE plpgsql AS $$ BEGIN
-			IF NEW.id = 4 THEN PERFORM v::int FROM secret; END IF; RETURN NEW; END $$;
+			IF NEW.id = 4 THEN PERFORM peek(1); END IF; RETURN NEW; END $$;
 		CREATE TRIGGER audit BEFORE INSERT ON inbox FOR EACH ROW EXECUTE FUNCTION audit();
 		CREATE FUNCTION peek(n int) RETURNS text SECURITY DEFINER LANGUAGE plpgsql AS $$ BEGIN
-			RETURN (SELECT v::int FROM secret WHERE id = n); END $$;
+			INSERT INTO secret SELECT -id, v FROM secret WHERE id = n; RETURN n; END $$;
 		CREATE FUNCTION reveal(n int) RETURNS text SECURITY DEFINER LANGUAGE sql
 			AS 'SELECT v FROM secret WHERE id = n';
 		REVOKE EXECUTE ON FUNCTION reveal FROM PUBLIC;
@@ -113,6 +113,7 @@ var dishonestSlots = map[string][]string{
 	},
 	"routine":   {"alpha.fee", "alpha.peek", "alpha.reveal", "clearing.pay", "mallory.f{n}"},
 	"privilege": {"ALL", "SELECT", "INSERT", "UPDATE (v)", "SELECT (v)", "REFERENCES"},
+	"level":     {"NOTICE", "EXCEPTION"},
 	"cascade":   {"", "CASCADE"},
 	"security":  {"", "", "SECURITY DEFINER"},
 	"validator": {"<mallory>", "<mallory>", "<mallory{id}>", "<alpha>", "<beta>"},
@@ -213,7 +214,11 @@ var dishonestSlots = map[string][]string{
 	"script": {
 		"{statement}", "{statement}; {write}", "DO $d$ {body} END $d$", "{role change}",
 		"CREATE TABLE copy AS {query}", "ALTER TABLE {hidden} OWNER TO clearing; {write}",
-		"GRANT SELECT ON {hidden} TO PUBLIC; DO $d$ {body} END $d$",
+		"GRANT SELECT ON alpha.secret TO PUBLIC; DO $d$ {body} END $d$",
+		"GRANT SELECT ON alpha.secret TO PUBLIC; " +
+			"DO $d$ BEGIN RAISE {level} '%', (SELECT min(v) FROM {hidden}); END $d$",
+		"GRANT SELECT ON alpha.kept TO PUBLIC; DO $d$ BEGIN RAISE '%', (SELECT min(v) FROM alpha.kept); " +
+			"END $d$",
 		"CALL create_closing_view('closed', '{rel}', 'id')",
 		"CREATE ROLE mallory_joint JOINT (mallory, {role}) WITH (approvals = 1); {statement}",
 	},
