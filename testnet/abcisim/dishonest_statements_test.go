@@ -82,7 +82,8 @@ var dishonestReset = []string{
 	"CREATE FUNCTION f1(n int) RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN n; END'",
 	"CREATE FUNCTION f2(n int) RETURNS text LANGUAGE sql AS 'SELECT n::text'",
 	"CREATE PROCEDURE p1() LANGUAGE sql AS 'SELECT 1'",
-	"CREATE VIEW v1 AS TABLE t1", "CREATE VIEW v2 AS TABLE t2", "GRANT ALL ON t1, t2, v1, v2 TO PUBLIC",
+	"CREATE VIEW v1 AS TABLE t1", "CREATE VIEW v2 AS TABLE t2",
+	"GRANT ALL ON t1, t2, v1, v2 TO PUBLIC",
 }
 
 // dishonestSlots lists the choices for each {slot} of a template. A choice can have further slots.
@@ -217,8 +218,8 @@ var dishonestSlots = map[string][]string{
 		"GRANT SELECT ON alpha.secret TO PUBLIC; DO $d$ {body} END $d$",
 		"GRANT SELECT ON alpha.secret TO PUBLIC; " +
 			"DO $d$ BEGIN RAISE {level} '%', (SELECT min(v) FROM {hidden}); END $d$",
-		"GRANT SELECT ON alpha.kept TO PUBLIC; DO $d$ BEGIN RAISE '%', (SELECT min(v) FROM alpha.kept); " +
-			"END $d$",
+		"GRANT SELECT ON alpha.kept TO PUBLIC; " +
+			"DO $d$ BEGIN RAISE '%', (SELECT min(v) FROM alpha.kept); END $d$",
 		"CALL create_closing_view('closed', '{rel}', 'id')",
 		"CREATE ROLE mallory_joint JOINT (mallory, {role}) WITH (approvals = 1); {statement}",
 	},

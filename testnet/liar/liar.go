@@ -36,9 +36,9 @@ const (
 	Scan        Kind = "scan"        // the number of rows of the relation
 	Consistency Kind = "consistency" // nothing
 	Agreed      Kind = "agreed"      // as for Query, but under the demand for Question.Rules
-	Call        Kind = "call"        // the OUT value of a procedure, or the SQLSTATE of its proven rejection
+	Call        Kind = "call"        // a procedure's OUT value, or its proven SQLSTATE
 	Rows        Kind = "rows"        // the sum of the column n, from rows that are read by key
-	Feed        Kind = "feed"        // the change of that sum in a changefeed, from one height to another
+	Feed        Kind = "feed"        // the change of that sum in a changefeed
 )
 
 // Question is what a client is to ask the node, with verification.

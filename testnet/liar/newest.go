@@ -118,16 +118,17 @@ func (n *Node) callLies(key *client.Key) []lie {
 	}
 	// misreport changes what the honest node says beside its genuine proof.
 	misreport := func(name, procedure, truth string, change func(*api.Outcome)) lie {
-		return lie{name: name, kind: Call, subject: procedure, truth: truth, correctable: true, reply: func(
-			request []byte, honest func([]byte) []byte,
-		) (int, any) {
+		reply := func(request []byte, honest func([]byte) []byte) (int, any) {
 			var o api.Outcome
 			if err := json.Unmarshal(honest(request), &o); err != nil {
 				return http.StatusInternalServerError, api.Error{Message: err.Error()}
 			}
 			change(&o)
 			return http.StatusOK, o
-		}}
+		}
+		return lie{
+			name: name, kind: Call, subject: procedure, truth: truth, correctable: true, reply: reply,
+		}
 	}
 	unproven := paid
 	unproven.Proof = nil
