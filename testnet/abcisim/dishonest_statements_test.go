@@ -416,6 +416,7 @@ var honestEnd = []honestStep{
 	{"wait", ""},
 	{"alpha", "DROP TABLE open CASCADE"},
 	{"beta", "REVOKE SELECT ON copied FROM PUBLIC CASCADE; DROP VIEW copied CASCADE"},
+	{"abandon", "ALTER FUNCTION rows_of OWNER TO network"},
 	{"alpha", "DROP TABLE secret CASCADE"},
 	{"alpha", "CALL propose('DROP ROLE mallory')"},
 	{"vote", ""},

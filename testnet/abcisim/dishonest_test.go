@@ -128,6 +128,11 @@ func (d *dishonestRun) honest(step honestStep) {
 		} else if len(groups) > 0 {
 			d.honest(honestStep{"alpha", "REVOKE " + strings.Join(groups, ", ") + " FROM alpha_clerk"})
 		}
+	case "abandon": // 55000 means that no other organisation uses the object
+		d.signAs("alpha")
+		if out := d.Exec(step.text, false); outcome(out) != "yes" && outcome(out) != "55000" {
+			d.t.Fatalf("obstruction: %s\n%s", step.text, out)
+		}
 	case "check":
 		if d.signAs("alpha"); d.Query(step.text) != "  t\n" {
 			d.t.Fatalf("obstruction: %s returns %s", step.text, d.Query(step.text))
