@@ -77,4 +77,7 @@ const (
 	// half of the commit's, rounded down, instead of above half.
 	// Test: consensus.TestProtocolVersionSelectsTheMedianOfBlockTimes
 	MedianRoundsDown = fixedIn4
+	// ForeignProducerKeepsRole: an open producer on another organisation's stream, which that one can
+	// open by a grant, keeps a role from being dropped.
+	ForeignProducerKeepsRole = fixedIn4
 )
