@@ -30,6 +30,9 @@ func record(t *testing.T, s *sim) {
 	chainsOf.test[t.Name()]++
 	name := fmt.Sprintf("%s.%d", t.Name(), chainsOf.test[t.Name()])
 	t.Cleanup(func() {
+		if s.recovered > 0 { // a recorded chain cannot contain a recovery block
+			return
+		}
 		c := recorded.Chain{Start: recorded.Start{Domain: s.world.domain, Init: s.genesis()}}
 		if s.council != nil {
 			c.Founders = s.council.founders

@@ -40,11 +40,16 @@ func (s *signer) root() comet.Root {
 
 // sign returns a signed header that carries the app hash of snap.
 func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
+	return s.signAt(snap, max(snap.TimeMicros/1e6, 1_700_000_000)+snap.Height())
+}
+
+// signAt is sign with a given time, in Unix seconds.
+func (s *signer) signAt(snap *app.Snapshot, seconds int64) comet.SignedHeader {
 	set, hash := s.set.Hash(), snap.AppHash()
 	h := comet.Header{
 		VersionBlock: comet.BlockProtocol, ChainID: s.chain, Height: snap.Height() + 1,
 		VersionApp:     uint64(snap.Rules().Version()),
-		Time:           comet.Time{Seconds: max(snap.TimeMicros/1e6, 1_700_000_000) + snap.Height()},
+		Time:           comet.Time{Seconds: seconds},
 		ValidatorsHash: set[:], NextValidatorsHash: set[:], AppHash: hash[:],
 	}
 	sum := h.Hash()

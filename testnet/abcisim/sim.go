@@ -66,6 +66,8 @@ type sim struct {
 	// arrivals has what each view has asked of oracle.Arrivals.
 	arrivals map[uint32]map[[4]int64]int64
 	holes    map[uint64]bool // offsets behind erased rows
+	// recovered is the height of the last recovery block, or 0. A successor's chain starts above it.
+	recovered int64
 	// Failpoint is the app.Config.Failpoint of all nodes; nil: none.
 	Failpoint func(phase string, hash [32]byte)
 }
@@ -313,7 +315,7 @@ func (s *sim) execute(txs [][]byte) error {
 	height := int64(len(s.history) + 1)
 	if s.council != nil {
 		var err error
-		if b.votes, err = s.council.votes(height); err != nil {
+		if b.votes, err = s.council.votes(height - s.recovered); err != nil {
 			return err
 		}
 		b.faults = s.council.faults
@@ -408,7 +410,7 @@ func (b *decided) request(height int64) *abci.RequestFinalizeBlock {
 func (s *sim) genesis() *abci.RequestInitChain {
 	return &abci.RequestInitChain{
 		ChainId: s.world.domain.ChainID, AppStateBytes: s.world.appState, Time: start,
-		InitialHeight: 1,
+		InitialHeight: s.recovered + 1,
 	}
 }
 
@@ -521,7 +523,7 @@ func (s *sim) crash(n *node) error {
 				s.history[from-1].rules)
 		}
 	}
-	for h := from; h < int64(len(s.history)); h++ {
+	for h := max(from, s.recovered); h < int64(len(s.history)); h++ {
 		s.report.Replayed++
 		hash, codes, err := n.execute(h+1, s.history[h])
 		if err != nil {

@@ -1,0 +1,353 @@
+package abcisim
+
+import (
+	"fmt"
+	"maps"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	"weir/app/entries"
+	"weir/stream/catalog"
+	"weir/stream/value"
+)
+
+// lifeModel is what the application must contain. It is computed from the acknowledged writes and
+// the approved scripts, and never from the rows of the network.
+type lifeModel struct {
+	present   []string // the organisations that can sign; the first is always alpha
+	absent    []string // since a recovery
+	providers []*provider
+	formulas  map[string]*formulas // of the views that get replaced, by name
+	clearing  *clearing            // nil until the joint role exists
+	proposals []*jointScript       // scripts that can still run
+	// agreed describes the joint objects after the last block, and ran is set if a script has run
+	// since.
+	agreed map[uint32]string
+	ran    bool
+}
+
+// provider is an organisation that meters the usage of customers.
+type provider struct {
+	org       string
+	retention time.Duration
+	column    string      // the present name of the column kwh
+	arrivals  []time.Time // of all rows; a row's id is its index
+	nextID    int
+	watermark time.Time
+	kwh, rows sums // by month and customer
+	daily     sums // by the end of the day, without rows that came after it had closed
+	wallet    sums // by customer
+	seen      sums // what a statement of a group has read from the view turnover
+	expired   int  // rows, as last observed
+}
+
+// clearing is the joint role, with the rows of its tables.
+type clearing struct {
+	members   []string
+	threshold int
+	providers []*provider // that have handed over their totals
+	tariff    tariff
+	fee       int64
+	balances  sums // by organisation
+	turnover  *big.Rat
+	periods   []string // closed months
+	closed    sums     // by month and customer
+}
+
+// tariff has one price for the customers below a number, and one for the others.
+type tariff struct{ below, low, high int64 }
+
+// formulas has the factors of a view, each of which applies from its month on.
+type formulas struct {
+	current []factor
+	next    []factor // of a replacement that has not switched yet
+	earlier []earlierView
+	script  string // the statements of the last replacement
+}
+
+type factor struct {
+	from  string // "" for the first
+	value int64
+}
+
+// earlierView is a former text of a view, with its factor.
+type earlierView struct {
+	sql    string
+	factor int64
+}
+
+func newLifeModel() lifeModel {
+	return lifeModel{present: slices.Clone(fourOrgs), formulas: map[string]*formulas{}}
+}
+
+// sums maps the columns of a key, separated by commas, to an amount. It omits zeros.
+type sums map[string]*big.Rat
+
+func ratOf(n int64) *big.Rat { return big.NewRat(n, 1) }
+
+func (s sums) add(key string, amount *big.Rat, times int64) {
+	sum := new(big.Rat).Mul(amount, ratOf(times))
+	if s[key] != nil {
+		sum.Add(sum, s[key])
+	}
+	if s[key] = sum; sum.Sign() == 0 {
+		delete(s, key)
+	}
+}
+
+// addAll adds other sums, each with the key and the factor that f returns for its month and
+// customer.
+func (s sums) addAll(other sums, f func(month, customer string) (string, int64)) sums {
+	for key, amount := range other {
+		month, customer, _ := strings.Cut(key, ",")
+		key, times := f(month, customer)
+		s.add(key, amount, times)
+	}
+	return s
+}
+
+func (s sums) lines() (out []string) {
+	for _, key := range slices.Sorted(maps.Keys(s)) {
+		out = append(out, key+": "+s[key].FloatString(3))
+	}
+	return out
+}
+
+func (s sums) equal(other sums) bool {
+	return maps.EqualFunc(s, other, func(a, b *big.Rat) bool { return a.Cmp(b) == 0 })
+}
+
+func (f *formulas) at(month string) (value int64) {
+	for _, x := range f.current {
+		if month >= x.from {
+			value = x.value
+		}
+	}
+	return value
+}
+
+// last returns the factors that the view has once it has switched.
+func (f *formulas) last() []factor {
+	if f.next != nil {
+		return f.next
+	}
+	return f.current
+}
+
+func (m *lifeModel) used(p *provider) sums {
+	return sums{}.addAll(p.kwh, func(month, customer string) (string, int64) {
+		return month + "," + customer, m.formulas[p.org+"_used"].at(month)
+	})
+}
+
+func (m *lifeModel) due() sums {
+	due, t := sums{}, m.clearing.tariff
+	for _, p := range m.clearing.providers {
+		due.addAll(m.used(p), func(month, customer string) (string, int64) {
+			price := t.high
+			if customer < fmt.Sprint(t.below) { // both have one digit
+				price = t.low
+			}
+			return month + "," + customer, price * m.formulas["due"].at(month)
+		})
+	}
+	return due
+}
+
+// byCustomer is an argument of addAll that sums over all months.
+func byCustomer(times int64) func(_, customer string) (string, int64) {
+	return func(_, customer string) (string, int64) { return customer, times }
+}
+
+// inMonths is an argument of addAll with one factor for the given months, and one for the others.
+func inMonths(months []string, in, out int64) func(month, customer string) (string, int64) {
+	return func(month, customer string) (string, int64) {
+		if slices.Contains(months, month) {
+			return month + "," + customer, in
+		}
+		return month + "," + customer, out
+	}
+}
+
+// check compares the state after a block with the model.
+func (l *life) check() {
+	snap := l.Snapshot()
+	l.observe()
+	l.switchFormulas()
+	l.checkProposals()
+	l.switchFormulas()
+	l.checkJointObjects()
+	l.checkLinks()
+	if snap.Catalog != l.compared {
+		l.must(checkNames(snap))
+		l.must(checkStored(snap))
+		l.compared = snap.Catalog
+	}
+	for _, p := range l.providers {
+		l.checkStream(p)
+		l.compare(p.org+"_used", "month customer kwh", l.used(p))
+		l.compare(p.org+"_used", "month customer n", p.rows)
+		l.compare(p.org+"_gap", "customer kwh",
+			sums{}.addAll(l.used(l.providers[0]), byCustomer(1)).addAll(p.kwh, byCustomer(-1)))
+		closed := maps.Clone(p.daily)
+		maps.DeleteFunc(closed, func(end string, _ *big.Rat) bool { return end > timeText(p.watermark) })
+		l.compare(p.org+"_daily", "window_end kwh", closed)
+		l.compare(p.org+"_wallet", "customer eur", p.wallet)
+		l.compare(p.org+"_wallet", "customer seen", p.seen)
+	}
+	if c := l.clearing; c != nil {
+		due := l.due()
+		l.compare("due", "month customer eur", due)
+		l.compare("total", "customer eur", sums{}.addAll(due, byCustomer(1)))
+		l.compare("bills_closed", "month customer eur", c.closed)
+		l.compare("bills", "month customer eur",
+			maps.Clone(c.closed).addAll(due, inMonths(c.periods, 0, 1)))
+		l.compare("bills_adjustments", "month customer eur",
+			sums{}.addAll(due, inMonths(c.periods, 1, 0)).addAll(c.closed, inMonths(nil, 0, -1)))
+		l.compare("accounts", "org balance", c.balances)
+		turnover := sums{}
+		turnover.add("", c.turnover, 1)
+		l.compare("turnover", "eur", turnover)
+	}
+}
+
+// switchFormulas lets the new factors of a view apply once it has no replacement in progress.
+func (l *life) switchFormulas() {
+	for name, f := range l.formulas {
+		if f.next != nil && l.Snapshot().Catalog.ByID(catalog.SuccessorOf(l.def(name).ID)) == nil {
+			f.current, f.next = f.next, nil
+		}
+	}
+}
+
+// def returns a relation of the application, whose names are unique across schemas.
+func (l *life) def(name string) *catalog.Relation {
+	for _, r := range l.Snapshot().Catalog.All() {
+		if r.Name == name {
+			return r
+		}
+	}
+	l.fatalf("%s has gone", name)
+	return nil
+}
+
+// observe records the rows of the application's relations.
+func (l *life) observe() {
+	snap, all := l.Snapshot(), map[uint32]*seenRelation{}
+	for _, def := range snap.Catalog.All() {
+		if def.System() || def.Of != 0 {
+			continue
+		}
+		rows, err := contents(snap, def)
+		l.must(err)
+		st, _ := snap.Status(def.ID)
+		if st.State == catalog.Suspended {
+			l.suspendedAt[def.ID] = l.Height()
+		} else if st.Reason == entries.ReasonHandover {
+			l.counts["handovers"]++
+		}
+		r := &seenRelation{def: def, live: st.State == catalog.Live}
+		for _, row := range rows {
+			r.rows = append(r.rows, row.Vals)
+		}
+		all[def.ID] = r
+	}
+	l.observed.heights = append(l.observed.heights, all)
+}
+
+// seen returns what a relation had at a height.
+func (l *life) seen(def *catalog.Relation, height int64) *seenRelation {
+	return l.observed.heights[height-1][def.ID]
+}
+
+func (l *life) readable(def *catalog.Relation) bool {
+	return l.Snapshot().Readable(scanOf(def)) == nil
+}
+
+// texts returns the named columns of each row, or false if one of them does not exist.
+func (r *seenRelation) texts(names ...string) (out [][]string, ok bool) {
+	out, columns := make([][]string, len(r.rows)), r.def.RowSpace()
+	for _, name := range names {
+		at := slices.IndexFunc(columns, func(c catalog.Column) bool { return c.Name == name })
+		if at < 0 {
+			return nil, false
+		}
+		for i, row := range r.rows {
+			out[i] = append(out[i], textOf(row[at]))
+		}
+	}
+	return out, true
+}
+
+func textOf(d value.Datum) string {
+	if d.IsNull() {
+		return "NULL"
+	}
+	return string(value.AppendText(nil, d))
+}
+
+// sumsOf returns the amounts of a relation at a height. They are in the last of the columns.
+func (l *life) sumsOf(def *catalog.Relation, height int64, columns string) sums {
+	rows, ok := l.seen(def, height).texts(strings.Fields(columns)...)
+	if !ok {
+		l.fatalf("%s lacks one of the columns %s", def.Name, columns)
+	}
+	out := sums{}
+	for _, row := range rows {
+		last := len(row) - 1
+		amount, ok := new(big.Rat).SetString(row[last])
+		if !ok {
+			l.fatalf("%s has the row %q", def.Name, row)
+		}
+		out.add(strings.Join(row[:last], ","), amount, 1)
+	}
+	return out
+}
+
+// compare checks a relation whenever a client could read it.
+func (l *life) compare(name, columns string, want sums) {
+	def := l.def(name)
+	if !l.readable(def) {
+		return
+	}
+	l.counts["comparisons of totals"]++
+	if got := l.sumsOf(def, l.Height(), columns); !got.equal(want) {
+		l.fatalf("%s (%s) differs from the model: %s", name, columns,
+			difference(got.lines(), want.lines()))
+	}
+}
+
+// checkStream checks that a stream has each acknowledged row once and in order, except for the
+// oldest, and that those are older than its retention.
+func (l *life) checkStream(p *provider) {
+	ids, _ := l.seen(l.def(p.org+"_usage"), l.Height()).texts("id")
+	expired := len(p.arrivals) - len(ids)
+	for i, id := range ids {
+		if id[0] != fmt.Sprint(expired+i) {
+			l.fatalf("the stream of %s has the row %s in place of %d", p.org, id[0], expired+i)
+		}
+	}
+	if expired > p.expired {
+		l.counts["expiries"]++
+	}
+	if p.expired = expired; expired > 0 && l.now.Sub(p.arrivals[expired-1]) < p.retention {
+		l.fatalf("row %d of %s has expired early", expired-1, p.org)
+	}
+}
+
+// unsettled names something that is still to catch up, or returns "".
+func (l *life) unsettled() string {
+	cat := l.Snapshot().Catalog
+	for _, r := range cat.All() {
+		if r.Kind == catalog.View && (!l.readable(r) || cat.ByID(catalog.SuccessorOf(r.ID)) != nil) {
+			return r.Name
+		}
+	}
+	return l.laggingLink()
+}
+
+func timeText(t time.Time) string { return t.Format(time.DateTime) + "+00" }
+
+func monthOf(t time.Time) string { return t.Format("2006-01") + "-01" }

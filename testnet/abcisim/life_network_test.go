@@ -1,0 +1,163 @@
+package abcisim
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"weir/app"
+	"weir/app/auth"
+	"weir/app/members"
+	"weir/app/tx"
+	"weir/protocol"
+)
+
+// decide passes a proposal of the network.
+func (l *life) decide(statement string) {
+	l.mustExec(l.present[0], "CALL propose($s$"+statement+"$s$)")
+	id := l.lastProposal()
+	for _, org := range l.present[1:] {
+		if l.stateOf(id) == members.Open && statement != "DROP ROLE "+org {
+			l.mustExec(org, fmt.Sprintf("CALL vote(%d, true)", id))
+		}
+	}
+	if state := l.stateOf(id); state != members.Passed {
+		l.fatalf("%s is %s", statement, state)
+	}
+}
+
+// upgrade votes for the draft, which takes effect some blocks later amid other events.
+func (l *life) upgrade() bool {
+	if l.upgraded() {
+		return true
+	}
+	l.decide(fmt.Sprintf("CALL upgrade(%d, %d, '%s')", protocol.Newest,
+		l.Height()+12+l.draw.Int64N(10), protocol.UpgradeName("", protocol.Newest)))
+	l.announceSupport()
+	l.counts["upgrades"]++
+	l.upgrading = true
+	return true
+}
+
+func (l *life) announceSupport() {
+	for _, org := range l.present {
+		l.actor = &actor{role: org, key: GatewayKey(org)}
+		text := fmt.Sprintf("CALL supports(%d)", protocol.Newest)
+		l.submit(l.SignSQL(text), text, func(r tx.Result) { l.expect(r.Rejected, "") })
+	}
+	l.block()
+}
+
+// lose takes a random organisation other than alpha out of those that can sign. It first ends its
+// suspensions, since views would otherwise lose their backlogs, as documented.
+func (l *life) lose() string {
+	org := drawOne(l.draw, l.present[1:]...)
+	l.doTasks(func(t laterTask) bool { return t.org == org })
+	l.block()
+	return org
+}
+
+func except(list []string, org string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return s == org })
+}
+
+// depart removes a member by vote. Its rows stay in all totals.
+func (l *life) depart() bool {
+	if len(l.present) < 3 {
+		return false
+	}
+	org := l.lose()
+	l.decide("DROP ROLE " + org)
+	l.counts["departures"]++
+	l.present = except(l.present, org)
+	if c := l.clearing; c != nil {
+		c.members = except(c.members, org)
+		c.threshold = min(c.threshold, len(c.members))
+	}
+	return true
+}
+
+// recoverNetwork founds a successor, often without some members.
+func (l *life) recoverNetwork() bool {
+	for len(l.present) > 2 && !l.oneIn(3) {
+		org := l.lose()
+		if l.present = except(l.present, org); l.upgraded() {
+			l.absent = append(l.absent, org)
+		}
+	}
+	l.block()
+	l.must(l.foundSuccessor(l.present...))
+	l.logf("recovered by %s", l.present)
+	l.counts["recoveries"]++
+	l.feeds = nil // they are bound to a genesis file
+	l.check()
+	l.resend()
+	l.block()
+	if l.upgrading && !l.upgraded() {
+		l.announceSupport()
+	}
+	l.trustSuccessor()
+	return true
+}
+
+// readmit lets an absent organisation return.
+func (l *life) readmit() bool {
+	if len(l.absent) == 0 {
+		return false
+	}
+	org := l.absent[0]
+	l.decide(fmt.Sprintf("CREATE ROLE %s ADMIN '%x'", org, publicKey(OrgKey(org))))
+	l.counts["returns"]++
+	l.present, l.absent = append(l.present, org), l.absent[1:]
+	for _, p := range l.proposals {
+		delete(p.yes, org)
+	}
+	return len(l.absent) == 0
+}
+
+// foundSuccessor continues the network as the successor that some organisations found. Each node
+// computes the recovery block alone, and then loses power.
+func (x *Script) foundSuccessor(orgs ...string) error {
+	var g auth.Genesis
+	if err := json.Unmarshal(x.world.appState, &g); err != nil {
+		return err
+	}
+	g.Roles = slices.DeleteFunc(g.Roles,
+		func(r auth.Role) bool { return !slices.Contains(orgs, r.Name) })
+	g.Gateways = slices.DeleteFunc(g.Gateways,
+		func(n auth.Gateway) bool { return !slices.Contains(orgs, n.Node) })
+	chain := x.Domain().ChainID + "-successor"
+	x.council = newCommittee(orgs)
+	x.Advance(time.Microsecond)
+	var first *app.Recovered
+	for _, n := range x.nodes {
+		r, err := n.app.ExecuteRecovery(chain, x.now, &g, x.council.founders)
+		if err != nil {
+			return err
+		}
+		if first = cmp.Or(first, r); r.AppHash != first.AppHash {
+			return errors.New("the nodes recover different states")
+		}
+	}
+	g.ProtocolVersion = first.Version
+	g.Predecessor = &auth.Predecessor{RecoveredAppHash: fmt.Sprintf("%x", first.AppHash)}
+	state, err := json.Marshal(g)
+	if err != nil {
+		return err
+	}
+	x.world.appState = state
+	x.world.domain = tx.Domain{ChainID: chain, GenesisHash: sha256.Sum256(state)}
+	x.history = append(x.history,
+		decided{time: x.now, appHash: first.AppHash[:], rules: uint64(first.Version)})
+	x.recovered = x.Height()
+	for _, n := range x.nodes {
+		if err := x.crash(n); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,296 @@
+package abcisim
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"weir/app"
+	"weir/app/tx"
+	"weir/node/changefeed"
+	"weir/protocol"
+	"weir/protocol/feature"
+)
+
+var (
+	lives   = flag.Uint64("lives", 3, "number of seeds for TestLife, from -seed on")
+	lifeLog = flag.Bool("life-log", false, "print the transactions of TestLife")
+)
+
+// lifeKinds are the events and comparisons that the default seeds must contain.
+var lifeKinds = []string{
+	"batches", "late batches", "wide numerics", "expiries", "updates", "payments", "groups",
+	"failed statements of groups", "views read in groups", "resends", "resends of a predecessor",
+	"plans", "plans that would lose totals", "inherited states", "replacements from a window",
+	"reshaped views", "handovers", "rollbacks", "replaced procedures", "changed columns",
+	"joint roles", "scripts", "scheduled scripts", "lapsed scripts", "withdrawn approvals",
+	"changed thresholds", "changed tariffs", "closed periods", "refused changes", "suspensions",
+	"repairs",
+	"upgrades", "departures", "recoveries", "returns", "restarts", "imports",
+	"comparisons of links", "comparisons of changefeeds", "comparisons of totals", "proofs",
+}
+
+// TestLife runs a billing application of four organisations for months of block time, and compares
+// it after every block with a model that forgets nothing. See docs/reference/reliability.md.
+func TestLife(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	defer debug.SetGCPercent(debug.SetGCPercent(400))
+	counts, first := map[string]int{}, cmp.Or(*seed, 1)
+	for s := first; s < first+*lives; s++ {
+		if !t.Run(fmt.Sprint("seed ", s), func(t *testing.T) { newLife(t, s, counts).run() }) {
+			t.Errorf("run it again: go test ./testnet/abcisim -run 'TestLife$' -v -seed %d "+
+				"-lives 1 -life-log", s)
+		}
+	}
+	t.Log(counts)
+	for _, kind := range lifeKinds {
+		if counts[kind] == 0 && *seed == 0 {
+			t.Errorf("no seed has %s", kind)
+		}
+	}
+}
+
+const (
+	oneDay    = 24 * time.Hour
+	lifeSteps = 130 // about three months
+)
+
+// life is one seed of TestLife.
+type life struct {
+	*Script
+	lifeModel
+	draw   *rand.Rand // separate from the choices of crashes
+	counts map[string]int
+
+	queue  []queuedTx // the next block
+	sent   []queuedTx // writes that have been acknowledged
+	agenda []laterTask
+
+	logged    string // by logViews
+	upgrading bool   // an upgrade has been voted for
+
+	observed    *followers // has the rows of every relation at every height
+	feeds       []*follower
+	suspendedAt map[uint32]int64 // the last height at which each view was suspended
+	source      *linkSource      // nil until there is a link
+}
+
+// queuedTx is a signed transaction. done receives its result, in the order of the block.
+type queuedTx struct {
+	raw   []byte
+	text  string
+	chain string
+	done  func(tx.Result)
+}
+
+// laterTask is what an organisation has to do at a later time.
+type laterTask struct {
+	org string
+	at  time.Time
+	do  func()
+}
+
+func newLife(t *testing.T, seed uint64, counts map[string]int) *life {
+	draw := rand.New(rand.NewPCG(seed, 74))
+	// Small backfills spread replacements and handovers over several blocks.
+	x := NewScript(t, "orgs=(alpha, beta, gamma, delta)",
+		fmt.Sprint("version=", drawOne(draw, 3, protocol.Newest)),
+		fmt.Sprint("checkpoint_blocks=", drawOne(draw, 1, 4, 20)),
+		fmt.Sprint("backfill_rows=", drawOne(draw, 40, 120, 100_000)))
+	x.rng, x.SkipChecks = rand.New(rand.NewPCG(seed, 75)), true
+	third := newNode()
+	third.window, third.versions = scriptWindow, 1
+	l := &life{
+		Script: x, lifeModel: newLifeModel(), draw: draw, counts: counts,
+		suspendedAt: map[uint32]int64{},
+		observed:    &followers{sim: x.sim, sources: map[*app.App]*changefeed.Source{}},
+	}
+	l.must(x.open(third))
+	x.nodes = append(x.nodes, third)
+	return l
+}
+
+func drawOne[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }
+
+func (l *life) oneIn(n int) bool { return l.draw.IntN(n) == 0 }
+
+func (l *life) run() {
+	l.block()
+	l.install()
+	// Each of these happens at most once, from a random step on as soon as it can.
+	type milestone struct {
+		step int
+		try  func() bool
+	}
+	milestones := []milestone{
+		{l.draw.IntN(lifeSteps / 2), l.upgrade},
+		{l.draw.IntN(lifeSteps / 3), l.foundClearing},
+		{l.draw.IntN(lifeSteps), l.createLinks},
+		{l.draw.IntN(lifeSteps * 3 / 2), l.depart},
+		{l.draw.IntN(lifeSteps * 3 / 2), l.recoverNetwork},
+		{l.draw.IntN(lifeSteps), l.readmit},
+	}
+	// A seed favours some events and lacks others, which makes rare combinations more likely.
+	var events []func()
+	for _, event := range []func(){
+		l.replaceView, l.replaceView, l.rollBack, l.replaceProcedure, l.changeColumn,
+		l.changeTariff, l.changeThreshold, l.closePeriod, l.actAlone, l.suspend, l.resend,
+		l.restart, l.prove,
+	} {
+		events = append(events, slices.Repeat([]func(){event}, drawOne(l.draw, 0, 1, 1, 2, 4))...)
+	}
+	for step := range lifeSteps {
+		l.Advance(time.Duration(l.draw.IntN(drawOne(l.draw, 1, 36, 72))) * time.Hour)
+		l.doTasks(func(t laterTask) bool { return !t.at.After(l.now) })
+		for range 1 + l.draw.IntN(4) {
+			drawOne(l.draw, l.appendUsage, l.appendUsage, l.update, l.pay, l.sendGroup)()
+		}
+		if len(events) > 0 {
+			drawOne(l.draw, events...)()
+		}
+		milestones = slices.DeleteFunc(milestones,
+			func(m milestone) bool { return m.step <= step && m.try() })
+		l.vote()
+		if l.unsettled() != "" && l.oneIn(2) { // backfills and handovers are too brief to meet by chance
+			drawOne(l.draw, l.suspend, l.suspend, l.restart, l.replaceView, l.changeColumn)()
+		}
+		if l.oneIn(4) {
+			l.repair()
+		}
+		l.relay()
+		l.block()
+		l.followFeeds()
+	}
+	l.settle()
+}
+
+// settle ends all suspensions. Every view must then become readable, and so be compared, and every
+// link must catch up.
+func (l *life) settle() {
+	l.doTasks(func(laterTask) bool { return true })
+	for len(l.absent) > 0 { // a repair may need their approval
+		l.readmit()
+	}
+	for i := 0; l.unsettled() != ""; i++ {
+		if i == 300 {
+			l.fatalf("%s does not settle\n%s", l.unsettled(), l.status())
+		}
+		l.repair()
+		l.relay()
+		l.block()
+	}
+	l.counts["blocks"] += int(l.Height())
+	l.counts["days"] += int(l.now.Sub(start) / oneDay)
+}
+
+// doTasks runs the selected tasks, and removes them from the agenda.
+func (l *life) doTasks(selected func(laterTask) bool) {
+	l.agenda = slices.DeleteFunc(l.agenda, func(t laterTask) bool {
+		if !selected(t) {
+			return false
+		}
+		t.do()
+		return true
+	})
+}
+
+// submit adds a transaction to the next block.
+func (l *life) submit(raw []byte, text string, done func(tx.Result)) {
+	l.queue = append(l.queue, queuedTx{raw, l.actor.role + ": " + text, l.Domain().ChainID, done})
+}
+
+// exec ends the next block with a transaction of an organisation, and returns its result.
+func (l *life) exec(org string, statements ...string) tx.Result {
+	var result tx.Result
+	l.submitSQL(org, func(r tx.Result) { result = r }, statements...)
+	l.block()
+	return result
+}
+
+func (l *life) mustExec(org string, statements ...string) {
+	l.t.Helper()
+	l.expect(l.exec(org, statements...).Rejected, "")
+}
+
+// expect requires one of the given SQLSTATEs, where "" is success, and reports whether it is that.
+func (l *life) expect(rej *tx.Reject, states ...string) bool {
+	l.t.Helper()
+	got := cmp.Or(rej, &tx.Reject{Message: "success"})
+	if !slices.Contains(states, got.SQLState) {
+		l.fatalf("got %s (%s), want one of %q", got.SQLState, got.Message, states)
+	}
+	return rej == nil
+}
+
+// block executes the queued transactions on all nodes, which must agree, and runs all checks.
+func (l *life) block() {
+	queue := l.queue
+	l.queue = nil
+	var txs [][]byte
+	for _, s := range queue {
+		txs = append(txs, s.raw)
+	}
+	l.must(l.TryBlock(txs))
+	for i, r := range l.LastBlock.Txs {
+		l.logf("%s\n\t%v", queue[i].text, r.Rejected)
+		queue[i].done(r)
+	}
+	if panics := l.LastBlock.Panics; len(panics) > 0 {
+		l.fatalf("a panic was contained: %v", panics)
+	}
+	l.logViews()
+	l.check()
+}
+
+func (l *life) restart() {
+	l.counts["restarts"]++
+	l.must(l.crash(drawOne(l.draw, l.nodes...)))
+}
+
+// upgraded reports whether the network has left protocol version 3.
+func (l *life) upgraded() bool { return l.Snapshot().Rules().Supports(feature.JointRoles) }
+
+func (l *life) logf(format string, args ...any) {
+	if *lifeLog {
+		l.t.Logf("height %d, %s: %s", l.Height(), l.now.Format(time.DateTime),
+			fmt.Sprintf(format, args...))
+	}
+}
+
+func (l *life) fatalf(format string, args ...any) {
+	l.t.Helper()
+	l.t.Fatalf("%s, height %d: %s", l.t.Name(), l.Height(), fmt.Sprintf(format, args...))
+}
+
+func (l *life) must(err error) {
+	l.t.Helper()
+	if err != nil {
+		l.fatalf("%v", err)
+	}
+}
+
+var liveViews = regexp.MustCompile(`.* live .*\n`)
+
+// logViews prints the views that are not live, whenever that list changes.
+func (l *life) logViews() {
+	if !*lifeLog {
+		return
+	}
+	text := liveViews.ReplaceAllString(l.status(), "")
+	for _, s := range l.Snapshot().Catalog.Successors() {
+		st, _ := l.Snapshot().Status(s.ID)
+		text += fmt.Sprintf("successor of %d: state %d %s\n", s.Of, st.State, st.Reason)
+	}
+	if text != l.logged {
+		l.logf("not live: %s", strings.ReplaceAll(text, "\n", "; "))
+		l.logged = text
+	}
+}

@@ -1,0 +1,267 @@
+package abcisim
+
+import (
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	"weir/app/tx"
+	weirv1 "weir/proto/weir/v1"
+	"weir/stream/sql"
+)
+
+const lifeCustomers = 4
+
+// install creates the objects of three providers. The fourth organisation only votes and pays.
+// ORG_gap depends both on expiring rows and on a view that another organisation replaces.
+func (l *life) install() {
+	for _, org := range fourOrgs[:3] {
+		p := &provider{
+			org: org, column: "kwh", retention: time.Duration(1+l.draw.IntN(9)) * oneDay,
+			kwh: sums{}, rows: sums{}, daily: sums{}, wallet: sums{}, seen: sums{},
+		}
+		l.mustExec(org, strings.Split(strings.ReplaceAll(fmt.Sprintf(`
+			CREATE STREAM ORG_usage (id bigint, customer int, at timestamptz, kwh numeric,
+				WATERMARK FOR at AS at GLOBAL) WITH (retention = '%d hours');
+			%s;
+			CREATE MATERIALIZED VIEW ORG_daily AS SELECT window_end, sum(kwh) AS kwh
+				FROM TUMBLE(ORG_usage, at, INTERVAL '1 day') GROUP BY 1 EMIT ON WINDOW CLOSE;
+			CREATE MATERIALIZED VIEW ORG_gap AS SELECT customer, sum(kwh) AS kwh FROM (
+				SELECT customer, kwh FROM alpha.alpha_used
+				UNION ALL SELECT customer, -kwh FROM ORG_usage) u GROUP BY 1;
+			CREATE TABLE ORG_wallet (customer int PRIMARY KEY, eur numeric CHECK (eur >= 0),
+				seen numeric);
+			INSERT INTO ORG_wallet SELECT i, 0, 0 FROM generate_series(0, %d) i`,
+			p.retention/time.Hour, p.usedSQL("", 1, 0), lifeCustomers-1), "ORG", org), ";")...)
+		l.mustExec(org,
+			fmt.Sprintf("CALL add_key('%s', '%x', '*')", org, publicKey(OrgKey(org+" meter"))))
+		l.providers = append(l.providers, p)
+		l.formulas[org+"_used"] = &formulas{current: []factor{{"", 1}}}
+	}
+}
+
+// provider returns a random provider that can sign.
+func (l *life) provider() *provider {
+	for {
+		if p := drawOne(l.draw, l.providers...); slices.Contains(l.present, p.org) {
+			return p
+		}
+	}
+}
+
+// amount returns a number with three decimals. Some have more than the 38 digits of version 3.
+func (l *life) amount() *big.Rat {
+	amount := big.NewRat(1+l.draw.Int64N(99_999), 1000)
+	if l.upgraded() && l.oneIn(25) {
+		l.counts["wide numerics"]++
+		wide, _ := new(big.Rat).SetString("1e45")
+		amount.Add(amount, wide)
+	}
+	return amount
+}
+
+func (l *life) submitSQL(org string, done func(tx.Result), statements ...string) {
+	l.SignAs(org)
+	l.submit(l.Sign(statementOps(statements), nil), strings.Join(statements, "; "), done)
+}
+
+// keepLast lets resend choose the transaction that was submitted last, once it has a result.
+func (l *life) keepLast() {
+	s := &l.queue[len(l.queue)-1]
+	done, kept := s.done, *s
+	s.done = func(r tx.Result) {
+		if done(r); r.Rejected == nil {
+			l.sent = append(l.sent, kept)
+		}
+	}
+}
+
+// appendUsage sends a batch. Some are so late that their day, or even their month, is closed.
+func (l *life) appendUsage() {
+	p, at := l.provider(), l.now
+	if l.oneIn(6) {
+		at = at.Add(-time.Duration(l.draw.IntN(40*24)) * time.Hour)
+	}
+	var values []string
+	var effects []func()
+	for range 1 + l.draw.IntN(4) {
+		customer, kwh := l.draw.IntN(lifeCustomers), l.amount()
+		values = append(values,
+			fmt.Sprintf("(%d, %d, '%s', %s)", p.nextID, customer, timeText(at), kwh.FloatString(3)))
+		p.nextID++
+		effects = append(effects, func() {
+			key := fmt.Sprint(monthOf(at), ",", customer)
+			p.kwh.add(key, kwh, 1)
+			p.rows.add(key, ratOf(1), 1)
+			p.arrivals = append(p.arrivals, l.now)
+			if end := at.Truncate(oneDay).Add(oneDay); end.After(p.watermark) {
+				p.daily.add(timeText(end), kwh, 1)
+			}
+		})
+	}
+	text := fmt.Sprintf("INSERT INTO %s_usage (id, customer, at, %s) VALUES %s", p.org, p.column,
+		strings.Join(values, ", "))
+	raws, err := sql.Parse(text)
+	l.must(err)
+	l.SignAs(p.org + "/" + p.org + " meter")
+	op, payload, err := l.operation(raws[0])
+	l.must(err)
+	l.submit(l.Sign([]*weirv1.Operation{op}, payload), text, func(r tx.Result) {
+		l.expect(r.Rejected, "")
+		for _, effect := range effects {
+			effect()
+		}
+		if at.After(p.watermark) {
+			p.watermark = at
+		}
+		l.counts["batches"]++
+		l.counts["late batches"] += int(min(1, r.Ops[0].Late))
+	})
+	l.keepLast()
+}
+
+// checkedWrite is a statement that is not idempotent. done checks its result, and updates the model.
+type checkedWrite struct {
+	sql  string
+	done func(*tx.Reject)
+}
+
+func (l *life) send(org string, w checkedWrite) {
+	l.submitSQL(org, func(r tx.Result) { w.done(r.Rejected) }, w.sql)
+	l.keepLast()
+}
+
+func (l *life) update() {
+	p := l.provider()
+	l.send(p.org, l.walletWrite(p))
+}
+
+func (l *life) pay() {
+	if org := drawOne(l.draw, l.present...); l.clearing != nil {
+		l.send(org, l.payment(org))
+	}
+}
+
+// walletWrite changes a balance, and must fail exactly if that would become negative.
+func (l *life) walletWrite(p *provider) checkedWrite {
+	customer, eur, sign := fmt.Sprint(l.draw.IntN(lifeCustomers)), l.amount(), drawOne(l.draw, -1, 1)
+	return checkedWrite{
+		fmt.Sprintf("UPDATE %s_wallet SET eur = eur + %d * %s WHERE customer = %s", p.org, sign,
+			eur.FloatString(3), customer),
+		func(rej *tx.Reject) {
+			if has := p.wallet[customer]; sign < 0 && (has == nil || has.Cmp(eur) < 0) {
+				l.expect(rej, "23514")
+				return
+			}
+			l.expect(rej, "")
+			l.counts["updates"]++
+			p.wallet.add(customer, eur, int64(sign))
+		},
+	}
+}
+
+// payment calls the joint procedure. One to the payer itself fails after its first write.
+func (l *life) payment(payer string) checkedWrite {
+	payee, eur := drawOne(l.draw, fourOrgs...), l.amount()
+	return checkedWrite{
+		fmt.Sprintf("CALL clearing.pay('%s', %s)", payee, eur.FloatString(3)),
+		func(rej *tx.Reject) {
+			if payee == payer {
+				l.expect(rej, "P0001")
+				return
+			}
+			l.expect(rej, "")
+			l.counts["payments"]++
+			c := l.clearing
+			c.balances.add(payer, eur, -1)
+			c.balances.add(payer, ratOf(c.fee), -1)
+			c.balances.add(payee, eur, 1)
+			c.turnover.Add(c.turnover, eur)
+		},
+	}
+}
+
+// viewWrite stores what a view has, which must include all earlier statements of the block.
+func (l *life) viewWrite(p *provider) checkedWrite {
+	return checkedWrite{
+		fmt.Sprintf("UPDATE %s_wallet SET seen = (SELECT eur FROM clearing.turnover) "+
+			"WHERE customer = 0", p.org),
+		func(rej *tx.Reject) {
+			l.expect(rej, "")
+			l.counts["views read in groups"]++
+			clear(p.seen)
+			p.seen.add("0", l.clearing.turnover, 1)
+		},
+	}
+}
+
+// sendGroup signs several statements together, of which each succeeds or fails alone.
+func (l *life) sendGroup() {
+	if !l.upgraded() {
+		return
+	}
+	p := l.provider()
+	var writes []checkedWrite
+	var statements []string
+	for range 2 + l.draw.IntN(5) {
+		w := l.walletWrite(p)
+		if l.clearing != nil && !l.oneIn(3) {
+			if w = l.payment(p.org); l.oneIn(3) && l.readable(l.def("turnover")) {
+				w = l.viewWrite(p)
+			}
+		}
+		writes, statements = append(writes, w), append(statements, w.sql)
+	}
+	l.SignAs(p.org)
+	ops := statementOps(statements)
+	raw, err := tx.Sign(l.actor.key, l.Domain(), &weirv1.Header{
+		Role: p.org, ValidUntil: uint64(l.Height() + 100), Nonce: l.NextNonce(), Group: true,
+		Quota: l.declared(ops), Operations: ops,
+	}, nil)
+	l.must(err)
+	l.submit(raw, "group: "+strings.Join(statements, "; "), func(r tx.Result) {
+		l.expect(r.Rejected, "")
+		l.counts["groups"]++
+		for i, w := range writes {
+			if w.done(r.Ops[i].Failure); r.Ops[i].Failure != nil {
+				l.counts["failed statements of groups"]++
+			}
+		}
+	})
+	l.keepLast()
+}
+
+// resend repeats recent writes. Whatever their results are, the model does not change.
+func (l *life) resend() {
+	for range min(3, len(l.sent)) {
+		s := drawOne(l.draw, l.sent[max(0, len(l.sent)-40):]...)
+		s.text, s.done = "again, "+s.text, func(tx.Result) {}
+		if l.queue = append(l.queue, s); s.chain != l.Domain().ChainID {
+			l.counts["resends of a predecessor"]++
+		}
+		l.counts["resends"]++
+	}
+}
+
+// suspend stops some views for less than the backlog_retention, but often for longer than the
+// retention of their input. In version 3, that would lose their totals. So it could while they are
+// still catching up, since the age of a backlog counts from the first suspension.
+func (l *life) suspend() {
+	p := l.provider()
+	if !l.upgraded() || len(l.agenda) > 0 || len(l.Snapshot().Backlogs()) > 0 {
+		return
+	}
+	stop, resume := "REVOKE SELECT ON %s_usage FROM PUBLIC", "GRANT SELECT ON %s_usage TO PUBLIC"
+	if l.oneIn(2) {
+		view := "ALTER MATERIALIZED VIEW %s" + drawOne(l.draw, "_gap", "_daily")
+		stop, resume = view+" SUSPEND", view+" RESUME"
+	}
+	l.mustExec(p.org, fmt.Sprintf(stop, p.org))
+	l.counts["suspensions"]++
+	l.agenda = append(l.agenda, laterTask{
+		p.org, l.now.Add(time.Duration(l.draw.IntN(80)) * time.Hour),
+		func() { l.mustExec(p.org, fmt.Sprintf(resume, p.org)) },
+	})
+}
