@@ -160,9 +160,12 @@ func (b *blockState) continueWaiting(regranted, unauthorized []uint32) {
 	if b.backlogs() == nil || len(regranted) == 0 && !b.continued {
 		return
 	}
-	for _, id := range ddl.Authorized(b.s, regranted, unauthorized) {
-		if b.x.Engine.Behind(id) && b.x.Status[id].Reason == replicated.ReasonRevoked {
-			b.x.SetState(id, catalog.Suspended, engine.ReasonInput)
+	for _, view := range ddl.Authorized(b.s, regranted, unauthorized) {
+		// During a handover, it is the successor that has the totals and the backlog.
+		for _, id := range []uint32{view, b.x.Upcoming(view)} {
+			if b.x.Engine.Behind(id) && b.x.Status[id].Reason == replicated.ReasonRevoked {
+				b.x.SetState(id, catalog.Suspended, engine.ReasonInput)
+			}
 		}
 	}
 	for _, id := range b.x.Engine.AllBehind() {

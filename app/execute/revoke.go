@@ -15,8 +15,9 @@ func (b *blockState) stopUnauthorized(changed []uint32) (stopped []uint32) {
 
 func (b *blockState) stopViews(unauthorized []uint32) (stopped []uint32) {
 	for _, id := range unauthorized {
-		st := b.x.Status[b.x.Upcoming(id)] // nil if the transaction has yet to create it
-		if st != nil && !b.imposed(st.Reason) && !b.awaitsResume(id) {
+		next := b.x.Upcoming(id)
+		st := b.x.Status[next] // nil if the transaction has yet to create it
+		if st != nil && !b.imposed(st.Reason) && !b.awaitsResume(id) && !b.awaitsResume(next) {
 			b.Halt(id, replicated.ReasonRevoked)
 			stopped = append(stopped, id)
 		}

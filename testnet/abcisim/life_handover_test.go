@@ -1,0 +1,66 @@
+package abcisim
+
+import (
+	"strings"
+	"testing"
+
+	"weir/protocol"
+	"weir/stream/catalog"
+)
+
+// handingOver returns a network in which beta's view v over alpha's expired rows is being replaced.
+// The new query has inherited the only copy of the totals, and is passing the difference to w.
+func handingOver(t *testing.T) *Script {
+	x := Restarting(t, protocol.Newest, "orgs=(alpha, beta) segment_leaves=1 backfill_rows=8")
+	x.SignAs("alpha")
+	x.MustExec("CREATE STREAM s (k int, n int) WITH (retention = '1 hour')")
+	x.SignAs("beta")
+	x.MustExec(`CREATE MATERIALIZED VIEW v AS SELECT k, sum(n) AS n FROM alpha.s GROUP BY k;
+		CREATE MATERIALIZED VIEW w AS SELECT sum(n) AS n FROM v`)
+	x.SignAs("alpha")
+	x.MustExec("INSERT INTO s SELECT i, 1 FROM generate_series(1, 20) i")
+	x.Advance(oneDay)
+	x.SignAs("beta")
+	x.MustExec(`CREATE OR REPLACE MATERIALIZED VIEW v AS
+		SELECT k, 2 * sum(n) AS n FROM alpha.s GROUP BY k`)
+	for i := 0; !strings.Contains(x.status(), "HANDOVER"); i++ {
+		if x.Block(nil); i == 50 {
+			t.Fatalf("no handover has begun:\n%s", x.status())
+		}
+	}
+	return x
+}
+
+func TestHandoverContinuesWhenPrivilegesReturn(t *testing.T) {
+	x := handingOver(t)
+	x.SignAs("alpha")
+	x.MustExec("REVOKE SELECT ON s FROM PUBLIC; INSERT INTO s VALUES (1, 5)")
+	next := catalog.SuccessorOf(x.Snapshot().Catalog.Find("beta.v").ID)
+	if st, _ := x.Snapshot().Status(next); st.Watermark == nil {
+		t.Fatalf("the new query has no backlog: %+v", st)
+	}
+	x.MustExec("GRANT SELECT ON s TO PUBLIC")
+	x.Command("blocks n=30", "")
+	x.Advance(8 * oneDay) // a backlog would have ended
+	x.RequireViewsLive()
+	if got := x.Query("TABLE beta.w"); got != "  50\n" {
+		t.Errorf("got %s, want 50", got)
+	}
+}
+
+func TestPrivilegesDoNotResumeAHandoverThatItsOwnerSuspended(t *testing.T) {
+	x := handingOver(t)
+	x.MustExec("ALTER MATERIALIZED VIEW v SUSPEND")
+	x.SignAs("alpha")
+	x.MustExec("REVOKE SELECT ON s FROM PUBLIC; GRANT SELECT ON s TO PUBLIC")
+	x.Command("blocks n=30", "")
+	if got := x.Query("TABLE beta.v"); !strings.Contains(got, "55000") {
+		t.Fatalf("the view has been resumed: %s", got)
+	}
+	x.SignAs("beta")
+	x.MustExec("ALTER MATERIALIZED VIEW v RESUME")
+	x.Command("blocks n=30", "")
+	if got := x.Query("TABLE w"); got != "  40\n" {
+		t.Errorf("got %s, want 40", got)
+	}
+}
