@@ -73,7 +73,9 @@ func (s *State) defineJoint(
 	j.Share = cmp.Or(def.Share, old.Share)
 	shares := auth.LoadShares(s.Auth)
 	for _, org := range j.Members {
-		if row := s.Row(&Orgs, text(org)); row == nil || row[1].S != Member {
+		row := s.Row(&Orgs, text(org))
+		stays := row != nil && row[1].S == Absent && slices.Contains(old.Members, org)
+		if !stays && (row == nil || row[1].S != Member) {
 			return tx.RejectSQL("42704", fmt.Sprintf("organisation %q does not exist", org))
 		}
 		pledged, roles := shares.Pledged(org)

@@ -294,7 +294,7 @@ func (s *State) electorate(party string) (voters []string, threshold int) {
 		return j.Members, j.Approvals
 	}
 	if party != s.Joint().Network {
-		if s.checkMember(party) != nil {
+		if s.checkMember(party) != nil && !s.isAbsent(party) { // an absent one can still return
 			return nil, 1
 		}
 		return []string{party}, 1
