@@ -1,7 +1,6 @@
 package abcisim
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"math/big"
@@ -78,7 +77,7 @@ func (l *life) foundClearing() bool {
 		fmt.Sprintf(payProcedure, 0))
 	p := &jointScript{parties: c.members, effect: func() {
 		l.counts["joint roles"]++
-		l.clearing, l.formulas["due"] = c, &formulas{current: []factor{{"", 1}}}
+		l.clearing, l.formulas["due"] = c, newFormulas()
 	}}
 	l.expect(l.propose(l.present[0], script, p), "")
 	for _, org := range l.present[1:] {
@@ -146,29 +145,14 @@ func (l *life) orRevoked(states ...string) []string {
 	return states
 }
 
-// repair does what an operator must do after a suspension has interrupted a backfill or a
-// replacement. No totals may get lost by it.
-func (l *life) repair() {
-	snap := l.Snapshot()
-	for _, r := range snap.Catalog.All() {
-		next := cmp.Or(snap.Catalog.ByID(catalog.SuccessorOf(r.ID)), r)
-		if st, _ := snap.Status(next.ID); st.State != catalog.Suspended || len(l.agenda) > 0 ||
-			r.Owner != "clearing" {
-			continue
+// agreeNow lets all members approve a script that does not change the model.
+func (l *life) agreeNow(script string) {
+	p := &jointScript{urgent: true, effect: func() {}}
+	l.expect(l.propose(l.jointMember(), script, p), "", "55000", "54000", "42703")
+	for _, org := range l.clearing.members {
+		if slices.Contains(l.proposals, p) && slices.Contains(l.present, org) {
+			l.cast(org, p, true)
 		}
-		script := fmt.Sprintf("ALTER MATERIALIZED VIEW %s.%s RESUME",
-			snap.Catalog.SchemaName(r.Schema), r.Name)
-		if next != r && l.formulas[r.Name] != nil && (next.Inherits() != nil || l.oneIn(2)) {
-			script = l.formulas[r.Name].script
-		}
-		p := &jointScript{urgent: true, effect: func() { l.counts["repairs"]++ }}
-		l.expect(l.propose(l.jointMember(), script, p), "", "55000", "54000")
-		for _, org := range l.clearing.members {
-			if slices.Contains(l.proposals, p) && slices.Contains(l.present, org) {
-				l.cast(org, p, true)
-			}
-		}
-		return
 	}
 }
 

@@ -59,7 +59,7 @@ type clearing struct {
 // tariff has one price for the customers below a number, and one for the others.
 type tariff struct{ below, low, high int64 }
 
-// formulas has the factors of a view, each of which applies from its month on.
+// formulas has the factors of a view, each of which applies from its month or day on.
 type formulas struct {
 	current []factor
 	next    []factor // of a replacement that has not switched yet
@@ -77,6 +77,8 @@ type earlierView struct {
 	sql    string
 	factor int64
 }
+
+func newFormulas() *formulas { return &formulas{current: []factor{{"", 1}}} }
 
 func newLifeModel() lifeModel {
 	return lifeModel{present: slices.Clone(fourOrgs), formulas: map[string]*formulas{}}
@@ -119,9 +121,9 @@ func (s sums) equal(other sums) bool {
 	return maps.EqualFunc(s, other, func(a, b *big.Rat) bool { return a.Cmp(b) == 0 })
 }
 
-func (f *formulas) at(month string) (value int64) {
+func (f *formulas) at(period string) (value int64) {
 	for _, x := range f.current {
-		if month >= x.from {
+		if period >= x.from {
 			value = x.value
 		}
 	}
@@ -139,6 +141,15 @@ func (f *formulas) last() []factor {
 func (m *lifeModel) used(p *provider) sums {
 	return sums{}.addAll(p.kwh, func(month, customer string) (string, int64) {
 		return month + "," + customer, m.formulas[p.org+"_used"].at(month)
+	})
+}
+
+func (m *lifeModel) closedDays(p *provider) sums {
+	return sums{}.addAll(p.daily, func(end, _ string) (string, int64) {
+		if end > timeText(p.watermark) {
+			return end, 0
+		}
+		return end, m.formulas[p.org+"_daily"].at(end)
 	})
 }
 
@@ -191,9 +202,7 @@ func (l *life) check() {
 		l.compare(p.org+"_used", "month customer n", p.rows)
 		l.compare(p.org+"_gap", "customer kwh",
 			sums{}.addAll(l.used(l.providers[0]), byCustomer(1)).addAll(p.kwh, byCustomer(-1)))
-		closed := maps.Clone(p.daily)
-		maps.DeleteFunc(closed, func(end string, _ *big.Rat) bool { return end > timeText(p.watermark) })
-		l.compare(p.org+"_daily", "window_end kwh", closed)
+		l.compare(p.org+"_daily", "window_end kwh", l.closedDays(p))
 		l.compare(p.org+"_wallet", "customer eur", p.wallet)
 		l.compare(p.org+"_wallet", "customer seen", p.seen)
 	}
@@ -324,24 +333,28 @@ func (l *life) compare(name, columns string, want sums) {
 func (l *life) checkStream(p *provider) {
 	ids, _ := l.seen(l.def(p.org+"_usage"), l.Height()).texts("id")
 	expired := len(p.arrivals) - len(ids)
+	if expired < p.expired {
+		l.fatalf("the stream of %s has %d rows too many", p.org, p.expired-expired)
+	}
 	for i, id := range ids {
 		if id[0] != fmt.Sprint(expired+i) {
 			l.fatalf("the stream of %s has the row %s in place of %d", p.org, id[0], expired+i)
 		}
 	}
-	if expired > p.expired {
-		l.counts["expiries"]++
+	if expired == p.expired {
+		return
 	}
-	if p.expired = expired; expired > 0 && l.now.Sub(p.arrivals[expired-1]) < p.retention {
+	l.counts["expiries"]++
+	if p.expired = expired; l.now.Sub(p.arrivals[expired-1]) < p.retention {
 		l.fatalf("row %d of %s has expired early", expired-1, p.org)
 	}
 }
 
 // unsettled names something that is still to catch up, or returns "".
 func (l *life) unsettled() string {
-	cat := l.Snapshot().Catalog
-	for _, r := range cat.All() {
-		if r.Kind == catalog.View && (!l.readable(r) || cat.ByID(catalog.SuccessorOf(r.ID)) != nil) {
+	for _, r := range l.Snapshot().Catalog.All() {
+		next, replaced := l.Snapshot().Status(catalog.SuccessorOf(r.ID))
+		if r.Kind == catalog.View && (!l.readable(r) || replaced && next.State == catalog.Backfilling) {
 			return r.Name
 		}
 	}

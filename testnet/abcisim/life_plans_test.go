@@ -1,6 +1,7 @@
 package abcisim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,6 +35,12 @@ func (p *provider) usedSQL(clause string, factor int64, shape int) string {
 		"FROM %[1]s.%[1]s_usage GROUP BY %[4]s, customer", p.org, clause, list, month)
 }
 
+func (p *provider) dailySQL(clause string, factor int64) string {
+	return fmt.Sprintf("CREATE MATERIALIZED VIEW %s.%[1]s_daily%s AS SELECT window_end, "+
+		"%d * sum(%s) AS kwh FROM TUMBLE(%[1]s.%[1]s_usage, at, INTERVAL '1 day') GROUP BY 1 "+
+		"EMIT ON WINDOW CLOSE", p.org, clause, factor, p.column)
+}
+
 func (c *clearing) dueSQL(clause string, factor int64, shape int) string {
 	var parts []string
 	for _, p := range c.providers {
@@ -51,6 +58,9 @@ func (l *life) replaceable() (string, func(clause string, factor int64, shape in
 		return "due", l.clearing.dueSQL
 	}
 	p := l.provider()
+	if l.clearing != nil && l.oneIn(2) { // its organisation may have gone
+		p = drawOne(l.draw, l.clearing.providers...)
+	}
 	return p.org + "_used", p.usedSQL
 }
 
@@ -63,6 +73,17 @@ func (l *life) replaceView() {
 		clause = fmt.Sprintf(" FROM WINDOW month = '%s'", next.from)
 	}
 	l.planView(name, define(clause, next.value, shape), next, "")
+}
+
+// replaceWindows changes the factor of the days to come, so that a link to the view continues.
+func (l *life) replaceWindows() {
+	if !l.upgraded() {
+		return
+	}
+	p, from := l.provider(), l.now.Truncate(oneDay).AddDate(0, 0, 2+l.draw.IntN(4))
+	next := factor{timeText(from), 1 + l.draw.Int64N(9)}
+	l.planView(p.org+"_daily", p.dailySQL(" FROM WINDOW window_end = '"+next.from+"'", next.value),
+		next, "replaced windows")
 }
 
 // rollBack plans a definition that a view had earlier.
@@ -114,7 +135,7 @@ func (l *life) edit(schema, name, text string) (_ *api.Application, replaced str
 	definitions, err := migrate.Definitions(l.Snapshot(), []string{schema})
 	l.must(err)
 	org := schema
-	if schema == "clearing" {
+	if !slices.Contains(l.present, org) {
 		org = l.jointMember()
 	}
 	folder := &api.Application{Role: org}
@@ -237,5 +258,33 @@ func (l *life) changeColumn() {
 		l.agree(text, effect, p.org)
 	} else if l.expect(l.exec(p.org, text).Rejected, "", "55000") {
 		effect()
+	}
+}
+
+// repair does what an owner must do after a suspension has interrupted a backfill or a replacement.
+// No totals may get lost by it. Repeating a replacement fails if its window has begun to expire, or
+// a column has been renamed since.
+func (l *life) repair() {
+	snap := l.Snapshot()
+	for _, r := range snap.Catalog.All() {
+		next := cmp.Or(snap.Catalog.ByID(catalog.SuccessorOf(r.ID)), r)
+		if st, _ := snap.Status(next.ID); st.State != catalog.Suspended || len(l.agenda) > 0 {
+			continue
+		}
+		script := fmt.Sprintf("ALTER MATERIALIZED VIEW %s.%s RESUME",
+			snap.Catalog.SchemaName(r.Schema), r.Name)
+		if f := l.formulas[r.Name]; next != r && f != nil && f.next != nil && l.oneIn(2) {
+			script = f.script
+		}
+		l.counts["repairs"]++
+		switch {
+		case r.Owner == "clearing":
+			l.agreeNow(script)
+		case slices.Contains(l.present, r.Owner):
+			l.expect(l.exec(r.Owner, script).Rejected, "", "55000", "42703")
+		default:
+			continue
+		}
+		return
 	}
 }

@@ -33,7 +33,7 @@ var lifeKinds = []string{
 	"reshaped views", "handovers", "rollbacks", "replaced procedures", "changed columns",
 	"joint roles", "scripts", "scheduled scripts", "lapsed scripts", "withdrawn approvals",
 	"changed thresholds", "changed tariffs", "closed periods", "refused changes", "suspensions",
-	"repairs",
+	"repairs", "changed retentions", "replaced windows",
 	"upgrades", "departures", "recoveries", "returns", "restarts", "imports",
 	"comparisons of links", "comparisons of changefeeds", "comparisons of totals", "proofs",
 }
@@ -89,6 +89,8 @@ type queuedTx struct {
 	text  string
 	chain string
 	done  func(tx.Result)
+	// signAgain is set for a batch, which a restarted producer sends in another transaction.
+	signAgain func() []byte
 }
 
 // laterTask is what an organisation has to do at a later time.
@@ -143,7 +145,7 @@ func (l *life) run() {
 	for _, event := range []func(){
 		l.replaceView, l.replaceView, l.rollBack, l.replaceProcedure, l.changeColumn,
 		l.changeTariff, l.changeThreshold, l.closePeriod, l.actAlone, l.suspend, l.resend,
-		l.restart, l.prove,
+		l.restart, l.prove, l.changeRetention, l.replaceWindows,
 	} {
 		events = append(events, slices.Repeat([]func(){event}, drawOne(l.draw, 0, 1, 1, 2, 4))...)
 	}
@@ -204,7 +206,9 @@ func (l *life) doTasks(selected func(laterTask) bool) {
 
 // submit adds a transaction to the next block.
 func (l *life) submit(raw []byte, text string, done func(tx.Result)) {
-	l.queue = append(l.queue, queuedTx{raw, l.actor.role + ": " + text, l.Domain().ChainID, done})
+	l.queue = append(l.queue, queuedTx{
+raw: raw, text: l.actor.role + ": " + text, chain: l.Domain().ChainID, done: done,
+})
 }
 
 // exec ends the next block with a transaction of an organisation, and returns its result.

@@ -26,19 +26,19 @@ func (l *life) install() {
 			CREATE STREAM ORG_usage (id bigint, customer int, at timestamptz, kwh numeric,
 				WATERMARK FOR at AS at GLOBAL) WITH (retention = '%d hours');
 			%s;
-			CREATE MATERIALIZED VIEW ORG_daily AS SELECT window_end, sum(kwh) AS kwh
-				FROM TUMBLE(ORG_usage, at, INTERVAL '1 day') GROUP BY 1 EMIT ON WINDOW CLOSE;
+			%s;
 			CREATE MATERIALIZED VIEW ORG_gap AS SELECT customer, sum(kwh) AS kwh FROM (
 				SELECT customer, kwh FROM alpha.alpha_used
 				UNION ALL SELECT customer, -kwh FROM ORG_usage) u GROUP BY 1;
 			CREATE TABLE ORG_wallet (customer int PRIMARY KEY, eur numeric CHECK (eur >= 0),
 				seen numeric);
 			INSERT INTO ORG_wallet SELECT i, 0, 0 FROM generate_series(0, %d) i`,
-			p.retention/time.Hour, p.usedSQL("", 1, 0), lifeCustomers-1), "ORG", org), ";")...)
+			p.retention/time.Hour, p.usedSQL("", 1, 0), p.dailySQL("", 1), lifeCustomers-1),
+"ORG", org), ";")...)
 		l.mustExec(org,
 			fmt.Sprintf("CALL add_key('%s', '%x', '*')", org, publicKey(OrgKey(org+" meter"))))
 		l.providers = append(l.providers, p)
-		l.formulas[org+"_used"] = &formulas{current: []factor{{"", 1}}}
+		l.formulas[org+"_used"], l.formulas[org+"_daily"] = newFormulas(), newFormulas()
 	}
 }
 
@@ -108,7 +108,12 @@ func (l *life) appendUsage() {
 	l.SignAs(p.org + "/" + p.org + " meter")
 	op, payload, err := l.operation(raws[0])
 	l.must(err)
-	l.submit(l.Sign([]*weirv1.Operation{op}, payload), text, func(r tx.Result) {
+	producer := l.actor
+	sign := func() []byte {
+		l.actor = producer
+		return l.Sign([]*weirv1.Operation{op}, payload)
+	}
+	l.submit(sign(), text, func(r tx.Result) {
 		l.expect(r.Rejected, "")
 		for _, effect := range effects {
 			effect()
@@ -119,6 +124,7 @@ func (l *life) appendUsage() {
 		l.counts["batches"]++
 		l.counts["late batches"] += int(min(1, r.Ops[0].Late))
 	})
+	l.queue[len(l.queue)-1].signAgain = sign
 	l.keepLast()
 }
 
@@ -238,11 +244,22 @@ func (l *life) resend() {
 	for range min(3, len(l.sent)) {
 		s := drawOne(l.draw, l.sent[max(0, len(l.sent)-40):]...)
 		s.text, s.done = "again, "+s.text, func(tx.Result) {}
+		if s.signAgain != nil && l.oneIn(2) {
+			s.raw = s.signAgain()
+		}
 		if l.queue = append(l.queue, s); s.chain != l.Domain().ChainID {
 			l.counts["resends of a predecessor"]++
 		}
 		l.counts["resends"]++
 	}
+}
+
+// changeRetention needs no approval, even if joint views read the stream.
+func (l *life) changeRetention() {
+	p, days := l.provider(), 1+l.draw.IntN(20)
+	l.mustExec(p.org, fmt.Sprintf("ALTER STREAM %s_usage SET (retention = '%d days')", p.org, days))
+	l.counts["changed retentions"]++
+	p.retention = time.Duration(days) * oneDay
 }
 
 // suspend stops some views for less than the backlog_retention, but often for longer than the
@@ -255,8 +272,11 @@ func (l *life) suspend() {
 	}
 	stop, resume := "REVOKE SELECT ON %s_usage FROM PUBLIC", "GRANT SELECT ON %s_usage TO PUBLIC"
 	if l.oneIn(2) {
-		view := "ALTER MATERIALIZED VIEW %s" + drawOne(l.draw, "_gap", "_daily")
+		view := "ALTER MATERIALIZED VIEW %s" + drawOne(l.draw, "_gap", "_daily", "_used")
 		stop, resume = view+" SUSPEND", view+" RESUME"
+	}
+	if strings.Contains(stop, "_used") && l.def(p.org+"_used").Owner != p.org {
+		return
 	}
 	l.mustExec(p.org, fmt.Sprintf(stop, p.org))
 	l.counts["suspensions"]++

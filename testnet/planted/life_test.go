@@ -15,7 +15,17 @@ var lifeBugs = []struct {
 		"app/execute/handover.go", "		b.putDefinition(def)\n",
 		`if planted != "unsaved-inheritance" { b.putDefinition(def) }
 		`,
-	}, `re-executing height|app hash \w+, the others have|opening after a crash`},
+	}, `ledger and memory differ`},
+	{"expiry-in-map-order", edit{
+		"app/execute/retention.go", "	for _, id := range slices.Sorted(maps.Keys(k.State.Segments)) {\n" +
+			"		if left == 0 {",
+		`streams := slices.Sorted(maps.Keys(k.State.Segments))
+		if planted == "expiry-in-map-order" {
+			streams, left = slices.Collect(maps.Keys(k.State.Segments)), 1
+		}
+		for _, id := range streams {
+			if left == 0 {`,
+	}, `app hash \w+, the others have`},
 	{"repeated-statement", edit{
 		"app/lane/nonce.go", "	case old.until < height:",
 		`case old.until < height || planted == "repeated-statement":`,
