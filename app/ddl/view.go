@@ -162,7 +162,7 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 				return rej
 			}
 		}
-		if !resumes {
+		if !resumes || v.ID != def.ID && d.feedsByOldQuery(v, def) {
 			continue
 		}
 		if !s.Cascade && v.ID != def.ID {
@@ -181,4 +181,11 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 		d.Created = append(d.Created, v.ID)
 	}
 	return d.s.ViewWork.CheckRunningViews(cat, d.s.Member.Org, 0, d.resumed)
+}
+
+// feedsByOldQuery reports whether a view keeps a reader supplied although its successor is
+// suspended. That must not keep the reader from catching up before its backlog ends.
+func (d *Runner) feedsByOldQuery(view, reader *catalog.Relation) bool {
+	return !d.s.X.Rules.Has(legacy.ReplaceRebuildsReaders) && d.running(view) &&
+		d.checkNoSuccessor(reader) == nil
 }

@@ -64,3 +64,28 @@ func TestPrivilegesDoNotResumeAHandoverThatItsOwnerSuspended(t *testing.T) {
 		t.Errorf("got %s, want 40", got)
 	}
 }
+
+func TestSuspendedReplacementDoesNotKeepReadersFromResuming(t *testing.T) {
+	x := Restarting(t, protocol.Newest, "orgs=(alpha, beta) backfill_rows=8")
+	x.SignAs("alpha")
+	x.MustExec(`CREATE STREAM s (k int, n int) WITH (retention = '1 hour');
+		CREATE MATERIALIZED VIEW v AS SELECT k, sum(n) AS n FROM s GROUP BY k`)
+	x.SignAs("beta")
+	x.MustExec(`CREATE MATERIALIZED VIEW w AS
+		SELECT sum(n) AS n FROM (SELECT n FROM alpha.v UNION ALL SELECT n FROM alpha.s) u`)
+	x.SignAs("alpha")
+	x.MustExec("INSERT INTO s SELECT i, 1 FROM generate_series(1, 20) i")
+	x.Advance(oneDay)
+	x.MustExec(`CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k, 2 * sum(n) AS n FROM s GROUP BY k;
+		ALTER MATERIALIZED VIEW v SUSPEND`)
+	if got := x.Exec("ALTER MATERIALIZED VIEW v RESUME", false); !strings.Contains(got, "only the old") {
+		t.Fatalf("the new query does not stay suspended: %s", got)
+	}
+	x.RequireViewsLive()
+	x.SignAs("beta")
+	x.MustExec("ALTER MATERIALIZED VIEW w SUSPEND; ALTER MATERIALIZED VIEW w RESUME")
+	x.RequireViewsLive()
+	if got := x.Query("TABLE w"); got != "  40\n" {
+		t.Errorf("got %s, want 40", got)
+	}
+}
