@@ -69,6 +69,9 @@ func (s *State) alterJoint(who auth.Member, a *sql.AlterRole) *tx.Reject {
 func (s *State) defineJoint(
 	who auth.Member, name string, old *auth.Joint, def *sql.Joint,
 ) *tx.Reject {
+	if len(def.Members) < 2 && len(old.Members) != 1 { // all others may have left the network
+		return tx.RejectSQL("22023", "a joint role needs at least two members")
+	}
 	j := auth.Joint{Members: def.Members, Approvals: def.Approvals}
 	j.Share = cmp.Or(def.Share, old.Share)
 	shares := auth.LoadShares(s.Auth)

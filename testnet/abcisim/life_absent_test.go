@@ -49,3 +49,20 @@ func TestAbsentMemberKeepsItsPlaceWhenTheThresholdChanges(t *testing.T) {
 		t.Errorf("an absent organisation joins a new role: %s", got)
 	}
 }
+
+func TestLastMemberOfAJointRoleCanPlan(t *testing.T) {
+	l := newLife(t, 1, map[string]int{})
+	l.block()
+	l.install()
+	l.upgrade()
+	for l.present = []string{"alpha", "delta"}; !l.foundClearing(); {
+		l.block()
+	}
+	l.present = fourOrgs[:3]
+	l.decide("DROP ROLE delta")
+	l.clearing.members = []string{"alpha"}
+	folder, _ := l.edit("clearing", "pay", fmt.Sprintf(payProcedure, 1))
+	if p, err := l.plan(folder); err != nil || len(p.Statements) != 1 {
+		t.Errorf("got %+v, %v, want one statement", p, err)
+	}
+}

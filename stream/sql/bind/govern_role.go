@@ -71,8 +71,6 @@ func (b *binder) joint() (*statement.Joint, error) {
 		out.Share = *clause.Share
 	}
 	switch n := len(out.Members); {
-	case n < 2:
-		return nil, b.errorf(clause.Members[0].At, "22023", "a joint role needs at least two members")
 	case out.Approvals < 1 || out.Approvals > n:
 		return nil, b.errorf(b.raw.Offset, "22023",
 			"approvals must be from 1 to %d, the number of members", n)
