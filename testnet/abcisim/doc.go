@@ -15,8 +15,8 @@
 // store (in memory, with the losses of a power cut) are the real ones. A failure names its seed
 // and how to run it again.
 //
-// TestCluster puts real consensus machines in the place of the walk: see
-// docs/reference/reliability.md.
+// TestCluster puts real consensus machines in the place of the walk, and TestLife runs an
+// application of several organisations for months of block time: see docs/reference/reliability.md.
 //
 // [Script] drives the same nodes with SQL instead of a random walk, and [RunScripts] runs scenario
 // files on it. The tests of app/members, app/writeset and app/execute use both from their own

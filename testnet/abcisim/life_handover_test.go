@@ -78,7 +78,8 @@ func TestSuspendedReplacementDoesNotKeepReadersFromResuming(t *testing.T) {
 	x.Advance(oneDay)
 	x.MustExec(`CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k, 2 * sum(n) AS n FROM s GROUP BY k;
 		ALTER MATERIALIZED VIEW v SUSPEND`)
-	if got := x.Exec("ALTER MATERIALIZED VIEW v RESUME", false); !strings.Contains(got, "only the old") {
+	got := x.Exec("ALTER MATERIALIZED VIEW v RESUME", false)
+	if !strings.Contains(got, "only the old") {
 		t.Fatalf("the new query does not stay suspended: %s", got)
 	}
 	x.RequireViewsLive()

@@ -164,10 +164,7 @@ func (l *life) vote() {
 			return
 		}
 		p, org := drawOne(l.draw, l.proposals...), l.jointMember()
-		if p.refused > 2 {
-			continue
-		}
-		if l.cast(org, p, !l.oneIn(8)) == nil {
+		if p.refused > 2 || l.cast(org, p, !l.oneIn(8)) == nil {
 			continue
 		}
 		if p.refused++; slices.Contains(l.proposals, p) && slices.Contains(l.present, p.by) &&
@@ -261,7 +258,7 @@ func (l *life) checkJointObjects() {
 	}
 	for _, p := range l.clearing.providers {
 		r := l.def(p.org + "_usage")
-		now[r.ID] = fmt.Sprint(r.Version, p.column)
+		now[r.ID] = fmt.Sprint(r.Version)
 		for _, c := range r.Columns {
 			now[r.ID] += c.Name
 		}

@@ -186,7 +186,7 @@ func inMonths(months []string, in, out int64) func(month, customer string) (stri
 func (l *life) check() {
 	snap := l.Snapshot()
 	l.observe()
-	l.switchFormulas()
+	l.switchFormulas() // a scheduled script can read a view that has just switched, or replace it
 	l.checkProposals()
 	l.switchFormulas()
 	l.checkJointObjects()

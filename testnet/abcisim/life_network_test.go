@@ -16,7 +16,7 @@ import (
 	"weir/protocol"
 )
 
-// decide passes a proposal of the network.
+// decide passes a proposal of the network. A member has no vote on its own removal.
 func (l *life) decide(statement string) {
 	l.mustExec(l.present[0], "CALL propose($s$"+statement+"$s$)")
 	id := l.lastProposal()
@@ -52,7 +52,7 @@ func (l *life) announceSupport() {
 	l.block()
 }
 
-// lose takes a random organisation other than alpha out of those that can sign. It first ends its
+// lose chooses an organisation other than alpha that is about to stop signing. It first ends its
 // suspensions, since views would otherwise lose their backlogs, as documented.
 func (l *life) lose() string {
 	org := drawOne(l.draw, l.present[1:]...)

@@ -52,7 +52,8 @@ func (c *clearing) dueSQL(clause string, factor int64, shape int) string {
 		[]string{"", ", sum(kwh) AS kwh"}[shape%2], strings.Join(parts, " UNION ALL "))
 }
 
-// replaceable returns a random view whose owner can sign, and a function that defines it.
+// replaceable returns a random view that the present organisations can replace, and a function
+// that defines it.
 func (l *life) replaceable() (string, func(clause string, factor int64, shape int) string) {
 	if l.clearing != nil && l.oneIn(3) {
 		return "due", l.clearing.dueSQL
@@ -97,10 +98,9 @@ func (l *life) rollBack() {
 
 func (l *life) planView(name, text string, next factor, kind string) {
 	f, before := l.formulas[name], l.def(name)
-	was := earlierView{factor: f.last()[len(f.last())-1].value}
 	schema := l.Snapshot().Catalog.SchemaName(before.Schema)
 	folder, old := l.edit(schema, name, text)
-	was.sql = old
+	was := earlierView{old, f.last()[len(f.last())-1].value}
 	l.migrate(folder, func(script string) {
 		if f.next, f.script = []factor{next}, script; next.from != "" {
 			l.counts["replacements from a window"]++
@@ -247,11 +247,10 @@ func (l *life) changeColumn() {
 		change = drawOne(l.draw, "ALTER COLUMN note TYPE numeric", "DROP COLUMN note")
 	}
 	text := fmt.Sprintf("ALTER STREAM %s.%s %s", p.org, def.Name, change)
-	renames, effect := column != p.column, func() { l.counts["changed columns"]++ }
-	if renames {
-		effect = func() {
-			p.column = column
-			l.formulas[p.org+"_used"].earlier = nil // they have the old name
+	renames := column != p.column
+	effect := func() {
+		if l.counts["changed columns"]++; renames {
+			p.column, l.formulas[p.org+"_used"].earlier = column, nil // those have the old name
 		}
 	}
 	if l.clearing != nil && slices.Contains(l.clearing.providers, p) {

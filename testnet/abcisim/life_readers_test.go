@@ -174,7 +174,8 @@ func (l *life) relay() {
 		}
 		def, err := link.Definition(signedBy(header), source.ID)
 		l.must(err)
-		m, err := link.Prove(signedBy(header), func() *ledger.Version { return signedBy(q.Base) }, def, q)
+		base := func() *ledger.Version { return signedBy(q.Base) }
+		m, err := link.Prove(signedBy(header), base, def, q)
 		l.must(err)
 		if m.Chain.Final = s.headers[header]; q.Anchor {
 			m.Chain.Anchor = &s.anchor

@@ -161,7 +161,8 @@ func (l *life) run() {
 		milestones = slices.DeleteFunc(milestones,
 			func(m milestone) bool { return m.step <= step && m.try() })
 		l.vote()
-		if l.unsettled() != "" && l.oneIn(2) { // backfills and handovers are too brief to meet by chance
+		// Backfills and handovers are too brief for other events to meet them by chance.
+		if l.unsettled() != "" && l.oneIn(2) {
 			drawOne(l.draw, l.suspend, l.suspend, l.restart, l.replaceView, l.changeColumn)()
 		}
 		if l.oneIn(4) {
@@ -207,8 +208,8 @@ func (l *life) doTasks(selected func(laterTask) bool) {
 // submit adds a transaction to the next block.
 func (l *life) submit(raw []byte, text string, done func(tx.Result)) {
 	l.queue = append(l.queue, queuedTx{
-raw: raw, text: l.actor.role + ": " + text, chain: l.Domain().ChainID, done: done,
-})
+		raw: raw, text: l.actor.role + ": " + text, chain: l.Domain().ChainID, done: done,
+	})
 }
 
 // exec ends the next block with a transaction of an organisation, and returns its result.

@@ -34,7 +34,7 @@ func (l *life) install() {
 				seen numeric);
 			INSERT INTO ORG_wallet SELECT i, 0, 0 FROM generate_series(0, %d) i`,
 			p.retention/time.Hour, p.usedSQL("", 1, 0), p.dailySQL("", 1), lifeCustomers-1),
-"ORG", org), ";")...)
+			"ORG", org), ";")...)
 		l.mustExec(org,
 			fmt.Sprintf("CALL add_key('%s', '%x', '*')", org, publicKey(OrgKey(org+" meter"))))
 		l.providers = append(l.providers, p)
@@ -128,7 +128,8 @@ func (l *life) appendUsage() {
 	l.keepLast()
 }
 
-// checkedWrite is a statement that is not idempotent. done checks its result, and updates the model.
+// checkedWrite is a statement that is not idempotent. done checks its result, and updates the
+// model.
 type checkedWrite struct {
 	sql  string
 	done func(*tx.Reject)

@@ -17,8 +17,8 @@ var lifeBugs = []struct {
 		`,
 	}, `ledger and memory differ`},
 	{"expiry-in-map-order", edit{
-		"app/execute/retention.go", "	for _, id := range slices.Sorted(maps.Keys(k.State.Segments)) {\n" +
-			"		if left == 0 {",
+		"app/execute/retention.go",
+		"	for _, id := range slices.Sorted(maps.Keys(k.State.Segments)) {\n		if left == 0 {",
 		`streams := slices.Sorted(maps.Keys(k.State.Segments))
 		if planted == "expiry-in-map-order" {
 			streams, left = slices.Collect(maps.Keys(k.State.Segments)), 1
@@ -63,7 +63,8 @@ var lifeBugs = []struct {
 	}, `has run without the required approvals`},
 	{"ignored-pins", edit{
 		"app/joint/pins.go", "		if role == signer.Role || slices.Contains(signer.Parties, role) {",
-		`if role == signer.Role || slices.Contains(signer.Parties, role) || planted == "ignored-pins" {`,
+		`if role == signer.Role || slices.Contains(signer.Parties, role) ||
+			planted == "ignored-pins" {`,
 	}, `joint objects have changed without an approved script`},
 	{"feed-without-deletions", edit{
 		"node/changefeed/collector.go", "	minus, plus := g.weight(old), g.weight(now)\n",
@@ -100,7 +101,8 @@ func TestLifeFindsPlantedBugs(t *testing.T) {
 	b := newBuild(t, lifeEdits())
 	for _, bug := range lifeBugs {
 		t.Run(bug.name, func(t *testing.T) {
-			failure := b.test(t, bug.name, "testnet/abcisim", "-test.run=TestLife$", "-seed=1", "-lives=20")
+			failure := b.test(t, bug.name, "testnet/abcisim",
+				"-test.run=TestLife$", "-seed=1", "-lives=20")
 			if !regexp.MustCompile(bug.symptom).MatchString(failure) {
 				t.Fatalf("the search does not report %s: %s", bug.symptom, failure)
 			}
