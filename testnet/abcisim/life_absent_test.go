@@ -51,7 +51,7 @@ func TestAbsentMemberKeepsItsPlaceWhenTheThresholdChanges(t *testing.T) {
 }
 
 func TestLastMemberOfAJointRoleCanPlan(t *testing.T) {
-	l := newLife(t, 1, map[string]int{})
+	l := newLife(t, 1)
 	l.block()
 	l.install()
 	l.upgrade()

@@ -176,8 +176,9 @@ func (l *life) vote() {
 
 func (l *life) cast(org string, p *jointScript, yes bool) (rej *tx.Reject) {
 	l.submitSQL(org, func(r tx.Result) {
-		// The script may have lapsed, close a period again, or name a member that has left.
-		if rej = r.Rejected; l.expect(rej, l.orRevoked("", "55000", "23505", "42704")...) {
+		// The script may have lapsed, close a period again, name a member that has left, or drop a
+		// column that the closing view has gained since.
+		if rej = r.Rejected; l.expect(rej, l.orRevoked("", "55000", "23505", "42704", "2BP01")...) {
 			l.countVote(org, p, yes)
 		}
 	}, fmt.Sprintf("CALL vote(%d, %t)", p.id, yes))

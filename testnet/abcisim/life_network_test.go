@@ -78,6 +78,13 @@ func (l *life) depart() bool {
 		c.members = except(c.members, org)
 		c.threshold = min(c.threshold, len(c.members))
 	}
+	// Its validator stays until an election, which needs an epoch without a gap in block time.
+	before := l.report.Elected
+	for i := 0; i < 25 && l.report.Elected == before; i++ {
+		l.Advance(time.Minute)
+		l.block()
+	}
+	l.counts["elections"] += l.report.Elected - before
 	return true
 }
 

@@ -36,8 +36,8 @@ func (p *provider) usedSQL(clause string, factor int64, shape int) string {
 }
 
 func (p *provider) dailySQL(clause string, factor int64) string {
-	return fmt.Sprintf("CREATE MATERIALIZED VIEW %s.%[1]s_daily%s AS SELECT window_end, "+
-		"%d * sum(%s) AS kwh FROM TUMBLE(%[1]s.%[1]s_usage, at, INTERVAL '1 day') GROUP BY 1 "+
+	return fmt.Sprintf("CREATE MATERIALIZED VIEW %s.%[1]s_daily%s AS SELECT window_start, window_end, "+
+		"%d * sum(%s) AS kwh FROM TUMBLE(%[1]s.%[1]s_usage, at, INTERVAL '1 day') GROUP BY 1, 2 "+
 		"EMIT ON WINDOW CLOSE", p.org, clause, factor, p.column)
 }
 
@@ -81,10 +81,10 @@ func (l *life) replaceWindows() {
 	if !l.upgraded() {
 		return
 	}
-	p, from := l.provider(), l.now.Truncate(oneDay).AddDate(0, 0, 2+l.draw.IntN(4))
-	next := factor{timeText(from), 1 + l.draw.Int64N(9)}
-	l.planView(p.org+"_daily", p.dailySQL(" FROM WINDOW window_end = '"+next.from+"'", next.value),
-		next, "replaced windows")
+	p, from := l.provider(), l.now.Truncate(oneDay).AddDate(0, 0, 1+l.draw.IntN(4))
+	next := factor{timeText(from.Add(oneDay)), 1 + l.draw.Int64N(9)} // the model has the ends of days
+	clause := fmt.Sprintf(" FROM WINDOW window_start = '%s'", timeText(from))
+	l.planView(p.org+"_daily", p.dailySQL(clause, next.value), next, "replaced windows")
 }
 
 // rollBack plans a definition that a view had earlier.
