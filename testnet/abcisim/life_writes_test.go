@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"weir/app/replicated"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/sql"
@@ -283,6 +284,20 @@ func (l *life) suspend() {
 	l.counts["suspensions"]++
 	l.agenda = append(l.agenda, laterTask{
 		p.org, l.now.Add(time.Duration(l.draw.IntN(80)) * time.Hour),
-		func() { l.mustExec(p.org, fmt.Sprintf(resume, p.org)) },
+		func() {
+			l.mustExec(p.org, fmt.Sprintf(resume, p.org))
+			l.checkContinued()
+		},
 	})
+}
+
+// checkContinued checks that no view with a backlog still waits for a privilege. A later repair
+// would hide that.
+func (l *life) checkContinued() {
+	snap := l.Snapshot()
+	for _, r := range slices.Concat(snap.Catalog.All(), snap.Catalog.Successors()) {
+		if st, _ := snap.Status(r.ID); st.Reason == replicated.ReasonRevoked && st.Watermark != nil {
+			l.fatalf("%s does not continue by itself", r.Name)
+		}
+	}
 }

@@ -82,6 +82,10 @@ var lifeBugs = []struct {
 		"app/execute/backlog.go", "	if b.backlogs() == nil || len(regranted) == 0 && !b.continued {",
 		`if b.backlogs() == nil || len(regranted) == 0 && !b.continued ||
 			planted == "view-never-continues" {`,
+	}, `does not continue by itself`},
+	{"endless-handover", edit{
+		"app/execute/handover.go", "		case !held[def.ID] && st.Reason == entries.ReasonHandover:",
+		`case !held[def.ID] && st.Reason == entries.ReasonHandover && planted != "endless-handover":`,
 	}, `does not settle`},
 }
 
