@@ -36,9 +36,9 @@ func (p *provider) usedSQL(clause string, factor int64, shape int) string {
 }
 
 func (p *provider) dailySQL(clause string, factor int64) string {
-	return fmt.Sprintf("CREATE MATERIALIZED VIEW %s.%[1]s_daily%s AS SELECT window_start, window_end, "+
-		"%d * sum(%s) AS kwh FROM TUMBLE(%[1]s.%[1]s_usage, at, INTERVAL '1 day') GROUP BY 1, 2 "+
-		"EMIT ON WINDOW CLOSE", p.org, clause, factor, p.column)
+	return fmt.Sprintf("CREATE MATERIALIZED VIEW %s.%[1]s_daily%s AS SELECT window_start, "+
+		"window_end, %d * sum(%s) AS kwh FROM TUMBLE(%[1]s.%[1]s_usage, at, INTERVAL '1 day') "+
+		"GROUP BY 1, 2 EMIT ON WINDOW CLOSE", p.org, clause, factor, p.column)
 }
 
 func (c *clearing) dueSQL(clause string, factor int64, shape int) string {
