@@ -150,11 +150,23 @@ func (l *life) linkTo(source string) *link.Link {
 	return link.Of(l.Snapshot().Reader(units.KindLinks), l.def(source+"_copy").ID)[0]
 }
 
+// awaitsAcceptance reports whether a link has paused at a replacement because version 3 has kept no
+// hash of its rows. They must equal the source's all the same.
+func (l *life) awaitsAcceptance(k *link.Link) bool {
+	return l.unhashedImports && k.State == link.Paused &&
+		strings.Contains(k.Detail, "already imported")
+}
+
 // relay imports the next piece of each link.
 func (l *life) relay() {
 	if l.source == nil {
 		return
 	}
+	if l.awaitsAcceptance(l.linkTo("alpha_daily")) {
+		l.mustExec("alpha", "ALTER STREAM alpha_daily_copy ADD FROM NETWORK self")
+		l.unhashedImports = false
+	}
+	l.unhashedImports = l.unhashedImports || !l.upgraded()
 	snap, s := l.Snapshot(), l.source
 	s.headers[l.Height()+1] = s.signAt(snap, snap.TimeMicros/1e6)
 	signedBy := func(header int64) *ledger.Version {
@@ -199,7 +211,7 @@ func (l *life) checkLinks() {
 		}
 		k, source := l.linkTo(entry[0]), l.def(entry[0])
 		switch {
-		case k.State == link.Paused && l.seen(source, k.Height-1).live:
+		case k.State == link.Paused && l.seen(source, k.Height-1).live && !l.awaitsAcceptance(k):
 			l.fatalf("the link to %s is paused: %s", source.Name, k.Detail)
 		case k.State == link.Active:
 			got := l.sumsOf(l.def(source.Name+"_copy"), l.Height(), entry[1])

@@ -84,8 +84,9 @@ type life struct {
 	sent   []queuedTx // writes that have been acknowledged
 	agenda []laterTask
 
-	logged    string // by logViews
-	upgrading bool   // an upgrade has been voted for
+	logged          string // by logViews
+	upgrading       bool   // an upgrade has been voted for
+	unhashedImports bool   // a link has imported rows under version 3
 
 	observed    *followers // has the rows of every relation at every height
 	feeds       []*follower
