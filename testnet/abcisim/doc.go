@@ -16,7 +16,8 @@
 // and how to run it again.
 //
 // TestCluster puts real consensus machines in the place of the walk, and TestClusterWithReactors
-// connects them through the reactors of a deployed node: see
+// connects them through the reactors of a deployed node. TestLife runs an application for months,
+// and TestDishonestMember lets one organisation work against the others. See
 // docs/reference/reliability.md.
 //
 // [Script] drives the same nodes with SQL instead of a random walk, and [RunScripts] runs scenario
