@@ -32,26 +32,33 @@ func allPassed(checks []Check) bool {
 
 // check verifies a history, in order of completion, and the events that each node has afterwards.
 func check(history []Operation, stored [][]int64) []Check {
-	return slices.Concat(checkEvents(history, stored), []Check{checkRegisters(history)},
-		checkIsolation(history))
+	return slices.Concat(checkEvents(history, stored),
+		[]Check{checkRegisters(history), checkTally(history)}, checkIsolation(history))
+}
+
+func checkTally(history []Operation) Check {
+	c := Check{Name: "calls and READ COMMITTED additions apply once and as a whole"}
+	for _, op := range history {
+		if op.Kind == Count && op.Outcome == OK {
+			c.expect(op.Value == 0, "the tally differs from its events: %+v", op)
+		}
+	}
+	return c
 }
 
 func checkIsolation(history []Operation) []Check {
 	snapshot := Check{Name: "REPEATABLE READ: no lost update or read skew, and views match"}
 	serial := Check{Name: "SERIALIZABLE: no write skew"}
-	whole := Check{Name: "calls and READ COMMITTED additions apply once and as a whole"}
 	for _, op := range history {
 		switch {
 		case op.Outcome != OK:
-		case op.Kind == Count:
-			whole.expect(op.Value == 0, "the tally differs from its events: %+v", op)
 		case op.Kind == Audit:
 			snapshot.expect(op.Saw == money && op.Value == money, "the sum is not %d: %+v", money, op)
 		case op.Kind == Shift:
 			serial.expect(op.Saw > 0, "nobody is on call: %+v", op)
 		}
 	}
-	return []Check{whole, snapshot, serial}
+	return []Check{snapshot, serial}
 }
 
 const storedOnce = "acknowledged writes are stored once, and failed ones never"
