@@ -2,7 +2,6 @@ package planted
 
 import (
 	"flag"
-	"regexp"
 	"strings"
 	"testing"
 )
@@ -118,12 +117,6 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	}
 	b := newBuild(t, allEdits(t))
 	for _, bug := range bugs {
-		t.Run(bug.name, func(t *testing.T) {
-			failure := b.test(t, bug.name, bug.pkg, strings.Fields(bug.args)...)
-			if !regexp.MustCompile(bug.symptom).MatchString(failure) {
-				t.Fatalf("the search does not report %s: %s", bug.symptom, failure)
-			}
-			t.Logf("%.600s", failure)
-		})
+		b.expect(t, bug.name, bug.symptom, bug.pkg, strings.Fields(bug.args)...)
 	}
 }

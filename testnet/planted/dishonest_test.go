@@ -1,7 +1,6 @@
 package planted
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 )
@@ -86,12 +85,6 @@ func TestMissingGuardsAreFound(t *testing.T) {
 	t.Setenv("WEIR_LONG_TESTS", "1")
 	b := newBuild(t, guardEdits())
 	for _, bug := range guardBugs {
-		t.Run(bug.name, func(t *testing.T) {
-			failure := b.test(t, bug.name, bug.pkg, strings.Fields(bug.args)...)
-			if !regexp.MustCompile(bug.symptom).MatchString(failure) {
-				t.Fatalf("the search does not report %s: %s", bug.symptom, failure)
-			}
-			t.Logf("%.600s", failure)
-		})
+		b.expect(t, bug.name, bug.symptom, bug.pkg, strings.Fields(bug.args)...)
 	}
 }

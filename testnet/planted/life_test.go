@@ -1,7 +1,6 @@
 package planted
 
 import (
-	"regexp"
 	"testing"
 )
 
@@ -104,13 +103,7 @@ func TestLifeFindsPlantedBugs(t *testing.T) {
 	}
 	b := newBuild(t, lifeEdits())
 	for _, bug := range lifeBugs {
-		t.Run(bug.name, func(t *testing.T) {
-			failure := b.test(t, bug.name, "testnet/abcisim",
-				"-test.run=TestLife$", "-seed=1", "-lives=20")
-			if !regexp.MustCompile(bug.symptom).MatchString(failure) {
-				t.Fatalf("the search does not report %s: %s", bug.symptom, failure)
-			}
-			t.Logf("%.400s", failure)
-		})
+		b.expect(t, bug.name, bug.symptom, "testnet/abcisim",
+			"-test.run=TestLife$", "-seed=1", "-lives=20")
 	}
 }

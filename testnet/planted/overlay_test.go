@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -87,4 +88,15 @@ func (b build) test(t *testing.T, bug, pkg string, args ...string) (failure stri
 		return fmt.Sprintf("%v\n%s", err, out)
 	}
 	return ""
+}
+
+// expect checks, in a subtest, that the tests of a package fail with a bug and show its symptom.
+func (b build) expect(t *testing.T, bug, symptom, pkg string, args ...string) {
+	t.Run(bug, func(t *testing.T) {
+		failure := b.test(t, bug, pkg, args...)
+		if !regexp.MustCompile(symptom).MatchString(failure) {
+			t.Fatalf("the search does not report %s: %s", symptom, failure)
+		}
+		t.Logf("%.600s", failure)
+	})
 }
