@@ -126,6 +126,9 @@ func (t *treeRows) readBlock() (err error) {
 		if next.columns, err = continued(next.columns, def, next.height); err != nil {
 			return err
 		}
+		if err := checkDecodable(was, def, next.height); err != nil {
+			return err
+		}
 	}
 	if next.state.refilling() {
 		t.at.ahead = next.height
@@ -135,6 +138,16 @@ func (t *treeRows) readBlock() (err error) {
 	next.unit = units.RowsOf(def)
 	t.after = &next
 	return nil
+}
+
+// checkDecodable ends the changefeed of a table at a block that retypes any column, also one that
+// the feed's own definition lacks. Entries from both sides of a block are decoded as those of now.
+func checkDecodable(was, now *catalog.Relation, height int64) error {
+	if !now.Grows() {
+		return nil
+	}
+	_, err := continued(subscribe.NewColumns(was, nil), now, height)
+	return err
 }
 
 // snapshot returns the next chunk of the rows as of the starting height.
