@@ -391,6 +391,8 @@ func (l Losses) Bound(n Node, col int) (_ value.Datum, ok bool) {
 			return l.Bound(n.Input, col)
 		} else if col == width { // a window starts at or before its rows
 			return l.Bound(n.Input, n.TimeCol)
+		} else if t, ok := l.Bound(n.Input, n.TimeCol); ok {
+			return n.latestEnd(t)
 		}
 	case *Project:
 		if from := Carries(n.Exprs[col]); from >= 0 {
@@ -425,4 +427,24 @@ func (l Losses) Bound(n Node, col int) (_ value.Datum, ok bool) {
 		return latest, true
 	}
 	return value.NullDatum, false
+}
+
+// latestEnd returns an upper bound of the ends of the windows that contain a time up to t.
+func (n *Window) latestEnd(t value.Datum) (_ value.Datum, ok bool) {
+	if t.IsNull() {
+		return t, true
+	}
+	if n.Calendar == nil {
+		return value.NewInt(t.Kind, t.I+n.SizeMicros), t.I+n.SizeMicros > t.I
+	}
+	grid, err := n.Calendar.Grid()
+	if err != nil {
+		return t, false
+	}
+	run, err := grid.Containing(t.I)
+	if err != nil {
+		return t, false
+	}
+	_, end := run.At(run.Len - 1)
+	return value.NewInt(t.Kind, end), true
 }
