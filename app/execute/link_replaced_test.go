@@ -128,7 +128,7 @@ func TestLinkThatIsStuckInVersion3ContinuesAfterTheUpgrade(t *testing.T) {
 	r.Command("exec as=alpha gateway", "CALL supports(4)")
 	r.Command("blocks n=12", "")
 	r.SignAs("alpha")
-	contains(t, r.settle("minutes", s).Detail, "ADD FROM NETWORK")
+	contains(t, r.settle("minutes", s).Detail, "cannot be compared")
 	r.MustExec("ALTER STREAM minutes ADD FROM NETWORK north")
 	r.sync("minutes", s)
 	const rows = "SELECT window_end, item, n FROM minutes ORDER BY 1, 2"

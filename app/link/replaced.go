@@ -20,6 +20,9 @@ const (
 	errRewritten obstacle = "the source has changed rows that were already imported: restore them " +
 		"there, or run ALTER STREAM ... ADD FROM NETWORK, which keeps them as they are here and " +
 		"imports only rows after the last one"
+	errUnhashed obstacle = "the source was replaced, and the imported rows cannot be compared with " +
+		"it, since they have no hash: check them, and run ALTER STREAM ... ADD FROM NETWORK, which " +
+		"keeps them as they are here and imports only rows after the last one"
 	errReordered obstacle = "the source has another key or input, so the position means nothing: " +
 		"restore its query there, or link a new stream, which imports all rows again"
 	errReopened obstacle = "the source has not yet closed the imported windows again"
@@ -131,6 +134,8 @@ func (i *Import) endComparison(order, last proof.Hash) error {
 	case len(p.Key) == 0, p.Imported.Sum != none && p.Imported.Sum == p.Compared.Sum:
 	case p.Order != order && (p.Order != none || last == none):
 		return errReordered
+	case !i.Link.Accepted && p.Imported.Sum == none:
+		return errUnhashed
 	case !i.Link.Accepted:
 		return errRewritten
 	}
@@ -150,10 +155,11 @@ func (d *entryDecoder) lastHash(weight int) proof.Hash {
 	return sha256.Sum256(row.AppendRow(prefix, d.imported, int(d.rows-1)))
 }
 
-// Accept is ADD FROM NETWORK. If the link is paused because imported rows have changed, it will
+// Accept is ADD FROM NETWORK. If the link is paused because imported rows may have changed, it will
 // continue in spite of that. Otherwise it is unpinned.
 func (l *Link) Accept(now int64) {
-	if l.State == Paused && l.Detail == string(errRewritten) || l.State == Waiting && l.Accepted {
+	changed := l.Detail == string(errRewritten) || l.Detail == string(errUnhashed)
+	if l.State == Paused && changed || l.State == Waiting && l.Accepted {
 		l.State, l.Detail, l.Accepted = Waiting, "", true
 		return
 	}
