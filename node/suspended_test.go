@@ -32,3 +32,17 @@ func TestOwnerReadsViewWhoseBacklogHasEnded(t *testing.T) {
 		expectText(t, runProgram(t, "psql", on+query, "-XAt", "-d", beta), "5|1\n", "lacks what it")
 	}
 }
+
+func TestStalledReplacementIsNotSilent(t *testing.T) {
+	weir := roleURL("weir", serveRoles(t, protocol.Newest))
+	runPSQL(t, weir, `CREATE TABLE t (n int); INSERT INTO t VALUES (5);
+		CREATE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM t;
+		CREATE MATERIALIZED VIEW above AS TABLE v;
+		BEGIN;
+		CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT 2 * sum(n) AS n FROM t;
+		ALTER MATERIALIZED VIEW v SUSPEND;
+		COMMIT;`)
+	const warning = "SELECT coalesce(warning, 'no warning') FROM weir_views WHERE name = 'v';"
+	expectText(t, runPSQL(t, weir, warning), "its new query is suspended")
+	expectText(t, runPSQL(t, weir, "ALTER MATERIALIZED VIEW v RESUME;"+warning), "no warning")
+}

@@ -55,8 +55,8 @@ func (x *State) backfillNotice(id uint32) *tx.Notice {
 			Hint:     "It can be queried once it has read them all, " + pace + " rows a block.",
 		}
 		if !x.Rules.Has(legacy.SuspensionDiscardsState) && x.Catalog.ReadsExpiring(x.Catalog.ByID(id)) {
-			n.Hint += " If it is suspended before then, it must start again, without the rows that " +
-				"have expired."
+			n.Hint += " If it is suspended in the middle of a table or view, it must start again, " +
+				"without the rows that have expired."
 		}
 		return n
 	case x.Upcoming(id) != id:

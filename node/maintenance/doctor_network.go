@@ -161,7 +161,7 @@ func (c *networkChecker) clock() (string, error) {
 	return fmt.Sprintf("it differs by less than %v from those of the other validators", clockMax), nil
 }
 
-// views reports the views that are at risk of losing their state.
+// views reports the views that may lose their state, or whose replacement has stopped.
 func (c *networkChecker) views() (string, error) {
 	res, err := c.node.Query(c.ctx,
 		"SELECT schema, name, owner, warning FROM weir_views WHERE warning IS NOT NULL")

@@ -97,9 +97,7 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 		kept, excluded := value.NewInt8(int64(count)), value.NewInt8(int64(late))
 		until, backlog, warning := backlogColumns(backlogs, def.ID)
 		if behind != nil && warning.IsNull() {
-			if text := behind.RetentionWarning(def); text != "" {
-				warning = value.NewText(text)
-			}
+			warning = nullIfEmpty(cmp.Or(stalledReplacement(s, def.ID), behind.RetentionWarning(def)))
 		}
 		if s.ReadsAll != nil && !s.ReadsAll(def.Inputs) { // they count rows that the view may hide
 			kept, excluded, backlog = value.NullDatum, value.NullDatum, value.NullDatum
@@ -139,6 +137,16 @@ func backlogColumns(all map[uint32]entries.BacklogStatus, view uint32) (
 		warning = value.NewText(b.Warning)
 	}
 	return until, size, warning
+}
+
+// stalledReplacement warns of a new query that has stopped and will not continue by itself. The
+// view may look healthy meanwhile, although it still has the former rules.
+func stalledReplacement(s viewsState, view uint32) string {
+	st, _ := s.Status(catalog.SuccessorOf(view))
+	if st.State != catalog.Suspended || st.Watermark != nil {
+		return ""
+	}
+	return "its new query is suspended: RESUME the view, or repeat the replacement"
 }
 
 // nextState returns the state of the view's pending replacement, or NULL if there is none.
