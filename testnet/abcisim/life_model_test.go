@@ -32,15 +32,36 @@ type lifeModel struct {
 type provider struct {
 	org       string
 	retention time.Duration
-	column    string      // the present name of the column kwh
-	arrivals  []time.Time // of all rows; a row's id is its index
+	column    string   // the present name of the column kwh
+	audited   bool     // its stream has corrections, and its table a history
+	usage     []*usage // all rows; a row's id is its index, and its offset
 	nextID    int
 	watermark time.Time
 	kwh, rows sums // by month and customer
 	daily     sums // by the end of the day, without rows that came after it had closed
 	wallet    sums // by customer
 	seen      sums // what a statement of a group has read from the view turnover
+	versions  sums // by customer: how often the wallet has been written
 	expired   int  // rows, as last observed
+}
+
+// usage is a row of a provider's stream.
+type usage struct {
+	customer          int
+	at, arrived       time.Time
+	kwh               *big.Rat
+	batch             int // the id of its first row
+	retracted, erased bool
+}
+
+// count adds a row to the totals, or subtracts it. A day that has closed stays as it is.
+func (p *provider) count(u *usage, sign int64) {
+	key := fmt.Sprint(monthOf(u.at), ",", u.customer)
+	p.kwh.add(key, u.kwh, sign)
+	p.rows.add(key, ratOf(1), sign)
+	if end := u.at.Truncate(oneDay).Add(oneDay); end.After(p.watermark) {
+		p.daily.add(timeText(end), u.kwh, sign)
+	}
 }
 
 // clearing is the joint role, with the rows of its tables.
@@ -172,6 +193,9 @@ func byCustomer(times int64) func(_, customer string) (string, int64) {
 	return func(_, customer string) (string, int64) { return customer, times }
 }
 
+// unchanged is an argument of addAll for sums whose key has one column.
+func unchanged(key, _ string) (string, int64) { return key, 1 }
+
 // inMonths is an argument of addAll with one factor for the given months, and one for the others.
 func inMonths(months []string, in, out int64) func(month, customer string) (string, int64) {
 	return func(month, customer string) (string, int64) {
@@ -201,7 +225,11 @@ func (l *life) check() {
 		l.compare(p.org+"_used", "month customer kwh", l.used(p))
 		l.compare(p.org+"_used", "month customer n", p.rows)
 		l.compare(p.org+"_gap", "customer kwh",
-			sums{}.addAll(l.used(l.providers[0]), byCustomer(1)).addAll(p.kwh, byCustomer(-1)))
+			sums{}.addAll(l.used(l.providers[0]), byCustomer(1)).addAll(p.kwh, byCustomer(-1)).
+				addAll(p.wallet, unchanged))
+		if p.audited {
+			l.compare(p.org+"_writes", "customer n", p.versions)
+		}
 		l.compare(p.org+"_daily", "window_end kwh", l.closedDays(p))
 		l.compare(p.org+"_wallet", "customer eur", p.wallet)
 		l.compare(p.org+"_wallet", "customer seen", p.seen)
@@ -253,7 +281,7 @@ func (l *life) observe() {
 		l.must(err)
 		st, _ := snap.Status(def.ID)
 		if st.State == catalog.Suspended {
-			l.suspendedAt[def.ID] = l.Height()
+			l.interruptedAt[def.ID] = l.Height()
 		} else if st.Reason == entries.ReasonHandover {
 			l.counts["handovers"]++
 		}
@@ -328,25 +356,29 @@ func (l *life) compare(name, columns string, want sums) {
 	}
 }
 
-// checkStream checks that a stream has each acknowledged row once and in order, except for the
-// oldest, and that those are older than its retention.
+// checkStream checks that a stream has each acknowledged row once and in order, except for erased
+// rows and the oldest, and that those are older than its retention.
 func (l *life) checkStream(p *provider) {
 	ids, _ := l.seen(l.def(p.org+"_usage"), l.Height()).texts("id")
-	expired := len(p.arrivals) - len(ids)
-	if expired < p.expired {
-		l.fatalf("the stream of %s has %d rows too many", p.org, p.expired-expired)
-	}
-	for i, id := range ids {
-		if id[0] != fmt.Sprint(expired+i) {
-			l.fatalf("the stream of %s has the row %s in place of %d", p.org, id[0], expired+i)
+	id := len(p.usage) - 1
+	for ; id >= p.expired && (len(ids) > 0 || p.usage[id].erased); id-- {
+		if p.usage[id].erased {
+			continue
 		}
+		if got := ids[len(ids)-1][0]; got != fmt.Sprint(id) {
+			l.fatalf("the stream of %s has the row %s in place of %d", p.org, got, id)
+		}
+		ids = ids[:len(ids)-1]
 	}
-	if expired == p.expired {
+	if len(ids) > 0 {
+		l.fatalf("the stream of %s has %d rows too many", p.org, len(ids))
+	}
+	if id < p.expired {
 		return
 	}
 	l.counts["expiries"]++
-	if p.expired = expired; l.now.Sub(p.arrivals[expired-1]) < p.retention {
-		l.fatalf("row %d of %s has expired early", expired-1, p.org)
+	if p.expired = id + 1; l.now.Sub(p.usage[id].arrived) < p.retention {
+		l.fatalf("row %d of %s has expired early", id, p.org)
 	}
 }
 

@@ -235,16 +235,16 @@ func planState(err error) string {
 func (l *life) changeColumn() {
 	p := l.provider()
 	def, column, change := l.def(p.org+"_usage"), p.column, "ADD COLUMN note int DEFAULT 7"
-	switch has := slices.ContainsFunc(def.Columns, func(c catalog.Column) bool {
-		return c.Name == "note" && !c.Dropped()
-	}); {
+	switch has := slices.ContainsFunc(def.Columns, isNote); {
 	case !l.upgraded() && has:
 		return
 	case l.oneIn(3):
 		column = map[string]string{"kwh": "energy", "energy": "kwh"}[column]
 		change = fmt.Sprintf("RENAME COLUMN %s TO %s", p.column, column)
+	case has && !p.audited && l.oneIn(2):
+		change = "ALTER COLUMN note TYPE numeric"
 	case has:
-		change = drawOne(l.draw, "ALTER COLUMN note TYPE numeric", "DROP COLUMN note")
+		change = "DROP COLUMN note"
 	}
 	text := fmt.Sprintf("ALTER STREAM %s.%s %s", p.org, def.Name, change)
 	renames := column != p.column
@@ -259,6 +259,32 @@ func (l *life) changeColumn() {
 		effect()
 	}
 }
+
+// changeTable rewrites a table under views whose other rows have expired, or renames a label that
+// both the table and a stream store.
+func (l *life) changeTable() {
+	p := l.provider()
+	text := "ALTER TABLE ORG_wallet ADD COLUMN note int DEFAULT 7"
+	switch has := slices.ContainsFunc(l.def(p.org+"_wallet").Columns, isNote); {
+	case !l.upgraded():
+		return
+	case !p.audited && l.oneIn(3):
+		text = drawOne(l.draw, "ALTER TYPE ORG_tier RENAME VALUE 'basic' TO 'plain'",
+			"ALTER TYPE ORG_tier RENAME VALUE 'plain' TO 'basic'")
+	case has && !p.audited && l.oneIn(2): // a history keeps its types and labels
+		text = "ALTER TABLE ORG_wallet ALTER note TYPE numeric"
+	case has:
+		text = "ALTER TABLE ORG_wallet DROP note"
+	}
+	rej := l.exec(p.org, strings.ReplaceAll(text, "ORG", p.org)).Rejected
+	if l.expect(rej, "", "55000", "22023", "42501") { // joint views can pin the enum
+		if l.counts["changed tables"]++; strings.Contains(text, "TYPE") {
+			l.interruptedAt[l.def(p.org+"_wallet").ID] = l.Height()
+		}
+	}
+}
+
+func isNote(c catalog.Column) bool { return c.Name == "note" && !c.Dropped() }
 
 // repair does what an owner must do after a suspension has interrupted a backfill or a replacement.
 // No totals may get lost by it. Repeating a replacement fails if its window has begun to expire, or

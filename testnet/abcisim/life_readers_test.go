@@ -81,7 +81,7 @@ func (l *life) follow(r *follower) bool {
 }
 
 // mayEnd reports whether a feed's relation has been suspended, or has lost one of the feed's
-// columns, since the feed was last read.
+// columns, since the feed was last read. So it may if a table's column has changed its type.
 func (l *life) mayEnd(r *follower) bool {
 	for h := r.height; h <= l.Height(); h++ {
 		now := l.seen(r.def, h).def.RowSpace()
@@ -92,7 +92,7 @@ func (l *life) mayEnd(r *follower) bool {
 			}
 		}
 	}
-	return l.suspendedAt[r.def.ID] >= r.height
+	return l.interruptedAt[r.def.ID] >= r.height
 }
 
 // prove verifies a proof of a view's rows.
@@ -110,7 +110,7 @@ func (l *life) prove() {
 	l.counts["proofs"]++
 }
 
-// linkSource signs headers for the network itself, which imports two of its own views.
+// linkSource signs headers for the network itself, which imports from itself.
 type linkSource struct {
 	*signer
 	anchor  comet.Anchor
@@ -119,7 +119,11 @@ type linkSource struct {
 
 // lifeLinks has the source of each link, and the columns to compare. The first is imported into a
 // table, and gets replaced.
-var lifeLinks = [][2]string{{"alpha_used", "month customer kwh"}, {"alpha_daily", "window_end kwh"}}
+var lifeLinks = [][2]string{
+	{"alpha_used", "month customer kwh"},
+	{"alpha_daily", "window_end kwh"},
+	{"alpha_wallet", "customer eur"},
+}
 
 // newSource returns the option with which a server trusts the present chain.
 func (l *life) newSource() string {
@@ -136,7 +140,9 @@ func (l *life) createLinks() bool {
 		"CREATE TABLE alpha_used_copy (network text, month date, customer int, kwh numeric, "+
 			"PRIMARY KEY (network, month, customer)) FROM NETWORK self VIEW alpha.alpha_used",
 		"CREATE STREAM alpha_daily_copy (network text, window_end timestamptz, kwh numeric) "+
-			"FROM NETWORK self VIEW alpha.alpha_daily")
+			"FROM NETWORK self VIEW alpha.alpha_daily",
+		"CREATE TABLE alpha_wallet_copy (network text, customer int, eur numeric, "+
+			"PRIMARY KEY (network, customer)) FROM NETWORK self TABLE alpha.alpha_wallet")
 	return true
 }
 
@@ -154,7 +160,7 @@ func (l *life) linkTo(source string) *link.Link {
 // hash of its rows. They must equal the source's all the same.
 func (l *life) awaitsAcceptance(k *link.Link) bool {
 	return l.unhashedImports && k.State == link.Paused &&
-		strings.Contains(k.Detail, "already imported")
+		strings.Contains(k.Detail, "cannot be compared")
 }
 
 // relay imports the next piece of each link.
@@ -211,6 +217,7 @@ func (l *life) checkLinks() {
 		}
 		k, source := l.linkTo(entry[0]), l.def(entry[0])
 		switch {
+		case k.Detail == "the source was replaced": // by version 3; it must continue after the upgrade
 		case k.State == link.Paused && l.seen(source, k.Height-1).live && !l.awaitsAcceptance(k):
 			l.fatalf("the link to %s is paused: %s", source.Name, k.Detail)
 		case k.State == link.Active:

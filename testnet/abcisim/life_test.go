@@ -33,7 +33,8 @@ var lifeKinds = []string{
 	"reshaped views", "handovers", "rollbacks", "replaced procedures", "changed columns",
 	"joint roles", "scripts", "scheduled scripts", "lapsed scripts", "withdrawn approvals",
 	"changed thresholds", "changed tariffs", "closed periods", "refused changes", "suspensions",
-	"repairs", "changed retentions", "replaced windows",
+	"repairs", "changed retentions", "replaced windows", "corrections", "erasures",
+	"changed tables", "overlapping suspensions",
 	"upgrades", "departures", "elections", "recoveries", "returns", "restarts", "imports",
 	"comparisons of links", "comparisons of changefeeds", "comparisons of totals", "proofs",
 }
@@ -88,10 +89,11 @@ type life struct {
 	upgrading       bool   // an upgrade has been voted for
 	unhashedImports bool   // a link has imported rows under version 3
 
-	observed    *followers // has the rows of every relation at every height
-	feeds       []*follower
-	suspendedAt map[uint32]int64 // the last height at which each view was suspended
-	source      *linkSource      // nil until there is a link
+	observed *followers // has the rows of every relation at every height
+	feeds    []*follower
+	source   *linkSource // nil until there is a link
+	// interruptedAt has the last height at which each view was suspended, or each table rewritten.
+	interruptedAt map[uint32]int64
 }
 
 // queuedTx is a signed transaction. done receives its result, in the order of the block.
@@ -123,8 +125,8 @@ func newLife(t *testing.T, seed uint64) *life {
 	third.window, third.versions = scriptWindow, 1
 	l := &life{
 		Script: x, lifeModel: newLifeModel(), draw: draw, counts: map[string]int{},
-		suspendedAt: map[uint32]int64{},
-		observed:    &followers{sim: x.sim, sources: map[*app.App]*changefeed.Source{}},
+		interruptedAt: map[uint32]int64{},
+		observed:      &followers{sim: x.sim, sources: map[*app.App]*changefeed.Source{}},
 	}
 	l.must(x.open(third))
 	x.nodes = append(x.nodes, third)
@@ -156,7 +158,8 @@ func (l *life) run() {
 	for _, event := range []func(){
 		l.replaceView, l.replaceView, l.rollBack, l.replaceProcedure, l.changeColumn,
 		l.changeTariff, l.changeThreshold, l.closePeriod, l.actAlone, l.suspend, l.resend,
-		l.restart, l.prove, l.changeRetention, l.replaceWindows,
+		l.restart, l.prove, l.changeRetention, l.replaceWindows, l.erase, l.changeTable,
+		l.revokeBriefly,
 	} {
 		events = append(events, slices.Repeat([]func(){event}, drawOne(l.draw, 0, 1, 1, 2, 4))...)
 	}
@@ -164,7 +167,7 @@ func (l *life) run() {
 		l.Advance(time.Duration(l.draw.IntN(drawOne(l.draw, 1, 36, 72))) * time.Hour)
 		l.doTasks(func(t laterTask) bool { return !t.at.After(l.now) })
 		for range 1 + l.draw.IntN(4) {
-			drawOne(l.draw, l.appendUsage, l.appendUsage, l.update, l.pay, l.sendGroup)()
+			drawOne(l.draw, l.appendUsage, l.appendUsage, l.retract, l.update, l.pay, l.sendGroup)()
 		}
 		if len(events) > 0 {
 			drawOne(l.draw, events...)()
@@ -174,7 +177,8 @@ func (l *life) run() {
 		l.vote()
 		// Backfills and handovers are too brief for other events to meet them by chance.
 		if l.unsettled() != "" && l.oneIn(2) {
-			drawOne(l.draw, l.suspend, l.suspend, l.restart, l.replaceView, l.changeColumn)()
+			drawOne(l.draw, l.suspend, l.suspend, l.revokeBriefly, l.restart, l.replaceView,
+				l.changeColumn, l.changeTable)()
 		}
 		if l.oneIn(4) {
 			l.repair()

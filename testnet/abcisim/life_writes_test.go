@@ -15,26 +15,38 @@ import (
 
 const lifeCustomers = 4
 
+const walletHistory = `WITH (history = true, history_retention = '3 days');
+	CREATE MATERIALIZED VIEW ORG_writes AS
+		SELECT customer, count(*) AS n FROM ORG_wallet_history GROUP BY 1`
+
 // install creates the objects of three providers. The fourth organisation only votes and pays.
-// ORG_gap depends both on expiring rows and on a view that another organisation replaces.
+// ORG_gap depends on expiring rows, a table, and a view that another organisation replaces.
 func (l *life) install() {
 	for _, org := range fourOrgs[:3] {
 		p := &provider{
 			org: org, column: "kwh", retention: time.Duration(1+l.draw.IntN(9)) * oneDay,
 			kwh: sums{}, rows: sums{}, daily: sums{}, wallet: sums{}, seen: sums{},
+			versions: sums{}, audited: l.oneIn(2),
+		}
+		for customer := range lifeCustomers {
+			p.versions.add(fmt.Sprint(customer), ratOf(1), 1)
 		}
 		l.mustExec(org, strings.Split(strings.ReplaceAll(fmt.Sprintf(`
+			CREATE TYPE ORG_tier AS ENUM ('basic');
 			CREATE STREAM ORG_usage (id bigint, customer int, at timestamptz, kwh numeric,
-				WATERMARK FOR at AS at GLOBAL) WITH (retention = '%d hours');
+				tier ORG_tier DEFAULT 'basic', WATERMARK FOR at AS at GLOBAL)
+				WITH (retention = '%d hours', corrections = %t);
 			%s;
 			%s;
+			CREATE TABLE ORG_wallet (customer int PRIMARY KEY, eur numeric CHECK (eur >= 0),
+				seen numeric, tier ORG_tier DEFAULT 'basic') %s;
 			CREATE MATERIALIZED VIEW ORG_gap AS SELECT customer, sum(kwh) AS kwh FROM (
 				SELECT customer, kwh FROM alpha.alpha_used
-				UNION ALL SELECT customer, -kwh FROM ORG_usage) u GROUP BY 1;
-			CREATE TABLE ORG_wallet (customer int PRIMARY KEY, eur numeric CHECK (eur >= 0),
-				seen numeric);
+				UNION ALL SELECT customer, -kwh FROM ORG_usage
+				UNION ALL SELECT customer, eur FROM ORG_wallet) u GROUP BY 1;
 			INSERT INTO ORG_wallet SELECT i, 0, 0 FROM generate_series(0, %d) i`,
-			p.retention/time.Hour, p.usedSQL("", 1, 0), p.dailySQL("", 1), lifeCustomers-1),
+			p.retention/time.Hour, p.audited, p.usedSQL("", 1, 0), p.dailySQL("", 1),
+			map[bool]string{true: walletHistory}[p.audited], lifeCustomers-1),
 			"ORG", org), ";")...)
 		l.mustExec(org,
 			fmt.Sprintf("CALL add_key('%s', '%x', '*')", org, publicKey(OrgKey(org+" meter"))))
@@ -86,21 +98,12 @@ func (l *life) appendUsage() {
 		at = at.Add(-time.Duration(l.draw.IntN(40*24)) * time.Hour)
 	}
 	var values []string
-	var effects []func()
-	for range 1 + l.draw.IntN(4) {
-		customer, kwh := l.draw.IntN(lifeCustomers), l.amount()
-		values = append(values,
-			fmt.Sprintf("(%d, %d, '%s', %s)", p.nextID, customer, timeText(at), kwh.FloatString(3)))
+	var rows []*usage
+	for i := range 1 + l.draw.IntN(4) {
+		u := &usage{customer: l.draw.IntN(lifeCustomers), at: at, kwh: l.amount(), batch: p.nextID - i}
+		rows, values = append(rows, u), append(values,
+			fmt.Sprintf("(%d, %d, '%s', %s)", p.nextID, u.customer, timeText(at), u.kwh.FloatString(3)))
 		p.nextID++
-		effects = append(effects, func() {
-			key := fmt.Sprint(monthOf(at), ",", customer)
-			p.kwh.add(key, kwh, 1)
-			p.rows.add(key, ratOf(1), 1)
-			p.arrivals = append(p.arrivals, l.now)
-			if end := at.Truncate(oneDay).Add(oneDay); end.After(p.watermark) {
-				p.daily.add(timeText(end), kwh, 1)
-			}
-		})
 	}
 	text := fmt.Sprintf("INSERT INTO %s_usage (id, customer, at, %s) VALUES %s", p.org, p.column,
 		strings.Join(values, ", "))
@@ -116,8 +119,9 @@ func (l *life) appendUsage() {
 	}
 	l.submit(sign(), text, func(r tx.Result) {
 		l.expect(r.Rejected, "")
-		for _, effect := range effects {
-			effect()
+		for _, u := range rows {
+			u.arrived, p.usage = l.now, append(p.usage, u)
+			p.count(u, 1)
 		}
 		if at.After(p.watermark) {
 			p.watermark = at
@@ -127,6 +131,55 @@ func (l *life) appendUsage() {
 	})
 	l.queue[len(l.queue)-1].signAgain = sign
 	l.keepLast()
+}
+
+// recent returns the id of one of a provider's last rows, which may have expired, or -1.
+func (l *life) recent(p *provider) int { return max(-1, len(p.usage)-1-l.draw.IntN(12)) }
+
+// retract corrects a stream. A row that has expired or gone can no longer be found.
+func (l *life) retract() {
+	p := l.provider()
+	id := l.recent(p)
+	if !p.audited || id < 0 {
+		return
+	}
+	l.submitSQL(p.org, func(r tx.Result) {
+		l.expect(r.Rejected, "")
+		switch u, found := p.usage[id], r.Ops[0].Rows > 0; {
+		case found && (u.retracted || u.erased || id < p.expired):
+			l.fatalf("row %d of %s has been retracted although it had gone", id, p.org)
+		case found:
+			l.counts["corrections"]++
+			u.retracted = true
+			p.count(u, -1)
+		case !u.retracted && !u.erased && id >= p.expired && l.now.Sub(u.arrived) < p.retention:
+			l.fatalf("row %d of %s cannot be retracted", id, p.org)
+		}
+	}, fmt.Sprintf("DELETE FROM %s_usage WHERE id = %d", p.org, id))
+	l.keepLast()
+}
+
+// erase removes a batch that all views have read, so that their totals must keep it.
+func (l *life) erase() {
+	l.block()
+	p := l.provider()
+	id := l.recent(p)
+	if id < p.expired || p.usage[id].erased || l.unsettled() != "" ||
+		len(l.Snapshot().Catalog.Successors()) > 0 {
+		return
+	}
+	first := p.usage[id].batch
+	for id+1 < len(p.usage) && p.usage[id+1].batch == first {
+		id++
+	}
+	l.submitSQL(p.org, func(r tx.Result) {
+		l.expect(r.Rejected, "")
+		l.counts["erasures"]++
+		for _, u := range p.usage[first : id+1] {
+			u.erased = true
+		}
+	}, fmt.Sprintf("ERASE FROM %s_usage WHERE weir_offset BETWEEN %d AND %d", p.org, first, id))
+	l.block()
 }
 
 // checkedWrite is a statement that is not idempotent. done checks its result, and updates the
@@ -166,6 +219,7 @@ func (l *life) walletWrite(p *provider) checkedWrite {
 			l.expect(rej, "")
 			l.counts["updates"]++
 			p.wallet.add(customer, eur, int64(sign))
+			p.versions.add(customer, ratOf(1), 1)
 		},
 	}
 }
@@ -199,6 +253,7 @@ func (l *life) viewWrite(p *provider) checkedWrite {
 		func(rej *tx.Reject) {
 			l.expect(rej, "")
 			l.counts["views read in groups"]++
+			p.versions.add("0", ratOf(1), 1)
 			clear(p.seen)
 			p.seen.add("0", l.clearing.turnover, 1)
 		},
@@ -266,7 +321,7 @@ func (l *life) changeRetention() {
 
 // suspend stops some views for less than the backlog_retention, but often for longer than the
 // retention of their input. In version 3, that would lose their totals. So it could while they are
-// still catching up, since the age of a backlog counts from the first suspension.
+// still catching up, and thus far behind.
 func (l *life) suspend() {
 	p := l.provider()
 	if !l.upgraded() || len(l.agenda) > 0 || len(l.Snapshot().Backlogs()) > 0 {
@@ -275,6 +330,9 @@ func (l *life) suspend() {
 	stop, resume := "REVOKE SELECT ON %s_usage FROM PUBLIC", "GRANT SELECT ON %s_usage TO PUBLIC"
 	if l.oneIn(2) {
 		view := "ALTER MATERIALIZED VIEW %s" + drawOne(l.draw, "_gap", "_daily", "_used")
+		if p.audited && l.oneIn(3) {
+			view = "ALTER MATERIALIZED VIEW %s_writes"
+		}
 		stop, resume = view+" SUSPEND", view+" RESUME"
 	}
 	if strings.Contains(stop, "_used") && l.def(p.org+"_used").Owner != p.org {
@@ -289,6 +347,24 @@ func (l *life) suspend() {
 			l.checkContinued()
 		},
 	})
+}
+
+// revokeBriefly interrupts views for a few blocks, also those that are suspended or catching up.
+func (l *life) revokeBriefly() {
+	p := l.provider()
+	ofProvider := func(t laterTask) bool { return t.org == p.org }
+	if !l.upgraded() || slices.ContainsFunc(l.agenda, ofProvider) {
+		return
+	}
+	if len(l.Snapshot().Backlogs()) > 0 {
+		l.counts["overlapping suspensions"]++
+	}
+	l.mustExec(p.org, fmt.Sprintf("REVOKE SELECT ON %s_usage FROM PUBLIC", p.org))
+	for range l.draw.IntN(3) {
+		drawOne(l.draw, l.appendUsage, l.retract, l.update)()
+		l.block()
+	}
+	l.mustExec(p.org, fmt.Sprintf("GRANT SELECT ON %s_usage TO PUBLIC", p.org))
 }
 
 // checkContinued checks that no view with a backlog still waits for a privilege. A later repair
