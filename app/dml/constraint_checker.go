@@ -391,7 +391,7 @@ func (ck *Checker) updateChildren(
 		for c, d := range next {
 			if e := volatile[c]; e != nil && used && rej == nil {
 				var again []value.Datum
-				again, rej = ck.s.EvalAs(def.Owner, e)
+				again, rej = ck.s.EvalAs(def, e)
 				copy(out[c:], again)
 			} else if d != nil {
 				out[c] = *d
@@ -462,7 +462,7 @@ func (ck *Checker) newChildValues(
 			return nil, tx.Rejectf(tx.CodeInternal, "the default of column %q does not decode",
 				def.Columns[c].Name)
 		}
-		vals, rej := ck.s.EvalAs(def.Owner, e)
+		vals, rej := ck.s.EvalAs(def, e)
 		if rej != nil {
 			return nil, rej
 		}

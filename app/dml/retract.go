@@ -52,6 +52,7 @@ func (r *run) mayRetract(stream *catalog.Relation) (onlyOwn bool, rej *tx.Reject
 	rej = r.s.MayOwn(stream)
 	switch {
 	case rej == nil:
+		rej = r.s.MayChange(stream)
 	case r.s.X.Rules.Has(legacy.StreamIgnoresDeleteGrant):
 		rej.Hint = "Before protocol version 4, only the owner of a stream can retract its rows."
 	default:

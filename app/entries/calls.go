@@ -51,28 +51,41 @@ func (c *Calls) Add(bindings []catalog.Binding, views []uint32) {
 }
 
 // AddDefaults adds the interpreted routines and the calls of setval in the defaults of a table.
-// nextval is left out, since a default can name a sequence only with a privilege on it.
-func (c *Calls) AddDefaults(table *catalog.Relation) {
+// nextval is left out, since a default can name a sequence only with a privilege on it. callees
+// returns the functions that the table has inlined.
+func (c *Calls) AddDefaults(table *catalog.Relation, callees func(*catalog.Relation) []uint32) {
 	var ids []uint32
+	acts := false
 	for _, col := range table.Columns {
 		from := catalog.Object{Relation: table}
 		if col.DomainDefault {
 			from = c.Catalog.Object(col.Domain)
 		}
 		c.addSequences(from, col.Default, nil)
-		if len(col.Default) > 0 && bytes.Contains(col.Default, []byte(volatile.Routine)) {
+		acts = acts || bytes.Contains(col.Default, []byte(volatile.Next)) ||
+			bytes.Contains(col.Default, []byte(volatile.Set))
+		if bytes.Contains(col.Default, []byte(volatile.Routine)) {
 			e, _, _ := expr.DecodeExpr(col.Default)
-			ids, c.Visited = appendRoutines(ids, e), c.Visited+int64(len(col.Default)/bytesPerLookup)
+			called := appendRoutines(nil, e)
+			c.Visited += int64(len(col.Default) / bytesPerLookup)
+			if ids, acts = append(ids, called...), true; col.DomainDefault {
+				c.follow(from, called)
+			}
 		}
 	}
-	c.follow(catalog.Object{Relation: table}, ids)
-}
-
-// AddExpr adds the interpreted routines in an expression.
-func (c *Calls) AddExpr(e expr.Expr) {
-	for _, id := range appendRoutines(nil, e) {
+	if c.follow(catalog.Object{Relation: table}, ids); !acts {
+		return
+	}
+	// The owner of an inlined function can replace its body in the default. Calling it there needs no
+	// privilege, so it is not among the Functions.
+	for _, o := range table.Options {
+		c.Visited += int64(len(o.Value) / bytesPerLookup)
+	}
+	called := len(c.Functions)
+	for _, id := range callees(table) {
 		c.visit(id)
 	}
+	c.Functions = c.Functions[:called]
 }
 
 // bytesPerLookup is the size of a definition that can be decoded in the time of a lookup.

@@ -172,14 +172,7 @@ func (s *State) mayCallDefaults(def *catalog.Relation) *tx.Reject {
 		return nil
 	}
 	c := entries.Calls{Catalog: s.Catalog()}
-	c.AddDefaults(def)
-	return s.checkCalls(&c, false)
-}
-
-// mayCallAll checks EXECUTE on the interpreted routines in an expression.
-func (s *State) mayCallAll(e expr.Expr) *tx.Reject {
-	c := entries.Calls{Catalog: s.Catalog()}
-	c.AddExpr(e)
+	c.AddDefaults(def, sql.Callees)
 	return s.checkCalls(&c, false)
 }
 

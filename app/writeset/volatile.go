@@ -46,14 +46,16 @@ type draws struct{ s *State }
 
 // EvalAs evaluates a default for a referential action. As in PostgreSQL, that has the privileges of
 // the table's owner, who could otherwise call setval with the signer's privileges.
-func (s *State) EvalAs(owner string, e expr.Expr) ([]value.Datum, *tx.Reject) {
-	if !s.X.Rules.Has(legacy.SetDefaultAsSigner) && owner != s.Member.Role {
+func (s *State) EvalAs(table *catalog.Relation, e expr.Expr) ([]value.Datum, *tx.Reject) {
+	if !s.X.Rules.Has(legacy.SetDefaultAsSigner) && table.Owner != s.Member.Role {
 		defer s.Restore(s.Rights())
-		if s.Member = (auth.Member{Role: owner}); expr.CallsRoutine(e) {
+		if s.Member = (auth.Member{Role: table.Owner}); expr.CallsRoutine(e) {
 			s.withholdIdentity()
-			if rej := s.mayCallAll(e); rej != nil {
-				return nil, rej
-			}
+		}
+	}
+	if expr.CallsRoutine(e) || expr.ChangesSequence(e) {
+		if rej := s.mayCallDefaults(table); rej != nil {
+			return nil, rej
 		}
 	}
 	return s.Eval([]expr.Expr{e})

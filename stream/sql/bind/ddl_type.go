@@ -222,6 +222,13 @@ func (b *binder) createDomain(s *ast.CreateDomainStmt) (statement.Statement, err
 			return nil, err
 		}
 	}
+	// The copy would count as code of this owner, although another has chosen it.
+	if !seen[ast.CONSTR_DEFAULT] && len(c.Default) > 0 && b.catalog.ByID(c.Domain).Owner != r.Owner &&
+		expr.CallsRoutine(b.storedExpr(c.Default)) {
+		return nil, b.unsupported(b.raw.Offset,
+			"inheriting a default that calls a routine from another owner's domain is",
+			"Give the domain a DEFAULT of its own.")
+	}
 	return &statement.CreateEnum{Relation: r}, b.checkDomain(r)
 }
 
