@@ -147,9 +147,11 @@ func (b *blockExecutor) runDueScripts() {
 			return
 		}
 		rej := b.runProposal(int64(b.x.Params.BlockWork), func(t *tx.Tx) (effect, *tx.Reject) {
+			b.s.Tx, b.s.Position = int32(len(b.results)), b.position
 			effects, rej := b.checkScript(t, sc)
 			return scriptEffect{b, effects}, rej
 		})
+		b.position++
 		b.changeMembers(func(s *members.State) { s.RecordOutcome(sc.ID, rej) })
 	}
 }

@@ -100,7 +100,7 @@ type TxState struct {
 	Position int32
 	// InGroup is set for a statement of a group, which never commits with a new definition.
 	InGroup bool
-	// AfterTxs is set for a proposal, which runs after all transactions of its block. Its Tx is 0.
+	// AfterTxs is set for a proposal, which runs after all transactions of its block.
 	AfterTxs bool
 	// Subject is the customer for whom the signer acts, or "".
 	Subject string

@@ -59,6 +59,7 @@ type Script struct {
 	bits          int    // exact number of leading zero bits of signing digests; 0 for any
 	role          string // of SET ROLE
 	subject       string // of a customer
+	group         bool   // the statements of a transaction are a group
 	keyring       keyring
 	path          []string         // search path; nil for the role's default
 	compared      *catalog.Catalog // last catalog that was compared with the ledger
@@ -90,7 +91,8 @@ type scriptedSeq struct {
 //	exec path=(a, b), query path=(a, b)
 //	  Sets the search path.
 //	together
-//	  Runs several transactions in one block, one per line, as role/key: statement.
+//	  Runs several transactions in one block, one per line, as role/key: statement. Several
+//	  statements in a line are a group.
 //	query
 //	  Runs a SELECT on the first node, and checks that its proof verifies with the same rows.
 //	feed [snapshot=h] [after=h] [to=h]
@@ -470,7 +472,7 @@ func (x *Script) Sign(ops []*weirv1.Operation, payload []byte) []byte {
 	for {
 		h := &weirv1.Header{
 			Role: role, ValidUntil: uint64(len(x.history) + 100), Nonce: x.world.nonce,
-			Quota: x.declared(ops), Operations: ops, Subject: x.subject,
+			Quota: x.declared(ops), Operations: ops, Subject: x.subject, Group: x.group,
 		}
 		if snap := x.nodes[0].app.Snapshot(); snap != nil {
 			tx.Pack(h, snap.TxLimits())

@@ -116,6 +116,10 @@ func (x *Script) together(text string) string {
 		if err != nil {
 			return describe(err)
 		}
+		if x.group = len(raws) > 1; x.group {
+			txs, x.group = append(txs, x.SignSQL(statement)), false
+			continue
+		}
 		op, payload, err := x.operation(raws[0])
 		if err != nil {
 			return describe(err)
