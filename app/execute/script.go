@@ -438,9 +438,9 @@ func (r *scriptRun) repin(changed []uint32) *tx.Reject {
 		if done[role] = true; !c.Collective(role) {
 			continue
 		}
-		r.s.ChargeCatalog(2)
+		r.s.ChargeCatalog(3)
 		owners, rej := c.Repin(r.s.Catalog(), role, changed)
-		if rej != nil {
+		if rej = cmp.Or(rej, joint.CheckClosingViews(r.s.Catalog(), role, changed)); rej != nil {
 			return rej
 		}
 		for _, owner := range owners {

@@ -34,6 +34,11 @@ func (v closingView) part(suffix string) *catalog.Relation {
 	return v.cat.Named(catalog.Name{Schema: v.name.Schema, Name: v.name.Name + suffix})
 }
 
+// definition returns the view, or its next definition if it is being replaced.
+func (v closingView) definition() *catalog.Relation {
+	return v.cat.Upcoming(v.part("").ID).Relation
+}
+
 func (v closingView) partName(suffix string) string {
 	return qualified(v.cat, catalog.Name{Schema: v.name.Schema, Name: v.name.Name + suffix})
 }
@@ -60,6 +65,13 @@ func qualified(cat *catalog.Catalog, name catalog.Name) string {
 func visibleColumns(def *catalog.Relation) []catalog.Column {
 	hidden := func(c catalog.Column) bool { return c.Hidden }
 	return slices.DeleteFunc(slices.Clone(def.Columns), hidden)
+}
+
+func keyColumns(def *catalog.Relation) (key []catalog.Column) {
+	for _, c := range def.Key {
+		key = append(key, def.Columns[c])
+	}
+	return key
 }
 
 func columnList(columns []catalog.Column) string {
@@ -122,7 +134,64 @@ func CreateClosingView(cat *catalog.Catalog, name, source, period string) ([]str
 		return nil, tx.RejectSQL("42703", fmt.Sprintf("%q has no column %q", source, period))
 	}
 	tables, rej := v.tableStatements(from, columns[at])
-	return append(tables, v.viewStatements(from, columns[at])...), rej
+	if rej != nil {
+		return nil, rej
+	}
+	return append(tables, v.viewStatements(from, columns[at])...), nil
+}
+
+// checkColumns rejects a source that has lost a column of the view, or changed its type. Closed
+// periods would lose the column, and their copies would be rounded to the old type.
+func (v closingView) checkColumns(from *catalog.Relation) *tx.Reject {
+	closed := v.part(closedSuffix)
+	for _, c := range visibleColumns(v.definition()) {
+		if !hasColumn(visibleColumns(from), c.Name) {
+			rej := tx.RejectSQL("55000", fmt.Sprintf("%q lacks column %q of closing view %q", from.Name,
+				c.Name, v.name.Name))
+			rej.Hint = fmt.Sprintf("Keep the column, or rename it in %q and %q too.", v.name.Name,
+				closed.Name)
+			return rej
+		}
+	}
+	for _, c := range visibleColumns(from) {
+		if slices.ContainsFunc(closed.Columns, func(was catalog.Column) bool {
+			return was.Name == c.Name && columnDefinition(v.cat, was) != columnDefinition(v.cat, c)
+		}) {
+			rej := tx.RejectSQL("55000", fmt.Sprintf("column %q has different types in %q and %q", c.Name,
+				from.Name, closed.Name))
+			rej.Hint = fmt.Sprintf("Rename the column of %q, call create_closing_view, and copy the "+
+				"values to the new column with UPDATE, all in one script.", closed.Name)
+			return rej
+		}
+	}
+	return nil
+}
+
+// CheckClosingViews rejects a script after which the key of a role's closing view no longer tells
+// the rows of its source apart. The view would omit some of them.
+func CheckClosingViews(cat *catalog.Catalog, role string, changed []uint32) *tx.Reject {
+	for _, def := range cat.All() {
+		if def.Kind != catalog.View || def.Owner != role {
+			continue
+		}
+		v := closingView{cat, def.Named()}
+		from := v.source()
+		if from == nil {
+			continue
+		}
+		if _, found := slices.BinarySearch(changed, from.ID); !found {
+			continue
+		}
+		own, key := keyColumns(v.definition()), keyColumns(cat.Upcoming(from.ID).Relation)
+		if len(key) == 0 ||
+			slices.ContainsFunc(key, func(c catalog.Column) bool { return !hasColumn(own, c.Name) }) {
+			rej := tx.RejectSQL("55000", fmt.Sprintf("closing view %q lacks the key of its source %q",
+				def.Name, from.Name))
+			rej.Hint = "Call create_closing_view again in the same script."
+			return rej
+		}
+	}
+	return nil
 }
 
 func (v closingView) tableStatements(from *catalog.Relation, period catalog.Column) (
@@ -140,7 +209,7 @@ func (v closingView) tableStatements(from *catalog.Relation, period catalog.Colu
 				out = append(out, "ALTER TABLE "+closed+" ADD COLUMN "+columnDefinition(v.cat, c))
 			}
 		}
-		return out, nil
+		return out, v.checkColumns(from)
 	}
 	var definitions []string
 	for _, c := range visibleColumns(from) {
@@ -158,12 +227,15 @@ func (v closingView) tableStatements(from *catalog.Relation, period catalog.Colu
 
 func (v closingView) viewStatements(from *catalog.Relation, period catalog.Column) []string {
 	columns := visibleColumns(from)
-	var key []catalog.Column
-	for _, c := range from.Key {
-		key = append(key, from.Columns[c])
+	// A row can move to another period, and only a former key may tell the closed rows apart.
+	key, more := keyColumns(from), []catalog.Column{period}
+	if v.part("") != nil {
+		more = append(more, keyColumns(v.definition())...)
 	}
-	if !hasColumn(key, period.Name) { // a row can move to another period
-		key = append(key, period)
+	for _, c := range more {
+		if !hasColumn(key, c.Name) {
+			key = append(key, c)
+		}
 	}
 	groups := slices.Clone(key)
 	var outputs, changes []string
@@ -217,9 +289,12 @@ func ClosePeriod(cat *catalog.Catalog, view, period string) ([]string, *tx.Rejec
 		return nil, rej
 	}
 	columns := visibleColumns(from)
-	if len(columns) != len(visibleColumns(cat.Upcoming(def.ID).Relation)) {
+	if len(columns) != len(visibleColumns(v.definition())) {
 		rej := tx.RejectSQL("55000", fmt.Sprintf("%q lacks columns of its source %q", view, from.Name))
 		rej.Hint = "Call create_closing_view again, which adds them."
+		return nil, rej
+	}
+	if rej := v.checkColumns(from); rej != nil {
 		return nil, rej
 	}
 	rows := fmt.Sprintf("FROM %s WHERE %s = %s", qualified(cat, from.Named()),
