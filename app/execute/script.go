@@ -425,9 +425,26 @@ func (r *scriptRun) set(st *sql.Set) *tx.Reject {
 	return nil
 }
 
+// checkOwnSchema rejects a script that creates a joint role, but leaves the schema of that name to
+// another owner, who would become a party to every script that creates an object.
+func (r *scriptRun) checkOwnSchema() *tx.Reject {
+	id, _ := r.s.Catalog().SchemaNamed(r.sc.Role)
+	s := r.s.Catalog().SchemaByID(id)
+	if s == nil || s.Owner == r.sc.Role || slices.Contains(r.sc.Parties, r.sc.Role) {
+		return nil
+	}
+	rej := tx.RejectSQL("42710", fmt.Sprintf(
+		"joint role %q cannot be created because a schema of role %q has its name", s.Name, s.Owner))
+	rej.Hint = "Choose another name, or hand the schema over with ALTER SCHEMA ... OWNER TO."
+	return rej
+}
+
 // repin updates the pins of all collectives that the script acts for. The owner of an object must
 // be a party to the script that first pins it.
 func (r *scriptRun) repin(changed []uint32) *tx.Reject {
+	if rej := r.checkOwnSchema(); rej != nil {
+		return rej
+	}
 	c := r.s.Members().Joint()
 	for done := map[string]bool{}; ; { // planning can add parties
 		i := slices.IndexFunc(r.s.Member.Parties, func(p string) bool { return !done[p] })

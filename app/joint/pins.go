@@ -64,10 +64,10 @@ func Describe(cat *catalog.Catalog, o catalog.Object) string {
 
 // closure visits the roots and what they depend on, breadth first, each once. visit gets an object
 // and the one through which it was reached, and reports whether to follow all its dependencies.
-// Otherwise only the types of its columns are followed. If ignores is not nil, it can exclude some
-// of the lazyNames. closure returns the ids in ascending order.
+// Otherwise only the types of its columns are followed. If ignores is not nil, it can exclude a
+// dependency. closure returns the ids in ascending order.
 func (c Context) closure(
-	cat *catalog.Catalog, roots []uint32, ignores func(routine, named uint32) bool,
+	cat *catalog.Catalog, roots []uint32, ignores func(from, id uint32) bool,
 	visit func(o, from catalog.Object) bool,
 ) []uint32 {
 	type edge struct {
@@ -88,7 +88,7 @@ func (c Context) closure(
 		if o.Derived() {
 			o = cat.Object(o.Relation.Of)
 		}
-		if !o.Exists() || seen[o.ID()] {
+		if !o.Exists() || seen[o.ID()] || ignores != nil && ignores(queue[0].from.ID(), o.ID()) {
 			continue
 		}
 		seen[o.ID()] = true
@@ -102,9 +102,7 @@ func (c Context) closure(
 		}
 		if all {
 			for _, id := range c.lazyNames(cat, o) {
-				if ignores == nil || !ignores(o.ID(), id) {
-					queue = append(queue, edge{id, o})
-				}
+				queue = append(queue, edge{id, o})
 			}
 		}
 	}
@@ -173,10 +171,10 @@ func (c Context) Repin(cat *catalog.Catalog, role string, changed []uint32) (
 	if role == c.Network { // what it has inherited was never agreed on, and must pin nothing
 		roots = slices.DeleteFunc(roots, func(id uint32) bool { return !touched(id) && !old.has(id) })
 	}
-	// An object that somebody has since given a name in an agreed source was never agreed on.
-	ignores := func(routine, named uint32) bool {
-		return old.has(routine) && !touched(routine) && !old.has(named) && !touched(named)
-	}
+	// An object that the script leaves alone gains no dependencies. Nobody has agreed on what has
+	// since got a name in its source, or on the defaults of an input that has passed to a collective.
+	settled := func(id uint32) bool { return old.has(id) && !touched(id) }
+	ignores := func(from, id uint32) bool { return settled(from) && !old.has(id) && !touched(id) }
 	var now pinned
 	for _, id := range c.closure(cat, roots, ignores, func(o, from catalog.Object) bool {
 		if !old.has(o.ID()) && !(o.Relation != nil && o.Relation.System()) {
@@ -189,7 +187,7 @@ func (c Context) Repin(cat *catalog.Catalog, role string, changed []uint32) (
 		if f := o.Function; rej == nil && f != nil && f.Interpreted() && touched(f.ID) {
 			rej = c.checkSearchPath(cat, o)
 		}
-		if collective && o.Relation != nil {
+		if collective && o.Relation != nil && !settled(o.ID()) {
 			for _, key := range o.Relation.References { // its actions would change these rows
 				if parent := cat.Object(key.Parent); rej == nil && !c.Collective(parent.Owner()) {
 					rej = dependsOnOne(cat, o, parent)
