@@ -205,6 +205,9 @@ func (d *Runner) mayAlter(old, now *catalog.Relation) *tx.Reject {
 	if rej := d.mayGiveTo(now.Owner); rej != nil {
 		return rej
 	}
+	if rej := d.checkHandover(old, now); rej != nil {
+		return rej
+	}
 	err := auth.RevokeGrant(d.s.System(units.KindAuth), old.ID, old.Owner, auth.Owner|auth.Select)
 	if rej := writeset.Refusal(err); rej != nil {
 		return rej

@@ -7,7 +7,9 @@ import (
 
 	"weir/app/auth"
 	"weir/app/joint"
+	"weir/app/link"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
@@ -34,6 +36,39 @@ func (d *Runner) checkAgreed(before *catalog.Catalog) *tx.Reject {
 	by.Role = d.s.Member.Role
 	d.addStep(func(b Block) { m.Deltas(b.Stage) })
 	return m.RecordDefinitions(before, after, changed, d.Text, by)
+}
+
+// checkHandover rejects a relation that a script gives to a party which could not create it.
+func (d *Runner) checkHandover(old, now *catalog.Relation) *tx.Reject {
+	if d.s.Member.Parties == nil || d.orgOf(old.Owner) == d.orgOf(now.Owner) {
+		return nil
+	}
+	if now.Kind == catalog.View {
+		return d.s.ViewWork.CheckViewCount(d.s.Catalog(), d.orgOf(now.Owner))
+	}
+	return d.checkAgreedServers(now)
+}
+
+// checkAgreedServers rejects a script that links a collective's relation to the server of an
+// organisation, which could make the name stand for another network after the others have approved.
+func (d *Runner) checkAgreedServers(def *catalog.Relation) *tx.Reject {
+	if d.s.Member.Parties == nil || !def.Linked() {
+		return nil
+	}
+	c, unit := d.s.Members().Joint(), d.s.System(units.KindLinks)
+	for _, l := range link.All(unit) {
+		if l.Relation != def.ID || l.State == link.Dropped || !c.Collective(def.Owner) {
+			continue
+		}
+		if owner := link.LoadServer(unit, l.Server).Owner; !c.Collective(owner) {
+			rej := tx.RejectSQL("42P17", fmt.Sprintf("%q cannot depend on server %q, which %q alone "+
+				"controls", def.Name, l.Server, owner))
+			rej.Hint = "Propose CREATE SERVER, which gives the network one. Or leave the linked relation " +
+				"to an organisation, and read it with a joint view."
+			return rej
+		}
+	}
+	return nil
 }
 
 // revokeFromHandedOver revokes all privileges to write the relations, and to call the definers,

@@ -152,6 +152,9 @@ func (d *Runner) addLinks(def *catalog.Relation, servers []string) *tx.Reject {
 		l.Accept(d.s.Now)
 		unit.Set(link.Key(def.ID, name), l.Encode())
 	}
+	if rej := d.checkAgreedServers(def); rej != nil {
+		return rej
+	}
 	links := usage{}
 	for _, l := range link.All(unit) {
 		links[cmp.Or(d.s.Catalog().ByID(l.Relation), def).Owner]++

@@ -182,6 +182,11 @@ func (w *SharedWork) Busiest(views []uint32, work map[uint32]uint64, stopped boo
 // CheckViewCount rejects a new view if the network or the organisation has reached its maximum
 // number of views.
 func (w *SharedWork) CheckViewCount(cat *catalog.Catalog, org string) *tx.Reject {
+	if !w.x.Rules.Has(legacy.MemberUsesUpLimits) {
+		// The transaction may have changed the roles, and may be rolled back, so it must neither use nor
+		// set the shares of the block.
+		w = NewSharedWork(w.x, w.roles)
+	}
 	all, own := w.count(cat, org, func(*catalog.Relation) bool { return true })
 	if all >= uint64(w.x.Params.Views) {
 		return tooManyViews("the network has reached its maximum number of views", w.x.Params.Views)
