@@ -3,6 +3,7 @@ package execute
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -36,21 +37,26 @@ func (x *voteExecutor) Plan(sc *members.Script) (joint.Dependencies, *tx.Reject)
 	mark, proposer := x.b.s.Mark(), x.b.s.Member
 	r := x.b.newScriptRun(x.t, sc)
 	r.planning = true
-	used, rej := func() (joint.Dependencies, *tx.Reject) {
+	var used map[uint32]bool
+	dependencies, rej := func() (joint.Dependencies, *tx.Reject) {
 		defer x.b.s.Undo(mark)
+		used = x.b.s.CollectUsed()
 		return r.run()
 	}()
-	if rej != nil {
+	if rej != nil && !r.unbound {
 		x.b.s.Member = proposer
-		rej = r.conceal(rej)
+		rej = r.conceal(rej, slices.Concat(r.named, r.last, slices.Sorted(maps.Keys(used))))
 	}
-	return used, rej
+	return dependencies, rej
 }
+
+// quotesOnlyNames lists the beginnings of the SQLSTATEs whose messages have no values of rows.
+var quotesOnlyNames = []string{"0", "21", "23", "25", "2B", "3F", "425", "427", "428", "42P", "5"}
 
 // conceal removes values from the rejection of a proposed script, unless the proposer may read all
 // relations that it has used. The trial has the privileges of parties that have approved nothing.
-func (r *scriptRun) conceal(rej *tx.Reject) *tx.Reject {
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.named, r.last)))) {
+func (r *scriptRun) conceal(rej *tx.Reject, used []uint32) *tx.Reject {
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(used))) {
 		def := r.s.Catalog().ByID(id)
 		if def == nil || def.Kind == catalog.Enum || def.Sequence != nil ||
 			r.s.Reads(def) && r.s.MayReadAll(id) == nil {
@@ -61,7 +67,8 @@ func (r *scriptRun) conceal(rej *tx.Reject) *tx.Reject {
 		if rej.Raised {
 			out.SQLState, out.Object = "P0001", tx.Object{}
 		}
-		if rej.Raised || strings.HasPrefix(rej.SQLState, "22") { // data errors can quote operands
+		begins := func(prefix string) bool { return strings.HasPrefix(out.SQLState, prefix) }
+		if !slices.ContainsFunc(quotesOnlyNames, begins) {
 			out.Message = "the script fails after it has used hidden rows"
 			out.Hint = "Roles that can read all of " + def.Name + " see the full message."
 		}
@@ -171,6 +178,7 @@ type scriptRun struct {
 	settings value.Settings
 	named    []uint32 // the objects that its names refer to
 	last     []uint32 // those of the last statement, even if it has failed
+	unbound  bool     // the last statement has failed before it read any row
 	copied   []uint32 // those whose rows it copies or takes over
 	// reached has the objects that its routines have used, and hidden the first that screen rejected.
 	reached map[uint32]bool
@@ -327,7 +335,7 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	stmt, rej := r.s.BindObserving(op.Sql, nil, func(def *catalog.Relation) {
 		named = append(named, def.ID)
 	})
-	if rej != nil {
+	if r.unbound = rej != nil; r.unbound {
 		return rej
 	}
 	for _, binding := range stmt.Common().Bindings {

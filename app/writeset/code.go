@@ -41,7 +41,8 @@ type code struct {
 	// the text of the current statement still reads, if any.
 	anonymous bool
 	own       *expr.Caller
-	// used collects the relations that the innermost definer has read or written.
+	// used collects the relations that the innermost definer, or else the trial of a script, has read
+	// or written.
 	used map[uint32]bool
 	// watching lists the owners of views and functions that can pass what the current statement reads
 	// to a routine that writes.
@@ -188,6 +189,13 @@ func (s *State) enterDefiner(f *catalog.Function, confining []author) *tx.Reject
 		Gateway: s.Member.Gateway, Stamp: s.Member.Stamp, Session: session,
 	}
 	return nil
+}
+
+// CollectUsed returns a set that receives the relations whose rows later errors can quote, until
+// the transaction is undone.
+func (s *State) CollectUsed() map[uint32]bool {
+	s.code.used = map[uint32]bool{}
+	return s.code.used
 }
 
 // Resume continues with the rights of code that has returned, for an event that it has deferred.

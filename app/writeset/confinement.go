@@ -41,13 +41,18 @@ func (s *State) MayAct(action string) *tx.Reject {
 	if len(s.code.confining) > 0 {
 		return confined(s.code.confining[0], action)
 	}
-	if role := s.code.collective; role != "" && s.Member.Parties == nil { // it would outdate the pins
-		rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: a routine of %q can %s only in "+
-			"an approved script", role, action))
-		rej.Hint = joint.HintPropose(role)
-		return rej
+	// The pins and the dependencies of a proposal would miss what the statement names.
+	role := s.code.collective
+	if s.Member.Parties != nil {
+		role = s.Member.Role
 	}
-	return nil
+	if role == "" {
+		return nil
+	}
+	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: %q can %s only directly in an "+
+		"approved script, not in a routine", role, action))
+	rej.Hint = joint.HintPropose(role)
+	return rej
 }
 
 // use records that running code uses an object, and rejects one that a collective has not pinned.
@@ -91,7 +96,7 @@ func (s *State) codeMayRead(r *entries.Readers, list []plan.Reading) *tx.Reject 
 			if rej := s.use(def.ID); rej != nil {
 				return rej
 			}
-		} else if s.code.used != nil && def != nil && read.Policies != "" {
+		} else if s.code.used != nil && def != nil && (read.By == "" || read.Policies != "") {
 			s.code.used[def.ID] = true
 		}
 		for _, a := range authors {
