@@ -43,7 +43,10 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 	if committed := s.X.Relations[st.Target]; committed != nil { // a new stream has no rows yet
 		marks = s.Base.WatermarksOf(committed.Marked)
 	}
-	return c, c.w.Retract(stream.Def, found.Rows, s.Stamp(), marks, c.returned)
+	// Views compare it with the transactions of logs and past watermarks, where a group is one.
+	by := s.Stamp()
+	by.Tx = s.Tx
+	return c, c.w.Retract(stream.Def, found.Rows, by, marks, c.returned)
 }
 
 // mayRetract rejects a signer that neither owns a stream nor has DELETE or RETRACT on it. The
@@ -52,6 +55,7 @@ func (r *run) mayRetract(stream *catalog.Relation) (onlyOwn bool, rej *tx.Reject
 	rej = r.s.MayOwn(stream)
 	switch {
 	case rej == nil:
+		rej = r.s.MayChange(stream)
 	case r.s.X.Rules.Has(legacy.StreamIgnoresDeleteGrant):
 		rej.Hint = "Before protocol version 4, only the owner of a stream can retract its rows."
 	default:
