@@ -183,7 +183,13 @@ func (h *host) execute(f *bytecode.Frame, b *bound, i int) ([][]value.Datum, int
 	s.Digest = nil // only what the client sees is compared
 	defer h.attach(usesRelations(stmt))()
 	if q, ok := stmt.(*sql.Select); ok && len(q.Parts) == 0 {
+		before := s.LastEffect()
 		rows, rej := s.Select(q)
+		if rej == nil && len(rows) > 1 && h.Fragments[i].FirstRow && s.LastEffect() != before {
+			rej = tx.RejectSQL("0A000", "taking the first of several rows from a query that calls a "+
+				"function that writes is not supported")
+			rej.Hint = "Add LIMIT 1, or use PERFORM or a loop to call it for all rows."
+		}
 		return rows, int64(len(rows)), rej
 	}
 	effect := s.AddEffect()

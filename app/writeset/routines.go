@@ -63,6 +63,9 @@ func (s *State) AddEffect() *Effect {
 	return s.effects
 }
 
+// LastEffect returns the newest effect, or nil.
+func (s *State) LastEffect() *Effect { return s.effects }
+
 // TakeEffects removes all effects, and returns their values in order.
 func (s *State) TakeEffects() (list []any) {
 	for ; s.effects != nil; s.effects = s.effects.Prev {

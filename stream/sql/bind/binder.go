@@ -159,6 +159,7 @@ type binder struct {
 	syntax       map[syntaxKey]ast.Node              // see recordSyntax
 	named        map[uint32]*plan.Named              // see namedIn
 	viewTargets  map[*catalog.Relation]*viewTarget   // see viewOf
+	withOnces    map[int]bool                        // numbers of the plan.Once nodes of WITH queries
 	noLateRows   map[uint32]bool                     // views already found to read no late rows
 }
 

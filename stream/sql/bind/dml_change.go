@@ -2,6 +2,7 @@ package bind
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -113,7 +114,8 @@ func columnNames(r *catalog.Relation) []string {
 // needsSource reports whether the affected rows must be found by a query.
 func (ch *changedRows) needsSource() bool {
 	return ch.joins || ch.list.space.subqueries > 0 || ch.r.Corrected() || ch.keyRange ||
-		ch.scan.Policies != "" || ch.scan.Through != nil
+		ch.scan.Policies != "" || ch.scan.Through != nil ||
+		len(ch.where) > 1 && slices.ContainsFunc(ch.where, expr.CallsRoutine) // see linker.filter
 }
 
 // returning binds RETURNING over the target row and the columns of FROM.

@@ -195,8 +195,11 @@ func (m *merge) planSource(
 		}
 	}
 	for _, e := range exprs {
-		var err error
-		if *e, err = l.expr(*e); err != nil {
+		err := l.checkWritingSubqueries(*e, true)
+		if err == nil {
+			*e, err = l.expr(*e)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

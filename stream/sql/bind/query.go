@@ -90,8 +90,11 @@ func (b *binder) rows(q *ast.SelectStmt) (plan.Node, []string, error) {
 
 // applyLimit applies ORDER BY, LIMIT and OFFSET to a query below the root.
 func (b *binder) applyLimit(o *ordering) (*rows, error) {
+	if err := b.checkWritingLimit(o); err != nil {
+		return nil, err
+	}
 	if !b.rules.Has(legacy.RowsLoseOrder) && len(o.sort.Keys) > 0 &&
-		(!o.hasLimit() || o.changesSequence()) {
+		(!o.hasLimit() || o.changesSequence()) || o.hasLimit() && o.callsRoutine() {
 		return b.sortBeforeProject(o)
 	}
 	if !o.hasLimit() {

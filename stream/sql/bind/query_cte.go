@@ -73,6 +73,7 @@ func (b *binder) bindCTE(s *withQuery) error {
 	}
 	if s.numRelations, s.pending = b.numRelations-before, nil; err == nil {
 		s.node = b.onceIfVolatile(s.node)
+		b.noteWith(s.node)
 	}
 	return err
 }

@@ -57,6 +57,9 @@ func (b *binder) rootQuery(q *ast.SelectStmt) (plan.Node, error) {
 	}
 	defer leave()
 	o, err := b.orderedBody(q, b.raw.Clauses.EmitOnClose)
+	if err == nil {
+		err = b.checkWritingLimit(o)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -54,6 +54,11 @@ func (o *ordering) changesSequence() bool {
 	})
 }
 
+// callsRoutine reports whether the select list calls a routine that executes statements.
+func (o *ordering) callsRoutine() bool {
+	return slices.ContainsFunc(o.outs, func(s scalar) bool { return expr.CallsRoutine(s.expr) })
+}
+
 // volatileKey reports whether a sort key calls a volatile function.
 func (o *ordering) volatileKey() bool {
 	return slices.ContainsFunc(o.sort.Keys, func(k plan.SortKey) bool {

@@ -32,6 +32,9 @@ func (b *binder) joined(f *fromList) (fromItem, error) {
 	if len(f.items) == 0 {
 		f.items = []fromItem{{node: oneRow()}}
 	}
+	if err := b.checkWritingItems(f); err != nil {
+		return fromItem{}, err
+	}
 	t := &joining{b: b, space: f.space}
 	first := f.nextReady(b, nil, f.items)
 	t.set(f.items[first])
@@ -39,8 +42,11 @@ func (b *binder) joined(f *fromList) (fromItem, error) {
 	conds := f.conds
 	for len(rest) > 0 {
 		i, keys, other := t.next(f, rest, conds)
-		var err error
-		if conds, err = t.add(rest[i], keys, other); err != nil {
+		other, err := t.filterBeforeWrites(rest[i], other)
+		if err == nil {
+			conds, err = t.add(rest[i], keys, other)
+		}
+		if err != nil {
 			return fromItem{}, err
 		}
 		rest = slices.Delete(slices.Clone(rest), i, i+1)

@@ -76,7 +76,7 @@ func (l *linker) remember(id int, e expr.Expr) expr.Expr {
 
 // expr joins the subqueries of an expression, which is over node but for them.
 func (l *linker) expr(e expr.Expr) (expr.Expr, error) {
-	var fault error
+	fault := l.checkWritingSubqueries(e, false)
 	out := expr.Rewrite(e, func(e expr.Expr) expr.Expr {
 		o, ok := e.(expr.Outer)
 		if !ok || fault != nil {
@@ -135,17 +135,27 @@ func (l *linker) answer(id int) (expr.Expr, error) {
 	return l.remember(id, e), nil
 }
 
-// filter keeps the rows for which all conditions are true.
+// filter keeps the rows for which all conditions are true. As in PostgreSQL, routines are called
+// only for rows that pass the cheaper conditions.
 func (l *linker) filter(conds []expr.Expr) error {
-	var plain, rest []expr.Expr
+	var plain, calls, rest []expr.Expr
 	for _, c := range conds {
-		if l.b.hasSubquery(c) {
+		switch {
+		case l.b.hasSubquery(c):
+			if err := l.checkWritingSubqueries(c, len(conds) > 1); err != nil {
+				return err
+			}
 			rest = append(rest, c)
-		} else {
+		case expr.CallsRoutine(c):
+			calls = append(calls, c)
+		default:
 			plain = append(plain, c)
 		}
 	}
 	l.node = Filtered(l.node, plain)
+	for _, c := range calls { // AND would go on after a NULL
+		l.node = Filtered(l.node, []expr.Expr{c})
+	}
 	var later []expr.Expr
 	for _, c := range rest {
 		id, kind, ok := l.halfJoin(c)

@@ -185,7 +185,9 @@ func (c *compiler) needsReturnValue() bool {
 // returnRows makes the rows of a statement the result, or the first one if that is no set.
 func (c *compiler) returnRows(text string, part Part) {
 	rows, row := c.newCursor(), c.temporary()
-	c.emit(routine.Open, rows, c.expression(Statement, text))
+	query := c.expression(Statement, text)
+	c.Fragments[query].FirstRow = !c.returnsSet()
+	c.emit(routine.Open, rows, query)
 	next := c.emit(routine.Next, 0, rows, row)
 	c.assign(target{variable: c.Result}, Fragment{Source: row, Part: part, Exact: true})
 	if c.returnsSet() {

@@ -114,7 +114,9 @@ func (c *compiler) sqlStatement() {
 	if c.skipTo(";", "into"); c.is("into") {
 		c.fail("42601", "INTO specified more than once")
 	}
-	c.emit(routine.Into, row, c.expression(Statement, text+" "+c.text(rest, c.pos)), strict)
+	query := c.expression(Statement, text+" "+c.text(rest, c.pos))
+	c.Fragments[query].FirstRow = strict == 0
+	c.emit(routine.Into, row, query, strict)
 	c.assignRow(targets, row)
 }
 

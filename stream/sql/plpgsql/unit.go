@@ -70,6 +70,8 @@ type Fragment struct {
 	Path   string
 	// Exact is set if a row must have as many fields as its target.
 	Exact bool
+	// FirstRow is set for a statement that PostgreSQL stops after its first row.
+	FirstRow bool
 	// TypeName is a type as SQL names it. Like has the parts of the name before %TYPE.
 	TypeName string
 	Like     []string
