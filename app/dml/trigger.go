@@ -178,6 +178,13 @@ func (t *tableTriggers) Before(
 	out := next
 	if e == catalog.OnDelete {
 		out = old
+	} else if e == catalog.OnUpdate && t.has(true, true, e) {
+		next = slices.Clone(next) // generated columns are computed later, and NULL until then
+		for _, c := range t.shown {
+			if t.def.Columns[c].Computed {
+				next[c] = value.NullDatum
+			}
+		}
 	}
 	rej := t.each(true, true, e, old, next, func(f *writeset.Firing) (bool, *tx.Reject) {
 		returned, rej := t.q.s.Routines.Fire(f)
@@ -188,7 +195,9 @@ func (t *tableTriggers) Before(
 		if e != catalog.OnDelete {
 			f.New = returned
 			for i, d := range value.RecordValues(returned) {
-				out[t.shown[i]] = d
+				if c := t.shown[i]; !t.def.Columns[c].Computed {
+					out[c] = d
+				}
 			}
 		}
 		return true, nil

@@ -103,8 +103,11 @@ func (x *executor) Defer(f *writeset.Firing) func() *tx.Reject {
 	queued, rights, custom := x.context, s.Rights(), s.Custom
 	return func() *tx.Reject {
 		def := s.Catalog().ByID(f.Table.ID)
-		if def == nil || def != f.Table && !slices.ContainsFunc(def.Triggers(),
-			func(t catalog.Trigger) bool { return t.Function == f.Trigger.Function }) {
+		same := func(t catalog.Trigger) bool { // whatever its name is now
+			return t.Constraint && t.Function == f.Trigger.Function && t.Events == f.Trigger.Events &&
+				slices.Equal(t.Args, f.Trigger.Args)
+		}
+		if def == nil || def != f.Table && !slices.ContainsFunc(def.Triggers(), same) {
 			return nil // the trigger has been dropped
 		}
 		defer x.attach(true)()

@@ -69,11 +69,14 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 	if err != nil {
 		return d, err
 	}
-	if b.opts.Settings.Only(t.InputAspects()) != (value.Settings{}) {
-		if plain, err := b.parseUnder(value.Settings{}, text, t); err != nil || plain != d {
-			b.info.SettingUses = append(b.info.SettingUses,
-				statement.SettingUse{At: at, Literal: text, Value: value.Format(d)})
-		}
+	listed := b.routine != nil && b.routine.ListsLiterals
+	if !listed && b.opts.Settings.Only(t.InputAspects()) != (value.Settings{}) {
+		plain, err := b.parseUnder(value.Settings{}, text, t)
+		listed = err != nil || plain != d
+	}
+	if listed {
+		b.info.SettingUses = append(b.info.SettingUses,
+			statement.SettingUse{At: at, Literal: text, Value: value.Format(d)})
 	}
 	return d, b.checkFinite(d)
 }

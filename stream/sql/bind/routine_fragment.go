@@ -80,12 +80,15 @@ func projectOne(e expr.Expr) plan.Node {
 	return &plan.Project{Input: oneRow(), Exprs: []expr.Expr{e}, Names: []string{"value"}}
 }
 
+// expressionPrefix makes a query of an expression.
+const expressionPrefix = "SELECT "
+
 // parseFragment parses the SQL of a fragment, with an expression as a query.
 func parseFragment(f *plpgsql.Fragment, opts statement.Options) (*parse.Raw, error) {
 	if f.Use == plpgsql.Statement {
 		return parseOne(f.SQL, opts)
 	}
-	return parseOne("SELECT "+cmp.Or(f.SQL, "NULL"), opts)
+	return parseOne(expressionPrefix+cmp.Or(f.SQL, "NULL"), opts)
 }
 
 func parseOne(text string, opts statement.Options) (*parse.Raw, error) {

@@ -8,7 +8,9 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/sqlquote"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/routine"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/plpgsql"
@@ -126,7 +128,7 @@ func (t *triggers) define(s *ast.CreateTriggerStmt) (*catalog.Trigger, error) {
 	}
 	one.Function = f.ID
 	b.noteBinding(catalog.ClassFunction, "", f.Name, f.ID) // the statement needs EXECUTE on it
-	return one, cmp.Or(t.transitionTables(s, one), t.checkWhen(one))
+	return one, cmp.Or(t.transitionTables(s, one), t.checkWhen(one, f))
 }
 
 // readTriggerClauses reads the text of WHEN and the timing of a constraint trigger, which the
@@ -180,8 +182,9 @@ func (t *triggers) transitionTables(s *ast.CreateTriggerStmt, one *catalog.Trigg
 	return nil
 }
 
-// checkWhen validates the condition of a trigger against the new definition of its table.
-func (t *triggers) checkWhen(one *catalog.Trigger) error {
+// checkWhen validates the condition of a trigger that calls f. The condition is stored as text and
+// bound again when it fires, which must not change its meaning.
+func (t *triggers) checkWhen(one *catalog.Trigger, f *catalog.Function) error {
 	if one.When == "" {
 		return nil
 	}
@@ -194,12 +197,19 @@ func (t *triggers) checkWhen(one *catalog.Trigger) error {
 	if err != nil {
 		return err
 	}
-	in := statement.Frame{Types: make([]routine.Type, len(u.Variables))}
+	in := statement.Frame{Types: make([]routine.Type, len(u.Variables)), ListsLiterals: true}
 	newRow, oldRow := len(in.Types)-2, len(in.Types)-1
 	in.Types[newRow].Type, in.Types[oldRow].Type = row, row
-	bound, err := Fragment(u, 0, in, b.catalog, b.bodyOptions(), nil)
+	opts := b.bodyOptions()
+	meant, meantErr := Fragment(u, 0, in, b.catalog, opts, nil)
+	opts.Path = slices.Concat([]string{b.catalog.SchemaName(t.next.Schema)}, b.routineOf(f).Path,
+		[]string{b.catalog.SchemaName(f.Schema), catalog.PublicName})
+	bound, err := Fragment(u, 0, in, b.catalog, opts, nil)
 	invalid := func(m string) error { return b.errorf(0, "42P17", "%s", m) }
 	switch {
+	case meantErr == nil && (err != nil || !expr.Equal(meant.Expr, bound.Expr)):
+		return b.unsupported(0, "a name in WHEN that depends on the session's search path is",
+			"Qualify it with its schema.")
 	case err != nil:
 		e := *b.asError(err)
 		e.Position = 0
@@ -212,8 +222,51 @@ func (t *triggers) checkWhen(one *catalog.Trigger) error {
 		return invalid("INSERT trigger's WHEN condition cannot reference OLD values")
 	case one.Events&catalog.OnDelete != 0 && slices.Contains(bound.Uses, newRow):
 		return invalid("DELETE trigger's WHEN condition cannot reference NEW values")
+	case one.Before && t.readsGenerated(bound.Expr, newRow):
+		return invalid("BEFORE trigger's WHEN condition cannot reference NEW generated columns")
 	}
+	one.When = withExplicitLiterals(one.When, bound.SettingUses)
 	return nil
+}
+
+// readsGenerated reports whether e reads a generated column of the row in a variable.
+func (t *triggers) readsGenerated(e expr.Expr, variable int) (found bool) {
+	shown := t.next.ShownColumns()
+	computed := func(c int) bool { return t.next.Columns[c].Computed }
+	expr.Walk(e, func(e expr.Expr) bool {
+		if f, ok := e.(*expr.Field); ok && expr.VariableOf(f.Arg) == variable {
+			found = found || computed(shown[f.Index])
+			return false
+		}
+		found = found || expr.VariableOf(e) == variable && slices.ContainsFunc(shown, computed)
+		return true
+	})
+	return found
+}
+
+// withExplicitLiterals writes the literals of a condition so that all settings read them alike.
+func withExplicitLiterals(text string, uses []statement.SettingUse) string {
+	tokens, _ := parse.Tokens(text)
+	explicit := map[int]string{} // by token
+	for _, use := range uses {
+		i, _ := slices.BinarySearchFunc(tokens, use.At-len(expressionPrefix),
+			func(t parse.Token, at int) int { return t.Start - at })
+		for i < len(tokens) && tokens[i].Kind != parse.String { // skip the name of a type
+			i++
+		}
+		if use.Value != "" && i < len(tokens) && tokens[i].Text == use.Literal {
+			explicit[i] = sqlquote.Literal(use.Value)
+		}
+	}
+	var out strings.Builder
+	done := 0
+	for i, t := range tokens {
+		if literal, ok := explicit[i]; ok {
+			out.WriteString(text[done:t.Start] + literal)
+			done = t.End
+		}
+	}
+	return out.String() + text[done:]
 }
 
 func (b *binder) dropTrigger(s *ast.DropStmt) (statement.Statement, error) {

@@ -16,6 +16,8 @@ type Frame struct {
 	Values []value.Datum
 	// Tables are the transition tables of a trigger.
 	Tables []Transition
+	// ListsLiterals asks for a SettingUse of each literal that other settings may read differently.
+	ListsLiterals bool
 }
 
 // Variables are those that one fragment of a routine can see. Frame must have their values.
