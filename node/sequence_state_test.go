@@ -25,6 +25,11 @@ func TestSequenceShowsLastValueHandedOut(t *testing.T) {
 		{"INSERT INTO seat (line) VALUES (7) RETURNING id", "1"},
 		{"CREATE TEMP SEQUENCE scratch; BEGIN READ ONLY; SELECT nextval('scratch')", "1"},
 		{"SELECT nextval('up')", "ERROR:  25006"},
+		{"ROLLBACK; CREATE TEMP TABLE draft (n bigint DEFAULT nextval('up'))", ""},
+		{"BEGIN READ ONLY; INSERT INTO draft DEFAULT VALUES", "ERROR:  25006"},
+		{"ROLLBACK; SET default_transaction_read_only = on", ""},
+		{"INSERT INTO draft VALUES (nextval('up'))", "ERROR:  25006"},
+		{"DO 'BEGIN PERFORM nextval(''up''); END'", "ERROR:  25006"},
 	} {
 		if script.WriteString(step[0] + ";\n"); step[1] != "" {
 			want.WriteString(step[1] + "\n")

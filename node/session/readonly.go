@@ -4,8 +4,6 @@ import (
 	"fmt"
 
 	"weir/node/pgwire"
-	"weir/stream/catalog"
-	"weir/stream/expr"
 	"weir/stream/sql"
 )
 
@@ -13,10 +11,6 @@ import (
 // node is read-only.
 func (s *session) checkWritable(stmt sql.Statement) error {
 	what := stmt.Tag()
-	if q, ok := stmt.(*sql.Select); ok && q.Draws && !q.Sets && s.vars[transactionReadOnly] == "on" &&
-		anyScalar(q.Plan, advancesPermanent) {
-		return cannotWrite("nextval()")
-	}
 	if c, ok := stmt.(*sql.Copy); ok && c.Query == nil {
 		what = "COPY FROM"
 	} else if !isWrite(stmt) || !isDDL(stmt) && onlyTemporary(stmt) {
@@ -26,12 +20,6 @@ func (s *session) checkWritable(stmt sql.Statement) error {
 		return cannotWrite(what)
 	}
 	return s.ReadOnly
-}
-
-// advancesPermanent reports whether e calls nextval on a sequence that is not temporary.
-func advancesPermanent(e expr.Expr) (found bool) {
-	eachSequence(e, func(id uint32) { found = found || !catalog.IsTemporary(id) })
-	return found
 }
 
 func cannotWrite(what string) error {

@@ -8,8 +8,6 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
-	"weir/stream/expr"
-	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -21,7 +19,9 @@ import (
 // newVolatileSource returns the source of volatile values for a statement. Inside a transaction,
 // random values are derived from the transaction ID, so that validators compute the same ones.
 func (s *session) newVolatileSource(stmt sql.Statement) *VolatileSource {
-	d := &VolatileSource{Cache: &s.Sequences, Last: s.lastValues}
+	d := &VolatileSource{
+		Cache: &s.Sequences, Last: s.lastValues, readOnly: s.vars[transactionReadOnly] == "on",
+	}
 	if st, ok := stmt.(*sql.Insert); ok {
 		d.Rows = uint32(len(st.Rows))
 	}
@@ -53,12 +53,6 @@ func (s *session) recordLastValues(list []tx.Drawn) {
 // maxLastValues limits the sequences for which a session remembers currval. A statement carries
 // these values together with its leases.
 const maxLastValues = tx.MaxRanges / 2
-
-// anyScalar reports whether test holds for an expression of a plan.
-func anyScalar(p plan.Node, test func(expr.Expr) bool) (found bool) {
-	plan.Walk(p, func(n plan.Node) { found = found || slices.ContainsFunc(n.Scalars(), test) })
-	return found
-}
 
 // warnOfSetval tells the client if a rollback has undone calls of setval. PostgreSQL keeps them.
 func warnOfSetval(undone int, out pgwire.RowWriter) error {

@@ -21,6 +21,8 @@ type VolatileSource struct {
 	Rows uint32 // the number of rows that the statement is known to insert; a minimum for leases
 
 	Local bool // the statement runs only on this node
+	// readOnly withholds all values. Temporary sequences need none.
+	readOnly bool
 	routineLocks
 
 	sequences map[uint32]*sequenceValues
@@ -51,7 +53,7 @@ func (d *VolatileSource) Next(sequence, epoch uint32, step int64) (n int64, ok b
 	}
 	if s.next == len(s.ranges) {
 		more, ok := tx.Numbers{}, false
-		if d.Cache != nil {
+		if d.Cache != nil && !d.readOnly {
 			more, ok = d.Cache.take(sequence, epoch, 1, step)
 		}
 		if !ok {
@@ -103,6 +105,9 @@ func (d *VolatileSource) Refill(
 ) (more bool, err error) {
 	if d.exhausted == 0 {
 		return false, nil
+	}
+	if d.readOnly {
+		return false, cannotWrite("nextval()")
 	}
 	// a statement that has used many values may need many more
 	least := max(d.Rows, 4*d.sequences[d.exhausted].total, 1)
