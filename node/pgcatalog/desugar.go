@@ -230,9 +230,34 @@ func aliasType(n ast.Node) string {
 		}
 	case *ast.ColumnRef:
 		name = catalogColumnTypes[bind.LastPart(n.Fields)]
+	case *ast.CoalesceExpr:
+		name = commonAliasType(bind.Items(n.Args))
+	case *ast.MinMaxExpr:
+		name = commonAliasType(bind.Items(n.Args))
+	case *ast.CaseExpr:
+		results := []ast.Node{n.Defresult}
+		for _, when := range bind.Items(n.Args) {
+			results = append(results, when.(*ast.CaseWhen).Result)
+		}
+		name = commonAliasType(results)
 	}
 	if !slices.Contains(aliasTypes, name) {
 		return ""
+	}
+	return name
+}
+
+// commonAliasType returns the alias type that all alternatives other than NULL have, or "".
+func commonAliasType(list []ast.Node) (name string) {
+	for _, n := range list {
+		if k, ok := n.(*ast.A_Const); parse.IsNil(n) || ok && k.Isnull {
+			continue
+		}
+		t := aliasType(n)
+		if t == "" || name != "" && t != name {
+			return ""
+		}
+		name = t
 	}
 	return name
 }
