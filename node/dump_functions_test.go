@@ -52,6 +52,35 @@ func TestDumpRestoresChecksAndArrayTypes(t *testing.T) {
 	}
 }
 
+func TestDumpOfConstraintsFailsToRestore(t *testing.T) {
+	start := func() string {
+		return "postgres://weir@" + nodetest.Start(t, newestVersion).PG + "/weir"
+	}
+	first, second := start(), start()
+	runPSQL(t, first, `SET TimeZone = 'Europe/Berlin';
+		CREATE FUNCTION small(x int, VARIADIC most int[]) RETURNS bool LANGUAGE plpgsql IMMUTABLE
+			STRICT AS 'BEGIN RETURN x <= ALL (most); END';
+		CREATE DOMAIN digit AS int CHECK (small(VALUE, 9));
+		CREATE DOMAIN recent AS timestamptz CHECK (VALUE::date >= '2026-01-01');
+		CREATE TABLE t (flag bool CHECK (flag), s text CHECK (starts_with(s, 'x')), at recent,
+			n digit CHECK (small(n, 5, 6)), d bool DEFAULT small(1, 2),
+			g bool GENERATED ALWAYS AS (small(n, 2)) STORED);
+		CREATE UNIQUE INDEX ON t (small(n, 3));
+		INSERT INTO t VALUES (true, 'x', '2026-01-01', 1);
+		CREATE STREAM s (n int, at timestamptz);
+		INSERT INTO s VALUES (-1, '2025-01-01');
+		ALTER STREAM s ADD CHECK (n > 0), ADD CHECK (at::date >= '2026-01-01');`)
+	file := t.TempDir() + "/dump.sql" // apart from the warnings
+	runProgram(t, "pg_dump", "", "-d", first, "-f", file)
+	runPSQL(t, second, `\i `+file)
+	const look = `INSERT INTO s VALUES (1, '2025-12-31 23:00+00'); TABLE s; TABLE t;
+		SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 's'::regclass;
+		\d t`
+	if before, after := runPSQL(t, first, look), runPSQL(t, second, look); before != after {
+		t.Errorf("before:\n%s\nafter:\n%s", before, after)
+	}
+}
+
 // TestDumpRestoresFunctions checks that pg_dump keeps every kind of function, also after the
 // objects that it names have changed.
 func TestDumpRestoresFunctions(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/fn/volatile"
 	"weir/stream/index"
 	"weir/stream/value"
 )
@@ -78,7 +79,10 @@ func keyColumns(def *catalog.Relation, u *catalog.Unique) (keys *catalog.Relatio
 		if k.Expr != "" {
 			e = index.Expression(k)
 		}
-		text := expr.PrintSQL(expr.SpellUTC(e), names, nil)
+		text := "expr" // a routine's program has no text
+		if !expr.Calls(e, volatile.Compute) {
+			text = expr.PrintSQL(expr.SpellUTC(e), names, nil)
+		}
 		keys.Columns = append(keys.Columns, catalog.Column{Name: text})
 		columns = append(columns, i)
 	}

@@ -41,9 +41,6 @@ func (c Clauses) Constraints() map[uint32][]Constraint {
 					return
 				}
 			}
-			if enclosed := "(" + k.check + ")"; doublyParenthesised(enclosed) != enclosed {
-				k.check = enclosed
-			}
 		}
 		out[k.of.ID] = append(out[k.of.ID], Constraint{k.name, k.text(c.t.Catalog()), k.kind == "f"})
 	})

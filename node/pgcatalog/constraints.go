@@ -162,7 +162,7 @@ var (
 // text returns the constraint in the syntax of ALTER TABLE ... ADD.
 func (c *constraint) text(cat *catalog.Catalog) string {
 	if c.kind == "c" {
-		return "CHECK " + c.comment + c.check + c.validity()
+		return "CHECK " + c.comment + enclosed(c.check) + c.validity()
 	}
 	out := constraintKinds[c.kind] + c.excludes
 	if c.nullsEqual {

@@ -83,7 +83,7 @@ func (t *tables) dumpedChecks(r *catalog.Relation) []catalog.Check {
 		Expr: expr.AppendExpr(nil, textOf(rest)),
 	}
 	written := slices.DeleteFunc(r.DeclaredChecks(), func(c catalog.Check) bool {
-		return verifiesGenerated(r, c)
+		return verifiesGenerated(r, c) || r.Kind == catalog.Stream && c.NotValid // see laterChecks
 	})
 	return append(written, marker)
 }
@@ -169,6 +169,7 @@ func (t *tables) postData(r *catalog.Relation) string {
 	var options []string
 	if r.Kind == catalog.Stream {
 		alter, options = "ALTER STREAM ", timedOptions(r)
+		clauses = append(t.laterChecks(r), clauses...)
 	}
 	if micros, set := r.BacklogRetention(); set {
 		options = append(options, catalog.OptionBacklogRetention+" = "+intervalLiteral(micros))
@@ -180,6 +181,18 @@ func (t *tables) postData(r *catalog.Relation) string {
 		list = append(list, directivePrefix+sqlquote.Literal(alter+t.qualified(r)+" "+c)+";")
 	}
 	return strings.Join(list, "\n")
+}
+
+// laterChecks returns the clauses of ALTER STREAM for the constraints that were added to a stream,
+// which its older rows may violate.
+func (t *tables) laterChecks(r *catalog.Relation) (out []string) {
+	for _, c := range r.DeclaredChecks() {
+		if c.NotValid {
+			out = append(out, "ADD CONSTRAINT "+expr.QuoteIdent(c.Name)+" CHECK "+
+				t.settingsComment(dependenceOf(c.Expr).Settings)+enclosed(checkText(t.alongPath(), r, c)))
+		}
+	}
+	return out
 }
 
 func (t *tables) dumpsWatermarks(r *catalog.Relation) bool {

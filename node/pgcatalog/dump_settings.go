@@ -42,6 +42,9 @@ func (t *tables) settingsComment(s value.Settings) string {
 
 // CommentedSettings returns the settings that a comment in a statement of a dump names, or nil.
 func CommentedSettings(text string) *value.Settings {
+	if IsDirective(text) {
+		text = Restored(text)
+	}
 	if !strings.HasPrefix(text, "CREATE ") && !strings.HasPrefix(text, "ALTER ") ||
 		!strings.Contains(text, "/* weir: ") {
 		return nil

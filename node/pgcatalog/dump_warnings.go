@@ -106,7 +106,7 @@ var relationLosses = []struct {
 			"CREATE OR REPLACE FUNCTION",
 		func(t *tables, r *catalog.Relation) bool {
 			return r.Kind == catalog.Table && slices.ContainsFunc(userFunctions(t.Catalog()),
-				func(f *catalog.Function) bool { return bind.Calls(r, f.ID) })
+				func(f *catalog.Function) bool { return !f.IsRoutine() && bind.Calls(r, f.ID) })
 		},
 	},
 }

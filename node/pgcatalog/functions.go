@@ -214,7 +214,8 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	t.eachConstraint(func(c constraint) {
 		id := digitsOf(c.id)
 		if checks[id] = c.text(cat); c.kind == "c" && !Dumping(t.Settings) { // see restore.go
-			pretty[id], checks[id] = checks[id], "CHECK "+doublyParenthesised(c.check)+c.validity()
+			pretty[id] = checks[id]
+			checks[id] = "CHECK " + enclosed(doublyParenthesised(c.check)) + c.validity()
 		}
 	})
 	part := call("||", call("||", cast(id, text), textOf(":")), cast(argument(1, small), text))

@@ -70,6 +70,14 @@ func checkText(cat *catalog.Catalog, r *catalog.Relation, c catalog.Check) strin
 	return bind.StoredSQL(cat, r, e)
 }
 
+// enclosed puts a condition in parentheses, unless it is in a pair already.
+func enclosed(text string) string {
+	if out := "(" + text + ")"; doublyParenthesised(out) != out {
+		return out
+	}
+	return text
+}
+
 // Literal formats a value as a typed SQL literal.
 func Literal(d value.Datum, t value.Type) string {
 	if d.IsNull() {
@@ -102,7 +110,7 @@ func defaultText(cat *catalog.Catalog, e expr.Expr, t value.Type) string {
 		literals = append(literals, sqlquote.Literal(name)+"::regclass")
 		return &call
 	})
-	return expr.PrintSQL(e, literals, bind.EnumsOf(cat))
+	return expr.PrintSQL(bind.NameComputations(cat, e), literals, bind.EnumsOf(cat))
 }
 
 // withoutTimeCasts removes the precision that assignment gives to the default of a time column.

@@ -111,12 +111,12 @@ func (t *tables) eachDomainConstraint(visit func(constraint)) {
 	for _, r := range t.Catalog().Types() {
 		for i, k := range r.Checks {
 			e, _, _ := expr.DecodeExpr(k.Expr) // the catalog was decoded when it was stored
-			text := expr.PrintSQL(expr.SpellUTC(e), []string{"VALUE"}, bind.EnumsOf(t.alongPath()))
-			if enclosed := "(" + text + ")"; doublyParenthesised(enclosed) != enclosed {
-				text = enclosed
-			}
+			e = expr.SpellUTC(bind.NameComputations(t.Catalog(), e))
+			text := expr.PrintSQL(e, []string{"VALUE"}, bind.EnumsOf(t.alongPath()))
+			comment, separate := t.checkSettings(r, k)
 			visit(constraint{
-				id: int(r.ID)*constraintIDsPerRelation + i + 1, of: r, name: k.Name, kind: "c", check: text,
+				id: int(r.ID)*constraintIDsPerRelation + i + 1, of: r, name: k.Name, kind: "c",
+				check: enclosed(text), comment: comment, separate: separate,
 			})
 		}
 	}

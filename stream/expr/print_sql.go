@@ -39,6 +39,30 @@ func SpellUTC(e Expr) Expr {
 	})
 }
 
+// userCall is the function of the calls that UserCall returns.
+const userCall = "user_call"
+
+// UserCall returns an expression that only PrintSQL accepts. It is written as the call of a
+// user-defined function, whose name the caller has quoted.
+func UserCall(name string, variadic bool, args []Expr, result value.Type) Expr {
+	head := []Expr{Const{D: value.NewText(name)}, Const{D: value.NewBool(variadic)}}
+	return &Call{Fn: userCall, Args: append(head, args...), T: result}
+}
+
+func (p printer) userCall(e *Call) {
+	p.WriteString(e.Args[0].(Const).D.S + "(")
+	for i, arg := range e.Args[2:] {
+		if i > 0 {
+			p.WriteString(", ")
+		}
+		if i == len(e.Args)-3 && e.Args[1].(Const).D.Bool() {
+			p.WriteString("VARIADIC ")
+		}
+		p.expr(arg)
+	}
+	p.WriteString(")")
+}
+
 // source writes e and returns true if its form in Print would not bind, or would bind to something
 // else.
 func (p printer) source(e Expr) bool {
@@ -195,6 +219,8 @@ func (p printer) sourceCall(e *Call) bool {
 	switch base, variadic := strings.CutPrefix(name, library.VariadicPrefix); {
 	case e.Fn == texts.SortKey, e.Fn == texts.SortedText, e.Fn == texts.EnumRanks:
 		p.expr(e.Args[0]) // comparisons add them again
+	case e.Fn == userCall:
+		p.userCall(e)
 	case name == library.Checked:
 		p.checked(e)
 	case name == library.MapRows && e.T.RowID() == 0: // ranks, or a common type

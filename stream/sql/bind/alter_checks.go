@@ -11,6 +11,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
+	"weir/stream/fn/volatile"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -61,9 +62,9 @@ func (c *alteration) rebind(names []string, col int) error {
 			return err
 		}
 		q, _ := raw.Tree.(*ast.SelectStmt)
-		e, err := c.b.bindCondition(q.TargetList.Items[0].(*ast.ResTarget).Val, &exprContext{
-			scope: c.b.rowScope(c.next), clause: "CHECK", noTime: true,
-		})
+		condition := q.TargetList.Items[0].(*ast.ResTarget).Val
+		in := &exprContext{scope: c.b.rowScope(c.next), clause: "CHECK", noTime: true}
+		e, err := c.b.bindCondition(condition, in)
 		if err != nil {
 			c.b.asError(err).Detail = "The constraint \"" + k.Name + "\" reads the column \"" +
 				c.next.Columns[col].Name + "\"."
@@ -71,6 +72,9 @@ func (c *alteration) rebind(names []string, col int) error {
 		}
 		if k.Expr, err = c.b.encodeExpr(e); err != nil {
 			return err
+		}
+		if expr.Calls(e, volatile.Compute) { // its text needs the function, which must stay
+			c.b.noteTemplate(template{check: true, name: k.Name}, condition, e.Type(), in)
 		}
 		c.reprint(k)
 		c.st.Verify, c.recheck[k.Name] = true, true
@@ -102,6 +106,14 @@ func (c *alteration) columnNames() []string {
 
 // retypedSQL returns the text by which a stored expression is bound to the new types of columns.
 func (c *alteration) retypedSQL(e expr.Expr) string {
+	expr.Walk(e, func(e expr.Expr) bool { // for NameComputations
+		if call, ok := e.(*expr.Call); ok && call.Fn == volatile.Compute {
+			for _, f := range c.b.catalog.Functions("") {
+				c.b.Pay(3 + len(f.Body)/2)
+			}
+		}
+		return true
+	})
 	return StoredSQL(c.b.catalog, c.next, c.withoutWidening(e))
 }
 

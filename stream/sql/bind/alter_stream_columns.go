@@ -102,7 +102,11 @@ func (c *alteration) streamSubcommand(cmd *ast.AlterTableCmd) error {
 			return b.unsupported(c.at, "a constraint other than CHECK on a stream is",
 				"Use a table for keys, or remove duplicates in a view.")
 		}
-		return b.bindExprs(c.next, &tableShape{scope: b.rowScope(c.next), checks: []check{{n, -1}}})
+		err := b.bindExprs(c.next, &tableShape{scope: b.rowScope(c.next), checks: []check{{n, -1}}})
+		if err == nil {
+			c.next.Checks[len(c.next.Checks)-1].NotValid = true // so a dump adds it after the rows
+		}
+		return err
 	case ast.AT_DropConstraint:
 		return c.dropStreamCheck(cmd)
 	}

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"bytes"
 	"slices"
 	"strconv"
 	"strings"
@@ -66,6 +67,61 @@ func (b *binder) compileComputation(f *catalog.Function, r *catalog.Routine, u *
 	b.info.SettingUses = append(b.info.SettingUses, c.info.SettingUses...)
 	f.Options = b.withBindings(f.Options, slices.Concat(b.info.Bindings, c.info.Bindings))
 	f.Body = expr.AppendExpr(nil, e)
+}
+
+// NameComputations prepares an expression for expr.PrintSQL. The program of an inlined routine has
+// no form in SQL, so it becomes the call of the function that it came from.
+func NameComputations(cat *catalog.Catalog, e expr.Expr) expr.Expr {
+	var guarded expr.Expr // the last call, if inline has put it in a test for NULL arguments
+	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		if c, ok := e.(*expr.Case); ok && guarded != nil && c.Else == guarded {
+			guarded = nil
+			return c.Else
+		}
+		call, ok := e.(*expr.Call)
+		if !ok || call.Fn != volatile.Compute {
+			return e
+		}
+		f := computingFunction(cat, call)
+		if f == nil {
+			return e
+		}
+		var args []expr.Expr
+		for _, k := range f.Routine().Passed(f) {
+			args = append(args, expr.Children(call.Args[1])[k])
+		}
+		name := expr.QuoteIdent(cat.SchemaName(f.Schema)) + "." + expr.QuoteIdent(f.Name)
+		if e = expr.UserCall(name, f.IsVariadic(), args, call.T); f.Strict && len(args) > 0 {
+			guarded = e
+		}
+		return e
+	})
+}
+
+// computingFunction returns the function that a call of volatile.Compute came from, or nil. A
+// program has the signature of its function, but no schema. Where that is ambiguous, the fragments
+// decide, unless inlining has changed them.
+func computingFunction(cat *catalog.Catalog, call *expr.Call) *catalog.Function {
+	var found []*catalog.Function
+	program := []byte(call.Args[0].(expr.Const).D.S)
+	for _, f := range cat.Functions("") {
+		if !f.IsRoutine() || !bytes.Contains(f.Body, program) {
+			continue
+		}
+		body, _, _ := expr.DecodeExpr(f.Body)
+		own, ok := body.(*expr.Call)
+		if !ok || !expr.Equal(own.Args[0], call.Args[0]) {
+			continue
+		}
+		if expr.Equal(own.Args[2], call.Args[2]) {
+			return f
+		}
+		found = append(found, f)
+	}
+	if len(found) != 1 {
+		return nil
+	}
+	return found[0]
 }
 
 // plainRow returns a row of expressions, or nil if that exceeds a limit.

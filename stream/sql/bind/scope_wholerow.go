@@ -176,5 +176,6 @@ func quotedNames(r *catalog.Relation) []string {
 // StoredSQL returns the text of a check, an index or another expression over the columns of r that
 // does not follow the session.
 func StoredSQL(cat *catalog.Catalog, r *catalog.Relation, e expr.Expr) string {
-	return expr.PrintSQL(expr.SpellUTC(nameWholeRows(e, r)), quotedNames(r), EnumsOf(cat))
+	e = expr.SpellUTC(nameWholeRows(NameComputations(cat, e), r))
+	return expr.PrintSQL(e, quotedNames(r), EnumsOf(cat))
 }
