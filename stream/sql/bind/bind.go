@@ -141,11 +141,14 @@ func (b *binder) cascades() bool {
 
 // checkBound makes the checks that need the entire statement.
 func (b *binder) checkBound(st statement.Statement) error {
-	if err := b.checkSystemTimes(); err != nil {
-		return err
-	}
-	if err := b.checkConsumed(); err != nil {
-		return err
+	// The clauses of a routine's expression belong to its query, which has been bound separately.
+	if b.routine == nil || b.routine.query == nil {
+		if err := b.checkSystemTimes(); err != nil {
+			return err
+		}
+		if err := b.checkConsumed(); err != nil {
+			return err
+		}
 	}
 	if len(b.volatileReads) > 0 {
 		err := b.checkVolatileReads(statement.Target(st))

@@ -135,6 +135,10 @@ func (b *binder) systemTimeBound(n ast.Node) (_ expr.Expr, at int, _ error) {
 	hadVolatile := b.hasVolatile
 	b.hasVolatile = false
 	s, err := b.bindExpr(n, &exprContext{scope: &scope{}, clause: "AS OF"})
+	_, named := n.(*ast.ColumnRef)
+	if e, ok := err.(*parse.Error); ok && named {
+		e.Hint = "The time can be a column only if the table is the right side of a JOIN."
+	}
 	if err != nil {
 		return nil, 0, err
 	}

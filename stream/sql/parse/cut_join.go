@@ -3,6 +3,7 @@ package parse
 import (
 	"github.com/multigres/multigres/go/common/parser"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 )
 
@@ -38,7 +39,7 @@ func (c *cutter) cutAsofJoin() error {
 		if !c.words(i, "for", "system_time", "as", "of") {
 			continue
 		}
-		if c.expressionFollows(i + 4) {
+		if c.expressionFollows(i+4) || c.variableFollows(i) {
 			if err := c.cutSystemTime(i); err != nil {
 				return err
 			}
@@ -57,6 +58,13 @@ func (c *cutter) cutAsofJoin() error {
 		i--
 	}
 	return nil
+}
+
+// variableFollows reports whether the name in the FOR SYSTEM_TIME AS OF at token i cannot be the
+// column of a temporal join. It may then be a parameter or a variable of a routine.
+func (c *cutter) variableFollows(i int) bool {
+	return c.rules.Supports(feature.Routines) && !c.words(i+4, "proctime") &&
+		c.joinBefore(i) == len(c.toks)
 }
 
 // versionTime reads the column behind AS OF, or PROCTIME(), and returns where it ends.
