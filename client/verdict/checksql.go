@@ -75,6 +75,13 @@ func checkSQLUnder(
 	if (!optional || rep.Callable != nil) && !slices.Equal(q.Callable, rep.Callable) {
 		return errors.New("the file does not have exactly the functions that its calls can resolve to")
 	}
+	// The rules begin at the views of the file. With a further, approved view over it, any table
+	// would count as a mere input of that view, and need no approval itself.
+	for _, def := range rep.Views {
+		if rep.Rules != nil && !slices.Contains(q.Views, def.ID) {
+			return fmt.Errorf("it does not use the %s %q", kindOf(def), def.Name)
+		}
+	}
 	if !bytes.Equal(plan.EncodeAs(uint32(want[0]), q.Plan), want) {
 		return errors.New("it gives another plan")
 	}
