@@ -234,7 +234,7 @@ func (d *httpBackend) proven(ctx context.Context, q *session.Query, asked verdic
 		}
 		return asked.Check(v)
 	})
-	if err == nil && !asked.Lineage { // the file can be of a later height than q
+	if err == nil { // the file can be of a later height than q
 		if err := demandError(d.Node.Demand.Check(rep.Rules)); err != nil {
 			return nil, nil, answers.Error(err)
 		}

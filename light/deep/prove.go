@@ -140,7 +140,10 @@ func (p *Prover) fetchRows(
 ) ([]byte, error) {
 	l, reason := c.Why(ctx, query, api.WhyOptions{Proof: true, Complete: p.Complete})
 	if reason == nil {
-		return l.Proof, nil
+		if e, err := verify.Decode(l.Proof); err != nil || e.Lineage != nil {
+			return l.Proof, err
+		}
+		reason = errors.New("the node's proof has no lineage")
 	}
 	b, err := c.Prove(ctx, query)
 	if err == nil {
