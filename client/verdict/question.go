@@ -99,8 +99,10 @@ func unanswerable(err error) bool {
 // Like Inspect, it establishes no trust.
 func CheckConsistency(file []byte, stream string, from int64) error {
 	c, err := verify.DecodeConsistency(file)
-	if err != nil {
-		return nil // left to Verify
+	if refusal.CodeOf(err) == refusal.Version {
+		return nil // left to a newer Verify
+	} else if err != nil {
+		return err // it may be another kind of proof, which Verify would accept
 	}
 	if c.Old.Height != from {
 		return fmt.Errorf("the node has proven consistency since height %d, not %d", c.Old.Height, from)

@@ -7,6 +7,7 @@ import (
 	"weir/client/api"
 	"weir/client/verify"
 	"weir/client/verify/comet"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 )
 
@@ -85,6 +86,8 @@ type Verdict struct {
 	Parts []Part `json:"parts,omitempty"`
 	// Cosignatures is set by weir verify --witness.
 	Cosignatures []Cosignature `json:"cosignatures,omitempty"`
+
+	blinded []*catalog.Relation // see SelectsOwnRows
 }
 
 // Cosignature says that a witness had seen the header of the answer by a time.
@@ -193,7 +196,7 @@ func render(rep *verify.Report) *Verdict {
 	v := &Verdict{
 		SQL: rep.SQL, Dialect: rep.Dialect.String(), AsOf: rep.AsOf, Objects: objectsOf(rep),
 		Ambiguities: rep.Ambiguities, Errors: rep.ErrorCount, Warnings: rep.Warnings(),
-		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules),
+		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules), blinded: blindedOf(rep),
 	}
 	signers, of := rep.Signers()
 	for _, s := range signers {

@@ -81,6 +81,7 @@ type Report struct {
 	Protocol   uint64 // the protocol version in that header
 	Relations  []*catalog.Relation
 	Views      []*catalog.Relation // plain views that the text names, with their queries
+	Blinded    []uint32            // the relations that are proven in their blinded trees
 	// Functions are all functions of the catalog that have one of the names Callable.
 	Functions []*catalog.Function
 	Callable  []catalog.Name

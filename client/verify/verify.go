@@ -35,7 +35,7 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		return nil, err
 	}
 	rep = &Report{SQL: e.SQL, ChainID: e.ChainID, Root: root.String(), Height: e.Height}
-	rep.Dialect, rep.batches = e.Dialect, map[uint32][]usedBatch{}
+	rep.Dialect, rep.Blinded, rep.batches = e.Dialect, e.Blinded, map[uint32][]usedBatch{}
 	appHash, err := e.header(&root, &opts, rep)
 	if err != nil {
 		return nil, err

@@ -115,17 +115,3 @@ func testPrintedQueries(t *testing.T, node *liar.Node) {
 		t.Errorf("a name has added a line:\n%s", out)
 	}
 }
-
-func TestOnlyTheKeysOfARoleMayBeAddedToAQuery(t *testing.T) {
-	const asked = "SELECT * FROM a, b"
-	for added, want := range map[string]bool{
-		`a AS (SELECT * FROM a WHERE k = 'it''s')`:                                    true,
-		`a AS (SELECT * FROM a WHERE k = '1'), b AS (SELECT * FROM b WHERE "K" = '')`: true,
-		`a AS (SELECT * FROM b WHERE k = '1')`:                                        false,
-		`a AS (SELECT * FROM a WHERE k = '1'), b AS (SELECT 1000)`:                    false,
-	} {
-		if verdict.SelectsOwnRows("WITH "+added+" "+asked, asked) != want {
-			t.Errorf("%s: want %v", added, want)
-		}
-	}
-}

@@ -11,6 +11,8 @@ import (
 	"weir/client/api"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/client/verify/refusal"
+	"weir/internal/term"
 )
 
 // searchPathFlag is --search-path of the commands that fetch proofs.
@@ -35,21 +37,24 @@ func (f searchPathFlag) ask(ctx context.Context, query string) (
 	return api.WithSearchPath(ctx, api.SearchPath{List: f.list}), q, nil
 }
 
-// checkFetched checks that a proof file answers the question. The verdict is nil for a file that
-// this program cannot decode, which is left to a newer weir verify.
+// checkFetched checks that a proof file answers the question. The verdict is nil for a file of a
+// newer format, which is left to a newer weir verify. Any other file that does not decode is
+// refused: it may be another kind of proof, which weir verify would accept.
 func checkFetched(
 	ctx context.Context, sh *shell, file []byte, q verdict.Question,
 ) (*verdict.Verdict, error) {
-	e, err := verify.Decode(file)
-	if err != nil {
+	if _, err := verify.Decode(file); refusal.CodeOf(err) == refusal.Version {
+		sh.note(fmt.Errorf("the file has not been compared with the query: %w", err))
 		return nil, nil
-	}
-	if len(e.Blinded) > 0 && verdict.SelectsOwnRows(e.SQL, q.SQL) {
-		q.SQL = e.SQL
 	}
 	v, err := verdict.InspectWith(file, verify.Options{Watch: func(int64) error { return ctx.Err() }})
 	if err != nil {
 		return nil, err
+	}
+	if v.SelectsOwnRows(q.SQL, sh.tokens.subject) {
+		q.SQL = v.SQL
+		sh.note(fmt.Errorf("the node has selected the rows of one key; check that it is yours: %s",
+			term.Exact(v.SQL)))
 	}
 	return v, checkAnswers(sh, v, q)
 }

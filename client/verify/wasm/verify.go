@@ -67,12 +67,7 @@ func verifyRequest(file []byte, expected string, o verdict.Options) (*proven, er
 	if err != nil {
 		return nil, blameAge(err, file, protocol.Newest)
 	}
-	out := &proven{Verdict: v}
-	if r.Asked != "" && verdict.SelectsOwnRows(v.SQL, r.Asked) {
-		e, err := verify.Decode(file)
-		out.OwnRows = err == nil && len(e.Blinded) > 0
-	}
-	return out, nil
+	return &proven{v, r.Asked != "" && v.SelectsOwnRows(r.Asked, "")}, nil
 }
 
 // blameAge replaces a refusal of a proof's content with refusal.Version if the proof comes from a
