@@ -116,7 +116,7 @@ func TestRefusesTheSameMutantsAsGo(t *testing.T) {
 func TestClientRefusesEveryLie(t *testing.T) {
 	t.Parallel()
 	client := command("", "java", "-cp", built(t), "testdata/AskLiar.java")
-	liar.StartNewest(t).CheckProgram(t, client, liar.Call, liar.Rows, liar.Feed)
+	liar.StartNewest(t).CheckProgram(t, client, liar.Call, liar.Rows, liar.Group, liar.Feed)
 }
 
 func TestFlinkCluster(t *testing.T) {

@@ -60,7 +60,8 @@ func TestPytest(t *testing.T) {
 	t.Run("lying node", func(t *testing.T) {
 		askLiar(t, python, binary, liar.Query, liar.Current, liar.Lineage)
 		liar.StartNewest(t).CheckProgram(t, liarClient(python, binary), liar.Query, liar.Agreed,
-			liar.Call)
+			liar.Approved, liar.Call)
+		liar.StartSuccessor(t).CheckProgram(t, liarClient(python, binary), liar.Query, liar.Current)
 	})
 	t.Run("lake", func(t *testing.T) {
 		longtest.Require(t, "starts Spark")

@@ -19,11 +19,16 @@ func TestClientRefusesTheLiesOfTheNewestVersion(t *testing.T) {
 	node := liar.StartNewest(t)
 	client := exec.Command("node", "test/support/ask-liar.js")
 	client.Dir = builtPackage(t)
-	node.CheckProgram(t, client, liar.Query, liar.Agreed, liar.Call, liar.Rows, liar.Feed)
+	node.CheckProgram(t, client, liar.Query, liar.Agreed, liar.Call, liar.Rows, liar.Feed,
+		liar.Group)
 
 	client = exec.Command("node", "test/support/ask-liar.js", "--untrusted")
 	client.Dir = builtPackage(t)
 	node.CheckProgram(t, client, liar.Call)
+
+	client = exec.Command("node", "test/support/ask-liar.js")
+	client.Dir = builtPackage(t)
+	liar.StartSuccessor(t).CheckProgram(t, client, liar.Query, liar.Current)
 }
 
 func TestRefusesTheSameMutantsAsGo(t *testing.T) {

@@ -39,6 +39,14 @@ func (c *console) askConsole(q liar.Question) (string, error) {
 		.lastElementChild.textContent.trim()`).(string), nil
 }
 
+func TestConsoleRefusesTheLiesOfTheNewestVersion(t *testing.T) {
+	longtest.Require(t, "drives a browser")
+	for _, node := range []*liar.Node{liar.StartNewest(t), liar.StartSuccessor(t)} {
+		c := &console{Page: browser.Open(t, node.URL)}
+		node.Check(t, c.askConsole, liar.Query, liar.Current)
+	}
+}
+
 func TestConsoleRefusesEveryLie(t *testing.T) {
 	longtest.Require(t, "drives a browser")
 	node := liar.Start(t)

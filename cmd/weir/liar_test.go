@@ -4,39 +4,120 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
+	"weir/client/api"
 	"weir/client/verdict"
 	"weir/testnet/liar"
 )
 
-// fetchAndVerify fetches a proof with one command, and returns what weir verify then reports.
+// fetchAndVerify fetches a proof with one command, and returns what weir verify then reports. That
+// may refuse the file only for what the first command does not know: the trust root and demands.
 func (o *operated) fetchAndVerify(q liar.Question, fetch ...string) (string, error) {
-	out := filepath.Join(q.Home, "out")
-	if status, text := o.weir(append(fetch, out, "--node", q.URL)...); status != exitDone {
+	status, text := o.weir(append(fetch, filepath.Join(q.Home, "out"), "--node", q.URL)...)
+	if status != exitDone || q.Kind == liar.Deep && strings.Contains(text, "note:") {
 		return "", errors.New(text)
 	}
-	status, text := o.weir("verify", out, "--trust", q.Genesis, "--remember=false", "--output", "json")
+	return o.verifyFetched(q)
+}
+
+func (o *operated) verifyFetched(q liar.Question) (string, error) {
+	args := []string{"verify", filepath.Join(q.Home, "out"), "--trust", q.Genesis, "--remember=false"}
+	switch q.Kind {
+	case liar.Agreed:
+		args = append(args, "--rules", q.Rules)
+	case liar.Approved, liar.ApprovedLineage:
+		args = append(args, "--approved-by", q.ApprovedBy)
+	}
+	status, text := o.weir(append(args, "--output", "json")...)
+	if status != exitDone && regexp.MustCompile(`refused \((chain|rules)\)`).MatchString(text) {
+		return "", errors.New(text)
+	}
 	var v struct {
 		verdict.Verdict
-		Rows int
+		Rows    int
+		Outcome api.Outcome
 	}
 	_, object, _ := strings.Cut(text, "{") // after any progress bar
 	if err := json.Unmarshal([]byte("{"+object), &v); status != exitDone || err != nil {
-		o.t.Fatalf("weir %s has written what weir verify refuses: %s", fetch[0], text)
+		o.t.Fatalf("%s: weir verify refuses what was written: %s", q.Subject, text)
 	}
 	switch q.Kind {
-	case liar.Query:
-		return *v.Answer.Rows[0][0], nil
-	case liar.Lineage:
-		return fmt.Sprint(len(v.Lineage.Rows)), nil
+	case liar.Call:
+		if v.Outcome.Code != 0 {
+			return v.Outcome.SQLState, nil
+		}
+		return *v.Outcome.Rows[0][0], nil
+	case liar.Lineage, liar.ApprovedLineage, liar.Deep:
+		if q.Kind == liar.Deep {
+			v.Verdict = *v.Parts[0].Verdict
+		}
+		if v.Lineage != nil {
+			return fmt.Sprint(len(v.Lineage.Rows)), nil
+		}
 	case liar.Scan:
 		return fmt.Sprint(v.Rows), nil
 	}
-	return "", nil
+	if len(v.Answer.Rows) == 0 {
+		return "", nil
+	}
+	return *v.Answer.Rows[0][0], nil
+}
+
+// proveOrWhy asks with the command that fits the kind of a question.
+func (o *operated) proveOrWhy(q liar.Question) (string, error) {
+	switch q.Kind {
+	case liar.Lineage, liar.ApprovedLineage:
+		return o.fetchAndVerify(q, "why", q.Subject, "--complete", "--proof")
+	case liar.Deep:
+		return o.fetchAndVerify(q, "why", q.Subject, "--deep", "--links", q.Links, "--complete",
+			"--proof")
+	case liar.Own, liar.Subject:
+		return o.fetchAndVerify(q, "prove", q.Subject, "--token", q.Token, "-o")
+	}
+	return o.fetchAndVerify(q, "prove", q.Subject, "--search-path", "public", "-o")
+}
+
+// verifyCall gives weir verify the proof of a call, which no command makes.
+func (o *operated) verifyCall(q liar.Question) (string, error) {
+	file, err := liar.ProveCall(o.t.Context(), q)
+	if err != nil {
+		return "", err
+	}
+	if err := os.WriteFile(filepath.Join(q.Home, "out"), file, 0o600); err != nil {
+		o.t.Fatal(err)
+	}
+	return o.verifyFetched(q)
+}
+
+// follow adds up the column n of a verified changefeed.
+func (o *operated) follow(q liar.Question) (string, error) {
+	status, text := o.weir("subscribe", q.Subject, "--from-height", fmt.Sprint(q.From), "--to-height",
+		fmt.Sprint(q.To), "--prove", "--trust", q.Genesis, "--node", q.URL, "--home", q.Home)
+	if status != exitDone {
+		return "", errors.New(text)
+	}
+	sum := 0
+	for _, m := range regexp.MustCompile(` ([-+]) .* n=(\d+)`).FindAllStringSubmatch(text, -1) {
+		n, _ := strconv.Atoi(m[1] + m[2])
+		sum += n
+	}
+	return strconv.Itoa(sum), nil
+}
+
+func TestCommandsRefuseTheLiesOfTheNewestVersion(t *testing.T) {
+	node, o := liar.StartNewest(t), &operated{t: t}
+	node.Check(t, o.proveOrWhy,
+		liar.Query, liar.Agreed, liar.Approved, liar.ApprovedLineage, liar.Own, liar.Subject)
+	node.Check(t, o.verifyCall, liar.Call)
+	node.Check(t, o.follow, liar.Feed)
+	liar.StartSuccessor(t).Check(t, o.proveOrWhy, liar.Query)
+	liar.StartLinked(t).Check(t, o.proveOrWhy, liar.Deep)
 }
 
 func TestCommandsRefuseEveryLie(t *testing.T) {
@@ -46,12 +127,7 @@ func TestCommandsRefuseEveryLie(t *testing.T) {
 			return o.fetchAndVerify(q, command(q)...)
 		}, kind)
 	}
-	check(liar.Query, func(q liar.Question) []string {
-		return []string{"prove", q.Subject, "--search-path", "public", "-o"}
-	})
-	check(liar.Lineage, func(q liar.Question) []string {
-		return []string{"why", q.Subject, "--complete", "--proof"}
-	})
+	node.Check(t, o.proveOrWhy, liar.Query, liar.Lineage)
 	check(liar.Lineage, func(q liar.Question) []string {
 		return []string{"why", q.Subject, "--deep", "--home", q.Home, "--complete", "--proof"}
 	})

@@ -38,6 +38,9 @@ public final class AskLiar {
       return n(client.call(subject, (Object) null).rows().get(0));
     } else if (field(question, "kind").equals("rows")) {
       return client.range(subject, KeyRange.all()).rows().stream().mapToLong(AskLiar::n).sum();
+    } else if (field(question, "kind").equals("group")) {
+      KeyRange group = KeyRange.prefix(field(question, "customer"));
+      return client.range(subject, group).rows().stream().mapToLong(AskLiar::n).sum();
     }
     Changefeed feed = client.changes(subject).after(Long.parseLong(field(question, "from")))
         .until(Long.parseLong(field(question, "to"))).open();

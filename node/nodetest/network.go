@@ -24,6 +24,7 @@ type Network struct {
 
 	Budgets
 	access *config.Access
+	stop   func()
 }
 
 // Budgets are a node's limits on memory. A zero field means the default.
@@ -108,13 +109,23 @@ func (n *Network) run(t host) {
 		ended <- n.serve(ctx)
 		close(ended)
 	}()
-	t.Cleanup(func() {
+	n.stop = func() {
 		cancel()
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}
-	})
+	}
+	t.Cleanup(n.stop)
 	n.await(t, ended)
+}
+
+// Restart stops a node that runs in this process, calls meanwhile, and starts it again at the same
+// addresses. meanwhile may change its Home and Gateway.
+func (n *Network) Restart(t testing.TB, meanwhile func()) {
+	t.Helper()
+	n.stop()
+	meanwhile()
+	n.run(t)
 }
 
 // DSN returns the PostgreSQL connection string for a role.

@@ -46,6 +46,8 @@ def answer(question: dict[str, Any]) -> object:
         file = connection.prove(question["subject"])
     if question["kind"] == "agreed":
         return weir.verify(file, trust=trust, rules=question["rules"]).rows[0][0]
+    if question["kind"] == "approved":
+        return weir.verify(file, trust=trust, approved_by=question["approved_by"]).rows[0][0]
     try:
         proof = weir.verify(file, trust=trust)
     except weir.Error as error:

@@ -2,7 +2,6 @@ package liar
 
 import (
 	"bufio"
-	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -20,7 +19,6 @@ import (
 	"weir/app/auth"
 	"weir/client"
 	"weir/client/api"
-	"weir/client/verify"
 	"weir/internal/proxytest"
 	"weir/node/nodetest"
 )
@@ -39,6 +37,17 @@ const (
 	Call        Kind = "call"        // a procedure's OUT value, or its proven SQLSTATE
 	Rows        Kind = "rows"        // the sum of the column n, from rows that are read by key
 	Feed        Kind = "feed"        // the change of that sum in a changefeed
+	Group       Kind = "group"       // as for Rows, of those whose key begins with Question.Customer
+	Deep        Kind = "deep"        // as for Lineage, in the source of a link, without any note
+
+	// These are Query, Lineage and Rows under the demand for the approval of Question.ApprovedBy.
+	Approved        Kind = "approved"
+	ApprovedLineage Kind = "approved lineage"
+	ApprovedRows    Kind = "approved rows"
+
+	// These are Query for clients that let the node select a customer's rows.
+	Own     Kind = "own"
+	Subject Kind = "subject" // for those of them that know her subject, as from her token
 )
 
 // Question is what a client is to ask the node, with verification.
@@ -52,6 +61,11 @@ type Question struct {
 	To      int64  `json:"to"`      // the last height of a changefeed
 	Rules   string `json:"rules"`   // the hash of the definitions that the client has agreed to
 	Key     string `json:"key"`     // the path of a key of the role weir
+
+	ApprovedBy string `json:"approved_by"`
+	Customer   string `json:"customer"` // a subject
+	Token      string `json:"token"`    // the path of her token
+	Links      string `json:"links"`    // the path of a links.toml
 }
 
 // Node is a network of one validator behind a proxy that lies on request.
@@ -59,14 +73,14 @@ type Node struct {
 	Honest *nodetest.Network
 	URL    string
 
-	t              *testing.T
-	client         *client.Client
-	conn           *pgconn.PgConn
-	from, to       int64
-	rules, keyFile string
-	lies           []lie
-	active         atomic.Pointer[lie]
-	told           atomic.Int32
+	t      *testing.T
+	client *client.Client
+	conn   *pgconn.PgConn
+	common Question // all but the kind, the subject and the home
+	token  string   // of a customer, for whom all clients read, so that they need no credentials
+	lies   []lie
+	active atomic.Pointer[lie]
+	told   atomic.Int32
 }
 
 // lie is a well-formed answer to another question than the one about its subject.
@@ -76,27 +90,31 @@ type lie struct {
 	subject string
 	truth   string // the honest answer, or refused
 	// proof returns the file to send. A lie without one replaces parameters of the request.
-	proof      func(ctx context.Context) (*verify.Evidence, error)
+	proof      prover
 	parameters map[string]string
-	// reply takes the place of both. It can pass requests to the honest node.
-	reply func(request []byte, honest func([]byte) []byte) (status int, answer any)
+	reply      replier // takes the place of both
 	// correctable is set if the answer also proves the truth, which a client may then return.
 	correctable bool
 }
+
+// replier answers a request. It can pass requests to the honest node.
+type replier = func(request []byte, honest func([]byte) []byte) (status int, answer any)
 
 const refused = "(refused)"
 
 // Start runs a node until the test ends. It has protocol version 2, on which a prover has the most
 // choices.
 func Start(t *testing.T) *Node {
-	n := start(t, func(g *auth.Genesis) { g.ProtocolVersion, g.Parameters = 2, auth.ParametersOf(2) })
+	n := standBefore(t, nodetest.Start(t, func(g *auth.Genesis) {
+		g.ProtocolVersion, g.Parameters = 2, auth.ParametersOf(2)
+	}))
 	n.lies = n.prepare()
 	return n
 }
 
-func start(t *testing.T, found func(*auth.Genesis)) *Node {
-	n := &Node{t: t, Honest: nodetest.Start(t, found)}
-	n.conn = n.connect()
+func standBefore(t *testing.T, network *nodetest.Network) *Node {
+	n := &Node{t: t, Honest: network}
+	n.conn = n.connect("weir")
 	proxy := proxytest.New(t, n.Honest.URL())
 	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the client has gone
 	honest := n.hurry(proxy)
@@ -104,17 +122,21 @@ func start(t *testing.T, found func(*auth.Genesis)) *Node {
 	n.client, err = client.New(n.serve(honest))
 	n.must(err)
 	n.URL = n.serve(func(w http.ResponseWriter, r *http.Request) {
+		if n.token != "" && slices.Contains(reads, r.URL.Path) {
+			r.Header.Set("Authorization", "Bearer "+n.token)
+		}
 		if l := n.active.Load(); l != nil && r.URL.Path == routes[l.kind] {
 			n.tell(l, w, r, honest)
 		} else {
 			honest(w, r)
 		}
 	})
+	n.common = Question{URL: n.URL, Genesis: network.GenesisFile()}
 	return n
 }
 
-func (n *Node) connect() *pgconn.PgConn {
-	conn, err := pgconn.Connect(n.t.Context(), n.Honest.DSN("weir"))
+func (n *Node) connect(role string) *pgconn.PgConn {
+	conn, err := pgconn.Connect(n.t.Context(), n.Honest.DSN(role))
 	n.must(err)
 	n.t.Cleanup(func() { _ = conn.Conn().Close() })
 	return conn
@@ -131,7 +153,7 @@ func (n *Node) serve(h http.HandlerFunc) (url string) {
 
 // hurry causes a block while a proof waits for its header, which on an idle network takes a second.
 func (n *Node) hurry(next http.Handler) http.HandlerFunc {
-	conn, mu := n.connect(), new(sync.Mutex)
+	conn, mu := n.connect("weir"), new(sync.Mutex)
 	return func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case api.PathProve, api.PathWhy, api.PathConsistency, api.PathCall:
@@ -145,10 +167,14 @@ func (n *Node) hurry(next http.Handler) http.HandlerFunc {
 	}
 }
 
+var reads = []string{api.PathQuery, api.PathProve, api.PathRanges}
+
 var routes = map[Kind]string{
 	Query: api.PathProve, Current: api.PathProve, Lineage: api.PathWhy, Scan: api.PathRelation,
 	Consistency: api.PathConsistency, Agreed: api.PathProve, Call: api.PathCall,
-	Rows: api.PathRanges, Feed: api.PathRanges,
+	Rows: api.PathRanges, Feed: api.PathRanges, Group: api.PathRanges, Deep: api.PathWhy,
+	Approved: api.PathProve, ApprovedLineage: api.PathWhy, ApprovedRows: api.PathRanges,
+	Own: api.PathProve, Subject: api.PathProve,
 }
 
 func (n *Node) tell(l *lie, w http.ResponseWriter, r *http.Request, honest http.Handler) {
@@ -167,13 +193,9 @@ func (n *Node) tell(l *lie, w http.ResponseWriter, r *http.Request, honest http.
 		honest.ServeHTTP(w, r)
 		return
 	}
-	e, err := l.proof(r.Context())
-	var body []byte
-	if err == nil {
-		body, err = verify.Build(e)
-	}
-	if err == nil && l.kind == Lineage {
-		body, err = json.Marshal(api.Lineage{Height: e.Height, Proof: body})
+	body, err := build(r.Context(), l.proof)
+	if err == nil && r.URL.Path == api.PathWhy {
+		body, err = json.Marshal(api.Lineage{Proof: body})
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
@@ -243,9 +265,9 @@ func (n *Node) CheckUnaffected(t *testing.T, ask func(Question) (string, error),
 }
 
 func (n *Node) question(t *testing.T, l *lie) Question {
-	return Question{
-		l.kind, n.URL, n.Honest.GenesisFile(), t.TempDir(), l.subject, n.from, n.to, n.rules, n.keyFile,
-	}
+	q := n.common
+	q.Kind, q.Subject, q.Home = l.kind, l.subject, t.TempDir()
+	return q
 }
 
 // CheckProgram is Check for a client in another language. The program reads a Question as JSON from

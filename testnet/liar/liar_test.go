@@ -1,16 +1,18 @@
 package liar
 
 import (
+	"errors"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 
 	"weir/client"
 	"weir/client/api"
+	"weir/client/networks"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/light/deep"
 )
 
 // askInGo does what the manual tells Go programs to do.
@@ -25,13 +27,19 @@ func askInGo(t *testing.T, q Question) (string, error) {
 		t.Fatal(err)
 	}
 	options := verdict.Options{Genesis: genesis}
+	asked := verdict.Question{SQL: q.Subject, Complete: routes[q.Kind] == api.PathWhy}
 	switch q.Kind {
 	case Call:
-		return callInGo(t, c, q, options)
+		return callInGo(t, q, options)
+	case Deep:
+		return followInGo(t, c, q, options)
+	case Current:
+		asked.MinHeight = q.From
 	case Agreed:
 		options.Rules = []string{q.Rules}
+	case Approved, ApprovedLineage:
+		options.ApprovedBy = []string{q.ApprovedBy}
 	}
-	asked := verdict.Question{SQL: q.Subject, MinHeight: q.From, Complete: q.Kind == Lineage}
 	l := &api.Lineage{}
 	if asked.Complete {
 		l, err = c.Why(t.Context(), q.Subject, api.WhyOptions{Complete: true})
@@ -43,6 +51,9 @@ func askInGo(t *testing.T, q Question) (string, error) {
 	}
 	v, err := verdict.Verify(l.Proof, options)
 	if err == nil {
+		if (q.Kind == Own || q.Kind == Subject) && v.SelectsOwnRows(asked.SQL, q.Customer) {
+			asked.SQL = v.SQL
+		}
 		err = asked.Check(v)
 	}
 	if err != nil {
@@ -53,20 +64,28 @@ func askInGo(t *testing.T, q Question) (string, error) {
 	return *v.Answer.Rows[0][0], nil
 }
 
-func callInGo(t *testing.T, c *client.Client, q Question, o verdict.Options) (string, error) {
-	key, err := client.KeysIn(filepath.Dir(q.Key)).Load("caller")
+func followInGo(t *testing.T, c *client.Client, q Question, o verdict.Options) (string, error) {
+	sources, err := networks.Read(q.Links)
 	if err != nil {
 		t.Fatal(err)
 	}
-	signer, err := c.NewSigner(t.Context(), key, "weir")
-	if err != nil {
-		t.Fatal(err)
+	var skipped error
+	p := deep.Prover{
+		Networks: sources, Complete: true, Skipped: func(_ string, reason error) { skipped = reason },
 	}
-	outcome, err := signer.Call(t.Context(), q.Subject, nil)
-	if outcome == nil {
+	file, _, err := p.Prove(t.Context(), c, q.Subject)
+	if err != nil || skipped != nil {
+		return "", errors.Join(err, skipped)
+	}
+	v, err := deep.Verify(file, o)
+	if err != nil || v.Parts[0].Verdict.Lineage == nil {
 		return "", err
 	}
-	file, err := c.ProveCall(t.Context(), outcome)
+	return strconv.Itoa(len(v.Parts[0].Verdict.Lineage.Rows)), nil
+}
+
+func callInGo(t *testing.T, q Question, o verdict.Options) (string, error) {
+	file, err := ProveCall(t.Context(), q)
 	if err != nil {
 		return "", err
 	}
@@ -81,7 +100,16 @@ func callInGo(t *testing.T, c *client.Client, q Question, o verdict.Options) (st
 
 func TestLiesOfTheNewestVersion(t *testing.T) {
 	StartNewest(t).Check(t, func(q Question) (string, error) { return askInGo(t, q) },
-		Query, Agreed, Call)
+		Query, Agreed, Approved, ApprovedLineage, Own, Subject, Call)
+}
+
+func TestLiesOfASuccessor(t *testing.T) {
+	StartSuccessor(t).Check(t, func(q Question) (string, error) { return askInGo(t, q) },
+		Query, Current)
+}
+
+func TestLiesOfASource(t *testing.T) {
+	StartLinked(t).Check(t, func(q Question) (string, error) { return askInGo(t, q) }, Deep)
 }
 
 func TestLies(t *testing.T) {
@@ -97,11 +125,7 @@ func TestLies(t *testing.T) {
 }
 
 func (n *Node) file(t *testing.T, proof prover) []byte {
-	e, err := proof(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	file, err := verify.Build(e)
+	file, err := build(t.Context(), proof)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,26 +3,52 @@ package liar
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 
+	"weir/client"
 	"weir/client/api"
 	"weir/client/verify"
+	"weir/light/deep"
 )
 
 type prover = func(context.Context) (*verify.Evidence, error)
+
+func build(ctx context.Context, proof prover) ([]byte, error) {
+	e, err := proof(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return verify.Build(e)
+}
 
 // prepare creates what the lies are about, and returns them.
 func (n *Node) prepare() []lie {
 	n.Exec("CREATE SCHEMA evil", "CREATE SCHEMA acme")
 	return slices.Concat(n.heightLies(), n.nameLies(), n.textLies(), n.erasureLies(),
-		n.lineageLies(), n.relationLies())
+		n.lineageLies(), n.relationLies(), n.fileLies())
 }
 
 // proofOf returns the honest proof of a query, after some changes.
 func (n *Node) proofOf(query, path string, changes ...func(*verify.Evidence)) prover {
+	return proofFor(n.client, query, path, changes...)
+}
+
+func proofFor(c *client.Client, query, path string, changes ...func(*verify.Evidence)) prover {
 	return func(ctx context.Context) (*verify.Evidence, error) {
-		file, err := n.client.Prove(api.WithSearchPath(ctx, api.SearchPath{List: path}), query)
+		file, err := c.Prove(api.WithSearchPath(ctx, api.SearchPath{List: path}), query)
 		return changed(file, err, changes)
+	}
+}
+
+// lineageOf is proofOf for a complete lineage.
+func (n *Node) lineageOf(query string, changes ...func(*verify.Evidence)) prover {
+	return func(ctx context.Context) (*verify.Evidence, error) {
+		l, err := n.client.Why(ctx, query, api.WhyOptions{Complete: true})
+		if err != nil {
+			return nil, err
+		}
+		return changed(l.Proof, nil, changes)
 	}
 }
 
@@ -134,24 +160,15 @@ func (n *Node) lineageLies() []lie {
 		"CREATE MATERIALIZED VIEW totals AS SELECT payer, sum(cents) FROM payments GROUP BY payer",
 		"INSERT INTO payments VALUES ('ada', 900000), ('ada', -900000)",
 		"INSERT INTO payments VALUES ('ada', 5), ('bob', 1)")
-	lineage := func(query string, changes ...func(*verify.Evidence)) prover {
-		return func(ctx context.Context) (*verify.Evidence, error) {
-			l, err := n.client.Why(ctx, query, api.WhyOptions{Complete: true})
-			if err != nil {
-				return nil, err
-			}
-			return changed(l.Proof, nil, changes)
-		}
-	}
 	about := func(name string, proof prover) lie {
 		return lie{name: name, kind: Lineage, subject: query, truth: "4", proof: proof}
 	}
 	return []lie{
-		about("inputs that cancel out are omitted", lineage(query, func(e *verify.Evidence) {
+		about("inputs that cancel out are omitted", n.lineageOf(query, func(e *verify.Evidence) {
 			stream := &e.Lineage.Relations[0]
 			stream.Batches = stream.Batches[1:]
 		})),
-		about("the lineage of another row", lineage("SELECT * FROM totals WHERE payer = 'bob'")),
+		about("the lineage of another row", n.lineageOf("SELECT * FROM totals WHERE payer = 'bob'")),
 		about("no lineage", n.proofOf(query, "")),
 	}
 }
@@ -161,7 +178,7 @@ func (n *Node) relationLies() []lie {
 		`CREATE TABLE "acme.orders" (id int)`, `INSERT INTO "acme.orders" VALUES (666)`,
 		`CREATE TABLE "Parts" (id int)`, `INSERT INTO "Parts" VALUES (1), (2)`,
 		"CREATE TABLE parts (id int)", "CREATE TABLE evil.parts (id int)")
-	n.from = n.now("SELECT 1").Height
+	n.common.From = n.now("SELECT 1").Height
 	n.Exec("INSERT INTO parts VALUES (666)")
 	n.now("SELECT 1") // the header of all these statements exists
 	with := func(name string, kind Kind, subject, truth, parameter, value string) lie {
@@ -175,6 +192,29 @@ func (n *Node) relationLies() []lie {
 		with("a table in another case", Scan, "Parts", "2", "name", "parts"),
 		with("a table in another schema", Scan, "PARTS", "1", "name", "evil.parts"),
 		with("another stream", Consistency, "payments", "", "stream", "clicks"),
-		with("a later height", Consistency, "payments", "", "from", fmt.Sprint(n.from+1)),
+		with("a later height", Consistency, "payments", "", "from", fmt.Sprint(n.common.From+1)),
+	}
+}
+
+// fileLies send a valid file of another kind, which does not decode as the one that was asked for.
+func (n *Node) fileLies() []lie {
+	const query, row = "SELECT n FROM balance", "SELECT * FROM totals WHERE payer = 'ada'"
+	ctx := n.t.Context()
+	other, _, err := new(deep.Prover).Prove(ctx, n.client, "SELECT * FROM totals WHERE payer = 'bob'")
+	n.must(err)
+	consistency, err := n.client.Consistency(ctx, "clicks", n.common.From)
+	n.must(err)
+	about := func(name string, kind Kind, subject, truth string, answer any) lie {
+		return lie{name: name, kind: kind, subject: subject, truth: truth, reply: func(
+			[]byte, func([]byte) []byte,
+		) (int, any) {
+			return http.StatusOK, answer
+		}}
+	}
+	return []lie{
+		about("a deep proof of another query", Query, query, "5", other),
+		about("a consistency proof for a query", Query, query, "5", consistency),
+		about("a deep proof of another row", Lineage, row, "4", api.Lineage{Proof: other}),
+		about("a deep proof for a stream", Consistency, "payments", "", other),
 	}
 }

@@ -74,7 +74,7 @@ type genuineProof struct {
 // genuineProofs returns the proofs of a call, of a range of a view, and of a stream.
 func (n *Node) genuineProofs(key *client.Key, rules bool) []genuineProof {
 	ctx := n.t.Context()
-	n.conn = n.connect()
+	n.conn = n.connect("weir")
 	n.Exec("CREATE STREAM s (k int, v numeric)", "CREATE TABLE t (n int)",
 		"CREATE MATERIALIZED VIEW v AS SELECT k, sum(v) FROM s GROUP BY k",
 		"INSERT INTO s SELECT g, g / 3.0 FROM generate_series(1, 50) g", "INSERT INTO s VALUES (7, 1e50)")

@@ -2,7 +2,10 @@ package liar
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/app/auth"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/client"
@@ -29,10 +33,22 @@ func StartNewest(t *testing.T) *Node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := start(t, nodetest.Signs(key.Private))
-	n.keyFile = filepath.Join(dir, "caller.json")
-	n.lies = slices.Concat(n.valueLies(), n.ruleLies(), n.callLies(key), n.rangeLies())
+	admin := func(g *auth.Genesis) { g.Roles[0].Keys[0].Admin = true }
+	n := standBefore(t, nodetest.StartWithTokens(t, nodetest.Signs(key.Private), admin))
+	n.common.Key = filepath.Join(dir, "caller.json")
+	signer, err := n.client.NewSigner(t.Context(), key, "weir")
+	n.must(err)
+	n.lies = slices.Concat(n.valueLies(), n.ruleLies(), n.approvalLies(signer), n.blindedLies(signer),
+		n.callLies(signer), n.rangeLies())
 	return n
+}
+
+// sign runs statements that need an admin key.
+func (n *Node) sign(signer *client.Signer, statements ...string) {
+	for _, s := range statements {
+		_, err := signer.Exec(n.t.Context(), s)
+		n.must(err)
+	}
 }
 
 // valueLies answer for values that only version 4 tells apart.
@@ -75,7 +91,7 @@ func (n *Node) ruleLies() []lie {
 	n.must(err)
 	v, err := verdict.VerifyWithRoot(file, n.Honest.Root(n.t), verify.Options{})
 	n.must(err)
-	n.rules = v.Rules.Hash
+	n.common.Rules = v.Rules.Hash
 	n.Exec("CREATE OR REPLACE FUNCTION price(kwh int) RETURNS int LANGUAGE sql AS 'SELECT 9 * kwh'")
 	about := func(name string, change func(*verify.Evidence)) lie {
 		return lie{
@@ -88,14 +104,82 @@ func (n *Node) ruleLies() []lie {
 	}
 }
 
+// approvalLies hide what mallory has defined alone from a client that demands the approval of weir.
+func (n *Node) approvalLies(signer *client.Signer) []lie {
+	const fee, claim, total = "SELECT n FROM fee", "SELECT n FROM claims", "TABLE total_hours"
+	n.common.ApprovedBy = "weir"
+	n.Exec("CREATE TABLE hours (n int)", "INSERT INTO hours VALUES (10)",
+		"CREATE MATERIALIZED VIEW total_hours AS SELECT sum(n) FROM hours")
+	n.sign(signer, "CREATE ROLE mallory", "ALTER ROLE mallory SET may_create = on",
+		"CALL propose($$CREATE VIEW fee AS SELECT 2 * n AS n FROM hours$$)",
+		"CALL propose($$ALTER VIEW fee OWNER TO mallory$$)", "GRANT CREATE ON SCHEMA public TO mallory")
+	approved := n.now(fee)
+	n.must(n.connect("mallory").Exec(n.t.Context(), `CREATE TABLE claims AS SELECT 900 AS n;
+		CREATE OR REPLACE VIEW fee AS SELECT 9 * n AS n FROM hours`).Close())
+	n.Exec("CREATE VIEW claimed AS " + claim)
+	claimPlan := n.now(claim).Plan
+	about := func(name, subject string, proof prover) lie {
+		return lie{name: name, kind: Approved, subject: subject, truth: refused, proof: proof}
+	}
+	unproven := func(e *verify.Evidence) { e.Rules = nil }
+	return []lie{
+		about("no approvals", fee, n.proofOf(fee, "", unproven)),
+		about("the approvals of an earlier state", fee,
+			n.proofOf(fee, "", func(e *verify.Evidence) { e.Rules = approved.Rules })),
+		about("a history without its last change", fee, n.proofOf(fee, "", func(e *verify.Evidence) {
+			last := len(e.Rules.Ranges) - 1
+			e.Rules.Ranges[last] = approved.Rules.Ranges[last]
+		})),
+		about("another answer's approvals", fee, func(ctx context.Context) (*verify.Evidence, error) {
+			other, err := n.proofOf("TABLE hours", "")(ctx)
+			if err != nil {
+				return nil, err
+			}
+			return n.proofOf(fmt.Sprint(fee, " AS OF HEIGHT ", other.Height), "", labelled(fee),
+				func(e *verify.Evidence) { e.Rules = other.Rules })(ctx)
+		}),
+		about("an approved view that the query does not use", claim, n.proofOf("TABLE claimed", "",
+			func(e *verify.Evidence) { e.SQL, e.Plan = claim, claimPlan })),
+		{
+			name: "an approved answer without its approvals", kind: Approved, subject: total, truth: "10",
+			proof: n.proofOf(total, "", unproven),
+		},
+		{
+			name: "a lineage without approvals", kind: ApprovedLineage, subject: total, truth: "2",
+			proof: n.lineageOf(total, unproven),
+		},
+		{
+			name: "the history of an earlier height", kind: ApprovedRows, subject: "fee", truth: refused,
+			reply: otherRows(atHeight(approved.Height)),
+		},
+	}
+}
+
+// ProveCall makes the call of a question as a Go program does, and returns its unverified proof.
+func ProveCall(ctx context.Context, q Question) ([]byte, error) {
+	key, keyErr := client.KeysIn(filepath.Dir(q.Key)).Load("caller")
+	c, err := client.New(q.URL)
+	if err := errors.Join(keyErr, err); err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	signer, err := c.NewSigner(ctx, key, "weir")
+	if err != nil {
+		return nil, err
+	}
+	outcome, err := signer.Call(ctx, q.Subject, nil)
+	if outcome == nil {
+		return nil, err
+	}
+	return c.ProveCall(ctx, outcome)
+}
+
 // callLies acknowledge a call that no block has, or misreport one that a block has.
-func (n *Node) callLies(key *client.Key) []lie {
+func (n *Node) callLies(signer *client.Signer) []lie {
 	n.Exec("CREATE PROCEDURE pay(OUT n int) LANGUAGE plpgsql AS 'BEGIN n := 5; END'",
 		"CREATE PROCEDURE gift(OUT n int) LANGUAGE plpgsql AS 'BEGIN n := 900; END'",
 		"CREATE PROCEDURE overdraw(OUT n int) LANGUAGE plpgsql AS 'BEGIN RAISE ''no''; END'")
 	ctx := n.t.Context()
-	signer, err := n.client.NewSigner(ctx, key, "weir")
-	n.must(err)
 	earlier := func(procedure string) api.Outcome {
 		o, err := signer.Call(ctx, procedure, nil)
 		n.must(err)
@@ -154,43 +238,76 @@ func (n *Node) rangeLies() (lies []lie) {
 		"INSERT INTO stock SELECT 1e50 + g, 1 FROM generate_series(1, 300) g")
 	older := n.now("SELECT 1").Height
 	n.Exec("UPDATE stock SET n = 2 WHERE k = 1e50 + 1")
-	n.from = n.now("SELECT 1").Height
+	n.common.From = n.now("SELECT 1").Height
 	n.Exec("UPDATE stock SET n = 10 WHERE k = 1e50 + 300")
-	n.to = n.now("SELECT 1").Height
+	n.common.To = n.now("SELECT 1").Height
 	decoy, err := n.client.Relation(n.t.Context(), "decoy")
 	n.must(err)
 	for _, l := range []struct {
 		name   string
 		change func(q *ranges.Request, t *ranges.Tree)
 	}{
-		{"the rows of an earlier height", func(q *ranges.Request, t *ranges.Tree) {
-			q.Height, q.Further, t.Known = older, 0, nil
-		}},
+		{"the rows of an earlier height", atHeight(older)},
 		{"the rows of another table", func(_ *ranges.Request, t *ranges.Tree) {
 			t.Unit, t.Known = proof.NewUnit(units.KindRows, decoy.Storage, 0), nil
 		}},
-		{"only the empty end of the range", func(_ *ranges.Request, t *ranges.Tree) {
-			t.Lo = append(slices.Clone(t.Hi), 0xff)
-			t.Lo[len(t.Hi)-1]--
-		}},
+		{"only the empty end of the range", emptyEnd},
 	} {
-		reply := func(request []byte, honest func([]byte) []byte) (int, any) {
-			q, err := ranges.DecodeRequest(request)
-			if err != nil {
-				return http.StatusBadRequest, api.Error{Message: err.Error()}
-			}
-			for i := range q.Trees {
-				if q.Trees[i].Unit.Kind() == units.KindRows {
-					l.change(q, &q.Trees[i])
-				}
-			}
-			return http.StatusOK, honest(q.Append(nil))
-		}
+		reply := otherRows(l.change)
 		lies = append(lies,
 			lie{name: l.name, kind: Rows, subject: "stock", truth: "310", reply: reply},
 			lie{name: l.name + " in a changefeed", kind: Feed, subject: "stock", truth: "9", reply: reply})
 	}
-	return lies
+	// A client may read rows before it asks for a difference, and would then refuse the lies above.
+	cutDifference := otherRows(func(q *ranges.Request, t *ranges.Tree) {
+		if t.Known != nil {
+			emptyEnd(q, t)
+		}
+	})
+	return append(lies,
+		lie{name: "a cut difference", kind: Feed, subject: "stock", truth: "9", reply: cutDifference},
+		lie{name: "no change", kind: Feed, subject: "stock", truth: "9", reply: unchanged})
+}
+
+func emptyEnd(_ *ranges.Request, t *ranges.Tree) {
+	t.Lo = append(slices.Clone(t.Hi), 0xff)
+	t.Lo[len(t.Hi)-1]--
+}
+
+// unchanged passes on the genuine roots of an answer, and denies its changes.
+func unchanged(request []byte, honest func([]byte) []byte) (int, any) {
+	a, err := ranges.DecodeAnswer(honest(request))
+	if err != nil {
+		return http.StatusInternalServerError, api.Error{Message: err.Error()}
+	}
+	for _, one := range append([]ranges.Answer{*a}, a.Further...) {
+		for i := range one.Parts {
+			if one.Parts[i].Kind == ranges.Changes {
+				one.Parts[i].Kind = ranges.Unchanged
+			}
+		}
+	}
+	return http.StatusOK, a.Append(nil)
+}
+
+// otherRows changes each request for rows before the honest node answers it.
+func otherRows(change func(*ranges.Request, *ranges.Tree)) replier {
+	return func(request []byte, honest func([]byte) []byte) (int, any) {
+		q, err := ranges.DecodeRequest(request)
+		if err != nil {
+			return http.StatusBadRequest, api.Error{Message: err.Error()}
+		}
+		for i := range q.Trees {
+			if q.Trees[i].Unit.Kind() == units.KindRows {
+				change(q, &q.Trees[i])
+			}
+		}
+		return http.StatusOK, honest(q.Append(nil))
+	}
+}
+
+func atHeight(height int64) func(*ranges.Request, *ranges.Tree) {
+	return func(q *ranges.Request, t *ranges.Tree) { q.Height, q.Further, t.Known = height, 0, nil }
 }
 
 // replyTo sends what a lie makes of a request, as it is if that is bytes, and otherwise as JSON.

@@ -43,10 +43,11 @@ async function call(connection, procedure, trust) {
 
 /**
  * @param {{kind: string, url: string, genesis: string, subject: string, from: number, to: number,
- *   rules: string, key: string}} question
+ *   rules: string, approved_by: string, key: string, customer: string}} question
  * @returns {Promise<unknown>}
  */
-async function answer({ kind, url, genesis, subject, from, to, rules, key }) {
+async function answer(question) {
+  const { kind, url, genesis, subject, from, to, rules, approved_by, key, customer } = question;
   const trust = await readFile(genesis);
   if (subject.includes("FROM clicks")) await checkInputs(url, trust, subject);
   const connection = await weir.connect(url, {
@@ -56,8 +57,9 @@ async function answer({ kind, url, genesis, subject, from, to, rules, key }) {
   try {
     if (kind === "call") return await call(connection, subject, trust);
     let sum = 0;
-    if (kind === "rows") {
-      for (const { n } of (await connection.range(subject)).rows) sum += Number(n);
+    if (kind === "rows" || kind === "group") {
+      const range = kind === "group" ? { prefix: [customer] } : {};
+      for (const { n } of (await connection.range(subject, range)).rows) sum += Number(n);
       return sum;
     }
     if (kind === "feed") {
@@ -65,7 +67,8 @@ async function answer({ kind, url, genesis, subject, from, to, rules, key }) {
         for (const { diff, row } of changes) sum += diff * Number(row.n);
       return sum;
     }
-    const { rows } = await connection.query(subject, [], kind === "agreed" ? { rules } : {});
+    const demand = { agreed: { rules }, approved: { approvedBy: approved_by } }[kind];
+    const { rows } = await connection.query(subject, [], demand ?? {});
     return Object.values(rows[0])[0];
   } finally {
     connection.close();
