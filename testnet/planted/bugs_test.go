@@ -100,8 +100,7 @@ var bugs = []struct {
 	}, postgres, `(?s)seed \d+: .*(UPDATE|DELETE) [^\n]* JOIN `},
 }
 
-func allEdits(t *testing.T) []edit {
-	_, edits := features(t)
+func bugEdits() (edits []edit) {
 	for _, bug := range bugs {
 		edits = append(edits, bug.edit)
 	}
@@ -109,13 +108,17 @@ func allEdits(t *testing.T) []edit {
 }
 
 // TestEditsApply keeps the edits in step with the sources.
-func TestEditsApply(t *testing.T) { editedSources(t, allEdits(t)) }
+func TestEditsApply(t *testing.T) {
+	_, edits := features(t)
+	editedSources(t, edits)
+	editedSources(t, bugEdits())
+}
 
 func TestPlantedBugsAreFound(t *testing.T) {
 	if !*long {
 		t.Skip("it compiles the repository again: pass -planted")
 	}
-	b := newBuild(t, allEdits(t))
+	b := newBuild(t, bugEdits())
 	for _, bug := range bugs {
 		b.expect(t, bug.name, bug.symptom, bug.pkg, strings.Fields(bug.args)...)
 	}

@@ -8,7 +8,9 @@ import (
 var (
 	dishonestMember = search{"testnet/abcisim", "-test.run=TestDishonestMember$ -dishonest.seeds=60"}
 	routineTwins    = search{"node", "-test.run=TestNonInterferenceOfRoutines"}
-	lyingNode       = search{"testnet/liar", "-test.run=TestLiesOfTheNewestVersion"}
+	lyingNode       = search{"testnet/liar", "-test.run=TestLiesOf"}
+	lyingToLight    = search{"light", "-test.run=RefusesTheLiesOfTheNewestVersion"}
+	lyingToCommands = search{"cmd/weir", "-test.run=TestCommandsRefuse.*Lie"}
 )
 
 // guardBugs each remove a guard against a dishonest member or node.
@@ -67,6 +69,81 @@ var guardBugs = []struct {
 		"client/call.go", "	return len(a) > headerAt &&",
 		`return planted == "replayed-call" || len(a) > headerAt &&`,
 	}, lyingNode, `earlier, equal call: the lie is accepted`},
+	{"rows-of-any-height", edit{
+		"ledger/proof/units.go", "	if p.root != appHash {",
+		`if p.root != appHash && planted != "rows-of-any-height" {`,
+	}, lyingToLight, `the rows of an earlier height: the lie is accepted`},
+	{"any-left-neighbour", edit{
+		"ledger/proof/range.go", "	case bytes.Compare(r.left, lo) >= 0:",
+		`case bytes.Compare(r.left, lo) >= 0 && planted != "any-left-neighbour":`,
+	}, lyingToLight, `only the empty end of the range: the lie is accepted`},
+	{"unverified-difference", edit{
+		"light/changefeed/table.go", "	changes, err := d.Verify(old.root, root, lowest, highest)\n",
+		`changes, err := d.Verify(old.root, root, lowest, highest)
+		if planted == "unverified-difference" { err = nil }
+		`,
+	}, lyingToCommands, `a cut difference: the lie is accepted`},
+	{"feed-without-changes", edit{
+		"light/changefeed/table.go", "		if root != old.root {",
+		`if root != old.root && planted != "feed-without-changes" {`,
+	}, lyingToCommands, `no change: the lie is accepted`},
+	{"any-kind-of-file", edit{
+		"cmd/weir/prove_question.go", "refusal.CodeOf(err) == refusal.Version {",
+		`refusal.CodeOf(err) == refusal.Version || err != nil && planted == "any-kind-of-file" {`,
+	}, lyingToCommands, `a deep proof of another query: the lie is accepted`},
+	{"optional-rules", edit{
+		"client/verify/rules.go", "	if d.Empty() {",
+		`if d.Empty() || rules == nil && planted == "optional-rules" {`,
+	}, lyingNode, `(?s)no definitions: the lie is accepted.*no approvals: the lie is accepted`},
+	{"unproven-history", edit{
+		"client/verify/rules_proof.go", "				return proveRange(next, root, lo, hi)",
+		`if r, err := proof.DecodeRange(next); err == nil && planted == "unproven-history" {
+			return r.Unproven(), nil
+		}
+		return proveRange(next, root, lo, hi)`,
+	}, lyingNode, `without its last change: the lie is accepted`},
+	{"unused-view", edit{
+		"client/verdict/checksql.go", "if rep.Rules != nil &&",
+		`if rep.Rules != nil && planted != "unused-view" &&`,
+	}, lyingNode, `that the query does not use: the lie is accepted`},
+	{"lineage-without-demand", edit{
+		"light/http_api.go", "	if err == nil { // the file can be",
+		`if err == nil && !(asked.Lineage && planted == "lineage-without-demand") { // the file can be`,
+	}, lyingToLight, `a lineage without approvals: the lie is accepted`},
+	{"any-tag", edit{
+		"app/blind/range.go", "!bytes.HasPrefix(key[keyHeader:], group) {",
+		`!bytes.HasPrefix(key[keyHeader:], group) && planted != "any-tag" {`,
+	}, lyingToLight, `(?s)gap in another customer's rows: the lie is.*another group: the lie is`},
+	{"any-selection", edit{
+		"client/verdict/own_rows.go", "if name != source || !",
+		`if name != source || planted != "any-selection" && !`,
+	}, lyingToCommands, `(?s)column: the lie is.*blinded: the lie is.*customer: the lie is`},
+	{"abandoned-header", edit{
+		"client/verify/comet/predecessor.go", "	if height < p.Last.Height ||",
+		`if planted == "abandoned-header" || height < p.Last.Height ||`,
+	}, lyingNode, `an abandoned block of the predecessor: the lie is accepted`},
+	{"any-source-view", edit{
+		"light/deep/imports.go", "	query := m.query()\n",
+		`if planted == "any-source-view" { return nil }
+		query := m.query()
+		`,
+	}, lyingNode, `another view with the same rows: the lie is accepted`},
+	{"any-source-network", edit{
+		"light/deep/verify.go", "	v, rep, err := f.verify(links.rootFor(l, e.Height),",
+		`root := links.rootFor(l, e.Height)
+		if planted == "any-source-network" {
+			root = comet.Root{Height: e.StateHeader().Height, Hash: e.StateHeader().Hash()}
+		}
+		v, rep, err := f.verify(root,`,
+	}, lyingNode, `another network with the same rows: the lie is accepted`},
+	{"partial-source", edit{
+		"light/deep/prove.go", "v.Lineage != nil && !v.Complete {",
+		`v.Lineage != nil && !v.Complete && planted != "partial-source" {`,
+	}, lyingNode, `a batch of the source is omitted: the lie is accepted`},
+	{"source-without-lineage", edit{
+		"light/deep/prove.go", "err != nil || e.Lineage != nil {",
+		`err != nil || e.Lineage != nil || planted == "source-without-lineage" {`,
+	}, lyingNode, `no lineage in the source: the lie is accepted`},
 }
 
 func guardEdits() (edits []edit) {

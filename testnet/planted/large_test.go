@@ -4,6 +4,7 @@ package planted
 func init() {
 	stored := search{"testnet/blockfuzz", "-test.run=TestScatteredKindsPayForTheirReads"}
 	wide := search{"testnet/blockfuzz", "-test.run=TestSweep$ -sweep -kinds=^wide.quotients"}
+	leaves := search{"testnet/blockfuzz", "-test.run=TestUnmeteredLeafReads"}
 	bugs = append(bugs, []struct {
 		name string
 		edit
@@ -23,6 +24,10 @@ func init() {
 			`if added > 0 && planted != "free-seeks" {
 			`,
 		}, stored, `scattered appends reads more than it pays for`},
+		{"free-leaves", edit{
+			"app/replicated/read_meter.go", "	if m.leaves > FreeLeaves {",
+			`if m.leaves > FreeLeaves && planted != "free-leaves" {`,
+		}, leaves, `the second transaction costs`},
 		{"price-of-residency", edit{
 			"stream/state/runs.go", "	v.extents = r.extents\n",
 			`if planted != "price-of-residency" || v.shelf != nil {

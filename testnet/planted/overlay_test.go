@@ -2,7 +2,6 @@ package planted
 
 import (
 	"encoding/json"
-	"fmt"
 	"os"
 	"os/exec"
 	"path"
@@ -13,6 +12,8 @@ import (
 )
 
 const root = "../.."
+
+var packageClause = regexp.MustCompile(`(?m)^package \w+`)
 
 // edit replaces a text that occurs once in a source file. The new text can read the variable
 // planted, which has the name of the active bug.
@@ -38,9 +39,8 @@ func editedSources(t *testing.T, edits []edit) map[string]string {
 			sources[e.file] = string(b)
 		}
 		sources[e.file] = e.apply(t, sources[e.file])
-		dir := path.Dir(e.file)
-		sources[dir+"/planted.go"] = fmt.Sprintf(
-			"package %s\nimport \"os\"\nvar planted = os.Getenv(\"WEIR_PLANTED\")\n", path.Base(dir))
+		sources[path.Dir(e.file)+"/planted.go"] = packageClause.FindString(sources[e.file]) +
+			"\nimport \"os\"\nvar planted = os.Getenv(\"WEIR_PLANTED\")\n"
 	}
 	return sources
 }
@@ -70,8 +70,8 @@ func newBuild(t *testing.T, edits []edit) build {
 	return b
 }
 
-// test runs the tests of a package with a bug, and returns their output if they fail.
-func (b build) test(t *testing.T, bug, pkg string, args ...string) (failure string) {
+// run runs the tests of a package with a bug, and returns their output, and an error if they fail.
+func (b build) run(t *testing.T, bug, pkg string, args ...string) (string, error) {
 	t.Helper()
 	binary := filepath.Join(b.dir, path.Base(pkg)+".test")
 	if _, err := os.Stat(binary); err != nil {
@@ -84,19 +84,17 @@ func (b build) test(t *testing.T, bug, pkg string, args ...string) (failure stri
 	}
 	run := exec.CommandContext(t.Context(), binary, append(args, "-test.failfast")...)
 	run.Dir, run.Env = filepath.Join(root, pkg), append(os.Environ(), "WEIR_PLANTED="+bug)
-	if out, err := run.CombinedOutput(); err != nil {
-		return fmt.Sprintf("%v\n%s", err, out)
-	}
-	return ""
+	out, err := run.CombinedOutput()
+	return string(out), err
 }
 
 // expect checks, in a subtest, that the tests of a package fail with a bug and show its symptom.
 func (b build) expect(t *testing.T, bug, symptom, pkg string, args ...string) {
 	t.Run(bug, func(t *testing.T) {
-		failure := b.test(t, bug, pkg, args...)
-		if !regexp.MustCompile(symptom).MatchString(failure) {
-			t.Fatalf("the search does not report %s: %s", symptom, failure)
+		out, err := b.run(t, bug, pkg, args...)
+		if err == nil || !regexp.MustCompile(symptom).MatchString(out) {
+			t.Fatalf("the search does not report %s: %v\n%s", symptom, err, out)
 		}
-		t.Logf("%.600s", failure)
+		t.Logf("%.600s", out)
 	})
 }
