@@ -2,6 +2,7 @@ package abcisim
 
 import (
 	"bytes"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -117,4 +118,41 @@ func TestRareKindsOfBatches(t *testing.T) {
 	if got := x.Query("TABLE v"); !strings.Contains(got, "20100 | 5025 | 40200") {
 		t.Error(got)
 	}
+}
+
+// TestRareKindsOfStatements uses the features of version 4 that no other recorded test sends to
+// validators.
+func TestRareKindsOfStatements(t *testing.T) {
+	x := Restarting(t, protocol.Newest)
+	x.MustExec("CREATE STREAM s (n int, at timestamptz, WATERMARK FOR at AS at)")
+	x.MustExec("CREATE TABLE t (n int)")
+	for _, step := range [][2]string{
+		{"SET STATEMENT app.n = '7' FOR INSERT INTO t VALUES (current_setting('app.n')::int)", "ok"},
+		{"COPY s TO STDOUT", "0A000"},
+		{"COPY t FROM STDIN WHERE missing > 0", "42703"},
+		{`CREATE MATERIALIZED VIEW rises AS SELECT * FROM public.s MATCH_RECOGNIZE
+			(ORDER BY at MEASURES b.n AS n PATTERN (a b) DEFINE b AS b.n > a.n)`, "ok"},
+		{`CREATE MATERIALIZED VIEW quarters AS SELECT window_start, sum(n)
+			FROM HOP(s, at, '1 month', '3 months', '0 days', 'Europe/Berlin') GROUP BY 1`, "ok"},
+		{`CREATE MATERIALIZED VIEW steps AS
+			SELECT n - lag(n) OVER (ORDER BY weir_time) AS step FROM s JOIN t USING (n)`, "ok"},
+	} {
+		x.ExpectResults(step[1], x.SignSQL(step[0]))
+	}
+	x.MustExec("INSERT INTO s VALUES (1, '2025-01-31 23:30Z'), (7, '2025-02-02Z'), (7, '2025-06-01Z')")
+	x.RequireViewsLive()
+}
+
+// TestRareKindsOfLargeTables reaches the rules that apply only to tables of many leaves.
+func TestRareKindsOfLargeTables(t *testing.T) {
+	const rows = 300_000
+	x := SingleNode(t)
+	x.MustExec("CREATE TABLE t (id int PRIMARY KEY)")
+	for first := 0; first < rows; first += rows / 4 {
+		x.MustExec(fmt.Sprintf("INSERT INTO t SELECT generate_series(%d, %d)", first, first+rows/4-1))
+	}
+	scattered := fmt.Sprintf("INSERT INTO t SELECT 32 * g %% %d FROM generate_series(1, 62000) g "+
+		"ON CONFLICT DO NOTHING", rows)
+	x.ExpectResults("ok ok", x.SignSQL(scattered), x.SignSQL(scattered))
+	x.MustExec("ALTER TABLE t ADD COLUMN code text UNIQUE")
 }

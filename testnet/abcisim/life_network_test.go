@@ -129,6 +129,9 @@ func (l *life) readmit() bool {
 // foundSuccessor continues the network as the successor that some organisations found. Each node
 // computes the recovery block alone, and then loses power.
 func (x *Script) foundSuccessor(orgs ...string) error {
+	if x.saveChain != nil {
+		x.saveChain() // a recorded chain cannot contain a recovery block
+	}
 	var g auth.Genesis
 	if err := json.Unmarshal(x.world.appState, &g); err != nil {
 		return err

@@ -29,10 +29,7 @@ func record(t *testing.T, s *sim) {
 	defer chainsOf.Unlock()
 	chainsOf.test[t.Name()]++
 	name := fmt.Sprintf("%s.%d", t.Name(), chainsOf.test[t.Name()])
-	t.Cleanup(func() {
-		if s.recovered > 0 { // a recorded chain cannot contain a recovery block
-			return
-		}
+	s.saveChain = sync.OnceFunc(func() {
 		c := recorded.Chain{Start: recorded.Start{Domain: s.world.domain, Init: s.genesis()}}
 		if s.council != nil {
 			c.Founders = s.council.founders
@@ -46,4 +43,5 @@ func record(t *testing.T, s *sim) {
 			t.Errorf("recording %s: %v", name, err)
 		}
 	})
+	t.Cleanup(s.saveChain)
 }

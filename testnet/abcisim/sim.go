@@ -68,6 +68,8 @@ type sim struct {
 	holes    map[uint64]bool // offsets behind erased rows
 	// recovered is the height of the last recovery block, or 0. A successor's chain starts above it.
 	recovered int64
+	// saveChain records the blocks so far, once. It is nil without the flag -record.
+	saveChain func()
 	// Failpoint is the app.Config.Failpoint of all nodes; nil: none.
 	Failpoint func(phase string, hash [32]byte)
 }

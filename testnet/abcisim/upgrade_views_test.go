@@ -45,7 +45,7 @@ func (x *Script) upgradeToVersion3() string {
 	return x.Command("blocks n=12", "") + x.Command("version", "")
 }
 
-// Version 3 plans allowed_lateness differently, but must keep running the plans of version 2.
+// Later versions plan allowed_lateness differently, but must keep running the plans of version 2.
 func TestAllowedLatenessAfterUpgrade(t *testing.T) {
 	x := NewScript(t, "version=2 orgs=(alpha)")
 	x.SignAs("alpha")
@@ -65,6 +65,12 @@ func TestAllowedLatenessAfterUpgrade(t *testing.T) {
 	insert("08:40", 4000) // beyond it
 	insert("09:30", 50000)
 	if got := x.Query("SELECT array_agg(n) FROM v"); !strings.Contains(got, "{301}") {
+		t.Error(got)
+	}
+	x.upgradeToVersion4()
+	insert("09:25", 600000)
+	insert("10:30", 1)
+	if got := x.Query("SELECT max(n) FROM v"); !strings.Contains(got, "650020") {
 		t.Error(got)
 	}
 }

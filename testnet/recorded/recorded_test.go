@@ -141,7 +141,14 @@ func (u used) catalog(t *testing.T, s *app.Snapshot) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		plan.Walk(p, func(n plan.Node) { u.add("%T", n) })
+		plan.Walk(p, func(n plan.Node) {
+			u.add("%T", n)
+			const inclusive = 39       // precedes another tag
+			tags := plan.Encode(n)[1:] // some types have several
+			if u.add("plan node %d", tags[0]); tags[0] == inclusive {
+				u.add("plan node %d", tags[1])
+			}
+		})
 	}
 }
 
@@ -165,6 +172,9 @@ func allKinds(version uint32) []string {
 		list("counter ", "0d 0e")
 		list("relation of kind ", "13")
 		list("*plan.", "Admit Retract")
+	}
+	if version >= 4 {
+		list("plan node ", "33 34 35 36 37 38 39 45")
 	}
 	messages := weirv1.File_weir_v1_header_proto.Messages()
 	for i := range messages.Len() {

@@ -14,6 +14,7 @@ import (
 	"weir/app"
 	"weir/app/tx"
 	"weir/ledger/store"
+	"weir/protocol"
 	"weir/protocol/legacy"
 )
 
@@ -37,17 +38,18 @@ func (c *Chain) ReplayOn(ctx context.Context, kv store.KV, each func(Block, *app
 }
 
 // Save writes the chain to a directory, and fails if a chain of that name exists. Each block needs
-// only the app hash in Agreed; Save computes the rest by executing the blocks.
+// only the app hash in Agreed; Save computes the rest by executing the blocks. It omits a chain
+// that does not reach the newest protocol version, since the others have their chains already.
 func (c *Chain) Save(ctx context.Context, dir, name string) error {
-	kv := store.NewMemory()
-	err := c.execute(ctx, kv, func(b *Block, got *abci.ResponseFinalizeBlock, _ *app.Snapshot) error {
+	kv, version := store.NewMemory(), protocol.First
+	err := c.execute(ctx, kv, func(b *Block, got *abci.ResponseFinalizeBlock, s *app.Snapshot) error {
 		if !bytes.Equal(got.AppHash, b.Agreed.AppHash) {
 			return fmt.Errorf("the app hash is %x, not %x", got.AppHash, b.Agreed.AppHash)
 		}
-		b.Agreed = got
+		b.Agreed, version = got, s.Rules().Version()
 		return nil
 	})
-	if err != nil {
+	if err != nil || version != protocol.Newest {
 		return err
 	}
 	path := filepath.Join(dir, strings.ReplaceAll(name, "/", "-")+".chain")
