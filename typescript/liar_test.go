@@ -20,7 +20,7 @@ func TestClientRefusesTheLiesOfTheNewestVersion(t *testing.T) {
 	client := exec.Command("node", "test/support/ask-liar.js")
 	client.Dir = builtPackage(t)
 	node.CheckProgram(t, client, liar.Query, liar.Agreed, liar.Call, liar.Rows, liar.Feed,
-		liar.Group)
+		liar.Group, liar.Approved)
 
 	client = exec.Command("node", "test/support/ask-liar.js", "--untrusted")
 	client.Dir = builtPackage(t)
