@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"weir/node/authn"
 	"weir/node/config"
@@ -59,6 +60,26 @@ func TestTokens(t *testing.T) {
 		if shown != c.shown || !strings.Contains(out.String(), c.refuse) {
 			t.Errorf("%q: shown %q, want %q: %s", c.flags, shown, c.shown, out.String())
 		}
+	}
+}
+
+func TestCustomerTokenOpensNoSessionOfAnotherRole(t *testing.T) {
+	home := t.TempDir()
+	token, err := authn.Issuer{Role: "drivers", Key: strings.Repeat("k", 52)}.Issue("weir/ann",
+		time.Now().Add(time.Hour))
+	if err == nil {
+		err = os.WriteFile(filepath.Join(home, "token"), []byte(token), 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	srv := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(srv.Close)
+	var out bytes.Buffer
+	run(t.Context(), []string{"sql", "--home", home, "--node", srv.URL, "-c", "DELETE FROM trips"},
+		strings.NewReader(""), &out, &out, assembly{})
+	if !strings.Contains(out.String(), `only run queries with the token of customer "weir/ann"`) {
+		t.Errorf("got %s", out.String())
 	}
 }
 

@@ -61,6 +61,7 @@ func (sh *shell) sqlRunner(o sqlshell.Options) *sqlshell.Runner {
 		Options: o, Shell: sh.Shell, In: sh.in,
 		HomeDir: sh.homeDir, Connect: sh.connect, HasKey: sh.hasKey, LoadKey: sh.loadKey,
 		HasToken: func() bool { return sh.tokens.used },
+		Subject:  func() string { return sh.tokens.subject },
 	}
 }
 

@@ -40,7 +40,8 @@ type Runner struct {
 	Connect  func(nodes ...string) (*client.Client, error)
 	HasKey   func(name string) bool
 	LoadKey  func(name string) (*keys.Key, error)
-	HasToken func() bool // reports whether Connect has read an API token
+	HasToken func() bool   // reports whether Connect has read an API token
+	Subject  func() string // the customer to whom that token belongs, or ""
 
 	client  *client.Client
 	signer  *client.Signer

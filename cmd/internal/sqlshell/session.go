@@ -219,6 +219,11 @@ func (r *Runner) sessionConfig(ctx context.Context, node string) (*pgconn.Config
 	if err != nil {
 		return nil, err
 	}
+	// Where the node trusts local clients, the session would act for the role, and not for her.
+	if subject := r.Subject(); subject != "" {
+		return nil, fmt.Errorf("weir sql can only run queries with the token of customer %q: connect "+
+			"with psql as the user token:ROLE, with the token as the password", subject)
+	}
 	to.RawQuery = params.Encode()
 	c, err := pgconn.ParseConfig(to.String())
 	if err != nil {
