@@ -20,6 +20,7 @@ type catalogEdges struct {
 	derived, readers map[uint32][]*catalog.Relation
 	// triggered has the tables with triggers and, if there are any, those that foreign keys refer to.
 	triggered map[uint32]bool
+	closing   map[uint32][]*catalog.Relation // see closingBy; nil until it is needed
 }
 
 // edges returns the edges of the current catalog. A change replaces that, and never modifies it.
@@ -33,6 +34,7 @@ func (b *blockState) edges() *catalogEdges {
 		map[uint32][]*catalog.Relation{},
 		map[uint32][]*catalog.Relation{},
 		map[uint32]bool{},
+		nil,
 	}
 	triggers := slices.ContainsFunc(e.of.All(), (*catalog.Relation).HasTriggers)
 	for _, r := range e.of.All() {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"weir/app/replicated"
-	"weir/app/units"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -48,10 +47,12 @@ func (b *blockExecutor) recordPastWatermarks(effects []effect) {
 			if late.Kind != catalog.Late {
 				continue
 			}
-			for _, view := range b.edges().readers[late.ID] {
+			for _, view := range b.closingBy(late.ID) {
 				list := b.x.Engine.Peers(view.ID)
 				b.s.Budget.Charge(int64(1+len(list)/readersPerUnit), 0)
-				peers = append(peers, list...)
+				if slices.Contains(view.Inputs, late.ID) { // not only through another view
+					peers = append(peers, list...)
+				}
 			}
 		}
 	}
@@ -61,12 +62,47 @@ func (b *blockExecutor) recordPastWatermarks(effects []effect) {
 			continue
 		}
 		stream := b.x.Relations[b.x.Relations[late].Def.Of]
-		log := b.ledger.Log(units.Log(stream.Def.ID))
 		replicated.PastWatermarks{
-			Late: late, Height: b.height, Tx: uint32(len(b.results)), Kept: log.Kept().Offset,
-			Next: log.Next(), Watermarks: b.watermarksOf(stream),
+			Late: late, Height: b.height, Tx: uint32(len(b.results)), Now: b.now,
+			Watermarks: b.watermarksOf(stream), Horizon: func() int64 { return b.horizon(late) },
 		}.Record(b.producers)
 	}
+}
+
+// horizon returns the block time of the oldest late change for which a view may look up the past
+// watermarks of a stream, given its late relation. A rebuild reads all rows that are retained, and
+// a backlog keeps the corrections of rows that have expired.
+func (b *blockState) horizon(peer uint32) int64 {
+	oldest := b.now
+	for _, view := range b.closingBy(peer) {
+		b.s.Budget.Charge(int64(1+len(view.Inputs)/readersPerUnit), 0)
+		if since := b.x.Status[view.ID].Watermark; since != nil {
+			oldest = min(oldest, *since)
+		}
+		for _, in := range view.Inputs {
+			def := b.relation(in)
+			if s := b.x.Segments[def.Of]; def.Kind == catalog.Late && s != nil && len(s.List) > 0 {
+				oldest = min(oldest, s.List[0].Began)
+			}
+		}
+	}
+	return oldest
+}
+
+// closingBy returns the views and successors that have a late relation among their Peers.
+func (b *blockState) closingBy(peer uint32) []*catalog.Relation {
+	e := b.edges()
+	if e.closing == nil {
+		e.closing = map[uint32][]*catalog.Relation{}
+		for _, view := range append(e.of.All(), e.of.Successors()...) {
+			peers := b.x.Engine.Peers(view.ID)
+			slices.Sort(peers)
+			for _, late := range slices.Compact(peers) {
+				e.closing[late] = append(e.closing[late], view)
+			}
+		}
+	}
+	return e.closing[peer]
 }
 
 // pastWatermark implements operator.PastWatermarks. The view pays for it, not a transaction.

@@ -12,8 +12,8 @@ import (
 // A view that closes results by several streams admits a late change to one of them by the
 // watermarks of all, and a backfill must come to the same decision. The unit KindProducers
 // therefore has the watermarks of a stream before each transaction in which such a change arrived,
-// unless they are those of the previous record. A record is the stream's next offset, followed by
-// its watermarks.
+// unless they are those of the previous record. A record is the block time, followed by the
+// watermarks.
 
 // pastWatermarksPrefix returns the prefix of the records of a stream, given its late relation.
 func pastWatermarksPrefix(late uint32) []byte { return append(units.RelationPrefix(late), 0x21) }
@@ -47,14 +47,17 @@ type PastWatermarks struct {
 	Late       uint32 // the stream's late relation
 	Height     int64
 	Tx         uint32
-	Kept, Next uint64 // the first offset that has not expired, and the next one
+	Now        int64 // block time
 	Watermarks []int64
+	// Horizon returns the block time of the oldest late change that may yet need a record of the
+	// stream. That change can belong to any other stream.
+	Horizon func() int64
 }
 
 // Record writes the watermarks to the unit KindProducers, unless they have not changed. It also
-// merges the two oldest records, up to twice, if rows that arrived after both have expired.
+// merges the two oldest records, up to twice, if both precede the horizon.
 func (p PastWatermarks) Record(o *Overlay) {
-	record := binary.BigEndian.AppendUint64(nil, p.Next)
+	record := binary.BigEndian.AppendUint64(nil, uint64(p.Now))
 	for _, w := range p.Watermarks {
 		record = binary.BigEndian.AppendUint64(record, uint64(w))
 	}
@@ -62,13 +65,10 @@ func (p PastWatermarks) Record(o *Overlay) {
 		return
 	}
 	o.Set(pastWatermarksKey(p.Late, p.Height, p.Tx), record)
-	if p.Kept == 0 {
-		return
-	}
 	var expired []state.Change
-	prefix := pastWatermarksPrefix(p.Late)
+	prefix, horizon := pastWatermarksPrefix(p.Late), p.Horizon()
 	o.Scan(prefix, state.Successor(prefix), func(key, record []byte) bool {
-		if binary.BigEndian.Uint64(record) >= p.Kept {
+		if int64(binary.BigEndian.Uint64(record)) >= horizon {
 			return false
 		}
 		expired = append(expired, state.Change{Key: bytes.Clone(key), Value: bytes.Clone(record)})
