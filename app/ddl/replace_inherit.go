@@ -141,7 +141,7 @@ func grafted(
 	def.Plan, def.Inputs = plan.EncodeAs(def.PlanCodec, g.Plan), plan.Inputs(g.Plan)
 	def.PlanHash = sha256.Sum256(def.Plan)
 	if s.Cutover != nil {
-		def.Uses = slices.Compact(slices.Sorted(slices.Values(slices.Concat(def.Uses, old.Uses))))
+		def.Uses = usesOfBoth(cat, old, s.Relation)
 	}
 	cat.NoteInputViews(&def)
 	def.Options = def.Options.WithBlobs(plan.Blobs(g.Plan)).WithInheritance(catalog.Inheritance{
@@ -152,6 +152,20 @@ func grafted(
 		def.Options = def.Options.With(catalog.OptionCutover, "on")
 	}
 	return &def
+}
+
+// usesOfBoth returns the Uses of a view that runs the queries of two definitions. If only one has a
+// plain view, the inputs of the other must be listed, or that view would hide them from REVOKE; see
+// noteNamed.
+func usesOfBoth(cat *catalog.Catalog, a, b *catalog.Relation) []uint32 {
+	uses := slices.Concat(a.Uses, b.Uses)
+	switch x, y := usesPlainView(cat, a), usesPlainView(cat, b); {
+	case x && !y:
+		uses = append(uses, b.Inputs...)
+	case y && !x:
+		uses = append(uses, a.Inputs...)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(uses)))
 }
 
 // checkCutover checks that the rows of the old and the new query fit into one view, and that the

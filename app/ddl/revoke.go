@@ -29,10 +29,8 @@ func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
 			indirect[r.Relation] = true
 		}
 	}
-	if len(indirect) == 0 && !slices.ContainsFunc(def.Uses, func(id uint32) bool {
-		r := d.s.Catalog().ByID(id) // an unused WITH query names a view without reading it
-		return r != nil && r.Kind == catalog.PlainView
-	}) {
+	// An unused WITH query names a view without reading it.
+	if len(indirect) == 0 && !usesPlainView(d.s.Catalog(), def) {
 		return
 	}
 	for _, id := range def.Uses { // types, and plain views that read nothing
@@ -42,6 +40,13 @@ func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
 	}
 	slices.Sort(named)
 	def.Uses = slices.Compact(named)
+}
+
+func usesPlainView(cat *catalog.Catalog, def *catalog.Relation) bool {
+	return slices.ContainsFunc(def.Uses, func(id uint32) bool {
+		r := cat.ByID(id)
+		return r != nil && r.Kind == catalog.PlainView
+	})
 }
 
 // mayFollow checks that the signer may give a plain view the new body of a function. That of a
