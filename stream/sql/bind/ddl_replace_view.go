@@ -53,6 +53,12 @@ func (b *binder) createView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 		return st, nil
 	}
 	st.Rebuilt, err = b.rebindViews(st, b.expanders(st.Relation))
+	if st.Cutover != nil && len(st.Rebuilt) > 0 { // they would apply the new query to all periods
+		e := b.errorf(0, stateDependents, "cannot change view %q from a window or height on, "+
+			"because %s evaluates its query", st.Relation.Name, b.dependent(st.Rebuilt[0].Relation))
+		e.Hint = "Replace that by a view that reads the streams itself, and change both."
+		return nil, e
+	}
 	return st, err
 }
 
