@@ -258,7 +258,8 @@ func GraftGroups(old, next Node, lost func(relation uint32) bool, pay Pay) *Graf
 		if from < 0 {
 			continue
 		}
-		if len(FrozenColumns(n)) > 0 || sharesLeaves(was, from) {
+		if len(FrozenColumns(n)) > 0 || sharesLeaves(was, from) ||
+			sharesFrontier(old, was[from]) || sharesFrontier(next, n) {
 			return nil
 		}
 		mark := separate(was[from])
@@ -270,6 +271,12 @@ func GraftGroups(old, next Node, lost func(relation uint32) bool, pay Pay) *Graf
 		return &Graft{Plan: replaceAt(next, to, mark), From: from + 1, To: to + 1, Groups: true}
 	}
 	return nil
+}
+
+// sharesFrontier reports whether a subtree frees its state by the watermarks of inputs outside it.
+func sharesFrontier(root, subtree Node) bool {
+	inside := len(LateInputs(subtree))
+	return inside > 0 && inside < len(LateInputs(root))
 }
 
 // sharesLeaves reports whether the subtree at an index of a plan in preorder may share operators

@@ -119,16 +119,40 @@ func (m *matcher) matchNode(old, next Node) (columns []int, ok bool) {
 	if moved == nil || !ok || !m.equal(old, moved) {
 		return nil, false
 	}
+	if top, is := old.(*TopN); is && !breaksTiesAlike(top, columns) {
+		return nil, false
+	}
 	return append(columns, sequence(Width(kids[0]), Width(old))...), true
 }
 
+// breaksTiesAlike reports whether n would keep the same rows if its input had only the given
+// columns, in that order. Ties go by the whole visible row.
+func breaksTiesAlike(n *TopN, columns []int) bool {
+	fields, compared := n.Input.Schema(), slices.Clone(n.PartitionBy)
+	for _, k := range n.Keys {
+		compared = append(compared, k.Col)
+	}
+	further := func(c int) bool { return !slices.Contains(compared, c) }
+	key := Derive(n.Input).Key
+	if n.Kind != RowNumber || key != nil && !slices.ContainsFunc(key, further) {
+		return true
+	}
+	ignored := func(c int) bool { return !further(c) || c != missing && fields[c].Hidden }
+	was := slices.DeleteFunc(sequence(0, len(fields)), ignored)
+	is := slices.DeleteFunc(slices.Clone(columns), ignored)
+	return len(was) == 0 || len(is) <= len(was) && slices.Equal(was[:len(is)], is)
+}
+
 // passedColumns combines the matches of inputs that all begin with the columns of the first. Any
-// further ones, such as the watermark of late rows, must correspond in order.
+// further ones, such as the watermark of late rows, must correspond in order, or repeat one of
+// those columns as the offset can.
 func passedColumns(kids []Node, below [][]int) (columns []int, ok bool) {
 	columns = slices.Clone(below[0])
 	for k, other := range below {
-		if len(other) < len(columns) ||
-			!slices.Equal(other[len(columns):], sequence(Width(kids[0]), Width(kids[k]))) {
+		width := Width(kids[0])
+		if len(other) < len(columns) || !slices.EqualFunc(other[len(columns):],
+			sequence(width, Width(kids[k])),
+			func(at, want int) bool { return at == want || at != missing && at < width }) {
 			return nil, false
 		}
 		for i := range columns {
