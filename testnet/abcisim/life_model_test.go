@@ -20,6 +20,7 @@ type lifeModel struct {
 	absent    []string // since a recovery
 	providers []*provider
 	formulas  map[string]*formulas // of the views that get replaced, by name
+	shared    sums                 // like daily, for two streams; nil if version 3 began the life
 	clearing  *clearing            // nil until the joint role exists
 	proposals []*jointScript       // scripts that can still run
 	// agreed describes the joint objects after the last block, and ran is set if a script has run
@@ -55,13 +56,23 @@ type usage struct {
 }
 
 // count adds a row to the totals, or subtracts it. A day that has closed stays as it is.
-func (p *provider) count(u *usage, sign int64) {
+func (m *lifeModel) count(p *provider, u *usage, sign int64) {
 	key := fmt.Sprint(monthOf(u.at), ",", u.customer)
 	p.kwh.add(key, u.kwh, sign)
 	p.rows.add(key, ratOf(1), sign)
-	if end := u.at.Truncate(oneDay).Add(oneDay); end.After(p.watermark) {
+	end := u.at.Truncate(oneDay).Add(oneDay)
+	if end.After(p.watermark) {
 		p.daily.add(timeText(end), u.kwh, sign)
 	}
+	if m.shared != nil && slices.Contains(m.providers[:2], p) && end.After(m.sharedWatermark()) {
+		m.shared.add(timeText(end), u.kwh, sign)
+	}
+}
+
+// sharedWatermark is the lower watermark of the first two providers.
+func (m *lifeModel) sharedWatermark() time.Time {
+	return slices.MinFunc([]time.Time{m.providers[0].watermark, m.providers[1].watermark},
+		time.Time.Compare)
 }
 
 // clearing is the joint role, with the rows of its tables.
@@ -165,12 +176,12 @@ func (m *lifeModel) used(p *provider) sums {
 	})
 }
 
-func (m *lifeModel) closedDays(p *provider) sums {
-	return sums{}.addAll(p.daily, func(end, _ string) (string, int64) {
-		if end > timeText(p.watermark) {
+func (m *lifeModel) closedDays(view string, days sums, watermark time.Time) sums {
+	return sums{}.addAll(days, func(end, _ string) (string, int64) {
+		if end > timeText(watermark) {
 			return end, 0
 		}
-		return end, m.formulas[p.org+"_daily"].at(end)
+		return end, m.formulas[view].at(end)
 	})
 }
 
@@ -230,9 +241,12 @@ func (l *life) check() {
 		if p.audited {
 			l.compare(p.org+"_writes", "customer n", p.versions)
 		}
-		l.compare(p.org+"_daily", "window_end kwh", l.closedDays(p))
+		l.compare(p.org+"_daily", "window_end kwh", l.closedDays(p.org+"_daily", p.daily, p.watermark))
 		l.compare(p.org+"_wallet", "customer eur", p.wallet)
 		l.compare(p.org+"_wallet", "customer seen", p.seen)
+	}
+	if l.shared != nil {
+		l.compare("shared", "window_end kwh", l.closedDays("shared", l.shared, l.sharedWatermark()))
 	}
 	if c := l.clearing; c != nil {
 		due := l.due()

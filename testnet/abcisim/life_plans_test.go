@@ -41,6 +41,14 @@ func (p *provider) dailySQL(clause string, factor int64) string {
 		"GROUP BY 1, 2 EMIT ON WINDOW CLOSE", p.org, clause, factor, p.column)
 }
 
+// sharedSQL defines a view whose days stay open for one stream while the other lags.
+func (m *lifeModel) sharedSQL(clause string, factor int64) string {
+	return fmt.Sprintf("CREATE MATERIALIZED VIEW alpha.shared%s AS SELECT window_start, window_end, "+
+		"%d * sum(kwh) AS kwh FROM TUMBLE((SELECT at, %s AS kwh FROM alpha.alpha_usage UNION ALL "+
+		"SELECT at, %s FROM beta.beta_usage), at, INTERVAL '1 day') GROUP BY 1, 2 EMIT ON WINDOW CLOSE",
+		clause, factor, m.providers[0].column, m.providers[1].column)
+}
+
 func (c *clearing) dueSQL(clause string, factor int64, shape int) string {
 	var parts []string
 	for _, p := range c.providers {
@@ -84,6 +92,10 @@ func (l *life) replaceWindows() {
 	p, from := l.provider(), l.now.Truncate(oneDay).AddDate(0, 0, 1+l.draw.IntN(4))
 	next := factor{timeText(from.Add(oneDay)), 1 + l.draw.Int64N(9)} // the model has the ends of days
 	clause := fmt.Sprintf(" FROM WINDOW window_start = '%s'", timeText(from))
+	if l.shared != nil && l.oneIn(2) {
+		l.planView("shared", l.sharedSQL(clause, next.value), next, "replaced windows")
+		return
+	}
 	l.planView(p.org+"_daily", p.dailySQL(clause, next.value), next, "replaced windows")
 }
 

@@ -44,7 +44,7 @@ var lifeKinds = []string{
 func TestLife(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
-	counts, first := map[string]int{}, cmp.Or(*seed, 64) // seeds 64 and 65 have every kind
+	counts, first := map[string]int{}, cmp.Or(*seed, 111) // seeds 111 and 112 have every kind
 	for s := first; s < first+*lives; s++ {
 		passed := t.Run(fmt.Sprint("seed ", s), func(t *testing.T) {
 			l := newLife(t, s)

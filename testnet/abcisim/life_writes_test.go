@@ -53,6 +53,10 @@ func (l *life) install() {
 		l.providers = append(l.providers, p)
 		l.formulas[org+"_used"], l.formulas[org+"_daily"] = newFormulas(), newFormulas()
 	}
+	if l.upgraded() {
+		l.mustExec("alpha", l.sharedSQL("", 1))
+		l.shared, l.formulas["shared"] = sums{}, newFormulas()
+	}
 }
 
 // provider returns a random provider that can sign.
@@ -121,7 +125,7 @@ func (l *life) appendUsage() {
 		l.expect(r.Rejected, "")
 		for _, u := range rows {
 			u.arrived, p.usage = l.now, append(p.usage, u)
-			p.count(u, 1)
+			l.count(p, u, 1)
 		}
 		if at.After(p.watermark) {
 			p.watermark = at
@@ -151,7 +155,7 @@ func (l *life) retract() {
 		case found:
 			l.counts["corrections"]++
 			u.retracted = true
-			p.count(u, -1)
+			l.count(p, u, -1)
 		case !u.retracted && !u.erased && id >= p.expired && l.now.Sub(u.arrived) < p.retention:
 			l.fatalf("row %d of %s cannot be retracted", id, p.org)
 		}
