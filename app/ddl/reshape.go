@@ -2,7 +2,6 @@ package ddl
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"weir/app/statement"
@@ -66,11 +65,7 @@ func (d *Runner) alterStream(old, next *catalog.Relation) *tx.Reject {
 	if next.Version == old.Version || !d.s.X.Rules.Supports(feature.StreamColumnChanges) {
 		return nil
 	}
-	position := uint32(d.s.Tx)
-	if d.s.AfterTxs {
-		position = math.MaxUint32
-	}
-	next.KeepRules(old, d.s.Height, position)
+	next.KeepRules(old, d.s.Height, uint32(d.s.Position))
 	cat, changes := d.s.Catalog(), next.Conversions()[len(old.Conversions()):]
 	for _, s := range cat.Successors() {
 		view := cat.ByID(s.Of)

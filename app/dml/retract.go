@@ -43,10 +43,7 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 	if committed := s.X.Relations[st.Target]; committed != nil { // a new stream has no rows yet
 		marks = s.Base.WatermarksOf(committed.Marked)
 	}
-	// Views compare it with the transactions of logs and past watermarks, where a group is one.
-	by := s.Stamp()
-	by.Tx = s.Tx
-	return c, c.w.Retract(stream.Def, found.Rows, by, marks, c.returned)
+	return c, c.w.Retract(stream.Def, found.Rows, s.Stamp(), marks, c.returned)
 }
 
 // mayRetract rejects a signer that neither owns a stream nor has DELETE or RETRACT on it. The

@@ -41,7 +41,7 @@ func (b *blockState) applySteps(steps []ddl.Step) {
 // applyAll applies the operations of an accepted transaction in order. Views that it starts are
 // backfilled after all of them. Tables already contain all rows of the transaction, so a view that
 // read them earlier would receive them a second time as deltas.
-func (b *blockExecutor) applyAll(effects []effect, index int) []tx.OpResult {
+func (b *blockExecutor) applyAll(effects []effect) []tx.OpResult {
 	res := make([]tx.OpResult, len(effects))
 	var runner *ddl.Runner
 	first := slices.IndexFunc(effects, func(e effect) bool {
@@ -58,7 +58,7 @@ func (b *blockExecutor) applyAll(effects []effect, index int) []tx.OpResult {
 	stopped := b.stopUnauthorized(regranted)
 	b.applying = true
 	for i, e := range effects {
-		res[i] = e.apply(b.blockState, index)
+		res[i] = e.apply(b.blockState, int(b.position))
 	}
 	b.applying = false
 	unauthorized := ddl.Unauthorized(b.s, regranted)

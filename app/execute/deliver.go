@@ -29,7 +29,7 @@ type blockExecutor struct {
 	Failpoint func(phase string, hash [32]byte)
 
 	results  []tx.Result              // one for each transaction so far, in block order
-	position int32                    // of the next SQL transaction; see writeset.TxState
+	position int32                    // of the current transaction; see writeset.TxState
 	txWork   uint64                   // work used by transactions; only reported
 	poolUsed int64                    // work taken from the shared pool, even by rejected transactions
 	frames   zstd.Decoder             // holds the payload that was decompressed last
@@ -41,7 +41,7 @@ type blockExecutor struct {
 
 // effect is a validated operation. Applying it cannot fail.
 type effect interface {
-	apply(b *blockState, txIndex int) tx.OpResult
+	apply(b *blockState, position int) tx.OpResult
 }
 
 // Refuse records the rejection of a transaction that could not be decoded or authenticated. It
@@ -55,11 +55,11 @@ func (b *blockExecutor) Refuse(hash [32]byte, rej *tx.Reject) {
 // only the rejection records and sequences. skip is nil unless the block is being executed again
 // after a panic.
 func (b *blockExecutor) Deliver(t *tx.Tx, skip *Exclusion) {
-	b.results, b.delivered = append(b.results, b.run(t, len(b.results), skip)), true
+	b.results, b.delivered = append(b.results, b.run(t, skip)), true
 }
 
-// run implements Deliver for the transaction at the given index in the block.
-func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
+// run implements Deliver.
+func (b *blockExecutor) run(t *tx.Tx, skip *Exclusion) tx.Result {
 	res := tx.Result{Hash: t.Hash}
 	b.txWork += tx.BaseWork + t.Rows()
 	if hasStatement(t) {
@@ -87,9 +87,9 @@ func (b *blockExecutor) run(t *tx.Tx, index int, skip *Exclusion) tx.Result {
 		return res
 	}
 	if res.Group = t.Header.GetGroup(); res.Group {
-		res.Ops = b.runGroup(t, index)
+		res.Ops = b.runGroup(t)
 	} else {
-		res.Ops, res.Outcome = b.applyAll(effects, index), b.takeOutcome(nil, true)
+		res.Ops, res.Outcome = b.applyAll(effects), b.takeOutcome(nil, true)
 	}
 	firsts := make([]uint64, len(t.Batches))
 	for i := range t.Batches {
@@ -183,7 +183,7 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 // beginTx starts a transaction of a member in the write set.
 func (b *blockExecutor) beginTx(t *tx.Tx, m auth.Member) {
 	b.s.Begin()
-	b.s.Member, b.s.Tx, b.s.Position, b.s.Signer = m, int32(len(b.results)), b.position, t.Signer()
+	b.s.Member, b.s.Position, b.s.Signer = m, b.position, t.Signer()
 }
 
 // checkBody validates the operations of a transaction whose signer and nonce have been accepted.

@@ -21,7 +21,7 @@ type groupRun struct {
 }
 
 // runGroup executes each statement of an accepted group as a transaction of its own.
-func (b *blockExecutor) runGroup(t *tx.Tx, index int) []tx.OpResult {
+func (b *blockExecutor) runGroup(t *tx.Tx) []tx.OpResult {
 	g := groupRun{blockExecutor: b, t: t, signer: b.s.Member, left: t.Declared}
 	out := make([]tx.OpResult, len(t.Header.GetOperations()))
 	for i := range out {
@@ -31,7 +31,7 @@ func (b *blockExecutor) runGroup(t *tx.Tx, index int) []tx.OpResult {
 		left := g.left
 		effects, rej := g.check(i)
 		if out[i].Failure = rej; rej == nil {
-			out[i] = b.applyAll(effects, index)[0]
+			out[i] = b.applyAll(effects)[0]
 		}
 		out[i].Work = left - g.left
 	}
@@ -80,8 +80,8 @@ func (g *groupRun) spend(work uint64) bool {
 	return g.left > 0
 }
 
-// checkInGroup rejects a statement that a group cannot contain. The position and the result of a
-// signed transaction thus remain those of its definitions, votes and erasures.
+// checkInGroup rejects a statement that a group cannot contain. The result of a signed transaction
+// thus remains that of its definitions, votes and erasures.
 func checkInGroup(t *tx.Tx, stmt sql.Statement) *tx.Reject {
 	switch stmt.(type) {
 	case *sql.Select, *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge:

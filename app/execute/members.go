@@ -120,12 +120,15 @@ func (b *blockExecutor) runProposal(
 	work int64, check func(*tx.Tx) (effect, *tx.Reject),
 ) *tx.Reject {
 	b.flush()
+	defer func() { b.position++ }()
 	t := &tx.Tx{Header: &weirv1.Header{Role: b.s.Network()}, Laneless: true}
 	m := b.s.Mark()
 	var e effect
 	rej := b.contain(func() string { return "a proposal" }, func() (rej *tx.Reject) {
 		b.s.Begin()
-		b.s.Member, b.s.AfterTxs = b.networkMember(), true
+		if b.s.Member = b.networkMember(); b.x.Rules.Supports(feature.JointRoles) {
+			b.s.Position = b.position
+		}
 		if !b.x.Rules.Has(legacy.UnmeteredProposals) {
 			b.s.Budget = &batch.Budget{Left: work}
 			defer func(budget *batch.Budget) { b.proposalWork += work - budget.Left }(b.s.Budget)
@@ -146,7 +149,7 @@ func (b *blockExecutor) runProposal(
 		b.s.Undo(m)
 		return rej
 	}
-	b.applyAll([]effect{e}, 0)
+	b.applyAll([]effect{e})
 	b.s.Begin()
 	return nil
 }

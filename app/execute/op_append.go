@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"weir/app/auth"
 	"weir/app/leaf"
 	"weir/app/link"
 	"weir/app/logrows"
@@ -30,7 +31,7 @@ type appendEffect struct {
 	verdict    window.Verdict
 	rejected   value.Bitmap // rows rejected for any reason
 	from       *link.Link   // set for imported rows
-	caller     *caller      // set for the rows of a routine
+	caller     *auth.Key    // set for the rows of a routine; zero in a script
 	onTimeFrom *int64       // see lateHint
 }
 
@@ -114,12 +115,12 @@ func (e *appendEffect) producer() string {
 }
 
 // leaf returns the log leaf for the batch.
-func (e *appendEffect) leaf(b *blockState, txIndex int) leaf.Leaf {
+func (e *appendEffect) leaf(b *blockState, position int) leaf.Leaf {
 	id, n := e.rel.Def.ID, int(e.batch.Rows)
 	lf := leaf.Leaf{
 		Relation: id, Schema: e.batch.SchemaVersion,
 		Role: e.batch.Lane.Role, Writer: e.batch.Lane.Writer,
-		Height: b.height, Tx: uint32(txIndex), Op: uint8(e.batch.Operation), TimeMicros: b.now,
+		Height: b.height, Tx: uint32(position), Op: uint8(e.batch.Operation), TimeMicros: b.now,
 		FirstOffset: b.ledger.Log(units.Log(id)).Next(), Rows: e.batch.Rows,
 		StreamMark: leaf.NoWatermark, ProducerMark: leaf.NoWatermark,
 		HeaderHash: e.t.Body, PayloadHash: e.batch.PayloadHash,
@@ -140,9 +141,9 @@ func (e *appendEffect) leaf(b *blockState, txIndex int) leaf.Leaf {
 		lf.HeaderHash = e.from.Header
 		return lf
 	}
-	if c := e.caller; c != nil {
-		if e.rel.Def.KeepsSigners() && c.key != [tx.KeySize]byte{} {
-			lf.Signer = c.key[:]
+	if e.caller != nil {
+		if e.rel.Def.KeepsSigners() && *e.caller != (auth.Key{}) {
+			lf.Signer = e.caller[:]
 		}
 		return lf
 	}
@@ -185,8 +186,8 @@ func (e *appendEffect) fits(b *blockExecutor) *tx.Reject {
 }
 
 // apply appends the batch to the log, adds its rows to the segment and advances the watermarks.
-func (e *appendEffect) apply(b *blockState, txIndex int) tx.OpResult {
-	id, n, lf := e.rel.Def.ID, int(e.batch.Rows), e.leaf(b, txIndex)
+func (e *appendEffect) apply(b *blockState, position int) tx.OpResult {
+	id, n, lf := e.rel.Def.ID, int(e.batch.Rows), e.leaf(b, position)
 	index, _, err := b.ledger.Append(units.Log(id), lf.Append(nil), e.batch.Rows, e.payload)
 	invariant.Check(err == nil, "the log of stream %d refused an append: %v", id, err)
 	b.retention.Grow(id, index, lf.FirstOffset, len(e.payload))

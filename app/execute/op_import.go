@@ -105,9 +105,9 @@ func (e *importEffect) appendRows(
 	})
 }
 
-func (e *importEffect) apply(b *blockState, txIndex int) tx.OpResult {
+func (e *importEffect) apply(b *blockState, position int) tx.OpResult {
 	for _, rows := range e.rows {
-		rows.apply(b, txIndex)
+		rows.apply(b, position)
 	}
 	if len(e.Target.Watermarks) > 0 {
 		b.AdvanceWatermark(e.Target.ID, 0, e.watermark)

@@ -63,7 +63,7 @@ func (b *blockExecutor) recordPastWatermarks(effects []effect) {
 		stream := b.x.Relations[b.x.Relations[late].Def.Of]
 		log := b.ledger.Log(units.Log(stream.Def.ID))
 		replicated.PastWatermarks{
-			Late: late, Height: b.height, Tx: uint32(len(b.results)), Kept: log.Kept().Offset,
+			Late: late, Height: b.height, Tx: uint32(b.position), Kept: log.Kept().Offset,
 			Next: log.Next(), Watermarks: b.watermarksOf(stream),
 		}.Record(b.producers)
 	}

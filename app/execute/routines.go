@@ -16,11 +16,11 @@ type callEffect struct {
 	notices []tx.Notice // of deferred triggers, which follow the last operation
 }
 
-func (e callEffect) apply(b *blockState, index int) tx.OpResult {
-	res := e.main.apply(b, index)
+func (e callEffect) apply(b *blockState, position int) tx.OpResult {
+	res := e.main.apply(b, position)
 	res.Notices, res.Defines = append(slices.Clip(res.Notices), e.notices...), runnerOf(e) != nil
 	for _, n := range e.nested {
-		done := n.apply(b, index)
+		done := n.apply(b, position)
 		res.Nested, res.Notices = append(res.Nested, done.Nested...), append(res.Notices, done.Notices...)
 	}
 	return res

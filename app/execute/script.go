@@ -122,8 +122,8 @@ type scriptEffect struct {
 	effects  []effect
 }
 
-func (e scriptEffect) apply(_ *blockState, index int) (out tx.OpResult) {
-	for _, res := range e.executor.applyAll(e.effects, index) {
+func (e scriptEffect) apply(*blockState, int) (out tx.OpResult) {
+	for _, res := range e.executor.applyAll(e.effects) {
 		out.Height, out.Notices = res.Height, append(out.Notices, res.Notices...)
 		out.Nested = append(out.Nested, res.Nested...)
 	}
@@ -154,11 +154,9 @@ func (b *blockExecutor) runDueScripts() {
 			return
 		}
 		rej := b.runProposal(int64(b.x.Params.BlockWork), func(t *tx.Tx) (effect, *tx.Reject) {
-			b.s.Tx, b.s.Position = int32(len(b.results)), b.position
 			effects, rej := b.checkScript(t, sc)
 			return scriptEffect{b, effects}, rej
 		})
-		b.position++
 		b.changeMembers(func(s *members.State) { s.RecordOutcome(sc.ID, rej) })
 	}
 }

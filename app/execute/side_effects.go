@@ -74,7 +74,7 @@ func (e *sideEffects) addRows(b *blockExecutor, t *tx.Tx, run *writeset.SideEffe
 	lane := tx.Lane{Role: run.Role, Writer: RoutineWriter, Relation: def.ID}
 	return b.unsignedAppends(rel, t, lane, rows, func(a *appendEffect) *tx.Reject {
 		b.s.Budget.Charge(leafWork+int64(len(def.Columns)), batch.StoredByteWeight*int64(len(a.payload)))
-		a.batch.Operation, a.caller = math.MaxUint8, &caller{len(b.results), b.s.Signer}
+		a.batch.Operation, a.caller = math.MaxUint8, new(b.s.Signer)
 		a.verdict = rel.Producers.Classify(a.times(), b.now, b.aheadMicros())
 		a.chargeExcluded(b)
 		e.appends = append(e.appends, a)
@@ -109,15 +109,9 @@ func (b *blockExecutor) unsignedAppends(
 	return add(a)
 }
 
-// caller identifies the transaction whose routine has inserted rows.
-type caller struct {
-	index int              // in the block; a proposal follows the last transaction
-	key   [tx.KeySize]byte // zero in a script
-}
-
-func (e *sideEffects) apply(b *blockState, _ int) (out tx.OpResult) {
+func (e *sideEffects) apply(b *blockState, position int) (out tx.OpResult) {
 	for _, a := range e.appends {
-		res := a.apply(b, a.caller.index)
+		res := a.apply(b, position)
 		if out.Nested = append(out.Nested, res); res.Late > 0 {
 			out.Notices = append(out.Notices, tx.Notice{SQLState: "01000", Message: fmt.Sprintf(
 				"%d of the rows for stream %q are late: results that are already final leave them out",

@@ -131,7 +131,7 @@ func (t *Trial) End() (parties []string, _ *tx.Reject) {
 
 // Apply applies a transaction that End has accepted.
 func (t *Trial) Apply() {
-	t.run.applyAll(t.run.effects, 0)
+	t.run.applyAll(t.run.effects)
 	t.run.s.Begin()
 }
 

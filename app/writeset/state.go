@@ -93,15 +93,12 @@ type TxState struct {
 	// Observe is set while a script runs. It is told each routine that runs, and the objects that its
 	// statements use.
 	Observe func(id uint32)
-	// Tx is the transaction's index in the block, and Signer is the public key that signed it.
-	Tx     int32
-	Signer auth.Key
-	// Position is like Tx, but counts each statement of a group. Histories record it.
+	// Position is the transaction's index in the block, where each statement of a group and each
+	// proposal counts as a transaction. It orders histories, logs and past watermarks alike.
 	Position int32
+	Signer   auth.Key // the public key that signed the transaction
 	// InGroup is set for a statement of a group, which never commits with a new definition.
 	InGroup bool
-	// AfterTxs is set for a proposal, which runs after all transactions of its block.
-	AfterTxs bool
 	// Subject is the customer for whom the signer acts, or "".
 	Subject string
 	// Custom has the custom settings of the statement that was bound last.

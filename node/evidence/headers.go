@@ -19,6 +19,7 @@ type Headers struct {
 
 	height int64 // of the block that was read last
 	txs    [][]byte
+	byHash map[[sha256.Size]byte]tx.RawHeader // of txs; built when it is first needed
 }
 
 func (p *Prover) transactions(height int64) ([][]byte, error) {
@@ -40,7 +41,7 @@ func (h *Headers) header(lf *leaf.Leaf) (_ tx.RawHeader, err error) {
 		if h.txs, err = h.Block(lf.Height); err != nil {
 			return nil, err
 		}
-		h.height = lf.Height
+		h.height, h.byHash = lf.Height, nil
 	}
 	if h.txs == nil {
 		return nil, nil
@@ -49,6 +50,17 @@ func (h *Headers) header(lf *leaf.Leaf) (_ tx.RawHeader, err error) {
 		if header := tx.HeaderOf(h.txs[lf.Tx]); sha256.Sum256(header) == lf.HeaderHash {
 			return header, nil
 		}
+	}
+	// Behind a group, a position exceeds the index of its transaction.
+	if h.byHash == nil {
+		h.byHash = map[[sha256.Size]byte]tx.RawHeader{}
+		for _, raw := range h.txs {
+			header := tx.HeaderOf(raw)
+			h.byHash[sha256.Sum256(header)] = header
+		}
+	}
+	if header := h.byHash[lf.HeaderHash]; header != nil {
+		return header, nil
 	}
 	return nil, fmt.Errorf("block %d lacks transaction %d, which a log names", lf.Height, lf.Tx)
 }

@@ -11,9 +11,10 @@ const PositionColumn = "weir.position"
 // PositionShift is the number of bits that follow the height in a position.
 const PositionShift = 28
 
-// Position returns the value of PositionColumn. A block has at most 2^20 transactions.
+// Position returns the value of PositionColumn. A block has at most 2^20 signed transactions. If
+// the statements of groups take it beyond that, the rest share the block's last position.
 func Position(height int64, tx uint32, op uint8) int64 {
-	return height<<PositionShift | int64(tx)<<8 | int64(op)
+	return height<<PositionShift | min(int64(tx)<<8|int64(op), 1<<PositionShift-1)
 }
 
 // HasPositions reports whether r has OptionPositions.
