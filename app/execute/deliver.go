@@ -271,7 +271,7 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	defs := ddl.New(b.s)
 	defs.Alone = len(t.Header.GetOperations()) == 1
 	lanes := t.Batches
-	b.appended = nil
+	defer func() { b.appended = nil }() // a script that follows must not take them for its own
 	for i, op := range t.Header.GetOperations() {
 		var e effect
 		var rej *tx.Reject

@@ -32,7 +32,7 @@ type Leaf struct {
 	Schema       uint32 // schema version that the payload is encoded under
 	Role, Writer string
 	Height       int64
-	Tx           uint32 // transaction in the block
+	Tx           uint32 // position of the transaction in the block
 	Op           uint8  // operation in the transaction
 	TimeMicros   int64  // block time, microseconds since 1970 UTC
 	FirstOffset  uint64

@@ -475,3 +475,18 @@ func TestLineageKeepsRowsWithLargeValues(t *testing.T) {
 		}
 	}
 }
+
+func TestLineageFindsSignersBehindAGroup(t *testing.T) {
+	x := eventsNetwork(t, protocol.Newest, "", sumsView)
+	x.group = true
+	group := x.SignSQL("INSERT INTO m VALUES (7, ''); INSERT INTO m VALUES (8, '')")
+	x.group = false
+	op, payload, _ := x.AppendOp(x.Snapshot().Catalog.Lookup("e"), [][]value.Datum{
+		{value.NewInt4(99), value.NewInt4(7), {}, {}, value.NewTimestampTZ(0)},
+	})
+	x.Block([][]byte{group, x.Sign([]*weirv1.Operation{op}, payload)})
+	shown, _, err := x.why("SELECT * FROM sums WHERE k = 7", false, false)
+	if err != nil || len(shown.Rows[1].SigningKey) == 0 {
+		t.Errorf("%v, %+v", err, shown)
+	}
+}
