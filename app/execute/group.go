@@ -51,11 +51,12 @@ func (g *groupRun) check(i int) (effects []effect, rej *tx.Reject) {
 	one, start, used := g.t.Statement(i, g.left), g.s.Mark(), g.txWork
 	g.beginTx(one, g.signer)
 	g.s.InGroup, g.s.NeedsStep = true, false
+	least := uint64(g.s.StatementWork()) // also if its subject or its role is rejected
 	rej = g.contain(func() string { return nameOf(one) }, func() (rej *tx.Reject) {
 		effects, rej = g.checkBody(one, i)
 		return rej
 	})
-	g.spend(g.txWork - used)
+	g.spend(max(least, g.txWork-used))
 	speculated := !g.eager && i > 0 // a step precedes the group
 	switch g.eager = g.eager || g.s.NeedsStep; {
 	case rej == nil && runnerOf(effects[0]) != nil: // the DDL of a routine

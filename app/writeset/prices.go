@@ -32,13 +32,13 @@ const (
 	savepointBytes = 8
 )
 
-// ChargeStatement charges the cost that every statement has before binding.
-func (s *State) ChargeStatement() {
-	if s.Budget.Meters() {
-		size := s.Catalog().Len()/statementRelations + len(s.order)/statementTrees
-		s.Budget.Charge(statementWork+int64(size), 0)
-	}
+// StatementWork returns the cost that every statement has before binding.
+func (s *State) StatementWork() int64 {
+	return statementWork + int64(s.Catalog().Len()/statementRelations+len(s.order)/statementTrees)
 }
+
+// ChargeStatement charges StatementWork.
+func (s *State) ChargeStatement() { s.Budget.Charge(s.StatementWork(), 0) }
 
 // NewCalls returns a meter for function calls, with limits per call and in total.
 func (s *State) NewCalls(perCall, total int64) *expr.Meter {
