@@ -73,3 +73,24 @@ func TestLocksOfRoutinesLastUntilCommit(t *testing.T) {
 	runEach(t, a, "INSERT INTO t VALUES (1)")
 	expectAll(t, a, "COMMIT", "40001")
 }
+
+func TestDefinersUseSequencesThatTheirCallerCannotLease(t *testing.T) {
+	n := newAdministered(t)
+	runEach(t, connectTo(t, n.url()), "CREATE TABLE t (id serial PRIMARY KEY, n int)",
+		"CREATE TABLE log (id serial PRIMARY KEY, n int)", "CREATE SEQUENCE tickets",
+		"CREATE FUNCTION f() RETURNS trigger SECURITY DEFINER LANGUAGE plpgsql AS "+
+			"'BEGIN INSERT INTO log (n) VALUES (new.n); RETURN NULL; END'",
+		"CREATE TRIGGER f AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION f()",
+		"CREATE FUNCTION ticket() RETURNS bigint SECURITY DEFINER LANGUAGE plpgsql AS "+
+			"$$ BEGIN RETURN nextval('tickets'); END $$",
+		"GRANT SELECT, INSERT ON t TO alice, bob", "GRANT EXECUTE ON FUNCTION ticket TO alice, bob")
+	a, b := connectTo(t, roleDSN("alice", n.pg)), connectTo(t, roleDSN("bob", n.pg))
+	runEach(t, a, "BEGIN", "INSERT INTO t (n) VALUES (1)", "INSERT INTO t (n) VALUES (2)", "COMMIT",
+		"INSERT INTO t (n) VALUES (3)")
+	expectAll(t, connectTo(t, n.url()), "SELECT string_agg(id || ':' || n, ',' ORDER BY id) FROM log",
+		"1:1,2:2,3:3")
+	expectAll(t, a, "SELECT ticket()", "1", "BEGIN", "", "SELECT ticket()", "2", "COMMIT", "",
+		"BEGIN", "", "SELECT ticket()", "3")
+	expectAll(t, b, "SELECT ticket()", "3")
+	expectAll(t, a, "COMMIT", "40001", "SELECT ticket()", "4")
+}

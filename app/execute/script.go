@@ -184,8 +184,10 @@ type scriptRun struct {
 }
 
 func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
-	// It gets no randomness or key from the transaction, which the last voter could choose.
-	b.s.Signer, b.s.Began, b.s.Digest, b.s.Leases = auth.Key{}, b.now, nil, nil
+	// It gets no randomness, key or sequence value from the transaction, which the last voter could
+	// choose.
+	b.s.Signer, b.s.Began, b.s.Digest = auth.Key{}, b.now, nil
+	b.s.Leases, b.s.Sequences = nil, nil
 	b.s.Seed = func() ([]byte, *value.Error) {
 		return fmt.Appendf(nil, "weir script %d %d", sc.ID, b.height), nil
 	}

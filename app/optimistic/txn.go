@@ -168,7 +168,8 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 	if rej != nil {
 		return nil, rej
 	}
-	if local {
+	_, query := stmt.(*sql.Select)
+	if t.s.Unsent = local || query && !stmt.Common().Sets; local {
 		defer t.withoutCharge(before)()
 		defer t.withLocalRandoms()()
 	}

@@ -37,6 +37,8 @@ type code struct {
 	pins       *joint.Pins
 	// borrowed is set while session_user belongs to another party than the innermost definer.
 	borrowed bool
+	// lentTo is the session's role, once a definer has made another role the current user.
+	lentTo string
 	// anonymous is set once the caller's identity has been withheld. own then has the identity that
 	// the text of the current statement still reads, if any.
 	anonymous bool
@@ -184,6 +186,7 @@ func (s *State) enterDefiner(f *catalog.Function, confining []author) *tx.Reject
 	if f.Owner == s.Member.Role {
 		return nil
 	}
+	c.lentTo = cmp.Or(c.lentTo, session)
 	s.Member = auth.Member{
 		Role: f.Owner, Org: i.Org, Rights: i.Rights & (auth.Create | auth.Modules),
 		Gateway: s.Member.Gateway, Stamp: s.Member.Stamp, Session: session,

@@ -138,6 +138,9 @@ type TxState struct {
 	// Leases supplies the current statement's sequence values. If it is nil, they all come from the
 	// counters.
 	Leases Leases
+	// Unsent is set in a session for a statement that validators may never run. Its sequence values
+	// are unique only if they are leased.
+	Unsent bool
 	// LeaseFailed is set once they have run out. The session then runs the statement again.
 	LeaseFailed bool
 	// Seed returns the seed for random values, which are unavailable if it is nil. Randoms counts the

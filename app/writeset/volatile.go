@@ -39,6 +39,14 @@ type SequenceUse struct {
 	Latest  uint32            // the sequence used most recently
 	own     bool              // the transaction itself has called nextval
 	allowed map[uint32]string // the role last found to have USAGE
+	// lent is like Last, for the values that definers have taken or set. A signer cannot supply them.
+	lent map[uint32]int64
+}
+
+func newSequenceUse() *SequenceUse {
+	return &SequenceUse{
+		Last: map[uint32]int64{}, allowed: map[uint32]string{}, lent: map[uint32]int64{},
+	}
 }
 
 // draws implements the volatile functions for a statement's expressions.
@@ -75,18 +83,33 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 		return nil, rej.ScalarError()
 	}
 	if s.Sequences == nil {
-		s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]string{}}
+		s.Sequences = newSequenceUse()
 	}
 	role, known := s.Sequences.allowed[id]
 	if want == auth.Insert && known && role == s.Member.Role || s.session && catalog.IsTemporary(id) {
 		return def, nil
 	}
+	may, err := s.mayUseSequence(def, s.Member.Role, want)
+	if rej := Refusal(err); rej != nil {
+		return nil, value.Errorf(rej.SQLState, "%s", rej.Message)
+	}
+	if !may && !s.Member.Network {
+		return nil, value.Errorf("42501", "permission denied for sequence %s", def.Name)
+	}
+	if want == auth.Insert {
+		s.Sequences.allowed[id] = s.Member.Role
+	}
+	return def, nil
+}
+
+// mayUseSequence reports whether a role has one of the privileges in want, or UPDATE.
+func (s *State) mayUseSequence(def *catalog.Relation, role string, want auth.Rights) (bool, error) {
 	roles := s.System(units.KindAuth)
-	rights, err := auth.RightsOn(roles, id, s.Member.Role)
+	rights, err := auth.RightsOn(roles, def.ID, role)
 	if err == nil && rights&(want|auth.Update) == 0 && def.Sequence.Table != 0 {
-		rights, err = auth.RightsOn(roles, def.Sequence.Table, s.Member.Role)
+		rights, err = auth.RightsOn(roles, def.Sequence.Table, role)
 		if want == auth.Insert && rights&(want|auth.Update) == 0 {
-			rights |= s.columnsOn(def.Sequence.Table, s.Member.Role).Rights()
+			rights |= s.columnsOn(def.Sequence.Table, role).Rights()
 		}
 		// The writers of a table may call nextval on its sequences, but not setval.
 		if want == auth.Update && !s.X.Rules.Has(legacy.TableWritersSetSequences) &&
@@ -94,16 +117,18 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 			rights = 0
 		}
 	}
-	if rej := Refusal(err); rej != nil {
-		return nil, value.Errorf(rej.SQLState, "%s", rej.Message)
+	return rights&(want|auth.Update) != 0, err
+}
+
+// isLent reports whether a definer uses a sequence from which the session's role cannot lease. The
+// values that the signer supplies for it are ignored, or the signer could choose what nextval and
+// currval return to the definer.
+func (s *State) isLent(def *catalog.Relation) bool {
+	if s.code.lentTo == "" {
+		return false
 	}
-	if rights&(want|auth.Update) == 0 && !s.Member.Network {
-		return nil, value.Errorf("42501", "permission denied for sequence %s", def.Name)
-	}
-	if want == auth.Insert {
-		s.Sequences.allowed[id] = s.Member.Role
-	}
-	return def, nil
+	may, err := s.mayUseSequence(def, s.code.lentTo, auth.Insert)
+	return Refusal(err) != nil || !may
 }
 
 // Counter returns the current state of a sequence.
@@ -123,7 +148,7 @@ func (d draws) Next(id uint32) (int64, *value.Error) {
 		return 0, err
 	}
 	c := d.s.Counter(def)
-	if d.s.Leases != nil {
+	if d.s.Leases != nil && (d.s.Unsent || !d.s.isLent(def)) {
 		n, ok, err := d.s.Leases.Take(id, def.Sequence, c)
 		if ok && err == nil && !c.Issued(def.Sequence, n) {
 			// The lease is newer than the snapshot of the session's transaction. Advance the counter, or the
@@ -170,8 +195,15 @@ func (s *State) LastValues() (out []tx.Drawn) {
 }
 
 func (s *State) recordValue(id uint32, n int64) int64 {
-	s.Sequences.Last[id], s.Sequences.Latest, s.Sequences.own = n, id, true
+	s.Sequences.Latest, s.Sequences.own = id, true
+	s.setCurrval(id, n)
 	return n
+}
+
+func (s *State) setCurrval(id uint32, n int64) {
+	if s.Sequences.Last[id] = n; s.code.lentTo != "" {
+		s.Sequences.lent[id] = n
+	}
 }
 
 // Last implements currval, or lastval if id is 0.
@@ -187,6 +219,9 @@ func (d draws) Last(id uint32) (int64, *value.Error) {
 		return 0, err
 	}
 	n, ok := d.s.Sequences.Last[id]
+	if d.s.isLent(def) {
+		n, ok = d.s.Sequences.lent[id]
+	}
 	if !ok {
 		return 0, value.Errorf("55000", "currval of sequence %s is not yet defined in this session",
 			strconv.Quote(def.Name))
@@ -206,7 +241,7 @@ func (d draws) Set(id uint32, n int64, called bool) *value.Error {
 	}
 	d.s.SetCounter(def, d.s.Counter(def).Set(n, called))
 	if called {
-		d.s.Sequences.Last[id] = n
+		d.s.setCurrval(id, n)
 	}
 	return nil
 }
@@ -302,7 +337,7 @@ func (s *State) Remember(list []tx.Numbers, current bool) {
 			continue
 		}
 		if s.Sequences == nil {
-			s.Sequences = &SequenceUse{Last: map[uint32]int64{}, allowed: map[uint32]string{}}
+			s.Sequences = newSequenceUse()
 		}
 		if _, newer := s.Sequences.Last[n.Sequence]; newer && !current {
 			continue

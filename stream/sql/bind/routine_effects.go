@@ -133,8 +133,9 @@ func (b *binder) scanFragment(f *plpgsql.Fragment, r *catalog.Routine) error {
 	tokens, _ := parse.Tokens(f.SQL)
 	for _, t := range tokens {
 		if t.Kind == parse.Word && !t.Reserved || t.Kind == parse.Quoted {
+			// The caller of a definer may be unable to lease values of its sequences.
 			r.Names, r.Writes = append(r.Names, t.Text), r.Writes ||
-				slices.Contains(writingFunctions, t.Text)
+				slices.Contains(writingFunctions, t.Text) || r.Definer && t.Text == "nextval"
 		}
 	}
 	return nil
