@@ -35,6 +35,7 @@ var (
 		"INSERT INTO t@ (c, n) VALUES (%s, %s) ON CONFLICT (id) DO NOTHING",
 		"DELETE FROM t@ WHERE c > %s AND c <= %s", "DELETE FROM t@ WHERE c BETWEEN %s AND %s",
 		"DELETE FROM t@ WHERE %s IN (c, 1.005) OR c::text = c || %s",
+		"UPDATE t@ SET n = 1 WHERE c = %s OR %s = c",
 	}
 )
 

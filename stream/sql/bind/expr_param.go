@@ -34,11 +34,13 @@ func (b *binder) param(p *ast.ParamRef) (scalar, error) {
 	if t.Kind == value.Null {
 		return scalar{expr: expr.Const{}, param: p.Number, at: at}, nil
 	}
+	s, err := scalar{at: at, textParam: ElementOf(t) == textType}, error(nil)
 	if b.opts.Placeholders {
-		return scalar{expr: expr.NewVariable(volatile.Variable, p.Number-1, t), at: at}, nil
+		s.expr = expr.NewVariable(volatile.Variable, p.Number-1, t)
+	} else {
+		s.expr, err = b.typedParam(p.Number, t, at)
 	}
-	e, err := b.typedParam(p.Number, t, at)
-	return scalar{expr: e, at: at, textParam: ElementOf(t) == textType}, err
+	return s, err
 }
 
 // needsLiteral fails if parameters stand for literals, in a place where a literal would be bound
