@@ -330,6 +330,9 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	if raw.Settings != nil {
 		settings = *raw.Settings
 	}
+	if raw.Custom != nil {
+		return tx.RejectSQL("0A000", "a script cannot have custom settings")
+	}
 	var named []uint32
 	op := &weirv1.Statement{Sql: sql.WithSettings(raw.Text, settings)}
 	stmt, rej := r.s.BindObserving(op.Sql, nil, func(def *catalog.Relation) {
@@ -351,7 +354,7 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		return r.set(st)
 	case *sql.Call:
 		if st.Name == "create_closing_view" || st.Name == "close_period" {
-			return r.closePeriods(st)
+			return r.closePeriods(st, settings)
 		}
 	}
 	if rej := r.checkKind(stmt); rej != nil {
@@ -373,7 +376,7 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 }
 
 // closePeriods executes the statements for which a procedure of closing views stands.
-func (r *scriptRun) closePeriods(c *sql.Call) *tx.Reject {
+func (r *scriptRun) closePeriods(c *sql.Call, settings value.Settings) *tx.Reject {
 	args, rej := r.s.Members().Arguments(c)
 	if r.s.PayCalls(); rej != nil {
 		return rej
@@ -389,7 +392,7 @@ func (r *scriptRun) closePeriods(c *sql.Call) *tx.Reject {
 		statements, rej = joint.CreateClosingView(cat, args[0].S, args[1].S, args[2].S)
 	}
 	for i := 0; i < len(statements) && rej == nil; i++ {
-		rej = r.execute(&sql.Raw{Text: statements[i]})
+		rej = r.execute(&sql.Raw{Text: statements[i], Settings: &settings})
 	}
 	return rej
 }
