@@ -63,7 +63,7 @@ func (b *blockExecutor) recordPastWatermarks(effects []effect) {
 		}
 		stream := b.x.Relations[b.x.Relations[late].Def.Of]
 		replicated.PastWatermarks{
-			Late: late, Height: b.height, Tx: uint32(len(b.results)), Now: b.now,
+			Late: late, Height: b.height, Tx: uint32(b.position), Now: b.now,
 			Watermarks: b.watermarksOf(stream), Horizon: func() int64 { return b.horizon(late) },
 		}.Record(b.producers)
 	}

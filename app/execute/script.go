@@ -122,8 +122,8 @@ type scriptEffect struct {
 	effects  []effect
 }
 
-func (e scriptEffect) apply(_ *blockState, index int) (out tx.OpResult) {
-	for _, res := range e.executor.applyAll(e.effects, index) {
+func (e scriptEffect) apply(*blockState, int) (out tx.OpResult) {
+	for _, res := range e.executor.applyAll(e.effects) {
 		out.Height, out.Notices = res.Height, append(out.Notices, res.Notices...)
 		out.Nested = append(out.Nested, res.Nested...)
 	}
@@ -154,11 +154,9 @@ func (b *blockExecutor) runDueScripts() {
 			return
 		}
 		rej := b.runProposal(int64(b.x.Params.BlockWork), func(t *tx.Tx) (effect, *tx.Reject) {
-			b.s.Tx, b.s.Position = int32(len(b.results)), b.position
 			effects, rej := b.checkScript(t, sc)
 			return scriptEffect{b, effects}, rej
 		})
-		b.position++
 		b.changeMembers(func(s *members.State) { s.RecordOutcome(sc.ID, rej) })
 	}
 }
@@ -186,8 +184,10 @@ type scriptRun struct {
 }
 
 func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
-	// It gets no randomness or key from the transaction, which the last voter could choose.
-	b.s.Signer, b.s.Began, b.s.Digest, b.s.Leases = auth.Key{}, b.now, nil, nil
+	// It gets no randomness, key or sequence value from the transaction, which the last voter could
+	// choose.
+	b.s.Signer, b.s.Began, b.s.Digest = auth.Key{}, b.now, nil
+	b.s.Leases, b.s.Sequences = nil, nil
 	b.s.Seed = func() ([]byte, *value.Error) {
 		return fmt.Appendf(nil, "weir script %d %d", sc.ID, b.height), nil
 	}
@@ -330,6 +330,9 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	if raw.Settings != nil {
 		settings = *raw.Settings
 	}
+	if raw.Custom != nil {
+		return tx.RejectSQL("0A000", "a script cannot have custom settings")
+	}
 	var named []uint32
 	op := &weirv1.Statement{Sql: sql.WithSettings(raw.Text, settings)}
 	stmt, rej := r.s.BindObserving(op.Sql, nil, func(def *catalog.Relation) {
@@ -351,7 +354,7 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		return r.set(st)
 	case *sql.Call:
 		if st.Name == "create_closing_view" || st.Name == "close_period" {
-			return r.closePeriods(st)
+			return r.closePeriods(st, settings)
 		}
 	}
 	if rej := r.checkKind(stmt); rej != nil {
@@ -373,7 +376,7 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 }
 
 // closePeriods executes the statements for which a procedure of closing views stands.
-func (r *scriptRun) closePeriods(c *sql.Call) *tx.Reject {
+func (r *scriptRun) closePeriods(c *sql.Call, settings value.Settings) *tx.Reject {
 	args, rej := r.s.Members().Arguments(c)
 	if r.s.PayCalls(); rej != nil {
 		return rej
@@ -389,7 +392,7 @@ func (r *scriptRun) closePeriods(c *sql.Call) *tx.Reject {
 		statements, rej = joint.CreateClosingView(cat, args[0].S, args[1].S, args[2].S)
 	}
 	for i := 0; i < len(statements) && rej == nil; i++ {
-		rej = r.execute(&sql.Raw{Text: statements[i]})
+		rej = r.execute(&sql.Raw{Text: statements[i], Settings: &settings})
 	}
 	return rej
 }
