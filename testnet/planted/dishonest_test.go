@@ -33,9 +33,8 @@ var guardBugs = []struct {
 		`err == nil || err.GetFields().Raised || planted == "talkative-definer" {`,
 	}, dishonestMember, `(?s)a hidden value is returned.*already exists`},
 	{"talkative-script", edit{
-		"app/execute/script.go", "		rej = r.conceal(rej)\n",
-		`if planted != "talkative-script" { rej = r.conceal(rej) }
-		`,
+		"app/execute/script.go", "if rej != nil && !r.unbound {",
+		`if rej != nil && !r.unbound && planted != "talkative-script" {`,
 	}, dishonestMember, `a hidden value is returned: CALL propose`},
 	{"uncapped-power", edit{
 		"app/members/target_powers.go", "func capPowers(goals []Candidate) {",
