@@ -228,3 +228,21 @@ func TestOffsetSkipsEqualRowsAtOnce(t *testing.T) {
 		t.Errorf("%d rows, want 2", n)
 	}
 }
+
+// TestExponentsInRangesAreWork is a regression test: a bound of 6 bytes became one of 4,000 digits
+// without a charge, if the result did not keep it.
+func TestExponentsInRangesAreWork(t *testing.T) {
+	x := abcisim.SingleNode(t)
+	x.MustExec("CREATE TABLE t (n int)")
+	for _, insert := range []string{
+		"INSERT INTO t SELECT 1 WHERE isempty('{%s empty}'::nummultirange)",
+		"INSERT INTO t SELECT 1 WHERE isempty(('{%s' || ' empty}')::nummultirange)",
+	} {
+		costOf := func(part string) uint64 {
+			return cost(x, fmt.Sprintf(insert, strings.Repeat(part, 100)))
+		}
+		if plain, wide := costOf("[100000,100000),"), costOf("[1e3999,1e3999),"); wide < plain+1000 {
+			t.Errorf("%s costs %d units with exponents, and %d without", insert, wide, plain)
+		}
+	}
+}

@@ -49,18 +49,22 @@ func (f *SetForm) Widened() *SetForm {
 func (x *Context) Parse(
 	text string, narrow func(string, value.Type) (value.Datum, *value.Error),
 ) (value.Datum, *value.Error) {
-	if !x.Wide {
-		return narrow(text, x.Type)
-	}
-	if x.Type.Kind != value.Numeric {
+	if x.Type.Kind != value.Numeric && x.ReadsWide() {
 		if err := x.ChargeExpansion(text); err != nil {
 			return value.NullDatum, err
 		}
+	}
+	if !x.Wide {
+		return narrow(text, x.Type)
 	}
 	d, err := value.ParseLossless(text, x.Type)
 	x.ChargeNumerics(d.D)
 	return d, err
 }
+
+// ReadsWide reports whether parsing a text as x.Type can give wide numerics. The bounds of a range
+// are always read exactly.
+func (x *Context) ReadsWide() bool { return x.Wide || x.Type.HoldsRanges() }
 
 // ChargeExpansion charges and reserves for the digits that exponents and the modifier of x.Type can
 // add to the numerics in a text.

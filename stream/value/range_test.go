@@ -68,3 +68,16 @@ func TestMaxRanges(t *testing.T) {
 		t.Errorf("above the limit: %v", err)
 	}
 }
+
+// The rows of signed batches are validated without a charge.
+func TestValidatingRangesExpandsNoExponents(t *testing.T) {
+	text := "{" + strings.Repeat("[1e3999,1E3999],", 100) + "[1,2)}"
+	allocations := testing.AllocsPerRun(1, func() {
+		if value.ValidRanges(value.NumMultirange, text) {
+			t.Error("a bound with an exponent is a stored form")
+		}
+	})
+	if allocations > 0 {
+		t.Errorf("%v allocations", allocations)
+	}
+}

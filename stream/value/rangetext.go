@@ -17,6 +17,10 @@ func Ranges(d Datum) []Range {
 
 // ValidRanges reports whether text is the stored form of a range or multirange of kind k.
 func ValidRanges(k Kind, text string) bool {
+	// Validation is not metered, and an exponent of a few bytes can stand for 4,000 digits.
+	if k.Subtype() == Numeric && text != emptyRange && strings.ContainsAny(text, "eE") {
+		return false
+	}
 	d, err := Settings{}.parseRanges(text, k)
 	return err == nil && d.S == text
 }

@@ -190,11 +190,13 @@ func reader(
 		if err := x.CheckInput(a[0].S); err != nil {
 			return value.NullDatum, err
 		}
+		if x.ReadsWide() {
+			if err := x.ChargeExpansion(a[0].S); err != nil {
+				return value.NullDatum, err
+			}
+		}
 		if !x.Wide {
 			return parse(s, a[0].S, x.Type)
-		}
-		if err := x.ChargeExpansion(a[0].S); err != nil {
-			return value.NullDatum, err
 		}
 		return s.ParseLossless(a[0].S, x.Type)
 	}

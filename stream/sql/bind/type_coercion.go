@@ -130,7 +130,7 @@ const textBytesPerTick = 16
 
 // checkArrayLiteral refuses an array with more elements than the protocol version can store.
 func (b *binder) checkArrayLiteral(text string, t value.Type) *value.Error {
-	if b.rules.WideNumerics() && t.Kind != value.Numeric && t.HoldsNumbers() {
+	if b.rules.WideNumerics() && t.Kind != value.Numeric && (t.HoldsNumbers() || t.HoldsRanges()) {
 		b.Pay(value.Expansion(text, t))
 	}
 	limits := fn.LimitsFor(b.rules.Supports(feature.LargeValues))

@@ -116,7 +116,7 @@ func (p *Plan) Instantiate(shape Shape, env expr.Env, m *cost.Meter) sql.Stateme
 			}
 			values[i], err = p.stmt.Common().Settings.Parse(text, t)
 		default: // every version with templates has wide numerics
-			if t.HoldsNumbers() {
+			if t.HoldsNumbers() || t.HoldsRanges() {
 				m.Pay(value.Expansion(text, t))
 			}
 			values[i], err = value.ParseLossless(text, t)
