@@ -52,6 +52,9 @@ func (m *machine) cursorStep(in *Instruction) *value.Error {
 			return value.Errorf("42P11", "cannot open a statement that returns no rows as cursor")
 		}
 		*c = cursor{open: true, t: res.Type, rows: res.Rows, count: int64(len(res.Rows))}
+		if declared && len(m.tries) > 0 {
+			m.opened = append(m.opened, a[0])
+		}
 	case OpenArray:
 		d, t, err := m.host.Eval(m.Frame, a[1])
 		if err == nil && d.IsNull() {
@@ -69,15 +72,15 @@ func (m *machine) cursorStep(in *Instruction) *value.Error {
 		return m.openRange(c, a[1:4], a[4] == 1)
 	case Fetch:
 		return m.fetch(c, a[1], a[2], a[3] == 1)
+	case Forget:
+		*c = cursor{}
 	case Count:
 		m.count = c.count
 	case Close:
 		if !declared {
 			m.setFound(c.count > 0)
 		}
-		if c.open = false; !declared {
-			c.rows = nil
-		}
+		*c = cursor{}
 	}
 	return nil
 }

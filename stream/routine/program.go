@@ -53,6 +53,8 @@ const (
 	Emit
 	// Count makes the number of a cursor's rows the ROW_COUNT.
 	Count
+	// Forget resets a cursor variable whose block is entered, whether or not it is open.
+	Forget
 )
 
 // operands lists what the Args of each operation are: a variable, cursor, fragment, jump target or
@@ -61,7 +63,7 @@ var operands = [...]string{
 	Assign: "vf", Jump: "t", JumpUnless: "tf", Execute: "fn", Into: "vfn", Open: "cf",
 	OpenArray: "cf", OpenRange: "cfffn", IfEmpty: "tcv", Next: "tcv", Fetch: "cvfn", Close: "c",
 	Try: "t", EndTry: "", Catch: "t", EndCatch: "", Rethrow: "", Raise: "", Diagnostic: "v", Emit: "v",
-	Count: "c",
+	Count: "c", Forget: "c",
 }
 
 // Instruction is one step of a program.

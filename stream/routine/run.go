@@ -79,11 +79,12 @@ type machine struct {
 	tries   []try          // the blocks with handlers that have been entered, innermost last
 	caught  []*value.Error // the errors whose handlers are running, innermost last
 	count   int64          // ROW_COUNT
+	opened  []int          // the declared cursors that were opened inside the outermost try
 }
 
 type try struct {
-	handler, caught int
-	end             func(rollback bool) *value.Error
+	handler, caught, opened int
+	end                     func(rollback bool) *value.Error
 }
 
 // Run executes a program. The caller has stored the arguments in f, and finds the result there.
@@ -126,6 +127,10 @@ func (m *machine) unwind(err *value.Error) *value.Error {
 	}
 	t := m.tries[len(m.tries)-1]
 	m.tries, m.caught, m.next = m.tries[:len(m.tries)-1], append(m.caught[:t.caught], err), t.handler
+	for _, i := range m.opened[t.opened:] {
+		m.cursors[i].open = false
+	}
+	m.opened = m.opened[:t.opened]
 	if failed := t.end(true); failed != nil {
 		return failed
 	}
@@ -160,10 +165,12 @@ func (m *machine) step(in *Instruction) *value.Error {
 		if err != nil {
 			return err
 		}
-		m.tries = append(m.tries, try{a[0], len(m.caught), end})
+		m.tries = append(m.tries, try{a[0], len(m.caught), len(m.opened), end})
 	case EndTry:
 		t := m.tries[len(m.tries)-1]
-		m.tries = m.tries[:len(m.tries)-1]
+		if m.tries = m.tries[:len(m.tries)-1]; len(m.tries) == 0 {
+			m.opened = m.opened[:0]
+		}
 		return t.end(false)
 	case Catch:
 		state := m.caught[len(m.caught)-1].SQLState

@@ -270,7 +270,7 @@ func (b *binder) assignVariable(s scalar, c *exprContext) (e expr.Expr, t routin
 		}
 	case !v.Dynamic || fr.Path != "":
 		t = fr.typeOf(fr.Target)
-	case v.Name == "":
+	case v.Name == "" && !(fr.Exact && s.expr == expr.Const{}): // RETURN NULL fits any type
 		s, err = b.defaultToText(s)
 		return s.expr, t, err
 	case s.typ().Kind == value.Record || s.expr == expr.Const{}:

@@ -31,6 +31,7 @@ type compiler struct {
 	open       []construct // the enclosing blocks and loops, outermost first
 	place      string      // of the instructions being emitted
 	depth      int
+	catches    bool // some block of the body may have handlers
 }
 
 // construct is something that EXIT, CONTINUE or RETURN can leave.
@@ -129,6 +130,9 @@ func (c *compiler) body() {
 		case to != "error":
 			c.unexpected()
 		}
+	}
+	for i := range c.tokens {
+		c.catches = c.catches || c.isAt(i, "exception") && c.isAt(i+1, "when")
 	}
 	c.block(c.label())
 	if c.accept(";"); !c.atEnd() {
@@ -328,9 +332,22 @@ func (c *compiler) lookup() (variable, next int) {
 	return variable, c.pos + 2*used - 1
 }
 
+// lookupTarget is lookup for a name that may be assigned. It refuses a label that a variable with
+// the same name would hide if that turned out to be a row.
+func (c *compiler) lookupTarget() (variable, next int) {
+	if variable, next = c.lookup(); next == c.pos+3 {
+		parts := []string{c.tokens[c.pos].Text, c.tokens[c.pos+2].Text}
+		if _, used := c.scope.Lookup(parts, func(int) bool { return true }); used == 1 {
+			c.fail("0A000", "assigning to %s is not supported, because a variable is named like "+
+				"its routine or block: rename that", c.text(c.pos, next))
+		}
+	}
+	return variable, next
+}
+
 // target parses a variable with its fields and subscripts.
 func (c *compiler) target() target {
-	v, next := c.lookup()
+	v, next := c.lookupTarget()
 	switch {
 	case v < 0 && c.isName(c.pos):
 		c.fail("42601", "%q is not a known variable", c.tokens[c.pos].Text)

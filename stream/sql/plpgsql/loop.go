@@ -18,11 +18,12 @@ func (c *compiler) loop(label string) {
 		c.at("at WHILE")
 		k.exits = []int{c.emit(routine.JumpUnless, 0, c.expression(Condition, c.textUntil("loop")))}
 	default:
-		rows, header := c.newCursor(), c.forHeader
+		header := c.forHeader
 		if c.name() == "foreach" {
 			header = c.foreachHeader
 		}
-		k.top = header(rows)
+		k.top = header()
+		rows := c.Program.Code[k.top].Args[1]
 		k.exits, k.leave = []int{k.top}, &routine.Instruction{Op: routine.Close, Args: []int{rows}}
 	}
 	c.expect("loop")
@@ -38,18 +39,18 @@ func (c *compiler) loop(label string) {
 }
 
 // forHeader compiles what stands between FOR and LOOP, and returns the instruction Next.
-func (c *compiler) forHeader(rows int) int {
+func (c *compiler) forHeader() int {
 	start := c.pos
 	c.skipTo("in")
 	single := c.pos == start+1
 	c.pos++
 	if k := c.cursorAt(); k != nil && single {
 		c.at("at FOR over cursor")
-		c.emit(routine.Open, rows, c.boundQuery(k))
-		return c.emit(routine.Next, 0, rows,
+		c.emitText(routine.Open, []string{k.name}, k.number, c.boundQuery(k))
+		return c.emit(routine.Next, 0, k.number,
 			c.declare(Variable{Name: c.tokens[start].Text, Dynamic: true}))
 	}
-	reverse := 0
+	rows, reverse := c.newCursor(), 0
 	if !c.isAt(c.pos+1, "(") && c.accept("reverse") {
 		reverse = 1
 	}
@@ -89,9 +90,9 @@ func (c *compiler) forHeader(rows int) int {
 }
 
 // foreachHeader is like forHeader for FOREACH.
-func (c *compiler) foreachHeader(rows int) int {
+func (c *compiler) foreachHeader() int {
 	c.at("at FOREACH over array")
-	targets, element := c.targets(), c.temporary()
+	rows, targets, element := c.newCursor(), c.targets(), c.temporary()
 	slice := "0"
 	if c.accept("slice") {
 		slice = c.textUntil("in")
@@ -121,7 +122,9 @@ type cursor struct {
 
 func (c *compiler) cursorDeclaration(v Variable) {
 	v.cursor, v.Constant = &cursor{name: v.Name, number: c.newCursor(), query: -1}, true
-	if !c.accept("refcursor") {
+	if c.accept("refcursor") {
+		c.emit(routine.Forget, v.cursor.number)
+	} else {
 		outer := c.scope
 		c.scope = c.scope.with(v.Name, -1)
 		c.accept("no")

@@ -132,7 +132,7 @@ func (c *compiler) call() {
 		if c.isAt(c.pos+1, "=>") || c.isAt(c.pos+1, ":=") {
 			c.pos += 2
 		}
-		v, next := c.lookup()
+		v, next := c.lookupTarget()
 		if c.skipTo(",", ")"); v >= 0 && !c.Variables[v].Constant &&
 			(c.pos == next || c.pos == next+2 && c.isAt(next, ".")) {
 			outputs[position] = target{v, c.text(next, c.pos)}
@@ -234,6 +234,15 @@ func (c *compiler) returnStatement() {
 		return
 	}
 	switch {
+	case c.needsReturnValue() && c.catches:
+		// The value is converted to the result type after all blocks have ended, so that no handler
+		// of the routine sees an error of that.
+		v := c.temporary()
+		c.assign(target{variable: v}, Fragment{SQL: c.textUntil(";"), Exact: true})
+		c.unwind(0)
+		c.assign(target{variable: c.Result}, Fragment{Source: v, Part: Whole, Exact: true})
+		c.open[0].exits = append(c.open[0].exits, c.emit(routine.Jump, 0))
+		return
 	case c.needsReturnValue():
 		c.assign(target{variable: c.Result}, Fragment{SQL: c.textUntil(";"), Exact: true})
 	case c.is(";"):
