@@ -98,3 +98,29 @@ func TestNoticesBeyondTheLimitAreDropped(t *testing.T) {
 		}
 	}
 }
+
+// The definition of a view shows neither what the views below it call, nor what its functions will
+// do once they are replaced.
+func TestViewsCallNoWritingFunctionForUnneededRows(t *testing.T) {
+	x := abcisim.SingleNode(t)
+	x.SkipChecks = true
+	x.MustExec(`CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2), (3);
+		CREATE TABLE paid (id int); CREATE TABLE sink (id int);
+		CREATE FUNCTION pay(x int) RETURNS int LANGUAGE sql
+			AS 'INSERT INTO paid VALUES (x) RETURNING x';
+		CREATE FUNCTION later(x int) RETURNS int LANGUAGE sql AS 'SELECT max(id) FROM t';
+		CREATE VIEW everyone AS SELECT id, pay(id) FROM t ORDER BY id;
+		CREATE VIEW renamed AS SELECT pay AS id FROM everyone;
+		CREATE VIEW single AS SELECT pay(id) AS id FROM t WHERE id = 2;
+		CREATE VIEW filtered AS SELECT pay AS id FROM everyone WHERE id = 1;
+		CREATE VIEW limited AS SELECT id FROM t WHERE later(id) > 0 LIMIT 1`)
+	read := func(view string) string { return x.Exec("INSERT INTO sink TABLE "+view, true) }
+	for _, view := range []string{"renamed", "single", "limited"} {
+		expectText(t, read(view), "ok")
+	}
+	x.MustExec(`CREATE OR REPLACE FUNCTION later(x int) RETURNS int LANGUAGE sql
+		AS 'INSERT INTO paid VALUES (x) RETURNING x'`)
+	expectText(t, read("filtered"), "0A000")
+	expectText(t, read("limited"), "0A000")
+	expectText(t, x.Query("SELECT array_agg(id ORDER BY id) FROM paid"), "{1,2,2,3}")
+}

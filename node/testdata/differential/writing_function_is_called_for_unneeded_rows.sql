@@ -15,6 +15,7 @@ SELECT * FROM (SELECT pay(id) FROM t ORDER BY v LIMIT 1) s
 SELECT count(*) FROM (SELECT pay(0) FROM t LIMIT 1) s
 -- All of these calls are needed.
 SELECT pay(id) FROM t ORDER BY v LIMIT 1
+SELECT pay(id) FROM t ORDER BY id LIMIT 1 OFFSET 0
 SELECT (SELECT pay(id)) FROM t WHERE v = 1
 SELECT coalesce((SELECT pay(4)), 0), EXISTS (SELECT FROM pay(4))
 SELECT * FROM pay(5) x WHERE x > 5 LIMIT 1
@@ -39,3 +40,5 @@ SELECT * FROM t, LATERAL pay(id) x LIMIT 1 #refused
 SELECT 1 UNION ALL SELECT pay(0) LIMIT 1 #refused
 DO $$ DECLARE n int; BEGIN SELECT pay(id) INTO n FROM t; END $$ #refused
 SELECT first_paid() #refused
+-- PostgreSQL would make more calls.
+SELECT pay(id) FROM t ORDER BY id OFFSET 1 #refused

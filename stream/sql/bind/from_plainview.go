@@ -22,7 +22,10 @@ func (b *binder) plainView(r *catalog.Relation, at int) (n plan.Node, names []st
 	if b.inPlainView {
 		return scanPlain(r), names, nil
 	}
-	if n, err = b.expandView(r, b.policyPath(), at); err != nil {
+	if n, err = b.expandView(r, b.policyPath(), at); err == nil {
+		err = b.checkWritingView(n, at)
+	}
+	if err != nil {
 		return nil, nil, err
 	}
 	if slices.ContainsFunc(r.Columns, func(c catalog.Column) bool { return c.Hidden }) {

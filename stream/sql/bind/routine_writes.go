@@ -117,8 +117,36 @@ func (b *binder) checkWritingItems(f *fromList) error {
 	return nil
 }
 
-// checkWritingLimit refuses a LIMIT above calls that write. The outputs of o are computed after it.
+// checkWritingView refuses the expanded plan n of a plain view unless all calls that write are for
+// the rows of its result. The other checks could not decide this when the view was defined: the
+// views that it reads were mere scans then, and those and its functions can be replaced.
+func (b *binder) checkWritingView(n plan.Node, at int) error {
+	for b.mayCallRoutines() && len(n.Children()) > 0 {
+		switch s := n.(type) {
+		case *plan.Project, *plan.Once, *plan.Flatten:
+			n = n.Children()[0]
+			continue
+		case *plan.Sort:
+			if s.Limit < 0 && s.Offset == 0 {
+				n = s.Input
+				continue
+			}
+		}
+		if b.writes(n, writingCalls{}) {
+			return b.refuseWritingCall(at, "below a condition, join, group or limit of a view")
+		}
+		break
+	}
+	return nil
+}
+
+// checkWritingLimit refuses a LIMIT above calls that write. The outputs of o are computed after it,
+// whereas PostgreSQL also computes those of the rows that OFFSET skips.
 func (b *binder) checkWritingLimit(o *ordering) error {
+	if o.sort.Offset > 0 && b.mayCallRoutines() &&
+		slices.ContainsFunc(o.outs, func(s scalar) bool { return b.callsWriter(s.expr) }) {
+		return b.refuseWritingCall(0, "in a select list with OFFSET")
+	}
 	_, union := o.in.(*plan.UnionAll)
 	if o.hasLimit() && b.writes(o.in, writingCalls{perRow: !union}) {
 		return b.refuseWritingCall(0, "for rows that LIMIT may discard")
