@@ -6,6 +6,7 @@ import (
 
 	"weir/app/dml"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -16,17 +17,19 @@ func (d *Runner) truncateWithTriggers(s *sql.Truncate) *tx.Reject {
 	return dml.AroundTruncate(d.s, s.Tables, func() *tx.Reject { return d.truncate(s) })
 }
 
-// dropTriggersOf drops the triggers that call a function. Without cascade, they prevent dropping
-// it.
+// dropTriggersOf drops the triggers that call a function, also in WHEN. Without cascade, they
+// prevent dropping it.
 func (d *Runner) dropTriggersOf(f *catalog.Function, cascade bool) *tx.Reject {
-	if r := f.Routine(); r == nil || r.Returns != catalog.ReturnsTrigger {
+	if !d.s.X.Rules.Supports(feature.Triggers) {
 		return nil
 	}
 	d.s.ChargeCatalog(1)
 	for _, def := range d.s.Catalog().All() {
 		d.s.Budget.Take(int64(len(def.Options.Get(catalog.OptionTriggers)) / 64))
 		list := def.Triggers()
-		calls := func(t catalog.Trigger) bool { return t.Function == f.ID }
+		calls := func(t catalog.Trigger) bool {
+			return t.Function == f.ID || slices.Contains(t.Uses, f.ID)
+		}
 		i := slices.IndexFunc(list, calls)
 		if i < 0 {
 			continue

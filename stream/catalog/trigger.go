@@ -49,6 +49,8 @@ type Trigger struct {
 	Columns []int
 	// When is the text of the condition, or "". It is rewritten when a column is renamed.
 	When string
+	// Uses has the ids of the functions and types that When names, in ascending order.
+	Uses []uint32
 	// OldTable and NewTable are the names of the transition tables, or "".
 	OldTable, NewTable string
 	Constraint         bool
@@ -86,7 +88,11 @@ func (r *Relation) Triggers() (list []Trigger) {
 		for range rd.Count() {
 			t.Columns = append(t.Columns, rd.Int(MaxColumns))
 		}
-		t.When, t.OldTable, t.NewTable = rd.String(), rd.String(), rd.String()
+		t.When = rd.String()
+		for range rd.Count() {
+			t.Uses = append(t.Uses, rd.U32())
+		}
+		t.OldTable, t.NewTable = rd.String(), rd.String()
 		t.Constraint, t.Timing, t.Enabled = rd.Bool(), Timing(rd.Byte()), rd.Byte()
 		t.Comment = rd.String()
 		list = append(list, t)
@@ -107,7 +113,11 @@ func (r *Relation) SetTriggers(list []Trigger) {
 		for _, c := range t.Columns {
 			b = canon.AppendUvarint(b, uint64(c))
 		}
-		b = canon.AppendString(canon.AppendString(canon.AppendString(b, t.When), t.OldTable), t.NewTable)
+		b = canon.AppendUvarint(canon.AppendString(b, t.When), uint64(len(t.Uses)))
+		for _, id := range t.Uses {
+			b = canon.AppendU32(b, id)
+		}
+		b = canon.AppendString(canon.AppendString(b, t.OldTable), t.NewTable)
 		b = append(canon.AppendBool(b, t.Constraint), byte(t.Timing), t.Enabled)
 		b = canon.AppendString(b, t.Comment)
 	}

@@ -47,6 +47,9 @@ func (b *binder) moveEnum(object ast.Node, schema, name string) (statement.State
 	if other := b.catalog.Named(next.Named()); other != nil && (other != old || name != "") {
 		return nil, b.errorf(at, "42710", "type %q already exists", next.Name)
 	}
+	if err := b.checkNotInWhen(old.ID, old.Name); err != nil {
+		return nil, err
+	}
 	st := &statement.Alter{What: b.alterTypeTag(), Relation: &next}
 	if old.IsDomain() {
 		return st, b.followDomain(st, false, true)
@@ -212,6 +215,11 @@ func (l *relabeling) relation(r *catalog.Relation) *statement.Alter {
 	case len(r.Plan) == 0 && l.inData(r):
 		st.Relation = &next
 		l.data(st)
+	}
+	for _, t := range r.Triggers() {
+		if (t.Uses != nil || l.inColumns(r)) && l.inText(t.When) {
+			l.refuse("may have the label in trigger "+strconv.Quote(t.Name), hintDropUser)
+		}
 	}
 	security := r.RowSecurity()
 	for i := range security.Policies {

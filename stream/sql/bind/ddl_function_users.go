@@ -164,5 +164,8 @@ func (b *binder) moveFunction(object ast.Node, schema, name string) (statement.S
 	if err := b.checkNotBuiltin(&f); err != nil {
 		return nil, err
 	}
+	if err := b.checkNotInWhen(old.ID, old.Name); err != nil {
+		return nil, err
+	}
 	return &statement.CreateFunction{Function: &f, Replaces: old.ID, Moves: true}, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/sqlquote"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/routine"
@@ -226,6 +227,30 @@ func (t *triggers) checkWhen(one *catalog.Trigger, f *catalog.Function) error {
 		return invalid("BEFORE trigger's WHEN condition cannot reference NEW generated columns")
 	}
 	one.When = withExplicitLiterals(one.When, bound.SettingUses)
+	for _, o := range bound.Bindings {
+		one.Uses = append(one.Uses, o.ID)
+	}
+	slices.Sort(one.Uses)
+	one.Uses = slices.Compact(one.Uses)
+	return nil
+}
+
+// checkNotInWhen refuses a new name or schema for a function or type that the condition of a
+// trigger names, since that is stored as text.
+func (b *binder) checkNotInWhen(id uint32, name string) error {
+	if !b.rules.Supports(feature.Triggers) {
+		return nil
+	}
+	for _, r := range b.catalog.All() {
+		b.Pay(1 + len(r.Options.Get(catalog.OptionTriggers))/8)
+		for _, t := range r.Triggers() {
+			if slices.Contains(t.Uses, id) {
+				return b.unsupported(0, "renaming or moving "+name+", which trigger "+t.Name+
+					" on table "+r.Name+" names in WHEN, is",
+					"Drop the trigger first, and create it again in the same transaction.")
+			}
+		}
+	}
 	return nil
 }
 
