@@ -342,10 +342,12 @@ func (b *binder) columnDefinitions(n *ast.RangeFunction, f *catalog.Function) (v
 	var fields []value.Field
 	for _, item := range n.ColDefList.Items {
 		d := item.(*ast.ColumnDef)
-		t, _, err := b.namedType(d.TypeName)
-		if fields = append(fields, value.Field{Name: d.Colname, Type: t}); err != nil {
+		t, err := b.modifiedType(d.TypeName)
+		if err != nil {
 			return noType, err
 		}
+		domain := b.domainNamed(d.TypeName)
+		fields = append(fields, value.Field{Name: d.Colname, Type: t.Type, Domain: domain})
 	}
 	return b.recordOf(fields)
 }

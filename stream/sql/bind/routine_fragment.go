@@ -309,12 +309,7 @@ func (b *binder) declaredVariableType() (t routine.Type, err error) {
 		if err != nil {
 			return t, err
 		}
-		cast := firstTarget(raw).(*ast.TypeCast)
-		if t.Type, t.Of, err = b.namedType(cast.TypeName); err == nil && t.Of == 0 &&
-			HasItems(cast.TypeName.Typmods) { // unlike a parameter, a variable has a length
-			t.Type, err = b.typeName(cast.TypeName)
-		}
-		return t, err
+		return b.modifiedType(firstTarget(raw).(*ast.TypeCast).TypeName)
 	}
 	if v, used := fr.Scope.Lookup(fr.Like, fr.isRow); used == len(fr.Like) {
 		return fr.typeOf(v), nil
@@ -326,6 +321,14 @@ func (b *binder) declaredVariableType() (t routine.Type, err error) {
 		return t, err
 	}
 	t.Type, t.Of, err = b.typeOfColumn(fr.Like)
+	return t, err
+}
+
+// modifiedType is namedType for a variable or a column, which unlike a parameter has a length.
+func (b *binder) modifiedType(name *ast.TypeName) (t routine.Type, err error) {
+	if t.Type, t.Of, err = b.namedType(name); err == nil && t.Of == 0 && HasItems(name.Typmods) {
+		t.Type, err = b.typeName(name)
+	}
 	return t, err
 }
 
