@@ -73,6 +73,12 @@ func (r *Relation) StateName(number int) StateName {
 	return StateName{binary.BigEndian.Uint64(name), binary.BigEndian.Uint32(name[8:])}
 }
 
+// WithStatesOf returns a copy of the options under which the states of a view keep the names that
+// they have in old. A definition that keeps the storage must keep those too.
+func (o Options) WithStatesOf(old *Relation) Options {
+	return o.With(optionStates, old.Options.Get(optionStates))
+}
+
 // Inherited records that a successor has taken over operators, and that its states now have the
 // given names. It returns the successor's new definition.
 func (c *Catalog) Inherited(successor uint32, states []StateName) *Relation {

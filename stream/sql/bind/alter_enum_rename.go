@@ -286,6 +286,9 @@ func (l *relabeling) view(old *catalog.Relation) *catalog.Relation {
 	if !slices.Equal(now.Key, old.Key) || len(now.Columns) != len(old.Columns) {
 		l.refuse("would get another key", "Define it again with CREATE OR REPLACE first.")
 	}
+	// Binding yields neither the names of inherited states nor the uses that package ddl adds.
+	now.Options = now.Options.WithStatesOf(old)
+	now.Uses = slices.Compact(slices.Sorted(slices.Values(slices.Concat(now.Uses, old.Uses))))
 	return now
 }
 
