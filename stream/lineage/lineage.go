@@ -141,7 +141,7 @@ func unsupported(n plan.Node, top bool) string {
 	if slices.ContainsFunc(n.Scalars(), readsClock) {
 		return "now()"
 	}
-	switch n.(type) {
+	switch n := n.(type) {
 	case *plan.Match:
 		return "MATCH_RECOGNIZE"
 	case *plan.Recursive:
@@ -152,6 +152,8 @@ func unsupported(n plan.Node, top bool) string {
 		if !top {
 			return "EMIT ON WINDOW CLOSE in a subquery"
 		}
+	case *plan.UnionAll:
+		top = top && n.IsCutover()
 	case *plan.Project, *plan.Filter:
 	default:
 		top = false

@@ -339,6 +339,23 @@ func (c *Cutover) Graft(old, next Node) *Graft {
 	return &Graft{Plan: out, From: 1, To: Size(out) - Size(old)}
 }
 
+// IsCutover reports whether n is a result of Cutover.Graft, whose branches have no row in common.
+func (n *UnionAll) IsCutover() bool {
+	if f, ok := n.Inputs[len(n.Inputs)-1].(*Filter); ok {
+		if p, ok := f.Input.(*Project); ok {
+			mark, ok := p.Input.(*Project)
+			return ok && mark.Separate
+		}
+	}
+	return false
+}
+
+// LatestQuery is the inverse of Cutover.Graft. It returns next, and the column of the cutover.
+func LatestQuery(grafted Node) (next Node, column int) {
+	f := grafted.(*UnionAll).Inputs[0].(*Filter)
+	return f.Input, expr.Columns(f.Pred)[0]
+}
+
 // Origin returns the scan and its output column that a column is a copy of, if each row of the plan
 // comes from one row of that scan. Otherwise it returns nil.
 func Origin(n Node, col int) (*Scan, int) {
@@ -351,13 +368,9 @@ func Origin(n Node, col int) (*Scan, int) {
 		if c, ok := n.Exprs[col].(expr.Column); ok {
 			return Origin(n.Input, c.Index)
 		}
-	case *UnionAll: // the result of an earlier Cutover
-		if f, ok := n.Inputs[len(n.Inputs)-1].(*Filter); ok {
-			if p, ok := f.Input.(*Project); ok {
-				if mark, ok := p.Input.(*Project); ok && mark.Separate {
-					return Origin(n.Inputs[0], col)
-				}
-			}
+	case *UnionAll:
+		if n.IsCutover() {
+			return Origin(n.Inputs[0], col)
 		}
 	}
 	return nil, 0
@@ -382,8 +395,8 @@ func (l Losses) Bound(n Node, col int) (_ value.Datum, ok bool) {
 	case *Scan:
 		d := l.Latest(n, col)
 		return d, !d.IsNull()
-	case *Filter, *EmitOnClose, *Retract, *Lateness: // further inputs read the same stream
-		return l.Bound(n.Children()[0], col)
+	case *Filter, *EmitOnClose, *Frontier, *DropClosed, *Retract, *Lateness, *LateInput:
+		return l.Bound(n.Children()[0], col) // further inputs read the same stream
 	case *Admit:
 		if col >= Width(n.OnTime) {
 			col = n.TimeCol

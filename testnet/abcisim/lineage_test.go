@@ -463,6 +463,22 @@ func TestLineageOfStackedWindows(t *testing.T) {
 	}
 }
 
+func TestLineageOfClosedWindowsAfterFromWindow(t *testing.T) {
+	const query = ` AS SELECT window_end, %s AS n FROM TUMBLE(e, at, INTERVAL '30 minutes')
+		GROUP BY 1 EMIT ON WINDOW CLOSE`
+	x := eventsNetwork(t, protocol.Newest, "", "bills"+fmt.Sprintf(query, "sum(v)"))
+	x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW bills FROM WINDOW window_end = " +
+		"'2020-01-01 01:00Z'" + fmt.Sprintf(query, "2 * sum(v)"))
+	x.MustExec("ALTER STREAM e DROP COLUMN tag, ALTER COLUMN k TYPE numeric")
+	_, l := x.proven("TABLE bills", false, false)
+	if len(l.Rows) < 3 {
+		t.Fatalf("the view has %d rows", len(l.Rows))
+	}
+	for _, r := range l.Rows {
+		checkInputs(t, l.Views[0], r, x.allRows(), false)
+	}
+}
+
 func TestLineageKeepsRowsWithLargeValues(t *testing.T) {
 	const long = "repeat('x', 70000 + id)"
 	x := eventsNetwork(t, protocol.Newest, "",

@@ -9,6 +9,7 @@ import (
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 	"weir/stream/sql/statement"
 )
 
@@ -82,7 +83,7 @@ func (b *binder) rebindViews(st *statement.CreateView, views []*catalog.Relation
 			e.Position, e.Detail = 0, "The statement would rebuild "+b.dependent(view)+"."
 			return nil, &e
 		}
-		if !bytes.Equal(now.Relation.Plan, view.Plan) {
+		if !bytes.Equal(now.Relation.Plan, b.latestPlan(view)) {
 			if err := b.replaceWithAdapted(next, now, st.Retained); err != nil {
 				return nil, err
 			}
@@ -90,6 +91,15 @@ func (b *binder) rebindViews(st *statement.CreateView, views []*catalog.Relation
 		}
 	}
 	return out, nil
+}
+
+// latestPlan returns the plan of a materialized view without the queries of earlier periods.
+func (b *binder) latestPlan(view *catalog.Relation) []byte {
+	if view.Options.Get(catalog.OptionCutover) == "" {
+		return view.Plan
+	}
+	latest, _ := plan.LatestQuery(b.decode(view.Plan))
+	return plan.EncodeAs(view.PlanCodec, latest)
 }
 
 // replaceAcyclic replaces a definition in cat, unless that would close a cycle.
@@ -161,6 +171,10 @@ func (b *binder) rebindViewAlone(cat *catalog.Catalog, old *catalog.Relation, al
 		}
 		for i := range min(len(sub.raw.Clauses.Key), len(old.Key)) { // columns may have been renamed
 			sub.raw.Clauses.Key[i].Name = old.Columns[old.Key[i]].Name
+		}
+		if old.Options.Get(catalog.OptionCutover) != "" {
+			_, column := plan.LatestQuery(b.decode(old.Plan))
+			sub.raw.Clauses.Cutover.Column.Name = old.Columns[column].Name
 		}
 		sub.alone = alone
 		return sub.ignoringStorage()
