@@ -2,6 +2,7 @@ package execute_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"weir/app/link"
@@ -107,6 +108,20 @@ func TestLinkContinuesWithANewFormulaFromAWindowOn(t *testing.T) {
 	s.nextMinute()
 	r.expectAll(s)
 	contains(t, r.Query("SELECT '<' || n || '>' FROM minutes WHERE item = 0"), "<2>")
+}
+
+func TestLinkFromAFilterContinuesWithANewFormulaFromAHeightOn(t *testing.T) {
+	s, r := tradedPair(t)
+	const rest = " AS item, weir_height AS h FROM sales WHERE item % 2 = 1"
+	s.MustExec(replaceOdd + "item" + rest)
+	for i, formula := range []string{"item + 100", "item + 200"} {
+		s.MustExec(strings.Replace(replaceOdd, " AS ",
+			fmt.Sprintf(" FROM HEIGHT h = %d AS ", s.Height()+1), 1) + formula + rest)
+		s.sell(11 + 2*i)
+		contains(t, r.settle("odd", s).State, "active")
+	}
+	contains(t, r.Query("SELECT '<' || string_agg(item::text, ' ') || '>' FROM odd"),
+		"<1 1 3 5 9 111 213>")
 }
 
 func TestLinkThatIsStuckInVersion3ContinuesAfterTheUpgrade(t *testing.T) {

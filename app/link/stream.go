@@ -18,6 +18,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/cost"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -91,10 +92,38 @@ func (i *Import) orderedByOffset(def *catalog.Relation, encodedPlan []byte) bool
 		case *plan.Scan:
 			key := plan.Derive(root).Key
 			return !n.Stored && len(key) > 0 && key[0] == def.Key[0]
+		case *plan.UnionAll: // the queries of FROM WINDOW or FROM HEIGHT
+			return i.Rules.Supports(feature.WidenedSources) && offsetsIn(root, def.Key[0]) != 0
 		default:
 			return false
 		}
 	}
+}
+
+// offsetsIn returns the log whose offsets a column has in every branch of a plan that transforms
+// rows one by one, or else 0.
+func offsetsIn(n plan.Node, col int) (log uint32) {
+	switch n := n.(type) {
+	case *plan.Scan:
+		if !n.Stored && len(n.Key) > 0 && n.Key[0] == col {
+			return n.Relation
+		}
+	case *plan.Project:
+		if col >= 0 && col < len(n.Exprs) { // a window has more columns than its input
+			if c, ok := n.Exprs[col].(expr.Column); ok {
+				return offsetsIn(n.Input, c.Index)
+			}
+		}
+	case *plan.Filter, *plan.Window, *plan.UnionAll:
+		for k, in := range n.Children() {
+			of := offsetsIn(in, col)
+			if k > 0 && of != log {
+				return 0
+			}
+			log = of
+		}
+	}
+	return log
 }
 
 // finalEntries returns the key below which the source's entries will not change, and its watermark.
