@@ -25,6 +25,9 @@ func (d *Runner) relabel(enum *catalog.Relation, s *sql.Alter) *tx.Reject {
 			return rej
 		}
 	}
+	for _, one := range s.Relabeled {
+		d.keepBacklogRetention(one.Relation)
+	}
 	d.relabeling = true
 	defer func() { d.relabeling = false }()
 	for _, step := range []func(old *catalog.Relation, s *sql.Alter) *tx.Reject{
