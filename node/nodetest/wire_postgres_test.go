@@ -173,6 +173,14 @@ func TestUntranslatableNoticeBecomesWarning(t *testing.T) {
 	}
 }
 
+func TestCopyWritesNoOtherRowsThanAskedFor(t *testing.T) {
+	p := startWirePair(t)
+	p.query("CREATE TABLE t (id int PRIMARY KEY, a text)", "INSERT INTO t VALUES (1, 'n'), (2, NULL)",
+		"COPY t TO STDOUT WHERE id = 1", "COPY t TO STDOUT (DELIMITER 'n')",
+		"COPY t TO STDOUT (FORMAT csv, DELIMITER 'n')", "COPY t TO STDOUT (DELIMITER 'N')",
+		"COPY t TO STDOUT (FORMAT csv, NULL 'a,b')", `COPY t TO STDOUT (NULL E'a\nb')`)
+}
+
 func TestCopyOptionsEqualPostgres(t *testing.T) {
 	p := startWirePair(t)
 	p.query("CREATE TABLE t (id int PRIMARY KEY, a text, b text)",

@@ -28,6 +28,10 @@ func (b *binder) copyRows(s *ast.CopyStmt) (statement.Statement, error) {
 			"Use STDIN or STDOUT, or psql's \\copy.")
 	case !parse.IsNil(s.WhereClause) && !b.rules.Supports(feature.CopyOptions):
 		return nil, b.unsupported(at, "COPY ... WHERE is", "")
+	case !parse.IsNil(s.WhereClause) && !s.IsFrom:
+		e := b.errorf(at, stateSyntax, "WHERE clause not allowed with COPY TO")
+		e.Hint = "Write COPY (SELECT ... WHERE ...) TO."
+		return nil, e
 	}
 	out := &statement.Copy{Delimiter: '\t', Null: `\N`}
 	if err := b.copyOptions(s, out); err != nil {
@@ -240,6 +244,24 @@ func (b *binder) copyDelimiters(given map[string]string, out *statement.Copy) er
 	}
 	if out.Binary && out.Header {
 		return b.errorf(b.raw.Offset, stateUnsupported, "cannot specify HEADER in BINARY mode")
+	}
+	return b.checkCopyReadable(out)
+}
+
+// checkCopyReadable rejects a delimiter or a text for NULL with which the data would read back as
+// other values. In the text format, an escaped delimiter n would be a newline.
+func (b *binder) checkCopyReadable(c *statement.Copy) error {
+	const escapes = ".abcdefghijklmnopqrstuvwxyz0123456789"
+	switch at := b.raw.Offset; {
+	case !b.rules.Supports(feature.CopyOptions):
+	case strings.ContainsAny(c.Null, "\r\n"):
+		return b.errorf(at, stateBadParameter,
+			"COPY null representation cannot use newline or carriage return")
+	case !c.CSV && strings.IndexByte(escapes, c.Delimiter) >= 0:
+		return b.errorf(at, stateBadParameter, `COPY delimiter cannot be "%c"`, c.Delimiter)
+	case strings.IndexByte(c.Null, c.Delimiter) >= 0:
+		return b.errorf(at, stateUnsupported,
+			"COPY delimiter must not appear in the NULL specification")
 	}
 	return nil
 }
