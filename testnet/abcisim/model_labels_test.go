@@ -119,6 +119,18 @@ func TestTrainingOnTexts(t *testing.T) {
 		DESCRIPTOR(y), DESCRIPTOR(colour))`, "1")
 }
 
+func TestRetrainedModelKeepsTextLabelsThatLookLikeNumbers(t *testing.T) {
+	x := Restarting(t, protocol.Newest, "backfill_rows=2000")
+	x.MustExec(`CREATE MODEL m WITH (kind = 'boosted_trees', label = 'y', iterations = 2, depth = 2,
+		min_leaf_rows = 1) AS SELECT g % 3 AS n, (g % 3 + 1)::text AS y FROM generate_series(1, 60) g`)
+	for range 12 {
+		x.Block(nil)
+	}
+	version := x.Snapshot().Catalog.Functions("m")[0].Model().Hash
+	x.MustExec(fmt.Sprintf("CREATE OR REPLACE MODEL m FROM '%s'", version))
+	x.expectValue("pg_typeof(predict(m, 1))::text", "text")
+}
+
 func TestLimitsOfTrainingOnTexts(t *testing.T) {
 	x := SingleNode(t, "backfill_rows=1")
 	for _, c := range []struct {

@@ -124,6 +124,13 @@ func (b *binder) chooseLabels(m *catalog.Model, old *catalog.Function) {
 	if !b.rules.Has(legacy.PredictReturnsClassNumber) {
 		m.Labels = labelKind(m)
 	}
+	// The bytes of a model do not say that labels such as '1' are texts, but its predecessor does.
+	if old != nil {
+		if was := old.Model(); was != nil && was.Labels == value.Text && was.Task == m.Task &&
+			slices.Equal(was.Outputs, m.Outputs) {
+			m.Labels = value.Text
+		}
+	}
 }
 
 // nameModelInputs applies the names that INPUT declares, and checks that all names are distinct.
