@@ -38,8 +38,7 @@ func (s *State) giveKey(of *auth.Info, k auth.RoleKey) *tx.Reject {
 	old := s.Row(&Keys, text(of.Name), text(hex.EncodeToString(k.Key[:])))
 	switch {
 	case old != nil && !old[keyStolen].IsNull():
-		return tx.RejectSQL("22023", "the key was dropped as stolen from role "+
-			strconv.Quote(of.Name)+" and cannot be added again")
+		return stolenKey(of.Name)
 	case old != nil && old[keyAdmin].Bool() && !k.Admin:
 		if rej := s.requireOtherAdmin(of, k.Key); rej != nil {
 			return rej
@@ -53,6 +52,11 @@ func (s *State) giveKey(of *auth.Info, k auth.RoleKey) *tx.Reject {
 	}
 	s.putKey(of.Name, k)
 	return nil
+}
+
+func stolenKey(role string) *tx.Reject {
+	return tx.RejectSQL("22023", "the key was dropped as stolen from role "+strconv.Quote(role)+
+		" and cannot be added again")
 }
 
 // checkKeyFree rejects a key that already belongs to a gateway or a validator. Its holder would
@@ -77,6 +81,11 @@ func (s *State) giveFirstKey(org *auth.Info, key auth.Key) *tx.Reject {
 	}
 	if rej := s.checkNoValidator(key); rej != nil {
 		return rej
+	}
+	// An organisation that returns after a recovery has a past.
+	old := s.Row(&Keys, text(org.Name), text(hex.EncodeToString(key[:])))
+	if old != nil && !old[keyStolen].IsNull() {
+		return stolenKey(org.Name)
 	}
 	auth.PutKey(s.Auth, org.Name, k) // MaxProposal allows fewer keys than auth.MaxKeysPerRole
 	s.putKey(org.Name, k)

@@ -50,6 +50,23 @@ func TestAbsentMemberKeepsItsPlaceWhenTheThresholdChanges(t *testing.T) {
 	}
 }
 
+func TestReturnDoesNotReviveAStolenKey(t *testing.T) {
+	x := NewScript(t, "orgs=(alpha, beta, gamma)")
+	x.Block(nil)
+	x.SignAs("gamma")
+	x.MustExec(x.ExpandKeys(`CALL add_key('gamma', '<admin thief>', '*', true);
+		CALL drop_key('gamma', '<admin thief>', since => 1)`))
+	if err := x.foundSuccessor("alpha", "beta"); err != nil {
+		t.Fatal(err)
+	}
+	x.Block(nil)
+	x.SignAs("alpha")
+	got := x.Exec(x.ExpandKeys("CALL propose($$CREATE ROLE gamma ADMIN '<admin thief>'$$)"), false)
+	if !strings.Contains(got, "dropped as stolen") {
+		t.Errorf("got %s, want a rejection", got)
+	}
+}
+
 func TestLastMemberOfAJointRoleCanPlan(t *testing.T) {
 	l := newLife(t, 1)
 	l.block()
