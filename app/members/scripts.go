@@ -334,6 +334,7 @@ func (s *State) withdrawApprovals(org string) {
 		}
 		if sc := s.Script(id); sc != nil {
 			s.Delete(&Votes, number(id), text(org))
+			s.reopenVoting(sc)
 			s.recount(sc)
 			s.Notices = append(s.Notices, tx.Notice{
 				SQLState: "01000",
@@ -341,6 +342,15 @@ func (s *State) withdrawApprovals(org string) {
 				Hint:     fmt.Sprintf("Approve it again if it was genuine: weir vote yes %d.", id),
 			})
 		}
+	}
+}
+
+// reopenVoting starts a new voting period for an approved script. Its first one may have ended long
+// ago, and the script would then expire before a withdrawn approval could be repeated.
+func (s *State) reopenVoting(sc *Script) {
+	if p := slices.Clone(s.Row(&Proposals, number(sc.ID))); p[proposalState].S == Approved {
+		p[proposalEnds] = value.NewTimestampTZ(min(s.Now+days(VoteDays), sc.At))
+		s.Put(&Proposals, p...)
 	}
 }
 
