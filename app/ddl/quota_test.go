@@ -45,3 +45,22 @@ func TestIndexesCountForTheOwnerOfTheirRelation(t *testing.T) {
 		t.Errorf("the owner has %d indexes", got)
 	}
 }
+
+func TestEraseNeedsNoRoomInTheQuotas(t *testing.T) {
+	used := func(options catalog.Options) [7]usage {
+		cat := catalog.New()
+		if _, err := cat.Create(&catalog.Relation{
+			Name: "t", Kind: catalog.Table, Owner: "r", Key: []int{0}, Options: options,
+			Columns: []catalog.Column{{Name: "n", Type: value.Of(value.Int4)}},
+		}); err != nil {
+			t.Fatal(err)
+		}
+		return catalogUsage(cat)
+	}
+	before, after := used(nil), used(catalog.Options{}.With(catalog.OptionErased, "120000"))
+	for i, q := range catalogQuotas(4096) {
+		if after[i].total() != before[i].total() {
+			t.Errorf("%s: %d before, %d after", q.what, before[i].total(), after[i].total())
+		}
+	}
+}
