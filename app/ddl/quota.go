@@ -146,7 +146,7 @@ func catalogUsage(cat *catalog.Catalog) [7]usage {
 	types, functions, schemas, indexes := usage{}, usage{}, usage{}, usage{}
 	for _, r := range cat.All() {
 		relations[r.Owner]++
-		// ERASE records its height, and must not fail for lack of room.
+		// ERASE records its height, and must not fail on the quota.
 		bytes[r.Owner] += DefinitionBytes(r) - len(r.Options.Get(catalog.OptionErased))
 		if next := cat.ByID(catalog.SuccessorOf(r.ID)); r.Kind == catalog.View && next != nil {
 			bytes[r.Owner] += DefinitionBytes(next)
