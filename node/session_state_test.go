@@ -18,6 +18,21 @@ func TestAdvisoryLockIsReleasedByRollbackToAndByAnError(t *testing.T) {
 	expectAll(t, b, "SELECT pg_advisory_lock(1)", "")
 }
 
+func TestLockTimeoutCancelsOnlyWaits(t *testing.T) {
+	n := newNetwork(t)
+	a, b := connectTo(t, n.url()), connectTo(t, n.url()+"?lock_timeout=1ms")
+	runEach(t, a, "CREATE TABLE t (k int PRIMARY KEY, v text)", "INSERT INTO t VALUES (0, '')")
+	runEach(t, b, "BEGIN",
+		"INSERT INTO t SELECT i, md5(i::text) FROM generate_series(1, 20000) i", "ROLLBACK")
+	runEach(t, a, "BEGIN", "UPDATE t SET v = 'a'")
+	for _, waits := range []string{"UPDATE t SET v = 'b'", "SELECT * FROM t FOR UPDATE"} {
+		runEach(t, b, "BEGIN")
+		expectAll(t, b, waits, "55P03")
+		runEach(t, b, "ROLLBACK")
+	}
+	expectAll(t, b, "DELETE FROM t", "55P03")
+}
+
 func TestSerializableValidatesReadsThatOnlyTheSessionExecutes(t *testing.T) {
 	n := newNetwork(t)
 	a, b := connectTo(t, n.url()), connectTo(t, n.url())

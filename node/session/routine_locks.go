@@ -59,5 +59,7 @@ func (s *session) LockForTxn(ctx context.Context, l tx.Lock, try bool) (bool, er
 	if s.resources == nil || s.resources.Locks == nil {
 		return false, errNoAdvisoryLocks
 	}
+	ctx, cancel := s.Variables().WithLockTimeout(ctx)
+	defer cancel()
 	return s.resources.Locks.Lock(ctx, l, true, try, s.SendLockStep)
 }

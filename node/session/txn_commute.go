@@ -118,9 +118,7 @@ func (txn *transaction) catchUp(ctx context.Context) (moved bool, err error) {
 	if txn.passFrom = noneToPass; !txn.owner.Behind() {
 		return false, nil
 	}
-	waiting, cancel := txn.session.Variables().WithLockTimeout(ctx)
-	defer cancel()
-	if err := txn.owner.AwaitPredecessors(waiting); err != nil || txn.usesSnapshot() {
+	if err := txn.await(ctx, txn.owner.AwaitPredecessors); err != nil || txn.usesSnapshot() {
 		return true, err
 	}
 	return true, txn.rebase(ctx)

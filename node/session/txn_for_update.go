@@ -23,8 +23,6 @@ import (
 func (txn *transaction) SelectForUpdate(
 	ctx context.Context, q *sql.Select, standalone bool, sendRows func(State) error,
 ) error {
-	waiting, cancel := txn.session.Variables().WithLockTimeout(ctx)
-	defer cancel()
 	wanted := func(names ...string) RowLockSet { return locksFor(strongest(q.Lock), names) }
 	for try := 1; ; try++ {
 		t, err := txn.localTxn(ctx)
@@ -69,7 +67,7 @@ func (txn *transaction) SelectForUpdate(
 					t.Catalog().ByID(q.Held[0].Relation).Name),
 			}
 		}
-		if err := txn.locks.Wait(waiting, txn.owner, rows); err != nil {
+		if err := txn.awaitRelease(ctx, rows); err != nil {
 			return err
 		}
 		if !txn.usesSnapshot() {

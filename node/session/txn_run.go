@@ -11,8 +11,6 @@ import (
 // holds one of those locks, Run undoes the statement, waits for the lock and runs the statement
 // again.
 func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunResult, error) {
-	ctx, cancel := txn.session.Variables().WithLockTimeout(ctx)
-	defer cancel()
 	if !one.Commutes {
 		txn.passFrom = noneToPass
 	} else if txn.passFrom == noneToPass {
@@ -51,10 +49,12 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 			return nil, err
 		}
 		if err = nil; !locked && needed != nil {
-			err = txn.locks.Acquire(ctx, txn.owner, *needed)
+			err = txn.await(ctx, func(ctx context.Context) error {
+				return txn.locks.Acquire(ctx, txn.owner, *needed)
+			})
 		}
 		if err == nil && (!one.Commutes || !trusted && (locked || needed == nil)) {
-			err = txn.owner.AwaitPredecessors(ctx)
+			err = txn.await(ctx, txn.owner.AwaitPredecessors)
 		}
 		if err != nil {
 			return nil, err
@@ -69,6 +69,21 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 			return nil, err
 		}
 	}
+}
+
+// await runs one wait for a lock. As in PostgreSQL, lock_timeout bounds each wait, and not the time
+// that the statement takes to run.
+func (txn *transaction) await(ctx context.Context, wait func(context.Context) error) error {
+	ctx, cancel := txn.session.Variables().WithLockTimeout(ctx)
+	defer cancel()
+	return wait(ctx)
+}
+
+// awaitRelease waits until no other transaction holds the locks.
+func (txn *transaction) awaitRelease(ctx context.Context, locks RowLockSet) error {
+	return txn.await(ctx, func(ctx context.Context) error {
+		return txn.locks.Wait(ctx, txn.owner, locks)
+	})
 }
 
 // missedRelease reports whether the previous owner of a statement's locks may have committed after
@@ -134,8 +149,6 @@ func (txn *transaction) AwaitRowLocks(ctx context.Context, one bufferedStatement
 	if !txn.locks.Any() {
 		return nil
 	}
-	ctx, cancel := txn.session.Variables().WithLockTimeout(ctx)
-	defer cancel()
 	for {
 		state, err := txn.session.ReadState(ctx)
 		if err != nil {
@@ -157,9 +170,9 @@ func (txn *transaction) AwaitRowLocks(ctx context.Context, one bufferedStatement
 		if txn.locks.Holder(txn.owner, *needed) == nil {
 			txn.locks.Follow(txn.owner, *needed)
 			defer func() { txn.owner.behind = nil }()
-			return txn.owner.AwaitPredecessors(ctx)
+			return txn.await(ctx, txn.owner.AwaitPredecessors)
 		}
-		if err := txn.locks.Wait(ctx, txn.owner, *needed); err != nil {
+		if err := txn.awaitRelease(ctx, *needed); err != nil {
 			return err
 		}
 	}
