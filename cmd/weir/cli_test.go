@@ -46,8 +46,11 @@ func (answers) Consistency(_ context.Context, stream string, _ int64) ([]byte, e
 	return []byte(stream), nil
 }
 
+// futureProof begins a file of an unknown format, which weir prove keeps without comparing it.
+const futureProof = "WEIREVID\xff\xff\xff"
+
 func (answers) Prove(_ context.Context, sql string, _ ...*string) ([]byte, error) {
-	return []byte(sql), nil
+	return []byte(futureProof + sql), nil
 }
 
 func (answers) Submit(_ context.Context, raw []byte) (*api.Receipt, error) {
@@ -71,7 +74,8 @@ func parts() assembly {
 			}
 			text := "1"
 			return &verdict.Verdict{
-				SQL: string(evidence), ReliedOn: []string{"the genesis file"},
+				SQL:      strings.TrimPrefix(string(evidence), futureProof),
+				ReliedOn: []string{"the genesis file"},
 				Answer: api.Result{
 					Columns: []api.Column{{Name: "n", Type: "bigint"}},
 					Rows:    [][]*string{{&text}}, Height: 7,
