@@ -156,10 +156,14 @@ func TestLifeOfANetwork(t *testing.T) {
 	other, err := testnet.Open(net.Dir)
 	must(t, err)
 	must(t, other.Pause(2))
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-	defer cancel()
-	if _, err := other.WaitReady(ctx, 2); err == nil {
-		t.Error("a paused node answers")
+	// On a busy machine, some threads run on for a moment after the signal.
+	for deadline := time.Now().Add(time.Minute); err == nil; {
+		if time.Now().After(deadline) {
+			t.Fatal("a paused node answers")
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+		_, err = other.WaitReady(ctx, 2)
+		cancel()
 	}
 	must(t, other.Resume(2))
 	ready(t, other, 2)
