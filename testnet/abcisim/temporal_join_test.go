@@ -32,8 +32,8 @@ func TestMisleadingTemporalJoinsAreRejected(t *testing.T) {
 	x.MustExec(`CREATE MATERIALIZED VIEW latest AS
 		SELECT DISTINCT ON (k) * FROM rates ORDER BY k, ts DESC`)
 	for join, want := range map[string]string{
-		"JOIN h USING (k), h g FOR SYSTEM_TIME AS OF o.ts":                       "42601",
-		"JOIN h USING (k) UNION SELECT 1 FROM h FOR SYSTEM_TIME AS OF o.ts":      "42601",
+		"JOIN h USING (k), h g FOR SYSTEM_TIME AS OF o.ts":                       "right side",
+		"JOIN h USING (k) UNION SELECT 1 FROM h FOR SYSTEM_TIME AS OF o.ts":      "right side",
 		"ASOF JOIN h FOR SYSTEM_TIME AS OF o.ts USING (k)":                       "42601",
 		"LEFT JOIN h FOR SYSTEM_TIME AS OF o.ts ON h.k = o.k AND random() < 0.5": "join condition",
 		"JOIN latest FOR SYSTEM_TIME AS OF o.ts USING (k)":                       "only one version",
