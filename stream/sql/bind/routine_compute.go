@@ -1,11 +1,11 @@
 package bind
 
 import (
-	"bytes"
 	"slices"
 	"strconv"
 	"strings"
 
+	"weir/internal/substr"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/volatile"
@@ -105,7 +105,7 @@ func computingFunction(cat *catalog.Catalog, call *expr.Call) *catalog.Function 
 	var found []*catalog.Function
 	program := []byte(call.Args[0].(expr.Const).D.S)
 	for _, f := range cat.Functions("") {
-		if !f.IsRoutine() || !bytes.Contains(f.Body, program) {
+		if !f.IsRoutine() || !substr.ContainsBytes(f.Body, program) {
 			continue
 		}
 		body, _, _ := expr.DecodeExpr(f.Body)
