@@ -4,10 +4,12 @@ import (
 	"context"
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"time"
 	_ "unsafe" // for go:linkname
 
 	"github.com/cometbft/cometbft/blocksync"
+	cs "github.com/cometbft/cometbft/consensus"
 	"github.com/cometbft/cometbft/libs/service"
 	"github.com/cometbft/cometbft/p2p"
 	bcproto "github.com/cometbft/cometbft/proto/tendermint/blocksync"
@@ -22,12 +24,14 @@ const blockSync = "BLOCKSYNC"
 // can refer to.
 type delayedBlockSync struct {
 	*blocksync.Reactor
-	node *Node
+	node   *Node
+	ending atomic.Bool // endWhenStalled has decided to end it
 }
 
 // Start implements service.Service.
 func (r *delayedBlockSync) Start() error {
 	poll := func() {
+		go r.endWhenStalled()
 		pollPeerHeights(r.Switch, r.node.node.ConsensusReactor().WaitSync, r.node.node.Quit())
 	}
 	st, err := r.node.states.Load()
@@ -132,6 +136,57 @@ func pollPeerHeights(peers p2p.Broadcaster, syncing func() bool, end <-chan stru
 			ChannelID: blocksync.BlocksyncChannel, Message: &bcproto.StatusRequest{},
 		})
 	}
+}
+
+const (
+	// blockSyncPatience is how long block sync may wait for one block once it is nearly done.
+	blockSyncPatience = 10 * time.Second
+	// nearlyDone is a number of blocks that consensus can fetch in little time.
+	nearlyDone = 100
+)
+
+// endWhenStalled leaves the last blocks to consensus if block sync no longer advances.
+//
+// The network may be waiting for this validator's votes. A peer that overstates its height keeps
+// CometBFT in block sync until 30 s after its last block, or for much longer if that block is old.
+// One that sends an invalid block also gets the sender of the next block banned for a minute, and
+// block sync never ends while all peers are banned.
+func (r *delayedBlockSync) endWhenStalled() {
+	pool := poolOf(r.Reactor)
+	height, since := pool.Height(), time.Now()
+	for tick := time.Tick(peerHeightsEvery); r.node.node.ConsensusReactor().WaitSync(); {
+		select {
+		case <-r.node.node.Quit():
+			return
+		case <-tick:
+		}
+		if first, second, _ := pool.PeekTwoBlocks(); first != nil && second != nil ||
+			pool.Height() != height || !pool.IsRunning() {
+			height, since = pool.Height(), time.Now()
+		}
+		peers := r.Switch.Peers().Copy()
+		if time.Since(since) < blockSyncPatience || !halfAreBelow(peers, height+nearlyDone) {
+			continue
+		}
+		// The pool has caught up if it has a peer, and none is ahead.
+		r.ending.Store(true)
+		for _, p := range peers {
+			pool.RemovePeer(p.ID())
+		}
+		pool.SetPeerRange("placeholder", 0, 0)
+	}
+}
+
+// halfAreBelow reports whether there are peers, and at least half of them have told consensus of no
+// greater height.
+func halfAreBelow(peers []p2p.Peer, height int64) bool {
+	below := 0
+	for _, p := range peers {
+		if s, ok := p.Get(types.PeerStateKey).(*cs.PeerState); ok && s.GetHeight() <= height {
+			below++
+		}
+	}
+	return below > 0 && 2*below >= len(peers)
 }
 
 // setStartHeight tells block sync the height at which it will begin after state sync.

@@ -43,6 +43,9 @@ func (r *delayedBlockSync) GetChannels() []*p2p.ChannelDescriptor {
 // Receive implements p2p.Reactor. It handles a block on the peer's connection, which recovers from
 // panics. CometBFT would start a goroutine for each block, even after block sync has ended.
 func (r *delayedBlockSync) Receive(e p2p.Envelope) {
+	if _, status := e.Message.(*bcproto.StatusResponse); status && r.ending.Load() {
+		return
+	}
 	m, ok := e.Message.(*bcproto.BlockResponse)
 	if !ok {
 		r.Reactor.Receive(e)

@@ -160,8 +160,11 @@ func (c *cluster) advance() error {
 }
 
 func (c *cluster) runFaults() error {
-	if c.bug == replays {
+	switch c.bug {
+	case replays:
 		return c.runReplays()
+	case falseBlockSync:
+		return c.runFalseBlockSync()
 	}
 	if c.heal(); c.bug == twoTwins {
 		for _, r := range c.replicas[3:] {

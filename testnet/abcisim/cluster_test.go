@@ -118,12 +118,12 @@ func runClusterAndExit(t *testing.T, bug string) {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // or the WAL would start that in the bubble
 	synctest.Test(t, func(*testing.T) {
 		time.Sleep(time.Until(start))
-		reactors := bug == withReactors
-		if reactors {
+		reactors := bug == withReactors || bug == falseBlockSync
+		if bug == withReactors {
 			bug = ""
 		}
 		c, err := newCluster(*seed, bug, reactors)
-		if err == nil && reactors && *seed%4 == 0 { // the elections of odd seeds keep them awake
+		if err == nil && reactors && bug == "" && *seed%4 == 0 { // the elections of odd seeds keep them awake
 			err = c.runSleep()
 		}
 		if err == nil {
