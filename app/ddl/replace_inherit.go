@@ -182,12 +182,13 @@ func (d *Runner) checkCutover(old *catalog.Relation, s *sql.CreateView) *tx.Reje
 		rej.Detail = "The view will have rows of both."
 		return rej
 	}
-	var bound value.Datum
-	separable, known := false, false
+	var bound, until, from value.Datum
+	separable, known, misaligned := false, false, false
 	rej := d.s.Planning(func(m *cost.Meter) {
 		m.PayCompile(s.Plan)
-		separable = len(def.Key) == 0 || slices.Contains(def.Key, c.Column) ||
-			d.followsKey(plan.Transform(d.decodeRunning(m, old), d.currentScan), old, s)
+		was := plan.Transform(d.decodeRunning(m, old), d.currentScan)
+		separable = len(def.Key) == 0 || slices.Contains(def.Key, c.Column) || followsKey(was, old, s)
+		until, from, misaligned = c.Misaligned(was, s.Plan, m.PayExpr)
 		bound, known = plan.Losses{Of: d.hasLost, Latest: d.latestLost}.Bound(s.Plan, c.Column)
 	})
 	switch {
@@ -195,6 +196,13 @@ func (d *Runner) checkCutover(old *catalog.Relation, s *sql.CreateView) *tx.Reje
 	case !separable:
 		rej = tx.RejectSQL("42P16", "column \""+name+"\" is not part of the key of "+quote(def))
 		rej.Detail = "The old and the new query could both have a row for one key."
+	case misaligned:
+		rej = tx.RejectSQL("22023", "the windows of the old and the new query of "+quote(def)+
+			" do not meet at "+value.Format(c.First))
+		rej.Detail = "The old query would take the rows before " + value.Format(until) +
+			", and the new one those from " + value.Format(from) + "."
+		rej.Hint = "Choose a time at which a window begins in both queries, or a second after it " +
+			"if the column is the end of a window."
 	case !s.Retained && (!known || !bound.IsNull() && bound.I >= c.First.I):
 		rej = d.checkRetained(def, false, hintLaterWindow)
 		rej.Detail = "It is not known which values of \"" + name + "\" the lost rows belong to."
@@ -229,7 +237,7 @@ func sameShape(old, def *catalog.Relation) bool {
 
 // followsKey reports whether both queries copy their key and the column of the cutover from the
 // same columns of one stream, whose rows never change. A key then belongs to one query only.
-func (d *Runner) followsKey(was plan.Node, old *catalog.Relation, s *sql.CreateView) bool {
+func followsKey(was plan.Node, old *catalog.Relation, s *sql.CreateView) bool {
 	from, to := append([]int{s.Cutover.Column}, old.Key...), []int{s.Cutover.Column}
 	for i, col := range append(to, s.Relation.Key...) {
 		a, x := plan.Origin(was, from[i])

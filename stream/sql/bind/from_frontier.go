@@ -242,12 +242,12 @@ func perSession(n plan.Node, col int, groups []int) bool {
 	groups = slices.Clone(groups)
 	for i, g := range groups {
 		if groups[i] = -1; g >= 0 {
-			if in, at := columnBelow(n, g); in != nil {
+			if in, at := plan.ColumnBelow(n, g); in != nil {
 				groups[i] = at
 			}
 		}
 	}
-	in, at := columnBelow(n, col)
+	in, at := plan.ColumnBelow(n, col)
 	return in != nil && perSession(in, at, groups)
 }
 

@@ -65,7 +65,7 @@ func (p *frontierPlanner) splitGroups(n plan.Node, exact []int, totals []plan.Ag
 	}
 	for i := range totals {
 		var in plan.Node
-		if in, totals[i].Arg = columnBelow(n, totals[i].Arg); in == nil {
+		if in, totals[i].Arg = plan.ColumnBelow(n, totals[i].Arg); in == nil {
 			return nil
 		}
 	}

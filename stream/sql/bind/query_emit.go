@@ -32,7 +32,7 @@ const (
 // windowOf traces a column to the window that made it.
 func windowOf(n plan.Node, col int) (plan.Node, windowSide) {
 	for {
-		next, at := columnBelow(n, col)
+		next, at := plan.ColumnBelow(n, col)
 		switch p := n.(type) {
 		case *plan.Project:
 			if side := calendarSide(p.Exprs[col]); side != noWindow {
@@ -63,38 +63,6 @@ func calendarSide(e expr.Expr) windowSide {
 		return windowEnd
 	}
 	return noWindow
-}
-
-// columnBelow finds the input column that a column is, unchanged; nil if it is computed here.
-func columnBelow(n plan.Node, col int) (plan.Node, int) {
-	kids := n.Children()
-	switch at := n.(type) {
-	case *plan.Project:
-		if c, ok := at.Exprs[col].(expr.Column); ok {
-			return at.Input, c.Index
-		}
-		return nil, 0
-	case *plan.Aggregate:
-		if col < len(at.GroupBy) {
-			return at.Input, at.GroupBy[col]
-		}
-		return nil, 0
-	case *plan.Join, *plan.Asof:
-		if left := len(kids[0].Schema()); col >= left {
-			return kids[1], col - left
-		}
-		return kids[0], col
-	}
-	if len(kids) == 0 || col >= len(kids[0].Schema()) {
-		return nil, 0
-	}
-	switch n.(type) {
-	case *plan.Filter, *plan.Window, *plan.Session, *plan.Over, *plan.TopN, *plan.EmitOnClose,
-		*plan.UnionAll, *plan.SetOp, *plan.Flatten, *plan.Sort, *plan.Frontier, *plan.LateInput,
-		*plan.DropClosed:
-		return kids[0], col
-	}
-	return nil, 0
 }
 
 // groupWindow finds a grouping column that is the given side of a window.
@@ -136,8 +104,8 @@ func (b *binder) addWindowEnd(blk *block) {
 // "" if they come from different rows, or if a set operation combines different lengths.
 func (b *binder) windowLength(n plan.Node, start, end int) string {
 	b.PayPlan(n)
-	below, startAt := columnBelow(n, start)
-	other, endAt := columnBelow(n, end)
+	below, startAt := plan.ColumnBelow(n, start)
+	other, endAt := plan.ColumnBelow(n, end)
 	switch n := n.(type) {
 	case *plan.Window:
 		if below == nil && end == start+1 && n.Kind != plan.Cumulate {
@@ -347,7 +315,7 @@ func (b *binder) mayBeAbsent(n plan.Node, col int) bool {
 			}
 			return false
 		}
-		n, col = columnBelow(n, col)
+		n, col = plan.ColumnBelow(n, col)
 	}
 	return false
 }

@@ -37,8 +37,8 @@ func (b *binder) closeWindows(n plan.Node) (_ plan.Node, err error) {
 // A row that waits for the watermark of its end is then not below the watermark of its start.
 func (b *binder) sameWindow(n plan.Node, start, end int) bool {
 	b.PayPlan(n)
-	below, startAt := columnBelow(n, start)
-	other, endAt := columnBelow(n, end)
+	below, startAt := plan.ColumnBelow(n, start)
+	other, endAt := plan.ColumnBelow(n, end)
 	switch n := n.(type) {
 	case *plan.Window, *plan.Session:
 		if below == nil {

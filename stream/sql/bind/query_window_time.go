@@ -58,8 +58,8 @@ func (b *binder) fromWindowEnd(in plan.Node, e expr.Expr) expr.Expr {
 // the two are the same, and may have lost its watermark. lost is set once that has been seen.
 func (b *binder) isWindowTime(n plan.Node, time, end int, lost bool) bool {
 	b.PaySearch(plan.Width(n))
-	below, timeAt := columnBelow(n, time)
-	other, endAt := columnBelow(n, end)
+	below, timeAt := plan.ColumnBelow(n, time)
+	other, endAt := plan.ColumnBelow(n, end)
 	switch n := n.(type) {
 	case *plan.Project:
 		if of := windowTimeOf(n.Exprs[time]); of != nil {
