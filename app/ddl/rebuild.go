@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"weir/app/dml"
+	"weir/app/link"
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -12,7 +13,7 @@ import (
 
 // clearRows is the maximum number of rows that are deleted individually when a view is rebuilt. A
 // larger view gets new storage instead, like a truncated table, so that the work does not grow with
-// its size.
+// its size. So does one that links must compare again.
 const clearRows = 1024
 
 // beforeRebuild charges for emptying a view that is about to be rebuilt, and returns its definition
@@ -25,7 +26,7 @@ func (d *Runner) beforeRebuild(view *catalog.Relation) (*catalog.Relation, *tx.R
 	case d.checkNoSuccessor(view) != nil: // its successor is rebuilt, and already has new storage
 		d.s.ChargeRebuild(d.s.Catalog().ByID(catalog.SuccessorOf(view.ID)), -1)
 		return view, nil
-	case d.s.ChargeRebuild(view, clearRows):
+	case d.s.ChargeRebuild(view, clearRows) && !link.NeedsNewStorage(view, d.s.X.Rules):
 		return view, nil
 	}
 	next := *view

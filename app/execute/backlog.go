@@ -6,6 +6,7 @@ import (
 
 	"weir/app/ddl"
 	"weir/app/entries"
+	"weir/app/link"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
@@ -111,7 +112,8 @@ func (b *blockState) discardState(id uint32, reason string, emptied bool) {
 	b.changed = true
 }
 
-// checkRestart refuses the operation resume_view if its rebuild would cost a view above its totals.
+// checkRestart refuses the operation resume_view if its rebuild would cost a view above its totals,
+// or escape the notice of a link.
 func (b *blockState) checkRestart(id uint32) *tx.Reject {
 	if b.backlogs() == nil {
 		return nil
@@ -123,6 +125,12 @@ func (b *blockState) checkRestart(id uint32) *tx.Reject {
 			rej.Hint = "Use ALTER MATERIALIZED VIEW ... RESUME, which passes the difference to it."
 			return rej
 		}
+	}
+	if def := b.x.Catalog.ByID(id); link.NeedsNewStorage(def, b.x.Rules) && b.x.Upcoming(id) == id {
+		rej := tx.RejectSQL("55000", "materialized view "+b.x.Catalog.Describe(def)+
+			" cannot be rebuilt by this operation")
+		rej.Hint = "Use ALTER MATERIALIZED VIEW ... RESUME."
+		return rej
 	}
 	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"weir/app/link"
+	"weir/app/tx"
+	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/testnet/abcisim"
 )
@@ -96,6 +98,51 @@ func TestLinkPausesIfAnyImportedRowChanges(t *testing.T) {
 		contains(t, r.settle("odd", s).Detail, "another key or input")
 		r.MustExec("ALTER STREAM odd ADD FROM NETWORK north")
 	}
+}
+
+func TestLinkMissesRowsThatTheRebuildOfASmallViewChanges(t *testing.T) {
+	for _, view := range []string{"odd", "minutes"} {
+		s, r := tradedPair(t)
+		s.sell(11)
+		s.nextMinute()
+		r.expectAll(s)
+		alter := "ALTER MATERIALIZED VIEW " + view
+		rebuild := alter + " SUSPEND;" + alter + " RESUME FROM RETAINED"
+		s.MustExec(rebuild)
+		contains(t, r.settle(view, s).State, "active")
+
+		s.MustExec(alter + " SUSPEND WITHOUT BACKLOG")
+		s.Block([][]byte{s.Sign([]*weirv1.Operation{tx.ResumeOp(s.RelationID(view))}, nil)})
+		contains(t, s.LastBlock.Txs[0].Rejected, "cannot be rebuilt by this operation")
+
+		s.MustExec("ERASE FROM sales WHERE weir_offset BETWEEN 0 AND 4") // but not the last row
+		s.MustExec(rebuild)
+		contains(t, r.settle(view, s).Detail, "changed rows that were already imported")
+	}
+}
+
+func TestLinkMissesACorrectionOfClosedWindows(t *testing.T) {
+	s := newSource(t, "north", sourceSQL+`;
+		CREATE TABLE prices (item int PRIMARY KEY, price int) WITH (history = true);
+		INSERT INTO prices VALUES (1, 10), (3, 30);
+		CREATE VIEW priced AS
+			SELECT at, item, price FROM sales JOIN prices FOR SYSTEM_TIME AS OF at USING (item);
+		CREATE MATERIALIZED VIEW bills AS SELECT window_end, item, sum(price) AS amount
+			FROM TUMBLE(priced, at, INTERVAL '1 minute') GROUP BY window_end, item
+			EMIT ON WINDOW CLOSE`)
+	r := newReader(t, `CREATE STREAM bills (network text, window_end timestamptz, amount bigint)
+		FROM NETWORK north VIEW bills`, s)
+	s.nextMinute()
+	s.sell(1, 3)
+	s.nextMinute()
+	if l := r.sync("bills", s); l.Rows != 2 {
+		t.Fatalf("the link has imported %d rows: %s", l.Rows, l.Detail)
+	}
+	s.MustExec(`ALTER MATERIALIZED VIEW bills SUSPEND;
+		UPDATE prices FOR PORTION OF SYSTEM_TIME FROM '2026-01-01Z' TO now() SET price = 11
+			WHERE item = 1;
+		ALTER MATERIALIZED VIEW bills RESUME`)
+	contains(t, r.settle("bills", s).Detail, "changed rows that were already imported")
 }
 
 func TestLinkContinuesWithANewFormulaFromAWindowOn(t *testing.T) {

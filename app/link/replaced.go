@@ -8,6 +8,8 @@ import (
 
 	"weir/internal/canon"
 	"weir/ledger/proof"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/row"
 )
@@ -47,6 +49,12 @@ const hashWork = 2
 func (i *Import) build(s *source) proof.Hash {
 	b := canon.AppendU32(slices.Clone(i.Position.Definition[:]), s.def.ID)
 	return sha256.Sum256(binary.BigEndian.AppendUint64(b, s.def.Storage))
+}
+
+// NeedsNewStorage reports whether a view must not be rebuilt in its storage. A stream of another
+// network may import it, and notices a rebuild only by Summary.Build.
+func NeedsNewStorage(view *catalog.Relation, rules protocol.Rules) bool {
+	return rules.Supports(feature.WidenedSources) && (Windowed(view) || view.AppendOnly)
 }
 
 // order returns a hash that is equal for two views only if their keys can be compared. Times can
