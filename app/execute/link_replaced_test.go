@@ -196,3 +196,55 @@ func TestLinkThatIsStuckInVersion3ContinuesAfterTheUpgrade(t *testing.T) {
 	const rows = "SELECT window_end, item, n FROM minutes ORDER BY 1, 2"
 	r.expectEqual(rows, s, rows)
 }
+
+func TestLinkContinuesIfATypeOnlyGetsAnotherName(t *testing.T) {
+	x := abcisim.Restarting(t, 3, "orgs=(alpha)")
+	x.Block(nil)
+	x.SignAs("alpha")
+	s := asSource(x, "north", `CREATE TABLE t (id int PRIMARY KEY, at timestamptz(6), v varchar[]);
+		CREATE MATERIALIZED VIEW v AS SELECT id, at, v, id::text AS name FROM t;
+		INSERT INTO t VALUES (1, '2026-01-01Z', '{a}')`)
+	r := newReader(t, `CREATE TABLE v (network text, id int, at timestamptz, v text[], name text)
+		FROM NETWORK north VIEW v`, s)
+	contains(t, r.settle("v", s).State, "active")
+	s.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(4, %d, '%s')$$)", s.Height()+12,
+		protocol.UpgradeName("", 4)))
+	s.Command("exec as=alpha gateway", "CALL supports(4)")
+	s.Command("blocks n=12", "")
+	s.SignAs("alpha")
+	const replace = "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, v::varchar[], " +
+		"id::varchar AS name, at::timestamptz(%d) FROM t"
+	s.MustExec(fmt.Sprintf(replace, 6) + "; INSERT INTO t VALUES (2, '2026-01-02Z', '{b}')")
+	contains(t, r.settle("v", s).State, "active")
+	const rows = "SELECT id, at, v, name FROM v ORDER BY 1"
+	r.expectEqual(rows, s, rows)
+	s.MustExec(fmt.Sprintf(replace, 3))
+	contains(t, r.settle("v", s).Detail, "another type")
+}
+
+func TestCompositeTypesAreLinkedWhateverTheirIDs(t *testing.T) {
+	const types = `CREATE TYPE mood AS ENUM ('ok'); CREATE DOMAIN amount AS int CHECK (VALUE > 0);
+		CREATE TYPE part AS (m mood, n amount); CREATE TYPE whole AS (p part[], at timestamp(3));`
+	s := newSource(t, "north", types+`CREATE TABLE t (id int PRIMARY KEY, w whole);
+		INSERT INTO t VALUES (1, '("{""(ok,2)""}",2026-01-01)')`)
+	r := newReader(t, "CREATE TYPE first AS ENUM ('x');"+types+`
+		CREATE TYPE renamed AS (p part[], t timestamp(3));
+		CREATE TYPE retyped AS (p part[], at timestamp(2));
+		CREATE TYPE shorter AS (p part[]);
+		CREATE TABLE t (network text, id int, w whole) FROM NETWORK north TABLE t`, s)
+	contains(t, r.sync("t", s).State, "active")
+	const rows = "SELECT id, w, (w).p[1].n FROM t"
+	r.expectEqual(rows, s, rows)
+	for _, name := range []string{"renamed", "retyped", "shorter"} {
+		r.MustExec(fmt.Sprintf("CREATE TABLE of_%s (network text, w %[1]s) FROM NETWORK north TABLE t",
+			name))
+		contains(t, r.sync("of_"+name, s).Detail, "another type")
+	}
+
+	// The labels and domains of the reader apply inside a record.
+	s.MustExec("ALTER TYPE mood ADD VALUE 'new'; ALTER DOMAIN amount DROP CONSTRAINT amount_check")
+	for part, code := range map[string]string{"new,2": "22P02", "ok,0": "23514"} {
+		s.MustExec(`UPDATE t SET w = '("{""(` + part + `)""}",)'`)
+		contains(t, r.sync("t", s).Detail, code)
+	}
+}

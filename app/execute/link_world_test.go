@@ -71,9 +71,13 @@ type source struct {
 }
 
 func newSource(t *testing.T, name, sql string, args ...string) *source {
+	return asSource(abcisim.SingleNode(t, args...), name, sql)
+}
+
+// asSource runs sql in a network that has executed a block.
+func asSource(x *abcisim.Script, name, sql string) *source {
 	s := &source{
-		Script: abcisim.SingleNode(t, args...), name: name, keys: newValidators(name[0], 4),
-		headers: map[int64]comet.SignedHeader{},
+		Script: x, name: name, keys: newValidators(name[0], 4), headers: map[int64]comet.SignedHeader{},
 	}
 	s.anchor = comet.Anchor{Header: s.header(s.keys).Header, Next: s.keys.set()}
 	s.MustExec(sql)

@@ -173,6 +173,35 @@ func ImportedType(t value.Type) value.Type {
 	return t
 }
 
+// sameValues reports whether two networks mean the same values by their types. It ignores the ids
+// of composite types and domains, which are local, and modifiers that only change a type's name.
+func sameValues(a, b value.Type) bool {
+	if a.Kind != b.Kind || a.Elem != b.Elem {
+		return false
+	}
+	if a.HoldsRows() {
+		return slices.EqualFunc(a.RecordFields(), b.RecordFields(), func(x, y value.Field) bool {
+			return x.Name == y.Name && sameValues(x.Type, y.Type)
+		})
+	}
+	plain := func(t value.Type) value.Type {
+		if t.Kind == value.Array {
+			t = t.ElemType()
+		}
+		if t == value.UnboundedVarchar() || t.Kind != value.Text && t.Declared() && t.Digits() == 6 {
+			return value.Of(t.Kind)
+		}
+		return ImportedType(t)
+	}
+	return plain(a) == plain(b)
+}
+
+// accepts reports whether a column of the target can import one of the source.
+func (i *Import) accepts(own, source value.Type) bool {
+	return ImportedType(own) == ImportedType(source) ||
+		i.Rules.Supports(feature.WidenedSources) && sameValues(own, source)
+}
+
 // matchColumns finds the target's columns in the source by name.
 func (i *Import) matchColumns(s *source) (err error) {
 	byName := make(map[string]int, len(s.def.Columns))
@@ -186,7 +215,7 @@ func (i *Import) matchColumns(s *source) (err error) {
 	for _, own := range i.Target.ShownColumns()[1:] {
 		c := &i.Target.Columns[own]
 		at, found := byName[c.Name]
-		if !found || ImportedType(s.def.Columns[at].Type) != ImportedType(c.Type) {
+		if !found || !i.accepts(c.Type, s.def.Columns[at].Type) {
 			return i.withRemedy(fmt.Sprintf("the source lacks column %d, or has another type for it", own+1),
 				"restore the column there, or link a new relation without it, which imports all rows again")
 		}

@@ -91,7 +91,7 @@ func columnList(def *catalog.Relation, stream bool) string {
 		if c.Hidden {
 			continue
 		}
-		c.Type.Fields = "" // no column can be a record, and the source must not inject text
+		c.Type.Fields = "" // the source must not inject text, so a composite column must be listed
 		name := parse.QuoteIdent(c.Name)
 		list = append(list, name+" "+link.ImportedType(c.Type).String())
 		if stream && strings.HasPrefix(c.Type.String(), "timestamp") && (link.Windowed(def) &&
