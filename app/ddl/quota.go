@@ -57,8 +57,8 @@ func MaxDefinitionBytes(views uint32) int { return (8 << 10) * int(max(views, 40
 // MaxIndexes limits the indexes of a network, for each of which DDL pays as for a relation.
 func MaxIndexes(views uint32) int { return MaxRelations(views) / 2 }
 
-// DefinitionBytes is the size of a relation's text, plan, options, expressions and columns. It
-// covers all that another role's DDL may have to search.
+// DefinitionBytes is the size of a relation's text, plan, options, expressions, comments and
+// columns. It covers all that another role's DDL may have to search.
 func DefinitionBytes(def *catalog.Relation) int {
 	const columnBytes = 24
 	n := len(def.SQL) + len(def.Plan) + columnBytes*len(def.Columns)
@@ -66,7 +66,11 @@ func DefinitionBytes(def *catalog.Relation) int {
 		n += len(def.Checks[i].Expr)
 	}
 	for i := range def.Columns {
-		n += len(def.Columns[i].Default)
+		c := &def.Columns[i]
+		n += len(c.Default) + len(c.Fill) + len(c.Type.Fields)
+	}
+	for i := range def.Comments {
+		n += len(def.Comments[i].Text)
 	}
 	for _, o := range def.Options {
 		n += len(o.Value)
