@@ -2,7 +2,9 @@ package outcome
 
 import (
 	"bytes"
+	"encoding/hex"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -20,6 +22,16 @@ func TestRoundTrip(t *testing.T) {
 	b := sample.Encode()
 	if _, err := Decode(b[:len(b)-TextOverhead]); err == nil {
 		t.Error("an incomplete row decodes")
+	}
+}
+
+// The bytes are hashed into headers, and are those of docs/spec/calls.md.
+func TestEncodingIsAsSpecified(t *testing.T) {
+	want := "01" + strings.Repeat("00", 31) + "3030303030" + "0002" +
+		"000000016e" + "00000007696e7465676572" + "0000000173" + "0000000474657874" +
+		"0000000131" + "ffffffff" + "ffffffff" + "00000000"
+	if got := hex.EncodeToString(sample.Encode()); got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
