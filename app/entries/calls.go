@@ -147,7 +147,9 @@ func (c *Calls) addSequences(from catalog.Object, code []byte, named []uint32) {
 		c.Sequences = append(c.Sequences, SequenceCall{From: from})
 	}
 	c.Visited += int64(len(code) / bytesPerSearch)
-	if len(named) == 0 || !bytes.Contains(code, []byte(volatile.Next)) {
+	// The code of a table function is a text, so it counts as changing each sequence that it names.
+	isText := from.Function != nil && from.Function.Kind() == catalog.TableFunction
+	if len(named) == 0 || !isText && !bytes.Contains(code, []byte(volatile.Next)) {
 		return
 	}
 	for _, id := range named {

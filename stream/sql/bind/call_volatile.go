@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -124,7 +125,24 @@ func (b *binder) sequenceID(n ast.Node, c *exprContext) (expr.Expr, error) {
 	case r.Kind != catalog.Numbers:
 		return nil, b.errorf(at, stateWrongObject, "%q is not a sequence", r.Name)
 	}
-	return number(int64(r.ID)), nil
+	return b.sequenceConstant(r, at)
+}
+
+// sequenceConstant returns the ID of a sequence. Stored text is confined by its bindings, so it
+// must not reach any other sequence through a parameter or the caller's search path. That is
+// harmless only if the owner of a table function calls it directly.
+func (b *binder) sequenceConstant(seq *catalog.Relation, at int) (expr.Expr, error) {
+	if x := b.expansion; b.inStoredFunction() && !b.rules.Has(legacy.DefinitionsChangeSequences) &&
+		(x.depth > 1 || b.inPlainView || x.function.Owner != b.opts.Role) {
+		named := b.opts.Bindings
+		b.PaySearch(len(named))
+		if !slices.ContainsFunc(named, func(o catalog.Binding) bool { return o.ID == seq.ID }) {
+			return nil, b.unsupported(at,
+				"a sequence that was not named when a definition was created is",
+				"Define it again, with the schema and the name as a string literal.")
+		}
+	}
+	return number(int64(seq.ID)), nil
 }
 
 // serialSequence resolves pg_get_serial_sequence at bind time. Applications pass its result to
@@ -156,7 +174,10 @@ func (b *binder) serialSequence(f *ast.FuncCall) (expr.Expr, error) {
 			names[1], r.Name)
 	}
 	if seq := b.catalog.OwnedBy(r.ID, i); seq != nil {
-		return number(int64(seq.ID)), nil
+		if !b.rules.Has(legacy.DefinitionsChangeSequences) {
+			b.noteRelation(b.catalog.SchemaName(seq.Schema), seq.Name, seq)
+		}
+		return b.sequenceConstant(seq, f.Location())
 	}
 	return expr.Const{T: Int8Type}, nil // NULL, as in PostgreSQL
 }
