@@ -92,6 +92,8 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		} else {
 			s.Relation.MoveRows(storage)
 		}
+	}
+	if s.Set != nil || s.Reindexed != nil {
 		indexes = withDefinitions(d.takeIndexes(old.ID), s.Reindexed)
 	}
 	if rej := d.changeWithSequences(s); rej != nil {

@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"strconv"
+
 	"weir/internal/canon"
 	"weir/stream/blob"
 	"weir/stream/model"
@@ -9,6 +11,11 @@ import (
 
 // optionModel is the option that makes a function a model.
 const optionModel = "weir.model"
+
+// OptionTrainedOn returns the option of a model that has learned the labels of the enum with an id.
+func OptionTrainedOn(enum uint32) string {
+	return "weir.trained_on." + strconv.FormatUint(uint64(enum), 10)
+}
 
 // Model describes a machine learning model. It is stored as a function without parameters whose
 // body is the reference to its blob, so it has the names, dependencies and proofs of a function.

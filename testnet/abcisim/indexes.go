@@ -9,6 +9,7 @@ import (
 	"weir/app"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/expr"
 	"weir/stream/index"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -121,8 +122,11 @@ func describeIndexes(snap *app.Snapshot) string {
 		if slices.Contains(snap.Indexes(x.Of), x) {
 			state = "live"
 		}
-		fmt.Fprintf(&out, "%s on %s: %s, %d entries\n", x.Name, snap.Catalog.ByID(x.Of).Name,
-			state, n)
+		fmt.Fprintf(&out, "%s on %s: %s, %d entries", x.Name, snap.Catalog.ByID(x.Of).Name, state, n)
+		if where, _, err := expr.DecodeExpr(x.Where); err == nil {
+			out.WriteString(", where " + expr.Print(where, nil))
+		}
+		out.WriteByte('\n')
 	}
 	return out.String()
 }

@@ -124,11 +124,15 @@ const (
 	hintDropUser = "Drop that, rename the label, and create it again."
 )
 
-// checkFunctions refuses if the text or the body of a function may have the old label.
+// checkFunctions refuses if a model, or the text or the body of a function, may have the old label.
 func (l *relabeling) checkFunctions() error {
 	for _, f := range l.b.catalog.Functions("") {
 		l.b.payOptions(f.Options, 1)
 		l.b.PaySearch(len(f.SQL) + len(f.Body))
+		if f.Options.Get(catalog.OptionTrainedOn(l.enum.ID)) != "" {
+			return l.b.unsupported(0, "renaming a label of a type that model "+f.Name+
+				" was trained on is", "Drop the model, rename the label, and train it again.")
+		}
 		if !TakesEnum(f, l.enum) && !mayMention(f.Body, l.enum) && !l.named(f.Options) {
 			continue
 		}
@@ -211,6 +215,7 @@ func (l *relabeling) relation(r *catalog.Relation) *statement.Alter {
 	case len(r.Plan) > 0 && l.inPlan(r):
 		if view := l.view(r); view != nil {
 			next, st.Relation = *view, &next
+			l.indexes(st)
 		}
 	case len(r.Plan) == 0 && l.inData(r):
 		st.Relation = &next
@@ -395,7 +400,12 @@ func (l *relabeling) data(st *statement.Alter) {
 			l.err = l.b.positioned(0, err)
 		}
 	}
-	for _, x := range l.b.catalog.Indexes(r.ID) {
+	l.indexes(st)
+}
+
+// indexes sets st.Reindexed.
+func (l *relabeling) indexes(st *statement.Alter) {
+	for _, x := range l.b.catalog.Indexes(st.Relation.ID) {
 		next := *x
 		next.Where, next.Columns = l.code(x.Where), l.keys(x.Columns)
 		st.Reindexed = append(st.Reindexed, &next)

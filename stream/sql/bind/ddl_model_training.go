@@ -49,6 +49,7 @@ func (b *binder) trainedModel(s *parse.CreateModel, q *ast.SelectStmt, st *state
 	if err != nil {
 		return nil, err
 	}
+	b.noteEnums(st.Function, rows.Schema())
 	features := source.Names
 	if _, supervised := given["label"]; supervised {
 		features = features[:len(features)-1]
@@ -77,6 +78,17 @@ func (b *binder) trainedModel(s *parse.CreateModel, q *ast.SelectStmt, st *state
 	}
 	st.Source, err = b.finishPlan(source)
 	return m, err
+}
+
+// noteEnums records in a model the enums among the columns that it is trained on. It keeps their
+// labels as texts, which cannot follow RENAME VALUE.
+func (b *binder) noteEnums(f *catalog.Function, fields []plan.Field) {
+	for _, c := range plan.Visible(fields) {
+		if enum := b.enumOf(fields[c].Type); enum != nil {
+			b.PaySearch(len(f.Options))
+			f.Options = f.Options.With(catalog.OptionTrainedOn(enum.ID), "true")
+		}
+	}
 }
 
 // trainingOptions returns the options by name. It rejects those that the algorithm would ignore.
