@@ -72,6 +72,9 @@ func (b *binder) insert(s *ast.InsertStmt) (statement.Statement, error) {
 		return nil, err
 	}
 	st.Named, st.Reads = b.inserted, b.namedIn(r)
+	if v := b.viewOf(r); v != nil {
+		st.Named = v.insertDefaults(b, st.Named)
+	}
 	sc := b.targetScope(r, s.Relation.Alias)
 	if st.Conflict, err = b.onConflict(s.OnConflictClause, r, sc); err != nil {
 		return nil, err

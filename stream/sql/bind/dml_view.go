@@ -65,9 +65,15 @@ func (b *binder) viewTable(view *catalog.Relation, verb string, at int) (*catalo
 	}
 	for i, l := range slices.Backward(v.layers) { // the outermost default prevails
 		for n, c := range v.columns[i] {
-			if code := l.def.Columns[n].Default; code != nil && c.stored >= 0 {
-				v.table.Columns[c.stored].Default = code
+			code := l.def.Columns[n].Default
+			if code == nil || c.stored < 0 || verb == deleteVerb {
+				continue
 			}
+			stored := &v.table.Columns[c.stored]
+			if stored.Identity == catalog.IdentityAlways {
+				return nil, b.identityError(at, *stored, "a view cannot give column %q a default")
+			}
+			stored.Default = code
 		}
 	}
 	if b.viewTargets == nil {
@@ -187,6 +193,28 @@ func (v *viewTarget) assign(b *binder, column int, inserts bool) (int, error) {
 		}
 	}
 	return column, nil
+}
+
+// insertDefaults counts the columns to which the views give defaults as inserted into the relations
+// under those views, so that their owners need the privilege. It adds those of the table to named.
+func (v *viewTarget) insertDefaults(b *binder, named []int) []int {
+	var columns []int // of the current layer's input
+	for i, l := range v.layers {
+		b.Pay(len(l.def.Columns))
+		inserted := &v.through.Views[i].Inserted
+		*inserted = append(*inserted, columns...)
+		for n, c := range l.def.Columns {
+			if c.Default != nil && v.columns[i][n].stored >= 0 {
+				columns = append(columns, n)
+			}
+		}
+		for k, n := range columns {
+			columns[k] = v.columns[i][n].source
+		}
+		slices.Sort(columns)
+		columns = slices.Compact(columns)
+	}
+	return slices.Concat(named, columns)
 }
 
 // namedTarget returns the relation whose columns a write to r names: r, or the view over it.
