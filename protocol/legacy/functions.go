@@ -53,6 +53,9 @@ const (
 	OverloadsResolvedByKind = fixedIn3
 	// QualifiedCallIgnoresClauses: FILTER, OVER and DISTINCT are ignored in schema.function(...).
 	QualifiedCallIgnoresClauses = fixedIn3
+	// SetOfIgnoresModifiers: a table function that returns SETOF a relation does not round or
+	// validate its results by the type modifiers of that relation's columns.
+	SetOfIgnoresModifiers = fixedIn4
 	// VolatileBodyUnnoticed: a call of a function with a volatile body does not count as volatile.
 	VolatileBodyUnnoticed = fixedIn3
 )

@@ -111,6 +111,7 @@ type binder struct {
 	exactModifiers bool
 	function       *catalog.Function // the function whose body is being bound, or nil
 	routine        *frame            // the fragment of a routine that is being bound, or nil
+	setOf          *catalog.Relation // the relation whose rows the new function returns, or nil
 	view           *catalog.Relation // the materialized view being defined, or nil
 	expansion      *expansion        // the call of a table function being bound, or nil
 	applying       []*policyFilter   // the policies being applied, outermost first

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -67,7 +68,24 @@ func (b *binder) resultColumns(
 	if len(declared) == 0 {
 		return b.unsupported(at, "SETOF a relation without columns is", "Use RETURNS TABLE (...).")
 	}
+	b.setOf = r
 	f.SetColumns(declared)
+	return nil
+}
+
+// checkSetOf refuses to inline a query with the given columns if they would have to be converted to
+// the modifiers or domains of b.setOf. A table function stores neither, so it takes a routine.
+func (b *binder) checkSetOf(have []plan.Field) error {
+	if b.setOf == nil || b.rules.Has(legacy.SetOfIgnoresModifiers) {
+		return nil
+	}
+	for n, i := range b.setOf.ShownColumns() {
+		c := &b.setOf.Columns[i]
+		if c.Domain != 0 || c.Type != have[n].Type && c.Type != withoutModifier(c.Type) {
+			return b.unsupported(b.raw.Offset, "converting a result to the type of column "+
+				parse.QuoteIdent(c.Name)+" in this kind of function is", "Write RETURNS TABLE (...).")
+		}
+	}
 	return nil
 }
 
@@ -95,6 +113,9 @@ func (b *binder) tableBody(f *catalog.Function, text string, tree ast.Node) erro
 		}
 		sub = next
 		n, err = sub.expandQuery(x, raw)
+	}
+	if err == nil {
+		err = b.checkSetOf(n.Children()[0].Schema()) // n is the projection of toResult
 	}
 	if err == nil {
 		_, err = sub.finishPlan(n)
