@@ -137,7 +137,8 @@ func (d *Runner) requireForeignUser(
 	}
 	for _, r := range slices.Concat(cat.All(), cat.Successors()) {
 		d.s.Budget.Charge(int64(DefinitionBytes(r)/definitionBytesPerUnit), 0)
-		if d.foreign(r.Owner) && (inRelation(r) || slices.Contains(r.PolicyUses(), id)) {
+		if d.foreign(r.Owner) && (inRelation(r) || slices.Contains(r.PolicyUses(), id) ||
+			slices.ContainsFunc(r.Triggers(), needs(id))) {
 			return nil
 		}
 	}

@@ -231,7 +231,8 @@ func (d *Runner) define(stmt sql.Statement) (rej *tx.Reject) {
 		rej = d.createAs(s)
 	case *sql.Drop:
 		if len(s.Functions) > 0 {
-			return d.dropFunctions(&sql.DropFunction{Functions: s.Functions, Relations: s.Relations})
+			return d.dropFunctions(
+				&sql.DropFunction{Info: s.Info, Functions: s.Functions, Relations: s.Relations})
 		}
 		rej = d.drop(s)
 	case *sql.Grant:

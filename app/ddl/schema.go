@@ -48,6 +48,9 @@ func (d *Runner) schema(stmt sql.Statement) *tx.Reject {
 					return rej
 				}
 			}
+			if rej := d.dropTriggersOf(f, true); rej != nil {
+				return rej
+			}
 			gone = append(gone, f)
 			d.dropFunction(f)
 		}

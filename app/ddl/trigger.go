@@ -17,6 +17,11 @@ func (d *Runner) truncateWithTriggers(s *sql.Truncate) *tx.Reject {
 	return dml.AroundTruncate(d.s, s.Tables, func() *tx.Reject { return d.truncate(s) })
 }
 
+// needs returns the test whether a trigger calls a function, or names a function or type in WHEN.
+func needs(id uint32) func(catalog.Trigger) bool {
+	return func(t catalog.Trigger) bool { return t.Function == id || slices.Contains(t.Uses, id) }
+}
+
 // dropTriggersOf drops the triggers that call a function, also in WHEN. Without cascade, they
 // prevent dropping it.
 func (d *Runner) dropTriggersOf(f *catalog.Function, cascade bool) *tx.Reject {
@@ -27,10 +32,7 @@ func (d *Runner) dropTriggersOf(f *catalog.Function, cascade bool) *tx.Reject {
 	for _, def := range d.s.Catalog().All() {
 		d.s.Budget.Take(int64(len(def.Options.Get(catalog.OptionTriggers)) / 64))
 		list := def.Triggers()
-		calls := func(t catalog.Trigger) bool {
-			return t.Function == f.ID || slices.Contains(t.Uses, f.ID)
-		}
-		i := slices.IndexFunc(list, calls)
+		i := slices.IndexFunc(list, needs(f.ID))
 		if i < 0 {
 			continue
 		}
@@ -44,7 +46,7 @@ func (d *Runner) dropTriggersOf(f *catalog.Function, cascade bool) *tx.Reject {
 		}
 		next := *def
 		next.Version++
-		next.SetTriggers(slices.DeleteFunc(list, calls))
+		next.SetTriggers(slices.DeleteFunc(list, needs(f.ID)))
 		if rej := d.alter(&sql.Alter{Relation: &next}); rej != nil {
 			return rej
 		}

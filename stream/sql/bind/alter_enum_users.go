@@ -25,6 +25,9 @@ func (b *binder) relationsOver(enum *catalog.Relation) []*catalog.Relation {
 				out = append(out, r)
 			}
 		}
+		if r.HasTriggers() && b.namedInWhen(r, enum.ID) != "" {
+			out = append(out, r)
+		}
 		if r.Of == 0 && slices.ContainsFunc(storedExprs(r), func(code []byte) bool {
 			if !enum.IsEnum() {
 				b.PaySearch(len(code))

@@ -227,7 +227,17 @@ func (t *triggers) checkWhen(one *catalog.Trigger, f *catalog.Function) error {
 		return invalid("BEFORE trigger's WHEN condition cannot reference NEW generated columns")
 	}
 	one.When = withExplicitLiterals(one.When, bound.SettingUses)
-	for _, o := range bound.Bindings {
+	return t.noteUses(one, bound.Bindings)
+}
+
+// noteUses sets one.Uses. A row type is refused, because its relation can be renamed, altered and
+// dropped without regard to the triggers of other tables.
+func (t *triggers) noteUses(one *catalog.Trigger, bindings []catalog.Binding) error {
+	for _, o := range bindings {
+		if r := t.b.catalog.ByID(o.ID); r != nil && r.Kind != catalog.Enum && r.Sequence == nil {
+			return t.b.unsupported(0, "naming the row type of "+r.Name+" in WHEN is",
+				"Use a composite type, or test the condition in the trigger's function.")
+		}
 		one.Uses = append(one.Uses, o.ID)
 	}
 	slices.Sort(one.Uses)
@@ -242,16 +252,24 @@ func (b *binder) checkNotInWhen(id uint32, name string) error {
 		return nil
 	}
 	for _, r := range b.catalog.All() {
-		b.Pay(1 + len(r.Options.Get(catalog.OptionTriggers))/8)
-		for _, t := range r.Triggers() {
-			if slices.Contains(t.Uses, id) {
-				return b.unsupported(0, "renaming or moving "+name+", which trigger "+t.Name+
-					" on table "+r.Name+" names in WHEN, is",
-					"Drop the trigger first, and create it again in the same transaction.")
-			}
+		if trigger := b.namedInWhen(r, id); trigger != "" {
+			return b.unsupported(0, "renaming or moving "+name+", which trigger "+trigger+
+				" on table "+r.Name+" names in WHEN, is",
+				"Drop the trigger first, and create it again in the same transaction.")
 		}
 	}
 	return nil
+}
+
+// namedInWhen returns the name of a trigger of r whose condition names a function or type, or "".
+func (b *binder) namedInWhen(r *catalog.Relation, id uint32) string {
+	b.Pay(1 + len(r.Options.Get(catalog.OptionTriggers))/8)
+	for _, t := range r.Triggers() {
+		if slices.Contains(t.Uses, id) {
+			return t.Name
+		}
+	}
+	return ""
 }
 
 // readsGenerated reports whether e reads a generated column of the row in a variable.
@@ -366,9 +384,9 @@ func (c *alteration) followColumns(t *triggers) error {
 		used := slices.Clone(one.Columns)
 		tokens, _ := parse.Tokens(one.When)
 		for k := len(tokens) - 1; k >= 2; k-- {
-			row, name := tokens[k-2].Text, tokens[k]
+			name := tokens[k]
 			if i := columnNamed(c.old.Columns, name.Text); i >= 0 && tokens[k-1].Text == "." &&
-				(row == "new" || row == "old") {
+				endsInRow(tokens[:k-1]) {
 				if used = append(used, i); c.next.Columns[i].Name != name.Text {
 					one.When = one.When[:name.Start] + parse.QuoteIdent(c.next.Columns[i].Name) +
 						one.When[name.End:]
@@ -398,6 +416,29 @@ func (c *alteration) followColumns(t *triggers) error {
 	}
 	t.list = kept
 	return nil
+}
+
+// endsInRow reports whether the last of some tokens are NEW or OLD, also as in (NEW) or (NEW.*).
+func endsInRow(tokens []parse.Token) bool {
+	text := func(i int) string {
+		if i < 0 {
+			return ""
+		}
+		return tokens[i].Text
+	}
+	i, depth := len(tokens)-1, 0
+	for ; text(i) == ")"; i-- {
+		depth++
+	}
+	if text(i) == "*" && text(i-1) == "." {
+		i -= 2
+	}
+	found := text(i) == "new" || text(i) == "old"
+	for ; found && depth > 0; depth-- {
+		i--
+		found = text(i) == "("
+	}
+	return found
 }
 
 // mayFireTriggers reports whether a statement writes a table that has triggers, itself or through
