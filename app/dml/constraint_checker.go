@@ -155,8 +155,6 @@ func (ck *Checker) runBefore(position int) *tx.Reject {
 // runDeferred runs the deferred checks and triggers of the constraints in ids, or all of them if
 // ids is nil. That includes those which the triggers defer in turn.
 func runDeferred(s *writeset.State, ids []uint32) *tx.Reject {
-	s.DeferredDepth++
-	defer func() { s.DeferredDepth-- }()
 	for {
 		if fired, rej := runDue(s, ids); rej != nil || !fired {
 			return rej

@@ -142,7 +142,7 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 // run executes a routine with its own rights, search path and settings.
 func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 	s, r := x.s, h.r
-	if x.depth == MaxDepth {
+	if x.depth >= MaxDepth {
 		return value.Errorf(value.StateTooDeep,
 			"calls and triggers exceed the fixed limit of %d levels of nesting", MaxDepth)
 	}

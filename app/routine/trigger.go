@@ -110,13 +110,15 @@ func (x *executor) Defer(f *writeset.Firing) func() *tx.Reject {
 		if def == nil || def != f.Table && !slices.ContainsFunc(def.Triggers(), same) {
 			return nil // the trigger has been dropped
 		}
-		defer x.attach(true)()
 		defer func(c context, custom map[string]string) {
 			x.context, s.Custom = c, custom
 		}(x.context, s.Custom)
 		// It is nested in whatever fires it now, not in what has queued it.
 		x.path, x.settings, s.Custom = queued.path, queued.settings, custom
-		x.depth += s.DeferredDepth
+		if firing, ok := s.Routines.(*executor); ok {
+			x.depth, x.triggers = firing.depth, firing.triggers
+		}
+		defer x.attach(true)()
 		outer := s.Rights()
 		s.Resume(rights)
 		_, rej := x.Fire(f)

@@ -70,8 +70,7 @@ type State struct {
 	// refused.
 	Routines Routines
 	// Active counts the statements that are running and use relations, including nested ones.
-	// DeferredDepth counts the nested calls that fire deferred triggers.
-	Active, DeferredDepth int
+	Active int
 
 	// NeedsStep is set when a statement reads or changes something that a step of the engine may
 	// change or depend on: a relation other than a table or a history, or a definition. Undo does not
