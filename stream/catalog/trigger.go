@@ -49,7 +49,7 @@ type Trigger struct {
 	Columns []int
 	// When is the text of the condition, or "". It is rewritten when a column is renamed.
 	When string
-	// Uses has the ids of the functions and types that When names, in ascending order.
+	// Uses has the ids of the functions, types and sequences that When names, in ascending order.
 	Uses []uint32
 	// OldTable and NewTable are the names of the transition tables, or "".
 	OldTable, NewTable string

@@ -228,6 +228,11 @@ func (c *alteration) end() (statement.Statement, error) {
 			return nil, err
 		}
 	}
+	if c.old.Sequence != nil && c.next.Named() != c.old.Named() {
+		if err := c.b.checkNotInWhen(c.old.ID, c.old.Name); err != nil {
+			return nil, err
+		}
+	}
 	if err := c.b.checkDefinition(c.next, c.at); err != nil {
 		return nil, err
 	}

@@ -245,17 +245,22 @@ func (t *triggers) noteUses(one *catalog.Trigger, bindings []catalog.Binding) er
 	return nil
 }
 
-// checkNotInWhen refuses a new name or schema for a function or type that the condition of a
-// trigger names, since that is stored as text.
+const recreateTrigger = "Drop the trigger first, and create it again in the same transaction."
+
+// checkNotInWhen refuses a new name or schema for a function, type or sequence that the condition
+// of a trigger names, since that is stored as text.
 func (b *binder) checkNotInWhen(id uint32, name string) error {
 	if !b.rules.Supports(feature.Triggers) {
 		return nil
 	}
+	used := b.catalog.ByID(id)
 	for _, r := range b.catalog.All() {
+		if used != nil && used.Sequence != nil && used.Owner != r.Owner {
+			continue // a role without any privilege on a sequence must not be able to pin its name
+		}
 		if trigger := b.namedInWhen(r, id); trigger != "" {
 			return b.unsupported(0, "renaming or moving "+name+", which trigger "+trigger+
-				" on table "+r.Name+" names in WHEN, is",
-				"Drop the trigger first, and create it again in the same transaction.")
+				" on table "+r.Name+" names in WHEN, is", recreateTrigger)
 		}
 	}
 	return nil
@@ -383,6 +388,9 @@ func (c *alteration) followColumns(t *triggers) error {
 	for _, one := range t.list {
 		used := slices.Clone(one.Columns)
 		tokens, _ := parse.Tokens(one.When)
+		if err := c.checkComputedRows(&one, tokens); err != nil {
+			return err
+		}
 		for k := len(tokens) - 1; k >= 2; k-- {
 			name := tokens[k]
 			if i := columnNamed(c.old.Columns, name.Text); i >= 0 && tokens[k-1].Text == "." &&
@@ -416,6 +424,33 @@ func (c *alteration) followColumns(t *triggers) error {
 	}
 	t.list = kept
 	return nil
+}
+
+// checkComputedRows refuses changing a column that a trigger's condition may select from a computed
+// row, as in (coalesce(NEW, OLD)).a. Its tokens do not tell that from a field of another type.
+func (c *alteration) checkComputedRows(one *catalog.Trigger, tokens []parse.Token) error {
+	wholeRows, changed := 0, ""
+	for k, token := range tokens {
+		switch {
+		case k < 2 || tokens[k-1].Text != ".":
+			if token.Text == "new" || token.Text == "old" {
+				wholeRows++
+			}
+		case token.Text == "*":
+		case endsInRow(tokens[:k-1]):
+			wholeRows--
+		default:
+			if i := columnNamed(c.old.Columns, token.Text); i >= 0 && (c.next.Columns[i].Dropped() ||
+				c.next.Columns[i].Name != token.Text || c.next.Columns[i].Type != c.old.Columns[i].Type) {
+				changed = token.Text
+			}
+		}
+	}
+	if changed == "" || wholeRows <= 0 && len(one.Uses) == 0 { // a function can return a row too
+		return nil
+	}
+	return c.b.unsupported(0, "changing column "+changed+", which trigger "+one.Name+
+		" may select from a computed row in WHEN, is", recreateTrigger)
 }
 
 // endsInRow reports whether the last of some tokens are NEW or OLD, also as in (NEW) or (NEW.*).

@@ -31,9 +31,10 @@ func (b *binder) noteBinding(class catalog.Class, schema, name string, id uint32
 }
 
 // noteRelation records the relation that a name in a view or function resolved to, with its current
-// column names.
+// column names. It also records the sequences in the condition of a new trigger.
 func (b *binder) noteRelation(schema, name string, r *catalog.Relation) {
-	if !b.inView && !b.inPlainView && b.function == nil {
+	inWhen := b.routine != nil && b.routine.ListsLiterals && r.Sequence != nil
+	if !b.inView && !b.inPlainView && b.function == nil && !inWhen {
 		return
 	}
 	if noted := b.noteBinding(catalog.ClassRelation, schema, name, r.ID); noted != nil {
