@@ -35,6 +35,12 @@ func (r *Runs) Meter(m *Meter) {
 	}
 }
 
+// Unmetered returns the version without its Meter, for a seek that not all nodes make.
+func (v Version) Unmetered() Version {
+	v.extents = nil
+	return v
+}
+
 // extents is the set of the extents of a state that a step has reached.
 type extents struct {
 	*Meter

@@ -95,6 +95,8 @@ type node struct {
 	rules uint64
 	// updates are the changes of validators that the last block gave.
 	updates []abci.ValidatorUpdate
+	// work is what views were charged in the last block. It reaches the app hash only at a limit.
+	work uint64
 }
 
 func newNode() *node { return &node{store: store.NewMemory(), dieAt: -1, rules: 1, state: -1} }
@@ -341,6 +343,8 @@ func (s *sim) execute(txs [][]byte) error {
 			b.appHash, b.codes, b.updates, b.rules = hash, codes, n.updates, n.rules
 		} else if err := b.same(n, hash, codes); err != nil {
 			return fmt.Errorf("node %d: %w", i, err)
+		} else if want := s.nodes[0].work; n.work != want {
+			return fmt.Errorf("node %d charges its views %d units, the others %d", i, n.work, want)
 		}
 	}
 	if s.council != nil {
@@ -470,8 +474,12 @@ func (s *sim) start(n *node) (err error) {
 	n.app, err = app.New(app.Config{
 		Founders: founders,
 		Domain:   s.world.domain, Store: n.store, CrashPoint: n.point, Versions: n.versions,
-		Window:   n.window,
-		OnCommit: n.committed, Wants: func([32]byte) bool { return n.committed != nil },
+		Window: n.window, Wants: func([32]byte) bool { return n.committed != nil },
+		OnCommit: func(did *app.Committed) {
+			if n.work = did.Work; n.committed != nil {
+				n.committed(did)
+			}
+		},
 		SnapshotBlocks: n.snapshots, Each: backwards, StateBytes: n.state,
 		Failpoint: func(phase string, hash [32]byte) {
 			if s.Failpoint != nil {

@@ -42,7 +42,7 @@ func (s *sessionStarts) has(start, part []byte) bool {
 // earliestOpen returns the earliest start of any session that is open at watermark w, but at most
 // least.
 func (s *Session) earliestOpen(ctx *operator.Context, w, least int64) int64 {
-	cur := s.starts.Version().Cursor()
+	cur := s.starts.Version().Unmetered().Cursor() // a node that has restarted does not seek
 	if ctx.Freeing != nil && s.starts.passed != 0 {
 		cur.Seek(appendTime(nil, s.in[s.time].Kind, s.starts.passed))
 	}
