@@ -80,7 +80,7 @@ func (f *Frontier) States() []state.Operator { return []state.Operator{&f.queue,
 
 // Begin starts a step of the view. past may be nil. With holds, no change leaves the queue.
 func (f *Frontier) Begin(past PastWatermarks, holds bool) {
-	f.past, f.holds, f.passes, f.current = past, holds, nil, nil
+	f.past, f.holds, f.passes, f.current, f.lost = past, holds, nil, nil, 0
 }
 
 // Mark returns the frontier, or window.None.
