@@ -213,8 +213,11 @@ func (g *graph) addDependent(n *plan.Join, left []int, scope set) []int {
 			l.needs, l.residual = scope, append(l.residual, c)
 		case reads == self:
 			l.filters, g.derived = append(l.filters, c), g.derived || expr.CanFail(c)
-		case isKey && reads.has(self): // the leaf's own columns are the newest
-			l.keys = append(l.keys, [2]int{min(a, b), max(a, b)})
+		case isKey && reads.has(self):
+			if only(g.cols[a].leaf) == self {
+				a, b = b, a
+			}
+			l.keys = append(l.keys, [2]int{a, b})
 		default:
 			l.residual = append(l.residual, c)
 		}
