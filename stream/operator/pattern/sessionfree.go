@@ -66,7 +66,8 @@ func (s *Session) earliestOpen(ctx *operator.Context, w, least int64) int64 {
 func (s *Session) isOpen(key, end []byte, w int64) bool {
 	if bytes.Equal(end, operator.Present) {
 		at := slices.Concat(key[operator.TimeBytes:], key[:operator.TimeBytes])
-		s.open.Version().ProbeSorted([][]byte{at}, func(_ int, v []byte) { end = v })
+		// After a restart, a node looks up sessions that the others have passed.
+		s.open.Version().Unmetered().ProbeSorted([][]byte{at}, func(_ int, v []byte) { end = v })
 	}
 	return end != nil && operator.KeyTime(end) > w
 }
