@@ -1,7 +1,10 @@
 package abcisim
 
 import (
+	"fmt"
 	"testing"
+
+	"github.com/cockroachdb/datadriven"
 
 	"weir/protocol"
 )
@@ -40,4 +43,22 @@ func TestRowsExactlyOneIntervalApart(t *testing.T) {
 	x.expect(x.Query("SELECT * FROM summed NATURAL JOIN listed"), "2025-01-01 00:10:00 | 3 | {1,2}")
 	x.expect(x.Exec(pairs("never", "1 microsecond"), false), "ERROR 22023")
 	x.MustExec(pairs("ties", "2 microseconds"))
+}
+
+// A late row that moves the oldest open session back pays for the closed ones that it passes, which
+// are examined again if the row is retracted.
+func TestLateRowPaysForClosedSessions(t *testing.T) {
+	x := newScript(t, &datadriven.TestData{})
+	x.MustExec(`CREATE STREAM s (k int, at timestamp, WATERMARK FOR at AS at);
+		CREATE MATERIALIZED VIEW v AS SELECT window_end, count(*)
+		  FROM SESSION(s, at, INTERVAL '1 hour', k) GROUP BY k, 1 EMIT ON WINDOW CLOSE;
+		INSERT INTO s SELECT k, '2025-01-01 00:50' FROM generate_series(1, 8000) k;
+		INSERT INTO s VALUES (0, '2025-01-01 01:00'), (0, '2025-01-01 01:50'), (0, '2025-01-01 02:40')`)
+	work := func(at string) uint64 {
+		x.MustExec(fmt.Sprintf("INSERT INTO s VALUES (0, '2025-01-01 %s')", at))
+		return x.LastBlock.Work
+	}
+	if after, before := work("00:55"), work("00:30"); before < after+1000 {
+		t.Errorf("%d units before the closed sessions, and %d after them", before, after)
+	}
 }

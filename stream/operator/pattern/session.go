@@ -66,7 +66,8 @@ func NewSession(
 ) *Session {
 	s := &Session{
 		op: op, time: time, gap: gap, timed: timed, first: first >= 0, in: in,
-		types: append(append([]value.Type{}, in...), in[time], in[time]),
+		types:  append(append([]value.Type{}, in...), in[time], in[time]),
+		starts: sessionStarts{passed: window.None, accepted: window.None},
 	}
 	if first >= 0 {
 		s.parts = append(s.parts, parts[first])

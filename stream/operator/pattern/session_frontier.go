@@ -55,6 +55,8 @@ func (s *Session) openChanges(ctx *operator.Context, b *batch.Batch) *batch.Batc
 	if b == nil || s.frontier == nil || !s.frontier.Late() {
 		return b
 	}
+	// After a restart, no earlier pass may have set what rewind charges from.
+	s.earliestOpen(ctx, s.frontier.Mark(), s.frontier.Mark())
 	d := s.encode(ctx, b, true)
 	out := batch.NewBuilder(s.in, len(d.Order))
 	var last []byte
@@ -76,7 +78,8 @@ func (s *Session) openChanges(ctx *operator.Context, b *batch.Batch) *batch.Batc
 				weight = max(want, -operator.WeightOf(stored))
 			})
 		default:
-			next, s.starts.passed = t, min(s.starts.passed, t)
+			next = t
+			s.starts.rewind(ctx, s.in[s.time].Kind, t)
 		}
 		if s.frontier.Lose(int(max(want-weight, weight-want))); weight != 0 {
 			out.AddFrom(b.Cols, i, weight)

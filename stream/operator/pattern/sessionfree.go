@@ -16,18 +16,43 @@ import (
 // to be freed may precede the first open one.
 type sessionStarts struct {
 	state.Runs
-	passed int64 // no open session starts before this time; only an optimisation
+	// No open session starts before passed. It is window.None after a restart, and the same on all
+	// nodes only after a call of earliestOpen.
+	passed, accepted int64
+}
+
+// rewindCalls is the price, in function calls, of a closed session that must be passed again.
+const rewindCalls = 8
+
+// rewind moves passed back to a late row at time t, and charges for the sessions in between. Late
+// rows that come and go could otherwise make a block pass them any number of times.
+func (s *sessionStarts) rewind(ctx *operator.Context, kind value.Kind, t int64) {
+	if t >= s.passed {
+		return
+	}
+	from, to := appendTime(nil, kind, t), appendTime(nil, kind, s.passed)
+	s.Version().Unmetered().Scan(from, to, func(_, _ []byte) bool {
+		ctx.Surcharge(rewindCalls)
+		return true
+	})
+	s.passed = t
+}
+
+// Accept implements state.Operator.
+func (s *sessionStarts) Accept() {
+	s.Runs.Accept()
+	s.accepted = s.passed
 }
 
 // Discard implements state.Operator.
 func (s *sessionStarts) Discard() {
 	s.Runs.Discard()
-	s.passed = 0
+	s.passed = s.accepted
 }
 
 // Load implements state.Operator.
 func (s *sessionStarts) Load(next func() (key, value []byte, ok bool)) error {
-	s.passed = 0
+	s.passed, s.accepted = window.None, window.None
 	return s.Runs.Load(next)
 }
 
@@ -43,7 +68,7 @@ func (s *sessionStarts) has(start, part []byte) bool {
 // least.
 func (s *Session) earliestOpen(ctx *operator.Context, w, least int64) int64 {
 	cur := s.starts.Version().Unmetered().Cursor() // a node that has restarted does not seek
-	if ctx.Freeing != nil && s.starts.passed != 0 {
+	if ctx.Freeing != nil && s.starts.passed != window.None {
 		cur.Seek(appendTime(nil, s.in[s.time].Kind, s.starts.passed))
 	}
 	for ; ; cur.Next() {
