@@ -24,6 +24,9 @@ func (e *Engine) behind(id uint32, now int64) bool {
 // that puts out. Marks stand where the step before left them.
 func (e *Engine) drain(v *view, ctx *operator.Context) (out []*batch.Batch) {
 	ctx.DrainRows = DrainRows
+	for _, f := range v.prog.Circuit.Frontiers {
+		f.Begin(nil, true) // late changes wait for stepCircuit, whatever the last step has left
+	}
 	for v.prog.Circuit.Due(ctx.Env.Now) {
 		d, _ := v.prog.Circuit.Step(ctx, func(id uint32) operator.Delta {
 			if v.fill != nil {
