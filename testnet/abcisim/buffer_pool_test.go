@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/datadriven"
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -16,6 +17,7 @@ import (
 	"weir/internal/longtest"
 	"weir/ledger"
 	"weir/ledger/store"
+	"weir/stream/engine"
 )
 
 // twins is a network whose three nodes have unlimited, no and 1 MiB of memory for operator state.
@@ -136,6 +138,76 @@ func TestTwinsOfMemory(t *testing.T) {
 				t.Error(status)
 			}
 		})
+	}
+}
+
+// statefulQueries have each kind of operator with state. c is s with corrections.
+var statefulQueries = []string{
+	"SELECT a.note, b.at FROM s a JOIN t b USING (k)",
+	"SELECT a.note, b.at FROM s a FULL JOIN t b USING (k)",
+	"SELECT a.k, b.at FROM s a LEFT JOIN t b ON a.k = b.k AND a.note < b.note",
+	"SELECT k, note FROM s WHERE NOT EXISTS (SELECT FROM t WHERE t.k = s.k)",
+	"SELECT a.note FROM s_on_time a JOIN s_on_time b ON a.k = b.k " +
+		"AND b.at BETWEEN a.at + INTERVAL '1 second' AND a.at + INTERVAL '3 seconds'",
+	"SELECT a.note FROM s a JOIN t b ON int4range(a.k, a.k + 2) @> b.k",
+	"SELECT a.k, b.note FROM s_on_time a ASOF JOIN s_on_time b ON a.k = b.k AND a.at > b.at",
+	"SELECT k, note FROM s EXCEPT SELECT k, note FROM t",
+	"SELECT k, max(note), count(DISTINCT note), string_agg(note, '' ORDER BY at) FROM c GROUP BY k",
+	"SELECT k FROM (SELECT k, rank() OVER (PARTITION BY k ORDER BY note) r FROM c) t WHERE r <= 2",
+	"SELECT k, lag(note) OVER (PARTITION BY k ORDER BY at) FROM s_on_time",
+	"SELECT k, note FROM s WHERE at + INTERVAL '8 seconds' > now()",
+	"SELECT k, note, window_end FROM SESSION(s_on_time, at, INTERVAL '4 seconds', k)",
+	"SELECT k, max(note), window_end FROM SESSION(s, at, INTERVAL '4 seconds', k) " +
+		"GROUP BY k, window_end EMIT ON WINDOW CLOSE",
+	"SELECT k, max(note), window_end FROM SESSION(c, at, INTERVAL '4 seconds', k) " +
+		"GROUP BY k, window_end EMIT ON WINDOW CLOSE",
+	"SELECT k, max(note), window_end FROM TUMBLE(s, at, INTERVAL '20 seconds') " +
+		"GROUP BY k, window_end EMIT ON WINDOW CLOSE",
+	"SELECT * FROM s_on_time MATCH_RECOGNIZE (PARTITION BY k ORDER BY at MEASURES b.note AS n " +
+		"PATTERN (a b) WITHIN INTERVAL '9 seconds' DEFINE b AS b.note > a.note)",
+	"WITH RECURSIVE r AS (SELECT k, note FROM s UNION " +
+		"SELECT t.k / 9, t.note FROM r JOIN t USING (k)) SELECT k FROM r",
+}
+
+// TestSeekChargesIgnoreMemory runs each kind of operator with enough state to pay for its seeks.
+// One node keeps running with all state in memory, while the others evict, restart or have joined.
+func TestSeekChargesIgnoreMemory(t *testing.T) {
+	const columns = "at timestamp, k int, note text"
+	x := newTwins(t, "4", "CREATE TABLE t ("+columns+", PRIMARY KEY (k, note));"+
+		"CREATE STREAM c ("+columns+", WATERMARK FOR at AS at) WITH (corrections = true)")
+	var views strings.Builder
+	for i, query := range statefulQueries {
+		fmt.Fprintf(&views, "CREATE MATERIALIZED VIEW v%d AS %s;", i, query)
+	}
+	x.MustExec(views.String())
+	// Later rounds have few keys, since many would reach every extent on any node.
+	metered := map[int]bool{}
+	for round, n := range []int{400, 5, 3, 5, 2, 4, 3, 5} {
+		var text strings.Builder
+		for _, into := range []string{"s", "c", "t"} {
+			fmt.Fprintf(&text, "INSERT INTO %s SELECT '%s'::timestamp - i %% 3 * INTERVAL '1 second', "+
+				"(i * 37 + %d) %% 500, repeat(md5(i || '%[3]d'), 30) FROM generate_series(1, %d) i;",
+				into, x.now.UTC().Format(time.DateTime), x.keys.IntN(1e6), n)
+		}
+		fmt.Fprintf(&text, "DELETE FROM t WHERE k %% 100 = %d", round)
+		x.MustExec(fmt.Sprintf("DELETE FROM c WHERE weir_offset = %d", 50*round))
+		x.MustExec(text.String())
+		now := x.nodes[0].app.Snapshot()
+		for i := range statefulQueries {
+			if now.StateEntries(now.Catalog.Lookup(fmt.Sprint("v", i)).ID) > engine.SmallViewEntries {
+				metered[i] = true
+			}
+		}
+		err := x.crash(x.nodes[1+round%2])
+		if round == 2 {
+			err = errors.Join(err, x.join(newNode(), false, &joins{}))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if n := len(statefulQueries); len(metered) != n || strings.Count(x.status(), "live") != n {
+		t.Errorf("these pay for seeks: %v\n%s", metered, x.status())
 	}
 }
 
