@@ -134,6 +134,10 @@ func RunScripts(t *testing.T, dir string) {
 				x = newScript(t, d)
 			}
 			x.t = t
+			if *amnesia {
+				x.dispatch(d)
+				return d.Expected // some results depend on checkpoints
+			}
 			if commands++; commands%longtest.Choose(8, 1) != 0 {
 				return x.dispatch(d)
 			}
@@ -189,6 +193,9 @@ func newScript(t *testing.T, d *datadriven.TestData) *Script {
 				t.Fatal(err)
 			}
 		}
+	}
+	if *amnesia {
+		g.Parameters.CheckpointBlocks, x.SkipChecks = 1, true
 	}
 	if x.world.appState, err = json.Marshal(g); err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"runtime"
@@ -95,8 +96,9 @@ type node struct {
 	rules uint64
 	// updates are the changes of validators that the last block gave.
 	updates []abci.ValidatorUpdate
-	// work is what views were charged in the last block. It reaches the app hash only at a limit.
-	work uint64
+	// work is what transactions and views were charged in the last block. It reaches the app hash
+	// only at a limit.
+	work [2]uint64
 }
 
 func newNode() *node { return &node{store: store.NewMemory(), dieAt: -1, rules: 1, state: -1} }
@@ -313,6 +315,11 @@ func (s *sim) spoil(txs [][]byte) [][]byte {
 	return out
 }
 
+// amnesia finds results and charges that depend on what a node has only in memory. A usual restart
+// hides many of those, because it executes the blocks since the last checkpoint again.
+var amnesia = flag.Bool("amnesia", false,
+	"write a checkpoint after each block of a script, and restart its second node")
+
 // execute runs a decided block on every node and compares what they say.
 func (s *sim) execute(txs [][]byte) error {
 	b := decided{time: s.now, txs: txs}
@@ -326,6 +333,11 @@ func (s *sim) execute(txs [][]byte) error {
 	}
 	var died []*node
 	for i, n := range s.nodes {
+		if *amnesia && i == 1 && height > s.recovered+1 {
+			if err := s.crash(n); err != nil {
+				return err
+			}
+		}
 		if i > 0 && s.rng.IntN(6) == 0 {
 			n.dieAt = s.rng.IntN(5)
 		}
@@ -344,7 +356,7 @@ func (s *sim) execute(txs [][]byte) error {
 		} else if err := b.same(n, hash, codes); err != nil {
 			return fmt.Errorf("node %d: %w", i, err)
 		} else if want := s.nodes[0].work; n.work != want {
-			return fmt.Errorf("node %d charges its views %d units, the others %d", i, n.work, want)
+			return fmt.Errorf("node %d charges %d units, the others %d", i, n.work, want)
 		}
 	}
 	if s.council != nil {
@@ -476,7 +488,7 @@ func (s *sim) start(n *node) (err error) {
 		Domain:   s.world.domain, Store: n.store, CrashPoint: n.point, Versions: n.versions,
 		Window: n.window, Wants: func([32]byte) bool { return n.committed != nil },
 		OnCommit: func(did *app.Committed) {
-			if n.work = did.Work; n.committed != nil {
+			if n.work = [2]uint64{did.TxWork, did.Work}; n.committed != nil {
 				n.committed(did)
 			}
 		},
