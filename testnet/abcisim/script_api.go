@@ -97,7 +97,11 @@ func (x *Script) StoredRows(name string) int {
 }
 
 // KeepOneNode removes the second node and sets SkipChecks.
-func (x *Script) KeepOneNode() { x.SkipChecks, x.nodes = true, x.nodes[:1] }
+func (x *Script) KeepOneNode() {
+	if x.SkipChecks = true; !*amnesia {
+		x.nodes = x.nodes[:1]
+	}
+}
 
 // Restart crashes the second node, which loses unsynced writes and replays the missing blocks.
 func (x *Script) Restart() {

@@ -36,6 +36,7 @@ var knownDifferences = []known{
 	{name: "Flink withholds the matches after one that is unfinished", without: withDeadline},
 	{name: "Flink does not wait in a window join over inner windows", without: withoutEagerJoin},
 	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
+	{name: "Weir refuses to close by a stream and a view that lags", without: withoutLayers},
 }
 
 // explainByQuery returns the known differences that account for d, or else what remains of it.
@@ -197,6 +198,17 @@ func withoutReach(d *Difference) *Program {
 		}
 	}
 	return nil
+}
+
+// withoutLayers applies if Weir refuses a view over the sessions of another view and a stream.
+func withoutLayers(d *Difference) *Program {
+	p := *d.Program
+	if !p.layered || p.count(sessions) == 0 ||
+		!strings.Contains(d.detail, "0A000: closing results by a stream and by this time") {
+		return nil
+	}
+	p.layered = false
+	return &p
 }
 
 // updating returns the program without EMIT ON WINDOW CLOSE.
