@@ -248,3 +248,18 @@ func TestCompositeTypesAreLinkedWhateverTheirIDs(t *testing.T) {
 		contains(t, r.sync("t", s).Detail, code)
 	}
 }
+
+// Only the status of a live view stores the summary of its links, so a restart forgets any other.
+func TestResumedViewKeepsDroppedLinksUnlessRestarted(t *testing.T) {
+	_, r := pair(t)
+	r.MustExec(`CREATE TABLE own (n int); CREATE MATERIALIZED VIEW below AS SELECT n FROM levels;
+		CREATE MATERIALIZED VIEW above AS SELECT sum(n) FROM below`)
+	r.MustExec("ALTER MATERIALIZED VIEW above SUSPEND")
+	r.MustExec("CREATE OR REPLACE MATERIALIZED VIEW below AS SELECT n FROM own")
+	r.MustExec("DROP TABLE stock, levels CASCADE; DROP STREAM sales, odd, minutes; DROP SERVER north")
+	r.Restart()
+	r.MustExec("ALTER MATERIALIZED VIEW above RESUME")
+	if st, _ := r.Snapshot().Status(r.RelationID("above")); st.Links != "" {
+		t.Errorf("the view still depends on %q", st.Links)
+	}
+}

@@ -223,7 +223,8 @@ func (x *State) SetState(id uint32, to catalog.State, reason string) {
 	st := x.Status[id]
 	invariant.Check(st != nil, "relation %d has no status", id)
 	if st.State != to || st.Reason != reason {
-		st.State, st.Reason = to, reason
+		// Only a live status stores its links, so a restart would forget those of any other.
+		st.State, st.Reason, st.Links = to, reason, ""
 		x.Touched[id], x.DebtFree = true, x.DebtFree && st.Debt == 0
 	}
 }
