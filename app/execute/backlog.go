@@ -156,8 +156,12 @@ func (b *blockState) Continue(id uint32) {
 	if next := b.x.Upcoming(id); next != id && b.x.Status[next].State != catalog.Suspended {
 		return // its successor will take its place, and would miss what it catches up on
 	}
+	if b.x.Upcoming(id) != id && b.x.Engine.Filling(id) {
+		return // its backfill would have the status of a retired view; see State.Replaced
+	}
 	if st.State == catalog.Suspended && b.x.Engine.Continue(id) {
 		st.Debt, b.continued = 0, true
+		b.x.CheckedEntries = 0 // boundStates has skipped it, and it may not change in this block
 		b.x.SetState(id, catalog.Backfilling, "")
 	}
 }
