@@ -157,7 +157,7 @@ func totalsStatement(rng *rand.Rand) (role, text string) {
 			text = alter
 		}
 		text += pick("SET (backlog_retention = '# s')", "RESET (backlog_retention)")
-		text = pick(text, text, alter+"SET (state_entries = 10#0, on_error = 'warn')",
+		text = pick(text, text, alter+"SET (state_entries = "+pick("10#0", "1#")+", on_error = 'warn')",
 			"ALTER STREAM s SET (retention = '1# s')")
 	default:
 		text = "INSERT INTO s (k, n) VALUES (#, #), (#, #)"
@@ -176,8 +176,9 @@ func TestNoRoleDiscardsTheTotalsOfAnother(t *testing.T) {
 	for seed := range max(*totalsSeeds, longtest.Choose(1, 8)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(uint64(seed), 0))
+			rowsOfBlock := []int{9, 54, 99, 2}[seed%4] // with few, views wait for their turns
 			x := NewScript(t, fmt.Sprint("version=", protocol.Newest), "orgs=(alpha, beta, gamma)",
-				"segment_leaves=1", "checkpoint_blocks=3", fmt.Sprint("backfill_rows=", 9+seed%3*45))
+				"segment_leaves=1", "checkpoint_blocks=3", fmt.Sprint("backfill_rows=", rowsOfBlock))
 			defineTotals(x)
 			for step := range 100 {
 				role, text := totalsStatement(rng)
@@ -195,7 +196,7 @@ func TestNoRoleDiscardsTheTotalsOfAnother(t *testing.T) {
 					x.Restart()
 				}
 			}
-			reviveTotals(x)
+			reviveTotals(x, 20+300/rowsOfBlock)
 		})
 	}
 }
@@ -255,7 +256,7 @@ func keptTotals(x *Script) map[string]uint64 {
 
 // reviveTotals restores all privileges and resumes all views, with a rebuild only where their
 // owners have given up their state. All must become live, and are then compared with the oracle.
-func reviveTotals(x *Script) {
+func reviveTotals(x *Script, blocks int) {
 	kept := keptTotals(x)
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
@@ -263,6 +264,7 @@ func reviveTotals(x *Script) {
 		for _, input := range []string{"s", `"` + v.name + `"`} {
 			x.Exec("ALTER TABLE "+input+" DISABLE ROW LEVEL SECURITY", false) // unless it is being replaced
 		}
+		x.Exec(`ALTER MATERIALIZED VIEW "`+v.name+`" SET (state_entries = 1000)`, false)
 		resume := `ALTER MATERIALIZED VIEW "` + v.name + `" RESUME`
 		_, ok := kept[v.name]
 		id := totalsView(x, v.owner, v.name).ID
@@ -271,7 +273,7 @@ func reviveTotals(x *Script) {
 		}
 		x.t.Log(resume, x.Exec(resume, false))
 	}
-	for range 20 {
+	for range blocks {
 		x.Block(nil)
 	}
 	for _, v := range totalsViews {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"runtime"
@@ -315,11 +314,6 @@ func (s *sim) spoil(txs [][]byte) [][]byte {
 	return out
 }
 
-// amnesia finds results and charges that depend on what a node has only in memory. A usual restart
-// hides many of those, because it executes the blocks since the last checkpoint again.
-var amnesia = flag.Bool("amnesia", false,
-	"write a checkpoint after each block of a script, and restart its second node")
-
 // execute runs a decided block on every node and compares what they say.
 func (s *sim) execute(txs [][]byte) error {
 	b := decided{time: s.now, txs: txs}
@@ -331,13 +325,13 @@ func (s *sim) execute(txs [][]byte) error {
 		}
 		b.faults = s.council.faults
 	}
+	if *amnesia && len(s.nodes) > 1 && height > s.recovered+1 {
+		if err := s.restartAndCompare(s.nodes[1]); err != nil {
+			return err
+		}
+	}
 	var died []*node
 	for i, n := range s.nodes {
-		if *amnesia && i == 1 && height > s.recovered+1 {
-			if err := s.crash(n); err != nil {
-				return err
-			}
-		}
 		if i > 0 && s.rng.IntN(6) == 0 {
 			n.dieAt = s.rng.IntN(5)
 		}

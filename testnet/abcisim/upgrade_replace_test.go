@@ -43,7 +43,7 @@ func TestUpgradeDuringChangesOfViews(t *testing.T) {
 			if version := x.Snapshot().Rules().Version(); version != 4 {
 				t.Fatalf("the network has version %d", version)
 			}
-			reviveTotals(x)
+			reviveTotals(x, 20)
 		})
 	}
 }
