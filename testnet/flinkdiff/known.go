@@ -29,6 +29,10 @@ var knownDifferences = []known{
 		name:    "in a top-n by descending time, the last of equal rows ranks first",
 		pattern: `ts DESC(\) AS rn [^<]*<= [2-9])`, replacement: "ts DESC, 0 * id$1",
 	},
+	{
+		name:    "Weir refuses a RANGE frame of days in a zone that changes its clocks",
+		pattern: `(INTERVAL '\d+') DAY PRECEDING`, replacement: "24 * $1 HOUR PRECEDING",
+	},
 	{name: "Flink assigns windows by the wall clock while it jumps", without: withoutClockChange},
 	{name: "a result closes with the last inner window that it contains", without: withoutWaiting},
 	{name: "Flink drops rows that arrive on time", without: withoutWatermarks},
