@@ -59,11 +59,14 @@ func (d *Runner) dropBacklog(view *catalog.Relation) *tx.Reject {
 // canCatchUp reports whether a view is suspended and has a backlog, taking the statements so far
 // into account.
 func (d *Runner) canCatchUp(view *catalog.Relation) bool {
-	if d.s.X.Rules.Has(legacy.SuspensionDiscardsState) || d.checkNoSuccessor(view) != nil {
-		return false
-	}
+	return !d.s.X.Rules.Has(legacy.SuspensionDiscardsState) && d.checkNoSuccessor(view) == nil &&
+		d.hasBacklog(view.ID)
+}
+
+// hasBacklog is like canCatchUp, but also holds for a view that is being replaced, or a successor.
+func (d *Runner) hasBacklog(id uint32) bool {
 	deadlines := entries.CatchUpDeadlines{Catalog: d.s.Catalog(), Status: d.backlogStatus}
-	deadline, ok := deadlines.Of(view.ID)
+	deadline, ok := deadlines.Of(id)
 	return ok && deadline > d.s.Now
 }
 
@@ -109,7 +112,10 @@ func (d *Runner) checkBacklogsKept(view, cause *catalog.Relation, consent bool) 
 		if !d.suspended(v) {
 			continue
 		}
-		if d.s.ChargeCatalog(1); !d.canCatchUp(v) || !d.s.X.Irreplaceable(cat, v) ||
+		// While a view is being replaced, either query may have the only copy of its totals.
+		kept := d.hasBacklog(v.ID) || d.checkNoSuccessor(v) != nil &&
+			d.hasBacklog(catalog.SuccessorOf(v.ID))
+		if d.s.ChargeCatalog(1); !kept || !d.s.X.Irreplaceable(cat, v) ||
 			consent && (d.s.Member.Network || d.s.MayOwn(v) == nil) {
 			continue
 		}

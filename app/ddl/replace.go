@@ -144,9 +144,12 @@ func (d *Runner) mustRebuild(
 	return rebuild, nil
 }
 
+// suspendedByItself reports whether a new successor of a view would be suspended for a reason other
+// than its input. The suspension of an earlier successor does not pass to it.
 func (d *Runner) suspendedByItself(view *catalog.Relation) bool {
 	st, _ := d.s.X.StatusOf(view.ID)
-	return d.suspended(view) && st.Reason != engine.ReasonInput
+	halted, changed := d.s.Halted[view.ID]
+	return (halted || !changed && st.State == catalog.Suspended) && st.Reason != engine.ReasonInput
 }
 
 // running reports whether a view is maintained and up to date, after the statements so far.

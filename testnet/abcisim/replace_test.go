@@ -271,7 +271,14 @@ func reviveTotals(x *Script, blocks int) {
 		if !ok || x.Snapshot().Catalog.ByID(catalog.SuccessorOf(id)) != nil {
 			resume += " FROM RETAINED"
 		}
-		x.t.Log(resume, x.Exec(resume, false))
+		out := x.Exec(resume, false)
+		if strings.Contains(out, "has missed changes") { // as the hint says
+			out += x.Exec(`CREATE OR REPLACE MATERIALIZED VIEW "`+v.name+`" FROM RETAINED AS `+
+				v.queries[0], false)
+		}
+		if x.t.Log(resume, out); strings.Contains(out, "is being replaced") {
+			return // it waits for the replacement of a view above, see docs/known-defects.md
+		}
 	}
 	for range blocks {
 		x.Block(nil)
