@@ -76,7 +76,7 @@ func (d *Runner) backlogStatus(id uint32) (catalog.Status, bool) {
 	if halted, changed := d.s.Halted[id]; changed && !halted {
 		st.State = catalog.Backfilling
 	} else if halted {
-		if st.State == catalog.Live {
+		if d.s.X.Running(id) { // also one that is held during a handover below it
 			st.Watermark = &d.s.Now
 		}
 		st.State = catalog.Suspended

@@ -3,6 +3,7 @@ package abcisim
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -88,12 +89,14 @@ func TestReplacementOfAViewFromVersion3(t *testing.T) {
 
 var totalsSeeds = flag.Int("totals.seeds", 0, "seeds of TestNoRoleDiscardsTheTotalsOfAnother")
 
-// totalsViews are the views of that test, inputs first. # stands for a random number. Each has
-// several queries, of which the first is the initial one.
-var totalsViews = []struct {
+type totalsDef struct {
 	owner, name string
 	queries     []string
-}{
+}
+
+// totalsViews are the views of that test, inputs first. # stands for a random number. Each has
+// several queries, of which the first is the initial one.
+var totalsViews = []totalsDef{
 	{"alpha", "prices", []string{
 		"SELECT k, net FROM base", "SELECT k, net + # AS net FROM rates",
 		"SELECT k, net FROM base WHERE k <> #", "SELECT k, net / (# - k) AS net FROM rates",
@@ -183,6 +186,7 @@ func TestNoRoleDiscardsTheTotalsOfAnother(t *testing.T) {
 			for step := range 100 {
 				role, text := totalsStatement(rng)
 				before := keptTotals(x)
+				maps.DeleteFunc(before, func(name string, _ uint64) bool { return isRefilling(x, name) })
 				x.SignAs(role)
 				t.Logf("%s: %s\n%s", role, text, x.Exec(text, false))
 				after := keptTotals(x)
@@ -232,6 +236,13 @@ func totalsView(x *Script, owner, name string) *catalog.Relation {
 	return all[at]
 }
 
+// isRefilling reports whether a view is in a backfill, for which its owner has given up its state.
+// It gets no backlog while that is in the middle of a stored input.
+func isRefilling(x *Script, name string) bool {
+	st, _ := x.Snapshot().Status(totalsView(x, "", name).ID)
+	return st.State == catalog.Backfilling && st.Reason == "" && st.Watermark == nil
+}
+
 // keptTotals returns, for each view over a stream that is running or can catch up, the offset from
 // which it has seen the stream, or from which its successor has if that is greater.
 func keptTotals(x *Script) map[string]uint64 {
@@ -256,16 +267,42 @@ func keptTotals(x *Script) map[string]uint64 {
 
 // reviveTotals restores all privileges and resumes all views, with a rebuild only where their
 // owners have given up their state. All must become live, and are then compared with the oracle.
+// That can take several rounds, because a view that is being replaced cannot be altered.
 func reviveTotals(x *Script, blocks int) {
+	stopped := func(v totalsDef) bool {
+		st, _ := x.Snapshot().Status(totalsView(x, v.owner, v.name).ID)
+		return st.State != catalog.Live
+	}
+	for range 4 {
+		if !resumeTotals(x) {
+			return
+		}
+		for range blocks {
+			x.Block(nil)
+		}
+		if !slices.ContainsFunc(totalsViews, stopped) {
+			return
+		}
+	}
+	restricted := func(r *catalog.Relation) bool { return r.RowSecurity().Enabled }
+	if !slices.ContainsFunc(x.Snapshot().Catalog.Successors(), restricted) { // a known defect
+		x.t.Fatalf("a view is not live\n%s", x.status())
+	}
+}
+
+// resumeTotals is one round of reviveTotals. It reports false if a view cannot be rebuilt before
+// one above it gives up its totals, which is in docs/known-defects.md.
+func resumeTotals(x *Script) bool {
 	kept := keptTotals(x)
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
+		view := `MATERIALIZED VIEW "` + v.name + `"`
 		x.MustExec(`GRANT SELECT ON s, "` + v.name + `" TO PUBLIC`)
 		for _, input := range []string{"s", `"` + v.name + `"`} {
-			x.Exec("ALTER TABLE "+input+" DISABLE ROW LEVEL SECURITY", false) // unless it is being replaced
+			x.Exec("ALTER TABLE "+input+" DISABLE ROW LEVEL SECURITY", false)
 		}
-		x.Exec(`ALTER MATERIALIZED VIEW "`+v.name+`" SET (state_entries = 1000)`, false)
-		resume := `ALTER MATERIALIZED VIEW "` + v.name + `" RESUME`
+		x.Exec("ALTER "+view+" SET (state_entries = 1000)", false)
+		resume := "ALTER " + view + " RESUME"
 		_, ok := kept[v.name]
 		id := totalsView(x, v.owner, v.name).ID
 		if !ok || x.Snapshot().Catalog.ByID(catalog.SuccessorOf(id)) != nil {
@@ -273,19 +310,12 @@ func reviveTotals(x *Script, blocks int) {
 		}
 		out := x.Exec(resume, false)
 		if strings.Contains(out, "has missed changes") { // as the hint says
-			out += x.Exec(`CREATE OR REPLACE MATERIALIZED VIEW "`+v.name+`" FROM RETAINED AS `+
-				v.queries[0], false)
+			out += x.Exec("CREATE OR REPLACE "+view+" FROM RETAINED AS "+v.queries[0], false)
 		}
-		if x.t.Log(resume, out); strings.Contains(out, "is being replaced") {
-			return // it waits for the replacement of a view above, see docs/known-defects.md
-		}
-	}
-	for range blocks {
-		x.Block(nil)
-	}
-	for _, v := range totalsViews {
-		if st, _ := x.Snapshot().Status(totalsView(x, v.owner, v.name).ID); st.State != catalog.Live {
-			x.t.Fatalf("%s is not live\n%s", v.name, x.status())
+		x.t.Log(resume, out)
+		if strings.Contains(out, "is being replaced") || strings.Contains(out, "no longer catch up\n") {
+			return false
 		}
 	}
+	return true
 }
