@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -290,6 +291,9 @@ func reviveTotals(x *Script, blocks int) {
 	}
 }
 
+var awaitsViewAbove = regexp.MustCompile(
+	`is being replaced|could no longer catch up|would have to be rebuilt`)
+
 // resumeTotals is one round of reviveTotals. It reports false if a view cannot be rebuilt before
 // one above it gives up its totals, which is in docs/known-defects.md.
 func resumeTotals(x *Script) bool {
@@ -313,7 +317,7 @@ func resumeTotals(x *Script) bool {
 			out += x.Exec("CREATE OR REPLACE "+view+" FROM RETAINED AS "+v.queries[0], false)
 		}
 		x.t.Log(resume, out)
-		if strings.Contains(out, "is being replaced") || strings.Contains(out, "no longer catch up\n") {
+		if awaitsViewAbove.MatchString(out) {
 			return false
 		}
 	}
