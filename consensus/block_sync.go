@@ -160,12 +160,12 @@ func (r *delayedBlockSync) endWhenStalled() {
 			return
 		case <-tick:
 		}
+		peers := r.Switch.Peers().Copy()
 		if first, second, _ := pool.PeekTwoBlocks(); first != nil && second != nil ||
-			pool.Height() != height || !pool.IsRunning() {
+			pool.Height() != height || !pool.IsRunning() || !halfAreBelow(peers, height+nearlyDone) {
 			height, since = pool.Height(), time.Now()
 		}
-		peers := r.Switch.Peers().Copy()
-		if time.Since(since) < blockSyncPatience || !halfAreBelow(peers, height+nearlyDone) {
+		if time.Since(since) < blockSyncPatience {
 			continue
 		}
 		// The pool has caught up if it has a peer, and none is ahead.
@@ -177,16 +177,18 @@ func (r *delayedBlockSync) endWhenStalled() {
 	}
 }
 
-// halfAreBelow reports whether there are peers, and at least half of them have told consensus of no
-// greater height.
+// halfAreBelow reports whether at least half of the peers that have told consensus
+// their height are not above the given one. A peer that is syncing tells none.
 func halfAreBelow(peers []p2p.Peer, height int64) bool {
-	below := 0
+	known, below := 0, 0
 	for _, p := range peers {
-		if s, ok := p.Get(types.PeerStateKey).(*cs.PeerState); ok && s.GetHeight() <= height {
-			below++
+		if s, ok := p.Get(types.PeerStateKey).(*cs.PeerState); ok && s.GetHeight() > 0 {
+			if known++; s.GetHeight() <= height {
+				below++
+			}
 		}
 	}
-	return below > 0 && 2*below >= len(peers)
+	return below > 0 && 2*below >= known
 }
 
 // setStartHeight tells block sync the height at which it will begin after state sync.
