@@ -341,11 +341,19 @@ func (c *Cutover) Graft(old, next Node) *Graft {
 
 // IsCutover reports whether n is a result of Cutover.Graft, whose branches have no row in common.
 func (n *UnionAll) IsCutover() bool {
-	if f, ok := n.Inputs[len(n.Inputs)-1].(*Filter); ok {
-		if p, ok := f.Input.(*Project); ok {
-			mark, ok := p.Input.(*Project)
-			return ok && mark.Separate
-		}
+	next, isFirst := n.Inputs[0].(*Filter)
+	old, isLast := n.Inputs[len(n.Inputs)-1].(*Filter)
+	if len(n.Inputs) != 2 || !isFirst || !isLast {
+		return false
+	}
+	// HAVING over a graft by groups has the same nodes, but not the complementary predicate.
+	if test, name := baseCall(old.Pred); name != "is_not_true" ||
+		exprKey(test.Args[0]) != exprKey(next.Pred) {
+		return false
+	}
+	if p, ok := old.Input.(*Project); ok {
+		mark, ok := p.Input.(*Project)
+		return ok && mark.Separate
 	}
 	return false
 }

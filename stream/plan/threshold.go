@@ -39,11 +39,16 @@ func ColumnBelow(n Node, col int) (Node, int) {
 	return nil, 0
 }
 
-// threshold is the least time in a column of a relation with which a row reaches a given period.
-type threshold struct {
+// source is a column of a relation.
+type source struct {
 	relation uint32
 	column   int
-	least    value.Datum
+}
+
+// threshold is the least time in a source with which a row reaches a given period.
+type threshold struct {
+	source
+	least value.Datum
 }
 
 // Misaligned reports whether the two queries divide the rows of an input at different times, so
@@ -52,18 +57,23 @@ type threshold struct {
 func (c *Cutover) Misaligned(old, next Node, pay Pay) (until, from value.Datum, _ bool) {
 	was := thresholds(old, c.Column, c.First, pay)
 	is := thresholds(next, c.Column, c.First, pay)
-	aligned, ends := map[threshold]bool{}, map[threshold]value.Datum{}
-	source := func(t threshold) threshold { return threshold{relation: t.relation, column: t.column} }
+	// The branches of a union can have different windows, and may be added or removed. It takes a
+	// surplus threshold on each side for rows to be lost or repeated.
+	surplus := map[threshold]int{} // of old
 	for _, t := range was {
-		aligned[t], ends[source(t)] = true, t.least
+		surplus[t]++
 	}
 	for _, t := range is {
-		if aligned[t] { // a further branch of a union may have windows of its own
-			delete(ends, source(t))
+		surplus[t]--
+	}
+	ends := map[source]value.Datum{}
+	for _, t := range was {
+		if surplus[t] > 0 {
+			ends[t.source] = t.least
 		}
 	}
 	for _, t := range is {
-		if until, ok := ends[source(t)]; ok {
+		if until, ok := ends[t.source]; ok && surplus[t] < 0 {
 			return until, t.least, true
 		}
 	}
@@ -77,7 +87,7 @@ func thresholds(n Node, col int, first value.Datum, pay Pay) (out []threshold) {
 	var of func(value.Datum) (value.Datum, *value.Error) // the column, from one of the input
 	switch n := n.(type) {
 	case *Scan:
-		return []threshold{{n.Relation, n.Columns[col], first}}
+		return []threshold{{source{n.Relation, n.Columns[col]}, first}}
 	case *UnionAll:
 		for _, in := range n.branchesAt(col, first) {
 			out = append(out, thresholds(in, col, first, pay)...)

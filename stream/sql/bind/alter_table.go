@@ -228,8 +228,14 @@ func (c *alteration) end() (statement.Statement, error) {
 			return nil, err
 		}
 	}
+	var renamed []*catalog.Relation // sequences
 	if c.old.Sequence != nil && c.next.Named() != c.old.Named() {
-		if err := c.b.checkNotInWhen(c.old.ID, c.old.Name); err != nil {
+		renamed = append(renamed, c.old)
+	} else if c.next.Schema != c.old.Schema && c.b.rules.Supports(feature.Triggers) {
+		renamed = c.b.catalog.Owned(c.old.ID) // they move with their table
+	}
+	for _, s := range renamed {
+		if err := c.b.checkNotInWhen(s.ID, s.Name); err != nil {
 			return nil, err
 		}
 	}
