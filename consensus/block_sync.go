@@ -177,8 +177,8 @@ func (r *delayedBlockSync) endWhenStalled() {
 	}
 }
 
-// halfAreBelow reports whether at least half of the peers that have told consensus
-// their height are not above the given one. A peer that is syncing tells none.
+// halfAreBelow reports whether at least half of the peers that have told consensus their height are
+// not above the given one. A peer that is syncing tells none.
 func halfAreBelow(peers []p2p.Peer, height int64) bool {
 	known, below := 0, 0
 	for _, p := range peers {

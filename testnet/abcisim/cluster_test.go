@@ -123,7 +123,8 @@ func runClusterAndExit(t *testing.T, bug string) {
 			bug = ""
 		}
 		c, err := newCluster(*seed, bug, reactors)
-		if err == nil && reactors && bug == "" && *seed%4 == 0 { // the elections of odd seeds keep them awake
+		// The elections of odd seeds keep the nodes awake.
+		if err == nil && reactors && bug == "" && *seed%4 == 0 {
 			err = c.runSleep()
 		}
 		if err == nil {
