@@ -300,12 +300,13 @@ func isNote(c catalog.Column) bool { return c.Name == "note" && !c.Dropped() }
 
 // repair does what an owner must do after a suspension has interrupted a backfill or a replacement.
 // No totals may get lost by it. Repeating a replacement fails if its window has begun to expire, or
-// a column has been renamed since.
-func (l *life) repair() {
+// a column has been renamed since, so those can be skipped.
+func (l *life) repair(skipReplacements bool) {
 	snap := l.Snapshot()
 	for _, r := range snap.Catalog.All() {
 		next := cmp.Or(snap.Catalog.ByID(catalog.SuccessorOf(r.ID)), r)
-		if st, _ := snap.Status(next.ID); st.State != catalog.Suspended || len(l.agenda) > 0 {
+		if st, _ := snap.Status(next.ID); st.State != catalog.Suspended || len(l.agenda) > 0 ||
+			skipReplacements && next != r {
 			continue
 		}
 		script := fmt.Sprintf("ALTER MATERIALIZED VIEW %s.%s RESUME",

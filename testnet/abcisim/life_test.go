@@ -181,7 +181,7 @@ func (l *life) run() {
 				l.changeColumn, l.changeTable)()
 		}
 		if l.oneIn(4) {
-			l.repair()
+			l.repair(false)
 		}
 		l.relay()
 		l.block()
@@ -201,7 +201,7 @@ func (l *life) settle() {
 		if i == 300 {
 			l.fatalf("%s does not settle\n%s", l.unsettled(), l.status())
 		}
-		l.repair()
+		l.repair(i > 100 && i%2 == 0)
 		l.relay()
 		l.block()
 	}
