@@ -41,6 +41,7 @@ var knownDifferences = []known{
 	{name: "Flink does not wait in a window join over inner windows", without: withoutEagerJoin},
 	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
 	{name: "Weir refuses to close by a stream and a view that lags", without: withoutLayers},
+	{name: "a union does not keep the arrival order of a view", without: withoutUnitedView},
 }
 
 // explainByQuery returns the known differences that account for d, or else what remains of it.
@@ -209,6 +210,17 @@ func withoutLayers(d *Difference) *Program {
 	p := *d.Program
 	if !p.layered || p.count(sessions) == 0 ||
 		!strings.Contains(d.detail, "0A000: closing results by a stream and by this time") {
+		return nil
+	}
+	p.layered = false
+	return &p
+}
+
+// withoutUnitedView applies to the first and last values of a union that reads another view.
+func withoutUnitedView(d *Difference) *Program {
+	p := *d.Program
+	if !p.layered || p.last().kind != "first and last" ||
+		!slices.ContainsFunc(p.stages[1:], func(s stage) bool { return s.kind == "union" }) {
 		return nil
 	}
 	p.layered = false

@@ -155,7 +155,8 @@ func (p *Program) lastBound(g grid, t time.Time) time.Time {
 	_, seconds := t.In(zone).Zone()
 	shift := time.Duration(seconds) * time.Second
 	bound := t.Add(-(time.Duration(t.UnixNano()) + shift - g.offset) % g.step)
-	if _, then := bound.In(zone).Zone(); then == seconds && g.step <= time.Hour {
+	_, then := bound.In(zone).Zone()
+	if g.step <= time.Hour && time.Duration(then-seconds)*time.Second%g.step == 0 {
 		return bound // each pass of a repeated hour has its own short windows
 	}
 	return firstInstant(bound.Add(shift), zone)
