@@ -185,11 +185,7 @@ func TestLinkThatIsStuckInVersion3ContinuesAfterTheUpgrade(t *testing.T) {
 	contains(t, r.sync("minutes", s).Detail, "was replaced")
 	r.MustExec("ALTER STREAM minutes ADD FROM NETWORK north")
 	contains(t, r.sync("minutes", s).Detail, "no longer has the last imported row")
-	r.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(4, %d, '%s')$$)", r.Height()+12,
-		protocol.UpgradeName("", 4)))
-	r.Command("exec as=alpha gateway", "CALL supports(4)")
-	r.Command("blocks n=12", "")
-	r.SignAs("alpha")
+	upgradeToVersion4(r.Script)
 	contains(t, r.settle("minutes", s).Detail, "cannot be compared")
 	r.MustExec("ALTER STREAM minutes ADD FROM NETWORK north")
 	r.sync("minutes", s)
@@ -207,11 +203,7 @@ func TestLinkContinuesIfATypeOnlyGetsAnotherName(t *testing.T) {
 	r := newReader(t, `CREATE TABLE v (network text, id int, at timestamptz, v text[], name text)
 		FROM NETWORK north VIEW v`, s)
 	contains(t, r.settle("v", s).State, "active")
-	s.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(4, %d, '%s')$$)", s.Height()+12,
-		protocol.UpgradeName("", 4)))
-	s.Command("exec as=alpha gateway", "CALL supports(4)")
-	s.Command("blocks n=12", "")
-	s.SignAs("alpha")
+	upgradeToVersion4(s.Script)
 	const replace = "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT id, v::varchar[], " +
 		"id::varchar AS name, at::timestamptz(%d) FROM t"
 	s.MustExec(fmt.Sprintf(replace, 6) + "; INSERT INTO t VALUES (2, '2026-01-02Z', '{b}')")
@@ -262,4 +254,13 @@ func TestResumedViewKeepsDroppedLinksUnlessRestarted(t *testing.T) {
 	if st, _ := r.Snapshot().Status(r.RelationID("above")); st.Links != "" {
 		t.Errorf("the view still depends on %q", st.Links)
 	}
+}
+
+// upgradeToVersion4 upgrades a network whose only organisation is alpha.
+func upgradeToVersion4(x *abcisim.Script) {
+	x.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(4, %d, '%s')$$)", x.Height()+12,
+		protocol.UpgradeName("", 4)))
+	x.Command("exec as=alpha gateway", "CALL supports(4)")
+	x.Command("blocks n=12", "")
+	x.SignAs("alpha")
 }
