@@ -96,7 +96,7 @@ func (x *Script) StoredRows(name string) int {
 	return len(rows)
 }
 
-// KeepOneNode removes the second node and sets SkipChecks.
+// KeepOneNode sets SkipChecks, and removes the second node unless -amnesia needs it.
 func (x *Script) KeepOneNode() {
 	if x.SkipChecks = true; !*amnesia {
 		x.nodes = x.nodes[:1]

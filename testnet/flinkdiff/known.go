@@ -19,7 +19,7 @@ type known struct {
 	without func(*Difference) *Program
 }
 
-// knownDifferences are listed for users in docs/guides/flink.md and docs/known-defects.md.
+// knownDifferences are listed in docs/reference/reliability.md.
 var knownDifferences = []known{
 	{
 		name:    "FIRST_VALUE and LAST_VALUE with OVER do not skip NULLs",
