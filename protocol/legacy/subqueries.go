@@ -7,6 +7,9 @@ const (
 	OuterAggregateIsLocal = fixedIn2 | screened
 	// AggregateLevelIgnoresSubqueries: the same happens if the aggregate contains a subquery.
 	AggregateLevelIgnoresSubqueries = fixedIn3
+	// GroupsByOuterAggregate: GROUP BY an output whose subquery has an aggregate of the grouped query
+	// is not rejected as such, and fails in the planner.
+	GroupsByOuterAggregate = fixedIn4
 	// DroppedColumnNullsRow: the whole row of a table with a dropped column is NULL in an outer join.
 	DroppedColumnNullsRow = fixedIn3
 	// NullKeyHasWrongScale: in a join on IS NOT DISTINCT FROM, NULL in a numeric key is stored with

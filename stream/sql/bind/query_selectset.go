@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
@@ -127,10 +128,16 @@ func (b *binder) setRows(blk *block, r *rows) *rows {
 }
 
 // readsCall returns the placeholder column of an aggregate or window call in e, if there is one. It
-// also searches the arguments of set-returning calls.
+// also searches the arguments of set-returning calls, and subqueries.
 func (b *binder) readsCall(blk *block, e expr.Expr) (col int, ok bool) {
 	b.PayExpr(e)
-	for _, c := range expr.Columns(e) {
+	columns := expr.Columns(e)
+	for _, id := range expr.Outers(e) {
+		if sub := b.outerRefs[id].sub; sub != nil && !b.rules.Has(legacy.GroupsByOuterAggregate) {
+			columns = append(columns, b.outerColumns(blk.scope.space, sub.node)...)
+		}
+	}
+	for _, c := range columns {
 		switch {
 		case c >= setBase:
 			for _, a := range blk.calls.calls[blk.calls.columns[c-setBase].call].args {
