@@ -51,10 +51,12 @@ func Generate(seed uint64) *Program {
 		panic(err)
 	}
 	p.zone, p.zoned = mustLoad(setting.zone), g.chance(85)
-	if since, _ := around.In(p.zone).ZoneBounds(); since.Equal(around) {
-		p.change = around
-	}
 	g.unit = pick(g, time.Minute, 10*time.Minute, time.Hour, time.Hour, 8*time.Hour)
+	if since, until := around.In(p.zone).ZoneBounds(); since.Equal(around) {
+		p.change = around
+	} else if until.Before(around.Add(40 * g.unit)) { // long scripts reach the next change, if any
+		p.change = until
+	}
 	g.query()
 	g.Rand = rand.New(rand.NewPCG(seed, 1))
 	p.delay = g.units(0, 3)
