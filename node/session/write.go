@@ -29,6 +29,9 @@ func (p *prepared) write(
 	if err := warnOfIntervals(b, out); err != nil {
 		return "", err
 	}
+	if err := warnOfStandardBodies(b, out); err != nil {
+		return "", err
+	}
 	if _, attach := b.stmt.(*sql.Attach); attach {
 		// The step of a job returns a row for the session that drives it. COPY has no result set.
 		out = withoutRows{out}

@@ -76,6 +76,9 @@ func (b *binder) readsWholeRow(view, input *catalog.Relation) (found bool) {
 	b.PaySearch(len(input.Columns))
 	bindings, _ := view.Options.Bindings()
 	at := slices.IndexFunc(bindings, func(o catalog.Binding) bool { return o.ID == input.ID })
+	if at >= 0 && bindings[at].Class == catalog.ClassType { // as in NULL::t
+		return true
+	}
 	var names []string
 	for _, i := range input.ShownColumns() {
 		if at < 0 {
