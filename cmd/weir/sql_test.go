@@ -18,6 +18,7 @@ func TestSQLTakesWhatPsqlSends(t *testing.T) {
 			{`INSERT INTO s VALUES (1, E'it\'s; x')`, "INSERT 0 1\n"},
 			{"SELECT x FROM s", "it's; x"},
 			{"INSERT INTO t VALUES (7) RETURNING id + 1 AS next", "next"},
+			{"SELECT count(*) FROM pg_tables WHERE tableowner = current_user AND tablename = 't'", " 1\n"},
 			{"SHOW TABLES", " t\n"},
 			{"EXPLAIN SELECT * FROM t", "Scan t"},
 			{"BEGIN; INSERT INTO t VALUES (8); ROLLBACK; SELECT count(*) FROM t", "     1\n"},

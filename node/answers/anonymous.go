@@ -65,6 +65,10 @@ func EvaluateAny(
 		return nil, refused
 	}
 	p, err := stmts[0].Prepare(ctx, nil)
+	if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == "0A000" &&
+		no.SQLState == "42P01" { // the session has found the relation, so its error says more
+		return nil, err
+	}
 	if err != nil || len(p.Columns()) == 0 {
 		return nil, refused
 	}

@@ -167,17 +167,21 @@ func lookup(of map[string]string, key expr.Expr) expr.Expr {
 }
 
 func (t *tables) aboutSession() []*catalog.Function {
-	return []*catalog.Function{
+	all := []*catalog.Function{
 		function("version", textOf(t.Version)),
 		function("current_database", textOf(t.Database)),
 		function("current_catalog", textOf(t.Database)),
-		function("current_user", textOf(t.Role)), function("current_role", textOf(t.Role)),
-		function("session_user", textOf(t.Role)), function("user", textOf(t.Role)),
 		function("pg_backend_pid", constant(int(t.PID), value.Of(small))),
 		function("pg_client_encoding", textOf(t.Settings["client_encoding"])),
 		t.blocking(),
 		function("pg_is_in_recovery", constant(false, value.Of(truth))),
 	}
+	if t.Role != "" { // else the binder refuses them
+		for _, name := range []string{"current_user", "current_role", "session_user", "user"} {
+			all = append(all, function(name, textOf(t.Role)))
+		}
+	}
+	return all
 }
 
 func (t *tables) aboutCatalog() (out []*catalog.Function) {

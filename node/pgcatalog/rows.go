@@ -105,7 +105,7 @@ func (t *tables) roles() []string {
 		}
 		slices.Sort(users)
 		for _, name := range append(users, system...) {
-			if !slices.Contains(t.owners, name) {
+			if name != "" && !slices.Contains(t.owners, name) {
 				t.owners = append(t.owners, name)
 			}
 		}

@@ -167,7 +167,8 @@ func (r *Runner) Run(ctx context.Context, statement string) error {
 			break
 		}
 		// Without a token the HTTP API is anonymous, whereas a session has the role's privileges.
-		denied := no != nil && (no.SQLState == "42501" || no.SQLState == "28000")
+		denied := no != nil && (no.SQLState == "42501" || no.SQLState == "28000" ||
+			no.SQLState == "0A000" && strings.Contains(no.Message, "without a role"))
 		inRoutine := no != nil && no.Context != "" // it may need to know its caller
 		if (denied || inRoutine) && r.Key == "" && !r.HasToken() && r.connect(ctx) == nil {
 			break

@@ -1,0 +1,27 @@
+package nodetest_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"weir/client/api"
+	"weir/protocol"
+)
+
+func TestAnonymousCallerHasNoEmptyRole(t *testing.T) {
+	n := startViewNet(t, protocol.Newest)
+	for _, query := range []string{
+		"SELECT current_user", "SELECT tablename FROM pg_tables WHERE tableowner = session_user",
+	} {
+		_, err := n.web.Query(t.Context(), query)
+		e, ok := errors.AsType[*api.Error](err)
+		if !ok || !strings.Contains(e.Message, "without a role") {
+			t.Errorf("%s: %v", query, err)
+		}
+	}
+	res, err := n.web.Query(t.Context(), "SELECT oid FROM pg_roles WHERE rolname = ''")
+	if err != nil || len(res.Rows) > 0 {
+		t.Errorf("roles without a name: %v, %v", res, err)
+	}
+}
