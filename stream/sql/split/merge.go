@@ -12,11 +12,9 @@ import (
 var decomposable = strings.Fields(`count sum avg min max any_value min_by max_by every bool_and
 	bool_or bit_and bit_or bit_xor variance var_samp var_pop stddev stddev_samp stddev_pop`)
 
-// The largest precisions of numeric whose sums, and sums of squares, stay within 38 digits.
-const (
-	maxSumPrecision    = 19
-	maxSquarePrecision = 12
-)
+// maxSquarePrecision is the largest precision of numeric whose sums of squares stay within 38
+// digits. Protocol versions before 4 round to those, and a variance can then lose all its digits.
+const maxSquarePrecision = 12
 
 // call is a call of an aggregate.
 type call struct {
@@ -106,14 +104,7 @@ func (a *twoPhase) count(c call, arg string) string {
 
 // sum merges sum or avg.
 func (a *twoPhase) sum(c call, t value.Type) string {
-	partial := a.state(c, "sum", c.args.String())
-	total := "sum(" + partial + ")"
-	if t.Kind == value.Numeric && (t.Precision == 0 || t.Precision > maxSumPrecision) {
-		exact := a.function("unrounded")
-		if total = "sum(" + exact + "(" + partial + "))"; c.name == "avg" {
-			total = exact + "(" + total + ")"
-		}
-	}
+	total := "sum(" + a.state(c, "sum", c.args.String()) + ")"
 	switch {
 	case c.name == "avg": // the sum is NULL if the count is 0
 		return "(" + total + " / sum(" + a.state(c, "count", c.args.String()) + "))"
@@ -151,7 +142,7 @@ func (a *twoPhase) function(base string) string {
 	}
 	parameters, body := "x numeric", ""
 	switch base {
-	case "unrounded": // arithmetic rounds to 38 digits, so a shorter result is exact
+	case "unrounded": // a result of fewer than 38 digits is exact in every protocol version
 		body = `CASE WHEN length(translate(x::text, '-.', '')) < 38 THEN x
     ELSE ('a partial result may have been rounded: ' || x::text)::numeric END`
 	case "merged_variance":

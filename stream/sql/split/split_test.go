@@ -93,26 +93,30 @@ func TestInvalidInput(t *testing.T) {
 	}
 }
 
-func TestPartsAreCountedAndRoundedSumsFail(t *testing.T) {
+func TestPartsAreCountedAndWideSumsAreExact(t *testing.T) {
 	res, err := Split("CREATE TABLE t (k int, u numeric);"+
 		"CREATE MATERIALIZED VIEW v AS SELECT sum(u) FROM t", Options{By: "k", Parts: []string{"a", "b"}})
 	must(t, err)
 	a, b, parent := start(t, "a", res.Part...), start(t, "b", res.Part...), start(t, "", res.Parent...)
-	check := func(parts int64, failed int, sources ...*engineNetwork) {
+	check := func(parts int64, sources ...*engineNetwork) {
 		t.Helper()
 		parent.pull(sources...)
-		if parent.View("v")[0].Vals[1].I != parts || len(parent.View("v_errors")) != failed {
-			t.Errorf("want %d parts and %d errors: %s", parts, failed, parent.rows("v", 2))
+		if parent.View("v")[0].Vals[1].I != parts || len(parent.View("v_errors")) > 0 {
+			t.Errorf("want %d parts and no errors: %s", parts, parent.rows("v", 2))
 		}
 	}
-	check(0, 0)
-	check(1, 0, a)
-	check(2, 0, a, b)
+	check(0)
+	check(1, a)
+	check(2, a, b)
 	rows := multiset{}
 	for _, text := range []string{"1e30", "1e-20"} {
 		d, _ := value.ParseDecimal(text)
 		rows.add([]value.Datum{{}, value.NewDecimal(d)}, 1)
 	}
 	a.write("t", rows, 0)
-	check(1, 1, a, b)
+	check(2, a, b)
+	want := "1" + strings.Repeat("0", 30) + "." + strings.Repeat("0", 19) + "1"
+	if got := parent.rows("v", 2); !strings.Contains(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
 }
