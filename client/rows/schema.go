@@ -27,6 +27,14 @@ func NewSchema(rel *api.Relation) (*Schema, error) {
 		return nil, fmt.Errorf("relation %s has no columns", rel.Name)
 	}
 	for i, c := range rel.Columns {
+		if strings.TrimSuffix(c.Type, "[]") == "record" {
+			return nil, &api.Error{
+				SQLState: "0A000",
+				Message: fmt.Sprintf("column %s of %s has a composite type, which only SQL supports",
+					c.Name, rel.Name),
+				Hint: "Use COPY or INSERT, or select its fields in a materialized view.",
+			}
+		}
 		var err error
 		if s.Types[i], err = ParseType(c.Type); err != nil {
 			return nil, fmt.Errorf("column %s of %s: %w", c.Name, rel.Name, err)

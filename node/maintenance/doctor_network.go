@@ -59,7 +59,7 @@ func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 	})
 	add := func(name, detail string, err error) {
 		if err != nil {
-			detail = err.Error()
+			detail = strings.ReplaceAll(err.Error(), "\n", "; ")
 		}
 		out = append(out, Finding{Name: name, OK: err == nil, Detail: detail})
 	}
