@@ -7,7 +7,6 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/client/verdict"
-	"weir/client/verify"
 	"weir/consensus"
 	"weir/node/home"
 	"weir/node/maintenance"
@@ -15,7 +14,7 @@ import (
 )
 
 // These are like version1, for later protocol versions. The file "make" in each has produced it.
-const version2, version3 = "testdata/v2", "testdata/v3"
+const version2, version3, version4 = "testdata/v2", "testdata/v3", "testdata/v4"
 
 var recordTo = flag.String("chain", "", "folder for the chain of a recorded home")
 
@@ -29,21 +28,56 @@ func TestVersion3(t *testing.T) {
 		map[string]int{"view.weir": 3, "functions.weir": 2, "lineage.weir": 1, "blinded.weir": 2})
 }
 
+func TestVersion4(t *testing.T) {
+	checkRecordedHome(t, version4, map[string]int{
+		"rules.weir": 2, "values.weir": 1, "lineage.weir": 1, "customer.weir": 2, "call.weir": 1,
+	},
+		[2]string{"CALL book('r1', '[2,4)', NULL)", "23P01"},
+		[2]string{"CALL book('r3', '[2,4)', NULL)", "CALL [[5]]"},
+		[2]string{"SELECT count(*) FROM booking_log", "SELECT 1 [[5]]"},
+		[2]string{"UPDATE holdings SET units = -units", "23514"},
+		[2]string{"ALTER MATERIALIZED VIEW paused RESUME", "ALTER MATERIALIZED VIEW []"},
+		[2]string{"TABLE paused", "SELECT 1 [[usd 1265.78]]"},
+	)
+	_, err := verdict.Verify(readFile(t, version4, "rules.weir"), verdict.Options{
+		Genesis:    readFile(t, openRecordedHome(t, version4).home, "config", "genesis.json"),
+		ApprovedBy: []string{"weir", "beta"},
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+// provenRows verifies the proof of a query or a call, and returns its rows.
+func provenRows(file []byte, o verdict.Options) ([][]*string, error) {
+	if verdict.IsCall(file) {
+		c, err := verdict.VerifyCall(file, o)
+		if err != nil {
+			return nil, err
+		}
+		return c.Outcome.Rows, nil
+	}
+	v, err := verdict.Verify(file, o)
+	if err != nil {
+		return nil, err
+	}
+	return v.Answer.Rows, nil
+}
+
 // checkRecordedHome opens a home. Its blocks must replay to the same hashes, queries must
-// return the same results, the old proofs must verify, and the network must continue.
-func checkRecordedHome(t *testing.T, folder string, rowsOfProofs map[string]int) {
+// return the same results, the old proofs must verify, and the network must continue. further has
+// more statements for that, with their outcomes.
+func checkRecordedHome(
+	t *testing.T, folder string, rowsOfProofs map[string]int, further ...[2]string,
+) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
 	n := openRecordedHome(t, folder)
-	root, err := verify.ParseTrust("", readFile(t, n.home, "config", "genesis.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for file, rows := range rowsOfProofs {
-		v, err := verdict.VerifyWithRoot(readFile(t, folder, file), root, verify.Options{})
-		if err != nil || len(v.Answer.Rows) != rows {
-			t.Errorf("%s: %+v, %v", file, v, err)
+	trust := verdict.Options{Genesis: readFile(t, n.home, "config", "genesis.json")}
+	for file, want := range rowsOfProofs {
+		if rows, err := provenRows(readFile(t, folder, file), trust); err != nil || len(rows) != want {
+			t.Errorf("%s has %d rows, want %d: %v", file, len(rows), want, err)
 		}
 	}
 	if *recordTo != "" {
@@ -55,9 +89,12 @@ func checkRecordedHome(t *testing.T, folder string, rowsOfProofs map[string]int)
 	run(t, c, "INSERT 0 1", "INSERT INTO cities (name) VALUES ('Bodø')")
 	run(t, c, "INSERT 0 1", "INSERT INTO meters (meter, city) SELECT 'm4', max(id) FROM cities")
 	var meters int
-	err = c.QueryRow(t.Context(), "SELECT meters FROM city_totals WHERE city = 'Bodø'").Scan(&meters)
+	err := c.QueryRow(t.Context(), "SELECT meters FROM city_totals WHERE city = 'Bodø'").Scan(&meters)
 	if err != nil || meters != 1 {
 		t.Errorf("the views have %d meters in Bodø after a new one: %v", meters, err)
+	}
+	for _, step := range further {
+		expectOutcome(t, c.PgConn(), step[0], step[1])
 	}
 	if err := n.stop(); err != nil {
 		t.Fatal(err)

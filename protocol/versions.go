@@ -7,9 +7,9 @@ import "fmt"
 // uses another draft.
 const (
 	First   uint32 = 1
-	Stable  uint32 = 3
+	Stable  uint32 = 4
 	Drafted uint32 = 4
-	Draft   uint32 = 9 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 0 // draft number of Drafted; 0 once it is frozen
 )
 
 // DraftOf returns the draft of version that this release executes, or 0 if the version is frozen.

@@ -9,7 +9,7 @@ type Dialect uint16
 const (
 	// Dialect02 is that of release 0.2.
 	Dialect02 Dialect = 0
-	// Dialect03 is that of protocol version 4, and can change while that is a draft.
+	// Dialect03 is that of release 0.3 and protocol version 4.
 	Dialect03 Dialect = 1
 	// NewestDialect is the dialect in which this release binds queries.
 	NewestDialect = Dialect03

@@ -43,15 +43,12 @@ func TestDevUpgradesItsNetwork(t *testing.T) {
 		t.Errorf("--protocol 1 ends with %d: %s", status, out)
 	}
 	status, out = dev.until("existing views")
-	if status != exitDone || !strings.Contains(out, "protocol: version 3 since block") {
+	if status != exitDone || !strings.Contains(out, "protocol: version 3 since block") ||
+		!strings.Contains(out, "protocol: version 4 since block") {
 		t.Errorf("a start without --protocol ends with %d: %s", status, out)
 	}
 	if status, out = dev.until("connect:"); status != exitDone || strings.Contains(out, "protocol:") {
 		t.Errorf("the start after that ends with %d: %s", status, out)
-	}
-	status, out = dev.until("is a draft", "--protocol", "4")
-	if status != exitDone || !strings.Contains(out, "protocol: version 4 since block") {
-		t.Errorf("--protocol 4 ends with %d: %s", status, out)
 	}
 	status, out = dev.until("never", "--protocol", "99")
 	if status != exitUsage || !strings.Contains(out, "this release supports protocol versions 1 to") {

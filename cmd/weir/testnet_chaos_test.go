@@ -39,7 +39,7 @@ func checkPlot(t *testing.T, cmd *exec.Cmd, name string) {
 }
 
 func TestChaos(t *testing.T) {
-	cmd := isolated(t, `exec "$0" testnet chaos --faults 8 --longest 1s --protocol 4 --output json`)
+	cmd := isolated(t, `exec "$0" testnet chaos --faults 8 --longest 1s --output json`)
 	out, err := cmd.Output()
 	var report chaos.Report
 	if err != nil || json.Unmarshal(out, &report) != nil || !report.Passed || len(report.Faults) != 8 {

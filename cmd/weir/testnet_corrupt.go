@@ -43,7 +43,7 @@ func testnetCorruptCommand(sh *shell, shared *testnetFlags) *cobra.Command {
 
 func runCorrupt(ctx context.Context, sh *shell, dir string, o chaos.CorruptOptions) error {
 	net, err := openTested(testnet.Options{
-		Dir: dir, ChainID: "corrupt", Nodes: 1, Protocol: 3, Homes: chaos.FrequentCheckpoints,
+		Dir: dir, ChainID: "corrupt", Nodes: 1, Homes: chaos.FrequentCheckpoints,
 	})
 	if err != nil {
 		return err

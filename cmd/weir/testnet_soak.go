@@ -19,7 +19,7 @@ func testnetSoakCommand(sh *shell, shared *testnetFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "soak",
 		Short: "Run a network under a steady load, and check that it leaks nothing",
-		Long: "Runs four validators of protocol version 3 in --dir (default: ./weir-soak), under a\n" +
+		Long: "Runs four validators of the newest protocol in --dir (default: ./weir-soak), under a\n" +
 			"light load of writes, views, changefeeds and proofs whose state is bounded. Their\n" +
 			"caches and history are small, so that they fill in the first half of the run. Exit\n" +
 			"status 0 means that memory, goroutines and open files were flat in the second half,\n" +
@@ -41,7 +41,7 @@ func testnetSoakCommand(sh *shell, shared *testnetFlags) *cobra.Command {
 }
 
 func runSoak(ctx context.Context, sh *shell, dir, plot string, o chaos.SoakOptions) error {
-	net, err := openTested(fourValidators(dir, "soak", 3))
+	net, err := openTested(fourValidators(dir, "soak", 0))
 	if err != nil {
 		return err
 	}

@@ -102,7 +102,7 @@ func voteUpgradeCommand(sh *shell) *cobra.Command {
 		Long: "Proposes that a later protocol version takes effect at a given block. Install a\n" +
 			"release that supports it on your nodes at any time before. If too few validators support\n" +
 			"it at that block, the network continues with the current version and retries later.",
-		Example: "  weir vote upgrade 3 --height 250000 --binary linux/amd64=9c41...",
+		Example: "  weir vote upgrade 4 --height 250000 --binary linux/amd64=9c41...",
 		Args:    cobra.ExactArgs(1),
 	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		if height == 0 {

@@ -51,8 +51,9 @@ func TestSameBytesEverywhere(t *testing.T) {
 		"":                     "testdata/genesis.json",
 		"protocol_version = 2": "testdata/genesis.json",
 		"protocol_version = 3": "testdata/genesis3.json",
+		"protocol_version = 4": "testdata/genesis4.json",
 	} {
-		checkGenesis(t, plan(t, "protocol_version = 3", setting), golden)
+		checkGenesis(t, plan(t, "protocol_version = 4", setting), golden)
 	}
 }
 
@@ -73,7 +74,7 @@ func checkGenesis(t *testing.T, p *Plan, golden string) {
 			if !bytes.Equal(n.Genesis, want) {
 				t.Fatalf("the genesis file is\n%s\nnot %s", n.Genesis, golden)
 			}
-			if n.MinToHalt() != 2 || (len(n.Warnings()) > 0) != (p.Version() == 2) {
+			if n.MinToHalt() != 2 || (len(n.Warnings()) > 0) != (p.Version() < 4) {
 				t.Errorf("%d can stop it, warnings %q", n.MinToHalt(), n.Warnings())
 			}
 		}
@@ -180,8 +181,8 @@ func TestRefusedPlans(t *testing.T) {
 		{"# [units]\n# alpha = 250", "[units]\nalpha = 1", "has no meaning"},
 		{"# batch_rows = 8192", "batch_rows = 0", "batch_rows"},
 		{"# batch_rows = 8192", "batch_row = 1", "batch_row"},
-		{"protocol_version = 3", "protocol_version = 1", "versions 2 to"},
-		{"protocol_version = 3", "protocol_version = 99", "versions 2 to"},
+		{"protocol_version = 4", "protocol_version = 1", "versions 2 to"},
+		{"protocol_version = 4", "protocol_version = 99", "versions 2 to"},
 		{"policy", "polcy", "unknown settings"},
 		{`, "gamma"`, `, "alpha"`, "twice"},
 	} {

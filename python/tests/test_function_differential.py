@@ -182,7 +182,7 @@ def _difference(con, function, rows):
 
 
 @pytest.mark.filterwarnings("ignore:.*has left out")
-@pytest.mark.parametrize("protocol", [3, 2])
+@pytest.mark.parametrize("protocol", [4, 3, 2])
 def test_sql_returns_what_python_returns_or_fails(functions, protocol):
     generator = random.Random(SEED)
     rows = [
@@ -195,7 +195,7 @@ def test_sql_returns_what_python_returns_or_fails(functions, protocol):
     columns = ", ".join(f"{name} {types.get(kind, kind)}" for name, kind in kinds.items())
     view = "CREATE MATERIALIZED VIEW {}_view AS SELECT id, {} AS result FROM inputs"
     at_once = 28  # version 2 reserves work for every view
-    if protocol == 2 and os.environ.get("WEIR_LONG_TESTS") != "1":
+    if protocol < 4 and os.environ.get("WEIR_LONG_TESTS") != "1":
         functions = functions[::4]
     differences = []
     with Network(protocol=protocol) as network:

@@ -30,7 +30,7 @@ func (l *life) decide(statement string) {
 	}
 }
 
-// upgrade votes for the draft, which takes effect some blocks later amid other events.
+// upgrade votes for version 4, which takes effect some blocks later amid other events.
 func (l *life) upgrade() bool {
 	if l.upgraded() {
 		return true

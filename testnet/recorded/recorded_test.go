@@ -21,6 +21,8 @@ func TestVersion2(t *testing.T) { replayVersion(t, 2) }
 
 func TestVersion3(t *testing.T) { replayVersion(t, 3) }
 
+func TestVersion4(t *testing.T) { replayVersion(t, 4) }
+
 // replayVersion replays the chains of a protocol version. A failure means that frozen rules have
 // changed, which would fork networks that use them. scripts/determinism also runs it on other
 // architectures.

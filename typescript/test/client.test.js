@@ -1,4 +1,4 @@
 import { testClient } from "./support/client.js";
 
-testClient(3, false);
-testClient(3, true);
+testClient(4, false);
+testClient(4, true);

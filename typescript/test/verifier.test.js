@@ -49,7 +49,7 @@ const SINCE_3 = [
   ["varchar", "a"],
 ];
 
-for (const protocol of [1, 2, 3]) {
+for (const protocol of [1, 2, 3, 4]) {
   describe(`a verifier on protocol version ${protocol}`, () => {
     let node, sql, verifier;
     before(async () => {

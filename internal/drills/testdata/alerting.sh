@@ -43,7 +43,7 @@ found() {
 	local org
 	machines "$@"
 	printf '%s\n' "name = '$1'" 'genesis_time = 2026-01-01T00:00:00Z' 'policy = "authority"' \
-		"organisations = [$(printf '"%s",' "$@")]" 'protocol_version = 3' >network.toml
+		"organisations = [$(printf '"%s",' "$@")]" 'protocol_version = 4' >network.toml
 	for org; do at "$org" weir org new --org "$org" --address "$org.example:26656"; done
 	for org; do
 		at "$org" weir found network.toml "${@/%/.org.json}" --home "$org/.weir"

@@ -5,7 +5,7 @@ source "${BASH_SOURCE%/*}/tmkms.sh"
 page=kubernetes.md
 
 printf '%s\n' 'name = "secure"' 'genesis_time = 2026-01-01T00:00:00Z' 'policy = "authority"' \
-	'organisations = ["alpha"]' 'protocol_version = 3' >network.toml
+	'organisations = ["alpha"]' 'protocol_version = 4' >network.toml
 weir org new --org alpha --address alpha-peers:26656 --home alpha
 weir found network.toml alpha.org.json --home alpha
 export_key alpha alpha-signer

@@ -9,7 +9,7 @@ await kubectl exec weir-0 -- weir sql -c 'CREATE TABLE t (x int)'
 prints 'no password' nsenter -t "$(pid weir-0)" -n psql -w -h 127.0.0.6 -p 9347 -U weir weir
 
 printf '%s\n' 'name = "plain"' 'genesis_time = 2026-01-01T00:00:00Z' 'policy = "authority"' \
-	'organisations = ["alpha", "beta"]' 'protocol_version = 3' >network.toml
+	'organisations = ["alpha", "beta"]' 'protocol_version = 4' >network.toml
 for org in alpha beta; do weir org new --org $org --address weir-peers.$org:26656 --home $org; done
 for org in alpha beta; do
 	weir found network.toml ./*.org.json --home $org

@@ -12,7 +12,7 @@ import { connect, Key } from "../../dist/index.js";
 const binary = process.env.WEIR_BINARY ?? "weir";
 
 /** The protocol versions that founded networks can run. */
-export const protocols = [2, 3];
+export const protocols = [2, 3, 4];
 
 /** A network of one validator, in a temporary home. */
 export class TestNode {
