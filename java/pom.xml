@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>weir</groupId>
   <artifactId>weir-parent</artifactId>
-  <version>0.2.1</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <licenses>
     <license>

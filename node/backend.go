@@ -27,7 +27,7 @@ import (
 )
 
 // Version is what this binary calls itself.
-const Version = "0.2.1"
+const Version = "0.3.0"
 
 // backend is the node behind the HTTP API.
 type backend struct {

@@ -4,7 +4,7 @@
   <parent>
     <groupId>weir</groupId>
     <artifactId>weir-parent</artifactId>
-    <version>0.2.1</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>weir-client</artifactId>
   <description>Signs writes to a Weir network, and verifies its answers.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>weir</groupId>
     <artifactId>weir-parent</artifactId>
-    <version>0.2.1</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>weir-flink</artifactId>
   <description>A sink, a source and a catalog for Apache Flink 2.x, in one jar.</description>

@@ -1,1 +1,1 @@
-version = "0.2.1"
+version = "0.3.0"
