@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"weir/client/api"
 	"weir/node/authn"
@@ -65,9 +66,8 @@ func EvaluateAny(
 		return nil, refused
 	}
 	p, err := stmts[0].Prepare(ctx, nil)
-	if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == "0A000" &&
-		no.SQLState == "42P01" { // the session has found the relation, so its error says more
-		return nil, err
+	if err != nil && strings.Contains(err.Error(), "without a role") {
+		return nil, err // the original error would deny that the system catalogs exist
 	}
 	if err != nil || len(p.Columns()) == 0 {
 		return nil, refused

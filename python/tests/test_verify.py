@@ -12,7 +12,8 @@ from weir._sidecar import Sidecar
 from weir._trust import trust_root
 
 REPOSITORY = Path(__file__).parents[2]
-RECORDED = sorted(REPOSITORY.glob("node/testdata/v*/*.weir"))
+# The proof of a call has no query or rows.
+RECORDED = sorted(p for p in REPOSITORY.glob("node/testdata/v*/*.weir") if p.stem != "call")
 
 
 def genesis_of(proof):

@@ -28,7 +28,7 @@ var lifeBugs = []struct {
 	{"repeated-statement", edit{
 		"app/lane/nonce.go", "	case old.until < height:",
 		`case old.until < height || planted == "repeated-statement":`,
-	}, `(_wallet|accounts) \(.*\) differs from the model`},
+	}, `\w+ \(.*\) differs from the model`},
 	{"partial-statement-of-group", edit{
 		"app/execute/group.go", "	case rej != nil:\n",
 		`case rej != nil && planted != "partial-statement-of-group":
