@@ -88,13 +88,14 @@ func TestReleasedProofsStillVerify(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			old := filepath.Base(filepath.Dir(path)) == "0.2.0"
 			for i, p := range rec.proofs {
 				v, err := verdict.VerifyWithRoot(p.file, root, verify.Options{})
 				if err != nil {
 					t.Errorf("proof %d, of %q: %v", i, queryOf(p.file), err)
 				} else if !bytes.Equal(digest(v), p.digest) {
 					t.Errorf("proof %d, of %q, gives another answer", i, v.SQL)
-				} else if corrected[v.SQL] != slices.ContainsFunc(v.Ambiguities, unexpected) {
+				} else if (old && corrected[v.SQL]) != slices.ContainsFunc(v.Ambiguities, unexpected) {
 					t.Errorf("proof %d, of %q, has the warnings %q", i, v.SQL, v.Ambiguities)
 				}
 			}

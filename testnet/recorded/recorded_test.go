@@ -139,6 +139,10 @@ func (u used) catalog(t *testing.T, s *app.Snapshot) {
 		if u.add("relation of kind %d", def.Kind); def.Kind != catalog.View {
 			continue
 		}
+		if u[string(def.Plan)] { // some chains have hundreds of large views
+			continue
+		}
+		u[string(def.Plan)] = true
 		p, err := plan.Decode(def.Plan)
 		if err != nil {
 			t.Fatal(err)
