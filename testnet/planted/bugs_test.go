@@ -15,7 +15,7 @@ var (
 	cluster    = search{"testnet/abcisim", "-test.run=TestCluster$ -seed=1 -clusters=60"}
 	reactors   = search{"testnet/abcisim", "-test.run=TestClusterWithReactors -seed=2 -clusters=60"}
 	slowBlocks = search{"testnet/blockfuzz", "-test.run=TestSweep -sweep"}
-	amnesia    = search{"testnet/abcisim", "-test.run=TestNoRoleDiscards -amnesia -totals.seeds=99"}
+	amnesia    = search{"testnet/abcisim", "-test.run=TestNoRoleDiscards -amnesia -totals.seeds=10"}
 	postgres   = search{"node", "-test.run=TestSearchPrograms -sqldiff.statements=20000"}
 )
 
@@ -42,10 +42,14 @@ var bugs = []struct {
 		for _, k := range list {
 			for k.Filling`,
 	}, cluster, `the outcome is app hash`},
-	{"retired-by-restart", edit{
-		"app/execute/backlog.go", "b.x.Upcoming(id) != id && b.x.Engine.Filling(id) {",
-		`b.x.Upcoming(id) != id && b.x.Engine.Filling(id) && planted != "retired-by-restart" {`,
-	}, amnesia, `after a restart, \w+ has the status|app hash`},
+	{"status-only-in-memory", edit{
+		"app/replicated/state.go", "		st.State, st.Reason, st.Links = to, reason, \"\"\n",
+		`st.State, st.Reason, st.Links = to, reason, ""
+		if planted == "status-only-in-memory" && to == catalog.Suspended {
+			st.Links = "not stored"
+		}
+		`,
+	}, amnesia, `after a restart, \w+ has the status`},
 	{"dropped-fsync", edit{
 		"consensus/restored.go", "	return blocks.NewBlockStore(synced{blockDB})",
 		`if planted == "dropped-fsync" {
