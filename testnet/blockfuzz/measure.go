@@ -38,7 +38,7 @@ const (
 	FixedChunks = 64
 	// FillRowUnits is the number of work units that one row of backfill_rows corresponds to.
 	FillRowUnits = 8
-	// ReferenceTime is the duration of reference on the machine of docs/reference/performance.md.
+	// ReferenceTime is the duration of reference on a machine for which the bounds are stated.
 	ReferenceTime = 32 * time.Millisecond
 )
 
