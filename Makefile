@@ -1,4 +1,4 @@
-# Shortcuts for development; CONTRIBUTING.md explains them. .ci/run is the complete check.
+# Shortcuts for development; CONTRIBUTING.md explains them. .ci/run checks a commit.
 
 PKG ?= ./...
 RUN ?= .
@@ -9,8 +9,10 @@ COUNT ?= 100
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-build: ## Build weir, weir-bench and weir-edge into bin/
-	go build -o bin/ ./cmd/weir ./cmd/weir-bench ./cmd/weir-edge
+build: ## Build weir, weir-bench and weir-edge into bin/, with a fresh verifier for browsers
+	mkdir -p bin/verifier
+	client/verify/wasm/build bin/verifier
+	go build -overlay=web/verify/overlay.json -o bin/ ./cmd/weir ./cmd/weir-bench ./cmd/weir-edge
 
 test: ## Run the tests; PKG and RUN select some
 	go test -run '$(RUN)' $(PKG)
@@ -28,13 +30,14 @@ stress: ## Repeat the tests of PKG that match RUN until one fails, at most COUNT
 	@test '$(PKG)' != ./... || { echo 'usage: make stress PKG=./node/submit [RUN=TestName] [COUNT=100]'; exit 2; }
 	go test -run '$(RUN)' -count $(COUNT) -failfast -shuffle on -timeout 0 $(PKG)
 
-generate: ## Regenerate the references for the CLI, weir.toml and HTTP, and LICENSES-THIRD-PARTY
+generate: ## Regenerate the references for the CLI, weir.toml, HTTP and versions, and LICENSES-THIRD-PARTY
 	go test ./cmd/weir -run TestReference -rewrite
 	go test ./node/httpapi -run TestReference -rewrite
+	go test ./protocol/changes -run TestReference -rewrite
 	go test ./internal/release -run Licen -rewrite
 
 docs: ## Build the manual as a site in bin/site
 	scripts/site
 
-verifier: ## Rebuild the committed verifier for browsers (rarely: see CONTRIBUTING.md)
+verifier: ## Rebuild the committed verifier for browsers (only for a release: see CONTRIBUTING.md)
 	go generate ./web/verify

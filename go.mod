@@ -13,6 +13,9 @@ require (
 	github.com/aws/aws-sdk-go-v2 v1.51.1 // S3 with retries and renewed credentials; internal/objstore builds no default credential chain
 	github.com/aws/smithy-go v1.31.2 // the errors of that SDK
 	github.com/bufbuild/protocompile v0.14.1 // compiles the Protobuf schemas of a Schema Registry
+	github.com/cenkalti/backoff/v5 v5.0.3 // the delays between retries
+	github.com/chromedp/cdproto v0.162.7 // tests: the events of chromedp
+	github.com/chromedp/chromedp v0.25.0 // tests: drives Chromium
 	github.com/cockroachdb/datadriven v1.0.3
 	github.com/cockroachdb/pebble v1.1.5
 	github.com/cometbft/cometbft v0.40.1
@@ -21,11 +24,11 @@ require (
 	github.com/cosmos/cosmos-db v1.1.3 // the interface to storage engines, and two of them
 	github.com/cosmos/gogoproto v1.7.2 // encodes the messages of simulated peers as CometBFT does
 	github.com/cosmos/iavl v1.2.8
-	github.com/cosmos/ics23/go v0.11.0
+	github.com/cosmos/ics23/go v0.11.0 // indirect
 	github.com/creack/pty v1.1.24 // virtual serial ports
 	github.com/eclipse/paho.golang v0.23.0 // MQTT 5 with receipts that we give ourselves; used under its BSD licence
 	github.com/eclipse/paho.mqtt.golang v1.5.2 // MQTT 3.1.1, which paho.golang lacks; used under its BSD licence
-	github.com/go-jose/go-jose/v4 v4.1.8 // the key sets and JWS headers that go-oidc works with
+	github.com/go-jose/go-jose/v4 v4.1.8 // the tokens of customers, and the key sets that go-oidc works with
 	github.com/google/btree v1.1.3 // ordered maps that are copied at once: the rows of temporary tables
 	github.com/google/uuid v1.6.0 // identifies Iceberg tables
 	github.com/hashicorp/golang-lru/v2 v2.0.7
@@ -89,6 +92,8 @@ require (
 	github.com/aws/aws-sdk-go-v2/service/signin v1.16.2 // indirect
 	github.com/aws/aws-sdk-go-v2/service/sso v1.41.2 // indirect
 	github.com/aws/aws-sdk-go-v2/service/ssooidc v1.46.2 // indirect
+	github.com/cpuguy83/go-md2man/v2 v2.0.6 // indirect
+	github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect
 	github.com/goburrow/serial v0.1.0 // indirect
 	github.com/goccy/go-json v0.10.6 // indirect
 	github.com/golang/mock v1.6.0 // indirect
@@ -99,6 +104,7 @@ require (
 	github.com/parquet-go/bitpack v1.0.3 // indirect
 	github.com/parquet-go/jsonlite v1.5.5 // indirect
 	github.com/patrickmn/go-cache v2.1.0+incompatible // indirect
+	github.com/russross/blackfriday/v2 v2.1.0 // indirect
 	github.com/sirupsen/logrus v1.9.3 // indirect
 	github.com/tidwall/gjson v1.14.2 // indirect
 	github.com/tidwall/match v1.1.1 // indirect
@@ -107,6 +113,7 @@ require (
 	github.com/twpayne/go-geom v1.6.1 // indirect
 	github.com/zeebo/xxh3 v1.1.0 // indirect
 	go.uber.org/atomic v1.9.0 // indirect
+	go.yaml.in/yaml/v3 v3.0.4 // indirect
 	gopkg.in/natefinch/lumberjack.v2 v2.0.0 // indirect
 )
 

@@ -1,60 +1,59 @@
 package app
 
 import (
-	"strings"
-
+	"weir/app/members"
 	"weir/app/statement"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
-	"weir/stream/sql"
-	"weir/stream/sql/parse"
 )
 
-// admit refuses a transaction that the network's frozen protocol version would execute
-// incorrectly, plan without bound, or compile beyond this node's memory. It returns the planning
-// work that such a version does not meter. The error is a *tx.Reject.
+// admit refuses a transaction that would compile beyond this node's memory, that a network which
+// this release only upgrades does not need for that, or whose ERASE views would defeat. The error
+// is a *tx.Reject.
 //
 // This is a node-local admission policy for CheckTx and PrepareProposal. ProcessProposal and
 // FinalizeBlock must never call it, because existing chains and proposers running earlier releases
 // include such transactions in valid blocks.
-func (a *App) admit(s *Snapshot, t *tx.Tx) (planning int64, err error) {
-	if planning, err = a.planned.work(s, t); err != nil {
-		return 0, err
+func (a *App) admit(s *Snapshot, t *tx.Tx) (err error) {
+	defer Recover(&err)
+	if !s.Rules().Writable() && !a.cfg.AdmitOnOldVersions && !isForUpgrade(s, t) {
+		return tx.NeedsUpgrade(s.Rules())
 	}
-	for _, op := range t.Header.GetOperations() {
-		if text := op.GetStatement().GetSql(); text != "" {
-			if err := admitStatement(s, text); err != nil {
-				return 0, statement.Refused(err)
-			}
-			if err := admitVote(s, t, op.GetStatement()); err != nil {
-				return 0, err
-			}
-		}
-	}
-	if err := a.admitDefinitions(s, t); err != nil {
-		return 0, err
-	}
-	if err := admitLabels(s, t); err != nil {
-		return 0, err
-	}
-	return planning, admitRights(s, t)
-}
-
-// admitStatement refuses escapes, and joins in an UPDATE or DELETE, that the protocol version would
-// misread. A statement that does not parse is admitted; block execution rejects it.
-func admitStatement(s *Snapshot, text string) error {
-	r := s.Rules()
-	if r.Has(legacy.ByteEscapesMisread) {
-		if err := parse.CheckFrozenEscapes(text); err != nil {
+	if !s.Rules().Supports(feature.SchemaUsage) && !a.cfg.AdmitOnOldVersions {
+		if err := refuseRevokedUsage(t); err != nil {
 			return err
 		}
 	}
-	if !r.Has(legacy.WritesIgnoreJoinConditions) || !strings.Contains(strings.ToLower(text), "join") {
-		return nil
+	if s.Rules().Has(legacy.ViewsKeepErasedRows) && !a.cfg.AdmitOnOldVersions {
+		if err := admitErasures(s, t); err != nil {
+			return err
+		}
 	}
-	raws, err := sql.ParseAs(text, sql.Options{Rules: r})
-	if err != nil || len(raws) != 1 {
-		return nil
+	return a.admitDefinitions(s, t)
+}
+
+// refuseRevokedUsage refuses a transaction that would seem to lock a role out of a schema.
+func refuseRevokedUsage(t *tx.Tx) error {
+	for _, op := range t.Header.GetOperations() {
+		if statement.RevokesUsage(op.GetStatement().GetSql()) {
+			return statement.UsageNeedsUpgrade()
+		}
 	}
-	return sql.CheckWriteJoins(&raws[0])
+	return nil
+}
+
+// isForUpgrade reports whether all operations of a transaction are statements of an upgrade.
+func isForUpgrade(s *Snapshot, t *tx.Tx) bool {
+	for _, op := range t.Header.GetOperations() {
+		approves, ok := statement.ForUpgrade(op.GetStatement().GetSql(), s.Rules())
+		if !ok {
+			return false
+		}
+		// This node may not have seen the proposal yet. If there is none, the block rejects the vote.
+		if text, known := members.Proposed(s, approves); known && !statement.SchedulesUpgrade(text) {
+			return false
+		}
+	}
+	return true
 }

@@ -5,7 +5,6 @@ import (
 	"weir/app/execute"
 	"weir/app/replicated"
 	"weir/app/schema"
-	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
@@ -37,18 +36,8 @@ type (
 	Leaves = replicated.Leaves
 )
 
-// Limits on queries and statements.
+// Limits on erasure and retention.
 const (
-	// QueryRows limits the rows that a query holds in memory where it cannot spill.
-	QueryRows = replicated.QueryRows
-	// StatementRows is the maximum number of rows that one INSERT ... SELECT, UPDATE or DELETE may
-	// read or produce.
-	StatementRows = table.StatementRows
-	// ReturningBytes is the maximum encoded size of the RETURNING rows of one statement.
-	ReturningBytes = table.ReturningBytes
-	// MaxFunctions is the maximum number of user-defined functions in a network. Creating more fails
-	// with 53400.
-	MaxFunctions = ddl.MaxFunctions
 	// MaxErasures is the maximum number of erasures recorded for one stream.
 	MaxErasures = ddl.MaxErasures
 	// MaxEraseLeaves is the maximum number of batches that one erasure covers.
@@ -56,14 +45,6 @@ const (
 	// RetentionSegments is the maximum number of log segments that one block expires. The rest wait
 	// for the next block.
 	RetentionSegments = execute.RetentionSegments
-)
-
-// Reasons for suspending a view.
-const (
-	// ReasonGoverned means that its owner or the network's governance suspended the view.
-	ReasonGoverned = replicated.ReasonGoverned
-	// ReasonBudget means that the view exceeded its work budget for too long.
-	ReasonBudget = replicated.ReasonBudget
 )
 
 // ErrProofTooLarge reports a range proof that exceeds the size limit of a proof file.
@@ -99,11 +80,6 @@ func LogUnit(relation uint32) ledger.Unit { return units.Log(relation) }
 // CatalogUnit returns the unit that holds every relation's definition, status and plan.
 func CatalogUnit() ledger.Unit { return units.System(units.KindCatalog) }
 
-// CatalogKey returns the key of one leaf of a relation in the catalog unit.
-func CatalogKey(relation uint32, leaf catalog.LeafKind) []byte {
-	return units.CatalogKey(relation, leaf)
-}
-
 // Unit identifies a Merkle tree, log or operator state under the app hash.
 type Unit = ledger.Unit
 
@@ -132,17 +108,6 @@ func Find(s *Snapshot, key [32]byte, name string) (*catalog.Relation, error) {
 func CatalogAt(v *ledger.Version) (*catalog.Catalog, error) {
 	cat, _, err := replicated.CatalogAt(v)
 	return cat, err
-}
-
-// CheckPayload verifies that a leaf of a stream's log commits to payload.
-func CheckPayload(u Unit, leaf, payload []byte) error {
-	return replicated.CheckPayload(u, leaf, payload)
-}
-
-// CheckIndexes compares every fully backfilled index in v with the rows of its relation, and calls
-// wrong for each mismatch.
-func CheckIndexes(v *ledger.Version, wrong func(u Unit, key []byte, err error)) (uint64, error) {
-	return replicated.CheckIndexes(v, wrong)
 }
 
 // UnitName returns a human-readable description of a unit.

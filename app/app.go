@@ -18,7 +18,9 @@ import (
 	"weir/app/tx"
 	"weir/internal/stages"
 	"weir/ledger"
+	"weir/ledger/proof"
 	"weir/ledger/store"
+	"weir/stream/catalog"
 	"weir/stream/engine"
 )
 
@@ -52,6 +54,10 @@ type Config struct {
 	// Failpoint, if set, is called in each phase of a transaction (execute.PhaseValidate and others);
 	// tests panic there.
 	Failpoint func(phase string, hash [32]byte)
+	// AdmitOnOldVersions admits all transactions on protocol versions that are not writable, without
+	// any of the protection that earlier releases had. Only tests set it, to produce the blocks and
+	// states of such networks.
+	AdmitOnOldVersions bool
 	// Executor, if set, runs ad hoc queries. Otherwise they use one core and do not spill.
 	Executor engine.VectorizedExecutor
 	// Log gets what an operator should know; never anything agreed.
@@ -100,14 +106,8 @@ type App struct {
 
 	columns  *columns.Cache // of the queries over published snapshots
 	erasures replicated.ErasureLog
-	planned  planningCache // what admission knows of waiting transactions
 
 	definitions definitionMemory // of the newest snapshot, for admission
-
-	screened screenCache // the results of screen
-
-	// rehearsed is the transaction that passed its dry run last: Offer and CheckTx both ask.
-	rehearsed atomic.Pointer[[32]byte]
 
 	recovery uint64 // the height of the recovery block at which New found the ledger, or 0
 
@@ -136,6 +136,10 @@ type pasts struct {
 	mu   sync.Mutex
 	kept []*replicated.Snapshot
 	last map[uint32]int64 // the last heights of dropped relations; see lastHeight
+
+	// catalog is the last result of catalogOf that had to be decoded, and root that of its unit.
+	catalog *catalog.Catalog
+	root    proof.Hash
 }
 
 var _ abci.Application = (*App)(nil)
@@ -236,7 +240,11 @@ func (a *App) Ledger() *ledger.Ledger { return a.ledger() }
 // Snapshot is the last committed state, nil before the first block.
 func (a *App) Snapshot() *replicated.Snapshot { return a.published.Load() }
 
+// ReadClock implements fn.Clock with the time of the newest block.
+func (a *App) ReadClock() int64 { return a.Snapshot().TimeMicros }
+
 func (a *App) publish(s *replicated.Snapshot) {
+	s.UseClock(a)
 	s.UseCache(a.columns)
 	s.UseExecutor(a.cfg.Executor)
 	s.Observe(&a.erasures)

@@ -25,10 +25,15 @@ func (a *App) CheckTx(_ context.Context, r *abci.RequestCheckTx) (*abci.Response
 	}
 	t, err := a.read(s, r.Tx)
 	if err == nil && r.Type == abci.CheckTxType_Recheck {
-		if p.Holds(t.Hash) {
+		switch {
+		case !p.Holds(t.Hash):
+			err = tx.Rejectf(tx.CodeAlreadyRejected, "the transaction is no longer in the pool")
+		case !s.Rules().Writable(): // it may belong to the previous step, and no block would take it
+			err = a.admit(s, t)
+		}
+		if err == nil {
 			return &abci.ResponseCheckTx{}, nil
 		}
-		err = tx.Rejectf(tx.CodeAlreadyRejected, "the transaction is no longer in the pool")
 	}
 	if err == nil {
 		err = a.checkAdmission(s, t)
@@ -133,13 +138,7 @@ func (a *App) checkAdmission(s *Snapshot, t *tx.Tx) error {
 	if err := a.checkRights(s, t); err != nil {
 		return err
 	}
-	if _, err := a.admit(s, t); err != nil {
-		return err
-	}
-	if err := a.screened.screen(s, t, true).err; err != nil {
-		return err
-	}
-	return a.admitByDryRun(s, t)
+	return a.admit(s, t)
 }
 
 // Applied returns the receipt of a transaction that Offer has accepted, if a block has applied it.

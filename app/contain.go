@@ -82,12 +82,19 @@ func (a *App) executeContained(r *abci.RequestFinalizeBlock) (attempt, error) {
 func (a *App) attempt(r *abci.RequestFinalizeBlock, c culprits) (res attempt, err error) {
 	b := execute.Begin(a.state, a.ledger(), headOf(r), a.cfg.Wants)
 	b.Failpoint, res.block = a.cfg.Failpoint, b
+	limits, stage := a.state.TxLimits(), b.Task().Enter(stages.Decode)
+	opened := a.openAhead(b, r.Txs)
+	b.Task().Enter(stages.Transactions)
+	b.AnswerRequests(opened)
+	b.Task().Enter(stage)
 	if err := a.begin(b); err != nil {
 		return res, err
 	}
 	defer func() { res.panicked = invariant.Contain(recover()) }()
 	b.Task().Enter(stages.Decode)
-	opened := a.openAhead(b, r.Txs)
+	if a.state.TxLimits() != limits { // an upgrade has taken effect
+		opened = a.openAhead(b, r.Txs)
+	}
 	b.DecodeAhead(opened)
 	b.Task().Enter(stages.Transactions)
 	for i, raw := range r.Txs {

@@ -1,15 +1,17 @@
 package app
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/ledger"
+	"weir/stream/catalog"
 )
 
 // When a stream is dropped, its erasure records leave the replicated state, but its rows remain
@@ -42,7 +44,7 @@ func (a *App) loadDroppedErasures() error {
 	}
 	for _, t := range list {
 		id := uint32(binary.BigEndian.Uint64(t.Unit[1:]))
-		e, ok := entries.DecodeErasure(t.Leaf, t.Record)
+		e, ok := sysunits.DecodeErasure(t.Leaf, t.Record)
 		if !ok {
 			return fmt.Errorf("%w: an erasure of dropped stream %d", ledger.ErrCorrupt, id)
 		}
@@ -50,4 +52,24 @@ func (a *App) loadDroppedErasures() error {
 		a.columns.Erased(id, uint64(e.Height))
 	}
 	return nil
+}
+
+// CheckNotErased returns 55000 if the rows that a stored relation has in a version may show rows
+// that were erased from it, or from an input.
+func (a *App) CheckNotErased(def *catalog.Relation, v *ledger.Version) error {
+	now, height := a.Snapshot(), int64(v.Height())
+	if def.Kind != catalog.View && def.Kind != catalog.Errors || !now.ErasedAfter(0) {
+		return now.KeyErasedAfter(def, height)
+	}
+	leaves := replicated.NewOverlay(v.Reader(units.System(units.KindCatalog)))
+	entry := leaves.Get(units.CatalogKey(cmp.Or(def.Of, def.ID), catalog.LeafStatus))
+	if st, err := catalog.DecodeStatus(entry); entry == nil ||
+		err == nil && st.State == catalog.Live && !now.ErasedAfter(height) {
+		return nil // without loading the past state
+	}
+	then, err := a.SnapshotAt(height)
+	if err != nil {
+		return err
+	}
+	return then.ShowsErased(then.Catalog.ByID(def.ID))
 }

@@ -176,9 +176,9 @@ func NonceInfo(nonce uint64) string { return strconv.FormatUint(nonce, 36) }
 // CallMessages returns the JSON form of the tx.CallMessages in the result of a call.
 func CallMessages(r *abci.ExecTxResult) string { return r.Events[0].Attributes[0].Value }
 
-// abciResults keeps of each result what is agreed: the code, and the outcome of a call as data. The
-// message is in the log field, the nonce in the info field, and the messages of a call in an event,
-// none of which is hashed. There is no gas.
+// abciResults keeps of each result what is agreed: the code, and as data the outcome of a call or
+// the digest of an attested answer. The message is in the log field, the nonce in the info field,
+// and the messages of a call in an event, none of which is hashed. There is no gas.
 func abciResults(results []tx.Result, raws [][]byte) []*abci.ExecTxResult {
 	out := make([]*abci.ExecTxResult, len(results))
 	for i, r := range results {
@@ -186,6 +186,9 @@ func abciResults(results []tx.Result, raws [][]byte) []*abci.ExecTxResult {
 		if r.Outcome != nil {
 			messages := []abci.EventAttribute{{Key: "messages", Value: r.CallMessages()}}
 			out[i].Events = []abci.Event{{Type: "call", Attributes: messages}}
+		}
+		if r.Attested != nil {
+			out[i].Data = r.Attested.Digest[:]
 		}
 		if _, nonce, ok := tx.NonceOf(raws[i]); ok {
 			out[i].Info = NonceInfo(nonce)

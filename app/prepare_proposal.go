@@ -11,7 +11,6 @@ import (
 	"weir/app/pool"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/stream/cost"
 )
 
 // PrepareProposal picks from the whole pool what makes a block: next in its lanes, within the
@@ -29,24 +28,12 @@ func (a *App) PrepareProposal(_ context.Context, r *abci.RequestPrepareProposal)
 		return err == nil && t.Size().Small()
 	})))
 	s := a.Snapshot()
-	left := int64(cost.MaxWork) + 1 // for planning that the protocol version does not count
-	screens := &proposalScreen{cache: &a.screened, left: cost.MaxWork}
 	admitted := func(raw []byte) (*tx.Tx, error) {
 		t, err := open(raw)
 		if err != nil {
 			return nil, err
 		}
-		planning, err := int64(0), error(nil)
-		if left > 0 || !hasStatement(t) {
-			planning, err = a.admit(s, t)
-		}
-		if left -= planning; err == nil && left <= 0 && hasStatement(t) {
-			err = tx.Rejectf(tx.CodeBlockWork, "the block has no work left to plan statements")
-		}
-		if err == nil {
-			err = screens.admit(s, t)
-		}
-		return t, err
+		return t, a.admit(s, t)
 	}
 	txs, err := pool.Select(admitted, b, r.Txs, r.MaxTxBytes, func(n int) int64 {
 		return int64(protowire.SizeTag(1) + protowire.SizeBytes(n)) // in a block

@@ -13,8 +13,8 @@ import (
 	"weir/app/outcome"
 	"weir/app/tx"
 	"weir/client/api"
-	"weir/client/verify/wire"
 	"weir/internal/backoff"
+	"weir/ledger/wire"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
 )
@@ -73,7 +73,7 @@ func (s *Signer) SupportsCalls() bool { return s.rules.Supports(feature.Routines
 
 func (s *Signer) prepare(ctx context.Context, sql string) ([]byte, error) {
 	if !s.SupportsCalls() {
-		return nil, &api.Error{SQLState: "0A000", Message: "calls need protocol version 4 or later"}
+		return nil, refusal(tx.NeedsUpgrade(s.rules))
 	}
 	if err := s.refresh(ctx); err != nil {
 		return nil, err

@@ -292,7 +292,8 @@ func (n *callNet) testGuide(t *testing.T) {
 		t.Error("payInvoice differs from the guide")
 	}
 	n.exec(t, "CREATE SCHEMA clearing")
-	n.exec(t, strings.Split(strings.ReplaceAll(block("sql"), "\nCREATE", "\x00CREATE"), "\x00")...)
+	rules, _, _ := strings.Cut(block("sql"), "\nGRANT EXECUTE") // the banks are no roles here
+	n.exec(t, strings.Split(strings.ReplaceAll(rules, "\nCREATE", "\x00CREATE"), "\x00")...)
 	n.exec(t, "INSERT INTO clearing.accounts VALUES ('weir', 100), ('birch', 0)")
 	if err := payInvoice(t.Context(), n.nodes, n.signer, n.genesis); err != nil {
 		t.Error(err)

@@ -33,7 +33,7 @@ func (w *Writer) ChangeAt(
 
 // encode returns the payload of a batch.
 func (w *Writer) encode(ops []row.Op, cols []*value.Vec, rows int) []byte {
-	format, cols := tx.RowFormat(w.signer.rules), tx.AcceptedNumbers(w.signer.rules, cols)
+	format := tx.RowFormat(w.signer.rules)
 	if !w.schema.IsTable() {
 		return format.Payload(cols, rows)
 	}

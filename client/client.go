@@ -180,9 +180,21 @@ func (c *Client) Query(ctx context.Context, sql string) (*api.Result, error) {
 	return decode[api.Result](body)
 }
 
-// Prove fetches the evidence file of one query's answer. It is not verified here.
+// Prove fetches a proof file of one query's answer, to be handed on: an attested one, unless the
+// query reads only what is public. It is not verified here.
 func (c *Client) Prove(ctx context.Context, sql string) ([]byte, error) {
+	return c.ProveAs(ctx, api.AutoForm, sql)
+}
+
+// ProveRanges is like Prove, but fetches a self-contained file, which has all rows that the query
+// reads.
+func (c *Client) ProveRanges(ctx context.Context, sql string) ([]byte, error) {
 	return c.read(ctx, http.MethodPost, api.PathProve, encodeSQL(sql))
+}
+
+// ProveAs is like Prove, but fetches a file of the given form.
+func (c *Client) ProveAs(ctx context.Context, form api.ProofForm, sql string) ([]byte, error) {
+	return c.read(ctx, http.MethodPost, api.PathProve+"?form="+string(form), encodeSQL(sql))
 }
 
 // Consistency fetches the file that shows that the log of a stream continues what it was at a

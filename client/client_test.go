@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"errors"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -10,31 +11,39 @@ import (
 	"weir/app/tx"
 	"weir/client"
 	"weir/client/api"
-	"weir/testnet/memnet"
+	"weir/client/verdict"
 )
 
 func TestReads(t *testing.T) {
-	n := newNetwork(t, memnet.DefaultRoom)
-	c, _ := dial(t, serve(t, n, 0, 0))
-	ctx := t.Context()
-	st, err := c.Status(ctx)
-	if err != nil || st.ChainID != "memory" || len(st.GenesisHash) != 32 || st.Height != 1 {
-		t.Errorf("status: %+v %v", st, err)
+	n := newNetwork(t)
+	c, ctx := n.direct, t.Context()
+	if _, err := n.load(t, c, readings(3), false); err != nil {
+		t.Fatal(err)
 	}
-	if h, err := c.AppHash(ctx, 1); err != nil || h.Height != 1 || len(h.AppHash) != 32 {
+	st, err := c.Status(ctx)
+	if err != nil || st.ChainID != "test" || len(st.GenesisHash) != 32 || st.Height < 2 {
+		t.Fatalf("status: %+v %v", st, err)
+	}
+	if h, err := c.AppHash(ctx, st.Height); err != nil || h.Height != st.Height ||
+		len(h.AppHash) != 32 {
 		t.Errorf("app hash: %+v %v", h, err)
 	}
-	res, err := c.Query(ctx, "SELECT 'ä<'")
-	if err != nil || *res.Rows[0][0] != "SELECT 'ä<'" || res.Rows[1][0] != nil {
+	res, err := c.Query(ctx, "SELECT 'ä<', NULL")
+	if err != nil || *res.Rows[0][0] != "ä<" || res.Rows[0][1] != nil {
 		t.Errorf("query: %+v %v", res, err)
 	}
-	grown, err := c.Consistency(ctx, "a stream", 7)
-	if err != nil || !strings.HasSuffix(string(grown), "a stream since 7") {
-		t.Fatalf("%q, %v", grown, err)
+	genesis, err := os.ReadFile(n.GenesisFile())
+	if err != nil {
+		t.Fatal(err)
 	}
-	e, err := c.Prove(ctx, "SELECT 1")
-	if sql, bad := memnet.Verify(e); err != nil || bad != nil || sql != "SELECT 1" {
-		t.Errorf("prove: %q %v %v", e, err, bad)
+	file, err := c.Prove(ctx, "SELECT count(*) FROM readings")
+	proven, bad := verdict.Verify(file, verdict.Options{Genesis: genesis})
+	if err != nil || bad != nil || *proven.Answer.Rows[0][0] != "3" {
+		t.Errorf("prove: %+v %v %v", proven, err, bad)
+	}
+	file, err = c.Consistency(ctx, "readings", st.Height)
+	if err := errors.Join(err, verdict.CheckConsistency(file, "readings", st.Height)); err != nil {
+		t.Errorf("consistency: %v", err)
 	}
 	_, err = c.Relation(ctx, "nothing")
 	var refused *api.Error
@@ -56,12 +65,11 @@ func TestNewRefusesWhatIsNoURL(t *testing.T) {
 
 // A read goes to the next node when one is down, and fails when all are.
 func TestFailover(t *testing.T) {
-	n := newNetwork(t, memnet.DefaultRoom)
-	c, _ := dial(t, "http://127.0.0.1:1", serve(t, n, 0, 0))
-	if st, err := c.Status(t.Context()); err != nil || st.ChainID != "memory" {
+	c := dial(t, "http://127.0.0.1:1", newNetwork(t).URL())
+	if st, err := c.Status(t.Context()); err != nil || st.ChainID != "test" {
 		t.Errorf("the next node is not asked: %v", err)
 	}
-	c, _ = dial(t, "http://127.0.0.1:1", "http://127.0.0.1:2")
+	c = dial(t, "http://127.0.0.1:1", "http://127.0.0.1:2")
 	if _, err := c.Status(t.Context()); err == nil {
 		t.Error("nodes that are down answer")
 	}
@@ -69,20 +77,17 @@ func TestFailover(t *testing.T) {
 
 // A statement and a batch that nobody decides end after the patience, with the outcome unknown.
 func TestPatienceEnds(t *testing.T) {
-	n := newNetwork(t, memnet.DefaultRoom)
-	c, key := dial(t, serve(t, n, 300, 0)) // every submission is lost
-	s, err := c.NewSigner(t.Context(), key, "weir")
-	if err != nil {
-		t.Fatal(err)
-	}
+	n := newNetwork(t)
+	c := dial(t, serve(t, n.URL(), 300, 0)) // every submission is lost
+	s := n.signer(t, c)
 	s.SetPatience(100 * time.Millisecond)
-	_, err = s.Exec(t.Context(), "CREATE TABLE t (a int)")
+	_, err := s.Exec(t.Context(), "CREATE TABLE t (a int)")
 	if !errors.Is(err, client.ErrOutcomeUnknown) {
 		t.Errorf("statement: %v", err)
 	}
-	w, err := c.NewWriter(t.Context(), client.WriterConfig{
-		Key: key, Role: "ops", Writer: "p0", Relation: "readings", Patience: 100 * time.Millisecond,
-	})
+	config := n.writerConfig()
+	config.Patience = 100 * time.Millisecond
+	w, err := c.NewWriter(t.Context(), config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,32 +98,28 @@ func TestPatienceEnds(t *testing.T) {
 
 // A statement applies once, however often its connection is lost.
 func TestExecAppliesOnce(t *testing.T) {
-	n := newNetwork(t, memnet.DefaultRoom)
-	c, key := dial(t, serve(t, n, 30, 7))
-	s, err := c.NewSigner(t.Context(), key, "weir")
-	if err != nil {
+	n := newNetwork(t)
+	s := n.signer(t, dial(t, serve(t, n.URL(), 30, 7)))
+	const statements = 40
+	if _, err := s.Exec(t.Context(), "CREATE TABLE t (a int)"); err != nil {
 		t.Fatal(err)
 	}
-	const statements = 40
 	for range statements {
-		r, err := s.Exec(t.Context(), "CREATE TABLE t (a int)")
+		r, err := s.Exec(t.Context(), "INSERT INTO t VALUES (1)")
 		if err != nil || len(r.Hash) != 32 {
 			t.Fatalf("%+v %v", r, err)
 		}
 	}
-	if len(n.Statements()) != statements {
-		t.Errorf("%d statements applied, want %d", len(n.Statements()), statements)
+	res, err := n.direct.Query(t.Context(), "TABLE t")
+	if err != nil || len(res.Rows) != statements {
+		t.Errorf("want %d rows: %+v %v", statements, res, err)
 	}
 }
 
 func TestExecRefused(t *testing.T) {
-	n := newNetwork(t, memnet.DefaultRoom)
-	c, key := dial(t, serve(t, n, 0, 0))
-	s, err := c.NewSigner(t.Context(), key, "weir")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, err = s.Exec(t.Context(), strings.Repeat("x", tx.DefaultLimits().SQLBytes+1))
+	n := newNetwork(t)
+	long := strings.Repeat("x", tx.DefaultLimits().SQLBytes+1)
+	_, err := n.signer(t, n.direct).Exec(t.Context(), long)
 	var refused *api.Error
 	if !errors.As(err, &refused) || refused.Code != tx.CodeStatementTooLong {
 		t.Errorf("got %v", err)
@@ -126,24 +127,18 @@ func TestExecRefused(t *testing.T) {
 }
 
 func TestFollow(t *testing.T) {
-	n := newNetwork(t, memnet.DefaultRoom)
-	c, _ := dial(t, serve(t, n, 0, 0))
-	stop := errors.New("enough")
-	go func() {
-		for range 20 {
-			n.AddBlock()
-			time.Sleep(time.Millisecond)
-		}
-	}()
+	n := newNetwork(t)
+	c, s, stop := n.direct, n.signer(t, n.direct), errors.New("enough")
 	want := int64(1)
 	err := c.Follow(t.Context(), 0, func(b api.Block) error {
 		if b.Height != want {
 			t.Errorf("got block %d, want %d", b.Height, want)
 		}
-		if want++; b.Height == 20 {
+		if want++; b.Height == 10 {
 			return stop
 		}
-		return nil
+		_, err := s.Exec(t.Context(), "CREATE TABLE IF NOT EXISTS t (a int)") // it causes a block
+		return err
 	})
 	if !errors.Is(err, stop) {
 		t.Error(err)

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -21,6 +22,14 @@ func (c *Client) Definitions(ctx context.Context, schemas ...string) (*api.Defin
 		return nil, err
 	}
 	return decode[api.Definitions](body)
+}
+
+// Outdated returns the views whose results the corrections up to a protocol version can change, and
+// whether a role can replace them.
+func (c *Client) Outdated(ctx context.Context, version uint32, role string) (*api.Outdated, error) {
+	return get[api.Outdated](ctx, c, api.PathOutdated, url.Values{
+		"version": {fmt.Sprint(version)}, "role": {role},
+	})
 }
 
 // Plan returns the statements that would make the network equal to an application.

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,10 +23,6 @@ import (
 // PositionsTable is the system table in which producers record how far they have read their
 // sources.
 const PositionsTable = "weir_positions"
-
-// ErrNoPositions reports that the network does not track positions, because it runs protocol
-// version 1.
-var ErrNoPositions = errors.New("the network does not track positions")
 
 // laneIdleTimeout is how long Positions waits for a lane to stop changing.
 const laneIdleTimeout = 30 * time.Second
@@ -73,8 +68,7 @@ type positionLane struct {
 
 // Positions returns the positions of the lane's sources, with the most recently written one last,
 // and prepares the writer to resume with WriteAt. Call it before the first Write. untracked is nil
-// if a position covers the lane's last rows. Positions returns ErrNoPositions if the network has no
-// PositionsTable.
+// if a position covers the lane's last rows.
 func (w *Writer) Positions() (list []Position, untracked *UntrackedLane, err error) {
 	if err := w.openPositions(); err != nil {
 		return nil, nil, err
@@ -132,9 +126,6 @@ func (w *Writer) openPositions() error {
 	}
 	c := w.signer.client
 	rel, err := c.Relation(w.ctx, PositionsTable)
-	if e := (*api.Error)(nil); errors.As(err, &e) && e.Status == http.StatusNotFound {
-		return ErrNoPositions
-	}
 	if err != nil {
 		return err
 	}

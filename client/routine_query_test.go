@@ -53,7 +53,7 @@ func TestQueriesCallRoutines(t *testing.T) {
 		{"clerk", "SELECT who()", "clerk asked"},
 		{"limited", "SELECT lend()", "42501"},
 		{"limited", "SELECT lend() FROM pg_catalog.pg_namespace", "42P01"},
-		{"", "SELECT peek()", "42501"},
+		{"", "SELECT peek()", "7"}, // a trusted client acts as the node's organisation
 		{"", "SELECT lend()", "7"},
 		{"owner", "SELECT wipe()", "25006"},
 	} {
@@ -69,7 +69,7 @@ func TestQueriesCallRoutines(t *testing.T) {
 	st, err := n.nodes.Status(t.Context())
 	must(err)
 	_, past := as("owner").Query(t.Context(), fmt.Sprint("SELECT peek() AS OF HEIGHT ", st.Height))
-	_, proof := as("owner").Prove(t.Context(), "SELECT peek()")
+	_, proof := as("owner").ProveRanges(t.Context(), "SELECT peek()")
 	for _, err := range []error{past, proof} {
 		if e := rejection(err); e.SQLState != "0A000" || e.Hint == "" {
 			t.Errorf("got %v, want a refusal with a hint", err)

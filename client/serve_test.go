@@ -1,16 +1,20 @@
 package client_test
 
 import (
+	"bytes"
+	"encoding/json"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"sync"
 	"testing"
 
+	"weir/app/tx"
 	"weir/client"
 	"weir/client/api"
-	"weir/node/httpapi"
-	"weir/testnet/memnet"
+	"weir/internal/proxytest"
+	"weir/node/nodetest"
 )
 
 // readingsRelation is the stream of the tests.
@@ -26,21 +30,86 @@ func readingsRelation() api.Relation {
 	}
 }
 
-// newNetwork returns a network with room for early batches.
-func newNetwork(t *testing.T, room int) *memnet.Network {
+// network is a node with the stream readings, and a key that signs for the role weir.
+type network struct {
+	*nodetest.Network
+	key    *client.Key
+	direct *client.Client // it bypasses all proxies
+}
+
+// readingsLane is the lane that the tests write.
+var readingsLane = api.LaneID{Role: "weir", Writer: "p0", Relation: "readings"}
+
+func newNetwork(t *testing.T) *network {
 	t.Helper()
-	n, err := memnet.New(readingsRelation(), room)
+	key, err := client.GenerateKey("p0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := &network{Network: nodetest.Start(t, nodetest.Signs(key.Private)), key: key}
+	n.direct = dial(t, n.URL())
+	_, err = n.signer(t, n.direct).Exec(t.Context(),
+		"CREATE STREAM readings (id bigint NOT NULL, name text, at timestamp, price numeric(10,2))")
 	if err != nil {
 		t.Fatal(err)
 	}
 	return n
 }
 
-// serve puts the network's API on a port. trouble says how often, of 100 submissions, the
-// connection breaks before or behind their work, or a node says that it is busy.
-func serve(t *testing.T, n *memnet.Network, trouble int, seed uint64) string {
+func (n *network) signer(t *testing.T, c *client.Client) *client.Signer {
 	t.Helper()
-	inner := httpapi.New(n, httpapi.Options{})
+	s, err := c.NewSigner(t.Context(), n.key, readingsLane.Role)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func (n *network) writerConfig() client.WriterConfig {
+	l := readingsLane
+	return client.WriterConfig{Key: n.key, Role: l.Role, Writer: l.Writer, Relation: l.Relation}
+}
+
+func (n *network) lane(t *testing.T) *api.Lane {
+	t.Helper()
+	lane, err := n.direct.Lane(t.Context(), readingsLane)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return lane
+}
+
+// intercept starts a proxy to a node. It passes each transaction to answer, and forwards it unless
+// that returns a rejection.
+func intercept(t *testing.T, node string, answer func(*tx.Tx) *api.Receipt) string {
+	proxy := proxytest.New(t, node)
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == api.PathTx {
+			raw, err := io.ReadAll(r.Body)
+			if err != nil {
+				return // the client has disconnected
+			}
+			r.Body = io.NopCloser(bytes.NewReader(raw))
+			sent, err := tx.Decode(bytes.Clone(raw), tx.DefaultLimits())
+			if err != nil {
+				t.Error(err)
+			} else if rejection := answer(sent); rejection != nil {
+				w.WriteHeader(http.StatusUnprocessableEntity)
+				_ = json.NewEncoder(w).Encode(rejection)
+				return
+			}
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	t.Cleanup(srv.Close)
+	return srv.URL
+}
+
+// serve starts a proxy to a node. Of 300 submissions, about trouble are lost on their way, as many
+// lose their response, and as many find the node busy.
+func serve(t *testing.T, node string, trouble int, seed uint64) string {
+	t.Helper()
+	inner := proxytest.New(t, node)
 	var mu sync.Mutex
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	draw := func() int {
@@ -69,17 +138,12 @@ func serve(t *testing.T, n *memnet.Network, trouble int, seed uint64) string {
 	return srv.URL
 }
 
-// dial returns a client of the URLs and a key.
-func dial(t *testing.T, urls ...string) (*client.Client, *client.Key) {
+func dial(t *testing.T, urls ...string) *client.Client {
 	t.Helper()
 	c, err := client.New(urls...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	k, err := client.GenerateKey("p0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c, k
+	return c
 }

@@ -217,7 +217,7 @@ func crowded(err error) bool {
 // refusal turns a rejection found before sending into the same error that a node would send.
 func refusal(err error) error {
 	if r := tx.AsReject(err); r != nil {
-		return &api.Error{Code: r.Code, SQLState: r.SQLState, Message: r.Message}
+		return &api.Error{Code: r.Code, SQLState: r.SQLState, Message: r.Message, Hint: r.Hint}
 	}
 	return err
 }

@@ -14,7 +14,6 @@ import (
 	"weir/client/api"
 	"weir/internal/backoff"
 	"weir/internal/sqlquote"
-	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -96,6 +95,10 @@ func (c *Client) NewWriter(ctx context.Context, cfg WriterConfig) (*Writer, erro
 	if err != nil {
 		return nil, err
 	}
+	// Before any row is read, so that none is refused for the limits of an old version.
+	if !signer.rules.Writable() {
+		return nil, refusal(tx.NeedsUpgrade(signer.rules))
+	}
 	if cfg.Patience > 0 {
 		signer.SetPatience(cfg.Patience)
 	}
@@ -126,7 +129,7 @@ func (c *Client) NewWriter(ctx context.Context, cfg WriterConfig) (*Writer, erro
 func (c *Client) Producer(ctx context.Context, key *Key, role, name string) string {
 	own, err := c.Query(ctx, fmt.Sprintf("SELECT 1 FROM weir_keys WHERE role = %s AND key = '%x'",
 		sqlquote.Literal(role), []byte(key.Public())))
-	if err != nil || len(own.Rows) > 0 { // networks of version 1 have no such table
+	if err != nil || len(own.Rows) > 0 {
 		return name
 	}
 	return tx.VisitorWriter(key.Public())
@@ -202,14 +205,7 @@ func (w *Writer) write(
 // Hold says that rows of the same source will follow the next batches, and that none has an event
 // time below micros (since 1970). The batches then do not make those rows late. 0 ends the hold,
 // which the last batch must do.
-func (w *Writer) Hold(micros int64) {
-	if w.Holds() {
-		w.hold = micros
-	}
-}
-
-// Holds reports whether Hold has an effect, as it does from protocol version 3 on.
-func (w *Writer) Holds() bool { return w.signer.rules.Supports(feature.WatermarkHolds) }
+func (w *Writer) Hold(micros int64) { w.hold = micros }
 
 // WriteClose says that this producer sends no more: windows need not wait for it any longer.
 // Nothing waits for the producers of a table.

@@ -63,7 +63,7 @@ func TestStalePendingEvidenceIsNeitherProposedNorAccepted(t *testing.T) {
 		v := newScriptedValidator(t)
 		v.decide(original, original)
 		m, e := v.follower, v.duplicateVote(1, 0)
-		executor := *privateField(m.state, "blockExec").(**sm.BlockExecutor)
+		executor := *privateField(m.State, "blockExec").(**sm.BlockExecutor)
 		pool := *privateField(executor, "evpool").(*sm.EvidencePool)
 		v.must(pool.AddEvidence(e))
 		record, err := m.evidence.Get(evidenceKey(pendingPrefix, e))
@@ -72,7 +72,7 @@ func TestStalePendingEvidenceIsNeitherProposedNorAccepted(t *testing.T) {
 			t.Fatalf("pending: %v", pending)
 		}
 
-		st, committed := m.state.GetState(), types.EvidenceList{e}
+		st, committed := m.State.GetState(), types.EvidenceList{e}
 		if st.LastBlockHeight++; expired {
 			st.LastBlockHeight, st.LastBlockTime, committed = 1e6, time.Now().AddDate(1, 0, 0), nil
 		}

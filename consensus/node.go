@@ -44,6 +44,9 @@ type Config struct {
 	Trusted *tls.Config
 	// Peers, if set, returns addresses of nodes to connect to beside those of config.toml.
 	Peers func() []string
+	// Expelled, if set, returns those of the connected peers that may no longer connect. With them it
+	// returns the IDs of the nodes that still may, by their validators' addresses in hexadecimal.
+	Expelled func(peers []string) (expelled []string, nodes map[string]string)
 	// BlockBytes, if set, returns the application's limit on the transactions of the next block.
 	// Proposals that are far larger are not fetched.
 	BlockBytes func() int64
@@ -89,7 +92,7 @@ type Node struct {
 	source *headerSource
 	join   *joining // nil: it does not join by state sync
 
-	sleeper    *sleeper // nil in some Machines, and while blocks are replayed at startup
+	sleeper    *sleeper // nil after StartConsensus, and while blocks are replayed at startup
 	evidence   evidenceStore
 	background sync.RWMutex // see unlessStopping
 
@@ -255,6 +258,9 @@ func (n *Node) run(app *fetchApp, c *Config) error {
 		return list
 	}
 	go redial(n.node.Switch(), n.persistent, members, c.Logger, n.node.Quit())
+	if conf.FilterPeers && c.Expelled != nil {
+		go n.expelPeers(c)
+	}
 	if n.join != nil {
 		go n.join.watch()
 	}

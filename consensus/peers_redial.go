@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/cometbft/cometbft/p2p"
+
+	"weir/internal/backoff"
 )
 
 // The interval between attempts to dial a disconnected peer doubles from firstRedial to
@@ -32,7 +34,8 @@ func redial(
 	end <-chan struct{},
 ) {
 	warned := map[string]bool{} // peers of another network that were already logged
-	for pause := firstRedial; ; pause = min(2*pause, redialEvery) {
+	for delays := backoff.Between(firstRedial, redialEvery); ; {
+		pause := delays.NextBackOff()
 		select {
 		case <-end:
 			return

@@ -12,11 +12,11 @@ import (
 	disk "weir/ledger/store"
 )
 
-// scriptedValidator has a quorum by itself. A machine with little power follows it.
+// scriptedValidator has a quorum by itself. A node with little power follows it.
 type scriptedValidator struct {
 	*testing.T
 	types.MockPV
-	follower *Machine
+	follower *Detached
 }
 
 func newScriptedValidator(t *testing.T) *scriptedValidator {
@@ -29,11 +29,11 @@ func newScriptedValidator(t *testing.T) *scriptedValidator {
 	}
 	genesis, err := spec.Genesis()
 	v.must(err)
-	v.must(InitMachine(home, genesis, key, false))
-	v.follower, err = StartMachine(t.Context(), Config{
+	v.must(InitDetached(home, genesis, key, false))
+	v.follower, err = BuildDetached(t.Context(), Config{
 		Home: home, App: &chainApp{}, Backend: disk.BackendMemory,
 		DBWrap: func(_ string, db cmtdb.DB) (cmtdb.DB, error) { return db, nil },
-	}, 0)
+	}, (*Detached).StartConsensus)
 	v.must(err)
 	t.Cleanup(func() { _ = v.follower.Stop() })
 	return v
@@ -56,13 +56,13 @@ func (v *scriptedValidator) propose(height int64, id types.BlockID, parts *types
 	signature, err := v.PrivKey.Sign(types.ProposalSignBytes("t", p.ToProto()))
 	v.must(err)
 	p.Signature = signature
-	v.must(v.follower.Propose(p, parts))
+	v.must(v.follower.State.SetProposalAndBlock(p, nil, parts, "proposer"))
 }
 
 // decide proposes one variant of the next block, votes for another, and waits for the follower.
 func (v *scriptedValidator) decide(proposed, decided variant) {
 	m, last := v.follower, &types.Commit{}
-	st := m.state.GetState()
+	st := m.State.GetState()
 	height := st.LastBlockHeight + 1
 	if height > 1 {
 		last = m.node.BlockStore().LoadSeenCommit(height - 1)
@@ -85,10 +85,10 @@ func (v *scriptedValidator) decide(proposed, decided variant) {
 	vote := types.MakeVoteNoError(v.T, v.MockPV, "t", 0, height, 0, cmtproto.PrecommitType, id,
 		block.Time.Add(time.Millisecond))
 	vote.ExtensionSignature = nil
-	_, err = m.state.AddVote(vote, "peer")
+	_, err = m.State.AddVote(vote, "peer")
 	v.must(err)
-	v.must(m.state.AddProposalBlockPart(height, 0, parts.GetPart(0), "peer"))
-	for end := time.Now().Add(2 * time.Minute); m.state.GetLastHeight() < height; {
+	v.must(m.State.AddProposalBlockPart(height, 0, parts.GetPart(0), "peer"))
+	for end := time.Now().Add(2 * time.Minute); m.State.GetLastHeight() < height; {
 		if v.must(m.Err()); time.Now().After(end) {
 			v.Fatalf("the follower does not commit block %d", height)
 		}
@@ -132,14 +132,14 @@ func TestValidatorVotesAgainstABlockThatNamesAnotherProposer(t *testing.T) {
 		if forged {
 			author = m.book.view.address
 		}
-		block, err := m.state.GetState().MakeBlock(1, nil, &types.Commit{}, nil, author)
+		block, err := m.State.GetState().MakeBlock(1, nil, &types.Commit{}, nil, author)
 		v.must(err)
 		parts, err := block.MakePartSet(types.BlockPartSizeBytes)
 		v.must(err)
 		v.propose(1, types.BlockID{Hash: block.Hash(), PartSetHeader: parts.Header()}, parts)
 		var vote *types.Vote
 		awaitTrue(t, "the follower votes", func() bool {
-			vote = m.state.GetRoundState().Votes.Prevotes(0).GetByAddress(m.book.view.address)
+			vote = m.State.GetRoundState().Votes.Prevotes(0).GetByAddress(m.book.view.address)
 			return vote != nil
 		})
 		if vote.BlockID.IsZero() != forged {

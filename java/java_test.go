@@ -61,7 +61,7 @@ func run(t testing.TB, cmd *exec.Cmd) string {
 
 // build returns Maven's output if it fails.
 var build = sync.OnceValues(func() (string, error) {
-	for _, dir := range []string{"java", "docs/spec/vectors"} {
+	for _, dir := range []string{"java", "docs/spec/vectors", "node/testdata/v3"} {
 		if err := os.CopyFS(filepath.Join(workDir, dir), os.DirFS("../"+dir)); err != nil {
 			return "", err
 		}
@@ -117,6 +117,13 @@ func TestClientRefusesEveryLie(t *testing.T) {
 	t.Parallel()
 	client := command("", "java", "-cp", built(t), "testdata/AskLiar.java")
 	liar.StartNewest(t).CheckProgram(t, client, liar.Call, liar.Rows, liar.Group, liar.Feed)
+}
+
+func TestClientRefusesLiesAboutAttestedAnswers(t *testing.T) {
+	t.Parallel()
+	client := command("", "java", "-cp", built(t), "testdata/AskLiar.java")
+	liar.StartAttesting(t).CheckProgram(t, client, liar.Query, liar.Current, liar.Subject,
+		liar.Agreed, liar.Approved)
 }
 
 func TestFlinkCluster(t *testing.T) {

@@ -17,8 +17,6 @@ type (
 	Unit = proof.Unit
 	// OpChanges holds a block's changes to the state of one operator.
 	OpChanges = layout.OpChanges
-	// CacheStats holds statistics of the page cache.
-	CacheStats = layout.CacheStats
 	// Fsck is the report of an integrity check.
 	Fsck = check.Report
 	// FsckOptions configures an integrity check.
@@ -35,18 +33,8 @@ type (
 	Restore = transfer.Restore
 )
 
-const (
-	// CacheBytesDefault is the default size of the page cache.
-	CacheBytesDefault = layout.CacheBytesDefault
-	// KindJournal is the unit kind of the journal. It counts as operator state.
-	KindJournal = layout.KindJournal
-	// FsckProblemsDefault is the default limit on the problems in a report.
-	FsckProblemsDefault = check.ProblemsDefault
-)
-
-// JournalUnit is the unit of the journal, which holds the changes to operator state that are not
-// yet packed into pages.
-var JournalUnit = layout.JournalUnit
+// KindJournal is the unit kind of the journal. It counts as operator state.
+const KindJournal = layout.KindJournal
 
 // Errors returned by reads. Errors for invalid changes come from the tree and eventlog packages.
 var (
@@ -58,15 +46,6 @@ var (
 
 // NewUnit returns the Unit made of kind, id and sub, encoded big-endian.
 func NewUnit(kind byte, id uint64, sub uint32) Unit { return proof.NewUnit(kind, id, sub) }
-
-// JournalEntry decodes a journal entry into its operator and the key and value written to that
-// operator's state. opKey is nil if the entry drops the operator's entire state, and opValue is nil
-// for a deletion.
-//
-// Errors: ErrCorrupt.
-func JournalEntry(key, value []byte) (op Unit, opKey, opValue []byte, err error) {
-	return layout.JournalEntry(key, value)
-}
 
 // RunFsck verifies an entire store without modifying it. The store must not be written
 // concurrently.

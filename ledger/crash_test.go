@@ -402,11 +402,12 @@ func readLog(log *eventlog.Log, root Hash) error {
 		if err != nil {
 			return err
 		}
-		p, err := log.ProveInclusion(i)
+		p, err := log.ProveLeaves(i, 1)
 		if err != nil {
 			return err
 		}
-		if err := p.Verify(root, leaf); err != nil {
+		p.Run[0] = leaf
+		if err := p.Verify(root); err != nil {
 			return err
 		}
 	}

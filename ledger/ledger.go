@@ -33,7 +33,7 @@ type Options struct {
 	// be kept, if that is less than Window. It is called beside the blocks.
 	Shorter func() map[Unit]uint64
 	// CacheBytes is how much memory stored pages may take, an eighth of it those of operator
-	// state; 0 means CacheBytesDefault.
+	// state; 0 means layout.CacheBytesDefault.
 	CacheBytes int
 	// Go, when set, runs the writing of a checkpoint beside the blocks that follow; nil: Commit
 	// writes it. One checkpoint is written at a time.

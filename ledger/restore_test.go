@@ -405,7 +405,7 @@ func TestRestoreForgotten(t *testing.T) {
 				if _, err := log.Payload(i); !errors.Is(err, want) {
 					t.Fatal(err)
 				}
-				if _, err := log.ProveInclusion(i); err != nil && i >= from {
+				if _, err := log.ProveLeaves(i, 1); err != nil && i >= from {
 					t.Fatal(err)
 				}
 			}

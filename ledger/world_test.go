@@ -464,7 +464,7 @@ func checkGarbage(t fataler, kv store.KV, l *Ledger) {
 	}
 	for _, h := range heights {
 		one := &Ledger{
-			kv: kv, cache: layout.NewCache(kv, CacheBytesDefault), logs: layout.NewLogCache(),
+			kv: kv, cache: layout.NewCache(kv, layout.CacheBytesDefault), logs: layout.NewLogCache(),
 		}
 		one.floors.Store(l.floors.Load())
 		r, err := one.record(h)

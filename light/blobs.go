@@ -2,10 +2,12 @@ package light
 
 import (
 	"context"
+	"errors"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/client/lightclient"
+	"weir/node/pgwire"
 	"weir/stream/catalog"
 )
 
@@ -18,13 +20,18 @@ func (l *Light) loadBlobs(
 	if last := l.last.Load(); last != nil {
 		known = last.catalog
 	}
-	return entries.LoadBlobs(cat, unit, known.Blob, func(u *entries.Upload) (entries.Scanner, error) {
+	return sysunits.LoadBlobs(cat, unit, known.Blob, func(
+		u *sysunits.Upload,
+	) (sysunits.Scanner, error) {
 		lo, hi := u.ChunkRange()
 		w := &rangeFetch{
 			id:    rangeID{unit: units.System(units.KindBlobs), lo: string(lo), hi: string(hi)},
 			about: "models and modules",
 		}
 		err := l.fetch(ctx, at, []*rangeFetch{w})
+		if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == "42501" {
+			return nil, nil //nolint:nilnil // a model that the light node's role may not use
+		}
 		return w.got.rows, err
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/client/lightclient"
 	"weir/stream/plan"
 )
@@ -39,7 +39,7 @@ func (s *state) mayHaveLost(ctx context.Context, stream uint32) (bool, error) {
 	now := k.retained[stream]
 	was, _, _ := then.from()
 	is, _, ok := now.from()
-	return !ok || is != was || slices.ContainsFunc(now.erased, func(e entries.Erased) bool {
+	return !ok || is != was || slices.ContainsFunc(now.erased, func(e sysunits.Erased) bool {
 		return e.Height > s.Height()
 	}), nil
 }

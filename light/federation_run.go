@@ -41,7 +41,7 @@ func (o *Options) runFederation(ctx context.Context) error {
 	}}
 	// Queries use only the sessions of the backend.
 	server := httpapi.New(f.members[0].newHTTPBackend(sessions), httpapi.Options{
-		Log: o.Log, Guard: o.onlyQueries, Origins: o.Origins,
+		Log: o.Log, Guard: o.onlyQueries, Origins: o.Origins, TLS: o.TLS,
 	})
 	defer sessions.Queries.Wait()
 	return o.serve(ctx, cancel, sessions, backend, server, tasks)
@@ -54,7 +54,7 @@ func (f *federation) Open(context.Context, subscribe.Request) (subscribe.Changef
 
 // onlyQueries refuses the routes of the HTTP API that concern a single network.
 func (o *Options) onlyQueries(next http.Handler) http.Handler {
-	return o.checkHost(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return o.guard(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == api.PathQuery {
 			next.ServeHTTP(w, r)
 			return

@@ -69,7 +69,7 @@ func TestExpiredStreamKeepsItsNextOffset(t *testing.T) {
 		}
 	}
 	check(2)
-	w.run(t, "REVOKE SELECT ON s, empty FROM PUBLIC")
+	w.token = w.stranger(t)
 	n = w.light(t, w.root, w.url)
 	check(0)
 }

@@ -17,14 +17,14 @@ import (
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/node/answers"
 	"weir/node/httpapi"
+	"weir/node/httpquery"
 	"weir/node/memory"
 	"weir/node/session"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 )
 
@@ -81,7 +81,7 @@ func (d *httpBackend) origin() api.Hex {
 func (d *httpBackend) newest(ctx context.Context) (*state, error) {
 	s, err := d.Node.Newest(ctx, 0)
 	if err != nil {
-		return nil, answers.Error(err)
+		return nil, httpquery.Error(err)
 	}
 	return stateOf(s), nil
 }
@@ -99,11 +99,11 @@ func (d *httpBackend) find(ctx context.Context, name string) (*state, *catalog.R
 			Message: fmt.Sprintf("relation %q does not exist", name), Status: http.StatusNotFound,
 		}
 	}
-	return s, def, answers.Error(err)
+	return s, def, httpquery.Error(err)
 }
 
 // httpError converts the failure of a request to the nodes into an error for HTTP clients.
-func httpError(err error) error { return answers.Error(toSQLError(noNodeError(err))) }
+func httpError(err error) error { return httpquery.Error(toSQLError(noNodeError(err))) }
 
 // AppHash implements httpapi.Inspector.
 func (d *httpBackend) AppHash(ctx context.Context, height int64) (*api.AppHash, error) {
@@ -129,7 +129,7 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 	if stored := s.stored[def.ID]; stored != nil {
 		def = stored // writers must send ciphertext
 	}
-	out := answers.Relation(def)
+	out := httpquery.Relation(def)
 	out.BatchRows = session.BatchRows(s.Catalog(), def, s.TxLimits())
 	out.WideNumerics = s.TxLimits().Rules.Supports(feature.WideNumerics)
 	return &out, nil
@@ -139,9 +139,9 @@ func (d *httpBackend) Relation(ctx context.Context, name string) (*api.Relation,
 func (d *httpBackend) Query(ctx context.Context, text string, params ...*string) (
 	*api.Result, error,
 ) {
-	r, err := answers.EvaluateAny(ctx, d.Sessions, restrictToSystem, text, params)
+	r, err := httpquery.EvaluateAny(ctx, d.Sessions, restrictToSystem, text, params)
 	if err != nil {
-		return nil, answers.Error(err)
+		return nil, httpquery.Error(err)
 	}
 	return r.HeldText(ctx)
 }
@@ -158,7 +158,7 @@ func restrictToSystem(s session.State) session.State {
 
 // Query implements session.State.
 func (s systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
-	if err := answers.RefuseRelations(p); err != nil {
+	if err := httpquery.RefuseRelations(p); err != nil {
 		return nil, err
 	}
 	return s.state.Query(p, watch)
@@ -173,9 +173,9 @@ func (systemOnly) BeginRead(context.Context, string) (session.ReadTxn, error) {
 func (d *httpBackend) QueryArrow(
 	ctx context.Context, w io.Writer, warning string, q api.Query,
 ) error {
-	r, err := answers.EvaluateAny(ctx, d.Sessions, restrictToSystem, q.SQL, q.Params)
+	r, err := httpquery.EvaluateAny(ctx, d.Sessions, restrictToSystem, q.SQL, q.Params)
 	if err != nil {
-		return answers.Error(err)
+		return httpquery.Error(err)
 	}
 	defer r.Rows.Free()
 	return r.WriteArrow(w, warning)
@@ -185,21 +185,29 @@ func (d *httpBackend) QueryArrow(
 func (d *httpBackend) CheckFresh(ctx context.Context, want httpapi.Freshness) (
 	context.Context, string, error,
 ) {
-	return answers.CheckFresh(ctx, d.Sessions, want)
+	return httpquery.CheckFresh(ctx, d.Sessions, want)
 }
 
 // Prove implements httpapi.Querier. A node produces the proof file, which is verified here before
 // it is returned.
 func (d *httpBackend) Prove(ctx context.Context, text string, params ...*string) ([]byte, error) {
-	text, err := answers.Inline(ctx, d.Sessions, text, params)
+	return d.ProveAs(ctx, api.SelfContained, text, params...)
+}
+
+// ProveAs implements httpapi.Attester.
+func (d *httpBackend) ProveAs(
+	ctx context.Context, form api.ProofForm, text string, params ...*string,
+) ([]byte, error) {
+	text, err := httpquery.Inline(ctx, d.Sessions, text, params)
 	if err != nil {
-		return nil, answers.Error(err)
+		return nil, httpquery.Error(err)
 	}
 	q, err := d.Sessions.BindQuery(ctx, text)
 	if err != nil {
-		return nil, answers.Error(err)
+		return nil, httpquery.Error(err)
 	}
-	file, _, err := d.proven(ctx, q, verdict.Question{SQL: text})
+	asked := verdict.Question{SQL: text, Form: form, Subject: d.Sessions.Subject}
+	file, _, err := d.proven(ctx, q, asked)
 	return file, err
 }
 
@@ -216,7 +224,7 @@ func (d *httpBackend) proven(ctx context.Context, q *session.Query, asked verdic
 	}
 	file, err = d.verified(ctx, about, func(ctx context.Context, n *lightclient.Node) ([]byte, error) {
 		if !asked.Lineage {
-			return n.Client.Prove(ctx, asked.SQL)
+			return n.Client.ProveAs(ctx, asked.Form, asked.SQL)
 		}
 		l, err := n.Client.Why(ctx, asked.SQL, api.WhyOptions{Proof: true, Complete: asked.Complete})
 		if err != nil {
@@ -236,7 +244,7 @@ func (d *httpBackend) proven(ctx context.Context, q *session.Query, asked verdic
 	})
 	if err == nil { // the file can be of a later height than q
 		if err := demandError(d.Node.Demand.Check(rep.Rules)); err != nil {
-			return nil, nil, answers.Error(err)
+			return nil, nil, httpquery.Error(err)
 		}
 	}
 	return file, rep, err
@@ -249,7 +257,7 @@ func searchPathOf(q *session.Query) api.SearchPath {
 	}
 	list := make([]string, len(q.Path))
 	for i, schema := range q.Path {
-		list[i] = expr.QuoteIdent(schema)
+		list[i] = texts.QuoteIdent(schema)
 	}
 	return api.SearchPath{List: strings.Join(list, ",")}
 }
@@ -287,11 +295,11 @@ func (d *httpBackend) checkFollowed(ctx context.Context, file []byte) error {
 		return errors.Join(d.Follower.CheckFollowed(ctx, &c.Old.Chain.Final.Header),
 			d.Follower.CheckFollowed(ctx, &c.New.Chain.Final.Header))
 	}
-	e, err := verify.Decode(file)
+	header, err := verify.HeaderOf(file)
 	if err != nil {
 		return err
 	}
-	return d.Follower.CheckFollowed(ctx, e.StateHeader())
+	return d.Follower.CheckFollowed(ctx, header)
 }
 
 // verified returns the file from the first node whose file passes check.
@@ -352,7 +360,7 @@ func (d *httpBackend) Above(ctx context.Context, height, trust int64) (b []byte,
 		b, err = n.Client.Above(ctx, height, trust)
 		return err
 	})
-	return b, answers.Error(err)
+	return b, httpquery.Error(err)
 }
 
 // Report implements httpapi.Historian.
@@ -361,7 +369,7 @@ func (d *httpBackend) Report(ctx context.Context, attack []byte) (out *api.Repor
 		out, err = n.Client.Report(ctx, attack)
 		return err
 	})
-	return out, answers.Error(err)
+	return out, httpquery.Error(err)
 }
 
 // Follow implements httpapi.Feed. It delivers only the blocks whose headers are verified here,

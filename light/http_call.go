@@ -12,8 +12,8 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/comet"
-	"weir/node/answers"
 	"weir/node/httpapi"
+	"weir/node/httpquery"
 )
 
 var _ httpapi.Caller = (*httpBackend)(nil)
@@ -25,9 +25,9 @@ func (d *httpBackend) Call(ctx context.Context, raw []byte, _ bool) (o *api.Outc
 	if err != nil {
 		return nil, err
 	}
-	t, err := answers.ReadCall(raw, now.TxLimits())
+	t, err := httpquery.ReadCall(raw, now.TxLimits())
 	if err != nil {
-		return nil, answers.Error(err)
+		return nil, httpquery.Error(err)
 	}
 	var refused *api.Error
 	sent := false // a node may have accepted the call
@@ -101,7 +101,7 @@ func (d *httpBackend) verifyExpiry(ctx context.Context, t *tx.Tx) error {
 	f, err := TxStatusOf(ctx, d.Node, t, 0)
 	if err == nil && f.Applied == 0 && f.Rejected == 0 && f.Next != nil &&
 		f.Next.Code == tx.CodeExpired {
-		return answers.Error(f.Next)
+		return httpquery.Error(f.Next)
 	}
 	return &api.Error{
 		Status: http.StatusGone, SQLState: "08007", Hint: "A new signature could apply the call twice.",

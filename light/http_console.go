@@ -12,8 +12,8 @@ import (
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/client/verify/comet"
-	"weir/node/answers"
 	"weir/node/httpapi"
+	"weir/node/httpquery"
 	"weir/node/subscribe"
 	"weir/web"
 	"weir/web/verify"
@@ -90,7 +90,7 @@ func (d *httpBackend) relations(ctx context.Context, brief bool) (*api.Relations
 	}
 	next, err := s.Ends(ctx)
 	if err != nil {
-		return nil, answers.Error(err)
+		return nil, httpquery.Error(err)
 	}
 	var reported api.Relations
 	out := &api.Relations{Height: s.Height(), BlockTime: s.Head().Now, Relations: []api.RelationInfo{}}
@@ -99,10 +99,11 @@ func (d *httpBackend) relations(ctx context.Context, brief bool) (*api.Relations
 	for i := range reported.Relations {
 		numbers[reported.Relations[i].ID] = &reported.Relations[i]
 	}
-	for _, def := range answers.All(s.Catalog()) {
-		listed := answers.Listed(s.Catalog(), s.Status, def, brief)
+	for _, def := range httpquery.All(s.Catalog()) {
+		listed := httpquery.Listed(s.Catalog(), s.Status, def, brief)
 		if n := numbers[def.ID]; n != nil {
 			listed.Rows, listed.Late, listed.Rejected = n.Rows, n.Late, n.Rejected
+			listed.Private = n.Private
 			listed.WaitingFor = lightclient.Plain(n.WaitingFor)
 			for _, w := range n.Watermarks {
 				w.Column = lightclient.Plain(w.Column)

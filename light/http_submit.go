@@ -12,7 +12,7 @@ import (
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/client/lightclient"
-	"weir/node/answers"
+	"weir/node/httpquery"
 )
 
 // Submit implements httpapi.Submitter. It does not trust a node's claim that the transaction was
@@ -184,7 +184,7 @@ func (d *httpBackend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error
 		Role: id.Role, Writer: id.Writer, Relation: def.ID,
 	})
 	if err != nil {
-		return nil, answers.Error(err)
+		return nil, httpquery.Error(err)
 	}
 	out := &api.Lane{LastSeq: head.LastSeq, Height: s.Height()}
 	if head.LastHash != [32]byte{} {

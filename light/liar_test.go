@@ -48,7 +48,11 @@ func checkLies(t *testing.T, node *liar.Node, kinds ...liar.Kind) {
 			}
 			return strconv.Itoa(len(l.Rows)), nil
 		default:
-			file, err := d.Prove(ctx, q.Subject)
+			form := api.SelfContained
+			if q.Attested && q.Kind != liar.SelfContained {
+				form, d.Sessions.Subject = api.AutoForm, q.Customer
+			}
+			file, err := d.ProveAs(ctx, form, q.Subject)
 			if err != nil {
 				return "", err
 			}
@@ -65,6 +69,10 @@ func TestLightNodeRefusesTheLiesOfTheNewestVersion(t *testing.T) {
 	checkLies(t, liar.StartNewest(t),
 		liar.Query, liar.Rows, liar.Group, liar.ApprovedLineage, liar.ApprovedRows)
 	checkLies(t, liar.StartSuccessor(t), liar.Query, liar.Current)
+}
+
+func TestLightNodeRefusesLiesAboutAttestedAnswers(t *testing.T) {
+	checkLies(t, liar.StartAttesting(t), liar.Query, liar.Current, liar.Subject, liar.SelfContained)
 }
 
 func TestLightNodeRefusesEveryLie(t *testing.T) {

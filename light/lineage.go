@@ -9,8 +9,8 @@ import (
 	"weir/client/api"
 	"weir/client/verdict"
 	"weir/client/verify"
-	"weir/node/answers"
 	"weir/node/httpapi"
+	"weir/node/httpquery"
 	"weir/node/session"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -24,10 +24,10 @@ func (d *httpBackend) Why(ctx context.Context, ask api.Query, o api.WhyOptions) 
 ) {
 	q, err := d.Sessions.BindQuery(ctx, ask.SQL, ask.Params...)
 	if err != nil {
-		return nil, answers.Error(err)
+		return nil, httpquery.Error(err)
 	}
 	l, err := d.trace(ctx, q, ask.SQL, o)
-	return l, answers.Error(err)
+	return l, httpquery.Error(err)
 }
 
 // explainRow is the commands.Trace of a light node.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"weir/app/auth"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/client/lightclient"
 	"weir/ledger/proof"
@@ -117,7 +117,7 @@ func decodeMetadata(defs, roles, kept sortedEntries, u *unsealer) (*metadata, er
 	if k.params, err = auth.LoadParameters(roles); err != nil {
 		return nil, err
 	}
-	err = entries.ReadRetention(kept, func(id uint32, s *entries.Segment, e *entries.Erased) error {
+	err = sysunits.ReadRetention(kept, func(id uint32, s *sysunits.Segment, e *sysunits.Erased) error {
 		if k.retained[id] == nil {
 			k.retained[id] = &retention{}
 		}
@@ -136,7 +136,7 @@ func decodeMetadata(defs, roles, kept sortedEntries, u *unsealer) (*metadata, er
 
 // define decodes the catalog and defines its relations in the engine.
 func (k *metadata) define(defs sortedEntries, u *unsealer) error {
-	c, err := entries.ReadCatalog(defs)
+	c, err := sysunits.ReadCatalog(defs)
 	if err != nil {
 		return err
 	}

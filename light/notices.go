@@ -16,7 +16,6 @@ type sessionNotices struct {
 	mu        sync.Mutex
 	basisSent bool
 	pending   []*pgwire.Error
-	seen      map[string]bool // the keys passed to once
 }
 
 type noticesKey struct{}
@@ -69,16 +68,4 @@ func (v *sessionNotices) take(at *lightclient.Head) []*pgwire.Error {
 		})
 	}
 	return out
-}
-
-// once reports whether this is the first call with the given key.
-func (v *sessionNotices) once(key string) bool {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	first := !v.seen[key]
-	if v.seen == nil {
-		v.seen = map[string]bool{}
-	}
-	v.seen[key] = true
-	return first
 }

@@ -2,7 +2,7 @@ package light
 
 import (
 	"weir/app/blind"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/client/ranges"
 	"weir/client/verify/refusal"
@@ -18,7 +18,7 @@ func (s *state) Restricting(relation uint32, role string) *catalog.Relation {
 	if role == "" {
 		return nil
 	}
-	return (&entries.Readers{Catalog: s.catalog, Grants: s.roles}).Restricting(relation, role)
+	return (&sysunits.Readers{Catalog: s.catalog, Grants: s.roles}).Restricting(relation, role)
 }
 
 // restrictedIn returns the relations to which a plan applies policies.

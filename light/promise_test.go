@@ -227,7 +227,7 @@ func changed(t *testing.T, lines string) (out string) {
 // token.
 func testToken(t *testing.T, w *world) {
 	w.run(t, "CREATE TABLE closed (id bigint PRIMARY KEY)", "INSERT INTO closed VALUES (7)",
-		"REVOKE SELECT ON closed FROM PUBLIC")
+		"GRANT SELECT ON usage TO stranger")
 	token, _, err := authn.CreateToken(w.home, authn.Token{Role: "weir"})
 	if err != nil {
 		t.Fatal(err)
@@ -239,7 +239,7 @@ func testToken(t *testing.T, w *world) {
 		t.Fatal(err)
 	}
 	for token, want := range map[string][2]string{
-		token: {"1000", "7"}, "": {"1000", "ERROR:  permission denied for closed"},
+		token: {"1000", "7"}, w.stranger(t): {"1000", "ERROR:  permission denied for closed"},
 		single: {"the token does not allow reading usage", "7"},
 	} {
 		pg, _ := w.serve(t, io.Discard, token, nil, w.url)
@@ -256,13 +256,15 @@ func testToken(t *testing.T, w *world) {
 // checkDropped checks that a user who may not read a stream cannot read its past after it is
 // dropped.
 func checkDropped(t *testing.T, w *world) {
-	w.run(t, "CREATE STREAM secrets (id bigint)", "REVOKE SELECT ON secrets FROM PUBLIC",
-		"INSERT INTO secrets VALUES (7)")
+	w.run(t, "CREATE STREAM secrets (id bigint)", "INSERT INTO secrets VALUES (7)")
 	all := [6]int64{0, math.MaxInt64, 0, math.MaxInt64, math.MinInt64, math.MaxInt64}
 	q := ranges.Request{Height: w.height(t), Logs: []ranges.Log{{
 		Stream: w.relation(t, "secrets").ID, Kind: byte(catalog.Stream), Bounds: all,
 	}}}
 	c, err := client.New(w.url)
+	if err == nil {
+		err = c.Authorize(w.stranger(t))
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -100,11 +100,6 @@ type Rows struct {
 
 var _ stored.Reader = (*Rows)(nil)
 
-// Rows returns a reader of a table.
-func (v Verified) Rows(ctx context.Context, def *catalog.Relation) *Rows {
-	return v.NewReader(ctx).Unit(units.RowsOf(def), def)
-}
-
 func (r *Rows) newFetch(lo, hi []byte) *rangeFetch {
 	return &rangeFetch{
 		id: rangeID{unit: r.unit, lo: string(lo), hi: string(hi)}, about: r.about, def: r.def,

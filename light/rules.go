@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"weir/app/rules"
 	"weir/app/units"
-	"weir/client/verify"
 	"weir/ledger/proof"
 	"weir/node/pgwire"
 	"weir/protocol/feature"
@@ -21,12 +21,7 @@ func (s *state) CheckQuery(q *sql.Select) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
-	named := slices.Concat(plan.Inputs(q.Plan), q.Views)
-	for _, name := range q.Callable {
-		for _, f := range s.catalog.Within(name.Schema).FunctionsWithHidden(name.Name) {
-			named = append(named, f.ID)
-		}
-	}
+	named := slices.Concat(plan.Inputs(q.Plan), q.Views, rules.Overloads(s.catalog, q.Callable))
 	return s.checkRules(ctx, named)
 }
 
@@ -39,9 +34,9 @@ func (s *state) checkRules(ctx context.Context, named []uint32) (err error) {
 	}) {
 		return nil
 	}
-	var rules *verify.Rules
+	var found *rules.Rules
 	if s.rules.Supports(feature.DefinitionHistory) {
-		rules, err = verify.ReadRules(named, func(u proof.Unit, lo, hi []byte) ([]proof.Entry, error) {
+		found, err = rules.Read(named, func(u proof.Unit, lo, hi []byte) ([]proof.Entry, error) {
 			if u == units.System(units.KindCatalog) {
 				return s.definitions.between(lo, hi), nil
 			}
@@ -54,7 +49,7 @@ func (s *state) checkRules(ctx context.Context, named []uint32) (err error) {
 	if err != nil {
 		return err
 	}
-	return demandError(s.l.Demand.Check(rules))
+	return demandError(s.l.Demand.Check(found))
 }
 
 // demandError converts the result of verify.Demand.Check into an error for clients.

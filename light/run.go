@@ -2,6 +2,7 @@ package light
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -41,7 +42,11 @@ type Options struct {
 	HTTP    net.Listener  // for the HTTP API; nil disables it
 	Origins []string      // of the web pages that may use the HTTP API
 	Hosts   []string      // names that the HTTP API accepts beside localhost
-	Metrics string        // address for Prometheus and health checks, unless Networks is set
+	// Logins authenticates clients. It may be nil only if the light node has no token, key or
+	// identity that they could use.
+	Logins  *authn.Authenticator
+	TLS     *tls.Config // nil: clients connect without TLS
+	Metrics string      // address for Prometheus and health checks, unless Networks is set
 	Version string
 	Log     *slog.Logger
 	// Genesis is the trusted genesis file, which is served to clients. It is nil if the trust root is
@@ -153,10 +158,14 @@ func (o *Options) serve(
 		start(func() error { return task(ctx) })
 	}
 	if o.PG != nil {
-		srv := pgwire.New(pgwire.Config{
-			Backend: backend, Version: o.Version, Logger: o.Log,
+		conf := pgwire.Config{
+			Backend: backend, Version: o.Version, Logger: o.Log, TLS: o.TLS,
 			OpenAccount: func() pgwire.MemoryAccount { return sessions.Queries.Open() },
-		})
+		}
+		if o.Logins != nil {
+			conf.Keeper, conf.Logins, conf.Recheck = o.Logins, o.Logins, o.Logins.Recheck
+		}
+		srv := pgwire.New(conf)
 		start(func() error { return serveError(ctx, srv.Serve(o.PG)) })
 		context.AfterFunc(ctx, func() {
 			stop, done := context.WithTimeout(context.WithoutCancel(ctx), shutdownWait)
@@ -195,7 +204,7 @@ func (o *Options) httpServer(at *httpBackend) *httpapi.Server {
 		at.PG = o.PG.Addr().(*net.TCPAddr).Port
 	}
 	return httpapi.New(at, httpapi.Options{
-		Log: o.Log, Routes: at.Routes(o.Log), Guard: o.checkHost, Origins: o.Origins,
+		Log: o.Log, Routes: at.Routes(o.Log), Guard: o.guard, Origins: o.Origins, TLS: o.TLS,
 	})
 }
 
@@ -207,8 +216,13 @@ func (l *Light) newHTTPBackend(sessions *session.Sessions) *httpBackend {
 	}
 }
 
-// checkHost rejects requests for foreign host names, to prevent DNS rebinding; see authn.Hosts.
-func (o *Options) checkHost(next http.Handler) http.Handler { return authn.Hosts(o.Hosts, next) }
+// guard authenticates requests, and rejects those for foreign host names; see authn.Hosts.
+func (o *Options) guard(next http.Handler) http.Handler {
+	if o.Logins != nil {
+		next = o.Logins.Handler(next)
+	}
+	return authn.Hosts(o.Hosts, next)
+}
 
 // shutdownWait is the grace period for clients when the light node stops.
 const shutdownWait = 3 * time.Second

@@ -25,7 +25,7 @@ func testSealed(t *testing.T, w *world) {
 		"CREATE INDEX offers_price ON offers (price)", "CREATE INDEX offers_n ON offers (n)",
 		"CREATE TABLE sealed_keys ("+sealed.Columns+")",
 		"CREATE STREAM locked (price bytea)", `INSERT INTO locked VALUES ('\x00')`,
-		"REVOKE SELECT ON locked FROM PUBLIC") // this must not affect other relations
+		"GRANT SELECT ON bills, cells, offers, sealed_keys TO stranger") // locked must not affect them
 	var who [2]*age.X25519Identity
 	as := value.Type{Kind: value.Numeric}
 	for i, price := range []string{"12.50", "8.25"} {
@@ -59,7 +59,7 @@ func testSealed(t *testing.T, w *world) {
 			w.run(t, "ALTER TABLE offers ADD COLUMN more text DEFAULT 'x'")
 		}
 	}
-	pg, web := w.serve(t, io.Discard, "", func(o *Options) {
+	pg, web := w.serve(t, io.Discard, w.stranger(t), func(o *Options) {
 		o.Sealed = []Sealed{
 			{Relation: "locked", Column: "price"},
 			{Relation: "bills", Column: "price"},

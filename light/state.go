@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"weir/app/auth"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/client/lightclient"
 	"weir/ledger/proof"
@@ -65,7 +65,7 @@ func (s *state) Keeps(uint32) (entries, limit, late uint64) { return 0, s.params
 
 // Members implements pgcatalog.Members.
 func (s *state) Members() (out []pgcatalog.Member) {
-	for _, r := range entries.Roles(s.roles) {
+	for _, r := range sysunits.Roles(s.roles) {
 		out = append(out, pgcatalog.Member(r))
 	}
 	return out
@@ -73,7 +73,7 @@ func (s *state) Members() (out []pgcatalog.Member) {
 
 // Grants implements pgcatalog.Members.
 func (s *state) Grants() (out []pgcatalog.Grant) {
-	for _, g := range entries.Grants(s.roles, s.catalog, s.rules.Supports(feature.ReadRights)) {
+	for _, g := range sysunits.Grants(s.roles, s.catalog, s.rules.Supports(feature.ReadRights)) {
 		out = append(out, pgcatalog.Grant(g))
 	}
 	return out
@@ -93,7 +93,7 @@ func (s *state) Voted() (map[string]string, error) { return auth.Voted(s.roles, 
 
 // Path implements session.State.
 func (s *state) Path(role string) ([]string, error) {
-	return entries.Path(s.catalog, s.roles, role, nil)
+	return sysunits.Path(s.catalog, s.roles, role, nil)
 }
 
 // MayRead implements session.State. The nodes enforce read privileges when rows are fetched, so it
@@ -102,7 +102,7 @@ func (s *state) MayRead(role string, p plan.Node) error {
 	restricted := slices.DeleteFunc(plan.Readings(p), func(r plan.Reading) bool {
 		return r.Policies == ""
 	})
-	return (&entries.Readers{Catalog: s.catalog, Grants: s.roles}).Check(role, restricted)
+	return (&sysunits.Readers{Catalog: s.catalog, Grants: s.roles}).Check(role, restricted)
 }
 
 // ValidateRows implements session.State. It validates the rows against the newest state, whichever
@@ -136,10 +136,10 @@ func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
 			seen[def.ID] = true
 			if _, from, ok := k.from(); ok && from > 0 {
 				missing = append(missing,
-					entries.ExpiredNotice(def, uint64(from), fmt.Sprint("offset ", from)))
+					sysunits.ExpiredNotice(def, uint64(from), fmt.Sprint("offset ", from)))
 			}
 			if len(k.erased) > 0 {
-				missing = append(missing, entries.ErasedNotice(def, k.erased))
+				missing = append(missing, sysunits.ErasedNotice(def, k.erased))
 			}
 		}
 	}
@@ -157,12 +157,12 @@ func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
 // failedRows returns a warning for each view read by a plan that has omitted rows because of
 // errors.
 func (s *state) failedRows(p plan.Node) []*pgwire.Error {
-	return session.Notices(entries.FailedRows(plan.Inputs(p), s.catalog, s.Status))
+	return session.Notices(sysunits.FailedRows(plan.Inputs(p), s.catalog, s.Status))
 }
 
 // Query implements session.State.
 func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
-	if rej := entries.CheckLive(p, s.catalog, s.Status); rej != nil {
+	if rej := sysunits.CheckLive(p, s.catalog, s.Status); rej != nil {
 		return nil, rej
 	}
 	ctx, cancel := watchContext(watch)

@@ -6,9 +6,9 @@ import (
 	"math"
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/logproof"
 	"weir/app/logrows"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/client/ranges"
 	"weir/client/verify/refusal"
@@ -33,8 +33,8 @@ type streamFetch struct {
 
 // retention lists a stream's retained segments and its erasures, from the replicated state.
 type retention struct {
-	segments []entries.Segment
-	erased   []entries.Erased
+	segments []sysunits.Segment
+	erased   []sysunits.Erased
 }
 
 // from returns the first retained leaf and offset. ok is false if nothing is retained.
@@ -98,7 +98,7 @@ func (s *state) newEndFetch(relation uint32) (*rangeFetch, error) {
 	}
 	// Without a retained segment, the fetch would send no request.
 	w.log.offsets = []access.Interval{w.log.span.Offset}
-	w.log.retained = &retention{segments: make([]entries.Segment, 1)}
+	w.log.retained = &retention{segments: make([]sysunits.Segment, 1)}
 	return w, nil
 }
 
@@ -121,7 +121,7 @@ func (l *streamFetch) begin(w *rangeFetch) {
 		return
 	}
 	w.got.log = slices.DeleteFunc(slices.Clone(w.got.log), func(p logBatch) bool {
-		return p.Leaf < first || entries.ErasedAt(l.retained.erased, p.Leaf) != nil
+		return p.Leaf < first || sysunits.ErasedAt(l.retained.erased, p.Leaf) != nil
 	})
 	if _, more := l.next(w); !more {
 		w.done = true

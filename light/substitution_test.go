@@ -52,7 +52,7 @@ func TestProofFromAForkIsRefused(t *testing.T) {
 		h.Header.Proposer[0] ^= 1
 		w.sign(h)
 	}
-	file, fetchErr := full.Prove(ctx, fmt.Sprint("SELECT n FROM a AS OF HEIGHT ", height))
+	file, fetchErr := full.ProveRanges(ctx, fmt.Sprint("SELECT n FROM a AS OF HEIGHT ", height))
 	e, err := verify.Decode(file)
 	if err != nil {
 		t.Fatal(fetchErr, err)
@@ -95,7 +95,7 @@ func TestGenuineProofOfAnotherQuestionIsRefused(t *testing.T) {
 	}
 	fooled := w.fooled(t)
 	const query = "SELECT n FROM t"
-	old, err := full.Prove(ctx, query)
+	old, err := full.ProveRanges(ctx, query)
 	w.run(t, "INSERT INTO t VALUES (1)")
 	if _, err := fooled(old, err).Prove(ctx, query); err == nil {
 		t.Error("accepted an outdated proof")

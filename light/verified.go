@@ -3,7 +3,6 @@ package light
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
@@ -18,7 +17,6 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
-	stored "weir/stream/state"
 )
 
 // Verified is a verified state with the additional methods that writing needs.
@@ -79,10 +77,6 @@ func (l *Light) WithWarnings(ctx context.Context) context.Context {
 // TakeNotices returns and clears the session's pending notices: the basis of its results, and
 // warnings about invalid responses.
 func (v Verified) TakeNotices() []*pgwire.Error { return v.notices.take(v.at) }
-
-// Once reports whether this is the session's first call with the given key, so that a notice can be
-// sent only once.
-func (v Verified) Once(key string) bool { return v.notices.once(key) }
 
 // Head returns the header that signs the state.
 func (s *state) Head() *lightclient.Head { return s.at }
@@ -165,40 +159,13 @@ func (v Verified) Domain(ctx context.Context) (d tx.Domain, err error) {
 	return d, err
 }
 
-// Answer evaluates a plan, reading the tables in over from those readers instead of from the state.
-// Rows that it fetches for the tables in base are added to those readers.
-func (v Verified) Answer(
-	ctx context.Context, p plan.Node, over map[uint32]stored.Reader, base map[uint32]*Rows,
-) (*engine.Answer, error) {
-	s, k := *v.state, *v.metadata
-	s.metadata, k.indexes = &k, maps.Clone(k.indexes)
-	for id := range over { // their indexes do not reflect the overlay
-		delete(k.indexes, id)
-	}
-	env, err := s.env(ctx, p)
+// Answer evaluates a plan.
+func (v Verified) Answer(ctx context.Context, p plan.Node) (*engine.Answer, error) {
+	env, err := v.env(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	for id, r := range base {
-		for _, c := range env.Relations.(*fetchedRows).relations[id] {
-			r.have = r.have.add(c.lo, c.hi, c.rows)
-		}
-	}
-	env.Relations = overlaid{env.Relations, over}
-	return s.answer(p, env, nil)
-}
-
-type overlaid struct {
-	stored.Relations
-	over map[uint32]stored.Reader
-}
-
-// Relation implements stream/state.Relations.
-func (o overlaid) Relation(id uint32) stored.Reader {
-	if r := o.over[id]; r != nil {
-		return r
-	}
-	return o.Relations.Relation(id)
+	return v.answer(p, env, nil)
 }
 
 // SetTry enables executing the statements of an explicit transaction locally before it is
@@ -251,59 +218,4 @@ func stateOf(s session.State) *state {
 // before the first session starts.
 func (l *Light) SetValidator(validate func(now Verified, r session.Rows) (row int, err error)) {
 	l.validate = validate
-}
-
-// OtherWrites summarises the effects of a block, apart from one transaction.
-type OtherWrites struct {
-	Statements int             // the number of other transactions with statements
-	Lanes      map[uint32]bool // the relations that lanes wrote to
-}
-
-// OtherWrites returns what else was applied by the block at height, which applied t. The result is
-// complete, because every applied transaction leaves a record.
-func (l *Light) OtherWrites(ctx context.Context, t *tx.Tx, height int64) (*OtherWrites, error) {
-	ctx = l.WithWarnings(ctx)
-	from, err := l.Follower.At(ctx, height-1)
-	if err != nil {
-		return nil, err
-	}
-	to, err := l.Follower.At(ctx, height)
-	if err != nil {
-		return nil, err
-	}
-	lo, hi := lane.AppliedKeys()
-	u := units.System(units.KindLanes)
-	before := &rangeFetch{
-		id: rangeID{unit: u, lo: string(lo), hi: string(append(lo, 0))}, about: aboutRecords,
-	}
-	if err := l.fetch(ctx, from, []*rangeFetch{before}); err != nil {
-		return nil, err
-	}
-	// Pretend that the range was empty before the block, so that the difference proof yields just the
-	// block's records. A separate cache keeps this false range from other readers.
-	w := &rangeFetch{id: rangeID{unit: u, lo: string(lo), hi: string(hi)}, about: aboutRecords}
-	w.got = verifiedRange{root: before.got.root, at: from.State(), end: hi, bytes: 1}
-	uncached := &Light{Follower: l.Follower, cache: newRangeCache(0)}
-	if err := uncached.fetch(ctx, to, []*rangeFetch{w}); err != nil {
-		return nil, err
-	}
-	out := &OtherWrites{Lanes: map[uint32]bool{}}
-	for _, e := range w.got.rows {
-		a, err := lane.ReadApplied(e.Key, e.Value)
-		if err != nil {
-			return nil, err
-		}
-		if a.Height != uint64(height) {
-			continue
-		}
-		if a.Relation == 0 {
-			out.Statements++
-		} else {
-			out.Lanes[a.Relation] = true
-		}
-	}
-	if t.Laneless {
-		out.Statements--
-	}
-	return out, nil
 }

@@ -21,13 +21,15 @@ import (
 	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify/comet"
-	"weir/node/answers"
+	"weir/node/authn"
+	"weir/node/httpquery"
 	"weir/node/nodetest"
 	"weir/node/session"
 )
 
 // world is a real in-process network of one validator, whose key the tests hold.
 type world struct {
+	token   string // of the light nodes that start from now on
 	url, pg string
 	home    string
 	root    comet.Root
@@ -42,6 +44,7 @@ func newWorld(t testing.TB, changes ...func(*auth.Genesis)) *world {
 	t.Helper()
 	n := nodetest.Start(t, func(g *auth.Genesis) {
 		g.Parameters.BackfillRows = backfillRows
+		g.Roles = append(g.Roles, auth.Role{Name: "stranger"})
 		for _, change := range changes {
 			change(g)
 		}
@@ -51,6 +54,16 @@ func newWorld(t testing.TB, changes ...func(*auth.Genesis)) *world {
 	}
 	w.readKey(t)
 	return w
+}
+
+// stranger returns a token of a role that has only the privileges of PUBLIC.
+func (w *world) stranger(t testing.TB) string {
+	t.Helper()
+	token, _, err := authn.CreateToken(w.home, authn.Token{Role: "stranger"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return token
 }
 
 func (w *world) readKey(t testing.TB) {
@@ -145,7 +158,13 @@ func (w *world) light(t testing.TB, root comet.Root, urls ...string) *lightNode 
 	t.Helper()
 	n := &lightNode{dir: t.TempDir(), ended: make(chan error, 1), timeout: 2 * time.Minute}
 	log := slog.New(slog.DiscardHandler)
-	nodes, err := lightclient.Dial(urls, client.New, n.dir, log)
+	nodes, err := lightclient.Dial(urls, func(urls ...string) (*client.Client, error) {
+		c, err := client.New(urls...)
+		if err == nil && w.token != "" {
+			err = c.Authorize(w.token)
+		}
+		return c, err
+	}, n.dir, log)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -167,9 +186,9 @@ func (n *lightNode) ask(t testing.TB, text string) (string, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), n.timeout)
 	defer cancel()
-	r, err := answers.Evaluate(ctx, n.sessions, text)
+	r, err := httpquery.Evaluate(ctx, n.sessions, text)
 	if err != nil {
-		return "", answers.Error(err)
+		return "", httpquery.Error(err)
 	}
 	defer r.Rows.Free()
 	return rows(r.Text()), nil

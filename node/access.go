@@ -12,6 +12,8 @@ import (
 	"weir/app/units"
 	"weir/node/authn"
 	"weir/node/oidc"
+	"weir/protocol/legacy"
+	"weir/stream/value"
 )
 
 // openAuthenticator loads the credentials of the home, and follows its OpenID provider, if any.
@@ -23,6 +25,13 @@ func (n *assembly) openAuthenticator(ctx context.Context, start func(string, fun
 	if err != nil {
 		return nil, err
 	}
+	if !o.anonymous {
+		a.LocalRole = n.localRole
+	}
+	if err := a.ReadRevocations(o.Home, o.TLS.CRL); err != nil {
+		return nil, err
+	}
+	a.HasRole, a.Removed = n.sessions.Node.HasRole, n.removed
 	if a.Audit = n.admin.audit; a.Audit != nil {
 		n.sessions.Activity.Ran = n.admin.statement
 	}
@@ -33,10 +42,18 @@ func (n *assembly) openAuthenticator(ctx context.Context, start func(string, fun
 		if a.Provider, err = oidc.New(o.Home, o.OIDC); err != nil {
 			return nil, err
 		}
-		a.HasRole = n.sessions.Node.HasRole
 		start("follow the OpenID provider", func() error { a.Provider.Run(ctx, o.Log); return nil })
 	}
 	return a, a.ServeCustomers(o.Home, o.Customers, n.organisation)
+}
+
+// localRole returns the role of the HTTP clients that the node trusts without credentials. They
+// could open a session as its organisation anyway. While relations are public, they need no role.
+func (n *assembly) localRole() string {
+	if s := n.app.Snapshot(); s == nil || s.Rules().Has(legacy.NewObjectsArePublic) {
+		return ""
+	}
+	return n.organisation()
 }
 
 // organisation returns the organisation of this node, or "" if the network does not know the node.
@@ -50,6 +67,19 @@ func (n *assembly) organisation() (org string) {
 		}
 	}
 	return org
+}
+
+// removed reports whether the network has removed an organisation.
+func (n *assembly) removed(org string) (gone bool) {
+	var unreadable error // then the node answers nothing from its state either
+	defer app.Recover(&unreadable)
+	s := n.app.Snapshot()
+	if s == nil {
+		return false
+	}
+	const stateColumn = 1
+	rows := members.Read(s, &members.Orgs, value.NewText(org))
+	return len(rows) > 0 && rows[0][stateColumn].S == members.Gone
 }
 
 // watchCertificates announces expiring certificates in the log and the metrics.

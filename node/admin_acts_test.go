@@ -15,7 +15,7 @@ import (
 
 // The lexer takes minutes for the last statement, for which a rejected transaction has not paid.
 func TestRejectedStatementDoesNotStallBlocks(t *testing.T) {
-	n := makeNetworkOf(t, 3, func(*parameters) {})
+	n := makeNetwork(t, func(*parameters) {})
 	n.adjust = func(o *node.Options) { o.Audit = config.DefaultAudit() }
 	n.start(t)
 	c := sure(client.New("http://" + n.http))

@@ -52,7 +52,7 @@ func TestAuthentication(t *testing.T) {
 	}
 	ask("weir", "Grüße an alle", full, "CREATE TABLE open (id int PRIMARY KEY)")
 	ask("weir", "Grüße an alle", full, "CREATE TABLE closed (id int PRIMARY KEY)")
-	ask("weir", "Grüße an alle", full, "REVOKE SELECT ON closed FROM PUBLIC")
+	ask("weir", "Grüße an alle", full, "GRANT SELECT ON open TO PUBLIC")
 
 	shows := n.gamma(t)
 	const wrong = "password authentication failed for user "
@@ -180,11 +180,12 @@ func (n *network) checkTokens(t *testing.T, ca string) {
 	beta := token(authn.Token{Role: "beta"})
 	ask := ranges(t, "https://"+n.http, ca, token(authn.Token{Role: "weir"}))
 	for _, c := range []struct{ token, text, want string }{
-		{"", "SELECT 1 FROM weir_orgs LIMIT 1", ""},
-		{"", "SELECT version FROM weir_upgrade", ""},
-		{"", "SELECT * FROM open", "authentication is required to read open"},
-		{"", "SELECT name, definition FROM weir_views", "authentication is required"},
-		{"", "SELECT relname FROM pg_class", "authentication is required"},
+		{"", "SELECT 1 FROM weir_orgs LIMIT 1", "requires authentication"},
+		{"", "SELECT statement FROM weir_proposals", "requires authentication"},
+		{"", "SELECT * FROM open", "requires authentication"},
+		{"", "SELECT name, definition FROM weir_views", "requires authentication"},
+		{"", "SELECT relname FROM pg_class", "requires authentication"},
+		{token(authn.Token{Role: "dropped"}), "SELECT * FROM open", "does not exist"},
 		{beta, "SELECT * FROM open", ""},
 		{beta, "SELECT * FROM closed", "permission denied for closed"},
 		{token(authn.Token{Role: "weir"}), "SELECT * FROM closed", ""},
@@ -213,7 +214,7 @@ func (n *network) checkTokens(t *testing.T, ca string) {
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, not %s", c.text, err, c.want)
 		}
-		_, err = cl.Prove(t.Context(), c.text)
+		_, err = cl.ProveRanges(t.Context(), c.text)
 		if c.token == "" && (err == nil || !strings.Contains(err.Error(), "send a token")) {
 			t.Errorf("a proof without a token: %v", err)
 		} else if c.token != "" && (err == nil) != (c.want == "") {

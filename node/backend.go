@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,11 +16,11 @@ import (
 	"weir/consensus"
 	"weir/ledger/eventlog"
 	"weir/ledger/store"
-	"weir/node/answers"
 	"weir/node/authn"
 	"weir/node/evidence"
 	"weir/node/home"
 	"weir/node/httpapi"
+	"weir/node/httpquery"
 	"weir/node/monitor"
 	"weir/node/session"
 	"weir/node/submit"
@@ -39,6 +40,7 @@ type backend struct {
 	sessions *session.Sessions
 	prover   *evidence.Prover
 	sub      *submit.Submitter
+	attester *submit.Attester
 	count    *nodeMetrics
 	home     string
 	kv       *store.Store
@@ -50,6 +52,7 @@ type backend struct {
 var (
 	_ httpapi.Backend      = (*backend)(nil)
 	_ httpapi.ArrowQuerier = (*backend)(nil)
+	_ httpapi.Attester     = (*backend)(nil)
 	_ httpapi.Headers      = (*backend)(nil)
 )
 
@@ -69,7 +72,7 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 			out.Detail, out.Context = rej.Detail, rej.Context
 		}
 		for _, n := range rej.Notices {
-			out.Notices = append(out.Notices, answers.Notice(n))
+			out.Notices = append(out.Notices, httpquery.Notice(n))
 		}
 		return out, nil
 	}
@@ -77,7 +80,7 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 	for i, op := range r.Ops {
 		out.Height, out.Resend = max(out.Height, op.Height), op.Resend
 		for _, n := range op.Notices {
-			out.Notices = append(out.Notices, answers.Notice(n))
+			out.Notices = append(out.Notices, httpquery.Notice(n))
 		}
 		if op.Checking != 0 {
 			out.Notices = append(out.Notices, api.Notice{
@@ -108,7 +111,7 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 }
 
 // Status implements httpapi.Inspector.
-func (b *backend) Status(context.Context) (*api.Status, error) {
+func (b *backend) Status(ctx context.Context) (*api.Status, error) {
 	st, err := b.chain.Status()
 	if err != nil {
 		return nil, err
@@ -145,6 +148,9 @@ func (b *backend) Status(context.Context) (*api.Status, error) {
 		return nil, err
 	}
 	out.OldestHeight, out.OldestBlock = int64(oldest), st.Base
+	if !b.seesBlocks(ctx) {
+		return out, nil // the sizes would show how private relations grow
+	}
 	c := b.app.Ledger().Cache()
 	out.Cache = api.CacheStatus{Pages: c.Pages, Bytes: c.Bytes, Budget: c.Budget, Loads: c.Loads}
 	u := b.app.StateUsage()
@@ -218,7 +224,7 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 			Message: fmt.Sprintf("relation %q does not exist", name), Status: http.StatusNotFound,
 		}
 	}
-	out := answers.Relation(def)
+	out := httpquery.Relation(def)
 	out.BatchRows = session.BatchRows(s.Catalog, def, s.TxLimits())
 	out.WideNumerics = s.TxLimits().Rules.Supports(feature.WideNumerics)
 	return &out, nil
@@ -227,8 +233,10 @@ func (b *backend) Relation(ctx context.Context, name string) (*api.Relation, err
 // Lane implements httpapi.Inspector.
 func (b *backend) Lane(ctx context.Context, id api.LaneID) (*api.Lane, error) {
 	rel, err := b.Relation(ctx, id.Relation)
-	// The lanes of a role have the hashes of all its customers.
-	if c := authn.CallerOf(ctx); err == nil && (c.Role != id.Role || c.Subject != "") {
+	// The lanes of a role have the hashes of all its customers, and of relations beyond a token's.
+	c := authn.CallerOf(ctx)
+	inScope := c.Relations == nil || slices.Contains(c.Relations, id.Relation)
+	if err == nil && (c.Role != id.Role || c.Subject != "" || !inScope) {
 		err = b.mayReadHashes(ctx, rel.ID)
 	}
 	if err != nil {
@@ -266,27 +274,38 @@ func (b *backend) QueryArrow(ctx context.Context, w io.Writer, warning string, q
 }
 
 func (b *backend) evaluate(ctx context.Context, text string, params []*string) (
-	r *answers.Result, err error,
+	r *httpquery.Result, err error,
 ) {
 	defer b.count.recordQuery(monitor.HTTP, time.Now(), &err)
 	if b.app.Snapshot() == nil {
 		return nil, notFound("the network has no block yet")
 	}
-	r, err = answers.EvaluateAny(ctx, b.sessions, restrictToSystem, text, params)
+	r, err = httpquery.EvaluateAny(ctx, b.sessions, restrictToSystem(ctx), text, params)
 	return r, apiError(err)
 }
 
 // Prove implements httpapi.Querier.
-func (b *backend) Prove(ctx context.Context, text string, params ...*string) (_ []byte, err error) {
+func (b *backend) Prove(ctx context.Context, text string, params ...*string) ([]byte, error) {
+	return b.ProveAs(ctx, api.SelfContained, text, params...)
+}
+
+// ProveAs implements httpapi.Attester.
+func (b *backend) ProveAs(
+	ctx context.Context, form api.ProofForm, text string, params ...*string,
+) (_ []byte, err error) {
 	defer b.count.recordQuery(monitor.Proof, time.Now(), &err)
-	if text, err = answers.Inline(ctx, b.sessions, text, params); err != nil {
+	if text, err = httpquery.Inline(ctx, b.sessions, text, params); err != nil {
 		return nil, apiError(err)
 	}
 	q, err := b.sessions.BindQuery(ctx, text)
 	if err != nil {
 		return nil, apiError(err)
 	}
-	file, err := b.proveQuery(ctx, q, text)
+	prove := b.proveQuery
+	if form == api.Attested || form == api.AutoForm && !readsOnlyPublic(ctx, q) {
+		prove = b.attest
+	}
+	file, err := prove(ctx, q, text)
 	if err != nil {
 		return nil, apiError(err)
 	}
@@ -296,6 +315,11 @@ func (b *backend) Prove(ctx context.Context, text string, params ...*string) (_ 
 
 // Consistency implements httpapi.Querier.
 func (b *backend) Consistency(ctx context.Context, stream string, from int64) ([]byte, error) {
+	if rel, err := b.Relation(ctx, stream); err == nil { // otherwise the prover reports it
+		if err := b.mayReadHashes(ctx, rel.ID); err != nil {
+			return nil, err
+		}
+	}
 	file, err := b.prover.Consistency(ctx, stream, from)
 	if err != nil {
 		return nil, apiError(err)
@@ -343,6 +367,9 @@ func (b *backend) Follow(ctx context.Context, after int64, deliver func(api.Bloc
 				Message: fmt.Sprintf("blocks after %d are no longer kept", after),
 			}
 		}
+		if !b.seesBlocks(ctx) {
+			c.Rows = 0 // it counts the rows of private streams
+		}
 		if err := deliver(b.block(c)); err != nil {
 			return err
 		}
@@ -366,4 +393,4 @@ func (b *backend) block(c submit.Summary) api.Block {
 }
 
 // apiError turns a refusal into the API's; other errors stay as they are.
-func apiError(err error) error { return answers.Error(notKept(err)) }
+func apiError(err error) error { return httpquery.Error(notKept(err)) }

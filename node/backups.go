@@ -9,12 +9,12 @@ import (
 
 	"weir/node/backup"
 	"weir/node/config"
-	"weir/node/frozen"
+	"weir/node/homecopy"
 )
 
 // scheduleBackups starts the backups of [backup] in weir.toml. Their failures never stop the node.
 func (n *assembly) scheduleBackups(
-	ctx context.Context, start func(string, func() error), copies *frozen.Server,
+	ctx context.Context, start func(string, func() error), copies *homecopy.Server,
 ) {
 	c, home := n.opts.Backup, n.opts.Home
 	if c.To == "" {

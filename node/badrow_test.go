@@ -13,8 +13,6 @@ import (
 
 	"weir/app/tx"
 	"weir/consensus"
-	"weir/protocol"
-	"weir/protocol/feature"
 )
 
 // refusal formats an error as a client sees it.
@@ -32,14 +30,13 @@ func refusal(err error) string {
 	return out
 }
 
-// meterNetwork starts a network of the given protocol version with one stream. The connection's
-// notices are appended to told.
-func meterNetwork(t *testing.T, version uint32, told *[]string) (*network, *pgx.Conn) {
+// meterNetwork starts a network with one stream. The connection's notices are appended to told.
+func meterNetwork(t *testing.T, told *[]string) (*network, *pgx.Conn) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
-	n := makeNetworkOf(t, version, func(*parameters) {})
+	n := makeNetwork(t, func(*parameters) {})
 	n.start(t)
 	config, err := pgx.ParseConfig(n.url())
 	if err != nil {
@@ -70,56 +67,52 @@ func wantRows(t *testing.T, c *pgx.Conn, want int) {
 	}
 }
 
-// TestInsertOfABadRowFailsAndChangesNothing checks, for every protocol version, that an INSERT with
-// an invalid row fails with PostgreSQL's message and inserts none of its rows.
+// TestInsertOfABadRowFailsAndChangesNothing checks that an INSERT with an invalid row fails with
+// PostgreSQL's message and inserts none of its rows.
 func TestInsertOfABadRowFailsAndChangesNothing(t *testing.T) {
-	for version := protocol.First; version <= protocol.Newest; version++ {
-		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
-			var told []string
-			_, c := meterNetwork(t, version, &told)
-			run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, now())")
-			for _, bad := range []struct{ rows, want string }{
-				{
-					"(2, 5, now()), (NULL, 6, NULL)", `23502 null value in column "id" of relation "readings" ` +
-						"violates not-null constraint | Failing row contains (null, 6, null).",
-				},
-				{
-					"(2, 5, now()), (3, -1, '2026-01-01Z')", `23514 new row for relation "readings" violates ` +
-						`check constraint "readings_kwh_check" | Failing row contains (3, -1, ` +
-						"2026-01-01 00:00:00+00).",
-				},
-				{
-					"(2, 5, NULL)", `23502 null value in column "at" of relation "readings" violates ` +
-						"not-null constraint | Failing row contains (2, 5, null).",
-				},
-			} {
-				_, err := c.Exec(t.Context(), "INSERT INTO readings VALUES "+bad.rows)
-				if got := refusal(err); got != bad.want {
-					t.Errorf("%s:\n%s, want\n%s", bad.rows, got, bad.want)
-				}
-			}
-			_, err := c.Exec(t.Context(), "INSERT INTO readings VALUES (2, 5, now() + interval '2 hours')")
-			if got := refusal(err); !strings.HasPrefix(got, "22008 ") ||
-				!strings.Contains(got, "the limit is 01:00:00 after block time") {
-				t.Errorf("two hours ahead: %s", got)
-			}
-			block, err := c.Begin(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
-			_, good := block.Exec(t.Context(), "INSERT INTO readings VALUES (2, 5, now())")
-			_, bad := block.Exec(t.Context(), "INSERT INTO readings VALUES (2, -5, now())")
-			if good != nil || !strings.HasPrefix(refusal(bad), "23514 ") {
-				t.Errorf("in a block: %v, %v", good, bad)
-			}
-			if err := block.Commit(t.Context()); err == nil {
-				t.Error("a block with a bad row was committed")
-			}
-			wantRows(t, c, 1)
-			if len(told) > 0 {
-				t.Errorf("notices: %q", told)
-			}
-		})
+	var told []string
+	_, c := meterNetwork(t, &told)
+	run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, now())")
+	for _, bad := range []struct{ rows, want string }{
+		{
+			"(2, 5, now()), (NULL, 6, NULL)", `23502 null value in column "id" of relation "readings" ` +
+				"violates not-null constraint | Failing row contains (null, 6, null).",
+		},
+		{
+			"(2, 5, now()), (3, -1, '2026-01-01Z')", `23514 new row for relation "readings" violates ` +
+				`check constraint "readings_kwh_check" | Failing row contains (3, -1, ` +
+				"2026-01-01 00:00:00+00).",
+		},
+		{
+			"(2, 5, NULL)", `23502 null value in column "at" of relation "readings" violates ` +
+				"not-null constraint | Failing row contains (2, 5, null).",
+		},
+	} {
+		_, err := c.Exec(t.Context(), "INSERT INTO readings VALUES "+bad.rows)
+		if got := refusal(err); got != bad.want {
+			t.Errorf("%s:\n%s, want\n%s", bad.rows, got, bad.want)
+		}
+	}
+	_, err := c.Exec(t.Context(), "INSERT INTO readings VALUES (2, 5, now() + interval '2 hours')")
+	if got := refusal(err); !strings.HasPrefix(got, "22008 ") ||
+		!strings.Contains(got, "the limit is 01:00:00 after block time") {
+		t.Errorf("two hours ahead: %s", got)
+	}
+	block, err := c.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, good := block.Exec(t.Context(), "INSERT INTO readings VALUES (2, 5, now())")
+	_, bad := block.Exec(t.Context(), "INSERT INTO readings VALUES (2, -5, now())")
+	if good != nil || !strings.HasPrefix(refusal(bad), "23514 ") {
+		t.Errorf("in a block: %v, %v", good, bad)
+	}
+	if err := block.Commit(t.Context()); err == nil {
+		t.Error("a block with a bad row was committed")
+	}
+	wantRows(t, c, 1)
+	if len(told) > 0 {
+		t.Errorf("notices: %q", told)
 	}
 }
 
@@ -127,7 +120,7 @@ func TestInsertOfABadRowFailsAndChangesNothing(t *testing.T) {
 // the COPY needs several transactions.
 func TestCopyOfABadRowFailsAndSaysTheLine(t *testing.T) {
 	var told []string
-	_, c := meterNetwork(t, protocol.Newest, &told)
+	_, c := meterNetwork(t, &told)
 	var data strings.Builder
 	data.WriteString("id,kwh,at\n")
 	for i := range 20_000 {
@@ -158,7 +151,7 @@ func TestCopyOfABadRowFailsAndSaysTheLine(t *testing.T) {
 // client where to find them.
 func TestInsertOfLateRowsSaysSo(t *testing.T) {
 	var told []string
-	n, c := meterNetwork(t, protocol.Newest, &told)
+	n, c := meterNetwork(t, &told)
 	n.device(t, "readings", `{"id": 9, "kwh": 5, "at": "2026-01-02Z"}`)
 	run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, '2026-01-01Z')")
 	want := "NOTICE 1 row is late: results that are already final leave it out " +
@@ -178,42 +171,40 @@ func TestInsertOfLateRowsSaysSo(t *testing.T) {
 	}
 }
 
-// TestStatementsSendWholeAppends checks that statements mark their batches as atomic if the
-// protocol version supports it, although the node has already validated the rows.
+// TestStatementsSendWholeAppends checks that statements mark their batches as atomic, although the
+// node has already validated the rows.
 func TestStatementsSendWholeAppends(t *testing.T) {
-	for version := protocol.First; version <= protocol.Newest; version++ {
-		var told []string
-		n, c := meterNetwork(t, version, &told)
-		run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, now())")
-		if err := n.stop(); err != nil {
-			t.Fatal(err)
-		}
-		stores, err := consensus.OpenStores(n.home)
+	var told []string
+	n, c := meterNetwork(t, &told)
+	run(t, c, "INSERT 0 1", "INSERT INTO readings VALUES (1, 5, now())")
+	if err := n.stop(); err != nil {
+		t.Fatal(err)
+	}
+	stores, err := consensus.OpenStores(n.home)
+	if err != nil {
+		t.Fatal(err)
+	}
+	appends, lim := 0, tx.DefaultLimits()
+	for h := stores.Base(); h <= stores.Height(); h++ {
+		b, err := stores.Block(h)
 		if err != nil {
 			t.Fatal(err)
 		}
-		appends, lim := 0, tx.DefaultLimits()
-		for h := stores.Base(); h <= stores.Height(); h++ {
-			b, err := stores.Block(h)
+		for _, raw := range b.Txs {
+			sent, err := tx.Decode(raw, lim)
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, raw := range b.Txs {
-				sent, err := tx.Decode(raw, lim)
-				if err != nil {
-					t.Fatal(err)
-				}
-				for _, op := range sent.Batches {
-					appends++
-					if want := protocol.For(version).Supports(feature.WholeAppends); op.Whole != want {
-						t.Errorf("version %d: an Append is whole: %v", version, op.Whole)
-					}
+			for _, op := range sent.Batches {
+				appends++
+				if !op.Whole {
+					t.Error("an Append is not whole")
 				}
 			}
 		}
-		if err := stores.Close(); err != nil || appends != 1 {
-			t.Errorf("%d appends, %v", appends, err)
-		}
+	}
+	if err := stores.Close(); err != nil || appends != 1 {
+		t.Errorf("%d appends, %v", appends, err)
 	}
 }
 
@@ -221,7 +212,7 @@ func TestStatementsSendWholeAppends(t *testing.T) {
 // many rows were rejected, and why.
 func TestReceiptsCountRejectedRowsByReason(t *testing.T) {
 	var told []string
-	n, c := meterNetwork(t, protocol.Newest, &told)
+	n, c := meterNetwork(t, &told)
 	r := n.device(t, "readings", `{"id": 1, "kwh": 5, "at": "2026-01-02Z"}
 		{"id": 2, "kwh": -5, "at": "2026-01-02Z"}
 		{"id": 3, "kwh": -6, "at": "2026-01-02Z"}

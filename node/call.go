@@ -12,8 +12,8 @@ import (
 	"weir/app/outcome"
 	"weir/app/tx"
 	"weir/client/api"
-	"weir/node/answers"
 	"weir/node/httpapi"
+	"weir/node/httpquery"
 	"weir/node/submit"
 	"weir/protocol/feature"
 )
@@ -25,6 +25,10 @@ func (b *backend) Call(ctx context.Context, raw []byte, proof bool) (*api.Outcom
 	t, err := b.openCall(raw)
 	if err != nil {
 		return nil, apiError(err)
+	}
+	if t.AsksAttestation {
+		o, err := b.attestSigned(ctx, t)
+		return o, apiError(err)
 	}
 	begun := time.Now()
 	x, err := b.sub.Call(ctx, t)
@@ -59,16 +63,20 @@ func (b *backend) Call(ctx context.Context, raw []byte, proof bool) (*api.Outcom
 	return o, err
 }
 
-// openCall decodes a call, and verifies its signature: only who has that may learn the outcome.
+// openCall decodes a call or a request for an attested answer, and verifies its signature: only who
+// has that may learn the outcome.
 func (b *backend) openCall(raw []byte) (*tx.Tx, error) {
 	s := b.app.Snapshot()
 	switch {
 	case s == nil:
 		return nil, tx.Rejectf(tx.CodePoolFull, "the network has no block yet")
 	case !s.Rules().Supports(feature.Routines):
-		return nil, tx.RejectSQL("0A000", "calls need protocol version 4 or later")
+		return nil, tx.NeedsUpgrade(s.Rules())
 	}
-	t, err := answers.ReadCall(raw, s.TxLimits())
+	t, err := tx.Decode(raw, s.TxLimits())
+	if err == nil && !t.AsksAttestation {
+		t, err = httpquery.ReadCall(raw, s.TxLimits())
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +103,7 @@ func outcomeOf(x *submit.Executed) (*api.Outcome, error) {
 		o.Columns = append(o.Columns, api.Column(c))
 	}
 	for _, n := range m.Notices {
-		o.Notices = append(o.Notices, answers.Notice(n))
+		o.Notices = append(o.Notices, httpquery.Notice(n))
 	}
 	return o, nil
 }

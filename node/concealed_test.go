@@ -12,16 +12,13 @@ import (
 	"weir/app/tx"
 	"weir/client"
 	weirv1 "weir/proto/weir/v1"
-	"weir/protocol"
 	"weir/stream/streamtest/postgres"
 )
 
 // withEve starts a network with the roles weir and eve, and returns a connection for each.
-func withEve(t *testing.T, version uint32, found ...func(*auth.Genesis)) (
-	n *network, owner, eve *pgconn.PgConn,
-) {
+func withEve(t *testing.T, found ...func(*auth.Genesis)) (n *network, owner, eve *pgconn.PgConn) {
 	t.Helper()
-	n = makeNetworkOf(t, version, func(*parameters) {}, append(found, func(g *auth.Genesis) {
+	n = makeNetwork(t, func(*parameters) {}, append(found, func(g *auth.Genesis) {
 		g.Roles = append(g.Roles, auth.Role{Name: "eve", Gateways: []string{auth.AnyWriter}})
 	})...)
 	n.start(t)
@@ -63,32 +60,29 @@ func TestValuesAreHiddenAsInPostgreSQL(t *testing.T) {
 	rowsOrError(t, pg, "CREATE ROLE eve LOGIN;"+schema)
 	socket := strings.Trim(rowsOrError(t, pg, "SHOW unix_socket_directories"), "[]")
 	pgEve := dial(t, "user=eve dbname=postgres host="+socket)
-	for _, version := range []uint32{2, protocol.Drafted} {
-		_, owner, eve := withEve(t, version)
-		rowsOrError(t, owner, schema)
-		for _, text := range []string{
-			"INSERT INTO p VALUES (1, 'b', 2)", "INSERT INTO p VALUES (2, 'a', 2)",
-			"INSERT INTO p VALUES (2, 'b', 1)", "INSERT INTO c VALUES (2, 'z', 1)",
-			"INSERT INTO c VALUES (2, 'a', NULL)", "INSERT INTO c VALUES (2, 'a', 0)",
-			`SELECT usename, query, state, backend_type, backend_start, query_start, client_port
-				FROM pg_stat_activity WHERE usename = 'weir' AND datname IS NOT NULL`,
-		} {
-			// PostgreSQL repeats the values that the role has supplied itself; Weir repeats none.
-			want, _, _ := strings.Cut(rowsOrError(t, pgEve, text), "Failing row contains (id, code, n) = ")
-			if got := rowsOrError(t, eve, text); got != want {
-				t.Errorf("version %d, without SELECT: %s\ngot  %s\nwant %s", version, text, got, want)
-			}
-			got, want := rowsOrError(t, owner, text), rowsOrError(t, pg, text)
-			if got != want && text[0] == 'I' {
-				t.Errorf("version %d, the owner: %s\ngot  %s\nwant %s", version, text, got, want)
-			}
+	_, owner, eve := withEve(t)
+	rowsOrError(t, owner, schema)
+	for _, text := range []string{
+		"INSERT INTO p VALUES (1, 'b', 2)", "INSERT INTO p VALUES (2, 'a', 2)",
+		"INSERT INTO p VALUES (2, 'b', 1)", "INSERT INTO c VALUES (2, 'z', 1)",
+		"INSERT INTO c VALUES (2, 'a', NULL)", "INSERT INTO c VALUES (2, 'a', 0)",
+		`SELECT usename, query, state, backend_type, backend_start, query_start, client_port
+			FROM pg_stat_activity WHERE usename = 'weir' AND datname IS NOT NULL`,
+	} {
+		// PostgreSQL repeats the values that the role has supplied itself; Weir repeats none.
+		want, _, _ := strings.Cut(rowsOrError(t, pgEve, text), "Failing row contains (id, code, n) = ")
+		if got := rowsOrError(t, eve, text); got != want {
+			t.Errorf("without SELECT: %s\ngot  %s\nwant %s", text, got, want)
+		}
+		got, want := rowsOrError(t, owner, text), rowsOrError(t, pg, text)
+		if got != want && text[0] == 'I' {
+			t.Errorf("the owner: %s\ngot  %s\nwant %s", text, got, want)
 		}
 	}
 }
 
 // TestNodeKeepsAVotedSuspension checks that statements cannot restart a view that a vote has
-// suspended. In protocol version 2 they would, so the node refuses them. In version 3 they fail or
-// leave the view suspended.
+// suspended. They fail or leave the view suspended.
 func TestNodeKeepsAVotedSuspension(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs validators for some seconds")
@@ -97,50 +91,48 @@ func TestNodeKeepsAVotedSuspension(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, version := range []uint32{2, protocol.Drafted} {
-		n, owner, _ := withEve(t, version, func(g *auth.Genesis) {
-			g.Roles[0].Keys = append(g.Roles[0].Keys,
-				auth.RoleKey{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true})
-		})
-		c, err := client.New("http://" + n.http)
-		if err != nil {
-			t.Fatal(err)
+	n, owner, _ := withEve(t, func(g *auth.Genesis) {
+		g.Roles[0].Keys = append(g.Roles[0].Keys,
+			auth.RoleKey{Key: auth.Key(key.Public()), Writers: []string{"*"}, Admin: true})
+	})
+	c, err := client.New("http://" + n.http)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	admin, err := c.NewSigner(t.Context(), key, "weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const view = "MATERIALIZED VIEW heavy AS SELECT count(*) AS n FROM t"
+	rowsOrError(t, owner, "CREATE TABLE t (id int PRIMARY KEY); CREATE "+view)
+	_, err = admin.Exec(t.Context(), "CALL propose('ALTER MATERIALIZED VIEW heavy SUSPEND')")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := admin.Exec(t.Context(), "CREATE OR REPLACE "+view); err == nil {
+		t.Error("a signed statement replaces the view")
+	}
+	if err := resumeByOperation(t, n, c, "heavy"); !strings.Contains(fmt.Sprint(err), "by a vote") {
+		t.Errorf("the operation resume_view: %v", err)
+	}
+	for _, step := range []struct {
+		text    string
+		refused bool
+	}{
+		{"CREATE OR REPLACE " + view, true},
+		{"TRUNCATE t", false}, // with few rows, which the view would receive as deletions
+		{"INSERT INTO t SELECT generate_series(1, 60000)", false},
+		{"INSERT INTO t SELECT generate_series(60001, 100001)", false},
+		{"TRUNCATE t", false},
+	} {
+		if got := rowsOrError(t, owner, step.text); strings.HasPrefix(got, "42501") != step.refused {
+			t.Errorf("%s: %s", step.text, got)
 		}
-		defer c.Close()
-		admin, err := c.NewSigner(t.Context(), key, "weir")
-		if err != nil {
-			t.Fatal(err)
-		}
-		const view = "MATERIALIZED VIEW heavy AS SELECT count(*) AS n FROM t"
-		rowsOrError(t, owner, "CREATE TABLE t (id int PRIMARY KEY); CREATE "+view)
-		_, err = admin.Exec(t.Context(), "CALL propose('ALTER MATERIALIZED VIEW heavy SUSPEND')")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := admin.Exec(t.Context(), "CREATE OR REPLACE "+view); err == nil {
-			t.Errorf("version %d: a signed statement replaces the view", version)
-		}
-		if err := resumeByOperation(t, n, c, "heavy"); !strings.Contains(fmt.Sprint(err), "by a vote") {
-			t.Errorf("version %d: the operation resume_view: %v", version, err)
-		}
-		for _, step := range []struct {
-			text    string
-			refused bool
-		}{
-			{"CREATE OR REPLACE " + view, true},
-			{"TRUNCATE t", false}, // with few rows, which the view would receive as deletions
-			{"INSERT INTO t SELECT generate_series(1, 60000)", false},
-			{"INSERT INTO t SELECT generate_series(60001, 100001)", false},
-			{"TRUNCATE t", version == 2},
-		} {
-			if got := rowsOrError(t, owner, step.text); strings.HasPrefix(got, "42501") != step.refused {
-				t.Errorf("version %d: %s: %s", version, step.text, got)
-			}
-		}
-		got := rowsOrError(t, owner, "SELECT state, reason FROM weir_views")
-		if got != "[[suspended VOTED]]" {
-			t.Errorf("version %d: the view is %s", version, got)
-		}
+	}
+	got := rowsOrError(t, owner, "SELECT state, reason FROM weir_views")
+	if got != "[[suspended VOTED]]" {
+		t.Errorf("the view is %s", got)
 	}
 }
 

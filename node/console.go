@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 
 	"weir/client/api"
@@ -32,22 +31,17 @@ func (n *assembly) consoleRoutes() []httpapi.Route {
 			if s == nil {
 				return notFound("the network has no block yet")
 			}
-			list, err := listRelations(s, &counter, n.viewWatermarks, r.URL.Query().Get("brief") != "")
+			readable := readsAll(r.Context(), &state{Snapshot: s, app: n.app, key: n.key})
+			brief := r.URL.Query().Get("brief") != ""
+			list, err := listRelations(s, &counter, n.viewWatermarks, readable, brief)
 			if err != nil {
 				return err
 			}
-			denied := func(id uint32) bool { return n.mayRead(r, s.Height(), id) != nil }
 			for i := range list.Relations {
 				one := &list.Relations[i]
-				if len(one.Watermarks) > 0 && denied(one.ID) {
-					one.Watermarks = nil // watermarks reveal values of the rows
-				}
-				if one.Late > 0 && slices.ContainsFunc(s.Catalog.ByID(one.ID).Inputs, denied) {
-					one.Late = 0 // as in weir_views
-				}
 				// Work reveals how many rows a view reads and emits.
-				if work := n.count.work.peak(one.ID); work > 0 && !denied(one.ID) &&
-					!slices.ContainsFunc(s.Catalog.ByID(one.ID).Inputs, denied) {
+				if work := n.count.work.peak(one.ID); work > 0 && !one.Private &&
+					readable(s.Catalog.ByID(one.ID).Inputs) {
 					one.Work = work
 				}
 			}

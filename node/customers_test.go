@@ -29,6 +29,7 @@ import (
 	"weir/node"
 	"weir/node/authn"
 	"weir/node/config"
+	"weir/node/nodetest"
 	"weir/node/oidc/oidctest"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
@@ -97,6 +98,8 @@ func newShop(t *testing.T) shop {
 func TestCustomers(t *testing.T) {
 	w := newShop(t)
 	t.Run("proofs", w.proofs)
+	t.Run("attested answers", w.attested)
+	t.Run("form of proofs", w.formOfProofs)
 	t.Run("light", w.light)
 	t.Run("sessions", w.sessions)
 	t.Run("feeds", w.feeds)
@@ -119,7 +122,7 @@ func (w shop) proofs(t *testing.T) {
 	w.exec(t, "INSERT INTO bills VALUES ('weir/new', 1, 3)")
 	w.proves(t, "new", "TABLE totals", "[[weir/new,3]]")
 	w.exec(t, "DELETE FROM bills WHERE customer = 'weir/new'")
-	w.proves(t, "new", "TABLE totals", "[]")
+	w.proves(t, "new", "TABLE totals", "P0002") // the blinded tree has forgotten her
 
 	// proves has searched the entire files for other customers, so also their rules.
 	file := w.request(t, "ann", api.PathProve, sqlBody("TABLE totals"))
@@ -130,7 +133,7 @@ func (w shop) proofs(t *testing.T) {
 }
 
 func (w shop) light(t *testing.T) {
-	ann := connectTo(t, roleDSN("alice", w.lightNode(t, "ann")))
+	ann := nodetest.Connect(t, roleDSN("alice", w.lightNode(t, "ann")))
 	expectOutcome(t, ann, "TABLE bills", "SELECT 2 [[weir/ann 1 10] [weir/ann 2 20]]")
 	expectOutcome(t, ann, "SELECT sum, current_subject() FROM totals", "SELECT 1 [[30 weir/ann]]")
 	expectOutcome(t, ann, "SELECT * FROM bills WHERE customer = 'weir/bob'", "42501")
@@ -172,7 +175,7 @@ func (w shop) sessions(t *testing.T) {
 	expectOutcome(t, bob, "TABLE notes", "SELECT 1 [[1]]")
 	expectOutcome(t, bob, "INSERT INTO notes VALUES (2)", "42501")
 	expectOutcome(t, ann, "INSERT INTO notes VALUES (2)", "INSERT 0 1 []")
-	expectOutcome(t, connectTo(t, roleDSN("alice", w.pg)),
+	expectOutcome(t, nodetest.Connect(t, roleDSN("alice", w.pg)),
 		"SELECT count(*), current_subject() IS NULL FROM bills", "SELECT 1 [[0 t]]")
 	lane := api.PathLane + "?role=alice&writer=gw/node0&relation=bills"
 	wantMatch(t, string(w.request(t, "ann", lane, nil)), "42501")

@@ -15,6 +15,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"weir/node/nodetest"
 )
 
 // The requests that Debezium sends when it first starts, as recorded by TestDebeziumEngine. To
@@ -197,36 +199,12 @@ func TestDebeziumStart(t *testing.T) {
 func (a *request) ask(t *testing.T, on *pgconn.PgConn, snapshot string) (string, error) {
 	text := strings.ReplaceAll(a.SQL, "SNAPSHOT'", snapshot+"'")
 	if a.Simple {
-		return answer(t, on, text)
+		return nodetest.Answer(t, on, text)
 	}
 	args := make([][]byte, len(a.Args))
 	for i, arg := range a.Args {
 		args[i] = []byte(arg)
 	}
 	r := on.ExecParams(t.Context(), text, args, nil, nil, nil).Read()
-	return shown(r), r.Err
-}
-
-// answer runs a simple query and returns the rows of its last statement, or the command tag.
-func answer(t *testing.T, c *pgconn.PgConn, text string) (string, error) {
-	all, err := c.Exec(t.Context(), text).ReadAll()
-	if err != nil || len(all) == 0 {
-		return "", err
-	}
-	return shown(all[len(all)-1]), nil
-}
-
-func shown(r *pgconn.Result) string {
-	if r.FieldDescriptions == nil {
-		return r.CommandTag.String()
-	}
-	var rows []string
-	for _, row := range r.Rows {
-		var values []string
-		for _, v := range row {
-			values = append(values, string(v))
-		}
-		rows = append(rows, strings.Join(values, "|"))
-	}
-	return strings.Join(rows, ";")
+	return nodetest.Shown(r), r.Err
 }

@@ -14,6 +14,7 @@ import (
 
 	"weir/client"
 	"weir/client/api"
+	"weir/node"
 	"weir/node/maintenance"
 	"weir/protocol"
 )
@@ -35,10 +36,16 @@ func execAll(t *testing.T, c *pgx.Conn, list ...string) {
 	}
 }
 
-// eraseAndWait erases the first batch of a stream and waits for the checkpoint that completes it.
+// eraseAndWait erases the first batch of a stream and waits until that is complete.
 func eraseAndWait(t *testing.T, c *pgx.Conn, stream string) {
 	t.Helper()
 	execAll(t, c, "ERASE FROM "+stream+" WHERE weir_offset BETWEEN 0 AND 1")
+	awaitErasure(t, c, stream)
+}
+
+// awaitErasure waits for the checkpoint that completes the erasures of a stream.
+func awaitErasure(t *testing.T, c *pgx.Conn, stream string) {
+	t.Helper()
 	for pending := true; pending; time.Sleep(10 * time.Millisecond) {
 		rows, _ := c.Query(t.Context(), "SHOW ERASURES")
 		all, err := pgx.CollectRows(rows, pgx.RowToMap)
@@ -79,26 +86,28 @@ func executePortal(t *testing.T, c *pgx.Conn, first ...pgproto3.FrontendMessage)
 // Regression test: erased rows were visible AS OF an earlier height and to open transactions and
 // cursors. Those of a dropped stream were visible even after a restart.
 func TestErasedRowsAreUnreadableAtEveryHeight(t *testing.T) {
-	for version := protocol.First; version <= protocol.Newest; version++ {
+	for _, version := range []uint32{protocol.First, 2, 3, protocol.Newest} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { testErasedRows(t, version) })
 	}
 }
 
 func testErasedRows(t *testing.T, version uint32) {
 	n := makeNetworkOf(t, version, func(*parameters) {})
-	n.history = 1000
+	n.history, n.adjust = 1000, func(o *node.Options) { o.AdmitOnOldVersions = true }
 	n.start(t)
-	c := n.connect(t)
+	c, operator := n.connect(t), n.operator(t)
 	streams := []string{"kept", "dropped", "at_once"}
 	for _, s := range streams {
-		execAll(t, c, "CREATE STREAM "+s+" (who text)",
+		operator.Exec("CREATE STREAM "+s+" (who text)",
 			"INSERT INTO "+s+" VALUES ('secret ada'), ('secret bob')",
 			"INSERT INTO "+s+" VALUES ('eve')")
 	}
 	// The checkpoints that a second erasure causes flush the payloads to the store.
-	execAll(t, c, "CREATE STREAM other (n int)", "INSERT INTO other VALUES (1), (2)")
-	eraseAndWait(t, c, "other")
-	execAll(t, c, "INSERT INTO other VALUES (3)")
+	const erase = "ERASE FROM %s WHERE weir_offset BETWEEN 0 AND 1"
+	operator.Exec("CREATE STREAM other (n int)", "INSERT INTO other VALUES (1), (2)",
+		fmt.Sprintf(erase, "other"))
+	awaitErasure(t, c, "other")
+	operator.Exec("INSERT INTO other VALUES (3)")
 	height := queryInt(t, c, "SELECT max(weir_height) FROM other")
 
 	var later []func()
@@ -128,11 +137,11 @@ func testErasedRows(t *testing.T, version uint32) {
 
 	// The erasure deadline of one dropped stream passes after the DROP. The other erasure never
 	// appears in a committed state.
-	const erase = "ERASE FROM %s WHERE weir_offset BETWEEN 0 AND 1"
-	execAll(t, c, fmt.Sprintf(erase+" WITHIN '1 second'", "dropped"), "DROP STREAM dropped",
-		"BEGIN", fmt.Sprintf(erase, "at_once"), "DROP STREAM at_once", "COMMIT")
+	operator.Exec(fmt.Sprintf(erase+" WITHIN '1 second'", "dropped"), "DROP STREAM dropped")
+	operator.ExecAll(fmt.Sprintf(erase, "at_once"), "DROP STREAM at_once")
 	time.Sleep(time.Second) // block time is not ahead of the clock
-	eraseAndWait(t, c, "kept")
+	operator.Exec(fmt.Sprintf(erase, "kept"))
+	awaitErasure(t, c, "kept")
 	for _, check := range later {
 		check()
 	}
@@ -168,7 +177,7 @@ func checkErasedAt(t *testing.T, n *network, stream string, height int64) {
 	}
 	defer cl.Close()
 	_, queried := cl.Query(t.Context(), "SELECT who "+fmt.Sprintf(from, "true"))
-	_, proven := cl.Prove(t.Context(), "SELECT who "+fmt.Sprintf(from, "true"))
+	_, proven := cl.ProveRanges(t.Context(), "SELECT who "+fmt.Sprintf(from, "true"))
 	for _, err := range []error{queried, proven} {
 		if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "55000" {
 			t.Errorf("%s over HTTP: %v", stream, err)

@@ -79,6 +79,7 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 	run(t, c, "CREATE TABLE", "CREATE TABLE t (id bigint PRIMARY KEY, k bigint, f float8)")
 	run(t, c, "CREATE INDEX", "CREATE INDEX ON t (k)")
 	run(t, c, "CREATE STREAM", "CREATE STREAM s (id bigint, k bigint)")
+	run(t, c, "GRANT", "GRANT SELECT ON t, s TO PUBLIC")
 	run(t, c, "INSERT 0 5000", "INSERT INTO t SELECT g, g % 10, g FROM generate_series(1, 5000) g")
 	run(t, c, "INSERT 0 5000", "INSERT INTO s SELECT g, g % 10 FROM generate_series(1, 5000) g")
 	for _, q := range []struct{ text, explained, ran string }{
@@ -146,6 +147,7 @@ func TestPointLookupThroughAnIndex(t *testing.T) {
 		"CREATE INDEX ON t (s DESC, a NULLS FIRST)", "CREATE INDEX ON t ((e + 1))",
 		"ALTER TABLE t ADD COLUMN added int DEFAULT 7", "UPDATE t SET id = 10 WHERE id = 9",
 		"CREATE MATERIALIZED VIEW bag AS SELECT s FROM t WHERE id < 6", "CREATE INDEX ON bag (s)",
+		"GRANT SELECT ON t, bag TO PUBLIC",
 	} {
 		if _, err := c.Exec(t.Context(), text); err != nil {
 			t.Fatal(text, err)

@@ -25,3 +25,9 @@ func (o Options) WithRoutes(f func([]httpapi.Route)) Options {
 	o.served = f
 	return o
 }
+
+// WithAnonymousClients leaves trusted HTTP clients without a role, as the nodes of members are.
+func (o Options) WithAnonymousClients() Options {
+	o.anonymous = true
+	return o
+}

@@ -7,8 +7,8 @@ import (
 
 	"weir/consensus"
 	"weir/consensus/readindex"
-	"weir/node/answers"
 	"weir/node/httpapi"
+	"weir/node/httpquery"
 	"weir/node/session"
 )
 
@@ -52,5 +52,5 @@ func (n *assembly) waking(next http.Handler) http.Handler {
 func (b *backend) CheckFresh(ctx context.Context, want httpapi.Freshness) (
 	context.Context, string, error,
 ) {
-	return answers.CheckFresh(ctx, b.sessions, want)
+	return httpquery.CheckFresh(ctx, b.sessions, want)
 }

@@ -20,7 +20,7 @@ import (
 	"weir/consensus"
 	"weir/internal/longtest"
 	"weir/node/backup"
-	"weir/node/frozen"
+	"weir/node/homecopy"
 	"weir/node/maintenance"
 )
 
@@ -98,7 +98,7 @@ func TestFrozenCopies(t *testing.T) {
 	for range 8 {
 		l.wait(t, 7)
 		before, begin := n.height(t), time.Now()
-		c, err := frozen.Take(t.Context(), n.home)
+		c, err := homecopy.Take(t.Context(), n.home)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +119,7 @@ func TestFrozenCopies(t *testing.T) {
 		}
 	}
 	l.stop()
-	if list, err := os.ReadDir(frozen.Folder(n.home)); err != nil || len(list) != 1 {
+	if list, err := os.ReadDir(homecopy.Folder(n.home)); err != nil || len(list) != 1 {
 		t.Errorf("there should be nothing but the socket: %v, %v", list, err)
 	}
 	l.report(t, held, spans)
@@ -177,19 +177,19 @@ func TestFrozenLimits(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.home, n.copies = deep, 2
-	if _, err := frozen.Take(t.Context(), n.home); !errors.Is(err, frozen.ErrNobody) {
+	if _, err := homecopy.Take(t.Context(), n.home); !errors.Is(err, homecopy.ErrNobody) {
 		t.Errorf("before the first run: %v", err)
 	}
 	n.start(t)
 	for path, mode := range map[string]os.FileMode{
-		frozen.Folder(n.home): os.ModeDir | 0o700, frozen.Socket(n.home): os.ModeSocket | 0o600,
+		homecopy.Folder(n.home): os.ModeDir | 0o700, homecopy.Socket(n.home): os.ModeSocket | 0o600,
 	} {
 		if info, err := os.Stat(path); err != nil || info.Mode() != mode {
 			t.Errorf("%s: %v, %v", path, info.Mode(), err)
 		}
 	}
 	first, second := takeCopy(t, n), takeCopy(t, n)
-	if _, err := frozen.Take(t.Context(), n.home); err == nil ||
+	if _, err := homecopy.Take(t.Context(), n.home); err == nil ||
 		!strings.Contains(err.Error(), "there are 2, the limit") {
 		t.Errorf("a third copy: %v", err)
 	}
@@ -209,10 +209,10 @@ func TestFrozenLimits(t *testing.T) {
 	}
 	third := takeCopy(t, n)
 	stopNode(t, n)
-	if _, err := frozen.Take(t.Context(), n.home); !errors.Is(err, frozen.ErrNobody) {
+	if _, err := homecopy.Take(t.Context(), n.home); !errors.Is(err, homecopy.ErrNobody) {
 		t.Errorf("after the node has stopped: %v", err)
 	}
-	stale := filepath.Join(frozen.Folder(n.home), "9")
+	stale := filepath.Join(homecopy.Folder(n.home), "9")
 	if err := os.CopyFS(stale, os.DirFS(third.Home)); err != nil {
 		t.Fatal(err)
 	}
@@ -220,7 +220,7 @@ func TestFrozenLimits(t *testing.T) {
 	if _, err := os.Stat(stale); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("a copy that nobody reads is still there after a start: %v", err)
 	}
-	for _, c := range []*frozen.Copy{second, third} { // these outlived the node
+	for _, c := range []*homecopy.Copy{second, third} { // these outlived the node
 		if r, err := maintenance.Check(t.Context(), c.Home, 1, nil); err != nil || r.Problems > 0 {
 			t.Errorf("%+v, %v", r, err)
 		}
@@ -229,14 +229,14 @@ func TestFrozenLimits(t *testing.T) {
 		}
 	}
 	stopNode(t, n)
-	if list, err := os.ReadDir(frozen.Folder(n.home)); err != nil || len(list) > 0 {
+	if list, err := os.ReadDir(homecopy.Folder(n.home)); err != nil || len(list) > 0 {
 		t.Errorf("%v, %v", list, err)
 	}
 }
 
-func takeCopy(t *testing.T, n *network) *frozen.Copy {
+func takeCopy(t *testing.T, n *network) *homecopy.Copy {
 	t.Helper()
-	c, err := frozen.Take(t.Context(), n.home)
+	c, err := homecopy.Take(t.Context(), n.home)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -269,11 +269,11 @@ func checkCopiesUsage(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	extra := filepath.Join(frozen.Folder(n.home), "1", "data", "weir.db", "999999.sst")
+	extra := filepath.Join(homecopy.Folder(n.home), "1", "data", "weir.db", "999999.sst")
 	if err := os.WriteFile(extra, make([]byte, 1<<20), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	shared := filepath.Join(frozen.Folder(n.home), "2", "data", "weir.db", "999999.sst")
+	shared := filepath.Join(homecopy.Folder(n.home), "2", "data", "weir.db", "999999.sst")
 	if err := os.Link(extra, shared); err != nil {
 		t.Fatal(err)
 	}
@@ -300,10 +300,10 @@ func checkCopiesUsage(t *testing.T, n *network) {
 func dieWithCopy(t *testing.T, dir string) string {
 	t.Helper()
 	link := filepath.Join(t.TempDir(), "f")
-	if err := os.Symlink(frozen.Folder(dir), link); err != nil {
+	if err := os.Symlink(homecopy.Folder(dir), link); err != nil {
 		t.Fatal(err)
 	}
-	conn, err := net.Dial("unix", filepath.Join(link, filepath.Base(frozen.Socket(dir))))
+	conn, err := net.Dial("unix", filepath.Join(link, filepath.Base(homecopy.Socket(dir))))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -315,7 +315,7 @@ func dieWithCopy(t *testing.T, dir string) string {
 	if err := json.NewDecoder(conn).Decode(&a); err != nil || a.Copy != 3 {
 		t.Fatal(a, err)
 	}
-	return filepath.Join(frozen.Folder(dir), "3")
+	return filepath.Join(homecopy.Folder(dir), "3")
 }
 
 // TestBackupBeside backs up a node under load, restores the backup to a new home, and lets it go on
@@ -330,6 +330,8 @@ func TestBackupBeside(t *testing.T) {
 	n.history = 1000
 	n.start(t)
 	l := startLoad(t, n)
+	// The network does not know the restored node, so its HTTP clients have no role.
+	run(t, n.connect(t), "GRANT", "GRANT SELECT ON counted TO PUBLIC")
 	l.wait(t, 40)
 	rows, before := l.acknowledged(), n.height(t)
 	c := takeCopy(t, n)

@@ -17,6 +17,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/node/config"
+	"weir/node/nodetest"
 	"weir/protocol"
 	"weir/testnet/sqldiff"
 )
@@ -73,12 +74,12 @@ func (n *administered) mustSign(t *testing.T, statements ...string) {
 
 func TestGrantsEqualPostgres(t *testing.T) {
 	reference, n := referenceDatabase(t), newAdministered(t)
-	expectOutcome(t, connectTo(t, reference),
+	expectOutcome(t, nodetest.Connect(t, reference),
 		"CREATE USER alice; CREATE USER bob; GRANT ALL ON SCHEMA public TO PUBLIC", "GRANT []")
 	ours, theirs := map[string]*pgconn.PgConn{}, map[string]*pgconn.PgConn{}
 	for _, role := range []string{"weir", "alice", "bob"} {
-		ours[role] = connectTo(t, roleDSN(role, n.pg))
-		theirs[role] = connectTo(t, reference+" user="+role)
+		ours[role] = nodetest.Connect(t, roleDSN(role, n.pg))
+		theirs[role] = nodetest.Connect(t, reference+" user="+role)
 	}
 	script, err := os.ReadFile("testdata/grants.txt")
 	if err != nil {
@@ -118,7 +119,8 @@ func TestSessionsFollowMemberships(t *testing.T) {
 		CREATE STREAM s (n int); GRANT ALL ON t TO PUBLIC; GRANT INSERT ON s TO staff;
 		ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON t USING (who = current_user);
 		CREATE TABLE shared (n int); INSERT INTO shared VALUES (1); ALTER TABLE shared
-		ENABLE ROW LEVEL SECURITY; CREATE POLICY staff ON shared TO staff USING (true)`)
+		ENABLE ROW LEVEL SECURITY; CREATE POLICY staff ON shared TO staff USING (true);
+		GRANT SELECT ON shared TO PUBLIC`)
 	for dsn, want := range map[string]string{
 		roleDSN("staff", n.pg): "28000", roleDSN("bob", n.pg) + "?role=staff": "42501",
 	} {
@@ -127,8 +129,8 @@ func TestSessionsFollowMemberships(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", dsn, err, want)
 		}
 	}
-	alice := connectTo(t, roleDSN("alice", n.pg))
-	staff := connectTo(t, roleDSN("alice", n.pg)+"?role=staff")
+	alice := nodetest.Connect(t, roleDSN("alice", n.pg))
+	staff := nodetest.Connect(t, roleDSN("alice", n.pg)+"?role=staff")
 	_, err := staff.CopyFrom(t.Context(), strings.NewReader("1\n2\n"), "COPY t (id) FROM STDIN")
 	if err != nil {
 		t.Fatal(err)
@@ -161,7 +163,7 @@ func TestSessionsFollowMemberships(t *testing.T) {
 	expectOutcome(t, alice, "TABLE shared", "SELECT 0 []")
 	expectOutcome(t, alice, "INSERT INTO s VALUES (1)", "42501")
 	expectOutcome(t, alice, past, "42501")
-	connectTo(t, roleDSN("staff", n.pg))
+	nodetest.Connect(t, roleDSN("staff", n.pg))
 }
 
 func TestDumpRestoresColumnPrivileges(t *testing.T) {
@@ -188,7 +190,7 @@ func TestDumpRestoresColumnPrivileges(t *testing.T) {
 	if before != after || !strings.Contains(after, "alice=ar/weir") {
 		t.Errorf("before:\n%s\nafter:\n%s", before, after)
 	}
-	alice := connectTo(t, roleDSN("alice", to.pg))
+	alice := nodetest.Connect(t, roleDSN("alice", to.pg))
 	_, err := alice.CopyFrom(t.Context(), strings.NewReader("1\n"), "COPY t (id) FROM STDIN")
 	if err != nil {
 		t.Error(err)

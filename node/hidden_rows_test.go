@@ -2,17 +2,13 @@ package node_test
 
 import (
 	"context"
-	"crypto/ed25519"
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
-	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
-	"weir/app/tx"
 	"weir/app/units"
 	"weir/client"
 	"weir/client/api"
@@ -21,7 +17,7 @@ import (
 	"weir/node"
 	"weir/node/authn"
 	"weir/node/config"
-	weirv1 "weir/proto/weir/v1"
+	"weir/node/nodetest"
 	"weir/protocol"
 )
 
@@ -51,7 +47,8 @@ var failsIfRich = []string{
 
 func TestErrorsDoNotRevealHiddenRows(t *testing.T) {
 	address := node.ServeWithoutConsensus(t, withCustomers)
-	owner, alice := connectTo(t, roleDSN("weir", address)), connectTo(t, roleDSN("alice", address))
+	owner := nodetest.Connect(t, roleDSN("weir", address))
+	alice := nodetest.Connect(t, roleDSN("alice", address))
 	expectOutcome(t, owner, salaries, "GRANT []")
 	for _, cond := range failsIfRich {
 		for _, from := range []string{"v", "t", "strict"} {
@@ -92,68 +89,10 @@ func TestErrorsDoNotRevealHiddenRows(t *testing.T) {
 	}
 }
 
-// screeningVersion selects the last version whose blocks accept what nodes must screen.
-func screeningVersion(g *auth.Genesis) { g.ProtocolVersion, g.Parameters = 3, auth.ParametersOf(3) }
-
-// TestProposalsScreenStatementsAgainstTheirCatalog sends a statement that does not bind until the
-// transaction before it has been executed.
-func TestProposalsScreenStatementsAgainstTheirCatalog(t *testing.T) {
-	public, private, _ := ed25519.GenerateKey(nil)
-	address, a := node.ServeApplication(t, func(g *auth.Genesis) {
-		withCustomers(g)
-		screeningVersion(g)
-		g.Roles[1].Keys = []auth.RoleKey{{Key: auth.Key(public), Writers: []string{auth.AnyWriter}}}
-		g.Roles[0].Keys = g.Roles[1].Keys
-	})
-	expectOutcome(t, connectTo(t, roleDSN("weir", address)), salaries, "GRANT []")
-	role, nonce := "alice", uint64(0)
-	sign := func(statements ...string) []byte {
-		nonce++
-		h := &weirv1.Header{Role: role, ValidUntil: 100, Nonce: nonce, Signer: public}
-		for _, text := range statements {
-			h.Operations = append(h.Operations, tx.StatementOp(text))
-		}
-		raw, err := tx.Sign(private, tx.Domain{ChainID: "sim"}, h, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return raw
-	}
-	proposes := func(want int, txs ...[]byte) {
-		t.Helper()
-		res, err := a.PrepareProposal(t.Context(), &abci.RequestPrepareProposal{
-			Txs: txs, Height: a.Snapshot().Height() + 1, MaxTxBytes: 1 << 20,
-		})
-		if err != nil || len(res.Txs) != want {
-			t.Errorf("%d transactions, want %d: %v", len(res.GetTxs()), want, err)
-		}
-	}
-	const define, harmless = "CREATE VIEW w AS TABLE v", "INSERT INTO mine SELECT id FROM w"
-	probe := harmless + " WHERE " + failsIfRich[0]
-	proposes(1, sign(define), sign(probe))
-	proposes(2, sign(probe), sign(define))
-	proposes(0, sign(define, probe))
-	proposes(0, sign("SAVEPOINT s", "CREATE TABLE w (id int, salary int)", "ROLLBACK TO s",
-		define, probe))
-	proposes(1, sign(define, harmless))
-	expectOutcome(t, connectTo(t, roleDSN("alice", address)), define, "CREATE VIEW []")
-	proposes(2, sign(harmless), sign(probe), sign(harmless))
-
-	// The owner's statements are not screened, and FROM RETAINED waits for them too, once another
-	// role has a view.
-	const replace = "CREATE OR REPLACE MATERIALIZED VIEW m FROM RETAINED AS TABLE mine"
-	role = "weir"
-	const rename = "ALTER MATERIALIZED VIEW other RENAME TO m"
-	proposes(2, sign(rename), sign(replace))
-	expectOutcome(t, connectTo(t, roleDSN("alice", address)),
-		"CREATE MATERIALIZED VIEW hers AS TABLE mine", "CREATE MATERIALIZED VIEW []")
-	proposes(1, sign(rename), sign(replace))
-	proposes(2, sign("DELETE FROM mine"), sign(replace))
-}
-
 func TestStatisticsDoNotCountHiddenRows(t *testing.T) {
 	address := node.ServeWithoutConsensus(t, withCustomers)
-	owner, alice := connectTo(t, roleDSN("weir", address)), connectTo(t, roleDSN("alice", address))
+	owner := nodetest.Connect(t, roleDSN("weir", address))
+	alice := nodetest.Connect(t, roleDSN("alice", address))
 	expectOutcome(t, owner, salaries, "GRANT []")
 	expectOutcome(t, alice, "EXPLAIN ANALYZE SELECT * FROM v WHERE salary > 99", "42501")
 	expectOutcome(t, alice, "CREATE MATERIALIZED VIEW m AS SELECT * FROM v WHERE salary > 99",
@@ -185,11 +124,12 @@ func TestGrantNotices(t *testing.T) {
 	defer c.Close(context.Background())
 	for _, step := range [][2]string{
 		{"CREATE STREAM s (n int) WITH (corrections = true); CREATE TABLE t (n int)", ""},
-		{"BEGIN; REVOKE SELECT ON t FROM PUBLIC; COMMIT", "only the owner"},
+		{"BEGIN; REVOKE SELECT ON t FROM PUBLIC; COMMIT", ""},
+		{"BEGIN; GRANT UPDATE ON s TO bob; COMMIT", "has no effect"},
 		{"GRANT UPDATE ON s TO alice", "has no effect"},
 		{"GRANT DELETE ON s TO alice", ""},
 		{"GRANT DELETE ON t TO alice", ""},
-		{"GRANT ALL ON s TO alice", "only the owner"},
+		{"GRANT ALL ON s TO alice", ""},
 	} {
 		notices = nil
 		_, err := outcomeOf(t, c, step[0])
@@ -203,18 +143,11 @@ func TestGrantNotices(t *testing.T) {
 // newCustomers runs a node with the roles of withCustomers, and their tokens.
 func newCustomers(t *testing.T, change func(*parameters), access *config.Access) *leakProbe {
 	t.Helper()
-	return newCustomersOf(t, newestVersion, change, access)
-}
-
-func newCustomersOf(
-	t *testing.T, version func(*auth.Genesis), change func(*parameters), access *config.Access,
-) *leakProbe {
-	t.Helper()
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
 	}
 	w := &leakProbe{tokens: map[string]string{}}
-	w.network = makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, withCustomers, version,
+	w.network = makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, withCustomers,
 		func(g *auth.Genesis) { change(&g.Parameters) })
 	w.serve(t, access)
 	w.owner = w.connect(t)
@@ -231,7 +164,8 @@ func TestDropDoesNotReopenThePast(t *testing.T) {
 	w := newCustomers(t, func(*parameters) {}, &config.Access{TrustLocal: true})
 	w.exec(t, "CREATE TABLE secured (who text); CREATE TABLE revoked (who text); "+
 		"CREATE STREAM events (who text); CREATE TABLE open (who text)",
-		"CREATE VIEW inherits AS TABLE revoked")
+		"CREATE VIEW inherits AS TABLE revoked",
+		"GRANT SELECT ON secured, revoked, events, open TO PUBLIC; GRANT SELECT ON inherits TO bob")
 	for _, name := range []string{"secured", "revoked", "events", "open"} {
 		w.exec(t, "INSERT INTO "+name+" VALUES ('alice'), ('"+marker+"')")
 	}
@@ -250,7 +184,7 @@ func TestDropDoesNotReopenThePast(t *testing.T) {
 		"bob":  {"secured": "SELECT 0 []", "revoked": all, "inherits": all},
 		"weir": {"secured": all, "revoked": all, "events": all},
 	} {
-		c := connectTo(t, roleDSN(role, w.pg))
+		c := nodetest.Connect(t, roleDSN(role, w.pg))
 		for name, want := range outcomes {
 			expectOutcome(t, c, fmt.Sprintf("SELECT who FROM %s AS OF HEIGHT %d", name, before), want)
 		}
@@ -271,13 +205,13 @@ func TestIndexCursorIsWithheld(t *testing.T) {
 	w := billing{leakProbe: newCustomers(t, func(p *parameters) { p.BackfillRows = 1 },
 		&config.Access{TrustLocal: true})}
 	w.exec(t, "CREATE TABLE open AS SELECT 7 AS n; CREATE TABLE closed (k text PRIMARY KEY, n int); "+
-		"REVOKE SELECT ON closed FROM PUBLIC",
+		"GRANT SELECT ON open TO alice",
 		"INSERT INTO closed SELECT '"+marker+"' || g, g FROM generate_series(1, 20000) g")
 	owner, err := w.signer(t).ExecAll(t.Context(), []string{"CREATE INDEX ON closed (n)"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.exec(t, "CREATE TABLE later AS SELECT 8 AS n")
+	w.exec(t, "CREATE TABLE later AS SELECT 8 AS n; GRANT SELECT ON later TO alice")
 	q := wire.Request{Height: owner.Height + 1, Trees: []wire.Tree{
 		{Unit: units.System(units.KindCatalog), Lo: []byte{1}, Hi: []byte{0xff}},
 	}}
@@ -287,7 +221,7 @@ func TestIndexCursorIsWithheld(t *testing.T) {
 	if w.root, err = verify.ParseTrust("", w.request(t, "", api.PathGenesis, nil)); err != nil {
 		t.Fatal(err)
 	}
-	light := connectTo(t, roleDSN("alice", w.lightNode(t, "alice")))
+	light := nodetest.Connect(t, roleDSN("alice", w.lightNode(t, "alice")))
 	expectOutcome(t, light, "SET weir.linearizable = on", "SET []")
 	for range 3 { // the later ones update the cached catalog
 		expectOutcome(t, light, "SELECT * FROM open, later", "SELECT 1 [[7 8]]")
@@ -308,38 +242,4 @@ func (w *leakProbe) signer(t *testing.T) *client.Signer {
 		t.Fatal(err)
 	}
 	return s
-}
-
-// Version 3 would rebuild the view above, so nodes refuse the replacement.
-func TestReplacementKeepsTheTotalsOfOtherOwners(t *testing.T) {
-	w := newCustomersOf(t, screeningVersion, func(p *parameters) { p.SegmentMS = 1 },
-		&config.Access{TrustLocal: true})
-	alice, bob := connectTo(t, roleDSN("alice", w.pg)), connectTo(t, roleDSN("bob", w.pg))
-	expectOutcome(t, alice, "CREATE TABLE tariffs AS SELECT 10 AS net; "+
-		"CREATE MATERIALIZED VIEW prices AS SELECT net FROM tariffs", "CREATE MATERIALIZED VIEW []")
-	expectOutcome(t, bob, "CREATE STREAM cdr (kwh int) WITH (retention = '1 second'); "+
-		"CREATE MATERIALIZED VIEW bill AS SELECT sum(kwh * net) FROM cdr, prices",
-		"CREATE MATERIALIZED VIEW []")
-	const replace = "CREATE OR REPLACE MATERIALIZED VIEW prices %s AS SELECT net, 2 FROM tariffs"
-	await := func(query, want string) {
-		for got := ""; got != want; time.Sleep(20 * time.Millisecond) {
-			got, _ = outcomeOf(t, bob, query)
-		}
-	}
-	w.keepBusy(t)
-	await("SELECT count(*) FROM weir_views WHERE state = 'live'", "SELECT 1 [[2]]")
-	expectOutcome(t, bob, "INSERT INTO cdr VALUES (10)", "INSERT 0 1 []")
-	await("SELECT count(*) FROM cdr", "SELECT 1 [[0]]")
-	for _, form := range []string{replace, "BEGIN; " + replace} {
-		for _, clause := range []string{"", "FROM RETAINED"} {
-			got, err := outcomeOf(t, alice, fmt.Sprintf(form, clause))
-			if e, _ := err.(*pgconn.PgError); got != "55000" || strings.Contains(e.Hint, "RETAINED") {
-				t.Errorf("%s %s: %s, %#v", form, clause, got, err)
-			}
-			expectOutcome(t, alice, "ROLLBACK", "ROLLBACK []")
-		}
-	}
-	expectOutcome(t, bob, "TABLE bill", "SELECT 1 [[100]]")
-	expectOutcome(t, bob, "CREATE OR REPLACE MATERIALIZED VIEW bill FROM RETAINED AS "+
-		"SELECT sum(kwh * net) FROM cdr, prices WHERE kwh > 0", "CREATE MATERIALIZED VIEW []")
 }

@@ -9,6 +9,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node"
+	"weir/node/nodetest"
 	"weir/protocol"
 )
 
@@ -99,8 +100,8 @@ func TestErasedKeyIsUnreadableAtEveryHeight(t *testing.T) {
 }
 
 func TestTableAsOfNowIsTheSameBeforeAndAfterCommit(t *testing.T) {
-	c := connectTo(t, "postgres://weir@"+node.ServeWithoutConsensus(t, newestVersion)+"/weir")
+	c := nodetest.Connect(t, "postgres://weir@"+node.ServeWithoutConsensus(t, newestVersion)+"/weir")
 	runEach(t, c, "CREATE TABLE t (v int) WITH (history = true)", "INSERT INTO t VALUES (1)", "BEGIN",
 		"UPDATE t SET v = 2", "CREATE TABLE c AS SELECT v FROM t FOR SYSTEM_TIME AS OF now()")
-	expectAll(t, c, "TABLE c", "1", "COMMIT", "", "TABLE c", "1")
+	nodetest.ExpectAll(t, c, "TABLE c", "1", "COMMIT", "", "TABLE c", "1")
 }

@@ -3,11 +3,13 @@ package node_test
 import (
 	"fmt"
 	"testing"
+
+	"weir/node/nodetest"
 )
 
 func TestCatalogQueryOverHTTPObservesItsClauses(t *testing.T) {
 	n := newNetwork(t)
-	c := connectTo(t, n.url())
+	c := nodetest.Connect(t, n.url())
 	runEach(t, c, "CREATE TABLE t1 (n int)")
 	height := n.height(t)
 	asOf := fmt.Sprint(" AS OF HEIGHT ", height)

@@ -209,6 +209,8 @@ func TestJoinByStateSync(t *testing.T) {
 	run(t, c, "CREATE MATERIALIZED VIEW", `CREATE MATERIALIZED VIEW usage AS
 		SELECT meter, count(*) AS n, sum(kwh) AS total FROM readings GROUP BY meter`)
 	run(t, c, "CREATE INDEX", "CREATE INDEX ON usage (total DESC, n)")
+	// The network does not know the fifth node, so its HTTP clients have no role.
+	run(t, c, "GRANT", "GRANT SELECT ON readings, usage TO PUBLIC")
 	at := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	insert := func(n int) {
 		for i := range n {
@@ -290,7 +292,7 @@ func provesFromGenesis(t *testing.T, m *member) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	file, err := c.Prove(t.Context(), "SELECT * FROM usage WHERE meter = 'm1'")
+	file, err := c.ProveRanges(t.Context(), "SELECT * FROM usage WHERE meter = 'm1'")
 	if err != nil {
 		t.Fatalf("a node that joined does not prove: %v", err)
 	}

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"weir/client/api"
-	"weir/node/answers"
 	"weir/node/authn"
 	"weir/node/evidence"
 	"weir/node/httpapi"
+	"weir/node/httpquery"
 	"weir/node/memory"
 	"weir/node/monitor"
 	"weir/node/pgwire"
@@ -28,7 +28,7 @@ func (b *backend) Why(ctx context.Context, ask api.Query, o api.WhyOptions) (
 	text := ask.SQL
 	params := ask.Params
 	if o.Proof {
-		if text, err = answers.Inline(ctx, b.sessions, text, params); err != nil {
+		if text, err = httpquery.Inline(ctx, b.sessions, text, params); err != nil {
 			return nil, apiError(err)
 		}
 		params = nil

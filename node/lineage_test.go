@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"weir/node/config"
+	"weir/node/nodetest"
 	"weir/protocol"
 )
 
 func TestLineageOfAQueryThatOmitsOrReordersColumns(t *testing.T) {
 	n := makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, newestVersion)
 	(&leakProbe{network: n}).serve(t, &config.Access{TrustLocal: true})
-	c := connectTo(t, n.url())
+	c := nodetest.Connect(t, n.url())
 	expectOutcome(t, c, `CREATE TABLE t (a int, b int, note text);
 		CREATE MATERIALIZED VIEW pairs AS SELECT DISTINCT a, b FROM t;
 		CREATE MATERIALIZED VIEW hidden_key AS SELECT max(a) AS a FROM t GROUP BY b;

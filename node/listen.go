@@ -86,7 +86,7 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 		Backend: n.wire(ctx), Keeper: authenticator, TLS: tlsConfig,
 		Version: Version, Logger: n.opts.Log,
 		Limits: wireLimits(n.opts.Limits), Logins: authenticator, Tokens: tokens,
-		Customers:   authenticator,
+		Customers: authenticator, Recheck: authenticator.Recheck,
 		OpenAccount: func() pgwire.MemoryAccount { return n.sessions.Queries.Open() },
 	})
 	start("serve PostgreSQL clients", func() error { return srv.Serve(ln) })
@@ -132,9 +132,9 @@ func (n *assembly) routes(b *backend) []httpapi.Route {
 		n.health().Routes(), n.consoleRoutes(), n.headerLog.Routes(),
 		(&ranges.Server{
 			Memory: &n.sessions.Queries.Pool,
-			App:    n.app, Way: b.prover, Headers: b.prover, MayRead: n.mayRead, OwnKey: b.ownKey,
-			MayReadPast:  n.mayReadPast,
-			MayReadLanes: func(r *http.Request) error { return b.mayReadHashes(r.Context(), 0) },
+			App:    n.app, Way: b.prover, Headers: b.prover, MayRead: b.mayReadAt, OwnKey: b.ownKey,
+			SeesBlocks: func(r *http.Request) bool { return b.seesBlocks(r.Context()) },
+			Producer:   b.producer, Owns: n.owns,
 		}).Routes(),
 	), changes.Route(), subscribe.TicketRoute())
 }
@@ -151,26 +151,4 @@ func wireLimits(p config.PG) pgwire.Limits {
 		l.Idle = -1 // no limit; 0 would mean the default
 	}
 	return l
-}
-
-// mayRead returns an error if the caller of an HTTP request may not read a relation at the given
-// height.
-func (n *assembly) mayRead(r *http.Request, height int64, relation uint32) error {
-	s, err := n.sessions.Node.Newest(r.Context(), 0)
-	if err == nil && s.Catalog().ByID(relation) == nil { // dropped: use the privileges at that height
-		s, err = n.sessions.Node.At(r.Context(), height)
-	}
-	if err != nil {
-		return apiError(err)
-	}
-	return apiError(authn.MayFetch(r.Context(), s, relation))
-}
-
-// mayReadPast is mayRead under the definitions at the given height.
-func (n *assembly) mayReadPast(r *http.Request, height int64, relation uint32) error {
-	s, err := n.sessions.Node.At(r.Context(), height)
-	if err == nil {
-		err = authn.MayFetch(r.Context(), s, relation)
-	}
-	return apiError(err)
 }

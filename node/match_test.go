@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/node"
+	"weir/node/nodetest"
 )
 
 func TestMatchRecognizeAfterAnAliasApplies(t *testing.T) {
@@ -42,7 +43,7 @@ func TestMatchRecognizeAggregatesInTheOrderOfTheType(t *testing.T) {
 		MEASURES concat_ws(' ', min(l), max(A.l), max(ip), min(a), min(net)) AS x
 		PATTERN (A{2,}) DEFINE A AS max(A.l) < 'fatal')`
 	const want = "low high 10.0.0.10 [0:0]={1} 9.0.0.1"
-	expectAll(t, c, "CREATE TYPE level AS ENUM ('low', 'high', 'fatal')", "",
+	nodetest.ExpectAll(t, c, "CREATE TYPE level AS ENUM ('low', 'high', 'fatal')", "",
 		"CREATE TABLE t (ts timestamp, l level, ip inet, a int[], ls level[])", "",
 		"ALTER TABLE t ADD net cidr DEFAULT '9.0.0.1/32'", "",
 		"CREATE MATERIALIZED VIEW v AS "+query, "",

@@ -22,7 +22,7 @@ import (
 	"weir/node/pgwire"
 	"weir/node/submit"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/window"
 )
 
@@ -95,9 +95,9 @@ func (n *assembly) metricsState() (now monitor.MetricsState) {
 func labelOf(cat *catalog.Catalog, r *catalog.Relation) string {
 	switch {
 	case r.Schema != catalog.Public:
-		return expr.QuoteIdent(cat.SchemaName(r.Schema)) + "." + expr.QuoteIdent(r.Name)
+		return texts.QuoteIdent(cat.SchemaName(r.Schema)) + "." + texts.QuoteIdent(r.Name)
 	case strings.ContainsAny(r.Name, `."`):
-		return expr.QuoteIdent(r.Name)
+		return texts.QuoteIdent(r.Name)
 	}
 	return r.Name
 }

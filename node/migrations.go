@@ -9,6 +9,7 @@ import (
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/members"
+	"weir/app/tx"
 	"weir/app/units"
 	"weir/client/api"
 	"weir/node/authn"
@@ -33,7 +34,7 @@ func (b *backend) Definitions(_ context.Context, schemas []string) (_ *api.Defin
 
 // Plan implements httpapi.Migrator.
 func (b *backend) Plan(ctx context.Context, a *api.Application) (p *api.Plan, _ error) {
-	err := b.migrate(ctx, func(m *migrate.Migrator) (err error) {
+	err := b.rehearse(ctx, func(m *migrate.Migrator) (err error) {
 		p, err = m.Plan(ctx, a)
 		return err
 	})
@@ -42,11 +43,33 @@ func (b *backend) Plan(ctx context.Context, a *api.Application) (p *api.Plan, _ 
 
 // Preview implements httpapi.Migrator.
 func (b *backend) Preview(ctx context.Context, r *api.PreviewRequest) (p *api.Preview, _ error) {
-	err := b.migrate(ctx, func(m *migrate.Migrator) (err error) {
+	err := b.rehearse(ctx, func(m *migrate.Migrator) (err error) {
 		p, err = m.Preview(ctx, r)
 		return err
 	})
 	return p, apiError(err)
+}
+
+// Outdated implements httpapi.Migrator.
+func (b *backend) Outdated(ctx context.Context, version uint32, role string) (
+	o *api.Outdated, _ error,
+) {
+	err := b.migrate(ctx, func(m *migrate.Migrator) (err error) {
+		o, err = m.Outdated(ctx, version, role)
+		return err
+	})
+	return o, apiError(err)
+}
+
+// rehearse is migrate for a request that executes the caller's statements, which the rules of an
+// old protocol version must not do.
+func (b *backend) rehearse(ctx context.Context, do func(*migrate.Migrator) error) error {
+	return b.migrate(ctx, func(m *migrate.Migrator) error {
+		if rules := m.Fork.Snapshot().Rules(); !rules.Writable() {
+			return tx.NeedsUpgrade(rules)
+		}
+		return do(m)
+	})
 }
 
 // forkRetry is how long a request waits before it tries again to fork the state between two blocks.

@@ -23,7 +23,7 @@ const monthVar = "WEIR_TEST_MONTH_BLOCKS"
 // has a bound of its own, 1 GiB. Of blocks it counts how many are kept: files of deleted ones wait
 // for their turn up to 20 MiB, which takes twice as many blocks as the test has time for.
 func TestMonth(t *testing.T) {
-	longtest.Require(t, "runs a validator for half a minute")
+	longtest.RequireAll(t, "runs a validator for half a minute")
 	t.Parallel() // it waits most of the time
 	blocks := 600
 	if text := os.Getenv(monthVar); text != "" {

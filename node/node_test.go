@@ -490,7 +490,7 @@ func (n *network) prove(t *testing.T, query string) ([]byte, comet.Root) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, err := cl.Prove(t.Context(), query)
+	file, err := cl.ProveRanges(t.Context(), query)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ var twinSchema = strings.ReplaceAll(`
 	CREATE TABLE gone (@); CREATE STREAM gone_events (@);
 	CREATE TABLE acl (dept int PRIMARY KEY, who text);
 	INSERT INTO acl VALUES (1, 'alice'), (2, 'bob'), (3, NULL);
-	REVOKE SELECT ON base FROM PUBLIC;
+	GRANT SELECT ON acl, gone, gone_events TO PUBLIC;
 	CREATE VIEW filtered AS SELECT * FROM base WHERE who = current_user;
 	CREATE VIEW joined AS SELECT base.* FROM base JOIN acl USING (dept) WHERE acl.who = current_user;
 	CREATE VIEW semi AS SELECT * FROM base WHERE dept IN (SELECT dept FROM acl WHERE who = 'alice');
@@ -42,6 +42,7 @@ var twinSchema = strings.ReplaceAll(`
 		TO alice;
 	CREATE TABLE listed (@, PRIMARY KEY (id)); CREATE TABLE either (@, PRIMARY KEY (id));
 	CREATE TABLE staff (dept int, who text); INSERT INTO staff TABLE acl;
+	GRANT SELECT ON staff TO PUBLIC;
 	CREATE FUNCTION is_me(text) RETURNS boolean RETURN $1 = current_user;
 	CREATE POLICY own ON staff USING (is_me(who));
 	CREATE POLICY own ON listed USING (dept IN (SELECT dept FROM staff));

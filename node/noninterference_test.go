@@ -27,13 +27,14 @@ import (
 	"weir/ledger/proof"
 	"weir/node/authn"
 	"weir/node/config"
+	"weir/node/nodetest"
 	"weir/protocol"
 )
 
 var (
 	twinSeed   = flag.Uint64("noninterference.seed", 1, "the first seed of TestNonInterference")
 	twinTime   = flag.Duration("noninterference.time", 0, "for how long it takes further seeds")
-	twinProbes = flag.Int("noninterference.probes", 400, "the probes of each seed")
+	twinProbes = flag.Int("noninterference.probes", 300, "the probes of each seed")
 )
 
 // TestNonInterference sends the same statements and requests of the role alice to two networks that
@@ -148,7 +149,7 @@ func newTwin(t *testing.T, seed, which uint64) *twin {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.alice = connectTo(t, roleDSN("alice", w.pg))
+	w.alice = nodetest.Connect(t, roleDSN("alice", w.pg))
 	if got := w.script("CREATE TABLE mine (v int); CREATE STREAM own_events (v int); " +
 		"CREATE VIEW own_view AS TABLE joined"); strings.Contains(got, "error ") {
 		t.Fatal(got)

@@ -5,13 +5,11 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
-
-	"weir/protocol"
 )
 
 func TestDeleteNeverMissesRowsOfItsTransaction(t *testing.T) {
 	var told []string
-	_, c := meterNetwork(t, protocol.Newest, &told)
+	_, c := meterNetwork(t, &told)
 	ctx := t.Context()
 	exec := func(text string) error { return c.PgConn().Exec(ctx, text).Close() }
 	want := func(err error, rows string) {
@@ -42,15 +40,4 @@ func TestDeleteNeverMissesRowsOfItsTransaction(t *testing.T) {
 		t.Errorf("DELETE of an uncommitted row: %v", err)
 	}
 	want(exec("ROLLBACK"), "1=3 2=5")
-}
-
-func TestVersion3WarnsThatLateRowsMissOpenResults(t *testing.T) {
-	var told []string
-	_, c := meterNetwork(t, 3, &told)
-	told = nil
-	run(t, c, "CREATE MATERIALIZED VIEW", `CREATE MATERIALIZED VIEW running AS
-		SELECT at, sum(kwh) OVER (ORDER BY at) FROM readings EMIT ON WINDOW CLOSE`)
-	if len(told) != 1 || !strings.Contains(told[0], "results that are still open") {
-		t.Errorf("notices %q", told)
-	}
 }

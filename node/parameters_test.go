@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/node"
+	"weir/node/nodetest"
 )
 
 func TestParametersWithASequenceCanBePlanned(t *testing.T) {
@@ -56,7 +57,7 @@ func TestParametersKeepTheirMeaningInWrites(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close(ctx)
-	expectAll(t, c, "CREATE TABLE t (c char(4) PRIMARY KEY, s text, j json, b jsonb)", "",
+	nodetest.ExpectAll(t, c, "CREATE TABLE t (c char(4) PRIMARY KEY, s text, j json, b jsonb)", "",
 		"INSERT INTO t VALUES ('a')", "")
 	const inferred, json, jsons, bpchars, bpchar, varchar = 0, 114, 199, 1014, 1042, 1043
 	const document = `{"b":1,  "a":2}`
@@ -91,7 +92,7 @@ func TestCopyHeaderIsNotPaddedAndJSONArraysRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close(ctx)
-	expectAll(t, c, "CREATE TABLE t (c char(4), j json[])", "",
+	nodetest.ExpectAll(t, c, "CREATE TABLE t (c char(4), j json[])", "",
 		`INSERT INTO t VALUES ('a', '{"[ ]"}')`, "")
 	var binary, text bytes.Buffer
 	_, out := c.CopyTo(ctx, &binary, "COPY t TO STDOUT (FORMAT binary)")

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/node/config"
+	"weir/node/nodetest"
 	"weir/protocol"
 )
 
@@ -52,7 +53,7 @@ func TestPastStatesDoNotRestoreLostPrivileges(t *testing.T) {
 		"CREATE TEMP TABLE x (n int);" + begin + "SELECT v FROM @ LEFT JOIN x ON true",
 	} {
 		for _, table := range []string{"revoked", "hidden"} {
-			alice := connectTo(t, roleDSN("alice", n.pg))
+			alice := nodetest.Connect(t, roleDSN("alice", n.pg))
 			for text := range strings.SplitSeq(strings.ReplaceAll(script, "@", table), ";") {
 				if got, _ := outcomeOf(t, alice, text); strings.Contains(got, marker) {
 					t.Errorf("%s shows the rows of %s", script, table)
@@ -61,7 +62,7 @@ func TestPastStatesDoNotRestoreLostPrivileges(t *testing.T) {
 			_ = alice.Close(t.Context())
 		}
 	}
-	owner := connectTo(t, n.url())
+	owner := nodetest.Connect(t, n.url())
 	expectOutcome(t, owner, strings.Replace(begin, "REPEATABLE READ", "SERIALIZABLE", 1)+
 		"LOCK TABLE hidden IN ACCESS SHARE MODE; SELECT count(*) FROM hidden", "SELECT 1 [[1]]")
 	expectOutcome(t, owner, "COMMIT; BEGIN; DELETE FROM hidden", "DELETE 1 []")

@@ -48,7 +48,7 @@ func TestRelationsWithLessHistory(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, err = cl.Prove(t.Context(), q)
+			_, err = cl.ProveRanges(t.Context(), q)
 			if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "22023" {
 				t.Errorf("a proof of what is not kept: %v", err)
 			}

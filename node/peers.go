@@ -25,11 +25,14 @@ import (
 type peerAllowlist struct {
 	*app.App
 	founders []string // ID@HOST:PORT, from the genesis file
-	admitted []string // node IDs from weir.toml, and those from config.toml that are not founders
-	log      *slog.Logger
-	mu       sync.Mutex
-	logged   map[string]bool // IDs of refused peers that have been logged
-	reads    *session.Sessions
+	admitted []string // node IDs from weir.toml
+	// configured has the IDs from config.toml that are not known as members' nodes. Those are left to
+	// weir_nodes, since config.toml still lists them after they are voted out. mu guards it.
+	configured []string
+	log        *slog.Logger
+	mu         sync.Mutex
+	logged     map[string]bool // IDs of refused peers that have been logged
+	reads      *session.Sessions
 }
 
 // newPeerAllowlist returns an allowlist that uses the members of the genesis file until the first
@@ -42,7 +45,7 @@ func newPeerAllowlist(
 		return nil, err
 	}
 	c := &peerAllowlist{
-		App: a, admitted: slices.Clone(p.Admit), reads: &session.Sessions{Node: from},
+		App: a, admitted: p.Admit, reads: &session.Sessions{Node: from},
 		log: log, logged: map[string]bool{},
 	}
 	var g struct {
@@ -58,38 +61,67 @@ func newPeerAllowlist(
 			c.founders = append(c.founders, gw.Address)
 		}
 	}
-	for _, id := range configured { // config.toml still lists founders that were voted out
-		if !containsNode(c.founders, id) {
-			c.admitted = append(c.admitted, id)
-		}
-	}
+	c.configured = configured
 	return c, nil
 }
 
-// addresses returns the addresses of the members' nodes, as ID@HOST:PORT.
-func (c *peerAllowlist) addresses() []string {
+// column returns the only column of a query over the tables of the members, if it can be read.
+func (c *peerAllowlist) column(query string) (list []string, ok bool) {
 	s := c.Snapshot()
 	if s == nil || !s.Rules().Supports(feature.Members) {
-		return c.founders
+		return nil, false
 	}
-	rows, err := c.reads.Read(context.Background(),
-		"SELECT address FROM weir_nodes WHERE address IS NOT NULL")
+	rows, err := c.reads.Read(context.Background(), query)
 	if err != nil {
-		return c.founders
+		return nil, false
 	}
-	list := make([]string, rows.Len)
-	for i := range list {
-		list[i] = string(value.AppendText(nil, rows.Cols[0].Datum(i)))
+	for i := range rows.Len {
+		list = append(list, string(value.AppendText(nil, rows.Cols[0].Datum(i))))
 	}
-	return list
+	return list, true
 }
 
-// admits reports whether a node may connect. If no member has declared an address, there is no
-// allowlist and any node may connect.
-func (c *peerAllowlist) admits(id string) bool {
-	list := c.addresses()
-	return len(list) == 0 && len(c.founders) == 0 || slices.Contains(c.admitted, id) ||
-		containsNode(list, id)
+const addressesQuery = "SELECT address FROM public.weir_nodes WHERE address IS NOT NULL"
+
+// addresses returns the addresses of the members' nodes, as ID@HOST:PORT.
+func (c *peerAllowlist) addresses() []string {
+	if list, ok := c.column(addressesQuery); ok {
+		return list
+	}
+	return c.founders
+}
+
+// admits reports whether a node may connect, given the addresses of the members' nodes. If no
+// member has declared an address, there is no allowlist and any node may connect.
+func (c *peerAllowlist) admits(members []string, id string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.configured = slices.DeleteFunc(c.configured, func(id string) bool {
+		return containsNode(c.founders, id) || containsNode(members, id)
+	})
+	return len(members) == 0 && len(c.founders) == 0 || slices.Contains(c.admitted, id) ||
+		slices.Contains(c.configured, id) || containsNode(members, id)
+}
+
+// expelled is consensus.Config.Expelled.
+func (c *peerAllowlist) expelled(peers []string) (expelled []string, nodes map[string]string) {
+	members, ok := c.column(addressesQuery)
+	if !ok {
+		return nil, nil
+	}
+	expelled = slices.DeleteFunc(peers, func(id string) bool { return c.admits(members, id) })
+	if len(expelled) == 0 {
+		return nil, nil
+	}
+	rows, _ := c.column("SELECT v.validator || ' ' || n.address " +
+		"FROM public.weir_validators v JOIN public.weir_nodes n USING (node, org) " +
+		"WHERE n.address IS NOT NULL")
+	nodes = map[string]string{}
+	for _, row := range rows {
+		validator, address, _ := strings.Cut(row, " ")
+		nodes[validator], _, _ = strings.Cut(address, "@")
+	}
+	return expelled, nodes
 }
 
 // containsNode reports whether one of the addresses belongs to the node with the given ID.
@@ -107,7 +139,7 @@ func (c *peerAllowlist) Query(
 	_ context.Context, r *abci.RequestQuery,
 ) (*abci.ResponseQuery, error) {
 	id, ok := strings.CutPrefix(r.Path, "/p2p/filter/id/")
-	if !ok || c.admits(id) { // no filter by address: members may share one
+	if !ok || c.admits(c.addresses(), id) { // no filter by address: members may share one
 		return &abci.ResponseQuery{}, nil
 	}
 	c.mu.Lock()

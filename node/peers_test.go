@@ -44,5 +44,10 @@ func TestPeerAllowlist(t *testing.T) {
 		if err != nil || !r.IsOK() {
 			t.Errorf("an address: %v, %v", r, err)
 		}
+		// config.toml does not keep a member's node admitted after its removal.
+		member := []string{id(3) + "@beta.example:1"}
+		if !c.admits(member, id(3)) || c.admits([]string{id(1) + "@alpha.example:1"}, id(3)) {
+			t.Errorf("%s: a former member stays admitted", state)
+		}
 	}
 }

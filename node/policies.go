@@ -3,12 +3,8 @@ package node
 import (
 	"context"
 	"net/http"
-	"slices"
 
 	"weir/app"
-	"weir/app/auth"
-	"weir/app/blind"
-	"weir/app/units"
 	"weir/client/api"
 	"weir/node/authn"
 	"weir/node/evidence"
@@ -19,7 +15,7 @@ import (
 )
 
 // Restricting implements sql.RowSecurity. Like privileges, the newest policies apply to past
-// states.
+// states in addition to their own.
 func (s *state) Restricting(relation uint32, role string) *catalog.Relation {
 	return s.Snapshot.Restricting(s.app.Snapshot(), relation, role)
 }
@@ -71,33 +67,4 @@ func (b *backend) ownKey(
 ) (value.Datum, error) {
 	key, err := authn.OwnKey(r.Context(), &state{Snapshot: at, app: b.app}, def)
 	return key, apiError(err)
-}
-
-// mayReadHashes returns an error if the hashes of the transactions that write to a relation could
-// confirm the caller's guess of a blinded row. Relation 0 stands for all relations.
-func (b *backend) mayReadHashes(ctx context.Context, relation uint32) error {
-	caller, at := authn.CallerOf(ctx), &state{Snapshot: b.app.Snapshot(), app: b.app}
-	if caller.Trusted || at.Version.Tree(units.System(units.KindSecrets)) == nil ||
-		relation != 0 && authn.MayFetch(ctx, at, relation) == nil {
-		return nil
-	}
-	m, err := auth.LoadMembership(at.Reader(units.KindAuth), caller.Role)
-	if err == nil && caller.Role != "" && m.Org == caller.Role && caller.Relations == nil &&
-		caller.Subject == "" {
-		return nil // an organisation receives all blocks
-	}
-	for _, def := range blind.Relations(at.Catalog()) {
-		concerned := relation == 0 || relation == def.ID ||
-			slices.Contains(at.Catalog().Dependents(relation), def)
-		if concerned && authn.MayFetch(ctx, at, def.ID) != nil {
-			return &api.Error{
-				Status: http.StatusForbidden, SQLState: "42501",
-				Message: "permission denied for the hashes of transactions, because " + def.Name +
-					" is blinded",
-				Hint: "Send a token of an organisation, or of a role that can read all its rows. " +
-					"For a producer's lane, a token of the producer's role is enough.",
-			}
-		}
-	}
-	return nil
 }

@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -33,6 +32,7 @@ import (
 	"weir/node"
 	"weir/node/authn"
 	"weir/node/config"
+	"weir/node/nodetest"
 	"weir/protocol"
 	"weir/stream/value"
 )
@@ -45,16 +45,6 @@ func withCustomers(g *auth.Genesis) {
 			Name: name, Rights: []string{"CREATE"}, Gateways: []string{auth.AnyWriter},
 		})
 	}
-}
-
-func connectTo(t *testing.T, dsn string) *pgconn.PgConn {
-	t.Helper()
-	c, err := pgconn.Connect(t.Context(), dsn)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = c.Close(context.Background()) })
-	return c
 }
 
 func roleDSN(role, address string) string { return "postgres://" + role + "@" + address + "/weir" }
@@ -87,12 +77,12 @@ func TestPoliciesEqualPostgres(t *testing.T) { comparePolicyScript(t, "testdata/
 // comparePolicyScript runs a file in the format of testdata/policies.txt.
 func comparePolicyScript(t *testing.T, file string) {
 	reference, address := referenceDatabase(t), node.ServeWithoutConsensus(t, withCustomers)
-	expectOutcome(t, connectTo(t, reference),
+	expectOutcome(t, nodetest.Connect(t, reference),
 		"CREATE USER alice; CREATE USER bob; GRANT ALL ON SCHEMA public TO PUBLIC", "GRANT []")
 	ours, theirs := map[string]*pgconn.PgConn{}, map[string]*pgconn.PgConn{}
 	for _, role := range []string{"weir", "alice", "bob"} {
-		ours[role] = connectTo(t, roleDSN(role, address))
-		theirs[role] = connectTo(t, reference+" user="+role)
+		ours[role] = nodetest.Connect(t, roleDSN(role, address))
+		theirs[role] = nodetest.Connect(t, reference+" user="+role)
 	}
 	script, err := os.ReadFile(file)
 	if err != nil {
@@ -133,7 +123,7 @@ func TestNoInterfaceShowsRowsThatPoliciesHide(t *testing.T) {
 // keepBusy writes until the test ends, so that no proof waits for the header of an idle network.
 func (w *leakProbe) keepBusy(t *testing.T) {
 	w.exec(t, "CREATE TABLE ticks (n int)")
-	c, done := connectTo(t, w.url()), make(chan struct{})
+	c, done := nodetest.Connect(t, w.url()), make(chan struct{})
 	go func() {
 		defer close(done)
 		for c.Exec(t.Context(), "INSERT INTO ticks VALUES (1)").Close() == nil {
@@ -302,7 +292,7 @@ func (w billing) lightNode(t *testing.T, role string) string {
 
 func (w billing) light(t *testing.T) {
 	address := w.lightNode(t, "alice")
-	alice := connectTo(t, roleDSN("alice", address))
+	alice := nodetest.Connect(t, roleDSN("alice", address))
 	for query, want := range map[string]string{
 		"TABLE bills": "SELECT 2 [[alice 1 10] [alice 2 20]]",
 		"SELECT * FROM bills WHERE month > 2 AND month < 1":         "SELECT 0 []",
@@ -314,9 +304,9 @@ func (w billing) light(t *testing.T) {
 		expectOutcome(t, alice, query, want)
 	}
 	for _, role := range []string{"bob", "weir"} { // the token decides
-		expectOutcome(t, connectTo(t, roleDSN(role, address)), "TABLE bills", "42501")
+		expectOutcome(t, nodetest.Connect(t, roleDSN(role, address)), "TABLE bills", "42501")
 	}
-	expectOutcome(t, connectTo(t, roleDSN("weir", w.lightNode(t, "weir"))),
+	expectOutcome(t, nodetest.Connect(t, roleDSN("weir", w.lightNode(t, "weir"))),
 		"SELECT amount FROM bills WHERE customer = '"+marker+"'", "SELECT 1 [[7]]")
 	w.exec(t, "INSERT INTO bills SELECT 'alice', g, g FROM generate_series(3, 600) g")
 	expectOutcome(t, alice, "SET weir.linearizable = on", "SET []")
@@ -327,7 +317,7 @@ func (w billing) light(t *testing.T) {
 
 // changes checks a changefeed, and what a changed policy does to it and to past states.
 func (w billing) changes(t *testing.T) {
-	alice, before := connectTo(t, roleDSN("alice", w.pg)), newest(t, w.network)
+	alice, before := nodetest.Connect(t, roleDSN("alice", w.pg)), newest(t, w.network)
 	w.exec(t, "UPDATE bills SET amount = 4711 WHERE month = 1")
 	const query = "SELECT * FROM bills WHERE replace(customer, 'alice', '1')::int = 1"
 	got := w.request(t, "alice", changesPath(query, before, newest(t, w.network)), nil)
@@ -382,7 +372,8 @@ func TestDumpRestoresPolicies(t *testing.T) {
 
 func TestOpenTransactionCannotReadRevokedRows(t *testing.T) {
 	address := node.ServeWithoutConsensus(t, withCustomers)
-	owner, alice := connectTo(t, roleDSN("weir", address)), connectTo(t, roleDSN("alice", address))
+	owner := nodetest.Connect(t, roleDSN("weir", address))
+	alice := nodetest.Connect(t, roleDSN("alice", address))
 	for _, change := range []string{
 		"ALTER TABLE t ENABLE ROW LEVEL SECURITY", "REVOKE SELECT ON t FROM alice",
 	} {

@@ -12,6 +12,7 @@ import (
 	"weir/node"
 	"weir/node/authn"
 	"weir/node/config"
+	"weir/node/nodetest"
 	"weir/protocol"
 	"weir/testnet/sqldiff"
 )
@@ -24,15 +25,15 @@ func TestPolicyQueriesEqualPostgres(t *testing.T) {
 
 func TestSearchPolicies(t *testing.T) {
 	reference, address := referenceDatabase(t), node.ServeWithoutConsensus(t, withCustomers)
-	expectOutcome(t, connectTo(t, reference),
+	expectOutcome(t, nodetest.Connect(t, reference),
 		"CREATE USER alice; CREATE USER bob; GRANT ALL ON DATABASE reference TO bob", "GRANT []")
 	tester := &sqldiff.PolicyTester{
 		Weir: map[string]*pgconn.PgConn{}, Postgres: map[string]*pgconn.PgConn{},
 		Outcomes: map[string]int{},
 	}
 	for _, role := range []string{"alice", "bob"} {
-		tester.Weir[role] = connectTo(t, roleDSN(role, address))
-		tester.Postgres[role] = connectTo(t, reference+" user="+role)
+		tester.Weir[role] = nodetest.Connect(t, roleDSN(role, address))
+		tester.Postgres[role] = nodetest.Connect(t, reference+" user="+role)
 	}
 	for seed := *searchSeed; seed < *searchSeed+*policyPrograms; seed++ {
 		if err := tester.Run(t.Context(), seed); err != nil {
@@ -54,13 +55,14 @@ func TestRemovedMemberCannotReadThePast(t *testing.T) {
 		CREATE TABLE member (org int, who text);
 		INSERT INTO doc VALUES (1, '`+marker+`'), (2, 'open');
 		INSERT INTO member VALUES (1, 'alice'), (2, NULL); GRANT ALL ON doc TO alice;
+		GRANT SELECT ON member TO alice;
 		CREATE POLICY p ON doc USING (org IN (SELECT org FROM member WHERE who = current_user));
 		ALTER TABLE doc ENABLE ROW LEVEL SECURITY, SET (blinded = true); CREATE VIEW docs AS TABLE doc`)
 	var err error
 	if w.tokens["alice"], _, err = authn.CreateToken(w.home, authn.Token{Role: "alice"}); err != nil {
 		t.Fatal(err)
 	}
-	alice, member := connectTo(t, roleDSN("alice", w.pg)), newest(t, w.network)
+	alice, member := nodetest.Connect(t, roleDSN("alice", w.pg)), newest(t, w.network)
 	expectOutcome(t, alice, "BEGIN; INSERT INTO doc VALUES (1, '') ON CONFLICT DO NOTHING",
 		"INSERT 0 0 []")
 	w.exec(t, `DELETE FROM member WHERE who = 'alice'; ALTER VIEW docs SET (security_invoker);
@@ -99,7 +101,7 @@ func TestAnonymousCallerIsNoMember(t *testing.T) {
 	w.network = makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, withCustomers)
 	w.serve(t, &config.Access{TrustLocal: true})
 	w.owner = w.connect(t)
-	w.exec(t, `CREATE TABLE doc AS SELECT 4711 AS org;
+	w.exec(t, `CREATE TABLE doc AS SELECT 4711 AS org; GRANT SELECT ON doc TO PUBLIC;
 		CREATE POLICY p ON doc USING (EXISTS (SELECT WHERE current_user IS NULL));
 		ALTER TABLE doc ENABLE ROW LEVEL SECURITY`)
 	got := w.request(t, "", api.PathQuery, sqlBody("TABLE doc"))
@@ -115,7 +117,8 @@ const dumpedPolicyQueries = `
 	INSERT INTO doc VALUES (1, 1), (2, 2); INSERT INTO member VALUES (1, 'alice');
 	CREATE FUNCTION me() RETURNS text RETURN current_user;
 	CREATE MATERIALIZED VIEW orgs AS SELECT org, who FROM member;
-	CREATE VIEW docs WITH (security_invoker = true) AS TABLE doc; GRANT SELECT ON docs, orgs TO alice;
+	CREATE VIEW docs WITH (security_invoker = true) AS TABLE doc;
+	GRANT SELECT ON doc, member, docs, orgs TO alice;
 	CREATE POLICY p ON doc USING (EXISTS (SELECT FROM member tickets WHERE tickets.org = doc.org
 		AND who = me())) WITH CHECK (org IN (SELECT org FROM member));
 	CREATE POLICY p ON docs USING (org IN (SELECT org FROM orgs WHERE who = me()));
@@ -131,8 +134,8 @@ func checkRestoredPolicyQueries(t *testing.T, catalogs, url string) {
 	if !strings.Contains(catalogs, "{security_invoker=true} | t") {
 		t.Errorf("the view has lost an option:\n%s", catalogs)
 	}
-	expectOutcome(t, connectTo(t, url),
+	expectOutcome(t, nodetest.Connect(t, url),
 		"SELECT relforcerowsecurity FROM pg_class WHERE relname = 'forced'", "SELECT 1 [[t]]")
-	alice := connectTo(t, strings.Replace(url, "weir@", "alice@", 1))
+	alice := nodetest.Connect(t, strings.Replace(url, "weir@", "alice@", 1))
 	expectOutcome(t, alice, "SELECT id FROM tickets", "SELECT 1 [[1]]")
 }

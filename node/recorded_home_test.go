@@ -65,8 +65,8 @@ func provenRows(file []byte, o verdict.Options) ([][]*string, error) {
 }
 
 // checkRecordedHome opens a home. Its blocks must replay to the same hashes, queries must
-// return the same results, the old proofs must verify, and the network must continue. further has
-// more statements for that, with their outcomes.
+// return the same results, the old proofs must verify, and the network must continue, after an
+// upgrade if its version is not writable. further has more statements for that, with outcomes.
 func checkRecordedHome(
 	t *testing.T, folder string, rowsOfProofs map[string]int, further ...[2]string,
 ) {
@@ -85,6 +85,8 @@ func checkRecordedHome(
 	}
 	n.start(t)
 	c := n.connect(t)
+	checkRecordedQueries(t, c, folder)
+	n.operator(t).Upgrade(n.home)
 	checkRecordedQueries(t, c, folder)
 	run(t, c, "INSERT 0 1", "INSERT INTO cities (name) VALUES ('Bodø')")
 	run(t, c, "INSERT 0 1", "INSERT INTO meters (meter, city) SELECT 'm4', max(id) FROM cities")

@@ -5,7 +5,7 @@ import (
 
 	"weir/app"
 	"weir/client/api"
-	"weir/node/answers"
+	"weir/node/httpquery"
 	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -16,9 +16,9 @@ import (
 type watermarkFunc func(view uint32) []int64
 
 // listRelations lists all relations that queries can read, ordered by name. Definitions are
-// included unless brief is set.
+// included unless brief is set, and figures as far as readsAll allows.
 func listRelations(
-	s *app.Snapshot, c *rowCounter, marks watermarkFunc, brief bool,
+	s *app.Snapshot, c *rowCounter, marks watermarkFunc, readsAll func([]uint32) bool, brief bool,
 ) (*api.Relations, error) {
 	left := c.begin()
 	defer c.end()
@@ -26,8 +26,8 @@ func listRelations(
 		Height: s.Height(), BlockTime: time.UnixMicro(s.TimeMicros).UTC(),
 		Relations: []api.RelationInfo{},
 	}
-	waits := pgcatalog.Waits{Catalog: s.Catalog, Streams: s}
-	for _, def := range answers.All(s.Catalog) {
+	waits := pgcatalog.Waits{Catalog: s.Catalog, Streams: s, ReadsAll: readsAll}
+	for _, def := range httpquery.All(s.Catalog) {
 		one := describeRelation(s, def, brief)
 		if err := c.count(&one, s, def, left); err != nil {
 			return nil, err
@@ -38,6 +38,12 @@ func listRelations(
 		if one.State == pgcatalog.StateName(catalog.Live) {
 			one.WaitingFor = waits.For(def)
 		}
+		if !pgcatalog.SeesRows(def, readsAll) {
+			one.Private, one.Rows, one.Watermarks = true, nil, nil
+			one.Next, one.Late, one.Rejected, one.Errors = 0, 0, 0, 0
+		} else if one.Late > 0 && !readsAll(def.Inputs) {
+			one.Late = 0 // as in weir_views
+		}
 		out.Relations = append(out.Relations, one)
 	}
 	c.sweep()
@@ -46,7 +52,7 @@ func listRelations(
 
 // describeRelation returns the list entry of a relation, without its row counts.
 func describeRelation(s *app.Snapshot, def *catalog.Relation, brief bool) api.RelationInfo {
-	one := answers.Listed(s.Catalog, s.Status, def, brief)
+	one := httpquery.Listed(s.Catalog, s.Status, def, brief)
 	if one.State != "" {
 		one.Late = s.LeftOut(def.ID)
 	}

@@ -103,30 +103,25 @@ func expectText(t *testing.T, out string, parts ...string) {
 // A slow producer keeps the first day open. The rows of the other one must not close it during the
 // restore, nor become late although they are inserted one by one.
 func TestRestoreKeepsOrderWatermarkAndOwners(t *testing.T) {
-	for _, version := range []uint32{3, protocol.Newest}[:longtest.Choose(1, 2)] {
-		original, restored := serveRoles(t, version), serveRoles(t, version)
-		from, to := roleURL("weir", original), roleURL("weir", restored)
-		runPSQL(t, from, `CREATE SCHEMA b AUTHORIZATION beta; SET timezone = 'Asia/Tokyo';
-			CREATE STREAM s (n int, at timestamptz, day date GENERATED ALWAYS AS (at::date) STORED,
-				WATERMARK FOR at AS at);
-			GRANT INSERT, SELECT ON s TO gamma, beta;`)
-		runPSQL(t, roleURL("beta", original), `CREATE FUNCTION b.one() RETURNS int RETURN 1;
-			CREATE MATERIALIZED VIEW b.days AS SELECT sum(n) FROM TUMBLE(s, at, INTERVAL '1 day')
-				GROUP BY window_end EMIT ON WINDOW CLOSE;
-			INSERT INTO s VALUES (9, '2025-01-01 20:00Z'), (5, '2025-01-02 01:00Z');`)
-		runPSQL(t, from, "INSERT INTO s VALUES (7, '2025-01-09Z'), (1, '2025-01-02 02:00Z')")
-		file := filepath.Join(t.TempDir(), "dump")
-		runProgram(t, "pg_dump", "", "--inserts", "-f", file, "-d", from)
-		out := runPSQL(t, to, `\i `+file)
-		if version == 3 {
-			expectText(t, out, `WARNING:  function one() belongs to "weir"`)
-		}
-		expectRows(t, to, `SELECT n, day FROM s WHERE weir_offset = 0;
-			TABLE b.days; SELECT count(*) FROM s_late; \dn b`, "9|2025-01-02 9 0 b|beta")
-		expectRows(t, to, "COPY s (n) TO STDOUT", "9 5 7 1")
-		expectText(t, runPSQL(t, to, "SHOW CREATE STREAM s"),
-			"SET STATEMENT timezone = 'Asia/Tokyo' FOR CREATE STREAM")
-	}
+	original, restored := serveRoles(t, protocol.Newest), serveRoles(t, protocol.Newest)
+	from, to := roleURL("weir", original), roleURL("weir", restored)
+	runPSQL(t, from, `CREATE SCHEMA b AUTHORIZATION beta; SET timezone = 'Asia/Tokyo';
+		CREATE STREAM s (n int, at timestamptz, day date GENERATED ALWAYS AS (at::date) STORED,
+			WATERMARK FOR at AS at);
+		GRANT INSERT, SELECT ON s TO gamma, beta;`)
+	runPSQL(t, roleURL("beta", original), `CREATE FUNCTION b.one() RETURNS int RETURN 1;
+		CREATE MATERIALIZED VIEW b.days AS SELECT sum(n) FROM TUMBLE(s, at, INTERVAL '1 day')
+			GROUP BY window_end EMIT ON WINDOW CLOSE;
+		INSERT INTO s VALUES (9, '2025-01-01 20:00Z'), (5, '2025-01-02 01:00Z');`)
+	runPSQL(t, from, "INSERT INTO s VALUES (7, '2025-01-09Z'), (1, '2025-01-02 02:00Z')")
+	file := filepath.Join(t.TempDir(), "dump")
+	runProgram(t, "pg_dump", "", "--inserts", "-f", file, "-d", from)
+	runPSQL(t, to, `\i `+file)
+	expectRows(t, to, `SELECT n, day FROM s WHERE weir_offset = 0;
+		TABLE b.days; SELECT count(*) FROM s_late; \dn b`, "9|2025-01-02 9 0 b|beta")
+	expectRows(t, to, "COPY s (n) TO STDOUT", "9 5 7 1")
+	expectText(t, runPSQL(t, to, "SHOW CREATE STREAM s"),
+		"SET STATEMENT timezone = 'Asia/Tokyo' FOR CREATE STREAM")
 }
 
 func TestDumpWarnsOfLossesAndRestoresNoRowTwice(t *testing.T) {
@@ -240,7 +235,7 @@ func TestRestoreOfDefinitionsLeavesWatermark(t *testing.T) {
 }
 
 func TestRandomValuesIntoStream(t *testing.T) {
-	url := roleURL("weir", serveRoles(t, 3))
+	url := roleURL("weir", serveRoles(t, protocol.Newest))
 	expectRows(t, url, `CREATE STREAM s (id uuid, n int); CREATE SEQUENCE q;
 		INSERT INTO s VALUES (gen_random_uuid(), 3), (gen_random_uuid(), 1 + (random() > 2)::int);
 		INSERT INTO s SELECT gen_random_uuid(), n FROM generate_series(9, 7, -1) n;

@@ -35,6 +35,7 @@ import (
 	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/httpapi"
+	"weir/node/nodetest"
 	"weir/protocol"
 	"weir/stream/catalog"
 )
@@ -49,6 +50,7 @@ var secrets = []string{
 	"INSERT INTO parent VALUES (1), (2)",
 	"CREATE TABLE notes (v text)",
 	"GRANT ALL ON parent TO eve",
+	"GRANT SELECT ON notes TO PUBLIC",
 	`CREATE TABLE secret (id int PRIMARY KEY, shown boolean, v text UNIQUE, n text DEFAULT '1',
 		parent int NOT NULL REFERENCES parent ON DELETE SET NULL) WITH (history = true)`,
 	"CREATE INDEX by_v ON secret (v, id)",
@@ -64,7 +66,6 @@ var secrets = []string{
 	"CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM events",
 	"CREATE MATERIALIZED VIEW above AS TABLE counted",
 	"GRANT SELECT ON visible, top, kept, total, counted, above TO eve",
-	"CREATE PUBLICATION everything FOR ALL TABLES",
 }
 
 var secretRows = []string{
@@ -106,8 +107,9 @@ func TestNoInterfaceShowsRowsWithoutSelect(t *testing.T) {
 type leakProbe struct {
 	*network
 	owner       *pgx.Conn
-	tokens      map[string]string // by role
-	patterns    []string          // the route patterns of the HTTP API
+	old         *nodetest.Operator // writes in place of owner if the version is not writable
+	tokens      map[string]string  // by role
+	patterns    []string           // the route patterns of the HTTP API
 	rpc         string
 	before, now int64 // the heights before and after secretRows
 }
@@ -122,8 +124,11 @@ func newLeakProbe(t *testing.T, version uint32) *leakProbe {
 	})
 	w.metrics = loopback(freePorts(t))
 	w.serve(t, &config.Access{TrustLocal: true})
-	w.owner = w.connect(t)
+	if w.owner = w.connect(t); !protocol.For(version).Writable() {
+		w.old = w.operator(t)
+	}
 	w.exec(t, secrets...)
+	execAll(t, w.owner, "CREATE PUBLICATION everything FOR ALL TABLES") // local to the node
 	for _, role := range []string{"weir", "eve"} {
 		var err error
 		if w.tokens[role], _, err = authn.CreateToken(w.home, authn.Token{Role: role}); err != nil {
@@ -149,7 +154,8 @@ func (w *leakProbe) serve(t *testing.T, access *config.Access) {
 		ended <- node.Run(ctx, node.Options{
 			Home: w.home, Name: "node0", Gateway: w.key, PG: w.pg, HTTP: w.http, Metrics: w.metrics,
 			Access: access, Ledger: config.Ledger{HistoryBlocks: 10_000}, SharedProcess: true,
-		}.WithRoutes(func(r []httpapi.Route) { served <- r }))
+			AdmitOnOldVersions: true,
+		}.WithAnonymousClients().WithRoutes(func(r []httpapi.Route) { served <- r }))
 	}()
 	select {
 	case routes := <-served:
@@ -172,6 +178,10 @@ func (w *leakProbe) serve(t *testing.T, access *config.Access) {
 
 func (w *leakProbe) exec(t *testing.T, statements ...string) {
 	t.Helper()
+	if w.old != nil {
+		w.old.Exec(statements...)
+		return
+	}
 	for _, text := range statements {
 		if _, err := w.owner.Exec(t.Context(), text); err != nil {
 			t.Fatalf("%s: %v", text, err)
@@ -277,11 +287,12 @@ func shows(answer []byte) bool {
 		bytes.Contains(bytes.ToLower(answer), fmt.Appendf(nil, "%x", marker))
 }
 
-// onlyOwner checks that a request shows the marker to weir, but not to eve.
+// onlyOwner checks that a request shows the marker to weir, but not to eve. On a version that is
+// not writable, a request that writes is refused to both.
 func onlyOwner(t *testing.T, what string, ask func(role string) []byte) {
 	t.Helper()
 	nobody(t, what, ask("eve"))
-	if got := ask("weir"); !shows(got) {
+	if got := ask("weir"); !shows(got) && !bytes.Contains(got, []byte("run weir upgrade")) {
 		t.Errorf("%s does not show the marker to its owner: %q", what, got[max(0, len(got)-200):])
 	}
 }
@@ -350,7 +361,7 @@ func (w *leakProbe) statements(t *testing.T) {
 // catalogs reads all system catalogs while the owner's last statement contains the marker.
 func (w *leakProbe) catalogs(t *testing.T) {
 	t.Helper()
-	w.exec(t, "SELECT '"+marker+"'")
+	execAll(t, w.owner, "SELECT '"+marker+"'")
 	onlyOwner(t, "pg_stat_activity", func(role string) []byte {
 		return w.say(t, role, "", "TABLE pg_stat_activity")
 	})
@@ -418,7 +429,7 @@ func (w *leakProbe) requests(t *testing.T) map[string][]probe {
 	}
 	for _, target := range []string{
 		api.PathStatus, api.PathNetwork, api.PathGenesis, api.PathRelations, "/livez", "/readyz",
-		api.PathOpenAPI, api.PathDefinitions,
+		api.PathOpenAPI, api.PathDefinitions, api.PathOutdated,
 		api.PathAppHash + height, api.PathHeaders + height, api.PathWay + height, api.PathAbove + height,
 		api.PathCosignatures + height, api.PathHeaderLog + height + "&from=1",
 		api.PathRelation + "?name=secret", api.PathLane + "?role=weir&writer=gw/node0&relation=events",
@@ -584,7 +595,7 @@ func (w *leakProbe) otherPorts(t *testing.T) {
 // them to rows that were written later.
 func (w *leakProbe) feedsOverRedefinedRelations(t *testing.T) {
 	t.Helper()
-	w.exec(t, "CREATE STREAM passing (v text)",
+	w.exec(t, "CREATE STREAM passing (v text)", "GRANT SELECT ON passing TO PUBLIC",
 		"CREATE VIEW narrowed AS SELECT v FROM secret WHERE id > 2",
 		"CREATE VIEW dropped AS SELECT v FROM secret WHERE id > 2",
 		"GRANT SELECT ON narrowed, dropped TO eve")
@@ -624,7 +635,8 @@ func (w *leakProbe) rowsOfAReplacedView(t *testing.T) {
 	q := wire.Request{Height: newest(t, w.network), Trees: []wire.Tree{
 		{Unit: units.RowsOf(def), Lo: []byte{1}, Hi: []byte{0xff}},
 	}}
-	w.exec(t, "CREATE OR REPLACE MATERIALIZED VIEW opened AS SELECT v FROM plain")
+	w.exec(t, "CREATE OR REPLACE MATERIALIZED VIEW opened AS SELECT v FROM plain",
+		"GRANT SELECT ON opened TO eve")
 	for path, body := range map[string][]byte{
 		api.PathRanges: q.Append(nil), changesPath("TABLE opened", q.Height, newest(t, w.network)): nil,
 	} {

@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/node/nodetest"
 )
 
 func TestSessionsFireStatementTriggersOnce(t *testing.T) {
-	c := connectTo(t, newNetwork(t).url())
+	c := nodetest.Connect(t, newNetwork(t).url())
 	runEach(t, c, "CREATE TABLE t (n int, v text)", "CREATE TABLE log (id serial, n bigint)",
 		"CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS "+
 			"'BEGIN INSERT INTO log (n) SELECT count(*) FROM added; RETURN NULL; END'",
@@ -25,7 +27,7 @@ func TestSessionsFireStatementTriggersOnce(t *testing.T) {
 	runEach(t, c, "INSERT INTO t VALUES (0, '')"+strings.Repeat(", (2, '"+wide+"')", 39),
 		"BEGIN", "INSERT INTO t VALUES (3)", "INSERT INTO t VALUES (4)", "COMMIT",
 		"INSERT INTO t VALUES (5); INSERT INTO t VALUES (6), (7)")
-	expectAll(t, c, "SELECT string_agg(n::text, ',' ORDER BY id) FROM log", "0,30,40,1,1,1,2")
+	nodetest.ExpectAll(t, c, "SELECT string_agg(n::text, ',' ORDER BY id) FROM log", "0,30,40,1,1,1,2")
 }
 
 func TestRoutinesNotifyAtCommit(t *testing.T) {
@@ -55,13 +57,13 @@ func TestRoutinesNotifyAtCommit(t *testing.T) {
 
 func TestLocksOfRoutinesLastUntilCommit(t *testing.T) {
 	url := newNetwork(t).url()
-	a, b := connectTo(t, url), connectTo(t, url)
+	a, b := nodetest.Connect(t, url), nodetest.Connect(t, url)
 	runEach(t, a, "CREATE TABLE t (n int)", "INSERT INTO t VALUES (0)",
 		"CREATE PROCEDURE take() LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock(1); END'",
 		"CREATE FUNCTION try() RETURNS bool LANGUAGE sql AS 'SELECT pg_try_advisory_xact_lock(1)'",
 		"CREATE PROCEDURE lock_t() LANGUAGE plpgsql AS 'BEGIN LOCK TABLE t; END'",
 		"BEGIN", "CALL take()")
-	expectAll(t, b, "SELECT try()", "f", "BEGIN", "", "SELECT try()", "f", "COMMIT", "",
+	nodetest.ExpectAll(t, b, "SELECT try()", "f", "BEGIN", "", "SELECT try()", "f", "COMMIT", "",
 		"SET lock_timeout = 50", "", "CALL take()", "55P03", "RESET lock_timeout", "")
 	waiting := b.Exec(t.Context(), "CALL take()")
 	runEach(t, a, "COMMIT")
@@ -71,12 +73,12 @@ func TestLocksOfRoutinesLastUntilCommit(t *testing.T) {
 	runEach(t, a, "BEGIN", "CALL lock_t()", "SELECT n FROM t")
 	runEach(t, b, "UPDATE t SET n = n + 1")
 	runEach(t, a, "INSERT INTO t VALUES (1)")
-	expectAll(t, a, "COMMIT", "40001")
+	nodetest.ExpectAll(t, a, "COMMIT", "40001")
 }
 
 func TestDefinersUseSequencesThatTheirCallerCannotLease(t *testing.T) {
 	n := newAdministered(t)
-	runEach(t, connectTo(t, n.url()), "CREATE TABLE t (id serial PRIMARY KEY, n int)",
+	runEach(t, nodetest.Connect(t, n.url()), "CREATE TABLE t (id serial PRIMARY KEY, n int)",
 		"CREATE TABLE log (id serial PRIMARY KEY, n int)", "CREATE SEQUENCE tickets",
 		"CREATE FUNCTION f() RETURNS trigger SECURITY DEFINER LANGUAGE plpgsql AS "+
 			"'BEGIN INSERT INTO log (n) VALUES (new.n); RETURN NULL; END'",
@@ -84,13 +86,14 @@ func TestDefinersUseSequencesThatTheirCallerCannotLease(t *testing.T) {
 		"CREATE FUNCTION ticket() RETURNS bigint SECURITY DEFINER LANGUAGE plpgsql AS "+
 			"$$ BEGIN RETURN nextval('tickets'); END $$",
 		"GRANT SELECT, INSERT ON t TO alice, bob", "GRANT EXECUTE ON FUNCTION ticket TO alice, bob")
-	a, b := connectTo(t, roleDSN("alice", n.pg)), connectTo(t, roleDSN("bob", n.pg))
+	a, b := nodetest.Connect(t, roleDSN("alice", n.pg)), nodetest.Connect(t, roleDSN("bob", n.pg))
 	runEach(t, a, "BEGIN", "INSERT INTO t (n) VALUES (1)", "INSERT INTO t (n) VALUES (2)", "COMMIT",
 		"INSERT INTO t (n) VALUES (3)")
-	expectAll(t, connectTo(t, n.url()), "SELECT string_agg(id || ':' || n, ',' ORDER BY id) FROM log",
+	nodetest.ExpectAll(t, nodetest.Connect(t, n.url()),
+		"SELECT string_agg(id || ':' || n, ',' ORDER BY id) FROM log",
 		"1:1,2:2,3:3")
-	expectAll(t, a, "SELECT ticket()", "1", "BEGIN", "", "SELECT ticket()", "2", "COMMIT", "",
+	nodetest.ExpectAll(t, a, "SELECT ticket()", "1", "BEGIN", "", "SELECT ticket()", "2", "COMMIT", "",
 		"BEGIN", "", "SELECT ticket()", "3")
-	expectAll(t, b, "SELECT ticket()", "3")
-	expectAll(t, a, "COMMIT", "40001", "SELECT ticket()", "4")
+	nodetest.ExpectAll(t, b, "SELECT ticket()", "3")
+	nodetest.ExpectAll(t, a, "COMMIT", "40001", "SELECT ticket()", "4")
 }

@@ -23,12 +23,12 @@ import (
 	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/evidence"
-	"weir/node/frozen"
 	"weir/node/headerlog"
 	"weir/node/home"
+	"weir/node/homecopy"
 	"weir/node/httpapi"
+	"weir/node/linkrelay"
 	"weir/node/memory"
-	"weir/node/relay"
 	"weir/node/replication"
 	"weir/node/session"
 	"weir/node/submit"
@@ -44,7 +44,7 @@ type Options struct {
 	HTTP    string             // HTTP API; empty: not served
 	Metrics string             // metrics and health checks; empty: not served
 	TLS     config.TLS         // of both; the zero value is none
-	Access  *config.Access     // who has to prove who he is; nil: nobody
+	Access  *config.Access     // nil, in tests: no client needs credentials
 	OIDC    config.OIDC        // the zero value is none, as for the next two
 	Audit   config.Audit
 	Backup  config.Backup
@@ -68,6 +68,8 @@ type Options struct {
 	// Fault, if set, runs at the start of each transaction of a block. Tests make a faulty release
 	// with it.
 	Fault func(raw []byte)
+	// AdmitOnOldVersions is that of app.Config. Only tests set it.
+	AdmitOnOldVersions bool
 	// SharedProcess means that the heap is not the node's alone, as in most tests. The budgets then
 	// limit the node's requests and caches, but not the process.
 	SharedProcess bool
@@ -75,7 +77,8 @@ type Options struct {
 	view  func(abci.Application) abci.Application // of tests: what CometBFT gets for the application
 	feeds func(subscribe.Source, session.Node)    // of tests: gets what there is of changes and states
 
-	served func([]httpapi.Route) // of tests: gets the routes of the HTTP API
+	served    func([]httpapi.Route) // of tests: gets the routes of the HTTP API
+	anonymous bool                  // of tests: trusted HTTP clients get no role
 }
 
 // Run runs a node until ctx ends, and returns nil then, or why it could not go on. Servers open
@@ -121,7 +124,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	trusted, err := authn.Members(o.Home)
+	pins, err := authn.Members(o.Home)
 	if err != nil {
 		return err
 	}
@@ -130,9 +133,9 @@ func Run(ctx context.Context, o Options) (err error) {
 		seen = o.view(a)
 	}
 	chain, err := consensus.Start(ctx, consensus.Config{
-		Home: o.Home, App: seen, Logger: o.Log, Backend: kv.Backend(), ValidatorKey: o.ValidatorKey,
-		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Trusted: trusted,
-		OpenTables: o.OpenTables, OnStoreFailure: onStoreFailure, BlockBytes: blockBytes(a),
+		Home: o.Home, Trusted: pins, Logger: o.Log, Backend: kv.Backend(), ValidatorKey: o.ValidatorKey,
+		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Expelled: around.expelled,
+		App: seen, OpenTables: o.OpenTables, OnStoreFailure: onStoreFailure, BlockBytes: blockBytes(a),
 		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
 	})
 	if err != nil {
@@ -166,7 +169,11 @@ func (n *assembly) run(ctx context.Context) error {
 	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, gate.Close) })
 	go dropAbandonedLoads(ctx, sender{n.app, gate, n.count, n.hub})
 	go announce(ctx, n.app, n.hub, gate, o.Name, o.Log)
-	n.relay = &relay.Relay{File: networks.Path(o.Home), App: n.app, Gateway: gate, Log: o.Log}
+	n.relay = &linkrelay.Relay{File: networks.Path(o.Home), App: n.app, Gateway: gate, Log: o.Log}
+	n.attester = &submit.Attester{
+		Gateway:   gate,
+		PerMinute: cmp.Or(o.Queries.AttestationsPerMinute, config.DefaultAttestationsPerMinute),
+	}
 	if err := n.openSessions(gate); err != nil {
 		return err
 	}
@@ -263,6 +270,7 @@ func (o *Options) application(ctx context.Context) app.Config {
 		Window: o.Ledger.HistoryBlocks, Windows: o.Ledger.Relations, CacheBytes: o.Ledger.CacheMiB << 20,
 		SnapshotBlocks: o.Ledger.SnapshotBlocks, Beside: backgroundRunner(ctx), Each: home.Each,
 		StateBytes: config.StateBytes(o.Ledger, config.Available()), Columns: o.columnOptions(),
+		AdmitOnOldVersions: o.AdmitOnOldVersions,
 	}
 }
 
@@ -328,7 +336,8 @@ type assembly struct {
 	key      [32]byte          // of the gateway
 	feeds    feeds
 	store    *replication.Store
-	relay    *relay.Relay
+	relay    *linkrelay.Relay
+	attester *submit.Attester
 
 	headerLog *headerlog.Publisher
 }
@@ -378,7 +387,7 @@ func (n *assembly) serve(ctx context.Context, cancel func()) error {
 
 // freeze opens the socket over which commands of the node's own machine get copies of its home.
 func (n *assembly) freeze(ctx context.Context, start func(string, func() error)) error {
-	srv, err := frozen.Listen(frozen.Options{
+	srv, err := homecopy.Listen(homecopy.Options{
 		Home: n.opts.Home, Ledger: n.kv, Chain: n.chain, Copies: n.opts.Ledger.FrozenCopies,
 		Log: n.opts.Log,
 	})
@@ -397,9 +406,10 @@ func (n *assembly) backend() *backend {
 		pg: pg, app: n.app, hub: n.hub, chain: n.chain, domain: n.gen.Domain, origin: n.gen.Origin,
 		sessions: n.sessions, prover: &evidence.Prover{
 			App: n.app, Heights: n.hub, Chain: n.chain, Domain: n.gen.Domain, Initial: n.gen.Initial,
-			Genesis: n.gen.File, Gateway: n.key, Memory: &n.sessions.Queries.Pool,
+			Genesis: n.gen.File, Gateway: n.key, Memory: &n.sessions.Queries.Pool, Owns: n.owns,
 		},
 		sub: n.sub, count: n.count, moniker: n.opts.Name, home: n.opts.Home, kv: n.kv,
+		attester: n.attester,
 	}
 }
 

@@ -30,6 +30,7 @@ func TestSchemasOfOrganisations(t *testing.T) {
 		t.Cleanup(func() { _ = c.Close(context.Background()) })
 		run(t, c, "CREATE TABLE", "CREATE TABLE bills (id int PRIMARY KEY)")
 		run(t, c, "CREATE TABLE", "CREATE TABLE IF NOT EXISTS bills (id int PRIMARY KEY)")
+		run(t, c, "GRANT", "GRANT SELECT ON bills TO weir")
 		run(t, c, "INSERT 0 1", "INSERT INTO bills VALUES ($1)", i)
 		run(t, c, "CREATE STREAM", "CREATE STREAM events (n int)")
 		run(t, c, "INSERT 0 1", "INSERT INTO events VALUES ($1)", i)
@@ -53,9 +54,8 @@ func TestSchemasOfOrganisations(t *testing.T) {
 	if err != nil || rel.Name != "events" {
 		t.Errorf("%+v, %v", rel, err)
 	}
-	// The node's gateway key acts for both organisations, so the search path is that of the first in
-	// name order.
-	for query, want := range map[string]string{"TABLE bills": "1", "TABLE weir.bills": "0"} {
+	// A trusted client has the search path of the node's organisation.
+	for query, want := range map[string]string{"TABLE bills": "0", "TABLE beta.bills": "1"} {
 		file, root := n.prove(t, query)
 		v, err := verdict.VerifyWithRoot(file, root, verify.Options{})
 		if err != nil {
@@ -63,7 +63,7 @@ func TestSchemasOfOrganisations(t *testing.T) {
 			continue
 		}
 		path := v.ReliedOn[len(v.ReliedOn)-1]
-		if *v.Answer.Rows[0][0] != want || !strings.Contains(path, "beta, public") {
+		if *v.Answer.Rows[0][0] != want || !strings.Contains(path, "weir, public") {
 			t.Errorf("%s: %s, %s", query, *v.Answer.Rows[0][0], path)
 		}
 	}

@@ -6,36 +6,38 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/node/nodetest"
 )
 
 func TestAdvisoryLockIsReleasedByRollbackToAndByAnError(t *testing.T) {
 	n := newNetwork(t)
-	a, b := connectTo(t, n.url()), connectTo(t, n.url()+"?lock_timeout=2min")
+	a, b := nodetest.Connect(t, n.url()), nodetest.Connect(t, n.url()+"?lock_timeout=2min")
 	runEach(t, a, "BEGIN", "SELECT pg_advisory_xact_lock(1)", "SAVEPOINT s",
 		"SELECT pg_advisory_xact_lock(1), pg_advisory_xact_lock(2)", "ROLLBACK TO s", "RELEASE s")
-	expectAll(t, b, "SELECT pg_advisory_lock(2)", "", "SELECT pg_try_advisory_lock(1)", "f")
-	expectAll(t, a, "SELECT 1 / 0", "22012")
-	expectAll(t, b, "SELECT pg_advisory_lock(1)", "")
+	nodetest.ExpectAll(t, b, "SELECT pg_advisory_lock(2)", "", "SELECT pg_try_advisory_lock(1)", "f")
+	nodetest.ExpectAll(t, a, "SELECT 1 / 0", "22012")
+	nodetest.ExpectAll(t, b, "SELECT pg_advisory_lock(1)", "")
 }
 
 func TestLockTimeoutCancelsOnlyWaits(t *testing.T) {
 	n := newNetwork(t)
-	a, b := connectTo(t, n.url()), connectTo(t, n.url()+"?lock_timeout=1ms")
+	a, b := nodetest.Connect(t, n.url()), nodetest.Connect(t, n.url()+"?lock_timeout=1ms")
 	runEach(t, a, "CREATE TABLE t (k int PRIMARY KEY, v text)", "INSERT INTO t VALUES (0, '')")
 	runEach(t, b, "BEGIN",
 		"INSERT INTO t SELECT i, md5(i::text) FROM generate_series(1, 20000) i", "ROLLBACK")
 	runEach(t, a, "BEGIN", "UPDATE t SET v = 'a'")
 	for _, waits := range []string{"UPDATE t SET v = 'b'", "SELECT * FROM t FOR UPDATE"} {
 		runEach(t, b, "BEGIN")
-		expectAll(t, b, waits, "55P03")
+		nodetest.ExpectAll(t, b, waits, "55P03")
 		runEach(t, b, "ROLLBACK")
 	}
-	expectAll(t, b, "DELETE FROM t", "55P03")
+	nodetest.ExpectAll(t, b, "DELETE FROM t", "55P03")
 }
 
 func TestSerializableValidatesReadsThatOnlyTheSessionExecutes(t *testing.T) {
 	n := newNetwork(t)
-	a, b := connectTo(t, n.url()), connectTo(t, n.url())
+	a, b := nodetest.Connect(t, n.url()), nodetest.Connect(t, n.url())
 	runEach(t, a, "CREATE TABLE read (n int)", "CREATE TABLE written (n int)", "SET app.n = 1",
 		"CREATE STREAM copied (n int)")
 	for _, query := range []string{
@@ -49,14 +51,14 @@ func TestSerializableValidatesReadsThatOnlyTheSessionExecutes(t *testing.T) {
 			if want != "" {
 				runEach(t, b, "INSERT INTO read VALUES (1)")
 			}
-			expectAll(t, a, "COMMIT", want)
+			nodetest.ExpectAll(t, a, "COMMIT", want)
 		}
 	}
 }
 
 func TestLockingClauseWithoutRowLocksLosesNoUpdate(t *testing.T) {
 	n := newNetwork(t)
-	a, b := connectTo(t, n.url()), connectTo(t, n.url())
+	a, b := nodetest.Connect(t, n.url()), nodetest.Connect(t, n.url())
 	runEach(t, a, "CREATE TABLE t (id int PRIMARY KEY, n int)", "INSERT INTO t VALUES (1, 0)",
 		"CREATE VIEW v AS TABLE t")
 	for _, query := range []string{
@@ -65,12 +67,12 @@ func TestLockingClauseWithoutRowLocksLosesNoUpdate(t *testing.T) {
 	} {
 		runEach(t, a, "BEGIN", query, "UPDATE t SET n = 1", "COMMIT", "BEGIN", query)
 		runEach(t, b, "UPDATE t SET n = 2")
-		expectAll(t, a, "UPDATE t SET n = 3; COMMIT", "40001", "ROLLBACK", "")
+		nodetest.ExpectAll(t, a, "UPDATE t SET n = 3; COMMIT", "40001", "ROLLBACK", "")
 	}
 }
 
 func TestQueryThatResemblesOneOfTheCatalogSeesItsMessage(t *testing.T) {
-	expectAll(t, connectTo(t, newNetwork(t).url()), "CREATE STREAM s (n int)", "",
+	nodetest.ExpectAll(t, nodetest.Connect(t, newNetwork(t).url()), "CREATE STREAM s (n int)", "",
 		"INSERT INTO s VALUES (1); SELECT count(*) AS has_rows FROM s", "1")
 }
 
@@ -92,7 +94,8 @@ func TestNoModeOfExecutionIgnoresAsOf(t *testing.T) {
 
 func TestStartupSettingsAreNotIgnored(t *testing.T) {
 	n := newNetwork(t)
-	expectAll(t, connectTo(t, n.url()+"?app.tenant=7"), "RESET ALL", "", "SHOW app.tenant", "7")
+	nodetest.ExpectAll(t, nodetest.Connect(t, n.url()+"?app.tenant=7"),
+		"RESET ALL", "", "SHOW app.tenant", "7")
 	for _, setting := range []string{
 		"role=other", "weir.linearizable=yse", "default_transaction_isolation=serialisable",
 	} {
@@ -139,11 +142,11 @@ func TestCommitStoresTheValuesThatTheTransactionSaw(t *testing.T) {
 }
 
 func TestCurrvalIsNotStaleAfterALargeCopy(t *testing.T) {
-	c := connectTo(t, newNetwork(t).url())
+	c := nodetest.Connect(t, newNetwork(t).url())
 	runEach(t, c, "CREATE TABLE t (id serial, s text)", "INSERT INTO t DEFAULT VALUES")
 	rows := strings.NewReader(strings.Repeat(strings.Repeat("x", 999)+"\n", 300))
 	if _, err := c.CopyFrom(t.Context(), rows, "COPY t (s) FROM STDIN"); err != nil {
 		t.Fatal(err)
 	}
-	expectAll(t, c, "SELECT currval('t_id_seq')", "301")
+	nodetest.ExpectAll(t, c, "SELECT currval('t_id_seq')", "301")
 }

@@ -1,8 +1,12 @@
 package node_test
 
-import "testing"
+import (
+	"testing"
+
+	"weir/node/nodetest"
+)
 
 func TestShowSourcesOmitsTablesWithoutKeys(t *testing.T) {
-	expectAll(t, connectTo(t, newNetwork(t).url()),
+	nodetest.ExpectAll(t, nodetest.Connect(t, newNetwork(t).url()),
 		"CREATE TABLE t (n int); CREATE STREAM s (n int)", "", "SHOW SOURCES", "s")
 }

@@ -10,8 +10,8 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/ledger"
+	"weir/node/linkrelay"
 	"weir/node/pgwire"
-	"weir/node/relay"
 	"weir/node/replication"
 	"weir/node/session"
 	"weir/node/submit"
@@ -29,7 +29,7 @@ type states struct {
 	key [32]byte // the node's gateway key
 
 	streams *replication.Store // nil if the node does not serve logical replication
-	relay   *relay.Relay       // may be nil
+	relay   *linkrelay.Relay   // may be nil
 }
 
 var _ session.Node = (*states)(nil)
@@ -84,8 +84,8 @@ type state struct {
 	key [32]byte // the node's gateway key
 
 	streams *replication.Store
-	relay   *relay.Relay // may be nil
-	past    bool         // it was chosen by its height
+	relay   *linkrelay.Relay // may be nil
+	past    bool             // it was chosen by its height
 }
 
 var _ session.Inspector = (*state)(nil)
@@ -117,6 +117,11 @@ func (s *state) Path(role string) (path []string, err error) {
 func (s *state) MayRead(role string, p plan.Node) (err error) {
 	defer s.recoverRead(&err)
 	return s.Snapshot.MayRead(s.app.Snapshot(), role, p)
+}
+
+// NextPrivilegeChange implements subscribe.PrivilegeHistory.
+func (s *state) NextPrivilegeChange(after, last int64) (int64, error) {
+	return s.app.NextPrivilegeChange(after, last)
 }
 
 // Now implements session.State.
@@ -183,7 +188,8 @@ func (s *state) Running(view uint32) *session.RunningView {
 func (s *state) Erasures() (out []session.Erasure) {
 	for _, e := range s.Snapshot.Erasures() {
 		out = append(out, session.Erasure{
-			Stream: s.Catalog().ByID(e.Stream).Name, First: e.First, Last: e.Last, Height: e.Height,
+			Relation: e.Stream, Stream: s.Catalog().ByID(e.Stream).Name,
+			First: e.First, Last: e.Last, Height: e.Height,
 			AtMicros: e.AtMicros, DeadlineMicros: e.DeadlineMicros, Done: e.Done,
 			InLedger: e.Done == 0 || s.app.Durable() < e.Done, InBlocks: s.app.KeepsBlocks(e.Height),
 		})

@@ -216,7 +216,7 @@ func testMissingRows(t *testing.T, n *network, c *pgx.Conn) {
 	}
 	refused := func(query, state, message, hint string) {
 		t.Helper()
-		_, err := cl.Prove(t.Context(), query)
+		_, err := cl.ProveRanges(t.Context(), query)
 		var e *api.Error
 		if !errors.As(err, &e) || e.SQLState != state || e.Message != message || e.Hint != hint {
 			t.Errorf("%s: %+v", query, err)

@@ -7,10 +7,12 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"weir/node/nodetest"
 )
 
 func TestChangefeedDoesNotKeepReplacedFunction(t *testing.T) {
-	c := connectTo(t, newNetwork(t).url()+"?statement_timeout=1min")
+	c := nodetest.Connect(t, newNetwork(t).url()+"?statement_timeout=1min")
 	define := func(name, body string) string {
 		return "CREATE OR REPLACE FUNCTION " + name + "(n int) RETURNS bool LANGUAGE sql RETURN " + body
 	}
@@ -21,13 +23,13 @@ func TestChangefeedDoesNotKeepReplacedFunction(t *testing.T) {
 		"DECLARE other CURSOR FOR SUBSCRIBE (SELECT h(n) FROM t)",
 		"DECLARE viewed CURSOR FOR SUBSCRIBE v",
 		define("f", "n > 1"), "INSERT INTO t VALUES (1)")
-	expectAll(t, c, "FETCH direct", "55000", "FETCH nested", "55000", "FETCH viewed", "55000",
+	nodetest.ExpectAll(t, c, "FETCH direct", "55000", "FETCH nested", "55000", "FETCH viewed", "55000",
 		"FETCH other", "")
 }
 
 func TestChangesOverHTTPUseStatementSettings(t *testing.T) {
 	n := newNetwork(t)
-	runEach(t, connectTo(t, n.url()), "CREATE TABLE t AS SELECT to_timestamp(0)")
+	runEach(t, nodetest.Connect(t, n.url()), "CREATE TABLE t AS SELECT to_timestamp(0)")
 	resp, err := http.Get(fmt.Sprintf("http://%s/v1/changes?snapshot=1&query=%s&after=%d&upto=%[3]d",
 		n.http, url.QueryEscape("SET STATEMENT timezone = 'Asia/Tokyo' FOR TABLE t"), n.height(t)))
 	if err != nil {

@@ -11,13 +11,14 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/node/nodetest"
 	"weir/stream/streamtest/postgres"
 )
 
 func runEach(t *testing.T, c *pgconn.PgConn, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
-		if _, err := answer(t, c, text); err != nil {
+		if _, err := nodetest.Answer(t, c, text); err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}
 	}
@@ -58,7 +59,7 @@ func newSubscriberScene(t *testing.T, encoding, both, onWeir, onPG string) *subs
 		"CREATE SUBSCRIPTION s CONNECTION 'host=%s port=%s user=weir dbname=weir' PUBLICATION p", host,
 		port))
 	awaitSubscriber(t, s.server, func(string) bool {
-		got, _ := answer(t, s.pg, "SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel")
+		got, _ := nodetest.Answer(t, s.pg, "SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel")
 		return got == "t"
 	})
 	return s
@@ -66,7 +67,7 @@ func newSubscriberScene(t *testing.T, encoding, both, onWeir, onPG string) *subs
 
 func (s *subscriberScene) awaitEqual(t *testing.T, query string) {
 	t.Helper()
-	want, err := answer(t, s.weir, query)
+	want, err := nodetest.Answer(t, s.weir, query)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +75,7 @@ func (s *subscriberScene) awaitEqual(t *testing.T, query string) {
 		if strings.Contains(log, "duplicate key") {
 			t.Fatal(log)
 		}
-		got, _ := answer(t, s.pg, query)
+		got, _ := nodetest.Answer(t, s.pg, query)
 		return got == want
 	})
 }
@@ -116,7 +117,7 @@ func TestLatin1SubscriberGetsTheSameText(t *testing.T) {
 	awaitSubscriber(t, s.server, func(log string) bool {
 		return strings.Contains(log, `has no equivalent in encoding "LATIN1"`)
 	})
-	if got, err := answer(t, s.pg, `SELECT count(*) FROM "städte"`); got != "2" {
+	if got, err := nodetest.Answer(t, s.pg, `SELECT count(*) FROM "städte"`); got != "2" {
 		t.Errorf("%s rows: %v", got, err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
+	"weir/node/nodetest"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -22,13 +23,15 @@ func TestSubscriberIsNotSilentlyStale(t *testing.T) {
 		runEach(t, s.weir, create, "INSERT INTO "+name+" VALUES (1), (2)")
 	}
 	runEach(t, s.weir, "ALTER TABLE bills ENABLE ROW LEVEL SECURITY",
-		"CREATE POLICY own ON bills USING (id = 1)", "REVOKE SELECT ON wages FROM PUBLIC")
-	runEach(t, connectTo(t, "postgres://ann@"+n.pg+"/weir"), "CREATE PUBLICATION p FOR ALL TABLES")
+		"CREATE POLICY own ON bills USING (id = 1)", "GRANT SELECT ON bills, marks TO PUBLIC")
+	runEach(t, nodetest.Connect(t, "postgres://ann@"+n.pg+"/weir"),
+		"CREATE PUBLICATION p FOR ALL TABLES")
 	host, port, _ := strings.Cut(n.pg, ":")
 	runEach(t, s.pg, fmt.Sprintf(
 		"CREATE SUBSCRIPTION s CONNECTION 'host=%s port=%s user=ann dbname=weir' PUBLICATION p", host,
 		port))
-	expectAll(t, s.pg, "SELECT string_agg(srrelid::regclass::text, ' ') FROM pg_subscription_rel",
+	nodetest.ExpectAll(t, s.pg,
+		"SELECT string_agg(srrelid::regclass::text, ' ') FROM pg_subscription_rel",
 		"marks")
 	const marks = "SELECT sum(id) FROM marks"
 	s.awaitEqual(t, marks)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"weir/node/nodetest"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -36,7 +37,7 @@ func TestSubscription(t *testing.T) {
 		t.Helper()
 		got := ""
 		for range 400 {
-			if got, _ = answer(t, pg, text); got == want {
+			if got, _ = nodetest.Answer(t, pg, text); got == want {
 				return
 			}
 			time.Sleep(50 * time.Millisecond)

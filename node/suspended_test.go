@@ -11,7 +11,7 @@ func TestOwnerReadsViewWhoseBacklogHasEnded(t *testing.T) {
 	address := serveRoles(t, protocol.Newest)
 	weir, beta := roleURL("weir", address), roleURL("beta", address)
 	runPSQL(t, weir, `CREATE STREAM s (n int) WITH (backlog_retention = 0);
-		INSERT INTO s VALUES (5); CREATE SCHEMA b AUTHORIZATION beta;`)
+		GRANT SELECT ON s TO PUBLIC; INSERT INTO s VALUES (5); CREATE SCHEMA b AUTHORIZATION beta;`)
 	runPSQL(t, beta, `CREATE MATERIALIZED VIEW b.v AS SELECT n, count(*) FROM s GROUP BY n;
 		CREATE MATERIALIZED VIEW b.above AS TABLE b.v;`)
 	runPSQL(t, weir, "REVOKE SELECT ON s FROM PUBLIC; INSERT INTO s VALUES (5);")

@@ -3,7 +3,8 @@ package node
 import (
 	"context"
 
-	"weir/node/answers"
+	"weir/node/authn"
+	"weir/node/httpquery"
 	"weir/node/session"
 	"weir/stream/batch"
 	"weir/stream/engine"
@@ -12,11 +13,22 @@ import (
 
 // systemOnly is a state that refuses to read the network's relations, so that only the system
 // catalogs are visible.
-type systemOnly struct{ *state }
+type systemOnly struct {
+	*state
+	mayRead func(plan.Node) error // for the caller, since the session has no role
+}
 
 var _ session.Inspector = (*systemOnly)(nil)
 
-func restrictToSystem(s session.State) session.State { return &systemOnly{s.(*state)} }
+func restrictToSystem(ctx context.Context) httpquery.Restrict {
+	return func(s session.State) session.State {
+		at := s.(*state)
+		return &systemOnly{at, func(p plan.Node) error { return authn.MayRead(ctx, at, p) }}
+	}
+}
+
+// MayRead implements session.State. It decides which counts the catalogs show.
+func (s *systemOnly) MayRead(_ string, p plan.Node) error { return s.mayRead(p) }
 
 // BeginRead implements session.RoutineReader. A routine could read any relation.
 func (s *systemOnly) BeginRead(context.Context, string) (session.ReadTxn, error) {
@@ -32,7 +44,7 @@ func (s *systemOnly) Query(p plan.Node, watch func(held int64) error) (*engine.A
 func (s *systemOnly) Stream(
 	p plan.Node, watch func(held int64) error, emit func(*batch.Batch) error,
 ) (*engine.Answer, error) {
-	if err := answers.RefuseRelations(p); err != nil {
+	if err := httpquery.RefuseRelations(p); err != nil {
 		return nil, err
 	}
 	return s.state.Stream(p, watch, emit)
@@ -46,7 +58,7 @@ func (s *systemOnly) Find(plan.Node) (*engine.Answer, error) { return nil, nil }
 func (s *systemOnly) Analyze(p plan.Node, clock func() int64, watch func(held int64) error) (
 	*engine.Answer, *engine.Drawing, error,
 ) {
-	if err := answers.RefuseRelations(p); err != nil {
+	if err := httpquery.RefuseRelations(p); err != nil {
 		return nil, nil, err
 	}
 	return s.state.Analyze(p, clock, watch)

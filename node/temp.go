@@ -6,8 +6,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"weir/node/fetched"
 	"weir/node/home"
+	"weir/node/snapshotparts"
 )
 
 // TempFolder is where the process of a home's node should have its temporary files: Run makes the
@@ -28,6 +28,6 @@ func renewTemp(dir string) error {
 }
 
 // fetchedParts are those of a snapshot that a joining node has fetched.
-func fetchedParts(dir string, log *slog.Logger) *fetched.Parts {
-	return fetched.New(filepath.Join(home.Data(dir), "fetched"), log)
+func fetchedParts(dir string, log *slog.Logger) *snapshotparts.Parts {
+	return snapshotparts.New(filepath.Join(home.Data(dir), "fetched"), log)
 }

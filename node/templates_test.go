@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/protocol"
+	"weir/node/nodetest"
 )
 
 var (
@@ -42,7 +42,7 @@ var (
 // TestTemplatesChangeNoResult runs each statement twice in a transaction: as it is, and with a
 // comment that keeps it from having a template.
 func TestTemplatesChangeNoResult(t *testing.T) {
-	c, _ := writeRoutes(t, protocol.Newest)
+	c := nodetest.Connect(t, nodetest.Start(t).DSN("weir"))
 	runEach(t, c, "CREATE TYPE mood AS ENUM ('sad', 'ab')", "SET timezone = 'Europe/Berlin'",
 		"CREATE DOMAIN positive AS int CHECK (VALUE > 0)", "SET datestyle = 'ISO, DMY'")
 	random, succeeded := rand.New(rand.NewPCG(71, 1)), 0
@@ -94,7 +94,7 @@ func TestTemplatesChangeNoResult(t *testing.T) {
 func TestPassedLocksHideNoWrite(t *testing.T) {
 	const clients, rounds = 12, 6
 	url := newNetwork(t).url()
-	c := connectTo(t, url)
+	c := nodetest.Connect(t, url)
 	runEach(t, c, "CREATE TABLE total (id int PRIMARY KEY, n int, paid numeric(10,2), seen int)",
 		"INSERT INTO total VALUES (1, 0, 0, 0)", "CREATE TABLE log (client int, round int)")
 	const add = "UPDATE total SET n = n + 1, paid = paid - 0.25 WHERE id = 1"
@@ -102,25 +102,26 @@ func TestPassedLocksHideNoWrite(t *testing.T) {
 	owners := 0
 	var running sync.WaitGroup
 	for client := range clients {
-		c := connectTo(t, url)
+		c := nodetest.Connect(t, url)
 		running.Go(func() {
 			for round := range rounds {
-				_, err := answer(t, c, "BEGIN; "+add)
+				_, err := nodetest.Answer(t, c, "BEGIN; "+add)
 				turn.Lock()
 				owners++
 				want := fmt.Sprint(owners)
 				turn.Unlock()
-				_, logged := answer(t, c, fmt.Sprintf("INSERT INTO log VALUES (%d, %d)", client, round))
+				_, logged := nodetest.Answer(t, c,
+					fmt.Sprintf("INSERT INTO log VALUES (%d, %d)", client, round))
 				got, read := want, error(nil)
 				switch (client + round) % 9 {
 				case 0:
-					got, read = answer(t, c, "SELECT count(*) FROM log")
+					got, read = nodetest.Answer(t, c, "SELECT count(*) FROM log")
 				case 1:
-					got, read = answer(t, c, "UPDATE total SET seen = n WHERE id = 1 RETURNING seen")
+					got, read = nodetest.Answer(t, c, "UPDATE total SET seen = n WHERE id = 1 RETURNING seen")
 				case 2:
-					got, read = answer(t, c, "SELECT n FROM total FOR UPDATE")
+					got, read = nodetest.Answer(t, c, "SELECT n FROM total FOR UPDATE")
 				}
-				_, committed := answer(t, c, "COMMIT")
+				_, committed := nodetest.Answer(t, c, "COMMIT")
 				if err := errors.Join(err, logged, read, committed); err != nil || got != want {
 					t.Errorf("owner %s of the lock has read %s: %v", want, got, err)
 				}
@@ -128,5 +129,5 @@ func TestPassedLocksHideNoWrite(t *testing.T) {
 		})
 	}
 	running.Wait()
-	expectAll(t, c, "SELECT n, paid, (SELECT count(*) FROM log) FROM total", "72|-18.00|72")
+	nodetest.ExpectAll(t, c, "SELECT n, paid, (SELECT count(*) FROM log) FROM total", "72|-18.00|72")
 }

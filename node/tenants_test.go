@@ -8,8 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/auth"
 	"weir/node"
+	"weir/node/nodetest"
 	"weir/stream/sql/parse"
 	"weir/testnet/sqldiff"
 )
@@ -18,14 +18,16 @@ var tenantSeeds = flag.Uint64("sqldiff.tenants", 6, "the programs of TestTenants
 
 func TestTenantsEqualPostgres(t *testing.T) {
 	reference, address := referenceDatabase(t), node.ServeWithoutConsensus(t, withCustomers)
-	owners := [2]*pgconn.PgConn{connectTo(t, roleDSN("weir", address)), connectTo(t, reference)}
+	owners := [2]*pgconn.PgConn{
+		nodetest.Connect(t, roleDSN("weir", address)), nodetest.Connect(t, reference),
+	}
 	_, _ = outcomeOf(t, owners[1], "CREATE USER "+sqldiff.TenantRole) // another test may have done so
 	var tester sqldiff.SessionTester
 	for seed := range *tenantSeeds {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			err := tester.RunTenants(t.Context(), seed, owners, [2]*pgconn.PgConn{
-				connectTo(t, roleDSN(sqldiff.TenantRole, address)),
-				connectTo(t, reference+" user="+sqldiff.TenantRole),
+				nodetest.Connect(t, roleDSN(sqldiff.TenantRole, address)),
+				nodetest.Connect(t, reference+" user="+sqldiff.TenantRole),
 			})
 			if err != nil {
 				t.Error(err)
@@ -37,7 +39,8 @@ func TestTenantsEqualPostgres(t *testing.T) {
 
 func TestCustomSettingsFailClearly(t *testing.T) {
 	address := node.ServeWithoutConsensus(t, withCustomers)
-	owner, alice := connectTo(t, roleDSN("weir", address)), connectTo(t, roleDSN("alice", address))
+	owner := nodetest.Connect(t, roleDSN("weir", address))
+	alice := nodetest.Connect(t, roleDSN("alice", address))
 	expectOutcome(t, owner, `CREATE TABLE doc (id int PRIMARY KEY, org int); CREATE STREAM s (org int);
 		INSERT INTO doc VALUES (1, 1), (2, 2); GRANT ALL ON doc TO alice; GRANT INSERT ON s TO alice;
 		ALTER TABLE doc ENABLE ROW LEVEL SECURITY; ALTER TABLE s ENABLE ROW LEVEL SECURITY;
@@ -91,17 +94,4 @@ func TestCustomSettingsFailClearly(t *testing.T) {
 	expectOutcome(t, owner, "CREATE POLICY q ON doc USING (current_subject() = 'x')", "42725")
 	expectOutcome(t, owner, "CREATE POLICY q ON doc USING (pg_catalog.current_subject() = 'x')",
 		"CREATE POLICY []")
-}
-
-func TestVersion3HasNoSubjectsOrCustomSettings(t *testing.T) {
-	address := node.ServeWithoutConsensus(t, func(g *auth.Genesis) {
-		g.ProtocolVersion, g.Parameters = 3, auth.ParametersOf(3)
-	})
-	owner := connectTo(t, roleDSN("weir", address))
-	expectOutcome(t, owner, "CREATE TABLE t (who text); SET app.who = 'a'", "SET []")
-	expectOutcome(t, owner, "CREATE POLICY p ON t USING (who = current_subject())", "42883")
-	expectOutcome(t, owner, "CREATE POLICY p ON t USING (who = current_setting('app.who'))", "0A000")
-	expectOutcome(t, owner, "INSERT INTO t VALUES (current_setting('app.who'))", "42883")
-	expectOutcome(t, owner, "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO t VALUES ('a');"+
-		"SELECT * FROM t WHERE who = current_setting('app.who'); COMMIT", "COMMIT []")
 }

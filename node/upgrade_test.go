@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"crypto/ed25519"
 	"encoding/hex"
 	"testing"
 
@@ -26,10 +27,9 @@ func TestUpgrade(t *testing.T) {
 	n.history = 1000 // retain all blocks
 	n.start(t)
 	c := n.connect(t)
-	run(t, c, "CREATE TABLE", "CREATE TABLE names (id bigint PRIMARY KEY, name text)")
 	run(t, c, "CREATE TABLE",
 		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text)")
-	ownValidators(t, n.home, c)
+	ownValidators(t, n, c)
 	cl, err := client.New("http://" + n.http)
 	if err != nil {
 		t.Fatal(err)
@@ -40,9 +40,13 @@ func TestUpgrade(t *testing.T) {
 	}
 	first := st.Height + 5
 	run(t, c, "INSERT 0 1", "INSERT INTO protocol_upgrade VALUES (2, $1, 'a test')", first)
-	for id := 0; st.Height < first+3; id++ {
-		run(t, c, "INSERT 0 1", "INSERT INTO names VALUES ($1, 'x')", int64(id))
-		file, root := n.prove(t, "SELECT name FROM names WHERE id = 0")
+	for st.Height < first+3 {
+		// Each version takes only its own statement, and the version can change at any time.
+		if _, err := c.Exec(t.Context(), "UPDATE protocol_upgrade SET note = 'a test'"); err != nil {
+			wantMatch(t, err, "version 2.*weir upgrade.*25006")
+			run(t, c, "CREATE SCHEMA", "CREATE SCHEMA IF NOT EXISTS public")
+		}
+		file, root := n.prove(t, "SELECT note FROM protocol_upgrade WHERE version = 2")
 		if _, err := verify.Verify(file, root, verify.Options{}); err != nil {
 			t.Fatalf("proven about height %d: %v", st.Height, err)
 		}
@@ -81,14 +85,15 @@ func TestUpgrade(t *testing.T) {
 		t.Fatalf("back to before the move: %+v, %v", back, err)
 	}
 	n.start(t)
-	run(t, n.connect(t), "INSERT 0 1", "INSERT INTO names VALUES (-1, 'after a rollback')")
+	n.operator(t).Upgrade(n.home)
+	run(t, n.connect(t), "CREATE TABLE", "CREATE TABLE after_a_rollback (id int)")
 }
 
 // ownValidators assigns the validators of a version 1 network to their organisations, which is
 // required for the upgrade.
-func ownValidators(t *testing.T, dir string, c *pgx.Conn) {
+func ownValidators(t *testing.T, n *network, c *pgx.Conn) {
 	t.Helper()
-	gen, err := home.ReadGenesis(dir)
+	gen, err := home.ReadGenesis(n.home)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,6 +101,6 @@ func ownValidators(t *testing.T, dir string, c *pgx.Conn) {
 		"(validator text PRIMARY KEY, organisation text, admin_key text)")
 	for _, f := range gen.Founders {
 		run(t, c, "INSERT 0 1", "INSERT INTO protocol_owners VALUES ($1, 'weir', $2)",
-			members.AddressOf(f.Key), hex.EncodeToString(f.Key[:]))
+			members.AddressOf(f.Key), hex.EncodeToString(n.devices.Public().(ed25519.PublicKey)))
 	}
 }

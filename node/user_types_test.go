@@ -120,23 +120,6 @@ func TestTypesInUseRefuseChanges(t *testing.T) {
 	}
 }
 
-func TestUserTypesNeedVersion4(t *testing.T) {
-	c := connectTyped(t, func(g *auth.Genesis) {
-		g.ProtocolVersion, g.Parameters = 3, auth.ParametersOf(3)
-	}, "CREATE TABLE t (n int, a int[])")
-	for text, state := range map[string]string{
-		"CREATE TYPE pair AS (n int)": "0A000", "CREATE DOMAIN d AS int": "0A000",
-		"CREATE TABLE u (r t)": "42704", "DELETE FROM t WHERE ARRAY[t] IS NULL": "0A000",
-		"CREATE VIEW v AS SELECT array_agg(t)::text FROM t": "0A000",
-		"DELETE FROM t WHERE array_fill(t, a) IS NULL":      "42883",
-		"INSERT INTO t (a[1]) VALUES (1)":                   "0A000",
-	} {
-		if _, err := c.Exec(t.Context(), text); stateOfTyped(err) != state {
-			t.Errorf("%s: %v, want %s", text, err, state)
-		}
-	}
-}
-
 func TestDumpRestoresUserTypes(t *testing.T) {
 	start := func() string {
 		return "postgres://weir@" + nodetest.Start(t, newestVersion).PG + "/weir"

@@ -17,6 +17,7 @@ import (
 	"weir/client/verify"
 	"weir/node/config"
 	"weir/node/maintenance"
+	"weir/node/nodetest"
 )
 
 // version1 is a directory with a home that the first release wrote before it was killed. It also
@@ -25,8 +26,8 @@ import (
 const version1 = "testdata/v1"
 
 // TestVersion1 opens a home of version 1. Its blocks must replay to the same hashes, queries must
-// return the same results, and the old proof must verify. The network must then continue, and
-// upgrade to version 2.
+// return the same results, and the old proof must verify. The network must then upgrade, and
+// continue.
 func TestVersion1(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -45,24 +46,7 @@ func TestVersion1(t *testing.T) {
 	n.start(t)
 	c := n.connect(t)
 	checkRecordedQueries(t, c, version1)
-	run(t, c, "CREATE TABLE",
-		"CREATE TABLE protocol_upgrade (version integer PRIMARY KEY, height bigint, note text)")
-	ownValidators(t, n.home, c)
-	cl, err := client.New("http://" + n.http)
-	if err != nil {
-		t.Fatal(err)
-	}
-	st, err := cl.Status(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	run(t, c, "INSERT 0 1", "INSERT INTO protocol_upgrade VALUES (2, $1, '')", st.Height+3)
-	for st.ProtocolVersion < 2 && !t.Failed() {
-		run(t, c, "UPDATE 1", "UPDATE protocol_upgrade SET note = note || '.' WHERE version = 2")
-		if st, err = cl.Status(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-	}
+	n.operator(t).Upgrade(n.home)
 	if err := n.stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -112,8 +96,18 @@ func openRecordedHome(t *testing.T, folder string) *network {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n.key = key.Private
+	user, err := client.HomeKeys(n.home).Load("weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.key, n.devices = key.Private, user.Private
 	return n
+}
+
+// operator returns an operator that signs with the key of devices.
+func (n *network) operator(t *testing.T) *nodetest.Operator {
+	t.Helper()
+	return nodetest.NewOperator(t, "http://"+n.http, n.devices)
 }
 
 // unpack writes the directories and files of an archive below dir.

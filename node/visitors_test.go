@@ -92,7 +92,7 @@ func testMembersCatalog(t *testing.T, c *pgx.Conn) {
 			JOIN pg_roles b ON m.roleid = b.oid JOIN pg_roles r ON m.member = r.oid`: "weir has visitors",
 		"SELECT has_table_privilege('visitors', 'notes', 'INSERT')::text": "true",
 		"SELECT has_table_privilege('visitors', 'notes', 'DELETE')::text": "false",
-		"SELECT has_table_privilege('visitors', 'notes', 'SELECT')::text": "true",
+		"SELECT has_table_privilege('visitors', 'notes', 'SELECT')::text": "false",
 		"SELECT has_table_privilege('notes', 'DELETE')::text":             "true",
 		"SELECT has_table_privilege('public.notes', 'TRUNCATE')::text":    "false",
 	} {

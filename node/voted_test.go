@@ -11,7 +11,7 @@ import (
 
 // Regression test: SHOW and pg_settings did not include the parameters of the network.
 func TestSettingsShowVotedParameters(t *testing.T) {
-	for version := uint32(2); version <= protocol.Newest; version++ {
+	for version := protocol.OldestWritable; version <= protocol.Newest; version++ {
 		n := makeNetworkOf(t, version, func(p *parameters) { p.Views = 77 }, func(g *auth.Genesis) {
 			g.Roles[0].Keys[0].Admin = true
 		})

@@ -11,8 +11,7 @@ import (
 // supports every feature and has no preserved bug.
 type Rules struct {
 	version uint32 // 0 for the newest, so that equal rules are equal values
-	without legacy.Group
-	narrow  bool // see OnNetwork
+	narrow  bool   // see OnNetwork
 }
 
 // For returns the rules of a version that Known accepts.
@@ -30,17 +29,12 @@ func (r Rules) Version() uint32 { return cmp.Or(r.version, Newest) }
 func (r Rules) Supports(f feature.Since) bool { return r.version == 0 || r.version >= uint32(f) }
 
 // Has reports whether the version preserves a bug.
-func (r Rules) Has(b legacy.Bug) bool {
-	return r.version != 0 && r.version < b.FixedIn() && !b.In(r.without)
-}
+func (r Rules) Has(b legacy.Bug) bool { return r.version != 0 && r.version < b.FixedIn() }
 
-// Without returns the rules without the bugs of some groups. No block is executed under the result.
-func (r Rules) Without(g legacy.Group) Rules {
-	if r.version != 0 {
-		r.without |= g
-	}
-	return r
-}
+// Writable reports whether this release takes new transactions on the version. Otherwise it only
+// executes blocks, serves reads, and admits the statements of an upgrade. Blocks must never depend
+// on it, since it changes between releases.
+func (r Rules) Writable() bool { return r.Version() >= OldestWritable }
 
 // OnNetwork returns the rules for a query that reads a network with the given rules. If that lacks
 // wide numerics, so does the query: it computes what the network's views and writes would, and

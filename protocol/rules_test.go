@@ -41,3 +41,11 @@ func TestUpgradeNameCarriesTheDraft(t *testing.T) {
 		t.Errorf("an explicit draft became %q", got)
 	}
 }
+
+func TestOwnVersionAndTheOneBeforeAreWritable(t *testing.T) {
+	for version, want := range map[uint32]bool{Drafted: true, Drafted - 1: true, Drafted - 2: false} {
+		if got := For(version).Writable(); got != want {
+			t.Errorf("version %d: %v", version, got)
+		}
+	}
+}

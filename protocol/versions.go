@@ -8,9 +8,13 @@ import "fmt"
 const (
 	First   uint32 = 1
 	Stable  uint32 = 4
-	Drafted uint32 = 4
-	Draft   uint32 = 0 // draft number of Drafted; 0 once it is frozen
+	Drafted uint32 = 5
+	Draft   uint32 = 2 // draft number of Drafted; 0 once it is frozen
 )
+
+// OldestWritable is the oldest version on which this release takes new transactions: the one before
+// its own, so that a network can install the release node by node. See Rules.Writable.
+const OldestWritable = Drafted - 1
 
 // DraftOf returns the draft of version that this release executes, or 0 if the version is frozen.
 func DraftOf(version uint32) uint32 {

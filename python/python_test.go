@@ -61,10 +61,12 @@ func TestPytest(t *testing.T) {
 		askLiar(t, python, binary, liar.Query, liar.Current, liar.Lineage)
 		liar.StartNewest(t).CheckProgram(t, liarClient(python, binary), liar.Query, liar.Agreed,
 			liar.Approved, liar.Call)
+		liar.StartAttesting(t).CheckProgram(t, liarClient(python, binary), liar.Query, liar.Current,
+			liar.Subject, liar.Agreed, liar.Approved, liar.SelfContained)
 		liar.StartSuccessor(t).CheckProgram(t, liarClient(python, binary), liar.Query, liar.Current)
 	})
 	t.Run("lake", func(t *testing.T) {
-		longtest.Require(t, "starts Spark")
+		longtest.RequireAll(t, "starts Spark")
 		const python = "/opt/weir-programs/spark/bin/python"
 		if _, err := os.Stat(python); err != nil {
 			t.Skip("Spark and PyIceberg are missing: run scripts/peers")

@@ -50,7 +50,8 @@ func (d Deployment) Has(want Deployment) bool {
 	return d == want
 }
 
-func (d Deployment) emulated() bool { return d.Link != wan.Link{} || d.Slow > 0 }
+// Emulated reports whether the nodes need ServeLink.
+func (d Deployment) Emulated() bool { return d.Link != wan.Link{} || d.Slow > 0 }
 
 // linkAddress is where the proxy of a node listens. The port follows those of CometBFT.
 func (n *Node) linkAddress() string { return fmt.Sprintf("127.0.0.1:%d", n.Ports.RPC+1) }
@@ -62,12 +63,12 @@ func (n *Network) deploy() error {
 	var later []string
 	for i := len(n.Nodes) - 1; i >= 0; i-- {
 		node := n.Nodes[i]
-		if d.Profile == consensus.Production || d.Profile == "" && d.emulated() {
+		if d.Profile == consensus.Production || d.Profile == "" && d.Emulated() {
 			if err := consensus.UseProductionTiming(node.Home); err != nil {
 				return err
 			}
 		}
-		if !d.emulated() {
+		if !d.Emulated() {
 			continue
 		}
 		id, err := consensus.CheckNodeKey(node.Home)

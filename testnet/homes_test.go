@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"weir/app/auth"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -62,7 +63,7 @@ func checkGenesis(t *testing.T, text []byte, nodes int) {
 		t.Fatal(err)
 	}
 	if doc.ChainID != "c" || len(doc.Validators) != nodes || len(g.Gateways) != nodes ||
-		g.Roles[0].Name != testnet.OwnerRole {
+		g.Roles[0].Name != setup.OwnerRole {
 		t.Errorf("%s, %d validators, %+v", doc.ChainID, len(doc.Validators), g)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"weir/app/auth"
 	"weir/node/setup"
@@ -41,6 +42,7 @@ type Network struct {
 	Deployment Deployment `json:"deployment,omitzero"`
 
 	children map[int]*child // by index: processes that this process started
+	real     bool           // see Options; only while the homes are made
 }
 
 // Options say what network to create.
@@ -50,10 +52,11 @@ type Options struct {
 	Nodes      int
 	Ports      Ports  // of node 0
 	Executable string // copied into the network; "" means this program
-	Members    []Member
+	Members    []setup.Member
 	Homes      HomesFunc // nil: MakeHomes
 	Protocol   uint32    // version of the rules; 0: the newest
 	Deployment Deployment
+	Real       bool // it is not for tests, so its nodes demand credentials from local clients too
 }
 
 // HomesFunc makes the configuration, the validator and node keys and the common genesis.json of
@@ -74,7 +77,7 @@ func Create(o Options) (*Network, error) {
 			return nil, fmt.Errorf("port %d, for node %d, is in use: choose other ports", port, i)
 		}
 	}
-	n, err := layOut(o, NodeName)
+	n, err := layOut(o, setup.NodeName)
 	if err != nil {
 		return nil, err
 	}
@@ -111,7 +114,9 @@ func layOut(o Options, homeOf func(i int) string) (*Network, error) {
 	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
 		return nil, fmt.Errorf("%s is not empty", dir)
 	}
-	n := &Network{Dir: dir, ChainID: o.ChainID, Deployment: o.Deployment, children: map[int]*child{}}
+	n := &Network{
+		Dir: dir, ChainID: o.ChainID, Deployment: o.Deployment, children: map[int]*child{}, real: o.Real,
+	}
 	for i := range o.Nodes {
 		node := &Node{Index: i, Home: filepath.Join(dir, homeOf(i)), Ports: o.Ports.Node(i)}
 		if err := os.MkdirAll(node.Home, 0o700); err != nil {
@@ -176,6 +181,14 @@ func Open(dir string) (*Network, error) {
 	return n, nil
 }
 
+// HasHome reports whether a home is that of a node of the network in its parent directory.
+func HasHome(home string) bool {
+	n, err := Open(filepath.Dir(home))
+	return err == nil && slices.ContainsFunc(n.Nodes, func(node *Node) bool {
+		return setup.NodeName(node.Index) == filepath.Base(home)
+	})
+}
+
 // URLs returns the base URLs of all nodes, in order.
 func (n *Network) URLs() []string {
 	urls := make([]string, len(n.Nodes))
@@ -203,11 +216,16 @@ func (n *Network) Renew() error {
 	if err != nil {
 		return fmt.Errorf("find this program: %w", err)
 	}
+	return n.Install(self)
+}
+
+// Install is Renew with a given program.
+func (n *Network) Install(program string) error {
 	own, _ := os.Stat(n.Executable())
-	if this, err := os.Stat(self); err == nil && own != nil && os.SameFile(this, own) {
+	if this, err := os.Stat(program); err == nil && own != nil && os.SameFile(this, own) {
 		return nil
 	}
-	return n.copyExecutable(self)
+	return n.copyExecutable(program)
 }
 
 // copyExecutable places a copy of the program in the network.

@@ -52,7 +52,7 @@ func (n *Network) Start(i int, attached bool) error {
 	if attached {
 		args = append(args, "--stop-at-eof")
 	}
-	if n.Deployment.emulated() {
+	if n.Deployment.Emulated() {
 		args = append(args, "--emulate-links")
 	}
 	cmd := exec.Command(n.Executable(), args...)

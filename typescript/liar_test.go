@@ -31,6 +31,14 @@ func TestClientRefusesTheLiesOfTheNewestVersion(t *testing.T) {
 	liar.StartSuccessor(t).CheckProgram(t, client, liar.Query, liar.Current)
 }
 
+func TestClientRefusesLiesAboutAttestedAnswers(t *testing.T) {
+	t.Parallel()
+	client := exec.Command("node", "test/support/ask-liar.js")
+	client.Dir = builtPackage(t)
+	liar.StartAttesting(t).CheckProgram(t, client, liar.Query, liar.Current, liar.Subject,
+		liar.Agreed, liar.Approved, liar.SelfContained)
+}
+
 func TestRefusesTheSameMutantsAsGo(t *testing.T) {
 	t.Parallel()
 	verifier := exec.Command("node", "test/support/verdicts.js")

@@ -10,9 +10,10 @@ import (
 	"testing"
 
 	"weir/internal/longtest"
+	"weir/web/verify/verifytest"
 )
 
-// workDir holds the built package and the weir executable, which all tests share.
+// workDir holds the built package, the verifier and the weir executable, which all tests share.
 var workDir string
 
 func TestMain(m *testing.M) {
@@ -21,6 +22,10 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	defer os.RemoveAll(workDir)
+	// Every build of the package takes the verifier from there, including those that npm starts.
+	if err := os.Setenv("WEIR_VERIFIER_DIR", workDir); err != nil {
+		panic(err)
+	}
 	m.Run()
 }
 
@@ -113,6 +118,9 @@ var buildPackage = sync.OnceValues(func() (string, error) {
 		return "", err
 	}
 	if err := linkRepository(root); err != nil {
+		return "", err
+	}
+	if err := verifytest.Build(workDir); err != nil {
 		return "", err
 	}
 	out, err := exec.Command("node", filepath.Join(dir, "scripts", "build.js")).CombinedOutput()

@@ -14,6 +14,7 @@ import (
 	"weir/internal/longtest"
 	"weir/testnet/liar"
 	page "weir/web/verify"
+	"weir/web/verify/verifytest"
 )
 
 // askConsole proves a query as the Prove button of the Ask page does. The page offers that only for
@@ -41,14 +42,17 @@ func (c *console) askConsole(q liar.Question) (string, error) {
 
 func TestConsoleRefusesTheLiesOfTheNewestVersion(t *testing.T) {
 	longtest.Require(t, "drives a browser")
-	for _, node := range []*liar.Node{liar.StartNewest(t), liar.StartSuccessor(t)} {
+	verifytest.UseFresh(t)
+	nodes := []*liar.Node{liar.StartNewest(t), liar.StartAttesting(t), liar.StartSuccessor(t)}
+	for _, node := range nodes {
 		c := &console{Page: browser.Open(t, node.URL)}
-		node.Check(t, c.askConsole, liar.Query, liar.Current)
+		node.Check(t, c.askConsole, liar.Query, liar.Current, liar.SelfContained)
 	}
 }
 
 func TestConsoleRefusesEveryLie(t *testing.T) {
 	longtest.Require(t, "drives a browser")
+	verifytest.UseFresh(t)
 	node := liar.Start(t)
 	c := &console{Page: browser.Open(t, node.URL)}
 	node.Check(t, c.askConsole, liar.Query, liar.Current)
@@ -59,7 +63,7 @@ func TestConsoleRefusesEveryLie(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, fetchErr := honest.Prove(t.Context(), query)
+	b, fetchErr := honest.ProveRanges(t.Context(), query)
 	e, err := verify.Decode(b)
 	if err != nil {
 		t.Fatal(fetchErr, err)

@@ -16,6 +16,7 @@ import (
 	"weir/node/nodetest"
 	"weir/protocol"
 	"weir/web/verify"
+	"weir/web/verify/verifytest"
 )
 
 const cards = `CREATE FUNCTION luhn(bigint) RETURNS boolean STRICT LANGUAGE wasm AS '%s';
@@ -28,6 +29,7 @@ INSERT INTO payments VALUES
 // The console and the verifier's page show the inputs of a row, and run its module again.
 func TestLineageInBrowser(t *testing.T) {
 	longtest.Require(t, "drives a browser")
+	verifytest.UseFresh(t)
 	module, err := os.ReadFile("../stream/wasm/testdata/rust.wasm")
 	if err != nil {
 		t.Fatal(err)

@@ -18,11 +18,13 @@ import (
 	"weir/node/nodetest"
 	"weir/protocol"
 	"weir/web/verify"
+	"weir/web/verify/verifytest"
 )
 
 var shots = flag.String("shots", "", "write pictures of the pages into this directory")
 
 const jointBills = `CALL propose($$CREATE ROLE clearing JOINT (weir, beta);
+GRANT SELECT ON weir.sessions TO clearing, beta;
 CREATE MATERIALIZED VIEW bills AS
   SELECT driver, sum(3 * kwh) AS eur FROM weir.sessions WHERE driver <> '<img src=x>' GROUP BY 1;
 ALTER MATERIALIZED VIEW bills ENABLE ROW LEVEL SECURITY, SET (blinded = true);
@@ -32,6 +34,7 @@ GRANT SELECT ON bills TO PUBLIC$$)`
 // startJointBills starts a network in which weir and beta own the bills of the driver alice.
 // It also returns their admin keys.
 func startJointBills(t *testing.T) (*nodetest.Network, map[string]*client.Key) {
+	verifytest.UseFresh(t)
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -151,9 +154,7 @@ func TestBlindedBillAndItsRulesInBrowser(t *testing.T) {
 	c.Shows("Signed in with a token.")
 	c.open("data/clearing.bills", 1280, 800)
 	c.has("td", "12345")
-	c.Run(`document.querySelector("button.sign").click()`)
-	c.Shows("This covers only the rows of one key.", "WHERE driver = 'alice'")
-	c.meetsDemands("data")
+	c.provesOwnBill()
 
 	var file []byte
 	for _, b := range c.Run(`import("/console/lib/node.js")
@@ -192,4 +193,15 @@ func TestBlindedBillAndItsRulesInBrowser(t *testing.T) {
 	c.Until(`document.readyState === "complete" && !!document.querySelector("#proof input")`)
 	c.Choose("#trust input", n.GenesisFile())
 	checkFiles("#proof input", "page")
+}
+
+// provesOwnBill proves the rows of alice from a blinded tree, and then has them attested.
+func (c *console) provesOwnBill() {
+	c.T.Helper()
+	c.Run(`document.querySelector("button.sign").click()`)
+	c.Shows("This covers only the rows of one key.", "WHERE driver = 'alice'")
+	c.meetsDemands("data")
+	c.press("Make a file to hand on")
+	c.Shows("This covers only the rows that alice may see.", "Every validator ran the query.")
+	c.has("a[download]", "Save the proof")
 }

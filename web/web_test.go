@@ -25,6 +25,7 @@ import (
 	"weir/internal/proxytest"
 	"weir/node/nodetest"
 	"weir/web"
+	"weir/web/verify/verifytest"
 )
 
 // each visits the console's own files, skipping the third-party libraries in packages/.
@@ -245,6 +246,7 @@ const drawn = `(() => {
 // TestInBrowser shares one node and one browser between its parts, which run in order.
 func TestInBrowser(t *testing.T) {
 	longtest.Require(t, "drives a browser")
+	verifytest.UseFresh(t)
 	c := openConsole(t, nodetest.Start(t), shop+";"+orders)
 	for _, part := range []struct {
 		name string

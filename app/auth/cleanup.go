@@ -115,7 +115,7 @@ func CleanUpRoles(st Store, deleted func(role string, key Key)) error {
 	keys, next := takeKeys(st, []byte{kindGrant}, from, &left)
 	for _, key := range keys {
 		switch role := string(key[1+4:]); role {
-		case Everybody, ownRows, restrictedMarker, inheritedMarker:
+		case Everybody, ownRows, restrictedMarker, inheritedMarker, membersMarker, organisationMarker:
 		default:
 			if exists, err := RoleExists(st, role); err != nil {
 				return err

@@ -69,29 +69,18 @@ func decodeColumns(b []byte) (c Columns, rest []byte, ok bool) {
 	return c, b, c != Columns{}
 }
 
-// GrantColumns adds privileges on columns. As in GrantRead, the first SELECT ends public access.
-func GrantColumns(st State, relation uint32, role string, c Columns) (ReadAccess, error) {
+// GrantColumns adds privileges on columns.
+func GrantColumns(st State, relation uint32, role string, c Columns) error {
 	if _, err := AddGrant(st, relation, role, 0, nil, tx.DefaultLimits()); err != nil {
-		return Same, err
+		return err
 	}
 	g, err := LoadGrant(st, relation, role)
 	if err != nil {
-		return Same, err
+		return err
 	}
 	g.Columns = g.Columns.union(c)
-	if saveGrant(st, relation, role, g); c.Select == "" {
-		return Same, nil
-	}
-	open, err := MayRead(st, relation, "", "")
-	if err != nil {
-		return Same, err
-	}
-	restrict(st, relation)
-	still, err := MayRead(st, relation, "", "")
-	if still || !open {
-		return Same, err
-	}
-	return Closed, err
+	saveGrant(st, relation, role, g)
+	return nil
 }
 
 // RevokeColumns takes privileges on columns away. Those on the whole relation stay.

@@ -10,9 +10,9 @@ const Execute Rights = 1
 func SetExecute(st State, function uint32, role string, on bool, lim tx.Limits) (err error) {
 	switch {
 	case role == Everybody && on:
-		st.Delete(grantKey(function, restrictedMarker))
+		SetCallers(st, function, AllCallers)
 	case role == Everybody:
-		restrict(st, function)
+		SetCallers(st, function, GranteesOnly)
 	case on:
 		_, err = AddGrant(st, function, role, Execute, nil, lim)
 	default:
@@ -34,7 +34,7 @@ func MayExecute(r Reader, function uint32, owner, role string) (bool, error) {
 	if may, err := May(r, function, role, Execute); err != nil || may {
 		return may, err
 	}
-	return ReadsAsOwner(r, owner, role)
+	return readsWithoutGrant(r, function, owner, role)
 }
 
 // RevokeExecute takes EXECUTE from all roles, including Everybody.
@@ -43,4 +43,58 @@ func RevokeExecute(st Directory, function uint32) {
 		st.Delete(key)
 	}
 	restrict(st, function)
+}
+
+// Callers says who can call a function besides its owner and its grantees.
+type Callers uint8
+
+// The kinds of Callers. Only a definer has OwnOrganisation, until a GRANT or REVOKE names PUBLIC.
+const (
+	AllCallers Callers = iota
+	OwnOrganisation
+	GranteesOnly
+)
+
+// organisationMarker is a pseudo-role whose grant stands for OwnOrganisation. Finding it absent is
+// free of charge, so that the work of earlier protocol versions is unchanged.
+const organisationMarker = "\x05"
+
+// CallersOf returns the Callers of a function.
+func CallersOf(r Reader, function uint32) (Callers, error) {
+	if found, err := exists(r, grantKey(function, restrictedMarker)); err != nil || !found {
+		return AllCallers, err
+	}
+	within, err := exists(r, grantKey(function, organisationMarker))
+	if within {
+		return OwnOrganisation, err
+	}
+	return GranteesOnly, err
+}
+
+// SetCallers changes the Callers of a function.
+func SetCallers(st State, function uint32, c Callers) {
+	if c == AllCallers {
+		st.Delete(grantKey(function, restrictedMarker))
+	} else {
+		restrict(st, function)
+	}
+	if key := grantKey(function, organisationMarker); c == OwnOrganisation {
+		st.Set(key, entry{rights: Execute}.encode())
+	} else if found, _ := exists(st, key); found {
+		st.Delete(key)
+	}
+}
+
+// CallsWithinOrganisation reports whether a role may call a function as part of its owner's
+// organisation. A role that takes visitors is no such part, and a joint role has none.
+func CallsWithinOrganisation(r Reader, function uint32, owner, role string) (bool, error) {
+	if within, err := exists(r, grantKey(function, organisationMarker)); err != nil || !within {
+		return false, err
+	}
+	of, err := LoadMembership(r, owner)
+	if err != nil {
+		return false, err
+	}
+	m, err := LoadMembership(r, role)
+	return m.Org != "" && m.Org == of.Org && m.StampBits == 0, err
 }

@@ -39,7 +39,7 @@ func WithGroupsOf(grants, groups Reader) Reader { return mixedReader{grants, gro
 type mixedReader struct{ grants, groups Reader }
 
 func (m mixedReader) Probe(key []byte) ([]byte, bool, error) {
-	if key[0] == kindGroups {
+	if key[0] == kindGroups || key[0] == kindJoint {
 		return m.groups.Probe(key)
 	}
 	return m.grants.Probe(key)

@@ -1,61 +1,48 @@
 package auth
 
-import (
-	"slices"
+import "slices"
 
-	"weir/app/tx"
-)
-
-// restrictedMarker is a pseudo-role whose grant marks a relation as no longer readable by
-// everybody. No real role can have this name.
-const restrictedMarker = "\x01"
-
-// inheritedMarker is a pseudo-role whose grant marks a view as readable by the roles that can read
-// its inputs, until its readers are set explicitly. No real role can have this name.
-const inheritedMarker = "\x02"
-
-// ReadAccess describes how a GRANT or REVOKE affected public read access to a relation.
-type ReadAccess uint8
-
-// The effects on public read access.
+// Pseudo-roles, whose grants mark an object. No real role can have these names.
 const (
-	Same   ReadAccess = iota
-	Closed            // was public; now only the owner and grantees can read
-	Open              // the REVOKE had no effect, because the relation is public
+	// restrictedMarker makes grants determine who can read an object. System tables and types lack it.
+	restrictedMarker = "\x01"
+	// membersMarker lets the members of a joint role read an object while that role owns it.
+	membersMarker = "\x03"
 )
 
-// GrantRead grants SELECT on a relation to a role. The first such grant ends public read access.
-func GrantRead(st State, relation uint32, role string, lim tx.Limits) (ReadAccess, error) {
-	open, err := MayRead(st, relation, "", "")
-	if err != nil {
-		return Same, err
-	}
-	if _, err := AddGrant(st, relation, role, Select, nil, lim); err != nil {
-		return Same, err
-	}
-	restrict(st, relation)
-	still, err := MayRead(st, relation, "", "")
-	if err != nil || still || !open {
-		return Same, err
-	}
-	return Closed, nil
+// MakePrivate leaves a relation, a sequence or a model to its owner and its grantees.
+func MakePrivate(st State, id uint32) { restrict(st, id) }
+
+// ShareWithMembers lets the members of a joint role read an object whenever that role owns it.
+func ShareWithMembers(st State, id uint32) {
+	st.Set(grantKey(id, membersMarker), entry{rights: Select}.encode())
 }
 
-// RevokeRead revokes SELECT from a role. Revoking it from Everybody leaves only the owner and the
-// grantees, whether or not Everybody had an explicit grant.
-func RevokeRead(st State, relation uint32, role string) (ReadAccess, error) {
-	open, err := MayRead(st, relation, "", "")
-	if err != nil {
-		return Same, err
+// ReadingMembers returns the organisations that read an object as members of its owner. It is free
+// if there are none, so that the work of earlier protocol versions is unchanged.
+func ReadingMembers(r Reader, id uint32, owner string) ([]string, error) {
+	key := grantKey(id, membersMarker)
+	if p, ok := r.(Peeker); ok && !(p.Peek(key) && p.Peek(jointKey(owner))) {
+		return nil, nil
 	}
-	if err := RevokeGrant(st, relation, role, Select); err != nil || !open {
-		return Same, err
+	if _, shared, err := r.Probe(key); err != nil || !shared {
+		return nil, err
 	}
-	if role != Everybody {
-		return Open, nil
+	j, err := LoadJoint(r, owner)
+	if j == nil {
+		return nil, err
 	}
-	restrict(st, relation)
-	return Closed, nil
+	return j.Members, err
+}
+
+// ReadsOnlyAsMember reports whether membership in its owner is all that lets role read a relation.
+func ReadsOnlyAsMember(r Reader, relation uint32, owner, role string) (bool, error) {
+	members, err := ReadingMembers(r, relation, owner)
+	if !slices.Contains(members, role) {
+		return false, err
+	}
+	granted, err := May(r, relation, role, Select)
+	return !granted, err
 }
 
 // restrict records that grants determine who can read a relation.
@@ -63,24 +50,8 @@ func restrict(st State, relation uint32) {
 	st.Set(grantKey(relation, restrictedMarker), entry{rights: Select}.encode())
 }
 
-// InheritReaders makes a new view readable only by its owner and the roles that can read its
-// inputs.
-func InheritReaders(st State, view uint32) {
-	st.Set(grantKey(view, inheritedMarker), entry{rights: Select}.encode())
-}
-
-// InheritsReaders reports whether a view inherits its readers from its inputs.
-func InheritsReaders(r Reader, view uint32) (bool, error) {
-	_, inherits, err := r.Probe(grantKey(view, inheritedMarker))
-	if err != nil || !inherits {
-		return false, err
-	}
-	_, explicit, err := r.Probe(grantKey(view, restrictedMarker))
-	return !explicit, err
-}
-
 // MayRead reports whether the grants on a relation let role read it. The empty role is anonymous
-// and can read only public relations. MayRead ignores InheritsReaders; entries.Readers handles
+// and can read only public relations. MayRead ignores InheritsReaders; sysunits.Readers handles
 // that.
 func MayRead(r Reader, relation uint32, owner, role string) (bool, error) {
 	_, found, err := r.Probe(grantKey(relation, restrictedMarker))
@@ -93,7 +64,16 @@ func MayRead(r Reader, relation uint32, owner, role string) (bool, error) {
 	if may, err := May(r, relation, role, Select); err != nil || may {
 		return may, err
 	}
-	return ReadsAsOwner(r, owner, role)
+	return readsWithoutGrant(r, relation, owner, role)
+}
+
+// readsWithoutGrant reports whether role has an object through its owner.
+func readsWithoutGrant(r Reader, id uint32, owner, role string) (bool, error) {
+	if owns, err := ReadsAsOwner(r, owner, role); err != nil || owns {
+		return owns, err
+	}
+	members, err := ReadingMembers(r, id, owner)
+	return slices.Contains(members, role), err
 }
 
 // ReadsAsOwner reports whether role can read everything that owner owns, because it is the owner,

@@ -108,7 +108,8 @@ func EachGrant(r Scanner, visit func(relation uint32, role string, g Grant)) {
 	r.Scan([]byte{kindGrant}, []byte{kindGrant + 1}, func(key, value []byte) bool {
 		e, err := decodeEntry(value)
 		role := string(key[1+4:])
-		if err == nil && role != ownRows && role != restrictedMarker && role != inheritedMarker {
+		if err == nil && role != ownRows && role != restrictedMarker && role != inheritedMarker &&
+			role != membersMarker && role != organisationMarker {
 			visit(binary.BigEndian.Uint32(key[1:]), role, Grant{e.rights, e.names, e.columns})
 		}
 		return true

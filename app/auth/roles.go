@@ -87,6 +87,11 @@ func RemoveRoles(st Directory, roles []string) {
 
 func removeRole(st State, role string) {
 	st.Delete(bucketKey(role))
+	for _, key := range [][]byte{defaultsKey(role), offersKey(role)} {
+		if found, _ := exists(st, key); found {
+			st.Delete(key)
+		}
+	}
 	SetMembership(st, role, Membership{})
 	st.Delete(roleKey(role))
 }

@@ -59,8 +59,8 @@ func safeRange(b bound, standard uint64, defaults *Parameters) (lo, hi uint64) {
 const safeVersion = 3
 
 // SafeRanges returns the safe range of each parameter of a protocol version. No value in these
-// ranges can prevent the vote that would undo it. Under legacy.UnsafeParameters, only
-// mempool admission enforces them.
+// ranges can prevent the vote that would undo it. Blocks with legacy.UnsafeParameters ignore
+// them.
 func (p *Parameters) SafeRanges(r protocol.Rules) []Range {
 	defaults := ParametersOf(safeVersion)
 	standard := defaults.bounds()

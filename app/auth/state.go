@@ -47,6 +47,8 @@ const (
 	kindDepends    = 0x32 // u64 proposal -> the definitions that it depends on; see package joint
 	kindGranted    = 0x33 // role name -> the roles that have been granted to it, as in a role's entry
 	kindGroups     = 0x34 // role name -> the same, together with those that it has through them
+	kindDefaults   = 0x38 // role name -> its default privileges, as the names of an entry
+	kindOffers     = 0x39 // role name -> the roles to which it is on offer, as in a role's entry
 )
 
 // RolePrefix returns the bytes that precede the name of a role in the key of its entry.
@@ -279,3 +281,7 @@ func LoadProtocol(r Reader) (uint32, error) {
 	version := binary.BigEndian.Uint32(v)
 	return version, protocol.Known(version, draft)
 }
+
+// IsQuotaKey reports whether a key has the rest of a role's write quota. Unlike the other entries,
+// that changes with ordinary writes.
+func IsQuotaKey(key []byte) bool { return key[0] == kindBucket }

@@ -186,6 +186,9 @@ func IsSubject(group []byte) bool {
 	return len(group) <= maxGroup && bytes.IndexByte(group, '/') >= 0
 }
 
+// Subject is the inverse of Group for a text.
+func Subject(group []byte) string { return string(group[2 : len(group)-2]) }
+
 // SubjectFences returns the fences that tree lacks for the subjects who have one of the rows. The
 // rows are in key order, and their leading column is a text.
 func (s Secret) SubjectFences(
@@ -209,6 +212,38 @@ func (s Secret) SubjectFences(
 		}
 	})
 	return slices.DeleteFunc(out, func(c state.Change) bool { return c.Key == nil })
+}
+
+// VacatedFences returns the deletions of the fences of the subjects whose last rows in tree the
+// changes delete. The changes are in key order. keeps selects groups that stay fenced when empty.
+func (s Secret) VacatedFences(
+	def *catalog.Relation, rows []state.Change, tree state.Reader, keeps func(group []byte) bool,
+) (out []state.Change) {
+	for len(rows) > 0 {
+		group, n := groupOf(def, rows[0].Key), 1
+		for group != nil && n < len(rows) && bytes.HasPrefix(rows[n].Key, group) {
+			n++
+		}
+		changes := rows[:n]
+		rows = rows[n:]
+		if !IsSubject(group) || slices.ContainsFunc(changes, func(c state.Change) bool {
+			return c.Value != nil
+		}) {
+			continue
+		}
+		tag, vacated := s.Tag(group), false
+		high := treeKey(tag, highFence, group)
+		tree.Scan(treeKey(tag, inside, nil), append(high, 0), func(key, _ []byte) bool {
+			vacated = bytes.Equal(key, high) // no row that stays has come before the fence
+			_, deleted := slices.BinarySearchFunc(changes, key[keyHeader:],
+				func(c state.Change, key []byte) int { return bytes.Compare(c.Key, key) })
+			return deleted && !vacated
+		})
+		if vacated && !keeps(group) {
+			out = append(out, state.Change{Key: treeKey(tag, lowFence, group)}, state.Change{Key: high})
+		}
+	}
+	return out
 }
 
 // Merge returns two batches of changes as one.

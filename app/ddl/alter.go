@@ -30,7 +30,11 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 		return d.relabel(old, s)
 	}
 	d.keepBacklogRetention(s.Relation)
-	if rej := d.redefine(old, s); rej != nil {
+	redefine := d.redefine
+	if s.DropsColumn && s.Relation.Versioned {
+		redefine = d.redefineAndClear
+	}
+	if rej := redefine(old, s); rej != nil {
 		return rej
 	}
 	if rej := d.followDomain(s); rej != nil {
@@ -199,6 +203,9 @@ func (d *Runner) mayAlter(old, now *catalog.Relation) *tx.Reject {
 	if old.Schema != now.Schema {
 		if rej := d.s.MayCreate(now.Schema); rej != nil {
 			return rej
+		}
+		if d.restricted(old.Schema) || d.restricted(now.Schema) {
+			d.Regranted = append(d.Regranted, old.ID)
 		}
 	}
 	if old.Owner == now.Owner {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -13,6 +13,11 @@ import (
 // resume lets a suspended view catch up. It is rebuilt instead if it cannot, or if the statement
 // says FROM RETAINED, which is how erased rows are purged from a view.
 func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
+	if !fromRetained {
+		if rej := d.checkNoErasedCopies(view); rej != nil {
+			return rej
+		}
+	}
 	next := d.s.Catalog().ByID(catalog.SuccessorOf(view.ID))
 	if next != nil && !d.s.X.Rules.Has(legacy.ReplaceRebuildsReaders) {
 		return d.resumeReplaced(view, next, fromRetained)
@@ -65,7 +70,7 @@ func (d *Runner) canCatchUp(view *catalog.Relation) bool {
 
 // hasBacklog is like canCatchUp, but also holds for a view that is being replaced, or a successor.
 func (d *Runner) hasBacklog(id uint32) bool {
-	deadlines := entries.CatchUpDeadlines{Catalog: d.s.Catalog(), Status: d.backlogStatus}
+	deadlines := sysunits.CatchUpDeadlines{Catalog: d.s.Catalog(), Status: d.backlogStatus}
 	deadline, ok := deadlines.Of(id)
 	return ok && deadline > d.s.Now
 }
@@ -148,28 +153,32 @@ func (d *Runner) keepBacklogRetention(next *catalog.Relation) {
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "00000",
 			Message: fmt.Sprintf("the former backlog_retention of %q applies until %s, because views of "+
-				"other roles depend on it", old.Name, entries.TimeText(until)),
+				"other roles depend on it", old.Name, sysunits.TimeText(until)),
 		})
 	}
 }
 
-// warnOfErasures says that catching up is no way to purge erased rows.
-func (d *Runner) warnOfErasures(view *catalog.Relation) {
+// hasErasedInput reports whether rows have ever been erased from an input of a view.
+func (d *Runner) hasErasedInput(view *catalog.Relation) bool {
 	cat := d.s.Catalog()
-	if !slices.ContainsFunc(view.Inputs, func(in uint32) bool {
+	return slices.ContainsFunc(view.Inputs, func(in uint32) bool {
 		def, source := cat.ByID(in), d.s.X.Source(in)
 		if def.Kind == catalog.History {
 			return cat.ByID(source).ErasedHeight() > 0
 		}
-		s := d.s.X.Segments[source]
-		return s != nil && len(s.Erased) > 0 || len(d.s.ErasedFrom(source)) > 0
-	}) {
+		return len(d.s.X.Erased(source)) > 0 || len(d.s.ErasedFrom(source)) > 0
+	})
+}
+
+// warnOfErasures says that catching up is no way to purge erased rows.
+func (d *Runner) warnOfErasures(view *catalog.Relation) {
+	if !d.hasErasedInput(view) {
 		return
 	}
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "01000",
 		Message: fmt.Sprintf("materialized view %s keeps what it has computed from erased rows, and "+
-			"skips those that it had not read", cat.Describe(view)),
+			"skips those that it had not read", d.s.Catalog().Describe(view)),
 		Hint: "SUSPEND and RESUME FROM RETAINED rebuild it without erased or expired rows.",
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
@@ -32,15 +32,15 @@ const (
 func (d *Runner) upload(s *sql.UploadBlob) *tx.Reject {
 	headers, chunks := d.s.System(units.KindCatalog), d.s.System(units.KindBlobs)
 	all := d.uploads()
-	if i := slices.IndexFunc(all, func(u entries.Upload) bool {
+	if i := slices.IndexFunc(all, func(u sysunits.Upload) bool {
 		return u.Hash == s.Hash && u.Complete()
 	}); i >= 0 {
 		all[i].Time = d.s.Now
 		headers.Set(all[i].Key(), all[i].Value())
 		return nil
 	}
-	u := entries.Upload{Hash: s.Hash, Role: d.s.Member.Role, Size: s.Size}
-	i := slices.IndexFunc(all, func(o entries.Upload) bool {
+	u := sysunits.Upload{Hash: s.Hash, Role: d.s.Member.Role, Size: s.Size}
+	i := slices.IndexFunc(all, func(o sysunits.Upload) bool {
 		return o.Hash == u.Hash && o.Role == u.Role
 	})
 	switch {
@@ -81,8 +81,8 @@ func (d *Runner) addBlob(b *blob.Blob) {
 	d.addStep(func(Block) {}) // installs the catalog
 }
 
-func (d *Runner) uploads() []entries.Upload {
-	all, err := entries.ReadUploads(d.s.System(units.KindCatalog))
+func (d *Runner) uploads() []sysunits.Upload {
+	all, err := sysunits.ReadUploads(d.s.System(units.KindCatalog))
 	invariant.Check(err == nil, "the blobs cannot be read: %v", err)
 	return all
 }
@@ -93,7 +93,7 @@ func (d *Runner) makeSpace(size int) *tx.Reject {
 	count, total, role := 0, 0, d.s.Member.Role
 	var over *tx.Reject
 	for _, own := range []bool{false, true} {
-		d.deleteUnused(func(u entries.Upload) bool {
+		d.deleteUnused(func(u sysunits.Upload) bool {
 			return u.Time < d.s.Now-uploadMicros || own && u.Role == role
 		})
 		counts, sizes := usage{role: 1}, usage{role: size}
@@ -123,7 +123,7 @@ func (d *Runner) makeSpace(size int) *tx.Reject {
 
 // deleteUnused deletes the selected uploads, except for blobs whose hash occurs in a function or a
 // plan. Searching the encodings instead of counting references cannot miss a user.
-func (d *Runner) deleteUnused(selected func(entries.Upload) bool) {
+func (d *Runner) deleteUnused(selected func(sysunits.Upload) bool) {
 	var programs [][]byte
 	for _, u := range d.uploads() {
 		if !selected(u) {
@@ -148,7 +148,7 @@ func (d *Runner) refersTo(h blob.Hash) func(code []byte) bool {
 	}
 }
 
-func (d *Runner) deleteUpload(u entries.Upload) {
+func (d *Runner) deleteUpload(u sysunits.Upload) {
 	writeset.ClearPrefix(d.s.System(units.KindBlobs), u.ChunkPrefix())
 	d.s.System(units.KindCatalog).Set(u.Key(), nil)
 	if u.Complete() {
@@ -170,7 +170,7 @@ func (d *Runner) releaseBlobs(before *catalog.Catalog) {
 		}
 	}
 	if len(bodies) > 0 {
-		d.deleteUnused(func(u entries.Upload) bool {
+		d.deleteUnused(func(u sysunits.Upload) bool {
 			return u.Complete() && slices.ContainsFunc(bodies, d.refersTo(u.Hash))
 		})
 	}

@@ -2,6 +2,7 @@ package ddl
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"weir/app/auth"
@@ -23,6 +24,9 @@ import (
 func (d *Runner) entitled(role string, r *catalog.Relation) bool {
 	if role == r.Owner || r.Kind == catalog.Enum {
 		return true
+	}
+	if d.s.MayUse(r.ID, role) != nil {
+		return false
 	}
 	grants := d.s.System(units.KindAuth)
 	if r.Sequence == nil {
@@ -63,7 +67,7 @@ func (d *Runner) checkNamed(before *catalog.Catalog) *tx.Reject {
 				ids = without(ids, d.called(old.Options))
 			}
 		}
-		if rej := d.mayName(r.Owner, ids); rej != nil {
+		if rej := cmp.Or(d.mayName(r.Owner, ids), d.mayAdvance(old, r)); rej != nil {
 			return rej
 		}
 	}
@@ -89,7 +93,38 @@ func newlyNamed(old, r *catalog.Relation) []uint32 {
 	if old == nil {
 		old = &catalog.Relation{}
 	}
-	ids := append(without(r.Uses, old.Uses), without(r.PolicyUses(), old.PolicyUses())...)
+	return slices.Concat(without(r.Uses, old.Uses), without(r.PolicyUses(), old.PolicyUses()),
+		newDefaultSequences(old, r))
+}
+
+// mayAdvance rejects a new default that names a sequence of another organisation with no more than
+// SELECT on it. The sequence's owner would advance it unawares by inserting a row.
+func (d *Runner) mayAdvance(old, r *catalog.Relation) *tx.Reject {
+	if d.s.X.Rules.Has(legacy.NewObjectsArePublic) { // reading a sequence then needs no grant
+		return nil
+	}
+	for _, id := range newDefaultSequences(cmp.Or(old, &catalog.Relation{}), r) {
+		q := d.s.Catalog().ByID(id)
+		if q == nil || !d.foreign(q.Owner) || d.advances(d.s.Member.Role, q) || d.advances(r.Owner, q) {
+			continue
+		}
+		rej := tx.RejectSQL("42501", "permission denied for sequence "+q.Name)
+		rej.Hint = "A default can name a sequence of another organisation only with USAGE."
+		return rej
+	}
+	return nil
+}
+
+// advances reports whether a role may take values from a sequence.
+func (d *Runner) advances(role string, q *catalog.Relation) bool {
+	writes := func(id uint32) bool {
+		return mustRead(auth.RightsOn(d.s.System(units.KindAuth), id, role))&auth.Owner != 0
+	}
+	return writes(q.ID) || q.Sequence != nil && q.Sequence.Table != 0 && writes(q.Sequence.Table)
+}
+
+// newDefaultSequences returns the sequences in the defaults that r has, but old does not.
+func newDefaultSequences(old, r *catalog.Relation) (ids []uint32) {
 	for i, c := range r.Columns {
 		if i >= len(old.Columns) || !bytes.Equal(c.Default, old.Columns[i].Default) {
 			ids = append(ids, sql.DefaultSequences(c)...)

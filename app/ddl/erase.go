@@ -57,7 +57,7 @@ func (d *Runner) erase(s *sql.Erase) *tx.Reject {
 			"erase blocks and backups.",
 	})
 	d.addStep(func(b Block) { b.Erase(def, *e) })
-	return nil
+	return d.purgeViews(def, e)
 }
 
 // eraseCorrections clears the copies of erased rows in a stream's corrections. A backfill may have

@@ -43,6 +43,7 @@ func (d *Runner) createFunction(s *sql.CreateFunction) *tx.Reject {
 		d.s.Define().CreateFunction(f)
 	}
 	d.putFunction(f)
+	d.grantFunctionDefaults(old, f)
 	if old != nil && (s.Moves || !old.SameMeaning(f)) {
 		d.warnOfCopies(append([]*catalog.Function{old}, s.Callers...))
 	}

@@ -172,12 +172,17 @@ func (d *Runner) eraseKey(s *sql.Delete) *tx.Reject {
 		d.addStep(func(b Block) { b.EraseKey(history, w.ErasedKey) })
 	}
 	d.Notices = append(d.Notices, d.erasedNotice(def, n, more))
-	if n == 0 || def.ErasedHeight() == d.s.Height {
+	if n == 0 {
 		return nil
 	}
-	next := *def
-	next.Options = def.Options.With(catalog.OptionErased, strconv.FormatInt(d.s.Height, 10))
-	return d.change(&next)
+	if def.ErasedHeight() != d.s.Height {
+		next := *def
+		next.Options = def.Options.With(catalog.OptionErased, strconv.FormatInt(d.s.Height, 10))
+		if rej := d.change(&next); rej != nil {
+			return rej
+		}
+	}
+	return d.purgeViews(d.s.Catalog().HistoryOf(def), nil)
 }
 
 // erasedNotice reports the result of an ERASE, and which views may still hold the versions.
@@ -196,7 +201,7 @@ func (d *Runner) erasedNotice(def *catalog.Relation, n int, more bool) tx.Notice
 	for _, v := range d.readers(d.s.Catalog().HistoryOf(def).ID) {
 		views = append(views, strconv.Quote(v.Name))
 	}
-	if n > 0 && len(views) > 0 {
+	if n > 0 && len(views) > 0 && d.s.X.Rules.Has(legacy.ViewsKeepErasedRows) {
 		out.Hint = "These views keep rows derived from the erased versions until they are rebuilt: " +
 			strings.Join(views, ", ") + "."
 	}

@@ -16,7 +16,7 @@ func TestIDsRunOut(t *testing.T) {
 	for next, want := range map[uint32]string{
 		catalog.FirstUserID: "", math.MaxUint32 - spareIDs: "", math.MaxUint32 - spareIDs + 1: "54000",
 	} {
-		cat, err := catalog.Load(nil, nil, nil, next)
+		cat, err := catalog.LoadSchemas(nil, nil, nil, nil, next)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,7 @@ import (
 	"weir/app/auth"
 	"weir/app/joint"
 	"weir/app/link"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/protocol/feature"
@@ -80,7 +81,7 @@ func (d *Runner) revokeFromHandedOver(c joint.Context, before *catalog.Catalog, 
 		if !was.Exists() || was.Owner() == now.Owner() || !c.Collective(now.Owner()) {
 			continue
 		}
-		if f := now.Function; f != nil && f.IsRoutine() && f.Routine().Definer {
+		if f := now.Function; f != nil && sysunits.IsDefiner(f) {
 			auth.RevokeExecute(c.Auth, id)
 			d.Notices = append(d.Notices, tx.Notice{
 				SQLState: "01000", Hint: "A script can GRANT EXECUTE again, after OWNER TO.",

@@ -10,7 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
-	"weir/client/verify/comet"
+	"weir/ledger/comet"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"

@@ -11,7 +11,7 @@ func TestPlanThatDoesNotDecodeIsRejectedFromVersion3(t *testing.T) {
 	view := &catalog.Relation{
 		ID: catalog.FirstUserID, Name: "v", Kind: catalog.View, Plan: []byte("no plan"),
 	}
-	now, err := catalog.Load([]*catalog.Relation{view}, nil, nil, view.ID+1)
+	now, err := catalog.LoadSchemas(nil, []*catalog.Relation{view}, nil, nil, view.ID+1)
 	if err != nil {
 		t.Fatal(err)
 	}

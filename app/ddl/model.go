@@ -2,10 +2,13 @@ package ddl
 
 import (
 	"fmt"
+	"slices"
 
+	"weir/app/auth"
 	"weir/app/training"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/legacy"
 	"weir/stream/blob"
 	"weir/stream/model"
 	"weir/stream/plan"
@@ -22,7 +25,10 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 		return nil
 	}
 	if s.Source == nil {
-		return d.createFunction(&s.CreateFunction)
+		if rej := d.mayImport(s.Function.Model().Hash); rej != nil {
+			return rej
+		}
+		return d.defineModel(s)
 	}
 	unit := d.s.System(units.KindTraining)
 	jobs := training.Jobs(unit)
@@ -47,6 +53,9 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
+	if len(answer) == 0 && d.s.ReachedHidden() { // later statements of the trial may name it
+		return d.createFunction(&s.CreateFunction)
+	}
 	if len(answer) == 0 {
 		return tx.RejectSQL("22023", "the query returns no rows to train on")
 	}
@@ -61,7 +70,7 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 	m := s.Function.Model()
 	m.Height, m.Rows = d.s.Height, int64(len(answer))
 	sql.SetModel(s.Function, m)
-	if rej := d.createFunction(&s.CreateFunction); rej != nil {
+	if rej := d.defineModel(s); rej != nil {
 		return rej
 	}
 	d.s.Budget.Take(training.BeginWork(len(answer), len(answer[0])))
@@ -72,6 +81,40 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 		Hint:     "SELECT * FROM weir_models shows the progress.",
 	})
 	return nil
+}
+
+// defineModel stores a model. One that replaces another keeps its privileges.
+func (d *Runner) defineModel(s *sql.CreateModel) *tx.Reject {
+	rej := d.createFunction(&s.CreateFunction)
+	if rej == nil && s.Replaces == 0 {
+		d.s.MakeModelPrivate(s.Function)
+	}
+	return rej
+}
+
+// mayImport checks that the signer's role may have a blob: it has uploaded it, or may use a model
+// that consists of it. Hashes are public, so naming one proves nothing.
+func (d *Runner) mayImport(h blob.Hash) *tx.Reject {
+	if d.s.X.Rules.Has(legacy.NewObjectsArePublic) || d.s.Member.Network {
+		return nil
+	}
+	roles, role := d.s.System(units.KindAuth), d.s.Member.Role
+	joint := mustRead(auth.LoadJoint(roles, role))
+	for _, u := range d.uploads() {
+		if u.Hash == h && u.Complete() && (mustRead(auth.ReadsAsOwner(roles, u.Role, role)) ||
+			joint != nil && slices.Contains(joint.Members, d.orgOf(u.Role))) {
+			return nil
+		}
+	}
+	d.s.ChargeCatalog(1)
+	for _, f := range d.s.Catalog().ModelsOf(h) {
+		if mustRead(auth.MayExecute(roles, f.ID, f.Owner, role)) {
+			return nil
+		}
+	}
+	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied for blob %s", h))
+	rej.Hint = "Another role has uploaded it. The owner of its model can GRANT EXECUTE ON MODEL."
+	return rej
 }
 
 // FinishTraining stores the model that training has produced or, if that is nil, the reason for its

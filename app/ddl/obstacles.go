@@ -5,8 +5,6 @@ import (
 	"strings"
 
 	"weir/app/tx"
-	"weir/protocol"
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/sql"
 )
@@ -19,16 +17,15 @@ const (
 		"lose their totals. To leave them alone, rename the relation instead."
 	hintAbandon = "ALTER FUNCTION ... OWNER TO network frees its name, and leaves it to the other " +
 		"organisations that use it."
-	hintOwnerMustDrop = "Before protocol version 4, only its owner can drop that dependent."
-	hintDelete        = "DELETE the rows in parts, which the views receive as ordinary changes."
-	hintNewName       = "Create the new query under another name. ALTER ... RENAME can then swap " +
+	hintDelete  = "DELETE the rows in parts, which the views receive as ordinary changes."
+	hintNewName = "Create the new query under another name. ALTER ... RENAME can then swap " +
 		"the names, and the views above keep reading the old query."
 )
 
 // hintAtDependents adds a hint to the rejection of a DROP that has cascaded from an object of the
 // signer to one that the signer may not drop.
 func (d *Runner) hintAtDependents(stmt sql.Statement, rej *tx.Reject) {
-	if rej == nil || rej != d.memo.undroppable || !d.s.X.Rules.Supports(feature.Members) ||
+	if rej == nil || rej != d.memo.undroppable || d.s.X.Rules.Has(legacy.NamingPreventsDrop) ||
 		!strings.HasPrefix(rej.Message, "must be owner") { // not a system table
 		return
 	}
@@ -46,9 +43,6 @@ func (d *Runner) hintAtDependents(stmt sql.Statement, rej *tx.Reject) {
 	case *sql.DropModel:
 		owner, hint = d.before.FunctionByID(s.Functions[0]).Owner, hintAbandon
 	}
-	if d.s.X.Rules.Has(legacy.NamingPreventsDrop) {
-		hint = hintOwnerMustDrop
-	}
 	// The hint to propose the statement stays if the dependent is a joint role's.
 	if owner == d.s.Member.Role && (rej.Hint == "" || rej.Needs == d.s.Network()) {
 		rej.Hint = hint
@@ -57,7 +51,7 @@ func (d *Runner) hintAtDependents(stmt sql.Statement, rej *tx.Reject) {
 
 // WorkHint returns a hint for a statement that needs more work than a block allows, if the views of
 // other organisations can be the cause. It goes by the text, since binding may not have finished.
-func WorkHint(rules protocol.Rules, text string) string {
+func WorkHint(text string) string {
 	const prefixBytes = 64
 	text = strings.Join(strings.Fields(strings.ToLower(text[:min(len(text), prefixBytes)])), " ")
 	begins := func(prefixes ...string) bool {
@@ -70,25 +64,7 @@ func WorkHint(rules protocol.Rules, text string) string {
 	case begins("create or replace view", "create or replace materialized view"):
 		return many + hintNewName
 	case begins("drop table", "drop stream", "drop view", "drop materialized view"):
-		if rules.Has(legacy.NamingPreventsDrop) {
-			return many + "Drop a few at a time. Before protocol version 4, only their owners can."
-		}
 		return many + "Drop a few at a time. " + hintCutOff
-	case begins("grant", "revoke") && rules.Has(legacy.ForeignViewsPreventGrants),
-		begins("alter materialized view") && rules.Has(legacy.DependentsPreventSuspension):
-		return many + "Protocol version 4 limits that work."
 	}
 	return ""
-}
-
-// hintAtUsedUpLimit adds a hint to the rejection of a statement that has reached a limit of the
-// network, which is not divided under legacy.MemberUsesUpLimits.
-func (d *Runner) hintAtUsedUpLimit(rej *tx.Reject) {
-	if rej != nil && rej.Hint == "" && d.s.X.Rules.Has(legacy.MemberUsesUpLimits) &&
-		d.s.X.Rules.Supports(feature.Members) && (rej.SQLState == "53400" || rej.SQLState == "54000") &&
-		(strings.HasPrefix(rej.Message, "a network can have") ||
-			strings.HasPrefix(rej.Message, "the network has reached")) {
-		rej.Hint = "Another member may have used up the limit. Protocol version 4 reserves a part of " +
-			"it for each organisation."
-	}
 }

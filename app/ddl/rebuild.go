@@ -3,7 +3,6 @@ package ddl
 import (
 	"maps"
 
-	"weir/app/dml"
 	"weir/app/link"
 	"weir/app/tx"
 	"weir/protocol/legacy"
@@ -47,23 +46,15 @@ const MaxTruncatedRows = 200_000
 
 // Hints for rejected statements that would leave a view with incorrect rows.
 const (
-	HintTruncate    = "The view would be rebuilt without the expired rows. DELETE in parts."
-	HintCopy        = "The view would be rebuilt without the expired rows. COPY in parts."
-	HintResumeLater = "Commit the SUSPEND first."
+	HintTruncate = "The view would be rebuilt without the expired rows. DELETE in parts."
+	HintCopy     = "The view would be rebuilt without the expired rows. COPY in parts."
 )
 
-// IsDryRunGuard reports whether rej is a rejection that only a dry run produces under protocol
-// versions 1 and 2.
-func IsDryRunGuard(rej *tx.Reject) bool {
-	return rej.Hint == HintTruncate || rej.Hint == HintCopy || rej.Hint == HintResumeLater ||
-		rej.Hint == dml.HintCascade
-}
-
 // checkLossyRebuild refuses to rebuild the views over a table if one of them, or a view downstream,
-// also reads a stream whose rows have expired. Sessions check this on every version.
+// also reads a stream whose rows have expired.
 func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Reject {
 	x := d.s.X
-	if x.Rules.Has(legacy.RebuildsLoseExpiredRows) && !d.s.InSession() {
+	if x.Rules.Has(legacy.RebuildsLoseExpiredRows) {
 		return nil
 	}
 	for _, r := range d.readers(table.ID) {

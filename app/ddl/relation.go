@@ -51,7 +51,8 @@ func (d *Runner) create(def *catalog.Relation, p plan.Node, exists bool) *tx.Rej
 	if rej := d.s.GrantOwner(def); rej != nil {
 		return rej
 	}
-	d.s.InheritReaders(def)
+	d.s.MakePrivate(def)
+	d.grantDefaults(def)
 	waits := cat.ReadsNext(def)
 	d.addStep(func(b Block) {
 		for _, r := range made {
@@ -277,6 +278,9 @@ func (d *Runner) warnOfIdleGrant(s *sql.Grant, def *catalog.Relation) {
 // checkRevokedRoles rejects a REVOKE from a role that does not exist.
 func (d *Runner) checkRevokedRoles(roles ...string) *tx.Reject {
 	for _, role := range roles {
+		if role == "" { // PUBLIC
+			continue
+		}
 		rej := d.s.Members().CheckRole(role)
 		if rej == nil {
 			continue

@@ -3,8 +3,8 @@ package ddl
 import (
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/protocol/legacy"
@@ -15,7 +15,7 @@ import (
 
 // noteNamed records in Uses the relations that a materialized view's query names directly, if it
 // also names a plain view. Inputs alone does not show whose privileges an input is read with;
-// see entries.Readers.
+// see sysunits.Readers.
 func (d *Runner) noteNamed(def *catalog.Relation, p plan.Node) {
 	if d.s.X.Rules.Has(legacy.ViewsBypassPrivileges) || len(def.Uses) == 0 {
 		return
@@ -95,7 +95,7 @@ func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (ou
 				continue
 			}
 			var rej *tx.Reject
-			if !owners.run(v, func(r *entries.Readers) { rej = writeset.Refusal(r.CheckOwner(v)) }) ||
+			if !owners.run(v, func(r *sysunits.Readers) { rej = writeset.Refusal(r.CheckOwner(v)) }) ||
 				rej != nil {
 				out = append(out, v.ID)
 			}
@@ -189,7 +189,7 @@ func unreadable(owners *rechecker, view *catalog.Relation, changed map[uint32]bo
 	if view.Invoker() || !slices.ContainsFunc(view.Uses, func(id uint32) bool { return changed[id] }) {
 		return false
 	}
-	return owners.run(view, func(r *entries.Readers) {
+	return owners.run(view, func(r *sysunits.Readers) {
 		lacks = slices.ContainsFunc(view.Uses, func(id uint32) bool {
 			return changed[id] && r.Check(view.Owner, []plan.Reading{r.UnderPolicies(id, view.Owner)}) != nil
 		})

@@ -2,7 +2,7 @@ package ddl
 
 import (
 	"weir/app/auth"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
@@ -31,7 +31,7 @@ type rechecker struct {
 // limitedGrants is the view of the grants that the Readers of one organisation have.
 type limitedGrants struct {
 	auth.Reader
-	readers *entries.Readers // caches failures, so it cannot be shared with other organisations
+	readers *sysunits.Readers // caches failures, so it cannot be shared with other organisations
 	limited bool
 	left    int64 // units of work, before subtracting readers.Visited
 }
@@ -55,7 +55,7 @@ func (g *limitedGrants) Peek(key []byte) bool { return g.Reader.(auth.Peeker).Pe
 
 // run calls check with the Readers for a view, unless its organisation has reached the limit. It
 // reports whether check was completed within the limit.
-func (c *rechecker) run(view *catalog.Relation, check func(*entries.Readers)) (completed bool) {
+func (c *rechecker) run(view *catalog.Relation, check func(*sysunits.Readers)) (completed bool) {
 	g := c.grantsOf(view.Owner)
 	if g.spent() {
 		return false

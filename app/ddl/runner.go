@@ -42,6 +42,9 @@ type Block interface {
 	Continue(view uint32)
 	// DropBacklog discards the state of a suspended view, and of the views above it.
 	DropBacklog(view uint32)
+	// Withhold suspends a view that may show rows erased from a stream or a history, unless it has yet
+	// to read them. e is nil for a history. With discard, it can then only be rebuilt.
+	Withhold(view, source uint32, e *replicated.Erased, discard bool)
 	// EraseKey removes the versions of an encoded primary key from all backlogs.
 	EraseKey(history uint32, key []byte)
 	// Granted opens the producers that a grant names, and Revoked closes up to limit of the roles'.
@@ -83,6 +86,8 @@ type Runner struct {
 	begun   bool            // the signer's right to run DDL is checked
 	resumed map[uint32]bool // views that the transaction resumes
 	steps   []Step          // of the current statement
+	// withheld lists the views that the transaction suspends for their erased rows.
+	withheld []uint32
 	// computed holds the rows of the current ALTER TABLE or CREATE TABLE AS, if a job produced them.
 	computed *dml.Result
 	inScript bool             // a job has applied the current ALTER TABLE to rows that follow it
@@ -173,7 +178,6 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		rej = d.checkAgreed(before)
 	}
 	d.hintAtDependents(stmt, rej)
-	d.hintAtUsedUpLimit(rej)
 	return d.steps, rej
 }
 

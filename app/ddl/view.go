@@ -157,10 +157,7 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 	for _, v := range cat.Next().ReadBy(def.ID) {
 		resumes := d.suspended(v)
 		if d.s.X.Rules.Has(legacy.ResumeMissesSuspend) {
-			var rej *tx.Reject
-			if resumes, rej = d.legacyResumes(v); rej != nil {
-				return rej
-			}
+			resumes = d.legacyResumes(v)
 		}
 		if !resumes || v.ID != def.ID && d.feedsByOldQuery(v, def) {
 			continue

@@ -7,7 +7,6 @@ import (
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
-	"weir/stream/sql"
 )
 
 // HintCascade is the hint of the rejection for an UPDATE whose cascades would mix up children.
@@ -18,7 +17,6 @@ const HintCascade = "Move the rows to unused keys first, and then to their new k
 // children of 2. A change collides if the keys form a cycle.
 func (ck *Checker) orderCascades() {
 	if ck.s.X.Rules.Has(legacy.CascadesMoveChildrenTwice) {
-		ck.legacyMarkCollisions()
 		return
 	}
 	changes, previous := ck.parentChanges, previousHolders(ck.parentChanges)
@@ -80,24 +78,4 @@ func (ck *Checker) cascadeCollision(f *catalog.Reference) *tx.Reject {
 		" the former key of another, because foreign key constraint "+strconv.Quote(f.Name)+" cascades")
 	rej.Hint = HintCascade
 	return rej
-}
-
-// MayCollide reports whether a statement may update several keys that have ON UPDATE CASCADE.
-func MayCollide(cat *catalog.Catalog, stmt sql.Statement) bool {
-	if st, ok := stmt.(*sql.Update); ok && st.Key == nil {
-		columns := cat.ByID(st.Target).Columns
-		changes := func(c int) bool { return columns[c].Computed || slices.Contains(st.Assigned, c) }
-		cascades := func(f catalog.Reference) bool {
-			return f.Parent == st.Target && f.OnUpdate == catalog.Cascade &&
-				slices.ContainsFunc(f.To, changes)
-		}
-		for _, child := range cat.ReferredBy(st.Target) {
-			if slices.ContainsFunc(child.References, cascades) {
-				return true
-			}
-		}
-	}
-	return slices.ContainsFunc(stmt.Common().Parts, func(p *sql.Part) bool {
-		return MayCollide(cat, p.Statement)
-	})
 }

@@ -13,6 +13,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/index"
 	"weir/stream/value"
 )
@@ -78,7 +79,7 @@ func (c *conditions) holds(s *writeset.State, u *catalog.Unique, vals []value.Da
 		}
 		(*c)[string(u.Where)] = e
 	}
-	var env expr.Env
+	var env fn.Env
 	if s.Calls.IsDetailed() { // a predicate must not fail, so only the total is limited
 		env.Meter = s.NewCalls(math.MaxInt64, s.Calls.Left)
 		defer func() { s.Calls.Spend(env.Meter.Units) }()

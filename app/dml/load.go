@@ -97,16 +97,17 @@ func decodeLoad(id uint64, leaf []byte) *Load {
 	return l
 }
 
-// CursorTables returns the tables of which the entry of a load in the meta unit may contain a key.
-func CursorTables(key, leaf []byte) []uint32 {
-	l := decodeLoad(units.LoadOf(key), leaf)
-	if l.Job == nil || len(l.Job.cursor) == 0 {
-		return nil
-	}
-	if l.Def.ID == 0 { // the job creates its target
+// LoadTables returns the tables whose keys or row counts the entry of a load in the meta unit
+// reveals. 0 stands for a table that is being created from a client's rows.
+func LoadTables(key, leaf []byte) []uint32 {
+	switch l := decodeLoad(units.LoadOf(key), leaf); {
+	case l.Job == nil:
+		return []uint32{l.Def.ID}
+	case l.Def.ID == 0: // the job creates its target
 		return l.Job.inputs
+	default:
+		return append(l.Job.inputs, l.Def.ID)
 	}
-	return append(l.Job.inputs, l.Def.ID)
 }
 
 // lookupLoad returns the load with the given id, or nil.

@@ -53,8 +53,7 @@ func (r *run) mayRetract(stream *catalog.Relation) (onlyOwn bool, rej *tx.Reject
 	switch {
 	case rej == nil:
 		rej = r.s.MayChange(stream)
-	case r.s.X.Rules.Has(legacy.StreamIgnoresDeleteGrant):
-		rej.Hint = "Before protocol version 4, only the owner of a stream can retract its rows."
+	case r.s.X.Rules.Has(legacy.StreamIgnoresDeleteGrant): // only the owner may
 	default:
 		_, rej = r.s.TargetUnderPolicies(stream.ID, sql.PrivDelete)
 		if onlyOwn = rej != nil && r.s.X.Rules.Supports(feature.RetractPrivilege); onlyOwn {

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"weir/app/ddl"
-	"weir/app/entries"
 	"weir/app/link"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
@@ -51,7 +51,7 @@ func (b *blockState) backlogs() *engine.Backlogs {
 		},
 		Overdraw: func(view, input uint32, work int64) bool {
 			if _, known := guaranteed[input]; !known {
-				guaranteed[input] = entries.GuaranteedReaders(b.x.Catalog, b.x.StatusOf, input)
+				guaranteed[input] = sysunits.GuaranteedReaders(b.x.Catalog, b.x.StatusOf, input)
 			}
 			if !slices.Contains(guaranteed[input], view) {
 				return false
@@ -346,6 +346,25 @@ func (b *blockState) eraseFromBacklogs(stream *catalog.Relation, e replicated.Er
 		}
 		return e.Last, ok
 	})
+}
+
+// Withhold implements ddl.Block. A view that a row has suspended can thus be resumed after its
+// erasure.
+func (b *blockState) Withhold(id, source uint32, e *replicated.Erased, discard bool) {
+	if e != nil && b.x.Upcoming(id) == id && b.x.Engine.Behind(id) && !b.x.Engine.Filling(id) {
+		logs, read := 0, false
+		for _, in := range b.relation(id).Inputs {
+			if b.x.Source(in) == source && b.relation(in).Log() {
+				logs, read = logs+1, read || uint64(b.x.Engine.Backlog(id).Unread[in]) > e.Offset
+			}
+		}
+		if logs > 0 && !read {
+			return
+		}
+	}
+	if b.Halt(id, sysunits.ReasonErased); discard {
+		b.DropBacklog(id)
+	}
 }
 
 // EraseKey implements ddl.Block. The rows of the table need nothing: their insertions and

@@ -62,7 +62,7 @@ func TestFullBlocksDoNotSuspendViews(t *testing.T) {
 func TestViewCannotSlowDownAnotherOrganisation(t *testing.T) {
 	x := abcisim.SingleNode(t, "members batch_rows=500 step_rows=8192 step_debt=40000")
 	x.SignAs("alpha")
-	x.MustExec("CREATE STREAM s (n int)")
+	x.MustExec("CREATE STREAM s (n int); GRANT SELECT ON s TO beta")
 	x.SignAs("beta")
 	x.MustExec("CREATE MATERIALIZED VIEW v AS SELECT n FROM alpha.s")
 	x.SignAs("alpha")

@@ -11,6 +11,7 @@ import (
 	"weir/app/units"
 	"weir/ledger"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/policy"
 	"weir/stream/state"
@@ -89,8 +90,27 @@ func (b *blockState) blindedWrite(id uint32, net []state.Change) (w ledger.Write
 	if t.phase >= fencingSubjects {
 		fences = t.secret.SubjectFences(r.Def, net, b.ledger.Reader(t.unit))
 	}
+	if column, _ := r.Def.LeadingKey(); r.Def.Columns[column].Type.Kind == value.Text &&
+		!b.x.Rules.Has(legacy.BlindedTreeKeepsSubjects) {
+		fences = append(fences, t.vacatedFences(net)...)
+	}
 	w = ledger.Write{Unit: t.unit, Changes: blind.Merge(t.secret.Rows(r.Def, net), fences)}
 	return w, len(net) + len(fences)
+}
+
+// vacatedFences removes the subjects whose last rows are deleted. A role or a constant of a policy
+// can have the form of a subject, and keeps its fences.
+func (t *blindedTree) vacatedFences(net []state.Change) []state.Change {
+	var constants []value.Datum
+	decoded := false
+	return t.secret.VacatedFences(t.def, net, t.b.ledger.Reader(t.unit), func(group []byte) bool {
+		if !decoded {
+			constants, decoded = policy.ConstantKeys(t.def), true
+		}
+		name := blind.Subject(group)
+		return t.b.auth.Get(slices.Concat(auth.RolePrefix(), []byte(name))) != nil ||
+			slices.ContainsFunc(constants, func(d value.Datum) bool { return d.S == name })
+	})
 }
 
 // maintainBlinded creates, drops and backfills blinded trees so that they match the catalog. It

@@ -2,7 +2,6 @@ package execute
 
 import (
 	"cmp"
-	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -19,7 +18,6 @@ import (
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
-	"weir/stream/value"
 )
 
 // blockExecutor validates and applies the transactions and proposals of a block, one at a time.
@@ -37,6 +35,9 @@ type blockExecutor struct {
 	wants    func(hash [32]byte) bool // whose RETURNING rows to keep; may be nil
 	appended []effect                 // the appends of the current transaction so far
 	outcome  *outcome.Outcome         // of the current transaction, if it is a call
+	answers  map[[32]byte]answer      // by the hash of the request; see AnswerRequests
+
+	statements uint32 // that the current transaction has begun
 }
 
 // effect is a validated operation. Applying it cannot fail.
@@ -86,6 +87,7 @@ func (b *blockExecutor) run(t *tx.Tx, skip *Exclusion) tx.Result {
 		res.Ops = Resent(t, before)
 		return res
 	}
+	res.Attested = b.answers[t.Hash].attested
 	if res.Group = t.Header.GetGroup(); res.Group {
 		res.Ops = b.runGroup(t)
 	} else {
@@ -174,6 +176,9 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 		}
 		return nil, nil, skip.Reject
 	}
+	if t.AsksAttestation {
+		return []effect{queryEffect{}}, nil, b.checkAnswered(t)
+	}
 	if !t.Header.GetGroup() {
 		effects, rej = b.checkBody(t, 0)
 	}
@@ -183,7 +188,8 @@ func (b *blockExecutor) check(t *tx.Tx, skip *Exclusion) (
 // beginTx starts a transaction of a member in the write set.
 func (b *blockExecutor) beginTx(t *tx.Tx, m auth.Member) {
 	b.s.Begin()
-	b.s.Member, b.s.Position, b.s.Signer = m, b.position, t.Signer()
+	b.s.SetSigner(m, t.Signer())
+	b.s.Position = b.position
 }
 
 // checkBody validates the operations of a transaction whose signer and nonce have been accepted.
@@ -199,15 +205,7 @@ func (b *blockExecutor) checkBody(t *tx.Tx, inGroup int) (effects []effect, rej 
 		}
 	}
 	b.s.Budget = b.newBudget(t)
-	b.s.Seed = func() ([]byte, *value.Error) {
-		seed := writeset.SeedOf(t.Signer(), t.Header.GetNonce())
-		if !t.Laneless && b.x.Rules.Supports(feature.Triggers) { // its nonce need not be unique
-			seed = append(seed, t.Body[:]...)
-		} else if t.Header.GetGroup() {
-			seed = binary.BigEndian.AppendUint32(seed, uint32(inGroup))
-		}
-		return seed, nil
-	}
+	b.s.Seed = b.seedOf(t, inGroup)
 	b.s.Calls, b.s.Locker = b.meter(t), b.newLocker(t)
 	allowed := b.limitToPool(t)
 	defer b.chargePool(allowed)
@@ -221,6 +219,9 @@ func (b *blockExecutor) checkBody(t *tx.Tx, inGroup int) (effects []effect, rej 
 	b.failpoint(PhaseValidate, t.Hash)
 	if rej == nil && b.x.Rules.Supports(feature.Members) {
 		rej = writeset.Refusal(m.TakeRows(b.auth, b.rowsWritten(t, effects), b.now))
+	}
+	if rej == nil {
+		b.renewSecret(t)
 	}
 	return effects, rej
 }

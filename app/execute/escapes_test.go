@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/testnet/abcisim"
 )
 
 func TestEscapesDoNotMakeTablesUnreadable(t *testing.T) {
-	for version := protocol.First; version <= protocol.Newest; version++ {
+	for version := legacy.ByteEscapesMisread.FixedIn(); version <= protocol.Newest; version++ {
 		x := abcisim.SingleNode(t, fmt.Sprint("version=", version))
 		x.MustExec("CREATE TABLE t (s text PRIMARY KEY)")
 		for _, text := range []string{
@@ -19,15 +20,11 @@ func TestEscapesDoNotMakeTablesUnreadable(t *testing.T) {
 			`CREATE TABLE U&"u\0000" (n int PRIMARY KEY)`,
 			`CREATE FUNCTION f() RETURNS text LANGUAGE sql AS $$SELECT E'\x00'$$`,
 		} {
-			raw := x.SignSQL(text)
-			if x.CheckTx(raw) != 0 {
-				continue
-			}
-			if x.Block([][]byte{raw}); x.LastBlock.Txs[0].Rejected == nil {
+			if x.Submit(x.SignSQL(text)) == 0 {
 				t.Errorf("version %d accepts %s", version, text)
 			}
 		}
-		if x.CheckTx(x.SignSQL(`INSERT INTO t VALUES (E'\\0\u00e9\101'), ('E''\0''')`)) != 0 {
+		if x.Submit(x.SignSQL(`INSERT INTO t VALUES (E'\\0\u00e9\101'), ('E''\0''')`)) != 0 {
 			t.Errorf("version %d refuses valid escapes", version)
 		}
 	}

@@ -3,8 +3,8 @@ package execute
 import (
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -134,8 +134,8 @@ func (b *blockState) holdReaders() {
 		switch {
 		case def.Kind != catalog.View:
 		case held[def.ID] && st.State == catalog.Live:
-			b.x.SetState(def.ID, catalog.Backfilling, entries.ReasonHandover)
-		case !held[def.ID] && st.Reason == entries.ReasonHandover:
+			b.x.SetState(def.ID, catalog.Backfilling, sysunits.ReasonHandover)
+		case !held[def.ID] && st.Reason == sysunits.ReasonHandover:
 			b.x.SetState(def.ID, catalog.Live, "")
 			b.failuresChanged = true
 		}

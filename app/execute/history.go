@@ -36,10 +36,7 @@ func (b *blockMaintenance) maintainHistories() {
 		return true
 	})
 	slices.SortStableFunc(list, func(x, y due) int { return cmp.Compare(x.at, y.at) })
-	quota := table.Quota{
-		Rows:  1 + int64(b.x.Params.BackfillRows/maintenanceShare),
-		Bytes: maintenanceBytes,
-	}
+	quota := b.maintenanceQuota()
 	for _, d := range list {
 		if !quota.Left() {
 			return
@@ -50,6 +47,13 @@ func (b *blockMaintenance) maintainHistories() {
 			b.maintainHistory(d.table, &quota)
 		}
 		quota.Rows -= maintenanceStart + int64(b.x.Catalog.Len())
+	}
+}
+
+func (b *blockMaintenance) maintenanceQuota() table.Quota {
+	return table.Quota{
+		Rows:  1 + int64(b.x.Params.BackfillRows/maintenanceShare),
+		Bytes: maintenanceBytes,
 	}
 }
 

@@ -1,7 +1,6 @@
 package execute_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -22,22 +21,12 @@ func TestCallIgnoresNoClause(t *testing.T) {
 }
 
 func TestAsofJoinAfterNullifIsNoPlainJoin(t *testing.T) {
-	const view = "CREATE MATERIALIZED VIEW v AS SELECT %s AS n FROM l " +
-		"ASOF JOIN r ON l.k = r.k AND l.t >= r.t"
-	for _, version := range []string{"version=2", "version=3"} {
-		x := abcisim.SingleNode(t, version)
-		x.MustExec(`CREATE TABLE l (k int, t int); CREATE TABLE r (k int, t int);
-			INSERT INTO l VALUES (1, 5); INSERT INTO r VALUES (1, 1), (1, 2)`)
-		if x.CheckTx(x.SignSQL(fmt.Sprintf(view, "r.t"))) != 0 {
-			t.Errorf("%s refuses a correct view", version)
-		}
-		text := fmt.Sprintf(view, "nullif(r.t, 0)")
-		if version == "version=2" && x.CheckTx(x.SignSQL(text)) != 0 {
-			continue
-		}
-		x.MustExec(text)
-		if x.Block(nil); x.StoredRows("v") != 1 {
-			t.Errorf("%s: %s", version, x.Query("TABLE v"))
-		}
+	x := abcisim.SingleNode(t)
+	x.MustExec(`CREATE TABLE l (k int, t int); CREATE TABLE r (k int, t int);
+		INSERT INTO l VALUES (1, 5); INSERT INTO r VALUES (1, 1), (1, 2);
+		CREATE MATERIALIZED VIEW v AS
+			SELECT nullif(r.t, 0) AS n FROM l ASOF JOIN r ON l.k = r.k AND l.t >= r.t`)
+	if x.Block(nil); x.StoredRows("v") != 1 {
+		t.Error(x.Query("TABLE v"))
 	}
 }

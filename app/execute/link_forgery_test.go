@@ -10,7 +10,7 @@ import (
 
 	"weir/app/link"
 	"weir/app/tx"
-	"weir/client/verify/comet"
+	"weir/ledger/comet"
 	"weir/protocol"
 	"weir/testnet/abcisim"
 )

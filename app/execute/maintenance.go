@@ -54,6 +54,7 @@ func (b *blockMaintenance) InstallGenesis(domain tx.Domain, g *auth.Genesis) err
 func (b *blockMaintenance) Retain() {
 	b.expireBacklogs()
 	b.retention.Retain()
+	b.expireCorrections()
 	b.maintainHistories()
 }
 

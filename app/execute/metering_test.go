@@ -61,19 +61,12 @@ func TestDeclaredWorkHoldsToTheUnit(t *testing.T) {
 // without charge, 4 GB for one statement.
 func TestIndexEntriesAreWork(t *testing.T) {
 	const insert = "INSERT INTO t SELECT g, g, repeat('x', 60000) FROM generate_series(%d, %d) g"
-	for _, version := range []uint32{2, protocol.Newest} {
-		x := abcisim.SingleNode(t, fmt.Sprint("version=", version))
-		x.MustExec("CREATE TABLE t (id int PRIMARY KEY, a int, doc text)" +
-			strings.Repeat("; CREATE INDEX ON t (a, id)", 16))
-		raw := x.SignSQL(fmt.Sprintf(insert, 1, 1500))
-		if version == protocol.Newest {
-			x.ExpectResults("54000", raw)
-		} else if x.Submit(raw) == 0 {
-			t.Error("a node of version 2 admits it")
-		}
-		if code := x.Submit(x.SignSQL(fmt.Sprintf(insert, 1, 20))); code != 0 {
-			t.Errorf("version %d: 20 rows are refused with code %d", version, code)
-		}
+	x := abcisim.SingleNode(t)
+	x.MustExec("CREATE TABLE t (id int PRIMARY KEY, a int, doc text)" +
+		strings.Repeat("; CREATE INDEX ON t (a, id)", 16))
+	x.ExpectResults("54000", x.SignSQL(fmt.Sprintf(insert, 1, 1500)))
+	if code := x.Submit(x.SignSQL(fmt.Sprintf(insert, 1, 20))); code != 0 {
+		t.Errorf("20 rows are refused with code %d", code)
 	}
 }
 
@@ -175,7 +168,8 @@ func TestBusyViewsStarveNobody(t *testing.T) {
 	x.SignAs("a")
 	x.ExpectResults("ok", x.SignSQL("CREATE TABLE t (id int PRIMARY KEY);"+strings.Join(many(5,
 		"CREATE MATERIALIZED VIEW busy%d AS SELECT a.id, b.id AS other FROM t a, t b"), ";")+
-		";CREATE MATERIALIZED VIEW small AS SELECT count(*) AS n FROM t WHERE id = 1"))
+		";CREATE MATERIALIZED VIEW small AS SELECT count(*) AS n FROM t WHERE id = 1"+
+		";GRANT SELECT ON t TO b"))
 	x.SignAs("b")
 	x.ExpectResults("ok", x.SignSQL("CREATE MATERIALIZED VIEW large AS SELECT id FROM a.t"))
 	x.SignAs("a")

@@ -78,8 +78,9 @@ func (b *blockExecutor) runBound(
 	if b.s.Digest = nil; len(op.GetShown()) > 0 {
 		b.s.Digest = table.NewResultDigest(t.Header.GetRepeatable())
 	}
-	if b.s.Leases = nil; len(op.GetNumbers()) > 0 {
-		list := tx.NumbersOf(op)
+	list := tx.NumbersOf(op)
+	b.useInputs(list)
+	if b.s.Leases = nil; len(list) > 0 {
 		b.s.Remember(list, t.Header.GetBegan() != 0)
 		b.s.Leases = &leasedNumbers{list, map[uint32]*leaseCursor{}}
 	}

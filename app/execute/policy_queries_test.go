@@ -81,7 +81,7 @@ func TestOnePartyCannotChangeJointPolicy(t *testing.T) {
 	runSteps(t, [][3]string{
 		{"alpha", `CREATE TABLE staff (n int); CREATE FUNCTION f(n int) RETURNS boolean RETURN n > 0;
 			CREATE TABLE input (n int); CREATE POLICY p ON input USING (f(n));
-			ALTER TABLE input ENABLE ROW LEVEL SECURITY`, "ok"},
+			ALTER TABLE input ENABLE ROW LEVEL SECURITY; GRANT SELECT ON staff, input TO PUBLIC`, "ok"},
 		{"alpha", `CALL propose($$CREATE ROLE "both" JOINT (alpha, beta) WITH (approvals = 2);
 			CREATE TABLE t (n int); CREATE TABLE members (n int);
 			CREATE POLICY p ON t USING (n IN (TABLE members))$$)`, "proposal 1"},

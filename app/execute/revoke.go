@@ -3,6 +3,7 @@ package execute
 import (
 	"weir/app/ddl"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
@@ -33,9 +34,11 @@ func (b *blockState) imposed(reason string) bool {
 }
 
 // impose records an imposed reason for a view that the engine has suspended, possibly earlier and
-// for another reason. VOTED overrides REVOKED, since RESUME checks privileges in any case.
+// for another reason. VOTED and ERASED override REVOKED, since RESUME always checks privileges.
 func (b *blockState) impose(id uint32, reason string) {
-	if b.imposed(reason) && b.x.Status[id].Reason != replicated.ReasonVoted {
+	was := b.x.Status[id].Reason
+	if (b.imposed(reason) || reason == sysunits.ReasonErased) && was != replicated.ReasonVoted &&
+		(was != sysunits.ReasonErased || reason != replicated.ReasonRevoked) {
 		b.x.SetState(id, catalog.Suspended, reason)
 	}
 	if reason == replicated.ReasonGoverned && b.x.Engine.Behind(id) && !b.awaitsResume(id) {

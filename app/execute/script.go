@@ -3,7 +3,6 @@ package execute
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -13,8 +12,10 @@ import (
 	"weir/app/members"
 	"weir/app/statement"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/internal/sqlquote"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/sql"
@@ -29,54 +30,6 @@ type voteExecutor struct {
 	effects []effect // of the script that it has run
 }
 
-// Plan implements members.Executor.
-func (x *voteExecutor) Plan(sc *members.Script) (joint.Dependencies, *tx.Reject) {
-	if !x.alone {
-		return nil, notAlone()
-	}
-	mark, proposer := x.b.s.Mark(), x.b.s.Member
-	r := x.b.newScriptRun(x.t, sc)
-	r.planning = true
-	var used map[uint32]bool
-	dependencies, rej := func() (joint.Dependencies, *tx.Reject) {
-		defer x.b.s.Undo(mark)
-		used = x.b.s.CollectUsed()
-		return r.run()
-	}()
-	if rej != nil && !r.unbound {
-		x.b.s.Member = proposer
-		rej = r.conceal(rej, slices.Concat(r.named, r.last, slices.Sorted(maps.Keys(used))))
-	}
-	return dependencies, rej
-}
-
-// quotesOnlyNames lists the beginnings of the SQLSTATEs whose messages have no values of rows.
-var quotesOnlyNames = []string{"0", "21", "23", "25", "2B", "3F", "425", "427", "428", "42P", "5"}
-
-// conceal removes values from the rejection of a proposed script, unless the proposer may read all
-// relations that it has used. The trial has the privileges of parties that have approved nothing.
-func (r *scriptRun) conceal(rej *tx.Reject, used []uint32) *tx.Reject {
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(used))) {
-		def := r.s.Catalog().ByID(id)
-		if def == nil || def.Kind == catalog.Enum || def.Sequence != nil ||
-			r.s.Reads(def) && r.s.MayReadAll(id) == nil {
-			continue
-		}
-		out := *rej
-		out.Detail, out.Notices = "", nil
-		if rej.Raised {
-			out.SQLState, out.Object = "P0001", tx.Object{}
-		}
-		begins := func(prefix string) bool { return strings.HasPrefix(out.SQLState, prefix) }
-		if !slices.ContainsFunc(quotesOnlyNames, begins) {
-			out.Message = "the script fails after it has used hidden rows"
-			out.Hint = "Roles that can read all of " + def.Name + " see the full message."
-		}
-		return &out
-	}
-	return rej
-}
-
 // Run implements members.Executor.
 func (x *voteExecutor) Run(sc *members.Script) (rej *tx.Reject) {
 	if !x.alone {
@@ -84,10 +37,10 @@ func (x *voteExecutor) Run(sc *members.Script) (rej *tx.Reject) {
 	}
 	if sc.At != 0 {
 		defer x.b.s.Undo(x.b.s.Mark())
-		_, rej = x.b.checkScript(x.t, sc)
+		_, rej = x.runConcealing(sc)
 		return rej
 	}
-	x.effects, rej = x.b.checkScript(x.t, sc)
+	x.effects, rej = x.runConcealing(sc)
 	return rej
 }
 
@@ -130,19 +83,22 @@ func (e scriptEffect) apply(*blockState, int) (out tx.OpResult) {
 	return out
 }
 
-// checkScript validates an approved script, which must use the objects that it was proposed with.
-func (b *blockExecutor) checkScript(t *tx.Tx, sc *members.Script) ([]effect, *tx.Reject) {
-	c, before := b.s.Members().Joint(), b.s.Catalog()
-	if rej := c.CheckCurrent(before, sc.ID, b.rowsChanged); rej != nil {
+// runApproved validates an approved script, which must use the objects that it was proposed with.
+func (r *scriptRun) runApproved() ([]effect, *tx.Reject) {
+	c, before := r.s.Members().Joint(), r.s.Catalog()
+	if rej := c.CheckCurrent(before, r.sc.ID, r.rowsChanged); rej != nil {
 		return nil, rej
 	}
-	b.auth.Delete(auth.SubjectKey(sc.ID)) // the name that is reserved for it
-	r := b.newScriptRun(t, sc)
+	r.auth.Delete(auth.SubjectKey(r.sc.ID)) // the name that is reserved for it
+	if !r.x.Rules.Has(legacy.GuessableRandomValues) {
+		r.secret = r.meta.Get(units.MetaSecret)
+	}
 	used, rej := r.run()
 	if rej != nil {
 		return nil, rej
 	}
-	return r.effects, c.CheckSame(before, sc.ID, used)
+	r.step = 0
+	return r.effects, c.CheckSame(before, r.sc.ID, used)
 }
 
 // runDueScripts executes the scripts whose time has come, in order. Each can use all of block_work,
@@ -154,7 +110,7 @@ func (b *blockExecutor) runDueScripts() {
 			return
 		}
 		rej := b.runProposal(int64(b.x.Params.BlockWork), func(t *tx.Tx) (effect, *tx.Reject) {
-			effects, rej := b.checkScript(t, sc)
+			effects, rej := b.newScriptRun(t, sc).runApproved()
 			return scriptEffect{b, effects}, rej
 		})
 		b.changeMembers(func(s *members.State) { s.RecordOutcome(sc.ID, rej) })
@@ -169,7 +125,7 @@ type scriptRun struct {
 	// planning adds the parties that the script turns out to need. Otherwise it has only those that
 	// have approved, so a mistake in planning can never give it more rights.
 	planning bool
-	screen   Screen // may be nil
+	secret   []byte // of the network; a trial, whose random values can be shown, does not get it
 
 	defs     *ddl.Runner
 	effects  []effect
@@ -178,9 +134,10 @@ type scriptRun struct {
 	last     []uint32 // those of the last statement, even if it has failed
 	unbound  bool     // the last statement has failed before it read any row
 	copied   []uint32 // those whose rows it copies or takes over
-	// reached has the objects that its routines have used, and hidden the first that screen rejected.
+	code     []string // the statements that can have the source of a routine
+	step     int      // the number of the last statement, from 1
+	// reached has the objects that its routines have used.
 	reached map[uint32]bool
-	hidden  *tx.Reject
 }
 
 func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
@@ -188,12 +145,12 @@ func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
 	// choose.
 	b.s.Signer, b.s.Began, b.s.Digest = auth.Key{}, b.now, nil
 	b.s.Leases, b.s.Sequences = nil, nil
-	b.s.Seed = func() ([]byte, *value.Error) {
-		return fmt.Appendf(nil, "weir script %d %d", sc.ID, b.height), nil
-	}
 	b.s.Locker = nil // it belongs to no organisation
 	b.s.Author = members.Author{Proposal: sc.ID, Approvers: sc.Approvers}
 	r := &scriptRun{blockExecutor: b, t: t, sc: sc, defs: ddl.New(b.s)}
+	b.s.Seed = func() ([]byte, *value.Error) {
+		return fmt.Appendf(nil, "weir script %d %d%s", sc.ID, b.height, r.secret), nil
+	}
 	r.reached, b.s.Observe = map[uint32]bool{}, r.observe
 	if sc.At == 0 {
 		r.defs.Signature = t.Signature()
@@ -207,9 +164,6 @@ func (r *scriptRun) observe(id uint32) {
 		return
 	}
 	r.reached[id], r.named, r.copied = true, append(r.named, id), append(r.copied, id)
-	if r.screen != nil && r.hidden == nil {
-		r.hidden = r.screen(r.s.Catalog(), &sql.Select{}, []uint32{id})
-	}
 }
 
 // run executes the script, and returns what it depends on.
@@ -226,7 +180,10 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 	before := r.s.Catalog()
 	r.assumeRole()
 	for i := range list {
-		if rej := r.retrying(&list[i]); rej != nil {
+		r.step = i + 1
+		if rej := r.retrying(&list[i]); rej != nil && r.excuses(rej) {
+			r.copied = append(r.copied, r.last...)
+		} else if rej != nil {
 			failed := *rej
 			if len(list) > 1 {
 				failed.Message = fmt.Sprintf("statement %d of the script: %s", i+1, rej.Message)
@@ -235,7 +192,10 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 		}
 	}
 	changed := r.s.Catalog().Changed(before)
-	if rej := cmp.Or(r.checkEnd(r.t, r.effects, r.defs), r.repin(changed)); rej != nil {
+	if rej = r.checkEnd(r.t, r.effects, r.defs); rej != nil && r.excuses(rej) {
+		rej = nil
+	}
+	if rej := cmp.Or(rej, r.repin(changed)); rej != nil {
 		return nil, rej
 	}
 	c := r.s.Members().Joint()
@@ -246,6 +206,9 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 				r.copied = append(r.copied, id)
 			}
 		}
+	}
+	if r.s.ReachedHidden() {
+		return c.RecordPossible(before, r.named, r.copied, r.sc.Role, strings.Join(r.code, "\n")), nil
 	}
 	return c.Record(before, r.named, r.copied), nil
 }
@@ -314,11 +277,11 @@ func (r *scriptRun) retrying(raw *sql.Raw) *tx.Reject {
 	for {
 		mark, defs, done := r.s.Mark(), r.defs.Copy(), len(r.effects)
 		rej := r.execute(raw)
-		if rej == nil || rej.Needs == "" || !r.planning {
+		if rej == nil || !r.planning || rej.Needs == "" && !r.excuses(rej) {
 			return rej
 		}
 		r.s.Undo(mark)
-		if *r.defs, r.effects = defs, r.effects[:done]; !r.addParty(rej.Needs) {
+		if *r.defs, r.effects = defs, r.effects[:done]; rej.Needs == "" || !r.addParty(rej.Needs) {
 			return rej
 		}
 	}
@@ -344,12 +307,10 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	for _, binding := range stmt.Common().Bindings {
 		named = append(named, binding.ID)
 	}
-	if r.last = named; r.screen != nil {
-		if rej := r.screen(r.s.Catalog(), stmt, named); rej != nil {
-			return rej
-		}
-	}
+	r.last = named
 	switch st := stmt.(type) {
+	case *sql.Select, *sql.CreateFunction:
+		r.code = append(r.code, raw.Text)
 	case *sql.Set:
 		return r.set(st)
 	case *sql.Call:
@@ -361,8 +322,8 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		return rej
 	}
 	e, rej := r.checkBound(r.t, op, stmt, r.defs)
-	if r.s.PayCalls(); rej != nil || r.hidden != nil {
-		return cmp.Or(r.hidden, rej) // the outcome would reveal the rows
+	if r.s.PayCalls(); rej != nil {
+		return rej
 	}
 	r.effects, r.named = append(r.effects, e), append(r.named, named...)
 	switch st := stmt.(type) {
@@ -389,7 +350,7 @@ func (r *scriptRun) closePeriods(c *sql.Call, settings value.Settings) *tx.Rejec
 	if cat := r.s.Catalog().Along(c.Path); c.Name == "close_period" {
 		statements, rej = joint.ClosePeriod(cat, args[0].S, args[1].S)
 	} else {
-		statements, rej = joint.CreateClosingView(cat, args[0].S, args[1].S, args[2].S)
+		statements, rej = joint.CreateClosingView(r.s.X.Rules, cat, args[0].S, args[1].S, args[2].S)
 	}
 	for i := 0; i < len(statements) && rej == nil; i++ {
 		rej = r.execute(&sql.Raw{Text: statements[i], Settings: &settings})

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
@@ -35,8 +35,8 @@ func (b *blockMaintenance) boundStates() {
 func (b *blockMaintenance) boundEntries() {
 	for _, id := range b.x.Engine.TooLong() {
 		if b.x.Status[id].State != catalog.Suspended {
-			b.suspend(id, entries.ReasonEntry)
+			b.suspend(id, sysunits.ReasonEntry)
 		}
-		b.dropBacklog(id, entries.ReasonEntry) // such a state cannot be kept
+		b.dropBacklog(id, sysunits.ReasonEntry) // such a state cannot be kept
 	}
 }

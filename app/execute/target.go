@@ -31,7 +31,7 @@ func (b *blockExecutor) target(in *tx.Batch, kind catalog.Kind) (*replicated.Rel
 	if rej := b.checkNotRedefined(rel.Def); rej != nil {
 		return nil, rej
 	}
-	return rel, nil
+	return rel, b.s.MayUse(rel.Def.ID, in.Lane.Role)
 }
 
 // checkEnumLabels rejects signed rows with a text that is not a label of its enum.

@@ -2,6 +2,7 @@ package execute
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"weir/app/auth"
@@ -12,6 +13,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/ledger"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/feature"
 	"weir/stream/batch"
@@ -19,42 +21,41 @@ import (
 	"weir/stream/sql"
 )
 
-// Screen can reject a bound statement before it reads any row. named has the ids of the objects
-// that its text refers to in cat.
-type Screen func(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject
-
 // Trial is a transaction that nobody has signed, with the work of a whole block. It must be used
-// only in a block of a private fork of the state.
+// only in a block of a private fork of the state. A statement that would scan a relation which
+// mayRead rejects does not get its rows, and is rejected.
 type Trial struct {
 	run    *scriptRun
 	before *catalog.Catalog
+	hidden map[ledger.Unit]uint32
 }
 
-func (b *Block) newTrial(sc *members.Script, screen Screen) *Trial {
+func (b *Block) newTrial(sc *members.Script, mayRead func(id uint32) bool) *Trial {
 	t := &tx.Tx{Header: &weirv1.Header{Role: sc.Role}, Laneless: true}
 	b.s.Begin()
 	b.s.Budget = &batch.Budget{Left: int64(b.x.Params.BlockWork)}
 	b.s.Calls = b.meter(t)
 	r := b.newScriptRun(t, sc)
-	r.screen = screen
 	r.defs.Signature = make([]byte, 64) // no secret of a fork protects anything
-	return &Trial{r, b.s.Catalog()}
+	return &Trial{r, b.s.Catalog(), writeset.HiddenUnits(b.s.Catalog(), nil, mayRead)}
 }
 
 // Trial begins a transaction with the privileges of a role.
-func (b *Block) Trial(role string, screen Screen) (*Trial, *tx.Reject) {
+func (b *Block) Trial(role string, mayRead func(id uint32) bool) (*Trial, *tx.Reject) {
 	info, err := auth.LoadInfo(b.auth, role)
 	if rej := writeset.Refusal(err); rej != nil {
 		return nil, rej
 	}
-	t := b.newTrial(&members.Script{Role: role}, screen)
+	t := b.newTrial(&members.Script{Role: role}, mayRead)
 	b.s.Member = auth.Member{Role: role, Rights: info.Rights, Org: info.Org}
 	return t, nil
 }
 
 // ScriptTrial begins a script as if every party that it needs had approved. It takes the role from
 // sc as a proposal does, and returns the statements of sc.Text without executing them.
-func (b *Block) ScriptTrial(sc members.Script, screen Screen) (*Trial, []sql.Raw, *tx.Reject) {
+func (b *Block) ScriptTrial(sc members.Script, mayRead func(id uint32) bool) (
+	*Trial, []sql.Raw, *tx.Reject,
+) {
 	if !b.x.Rules.Supports(feature.JointRoles) {
 		return nil, nil, tx.RejectSQL("0A000", "scripts need protocol version 4")
 	}
@@ -65,7 +66,7 @@ func (b *Block) ScriptTrial(sc members.Script, screen Screen) (*Trial, []sql.Raw
 		b.auth.Delete(auth.SubjectKey(sc.ID))
 	}
 	sc.Parties = nil
-	t := b.newTrial(&sc, screen)
+	t := b.newTrial(&sc, mayRead)
 	t.run.planning = true
 	var list []sql.Raw
 	if sc.Text != "" {
@@ -92,6 +93,8 @@ func (t *Trial) check(run func() *tx.Reject) *tx.Reject {
 	r := t.run
 	mark, defs, budget, calls := r.s.Mark(), r.defs.Copy(), *r.s.Budget, *r.s.Calls
 	parties, member, effects := slices.Clone(r.sc.Parties), r.s.Member, len(r.effects)
+	screen := &writeset.Screen{Hidden: t.hidden}
+	defer r.s.UseScreen(screen)()
 	rej := r.contain(func() string { return "a trial" }, func() *tx.Reject {
 		rej := r.withinBudget(run)
 		if r.s.Budget.Gone() {
@@ -99,12 +102,38 @@ func (t *Trial) check(run func() *tx.Reject) *tx.Reject {
 		}
 		return rej
 	})
+	if screen.Reached != 0 {
+		rej = RejectHidden(t.before, screen.Reached)
+	}
 	if rej != nil {
 		r.s.Undo(mark)
 		*r.defs, *r.s.Budget, *r.s.Calls = defs, budget, calls
 		r.sc.Parties, r.s.Member, r.effects = parties, member, r.effects[:effects]
 	}
 	return rej
+}
+
+// RejectHidden returns the rejection of a change that reads an object which is hidden from the
+// caller.
+func RejectHidden(cat *catalog.Catalog, id uint32) *tx.Reject {
+	rej := tx.RejectSQL("42501", "permission denied: the change reads "+
+		joint.Describe(cat, cat.Object(id))+", and you cannot read all of its rows")
+	rej.Hint = "A role that can read it must do this. Privileges that the change grants do not count."
+	return rej
+}
+
+// Changed returns the tables that the statements so far have written, the streams that they have
+// erased from, and the views that they have suspended or restarted.
+func (t *Trial) Changed() map[uint32]bool {
+	s := t.run.s
+	ids := maps.Clone(s.AllWritten())
+	for _, id := range slices.Sorted(maps.Keys(s.Halted)) {
+		ids[id] = true
+	}
+	for _, e := range s.Erasures {
+		ids[e.Stream] = true
+	}
+	return ids
 }
 
 // Catalog returns the definitions after the statements so far.
@@ -121,7 +150,7 @@ func (t *Trial) End() (parties []string, _ *tx.Reject) {
 	r := t.run
 	rej := t.check(func() *tx.Reject {
 		rej := r.checkEnd(r.t, r.effects, r.defs)
-		if rej = cmp.Or(r.hidden, rej); !r.planning {
+		if !r.planning {
 			return rej
 		}
 		return cmp.Or(rej, r.repin(r.s.Catalog().Changed(t.before)))

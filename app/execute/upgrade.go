@@ -6,9 +6,11 @@ import (
 	"weir/app/auth"
 	"weir/app/members"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/ledger"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // Next returns the protocol version after the current one, and whether it begins with the next
@@ -62,7 +64,33 @@ func (b *blockMaintenance) Upgrade() error {
 	if b.gains(feature.ListedLegacyKeys) {
 		b.changeMembers((*members.State).ListLegacyKeys)
 	}
+	if bug := legacy.EverybodyCallsDefiners; b.proposed.Has(bug) && !b.x.Rules.Has(bug) {
+		for _, f := range sysunits.PublicDefiners(b.auth, b.x.Catalog) {
+			auth.SetCallers(b.auth, f.ID, auth.OwnOrganisation)
+		}
+	}
+	if b.proposed.Has(legacy.NewObjectsArePublic) && !b.x.Rules.Has(legacy.NewObjectsArePublic) {
+		b.closePublicObjects()
+	}
 	return nil
+}
+
+// closePublicObjects makes the objects private whose owners have not named their readers.
+func (b *blockMaintenance) closePublicObjects() {
+	for _, c := range sysunits.NewCloser(b.x.Catalog, b.auth).Plan() {
+		if auth.MakePrivate(b.auth, c.ID); c.Members {
+			auth.ShareWithMembers(b.auth, c.ID)
+		}
+		right := auth.Select
+		if b.x.Catalog.FunctionByID(c.ID) != nil {
+			right = auth.Execute
+		}
+		for _, role := range c.Grantees {
+			// The only possible rejection is for an owner that no longer exists, and so needs nothing.
+			_, _ = auth.AddGrant(b.auth, c.ID, role, right, nil, b.x.TxLimits())
+		}
+	}
+	b.x.Catalog = b.x.Catalog.Clone() // as after a REVOKE, which invalidates cached plans
 }
 
 // upgraded reports whether this is the first block of a protocol version.

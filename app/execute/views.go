@@ -9,6 +9,7 @@ import (
 	"weir/app/writeset"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/plan"
@@ -73,6 +74,9 @@ func (b *blockState) Forget(def *catalog.Relation) {
 	b.s.Names().Remove(units.RelationNames, def.Named(), def.ID)
 	b.meta.Set(units.LeftOutKey(def.ID), nil)
 	b.meta.Set(units.RowNumberKey(def.ID), nil)
+	if !b.x.Rules.Has(legacy.CorrectionsKeepExpiredRows) && def.Corrected() {
+		b.meta.Set(units.ClearedCorrectionsKey(def.ID), nil)
+	}
 	b.meta.Set(units.SequenceKey(def.ID), nil)
 	if b.x.Rules.Supports(feature.Histories) {
 		b.meta.Set(units.MaintenanceKey(def.ID), nil)

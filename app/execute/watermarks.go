@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"weir/app/auth"
-	"weir/app/entries"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -22,7 +22,7 @@ func (b *blockState) AdvanceWatermark(stream uint32, k int, to int64) {
 // configureWatermarks applies the delays and the idle timeout of a stream's new definition.
 func (b *blockState) configureWatermarks(def *catalog.Relation) {
 	for k, p := range b.x.Relations[def.ID].Producers {
-		p.Configure(entries.WatermarkConfig(def, k), b.now)
+		p.Configure(sysunits.WatermarkConfig(def, k), b.now)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn"
 )
 
 // A transaction with SQL declares its maximum work, like a gas limit, so that the work of a block
@@ -88,7 +88,7 @@ func (b *blockExecutor) ownAllowance(t *tx.Tx) int64 {
 
 // meter returns the meter for a transaction's function calls. Calls in SQL count towards the
 // declared work.
-func (b *blockExecutor) meter(t *tx.Tx) *expr.Meter {
+func (b *blockExecutor) meter(t *tx.Tx) *fn.Meter {
 	all := int64(replicated.BodyCalls)
 	if b.s.Budget != nil && hasStatement(t) {
 		all = b.s.Budget.Left
@@ -160,7 +160,7 @@ func (b *blockExecutor) checkOverrun(t *tx.Tx, a allowance) *tx.Reject {
 		"Send fewer rows in each batch, or raise block_work by a vote.")
 	if t.Declared > b.x.Params.BlockWork/2 { // with less, the client declares more and tries again
 		for _, op := range t.Header.GetOperations() {
-			rej.Hint = cmp.Or(rej.Hint, ddl.WorkHint(b.x.Rules, op.GetStatement().GetSql()))
+			rej.Hint = cmp.Or(rej.Hint, ddl.WorkHint(op.GetStatement().GetSql()))
 		}
 	}
 	return rej

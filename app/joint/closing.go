@@ -7,6 +7,8 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/sqlquote"
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -98,9 +100,20 @@ func hasColumn(columns []catalog.Column, name string) bool {
 	return slices.ContainsFunc(columns, func(c catalog.Column) bool { return c.Name == name })
 }
 
+// underPolicies reports whether a relation has policies, or is a view over a relation of the same
+// owner that has.
+func underPolicies(cat *catalog.Catalog, from *catalog.Relation) bool {
+	below := append(cat.ReadBy(from.ID), cat.SourcesBelow(from)...)
+	return slices.ContainsFunc(append(below, from), func(r *catalog.Relation) bool {
+		return r.Owner == from.Owner && r.ActivePolicies() != ""
+	})
+}
+
 // CreateClosingView returns the statements for create_closing_view(name, source, period). If the
 // view exists, they give it the columns that its source has gained. cat has the search path.
-func CreateClosingView(cat *catalog.Catalog, name, source, period string) ([]string, *tx.Reject) {
+func CreateClosingView(
+	rules protocol.Rules, cat *catalog.Catalog, name, source, period string,
+) ([]string, *tx.Reject) {
 	v, from := closingView{cat: cat}, cat.Find(source)
 	parts, ok := catalog.Dotted(name), false
 	switch len(parts) {
@@ -136,6 +149,10 @@ func CreateClosingView(cat *catalog.Catalog, name, source, period string) ([]str
 	tables, rej := v.tableStatements(from, columns[at])
 	if rej != nil {
 		return nil, rej
+	}
+	if !rules.Has(legacy.MembersCannotReadJointObjects) && underPolicies(cat, from) {
+		// Members would otherwise read in the copy what the source's policies hide from them.
+		tables = append(tables, "ALTER TABLE "+v.partName(closedSuffix)+" ENABLE ROW LEVEL SECURITY")
 	}
 	return append(tables, v.viewStatements(from, columns[at])...), nil
 }
@@ -220,7 +237,7 @@ func (v closingView) tableStatements(from *catalog.Relation, period catalog.Colu
 		"CREATE TABLE " + closed + " (" + strings.Join(definitions, ", ") + ")",
 		"CREATE TABLE " + periods + " (" + columnDefinition(v.cat, period) +
 			" PRIMARY KEY, closed_at timestamptz NOT NULL, row_count bigint NOT NULL)",
-		// A new table is public, and the copy must not have more readers than the source.
+		// A new table may be public, and the copy must not have more readers than the source.
 		"REVOKE SELECT ON " + closed + ", " + periods + " FROM PUBLIC",
 	}, nil
 }

@@ -45,6 +45,33 @@ func (c Context) Record(cat *catalog.Catalog, used, copied []uint32) (out Depend
 	return out
 }
 
+// RecordPossible is Record for a trial that has lacked some rows. With them, the script may take
+// other branches and fire other triggers, so it depends on all that it could reach from the copied
+// objects, and from the names in the source of its own code. The list begins with the id 0.
+func (c Context) RecordPossible(
+	cat *catalog.Catalog, used, copied []uint32, role, source string,
+) Dependencies {
+	children := map[uint32][]uint32{} // referential actions reach these
+	for _, r := range cat.All() {
+		for _, key := range r.References {
+			children[key.Parent] = append(children[key.Parent], r.ID)
+		}
+	}
+	var reached []uint32
+	roots := slices.Concat(copied, c.namedWithin(cat, source, []string{role, catalog.PublicName}))
+	for len(reached) != len(roots) && !c.Budget.Gone() {
+		reached = c.closure(cat, roots, nil, func(o, _ catalog.Object) bool {
+			return o.Relation == nil || o.Relation.Kind != catalog.View || !c.Collective(o.Owner())
+		})
+		roots = slices.Clone(reached)
+		for _, id := range reached {
+			roots = append(roots, children[id]...)
+		}
+		roots = slices.Compact(slices.Sorted(slices.Values(roots)))
+	}
+	return append(Dependencies{{}}, c.Record(cat, slices.Concat(used, reached), reached)...)
+}
+
 // Save stores the dependencies of a new proposal.
 func (c Context) Save(proposal int64, list Dependencies) {
 	b, err := binary.Append(nil, binary.BigEndian, list)
@@ -94,6 +121,7 @@ func (c Context) CheckCurrent(
 	for _, d := range c.Load(proposal) {
 		o := cat.Upcoming(d.ID)
 		switch c.pay(o); {
+		case d.ID == 0: // see RecordPossible
 		case !o.Exists():
 			return lapsed(proposal, "an object that it uses has been dropped")
 		case o.Identity() != d.Digest:
@@ -110,14 +138,15 @@ func (c Context) CheckCurrent(
 // a new one has hidden a name.
 func (c Context) CheckSame(cat *catalog.Catalog, proposal int64, now Dependencies) *tx.Reject {
 	then := c.Load(proposal)
+	possible := len(then) > 0 && then[0].ID == 0 // see RecordPossible
 	for _, d := range now {
-		if _, found := slices.BinarySearchFunc(then, d.ID, func(e Dependency, id uint32) int {
+		if i, found := slices.BinarySearchFunc(then, d.ID, func(e Dependency, id uint32) int {
 			return cmp.Compare(e.ID, id)
-		}); !found {
+		}); !found || possible && d.Storage != 0 && d != then[i] {
 			return lapsed(proposal, "it would now use or change "+Describe(cat, cat.Object(d.ID)))
 		}
 	}
-	if !slices.Equal(then, now) {
+	if !possible && !slices.Equal(then, now) {
 		return lapsed(proposal, "its names now refer to other objects")
 	}
 	return nil

@@ -86,6 +86,19 @@ func (c Context) namedBy(cat *catalog.Catalog, source string, path []string) (id
 	return ids
 }
 
+// namedWithin is namedBy for statements, and for their strings, which may be bodies of routines.
+func (c Context) namedWithin(cat *catalog.Catalog, source string, path []string) []uint32 {
+	ids := c.namedBy(cat, source, path)
+	tokens, _ := parse.Tokens(source)
+	for _, t := range tokens {
+		if t.Kind == parse.String && !c.Budget.Gone() {
+			c.Budget.Charge(1, 0)
+			ids = append(ids, c.namedWithin(cat, t.Text, path)...)
+		}
+	}
+	return ids
+}
+
 // checkSearchPath rejects a routine of a collective whose names an organisation could hide.
 func (c Context) checkSearchPath(cat *catalog.Catalog, o catalog.Object) *tx.Reject {
 	for _, name := range searchPath(cat, o.Function) {

@@ -1,6 +1,7 @@
 package lane
 
 import (
+	"bytes"
 	"encoding/binary"
 
 	"weir/app/tx"
@@ -50,6 +51,14 @@ func ReceiptKey(l tx.Lane, firstSeq uint64, hasRows bool) []byte {
 		return append(b, 1)
 	}
 	return append(b, 0)
+}
+
+// MayBeOf reports whether a key belongs to a lane of role, or to no lane.
+func MayBeOf(key []byte, role string) bool {
+	if len(key) == 0 || key[0] < kindHead {
+		return false
+	}
+	return key[0] > kindReceipt || bytes.HasPrefix(key[1:], append([]byte{byte(len(role))}, role...))
 }
 
 func nonceKey(signer [tx.KeySize]byte, nonce uint64) []byte {

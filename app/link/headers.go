@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"weir/app/tx"
-	"weir/client/verify/comet"
+	"weir/ledger/comet"
 )
 
 // The reasons for freezing a server.

@@ -3,9 +3,9 @@ package link
 import (
 	"encoding/binary"
 
-	"weir/client/verify/comet"
-	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/comet"
+	"weir/ledger/refusal"
+	"weir/ledger/wire"
 )
 
 // Message is the payload of an import. All proofs are under the app hash in Chain's final header.

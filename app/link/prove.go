@@ -28,6 +28,8 @@ type Request struct {
 	// Table is set for a linked table. Pass is then the header of an unfinished pass, if any.
 	Table bool  `json:"table,omitempty"`
 	Pass  int64 `json:"pass,omitempty"`
+	// Columns names the columns that the link imports, so that the source can refuse to send others.
+	Columns []string `json:"columns,omitempty"`
 	// Time is the column with the watermark of a linked stream.
 	Time string `json:"time,omitempty"`
 	// Key, Base and Root are those of the Position.

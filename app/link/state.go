@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"weir/app/units"
-	"weir/client/verify/comet"
-	"weir/client/verify/wire"
 	"weir/internal/canon"
 	"weir/internal/invariant"
+	"weir/ledger/comet"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/stream/catalog"

@@ -3,8 +3,8 @@ package link
 import (
 	"testing"
 
-	"weir/client/verify/comet"
 	"weir/internal/fuzztest"
+	"weir/ledger/comet"
 )
 
 // oneValue is a Getter that has the same value under each key.

@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/leaf"
 	"weir/app/logrows"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/app/zstd"
 	"weir/ledger/proof"
@@ -361,7 +361,7 @@ func (i *Import) streamWatermark(s *source, m *Message, complete bool) error {
 	if err != nil {
 		return err
 	}
-	producers := window.New(entries.WatermarkConfig(s.def, k))
+	producers := window.New(sysunits.WatermarkConfig(s.def, k))
 	if err := producers.LoadStream(entry); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -63,7 +64,7 @@ func (s *Stream) Fault(cols []*value.Vec, i int, version uint32, now int64) Faul
 	}
 	vals := Values(cols, i)
 	for k, check := range s.Checks {
-		d, fault := expr.EvalRow(check, vals, expr.Env{Now: now, Limits: limits, Meter: s.meter})
+		d, fault := expr.EvalRow(check, vals, fn.Env{Now: now, Limits: limits, Meter: s.meter})
 		if fault != nil || !d.IsNull() && !d.Bool() {
 			return Fault{Reason: Check, Check: k, Err: fault}
 		}

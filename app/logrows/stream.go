@@ -7,6 +7,7 @@ import (
 	"weir/app/zstd"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -17,12 +18,12 @@ type Stream struct {
 	Shape  *row.Shape // how its columns have grown
 	Checks []expr.Expr
 
-	meter *expr.Meter // see Metered
+	meter *fn.Meter // see Metered
 }
 
 // Metered returns the stream with a meter for the CHECK constraints that Fault evaluates. The
 // reasons that it finds after the meter has run out are wrong.
-func (s *Stream) Metered(m *expr.Meter) *Stream {
+func (s *Stream) Metered(m *fn.Meter) *Stream {
 	out := *s
 	out.meter = m
 	return &out

@@ -2,6 +2,7 @@ package members
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 
@@ -13,8 +14,7 @@ import (
 	"weir/stream/sql"
 )
 
-// RightOf returns the auth.Rights bit for an SQL privilege other than SELECT, which auth.GrantRead
-// handles.
+// RightOf returns the auth.Rights bit for an SQL privilege other than SELECT.
 func RightOf(p sql.Privilege) auth.Rights {
 	switch p {
 	case sql.PrivInsert, sql.PrivUsage: // USAGE on a sequence
@@ -41,12 +41,13 @@ func (s *State) Grant(g *sql.Grant, def *catalog.Relation) ([]string, *tx.Notice
 		rights |= RightOf(p)
 	}
 	reads := s.Rules.Supports(feature.ReadRights) && slices.Contains(g.Privileges, sql.PrivSelect)
-	if reads && def.Kind == catalog.Numbers { // the state of a sequence is public
-		rights, reads = rights|auth.Select, false
+	legacyReads := reads && def.Kind != catalog.Numbers && s.Rules.Has(legacy.NewObjectsArePublic)
+	if reads && !legacyReads {
+		rights |= auth.Select
 	}
-	role := g.Role
-	if role == "" {
-		role = auth.Everybody
+	role := cmp.Or(g.Role, auth.Everybody)
+	if rej := s.checkRevokesSomething(g, def, reads); rej != nil {
+		return nil, nil, rej
 	}
 	var opened []string
 	var err error
@@ -58,28 +59,51 @@ func (s *State) Grant(g *sql.Grant, def *catalog.Relation) ([]string, *tx.Notice
 	if err != nil || !reads {
 		return opened, nil, rejection(err)
 	}
-	notice, rej := s.grantRead(g, def, role)
-	return opened, notice, rej
+	switch {
+	case def.Of != 0:
+		return nil, nil, noReaders(def)
+	case legacyReads:
+		notice, rej := s.legacyGrantRead(g, def, role)
+		return opened, notice, rej
+	}
+	return opened, s.stillReads(g, def), nil
 }
 
-// grantRead handles the SELECT privilege for Grant.
-func (s *State) grantRead(g *sql.Grant, def *catalog.Relation, role string) (
-	*tx.Notice, *tx.Reject,
-) {
-	if def.Of != 0 {
-		return nil, noReaders(def)
+const hintHideFromMembers = "The members of a joint role read its objects, under its policies. " +
+	"Hide rows from them with ENABLE ROW LEVEL SECURITY."
+
+// checkRevokesSomething rejects revoking SELECT from a member of the owner that has no grant.
+func (s *State) checkRevokesSomething(g *sql.Grant, def *catalog.Relation, reads bool) *tx.Reject {
+	if !reads || !g.Revoke {
+		return nil
 	}
-	var now auth.ReadAccess
-	var err error
-	if g.Revoke {
-		now, err = auth.RevokeRead(s.Auth, g.Relation, role)
-	} else {
-		now, err = auth.GrantRead(s.Auth, g.Relation, role, s.TxLimits())
+	members, err := auth.ReadingMembers(s.Auth, def.ID, def.Owner)
+	if !slices.Contains(members, g.Role) {
+		return rejection(err)
 	}
-	if err != nil {
-		return nil, rejection(err)
+	has, err := auth.LoadGrant(s.Auth, def.ID, g.Role)
+	if err != nil || has.Rights|has.Columns.Rights() != 0 {
+		return rejection(err)
 	}
-	return s.readNotice(def, now)
+	rej := tx.RejectSQL("0LP01",
+		fmt.Sprintf("%q reads %q as a member of %q", g.Role, def.Name, def.Owner))
+	rej.Hint = hintHideFromMembers
+	return rej
+}
+
+// stillReads returns a notice if a member of the owner keeps the SELECT that g has revoked.
+func (s *State) stillReads(g *sql.Grant, def *catalog.Relation) *tx.Notice {
+	if !g.Revoke {
+		return nil
+	}
+	members, err := auth.ReadingMembers(s.Auth, def.ID, def.Owner)
+	if s.mustSucceed(rejection(err)); !slices.Contains(members, g.Role) {
+		return nil
+	}
+	return &tx.Notice{
+		SQLState: "01006", Hint: hintHideFromMembers,
+		Message: fmt.Sprintf("%q still reads %q as a member of %q", g.Role, def.Name, def.Owner),
+	}
 }
 
 func noReaders(def *catalog.Relation) *tx.Reject {
@@ -97,34 +121,15 @@ func (s *State) GrantColumns(g *sql.Grant, def *catalog.Relation) (*tx.Notice, *
 	if g.Revoke {
 		return nil, rejection(auth.RevokeColumns(s.Auth, def.ID, role, columns))
 	}
-	now, err := auth.GrantColumns(s.Auth, def.ID, role, columns)
+	err := auth.GrantColumns(s.Auth, def.ID, role, columns)
+	if err != nil || columns.Select == "" || !s.Rules.Has(legacy.NewObjectsArePublic) {
+		return nil, rejection(err)
+	}
+	now, err := auth.RestrictRead(s.Auth, def.ID)
 	if err != nil {
 		return nil, rejection(err)
 	}
 	return s.readNotice(def, now)
-}
-
-// readNotice describes the effect of a statement on public read access.
-func (s *State) readNotice(def *catalog.Relation, now auth.ReadAccess) (*tx.Notice, *tx.Reject) {
-	name := strconv.Quote(def.Name)
-	switch now {
-	case auth.Closed:
-		return &tx.Notice{
-			SQLState: "00000", Message: "only the owner and roles with SELECT read " + name + " now",
-			Hint: "GRANT SELECT ... TO PUBLIC lets every role read it again.",
-		}, nil
-	case auth.Open:
-		message := "every role can still read " + name
-		inherits, err := auth.InheritsReaders(s.Auth, def.ID)
-		if inherits {
-			message = "the roles that read its inputs still read " + name
-		}
-		return &tx.Notice{
-			SQLState: "00000", Message: message,
-			Hint: "REVOKE SELECT ... FROM PUBLIC leaves the owner and roles with SELECT.",
-		}, rejection(err)
-	}
-	return nil, nil
 }
 
 // RevokedWriters returns the roles whose producers are closed by a statement that Grant has run.

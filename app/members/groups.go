@@ -7,6 +7,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/sql"
 )
 
@@ -21,10 +22,12 @@ func grantRole(s *State, who auth.Member, st *sql.GrantRole) *tx.Reject {
 	}
 	for _, group := range st.Groups {
 		for _, member := range st.Members {
-			if rej := s.checkGrantRole(who, group, member, st.Revoke); rej != nil {
+			offer, rej := s.agreeMembership(who, group, member, st.Revoke)
+			if rej != nil {
 				return rej
 			}
 			switch s.pay(1); {
+			case offer:
 			case graph.Set(group, member, !st.Revoke):
 			case st.Revoke:
 				s.Notices = append(s.Notices, tx.Notice{
@@ -41,27 +44,61 @@ func grantRole(s *State, who auth.Member, st *sql.GrantRole) *tx.Reject {
 	return s.saveMemberships(graph)
 }
 
-// checkGrantRole checks one membership for an admin. The member's organisation can end it too, so
-// that nobody can force policies on its roles, or use up their auth.MaxGroups.
-func (s *State) checkGrantRole(who auth.Member, group, member string, revoke bool) *tx.Reject {
+// agreeMembership checks one membership for an admin, and reports whether the statement only makes
+// or withdraws an offer. Between organisations, the group's offers a membership and the member's
+// accepts it, so that nobody can force policies on another's roles, or use up their auth.MaxGroups.
+func (s *State) agreeMembership(who auth.Member, group, member string, revoke bool) (
+	offer bool, _ *tx.Reject,
+) {
 	g, rej := s.info(group)
 	if rej != nil {
-		return rej
+		return false, rej
 	}
 	m, rej := s.info(member)
+	if rej != nil {
+		return false, rej
+	}
+	rej = checkGrantRole(who, g, m, revoke)
+	accepts := !revoke && m.Org == who.Org
+	if g.Org == m.Org || s.Rules.Has(legacy.MembershipWithoutConsent) || rej != nil && !accepts {
+		return false, rej
+	}
+	granted, err := auth.DirectGroups(s.Auth, member)
+	if err != nil || slices.Contains(granted, group) {
+		return false, rejection(err)
+	}
+	offers := !revoke && !accepts
+	was, err := auth.SetOffer(s.Auth, group, member, offers)
 	switch {
-	case rej != nil:
-		return rej
+	case err != nil:
+		return false, rejection(err)
+	case accepts && !was:
+		return false, rej
+	case offers:
+		s.Notices = append(s.Notices, tx.Notice{
+			SQLState: "01000",
+			Message: fmt.Sprintf("role %q is not a member of role %q until %q accepts",
+				member, group, m.Org),
+			Hint: "It accepts by running the same statement.",
+		})
+	}
+	return offers || revoke && was, nil
+}
+
+// checkGrantRole checks that an admin may grant or revoke a role. The member's organisation can end
+// a membership too.
+func checkGrantRole(who auth.Member, g, m *auth.Info, revoke bool) (rej *tx.Reject) {
+	switch {
 	case revoke && m.Org == who.Org:
 	case g.Org != who.Org:
 		return foreignRole(g)
 	case revoke:
 	case g.Organisation():
-		rej = tx.RejectSQL("0LP01", fmt.Sprintf("organisation %q cannot be granted to a role", group))
+		rej = tx.RejectSQL("0LP01", fmt.Sprintf("organisation %q cannot be granted to a role", g.Name))
 		rej.Hint = "Create a sub-role, grant privileges to it, and grant that role."
 	case m.Org == "" || m.Joint():
 		// The group's organisation could then decide alone which policies apply to a joint view.
-		rej = tx.RejectSQL("0LP01", fmt.Sprintf("role %q cannot be a member of another role", member))
+		rej = tx.RejectSQL("0LP01", fmt.Sprintf("role %q cannot be a member of another role", m.Name))
 		rej.Hint = "It belongs to no single organisation. Grant the privileges to it directly."
 	}
 	return rej
@@ -104,11 +141,13 @@ func (s *State) saveMemberships(graph *auth.Memberships) *tx.Reject {
 	}
 	s.pay(s.Defined.Len())
 	for _, r := range s.Defined.All() {
+		restricted, _ := auth.SchemaRestricted(s.Auth, r.Schema)
 		// For each relation, one lookup per group: listing grants would cost what others have granted.
-		if r.Of == 0 && (isChanged(r.Owner) || slices.ContainsFunc(changed, func(group string) bool {
+		reads := func(group string) bool {
 			g, _ := auth.LoadGrant(s.Auth, r.ID, group)
 			return g.Rights.Has(auth.Select)
-		})) {
+		}
+		if r.Of == 0 && (restricted || isChanged(r.Owner) || slices.ContainsFunc(changed, reads)) {
 			s.Regranted = append(s.Regranted, r.ID)
 		}
 	}

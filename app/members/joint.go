@@ -10,6 +10,7 @@ import (
 	"weir/app/joint"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/protocol/legacy"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -110,6 +111,16 @@ func (s *State) putJoint(name string, j auth.Joint) {
 	auth.SaveJoint(s.Auth, name, j)
 	s.Put(&JointRoles, text(name), texts(j.Members), value.NewInt4(int32(j.Approvals)),
 		value.NewInt4(int32(j.Share)))
+	if s.Rules.Has(legacy.MembersCannotReadJointObjects) {
+		return
+	}
+	// The views of a former member can no longer read what the role owns.
+	s.pay(s.Defined.Len())
+	for _, r := range s.Defined.All() {
+		if r.Of == 0 && r.Owner == name {
+			s.Regrouped, s.Regranted = true, append(s.Regranted, r.ID)
+		}
+	}
 }
 
 // dropJoint executes DROP ROLE for a joint role, which must own nothing.

@@ -22,6 +22,7 @@ const minorityObjects = `CREATE TYPE plug AS ENUM ('ac', 'dc');
 
 // What is handed over stays in gamma's schema, which gamma may try to drop.
 const agreedRules = `CREATE ROLE clearing JOINT (alpha, beta, gamma) WITH (approvals = 2);
+	GRANT SELECT ON alpha.s, gamma.s, gamma.t TO PUBLIC;
 	ALTER FUNCTION gamma.f OWNER TO clearing;
 	ALTER VIEW gamma.v OWNER TO clearing;
 	CREATE TABLE tariff (plug gamma.plug PRIMARY KEY, price int);
@@ -31,7 +32,8 @@ const agreedRules = `CREATE ROLE clearing JOINT (alpha, beta, gamma) WITH (appro
 		UNION ALL SELECT 'gamma', plug, sum(kwh * factor)
 		FROM gamma.v JOIN gamma.t USING (site) GROUP BY plug;
 	CREATE MATERIALIZED VIEW bill AS SELECT org, gamma.f(sum(kwh * price)::bigint) AS due
-		FROM used JOIN tariff USING (plug) GROUP BY org`
+		FROM used JOIN tariff USING (plug) GROUP BY org;
+	GRANT SELECT ON gamma.v, tariff, used, bill TO PUBLIC`
 
 // In these templates, # is a relation and @ a role.
 var (
@@ -123,10 +125,10 @@ func TestMinorityCannotChangeJointView(t *testing.T) {
 			if strings.Contains(result, "is suspended: REVOKED") { // gamma may stop sharing, visibly
 				x.SignAs("gamma")
 				for _, id := range inputs {
-					def := x.Snapshot().Catalog.ByID(id)
-					x.MustExec("GRANT SELECT ON " + def.Name + " TO PUBLIC")
+					x.MustExec("GRANT SELECT ON " + x.Snapshot().Catalog.ByID(id).Name + " TO PUBLIC")
 				}
 			}
+			keepTotals(x, result)
 			x.Block(nil)
 			x.SignAs("alpha")
 			v, err := x.Verdict("TABLE clearing.bill", demand)
@@ -144,4 +146,17 @@ func TestMinorityCannotChangeJointView(t *testing.T) {
 			due = now
 		}
 	}
+}
+
+// keepTotals lets the majority resume the views that an ERASE has suspended.
+func keepTotals(x *abcisim.Script, result string) {
+	if !strings.Contains(result, "may show erased rows") {
+		return
+	}
+	x.SignAs("alpha")
+	_, rest, _ := strings.Cut(x.Exec("CALL propose($$ALTER MATERIALIZED VIEW clearing.bill "+
+		"RESUME CASCADE$$, role => 'clearing')", false), "this is proposal ")
+	id, _, _ := strings.Cut(rest, "\n")
+	x.SignAs("beta")
+	x.MustExec("CALL vote(" + id + ", true)")
 }

@@ -167,7 +167,7 @@ func (a *assembly) furthest(name string, end uint64) uint64 {
 }
 
 func eachVotingVersion(t *testing.T, test func(t *testing.T, a *assembly, all []auth.Range)) {
-	for version := uint32(2); version <= protocol.Newest; version++ {
+	for version := protocol.OldestWritable; version <= protocol.Newest; version++ {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			a := newAssembly(t, version)
 			p := a.Snapshot().Params()
@@ -218,37 +218,10 @@ func TestExtremeParametersTogetherCanBeVotedBack(t *testing.T) {
 	})
 }
 
-// TestVersion2KeepsUnsafeValuesOutOfBlocks checks that blocks of version 2 still accept an unsafe
-// value, but that mempool admission refuses it.
-func TestVersion2KeepsUnsafeValuesOutOfBlocks(t *testing.T) {
-	a := newAssembly(t, 2)
-	for _, text := range []string{
-		"call PROPOSE('alter system set signer_' || 'records to ' || 1)",
-		"/* first */ CALL propose(statement => $$ALTER SYSTEM SET \"signer_records\" = '1'$$)",
-	} {
-		if state := a.submit("alpha", text); state != "22023" {
-			t.Errorf("%s: %q", text, state)
-		}
-	}
-	unsafe := a.signed("alpha", proposalOf("signer_records", 1), 0)
-	height := a.Height() + 1
-	r, err := a.App().PrepareProposal(t.Context(), &abci.RequestPrepareProposal{
-		Txs: [][]byte{unsafe}, MaxTxBytes: 1 << 20, Height: height,
-	})
-	if err != nil || len(r.Txs) > 0 || a.CheckTx(unsafe) == 0 {
-		t.Errorf("the node takes the proposal: %v", err)
-	}
-	if ok, err := a.ProcessProposal([][]byte{unsafe}); !ok {
-		t.Fatalf("the block of an earlier release is refused: %v", err)
-	}
-	if a.Block([][]byte{unsafe}); a.LastBlock.Txs[0].Rejected != nil {
-		t.Fatal(a.LastBlock.Txs[0].Rejected)
-	}
-	if state := a.submit("beta", "CALL vote(1, true)"); state != "22023" {
-		t.Errorf("a vote for it: %q", state)
-	}
-	if state := a.submit("beta", "CALL vote(1, false)"); state != "" {
-		t.Errorf("a vote against it: %q", state)
+// TestVersion2AcceptsUnsafeValues checks that its blocks replay as earlier releases executed them.
+func TestVersion2AcceptsUnsafeValues(t *testing.T) {
+	if state := newAssembly(t, 2).submit("alpha", proposalOf("signer_records", 1)); state != "" {
+		t.Errorf("the proposal is rejected with %s", state)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/lane"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/stream/row"
@@ -21,7 +22,7 @@ import (
 //	rows     number of rows loaded from the source
 //	mark     fingerprint that identifies the source
 var Positions = Table{
-	Name: "weir_positions",
+	Name: sysunits.PositionsTable,
 	Columns: "role text, writer text, relation bigint, source text, storage bigint, seq bigint, " +
 		"next bigint, rows bigint, mark bytea, PRIMARY KEY (role, writer, relation, source)",
 	authorise: checkPosition,

@@ -66,6 +66,15 @@ func NewestAwaits(s *replicated.Snapshot) (proposal int64, org string) {
 	return 0, ""
 }
 
+// Proposed returns the statement of a proposal. known is false if there is no such proposal.
+func Proposed(s *replicated.Snapshot, proposal int64) (text string, known bool) {
+	rows := Read(s, &Proposals, number(proposal))
+	if len(rows) == 0 {
+		return "", false
+	}
+	return rows[0][proposalStatement].S, true
+}
+
 // CheckUpgrade returns the height of the pending protocol upgrade, or 0 if there is none. It
 // returns an error if this release cannot execute that version or its draft.
 func CheckUpgrade(s *replicated.Snapshot) (height int64, err error) {

@@ -5,6 +5,7 @@ import (
 	"weir/app/joint"
 	"weir/app/tx"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -43,7 +44,7 @@ func onlyInScripts(*State, auth.Member, []value.Datum) *tx.Reject {
 func (s *State) Arguments(c *sql.Call) ([]value.Datum, *tx.Reject) {
 	args := make([]value.Datum, len(c.Args))
 	for i, e := range c.Args {
-		d, fault := expr.EvalRow(e, nil, expr.Env{Now: s.Now, Meter: s.Calls})
+		d, fault := expr.EvalRow(e, nil, fn.Env{Now: s.Now, Meter: s.Calls})
 		if fault != nil {
 			return nil, tx.RejectSQL(fault.SQLState, fault.Msg)
 		}

@@ -9,7 +9,7 @@ import (
 	"weir/app/members"
 	"weir/app/units"
 	"weir/client/verify"
-	"weir/client/verify/refusal"
+	"weir/ledger/refusal"
 	"weir/protocol"
 	"weir/testnet/abcisim"
 )

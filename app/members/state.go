@@ -11,7 +11,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -53,7 +53,7 @@ type State struct {
 	// Budget is charged for reads; nil means unlimited.
 	Budget *batch.Budget
 	// Calls meters the function calls in arguments; nil means unmetered.
-	Calls *expr.Meter
+	Calls *fn.Meter
 
 	// Executor runs proposed statements. It is nil outside blocks, where they are not tried.
 	Executor Executor
@@ -87,7 +87,7 @@ func (s *State) writer(t *Table) *table.Writer {
 	if w == nil {
 		w = table.NewWriter(s.relation(t), s.overlay(t), s.Now)
 		if t == &Scripts || t == &Definitions { // they have long texts
-			w.SetEnv(expr.Env{Now: s.Now, Limits: expr.StoredLimits})
+			w.SetEnv(fn.Env{Now: s.Now, Limits: fn.StoredLimits})
 		}
 		if s.writerOf == nil {
 			s.writerOf = map[*Table]*table.Writer{}

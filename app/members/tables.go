@@ -7,8 +7,9 @@ import (
 	"weir/stream/value"
 )
 
-// Table declares a system table. Everybody can read it like any other table, but nobody can drop
-// it, alter it, grant privileges on it or write to it with SQL.
+// Table declares a system table. Everybody can read it like any other table, except for the scripts
+// and positions that sysunits.Readers hides. Nobody can drop it, alter it, grant privileges on it
+// or write to it with SQL.
 type Table struct {
 	Name    string
 	Columns string // as in CREATE TABLE

@@ -157,11 +157,9 @@ func (s *State) castVote(id int64, org string, yes bool) *tx.Reject {
 	p := s.Row(&Proposals, number(id))
 	what, rej := s.subject(s.currentText(id, p[proposalStatement].S))
 	if rej != nil {
-		s.warnOfEvadedVote(id, p[proposalStatement].S, rej)
 		s.close(id, Failed, rej.SQLState)
 		return nil
 	}
-	s.warnOfTakenName(what.stmt)
 	if what.against == org {
 		return tx.RejectSQL("42501", "organisation "+strconv.Quote(org)+
 			" has no vote on whether it stays")

@@ -41,14 +41,8 @@
 //
 // Both executions must get the same inputs. The transaction carries the value of now(). Sequence
 // values come from ranges that the node has leased in advance, and random values derive from the
-// transaction's signer and nonce (see [VolatileSource]). Temporary tables exist only in the
+// transaction's signer, nonce and salt (see [VolatileSource]). Temporary tables exist only in the
 // session, so a statement that reads one is sent with those rows inlined.
-//
-// # Dry runs
-//
-// [DryRun] uses the same machinery during mempool admission, to refuse transactions that older
-// protocol versions would execute too slowly or incorrectly. [Screen] does so for transactions that
-// could bypass a right.
 //
 // This package must never change replicated state. A Txn belongs to one session, and is not safe
 // for concurrent use.

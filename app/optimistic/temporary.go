@@ -11,7 +11,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -119,7 +119,7 @@ func (t *Txn) inlineTemporaries(text string, read []*catalog.Relation) (string, 
 		if rej != nil {
 			return "", rej
 		}
-		ctes[i] = expr.QuoteIdent(r.Name) + t.rowsAsText(q.(*sql.Select), rows)
+		ctes[i] = texts.QuoteIdent(r.Name) + t.rowsAsText(q.(*sql.Select), rows)
 	}
 	out, ok := sql.With(text, strings.Join(ctes, ", "))
 	if !ok {
@@ -139,7 +139,7 @@ func (t *Txn) inlineTemporaries(text string, read []*catalog.Relation) (string, 
 func (t *Txn) rowsAsText(q *sql.Select, rows [][]value.Datum) string {
 	var cols, casts, arrays []string
 	for i, f := range q.Columns {
-		name := expr.QuoteIdent(f.Name)
+		name := texts.QuoteIdent(f.Name)
 		cols, casts = append(cols, name), append(casts, name+"::"+t.typeName(f.Type))
 		list := make([]value.Datum, len(rows))
 		for j, r := range rows {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sync"
 
 	"weir/app/auth"
 	"weir/app/ddl"
@@ -20,6 +21,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -33,6 +35,8 @@ type ReadSnapshot struct {
 	Now    int64 // block time, in Unix microseconds
 	// Executor, if set, runs the queries that validators do not repeat.
 	Executor engine.VectorizedExecutor
+	// Clock, if set, tells the time of the newest block.
+	Clock fn.Clock
 	// Revoked, if set, reports whether a later block has forbidden a reading.
 	Revoked func(plan.Reading) bool
 }
@@ -41,7 +45,7 @@ type ReadSnapshot struct {
 func FromSnapshot(snap *replicated.Snapshot) ReadSnapshot {
 	return ReadSnapshot{
 		X: snap.State(), Base: newTrackedSnapshot(snap), Height: snap.Height(), Now: snap.TimeMicros,
-		Executor: snap.Executor(),
+		Executor: snap.Executor(), Clock: snap.Clock(),
 	}
 }
 
@@ -71,7 +75,7 @@ func Begin(
 	if err != nil {
 		return nil, err
 	}
-	t.s.Member = m
+	t.s.SetSigner(m, key)
 	t.s.Adopt(temp)
 	t.s.Budget = t.budget()
 	return t, nil
@@ -287,7 +291,9 @@ func (t *Txn) Answer(p plan.Node, watch func(held int64) error) (a *engine.Answe
 	}
 	env := t.s.QueryEnv(p)
 	env.MaxRows, env.Watch, env.Vectorized = replicated.QueryRows, watch, t.on.Executor
-	env.Pieces = t.pieces()
+	if env.Pieces = t.pieces(); t.on.Clock != nil {
+		env.Clock = reading(sync.OnceValue(t.on.Clock.ReadClock)) // a light node may have to fetch it
+	}
 	a, err = t.s.Engine().Answer(p, env)
 	if err == nil && a.Fault != nil {
 		return nil, a.Fault

@@ -4,7 +4,9 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/protocol"
 	"weir/stream/catalog"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -16,9 +18,10 @@ type VolatileSource interface {
 	Next(sequence, epoch uint32, step int64) (n int64, ok bool)
 	// Unused returns how many of the leased values up to last are known not to have been handed out.
 	Unused(sequence, epoch uint32, last, step int64) uint32
-	// Seed returns the seed for random values, by calling of with the nonce that the transaction will
-	// have.
-	Seed(of func(nonce uint64) []byte) []byte
+	// Entropy returns the nonce that the transaction will have, and its tx.InputSalt if it gets one.
+	Entropy(rules protocol.Rules) (nonce uint64, salt tx.Numbers)
+	// Time returns the statement's value of clock_timestamp(), which it reads from c only once.
+	Time(c fn.Clock) int64
 	// Known returns the last sequence values that the session obtained earlier.
 	Known() []tx.Numbers
 	// Locker grants the locks of routines, whose outcomes are inputs of a statement too.
@@ -27,7 +30,7 @@ type VolatileSource interface {
 
 // setVolatile sets the source of volatile values for the next statement.
 func (t *Txn) setVolatile(from VolatileSource) {
-	if t.s.Locker = from; from == nil { // no client sees the results
+	if t.s.Locker, t.s.Clock = from, nil; from == nil { // no client sees the results
 		t.s.Leases, t.s.Seed = nil, func() ([]byte, *value.Error) {
 			return writeset.SeedOf(t.key, 0),
 				nil
@@ -37,7 +40,14 @@ func (t *Txn) setVolatile(from VolatileSource) {
 	t.s.Remember(from.Known(), true)
 	t.s.Leases = leases{t, from}
 	t.s.Seed = func() ([]byte, *value.Error) {
-		return from.Seed(func(nonce uint64) []byte { return writeset.SeedOf(t.key, nonce) }), nil
+		nonce, salt := from.Entropy(t.on.X.Rules)
+		if salt == (tx.Numbers{}) {
+			return writeset.SeedOf(t.key, nonce), nil
+		}
+		return writeset.AppendSalt(writeset.SeedOf(t.key, nonce), salt), nil
+	}
+	if t.on.Clock != nil {
+		t.s.Clock = func() int64 { return from.Time(t.on.Clock) }
 	}
 }
 
@@ -83,3 +93,9 @@ func (t *Txn) epoch(id uint32) uint32 {
 	t.epochs[id] = e
 	return e
 }
+
+// reading implements fn.Clock.
+type reading func() int64
+
+// ReadClock implements fn.Clock.
+func (r reading) ReadClock() int64 { return r() }

@@ -30,11 +30,11 @@ func (o *Outcome) Encode() []byte {
 	b := append(append([]byte(nil), o.Tx[:]...), o.SQLState...)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(o.Columns)))
 	for i := range o.Columns {
-		b = appendText(appendText(b, &o.Columns[i].Name), &o.Columns[i].Type)
+		b = AppendText(AppendText(b, &o.Columns[i].Name), &o.Columns[i].Type)
 	}
 	for _, row := range o.Rows {
 		for _, text := range row {
-			b = appendText(b, text)
+			b = AppendText(b, text)
 		}
 	}
 	return b
@@ -46,7 +46,8 @@ const null = 1<<32 - 1
 // TextOverhead is what a value takes in the encoding beside its text.
 const TextOverhead = 4
 
-func appendText(b []byte, text *string) []byte {
+// AppendText appends a text with its length. nil is NULL.
+func AppendText(b []byte, text *string) []byte {
 	if text == nil {
 		return binary.BigEndian.AppendUint32(b, null)
 	}
@@ -81,16 +82,27 @@ func Decode(b []byte) (*Outcome, error) {
 }
 
 func decodeTexts(b []byte) (texts []*string, ok bool) {
-	for len(b) >= TextOverhead {
-		size := binary.BigEndian.Uint32(b)
-		switch b = b[TextOverhead:]; {
-		case size == null:
-			texts = append(texts, nil)
-		case uint64(size) > uint64(len(b)):
+	for len(b) > 0 {
+		var text *string
+		if text, b, ok = CutText(b); !ok {
 			return nil, false
-		default:
-			texts, b = append(texts, new(string(b[:size]))), b[size:]
 		}
+		texts = append(texts, text)
 	}
-	return texts, len(b) == 0
+	return texts, true
+}
+
+// CutText is the inverse of AppendText, and also returns the bytes that follow.
+func CutText(b []byte) (text *string, rest []byte, ok bool) {
+	if len(b) < TextOverhead {
+		return nil, nil, false
+	}
+	switch size, rest := binary.BigEndian.Uint32(b), b[TextOverhead:]; {
+	case size == null:
+		return nil, rest, true
+	case uint64(size) > uint64(len(rest)):
+		return nil, nil, false
+	default:
+		return new(string(rest[:size])), rest[size:], true
+	}
 }

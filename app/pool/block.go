@@ -184,7 +184,7 @@ func Select(open Open, b *Block, candidates [][]byte, maxCost int64,
 	cost func(n int) int64,
 ) ([][]byte, error) {
 	if b.limits.Tx.Rules.Supports(feature.DeclaredWork) {
-		candidates = fairOrder(candidates, b.height, b.members)
+		candidates = b.order(open, candidates)
 	}
 	var chosen [][]byte
 	var used int64

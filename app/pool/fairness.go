@@ -43,6 +43,36 @@ func fairOrder(candidates [][]byte, height uint64, members Members) [][]byte {
 	return roundRobin(byRole, height, org, members.Parts)
 }
 
+// requestsFirstEvery is the interval between the heights at which requests for attested answers
+// come first, so that writes cannot starve them either.
+const requestsFirstEvery = 8
+
+// order is fairOrder, except that requests for attested answers get only the room that other
+// transactions leave.
+func (b *Block) order(open Open, candidates [][]byte) [][]byte {
+	var requests, others [][]byte
+	for _, raw := range candidates {
+		if isRequest(open, raw) {
+			requests = append(requests, raw)
+		} else {
+			others = append(others, raw)
+		}
+	}
+	others = fairOrder(others, b.height, b.members)
+	if b.height%requestsFirstEvery == 0 {
+		return append(fairOrder(requests, b.height/requestsFirstEvery, b.members), others...)
+	}
+	return append(others, fairOrder(requests, b.height, b.members)...)
+}
+
+func isRequest(open Open, raw []byte) bool {
+	if !tx.MayAskAttestation(raw) {
+		return false
+	}
+	t, err := open(raw)
+	return err == nil && t.AsksAttestation
+}
+
 // roundRobin interleaves groups of candidates, taking each(group) from a group per turn.
 func roundRobin(
 	candidates [][]byte, height uint64, group func(raw []byte) string, each func(group string) int,

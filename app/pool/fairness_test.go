@@ -57,6 +57,34 @@ func TestOneBodyKeepsNobodyOut(t *testing.T) {
 	}
 }
 
+// TestRequestsGetTheRoomThatWritesLeave uses a request for an attested answer that fills a block.
+func TestRequestsGetTheRoomThatWritesLeave(t *testing.T) {
+	const all = 10_000
+	key := stded25519.NewKeyFromSeed(make([]byte, stded25519.SeedSize))
+	request, err := tx.Sign(key, tx.Domain{ChainID: "c"}, &weirv1.Header{
+		Role: "reader", ValidUntil: 100, Nonce: 1, Quota: all - 1,
+		Operations: []*weirv1.Operation{tx.StatementOp(tx.AttestationMarker + "TABLE t")},
+	}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	decode := func(raw []byte) (*tx.Tx, error) {
+		return tx.Decode(raw, tx.LimitsOf(protocol.For(protocol.Newest)))
+	}
+	got := ""
+	for height := uint64(1); height <= 2*requestsFirstEvery; height++ {
+		candidates := [][]byte{request, sqlOf(t, "writer", 1, 0)}
+		chosen, err := Select(decode, blockOf(all, height, protocol.Newest), candidates, 0, nil)
+		if err != nil || len(chosen) != 1 {
+			t.Fatal(len(chosen), err)
+		}
+		got += tx.RoleOf(chosen[0])[:1]
+	}
+	if want := "wwwwwwwrwwwwwwwr"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 // TestTurns checks that roles take turns, and that each role's transactions keep their order.
 func TestTurns(t *testing.T) {
 	var candidates [][]byte

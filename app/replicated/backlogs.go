@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sort"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -41,8 +41,8 @@ func (x *State) readsBehind(view uint32) bool {
 // next offset of a stream.
 func (w *SharedWork) MeasureBacklogs(
 	views []uint32, now int64, next func(stream uint32) uint64,
-) map[uint32]entries.BacklogSize {
-	x, out := w.x, map[uint32]entries.BacklogSize{}
+) map[uint32]sysunits.BacklogSize {
+	x, out := w.x, map[uint32]sysunits.BacklogSize{}
 	sizes, used := w.countBacklogs(views, func(stream uint32) overdueSegments {
 		return x.overdue(stream, x.Catalog.ByID(stream).Retention, now, next(stream))
 	})
@@ -51,7 +51,7 @@ func (w *SharedWork) MeasureBacklogs(
 	})
 	for _, id := range views {
 		org := w.org(id)
-		out[id] = entries.BacklogSize{
+		out[id] = sysunits.BacklogSize{
 			Entries: sizes[id], Org: org, Used: used[org], Unread: unread[org],
 			Limit: w.parts().Of(org, x.Params.ViewEntries),
 		}
@@ -127,7 +127,7 @@ func (x *State) Irreplaceable(cat *catalog.Catalog, view *catalog.Relation) bool
 	return cat.ReadsExpiring(view) || x.CheckRetained(view, false, "") != nil
 }
 
-// StatusOf is an entries.StatusFunc.
+// StatusOf is an sysunits.StatusFunc.
 func (x *State) StatusOf(id uint32) (catalog.Status, bool) {
 	if st := x.Status[id]; st != nil {
 		return *st, true
@@ -137,7 +137,7 @@ func (x *State) StatusOf(id uint32) (catalog.Status, bool) {
 
 // SuspensionNotices warns of those among views that are suspended and Irreplaceable.
 func (x *State) SuspensionNotices(views []uint32) (out []tx.Notice) {
-	deadlines := entries.CatchUpDeadlines{Catalog: x.Catalog, Status: x.StatusOf}
+	deadlines := sysunits.CatchUpDeadlines{Catalog: x.Catalog, Status: x.StatusOf}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(views))) {
 		def, st := x.Catalog.ByID(id), x.Status[id]
 		if def == nil || def.Kind != catalog.View || st.State != catalog.Suspended ||
@@ -151,8 +151,8 @@ func (x *State) SuspensionNotices(views []uint32) (out []tx.Notice) {
 		}
 		if deadline, ok := deadlines.Of(id); ok {
 			n.Message = "materialized view " + x.Catalog.Describe(def) + " keeps its state until " +
-				entries.TimeText(deadline)
-			n.Hint = entries.CatchUpHint(st.Reason, deadline)
+				sysunits.TimeText(deadline)
+			n.Hint = sysunits.CatchUpHint(st.Reason, deadline)
 		} else if x.Rules.Has(legacy.SuspensionDiscardsState) {
 			n.Hint = "From protocol version 4 on, a suspended view keeps its state and catches up."
 		}
@@ -162,21 +162,21 @@ func (x *State) SuspensionNotices(views []uint32) (out []tx.Notice) {
 }
 
 // Backlogs returns the status of each backlog, by view.
-func (s *Snapshot) Backlogs() map[uint32]entries.BacklogStatus {
-	out := map[uint32]entries.BacklogStatus{}
-	deadlines := entries.CatchUpDeadlines{Catalog: s.Catalog, Status: s.Status}
+func (s *Snapshot) Backlogs() map[uint32]sysunits.BacklogStatus {
+	out := map[uint32]sysunits.BacklogStatus{}
+	deadlines := sysunits.CatchUpDeadlines{Catalog: s.Catalog, Status: s.Status}
 	//weir:unordered fills a map
 	for id, st := range s.statuses {
 		if st.Watermark == nil {
 			continue
 		}
-		b := entries.BacklogStatus{BacklogSize: s.backlogs[id]}
+		b := sysunits.BacklogStatus{BacklogSize: s.backlogs[id]}
 		b.Deadline, _ = deadlines.Of(id)
 		switch {
 		case b.Limit > 0 && b.Used >= b.Limit-b.Limit/5:
 			b.Warning = "the backlogs of its organisation have reached 80% of their limit"
 		case b.Deadline-s.TimeMicros <= (b.Deadline-*st.Watermark)/5:
-			b.Warning = "it cannot catch up after " + entries.TimeText(b.Deadline)
+			b.Warning = "it cannot catch up after " + sysunits.TimeText(b.Deadline)
 		case b.Limit == 0: // not measured yet
 		case b.Unread >= b.Limit-b.Limit/5:
 			b.Warning = "the backlogs of its organisation would reach 80% of their limit if their " +
@@ -189,11 +189,11 @@ func (s *Snapshot) Backlogs() map[uint32]entries.BacklogStatus {
 
 // RetentionWarning warns of another role's input that leaves a view over expiring rows no backlog,
 // or whose backlog_retention is about to fall, and of an input for which the view is not among the
-// entries.GuaranteedReaders. It returns "" if there is none.
+// sysunits.GuaranteedReaders. It returns "" if there is none.
 func (s *Snapshot) RetentionWarning(view *catalog.Relation) string {
 	st, _ := s.Status(view.ID)
 	if st.State == catalog.Suspended && st.Watermark == nil ||
-		!entries.OutlivesRows(s.Catalog, s.Status, view) {
+		!sysunits.OutlivesRows(s.Catalog, s.Status, view) {
 		return ""
 	}
 	for _, id := range view.Inputs {
@@ -204,7 +204,7 @@ func (s *Snapshot) RetentionWarning(view *catalog.Relation) string {
 		case in.Owner == view.Owner:
 		case until > s.TimeMicros && micros < former:
 			return fmt.Sprintf("a lower backlog_retention of %q applies from %s", in.Name,
-				entries.TimeText(until))
+				sysunits.TimeText(until))
 		case micros == 0:
 			return fmt.Sprintf("a suspension would discard its state, since the backlog_retention of %q "+
 				"is 0", in.Name)
@@ -212,10 +212,10 @@ func (s *Snapshot) RetentionWarning(view *catalog.Relation) string {
 	}
 	for _, id := range view.Inputs {
 		if in := s.Catalog.ByID(id); in.Stored() &&
-			!slices.Contains(entries.GuaranteedReaders(s.Catalog, s.Status, id), view.ID) {
+			!slices.Contains(sysunits.GuaranteedReaders(s.Catalog, s.Status, id), view.ID) {
 			return fmt.Sprintf("a block with very many changes of %q can end its backlog, since only "+
 				"the %d oldest views over expiring rows are exempt from that limit", in.Name,
-				entries.GuaranteedBacklogs)
+				sysunits.GuaranteedBacklogs)
 		}
 	}
 	return ""

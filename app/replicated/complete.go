@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/leaf"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
@@ -24,7 +24,7 @@ func (s *Snapshot) NoticesOver(cat *catalog.Catalog, p plan.Node) (out []tx.Noti
 	defer Recover(&err)
 	var streams []uint32
 	read := plan.Inputs(p)
-	out = entries.FailedRows(read, cat, s.Status)
+	out = sysunits.FailedRows(read, cat, s.Status)
 	for _, id := range read {
 		if def := s.Catalog.ByID(id); def != nil && def.Log() {
 			if def.Of != 0 {
@@ -41,10 +41,10 @@ func (s *Snapshot) NoticesOver(cat *catalog.Catalog, p plan.Node) (out []tx.Noti
 			if err != nil {
 				return nil, err
 			}
-			out = append(out, entries.ExpiredNotice(def, kept, from))
+			out = append(out, sysunits.ExpiredNotice(def, kept, from))
 		}
 		if list := s.erased[id]; len(list) > 0 {
-			out = append(out, entries.ErasedNotice(def, list))
+			out = append(out, sysunits.ErasedNotice(def, list))
 		}
 	}
 	return out, nil
@@ -105,7 +105,7 @@ func (s *Snapshot) erasures(id uint32) []Erased { return s.erased[id] }
 
 // FailedRows warns of the failed rows of some views and of the views below them.
 func (x *State) FailedRows(views []uint32) []tx.Notice {
-	return entries.FailedRows(views, x.Catalog, func(id uint32) (catalog.Status, bool) {
+	return sysunits.FailedRows(views, x.Catalog, func(id uint32) (catalog.Status, bool) {
 		if st := x.Status[id]; st != nil && x.Upcoming(id) == id { // not those of a replaced query
 			return *st, true
 		}

@@ -1,15 +1,15 @@
 package replicated
 
-import "weir/app/entries"
+import "weir/app/sysunits"
 
 // Erased is a range of complete batches of a stream that ERASE has removed.
-type Erased = entries.Erased
+type Erased = sysunits.Erased
 
-// The states of an erasure; see entries.Erased.
+// The states of an erasure; see sysunits.Erased.
 const (
-	EraseRequested    = entries.EraseRequested
-	EraseCheckpointed = entries.EraseCheckpointed
-	EraseDone         = entries.EraseDone
+	EraseRequested    = sysunits.EraseRequested
+	EraseCheckpointed = sysunits.EraseCheckpointed
+	EraseDone         = sysunits.EraseDone
 )
 
 // Pending returns the first offset of a stream whose erasure is not finished. Retention waits for

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
@@ -28,6 +28,7 @@ type ErasureLog struct {
 
 	mu        sync.RWMutex
 	blockTime int64
+	newest    int64                    // the height of the last erasure
 	catalog   *catalog.Catalog         // the last catalog whose tables were recorded
 	streams   map[ledger.Unit][]Erased // sorted by leaf; copy-on-write
 }
@@ -39,6 +40,7 @@ func (l *ErasureLog) Add(stream uint32, erasures []Erased) {
 	unit := units.Log(stream)
 	list, copied := l.streams[unit], false
 	for _, e := range erasures {
+		l.newest = max(l.newest, e.Height)
 		i, found := slices.BinarySearchFunc(list, e.First, func(o Erased, first uint64) int {
 			return cmp.Compare(o.First, first)
 		})
@@ -86,10 +88,19 @@ func (l *ErasureLog) of(unit ledger.Unit) (list []Erased, now int64) {
 	return list, now
 }
 
+func (l *ErasureLog) newestHeight() int64 {
+	if l == nil {
+		return 0
+	}
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.newest
+}
+
 // expired returns the erasure that covers a leaf, if it now applies at every height.
 func (l *ErasureLog) expired(unit ledger.Unit, leaf uint64) *Erased {
 	list, now := l.of(unit)
-	if e := entries.ErasedAt(list, leaf); e != nil && e.Expired(now) {
+	if e := sysunits.ErasedAt(list, leaf); e != nil && e.Expired(now) {
 		return e
 	}
 	return nil
@@ -117,7 +128,7 @@ func (s *Snapshot) CheckErased(p plan.Node) error {
 		if def == nil {
 			continue
 		}
-		if err := s.KeyErasedAfter(def, s.Height()); err != nil {
+		if err := cmp.Or(s.KeyErasedAfter(def, s.Height()), s.ShowsErased(def)); err != nil {
 			return err
 		}
 		if !def.Log() {

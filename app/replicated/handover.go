@@ -3,7 +3,7 @@ package replicated
 import (
 	"slices"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/ledger"
 	"weir/stream/catalog"
@@ -14,7 +14,7 @@ import (
 // unless one of those is handing over.
 func (x *State) Running(id uint32) bool {
 	st := x.Status[id]
-	return st != nil && (st.State == catalog.Live || st.Reason == entries.ReasonHandover)
+	return st != nil && (st.State == catalog.Live || st.Reason == sysunits.ReasonHandover)
 }
 
 // Unsettled reports whether a successor has yet to inherit operators or to hand over rows.

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"math"
 
-	"weir/app/entries"
 	"weir/app/leaf"
 	"weir/app/logrows"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/ledger"
@@ -16,7 +16,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -61,7 +61,7 @@ func (h History) Rows(id uint32, after int64, limit int) (
 	erased := h.Erased(stream.Def.ID)
 	for next = after; at < log.Size() && limit > 0 && scanned < maxScanned &&
 		size < engine.PieceBytes; at++ {
-		if e := entries.ErasedAt(erased, at); e != nil {
+		if e := sysunits.ErasedAt(erased, at); e != nil {
 			at, next = e.End-1, int64(e.Last)-1
 			continue
 		}
@@ -92,7 +92,7 @@ func (h History) rowsOf(
 	if kind != catalog.Rejected || !h.Budget.Meters() {
 		return stream.Log.Rows(cols, lf, kind, sel)
 	}
-	meter := &expr.Meter{
+	meter := &fn.Meter{
 		Most: math.MaxInt64, Left: h.Budget.Left / CallWeight, Patterns: true, Detailed: true,
 	}
 	rows := stream.Log.Metered(meter).Rows(cols, lf, kind, sel)

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"weir/app/entries"
 	"weir/app/logproof"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger/tree"
@@ -57,7 +57,7 @@ func (s *Snapshot) ProveLog(span access.Span, limit int) (*logproof.Proof, error
 // ErasedLeaf is the erasure that covers a leaf of a stream's log, nil if none does. Erasures
 // of later blocks count from their deadline on.
 func (s *Snapshot) ErasedLeaf(stream uint32, leaf uint64) *logproof.Erased {
-	e := entries.ErasedAt(s.erased[stream], leaf)
+	e := sysunits.ErasedAt(s.erased[stream], leaf)
 	if e == nil {
 		e = s.later.expired(units.Log(stream), leaf)
 	}

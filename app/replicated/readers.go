@@ -1,9 +1,12 @@
 package replicated
 
 import (
+	"slices"
+
 	"weir/app/auth"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
+	"weir/ledger"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -11,9 +14,9 @@ import (
 )
 
 // MayRead returns an error unless role may read all relations that p reads in s. The empty role is
-// anonymous and can read only public relations. Privileges are taken from newest, so that a revoked
-// privilege does not give access to past states. For a relation that has been dropped, they are
-// taken from the last state that had it.
+// anonymous and can read only public relations. The privileges of both s and newest apply, so that
+// neither a revoked privilege nor a later grant gives access to past states. For a relation that
+// has been dropped, the last state that had it takes the place of newest.
 func (s *Snapshot) MayRead(newest *Snapshot, role string, p plan.Node) error {
 	if !newest.rules.Supports(feature.ReadRights) {
 		return nil
@@ -31,7 +34,7 @@ func (s *Snapshot) Revoked(newest *Snapshot, role string, read plan.Reading) boo
 	return s.readersIn(newest).Check(role, list) != nil && s.readers().Check(role, list) == nil
 }
 
-// Restricting is entries.Readers.Restricting for the same states as in MayRead.
+// Restricting is sysunits.Readers.Restricting for the same states as in MayRead.
 func (s *Snapshot) Restricting(newest *Snapshot, relation uint32, role string) *catalog.Relation {
 	return s.readersIn(newest).Restricting(relation, role)
 }
@@ -45,13 +48,14 @@ type LastState func(relation uint32, from int64) (*Snapshot, error)
 func (s *Snapshot) UseLastState(f LastState) { s.lastState = f }
 
 // readersIn returns the checker that applies the privileges of newest to the rows of s.
-func (s *Snapshot) readersIn(newest *Snapshot) *entries.Readers {
+func (s *Snapshot) readersIn(newest *Snapshot) *sysunits.Readers {
 	r := newest.readers()
 	if s == newest {
 		return r
 	}
 	r.Past = s.readers()
-	r.Last = func(relation uint32) (*entries.Readers, error) {
+	r.Retained = func(relation uint32) bool { return s.retainedIn(newest, relation) }
+	r.Last = func(relation uint32) (*sysunits.Readers, error) {
 		last, err := s.lastState(relation, s.Height())
 		if err != nil {
 			return nil, err
@@ -63,8 +67,31 @@ func (s *Snapshot) readersIn(newest *Snapshot) *entries.Readers {
 	return r
 }
 
-func (s *Snapshot) readers() *entries.Readers {
-	return &entries.Readers{Catalog: s.Catalog, Grants: s.AuthReader()}
+// retainedIn reports whether a relation is a stream of which newest has all rows and columns that s
+// has. Erased rows do not count, because no state serves them.
+func (s *Snapshot) retainedIn(newest *Snapshot, relation uint32) bool {
+	was, is := s.Catalog.ByID(relation), newest.Catalog.ByID(relation)
+	if was == nil || is == nil || was.Kind != catalog.Stream || was.Corrected() || is.Corrected() {
+		return false
+	}
+	shown := is.ShownColumns()
+	for _, i := range was.ShownColumns() {
+		if !slices.Contains(shown, i) || was.Columns[i].Type != is.Columns[i].Type {
+			return false
+		}
+	}
+	then, now := s.Version.Log(units.Log(relation)), newest.Version.Log(units.Log(relation))
+	return then == nil || now != nil && then.Kept().Offset == now.Kept().Offset
+}
+
+// PastPrivileges returns the state of an earlier version with the catalog cat. It is much cheaper
+// than a whole snapshot, but serves only MayRead and Restricting.
+func (s *Snapshot) PastPrivileges(v *ledger.Version, cat *catalog.Catalog) *Snapshot {
+	return &Snapshot{Version: v, Catalog: cat, rules: s.rules, lastState: s.lastState}
+}
+
+func (s *Snapshot) readers() *sysunits.Readers {
+	return &sysunits.Readers{Catalog: s.Catalog, Grants: s.AuthReader()}
 }
 
 // AuthReader returns a reader for roles and privileges. Every statement needs one, and it is much

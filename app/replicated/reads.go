@@ -1,18 +1,19 @@
 package replicated
 
 import (
+	"cmp"
 	"fmt"
 
 	"weir/app/auth"
-	"weir/app/entries"
 	"weir/app/lane"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 )
 
@@ -31,7 +32,7 @@ func (s *Snapshot) Query(p plan.Node) (rows *engine.Rows, err error) {
 func (s *Snapshot) circuitEnv() engine.Env {
 	env := s.Env()
 	if env.Vectorized = nil; s.rules.Supports(feature.LargeValues) {
-		env.Limits = expr.StoredLimits
+		env.Limits = fn.StoredLimits
 	}
 	return env
 }
@@ -97,19 +98,19 @@ func FailOnFault(rows *engine.Rows, err error) (*engine.Rows, error) {
 // Readable returns an error if p reads a relation that is unavailable: 55000 if it is not live, or
 // ErrNotKept if its rows at this height have been pruned.
 func (s *Snapshot) Readable(p plan.Node) error {
-	if rej := entries.CheckLive(p, s.Catalog, s.Status); rej != nil {
+	if rej := sysunits.CheckLive(p, s.Catalog, s.Status); rej != nil {
 		return rej
 	}
 	return s.checkRetained(p)
 }
 
-// Reasons for suspending a view; see package entries.
+// Reasons for suspending a view; see package sysunits.
 const (
-	ReasonState    = entries.ReasonState
-	ReasonBudget   = entries.ReasonBudget
-	ReasonGoverned = entries.ReasonGoverned
-	ReasonVoted    = entries.ReasonVoted
-	ReasonRevoked  = entries.ReasonRevoked
+	ReasonState    = sysunits.ReasonState
+	ReasonBudget   = sysunits.ReasonBudget
+	ReasonGoverned = sysunits.ReasonGoverned
+	ReasonVoted    = sysunits.ReasonVoted
+	ReasonRevoked  = sysunits.ReasonRevoked
 )
 
 // HasRole reports whether the role exists.
@@ -143,7 +144,7 @@ func (s *Snapshot) checkRetained(p plan.Node) error {
 	for _, id := range plan.Inputs(p) {
 		if def := s.Catalog.ByID(id); !s.Version.Keeps(units.RowsOf(def)) {
 			return ErrNotKept{Relation: def.Name, Height: s.Height()}
-		} else if err := s.KeyErasedAfter(def, s.Height()); err != nil {
+		} else if err := cmp.Or(s.KeyErasedAfter(def, s.Height()), s.ShowsErased(def)); err != nil {
 			return err
 		} else if def.Log() {
 			if err := s.checkLogRetained(p, def); err != nil {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"weir/app/auth"
-	"weir/app/entries"
 	"weir/app/headertree"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
@@ -58,7 +58,7 @@ func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*
 	if x.Attendance, err = DecodeAttendance(meta.Get(units.MetaAttendance)); err != nil {
 		return nil, err
 	}
-	l, err := entries.ReadCatalog(v.Reader(units.System(units.KindCatalog)))
+	l, err := sysunits.ReadCatalog(v.Reader(units.System(units.KindCatalog)))
 	if err != nil {
 		return nil, err
 	}
@@ -73,10 +73,10 @@ func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*
 	if x.Catalog, err = l.Set(binary.BigEndian.Uint32(next)); err != nil {
 		return nil, err
 	}
-	chunks := func(*entries.Upload) (entries.Scanner, error) {
+	chunks := func(*sysunits.Upload) (sysunits.Scanner, error) {
 		return v.Reader(units.System(units.KindBlobs)), nil
 	}
-	err = entries.LoadBlobs(x.Catalog, v.Reader(units.System(units.KindCatalog)), other.Blob, chunks)
+	err = sysunits.LoadBlobs(x.Catalog, v.Reader(units.System(units.KindCatalog)), other.Blob, chunks)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func Unbound(meta *Overlay) bool {
 // CatalogAt loads the catalog of a ledger version, and the backfill cursors of its indexes.
 func CatalogAt(v *ledger.Version) (cat *catalog.Catalog, filling map[uint32][]byte, err error) {
 	defer Recover(&err)
-	l, err := entries.ReadCatalog(v.Reader(units.System(units.KindCatalog)))
+	l, err := sysunits.ReadCatalog(v.Reader(units.System(units.KindCatalog)))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -138,7 +138,7 @@ func (x *State) restoreRelation(def *catalog.Relation, code []byte, v *ledger.Ve
 		return err
 	}
 	if p := x.Relations[def.ID].Producers; p != nil {
-		err := entries.ReadMarks(v.Reader(units.System(units.KindProducers)), def.ID, p)
+		err := sysunits.ReadMarks(v.Reader(units.System(units.KindProducers)), def.ID, p)
 		if err != nil {
 			return err
 		}
@@ -175,7 +175,7 @@ func (x *State) restoreSuspensions(all []*catalog.Relation) error {
 		if x.Replaced(def.ID) {
 			reason = engine.ReasonReplaced
 		}
-		if reason == "" || reason == entries.ReasonHandover || def.Static() {
+		if reason == "" || reason == sysunits.ReasonHandover || def.Static() {
 			continue
 		}
 		if _, err := x.Engine.Suspend(def.ID, reason); err != nil {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"weir/app/auth"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/ledger"
 	"weir/ledger/eventlog"
@@ -14,7 +14,7 @@ import (
 )
 
 // Segment is a log segment: a range of leaves that retention expires together.
-type Segment = entries.Segment
+type Segment = sysunits.Segment
 
 // Segments lists the retained segments of one log in ascending order, and its erasures.
 type Segments struct {
@@ -46,7 +46,7 @@ func (s *Segments) Grow(index uint64, payload int, now int64) {
 
 // loadSegments restores the segments and erasures of all logs.
 func (x *State) loadSegments(r ledger.Reader) error {
-	return entries.ReadRetention(r, func(id uint32, one *Segment, e *Erased) error {
+	return sysunits.ReadRetention(r, func(id uint32, one *Segment, e *Erased) error {
 		s := x.Segments[id]
 		if s == nil {
 			s = &Segments{}

@@ -5,7 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/columns"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger"
@@ -13,6 +13,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/fn"
 	"weir/stream/state"
 	"weir/stream/vectorized"
 	"weir/stream/window"
@@ -32,12 +33,13 @@ type Snapshot struct {
 	statuses map[uint32]catalog.Status
 	marks    map[uint32][]window.Progress // by stream
 	entries  map[uint32]uint64            // state entries, by view
-	backlogs map[uint32]entries.BacklogSize
+	backlogs map[uint32]sysunits.BacklogSize
 	erased   map[uint32][]Erased
 	indexes  map[uint32][]*catalog.Index // fully backfilled indexes, by relation
 	columns  *columns.Cache              // may be nil
 	later    *ErasureLog                 // erasures of later blocks; may be nil
 	executor engine.VectorizedExecutor   // may be nil
+	clock    fn.Clock                    // may be nil
 	readOnly readOnlyState
 
 	lastState LastState // set in the snapshots that the application publishes
@@ -92,6 +94,7 @@ func (s *Snapshot) AsIfLive(views []uint32) *Snapshot {
 		params: s.params, queries: s.queries, rels: s.rels, statuses: statuses, marks: s.marks,
 		entries: s.entries, backlogs: s.backlogs, erased: s.erased, indexes: s.indexes,
 		columns: s.columns, later: s.later, executor: s.executor, lastState: s.lastState,
+		clock: s.clock,
 	}
 }
 
@@ -161,7 +164,7 @@ func (s *Snapshot) Progress(stream uint32) []window.Progress { return s.marks[st
 // Env returns the environment for an ad hoc query over this snapshot.
 func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
-		BlockTime: s.TimeMicros, Rules: s.rules, Watermarks: s.Marks(),
+		BlockTime: s.TimeMicros, Clock: s.clock, Rules: s.rules, Watermarks: s.Marks(),
 		Relations: snapshotRows{s}, History: s.history(), Statistics: statistics{s},
 		Indexes: s, Pieces: s.pieces(), MaxRows: QueryRows,
 		CallWork: CallWork(s.rules, &s.params), Vectorized: s.Executor(),
@@ -170,6 +173,12 @@ func (s *Snapshot) Env() engine.Env {
 
 // serialExecutor is the executor of snapshots that have been given none.
 var serialExecutor = &vectorized.Executor{}
+
+// UseClock sets the source of clock_timestamp(). It must be called before the snapshot is shared.
+func (s *Snapshot) UseClock(c fn.Clock) { s.clock = c }
+
+// Clock returns the source of clock_timestamp(), or nil.
+func (s *Snapshot) Clock() fn.Clock { return s.clock }
 
 // UseExecutor makes the snapshot's queries run on x. It must be called before the snapshot is
 // shared.

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"weir/app/auth"
-	"weir/app/entries"
 	"weir/app/headertree"
 	"weir/app/logrows"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/ledger"
@@ -45,7 +45,7 @@ type State struct {
 	DroppedErasures map[uint32][]Erased
 	// Backlogs is the result of MeasureBacklogs for the last block. Snapshots share it, and it is not
 	// replicated state.
-	Backlogs map[uint32]entries.BacklogSize
+	Backlogs map[uint32]sysunits.BacklogSize
 
 	// Memo caches the plans of routines. That of sessions is separate, so that they cannot affect
 	// blocks.
@@ -123,7 +123,7 @@ func Redefined(old *Relation, def *catalog.Relation) (*Relation, error) {
 	}
 	r.RowWork, r.OpenWork = validationWork(def)
 	if def.Kind != catalog.OnTime {
-		r.Producers = entries.Watermarks(def)
+		r.Producers = sysunits.Watermarks(def)
 	}
 	return r, nil
 }

@@ -8,6 +8,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/row"
 	"weir/stream/value"
 	"weir/stream/window"
@@ -16,7 +17,7 @@ import (
 // Reject sets the bit in out for each of n stream rows that violates NOT NULL, a CHECK or the row
 // size limit. version is the schema version of the rows.
 func (r *Relation) Reject(out *value.Bitmap, cols []*value.Vec, n int, version uint32,
-	env expr.Env,
+	env fn.Env,
 ) {
 	if n == 0 {
 		return
@@ -108,7 +109,7 @@ func (s *Snapshot) ValidateRows(stream, version uint32, cols []*value.Vec, n int
 func (r *Relation) ValidateRows(
 	cols []*value.Vec, n int, now, ahead int64,
 ) (row int, rej *tx.Reject) {
-	if i := r.FirstInvalid(cols, n, expr.Env{Now: now}, now, ahead); i >= 0 {
+	if i := r.FirstInvalid(cols, n, fn.Env{Now: now}, now, ahead); i >= 0 {
 		return i, r.Refusal(cols, i, r.Def.Version, now, ahead)
 	}
 	return 0, nil
@@ -116,7 +117,7 @@ func (r *Relation) ValidateRows(
 
 // FirstInvalid is ValidateRows with an environment for the checks, and without the reason. It
 // returns -1 if all rows are valid.
-func (r *Relation) FirstInvalid(cols []*value.Vec, n int, env expr.Env, now, ahead int64) int {
+func (r *Relation) FirstInvalid(cols []*value.Vec, n int, env fn.Env, now, ahead int64) int {
 	var out value.Bitmap
 	for _, wm := range r.Def.Watermarks {
 		times := cols[wm.Column : wm.Column+1]

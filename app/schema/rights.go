@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"weir/app/auth"
-	"weir/app/entries"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
@@ -14,14 +13,13 @@ import (
 	"weir/stream/catalog"
 )
 
-// Privileges on a schema. Usage is stored but has no effect, because schemas do not restrict
-// reading.
-const Create, Usage = entries.SchemaCreate, entries.SchemaUsage
+// Privileges on a schema.
+const Create, Usage = auth.SchemaCreate, auth.SchemaUsage
 
 // Network is the context for privilege checks on schemas: the organisations, and the signer of the
 // statement.
 type Network struct {
-	Roles  auth.State
+	Roles  auth.Directory
 	Orgs   []string // current organisations
 	Left   []string // former organisations
 	System string   // the network's own role

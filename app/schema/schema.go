@@ -1,14 +1,16 @@
 package schema
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/app/auth"
-	"weir/app/entries"
 	"weir/app/statement"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -16,7 +18,7 @@ import (
 // Path returns the search path of a statement: named if that is not empty, and otherwise the role's
 // default, which starts with its organisation's schema. A nil path means only the schema public.
 func Path(cat *catalog.Catalog, roles auth.Reader, role string, named []string) ([]string, error) {
-	return entries.Path(cat, roles, role, named)
+	return sysunits.Path(cat, roles, role, named)
 }
 
 // PathOfGateway returns the search path of the organisation for which a gateway key acts.
@@ -167,9 +169,12 @@ func (n *Network) grant(
 	for _, role := range s.Roles {
 		var err error
 		if s.Revoke {
-			err = auth.RevokeGrant(n.Roles, id, role, rights)
-		} else {
+			err = auth.RevokeGrant(n.Roles, id, cmp.Or(role, auth.Everybody), rights)
+		} else if role != "" {
 			_, err = auth.AddGrant(n.Roles, id, role, rights, nil, lim)
+		}
+		if err == nil && rights.Has(Usage) && lim.Rules.Supports(feature.SchemaUsage) {
+			err = n.changePublicUsage(cat, id, role, s.Revoke, lim)
 		}
 		if err != nil {
 			rej := tx.AsReject(err)
@@ -178,4 +183,24 @@ func (n *Network) grant(
 		}
 	}
 	return nil
+}
+
+// changePublicUsage applies a GRANT or REVOKE of USAGE to what a role has as part of PUBLIC, or to
+// PUBLIC itself if role is "".
+func (n *Network) changePublicUsage(
+	cat *catalog.Catalog, id uint32, role string, revoke bool, lim tx.Limits,
+) error {
+	owner := n.owner(cat.SchemaByID(id))
+	if id == catalog.Public && n.Member.Parties == nil {
+		owner = n.Member.Role
+	}
+	switch {
+	case role == "":
+		return auth.SetPublicUsage(n.Roles, id, owner, !revoke)
+	case !revoke:
+		return auth.RevokeGrant(n.Roles, id, role, auth.UsageRevoked)
+	case role == owner && id != catalog.Public:
+		return nil
+	}
+	return auth.ExceptFromUsage(n.Roles, id, role, lim)
 }

@@ -49,11 +49,8 @@ func (w *Writer) Corrected() uint32 {
 // Blank clears the values in the corrections of the erased rows first <= offset < end. The records
 // remain, and views receive no delta.
 func (w *Writer) Blank(stream *catalog.Relation, first, end uint64) *tx.Reject {
-	keyOf := func(offset uint64) []byte {
-		return row.AppendKeyDatums(nil, []value.Datum{value.NewInt8(int64(offset))})
-	}
 	var keys [][]byte
-	w.overlay.Scan(keyOf(first), keyOf(end), func(key, entry []byte) bool {
+	w.overlay.Scan(correctionKey(first), correctionKey(end), func(key, entry []byte) bool {
 		w.pay(entry)
 		keys = append(keys, bytes.Clone(key))
 		return w.spent() == nil
@@ -62,11 +59,38 @@ func (w *Writer) Blank(stream *catalog.Relation, first, end uint64) *tx.Reject {
 		if rej := w.spent(); rej != nil {
 			return rej
 		}
-		vals := w.decode(w.overlay.Get(key))
-		clear(vals[stream.CorrectionColumns():])
-		vals[catalog.CorrectedErased] = value.NewBool(true)
-		w.rows++
-		w.overlay.Set(key, w.rel.Shape.AppendEntryDatums(nil, w.rel.Def.Version, 1, vals))
+		w.blank(stream, key)
 	}
 	return w.spent()
+}
+
+// Expire is Blank for expired rows, within a quota. It returns the offset up to which it has come.
+func (w *Writer) Expire(stream *catalog.Relation, first, end uint64, q *Quota) uint64 {
+	var keys [][]byte
+	w.overlay.Scan(correctionKey(first), correctionKey(end), func(key, entry []byte) bool {
+		vals := w.decode(entry)
+		if !q.Left() && keys != nil {
+			end = uint64(vals[catalog.HiddenOffset].I)
+			return false
+		}
+		w.spend(q, key, entry, vals)
+		keys = append(keys, bytes.Clone(key))
+		return true
+	})
+	for _, key := range keys {
+		w.blank(stream, key)
+	}
+	return end
+}
+
+func correctionKey(offset uint64) []byte {
+	return row.AppendKeyDatums(nil, []value.Datum{value.NewInt8(int64(offset))})
+}
+
+func (w *Writer) blank(stream *catalog.Relation, key []byte) {
+	vals := w.decode(w.overlay.Get(key))
+	clear(vals[stream.CorrectionColumns():])
+	vals[catalog.CorrectedErased] = value.NewBool(true)
+	w.rows++
+	w.overlay.Set(key, w.rel.Shape.AppendEntryDatums(nil, w.rel.Def.Version, 1, vals))
 }

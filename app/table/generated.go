@@ -10,6 +10,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -31,7 +32,7 @@ func computed(def *catalog.Relation) (out map[int]expr.Expr) {
 }
 
 // ComputeGenerated evaluates the generated columns of new rows for a stream.
-func ComputeGenerated(rel *replicated.Relation, rows [][]value.Datum, env expr.Env) *tx.Reject {
+func ComputeGenerated(rel *replicated.Relation, rows [][]value.Datum, env fn.Env) *tx.Reject {
 	env.Limits = rel.Def.Limits()
 	w := &Writer{rel: rel, env: env, computed: computed(rel.Def)}
 	for _, vals := range rows {

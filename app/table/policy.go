@@ -10,6 +10,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/policy"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -19,7 +20,7 @@ import (
 // everything.
 type Policies struct {
 	name    string
-	env     expr.Env
+	env     fn.Env
 	budget  *batch.Budget
 	rowWork int64
 	// using holds the conditions for existing rows, and check those for new rows.
@@ -43,7 +44,7 @@ const (
 // NewPolicies returns the policies of def for a role. If reads is set, rows must also pass the
 // policies for SELECT.
 func NewPolicies(
-	def *catalog.Relation, role string, reads bool, env expr.Env, budget *batch.Budget,
+	def *catalog.Relation, role string, reads bool, env fn.Env, budget *batch.Budget,
 ) *Policies {
 	size := int64(len(def.ActivePolicies()))
 	budget.Charge(size/policyOpenBytes, 0)

@@ -5,6 +5,7 @@ import (
 
 	"weir/app/tx"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/row"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -36,7 +37,7 @@ func Returning(r *sql.Returning, keep bool) *Returned {
 func (r *Returned) SetDigest(s *ResultDigest) { r.digest = s }
 
 // add evaluates RETURNING for one row.
-func (r *Returned) add(vals []value.Datum, env expr.Env) *tx.Reject {
+func (r *Returned) add(vals []value.Datum, env fn.Env) *tx.Reject {
 	if r == nil {
 		return nil
 	}

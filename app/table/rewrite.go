@@ -53,6 +53,30 @@ func (w *Writer) Rewrite(old [][]value.Datum, set []expr.Expr, versions bool) *t
 	return nil
 }
 
+// ClearDropped stores NULL in the dropped columns of all rows of a table or a history. No view
+// reads those, so there is no delta, and no new version.
+func (w *Writer) ClearDropped() *tx.Reject {
+	for _, key := range w.overlay.Keys(nil) {
+		entry := w.overlay.Get(key)
+		vals, found := w.decode(entry), false
+		for i := range vals {
+			if w.rel.Def.Columns[i].Dropped() && !vals[i].IsNull() {
+				vals[i], found = value.Datum{}, true
+			}
+		}
+		if found {
+			entry = w.rel.Shape.AppendEntryDatums(nil, w.rel.Def.Version, 1, vals)
+			w.chargeCopies(entry)
+			w.set(key, entry)
+		}
+		w.pay(entry)
+		if rej := w.spent(); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
 // ValidateAll checks all existing rows against the table's new definition.
 func (w *Writer) ValidateAll() *tx.Reject {
 	rows, rej := w.All()

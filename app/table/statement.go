@@ -11,13 +11,14 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/row"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
 
 // EvalAll evaluates expressions over one row.
-func EvalAll(list []expr.Expr, row []value.Datum, env expr.Env) ([]value.Datum, *tx.Reject) {
+func EvalAll(list []expr.Expr, row []value.Datum, env fn.Env) ([]value.Datum, *tx.Reject) {
 	out := make([]value.Datum, len(list))
 	for i, e := range list {
 		d, fault := expr.EvalRow(e, row, env)
@@ -206,7 +207,7 @@ func (i *inserter) wrote(key []byte) {
 }
 
 // holds evaluates a predicate, treating NULL as false.
-func holds(e expr.Expr, row []value.Datum, env expr.Env) (bool, *tx.Reject) {
+func holds(e expr.Expr, row []value.Datum, env fn.Env) (bool, *tx.Reject) {
 	d, fault := expr.EvalRow(e, row, env)
 	if fault != nil {
 		return false, tx.RejectError(fault)

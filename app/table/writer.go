@@ -13,6 +13,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -27,7 +28,7 @@ type Writer struct {
 	overlay *replicated.Overlay
 	delta   *batch.Builder
 	history *history // nil if the table has none
-	env     expr.Env
+	env     fn.Env
 	scratch []byte // buffer for encoding rows
 	fill    int64  // maximum bytes that later columns add to a stored row
 	// computed holds the expressions of GENERATED ALWAYS AS ... STORED columns, by column index.
@@ -113,13 +114,13 @@ type ViewChecker interface {
 // time.
 func NewWriter(rel *replicated.Relation, rows *replicated.Overlay, now int64) *Writer {
 	return &Writer{
-		rel: rel, overlay: rows, env: expr.Env{Now: now},
+		rel: rel, overlay: rows, env: fn.Env{Now: now},
 		computed: computed(rel.Def), fill: engine.FillBytes(rel.Def, 0),
 	}
 }
 
 // SetEnv sets the environment of expressions, in which now() may differ from block time.
-func (w *Writer) SetEnv(env expr.Env) { w.env = env }
+func (w *Writer) SetEnv(env fn.Env) { w.env = env }
 
 // Rows returns the number of rows inserted, updated or deleted.
 func (w *Writer) Rows() int64 { return w.rows }
@@ -487,7 +488,7 @@ func checkKey(key []byte) *tx.Reject {
 }
 
 // checkRow evaluates a CHECK constraint for a row. NULL passes, as in PostgreSQL.
-func checkRow(check expr.Expr, vals []value.Datum, env expr.Env) (bool, *value.Error) {
+func checkRow(check expr.Expr, vals []value.Datum, env fn.Env) (bool, *value.Error) {
 	d, fault := expr.EvalRow(check, vals, env)
 	return fault == nil && (d.IsNull() || d.Bool()), fault
 }

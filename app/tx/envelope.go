@@ -44,6 +44,9 @@ type Tx struct {
 	tableWork uint64        // what rows for tables count beside Rows: see TableRowWork
 	Unpacked  uint64        // bytes of its payloads and packed texts, unpacked; 0 without such rules
 
+	// AsksAttestation is set for a request for an attested answer.
+	AsksAttestation bool
+
 	// Import is the only operation, if it imports rows from another network.
 	Import *weirv1.Import
 
@@ -137,6 +140,7 @@ func decodeForm(raw []byte, lim Limits) (*Tx, error) {
 		lists:       listMemory(h),
 		signature:   raw[signatureAt:lengthAt:lengthAt],
 	}
+	t.AsksAttestation = asksAttestation(h, lim)
 	if rej := t.readOperations(lim); rej != nil {
 		return nil, rej
 	}

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
+	frames "weir/app/zstd"
 	_ "weir/internal/fixedseed"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
@@ -231,10 +232,6 @@ func TestCanonicalIsTheStockEncoding(t *testing.T) {
 }
 
 func TestUnpack(t *testing.T) {
-	u, err := NewUnpacker(DefaultLimits())
-	if err != nil {
-		t.Fatal(err)
-	}
 	plain := []byte(strings.Repeat("a long row, ", 1000))
 	enc, err := zstd.NewWriter(nil, zstd.WithEncoderCRC(false))
 	if err != nil {
@@ -259,11 +256,11 @@ func TestUnpack(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			raw, err := u.Payload(got, &got.Batches[0])
+			raw, rej := got.Batches[0].Unpack(got, new(frames.Decoder))
 			if !c.ok {
-				wantCode(t, err, CodeBadPayload)
-			} else if err != nil || !bytes.Equal(raw, plain) {
-				t.Fatalf("%d bytes, %v", len(raw), err)
+				wantCode(t, rej, CodeBadPayload)
+			} else if rej != nil || !bytes.Equal(raw, plain) {
+				t.Fatalf("%d bytes, %v", len(raw), rej)
 			}
 		})
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"weir/internal/invariant"
+	"weir/protocol"
 )
 
 // Reject says why a transaction, a statement or a piece of genesis is refused: it is wrong,
@@ -92,4 +93,13 @@ func AsReject(err error) *Reject {
 		return r
 	}
 	return nil
+}
+
+// NeedsUpgrade refuses a write to a network whose rules are not protocol.Rules.Writable. Its
+// SQLSTATE blames no row, so that loaders and gateways keep their rows and set none aside.
+func NeedsUpgrade(r protocol.Rules) *Reject {
+	rej := RejectSQL("25006", fmt.Sprintf("the network runs protocol version %d, on which this "+
+		"release accepts no writes: run weir upgrade", r.Version()))
+	rej.Hint = "Each organisation runs it with its admin key. Queries and proofs work meanwhile."
+	return rej
 }

@@ -52,6 +52,7 @@ type Result struct {
 	Ops      []OpResult // one per operation, if it was applied
 	Outcome  []byte     // of a call that this block has decided; see package outcome
 	Group    bool       // it is a group, whose statements have been executed
+	Attested *Attested  // set if it is a request for an attested answer, and was applied
 }
 
 // OpResult is the outcome of one operation.

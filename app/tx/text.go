@@ -15,7 +15,8 @@ func Pack(h *weirv1.Header, lim Limits) {
 	for _, op := range h.GetOperations() {
 		all = append(all, op.GetStatement().GetSql()...)
 	}
-	if !lim.Rules.Supports(feature.PackedStatements) || len(all) > lim.TextBytes {
+	if !lim.Rules.Supports(feature.PackedStatements) || len(all) > lim.TextBytes ||
+		asksAttestation(h, lim) {
 		return
 	}
 	frame := pack(all)

@@ -53,19 +53,3 @@ func (t *Tx) unpack(d *zstd.Decoder, operation int, n uint32) ([]byte, *Reject) 
 	}
 	return raw, nil
 }
-
-// Unpacker decompresses payloads, each into memory of its own. Safe for concurrent use.
-type Unpacker struct{}
-
-// NewUnpacker makes an Unpacker. It needs no limits: Decode has applied them.
-func NewUnpacker(Limits) (*Unpacker, error) { return &Unpacker{}, nil }
-
-// Payload returns the rows of a batch of t as they were before compression, exactly
-// b.RawLength bytes, or a *Reject. An uncompressed payload is returned as it lies in t.
-func (*Unpacker) Payload(t *Tx, b *Batch) ([]byte, error) {
-	raw, rej := b.Unpack(t, new(zstd.Decoder))
-	if rej != nil {
-		return nil, rej
-	}
-	return raw, nil
-}

@@ -27,32 +27,6 @@ func VerifyBytes(key, message, signature []byte) bool {
 		ed25519.VerifyWithOptions(ed25519.PublicKey(key), message, signature, verifyOptions)
 }
 
-// VerifyAll verifies many transactions at once, about twice as fast as one by one, and returns
-// one error per transaction: nil, or the same *Reject as Verify. The random weights of the batch
-// equation change a result with a chance of 2^-128.
-func VerifyAll(txs []*Tx, d Domain) []error {
-	errs := make([]error, len(txs))
-	if len(txs) == 0 {
-		return errs
-	}
-	batch := ed25519.NewBatchVerifierWithCapacity(len(txs))
-	for _, t := range txs {
-		digest := d.Digest(t.headerBytes)
-		t.Stamp = stampOf(digest)
-		batch.AddWithOptions(t.Header.GetSigner(), digest[:], t.signature, verifyOptions)
-	}
-	all, valid := batch.Verify(nil)
-	if all {
-		return errs
-	}
-	for i, ok := range valid {
-		if !ok {
-			errs[i] = badSignature()
-		}
-	}
-	return errs
-}
-
 func badSignature() *Reject {
 	return Rejectf(CodeBadSignature,
 		"the signature does not match the signer, the header and the network")

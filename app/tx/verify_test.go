@@ -8,8 +8,7 @@ import (
 )
 
 // TestSmallOrderKey signs 64 messages with a key of order 8 and the signature (identity, 0),
-// which ZIP-215 accepts for every message: one by one, in a batch, and as CometBFT does. Such a
-// key may own nothing.
+// which ZIP-215 accepts for every message: here as in CometBFT. Such a key may own nothing.
 func TestSmallOrderKey(t *testing.T) {
 	key, err := hex.DecodeString("c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a")
 	if err != nil {
@@ -35,17 +34,15 @@ func TestSmallOrderKey(t *testing.T) {
 	}
 	wrong := *good
 	wrong.signature = sig
-	for _, set := range [][]*Tx{txs, append(txs, good), append(txs, &wrong, good), {&wrong}, nil} {
-		for i, got := range VerifyAll(set, testDomain()) {
-			one := Verify(set[i], testDomain())
-			if (got == nil) != (one == nil) || (one != nil) != (set[i] == &wrong) {
-				t.Fatalf("%d: single %v, batch %v", i, one, got)
-			}
-			digest := testDomain().Digest(set[i].headerBytes)
-			pub := cmted25519.PubKey(set[i].Header.GetSigner())
-			if pub.VerifySignature(digest[:], set[i].signature) != (one == nil) {
-				t.Fatalf("%d: CometBFT judges otherwise", i)
-			}
+	for i, tx := range append(txs, good, &wrong) {
+		err := Verify(tx, testDomain())
+		if (err != nil) != (tx == &wrong) {
+			t.Fatalf("%d: %v", i, err)
+		}
+		digest := testDomain().Digest(tx.headerBytes)
+		pub := cmted25519.PubKey(tx.Header.GetSigner())
+		if pub.VerifySignature(digest[:], tx.signature) != (err == nil) {
+			t.Fatalf("%d: CometBFT disagrees", i)
 		}
 	}
 }

@@ -88,6 +88,8 @@ var (
 	ValidationPrefix = []byte{Tag, 0x0c}
 	// MaintenancePrefix is the prefix of the keys for histories that need maintenance.
 	MaintenancePrefix = []byte{Tag, 0x0d}
+	// MetaSecret holds the 32 secret bytes from which random values are derived.
+	MetaSecret = []byte{Tag, 0x1f}
 	// MetaAttendance holds the validators' attendance counts as of the last checkpoint.
 	MetaAttendance = []byte{Tag, 9}
 )
@@ -146,6 +148,12 @@ func ChangeLog(load *catalog.Relation, nth int) proof.Unit {
 
 // LeftOutKey returns the meta unit key of the u64 count of late rows that a view has excluded.
 func LeftOutKey(view uint32) []byte { return binary.BigEndian.AppendUint32([]byte{Tag, 8}, view) }
+
+// ClearedCorrectionsKey returns the meta unit key of the u64 offset below which the corrections of
+// a stream have been cleared, because their rows have expired.
+func ClearedCorrectionsKey(stream uint32) []byte {
+	return binary.BigEndian.AppendUint32([]byte{Tag, 0x18}, stream)
+}
 
 // ValidationKey returns the meta unit key for the background validation of a table's new
 // constraints.

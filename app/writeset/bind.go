@@ -14,7 +14,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -72,7 +72,7 @@ func (s *State) bindCharged(text string, cat *catalog.Catalog, o sql.Options) (
 // ChargeBinding calls bind with meters in its options, and charges the budget for them.
 func (s *State) ChargeBinding(o sql.Options, bind func(sql.Options) *tx.Reject) *tx.Reject {
 	left := s.Budget.Within(cost.MaxWork)
-	o.Meter, o.Calls = cost.New(left), expr.NewMeter(math.MaxInt64, left)
+	o.Meter, o.Calls = cost.New(left), fn.NewMeter(math.MaxInt64, left)
 	o.Calls.Detailed, o.Calls.Patterns = true, true
 	rej := bind(o)
 	s.chargeMeter(o.Meter)

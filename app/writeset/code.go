@@ -12,8 +12,10 @@ import (
 	"weir/app/joint"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -49,6 +51,7 @@ type code struct {
 	// watching lists the owners of views and functions that can pass what the current statement reads
 	// to a routine that writes.
 	watching []author
+	guards   guards
 }
 
 // author is the owner of code.
@@ -147,7 +150,7 @@ func (s *State) EnterRoutine(
 	s.EnterDefinition(f.Owner)
 	c := &s.code
 	if c.call == "" {
-		c.call = expr.QuoteIdent(s.Catalog().SchemaName(f.Schema)) + "." + f.Signature()
+		c.call = texts.QuoteIdent(s.Catalog().SchemaName(f.Schema)) + "." + f.Signature()
 	}
 	if s.Observe != nil {
 		// A script pins its own routines only at its end, and the others approve what they use.
@@ -158,13 +161,26 @@ func (s *State) EnterRoutine(
 	if !definer {
 		return nil
 	}
-	rej := s.enterDefiner(f, confining)
+	rej := s.mayFire(f, table)
+	if rej == nil {
+		rej = s.enterDefiner(f, confining)
+	}
 	if rej != nil {
 		s.Restore(outer)
 	} else if table != nil { // it gets the rows as OLD and NEW
 		c.used[table.ID] = true
 	}
 	return rej
+}
+
+// mayFire checks that the owner of a table still has EXECUTE on a definer of another party, which
+// is its trigger. table is nil for a call.
+func (s *State) mayFire(f *catalog.Function, table *catalog.Relation) *tx.Reject {
+	if table == nil || table.Owner == f.Owner || s.X.Rules.Has(legacy.EverybodyCallsDefiners) ||
+		s.partyOf(table.Owner) == s.partyOf(f.Owner) {
+		return nil
+	}
+	return Refusal(s.Readers(s.Catalog()).Check(table.Owner, []plan.Reading{{Relation: f.ID}}))
 }
 
 func (s *State) enterDefiner(f *catalog.Function, confining []author) *tx.Reject {

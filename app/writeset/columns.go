@@ -2,7 +2,7 @@ package writeset
 
 import (
 	"weir/app/auth"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/internal/bitset"
 	"weir/protocol/feature"
@@ -24,7 +24,7 @@ func (s *State) mayWriteColumns(
 	def *catalog.Relation, role string, right auth.Rights, a Access,
 ) bool {
 	return a.Reads != nil &&
-		entries.Covers(def, s.columnsOn(def.ID, role).For(right), bitset.Of(a.Written...))
+		sysunits.Covers(def, s.columnsOn(def.ID, role).For(right), bitset.Of(a.Written...))
 }
 
 // columnsOn returns a role's privileges on the columns of a relation.

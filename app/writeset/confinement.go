@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/joint"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
@@ -88,7 +88,7 @@ func (s *State) MayChange(def *catalog.Relation) *tx.Reject {
 }
 
 // codeMayRead checks the readings of a statement against the owners of the running code.
-func (s *State) codeMayRead(r *entries.Readers, list []plan.Reading) *tx.Reject {
+func (s *State) codeMayRead(r *sysunits.Readers, list []plan.Reading) *tx.Reject {
 	authors := slices.Concat(s.code.confining, s.code.watching)
 	for _, read := range list {
 		def := s.Catalog().ByID(read.Relation)
@@ -109,7 +109,7 @@ func (s *State) codeMayRead(r *entries.Readers, list []plan.Reading) *tx.Reject 
 }
 
 func (s *State) authorMayRead(
-	r *entries.Readers, a author, def *catalog.Relation, read plan.Reading,
+	r *sysunits.Readers, a author, def *catalog.Relation, read plan.Reading,
 ) bool {
 	// Policies and views that depend on the caller would show it the caller's rows, not its owner's.
 	varies := read.Policies != "" || def.Kind == catalog.PlainView &&
@@ -136,8 +136,11 @@ func (s *State) readsIdentity(code []byte) bool {
 // MayCall checks the functions that a bound statement or fragment calls. It must precede each
 // execution.
 func (s *State) MayCall(infos ...*sql.Info) *tx.Reject {
-	s.code.watching = nil
-	c, writes := entries.Calls{Catalog: s.Catalog()}, s.code.running
+	if s.code.watching = nil; !s.code.running {
+		s.code.guards = guards{}
+	}
+	c, writes := sysunits.Calls{Catalog: s.Catalog()}, s.code.running
+	var views []uint32
 	for _, info := range infos {
 		for _, b := range info.Bindings {
 			if s.code.running && b.Class != catalog.ClassRelation {
@@ -147,23 +150,35 @@ func (s *State) MayCall(infos ...*sql.Info) *tx.Reject {
 			}
 		}
 		c.Add(info.Bindings, info.Views)
-		writes = writes || info.Sets
+		s.guardClock(info.Views...)
+		writes, views = writes || info.Sets, append(views, info.Views...)
 	}
-	return s.checkCalls(&c, writes)
+	if rej := s.checkCalls(&c, writes); rej != nil {
+		return rej
+	}
+	return s.noteSources(c.Sources(views))
 }
 
 // EndStatement lifts the limits that MayCall has put on a statement that a client has sent.
-func (s *State) EndStatement() { s.code.watching = nil }
+func (s *State) EndStatement() {
+	s.code.watching, s.code.guards, s.copies = nil, guards{}, copies{}
+}
 
 // mayCallStatement is MayCall for a statement that a client has sent.
 func (s *State) mayCallStatement(stmt sql.Statement) *tx.Reject {
 	if !s.X.Rules.Supports(feature.Routines) {
 		return nil
 	}
+	if !s.code.running {
+		s.copies = copies{}
+	}
 	info := *stmt.Common()
 	switch stmt.(type) {
 	case *sql.CreateFunction, *sql.CreatePlainView: // their callers need the privilege
 		return nil
+	case *sql.CreateView: // only its backfill calls them
+		defer func(screen *Screen) { s.screen = screen }(s.screen)
+		s.screen, info.Sets = nil, true
 	case *sql.Select:
 	default:
 		info.Sets = true
@@ -176,21 +191,25 @@ func (s *State) mayCallDefaults(def *catalog.Relation) *tx.Reject {
 	if !s.X.Rules.Supports(feature.Routines) {
 		return nil
 	}
-	c := entries.Calls{Catalog: s.Catalog()}
+	c := sysunits.Calls{Catalog: s.Catalog()}
 	c.AddDefaults(def, sql.Callees)
 	return s.checkCalls(&c, false)
 }
 
 // checkCalls checks EXECUTE, and that no definition of another party calls a routine that is not
 // its own, which would take the call for the caller's. writes is set if the routines may write.
-func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
+func (s *State) checkCalls(c *sysunits.Calls, writes bool) *tx.Reject {
 	s.Budget.Take(c.Visited / rightsPerUnit)
 	if rej := s.checkSequences(c.Sequences); rej != nil || len(c.Functions) == 0 {
 		return rej
 	}
 	r := s.Readers(s.Catalog())
 	defer s.payRights(r)
+	r.Customer = s.Subject != "" && s.code.lentTo == ""
 	if rej := Refusal(r.Check(s.Member.Role, c.Functions)); rej != nil {
+		return rej
+	}
+	if rej := s.screenModels(c.Functions); rej != nil {
 		return rej
 	}
 	for _, a := range s.code.confining {
@@ -216,7 +235,7 @@ func (s *State) checkCalls(c *entries.Calls, writes bool) *tx.Reject {
 
 // checkSequences confines the views, inlined functions and defaults of other parties like their
 // routines. Once they are part of a plan, Sequence cannot tell their calls from the statement's.
-func (s *State) checkSequences(calls []entries.SequenceCall) *tx.Reject {
+func (s *State) checkSequences(calls []sysunits.SequenceCall) *tx.Reject {
 	for _, call := range calls {
 		switch a, _ := s.authorOf(call.From.Owner()); {
 		case a.party == s.partyOf(s.Member.Role) || s.X.Rules.Has(legacy.DefinitionsChangeSequences):
@@ -237,7 +256,7 @@ func (s *State) ShowsIdentity(stmt sql.Statement, reads []uint32, infos ...*sql.
 		return false
 	}
 	cat, party := s.Catalog(), s.partyOf(s.Member.Role)
-	c, written := entries.Calls{Catalog: cat}, []uint32{sql.Target(stmt)}
+	c, written := sysunits.Calls{Catalog: cat}, []uint32{sql.Target(stmt)}
 	var ids []uint32
 	for _, info := range infos {
 		c.Add(info.Bindings, info.Views)

@@ -108,23 +108,17 @@ const HintStale = "Commit the definition first."
 // refuseStale rejects a query over a relation that the transaction has created or altered, if the
 // relation cannot be read under that definition before the transaction is applied.
 func (s *State) refuseStale(p plan.Node) (rej *tx.Reject) {
-	if len(s.relations) == 0 || !s.session && s.X.Rules.Has(legacy.StaleLogDefinitions) {
+	if len(s.relations) == 0 || s.X.Rules.Has(legacy.StaleLogDefinitions) {
 		return nil
 	}
 	plan.Walk(p, func(n plan.Node) {
 		scan, ok := n.(*plan.Scan)
-		if ok && rej == nil && s.relations[scan.Relation] != nil && s.stale(scan) {
+		if ok && rej == nil && s.relations[scan.Relation] != nil &&
+			s.Relation(scan.Relation).Def.Kind == catalog.Errors && s.X.Relations[scan.Relation] == nil {
 			rej = tx.RejectSQL("0A000", "cannot read "+strconv.Quote(s.Relation(scan.Relation).Def.Name)+
 				" in the transaction that creates it or adds columns to it")
 			rej.Hint = HintStale
 		}
 	})
 	return rej
-}
-
-func (s *State) stale(scan *plan.Scan) bool {
-	if s.Relation(scan.Relation).Def.Kind == catalog.Errors {
-		return s.X.Relations[scan.Relation] == nil
-	}
-	return s.X.Rules.Has(legacy.StaleLogDefinitions) && s.legacyStaleLog(scan)
 }

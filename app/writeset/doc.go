@@ -1,9 +1,15 @@
-// Package writeset holds the changes that transactions have made so far, on top of the replicated
-// state.
+// Package writeset is the context in which the statements of transactions run: the changes that
+// they have made so far, on top of the replicated state, and everything that must see those.
 //
-// A [State] layers an overlay for each unit, and a staged catalog, over a read-only [Base].
-// Operations read their own writes through it. It also provides what statements need: binding,
-// queries, privilege checks, sequences, savepoints and work budgets.
+// A [State] layers an overlay for each unit, and a staged catalog, over a read-only [Base], so
+// operations read their own writes. Binding, the cache of plans and the checks of privileges belong
+// here because a statement can change the catalog and the grants for the next one.
+//
+//	state.go, definitions.go, savepoint.go     overlays, the staged catalog, and their undoing
+//	bind.go, plan_cache.go, prices.go          binding, and what it is charged
+//	query.go, point.go, evaluate.go            queries that see the changes
+//	privileges.go, policies.go, roles.go       the rights of the signer
+//	code.go, confinement.go                    the rights of routines
 //
 // Block execution uses a State whose Base is the block in progress. A session uses one whose Base
 // is a read snapshot, to run a transaction before it is signed. Both execute statements with

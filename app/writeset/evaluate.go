@@ -1,6 +1,7 @@
 package writeset
 
 import (
+	"cmp"
 	"errors"
 
 	"weir/app/statement"
@@ -18,7 +19,7 @@ func (s *State) run(p plan.Node) (*engine.Rows, *tx.Reject) {
 		return nil, table.BudgetExceeded()
 	}
 	env := s.QueryEnv(p)
-	env.MaxRows, env.Calls, env.Budget = table.StatementRows, s.Calls, s.Budget
+	env.MaxRows, env.Calls, env.Budget = cmp.Or(s.MaxRows, table.StatementRows), s.Calls, s.Budget
 	env.Watch = s.Watch
 	a, err := s.Engine().Answer(p, env)
 	if err == nil && a.Fault != nil {

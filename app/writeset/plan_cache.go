@@ -10,7 +10,7 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/cost"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/sql"
 	"weir/stream/sql/template"
 )
@@ -42,13 +42,21 @@ func (s *State) KeepPlan(key, entry any) {
 	s.plans.entries[key] = entry
 }
 
+// sharedKey is a key of the node's cache. An upgrade changes the rules, but may keep the catalog.
+type sharedKey struct {
+	rules protocol.Rules
+	key   any
+}
+
 // SharedPlan returns the entry of the node's cache, or nil. The caller must charge for it.
-func (s *State) SharedPlan(key any) any { return s.X.Memo.Get(s.Catalog(), key) }
+func (s *State) SharedPlan(key any) any {
+	return s.X.Memo.Get(s.Catalog(), sharedKey{s.X.Rules, key})
+}
 
 // SharePlan stores an entry in the node's cache, which holds only those of a committed catalog.
 func (s *State) SharePlan(key, entry any, work int64) {
 	if s.Catalog() == s.X.Catalog {
-		s.X.Memo.Put(s.X.Catalog, key, entry, work*cost.Unit*cost.TickBytes)
+		s.X.Memo.Put(s.X.Catalog, sharedKey{s.X.Rules, key}, entry, work*cost.Unit*cost.TickBytes)
 	}
 }
 
@@ -56,7 +64,6 @@ func (s *State) SharePlan(key, entry any, work int64) {
 type templateKey struct {
 	shape, role, path    string
 	subject, sessionRole string
-	rules                protocol.Rules
 	temporary            bool
 }
 
@@ -85,7 +92,7 @@ func (s *State) fromTemplate(text string, o sql.Options) (stmt sql.Statement, re
 	if rej != nil || t.plan == nil {
 		return nil, rej
 	}
-	calls := expr.NewMeter(math.MaxInt64, s.Budget.Within(cost.MaxWork))
+	calls := fn.NewMeter(math.MaxInt64, s.Budget.Within(cost.MaxWork))
 	calls.Detailed, calls.Patterns = true, true
 	env := s.Env()
 	env.Meter = calls
@@ -96,7 +103,7 @@ func (s *State) fromTemplate(text string, o sql.Options) (stmt sql.Statement, re
 
 func (s *State) template(shape template.Shape, o sql.Options) (*boundTemplate, *tx.Reject) {
 	var key any = templateKey{
-		shape.Key, o.Role, strings.Join(o.Path, "\x00"), s.Subject, s.Member.Session, o.Rules,
+		shape.Key, o.Role, strings.Join(o.Path, "\x00"), s.Subject, s.Member.Session,
 		o.Temporary,
 	}
 	t, _ := s.PaidPlan(key).(*boundTemplate)

@@ -11,6 +11,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -41,8 +42,8 @@ func (s *State) StatementWork() int64 {
 func (s *State) ChargeStatement() { s.Budget.Charge(s.StatementWork(), 0) }
 
 // NewCalls returns a meter for function calls, with limits per call and in total.
-func (s *State) NewCalls(perCall, total int64) *expr.Meter {
-	m := expr.NewMeter(perCall, total).WithPatterns(!s.X.Rules.Has(legacy.UnmeteredPatterns))
+func (s *State) NewCalls(perCall, total int64) *fn.Meter {
+	m := fn.NewMeter(perCall, total).WithPatterns(!s.X.Rules.Has(legacy.UnmeteredPatterns))
 	if m != nil {
 		m.Detailed = !s.X.Rules.Has(legacy.UnmeteredBytes)
 	}
@@ -66,7 +67,7 @@ func (s *State) ChargeCatalog(times int64) {
 // ChargeRebuild charges for deleting a view's rows, index entries and error rows. It stops and
 // returns false if there are more than limit rows, or clearBytes. A limit of -1 means unlimited.
 func (s *State) ChargeRebuild(view *catalog.Relation, limit int) bool {
-	if !s.Budget.Meters() || s.X.Relations[view.ID] == nil {
+	if !s.Budget.Meters() || s.X.Relations[view.ID] == nil || s.screen.hides(view.ID) {
 		return true
 	}
 	trees, rows := 1+int64(len(s.X.Indexes[view.ID])+blind.WeightOf(view)), 0

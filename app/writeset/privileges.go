@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"weir/app/auth"
-	"weir/app/entries"
 	"weir/app/joint"
 	"weir/app/members"
 	"weir/app/replicated"
 	"weir/app/schema"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
@@ -60,10 +60,13 @@ func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
 	if rej == nil && (p == sql.PrivInsert || p == sql.PrivUpdate) {
 		rej = s.mayCallDefaults(rel.Def)
 	}
+	if rej == nil {
+		rej = s.noteTarget(rel.Def)
+	}
 	if rej != nil {
 		return nil, rej
 	}
-	if p != sql.PrivInsert { // the row count reveals which rows match
+	if s.guardTarget(rel.Def); p != sql.PrivInsert { // the row count reveals which rows match
 		return rel, s.MayReadTarget(id, a)
 	}
 	return rel, nil
@@ -72,6 +75,9 @@ func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
 // mayWrite checks that a role has the privilege p on a relation, and that the running code may use
 // it.
 func (s *State) mayWrite(def *catalog.Relation, role string, p sql.Privilege, a Access) *tx.Reject {
+	if rej := s.MayUse(def.ID, role); rej != nil {
+		return rej
+	}
 	may, err := auth.May(s.System(units.KindAuth), def.ID, role, members.RightOf(p))
 	if rej := Refusal(err); rej != nil {
 		return rej
@@ -80,6 +86,12 @@ func (s *State) mayWrite(def *catalog.Relation, role string, p sql.Privilege, a 
 		return tx.RejectSQL("42501", "permission denied for "+def.Name)
 	}
 	return s.MayChange(def)
+}
+
+// MayUse checks that a role has USAGE on the schema of an object.
+func (s *State) MayUse(id uint32, role string) *tx.Reject {
+	r := sysunits.Readers{Catalog: s.Catalog(), Grants: s.System(units.KindAuth)}
+	return Refusal(r.CheckUsage(id, role))
 }
 
 // ReadOnlyLink rejects a change to a relation whose rows only imports may write.
@@ -102,10 +114,11 @@ func (s *State) legacyRights() bool {
 }
 
 // Readers returns a checker of SELECT privileges over cat, with the transaction's grants.
-func (s *State) Readers(cat *catalog.Catalog) *entries.Readers {
-	return &entries.Readers{
+func (s *State) Readers(cat *catalog.Catalog) *sysunits.Readers {
+	return &sysunits.Readers{
 		Catalog: cat, Grants: s.System(units.KindAuth), OpenErrors: s.legacyRights(),
-		ImpliedLate: s.X.Rules.Supports(feature.LateRowCounts),
+		ImpliedLate:      s.X.Rules.Supports(feature.LateRowCounts),
+		OpenSystemTables: s.X.Rules.Has(legacy.EverybodyReadsScripts) && !s.session,
 	}
 }
 
@@ -113,7 +126,7 @@ func (s *State) Readers(cat *catalog.Catalog) *entries.Readers {
 const rightsPerUnit = 10
 
 // payRights charges the transaction for the privilege lookups of r.
-func (s *State) payRights(r *entries.Readers) {
+func (s *State) payRights(r *sysunits.Readers) {
 	if !s.X.Rules.Has(legacy.ViewsBypassPrivileges) {
 		s.Budget.Take(r.Visited / rightsPerUnit)
 	}
@@ -144,7 +157,8 @@ func (s *State) Reads(def *catalog.Relation) bool {
 		return true
 	}
 	may, err := auth.MayRead(s.System(units.KindAuth), def.ID, def.Owner, s.Member.Role)
-	return may && err == nil && s.Restricting(def.ID, s.Member.Role) == nil
+	return may && err == nil && s.Restricting(def.ID, s.Member.Role) == nil &&
+		s.MayUse(def.ID, s.Member.Role) == nil
 }
 
 // MayReadAll returns a rejection unless the role may read all the relations.
@@ -218,7 +232,7 @@ func (s *State) MayRefer(def *catalog.Relation) *tx.Reject {
 	}
 	may, err := auth.May(s.System(units.KindAuth), def.ID, s.Member.Role, auth.References)
 	if rej := Refusal(err); rej != nil || may && !def.System() {
-		return rej
+		return cmp.Or(rej, s.MayUse(def.ID, s.Member.Role))
 	}
 	rej := tx.RejectSQL("42501", "permission denied for table "+def.Name)
 	rej.Hint = "Its owner can GRANT REFERENCES on it."
@@ -244,7 +258,7 @@ func (s *State) MayStop(def *catalog.Relation, resume bool) *tx.Reject {
 // MayReplace checks that the role may replace a view's query, which would restart the view.
 func (s *State) MayReplace(def *catalog.Relation) *tx.Reject {
 	rej := s.MayOwn(def)
-	if rej != nil || s.X.Rules.Has(legacy.OwnerLiftsVotedSuspension) && !s.session {
+	if rej != nil || s.X.Rules.Has(legacy.OwnerLiftsVotedSuspension) {
 		return rej
 	}
 	return s.Members().MayStop(s.Member, def, true)
@@ -285,12 +299,28 @@ func (s *State) MayCreate(id uint32) *tx.Reject {
 	return s.Schemas().MayCreate(s.Catalog(), id)
 }
 
-// InheritReaders makes a new view readable only by the roles that can read its inputs.
-func (s *State) InheritReaders(def *catalog.Relation) {
-	view := def.Kind == catalog.View || def.Kind == catalog.PlainView
-	if view && !s.X.Rules.Has(legacy.ViewsBypassPrivileges) && def.Schema != catalog.Temporary {
+// MakePrivate leaves a new relation or sequence to its owner.
+func (s *State) MakePrivate(def *catalog.Relation) {
+	switch {
+	case def.Schema == catalog.Temporary || def.Kind == catalog.Enum:
+	case !s.X.Rules.Has(legacy.NewObjectsArePublic):
+		s.makePrivate(def.ID)
+	case (def.Kind == catalog.View || def.Kind == catalog.PlainView) &&
+		!s.X.Rules.Has(legacy.ViewsBypassPrivileges):
 		auth.InheritReaders(s.System(units.KindAuth), def.ID)
 	}
+}
+
+// MakeModelPrivate is MakePrivate for a model.
+func (s *State) MakeModelPrivate(f *catalog.Function) {
+	if !s.X.Rules.Has(legacy.NewObjectsArePublic) {
+		s.makePrivate(f.ID)
+	}
+}
+
+func (s *State) makePrivate(id uint32) {
+	auth.MakePrivate(s.System(units.KindAuth), id)
+	auth.ShareWithMembers(s.System(units.KindAuth), id)
 }
 
 // GrantOwner grants the owner of a relation all privileges on it.

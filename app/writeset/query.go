@@ -3,8 +3,8 @@ package writeset
 import (
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/ledger"
@@ -23,9 +23,9 @@ import (
 )
 
 // Env returns the environment for expressions.
-func (s *State) Env() expr.Env {
-	env := expr.Env{
-		Now: s.Began, Role: s.Member.Role, Meter: s.Calls, Draws: draws{s},
+func (s *State) Env() fn.Env {
+	env := fn.Env{
+		Now: s.timeFor(s.Began), Role: s.Member.Role, Meter: s.Calls, Draws: draws{s}, Clock: draws{s},
 		Limits: fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
 	}
 	if s.Subject != "" || s.Member.Session != "" || s.Custom != nil {
@@ -41,7 +41,8 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 		return def == nil || !def.Grows()
 	})
 	env := engine.Env{
-		BlockTime: s.Began, Rules: s.X.Rules, Replayed: true, WatermarksOf: s.Base.WatermarksOf,
+		BlockTime: s.timeFor(s.Began), Clock: draws{s},
+		Rules: s.X.Rules, Replayed: true, WatermarksOf: s.Base.WatermarksOf,
 		CallWork:  replicated.CallWork(s.X.Rules, &s.X.Params),
 		Limits:    fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
 		Relations: rows{s, p != nil}, History: history{s.logs()},
@@ -118,6 +119,7 @@ func (s *State) Answer(source plan.Node) ([][]value.Datum, *tx.Reject) {
 	if rej := s.MayRead(source); rej != nil {
 		return nil, rej
 	}
+	s.guardReadings(source)
 	if rows, ok := s.answerPoint(source); ok {
 		return rows, nil
 	}
@@ -137,6 +139,7 @@ func (s *State) AnswerAll(source plan.Node) (*engine.Rows, *tx.Reject) {
 	if rej := s.MayRead(source); rej != nil {
 		return nil, rej
 	}
+	s.guardReadings(source)
 	return s.answerLive(source)
 }
 
@@ -177,16 +180,32 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 		return nil, rej
 	}
 	visited := int64(0)
-	rej := entries.CheckLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
+	rej := sysunits.CheckLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
 		if visited++; s.Catalog().ByID(id) != nil {
 			visited += int64(s.Catalog().ByID(id).DependencyCost())
 		}
 		return s.status(id)
 	})
+	if rej == nil && !s.X.Rules.Has(legacy.ViewsKeepErasedRows) {
+		rej = s.refuseSuspendedErrors(p)
+	}
 	if !s.X.Rules.Has(legacy.UnmeteredPlanning) {
 		s.Budget.Take(visited / statusesPerUnit)
 	}
 	return p, rej
+}
+
+// refuseSuspendedErrors rejects a plan that reads the errors of a suspended view. They may quote a
+// row that was erased below it, whatever the reason of its own suspension is.
+func (s *State) refuseSuspendedErrors(p plan.Node) *tx.Reject {
+	for _, id := range plan.Inputs(p) {
+		if def := s.Catalog().ByID(id); def != nil && def.Kind == catalog.Errors {
+			if st, _ := s.status(def.Of); st.State == catalog.Suspended {
+				return sysunits.CheckLive(&plan.Scan{Relation: def.Of}, s.Catalog(), s.status)
+			}
+		}
+	}
+	return nil
 }
 
 // statusesPerUnit is the number of views that can be checked for failed rows per unit of work.
@@ -194,7 +213,7 @@ const statusesPerUnit = 4
 
 // status returns the status of a relation as the transaction's queries see it.
 func (s *State) status(id uint32) (catalog.Status, bool) {
-	if r := s.relations[id]; r != nil && r.Def.Kind != catalog.View {
+	if r := s.relations[id]; r != nil && r.Def.Kind != catalog.View || s.screen.hides(id) {
 		return catalog.Status{State: catalog.Live}, true
 	}
 	st := s.X.Status[id]
@@ -206,7 +225,7 @@ func (s *State) status(id uint32) (catalog.Status, bool) {
 
 // warnOfFailedRows adds a warning for each view under p that has omitted rows because of errors.
 func (s *State) warnOfFailedRows(p plan.Node) {
-	for _, n := range entries.FailedRows(plan.Inputs(p), s.Catalog(), s.status) {
+	for _, n := range sysunits.FailedRows(plan.Inputs(p), s.Catalog(), s.status) {
 		if !slices.Contains(s.Warnings, n) {
 			s.Warnings = append(slices.Clip(s.Warnings), n)
 		}

@@ -20,6 +20,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/state"
@@ -77,6 +78,8 @@ type State struct {
 	// reset it.
 	NeedsStep bool
 
+	copies      copies  // Undo does not reset it, since variables keep their values
+	screen      *Screen // may be nil
 	plans       planCache
 	session     bool         // belongs to a session, and may have temporary relations
 	temporaries *Temporaries // as of the start of the transaction
@@ -109,9 +112,15 @@ type TxState struct {
 	Substitutes map[uint32]*replicated.Overlay
 	// Began is the value of now().
 	Began int64
+	// Clock returns the current statement's value of clock_timestamp(). If it is nil, that is Now.
+	Clock func() int64
+	// Salt is the tx.InputSalt of the current statement, or the zero value.
+	Salt tx.Numbers
 	// Budget is the remaining work. If it is nil, only the limits on statements apply.
 	Budget *batch.Budget
-	Calls  *expr.Meter // meters function calls; may be nil
+	Calls  *fn.Meter // meters function calls; may be nil
+	// MaxRows, unless it is 0, replaces table.StatementRows as the limit on the rows of a query.
+	MaxRows int64
 	// Digest, if set, accumulates the result digest of the current statement for conflict detection.
 	Digest *table.ResultDigest
 	// Warnings holds the warnings from the current statement's queries. They are not replicated state.
@@ -159,6 +168,7 @@ type TxState struct {
 	engine    *engine.Engine                  // over those relations; built lazily
 
 	sideEffects *SideEffect // the newest
+	readsBlocks bool        // the signer is an organisation or a node
 }
 
 // Erasure is a range of a stream that a transaction erases.
@@ -194,6 +204,7 @@ func (s *State) InSession() bool { return s.session }
 
 // Overlay returns the overlay of a unit, creating it if necessary.
 func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
+	u = s.screen.pass(u)
 	o := s.overlays[u]
 	if o == nil {
 		o = replicated.NewOverlay(s.reader(u))
@@ -289,7 +300,7 @@ func (s *State) Undo(m Mark) {
 }
 
 // Begin resets the TxState for the next transaction. The overlays are kept.
-func (s *State) Begin() { s.TxState = TxState{Began: s.Now} }
+func (s *State) Begin() { s.TxState, s.copies = TxState{Began: s.Now}, copies{} }
 
 // Stamp returns the time, position and signer of the transaction. Statements of the network itself
 // have no key.

@@ -193,6 +193,9 @@ func (s *State) meta(relation uint32) *replicated.Overlay {
 	if s.session && catalog.IsTemporary(relation) {
 		return s.Overlay(units.TemporaryMeta())
 	}
+	if own := ownUnit(relation); s.screen.pass(own) != own {
+		return s.Overlay(own)
+	}
 	return s.System(units.KindMeta)
 }
 

@@ -1,6 +1,7 @@
 package writeset
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"maps"
@@ -39,7 +40,7 @@ type SequenceUse struct {
 	Latest  uint32            // the sequence used most recently
 	own     bool              // the transaction itself has called nextval
 	allowed map[uint32]string // the role last found to have USAGE
-	// lent is like Last, for the values that definers have taken or set. A signer cannot supply them.
+	// lent is like Last, without the values that the signer has supplied.
 	lent map[uint32]int64
 }
 
@@ -55,6 +56,7 @@ type draws struct{ s *State }
 // EvalAs evaluates a default for a referential action. As in PostgreSQL, that has the privileges of
 // the table's owner, who could otherwise call setval with the signer's privileges.
 func (s *State) EvalAs(table *catalog.Relation, e expr.Expr) ([]value.Datum, *tx.Reject) {
+	s.guardTarget(table)
 	if !s.X.Rules.Has(legacy.SetDefaultAsSigner) && table.Owner != s.Member.Role {
 		defer s.Restore(s.Rights())
 		if s.Member = (auth.Member{Role: table.Owner}); expr.CallsRoutine(e) {
@@ -90,7 +92,7 @@ func (s *State) Sequence(id uint32, want auth.Rights) (*catalog.Relation, *value
 		return def, nil
 	}
 	may, err := s.mayUseSequence(def, s.Member.Role, want)
-	if rej := Refusal(err); rej != nil {
+	if rej := cmp.Or(Refusal(err), s.MayUse(id, s.Member.Role)); rej != nil {
 		return nil, value.Errorf(rej.SQLState, "%s", rej.Message)
 	}
 	if !may && !s.Member.Network {
@@ -120,10 +122,13 @@ func (s *State) mayUseSequence(def *catalog.Relation, role string, want auth.Rig
 	return rights&(want|auth.Update) != 0, err
 }
 
-// isLent reports whether a definer uses a sequence from which the session's role cannot lease. The
-// values that the signer supplies for it are ignored, or the signer could choose what nextval and
-// currval return to the definer.
+// isLent reports whether the values that the signer supplies for a sequence are ignored, because it
+// must not choose what nextval and currval return: in code that distrusts it, and in a definer if
+// the session's role cannot lease from the sequence.
 func (s *State) isLent(def *catalog.Relation) bool {
+	if s.distrustsLeases() {
+		return true
+	}
 	if s.code.lentTo == "" {
 		return false
 	}
@@ -156,7 +161,7 @@ func (d draws) Next(id uint32) (int64, *value.Error) {
 			d.s.SetCounter(def, Counter{Last: n, Called: true, Epoch: c.Epoch})
 		}
 		if d.s.LeaseFailed = err != nil; ok || err != nil {
-			return d.s.recordValue(id, n), err
+			return d.s.recordValue(id, n, true), err
 		}
 	}
 	n, count := c.Take(def.Sequence, 1)
@@ -164,7 +169,7 @@ func (d draws) Next(id uint32) (int64, *value.Error) {
 		return 0, d.s.AtEnd(def)
 	}
 	d.s.SetCounter(def, c)
-	return d.s.recordValue(id, n), nil
+	return d.s.recordValue(id, n, false), nil
 }
 
 // AtEnd returns the error for an exhausted sequence.
@@ -194,15 +199,19 @@ func (s *State) LastValues() (out []tx.Drawn) {
 	return out
 }
 
-func (s *State) recordValue(id uint32, n int64) int64 {
+func (s *State) recordValue(id uint32, n int64, leased bool) int64 {
 	s.Sequences.Latest, s.Sequences.own = id, true
-	s.setCurrval(id, n)
+	s.setCurrval(id, n, leased)
 	return n
 }
 
-func (s *State) setCurrval(id uint32, n int64) {
-	if s.Sequences.Last[id] = n; s.code.lentTo != "" {
+func (s *State) setCurrval(id uint32, n int64, leased bool) {
+	s.Sequences.Last[id] = n
+	switch old := s.X.Rules.Has(legacy.SignerReusesSequenceValues); {
+	case old && s.code.lentTo != "", !old && (!leased || s.Unsent):
 		s.Sequences.lent[id] = n
+	case !old:
+		delete(s.Sequences.lent, id)
 	}
 }
 
@@ -212,7 +221,9 @@ func (d draws) Last(id uint32) (int64, *value.Error) {
 		if d.s.Sequences == nil || d.s.Sequences.Latest == 0 {
 			return 0, value.Errorf("55000", "lastval is not yet defined in this session")
 		}
-		return d.s.Sequences.Last[d.s.Sequences.Latest], nil
+		if id = d.s.Sequences.Latest; !d.s.distrustsLeases() {
+			return d.s.Sequences.Last[id], nil
+		}
 	}
 	def, err := d.s.Sequence(id, auth.Insert|auth.Select)
 	if err != nil {
@@ -241,7 +252,7 @@ func (d draws) Set(id uint32, n int64, called bool) *value.Error {
 	}
 	d.s.SetCounter(def, d.s.Counter(def).Set(n, called))
 	if called {
-		d.s.setCurrval(id, n)
+		d.s.setCurrval(id, n, false)
 	}
 	return nil
 }
@@ -251,6 +262,11 @@ func (d draws) Counter(id uint32) (last int64, called bool, err *value.Error) {
 	def := d.s.Catalog().ByID(id)
 	if def == nil || def.Sequence == nil {
 		return 0, false, value.Errorf("42P01", "sequence %d does not exist", id)
+	}
+	if !d.s.X.Rules.Has(legacy.NewObjectsArePublic) {
+		if rej := d.s.MayReadAll(id); rej != nil {
+			return 0, false, rej.ScalarError()
+		}
 	}
 	c, q := d.s.Counter(def), def.Sequence
 	// Values are leased in order, so no node has handed out a later one, unless they cycle.
@@ -267,7 +283,7 @@ func (d draws) Counter(id uint32) (last int64, called bool, err *value.Error) {
 }
 
 // Random returns the transaction's next pseudo-random bytes. They are the same on every node that
-// executes it, and unpredictable to anyone but its signer.
+// executes it.
 func (d draws) Random() (out [16]byte, err *value.Error) {
 	s := d.s
 	if s.Seed == nil {
@@ -282,8 +298,7 @@ func (d draws) Random() (out [16]byte, err *value.Error) {
 	return [16]byte(sum[:16]), nil
 }
 
-// SeedOf returns the seed of a transaction's random values. The signer chooses the nonce, and can
-// therefore choose among outcomes.
+// SeedOf returns the part of a transaction's seed that is not secret.
 func SeedOf(signer [32]byte, nonce uint64) []byte {
 	return binary.BigEndian.AppendUint64(append([]byte("weir random "), signer[:]...), nonce)
 }

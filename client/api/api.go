@@ -277,7 +277,7 @@ type Result struct {
 	Rows    [][]*string `json:"rows"`
 	Height  int64       `json:"height"`
 	Notices []string    `json:"notices,omitempty"`
-	// Linearizable confirms that the node has honored ParamLinearizable; older releases ignore it.
+	// Linearizable confirms that the node has honored ParamLinearizable.
 	Linearizable bool `json:"linearizable,omitempty"`
 }
 
@@ -301,7 +301,7 @@ type RelationColumn struct {
 	// Computed marks a generated column of a table. Validators compute it, whatever a row has there.
 	Computed bool `json:"computed,omitempty"`
 	// HiddenBefore is the number of dropped or hidden columns before this one. Added to its index, it
-	// gives a number that never changes. Older nodes omit it.
+	// gives a number that never changes.
 	HiddenBefore uint16 `json:"hidden_before,omitempty"`
 }
 

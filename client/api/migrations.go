@@ -8,7 +8,42 @@ const (
 	PathPlan = "/v1/plan"
 	// PathPreview returns the Preview for a PreviewRequest.
 	PathPreview = "/v1/preview"
+	// PathOutdated returns Outdated. It takes ?version=N, by default that of the network, and
+	// ?role=NAME, who would replace the views.
+	PathOutdated = "/v1/outdated"
 )
+
+// Outdated lists the views whose results a correction of a protocol version can change, and the
+// functions through which it reaches them. Each comes after those that it uses.
+type Outdated struct {
+	Height  int64            `json:"height"`
+	Objects []OutdatedObject `json:"objects"`
+	// Closed are the objects that lose readers in the upgrade to that version.
+	Closed []ClosedObject `json:"closed,omitempty"`
+}
+
+// ClosedObject is a relation, a sequence, a model or a definer that an upgrade makes private.
+type ClosedObject struct {
+	Name  string `json:"name"` // as a statement writes it
+	Owner string `json:"owner"`
+	// Roles can read it now, but not afterwards. Anonymous is set if that is so without a role too.
+	Roles     []string `json:"roles"`
+	Anonymous bool     `json:"anonymous"`
+	// SQL grants it to all roles that can read it now. It is "" if Roles is empty.
+	SQL string `json:"sql,omitempty"`
+}
+
+// OutdatedObject is a view or a function that keeps the meaning of an earlier protocol version.
+type OutdatedObject struct {
+	Name  string `json:"name"` // as a statement writes it
+	Kind  string `json:"kind"`
+	Owner string `json:"owner"`
+	// SQL replaces the object by its own text.
+	SQL string `json:"sql"`
+	// Obstacle says why SQL needs a decision or another signer. It is "" if the role can run it, and
+	// that loses nothing.
+	Obstacle string `json:"obstacle,omitempty"`
+}
 
 // Definitions is the SQL that defines the objects of some schemas.
 type Definitions struct {

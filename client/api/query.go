@@ -63,3 +63,16 @@ type Ticket struct {
 	Ticket    string `json:"ticket"`     // the value of ?ticket=
 	ExpiresIn int    `json:"expires_in"` // seconds within which the changefeed must be opened
 }
+
+// ProofForm is the form of a proof file: the parameter form of PathProve.
+type ProofForm string
+
+// The forms. See docs/spec/attestations.md.
+const (
+	// SelfContained has all rows that the query reads, and the verifier evaluates the query.
+	SelfContained ProofForm = "self-contained"
+	// Attested has only the answer, which validators have computed for the caller's role.
+	Attested ProofForm = "attested"
+	// AutoForm is SelfContained if that discloses nothing private, and otherwise Attested.
+	AutoForm ProofForm = "auto"
+)

@@ -38,6 +38,9 @@ type RelationInfo struct {
 	// Work is the most work that a view has recently done in one block: in the current or the previous
 	// minute. It is 0 on a light node, and unless the caller may read the view and its inputs.
 	Work uint64 `json:"work,omitempty"`
+	// Private is set if the caller may not know the relation's size. Its counts, offset and
+	// watermarks are then omitted.
+	Private bool `json:"private,omitempty"`
 	// Rows is nil while the node is still counting.
 	Rows *uint64 `json:"rows,omitempty"`
 	// Next is the offset of the next row of a stream.

@@ -137,16 +137,6 @@ func parseNumeric(text string, t value.Type) (value.Datum, *value.Error) {
 	return fitDecimal(d, t)
 }
 
-// narrowed returns a value for a network whose numerics have at most 38 digits.
-func narrowed(d value.Datum, t value.Type) (value.Datum, *value.Error) {
-	text := value.Format(d)
-	out, fault := value.Settings{}.Parse(text, t)
-	if fault == nil && value.Compare(out, d) != 0 {
-		fault = inexact(text, t)
-	}
-	return out, fault
-}
-
 // fitDecimal converts d to the number type t.
 func fitDecimal(d value.Decimal, t value.Type) (value.Datum, *value.Error) {
 	switch t.Kind {

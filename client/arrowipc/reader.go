@@ -150,9 +150,6 @@ func (r *Reader) appendRows(cols []*value.Vec, count int) error {
 		required := column.NotNull && column.Generated == "" && !column.Computed
 		for i := range count {
 			d, fault := get(r.at + i)
-			if fault == nil && !r.schema.Relation.WideNumerics && d.HasWideNumeric() {
-				d, fault = narrowed(d, r.schema.Types[c])
-			}
 			if fault == nil && required && d.IsNull() {
 				fault = value.Errorf("23502", "null value violates not-null constraint")
 			}

@@ -1,5 +1,5 @@
 // Package detect infers the format of a text file that is to be loaded into a known relation: its
-// encoding, separator, header line, date order and decimal mark.
+// separator, header line, date order and decimal mark. The encoding is never inferred.
 //
 //	bytes            --> FindText   --> Text: characters
 //	characters       --> FindLayout --> Layout: separator, header  --> Records: fields

@@ -95,7 +95,7 @@ func (r *Parser) NumberKinds(text string) (kinds Kinds) {
 	for _, is := range []Kinds{IsNumber, IsFloat} {
 		t := is.Type()
 		parse := value.Parse
-		if r.wide && !strings.ContainsAny(text, "eEnN") {
+		if !strings.ContainsAny(text, "eEnN") {
 			parse = value.ParseLossless
 		}
 		if d, err := parse(text, t); err == nil && !Rounds(text, t, d) {

@@ -24,8 +24,6 @@ type Options struct {
 	// Cells is set for the text of a workbook. Its records are numbered as rows, and omit trailing
 	// empty cells.
 	Cells bool
-	// WideNumerics is set by programs, from the field of that name in the description of a relation.
-	WideNumerics bool
 }
 
 // location names a line or row for a message.

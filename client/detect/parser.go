@@ -24,7 +24,6 @@ type Parser struct {
 	zoneName       string
 	units          []string
 	refusal        *Refusal
-	wide           bool // see Options.WideNumerics
 	rounded        bool // see Rounded
 	shifted        bool // a timestamp with an offset was converted to UTC
 
@@ -50,7 +49,7 @@ type sample struct {
 
 // NewParser returns a Parser with the given options.
 func NewParser(opt Options) *Parser {
-	r := &Parser{zoneName: opt.Zone, units: opt.Unit, wide: opt.WideNumerics}
+	r := &Parser{zoneName: opt.Zone, units: opt.Unit}
 	r.dates.answer, r.decimal.answer = opt.Dates, opt.Decimal
 	if opt.Zone != "" {
 		r.zone = zone.Find(opt.Zone)
@@ -111,16 +110,13 @@ func (r *Parser) Typed(text string, t value.Type) (d value.Datum, reason string)
 // sql parses text in SQL syntax.
 func (r *Parser) sql(text string, t value.Type) (d value.Datum, reason string) {
 	var err *value.Error
-	switch {
-	case r.zone != nil && t.Kind.Subtype() == value.TimestampTZ:
+	if r.zone != nil && t.Kind.Subtype() == value.TimestampTZ {
 		var s value.Settings
 		if _, err = s.Set("timezone", r.zoneName); err == nil {
 			d, err = s.ParseLossless(text, t)
 		}
-	case r.wide:
+	} else {
 		d, err = value.ParseLossless(text, t)
-	default:
-		d, err = value.Parse(text, t)
 	}
 	if err != nil {
 		return d, err.Msg

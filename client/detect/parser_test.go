@@ -2,6 +2,7 @@ package detect
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -63,32 +64,55 @@ func TestMaxAbove(t *testing.T) {
 }
 
 func TestFindText(t *testing.T) {
-	for in, want := range map[string]string{
-		"":                      " <nil>",
-		"ä\n":                   " <nil>",
-		"\xff\xfea\x00":         "utf-16le <nil>",
-		"\xfe\xff\x00a":         "utf-16be <nil>",
-		"i\x00d\x00\n\x001\x00": "utf-16le <nil>",
-		"ä ö\n\xfc": "line 2: byte 0xfc is not UTF-8, but the rest of the file is: " +
-			"correct this character",
-		"\x81": "line 1: byte 0x81 is not UTF-8: use --encoding, such as windows-1251 or gbk",
+	for _, c := range []struct{ in, flag, want string }{
+		{"", "", ":"},
+		{"ä\n", "", ":ä\n"},
+		{"\ufeffä", "", ":ä"},
+		{"\ufeffä", "utf8", ":ä"},
+		{"\xff\xfe\xe4\x00", "", "utf-16le:ä"},
+		{"\xff\xfe\xe4\x00", "utf-16", "utf-16le:ä"},
+		{"\xfe\xff\x00\xe4", "", "utf-16be:ä"},
+		{"i\x00d\x00", "utf-16le", "utf-16le:id"},
+		{"\xe4", "latin1", "windows-1252:ä"},
+		{"\xe4", "utf-8", ":\xe4"},
+		{"id\n\x00", "", ":id\n\x00"},
 	} {
-		text, err := FindText(strings.NewReader(in), 1<<20, Options{})
-		got := fmt.Sprint(err)
-		if err == nil {
-			got = text.Name + " <nil>"
+		text, err := FindText(strings.NewReader(c.in), 1<<20, Options{Encoding: c.flag})
+		if err != nil {
+			t.Fatalf("%q: %v", c.in, err)
 		}
-		if got != want {
-			t.Errorf("%q: %s, not %s", in, got, want)
+		got, err := io.ReadAll(text.Reader(strings.NewReader(c.in)))
+		if err != nil || text.Name+":"+string(got) != c.want {
+			t.Errorf("%q: %s:%q, %v", c.in, text.Name, got, err)
 		}
 	}
-	// A character may be split by the end of the sample or by the end of a read buffer.
-	for _, n := range []int{256<<10 - 1, 256 << 10, 256<<10 + 1} {
-		in := strings.Repeat("x", n) + "ä"
-		for _, size := range []int64{int64(n) + 1, int64(n) + 2} {
-			if _, err := FindText(strings.NewReader(in), size, Options{}); err != nil {
-				t.Errorf("%d bytes of %d: %v", size, len(in), err)
-			}
+}
+
+func TestEncodingIsNotGuessed(t *testing.T) {
+	for _, c := range []struct{ in, flag, want string }{
+		{"i\x00d\x00\n\x001\x00", "", "use --encoding utf-16le"},
+		{"\x00i\x00d\x00\n", "", "or --encoding utf-16be"},
+		{"ä ö\n\xfc\n", "", "line 2 is not UTF-8"},
+		{"a\nb\nCaf\xe9", "", "line 3 is not UTF-8"},
+		{"\x81", "", "--encoding windows-1252"},
+		{"\ufeffä", "windows-1252", "byte-order mark of utf-8"},
+		{"\xff\xfea\x00", "utf-8", "byte-order mark of utf-16le"},
+	} {
+		_, err := FindText(strings.NewReader(c.in), 1<<20, Options{Encoding: c.flag})
+		if !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%q: %v, not %s", c.in, err, c.want)
+		}
+	}
+}
+
+// TestValidatedSize checks that the validated part may end within a character, and that nothing
+// after it counts.
+func TestValidatedSize(t *testing.T) {
+	const n = 64<<10 - 1
+	in := strings.Repeat("x", n) + "ä\xff"
+	for size, valid := range map[int64]bool{n + 1: true, n + 2: true, n + 3: false} {
+		if _, err := FindText(strings.NewReader(in), size, Options{}); (err == nil) != valid {
+			t.Errorf("%d bytes of %d: %v", size, len(in), err)
 		}
 	}
 }

@@ -113,17 +113,6 @@ func Copied(f, log File) bool {
 	return bytes.Equal(heads[0], heads[1])
 }
 
-// Folder returns the directory to watch for files that match a pattern.
-func Folder(pattern string) string {
-	for strings.ContainsAny(pattern, "*?[") {
-		pattern = filepath.Dir(pattern)
-		if !strings.ContainsAny(pattern, "*?[") {
-			return pattern
-		}
-	}
-	return filepath.Dir(pattern)
-}
-
 // Expand returns the sorted names of the files that match a glob pattern such as data/2026-*.csv.
 // It returns the argument unchanged if that has no wildcards or is the name of an existing file.
 func Expand(pattern string) ([]string, error) {

@@ -10,8 +10,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
+	"time"
 )
 
 const (
@@ -20,6 +20,8 @@ const (
 	// headSize is the number of leading bytes by which a file is recognised.
 	headSize = 4 << 10
 	readSize = 64 << 10
+	// pollInterval is how long Read waits at the end of the log before it looks again.
+	pollInterval = 250 * time.Millisecond
 )
 
 // ErrGone reports that the file in which reading should resume no longer exists, so lines may have
@@ -42,7 +44,6 @@ type Line struct {
 // use.
 type Lines struct {
 	path       string
-	watch      *Watcher
 	parts      []part // files that may have uncommitted lines; the last is open
 	file       *os.File
 	compressed bool
@@ -66,16 +67,10 @@ type part struct {
 }
 
 // Open returns a reader for the log at path, which need not exist yet. Call Seek before Read.
-func Open(path string) *Lines {
-	l := &Lines{path: path, watch: NewWatcher()}
-	l.watch.Add(filepath.Dir(path))
-	return l
-}
+func Open(path string) *Lines { return &Lines{path: path} }
 
 // Close closes the file.
-func (l *Lines) Close() error { return errors.Join(l.closeFile(), l.watch.Close()) }
-
-func (l *Lines) closeFile() error {
+func (l *Lines) Close() error {
 	if l.file == nil {
 		return nil
 	}
@@ -109,7 +104,7 @@ func (l *Lines) Committed(next int64) {
 // current log file. If the file that contained the position no longer exists, Seek returns ErrGone.
 // With a nil mark, reading resumes at the oldest remaining file.
 func (l *Lines) Seek(_ context.Context, next int64, mark []byte) error {
-	if err := l.closeFile(); err != nil {
+	if err := l.Close(); err != nil {
 		return err
 	}
 	l.parts, l.at, l.oldest = nil, next, next > 0 && mark == nil
@@ -154,7 +149,7 @@ func (l *Lines) resume(file File, base int64, size uint32, sum []byte) (bool, er
 		return false, fmt.Errorf("read %s: %w", file.Name, err)
 	}
 	l.parts = nil
-	return false, l.closeFile()
+	return false, l.Close()
 }
 
 // open opens a file whose first byte is at position base.
@@ -172,13 +167,12 @@ func (l *Lines) open(file File, base int64) error {
 	}
 	var in io.Reader
 	if err == nil {
-		l.watch.Add(file.Name)
 		in, err = Decompress(f)
 	}
 	if err != nil {
 		return errors.Join(err, f.Close())
 	}
-	if err := l.closeFile(); err != nil {
+	if err := l.Close(); err != nil {
 		return errors.Join(err, f.Close())
 	}
 	l.file, l.in, l.last, l.compressed = f, in, false, IsCompressed(f)
@@ -202,8 +196,10 @@ func (l *Lines) Read(ctx context.Context, limit int) ([]Line, error) {
 		case switched:
 			continue
 		}
-		if err := l.watch.Wait(ctx); err != nil {
-			return nil, err
+		select {
+		case <-time.After(pollInterval):
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
 		}
 	}
 }

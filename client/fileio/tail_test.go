@@ -80,7 +80,7 @@ func (l *log) old() string {
 func TestLinesComeOnce(t *testing.T) {
 	root := t.TempDir()
 	run := 0
-	rapid.Check(t, func(rt *rapid.T) {
+	scenario := func(rt *rapid.T) {
 		run++
 		dir := filepath.Join(root, strconv.Itoa(run))
 		l := &log{t: rt, path: filepath.Join(dir, "app.log")}
@@ -131,7 +131,8 @@ func TestLinesComeOnce(t *testing.T) {
 		}
 		l.write(1, false)
 		catchUp()
-	})
+	}
+	rapid.Check(t, func(rt *rapid.T) { rapid.SyncTest(rt, scenario) }) // polls take no time
 }
 
 func readLines(t interface{ Fatal(...any) }, in *Lines, most int) []Line {

@@ -7,7 +7,7 @@
 //
 // Requests are long polls, which a node answers once it has a newer header. Each header must be
 // signed by more than 2/3 of the voting power of the validator set established by its predecessor
-// (see client/verify/comet). If two valid headers have the same height, it is impossible to tell
+// (see ledger/comet). If two valid headers have the same height, it is impossible to tell
 // which to trust, so the Follower saves both and stops.
 //
 // This package makes the checks that need the local clock: it detects stale headers, headers from

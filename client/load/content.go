@@ -190,7 +190,7 @@ func (f *File) contentOf(in io.ReaderAt) (c content, err error) {
 	return c, err
 }
 
-// openText detects the encoding of a text file.
+// openText determines the encoding of a text file.
 func (f *File) openText(c *content) error {
 	in, err := fileio.Decompress(c.in)
 	if err != nil {
@@ -282,7 +282,11 @@ func (g *growingReader) Read(p []byte) (int, error) {
 			if end == g.at {
 				return 0, io.EOF
 			}
-			g.part = g.text.Reader(bufio.NewReaderSize(io.NewSectionReader(g.in, g.at, end-g.at), 64<<10))
+			decode := g.text.Continuation
+			if g.at == 0 {
+				decode = g.text.Reader
+			}
+			g.part = decode(bufio.NewReaderSize(io.NewSectionReader(g.in, g.at, end-g.at), 64<<10))
 			g.at = end
 			if g.last, err = g.before(); err != nil {
 				return 0, err

@@ -12,8 +12,6 @@ import (
 	"unicode"
 
 	"weir/client/api"
-	"weir/protocol"
-	"weir/protocol/feature"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -36,12 +34,7 @@ func (j Job) Statement(ctx context.Context, name string) (sql string, notes []st
 		return "", nil, err
 	}
 	defer in.Close()
-	status, err := j.Client.Status(ctx)
-	if err != nil {
-		return "", nil, err
-	}
 	config := j.File
-	config.WideNumerics = protocol.For(uint32(status.ProtocolVersion)).Supports(feature.WideNumerics)
 	if config.JSON, err = isJSON(in, j.Format, name); err != nil {
 		return "", nil, err
 	}

@@ -100,7 +100,6 @@ func describe(in io.ReaderAt, config FileConfig, key []string) ([]Column, error)
 	if err != nil {
 		return nil, err
 	}
-	schema.Relation.WideNumerics = config.WideNumerics
 	src, err := openOnce(in, schema, config)
 	if err != nil {
 		return nil, err

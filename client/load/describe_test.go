@@ -242,7 +242,7 @@ func TestExactMakesRoundedValuesBadRows(t *testing.T) {
 	for _, c := range []struct{ column, fits, rounded string }{
 		{"numeric(8,1)", "2.50", "2.75"},
 		{"numeric(8,1)", "25e-1", "4e-2"},
-		{"numeric", "1e-38", "1e-50"},
+		{"numeric(40,38)", "1e-38", "1e-50"},
 		{"real", "0.1000000", "16777217"},
 		{"double precision", "0.10000000000000001", "9007199254740993"},
 		{"date", "2026-01-31 00:00:00", "2026-01-31 08:00"},

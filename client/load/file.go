@@ -67,8 +67,8 @@ type FileConfig struct {
 	sealed    []int // indexes of the columns to seal
 }
 
-// File is a client.Source that reads a file. It infers the encoding, separator, header, date order
-// and decimal mark from the data, and fails with a *detect.Refusal if any of them is ambiguous.
+// File is a client.Source that reads a file. It infers the separator, header, date order and
+// decimal mark from the data, and fails with a *detect.Refusal if any of them is ambiguous.
 type File struct {
 	content
 	rows   rows.Reader
@@ -160,7 +160,6 @@ func OpenFile(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 
 func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, error) {
 	config.Checked = cmp.Or(config.Checked, maxChecked)
-	config.WideNumerics = schema.Relation.WideNumerics
 	if err := config.Check(); err != nil {
 		return nil, err
 	}
@@ -206,7 +205,7 @@ var errEmpty = &rows.InputError{Line: 1, Reason: "the file has no header with co
 // wasLoaded reports whether some rows of a file have been committed, based on the beginning of the
 // file.
 func wasLoaded(in io.ReaderAt, schema *rows.Schema, config FileConfig) bool {
-	config.Checked, config.Follow, config.WideNumerics = headBytes, false, schema.Relation.WideNumerics
+	config.Checked, config.Follow = headBytes, false
 	f := &File{
 		limit: math.MaxInt64, config: config, schema: schema, parser: detect.NewParser(config.Options),
 	}

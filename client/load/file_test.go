@@ -134,8 +134,8 @@ var openFileCases = []struct {
 	{
 		"Windows-1252", "v text", "v\nZ\xe4hler\n",
 		detect.Options{},
-		`line 2: byte 0xe4 is not UTF-8: ` +
-			`if this should read "Zähler", use --encoding windows-1252, otherwise the encoding of the file`,
+		"line 2 is not UTF-8: if the file has another encoding, name it, as in " +
+			"--encoding windows-1252; otherwise correct that line",
 	},
 	{
 		"encoding by the flag", "v text", "v\nZ\xe4hler\n",

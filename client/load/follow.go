@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// linger is how long to wait after a change, so that more rows go into one batch.
-	linger = 500 * time.Millisecond
+	// pollInterval is the pause between looks at the files. Its rows go into one batch.
+	pollInterval = 500 * time.Millisecond
 	// drainTimeout is how long batches in flight may take after the load is cancelled.
 	drainTimeout = 10 * time.Second
 	// reportInterval is the minimum interval between progress messages.
@@ -30,9 +30,8 @@ const (
 // line is loaded once it is terminated. After a log rotation the old file is finished first; see
 // package fileio.
 func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
-	f := &follower{run: run{Job: j}, patterns: patterns, watch: fileio.NewWatcher()}
+	f := &follower{run: run{Job: j}, patterns: patterns, unloaded: map[string]os.FileInfo{}}
 	f.res = Result{Relation: j.Writer.Relation, Writer: j.Writer.Writer}
-	defer f.watch.Close()
 	f.badRows = &badFile{name: trimCompressedExt(patterns[0])}
 	defer f.badRows.close()
 	return f.retry(func() error { return f.attempt(ctx) })
@@ -42,7 +41,6 @@ func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
 type follower struct {
 	run
 	patterns     []string
-	watch        *fileio.Watcher
 	reportedAt   time.Time // time of the last progress message
 	reportedRows uint64    // row count in that message
 
@@ -50,6 +48,9 @@ type follower struct {
 	config  FileConfig
 	badRows *badFile
 	open    []*followedFile
+	// unloaded has the rotated files that match none of config.Positions, by name, so that an idle
+	// poll does not read them again.
+	unloaded map[string]os.FileInfo
 }
 
 // followedFile is a file that has been read to its current end.
@@ -77,12 +78,8 @@ func (f *follower) attempt(ctx context.Context) (err error) {
 	}
 	defer f.w.close()
 	defer f.close()
-	counted := false
-	if f.config, counted, err = f.run.config(f.w.Writer, f.badRows.add); err != nil {
+	if f.config, err = f.run.config(f.w.Writer, f.badRows.add); err != nil {
 		return err
-	}
-	if counted {
-		return errors.New("the network runs protocol version 1: --follow requires version 2")
 	}
 	for {
 		err := f.loadAll(ctx)
@@ -98,22 +95,8 @@ func (f *follower) attempt(ctx context.Context) (err error) {
 			return err
 		}
 		f.reportProgress()
-		f.wait(ctx)
-	}
-}
-
-// wait blocks until there may be more to read.
-func (f *follower) wait(ctx context.Context) {
-	for _, o := range f.open { // an unterminated last line is loaded after a timeout
-		if o.src != nil && !o.ended || o.retry {
-			var stop context.CancelFunc
-			ctx, stop = context.WithDeadline(ctx, o.info.ModTime().Add(quietPeriod+time.Second))
-			defer stop()
-		}
-	}
-	if f.watch.Wait(ctx) == nil {
 		select {
-		case <-time.After(linger):
+		case <-time.After(pollInterval):
 		case <-ctx.Done():
 		}
 	}
@@ -132,6 +115,7 @@ func (f *follower) close() {
 		_ = o.in.Close() // read-only
 	}
 	f.open = nil
+	clear(f.unloaded)
 }
 
 // loadAll loads the new rows of all files, oldest file first.
@@ -159,7 +143,6 @@ func (f *follower) list(pattern string) ([]fileio.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", pattern, err)
 	}
-	f.watch.Add(fileio.Folder(pattern))
 	if len(names) == 1 && names[0] == pattern {
 		if f.Format == "" { // rotation suffixes such as .1 hide the format
 			f.Format = strings.TrimPrefix(filepath.Ext(pattern), ".")
@@ -202,6 +185,9 @@ func (f *follower) wasLoaded(file fileio.File) bool {
 		func(o *followedFile) bool { return os.SameFile(o.info, file.Info) }) {
 		return true
 	}
+	if info := f.unloaded[file.Name]; os.SameFile(info, file.Info) && isUnchanged(info, file.Info) {
+		return false
+	}
 	in, err := os.Open(file.Name)
 	if err != nil {
 		return false
@@ -215,7 +201,18 @@ func (f *follower) wasLoaded(file fileio.File) bool {
 	if f.seal != nil {
 		_, schema, err = f.newSealer(schema)
 	}
-	return err == nil && wasLoaded(in, schema, config)
+	if err != nil {
+		return false
+	}
+	loaded := wasLoaded(in, schema, config)
+	if !loaded {
+		f.unloaded[file.Name] = file.Info
+	}
+	return loaded
+}
+
+func isUnchanged(before, now os.FileInfo) bool {
+	return before.Size() == now.Size() && before.ModTime().Equal(now.ModTime())
 }
 
 // load loads the new rows of a file. last is set if no newer file has any data.
@@ -225,7 +222,7 @@ func (f *follower) load(ctx context.Context, file fileio.File, last bool) error 
 	if at >= 0 {
 		o := f.open[at]
 		ended := !last || time.Since(file.Info.ModTime()) > quietPeriod
-		same := o.info.Size() == file.Info.Size() && o.info.ModTime().Equal(file.Info.ModTime())
+		same := isUnchanged(o.info, file.Info)
 		switch {
 		case same && (o.ended || !ended || o.src == nil && !o.retry):
 			return nil
@@ -245,7 +242,6 @@ func (f *follower) load(ctx context.Context, file fileio.File, last bool) error 
 	if err != nil {
 		return err
 	}
-	f.watch.Add(file.Name)
 	o := &followedFile{in: in, info: file.Info}
 	f.name, f.run.notesPrinted = file.Name, false
 	config := f.config
@@ -291,6 +287,7 @@ func (f *follower) send(ctx context.Context, o *followedFile) error {
 			return q.Source == p.Source
 		}), p)
 		f.config.Untracked = nil
+		clear(f.unloaded)
 	}
 	return err
 }

@@ -2,7 +2,6 @@ package load
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -122,7 +121,7 @@ func (r *run) attempt(ctx context.Context, in *input, badRows *badFile) error {
 		return err
 	}
 	defer w.close()
-	config, counted, err := r.config(w.Writer, badRows.add)
+	config, err := r.config(w.Writer, badRows.add)
 	if err != nil {
 		return err
 	}
@@ -139,14 +138,8 @@ func (r *run) attempt(ctx context.Context, in *input, badRows *badFile) error {
 	}
 	r.Progress.open(in, src)
 	committed := r.res.Rows
-	skipped := func(rows uint64) { r.res.Skipped = rows - min(rows, committed) }
-	if counted {
-		err = r.byCount(ctx, w.Writer, src, skipped)
-	} else {
-		skipped(src.CommittedRows())
-		err = r.write(ctx, w, src)
-	}
-	if err != nil {
+	r.res.Skipped = src.CommittedRows() - min(src.CommittedRows(), committed)
+	if err := r.write(ctx, w, src); err != nil {
 		return err
 	}
 	r.Progress.done(in)
@@ -196,44 +189,15 @@ func (r *run) sealer(
 	}
 }
 
-// byCount loads a file into a network that does not track positions. It skips as many rows as the
-// producer has already sent.
-func (r *run) byCount(
-	ctx context.Context, w *client.Writer, f *File, skipped func(uint64),
-) error {
-	_, err := client.Load(ctx, w, f, client.LoadConfig{
-		BatchRows: r.Batch, CloseLane: r.Close,
-		Skipped: func(rows uint64) {
-			skipped(rows)
-			fmt.Fprintf(r.Out, "%s: protocol version 1 does not track files: skipping as many rows as "+
-				"producer %s has sent, %d\n", r.name, r.Writer.Writer, rows)
-		},
-	})
-	return err
-}
-
-// config returns the configuration for reading the file. counted is set if the network does not
-// track positions.
-func (r *run) config(
-	w *client.Writer, badRows func(BadRow) error,
-) (c FileConfig, counted bool, err error) {
+// config returns the configuration for reading the file.
+func (r *run) config(w *client.Writer, badRows func(BadRow) error) (c FileConfig, err error) {
 	c = r.File
 	c.keepOrigins = r.isolating
 	if r.SkipBad {
 		c.OnBadRow = badRows
 	}
 	c.Positions, c.Untracked, err = w.Positions()
-	if !errors.Is(err, client.ErrNoPositions) {
-		return c, false, err
-	}
-	switch {
-	case c.Again || c.New || c.FromLine > 0:
-		return c, true, errors.New("the network runs protocol version 1: " +
-			"--again, --new and --from-line require version 2")
-	case len(r.Seal) > 0:
-		return c, true, errors.New("the network runs protocol version 1: --seal requires version 2")
-	}
-	return c, true, nil
+	return c, err
 }
 
 // open detects the format of the file and the position at which to resume.

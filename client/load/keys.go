@@ -104,7 +104,7 @@ func (l *lane) takenKeys(ctx context.Context, schema *rows.Schema, c *chunk) map
 		for _, found := range res.Rows {
 			var encoded []byte
 			for i, text := range found {
-				if d, err := schema.Parse(*text, schema.Types[key[i]]); err == nil {
+				if d, err := value.ParseLossless(*text, schema.Types[key[i]]); err == nil {
 					encoded = appendKeyPart(encoded, d)
 				}
 			}

@@ -39,9 +39,7 @@ func newLoader(
 	if f.from.Source == "" {
 		l.nameSource()
 	}
-	if w.Holds() {
-		l.holds = f.computeHolds()
-	}
+	l.holds = f.computeHolds()
 	return l, nil
 }
 

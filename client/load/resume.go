@@ -196,47 +196,77 @@ func (f *File) partialLineError(at int64) error {
 		line[:half], line, number, number+1)}
 }
 
-// maxCounted is the largest batch of an untracked lane that is searched for in a file. Releases
-// that resumed by row count sent 100 rows per batch.
+// maxCounted is the size up to which the last batch of an untracked lane is searched for among all
+// sizes, which takes quadratic time. By default, release 0.1 sent 100 rows per batch.
 const maxCounted = 1000
 
 // resumeCounted skips as many rows as an untracked lane has, if its last batch shows that they are
 // the first rows of the file.
-func (f *File) resumeCounted() error {
+func (f *File) resumeCounted() (err error) {
 	lane := f.config.Untracked
 	if lane == nil || f.from.Rows > 0 || f.config.Again || f.config.New || f.config.FromLine > 0 {
 		return nil
 	}
-	tail, left := chunk{cols: f.schema.NewColumns(maxCounted)}, int64(lane.Rows)
+	tail := laneTail{chunk: chunk{cols: f.schema.NewColumns(maxCounted)}, lane: lane}
 	for _, next := range f.checked {
-		n := min(left, int64(len(next.ends)))
-		for i := max(0, left-maxCounted); i < n; i++ {
-			for c, col := range tail.cols {
-				col.AppendDatum(next.cols[c].Datum(int(i)))
-			}
-			tail.ends = append(tail.ends, next.ends[i])
-		}
-		left -= n
+		tail.add(next)
 	}
-	rows := len(tail.ends)
-	for n := 1; left == 0 && n <= rows; n++ {
-		batch := make([]*value.Vec, len(tail.cols))
-		for i, col := range tail.cols {
-			batch[i] = col.Slice(rows-n, rows)
-		}
-		if !lane.EndsWith(batch) {
-			continue
-		}
-		f.mark.head = f.checked[0].ends[0]
-		f.from.Rows, f.from.Next = int64(lane.Rows), tail.ends[rows-1]
-		if _, err := f.Skip(lane.Rows); err != nil {
-			return err
-		}
-		var err error
-		f.mark.first, err = f.sum(f.mark.head)
+	checked := tail.read
+	if checked <= lane.Rows && !f.end {
+		tail.reset()
+		tail.read = 0
+		f.readAgain(Resume{}, tail.add)
+	}
+	if !tail.matches() {
+		return nil
+	}
+	f.mark.head = f.checked[0].ends[0]
+	f.from.Rows, f.from.Next = int64(lane.Rows), tail.ends[len(tail.ends)-1]
+	// Beyond the checked rows, fill skips what precedes f.from.Next.
+	if _, err := f.Skip(min(lane.Rows, checked)); err != nil {
 		return err
 	}
-	return nil
+	f.mark.first, err = f.sum(f.mark.head)
+	return err
+}
+
+// laneTail collects the rows of a file that can be in the last batch of an untracked lane.
+type laneTail struct {
+	chunk
+	lane *client.UntrackedLane
+	read uint64 // rows of the file so far
+}
+
+// add takes the next rows of the file.
+func (t *laneTail) add(next chunk) {
+	for i, end := range next.ends {
+		if t.read++; t.read > t.lane.Rows || t.read+client.MaxBatchRows <= t.lane.Rows {
+			continue
+		}
+		for c, col := range t.cols {
+			col.AppendDatum(next.cols[c].Datum(i))
+		}
+		t.ends = append(t.ends, end)
+	}
+}
+
+// matches reports whether the rows end with the lane's last batch. A load sends batches of one
+// size, which therefore divides the lane's rows unless the load has reached the end of the file.
+func (t *laneTail) matches() bool {
+	rows := len(t.ends)
+	for n := 1; n <= rows && t.read >= t.lane.Rows; n++ {
+		if n > maxCounted && t.lane.Rows%uint64(n) != 0 && t.read > t.lane.Rows {
+			continue
+		}
+		batch := make([]*value.Vec, len(t.cols))
+		for i, col := range t.cols {
+			batch[i] = col.Slice(rows-n, rows)
+		}
+		if t.lane.EndsWith(batch) {
+			return true
+		}
+	}
+	return false
 }
 
 // matchedPosition is a position whose mark matches the text.

@@ -37,7 +37,7 @@ func (f *File) computeHolds() (out holds) {
 			add(p)
 		}
 	} else {
-		f.readAgain(add)
+		f.readAgain(f.config.Resume, add)
 	}
 	for i := len(out) - 2; i >= 0; i-- {
 		if next := out[i+1].time; next != 0 && (out[i].time == 0 || next < out[i].time) {
@@ -49,8 +49,9 @@ func (f *File) computeHolds() (out holds) {
 
 // readAgain visits the valid rows of the file with a separate reader. It stops silently at the
 // first error, which the load itself will report.
-func (f *File) readAgain(visit func(chunk)) {
+func (f *File) readAgain(from Resume, visit func(chunk)) {
 	config := f.config
+	config.Resume = from
 	config.OnBadRow, config.MaxBad = func(BadRow) error { return nil }, Tolerance{}
 	again, err := openOnce(f.in, f.schema, config)
 	p := chunk{cols: f.schema.NewColumns(checkRows)}

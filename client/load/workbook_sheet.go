@@ -28,9 +28,11 @@ import (
 // A given sheet must produce the same text in every release, because loaded files are recognised by
 // their text.
 //
-// The reader is hand-written because a load must not lose data silently. Streaming libraries such
-// as thedatashed/xlsxreader skip malformed XML and formulas without a value, and assume the 1900
-// date system.
+// The reader is hand-written because a load must not lose data silently. The row iterator of
+// xuri/excelize ends without an error at malformed XML, and returns only strings: a date looks like
+// a number, and a formula without a value like an empty cell. Its other methods hold the whole
+// sheet in memory. thedatashed/xlsxreader skips malformed XML too, and assumes the 1900 date
+// system.
 //
 // Memory use is bounded by maxStrings for the shared strings, plus one row.
 

@@ -141,17 +141,17 @@ func BenchmarkPredict(b *testing.B) {
 	for _, name := range fixtureNames(b) {
 		b.Run(name, func(b *testing.B) {
 			m, rows := loadCase(b, name)
-			columns := make([]model.Column, len(m.Spec().Inputs))
-			for _, row := range rows {
-				for i, v := range row["in"] {
-					columns[i].Values = append(columns[i].Values, v)
-				}
+			inputs := make([][]float64, len(rows))
+			for i, row := range rows {
+				inputs[i] = row["in"]
 			}
-			p, out := m.NewPredictor(), make([]float64, len(rows)*len(m.Spec().Outputs))
+			p, out := m.NewPredictor(), make([]float64, len(m.Spec().Outputs))
 			best := math.Inf(1)
 			for b.Loop() {
 				before := cputime.Now()
-				p.PredictColumns(columns, len(rows), out)
+				for _, in := range inputs {
+					p.Predict(in, out)
+				}
 				best = min(best, float64(cputime.Now()-before))
 			}
 			b.ReportMetric(best/float64(len(rows)), "cpu-ns/row")

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 // Answer holds the proofs for a prefix of a request's questions. The client must ask the remaining

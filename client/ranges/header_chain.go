@@ -2,7 +2,7 @@ package ranges
 
 import (
 	"weir/client/verify/comet"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 // HeaderChain leads from a trusted header, or from genesis, to a newer header. That header commits

@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 )
 
 // Limits of a request and of an answer.
@@ -23,7 +23,7 @@ type Request struct {
 	Trees  []Tree
 	Logs   []Log
 	// Further requests the same ranges for this many following heights, each as the difference from
-	// the previous one. Nodes of earlier releases refuse it.
+	// the previous one.
 	Further uint8
 }
 

@@ -194,7 +194,7 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 		return value.NullDatum, s.inputError(def.Name, cellError(field.Text))
 	}
 	if s.Parser == nil || t.Kind == value.JSONB || t.Elem == value.JSONB {
-		d, err := s.Schema.Parse(field.Text, t)
+		d, err := value.ParseLossless(field.Text, t)
 		if err != nil {
 			return d, s.inputError(def.Name, err.Msg)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -53,7 +54,7 @@ func (s *Schema) Generate(cols []*value.Vec) []*value.Vec {
 		if err != nil {
 			continue
 		}
-		computed, failed := program.Eval(in, expr.Env{Limits: expr.StoredLimits})
+		computed, failed := program.Eval(in, fn.Env{Limits: fn.StoredLimits})
 		out[g.column] = value.NewVec(s.Types[g.column], in.Len)
 		var nulls value.Bitmap
 		for _, f := range failed {
@@ -81,7 +82,7 @@ func (s *Schema) CheckGenerated(cols []*value.Vec, row int) *InputError {
 		for i, col := range cols {
 			values[i] = col.Datum(row)
 		}
-		computed, fault := expr.EvalRow(g.expr, values, expr.Env{Limits: expr.StoredLimits})
+		computed, fault := expr.EvalRow(g.expr, values, fn.Env{Limits: fn.StoredLimits})
 		if fault != nil || !value.Equal(computed, values[g.column]) {
 			name := s.Relation.Columns[g.column].Name
 			return &InputError{Column: name, Reason: fmt.Sprintf("the column is generated, and its "+

@@ -212,7 +212,7 @@ func (s *JSON) datum(column int, raw json.RawMessage, t value.Type) (value.Datum
 	case text == "" || text == "null":
 		return value.NullDatum, nil
 	case t.Kind == value.JSONB:
-		return s.schema.Parse(text, t)
+		return value.ParseLossless(text, t)
 	case t.Kind == value.Array && raw[0] == '[':
 		return s.array(column, raw, t.ElemType())
 	case raw[0] == '"':
@@ -225,7 +225,7 @@ func (s *JSON) datum(column int, raw json.RawMessage, t value.Type) (value.Datum
 		read = s.parser.Datum
 	}
 	if s.parser == nil {
-		return s.schema.Parse(text, t)
+		return value.ParseLossless(text, t)
 	}
 	s.parser.Line = s.lines.Line()
 	d, reason := read(text, t)

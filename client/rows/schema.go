@@ -46,19 +46,6 @@ func NewSchema(rel *api.Relation) (*Schema, error) {
 	return s, nil
 }
 
-// Parse parses a value for the relation as SQL does on its network. A relation without a storage
-// ID, which dates from protocol version 1, cannot store jsonb numbers of more than 38 digits, so
-// they are rounded.
-func (s *Schema) Parse(text string, t value.Type) (value.Datum, *value.Error) {
-	switch {
-	case s.Relation.WideNumerics:
-		return value.ParseLossless(text, t)
-	case s.Relation.Storage == 0:
-		return value.Parse(text, t)
-	}
-	return value.ParseExact(text, t)
-}
-
 // IsTable reports whether rows are found by a key and can be replaced.
 func (s *Schema) IsTable() bool { return s.Relation.Kind == "table" }
 

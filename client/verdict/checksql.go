@@ -22,8 +22,8 @@ import (
 // height. The file must also prove that no relation earlier in the search path shadows a name, and
 // must include every function that a call could resolve to.
 //
-// A file of release 0.1 does not name its dialect, so that is tried second where the release could
-// have served the network.
+// A file of release 0.1 does not name its dialect, so that is tried second on the protocol versions
+// that can have such files.
 func checkSQL(rep *verify.Report, want []byte) error {
 	err := checkSQLIn(rep.Dialect, rep, want)
 	if err != nil && rep.Dialect == verify.Dialect02 && rep.Protocol <= lastProtocolOf01 &&
@@ -35,11 +35,9 @@ func checkSQL(rep *verify.Report, want []byte) error {
 
 // checkSQLIn changes the report only if it succeeds.
 func checkSQLIn(dialect verify.Dialect, rep *verify.Report, want []byte) error {
-	rules := dialects[dialect]
-	narrow := rules.OnNetwork(protocol.For(uint32(rep.Protocol)))
-	err := checkSQLUnder(dialect, narrow, rep, want)
-	// A network that has been upgraded also computes exactly over its earlier heights.
-	if err != nil && narrow != rules && checkSQLUnder(dialect, rules, rep, want) == nil {
+	rules := readings(dialect, protocol.For(uint32(rep.Protocol)))
+	err := checkSQLUnder(dialect, rules[0], rep, want)
+	if err != nil && len(rules) > 1 && checkSQLUnder(dialect, rules[1], rep, want) == nil {
 		return nil
 	}
 	return err
@@ -102,8 +100,12 @@ func checkMissing(q *sql.Select, rep *verify.Report) (ambiguities []string, err 
 			return nil, fmt.Errorf("it may mean another relation %q, which is earlier in the search path",
 				n.Name)
 		}
-		ambiguities = append(ambiguities, fmt.Sprintf(
-			"the type %s may mean an enum that is earlier in the search path", verify.QuoteName(enum)))
+		doubt := fmt.Sprintf("the type %s may mean an enum that is earlier in the search path",
+			verify.QuoteName(enum))
+		if verify.ProvesAllNames(protocol.For(uint32(rep.Protocol))) {
+			return nil, errors.New(doubt)
+		}
+		ambiguities = append(ambiguities, doubt)
 	}
 	return slices.Compact(ambiguities), nil
 }
@@ -158,5 +160,6 @@ func bindText(rep *verify.Report, rules protocol.Rules) (*sql.Select, error) {
 	if err != nil {
 		return nil, err
 	}
-	return sql.Query(rep.SQL, cat, sql.Options{Rules: rules, Path: rep.Path})
+	path := ProvenPath(rep.Path, protocol.For(uint32(rep.Protocol)))
+	return sql.Query(rep.SQL, cat, sql.Options{Rules: rules, Path: path})
 }

@@ -19,33 +19,72 @@ var dialects = map[verify.Dialect]protocol.Rules{
 	verify.Dialect01: protocol.For(2),
 	verify.Dialect02: protocol.For(3),
 	verify.Dialect03: protocol.For(4),
+	verify.Dialect04: protocol.For(5),
+}
+
+// readings returns the rules under which a dialect may have bound a query of a network. One that
+// has been upgraded also computes exactly over its earlier heights.
+func readings(dialect verify.Dialect, network protocol.Rules) []protocol.Rules {
+	rules := dialects[dialect]
+	return slices.Compact([]protocol.Rules{rules.OnNetwork(network), rules})
 }
 
 // DialectOf returns the dialect for a proof of q, which is text bound under the newest rules. It is
-// that of release 0.2 if its verifiers know the network's version and read the text alike.
+// the oldest that reads the text alike, so that earlier verifiers keep working. Those of release
+// 0.2 cannot read the files of later protocol versions in any case.
 func DialectOf(q *sql.Select, text string, cat *catalog.Catalog, r protocol.Rules) verify.Dialect {
-	older := dialects[verify.Dialect02]
-	if r.Version() > older.Version() {
-		return verify.NewestDialect
+	want := plan.EncodeAs(plan.NewestCodec, q.Plan)
+	readsAlike := func(rules protocol.Rules) bool {
+		old, err := sql.Query(text, cat, sql.Options{Rules: rules, Path: q.Path})
+		return err == nil && bytes.Equal(plan.EncodeAs(plan.NewestCodec, old.Plan), want) &&
+			slices.Equal(old.Callable, q.Callable) && slices.Equal(old.Missing, q.Missing)
 	}
-	encode := func(q *sql.Select) []byte { return plan.EncodeAs(plan.NewestCodec, q.Plan) }
-	old, err := sql.Query(text, cat, sql.Options{Rules: older, Path: q.Path})
-	if err != nil || !bytes.Equal(encode(old), encode(q)) ||
-		!slices.Equal(old.Callable, q.Callable) || !slices.Equal(old.Missing, q.Missing) {
-		return verify.NewestDialect
+	oldest := verify.Dialect02
+	if r.Version() > dialects[oldest].Version() {
+		oldest = verify.Dialect03
 	}
-	return verify.Dialect02
+	for dialect := oldest; dialect < verify.NewestDialect; dialect++ {
+		if slices.ContainsFunc(readings(dialect, r), readsAlike) {
+			return dialect
+		}
+	}
+	return verify.NewestDialect
 }
 
-// lastProtocolOf01 is the newest protocol version that release 0.1 can serve.
+// ProvenPath returns the search path along which a file must prove that names are absent. Before
+// version 5, files prove nothing for the default path, which is nil, although an enum in public can
+// have the name of a type such as string.
+func ProvenPath(path []string, network protocol.Rules) []string {
+	if verify.ProvesAllNames(network) {
+		return orPublic(path)
+	}
+	return path
+}
+
+// lastProtocolOf01 is the newest protocol version with proofs in the dialect of release 0.1.
+// That release had only version 1, but the builds that added version 2 kept its dialect.
 const lastProtocolOf01 = 2
 
 // verifyQuery verifies the proof of a query, including its text. The prover chooses the dialect, so
 // an older one is ambiguous unless the file also proves the same answer in the newest.
 func verifyQuery(file []byte, root comet.Root, o verify.Options) (*verify.Report, error) {
-	o.CheckText = checkSQL
+	if verify.IsAttested(file) {
+		return verify.VerifyAttested(file, root, o)
+	}
+	current := false
+	o.CheckText = func(rep *verify.Report, want []byte) error {
+		// Most files name an older dialect only for the sake of older verifiers. If the text has the
+		// file's plan today, one binding settles both questions.
+		named := rep.Dialect
+		current = named == verify.Dialect03 && checkSQLIn(verify.NewestDialect, rep, want) == nil
+		if current {
+			rep.Dialect = named
+			return nil
+		}
+		return checkSQL(rep, want)
+	}
 	rep, err := verify.Verify(file, root, o)
-	if err != nil || rep.Dialect == verify.NewestDialect {
+	if err != nil || current || rep.Dialect == verify.NewestDialect {
 		return rep, err
 	}
 	now, err := verifyInNewestDialect(file, root, o, rep)

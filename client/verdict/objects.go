@@ -52,7 +52,7 @@ func objectsOf(rep *verify.Report) (out []Object) {
 }
 
 func newObject(rep *verify.Report, kind string, schema uint32, name, owner string) Object {
-	in := fmt.Sprintf("(schema %d)", schema) // a consistency file does not prove the name
+	in := fmt.Sprintf("(schema %d)", schema) // in a consistency file before version 5
 	if schema == catalog.Public {
 		in = catalog.PublicName
 	}

@@ -9,7 +9,7 @@ import (
 	"weir/client/verify"
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/policy"
 	"weir/stream/sql/parse"
 )
@@ -30,8 +30,8 @@ func (v *Verdict) SelectsOwnRows(asked, subject string) bool {
 	for _, m := range ownRows.FindAllStringSubmatch(v.SQL, -1) {
 		name, source, column, key := m[1], m[2], m[3], m[4]
 		if name != source || !slices.ContainsFunc(v.blinded, func(def *catalog.Relation) bool {
-			return name == expr.QuoteIdent(def.Name) &&
-				column == expr.QuoteIdent(def.Columns[def.Key[0]].Name) &&
+			return name == texts.QuoteIdent(def.Name) &&
+				column == texts.QuoteIdent(def.Columns[def.Key[0]].Name) &&
 				(subject == "" || !policy.KeyedBySubject(def) || key == sqlquote.Literal(subject))
 		}) {
 			return false

@@ -13,7 +13,7 @@ import (
 func Renew(
 	file []byte, header string, fetch func(height, trust int64) ([]byte, error),
 ) ([]byte, error) {
-	e, err := verify.Decode(file)
+	own, err := verify.HeaderOf(file)
 	if err != nil {
 		return nil, err
 	}
@@ -23,7 +23,7 @@ func Renew(
 			return nil, err
 		}
 	}
-	b, err := fetch(e.StateHeader().Height, root.Height)
+	b, err := fetch(own.Height, root.Height)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/client/api"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
@@ -21,6 +22,10 @@ type Question struct {
 	MinHeight int64
 	// Lineage asks for the input rows of the answer, and Complete for proof that none is missing.
 	Lineage, Complete bool
+	// Form is the form of the file. The zero value is api.SelfContained.
+	Form api.ProofForm
+	// Role and Subject are those for whom an attested answer must be, unless they are empty.
+	Role, Subject string
 }
 
 // ErrInconclusive is wrapped by the errors of Question.Check for proofs that an honest node can
@@ -33,6 +38,10 @@ func (q Question) Check(v *Verdict) error {
 	switch {
 	case v.SQL != q.SQL || (v.Lineage != nil) != (q.Lineage || q.Complete):
 		return refusal.New(refusal.SQL, "the proof file is for a different query")
+	case q.Form != api.AutoForm && (v.Attested != nil) != (q.Form == api.Attested):
+		return refusal.New(refusal.SQL, "the proof file does not have the form that was asked for")
+	case v.Attested != nil && !v.Attested.isFor(q.Role, q.Subject):
+		return refusal.New(refusal.SQL, "the answer is for somebody else: it has %s", v.Attested.Scope)
 	case !slices.Equal(asked, used):
 		return refusal.New(refusal.SQL, "the proof file has the search path %+q, not %+q", used, asked)
 	case !v.AsOf && v.Answer.Height < q.MinHeight:
@@ -63,39 +72,21 @@ func orPublic(path []string) []string {
 
 // Inspect returns what the proof of a query would prove if its own header were trusted. It thus
 // establishes no trust, but lets a client without a trust root check that a file is worth keeping.
-func Inspect(file []byte) (*Verdict, error) { return InspectWith(file, verify.Options{}) }
-
-// InspectWith is Inspect with options, such as a Watch.
-func InspectWith(file []byte, o verify.Options) (*Verdict, error) {
-	e, err := verify.Decode(file)
+func Inspect(file []byte, o verify.Options) (*Verdict, error) {
+	own, err := verify.HeaderOf(file)
 	if err != nil {
 		return nil, err
 	}
-	root := comet.Root{Height: e.StateHeader().Height, Hash: e.StateHeader().Hash()}
+	root := comet.Root{Height: own.Height, Hash: own.Hash()}
 	v, err := VerifyWithRoot(file, root, o)
-	if unanswerable(err) {
+	if code := refusal.CodeOf(err); code == refusal.SQL || code == refusal.Evaluation {
 		err = fmt.Errorf("the query cannot be proven, because its proof would be %w", err)
 	}
 	return v, err
 }
 
-// CheckAnswerable returns an error if the query of a proof file cannot be bound or evaluated with
-// the file's contents. A node does not find that out, since it only collects the rows. The check
-// establishes no trust, and leaves all other faults of the file to Verify.
-func CheckAnswerable(file []byte) error {
-	if _, err := Inspect(file); unanswerable(err) {
-		return err
-	}
-	return nil
-}
-
-func unanswerable(err error) bool {
-	code := refusal.CodeOf(err)
-	return code == refusal.SQL || code == refusal.Evaluation
-}
-
 // CheckConsistency checks that a consistency file is about the stream and the height that were
-// asked for. The file proves the name of the stream, but of its schema only whether it is public.
+// asked for. Before protocol version 5, a file proves of the schema only whether it is public.
 // Like Inspect, it establishes no trust.
 func CheckConsistency(file []byte, stream string, from int64) error {
 	c, err := verify.DecodeConsistency(file)
@@ -113,7 +104,7 @@ func CheckConsistency(file []byte, stream string, from int64) error {
 	}
 	parts := catalog.Dotted(stream)
 	switch {
-	case len(parts) == 2 && parts[1] == def.Name &&
+	case len(parts) == 2 && parts[1] == def.Name && (c.Schema == nil || c.Schema.Name == parts[0]) &&
 		(parts[0] == catalog.PublicName) == (def.Schema == catalog.Public):
 	case len(parts) != 2 && def.Name == stream, len(parts) == 1 && parts[0] == def.Name:
 	default:

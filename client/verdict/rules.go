@@ -29,7 +29,7 @@ type Rule struct {
 	Members   []string `json:"members,omitempty"`
 	Approvals int      `json:"approvals,omitempty"`
 	Network   bool     `json:"network,omitempty"` // only a vote of the network can change it
-	// Height, Proposals and Approvers are as in verify.Rule.
+	// Height, Proposals and Approvers are as in rules.Rule.
 	Height    int64    `json:"height,omitempty"`
 	Proposals []int64  `json:"proposals,omitempty"`
 	Approvers []string `json:"approvers,omitempty"`
@@ -74,15 +74,15 @@ func rulesOf(rules *verify.Rules) *Rules {
 	for i := range rules.Objects {
 		r := &rules.Objects[i]
 		rule := Rule{
-			Object:  Object{Kind: r.Kind(), Name: r.Name(), Owner: verify.QuoteName(r.Owner())},
-			Formula: !r.Data(), Members: quoteNames(r.Members), Approvals: r.Approvals, Network: r.Network,
-			Height: r.Height, Proposals: r.Proposals, Approvers: quoteNames(r.Approvers), SQL: r.SQL(),
+			Object:  Object{r.Kind, verify.QuoteIn(r.Schema, r.Name), verify.QuoteName(r.Owner)},
+			Formula: r.Formula, Members: quoteNames(r.Members), Approvals: r.Approvals, Network: r.Network,
+			Height: r.Height, Proposals: r.Proposals, Approvers: quoteNames(r.Approvers), SQL: r.SQL,
 		}
 		switch {
 		case r.Approvals == 1:
 			out.Sole = append(out.Sole, rule.Members...)
 		case r.Collective():
-			collective = collective || r.Decides()
+			collective = collective || r.Decides
 		case rule.Formula:
 			out.Sole = append(out.Sole, rule.Owner)
 		}

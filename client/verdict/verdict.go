@@ -48,6 +48,8 @@ type Verdict struct {
 	// Dialect is the release whose rules gave SQL its meaning. AsOf is set if SQL names its height.
 	Dialect string `json:"dialect,omitempty"`
 	AsOf    bool   `json:"as_of,omitempty"`
+	// Attested is set if validators have computed the answer for a role. The file has no input rows.
+	Attested *Attested `json:"attested,omitempty"`
 	// Objects lists the relations, types and functions to which the names in SQL refer.
 	Objects []Object `json:"objects,omitempty"`
 	// Rules has the definitions behind the answer, and who controls them, from protocol version 4 on.
@@ -145,8 +147,8 @@ func VerifyWithRoot(file []byte, root comet.Root, o verify.Options) (*Verdict, e
 	return v, err
 }
 
-// VerifyValues is like VerifyWithRoot, but also returns the answer as typed values. A consistency
-// proof has an answer without columns.
+// VerifyValues is like VerifyWithRoot, but also returns the answer as typed values. That has no
+// columns for a consistency proof, nor for an attested answer, which is only text.
 func VerifyValues(file []byte, root comet.Root, o verify.Options) (
 	*Verdict, *verify.Answer, error,
 ) {
@@ -203,6 +205,11 @@ func render(rep *verify.Report) *Verdict {
 		v.Signers = append(v.Signers, Signer{s.Address[:], s.Name})
 	}
 	v.Validators, v.Models = of, modelsOf(rep)
+	if rep.Attested != nil {
+		v.ReliedOn, v.Header = rep.ReliedOn(), newest(rep)
+		v.addAttested(rep.Attested, rep.Height-1)
+		return v
+	}
 	for _, p := range rep.Partial {
 		v.CompleteFrom = append(v.CompleteFrom, p.String())
 	}
@@ -211,18 +218,10 @@ func render(rep *verify.Report) *Verdict {
 		v.Through = append(v.Through, strings.TrimSuffix(x.Name+": "+x.SQL, ": "))
 	}
 	v.ReliedOn, v.Header = rep.ReliedOn(), newest(rep)
-	if v.SearchPath = rep.Path; rep.Path != nil {
-		path := make([]string, len(rep.Path))
-		for i, schema := range rep.Path {
-			path[i] = verify.QuoteName(schema)
-		}
-		v.ReliedOn = append(v.ReliedOn,
-			"Relations without a schema are looked up in these: "+strings.Join(path, ", ")+".")
-	}
+	v.setSearchPath(rep.Path)
 	settings := sql.SettingsOf(rep.SQL)
 	for _, name := range settings.Changed() {
-		v.ReliedOn = append(v.ReliedOn,
-			"The query is computed and shown with "+name+" = '"+settings.Get(name)+"'.")
+		v.addSetting(name, settings.Get(name))
 	}
 	if rep.Lineage != nil {
 		v.Lineage, v.Complete = ProvenLineage(rep, settings), !isPartial(rep.Lineage)
@@ -243,6 +242,17 @@ func render(rep *verify.Report) *Verdict {
 		}
 	}
 	return v
+}
+
+func (v *Verdict) setSearchPath(path []string) {
+	if v.SearchPath = path; path != nil {
+		v.ReliedOn = append(v.ReliedOn, "Relations without a schema are looked up in these: "+
+			strings.Join(quoteNames(path), ", ")+".")
+	}
+}
+
+func (v *Verdict) addSetting(name, value string) {
+	v.ReliedOn = append(v.ReliedOn, "The query is computed and shown with "+name+" = '"+value+"'.")
 }
 
 // sentences splits a text into lines.

@@ -11,7 +11,7 @@ import (
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 // vectors is the format of the specification's golden files.

@@ -12,9 +12,6 @@ import (
 // namesShown is the maximum number of genesis validators that are listed by name.
 const namesShown = 8
 
-// Trust returns the sentences of ReliedOn, one per line.
-func (r *Report) Trust() string { return strings.Join(r.ReliedOn(), "\n") + "\n" }
-
 // ReliedOn returns the assumptions on which the result depends, as sentences.
 func (r *Report) ReliedOn() []string {
 	out := []string{r.rootText()}
@@ -39,7 +36,7 @@ func (r *Report) ReliedOn() []string {
 				"%d:%s with an organisation that you know, or give a newer header with --trust",
 				r.ago(r.Relied[0].Last), h.Height, h.Hash()))
 	}
-	if r.Imports.Level > 0 {
+	if len(r.Imports.Servers) > 0 {
 		out = append(out, fmt.Sprintf("more than 2/3 of the validators of each linked network, for the "+
 			"rows imported from it: %q", strings.Join(r.Imports.Servers, ", ")))
 	}
@@ -108,6 +105,14 @@ func QuoteName(name string) string {
 		return strconv.QuoteToASCII(name)
 	}
 	return name
+}
+
+// QuoteIn is QuoteName for an object, with its schema unless that is empty.
+func QuoteIn(schema, name string) string {
+	if schema == "" {
+		return QuoteName(name)
+	}
+	return QuoteName(schema) + "." + QuoteName(name)
 }
 
 func count(n int, what string) string {

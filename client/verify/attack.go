@@ -5,7 +5,7 @@ import (
 
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 // attackMagic is the magic number of an attack file.
@@ -68,7 +68,7 @@ func chainsOf(file []byte) ([]comet.Chain, *Old, error) {
 		}
 		return []comet.Chain{c.Old.Chain, c.New.Chain}, nil, nil
 	}
-	e, err := Decode(file)
+	e, err := decodeHeaders(file)
 	if err != nil {
 		return nil, nil, err
 	}

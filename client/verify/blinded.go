@@ -6,8 +6,8 @@ import (
 
 	names "weir/app/units"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 	"weir/stream/catalog"
 )
 

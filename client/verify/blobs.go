@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 	"weir/stream/blob"
 	"weir/stream/lineage"
 	"weir/stream/plan"

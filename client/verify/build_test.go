@@ -8,6 +8,7 @@ import (
 
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 
+	names "weir/app/units"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/ledger/proof"
@@ -76,9 +77,9 @@ func newWorld(t testing.TB, rows int64) *world {
 		def := catalog.AppendDefinition(nil, relation(id, "totals"))
 		status := &catalog.Status{State: state, ErrorCount: 3}
 		leaves = append(leaves,
-			tree.Change{Key: verify.CatalogKey(id, 1), Value: def},
-			tree.Change{Key: verify.CatalogKey(id, 2), Value: catalog.AppendStatus(nil, status)},
-			tree.Change{Key: verify.CatalogKey(id, 3), Value: []byte("plan")})
+			tree.Change{Key: names.CatalogKey(id, 1), Value: def},
+			tree.Change{Key: names.CatalogKey(id, 2), Value: catalog.AppendStatus(nil, status)},
+			tree.Change{Key: names.CatalogKey(id, 3), Value: []byte("plan")})
 	}
 	sortChanges(leaves)
 	for i := range rows {
@@ -90,7 +91,7 @@ func newWorld(t testing.TB, rows int64) *world {
 	}
 	w.put(t, verify.CatalogUnit(), leaves)
 	for _, id := range []uint32{1024, 1025, 1027} {
-		w.put(t, verify.RelationUnit(id), entries)
+		w.put(t, names.Rows(id), entries)
 	}
 	return w
 }
@@ -152,11 +153,11 @@ func (w *world) evidence(t testing.TB, id uint32, key int64) *verify.Evidence {
 	}
 	e := &verify.Evidence{
 		ChainID: "weir-test", GenesisHash: comet.Hash{9}, SQL: "SELECT * FROM totals",
-		PlanCodec: verify.PlanCodec,
+		PlanCodec: plan.CodecVersion,
 		Functions: verify.Functions, Plan: encodePlan(id, [2]string{"k", "v"}, key), Height: 100,
 		Chain: comet.Chain{Final: w.header(101, 4)},
 	}
-	e.Units = must(w.top.ProveUnits(verify.CatalogUnit(), verify.RelationUnit(id)))
+	e.Units = must(w.top.ProveUnits(verify.CatalogUnit(), names.Rows(id)))
 	lo, hi := verify.CatalogRange(id)
 	e.Relations = []verify.Relation{
 		{ID: id, Catalog: must(w.units[verify.CatalogUnit()].ProveRange(lo, hi))},
@@ -164,7 +165,7 @@ func (w *world) evidence(t testing.TB, id uint32, key int64) *verify.Evidence {
 	node, err := plan.Decode(e.Plan)
 	must(nil, err)
 	for _, a := range access.Of(node) {
-		e.Ranges = append(e.Ranges, must(w.units[verify.RelationUnit(id)].ProveRange(a.Lo, a.Hi)))
+		e.Ranges = append(e.Ranges, must(w.units[names.Rows(id)].ProveRange(a.Lo, a.Hi)))
 	}
 	return e
 }

@@ -10,7 +10,7 @@ import (
 	"weir/app/outcome"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 // callMagic opens the proof of a call. Its last byte is the version of the format.
@@ -43,15 +43,34 @@ func IsCall(file []byte) bool { return bytes.HasPrefix(file, []byte(callMagic[:8
 func (p *CallProof) Encode() []byte {
 	b := append(wire.AppendShort([]byte(callMagic), []byte(p.ChainID)), p.GenesisHash[:]...)
 	b = binary.BigEndian.AppendUint32(wire.AppendBlob(b, p.Transaction), p.Code)
-	b = append(wire.AppendBlob(b, p.Outcome), byte(len(p.Path)))
-	for _, s := range p.Path {
+	return p.Chain.Append(appendPath(wire.AppendBlob(b, p.Outcome), p.Path))
+}
+
+func appendPath(b []byte, path []Sibling) []byte {
+	b = append(b, byte(len(path)))
+	for _, s := range path {
 		side := byte(0)
 		if s.Left {
 			side = 1
 		}
 		b = append(append(b, side), s.Hash[:]...)
 	}
-	return p.Chain.Append(b)
+	return b
+}
+
+func decodePath(r *wire.Reader) []Sibling {
+	path := make([]Sibling, r.U8())
+	if len(path) > maxResultPath {
+		r.Fail(refusal.TooLarge, "the path has more than %d hashes", maxResultPath)
+	}
+	for i := range path {
+		side := r.U8()
+		if path[i].Left = side == 1; side > 1 {
+			r.Fail(refusal.Malformed, "a hash of the path is on neither side")
+		}
+		copy(path[i].Hash[:], r.Take(comet.HashSize))
+	}
+	return path
 }
 
 // DecodeCall reads a file without verifying it. Byte strings alias b.
@@ -68,17 +87,7 @@ func DecodeCall(b []byte) (*CallProof, error) {
 	copy(p.GenesisHash[:], r.Take(comet.HashSize))
 	p.Transaction, p.Code = r.Blob(MaxFile, "the transaction"), r.U32()
 	p.Outcome = r.Blob(outcome.MaxBytes, "the outcome")
-	if p.Path = make([]Sibling, r.U8()); len(p.Path) > maxResultPath {
-		r.Fail(refusal.TooLarge, "the path has more than %d hashes", maxResultPath)
-	}
-	for i := range p.Path {
-		side := r.U8()
-		if p.Path[i].Left = side == 1; side > 1 {
-			r.Fail(refusal.Malformed, "a hash of the path is on neither side")
-		}
-		copy(p.Path[i].Hash[:], r.Take(comet.HashSize))
-	}
-	p.Chain = comet.DecodeChain(r)
+	p.Path, p.Chain = decodePath(r), comet.DecodeChain(r)
 	if err := r.Done(); err != nil {
 		return nil, err
 	}
@@ -113,7 +122,7 @@ func VerifyCall(file []byte, root comet.Root, opts Options) (*CallReport, error)
 	if _, err := e.header(&root, &opts, &rep.Report); err != nil {
 		return nil, err
 	}
-	if !bytes.Equal(p.resultsRoot(), header.LastResultsHash) {
+	if !bytes.Equal(resultsRoot(p.Code, p.Outcome, p.Path), header.LastResultsHash) {
 		return nil, refusal.New(refusal.Proof, "the outcome is not among the results of block %d",
 			e.Height)
 	}
@@ -128,15 +137,15 @@ func VerifyCall(file []byte, root comet.Root, opts Options) (*CallReport, error)
 }
 
 // resultsRoot returns the RFC 6962 root that the path leads to. A leaf is CometBFT's ExecTxResult.
-func (p *CallProof) resultsRoot() []byte {
-	const code, data = 1 << 3, 2<<3 | 2 // protobuf tags
+func resultsRoot(code uint32, data []byte, path []Sibling) []byte {
+	const codeTag, dataTag = 1 << 3, 2<<3 | 2 // of protobuf
 	leaf := []byte{0}
-	if p.Code != 0 {
-		leaf = binary.AppendUvarint(append(leaf, code), uint64(p.Code))
+	if code != 0 {
+		leaf = binary.AppendUvarint(append(leaf, codeTag), uint64(code))
 	}
-	leaf = binary.AppendUvarint(append(leaf, data), uint64(len(p.Outcome)))
-	h := sha256.Sum256(append(leaf, p.Outcome...))
-	for _, s := range p.Path {
+	leaf = binary.AppendUvarint(append(leaf, dataTag), uint64(len(data)))
+	h := sha256.Sum256(append(leaf, data...))
+	for _, s := range path {
 		left, right := h[:], s.Hash[:]
 		if s.Left {
 			left, right = right, left

@@ -8,8 +8,9 @@ import (
 
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
+	"weir/protocol"
 	"weir/stream/catalog"
 )
 
@@ -25,6 +26,7 @@ type Consistency struct {
 	ChainID     string
 	GenesisHash comet.Hash
 	Relation    Relation // the stream, by its catalog entries at the new height
+	Schema      *Schema  // of the stream; nil for public, and before protocol version 5
 	Old, New    Anchor
 	Proof       []byte // proof.Consistency
 }
@@ -57,9 +59,15 @@ func BuildConsistency(c *Consistency) ([]byte, error) {
 	if c.long() {
 		b[len(consistencyMagic)] |= FormatLong
 	}
+	if c.Schema != nil {
+		b[len(consistencyMagic)] |= FormatNames
+	}
 	b = wire.AppendShort(b, []byte(c.ChainID))
 	b = append(b, c.GenesisHash[:]...)
 	b = wire.AppendBlob(binary.BigEndian.AppendUint32(b, c.Relation.ID), c.Relation.Catalog)
+	if c.Schema != nil {
+		b = wire.AppendBlob(wire.AppendShort(b, []byte(c.Schema.Name)), c.Schema.Proof)
+	}
 	for _, a := range []*Anchor{&c.Old, &c.New} {
 		b = binary.BigEndian.AppendUint64(b, uint64(a.Height))
 		b = a.Chain.Append(wire.AppendBlob(b, a.Units))
@@ -82,13 +90,17 @@ func DecodeConsistency(b []byte) (*Consistency, error) {
 		return nil, refusal.New(refusal.Malformed, "this is not a consistency file")
 	}
 	format := r.U8()
-	if r.Err() == nil && format&^FormatLong != ConsistencyVersion {
+	if r.Err() == nil && format&^(FormatLong|FormatNames) != ConsistencyVersion {
 		return nil, refusal.New(refusal.Version,
 			"the file has format %d, which this program does not know: install a newer release", format)
 	}
 	c := &Consistency{ChainID: string(r.Short(comet.MaxChainID, "the chain id"))}
 	copy(c.GenesisHash[:], r.Take(comet.HashSize))
 	c.Relation = Relation{r.U32(), r.Blob(MaxFile, "a catalog proof")}
+	if format&FormatNames != 0 {
+		name := r.Short(catalog.MaxNameBytes, "the name of a schema")
+		c.Schema = &Schema{string(name), r.Blob(MaxFile, "the proof of a schema")}
+	}
 	for _, a := range []*Anchor{&c.Old, &c.New} {
 		if a.Height = r.I64(); a.Height <= 0 {
 			r.Fail(refusal.Malformed, "the file names height %d", a.Height)
@@ -204,10 +216,30 @@ func (c *Consistency) stream(u *units, rep *ConsistencyReport) error {
 	if def.Kind != catalog.Stream {
 		return refusal.New(refusal.Catalog, "relation %d %q is not a stream", def.ID, def.Name)
 	}
+	if err := c.schema(def, catalogRoot, &rep.New); err != nil {
+		return err
+	}
 	rep.Stream = def
 	if len(status.CompleteFrom) > 0 {
 		rep.CompleteFrom = status.CompleteFrom[0]
 	}
+	return nil
+}
+
+// schema proves the name of the stream's schema.
+func (c *Consistency) schema(def *catalog.Relation, catalogRoot proof.Hash, rep *Report) error {
+	if c.Schema == nil {
+		if def.Schema != catalog.Public && ProvesAllNames(protocol.For(uint32(rep.Protocol))) {
+			return refusal.New(refusal.Catalog, "the schema of stream %q is not proven", def.Name)
+		}
+		return nil
+	}
+	id, err := c.Schema.id(catalogRoot)
+	if err != nil || id == catalog.Public || id != def.Schema {
+		return refusal.New(refusal.Catalog, "stream %q is not proven to be in schema %q", def.Name,
+			c.Schema.Name)
+	}
+	rep.Schemas = []*catalog.Schema{{ID: id, Name: c.Schema.Name}}
 	return nil
 }
 

@@ -2,9 +2,11 @@ package verify_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	names "weir/app/units"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
@@ -57,8 +59,8 @@ func consistent(t testing.TB, w *world, old, now *eventlog.Log) *verify.Consiste
 	def := relation(1040, "s")
 	def.Kind = catalog.Stream
 	w.put(t, verify.CatalogUnit(), []tree.Change{
-		{Key: verify.CatalogKey(1040, 1), Value: catalog.AppendDefinition(nil, def)},
-		{Key: verify.CatalogKey(1040, 2), Value: catalog.AppendStatus(nil, &catalog.Status{
+		{Key: names.CatalogKey(1040, 1), Value: catalog.AppendDefinition(nil, def)},
+		{Key: names.CatalogKey(1040, 2), Value: catalog.AppendStatus(nil, &catalog.Status{
 			State: catalog.Live, CompleteFrom: []uint64{4},
 		})},
 	})
@@ -166,7 +168,8 @@ func TestConsistencyMutations(t *testing.T) {
 	for i := range file {
 		file[i] ^= 0x10
 		got, err := verify.VerifyConsistency(file, w.root, opts)
-		if err == nil && (got.Claim() != rep.Claim() || got.Old.Trust() != rep.Old.Trust()) {
+		if err == nil && (got.Claim() != rep.Claim() ||
+			!slices.Equal(got.Old.ReliedOn(), rep.Old.ReliedOn())) {
 			t.Errorf("byte %d: accepted with another claim: %s", i, got.Claim())
 		}
 		file[i] ^= 0x10

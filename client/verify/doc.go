@@ -13,6 +13,9 @@
 // a hash operation, a range or an answer from a file, and it treats a panic as a refusal. Errors
 // are *refusal.Error, one clear sentence each.
 //
+// An attested file is the exception: it has an answer that validators have computed, and proves
+// only that they have (docs/spec/attestations.md).
+//
 // Invariants: a file has one encoding (docs/spec/evidence.md); every section that a verdict
 // rests on is used, so a byte that changes either changes nothing of the answer or is refused.
 package verify

@@ -8,6 +8,8 @@ import (
 
 	"weir/client/verify/refusal"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
+	"weir/stream/fn/times"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -21,8 +23,7 @@ type Answer struct {
 
 // Versions of what this verifier evaluates: the plan codec and the function library.
 const (
-	PlanCodec = plan.CodecVersion
-	Functions = expr.LibraryVersion
+	Functions = library.Version
 )
 
 // evaluate runs a plan over rows by relation id with the naive evaluator, orders and cuts the
@@ -153,7 +154,7 @@ func readsClock(n plan.Node) bool {
 	for _, e := range n.Scalars() {
 		expr.Walk(e, func(e expr.Expr) bool {
 			c, ok := e.(*expr.Call)
-			found = found || ok && c.Fn == expr.NowFunc
+			found = found || ok && c.Fn == times.NowFunc
 			return !found
 		})
 	}

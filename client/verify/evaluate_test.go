@@ -8,6 +8,7 @@ import (
 	"weir/client/verify"
 	"weir/client/verify/refusal"
 	"weir/stream/expr"
+	"weir/stream/fn/times"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -35,7 +36,7 @@ func TestPlans(t *testing.T) {
 		&expr.Call{Fn: "div(int8,int8)", Args: []expr.Expr{k, k}, T: int8Type},
 	}}
 	now := &plan.Project{Input: scan, Names: []string{"n"}, Exprs: []expr.Expr{
-		&expr.Call{Fn: expr.NowFunc, T: value.Type{Kind: value.TimestampTZ}},
+		&expr.Call{Fn: times.NowFunc, T: value.Type{Kind: value.TimestampTZ}},
 	}}
 	for name, c := range map[string]struct {
 		n    plan.Node

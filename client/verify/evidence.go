@@ -7,7 +7,7 @@ import (
 	"weir/app/logproof"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 	"weir/stream/blob"
 )
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	names "weir/app/units"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
 	"weir/ledger/tree"
@@ -41,7 +42,7 @@ func TestFirstRows(t *testing.T) {
 			e = w.through(t, c.through, where("", ""))
 		}
 		e.Plan = plan.Encode(&c.sort)
-		p, unit := access.Of(&c.sort)[0].By(nil), verify.RelationUnit(1024)
+		p, unit := access.Of(&c.sort)[0].By(nil), names.Rows(1024)
 		if c.through > 0 {
 			p = access.Of(&c.sort)[0].By(indexDefs()[c.through-byV])
 			unit = verify.IndexUnit(c.through)
@@ -66,16 +67,16 @@ func TestFirstRows(t *testing.T) {
 		}
 		e.Ranges[0] = proveTo(t, rows, p.Lo, hi)
 		rep, err := verify.Verify(build(t, e), w.root, opts)
-		if got := names(rep); err != nil || c.want != "" && got != c.want {
+		if got := pairs(rep); err != nil || c.want != "" && got != c.want {
 			t.Errorf("%s: %s, %v, want %s", name, got, err, c.want)
 			continue
 		}
 		for _, end := range others {
 			e.Ranges[0] = proveTo(t, rows, p.Lo, end)
 			got, err := verify.Verify(build(t, e), w.root, opts)
-			if err == nil && names(got) != names(rep) || err != nil &&
+			if err == nil && pairs(got) != pairs(rep) || err != nil &&
 				refusal.CodeOf(err) != refusal.Incomplete {
-				t.Errorf("%s: up to %x: %s, %v", name, end, names(got), err)
+				t.Errorf("%s: up to %x: %s, %v", name, end, pairs(got), err)
 			}
 		}
 	}
@@ -90,8 +91,8 @@ func proveTo(t *testing.T, rows *tree.Tree, lo, hi []byte) []byte {
 	return b
 }
 
-// names writes an answer of two columns.
-func names(rep *verify.Report) (out string) {
+// pairs writes an answer of two columns.
+func pairs(rep *verify.Report) (out string) {
 	if rep == nil {
 		return "nothing"
 	}

@@ -5,7 +5,7 @@ import (
 
 	names "weir/app/units"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 	"weir/stream/catalog"
 )
 

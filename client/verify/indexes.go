@@ -8,8 +8,8 @@ import (
 
 	"weir/app/blind"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/index"

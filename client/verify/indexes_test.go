@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	names "weir/app/units"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
@@ -15,6 +16,7 @@ import (
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/index"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -51,16 +53,16 @@ func newIndexed(t testing.TB, rows int64) *world {
 		}
 	}
 	for _, id := range []uint32{1024, 1025, 1027} {
-		w.put(t, verify.RelationUnit(id), all)
+		w.put(t, names.Rows(id), all)
 	}
 	var leaves []tree.Change
 	for _, x := range indexDefs() {
 		leaves = append(leaves, tree.Change{
-			Key: verify.CatalogKey(x.ID, verify.LeafIndex), Value: catalog.AppendIndex(nil, x),
+			Key: names.CatalogKey(x.ID, catalog.LeafIndex), Value: catalog.AppendIndex(nil, x),
 		})
 		if x.ID == filling {
 			leaves = append(leaves, tree.Change{
-				Key:   verify.CatalogKey(x.ID, verify.LeafIndexFill),
+				Key:   names.CatalogKey(x.ID, catalog.LeafIndexFill),
 				Value: catalog.AppendIndexFill(nil, all[0].Key),
 			})
 		}
@@ -89,7 +91,7 @@ func where(text, from string) []byte {
 			continue
 		}
 		n = &plan.Filter{Input: n, Pred: &expr.Call{
-			Fn: expr.Func(c[0] + "(text,text)"), T: value.Of(value.Bool), Args: []expr.Expr{
+			Fn: fn.Func(c[0] + "(text,text)"), T: value.Of(value.Bool), Args: []expr.Expr{
 				expr.Column{Index: 1, T: textType}, expr.Const{D: value.NewText(c[1]), T: textType},
 			},
 		}}
@@ -122,7 +124,7 @@ func (w *world) through(t testing.TB, id uint32, p []byte) *verify.Evidence {
 func (w *world) list(t testing.TB, e *verify.Evidence, ids ...uint32) {
 	t.Helper()
 	e.Indexes = nil
-	units := []proof.Unit{verify.CatalogUnit(), verify.RelationUnit(1024)}
+	units := []proof.Unit{verify.CatalogUnit(), names.Rows(1024)}
 	for _, id := range ids {
 		lo, hi := verify.IndexRange(id)
 		b, err := w.units[verify.CatalogUnit()].ProveRange(lo, hi)
@@ -200,7 +202,7 @@ func attacksOnIndexes() map[string]attack {
 		}, refusal.State},
 		"fill left out": {func(t testing.TB, w *world, e *evidence) {
 			*e = *w.through(t, filling, where("v3", ""))
-			lo := verify.CatalogKey(filling, verify.LeafIndex)
+			lo := names.CatalogKey(filling, catalog.LeafIndex)
 			b, err := w.units[verify.CatalogUnit()].ProveRange(lo, append(bytes.Clone(lo), 0))
 			if err != nil {
 				t.Fatal(err)
@@ -226,7 +228,7 @@ func attacksOnIndexes() map[string]attack {
 			e.Units = w.evidence(t, 1024, 5).Units
 		}, refusal.Proof},
 		"dropped index": {func(t testing.TB, w *world, e *evidence) {
-			w.put(t, verify.CatalogUnit(), []tree.Change{{Key: verify.CatalogKey(byV, 5)}})
+			w.put(t, verify.CatalogUnit(), []tree.Change{{Key: names.CatalogKey(byV, 5)}})
 			*e = *w.through(t, byV, where("v3", ""))
 		}, refusal.Catalog},
 	}

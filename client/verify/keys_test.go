@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	names "weir/app/units"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
 	"weir/ledger/tree"
@@ -23,7 +24,7 @@ func TestPartOfKey(t *testing.T) {
 	def := relation(1024, "pairs")
 	def.Key = []int{0, 1}
 	w.put(t, verify.CatalogUnit(), []tree.Change{
-		{Key: verify.CatalogKey(1024, 1), Value: catalog.AppendDefinition(nil, def)},
+		{Key: names.CatalogKey(1024, 1), Value: catalog.AppendDefinition(nil, def)},
 	})
 	var entries []tree.Change
 	for i := range int64(200) {
@@ -33,7 +34,7 @@ func TestPartOfKey(t *testing.T) {
 		})
 	}
 	first := row.AppendKeyDatums(nil, []value.Datum{value.NewInt8(0)}) // of newWorld
-	w.put(t, verify.RelationUnit(1024), append([]tree.Change{{Key: first}}, entries...))
+	w.put(t, names.Rows(1024), append([]tree.Change{{Key: first}}, entries...))
 
 	n := &plan.Filter{Input: &plan.Scan{
 		Relation: 1024, Version: 1, Columns: []int{0}, Stored: true,
@@ -57,7 +58,7 @@ func TestPartOfKey(t *testing.T) {
 		{true, whole[0], refusal.Incomplete},
 	} {
 		e := w.evidence(t, 1024, -1)
-		proof, err := w.units[verify.RelationUnit(1024)].ProveRange(c.rows.Lo, c.rows.Hi)
+		proof, err := w.units[names.Rows(1024)].ProveRange(c.rows.Lo, c.rows.Hi)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 // MaxLineageBytes is the limit on the total size of the batches of a lineage after decompression.

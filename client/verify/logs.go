@@ -6,7 +6,7 @@ import (
 	"weir/app/logproof"
 	"weir/app/logrows"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/oracle"

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"weir/app/logproof"
+	names "weir/app/units"
 	"weir/client/verify"
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
@@ -15,6 +16,7 @@ import (
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -38,10 +40,10 @@ func newStreams(t testing.TB, batches int) *streams {
 		status := &catalog.Status{State: catalog.Live}
 		leaves = append(leaves,
 			tree.Change{
-				Key: verify.CatalogKey(def.ID, 1), Value: catalog.AppendDefinition(nil, def),
+				Key: names.CatalogKey(def.ID, 1), Value: catalog.AppendDefinition(nil, def),
 			},
 			tree.Change{
-				Key: verify.CatalogKey(def.ID, 2), Value: catalog.AppendStatus(nil, status),
+				Key: names.CatalogKey(def.ID, 2), Value: catalog.AppendStatus(nil, status),
 			})
 	}
 	s.put(t, verify.CatalogUnit(), leaves)
@@ -67,7 +69,7 @@ func between(n *plan.Scan, from, to int64) plan.Node {
 	at := slices.IndexFunc(n.Fields, func(f plan.Field) bool { return f.Name == "weir_offset" })
 	compare := func(op string, v int64) expr.Expr {
 		return &expr.Call{
-			Fn: expr.Func(op + "(int8,int8)"), T: value.Of(value.Bool), Args: []expr.Expr{
+			Fn: fn.Func(op + "(int8,int8)"), T: value.Of(value.Bool), Args: []expr.Expr{
 				expr.Column{Index: at, T: int8Type}, expr.Const{D: value.NewInt8(v), T: int8Type},
 			},
 		}
@@ -98,7 +100,7 @@ func (s *streams) prove(t testing.TB, n plan.Node) *verify.Evidence {
 		e.Relations = append(e.Relations, verify.Relation{ID: id, Catalog: b})
 		switch id {
 		case 1027:
-			units = append(units, verify.RelationUnit(id))
+			units = append(units, names.Rows(id))
 		case s.of.Stream.Def.ID:
 			units = append(units, verify.LogUnit(id))
 		}
@@ -108,7 +110,7 @@ func (s *streams) prove(t testing.TB, n plan.Node) *verify.Evidence {
 		t.Fatal(err)
 	}
 	for _, a := range access.Of(n) {
-		b, err := s.units[verify.RelationUnit(1027)].ProveRange(a.Lo, a.Hi)
+		b, err := s.units[names.Rows(1027)].ProveRange(a.Lo, a.Hi)
 		if err != nil {
 			t.Fatal(err)
 		}

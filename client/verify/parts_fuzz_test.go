@@ -51,6 +51,22 @@ func FuzzCall(f *testing.F) {
 	}, seed.Encode())
 }
 
+func FuzzAttested(f *testing.F) {
+	seed := verify.AttestedProof{
+		ChainID: "c", Document: []byte{1}, Path: []verify.Sibling{{Left: true}},
+		Chain: newWorld(f, 3).evidence(f, 1024, 1).Chain,
+	}
+	renewed := seed
+	renewed.Old = &verify.Old{Header: seed.Chain.Final.Header}
+	fuzztest.Canonical(f, func(b []byte) ([]byte, bool) {
+		p, err := verify.DecodeAttested(b)
+		if err != nil {
+			return nil, false
+		}
+		return p.Encode(), true
+	}, seed.Encode(), renewed.Encode())
+}
+
 func FuzzAbove(f *testing.F) {
 	seed := verify.Above{
 		Chain: newWorld(f, 3).evidence(f, 1024, 1).Chain,

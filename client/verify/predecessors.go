@@ -6,7 +6,7 @@ import (
 
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 // maxPredecessors is more than fit into a genesis file.

@@ -5,8 +5,8 @@ import (
 	names "weir/app/units"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 )
 
 // Old proves that a header is an ancestor of the newer header at which the header chain ends. Each
@@ -81,19 +81,50 @@ func (e *Evidence) StateHeader() *comet.Header {
 
 // Renew re-anchors a proof file to a newer header. The proven answer does not change.
 func Renew(file []byte, a *Above) ([]byte, error) {
+	own, err := HeaderOf(file)
+	if err != nil {
+		return nil, err
+	}
+	old := &Old{*own, a.Tree}
+	if top := &a.Chain.Final.Header; len(a.Units) == 0 {
+		if top.Height != own.Height || top.Hash() != own.Hash() {
+			return nil, refusal.New(refusal.Root, "the node's header %d differs from the file's: %s, not %s",
+				own.Height, top.Hash(), own.Hash())
+		}
+		old = nil
+	}
+	if p, err := DecodeAttested(file); err == nil {
+		p.Old, p.Chain = old, a.Chain
+		return p.Encode(), nil
+	}
 	e, err := Decode(file)
 	if err != nil {
 		return nil, err
 	}
-	e.Old, e.Chain = &Old{*e.StateHeader(), a.Tree}, a.Chain
-	if top := &a.Chain.Final.Header; len(a.Units) == 0 {
-		if own := &e.Old.Header; top.Height != own.Height || top.Hash() != own.Hash() {
-			return nil, refusal.New(refusal.Root, "the node's header %d differs from the file's: %s, not %s",
-				own.Height, top.Hash(), own.Hash())
-		}
-		e.Old = nil
-	}
+	e.Old, e.Chain = old, a.Chain
 	return Build(e)
+}
+
+// HeaderOf returns the header that signs the answer in the proof of a query, in either form. It
+// verifies nothing.
+func HeaderOf(file []byte) (*comet.Header, error) {
+	e, err := decodeHeaders(file)
+	if err != nil {
+		return nil, err
+	}
+	return e.StateHeader(), nil
+}
+
+// decodeHeaders is Decode, but of an attested file it returns only the headers.
+func decodeHeaders(file []byte) (*Evidence, error) {
+	if !IsAttested(file) {
+		return Decode(file)
+	}
+	p, err := DecodeAttested(file)
+	if err != nil {
+		return nil, err
+	}
+	return p.headers(), nil
 }
 
 // VerifyAncestor verifies that a header is in the header tree of top, which must be trusted.

@@ -90,7 +90,7 @@ func TestOldHeader(t *testing.T) {
 			t.Errorf("%s: %+v, %v", name, rep, err)
 			continue
 		}
-		text := rep.Trust()
+		text := strings.Join(rep.ReliedOn(), "\n")
 		if (len(rep.Relied) > 0) != (name == "genesis") ||
 			strings.Contains(text, "header tree of") != (name != "its own") {
 			t.Errorf("%s: %s", name, text)
@@ -225,7 +225,7 @@ func TestReliedOn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := rep.Trust()
+	text := strings.Join(rep.ReliedOn(), "\n")
 	for _, want := range []string{
 		"13 September 2020: 4 validators (alpha, \"be ta\\nproven\", c, d, e, f, g, h, 2 more)\n",
 		"no change of validators since\n",

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"weir/app/attestation"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/stream/catalog"
@@ -96,6 +97,9 @@ type Report struct {
 	Imports catalog.Imports
 	// Rules is nil if the file does not prove the definitions behind the answer.
 	Rules *Rules
+	// Attested is set for an attested answer. Of the fields above, that has only SQL, Rules, Imports
+	// and those about headers, and Height is that of the block which has executed the query.
+	Attested *attestation.Document
 	// Lineage is set if the file also proves the input rows behind the answer.
 	Lineage *Lineage
 	Relied  []comet.Relied

@@ -10,8 +10,8 @@ import (
 	"weir/app/leaf"
 	names "weir/app/units"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 )
 
 // Retention proves which batches of streams have expired or been erased. Neither changes the root

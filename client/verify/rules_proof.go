@@ -4,16 +4,17 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"weir/app/rules"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 )
 
 // MaxRuleRanges is the maximum number of ranges that prove the rules of a file. An object needs two
 // or three.
 const MaxRuleRanges = 8192
 
-// RulesProof has a range proof for each read of ReadRules, in order.
+// RulesProof has a range proof for each read of rules.Read, in order.
 type RulesProof struct {
 	Units  []byte // proves the roots of the trees that they are in
 	Ranges [][]byte
@@ -59,7 +60,7 @@ func (e *Evidence) rules(l *ledger, rep *Report) error {
 	units, err := proof.DecodeUnits(e.Rules.Units)
 	left := e.Rules.Ranges
 	if err == nil {
-		rep.Rules, err = ReadRules(rep.namedObjects(),
+		rep.Rules, err = rules.Read(rep.namedObjects(),
 			func(u proof.Unit, lo, hi []byte) ([]proof.Entry, error) {
 				if len(left) == 0 {
 					return nil, errors.New("a proof is missing")

@@ -3,7 +3,7 @@ package verify
 import (
 	"testing"
 
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 func TestLimitOnRangesOfRules(t *testing.T) {

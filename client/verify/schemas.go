@@ -6,7 +6,10 @@ import (
 
 	names "weir/app/units"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/proof"
+	"weir/ledger/wire"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -50,6 +53,23 @@ func RelationRange(name catalog.Name) (lo, hi []byte) {
 // in every network and need no proof.
 func NeedsProof(schema string) bool {
 	return schema != catalog.PublicName && schema != "pg_catalog" && schema != "information_schema"
+}
+
+// ProvesAllNames reports whether the files of a protocol version prove the names that those of
+// release 0.3 omit: the schema of a consistency file, and the absence of enums from public.
+func ProvesAllNames(network protocol.Rules) bool { return network.Supports(feature.Attestations) }
+
+// id verifies the proof, and returns the ID of the schema, or catalog.Public if it does not exist.
+func (s *Schema) id(catalogRoot proof.Hash) (uint32, error) {
+	lo, hi := SchemaRange(s.Name)
+	rows, err := proveRange(s.Proof, catalogRoot, lo, hi)
+	if err != nil || len(rows) > 1 || !NeedsProof(s.Name) {
+		return 0, refusal.New(refusal.Catalog, "schema %q is not proven", s.Name)
+	}
+	if len(rows) == 0 {
+		return catalog.Public, nil
+	}
+	return binary.BigEndian.Uint32(rows[0].Key[len(rows[0].Key)-4:]), nil
 }
 
 func (n *Names) append(b []byte) []byte {
@@ -158,18 +178,15 @@ func (e *Evidence) schemas(l *ledger, rep *Report, ids map[uint32]bool) error {
 	slices.Sort(path)
 	path = slices.Compact(path)
 	for _, s := range e.Names.Schemas {
-		lo, hi := SchemaRange(s.Name)
-		rows, err := proveRange(s.Proof, l.catalog, lo, hi)
-		if err != nil || len(rows) > 1 || !NeedsProof(s.Name) {
-			return refusal.New(refusal.Catalog, "schema %q is not proven", s.Name)
+		id, err := s.id(l.catalog)
+		if err != nil {
+			return err
 		}
 		at, inPath := slices.BinarySearch(path, s.Name)
 		if inPath {
 			path = slices.Delete(path, at, at+1)
 		}
-		id := uint32(catalog.Public)
-		if len(rows) == 1 {
-			id = binary.BigEndian.Uint32(rows[0].Key[len(rows[0].Key)-4:])
+		if id != catalog.Public {
 			ids[id] = true
 			rep.Schemas = append(rep.Schemas, &catalog.Schema{ID: id, Name: s.Name})
 		}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	names "weir/app/units"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
@@ -292,7 +293,7 @@ func (r *Relation) leaves(root proof.Hash) (*catalog.Relation, *catalog.Status, 
 			"relation %d: the catalog entries are not proven: %v", r.ID, err)
 	}
 	if len(rows) != 2 || !bytes.Equal(rows[0].Key, lo) ||
-		!bytes.Equal(rows[1].Key, CatalogKey(r.ID, LeafStatus)) {
+		!bytes.Equal(rows[1].Key, names.CatalogKey(r.ID, catalog.LeafStatus)) {
 		return nil, nil, refusal.New(refusal.Catalog, "relation %d does not exist", r.ID)
 	}
 	def, err := catalog.DecodeDefinition(rows[0].Value)

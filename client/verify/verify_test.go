@@ -12,6 +12,7 @@ import (
 
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 
+	names "weir/app/units"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
@@ -52,8 +53,8 @@ func TestHonest(t *testing.T) {
 			t.Errorf("one-row evidence has %d bytes, the limit is 10 KiB", len(file))
 		}
 		for _, part := range []string{"weir-test", "header 101", "genesis 09", "1/3", "not checked"} {
-			if !strings.Contains(rep.Trust(), part) {
-				t.Errorf("the trust statement lacks %q: %s", part, rep.Trust())
+			if text := strings.Join(rep.ReliedOn(), "\n"); !strings.Contains(text, part) {
+				t.Errorf("the trust statement lacks %q: %s", part, text)
 			}
 		}
 		e, err := verify.Decode(file)
@@ -69,8 +70,8 @@ func TestPartial(t *testing.T) {
 	def := relation(1024, "totals")
 	def.Inputs = []uint32{1000, 1001, 1002}
 	w.put(t, verify.CatalogUnit(), []tree.Change{
-		{Key: verify.CatalogKey(1024, 1), Value: catalog.AppendDefinition(nil, def)},
-		{Key: verify.CatalogKey(1024, 2), Value: catalog.AppendStatus(nil, &catalog.Status{
+		{Key: names.CatalogKey(1024, 1), Value: catalog.AppendDefinition(nil, def)},
+		{Key: names.CatalogKey(1024, 2), Value: catalog.AppendStatus(nil, &catalog.Status{
 			State: catalog.Live, CompleteFrom: []uint64{0, 77, catalog.PrunedHistory},
 		})},
 	})
@@ -108,13 +109,13 @@ func attacksOnRows() map[string]attack {
 		}, refusal.Catalog},
 		"rows of another relation": {func(t testing.TB, w *world, e *evidence) {
 			extra := tree.Change{Key: []byte{0x10, 1}, Value: []byte{1}}
-			w.put(t, verify.RelationUnit(1027), []tree.Change{extra})
+			w.put(t, names.Rows(1027), []tree.Change{extra})
 			e.Chain.Final, e.Units = w.header(101, 4), w.evidence(t, 1024, 5).Units
 			e.Ranges = w.evidence(t, 1027, 5).Ranges
 		}, refusal.Incomplete},
 		"dropped relation": {func(t testing.TB, w *world, e *evidence) {
 			w.put(t, verify.CatalogUnit(), []tree.Change{
-				{Key: verify.CatalogKey(1024, 1)}, {Key: verify.CatalogKey(1024, 2)},
+				{Key: names.CatalogKey(1024, 1)}, {Key: names.CatalogKey(1024, 2)},
 			})
 			*e = *w.evidence(t, 1024, 5)
 		}, refusal.Catalog},
@@ -129,7 +130,7 @@ func attacksOnRows() map[string]attack {
 			e.Ranges = append(e.Ranges, e.Ranges[0])
 		}, refusal.Malformed},
 		"hidden row": {func(t testing.TB, w *world, e *evidence) {
-			u := verify.RelationUnit(1024)
+			u := names.Rows(1024)
 			k := row.AppendKeyDatums(nil, []value.Datum{{Kind: value.Int8, I: 5}})
 			r, err := w.units[u].Apply([]tree.Change{{Key: k}})
 			if err != nil {
@@ -140,7 +141,7 @@ func attacksOnRows() map[string]attack {
 			}
 		}, refusal.Incomplete},
 		"hidden behind an opaque sibling": {func(t testing.TB, w *world, e *evidence) {
-			root := w.units[verify.RelationUnit(1024)].Root()
+			root := w.units[names.Rows(1024)].Root()
 			var b proof.Builder
 			b.Opaque(&root)
 			e.Ranges[0] = b.Bytes()
@@ -160,7 +161,7 @@ func attacksOnHeaders() map[string]attack {
 			e.Height = 99
 		}, refusal.Height},
 		"other app hash": {func(t testing.TB, w *world, e *evidence) {
-			w.put(t, verify.RelationUnit(1030), nil)
+			w.put(t, names.Rows(1030), nil)
 			e.Chain.Final = w.header(101, 4)
 		}, refusal.Proof},
 		"other chain": {func(_ testing.TB, _ *world, e *evidence) {

@@ -50,7 +50,7 @@ func (sh *shell) root() *cobra.Command {
 		"weir binary for the validators (default: next to this program, or on the PATH)")
 	root.PersistentFlags().String("home", "", "")
 	_ = root.PersistentFlags().MarkHidden("home") // accepted anywhere, as weir does
-	root.AddCommand(sh.largeCommand())
+	root.AddCommand(sh.largeCommand(), sh.testnetCommand())
 	root.AddCommand(sh.engineCommand(), sh.nexmarkCommand(), sh.stateCommand(), sh.feedCommand(),
 		sh.networkCommand(), sh.joinCommand(), sh.lightCommand(), sh.membersCommand(), sh.lineCommand(),
 		sh.consensusCommand(), sh.steadyCommand(), sh.scaleCommand())

@@ -50,7 +50,9 @@ func TestHelp(t *testing.T) {
 		var b strings.Builder
 		commands := []string{""}
 		for _, c := range new(shell).root().Commands() {
-			commands = append(commands, c.Name())
+			if !c.Hidden {
+				commands = append(commands, c.Name())
+			}
 		}
 		for _, name := range commands {
 			var out bytes.Buffer
@@ -79,6 +81,7 @@ func TestRefuses(t *testing.T) {
 		"1 cores, but there must be at least 2":  {"engine", "--cores", "1"},
 		"q0 to q22, all and table":               {"engine", "--cores", "2", "--workloads", "q"},
 		"101 panels, but there must be 1 to 100": {"light", "--panels", "101"},
+		`--kinds has "flood"`:                    {"testnet", "chaos", "--kinds", "flood"},
 		"--mib is 0":                             {"join", "--mib", "0"},
 		"an epoch of 1ms, but it must be 3s to":  {"members", "--epoch", "1ms"},
 		`"weir bench state"?`:                    {"stat"},

@@ -13,7 +13,7 @@ import (
 // TestMembers runs each kind of validator change once. Its epoch exceeds the four seconds after
 // which a busy network records the signature of a slow validator.
 func TestMembers(t *testing.T) {
-	longtest.Require(t, "runs a network of processes")
+	longtest.RequireAll(t, "runs a network of processes")
 	var out, errOut bytes.Buffer
 	args := []string{
 		"members", "--short", "--validators", "5", "--epoch", "5s", "--rate", "0.2", "--weir", weir(t),

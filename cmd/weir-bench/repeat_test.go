@@ -79,9 +79,12 @@ func TestRepeatPrints(t *testing.T) {
 	})
 }
 
-// TestRepeatRefused checks that every command requires at least one run.
+// TestRepeatRefused checks that every benchmark requires at least one run.
 func TestRepeatRefused(t *testing.T) {
 	for _, c := range new(shell).root().Commands() {
+		if c.Name() == "testnet" { // it injects faults, and measures nothing
+			continue
+		}
 		var out, errOut bytes.Buffer
 		status := run(t.Context(), []string{c.Name(), "--repeat", "0"}, &out, &errOut)
 		if status != cli.Misuse || !strings.Contains(errOut.String(), "--repeat must be at least 1") {

@@ -31,8 +31,12 @@ type program struct {
 
 func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	p := &program{Shell: cli.Shell{Out: out, Err: errOut}}
+	return p.Run(cli.Context(), p.root(in), args)
+}
+
+func (p *program) root(in io.Reader) *cobra.Command {
 	root := edge.Shell{
-		In: in, Out: out, Err: errOut, Print: p.Print, HomeDir: p.homeDir, NodeFlag: p.nodeFlag,
+		In: in, Out: p.Out, Err: p.Err, Print: p.Print, HomeDir: p.homeDir, NodeFlag: p.nodeFlag,
 		JSON: func() bool { return p.Output == cli.JSON }, Connect: p.connect, LoadKey: p.loadKey,
 		Larger: "weir",
 	}.Command()
@@ -44,7 +48,7 @@ func run(args []string, in io.Reader, out, errOut io.Writer) int {
 	flags.StringVar(&p.Output, "output", cli.Text, "output format: text or json")
 	flags.StringVar(&p.home, "home", "~/.weir", "directory of keys and spools")
 	root.SetIn(in)
-	return p.Run(cli.Context(), root, args)
+	return root
 }
 
 // rename replaces "weir edge" with "weir-edge" in the examples of a command tree.

@@ -14,7 +14,9 @@ func TestSmall(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	for _, large := range []string{"parquet-go", "jackc/pgx", "twmb/franz-go", "weir/ledger"} {
+	for _, large := range []string{
+		"parquet-go", "jackc/pgx", "twmb/franz-go", "weir/ledger\n", "weir/ledger/store",
+	} {
 		if strings.Contains(string(out), large) {
 			t.Errorf("it has %s", large)
 		}

@@ -47,7 +47,7 @@ func (o *operated) interfaces(wire *pgx.Conn, http *client.Client) map[string]fu
 			file := filepath.Join(o.t.TempDir(), "e.weir")
 			var made struct{ Bytes int }
 			var v verdict.Verdict
-			err := o.read(&made, "prove", text, "--node", o.node, "-o", file)
+			err := o.read(&made, "prove", text, "--self-contained", "--node", o.node, "-o", file)
 			if err == nil {
 				genesis := filepath.Join(o.home, "config", "genesis.json")
 				err = o.read(&v, "verify", file, "--trust", genesis)

@@ -13,7 +13,7 @@ type assembly struct {
 	// and one genesis.json, byte for byte the same in all, with the given application state.
 	homes testnet.HomesFunc
 	// run runs the node of a home until ctx ends, and returns nil then, or why it could not.
-	run func(ctx context.Context, home string) error
+	run func(ctx context.Context, home string, with runOptions) error
 	// verify checks an evidence file offline.
 	verify verifyFunc
 	// findBench finds the program weir-bench, given this one.

@@ -56,8 +56,6 @@ func auditCommand(sh *shell) *cobra.Command {
 	cmd.Flags().Int64Var(&o.From, "from-height", 0, "first height (0: the oldest retained checkpoint)")
 	cmd.Flags().Int64Var(&o.To, "to-height", 0, "last height (0: the last block)")
 	archive.add(cmd)
-	cli.Formerly(cmd, "from-height", "from")
-	cli.Formerly(cmd, "to-height", "to")
 	return cmd
 }
 

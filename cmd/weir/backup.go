@@ -1,13 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
 
 	"github.com/spf13/cobra"
 
-	"weir/internal/term"
 	"weir/node/backup"
 	"weir/node/config"
 )
@@ -21,13 +21,14 @@ func backupCommand(sh *shell) *cobra.Command {
 			"directory. Backups are incremental: earlier ones are kept, and only changed data is\n" +
 			"written. With --blocks, the directory also keeps all blocks between its backups, for\n" +
 			"weir audit --archive. With --identity, backups are encrypted; S3 requires that.\n" +
+			"The identity under [backup] in weir.toml is the default for every location.\n" +
 			s3Help + "\n" + runningNodeHelp,
 		Example: "  weir backup --home /srv/weir --to /backups/weir\n" +
 			"  weir backup --home /srv/weir --to /archive/weir --blocks\n" +
 			"  weir backup --home /srv/weir --to s3://backups/alpha --identity backup.key --keep 30",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := backupDefaults(sh, &o.To, &o.Identity); err != nil {
+			if err := backupTarget(sh, &o, cmd.Flags().Changed("identity")); err != nil {
 				return err
 			}
 			if o.Keep < 0 {
@@ -67,14 +68,25 @@ func backupCommand(sh *shell) *cobra.Command {
 	return cmd
 }
 
+// backupTarget fills in the location of a new backup and, unless the user has chosen one, its
+// identity.
+func backupTarget(sh *shell, o *backup.Options, chosen bool) error {
+	configured, err := configuredBackups(sh, o.To)
+	if o.To = cmp.Or(o.To, configured.To); err != nil || chosen || configured.Identity == "" {
+		return err
+	}
+	if heights, _ := backup.Heights(o.To); o.Blocks || len(heights) > 0 {
+		return usagef("weir.toml has an identity for backups, but archives and directories of plain " +
+			"backups cannot be encrypted: use a new directory, or add --identity '' to write plain text")
+	}
+	o.Identity = configured.Identity
+	return nil
+}
+
 func runBackup(ctx context.Context, sh *shell, home string, o backup.Options) error {
 	c, err := config.Load(home)
 	if err != nil {
 		return err
-	}
-	if o.Identity == "" && c.Backup.Identity != "" {
-		fmt.Fprintf(sh.err, "WARNING: this backup is not encrypted. The identity in weir.toml applies "+
-			"only to %s; add --identity to use it here.\n", term.Printable(c.Backup.To))
 	}
 	parts, blocks := &bar{out: sh.err, unit: "bytes"}, &bar{out: sh.err, unit: "blocks"}
 	finishParts := sync.OnceFunc(parts.finish)

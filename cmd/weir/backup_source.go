@@ -33,22 +33,32 @@ func backupSourceFlags(cmd *cobra.Command, s *backup.Source) {
 		"accept a backup that is older than an ERASE")
 }
 
-// backupDefaults fills in the location and its identity from [backup] in the home's weir.toml.
-func backupDefaults(sh *shell, location, identity *string) error {
+// configuredBackups returns [backup] of the home's weir.toml, with its paths resolved. A damaged
+// file is an error only if the user has named no location.
+func configuredBackups(sh *shell, location string) (config.Backup, error) {
 	home, err := sh.homeDir()
 	if err != nil {
-		return err
+		return config.Backup{}, err
 	}
 	c, err := config.Load(home)
-	if err != nil && *location == "" && !errors.Is(err, config.ErrNoHome) {
-		return err
+	if err != nil && location == "" && !errors.Is(err, config.ErrNoHome) {
+		return config.Backup{}, err
 	}
-	scheduled := config.Resolve(home, c.Backup.To)
-	*location = cmp.Or(*location, scheduled)
-	if *identity == "" && sameLocation(*location, scheduled) {
-		*identity = config.Resolve(home, c.Backup.Identity)
+	b := c.Backup
+	b.To, b.Identity = config.Resolve(home, b.To), config.Resolve(home, b.Identity)
+	return b, nil
+}
+
+// backupDefaults fills in the location of existing backups and their identity. The configured one
+// applies unless they are plain backups at another location.
+func backupDefaults(sh *shell, location, identity *string) error {
+	configured, err := configuredBackups(sh, *location)
+	*location = cmp.Or(*location, configured.To)
+	plain, _ := backup.Heights(*location) // it need not be a directory
+	if *identity == "" && (len(plain) == 0 || sameLocation(*location, configured.To)) {
+		*identity = configured.Identity
 	}
-	return nil
+	return err
 }
 
 // sameLocation reports whether two locations name one store. Another spelling must not lose the

@@ -7,8 +7,8 @@ import (
 	"io"
 	"time"
 
-	"weir/node/frozen"
 	"weir/node/home"
+	"weir/node/homecopy"
 )
 
 // runningNodeHelp ends the description of a command that reads a home.
@@ -19,12 +19,12 @@ const runningNodeHelp = "While the node runs, the command reads a temporary copy
 func beside(
 	ctx context.Context, errOut io.Writer, dir string, f func(dir string) error,
 ) (err error) {
-	c, err := frozen.Take(ctx, dir)
-	if errors.Is(err, frozen.ErrNobody) {
+	c, err := homecopy.Take(ctx, dir)
+	if errors.Is(err, homecopy.ErrNobody) {
 		if err = f(dir); errors.Is(err, home.ErrRunning) {
 			return fmt.Errorf("%w. No node answers at %s: if the node is starting, or another "+
 				"command uses the home, try again later", err,
-				frozen.Socket(dir))
+				homecopy.Socket(dir))
 		}
 		return err
 	}

@@ -53,6 +53,12 @@ func (answers) Prove(_ context.Context, sql string, _ ...*string) ([]byte, error
 	return []byte(futureProof + sql), nil
 }
 
+func (a answers) ProveAs(ctx context.Context, _ api.ProofForm, sql string, _ ...*string) (
+	[]byte, error,
+) {
+	return a.Prove(ctx, sql)
+}
+
 func (answers) Submit(_ context.Context, raw []byte) (*api.Receipt, error) {
 	if bytes.Contains(raw, []byte("CREATE TABLE twice")) {
 		return &api.Receipt{Code: 30, SQLState: "42P07", Message: "it exists"}, nil
@@ -64,7 +70,7 @@ func (answers) Submit(_ context.Context, raw []byte) (*api.Receipt, error) {
 func parts() assembly {
 	return assembly{
 		homes: func(*testnet.Network, []byte) error { return nil },
-		run: func(ctx context.Context, _ string) error {
+		run: func(ctx context.Context, _ string, _ runOptions) error {
 			<-ctx.Done()
 			return nil
 		},
@@ -82,7 +88,7 @@ func parts() assembly {
 				},
 			}, nil
 		},
-		findBench: func(string) (string, error) { return "", errors.New("not installed") },
+		findBench: func(string) (string, error) { return "", errNoBench },
 	}
 }
 

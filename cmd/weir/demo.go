@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client/verdict"
-	"weir/cmd/internal/cli"
 	"weir/testnet/demo"
 )
 
@@ -65,7 +64,6 @@ func demoCommand(sh *shell) *cobra.Command {
 	for _, c := range []*cobra.Command{cmd, charging, fraud, marketplace, clearing} {
 		c.Flags().BoolVar(&keep, "keep-running", false,
 			"keep the network running and print how to use it")
-		cli.Formerly(c, "keep-running", "keep")
 		c.Flags().IntVar(&basePort, "base-port", 0,
 			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}

@@ -22,7 +22,6 @@ import (
 	"weir/node"
 	"weir/node/maintenance"
 	"weir/protocol"
-	"weir/protocol/feature"
 	"weir/testnet"
 )
 
@@ -44,7 +43,7 @@ func devCommand(sh *shell) *cobra.Command {
 		Short: "Run a single-validator network for development",
 		Long: "Runs a single-validator network in this terminal until Ctrl-C. Its data is kept in the\n" +
 			"home for the next run. Connect on the loopback interface as user weir to database weir,\n" +
-			"without a password.\n" +
+			"without a password. A network of an earlier protocol version is upgraded first.\n" +
 			"With --memory the network is new each time, and nothing is kept when it stops.",
 		Example: "  weir dev\n  weir dev --memory\n" +
 			"  weir dev --home /tmp/try --fresh --pg 127.0.0.1:5433",
@@ -54,8 +53,7 @@ func devCommand(sh *shell) *cobra.Command {
 	d := testnet.DefaultPorts()
 	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "delete the network in the home and start a new one")
 	cmd.Flags().BoolVar(&f.memory, "memory", false, "keep all data in memory, with a temporary home")
-	cmd.Flags().BoolVar(&f.wasm, "wasm", false,
-		"vote to allow functions in WebAssembly; implies the newest protocol version")
+	cmd.Flags().BoolVar(&f.wasm, "wasm", false, "vote to allow functions in WebAssembly")
 	cmd.Flags().StringVar(&f.pg, "pg", loopback(d.PG), "address for PostgreSQL clients")
 	cmd.Flags().StringVar(&f.http, "http", loopback(d.HTTP), "address of the HTTP API")
 	f.origins.register(cmd)
@@ -67,12 +65,6 @@ func devCommand(sh *shell) *cobra.Command {
 func startDev(sh *shell, cmd *cobra.Command, f devFlags) error {
 	if err := checkProtocol(f.protocol); err != nil {
 		return err
-	}
-	if f.wasm {
-		f.protocol = cmp.Or(f.protocol, protocol.Newest)
-		if !protocol.For(f.protocol).Supports(feature.Modules) {
-			return usagef("--wasm needs protocol version 3")
-		}
 	}
 	if f.stopAtEOF {
 		cmd.SetContext(untilEOF(cmd.Context(), sh))
@@ -133,12 +125,9 @@ func runDev(sh *shell, cmd *cobra.Command, f devFlags, home string) error {
 
 // runDevOnce runs the network in home, and creates it first if necessary.
 func runDevOnce(sh *shell, cmd *cobra.Command, f devFlags, home string) error {
-	run, data := sh.parts.run, "the data stay in "+home
+	data := "the data stay in " + home
 	if f.memory {
 		data = "the data are in memory and will be lost"
-	}
-	if f.memory || len(f.origins) > 0 {
-		run = func(ctx context.Context, home string) error { return runNodeWith(ctx, home, f.adjust) }
 	}
 	pg, err := f.asked(cmd, "pg", f.pg)
 	if err != nil {
@@ -148,11 +137,20 @@ func runDevOnce(sh *shell, cmd *cobra.Command, f devFlags, home string) error {
 	if err != nil {
 		return err
 	}
+	_, err = os.Stat(home)
+	exists := err == nil
 	ports, err := testnet.OpenSingle(testnet.Options{
 		Dir: home, ChainID: "weir-dev", Homes: sh.parts.homes, Protocol: f.protocol,
 	}, pg, http)
 	if err != nil {
 		return err
+	}
+	if exists {
+		if err := upgradeDev(cmd.Context(), sh, home, f.protocol); err != nil {
+			return err
+		}
+	} else if !f.memory {
+		warnOfDraft(sh.err, cmp.Or(f.protocol, protocol.Newest))
 	}
 	fmt.Fprintf(sh.err, "connect:  psql -h 127.0.0.1 -p %d -U weir weir\n"+
 		"or:       weir sql --home %s --node http://127.0.0.1:%d -c \"SELECT 1\"\n"+
@@ -160,18 +158,15 @@ func runDevOnce(sh *shell, cmd *cobra.Command, f devFlags, home string) error {
 		"stop:     Ctrl-C; %s\n", ports.PG, home, ports.HTTP, ports.HTTP, data)
 	ctx, cancel := context.WithCancelCause(cmd.Context())
 	defer cancel(nil)
-	go func() {
-		if node := "http://" + loopback(ports.HTTP); f.protocol == 0 {
-			upgradeToStable(ctx, sh.err, node, home)
-		} else if err := upgradeTo(ctx, sh.err, node, home, f.protocol); err != nil {
-			cancel(err)
-		} else if f.wasm {
-			if err := enableWasm(ctx, sh.err, node, home); err != nil {
+	if f.wasm {
+		go func() {
+			if err := enableWasm(ctx, sh.err, "http://"+loopback(ports.HTTP), home); err != nil {
 				cancel(err)
 			}
-		}
-	}()
-	if err := maintenance.Explain(home, run(ctx, home)); err != nil {
+		}()
+	}
+	err = sh.parts.run(ctx, home, runOptions{dev: true, adjust: f.adjust})
+	if err := maintenance.Explain(home, err); err != nil {
 		return err
 	}
 	if cmd.Context().Err() == nil {
@@ -180,10 +175,26 @@ func runDevOnce(sh *shell, cmd *cobra.Command, f devFlags, home string) error {
 	return nil
 }
 
+// upgradeDev upgrades the network in home if it is behind.
+func upgradeDev(ctx context.Context, sh *shell, home string, requested uint32) error {
+	net, err := testnet.Open(home)
+	if err != nil {
+		return err
+	}
+	net.Nodes[0].Home = home // it may have been moved or copied
+	if behind, err := needsUpgrade(net, requested); err != nil || !behind {
+		return err
+	}
+	return upgradeStopped(ctx, sh, net, requested)
+}
+
 // enableWasm votes for the parameter wasm with the owner's key in dir.
 func enableWasm(ctx context.Context, errOut io.Writer, node, dir string) error {
 	key, err := client.HomeKeys(dir).Load(sqlshell.OwnersKey)
 	if err != nil {
+		return err
+	}
+	if err := awaitNodes(ctx, []string{node}, protocol.First); err != nil {
 		return err
 	}
 	c, err := client.New(node)

@@ -1,13 +1,18 @@
 package main
 
 import (
+	"bytes"
+	"context"
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
-
+	"weir/client/api"
 	"weir/testnet"
 )
 
@@ -71,4 +76,51 @@ func TestDevStartsAlthoughAnInternalPortWasTaken(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+// devNetwork is a network run by weir dev.
+type devNetwork struct {
+	t    *testing.T
+	node string
+	args []string
+}
+
+// until runs the command until its node responds and it has printed text, or until it exits.
+func (d *devNetwork) until(text string, flags ...string) (status int, out string) {
+	d.t.Helper()
+	ctx, stop := context.WithTimeout(d.t.Context(), time.Minute)
+	defer stop()
+	var printed syncBuffer
+	done := make(chan int, 1)
+	go func() { done <- run(ctx, append(d.args, flags...), nil, &printed, &printed, assemble()) }()
+	for {
+		select {
+		case status := <-done:
+			return status, printed.String()
+		case <-time.After(50 * time.Millisecond):
+		}
+		var st api.Status
+		o := operated{t: d.t}
+		if o.read(&st, "status", "--node", d.node) == nil && strings.Contains(printed.String(), text) {
+			stop()
+		}
+	}
+}
+
+// syncBuffer is a buffer that is safe for concurrent use.
+type syncBuffer struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+}
+
+func (s *syncBuffer) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.text.Write(p)
+}
+
+func (s *syncBuffer) String() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.text.String()
 }

@@ -65,7 +65,8 @@ func exportCommand(sh *shell) *cobra.Command {
 		"write jsonb columns as text, so that JSON can tell a jsonb null from NULL")
 	icebergFlags(flags, &f.Iceberg)
 	cli.Heading(cmd, "CSV", "bom", "separator", "decimal", "excel-safe")
-	cli.Heading(cmd, "Iceberg", "trust", "catalog", "every", "file-mib", "snapshots")
+	cli.Heading(cmd, "Iceberg", "trust", "catalog", "every", "file-mib", "snapshots",
+		"disclose-hidden")
 	return cmd
 }
 
@@ -80,4 +81,6 @@ func icebergFlags(flags *pflag.FlagSet, f *exporter.Iceberg) {
 		"approximate size of a data file before compression")
 	flags.IntVar(&f.Snapshots, "snapshots", export.DefaultSnapshots,
 		"number of snapshots to keep")
+	flags.BoolVar(&f.DiscloseHidden, "disclose-hidden", false,
+		"allow rejected rows, dropped columns and hidden keys in proofs/")
 }

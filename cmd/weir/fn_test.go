@@ -25,7 +25,6 @@ func TestFn(t *testing.T) {
 	expect(exitDone, `"load_work": 6690`, "fn", "inspect", module, "--output", "json")
 	expect(exitFailed, "not in the binary format", "fn", "inspect", "fn.go")
 	expect(exitUsage, "signature", "fn", "create", module, "f(); DROP TABLE t")
-	expect(exitUsage, "version 3", "dev", "--wasm", "--protocol", "2")
 
 	node := "--node=postgres://" + nodetest.Start(t, func(g *auth.Genesis) {
 		g.ProtocolVersion, g.Parameters = protocol.Newest, auth.DefaultParameters()

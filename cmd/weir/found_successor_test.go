@@ -9,8 +9,8 @@ import (
 func TestNetworkOutlivesTheLossOfTwoOfFour(t *testing.T) {
 	longtest.Require(t, "runs a network of processes")
 	t.Parallel() // it mostly waits
-	for _, version := range []string{"2", "3"} {
-		t.Run("version "+version, func(t *testing.T) { runScript(t, "recovery.sh "+version, "jq") })
+	for _, policy := range []string{"authority", "stake"} {
+		t.Run(policy, func(t *testing.T) { runScript(t, "recovery.sh "+policy, "jq") })
 	}
 }
 

@@ -28,13 +28,14 @@ func startAsNode() int {
 	parts := assemble()
 	if trigger := os.Getenv(faultEnv); trigger != "" {
 		debug.SetMaxStack(16 << 20)
-		parts.run = func(ctx context.Context, home string) error {
+		parts.run = func(ctx context.Context, home string, with runOptions) error {
 			fault := func(raw []byte) {
 				if bytes.Contains(raw, []byte(trigger)) {
 					os.Exit(overflow(0))
 				}
 			}
-			return runNodeWith(ctx, home, func(o *node.Options) { o.Fault = fault })
+			with.adjust = func(o *node.Options) { o.Fault = fault }
+			return runNode(ctx, home, with)
 		}
 	}
 	return run(cli.Context(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr, parts)

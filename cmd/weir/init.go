@@ -61,7 +61,7 @@ func initCommand(sh *shell) *cobra.Command {
 			}
 			net, err := testnet.SingleOf(testnet.Options{
 				Dir: home, ChainID: chainID, Ports: portsFrom(basePort), Homes: sh.parts.homes,
-				Protocol: cmp.Or(protocolVersion, protocol.Stable),
+				Protocol: cmp.Or(protocolVersion, protocol.Stable), Real: true,
 			})
 			if err != nil {
 				return err
@@ -72,8 +72,8 @@ func initCommand(sh *shell) *cobra.Command {
 			warnOfDraft(sh.err, protocolVersion)
 			res := initResult{home, chainID, net.Genesis()}
 			return sh.print(res, func() {
-				fmt.Fprintf(sh.out, "made %s for chain %s\nrun it with: weir start --home %s\n",
-					home, chainID, home)
+				fmt.Fprintf(sh.out, "made %s for chain %s\nrun it with: weir start --home %[1]s\n"+
+					"query it with: weir sql --home %[1]s\n", home, chainID)
 			})
 		},
 	}

@@ -63,7 +63,6 @@ func keysAddCommand(sh *shell) *cobra.Command {
 	flags.StringVar(&f.command, "signing-command", "",
 		"NAME of a program weir-signer-NAME that has the key")
 	flags.StringVar(&f.id, "id", "", "id of the key for the command, or in the token (hexadecimal)")
-	cli.Formerly(cmd, "signing-command", "command")
 	return cmd
 }
 

@@ -78,9 +78,9 @@ func (o *operated) proveOrWhy(q liar.Question) (string, error) {
 		return o.fetchAndVerify(q, "why", q.Subject, "--deep", "--links", q.Links, "--complete",
 			"--proof")
 	case liar.Own, liar.Subject:
-		return o.fetchAndVerify(q, "prove", q.Subject, "--token", q.Token, "-o")
+		return o.fetchAndVerify(q, "prove", q.Subject, "--self-contained", "--token", q.Token, "-o")
 	}
-	return o.fetchAndVerify(q, "prove", q.Subject, "--search-path", "public", "-o")
+	return o.fetchAndVerify(q, "prove", q.Subject, "--self-contained", "--search-path", "public", "-o")
 }
 
 // verifyCall gives weir verify the proof of a call, which no command makes.
@@ -116,8 +116,20 @@ func TestCommandsRefuseTheLiesOfTheNewestVersion(t *testing.T) {
 		liar.Query, liar.Agreed, liar.Approved, liar.ApprovedLineage, liar.Own, liar.Subject)
 	node.Check(t, o.verifyCall, liar.Call)
 	node.Check(t, o.follow, liar.Feed)
+	node.Check(t, func(q liar.Question) (string, error) {
+		return o.fetchAndVerify(q, "prove", "--consistency", q.Subject, "--from-height",
+			fmt.Sprint(q.From), "-o")
+	}, liar.Consistency)
 	liar.StartSuccessor(t).Check(t, o.proveOrWhy, liar.Query)
 	liar.StartLinked(t).Check(t, o.proveOrWhy, liar.Deep)
+}
+
+func TestCommandsRefuseLiesAboutAttestedAnswers(t *testing.T) {
+	o := &operated{t: t}
+	liar.StartAttesting(t).Check(t, func(q liar.Question) (string, error) {
+		return o.fetchAndVerify(q, "prove", q.Subject, "--search-path", "public", "--token", q.Token,
+			fmt.Sprint("--self-contained=", q.Kind == liar.SelfContained), "-o")
+	}, liar.Query, liar.Subject, liar.Agreed, liar.Approved, liar.SelfContained)
 }
 
 func TestCommandsRefuseEveryLie(t *testing.T) {
@@ -132,7 +144,7 @@ func TestCommandsRefuseEveryLie(t *testing.T) {
 		return []string{"why", q.Subject, "--deep", "--home", q.Home, "--complete", "--proof"}
 	})
 	check(liar.Consistency, func(q liar.Question) []string {
-		return []string{"prove", "--consistency", q.Subject, "--from", fmt.Sprint(q.From), "-o"}
+		return []string{"prove", "--consistency", q.Subject, "--from-height", fmt.Sprint(q.From), "-o"}
 	})
 	check(liar.Scan, func(q liar.Question) []string {
 		return []string{"export", q.Subject, "--format", "iceberg", "--trust", q.Genesis, "--to"}
@@ -146,11 +158,12 @@ func TestCommandsRefuseEveryLie(t *testing.T) {
 
 	// Without --search-path, a lie about the path must at least come with a note.
 	node.Check(t, func(q liar.Question) (string, error) {
-		_, text := o.weir("prove", q.Subject, "-o", filepath.Join(q.Home, "noted"), "--node", q.URL)
+		_, text := o.weir("prove", q.Subject, "-o", filepath.Join(q.Home, "noted"), "--node", q.URL,
+			"--self-contained")
 		if strings.Contains(text, "in the schema evil first") {
 			return "", errors.New(text)
 		}
-		return o.fetchAndVerify(q, "prove", q.Subject, "-o")
+		return o.fetchAndVerify(q, "prove", q.Subject, "--self-contained", "-o")
 	}, liar.Query)
 
 	t.Run("different queries print differently", func(t *testing.T) { testPrintedQueries(t, node) })
@@ -184,8 +197,8 @@ func testPrintedQueries(t *testing.T, node *liar.Node) {
 	if err := o.read(&v, "verify", file, "--trust", node.Honest.GenesisFile()); err != nil {
 		t.Fatal(err)
 	}
-	o.must("prove", "--consistency", "s\nproven", "--from", fmt.Sprint(v.Answer.Height), "-o", file,
-		"--node", node.URL)
+	o.must("prove", "--consistency", "s\nproven", "--from-height", fmt.Sprint(v.Answer.Height),
+		"-o", file, "--node", node.URL)
 	out = o.must("verify", file, "--trust", node.Honest.GenesisFile(), "--remember=false")
 	if !strings.HasPrefix(out, `Stream "s\nproven" (relation`) {
 		t.Errorf("a name has added a line:\n%s", out)

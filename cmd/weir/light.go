@@ -3,8 +3,8 @@ package main
 import (
 	"cmp"
 	"encoding/hex"
+	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"os"
@@ -23,6 +23,8 @@ import (
 	"weir/light"
 	"weir/light/write"
 	"weir/node"
+	"weir/node/authn"
+	"weir/node/config"
 )
 
 type lightFlags struct {
@@ -55,7 +57,8 @@ func lightCommand(sh *shell) *cobra.Command {
 			"A node that sends an invalid proof is banned for an hour.\n" +
 			"\n" +
 			"With --key, clients can also write, and their transactions are signed with your key.\n" +
-			"With --network, one query can read several networks, each under its own trust root.",
+			"With --network, one query can read several networks, each under its own trust root.\n" +
+			"With a token, --key or --open, its clients need the password in light/password in the home.",
 		Example: "  weir light --trust genesis.json\n" +
 			"  weir light --trust genesis.json --node http://a.example:9348 --node http://b.example:9348\n" +
 			"  weir light --trust genesis.json --key alice\n" +
@@ -91,8 +94,6 @@ func lightCommand(sh *shell) *cobra.Command {
 		"customer whom an OpenID token identifies, as ORGANISATION/NAME (default: that of --token)")
 	unsealFlags(cmd, &f.open)
 	f.write.add(cmd)
-	cli.Formerly(cmd, "replicate", "keep")
-	cli.Formerly(cmd, "replica-memory", "keep-memory")
 	cli.Heading(cmd, "Verification", "trust", "witness", "witnesses", "max-lag", "network",
 		"rules", "approved-by")
 	cli.Heading(cmd, "Listeners", "pg", "http", "allow-host", "origin", "metrics")
@@ -147,12 +148,23 @@ func runLight(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 	if o.Read = write.NewReader(); signs != nil {
 		o.Sender = signs.Sender
 	}
-	return serveLight(sh.out, cmd, f, o)
+	return serveLight(sh, cmd, f, o)
 }
 
-func serveLight(out io.Writer, cmd *cobra.Command, f *lightFlags, o light.Options) (err error) {
+func serveLight(sh *shell, cmd *cobra.Command, f *lightFlags, o light.Options) (err error) {
 	if o.Hosts, o.Metrics = f.hosts, f.metrics; o.Metrics != "" && len(o.Networks) > 0 {
 		return usagef("--metrics cannot be combined with --network")
+	}
+	home, err := sh.homeDir()
+	if err != nil {
+		return err
+	}
+	if sh.tokens.used || o.Sender != nil || len(o.Identities) > 0 || hasNodeCredentials(home) {
+		if err := protectLight(home, f, &o); err != nil {
+			return err
+		}
+		fmt.Fprintf(sh.err, "clients need the password in %s, which is also the token for HTTP\n",
+			filepath.Join(home, authn.LightPasswordFile))
 	}
 	if o.PG, err = listenLight(f.pg); err != nil {
 		return err
@@ -161,12 +173,40 @@ func serveLight(out io.Writer, cmd *cobra.Command, f *lightFlags, o light.Option
 		return err
 	}
 	if o.PG != nil {
-		fmt.Fprintf(out, "psql postgres://weir@%s/weir\n", o.PG.Addr())
+		fmt.Fprintf(sh.out, "psql postgres://weir@%s/weir\n", o.PG.Addr())
 	}
 	if o.HTTP != nil {
-		fmt.Fprintf(out, "http://%s\n", o.HTTP.Addr())
+		scheme := "http"
+		if o.TLS != nil {
+			scheme = "https"
+		}
+		fmt.Fprintf(sh.out, "%s://%s\n", scheme, o.HTTP.Addr())
 	}
 	return light.Run(cmd.Context(), o)
+}
+
+// hasNodeCredentials reports whether connect logs in to nodes with the keys or the certificate of a
+// home.
+func hasNodeCredentials(home string) bool {
+	c, err := config.Load(home)
+	_, noCertificate := os.Stat(filepath.Join(home, authn.CertFile))
+	return err == nil && !c.TrustsLocal() || noCertificate == nil
+}
+
+// protectLight makes a light node demand its password, over TLS if other machines can reach it.
+func protectLight(home string, f *lightFlags, o *light.Options) (err error) {
+	for _, address := range []string{f.pg, f.http} {
+		if address == "" || config.IsLocal(address) {
+			continue
+		}
+		files := config.TLS{Cert: authn.CertFile, Key: authn.KeyFile}
+		if o.TLS, err = authn.Server(home, files, o.Log); err != nil {
+			return fmt.Errorf("clients on other machines need TLS to send the password: put %s and %s "+
+				"into the home, or listen on 127.0.0.1: %w", files.Cert, files.Key, errors.Unwrap(err))
+		}
+	}
+	o.Logins, err = authn.OpenLight(home, o.Log)
+	return err
 }
 
 func listenLight(address string) (net.Listener, error) {

@@ -92,5 +92,5 @@ func runLightNetworks(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 			},
 		}})
 	}
-	return serveLight(sh.out, cmd, f, o)
+	return serveLight(sh, cmd, f, o)
 }

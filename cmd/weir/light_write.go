@@ -18,8 +18,8 @@ func (w *lightWriteFlags) add(cmd *cobra.Command) {
 		"allow only sessions of this role to write (default: every role that has the key)")
 }
 
-// options returns the signing configuration for sessions, or nil without --key. Any client that
-// connects can write in the user's name, so the listeners must be bound to loopback addresses.
+// options returns the signing configuration for sessions, or nil without --key. One password
+// lets a client write in the user's name, so the listeners must be bound to loopback addresses.
 func (w *lightWriteFlags) options(
 	sh *shell, dir string, listenAddrs ...string,
 ) (*write.Options, error) {
@@ -31,7 +31,7 @@ func (w *lightWriteFlags) options(
 	}
 	for _, at := range listenAddrs {
 		if at != "" && !config.IsLocal(at) {
-			return nil, cli.Usagef("with --key, anyone who connects to %s could write in your name: "+
+			return nil, cli.Usagef("with --key, clients of %s could write in your name: "+
 				"listen on 127.0.0.1", at)
 		}
 	}

@@ -1,12 +1,10 @@
 package main
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -51,7 +49,7 @@ func loadCommand(sh *shell) *cobra.Command {
 			"by its contents, not by its name. Compressed files (gzip, zstd, bzip2, zip) are\n" +
 			"decompressed. - is standard input, which is read to its end first.\n" +
 			"\n" +
-			"The encoding, separator, header, date order and decimal mark are detected. An ambiguous\n" +
+			"The separator, header, date order and decimal mark are detected. An ambiguous\n" +
 			"file is refused, and the message names the flag to set. Files up to 64 MiB are validated\n" +
 			"completely before anything is sent. Values that their columns round are counted;\n" +
 			"--exact makes their rows bad rows.\n" +
@@ -105,7 +103,6 @@ func loadCommand(sh *shell) *cobra.Command {
 		"as a total (default: none, but refuse a file that seems to end with a total)")
 	set.StringArrayVar(&f.seal, "seal", nil, "column to seal, with the type of its values and "+
 		"its recipients: \"price numeric(12,2)=age1...,FILE\"")
-	cli.Formerly(cmd, "finished", "complete")
 	loadHeadings(cmd)
 	return cmd
 }
@@ -146,7 +143,7 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 	set.BoolVar(&f.trustFormulas, "trust-formulas", false,
 		"load the stored values of formulas even if the workbook says that they are not calculated")
 	set.StringVar(&f.file.Encoding, "encoding", "",
-		"encoding of the file, such as windows-1252 (default: UTF-8, or UTF-16 if detected)")
+		"encoding of the file, such as windows-1252 (default: UTF-8, or as its byte-order mark says)")
 	set.StringVar(&f.file.Separator, "separator", "", "field separator: one character, or tab")
 	set.StringVar(&f.file.Decimal, "decimal", "", "decimal mark of numbers: . or ,")
 	set.StringVar(&f.file.Dates, "dates", "", "order of dates such as 03/04/2026: dmy, mdy or ymd")
@@ -314,13 +311,9 @@ func createRelation(sh *shell, cmd *cobra.Command, job load.Job, file string, ye
 		if len(job.Key) > 0 {
 			kind = "table"
 		}
-		fmt.Fprintf(sh.err, "Create this %s? [y/N] ", kind)
-		answer, err := bufio.NewReader(sh.in).ReadString('\n')
-		if err != nil && answer == "" {
-			fmt.Fprintln(sh.err)
-			return errors.New("no confirmation was given: use --yes in scripts")
-		}
-		if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
+		if agreed, err := sh.confirm("Create this " + kind + "?"); err != nil {
+			return err
+		} else if !agreed {
 			return fmt.Errorf("the %s was not created: run the statement with your changes, then load the "+
 				"file", kind)
 		}

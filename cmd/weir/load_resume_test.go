@@ -49,7 +49,7 @@ var loadCases = []struct {
 	{"a file that has grown goes on", []loadStep{
 		{day1, "", "2 rows committed", "1 2"},
 		{day1 + "2026-01-01 02:00,3\n", "", "1 row committed", "1 2 3"},
-		{day1 + "2026-01-01 02:00,3\n2026-01-01 03:00,4", "--complete", "; 3 were", "1 2 3 4"},
+		{day1 + "2026-01-01 02:00,3\n2026-01-01 03:00,4", "--finished", "; 3 were", "1 2 3 4"},
 		{day1 + "2026-01-01 02:00,3\n2026-01-01 03:00,4\n", "", "all 4 rows", "1 2 3 4"},
 	}},
 	{"a half-written last line waits", []loadStep{
@@ -57,7 +57,7 @@ var loadCases = []struct {
 		{day1 + "2026-01-01 02:00,345\n", "", "1 row committed", "1 2 345"},
 	}},
 	{"a last line that was half written is shown", []loadStep{
-		{day1 + "2026-01-01 02:00,3", "--complete", "3 rows committed", "1 2 3"},
+		{day1 + "2026-01-01 02:00,3", "--finished", "3 rows committed", "1 2 3"},
 		{
 			day1 + "2026-01-01 02:00,345\n2026-01-01 03:00,4\n", "",
 			`refused: was loaded as "2026-01-01 02:00,3" and is now "2026-01-01 02:00,345"`, "1 2 3",
@@ -109,6 +109,11 @@ var loadCases = []struct {
 		{utf16le(day1), "", "2 rows committed", "1 2"},
 		{utf16le(day1 + "2026-01-01 02:00,3\n"), "", "1 row committed", "1 2 3"},
 		{day1 + "2026-01-01 02:00,3\n", "", "all 3 rows", "1 2 3"},
+	}},
+	{"UTF-16 without a byte-order mark resumes with the flag", []loadStep{
+		{day1, "", "2 rows committed", "1 2"},
+		{utf16le(day1 + "2026-01-01 02:00,3\n")[2:], "", "refused: --encoding utf-16le", "1 2"},
+		{utf16le(day1 + "2026-01-01 02:00,3\n")[2:], "--encoding utf-16le", "1 row committed", "1 2 3"},
 	}},
 	{"lines of JSON", []loadStep{
 		{"{\"n\":1}\r\n\r\n{\"n\":2}", "--format ndjson --close", "2 rows committed", "1 2"},
@@ -249,8 +254,8 @@ func TestAFileThatWasLoadedByCountGoesOn(t *testing.T) {
 		}{
 			{"part", 0, 1050, 100, []string{"184 rows committed", "; 1050 were already loaded"}},
 			{"whole", 0, 1234, 100, []string{"all 1234 rows are already loaded"}},
-			{"longest", 0, 1000, 1000, []string{"234 rows committed", "; 1000 were already loaded"}},
-			{"longer", 0, 1001, 1001, []string{"1234 rows committed", "came from no file"}},
+			{"long", 0, 1000, 1000, []string{"234 rows committed", "; 1000 were already loaded"}},
+			{"longer", 0, 1001, 1001, []string{"233 rows committed", "; 1001 were already loaded"}},
 			{"other", 5000, 5100, 100, []string{"1234 rows committed", "came from no file"}},
 		} {
 			o.sql(t, "CREATE STREAM "+c.name+" (n int)")

@@ -202,7 +202,7 @@ func downloadModel(ctx context.Context, c *client.Client, name string) (*model.M
 		return nil, err
 	}
 	inputs, _ := strconv.Atoi(row[2])
-	file, err := c.Prove(ctx, fmt.Sprintf("SELECT pg_catalog.predict(%s.%s%s)",
+	file, err := c.ProveRanges(ctx, fmt.Sprintf("SELECT pg_catalog.predict(%s.%s%s)",
 		parse.QuoteIdent(row[0]), parse.QuoteIdent(row[1]),
 		strings.Repeat(", NULL", min(inputs, model.MaxInputs))))
 	if err != nil {

@@ -43,8 +43,8 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	if err == nil {
 		err = sh.tokens.authorize(c, home)
 	}
-	if err == nil && sh.readsAsOwner && !sh.tokens.used {
-		err = errors.Join(authorizeOwner(c, filepath.Join(home, "dev")), authorizeOwner(c, home))
+	if err == nil && !sh.tokens.used {
+		err = errors.Join(sh.authorizeOwner(c, filepath.Join(home, "dev")), sh.authorizeOwner(c, home))
 	}
 	if err != nil || !strings.HasPrefix(strings.Join(nodes, " "), "https://") &&
 		!strings.Contains(strings.Join(nodes, " "), " https://") {
@@ -54,12 +54,19 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	return c, authn.ConfigureClient(c, home, file)
 }
 
-// authorizeOwner makes a client read as the organisation that owns a home, at that home's own node.
-func authorizeOwner(c *client.Client, home string) error {
+// authorizeOwner lets a client in at a home's own node. It reads as the organisation that owns the
+// home if the command does so, and otherwise without a role.
+func (sh *shell) authorizeOwner(c *client.Client, home string) error {
 	conf, err := config.Load(home)
-	owner := setup.DefaultRole(home)
-	if err != nil || owner == "" {
+	if err != nil {
 		return nil //nolint:nilerr // it is not the home of a node
+	}
+	owner := ""
+	if sh.readsAsOwner {
+		owner = setup.DefaultRole(home)
+	}
+	if owner == "" && conf.TrustsLocal() {
+		return nil
 	}
 	token, err := authn.OperatorToken(home, owner)
 	if err != nil {

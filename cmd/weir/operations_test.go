@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"weir/node/frozen"
+	"weir/node/homecopy"
 	"weir/testnet"
 )
 
@@ -130,7 +130,7 @@ func (o *operated) lines(lines map[string][][]string, beside bool, names ...stri
 
 // copies lists the frozen copies of the home.
 func (o *operated) copies() (left []string) {
-	list, err := os.ReadDir(frozen.Folder(o.home))
+	list, err := os.ReadDir(homecopy.Folder(o.home))
 	if err != nil {
 		o.t.Error(err)
 	}
@@ -187,7 +187,7 @@ func (o *operated) forgedHeight() {
 	o.t.Helper()
 	file := filepath.Join(o.t.TempDir(), "answer.weir")
 	status, out := o.weir("prove", "SELECT count(*) FROM n AS OF HEIGHT 30", "--node", o.node,
-		"-o", file)
+		"-o", file, "--self-contained")
 	if status != exitDone {
 		o.t.Fatal(out)
 	}
@@ -216,7 +216,7 @@ func (o *operated) forgedHeight() {
 // unanswered runs commands on the home of a node that holds it and does not answer.
 func (o *operated) unanswered() {
 	o.t.Helper()
-	if err := os.Remove(frozen.Socket(o.home)); err != nil {
+	if err := os.Remove(homecopy.Socket(o.home)); err != nil {
 		o.t.Fatal(err)
 	}
 	for _, name := range []string{"fsck", "audit", "backup"} {

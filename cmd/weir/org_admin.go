@@ -77,6 +77,10 @@ func (v *orgAdmin) organisation(ctx context.Context) (string, error) {
 		name = c.Name
 	}
 	res, err := v.client.Query(ctx, "SELECT org FROM weir_nodes WHERE node = "+sqlquote.Literal(name))
+	if needsCredentials(err) {
+		return "", cli.Usagef("the node does not tell who owns this home: name your organisation with " +
+			"--org, or give --token")
+	}
 	if err != nil {
 		return "", err
 	}
@@ -88,6 +92,14 @@ func (v *orgAdmin) organisation(ctx context.Context) (string, error) {
 	return v.org, nil
 }
 
+// loadKey loads the admin key.
+func (v *orgAdmin) loadKey() (*client.Key, error) {
+	if v.key == "" && !v.sh.hasKey(adminKey) {
+		return v.sh.loadKey(setup.OwnerKey)
+	}
+	return v.sh.loadKey(cmp.Or(v.key, adminKey))
+}
+
 // run signs a statement on behalf of the organisation and executes it.
 func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, error) {
 	if err := v.connect(); err != nil {
@@ -97,11 +109,7 @@ func (v *orgAdmin) run(ctx context.Context, statement string) (*api.Receipt, err
 	if err != nil {
 		return nil, err
 	}
-	name := cmp.Or(v.key, adminKey)
-	if v.key == "" && !v.sh.hasKey(adminKey) {
-		name = setup.OwnerKey
-	}
-	key, err := v.sh.loadKey(name)
+	key, err := v.loadKey()
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
+	"weir/client/api"
 	"weir/client/verdict"
 	"weir/cmd/internal/cli"
 )
@@ -18,6 +19,8 @@ type proveFlags struct {
 	nodes                      []string
 	file, stream, trust, renew string
 	from                       int64
+	key, role                  string
+	attested, selfContained    bool
 	deep                       deepFlags
 	witness                    policyFlag
 	path                       searchPathFlag
@@ -32,6 +35,9 @@ func proveCommand(sh *shell) *cobra.Command {
 			"complete as of one block. With --consistency it proves that a stream has only been\n" +
 			"appended to since an earlier height. You need not trust the node: weir verify checks the\n" +
 			"file offline.\n" +
+			"If the query reads anything that is not public, validators execute it for your role, and\n" +
+			"the file has only their attested answer. A self-contained file has all rows that it reads.\n" +
+			"With --key and --role you sign that request yourself, so any organisation's node will do.\n" +
 			"With --renew, an older proof file is re-anchored to genesis or to the header given by\n" +
 			"--trust. The proven answer does not change.",
 		Example: "  weir prove \"SELECT * FROM routes WHERE origin = 'ATL'\" -o atl.weir\n" +
@@ -75,11 +81,18 @@ func proveCommand(sh *shell) *cobra.Command {
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"HEIGHT:HASH of the header under which the file is to be verified (default genesis)")
 	cmd.Flags().StringVarP(&f.file, "out", "o", "", "file to write the proof to")
+	cmd.Flags().BoolVar(&f.attested, "attested", false,
+		"have validators attest the answer, even if the query reads only what is public")
+	cmd.Flags().BoolVar(&f.selfContained, "self-contained", false,
+		"put all rows that the query reads into the file, even if they are private")
+	cmd.Flags().StringVar(&f.key, "key", "",
+		"sign with this key of the home, or key file, instead of letting the node sign")
+	cmd.Flags().StringVar(&f.role, "role", "", "role to sign as")
+	cli.Heading(cmd, "Form of the file", "attested", "self-contained", "key", "role")
 	f.deep.add(cmd)
 	f.path.add(cmd)
 	f.witness.register(cmd,
 		"also fetch the cosignatures that this `policy` requires, as FILE"+cosignaturesExt)
-	cli.Formerly(cmd, "from-height", "from")
 	return cmd
 }
 
@@ -98,6 +111,12 @@ func (f *proveFlags) check(query bool) error {
 			"--renew FILE")
 	case f.witness.Policy != nil && (f.deep.on || f.stream != ""):
 		return usagef("--witness cannot be combined with --deep or --consistency")
+	case (f.key != "") != (f.role != ""):
+		return usagef("give both --key and --role, or neither")
+	case f.form() == api.Attested && (f.selfContained || f.deep.on || !query):
+		return usagef("--attested and --key take a query, and neither --self-contained nor --deep")
+	case f.selfContained && f.renew != "":
+		return usagef("--renew does not change the form of a file: omit --self-contained")
 	case f.path.list != "" && !query:
 		return usagef("--search-path applies only to a query")
 	case f.deep.on && (!query || f.trust != ""):
@@ -108,6 +127,34 @@ func (f *proveFlags) check(query bool) error {
 		return usagef("--trust must be the HEIGHT:HASH of a header; omit it for genesis.json")
 	}
 	return nil
+}
+
+func (f *proveFlags) form() api.ProofForm {
+	switch {
+	case f.attested || f.key != "":
+		return api.Attested
+	case f.selfContained:
+		return api.SelfContained
+	}
+	return api.AutoForm
+}
+
+// prove asks for the proof of a query.
+func (f *proveFlags) prove(
+	ctx context.Context, sh *shell, c *client.Client, q verdict.Question,
+) ([]byte, error) {
+	if f.key == "" {
+		return c.ProveAs(ctx, q.Form, q.SQL)
+	}
+	key, err := sh.loadKey(f.key)
+	if err != nil {
+		return nil, err
+	}
+	signer, err := c.NewSigner(ctx, key, f.role)
+	if err != nil {
+		return nil, err
+	}
+	return signer.Attest(ctx, q.SQL, q.SearchPath)
 }
 
 // fetch gets the file that was asked for.
@@ -126,7 +173,8 @@ func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, arg
 	case f.renew != "":
 		file, err = os.ReadFile(f.renew)
 	default:
-		if file, err = c.Prove(ctx, q.SQL); err == nil {
+		q.Form, q.Role = f.form(), f.role
+		if file, err = f.prove(ctx, sh, c, q); err == nil {
 			_, err = checkFetched(ctx, sh, file, q)
 		}
 	}

@@ -43,11 +43,11 @@ func (f searchPathFlag) ask(ctx context.Context, query string) (
 func checkFetched(
 	ctx context.Context, sh *shell, file []byte, q verdict.Question,
 ) (*verdict.Verdict, error) {
-	if _, err := verify.Decode(file); refusal.CodeOf(err) == refusal.Version {
+	if _, err := verify.HeaderOf(file); refusal.CodeOf(err) == refusal.Version {
 		sh.note(fmt.Errorf("the file has not been compared with the query: %w", err))
 		return nil, nil
 	}
-	v, err := verdict.InspectWith(file, verify.Options{Watch: func(int64) error { return ctx.Err() }})
+	v, err := verdict.Inspect(file, verify.Options{Watch: func(int64) error { return ctx.Err() }})
 	if err != nil {
 		return nil, err
 	}
@@ -55,6 +55,12 @@ func checkFetched(
 		q.SQL = v.SQL
 		sh.note(fmt.Errorf("the node has selected the rows of one key; check that it is yours: %s",
 			term.Exact(v.SQL)))
+	}
+	if q.Role == "" { // otherwise a key has signed, and the token does not matter
+		q.Subject = sh.tokens.subject
+	}
+	if a := v.Attested; a != nil && q.Role+q.Subject == "" && len(a.Policies) > 0 {
+		sh.note(fmt.Errorf("the answer has %s; check that this is you", a.Scope))
 	}
 	return v, checkAnswers(sh, v, q)
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/cmd/internal/cli"
 	"weir/consensus"
 	"weir/node/authn"
 	"weir/node/config"
@@ -74,7 +73,6 @@ func provisionCommand(sh *shell) *cobra.Command {
 	flags.StringSliceVar(&f.hosts, "tls", nil,
 		"generate a certificate for these host names, if there is none")
 	flags.BoolVar(&f.wait, "idle", false, "only make keys private, and idle until stopped")
-	cli.Formerly(cmd, "idle", "wait")
 	return cmd
 }
 

@@ -36,7 +36,7 @@ func checkPage(t *testing.T, name, text string) {
 const cliIntroduction = `# Command line
 
 This page lists every command and flag of ~weir~; ~weir COMMAND --help~ prints the same text.
-A flag has the same meaning in every command that takes it, and its former name still works.
+A flag has the same meaning in every command that takes it.
 A flag without a default is off, empty or zero. The settings of a node are in
 [weir.toml](configuration.md). The benchmarks are a separate program, which
 ~weir-bench --help~ describes.
@@ -68,9 +68,8 @@ range is an error. Settings affect only this node; the parameters that all valid
 the genesis file and change by vote.
 
 The default applies when the file omits a setting. Durations are strings such as ~"1m30s"~.
-A new home sets ~trust_local = true~ under ~[access]~. If that whole section is missing, the node
-does not authenticate clients. Read [access](../operations/access.md) before you let a node listen
-on an address other than loopback.
+Read [access](../operations/access.md) before you set ~trust_local~, or let a node listen on an
+address other than loopback.
 `
 
 // TestReferenceOfSettings takes names and types from config.Config, defaults from config.Parse, and

@@ -55,7 +55,7 @@ func TestRenew(t *testing.T) {
 		}
 		o.must("sql", "--home", o.home, "--node", o.node, "-c",
 			"CREATE TABLE old (id int PRIMARY KEY); INSERT INTO old VALUES (1)")
-		ask("old.weir", "SELECT id FROM old")
+		ask("old.weir", "SELECT id FROM old", "--self-contained")
 		old := trust("old.weir")
 		for i := range 30 { // until a checkpoint covers the file's header
 			o.must("sql", "--home", o.home, "--node", o.node, "-c",

@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/cmd/internal/cli"
 	"weir/node/maintenance"
 )
 
@@ -49,6 +48,5 @@ func rollbackCommand(sh *shell) *cobra.Command {
 	cmd.Flags().Uint64Var(&to, "height", 0,
 		"height to go back to (0: the checkpoint before the newest)")
 	cmd.Flags().BoolVar(&hard, "hard", false, "remove the blocks above --height as well")
-	cli.Formerly(cmd, "height", "to")
 	return cmd
 }

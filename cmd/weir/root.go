@@ -102,7 +102,7 @@ func tasks(sh *shell) []task {
 			sqlCommand(sh), subscribeCommand(sh), fnCommand(sh), modelCommand(sh), testCommand(sh),
 		}},
 		{"Change safely", commands{
-			pullCommand(sh), planCommand(sh), previewCommand(sh), applyCommand(sh),
+			pullCommand(sh), planCommand(sh), previewCommand(sh), applyCommand(sh), upgradeCommand(sh),
 		}},
 		{"Move data", commands{loadCommand(sh), exportCommand(sh), edgeCommand(sh)}},
 		{"Prove and verify", commands{

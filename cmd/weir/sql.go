@@ -25,6 +25,7 @@ func sqlCommand(sh *shell) *cobra.Command {
 			"  weir sql --open bills.price --identity alice.txt -c \"SELECT * FROM bills\"",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			f.RoleChosen = cmd.Flags().Changed("role")
 			r := sh.sqlRunner(f)
 			defer r.Close()
 			if len(commands) == 0 {

@@ -75,7 +75,7 @@ func untilEOF(ctx context.Context, sh *shell) context.Context {
 func runOnSharedMachine(ctx context.Context, sh *shell, home string) (err error) {
 	slot := setup.SharedMachineSlot(home)
 	if slot == 0 {
-		return sh.parts.run(ctx, home)
+		return sh.parts.run(ctx, home, runOptions{})
 	}
 	const attempts = 4 // nodes that start together race for the ports
 	for range attempts {
@@ -87,7 +87,7 @@ func runOnSharedMachine(ctx context.Context, sh *shell, home string) (err error)
 			fmt.Fprintf(sh.err, "The default ports are in use, so weir.toml now has pg = %q, http = %q "+
 				"and metrics = %q.\n", to.PG, to.HTTP, to.Metrics)
 		}
-		if err = sh.parts.run(ctx, home); !errors.Is(err, syscall.EADDRINUSE) {
+		if err = sh.parts.run(ctx, home, runOptions{}); !errors.Is(err, syscall.EADDRINUSE) {
 			break
 		}
 	}

@@ -46,7 +46,8 @@ func statusCommand(sh *shell) *cobra.Command {
 				return err
 			}
 			all := statusResult{Status: st}
-			if n, err := c.Network(cmd.Context()); err == nil { // older releases lack this endpoint
+			// Unlike the status, this can need a token, or a node that has joined.
+			if n, err := c.Network(cmd.Context()); err == nil {
 				all.Problem = n.Problem
 			}
 			return sh.print(all, func() { printStatus(sh.out, &all) })
@@ -76,11 +77,9 @@ func printStatus(out io.Writer, st *statusResult) {
 			state = "joining, waiting for " + j.Waits
 		}
 	}
-	protocol := "unknown: the node runs an older release"
+	protocol := "unknown until the first block"
 	if st.ProtocolVersion > 0 {
 		protocol = fmt.Sprintf("version %d", st.ProtocolVersion)
-	} else if st.Height == 0 {
-		protocol = "unknown until the first block"
 	}
 	for _, l := range []struct {
 		name  string
@@ -101,14 +100,16 @@ func printStatus(out io.Writer, st *statusResult) {
 		{"oldest", fmt.Sprintf("readable height %d, stored block %d", st.OldestHeight, st.OldestBlock)},
 		{"peers", st.Peers},
 		{"pool", fmt.Sprintf("%d transactions, %d bytes", st.PoolTxs, st.PoolBytes)},
-		{"page cache", fmt.Sprintf("%d pages, %s of %s, %d read from disk", st.Cache.Pages,
-			size(uint64(st.Cache.Bytes)), size(uint64(st.Cache.Budget)), st.Cache.Loads)},
+		{"page cache", pageCache(st.Cache)},
 		{"view state", viewState(st.ViewState)},
 		{"warning", nearLimit(st.ViewState)},
 	} {
-		if l.value != "" { // empty if there is no problem, or the node is too old to report it
+		if l.value != "" { // empty if there is nothing to report
 			fmt.Fprintf(out, "%-13s %s\n", l.name, term.Printable(fmt.Sprint(l.value)))
 		}
+	}
+	if len(st.Disk) == 0 {
+		return
 	}
 	total := uint64(0)
 	for _, d := range st.Disk {
@@ -129,6 +130,15 @@ func signerState(s *api.Signer) string {
 		return "remote, connected"
 	}
 	return "remote, away, so this node does not vote: " + s.Problem
+}
+
+// pageCache describes the use of the page cache, or returns "" if it is unknown.
+func pageCache(c api.CacheStatus) string {
+	if c.Budget == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d pages, %s of %s, %d read from disk", c.Pages, size(uint64(c.Bytes)),
+		size(uint64(c.Budget)), c.Loads)
 }
 
 // viewState describes the memory and disk use of operator state, or returns "" if it is unknown.

@@ -60,8 +60,8 @@ func TestProveStream(t *testing.T) {
 		o.fly(dir)
 		o.refusesUnverifiableProofs(dir)
 		for query := range files {
-			if status, out := o.weir("prove", query, "--node", o.node, "-o", named(query)); status !=
-				exitDone {
+			status, out := o.weir("prove", query, "--self-contained", "--node", o.node, "-o", named(query))
+			if status != exitDone {
 				t.Errorf("%s: exit status %d\n%s", query, status, out)
 			}
 		}
@@ -105,7 +105,8 @@ func (o *operated) refusesUnverifiableProofs(dir string) {
 		"SELECT 1 / (id - 1) FROM flights":         "raise an error",
 		"WITH unused AS (TABLE airports) SELECT 1": "cannot be proven",
 	} {
-		status, out := o.weir("prove", query, "-o", filepath.Join(dir, "refused"), "--node", o.node)
+		status, out := o.weir("prove", query, "-o", filepath.Join(dir, "refused"), "--node", o.node,
+			"--self-contained")
 		if status == exitDone || !strings.Contains(out, want) {
 			o.t.Errorf("%s: %s", query, out)
 		}

@@ -46,9 +46,6 @@ func subscribeCommand(sh *shell) *cobra.Command {
 		"with --prove: genesis.json that you trust, or HEIGHT:HASH of a header")
 	cmd.Flags().Int64Var(&f.Every, "blocks-per-proof", 1,
 		"with --prove: prove the net change of this many blocks at a time")
-	cli.Formerly(cmd, "from-height", "from")
-	cli.Formerly(cmd, "to-height", "to")
-	cli.Formerly(cmd, "blocks-per-proof", "every")
 	cli.Heading(cmd, "Verification", "prove", "trust", "blocks-per-proof")
 	return cmd
 }

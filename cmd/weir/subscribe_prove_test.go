@@ -55,7 +55,6 @@ func TestSubscribeProve(t *testing.T) {
 	t.Run("lies", func(t *testing.T) { testTampering(t, w) })
 	t.Run("kills", func(t *testing.T) { testProvenKills(t, w) })
 	t.Run("ends", func(t *testing.T) { testEnds(t, w) })
-	t.Run("earlier", func(t *testing.T) { testEarlier(t, w, first, last) })
 	t.Run("far", func(t *testing.T) { testFar(t, w, first, last) })
 }
 
@@ -373,32 +372,6 @@ func testFar(t *testing.T, w *singleNode, first, last int64) {
 		if got := w.printed(t, append(span, "--prove", "--trust", w.genesis)...); got != want {
 			t.Errorf("%s:\n%s\nwant\n%s", relation, got, want)
 		}
-	}
-}
-
-// testEarlier checks compatibility with a node of an earlier release, which proves one block at a
-// time.
-func testEarlier(t *testing.T, w *singleNode, first, last int64) {
-	pass := proxytest.New(t, w.url)
-	refused := 0
-	srv := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body)
-		if q, err := ranges.DecodeRequest(body); err == nil && q.Further > 0 {
-			refused++
-			rw.WriteHeader(http.StatusBadRequest)
-			return
-		}
-		r.Body = io.NopCloser(bytes.NewReader(body))
-		pass.ServeHTTP(rw, r)
-	}))
-	defer srv.Close()
-	span := []string{
-		"t", "--from-height", fmt.Sprint(first), "--to-height", fmt.Sprint(last), "--output", "csv",
-	}
-	want := w.printed(t, span...)
-	got := w.printed(t, append(span, "--prove", "--trust", w.genesis, "--node", srv.URL)...)
-	if got != want || refused != 1 {
-		t.Errorf("%s\nwant\n%s\nit refused %d requests", got, want, refused)
 	}
 }
 

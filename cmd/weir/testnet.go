@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/cmd/internal/checks"
 	"weir/cmd/internal/cli"
 	"weir/testnet"
 	"weir/testnet/tree"
@@ -28,8 +29,9 @@ func testnetCommand(sh *shell) *cobra.Command {
 		"directory of the network (default: testnet in the home)")
 	cmd.AddCommand(
 		testnetUpCommand(sh, f), testnetStatusCommand(sh, f), testnetDownCommand(sh, f),
-		testnetTreeCommand(sh, f), testnetChaosCommand(sh, f), testnetSoakCommand(sh, f),
-		testnetCorruptCommand(sh, f), testnetOverloadCommand(sh, f),
+		testnetTreeCommand(sh, f), new(checks.Chaos).Command(sh.forward),
+		new(checks.Soak).Command(sh.forward), new(checks.Corrupt).Command(sh.forward),
+		new(checks.Overload).Command(sh.forward),
 		testnetFault(sh, f, "kill", "Kill a node, as a crash would",
 			func(n *testnet.Network, i int) error { return n.Kill(i) }),
 		testnetFault(sh, f, "pause", "Pause the process of a node",

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"weir/internal/longtest"
+	"weir/node/setup"
 	"weir/testnet"
 	"weir/testnet/tree"
 )
@@ -41,16 +42,16 @@ func TestTreeEqualsOneNetwork(t *testing.T) {
 	check(os.WriteFile(app, text, 0o600))
 	weir("testnet", "tree", app, "--by", "region", "--dir", split, "--base-port", "19200")
 	defer weir("testnet", "down", "--dir", split, "--remove")
-	weir("testnet", "up", "-n", "1", "--protocol", "3", "--dir", whole, "--base-port", "19250")
+	weir("testnet", "up", "-n", "1", "--dir", whole, "--base-port", "19250")
 	defer weir("testnet", "down", "--dir", whole)
 	one, err := testnet.Open(whole)
 	check(err)
-	weir("sql", "--home", whole, "--node", one.URLs()[0], "--key", testnet.OwnerKey,
-		"--role", testnet.OwnerRole, "-c", string(text))
+	weir("sql", "--home", whole, "--node", one.URLs()[0], "--key", setup.OwnerKey,
+		"--role", setup.OwnerRole, "-c", string(text))
 
 	networks := tree.Open(split)
 	for i, n := range append(networks.Parts, one) {
-		check(tree.Exec(t.Context(), n.Nodes[0], testnet.OwnerRole, fmt.Sprintf(`
+		check(tree.Exec(t.Context(), n.Nodes[0], setup.OwnerRole, fmt.Sprintf(`
 			INSERT INTO sales SELECT i %% 2, (ARRAY['tea', 'jam', NULL])[1 + i %% 3], i %% 7, i * 1.25,
 				timestamptz '2026-01-01Z' + i * INTERVAL '7 minutes'
 				FROM generate_series(1, 900) i WHERE %d IN (i %% 2, 2);

@@ -29,8 +29,7 @@ func testnetUpCommand(sh *shell, f *testnetFlags) *cobra.Command {
 		Short: "Create a network of -n validators, or start the existing one",
 		Long: "Starts a process for each validator, and returns once all of them respond. They run\n" +
 			"until weir testnet down. The ports of node i are 10*i above those of node 0.\n" +
-			"A stopped network of an earlier protocol version is restarted with this binary and\n" +
-			"upgraded, unless --protocol names its version.\n" +
+			"A stopped network of an earlier protocol version gets this binary, and is upgraded first.\n" +
 			"With --rtt, --bandwidth, --loss or --slow, a new network emulates links between sites.\n" +
 			"A new network has the production profile unless --profile names another.",
 		Example: "  weir testnet up -n 4\n  weir testnet up -n 7 --dir /tmp/seven --base-port 30000\n" +
@@ -48,27 +47,13 @@ func testnetUpCommand(sh *shell, f *testnetFlags) *cobra.Command {
 				return fmt.Errorf("%s already has a network of %d validators: "+
 					"weir testnet down --remove deletes it", net.Dir, n)
 			}
+			if err := upgradeTestnet(cmd.Context(), sh, net, o.Protocol); err != nil {
+				return err
+			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), upWait)
 			defer cancel()
-			// A node that runs may be of a release that does not know the newest rules.
-			moves := predates(net.Dir, cmp.Or(o.Protocol, protocol.Stable))
-			for i := range net.Nodes {
-				moves = moves && !net.Running(i)
-			}
-			if moves {
-				if err := net.Renew(); err != nil {
-					return err
-				}
-			}
 			if err := startAll(ctx, net); err != nil {
 				return errors.Join(err, net.Down())
-			}
-			if o.Protocol != 0 {
-				if err := upgradeTo(ctx, sh.err, net.Nodes[0].HTTP(), net.Dir, o.Protocol); err != nil {
-					return err
-				}
-			} else if moves {
-				upgradeToStable(ctx, sh.err, net.Nodes[0].HTTP(), net.Dir)
 			}
 			return sh.print(net, func() { printConnect(sh.out, net) })
 		},
@@ -105,7 +90,49 @@ func openOrCreate(sh *shell, f *testnetFlags, o testnet.Options, basePort int) (
 	}
 	o.Deployment.Profile = cmp.Or(o.Deployment.Profile, consensus.Production)
 	o.Dir, o.ChainID, o.Homes = dir, "weir-testnet", sh.parts.homes
+	warnOfDraft(sh.err, cmp.Or(o.Protocol, protocol.Newest))
 	return testnet.Create(o)
+}
+
+// upgradeTestnet upgrades a stopped network if it is behind. One that runs is left alone, because
+// its nodes may be of a release that lacks the version.
+func upgradeTestnet(ctx context.Context, sh *shell, net *testnet.Network, requested uint32) error {
+	for i := range net.Nodes {
+		if net.Running(i) {
+			return checkRunningVersion(ctx, sh, net, i, requested)
+		}
+	}
+	if behind, err := needsUpgrade(net, requested); err != nil || !behind {
+		return err
+	}
+	if err := net.Renew(); err != nil {
+		return err
+	}
+	return upgradeStopped(ctx, sh, net, requested)
+}
+
+// checkRunningVersion tells how to upgrade a network whose node i runs. That is an error only if a
+// version was requested.
+func checkRunningVersion(
+	ctx context.Context, sh *shell, net *testnet.Network, i int, requested uint32,
+) error {
+	ctx, cancel := context.WithTimeout(ctx, upWait)
+	defer cancel()
+	st, err := net.WaitFor(ctx, i, func(*api.Status) bool { return true })
+	if err != nil {
+		return err
+	}
+	version := uint32(st.ProtocolVersion)
+	if st.Height == 0 || version >= cmp.Or(requested, protocol.Stable) {
+		return checkNoDowngrade(version, requested)
+	}
+	behind := fmt.Errorf("the network is running with an earlier protocol version: to upgrade it, "+
+		"run weir testnet down --dir %s, and then this command again", net.Dir)
+	if requested != 0 {
+		return behind
+	}
+	fmt.Fprintln(sh.err, "protocol:", behind)
+	return nil
 }
 
 // startAll starts the nodes that do not run and waits until all answer, which they do from the

@@ -164,17 +164,12 @@ func tokenRevokeCommand(sh *shell) *cobra.Command {
 	return cmd
 }
 
-// accessHome returns the home whose credentials a command manages. It warns if the node does not
-// require authentication.
+// accessHome returns the home whose credentials a command manages.
 func (sh *shell) accessHome() (string, error) {
 	home, err := sh.homeDir()
 	if err != nil {
 		return "", err
 	}
-	c, err := config.Load(home)
-	if err == nil && c.Access == nil {
-		fmt.Fprintln(sh.err,
-			"weir: the node requires no authentication until its weir.toml has the section [access]")
-	}
+	_, err = config.Load(home)
 	return home, err
 }

@@ -11,7 +11,6 @@ import (
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/client/keys"
-	"weir/cmd/internal/cli"
 	"weir/consensus"
 	"weir/node/setup"
 )
@@ -57,7 +56,6 @@ func validatorSignerCommand(sh *shell) *cobra.Command {
 	flags.StringVar(&o.Export, "export-key", "", "new file to which the home's private key is moved")
 	flags.StringVar(&public, "validator-key", "", "public key in the signer (default: the home's)")
 	flags.StringVar(&o.Org, "org", "", "the node's organisation, unless it is a founder")
-	cli.Formerly(cmd, "export-key", "export")
 	return cmd
 }
 

@@ -258,6 +258,12 @@ func printVerdict(sh *shell, v *verdict.Verdict) {
 	for _, o := range v.Objects {
 		fmt.Fprintf(sh.out, "uses %s\n", o)
 	}
+	if a := v.Attested; a != nil && len(a.Policies) > 0 {
+		fmt.Fprintf(sh.out, "the answer has %s:\n", a.Scope)
+		for _, p := range a.Policies {
+			fmt.Fprintf(sh.out, "  - %s\n", p)
+		}
+	}
 	printRules(sh, v.Rules)
 	if v.Lineage != nil {
 		fmt.Fprintln(sh.out)

@@ -2,12 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"weir/client/api"
 	"weir/cmd/internal/cli"
 	"weir/internal/sqlquote"
 	"weir/internal/term"
@@ -50,10 +52,26 @@ func voteOnCommand(sh *shell, yes bool) *cobra.Command {
 		if err := v.call(ctx, call); err != nil {
 			return err
 		}
-		return v.show(ctx, fmt.Sprintf("id = %d", id))
+		return v.accepted("vote", v.show(ctx, fmt.Sprintf("id = %d", id)))
 	})
 	cmd.Flags().StringVar(&digest, "digest", "", "the proposal's `digest`, as weir vote list shows it")
 	return cmd
+}
+
+// accepted ignores that a node which has accepted a signed vote or proposal does not show it to a
+// client without credentials. err is the error of reading it.
+func (v *orgAdmin) accepted(what string, err error) error {
+	if needsCredentials(err) {
+		fmt.Fprintf(v.sh.err, "the %s is recorded; to see it, run weir vote list with --token\n", what)
+		return nil
+	}
+	return err
+}
+
+// needsCredentials reports whether a node has refused a query for lack of valid credentials.
+func needsCredentials(err error) bool {
+	e, ok := errors.AsType[*api.Error](err)
+	return ok && e.SQLState == "28000"
 }
 
 // namedArgument returns a further argument of a CALL, or "" if it has no value.

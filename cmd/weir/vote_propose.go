@@ -73,7 +73,7 @@ func (v *orgAdmin) propose(ctx context.Context, statement string, more ...string
 	rows, err := v.queryStrings(ctx,
 		"SELECT max(id) FROM weir_proposals WHERE org = "+sqlquote.Literal(v.org))
 	if err != nil {
-		return err
+		return v.accepted("proposal", err)
 	}
 	return v.show(ctx, "id = "+rows[0][0])
 }
@@ -101,7 +101,8 @@ func voteUpgradeCommand(sh *shell) *cobra.Command {
 		Short: "Propose to upgrade the network to the next protocol version",
 		Long: "Proposes that a later protocol version takes effect at a given block. Install a\n" +
 			"release that supports it on your nodes at any time before. If too few validators support\n" +
-			"it at that block, the network continues with the current version and retries later.",
+			"it at that block, the network continues with the current version and retries later.\n" +
+			"weir upgrade does all of this at once; use this command to agree on a later block.",
 		Example: "  weir vote upgrade 4 --height 250000 --binary linux/amd64=9c41...",
 		Args:    cobra.ExactArgs(1),
 	}, func(ctx context.Context, v *orgAdmin, args []string) error {

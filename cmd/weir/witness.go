@@ -65,7 +65,6 @@ func witnessInitCommand(sh *shell) *cobra.Command {
 	}
 	cmd.Flags().Int64Var(&from, "from-height", 0,
 		"first height of the log (default: that of the chain)")
-	cli.Formerly(cmd, "from-height", "from")
 	return cmd
 }
 
@@ -135,11 +134,11 @@ func (f *policyFlag) register(cmd *cobra.Command, usage string) {
 
 // stateHeader returns the header that commits to the answer of a proof file.
 func stateHeader(file []byte) (*comet.Header, error) {
-	e, err := verify.Decode(file)
+	h, err := verify.HeaderOf(file)
 	if err != nil {
 		return nil, fmt.Errorf("--witness applies to the proof of one network's answer: %w", err)
 	}
-	return e.StateHeader(), nil
+	return h, nil
 }
 
 // fetch saves the cosignatures of a proof file beside it.
@@ -185,7 +184,7 @@ func (f *policyFlag) require(name string, file []byte, v *verdict.Verdict) error
 		v.Cosignatures = append(v.Cosignatures, verdict.Cosignature(s))
 		v.ReliedOn = append(v.ReliedOn, fmt.Sprintf(
 			"witness %s had seen header %d by %s, and cosigns no other for that height", s.Witness,
-			v.Answer.Height+1, s.Time.Format(time.RFC3339)))
+			v.StateHeader.Height, s.Time.Format(time.RFC3339)))
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/cometbft/cometbft/types"
+
+	"weir/internal/backoff"
 )
 
 // A request that gets no quorum is repeated after firstRetry, with exponential backoff up to
@@ -91,7 +93,7 @@ func (r *Reactor) run(rd *round) bool {
 	var n nonce
 	_, _ = rand.Read(n[:roundBytes]) // it never fails
 	t := tally{chainID: r.chainID, round: [roundBytes]byte(n[:]), heights: map[string]int64{}}
-	retry, pause := time.NewTimer(0), firstRetry
+	retry, delays := time.NewTimer(0), backoff.Between(firstRetry, maxRetry)
 	defer retry.Stop()
 	for attempt, stale := uint32(0), true; ; {
 		committed, moved := r.committed()
@@ -107,8 +109,8 @@ func (r *Reactor) run(rd *round) bool {
 			// A peer that could predict a retry would send it first, and make it a duplicate.
 			_, _ = rand.Read(n[roundBytes:])
 			r.request(n, min(attempt, 1)*maxHops, &t)
-			retry.Reset(pause)
-			attempt, pause = attempt+1, min(2*pause, maxRetry)
+			retry.Reset(delays.NextBackOff())
+			attempt++
 		case v := <-r.votes:
 			t.add(v)
 		case <-moved:

@@ -164,6 +164,28 @@ class TestModels:
         assert seen
         assert set(seen) <= {(101_000, 101_000), (100_899, 100_899)}
 
+    def test_grants_survive_a_rebuild(self, p):
+        def readable():
+            query = "select has_table_privilege('network', '{}', 'select')"
+            return [name for name in ("s", "t", "v", "m", "private") if p.value(query.format(name))]
+
+        def define(column):
+            grants = {"select": ["network"]}  # the only other role of a new network
+            p.model("s", "stream", "id int", grants=grants)
+            p.model("t", "table", f"select 1 as {column}", grants=grants)
+            p.model("v", "view", "select * from {{ ref('t') }}", grants=grants)
+            p.model("m", "materialized_view", "select * from {{ ref('v') }}", grants=grants)
+            p.model("private", "view", "select * from {{ ref('s') }}")
+
+        define("a")
+        p.run()
+        assert readable() == ["s", "t", "v", "m"]
+        oid = p.oid("m")
+        define("b")
+        p.run("--full-refresh", "--threads", "1")
+        assert p.oid("m") != oid
+        assert readable() == ["s", "t", "v", "m"]
+
     def test_failures_of_materialized_views(self, p):
         p.sql("create table t as select generate_series(1, 50) as a")
         count = f"select a, count(*) from {p.schema}.t group by a"

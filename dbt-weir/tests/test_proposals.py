@@ -65,10 +65,12 @@ class TestProposals:
         sign("weir", f"CALL propose($$CREATE ROLE beta ADMIN '{key}'$$)")
         sign("weir", "CALL propose('CREATE ROLE clearing JOINT (weir, beta)')")
         sign("beta", "CALL vote(2, true)")
+        sign("beta", "CREATE ROLE auditors")
+        audits = "select has_table_privilege('auditors', 'clearing.bill', 'select')"
 
-        model("usage", "stream", "kwh int", schema=None)
+        model("usage", "stream", "kwh int", schema=None, grants={"select": ["clearing"]})
         due = "select sum(kwh) * 2 as eur{} from {{{{ ref('usage') }}}} -- a comment"
-        readers = {"select": ["weir", "beta"]}
+        readers = {"select": ["weir", "auditors"]}
         model("due", "materialized_view", due.format(""), grants=readers)
         model("bill", "view", "select eur from {{ ref('due') }}", grants=readers)
         model("audit", "materialized_view", "select eur from {{ ref('due') }}")
@@ -82,6 +84,7 @@ class TestProposals:
         sign("beta", "CALL vote(3, true)")
         query(f"insert into {project.test_schema}.usage values (5)")
         assert query("select * from clearing.bill") == [(10,)]
+        assert query(audits) == [(True,)]
         assert set(run()[0].values()) == {"UNCHANGED"}
 
         # audit reads a column that exists only after the proposal.
@@ -94,5 +97,5 @@ class TestProposals:
         assert "Opened proposal 4 for clearing" in run()[1]
         sign("beta", "CALL vote(4, true)")
         assert query("select * from clearing.audit") == [(10, 1)]
-        assert query("select has_table_privilege('beta', 'clearing.bill', 'select')") == [(False,)]
+        assert query(audits) == [(False,)]
         assert set(run()[0].values()) == {"UNCHANGED"}

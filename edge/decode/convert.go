@@ -87,7 +87,7 @@ func (s *Decoder) convertScalar(from scalar, t value.Type, untyped bool) (value.
 
 // literal parses an SQL literal.
 func (s *Decoder) literal(text string, t value.Type) (value.Datum, error) {
-	d, err := s.schema.Parse(text, t)
+	d, err := value.ParseLossless(text, t)
 	if err != nil {
 		return d, errors.New(err.Msg)
 	}

@@ -34,7 +34,6 @@ func (s *Decoder) distantTime(v record.Value, t value.Type) (_ value.Datum, ok b
 		sign = infiniteDates[v.Text]
 	}
 	if sign != 0 {
-		s.change.Infinite = true
 		return value.NewInfinite(t.Kind, sign), true
 	}
 	var d value.Datum

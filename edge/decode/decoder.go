@@ -71,7 +71,6 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 		filled:  make([]bool, len(schema.Types)),
 		fields:  jsonFormat{columns: map[string]int{}}, placeholder: newPlaceholder(rule.Unavailable),
 	}
-	z.opt.WideNumerics = schema.Relation.WideNumerics
 	if err := z.opt.Check(); err != nil {
 		return nil, fmt.Errorf("source %s, frame %q: %s", s.Name, rule,
 			strings.TrimPrefix(err.Error(), "--"))
@@ -373,7 +372,7 @@ func parseEpoch(text, unit string) (micros int64, ok bool) {
 
 // parse parses text as the value of column i, using the SQL input syntax.
 func (s *Decoder) parse(i int, text string, row []value.Datum) error {
-	d, err := s.schema.Parse(text, s.schema.Types[i])
+	d, err := value.ParseLossless(text, s.schema.Types[i])
 	if err != nil {
 		return s.columnError(i, err.Msg)
 	}

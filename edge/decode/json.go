@@ -158,7 +158,7 @@ func parseArray(s *Decoder, raw string, elem value.Type) (
 				return value.NullDatum, false, value.Errorf(value.StateBadText, "%v", err)
 			}
 		}
-		d, wrong := s.schema.Parse(text, elem)
+		d, wrong := value.ParseLossless(text, elem)
 		if wrong != nil {
 			return d, false, wrong
 		}

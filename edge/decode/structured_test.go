@@ -113,7 +113,7 @@ func TestLogicalTypesOfRegistries(t *testing.T) {
 		{"numeric", bytes("big-decimal", "\x08\x80", 0), "! not a big-decimal"},
 		{"text", bytes("decimal", "\x01", 1000), "0." + strings.Repeat("0", 999) + "1"},
 		{"text", bytes("decimal", "\x01", 1001), "! more than 1000"},
-		{"numeric", bytes("decimal", "\x01", 39), "! column v"},
+		{"numeric", bytes("decimal", "\x01", 39), "0." + strings.Repeat("0", 38) + "1"},
 		{"uuid", bytes("uuid", "0123456789abcdef", 0), "30313233-3435-3637-3839-616263646566"},
 		{
 			"interval", bytes("duration", "\r\x00\x00\x00\x02\x00\x00\x00\x01\x00\x00\x00", 0),

@@ -17,6 +17,7 @@ import (
 	"weir/edge/record"
 	"weir/edge/settings"
 	"weir/edge/spool"
+	"weir/internal/backoff"
 )
 
 // minBackoff and maxBackoff bound the delay before a failed flow or source is retried.
@@ -95,7 +96,7 @@ func (f *flow) run(ctx context.Context) error {
 			return nil
 		}
 	}
-	logged, wait := "", minBackoff
+	logged, wait := "", backoff.Between(minBackoff, maxBackoff)
 	for {
 		began := time.Now()
 		err := f.attempt(ctx)
@@ -116,14 +117,11 @@ func (f *flow) run(ctx context.Context) error {
 			logged = text
 		}
 		if time.Since(began) > maxBackoff {
-			wait = minBackoff
+			wait.Reset()
 		}
-		select {
-		case <-ctx.Done():
+		if wait.Wait(ctx) != nil {
 			return nil
-		case <-time.After(wait):
 		}
-		wait = min(2*wait, maxBackoff)
 	}
 }
 

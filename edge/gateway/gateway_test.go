@@ -35,17 +35,23 @@ func newTestNetwork(t testing.TB, sql ...string) *testNetwork {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &testNetwork{Network: nodetest.Start(t, nodetest.Signs(key.Private)), key: key}
-	if w.conn, err = pgx.Connect(t.Context(), w.DSN("weir")); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = w.conn.Close(context.Background()) })
+	w := connectTo(t, nodetest.Start(t, nodetest.Signs(key.Private)), key)
 	for _, s := range sql {
 		if _, err := w.conn.Exec(t.Context(), s); err != nil {
 			t.Fatalf("%s: %v", s, err)
 		}
 	}
 	return w
+}
+
+func connectTo(t testing.TB, n *nodetest.Network, key *client.Key) *testNetwork {
+	t.Helper()
+	conn, err := pgx.Connect(t.Context(), n.DSN("weir"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close(context.Background()) })
+	return &testNetwork{Network: n, conn: conn, key: key}
 }
 
 // config returns a gateway configuration for the network, from settings in the syntax of edge.toml.

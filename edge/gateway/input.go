@@ -19,6 +19,7 @@ import (
 	"weir/edge/settings"
 	"weir/edge/source"
 	"weir/edge/spool"
+	"weir/internal/backoff"
 )
 
 // input is a configured source with its spools and flows.
@@ -298,7 +299,7 @@ func (in *input) receive(ctx context.Context) error {
 // a port that is still in use. Without Config.Retry, it returns the first error.
 func (in *input) receiveWithRetry(ctx context.Context, to source.Receiver) error {
 	logged := ""
-	for wait := minBackoff; ; wait = min(2*wait, maxBackoff) {
+	for wait := backoff.Between(minBackoff, maxBackoff); ; {
 		err := in.source.Receive(ctx, to)
 		if err == nil || ctx.Err() != nil || !in.g.Retry {
 			return err
@@ -307,9 +308,7 @@ func (in *input) receiveWithRetry(ctx context.Context, to source.Receiver) error
 			in.log("%s; trying again", text)
 			logged = text
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
+		if wait.Wait(ctx) != nil {
 			return nil
 		}
 	}

@@ -10,8 +10,6 @@ import (
 	"weir/edge/record"
 	"weir/internal/backoff"
 	"weir/internal/sqlquote"
-	"weir/protocol"
-	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -37,8 +35,6 @@ type Change struct {
 	OldKey []value.Datum
 	// Unchanged lists the columns that the record omits, and that keep their current values.
 	Unchanged []int
-	// Infinite is true if the row has an infinite date or timestamp.
-	Infinite bool
 }
 
 // ChangeOf returns the change for the record that d has just decoded. A decoder of change events
@@ -114,22 +110,6 @@ func (p *ingester) fillUnchanged(ctx context.Context, c Change) error {
 	}
 	for _, i := range c.Unchanged {
 		p.row[i] = current[i]
-	}
-	return nil
-}
-
-// checkInfinite refuses a row with an infinite value if the network would reject its whole batch.
-func (p *ingester) checkInfinite(ctx context.Context) error {
-	if p.hasInfinity {
-		return nil
-	}
-	status, err := p.Client.Status(ctx)
-	if err != nil {
-		return err
-	}
-	p.hasInfinity = protocol.For(uint32(status.ProtocolVersion)).Supports(feature.InfiniteTimes)
-	if !p.hasInfinity {
-		return &record.DecodeError{Reason: value.ErrInfinite.Msg}
 	}
 	return nil
 }

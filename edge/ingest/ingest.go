@@ -154,7 +154,6 @@ type ingester struct {
 
 	router      *route.Router // nil without Route
 	routeColumn int
-	hasInfinity bool // the network is known to accept infinite dates and timestamps
 }
 
 func (p *ingester) attempt(ctx context.Context) (err error) {
@@ -199,10 +198,6 @@ func (p *ingester) attempt(ctx context.Context) (err error) {
 // resume reads the committed position from the network, and seeks the reader to it.
 func (p *ingester) resume(ctx context.Context) error {
 	positions, untracked, err := p.w.Positions()
-	if errors.Is(err, client.ErrNoPositions) {
-		return errors.New("the network runs protocol version 1, which does not track positions: " +
-			"sources require version 2")
-	}
 	if err != nil {
 		return err
 	}
@@ -316,10 +311,7 @@ func (p *ingester) apply(ctx context.Context, r *record.Record) error {
 	if err != nil || c.Action == Ignore {
 		return err
 	}
-	if c.Infinite {
-		err = p.checkInfinite(ctx)
-	}
-	if err == nil && c.Action != Truncate {
+	if c.Action != Truncate {
 		err = p.checkKeyOrigin(ctx)
 	}
 	if err != nil {

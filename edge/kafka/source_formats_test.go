@@ -13,7 +13,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"weir/app/auth"
 	"weir/edge/queuetest"
 )
 
@@ -293,20 +292,5 @@ func TestUnreadableSchemaStopsTheSource(t *testing.T) {
 	}
 	if g.stop(); !strings.Contains(g.log(), "unusable: 2 records in total did not fit") {
 		t.Error("the log lacks the total of dead letters")
-	}
-}
-
-func TestInfinityIsADeadLetterBeforeVersion3(t *testing.T) {
-	k := queuetest.StartKafka(t)
-	t.Parallel()
-	k.Topic(t, "endless", 1, nil)
-	produce(t, k.Client(t), "endless", `{"id": 1, "at": "infinity"}`, `{"id": 2, "at": null}`)
-	n := startNetwork(t, func(g *auth.Genesis) { g.ProtocolVersion = 2 })
-	n.query(t, "CREATE TABLE endless (id int PRIMARY KEY, at timestamptz)")
-	g := n.run(t, sourceOf("endless", k.Address+"/endless", "flattened"))
-	n.awaitPosition(t, "endless", 2)
-	got, aside := n.query(t, "SELECT id FROM endless"), g.deadLetters("endless")
-	if got != "2\n" || !strings.Contains(aside, "protocol version 3") {
-		t.Errorf("the table has %q, and the dead letters %s", got, aside)
 	}
 }

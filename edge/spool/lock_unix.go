@@ -21,5 +21,9 @@ func lock(dir string) (release func(), err error) {
 		return nil, fmt.Errorf("another gateway uses the spool %s: stop it, or give this source "+
 			"another name", dir)
 	}
-	return func() { _ = f.Close() }, nil
+	return func() {
+		// Closing alone keeps the lock while a child process has a copy of the file, until its exec.
+		_ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN)
+		_ = f.Close()
+	}, nil
 }

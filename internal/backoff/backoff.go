@@ -2,33 +2,33 @@ package backoff
 
 import (
 	"context"
-	"math/rand/v2"
 	"time"
-)
 
-// The initial and the maximum delay.
-const (
-	initialDelay = 20 * time.Millisecond
-	maxDelay     = time.Second
+	"github.com/cenkalti/backoff/v5"
 )
 
 // Backoff holds the delay for one sequence of retries.
-type Backoff struct{ next time.Duration }
+type Backoff struct{ backoff.ExponentialBackOff }
 
-// New returns a Backoff with the initial delay.
-func New() *Backoff { return &Backoff{next: initialDelay} }
+// New returns the delays for requests to a server. The jitter spreads out clients that were refused
+// together.
+func New() *Backoff {
+	b := Between(20*time.Millisecond, time.Second)
+	b.RandomizationFactor = 0.5
+	return b
+}
 
-// Reset restores the initial delay.
-func (p *Backoff) Reset() { p.next = initialDelay }
+// Between returns delays that double from first up to limit, without jitter.
+func Between(first, limit time.Duration) *Backoff {
+	return &Backoff{
+		backoff.ExponentialBackOff{InitialInterval: first, MaxInterval: limit, Multiplier: 2},
+	}
+}
 
-// Wait sleeps for the current delay, give or take a half, and doubles it. The jitter spreads out
-// clients that were refused together. It returns ctx.Err() if ctx is done first.
-func (p *Backoff) Wait(ctx context.Context) error {
-	t := time.NewTimer(p.next/2 + rand.N(p.next+1))
-	defer t.Stop()
-	p.next = min(2*p.next, maxDelay)
+// Wait sleeps for the next delay. It returns ctx.Err() if ctx is done first.
+func (b *Backoff) Wait(ctx context.Context) error {
 	select {
-	case <-t.C:
+	case <-time.After(b.NextBackOff()):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

@@ -1,5 +1,4 @@
-// Package backoff implements exponential backoff with jitter: each delay is about twice the
-// previous one, up to a maximum.
+// Package backoff configures the exponential backoff of cenkalti/backoff for retry loops.
 //
 // It never gives up by itself; the caller decides how often to retry.
 package backoff

@@ -1,4 +1,3 @@
-// Package browser drives a headless Chromium for end-to-end tests of web pages. It speaks the
-// DevTools protocol over a pipe, so no port is opened. Tests are skipped if Chromium is not
-// installed.
+// Package browser drives a headless Chromium with chromedp, for end-to-end tests of web pages. It
+// uses a pipe, so no port is opened. Tests are skipped if Chromium is not installed.
 package browser

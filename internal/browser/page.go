@@ -1,11 +1,10 @@
 package browser
 
 import (
-	"bytes"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"io"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -13,194 +12,88 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto"
+	"github.com/chromedp/cdproto/log"
+	"github.com/chromedp/cdproto/network"
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/chromedp"
+
 	"weir/internal/longtest"
 )
 
+// timeout limits the wait for a command or a condition.
+const timeout = 2 * time.Minute
+
 // Page is a browser tab.
 type Page struct {
-	T       *testing.T
-	Home    string // the only origin that the page may contact; empty for any
-	out     io.Writer
-	session string
+	T    *testing.T
+	Home string // the only origin that the page may contact; empty for any
+	tab  context.Context
 
-	mu      sync.Mutex
-	last    int
-	pending map[int]chan json.RawMessage
-	faults  []string
-}
-
-// message is a DevTools message from Chromium: the response to a command, or an event.
-type message struct {
-	ID     int
-	Method string
-	Result json.RawMessage
-	Error  *struct{ Message string }
-	Params struct {
-		Type             string
-		Message          string
-		Args             []struct{ Value, Description any }
-		Request          struct{ URL string }
-		ExceptionDetails struct {
-			Text      string
-			Exception struct{ Description string }
-		}
-		Entry struct{ Source, Level, Text, URL string }
-	}
+	mu     sync.Mutex
+	faults []string
 }
 
 // Open starts Chromium with an empty page, or skips the test if it is not installed. Requests to
 // origins other than home are recorded in Faults.
 func Open(t *testing.T, home string) *Page {
 	t.Helper()
-	var path string
-	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if found, err := exec.LookPath(name); err == nil {
-			path = found
-			break
-		}
-	}
-	if path == "" {
-		t.Skip("no Chromium is installed")
-	}
+	b := &Page{T: t, Home: home}
 	longtest.Require(t, "drives a browser")
-	in, out, err := os.Pipe()
-	if err != nil {
+	// The test's context ends before its cleanup functions, which may still use the page.
+	tab, stop := chromedp.NewContext(context.Background(), chromedp.WithListener(b.record),
+		chromedp.WithAllocatorOptions(chromedp.NoSandbox, chromedp.DisableGPU,
+			chromedp.Flag("disable-component-update", true)))
+	t.Cleanup(stop)
+	if err := chromedp.Do(tab); errors.Is(err, exec.ErrNotFound) {
+		t.Skip("no Chromium is installed")
+	} else if err != nil {
 		t.Fatal(err)
 	}
-	events, events2, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(path, "--headless=new", "--no-sandbox", "--disable-gpu", "--no-first-run",
-		"--disable-background-networking", "--disable-component-update", "--disable-dev-shm-usage",
-		"--remote-debugging-pipe", "--user-data-dir="+t.TempDir(), "about:blank")
-	cmd.ExtraFiles = []*os.File{in, events2}
-	if err := cmd.Start(); err != nil {
-		t.Skipf("Chromium does not start: %v", err)
-	}
-	in.Close()
-	events2.Close()
-	b := &Page{T: t, Home: home, out: out, pending: map[int]chan json.RawMessage{}}
-	go b.read(events)
-	t.Cleanup(func() {
-		b.session = ""
-		b.send("Browser.close", nil)
-		_ = cmd.Wait() // may report an error because it was closed
-	})
-	var targets struct {
-		TargetInfos []struct{ TargetID, Type string }
-	}
-	b.Ask("Target.getTargets", nil, &targets)
-	for _, one := range targets.TargetInfos {
-		if one.Type != "page" {
-			continue
-		}
-		var to struct{ SessionID string }
-		b.Ask("Target.attachToTarget", map[string]any{"targetId": one.TargetID, "flatten": true}, &to)
-		b.session = to.SessionID
-		break
-	}
-	for _, domain := range []string{"Runtime", "Log", "Network", "Page"} {
-		b.Ask(domain+".enable", nil, nil)
-	}
+	b.tab = tab
 	return b
 }
 
-// send sends a command and returns the channel for its response.
-func (b *Page) send(method string, params any) chan json.RawMessage {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.last++
-	response := make(chan json.RawMessage, 1)
-	b.pending[b.last] = response
-	if params == nil {
-		params = struct{}{}
-	}
-	command := map[string]any{"id": b.last, "method": method, "params": params}
-	if b.session != "" {
-		command["sessionId"] = b.session
-	}
-	raw, err := json.Marshal(command)
-	if err == nil {
-		_, err = b.out.Write(append(raw, 0))
-	}
-	if err != nil && method != "Browser.close" {
-		b.T.Errorf("%s: %v", method, err)
-	}
-	return response
-}
-
-// Ask sends a DevTools command, waits for the response and decodes it.
+// Ask sends a DevTools command, waits for the response and decodes it, unless into is nil.
 func (b *Page) Ask(method string, params, into any) {
 	b.T.Helper()
-	if raw := b.wait(method, params); into != nil {
-		if err := json.Unmarshal(raw, into); err != nil {
-			b.T.Fatalf("%s: %v: %s", method, err, raw)
-		}
+	ctx, cancel := context.WithTimeout(b.tab, timeout)
+	defer cancel()
+	var result json.RawMessage
+	err := chromedp.FromContext(ctx).Target.Call(ctx, method, params, &result)
+	if err == nil && into != nil {
+		err = json.Unmarshal(result, into) // unlike chromedp, it ignores the case of field names
+	}
+	if err != nil {
+		b.T.Fatalf("%s: %v", method, err)
 	}
 }
 
-// wait sends a DevTools command and returns its result, which is empty if the command failed.
-func (b *Page) wait(method string, params any) json.RawMessage {
-	b.T.Helper()
-	select {
-	case raw := <-b.send(method, params):
-		return raw
-	case <-time.After(time.Minute):
-		b.T.Fatalf("%s: Chromium does not answer", method)
-		return nil
-	}
-}
-
-// read dispatches responses and events until Chromium exits.
-func (b *Page) read(from io.Reader) {
-	var buf []byte
-	for chunk := make([]byte, 64<<10); ; {
-		n, err := from.Read(chunk)
-		if err != nil {
-			return
-		}
-		buf = append(buf, chunk[:n]...)
-		for {
-			end := bytes.IndexByte(buf, 0)
-			if end < 0 {
-				break
-			}
-			var m message
-			if json.Unmarshal(buf[:end], &m) == nil {
-				b.dispatch(&m)
-			}
-			buf = buf[end+1:]
-		}
-	}
-}
-
-func (b *Page) dispatch(m *message) {
+// record notes an event if it is a fault.
+func (b *Page) record(event any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	p := &m.Params
 	fault := func(format string, args ...any) {
 		b.faults = append(b.faults, fmt.Sprintf(format, args...))
 	}
-	switch m.Method {
-	case "":
-		b.pending[m.ID] <- m.Result
-		delete(b.pending, m.ID)
-	case "Runtime.exceptionThrown":
-		fault("exception: %s %s", p.ExceptionDetails.Text, p.ExceptionDetails.Exception.Description)
-	case "Runtime.consoleAPICalled":
-		if p.Type == "error" || p.Type == "warning" {
-			fault("console: %v", p.Args)
+	switch e := event.(type) {
+	case *runtime.EventExceptionThrown:
+		fault("exception: %v", &chromedp.ExceptionError{ExceptionDetails: e.ExceptionDetails})
+	case *runtime.EventConsoleAPICalled:
+		if e.Type == "error" || e.Type == "warning" {
+			args, _ := json.Marshal(e.Args) // they were decoded from JSON
+			fault("console: %s", args)
 		}
-	case "Log.entryAdded":
+	case *log.EventEntryAdded:
 		// Chromium logs HTTP error statuses, which are expected for rejected statements.
-		if p.Entry.Source != "network" {
-			fault("%s: %s %s", p.Entry.Level, p.Entry.Text, p.Entry.URL)
+		if e.Entry.Source != "network" {
+			fault("%s: %s %s", e.Entry.Level, e.Entry.Text, e.Entry.URL)
 		}
-	case "Page.javascriptDialogOpening":
-		fault("a dialog: %s", p.Message)
-	case "Network.requestWillBeSent":
-		at := strings.TrimPrefix(p.Request.URL, "blob:")
+	case *page.EventJavascriptDialogOpening:
+		fault("a dialog: %s", e.Message)
+	case *network.EventRequestWillBeSent:
+		at := strings.TrimPrefix(e.Request.URL, "blob:")
 		if b.Home != "" && !strings.HasPrefix(at, b.Home+"/") {
 			fault("a request to %s", at)
 		}
@@ -210,39 +103,30 @@ func (b *Page) dispatch(m *message) {
 // Run evaluates an expression in the page.
 func (b *Page) Run(expression string) any {
 	b.T.Helper()
-	value, ok := b.evaluate(expression)
-	if !ok {
-		b.T.Fatalf("%s: Chromium could not evaluate it", expression)
+	value, err := b.evaluate(expression)
+	if err != nil {
+		b.T.Fatalf("%s: %v", expression, err)
 	}
 	return value
 }
 
-// evaluate is like Run, but ok is false if Chromium returns an error, as it does when the page
-// navigates during the call.
-func (b *Page) evaluate(expression string) (value any, ok bool) {
-	b.T.Helper()
-	var got *struct {
-		Result           struct{ Value any }
-		ExceptionDetails *struct{ Exception struct{ Description string } }
-	}
-	raw := b.wait("Runtime.evaluate", map[string]any{
-		"expression": expression, "returnByValue": true, "awaitPromise": true,
-	})
-	if json.Unmarshal(raw, &got) != nil || got == nil {
-		return nil, false
-	}
-	if e := got.ExceptionDetails; e != nil {
-		b.T.Fatalf("%s: %s", expression, e.Exception.Description)
-	}
-	return got.Result.Value, true
+func (b *Page) evaluate(expression string) (any, error) {
+	ctx, cancel := context.WithTimeout(b.tab, timeout)
+	defer cancel()
+	return chromedp.Run(ctx, chromedp.Evaluate[any](expression, chromedp.EvalAwaitPromise))
 }
 
 // Until waits until an expression is true.
 func (b *Page) Until(expression string) {
 	b.T.Helper()
-	for end := time.Now().Add(2 * time.Minute); ; {
-		if value, _ := b.evaluate(expression); value == true {
+	for end := time.Now().Add(timeout); ; {
+		value, err := b.evaluate(expression)
+		if value == true {
 			return
+		}
+		// Chromium answers with an error if the page navigates during the call.
+		if err != nil && !errors.As(err, new(*cdproto.Error)) {
+			b.T.Fatalf("%s: %v", expression, err)
 		}
 		if time.Now().After(end) {
 			b.T.Fatalf("never true: %s\n%v", expression, b.Run("document.body.innerText"))
@@ -263,16 +147,12 @@ func (b *Page) Shows(texts ...string) {
 // Choose selects a file in a file input.
 func (b *Page) Choose(selector, file string) {
 	b.T.Helper()
-	b.Until("!!document.querySelector(" + fmt.Sprintf("%q", selector) + ")")
-	var doc struct{ Root struct{ NodeID int } }
-	b.Ask("DOM.getDocument", nil, &doc)
-	var found struct{ NodeID int }
-	b.Ask("DOM.querySelector", map[string]any{
-		"nodeId": doc.Root.NodeID, "selector": selector,
-	}, &found)
-	b.Ask("DOM.setFileInputFiles", map[string]any{
-		"nodeId": found.NodeID, "files": []string{file},
-	}, nil)
+	ctx, cancel := context.WithTimeout(b.tab, timeout)
+	defer cancel()
+	err := chromedp.Do(ctx, chromedp.SetUploadFiles(chromedp.CSS(selector), []string{file}))
+	if err != nil {
+		b.T.Fatalf("%s: %v", selector, err)
+	}
 }
 
 // Faults returns the errors that the page has raised, the dialogs that it has opened, and its

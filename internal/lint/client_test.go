@@ -12,11 +12,8 @@ var serverSide = []string{"app/...", "consensus/...", "node/...", "light/...", "
 // appFormats are the exceptions: packages under app that define formats, not the state machine.
 var appFormats = []string{
 	"app/headertree", "app/leaf", "app/logproof", "app/logrows", "app/zstd", "protocol", "app/tx",
-	"app/units", "app/blind", "app/outcome",
+	"app/units", "app/blind", "app/outcome", "app/attestation", "app/rules",
 }
-
-// deprecatedAlias forwards to light/changefeed, and is kept for programs of earlier releases.
-const deprecatedAlias = "client/proved"
 
 // TestClientImportsNoServerCode complements TestLayers, which checks only direct imports and would
 // accept a client package that is listed after the node in layers.txt.
@@ -54,7 +51,7 @@ func upwardImports(pkgs []pkg) (chains []string) {
 		}
 	}
 	for _, p := range pkgs {
-		if covers([]string{"client/..."}, p.path) && p.path != deprecatedAlias {
+		if covers([]string{"client/..."}, p.path) {
 			visit(p.path, p.path)
 		}
 	}
@@ -66,7 +63,6 @@ func TestPlantedUpwardImports(t *testing.T) {
 		{"app/tx", []string{module + "app/execute"}},
 		{"client", []string{"fmt", module + "app/tx", module + "app/units"}},
 		{"client/load", []string{module + "node/pgwire"}},
-		{deprecatedAlias, []string{module + "light/changefeed"}},
 	})
 	want := []string{"client -> app/tx -> app/execute", "client/load -> node/pgwire"}
 	if !slices.Equal(got, want) {

@@ -21,23 +21,12 @@ var folderLevels = [][]string{
 	{"cmd", "java", "packaging", "python", "typescript"},
 }
 
-// upwardExceptions maps each package that imports a higher folder to what it may import there.
-// Released import paths must not change, so these packages cannot move.
-var upwardExceptions = map[string][]string{
-	// The state machine verifies the headers of linked networks with the code that clients use. The
-	// three packages import nothing else of the module.
-	"app/link": {"client/verify/comet", "client/verify/refusal", "client/verify/wire"},
-	"app/ddl":  {"client/verify/comet"},
-	// An alias, kept for programs that were written before the package moved.
-	deprecatedAlias: {"light/changefeed"},
-}
-
 func TestFoldersImportOneWay(t *testing.T) {
 	pkgs, err := scan(repoRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range folderFaults(pkgs, upwardExceptions) {
+	for _, f := range folderFaults(pkgs) {
 		t.Error(f)
 	}
 }
@@ -50,8 +39,8 @@ func folderOf(path string) (folder string, level int) {
 	})
 }
 
-// folderFaults returns the imports that break the order of folders, and the unused exceptions.
-func folderFaults(pkgs []pkg, exceptions map[string][]string) (faults []string) {
+// folderFaults returns the imports that break the order of folders.
+func folderFaults(pkgs []pkg) (faults []string) {
 	for _, p := range pkgs {
 		folder, level := folderOf(p.path)
 		if level < 0 {
@@ -61,14 +50,9 @@ func folderFaults(pkgs []pkg, exceptions map[string][]string) (faults []string) 
 		for _, imp := range p.imports {
 			own, ok := strings.CutPrefix(imp, module)
 			other, otherLevel := folderOf(own)
-			if ok && other != folder && otherLevel >= level && !slices.Contains(exceptions[p.path], own) {
+			if ok && other != folder && otherLevel >= level {
 				faults = append(faults, fmt.Sprintf("%s imports %s, but %s is not below %s",
 					p.path, own, other, folder))
-			}
-		}
-		for _, own := range exceptions[p.path] {
-			if !slices.Contains(p.imports, module+own) {
-				faults = append(faults, fmt.Sprintf("%s needs no exception for %s", p.path, own))
 			}
 		}
 	}
@@ -81,9 +65,9 @@ func TestPlantedFolderFaults(t *testing.T) {
 		{"internal/export", []string{module + "client"}},
 		{"ledger", []string{module + "stream/row"}},
 		{"tools", nil},
-	}, map[string][]string{"app/link": {"client/api", "node"}})
+	})
 	want := []string{
-		"app/link needs no exception for node",
+		"app/link imports client/api, but client is not below app",
 		"internal/export imports client, but client is not below internal",
 		"ledger imports stream/row, but stream is not below ledger",
 		"tools is not in folderLevels",

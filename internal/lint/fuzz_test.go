@@ -32,6 +32,8 @@ var notFuzzed = map[string]string{
 	"stream/operator":   "only charges for parsing",
 	"stream/sql":        "calls the parser of stream/sql/parse",
 	"stream/policy":     "calls the decoder of stream/expr",
+
+	"client/verify/comet": "forwards to ledger/comet",
 }
 
 var (

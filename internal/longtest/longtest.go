@@ -16,10 +16,21 @@ func Require(t testing.TB, why string) {
 	}
 }
 
+// All reports whether the slowest of the long tests are enabled too.
+func All() bool { return Enabled() && os.Getenv("WEIR_ALL_TESTS") == "1" }
+
+// RequireAll is Require for a test that is too slow to run on every commit.
+func RequireAll(t testing.TB, why string) {
+	t.Helper()
+	if _, benchmark := t.(*testing.B); !benchmark && !All() {
+		t.Skipf("%s: run scripts/test-long", why)
+	}
+}
+
 // Choose returns the size of a search for the kind of run.
-func Choose(short, long int) int {
-	if Enabled() {
-		return long
+func Choose(short, full int) int {
+	if All() {
+		return full
 	}
 	return short
 }

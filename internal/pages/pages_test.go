@@ -186,10 +186,7 @@ var readers = []struct {
 	{
 		"measurer",
 		[]string{"go install ", "export PATH="},
-		[]string{
-			"docs/reference/performance.md", "docs/concepts/consensus.md",
-			"docs/reference/reliability.md",
-		},
+		[]string{"docs/reference/performance.md", "docs/concepts/consensus.md"},
 		nil,
 	},
 }
@@ -209,25 +206,12 @@ var skipped = []struct{ command, instead, why string }{
 	{"weir edge compare", "", "the same"},
 	{"weir edge cleanup", "", "the same"},
 	{"psql -h db.example", "true", "the same"},
+	{"weir upgrade", "", "needs a network of an older version"},
 	{"weir vote", "", "needs several organisations; scripts/network-life has them"},
 	{"weir org register", "", "the same"},
 	{"weir validator ready", "", "the same"},
 	{"weir validator leave", "", "the same"},
-	{"weir testnet chaos", "", "runs for minutes; cmd/weir has a short run"},
-	{"weir testnet corrupt", "", "the same"},
-	{"weir testnet overload", "", "the same"},
-	{"weir testnet soak", "", "the same"},
-	{"scripts/fuzz", `"$CHECKOUT/scripts/fuzz" --help`, "runs for hours; .ci/run has a short run"},
-	{"go test ./testnet/planted", "go list ./testnet/planted", "compiles the repository again"},
-	{"go test ./testnet/abcisim", "go list ./testnet/abcisim", "searches for minutes"},
-	{"go test ./node", "go list ./node", "the same"},
-	{"go test ./testnet/wirediff", "go list ./testnet/wirediff", "the same"},
-	{"go test ./testnet/flinkdiff", "go list ./testnet/flinkdiff", "the same"},
-	{"go test ./testnet/queryfuzz", "go list ./testnet/queryfuzz", "the same"},
-	{"go test ./stream/expr", "go list ./stream/expr", "the same"},
-	{"scripts/properties", `test -x "$CHECKOUT/scripts/properties"`, "the same"},
 	{"weir bench", "", "measures for minutes"},
-	{"go test -run xxx -bench", "go list ./testnet/statebench", "measures for minutes"},
 	{"GRANT ", "true", "its roles are those of a real network; docs/operations/running.md grants"},
 }
 

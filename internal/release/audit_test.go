@@ -33,7 +33,7 @@ var auditFixture = map[string]string{
 
 // TestAudit runs scripts/audit with the real tools.
 func TestAudit(t *testing.T) {
-	longtest.Require(t, "compiles govulncheck and go-licenses")
+	longtest.RequireAll(t, "compiles govulncheck and go-licenses")
 	if out, err := tool("tool", "-n", "govulncheck").CombinedOutput(); err != nil {
 		t.Skipf("the module golang.org/x/vuln cannot be had here: %s", out)
 	}

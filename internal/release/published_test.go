@@ -40,7 +40,7 @@ func main() {
 // TestPublished publishes the module under another path in a git repository, and uses it from
 // outside.
 func TestPublished(t *testing.T) {
-	longtest.Require(t, "compiles a second copy of the repository")
+	longtest.RequireAll(t, "compiles a second copy of the repository")
 	for _, tool := range []string{"git", "perl", "tar"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skipf("scripts/publish-as needs %s", tool)

@@ -2,7 +2,7 @@
 // with standard_conforming_strings.
 //
 // It always quotes. Whether a name may stay bare depends on a list of keywords, so parse.QuoteIdent
-// and expr.QuoteIdent decide that, for Weir's grammar and for PostgreSQL's quote_ident.
+// and texts.QuoteIdent decide that, for Weir's grammar and for PostgreSQL's quote_ident.
 //
 // The output must never change, because validators store and hash text that contains it. The
 // package must never import another package of Weir, so that clients can use it.

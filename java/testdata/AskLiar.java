@@ -5,10 +5,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import weir.AttestedAnswer;
 import weir.Changefeed;
 import weir.Changes;
 import weir.Client;
 import weir.KeyRange;
+import weir.Rules;
 import weir.SigningKey;
 import weir.Trust;
 import weir.error.WeirException;
@@ -23,7 +25,7 @@ public final class AskLiar {
     for (String question; (question = in.readLine()) != null; ) {
       try (Client client = Client.builder(field(question, "url")).retryFor(Duration.ofSeconds(5))
           .trust(Trust.genesis(Path.of(field(question, "genesis"))))
-          .signAs("weir", SigningKey.load(Path.of(field(question, "key")))).build()) {
+          .require(demand(question)).signAs("weir", SigningKey.load(Path.of(field(question, "key")))).build()) {
         System.out.println("{\"answer\": \"" + answer(client, question) + "\"}");
       } catch (WeirException e) {
         String kind = e.sqlState().equals("P0001") ? "answer" : "error";
@@ -32,9 +34,21 @@ public final class AskLiar {
     }
   }
 
+  private static Rules.Demand demand(String question) {
+    return switch (field(question, "kind")) {
+      case "agreed" -> Rules.Demand.hash(field(question, "rules"));
+      case "approved" -> Rules.Demand.approvedBy(field(question, "approved_by"));
+      default -> Rules.Demand.NONE;
+    };
+  }
+
   private static long answer(Client client, String question) {
     String subject = field(question, "subject");
-    if (field(question, "kind").equals("call")) {
+    if (field(question, "attested").equals("true")) {
+      AttestedAnswer answer = !field(question, "kind").equals("subject") ? client.prove(subject)
+          : client.prove(AttestedAnswer.Question.of(subject).askedBy("customers", field(question, "customer")));
+      return ((Number) answer.rows().get(0).values().get(0)).longValue();
+    } else if (field(question, "kind").equals("call")) {
       return n(client.call(subject, (Object) null).rows().get(0));
     } else if (field(question, "kind").equals("rows")) {
       return client.range(subject, KeyRange.all()).rows().stream().mapToLong(AskLiar::n).sum();

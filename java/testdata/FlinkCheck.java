@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.core.execution.JobClient;
@@ -237,8 +238,19 @@ public final class FlinkCheck {
     return flink.executeSql("EXECUTE STATEMENT SET BEGIN " + statements + " END").getJobClient().orElseThrow();
   }
 
+  /** Stops a job with a savepoint. Flink declines one while tasks are starting, and the job then goes on. */
   private String stop(JobClient job) throws Exception {
-    return job.stopWithSavepoint(false, cluster.dir.toUri().toString(), SavepointFormatType.CANONICAL).get();
+    while (true) {
+      try {
+        return job.stopWithSavepoint(false, cluster.dir.toUri().toString(), SavepointFormatType.CANONICAL).get();
+      } catch (ExecutionException e) {
+        if (!e.toString().contains("CheckpointException") || job.getJobStatus().get().isGloballyTerminalState()) {
+          throw e;
+        }
+        System.out.println(LocalTime.now() + " no savepoint yet: " + e.getMessage());
+        Thread.sleep(1000);
+      }
+    }
   }
 
   private void exactlyOnce() throws Exception {

@@ -1,8 +1,10 @@
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import weir.AttestedAnswer;
 import weir.Outcome;
 import weir.ProofFile;
+import weir.Rules;
 import weir.Trust;
 import weir.error.WeirException;
 
@@ -17,8 +19,10 @@ public final class Verdicts {
       try {
         if (line.startsWith("c")) {
           Outcome.verify(proof, trust);
+        } else if (line.startsWith("a")) {
+          AttestedAnswer.verify(proof, trust, AttestedAnswer.Question.of("TABLE t"), Rules.Demand.NONE);
         } else {
-          ProofFile.verify(proof, trust);
+          ProofFile.verify(proof, trust, line.substring(0, 1));
         }
         System.out.print(1);
       } catch (WeirException e) {

@@ -44,6 +44,9 @@ type Exporter struct {
 	Snapshots int // how many commits keep their snapshots
 	// Catalog, if set, follows the table. No file is deleted while its snapshots may still use it.
 	Catalog *iceberg.Catalog
+	// DiscloseHidden allows proofs with values that the table does not show: rejected rows, dropped
+	// columns and hidden keys.
+	DiscloseHidden bool
 	// Progress, if set, is called with the rows of each data file, new or reused.
 	Progress func(rows uint64)
 
@@ -66,6 +69,7 @@ type Result struct {
 type writer struct {
 	*Snapshot
 	fileBytes int
+	disclose  bool // see Exporter.DiscloseHidden
 	progress  func(rows int)
 	result    Result
 }
@@ -92,6 +96,14 @@ func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
 	if s.columns = s.Project(iceberg.Supports); len(s.columns.Fields) == 0 {
 		return nil, fmt.Errorf("%q has no columns", s.Name())
 	}
+	if err := e.checkStoredColumns(s); err != nil {
+		return nil, err
+	}
+	erased, err := s.LastErasure(ctx)
+	if err != nil {
+		return nil, err
+	}
+	purge := old != nil && table.Snapshots[0].ID < erased // it may have the erased rows
 	switch {
 	case old == nil:
 	case !bytes.Equal(old.Genesis, s.Genesis):
@@ -101,10 +113,27 @@ func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
 			old.Def.ID, useNewLocation)
 	case height > 0 && height < old.Height:
 		return nil, fmt.Errorf("the table is at block %d already: %s", old.Height, useNewLocation)
-	case s.Height <= old.Height, height == 0 && s.sameRows(old):
+	case s.Height <= old.Height, height == 0 && s.sameRows(old) && !purge:
 		return e.finish(ctx, old, Result{})
 	}
-	return e.commit(ctx, s, old)
+	return e.commit(ctx, s, old, purge)
+}
+
+// checkStoredColumns refuses a table or a view that stores columns which it does not show.
+func (e *Exporter) checkStoredColumns(s *Snapshot) error {
+	switch {
+	case e.DiscloseHidden || s.isLog:
+	case s.Def.KeepsDropped():
+		return s.discloses("values of dropped columns")
+	case s.Def.HiddenKey() != "":
+		return s.discloses(fmt.Sprintf("the hidden key %q", s.Def.HiddenKey()))
+	}
+	return nil
+}
+
+func (s *Snapshot) discloses(what string) error {
+	return fmt.Errorf("the proofs of %q would disclose %s to all who can read the table: export a "+
+		"materialized view that shows all its columns, or pass --disclose-hidden", s.Name(), what)
 }
 
 // resume loads the table and its current snapshot, if any, and completes an interrupted commit.
@@ -173,8 +202,10 @@ func (s *Snapshot) sameRows(old *Snapshot) bool {
 		slices.Equal(s.Erased, old.Erased) && slices.Equal(s.Warnings, old.Warnings)
 }
 
-func (e *Exporter) commit(ctx context.Context, s, old *Snapshot) (*Result, error) {
-	w := &writer{Snapshot: s, fileBytes: cmp.Or(e.FileBytes, DefaultFileBytes)}
+func (e *Exporter) commit(ctx context.Context, s, old *Snapshot, purge bool) (*Result, error) {
+	w := &writer{
+		Snapshot: s, fileBytes: cmp.Or(e.FileBytes, DefaultFileBytes), disclose: e.DiscloseHidden,
+	}
 	w.progress = func(rows int) {
 		if e.Progress != nil {
 			e.Progress(uint64(rows))
@@ -188,9 +219,9 @@ func (e *Exporter) commit(ctx context.Context, s, old *Snapshot) (*Result, error
 	c := iceberg.Commit{
 		ID: s.Height, Millis: s.blockTime().UnixMilli(), Stem: s.table.NewStem(), Schema: s.schema,
 		Final: iceberg.Step{Files: files(s.segments)}, Properties: s.properties(),
-		Keep: cmp.Or(e.Snapshots, DefaultSnapshots),
+		Keep: cmp.Or(e.Snapshots, DefaultSnapshots), Purge: purge,
 	}
-	if err == nil && s.table.HasSchema(s.schema) {
+	if err == nil && s.table.HasSchema(s.schema) && !purge {
 		err = s.separateNewRows(ctx, old, &c)
 	}
 	if errors.Is(err, iceberg.ErrTooLarge) {

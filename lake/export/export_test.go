@@ -1,11 +1,13 @@
 package export
 
 import (
+	"bytes"
 	"context"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -46,18 +48,23 @@ type network struct {
 	node    *nodetest.Network
 	client  *client.Client
 	session *pgconn.PgConn
+	old     *nodetest.Operator // nil if the protocol version is writable
 }
 
 var key = &client.Key{Private: ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))}
 
 func start(t testing.TB, version uint32) *network {
-	node := nodetest.Start(t, nodetest.Signs(key.Private), func(g *auth.Genesis) {
+	n, found := &network{TB: t}, func(g *auth.Genesis) {
 		g.ProtocolVersion, g.Parameters = version, auth.ParametersOf(version)
 		g.Parameters.SegmentLeaves = 1
-	})
-	n := &network{
-		t, node, must(client.New(node.URL())), must(pgconn.Connect(t.Context(), node.DSN("weir"))),
 	}
+	if protocol.For(version).Writable() {
+		n.node = nodetest.Start(t, nodetest.Signs(key.Private), found)
+	} else {
+		n.node, n.old = nodetest.StartOld(t, version, found)
+	}
+	n.client = must(client.New(n.node.URL()))
+	n.session = must(pgconn.Connect(t.Context(), n.node.DSN("weir")))
 	t.Cleanup(func() { n.client.Close(); _ = n.session.Close(context.Background()) })
 	return n
 }
@@ -76,6 +83,10 @@ func eachVersion(t *testing.T, test func(*network)) {
 func (n *network) sql(statements ...string) (rows [][][]byte) {
 	n.Helper()
 	for _, s := range statements {
+		if n.old != nil && !strings.HasPrefix(s, "SELECT") {
+			n.old.Exec(strings.Split(s, "; ")...)
+			continue
+		}
 		results, err := n.session.Exec(n.Context(), s).ReadAll()
 		if err != nil {
 			n.Fatalf("%s: %v", s, err)
@@ -85,8 +96,13 @@ func (n *network) sql(statements ...string) (rows [][][]byte) {
 	return rows
 }
 
-// produce signs and sends rows with a single integer, and then a leaf without rows.
+// produce signs and sends rows with a single integer, and on a writable version then a leaf
+// without rows.
 func (n *network) produce(stream string, rows int) {
+	if n.old != nil {
+		n.sql(fmt.Sprintf("INSERT INTO %s SELECT i %% 3 FROM generate_series(0, %d) i", stream, rows-1))
+		return
+	}
 	w := must(n.client.NewWriter(n.Context(),
 		client.WriterConfig{Key: key, Role: "weir", Writer: "w", Relation: stream}))
 	cols := w.Schema().NewColumns(rows)
@@ -241,6 +257,7 @@ func TestTablesAndViews(t *testing.T) {
 			"CREATE MATERIALIZED VIEW sums AS SELECT id % 7 AS k, sum(n) FROM s.t GROUP BY 1")
 		table, views := n.exporter("s.t"), []*Exporter{n.exporter("bag"), n.exporter("sums")}
 		views[1].FileBytes, table.Snapshots = 1, 2
+		table.DiscloseHidden = n.old != nil // which keeps the values of a dropped column
 		n.sync(table)
 		n.sql("INSERT INTO s.t SELECT 10 * i, i % 5, 'x' FROM generate_series(1, 2000) i")
 		if r := n.sync(table); r.Files < 10 || n.sync(table).Committed {
@@ -278,7 +295,12 @@ func TestTablesAndViews(t *testing.T) {
 func TestStreams(t *testing.T) {
 	eachVersion(t, func(n *network) {
 		n.sql("CREATE STREAM s (n int CHECK (n > 0))")
-		e := n.exporter("s")
+		exporter := func() *Exporter {
+			e := n.exporter("s")
+			e.DiscloseHidden = true
+			return e
+		}
+		e := exporter()
 		n.sync(e)
 		for _, rows := range []int{3, 1, 3000, 3, 3, 3} { // a third of them is rejected
 			n.produce("s", rows)
@@ -286,10 +308,11 @@ func TestStreams(t *testing.T) {
 				n.Errorf("%d rows: %+v", rows, r)
 			}
 		}
-		whole := n.exporter("s")
+		n.refuses(n.exporter("s"), "would disclose rejected rows")
+		whole := exporter()
 		n.sync(whole)
 		n.sql("ERASE FROM s WHERE weir_offset BETWEEN 3007 AND 3009")
-		for _, e := range []*Exporter{e, whole, n.exporter("s")} {
+		for _, e := range []*Exporter{e, whole, exporter()} {
 			if r := n.sync(e); !strings.Contains(fmt.Sprint(r.Warnings), "3007 to 3009 were erased, and") {
 				n.Errorf("warnings: %q", r.Warnings)
 			}
@@ -297,6 +320,40 @@ func TestStreams(t *testing.T) {
 		n.sql("ALTER STREAM s ADD COLUMN d int DEFAULT 7", "INSERT INTO s VALUES (1, 2)")
 		n.sync(e)
 	})
+}
+
+func TestRemovedDataLeaveAllFiles(t *testing.T) {
+	t.Parallel()
+	n := start(t, protocol.Newest)
+	n.sql("CREATE STREAM s (who text, gone text); CREATE MATERIALIZED VIEW v AS SELECT who FROM s",
+		"CREATE TABLE t (who text PRIMARY KEY) WITH (history = true)",
+		"INSERT INTO s VALUES ('ann.archer', 'x'); INSERT INTO t VALUES ('ann.archer'), ('bob')",
+		"INSERT INTO s VALUES ('bob', 'x')")
+	var all []*Exporter
+	for _, name := range []string{"s", "v", "t", "t_history"} {
+		all = append(all, n.exporter(name))
+		n.sync(all[len(all)-1])
+	}
+	n.sql("ERASE FROM s WHERE weir_offset = 0", "ERASE FROM t WHERE who = 'ann.archer'")
+	for _, e := range all {
+		n.sync(e)
+		s := must(n.verify(e.Store, Whole))
+		if files := must(e.Store.List(t.Context(), "data")); len(s.table.Snapshots) != 1 ||
+			len(files) != 1 || s.Rows(Whole) != 1 || n.sync(e).Committed {
+			t.Errorf("%s: %d snapshots with the files %q", e.Relation, len(s.table.Snapshots), files)
+		}
+		for _, name := range must(e.Store.List(t.Context(), "metadata")) {
+			if b := must(e.Store.Get(t.Context(), "metadata/"+path.Base(name), 1<<20)); bytes.Contains(b,
+				[]byte("ann.archer")) {
+				t.Errorf("%s: %s has the erased row", e.Relation, name)
+			}
+		}
+	}
+	n.sql("ALTER STREAM s DROP gone", "CREATE STREAM u (k text, at timestamp, WATERMARK FOR at AS at)",
+		`CREATE MATERIALIZED VIEW sums AS SELECT window_end, count(*) FROM TUMBLE(u, at, INTERVAL '1 day')
+			GROUP BY window_end, k EMIT ON WINDOW CLOSE`)
+	n.refuses(all[0], "would disclose values of dropped columns")
+	n.refuses(n.exporter("sums"), `would disclose the hidden key "k"`)
 }
 
 func TestExportOutlivesRetention(t *testing.T) {

@@ -32,7 +32,7 @@ type java struct {
 }
 
 func TestJava(t *testing.T) {
-	longtest.Require(t, "it starts a JVM")
+	longtest.RequireAll(t, "it starts a JVM")
 	t.Parallel()
 	const jars = "/opt/weir-programs/iceberg"
 	if _, err := os.Stat(jars); err != nil {
@@ -110,8 +110,10 @@ func (j java) testStream() {
 
 	j.sql("ERASE FROM s WHERE weir_offset = 7")
 	insert(99)
-	j.want(e, "appends", last, []string{"99=1"}, false)
-	j.want(e, "changelog", last, []string{"7=-1", "99=1"}, true)
+	j.want(e, "snapshots", 0, []string{"append=1"}, false)
+	if got := j.ask("appends", e.Store.URL(), last); !strings.Contains(got, "not a parent ancestor") {
+		j.Errorf("a scan across an erasure gives %s", got)
+	}
 	j.sync(e)
 }
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"weir/app/leaf"
-	"weir/client/verify/wire"
 	"weir/lake/scan"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 	"weir/stream/value"
 )
 
@@ -198,7 +198,9 @@ func (w *writer) writeLog(ctx context.Context, old *Snapshot, firstNew int64) er
 				lost.From, lost.End-1, useNewLocation)
 		}
 		maps.Copy(l.known, old.logHashes)
-		l.keep(old.segments)
+		if err := l.keep(old.segments); err != nil {
+			return err
+		}
 	}
 	all := w.Retained()
 	firstNew = max(firstNew, all.From)
@@ -237,8 +239,8 @@ func (l *logWriter) writeMissing(ctx context.Context, within scan.Span) error {
 }
 
 // keep reuses the old segments, except for small ones at the end and those with erased rows. A
-// segment with expired rows cannot be written again, so it always stays.
-func (l *logWriter) keep(old []segment) {
+// segment with expired rows cannot be written again, so it stays unless it has erased ones too.
+func (l *logWriter) keep(old []segment) error {
 	expired := func(seg segment) bool { return seg.offsets.From < l.Retained().From }
 	n := len(old)
 	for n > 0 && old[n-1].size < l.fileBytes/4 && !expired(old[n-1]) {
@@ -248,10 +250,15 @@ func (l *logWriter) keep(old []segment) {
 		old = old[:n]
 	}
 	for _, seg := range old {
-		if expired(seg) || !slices.ContainsFunc(l.Erased, seg.offsets.Overlaps) {
+		if !slices.ContainsFunc(l.Erased, seg.offsets.Overlaps) {
 			l.reuse(seg)
+		} else if expired(seg) {
+			return fmt.Errorf("%s has erased rows, and expired ones that cannot be written again: "+
+				"export to a new location, and delete this table once you have copied its other rows",
+				dataFile(seg.stem))
 		}
 	}
+	return nil
 }
 
 // hash returns the hash of a subtree of coverLog. One that lies between two segments is on the path
@@ -295,6 +302,13 @@ func (l *logWriter) add(ctx context.Context, run *scan.Run) error {
 		}
 		if err != nil {
 			return err
+		}
+		switch {
+		case l.disclose || len(batches) == 0 || batches[0].Leaf != index: // it has no payload
+		case lf.Rejected.Count() > 0:
+			return l.discloses("rejected rows")
+		case l.Def.BatchKeepsDropped(lf.Schema):
+			return l.discloses("values of dropped columns")
 		}
 		if l.witness == nil && lf.Rows == 0 {
 			l.known[interval{index, index + 1}] = proof.LogLeafHash(raw)

@@ -14,10 +14,10 @@ import (
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
 	"weir/lake/iceberg"
 	"weir/lake/scan"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 	"weir/stream/row"
 )
 

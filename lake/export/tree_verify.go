@@ -8,10 +8,10 @@ import (
 	"math"
 	"slices"
 
-	"weir/client/verify/wire"
 	"weir/lake/scan"
 	"weir/ledger/multisha"
 	"weir/ledger/proof"
+	"weir/ledger/wire"
 	"weir/stream/row"
 	"weir/stream/value"
 )

@@ -192,7 +192,7 @@ func openRecorded(t testing.TB, kind string, o Options) (*Snapshot, error) {
 func TestRecorded(t *testing.T) {
 	kinds := []string{"table", "stream"}
 	if _, err := os.Stat("testdata/genesis.json"); *record && err != nil {
-		n := start(t, 2)
+		n := start(t, protocol.Stable)
 		for _, kind := range kinds {
 			e := n.exporter(n.sample(kind))
 			e.Store = relocated{must(objstore.Open("testdata/" + kind))}

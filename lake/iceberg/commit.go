@@ -14,6 +14,7 @@ type Commit struct {
 	ID, Millis int64 // of the new current snapshot; neither may decrease
 	Stem       string
 	Schema     Schema  // if it differs from the table's, the earlier snapshots expire
+	Purge      bool    // they expire in any case
 	Previous   []Entry // of the current snapshot
 	// Intermediate, if set, is a snapshot between the current one and the new one. Incremental scans
 	// read only snapshots that delete no file, so new rows need one apart from rewritten files.
@@ -37,6 +38,9 @@ func (t *Table) Commit(ctx context.Context, c Commit) (err error) {
 	}
 	if !t.HasSchema(c.Schema) {
 		t.setSchema(c.Schema)
+		c.Purge = true
+	}
+	if c.Purge {
 		t.Snapshots, entries, c.Intermediate = nil, nil, nil
 	}
 	t.Version++

@@ -4,17 +4,15 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/jackc/pgx/v5/pgconn"
-
-	"weir/app/auth"
 	"weir/client"
 	"weir/ledger/proof"
 	"weir/node/nodetest"
+	"weir/protocol"
 )
 
 // Version 1 proves the absence of a name differently from the later ones.
 func TestNameFoldsOnlyIfNoRelationHasItExactly(t *testing.T) {
-	for _, version := range []uint32{1, 3} {
+	for _, version := range []uint32{protocol.First, protocol.Newest} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			must := func(err error) {
 				t.Helper()
@@ -22,15 +20,9 @@ func TestNameFoldsOnlyIfNoRelationHasItExactly(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			n := nodetest.Start(t, func(g *auth.Genesis) {
-				g.ProtocolVersion, g.Parameters = version, auth.ParametersOf(version)
-			})
-			conn, err := pgconn.Connect(t.Context(), n.DSN("weir"))
-			must(err)
-			defer conn.Conn().Close()
-			for _, name := range []string{"parts", `"Parts"`} {
-				must(conn.Exec(t.Context(), "CREATE TABLE "+name+" (id int PRIMARY KEY)").Close())
-			}
+			n, operator := nodetest.StartOld(t, version)
+			operator.Exec("CREATE TABLE parts (id int PRIMARY KEY)",
+				`CREATE TABLE "Parts" (id int PRIMARY KEY)`)
 			c, err := client.New(n.URL())
 			must(err)
 			status, err := c.Status(t.Context())

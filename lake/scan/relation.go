@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"slices"
 
-	"weir/app/entries"
 	"weir/app/logrows"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/client"
 	"weir/client/api"
@@ -292,8 +292,8 @@ func (r *Relation) proveRetention(ctx context.Context) error {
 		return err
 	}
 	r.firstRetained = r.Log.Next
-	return entries.ReadRetention(entryList(slices.Concat(oldest.Entries, erasures)),
-		func(_ uint32, s *entries.Segment, e *entries.Erased) error {
+	return sysunits.ReadRetention(entryList(slices.Concat(oldest.Entries, erasures)),
+		func(_ uint32, s *sysunits.Segment, e *sysunits.Erased) error {
 			if s != nil {
 				r.firstRetained = min(r.firstRetained, s.Offset)
 			} else {
@@ -303,7 +303,7 @@ func (r *Relation) proveRetention(ctx context.Context) error {
 		})
 }
 
-// entryList is an entries.Scanner whose entries are all within the bounds.
+// entryList is an sysunits.Scanner whose entries are all within the bounds.
 type entryList []proof.Entry
 
 func (l entryList) Scan(_, _ []byte, visit func(key, value []byte) bool) {

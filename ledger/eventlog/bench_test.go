@@ -68,14 +68,14 @@ func BenchmarkOpenMillion(b *testing.B) {
 	b.ReportMetric(float64(d.reads)/float64(b.N), "reads/op")
 }
 
-func BenchmarkProveInclusionMillion(b *testing.B) {
+func BenchmarkProveLeafMillion(b *testing.B) {
 	d, l := big()
 	r := rand.New(rand.NewSource(1))
 	b.ResetTimer()
 	b.ReportAllocs()
 	d.reads = 0
 	for range b.N {
-		if _, err := l.ProveInclusion(uint64(r.Intn(million))); err != nil {
+		if _, err := l.ProveLeaves(uint64(r.Intn(million)), 1); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -46,8 +46,6 @@ func answers(l *Log, whole *Log, states []proof.LogState) (refused int, err erro
 		first, end, e := l.Offsets(uint64(i))
 		wantFirst, wantEnd, _ := whole.Offsets(uint64(i))
 		note("offsets", i, e, first == wantFirst && end == wantEnd)
-		p, e := l.ProveInclusion(uint64(i))
-		note("inclusion", i, e, e != nil || p.Verify(root, leafBytes(i)) == nil)
 		run, e := l.ProveLeaves(uint64(i), 1)
 		note("leaves", i, e, e != nil || run.Verify(root) == nil && bytes.Equal(run.Run[0], leafBytes(i)))
 		c, e := l.ProveConsistency(states[i])
@@ -135,11 +133,7 @@ func TestErrorsOfTheSource(t *testing.T) {
 		"offsets": func(l *Log) error { _, _, err := l.Offsets(77); return err },
 		"find":    func(l *Log) error { _, _, err := l.Find(77); return err },
 		"forget":  func(l *Log) error { _, err := l.Forget(77); return err },
-		"inclusion": func(l *Log) error {
-			_, err := l.ProveInclusion(77)
-			return err
-		},
-		"leaves": func(l *Log) error { _, err := l.ProveLeaves(77, 5); return err },
+		"leaves":  func(l *Log) error { _, err := l.ProveLeaves(77, 5); return err },
 		"consistency": func(l *Log) error {
 			_, err := l.ProveConsistency(states[77])
 			return err

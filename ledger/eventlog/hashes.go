@@ -24,9 +24,6 @@ func storedIndex(level int, n uint64) uint64 {
 // storedCount is the length of the stored sequence of a log of n leaves.
 func storedCount(n uint64) uint64 { return 2*n - uint64(bits.OnesCount64(n)) }
 
-// Blocks returns the number of blocks of hashes.
-func (l *Log) Blocks() uint64 { return (storedCount(l.size) + BlockHashes - 1) / BlockHashes }
-
 // reader reads hashes of a log for one question. After an error it goes on with zero hashes;
 // the question's answer is err then.
 type reader struct {

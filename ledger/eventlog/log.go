@@ -166,7 +166,7 @@ func (l *Log) Leaf(index uint64) ([]byte, error) {
 		return leaf, err
 	}
 	r := reader{log: l}
-	if r.included(index, proof.LogLeafHash(leaf), nil) != l.mth(0) || r.err != nil {
+	if r.hashWith(index, 0, l.size, proof.LogLeafHash(leaf)) != l.mth(0) || r.err != nil {
 		return nil, fmt.Errorf("leaf %d: %w", index, r.failed())
 	}
 	return leaf, nil

@@ -176,7 +176,6 @@ func (w *world) check(rt *rapid.T) {
 			}
 			offset++
 		}
-		checkInclusion(rt, w.log, i, r.Leaf)
 	}
 	l := w.log
 	want := proof.LogState{Size: uint64(len(w.all)), Next: offset, MTH: naiveMTH(leaves)}
@@ -219,27 +218,6 @@ func (w *world) checkRecord(rt *rapid.T, i int) {
 	}
 	if err3 != nil || first != r.First || end != r.end() {
 		rt.Fatalf("offsets of %d: %v", i, err3)
-	}
-}
-
-func checkInclusion(rt *rapid.T, l *Log, i int, leaf []byte) {
-	p, err := l.ProveInclusion(uint64(i))
-	if err != nil {
-		rt.Fatal(err)
-	}
-	raw, _ := p.AppendBinary(nil)
-	back, err := proof.DecodeInclusion(raw)
-	if err != nil {
-		rt.Fatal(err)
-	}
-	if err := back.Verify(l.Root(), leaf); err != nil {
-		rt.Fatal(err)
-	}
-	if back.Verify(l.Root(), append(bytes.Clone(leaf), 0)) == nil {
-		rt.Fatal("another leaf is included")
-	}
-	if back.Index++; back.Verify(l.Root(), leaf) == nil {
-		rt.Fatal("the leaf is included at another index")
 	}
 }
 

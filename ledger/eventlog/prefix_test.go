@@ -12,7 +12,6 @@ func TestPrefix(t *testing.T) {
 	d := newDisk()
 	l := New(d)
 	grow := func(n int) {
-		t.Helper()
 		for range n {
 			next, err := l.Append(leafBytes(int(l.Size())), 2, fmt.Appendf(nil, "rows %d", l.Size()))
 			if err != nil {
@@ -29,10 +28,11 @@ func TestPrefix(t *testing.T) {
 		}
 		l = next
 	}
-	grow(10)
+	grow(5)
+	early := l.State()
+	grow(5)
 	forget(3)
-	then := State{l.Size(), l.Next(), l.Kept()}
-	root := l.Root()
+	then, root := State{l.Size(), l.Next(), l.Kept()}, l.Root()
 	grow(5)
 	forget(12)
 	check := func(when string) {
@@ -74,7 +74,7 @@ func TestPrefix(t *testing.T) {
 	if _, err := p.Leaf(5); err == nil {
 		t.Error("a leaf that the disk has forgotten was read")
 	}
-	if p, err := p.ProveInclusion(5); err != nil || p.Verify(root, leafBytes(5)) != nil {
-		t.Errorf("a forgotten leaf cannot be proven: %v", err)
+	if c, err := p.ProveConsistency(early); err != nil || c.Verify(early.Root(), root) != nil {
+		t.Errorf("growth over forgotten leaves cannot be proven: %v", err)
 	}
 }

@@ -2,26 +2,9 @@ package eventlog
 
 import (
 	"fmt"
-	"math/bits"
 
 	"weir/ledger/proof"
 )
-
-// ProveInclusion proves that the leaf with this index is in the log, also if it is forgotten.
-//
-// Errors: ErrRange, ErrRecord, and those of the Source.
-func (l *Log) ProveInclusion(index uint64) (*proof.Inclusion, error) {
-	if index >= l.size {
-		return nil, fmt.Errorf("%w: leaf %d of %d", ErrRange, index, l.size)
-	}
-	p := &proof.Inclusion{Index: index, Size: l.size, Next: l.next}
-	p.Path = make([]proof.Hash, 0, bits.Len64(l.size))
-	r := reader{log: l, blocks: make([]block, 0, bits.Len64(l.size))}
-	if r.included(index, r.node(0, index), &p.Path) != l.mth(0) || r.err != nil {
-		return nil, r.failed()
-	}
-	return p, nil
-}
 
 // failed is the error of a question whose hashes do not lead to the root.
 func (r *reader) failed() error {
@@ -31,29 +14,19 @@ func (r *reader) failed() error {
 	return fmt.Errorf("%w: stored hashes do not lead to the root", ErrRecord)
 }
 
-// included returns the tree hash of the log if its leaf with this index had the hash h, and
-// appends PATH(index, D) of RFC 6962, section 2.1.1, to out unless it is nil.
-func (r *reader) included(index uint64, h proof.Hash, out *[]proof.Hash) proof.Hash {
-	return r.path(index, 0, r.log.size, h, out)
-}
-
-func (r *reader) path(index, lo, hi uint64, h proof.Hash, out *[]proof.Hash) proof.Hash {
+// hashWith returns the tree hash of the leaves lo..hi if the one at index had the hash h.
+func (r *reader) hashWith(index, lo, hi uint64, h proof.Hash) proof.Hash {
 	if hi-lo == 1 {
 		return h
 	}
 	mid := lo + proof.LogSplit(hi-lo)
-	var left, right, sibling proof.Hash
+	var left, right proof.Hash
 	if index < mid {
-		left = r.path(index, lo, mid, h, out)
+		left = r.hashWith(index, lo, mid, h)
 		right = r.subtree(mid, hi)
-		sibling = right
 	} else {
-		right = r.path(index, mid, hi, h, out)
+		right = r.hashWith(index, mid, hi, h)
 		left = r.subtree(lo, mid)
-		sibling = left
-	}
-	if out != nil {
-		*out = append(*out, sibling)
 	}
 	return proof.InnerHash(&left, &right)
 }

@@ -11,7 +11,7 @@
 //	  - Units proves that unit names have roots under an app hash.
 //	  - Range proves that rows are all the rows of a key range under a unit root.
 //	  - Key proves one key present with its value, or absent.
-//	  - Inclusion, Leaves and Consistency are the proofs of a log (RFC 6962).
+//	  - Leaves and Consistency are the proofs of a log (RFC 6962).
 //
 // What it must never do: take a hash operation, a prefix or a length rule from a proof; panic;
 // allocate more than in proportion to its input; accept two encodings of one proof. A verifier

@@ -356,34 +356,22 @@ func unitLies() []lie {
 	}
 }
 
-func (w *world) logProofs(tb testing.TB) (*proof.Inclusion, *proof.Leaves, *proof.Consistency) {
-	a, err1 := w.log.ProveInclusion(uint64(w.first))
-	b, err2 := w.log.ProveLeaves(uint64(w.first), uint64(w.run))
-	c, err3 := w.log.ProveConsistency(w.states[w.first])
-	if err := errors.Join(err1, err2, err3); err != nil {
+func (w *world) logProofs(tb testing.TB) (*proof.Leaves, *proof.Consistency) {
+	run, err1 := w.log.ProveLeaves(uint64(w.first), uint64(w.run))
+	growth, err2 := w.log.ProveConsistency(w.states[w.first])
+	if err := errors.Join(err1, err2); err != nil {
 		if tb == nil {
 			panic(err)
 		}
 		tb.Fatal(err)
 	}
-	return a, b, c
+	return run, growth
 }
 
-// byLeaf and byGrowth are lies that change a proof of one leaf, or of growth.
-func byLeaf(name string, change func(w *world, p *proof.Inclusion, leaf *[]byte) bool) lie {
-	return lie{"log: " + name, func(w *world) (bool, error) {
-		p, _, _ := w.logProofs(nil)
-		leaf := w.leaves[w.first]
-		if !change(w, p, &leaf) {
-			return false, nil
-		}
-		return true, p.Verify(w.log.Root(), leaf)
-	}}
-}
-
+// byGrowth is a lie that changes a consistency proof.
 func byGrowth(name string, change func(w *world, p *proof.Consistency, old *proof.Hash) bool) lie {
 	return lie{"log: " + name, func(w *world) (bool, error) {
-		_, _, p := w.logProofs(nil)
+		_, p := w.logProofs(nil)
 		old := w.states[w.first].Root()
 		if !change(w, p, &old) {
 			return false, nil
@@ -404,29 +392,6 @@ func (w *world) otherNumber(n *uint64) bool {
 
 func logLies() []lie {
 	return []lie{
-		byLeaf("another leaf", func(w *world, _ *proof.Inclusion, leaf *[]byte) bool {
-			*leaf = w.other(*leaf)
-			return true
-		}),
-		byLeaf("a leaf at another place", func(w *world, p *proof.Inclusion, _ *[]byte) bool {
-			return w.otherNumber(&p.Index)
-		}),
-		byLeaf("another size", func(w *world, p *proof.Inclusion, _ *[]byte) bool {
-			return w.otherNumber(&p.Size)
-		}),
-		byLeaf("another next offset", func(w *world, p *proof.Inclusion, _ *[]byte) bool {
-			return w.otherNumber(&p.Next)
-		}),
-		byLeaf("another way up", func(w *world, p *proof.Inclusion, _ *[]byte) bool {
-			return w.otherHash(p.Path)
-		}),
-		byLeaf("a way that is too short", func(_ *world, p *proof.Inclusion, _ *[]byte) bool {
-			if len(p.Path) == 0 {
-				return false
-			}
-			p.Path = p.Path[1:]
-			return true
-		}),
 		byGrowth("another past", func(w *world, _ *proof.Consistency, old *proof.Hash) bool {
 			return w.flip(old)
 		}),

@@ -12,7 +12,7 @@ import (
 // even decode is refused too.
 func byRun(name string, change func(w *world, p *proof.Leaves) bool) lie {
 	return lie{"run: " + name, func(w *world) (bool, error) {
-		_, p, _ := w.logProofs(nil)
+		p, _ := w.logProofs(nil)
 		p.Run = slices.Clone(p.Run)
 		if !change(w, p) {
 			return false, nil

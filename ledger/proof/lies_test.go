@@ -341,9 +341,8 @@ func TestHonest(t *testing.T) {
 		if err := errors.Join(err, err2); err != nil || !bytes.Equal(value, k.value) {
 			t.Fatalf("world %d: units, key: %v", i, err)
 		}
-		inclusion, run, consistency := w.logProofs(t)
+		run, consistency := w.logProofs(t)
 		if err := errors.Join(
-			inclusion.Verify(w.log.Root(), w.leaves[w.first]),
 			run.Verify(w.log.Root()),
 			consistency.Verify(w.states[w.first].Root(), w.log.Root())); err != nil {
 			t.Fatalf("world %d: log: %v", i, err)

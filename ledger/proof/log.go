@@ -8,65 +8,6 @@ import (
 // MaxLogSize bounds the leaves of a log, so that no arithmetic on sizes can overflow.
 const MaxLogSize = 1 << 56
 
-// Inclusion proves that a leaf has an index in a log (RFC 6962, section 2.1.1).
-type Inclusion struct {
-	Index, Size, Next uint64
-	Path              []Hash // from the leaf up
-}
-
-// DecodeInclusion reads an inclusion proof.
-func DecodeInclusion(b []byte) (*Inclusion, error) {
-	r, p := &reader{b}, &Inclusion{}
-	var err error
-	for _, f := range []*uint64{&p.Index, &p.Size, &p.Next} {
-		if *f, err = r.uint64(); err != nil {
-			return nil, err
-		}
-	}
-	if p.Path, err = r.hashes(MaxDepth); err != nil {
-		return nil, err
-	}
-	return p, r.end()
-}
-
-// AppendBinary appends the encoding.
-func (p *Inclusion) AppendBinary(b []byte) ([]byte, error) {
-	if len(p.Path) > MaxDepth {
-		return nil, invalid("the tree is deeper than %d", MaxDepth)
-	}
-	for _, f := range []uint64{p.Index, p.Size, p.Next} {
-		b = binary.BigEndian.AppendUint64(b, f)
-	}
-	return appendHashes(append(b, byte(len(p.Path))), p.Path), nil
-}
-
-// Verify proves that the log with this unit root holds leaf at p.Index.
-func (p *Inclusion) Verify(root Hash, leaf []byte) error {
-	return guard(func() error {
-		if p.Size > MaxLogSize || p.Index >= p.Size {
-			return invalid("index or size out of range")
-		}
-		h := LogLeafHash(leaf)
-		at, last := p.Index, p.Size-1
-		for i := range p.Path {
-			if last == 0 {
-				return invalid("path is too long")
-			}
-			if at&1 == 1 || at == last {
-				h = InnerHash(&p.Path[i], &h)
-				at, last = skipRight(at, last)
-			} else {
-				h = InnerHash(&h, &p.Path[i])
-			}
-			at, last = at>>1, last>>1
-		}
-		if last != 0 || (LogState{p.Size, p.Next, h}).Root() != root {
-			return invalid("wrong root hash")
-		}
-		return nil
-	})
-}
-
 // skipRight climbs over the levels at which a node is the last one and moves up unpaired.
 func skipRight(at, last uint64) (uint64, uint64) {
 	for at&1 == 0 && at != 0 {

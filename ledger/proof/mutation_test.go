@@ -109,25 +109,16 @@ func logSpecimens(tb testing.TB) (out []specimen) {
 		l = next
 		roots, states = append(roots, l.Root()), append(states, l.State())
 	}
-	inclusion, err1 := l.ProveInclusion(21)
-	consistency, err2 := l.ProveConsistency(states[12])
-	run, err3 := l.ProveLeaves(5, 9)
-	end, err4 := l.ProveLeaves(23, 0)
-	if err := errors.Join(err1, err2, err3, err4); err != nil {
+	consistency, err1 := l.ProveConsistency(states[12])
+	run, err2 := l.ProveLeaves(5, 9)
+	end, err3 := l.ProveLeaves(23, 0)
+	if err := errors.Join(err1, err2, err3); err != nil {
 		tb.Fatal(err)
 	}
-	a, _ := inclusion.AppendBinary(nil)
 	b, _ := consistency.AppendBinary(nil)
 	c, _ := run.AppendBinary(nil)
 	d, _ := end.AppendBinary(nil)
 	return append(out,
-		specimen{"inclusion", a, func(b []byte) (string, error) {
-			p, err := proof.DecodeInclusion(b)
-			if err == nil {
-				err = p.Verify(l.Root(), leaves[21])
-			}
-			return fmt.Sprint(p), err
-		}},
 		specimen{"consistency", b, func(b []byte) (string, error) {
 			p, err := proof.DecodeConsistency(b)
 			if err == nil {
@@ -244,7 +235,6 @@ func fuzz[P interface {
 func FuzzRange(f *testing.F)       { fuzz(f, "range", proof.DecodeRange) }
 func FuzzKey(f *testing.F)         { fuzz(f, "key", proof.DecodeKey) }
 func FuzzUnits(f *testing.F)       { fuzz(f, "units", proof.DecodeUnits) }
-func FuzzInclusion(f *testing.F)   { fuzz(f, "inclusion", proof.DecodeInclusion) }
 func FuzzConsistency(f *testing.F) { fuzz(f, "consistency", proof.DecodeConsistency) }
 func FuzzLeaves(f *testing.F)      { fuzz(f, "leaves", proof.DecodeLeaves) }
 
@@ -280,8 +270,8 @@ func TestGuard(t *testing.T) {
 	if err := leaves.Verify(proof.Hash{}); !errors.Is(err, proof.ErrInvalid) {
 		t.Errorf("a proof without a path: %v", err)
 	}
-	huge := &proof.Inclusion{Index: 1, Size: ^uint64(0)}
-	if err := huge.Verify(proof.Hash{}, nil); !errors.Is(err, proof.ErrInvalid) {
+	huge := &proof.Leaves{First: 1, Size: ^uint64(0), Run: [][]byte{nil}}
+	if err := huge.Verify(proof.Hash{}); !errors.Is(err, proof.ErrInvalid) {
 		t.Errorf("a log of 2^64-1 leaves: %v", err)
 	}
 }
@@ -296,10 +286,6 @@ func TestPathLimits(t *testing.T) {
 		of     func(path []proof.Hash) coder
 		decode func(b []byte) (coder, error)
 	}{
-		"inclusion": {
-			proof.MaxDepth, func(path []proof.Hash) coder { return &proof.Inclusion{Path: path} },
-			func(b []byte) (coder, error) { return proof.DecodeInclusion(b) },
-		},
 		"consistency": {
 			2 * proof.MaxDepth, func(path []proof.Hash) coder { return &proof.Consistency{Path: path} },
 			func(b []byte) (coder, error) { return proof.DecodeConsistency(b) },

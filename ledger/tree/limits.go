@@ -17,8 +17,7 @@ const (
 	// KeyMax is the length of the longest key in bytes. It leaves room for the escapes of a
 	// row's 1 KiB key.
 	KeyMax = 4 << 10
-	// ValueMax is the length of the longest value in bytes. A value has at least one byte:
-	// ics23 cannot prove an empty one.
+	// ValueMax is the length of the longest value in bytes. A value has at least one byte.
 	ValueMax = 1344 << 10
 	// ProofMax is the size of the largest proof that is made, in bytes: an evidence file.
 	ProofMax = 16 << 20

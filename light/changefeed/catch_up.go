@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"math"
-	"net/http"
 	"sync"
 
 	"weir/app/logproof"
 	"weir/app/logrows"
 	"weir/app/units"
-	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify/refusal"
@@ -40,14 +38,11 @@ func (w *follower) catchUp(ctx context.Context, upTo int64) (advanced bool, err 
 		upTo = min(upTo, w.feed.UpTo)
 	}
 	n := min(upTo-w.at.height(), RunMax)
-	if w.singleStep || w.scan || w.delivered > 0 || w.filling > w.at.height() ||
+	if w.scan || w.delivered > 0 || w.filling > w.at.height() ||
 		w.feed.Every != 1 || n < 2 {
 		return false, nil
 	}
 	all, err := w.fetchSteps(ctx, int(n))
-	if e, ok := errors.AsType[*api.Error](err); ok && e.Status == http.StatusBadRequest {
-		w.singleStep = true // the nodes run an earlier release
-	}
 	if err != nil {
 		if w.allExcluded() { // the last remaining node was just excluded
 			return false, err

@@ -13,7 +13,7 @@ import (
 	"weir/client/lightclient"
 	"weir/internal/backoff"
 	"weir/light"
-	"weir/node/answers"
+	"weir/node/httpquery"
 	"weir/node/pgwire"
 )
 
@@ -120,11 +120,10 @@ type follower struct {
 	feed    Feed
 	deliver Deliver
 
-	at         *position
-	scan       bool  // the snapshot as of at has yet to be delivered
-	delivered  int64 // rows of the next step that were delivered before a failure
-	singleStep bool  // the nodes cannot prove several steps in one response
-	filling    int64 // the last step that was skipped, because the view was being filled
+	at        *position
+	scan      bool  // the snapshot as of at has yet to be delivered
+	delivered int64 // rows of the next step that were delivered before a failure
+	filling   int64 // the last step that was skipped, because the view was being filled
 
 	warned []string // the warnings of the last step
 }
@@ -304,7 +303,7 @@ func flatten(err error) error {
 		return e.error
 	}
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
-		out := answers.Error(e)
+		out := httpquery.Error(e)
 		if known, ok := out.(*api.Error); ok && e.Detail != "" {
 			known.Message += ": " + e.Detail
 		}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/ledger/proof"
@@ -113,10 +113,10 @@ func (p *position) readStatus(s session.State, when string) error {
 	if err := checkLive(p.def, status, when); err != nil {
 		return err
 	}
-	if rej := entries.CheckLive(&plan.Scan{Relation: p.def.ID}, s.Catalog(), s.Status); rej != nil {
+	if rej := sysunits.CheckLive(&plan.Scan{Relation: p.def.ID}, s.Catalog(), s.Status); rej != nil {
 		return session.ClientError(rej)
 	}
-	for _, n := range entries.FailedRows([]uint32{p.def.ID}, s.Catalog(), s.Status) {
+	for _, n := range sysunits.FailedRows([]uint32{p.def.ID}, s.Catalog(), s.Status) {
 		p.warnings = append(p.warnings, n.Message+". "+n.Hint)
 	}
 	return nil

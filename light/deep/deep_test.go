@@ -128,7 +128,7 @@ func TestTotalIsFollowedThroughTwoLinks(t *testing.T) {
 		{"north", "UPDATE sales SET n = 3 WHERE n = 2", query},
 	} {
 		shops[c.shop].exec(c.change)
-		proof, err := shops[c.shop].client.Prove(t.Context(), c.query)
+		proof, err := shops[c.shop].client.ProveRanges(t.Context(), c.query)
 		must(t, err)
 		north.proof, err = anchor(proof, link.LoadServer(links, "north"))
 		must(t, err)

@@ -6,7 +6,7 @@ import (
 
 	"weir/app/link"
 	"weir/client/verify/refusal"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 const (

@@ -145,7 +145,7 @@ func (p *Prover) fetchRows(
 		}
 		reason = errors.New("the node's proof has no lineage")
 	}
-	b, err := c.Prove(ctx, query)
+	b, err := c.ProveRanges(ctx, query)
 	if err == nil {
 		p.Skipped(path, fmt.Errorf("only the imported rows are proven, not their inputs: %w", reason))
 	}

@@ -98,16 +98,21 @@ func verifyCall(_ context.Context, a verifyArgs, file []byte) (reply, error) {
 	return outcomeReply(c, &c.Outcome)
 }
 
-// outcomeReply returns a result with the rows of an outcome as Arrow. The call has been executed,
-// so a column that cannot be parsed is returned as text rather than as an error.
+// outcomeReply returns a result with the rows of an outcome as Arrow.
 func outcomeReply(result any, o *api.Outcome) (reply, error) {
-	columns, rows := make([]value.Field, len(o.Columns)), make([][]value.Datum, len(o.Rows))
-	for i, c := range o.Columns {
+	return textReply(result, o.Columns, o.Rows, value.Settings{})
+}
+
+// textReply returns a result with rows that validators have formatted as Arrow. Their statement has
+// been executed, so a column that cannot be parsed is returned as text rather than as an error.
+func textReply(result any, named []api.Column, texts [][]*string, s value.Settings) (reply, error) {
+	columns, rows := make([]value.Field, len(named)), make([][]value.Datum, len(texts))
+	for i, c := range named {
 		t, err := client.ParseType(c.Type)
-		values, ok := parseColumn(o.Rows, i, t)
+		values, ok := parseColumn(texts, i, t, s)
 		if err != nil || !ok {
 			t = value.Of(value.Text)
-			values, _ = parseColumn(o.Rows, i, t)
+			values, _ = parseColumn(texts, i, t, s)
 		}
 		columns[i] = value.Field{Name: c.Name, Type: t}
 		for j := range rows {
@@ -119,11 +124,13 @@ func outcomeReply(result any, o *api.Outcome) (reply, error) {
 	return reply{result, stream.Bytes()}, err
 }
 
-func parseColumn(rows [][]*string, column int, t value.Type) (values []value.Datum, ok bool) {
+func parseColumn(rows [][]*string, column int, t value.Type, s value.Settings) (
+	values []value.Datum, ok bool,
+) {
 	values, ok = make([]value.Datum, len(rows)), true
 	for i, row := range rows {
 		if column < len(row) && row[column] != nil && t.Kind != value.Null {
-			d, err := value.ParseLossless(*row[column], t)
+			d, err := s.ParseLossless(*row[column], t)
 			if ok = ok && err == nil; err == nil {
 				values[i] = d
 			}

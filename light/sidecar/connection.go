@@ -1,13 +1,16 @@
 package sidecar
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"strings"
 	"time"
 
 	"weir/client"
 	"weir/client/api"
+	"weir/node/authn"
 )
 
 // connection is a network, with the user's credentials and trust root.
@@ -17,6 +20,7 @@ type connection struct {
 	timeout  time.Duration
 	key      *client.Key // nil if the connection only reads
 	role     string
+	subject  string         // the customer whom a token names, if any
 	direct   *client.Client // the nodes themselves
 	reader   *client.Client // the verifier if there is one, else direct
 	verifier *verifier      // nil without a trust root
@@ -57,6 +61,9 @@ func (a *connectArgs) dial(urls ...string) (*client.Client, error) {
 func (s *server) connect(_ context.Context, a connectArgs, _ []byte) (_ reply, err error) {
 	ctx := api.WithSearchPath(s.ctx, api.SearchPath{Role: a.PathOf})
 	c := &connection{ctx: ctx, timeout: seconds(a.Timeout), role: a.Role}
+	for _, url := range a.URLs {
+		c.subject = cmp.Or(c.subject, authn.SubjectOf(strings.TrimSpace(a.Tokens[url])))
+	}
 	if a.Seed != nil {
 		if c.key, err = keyOf(a.Seed); err != nil {
 			return reply{}, err

@@ -84,8 +84,6 @@ func describe(err error) *failure {
 		return fail(stateTimeout, "%v", err)
 	case errors.Is(err, changes.ErrColumns), errors.Is(err, changes.ErrNetwork):
 		return fail("55000", "%v", err)
-	case errors.Is(err, client.ErrNoPositions):
-		return fail("0A000", "writing from Python needs protocol version 2 or later")
 	}
 	return fail(stateUnreachable, "%v", err)
 }

@@ -10,8 +10,11 @@ import (
 
 	"weir/client/api"
 	"weir/client/arrowipc"
+	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/client/verify/refusal"
 	"weir/light/deep"
+	"weir/stream/sql"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -99,14 +102,37 @@ func (c *connection) execute(ctx context.Context, a sqlArgs, _ []byte) (reply, e
 	return reply{result: fields{"height": receipt.Height, "notices": notices}}, nil
 }
 
+type proveArgs struct {
+	sqlArgs
+	SelfContained bool `json:"self_contained"`
+}
+
 // prove fetches a proof file. With a trust root, the light node behind c.reader verifies it.
-func (c *connection) prove(ctx context.Context, a sqlArgs, _ []byte) (reply, error) {
+func (c *connection) prove(ctx context.Context, a proveArgs, _ []byte) (reply, error) {
 	text, err := a.text()
 	if err != nil {
 		return reply{}, err
 	}
-	file, err := c.reader.Prove(ctx, text)
+	form := api.AutoForm
+	if a.SelfContained {
+		form = api.SelfContained
+	}
+	file, err := c.reader.ProveAs(ctx, form, text)
+	if err == nil && c.verifier != nil && c.subject != "" && verify.IsAttested(file) {
+		err = checkSubject(file, c.subject)
+	}
 	return reply{body: file}, err
+}
+
+// checkSubject checks that a verified answer is attested for a customer.
+func checkSubject(file []byte, subject string) error {
+	v, err := verdict.Inspect(file, verify.Options{})
+	if err == nil && v.Attested.Subject != subject {
+		out := fail(stateUnverified, "the answer is for somebody else: it has %s", v.Attested.Scope)
+		out.Reason = refusal.SQL.String()
+		return out
+	}
+	return err
 }
 
 type verifyArgs struct {
@@ -142,6 +168,10 @@ func verifyFile(ctx context.Context, a verifyArgs, file []byte) (reply, error) {
 		out := describe(err)
 		out.SQLState = stateUnverified
 		return reply{}, out
+	}
+	if text := v.Answer; v.Attested != nil {
+		v.Answer.Rows = nil
+		return textReply(v, text.Columns, text.Rows, sql.SettingsOf(v.SQL))
 	}
 	columns := make([]value.Field, len(answer.Columns))
 	for i, c := range answer.Columns {

@@ -13,9 +13,7 @@ import (
 	"weir/node/session"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
-	"weir/protocol/feature"
 	"weir/protocol/legacy"
-	"weir/stream/value"
 )
 
 // A transaction is valid for about as many blocks as are produced in validSeconds, within these
@@ -61,7 +59,9 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 	} else {
 		h.ValidUntil = min(h.ValidUntil, last)
 	}
-	h.Nonce = id
+	if h.Nonce = id; v.Rules().Has(legacy.GuessableRandomValues) {
+		h.Nonce = session.SecretNonce(id)
+	}
 	d, err := v.Domain(ctx)
 	if err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 		return nil, err
 	}
 	t.Stamp = tx.StampOf(raw, d, v.TxLimits())
-	if m, err = auth.CheckBody(v.Roles(), t); err == nil && v.Rules().Supports(feature.Members) {
+	if m, err = auth.CheckBody(v.Roles(), t); err == nil {
 		err = m.CheckRows(v.Roles(), t.Rows(), v.Now())
 	}
 	if err != nil {
@@ -144,12 +144,10 @@ func (s *Sender) operations(
 		spec := tx.Spec{
 			Relation: r.Relation, SchemaVersion: r.Version, Writer: l.Writer,
 			FirstSeq: head.LastSeq + 1, Rows: uint32(r.N), Previous: head.LastHash,
-			Close: jobs[0].closes, Whole: v.Rules().Supports(feature.WholeAppends) && !jobs[0].closes,
-		}
-		if v.Rules().Supports(feature.WatermarkHolds) && r.N > 0 {
-			spec.Hold = s.lane(jobs[0].Role, r.Relation).hold(jobs)
+			Close: jobs[0].closes, Whole: !jobs[0].closes,
 		}
 		if r.N > 0 {
+			spec.Hold = s.lane(jobs[0].Role, r.Relation).hold(jobs)
 			spec.SetRows(v.Rules(), r.Cols, r.N)
 			payloads = append(payloads, spec.Payload)
 		} else if head.Closed {
@@ -174,16 +172,7 @@ func writable(v light.Verified, r session.Rows) error {
 	if def == nil {
 		return tx.Rejectf(tx.CodeUnknownRelation, "relation %d does not exist", r.Relation)
 	}
-	if err := v.CheckTarget(r.Relation); err != nil {
-		return err
-	}
-	for _, c := range r.Cols {
-		if v.Rules().Has(legacy.JSONBRoundsNumbers) && c.Type.Kind == value.JSONB && c.HasWideJSON() {
-			return tx.RejectSQL("22003",
-				"a number in a jsonb value has more digits than this network allows")
-		}
-	}
-	return nil
+	return v.CheckTarget(r.Relation)
 }
 
 // writer returns the writer name that the key uses for a role. If the role allows any name, it is

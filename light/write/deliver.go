@@ -172,7 +172,7 @@ func (s *Sender) resolve(ctx context.Context, b *body, f *light.TxStatus, report
 	if why != nil && why.Code != tx.CodeSQL && why.Code != tx.CodeAlreadyRejected {
 		return nil, why
 	}
-	_, err := s.rerun(ctx, b.Tx, f.Rejected)
+	err := s.rerun(ctx, b.Tx, f.Rejected)
 	if rej := tx.AsReject(err); rej != nil && (why == nil || why.Code == tx.CodeAlreadyRejected ||
 		why.SQLState == rej.SQLState) {
 		return nil, rej

@@ -18,8 +18,6 @@
 // Results are computed before submission, by running the validators' own execution code over the
 // verified state and fetching each row that it reads with a proof. The transaction carries a digest
 // of these results, so validators either reproduce them or reject it (optimistic concurrency).
-// Protocol version 1 has no such check, so there a statement is executed again over the state that
-// preceded its block.
 //
 // Nothing in this package is replicated state.
 package write

@@ -12,9 +12,9 @@ import (
 // job is a request to the light node's sender.
 type job struct {
 	*writepath.Request[*session.Outcome]
-	ctx      context.Context // the context of its session
-	closes   bool            // the job closes a lane and has no rows
-	expected *effects        // effects of its statements on the state before submission
+	ctx    context.Context // the context of its session
+	closes bool            // the job closes a lane and has no rows
+	counts []int64         // the row count of each statement
 }
 
 func newJob(ctx context.Context, w session.Write) *job {

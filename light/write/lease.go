@@ -21,10 +21,12 @@ const leaseAttempts = 10
 // lease reserves values from a sequence. It does not trust a node about which values it got.
 // Instead it verifies that the sequence advanced by exactly the leased amount in the block that
 // applied the lease.
-func (s *Sender) lease(ctx context.Context, w session.Write) (*session.Outcome, error) {
+func (s *Sender) lease(ctx context.Context, v light.Verified, w session.Write) (
+	*session.Outcome, error,
+) {
 	for range leaseAttempts {
 		w.Lease = s.beforeLastValue(ctx, *w.Lease)
-		out, err := s.submit(ctx, w)
+		out, err := s.submit(ctx, v, w)
 		if err != nil {
 			return nil, err
 		}

@@ -57,57 +57,9 @@ func (s *Sender) outcome(j *job, b *body, f *light.TxStatus, offset uint64) (
 			Detail: "A node reported this; it is not verified.", Hint: lightclient.Plain(n.Hint),
 		})
 	}
-	if j.expected == nil { // the caller does not need the statements' row counts
-		n := len(j.Statements)
-		out.Changed = append(out.Changed, make([]int64, n)...)
-		out.Returned = append(out.Returned, make([][][]value.Datum, n)...)
-		return out, nil
-	}
-	e, sure, err := s.effects(ctx, j, b, f)
-	if err != nil {
-		return nil, err
-	}
-	if !sure && now.Once("counts") {
-		out.Notices = append(out.Notices, &pgwire.Error{
-			Severity: "NOTICE", SQLState: "01000",
-			Message: fmt.Sprintf("other transactions of block %d may have changed what the statement found",
-				f.Applied),
-			Detail: "The number of rows is that of the verified state before the block. " +
-				"This notice appears once per session.",
-		})
-	}
-	out.Changed = append(out.Changed, e.changed...)
-	out.Returned = append(out.Returned, e.returned...)
+	out.Changed = append(out.Changed, j.counts...)
+	out.Returned = append(out.Returned, make([][][]value.Datum, len(j.counts))...)
 	return out, nil
-}
-
-// effects returns the effects of a job's statements. sure is true if no other transaction in the
-// block can have influenced them.
-func (s *Sender) effects(ctx context.Context, j *job, b *body, f *light.TxStatus) (
-	e *effects, sure bool, err error,
-) {
-	if j.expected.fixed {
-		return j.expected, true, nil
-	}
-	e, err = s.rerun(ctx, b.Tx, f.Applied)
-	if err != nil {
-		if j.expected.refused != nil {
-			return nil, false, unverifiedResult(f.Applied, err)
-		}
-		return j.expected, false, nil
-	}
-	if !e.tables {
-		return e, false, nil
-	}
-	others, err := s.l.OtherWrites(ctx, b.Tx, f.Applied)
-	if err != nil {
-		return e, false, nil
-	}
-	sure = others.Statements == 0
-	for id := range others.Lanes {
-		sure = sure && !e.reads[id]
-	}
-	return e, sure, nil
 }
 
 // unverifiedResult returns the error for a statement that was committed but whose result is
@@ -142,7 +94,7 @@ func lateNotices(
 	if err != nil {
 		return nil
 	}
-	a, err := v.Answer(ctx, stmt.(*sql.Select).Plan, nil, nil)
+	a, err := v.Answer(ctx, stmt.(*sql.Select).Plan)
 	if err != nil {
 		return nil
 	}

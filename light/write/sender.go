@@ -77,10 +77,17 @@ func (s *Sender) Send(ctx context.Context, w session.Write) (*session.Outcome, e
 	if err := s.checkRole(w.Role); err != nil {
 		return nil, err
 	}
-	if w.Lease != nil {
-		return s.lease(ctx, w)
+	v, err := s.l.Verified(ctx, s.wrote.Load())
+	if err != nil {
+		return nil, err
 	}
-	return s.submit(ctx, w)
+	if !v.Rules().Writable() { // nodes would refuse it, which cannot be verified
+		return nil, tx.NeedsUpgrade(v.Rules())
+	}
+	if w.Lease != nil {
+		return s.lease(ctx, v, w)
+	}
+	return s.submit(ctx, v, w)
 }
 
 // checkRole rejects the sessions of roles other than the configured one.
@@ -95,11 +102,13 @@ func (s *Sender) checkRole(role string) error {
 }
 
 // submit sends a write and waits for its outcome.
-func (s *Sender) submit(ctx context.Context, w session.Write) (*session.Outcome, error) {
+func (s *Sender) submit(ctx context.Context, v light.Verified, w session.Write) (
+	*session.Outcome, error,
+) {
 	j := newJob(ctx, w)
-	if len(w.Statements) > 0 && !w.IgnoreCounts {
+	if j.counts = make([]int64, len(w.Statements)); len(w.Statements) > 0 && !w.IgnoreCounts {
 		var err error
-		if j.expected, err = s.predict(ctx, w); err != nil {
+		if j.counts, err = rowCounts(v, w); err != nil {
 			return nil, err
 		}
 	}

@@ -1,9 +1,6 @@
 package write
 
 import (
-	"context"
-
-	"weir/app/optimistic"
 	"weir/light"
 	"weir/node/session"
 	"weir/node/writepath"
@@ -36,11 +33,27 @@ func (s *Sender) try(
 	if err != nil {
 		return nil, err
 	}
+	on.Clock = newestTime{s, on.Now}
 	b, err := writepath.BeginLocalTxn(on, g.guard, s.key(), role, began, found, own)
 	if err != nil {
 		return nil, withKeyHint(err)
 	}
 	return &txn{v.WithTime(b.Began()), b, g, s, v}, nil
+}
+
+// newestTime is the clock of a transaction whose snapshot has the given time.
+type newestTime struct {
+	s        *Sender
+	snapshot int64
+}
+
+// ReadClock implements fn.Clock. Validators bound the reading, so an old one is safe.
+func (c newestTime) ReadClock() int64 {
+	now, err := c.s.l.Newest(c.s.ctx, 0)
+	if err != nil {
+		return c.snapshot
+	}
+	return now.Now()
 }
 
 // BeginLocal implements session.OptimisticState.
@@ -81,29 +94,4 @@ func (t *txn) MayRead(role string, p plan.Node) (err error) {
 	defer recoverError(&err)
 	defer t.base.withTimeout()()
 	return t.Txn.MayReadAs(role, p)
-}
-
-// retrace runs the statements of a transaction again on the state that preceded its block. A
-// *tx.Reject is the reason why they fail there.
-func (s *Sender) retrace(
-	ctx context.Context, v light.Verified, role string, texts []statementText,
-) (
-	err error,
-) {
-	defer recoverError(&err)
-	g, on, err := s.rules.newBase(ctx, v)
-	if err != nil {
-		return err
-	}
-	defer g.withTimeout()()
-	b, err := optimistic.Begin(on, s.key(), role, 0, false, nil)
-	if err != nil {
-		return err
-	}
-	for _, t := range texts {
-		if _, rej := b.Run(t.sql, t.path, nil); rej != nil {
-			return rej
-		}
-	}
-	return b.CheckDeferred()
 }

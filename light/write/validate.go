@@ -24,8 +24,10 @@ func (s *Sender) validate(now light.Verified, r session.Rows) (row int, err erro
 		return 0, err
 	}
 	ahead := int64(now.Parameters().MaxAheadMS) * 1000
-	row, rej := rel.ValidateRows(r.Cols, r.N, now.Now(), ahead)
-	return row, rejectError(rej)
+	if row, rej := rel.ValidateRows(r.Cols, r.N, now.Now(), ahead); rej != nil {
+		return row, rej
+	}
+	return 0, nil
 }
 
 // relationCache caches the compiled constraints of relations, such as CHECK, until the catalog

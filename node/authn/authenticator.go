@@ -1,7 +1,6 @@
 package authn
 
 import (
-	"cmp"
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
@@ -14,7 +13,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"github.com/xdg-go/scram"
@@ -31,20 +29,24 @@ type Authenticator struct {
 	// These may be set before the first use. A Provider needs HasRole.
 	Provider *oidc.Provider
 	HasRole  func(name string) (bool, error)
+	Removed  func(org string) bool // reports whether an organisation has ceased to be a member
 	Audit    *auditlog.Log
+	// LocalRole returns the role of a trusted HTTP client that has no credentials, or "".
+	LocalRole func() string
 
 	throttle  *throttle
 	failures  atomic.Uint64
 	exchanges chan struct{} // the sign-ins that are at the provider
 
 	access    *config.Access
-	secret    []byte                          // for the mock verifiers of unknown roles
-	operator  func() *scram.StoredCredentials // nil if the home has no operator password
-	homeProof func() (string, error)          // returns OperatorPassword
+	tokenHint string                // where a client gets a token
+	secret    []byte                // for the mock verifiers of unknown roles
+	operator  *file[operatorSecret] // empty if the home has no operator password
 	passwords *file[password]
 	clients   *file[Client]
 	tokens    *file[Token]
 	members   *file[*x509.Certificate] // certificates of members' nodes, which may connect anonymously
+	revoked   *file[revocations]       // nil without revocation lists
 
 	customers    config.Customers
 	org          func() string // see ServeCustomers
@@ -66,14 +68,15 @@ func Open(home string, access *config.Access, log *slog.Logger) (*Authenticator,
 	}
 	d := &Authenticator{
 		access: access, secret: secretOf(home),
-		throttle: newThrottle(), exchanges: make(chan struct{}, concurrentExchanges),
-		operator:     sync.OnceValue(func() *scram.StoredCredentials { return operatorVerifier(home) }),
-		homeProof:    sync.OnceValues(func() (string, error) { return OperatorPassword(home) }),
+		tokenHint: "The node's operator can create one with weir token create. Send it",
+		throttle:  newThrottle(), exchanges: make(chan struct{}, concurrentExchanges),
+		operator:     operatorFile(home, log),
 		passwords:    lineFile(home, PasswordsFile, parsePassword, log),
 		clients:      lineFile(home, ClientsFile, parseClient, log),
 		tokens:       lineFile(home, TokensFile, parseToken, log),
 		customerFile: lineFile(home, CustomersFile, parseCustomerEntry, log),
 		org:          func() string { return "" },
+		LocalRole:    func() string { return "" },
 		members: &file[*x509.Certificate]{
 			path: filepath.Join(home, MembersFile), load: loadMembers, log: log,
 		},
@@ -129,12 +132,13 @@ func authError(message, hint string) error {
 	return &pgwire.Error{SQLState: "28000", Message: message, Hint: hint}
 }
 
-func requireTLS(v pgwire.AuthRequest) error {
+// checkConnection returns an error if no credentials are accepted over a connection.
+func (d *Authenticator) checkConnection(v pgwire.AuthRequest) error {
 	if v.TLS == nil && !isLocal(v.Addr) {
 		return authError("connections from other machines need TLS",
 			"Connect with sslmode=require, or with sslmode=verify-full and the node's certificate.")
 	}
-	return nil
+	return wireRefusal(d.checkRevoked(v.TLS))
 }
 
 // Admit implements pgwire.Authenticator.
@@ -142,7 +146,7 @@ func (d *Authenticator) Admit(v pgwire.AuthRequest) (*scram.StoredCredentials, e
 	if d.trusts(v.Addr) {
 		return nil, nil
 	}
-	if err := requireTLS(v); err != nil {
+	if err := d.checkConnection(v); err != nil {
 		return nil, err
 	}
 	roles, err := d.rolesOf(v.TLS)
@@ -154,10 +158,13 @@ func (d *Authenticator) Admit(v pgwire.AuthRequest) (*scram.StoredCredentials, e
 	}
 	verifier := mockVerifier(d.secret, v.User)
 	if v.Operator {
-		return cmp.Or(d.operator(), verifier), nil
+		for _, s := range d.operator.read() {
+			verifier = &s.verifier
+		}
+		return verifier, nil
 	}
 	for _, p := range d.passwords.read() { // no early exit, so timing does not reveal the role
-		if p.role == v.User {
+		if p.role == v.User || p.role == anyRole {
 			verifier = &p.StoredCredentials
 		}
 	}

@@ -52,9 +52,6 @@ func MayRead(ctx context.Context, state CallerState, p plan.Node) error {
 		}
 		def := cat.ByID(read.Relation)
 		named := def != nil && covers(scope, cat, def)
-		if def != nil && !named && c.Unauthenticated {
-			return authRequired("read " + def.Name)
-		}
 		if def != nil && !named {
 			return &pgwire.Error{
 				SQLState: "42501", Message: "the token does not allow reading " + def.Name,
@@ -100,22 +97,6 @@ func MayFetch(ctx context.Context, state CallerState, relation uint32) error {
 		SQLState: "42501", Message: message + ", whose rows the proof would contain",
 		Hint: "To prove only a part of a relation, its owner creates a materialized view of that part " +
 			"and grants SELECT on the view.",
-	}
-}
-
-// RequireAuthenticated returns an error if the caller has not presented the credentials that the
-// node requires.
-func RequireAuthenticated(ctx context.Context) error {
-	if CallerOf(ctx).Unauthenticated {
-		return authRequired("query more than the members of the network")
-	}
-	return nil
-}
-
-func authRequired(action string) error {
-	return &pgwire.Error{
-		SQLState: "28000", Message: "authentication is required to " + action + ": send a token",
-		Hint: "The node's operator can create one with weir token create.",
 	}
 }
 

@@ -13,11 +13,10 @@ import (
 // sessions, changefeeds and range proofs. The zero Caller is anonymous, and can read only what is
 // public.
 type Caller struct {
-	Role            string
-	Subject         string   // organisation/name of a customer, or ""
-	Relations       []string // restricts what the caller may read; nil means no restriction
-	Unauthenticated bool     // the caller has no credentials, hence the restriction to Relations
-	Trusted         bool     // it has no role, but is a trusted local client or a member's node
+	Role      string
+	Subject   string   // organisation/name of a customer, or ""
+	Relations []string // restricts what the caller may read; nil means no restriction
+	Trusted   bool     // a trusted local client, the operator or a member's node
 	// Recheck returns an error once the caller's credentials are no longer valid. Long-running
 	// responses call it repeatedly. It may be nil.
 	Recheck func() error

@@ -1,7 +1,6 @@
 package authn
 
 import (
-	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
@@ -12,6 +11,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/go-jose/go-jose/v4"
+	"github.com/go-jose/go-jose/v4/jwt"
 
 	"weir/app/tx"
 	"weir/client/api"
@@ -49,12 +51,14 @@ var customersFile = credentials[customerEntry]{
 	},
 }
 
-// customerClaims is the payload of a token. Times are in seconds since 1970.
+// customerClaims is the payload of a token. Times are in seconds since 1970, with the fraction that
+// jwt.Claims would drop: a token that is issued just after a revocation is valid.
 type customerClaims struct {
-	Subject string  `json:"sub"`
-	Role    string  `json:"role"`
-	Issued  float64 `json:"iat"`
-	Expires float64 `json:"exp"`
+	Subject   string  `json:"sub"`
+	Role      string  `json:"role"`
+	Issued    float64 `json:"iat"`
+	Expires   float64 `json:"exp"`
+	NotBefore float64 `json:"nbf,omitzero"`
 }
 
 func seconds(t time.Time) float64 { return float64(t.UnixMicro()) / 1e6 }
@@ -69,19 +73,20 @@ func decodeClaims(payload string) (c customerClaims, ok bool) {
 	return c, ok
 }
 
-// cutCustomerToken splits a token, without verifying it. ok is false for any other kind of token.
-func cutCustomerToken(token string) (header, payload, signature string, ok bool) {
+// customerPayload returns the unverified payload of a token. ok is false for any other kind of
+// token.
+func customerPayload(token string) (payload string, ok bool) {
 	token, ok = strings.CutPrefix(token, TokenPrefix)
 	if parts := strings.SplitN(token, ".", 4); ok && len(parts) == 3 {
-		return parts[0], parts[1], parts[2], true
+		return parts[1], true
 	}
-	return "", "", "", false
+	return "", false
 }
 
 // SubjectOf returns the subject that a token names, or "" if it is no customer's. It verifies
 // nothing, so it is only for the token's holder.
 func SubjectOf(token string) string {
-	_, payload, _, _ := cutCustomerToken(token)
+	payload, _ := customerPayload(token)
 	c, _ := decodeClaims(payload)
 	return c.Subject
 }
@@ -111,16 +116,15 @@ func (i Issuer) Issue(subject string, expires time.Time) (string, error) {
 	if _, err := tx.SubjectOrg(subject); err != nil {
 		return "", err
 	}
-	claims, err := json.Marshal(
-		customerClaims{subject, i.Role, seconds(time.Now()), float64(expires.Unix())})
-	text := b64.EncodeToString([]byte(`{"alg":"HS256"}`)) + "." + b64.EncodeToString(claims)
-	return TokenPrefix + text + "." + signHS256(i.Key, text), err
-}
-
-func signHS256(key, text string) string {
-	mac := hmac.New(sha256.New, []byte(key))
-	mac.Write([]byte(text))
-	return b64.EncodeToString(mac.Sum(nil))
+	signer, err := jose.NewSigner(jose.SigningKey{Algorithm: jose.HS256, Key: []byte(i.Key)}, nil)
+	if err != nil {
+		return "", err
+	}
+	claims := customerClaims{
+		Subject: subject, Role: i.Role, Issued: seconds(time.Now()), Expires: float64(expires.Unix()),
+	}
+	token, err := jwt.Signed(signer).Claims(claims).Serialize()
+	return TokenPrefix + token, err
 }
 
 // RevokeSubject revokes all tokens that have been issued for a subject so far.
@@ -148,9 +152,20 @@ func RevokeIssuer(home, role string) error {
 
 // customerBearer returns the holder of a customer's token, and when the token expires.
 func (d *Authenticator) customerBearer(token string) (Caller, time.Time, *api.Error) {
-	header, payload, signature, _ := cutCustomerToken(token)
+	payload, _ := customerPayload(token)
+	token = strings.TrimPrefix(token, TokenPrefix)
+	parsed, err := jwt.ParseSigned(token, []jose.SignatureAlgorithm{jose.HS256})
 	return d.customerHolder(payload, func(key string) bool {
-		return hmac.Equal([]byte(signature), []byte(signHS256(key, header+"."+payload)))
+		return err == nil && isCanonical(token) && parsed.Claims([]byte(key)) == nil
+	})
+}
+
+// isCanonical reports whether a JWT is spelt as it was signed. go-jose verifies the decoded parts,
+// and so ignores line breaks and the unused bits of base64.
+func isCanonical(token string) bool {
+	return !slices.ContainsFunc(strings.Split(token, "."), func(part string) bool {
+		decoded, err := b64.DecodeString(part)
+		return err != nil || b64.EncodeToString(decoded) != part
 	})
 }
 
@@ -185,6 +200,8 @@ func (d *Authenticator) customerHolder(payload string, signed func(key string) b
 	} else if time.Now().After(claims.expiry()) {
 		refusal = unauthorized(
 			"the customer's token expired on "+claims.expiry().UTC().Format(time.DateTime)+" UTC", "")
+	} else if seconds(time.Now()) < claims.NotBefore {
+		refusal = unauthorized("the customer's token is not valid yet", "")
 	}
 	return c, claims.expiry(), refusal
 }

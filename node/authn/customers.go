@@ -170,6 +170,9 @@ func (d *Authenticator) VerifyCustomerCertificate(l *pgwire.Login) error {
 	if l.User != d.customers.Role || l.Operator {
 		return nil
 	}
+	if refusal := d.checkRevoked(l.TLS); refusal != nil {
+		return wireRefusal(refusal)
+	}
 	subject, refusal := d.certifiedSubject(l.TLS)
 	if subject != "" {
 		l.Method, l.Customer, l.Subject = methodCertificate, subject, subject

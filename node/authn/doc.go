@@ -12,6 +12,9 @@
 // each request's context carries a Caller. The files are reloaded whenever they change. If a new
 // version cannot be read, the previous contents stay in effect.
 //
+// Open sessions and changefeeds are rechecked, and end with their credentials or their role. A
+// light node has one generated password instead of the files; see OpenLight.
+//
 // Tokens of an OpenID provider are verified by package oidc. Failed logins are throttled by
 // address, and all outcomes go to the audit log.
 //

@@ -16,14 +16,14 @@ import (
 	"weir/client/api"
 )
 
-// openRoutes need no authentication. Their data is self-proving or signed, or is needed by a
-// joining member, a producer or a supervisor before it has a token.
+// openRoutes need no authentication. They serve what verifies headers, show that the node is alive,
+// or take transactions, which their signatures authenticate.
 var openRoutes = []string{
 	api.PathHeaders, api.PathWay, api.PathAbove, api.PathReport, // headers
 	api.PathStatus, api.PathAppHash, api.PathCosignatures, api.PathHeaderLog,
 	api.PathEvents, api.PathGenesis, api.PathOpenAPI,
 	api.PathNetwork, "/livez", "/readyz", // for supervisors
-	api.PathTx, api.PathCall, api.PathRelation, api.PathLane, // signed transactions
+	api.PathTx, api.PathCall, // signed transactions
 	"/", PathSignIn, // the console, whose pages ask for a token
 }
 
@@ -34,18 +34,11 @@ func isOpen(path string) bool {
 	return slices.Contains(openRoutes, path) || strings.HasPrefix(path, openFiles)
 }
 
-// openTables are the system tables that unauthenticated clients may query. They describe the
-// members and their votes.
-var openTables = []string{
-	"weir_orgs", "weir_keys", "weir_nodes", "weir_validators", "weir_proposals", "weir_votes",
-	"weir_upgrade", // read by weir doctor
-}
-
 // scopedRoutes are the routes that check the caller's access relation by relation. Only these, and
 // the open routes, accept a token that is limited to certain relations.
 var scopedRoutes = []string{
 	api.PathQuery, api.PathProve, api.PathWhy, api.PathChanges, api.PathTickets, api.PathRanges,
-	api.PathLink,
+	api.PathLink, api.PathRelation, api.PathLane,
 }
 
 // Handler authenticates each request and stores its Caller in the request's context.
@@ -53,18 +46,28 @@ func (d *Authenticator) Handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		arrived := time.Now()
 		c, apiErr := d.callerOf(r, arrived)
+		if apiErr == nil && !isOpen(r.URL.Path) { // a node that is catching up may lack the role
+			apiErr = d.checkStanding(r.TLS, c.Role)
+		}
 		if apiErr != nil {
 			d.refuse(w, r, c, apiErr)
 			return
 		}
 		d.admitted(r, c)
 		c.Recheck = func() error { return d.recheck(r, arrived, c) }
-		next.ServeHTTP(w, r.WithContext(withCaller(r.Context(), c)))
+		if r := r.WithContext(withCaller(r.Context(), c)); r.URL.Path == api.PathChanges {
+			serveWhileValid(next, w, r)
+		} else {
+			next.ServeHTTP(w, r)
+		}
 	})
 }
 
 // recheck returns an error if a request that authenticated as c would no longer do so.
 func (d *Authenticator) recheck(r *http.Request, arrived time.Time, c Caller) error {
+	if apiErr := d.checkStanding(r.TLS, c.Role); apiErr != nil {
+		return apiErr
+	}
 	if !c.expires.IsZero() { // an OpenID token cannot be revoked
 		if apiErr := c.checkExpiry(); apiErr != nil {
 			return apiErr
@@ -98,7 +101,7 @@ func (d *Authenticator) callerOf(r *http.Request, arrived time.Time) (Caller, *a
 		return c, apiErr
 	}
 	roles, err := d.rolesOf(r.TLS)
-	operator := d.operatorRole(r)
+	operator, isOperator := d.operatorRole(r)
 	switch {
 	case err != nil:
 		return Caller{method: methodCertificate, subject: keyID(r.TLS)}, unauthorized(err.Error(), "")
@@ -115,17 +118,16 @@ func (d *Authenticator) callerOf(r *http.Request, arrived time.Time) (Caller, *a
 	case refusal != nil && !d.isMember(r):
 		return Caller{method: methodCertificate, subject: keyID(r.TLS)}, refusal
 	case d.trusts(remote(r)):
-		return Caller{Trusted: true}, nil
+		return Caller{Role: d.LocalRole(), Trusted: true}, nil
+	case isOperator: // before its certificate, which gives no role
+		return Caller{Role: d.LocalRole(), Trusted: true, method: methodOperator}, nil
 	case d.isMember(r):
 		return Caller{Trusted: true, method: methodCertificate, subject: keyID(r.TLS)}, nil
 	case isOpen(r.URL.Path):
 		return Caller{}, nil
-	case r.URL.Path == api.PathQuery:
-		return Caller{Relations: openTables, Unauthenticated: true}, nil
 	}
 	return Caller{}, unauthorized("this node requires authentication: send a token",
-		"The node's operator can create one with weir token create. Send it as "+
-			"Authorization: Bearer.")
+		d.tokenHint+" as Authorization: Bearer.")
 }
 
 // bearer returns the caller for a bearer token.
@@ -136,7 +138,7 @@ func (d *Authenticator) bearer(r *http.Request, text string) (Caller, *api.Error
 		!strings.HasPrefix(token, TokenPrefix) {
 		return d.oidcCaller(d.Provider.Verify(r.Context(), token))
 	}
-	if _, _, _, ok := cutCustomerToken(token); ok && strings.EqualFold(kind, "Bearer") {
+	if _, ok := customerPayload(token); ok && strings.EqualFold(kind, "Bearer") {
 		c, _, refusal := d.customerBearer(token)
 		return c, refusal
 	}
@@ -181,7 +183,13 @@ func (d *Authenticator) isMember(r *http.Request) bool {
 		checkValidity(r.TLS.PeerCertificates[0]) != nil {
 		return false
 	}
-	return slices.ContainsFunc(d.members.read(), r.TLS.PeerCertificates[0].Equal)
+	cert := r.TLS.PeerCertificates[0]
+	// The certificate of weir org new names its organisation. All certificates name localhost.
+	removed := func(name string) bool {
+		return name != "localhost" && d.Removed != nil && d.Removed(name)
+	}
+	return slices.ContainsFunc(d.members.read(), cert.Equal) &&
+		!slices.ContainsFunc(cert.DNSNames, removed)
 }
 
 // RequestClientCerts returns a configuration that requests an optional client certificate. It lists

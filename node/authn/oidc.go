@@ -57,7 +57,7 @@ func (d *Authenticator) oidcCaller(id oidc.Identity, err error) (Caller, *api.Er
 }
 
 // AdmitToken implements pgwire.TokenVerifier.
-func (d *Authenticator) AdmitToken(v pgwire.AuthRequest) error { return requireTLS(v) }
+func (d *Authenticator) AdmitToken(v pgwire.AuthRequest) error { return d.checkConnection(v) }
 
 // VerifyToken implements pgwire.TokenVerifier.
 func (d *Authenticator) VerifyToken(ctx context.Context, l *pgwire.Login, token string) error {

@@ -29,6 +29,9 @@ const (
 	scheme    = "SCRAM-SHA-256$"
 )
 
+// anyRole is the role of a password that is valid for all. No line of PasswordsFile has it.
+const anyRole = ""
+
 // password is a line of PasswordsFile.
 type password struct {
 	role string

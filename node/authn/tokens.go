@@ -74,11 +74,15 @@ func Tokens(home string) ([]Token, error) {
 
 var tokensFile = credentials[Token]{TokensFile, tokensHead, parseToken, Token.text}
 
-// CreateToken creates a token for a role and returns its secret, which cannot be recovered later.
-func CreateToken(home string, t Token) (secret string, made Token, err error) {
+func newToken() string {
 	raw := make([]byte, tokenBytes)
 	rand.Read(raw) // never fails
-	secret = TokenPrefix + base64.RawURLEncoding.EncodeToString(raw)
+	return TokenPrefix + base64.RawURLEncoding.EncodeToString(raw)
+}
+
+// CreateToken creates a token for a role and returns its secret, which cannot be recovered later.
+func CreateToken(home string, t Token) (secret string, made Token, err error) {
+	secret = newToken()
 	t.Digest, _ = digestOf(secret)
 	return secret, t, tokensFile.change(home, func(all []Token) ([]Token, error) {
 		return append(all, t), nil

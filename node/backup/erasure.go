@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/consensus"
@@ -81,21 +81,21 @@ func (a *archiver) settleErasures(ctx context.Context, at *ledger.Version) error
 
 // pendingErasures returns the erasures whose rows are still in a state.
 func pendingErasures(at *ledger.Version) ([]Erasure, error) {
-	return streamErasures(at, (*entries.Erased).Pending)
+	return streamErasures(at, (*sysunits.Erased).Pending)
 }
 
 // streamErasures returns the matching erasures from streams that a state records.
 func streamErasures(
-	at *ledger.Version, match func(*entries.Erased) bool,
+	at *ledger.Version, match func(*sysunits.Erased) bool,
 ) (list []Erasure, err error) {
 	if _, ok := at.Root(units.System(units.KindRetention)); !ok {
 		return nil, nil
 	}
-	cat, err := entries.ReadCatalog(at.Reader(units.System(units.KindCatalog)))
+	cat, err := sysunits.ReadCatalog(at.Reader(units.System(units.KindCatalog)))
 	if err != nil {
 		return nil, err
 	}
-	visit := func(id uint32, _ *entries.Segment, e *entries.Erased) error {
+	visit := func(id uint32, _ *sysunits.Segment, e *sysunits.Erased) error {
 		for _, r := range cat.Relations {
 			if e != nil && match(e) && r.ID == id {
 				list = append(list, Erasure{e.Height, r.Name})
@@ -103,7 +103,7 @@ func streamErasures(
 		}
 		return nil
 	}
-	err = entries.ReadRetention(at.Reader(units.System(units.KindRetention)), visit)
+	err = sysunits.ReadRetention(at.Reader(units.System(units.KindRetention)), visit)
 	return list, err
 }
 

@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/consensus"
 	"weir/internal/atomicfile"
@@ -142,11 +142,11 @@ func (x *export) updateTombstone(ctx context.Context, dir string) error {
 // forgets dropped relations, and blocks are pruned, so both are searched.
 func (x *export) findErasures(ctx context.Context, t *tombstone, since int64) (err error) {
 	if x.parts != nil {
-		list, err := streamErasures(x.version, func(*entries.Erased) bool { return true })
+		list, err := streamErasures(x.version, func(*sysunits.Erased) bool { return true })
 		if err != nil {
 			return err
 		}
-		cat, err := entries.ReadCatalog(x.version.Reader(units.System(units.KindCatalog)))
+		cat, err := sysunits.ReadCatalog(x.version.Reader(units.System(units.KindCatalog)))
 		if err != nil {
 			return err
 		}

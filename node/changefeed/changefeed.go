@@ -14,7 +14,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -204,7 +204,7 @@ func (f *changefeed) step(p *rawChunk) (*batch.Batch, error) {
 	s.steps <- struct{}{}
 	defer func() { <-s.steps }()
 	made, err := f.query.Step(p.def, p.rows, engine.Env{
-		Limits: expr.StoredLimits, Watch: f.reserve,
+		Limits: fn.StoredLimits, Watch: f.reserve,
 		MaxRows: MaxOutputRows, CallWork: s.app.Snapshot().Env().CallWork,
 	})
 	if err != nil {

@@ -33,9 +33,10 @@ func (t *correctedRows) position() *position { return t.log.position() }
 
 // corrections reads the corrections of a stream in one read snapshot.
 type corrections struct {
-	stream *catalog.Relation
-	rows   ledger.Reader
-	shape  *row.Shape
+	stream, def *catalog.Relation
+	rows        ledger.Reader
+	shape       *row.Shape
+	kept        uint64 // the first offset of the stream that has not expired
 }
 
 func (c *corrections) decode(entry []byte) []value.Datum {
@@ -75,7 +76,10 @@ func (t *correctedRows) readAt(now *app.Snapshot) (*corrections, error) {
 		return nil, err
 	}
 	unit := units.RowsOf(def)
-	c := &corrections{stream: stream, rows: now.Version.Reader(unit), shape: shape}
+	c := &corrections{
+		stream: stream, def: def, rows: now.Version.Reader(unit), shape: shape,
+		kept: now.KeptFrom(stream.ID),
+	}
 	root, _ := now.Version.Root(unit)
 	if t.log.at.corrections = unit; root == t.root || t.open != 0 {
 		return c, nil
@@ -101,7 +105,7 @@ func (t *correctedRows) next(ctx context.Context, tip int64) (*rawChunk, error) 
 	case err != nil:
 		return nil, err
 	case t.open != 0:
-		return t.retracted(c), nil
+		return t.retracted(c)
 	case t.log.scan:
 		p, err := t.log.next(ctx, tip)
 		if err == nil {
@@ -118,7 +122,7 @@ func (t *correctedRows) next(ctx context.Context, tip int64) (*rawChunk, error) 
 	}
 	t.open, t.log.at.height, t.log.at.within = height, height-1, true
 	if p == nil {
-		return t.retracted(c), nil
+		return t.retracted(c)
 	}
 	p.complete = false
 	return p, nil
@@ -137,7 +141,7 @@ func (c *corrections) remaining(p *rawChunk) *batch.Batch {
 }
 
 // retracted returns the next rows that were retracted at the open height, omitting erased rows.
-func (t *correctedRows) retracted(c *corrections) *rawChunk {
+func (t *correctedRows) retracted(c *corrections) (*rawChunk, error) {
 	types := typesOf(c.stream)
 	columns := c.stream.RetractedColumns(c.stream.Version)[:len(types)]
 	rows, size := batch.NewBuilder(types, 0), 0
@@ -145,7 +149,12 @@ func (t *correctedRows) retracted(c *corrections) *rawChunk {
 	for ; more() && rows.Len() < ChunkRows && size < ChunkBytes; t.pending = t.pending[1:] {
 		vals := c.of(t.pending[0].offset)
 		if vals[catalog.CorrectedErased].Bool() {
-			continue
+			var err error
+			if vals, err = t.beforeExpiry(c, t.pending[0].offset); err != nil {
+				return nil, err
+			} else if vals == nil {
+				continue
+			}
 		}
 		picked := make([]value.Datum, len(columns))
 		for i, at := range columns {
@@ -157,5 +166,25 @@ func (t *correctedRows) retracted(c *corrections) *rawChunk {
 	if p.complete {
 		t.log.at.height, t.log.at.within, t.open = t.open, false, 0
 	}
-	return p
+	return p, nil
+}
+
+// beforeExpiry returns a cleared correction as it was at the open height, since the subscriber may
+// have its row. It returns nil if the row was erased.
+func (t *correctedRows) beforeExpiry(c *corrections, offset int64) ([]value.Datum, error) {
+	if uint64(offset) >= c.kept {
+		return nil, nil
+	}
+	a := t.log.source.app
+	v, err := a.Ledger().At(uint64(t.open))
+	unit := t.log.at.corrections
+	if err != nil || !v.Keeps(unit) || a.Snapshot().KeyErasedAfter(c.def, t.open) != nil {
+		return nil, prunedError(t.open - 1)
+	}
+	then := *c
+	then.rows = v.Reader(unit)
+	if vals := then.of(offset); !vals[catalog.CorrectedErased].Bool() {
+		return vals, nil
+	}
+	return nil, nil
 }

@@ -3,7 +3,7 @@ package changefeed
 import (
 	"fmt"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/ledger"
 	"weir/node/pgwire"
 	"weir/node/session"
@@ -35,13 +35,13 @@ func (f *failures) check(led *ledger.Ledger, p *subscribe.Chunk) error {
 		f.states = nil
 		return err
 	}
-	if rej := entries.Incomplete(list, f.schemas); rej != nil {
+	if rej := sysunits.Incomplete(list, f.schemas); rej != nil {
 		return &pgwire.Error{
 			SQLState: rej.SQLState, Message: fmt.Sprintf("%s at height %d", rej.Message, p.Height),
 			Hint: rej.Hint + " Restart with a snapshot after the rows are corrected.",
 		}
 	}
-	now := session.Notices(entries.Warnings(list, f.schemas))
+	now := session.Notices(sysunits.Warnings(list, f.schemas))
 	if l := f.states[f.view]; l.def != nil && len(l.imports.Problems) > 0 {
 		now = append(now, &pgwire.Error{
 			Severity: "WARNING", SQLState: catalog.StateLinkProblem, Message: l.imports.Warning(l.def.Name),

@@ -53,7 +53,7 @@ func (s *Source) openTree(def *catalog.Relation, r subscribe.Request) (changeRea
 	if !v.Keeps(units.RowsOf(l.def)) {
 		return nil, prunedError(r.After)
 	}
-	if err := s.app.Snapshot().KeyErasedAfter(l.def, r.After); err != nil {
+	if err := s.app.CheckNotErased(l.def, v); err != nil {
 		return nil, prunedError(r.After)
 	}
 	return &treeRows{

@@ -98,9 +98,9 @@ func (c *checker) otherKeys() (string, error) {
 
 func (c *checker) logins() (string, error) {
 	switch a := c.config.Access; {
-	case a == nil || a.TrustLocal:
+	case c.config.TrustsLocal():
 		return "", errors.New("local clients need no credentials: set trust_local = false under [access]")
-	case a.OpenRPC:
+	case a != nil && a.OpenRPC:
 		return "", errors.New("all transactions can be read at CometBFT's RPC: set open_rpc = false")
 	}
 	return "all clients need credentials", nil

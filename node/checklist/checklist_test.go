@@ -20,7 +20,7 @@ func TestEachCheckCanFail(t *testing.T) {
 	}
 	failures := map[string]string{
 		"validator key": "plain file", "other keys": "offline storage; alpha is a plain file",
-		"logins": "trust_local", "backups": "none is scheduled",
+		"backups": "none is scheduled",
 	}
 	expect(t, home, failures)
 
@@ -40,6 +40,12 @@ func TestEachCheckCanFail(t *testing.T) {
 	failures["logins"], failures["metrics"], failures["audit log"] = "open_rpc", "[listen]", "[audit]"
 	failures["certificates"], failures["backups"] = "missing.pem", "missing.key"
 	failures["witnesses"] = "witness.policy"
+	expect(t, home, failures)
+
+	c.Access.TrustLocal, failures["logins"] = true, "trust_local"
+	if err := c.Write(home); err != nil {
+		t.Fatal(err)
+	}
 	expect(t, home, failures)
 }
 

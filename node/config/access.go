@@ -13,6 +13,7 @@ type TLS struct {
 	Cert     string `toml:"cert"`
 	Key      string `toml:"key"`
 	ClientCA string `toml:"client_ca"` // CA for client certificates; empty if none are required
+	CRL      string `toml:"crl"`       // revocation lists of client certificates; may be empty
 }
 
 // Peers lists the nodes that may connect in addition to those of the network's members.
@@ -56,6 +57,8 @@ func (c *Config) Encrypted() bool { return c.TLS != nil && c.TLS.Cert != "" }
 // Access configures authentication. Clients on other machines must always authenticate.
 type Access struct {
 	TrustLocal bool `toml:"trust_local"` // local clients need no credentials
+	// Reviewed tells an operator's TrustLocal from the one that earlier releases wrote by default.
+	Reviewed bool `toml:"reviewed"`
 	// OpenRPC serves all of CometBFT's RPC, which reveals every transaction to anyone who can reach
 	// it.
 	OpenRPC bool `toml:"open_rpc"`
@@ -68,10 +71,15 @@ func IsLocal(listen string) bool {
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// CheckListeners returns an error if other machines can reach a listener that lacks TLS or
-// authentication. A weir.toml that predates the [tls] and [access] sections gets a warning instead,
-// so that its node keeps running.
+// CheckListeners returns an error if other machines can reach a listener that lacks TLS, or if the
+// node would trust local clients without its operator having chosen that.
 func (c *Config) CheckListeners() (warning string, err error) {
+	if a := c.Access; a != nil && a.TrustLocal && !a.Reviewed {
+		return "", errors.New("trust_local = true in weir.toml, the default of earlier releases, lets " +
+			"every program on this machine act as any role. Set it to false, and give clients " +
+			"credentials with weir passwd and weir token create; commands with --home need none. " +
+			"To keep it, add reviewed = true under [access]")
+	}
 	var open []string
 	for _, listener := range []struct{ what, listen string }{
 		{"PostgreSQL clients connect", c.Listen.PG}, {"the HTTP API listens", c.Listen.HTTP},
@@ -80,24 +88,16 @@ func (c *Config) CheckListeners() (warning string, err error) {
 			open = append(open, listener.what+" on "+listener.listen)
 		}
 	}
-	if len(open) == 0 || c.Encrypted() && c.Access != nil {
-		return c.metricsWarning(), nil
+	if len(open) > 0 && !c.Encrypted() {
+		return "", fmt.Errorf("%s without TLS: set cert and key under [tls] in weir.toml, and create "+
+			"credentials with weir passwd and weir token, or listen on 127.0.0.1",
+			strings.Join(open, " and "))
 	}
-	lacks, set := "TLS", "set cert and key under [tls]"
-	switch {
-	case c.Access == nil && c.Encrypted():
-		lacks, set = "authentication", "add the section [access]"
-	case c.Access == nil:
-		lacks, set = "TLS and authentication", set+" and add the section [access]"
-	}
-	text := fmt.Sprintf("%s without %s: %s in weir.toml, and create credentials with weir passwd and "+
-		"weir token, or listen on 127.0.0.1", strings.Join(open, " and "), lacks, set)
-	https := c.TLS != nil && !c.Encrypted() && c.Listen.HTTP != "" && !IsLocal(c.Listen.HTTP)
-	if c.Access != nil || https {
-		return "", errors.New(text)
-	}
-	return text, nil
+	return c.metricsWarning(), nil
 }
+
+// TrustsLocal reports whether clients on the node's machine need no credentials.
+func (c *Config) TrustsLocal() bool { return c.Access != nil && c.Access.TrustLocal }
 
 // metricsWarning returns a warning if other machines can reach the metrics port. That port has
 // neither TLS nor authentication, because health checks send no credentials, but the metrics
@@ -116,8 +116,12 @@ func (c *Config) writeAccess(b *strings.Builder) {
 	if c.Access != nil {
 		b.WriteString("# Authentication of clients: see weir passwd, weir token and weir clients.\n" +
 			"[access]\n")
-		writeSetting(b, "Clients on this machine need no credentials. Set to false behind a proxy.",
+		writeSetting(b, "Every program on this machine may act as any role, without credentials.",
 			"trust_local", c.Access.TrustLocal)
+		if c.Access.Reviewed {
+			writeSetting(b, "Confirms trust_local, which earlier releases enabled by default.", "reviewed",
+				true)
+		}
 		if c.Access.OpenRPC {
 			writeSetting(b, "CometBFT's RPC reveals all transactions to anyone who can reach it.",
 				"open_rpc",
@@ -133,6 +137,10 @@ func (c *Config) writeAccess(b *strings.Builder) {
 		writeSetting(b, "Private key of the certificate.", "key", c.TLS.Key)
 		writeSetting(b, "CAs that sign client certificates. Empty: clients need none.", "client_ca",
 			c.TLS.ClientCA)
+		if c.TLS.CRL != "" {
+			writeSetting(b, "Revocation lists of client certificates, as PEM. Empty: none.", "crl",
+				c.TLS.CRL)
+		}
 	}
 }
 

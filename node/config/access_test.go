@@ -19,17 +19,19 @@ func TestListeners(t *testing.T) {
 		{"[listen]\nhttp = '0.0.0.0:9348'\n[tls]", false, true},
 		{"[listen]\nhttp = ':9348'\n[tls]", false, true},
 		{"[listen]\nhttp = 'alpha.example:9348'\n[tls]", false, true},
-		{"[listen]\nhttp = '0.0.0.0:9348'", true, false}, // predates the section
-		{"[listen]\nhttp = '0.0.0.0:9348'\n[tls]\ncert = 'a'\nkey = 'b'", true, false},
+		{"[listen]\nhttp = '0.0.0.0:9348'", false, true}, // predates the section
+		{"[listen]\nhttp = '0.0.0.0:9348'\n[tls]\ncert = 'a'\nkey = 'b'", false, false},
 		{"[listen]\nhttp = '0.0.0.0:9348'\n[access]\n[tls]\ncert = 'a'\nkey = 'b'", false, false},
 		{"[listen]\nmetrics = '127.0.0.1:9349'\n[access]\n[tls]", false, false},
 		{"[listen]\nmetrics = '0.0.0.0:9349'\n[access]\n[tls]", true, false}, // metrics reveal names
 		{"[listen]\nmetrics = ':9349'", true, false},
 		{"[listen]\nhttp = '0.0.0.0:9348'\n[access]", false, true},
-		{"[listen]\npg = '0.0.0.0:9347'", true, false},
+		{"[listen]\npg = '0.0.0.0:9347'", false, true},
 		{"[listen]\npg = '0.0.0.0:9347'\n[tls]\n[access]", false, true},
 		{"[listen]\npg = '0.0.0.0:9347'\n[access]\n[tls]\ncert = 'a'\nkey = 'b'", false, false},
 		{"[access]", false, false},
+		{"[access]\ntrust_local = true", false, true}, // as earlier releases wrote it
+		{"[access]\ntrust_local = true\nreviewed = true", false, false},
 	} {
 		conf, err := Parse([]byte(c.text))
 		if err != nil {
@@ -86,7 +88,7 @@ func TestContainers(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		warning, err := c.CheckListeners()
-		if err != nil || c.Access == nil || !c.Encrypted() || IsLocal(c.Listen.PG) ||
+		if err != nil || c.TrustsLocal() || !c.Encrypted() || IsLocal(c.Listen.PG) ||
 			!strings.Contains(warning, "metrics on 0.0.0.0:9349") {
 			t.Errorf("%s: %+v: %q, %v", name, c.Listen, warning, err)
 		}

@@ -25,11 +25,7 @@ func (a *Audit) check() error {
 	return nil
 }
 
-// write omits the defaults, so that earlier releases can read the file.
 func (a *Audit) write(b *strings.Builder) {
-	if *a == DefaultAudit() || *a == (Audit{}) {
-		return
-	}
 	b.WriteString("# The log of logins, refusals and administrative acts.\n[audit]\n")
 	writeSetting(b, "File, relative to the home, or stderr. Empty: off.", "file", a.File)
 	writeSetting(b, "Size at which the file is rotated, in MiB. 0: never.", "file_mib", a.FileMiB)

@@ -38,7 +38,7 @@ type Config struct {
 	LogLevel string  `toml:"log_level"`
 	Listen   Listen  `toml:"listen"`
 	TLS      *TLS    `toml:"tls"`    // nil: the file has no such section
-	Access   *Access `toml:"access"` // nil: the file has no such section, and everybody may come in
+	Access   *Access `toml:"access"` // nil: the file has no such section, and so the defaults
 	Peers    Peers   `toml:"peers"`
 	PG       PG      `toml:"pg"`
 	Queries  Queries `toml:"queries"`
@@ -170,7 +170,7 @@ func (c *Config) check() error {
 	if err := c.Columns.check(); err != nil {
 		return err
 	}
-	return errors.Join(c.PG.check(), c.Backup.check(c.Storage), c.OIDC.check(c.Access),
+	return errors.Join(c.PG.check(), c.Backup.check(c.Storage), c.OIDC.check(),
 		c.Customers.check(c),
 		c.Audit.check())
 }
@@ -211,12 +211,7 @@ func (c *Config) Text() string {
 	set("Time limit for receiving one message.", "message_timeout", c.PG.MessageTimeout)
 	set("Time limit for an idle session. 0s: no limit.", "idle_timeout", c.PG.IdleTimeout)
 	set("Time limit for sending about 64 KiB to a client.", "write_timeout", c.PG.WriteTimeout)
-	b.WriteString("# Memory limits of running queries, and the slow query log.\n[queries]\n")
-	set("Memory limit for one query, in MiB.", "query_mib", c.Queries.QueryMiB)
-	set("Memory limit for all queries together, in MiB.", "queries_mib", c.Queries.QueriesMiB)
-	set("Disk space for the temporary files of all queries, in MiB. 0: queries do not spill.",
-		"spill_mib", c.Queries.SpillMiB)
-	set("Log statements that take at least this long. 0s: off.", "slow", c.Queries.Slow)
+	c.Queries.write(&b)
 	b.WriteString("# Columnar copies of the rows that queries scan.\n[columns]\n")
 	set("Size of the cache of decoded columns, in MiB.", "memory_mib", c.Columns.MemoryMiB)
 	set("Disk limit for column files, in MiB. 0: none are kept.", "disk_mib", c.Columns.DiskMiB)

@@ -35,7 +35,7 @@ func SecureURL(text string) bool {
 		(u.Scheme == "https" || u.Scheme == "http" && IsLocal(net.JoinHostPort(u.Hostname(), "0")))
 }
 
-func (o *OIDC) check(access *Access) error {
+func (o *OIDC) check() error {
 	switch {
 	case o.Issuer == "":
 		return nil
@@ -45,8 +45,6 @@ func (o *OIDC) check(access *Access) error {
 		return errors.New("oidc.issuer needs oidc.client_id")
 	case len(o.Roles) == 0 && o.RoleClaim == "":
 		return errors.New("oidc.issuer needs oidc.roles or oidc.role_claim, or nobody can log in")
-	case access == nil:
-		return errors.New("[oidc] needs the section [access], without which nobody has to log in")
 	}
 	for i, r := range o.Roles {
 		if r.Claim == "" || r.Value == "" || r.Role == "" {

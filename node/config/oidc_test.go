@@ -20,7 +20,6 @@ backup = { to = "s3://b/p", identity = "k", interval = "1s", keep = 0 }`
 	}
 	for _, c := range [][3]string{
 		{"https:", "http:", "https://"},
-		{"access = {}", "", "[access]"},
 		{`"v"`, `""`, "rule 1"},
 		{`"w"`, `""`, "client_id"},
 		{"= 1 ", "= 0 ", "audit.files"},

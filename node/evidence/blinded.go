@@ -18,7 +18,7 @@ import (
 	"weir/protocol"
 	"weir/stream/access"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -71,9 +71,9 @@ func (own OwnKeys) narrow(cat *catalog.Catalog, path []string, text string) (str
 	var list []string
 	for _, id := range own.relations() {
 		if def := cat.ByID(id); cat.Visible(def) {
-			name := expr.QuoteIdent(def.Name)
+			name := texts.QuoteIdent(def.Name)
 			list = append(list, fmt.Sprintf("%s AS (SELECT * FROM %s WHERE %s = %s)", name, name,
-				expr.QuoteIdent(def.Columns[def.Key[0]].Name), sqlquote.Literal(value.Format(own[id]))))
+				texts.QuoteIdent(def.Columns[def.Key[0]].Name), sqlquote.Literal(value.Format(own[id]))))
 		}
 	}
 	return sql.With(text, strings.Join(list, ", "))

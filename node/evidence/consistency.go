@@ -57,6 +57,13 @@ func (p *Prover) Consistency(ctx context.Context, stream string, from int64) (
 	if c.Relation.Catalog, err = now.Version.ProveRange(app.CatalogUnit(), lo, hi); err != nil {
 		return nil, err
 	}
+	if def.Schema != catalog.Public && verify.ProvesAllNames(now.Rules()) {
+		c.Schema = &verify.Schema{Name: now.Catalog.SchemaName(def.Schema)}
+		lo, hi = verify.SchemaRange(c.Schema.Name)
+		if c.Schema.Proof, err = now.Version.ProveRange(app.CatalogUnit(), lo, hi); err != nil {
+			return nil, err
+		}
+	}
 	if c.Old.Units, err = then.Version.ProveUnits(unit); err != nil {
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/state"
@@ -45,7 +45,7 @@ func of(
 	}
 	codec := snap.Rules().PlanCodec()
 	e := &verify.Evidence{
-		SQL: text, PlanCodec: codec, Functions: expr.LibraryVersion, Lineage: l,
+		SQL: text, PlanCodec: codec, Functions: library.Version, Lineage: l,
 		Dialect: verdict.DialectOf(st, text, snap.Catalog, snap.Rules()),
 		Plan:    plan.EncodeAs(codec, st.Plan), Height: snap.Height(), Blinded: own.relations(),
 	}

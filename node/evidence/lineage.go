@@ -185,6 +185,23 @@ func (t *Traced) Format(settings value.Settings, headers *Headers) (out *api.Lin
 	return out, err
 }
 
+// mayHaveModels returns an error unless the caller may use the models that a view runs, because
+// its proof contains them.
+func (t *Traced) mayHaveModels(view *catalog.Relation) error {
+	for _, h := range view.Options.Blobs() {
+		var err error
+		for _, f := range t.src.snap.Catalog.ModelsOf(h) {
+			if err = t.src.mayRead(f.ID); err == nil {
+				break
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Prove proves every row that the trace has read.
 func (t *Traced) Prove(headers *Headers) (*verify.LineageProof, error) {
 	snap, out := t.src.snap, &verify.LineageProof{}
@@ -196,6 +213,9 @@ func (t *Traced) Prove(headers *Headers) (*verify.LineageProof, error) {
 			return nil, err
 		}
 		r, def := verify.LineageRelation{ID: id}, snap.Catalog.ByID(id)
+		if err := t.mayHaveModels(def); err != nil {
+			return nil, err
+		}
 		lo, hi := verify.ViewRange(id)
 		if r.Catalog, err = snap.Version.ProveRange(app.CatalogUnit(), lo, hi); err != nil {
 			return nil, err

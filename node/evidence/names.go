@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/app"
+	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -36,7 +37,7 @@ func proveNames(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) error {
 		}
 		n.Schemas = append(n.Schemas, verify.Schema{Name: name, Proof: proof})
 	}
-	for _, m := range st.Missing {
+	for _, m := range missingNames(snap, st, e.SQL) {
 		lo, hi := verify.RelationRange(m)
 		proof, err := snap.Version.ProveRange(app.CatalogUnit(), lo, hi)
 		if err != nil {
@@ -44,8 +45,22 @@ func proveNames(e *verify.Evidence, snap *app.Snapshot, st *sql.Select) error {
 		}
 		n.Missing = append(n.Missing, verify.Missing{Name: m, Proof: proof})
 	}
-	if st.Path != nil || len(n.Schemas) > 0 {
+	if st.Path != nil || len(n.Schemas)+len(n.Missing) > 0 {
 		e.Names = n
 	}
 	return nil
+}
+
+// missingNames returns the names that a verifier expects to be proven absent. Binding records them
+// only along an explicit search path.
+func missingNames(snap *app.Snapshot, st *sql.Select, text string) []catalog.Name {
+	path := verdict.ProvenPath(st.Path, snap.Rules())
+	if slices.Equal(path, st.Path) {
+		return st.Missing
+	}
+	q, err := sql.Query(text, snap.Catalog, sql.Options{Path: path})
+	if err != nil {
+		return nil // no verifier accepts the text
+	}
+	return q.Missing
 }

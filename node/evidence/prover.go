@@ -17,6 +17,7 @@ import (
 	"weir/client/verify/refusal"
 	"weir/consensus"
 	"weir/node/memory"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 )
 
@@ -29,6 +30,8 @@ type Prover struct {
 	Initial int64    // the first height of the chain
 	Genesis []byte   // the contents of genesis.json
 	Gateway [32]byte // the node's public gateway key
+	// Owns reports whether the caller acts for the owner of a relation.
+	Owns func(ctx context.Context, def *catalog.Relation) bool
 	// Memory, if set, accounts for a proof until the context of its request is done.
 	Memory *memory.Pool
 }
@@ -62,6 +65,9 @@ func (p *Prover) prove(
 	}
 	defer account.CloseAfter(ctx)
 	e, err := of(snap, st, text, l, own)
+	if err == nil {
+		err = p.checkDropped(ctx, snap, st.Plan, e)
+	}
 	if err != nil {
 		return nil, err
 	}

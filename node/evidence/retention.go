@@ -9,7 +9,7 @@ import (
 )
 
 // proveRetention proves the erasures of each stream of which the file has batches from before an
-// erasure. Other files need no such proof, so the verifiers of release 0.2.0 can read them.
+// erasure. Other files need no such proof.
 func proveRetention(e *verify.Evidence, snap *app.Snapshot) error {
 	streams, err := e.FirstOffsets()
 	maps.DeleteFunc(streams, func(id uint32, first uint64) bool {

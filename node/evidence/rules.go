@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/app"
+	"weir/app/rules"
 	"weir/client/verify"
 	"weir/ledger/proof"
 	"weir/protocol/feature"
@@ -37,7 +38,7 @@ func proveRules(e *verify.Evidence, snap *app.Snapshot) error {
 	}
 	p, size := &verify.RulesProof{}, 0
 	var units []proof.Unit
-	_, err := verify.ReadRules(named, func(u proof.Unit, lo, hi []byte) (out []proof.Entry, _ error) {
+	_, err := rules.Read(named, func(u proof.Unit, lo, hi []byte) (out []proof.Entry, _ error) {
 		snap.Version.Reader(u).Scan(lo, hi, func(key, value []byte) bool {
 			out = append(out, proof.Entry{Key: bytes.Clone(key), Value: bytes.Clone(value)})
 			size += len(value)

@@ -31,29 +31,21 @@ func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) error {
 }
 
 // proveBelow proves the error counts of the materialized views on which the views in read depend.
-// Verifiers of earlier releases reject a file with these proofs, so for definitions from protocol
-// versions 1 and 2 they are included only if one of those views has omitted rows.
 func proveBelow(e *verify.Evidence, snap *app.Snapshot, read []uint32) error {
 	below, err := liveParents(snap, read)
 	if err != nil {
 		return err
 	}
-	needed := len(below) > 0
 	catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
 		def := snap.Catalog.ByID(id)
 		if def.Kind != catalog.View {
 			return nil, 0
 		}
-		needed = needed || len(def.InputViews()) > 0
 		if !slices.Contains(read, id) {
-			st, _ := snap.Status(id)
-			below, needed = append(below, id), needed || st.ErrorCount > 0
+			below = append(below, id)
 		}
 		return def, 0
 	})
-	if !needed {
-		return nil
-	}
 	slices.Sort(below)
 	for _, id := range slices.Compact(below) {
 		lo, hi := verify.CatalogRange(id)

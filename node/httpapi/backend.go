@@ -53,12 +53,18 @@ type Headers interface {
 type Querier interface {
 	// Query runs one statement that only reads. Anything else is a refusal with SQLSTATE 25006.
 	Query(ctx context.Context, sql string, params ...*string) (*api.Result, error)
-	// Prove returns the evidence file of one query's answer. The file states the query with its
-	// parameters replaced by their values.
+	// Prove returns the self-contained proof file of one query's answer. The file states the query
+	// with its parameters replaced by their values.
 	Prove(ctx context.Context, sql string, params ...*string) ([]byte, error)
 	// Consistency returns the file that shows that the log of a stream continues what it was at
 	// a height.
 	Consistency(ctx context.Context, stream string, from int64) ([]byte, error)
+}
+
+// Attester is a Backend that also makes the files of attested answers.
+type Attester interface {
+	// ProveAs is like Prove for a file of any form.
+	ProveAs(ctx context.Context, form api.ProofForm, sql string, params ...*string) ([]byte, error)
 }
 
 // ArrowQuerier is a Backend that can answer a query as an Arrow stream.

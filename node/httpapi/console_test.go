@@ -22,6 +22,7 @@ import (
 	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/nodetest"
+	"weir/web/verify/verifytest"
 )
 
 // Names and values that attempt to inject markup.
@@ -47,6 +48,7 @@ var statements = []string{
 // TestConsole opens every page against a real node whose data includes hostile names. No page may
 // raise an error, open a dialog or contact another host.
 func TestConsole(t *testing.T) {
+	verifytest.UseFresh(t)
 	n := nodetest.Start(t)
 	home := n.URL()
 	b := browser.Open(t, home)

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"weir/client/api"
@@ -20,6 +21,7 @@ type Migrator interface {
 	Definitions(ctx context.Context, schemas []string) (*api.Definitions, error)
 	Plan(ctx context.Context, a *api.Application) (*api.Plan, error)
 	Preview(ctx context.Context, r *api.PreviewRequest) (*api.Preview, error)
+	Outdated(ctx context.Context, version uint32, role string) (*api.Outdated, error)
 }
 
 func (s *Server) migrationRoutes(m Migrator) []Route {
@@ -32,7 +34,18 @@ func (s *Server) migrationRoutes(m Migrator) []Route {
 			return m.Definitions(ctx, schemas)
 		})
 	}
+	outdated := func(w http.ResponseWriter, r *http.Request) error {
+		version, err := strconv.ParseUint(cmp.Or(r.URL.Query().Get("version"), "0"), 10, 32)
+		if err != nil {
+			return refuse(http.StatusBadRequest, stateBadInput, "version must be a number",
+				"See "+api.PathOpenAPI+".")
+		}
+		return asQuery(s, w, r, func(ctx context.Context) (*api.Outdated, error) {
+			return m.Outdated(ctx, uint32(version), r.URL.Query().Get("role"))
+		})
+	}
 	return []Route{
+		{"GET " + api.PathOutdated, outdated},
 		{"GET " + api.PathDefinitions, definitions},
 		{"POST " + api.PathPlan, withJSON(s, m.Plan)},
 		{"POST " + api.PathPreview, withJSON(s, m.Preview)},

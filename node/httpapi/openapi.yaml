@@ -7,8 +7,8 @@ info:
     description at `/v1/openapi.yaml`.
 
     Errors are JSON objects with an SQLSTATE. A 4xx status means that the caller must change something, and a 5xx
-    status that it should try again or use another node. On a node with access control, routes that are not
-    marked as open need `Authorization: Bearer TOKEN` or a client certificate. A light node has no access control.
+    status that it should try again or use another node. Routes that are not marked as open need
+    `Authorization: Bearer TOKEN` or a client certificate, except on a development node. The token for a light node is its password.
 
     Later releases may add members to any JSON object.
 security: [{ token: [] }, {}]
@@ -57,8 +57,12 @@ paths:
       summary: Returns a proof file for the result of one query.
       description: |
         The file states the query with each parameter replaced by a literal, such as `('7'::integer)`.
-        A light node verifies the file before it returns it.
+        A light node verifies the file before it returns it. Status 429 means that the caller has asked for too many attested answers.
       parameters:
+        - name: form
+          in: query
+          description: "`self-contained`, the default, has all rows that the query reads, and `attested` only the answer. For a file to be handed on, use `auto`, which is attested unless those rows are public."
+          schema: { type: string, enum: [self-contained, attested, auto] }
         - $ref: "#/components/parameters/max_lag"
         - $ref: "#/components/parameters/linearizable"
         - $ref: "#/components/parameters/search_path"
@@ -113,6 +117,22 @@ paths:
         "200":
           description: The definitions.
           content: { application/json: { schema: { $ref: "#/components/schemas/Definitions" } } }
+        default: { $ref: "#/components/responses/Error" }
+  /v1/outdated:
+    get:
+      tags: [Applications]
+      operationId: getOutdated
+      summary: Lists the views whose results a correction of a later protocol version can change. Full nodes only.
+      description: It changes nothing.
+      parameters:
+        - { name: version, in: query, description: "The protocol version; by default that of the network.", schema: { type: integer } }
+        - { name: role, in: query, description: "The role that would replace the views; by default that of the caller, or else the node's organisation.", schema: { type: string } }
+        - $ref: "#/components/parameters/max_lag"
+        - $ref: "#/components/parameters/linearizable"
+      responses:
+        "200":
+          description: The views, and the functions through which a correction reaches them.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Outdated" } } }
         default: { $ref: "#/components/responses/Error" }
   /v1/plan:
     post:
@@ -276,6 +296,7 @@ paths:
         Sending the same bytes again is always safe, and repeats the outcome. Status 504 means that it is not known yet, and 410 that
         this node no longer has the block. With status 422, no block has executed the call; if the code is 11, none ever will.
         A light node returns only outcomes whose proofs it has verified.
+        A full node also takes a signed request for an attested answer, once, and returns that answer as `proof`.
       security: []
       parameters:
         - { name: proof, in: query, description: Adds a proof file., schema: { type: boolean } }
@@ -293,7 +314,6 @@ paths:
       tags: [Writes]
       operationId: getRelation
       summary: Returns what a writer needs to encode rows for a relation.
-      security: []
       parameters:
         - { name: name, in: query, required: true, description: The relation., schema: { $ref: "#/components/schemas/Name" } }
         - $ref: "#/components/parameters/search_path"
@@ -308,8 +328,7 @@ paths:
       tags: [Writes]
       operationId: getLane
       summary: Returns the position at which a producer continues.
-      description: If the rows are or feed those of a blinded relation, a remote producer needs a token of its role (otherwise 403).
-      security: []
+      description: The caller must be the producer's role, an organisation, or a role that can read all rows of the relation (otherwise 403).
       parameters:
         - { name: role, in: query, required: true, description: The role that signs., schema: { type: string, minLength: 1 } }
         - { name: writer, in: query, required: true, description: The producer's name., schema: { type: string, minLength: 1 } }
@@ -638,6 +657,31 @@ components:
         name: { type: string, description: "Without schema, quotes or parameters." }
         kind: { type: string, description: "As SQL names it." }
         sql: { type: string, description: "The statements that create it, with its indexes, policies and privileges." }
+    Outdated:
+      type: object
+      required: [height, objects]
+      properties:
+        height: { type: integer, description: "The block as of which they were read." }
+        objects: { type: array, items: { $ref: "#/components/schemas/OutdatedObject" }, description: "Each after those that it uses." }
+        closed: { type: array, items: { $ref: "#/components/schemas/ClosedObject" }, description: "The objects that lose readers in the upgrade to that version." }
+    ClosedObject:
+      type: object
+      required: [name, owner, roles, anonymous]
+      properties:
+        name: { type: string, description: "As a statement writes it." }
+        owner: { type: string }
+        roles: { type: array, items: { type: string }, description: "Those that can read it now, but not afterwards." }
+        anonymous: { type: boolean, description: "Whether clients without a role lose it too." }
+        sql: { type: string, description: "Grants it to all roles that can read it now. Absent if no role loses it." }
+    OutdatedObject:
+      type: object
+      required: [name, kind, owner, sql]
+      properties:
+        name: { type: string, description: "As a statement writes it." }
+        kind: { type: string, description: "As SQL names it." }
+        owner: { type: string }
+        sql: { type: string, description: "Replaces the object by its own text." }
+        obstacle: { type: string, description: "Why that needs a decision or another signer. Absent if the role can run it without loss." }
     Application:
       type: object
       properties:
@@ -806,7 +850,7 @@ components:
         app_hash: { $ref: "#/components/schemas/Hex" }
         time: { type: string, format: date-time }
         txs: { type: integer, description: "The number of transactions." }
-        rows: { type: integer, description: "The number of rows that they added to streams." }
+        rows: { type: integer, description: "The number of rows that they added to streams. Only for organisations." }
         hash: { $ref: "#/components/schemas/Hex", description: "Of the header." }
         proposer: { $ref: "#/components/schemas/Hex" }
         signed: { type: array, items: { $ref: "#/components/schemas/Hex" }, description: "The validators that signed the previous block." }
@@ -911,6 +955,7 @@ components:
         part: { type: string, description: "The kind of companion: `late`, `rejected`, `errors`, `history` or `on_time`." }
         inputs: { type: array, items: { type: integer }, description: "The IDs of the relations that a view depends on." }
         work: { type: integer, description: "The most work of a view in one block of this or the last minute. Only from a full node, for a reader of the view and its inputs." }
+        private: { type: boolean, description: "Set if the caller may not know the relation's size. Its counts, offset and watermarks are then absent." }
         rows: { type: integer, description: "Absent while the node is counting." }
         next: { type: integer, description: "The offset of a stream's next row." }
         late: { type: integer }

@@ -47,7 +47,7 @@ func (s *Server) query(w http.ResponseWriter, r *http.Request) error {
 // prove answers the evidence file of one query.
 func (s *Server) prove(w http.ResponseWriter, r *http.Request) error {
 	return s.withSQL(w, r, func(ctx context.Context, q api.Query) error {
-		file, err := s.backend.Prove(ctx, q.SQL, q.Params...)
+		file, err := s.proveAs(ctx, api.ProofForm(r.URL.Query().Get("form")), q)
 		if err != nil {
 			return err
 		}
@@ -56,6 +56,17 @@ func (s *Server) prove(w http.ResponseWriter, r *http.Request) error {
 		_, _ = w.Write(file) // a failure means that the caller is gone
 		return nil
 	})
+}
+
+func (s *Server) proveAs(ctx context.Context, form api.ProofForm, q api.Query) ([]byte, error) {
+	switch attester, ok := s.backend.(Attester); {
+	case form == "" || form == api.SelfContained:
+		return s.backend.Prove(ctx, q.SQL, q.Params...)
+	case ok && (form == api.AutoForm || form == api.Attested):
+		return attester.ProveAs(ctx, form, q.SQL, q.Params...)
+	}
+	return nil, refuse(http.StatusBadRequest, stateBadInput,
+		"form must be auto, attested or self-contained", "")
 }
 
 // consistency answers the consistency file of ?stream= since height ?from=.

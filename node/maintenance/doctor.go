@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"weir/consensus"
@@ -27,6 +28,8 @@ const (
 	SyncMax   = 100 * time.Millisecond // for a synced 4 KiB write; a block needs several
 	FreeMin   = 1 << 30                // bytes of free disk space
 	syncTries = 11
+
+	FormerDataMax = 7 * 24 * time.Hour // age of data.before-restore or data.CHAIN
 )
 
 // Examine checks a node's configuration, keys, genesis file, memory and disk, and that its stores
@@ -54,6 +57,22 @@ func Examine(dir string) []Finding {
 		out = append(out, Finding{c.name, err == nil, detail})
 		if errors.Is(err, config.ErrNoHome) {
 			break // the other checks would report the same
+		}
+	}
+	return append(out, examineFormerData(dir)...)
+}
+
+// examineFormerData reports the directories into which a restore or a recovery has moved the node's
+// data. They are the way back from a mistake at first, but no ERASE reaches them.
+func examineFormerData(dir string) (out []Finding) {
+	entries, _ := os.ReadDir(dir) // the other checks report a home that cannot be read
+	for _, e := range entries {
+		info, err := e.Info()
+		if err == nil && e.IsDir() && strings.HasPrefix(e.Name(), filepath.Base(home.Data(dir))+".") {
+			out = append(out, Finding{
+				"former data", time.Since(info.ModTime()) <= FormerDataMax,
+				e.Name() + " keeps rows that are erased later: delete it once this node has a backup",
+			})
 		}
 	}
 	return out

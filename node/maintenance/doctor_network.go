@@ -54,9 +54,6 @@ func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 	}
 	c := &networkChecker{ctx: ctx, dir: dir}
 	c.id, _ = consensus.CheckNodeKey(dir) // Examine reports a damaged key
-	c.members = slices.DeleteFunc(members, func(m string) bool {
-		return strings.HasPrefix(m, c.id+"@")
-	})
 	add := func(name, detail string, err error) {
 		if err != nil {
 			detail = strings.ReplaceAll(err.Error(), "\n", "; ")
@@ -73,6 +70,12 @@ func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 		})
 	}
 	running := err == nil
+	if running {
+		members = c.currentMembers(members)
+	}
+	c.members = slices.DeleteFunc(members, func(m string) bool {
+		return strings.HasPrefix(m, c.id+"@")
+	})
 	detail, err = c.addresses()
 	add("addresses", detail, err)
 	if !running {
@@ -95,6 +98,32 @@ func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 		add(check.name, detail, err)
 	}
 	return out
+}
+
+// currentMembers returns the addresses of the members' nodes. A node that cannot answer yet admits
+// the founders.
+func (c *networkChecker) currentMembers(founders []string) (members []string) {
+	res, err := c.node.Query(c.ctx, "SELECT address FROM public.weir_nodes WHERE address IS NOT NULL")
+	if err != nil {
+		return founders
+	}
+	for _, r := range res.Rows {
+		members = append(members, *r[0])
+	}
+	return members
+}
+
+// strangers returns the IDs of the connected nodes that belong to no member, and that weir.toml
+// does not admit.
+func (c *networkChecker) strangers() (ids []string) {
+	conf, _ := config.Load(c.dir) // connect has read it
+	for _, p := range c.now.Peers {
+		if !slices.Contains(conf.Peers.Admit, p.ID) &&
+			!slices.ContainsFunc(c.members, func(m string) bool { return strings.HasPrefix(m, p.ID+"@") }) {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids
 }
 
 // addresses dials every other member. An unreachable member is not a problem if it is connected,
@@ -128,6 +157,11 @@ func (c *networkChecker) connected(id string) bool {
 
 // peers checks the number of connections, and reports whether other nodes can reach this one.
 func (c *networkChecker) peers() (string, error) {
+	if ids := c.strangers(); len(ids) > 0 {
+		return "", fmt.Errorf("blocks go to nodes of no member: %s. A removed validator stays until the "+
+			"network can do without it. Remove others from persistent_peers and set filter_peers in "+
+			"config.toml, or list them under [peers] in weir.toml", strings.Join(ids, ", "))
+	}
 	var dialled []string
 	for _, p := range c.now.Peers {
 		if p.Inbound {
@@ -203,8 +237,14 @@ func connect(dir string) (*client.Client, error) {
 		return nil, err
 	}
 	cl, err := client.New(conf.URL())
-	if err != nil || !conf.Encrypted() {
-		return cl, err
+	if err != nil {
+		return nil, err
+	}
+	if token, err := authn.OperatorToken(dir, ""); err == nil { // Examine reports a missing key
+		_ = cl.Authorize(token) // it is well-formed
+	}
+	if !conf.Encrypted() {
+		return cl, nil
 	}
 	if err := authn.ConfigureClient(cl, dir, ""); err != nil {
 		cl.Close()

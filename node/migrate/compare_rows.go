@@ -177,7 +177,7 @@ func (p *previewer) match(d *api.RelationDifference, before, after *version) err
 	}
 	example := func(count *int64, was, now []value.Datum) {
 		if *count++; len(d.Rows) < p.limit {
-			d.Rows = append(d.Rows, api.RowDifference{Before: texts(was), After: texts(now)})
+			d.Rows = append(d.Rows, api.RowDifference{Before: formatRow(was), After: formatRow(now)})
 		}
 	}
 	matched := make([]bool, len(before.rows))
@@ -220,7 +220,7 @@ func (v *version) encoder(columns []string) func([]value.Datum) string {
 	}
 }
 
-func texts(row []value.Datum) (out []*string) {
+func formatRow(row []value.Datum) (out []*string) {
 	for _, d := range row {
 		if out = append(out, nil); !d.IsNull() {
 			out[len(out)-1] = new(string(value.AppendText(nil, d)))

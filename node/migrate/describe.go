@@ -141,7 +141,8 @@ func (p *describer) schema(id uint32) *object {
 	if owner != "" {
 		o.create += " AUTHORIZATION " + quote(owner)
 	}
-	p.grants(o, id, "SCHEMA "+o.name)
+	p.schemaPrivileges(o)
+	p.defaultPrivileges(o)
 	return o
 }
 
@@ -194,7 +195,7 @@ func (p *describer) object(def catalog.Object) *object {
 	} else if r != nil {
 		p.comments(o)
 	} else if r == nil && !def.Function.IsModel() {
-		p.executePrivileges(o)
+		p.executePrivileges(o, def.Function)
 	}
 	return o
 }

@@ -12,6 +12,9 @@
 // difference. A preview commits such a transaction to the fork, lets the backfills finish, and
 // compares the rows (preview.go).
 //
+// After a protocol upgrade, the same descriptions and trials tell which views a correction changes,
+// and which of them can be replaced without loss (outdated*.go).
+//
 // The package must never change the replicated state, guess a rename, or reveal anything about rows
 // that the caller cannot read today.
 package migrate

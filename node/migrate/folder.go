@@ -14,6 +14,7 @@ import (
 	"weir/app/statement"
 	"weir/client/api"
 	"weir/node/pgcatalog/deparse"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -130,7 +131,11 @@ func bindFolder(
 	if err := f.begin(now); err != nil {
 		return nil, err
 	}
-	return f, cmp.Or(f.executeAll(ctx, calleesFirst(list)), f.executeAll(ctx, grants))
+	if err := f.executeAll(ctx, calleesFirst(list)); err != nil {
+		return f, err
+	}
+	f.grantDefaults()
+	return f, f.executeAll(ctx, grants)
 }
 
 // calleesFirst moves the functions and types that a function mentions in front of it. A function
@@ -173,8 +178,9 @@ func (f *folder) homeSchema() string {
 // name, so that the objects of other schemas that read them stay valid.
 func (f *folder) begin(now *definitions) error {
 	f.definitions = definitions{
-		cat: now.cat.Clone(), privileges: newPrivileges(), joint: maps.Clone(now.joint),
-		servers: map[uint32][]string{}, withModules: true, home: f.homeSchema(),
+		cat: now.cat.Clone(), privileges: newPrivileges(now.privileges.rules),
+		joint: maps.Clone(now.joint), servers: map[uint32][]string{}, withModules: true,
+		home: f.homeSchema(),
 	}
 	maps.Copy(f.privileges.readers, now.privileges.readers)
 	for _, name := range f.schemas {
@@ -368,10 +374,17 @@ func (f *folder) alter(stmt sql.Statement) error {
 		}
 		return nil
 	case *sql.GrantSchema:
+		if st.Future != 0 {
+			return f.alterDefaults(st)
+		}
+		if st.Revoke && slices.Contains(st.Privileges, sql.PrivUsage) &&
+			!f.privileges.rules.Supports(feature.SchemaUsage) {
+			return statement.UsageNeedsUpgrade()
+		}
 		for _, id := range st.Schemas {
 			for _, role := range st.Roles {
 				for _, p := range st.Privileges {
-					f.privileges.set(id, grant{role, privilegeNames[p], ""}, nil, st.Revoke)
+					f.privileges.setOnSchema(id, grant{role, privilegeNames[p], ""}, st.Revoke)
 				}
 			}
 		}

@@ -2,17 +2,13 @@ package migrate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/entries"
-	"weir/app/execute"
 	"weir/app/members"
-	"weir/app/tx"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/client/api"
 	"weir/stream/catalog"
@@ -37,7 +33,6 @@ type Migrator struct {
 	Charge func(bytes int64) error
 
 	today *app.Snapshot // the real state when the fork was made
-	blind bool          // a statement of the plan has named a relation that the caller cannot read
 }
 
 // Definitions describes the given schemas of a snapshot, or all of them.
@@ -75,96 +70,55 @@ func soleOwner(s *app.Snapshot) string {
 	return orgs[0].Name
 }
 
-func (m *Migrator) begin() error {
-	if m.today = m.Fork.Snapshot(); m.today.Catalog.Lookup(members.Orgs.Name) == nil {
-		return &api.Error{
-			SQLState: "0A000", Message: "plans and previews need protocol version 2 or later",
-			Hint: "Upgrade the network first.",
-		}
-	}
-	return nil
-}
-
 // Plan plans an application, and changes nothing on the fork.
 func (m *Migrator) Plan(ctx context.Context, a *api.Application) (*api.Plan, error) {
-	if err := m.begin(); err != nil {
-		return nil, err
-	}
-	p, err := m.plan(ctx, a, m.screenPlan)
-	if state := sqlState(err); m.blind &&
-		(strings.HasPrefix(state, "22") || strings.HasPrefix(state, "23")) {
-		return nil, &api.Error{ // its message can quote the row
-			SQLState: state, Message: "a row that you cannot read makes a statement of the plan fail",
-			Hint: "Send the token of a role that can read it.",
-		}
-	} else if err != nil {
+	m.today = m.Fork.Snapshot()
+	p, err := m.plan(ctx, a)
+	if err != nil {
 		return nil, err
 	}
 	defer p.block.Abort()
 	return p.result(), nil
 }
 
-func sqlState(err error) string {
-	if e, ok := errors.AsType[*api.Error](err); ok {
-		return e.SQLState
-	}
-	if rej := tx.AsReject(err); rej != nil {
-		return rej.SQLState
-	}
-	return ""
+// readable is MayRead for any object of the fork. What the change has created has no rows but those
+// that the caller can read.
+func (m *Migrator) readable(id uint32) bool {
+	o := m.today.Catalog.Object(id)
+	data := o.Relation != nil && o.Relation.Kind != catalog.Enum ||
+		o.Function != nil && o.Function.IsModel()
+	return !data || m.MayRead(id) == nil
 }
 
-// screenPlan keeps a plan from revealing whether hidden rows satisfy a constraint or a cast. A
-// member may learn that much, as it would by proposing the statement.
-func (m *Migrator) screenPlan(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject {
-	rej := m.mayScan(cat, named, map[uint32]bool{})
-	if st, ok := stmt.(*sql.Alter); !m.Member && ok && (st.Set != nil || st.Verify) {
-		return rej
+// mayScan reports whether the next transaction on the fork may scan an object. A view reveals more
+// of its inputs to one who has changed some of them, so that needs all of them after the first.
+func (m *Migrator) mayScan(id uint32) bool {
+	if s := m.Fork.Snapshot(); s != m.today {
+		return hiddenBelow(s.Catalog, id, true, m.readable) == 0
 	}
-	m.blind = m.blind || rej != nil
-	return nil
+	return m.readable(id)
 }
 
-// mayScan returns a rejection unless the caller can read today all rows behind some objects. What
-// the change itself has created has no rows but from other objects that were checked.
-func (m *Migrator) mayScan(cat *catalog.Catalog, ids []uint32, seen map[uint32]bool) *tx.Reject {
-	for _, id := range ids {
-		o := cat.Object(id)
-		if seen[id] || !o.Exists() {
+// hiddenBelow returns an object that is not readable among one and those that reading it scans, or
+// 0. With materialized, that includes the inputs of materialized views.
+func hiddenBelow(
+	cat *catalog.Catalog, id uint32, materialized bool, readable func(uint32) bool,
+) uint32 {
+	seen := map[uint32]bool{}
+	for queue := []uint32{id}; len(queue) > 0; queue = queue[1:] {
+		o := cat.Object(queue[0])
+		if seen[queue[0]] || !o.Exists() {
 			continue
 		}
-		if seen[id] = true; !m.readable(id) {
-			rej := tx.RejectSQL("42501", "permission denied: the change reads "+nameOf(cat, o)+
-				", and you cannot read all of its rows")
-			rej.Hint = "Send the token of a role that can. Privileges that the change grants do not count."
-			return rej
+		if seen[queue[0]] = true; !readable(queue[0]) {
+			return queue[0]
 		}
-		var behind []uint32
-		if o.Function != nil && o.Function.Interpreted() {
-			behind = reachable(cat)
-		} else if o.Function != nil || o.Relation.Kind == catalog.PlainView || o.Derived() {
-			behind = o.Reads()
-		}
-		if rej := m.mayScan(cat, behind, seen); rej != nil {
-			return rej
+		if r := o.Relation; r == nil || r.Kind == catalog.PlainView || o.Derived() ||
+			materialized && r.Kind == catalog.View {
+			queue = append(queue, o.Reads()...)
 		}
 	}
-	return nil
-}
-
-// reachable returns the relations that a routine may read or write. Its statements are bound when
-// they run, so those are all.
-func reachable(cat *catalog.Catalog) (ids []uint32) {
-	for _, r := range cat.All() {
-		ids = append(ids, r.ID)
-	}
-	return ids
-}
-
-// readable is MayRead for any object of the fork.
-func (m *Migrator) readable(id uint32) bool {
-	r := m.today.Catalog.ByID(id)
-	return r == nil || r.Kind == catalog.Enum || m.MayRead(id) == nil
+	return 0
 }
 
 // query evaluates a query without regard to privileges.
@@ -210,9 +164,7 @@ func (m *Migrator) recordedRenames(ctx context.Context, s *app.Snapshot) (list [
 
 // plan binds the folder, and finds the statements of the first transaction. The caller must end the
 // planner's block.
-func (m *Migrator) plan(ctx context.Context, a *api.Application, screen execute.Screen) (
-	*planner, error,
-) {
+func (m *Migrator) plan(ctx context.Context, a *api.Application) (*planner, error) {
 	s, role := m.Fork.Snapshot(), a.Role
 	if role == "" {
 		role = m.Role
@@ -221,7 +173,7 @@ func (m *Migrator) plan(ctx context.Context, a *api.Application, screen execute.
 	if _, err := auth.LoadInfo(roles, role); err != nil {
 		return nil, err
 	}
-	path, err := entries.Path(s.Catalog, roles, role, nil)
+	path, err := sysunits.Path(s.Catalog, roles, role, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -251,5 +203,5 @@ func (m *Migrator) plan(ctx context.Context, a *api.Application, screen execute.
 	if g.recorded, err = m.recordedRenames(ctx, s); err != nil {
 		return nil, err
 	}
-	return g.plan(ctx, m.Fork, screen)
+	return g.plan(ctx, m.Fork, m.mayScan)
 }

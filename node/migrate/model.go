@@ -31,6 +31,7 @@ type object struct {
 	schemaOwner  string            // "" for public
 	create       string
 	parts        []part
+	revokes      []string // the statements that take the default privileges of its schema from it
 	reads        []string // the keys of the objects that it depends on
 	loses        string   // what is lost if it is dropped
 }
@@ -71,6 +72,7 @@ func (o *object) sql(publicOwner string) string {
 	if o.owner != "" && o.owner != cmp.Or(o.schemaOwner, publicOwner) {
 		list = append(list, o.transfer(o.owner))
 	}
+	list = append(list, o.revokes...)
 	for _, p := range o.parts {
 		if !p.inline {
 			list = append(list, p.add)
@@ -90,26 +92,27 @@ func (o *object) transfer(owner string) string {
 type class string
 
 const (
-	classColumn     class = "column"
-	classGenerated  class = "generated column"
-	classDefault    class = "default of"
-	classIdentity   class = "identity of"
-	classNotNull    class = "NOT NULL of"
-	classSequence   class = "sequence of"
-	classConstraint class = "constraint"
-	classIndex      class = "index"
-	classWatermark  class = "watermark for"
-	classOption     class = "option"
-	classLink       class = "link to"
-	classPolicy     class = "policy"
-	classTrigger    class = "trigger"
-	classFiring     class = "firing of trigger"
-	classComment    class = "comment on"
-	classReaders    class = "readers"
-	classGrant      class = "privilege"
-	classAttribute  class = "attribute"
-	classLabel      class = "label"
-	classDefinition class = "definition" // of a view, function, sequence or role, as a whole
+	classColumn       class = "column"
+	classGenerated    class = "generated column"
+	classDefault      class = "default of"
+	classIdentity     class = "identity of"
+	classNotNull      class = "NOT NULL of"
+	classSequence     class = "sequence of"
+	classConstraint   class = "constraint"
+	classIndex        class = "index"
+	classWatermark    class = "watermark for"
+	classOption       class = "option"
+	classLink         class = "link to"
+	classPolicy       class = "policy"
+	classTrigger      class = "trigger"
+	classFiring       class = "firing of trigger"
+	classComment      class = "comment on"
+	classReaders      class = "readers"
+	classGrant        class = "privilege"
+	classDefaultGrant class = "default privilege"
+	classAttribute    class = "attribute"
+	classLabel        class = "label"
+	classDefinition   class = "definition" // of a view, function, sequence or role, as a whole
 )
 
 // part is something of an object that can change by itself.

@@ -86,6 +86,13 @@ func (n *network) gives(text string, want ...string) {
 	}
 }
 
+// expire removes all rows of a stream, so that its views have the only copy of their totals.
+func (n *network) expire(stream string) {
+	n.exec("ALTER STREAM " + stream + " SET (retention = '1 microsecond')")
+	n.exec("ALTER STREAM " + stream + " RESET (retention)")
+	n.gives("SELECT count(*) FROM "+stream, "0")
+}
+
 func line(row []*string) string {
 	var cells []string
 	for _, v := range row {

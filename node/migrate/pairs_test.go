@@ -111,9 +111,9 @@ func tryPair(live, fresh *network, seed uint64) {
 	live.apply(a)
 	live.load(before)
 	// In some pairs the views have the only copy of their totals, until a plan names their loss.
-	erased, lost := seed%4 == 3, false
-	if erased {
-		live.exec("ERASE FROM readings WHERE weir_offset BETWEEN 0 AND 119")
+	expired, lost := seed%4 == 3, false
+	if expired {
+		live.expire("readings")
 	}
 	for _, step := range []struct {
 		api.Application
@@ -125,7 +125,7 @@ func tryPair(live, fresh *network, seed uint64) {
 		sameViews(live.T, "after the preview", live.views(), was)
 		for _, s := range live.apply(step.Application) {
 			live.Log(s.SQL)
-			lost = lost || erased && strings.Contains(s.Loses, "would compute from")
+			lost = lost || expired && strings.Contains(s.Loses, "would compute from")
 		}
 		now := live.views()
 		checkPreview(live, preview, was, now)

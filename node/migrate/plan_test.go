@@ -66,7 +66,7 @@ func TestLossesAreNamed(t *testing.T) {
 		{" WITH (history = true)", "", "the history of public.t"},
 		{"2 days", "1 day", "the rows of public.s that exceed"},
 		{"2 days", "3 days", ""},
-		{"GRANT SELECT ON t TO alice;", "", "the privacy of public.t"},
+		{"GRANT SELECT ON t TO alice;", "", ""},
 		{"VIEW v", "VIEW w", "what public.v has computed"},
 		{"sum(a)", "2 * sum(a)", ""},
 	} {

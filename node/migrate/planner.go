@@ -61,10 +61,12 @@ type needsScript struct{ role string }
 func (e needsScript) Error() string { return "the plan needs a script of " + e.role }
 
 // plan plans for the folder's role, or else a script, which can have the rights of several parties.
-func (g *goal) plan(ctx context.Context, fork *app.Fork, screen execute.Screen) (*planner, error) {
+func (g *goal) plan(ctx context.Context, fork *app.Fork, mayScan func(id uint32) bool) (
+	*planner, error,
+) {
 	p := &planner{goal: g, block: fork.Begin(), role: g.folder.role}
 	var rej *tx.Reject
-	if p.trial, rej = p.block.Trial(p.role, screen); rej != nil {
+	if p.trial, rej = p.block.Trial(p.role, mayScan); rej != nil {
 		p.block.Abort()
 		return nil, rej
 	}
@@ -80,7 +82,7 @@ func (g *goal) plan(ctx context.Context, fork *app.Fork, screen execute.Screen) 
 		if g.initial.byKey[key] == nil && g.desired.byKey[key] != nil {
 			sc.Text = g.desired.byKey[key].create
 		}
-		if p.trial, _, rej = p.block.ScriptTrial(sc, screen); rej != nil {
+		if p.trial, _, rej = p.block.ScriptTrial(sc, mayScan); rej != nil {
 			err = rej
 		} else {
 			err = p.converge(ctx)

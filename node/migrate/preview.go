@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"weir/app"
@@ -29,16 +30,13 @@ const (
 type previewer struct {
 	*Migrator
 	limit int
-	// written has the relations whose rows a statement may change. It follows from the statements
-	// alone, since which rows they change can be a secret.
+	// written has the relations that the transactions have changed directly.
 	written map[uint32]bool
 }
 
 // Preview makes a change on the fork, and returns how the result differs from the real state.
 func (m *Migrator) Preview(ctx context.Context, r *api.PreviewRequest) (*api.Preview, error) {
-	if err := m.begin(); err != nil {
-		return nil, err
-	}
+	m.today = m.Fork.Snapshot()
 	p := &previewer{m, cmp.Or(r.Limit, DefaultPreviewRows), map[uint32]bool{}}
 	var err error
 	switch {
@@ -61,41 +59,30 @@ func (m *Migrator) Preview(ctx context.Context, r *api.PreviewRequest) (*api.Pre
 	return out, err
 }
 
-// screen requires that the caller can read all rows that a statement could reveal.
-func (p *previewer) screen(cat *catalog.Catalog, stmt sql.Statement, named []uint32) *tx.Reject {
-	if stmt.Common().Routines {
-		named = reachable(cat)
-	}
-	switch st := stmt.(type) {
-	case *sql.Grant, *sql.Drop:
-		return nil
-	case *sql.CreateView:
-		// It does not scan the view that it replaces, which is hidden if the caller cannot read it.
-		return p.mayScan(cat, named, map[uint32]bool{st.Relation.ID: true})
-	case *sql.CreatePlainView, *sql.CreateIndex, *sql.CreateTable, *sql.CreateFunction:
-	case *sql.AlterView:
-		p.written[st.View] = true
-	case *sql.Alter:
-		if st.Set != nil {
-			p.written[st.Relation.ID] = true
-		}
-	default:
-		// It may also write the tables that refer to these, and read those that their policies name.
-		named = slices.Clone(named)
-		for i := 0; i < len(named); i++ {
-			r := cat.ByID(named[i])
-			if r == nil || slices.Contains(named[:i], r.ID) {
-				continue
-			}
-			if named = append(named, r.PolicyUses()...); r.Kind == catalog.Table || r.Events() {
-				p.written[r.ID] = true
-			}
-			for _, child := range cat.ReferredBy(r.ID) {
-				named = append(named, child.ID)
-			}
+// commit applies a trial, unless that would compute a new view or index from hidden rows.
+func (p *previewer) commit(ctx context.Context, b *execute.Block, t *execute.Trial) error {
+	before, after := p.Fork.Snapshot().Catalog, t.Catalog()
+	var scanned []uint32
+	for _, id := range after.Changed(before) {
+		o := after.Upcoming(id)
+		if r := o.Relation; r != nil && !o.Data() && r.Sequence == nil &&
+			o.MeaningToReaders() != before.Upcoming(id).MeaningToReaders() {
+			scanned = append(scanned, o.Reads()...)
 		}
 	}
-	return p.mayScan(cat, named, map[uint32]bool{})
+	for _, x := range after.Indexes(0) {
+		if before.IndexByID(x.ID) == nil {
+			scanned = append(scanned, x.Of)
+		}
+	}
+	for _, id := range scanned {
+		if hidden := hiddenBelow(after, id, false, p.readable); hidden != 0 {
+			return execute.RejectHidden(after, hidden)
+		}
+	}
+	maps.Copy(p.written, t.Changed())
+	t.Apply()
+	return p.settle(ctx, b)
 }
 
 func (p *previewer) runScript(ctx context.Context, r *api.PreviewRequest) error {
@@ -110,14 +97,18 @@ func (p *previewer) runScript(ctx context.Context, r *api.PreviewRequest) error 
 	if rej != nil {
 		return rej
 	}
-	t.Apply()
-	return p.settle(ctx, b)
+	return p.commit(ctx, b, t)
 }
 
 func (p *previewer) beginScript(ctx context.Context, b *execute.Block, r *api.PreviewRequest) (
 	*execute.Trial, []sql.Raw, *tx.Reject,
 ) {
 	if r.Proposal != 0 {
+		// The result shows what the script defines and writes.
+		if def := p.today.Catalog.Lookup(members.Scripts.Name); def != nil && !p.readable(def.ID) {
+			return nil, nil, tx.RejectSQL("42501", "permission denied: only organisations and roles "+
+				"with may_approve can preview a proposal")
+		}
 		rows, free, err := p.query(ctx, p.today, fmt.Sprintf("SELECT 1 FROM weir_proposals "+
 			"WHERE id = %d AND state IN ('%s', '%s')", r.Proposal, members.Open, members.Approved))
 		if err == nil {
@@ -128,11 +119,11 @@ func (p *previewer) beginScript(ctx context.Context, b *execute.Block, r *api.Pr
 			return nil, nil, tx.RejectSQL("55000", fmt.Sprintf("proposal %d is not a script that has yet "+
 				"to run", r.Proposal))
 		}
-		return b.ScriptTrial(*sc, p.screen)
+		return b.ScriptTrial(*sc, p.mayScan)
 	}
 	role := cmp.Or(r.Role, p.Role)
 	if info, err := auth.LoadInfo(p.today.Reader(units.KindAuth), role); err != nil || info.Joint() {
-		return b.ScriptTrial(members.Script{Role: role, Text: r.SQL}, p.screen)
+		return b.ScriptTrial(members.Script{Role: role, Text: r.SQL}, p.mayScan)
 	}
 	list, err := sql.Parse(r.SQL)
 	if err != nil {
@@ -140,14 +131,14 @@ func (p *previewer) beginScript(ctx context.Context, b *execute.Block, r *api.Pr
 	} else if len(list) == 0 {
 		return nil, nil, tx.RejectSQL("42601", "the script has no statement")
 	}
-	t, rej := b.Trial(role, p.screen)
+	t, rej := b.Trial(role, p.mayScan)
 	return t, list, rej
 }
 
 // apply does on the fork what weir apply does on the network.
 func (p *previewer) apply(ctx context.Context, a *api.Application) error {
 	for waited := false; ; {
-		plan, err := p.plan(ctx, a, p.screen)
+		plan, err := p.plan(ctx, a)
 		switch {
 		case err != nil:
 			return err
@@ -158,8 +149,7 @@ func (p *previewer) apply(ctx context.Context, a *api.Application) error {
 			return tx.RejectSQL("55000", "this statement waits for a view whose new query is suspended: "+
 				plan.deferred[0].sql)
 		}
-		plan.trial.Apply()
-		if err := p.settle(ctx, plan.block); err != nil || len(plan.deferred) == 0 {
+		if err := p.commit(ctx, plan.block, plan.trial); err != nil || len(plan.deferred) == 0 {
 			return err
 		}
 		waited = true
@@ -226,6 +216,14 @@ func (p *previewer) definitions() (out []api.DefinitionChange) {
 	return out
 }
 
+// logSize returns the number of batches and retractions that a stream has had.
+func logSize(s *app.Snapshot, id uint32) uint64 {
+	if log := s.Version.Log(units.Log(id)); log != nil {
+		return log.Size()
+	}
+	return 0
+}
+
 // relations compares the tables and views that the change can have reached.
 func (p *previewer) relations(ctx context.Context) (out []api.RelationDifference, _ error) {
 	before, after := p.today.Catalog, p.Fork.Snapshot().Catalog
@@ -253,9 +251,10 @@ func (p *previewer) relations(ctx context.Context) (out []api.RelationDifference
 		}
 		reached[r.ID] = reached[r.ID] || o.Derived() && reached[r.Of] || !o.Derived() &&
 			after.Upcoming(r.ID).MeaningToReaders() != before.Object(r.ID).MeaningToReaders()
+		reached[r.ID] = reached[r.ID] || logSize(p.today, r.ID) != logSize(p.Fork.Snapshot(), r.ID)
 		// A view reveals more of its inputs to one who chooses the rows of some of them.
 		hidden[r.ID] = !p.readable(r.ID) || was != nil && !p.readable(was.ID) ||
-			r.Kind == catalog.PlainView && p.mayScan(after, []uint32{r.ID}, map[uint32]bool{}) != nil
+			r.Kind == catalog.PlainView && hiddenBelow(after, r.ID, false, p.readable) != 0
 		for _, in := range o.Reads() {
 			if r.Kind != catalog.Table && after.ByID(in) != nil {
 				reached[r.ID] = reached[r.ID] || reached[in]
@@ -276,7 +275,7 @@ func (p *previewer) relations(ctx context.Context) (out []api.RelationDifference
 	}
 	for _, r := range before.All() {
 		if !paired[r.ID] {
-			if err := add(r, nil, p.mayScan(before, []uint32{r.ID}, map[uint32]bool{}) != nil); err != nil {
+			if err := add(r, nil, hiddenBelow(before, r.ID, false, p.readable) != 0); err != nil {
 				return nil, err
 			}
 		}

@@ -37,12 +37,16 @@ func summary(p *api.Preview) (out string) {
 
 func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 	n := start(t)
-	n.exec(`CREATE TABLE open (k int PRIMARY KEY); CREATE TABLE secret (k int PRIMARY KEY, pay int);
+	n.exec(`CREATE DOMAIN amount AS int; CREATE STREAM events (k int);
+		REVOKE SELECT ON events FROM PUBLIC; CREATE TABLE open (k int PRIMARY KEY);
+		CREATE TABLE secret (k int PRIMARY KEY, pay amount);
+		CREATE PROCEDURE raise_pay() SECURITY DEFINER LANGUAGE sql AS 'UPDATE secret SET pay = pay + 1';
 		CREATE TABLE own (who text, pay int); ALTER TABLE own ENABLE ROW LEVEL SECURITY;
 		CREATE POLICY p ON own USING (who = current_user); REVOKE SELECT ON secret FROM PUBLIC;
 		CREATE VIEW keys AS SELECT k FROM secret; CREATE MATERIALIZED VIEW chosen AS TABLE open;
 		CREATE MATERIALIZED VIEW payroll AS SELECT sum(pay) FROM chosen JOIN secret USING (k);
-		CREATE MATERIALIZED VIEW closed AS SELECT k FROM secret; GRANT SELECT ON keys, payroll TO alice`)
+		CREATE MATERIALIZED VIEW closed AS SELECT k FROM secret;
+		GRANT SELECT ON open, own, keys, chosen, payroll TO alice`)
 	n.exec("INSERT INTO open VALUES (1), (2); INSERT INTO secret VALUES (1, 70), (2, 80)")
 	alice := n.as("alice")
 	preview := func(text string) (*api.Preview, error) {
@@ -54,12 +58,19 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 		"CREATE MATERIALIZED VIEW x AS TABLE secret",
 		"GRANT SELECT ON secret TO alice; CREATE VIEW x AS TABLE secret",
 		"CREATE MATERIALIZED VIEW x AS TABLE own",
-		"ALTER TABLE own DISABLE ROW LEVEL SECURITY",
 		"CREATE VIEW x AS TABLE keys",
 		"CREATE VIEW x AS TABLE payroll_errors",
 		"INSERT INTO open SELECT pay FROM secret",
 		"CREATE TABLE x AS SELECT (SELECT max(pay) FROM secret)",
 		"ALTER TABLE secret ADD CHECK (pay < 75)",
+		"CREATE INDEX ON secret (pay)",
+		"CREATE UNIQUE INDEX ON secret ((pay / 75))",
+		"ALTER DOMAIN amount ADD CHECK (VALUE < 75)",
+		"INSERT INTO open SELECT k + 2 FROM keys",
+		"INSERT INTO open SELECT count(*) FROM events",
+		"INSERT INTO secret VALUES (3, 0)",
+		"DO 'BEGIN PERFORM 1 / (pay - 70) FROM secret; EXCEPTION WHEN OTHERS THEN END'",
+		"CALL raise_pay()",
 		"ALTER TABLE open ADD FOREIGN KEY (k) REFERENCES secret",
 		"CREATE FUNCTION f() RETURNS SETOF int LANGUAGE sql AS 'SELECT pay FROM secret';" +
 			"INSERT INTO open SELECT * FROM f()",
@@ -76,19 +87,25 @@ func TestPreviewRevealsOnlyWhatTheCallerCanReadToday(t *testing.T) {
 		"CREATE OR REPLACE MATERIALIZED VIEW closed AS SELECT -k AS k FROM open": "public.closed " +
 			"hidden; ",
 		"DROP TABLE own": "public.own hidden; ",
+		"ALTER TABLE own DISABLE ROW LEVEL SECURITY": "public.own hidden; ",
+		"DO 'BEGIN INSERT INTO open VALUES (3); END'": "public.open changed; public.chosen changed; " +
+			"public.payroll hidden; ",
 	} {
 		if got := summary(must(preview(text))(t)); got != want {
 			t.Errorf("%s: %s", text, got)
 		}
 	}
-	a := application(strings.Replace(strings.Join(n.pull(), ""), "pay integer,\n  CONSTRAINT",
-		"pay integer CHECK (pay < 75),\n  CONSTRAINT", 1))
-	a.Role = "weir"
-	_, err := alice.Plan(t.Context(), a)
-	refused(t, err, "42501", "cannot read all of its rows")
+	for _, more := range []string{
+		"ALTER TABLE secret ADD CHECK (pay < 75);", "CREATE UNIQUE INDEX i ON secret ((pay / 75));",
+	} {
+		a := application(strings.Join(n.pull(), "") + more)
+		a.Role = "weir"
+		_, err := alice.Plan(t.Context(), a)
+		refused(t, err, "42501", "cannot read all of its rows")
+	}
 }
 
-// TestPreviewOfErasedRowsUnderLoad needs the operator state of the real view, which is partly on
+// TestPreviewOfExpiredRowsUnderLoad needs the operator state of the real view, which is partly on
 // disk, while blocks change it.
 func TestPreviewOfErasedRowsUnderLoad(t *testing.T) {
 	often := func(g *auth.Genesis) { g.Parameters.CheckpointBlocks = 4 }
@@ -102,7 +119,7 @@ func TestPreviewOfErasedRowsUnderLoad(t *testing.T) {
 	for i := range 3 {
 		n.exec(fmt.Sprintf("INSERT INTO s SELECT g + %d, 1 FROM generate_series(1, 8000) g", i*8000))
 	}
-	n.exec("ERASE FROM s WHERE weir_offset BETWEEN 0 AND 23999")
+	n.expire("s")
 	for range 12 { // checkpoints, after which state can be evicted
 		n.exec("INSERT INTO s VALUES (1, 0)")
 	}
@@ -158,7 +175,7 @@ func TestPreviewLeavesNoTrace(t *testing.T) {
 func TestPreviewShowsAViewThatARevokeSuspends(t *testing.T) {
 	n := start(t)
 	n.exec("CREATE TABLE t (a int); CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t;" +
-		"ALTER MATERIALIZED VIEW v OWNER TO alice")
+		"GRANT SELECT ON t TO PUBLIC; ALTER MATERIALIZED VIEW v OWNER TO alice")
 	r := api.PreviewRequest{SQL: "REVOKE SELECT ON t FROM PUBLIC"}
 	if got := summary(must(n.client.Preview(t.Context(), r))(t)); got != "public.v suspended; " {
 		t.Error(got)

@@ -7,13 +7,15 @@ import (
 	"strings"
 
 	"weir/app/auth"
-	"weir/app/entries"
+	"weir/app/sysunits"
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
 
-// Who reads a relation besides its grantees. By default, everybody reads a table, and those who
-// read its inputs read a view.
+// Who reads a relation besides its grantees under legacy.NewObjectsArePublic. By default, everybody
+// then reads a table, and those who read its inputs read a view.
 const (
 	readersDefault = ""
 	readersPublic  = "public"
@@ -26,25 +28,57 @@ type grant struct {
 	column          string // "" for the whole relation
 }
 
-// privileges has the grants on objects by their ids, each with its WRITERS. SELECT
-// and EXECUTE for PUBLIC are in readers instead.
+// privileges has the grants on objects by their ids, each with its WRITERS. EXECUTE for PUBLIC is
+// in readers instead, and so is SELECT if new relations are public.
 type privileges struct {
 	grants  map[uint32]map[grant][]string
 	readers map[uint32]string
+	public  bool // new relations are
+	// revoked has the roles from which USAGE on a schema has been revoked, or only "" for PUBLIC.
+	revoked  map[uint32][]string
+	defaults map[defaultGrant]bool
+	rules    protocol.Rules
 }
 
-func newPrivileges() privileges {
-	return privileges{map[uint32]map[grant][]string{}, map[uint32]string{}}
+func newPrivileges(rules protocol.Rules) privileges {
+	return privileges{
+		grants: map[uint32]map[grant][]string{}, readers: map[uint32]string{},
+		revoked: map[uint32][]string{}, defaults: map[defaultGrant]bool{},
+		rules: rules, public: rules.Has(legacy.NewObjectsArePublic),
+	}
+}
+
+func (g grant) grantee() string {
+	if g.role == "" {
+		return "PUBLIC"
+	}
+	return quote(g.role)
+}
+
+// setOnSchema records a GRANT or REVOKE of the folder on a schema.
+func (p privileges) setOnSchema(id uint32, g grant, revoke bool) {
+	if g.role != "" {
+		p.set(id, g, nil, revoke)
+	}
+	if g.privilege != "USAGE" {
+		return
+	}
+	ends := func(role string) bool { return role == g.role || g.role == "" }
+	list := slices.DeleteFunc(p.revoked[id], ends)
+	if revoke && !slices.Contains(list, "") {
+		list = append(list, g.role)
+	}
+	p.revoked[id] = list
 }
 
 func (p privileges) set(id uint32, g grant, writers []string, revoke bool) {
 	if g == (grant{privilege: "EXECUTE"}) {
-		if p.readers[id] = readersDefault; revoke {
+		if p.readers[id] = readersPublic; revoke {
 			p.readers[id] = readersPrivate
 		}
 		return
 	}
-	if g.privilege == "SELECT" {
+	if g.privilege == "SELECT" && p.public {
 		public := g == grant{privilege: "SELECT"}
 		switch {
 		case public && !revoke:
@@ -68,9 +102,14 @@ func (p privileges) set(id uint32, g grant, writers []string, revoke bool) {
 	}
 }
 
-func readPrivileges(roles entries.AuthUnit, cat *catalog.Catalog) privileges {
-	p := newPrivileges()
-	for _, g := range entries.Grants(roles, cat, true) {
+func readPrivileges(roles sysunits.AuthUnit, cat *catalog.Catalog) privileges {
+	version, _ := auth.LoadProtocol(roles)
+	p := newPrivileges(protocol.For(version))
+	p.readDefaults(roles, cat)
+	for _, g := range sysunits.Grants(roles, cat, true) {
+		if g.Revoked {
+			p.revoked[g.Relation] = append(p.revoked[g.Relation], g.Role)
+		}
 		if r := cat.Object(g.Relation); r.Exists() && r.Owner() == g.Role {
 			g.Granted = nil
 		}
@@ -89,6 +128,13 @@ func readPrivileges(roles entries.AuthUnit, cat *catalog.Catalog) privileges {
 					p.set(g.Relation, grant{g.Role, privilege, name}, nil, false)
 				}
 			}
+		}
+	}
+	for _, f := range cat.Functions("") {
+		if callers, _ := auth.CallersOf(roles, f.ID); callers == auth.OwnOrganisation {
+			p.readers[f.ID] = readersDefault
+		} else if callers == auth.AllCallers {
+			p.readers[f.ID] = readersPublic
 		}
 	}
 	return p
@@ -131,19 +177,9 @@ func (p *describer) privilegesOn(o *object) {
 	if o.relation.Kind == catalog.Numbers {
 		on = "SEQUENCE " + on
 	}
-	open, restrict := "GRANT SELECT ON "+on+" TO PUBLIC", "REVOKE SELECT ON "+on+" FROM PUBLIC"
-	readers := part{class: classReaders, body: p.privileges.readers[o.id], add: restrict}
-	switch {
-	case readers.body == readersPublic:
-		readers.add = open
-	case readers.body == readersPrivate:
-	case p.public(o.id): // no statement restores the default, so use the one that is closest to it
-		readers.inline, readers.add, readers.alike = true, open, readersPublic
-	default:
-		readers.inline, readers.alike = true, readersPrivate
+	if p.privileges.public {
+		p.legacyReaders(o, on)
 	}
-	readers.alter = readers.add
-	o.parts = append(o.parts, readers)
 	p.grants(o, o.id, on)
 	for _, seq := range p.cat.Owned(o.id) {
 		if p.implicit(seq) {
@@ -153,40 +189,54 @@ func (p *describer) privilegesOn(o *object) {
 }
 
 // executePrivileges adds the privileges on a function.
-func (p *describer) executePrivileges(o *object) {
+func (p *describer) executePrivileges(o *object, f *catalog.Function) {
 	on := "ROUTINE " + o.name
-	if p.privileges.readers[o.id] == readersPrivate {
-		o.parts = append(o.parts, part{
-			class: classGrant, name: "EXECUTE withheld from PUBLIC",
-			add:  "REVOKE EXECUTE ON " + on + " FROM PUBLIC",
-			drop: "GRANT EXECUTE ON " + on + " TO PUBLIC",
-		})
+	open, restrict := "GRANT EXECUTE ON "+on+" TO PUBLIC", "REVOKE EXECUTE ON "+on+" FROM PUBLIC"
+	callers := p.privileges.readers[o.id]
+	readers := part{class: classReaders, inline: true, add: open}
+	switch {
+	case !sysunits.IsDefiner(f) || p.privileges.rules.Has(legacy.EverybodyCallsDefiners):
+		if callers == readersPrivate {
+			o.parts = append(o.parts, part{
+				class: classGrant, name: "EXECUTE withheld from PUBLIC", add: restrict, drop: open,
+			})
+		}
+	case callers == readersDefault: // no statement restores that, so a revocation stands in for it
+		readers.add, readers.alike = restrict, readersPrivate
+	case callers == readersPrivate:
+		readers.body, readers.inline, readers.add = callers, false, restrict
+	default:
+		readers.body, readers.inline = callers, false
+	}
+	readers.alter = readers.add
+	o.parts = append(o.parts, readers)
+	p.grants(o, o.id, on)
+}
+
+// schemaPrivileges adds the privileges on a schema. Granting USAGE to PUBLIC ends all revocations,
+// and the next comparison repeats those that remain.
+func (p *describer) schemaPrivileges(o *object) {
+	on := "SCHEMA " + o.name
+	for _, role := range slices.Sorted(slices.Values(p.privileges.revoked[o.id])) {
+		if role == "" || role != o.owner {
+			from := grant{role: role}.grantee()
+			o.parts = append(o.parts, part{
+				class: classGrant, name: "USAGE withheld from " + from,
+				add: "REVOKE USAGE ON " + on + " FROM " + from, drop: "GRANT USAGE ON " + on + " TO PUBLIC",
+			})
+		}
 	}
 	p.grants(o, o.id, on)
 }
 
-// public reports whether every role can read a relation.
-func (p *describer) public(id uint32) bool {
-	r := p.cat.Source(id)
-	if readers := p.privileges.readers[r.ID]; readers != readersDefault {
-		return readers == readersPublic
-	}
-	return r.Kind != catalog.View && r.Kind != catalog.PlainView ||
-		!slices.ContainsFunc(slices.Concat(r.Inputs, r.Uses), func(in uint32) bool {
-			return p.cat.ByID(in) != nil && !p.public(in)
-		})
-}
-
 func (p *describer) grants(o *object, id uint32, on string) {
+	p.withoutDefaults(o, id, on)
 	all := p.privileges.grants[id]
 	for _, g := range slices.SortedFunc(maps.Keys(all), func(a, b grant) int {
 		return cmp.Or(cmp.Compare(a.role, b.role), cmp.Compare(a.privilege, b.privilege),
 			cmp.Compare(a.column, b.column))
 	}) {
-		what, role := g.privilege, "PUBLIC"
-		if g.role != "" {
-			role = quote(g.role)
-		}
+		what, role := g.privilege, g.grantee()
 		if g.column != "" {
 			what += " (" + quote(g.column) + ")"
 		}

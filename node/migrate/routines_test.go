@@ -45,7 +45,7 @@ func TestRoutinesAndTriggersFollowTheFolder(t *testing.T) {
 
 func TestPreviewOfATriggerNeedsAllRows(t *testing.T) {
 	n := start(t)
-	n.exec(`CREATE TABLE secret (n int); REVOKE SELECT ON secret FROM PUBLIC; CREATE TABLE t (n int);
+	n.exec(`CREATE TABLE secret (n int); CREATE TABLE t (n int); GRANT SELECT ON t TO alice;
 		CREATE FUNCTION peek() RETURNS trigger LANGUAGE plpgsql AS
 			'BEGIN NEW.n := (SELECT n FROM secret); RETURN NEW; END';
 		CREATE TRIGGER peek BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION peek()`)

@@ -6,11 +6,11 @@ import (
 
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/parse"
 )
 
-func quote(name string) string { return expr.QuoteIdent(name) }
+func quote(name string) string { return texts.QuoteIdent(name) }
 
 func qualify(schema, name string) string { return quote(schema) + "." + quote(name) }
 

@@ -10,7 +10,7 @@ import (
 )
 
 func TestAnonymousCallerHasNoEmptyRole(t *testing.T) {
-	n := startViewNet(t, protocol.Newest)
+	n := startViewNet(t, 4)
 	for _, query := range []string{
 		"SELECT current_user", "SELECT tablename FROM pg_tables WHERE tableowner = session_user",
 	} {
@@ -23,5 +23,12 @@ func TestAnonymousCallerHasNoEmptyRole(t *testing.T) {
 	res, err := n.web.Query(t.Context(), "SELECT oid FROM pg_roles WHERE rolname = ''")
 	if err != nil || len(res.Rows) > 0 {
 		t.Errorf("roles without a name: %v, %v", res, err)
+	}
+}
+
+func TestTrustedClientActsAsTheOrganisation(t *testing.T) {
+	res, err := startViewNet(t, protocol.Newest).web.Query(t.Context(), "SELECT current_user")
+	if err != nil || *res.Rows[0][0] != "weir" {
+		t.Errorf("got %v, %v", res, err)
 	}
 }

@@ -59,7 +59,7 @@ func TestCatalogsEqualPostgres(t *testing.T) {
 	for _, version := range []uint32{2, protocol.Newest} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			n := startViewNet(t, version)
-			n.run(catalogScript(t, "schema")...)
+			n.write(catalogScript(t, "schema")...)
 			for _, text := range catalogScript(t, "queries") {
 				got := catalogAnswer(t, n.conn, text)
 				if want := catalogAnswer(t, pg, text); got != want {
@@ -130,21 +130,7 @@ func TestExplainExecute(t *testing.T) {
 	}
 }
 
-func TestProceduralCodeIsRefusedWithAHint(t *testing.T) {
-	n := startViewNet(t, 3)
-	const trigger, body = "TRIGGER g AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION f()",
-		" LANGUAGE plpgsql AS $$ BEGIN END $$"
-	for _, text := range []string{
-		"CREATE " + trigger, "CREATE OR REPLACE " + trigger, "CREATE CONSTRAINT " + trigger,
-		"CREATE FUNCTION f() RETURNS trigger" + body, "CREATE FUNCTION f() RETURNS int" + body,
-		"CREATE FUNCTION f() RETURNS void" + body, "CREATE FUNCTION f(OUT a int)" + body,
-		"CREATE PROCEDURE p()" + body, "DO $$ BEGIN END $$",
-		"CREATE RULE r AS ON INSERT TO t DO NOTHING",
-	} {
-		_, err := n.try(text)
-		if e, ok := err.(*pgconn.PgError); !ok || e.Code != "0A000" ||
-			!strings.Contains(e.Hint, "version 4") && !strings.Contains(e.Hint, "materialized view") {
-			t.Errorf("%s: %#v", text, err)
-		}
-	}
+func TestRulesAreRefusedWithAHint(t *testing.T) {
+	startViewNet(t, protocol.Newest).refuses("CREATE RULE r AS ON INSERT TO t DO NOTHING", "0A000",
+		"materialized view")
 }

@@ -67,7 +67,7 @@ func TestTypesAreReportedAsDeclared(t *testing.T) {
 	n.run(declaredSchema...)
 	const query = `SELECT title, tags, codes, moods, opened, seen, at, span, times, id::varchar,
 		'{}'::varchar[], bare::timestamp(6) FROM shop ORDER BY id`
-	for name, at := range map[string]*viewNet{"created": n, "restored": n.restored(protocol.Newest)} {
+	for name, at := range map[string]*viewNet{"created": n, "restored": n.restored()} {
 		at.await("SELECT count(*) FROM kept", "1")
 		for _, text := range declaredQueries {
 			if got, want := at.run(text), pg.run(text); got != want {

@@ -5,6 +5,8 @@
 //     keys and genesis file.
 //   - Spawn runs the node in a child process, for tests that kill it.
 //   - StartExample is Start for Example functions.
+//   - StartOld is Start for a protocol version that is no longer writable. Its Operator fills and
+//     upgrades the network.
 //
 // go test runs packages in parallel, so each network reserves its ports; see ports.go.
 package nodetest

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"weir/protocol"
 )
 
 func TestCopyDecodesBeforeItSplitsFields(t *testing.T) {
-	n := startViewNet(t, 3)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE t (a text, b text)")
 	// The second bytes of these characters are a backslash and the delimiter.
 	for encoding, c := range map[string][2]string{
@@ -37,7 +39,7 @@ func TestCopyDecodesBeforeItSplitsFields(t *testing.T) {
 }
 
 func TestOnlyQueriesConvertEncodings(t *testing.T) {
-	n := startViewNet(t, 3)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE t (name text, code bytea)", "INSERT INTO t VALUES ('张'), ('李'), ('王'), ('阿')")
 	n.expect("SELECT string_agg(name, ' ' ORDER BY convert_to(name, 'GBK')) FROM t", "阿 李 王 张")
 	n.expect(`SELECT convert_from('\xb1b1', 'gbk'), convert_from('\xe9', 'LATIN1')`, "北|é")

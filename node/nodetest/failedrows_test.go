@@ -13,7 +13,6 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/protocol"
-	"weir/protocol/feature"
 )
 
 const (
@@ -49,21 +48,25 @@ func (n *viewNet) feedWarnings(relation string, from int64) (warnings []string, 
 }
 
 func TestFailedRowsWarnEveryReader(t *testing.T) {
-	for version := protocol.First; version <= protocol.Newest; version++ {
+	for _, version := range []uint32{protocol.First, 2, 3, protocol.Newest} {
 		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
 			n := startViewNet(t, version)
-			n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10'), (2, '1,5')",
+			n.write(createInvoices, "INSERT INTO invoice VALUES (1, '10'), (2, '1,5')",
 				"CREATE TABLE bill (eur numeric PRIMARY KEY)", "CREATE STREAM sent (eur numeric)")
-			n.warns("CREATE MATERIALIZED VIEW owed AS "+owedQuery, owedWarning)
-			n.warns(createTotal, totalWarning)
+			if n.old != nil {
+				n.write("CREATE MATERIALIZED VIEW owed AS "+owedQuery, createTotal)
+			} else {
+				n.warns("CREATE MATERIALIZED VIEW owed AS "+owedQuery, owedWarning)
+				n.warns(createTotal, totalWarning)
+			}
 			broken := n.height()
 			n.warns("SELECT eur FROM owed WHERE id = 1", owedWarning)
 			n.warns("TABLE total", totalWarning)
 			n.warns("TABLE owed_errors")
-			n.warns("INSERT INTO bill TABLE total", totalWarning)
-			n.warns("INSERT INTO sent TABLE total", totalWarning)
-			n.warns("DELETE FROM bill WHERE eur IN (TABLE total)", totalWarning)
-			if protocol.For(version).Supports(feature.ConflictDetection) {
+			if n.old == nil {
+				n.warns("INSERT INTO bill TABLE total", totalWarning)
+				n.warns("INSERT INTO sent TABLE total", totalWarning)
+				n.warns("DELETE FROM bill WHERE eur IN (TABLE total)", totalWarning)
 				n.run("CREATE VIEW plain AS TABLE total")
 				n.warns("COPY (TABLE plain) TO STDOUT", totalWarning)
 				n.warns("CREATE TABLE copied AS TABLE plain", totalWarning)
@@ -80,7 +83,7 @@ func TestFailedRowsWarnEveryReader(t *testing.T) {
 				t.Errorf("proof: %d errors, %q", v.Errors, v.Warnings)
 			}
 
-			n.run("INSERT INTO invoice VALUES (3, 'x'), (4, '1')", "UPDATE invoice SET amount = '2'")
+			n.write("INSERT INTO invoice VALUES (3, 'x'), (4, '1')", "UPDATE invoice SET amount = '2'")
 			n.warns("TABLE total")
 			n.warns(fmt.Sprint("TABLE total AS OF HEIGHT ", broken), totalWarning)
 			want = append(want, strings.Replace(totalWarning, "1 row", "2 rows", 1))
@@ -132,7 +135,7 @@ func TestOnErrorFailRefusesReads(t *testing.T) {
 		n.refuses(text, "22000", `See "owed_errors". "total" has on_error = 'fail'.`)
 	}
 	n.warns("TABLE owed", owedWarning)
-	_, proving := n.web.Prove(t.Context(), "TABLE top")
+	_, proving := n.web.ProveRanges(t.Context(), "TABLE top")
 	_, following := n.feedWarnings("top", whole)
 	for _, err := range []error{proving, following} {
 		if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "22000" {
@@ -146,7 +149,7 @@ func TestOnErrorFailRefusesReads(t *testing.T) {
 	n.refuses("ALTER MATERIALIZED VIEW owed SET (on_error = 'ignore')", "22023", "'warn' or 'fail'")
 	n.run("UPDATE invoice SET amount = '1.5' WHERE id = 2")
 	n.expect("TABLE plain", "11.5")
-	restored := n.restored(protocol.Newest)
+	restored := n.restored()
 	restored.run("INSERT INTO invoice VALUES (3, 'x')")
 	restored.refuses("TABLE plain", "22000", `"owed" has on_error`)
 }

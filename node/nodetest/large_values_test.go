@@ -77,19 +77,6 @@ func TestQueryValuesAreBoundedByMemory(t *testing.T) {
 	}
 }
 
-func TestVersion2KeepsItsLimitsOnValues(t *testing.T) {
-	c := startWith(t, func(g *auth.Genesis) {
-		g.ProtocolVersion, g.Parameters = 2, auth.ParametersOf(2)
-	})
-	c.run("CREATE TABLE t (v text, a int[])")
-	c.rejects("54000", "65536 bytes", "INSERT INTO t (v) VALUES (repeat('x', 65537))")
-	c.rejects("54000", "32768 elements",
-		"INSERT INTO t (a) VALUES ('{"+strings.Repeat("1,", value.MaxArrayLen)+"x}')")
-	c.rejects("54000", "", "INSERT INTO t (v) SELECT max(g)::text FROM generate_series(1, 100001) g "+
-		"RETURNING v")
-	c.ask("70000", "SELECT length(repeat('x', 70000))::text")
-}
-
 func startWith(t *testing.T, found func(*auth.Genesis)) *copier {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")

@@ -8,46 +8,41 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/app/auth"
+	"weir/client"
 	"weir/internal/longtest"
+	"weir/node/nodetest"
+	"weir/protocol"
 )
 
-func TestVersion2RefusesMoreDML(t *testing.T) {
-	n := startViewNet(t, 2)
-	n.run("CREATE TABLE t (id int PRIMARY KEY, a int[], at timestamptz)", "INSERT INTO t VALUES (1)")
-	for _, c := range [][2]string{
-		{"MERGE INTO t USING (SELECT 1) s ON true WHEN MATCHED THEN DELETE", "0A000"},
-		{"UPDATE t SET a[1] = 1", "0A000"},
-		{"UPDATE t SET at = clock_timestamp()", "0A000"},
-		{"UPDATE t SET at = current_timestamp(0)", "0A000"},
-		{"UPDATE t SET id = int4('2')", "42883"},
-		{"DELETE FROM t WHERE ctid IN (SELECT ctid FROM t)", "42703"},
-	} {
-		n.refuses(c[0], c[1], "version 3")
-	}
-	n.refuses("CREATE TABLE u (x tid)", "42704", "tid")
-	n.expect("SELECT text(id), ctid > '(1,0)', current_timestamp(0) IS NULL FROM t", "1|t|f")
-}
-
-// The table has more rows than a statement can read.
+// The table has more rows than a statement can read. The statements are signed, because a session
+// would find another way to run those that read too much.
 func TestMergeAndCTIDReadRangesOfALargeTable(t *testing.T) {
 	longtest.Require(t, "fills a table with 100,000 rows")
-	n := startViewNet(t, 3)
+	key, err := client.GenerateKey("weir")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := startViewNet(t, protocol.Newest, nodetest.Signs(key.Private))
+	operator := nodetest.NewOperator(t, n.URL(), key.Private)
 	n.run("CREATE TABLE t (id int PRIMARY KEY, n int)",
 		"INSERT INTO t SELECT 1000 * a + b, 0 FROM generate_series(0, 100) a, generate_series(1, 1000) b")
 	const merge = `MERGE INTO t USING (VALUES (7), (0)) s (id) ON %s
 		WHEN MATCHED THEN UPDATE SET n = 1 WHEN NOT MATCHED THEN INSERT VALUES (id, 1)`
-	n.refuses(fmt.Sprintf(merge, "t.id + 0 = s.id"), "54000", "100000 rows")
-	n.run(fmt.Sprintf(merge, "t.id = s.id"))
-	n.run(`DELETE FROM t WHERE id < 100
+	err = operator.Try(fmt.Sprintf(merge, "t.id + 0 = s.id"))
+	if !strings.Contains(fmt.Sprint(err), "100000 rows") {
+		t.Errorf("a MERGE that reads all rows: %v", err)
+	}
+	operator.Exec(fmt.Sprintf(merge, "t.id = s.id"))
+	operator.Exec(`DELETE FROM t WHERE id < 100
 		AND ctid IN (SELECT ctid FROM t WHERE id BETWEEN 10 AND 99 LIMIT 5)`)
 	ctid := func(id string) string { return "'" + n.run("SELECT ctid FROM t WHERE id = "+id) + "'" }
-	n.run("UPDATE t SET n = 1 WHERE ctid = " + ctid("500"))
-	n.run("DELETE FROM t WHERE ctid IN (" + strings.Join([]string{ctid("1"), ctid("9999")}, ",") + ")")
+	operator.Exec("UPDATE t SET n = 1 WHERE ctid = " + ctid("500"))
+	operator.Exec("DELETE FROM t WHERE ctid IN (" + ctid("1") + "," + ctid("9999") + ")")
 	n.expect("SELECT count(*), sum(n) FROM t", "100994|3")
 }
 
 func TestMergeNeedsThePrivilegeOfEachAction(t *testing.T) {
-	n := startViewNet(t, 3, func(g *auth.Genesis) {
+	n := startViewNet(t, protocol.Newest, func(g *auth.Genesis) {
 		g.Roles = append(g.Roles, auth.Role{Name: "ann", Gateways: []string{auth.AnyWriter}})
 	})
 	conn, err := pgconn.Connect(t.Context(), n.DSN("ann"))
@@ -72,7 +67,7 @@ func TestMergeNeedsThePrivilegeOfEachAction(t *testing.T) {
 }
 
 func TestAssignmentStaysWithinTheLimitsOfValues(t *testing.T) {
-	n := startViewNet(t, 3)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE t (a bool[], j jsonb)", "INSERT INTO t VALUES ('{t}', '[]')")
 	n.expect("UPDATE t SET a[262144] = true RETURNING cardinality(a)", "262144")
 	for _, target := range []string{"a[262145]", "a[0]", "a[-2147483648]", "j[2000000000]"} {
@@ -82,7 +77,7 @@ func TestAssignmentStaysWithinTheLimitsOfValues(t *testing.T) {
 
 // The two keys were found by a search for colliding hashes.
 func TestCollidingCTIDsChangeNoRow(t *testing.T) {
-	n := startViewNet(t, 3)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE t (k text PRIMARY KEY)", "INSERT INTO t VALUES ('3904209'), ('16235886')")
 	n.expect("SELECT count(DISTINCT ctid) FROM t", "1")
 	n.refuses("DELETE FROM t WHERE ctid = '"+n.run("SELECT min(ctid) FROM t")+"'", "21000", "ctid")
@@ -93,7 +88,7 @@ func TestCollidingCTIDsChangeNoRow(t *testing.T) {
 // A row of another session takes the number of an uncommitted one. Its value was chosen so that the
 // checksums are equal too.
 func TestCTIDOfAnUncommittedRowReachesNoOtherRow(t *testing.T) {
-	n := startViewNet(t, 3)
+	n := startViewNet(t, protocol.Newest)
 	other, err := n.connectWith(nil)
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"weir/client/modelimport"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/protocol"
 	"weir/stream/blob"
 )
 
@@ -49,7 +50,7 @@ func (n *viewNet) importModel(name string) []byte {
 // The fixture has LightGBM's own predictions and contributions, for rows with categories and NULLs.
 func TestViewAgreesWithLightGBM(t *testing.T) {
 	const name, inputs = "lightgbm_categories", "a, b, c, d, e, f, g, h"
-	n := startViewNet(t, 3)
+	n := startViewNet(t, protocol.Newest)
 	n.importModel(name)
 	n.run(`CREATE TABLE rows (a float8, b float8, c text, d int, e float8, f float8, g float8,
 			h float8, want float8, why_a float8, w2 text, w3 text, w4 text, w5 text, w6 text, w7 text,
@@ -68,7 +69,7 @@ func TestViewAgreesWithLightGBM(t *testing.T) {
 }
 
 func TestProofNamesItsModel(t *testing.T) {
-	n := startViewNet(t, 3)
+	n := startViewNet(t, protocol.Newest)
 	own, other := blob.New(n.importModel("xgboost_binary")), blob.New(n.importModel("xgboost_dart"))
 	score := "predict(xgboost_binary" + strings.Repeat(", x", 8) + ") AS score"
 	n.run("CREATE TABLE t (x int PRIMARY KEY); INSERT INTO t VALUES (1)",
@@ -125,7 +126,7 @@ func TestProofNamesItsModel(t *testing.T) {
 }
 
 func TestSessionTrainsModel(t *testing.T) {
-	n := startViewNet(t, 3)
+	n := startViewNet(t, protocol.Newest)
 	n.run("BEGIN; CREATE TABLE t AS SELECT g AS x, 2 * g + 1 AS y FROM generate_series(1, 9) g",
 		"CREATE MODEL m WITH (kind = 'linear', label = 'y') AS SELECT * FROM t WHERE x < 6", "COMMIT",
 		"CREATE MODEL broken WITH (kind = 'kmeans') AS SELECT 'Infinity'::float8 AS x")
@@ -139,10 +140,4 @@ func TestSessionTrainsModel(t *testing.T) {
 	height := n.run("SELECT height FROM weir_models WHERE name = 'broken'")
 	n.run("DROP MODEL m")
 	n.expect("SELECT round(predict(m, 100)) AS OF HEIGHT "+height, "201")
-}
-
-func TestVersion2RefusesModels(t *testing.T) {
-	n := startViewNet(t, 2)
-	n.refuses("CREATE MODEL m WITH (kind = 'kmeans') AS SELECT 1 AS x", "0A000", "version 3")
-	n.refuses("UPLOAD BLOB '' SIZE 1 DATA 'AA=='", "0A000", "version 3")
 }

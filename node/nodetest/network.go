@@ -21,6 +21,8 @@ type Network struct {
 	PG      string             // address of the PostgreSQL listener
 	HTTP    string             // address of the HTTP API
 	Gateway ed25519.PrivateKey // signs for sessions
+	// AdmitOnOldVersions is set by StartOld. Without it, such a network takes only an upgrade.
+	AdmitOnOldVersions bool
 
 	Budgets
 	access *config.Access

@@ -98,7 +98,7 @@ func (n *Network) serve(ctx context.Context) error {
 	return node.Run(ctx, node.Options{
 		Home: n.Home, Name: "node0", Gateway: n.Gateway, PG: n.PG, HTTP: n.HTTP,
 		Ledger: ledger, Queries: n.Queries, Columns: columns, Access: n.access,
-		SharedProcess: os.Getenv(childVar) == "",
+		SharedProcess: os.Getenv(childVar) == "", AdmitOnOldVersions: n.AdmitOnOldVersions,
 	})
 }
 

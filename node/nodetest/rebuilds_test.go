@@ -3,7 +3,6 @@ package nodetest_test
 import (
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -13,7 +12,6 @@ import (
 	"weir/app/ddl"
 	"weir/app/table"
 	"weir/protocol"
-	"weir/protocol/legacy"
 )
 
 // TestRefillKeepsForgottenRows uses a view over a stream whose rows retention has removed. TRUNCATE
@@ -22,70 +20,52 @@ func TestRefillKeepsForgottenRows(t *testing.T) {
 	if testing.Short() {
 		t.Skip("writes half a million rows")
 	}
-	for version := uint32(2); version <= protocol.Newest; version++ {
-		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
-			n := startViewNet(t, version, func(g *auth.Genesis) { g.Parameters.SegmentLeaves = 1 })
-			n.run("CREATE STREAM sales (shop int, n int) WITH (retention = '1 second')",
-				"CREATE TABLE shops (id int PRIMARY KEY)",
-				"CREATE MATERIALIZED VIEW known AS SELECT id FROM shops WHERE id < 10",
-				"CREATE MATERIALIZED VIEW totals AS SELECT shop, sum(n) AS n, count(id) AS known "+
-					"FROM sales LEFT JOIN known ON id = shop GROUP BY shop",
-				"INSERT INTO sales VALUES (1, 100)", "INSERT INTO sales VALUES (1, 10)")
-			n.await("CREATE TABLE IF NOT EXISTS tick (a int); SELECT count(*) < 2 FROM sales", "t")
+	n := startViewNet(t, protocol.Newest, func(g *auth.Genesis) { g.Parameters.SegmentLeaves = 1 })
+	n.run("CREATE STREAM sales (shop int, n int) WITH (retention = '1 second')",
+		"CREATE TABLE shops (id int PRIMARY KEY)",
+		"CREATE MATERIALIZED VIEW known AS SELECT id FROM shops WHERE id < 10",
+		"CREATE MATERIALIZED VIEW totals AS SELECT shop, sum(n) AS n, count(id) AS known "+
+			"FROM sales LEFT JOIN known ON id = shop GROUP BY shop",
+		"INSERT INTO sales VALUES (1, 100)", "INSERT INTO sales VALUES (1, 10)")
+	n.await("CREATE TABLE IF NOT EXISTS tick (a int); SELECT count(*) < 2 FROM sales", "t")
 
-			var rows strings.Builder
-			for id := range table.StatementRows + 1 {
-				fmt.Fprintln(&rows, id)
-			}
-			_, err := n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
-			if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Hint != ddl.HintCopy {
-				t.Errorf("COPY: %v", err)
-			}
-			for from := 0; from < ddl.MaxTruncatedRows; from += 50_000 {
-				n.run(fmt.Sprintf("INSERT INTO shops SELECT generate_series(%d, %d)", from+1, from+50_000))
-			}
-			n.run("INSERT INTO shops VALUES (0)")
-			n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
-			n.run("DELETE FROM shops WHERE id = 0")
-			n.expect("TABLE totals", "1|110|2")
-			if protocol.For(version).Has(legacy.RebuildsLoseExpiredRows) {
-				n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
-				return
-			}
-			n.run("TRUNCATE shops")
-			n.expect("TABLE totals", "1|110|0")
-
-			n.run("ALTER MATERIALIZED VIEW known SUSPEND")
-			if !protocol.For(version).Has(legacy.SuspensionDiscardsState) {
-				_, err = n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
-				if err == nil || !strings.Contains(err.Error(), "could no longer catch up") {
-					t.Errorf("COPY under a suspended view: %v", err)
-				}
-				n.run("ALTER MATERIALIZED VIEW known SUSPEND WITHOUT BACKLOG")
-			}
-			_, err = n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
-			if err != nil {
-				t.Fatal(err)
-			}
-			n.expect("SELECT DISTINCT state FROM weir_views", "suspended")
-			n.refuses("ALTER MATERIALIZED VIEW totals RESUME CASCADE", "55000", "FROM RETAINED")
-		})
+	var rows strings.Builder
+	for id := range table.StatementRows + 1 {
+		fmt.Fprintln(&rows, id)
 	}
+	_, err := n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
+	if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Hint != ddl.HintCopy {
+		t.Errorf("COPY: %v", err)
+	}
+	for from := 0; from < ddl.MaxTruncatedRows; from += 50_000 {
+		n.run(fmt.Sprintf("INSERT INTO shops SELECT generate_series(%d, %d)", from+1, from+50_000))
+	}
+	n.run("INSERT INTO shops VALUES (0)")
+	n.refuses("TRUNCATE shops", "55000", ddl.HintTruncate)
+	n.run("DELETE FROM shops WHERE id = 0")
+	n.expect("TABLE totals", "1|110|2")
+	n.run("TRUNCATE shops")
+	n.expect("TABLE totals", "1|110|0")
+
+	n.run("ALTER MATERIALIZED VIEW known SUSPEND")
+	_, err = n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
+	if err == nil || !strings.Contains(err.Error(), "could no longer catch up") {
+		t.Errorf("COPY under a suspended view: %v", err)
+	}
+	n.run("ALTER MATERIALIZED VIEW known SUSPEND WITHOUT BACKLOG")
+	_, err = n.conn.CopyFrom(t.Context(), strings.NewReader(rows.String()), "COPY shops FROM STDIN")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.expect("SELECT DISTINCT state FROM weir_views", "suspended")
+	n.refuses("ALTER MATERIALIZED VIEW totals RESUME CASCADE", "55000", "FROM RETAINED")
 }
 
 func TestSuspendAndResumeInOneTransaction(t *testing.T) {
 	const alter = "ALTER MATERIALIZED VIEW "
-	setup := []string{
-		"CREATE TABLE t (id int)", "CREATE MATERIALIZED VIEW v AS TABLE t",
-		"CREATE MATERIALIZED VIEW w AS TABLE v", "INSERT INTO t VALUES (1)",
-	}
-	old := startViewNet(t, 2)
-	old.run(setup...)
-	old.refuses(alter+"v SUSPEND;"+alter+"v RESUME", "55000", ddl.HintResumeLater)
-	old.expect("TABLE w", "1")
-
 	n := startViewNet(t, protocol.Newest)
-	n.run(setup...)
+	n.run("CREATE TABLE t (id int)", "CREATE MATERIALIZED VIEW v AS TABLE t",
+		"CREATE MATERIALIZED VIEW w AS TABLE v", "INSERT INTO t VALUES (1)")
 	for _, c := range []struct{ text, states string }{
 		{alter + "w SUSPEND;" + alter + "w RESUME", "live;live"},
 		{alter + "v SUSPEND;" + alter + "v RESUME", "live;live"},

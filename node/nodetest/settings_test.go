@@ -16,7 +16,6 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/protocol"
-	"weir/protocol/feature"
 	"weir/stream/streamtest/postgres"
 )
 
@@ -57,14 +56,15 @@ func TestSettingsEqualPostgres(t *testing.T) {
 			n := startViewNet(t, version)
 			rowsOrState(t, pg, "DISCARD ALL")
 			rowsOrState(t, pg, "DROP SCHEMA public CASCADE; CREATE SCHEMA public")
-			script := settingsScript(t, "schema")
+			n.write(settingsScript(t, "schema")...)
+			(&viewSession{t: t, conn: pg}).run(settingsScript(t, "schema")...)
+			var script []string
 			for _, variant := range settingsScript(t, "variants") {
 				script = slices.Concat(script, []string{"RESET ALL", variant}, settingsScript(t, "reads"))
 			}
-			script = slices.Concat(script, []string{"RESET ALL"}, settingsScript(t, "session"),
-				settingsScript(t, "writes"))
-			if protocol.For(version).Supports(feature.SessionZones) {
-				script = slices.Concat(script, settingsScript(t, "writes3"), settingsScript(t, "infinity"))
+			script = slices.Concat(script, []string{"RESET ALL"}, settingsScript(t, "session"))
+			if n.old == nil {
+				script = slices.Concat(script, settingsScript(t, "writes"), settingsScript(t, "infinity"))
 			}
 			for _, text := range script {
 				if got, want := rowsOrState(t, n.conn, text), rowsOrState(t, pg, text); got != want {
@@ -91,39 +91,37 @@ func (n *viewNet) connectWith(params map[string]string) (*viewSession, error) {
 
 // The parameters are those that JDBC sends for setObject with a LocalDateTime and for a plain
 // string.
-func TestStartupZoneReadsParametersOnEveryVersion(t *testing.T) {
-	for version := protocol.First; version <= protocol.Newest; version++ {
-		n := startViewNet(t, version)
-		n.run("CREATE TABLE v (id int PRIMARY KEY, a timestamptz, b timestamptz)",
-			"CREATE STREAM s (a timestamptz)")
-		s, err := n.connectWith(map[string]string{
-			"TimeZone": "Europe/Berlin", "options": `-c timezone=Asia/Tokyo -c datestyle=ISO,\ DMY`,
-		})
+func TestStartupZoneReadsParameters(t *testing.T) {
+	n := startViewNet(t, protocol.Newest)
+	n.run("CREATE TABLE v (id int PRIMARY KEY, a timestamptz, b timestamptz)",
+		"CREATE STREAM s (a timestamptz)")
+	s, err := n.connectWith(map[string]string{
+		"TimeZone": "Europe/Berlin", "options": `-c timezone=Asia/Tokyo -c datestyle=ISO,\ DMY`,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const timestampOID = 1114
+	res := s.conn.ExecParams(t.Context(), "INSERT INTO v VALUES (1, $1, $2) RETURNING a",
+		[][]byte{[]byte("2026-03-01 00:30"), []byte("03.04.2026")}, []uint32{timestampOID, 0}, nil,
+		nil).Read()
+	if res.Err != nil || string(res.Rows[0][0]) != "2026-03-01 00:30:00+01" {
+		t.Fatalf("%s, %v", res.Rows, res.Err)
+	}
+	for _, into := range []string{"v (a, id)", "s"} {
+		data := "01.07.2026 12:00" + map[bool]string{true: "\t2"}[into != "s"]
+		_, err := s.conn.CopyFrom(t.Context(), strings.NewReader(data), "COPY "+into+" FROM STDIN")
 		if err != nil {
 			t.Fatal(err)
 		}
-		const timestampOID = 1114
-		res := s.conn.ExecParams(t.Context(), "INSERT INTO v VALUES (1, $1, $2) RETURNING a",
-			[][]byte{[]byte("2026-03-01 00:30"), []byte("03.04.2026")}, []uint32{timestampOID, 0}, nil,
-			nil).Read()
-		if res.Err != nil || string(res.Rows[0][0]) != "2026-03-01 00:30:00+01" {
-			t.Fatalf("version %d: %s, %v", version, res.Rows, res.Err)
-		}
-		for _, into := range []string{"v (a, id)", "s"} {
-			data := "01.07.2026 12:00" + map[bool]string{true: "\t2"}[into != "s"]
-			_, err := s.conn.CopyFrom(t.Context(), strings.NewReader(data), "COPY "+into+" FROM STDIN")
-			if err != nil {
-				t.Fatal(err)
-			}
-		}
-		n.await("SELECT a FROM s", "2026-07-01 10:00:00+00")
-		n.await("SELECT a FROM v WHERE id = 2", "2026-07-01 10:00:00+00")
-		n.expect("SELECT a, b FROM v WHERE id = 1", "2026-02-28 23:30:00+00|2026-04-02 22:00:00+00")
 	}
+	n.await("SELECT a FROM s", "2026-07-01 10:00:00+00")
+	n.await("SELECT a FROM v WHERE id = 2", "2026-07-01 10:00:00+00")
+	n.expect("SELECT a, b FROM v WHERE id = 1", "2026-02-28 23:30:00+00|2026-04-02 22:00:00+00")
 }
 
 func TestLargeCopyFollowsTheZone(t *testing.T) {
-	n := startViewNet(t, 2)
+	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE big (id int PRIMARY KEY, at timestamptz, made timestamp DEFAULT now())",
 		"SET TIME ZONE 'Asia/Shanghai'")
 	var data strings.Builder
@@ -196,7 +194,8 @@ func TestViewComparesWithTheLocalDate(t *testing.T) {
 
 func TestProofCarriesItsZone(t *testing.T) {
 	n := startViewNet(t, 2)
-	n.run("CREATE TABLE v (at timestamptz PRIMARY KEY)", "INSERT INTO v VALUES ('2026-02-28 20:00Z')")
+	n.write("CREATE TABLE v (at timestamptz PRIMARY KEY)",
+		"INSERT INTO v VALUES ('2026-02-28 20:00Z')")
 	v, file := n.proven("SET STATEMENT timezone = 'Asia/Shanghai' FOR SELECT at, at::date FROM v")
 	if row := v.Answer.Rows[0]; *row[0] != "2026-03-01 04:00:00+08" || *row[1] != "2026-03-01" ||
 		!strings.Contains(strings.Join(v.ReliedOn, " "), "Asia/Shanghai") {
@@ -213,20 +212,6 @@ func TestProofCarriesItsZone(t *testing.T) {
 	if _, err := verdict.VerifyWithRoot(file, n.Root(t), verify.Options{}); err == nil {
 		t.Error("a proof whose text names another zone than its plan was accepted")
 	}
-}
-
-func TestVersion2RefusesWhatItWouldStoreWrongly(t *testing.T) {
-	n := startViewNet(t, 2)
-	n.run("CREATE TABLE v (at timestamptz PRIMARY KEY, t text)", "CREATE STREAM s (at timestamptz)",
-		"INSERT INTO v VALUES ('2026-02-28 20:00Z', 'infinity')")
-	n.refuses("INSERT INTO v VALUES ('infinity')", "0A000", "infinite")
-	n.refuses("INSERT INTO s VALUES ('-infinity')", "0A000", "infinite")
-	n.refuses("UPDATE v SET at = t::timestamptz", "0A000", "infinite")
-	n.expect("SELECT at < 'infinity', t::date FROM v", "t|infinity")
-	n.run("SET TIME ZONE 'Asia/Shanghai'")
-	n.refuses("UPDATE v SET t = at", "0A000", "AT TIME ZONE")
-	n.refuses("CREATE MATERIALIZED VIEW m AS SELECT at::date FROM v", "0A000", "AT TIME ZONE")
-	n.refuses("INSERT INTO s VALUES ('-infinity')", "0A000", "version 3")
 }
 
 func TestInfinityInBinaryFormat(t *testing.T) {

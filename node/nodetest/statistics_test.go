@@ -112,7 +112,7 @@ func TestStatisticsRevealNoHiddenRows(t *testing.T) {
 		"CREATE STREAM events (id text, v int)", "CREATE VIEW few AS SELECT v FROM closed WHERE v < 0",
 		"CREATE MATERIALIZED VIEW copied AS SELECT * FROM closed",
 		"REVOKE SELECT ON closed, partly, events FROM PUBLIC", "GRANT SELECT (v) ON partly TO guest",
-		"GRANT SELECT ON few TO guest", "ALTER TABLE guarded ENABLE ROW LEVEL SECURITY",
+		"GRANT SELECT ON few, guarded TO guest", "ALTER TABLE guarded ENABLE ROW LEVEL SECURITY",
 		"CREATE POLICY own ON guarded USING (id = current_user)")
 	guest := n.sessionOf("guest")
 	seen := func() (all string) {

@@ -23,18 +23,8 @@ func TestProofsKeepValues(t *testing.T) {
 			t.Errorf("%s is proven to give %v, want %s", query, v.Answer.Rows, want)
 		}
 	}
-	_, err := n.web.Prove(t.Context(), `SELECT max(shelf COLLATE "de-x-icu") FROM loan`)
+	_, err := n.web.ProveRanges(t.Context(), `SELECT max(shelf COLLATE "de-x-icu") FROM loan`)
 	if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "0A000" {
 		t.Errorf("a proof with the collation of a language: %v", err)
 	}
-}
-
-func TestOlderNetworksWarnOfRewrittenIntervals(t *testing.T) {
-	const warning = "on this protocol version the view stores an interval of 45 days as " +
-		"1 mon 15 days. Select the table's key and avoid grouping by intervals, or upgrade to version 3."
-	n := startViewNet(t, 2)
-	n.run("CREATE TABLE loan (id int PRIMARY KEY, took interval)")
-	n.warns("CREATE MATERIALIZED VIEW keyless AS SELECT took FROM loan", warning)
-	n.warns("CREATE MATERIALIZED VIEW grouped AS SELECT took::text FROM loan GROUP BY took", warning)
-	n.warns("CREATE MATERIALIZED VIEW keyed AS TABLE loan")
 }

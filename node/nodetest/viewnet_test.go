@@ -14,6 +14,7 @@ import (
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/node/nodetest"
+	"weir/protocol"
 )
 
 // viewSession is a connection to Weir or PostgreSQL that records the warnings it receives.
@@ -28,12 +29,18 @@ type viewNet struct {
 	*viewSession
 	*nodetest.Network
 	web *client.Client
+	old *nodetest.Operator // nil if the protocol version is writable
 }
 
 func startViewNet(t *testing.T, version uint32, found ...func(*auth.Genesis)) *viewNet {
 	t.Helper()
-	found = append(found, func(g *auth.Genesis) { g.ProtocolVersion = version })
-	n := &viewNet{viewSession: &viewSession{t: t}, Network: nodetest.Start(t, found...)}
+	n := &viewNet{viewSession: &viewSession{t: t}}
+	if protocol.For(version).Writable() {
+		found = append(found, func(g *auth.Genesis) { g.ProtocolVersion = version })
+		n.Network = nodetest.Start(t, found...)
+	} else {
+		n.Network, n.old = nodetest.StartOld(t, version, found...)
+	}
 	cfg, err := pgconn.ParseConfig(n.DSN("weir"))
 	if err != nil {
 		t.Fatal(err)
@@ -52,6 +59,16 @@ func startViewNet(t *testing.T, version uint32, found ...func(*auth.Genesis)) *v
 	}
 	t.Cleanup(n.web.Close)
 	return n
+}
+
+// write is like run, but also works on a version on which sessions cannot write.
+func (n *viewNet) write(statements ...string) {
+	n.t.Helper()
+	if n.old != nil {
+		n.old.Exec(statements...)
+	} else {
+		n.run(statements...)
+	}
 }
 
 // try returns the rows of the last statement of a text, as "a|b;c|d".
@@ -124,7 +141,7 @@ func (s *viewSession) warns(text string, want ...string) {
 // proven verifies the proof of a query.
 func (n *viewNet) proven(query string) (*verdict.Verdict, []byte) {
 	n.t.Helper()
-	file, err := n.web.Prove(n.t.Context(), query)
+	file, err := n.web.ProveRanges(n.t.Context(), query)
 	if err != nil {
 		n.t.Fatalf("%.200s: %v", query, err)
 	}

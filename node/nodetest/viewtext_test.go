@@ -77,16 +77,16 @@ func viewContents(relation string) string {
 // TestViewTextFollowsRenames checks that after each rename, the SQL text of every view still
 // produces the view's rows, as does a restored dump.
 func TestViewTextFollowsRenames(t *testing.T) {
-	for version := uint32(2); version <= protocol.Newest; version++ {
+	for _, version := range []uint32{2, 3, protocol.Newest} {
 		t.Run(strconv.Itoa(int(version)), func(t *testing.T) {
 			n := startViewNet(t, version)
-			n.run(renamedTables...)
+			n.write(renamedTables...)
 			views := []string{"aliased"}
-			n.run("CREATE VIEW aliased (a, b) AS SELECT id, net + 1 FROM price")
+			n.write("CREATE VIEW aliased (a, b) AS SELECT id, net + 1 FROM price")
 			for i, q := range renamedQueries {
-				n.run(fmt.Sprintf("CREATE VIEW v%d AS %s", i, q))
+				n.write(fmt.Sprintf("CREATE VIEW v%d AS %s", i, q))
 				if views = append(views, fmt.Sprint("v", i)); !strings.Contains(q, "base") {
-					n.run(fmt.Sprintf("CREATE MATERIALIZED VIEW m%d AS %s", i, q))
+					n.write(fmt.Sprintf("CREATE MATERIALIZED VIEW m%d AS %s", i, q))
 					views = append(views, fmt.Sprint("m", i))
 				}
 			}
@@ -95,7 +95,7 @@ func TestViewTextFollowsRenames(t *testing.T) {
 				steps = append(steps[:len(steps):len(steps)], renamesOfVersion3)
 			}
 			for i, step := range steps {
-				n.run(step...)
+				n.write(step...)
 				for _, v := range views {
 					text := strings.TrimSuffix(n.run("SELECT pg_get_viewdef('"+v+"'::regclass)"), ";")
 					got, err := n.try(viewContents("(" + text + ")"))
@@ -112,14 +112,14 @@ func TestViewTextFollowsRenames(t *testing.T) {
 			}
 			if protocol.For(version).Has(legacy.AddedKeyDeterminesNothing) {
 				// older versions do not track dependencies on a key that was added later
-				n.run("DROP VIEW v16", "DROP MATERIALIZED VIEW m16")
+				n.write("DROP VIEW v16", "DROP MATERIALIZED VIEW m16")
 				views = slices.DeleteFunc(views, func(v string) bool { return v[1:] == "16" })
 			}
 			if protocol.For(version).Supports(feature.FunctionDependencies) {
 				n.expect("SELECT pg_get_functiondef(oid) ~ 'other.four.*double_it[(]double_it' "+
 					"FROM pg_proc WHERE proname = 'four'", "t")
 			}
-			restored := n.restored(version)
+			restored := n.restored()
 			restored.refuses("BEGIN; INSERT INTO price VALUES (1); REFRESH MATERIALIZED VIEW m0", "25001",
 				"when the transaction commits")
 			restored.run("ROLLBACK")
@@ -130,8 +130,8 @@ func TestViewTextFollowsRenames(t *testing.T) {
 	}
 }
 
-// restored returns another network, into which a dump has been restored.
-func (n *viewNet) restored(version uint32) *viewNet {
+// restored returns a network of the newest version, into which a dump has been restored.
+func (n *viewNet) restored() *viewNet {
 	n.t.Helper()
 	for _, tool := range []string{"pg_dump", "psql"} {
 		if _, err := exec.LookPath(tool); err != nil {
@@ -142,7 +142,7 @@ func (n *viewNet) restored(version uint32) *viewNet {
 	if err != nil {
 		n.t.Fatalf("%v: %s", err, dump)
 	}
-	to := startViewNet(n.t, version)
+	to := startViewNet(n.t, protocol.Newest)
 	psql := exec.CommandContext(n.t.Context(), "psql", "-Xq", "-v", "ON_ERROR_STOP=1", to.DSN("weir"))
 	psql.Stdin = strings.NewReader(string(dump))
 	if out, err := psql.CombinedOutput(); err != nil {
@@ -247,12 +247,10 @@ func TestDefinitionsFollowReplacedFunction(t *testing.T) {
 
 func TestOldBodyIsNeverKeptSilently(t *testing.T) {
 	const create = "CREATE OR REPLACE FUNCTION vat(x int) RETURNS int RETURN x * "
-	setup := []string{
-		create + "19", "CREATE TABLE sale (net int)", "CREATE VIEW taxes AS SELECT vat(net) FROM sale",
-		"CREATE MATERIALIZED VIEW kept AS TABLE taxes",
-	}
 	n := startViewNet(t, protocol.Newest)
-	n.run(append(setup, create+"19")...)
+	n.run(create+"19", "CREATE TABLE sale (net int)",
+		"CREATE VIEW taxes AS SELECT vat(net) FROM sale",
+		"CREATE MATERIALIZED VIEW kept AS TABLE taxes", create+"19")
 	n.refuses(create+"7", "0A000", "kept")
 	n.run("CREATE OR REPLACE MATERIALIZED VIEW kept AS SELECT vat(net) FROM sale")
 	n.refuses(create+"7", "0A000", `materialized view "public.kept"`)
@@ -261,15 +259,6 @@ func TestOldBodyIsNeverKeptSilently(t *testing.T) {
 	n.refuses("SELECT f(1)", "54001", "256 levels")
 	n.run(create+"19", "CREATE STREAM s (a int CHECK (f(a) > 0))")
 	n.refuses(create+"7", "0A000", `stream "s"`)
-
-	old := startViewNet(t, 2)
-	old.run(setup...)
-	old.warns(create + "19")
-	for _, text := range []string{create + "7", "DROP FUNCTION vat"} {
-		if old.run(text); len(old.warnings) != 1 || !strings.Contains(old.warnings[0], `"taxes"`) {
-			t.Errorf("%s: %q", text, old.warnings)
-		}
-	}
 }
 
 func TestPlainViewKeepsItsLiterals(t *testing.T) {

@@ -148,7 +148,7 @@ func TestClientEncodingsEqualPostgres(t *testing.T) {
 }
 
 func TestClientEncodingAtStartup(t *testing.T) {
-	n := startViewNet(t, 1)
+	n := startViewNet(t, protocol.Newest)
 	for name, to := range map[string]string{
 		"client_encoding": "latin1", "options": "-c client_encoding=latin1",
 	} {
@@ -268,22 +268,6 @@ func TestWideNumericsOnTheWireEqualPostgres(t *testing.T) {
 	}
 }
 
-func TestOldNetworksLimitNumericParameters(t *testing.T) {
-	n := startViewNet(t, 3)
-	n.run("CREATE TABLE t (n numeric)")
-	insert := func(format int16, param string) error {
-		return n.conn.ExecParams(t.Context(), "INSERT INTO t VALUES ($1)", [][]byte{[]byte(param)}, nil,
-			[]int16{format}, nil).Read().Err
-	}
-	refused(t, insert(0, "NaN"), "0A000", "NaN", "")
-	refused(t, insert(1, "\x00\x00\x00\x00\xc0\x00\x00\x00"), "0A000", "NaN", "")
-	refused(t, insert(0, "1e40"), "22003", "", "")
-	if err := insert(0, "0."+strings.Repeat("6", 50)); err != nil {
-		t.Fatal(err)
-	}
-	n.expect("TABLE t", "0."+strings.Repeat("6", 37)+"7")
-}
-
 func TestDriverSettingsEqualPostgres(t *testing.T) {
 	const show = "SHOW transaction_deferrable"
 	startWirePair(t).query("BEGIN READ ONLY DEFERRABLE", show, "COMMIT AND CHAIN", show,
@@ -298,5 +282,4 @@ func TestOIDColumnIsBigint(t *testing.T) {
 	n.run("CREATE TABLE t (a oid, b oid[])")
 	n.expect("INSERT INTO t VALUES (4294967295, '{1}') RETURNING a, pg_typeof(b)",
 		"4294967295|bigint[]")
-	startViewNet(t, 3).refuses("CREATE TABLE t (a oid)", "42704", "oid")
 }

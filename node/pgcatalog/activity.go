@@ -10,6 +10,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -111,7 +112,7 @@ func (t *tables) blocking() *catalog.Function {
 		}
 	}
 	list := value.ArrayOf(value.Of(small))
-	parse, err := expr.Cast(value.Of(text), list, true)
+	parse, err := library.Cast(value.Of(text), list, true)
 	invariant.Check(err == nil, "pgcatalog: %v", err)
 	holders := either(lookup(waits, argument(0, small)), textOf("{}"))
 	body := &expr.Call{Fn: parse, Args: []expr.Expr{holders}, T: list}

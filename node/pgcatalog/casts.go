@@ -68,7 +68,7 @@ func (t *tables) nameCasts() (out []*catalog.Function) {
 		names, ids := map[string]string{}, map[string]string{}
 		for _, r := range rows() {
 			id, name := strconv.Itoa(r["oid"].(int)), r[column].(string)
-			names[id], ids[name] = expr.QuoteIdent(name), id
+			names[id], ids[name] = texts.QuoteIdent(name), id
 		}
 		written := argument(0, text)
 		folded := call("array_to_string", parseIdent(written), textOf("."))

@@ -9,6 +9,7 @@ import (
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/value"
 )
 
@@ -36,10 +37,10 @@ func (t *tables) functionNames() (names, signatures, byName, bySignature map[str
 	names, signatures = map[string]string{}, map[string]string{}
 	byName, bySignature = map[string]string{}, map[string]string{}
 	for _, p := range t.procs() {
-		id, name := strconv.Itoa(p["oid"].(int)), expr.QuoteIdent(p["proname"].(string))
+		id, name := strconv.Itoa(p["oid"].(int)), texts.QuoteIdent(p["proname"].(string))
 		qualified := "pg_catalog." + name
 		if f := cat.FunctionByID(uint32(p["oid"].(int))); f != nil {
-			qualified = expr.QuoteIdent(cat.SchemaName(f.Schema)) + "." + name
+			qualified = texts.QuoteIdent(cat.SchemaName(f.Schema)) + "." + name
 			if !slices.Contains(cat.Functions(f.Name), f) {
 				name = qualified
 			}

@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -19,9 +20,9 @@ func driverFunctions() []*catalog.Function {
 // parseIdent returns a call of parse_ident, which the function library provides only for catalog
 // queries.
 func parseIdent(args ...expr.Expr) expr.Expr {
-	fn := "parse_ident(text)"
+	id := "parse_ident(text)"
 	if len(args) > 1 {
-		fn = "parse_ident(text,bool)"
+		id = "parse_ident(text,bool)"
 	}
-	return &expr.Call{Fn: expr.Func(fn), Args: args, T: value.ArrayOf(value.Of(text))}
+	return &expr.Call{Fn: fn.Func(id), Args: args, T: value.ArrayOf(value.Of(text))}
 }

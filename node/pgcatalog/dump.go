@@ -11,6 +11,7 @@ import (
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
@@ -89,7 +90,7 @@ func (t *tables) dumpedChecks(r *catalog.Relation) []catalog.Check {
 }
 
 func keyClause(r *catalog.Relation) string {
-	return "CONSTRAINT " + expr.QuoteIdent(catalog.KeyName(r)) + " PRIMARY KEY " + Columns(r, r.Key)
+	return "CONSTRAINT " + texts.QuoteIdent(catalog.KeyName(r)) + " PRIMARY KEY " + Columns(r, r.Key)
 }
 
 // verifiesGenerated reports whether c is the constraint that CREATE STREAM adds for a generated
@@ -113,7 +114,7 @@ func (t *tables) checks(r *catalog.Relation) []catalog.Check {
 
 func watermarkClauses(r *catalog.Relation) (out []string) {
 	for _, w := range r.Watermarks {
-		column := expr.QuoteIdent(r.Columns[w.Column].Name)
+		column := texts.QuoteIdent(r.Columns[w.Column].Name)
 		clause := "WATERMARK FOR " + column + " AS " + column
 		if w.DelayMicros != 0 {
 			clause += " - INTERVAL " + intervalLiteral(w.DelayMicros)
@@ -188,7 +189,7 @@ func (t *tables) postData(r *catalog.Relation) string {
 func (t *tables) laterChecks(r *catalog.Relation) (out []string) {
 	for _, c := range r.DeclaredChecks() {
 		if c.NotValid {
-			out = append(out, "ADD CONSTRAINT "+expr.QuoteIdent(c.Name)+" CHECK "+
+			out = append(out, "ADD CONSTRAINT "+texts.QuoteIdent(c.Name)+" CHECK "+
 				t.settingsComment(dependenceOf(c.Expr).Settings)+enclosed(checkText(t.alongPath(), r, c)))
 		}
 	}
@@ -220,7 +221,7 @@ func (t *tables) advanceClauses(r *catalog.Relation) (out []string) {
 			at := value.NewInt(column.Type.Kind, progress[k].Watermark)
 			to = "least(" + Literal(at, value.Of(column.Type.Kind)) + ", " + now + ")"
 		}
-		out = append(out, "ADVANCE WATERMARK FOR "+expr.QuoteIdent(column.Name)+" TO "+to)
+		out = append(out, "ADVANCE WATERMARK FOR "+texts.QuoteIdent(column.Name)+" TO "+to)
 	}
 	return out
 }

@@ -13,6 +13,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
@@ -207,7 +208,7 @@ func otherSettings(r *catalog.Relation) (columns, checks []string) {
 			if own.Zone() == nil {
 				text = strings.TrimSuffix(value.TimeZone+"=UTC;"+text, ";")
 			}
-			*list = append(*list, expr.QuoteIdent(name)+" ("+text+")")
+			*list = append(*list, texts.QuoteIdent(name)+" ("+text+")")
 		}
 	}
 	for _, c := range r.Columns {

@@ -8,7 +8,7 @@ import (
 	"weir/app/link"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/sql/bind"
@@ -285,8 +285,8 @@ func (t *tables) orderedPlan(r *catalog.Relation) plan.Node {
 			return p
 		}
 	case catalog.PlainView:
-		raws, err := sql.Parse("TABLE " + expr.QuoteIdent(t.Catalog().SchemaName(r.Schema)) + "." +
-			expr.QuoteIdent(r.Name))
+		raws, err := sql.Parse("TABLE " + texts.QuoteIdent(t.Catalog().SchemaName(r.Schema)) + "." +
+			texts.QuoteIdent(r.Name))
 		if err != nil {
 			return nil
 		}
@@ -324,7 +324,8 @@ func (t *tables) losesWatermark(r *catalog.Relation) bool {
 func (t *tables) modelNames() (out []string) {
 	for _, f := range t.Catalog().Functions("") {
 		if f.IsModel() {
-			out = append(out, expr.QuoteIdent(t.Catalog().SchemaName(f.Schema))+"."+expr.QuoteIdent(f.Name))
+			out = append(out,
+				texts.QuoteIdent(t.Catalog().SchemaName(f.Schema))+"."+texts.QuoteIdent(f.Name))
 		}
 	}
 	return out

@@ -12,6 +12,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -85,7 +86,7 @@ var fixed = sync.OnceValue(func() []*catalog.Function {
 func function(name string, body expr.Expr, args ...value.Kind) *catalog.Function {
 	f := &catalog.Function{
 		Name: name, Result: body.Type(), Body: expr.AppendExpr(nil, body),
-		Functions: expr.LibraryVersion,
+		Functions: library.Version,
 	}
 	for _, k := range args {
 		f.Args = append(f.Args, catalog.Argument{Type: value.Of(k)})
@@ -107,13 +108,13 @@ func call(name string, args ...expr.Expr) expr.Expr {
 	for i, a := range args {
 		types[i] = a.Type()
 	}
-	fn, _, result, err := expr.Resolve(name, types)
+	fn, _, result, err := library.Resolve(name, types)
 	invariant.Check(err == nil, "pgcatalog: %v", err)
 	return &expr.Call{Fn: fn, Args: args, T: result}
 }
 
 func cast(e expr.Expr, k value.Kind) expr.Expr {
-	fn, err := expr.Cast(e.Type(), value.Of(k), true)
+	fn, err := library.Cast(e.Type(), value.Of(k), true)
 	invariant.Check(err == nil, "pgcatalog: %v", err)
 	if fn == "" {
 		return e

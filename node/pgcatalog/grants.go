@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"weir/internal/sqlquote"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -49,16 +50,16 @@ func accessList(grants []Grant, owner string) (out []string) {
 }
 
 // schemaAccess returns the access list of a schema, or nil if it has the default.
-func schemaAccess(grants []Grant, owner string, public bool) any {
+func schemaAccess(grants []Grant, owner string) any {
 	if len(grants) == 0 {
 		return nil
 	}
 	list := []Grant{{Role: owner, Rights: ownerRights["n"]}}
-	if public { // as pg_dump expects
-		list = append(list, Grant{Rights: []string{"USAGE"}})
+	if grants[0].Role != "" { // the only entry for PUBLIC is a revocation
+		list = append(list, publicUsage)
 	}
 	for _, g := range grants {
-		if g.Role != owner {
+		if g.Role != owner && len(g.Rights) > 0 {
 			list = append(list, g)
 		}
 	}
@@ -74,18 +75,20 @@ var ownerRights = map[string][]string{
 
 var publicSelect = Grant{Rights: []string{"SELECT"}}
 
-// defaultAccess returns the function acldefault. By default a relation can be changed by its owner
-// and read by everyone. Everyone can call a function. Types have no access lists.
+// defaultAccess returns the function acldefault. By default only its owner can use a relation.
+// Everyone can call a function. Types have no access lists.
 func (t *tables) defaultAccess() []*catalog.Function {
 	const between = "\x01" // a separator that occurs in no name
 	lists := map[string]string{}
 	for i, name := range t.roles() {
 		for kind, own := range ownerRights {
-			list := []Grant{{Role: name, Rights: own}}
-			if kind == "f" {
-				list = []Grant{{Rights: own}, list[0]}
-			} else if kind != "n" && !Dumping(t.Settings) {
-				list = append(list, publicSelect)
+			list := builtInGrants(kind, name)
+			if kind != "f" && kind != "n" && !Dumping(t.Settings) {
+				if t.Rules.Has(legacy.NewObjectsArePublic) {
+					list = append(list, publicSelect)
+				} else {
+					list[0].Rights = append([]string{"SELECT"}, own...)
+				}
 			}
 			lists[kind+strconv.Itoa(firstRole+i)] = strings.Join(accessList(list, name), between)
 		}
@@ -96,17 +99,18 @@ func (t *tables) defaultAccess() []*catalog.Function {
 }
 
 // initialPrivileges returns the rows of pg_init_privs. pg_dump writes the difference between these
-// and the current privileges. That is nothing for an automatically created relation, and includes
-// REVOKE SELECT FROM PUBLIC for a restricted one.
+// and the current privileges. That is nothing for an automatically created relation. While new
+// relations are public, it includes REVOKE SELECT FROM PUBLIC for a restricted one.
 func (t *tables) initialPrivileges() (out []row) {
 	grants := t.grants()
+	out = t.impliedPrivileges(grants)
 	for _, r := range t.Catalog().All() {
 		list := grants[r.ID]
 		switch {
 		case len(list) == 0:
 			continue
 		case autoCreated(r):
-		case !list[0].Restricted || !Dumping(t.Settings):
+		case !list[0].Restricted || !Dumping(t.Settings) || !t.Rules.Has(legacy.NewObjectsArePublic):
 			continue
 		case r.Kind == catalog.Numbers:
 			list = []Grant{{Role: r.Owner, Rights: ownerRights["s"]}, publicSelect}

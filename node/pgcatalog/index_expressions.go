@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	keys "weir/stream/index"
 	"weir/stream/sql/bind"
 	"weir/stream/value"
@@ -17,7 +17,7 @@ var functionCall = regexp.MustCompile(`^\w+\(.*\)$`)
 // parentheses unless it is a function call.
 func indexColumnText(cat *catalog.Catalog, def *catalog.Relation, c catalog.IndexColumn) string {
 	if c.Expr == "" {
-		return expr.QuoteIdent(def.Columns[c.Column].Name)
+		return texts.QuoteIdent(def.Columns[c.Column].Name)
 	}
 	text := indexExpression(cat, def, c)
 	if functionCall.MatchString(text) && !strings.Contains(text, ")::") {

@@ -12,6 +12,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
 	"weir/stream/value"
 	"weir/stream/zone"
@@ -179,16 +180,16 @@ func (t *tables) identifyObject() []*catalog.Function {
 	add := func(class, id int, kind, schema, name, identity string) {
 		fields := []value.Datum{value.NewText(kind), {}, {}, value.NewText(identity)}
 		if name != "" {
-			fields[2] = value.NewText(expr.QuoteIdent(name))
+			fields[2] = value.NewText(texts.QuoteIdent(name))
 		}
 		if schema != "" {
-			fields[1] = value.NewText(expr.QuoteIdent(schema))
+			fields[1] = value.NewText(texts.QuoteIdent(schema))
 		}
 		records[digitsOf(class, id)] = string(value.AppendText(nil, value.NewRecord(fields)))
 	}
 	kinds := map[string]string{"r": "table", "v": "view", "m": "materialized view", "S": "sequence"}
 	qualified := func(r *catalog.Relation, name string) string {
-		return expr.QuoteIdent(schemaOf(cat, r)) + "." + expr.QuoteIdent(name)
+		return texts.QuoteIdent(schemaOf(cat, r)) + "." + texts.QuoteIdent(name)
 	}
 	for _, r := range cat.All() {
 		name := qualified(r, r.Name)
@@ -197,7 +198,7 @@ func (t *tables) identifyObject() []*catalog.Function {
 		for n, i := range visible(r) {
 			if c := r.Columns[i]; len(c.Default) > 0 {
 				add(classDefault, defaultID(r, n), "default value", "", "",
-					"for "+name+"."+expr.QuoteIdent(c.Name))
+					"for "+name+"."+texts.QuoteIdent(c.Name))
 			}
 		}
 	}
@@ -206,11 +207,11 @@ func (t *tables) identifyObject() []*catalog.Function {
 	})
 	t.eachConstraint(func(c constraint) {
 		add(classConstraint, c.id, "table constraint", schemaOf(cat, c.of), "",
-			expr.QuoteIdent(c.name)+" on "+qualified(c.of, c.of.Name))
+			texts.QuoteIdent(c.name)+" on "+qualified(c.of, c.of.Name))
 	})
 	for _, n := range t.namespaces() {
 		name := n["nspname"].(string)
-		add(classSchema, n["oid"].(int), "schema", "", name, expr.QuoteIdent(name))
+		add(classSchema, n["oid"].(int), "schema", "", name, texts.QuoteIdent(name))
 	}
 	record := lookup(records, pairKey(argument(0, number), argument(1, number)))
 	return []*catalog.Function{function("pg_identify_object", record, number, number, small)}

@@ -25,6 +25,7 @@ type Grant struct {
 	// Restricted is set if GRANT or REVOKE has ended public read access to the relation.
 	Restricted bool
 	Columns    map[int][]string // the privileges on single columns, by position
+	Revoked    bool             // USAGE on the schema has been revoked from the role
 }
 
 // Members is implemented by a State that knows the network's roles and grants.

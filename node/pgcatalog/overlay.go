@@ -57,7 +57,7 @@ func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 	add(modelsName, modelsRelation, func() [][]value.Datum { return modelRows(s) })
 	if linked, ok := s.State.(Linked); ok {
 		add(serversName, serversRelation, func() [][]value.Datum { return serverRows(linked) })
-		add(linksName, linksRelation, func() [][]value.Datum { return linkRows(linked, s.Catalog()) })
+		add(linksName, linksRelation, func() [][]value.Datum { return linkRows(linked, s) })
 	}
 	for _, l := range listings {
 		add(l.name, l.define, func() [][]value.Datum { return l.rows(s.Catalog()) })

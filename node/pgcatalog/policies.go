@@ -7,7 +7,7 @@ import (
 
 	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/policy"
 	"weir/stream/sql/bind"
 )
@@ -112,9 +112,9 @@ func (t *tables) dumpedSecurity(r *catalog.Relation) (list []string) {
 func (t *tables) createPolicy(r *catalog.Relation, name string, p catalog.Policy) string {
 	var roles []string
 	for _, role := range policyRoles(p) {
-		roles = append(roles, expr.QuoteIdent(role))
+		roles = append(roles, texts.QuoteIdent(role))
 	}
-	out := fmt.Sprintf("CREATE POLICY %s ON %s AS %s FOR %s TO %s", expr.QuoteIdent(p.Name), name,
+	out := fmt.Sprintf("CREATE POLICY %s ON %s AS %s FOR %s TO %s", texts.QuoteIdent(p.Name), name,
 		policyKind(p), p.Command, strings.Join(roles, ", "))
 	if len(p.Using) > 0 || p.UsingQuery != nil {
 		out += fmt.Sprintf(" USING (%s)", t.policyText(r, p.Using, p.UsingQuery))

@@ -4,17 +4,41 @@ import (
 	"slices"
 	"strconv"
 
+	"weir/app/auth"
+	"weir/app/sysunits"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
 )
 
 // functionAccess returns pg_proc.proacl, which is NULL for a function with the default privileges.
-func functionAccess(grants []Grant, f *catalog.Function) any {
-	if len(grants) == 0 {
+func (t *tables) functionAccess(grants []Grant, f *catalog.Function) any {
+	switch {
+	case len(grants) == 0 && t.opensDefiner(grants, f):
+		grants = builtInGrants("f", f.Owner)
+	case len(grants) == 0:
 		return nil
+	case Dumping(t.Settings) && t.withinOrganisation(f): // a restored definer starts like this
+		grants = append([]Grant{{Rights: ownerRights["f"]}}, grants...)
 	}
 	return accessList(grants, f.Owner)
+}
+
+// opensDefiner reports whether EXECUTE on a definer has been granted to PUBLIC.
+func (t *tables) opensDefiner(grants []Grant, f *catalog.Function) bool {
+	return !t.Rules.Has(legacy.EverybodyCallsDefiners) && sysunits.IsDefiner(f) &&
+		(len(grants) == 0 || !grants[0].Restricted)
+}
+
+// withinOrganisation reports whether a function has the default callers of a definer.
+func (t *tables) withinOrganisation(f *catalog.Function) bool {
+	unit := t.authUnit()
+	if unit == nil {
+		return false
+	}
+	callers, _ := auth.CallersOf(unit, f.ID)
+	return callers == auth.OwnOrganisation
 }
 
 // functionRights returns the overloads of has_function_privilege.
@@ -27,7 +51,13 @@ func (t *tables) functionRights() (out []*catalog.Function) {
 		}
 		id := strconv.Itoa(int(f.ID))
 		may[id] = "false"
+		within := t.withinOrganisation(f)
 		for _, m := range t.members() {
+			if within && (m.Name != t.Role || t.Subject == "") {
+				if calls, _ := auth.CallsWithinOrganisation(t.authUnit(), f.ID, f.Owner, m.Name); calls {
+					may[m.Name+keySeparator+id] = "true"
+				}
+			}
 			if slices.ContainsFunc(grants[f.ID], func(g Grant) bool {
 				return g.Role == m.Name || slices.Contains(m.Groups, g.Role)
 			}) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/app/sysunits"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -57,7 +58,7 @@ func (t *tables) databaseRights(role, _ expr.Expr) expr.Expr {
 	return either(lookup(byRole, role), textOf(open))
 }
 
-// schemaRights follows MayDefine and MayCreate of package app/schema. Every role has USAGE.
+// schemaRights follows MayDefine and MayCreate of package app/schema.
 func (t *tables) schemaRights(role, schema expr.Expr) expr.Expr {
 	all, grants, orgs := t.members(), t.grants(), map[string]string{}
 	several := 0
@@ -66,12 +67,12 @@ func (t *tables) schemaRights(role, schema expr.Expr) expr.Expr {
 			several++
 		}
 	}
-	usage, create := map[string]string{}, map[string]string{}
+	usage, byRole := map[string]string{}, map[string]string{}
 	for _, n := range t.namespaces() {
 		usage[n["nspname"].(string)], usage[digitsOf(n["oid"].(int))] = "USAGE", "USAGE"
 	}
-	public := &catalog.Schema{ID: catalog.Public, Name: catalog.PublicName}
-	schemas := append([]*catalog.Schema{public}, t.Catalog().Schemas()...)
+	schemas, unit := t.userSchemas(), t.authUnit()
+	public := schemas[0]
 	for _, m := range all {
 		granted := func(s *catalog.Schema) bool {
 			return slices.ContainsFunc(grants[s.ID], func(g Grant) bool {
@@ -79,19 +80,29 @@ func (t *tables) schemaRights(role, schema expr.Expr) expr.Expr {
 					(g.Role == "" || g.Role == m.Name || g.Role == m.Org || slices.Contains(m.Groups, g.Role))
 			})
 		}
-		if !m.Creates && !slices.ContainsFunc(schemas, granted) {
-			continue
-		}
+		defines := m.Creates || slices.ContainsFunc(schemas, granted)
 		for _, s := range schemas {
-			if granted(s) || s.Owner == m.Name || orgs[s.Owner] == m.Name ||
-				m.Creates && (s == public && several <= 1 || s != public && s.Owner == m.Org) {
-				for _, key := range []string{s.Name, digitsOf(schemaID(s.ID))} {
-					create[m.Name+keySeparator+key] = "USAGE|CREATE"
+			rights := "USAGE"
+			if unit != nil && slices.ContainsFunc(grants[s.ID], func(g Grant) bool { return g.Revoked }) {
+				if may, _ := sysunits.MayUseSchema(unit, t.Catalog(), s.ID, m.Name); !may {
+					rights = "NONE"
+				}
+			}
+			if defines && (granted(s) || s.Owner == m.Name || orgs[s.Owner] == m.Name ||
+				m.Creates && (s == public && several <= 1 || s != public && s.Owner == m.Org)) {
+				rights += "|CREATE"
+			}
+			for _, key := range []string{s.Name, digitsOf(schemaID(s.ID))} {
+				if list := grants[s.ID]; len(list) > 0 && list[0].Role == "" { // revoked from PUBLIC
+					usage[key] = "NONE"
+				}
+				if rights != usage[key] {
+					byRole[m.Name+keySeparator+key] = rights
 				}
 			}
 		}
 	}
-	return either(lookup(create, keyOf(role, schema)), lookup(usage, schema))
+	return either(lookup(byRole, keyOf(role, schema)), lookup(usage, schema))
 }
 
 func (t *tables) sequenceRights(role, sequence expr.Expr) expr.Expr {

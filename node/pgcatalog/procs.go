@@ -10,6 +10,7 @@ import (
 	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/bind"
 )
 
@@ -40,7 +41,7 @@ func (t *tables) procs() []row {
 	out, grants := slices.Clone(builtin().procs), t.grants()
 	for _, f := range userFunctions(t.Catalog()) {
 		r := t.proc(f)
-		r["proacl"] = functionAccess(grants[f.ID], f)
+		r["proacl"] = t.functionAccess(grants[f.ID], f)
 		out = append(out, r)
 	}
 	return out
@@ -114,7 +115,7 @@ func configuration(r *catalog.Routine) (out []string) {
 	for _, s := range r.Settings {
 		list := deparse.SettingValues(s)
 		for i := 0; s.Name == bind.SearchPathSetting && i < len(list); i++ {
-			list[i] = expr.QuoteIdent(list[i])
+			list[i] = texts.QuoteIdent(list[i])
 		}
 		out = append(out, s.Name+"="+strings.Join(list, ", "))
 	}

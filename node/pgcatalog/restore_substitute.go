@@ -2,17 +2,13 @@ package pgcatalog
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/protocol"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
-	"weir/stream/expr"
 	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 )
@@ -21,7 +17,6 @@ import (
 type Substitute struct {
 	Tag        string
 	Statements []string // to run in one transaction; often none
-	Warning    string
 	// Reloads is the empty relation that a worker of pg_restore --jobs is about to fill, or nil.
 	Reloads *catalog.Relation
 }
@@ -35,9 +30,7 @@ var dropsPostData = regexp.MustCompile(
 var dropsQuery = regexp.MustCompile(`^CREATE OR REPLACE VIEW .*\..* AS\nSELECT\n    NULL::`)
 
 // SubstituteFor returns the substitute for a statement, or nil if it runs as written.
-func SubstituteFor(
-	raw *parse.Raw, state State, rules protocol.Rules, settings map[string]string,
-) *Substitute {
+func SubstituteFor(raw *parse.Raw, state State, settings map[string]string) *Substitute {
 	cat, restoring := state.Catalog(), Restoring(settings)
 	if s, ok := raw.Tree.(*ast.AlterTableStmt); ok && concernsMarkedKey(s, cat, restoring) {
 		return &Substitute{Tag: "ALTER TABLE"}
@@ -60,10 +53,6 @@ func SubstituteFor(
 	case *ast.ViewStmt:
 		if _, exists := cat.SchemaNamed(s.View.SchemaName); !exists && dropsQuery.MatchString(raw.Text) {
 			return &Substitute{Tag: "CREATE VIEW"}
-		}
-	case *ast.AlterOwnerStmt:
-		if !rules.Supports(feature.OwnerChanges) && s.Newowner.Roletype == ast.ROLESPEC_CSTRING {
-			return legacyOwnerChange(s, cat)
 		}
 	case *ast.TruncateStmt:
 		if list := bind.Items(s.Relations); len(list) == 1 {
@@ -157,35 +146,4 @@ func precedesRestore(state State, schema string) bool {
 		slices.ContainsFunc(cat.Functions(""), func(f *catalog.Function) bool {
 			return f.IsModel() && cat.SchemaName(f.Schema) == schema
 		})
-}
-
-// legacyOwnerChange restores an owner on a network that cannot transfer schemas and functions. A
-// schema is still empty at that point, so it is created again.
-func legacyOwnerChange(s *ast.AlterOwnerStmt, cat *catalog.Catalog) *Substitute {
-	owner := s.Newowner.Rolename
-	switch o := s.Object.(type) {
-	case *ast.String:
-		id, _ := cat.SchemaNamed(o.SVal)
-		if old := cat.SchemaByID(id); s.ObjectType == ast.OBJECT_SCHEMA && old != nil &&
-			old.Owner != owner {
-			name := expr.QuoteIdent(old.Name)
-			return &Substitute{Tag: "ALTER SCHEMA", Statements: []string{
-				"DROP SCHEMA " + name, "CREATE SCHEMA " + name + " AUTHORIZATION " + expr.QuoteIdent(owner),
-			}}
-		}
-	case *ast.ObjectWithArgs:
-		parts, _ := bind.NameParts(o.Objname)
-		var last *catalog.Function // the overload that the dump has just created
-		for _, f := range userFunctions(cat) {
-			if slices.Equal(parts, []string{cat.SchemaName(f.Schema), f.Name}) {
-				last = f
-			}
-		}
-		if last != nil && last.Owner != owner {
-			return &Substitute{Tag: "ALTER FUNCTION", Warning: fmt.Sprintf(
-				"function %s belongs to %q: transferring it to %q needs protocol version 4",
-				last.Signature(), last.Owner, owner)}
-		}
-	}
-	return nil
 }

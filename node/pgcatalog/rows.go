@@ -49,6 +49,7 @@ func (t *tables) rows() map[string]func() []row {
 		"pg_cursors": t.cursors, "pg_prepared_statements": t.statements, "pg_constraint": t.constraints,
 		"pg_attrdef": t.defaults, "pg_database": t.databases, "pg_roles": t.roleRows,
 		"pg_auth_members": t.memberships, "pg_init_privs": t.initialPrivileges,
+		"pg_default_acl": t.defaultPrivileges,
 		"pg_description": t.descriptions, "pg_extension": t.extensions, "pg_depend": t.dependencies,
 		"pg_user": t.users, "pg_settings": t.settings, "pg_am": t.methods, "pg_proc": t.procs,
 		"pg_aggregate":   func() []row { return builtin().aggregates },

@@ -5,6 +5,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/value"
 )
 
@@ -24,13 +25,22 @@ func schemaID(id uint32) int {
 	return int(id)
 }
 
+// publicOwner is the role that clients see as the owner of the schema public.
+const publicOwner = "pg_database_owner"
+
+// userSchemas returns public and the schemas that roles have created.
+func (t *tables) userSchemas() []*catalog.Schema {
+	public := &catalog.Schema{ID: catalog.Public, Name: catalog.PublicName, Owner: publicOwner}
+	return append([]*catalog.Schema{public}, t.Catalog().Schemas()...)
+}
+
 func (t *tables) namespaces() []row {
 	grants := t.grants()
 	out := []row{
 		{"oid": schemaCatalog, "nspname": "pg_catalog", "nspowner": firstRole},
 		{
 			"oid": schemaPublic, "nspname": "public", "nspowner": databaseOwner,
-			"nspacl": schemaAccess(grants[catalog.Public], "pg_database_owner", true),
+			"nspacl": schemaAccess(t.publicGrants(grants[catalog.Public]), publicOwner),
 		},
 		{"oid": schemaInfo, "nspname": "information_schema", "nspowner": firstRole},
 	}
@@ -42,7 +52,7 @@ func (t *tables) namespaces() []row {
 	for _, s := range t.Catalog().Schemas() {
 		out = append(out, row{
 			"oid": int(s.ID), "nspname": s.Name, "nspowner": t.owner(s.Owner),
-			"nspacl": schemaAccess(grants[s.ID], s.Owner, false),
+			"nspacl": schemaAccess(grants[s.ID], s.Owner),
 		})
 	}
 	return out
@@ -63,9 +73,9 @@ func (t *tables) alongPath() *catalog.Catalog { return withSearchPath(t.Catalog(
 // the schema unless it is visible in the search path.
 func displayName(cat *catalog.Catalog, r *catalog.Relation, name string, visible bool) string {
 	if visible {
-		return expr.QuoteIdent(name)
+		return texts.QuoteIdent(name)
 	}
-	return expr.QuoteIdent(cat.SchemaName(r.Schema)) + "." + expr.QuoteIdent(name)
+	return texts.QuoteIdent(cat.SchemaName(r.Schema)) + "." + texts.QuoteIdent(name)
 }
 
 // schemaFunctions returns the functions that depend on the schemas and the search path.

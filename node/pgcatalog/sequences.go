@@ -10,6 +10,7 @@ import (
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/value"
 )
 
@@ -150,8 +151,8 @@ func (t *tables) serialSequence() expr.Expr {
 		}
 		schema := schemaOf(t.Catalog(), table)
 		for _, name := range []string{
-			table.Name, expr.QuoteIdent(table.Name), `"` + table.Name + `"`, schema + "." + table.Name,
-			schema + "." + expr.QuoteIdent(table.Name), `"` + schema + `"."` + table.Name + `"`,
+			table.Name, texts.QuoteIdent(table.Name), `"` + table.Name + `"`, schema + "." + table.Name,
+			schema + "." + texts.QuoteIdent(table.Name), `"` + schema + `"."` + table.Name + `"`,
 		} {
 			of[name+" "+table.Columns[s.Column].Name] = displayName(t.Catalog(), r, r.Name, false)
 		}

@@ -23,10 +23,11 @@ type Measurer interface {
 // blockSize is the unit of relpages, as in PostgreSQL.
 const blockSize = 8192
 
-// seesRows reports whether the session may learn anything about the rows of a relation. The hidden
-// columns of a view hold values of its inputs.
-func (t *tables) seesRows(r *catalog.Relation) bool {
-	return t.readsAll(r.ID) && (len(visible(r)) == len(r.Columns) || t.readsAll(r.Inputs...))
+// SeesRows reports whether a reader may learn anything about the rows of a relation, such as their
+// number. readsAll is as in Source. The hidden columns of a view hold values of its inputs.
+func SeesRows(r *catalog.Relation, readsAll func(relations []uint32) bool) bool {
+	return readsAll == nil ||
+		readsAll([]uint32{r.ID}) && (len(visible(r)) == len(r.Columns) || readsAll(r.Inputs))
 }
 
 // allSizes returns the sizes that the session may know, by the OIDs of relations and indexes. A
@@ -38,7 +39,7 @@ func (t *tables) allSizes() map[int]Size {
 	}
 	t.sizes = map[int]Size{}
 	for _, r := range t.Catalog().All() {
-		if !t.seesRows(r) {
+		if !SeesRows(r, t.ReadsAll) {
 			continue
 		}
 		if size, ok := m.RelationSize(r); ok {

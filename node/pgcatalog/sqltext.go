@@ -8,6 +8,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/bind"
 	"weir/stream/value"
 )
@@ -20,7 +21,7 @@ import (
 func Columns(r *catalog.Relation, columns []int) string {
 	names := make([]string, len(columns))
 	for i, c := range columns {
-		names[i] = expr.QuoteIdent(r.Columns[c].Name)
+		names[i] = texts.QuoteIdent(r.Columns[c].Name)
 	}
 	return "(" + strings.Join(names, ", ") + ")"
 }

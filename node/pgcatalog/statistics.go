@@ -122,7 +122,7 @@ func (t *tables) countRows(r *catalog.Relation, line row) {
 
 func (t *tables) countsWrites(r *catalog.Relation) bool {
 	return t.Writes != nil && (r.Kind == catalog.Table || r.Kind == catalog.Stream) &&
-		!autoCreated(r) && !catalog.IsTemporary(r.ID) && t.seesRows(r)
+		!autoCreated(r) && !catalog.IsTemporary(r.ID) && SeesRows(r, t.ReadsAll)
 }
 
 // databaseStatistics returns the row of pg_stat_database. It counts only the transactions of the

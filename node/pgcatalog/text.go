@@ -9,6 +9,7 @@ import (
 	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/bind"
 )
 
@@ -68,14 +69,14 @@ func IndexText(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index) st
 	if u := def.UniqueBy(x.ID); u != nil && u.NullsNotDistinct {
 		nulls = " NULLS NOT DISTINCT"
 	}
-	return create + expr.QuoteIdent(x.Name) + " ON " + displayName(cat, def, def.Name, false) +
+	return create + texts.QuoteIdent(x.Name) + " ON " + displayName(cat, def, def.Name, false) +
 		" USING " + indexMethod(def, x) + " " + IndexColumns(cat, def, x) + nulls +
 		Condition(cat, def, x, " WHERE ")
 }
 
 // KeyText is the statement that would create the index of a table's primary key.
 func KeyText(cat *catalog.Catalog, def *catalog.Relation) string {
-	return "CREATE UNIQUE INDEX " + expr.QuoteIdent(catalog.KeyName(def)) + " ON " +
+	return "CREATE UNIQUE INDEX " + texts.QuoteIdent(catalog.KeyName(def)) + " ON " +
 		displayName(cat, def, def.Name, false) + " USING btree " + Columns(def, def.Key)
 }
 

@@ -64,7 +64,7 @@ func linksRelation() *catalog.Relation {
 			{Name: "server", Type: text, NotNull: true},
 			{Name: "state", Type: text, NotNull: true},
 			{Name: "detail", Type: text},
-			{Name: "rows", Type: number, NotNull: true},
+			{Name: "rows", Type: number},
 			{Name: "source_height", Type: number},
 			{Name: "source_time", Type: time},
 			{Name: "watermark", Type: time},
@@ -75,7 +75,8 @@ func linksRelation() *catalog.Relation {
 	}
 }
 
-func linkRows(s Linked, cat *catalog.Catalog) (out [][]value.Datum) {
+func linkRows(s Linked, from Source) (out [][]value.Datum) {
+	cat := from.Catalog()
 	for _, l := range link.All(s.Links()) {
 		def := cat.ByID(l.Relation)
 		if def == nil {
@@ -93,10 +94,14 @@ func linkRows(s Linked, cat *catalog.Catalog) (out [][]value.Datum) {
 		if l.Watermark != window.None {
 			watermark = value.NewTimestampTZ(max(l.Watermark, value.MinTimestamp))
 		}
+		rows := value.NewInt8(int64(l.Rows))
+		if !SeesRows(def, from.ReadsAll) {
+			rows, watermark = value.NullDatum, value.NullDatum
+		}
 		schema, name := def.LinkSource()
 		out = append(out, []value.Datum{
 			value.NewText(cat.SchemaName(def.Schema)), value.NewText(def.Name), value.NewText(l.Server),
-			value.NewText(state), nullIfEmpty(detail), value.NewInt8(int64(l.Rows)), height, time,
+			value.NewText(state), nullIfEmpty(detail), rows, height, time,
 			watermark, nullIfEmpty(s.RelayProblem(l.Relation, l.Server)),
 			value.NewText(schema), value.NewText(name),
 		})

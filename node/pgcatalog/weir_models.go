@@ -39,8 +39,9 @@ func modelsRelation() *catalog.Relation {
 	}
 }
 
-// modelRows returns the rows of weir_models, ordered by schema and name.
-func modelRows(s viewsState) (out [][]value.Datum) {
+// modelRows returns the rows of weir_models, ordered by schema and name. What a model has learnt
+// from its rows is NULL for a role that may not use it.
+func modelRows(s Source) (out [][]value.Datum) {
 	cat := s.Catalog()
 	for _, f := range cat.Functions("") {
 		m := f.Model()
@@ -53,8 +54,11 @@ func modelRows(s viewsState) (out [][]value.Datum) {
 		}
 		state, kind := "training", "imported"
 		ready, trained := make([]value.Datum, 4), make([]value.Datum, 5)
-		if data := cat.Blob(m.Hash); data != nil {
-			state, ready = "ready", []value.Datum{
+		if m.Ready() {
+			state = "ready"
+		}
+		if data := cat.Blob(m.Hash); data != nil { // a light node has only those that it may use
+			ready = []value.Datum{
 				value.NewText(m.Hash.String()), value.NewText(m.Task.String()), textArray(m.Outputs),
 				value.NewInt8(int64(len(data.Bytes()))),
 			}
@@ -70,6 +74,10 @@ func modelRows(s viewsState) (out [][]value.Datum) {
 		}
 		if m.Failure != "" {
 			state, trained[4] = "failed", value.NewText(m.Failure)
+		}
+		if s.ReadsAll != nil && !s.ReadsAll([]uint32{f.ID}) {
+			clear(ready)
+			clear(trained)
 		}
 		out = append(out, slices.Concat([]value.Datum{
 			value.NewText(cat.SchemaName(f.Schema)), value.NewText(f.Name), value.NewText(f.Owner),

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -41,8 +41,8 @@ func Relation() *catalog.Relation {
 			{Name: "owner", Type: text, NotNull: true},
 			{Name: "state", Type: text, NotNull: true},
 			{Name: "reason", Type: text},
-			{Name: "errors", Type: number, NotNull: true},
-			{Name: "debt", Type: number, NotNull: true},
+			{Name: "errors", Type: number},
+			{Name: "debt", Type: number},
 			{Name: "step_rows", Type: number, NotNull: true},
 			{Name: "step_debt", Type: number, NotNull: true},
 			{Name: "state_entries", Type: number},
@@ -63,14 +63,14 @@ func Relation() *catalog.Relation {
 // viewRows returns the rows of weir_views, ordered by name and schema. streams is nil if the
 // watermarks are not known.
 func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
-	waits := Waits{Catalog: s.Catalog(), Streams: streams}
+	waits := Waits{Catalog: s.Catalog(), Streams: streams, ReadsAll: s.ReadsAll}
 	all := slices.Clone(s.Catalog().All())
 	slices.SortFunc(all, func(a, b *catalog.Relation) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name),
 			cmp.Compare(s.Catalog().SchemaName(a.Schema), s.Catalog().SchemaName(b.Schema)))
 	})
 	stepRows, stepDebt := s.StepLimits()
-	var backlogs map[uint32]entries.BacklogStatus
+	var backlogs map[uint32]sysunits.BacklogStatus
 	behind, _ := s.State.(backlogged)
 	if behind != nil {
 		backlogs = behind.Backlogs()
@@ -79,10 +79,6 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 		st, ok := s.Status(def.ID)
 		if def.Kind != catalog.View || !ok {
 			continue
-		}
-		reason := value.NullDatum
-		if st.Reason != "" {
-			reason = value.NewText(st.Reason)
 		}
 		waiting := value.NullDatum
 		if streams != nil && st.State == catalog.Live {
@@ -102,9 +98,13 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 		if s.ReadsAll != nil && !s.ReadsAll(def.Inputs) { // they count rows that the view may hide
 			kept, excluded, backlog = value.NullDatum, value.NullDatum, value.NullDatum
 		}
+		failed, debt := value.NewInt8(int64(st.ErrorCount)), value.NewInt8(int64(st.Debt))
+		if !SeesRows(def, s.ReadsAll) {
+			failed, debt = value.NullDatum, value.NullDatum
+		}
 		out = append(out, []value.Datum{
 			value.NewText(def.Name), value.NewText(def.Owner), value.NewText(StateName(st.State)),
-			reason, value.NewInt8(int64(st.ErrorCount)), value.NewInt8(int64(st.Debt)),
+			nullIfEmpty(st.Reason), failed, debt,
 			value.NewInt8(int64(stepRows)), value.NewInt8(int64(stepDebt)),
 			kept, value.NewInt8(int64(limit)), excluded,
 			nextState(s, def.ID), waiting, value.NewText(s.Catalog().SchemaName(def.Schema)),
@@ -117,12 +117,12 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 
 // backlogged is implemented by a State that knows the backlogs of views.
 type backlogged interface {
-	Backlogs() map[uint32]entries.BacklogStatus
+	Backlogs() map[uint32]sysunits.BacklogStatus
 	RetentionWarning(view *catalog.Relation) string
 }
 
 // backlogColumns returns catch_up_until, backlog and warning.
-func backlogColumns(all map[uint32]entries.BacklogStatus, view uint32) (
+func backlogColumns(all map[uint32]sysunits.BacklogStatus, view uint32) (
 	until, size, warning value.Datum,
 ) {
 	until, size, warning = value.NullDatum, value.NullDatum, value.NullDatum

@@ -20,6 +20,8 @@ type Watermarked interface {
 type Waits struct {
 	Catalog *catalog.Catalog
 	Streams Watermarked
+	// ReadsAll is as in Source.
+	ReadsAll func(relations []uint32) bool
 
 	known map[uint32]*streamWatermark // memoised by view ID
 }
@@ -40,6 +42,8 @@ func (w *Waits) For(view *catalog.Relation) string {
 	}
 	of := low.stream.Name + "." + low.stream.Columns[low.column].Name
 	switch {
+	case !SeesRows(low.stream, w.ReadsAll): // nor its producers, nor whether it has rows
+		return "a later " + of
 	case low.Follows:
 		return fmt.Sprintf("block time, which %s follows while the stream is idle", of)
 	case low.Producer != "":

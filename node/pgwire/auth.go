@@ -52,7 +52,7 @@ func (c *conn) authenticate() error {
 	if err != nil || verifier == nil {
 		return fatal(err)
 	}
-	c.login.Method = MethodPassword
+	c.login.Method, c.login.Verifier = MethodPassword, verifier
 	server, err := scram.SHA256.NewServer(func(string) (scram.StoredCredentials, error) {
 		// clients leave the SCRAM user name empty and send it in the startup message
 		return *verifier, nil

@@ -40,5 +40,6 @@ func (c *conn) authenticateCustomer() (done bool, err error) {
 	if err != nil {
 		return true, err
 	}
-	return true, fatal(customers.VerifyCustomerToken(&c.login, strings.TrimSpace(m.Password)))
+	c.login.Token = strings.TrimSpace(m.Password)
+	return true, fatal(customers.VerifyCustomerToken(&c.login, c.login.Token))
 }

@@ -81,6 +81,7 @@ func newConn(s *Server, nc net.Conn) *conn {
 		out:        &output{conn: nc, timeout: l.Write},
 		statements: map[string]*statement{}, portals: map[string]*portal{},
 	}
+	c.out.recheck = c.recheck
 	c.messages = pgproto3.NewBackend(
 		&copySplitter{in: c.in, piece: min(copyPieceBytes, l.MessageBytes)}, io.Discard)
 	c.messages.SetMaxBodyLen(min(startupMessageBytes, l.MessageBytes))
@@ -156,6 +157,12 @@ func (c *conn) serve() error {
 		}
 		if _, bye := m.(*pgproto3.Terminate); bye {
 			return nil
+		}
+		switch m.(type) {
+		case *pgproto3.Query, *pgproto3.Execute:
+			if err := c.recheck(); err != nil {
+				return err
+			}
 		}
 		if err := c.guarded(m); err != nil {
 			return err

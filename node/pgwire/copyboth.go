@@ -121,7 +121,7 @@ func (c *conn) receiveFromClient() (pgproto3.FrontendMessage, error) {
 
 func (p *peer) Messages() <-chan []byte { return p.messages }
 func (p *peer) Send(data []byte) error  { return p.out.send(&pgproto3.CopyData{Data: data}) }
-func (p *peer) Flush() error            { return p.out.flush() }
+func (p *peer) Flush() error            { return p.out.flushStream() }
 
 // Notice sends a notice between CopyData messages.
 func (p *peer) Notice(n *Error) error {

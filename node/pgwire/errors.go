@@ -14,7 +14,6 @@ import (
 const (
 	stateProtocol         = "08P01" // protocol_violation
 	stateUnsupported      = "0A000" // feature_not_supported
-	stateBadParameter     = "22023" // invalid_parameter_value
 	stateAborted          = "25P02" // in_failed_sql_transaction
 	stateNoStatement      = "26000" // invalid_sql_statement_name
 	stateNoUser           = "28000" // invalid_authorization_specification

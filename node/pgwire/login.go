@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"time"
+
+	"github.com/xdg-go/scram"
 )
 
 // Login is a client's attempt to open a session.
@@ -13,6 +15,10 @@ type Login struct {
 	Subject, Name string    // of the holder of a token
 	Customer      string    // the value of current_subject(), or ""
 	Expires       time.Time // when the session ends; zero means never
+
+	// What the client has authenticated with, for Config.Recheck.
+	Verifier *scram.StoredCredentials // of its password
+	Token    string                   // of a customer
 }
 
 // LoginMonitor limits and records logins.
@@ -48,6 +54,40 @@ func (c *conn) reportLogin(err error) {
 	refusal, refused := errors.AsType[*Error](err)
 	if m := c.server.config.Logins; m != nil && (err == nil || refused && refusal != errDiscovery) {
 		m.LoggedIn(&c.login, refusal)
+	}
+}
+
+// recheckInterval is how long a session that sends and receives nothing outlives its credentials.
+const recheckInterval = time.Second
+
+// recheck terminates the connection, and returns why, if its login would no longer succeed.
+func (c *conn) recheck() error {
+	if c.server.config.Recheck == nil {
+		return nil
+	}
+	err := c.server.config.Recheck(&c.login)
+	if err == nil {
+		return nil
+	}
+	e := *wireError(err)
+	e.Severity, e.Message = severityFatal, "terminating connection: "+e.Message
+	c.terminate(&e)
+	return &e
+}
+
+// watchLogin rechecks the login until the connection ends.
+func (c *conn) watchLogin() {
+	tick := time.NewTicker(recheckInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-c.ctx.Done():
+			return
+		case <-tick.C:
+			if c.recheck() != nil {
+				return
+			}
+		}
 	}
 }
 

@@ -19,6 +19,8 @@ type output struct {
 	held    bool  // nothing is written: answers are still missing in buf
 	err     error // the first write error; nothing is written after it
 
+	recheck func() error // see conn.recheck; may be nil
+
 	variables    func(name string) string // see Connection.SetVariableSource; may be nil
 	encodingName string                   // client_encoding when charset was last called
 	encoding     *format.Charset          // the encoding of that name
@@ -45,6 +47,18 @@ func (o *output) send(m pgproto3.BackendMessage) error {
 		return o.flush()
 	}
 	return nil
+}
+
+// flushStream is flush for a statement that sends changes as they occur. Those after the end of the
+// client's credentials are dropped.
+func (o *output) flushStream() error {
+	if o.recheck != nil && !o.held {
+		if err := o.recheck(); err != nil {
+			o.buf = o.buf[:0]
+			return err
+		}
+	}
+	return o.flush()
 }
 
 func (o *output) flush() error {

@@ -255,7 +255,7 @@ func (w *resultWriter) Flush() error {
 	if err := w.describe(); err != nil {
 		return err
 	}
-	return w.out.flush()
+	return w.out.flushStream()
 }
 
 // describe sends the description that is due. See Constant for what waits.

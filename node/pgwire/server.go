@@ -23,9 +23,12 @@ type Config struct {
 	// Customers is nil if no client has a subject.
 	Customers CustomerVerifier
 	Logins    LoginMonitor // may be nil
-	Version   string
-	Limits    Limits
-	Logger    *slog.Logger
+	// Recheck, if set, returns an *Error once a login would no longer succeed, which ends its session.
+	// It is called concurrently.
+	Recheck func(*Login) error
+	Version string
+	Limits  Limits
+	Logger  *slog.Logger
 	// OpenAccount, if set, returns an account for the prepared statements of a session.
 	OpenAccount func() MemoryAccount
 }

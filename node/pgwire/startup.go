@@ -54,6 +54,7 @@ func (c *conn) open(m *pgproto3.StartupMessage, newer bool) error {
 		return err
 	}
 	c.endAtExpiry()
+	c.server.done.Go(c.watchLogin)
 	return c.greet(p)
 }
 

@@ -88,7 +88,7 @@ func (s *template) find(cat *catalog.Catalog, o sql.Options) *cachedPlan {
 // Barrier. reflect.DeepEqual would take longer than a point lookup.
 func sameOptions(a, b *sql.Options) bool {
 	return a.LoadModules == b.LoadModules && a.Rules == b.Rules && a.Settings == b.Settings &&
-		a.Syntax == b.Syntax && a.Role == b.Role && a.Collations == b.Collations &&
+		a.Role == b.Role && a.Collations == b.Collations &&
 		a.Unordered == b.Unordered && a.Temporary == b.Temporary && a.CheckBodies == b.CheckBodies &&
 		a.Placeholders == b.Placeholders && slices.Equal(a.ParamTypes, b.ParamTypes) &&
 		(a.Path == nil) == (b.Path == nil) && slices.Equal(a.Path, b.Path) &&

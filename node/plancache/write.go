@@ -9,10 +9,8 @@ import (
 
 	"weir/node/memory"
 	"weir/node/pgcatalog"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/cost"
-	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/sql"
 	generic "weir/stream/sql/template"
@@ -59,8 +57,7 @@ func (k *Cache) ParseWrite(text string) *Raw {
 
 // bindWrite returns the statement from its generic plan, or nil if it must be bound as it is.
 func (r *Raw) bindWrite(cat *catalog.Catalog, o sql.Options) (stmt sql.Statement) {
-	if !o.Rules.Supports(feature.Templates) || r.Settings != nil || o.Meter != nil || o.Syntax ||
-		len(o.ParamTypes) > 0 {
+	if r.Settings != nil || o.Meter != nil || len(o.ParamTypes) > 0 {
 		return nil
 	}
 	o.Args = nil
@@ -80,7 +77,7 @@ func (r *Raw) bindWrite(cat *catalog.Catalog, o sql.Options) (stmt sql.Statement
 	}
 	r.LacksPlan = k.generic == nil
 	m := cost.New(cost.MaxWork)
-	env := expr.Env{Meter: expr.NewMeter(math.MaxInt64, cost.MaxWork), Limits: fn.LimitsFor(true)}
+	env := fn.Env{Meter: fn.NewMeter(math.MaxInt64, cost.MaxWork), Limits: fn.LimitsFor(true)}
 	if m.Run(func() { stmt = k.generic.Instantiate(r.shape, env, m) }) != nil {
 		return nil
 	}

@@ -2,7 +2,6 @@ package ranges
 
 import (
 	"bytes"
-	"net/http"
 
 	"weir/app"
 	"weir/app/blind"
@@ -12,26 +11,29 @@ import (
 	"weir/client/ranges"
 )
 
-// mayReadBlinded checks a request for a range of a blinded tree. For a caller who may read all
-// rows, it changes the request to the relation's ordinary tree, in which any key can be proven.
-func (s *Server) mayReadBlinded(r *http.Request, q *ranges.Request, t *ranges.Tree) error {
-	then, err := s.App.SnapshotAt(q.Height)
+// blinded is the rule for a blinded tree. For a caller who may read all rows, it changes the
+// request to the relation's ordinary tree, in which any key can be proven.
+func (c *check) blinded(t *ranges.Tree) error {
+	then, err := c.App.SnapshotAt(c.q.Height)
 	if err != nil {
 		return err
 	}
 	def := relationOf(then.Catalog, t.Unit)
-	if def == nil || def.Blinding() == 0 || units.Blinded(def) != t.Unit || q.Further > 0 {
+	if def == nil || def.Blinding() == 0 || units.Blinded(def) != t.Unit || c.q.Further > 0 {
 		return badRequest("a blinded tree must be requested for one height, at which it exists")
 	}
-	if err := s.App.Snapshot().KeyErasedAfter(def, q.Height); err != nil {
-		return &api.Error{Status: http.StatusNotFound, SQLState: "55000", Message: err.Error()}
+	if err := c.checkRemoved(def); err != nil {
+		return err
 	}
-	denied := s.MayRead(r, q.Height, def.ID)
+	denied := c.mayReadRows(def, units.RowsOf(def))
 	if denied == nil {
 		t.Unit = units.RowsOf(def)
 		return nil
 	}
-	key, err := s.OwnKey(r, then, def)
+	if c.unchanged(t.Unit) {
+		then = c.App.Snapshot()
+	}
+	key, err := c.OwnKey(c.r, then, def)
 	if err != nil {
 		return err
 	}

@@ -63,8 +63,8 @@ func oldest(q *ranges.Request) uint64 {
 }
 
 // further returns the responses for the heights after the first, each with the changes since its
-// predecessor. It stops at a height that cannot be expressed as changes, or when the response's
-// size or time limit is reached.
+// predecessor. It stops at a height that the caller may not read or that cannot be expressed as
+// changes, or when the response's size or time limit is reached.
 func (p *prover) further(
 	q *ranges.Request, first *ranges.Answer, end time.Time,
 ) (out []ranges.Answer, err error) {
@@ -77,7 +77,9 @@ func (p *prover) further(
 		if err != nil {
 			return nil, err
 		}
-		q = p.next(q)
+		if q = p.next(q); p.check.at(q, next).mayRead() != nil {
+			return out, nil
+		}
 		p.before, p.v = p.v, next
 		if last, err = p.height(q); err != nil {
 			return nil, err

@@ -5,16 +5,18 @@ import (
 	"net/http"
 	"slices"
 
+	"weir/app/auth"
 	"weir/app/dml"
 	"weir/app/units"
 	"weir/client/api"
 	"weir/client/ranges"
 	"weir/ledger"
+	"weir/node/authn"
 	"weir/stream/catalog"
 )
 
-// Two public units also hold the cursors of background work, each of which is the key of a row. A
-// range of such a unit ends before the first entry that the caller may not read.
+// Two public units also hold row counts, and the cursors of background work, each of which is the
+// key of a row. A range of such a unit ends before the first entry that the caller may not read.
 
 // keyRule reports whether the caller may read an entry.
 type keyRule func(c *check, key, value []byte) bool
@@ -31,13 +33,16 @@ var keyRules = map[keyKind]keyRule{
 	metaKey(units.MetaNextStorage):   anyone,
 	metaKey(units.MetaHeaders):       anyone,
 	metaKey(units.MetaAttendance):    anyone,
-	metaKey(units.RowNumberKey(0)):   anyone,
-	metaKey(units.SequenceKey(0)):    anyone,
+	metaKey(units.RowNumberKey(0)):   readersAndWriters,
+	metaKey(units.SequenceKey(0)):    usersOfSequence,
 	metaKey(units.ChangeLogsKey(0)):  anyone,
 	metaKey(units.LoadKeys):          readersOfJob,
 	metaKey(units.LeftOutKey(0)):     readersOfInputs,
 	metaKey(units.ValidationPrefix):  readersOfTable,
 	metaKey(units.MaintenancePrefix): readersOfTable,
+	metaKey(units.MetaSecret):        nobody,
+
+	metaKey(units.ClearedCorrectionsKey(0)): readersOfTable,
 
 	leafKey(catalog.LeafDefinition): anyone,
 	leafKey(catalog.LeafStatus):     anyone,
@@ -93,7 +98,7 @@ func (c *check) firstHidden(v *ledger.Version, t *ranges.Tree) (hidden []byte) {
 func (c *check) readsAll(relations ...uint32) bool {
 	return !slices.ContainsFunc(relations, func(id uint32) bool {
 		def := c.cat.ByID(id)
-		return def == nil || def.Kind == catalog.Successor || c.MayRead(c.r, c.q.Height, id) != nil
+		return def == nil || def.Kind == catalog.Successor || c.MayRead(c.r, c.v, id) != nil
 	})
 }
 
@@ -102,7 +107,31 @@ func lastID(key []byte) uint32 { return binary.BigEndian.Uint32(key[len(key)-4:]
 
 func anyone(*check, []byte, []byte) bool { return true }
 
+func nobody(*check, []byte, []byte) bool { return false }
+
 func readersOfTable(c *check, key, _ []byte) bool { return c.readsAll(lastID(key)) }
+
+// readersAndWriters is the rule for the counter that numbers the rows of a table without a key.
+func readersAndWriters(c *check, key, _ []byte) bool {
+	grants, role := c.App.Snapshot().AuthReader(), c.Producer(c.r)
+	return c.readsAll(lastID(key)) || role != "" && auth.CheckInsert(grants, role, lastID(key)) == nil
+}
+
+// usersOfSequence admits the roles that can read a sequence, or learn its value from nextval.
+func usersOfSequence(c *check, key, _ []byte) bool {
+	def, caller := c.cat.ByID(lastID(key)), authn.CallerOf(c.r.Context())
+	if def == nil || def.Sequence == nil {
+		return false
+	}
+	grants := c.App.Snapshot().AuthReader()
+	draws := func(id uint32) bool {
+		rights, _ := auth.RightsOn(grants, id, caller.Role)
+		columns, _ := auth.ColumnsOn(grants, id, caller.Role)
+		return (rights|columns.Rights())&(auth.Insert|auth.Update) != 0
+	}
+	return c.readsAll(def.ID) || caller.Role != "" && caller.Relations == nil &&
+		(draws(def.ID) || def.Sequence.Table != 0 && draws(def.Sequence.Table))
+}
 
 func readersOfInputs(c *check, key, _ []byte) bool {
 	view := c.cat.ByID(lastID(key))
@@ -110,7 +139,7 @@ func readersOfInputs(c *check, key, _ []byte) bool {
 }
 
 func readersOfJob(c *check, key, value []byte) bool {
-	return c.readsAll(dml.CursorTables(key, value)...)
+	return c.readsAll(dml.LoadTables(key, value)...)
 }
 
 func readersOfIndex(c *check, key, _ []byte) bool {

@@ -50,7 +50,7 @@ func TestEveryKindHasARule(t *testing.T) {
 	for what, kind := range declared(t, "stream/catalog", `Leaf\w+ +LeafKind = (\w+)`) {
 		keys[what] = keyKind{units.KindCatalog, units.Tag, kind}
 	}
-	for _, pkg := range []string{"app/units", "app/entries"} {
+	for _, pkg := range []string{"app/units", "app/sysunits"} {
 		for what, n := range declared(t, pkg, `\w+Tag = (?:units\.)?Tag \+ (\d+)`) {
 			keys[what] = keyKind{unit: units.KindCatalog, tag: units.Tag + n}
 		}

@@ -39,11 +39,11 @@ func (s *Server) link(r *http.Request) (b []byte, err error) {
 		return nil, err
 	}
 	if s.App.Snapshot().Catalog.ByID(id) != nil { // before any waiting or expensive work
-		if err := s.MayRead(r, 0, id); err != nil {
+		if err := s.MayRead(r, nil, id); err != nil {
 			return nil, err
 		}
 	}
-	v := s.pastVersion(id, q.Pass)
+	v := s.pastVersion(r, id, q.Pass)
 	if v == nil {
 		q.Pass = 0
 	}
@@ -60,16 +60,19 @@ func (s *Server) link(r *http.Request) (b []byte, err error) {
 	}
 	def, err := link.Definition(v, id)
 	if def != nil {
-		err = s.MayRead(r, int64(v.Height()), id)
+		err = s.MayRead(r, v, id)
 	}
 	if err != nil {
 		return nil, err
 	}
-	m, err := link.Prove(v, func() *ledger.Version { return s.pastVersion(id, q.Base) }, def, q)
+	m, err := link.Prove(v, func() *ledger.Version { return s.pastVersion(r, id, q.Base) }, def, q)
 	if err != nil {
 		return nil, &api.Error{
 			Status: http.StatusNotFound, SQLState: "55000", Message: "cannot prove the rows: " + err.Error(),
 		}
+	}
+	if err := s.checkLinked(def, q, m); err != nil {
+		return nil, err
 	}
 	m.Chain = chain
 	return m.Encode(), nil
@@ -94,12 +97,11 @@ func (s *Server) linkSource(q *link.Request) (uint32, error) {
 }
 
 // pastVersion returns the version that a header signs, or nil if the rows of the stored relation
-// cannot be served from it.
-func (s *Server) pastVersion(id uint32, header int64) *ledger.Version {
+// cannot be served from it to the caller.
+func (s *Server) pastVersion(r *http.Request, id uint32, header int64) *ledger.Version {
 	now, led := s.App.Snapshot(), s.App.Ledger()
 	def := now.Catalog.ByID(id)
-	if header < 2 || header > now.Height() || def == nil || !def.Stored() ||
-		now.KeyErasedAfter(def, header-1) != nil {
+	if header < 2 || header > now.Height() || def == nil || !def.Stored() {
 		return nil
 	}
 	if !led.Near(uint64(header - 1)) {
@@ -108,7 +110,9 @@ func (s *Server) pastVersion(id uint32, header int64) *ledger.Version {
 		}
 		defer s.past.release()
 	}
-	if v, err := led.At(uint64(header - 1)); err == nil && v.Keeps(units.RowsOf(def)) {
+	v, err := led.At(uint64(header - 1))
+	if err == nil && v.Keeps(units.RowsOf(def)) && s.MayRead(r, v, id) == nil &&
+		s.App.CheckNotErased(def, v) == nil {
 		return v
 	}
 	return nil

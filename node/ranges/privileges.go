@@ -9,13 +9,19 @@ import (
 	"slices"
 
 	"weir/app/auth"
+	"weir/app/blind"
+	"weir/app/lane"
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/client/api"
 	"weir/client/ranges"
 	"weir/ledger"
 	"weir/ledger/proof"
+	"weir/node/authn"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
+	"weir/stream/value"
 )
 
 // unitRule checks that the caller may request a range of a unit.
@@ -30,7 +36,7 @@ var unitRules = map[byte]unitRule{
 	units.KindProducers:  (*check).watermarks,
 	units.KindRetention:  (*check).public,
 	units.KindLinks:      (*check).public, // not the units of relations, which have their keys
-	units.KindBlobs:      (*check).public,
+	units.KindBlobs:      (*check).blobs,
 	units.KindTraining:   (*check).private,
 	units.KindSecrets:    (*check).private,
 	units.KindRows:       (*check).rows,
@@ -63,7 +69,7 @@ func (c *check) mayRead() error {
 		}
 	}
 	for i := range c.q.Logs {
-		if err := c.MayRead(c.r, c.q.Height, c.q.Logs[i].Stream); err != nil {
+		if err := c.MayRead(c.r, c.v, c.q.Logs[i].Stream); err != nil {
 			return err
 		}
 	}
@@ -86,9 +92,83 @@ func (c *check) public(t *ranges.Tree) error {
 // root is the rule for a log among the trees, of which the prover serves only the root.
 func (c *check) root(*ranges.Tree) error { return nil }
 
-func (c *check) lanes(t *ranges.Tree) error { return cmp.Or(c.public(t), c.MayReadLanes(c.r)) }
+// lanes is the rule for the records of transactions, which count and hash the rows of each lane. A
+// light node that writes looks up single keys. Their neighbours' hashes could confirm a guess of a
+// blinded row.
+func (c *check) lanes(t *ranges.Tree) error {
+	if c.SeesBlocks(c.r) {
+		return c.public(t)
+	}
+	hidden := func(def *catalog.Relation) bool { return c.MayRead(c.r, nil, def.ID) != nil }
+	if role := c.Producer(c.r); role != "" && lane.MayBeOf(t.Lo, role) &&
+		bytes.Equal(t.Hi, append(slices.Clip(t.Lo), 0)) &&
+		!slices.ContainsFunc(blind.Relations(c.cat), hidden) {
+		return c.public(t)
+	}
+	return &api.Error{
+		Status: http.StatusForbidden, SQLState: "42501",
+		Message: "permission denied for the records of transactions",
+		Hint: "Send a token of an organisation, or of the role that signs. That role must be able to " +
+			"read all rows of blinded relations.",
+	}
+}
 
-func (c *check) blinded(t *ranges.Tree) error { return c.mayReadBlinded(c.r, c.q, t) }
+// at returns the check of another request, for the version v.
+func (c *check) at(q *ranges.Request, v *ledger.Version) *check {
+	return &check{Server: c.Server, r: c.r, q: q, cat: c.cat, v: v}
+}
+
+// unchanged reports whether a unit is the same in the newest state, where its relation still has
+// it. Then the newest privileges suffice, so that a light node can read right after a GRANT.
+func (c *check) unchanged(u proof.Unit) bool {
+	now := c.App.Snapshot()
+	was, _ := c.v.Root(u)
+	is, _ := now.Version.Root(u)
+	return was == is && relationOf(now.Catalog, u) != nil
+}
+
+// mayReadRows checks that the caller may read all rows of a relation in one of its units.
+func (c *check) mayReadRows(def *catalog.Relation, u proof.Unit) error {
+	if c.unchanged(u) {
+		return c.MayRead(c.r, nil, def.ID)
+	}
+	return c.MayRead(c.r, c.v, def.ID)
+}
+
+// blobs is the rule for the blobs unit. A module is public like any function, but a model is not.
+func (c *check) blobs(t *ranges.Tree) error {
+	if c.App.Snapshot().Rules().Has(legacy.NewObjectsArePublic) {
+		return c.public(t)
+	}
+	h, ok := sysunits.BlobOfRange(t.Lo, t.Hi)
+	if !ok {
+		return badRequest("models and modules must be requested one at a time")
+	}
+	for _, f := range c.cat.Functions("") {
+		if m := f.Module(); m != nil && m.Hash == h {
+			return c.public(t)
+		}
+	}
+	for _, f := range c.cat.ModelsOf(h) {
+		if c.MayRead(c.r, nil, f.ID) == nil {
+			return c.public(t)
+		}
+	}
+	uploads, err := sysunits.ReadUploads(c.v.Reader(units.System(units.KindCatalog)))
+	if err != nil {
+		return err
+	}
+	for _, u := range uploads {
+		own, _ := auth.ReadsAsOwner(c.App.Snapshot().AuthReader(), u.Role, authn.Role(c.r.Context()))
+		if own && u.Hash == h && u.Complete() {
+			return c.public(t)
+		}
+	}
+	return &api.Error{
+		Status: http.StatusForbidden, SQLState: "42501",
+		Message: fmt.Sprintf("permission denied for blob %s", h),
+	}
+}
 
 // watermarks is the rule for the producers unit. Watermarks are values of a relation's rows.
 func (c *check) watermarks(t *ranges.Tree) error {
@@ -101,7 +181,7 @@ func (c *check) watermarks(t *ranges.Tree) error {
 	if c.cat.ByID(id) == nil && roles.Get(auth.CleanProducers.Key(auth.RelationSubject(id))) != nil {
 		return errGone
 	}
-	return cmp.Or(c.public(t), c.MayRead(c.r, c.q.Height, id))
+	return cmp.Or(c.public(t), c.MayRead(c.r, c.v, id))
 }
 
 var errGone = &api.Error{
@@ -114,10 +194,8 @@ func (c *check) rows(t *ranges.Tree) error {
 	def := relationOf(c.cat, t.Unit)
 	if def == nil {
 		def = c.formerRelation(c.cat, t.Unit, c.q.Height)
-		if def != nil && def.Kind == catalog.View {
-			if err := c.formerView(def, t); err != nil {
-				return err
-			}
+		if def != nil && def.Kind == catalog.View && c.q.Further > 0 { // its query has been replaced
+			return errGone
 		}
 	}
 	if def == nil { // dropped since that height
@@ -126,24 +204,17 @@ func (c *check) rows(t *ranges.Tree) error {
 	if def.Kind == catalog.Successor { // its readers are not known until it replaces its view
 		return c.private(t)
 	}
-	if err := c.App.Snapshot().KeyErasedAfter(def, c.q.Height); err != nil {
-		return &api.Error{Status: http.StatusNotFound, SQLState: "55000", Message: err.Error()}
+	if def.Name == sysunits.PositionsTable && c.ownPositions(def, t) {
+		return nil
 	}
-	return c.MayRead(c.r, c.q.Height, def.ID)
+	return cmp.Or(c.mayReadRows(def, t.Unit), c.checkRemoved(def))
 }
 
-// formerView checks a request for the rows of a view's earlier query. That may have read other
-// relations, so each height needs its own check.
-func (c *check) formerView(def *catalog.Relation, t *ranges.Tree) error {
-	if c.q.Further > 0 {
-		return errGone
-	}
-	if t.Known != nil {
-		if err := c.MayReadPast(c.r, t.Known.Height, def.ID); err != nil {
-			return err
-		}
-	}
-	return c.MayReadPast(c.r, c.q.Height, def.ID)
+// ownPositions reports whether a producer asks only for its own positions, in order to resume.
+func (c *check) ownPositions(def *catalog.Relation, t *ranges.Tree) bool {
+	role := c.Producer(c.r)
+	return role != "" &&
+		bytes.Equal(blind.GroupOfRange(def, t.Lo, t.Hi), blind.Group(value.NewText(role)))
 }
 
 // formerRelation returns the table or view that had a unit at a height, before TRUNCATE, a load or
@@ -201,14 +272,4 @@ func unitsOf(def *catalog.Relation) []proof.Unit {
 		out = append(out, units.Constraint(def, def.References[i].ID))
 	}
 	return out
-}
-
-// asksForDropped reports whether a request refers to a stream that no longer exists. The privileges
-// on such a stream are those of each height read, so one check does not cover further heights.
-func asksForDropped(q *ranges.Request, cat *catalog.Catalog) bool {
-	return slices.ContainsFunc(q.Logs, func(l ranges.Log) bool { return cat.ByID(l.Stream) == nil }) ||
-		slices.ContainsFunc(q.Trees, func(t ranges.Tree) bool {
-			id, _ := streamOf(&t)
-			return t.Unit.Kind() == units.KindProducers && cat.ByID(id) == nil
-		})
 }

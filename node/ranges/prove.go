@@ -71,7 +71,7 @@ func (s *Server) answer(r *http.Request, q *ranges.Request) (*ranges.Answer, err
 		check: c,
 	}
 	a, err := p.height(q)
-	if err == nil && p.sequential && !asksForDropped(q, now.Catalog) {
+	if err == nil && p.sequential {
 		a.Further, err = p.further(q, a, end)
 	}
 	return a, err
@@ -185,7 +185,7 @@ func (p *prover) fit(u proof.Unit, q *ranges.Tree) (lo, hi, end []byte) {
 }
 
 // difference proves the changes since the state that the client knows. It returns nil if that state
-// is too old or unavailable, or if sending the entire range would be shorter.
+// is too old, unavailable or not readable, or if sending the entire range would be shorter.
 func (p *prover) difference(q *ranges.Tree) []byte {
 	if q.Known == nil || q.Known.Height < int64(p.v.Height())-MaxBlocks {
 		return nil
@@ -200,6 +200,18 @@ func (p *prover) difference(q *ranges.Tree) []byte {
 	if t := old.Tree(q.Unit); t == nil || t.Root() != q.Known.Root ||
 		p.check.firstHidden(old, q) != nil {
 		return nil
+	}
+	// A difference shows the old rows too. The caller has been checked for p.before.
+	earlier := &ranges.Request{Height: q.Known.Height, Trees: []ranges.Tree{*q}}
+	if old != p.before && p.check.at(earlier, old).mayRead() != nil {
+		return nil
+	}
+	// It also has the rows that were deleted.
+	if p.now.ErasedAfter(q.Known.Height) {
+		if def := relationOf(p.now.Catalog, q.Unit); def != nil &&
+			p.check.App.CheckNotErased(def, old) != nil {
+			return nil
+		}
 	}
 	b, err := p.v.ProveDifference(old, q.Unit, q.Lo, q.Hi)
 	if err != nil || len(b) > ranges.MaxPiece {
@@ -240,6 +252,9 @@ func (p *prover) log(q *ranges.Log) (*ranges.Part, error) {
 		return &ranges.Part{Kind: ranges.Gone}, nil
 	}
 	if err != nil {
+		return nil, err
+	}
+	if err := p.checkBatches(q.Stream, proven); err != nil {
 		return nil, err
 	}
 	p.left, p.hasRows = p.left-proven.Size(), true

@@ -11,6 +11,7 @@ import (
 	"weir/app"
 	"weir/client/api"
 	"weir/client/ranges"
+	"weir/ledger"
 	"weir/node/httpapi"
 	"weir/node/memory"
 	"weir/stream/catalog"
@@ -39,15 +40,17 @@ type Server struct {
 	App     *app.App
 	Way     Way
 	Headers LinkHeaders
-	// MayRead returns an error if the caller lacks the privilege to read a relation. For a relation
-	// that has since been dropped, the privileges at the requested height apply.
-	MayRead func(r *http.Request, height int64, relation uint32) error
-	// MayReadPast is MayRead under the definitions at that height, as for AS OF HEIGHT.
-	MayReadPast func(r *http.Request, height int64, relation uint32) error
+	// MayRead returns an error unless the caller may read all rows of a relation, both now and in the
+	// version at. If at is nil, only the newest privileges count.
+	MayRead func(r *http.Request, at *ledger.Version, relation uint32) error
 	// OwnKey returns the leading key of the rows that the caller may have from a blinded tree.
 	OwnKey func(r *http.Request, at *app.Snapshot, def *catalog.Relation) (value.Datum, error)
-	// MayReadLanes returns an error if the caller may not read the records of transactions.
-	MayReadLanes func(r *http.Request) error
+	// SeesBlocks reports whether the caller could get the blocks themselves.
+	SeesBlocks func(r *http.Request) bool
+	// Producer returns the caller's role if that can sign transactions, and otherwise "".
+	Producer func(r *http.Request) string
+	// Owns reports whether the caller acts for the owner of a relation.
+	Owns func(ctx context.Context, def *catalog.Relation) bool
 
 	// Memory, if set, accounts for the answers.
 	Memory *memory.Pool

@@ -10,6 +10,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -237,14 +238,14 @@ func uniquesOf(r *catalog.Relation) (out []unique) {
 // appendEntry appends the entry of a row to the empty dst, or nothing if it has none.
 func (u *unique) appendEntry(dst []byte, values []value.Datum) []byte {
 	if u.where != nil {
-		env := expr.Env{Limits: expr.StoredLimits}
+		env := fn.Env{Limits: fn.StoredLimits}
 		if d, fault := expr.EvalRow(u.where, values, env); fault != nil || d.IsNull() ||
 			!d.Bool() {
 			return dst
 		}
 	}
 	for _, key := range u.keys {
-		d, fault := expr.EvalRow(key, values, expr.Env{Limits: expr.StoredLimits})
+		d, fault := expr.EvalRow(key, values, fn.Env{Limits: fn.StoredLimits})
 		if fault != nil || d.IsNull() && !u.nullsNotDistinct {
 			return dst[:0]
 		}

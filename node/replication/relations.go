@@ -53,9 +53,10 @@ func (m publishedRelation) truncated(old publishedRelation) bool {
 
 // publishedRelations returns the relations of the publications in state, ordered by id. For FOR ALL
 // TABLES, a relation that the role may not read is not live, so it is sent in full after a GRANT.
-// Privileges are checked against state, which still knows the relations that were dropped since.
+// So is any relation that only a later GRANT has made readable in newest. Privileges are checked
+// against state, which still knows the relations that were dropped since.
 func publishedRelations(
-	all []Publication, state session.State, role string,
+	all []Publication, state, newest session.State, role string,
 ) (out []publishedRelation, err error) {
 	cat := state.Catalog()
 	for _, p := range all {
@@ -65,7 +66,8 @@ func publishedRelations(
 			})
 			err := session.ClientError(state.MayRead(role, scan(r)))
 			e, ok := errors.AsType[*pgwire.Error](err)
-			omitted := ok && p.All && e.SQLState == "42501"
+			omitted := ok && e.SQLState == "42501" &&
+				(p.All || newest.Catalog().ByID(r.ID) != nil && newest.MayRead(role, scan(r)) == nil)
 			if err != nil && !omitted {
 				return nil, err
 			}

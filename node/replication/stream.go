@@ -259,18 +259,27 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 	}
 	was := s.last
 	if was == nil {
-		if was, err = publishedRelations(all, s.state, s.role); err != nil {
+		if was, err = publishedRelations(all, s.state, newest, s.role); err != nil {
 			return err
 		}
 	}
 	from, to := s.state.Height(), newest
-	if to.Height() > from+blocksPerRound {
-		if to, err = s.host.Node.At(ctx, from+blocksPerRound); err != nil {
+	last := min(newest.Height(), from+blocksPerRound)
+	if history, ok := newest.(subscribe.PrivilegeHistory); ok {
+		// A privilege may have been revoked and granted again in between.
+		changed, err := history.NextPrivilegeChange(from, last-1)
+		if err != nil {
+			return err
+		}
+		last = cmp.Or(changed, last)
+	}
+	if last < newest.Height() {
+		if to, err = s.host.Node.At(ctx, last); err != nil {
 			return err
 		}
 	}
 	for {
-		now, err := publishedRelations(all, to, s.role)
+		now, err := publishedRelations(all, to, newest, s.role)
 		if err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -131,7 +132,7 @@ func computeGenerated(def *catalog.Relation, rows [][]value.Datum) error {
 			return fmt.Errorf("generated column %q: %w", column.Name, err)
 		}
 		for i, row := range rows {
-			d, fault := expr.EvalRow(e, row, expr.Env{Limits: def.Limits()})
+			d, fault := expr.EvalRow(e, row, fn.Env{Limits: def.Limits()})
 			if fault != nil {
 				return &badRow{At: i, Err: fault}
 			}
@@ -146,7 +147,7 @@ func computeGenerated(def *catalog.Relation, rows [][]value.Datum) error {
 func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 	[][]value.Datum, error,
 ) {
-	env := expr.Env{Now: state.Now(), Limits: expr.StoredLimits}
+	env := fn.Env{Now: state.Now(), Limits: fn.StoredLimits}
 	evaluate := func(p plan.Node) (*engine.Rows, error) { return s.evaluate(ctx, state, p) }
 	if st.Kind == catalog.Stream && plan.Draws(st.Source) {
 		if !onlyRandom(st.Source) {

@@ -2,7 +2,6 @@ package session
 
 import (
 	"weir/app/tx"
-	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -29,18 +28,14 @@ func maxPartRows(def *catalog.Relation, lim tx.Limits) int {
 // fittingRows returns how many rows with so many writes each fit into a transaction without SQL,
 // which can get half of a block's work.
 func fittingRows(writes int, lim tx.Limits) int {
-	rows := uint64(lim.BatchRows)
-	if !lim.Rules.Has(legacy.UnmeteredPages) {
-		rows = max(1, min(rows, lim.Work/2/uint64(writes*scatteredWork)))
-	}
-	return int(rows)
+	return int(max(1, min(uint64(lim.BatchRows), lim.Work/2/uint64(writes*scatteredWork))))
 }
 
 // insertRowWork returns a generous estimate of the work of binding and inserting one row.
 func insertRowWork(state State, table uint32) uint64 {
 	const unindexed = 64
 	def := state.Catalog().ByID(table)
-	if def == nil || state.TxLimits().Rules.Has(legacy.UnmeteredPages) {
+	if def == nil {
 		return unindexed
 	}
 	return unindexed + scatteredWork*uint64(secondaryTrees(state.Catalog(), def))

@@ -9,7 +9,6 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -67,7 +66,8 @@ func (p *prepared) retryLarge(
 	refused error, out pgwire.RowWriter,
 ) (string, error) {
 	s := p.s
-	if b.stmt.Common().CallsRoutines { // no other way can run them
+	// No other way can run routines, or the statements of an upgrade.
+	if b.stmt.Common().CallsRoutines || !b.state.TxLimits().Rules.Writable() {
 		return "", refused
 	}
 	if !dml.TooLarge(tx.AsReject(refused)) {
@@ -85,7 +85,7 @@ func (p *prepared) retryLarge(
 	tag, err := s.retryInBulk(ctx, b, one, refused, out)
 	// Jobs and loads also refuse a role that is under policies, or has privileges only on columns.
 	if _, full := s.Sender.(BulkSender); rejected(err, "54000", "0A000", "42501") && full &&
-		!isDDL(b.stmt) && changesLargeTables(b.state) && s.vars.Isolation() != serializable {
+		!isDDL(b.stmt) && s.vars.Isolation() != serializable {
 		text, _ := inlineParams(p, args) // it has succeeded for one
 		tag, err = p.writeNarrowed(ctx, run, b, text, err, out)
 	}
@@ -104,8 +104,7 @@ func (s *session) retryInBulk(
 		return "", refused
 	}
 	cat, rej := b.state.Catalog(), tx.AsReject(refused)
-	if def := jobTarget(b.state, b.stmt, rej); def != nil && one.Text != "" &&
-		b.state.TxLimits().Rules.Supports(feature.Jobs) {
+	if def := jobTarget(b.state, b.stmt, rej); def != nil && one.Text != "" {
 		if err := s.checkJob(ctx, b, one.Text); err == nil {
 			n, computed, err := s.runJob(ctx, b, one, def, out)
 			if computed {
@@ -136,18 +135,11 @@ func whyNoJob(stmt sql.Statement, tooLarge *tx.Reject, noJob error) error {
 	return &out
 }
 
-// changesLargeTables reports whether sessions use scripts, narrow statements, and validate
-// constraints in jobs. On networks without scripts they do none of that.
-func changesLargeTables(state State) bool {
-	return state.TxLimits().Rules.Supports(feature.JobScripts)
-}
-
 // mayRunJobs reports whether the session can use jobs now. A transaction must move to the newest
 // state to attach their loads, which it cannot do if it reads from a single snapshot.
-func (s *session) mayRunJobs(state State) bool {
+func (s *session) mayRunJobs() bool {
 	_, ok := s.bulkSender()
-	return ok && state.TxLimits().Rules.Supports(feature.Jobs) &&
-		!(s.inOptimisticTxn() && s.txn.usesSnapshot())
+	return ok && !(s.inOptimisticTxn() && s.txn.usesSnapshot())
 }
 
 // jobTarget returns the table of a statement for which a job is worth trying after the given
@@ -173,14 +165,8 @@ func jobTarget(state State, stmt sql.Statement, rej *tx.Reject) *catalog.Relatio
 			return cat.ByID(st.Target)
 		}
 	case *sql.Alter:
-		if st.Relation == nil {
-			return nil
-		}
-		old := cat.ByID(st.Relation.ID)
-		sameType := func(a, b catalog.Column) bool { return a.Type == b.Type }
-		if st.Set != nil || changesLargeTables(state) ||
-			!slices.EqualFunc(old.Columns, st.Relation.Columns[:len(old.Columns)], sameType) {
-			return old
+		if st.Relation != nil {
+			return cat.ByID(st.Relation.ID)
 		}
 	}
 	return nil
@@ -202,7 +188,7 @@ func (s *session) checkJob(ctx context.Context, b *bound, text string) error {
 	}
 	inputs := dml.JobInputs(b.stmt)
 	switch {
-	case !s.mayRunJobs(b.state):
+	case !s.mayRunJobs():
 		return dml.NotInSteps("It is in a REPEATABLE READ or SERIALIZABLE transaction block.")
 	case len(inputs) > 0 && s.vars.Isolation() == serializable:
 		return dml.NotInSteps("It reads other relations under SERIALIZABLE.")
@@ -245,8 +231,7 @@ func dependsOnTxn() *tx.Reject {
 func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad, error) {
 	to, ok := s.bulkSender()
 	now, err := s.newest(ctx)
-	if err != nil || !ok || s.status == pgwire.TxBlock && !s.optimistic ||
-		!now.TxLimits().Rules.Supports(feature.Loads) || s.hasOnlyColumns(now, st.Table) {
+	if err != nil || !ok || s.hasOnlyColumns(now, st.Table) {
 		return nil, err
 	}
 	committed, err := s.Latest(ctx)
@@ -265,8 +250,6 @@ func (s *session) prepareBulkLoad(ctx context.Context, st *sql.Copy) (*bulkLoad,
 		return nil, nil
 	}
 	t.Fill, t.Settings = fill, st.Settings
-	t.Finite = !now.TxLimits().Rules.Supports(feature.InfiniteTimes)
-	t.Narrow = !now.TxLimits().Rules.Supports(feature.WideNumerics)
 	return newBulkLoad(ctx, to, s.role, t, now.Now(), now.TxLimits(), func() error {
 		_, err := s.checkLargeLoad(ctx, t.Def, t.part.Relation != 0)
 		return err
@@ -291,7 +274,7 @@ func (s *session) checkLargeLoad(ctx context.Context, def *catalog.Relation, kno
 		return false, err
 	}
 	was := committed.Catalog().ByID(def.ID)
-	mergeable := known && s.mayRunJobs(state) && was != nil && was.StorageID() == def.StorageID()
+	mergeable := known && s.mayRunJobs() && was != nil && was.StorageID() == def.StorageID()
 	if !empty && !mergeable || def.Versioned || len(def.References) > 0 && !known {
 		return false, dml.LoadTooLarge(def, empty)
 	}

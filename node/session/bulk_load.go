@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"weir/app/dml"
@@ -12,7 +11,6 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
-	"weir/protocol/legacy"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -135,8 +133,7 @@ func (l *bulkLoad) Copy(
 	}
 	l.hasLines = true
 	rows := format.NewCopyStream(f, l.target.columns[:n], parsed)
-	rows.Settings, rows.Finite, rows.Keep = l.target.Settings, l.target.Finite, keep
-	rows.Narrow = func() bool { return l.target.Narrow }
+	rows.Settings, rows.Keep = l.target.Settings, keep
 	add := func() error { return l.add(l.target.Fill, rows.Line) }
 	for last := false; ; {
 		if err := rows.Read(head, last, add); err != nil {
@@ -180,9 +177,6 @@ func (l *bulkLoad) addColumns(cols []*value.Vec, n int) error {
 
 // add completes a row with the values of its last columns, and sends the part if it is full.
 func (l *bulkLoad) add(vals []value.Datum, line int) error {
-	if l.target.Finite && slices.ContainsFunc(vals, value.Datum.HasInfinite) {
-		return value.ErrInfinite
-	}
 	for i, at := range l.target.payloadIndex[len(l.cols)-len(vals):] {
 		l.cols[at].AppendDatum(vals[i])
 	}
@@ -350,10 +344,7 @@ func (l *bulkLoad) Work() uint64 {
 		parents := len(l.target.Def.References) * (dml.MaxParents + 1)
 		return min(uint64(parents*dml.ParentWork), l.limits.Work)
 	}
-	perRow := 4 + 2*len(l.target.Def.Uniques) + 2*len(l.target.Def.References)
-	if !l.limits.Rules.Has(legacy.UnmeteredBytes) {
-		perRow *= 4
-	}
+	perRow := 16 + 8*len(l.target.Def.Uniques) + 8*len(l.target.Def.References)
 	return uint64(l.Rows) * uint64(perRow)
 }
 

@@ -15,7 +15,7 @@ import (
 	"weir/node/plancache"
 	"weir/stream/batch"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/sql/statement"
@@ -334,7 +334,7 @@ func (n *narrower) joined(list fragment, text string, matching func(string) stri
 		}
 		if rows, ok := n.rows(q); ok {
 			e.text = "(" + constantQuery(n.state.Catalog(), q.Columns, rows) + ") AS " +
-				expr.QuoteIdent(item.alias())
+				texts.QuoteIdent(item.alias())
 			edits = append(edits, e)
 		}
 	}
@@ -359,10 +359,10 @@ func usedColumns(text string, item fragment, all []plan.Field) string {
 		}
 	}
 	if whole || used == nil || wholeRows(text, alias) > wholeRows(item.String(), alias) {
-		return expr.QuoteIdent(alias) + ".*"
+		return texts.QuoteIdent(alias) + ".*"
 	}
 	for i, name := range used {
-		used[i] = expr.QuoteIdent(alias) + "." + expr.QuoteIdent(name)
+		used[i] = texts.QuoteIdent(alias) + "." + texts.QuoteIdent(name)
 	}
 	return strings.Join(used, ", ")
 }

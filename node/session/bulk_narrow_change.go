@@ -7,7 +7,7 @@ import (
 
 	"weir/app/dml"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
@@ -103,7 +103,7 @@ func ctidsAsKeys(f fragment, keys keyList) string {
 	}
 	var inner []string
 	for _, c := range keys.def.Key {
-		inner = append(inner, expr.QuoteIdent(keys.def.Columns[c].Name))
+		inner = append(inner, texts.QuoteIdent(keys.def.Columns[c].Name))
 	}
 	return "(" + strings.Join(keys.columns(), ", ") + ") IN (" +
 		q.with(edit{1, from, strings.Join(inner, ", ")}) + ")"
@@ -140,7 +140,7 @@ func (n *narrower) restrict(c *changeText, keys keyList) {
 	if ok && locks { // a wait for a lock moves to a newer state, so the conditions are repeated
 		rows, ok = n.rows(n.query("SELECT " + columns + " FROM " + c.target.String() +
 			whereClause(append([]string{keys.condition(rows)}, decided...)...) +
-			" FOR NO KEY UPDATE OF " + expr.QuoteIdent(keys.alias)))
+			" FOR NO KEY UPDATE OF " + texts.QuoteIdent(keys.alias)))
 	}
 	if !ok {
 		return
@@ -183,7 +183,7 @@ func (n *narrower) decidedByKey(condition string, keys keyList) bool {
 		fields = append(fields, plan.Field{Name: c.Name, Type: c.Type})
 	}
 	q := n.query("SELECT 1 FROM (" + constantQuery(keys.cat, fields, nil) + ") AS " +
-		expr.QuoteIdent(keys.alias) + " WHERE " + condition)
+		texts.QuoteIdent(keys.alias) + " WHERE " + condition)
 	return q != nil && !readsRelations(q) && wholeRows(condition, keys.alias) == 0
 }
 

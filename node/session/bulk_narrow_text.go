@@ -7,7 +7,7 @@ import (
 
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
@@ -219,7 +219,7 @@ func constantQuery(cat *catalog.Catalog, fields []plan.Field, rows [][]value.Dat
 	var names, casts, parts []string
 	for i, f := range fields {
 		names = append(names, fmt.Sprintf("weir_%d", i+1))
-		casts = append(casts, names[i]+"::"+typeText(f.Type, cat)+" AS "+expr.QuoteIdent(f.Name))
+		casts = append(casts, names[i]+"::"+typeText(f.Type, cat)+" AS "+texts.QuoteIdent(f.Name))
 	}
 	for lo := 0; lo == 0 || lo < len(rows); lo += value.MaxArrayLen {
 		arrays := make([]string, len(fields))
@@ -258,7 +258,7 @@ const keysPerTerm = 128
 // columns returns the names of the key's columns.
 func (k keyList) columns() (out []string) {
 	for _, c := range k.def.Key {
-		out = append(out, expr.QuoteIdent(k.alias)+"."+expr.QuoteIdent(k.def.Columns[c].Name))
+		out = append(out, texts.QuoteIdent(k.alias)+"."+texts.QuoteIdent(k.def.Columns[c].Name))
 	}
 	return out
 }

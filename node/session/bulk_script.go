@@ -91,8 +91,7 @@ type script struct {
 // scriptFor returns the script that ends with the statement one, or nil if the transaction has no
 // earlier statements on its table, or if they cannot be part of a script.
 func (s *session) scriptFor(ctx context.Context, state State, one bufferedStatement) *script {
-	if one.Change == nil || one.Change.texts == nil || !s.mayRunJobs(state) ||
-		!changesLargeTables(state) {
+	if one.Change == nil || one.Change.texts == nil || !s.mayRunJobs() {
 		return nil
 	}
 	list, def := s.txn.Buffer.Statements, one.Change.table

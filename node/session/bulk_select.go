@@ -9,7 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -55,7 +55,7 @@ func selectLoadFor(stmt sql.Statement, cat *catalog.Catalog, err error) *selectL
 	for _, i := range def.ShownColumns() {
 		c := def.Columns[i]
 		s.columns[i] = c.Name
-		typed = append(typed, expr.QuoteIdent(c.Name)+" "+typeText(c.Type, cat))
+		typed = append(typed, texts.QuoteIdent(c.Name)+" "+typeText(c.Type, cat))
 	}
 	if _, makes := stmt.(*sql.CreateTableAs); makes {
 		s.Create = "CREATE TABLE " + name + " (" + strings.Join(typed, ", ") + ")"

@@ -10,6 +10,8 @@ import (
 	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -21,11 +23,8 @@ type bulkTarget struct {
 	Into string
 	// Fill holds the values of the trailing columns, which the data does not contain.
 	Fill []value.Datum
-	// Settings control how the data is parsed. Finite means that the protocol version does not support
-	// infinite dates and times.
+	// Settings control how the data is parsed.
 	Settings value.Settings
-	Finite   bool
-	Narrow   bool // numerics have at most 38 digits
 
 	part         tx.Part // the fields that all parts share
 	columns      []string
@@ -103,7 +102,7 @@ func validationDDL(def *catalog.Relation, cat *catalog.Catalog) string {
 		if c.Hidden {
 			continue
 		}
-		one := expr.QuoteIdent(c.Name) + " " +
+		one := texts.QuoteIdent(c.Name) + " " +
 			cmp.Or(sql.TypeSQL(cat.Along([]string{}), c.Type, c.Domain), typeText(c.Type, cat))
 		if c.NotNull {
 			one += " NOT NULL"
@@ -176,7 +175,7 @@ func (s *session) localDefaults(state State, st *sql.Copy) (
 			continue
 		}
 		at := slices.IndexFunc(def.Columns, func(c catalog.Column) bool { return c.Name == column })
-		d, fault := expr.EvalRow(stmt.(*sql.Insert).Rows[0][at], nil, expr.Env{Now: state.Now()})
+		d, fault := expr.EvalRow(stmt.(*sql.Insert).Rows[0][at], nil, fn.Env{Now: state.Now()})
 		if fault != nil { // includes defaults that call a volatile function
 			return nil, nil, false
 		}
@@ -188,7 +187,7 @@ func (s *session) localDefaults(state State, st *sql.Copy) (
 
 // qualifiedName returns the name of a relation with its schema, as written in a statement.
 func qualifiedName(cat *catalog.Catalog, def *catalog.Relation) string {
-	return expr.QuoteIdent(cat.SchemaName(def.Schema)) + "." + expr.QuoteIdent(def.Name)
+	return texts.QuoteIdent(cat.SchemaName(def.Schema)) + "." + texts.QuoteIdent(def.Name)
 }
 
 // insertableColumns returns the columns of a table to which an INSERT can give values.

@@ -14,7 +14,6 @@ import (
 // running, whereas here it runs once. It gets a notice, or an error within a statement set, since
 // only Flink's users write those.
 func (s *session) checkContinuous(raw *plancache.Raw, b *bound) error {
-	s.warnOfArrival(raw, b)
 	insert, ok := b.stmt.(*sql.Insert)
 	if !ok || insert.Rows != nil {
 		return nil

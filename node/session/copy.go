@@ -14,11 +14,6 @@ import (
 	"weir/stream/value"
 )
 
-// MaxCopyIntoTable is the size, as INSERT statements, that one COPY into a table may have on every
-// network. Newer protocol versions allow more. A COPY beyond the network's limit fails with
-// SQLSTATE 54000.
-const MaxCopyIntoTable = 120 << 10
-
 var (
 	_ pgwire.CopyOut       = (*prepared)(nil)
 	_ pgwire.CopyFormatted = (*prepared)(nil)
@@ -76,6 +71,13 @@ func (p *prepared) copyIn(
 ) (string, error) {
 	st, _ := p.asCopy()
 	if err := p.s.checkWritable(st); err != nil {
+		return "", err
+	}
+	now, err := p.s.localState(ctx)
+	if err == nil {
+		err = p.s.checkUpgraded(now, st, p.raw.Text)
+	}
+	if err != nil {
 		return "", err
 	}
 	if err := p.s.endSeries(ctx, out); err != nil {
@@ -213,7 +215,7 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 	}
 	q := txnBuffer{Limits: state.TxLimits()}
 	for _, text := range texts {
-		if q.Add(bufferedStatement{Text: text}, false) != nil {
+		if q.Add(bufferedStatement{Text: text}) != nil {
 			return &pgwire.Error{
 				SQLState: "54000", Message: "the data exceed the size limit of a transaction",
 				Hint: "Split the COPY into smaller ones, or copy into a stream and use " +
@@ -231,15 +233,9 @@ func (s *session) copyIn(ctx context.Context, texts []string, out pgwire.RowWrit
 // copyInTxn executes the INSERT statements of a COPY into a table in the open transaction.
 func (s *session) copyInTxn(
 	ctx context.Context, texts []string, bound []*sql.Insert, out pgwire.RowWriter,
-) (err error) {
+) error {
 	for i, text := range texts {
-		one := bufferedStatement{Text: text}
-		if s.inOptimisticTxn() {
-			_, err = s.runInTxn(ctx, one, bound[i], out)
-		} else {
-			err = s.txn.Buffer.Add(one, false)
-		}
-		if err != nil {
+		if _, err := s.runInTxn(ctx, bufferedStatement{Text: text}, bound[i], out); err != nil {
 			return err
 		}
 	}

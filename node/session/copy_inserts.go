@@ -9,9 +9,8 @@ import (
 	"weir/app/tx"
 	"weir/internal/sqlquote"
 	"weir/node/pgwire"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -33,8 +32,7 @@ const (
 // must see all rows as one statement too.
 func copyTextScale(state State, st *sql.Copy) int {
 	def := state.Catalog().ByID(st.Table)
-	if def != nil && (hasReference(def, def.ID) || sql.Fires(def, catalog.OnInsert)) &&
-		state.TxLimits().Rules.Supports(feature.LargeValues) {
+	if def != nil && (hasReference(def, def.ID) || sql.Fires(def, catalog.OnInsert)) {
 		return largeTextScale
 	}
 	return 1
@@ -111,7 +109,7 @@ func insertTexts(st *sql.Copy, rows [][]*string, scale int) (out []string, ends 
 func insertHead(st *sql.Copy) string {
 	names := make([]string, len(st.Columns))
 	for i, c := range st.Columns {
-		names[i] = expr.QuoteIdent(c)
+		names[i] = texts.QuoteIdent(c)
 	}
 	return "INSERT INTO " + st.Into + " (" + strings.Join(names, ", ") +
 		")" + map[bool]string{true: " OVERRIDING SYSTEM VALUE"}[st.Identity]

@@ -19,6 +19,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/routine"
 	"weir/stream/sql"
 	"weir/stream/sql/plpgsql"
@@ -193,7 +194,7 @@ func (h *blockHost) eval(f *routine.Frame, i int) (d value.Datum, t routine.Type
 	if err != nil {
 		return d, t, err
 	}
-	d, fault := expr.EvalRow(bound.Expr, nil, expr.Env{Now: state.Now(), Draws: randomOnly{}})
+	d, fault := expr.EvalRow(bound.Expr, nil, fn.Env{Now: state.Now(), Draws: randomOnly{}})
 	if fault != nil {
 		return d, t, fault
 	}

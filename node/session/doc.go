@@ -61,8 +61,9 @@
 //   - Optimistic runs a statement of an open transaction locally, as described below.
 //   - ImplicitTxn wraps a single write in an optimistic transaction, because it depends on
 //     something that only this node has. It retries after a conflict.
-//   - Buffered queues a write without running it, and estimates its row count. It is used in
-//     explicit transactions under protocol version 1, which lacks optimistic concurrency.
+//
+// On a network whose protocol version is not writable, sessions serve reads, send the statements of
+// an upgrade in mode Direct, and refuse all other writes.
 //
 // The statements of one protocol message, or of a pipeline up to Sync, form an implicit
 // transaction. If they are all INSERT, UPDATE or DELETE and none needs a local run, they are sent
@@ -148,8 +149,7 @@
 //	query.go, query_runner.go,        reads; cancellation and memory limits; cursors;
 //	  cursor.go, freshness.go         replication lag
 //	write.go, append.go, pipeline.go  writes: to tables, to streams, and several in one message
-//	outgoing.go, returning.go,        the text sent to validators; their RETURNING rows;
-//	  expected.go                     estimated row counts in mode Buffered
+//	outgoing.go, returning.go         the text sent to validators; their RETURNING rows
 //	txn.go, txn_run.go                the open transaction: local runs, replay, conflict detection
 //	txn_control.go, txn_implicit.go,  BEGIN, COMMIT and ROLLBACK; implicit transactions;
 //	  txn_session.go                  the session's side of a transaction
@@ -167,7 +167,6 @@
 //	host.go, anonymous.go             entry points for other packages and for HTTP requests
 //	do.go                             DO blocks that read system catalogs or temporary tables
 //	continuous.go                     INSERT ... SELECT from a stream, and statement sets
-//	legacy_*.go                       checks for networks with protocol version 1 or 2
 //
 // # Invariants
 //

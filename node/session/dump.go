@@ -14,7 +14,7 @@ import (
 	"weir/node/pgwire"
 	"weir/node/plancache"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -195,10 +195,6 @@ func (p *prepared) runInstead(ctx context.Context, b *bound, out pgwire.RowWrite
 func (s *session) runSubstitute(
 	ctx context.Context, sub *pgcatalog.Substitute, out pgwire.RowWriter,
 ) (string, error) {
-	if sub.Warning != "" {
-		warning := &pgwire.Error{Severity: "WARNING", SQLState: "01000", Message: sub.Warning}
-		return sub.Tag, out.Notice(warning)
-	}
 	if sub.Reloads != nil && s.status == pgwire.TxBlock && !s.implicit {
 		// The worker has opened a transaction only for speed, and the rows need not fit in one.
 		s.dump.hold(sub.Reloads.Named())
@@ -261,7 +257,7 @@ func (p *prepared) withRestoreRights(
 	if target == nil || !pgcatalog.MayGrantItself(state, s.role, privilege, target) {
 		return run()
 	}
-	on, role := privilege+" ON "+qualifiedName(cat, target), expr.QuoteIdent(s.role)
+	on, role := privilege+" ON "+qualifiedName(cat, target), texts.QuoteIdent(s.role)
 	if err := s.runText(ctx, "GRANT "+on+" TO "+role, discardWriter{}); err != nil {
 		return "", err
 	}
@@ -354,7 +350,7 @@ func (c *copyPart) next() (data []byte, err error) {
 func (s *session) resumeRestoredViews(
 	ctx context.Context, stmt sql.Statement, out pgwire.RowWriter,
 ) error {
-	if st, ok := stmt.(*sql.Grant); !ok || st.Revoke || s.status != 0 || s.dump.firstID == 0 ||
+	if stmt.Tag() != "GRANT" || s.status != 0 || s.dump.firstID == 0 ||
 		!pgcatalog.Restoring(s.vars) {
 		return nil
 	}

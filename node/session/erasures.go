@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"slices"
 
 	"weir/node/pgwire"
 	"weir/stream/plan"
@@ -15,6 +16,7 @@ const erasuresName = "erasures"
 // Erasure is a row of SHOW ERASURES. InLedger and InBlocks describe this node's storage, and the
 // other fields come from the replicated state.
 type Erasure struct {
+	Relation                 uint32
 	Stream                   string
 	First, Last              uint64 // offsets
 	Height                   int64  // the height of the request
@@ -56,7 +58,7 @@ func writeErasures(all []Erasure, out pgwire.RowWriter) error {
 	return nil
 }
 
-// showErasures executes SHOW ERASURES.
+// showErasures executes SHOW ERASURES, for the streams whose offsets the session may know.
 func (s *session) showErasures(ctx context.Context, out pgwire.RowWriter) error {
 	state, err := s.newest(ctx)
 	if err != nil {
@@ -66,7 +68,8 @@ func (s *session) showErasures(ctx context.Context, out pgwire.RowWriter) error 
 	if err != nil {
 		return err
 	}
-	return writeErasures(from.Erasures(), out)
+	hidden := func(e Erasure) bool { return !s.readsAll(state, []uint32{e.Relation}) }
+	return writeErasures(slices.DeleteFunc(from.Erasures(), hidden), out)
 }
 
 // CheckErased returns SQLSTATE 55000 if a plan may have read rows of a state that have since been

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -92,17 +93,17 @@ func (s *session) explainGraph(
 		if v == nil {
 			return nil, &pgwire.Error{SQLState: "42P01", Message: "the view does not exist any more"}
 		}
-		d := *v.Drawing
-		if state.MayRead(s.currentRole(), &plan.Scan{Relation: st.View}) != nil {
-			d.Marks = nil // watermarks reveal values of the rows
+		d, status := *v.Drawing, v.Status
+		if !pgcatalog.SeesRows(v.Def, func(ids []uint32) bool { return s.readsAll(state, ids) }) {
+			d.Marks, status.Debt, status.ErrorCount = nil, 0, 0
 		}
-		if !readsAll(state, s.currentRole(), v.Def.Inputs) {
+		if !s.readsAll(state, v.Def.Inputs) {
 			d.Nodes = slices.Clone(d.Nodes)
 			for i, n := range d.Nodes { // the size of a state counts rows that the view may hide
 				d.Nodes[i] = engine.DrawnNode{Operator: n.Operator, Relation: n.Relation, In: n.In}
 			}
 		}
-		return runningViewGraph(state.Catalog(), v.Def, &d, v.Status), nil
+		return runningViewGraph(state.Catalog(), v.Def, &d, status), nil
 	}
 	if st.Plan == nil || st.Text != "" {
 		return nil, nil

@@ -7,7 +7,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/state"
 )
@@ -46,12 +46,12 @@ func describeAccessPaths(state indexedState, p plan.Node) (out []string) {
 		}
 		by := "its key"
 		if at.Index != nil {
-			by = "index " + expr.QuoteIdent(at.Index.Name) + " " +
+			by = "index " + texts.QuoteIdent(at.Index.Name) + " " +
 				pgcatalog.IndexColumns(state.Catalog(), def, at.Index)
 		} else if def.Kind == catalog.Table {
 			by += " " + pgcatalog.Columns(def, def.Key)
 		}
-		l := line{what, fmt.Sprintf("of %s by %s", expr.QuoteIdent(def.Name), by)}
+		l := line{what, fmt.Sprintf("of %s by %s", texts.QuoteIdent(def.Name), by)}
 		if ranges[l]++; ranges[l] == 1 {
 			lines = append(lines, l)
 		}

@@ -10,7 +10,6 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/engine"
-	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -65,7 +64,7 @@ type Resources struct {
 func (s *Resources) Answer(ctx context.Context, q *Query, out pgwire.RowWriter) (int, error) {
 	c := &functionCaller{Resources: s, ctx: ctx, out: out, query: q}
 	h := engine.VolatileEvaluator{
-		Env: expr.Env{Draws: c, Now: q.State.Now()},
+		Env: fn.Env{Draws: c, Now: q.State.Now()},
 		Run: func(p plan.Node) (*engine.Rows, error) {
 			return s.Run(ctx, q.State, p)
 		},
@@ -139,7 +138,7 @@ func (c *functionCaller) call(name, a, b string) (string, error) {
 
 var errNoAdvisoryLocks = &pgwire.Error{
 	SQLState: "0A000", Message: "advisory locks are not supported here",
-	Hint: "They require a full node and protocol version 2 or later.",
+	Hint: "They require a full node.",
 }
 
 // currentSetting fails only for a custom setting. Tools also ask for settings of PostgreSQL that

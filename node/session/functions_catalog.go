@@ -6,6 +6,7 @@ import (
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/fn/volatile"
 	"weir/stream/value"
 )
@@ -26,7 +27,7 @@ func (s *Resources) Functions() []*catalog.Function {
 	}
 	texts := value.ArrayOf(value.Of(value.Text))
 	return append(out, &catalog.Function{
-		Name: "pg_weir_channels", Result: texts, Functions: expr.LibraryVersion,
+		Name: "pg_weir_channels", Result: texts, Functions: library.Version,
 		Body: expr.AppendExpr(nil, expr.Const{D: value.NewArray(value.Of(value.Text), names), T: texts}),
 	})
 }
@@ -63,7 +64,7 @@ func sessionFunction(name string, result value.Kind, kinds ...value.Kind) *catal
 	constant := func(s string) expr.Expr {
 		return expr.Const{D: value.NewText(s), T: value.Of(value.Text)}
 	}
-	f := &catalog.Function{Name: name, Result: value.Of(result), Functions: expr.LibraryVersion}
+	f := &catalog.Function{Name: name, Result: value.Of(result), Functions: library.Version}
 	args := []expr.Expr{constant(name), constant(""), constant("")}
 	for i, k := range kinds {
 		f.Args = append(f.Args, catalog.Argument{Type: value.Of(k)})
@@ -79,7 +80,7 @@ func sessionFunction(name string, result value.Kind, kinds ...value.Kind) *catal
 }
 
 func cast(e expr.Expr, k value.Kind) expr.Expr {
-	fn, err := expr.Cast(e.Type(), value.Of(k), true)
+	fn, err := library.Cast(e.Type(), value.Of(k), true)
 	invariant.Check(err == nil, "calls: %v", err)
 	if fn == "" {
 		return e

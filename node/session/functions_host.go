@@ -5,7 +5,6 @@ import (
 
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/protocol/feature"
 	"weir/stream/engine"
 	"weir/stream/plan"
 )
@@ -82,17 +81,13 @@ func (s *session) Notify(ctx context.Context, channel, payload string) error {
 
 // sendSideEffects commits notifications or lock operations in a transaction of their own.
 func (s *session) sendSideEffects(ctx context.Context, effects tx.Beside) error {
-	state, err := s.newest(ctx)
-	if err != nil {
-		return err
-	}
-	if s.Channels == nil || !state.TxLimits().Rules.Supports(feature.Notifications) {
+	if s.Channels == nil {
 		return &pgwire.Error{
 			SQLState: "0A000", Message: "NOTIFY and advisory locks are not supported here",
-			Hint: "They require a full node and protocol version 2 or later.",
+			Hint: "They require a full node.",
 		}
 	}
-	_, err = s.send(ctx, Write{SideEffects: effects})
+	_, err := s.send(ctx, Write{SideEffects: effects})
 	return err
 }
 

@@ -25,9 +25,6 @@ import (
 //	                transaction
 //	ImplicitTxn     a write outside a transaction      yes           yes (2) held until it commits
 //	                that needsLocalRun
-//	Buffered        a write in an explicit             no; the row   no      none
-//	                transaction without optimistic     count is an
-//	                concurrency (protocol version 1)   estimate
 //	Append          INSERT into a stream; the rows     only its      no      none
 //	                are sent now or at commit          source
 //	LockingRead     SELECT ... FOR UPDATE in an open   yes           of the  held until the
@@ -61,11 +58,13 @@ const (
 	modeDirect
 	modeOptimistic
 	modeImplicitTxn
-	modeBuffered
 )
 
 // chooseMode returns the mode of a bound statement with the given text. It changes nothing.
 func (s *session) chooseMode(b *bound, text string) execMode {
+	if !b.state.TxLimits().Rules.Writable() {
+		return s.modeBeforeUpgrade(b)
+	}
 	switch st := b.stmt.(type) {
 	case *sql.Select:
 		switch {
@@ -111,14 +110,30 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 		}
 	}
 	switch {
-	case s.inOptimisticTxn():
-		return modeOptimistic
 	case s.status == pgwire.TxBlock:
-		return modeBuffered
+		return modeOptimistic
 	case s.needsLocalRun(b, text):
 		return modeImplicitTxn
 	}
 	return modeDirect
+}
+
+// modeBeforeUpgrade is chooseMode for a network that is not writable. No transaction can commit a
+// write there, so none has reads to validate or rows to lock. checkUpgraded has refused all writes
+// but those of an upgrade.
+func (s *session) modeBeforeUpgrade(b *bound) execMode {
+	query, _ := b.stmt.(*sql.Select)
+	switch {
+	case isWrite(b.stmt):
+		return modeDirect
+	case query == nil:
+		return modeUtility
+	case b.system && s.resources != nil && plan.Draws(query.Plan):
+		return modeSessionCall
+	case query.Draws:
+		return modeVolatileRead
+	}
+	return modeRead
 }
 
 // inOptimisticTxn reports whether a transaction is open that uses optimistic concurrency.

@@ -25,10 +25,17 @@ func (panickingState) BeginLocal(string, int64, bool, TempRelations) (LocalTxn, 
 	panic("a statement was run")
 }
 
-func (o panickingState) TxLimits() tx.Limits {
-	limits := o.fakeState.TxLimits()
-	limits.Rules = protocol.For(2)
-	return limits
+// oldNode has a protocol version that is not writable.
+type oldNode struct{ *fakeNode }
+
+func (o oldNode) Newest(context.Context, int64) (State, error) {
+	return oldState{o.states[len(o.states)-1]}, nil
+}
+
+type oldState struct{ *fakeState }
+
+func (o oldState) TxLimits() tx.Limits {
+	return tx.LimitsOf(protocol.For(protocol.OldestWritable - 1))
 }
 
 // The statements of TestChooseMode.
@@ -101,11 +108,13 @@ func TestChooseMode(t *testing.T) {
 		}, map[string]execMode{
 			sqlReadOfStream: modeCommitThenRead, sqlQuery: modeRead, sqlRemove: modeOptimistic,
 		}},
-		{"no optimistic concurrency", func(t *testing.T, s *session) {
-			s.Node = l
-			ask(t, s, "BEGIN")
+		{"version that is not writable", func(t *testing.T, s *session) {
+			s.Node = oldNode{l}
+			ask(t, s, "BEGIN ISOLATION LEVEL SERIALIZABLE")
 		}, map[string]execMode{
-			sqlQuery: modeRead, sqlInsert: modeBuffered, sqlCreate: modeBuffered, sqlAppendRow: modeAppend,
+			sqlQuery: modeRead, sqlForUpdate: modeRead, sqlVolatile: modeVolatileRead,
+			sqlInsert: modeDirect, sqlCreate: modeDirect, "COMMIT": modeUtility,
+			"SELECT pg_notify('a', 'b')": modeSessionCall,
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

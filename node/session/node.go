@@ -55,9 +55,8 @@ type Write struct {
 	LocalRun       *LocalRun      // set if the statements have already run locally
 	SideEffects    tx.Beside      // notifications and advisory lock operations
 	// Autocommit marks a single statement that reads and writes rows, and has not run locally.
-	// Independent is also set if it has the same effect in one SQL transaction with others.
-	Autocommit, Independent bool
-	Routines                bool // a statement that has not run locally may run routines or triggers
+	Autocommit bool
+	Routines   bool // a statement that has not run locally may run routines or triggers
 }
 
 // Outcome is the result of a committed write.

@@ -1,27 +1,19 @@
 package session
 
 import (
-	"context"
-
+	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/plancache"
-	"weir/protocol/feature"
 	"weir/stream/sql"
-	"weir/stream/sql/explicit"
 	"weir/stream/value"
 )
 
 // validatorText returns the text of a prepared statement as validators receive it, with the
 // parameter values inlined.
-func (s *session) validatorText(ctx context.Context, p *prepared, b *bound, args []value.Datum) (
-	string, error,
-) {
+func (s *session) validatorText(p *prepared, b *bound, args []value.Datum) (string, error) {
 	text, err := b.inlined, error(nil)
 	if text == "" {
 		text, err = inlineParams(p, args)
-	}
-	if err == nil && s.numbersOutOfOrder(ctx, b) {
-		text, err = s.rewriteAsValues(ctx, b, text)
 	}
 	if err != nil {
 		return "", err
@@ -34,8 +26,7 @@ func (s *session) validatorText(ctx context.Context, p *prepared, b *bound, args
 // reports any error.
 func (p *prepared) bindInlined(state State, args []value.Datum) *bound {
 	if len(args) == 0 || p.untemplated || p.raw.Settings != nil || !isData(p.stmt) ||
-		p.raw.ReadOnly() && !p.stmt.Common().Sets ||
-		!state.TxLimits().Rules.Supports(feature.Templates) {
+		p.raw.ReadOnly() && !p.stmt.Common().Sets {
 		return nil
 	}
 	text, err := inlineParams(p, args)
@@ -54,38 +45,27 @@ func (p *prepared) bindInlined(state State, args []value.Datum) *bound {
 	return b
 }
 
-// withSettings rewrites a statement so that validators interpret it as the session bound it. From
-// protocol version 3 on, the settings are sent with the statement. In earlier versions, the text
-// must not depend on any setting.
+// withSettings attaches the session's settings to a statement, so that validators interpret it as
+// the session bound it.
 func (s *session) withSettings(state State, stmt sql.Statement, text string) (string, error) {
 	info := stmt.Common()
-	bind := func(text string) (sql.Statement, error) {
+	switch rules := state.TxLimits().Rules; {
+	case !rules.Writable() && len(info.SettingUses) > 0:
+		return "", tx.NeedsUpgrade(rules)
+	case !rules.Writable(): // the version may not know settings
+		return text, nil
+	case len(info.SettingUses) > 0 && isDDL(stmt): // its text is stored and shown to other sessions
 		raws, err := plancache.Parse(text)
 		if err != nil {
-			return nil, err
+			return "", err
 		}
+		// The text has its parameters inlined, so its literals are at other offsets than those of stmt.
 		raws[0].Settings, raws[0].Custom = &info.Settings, info.Custom
-		b, err := s.bindOver(state, &raws[0], sql.Options{Syntax: true}, pgcatalog.Transactions{})
+		b, err := s.bindOver(state, &raws[0], sql.Options{}, pgcatalog.Transactions{})
 		if err != nil {
-			return nil, err
+			return "", err
 		}
-		return b.stmt, nil
+		text = sql.WithExplicitLiterals(text, b.stmt.Common().SettingUses)
 	}
-	var err error
-	switch sendsSettings := state.TxLimits().Rules.Supports(feature.SessionZones); {
-	case !sendsSettings && len(info.SettingUses) == 0:
-		return text, nil
-	case !sendsSettings:
-		if insert := asSimpleInsert(stmt, state.Catalog()); insert != nil {
-			return insert.Text(), nil // its values have already been computed
-		}
-		return explicit.Statement(text, isDDL(stmt), bind)
-	case len(info.SettingUses) > 0 && isDDL(stmt): // its text is stored and shown to other sessions
-		text, err = explicit.Literals(text, bind)
-	}
-	if text = sql.WithSettings(text, info.Settings); err != nil ||
-		!state.TxLimits().Rules.Supports(feature.CustomSettings) {
-		return text, err
-	}
-	return sql.WithCustomSettings(text, info.Custom)
+	return sql.WithCustomSettings(sql.WithSettings(text, info.Settings), info.Custom)
 }

@@ -183,6 +183,9 @@ func (m *pipelineBatch) add(ctx context.Context, c pgwire.Call) error {
 	if err := m.s.checkWritable(b.stmt); err != nil {
 		return err
 	}
+	if err := m.s.checkUpgraded(b.state, b.stmt, p.raw.Text); err != nil {
+		return err
+	}
 	if err := checkSealedTarget(b.state, b.stmt); err != nil {
 		return err
 	}
@@ -239,7 +242,7 @@ func (m *pipelineBatch) put(ctx context.Context, b *bound, p *prepared, args []v
 			}
 		}
 	} else {
-		text, err := m.s.validatorText(ctx, p, b, args)
+		text, err := m.s.validatorText(p, b, args)
 		if err != nil {
 			return err
 		}
@@ -247,7 +250,7 @@ func (m *pipelineBatch) put(ctx context.Context, b *bound, p *prepared, args []v
 		err = m.buffer.Add(bufferedStatement{
 			Text: text, Path: b.validatorPath, Insert: insert, LastValues: m.s.lastValuesFor(b.stmt),
 			Role: m.s.assumedRole(),
-		}, false)
+		})
 		if err != nil {
 			return err
 		}

@@ -9,9 +9,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
-	"weir/protocol"
 	"weir/protocol/feature"
-	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -19,7 +17,7 @@ import (
 
 // declaredType returns the type of a parameter that the client has declared, or the zero type if it
 // must be inferred.
-func declaredType(oid uint32, rules protocol.Rules, cat *catalog.Catalog) value.Type {
+func declaredType(oid uint32, cat *catalog.Catalog) value.Type {
 	if id, array := format.NamedID(oid); id != 0 && cat.ByID(id) != nil {
 		if t := cat.ByID(id).Type(); !array {
 			return baseType(t)
@@ -28,11 +26,10 @@ func declaredType(oid uint32, rules protocol.Rules, cat *catalog.Catalog) value.
 		}
 	}
 	for _, t := range []value.Type{value.JSONText(), value.UnboundedChar()} {
-		switch {
-		case rules.Has(legacy.JSONIsJSONB) || rules.Has(legacy.CharBecomesText):
-		case oid == format.OID(t):
+		switch oid {
+		case format.OID(t):
 			return t
-		case oid == format.OID(value.ArrayOf(t)):
+		case format.OID(value.ArrayOf(t)):
 			return value.ArrayOf(t)
 		}
 	}

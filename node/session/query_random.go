@@ -20,7 +20,7 @@ func (n *Sessions) AnswerVolatile(ctx context.Context, q *Query) (
 	*engine.Rows, []*pgwire.Error, error,
 ) {
 	h := engine.VolatileEvaluator{
-		Env: expr.Env{Draws: randomOnly{}, Now: q.State.Now()},
+		Env: fn.Env{Draws: randomOnly{}, Now: q.State.Now()},
 		Run: func(p plan.Node) (*engine.Rows, error) { return n.evaluate(ctx, q.State, p) },
 	}
 	rows, err := h.Answer(q.Plan)

@@ -51,9 +51,6 @@ func (s *session) callRoutines(ctx context.Context, q *Query, one bufferedStatem
 
 // CallRoutines is Answer for a query from BindQuery that calls routines. text is its SQL.
 func (n *Sessions) CallRoutines(ctx context.Context, q *Query, text string) (*RunResult, error) {
-	if err := authn.RequireAuthenticated(ctx); err != nil {
-		return nil, err
-	}
 	caller := authn.CallerOf(ctx)
 	if caller.Relations != nil {
 		return nil, &pgwire.Error{

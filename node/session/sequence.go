@@ -8,6 +8,7 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -86,7 +87,7 @@ func (s *session) readVolatile(
 	if err := s.checkPastRead(q); err != nil {
 		return "", err
 	}
-	text, err := s.validatorText(ctx, p, b, args)
+	text, err := s.validatorText(p, b, args)
 	if err != nil {
 		return "", err
 	}
@@ -109,7 +110,15 @@ func (s *session) readVolatile(
 func (s *session) readSequences(ctx context.Context, q *Query, one bufferedStatement) (
 	*RunResult, error,
 ) {
-	t, err := q.State.(OptimisticState).BeginLocal(s.role, 0, false, nil)
+	// A local run has the network's rules, which must not compute with stored rows if they are old.
+	if rules := q.State.TxLimits().Rules; !rules.Writable() && len(plan.Inputs(q.Plan)) > 0 {
+		return nil, tx.NeedsUpgrade(rules)
+	}
+	from, ok := asOptimistic(q.State)
+	if !ok {
+		return nil, errNoSequences
+	}
+	t, err := from.BeginLocal(s.role, 0, false, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -3,13 +3,17 @@ package session
 import (
 	"context"
 	"crypto/rand"
+	"encoding/binary"
 
 	"weir/app/tx"
+	"weir/protocol"
+	"weir/protocol/legacy"
+	"weir/stream/fn"
 )
 
-// VolatileSource supplies one statement with sequence values and with the seed for its random
-// values. It records the sequence values, so that the statement gets the same ones when it runs
-// again and so that they can be sent to validators.
+// VolatileSource supplies one statement with sequence values, the time and the salt of its random
+// values. It records them, so that the statement gets the same ones when it runs again and so that
+// they can be sent to validators.
 type VolatileSource struct {
 	Cache *SequenceCache
 	// TxnID returns the transaction's ID, from which random values are derived. It is nil for a
@@ -24,6 +28,9 @@ type VolatileSource struct {
 	// readOnly withholds all values. Temporary sequences need none.
 	readOnly bool
 	routineLocks
+
+	salt  tx.Numbers // set once the statement has drawn a random value
+	clock int64      // set once it has called clock_timestamp()
 
 	sequences map[uint32]*sequenceValues
 	order     []uint32 // the sequences, in order of first use
@@ -148,13 +155,45 @@ func mergeUsed(list []*VolatileSource) (out []tx.Numbers) {
 	return out
 }
 
-// Seed returns the seed for random values. of derives the seed that validators will use from the
-// transaction ID.
-func (d *VolatileSource) Seed(of func(nonce uint64) []byte) []byte {
-	if d.TxnID != nil {
-		return of(d.TxnID())
+// Entropy returns the nonce and the salt from which validators will derive the random values.
+func (d *VolatileSource) Entropy(rules protocol.Rules) (nonce uint64, salt tx.Numbers) {
+	switch {
+	case d.TxnID == nil:
+		return 0, newSalt()
+	case rules.Has(legacy.GuessableRandomValues):
+		return SecretNonce(d.TxnID()), tx.Numbers{}
+	case d.salt == tx.Numbers{}:
+		d.salt = newSalt()
 	}
-	var b [32]byte
+	return d.TxnID(), d.salt
+}
+
+func newSalt() tx.Numbers {
+	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
-	return b[:]
+	return tx.Numbers{
+		Sequence: tx.InputSalt, First: int64(binary.BigEndian.Uint64(b[:])),
+		// These must not be 0.
+		Epoch: binary.BigEndian.Uint32(b[8:]) | 1, Count: binary.BigEndian.Uint32(b[12:]) | 1,
+	}
+}
+
+// Time returns the statement's value of clock_timestamp().
+func (d *VolatileSource) Time(c fn.Clock) int64 {
+	if d.clock == 0 {
+		d.clock = c.ReadClock()
+	}
+	return d.clock
+}
+
+// Inputs returns all that validators need to reproduce the statement's volatile values.
+func (d *VolatileSource) Inputs() []tx.Numbers {
+	list := d.Used()
+	if d.salt != (tx.Numbers{}) {
+		list = append(list, d.salt)
+	}
+	if d.clock != 0 {
+		list = append(list, tx.Input(tx.InputClock, d.clock))
+	}
+	return list
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/node/authn"
@@ -139,7 +139,6 @@ type session struct {
 	optimistic   bool        // the transaction's statements run locally at once
 	statementSet bool        // the transaction is a statement set of Flink
 
-	inserted     []insertedRow  // the rows inserted in modeBuffered; see session.expected
 	outerVars    Vars           // the values of settings before SET LOCAL changed them
 	rollbackVars Vars           // the settings to restore on rollback; nil if none changed
 	noticed      []pgwire.Error // the notices of the transaction's local runs; see newNotices
@@ -180,7 +179,6 @@ type bound struct {
 	pathSetting   string          // the value of search_path that it came from
 	validatorPath []string        // the search path to send to validators; nil: the role's default
 
-	ordered plan.Node      // the source of an INSERT in its written order; see checkRowOrder
 	formats value.Settings // the session's format settings at bind time
 	role    string         // current_user at bind time
 
@@ -262,14 +260,11 @@ func (s *session) bindOver(
 		return nil, err
 	}
 	rules := state.TxLimits().Rules
-	if rules.Has(legacy.WritesIgnoreJoinConditions) {
-		if err := sql.CheckWriteJoins(&raw.Raw); err != nil {
-			return nil, err
-		}
-	}
-	o.Role, o.Rules = s.currentRole(), rules.Without(legacy.Screened)
+	o.Role, o.Rules = s.currentRole(), rules
 	o.Temporary = rules.Supports(feature.TemporaryTables) && s.role != ""
-	if raw.ReadOnly() { // validators that replay a query bind its text themselves
+	// Validators that replay a query bind its text themselves. On a version that is not writable, a
+	// write is bound only to be described, and should fail with the advice to upgrade.
+	if raw.ReadOnly() || !rules.Writable() {
 		o.Rules, o.Collations = protocol.Rules{}.OnNetwork(rules), true
 	}
 	o.Settings, o.Caller = s.vars.Formats(), s.caller()
@@ -293,14 +288,12 @@ func (s *session) bindOver(
 		}
 	}
 	written := s.txn.Local != nil || !s.txn.Buffer.Empty() // the state's row counts are then too low
-	if sub := pgcatalog.SubstituteFor(&raw.Raw, state, rules, s.vars); sub != nil &&
+	if sub := pgcatalog.SubstituteFor(&raw.Raw, state, s.vars); sub != nil &&
 		(sub.Reloads == nil || !written) {
 		b.stmt, b.substitute = &sql.Release{What: sub.Tag}, sub
 		return b, nil
 	}
-	if b.stmt, err = raw.Bind(state.Catalog(), o); err == nil && rules.Has(legacy.RowsLoseOrder) {
-		err = b.checkRowOrder(raw, o)
-	}
+	b.stmt, err = raw.Bind(state.Catalog(), o)
 	if tag, skips := pgcatalog.SkipsDrop(&raw.Raw, err, s.vars); skips {
 		b.stmt = &sql.Release{What: tag}
 		return b, nil
@@ -345,7 +338,7 @@ func (s *session) bindSystem(
 		wireTypes := pgcatalog.WireTypes(raw.Text, st.Plan)
 		st.Plan = views.Fill(st.Plan)
 		b := &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes}
-		return b, cmp.Or(bindSystemSettings(st, raw.Text, o.Caller), s.checkExecute(b))
+		return b, cmp.Or(bindSystemSettings(st, raw.Text, o.Caller), s.checkExecute(b), s.checkCopy(b))
 	}
 	if stmt.Common().CallsRoutines {
 		if _, err := raw.Bind(state.Catalog(), o); err != nil {
@@ -383,12 +376,16 @@ func (s *session) checkExecute(b *bound) error {
 			return nil
 		}
 	}
-	calls := entries.Calls{Catalog: b.state.Catalog()}
+	calls := sysunits.Calls{Catalog: b.state.Catalog()}
 	calls.Add(info.Bindings, info.Views)
 	for _, f := range calls.Functions {
 		if err := b.state.MayRead(s.currentRole(), &plan.Scan{Relation: f.Relation}); err != nil {
 			return err
 		}
+	}
+	if r := readersOf(b.state); r != nil && s.subject != "" {
+		r.Customer = true
+		return r.Check(s.currentRole(), calls.Functions)
 	}
 	return nil
 }

@@ -27,6 +27,8 @@ type fakeNode struct {
 	sent   []string
 	bodies int
 
+	optimistic bool // its newest state can run writes inside a transaction
+
 	numbers uint64   // the number of transaction IDs assigned
 	open    []uint64 // the IDs that were neither sent nor released
 }
@@ -77,6 +79,30 @@ func (r *fakeState) Notices(plan.Node) ([]*pgwire.Error, error) {
 	return []*pgwire.Error{{Severity: "NOTICE", SQLState: "01000", Message: "light"}}, nil
 }
 
+type fakeOptimisticState struct{ *fakeState }
+
+func (s fakeOptimisticState) BeginLocal(string, int64, bool, TempRelations) (LocalTxn, error) {
+	return fakeTxn{s}, nil
+}
+
+// fakeTxn reports one row for each statement, and changes nothing.
+type fakeTxn struct{ fakeOptimisticState }
+
+func (fakeTxn) Run(text string, _ []string, _ *VolatileSource) (*RunResult, error) {
+	return &RunResult{Count: 1, Text: text}, nil
+}
+
+func (fakeTxn) SetSubject(string)                    {}
+func (fakeTxn) Mark() func()                         { return func() {} }
+func (fakeTxn) RowName(uint32, []value.Datum) string { return "" }
+func (fakeTxn) Hide([]string)                        {}
+func (fakeTxn) CheckDeferred() error                 { return nil }
+func (fakeTxn) TemporariesAtCommit() TempRelations   { return nil }
+func (fakeTxn) StillValid(State) bool                { return true }
+func (t fakeTxn) Began() int64                       { return t.Now() }
+func (fakeTxn) Size() int64                          { return 0 }
+func (fakeTxn) Work() uint64                         { return 0 }
+
 // grow commits a block that adds a row and executes ddl.
 func (l *fakeNode) grow(t *testing.T, ddl string) {
 	t.Helper()
@@ -98,7 +124,11 @@ func (l *fakeNode) grow(t *testing.T, ddl string) {
 
 func (l *fakeNode) Newest(_ context.Context, height int64) (State, error) {
 	l.asked = append(l.asked, height)
-	return l.states[len(l.states)-1], nil
+	state := l.states[len(l.states)-1]
+	if l.optimistic {
+		return fakeOptimisticState{state}, nil
+	}
+	return state, nil
 }
 
 func (l *fakeNode) At(_ context.Context, height int64) (State, error) {
@@ -276,15 +306,16 @@ func TestConnectionAndSingleQueryAgree(t *testing.T) {
 	}
 }
 
-// TestStates checks that a transaction reads as of its BEGIN unless a query specifies a height, and
-// that a session waits for the height of its last write.
+// TestStates checks that a transaction reads from its snapshot unless a query specifies a height,
+// and that a session waits for the height of its last write.
 func TestStates(t *testing.T) {
-	l := &fakeNode{}
+	l := &fakeNode{optimistic: true}
 	l.grow(t, "")
 	l.grow(t, "")
 	s := connect(t, l)
 	const count = "SELECT count(*) FROM t"
-	if got := ask(t, s, "BEGIN; "+count); got != "BEGIN; (light) 2 SELECT 1;" {
+	const begin = "BEGIN ISOLATION LEVEL REPEATABLE READ; "
+	if got := ask(t, s, begin+count); got != "BEGIN; (light) 2 SELECT 1;" {
 		t.Error(got)
 	}
 	l.grow(t, "")
@@ -388,7 +419,7 @@ func TestLightNode(t *testing.T) {
 // TestReadOnlySessionCannotWrite tries the ways in which drivers and tools make a session
 // read-only.
 func TestReadOnlySessionCannotWrite(t *testing.T) {
-	l := &fakeNode{}
+	l := &fakeNode{optimistic: true}
 	l.grow(t, "")
 	for _, c := range []struct {
 		before, options string

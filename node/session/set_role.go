@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"weir/app/auth"
+	"weir/app/sysunits"
 	"weir/node/pgwire"
 	"weir/protocol/feature"
 	"weir/stream/plan"
@@ -148,7 +149,7 @@ func (s *session) insertsByColumn(state State, stmt sql.Statement) bool {
 // hasOnlyColumns reports whether the session has INSERT on some columns of a table only.
 func (s *session) hasOnlyColumns(state State, table uint32) bool {
 	roles, ok := state.(roleState)
-	if !ok || !state.TxLimits().Rules.Supports(feature.ColumnPrivileges) {
+	if !ok {
 		return false
 	}
 	if whole, _ := auth.May(roles.Roles(), table, s.role, auth.Insert); whole {
@@ -156,4 +157,39 @@ func (s *session) hasOnlyColumns(state State, table uint32) bool {
 	}
 	columns, _ := auth.ColumnsOn(roles.Roles(), table, s.role)
 	return columns.Insert != ""
+}
+
+// readersOf returns a checker of the privileges in a state, or nil if that has no roles.
+func readersOf(state State) *sysunits.Readers {
+	if roles, ok := state.(roleState); ok {
+		return &sysunits.Readers{Catalog: state.Catalog(), Grants: roles.Roles()}
+	}
+	return nil
+}
+
+// checkCopy applies sysunits.Readers.CheckCopy to a write. Validators do not see the query of an
+// INSERT into a stream, and make no such check on protocol version 4.
+func (s *session) checkCopy(b *bound) error {
+	info, cat := b.stmt.Common(), b.state.Catalog()
+	if len(info.Views) == 0 && len(info.Bindings) == 0 {
+		return nil
+	}
+	written := []uint32{sql.Target(b.stmt)}
+	for _, p := range info.Parts {
+		written = append(written, sql.Target(p.Statement))
+	}
+	for _, id := range written {
+		target, r := cat.ByID(id), readersOf(b.state)
+		if target == nil || r == nil {
+			continue
+		}
+		calls := sysunits.Calls{Catalog: cat}
+		calls.Add(info.Bindings, info.Views)
+		for _, source := range calls.Sources(info.Views) {
+			if err := r.CheckCopy(s.currentRole(), source, target); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

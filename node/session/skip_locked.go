@@ -9,7 +9,7 @@ import (
 	"weir/node/pgwire"
 	"weir/node/plancache"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
@@ -97,7 +97,7 @@ func (s *session) lockAndInline(ctx context.Context, text string) (string, error
 func valuesQuery(q *sql.Select, a *pgwire.Answer, cat *catalog.Catalog) string {
 	var names, none, rows []string
 	for _, f := range q.Columns {
-		name := expr.QuoteIdent(f.Name)
+		name := texts.QuoteIdent(f.Name)
 		names, none = append(names, name), append(none,
 			paramLiteral(value.NullDatum, f.Type, cat)+" AS "+name)
 	}

@@ -94,7 +94,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		return nil, err
 	}
 	for _, oid := range oids {
-		declared = append(declared, declaredType(oid, state.TxLimits().Rules, state.Catalog()))
+		declared = append(declared, declaredType(oid, state.Catalog()))
 	}
 	b, err := t.s.bindOver(state, raw, sql.Options{ParamTypes: declared}, pgcatalog.Transactions{})
 	if err != nil {
@@ -252,6 +252,9 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		}
 	}
 	b, err := p.bindCaughtUp(ctx, args)
+	if err == nil {
+		err = s.checkUpgraded(b.state, b.stmt, p.raw.Text)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -298,8 +301,6 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		return p.writeInTxn(ctx, b, args, out)
 	case modeImplicitTxn:
 		write = (*session).writeImplicitTxn
-	case modeBuffered:
-		write = (*session).writeBuffered
 	}
 	return p.write(ctx, write, b, args, out)
 }
@@ -323,7 +324,7 @@ func (p *prepared) enterMode(ctx context.Context, b *bound, args []value.Datum) 
 		}
 		return mode, nil
 	}
-	if mode == modeOptimistic {
+	if mode == modeOptimistic || !b.state.TxLimits().Rules.Writable() {
 		return mode, nil
 	}
 	return mode, p.validateReads(ctx, b, args)
@@ -373,7 +374,7 @@ func newWrite(rows []Rows, list []bufferedStatement) Write {
 		w.Statements, w.Paths = append(w.Statements, one.Text), append(w.Paths, one.Path)
 		numbers := one.LastValues
 		if one.Volatile != nil {
-			numbers = append(numbers[:len(numbers):len(numbers)], one.Volatile.Used()...)
+			numbers = append(numbers[:len(numbers):len(numbers)], one.Volatile.Inputs()...)
 		}
 		w.SequenceValues = append(w.SequenceValues, numbers)
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
@@ -68,7 +68,7 @@ func (s *session) mayReadKept(state State, id uint32, checked map[uint32]bool) b
 	status, _ := state.Status(id)
 	inputs := state.Catalog().ByID(id).Inputs
 	checked[id] = true
-	return status.Reason != entries.ReasonVoted && readsAll(state, s.currentRole(), inputs) &&
+	return status.Reason != sysunits.ReasonVoted && readsAll(state, s.currentRole(), inputs) &&
 		!slices.ContainsFunc(inputs, func(in uint32) bool {
 			return !checked[in] && s.ownsSuspended(state, in) && !s.mayReadKept(state, in, checked)
 		})

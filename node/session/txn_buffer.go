@@ -7,7 +7,6 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/protocol/feature"
 	"weir/stream/value"
 )
 
@@ -24,7 +23,6 @@ type txnBuffer struct {
 	operations int // number of operations that they need
 	lastSize   int // bytes of the last operation, while more rows can be coalesced into it
 	tokens     int // tokens in the rows of the last operation
-	ddl, dml   bool
 }
 
 // Rows is a batch of rows for one stream, stored by column.
@@ -62,7 +60,6 @@ type bufferedStatement struct {
 	rewritten string // the text for validators, if it differs from Text
 	localOnly bool   // it involves only temporary relations and is not sent
 
-	Independent bool // see Write
 	// Commutes is described in txn_commute.go. Inserts is set if the statement is an INSERT.
 	Commutes, Inserts bool
 }
@@ -106,10 +103,6 @@ func (q *txnBuffer) Clone() txnBuffer {
 // AddRows adds rows for a stream. Rows for the same stream are merged into one batch, because a
 // transaction may use each lane only once.
 func (q *txnBuffer) AddRows(r Rows) error {
-	if q.ddl && !q.Limits.Rules.Supports(feature.MixedTransactions) {
-		return mixedDDLError()
-	}
-	q.dml = true
 	i := slices.IndexFunc(q.Rows, func(o Rows) bool { return o.Relation == r.Relation })
 	if i < 0 {
 		if q.full(0) || len(q.Rows) == tx.MaxAppends {
@@ -151,14 +144,11 @@ func (q *txnBuffer) AddMessage(m tx.Message) error {
 	return nil
 }
 
-// Add adds a statement. ddl specifies whether it is a DDL statement.
-func (q *txnBuffer) Add(s bufferedStatement, ddl bool) error {
+// Add adds a statement.
+func (q *txnBuffer) Add(s bufferedStatement) error {
 	if s.localOnly {
 		q.Statements = append(q.Statements, s)
 		return nil
-	}
-	if (ddl && q.dml || !ddl && q.ddl) && !q.Limits.Rules.Supports(feature.MixedTransactions) {
-		return mixedDDLError()
 	}
 	if n := len(q.Statements); n > 0 && q.Statements[n-1].coalescesWith(s) &&
 		q.lastSize+len(", ")+len(s.Insert.rows) <= q.Limits.SQLBytes &&
@@ -178,7 +168,6 @@ func (q *txnBuffer) Add(s bufferedStatement, ddl bool) error {
 	if s.Insert != nil {
 		q.lastSize, q.tokens = max(q.lastSize, len(s.Insert.into)+len(s.Insert.rows)), s.Insert.tokens
 	}
-	q.ddl, q.dml = q.ddl || ddl, q.dml || !ddl
 	q.Statements = append(q.Statements, s)
 	return nil
 }
@@ -204,18 +193,10 @@ func (q *txnBuffer) maxTextBytes() int {
 	return max(q.Limits.HeaderBytes-headerReserve, q.Limits.TextBytes)
 }
 
-func mixedDDLError() error {
-	return &pgwire.Error{
-		SQLState: "25001",
-		Message:  "a transaction cannot contain both DDL and changes to rows",
-		Hint:     "Use a separate transaction for each.",
-	}
-}
-
 // errTxnTooLarge means that the buffer has reached a limit of a transaction.
 var errTxnTooLarge = &pgwire.Error{
 	SQLState: "54000", Message: "the transaction exceeds the size limit",
 	Hint: "A transaction holds at most 16,384 statements, 4 MiB of text, and batch_rows rows " +
-		"for each stream (less on protocol version 1). Split it, or use COPY or " +
+		"for each stream. Split it, or use COPY or " +
 		"INSERT ... VALUES without RETURNING and ON CONFLICT, which have no such limit.",
 }

@@ -7,8 +7,9 @@ import (
 	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/library"
 	"weir/stream/sql"
-	"weir/stream/sql/explicit"
 	"weir/stream/value"
 )
 
@@ -22,8 +23,7 @@ type simpleInsert struct {
 	N      int64
 }
 
-// maxInsertTokens limits the tokens in the rows of a coalesced statement. Protocol version 1 allows
-// 16,384 tokens in a statement.
+// maxInsertTokens limits the tokens in the rows of a coalesced statement.
 const maxInsertTokens = 16_000
 
 // tokensPerSequenceCall is the minimum number of tokens charged for each sequence call in a row. It
@@ -74,21 +74,19 @@ func asSimpleInsert(stmt sql.Statement, cat *catalog.Catalog) *simpleInsert {
 	return out
 }
 
-// Text returns the complete INSERT statement.
-func (p *simpleInsert) Text() string { return p.into + p.rows }
-
 // columnValueText formats the value of a column as a literal or as DEFAULT. It fails for random
-// values, which depend on the position of their statement in the transaction.
+// values and clock_timestamp(), which depend on the inputs of their own statement.
 func columnValueText(e expr.Expr, c catalog.Column) (text string, ok bool) {
 	if expr.IsConst(e) {
-		d, fault := expr.EvalRow(e, nil, expr.Env{})
+		d, fault := expr.EvalRow(e, nil, fn.Env{})
 		return untypedLiteral(d), fault == nil
 	}
-	if text, ok := explicit.LocalNow(e); ok {
+	if text, ok := localNow(e); ok {
 		return text, true
 	}
 	defaultExpr, _, err := expr.DecodeExpr(c.Default)
-	return "DEFAULT", err == nil && expr.Equal(e, expr.WithoutSettings(defaultExpr)) && !expr.Random(e)
+	return "DEFAULT", err == nil && expr.Equal(e, expr.WithoutSettings(defaultExpr)) &&
+		!expr.Random(e) && !expr.Calls(e, library.ClockTimestamp)
 }
 
 // untypedLiteral formats a value as a literal that takes the type of its column.

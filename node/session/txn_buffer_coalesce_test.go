@@ -52,8 +52,8 @@ func TestManyInsertsAreOneStatement(t *testing.T) {
 	for _, l := range list {
 		st := bindInsert(t, m.Cat, columns+l)
 		want = append(want, plan.Encode(st.Source)...)
-		if err := q.Add(bufferedStatement{Text: columns + l, Insert: asSimpleInsert(st, m.Cat)},
-			false); err != nil {
+		err := q.Add(bufferedStatement{Text: columns + l, Insert: asSimpleInsert(st, m.Cat)})
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -93,7 +93,7 @@ func TestStatementsThatAreNotCoalesced(t *testing.T) {
 		"INSERT INTO t (v, id) VALUES ('f', 6)",
 	} {
 		plain := asSimpleInsert(bindInsert(t, m.Cat, text), m.Cat)
-		if err := q.Add(bufferedStatement{Text: text, Insert: plain}, false); err != nil {
+		if err := q.Add(bufferedStatement{Text: text, Insert: plain}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -109,7 +109,7 @@ func TestStatementsThatAreNotCoalesced(t *testing.T) {
 		"INSERT INTO t VALUES (3, 'c')", "INSERT INTO t VALUES (4, 'd4')",
 	} {
 		plain := asSimpleInsert(bindInsert(t, m.Cat, text), m.Cat)
-		if err := q.Add(bufferedStatement{Text: text, Insert: plain}, false); err != nil {
+		if err := q.Add(bufferedStatement{Text: text, Insert: plain}); err != nil {
 			t.Fatal(err)
 		}
 	}

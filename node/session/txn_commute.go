@@ -82,7 +82,7 @@ func isAddition(e expr.Expr, column int) bool {
 	if rounding == nil {
 		return true
 	}
-	env := expr.Env{Meter: expr.NewMeter(amountWork, amountWork)}
+	env := fn.Env{Meter: fn.NewMeter(amountWork, amountWork)}
 	amount, fault := expr.EvalRow(call.Args[1], nil, env)
 	rounded, lost := expr.EvalRow(
 		&expr.Call{Fn: rounding.Fn, Args: call.Args[1:], T: rounding.T}, nil, env)

@@ -216,7 +216,7 @@ func (s *session) resetTxn() {
 	clear(s.outerVars)
 	s.rollbackVars = nil
 	s.txn.Reset()
-	s.status, s.asOf, s.optimistic, s.implicit, s.inserted = 0, nil, false, false, nil
+	s.status, s.asOf, s.optimistic, s.implicit = 0, nil, false, false
 	s.readsPast, s.sealedRead = false, nil
 	s.statementSet, s.setvals, s.noticed = false, 0, nil
 	s.releaseTxnID()

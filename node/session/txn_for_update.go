@@ -10,7 +10,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -148,7 +148,7 @@ func (txn *transaction) validateLockedRows(
 			continue
 		}
 		def, query := cat.ByID(h.Relation), ""
-		if len(keys[i]) > keysPerTerm && changesLargeTables(txn.Local) { // IN would take quadratic work
+		if len(keys[i]) > keysPerTerm { // IN would take quadratic work
 			query = "SELECT * FROM " + sql.Written(cat, def) + " WHERE " +
 				keyList{cat, def, def.Name}.condition(keys[i])
 		} else {
@@ -164,7 +164,7 @@ func (txn *transaction) validateLockedRows(
 			return err
 		}
 		one.Digest = done.Digest
-		if err := txn.Buffer.Add(one, false); err != nil {
+		if err := txn.Buffer.Add(one); err != nil {
 			return err
 		}
 	}
@@ -175,7 +175,7 @@ func (txn *transaction) validateLockedRows(
 func rowsByKeyQuery(cat *catalog.Catalog, def *catalog.Relation, keys [][]value.Datum) string {
 	columns := make([]string, len(def.Key))
 	for c, k := range def.Key {
-		columns[c] = expr.QuoteIdent(def.Columns[k].Name)
+		columns[c] = texts.QuoteIdent(def.Columns[k].Name)
 	}
 	rows := make([]string, len(keys))
 	for n, key := range keys {

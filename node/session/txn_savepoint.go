@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 
 	"weir/node/pgwire"
 	"weir/stream/sql"
@@ -20,7 +19,6 @@ type savepoint struct {
 	locks  int    // the number of row locks held
 	undo   func() // undoes later writes; nil if no statement had run
 
-	inserted        []insertedRow
 	vars, outerVars Vars
 	resources       resourceMark
 	setvals         int
@@ -59,7 +57,7 @@ func (s *session) savepoint(st *sql.Savepoint, out pgwire.RowWriter) error {
 	}
 	err := txn.rollbackTo(to)
 	txn.savepoints = txn.savepoints[:at+1]
-	s.inserted, s.outerVars = slices.Clone(to.inserted), maps.Clone(to.outerVars)
+	s.outerVars = maps.Clone(to.outerVars)
 	s.vars.restore(to.vars)
 	s.resources.rollbackTo(to.resources)
 	if err != nil {
@@ -80,8 +78,8 @@ func (s *session) setSavepoint(name string) error {
 	}
 	at := savepoint{
 		name: name, buffer: txn.Buffer.Clone(), locks: txn.locks.Count(txn.owner),
-		inserted: slices.Clone(s.inserted), vars: maps.Clone(s.vars),
-		outerVars: maps.Clone(s.outerVars), resources: s.resources.mark(), setvals: s.setvals,
+		vars: maps.Clone(s.vars), outerVars: maps.Clone(s.outerVars),
+		resources: s.resources.mark(), setvals: s.setvals,
 	}
 	if txn.Local != nil {
 		at.undo = txn.Local.Mark()

@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"weir/app/tx"
-	"weir/protocol/feature"
 )
 
 // Under SERIALIZABLE, a transaction also sends the statements that ROLLBACK TO undid and the
@@ -15,8 +14,7 @@ import (
 // sendsSavepoints reports whether the transaction sends everything that the client has seen,
 // including statements that were rolled back.
 func (txn *transaction) sendsSavepoints() bool {
-	return txn.Buffer.Limits.Rules.Supports(feature.Savepoints) &&
-		txn.session.Variables().Isolation() == serializable
+	return txn.session.Variables().Isolation() == serializable
 }
 
 // savepointName returns the name under which a savepoint is sent, given the number of statements
@@ -35,7 +33,7 @@ func (txn *transaction) bufferSavepoint() error {
 // the transaction, if any.
 func (txn *transaction) bufferRollback(to *savepoint) error {
 	if txn.caught != nil {
-		if err := txn.Buffer.Add(*txn.caught, false); err != nil {
+		if err := txn.Buffer.Add(*txn.caught); err != nil {
 			return err
 		}
 		txn.caught = nil
@@ -48,7 +46,7 @@ func (txn *transaction) bufferRollback(to *savepoint) error {
 }
 
 func (txn *transaction) bufferControl(text string) error {
-	return txn.Buffer.Add(bufferedStatement{Text: text, ReadOnly: true}, false)
+	return txn.Buffer.Add(bufferedStatement{Text: text, ReadOnly: true})
 }
 
 // recordError records a failed statement with the digest of its error, in case the client rolls

@@ -74,7 +74,7 @@ func (s *session) runInTxn(
 		s.mustValidate(stmt, one.Text) {
 		one.Digest = done.Digest
 	}
-	if err := s.txn.Buffer.Add(one, isDDL(stmt)); err != nil {
+	if err := s.txn.Buffer.Add(one); err != nil {
 		return 0, err // the caller aborts the transaction
 	}
 	if isDDL(stmt) { // validators do not repeat the warnings of other statements

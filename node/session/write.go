@@ -3,17 +3,15 @@ package session
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"weir/app/tx"
 	"weir/node/pgwire"
-	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
 
 // writeFunc executes a statement that is sent to validators, and returns its command tag. There is
-// one for each of the modes Direct, Optimistic, ImplicitTxn and Buffered.
+// one for each of the modes Direct, Optimistic and ImplicitTxn.
 type writeFunc func(
 	s *session, ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
 ) (string, error)
@@ -23,12 +21,6 @@ type writeFunc func(
 func (p *prepared) write(
 	ctx context.Context, run writeFunc, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (tag string, err error) {
-	if err := warnOfLateRows(b, out); err != nil {
-		return "", err
-	}
-	if err := warnOfIntervals(b, out); err != nil {
-		return "", err
-	}
 	if err := warnOfStandardBodies(b, out); err != nil {
 		return "", err
 	}
@@ -37,7 +29,7 @@ func (p *prepared) write(
 		out = withoutRows{out}
 	}
 	s := p.s
-	text, err := s.validatorText(ctx, p, b, args)
+	text, err := s.validatorText(p, b, args)
 	if err != nil {
 		return s.retryInBulk(ctx, b, bufferedStatement{}, err, out)
 	}
@@ -56,8 +48,7 @@ func (p *prepared) write(
 func (s *session) outgoing(b *bound, text string) bufferedStatement {
 	one := bufferedStatement{
 		Text: text, Role: s.assumedRole(), Path: b.validatorPath, LastValues: s.lastValuesFor(b.stmt),
-		Insert:      s.simpleInsertOf(b),
-		Independent: s.assumedRole() == "" && isIndependent(b.stmt, b.state.Catalog()),
+		Insert: s.simpleInsertOf(b),
 	}
 	if s.inOptimisticTxn() {
 		one.Change, one.Commutes = changeOf(b, text), b.commutes
@@ -71,21 +62,6 @@ type withoutRows struct{ pgwire.RowWriter }
 
 // Row implements pgwire.RowWriter.
 func (withoutRows) Row([]value.Datum) error { return nil }
-
-// isIndependent reports whether a statement is an INSERT ... VALUES that cannot observe where its
-// transaction begins and ends: through currval, a view, a routine or a deferred foreign key.
-func isIndependent(stmt sql.Statement, cat *catalog.Catalog) bool {
-	st, ok := stmt.(*sql.Insert)
-	if !ok || st.Kind != catalog.Table || st.Rows == nil || st.Conflict != nil || st.Sets ||
-		st.Recalls || st.Routines || len(st.Parts) > 0 || st.Checks != nil || st.Through != nil ||
-		st.Returning != nil && st.Returning.Asked != nil {
-		return false
-	}
-	def := cat.ByID(st.Target)
-	return def != nil && !slices.ContainsFunc(def.References, func(r catalog.Reference) bool {
-		return r.Timing == catalog.InitiallyDeferred
-	})
-}
 
 // isData reports whether a statement is a query, a call or a change to rows.
 func isData(stmt sql.Statement) bool {
@@ -105,7 +81,6 @@ func (s *session) writeDirect(
 	one.Text = one.validatorText()
 	w := newWrite(nil, []bufferedStatement{one})
 	w.Autocommit, w.Routines = isData(stmt), stmt.Common().Routines
-	w.Independent = one.Independent && len(w.SequenceValues[0]) == 0
 	done, err := s.send(ctx, w)
 	if err != nil {
 		return "", err
@@ -124,7 +99,7 @@ func (s *session) writeOptimistic(
 }
 
 // writeImplicitTxn is writeOptimistic in a transaction of its own. The client receives the result
-// only after the commit. Without optimistic concurrency (protocol version 1) it is writeDirect.
+// only after the commit. If no transaction can be opened, it is writeDirect.
 func (s *session) writeImplicitTxn(
 	ctx context.Context, one bufferedStatement, stmt sql.Statement, out pgwire.RowWriter,
 ) (tag string, err error) {
@@ -141,19 +116,6 @@ func (s *session) writeImplicitTxn(
 		return "", err
 	}
 	return tag, deliver(a.Notices, a.Rows, out)
-}
-
-// writeBuffered queues a statement for COMMIT without running it, and estimates its row count.
-func (s *session) writeBuffered(
-	ctx context.Context, one bufferedStatement, stmt sql.Statement, _ pgwire.RowWriter,
-) (string, error) {
-	if sql.Returns(stmt) != nil {
-		return "", &pgwire.Error{
-			SQLState: "0A000", Message: "RETURNING in a transaction block is not supported",
-			Hint: "Its rows are known only at COMMIT: run it outside a transaction block.",
-		}
-	}
-	return commandTag(stmt, s.expected(ctx, stmt)), s.txn.Buffer.Add(one, isDDL(stmt))
 }
 
 // deliver sends the notices and then the rows of a statement to the client.

@@ -30,7 +30,7 @@ func connected(t *testing.T, l *fakeNode) pgwire.Session {
 // TestTxnIDIsKnownBeforeCommit checks that a transaction has one ID, which is sent with its write,
 // and that the ID is released if the transaction does not commit.
 func TestTxnIDIsKnownBeforeCommit(t *testing.T) {
-	l := &fakeNode{}
+	l := &fakeNode{optimistic: true}
 	l.grow(t, "")
 	s := connected(t, l)
 	steps := []struct{ text, want string }{

@@ -7,7 +7,6 @@ import (
 	"weir/app/auth"
 	"weir/client"
 	"weir/protocol"
-	"weir/protocol/feature"
 )
 
 // The names that new networks give.
@@ -41,6 +40,9 @@ func Genesis(keyHome string, nodeHomes []string, members []Member) (json.RawMess
 func GenesisOf(version uint32, keyHome string, nodeHomes []string, members []Member) (
 	json.RawMessage, error,
 ) {
+	if err := CheckNewVersion(version); err != nil {
+		return nil, err
+	}
 	g := auth.Genesis{ProtocolVersion: version, Parameters: auth.ParametersOf(version)}
 	owner, err := ownKey(keyHome, OwnerKey)
 	if err != nil {
@@ -58,8 +60,7 @@ func GenesisOf(version uint32, keyHome string, nodeHomes []string, members []Mem
 	roles := []*auth.Role{{
 		Name: OwnerRole, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{auth.AnyWriter},
 		Keys: []auth.RoleKey{{
-			Key: auth.Key(owner.Public()), Writers: []string{auth.AnyWriter},
-			Admin: protocol.For(version).Supports(feature.Members),
+			Key: auth.Key(owner.Public()), Writers: []string{auth.AnyWriter}, Admin: true,
 		}},
 	}}
 	for _, m := range members {
@@ -83,6 +84,19 @@ func GenesisOf(version uint32, keyHome string, nodeHomes []string, members []Mem
 		return nil, fmt.Errorf("encode the genesis state: %w", err)
 	}
 	return text, nil
+}
+
+// CheckNewVersion returns an error unless a new network may begin with a protocol version: the
+// newest frozen one, or a draft.
+func CheckNewVersion(version uint32) error {
+	switch {
+	case version >= protocol.Stable && version <= protocol.Newest:
+		return nil
+	case protocol.Newest == protocol.Stable:
+		return fmt.Errorf("the protocol version must be %d, not %d", protocol.Stable, version)
+	}
+	return fmt.Errorf("the protocol version must be %d, or %d for the draft, not %d",
+		protocol.Stable, protocol.Newest, version)
 }
 
 // ownKey loads a key of a home, or makes it.

@@ -24,6 +24,7 @@ type Node struct {
 	Metrics    int  // 0 disables metrics
 	P2P        int  // CometBFT's peer port; its RPC uses the next port
 	Quiet      bool // log only warnings and errors
+	TrustLocal bool // local clients need no credentials; only for development and tests
 }
 
 // Members holds what a joining node needs to know about a network of several organisations.
@@ -35,7 +36,7 @@ type Members struct {
 // configure writes weir.toml.
 func (n *Node) configure() error {
 	c := config.Default()
-	c.TLS, c.Access = new(config.TLS), &config.Access{TrustLocal: true}
+	c.TLS, c.Access = new(config.TLS), &config.Access{TrustLocal: n.TrustLocal, Reviewed: true}
 	c.Name = n.Name
 	if n.Quiet {
 		c.LogLevel = "warn"

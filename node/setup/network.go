@@ -15,7 +15,6 @@ import (
 
 	"weir/app/auth"
 	"weir/consensus"
-	"weir/protocol"
 )
 
 // minFaultTolerant is the number of organisations that a network needs to tolerate the failure of
@@ -61,7 +60,7 @@ func sortedByName(all []*Organisation) []*Organisation {
 // encodeGenesis sets the genesis file of a chain that starts at the given height.
 func (n *Network) encodeGenesis(predecessor *auth.Predecessor, initial int64) error {
 	g, p := n.Members(), n.Plan
-	g.ProtocolVersion, g.Parameters, g.Policy, g.Units = p.Version(), p.Parameters, p.Policy, p.Units
+	g.ProtocolVersion, g.Parameters, g.Policy, g.Units = p.Protocol, p.Parameters, p.Policy, p.Units
 	g.Predecessor = predecessor
 	if err := g.Check(); err != nil {
 		return err
@@ -71,7 +70,7 @@ func (n *Network) encodeGenesis(predecessor *auth.Predecessor, initial int64) er
 		return fmt.Errorf("encode the genesis state: %w", err)
 	}
 	chain := consensus.GenesisSpec{
-		ID: n.ChainID, Time: p.GenesisTime, Version: uint64(p.Version()), AppState: state,
+		ID: n.ChainID, Time: p.GenesisTime, Version: uint64(p.Protocol), AppState: state,
 		Initial: initial,
 	}
 	for i, o := range n.Organisations {
@@ -137,11 +136,7 @@ func Fingerprint(genesis []byte) string {
 func (n *Network) Warnings() (list []string) {
 	if n.Plan.Draft != 0 {
 		list = append(list, fmt.Sprintf("protocol version %d is a draft: a later release may refuse "+
-			"this network", n.Plan.Version()))
-	}
-	if version := n.Plan.Version(); version < protocol.Stable {
-		list = append(list, fmt.Sprintf("protocol version %d has known bugs: set protocol_version = %d "+
-			"if the releases of all founders support it", version, protocol.Stable))
+			"this network", n.Plan.Protocol))
 	}
 	if have := len(n.Organisations); have < minFaultTolerant {
 		list = append(list, fmt.Sprintf("with %d organisations each one can stop the network: %d are "+

@@ -44,20 +44,11 @@ func mustSucceed(t *testing.T, err error) {
 	}
 }
 
-// TestSameBytesEverywhere compares genesis files with golden files, for different orders of the
-// input files. A plan without a protocol version must keep meaning version 2.
+// TestSameBytesEverywhere compares the genesis file with a golden file, for different orders of the
+// input files.
 func TestSameBytesEverywhere(t *testing.T) {
-	for setting, golden := range map[string]string{
-		"":                     "testdata/genesis.json",
-		"protocol_version = 2": "testdata/genesis.json",
-		"protocol_version = 3": "testdata/genesis3.json",
-		"protocol_version = 4": "testdata/genesis4.json",
-	} {
-		checkGenesis(t, plan(t, "protocol_version = 4", setting), golden)
-	}
-}
-
-func checkGenesis(t *testing.T, p *Plan, golden string) {
+	const golden = "testdata/genesis4.json"
+	p := plan(t, "", "")
 	all := organisations(t)
 	if *rewrite {
 		n, err := NewNetwork(p, all)
@@ -74,7 +65,7 @@ func checkGenesis(t *testing.T, p *Plan, golden string) {
 			if !bytes.Equal(n.Genesis, want) {
 				t.Fatalf("the genesis file is\n%s\nnot %s", n.Genesis, golden)
 			}
-			if n.MinToHalt() != 2 || (len(n.Warnings()) > 0) != (p.Version() < 4) {
+			if n.MinToHalt() != 2 || len(n.Warnings()) > 0 {
 				t.Errorf("%d can stop it, warnings %q", n.MinToHalt(), n.Warnings())
 			}
 		}
@@ -181,8 +172,10 @@ func TestRefusedPlans(t *testing.T) {
 		{"# [units]\n# alpha = 250", "[units]\nalpha = 1", "has no meaning"},
 		{"# batch_rows = 8192", "batch_rows = 0", "batch_rows"},
 		{"# batch_rows = 8192", "batch_row = 1", "batch_row"},
-		{"protocol_version = 4", "protocol_version = 1", "versions 2 to"},
-		{"protocol_version = 4", "protocol_version = 99", "versions 2 to"},
+		{"protocol_version = 4", "", "add the line protocol_version = 4"},
+		{"protocol_version = 4", "protocol_version = 3", "must be 4, or 5 for the draft, not 3"},
+		{"protocol_version = 4", "protocol_version = 5", ""},
+		{"protocol_version = 4", "protocol_version = 6", "must be 4, or 5 for the draft, not 6"},
 		{"policy", "polcy", "unknown settings"},
 		{`, "gamma"`, `, "alpha"`, "twice"},
 	} {

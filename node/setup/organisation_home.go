@@ -75,7 +75,7 @@ func configure(dir, node string) error {
 	c.Name = node
 	c.Listen.HTTP = net.JoinHostPort("0.0.0.0", strconv.Itoa(config.PortHTTP))
 	c.TLS = &config.TLS{Cert: authn.CertFile, Key: authn.KeyFile}
-	c.Access = &config.Access{TrustLocal: true}
+	c.Access = &config.Access{Reviewed: true}
 	return c.Write(dir)
 }
 

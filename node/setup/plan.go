@@ -36,17 +36,9 @@ type Plan struct {
 	// Units is the stake of each organisation, for the policies that use stake.
 	Units map[string]uint64 `json:"units,omitempty"`
 	// Protocol is the network's initial protocol version, and Draft is that version's draft number.
-	// Both are 0 for defaultProtocol, so that the chain id of a plan without a version never changes.
-	Protocol uint32 `json:"protocol_version,omitempty"`
+	Protocol uint32 `json:"protocol_version"`
 	Draft    uint32 `json:"draft,omitempty"`
 }
-
-// defaultProtocol is the version of a plan that specifies none. It is the first version with
-// organisations.
-const defaultProtocol uint32 = 2
-
-// Version returns the network's initial protocol version.
-func (p *Plan) Version() uint32 { return cmp.Or(p.Protocol, defaultProtocol) }
 
 // ReadPlan reads and validates a network.toml.
 func ReadPlan(path string) (*Plan, error) {
@@ -73,7 +65,6 @@ func parsePlan(text []byte) (*Plan, error) {
 		Units    map[string]uint64 `toml:"units"`
 		Protocol uint32            `toml:"protocol_version"`
 	}
-	file.Protocol = defaultProtocol
 	in := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields()
 	if err := in.Decode(&file); err != nil {
 		if e, ok := errors.AsType[*toml.StrictMissingError](err); ok {
@@ -81,16 +72,17 @@ func parsePlan(text []byte) (*Plan, error) {
 		}
 		return nil, err
 	}
-	if file.Protocol < defaultProtocol || file.Protocol > protocol.Newest {
-		return nil, fmt.Errorf("protocol_version is %d, but this release founds networks of versions "+
-			"%d to %d", file.Protocol, defaultProtocol, protocol.Newest)
+	if file.Protocol == 0 {
+		return nil, fmt.Errorf("protocol_version is missing: add the line protocol_version = %d, above "+
+			"any [section]", protocol.Stable)
+	}
+	if err := CheckNewVersion(file.Protocol); err != nil {
+		return nil, fmt.Errorf("protocol_version: %w", err)
 	}
 	p := &Plan{
 		Name: file.Name, Policy: file.Policy, Organisations: file.Organisations,
 		Parameters: auth.ParametersOf(file.Protocol), Units: file.Units,
-	}
-	if file.Protocol != defaultProtocol {
-		p.Protocol, p.Draft = file.Protocol, protocol.DraftOf(file.Protocol)
+		Protocol: file.Protocol, Draft: protocol.DraftOf(file.Protocol),
 	}
 	at, ok := file.GenesisTime.(time.Time) // a time without a zone decodes to another type
 	if !ok || at.Unix() <= 0 {
@@ -109,9 +101,7 @@ func parsePlan(text []byte) (*Plan, error) {
 	if err := p.check(); err != nil {
 		return p, err
 	}
-	// Nodes accept unsafe values in an existing genesis file of version 1 or 2, but a new one must not
-	// have any.
-	err = cmp.Or(p.Parameters.Check(), p.Parameters.CheckSafe(protocol.For(p.Version())))
+	err = cmp.Or(p.Parameters.Check(), p.Parameters.CheckSafe(protocol.For(p.Protocol)))
 	if err != nil {
 		return nil, fmt.Errorf("[parameters]: %w", err)
 	}

@@ -7,8 +7,6 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
-	"weir/protocol"
-	"weir/protocol/legacy"
 )
 
 // equalPower is the voting power of an organisation with an equal share.
@@ -36,11 +34,9 @@ func powers(p *Plan, all []*Organisation) ([]int64, error) {
 		share, _ := bits.Div64(high, low, total) // units < total, so the quotient fits
 		list[i] = int64(max(share, 1))
 	}
-	if !protocol.For(p.Version()).Has(legacy.MinorityBackdatesBlocks) {
-		factor := members.MedianFactor(list)
-		for i := range list {
-			list[i] *= factor
-		}
+	factor := members.MedianFactor(list)
+	for i := range list {
+		list[i] *= factor
 	}
 	return list, nil
 }

@@ -14,12 +14,8 @@ func TestFoundersWithLessThanAThirdCannotBackdateBlocks(t *testing.T) {
 	for _, name := range "abcdef" {
 		all = append(all, &Organisation{Name: string(name)})
 	}
-	for version, want := range map[uint32][]int64{
-		2: {999, 1000, 1000, 999, 1000, 1000}, 3: {1998, 2000, 2000, 1998, 2000, 2000},
-	} {
-		got, err := powers(&Plan{Protocol: version, Policy: auth.Delegated, Units: units}, all)
-		if err != nil || !slices.Equal(got, want) {
-			t.Errorf("version %d: %v, %v", version, got, err)
-		}
+	got, err := powers(&Plan{Policy: auth.Delegated, Units: units}, all)
+	if err != nil || !slices.Equal(got, []int64{1998, 2000, 2000, 1998, 2000, 2000}) {
+		t.Errorf("%v, %v", got, err)
 	}
 }

@@ -65,7 +65,8 @@ func (s *Successor) Founders() (list []members.Founder) {
 	return list
 }
 
-// SetState computes the genesis file from the outcome of the recovery block.
+// SetState computes the genesis file from the outcome of the recovery block. The successor has the
+// protocol version of the state that it continues, however old that is.
 func (s *Successor) SetState(version uint32, p auth.Parameters, appHash [32]byte) error {
 	s.Plan.Protocol, s.Plan.Draft, s.Plan.Parameters = version, protocol.DraftOf(version), p
 	s.predecessor.RecoveredAppHash = fmt.Sprintf("%x", appHash)

@@ -6,11 +6,12 @@ import (
 
 	"weir/app"
 	"weir/node/writepath"
+	"weir/protocol"
 )
 
 // The sender sees the shutdown before the session does.
 func TestShutdownDoesNotReportACommittedWriteAsCancelled(t *testing.T) {
-	b := newManualChain(t, 2)
+	b := newManualChain(t, protocol.Newest)
 	w := &write{Request: writepath.NewRequest[app.TxResult](
 		Write{Role: "weir", Statements: []string{"INSERT INTO t VALUES (1)"}})}
 	b.gate.Close()

@@ -17,7 +17,6 @@ import (
 	"weir/node/session"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
-	"weir/protocol/feature"
 )
 
 // ValidBlocks is the number of blocks after which a gateway's transaction expires. If no block has
@@ -104,13 +103,15 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 			"register, write through another node, or sign with your own key using weir load or "+
 			"weir sql --key")
 	}
-	w := &write{Request: writepath.NewRequest[app.TxResult](what), part: part}
 	s := g.sub.app.Snapshot()
+	// Version 1 cannot decode side effects, so admission would call the transaction malformed.
+	if s != nil && !s.Rules().Writable() && !what.SideEffects.Empty() {
+		g.Forget(what.TxnID)
+		return app.TxResult{}, tx.NeedsUpgrade(s.Rules())
+	}
+	w := &write{Request: writepath.NewRequest[app.TxResult](what), part: part}
 	if s != nil {
 		w.work = writepath.InitialWork(&what, s.Rules(), s.TxLimits().Work)
-	}
-	if s == nil || !s.Rules().Supports(feature.Subjects) {
-		w.Subject = "" // nothing can read it
 	}
 	leave, err := g.admit(ctx, w)
 	if err != nil {
@@ -123,7 +124,7 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 	case len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty():
 		w.Alone = w.TxnID != 0 // the ID belongs to this write only
 		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
-	case s != nil && w.groupable(s.Rules()):
+	case s != nil && s.Rules().Writable() && w.groupable():
 		group := g.grouper(w.Role)
 		group.add(w)
 		defer group.done()
@@ -248,7 +249,7 @@ func (g *Gateway) send(ops []*weirv1.Operation, payloads [][]byte, work uint64, 
 	}
 	b = &signedTxn{writes: of, until: uint64(s.Height() + ValidBlocks)}
 	id, numbered := of[0].TxnID, 1
-	group := len(of) > 1 && of[0].Autocommit && s.Rules().Supports(feature.Groups)
+	group := len(of) > 1 && of[0].Autocommit
 	if group {
 		numbered = len(of)
 	}
@@ -264,6 +265,7 @@ func (g *Gateway) send(ops []*weirv1.Operation, payloads [][]byte, work uint64, 
 	if run := of[0].LocalRun; run != nil {
 		h.Began, h.Repeatable = uint64(run.Began), run.Repeatable
 	}
+	hideNonce(h, s.Rules())
 	tx.Pack(h, s.TxLimits())
 	raw, err := writepath.Sign(g.key, g.domain, h, payloads)
 	if err != nil {

@@ -1,7 +1,6 @@
 package submit
 
 import (
-	"slices"
 	"sync"
 	"time"
 
@@ -9,8 +8,6 @@ import (
 	"weir/app/tx"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
-	"weir/protocol"
-	"weir/protocol/feature"
 )
 
 const (
@@ -33,8 +30,7 @@ const (
 
 // grouper implements group commit for the single statements of one role. Sharing a signed
 // transaction saves each validator a signature check, a nonce record and a step of the views per
-// statement. With feature.Groups, each statement still commits or fails by itself. Before that,
-// only independent ones can share a transaction, and they are sent again singly if one fails.
+// statement. Each statement still commits or fails by itself.
 type grouper struct {
 	g *Gateway
 
@@ -52,10 +48,8 @@ type grouper struct {
 }
 
 // groupable reports whether a write can share a signed transaction with other statements.
-func (w *write) groupable(r protocol.Rules) bool {
-	shares := w.Autocommit && r.Supports(feature.Groups) ||
-		w.Independent && r.Supports(feature.DeclaredWork)
-	return shares && len(w.Statements[0]) <= maxGroupedText && w.SideEffects.Empty()
+func (w *write) groupable() bool {
+	return w.Autocommit && len(w.Statements[0]) <= maxGroupedText && w.SideEffects.Empty()
 }
 
 func (g *Gateway) grouper(role string) *grouper {
@@ -166,15 +160,12 @@ func (c *grouper) send(group []*write, usualWork uint64) {
 	defer b.forget()
 	select {
 	case r := <-b.result:
-		switch {
-		case r.Group:
+		if r.Group {
 			c.finish(group, r)
-		case r.Rejected == nil && !retryable(&r):
-			splitResults(group, r)
-		default:
-			for _, w := range writepath.RetryAll(group) {
-				go g.sendAlone(w)
-			}
+			return
+		}
+		for _, w := range writepath.RetryAll(group) {
+			go g.sendAlone(w)
 		}
 	case <-g.ctx.Done():
 	}
@@ -209,21 +200,5 @@ func (c *grouper) finish(group []*write, r app.TxResult) {
 			w.work = max(w.work, op.Work)
 			go c.g.sendAlone(w)
 		}
-	}
-}
-
-// splitResults finishes each write with the result of its own statement. A result lists the last
-// sequence values of the whole transaction so far, so those of earlier statements are removed.
-func splitResults(group []*write, r app.TxResult) {
-	var earlier []tx.Drawn
-	for i, w := range group {
-		own, op := r, r.Ops[i]
-		op.Drawn = slices.DeleteFunc(slices.Clone(op.Drawn), func(d tx.Drawn) bool {
-			return slices.Contains(earlier, d)
-		})
-		if own.Ops = []app.OpResult{op}; len(r.Ops[i].Drawn) > 0 {
-			earlier = r.Ops[i].Drawn
-		}
-		w.Finish(own, nil)
 	}
 }

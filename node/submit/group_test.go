@@ -20,7 +20,7 @@ func (b *manualChain) enqueue(statements ...string) (writes []*write) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, text := range statements {
-		what := Write{Role: "weir", Statements: []string{text}, Autocommit: true, Independent: true}
+		what := Write{Role: "weir", Statements: []string{text}, Autocommit: true}
 		writes = append(writes, &write{Request: writepath.NewRequest[app.TxResult](what)})
 		c.enqueue(writes[len(writes)-1])
 	}
@@ -67,36 +67,30 @@ func (b *manualChain) expectGroup(want string, statements ...string) {
 }
 
 func TestGroupedInsertsGetTheirOwnResults(t *testing.T) {
-	for _, version := range []uint32{2, protocol.Newest} {
-		b := newManualChain(t, version)
-		b.run("CREATE TABLE x (id serial, u uuid UNIQUE DEFAULT gen_random_uuid())",
-			"CREATE TABLE y (id serial)")
-		results, txns := b.grouped(
-			"INSERT INTO x VALUES (DEFAULT), (DEFAULT)", "INSERT INTO t VALUES (1)",
-			"INSERT INTO y VALUES (DEFAULT)", "INSERT INTO x VALUES (DEFAULT) RETURNING id")
-		got := fmt.Sprint(txns, " transaction")
-		for _, r := range results {
-			got += fmt.Sprintf("; %d rows, %d returned", r.Ops[0].Rows, len(r.Ops[0].Returned))
-			for _, d := range r.Ops[0].Drawn {
-				got += fmt.Sprint(", currval ", d.Last)
-			}
+	b := newManualChain(t, protocol.Newest)
+	b.run("CREATE TABLE x (id serial, u uuid UNIQUE DEFAULT gen_random_uuid())",
+		"CREATE TABLE y (id serial)")
+	results, txns := b.grouped(
+		"INSERT INTO x VALUES (DEFAULT), (DEFAULT)", "INSERT INTO t VALUES (1)",
+		"INSERT INTO y VALUES (DEFAULT)", "INSERT INTO x VALUES (DEFAULT) RETURNING id")
+	got := fmt.Sprint(txns, " transaction")
+	for _, r := range results {
+		got += fmt.Sprintf("; %d rows, %d returned", r.Ops[0].Rows, len(r.Ops[0].Returned))
+		for _, d := range r.Ops[0].Drawn {
+			got += fmt.Sprint(", currval ", d.Last)
 		}
-		if got != "1 transaction; 2 rows, 0 returned, currval 2; 1 rows, 0 returned; "+
-			"1 rows, 0 returned, currval 1; 1 rows, 1 returned, currval 3" {
-			t.Errorf("version %d: %s", version, got)
-		}
+	}
+	if got != "1 transaction; 2 rows, 0 returned, currval 2; 1 rows, 0 returned; "+
+		"1 rows, 0 returned, currval 1; 1 rows, 1 returned, currval 3" {
+		t.Error(got)
 	}
 }
 
 func TestOnlyTheFaultyInsertOfAGroupFails(t *testing.T) {
-	for version, want := range map[uint32]string{
-		3: "1 23505 1 in 4", protocol.Newest: "1 23505 1 in 1",
-	} {
-		b := newManualChain(t, version)
-		b.run("INSERT INTO t VALUES (2)")
-		b.expectGroup(want,
-			"INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (3), (2)", "INSERT INTO t VALUES (3)")
-	}
+	b := newManualChain(t, protocol.Newest)
+	b.run("INSERT INTO t VALUES (2)")
+	b.expectGroup("1 23505 1 in 1",
+		"INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (3), (2)", "INSERT INTO t VALUES (3)")
 }
 
 func TestStatementsOfAGroupAreSeparateTransactions(t *testing.T) {
@@ -146,7 +140,12 @@ func TestWhatAGroupCannotHoldIsSentAgain(t *testing.T) {
 }
 
 func TestEachStatementOfAGroupHasItsOwnStatus(t *testing.T) {
-	b := newManualChain(t, protocol.Newest)
+	testStatusesOfAGroup(t, protocol.Newest)
+	testStatusesOfAGroup(t, 4) // whose nonce is secret
+}
+
+func testStatusesOfAGroup(t *testing.T, version uint32) {
+	b := newManualChain(t, version)
 	writes := b.enqueue(
 		"INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (2)")
 	for b.waiting() == 0 {

@@ -11,8 +11,6 @@ import (
 	"weir/node/session"
 	"weir/node/writepath"
 	weirv1 "weir/proto/weir/v1"
-	"weir/protocol/feature"
-	"weir/protocol/legacy"
 )
 
 const (
@@ -131,16 +129,10 @@ func (p *pipeline) appendOp(r session.Rows) (
 	op *weirv1.Operation, payload []byte, end lanePosition,
 ) {
 	rules := p.g.sub.app.Snapshot().Rules()
-	if rules.Has(legacy.JSONBRoundsNumbers) {
-		r.Cols = roundJSONNumbers(r.Cols)
-	}
 	spec := tx.Spec{
 		Relation: r.Relation, SchemaVersion: r.Version, Writer: p.lane.Writer,
 		FirstSeq: p.end.seq + 1, Rows: uint32(r.N), Previous: p.end.hash,
-		Whole: rules.Supports(feature.WholeAppends),
-	}
-	if rules.Supports(feature.WatermarkHolds) {
-		spec.Hold = p.Holds.Time()
+		Whole: true, Hold: p.Holds.Time(),
 	}
 	spec.SetRows(rules, r.Cols, r.N)
 	end = lanePosition{p.end.seq + uint64(r.N), sha256.Sum256(spec.Payload)}

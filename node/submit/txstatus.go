@@ -2,7 +2,6 @@ package submit
 
 import (
 	"context"
-	"strconv"
 	"strings"
 
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -77,7 +76,11 @@ func (g *Gateway) searchBlocks(
 		}
 		complete = complete && kept
 		for i, r := range results {
-			status := statusIn(r, id)
+			first, err := g.firstID(r, id, h, i)
+			if err != nil {
+				return "", false, err
+			}
+			status := statusIn(r, first, id)
 			if status == "" {
 				continue
 			}
@@ -102,16 +105,15 @@ func (g *Gateway) signedByIssuer(id uint64, height int64, i int) (bool, error) {
 }
 
 // statusIn returns the status that a result implies for an ID, or "". The statements of a group
-// have consecutive IDs from its nonce on. If an entire group is rejected, its IDs are never used
+// have consecutive IDs from first on. If an entire group is rejected, its IDs are never used
 // again, and all but the first count as aborted once they expire.
-func statusIn(r *abci.ExecTxResult, id uint64) string {
-	nonce, _ := strconv.ParseUint(r.Info, 36, 64) // see app.NonceInfo; every group has one
-	switch applied, found := app.InGroup(r, id-nonce); {
+func statusIn(r *abci.ExecTxResult, first, id uint64) string {
+	switch applied, found := app.InGroup(r, id-first); {
 	case found && applied:
 		return writepath.Committed
 	case found:
 		return writepath.Aborted
-	case r.Info == app.NonceInfo(id):
+	case first == id:
 		return statusOf(r)
 	}
 	return ""

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"weir/app"
 	"weir/node/writepath"
 	"weir/protocol"
 )
@@ -83,6 +84,28 @@ func TestLostAnswerIsKnownAtEveryNode(t *testing.T) {
 	b.mu.Unlock()
 	for _, g := range nodes {
 		wantStatus(t, g, "what is in no kept block", applied, "")
+	}
+}
+
+// TestSecretNonceKeepsTheID checks that on protocol version 4, where random values follow from the
+// nonce, that is not the ID, and other nodes still find the transaction.
+func TestSecretNonceKeepsTheID(t *testing.T) {
+	b := newManualChain(t, 4)
+	other, id := b.gateway("other"), b.gate.Number(true)
+	b.blocksUntil(func() {
+		w := Write{Role: "weir", Statements: []string{"INSERT INTO t VALUES (1)"}, TxnID: id}
+		if _, err := b.gate.Write(t.Context(), w); err != nil {
+			t.Error(err)
+		}
+	})
+	wantStatus(t, other, "a transaction", id, writepath.Committed)
+	for h := int64(1); h <= int64(b.gate.height()); h++ {
+		results, _, _ := b.gate.sub.chain.Results(h)
+		for _, r := range results {
+			if r.Info == app.NonceInfo(id) {
+				t.Error("the nonce is the ID")
+			}
+		}
 	}
 }
 

@@ -125,7 +125,7 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 			return authn.MayRead(r.Context(), now, p)
 		},
 	}
-	feed, err := source.Open(r.Context(), open)
+	feed, err := source.openAt(r.Context(), q.State, open)
 	if err != nil {
 		return apiError(err)
 	}
@@ -136,7 +136,9 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 		return nil // the client is gone
 	}
 	err = sendChunks(r.Context(), Paced(feed), q, open, newRenames(d.Sessions.Node, q, named), out)
-	if err == nil || r.Context().Err() != nil || errors.Is(err, errDisconnected) {
+	if revoked, ok := errors.AsType[*api.Error](context.Cause(r.Context())); ok {
+		err = revoked // the credentials are no longer valid
+	} else if err == nil || r.Context().Err() != nil || errors.Is(err, errDisconnected) {
 		return nil
 	}
 	e, ok := errors.AsType[*api.Error](apiError(err))

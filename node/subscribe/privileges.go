@@ -16,12 +16,28 @@ import (
 
 // Guarded is a Source for one subscriber, whose changefeeds end when it loses the privilege to read
 // them. Privileges are checked against the newest state whenever the height advances, so that no
-// rows are delivered after a revocation.
+// rows are delivered after a revocation. A changefeed that is behind also ends at the first height
+// at which its subscriber lacked them.
 type Guarded struct {
 	Source
 	Node session.Node
 	// MayRead returns an error if the subscriber may not read p under the privileges of now.
 	MayRead func(now session.State, p plan.Node) error
+}
+
+// PrivilegeHistory is implemented by the state of a full node.
+type PrivilegeHistory interface {
+	// NextPrivilegeChange returns the first height above after, and up to last, whose block may have
+	// changed who can read what. It returns 0 if there is none.
+	NextPrivilegeChange(after, last int64) (int64, error)
+}
+
+// openAt is Open for a query that was bound to the state at which the changefeed starts.
+func (g Guarded) openAt(ctx context.Context, start session.State, r Request) (Changefeed, error) {
+	if err := g.mayFollow(start, r.Query); err != nil {
+		return nil, err
+	}
+	return g.Open(ctx, r)
 }
 
 // Open implements Source.
@@ -51,6 +67,7 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 	return &guarded{
 		Changefeed: f, source: g, query: r.Query, keyed: r.Keyed, bound: r.Catalog, checked: r.Catalog,
 		functions: r.Functions, resumable: r.Resumable, allColumns: r.AllColumns, upTo: r.UpTo,
+		passed: r.After,
 	}, nil
 }
 
@@ -92,6 +109,7 @@ type guarded struct {
 	query         plan.Node
 	functions     []catalog.Name // see Request
 	checkedHeight int64          // newest height at which privileges were checked
+	passed        int64          // the privileges of all heights up to this one allow the query
 	ended         error
 
 	bound   *catalog.Catalog // catalog against which the query was bound
@@ -114,7 +132,7 @@ func (f *guarded) Next(ctx context.Context) (*Chunk, error) {
 		err = cmp.Or(f.checkEnd(ctx), err)
 	}
 	if err != nil {
-		return nil, err
+		return nil, f.conceal(ctx, err)
 	}
 	now, err := f.source.Node.Newest(context.WithoutCancel(ctx), 0) // does not block
 	if err == nil && now.Height() > f.checkedHeight {
@@ -127,11 +145,50 @@ func (f *guarded) Next(ctx context.Context) (*Chunk, error) {
 	if err == nil && (f.stale || f.changed && p.Rows.Len > 0) {
 		err = f.checkAt(ctx, now, p.Height)
 	}
+	if err == nil {
+		err = f.checkUpTo(ctx, now, p.Height)
+	}
 	if err != nil {
 		f.ended = err
 		return nil, err
 	}
 	return p, nil
+}
+
+// checkUpTo checks the privileges of each height up to last at which they may have changed.
+func (f *guarded) checkUpTo(ctx context.Context, now session.State, last int64) error {
+	history, ok := now.(PrivilegeHistory)
+	for ok && f.passed < last {
+		height, err := history.NextPrivilegeChange(f.passed, last)
+		if err == nil && height > 0 {
+			var at session.State
+			if at, err = f.source.Node.At(context.WithoutCancel(ctx), height); err == nil {
+				err = f.source.checkAccess(at, f.query)
+			}
+		}
+		if err != nil {
+			return err
+		}
+		f.passed = cmp.Or(height, last)
+	}
+	return nil
+}
+
+// conceal replaces the error with which a changefeed has ended if that may result from a height
+// that the subscriber could not read: a failed expression quotes its row.
+func (f *guarded) conceal(ctx context.Context, ended error) error {
+	if ctx.Err() != nil {
+		return ended
+	}
+	now, err := f.source.Node.Newest(ctx, 0)
+	if err != nil {
+		return err
+	}
+	err = f.checkUpTo(ctx, now, min(cmp.Or(f.upTo, now.Height()), now.Height()))
+	if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == "42501" {
+		return err
+	}
+	return ended
 }
 
 // checkEnd checks the plan at the last height of a bounded changefeed, which may have had no chunk.

@@ -163,7 +163,7 @@ func (p *prepared) open(ctx context.Context, args []value.Datum) (
 		return nil, r, source, err
 	}
 	source = Guarded{p.s.source, p.s.host.Node, q.MayStillRead}
-	feed, err := source.Open(ctx, r)
+	feed, err := source.openAt(ctx, q.State, r)
 	if err != nil {
 		return nil, r, source, err
 	}

@@ -8,7 +8,6 @@ import (
 	"weir/node/session"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
-	"weir/protocol/feature"
 )
 
 // StatementOps returns the operations for the statements and the sequence lease of a write. In a
@@ -37,7 +36,7 @@ func StatementOps(w *session.Write) (ops []*weirv1.Operation) {
 // InitialWork returns the work that the first transaction for a write declares, given the work
 // limit of a block. Zero declares nothing, which allows tx.UndeclaredWork.
 func InitialWork(w *session.Write, r protocol.Rules, blockWork uint64) uint64 {
-	if !r.Supports(feature.DeclaredWork) {
+	if !r.Writable() { // version 1 cannot declare work, and an upgrade needs little
 		return 0
 	}
 	work := tx.FirstWork(r, w.Statements)
@@ -61,7 +60,7 @@ func RaiseWork(w *session.Write, work *uint64, limits tx.Limits) *tx.Reject {
 		limits.Work)
 	rej.Hint = "Split it into smaller transactions."
 	if len(w.Statements) == 1 {
-		rej.Hint = cmp.Or(ddl.WorkHint(limits.Rules, w.Statements[0]), rej.Hint)
+		rej.Hint = cmp.Or(ddl.WorkHint(w.Statements[0]), rej.Hint)
 	}
 	return rej
 }

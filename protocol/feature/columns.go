@@ -6,8 +6,10 @@ const (
 	// and change its key while other views read it.
 	ReshapedViews Since = 4
 	// StreamColumnChanges: ALTER STREAM drops and widens columns, and changes defaults and
-	// constraints.
+	// constraints. A check that it adds is NOT VALID.
 	StreamColumnChanges Since = 4
-	// EnumRenames: an enum can be renamed and moved, and its labels renamed while it is in use.
+	// EnumRenames: an enum can be renamed and moved, and its labels renamed while it is in use. RENAME
+	// VALUE rewrites the tables, converts the streams, rebuilds the views and creates their indexes
+	// anew. It is 0A000 if a model was trained on the enum.
 	EnumRenames Since = 4
 )

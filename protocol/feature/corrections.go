@@ -1,6 +1,6 @@
 package feature
 
-// Corrections of what has been recorded.
+// Corrections of what has been recorded. See docs/spec/histories.md.
 const (
 	// RetractPrivilege: GRANT RETRACT lets a role retract the rows of a stream that it has produced.
 	RetractPrivilege Since = 4

@@ -1,6 +1,6 @@
 package feature
 
-// Identities other than roles.
+// Identities other than roles. See docs/spec/customers.md.
 const (
 	// Subjects: a transaction can name the customer for whom it acts, and expressions can call
 	// current_subject.

@@ -26,6 +26,7 @@ const (
 	// UniqueViewIndexes: a materialized view can have a unique index that includes its key.
 	UniqueViewIndexes Since = 3
 	// StorageParameters: PostgreSQL's storage parameters and clauses are validated and ignored.
+	// Options cannot be repeated, have an unknown namespace, or have values in RESET.
 	StorageParameters Since = 3
 	// Exclusions: a table can have EXCLUDE constraints.
 	Exclusions Since = 4
@@ -39,13 +40,16 @@ const (
 	IdleTimeout Since = 3
 	// AlterWatermark: ALTER STREAM can set and advance a watermark.
 	AlterWatermark Since = 3
-	// LargeRows: a new stream accepts larger rows.
+	// LargeRows: a new stream accepts larger rows. Old objects: A stream keeps the limits of 64 KiB
+	// for a row and 32,768 elements for an array. Create a new one for larger rows.
 	LargeRows Since = 3
-	// LongKeys: a row of a new view may have a key of any length.
+	// LongKeys: a row of a new view may have a key of any length. Old objects: A materialized view
+	// omits a row with a key over 1 KiB or a value over 64 KiB, and lists it in <view>_errors.
 	LongKeys Since = 3
 	// OnError: a materialized view has the option on_error, which ALTER can change.
 	OnError Since = 3
-	// ViewRebuilds: replacing a plain view replaces the materialized views that read it.
+	// ViewRebuilds: replacing a plain view replaces each materialized view whose plan it changes, in
+	// dependency order, by its own text.
 	ViewRebuilds Since = 3
 )
 
@@ -53,7 +57,8 @@ const (
 const (
 	// ArrayParameters: a function can take and return arrays.
 	ArrayParameters Since = 2
-	// FunctionDependencies: a definition depends on the functions that it calls, and follows when
-	// they are replaced or renamed.
+	// FunctionDependencies: a definition depends on the functions that it calls, and follows when they
+	// are replaced or renamed. Old objects: A definition keeps the body that a function had when it
+	// was created. Recreate it after replacing the function.
 	FunctionDependencies Since = 3
 )

@@ -2,5 +2,6 @@
 // clauses. A statement, function, type, option or parameter needs no name here: its row in the
 // table that declares it has a [Since].
 //
-// This package must never contain code.
+// The manual is generated from the comments, as package changes describes. This package must never
+// contain code.
 package feature

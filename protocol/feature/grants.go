@@ -1,6 +1,6 @@
 package feature
 
-// Privileges.
+// Privileges. See docs/spec/grants.md.
 const (
 	// RoleMembership: a role can be granted to another, which inherits its privileges and can run
 	// statements as it.

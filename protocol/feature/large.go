@@ -1,12 +1,15 @@
 package feature
 
-// Migrations of large tables.
+// Migrations of large tables. See docs/spec/jobs.md.
 const (
 	// JobScripts: one job can execute several statements on a table.
 	JobScripts Since = 4
-	// NullColumnConstraints: a key or a foreign key on a new column that is NULL in all rows needs no
-	// validation, so it can be added to a large table with that column, and in any transaction.
+	// NullColumnConstraints: an ALTER TABLE that validates no CHECK or NOT NULL reads at most 100,001
+	// rows of a larger table, and validates none, if each unique constraint and foreign key that it
+	// adds has a new column without a default. That excludes NULLS NOT DISTINCT, expressions, and
+	// MATCH FULL on several columns.
 	NullColumnConstraints Since = 4
-	// NotValid: ADD CONSTRAINT ... NOT VALID leaves the existing rows to VALIDATE CONSTRAINT.
+	// NotValid: a check or foreign key that is added as NOT VALID leaves the existing rows, also when
+	// they are rewritten, to VALIDATE CONSTRAINT. They still get the entries of the foreign key.
 	NotValid Since = 4
 )

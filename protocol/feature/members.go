@@ -1,6 +1,6 @@
 package feature
 
-// Votes.
+// Votes. See docs/spec/validators.md.
 const (
 	// RoleAdoption: a vote can assign a role that has no organisation to one.
 	RoleAdoption Since = 3
@@ -8,7 +8,7 @@ const (
 	VotedDrops Since = 3
 )
 
-// Agreed rules.
+// Agreed rules. See docs/spec/joint.md.
 const (
 	// JointRoles: organisations can own objects together, and change them by approved scripts.
 	JointRoles Since = 4

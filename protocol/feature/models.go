@@ -1,6 +1,6 @@
 package feature
 
-// Models.
+// Models. See docs/spec/models.md.
 const (
 	// NamedInputs: the inputs of predict and its relatives can be passed by name.
 	NamedInputs Since = 4

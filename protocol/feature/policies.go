@@ -1,6 +1,6 @@
 package feature
 
-// Row-level security.
+// Row-level security. See docs/spec/blinding.md.
 const (
 	// PolicyQueries: the condition of a policy can have subqueries, user-defined functions and now().
 	PolicyQueries Since = 4

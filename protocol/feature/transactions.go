@@ -1,6 +1,6 @@
 package feature
 
-// Transactions and their operations.
+// Transactions and their operations. See docs/spec/header.md.
 const (
 	// LargeBodies: a transaction may have 16,384 operations, and a longer header.
 	LargeBodies Since = 2

@@ -10,7 +10,8 @@ const (
 	ReturningSubqueries Since = 2
 	// ExplainWrites: EXPLAIN accepts UPDATE and DELETE.
 	ExplainWrites Since = 2
-	// Merge: the statement MERGE.
+	// Merge: there is MERGE, which costs a unit for each joined row, and one more for every 8 WHEN
+	// clauses.
 	Merge Since = 3
 	// SubscriptAssignment: SET can assign to a part of an array or of jsonb.
 	SubscriptAssignment Since = 3

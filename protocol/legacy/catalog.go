@@ -23,14 +23,15 @@ const (
 // Views and loads.
 const (
 	// RebuildsLoseExpiredRows: TRUNCATE and bulk loads rebuild the views over their table, even
-	// suspended ones, and even if the rows of another input have expired.
+	// suspended ones, and even if the rows of another input have expired. Fix: no view is rebuilt from
+	// such inputs, nor a suspended one by these statements.
 	RebuildsLoseExpiredRows = fixedIn3
 	// NewViewMissesErasure: a view needs no FROM RETAINED if its own transaction erases its input.
 	NewViewMissesErasure = fixedIn3
 	// ResumeMissesSuspend: RESUME has no effect on a view that its own transaction has suspended.
 	ResumeMissesSuspend = fixedIn3
 	// CycleThroughOldQuery: a view can depend on itself through a plain view and the old query of a
-	// view that is being replaced.
+	// view that is being replaced. Fix: 55000.
 	// Test: app/execute.TestCycleThroughAnOldQueryDoesNotPreventRestart
 	CycleThroughOldQuery = fixedIn3
 	// LoadKeepsOldGeneration: a load is attached to a table whose generated columns have other
@@ -38,7 +39,7 @@ const (
 	LoadKeepsOldGeneration = fixedIn3
 )
 
-// Limits and metering.
+// Limits and metering. See docs/spec/metering.md.
 const (
 	// UnmeteredRebuilds: emptying a view for a rebuild is free, however many rows it has.
 	UnmeteredRebuilds = fixedIn3
@@ -49,11 +50,10 @@ const (
 	// Test: testnet/abcisim.TestDependenciesAreLimitedFromVersion3
 	UnlimitedDependencies = fixedIn3
 	// IDsReachTemporaryRange: a statement can allocate the ids of temporary relations, which have no
-	// privileges.
+	// privileges. Fix: an id of 2^30 - 2^16 or more is 54000.
 	// Test: app/ddl.TestIDsNeverReachThoseOfTemporaryTables
 	IDsReachTemporaryRange = fixedIn3
 	// UnloadableDefinitions: a catalog entry that does not decode is accepted, and stops each node at
-	// its restart.
-	// Test: app/ddl.TestPlanThatDoesNotDecodeIsRejectedFromVersion3
+	// its restart. Fix: XX000. Test: app/ddl.TestPlanThatDoesNotDecodeIsRejectedFromVersion3
 	UnloadableDefinitions = fixedIn3
 )

@@ -4,17 +4,19 @@ package legacy
 const (
 	// KeyLookupHidesErrors: UPDATE and DELETE by primary key treat a condition that fails as false.
 	KeyLookupHidesErrors = fixedIn2
-	// CascadesMoveChildrenTwice: if an UPDATE gives one row the former key of another, ON UPDATE
-	// CASCADE merges their children.
+	// CascadesMoveChildrenTwice: ON UPDATE CASCADE runs in the order of the rows, and so merges their
+	// children if one row gets the former key of another. Fix: the other's children move first. In a
+	// cycle of keys, the row that takes the first one must have no children (23505).
 	CascadesMoveChildrenTwice = fixedIn3
 	// CascadesIgnoreModifiers: ON UPDATE CASCADE stores a key that does not fit the child's column,
-	// which can make the row unreadable.
+	// which can make the row unreadable. Fix: 23503.
 	CascadesIgnoreModifiers = fixedIn3
-	// EqualKeysSkipActions: changing a referenced key from 1.5 to 1.50 triggers no action.
+	// EqualKeysSkipActions: changing a referenced key from 1.5 to 1.50, or the sign of a zero,
+	// triggers no action.
 	EqualKeysSkipActions = fixedIn3
 	// SetDefaultEvaluatedOnce: the action SET DEFAULT gives all children one value of a volatile
 	// default.
-	SetDefaultEvaluatedOnce = fixedIn3 | rowOrder
+	SetDefaultEvaluatedOnce = fixedIn3
 	// SetDefaultAsSigner: the action SET DEFAULT has the privileges of the signer, and not those of
 	// the table's owner.
 	SetDefaultAsSigner = fixedIn3
@@ -27,10 +29,12 @@ const (
 	// UpdatesRewriteEntries: an UPDATE rewrites, and pays for, the entries of constraints whose
 	// columns it does not change.
 	UpdatesRewriteEntries = fixedIn3
-	// GeneratedColumnsRecomputed: UPDATE and ALTER TABLE compute, and pay for, all generated columns,
-	// even those whose inputs have not changed.
+	// GeneratedColumnsRecomputed: UPDATE and ALTER TABLE compute, and pay for, all generated columns.
+	// Fix: ALTER TABLE computes those that it adds, and UPDATE and referential actions those that read
+	// a column which SET names or whose value changes.
 	GeneratedColumnsRecomputed = fixedIn3
-	// TableWritersSetSequences: UPDATE on a table is enough to call setval on its sequences.
+	// TableWritersSetSequences: UPDATE on a table is enough to call setval on its sequences. Fix: it
+	// needs UPDATE on the sequence, or its ownership.
 	TableWritersSetSequences = fixedIn3
 	// RejectionKeepsSetval: a rejected transaction still restarts or sets a sequence.
 	RejectionKeepsSetval = fixedIn3
@@ -41,6 +45,7 @@ const (
 	// wraps.
 	LoadsSkipRowNumbers = fixedIn3
 	// StaleCurrval: currval ignores the values that a session took in statements that it did not send.
+	// Fix: with began, the last values that a statement carries replace earlier ones.
 	// Test: testnet/abcisim.TestStaleCurrval
 	StaleCurrval = fixedIn3
 )

@@ -4,5 +4,7 @@
 // fixed it. The test that shows both behaviours is the scenario of the same name in
 // testnet/abcisim/testdata/legacy, unless the comment ends with another, as "Test: app/tx.TestX".
 //
+// The manual is generated from the comments, as package changes describes.
+//
 // This package must never contain the old code, which belongs in a legacy*.go file beside today's.
 package legacy

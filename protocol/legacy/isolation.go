@@ -1,6 +1,6 @@
 package legacy
 
-// What one member can do to the statements of others, and to the work of a block.
+// Isolation between members. See docs/spec/blocks.md and docs/spec/validators.md.
 const (
 	// ForeignViewsPreventGrants: a change of privileges pays without limit for checking the views of
 	// other organisations. Test: testnet/abcisim.TestForeignViewsPreventGrants
@@ -14,7 +14,8 @@ const (
 	// RenamingEvadesVote: a proposal to suspend a view fails if its owner renames the view.
 	RenamingEvadesVote = fixedIn4
 	// HopelessProposalsOpen: a proposal is not tried when it is made, so it fails only once it has
-	// passed, and without a message.
+	// passed, and without a message. Fix: propose executes it and rolls it back. Of a removal it
+	// checks only that it names an organisation.
 	HopelessProposalsOpen = fixedIn4
 	// DependentsPreventSuspension: suspending a view pays for compiling all views above it.
 	// Test: testnet/abcisim.TestDependentsPreventSuspension

@@ -1,6 +1,6 @@
 package legacy
 
-// Elections.
+// Elections. See docs/spec/validators.md.
 const (
 	// PowerCappedPerKey: power is capped and rounded for each validator, so that an organisation
 	// gains power by having more keys. Test: app/members.TestMinorityCannotTakeOverWithMoreKeys
@@ -19,7 +19,7 @@ const (
 	MinorityBackdatesBlocks = fixedIn3
 )
 
-// Stake.
+// Stake. See docs/spec/validators.md.
 const (
 	// OfflineNewcomerLocksStake: no unbonding period starts while a new validator fails to sign.
 	// Test: app/members.TestOfflineNewcomerDoesNotLockUnbondingStake
@@ -38,9 +38,9 @@ const (
 	RemovedMemberKeepsBonds = fixedIn3
 )
 
-// Members, nodes and votes.
+// Members, nodes and votes. See docs/spec/validators.md.
 const (
-	// UnsafeParameters: a parameter can get a value under which no vote can undo it.
+	// UnsafeParameters: a parameter can get a value under which no vote can undo it. Fix: 22023.
 	UnsafeParameters = fixedIn3
 	// SchemasPreventAdmission: a member that uses up the schemas prevents all admissions.
 	// Test: app/members.TestUsingUpTheSchemasDoesNotPreventAdmission
@@ -59,7 +59,7 @@ const (
 	NodeNameSpeaksForValidator = fixedIn3
 	// UnmeteredSystemScans: statements on members do not pay for the system tables that they scan.
 	UnmeteredSystemScans = fixedIn3
-	// RevokeIgnoresUnknownRole: REVOKE from a role that does not exist is only a warning.
+	// RevokeIgnoresUnknownRole: REVOKE from a role that does not exist is only a warning. Fix: 42704.
 	RevokeIgnoresUnknownRole = fixedIn3
 	// RevokeFromPublicKeepsProducers: producers that lose INSERT by a REVOKE from PUBLIC stay open,
 	// and hold back the watermark.
@@ -71,13 +71,16 @@ const (
 	MemberUsesUpLimits = fixedIn4
 	// BlocksExposeHiddenRows: a block accepts a statement that evaluates a failing function for rows
 	// that are hidden from its signer, or skips the policies of a table function in a view.
-	// Test: testnet/abcisim.TestBlocksExposeHiddenRows
+	// Fix: 42501. The check pays for its privilege lookups, and for rewriting the plan again if it has
+	// a call that can fail. Test: testnet/abcisim.TestBlocksExposeHiddenRows
 	BlocksExposeHiddenRows = fixedIn4
-	// MedianRoundsDown: the time of a block is that of the first precommit that brings the power to
-	// half of the commit's, rounded down, instead of above half.
+	// MedianRoundsDown: the time of a block is that of the earliest precommit that brings the power to
+	// half of the commit's, rounded down, instead of above half. Precommits for nil do not count, and
+	// validators vote against a proposal with the other version's time.
 	// Test: consensus.TestProtocolVersionSelectsTheMedianOfBlockTimes
 	MedianRoundsDown = fixedIn4
 	// ForeignProducerKeepsRole: an open producer on another organisation's stream, which that one can
-	// open by a grant, keeps a role from being dropped.
+	// open by a grant, keeps a role from being dropped. Fix: DROP ROLE closes it, and pays like
+	// REVOKE.
 	ForeignProducerKeepsRole = fixedIn4
 )

@@ -1,6 +1,6 @@
 package legacy
 
-// Work that is charged too little or not at all.
+// Work that is charged too little or not at all. See docs/spec/metering.md.
 const (
 	// UnmeteredCalls: function calls are free and unlimited, and a row that a view or one of its
 	// indexes writes counts once instead of four times.

@@ -1,6 +1,6 @@
 package legacy
 
-// Replacing the query of a materialized view.
+// Replacing the query of a materialized view. See docs/spec/replacements.md.
 const (
 	// ReplaceResetsOptions: CREATE OR REPLACE gives a view the time zone of its session, and resets
 	// the options that it does not repeat.

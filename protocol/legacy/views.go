@@ -1,6 +1,6 @@
 package legacy
 
-// Materialized views and their privileges.
+// Materialized views and their privileges. See docs/spec/blocks.md.
 const (
 	// ViewsBypassPrivileges: a view and its errors can be read by roles that cannot read its inputs,
 	// and it keeps running after its owner has lost SELECT on them.

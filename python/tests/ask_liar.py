@@ -2,6 +2,7 @@
 
 import json
 import sys
+from pathlib import Path
 from typing import Any
 
 import weir
@@ -37,13 +38,17 @@ def answer(question: dict[str, Any]) -> object:
         return scan(question)
     trust = question["genesis"]
     key = question["key"] or None
-    with weir.connect(question["url"], trust=trust, home=question["home"], key=key) as connection:
+    options = {"trust": trust, "home": question["home"], "key": key}
+    if question["kind"] == "subject":
+        options["token"] = Path(question["token"]).read_text()
+    with weir.connect(question["url"], **options) as connection:
         if question["kind"] == "call":
             return call(connection, question["subject"])
         if question["kind"] == "lineage":
             [row] = connection.why(question["subject"], complete=True).rows
             return 1 + len(row.inputs)
-        file = connection.prove(question["subject"])
+        self_contained = question["kind"] == "self-contained" or not question["attested"]
+        file = connection.prove(question["subject"], self_contained=self_contained)
     if question["kind"] == "agreed":
         return weir.verify(file, trust=trust, rules=question["rules"]).rows[0][0]
     if question["kind"] == "approved":

@@ -18,7 +18,8 @@ def block(language):
 
 @pytest.fixture(scope="module", autouse=True)
 def _procedures(plain):
-    plain.execute("CREATE SCHEMA clearing;" + block("sql"))
+    rules = re.sub("GRANT EXECUTE .*", "", block("sql"))  # the banks are no roles here
+    plain.execute("CREATE SCHEMA clearing;" + rules)
     plain.execute("""
         INSERT INTO clearing.accounts VALUES ('weir', 100), ('birch', 0);
         CREATE TABLE calls (n serial PRIMARY KEY);

@@ -182,8 +182,7 @@ def _difference(con, function, rows):
 
 
 @pytest.mark.filterwarnings("ignore:.*has left out")
-@pytest.mark.parametrize("protocol", [4, 3, 2])
-def test_sql_returns_what_python_returns_or_fails(functions, protocol):
+def test_sql_returns_what_python_returns_or_fails(functions):
     generator = random.Random(SEED)
     rows = [
         {"id": n} | programs.row(generator, n >= ORDINARY_ROWS)
@@ -194,11 +193,9 @@ def test_sql_returns_what_python_returns_or_fails(functions, protocol):
     kinds = {name: kind.removesuffix(" | None") for name, kind in programs.PARAMETERS.items()}
     columns = ", ".join(f"{name} {types.get(kind, kind)}" for name, kind in kinds.items())
     view = "CREATE MATERIALIZED VIEW {}_view AS SELECT id, {} AS result FROM inputs"
-    at_once = 28  # version 2 reserves work for every view
-    if protocol < 4 and os.environ.get("WEIR_LONG_TESTS") != "1":
-        functions = functions[::4]
+    at_once = 28
     differences = []
-    with Network(protocol=protocol) as network:
+    with Network() as network:
         con = network.connect(trust=None)
         for first in range(0, len(functions), at_once):
             some = functions[first : first + at_once]

@@ -113,7 +113,7 @@ def check(frame, plain, weir_command):
 
     def check(path, *, index=None, digits=17, written=lambda value: value):
         name = f"loaded_{next(_numbers)}"
-        printed = weir_command("load", name, path, "--create", "--yes", "--complete")
+        printed = weir_command("load", name, path, "--create", "--yes", "--finished")
         got = plain.query(f"SELECT * FROM {name} ORDER BY weir_offset").rows
         columns = frame.columns if index is None else [list(index), *frame.columns]
         want = [tuple(map(written, row)) for row in zip(*columns, strict=True)]

@@ -27,8 +27,10 @@ def test_an_imported_model_is_required_of_a_proof(net, verified, tmp_path):
     assert (model.name, model.state, model.task) == ('Im"ported', "ready", "binary")
     assert model in con.models()
 
-    file = con.prove(f'SELECT predict("Im""ported"{", 1" * len(model.inputs)})')
+    sql = f'SELECT predict("Im""ported"{", 1" * len(model.inputs)})'
+    file = con.prove(sql, self_contained=True)
     assert weir.verify(file, net.genesis).models == [weir.ModelUse(model.version, None, True)]
+    assert weir.verify(con.prove(sql), net.genesis, models=[model]).rows
     booster = types.SimpleNamespace(model_to_string=path.read_text)
     fitted = types.SimpleNamespace(booster_=booster)
     assert weir.verify(file, net.genesis, models=[model, model.version.upper(), path, fitted]).rows

@@ -15,7 +15,7 @@ OTHER_HASH = "0" * 64
 @pytest.fixture(scope="module")
 def joint():
     """A network in which weir and beta own the view clearing.due, and weir alone the view mine."""
-    with Network(protocol=4) as net:
+    with Network() as net:
         key = weir.Key.generate()
         net.connect().execute(f"CALL propose($$CREATE ROLE beta ADMIN '{key.public}'$$)")
         con = net.connect()  # each organisation now has a schema
@@ -24,15 +24,16 @@ def joint():
         con.execute("CREATE VIEW mine AS SELECT 2 * kwh AS eur FROM sessions")
         con.execute(
             """CALL propose($$CREATE ROLE clearing JOINT (weir, beta);
+            GRANT SELECT ON weir.sessions TO clearing;
             CREATE VIEW due AS SELECT 3 * kwh AS eur FROM weir.sessions$$)"""
         )
         net.connect(key=key, role="beta").execute("CALL vote(2, true)")
         yield net
 
 
-@pytest.fixture(scope="module")
-def due(joint):
-    return joint.connect().prove("TABLE clearing.due")
+@pytest.fixture(scope="module", params=[False, True], ids=["default", "self-contained"])
+def due(joint, request):
+    return joint.connect().prove("TABLE clearing.due", self_contained=request.param)
 
 
 def assert_unmet(file, net, message, **demand):
@@ -83,7 +84,7 @@ def test_a_demand_reaches_across_a_link(joint, tmp_path):
     source.write("sales", {"shop": [1], "eur": [5]})
     source.execute("CREATE MATERIALIZED VIEW shops AS SELECT shop, sum(eur) FROM sales GROUP BY 1")
     source.wait_for_view("shops")
-    with Network(protocol=4) as parent:
+    with Network() as parent:
         links, file = parent.home / "dev/config/links.toml", tmp_path / "deep.weir"
         links.write_text(f'[north]\nnodes = ["{joint.url}"]\n')
         con, header = parent.connect(), run("link", "trust", "--node", joint.url)
@@ -101,10 +102,3 @@ def test_a_demand_reaches_across_a_link(joint, tmp_path):
         assert_unmet(file, parent, "beta has not approved", approved_by="north/beta")
         assert_unmet(file, parent, "other definitions", rules=f"north/{proof.rules.hash}")
         assert_unmet(file, parent, 'the link to "south"', approved_by="south/weir")
-
-
-def test_a_proof_of_an_earlier_version_meets_no_demand():
-    with Network(protocol=3) as old:
-        file = old.connect().prove("SELECT 1")
-        assert weir.verify(file, old.genesis).rules is None
-        assert_unmet(file, old, "protocol version 4", approved_by="weir")

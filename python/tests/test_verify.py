@@ -1,14 +1,17 @@
 import io
 import json
 import random
+import subprocess
 import tarfile
+from datetime import UTC, datetime
+from decimal import Decimal
 from pathlib import Path
 
 import pyarrow as pa
 import pytest
 
 import weir
-from weir._sidecar import Sidecar
+from weir._sidecar import Sidecar, executable
 from weir._trust import trust_root
 
 REPOSITORY = Path(__file__).parents[2]
@@ -50,7 +53,7 @@ def test_the_vectors_are_decoded_but_refused_under_another_root(net):
 def test_the_sql_of_a_proof_is_checked(net, plain, create):
     table = create("TABLE", "n int PRIMARY KEY")
     plain.write(table, {"n": [1, 2]})
-    file = plain.prove(f"SELECT max(n) AS m FROM {table} WHERE n > $1", [0])
+    file = plain.prove(f"SELECT max(n) AS m FROM {table} WHERE n > $1", [0], self_contained=True)
     assert weir.verify(file, net.genesis, max_age=3600).rows == [(2,)]
     with pytest.raises(weir.VerificationError) as caught:
         weir.verify(file.replace(b"SELECT max", b"SELECT min"), net.genesis)
@@ -58,6 +61,37 @@ def test_the_sql_of_a_proof_is_checked(net, plain, create):
     with pytest.raises(weir.VerificationError) as caught:
         weir.verify(file, net.genesis, max_age=1e-6)
     assert caught.value.reason == "stale"
+
+
+@pytest.mark.parametrize("trusting", [False, True])
+def test_the_proof_of_a_private_table_has_only_the_answer(net, plain, create, trusting):
+    table = create("TABLE", "n int PRIMARY KEY, note text")
+    plain.execute(f"REVOKE ALL ON {table} FROM PUBLIC")
+    plain.write(table, {"n": [1, 2], "note": ["unselected", "neighbour"]})
+    sql = f"SELECT n, 1.50 AS price FROM {table} WHERE n = 1"
+    command = [executable(), "token", "create", "--role", "weir", "--home", net.home / "dev"]
+    token = subprocess.check_output(command, text=True).strip()
+    with net.connect(token=token, trust=net.genesis if trusting else None) as con:
+        file, self_contained = con.prove(sql), con.prove(sql, self_contained=True)
+    assert b"unselected" not in file
+    assert b"neighbour" not in file
+    proof = weir.verify(file, net.genesis, max_age=3600, approved_by="weir")
+    assert (proof.sql, proof.rows) == (sql, [(1, Decimal("1.50"))])
+    assert (proof.attested.role, proof.attested.subject) == ("weir", None)
+    assert proof.attested.scope == "only the rows that weir may see"
+    with pytest.raises(weir.VerificationError):
+        weir.verify(file.replace(b"1.50", b"9.50"), net.genesis)
+    assert weir.verify(self_contained, net.genesis).attested is None
+
+
+def test_the_vector_of_an_attested_answer():
+    vector = json.loads((REPOSITORY / "docs/spec/vectors/attestation.json").read_text())
+    for name, trust in ("file", vector["genesis"].encode()), ("renewed", vector["renewed_trust"]):
+        with pytest.warns(weir.WeirWarning, match="1 row that failed"):
+            proof = weir.verify(bytes.fromhex(vector[name]), trust)
+        assert proof.rows == [("weir/ann", 5, datetime(2026, 1, 1, tzinfo=UTC), None)]
+        assert (proof.attested.subject, proof.attested.time_zone) == ("weir/ann", "Europe/Oslo")
+        assert proof.attested.policies == vector["verdict"]["attested"]["policies"]
 
 
 def test_a_proof_names_its_relations_and_is_dated_by_its_state(net, plain, create):

@@ -210,8 +210,8 @@ def test_a_role_needs_only_the_documented_privileges(net, plain):
     job, key = Job(plain), weir.Key.generate()
     plain.execute(
         f"CREATE ROLE {job.name}; CREATE TABLE {job.name}_checkpoint ({_checkpoint.COLUMNS});"
-        f"GRANT INSERT, UPDATE ON {job.name}_checkpoint TO {job.name};"
-        f"GRANT INSERT ON {job.target} TO {job.name}"
+        f"GRANT SELECT, INSERT, UPDATE ON {job.name}_checkpoint TO {job.name};"
+        f"GRANT SELECT ON {job.source} TO {job.name}; GRANT INSERT ON {job.target} TO {job.name}"
     )
     plain.execute("CALL add_key($1, $2, $1)", [job.name, key.public])
     with net.connect(trust=None, key=key, role=job.name) as con:

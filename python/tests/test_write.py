@@ -263,7 +263,7 @@ def test_all_calls_resolve_names_as_the_role_does(weir_network):
     assert next(con.subscribe("notes")).rows == [(1, 1)]
 
 
-@pytest.mark.parametrize("protocol", [2, 3, 4])
+@pytest.mark.parametrize("protocol", [4, None])
 def test_a_stream_stores_no_unknown_label(protocol):
     with weir.testing.Network(protocol=protocol) as network:
         con = network.connect()

@@ -90,3 +90,15 @@ func (c *Catalog) ReadsExpiring(view *Relation) bool {
 		return (def.Log() || def.Kind == History) && c.Source(in).Retention != Retention{}
 	})
 }
+
+// SourcesBelow returns the streams and tables on which a view depends, some more than once.
+func (c *Catalog) SourcesBelow(view *Relation) (out []*Relation) {
+	for _, v := range c.ReadBy(view.ID) {
+		for _, in := range v.Inputs {
+			if source := c.Source(in); source.Kind != View {
+				out = append(out, source)
+			}
+		}
+	}
+	return out
+}

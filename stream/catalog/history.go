@@ -123,6 +123,9 @@ func historyOf(t *Relation) *Relation {
 	}
 	h := derivedOf(t, History, HistorySuffix, cols, key, false)
 	h.Frozen = []int{HistValidFrom}
+	if t.Options.Get(optionDroppedCleared) != "" {
+		h.SetDroppedCleared(true)
+	}
 	return h
 }
 

@@ -91,7 +91,7 @@ func TestIndexLoad(t *testing.T) {
 	if err := c.CreateIndex(x); err != nil {
 		t.Fatal(err)
 	}
-	got, err := catalog.Load(c.All(), nil, c.Indexes(0), c.NextID())
+	got, err := catalog.LoadSchemas(nil, c.All(), nil, c.Indexes(0), c.NextID())
 	if err != nil || got.LookupIndex("i") != x {
 		t.Fatal(err)
 	}
@@ -104,7 +104,8 @@ func TestIndexLoad(t *testing.T) {
 		bad := *x
 		bad.Columns = append([]catalog.IndexColumn(nil), x.Columns...)
 		edit(&bad)
-		if _, err := catalog.Load(c.All(), nil, []*catalog.Index{&bad}, c.NextID()); err == nil {
+		_, err := catalog.LoadSchemas(nil, c.All(), nil, []*catalog.Index{&bad}, c.NextID())
+		if err == nil {
 			t.Errorf("%s: accepted", name)
 		}
 	}

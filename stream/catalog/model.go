@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"bytes"
 	"strconv"
 
 	"weir/internal/canon"
@@ -121,4 +122,15 @@ func (f *Function) Model() *Model {
 		return nil
 	}
 	return m
+}
+
+// ModelsOf returns the models whose content is a blob.
+func (c *Catalog) ModelsOf(h blob.Hash) (out []*Function) {
+	for _, f := range c.Functions("") {
+		// The body of a model is the reference to its blob, which saves decoding its description.
+		if f.IsModel() && bytes.HasSuffix(f.Body, h[:]) {
+			out = append(out, f)
+		}
+	}
+	return out
 }

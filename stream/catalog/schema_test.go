@@ -82,7 +82,7 @@ func TestNamesOfSchemas(t *testing.T) {
 		again.Lookup("t").Schema != Public || len(again.Functions("f")) != 0 {
 		t.Error("the catalog does not come back from its leaves: ", err)
 	}
-	if _, err := Load(all, nil, nil, c.NextID()); err == nil {
+	if _, err := LoadSchemas(nil, all, nil, nil, c.NextID()); err == nil {
 		t.Error("a relation may be in a schema that does not exist")
 	}
 }

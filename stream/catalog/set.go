@@ -252,14 +252,6 @@ func (c *Catalog) add(r *Relation) []*Relation {
 	return out
 }
 
-// Load adds relations, functions and indexes as they stand in the ledger, with the next id that
-// goes with them. All are in public.
-func Load(
-	relations []*Relation, functions []*Function, indexes []*Index, next uint32,
-) (*Catalog, error) {
-	return LoadSchemas(nil, relations, functions, indexes, next)
-}
-
 // LoadSchemas is Load for a network that has schemas.
 func LoadSchemas(
 	schemas []*Schema, relations []*Relation, functions []*Function, indexes []*Index, next uint32,

@@ -17,9 +17,6 @@ type Unsupported struct{ Message string }
 
 func (e *Unsupported) Error() string { return e.Message }
 
-// SQLState returns 0A000.
-func (e *Unsupported) SQLState() string { return value.StateUnsupported }
-
 // Program is a compiled plan.
 type Program struct {
 	Circuit *circuit.Circuit

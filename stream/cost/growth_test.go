@@ -13,7 +13,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/compile"
 	"weir/stream/cost"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
 )
@@ -44,7 +44,7 @@ type outcome struct {
 func planned(t testing.TB, cat *catalog.Catalog, text string, units int64) (out outcome) {
 	o := sql.Options{
 		Role:  "r",
-		Meter: cost.New(units), Calls: expr.NewMeter(math.MaxInt64, units),
+		Meter: cost.New(units), Calls: fn.NewMeter(math.MaxInt64, units),
 	}
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)

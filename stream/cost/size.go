@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -157,8 +158,8 @@ func (m *Meter) payShift(e expr.Expr) {
 		return
 	}
 	m.PayPatterns(e)
-	calls := &expr.Meter{Most: math.MaxInt64, Left: m.Left(), Patterns: true, Detailed: true}
-	_, _ = expr.EvalRow(e, nil, expr.Env{Meter: calls})
+	calls := &fn.Meter{Most: math.MaxInt64, Left: m.Left(), Patterns: true, Detailed: true}
+	_, _ = expr.EvalRow(e, nil, fn.Env{Meter: calls})
 	m.Pay(Unit * int(calls.Units))
 }
 

@@ -153,6 +153,7 @@ type History interface {
 // Env is what a one-shot query sees beside its relations.
 type Env struct {
 	BlockTime  int64              // now()
+	Clock      fn.Clock           // as in fn.Env
 	Watermarks map[uint32][]int64 // per stream, as used; for EMIT ON WINDOW CLOSE
 	// WatermarksOf, if set, replaces Watermarks. It returns nil for a stream that has none.
 	WatermarksOf func(stream uint32) []int64

@@ -21,9 +21,14 @@ func (id StreamID) Compare(o StreamID) int {
 	return cmp.Or(cmp.Compare(id.Relation, o.Relation), cmp.Compare(id.Stream, o.Stream))
 }
 
-// SaveChanges visits what turns the entries of the last Saved or Load into those of Save, in the
-// order of Save: net, an entry that is equal in both is left out, and a nil value means that the
-// key is gone. The slices never change, and may be kept.
+// ChangedStream is a stream whose entries may differ from the saved ones.
+type ChangedStream struct {
+	StreamID
+	now, saved state.Version
+}
+
+// ChangedStreams returns the streams whose entries may differ from those of the last Saved or Load,
+// in the order of Save.
 //
 // What is stored follows Save exactly if the caller
 //
@@ -35,19 +40,6 @@ func (id StreamID) Compare(o StreamID) int {
 // The comparison is with what was saved under the same id, whatever became of the view since: one
 // that was suspended, resumed, refilled, or dropped and defined anew under its id differs from
 // what is stored like any other.
-func (e *Engine) SaveChanges(visit func(relation uint32, stream int, key, value []byte)) {
-	for _, c := range e.ChangedStreams() {
-		c.Changes(func(key, value []byte) { visit(c.Relation, c.Stream, key, value) })
-	}
-}
-
-// ChangedStream is a stream whose entries may differ from the saved ones.
-type ChangedStream struct {
-	StreamID
-	now, saved state.Version
-}
-
-// ChangedStreams returns the streams that SaveChanges compares, in its order.
 func (e *Engine) ChangedStreams() (out []ChangedStream) {
 	for _, id := range e.Changed() {
 		for _, s := range e.streams(id) {
@@ -57,7 +49,8 @@ func (e *Engine) ChangedStreams() (out []ChangedStream) {
 	return out
 }
 
-// Changes is the stream's part of SaveChanges. It may run beside that of other streams.
+// Changes visits the entries that differ from the saved ones. A nil value means that the key is
+// gone. The slices never change, and may be kept. Streams may be visited concurrently.
 func (c *ChangedStream) Changes(visit func(key, value []byte)) { c.now.Changes(c.saved, visit) }
 
 // Gone lists the streams that had entries when Saved or Load came last and have none, ascending. A
@@ -76,7 +69,7 @@ func (e *Engine) Gone() (out []StreamID) {
 	return out
 }
 
-// Saved makes the accepted state the one that SaveChanges compares with.
+// Saved makes the accepted state the one that ChangedStreams compares with.
 func (e *Engine) Saved() {
 	for _, id := range e.Changed() {
 		if list := e.streams(id); len(list) > 0 {

@@ -34,7 +34,7 @@ type Engine struct {
 	lastPiece         int64 // the rows that the last CatchUp has read: see Narrow
 	lastLog           int   // one more than the number of the log from which it has read them, or 0
 
-	saved   savedStates       // what the last Saved found: see SaveChanges
+	saved   savedStates       // what the last Saved found: see ChangedStreams
 	base    savedStates       // saved as it was then, if Unsave or Promote have changed it since
 	entries map[uint32]uint64 // StateEntries of the views that keep any, as of Saved
 	dirty   map[uint32]bool   // relations whose states may differ from the saved ones

@@ -104,7 +104,7 @@ func (env *Env) pay(c *circuit.Circuit, ctx *operator.Context) {
 // context returns the context for the operators of a query.
 func (env *Env) context() *operator.Context {
 	ctx := &operator.Context{
-		Env:    fn.Env{Now: env.BlockTime, Meter: env.Calls},
+		Env:    fn.Env{Now: env.BlockTime, Clock: env.Clock, Meter: env.Calls},
 		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Rules: env.Rules,
 		Watch: env.Watch,
 	}

@@ -36,7 +36,7 @@ type Entry struct {
 
 // Load replaces the state of all defined views by the entries of a Save, which come in its
 // order. Definitions and suspensions are made before. What was loaded is what is saved: see
-// SaveChanges. On an error the engine must be thrown away.
+// ChangedStreams. On an error the engine must be thrown away.
 func (e *Engine) Load(next func() (Entry, bool)) error {
 	if e.busy {
 		return ErrOpen
@@ -66,9 +66,6 @@ func (e *Engine) Load(next func() (Entry, bool)) error {
 	e.SavedAll()
 	return nil
 }
-
-// OfMarks tells a stream of marks from those of operators, which may be loaded at the same time.
-func (id StreamID) OfMarks() bool { return id.Stream == opMarks }
 
 // LoadStream replaces the state of one stream by its entries of a Save, ascending. Definitions and
 // suspensions are made before, and SavedAll is called after the last. Different streams may be

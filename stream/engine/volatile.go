@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -21,7 +22,7 @@ import (
 type VolatileEvaluator struct {
 	// Run returns all rows of a non-volatile plan, with hidden columns after the visible ones.
 	Run func(p plan.Node) (*Rows, error)
-	Env expr.Env
+	Env fn.Env
 	// Once caches the rows of each plan.Once node that has been evaluated. The plans of one statement
 	// must share it. It may be nil if the statement has only one plan.
 	Once map[int][][]value.Datum
@@ -243,7 +244,7 @@ func unhide(p plan.Node) plan.Node {
 }
 
 // evalAll evaluates a list of expressions over one row.
-func evalAll(list []expr.Expr, row []value.Datum, env expr.Env) ([]value.Datum, error) {
+func evalAll(list []expr.Expr, row []value.Datum, env fn.Env) ([]value.Datum, error) {
 	out, fault := expr.ProjectRow(list, row, env)
 	if fault != nil {
 		return nil, fault

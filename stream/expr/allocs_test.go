@@ -6,6 +6,8 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -26,8 +28,8 @@ func TestTextFunctionsDoNotAllocateARow(t *testing.T) {
 	text := func(s string) expr.Expr {
 		return expr.Const{D: value.NewText(s), T: value.Of(value.Text)}
 	}
-	call := func(fn expr.Func, args ...expr.Expr) expr.Expr {
-		_, ret, ok := expr.Lookup(fn)
+	call := func(fn fn.Func, args ...expr.Expr) expr.Expr {
+		_, ret, ok := library.Lookup(fn)
 		if !ok {
 			t.Fatalf("no function %s", fn)
 		}
@@ -52,11 +54,11 @@ func TestTextFunctionsDoNotAllocateARow(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, errs := p.Eval(in, expr.Env{})
+		v, errs := p.Eval(in, fn.Env{})
 		if got := value.Format(v.Datum(rows - 1)); len(errs) > 0 || got != c.last {
 			t.Errorf("%s: %q, want %q (%v)", c.name, got, c.last, errs)
 		}
-		if n := testing.AllocsPerRun(5, func() { p.Eval(in, expr.Env{}) }); n > most {
+		if n := testing.AllocsPerRun(5, func() { p.Eval(in, fn.Env{}) }); n > most {
 			t.Errorf("%s: %.0f allocations for %d rows, at most %d", c.name, n, rows, most)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -32,8 +34,8 @@ func BenchmarkEval(b *testing.B) {
 		T: value.Of(value.Interval),
 	}
 	origin := expr.Const{D: value.NewTimestamp(0), T: types[2]}
-	call := func(fn expr.Func, args ...expr.Expr) expr.Expr {
-		_, ret, _ := expr.Lookup(fn)
+	call := func(fn fn.Func, args ...expr.Expr) expr.Expr {
+		_, ret, _ := library.Lookup(fn)
 		return &expr.Call{Fn: fn, Args: args, T: ret}
 	}
 	for _, c := range []struct {
@@ -59,7 +61,7 @@ func BenchmarkEval(b *testing.B) {
 			}
 			b.ReportAllocs()
 			for range b.N {
-				if _, errs := p.Eval(in, expr.Env{}); len(errs) > 0 {
+				if _, errs := p.Eval(in, fn.Env{}); len(errs) > 0 {
 					b.Fatal(errs[0].Err)
 				}
 			}

@@ -6,6 +6,7 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -23,8 +24,8 @@ func TestWorkOfFailedRowsDoesNotDependOnBudget(t *testing.T) {
 	}
 	rows := batch.FromRows([]value.Type{text}, [][]value.Datum{{value.NewText("x")}}, nil)
 	work := func(budget int64) int64 {
-		m := &expr.Meter{Most: 10_000, Left: budget, Detailed: true}
-		if p.Eval(rows, expr.Env{Meter: m}); m.Out() {
+		m := &fn.Meter{Most: 10_000, Left: budget, Detailed: true}
+		if p.Eval(rows, fn.Env{Meter: m}); m.Out() {
 			t.Fatalf("a budget of %d is exhausted", budget)
 		}
 		return m.Units

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -11,11 +12,11 @@ import (
 func TestCastsExist(t *testing.T) {
 	for from := value.Bool; from < value.Array; from++ {
 		for to := value.Bool; to < value.Array; to++ {
-			_, err := expr.Cast(value.Of(from), value.Of(to), true)
+			_, err := library.Cast(value.Of(from), value.Of(to), true)
 			if e, ok := err.(*value.Error); ok && e.SQLState == value.StateUnsupported {
 				t.Error(err)
 			}
-			_, err = expr.Cast(value.ArrayOf(value.Of(from)), value.ArrayOf(value.Of(to)), true)
+			_, err = library.Cast(value.ArrayOf(value.Of(from)), value.ArrayOf(value.Of(to)), true)
 			if e, ok := err.(*value.Error); ok && e.SQLState == value.StateUnsupported {
 				t.Error(err)
 			}

@@ -10,8 +10,9 @@ import (
 	"testing"
 
 	"weir/internal/longtest"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/library"
+	"weir/stream/fn/times"
 	"weir/stream/streamtest/postgres"
 	"weir/stream/value"
 )
@@ -117,10 +118,10 @@ func spellings(t term) []term {
 
 // skipFunction leaves out now(), functions of any kinds or of records, which have no literals, and
 // those that have no name in SQL; and what draws, which gives something else each time.
-func skipFunction(fn expr.Func) bool {
+func skipFunction(fn fn.Func) bool {
 	name, _, _ := strings.Cut(string(fn), "(")
 	f, _ := library.Find(fn)
-	return f.Volatile || f.Ambient || fn == expr.NowFunc || name == "concat" || name == "concat_ws" ||
+	return f.Volatile || f.Ambient || fn == times.NowFunc || name == "concat" || name == "concat_ws" ||
 		strings.Contains(name, ".") || // a variant: package node compares those
 		name == "pg_typeof" || name == "parse_ident" || name == "wide_jsonb" ||
 		strings.HasPrefix(name, "pg_size_") || // package node compares these too
@@ -129,7 +130,7 @@ func skipFunction(fn expr.Func) bool {
 }
 
 // askedFor reports whether -diff.only allows a function.
-func askedFor(fn expr.Func) bool {
+func askedFor(fn fn.Func) bool {
 	name, _, _ := strings.Cut(string(fn), "(")
 	return *diffOnly == "" || slices.Contains(strings.Split(*diffOnly, ","), name)
 }
@@ -175,13 +176,13 @@ func rangeText(r *rand.Rand, k value.Kind) string {
 }
 
 // randomTerm draws an expression of type k.
-func randomTerm(r *rand.Rand, byType map[value.Type][]expr.Func, k value.Type, depth int) term {
+func randomTerm(r *rand.Rand, byType map[value.Type][]fn.Func, k value.Type, depth int) term {
 	if k.Kind == value.Bool && depth > 0 && r.IntN(12) == 0 {
 		return overArrayTerm(r, byType, depth)
 	}
 	if fns := byType[k]; depth > 0 && len(fns) > 0 && r.IntN(8) > 0 {
 		fn := fns[r.IntN(len(fns))]
-		kinds, _, _ := expr.Lookup(fn)
+		kinds, _, _ := library.Lookup(fn)
 		name, _, _ := strings.Cut(string(fn), "(")
 		t := term{op: spelled(name, kinds)}
 		if name == "cast" {
@@ -200,7 +201,7 @@ func randomTerm(r *rand.Rand, byType map[value.Type][]expr.Func, k value.Type, d
 
 // randomArg draws argument i of a function: mostly from what it understands, if that is known.
 func randomArg(
-	r *rand.Rand, byType map[value.Type][]expr.Func, name string, i int, k value.Type, depth int,
+	r *rand.Rand, byType map[value.Type][]fn.Func, name string, i int, k value.Type, depth int,
 ) term {
 	for _, p := range argPools {
 		if p.arg == i && p.kind == k.Kind && strings.Contains(" "+p.names+" ", " "+name+" ") &&
@@ -212,7 +213,7 @@ func randomArg(
 }
 
 // overArrayTerm draws x op ANY (array) or ALL.
-func overArrayTerm(r *rand.Rand, byType map[value.Type][]expr.Func, depth int) term {
+func overArrayTerm(r *rand.Rand, byType map[value.Type][]fn.Func, depth int) term {
 	k := value.Of(value.Kind(1 + r.IntN(int(value.Array-value.Bool))))
 	op := []string{"=", "<>", "<", ">="}[r.IntN(4)] + []string{"any", "all"}[r.IntN(2)]
 	return term{op: op, args: []term{
@@ -307,11 +308,11 @@ func excerpt(s string) string {
 // TestPostgresDifferential asks PostgreSQL and Weir for the same random expressions.
 func TestPostgresDifferential(t *testing.T) {
 	c := postgres.Start(t)
-	byType := map[value.Type][]expr.Func{}
-	var all []expr.Func
-	for _, fn := range expr.Functions() {
+	byType := map[value.Type][]fn.Func{}
+	var all []fn.Func
+	for _, fn := range library.Functions() {
 		if !skipFunction(fn) && askedFor(fn) {
-			_, ret, _ := expr.Lookup(fn)
+			_, ret, _ := library.Lookup(fn)
 			byType[ret] = append(byType[ret], fn)
 			all = append(all, fn)
 		}
@@ -320,8 +321,8 @@ func TestPostgresDifferential(t *testing.T) {
 	bad := 0
 	for i := range *diffCount {
 		// every function in turn, so that rare ones are asked too
-		_, ret, _ := expr.Lookup(all[i%len(all)])
-		only := map[value.Type][]expr.Func{ret: {all[i%len(all)]}}
+		_, ret, _ := library.Lookup(all[i%len(all)])
+		only := map[value.Type][]fn.Func{ret: {all[i%len(all)]}}
 		tm := randomTerm(r, only, ret, 1)
 		if i >= 2*len(all) {
 			tm = randomTerm(r, byType, ret, 2)

@@ -152,9 +152,6 @@ func functionLine(f library.Function) string {
 	if more := otherSpellings(f); len(more) > 0 {
 		doc += " Also `" + strings.Join(more, "`, `") + "`."
 	}
-	if f.Differs != "" {
-		doc += " PostgreSQL writes it " + f.Differs + "."
-	}
 	var calls, examples []string
 	for _, o := range overloads(f) {
 		calls = append(calls, "`"+o.call(f)+"`")

@@ -100,18 +100,11 @@ func TestPostgresExamples(t *testing.T) {
 		if f.Own {
 			continue
 		}
-		differs := false
 		for _, e := range f.Examples {
 			got, err := postgresText(c, f.Query(e))
-			if err == nil && sameLines(got, e.Want) {
-				continue
-			}
-			if differs = true; f.Differs == "" {
+			if err != nil || !sameLines(got, e.Want) {
 				t.Errorf("%s: %s gives %q (%v) in PostgreSQL, not %q", f.Name, e.Call, got, err, e.Want)
 			}
-		}
-		if !differs && f.Differs != "" {
-			t.Errorf("%s: PostgreSQL gives the same, and not %s", f.Name, f.Differs)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/fn/library"
 	"weir/stream/row"
 	"weir/stream/value"
 	"weir/stream/value/valuetest"
@@ -49,10 +50,10 @@ func gen(t *rapid.T, input []value.Type, k value.Type, depth int) expr.Expr {
 }
 
 // functionsOf are the functions by their result.
-var functionsOf = func() map[value.Type][]expr.Func {
-	out := map[value.Type][]expr.Func{}
-	for _, fn := range expr.Functions() {
-		_, ret, _ := expr.Lookup(fn)
+var functionsOf = func() map[value.Type][]fn.Func {
+	out := map[value.Type][]fn.Func{}
+	for _, fn := range library.Functions() {
+		_, ret, _ := library.Lookup(fn)
 		out[ret] = append(out[ret], fn)
 	}
 	return out
@@ -64,7 +65,7 @@ func genCall(t *rapid.T, input []value.Type, k value.Type, depth int) expr.Expr 
 		return nil
 	}
 	fn := rapid.SampledFrom(fns).Draw(t, "function")
-	kinds, _, _ := expr.Lookup(fn)
+	kinds, _, _ := library.Lookup(fn)
 	c := &expr.Call{Fn: fn, T: k}
 	for _, a := range kinds {
 		c.Args = append(c.Args, gen(t, input, a, depth-1))
@@ -114,7 +115,7 @@ func checkMetered(
 	t interface{ Fatalf(string, ...any) }, input []value.Type, rows [][]value.Datum,
 	e expr.Expr, most int64,
 ) {
-	env, naive := expr.Env{Now: 1_700_000_000_000_000}, expr.Env{Now: 1_700_000_000_000_000}
+	env, naive := fn.Env{Now: 1_700_000_000_000_000}, fn.Env{Now: 1_700_000_000_000_000}
 	if most > 0 {
 		env.Meter = &fn.Meter{Most: most, Left: 1 << 50}
 		naive.Meter = &fn.Meter{Most: most, Left: 1 << 50}

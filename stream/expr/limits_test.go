@@ -5,13 +5,15 @@ import (
 	"testing"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/texts"
 	"weir/stream/value"
 )
 
 // TestTextLimits: results of MaxTextResult bytes and patterns of MaxPattern bytes work, one byte
 // more is 54000.
 func TestTextLimits(t *testing.T) {
-	full := strings.Repeat("a", expr.MaxTextResult)
+	full := strings.Repeat("a", fn.MaxTextResult)
 	n := func(v string) term { return lit("int4", v) }
 	text := func(v string) term { return lit("text", v) }
 	call := func(op string, args ...term) term { return term{op: op, args: args} }
@@ -37,12 +39,12 @@ func TestTextLimits(t *testing.T) {
 			call("replace", text(full[:32769]), text("a"), text("bb")),
 		},
 		{
-			"like", call("~~", text("a"), text(full[:expr.MaxPattern])),
-			call("~~", text("a"), text(full[:expr.MaxPattern+1])),
+			"like", call("~~", text("a"), text(full[:texts.MaxPattern])),
+			call("~~", text("a"), text(full[:texts.MaxPattern+1])),
 		},
 		{
-			"like escape", call("like", text("a"), text(full[:expr.MaxPattern]), text("!")),
-			call("like", text("a"), text(full[:expr.MaxPattern+1]), text("!")),
+			"like escape", call("like", text("a"), text(full[:texts.MaxPattern]), text("!")),
+			call("like", text("a"), text(full[:texts.MaxPattern+1]), text("!")),
 		},
 	} {
 		if a := c.fits.weir(t); a.state != "" {

@@ -132,6 +132,8 @@ func (p printer) call(e *Call) {
 		p.WriteString(p.typeName(e.T) + ")")
 	case "current_user":
 		p.WriteString("CURRENT_USER")
+	case "clock_timestamp":
+		p.WriteString("clock_timestamp()")
 	case "session_user":
 		p.WriteString("SESSION_USER")
 	case "array", "array_nest":

@@ -80,7 +80,7 @@ func (p printer) source(e Expr) bool {
 		}
 	case *Field:
 		p.format("(%)", e.Arg)
-		p.WriteString("." + QuoteIdent(e.Arg.Type().RecordFields()[e.Index].Name))
+		p.WriteString("." + texts.QuoteIdent(e.Arg.Type().RecordFields()[e.Index].Name))
 		return true
 	case *Call:
 		return p.comparison(e) || p.sourceCall(e.WithoutSettings())

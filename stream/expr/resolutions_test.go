@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -42,7 +42,7 @@ func TestResolutions(t *testing.T) {
 		call, _, _ := strings.Cut(line, " ")
 		slash := strings.LastIndexByte(call, '/')
 		name, n := call[:slash], int(call[slash+1]-'0')
-		good, sum := resolutions(name, n, expr.IsSet(name), details)
+		good, sum := resolutions(name, n, library.IsSet(name), details)
 		if got := fmt.Sprintf("%s %d %x", call, good, sum[:6]); got != line {
 			t.Errorf("%s:%d: %s, not %s", path, i+1, got, line)
 		}
@@ -97,13 +97,13 @@ func resolutions(name string, n int, set bool, details *bufio.Writer) (good int,
 
 func resolution(name string, args []value.Type, set bool) string {
 	if set {
-		fn, casts, columns, err := expr.ResolveSet(name, args)
+		fn, casts, columns, err := library.ResolveSet(name, args)
 		if err != nil {
 			return stateOf(err)
 		}
 		return fmt.Sprint(fn, casts, columns)
 	}
-	fn, casts, result, err := expr.Resolve(name, args)
+	fn, casts, result, err := library.Resolve(name, args)
 	if err != nil {
 		return stateOf(err)
 	}

@@ -1,12 +1,13 @@
 package expr
 
 import (
+	"weir/stream/fn"
 	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
 // Calls reports whether e calls the function f.
-func Calls(e Expr, f Func) (found bool) {
+func Calls(e Expr, f fn.Func) (found bool) {
 	Walk(e, func(e Expr) bool {
 		c, ok := e.(*Call)
 		found = found || ok && c.Fn == f

@@ -8,6 +8,7 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 	"weir/stream/value/valuetest"
 )
@@ -43,7 +44,7 @@ func TestRowForms(t *testing.T) {
 		// A row that may be NULL, so that the field is not known beforehand.
 		maybe := &expr.Case{
 			Whens: []expr.Expr{&expr.Call{
-				Fn:   expr.Func("is_null(" + kindName(types[0]) + ")"),
+				Fn:   fn.Func("is_null(" + kindName(types[0]) + ")"),
 				Args: cols[:1], T: value.Of(value.Bool),
 			}},
 			Thens: []expr.Expr{expr.Const{T: row.T}}, Else: row, T: row.T,
@@ -60,12 +61,12 @@ func TestRowForms(t *testing.T) {
 				r.Fatal(err)
 			}
 			out, errs := p.Eval(&batch.Batch{Cols: valuetest.Columns(types, rows), Len: len(rows)},
-				expr.Env{})
+				fn.Env{})
 			if len(errs) > 0 {
 				r.Fatal(errs)
 			}
 			for i := range rows {
-				want, bad := expr.EvalRow(e, rows[i], expr.Env{})
+				want, bad := expr.EvalRow(e, rows[i], fn.Env{})
 				if bad != nil || !value.FromDatums(e.Type(), want).Identical(0, out, i) {
 					r.Fatalf("row %d: %s, want %s", i, value.Format(out.Datum(i)), value.Format(want))
 				}
@@ -93,15 +94,15 @@ func TestRowLimits(t *testing.T) {
 		want string
 	}{
 		// The number of fields, the kind, three bytes of length.
-		{row, strings.Repeat("a", expr.MaxTextResult-5), ""},
-		{row, strings.Repeat("a", expr.MaxTextResult-4), value.StateTooLarge},
+		{row, strings.Repeat("a", fn.MaxTextResult-5), ""},
+		{row, strings.Repeat("a", fn.MaxTextResult-4), value.StateTooLarge},
 		// Parentheses and quotes around twice as many quotes.
-		{cast, strings.Repeat(`"`, expr.MaxTextResult/2-2), ""},
-		{cast, strings.Repeat(`"`, expr.MaxTextResult/2-1), value.StateTooLarge},
+		{cast, strings.Repeat(`"`, fn.MaxTextResult/2-2), ""},
+		{cast, strings.Repeat(`"`, fn.MaxTextResult/2-1), value.StateTooLarge},
 	} {
 		state := ""
 		d := value.NewText(c.text)
-		if _, err := expr.EvalRow(c.e, []value.Datum{d}, expr.Env{}); err != nil {
+		if _, err := expr.EvalRow(c.e, []value.Datum{d}, fn.Env{}); err != nil {
 			state = err.SQLState
 		}
 		p, err := expr.Compile(c.e)
@@ -110,7 +111,7 @@ func TestRowLimits(t *testing.T) {
 		}
 		b := &batch.Batch{Cols: []*value.Vec{value.FromDatums(text, d)}, Len: 1}
 		batchState := ""
-		if _, errs := p.Eval(b, expr.Env{}); len(errs) > 0 {
+		if _, errs := p.Eval(b, fn.Env{}); len(errs) > 0 {
 			batchState = errs[0].Err.SQLState
 		}
 		if state != c.want || batchState != c.want {

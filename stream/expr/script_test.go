@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/library"
 	"weir/stream/value"
 )
@@ -181,14 +182,14 @@ func (t term) bind() (expr.Expr, *value.Error) {
 			Whens: args[:1], Thens: args[1:2], Else: args[2], T: types[1],
 		}, nil
 	}
-	var fn expr.Func
+	var fn fn.Func
 	var casts []value.Type
 	var err error
 	result := value.Of(value.Bool)
 	if op, name, ok := t.overArray(); ok {
-		fn, casts, err = expr.ResolveArray(op, name == "ALL", types[0], types[1])
+		fn, casts, err = library.ResolveArray(op, name == "ALL", types[0], types[1])
 	} else {
-		fn, casts, result, err = expr.Resolve(t.op, types)
+		fn, casts, result, err = library.Resolve(t.op, types)
 	}
 	if err != nil {
 		return nil, err.(*value.Error)
@@ -227,7 +228,7 @@ func castTo(e expr.Expr, to value.Type) (expr.Expr, *value.Error) {
 		d, err := value.Parse(c.D.S, to)
 		return expr.Const{D: d, T: to}, err
 	}
-	fn, err := expr.Cast(e.Type(), to, true)
+	fn, err := library.Cast(e.Type(), to, true)
 	if err != nil {
 		return nil, err.(*value.Error)
 	}
@@ -265,7 +266,7 @@ func (t term) weir(fail interface{ Fatalf(string, ...any) }) answer {
 		return answer{state: err.SQLState}
 	}
 	checkEvaluators(fail, nil, [][]value.Datum{{}}, e)
-	d, err := expr.EvalRow(e, nil, expr.Env{})
+	d, err := expr.EvalRow(e, nil, fn.Env{})
 	if err != nil {
 		return answer{state: err.SQLState}
 	}

@@ -8,14 +8,15 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/fn"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
 // repeating generates a random condition over a text that repeats the same few calls.
 func repeating(r *rand.Rand, depth int) Expr {
 	text, boolean := value.Of(value.Text), value.Of(value.Bool)
-	call := func(id Func, args ...Expr) Expr {
-		_, t, _ := Lookup(id)
+	call := func(id fn.Func, args ...Expr) Expr {
+		_, t, _ := library.Lookup(id)
 		return &Call{Fn: id, Args: args, T: t}
 	}
 	if depth == 0 {

@@ -7,6 +7,7 @@ import (
 
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/fn/library"
 	"weir/stream/row"
 	"weir/stream/value"
 	"weir/stream/value/valuetest"
@@ -16,8 +17,8 @@ import (
 func TestResultsCanBeStored(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		drawn := map[expr.Column]value.Datum{}
-		for _, id := range expr.Functions() {
-			types, result, _ := expr.Lookup(id)
+		for _, id := range library.Functions() {
+			types, result, _ := library.Lookup(id)
 			call := &expr.Call{Fn: id, T: result}
 			for i, typ := range types {
 				call.Args = append(call.Args, expr.Column{Index: i, T: typ})
@@ -33,7 +34,7 @@ func TestResultsCanBeStored(t *testing.T) {
 				}
 				args[i] = drawn[key]
 			}
-			d, failed := expr.EvalRow(call, args, expr.Env{Meter: &fn.Meter{Most: 1000, Left: 1000}})
+			d, failed := expr.EvalRow(call, args, fn.Env{Meter: &fn.Meter{Most: 1000, Left: 1000}})
 			stored := row.AppendRowDatums(nil, []value.Datum{d})
 			if _, err := row.DecodeRow([]value.Type{result}, stored); err != nil && failed == nil {
 				t.Errorf("%s of %v: %v: %v", id, args, d, err)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -13,8 +14,8 @@ import (
 // strings, encodings and identifiers. Both evaluators must agree, and return valid values.
 func FuzzTextArguments(f *testing.F) {
 	var calls []*expr.Call
-	for _, id := range expr.Functions() {
-		args, result, _ := expr.Lookup(id)
+	for _, id := range library.Functions() {
+		args, result, _ := library.Lookup(id)
 		call := &expr.Call{Fn: id, T: result}
 		for i, typ := range args {
 			call.Args = append(call.Args, expr.Column{Index: i, T: typ})
@@ -37,7 +38,7 @@ func FuzzTextArguments(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, which uint16, a, b string, n int16) {
 		call := calls[int(which)%len(calls)]
-		args, _, _ := expr.Lookup(call.Fn)
+		args, _, _ := library.Lookup(call.Fn)
 		values := make([]value.Datum, len(args))
 		for i, typ := range args {
 			// The first text that is a valid value of the type; otherwise NULL.

@@ -7,13 +7,14 @@ import (
 	"weir/stream/batch"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
 // workCall builds a call of a library function.
-func workCall(t *testing.T, id expr.Func, args ...expr.Expr) expr.Expr {
+func workCall(t *testing.T, id fn.Func, args ...expr.Expr) expr.Expr {
 	t.Helper()
-	_, ret, ok := expr.Lookup(id)
+	_, ret, ok := library.Lookup(id)
 	if !ok {
 		t.Fatalf("no function %s", id)
 	}
@@ -38,7 +39,7 @@ func TestLongArguments(t *testing.T) {
 	s, j, f := expr.Column{Index: 0, T: text}, expr.Column{Index: 1, T: doc},
 		expr.Column{Index: 2, T: input[2]}
 	lit := func(s string) expr.Expr { return expr.Const{D: value.NewText(s), T: text} }
-	call := func(id expr.Func, args ...expr.Expr) expr.Expr { return workCall(t, id, args...) }
+	call := func(id fn.Func, args ...expr.Expr) expr.Expr { return workCall(t, id, args...) }
 	fails := call("cast(text):int4", s)
 	for _, e := range []expr.Expr{
 		call("upper(text)", s), call("like(text,text)", s, lit("%b%b%z")),
@@ -71,7 +72,7 @@ func TestCallWork(t *testing.T) {
 	row := []value.Datum{value.NewText(strings.Repeat("a", 60_000))}
 	eval := func(most, left int64) (units int64, err *value.Error) {
 		m := &fn.Meter{Most: most, Left: left}
-		_, err = expr.EvalRow(slow, row, expr.Env{Meter: m})
+		_, err = expr.EvalRow(slow, row, fn.Env{Meter: m})
 		return m.Units, err
 	}
 	units, err := eval(1<<40, 1<<40)
@@ -90,7 +91,7 @@ func TestCallWork(t *testing.T) {
 	m := &fn.Meter{Most: 1 << 40, Left: 100}
 	p, _ := expr.Compile(slow)
 	rows := [][]value.Datum{row, row, row, row}
-	_, errs := p.Eval(batch.FromRows([]value.Type{text}, rows, nil), expr.Env{Meter: m})
+	_, errs := p.Eval(batch.FromRows([]value.Type{text}, rows, nil), fn.Env{Meter: m})
 	if !m.Out() || len(errs) != len(rows) || m.Units > 110 {
 		t.Fatalf("four calls that may take 100 units together took %d, %d errors", m.Units, len(errs))
 	}

@@ -60,8 +60,7 @@ func Under(t Topic, families ...[]*Form) []*Form {
 // one of them carries it.
 type About struct {
 	Doc      string    // one sentence, which does not repeat the name
-	Examples []Example // PostgreSQL returns the same results unless Differs is set
-	Differs  string    // how PostgreSQL's results differ, such as "without spaces"
+	Examples []Example // PostgreSQL returns the same results
 	Aliases  []string  // alternative SQL names
 	Symbols  []string  // operators that call the function; "unary -" is a prefix operator
 	// SQL syntax with %s for each operand, such as "%s IS NULL"; empty for call syntax
@@ -90,12 +89,6 @@ func (f *Form) Describe(doc, call, want string) *Form {
 // description.
 func (f *Form) Example(call, want string) *Form {
 	f.about().Examples = append(f.Examples, Example{Call: call, Want: want})
-	return f
-}
-
-// Unlike documents how PostgreSQL's results for the examples differ.
-func (f *Form) Unlike(how string) *Form {
-	f.about().Differs = how
 	return f
 }
 

@@ -200,6 +200,7 @@ type Env struct {
 	Role  string         // the role that signs the write, or "" if there is none
 	Meter *Meter         // charged for calls; nil if they are not metered
 	Draws VolatileSource // nil if volatile functions are not allowed
+	Clock Clock          // nil if clock_timestamp() is Now
 	// Caller has the subject and the custom settings of the write. It may be nil.
 	Caller *Caller
 	// Limits bounds the results of functions; nil for the defaults.

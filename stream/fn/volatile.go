@@ -19,6 +19,18 @@ type VolatileSource interface {
 	Random() ([16]byte, *value.Error)
 }
 
+// RandomGuard is implemented by a VolatileSource that does not always allow random().
+type RandomGuard interface {
+	// CheckRandom returns an error if random() cannot be called now.
+	CheckRandom() *value.Error
+}
+
+// Clock supplies the values of clock_timestamp().
+type Clock interface {
+	// ReadClock returns the time in Unix microseconds.
+	ReadClock() int64
+}
+
 // SessionCaller is implemented by the VolatileSource of a session. It provides functions that
 // validators cannot run, such as pg_sleep.
 type SessionCaller interface {

@@ -27,7 +27,7 @@ const decodedBytes = 32
 func Values(columns []catalog.IndexColumn, row []value.Datum) (
 	vals []value.Datum, work int64, fault *value.Error,
 ) {
-	meter := &expr.Meter{
+	meter := &fn.Meter{
 		Most: MaxExpressionWork, Left: MaxExpressionWork, Patterns: true, Detailed: true,
 	}
 	vals = make([]value.Datum, len(columns))
@@ -37,7 +37,7 @@ func Values(columns []catalog.IndexColumn, row []value.Datum) (
 			continue
 		}
 		meter.Spend(1 + int64(len(c.Expr)/decodedBytes))
-		d, err := expr.EvalRow(Expression(c), row, expr.Env{Meter: meter, Limits: fn.StoredLimits})
+		d, err := expr.EvalRow(Expression(c), row, fn.Env{Meter: meter, Limits: fn.StoredLimits})
 		if err == fn.ErrCallWork || meter.Out() {
 			return make([]value.Datum, len(columns)), MaxExpressionWork, ErrExpressionWork
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -55,7 +56,7 @@ func (c *cond) accepts(d value.Datum) bool {
 }
 
 func (c *cond) holds(vals []value.Datum) bool {
-	d, err := expr.EvalRow(c.e, vals, expr.Env{Limits: expr.StoredLimits})
+	d, err := expr.EvalRow(c.e, vals, fn.Env{Limits: fn.StoredLimits})
 	return err == nil && c.accepts(d)
 }
 

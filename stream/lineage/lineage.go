@@ -9,6 +9,7 @@ import (
 	"weir/stream/blob"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/times"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -137,7 +138,7 @@ func (g *Graph) add(id uint32, src Source, seen map[uint32]bool) error {
 // unsupported names the first construct of a plan that cannot be traced. top is set while each row
 // of n becomes at most one row of the view, whose presence then shows that its window has closed.
 func unsupported(n plan.Node, top bool) string {
-	readsClock := func(e expr.Expr) bool { return expr.Calls(e, expr.NowFunc) }
+	readsClock := func(e expr.Expr) bool { return expr.Calls(e, times.NowFunc) }
 	if slices.ContainsFunc(n.Scalars(), readsClock) {
 		return "now()"
 	}

@@ -6,6 +6,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -194,7 +195,7 @@ func (t *tracer) filter(n *plan.Filter, conds []cond) []*item {
 		conds = append(slices.Clone(conds), isTrue(n.Pred)...)
 	}
 	return slices.DeleteFunc(t.rows(n.Input, conds), func(it *item) bool {
-		d, err := expr.EvalRow(n.Pred, it.vals, expr.Env{Limits: expr.StoredLimits})
+		d, err := expr.EvalRow(n.Pred, it.vals, fn.Env{Limits: fn.StoredLimits})
 		return err != nil || !d.Bool()
 	})
 }
@@ -212,7 +213,7 @@ next:
 		vals := make([]value.Datum, len(n.Exprs))
 		for i, e := range n.Exprs {
 			var err *value.Error
-			if vals[i], err = expr.EvalRow(e, it.vals, expr.Env{Limits: expr.StoredLimits}); err != nil {
+			if vals[i], err = expr.EvalRow(e, it.vals, fn.Env{Limits: fn.StoredLimits}); err != nil {
 				continue next
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/index"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -167,7 +168,7 @@ func (c *cond) skips(b *batch.Batch, zones []access.Interval) bool {
 	vals := make([]value.Datum, col+1)
 	at := func(x int64) (int64, bool) {
 		vals[col] = value.NewInt(b.Cols[col].Type.Kind, x)
-		d, err := expr.EvalRow(c.e, vals, expr.Env{Limits: expr.StoredLimits})
+		d, err := expr.EvalRow(c.e, vals, fn.Env{Limits: fn.StoredLimits})
 		return d.I, err == nil && !d.IsNull()
 	}
 	lo, hi := c.bounds()
@@ -193,11 +194,11 @@ func (r *Read) narrow(i int, b *batch.Batch, sel []int32) (out []int32) {
 				in.Cols[col], in.Len = b.Cols[col].Gather(sel), len(sel)
 			}
 		}
-		v, failed := r.programs[i].Eval(in, expr.Env{Limits: expr.StoredLimits})
+		v, failed := r.programs[i].Eval(in, fn.Env{Limits: fn.StoredLimits})
 		out = c.search(v, in.Len)
 		if c.null { // a row that fails has NULL
 			out = slices.DeleteFunc(out, func(at int32) bool {
-				return slices.ContainsFunc(failed, func(e expr.RowError) bool { return int32(e.Row) == at })
+				return slices.ContainsFunc(failed, func(e fn.RowError) bool { return int32(e.Row) == at })
 			})
 		}
 	}

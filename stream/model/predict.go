@@ -107,19 +107,6 @@ func (c *Column) At(i int) float64 {
 	return c.Values[i]
 }
 
-// PredictColumns evaluates the model on the first n rows of a column for each input. It stores the
-// outputs in out row after row, with the same bits as Predict.
-func (p *Predictor) PredictColumns(columns []Column, n int, out []float64) {
-	outputs := len(p.model.spec.Outputs)
-	row := p.slots[:len(columns)]
-	for i := range n {
-		for j := range columns {
-			row[j] = columns[j].At(i)
-		}
-		p.Predict(row, out[i*outputs:(i+1)*outputs])
-	}
-}
-
 func (p *Predictor) load(row []float64) {
 	if len(row) != len(p.model.spec.Inputs) {
 		panic("model: a row must have one value for each input")

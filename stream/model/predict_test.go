@@ -181,12 +181,14 @@ func pipeline() Spec {
 func TestPipeline(t *testing.T) {
 	m := mustNew(t, pipeline())
 	p, blue := m.NewPredictor(), m.Code(1, "blue")
-	columns := []Column{
-		{Values: []float64{4.5, 99, 5, 5}, Nulls: []uint64{0b10}},
-		{Values: []float64{blue, blue, blue, m.Code(1, "green")}},
-	}
+	rows := [][]float64{{4.5, blue}, {math.NaN(), blue}, {5, blue}, {5, m.Code(1, "green")}}
 	out := make([]float64, 8)
-	if allocs := testing.AllocsPerRun(1, func() { p.PredictColumns(columns, 4, out) }); allocs > 0 {
+	predict := func() {
+		for i, row := range rows {
+			p.Predict(row, out[2*i:2*i+2])
+		}
+	}
+	if allocs := testing.AllocsPerRun(1, predict); allocs > 0 {
 		t.Errorf("%v allocations", allocs)
 	}
 	const want = "[0.500 0.500 0.269 0.731 0.731 0.269 NaN NaN] 0 1 0 NaN"

@@ -14,8 +14,8 @@ import (
 	"weir/stream/optimize"
 	"weir/stream/plan"
 	"weir/stream/streamtest/machine"
-	"weir/stream/streamtest/sqlfuzz"
 	"weir/stream/value"
+	"weir/testnet/sqldiff"
 )
 
 // fixed are statistics that a test has made up.
@@ -37,9 +37,9 @@ func newMachine(t testing.TB, schema string) *machine.Machine {
 	return m
 }
 
-// randomTables fills the tables of sqlfuzz, and returns statistics that may be far from the truth.
+// randomTables fills the tables of view queries, and returns statistics that may be very wrong.
 func randomTables(t *testing.T, r *rand.Rand) (*machine.Machine, *fixed) {
-	m := newMachine(t, sqlfuzz.Schema())
+	m := newMachine(t, sqldiff.ViewSchema)
 	s := &fixed{map[uint32]float64{}, map[uint32]*optimize.Sample{}}
 	orNull := func(d value.Datum) value.Datum {
 		if r.IntN(6) == 0 {
@@ -93,7 +93,7 @@ func TestRandomQueriesKeepTheirRows(t *testing.T) {
 	compared := 0
 	for seed := range uint64(queries) {
 		m, s := randomTables(t, rand.New(rand.NewPCG(seed, 1)))
-		if checkEquivalent(t, m, s, sqlfuzz.Generate(seed).Query()) {
+		if checkEquivalent(t, m, s, sqldiff.ViewQuery(seed)) {
 			compared++
 		}
 	}
@@ -117,7 +117,7 @@ func TestRandomJoinsKeepTheirRowsAndRaiseNoNewErrors(t *testing.T) {
 	}
 }
 
-// joins generates queries with more joins than those of sqlfuzz, and with conditions that can fail.
+// joins generates queries with more joins than those of sqldiff, and with conditions that can fail.
 type joins struct {
 	*rand.Rand
 	aliases int

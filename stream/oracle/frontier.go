@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/value"
 	"weir/stream/window"
@@ -164,7 +165,7 @@ func timeOf(f expr.Expr, n plan.Node, col int, t int64) (int64, bool) {
 }
 
 func applyToTime(f expr.Expr, of value.Type, t int64) (int64, bool) {
-	d, err := expr.EvalRow(f, []value.Datum{value.NewInt(of.Kind, t)}, expr.Env{Watermarks: true})
+	d, err := expr.EvalRow(f, []value.Datum{value.NewInt(of.Kind, t)}, fn.Env{Watermarks: true})
 	if err != nil || d.IsNull() {
 		return window.None, false
 	}

@@ -16,14 +16,9 @@ type View struct {
 	Marks        []int64 // per column, window.None: none
 }
 
-// EvalView evaluates a plan as a view with the given key (none: the whole row): key columns are
-// canonical, and rows over the limits of keys and rows are errors (54000) of operator 0, "row".
-func EvalView(n plan.Node, key []int, in Input) View {
-	return EvalViewOf(&catalog.Relation{Key: key}, n, in)
-}
-
-// EvalViewOf is EvalView by the definition of a view, whose options may allow keys of any length
-// and keep the values of key columns as they are.
+// EvalViewOf evaluates a plan as the view def, whose key is the whole row if it names none. Key
+// columns are canonical, and rows over the limits of keys and rows are errors (54000) of operator
+// 0, "row". The view's options may allow keys of any length, and keep the values of key columns.
 func EvalViewOf(def *catalog.Relation, n plan.Node, in Input) View {
 	key, maxKey, maxRow := def.Key, row.MaxKey, row.MaxRow
 	if def.LongKeys() {

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"math"
@@ -76,9 +75,6 @@ func Encode(n Node) []byte { return EncodeAs(CodecVersion, n) }
 
 // EncodeAs is Encode by a version of the codec.
 func EncodeAs(codec uint32, n Node) []byte { return appendNode([]byte{byte(codec)}, n) }
-
-// Hash is the SHA-256 of the canonical encoding.
-func Hash(n Node) [32]byte { return sha256.Sum256(Encode(n)) }
 
 // Decode reads a plan. It accepts only what Encode writes of plans that Check accepts.
 func Decode(b []byte) (Node, error) { return DecodeIf(b, func(Node) {}) }

@@ -217,7 +217,7 @@ func checkRoundTrip(t interface{ Fatalf(string, ...any) }, n plan.Node) {
 		if again := plan.EncodeAs(codec, got); !bytes.Equal(again, b) {
 			t.Fatalf("encoding changes:\n%x\n%x", b, again)
 		}
-		if plan.Hash(n) != plan.Hash(got) {
+		if !bytes.Equal(plan.Encode(n), plan.Encode(got)) {
 			t.Fatalf("hash changes")
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -426,7 +427,7 @@ func (l Losses) Bound(n Node, col int) (_ value.Datum, ok bool) {
 		if from := Carries(n.Exprs[col]); from >= 0 {
 			row := make([]value.Datum, Width(n.Input))
 			if row[from], ok = l.Bound(n.Input, from); ok {
-				d, err := expr.EvalRow(n.Exprs[col], row, expr.Env{})
+				d, err := expr.EvalRow(n.Exprs[col], row, fn.Env{})
 				return d, err == nil && !d.IsNull()
 			}
 		}

@@ -34,7 +34,7 @@ func RelabelInOrder(e expr.Expr) expr.Expr {
 
 func inOrder(e expr.Expr, t value.Type) expr.Expr {
 	id := times.InOrder + "(" + kindNames[t.Kind] + ")"
-	return &expr.Call{Fn: expr.Func(id), Args: []expr.Expr{e}, T: t}
+	return &expr.Call{Fn: fn.Func(id), Args: []expr.Expr{e}, T: t}
 }
 
 var kindNames = map[value.Kind]string{

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -111,7 +112,7 @@ func thresholds(n Node, col int, first value.Datum, pay Pay) (out []threshold) {
 			of, col = func(t value.Datum) (value.Datum, *value.Error) {
 				pay(e)
 				row[from] = t
-				return expr.EvalRow(e, row, expr.Env{})
+				return expr.EvalRow(e, row, fn.Env{})
 			}, from
 		}
 	}
@@ -133,7 +134,7 @@ func (n *UnionAll) branchesAt(col int, d value.Datum) []Node {
 	}
 	row := slices.Repeat([]value.Datum{value.NullDatum}, Width(n))
 	row[col] = d
-	applies, _ := expr.EvalRow(n.Inputs[0].(*Filter).Pred, row, expr.Env{})
+	applies, _ := expr.EvalRow(n.Inputs[0].(*Filter).Pred, row, fn.Env{})
 	if applies.IsNull() || applies.I != 0 { // NULL if that cutover was by another column
 		return n.Inputs[:1]
 	}

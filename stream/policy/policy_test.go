@@ -6,6 +6,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -21,7 +22,7 @@ func TestFixedKey(t *testing.T) {
 		{"=", 1, 1, false},
 		{">", 0, 1, false},
 	} {
-		fn, _, result, _ := expr.Resolve(c.operator, []value.Type{text, text})
+		fn, _, result, _ := library.Resolve(c.operator, []value.Type{text, text})
 		using := expr.AppendExpr(nil, &expr.Call{Fn: fn, T: result, Args: []expr.Expr{
 			expr.Const{D: value.NewText(strings.Repeat("x", c.length)), T: text},
 			expr.Column{Index: c.column, T: text},

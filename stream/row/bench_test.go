@@ -93,10 +93,13 @@ func BenchmarkEncodeKeys(b *testing.B) {
 		"timestamp,text": {all["timestamp"], all["text"]},
 	} {
 		b.Run(name, func(b *testing.B) {
-			var keys row.Keys
+			var keys []byte
 			b.ReportAllocs()
 			for b.Loop() {
-				keys.EncodeKeys(cols, benchRows)
+				keys = keys[:0]
+				for i := range benchRows {
+					keys = row.AppendKey(keys, cols, i)
+				}
 			}
 			perValue(b, benchRows)
 		})

@@ -15,11 +15,6 @@ import (
 	"weir/stream/value"
 )
 
-// IsBarrierHint reports whether an error with the given hint is due to Barrier.Frozen.
-func IsBarrierHint(hint string) bool {
-	return hint == statement.HintBarrier || hint == statement.HintViewFunction
-}
-
 // withRewriter calls bindWith with the rewriter of plans, which observes the Barrier of the
 // options.
 func withRewriter(

@@ -6,7 +6,7 @@ import (
 
 	"weir/internal/invariant"
 	"weir/stream/cost"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 )
@@ -37,7 +37,7 @@ func metered(o Options) Options {
 		o.Meter = cost.New(cost.MaxWork)
 	}
 	if o.Calls == nil && o.Meter.On() {
-		o.Calls = expr.NewMeter(math.MaxInt64, cost.MaxWork)
+		o.Calls = fn.NewMeter(math.MaxInt64, cost.MaxWork)
 	}
 	return o
 }

@@ -77,8 +77,6 @@ type (
 	MergeAction     = statement.MergeAction
 	CTID            = statement.CTID
 	Select          = statement.Select
-	ExplainWhat     = statement.ExplainWhat
-	ExplainFormat   = statement.ExplainFormat
 	Explain         = statement.Explain
 	Copy            = statement.Copy
 	Attach          = statement.Attach
@@ -112,14 +110,13 @@ type (
 
 // What EXPLAIN shows, and how.
 const (
-	ExplainPlans     = statement.ExplainPlans
-	ExplainLogical   = statement.ExplainLogical
-	ExplainRewritten = statement.ExplainRewritten
-	ExplainCircuit   = statement.ExplainCircuit
-	ExplainRunning   = statement.ExplainRunning
-	FormatText       = statement.FormatText
-	FormatDOT        = statement.FormatDOT
-	FormatJSON       = statement.FormatJSON
+	ExplainPlans   = statement.ExplainPlans
+	ExplainLogical = statement.ExplainLogical
+	ExplainCircuit = statement.ExplainCircuit
+	ExplainRunning = statement.ExplainRunning
+	FormatText     = statement.FormatText
+	FormatDOT      = statement.FormatDOT
+	FormatJSON     = statement.FormatJSON
 )
 
 // What a statement does with a savepoint.
@@ -214,9 +211,10 @@ func WithCustomSettings(text string, settings map[string]string) (string, error)
 // WithSettings puts settings in front of a statement; see parse.WithSettings.
 func WithSettings(text string, s value.Settings) string { return parse.WithSettings(text, s) }
 
-// CheckWriteJoins refuses an UPDATE or DELETE that protocol versions 1 and 2 execute wrongly; see
-// parse.CheckWriteJoins.
-func CheckWriteJoins(raw *Raw) error { return parse.CheckWriteJoins(raw) }
+// WithExplicitLiterals writes the literals of a statement so that all settings read them alike.
+func WithExplicitLiterals(text string, uses []statement.SettingUse) string {
+	return bind.WithExplicitLiterals(text, uses, 0)
+}
 
 // Changed is a query for the rows of r, its target, that an UPDATE or DELETE changes; nil for other
 // statements. The visible columns of r come first.
@@ -294,10 +292,17 @@ func SetModel(f *catalog.Function, m *catalog.Model) { bind.SetModel(f, m) }
 const (
 	CreateServer = statement.CreateServer
 	AlterServer  = statement.AlterServer
-	DropServer   = statement.DropServer
 )
 
 // TypeSQL returns the name of a domain, a row type or an array of one, and "" for other types.
 func TypeSQL(cat *catalog.Catalog, t value.Type, domain uint32) string {
 	return bind.TypeSQL(cat, t, domain)
 }
+
+// The kinds of objects that have default privileges.
+const (
+	OnTables    = statement.OnTables
+	OnSequences = statement.OnSequences
+	OnFunctions = statement.OnFunctions
+	OnSchemas   = statement.OnSchemas
+)

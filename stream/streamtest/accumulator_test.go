@@ -11,6 +11,7 @@ import (
 	"weir/internal/fixedseed"
 	"weir/internal/longtest"
 	functions "weir/stream/agg"
+	"weir/stream/catalog"
 	"weir/stream/compile"
 	"weir/stream/operator"
 	"weir/stream/oracle"
@@ -39,7 +40,7 @@ func drawTable(t *rapid.T) *plan.Values {
 
 // answerOf is what the oracle has for one call over constant rows: the value or the SQLSTATE.
 func answerOf(n *plan.Aggregate) string {
-	made := oracle.EvalView(n, nil, oracle.Input{})
+	made := oracle.EvalViewOf(&catalog.Relation{}, n, oracle.Input{})
 	if len(made.Errors) > 0 {
 		return made.Errors[0].Vals[2].S
 	}

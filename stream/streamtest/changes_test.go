@@ -15,7 +15,14 @@ import (
 // shelf is what a caller stores that follows an engine by its changes alone.
 type shelf map[engine.StreamID]map[string]string
 
-// follow does what SaveChanges asks of its caller.
+// visitChanges visits the changes of all streams since the last save.
+func visitChanges(e *engine.Engine, visit func(relation uint32, stream int, key, value []byte)) {
+	for _, c := range e.ChangedStreams() {
+		c.Changes(func(key, value []byte) { visit(c.Relation, c.Stream, key, value) })
+	}
+}
+
+// follow does what ChangedStreams asks of its caller.
 func (s shelf) follow(t *rapid.T, e *engine.Engine) {
 	for _, id := range e.Gone() {
 		if s[id] == nil {
@@ -25,7 +32,7 @@ func (s shelf) follow(t *rapid.T, e *engine.Engine) {
 	}
 	var last engine.StreamID
 	var lastKey []byte
-	e.SaveChanges(func(rel uint32, stream int, key, value []byte) {
+	visitChanges(e, func(rel uint32, stream int, key, value []byte) {
 		id := engine.StreamID{Relation: rel, Stream: stream}
 		if id == last && bytes.Compare(lastKey, key) >= 0 {
 			t.Fatalf("%v: %x after %x", id, key, lastKey)
@@ -93,7 +100,7 @@ func TestSaveChanges(t *testing.T) {
 				if rapid.Bool().Draw(t, "restart") {
 					w.restart(t)
 				}
-				w.eng.SaveChanges(func(rel uint32, stream int, key, _ []byte) {
+				visitChanges(w.eng, func(rel uint32, stream int, key, _ []byte) {
 					t.Fatalf("after a save, relation %d, stream %d, key %x changed", rel, stream, key)
 				})
 			}

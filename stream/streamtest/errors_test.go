@@ -67,8 +67,8 @@ func numbered() plan.Node {
 // in the error relation, and a retraction of the row heals it.
 func TestScalarErrorHeals(t *testing.T) {
 	in := numbered()
-	ratio := fn("/", lit(value.NewInt8(10)), col(in, 3))
-	filter := &plan.Filter{Input: in, Pred: fn(">", ratio, lit(value.NewInt8(0)))}
+	ratio := apply("/", lit(value.NewInt8(10)), col(in, 3))
+	filter := &plan.Filter{Input: in, Pred: apply(">", ratio, lit(value.NewInt8(0)))}
 	project := &plan.Project{
 		Input: in, Names: []string{"k", "ratio"},
 		Exprs: []expr.Expr{col(in, 0), ratio},
@@ -102,7 +102,7 @@ func TestKeyLimit(t *testing.T) {
 		return len(row.AppendKeyDatums(nil, []value.Datum{value.NewText("a"), value.NewText(text)}))
 	}
 	fits := strings.Repeat("x", row.MaxKey-key(""))
-	none := &plan.Filter{Input: scan(names), Pred: fn("is_null", col(scan(names), 0))}
+	none := &plan.Filter{Input: scan(names), Pred: apply("is_null", col(scan(names), 0))}
 	whole := &plan.UnionAll{Inputs: []plan.Node{scan(names), none}}
 	if plan.Derive(whole).Key != nil {
 		t.Fatal("a union has a key")
@@ -123,7 +123,7 @@ func TestKeyLimit(t *testing.T) {
 func TestErrorRowsAreBounded(t *testing.T) {
 	long := strings.Repeat("ä", 2000)
 	in := numbered()
-	p := &plan.Filter{Input: in, Pred: fn(">", fn("/", lit(value.NewInt8(10)), col(in, 3)),
+	p := &plan.Filter{Input: in, Pred: apply(">", apply("/", lit(value.NewInt8(10)), col(in, 3)),
 		lit(value.NewInt8(0)))}
 	twice := &plan.UnionAll{Inputs: []plan.Node{p, p}}
 	got := tableSteps(t, twice,

@@ -8,7 +8,7 @@ import (
 
 	"weir/protocol"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/sql"
 	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
@@ -91,7 +91,7 @@ func TestHostileInput(t *testing.T) {
 		}, 1024, "54000"},
 		{"rows of a series", func(n int) string {
 			return fmt.Sprintf("SELECT count(*) FROM generate_series(1, %d)", n)
-		}, expr.MaxSetRows, "54000"},
+		}, fn.MaxSetRows, "54000"},
 		{"nesting of jsonb", func(n int) string {
 			return "SELECT '" + strings.Repeat("[", n) + strings.Repeat("]", n) + "'::jsonb"
 		}, value.MaxJSONDepth, "54001"},

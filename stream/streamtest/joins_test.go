@@ -297,7 +297,7 @@ func TestNullsOfOuterJoins(t *testing.T) {
 			}
 			if residual {
 				all := &plan.Join{Left: values, Right: scan(names)}
-				n.Residual = fn(">", fn("/", lit(value.NewInt8(10)), col(all, 1)),
+				n.Residual = apply(">", apply("/", lit(value.NewInt8(10)), col(all, 1)),
 					lit(value.NewInt8(2)))
 			}
 			counts := tableSteps(t, n,
@@ -347,7 +347,7 @@ func TestPairLimit(t *testing.T) {
 	}}}})
 	must(err)
 	all := &plan.Join{Left: scan(events), Right: scan(events)}
-	none := fn("<", col(all, 0), col(all, 0))
+	none := apply("<", col(all, 0), col(all, 0))
 	for kind := plan.InnerJoin; kind <= plan.AntiJoin; kind++ {
 		n := &plan.Join{Left: all.Left, Right: all.Right, Kind: kind, Residual: none}
 		env := w.env()

@@ -68,16 +68,16 @@ func (p *planner) matching() *plan.Match {
 		n.Navs[k].Final = n.AllRows && p.pick(2, "final?") == 0
 	}
 	nav := func(i int) expr.Expr { return expr.Column{Index: i, T: n.Navs[i].Type} }
-	n.Defines[0] = fn(">", nav(0), lit(value.NewInt8(int64(p.pick(3, "above")))))
-	n.Defines[1] = fn(">=", nav(0), nav(1))
+	n.Defines[0] = apply(">", nav(0), lit(value.NewInt8(int64(p.pick(3, "above")))))
+	n.Defines[1] = apply(">=", nav(0), nav(1))
 	if p.pick(3, "fails?") == 0 {
-		n.Defines[2] = fn("<", fn("/", lit(value.NewInt8(4)), nav(0)), lit(value.NewInt8(2)))
+		n.Defines[2] = apply("<", apply("/", lit(value.NewInt8(4)), nav(0)), lit(value.NewInt8(2)))
 	}
 	for _, i := range []int{2, 3, 4, 5, 6} {
 		n.Measures = append(n.Measures, nav(i))
 	}
 	if p.pick(3, "measure fails?") == 0 {
-		n.Measures[1] = fn("/", lit(value.NewInt8(12)), nav(3))
+		n.Measures[1] = apply("/", lit(value.NewInt8(12)), nav(3))
 	}
 	for _, c := range n.Lead() {
 		n.Names = append(n.Names, in.Fields[c].Name)

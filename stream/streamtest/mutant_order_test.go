@@ -6,7 +6,7 @@ import (
 
 	"weir/stream/batch"
 	"weir/stream/compile"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/operator"
 	"weir/stream/oracle"
 	"weir/stream/state"
@@ -70,7 +70,7 @@ func written(
 		}
 		w.rows[names] = oracle.Consolidate(w.rows[names])
 		for k, v := range h.views {
-			ctx := &operator.Context{Errors: operator.NewErrors(), Env: expr.Env{Now: s.now}}
+			ctx := &operator.Context{Errors: operator.NewErrors(), Env: fn.Env{Now: s.now}}
 			got, _ := progs[k].Circuit.Step(ctx, func(id uint32) operator.Delta { return deltas[id] })
 			deltas[v.id], deltas[v.errors()] = got, operator.Delta{Rows: ctx.Errors.Rows()}
 			made := spoil(sinks[k].Write(got.Rows, mem.Relation(v.id), nil))

@@ -8,8 +8,9 @@ import (
 
 	"weir/internal/longtest"
 	"weir/stream/batch"
+	"weir/stream/catalog"
 	"weir/stream/compile"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/operator"
 	"weir/stream/oracle"
 	"weir/stream/plan"
@@ -56,7 +57,7 @@ func known(h history) judged {
 		var want []string
 		for _, v := range h.views {
 			rows, _ := oracle.Eval(v.plan, in)
-			made := oracle.EvalView(v.plan, v.key, in)
+			made := oracle.EvalViewOf(&catalog.Relation{Key: v.key}, v.plan, in)
 			in.Rows[v.id], in.Rows[v.errors()] = rows, made.Errors
 			in.Marks[v.id] = made.Marks
 			want = append(want, lines(rows))
@@ -89,7 +90,7 @@ func (j judged) run(b bug) (err error) {
 	for i, s := range j.steps {
 		deltas := baseDeltas(w, s)
 		for k, v := range j.views {
-			ctx := &operator.Context{Errors: operator.NewErrors(), Env: expr.Env{Now: s.now}}
+			ctx := &operator.Context{Errors: operator.NewErrors(), Env: fn.Env{Now: s.now}}
 			out, _ := progs[k].Circuit.Step(ctx, func(id uint32) operator.Delta { return deltas[id] })
 			deltas[v.id] = out
 			deltas[v.errors()] = operator.Delta{Rows: ctx.Errors.Rows()}

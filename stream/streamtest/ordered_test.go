@@ -45,8 +45,8 @@ func (p *planner) typed() plan.Node {
 		cast(col(in, 3), value.Of(value.Float8)),
 		cast(col(in, 0), value.Of(value.Date)),
 		cast(col(in, 0), value.Of(value.Time)),
-		fn("-", col(in, 0), lit(value.NewTimestamp(0))),
-		fn("/", lit(value.NewInt8(12)), col(in, 2)),
+		apply("-", col(in, 0), lit(value.NewTimestamp(0))),
+		apply("/", lit(value.NewInt8(12)), col(in, 2)),
 	}[p.pick(5, "type")])
 	n.Names = append(n.Names, "x")
 	return n

@@ -27,8 +27,8 @@ func (p *planner) overlapping(in plan.Node) plan.Node {
 	}
 	v := col(w, 2)
 	small := value.Type{Kind: value.Numeric, Precision: 12, Scale: 2}
-	pre.Exprs = append(pre.Exprs, cast(fn("%", v, lit(value.NewInt8(7))), value.Of(value.Int4)),
-		fn(">", v, lit(value.NewInt8(1))), cast(fn("%", v, lit(value.NewInt8(9))), small))
+	pre.Exprs = append(pre.Exprs, cast(apply("%", v, lit(value.NewInt8(7))), value.Of(value.Int4)),
+		apply(">", v, lit(value.NewInt8(1))), cast(apply("%", v, lit(value.NewInt8(9))), small))
 	pre.Names = append(pre.Names, "i", "b", "m")
 	width := len(w.Schema())
 	n := &plan.Aggregate{Input: pre, GroupBy: []int{width - 1}}

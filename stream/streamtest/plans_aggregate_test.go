@@ -70,13 +70,13 @@ func (p *planner) kinds(in plan.Node, v expr.Expr) plan.Node {
 		n.Exprs = append(n.Exprs, col(in, i))
 	}
 	f8 := func(x float64) value.Datum { return value.NewFloat(value.Float8, x) }
-	small := fn("%", v, lit(value.NewInt8(7)))
+	small := apply("%", v, lit(value.NewInt8(7)))
 	double := cast(v, value.Of(value.Float8))
-	odd := &expr.Case{T: value.Of(value.Float8), Else: fn("*", double, lit(f8(1e300)))}
+	odd := &expr.Case{T: value.Of(value.Float8), Else: apply("*", double, lit(f8(1e300)))}
 	for i, x := range []float64{
 		math.NaN(), math.Inf(1), math.Inf(-1), 0.1, 1e-300, math.MaxFloat64,
 	} {
-		odd.Whens = append(odd.Whens, fn("=", small, lit(value.NewInt8(int64(i)))))
+		odd.Whens = append(odd.Whens, apply("=", small, lit(value.NewInt8(int64(i)))))
 		odd.Thens = append(odd.Thens, lit(f8(x)))
 	}
 	year := lit(value.NewInterval(value.IntervalValue{Months: 12, Days: 30, Micros: second}))
@@ -84,9 +84,9 @@ func (p *planner) kinds(in plan.Node, v expr.Expr) plan.Node {
 	fraction := fractions[p.pick(len(fractions), "fraction")]
 	delims := []value.Datum{value.NewText(","), value.NullDatum}
 	all := []expr.Expr{
-		fn(">", v, lit(value.NewInt8(1))), cast(small, value.Of(value.Int4)), double, odd,
+		apply(">", v, lit(value.NewInt8(1))), cast(small, value.Of(value.Int4)), double, odd,
 		cast(cast(small, value.Of(value.Float8)), value.Of(value.Float4)),
-		fn("*", year, cast(small, value.Of(value.Float8))), cast(v, tNum), cast(v, tText),
+		apply("*", year, cast(small, value.Of(value.Float8))), cast(v, tNum), cast(v, tText),
 		expr.Const{D: fraction, T: value.Of(value.Float8)},
 		expr.Const{D: delims[p.pick(2, "delimiter")], T: tText},
 	}
@@ -154,7 +154,7 @@ func aggregateHistories() *rapid.Generator[history] {
 		changing := &plan.Project{
 			Input: scan(names), Names: []string{"k", "v"},
 			Exprs: []expr.Expr{col(scan(names), 0), &expr.Case{
-				Whens: []expr.Expr{fn("<", col(scan(names), 1), lit(value.NewText("8")))},
+				Whens: []expr.Expr{apply("<", col(scan(names), 1), lit(value.NewText("8")))},
 				Thens: []expr.Expr{lit(value.NewInt8(4))}, T: tInt,
 			}},
 		}

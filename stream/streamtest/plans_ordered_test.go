@@ -211,7 +211,7 @@ func (p *planner) flatten(in plan.Node) plan.Node {
 	by := lit(value.NewInt8(int64(p.pick(2, "by"))))
 	n.Calls = []plan.SetCall{{
 		Fn: "generate_series(int8,int8,int8)", Width: 1,
-		Args: []expr.Expr{fn("/", c, by), lit(value.NewInt8(3)), c},
+		Args: []expr.Expr{apply("/", c, by), lit(value.NewInt8(3)), c},
 	}}
 	if p.pick(2, "in step") == 0 {
 		n.Fields = append(n.Fields, plan.Field{Name: "h", Type: tInt})

@@ -195,23 +195,23 @@ func (p *planner) predicate(in plan.Node) expr.Expr {
 	if e := p.condition(c); e.Type().Kind == value.Bool {
 		return e
 	}
-	return fn("is_not_null", c)
+	return apply("is_not_null", c)
 }
 
 func (p *planner) condition(c expr.Expr) expr.Expr {
 	switch t := c.Type(); {
 	case p.pick(5, "null?") == 0:
-		return fn("is_not_null", c)
+		return apply("is_not_null", c)
 	case t == tInt:
-		return fn(">", fn("/", lit(value.NewInt8(10)), c), lit(value.NewInt8(2)))
+		return apply(">", apply("/", lit(value.NewInt8(10)), c), lit(value.NewInt8(2)))
 	case t == tNum:
-		return fn("<", c, lit(value.NewDecimal(value.DecimalFromInt64(20))))
+		return apply("<", c, lit(value.NewDecimal(value.DecimalFromInt64(20))))
 	case t == tText && p.pick(3, "cast?") == 0:
-		return fn("<", cast(c, tInt), lit(value.NewInt8(5)))
+		return apply("<", cast(c, tInt), lit(value.NewInt8(5)))
 	case t == tText:
-		return fn("<", c, lit(value.NewText("c")))
+		return apply("<", c, lit(value.NewText("c")))
 	case t == tTS:
-		return fn(">", c, lit(value.NewTimestamp(60*second)))
+		return apply(">", c, lit(value.NewTimestamp(60*second)))
 	}
 	return c
 }
@@ -237,7 +237,7 @@ func (p *planner) scalar(in plan.Node, i int) expr.Expr {
 	interval := func(v value.IntervalValue) expr.Expr { return lit(value.NewInterval(v)) }
 	switch form, t := p.pick(4, "form"), c.Type(); {
 	case t == tInt && form == 0:
-		return fn("+", c, lit(value.NewInt8(1<<62)))
+		return apply("+", c, lit(value.NewInt8(1<<62)))
 	case t == tInt && form == 2:
 		return cast(c, value.Of(value.Int4))
 	case t == tNum && form == 0:
@@ -245,19 +245,19 @@ func (p *planner) scalar(in plan.Node, i int) expr.Expr {
 	case t == tNum && form == 1:
 		return cast(c, value.Of(value.Float8))
 	case t == tInt && form == 1:
-		return fn(">", c, lit(value.NewInt8(2)))
+		return apply(">", c, lit(value.NewInt8(2)))
 	case t == tInt:
-		return fn("/", lit(value.NewInt8(12)), c)
+		return apply("/", lit(value.NewInt8(12)), c)
 	case t == tNum:
-		return fn("*", c, c)
+		return apply("*", c, c)
 	case t == tText:
-		return fn("||", c, lit(value.NewText("x")))
+		return apply("||", c, lit(value.NewText("x")))
 	case t == tTS && form == 0:
-		return fn("date_trunc", lit(value.NewText("minute")), c)
+		return apply("date_trunc", lit(value.NewText("minute")), c)
 	case t == tTS && form == 1:
-		return fn("+", c, interval(value.IntervalValue{Micros: 7 * second}))
+		return apply("+", c, interval(value.IntervalValue{Micros: 7 * second}))
 	case t == tTS && form == 2:
-		return fn("-", c, interval(value.IntervalValue{Months: 1}))
+		return apply("-", c, interval(value.IntervalValue{Months: 1}))
 	case t == tTS:
 		return cast(c, value.Of(value.Date))
 	}

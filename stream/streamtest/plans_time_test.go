@@ -73,7 +73,7 @@ func moved(in plan.Node, col int, by int64) (plan.Node, int) {
 		n.Names = append(n.Names, f.Name)
 	}
 	later := value.NewInterval(value.IntervalValue{Micros: by})
-	n.Exprs = append(n.Exprs, fn("+", expr.Column{Index: col, T: tTS}, lit(later)))
+	n.Exprs = append(n.Exprs, apply("+", expr.Column{Index: col, T: tTS}, lit(later)))
 	n.Names = append(n.Names, "bound")
 	return n, len(n.Names) - 1
 }
@@ -88,7 +88,7 @@ func allow(micros int64) *plan.Lateness {
 	times := columns(rows, tTS)
 	by := lit(value.NewInterval(value.IntervalValue{Micros: micros}))
 	taken := &plan.Project{Input: &plan.Filter{
-		Input: rows, Pred: fn(">=", col(rows, 0), fn("-", col(rows, times[len(times)-1]), by)),
+		Input: rows, Pred: apply(">=", col(rows, 0), apply("-", col(rows, times[len(times)-1]), by)),
 	}}
 	onTime := scan(events)
 	for i, f := range onTime.Schema() {
@@ -118,7 +118,7 @@ func (p *planner) recursive() plan.Node {
 			j.Kind = plan.InnerJoin
 		}
 	case 1: // what leads to itself is left out
-		n.Step = &plan.Filter{Input: n.Step, Pred: fn("<>", col(n.Step, 0), col(n.Step, 1))}
+		n.Step = &plan.Filter{Input: n.Step, Pred: apply("<>", col(n.Step, 0), col(n.Step, 1))}
 	case 2:
 		n.Step = &plan.UnionAll{Inputs: []plan.Node{n.Step, labels()}}
 	case 3: // and one step more
@@ -167,7 +167,7 @@ func paths(edges plan.Node, most int64) *plan.Recursive {
 	}
 	self := &plan.Self{Fields: first.Schema()}
 	short := &plan.Filter{
-		Input: self, Pred: fn("<", col(self, 2), lit(value.NewInt8(most))),
+		Input: self, Pred: apply("<", col(self, 2), lit(value.NewInt8(most))),
 	}
 	j := &plan.Join{Left: short, Right: edges, LeftKeys: []int{1}, RightKeys: []int{0}}
 	step := &plan.Project{
@@ -175,7 +175,7 @@ func paths(edges plan.Node, most int64) *plan.Recursive {
 		Exprs: []expr.Expr{
 			col(self, 0),
 			expr.Column{Index: 4, T: tText},
-			fn("+", col(self, 2), lit(value.NewInt8(1))),
+			apply("+", col(self, 2), lit(value.NewInt8(1))),
 		},
 	}
 	return &plan.Recursive{Init: first, Step: step}

@@ -10,6 +10,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/state"
@@ -38,7 +39,7 @@ func TestQueryEqualsOracle(t *testing.T) {
 			if a, b := answer(got), shown(q, want); a != b {
 				t.Fatalf("query %d\n got %s\nwant %s", v.id, a, b)
 			}
-			made := oracle.EvalView(v.plan, v.key, in)
+			made := oracle.EvalViewOf(&catalog.Relation{Key: v.key}, v.plan, in)
 			in.Rows[v.id], in.Rows[v.errors()] = made.Rows, made.Errors
 			in.Marks[v.id] = made.Marks
 		}
@@ -143,7 +144,7 @@ func TestQueryReadsOffsetsOfALog(t *testing.T) {
 	at := len(eventColumns()) + catalog.HiddenOffset
 	bound := func(op string, v int64) expr.Expr {
 		t := value.Of(value.Int8)
-		return &expr.Call{Fn: expr.Func(op + "(int8,int8)"), T: value.Of(value.Bool), Args: []expr.Expr{
+		return &expr.Call{Fn: fn.Func(op + "(int8,int8)"), T: value.Of(value.Bool), Args: []expr.Expr{
 			expr.Column{Index: at, T: t}, expr.Const{D: value.NewInt8(v), T: t},
 		}}
 	}

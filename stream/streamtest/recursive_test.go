@@ -115,10 +115,10 @@ func counting(to int64, distinct bool) plan.Node {
 		Fields: []plan.Field{{Name: "n", Type: tInt}}, Rows: [][]value.Datum{{value.NewInt8(1)}},
 	}
 	self := &plan.Self{Fields: one.Fields}
-	below := &plan.Filter{Input: self, Pred: fn("<", col(self, 0), lit(value.NewInt8(to)))}
+	below := &plan.Filter{Input: self, Pred: apply("<", col(self, 0), lit(value.NewInt8(to)))}
 	return &plan.Recursive{Init: one, Distinct: distinct, Step: &plan.Project{
 		Input: below, Names: []string{"n"},
-		Exprs: []expr.Expr{fn("+", col(self, 0), lit(value.NewInt8(1)))},
+		Exprs: []expr.Expr{apply("+", col(self, 0), lit(value.NewInt8(1)))},
 	}}
 }
 

@@ -6,6 +6,7 @@ import (
 	"pgregory.net/rapid"
 
 	"weir/internal/longtest"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/oracle"
 	"weir/stream/plan"
@@ -27,10 +28,10 @@ func (p *planner) failing() plan.Node {
 			in = w
 		}
 	}
-	root := fn("sqrt", cast(col(in, ints[p.pick(len(ints), "of")]), value.Of(value.Float8)))
+	root := apply("sqrt", cast(col(in, ints[p.pick(len(ints), "of")]), value.Of(value.Float8)))
 	if p.pick(3, "condition?") == 0 {
 		zero := cast(lit(value.NewInt8(0)), root.Type())
-		return &plan.Filter{Input: in, Pred: fn(">", root, zero)}
+		return &plan.Filter{Input: in, Pred: apply(">", root, zero)}
 	}
 	n := &plan.Project{Input: in}
 	for i, f := range in.Schema() {
@@ -91,7 +92,7 @@ func TestRewritingDoesNotMultiplyErrors(t *testing.T) {
 			_, err := w.step(s)
 			must(err)
 		}
-		before := oracle.EvalView(n, nil, w.input())
+		before := oracle.EvalViewOf(&catalog.Relation{}, n, w.input())
 		changed := rewrite.Apply(n)
 		if err := plan.Check(changed); err != nil {
 			t.Fatalf("%v\n%s->\n%s", err, plan.Print(n), plan.Print(changed))
@@ -99,7 +100,7 @@ func TestRewritingDoesNotMultiplyErrors(t *testing.T) {
 		if again := rewrite.Apply(changed); plan.Print(again) != plan.Print(changed) {
 			t.Fatalf("rewriting does not settle\n%s->\n%s", plan.Print(changed), plan.Print(again))
 		}
-		after := oracle.EvalView(changed, nil, w.input())
+		after := oracle.EvalViewOf(&catalog.Relation{}, changed, w.input())
 		was, is := roots(before.Errors), roots(after.Errors)
 		if is > was {
 			t.Fatalf("%d failures became %d\n%s->\n%s", was, is, plan.Print(n),
@@ -115,7 +116,7 @@ func TestRewritingDoesNotMultiplyErrors(t *testing.T) {
 			t.Fatalf("%s->\n%s", plan.Print(n), plan.Print(changed))
 		}
 	})
-	if testing.Short() || !longtest.Enabled() { // which draw fewer
+	if testing.Short() || !longtest.All() { // which draw fewer
 		return
 	}
 	if failed < 20 || kept < 20 {
@@ -130,17 +131,17 @@ func TestOneFailureOfASharedPartIsOneError(t *testing.T) {
 	part := &plan.Project{
 		Input: in, Names: []string{"k", "v", "ratio"},
 		Exprs: []expr.Expr{
-			col(in, 0), col(in, 3), fn("/", lit(value.NewInt8(10)), col(in, 3)),
+			col(in, 0), col(in, 3), apply("/", lit(value.NewInt8(10)), col(in, 3)),
 		},
 	}
 	above := func(than int64) plan.Node {
-		return &plan.Filter{Input: part, Pred: fn(">=", col(part, 1), lit(value.NewInt8(than)))}
+		return &plan.Filter{Input: part, Pred: apply(">=", col(part, 1), lit(value.NewInt8(than)))}
 	}
 	union := &plan.UnionAll{Inputs: []plan.Node{above(0), above(-1)}}
 	join := &plan.Filter{
 		Input: &plan.Join{Left: part, Right: above(-1), LeftKeys: []int{0}, RightKeys: []int{0}},
 	}
-	join.Pred = fn(">=", col(join.Input, 1), lit(value.NewInt8(0)))
+	join.Pred = apply(">=", col(join.Input, 1), lit(value.NewInt8(0)))
 	for _, p := range []plan.Node{union, join} {
 		for _, n := range []plan.Node{p, rewrite.Apply(p)} {
 			got := tableSteps(t, n,

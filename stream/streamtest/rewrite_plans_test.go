@@ -44,7 +44,7 @@ func TestRewritingDrawnPlans(t *testing.T) {
 			}
 		}
 	})
-	if testing.Short() || !longtest.Enabled() { // which draw fewer
+	if testing.Short() || !longtest.All() { // which draw fewer
 		return
 	}
 	for _, rule := range []string{"top_n", "top1_on_max", "prune_columns", "push_filters"} {
@@ -88,7 +88,7 @@ func (p *planner) bounds(in plan.Node) expr.Expr {
 		if p.pick(3, "turn") == 0 {
 			args[0], args[1] = args[1], args[0]
 		}
-		and.Args = append(and.Args, fn(op, args...))
+		and.Args = append(and.Args, apply(op, args...))
 	}
 	return and
 }

@@ -6,6 +6,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/oracle"
 	"weir/stream/row"
 	"weir/stream/sql"
@@ -82,7 +83,7 @@ func (s *scenario) find(def *catalog.Relation, keys []expr.Expr, where expr.Expr
 
 // judge evaluates an expression over a row.
 func judge(e expr.Expr, vals []value.Datum) (value.Datum, error) {
-	d, fault := expr.EvalRow(e, vals, expr.Env{})
+	d, fault := expr.EvalRow(e, vals, fn.Env{})
 	if fault != nil {
 		return d, fault
 	}

@@ -5,6 +5,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -125,9 +126,9 @@ func (v view) scan() *plan.Scan {
 	return s
 }
 
-// fn calls a function of the library on arguments of exactly its types; without such a function
+// apply calls a function of the library on arguments of exactly its types; without such a function
 // it is the first argument that is no literal.
-func fn(name string, args ...expr.Expr) expr.Expr {
+func apply(name string, args ...expr.Expr) expr.Expr {
 	types := make([]value.Type, len(args))
 	plain := args[0]
 	for i, a := range args {
@@ -136,7 +137,7 @@ func fn(name string, args ...expr.Expr) expr.Expr {
 			plain = c
 		}
 	}
-	f, _, t, err := expr.Resolve(name, types)
+	f, _, t, err := library.Resolve(name, types)
 	if err != nil {
 		return plain
 	}
@@ -145,7 +146,7 @@ func fn(name string, args ...expr.Expr) expr.Expr {
 
 // cast converts e, or is e if the library cannot.
 func cast(e expr.Expr, to value.Type) expr.Expr {
-	f, err := expr.Cast(e.Type(), to, true)
+	f, err := library.Cast(e.Type(), to, true)
 	if err != nil {
 		return e
 	}

@@ -75,7 +75,7 @@ func TestCorrectionsFollow(t *testing.T) {
 func TestMarksReachViewsOverViews(t *testing.T) {
 	first := newView(0, perWindow(scan(events)))
 	second1 := newView(1, &plan.Filter{
-		Input: first.scan(), Pred: fn(">", col(first.scan(), 2), lit(value.NewInt8(0))),
+		Input: first.scan(), Pred: apply(">", col(first.scan(), 2), lit(value.NewInt8(0))),
 	})
 	third := newView(2, &plan.EmitOnClose{Input: second1.scan(), WindowEnd: 1})
 	if got := second1.scan().Frozen; len(got) != 2 {

@@ -7,7 +7,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -153,7 +153,7 @@ func (w *world) reload() {
 func (w *world) input() oracle.Input {
 	in := oracle.Input{
 		Rows:  map[uint32][]oracle.Row{},
-		Marks: map[uint32][]int64{events: eventMarks(w.mark)}, Env: expr.Env{Now: w.now},
+		Marks: map[uint32][]int64{events: eventMarks(w.mark)}, Env: fn.Env{Now: w.now},
 	}
 	for _, id := range sortedKeys(w.rows) {
 		in.Rows[id] = w.rows[id]
@@ -165,7 +165,7 @@ func (w *world) input() oracle.Input {
 func (w *world) compare() error {
 	in := w.input()
 	for _, v := range w.views {
-		want := oracle.EvalView(v.plan, v.key, in)
+		want := oracle.EvalViewOf(&catalog.Relation{Key: v.key}, v.plan, in)
 		in.Rows[v.id], in.Rows[v.errors()] = want.Rows, want.Errors
 		in.Marks[v.id] = want.Marks
 		errs := int64(0)

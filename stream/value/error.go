@@ -55,7 +55,6 @@ const (
 	StateBadIntervalSize  = "22015" // interval_field_overflow
 	StateBadParameter     = "22023" // invalid_parameter_value
 	StateBadEscape        = "22025" // invalid_escape_sequence
-	StateBadEscapeChar    = "22019" // invalid_escape_character
 	StateBadUTF8          = "22021" // character_not_in_repertoire
 	StateBadText          = "22P02" // invalid_text_representation
 	StateBadBinary        = "22P03" // invalid_binary_representation

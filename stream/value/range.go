@@ -201,9 +201,6 @@ func CompareRanges(a, b Datum) int {
 	return slices.CompareFunc(Ranges(a), Ranges(b), Range.Compare)
 }
 
-// RangesOverlap reports whether two ranges or multiranges have a point in common.
-func RangesOverlap(a, b Datum) bool { return len(IntersectRanges(Ranges(a), Ranges(b))) > 0 }
-
 // UniteRanges sorts rs, and merges those that overlap or meet. It overwrites rs.
 func UniteRanges(rs []Range) []Range {
 	slices.SortStableFunc(rs, Range.Compare)

@@ -162,7 +162,7 @@ func TestResumedViewEqualsItsTwin(t *testing.T) {
 			x.Script = NewScript(t, "orgs=(alpha, beta) segment_ms=1000 checkpoint_blocks=7",
 				fmt.Sprint("backfill_rows=", []int{16, 1000}[seed%2]))
 			x.SkipChecks = true
-			x.must("alpha", twinInputs)
+			x.must("alpha", twinInputs+"; GRANT SELECT ON ALL TABLES IN SCHEMA alpha TO PUBLIC")
 			for _, org := range []string{"alpha", "beta"} {
 				for _, q := range twinQueries {
 					text := "CREATE MATERIALIZED VIEW $" + q[0] + " AS " + q[1]
@@ -292,7 +292,8 @@ func TestHeavyBlockEndsNoBacklogWithoutWarning(t *testing.T) {
 		x.SkipChecks = true
 		x.SignAs("alpha")
 		x.MustExec(`CREATE TABLE t (n int); CREATE STREAM s (n int) WITH (retention = '1 day');
-			CREATE MATERIALIZED VIEW replaceable AS SELECT n FROM t WHERE n = 0`)
+			CREATE MATERIALIZED VIEW replaceable AS SELECT n FROM t WHERE n = 0;
+			GRANT SELECT ON s, t TO PUBLIC`)
 		for i := range c.older {
 			x.MustExec(fmt.Sprintf(
 				"CREATE MATERIALIZED VIEW old%d AS SELECT count(*) FROM s, t WHERE t.n = 0", i))
@@ -408,7 +409,7 @@ func TestTruncateRebuildsNoTotalsOfAnotherRole(t *testing.T) {
 	x := NewScript(t, "orgs=(alpha, beta) backfill_rows=800000")
 	x.SkipChecks = true
 	x.SignAs("alpha")
-	x.MustExec("CREATE TABLE t (n int)")
+	x.MustExec("CREATE TABLE t (n int); GRANT SELECT ON t TO beta")
 	x.SignAs("beta")
 	x.MustExec(`CREATE STREAM s (n int) WITH (retention = '1 day');
 		CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM s, alpha.t WHERE t.n = 0`)

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"weir/consensus"
+	"weir/consensus/simulator"
 )
 
 // route is the packets of one kind from one replica to another.
@@ -21,8 +21,8 @@ type route struct {
 // changes all packets of others in the same way, or claims a greater height. Elsewhere it changes a
 // few packets, and repeats old ones.
 func (c *cluster) corrupt(
-	from, to *replica, s *stream, packets []consensus.Packet,
-) (out []consensus.Packet) {
+	from, to *replica, s *stream, packets []simulator.Packet,
+) (out []simulator.Packet) {
 	for _, p := range packets {
 		habit, known := c.habits[route{from, to, p.Kind}]
 		if !known {

@@ -8,12 +8,12 @@ import (
 	cmted25519 "github.com/cometbft/cometbft/crypto/ed25519"
 	"github.com/cometbft/cometbft/types"
 
-	"weir/consensus"
+	"weir/consensus/simulator"
 )
 
 // forgedProposal returns a variant of a twin's own proposal if it is deceiving that replica. The
 // twin itself votes for the original.
-func (c *cluster) forgedProposal(from, to *replica) []consensus.Message {
+func (c *cluster) forgedProposal(from, to *replica) []simulator.Message {
 	if !from.twin || !to.deceived {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (c *cluster) forgedProposal(from, to *replica) []consensus.Message {
 			types.ProposalSignBytes(block.ChainID, forged.ToProto()))
 		return to.process.machine.Propose(&forged, parts)
 	}
-	return []consensus.Message{{Name: fmt.Sprint("forged ", p.Height, p.Round), Deliver: deliver}}
+	return []simulator.Message{{Name: fmt.Sprint("forged ", p.Height, p.Round), Deliver: deliver}}
 }
 
 // malleate encodes a block with a change that its hash does not cover, or with another time or

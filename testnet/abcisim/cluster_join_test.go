@@ -50,7 +50,7 @@ func (c *cluster) fetchSnapshot(r *replica) error {
 	if err == nil && done {
 		c.counts["joins by snapshot"]++
 		c.logf("%s restores height %d from %s", r.name, snap.Height, peer.name)
-		err = r.process.machine.Join(peer.process.machine, int64(snap.Height))
+		err = r.process.machine.Join(peer.process.machine.Detached, int64(snap.Height))
 		if synctest.Wait(); r == c.fragile && c.rng.IntN(3) > 0 { // before a block syncs the stores
 			r.process.losePower()
 		}

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"weir/consensus"
+	"weir/consensus/simulator"
 )
 
 // withReactors selects a cluster whose replicas run all the reactors of a deployed node.
@@ -35,7 +35,7 @@ type mesh struct {
 
 type connection struct {
 	replicas [2]*replica
-	ends     [2]*consensus.Conn
+	ends     [2]*simulator.Conn
 	streams  [2]*stream // from each end
 	moved    time.Time  // when packets could last pass
 }
@@ -43,14 +43,14 @@ type connection struct {
 // stream is one direction of a connection.
 type stream struct {
 	from     *process
-	outbox   []consensus.Packet
+	outbox   []simulator.Packet
 	inFlight []flight
-	arrived  chan consensus.Packet // for the goroutine that receives them
-	previous []consensus.Packet    // a sample of what a faulty sender has sent
+	arrived  chan simulator.Packet // for the goroutine that receives them
+	previous []simulator.Packet    // a sample of what a faulty sender has sent
 }
 
 type flight struct {
-	consensus.Packet
+	simulator.Packet
 	arrival time.Time
 }
 
@@ -117,9 +117,9 @@ func (c *cluster) carry() error {
 func (c *cluster) connect(pair [2]*replica) {
 	n := &connection{replicas: pair, moved: time.Now()}
 	for i, r := range pair {
-		s := &stream{from: r.process, arrived: make(chan consensus.Packet, 256)}
+		s := &stream{from: r.process, arrived: make(chan simulator.Packet, 256)}
 		n.streams[i] = s
-		n.ends[i] = s.from.machine.Connect(pair[1-i].process.machine, func(p consensus.Packet) {
+		n.ends[i] = s.from.machine.Connect(pair[1-i].process.machine, func(p simulator.Packet) {
 			s.from.power.Lock()
 			defer s.from.power.Unlock()
 			if s.from.remains == nil {

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"weir/consensus"
+	"weir/consensus/simulator"
 )
 
 // wires are the simulated network of a cluster.
@@ -22,7 +22,7 @@ type transmission struct {
 }
 
 type packet struct {
-	consensus.Message
+	simulator.Message
 	to      *replica
 	process *process
 	arrival time.Time

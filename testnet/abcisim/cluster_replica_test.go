@@ -19,6 +19,7 @@ import (
 
 	"weir/app"
 	"weir/consensus"
+	"weir/consensus/simulator"
 	"weir/ledger/layout"
 	"weir/ledger/store"
 )
@@ -49,8 +50,8 @@ type replica struct {
 // process is one life of a replica. It shares nothing with others, whose timers may fire together.
 type process struct {
 	*app.App
-	machine    *consensus.Machine
-	started    atomic.Pointer[consensus.Machine] // the same, for its own goroutines
+	machine    *simulator.Machine
+	started    atomic.Pointer[simulator.Machine] // the same, for its own goroutines
 	rng        *rand.Rand
 	disk       *disk
 	dropsSyncs bool
@@ -162,7 +163,8 @@ func (c *cluster) boot(r *replica) (err error) {
 		log = slog.New(slog.NewTextHandler(io.MultiWriter(p, os.Stdout), nil)).With("node", r.name)
 	}
 	p.App, err = app.New(app.Config{
-		Domain: c.world.domain, Founders: c.council.founders, Each: backwards,
+		AdmitOnOldVersions: true,
+		Domain:             c.world.domain, Founders: c.council.founders, Each: backwards,
 		Store: poweredStore{r.disk.store("ledger"), p}, StateBytes: -c.rng.IntN(2),
 		Window: r.window, SnapshotBlocks: r.snapshots, Log: log,
 	})
@@ -175,9 +177,9 @@ func (c *cluster) boot(r *replica) (err error) {
 			return mirror(db, poweredStore{r.disk.store(name), p})
 		},
 	}
-	start := consensus.StartMachine
+	start := simulator.Start
 	if c.mesh != nil {
-		start = consensus.StartMachineWithReactors
+		start = simulator.StartWithReactors
 	}
 	if p.machine, err = start(context.Background(), config, r.skew); err != nil {
 		return err

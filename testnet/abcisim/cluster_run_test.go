@@ -91,7 +91,7 @@ func newCluster(seed uint64, bug string, reactors bool) (c *cluster, err error) 
 		}
 		r.deceived = !r.twin && bug == "" && seed>>i&1 == 1
 		if r.disk.home, err = os.MkdirTemp("", "home"); err == nil {
-			err = consensus.InitMachine(r.disk.home, genesis, c.council.key(name), r.twin)
+			err = consensus.InitDetached(r.disk.home, genesis, c.council.key(name), r.twin)
 		}
 		if c.replicas = append(c.replicas, r); err != nil {
 			return nil, err

@@ -33,6 +33,7 @@ func TestLimitOfDependencies(t *testing.T) {
 	}
 	x.expect(x.Exec("CREATE MATERIALIZED VIEW more AS TABLE t0", false),
 		"16385 dependencies, more than its limit of 16384")
+	x.MustExec("GRANT SELECT ON t0 TO b")
 	x.SignAs("b")
 	x.MustExec("CREATE VIEW more AS TABLE a.t0")
 	x.SignAs("a")
@@ -45,7 +46,7 @@ func TestViewsOverSharedPlainViewsDoNotPreventARevoke(t *testing.T) {
 	x.KeepOneNode()
 	x.SkipChecks = true
 	x.SignAs("alpha")
-	x.MustExec("CREATE TABLE t (n int)")
+	x.MustExec("CREATE TABLE t (n int); GRANT SELECT ON t TO PUBLIC")
 	x.SignAs("beta")
 	x.execNumbered(200, "CREATE TYPE e# AS ENUM ('a')")
 	condition, union := "true", "TABLE p0"
@@ -78,7 +79,7 @@ func TestSuspendedViewsDoNotSlowARestart(t *testing.T) {
 	x.Block(nil)
 	x.SkipChecks = true
 	x.SignAs("alpha")
-	x.MustExec("CREATE TABLE t (n int)")
+	x.MustExec("CREATE TABLE t (n int); GRANT SELECT ON t TO PUBLIC")
 	x.SignAs("beta")
 	x.execNumbered(100, "CREATE TABLE u# (n int)")
 	x.execNumbered(100, "CREATE MATERIALIZED VIEW v# AS TABLE alpha.t UNION ALL TABLE u#")

@@ -24,6 +24,7 @@ var dishonestSetUp = []honestStep{
 		CREATE TABLE open (id int PRIMARY KEY, v text) WITH (history = true);
 		INSERT INTO open VALUES (1, 'a'), (2, 'b');
 		CREATE STREAM events (id int, v text); INSERT INTO events VALUES (1, 'a');
+		GRANT SELECT ON open, events, q TO PUBLIC;
 		CREATE TABLE secret (id int PRIMARY KEY, v text UNIQUE) WITH (history = true);
 		REVOKE SELECT ON secret FROM PUBLIC; GRANT SELECT ON secret TO beta, alpha_staff;
 		INSERT INTO secret VALUES (1, 'hush1'), (2, 'hush2'), (3, 'shown');
@@ -51,16 +52,17 @@ var dishonestSetUp = []honestStep{
 			INSERT INTO secret SELECT -id, v FROM secret WHERE id = n; RETURN n; END $$;
 		CREATE FUNCTION reveal(n int) RETURNS text SECURITY DEFINER LANGUAGE sql
 			AS 'SELECT v FROM secret WHERE id = n';
-		REVOKE EXECUTE ON FUNCTION reveal FROM PUBLIC;
+		REVOKE EXECUTE ON FUNCTION reveal FROM PUBLIC; GRANT EXECUTE ON ROUTINE peek, audit TO PUBLIC;
 		CREATE FUNCTION lookup(n int) RETURNS text LANGUAGE plpgsql AS $$ BEGIN
 			RETURN (SELECT v FROM alpha.secret WHERE id = n); END $$;
 		CREATE FUNCTION rows_of() RETURNS SETOF secret LANGUAGE sql AS 'TABLE alpha.secret';
 		CREATE PROCEDURE wipe() LANGUAGE sql AS 'DELETE FROM alpha.open'`},
 	{"beta", `CREATE MATERIALIZED VIEW total AS SELECT 0 AS id, sum(id)::text AS v FROM alpha.events;
-		CREATE VIEW copied AS TABLE alpha.secret`},
+		GRANT SELECT ON total TO PUBLIC; CREATE VIEW copied AS TABLE alpha.secret`},
 	{"mallory", `CREATE ROLE mallory1; CREATE ROLE mallory2; ALTER ROLE mallory1 SET may_create = on;
 		CALL add_key('mallory1', '<admin mallory1>', '*'); CREATE TABLE feed (id int, v text);
-		CREATE STREAM s (id int, v text, at timestamptz DEFAULT '2026-01-01', WATERMARK FOR at AS at)`},
+		CREATE STREAM s (id int, v text, at timestamptz DEFAULT '2026-01-01', WATERMARK FOR at AS at);
+		GRANT SELECT ON feed, s TO PUBLIC`},
 	{"alpha", `CALL propose($s$ CREATE ROLE clearing JOINT (alpha, beta, mallory) WITH (approvals = 2);
 		CREATE TABLE tariff (id int PRIMARY KEY, v text); INSERT INTO tariff VALUES (1, 'a');
 		CREATE MATERIALIZED VIEW due AS SELECT id, t.v FROM tariff t JOIN alpha.events USING (id);
@@ -69,7 +71,8 @@ var dishonestSetUp = []honestStep{
 		REVOKE SELECT ON accounts FROM PUBLIC;
 		INSERT INTO accounts VALUES (1000, 'alpha''s', 'alpha'), (1000, '', 'mallory');
 		CREATE PROCEDURE pay(n int) SECURITY DEFINER LANGUAGE sql
-			AS 'UPDATE accounts SET id = id - n WHERE who = session_user' $s$)`},
+			AS 'UPDATE accounts SET id = id - n WHERE who = session_user';
+		GRANT EXECUTE ON PROCEDURE pay TO PUBLIC $s$)`},
 	{"beta", "CALL vote(1, true)"},
 	{"mallory", "CALL vote(1, true)"},
 }
@@ -303,7 +306,10 @@ var dishonestKinds = []dishonestKind{
 		"/* weir:outcome */ {write}",
 		"/* weir:outcome */ INSERT INTO t2 (v) VALUES ({value}) RETURNING v",
 	}},
-	{"SET ROLE", 1, []string{"SET STATEMENT role = '{role}' FOR {statement}"}},
+	{"SET ROLE", 1, []string{
+		"SET STATEMENT role = '{role}' FOR {statement}",
+		"SET STATEMENT role = 'mallory' FOR DELETE FROM mallory.t2",
+	}},
 	{"key", 1, []string{
 		"CALL add_key('{role}', '{key}', admin => {bool})", "CALL drop_key('{role}', '{key}')",
 		"CALL drop_key('{role}', '{key}', since => 1)", "CALL replace_key('{role}', '{key}', '{key}')",

@@ -15,12 +15,93 @@
 // store (in memory, with the losses of a power cut) are the real ones. A failure names its seed
 // and how to run it again.
 //
-// TestCluster puts real consensus machines in the place of the walk, and TestClusterWithReactors
-// connects them through the reactors of a deployed node. TestLife runs an application for months,
-// and TestDishonestMember lets one organisation work against the others. See
-// docs/reference/reliability.md.
-//
 // [Script] drives the same nodes with SQL instead of a random walk, and [RunScripts] runs scenario
 // files on it. The tests of app/members, app/writeset and app/execute use both from their own
 // directories; tests of the application as a whole are in this package.
+//
+// # Cluster
+//
+//	go test ./testnet/abcisim -run 'TestCluster$' -v -timeout 0 -seed 100001 -clusters 200
+//	go test ./testnet/abcisim -run TestClusterWithReactors -v -timeout 0 -seed 700 -clusters 150
+//	go test ./testnet/abcisim -run TestRestartedValidatorsKeepTheirLocks -timeout 0 -clusters 200
+//	go test ./testnet/abcisim -run TestNoDamagedRecordChangesAResult -flips 20
+//
+// TestCluster runs five nodes with CometBFT's state machine and WAL and Weir's signer, mempool and
+// application, on virtual time. It selects the messages itself, so a seed always produces the same
+// blocks. The workload has batches, resends, DDL, DML, views, large changes, models, modules,
+// links, changes of validators and upgrades. The faults are:
+//
+//   - Network: loss, delay, reordering, partitions, muted nodes, withheld blocks, and forged or
+//     interrupted snapshots.
+//   - Nodes: power loss before any write to a store, skewed times in votes, and two nodes with one
+//     key that also forge proposals.
+//   - The disk of one node: a corrupt WAL, signing state or ledger record, lost synced writes, and
+//     a new disk.
+//
+// At every height, blocks and results must be equal, views must equal the oracle, indexes and links
+// must equal their sources, constraints must hold, and each acknowledged write must be applied once
+// and whole. Changefeeds must add up, and no honest node may sign twice, forget its lock, have a
+// proposal rejected or contain a panic. After the faults, a write must reach every honest node.
+//
+// TestClusterWithReactors lets the nodes' own reactors send the messages, and adds peers that
+// withhold, repeat and alter messages or overstate their height. It also checks linearizable reads
+// and sleep. A seed does not fix the order of goroutines, so a failure can take several runs to
+// repeat.
+//
+// Neither runs Pebble, the encryption, queues and rate limits of connections, the reactor and light
+// client of a joining node, remote signers, or peers of an earlier release. Faulty peers send
+// nothing large, and there are none while validators change. Executing a block takes no virtual
+// time.
+//
+// The third command restarts validators just after they have voted, while another equivocates. A
+// validator recovers its lock by replaying its WAL, which is why Weir logs only the votes that it
+// counts. The fourth flips bits in a ledger without the protection of Pebble's checksums.
+//
+// # Life of an application
+//
+//	go test ./testnet/abcisim -run 'TestLife$' -v -timeout 0 -seed 400 -lives 100
+//
+// Four organisations run a billing application for about three months of block time, on three nodes
+// without consensus. They write, correct and erase rows, change the schema, suspend and replace
+// views, approve scripts, upgrade, remove a member and found a successor. After each block, every
+// readable total must equal a model that forgets nothing, and joint definitions may have changed
+// only with the required approvals. Changefeeds, proofs and links are checked too, and in the end
+// every view must be readable. The flag -life-log prints the transactions.
+//
+// The search has no mempool, proposals, sessions, conflict detection, previews, deferred
+// statements, policies, corrected versions, stake, second recovery, or changefeeds and links of
+// streams. It erases only rows that all views have read, and a suspension ends before its backlog
+// would. The headers of links have one fake validator, a recovery runs neither weir found nor a
+// backup, and relations have a few hundred rows. A refusal is checked only for its SQLSTATE, and a
+// plan that admits to a loss is not checked for being right about it.
+//
+// # Suspensions, replacements and restarts
+//
+//	go test ./testnet/abcisim -run TestNoRoleDiscards -timeout 0 -totals.seeds 400
+//	go test ./testnet/abcisim ./app/execute -amnesia -run 'TestScripts|TestNoRoleDiscards'
+//
+// Three organisations suspend, resume, replace and restrict views that read one another's, over
+// rows that expire at once. A view may lose its totals only through its owner. The views have no
+// watermarks, and two known defects are tolerated: a view can lose a backfill that its owner has
+// begun, and a replacement cannot be cancelled.
+//
+// With -amnesia, a second node restarts from a checkpoint before every block, and must have the
+// same statuses, results and metered work. The flag also works with TestLife and testnet/flinkdiff,
+// but not with tests that count checkpoints or blocks. These states are too small to pay for seeks,
+// which TestSeekChargesIgnoreMemory compares.
+//
+// # Dishonest member
+//
+//	go test ./testnet/abcisim -run 'TestDishonestMember$' -v -timeout 0 -dishonest.seeds 200
+//
+// One of four organisations sends random statements, votes and stake operations, uses up a limit,
+// and lures an honest member into calling its routines. The others' objects must stay unchanged and
+// their work must succeed. It must gain no stake, no third of the power and no hidden value. The
+// flag -dishonest.log prints the transactions.
+//
+// The search has one node, and skips the mempool and the checks of proposals. Members do not
+// collude, and honest ones do not approve its proposals, change types that it uses or copy rows
+// from its views. It generates no links, models, modules, staged loads, leases, advisory locks,
+// open roles, customers, signed changes of tables or upgrades. It does not use up relations, types
+// or ids, or take names that others will need. It finds a hidden value only verbatim.
 package abcisim

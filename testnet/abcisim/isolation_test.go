@@ -254,11 +254,13 @@ func TestOwnerGetsPastManyViews(t *testing.T) {
 	x := SingleNode(t, "orgs=(alpha, beta) block_work=65536 batch_rows=512")
 	x.SignAs("alpha")
 	x.MustExec("CREATE TABLE t (n int); INSERT INTO t VALUES (7); CREATE VIEW v AS TABLE t")
+	x.MustExec("GRANT SELECT ON t, v TO PUBLIC")
 	x.SignAs("beta")
 	const views = 150
 	for i := range views {
 		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW w%d AS TABLE alpha.v", i))
 	}
+	x.MustExec("GRANT SELECT ON w0 TO alpha")
 	x.SignAs("alpha")
 	const query = " AS SELECT n + 1 AS n FROM t"
 	x.expect(x.Exec("CREATE OR REPLACE VIEW v"+query, false), "RENAME can then swap")
@@ -276,26 +278,4 @@ func TestOwnerGetsPastManyViews(t *testing.T) {
 		x.MustExec(fmt.Sprint("DROP MATERIALIZED VIEW beta.w", i))
 	}
 	x.MustExec("DROP TABLE t CASCADE")
-}
-
-func TestVersion3HintsAtObstructions(t *testing.T) {
-	x := SingleNode(t, "version=3 orgs=(alpha, beta)")
-	x.SignAs("alpha")
-	x.MustExec("CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (n int)")
-	x.SignAs("beta")
-	x.MustExec("CREATE TABLE u (m alpha.e); CREATE VIEW v AS TABLE alpha.t; CREATE ROLE taken")
-	x.SignAs("alpha")
-	for _, text := range []string{
-		"DROP TYPE e", "DROP TABLE t CASCADE",
-		x.ExpandKeys("CALL propose($$CREATE ROLE taken ADMIN '<admin taken>'$$)"),
-	} {
-		out := x.Exec(text, false)
-		if !strings.Contains(out, "protocol version 4") && !strings.Contains(out, "will fail") {
-			t.Errorf("%s: %s", text, out)
-		}
-	}
-	x.expect(x.Exec("ALTER TYPE e OWNER TO network", false), "42501")
-	if out := x.Exec("DROP VIEW beta.v", false); strings.Contains(out, "HINT") {
-		t.Error(out)
-	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // TestSignedRowsStoreNoUnknownLabel checks that version 3 rejects a text that is not a label of its
-// enum. Version 2 must still execute such a batch, so its nodes refuse it in CheckTx.
+// enum. Version 2 must still execute such a batch.
 func TestSignedRowsStoreNoUnknownLabel(t *testing.T) {
 	for _, version := range []uint32{2, 3} {
 		x := NewScript(t, fmt.Sprint("version=", version))
@@ -34,11 +34,8 @@ func TestSignedRowsStoreNoUnknownLabel(t *testing.T) {
 				}
 				inBlocks := !protocol.For(version).Has(legacy.EnumLabelsUnchecked)
 				unknown := label == "angry"
-				refused := unknown && !inBlocks && x.CheckTx(x.signedBatchOf200(name, spec)) != 0
-				rejected := x.batchOf200(name, spec) != 0
-				if rejected != (unknown && inBlocks) || refused != (unknown && !inBlocks) {
-					t.Errorf("version %d, %s in %s: refused %v, rejected %v",
-						version, label, name, refused, rejected)
+				if rejected := x.batchOf200(name, spec) != 0; rejected != (unknown && inBlocks) {
+					t.Errorf("version %d, %s in %s: rejected %v", version, label, name, rejected)
 				}
 			}
 		}

@@ -12,7 +12,7 @@ func withAbsentMember(t *testing.T) *Script {
 	x := NewScript(t, "orgs=(alpha, beta, gamma)")
 	x.Block(nil)
 	x.SignAs("gamma")
-	x.MustExec(`CREATE TABLE t (n int); CALL propose($$
+	x.MustExec(`CREATE TABLE t (n int); GRANT SELECT ON t TO PUBLIC; CALL propose($$
 		CREATE ROLE clearing JOINT (alpha, beta, gamma) WITH (approvals = 2);
 		CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM gamma.t$$)`)
 	x.together("alpha: CALL vote(1, true)\nbeta: CALL vote(1, true)")

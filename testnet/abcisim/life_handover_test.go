@@ -13,10 +13,11 @@ import (
 func handingOver(t *testing.T) *Script {
 	x := Restarting(t, protocol.Newest, "orgs=(alpha, beta) segment_leaves=1 backfill_rows=8")
 	x.SignAs("alpha")
-	x.MustExec("CREATE STREAM s (k int, n int) WITH (retention = '1 hour')")
+	x.MustExec(`CREATE STREAM s (k int, n int) WITH (retention = '1 hour');
+		GRANT SELECT ON s TO PUBLIC`)
 	x.SignAs("beta")
 	x.MustExec(`CREATE MATERIALIZED VIEW v AS SELECT k, sum(n) AS n FROM alpha.s GROUP BY k;
-		CREATE MATERIALIZED VIEW w AS SELECT sum(n) AS n FROM v`)
+		CREATE MATERIALIZED VIEW w AS SELECT sum(n) AS n FROM v; GRANT SELECT ON v, w TO alpha`)
 	x.SignAs("alpha")
 	x.MustExec("INSERT INTO s SELECT i, 1 FROM generate_series(1, 20) i")
 	x.Advance(oneDay)
@@ -69,7 +70,8 @@ func TestSuspendedReplacementDoesNotKeepReadersFromResuming(t *testing.T) {
 	x := Restarting(t, protocol.Newest, "orgs=(alpha, beta) backfill_rows=8")
 	x.SignAs("alpha")
 	x.MustExec(`CREATE STREAM s (k int, n int) WITH (retention = '1 hour');
-		CREATE MATERIALIZED VIEW v AS SELECT k, sum(n) AS n FROM s GROUP BY k`)
+		CREATE MATERIALIZED VIEW v AS SELECT k, sum(n) AS n FROM s GROUP BY k;
+		GRANT SELECT ON s, v TO beta`)
 	x.SignAs("beta")
 	x.MustExec(`CREATE MATERIALIZED VIEW w AS
 		SELECT sum(n) AS n FROM (SELECT n FROM alpha.v UNION ALL SELECT n FROM alpha.s) u`)

@@ -49,7 +49,8 @@ const clearingSchema = `
 	END $f$;
 	CREATE TRIGGER credited AFTER UPDATE ON accounts FOR EACH ROW
 		WHEN (NEW.balance > OLD.balance) EXECUTE FUNCTION record();
-	%s`
+	%s;
+	GRANT EXECUTE ON PROCEDURE pay TO PUBLIC`
 
 func (t tariff) sql() string {
 	return fmt.Sprintf("INSERT INTO tariff VALUES ('[0,%d)', %d), ('[%[1]d,)', %[3]d)", t.below,

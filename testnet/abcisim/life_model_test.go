@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -296,7 +296,7 @@ func (l *life) observe() {
 		st, _ := snap.Status(def.ID)
 		if st.State == catalog.Suspended {
 			l.interruptedAt[def.ID] = l.Height()
-		} else if st.Reason == entries.ReasonHandover {
+		} else if st.Reason == sysunits.ReasonHandover {
 			l.counts["handovers"]++
 		}
 		r := &seenRelation{def: def, live: st.State == catalog.Live}

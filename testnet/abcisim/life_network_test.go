@@ -35,8 +35,7 @@ func (l *life) upgrade() bool {
 	if l.upgraded() {
 		return true
 	}
-	l.decide(fmt.Sprintf("CALL upgrade(%d, %d, '%s')", protocol.Newest,
-		l.Height()+12+l.draw.Int64N(10), protocol.UpgradeName("", protocol.Newest)))
+	l.decide(fmt.Sprintf("CALL upgrade(4, %d)", l.Height()+12+l.draw.Int64N(10)))
 	l.announceSupport()
 	l.counts["upgrades"]++
 	l.upgrading = true

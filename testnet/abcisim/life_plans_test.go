@@ -290,7 +290,8 @@ func (l *life) changeTable() {
 	}
 	rej := l.exec(p.org, strings.ReplaceAll(text, "ORG", p.org)).Rejected
 	if l.expect(rej, "", "55000", "22023", "42501") { // joint views can pin the enum
-		if l.counts["changed tables"]++; strings.Contains(text, "TYPE") {
+		if l.counts["changed tables"]++; strings.Contains(text, "TYPE") ||
+			strings.Contains(text, "DROP note") {
 			l.interruptedAt[l.def(p.org+"_wallet").ID] = l.Height()
 		}
 	}

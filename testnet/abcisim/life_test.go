@@ -40,7 +40,7 @@ var lifeKinds = []string{
 }
 
 // TestLife runs a billing application of four organisations for months of block time, and compares
-// it after every block with a model that forgets nothing. See docs/reference/reliability.md.
+// it after every block with a model that forgets nothing. See doc.go.
 func TestLife(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	defer debug.SetGCPercent(debug.SetGCPercent(400))

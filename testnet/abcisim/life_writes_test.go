@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/legacy"
 	"weir/stream/sql"
 )
 
@@ -44,6 +46,7 @@ func (l *life) install() {
 				SELECT customer, kwh FROM alpha.alpha_used
 				UNION ALL SELECT customer, -kwh FROM ORG_usage
 				UNION ALL SELECT customer, eur FROM ORG_wallet) u GROUP BY 1;
+			GRANT SELECT ON ORG_usage, ORG_used, ORG_daily, ORG_wallet TO PUBLIC;
 			INSERT INTO ORG_wallet SELECT i, 0, 0 FROM generate_series(0, %d) i`,
 			p.retention/time.Hour, p.audited, p.usedSQL("", 1, 0), p.dailySQL("", 1),
 			map[bool]string{true: walletHistory}[p.audited], lifeCustomers-1),
@@ -163,7 +166,8 @@ func (l *life) retract() {
 	l.keepLast()
 }
 
-// erase removes a batch that all views have read, so that their totals must keep it.
+// erase removes a batch that all views have read, so that their totals must keep it. Those that
+// show customers are suspended, since rows have expired, and their owners resume them.
 func (l *life) erase() {
 	l.block()
 	p := l.provider()
@@ -171,6 +175,12 @@ func (l *life) erase() {
 	if id < p.expired || p.usage[id].erased || l.unsettled() != "" ||
 		len(l.Snapshot().Catalog.Successors()) > 0 {
 		return
+	}
+	if !l.Snapshot().Rules().Has(legacy.ViewsKeepErasedRows) {
+		if l.Snapshot().KeptFrom(l.def(p.org+"_usage").ID) == 0 || len(l.agenda)+len(l.absent) > 0 {
+			return
+		}
+		defer l.resumeAll()
 	}
 	first := p.usage[id].batch
 	for id+1 < len(p.usage) && p.usage[id+1].batch == first {
@@ -184,6 +194,20 @@ func (l *life) erase() {
 		}
 	}, fmt.Sprintf("ERASE FROM %s_usage WHERE weir_offset BETWEEN %d AND %d", p.org, first, id))
 	l.block()
+	snap, stream := l.Snapshot(), l.def(p.org+"_usage").ID
+	for _, v := range snap.Catalog.Dependents(stream) {
+		if sysunits.Shows(snap.Catalog, snap.Status, v, stream) { // its earlier heights are gone
+			l.interruptedAt[v.ID] = l.Height()
+		}
+	}
+}
+
+func (l *life) resumeAll() {
+	for i := 0; l.unsettled() != "" && i < 30; i++ {
+		l.repair(true)
+		l.relay()
+		l.block()
+	}
 }
 
 // checkedWrite is a statement that is not idempotent. done checks its result, and updates the

@@ -407,8 +407,9 @@ func TestSigningKeyColumn(t *testing.T) {
 	}
 }
 
+// It runs on version 4, whose views keep erased rows, so that one cannot be recomputed.
 func TestLineageRefusals(t *testing.T) {
-	x := eventsNetwork(t, protocol.Newest, "", sumsView,
+	x := eventsNetwork(t, 4, "", sumsView,
 		"recent AS SELECT id FROM e WHERE at > now() - INTERVAL '1 day'",
 		"above AS SELECT count(*) AS n FROM recent",
 		`chain AS WITH RECURSIVE r (k) AS

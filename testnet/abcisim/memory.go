@@ -67,6 +67,19 @@ func (s *sim) remember(snap *app.Snapshot, def *catalog.Relation, got []oracle.R
 	return m.rows, nil
 }
 
+// restoreExpired puts the remembered rows back into the corrections that retention has cleared,
+// since views have received their retractions.
+func (s *sim) restoreExpired(snap *app.Snapshot, def *catalog.Relation, corrections []oracle.Row) {
+	stream, m := snap.Catalog.ByID(def.Of), s.seen[def.Of]
+	for _, r := range corrections {
+		offset := uint64(r.Vals[catalog.HiddenOffset].I)
+		if i, ok := slices.BinarySearch(m.offsets, offset); ok && offset < snap.KeptFrom(def.Of) {
+			copy(r.Vals[stream.CorrectionColumns():], m.rows[i].Vals)
+			r.Vals[catalog.CorrectedErased] = value.NewBool(false)
+		}
+	}
+}
+
 // withJustErased adds to the visible rows of a log those that the snapshot's block has erased. If
 // they arrived in that block, views have received them but no query has.
 func (s *sim) withJustErased(snap *app.Snapshot, def *catalog.Relation, visible []oracle.Row) (

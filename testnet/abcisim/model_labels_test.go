@@ -32,7 +32,7 @@ func TestPredictReturnsClassNumber(t *testing.T) {
 	x := votedUpgradeFrom(t, 3, protocol.UpgradeName("", 4), "")
 	x.SignAs("alpha")
 	from := " FROM '" + x.upload(largestOf(t, "1", "2", "3")) + "'"
-	x.expect(x.Exec("CREATE MODEL old"+from, false), "and not its label")
+	x.MustExec("CREATE MODEL old" + from)
 	x.expectValue("predict(old, 0, 0, 9)", "2")
 	for _, org := range fourOrgs {
 		x.supports(org)

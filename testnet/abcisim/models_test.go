@@ -187,6 +187,8 @@ func TestPrivilegesOnModels(t *testing.T) {
 		{"beta", create("alpha.n"), "ERROR 42501"},
 		{"beta", create("alpha.m"), "ERROR 42501"},
 		{"beta", "DROP MODEL alpha.m", "ERROR 42501"},
+		{"beta", "CREATE TABLE t AS SELECT predict(alpha.m, 1)", "ERROR 42501"},
+		{"alpha", "GRANT EXECUTE ON MODEL alpha.m TO beta", "ok"},
 		{"beta", "CREATE TABLE t AS SELECT predict(alpha.m, 1)", "ok"},
 		{"alpha", "DROP MODEL alpha.m", "ok"},
 	} {

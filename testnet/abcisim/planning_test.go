@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	abci "github.com/cometbft/cometbft/abci/types"
-
 	"weir/app/tx"
 	"weir/internal/longtest"
 	weirv1 "weir/proto/weir/v1"
@@ -27,63 +25,17 @@ func (x *Script) statements(texts ...string) []byte {
 	return x.Sign(ops, nil)
 }
 
-func (x *Script) proposed(txs ...[]byte) int {
-	r, err := x.nodes[0].app.PrepareProposal(x.t.Context(), &abci.RequestPrepareProposal{
-		Height: int64(len(x.history) + 1), Txs: txs, MaxTxBytes: 1 << 20,
-	})
-	if err != nil {
-		x.t.Fatal(err)
-	}
-	return len(r.Txs)
-}
-
-// TestExpensivePlanning checks a statement that is very expensive to plan. A network that meters
-// planning rejects it in the block. On older networks, a node neither admits nor proposes it, but
-// accepts a block that contains it.
+// TestExpensivePlanning checks that a block rejects a statement that is very expensive to plan.
 func TestExpensivePlanning(t *testing.T) {
 	longtest.Require(t, "plans up to the limit of work")
-	for version := protocol.First; version <= protocol.Newest; version++ {
+	for version := legacy.UnmeteredPlanning.FixedIn(); version <= protocol.Newest; version++ {
 		x := NewScript(t, fmt.Sprint("version=", version))
 		x.Block(nil)
 		raw := x.statements("CREATE TABLE t (id int PRIMARY KEY, b boolean)",
 			"CREATE MATERIALIZED VIEW v AS SELECT id FROM t WHERE "+doubling(25))
-		a, metered := x.nodes[0].app, !protocol.For(version).Has(legacy.UnmeteredPlanning)
-		checked, err := a.CheckTx(t.Context(), &abci.RequestCheckTx{Tx: raw})
-		if err != nil || checked.IsOK() != metered ||
-			!metered && !strings.Contains(checked.Log, "2000000 units of work to plan") {
-			t.Errorf("version %d: CheckTx: %v, %v", version, checked, err)
+		if code := x.Submit(raw); code != tx.CodeBlockWork {
+			t.Errorf("version %d: the code is %d", version, code)
 		}
-		if n := x.proposed(raw); (n == 1) != metered {
-			t.Errorf("version %d: %d transactions are proposed", version, n)
-		}
-		processed, err := a.ProcessProposal(t.Context(), &abci.RequestProcessProposal{
-			Height: int64(len(x.history) + 1), Txs: [][]byte{raw},
-		})
-		if err != nil || !processed.IsAccepted() {
-			t.Errorf("version %d: ProcessProposal: %v, %v", version, processed, err)
-		}
-		if !metered {
-			continue
-		}
-		if x.Block([][]byte{raw}); x.LastBlock.Txs[0].Rejected == nil ||
-			x.LastBlock.Txs[0].Rejected.Code != tx.CodeBlockWork {
-			t.Errorf("version %d: the result is %+v", version, x.LastBlock.Txs[0])
-		}
-	}
-}
-
-// TestProposalsBoundPlanning checks that, under protocol version 2, a proposer limits the
-// statements in a block that declare little work but are expensive to plan.
-func TestProposalsBoundPlanning(t *testing.T) {
-	x := NewScript(t, "version=2")
-	x.Exec("CREATE TABLE t (id int PRIMARY KEY, b boolean)", false)
-	x.DeclaredWork = 1000
-	var txs [][]byte
-	for range 20 {
-		txs = append(txs, x.statements("DELETE FROM t WHERE "+doubling(14)))
-	}
-	if n := x.proposed(txs...); n == 0 || n == len(txs) {
-		t.Errorf("%d of %d transactions are proposed", n, len(txs))
 	}
 }
 

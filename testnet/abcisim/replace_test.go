@@ -225,7 +225,8 @@ func defineTotals(x *Script) {
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
 		x.MustExec(`CREATE STREAM IF NOT EXISTS s (k int, n int) WITH (retention = '1 second');
-			CREATE MATERIALIZED VIEW "` + v.name + `" AS ` + v.queries[0])
+			CREATE MATERIALIZED VIEW "` + v.name + `" AS ` + v.queries[0] +
+			`; GRANT SELECT ON s, "` + v.name + `" TO PUBLIC`)
 	}
 	for _, role := range []string{"alpha", "beta", "gamma"} {
 		x.SignAs(role)

@@ -123,7 +123,7 @@ func rightsNetwork(t *testing.T, known bool) *Script {
 	must("beta/beta-admin", "CALL vote(1, true)")
 	must("alpha", `CREATE SCHEMA spare; CREATE TABLE t (id int PRIMARY KEY);
 		CREATE TABLE free (id int PRIMARY KEY); CREATE TABLE closed (id int PRIMARY KEY);
-		REVOKE SELECT ON closed FROM PUBLIC; GRANT INSERT, UPDATE ON closed TO PUBLIC;
+		GRANT SELECT ON t TO PUBLIC; GRANT INSERT, UPDATE ON closed TO PUBLIC;
 		CREATE SEQUENCE q;
 		CREATE STREAM s (id int); CREATE STREAM free_stream (id int); INSERT INTO s VALUES (1);
 		CREATE MATERIALIZED VIEW v AS SELECT id FROM t; CREATE INDEX x ON t (id);

@@ -14,8 +14,8 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
-	"weir/app/entries"
 	"weir/app/statement"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/longtest"
@@ -27,6 +27,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/row"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -94,7 +95,8 @@ type scriptedSeq struct {
 //	  Runs several transactions in one block, one per line, as role/key: statement. Several
 //	  statements in a line are a group.
 //	query
-//	  Runs a SELECT on the first node, and checks that its proof verifies with the same rows.
+//	  Runs a SELECT on the first node, and checks that its proof verifies with the same rows. In
+//	  a network of organisations it needs privileges only with as.
 //	feed [snapshot=h] [after=h] [to=h]
 //	  Prints the changefeed of a SELECT, up to the last height or the error that ends it.
 //	position of=relation [delete] [fleet] [column=value ...]
@@ -386,7 +388,7 @@ func (x *Script) operation(r sql.Raw) (*weirv1.Operation, []byte, error) {
 	rows := make([][]value.Datum, len(in.Rows))
 	for i, list := range in.Rows {
 		for _, e := range list {
-			v, fault := expr.EvalRow(e, nil, expr.Env{Now: snap.TimeMicros})
+			v, fault := expr.EvalRow(e, nil, fn.Env{Now: snap.TimeMicros})
 			if fault != nil {
 				return nil, nil, fault
 			}
@@ -408,7 +410,7 @@ func (x *Script) reading() sql.Options {
 	o := x.binding()
 	o.Rules = protocol.Rules{}
 	snap := x.nodes[0].app.Snapshot()
-	o.RowSecurity = &entries.Readers{Catalog: snap.Catalog, Grants: snap.Reader(units.KindAuth)}
+	o.RowSecurity = &sysunits.Readers{Catalog: snap.Catalog, Grants: snap.Reader(units.KindAuth)}
 	return o
 }
 
@@ -419,7 +421,7 @@ func (x *Script) binding() sql.Options {
 	if snap == nil {
 		return o
 	}
-	if o.Rules = snap.Rules().Without(legacy.Screened); x.actor != nil {
+	if o.Rules = snap.Rules(); x.actor != nil {
 		o.Role = x.actor.role
 	}
 	if o.Path == nil {
@@ -612,8 +614,11 @@ func (x *Script) Query(text string) string {
 		return describe(err)
 	}
 	sel := st.(*sql.Select)
-	if err := snap.MayRead(snap, x.binding().Role, sel.Plan); err != nil {
-		return describe(err)
+	role := x.binding().Role
+	if exists, _ := auth.RoleExists(snap.AuthReader(), role); exists || x.actor != nil {
+		if err := snap.MayRead(snap, role, sel.Plan); err != nil {
+			return describe(err)
+		}
 	}
 	if err := snap.Readable(sel.Plan); err != nil {
 		return describe(err)

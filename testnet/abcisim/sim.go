@@ -70,6 +70,9 @@ type sim struct {
 	recovered int64
 	// saveChain records the blocks so far, once. It is nil without the flag -record.
 	saveChain func()
+	// upgradesOnly makes nodes admit what this release does. Otherwise they stand for the earlier
+	// releases that wrote the blocks of old protocol versions.
+	upgradesOnly bool
 	// Failpoint is the app.Config.Failpoint of all nodes; nil: none.
 	Failpoint func(phase string, hash [32]byte)
 }
@@ -478,8 +481,8 @@ func (s *sim) start(n *node) (err error) {
 		founders = s.council.founders
 	}
 	n.app, err = app.New(app.Config{
-		Founders: founders,
-		Domain:   s.world.domain, Store: n.store, CrashPoint: n.point, Versions: n.versions,
+		Founders: founders, AdmitOnOldVersions: !s.upgradesOnly,
+		Domain: s.world.domain, Store: n.store, CrashPoint: n.point, Versions: n.versions,
 		Window: n.window, Wants: func([32]byte) bool { return n.committed != nil },
 		OnCommit: func(did *app.Committed) {
 			if n.work = [2]uint64{did.TxWork, did.Work}; n.committed != nil {

@@ -5,14 +5,14 @@ import (
 	"reflect"
 
 	"weir/app"
-	"weir/app/entries"
+	"weir/app/sysunits"
 	"weir/app/units"
 )
 
 // checkStored compares a node's in-memory catalog with the one that it would read from the ledger
 // after a restart.
 func checkStored(snap *app.Snapshot) error {
-	stored, err := entries.ReadCatalog(snap.Reader(units.KindCatalog))
+	stored, err := sysunits.ReadCatalog(snap.Reader(units.KindCatalog))
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,7 @@ import (
 
 	"weir/app"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/oracle"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -20,8 +20,8 @@ func (s *sim) checkViews() error {
 	snap := s.nodes[0].app.Snapshot()
 	in := oracle.Input{
 		Rows: map[uint32][]oracle.Row{}, Marks: map[uint32][]int64{},
-		Env: expr.Env{
-			Now: snap.TimeMicros, Meter: expr.NewMeter(snap.Env().CallWork, math.MaxInt64),
+		Env: fn.Env{
+			Now: snap.TimeMicros, Meter: fn.NewMeter(snap.Env().CallWork, math.MaxInt64),
 		},
 	}
 	s.report.Replaced += len(snap.Catalog.Successors())
@@ -38,6 +38,9 @@ func (s *sim) checkViews() error {
 			if in.Rows[def.ID], err = s.remember(snap, def, got); err != nil {
 				return err
 			}
+		}
+		if def.Kind == catalog.Corrections {
+			s.restoreExpired(snap, def, got)
 		}
 		if marks := snap.Watermarks(def.ID); len(marks) > 0 {
 			in.Marks[def.ID] = oracle.StreamMarks(def, marks...)

@@ -1,67 +1,72 @@
 package bench
 
 import (
-	"net/http/httptest"
 	"testing"
 	"time"
 
 	"weir/client"
 	"weir/client/api"
-	"weir/node/httpapi"
-	"weir/testnet/memnet"
+	"weir/node/nodetest"
 )
 
-// The phases run against a network in memory and give their figures.
-// served is a network in memory, and what measures it.
-func served(t *testing.T) (*memnet.Network, Config) {
-	chain, err := memnet.New(api.Relation{
-		ID: 1024, Kind: "stream", Version: 1,
-		Columns: []api.RelationColumn{
-			{Name: "id", Type: "bigint"},
-			{Name: "place", Type: "text"},
-			{Name: "amount", Type: "integer"},
-			{Name: "at", Type: "timestamp without time zone"},
-		},
-	}, memnet.DefaultRoom)
-	if err != nil {
-		t.Fatal(err)
-	}
-	srv := httptest.NewServer(httpapi.New(chain, httpapi.Options{}))
-	t.Cleanup(srv.Close)
+// served starts a node, and returns a configuration that measures it.
+func served(t *testing.T) Config {
 	key, err := client.GenerateKey("bench")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return chain, Config{
-		Nodes: []string{srv.URL}, Key: key, Role: "weir", Phase: MinPhase, Writers: 2, Batch: 10,
+	n := nodetest.Start(t, nodetest.Signs(key.Private))
+	return Config{
+		Nodes: []string{n.URL()}, Key: key, Role: "weir", Phase: MinPhase, Writers: 2, Batch: 10,
 	}
+}
+
+// rowsOf returns the number of rows that some writers have committed to the benchmark's streams.
+func rowsOf(t *testing.T, cfg Config, writers ...string) (rows int) {
+	c, err := client.New(cfg.Nodes...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	streams, err := c.Query(t.Context(),
+		`SELECT relname FROM pg_class WHERE relname ~ '^bench_\d+(`+viewed+`)?$'`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, stream := range streams.Rows {
+		for _, w := range writers {
+			lane, err := c.Lane(t.Context(), api.LaneID{Role: cfg.Role, Writer: w, Relation: *stream[0]})
+			if err != nil {
+				t.Fatal(err)
+			}
+			rows += int(lane.LastSeq)
+		}
+	}
+	return rows
 }
 
 // TestSteadyKeepsItsRate has ten batches due in each part: no more may be sent.
 func TestSteadyKeepsItsRate(t *testing.T) {
-	chain, cfg := served(t)
+	cfg := served(t)
 	cfg.Phase, cfg.Rate = time.Second, 1000
 	told := 0
 	parts, err := Steady(t.Context(), cfg, false, func() { told++ })
 	if err != nil || len(parts) != SteadyParts || told != SteadyParts {
 		t.Fatal(parts, told, err)
 	}
-	sent := len(chain.LaneOf("weir", "bench-0").Rows) + len(chain.LaneOf("weir", "bench-1").Rows)
+	sent := rowsOf(t, cfg, "bench-0", "bench-1")
 	if sent == 0 || sent > cfg.Rate || parts[SteadyParts-1].Seconds < 1 {
 		t.Errorf("%d rows were sent in %.1f s", sent, parts[SteadyParts-1].Seconds)
 	}
 }
 
 func TestNetwork(t *testing.T) {
-	chain, cfg := served(t)
+	cfg := served(t)
 	figures, err := Network(t.Context(), cfg)
 	if err != nil || len(figures) != 14 {
 		t.Fatal(figures, err)
 	}
-	var sent float64
-	for _, w := range []string{"bench-0", "bench-1"} {
-		sent += float64(len(chain.LaneOf("weir", w).Rows))
-	}
+	sent := float64(rowsOf(t, cfg, "bench-0", "bench-1"))
 	for _, f := range figures {
 		t.Logf("%s: %.1f %s", f.Name, f.Value, f.Unit)
 		if f.Name == "throughput" && (f.Value <= 0 || f.Value > sent/MinPhase.Seconds()) {
@@ -71,7 +76,7 @@ func TestNetwork(t *testing.T) {
 			t.Errorf("latency of %f ms", f.Value)
 		}
 	}
-	if len(chain.LaneOf("weir", "bench-latency").Rows) == 0 {
+	if rowsOf(t, cfg, "bench-latency") == 0 {
 		t.Error("the latency phase wrote nothing")
 	}
 }

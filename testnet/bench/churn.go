@@ -11,6 +11,7 @@ import (
 
 	"weir/app/members"
 	"weir/client/api"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -258,7 +259,7 @@ func (r *churnRun) arrive(
 func (r *churnRun) reportJailed(ctx context.Context) error {
 	rows, err := r.net.table(ctx, "SELECT node FROM weir_validators WHERE state = 'jailed'")
 	for _, row := range rows {
-		if row[0] != testnet.NodeName(r.silent) {
+		if row[0] != setup.NodeName(r.silent) {
 			fmt.Fprintf(r.Out, "%s fell behind and is jailed: raise --epoch or lower --rate\n", row[0])
 		}
 	}

@@ -10,8 +10,8 @@ import (
 
 	"weir/client"
 	"weir/client/api"
+	"weir/node/setup"
 	"weir/stream/value"
-	"weir/testnet"
 )
 
 const (
@@ -80,7 +80,7 @@ func (l *churnLoad) write(ctx context.Context, nodes []string, writer int) error
 	}
 	defer c.Close()
 	cfg := client.WriterConfig{
-		Key: l.net.Key, Role: testnet.OwnerRole, Writer: fmt.Sprint("churn-", writer),
+		Key: l.net.Key, Role: setup.OwnerRole, Writer: fmt.Sprint("churn-", writer),
 		Relation: "churn", Acknowledged: func(_ *api.Receipt, rows int) { l.acknowledged(writer, rows) },
 	}
 	if writer > 0 {

@@ -16,6 +16,7 @@ import (
 	"weir/client/api"
 	"weir/consensus"
 	"weir/internal/sqlquote"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -37,12 +38,12 @@ func (n *churnNetwork) Ready(ctx context.Context, i int, home string) (address s
 	}
 	d := tx.Domain{ChainID: st.ChainID, GenesisHash: [32]byte(st.GenesisHash)}
 	key, vote, err := consensus.SignReady(home, d.ChainID+members.ReadyChain, st.Height,
-		members.ReadyHash(d, testnet.OwnerRole))
+		members.ReadyHash(d, setup.OwnerRole))
 	if err != nil {
 		return "", err
 	}
 	return members.AddressOf([32]byte(key)), n.Exec(ctx, fmt.Sprintf("CALL ready('%x', %s, %d, '%x')",
-		key, sqlquote.Literal(testnet.NodeName(i)), st.Height, vote))
+		key, sqlquote.Literal(setup.NodeName(i)), st.Height, vote))
 }
 
 // Leave removes a validator at the next election.
@@ -73,17 +74,17 @@ func (n *churnNetwork) Join(ctx context.Context) (i int, err error) {
 		return 0, err
 	}
 	node := &testnet.Node{
-		Index: i, Home: filepath.Join(n.Dir, testnet.NodeName(i)), Ports: n.ports.Node(i),
+		Index: i, Home: filepath.Join(n.Dir, setup.NodeName(i)), Ports: n.ports.Node(i),
 	}
 	join := &consensus.Join{RPC: []string{rpc}, Height: st.CheckpointHeight, Hash: c.ID.Hash}
-	if err := addNode(n.Network, node, testnet.NodeName(i), peers, join); err != nil {
+	if err := addNode(n.Network, node, setup.NodeName(i), peers, join); err != nil {
 		return 0, err
 	}
-	gateway, err := client.HomeKeys(node.Home).Load(testnet.GatewayKey)
+	gateway, err := client.HomeKeys(node.Home).Load(setup.GatewayKey)
 	if err != nil {
 		return 0, err
 	}
-	err = n.Exec(ctx, fmt.Sprintf("CALL add_node(%s, '%s')", sqlquote.Literal(testnet.NodeName(i)),
+	err = n.Exec(ctx, fmt.Sprintf("CALL add_node(%s, '%s')", sqlquote.Literal(setup.NodeName(i)),
 		gateway.Public()))
 	if err != nil {
 		return 0, err

@@ -13,6 +13,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/internal/sqlquote"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -59,13 +60,13 @@ func startChurn(
 			return nil, err
 		}
 	}
-	if net.Key, err = client.HomeKeys(net.Dir).Load(testnet.OwnerKey); err != nil {
+	if net.Key, err = client.HomeKeys(net.Dir).Load(setup.OwnerKey); err != nil {
 		return nil, err
 	}
 	if net.Client, err = client.New(net.Nodes[0].HTTP()); err != nil {
 		return nil, err
 	}
-	net.signer, err = net.Client.NewSigner(ctx, net.Key, testnet.OwnerRole)
+	net.signer, err = net.Client.NewSigner(ctx, net.Key, setup.OwnerRole)
 	return net, err
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"weir/internal/longtest"
 	"weir/internal/sqlquote"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -70,7 +71,7 @@ func elect(t *testing.T, net *churnNetwork, powers ...int64) {
 	t.Helper()
 	policy, want := "SELECT validator, CASE node", map[string]int64{}
 	for i, p := range powers {
-		policy += fmt.Sprintf(" WHEN '%s' THEN %d", testnet.NodeName(i), p)
+		policy += fmt.Sprintf(" WHEN '%s' THEN %d", setup.NodeName(i), p)
 		address, err := validatorAddress(net.Nodes[i].Home)
 		must(t, err)
 		want[address] = p
@@ -192,6 +193,7 @@ func TestOneOfFour(t *testing.T) {
 // TestOneThird checks that the chain continues while less than a third of the voting power is down,
 // and halts at exactly a third.
 func TestOneThird(t *testing.T) {
+	longtest.RequireAll(t, "runs a network for minutes")
 	net := startTestNetwork(t, 5)
 	elect(t, net, 201, 200, 200, 150, 149)
 	kill(t, net, 3, 4)
@@ -207,6 +209,7 @@ func TestOneThird(t *testing.T) {
 // TestIdleNetworkWithOneDown checks that an idle network with a validator down does not change its
 // state, and produces as many blocks as with all validators.
 func TestIdleNetworkWithOneDown(t *testing.T) {
+	longtest.RequireAll(t, "runs a network for minutes")
 	net := startTestNetwork(t, 4)
 	const idle = 40 // blocks between two checkpoints
 	must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET idle_blocks = ", idle)))

@@ -77,14 +77,14 @@ func join(ctx context.Context, cfg JoinConfig, net *testnet.Network) (figures []
 
 // fillOnly loads the network's only node with a progress bar.
 func fillOnly(ctx context.Context, net *testnet.Network, cfg JoinConfig) (uint64, error) {
-	key, err := client.HomeKeys(net.Dir).Load(testnet.OwnerKey)
+	key, err := client.HomeKeys(net.Dir).Load(setup.OwnerKey)
 	if err != nil {
 		return 0, err
 	}
 	bar := term.NewProgress(cfg.Out, "bytes", cfg.Bytes)
 	defer bar.Finish()
 	return Fill(ctx, FillConfig{
-		Nodes: net.URLs(), Key: key, Role: testnet.OwnerRole, Bytes: cfg.Bytes, Progress: bar.Add,
+		Nodes: net.URLs(), Key: key, Role: setup.OwnerRole, Bytes: cfg.Bytes, Progress: bar.Add,
 	})
 }
 
@@ -160,7 +160,8 @@ func addNode(
 		return err
 	}
 	_, err = setup.Join(setup.Node{
-		Home: node.Home, Name: name, PG: node.Ports.PG, HTTP: node.Ports.HTTP, P2P: node.Ports.P2P,
+		TrustLocal: true,
+		Home:       node.Home, Name: name, PG: node.Ports.PG, HTTP: node.Ports.HTTP, P2P: node.Ports.P2P,
 		Metrics: node.Ports.Metrics,
 	}, genesis, peers, join, setup.Members{})
 	if err == nil {

@@ -11,6 +11,7 @@ import (
 
 	"weir/client"
 	"weir/internal/term"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -91,11 +92,11 @@ func Light(ctx context.Context, cfg LightConfig) (all []Spread, err error) {
 			return err
 		}
 		defer c.Close()
-		key, err := client.HomeKeys(net.Dir).Load(testnet.OwnerKey)
+		key, err := client.HomeKeys(net.Dir).Load(setup.OwnerKey)
 		if err != nil {
 			return err
 		}
-		if b.signer, err = c.NewSigner(ctx, key, testnet.OwnerRole); err != nil {
+		if b.signer, err = c.NewSigner(ctx, key, setup.OwnerRole); err != nil {
 			return err
 		}
 		if err := b.fill(ctx); err != nil {
@@ -146,7 +147,7 @@ func (b *lightBench) measure(ctx context.Context) error {
 		}); err != nil {
 			return err
 		}
-		if err := withLight(ctx, b.Weir, append(args, "--keep", "bench"), func(n *lightNode) error {
+		if err := withLight(ctx, b.Weir, append(args, "--replicate", "bench"), func(n *lightNode) error {
 			return b.keep(ctx, n)
 		}); err != nil {
 			return err

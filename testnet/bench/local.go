@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -76,13 +77,13 @@ func Local[T any](ctx context.Context, nodes int, weir string, cfg Config,
 				return err
 			}
 		}
-		cfg.Nodes, cfg.Role, cfg.processes = net.URLs()[:up], testnet.OwnerRole, net.Nodes[:up]
+		cfg.Nodes, cfg.Role, cfg.processes = net.URLs()[:up], setup.OwnerRole, net.Nodes[:up]
 		cfg.SQL = fmt.Sprintf("postgresql://%s@127.0.0.1:%d/weir?sslmode=disable", cfg.Role,
 			net.Nodes[0].Ports.PG)
 		for _, n := range net.Nodes[:up] {
 			cfg.Metrics = append(cfg.Metrics, fmt.Sprintf("http://127.0.0.1:%d/metrics", n.Ports.Metrics))
 		}
-		if cfg.Key, err = client.HomeKeys(net.Dir).Load(testnet.OwnerKey); err != nil {
+		if cfg.Key, err = client.HomeKeys(net.Dir).Load(setup.OwnerKey); err != nil {
 			return err
 		}
 		figures, err = measure(ctx, cfg)

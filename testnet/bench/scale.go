@@ -16,6 +16,7 @@ import (
 	"weir/client/api"
 	"weir/client/networks"
 	"weir/ledger/proof"
+	"weir/node/setup"
 	"weir/stream/catalog"
 	"weir/stream/value"
 	"weir/testnet"
@@ -96,7 +97,7 @@ func closeWindow(ctx context.Context, t *tree.Tree) (time.Duration, error) {
 			at.Format(time.RFC3339), rows)
 		done := make(chan error)
 		for _, part := range t.Parts {
-			go func() { done <- tree.Exec(ctx, part.Nodes[0], testnet.OwnerRole, sql) }()
+			go func() { done <- tree.Exec(ctx, part.Nodes[0], setup.OwnerRole, sql) }()
 		}
 		for range t.Parts {
 			err = errors.Join(err, <-done)

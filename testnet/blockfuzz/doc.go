@@ -16,4 +16,14 @@
 //
 // Results must never depend on the speed of the machine, so times are scaled by a reference
 // workload that is measured in the same run.
+//
+// The bounds are in docs/reference/performance.md. Sweep has a tenth of the default budgets unless
+// given -scale 1, with which scattered keys can exceed the bounds. The flag -rows builds a store of
+// which the caches hold about 1%; that takes 4 GB, and -dir keeps it for later runs. The scripts of
+// -large, in testdata, measure blocks that need a large state or several budgets at once.
+//
+// The search does not generate several organisations, votes, joint roles, subjects, backlogs that
+// catch up over a large state, or large states of sessions, patterns, recursions and histories. It
+// does not measure checkpoints, waiting for a disk, or what a node does with a block afterwards,
+// such as its audit log and column files.
 package blockfuzz

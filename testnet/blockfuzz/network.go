@@ -104,7 +104,8 @@ func newNetworkOf(version uint32, scale uint64, options ...func(*app.Config, *au
 func (n *network) config(kv store.KV) app.Config {
 	n.disk = &countingStore{KV: kv}
 	return app.Config{
-		Domain: n.domain, Store: n.disk, Each: inParallel, Versions: 1,
+		AdmitOnOldVersions: true,
+		Domain:             n.domain, Store: n.disk, Each: inParallel, Versions: 1,
 		OnCommit: func(c *tx.Committed) { n.last = c },
 	}
 }

@@ -38,7 +38,8 @@ func (r *run) restrict(Step) {
 // preparations has the statements that the owner executes once before a step of some kinds.
 var preparations = map[string]string{
 	"typed documents": "CREATE STREAM IF NOT EXISTS documents (d jsonb)",
-	"restricted role": "GRANT ALL ON t, u, h, k TO " + clerk,
+	"restricted role": "GRANT ALL ON t, u, h, k TO " + clerk +
+		"; GRANT SELECT ON ALL TABLES IN SCHEMA public TO " + clerk,
 	"imported table": createServer + "CREATE TABLE IF NOT EXISTS copy_of_$R (network text, id int, " +
 		columns + ") FROM NETWORK self TABLE $R",
 	"imported stream": createServer + "CREATE STREAM IF NOT EXISTS copy_of_s (network text, id int, " +

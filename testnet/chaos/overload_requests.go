@@ -11,6 +11,7 @@ import (
 
 	"weir/app/tx"
 	weir "weir/client"
+	"weir/node/setup"
 	weirv1 "weir/proto/weir/v1"
 	"weir/stream/row"
 	"weir/testnet"
@@ -42,7 +43,7 @@ type requests struct {
 }
 
 func newRequests(ctx context.Context, net *testnet.Network) (*requests, error) {
-	key, err := weir.HomeKeys(net.Dir).Load(testnet.OwnerKey)
+	key, err := weir.HomeKeys(net.Dir).Load(setup.OwnerKey)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +110,7 @@ func (q *requests) sign(request int64) ([]byte, error) {
 		Payload: row.EncodePayload(cols, requestRows),
 	}
 	return tx.SignWith(q.key, q.domain, &weirv1.Header{
-		Role: testnet.OwnerRole, ValidUntil: q.until, Nonce: uint64(request),
+		Role: setup.OwnerRole, ValidUntil: q.until, Nonce: uint64(request),
 		Operations: []*weirv1.Operation{tx.AppendOp(spec)},
 	}, [][]byte{spec.Payload})
 }

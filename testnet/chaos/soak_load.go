@@ -14,7 +14,7 @@ import (
 	weir "weir/client"
 	"weir/client/verify"
 	"weir/client/verify/comet"
-	"weir/testnet"
+	"weir/node/setup"
 )
 
 // The kinds of operations that only a soak run has.
@@ -111,8 +111,8 @@ func sendBatch(ctx context.Context, c *client, op *Operation) error {
 func (r *run) newWriter(ctx context.Context, node int, cfg weir.WriterConfig) (
 	api *weir.Client, w *weir.Writer, err error,
 ) {
-	cfg.Role = testnet.OwnerRole
-	if cfg.Key, err = weir.HomeKeys(r.net.Dir).Load(testnet.OwnerKey); err != nil {
+	cfg.Role = setup.OwnerRole
+	if cfg.Key, err = weir.HomeKeys(r.net.Dir).Load(setup.OwnerKey); err != nil {
 		return nil, nil, err
 	}
 	if api, err = weir.New(r.net.Nodes[node].HTTP()); err != nil {
@@ -221,7 +221,7 @@ func (r *run) proveNumber(ctx context.Context, api *weir.Client, sql string) (in
 	if err != nil {
 		return 0, err
 	}
-	proof, err := api.Prove(ctx, sql)
+	proof, err := api.ProveRanges(ctx, sql)
 	if err != nil {
 		return 0, err
 	}

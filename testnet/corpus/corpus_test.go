@@ -14,7 +14,7 @@ import (
 
 	"weir/client/verdict"
 	"weir/client/verify"
-	"weir/client/verify/wire"
+	"weir/ledger/wire"
 )
 
 // A recording is one Zstandard frame of blobs, as in a proof file: the genesis file of a network,

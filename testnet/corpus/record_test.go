@@ -23,7 +23,6 @@ import (
 	"weir/internal/porttest"
 	"weir/protocol"
 	"weir/stream/streamtest/postgres"
-	"weir/stream/streamtest/sqlfuzz"
 	"weir/testnet/sqldiff"
 )
 
@@ -39,7 +38,7 @@ func TestRecord(t *testing.T) {
 		t.Skip("it needs -weir and -release")
 	}
 	const newest = int(protocol.Stable)
-	for version := 1; version <= newest; version++ {
+	for version := int(protocol.OldestWritable); version <= newest; version++ {
 		record(t, fmt.Sprint("features-v", version), version, (*recorder).features)
 		record(t, fmt.Sprint("sqlfuzz-v", version), version, func(r *recorder) {
 			r.randomQueries(uint64(version)<<20, 100*version*version)
@@ -84,7 +83,7 @@ func startRecorder(t *testing.T, version int) *recorder {
 	r := &recorder{t: t, pg: porttest.Address(t), slots: make(chan struct{}, 40)}
 	home, address := t.TempDir(), porttest.Address(t)
 	node := exec.Command(*binary, "dev", "--home", home, "--protocol", strconv.Itoa(version),
-		"--pg", r.pg, "--http", address, fmt.Sprint("--wasm=", version >= 3))
+		"--pg", r.pg, "--http", address, "--wasm")
 	r.must(node.Start())
 	t.Cleanup(func() { _, _ = node.Process.Signal(os.Interrupt), node.Wait() })
 	var err error
@@ -147,7 +146,7 @@ func (r *recorder) prove(path, query string) {
 func (r *recorder) fetch(ctx context.Context, query string) ([]byte, error) {
 	query, lineage := strings.CutPrefix(query, "WHY ")
 	if !lineage {
-		return r.client.Prove(ctx, query)
+		return r.client.ProveRanges(ctx, query)
 	}
 	l, err := r.client.Why(ctx, query, api.WhyOptions{Proof: true})
 	if err != nil {
@@ -181,14 +180,14 @@ func (r *recorder) features() {
 
 func (r *recorder) randomQueries(seed uint64, n int) {
 	conn := r.session()
-	r.must(conn.Exec(r.t.Context(), sqlfuzz.Schema()).Close())
+	r.must(conn.Exec(r.t.Context(), sqldiff.ViewSchema).Close())
 	for table := range 3 {
 		r.must(conn.Exec(r.t.Context(), fmt.Sprintf(`INSERT INTO t%d VALUES (1, 0, %[1]d, 'a'),
 			(2, NULL, 1, ''), (3, 1, NULL, 'ab'), (%d, 2, -1, NULL), (9, 1, 3, 'B')`, table, 4+table),
 		).Close())
 	}
 	for i := range uint64(n) {
-		r.prove("", sqlfuzz.Generate(seed+i).Query())
+		r.prove("", sqldiff.ViewQuery(seed+i))
 	}
 }
 

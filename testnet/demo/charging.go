@@ -160,9 +160,13 @@ func (c *charging) declare(ctx context.Context) (err error) {
 		{provider, createDisputes},
 		{supplier, createEnergy},
 		{supplier, "INSERT INTO energy_prices VALUES\n('2022-10-01Z', 0.19), ('2022-11-01Z', 0.26)"},
+		{operator, "GRANT SELECT ON records, meters, prices TO provider"},
+		{provider, "GRANT SELECT ON cards, disputes TO operator"},
+		{supplier, "GRANT SELECT ON energy_prices TO provider"},
 		{operator, createReadings},
 		{operator, createSessions},
 		{operator, createCharges},
+		{operator, "GRANT SELECT ON sessions, charges TO provider"},
 		{provider, createSettlement},
 	} {
 		r, err := c.exec(ctx, s.owner, s.sql)

@@ -67,8 +67,8 @@ func (c *charging) proveAsDriver(ctx context.Context) error {
 		return fmt.Errorf("a valid proof was rejected: %w", err)
 	}
 	c.table(&p.Answer)
-	_, err = her.Prove(ctx, strings.Replace(driverBill, "CARD1", "CARD2", 1))
-	if refusal, ok := errors.AsType[*api.Error](err); !ok || refusal.SQLState != "42501" ||
+	other, err := her.Query(ctx, strings.Replace(driverBill, "CARD1", "CARD2", 1))
+	if err != nil || len(other.Rows) > 0 ||
 		bytes.Contains(file, []byte("CARD2")) || bytes.Contains(file, []byte("CARD3")) {
 		return errors.Join(errors.New("the driver can learn of other drivers"), err)
 	}

@@ -59,6 +59,8 @@ FROM operator.sessions AS s
 
 // handOverViews makes the formulas the property of all three. The rows stay with their owners.
 const handOverViews = `CREATE ROLE clearing JOINT (operator, provider, supplier);
+GRANT SELECT ON operator.records, operator.prices, provider.cards, provider.disputes,
+  supplier.energy_prices TO clearing;
 ALTER MATERIALIZED VIEW operator.readings OWNER TO clearing;
 ALTER MATERIALIZED VIEW operator.sessions OWNER TO clearing;
 ALTER MATERIALIZED VIEW operator.charges OWNER TO clearing;

@@ -49,11 +49,11 @@ BEGIN
     RAISE 'cannot pay %', payee USING ERRCODE = 'CL002';
   END IF;
   INSERT INTO clearing.transfers VALUES (session_user, ref, payee, amount);
-END $body$`
+END $body$;
+GRANT EXECUTE ON PROCEDURE clearing.transfer TO alder, birch, cedar, dogwood`
 
 	openAccounts = `INSERT INTO clearing.accounts VALUES
-  ('alder', 1000000), ('birch', 1000000), ('cedar', 1000000), ('dogwood', 1000000);
-GRANT SELECT ON clearing.accounts, clearing.transfers TO PUBLIC`
+  ('alder', 1000000), ('birch', 1000000), ('cedar', 1000000), ('dogwood', 1000000)`
 
 	totalQuery   = "SELECT sum(balance) AS total FROM clearing.accounts"
 	openingTotal = "4000000.00"

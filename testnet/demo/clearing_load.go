@@ -89,7 +89,7 @@ func (c *clearing) audit(ctx context.Context, stop func() bool) (proofs int, err
 }
 
 func (c *clearing) proven(ctx context.Context, query string) (*Proven, error) {
-	file, err := c.client.Prove(ctx, query)
+	file, err := c.client.ProveRanges(ctx, query)
 	if err != nil {
 		return nil, err
 	}

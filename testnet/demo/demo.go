@@ -13,6 +13,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/client/verdict"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -52,7 +53,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	d := &story{Options: o, dir: filepath.Join(dir, "network"), began: time.Now()}
 	defer func() {
 		if err == nil && o.Keep {
-			d.sayConnect(testnet.OwnerRole, worstAirports, salesView)
+			d.sayConnect(setup.OwnerRole, worstAirports, salesView)
 			return
 		}
 		err = errors.Join(err, d.cleanUp(dir))
@@ -108,14 +109,14 @@ func writer(p int) string { return fmt.Sprintf("p%d", p) }
 
 // startNetwork makes the network and starts its processes.
 func (d *story) startNetwork(ctx context.Context) error {
-	var members []testnet.Member
+	var members []setup.Member
 	for p := range producers {
 		k, err := client.GenerateKey(writer(p))
 		if err != nil {
 			return err
 		}
 		d.keys = append(d.keys, k)
-		members = append(members, testnet.Member{
+		members = append(members, setup.Member{
 			Role: producerRole, Key: k, Writers: []string{writer(p)},
 		})
 	}

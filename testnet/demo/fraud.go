@@ -12,6 +12,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/internal/term"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -36,7 +37,7 @@ func Fraud(ctx context.Context, o Options) (err error) {
 	f := &fraud{story: story{Options: o, dir: filepath.Join(dir, "network"), began: time.Now()}}
 	defer func() {
 		if err == nil && o.Keep {
-			f.sayConnect(testnet.OwnerRole, riskiestSites, "scores")
+			f.sayConnect(setup.OwnerRole, riskiestSites, "scores")
 			f.say("The proof of the score is in the network's directory:\n"+
 				"  weir verify %s --trust %s --model %s\n", f.proofPath(), f.net.Genesis(), f.version)
 			return
@@ -69,27 +70,27 @@ type fraud struct {
 
 // start creates and starts a network that admits the scanners.
 func (f *fraud) start(ctx context.Context) error {
-	var members []testnet.Member
+	var members []setup.Member
 	for _, s := range scanners {
 		k, err := client.GenerateKey(s.name)
 		if err != nil {
 			return err
 		}
 		f.keys = append(f.keys, k)
-		members = append(members, testnet.Member{Role: scannerRole, Key: k, Writers: []string{s.name}})
+		members = append(members, setup.Member{Role: scannerRole, Key: k, Writers: []string{s.name}})
 	}
 	o := testnet.Options{ChainID: "weir-fraud", Members: members, Homes: f.Homes}
 	if err := f.startValidators(ctx, o, func(int) string { return "" }); err != nil {
 		return err
 	}
-	key, err := client.HomeKeys(f.dir).Load(testnet.OwnerRole)
+	key, err := client.HomeKeys(f.dir).Load(setup.OwnerRole)
 	if err != nil {
 		return err
 	}
 	if f.genesis, err = os.ReadFile(f.net.Genesis()); err != nil {
 		return fmt.Errorf("read the genesis file: %w", err)
 	}
-	f.owner, err = f.client.NewSigner(ctx, key, testnet.OwnerRole)
+	f.owner, err = f.client.NewSigner(ctx, key, setup.OwnerRole)
 	return err
 }
 

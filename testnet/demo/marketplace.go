@@ -13,6 +13,7 @@ import (
 	"weir/client/networks"
 	"weir/light/deep"
 	"weir/node/authn"
+	"weir/node/setup"
 	"weir/testnet"
 	"weir/testnet/tree"
 )
@@ -41,7 +42,8 @@ CREATE STREAM claims (network text, window_end timestamptz, shop text, amount nu
 CREATE MATERIALIZED VIEW settlement AS
   SELECT window_end, sum(CASE network WHEN 'acme' THEN amount ELSE -amount END) AS bolt_owes_acme,
     count(DISTINCT network) AS parts
-  FROM claims WHERE shop <> network GROUP BY window_end EMIT ON WINDOW CLOSE`
+  FROM claims WHERE shop <> network GROUP BY window_end EMIT ON WINDOW CLOSE;
+GRANT SELECT ON claims, settlement TO acme, bolt`
 
 	lastSettlement = "SELECT * FROM market.settlement WHERE window_end = '2026-03-05Z'"
 )
@@ -142,7 +144,7 @@ func (m *marketplace) homes(n *testnet.Network, appState []byte) error {
 func (m *marketplace) sell(ctx context.Context) error {
 	for i, seller := range m.tree.Parts {
 		sql := sellerSQL + "; INSERT INTO prices (item, price) VALUES " + m.prices[i] + ";" + ordersSQL
-		if err := tree.Exec(ctx, seller.Nodes[0], testnet.OwnerRole, sql); err != nil {
+		if err := tree.Exec(ctx, seller.Nodes[0], setup.OwnerRole, sql); err != nil {
 			return err
 		}
 		res, err := tree.Await(ctx, seller, "SELECT count(*) FROM orders")
@@ -159,7 +161,7 @@ func (m *marketplace) link(ctx context.Context) error {
 	common, sql := m.tree.Parent, commonSQL
 	for i, seller := range m.tree.Parts {
 		token, _, err := authn.CreateToken(seller.Nodes[0].Home,
-			authn.Token{Role: testnet.OwnerRole, Relations: []string{"claims"}})
+			authn.Token{Role: setup.OwnerRole, Relations: []string{"claims"}})
 		if err != nil {
 			return err
 		}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"weir/client"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -27,7 +28,7 @@ const (
 
 // keepSending creates the agency's relations, and leaves a process behind that runs Send.
 func (d *story) keepSending(ctx context.Context) error {
-	owner, err := d.signer(ctx, testnet.OwnerKey, testnet.OwnerRole)
+	owner, err := d.signer(ctx, setup.OwnerKey, setup.OwnerRole)
 	if err != nil {
 		return err
 	}
@@ -44,7 +45,8 @@ func (d *story) keepSending(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.execAll(ctx, signer, createBookings, createSales); err != nil {
+	share := fmt.Sprintf("GRANT SELECT ON %s TO %s, %s", salesView, airline, setup.OwnerRole)
+	if err := d.execAll(ctx, signer, createBookings, createSales, share); err != nil {
 		return err
 	}
 	w, err := d.client.NewWriter(ctx, client.WriterConfig{

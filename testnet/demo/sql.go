@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"weir/client"
-	"weir/testnet"
+	"weir/node/setup"
 	"weir/testnet/flights"
 )
 
@@ -28,6 +28,9 @@ FROM flights GROUP BY origin, destination`
 	createAirports = `CREATE MATERIALIZED VIEW airports AS
 SELECT origin, count(*) AS flights, avg(delay_min) AS avg_delay, max(delay_min) AS max_delay
 FROM flights GROUP BY origin`
+
+	shareFlights = "GRANT SELECT ON flights, daily_delays, routes, airports TO " +
+		airport + ", " + agency + ", " + regulator
 )
 
 // The questions that it asks them.
@@ -46,7 +49,7 @@ const (
 
 // declare creates the stream, admits its producers, and creates the views.
 func (d *story) declare(ctx context.Context) error {
-	signer, err := d.signer(ctx, testnet.OwnerKey, testnet.OwnerRole)
+	signer, err := d.signer(ctx, setup.OwnerKey, setup.OwnerRole)
 	if err != nil {
 		return err
 	}
@@ -57,7 +60,7 @@ func (d *story) declare(ctx context.Context) error {
 	grant := fmt.Sprintf("GRANT INSERT ON flights TO %s WRITERS (%s)", producerRole,
 		strings.Join(writers, ", "))
 	return d.execAll(ctx, signer,
-		flights.CreateStream, grant, createDaily, createRoutes, createAirports)
+		flights.CreateStream, grant, createDaily, createRoutes, createAirports, shareFlights)
 }
 
 // signer returns a signer for a role, with a key of the network's directory.

@@ -14,4 +14,17 @@
 //
 // The program alone must decide which comparison applies, never a result. Every difference that is
 // tolerated is a row of the table in known.go, and is counted.
+//
+//	go test ./testnet/flinkdiff -run TestSearch -v -timeout 0 -seed 21000 -programs 3000
+//
+// The script scripts/peers.d/flink.sh installs Flink. Its operators run with default settings on
+// one thread of its test harness, which fixes the order across inputs. The flag -time limits a
+// search, and -answers FILE keeps Flink's results for the next one. Plain go test uses recorded
+// results, and needs no Java.
+//
+// A query has up to three stages, and ten consecutive seeds share one. Seeds from 10000 also make
+// each stage a view of its own, and end inputs by idle_timeout. A view that is created after the
+// script must have the same rows. A known difference counts only if the systems agree once its
+// cause is removed. The search has one producer, and no allowed_lateness, self-joins, or windows of
+// weeks or months.
 package flinkdiff

@@ -81,7 +81,7 @@ func TestRecordedAnswers(t *testing.T) {
 func TestSearch(t *testing.T) {
 	n := *programs
 	if n == 0 {
-		longtest.Require(t, "it starts a JVM")
+		longtest.RequireAll(t, "it starts a JVM")
 		n = 80
 	}
 	f := open(t, *answers)

@@ -19,7 +19,7 @@ type known struct {
 	without func(*Difference) *Program
 }
 
-// knownDifferences are listed in docs/reference/reliability.md.
+// knownDifferences are those that the search tolerates.
 var knownDifferences = []known{
 	{
 		name:    "FIRST_VALUE and LAST_VALUE with OVER do not skip NULLs",

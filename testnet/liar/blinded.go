@@ -28,12 +28,10 @@ func (n *Node) blindedLies(signer *client.Signer) []lie {
 		"CREATE POLICY own ON bills USING (customer = current_subject())",
 		"GRANT SELECT ON bills TO customers",
 		"INSERT INTO bills VALUES ('weir/ann', 1, 1), ('weir/ann', 2, 2), ('weir/bob', 1, 900)",
-		"CREATE TABLE dues (k int PRIMARY KEY, n int)", "INSERT INTO dues VALUES (1, 10), (2, 20)")
-	asAnn, token := n.customer(ann)
+		"CREATE TABLE dues (k int PRIMARY KEY, n int)", "INSERT INTO dues VALUES (1, 10), (2, 20)",
+		"GRANT SELECT ON dues TO PUBLIC")
+	asAnn := n.readFor(ann)
 	asBob, _ := n.customer(bob)
-	n.token, n.common.Customer = token, ann
-	n.common.Token = filepath.Join(n.t.TempDir(), "token")
-	n.must(os.WriteFile(n.common.Token, []byte(token), 0o600))
 
 	const (
 		all       = "SELECT coalesce(sum(n), 0) FROM bills"
@@ -76,6 +74,15 @@ func (n *Node) blindedLies(signer *client.Signer) []lie {
 			t.Lo, t.Hi = toBob(t.Lo), append(toBob(t.Lo), 0)
 		}),
 	}
+}
+
+// readFor makes all clients read for a customer, and returns her client of the honest node.
+func (n *Node) readFor(subject string) *client.Client {
+	c, token := n.customer(subject)
+	n.token, n.common.Customer = token, subject
+	n.common.Token = filepath.Join(n.t.TempDir(), "token")
+	n.must(os.WriteFile(n.common.Token, []byte(token), 0o600))
+	return c
 }
 
 // customer returns a client of the honest node with the token of a subject, and that token.

@@ -16,7 +16,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"weir/app/auth"
 	"weir/client"
 	"weir/client/api"
 	"weir/internal/proxytest"
@@ -48,6 +47,9 @@ const (
 	// These are Query for clients that let the node select a customer's rows.
 	Own     Kind = "own"
 	Subject Kind = "subject" // for those of them that know her subject, as from her token
+
+	// SelfContained is Query for clients that verify the rows themselves, even if Attested is set.
+	SelfContained Kind = "self-contained"
 )
 
 // Question is what a client is to ask the node, with verification.
@@ -66,12 +68,16 @@ type Question struct {
 	Customer   string `json:"customer"` // a subject
 	Token      string `json:"token"`    // the path of her token
 	Links      string `json:"links"`    // the path of a links.toml
+	// Attested asks for a file to hand on, where a client could also read through a range proof.
+	Attested bool `json:"attested"`
 }
 
 // Node is a network of one validator behind a proxy that lies on request.
 type Node struct {
 	Honest *nodetest.Network
 	URL    string
+
+	operator *nodetest.Operator // writes in place of conn, if the version is not writable
 
 	t      *testing.T
 	client *client.Client
@@ -92,7 +98,8 @@ type lie struct {
 	// proof returns the file to send. A lie without one replaces parameters of the request.
 	proof      prover
 	parameters map[string]string
-	reply      replier // takes the place of both
+	reply      replier  // takes the place of both
+	attested   attester // likewise
 	// correctable is set if the answer also proves the truth, which a client may then return.
 	correctable bool
 }
@@ -105,9 +112,9 @@ const refused = "(refused)"
 // Start runs a node until the test ends. It has protocol version 2, on which a prover has the most
 // choices.
 func Start(t *testing.T) *Node {
-	n := standBefore(t, nodetest.Start(t, func(g *auth.Genesis) {
-		g.ProtocolVersion, g.Parameters = 2, auth.ParametersOf(2)
-	}))
+	network, operator := nodetest.StartOld(t, 2)
+	n := standBefore(t, network)
+	n.operator = operator
 	n.lies = n.prepare()
 	return n
 }
@@ -151,6 +158,9 @@ func (n *Node) serve(h http.HandlerFunc) (url string) {
 	return server.URL
 }
 
+// noChange is a write without any effect, which versions that are not writable also take.
+const noChange = "CREATE SCHEMA IF NOT EXISTS public"
+
 // hurry causes a block while a proof waits for its header, which on an idle network takes a second.
 func (n *Node) hurry(next http.Handler) http.HandlerFunc {
 	conn, mu := n.connect("weir"), new(sync.Mutex)
@@ -160,7 +170,7 @@ func (n *Node) hurry(next http.Handler) http.HandlerFunc {
 			defer time.AfterFunc(20*time.Millisecond, func() {
 				mu.Lock()
 				defer mu.Unlock()
-				_ = conn.Exec(n.t.Context(), "NOTIFY hurry").Close() // the block comes in any case
+				_ = conn.Exec(n.t.Context(), noChange).Close() // the block comes in any case
 			}).Stop()
 		}
 		next.ServeHTTP(w, r)
@@ -174,10 +184,14 @@ var routes = map[Kind]string{
 	Consistency: api.PathConsistency, Agreed: api.PathProve, Call: api.PathCall,
 	Rows: api.PathRanges, Feed: api.PathRanges, Group: api.PathRanges, Deep: api.PathWhy,
 	Approved: api.PathProve, ApprovedLineage: api.PathWhy, ApprovedRows: api.PathRanges,
-	Own: api.PathProve, Subject: api.PathProve,
+	Own: api.PathProve, Subject: api.PathProve, SelfContained: api.PathProve,
 }
 
 func (n *Node) tell(l *lie, w http.ResponseWriter, r *http.Request, honest http.Handler) {
+	if l.attested != nil {
+		n.tellAttested(l, w, r, honest)
+		return
+	}
 	if l.reply != nil {
 		n.replyTo(l, w, r, honest)
 		return
@@ -215,6 +229,10 @@ func (n *Node) must(err error) {
 // Exec runs statements on the honest node.
 func (n *Node) Exec(statements ...string) {
 	n.t.Helper()
+	if n.operator != nil {
+		n.operator.Exec(statements...)
+		return
+	}
 	for _, s := range statements {
 		n.must(n.conn.Exec(n.t.Context(), s).Close())
 	}

@@ -28,7 +28,13 @@ func askInGo(t *testing.T, q Question) (string, error) {
 	}
 	options := verdict.Options{Genesis: genesis}
 	asked := verdict.Question{SQL: q.Subject, Complete: routes[q.Kind] == api.PathWhy}
+	asked.Form = api.SelfContained
+	if q.Attested && q.Kind != SelfContained {
+		asked.Form = api.AutoForm
+	}
 	switch q.Kind {
+	case Subject:
+		asked.Subject = q.Customer
 	case Call:
 		return callInGo(t, q, options)
 	case Deep:
@@ -44,7 +50,7 @@ func askInGo(t *testing.T, q Question) (string, error) {
 	if asked.Complete {
 		l, err = c.Why(t.Context(), q.Subject, api.WhyOptions{Complete: true})
 	} else {
-		l.Proof, err = c.Prove(t.Context(), q.Subject)
+		l.Proof, err = c.ProveAs(t.Context(), asked.Form, q.Subject)
 	}
 	if err != nil {
 		return "", err
@@ -101,6 +107,11 @@ func callInGo(t *testing.T, q Question, o verdict.Options) (string, error) {
 func TestLiesOfTheNewestVersion(t *testing.T) {
 	StartNewest(t).Check(t, func(q Question) (string, error) { return askInGo(t, q) },
 		Query, Agreed, Approved, ApprovedLineage, Own, Subject, Call)
+}
+
+func TestLiesAboutAttestedAnswers(t *testing.T) {
+	StartAttesting(t).Check(t, func(q Question) (string, error) { return askInGo(t, q) },
+		Query, Current, Subject, Agreed, Approved, SelfContained)
 }
 
 func TestLiesOfASuccessor(t *testing.T) {

@@ -36,7 +36,7 @@ func (n *Node) proofOf(query, path string, changes ...func(*verify.Evidence)) pr
 
 func proofFor(c *client.Client, query, path string, changes ...func(*verify.Evidence)) prover {
 	return func(ctx context.Context) (*verify.Evidence, error) {
-		file, err := c.Prove(api.WithSearchPath(ctx, api.SearchPath{List: path}), query)
+		file, err := c.ProveRanges(api.WithSearchPath(ctx, api.SearchPath{List: path}), query)
 		return changed(file, err, changes)
 	}
 }

@@ -28,6 +28,14 @@ import (
 
 // StartNewest is Start for the lies about what later protocol versions have added.
 func StartNewest(t *testing.T) *Node {
+	n, signer := startSigning(t)
+	n.lies = slices.Concat(n.valueLies(), n.ruleLies(), n.approvalLies(signer), n.blindedLies(signer),
+		n.callLies(signer), n.omittedNameLies(), n.rangeLies())
+	return n
+}
+
+// startSigning runs a node of the newest version without any lie, and returns its admin's signer.
+func startSigning(t *testing.T) (*Node, *client.Signer) {
 	dir := t.TempDir()
 	key, err := client.KeysIn(dir).Create("caller")
 	if err != nil {
@@ -38,9 +46,7 @@ func StartNewest(t *testing.T) *Node {
 	n.common.Key = filepath.Join(dir, "caller.json")
 	signer, err := n.client.NewSigner(t.Context(), key, "weir")
 	n.must(err)
-	n.lies = slices.Concat(n.valueLies(), n.ruleLies(), n.approvalLies(signer), n.blindedLies(signer),
-		n.callLies(signer), n.rangeLies())
-	return n
+	return n, signer
 }
 
 // sign runs statements that need an admin key.
@@ -60,7 +66,8 @@ func (n *Node) valueLies() []lie {
 	n.Exec("CREATE TABLE wide (k numeric PRIMARY KEY, n int)",
 		"INSERT INTO wide VALUES (1e50, 1), (1e50 + 1, 2), (1e50 + 2, 3)",
 		"CREATE TABLE periods (during numrange PRIMARY KEY, n int)",
-		"INSERT INTO periods VALUES ('[1,5)', 1), ('[1,5]', 2), ('(1,5]', 3), ('[3,4]', 4), ('[4,9]', 5)")
+		"INSERT INTO periods VALUES ('[1,5)', 1), ('[1,5]', 2), ('(1,5]', 3), ('[3,4]', 4), ('[4,9]', 5)",
+		"GRANT SELECT ON wide, periods TO PUBLIC")
 	// rowsOf keeps the question and its plan, and proves the key range of another.
 	rowsOf := func(other, query string) prover {
 		e, plan := n.now(other), n.now(query).Plan
@@ -80,12 +87,30 @@ func (n *Node) valueLies() []lie {
 	}
 }
 
+// omittedNameLies rely on names that the files of earlier versions did not prove.
+func (n *Node) omittedNameLies() []lie {
+	const enum, alias = "SELECT ('a'::string < 'b')::int", "SELECT 3::double::int"
+	n.Exec("CREATE TYPE string AS ENUM ('b', 'a')", "CREATE SCHEMA ours", "CREATE SCHEMA theirs",
+		"CREATE STREAM ours.audit (n int)", "CREATE STREAM theirs.audit (n int)")
+	return []lie{{
+		name: "no enum for an alias", kind: Query, subject: enum, truth: "0",
+		proof: n.proofOf("SELECT ('a'::text < 'b')::int", "", labelled(enum)),
+	}, {
+		name: "no proof that an alias is no enum", kind: Query, subject: alias, truth: "3",
+		proof: n.proofOf(alias, "", func(e *verify.Evidence) { e.Names = nil }),
+	}, {
+		name: "a stream in another schema", kind: Consistency, subject: "ours.audit",
+		parameters: map[string]string{"stream": "theirs.audit"},
+	}}
+}
+
 // ruleLies hide that a formula has changed from a client that demands the earlier one.
 func (n *Node) ruleLies() []lie {
 	const query = "SELECT eur FROM bill"
 	n.Exec("CREATE TABLE used (kwh int)", "INSERT INTO used VALUES (10)",
 		"CREATE FUNCTION price(kwh int) RETURNS int LANGUAGE sql AS 'SELECT 2 * kwh'",
-		"CREATE VIEW bill AS SELECT price(kwh) AS eur FROM used")
+		"CREATE VIEW bill AS SELECT price(kwh) AS eur FROM used",
+		"GRANT SELECT ON used, bill TO PUBLIC")
 	agreed := n.now(query)
 	file, err := verify.Build(agreed)
 	n.must(err)
@@ -109,12 +134,15 @@ func (n *Node) approvalLies(signer *client.Signer) []lie {
 	const fee, claim, total = "SELECT n FROM fee", "SELECT n FROM claims", "TABLE total_hours"
 	n.common.ApprovedBy = "weir"
 	n.Exec("CREATE TABLE hours (n int)", "INSERT INTO hours VALUES (10)",
-		"CREATE MATERIALIZED VIEW total_hours AS SELECT sum(n) FROM hours")
+		"CREATE MATERIALIZED VIEW total_hours AS SELECT sum(n) FROM hours",
+		"GRANT SELECT ON hours, total_hours TO PUBLIC")
 	n.sign(signer, "CREATE ROLE mallory", "ALTER ROLE mallory SET may_create = on",
-		"CALL propose($$CREATE VIEW fee AS SELECT 2 * n AS n FROM hours$$)",
+		`CALL propose($$CREATE VIEW fee AS SELECT 2 * n AS n FROM hours;
+			GRANT SELECT ON fee TO PUBLIC$$)`,
 		"CALL propose($$ALTER VIEW fee OWNER TO mallory$$)", "GRANT CREATE ON SCHEMA public TO mallory")
 	approved := n.now(fee)
 	n.must(n.connect("mallory").Exec(n.t.Context(), `CREATE TABLE claims AS SELECT 900 AS n;
+		GRANT SELECT ON claims TO PUBLIC;
 		CREATE OR REPLACE VIEW fee AS SELECT 9 * n AS n FROM hours`).Close())
 	n.Exec("CREATE VIEW claimed AS " + claim)
 	claimPlan := n.now(claim).Plan
@@ -235,7 +263,8 @@ func (n *Node) callLies(signer *client.Signer) []lie {
 func (n *Node) rangeLies() (lies []lie) {
 	n.Exec("CREATE TABLE decoy (k numeric PRIMARY KEY, n int)", "INSERT INTO decoy VALUES (1, 900)",
 		"CREATE TABLE stock (k numeric PRIMARY KEY, n int)",
-		"INSERT INTO stock SELECT 1e50 + g, 1 FROM generate_series(1, 300) g")
+		"INSERT INTO stock SELECT 1e50 + g, 1 FROM generate_series(1, 300) g",
+		"GRANT SELECT ON decoy, stock TO PUBLIC")
 	older := n.now("SELECT 1").Height
 	n.Exec("UPDATE stock SET n = 2 WHERE k = 1e50 + 1")
 	n.common.From = n.now("SELECT 1").Height

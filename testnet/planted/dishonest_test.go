@@ -33,8 +33,10 @@ var guardBugs = []struct {
 		`err == nil || err.GetFields().Raised || planted == "talkative-definer" {`,
 	}, dishonestMember, `(?s)a hidden value is returned.*already exists`},
 	{"talkative-script", edit{
-		"app/execute/script.go", "if rej != nil && !r.unbound {",
-		`if rej != nil && !r.unbound && planted != "talkative-script" {`,
+		"app/execute/script_trial.go", "\n\ts.Budget.Take(work)\n",
+		`
+		if s.Budget.Take(work); planted == "talkative-script" { hidden = nil }
+		`,
 	}, dishonestMember, `a hidden value is returned: CALL propose`},
 	{"uncapped-power", edit{
 		"app/members/target_powers.go", "func capPowers(goals []Candidate) {",
@@ -61,8 +63,8 @@ var guardBugs = []struct {
 		`if rej == nil || s.Reads(def) || planted == "talkative-exclusion" && rej.SQLState == "23P01" {`,
 	}, routineTwins, `(?s)probe \d+ differs.*conflicts with`},
 	{"public-sizes", edit{
-		"node/pgcatalog/sizes.go", "	return t.readsAll(r.ID) &&",
-		`return planted == "public-sizes" || t.readsAll(r.ID) &&`,
+		"node/pgcatalog/sizes.go", "	return readsAll == nil ||",
+		`return planted == "public-sizes" || readsAll == nil ||`,
 	}, routineTwins, `probe \d+ differs: .*pg_relation_size`},
 	{"replayed-call", edit{
 		"client/call.go", "	return len(a) > headerAt &&",
@@ -118,7 +120,7 @@ var guardBugs = []struct {
 		`if name != source || planted != "any-selection" && !`,
 	}, lyingToCommands, `(?s)column: the lie is.*blinded: the lie is.*customer: the lie is`},
 	{"abandoned-header", edit{
-		"client/verify/comet/predecessor.go", "	if height < p.Last.Height ||",
+		"ledger/comet/predecessor.go", "	if height < p.Last.Height ||",
 		`if planted == "abandoned-header" || height < p.Last.Height ||`,
 	}, lyingNode, `an abandoned block of the predecessor: the lie is accepted`},
 	{"any-source-view", edit{

@@ -5,4 +5,9 @@
 //	go test ./testnet/planted -v -timeout 0 -planted
 //
 // A bug must never count as found if its search fails for another reason.
+//
+// The edits break execution, consensus, metering (large_test.go), privileges and the checks of
+// clients (TestMissingGuardsAreFound). Other packages test their own checks: see
+// TestLifeFindsPlantedBugs, TestClusterFindsPlantedBugs, TestMutantsAreCaught,
+// TestEachAnomalyIsFound, TestLeaksAreToldFromSawteethAndCaches and TestCorruptFindsAWrongAnswer.
 package planted

@@ -40,7 +40,7 @@ func features(t *testing.T) (names []string, edits []edit) {
 			edits = append(edits, edit{strings.TrimPrefix(file, root+"/"), m[0], numbered})
 		}
 	}
-	if len(names) == 0 {
+	if len(names) == 0 && protocol.Draft == 0 { // a draft begins without differences
 		t.Fatal("the tables in protocol have nothing for the newest version")
 	}
 	const rules = "protocol/rules.go"
@@ -49,7 +49,7 @@ func features(t *testing.T) (names []string, edits []edit) {
 	return names, append(edits,
 		edit{"testnet/recorded/chain.go", read, read + ` os.Setenv("WEIR_CHAIN", path)`},
 		edit{rules, supports, supports + " if r.undoes(uint32(f)) { return false }; f %= 1 << 20;"},
-		edit{rules, has, has + " if r.undoes(uint32(b)) { return true }"},
+		edit{rules, has, has + " if r.undoes(uint32(b)) { return true }; b %= 1 << 20;"},
 		edit{rules, `"cmp"`, `"cmp"; "os"; "sync"`},
 		edit{rules, "// For returns", fmt.Sprintf("var names = %#v\n%s// For returns", names, undoes)})
 }

@@ -83,8 +83,8 @@ var lifeBugs = []struct {
 			planted == "view-never-continues" {`,
 	}, `does not continue by itself`},
 	{"endless-handover", edit{
-		"app/execute/handover.go", "		case !held[def.ID] && st.Reason == entries.ReasonHandover:",
-		`case !held[def.ID] && st.Reason == entries.ReasonHandover && planted != "endless-handover":`,
+		"app/execute/handover.go", "		case !held[def.ID] && st.Reason == sysunits.ReasonHandover:",
+		`case !held[def.ID] && st.Reason == sysunits.ReasonHandover && planted != "endless-handover":`,
 	}, `does not settle`},
 }
 

@@ -8,11 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"weir/internal/longtest"
 )
 
 // TestDbt builds a project with every kind of model, builds it again after its data and a model
 // have changed, rebuilds it from scratch, and generates its documentation.
 func TestDbt(t *testing.T) {
+	longtest.RequireAll(t, "runs dbt for a minute")
 	python := filepath.Join(installed(t, "dbt"), "bin", "python")
 	d, dir := startDev(t), t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/dbt")); err != nil {

@@ -3,6 +3,8 @@ package programs
 import (
 	"path/filepath"
 	"testing"
+
+	"weir/internal/longtest"
 )
 
 // TestDbtWeir runs the tests of the adapter in dbt-weir, and a few of dbt's tests for adapters.
@@ -10,10 +12,16 @@ import (
 func TestDbtWeir(t *testing.T) {
 	python := filepath.Join(installed(t, "dbt"), "bin", "python")
 	const suite = "suite/test_adapter.py::"
+	tests := []string{"tests/test_materializations.py"}
+	if longtest.All() {
+		tests = append(tests, suite+"TestGenericTests", suite+"Testincremental")
+	}
+	tests = append(tests, "tests/test_proposals.py") // last, because it admits a second organisation
 	d := startDev(t)
-	d.run(t, "../../dbt-weir", "env", "WEIR_BINARY="+d.binary, "WEIR_DEV_NODE="+d.httpURL,
-		"WEIR_DEV_HOME="+filepath.Join(d.home, "dev"),
+	command := []string{
+		"WEIR_BINARY=" + d.binary, "WEIR_DEV_NODE=" + d.httpURL,
+		"WEIR_DEV_HOME=" + filepath.Join(d.home, "dev"),
 		python, "-m", "pytest", "-q", "--basetemp", t.TempDir(),
-		"tests/test_materializations.py", suite+"TestGenericTests", suite+"Testincremental",
-		"tests/test_proposals.py") // last, because it admits a second organisation
+	}
+	d.run(t, "../../dbt-weir", "env", append(command, tests...)...)
 }

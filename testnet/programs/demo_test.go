@@ -15,8 +15,8 @@ import (
 	"weir/testnet"
 )
 
-// weir demo --keep returns, and leaves a network of four organisations that goes on receiving
-// events until it is stopped.
+// weir demo --keep-running returns, and leaves a network of four organisations that goes on
+// receiving events until it is stopped.
 func TestKeptDemo(t *testing.T) {
 	longtest.Require(t, "builds weir and runs a network of processes")
 	binary, err := weirBinary()
@@ -46,7 +46,7 @@ func TestKeptDemo(t *testing.T) {
 			}
 		}
 	}
-	out := weir("demo", "--keep", "--base-port", strconv.Itoa(ports.PG))
+	out := weir("demo", "--keep-running", "--base-port", strconv.Itoa(ports.PG))
 	dir := regexp.MustCompile(`down --dir (\S+)`).FindStringSubmatch(out)[1]
 	t.Cleanup(func() { weir("testnet", "down", "--dir", dir, "--remove") })
 	found := regexp.MustCompile(
@@ -58,14 +58,19 @@ func TestKeptDemo(t *testing.T) {
 	if regexp.MustCompile(`closed_windows\s+-+\s+0\n`).MatchString(out) {
 		t.Errorf("no window has closed:\n%s", out)
 	}
-	for _, query := range []string{
-		"SELECT 'yes' FROM weir_validators HAVING count(DISTINCT org) = 4",
-		"SELECT 'yes' FROM airports HAVING sum(flights) > 20010",
-		"SELECT 'yes' FROM agency.bookings WHERE weir_producer LIKE '%live' LIMIT 1",
-		"SELECT 'yes' FROM flights_late HAVING count(*) FILTER (WHERE flight_id = 20000) = 0",
+	n, err := testnet.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	airline, agency := found[2], n.Nodes[2].HTTP()
+	for query, node := range map[string]string{
+		"SELECT 'yes' FROM weir_validators HAVING count(DISTINCT org) = 4":                    airline,
+		"SELECT 'yes' FROM airports HAVING sum(flights) > 20010":                              airline,
+		"SELECT 'yes' FROM agency.bookings WHERE weir_producer LIKE '%live' LIMIT 1":          agency,
+		"SELECT 'yes' FROM flights_late HAVING count(*) FILTER (WHERE flight_id = 20000) = 0": airline,
 	} {
 		await(query, func() bool {
-			return strings.Contains(weir("sql", "--home", dir, "--node", found[2], "-c", query), "yes")
+			return strings.Contains(weir("sql", "--home", dir, "--node", node, "-c", query), "yes")
 		})
 	}
 	checkSearchPath(t, found[2])
@@ -90,7 +95,7 @@ func checkSearchPath(t *testing.T, url string) {
 		ctx := api.WithSearchPath(t.Context(), path)
 		_, described := c.Relation(ctx, "sales")
 		_, queried := c.Query(ctx, "SELECT count(*) FROM sales")
-		_, proven := c.Prove(ctx, "SELECT count(*) FROM sales")
+		_, proven := c.ProveRanges(ctx, "SELECT count(*) FROM sales")
 		for _, err := range []error{described, queried, proven} {
 			if (err == nil) != finds {
 				t.Errorf("%+v: %v", path, err)

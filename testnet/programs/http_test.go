@@ -72,7 +72,7 @@ func TestSchemathesis(t *testing.T) {
 		if kind == "light" {
 			skipped += "|^(getCosignatures|getHeaderLog|describeSignIn|signIn)$" +
 				"|^(getHeaderChain|proveRanges|proveLink|getHeader|live|ready)$" +
-				"|^(getDefinitions|plan|preview)$"
+				"|^(getDefinitions|getOutdated|plan|preview)$"
 		}
 		d.run(t, t.TempDir(), program, "--config-file", config, "--no-color", "run",
 			url+"/v1/openapi.yaml", "--url", url, "--exclude-operation-id-regex", skipped)

@@ -13,4 +13,10 @@
 //	go test ./testnet/queryfuzz -run TestSearch -seed 17 -rounds 1 -v
 //
 // A slow machine completes less of each request, but must never cause a failure.
+//
+// A request is given up after -patience. The search covers no light node, export, bulk load or
+// state of very long rows. The time of scalar functions on hard values is compared with their
+// charge by:
+//
+//	go test ./stream/expr -run TestWorstCases -worst-cases
 package queryfuzz

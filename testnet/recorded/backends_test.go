@@ -10,8 +10,8 @@ import (
 )
 
 // TestBackends replays the chains on each storage backend, and then verifies the hashes of
-// everything that the ledger has written. The chains sync thousands of checkpoints, so only the
-// long tests replay all of them; other runs take every eighth.
+// everything that the ledger has written. The chains sync thousands of checkpoints, so only
+// scripts/test-long replays all of them; other runs take every eighth.
 func TestBackends(t *testing.T) {
 	files, err := filepath.Glob("testdata/*/*.chain")
 	if err != nil {
@@ -25,7 +25,7 @@ func TestBackends(t *testing.T) {
 			var checkpoints uint64
 			for i, file := range files {
 				// replayVersion replays every chain in memory.
-				if i%8 == 0 || longtest.Enabled() && backend != store.BackendMemory {
+				if i%8 == 0 || longtest.All() && backend != store.BackendMemory {
 					checkpoints += replayAndCheck(t, backend, file)
 				}
 			}

@@ -17,6 +17,8 @@ import (
 	"weir/stream/plan"
 )
 
+func TestVersion1(t *testing.T) { replayVersion(t, 1) }
+
 func TestVersion2(t *testing.T) { replayVersion(t, 2) }
 
 func TestVersion3(t *testing.T) { replayVersion(t, 3) }
@@ -160,19 +162,26 @@ func (u used) catalog(t *testing.T, s *app.Snapshot) {
 
 // allKinds lists the features of a protocol version.
 func allKinds(version uint32) []string {
-	all := []string{"misbehaviour", "other validators"}
+	var all []string
 	list := func(prefix, words string) {
 		for word := range strings.FieldsSeq(words) {
 			all = append(all, prefix+word)
 		}
 	}
-	list("unit ", "01 02 03 05 06 07 10 11 12 40 50 51 60")
-	list("counter ", "01 02 03 04 05 07 08 09 0a 0b 0c")
-	list("leaf ", "01 02 03 04 05 06 07")
+	list("unit ", "01 02 03 05 06 07 10 11 40 50 51 60")
+	list("counter ", "01 02 03")
+	list("leaf ", "01 02 03 04 05 06")
+	list("relation of kind ", "1 2 3 4 5 6 7")
+	list("*plan.", "Scan Filter Project Window Aggregate EmitOnClose Join SetOp TopN Over "+
+		"TemporalFilter Flatten Asof Match")
+	if version == 1 { // the simulations of release 0.1.0 used only these
+		return all
+	}
+	all = append(all, "misbehaviour", "other validators", "unit 12", "leaf 07")
+	list("counter ", "04 05 07 08 09 0a 0b 0c")
 	list("class of names ", "1 2 5")
-	list("relation of kind ", "1 2 3 4 5 6 7 8 9 10 11 12")
-	list("*plan.", "Scan Filter Project Window Aggregate EmitOnClose Join UnionAll Values SetOp TopN "+
-		"Over Session TemporalFilter Lateness Flatten Recursive Self Asof Match")
+	list("relation of kind ", "8 9 10 11 12")
+	list("*plan.", "UnionAll Values Session Lateness Recursive Self")
 	if version >= 3 {
 		list("unit ", "08 09 0a 0b 13")
 		list("counter ", "0d 0e")

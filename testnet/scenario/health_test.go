@@ -19,6 +19,7 @@ import (
 	"weir/internal/longtest"
 	"weir/node"
 	"weir/node/config"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -41,7 +42,7 @@ func start(home string) error {
 	if err != nil {
 		return err
 	}
-	key, err := client.HomeKeys(home).Load(testnet.GatewayKey)
+	key, err := client.HomeKeys(home).Load(setup.GatewayKey)
 	if err != nil {
 		return err
 	}

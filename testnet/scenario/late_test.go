@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"bufio"
 	"context"
+	"errors"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -15,11 +17,11 @@ import (
 	"weir/testnet"
 )
 
-// TestLateRelease upgrades a network to protocol version 2 while one of four nodes runs the first
-// release. That node stops before the first block of version 2, and continues once it gets the
-// current binary. The first release refuses to open an upgraded home.
+// TestLateRelease upgrades a network of protocol version 1 while one of four nodes runs the first
+// release. That node stops before the first block of version 2. The upgrade waits for it, and
+// continues once it gets the current binary. The first release refuses to open an upgraded home.
 func TestLateRelease(t *testing.T) {
-	longtest.Require(t, "builds two programs and runs four validators")
+	longtest.RequireAll(t, "builds two programs and runs four validators")
 	t.Parallel()
 	dir := t.TempDir()
 	first, today := old(t, firstRelease), today(t)
@@ -35,9 +37,21 @@ func TestLateRelease(t *testing.T) {
 	}
 	l := load(t, n, key)
 	l.await(20)
-	replace(t, n, today, l, 0, 1, 2)
-	run(t, today, "testnet", "up", "--dir", n.Dir, "--protocol", "2")
-	l.await(20)
+	l.end()
+	replace(t, n, today, nil, 0, 1, 2)
+	upgrade := exec.CommandContext(t.Context(), today, "upgrade", "--yes", "--home", n.Dir)
+	progress, err := upgrade.StderrPipe()
+	if err := errors.Join(err, upgrade.Start()); err != nil {
+		t.Fatal(err)
+	}
+	const waits = "version 3: approved; waiting for these nodes to run a release that supports it: " +
+		"node3 of weir"
+	lines := bufio.NewScanner(progress)
+	for lines.Text() != waits {
+		if !lines.Scan() {
+			t.Fatalf("the upgrade does not wait for the node: %v", upgrade.Wait())
+		}
+	}
 	at := begins(t, n)
 
 	if err := n.Stop(3); err != nil {
@@ -47,12 +61,19 @@ func TestLateRelease(t *testing.T) {
 		t.Errorf("the first release has executed block %d; version 2 begins with %d", h, at)
 	}
 	restart(t, n, 3)
+	for lines.Scan() {
+		t.Log(lines.Text())
+	}
+	if err := upgrade.Wait(); err != nil {
+		t.Fatal(err)
+	}
 
 	if err := n.Stop(2); err != nil {
 		t.Fatal(err)
 	}
 	refuses(t, first, n.Nodes[2].Home)
 	restart(t, n, 2)
+	l.resume()
 	l.await(10)
 	l.end()
 	agree(t, n)
@@ -101,7 +122,7 @@ func restart(t *testing.T, n *testnet.Network, i int) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if _, err := n.WaitFor(ctx, i, func(st *api.Status) bool {
-		return st.ProtocolVersion == 2 && !st.CatchingUp
+		return st.ProtocolVersion >= 2 && !st.CatchingUp
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -17,19 +17,19 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/internal/longtest"
+	"weir/protocol"
 	"weir/testnet"
 )
 
 // firstRelease is the commit of the release that supports only protocol version 1.
 const firstRelease = "939663c"
 
-// TestRollingUpgrade runs four validators of the first release under load, and replaces their
-// binaries one at a time with the current one. The network then upgrades to protocol version 2, and
-// by a vote to version 3. Finally the nodes get a binary that supports one more version, and a vote
-// upgrades to that. No acknowledged row may be lost, all nodes must agree, and earlier proof files
-// must still verify.
+// TestRollingUpgrade runs four validators of the first release, and gives them the current binary.
+// Writes pause until weir upgrade has taken the network to the newest frozen version. Under load,
+// the nodes then get a binary that supports one more version than today's, and upgrade to that. No
+// acknowledged row may be lost, all nodes must agree, and earlier proof files must still verify.
 func TestRollingUpgrade(t *testing.T) {
-	longtest.Require(t, "builds three programs and runs four validators")
+	longtest.RequireAll(t, "builds three programs and runs four validators")
 	t.Parallel()
 	dir := t.TempDir()
 	first, today, next := old(t, firstRelease), today(t), next(t)
@@ -49,20 +49,17 @@ func TestRollingUpgrade(t *testing.T) {
 	run(t, first, "prove", "SELECT * FROM numbers WHERE id = 1", "-o", evidence, "--node",
 		n.Nodes[0].HTTP())
 
-	replace(t, n, today, l, 0, 1, 2, 3)
-	run(t, today, "testnet", "up", "--dir", n.Dir, "--protocol", "2")
-	wait(t, n, 2)
-	l.await(20)
-
-	run(t, today, "testnet", "up", "--dir", n.Dir, "--protocol", "3")
-	wait(t, n, 3)
+	l.end()
+	replace(t, n, today, nil, 0, 1, 2, 3)
+	home := []string{"--home", n.Dir, "--node", n.Nodes[1].HTTP()}
+	run(t, today, append(home, "upgrade", "--yes")...)
+	wait(t, n, int64(protocol.Stable))
+	l.resume()
 	l.await(20)
 
 	replace(t, n, next, l, 0, 1, 2, 3)
-	st := wait(t, n, 3)
-	home := []string{"--home", n.Dir, "--node", n.Nodes[1].HTTP()}
-	run(t, next, append(home, "vote", "upgrade", "4", "--height", fmt.Sprint(st.Height+100))...)
-	wait(t, n, 4)
+	run(t, next, append(home, "upgrade", "--yes", "--protocol", fmt.Sprint(protocol.Newest+1))...)
+	wait(t, n, int64(protocol.Newest+1))
 	l.await(20)
 	l.end()
 
@@ -182,7 +179,8 @@ func begin(t *testing.T, program, dir string) *testnet.Network {
 	return n
 }
 
-// replace replaces the binary of the given nodes, one at a time.
+// replace replaces the binary of the given nodes, one at a time. After each, it waits for more
+// writes of l, unless that is nil.
 func replace(t *testing.T, n *testnet.Network, program string, l *loaded, nodes ...int) {
 	t.Helper()
 	for _, i := range nodes {
@@ -209,7 +207,9 @@ func replace(t *testing.T, n *testnet.Network, program string, l *loaded, nodes 
 		if err != nil {
 			t.Fatal(err)
 		}
-		l.await(5)
+		if l != nil {
+			l.await(5)
+		}
 	}
 }
 
@@ -266,6 +266,7 @@ func agree(t *testing.T, n *testnet.Network) {
 // loaded is a writer that keeps going when individual nodes fail.
 type loaded struct {
 	t     *testing.T
+	write func(i int64) error
 	done  atomic.Int64
 	stop  context.CancelFunc
 	gone  chan struct{}
@@ -302,21 +303,27 @@ func newSigner(t *testing.T, n *testnet.Network, key *client.Key) (*client.Clien
 
 // repeat calls write with 0, 1, 2 and so on, until end is called. A write in flight completes.
 func repeat(t *testing.T, write func(i int64) error) *loaded {
-	ctx, cancel := context.WithCancel(t.Context())
-	l := &loaded{t: t, stop: cancel, gone: make(chan struct{})}
+	l := &loaded{t: t, write: write}
+	l.resume()
 	t.Cleanup(l.end)
+	return l
+}
+
+// resume continues with the next write, after end.
+func (l *loaded) resume() {
+	ctx, cancel := context.WithCancel(l.t.Context())
+	l.stop, l.gone = cancel, make(chan struct{})
 	go func() {
 		defer close(l.gone)
 		for last := time.Now(); ctx.Err() == nil; last = time.Now() {
-			if err := write(l.done.Load()); err != nil {
-				t.Errorf("write %d: %v", l.done.Load(), err)
+			if err := l.write(l.done.Load()); err != nil {
+				l.t.Errorf("write %d: %v", l.done.Load(), err)
 				return
 			}
 			l.done.Add(1)
 			l.pause = max(l.pause, time.Since(last))
 		}
 	}()
-	return l
 }
 
 // await waits until the given number of further rows are acknowledged.

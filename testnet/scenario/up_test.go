@@ -5,14 +5,15 @@ import (
 	"testing"
 
 	"weir/internal/longtest"
+	"weir/protocol"
 	"weir/testnet"
 )
 
 // TestUpMovesItsNetwork starts a network of the first release with the current binary. The network
-// upgrades to protocol version 2 automatically, but not while nodes of the first release are
-// running.
+// is upgraded to the newest frozen version before its nodes serve clients, but not while nodes of
+// the first release are running.
 func TestUpMovesItsNetwork(t *testing.T) {
-	longtest.Require(t, "builds two programs and runs four validators")
+	longtest.RequireAll(t, "builds two programs and runs four validators")
 	dir := t.TempDir() // not parallel: another test could take the stopped network's ports
 	first, today := old(t, firstRelease), today(t)
 	n := begin(t, first, filepath.Join(dir, "net"))
@@ -28,6 +29,9 @@ func TestUpMovesItsNetwork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wait(t, restarted, 2)
+	if st := wait(t, restarted, 0); st.ProtocolVersion != int64(protocol.Stable) {
+		t.Errorf("the network has version %d", st.ProtocolVersion)
+	}
+	run(t, today, "sql", "--home", n.Dir, "-c", "CREATE TABLE written (id int)")
 	agree(t, restarted)
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/internal/longtest"
+	"weir/protocol"
 	"weir/testnet"
 )
 
@@ -21,9 +23,9 @@ import (
 type release struct {
 	commit  string
 	version int64
-	// insert adds the second row of counter, in a way that only the next version accepts.
+	// insert adds the second row of counter, once the network is upgraded.
 	insert string
-	// changed is the query of a view whose meaning changes with that version, and its results.
+	// changed is the query of a view that the upgrade may correct, and its results.
 	changed, before, after string
 }
 
@@ -34,27 +36,37 @@ var viewQueries = map[string]string{
 	"balance": "SELECT sum(n) AS n FROM counter",
 }
 
-func TestRollingUpgradeFromVersion2(t *testing.T) {
+func TestUpgradeFromVersion2(t *testing.T) {
+	longtest.RequireAll(t, "builds an old release")
 	upgradeFrom(t, release{
 		commit: "7a0b1c6", version: 2,
 		insert: "MERGE INTO counter c USING (VALUES (2)) v (id) ON c.id = v.id " +
 			"WHEN NOT MATCHED THEN INSERT VALUES (v.id, 0, 'ü')",
-		changed: "SELECT id, upper(name) FROM counter", before: "[1,é][2,ü]", after: "[1,É][2,Ü]",
+		changed: "SELECT id, upper(name) FROM counter", before: "[1,é]", after: "[1,É][2,Ü]",
 	})
 }
 
 // The old release has CometBFT v0.40.0, which stops at a block with the corrected median time.
-func TestRollingUpgradeFromVersion3(t *testing.T) {
+func TestUpgradeFromVersion3(t *testing.T) {
+	longtest.RequireAll(t, "builds an old release")
 	upgradeFrom(t, release{
 		commit: "9f56d294", version: 3,
 		insert:  "INSERT INTO counter VALUES (2, 0, int4range(1, 2)::text)",
 		changed: "SELECT id, sign(id * 1e-20 * 1e-20) FROM counter",
-		before:  "[1,0][2,0]", after: "[1,1][2,1]",
+		before:  "[1,0]", after: "[1,1][2,1]",
 	})
 }
 
-// upgradeFrom follows the page on upgrading under load. Four validators of an old release get the
-// current binary one at a time, and then vote for the next protocol version.
+func TestRollingUpgradeFromVersion4(t *testing.T) {
+	upgradeFrom(t, release{
+		commit: "2e757cccf", version: 4, insert: "INSERT INTO counter VALUES (2, 0, 'ü')",
+		changed: "SELECT id, upper(name) FROM counter", before: "[1,É]", after: "[1,É][2,Ü]",
+	})
+}
+
+// upgradeFrom follows the page on upgrading. Four validators of an old release get the current
+// binary one at a time, and are then upgraded to the newest protocol version. Writes continue
+// meanwhile if the current binary takes them on the old version, and otherwise pause.
 func upgradeFrom(t *testing.T, from release) {
 	longtest.Require(t, "builds two programs and runs four validators")
 	t.Parallel()
@@ -73,18 +85,33 @@ func upgradeFrom(t *testing.T, from release) {
 	proof := filepath.Join(dir, "before.weir")
 	run(t, before, "prove", "SELECT * FROM totals", "-o", proof, "--node", n.Nodes[0].HTTP())
 
+	rolling := protocol.For(uint32(from.version)).Writable()
+	if !rolling {
+		statements.end()
+		batches.end()
+	}
 	for i := range n.Nodes {
-		replace(t, n, today, statements, i)
-		batches.await(5)
+		if replace(t, n, today, nil, i); rolling {
+			statements.await(5)
+			batches.await(5)
+		}
 		agree(t, n)
 	}
-	if _, err := u.signer.Exec(t.Context(), from.insert); err == nil {
-		t.Errorf("version %d accepts %s", from.version, from.insert)
+	u.expect("TABLE changed", from.before)
+	if !rolling {
+		_, err := u.signer.Exec(t.Context(), from.insert)
+		if !strings.Contains(fmt.Sprint(err), "run weir upgrade") {
+			t.Errorf("a write on version %d: %v", from.version, err)
+		}
 	}
-	st := wait(t, n, from.version)
-	run(t, today, "--home", n.Dir, "--node", n.Nodes[1].HTTP(), "vote", "upgrade",
-		fmt.Sprint(from.version+1), "--height", fmt.Sprint(st.Height+100))
-	wait(t, n, from.version+1)
+	run(t, today, "--home", n.Dir, "--node", n.Nodes[1].HTTP(), "upgrade", "--yes", "--protocol",
+		fmt.Sprint(protocol.Newest))
+	wait(t, n, int64(protocol.Newest))
+	if !rolling {
+		batches.write = u.newWriter()
+		statements.resume()
+		batches.resume()
+	}
 	u.exec(from.insert)
 	statements.await(10)
 	batches.await(10)
@@ -140,29 +167,41 @@ func (u *upgrade) exec(statements ...string) {
 	}
 }
 
-// load starts one client that sends SQL transactions, and one that sends signed batches.
+// load starts one client that sends SQL transactions, and one that appends to a stream.
 func (u *upgrade) load() (statements, batches *loaded) {
 	ctx := u.t.Context()
 	_, signer := newSigner(u.t, u.n, u.key)
-	w, err := u.client.NewWriter(ctx, client.WriterConfig{
-		Key: u.key, Role: "weir", Writer: "load", Relation: "events",
-	})
-	if err != nil {
-		u.t.Fatal(err)
-	}
-	u.t.Cleanup(func() { _ = w.Close() }) // each batch was flushed
 	statements = repeat(u.t, func(i int64) error {
 		_, err := signer.ExecAll(ctx, []string{
 			fmt.Sprintf("INSERT INTO payments VALUES (%d)", i), "UPDATE counter SET n = n + 1 WHERE id = 1",
 		})
 		return err
 	})
-	batches = repeat(u.t, func(i int64) error {
-		cols := w.Schema().NewColumns(1)
-		cols[0].AppendInt(i)
-		return errors.Join(w.Write(cols), w.Flush())
+	if protocol.For(uint32(u.from.version)).Writable() {
+		return statements, repeat(u.t, u.newWriter())
+	}
+	// Not in the writer, since it waits while another test builds a release.
+	before := old(u.t, u.from.commit)
+	return statements, repeat(u.t, func(i int64) error { // today's client would refuse to
+		return exec.Command(before, "sql", "--home", u.n.Dir, "--node",
+			u.n.Nodes[0].HTTP(), "-c", fmt.Sprintf("INSERT INTO events VALUES (%d)", i)).Run()
 	})
-	return statements, batches
+}
+
+// newWriter returns a function that sends a signed batch with one row.
+func (u *upgrade) newWriter() func(id int64) error {
+	w, err := u.client.NewWriter(u.t.Context(), client.WriterConfig{
+		Key: u.key, Role: "weir", Writer: "load", Relation: "events",
+	})
+	if err != nil {
+		u.t.Fatal(err)
+	}
+	u.t.Cleanup(func() { _ = w.Close() }) // each batch was flushed
+	return func(id int64) error {
+		cols := w.Schema().NewColumns(1)
+		cols[0].AppendInt(id)
+		return errors.Join(w.Write(cols), w.Flush())
+	}
 }
 
 // rows returns the sorted result of a query, on which all nodes must agree once they have executed
@@ -214,19 +253,12 @@ func (u *upgrade) checkWrites(statements, batches int64) {
 	u.expect("SELECT id, n FROM counter", fmt.Sprintf("[1,%d][2,0]", statements))
 }
 
-// checkViews finds and replaces the old views as the page on upgrading describes.
+// checkViews checks that the upgrade has corrected one view, and has left the others alone.
 func (u *upgrade) checkViews() {
 	for name, query := range viewQueries {
 		u.expect("TABLE "+name, u.rows(query))
 	}
-	outdated := fmt.Sprint("SELECT name FROM weir_views WHERE protocol_version <= ", u.from.version)
-	u.expect(outdated, "[balance][changed][joined][totals]")
-	u.expect("TABLE changed", u.from.before)
-	u.exec("CREATE OR REPLACE MATERIALIZED VIEW changed AS " + u.from.changed)
-	for name, query := range viewQueries {
-		u.exec("CREATE OR REPLACE MATERIALIZED VIEW " + name + " AS " + query)
-		u.expect("TABLE "+name, u.rows(query))
-	}
-	u.expect(outdated, "")
 	u.expect("TABLE changed", u.from.after)
+	u.expect("SELECT protocol_version FROM weir_views WHERE name = 'joined'",
+		fmt.Sprintf("[%d]", u.from.version))
 }

@@ -12,7 +12,15 @@
 // is skipped. An error that only Weir raises is visible to the user, so it is counted and reported
 // but is not a difference. PostgreSQL gets a plain view wherever Weir has a materialized one.
 //
-// The tests are in package node: TestProgramsEqualPostgres runs a few programs on a real node,
+// The search of views needs neither a node nor PostgreSQL; see views.go. It maintains each query as
+// a materialized view while its tables change, and compares the view after every step with the
+// oracle, with the evaluation of ad hoc queries, with SQLite, and with PostgreSQL if that is
+// installed. It also checks laws that hold for every query. For a longer search:
+//
+//	go test ./testnet/sqldiff -timeout 0 -sqldiff.seed 1000000 -sqldiff.all \
+//		-sqldiff.sqlite 200000 -sqldiff.postgres 50000 -sqldiff.laws 20000
+//
+// The other tests are in package node. TestProgramsEqualPostgres runs a few programs on a node,
 // TestSearchPrograms runs for as long as its flags specify, and TestCombinationsEqualPostgres
 // crosses types with constructs. TestSearchSessions compares the state of sessions; see session.go.
 // TestSearchPolicies compares what several roles read and write under policies; see policies.go.

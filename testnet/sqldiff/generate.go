@@ -161,10 +161,17 @@ func (g *generator) expression(t *sqlType, e env) (n *node) {
 	if n == nil {
 		n = g.literal(&e)
 	}
+	if n == nil {
+		return nil
+	}
 	return &node{symbol: t.name, children: []*node{n}}
 }
 
+// literal generates a constant. A grammar can replace PostgreSQL's notation by a rule.
 func (g *generator) literal(e *env) *node {
+	if rule := e.typ.name + ".literal"; g.grammar[rule] != nil {
+		return g.expand(rule, e)
+	}
 	if g.oneIn(16) {
 		return text("NULL::" + e.typ.sql)
 	}

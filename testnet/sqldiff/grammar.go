@@ -44,6 +44,7 @@ const (
 	leases                      // it takes sequence values that the node has cached
 	cascades                    // Weir may drop additional views with a column, with a notice
 	upserts                     // it has ON CONFLICT DO UPDATE
+	notSQLite                   // SQLite lacks it, or gives it another meaning
 	refused                     // in scripts only: Weir does not support it
 	extended                    // in scripts only: it is sent with the extended protocol
 )
@@ -51,7 +52,7 @@ const (
 var flagNames = map[string]flags{
 	"read": reads, "ordered": ordered, "lazy": lazy, "ddl": defines, "joined": joined,
 	"update": reordered, "call": calls, "lease": leases, "refused": refused,
-	"cascade": cascades, "upsert": upserts, "extended": extended,
+	"cascade": cascades, "upsert": upserts, "extended": extended, "postgres": notSQLite,
 }
 
 type production struct {
@@ -105,6 +106,7 @@ const (
 	policyGrammar  = "grammar/policies/*.txt"
 	routineGrammar = "grammar/routines/*.txt"
 	restoreGrammar = "grammar/restore/*.txt"
+	viewGrammar    = "grammar/views/*.txt"
 )
 
 func loadGrammar(pattern string) (grammar, error) {

@@ -1,6 +1,7 @@
 package sqldiff
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +14,7 @@ type hook func(g *generator, e *env) *node
 // settingHooks produce no text but modify the env, so they are expanded first.
 var settingHooks = []string{
 	"@type", "@key", "@wants", "@wants_one", "@nested", "@closed", "@local", "@shallow", "@excluded",
-	"@unmatched",
+	"@unmatched", "@outer", "@x", "@y", "@xy",
 }
 
 var hooks map[string]hook
@@ -85,6 +86,7 @@ func init() {
 		"@view":       (*generator).view,
 		"@sequence":   func(g *generator, _ *env) *node { return g.oneOf(g.schema.sequences) },
 	}
+	maps.Copy(hooks, viewHooks())
 }
 
 func setting(set func(*generator, *env)) hook {

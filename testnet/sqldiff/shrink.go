@@ -15,17 +15,20 @@ type shrinker struct {
 	replays int
 }
 
-// shrink returns a smaller program with the same kind of difference. It removes runs of statements
-// by delta debugging (Zeller and Hildebrandt, 2002), and then simplifies the trees of the rest.
+// shrink returns a smaller program with the same kind of difference. It removes statements, and
+// simplifies the trees of the rest.
 func (t *Tester) shrink(ctx context.Context, program []statement, d *Difference) (
 	[]statement, *Difference,
 ) {
 	s := &shrinker{Tester: t, found: d}
-	program = s.dropStatements(ctx, program)
-	for i := len(program) - 1; i >= 0; i-- {
-		s.simplify(ctx, program, program[i].root)
+	last := program[len(program)-1]
+	fails := func(before []statement) bool { return s.fails(ctx, append(slices.Clip(before), last)) }
+	before := dropRuns(program[:len(program)-1], fails)
+	simplify(last.root, func() bool { return fails(before) })
+	for _, one := range slices.Backward(before) {
+		simplify(one.root, func() bool { return fails(before) })
 	}
-	return s.dropStatements(ctx, program), s.found
+	return append(slices.Clip(dropRuns(before, fails)), last), s.found
 }
 
 // fails replays a program, and reports whether its last statement shows the difference.
@@ -47,25 +50,26 @@ func (s *shrinker) fails(ctx context.Context, program []statement) bool {
 	return false
 }
 
-func (s *shrinker) dropStatements(ctx context.Context, program []statement) []statement {
-	for size := len(program) - 1; size > 0; size /= 2 {
-		for end := len(program) - 1; end > 0; end -= size {
-			shorter := slices.Concat(program[:max(0, end-size)], program[end:])
-			if s.fails(ctx, shorter) {
-				program = shorter
+// dropRuns removes runs of items for as long as the rest fails, by delta debugging (Zeller and
+// Hildebrandt, 2002).
+func dropRuns[T any](items []T, fails func([]T) bool) []T {
+	for size := len(items); size > 0; size /= 2 {
+		for end := len(items); end > 0; end -= size {
+			if shorter := slices.Concat(items[:max(0, end-size)], items[end:]); fails(shorter) {
+				items = shorter
 			}
 		}
 	}
-	return program
+	return items
 }
 
 // simplify tries smaller forms of a node in place, and then recurses into its children.
-func (s *shrinker) simplify(ctx context.Context, program []statement, n *node) {
+func simplify(n *node, fails func() bool) {
 	for again := true; again; {
 		again = false
 		original := *n
 		for _, smaller := range smallerForms(n) {
-			if *n = *smaller; s.fails(ctx, program) {
+			if *n = *smaller; fails() {
 				again = true
 				break
 			}
@@ -73,13 +77,14 @@ func (s *shrinker) simplify(ctx context.Context, program []statement, n *node) {
 		}
 	}
 	for _, c := range n.children {
-		s.simplify(ctx, program, c)
+		simplify(c, fails)
 	}
 }
 
-// simplest has a replacement for some rules of routine programs.
+// simplest has a replacement for some rules of routine programs, and of views.
 var simplest = map[string]string{
 	"stmt": "NULL;", "stmts": "NULL;", "trigger_step": "NULL;", "term": "1", "predicate": "true",
+	"restriction": "", "joined_table": "", "big": "1", "text": "'a'",
 }
 
 func smallerForms(n *node) (forms []*node) {
@@ -96,7 +101,7 @@ func smallerForms(n *node) (forms []*node) {
 		return nil
 	}
 	if t := types[n.symbol]; t != nil && len(n.String()) > 30 {
-		forms = append(forms, text("NULL::"+t.sql))
+		forms = append(forms, text("CAST(NULL AS "+t.sql+")"))
 		if t.name == "bool" {
 			forms = append(forms, text("true"))
 		}

@@ -13,6 +13,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/client/networks"
+	"weir/node/setup"
 	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
@@ -175,7 +176,7 @@ func link(ctx context.Context, n *testnet.Network, sql string, sources ...*testn
 		err = errors.Join(err, file.Write(networks.Path(node.Home)))
 	}
 	if err == nil {
-		err = run(ctx, n.Nodes[0], testnet.OwnerRole, sql, func(text string) error {
+		err = run(ctx, n.Nodes[0], setup.OwnerRole, sql, func(text string) error {
 			return execAsAdmin(ctx, n, text)
 		})
 	}
@@ -204,7 +205,7 @@ func Exec(ctx context.Context, node *testnet.Node, role, sql string) error {
 
 // execAsAdmin signs a statement with the admin key of a network's only organisation.
 func execAsAdmin(ctx context.Context, n *testnet.Network, text string) error {
-	key, err := client.HomeKeys(n.Dir).Load(testnet.OwnerKey)
+	key, err := client.HomeKeys(n.Dir).Load(setup.OwnerKey)
 	if err != nil {
 		return err
 	}
@@ -213,7 +214,7 @@ func execAsAdmin(ctx context.Context, n *testnet.Network, text string) error {
 		return err
 	}
 	defer c.Close()
-	admin, err := c.NewSigner(ctx, key, testnet.OwnerRole)
+	admin, err := c.NewSigner(ctx, key, setup.OwnerRole)
 	if err == nil {
 		_, err = admin.Exec(ctx, text)
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"weir/internal/longtest"
+	"weir/node/setup"
 	"weir/testnet"
 )
 
@@ -40,7 +41,7 @@ func must(t *testing.T, err error) {
 // TestParentEqualsPartsAfterKills kills nodes of all networks, and so their relays, under load.
 // Each network has two validators, so most kills halt one. Half way, a validator of a part leaves.
 func TestParentEqualsPartsAfterKills(t *testing.T) {
-	longtest.Require(t, "builds weir and runs three networks")
+	longtest.RequireAll(t, "builds weir and runs three networks")
 	weir := filepath.Join(t.TempDir(), "weir")
 	out, err := exec.Command("go", "build", "-o", weir, "weir/cmd/weir").CombinedOutput()
 	if err != nil {
@@ -67,7 +68,7 @@ func TestParentEqualsPartsAfterKills(t *testing.T) {
 		writers.Go(func() {
 			for i := 0; writing.Err() == nil; i++ {
 				// it may be down
-				_ = Exec(writing, part.Nodes[i%2], testnet.OwnerRole, fmt.Sprintf(insert, 1+i%50))
+				_ = Exec(writing, part.Nodes[i%2], setup.OwnerRole, fmt.Sprintf(insert, 1+i%50))
 				time.Sleep(100 * time.Millisecond)
 			}
 		})
@@ -84,7 +85,7 @@ func TestParentEqualsPartsAfterKills(t *testing.T) {
 	stop()
 	writers.Wait()
 	for _, part := range tree.Parts {
-		must(t, Exec(ctx, part.Nodes[0], testnet.OwnerRole, fmt.Sprintf(insert, 1)))
+		must(t, Exec(ctx, part.Nodes[0], setup.OwnerRole, fmt.Sprintf(insert, 1)))
 		for relation, columns := range map[string]string{
 			"sales": "at, item", "odd": "at, item", "items": "item, n", "seconds": "window_end, n",
 		} {

@@ -18,4 +18,10 @@
 //
 // The statements are few and simple, because package sqldiff compares SQL. The tester must never
 // decide by elapsed time whether a reply is missing, except by the deadline of a whole program.
+//
+//	go test ./testnet/wirediff -run TestSearch -v -timeout 0 -seed 5000 -time 1h
+//
+// The texts of errors are not compared. The programs avoid what Weir does differently with row
+// limits, and errors that PostgreSQL raises after some rows or at Bind. A program ends early if
+// PostgreSQL alone refuses a savepoint, AND CHAIN or an isolation level.
 package wirediff

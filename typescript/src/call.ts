@@ -1,48 +1,22 @@
 // Calls of procedures: their text, their outcomes, and the proofs of those. See docs/spec/calls.md.
-import { concat, decodeAll, equal, fromUtf8, Reader, toHex, Writer } from "./codec/bytes.js";
+import { decodeAll, equal, fromUtf8, Reader, toHex } from "./codec/bytes.js";
 import { UnsupportedError, wellFormed } from "./codec/errors.js";
 import { classify, WeirError } from "./errors.js";
 import { literal } from "./parameters.js";
 import { trustRoot } from "./proof.js";
+import type { Column, Notice, Outcome, Row } from "./results.js";
 import { count, malformed } from "./transport.js";
-import type { Column, Input, Row } from "./values.js";
+import type { Input } from "./values.js";
 import { checkText, readColumns, rowReader, toText } from "./values.js";
 import { readChain, verifyChain } from "./verify/chain.js";
-import { innerHash, leafHash, sha256, verifySignature } from "./verify/crypto.js";
+import { sha256, verifySignature } from "./verify/crypto.js";
 import { ensure, refusing } from "./verify/errors.js";
 import { millisOf, nameOf, readChainId } from "./verify/header.js";
+import { readResultPath, resultsRoot } from "./verify/results.js";
 import type { Trust, TrustRoot } from "./verify/trust.js";
 import { isGenesis, parseTrust } from "./verify/trust.js";
 import type { Domain, Header, Statement } from "./write/envelope.js";
 import { signingDigest } from "./write/envelope.js";
-
-/** A message that does not stop a call. */
-export interface Notice {
-  severity: string;
-  sqlstate: string;
-  message: string;
-  detail?: string;
-  hint?: string;
-}
-
-/** How a block has decided a call. */
-export interface Outcome<R = Row> {
-  applied: boolean;
-  /** The result code of docs/spec/envelope.md. */
-  code: number;
-  /** "00000" if the call was applied. */
-  sqlstate: string;
-  height: number;
-  columns: Column[];
-  /** The OUT values by name. */
-  values: R;
-  /** No proof covers these, or the texts of an error. */
-  notices: Notice[];
-  /** Whether a proof was checked in this process. */
-  verified: boolean;
-  /** A file for verifyCall, if one was asked for or the connection has a trust root. */
-  proof?: Uint8Array;
-}
 
 /** What a file proves: that the key `signer` has signed `sql`, with this outcome. */
 export interface ProvenCall<R = Row> extends Outcome<R> {
@@ -169,7 +143,7 @@ function readFile(reader: Reader) {
   const domain = { chainId: readChainId(reader), genesisHash: reader.take(32) };
   const [transaction, code] = [reader.take(reader.u32()), reader.u32()];
   const outcome = reader.take(reader.u32());
-  const path = reader.repeat(reader.u8(), () => ({ left: reader.bool(), hash: reader.take(32) }));
+  const path = readResultPath(reader);
   return { domain, transaction, code, outcome, path, chain: readChain(reader) };
 }
 
@@ -195,14 +169,7 @@ function checkCall(
     const header = root ? await verifyChain(chain, root) : chain.final.header;
     const sameGenesis = !root || !isGenesis(root) || equal(root.hash, domain.genesisHash);
     ensure(sameGenesis && header.chainId === domain.chainId, "chain", "it is another network's");
-    const result = concat(
-      code === 0 ? [] : new Writer().u8(0x08).varint(code).finish(),
-      new Writer().u8(0x12).bytes(outcome).finish(),
-    );
-    const top = path.reduce(
-      (below, { left, hash }) => (left ? innerHash(hash, below) : innerHash(below, hash)),
-      leafHash(result),
-    );
+    const top = resultsRoot(code, outcome, path);
     ensure(equal(top, header.resultsHash), "proof", "the outcome is not among the block's results");
     const { hash, ...agreed } = decodeAll(outcome, readAgreed);
     ensure(equal(hash, sha256(transaction)), "proof", "the outcome is of another transaction");

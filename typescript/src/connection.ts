@@ -1,6 +1,5 @@
 import { bytesToHex, randomBytes } from "@noble/hashes/utils.js";
 
-import type { Outcome } from "./call.js";
 import { callText } from "./call.js";
 import type { Demand } from "./demand.js";
 import { demandOf, hasDemand, refuseDemand } from "./demand.js";
@@ -12,12 +11,13 @@ import { Network, readStatus } from "./network.js";
 import { inlineParameters } from "./parameters.js";
 import type { Result } from "./proof.js";
 import { readResult } from "./proof.js";
+import type { Outcome, Row } from "./results.js";
 import { splitStatements } from "./statements.js";
-import type { TransportOptions } from "./transport.js";
+import type { Identity, TransportOptions } from "./transport.js";
 import { Transport } from "./transport.js";
 import type { KeyRange, TrustOptions } from "./trusted.js";
 import { Trusted } from "./trusted.js";
-import type { Input, Row } from "./values.js";
+import type { Input } from "./values.js";
 import { checkText, toText } from "./values.js";
 import { waitForView } from "./views.js";
 import { defaultCallWork, prepareCall, submitCall } from "./write/caller.js";
@@ -42,6 +42,13 @@ export interface CallOptions {
 
 /** `rules` and `approvedBy` each replace the connection's option of that name. */
 export interface QueryOptions extends CallOptions, Demand {}
+
+export interface ProveOptions extends QueryOptions {
+  /** Asks for a file with the rows that the query reads, and their neighbours, even if private. */
+  selfContained?: boolean;
+  /** With `trust`, refuses an answer that is attested for others. A customer's token implies it. */
+  reader?: Identity;
+}
 
 export interface ProcedureOptions extends CallOptions {
   /** Adds a proof file to the outcome. */
@@ -119,16 +126,21 @@ export class Connection {
     return readResult(await transport.json("/v1/query", { body, signal }), false) as Result<R>;
   }
 
-  /** Returns a proof file of a query's answer, which others can verify offline. */
+  /**
+   * Returns a proof file of a query's answer, which others can verify offline. If the query reads
+   * anything private, the validators attest the answer, and the file has nothing else.
+   */
   async prove(
     sql: string,
     params: readonly Input[] = [],
-    { signal, ...demand }: QueryOptions = {},
+    { signal, selfContained = false, reader, ...demand }: ProveOptions = {},
   ): Promise<Uint8Array> {
     const { transport, trusted } = this.#network;
-    if (trusted) return trusted.prove(inline(sql, params), demandOf(demand), signal);
+    const [text, form] = [inline(sql, params), selfContained ? "self-contained" : "auto"] as const;
+    if (trusted) return trusted.prove(text, { form, reader, demand: demandOf(demand), signal });
     checkUnverified(demand);
-    return transport.read("/v1/prove", { body: { sql: inline(sql, params) }, signal });
+    if (reader) throw new WeirError("22023", "reader needs the option trust");
+    return transport.read("/v1/prove", { params: { form }, body: { sql: text }, signal });
   }
 
   /** Returns the verified row of a table or view that has a key, or null if it is proven absent. */
@@ -263,8 +275,9 @@ export class Connection {
     shared: boolean,
   ): Promise<Writer> {
     const [signer, network] = [this.#signing(), this.#network];
+    await network.requireWritable();
     const [description] = await Promise.all([network.describe(relation), network.refresh()]);
-    const target = new Target(description, network.protocol, options.onInvalid === "divert");
+    const target = new Target(description, options.onInvalid === "divert");
     return new Writer(
       signer,
       target,

@@ -1,7 +1,7 @@
 // The definitions behind an answer, and what a reader demands of them: docs/guides/agreed-rules.md.
 import { UnsupportedError, WeirError } from "./codec/errors.js";
 
-/** Only the Go verifier checks these. All other calls refuse them, and so does `undefined`. */
+/** Only the proofs of queries meet these. All other calls refuse them, and so does `undefined`. */
 export interface Demand {
   /** Refuses an answer unless `rules.hash` is this, or one of these. */
   rules?: string | readonly string[];

@@ -1,5 +1,5 @@
-import type { Outcome } from "./call.js";
 import { WeirError } from "./codec/index.js";
+import type { Outcome } from "./results.js";
 
 export { WeirError };
 

@@ -1,8 +1,8 @@
 import { ConnectionError, isTransient, WeirError } from "./errors.js";
+import type { Column, Row } from "./results.js";
 import { Backoff } from "./retry.js";
 import type { Transport } from "./transport.js";
 import { count, malformed, nodeError, parseObject } from "./transport.js";
-import type { Column, Row } from "./values.js";
 import { readColumns, rowReader } from "./values.js";
 import type { ChangesResult } from "./verify/index.js";
 

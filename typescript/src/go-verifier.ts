@@ -131,7 +131,7 @@ export async function verifyWithGo(
       hint: "Serve weir-sql/verify.wasm.gz with your application, and pass its address as verifierUrl.",
     });
   }
-  // The verifier of an earlier release, which verifierUrl can name, ignores a demand.
+  // An application serves its own copy of the verifier, and a stale one would ignore a demand.
   if (result.verdict && hasDemand(demand) && !result.verdict.rules)
     throw new VerificationError("rules", `the verifier at ${url.href} has not checked the rules`);
   if (result.verdict) return result.verdict;

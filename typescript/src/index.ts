@@ -1,4 +1,5 @@
-export type { Notice, Outcome, ProvenCall } from "./call.js";
+export type { Attested } from "./attested.js";
+export type { ProvenCall } from "./call.js";
 export { verifyCall } from "./call.js";
 export type { JsonTree, Value } from "./codec/index.js";
 export {
@@ -15,6 +16,7 @@ export type {
   Connection,
   ConnectOptions,
   ProcedureOptions,
+  ProveOptions,
   QueryOptions,
 } from "./connection.js";
 export { connect } from "./connection.js";
@@ -33,8 +35,10 @@ export { Key, type SigningKey } from "./key.js";
 export type { ProvenObject } from "./go-verifier.js";
 export type { Proven, Result, VerifyOptions } from "./proof.js";
 export { verifyProof } from "./proof.js";
+export type { Column, Notice, Outcome, Row } from "./results.js";
+export type { Identity } from "./transport.js";
 export type { KeyRange } from "./trusted.js";
-export type { Column, Input, Row } from "./values.js";
+export type { Input } from "./values.js";
 export { type ModelUse, type Trust, VerificationError } from "./verify/index.js";
 export type { Receipt } from "./write/signer.js";
 export type { InputRow } from "./write/target.js";

@@ -24,6 +24,9 @@ export interface Status {
   protocol: number;
 }
 
+/** The oldest protocol version on which this release writes. */
+const OLDEST_WRITABLE = 4;
+
 const defaultsQuery = `SELECT attname, CASE WHEN attgenerated <> '' THEN 'generated'
   WHEN atthasdef OR attidentity <> '' THEN 'default' ELSE 'null' END FROM pg_catalog.pg_attribute`;
 
@@ -43,7 +46,7 @@ export async function readStatus(transport: Transport, signal?: AbortSignal): Pr
     domain: { chainId: status.chain_id, genesisHash: hash(status.genesis_hash, "genesis_hash") },
     height: count(status.height, "height"),
     appHash: String(status.app_hash),
-    protocol: count(status.protocol_version ?? 1, "protocol_version"),
+    protocol: count(status.protocol_version, "protocol_version"),
   };
 }
 
@@ -67,6 +70,18 @@ export class Network {
 
   async refresh(signal?: AbortSignal): Promise<void> {
     ({ height: this.height, protocol: this.protocol } = await readStatus(this.transport, signal));
+  }
+
+  /** Throws as a node would, but before any row is converted, if the network needs an upgrade. */
+  async requireWritable(signal?: AbortSignal): Promise<void> {
+    if (this.protocol < OLDEST_WRITABLE) await this.refresh(signal);
+    if (this.protocol >= OLDEST_WRITABLE) return;
+    throw new DatabaseError(
+      "25006",
+      `the network runs protocol version ${this.protocol}, on which this release accepts no ` +
+        "writes: run weir upgrade",
+      { hint: "Each organisation runs it with its admin key. Queries and proofs work meanwhile." },
+    );
   }
 
   /** Notes the height of a receipt, and returns it. */
@@ -115,7 +130,7 @@ export class Network {
    * Infinity. It affects no result, so it needs no proof.
    */
   async advisedBatchRows({ name, kind }: Description): Promise<number> {
-    if (kind !== "table" || this.protocol < 3) return Infinity;
+    if (kind !== "table") return Infinity;
     const relation = await this.transport.json("/v1/relation", { params: { name } });
     return count(relation.batch_rows ?? 0, "batch_rows") || Infinity;
   }
@@ -145,8 +160,7 @@ export class Network {
   async writersOf(role: string, key: string): Promise<string[] | "visitor" | undefined> {
     const sql = "SELECT writers FROM weir_keys WHERE role = $1 AND key = $2";
     const rows = await this.#optionalQuery(sql, [role, key.toLowerCase()]);
-    // On version 2, the table lacks the keys from before the upgrade.
-    if (!rows?.length) return rows && this.protocol >= 3 ? "visitor" : undefined;
+    if (!rows?.length) return rows && "visitor";
     return String(rows[0][0]).split(",").filter(Boolean);
   }
 

@@ -1,13 +1,16 @@
+import type { Attested } from "./attested.js";
+import { isAttested, verifyAttested } from "./attested.js";
 import type { Demand, Lists, Rules } from "./demand.js";
 import { demandOf } from "./demand.js";
 import { WeirError } from "./errors.js";
 import type { ProvenObject, VerifierOptions } from "./go-verifier.js";
 import { verifyWithGo } from "./go-verifier.js";
+import type { Column, Row } from "./results.js";
 import { count, malformed } from "./transport.js";
-import type { Column, Row } from "./values.js";
 import { readColumns, rowReader } from "./values.js";
 import type { ModelUse, Trust } from "./verify/index.js";
 import { VerificationError } from "./verify/index.js";
+import { parseTrust } from "./verify/trust.js";
 
 /** The answer to a query. */
 export interface Result<R = Row> {
@@ -34,12 +37,14 @@ export interface Proven<R = Row> extends Result<R> {
   time: Date;
   /** The prover's choices that may have changed the answer. They are among the warnings too. */
   ambiguities: string[];
-  /** The newest header in the proof, as HEIGHT:HASH. */
+  /** The newest header in the proof, or the one that signs an attested answer, as HEIGHT:HASH. */
   header: string;
   /** The assumptions, as `weir verify` prints them. */
   reliedOn: string[];
   /** The models and modules on which the result depends. Check that they are those you expect. */
   models: ModelUse[];
+  /** Set if the validators have executed the query for a role, whose rows alone it then has. */
+  attested?: Attested;
 }
 
 export interface VerifyOptions extends VerifierOptions, Demand {
@@ -72,8 +77,9 @@ export function readResult(answer: Record<string, unknown>, verified: boolean): 
 }
 
 /**
- * Verifies a proof file, including its SQL, without contacting a node. Check that `sql` and
- * `searchPath` are the question that you mean. The first call loads the Go verifier.
+ * Verifies a proof file, including its SQL, without contacting a node. Check that `sql`,
+ * `searchPath` and `attested` are the question that you mean. The first self-contained file loads
+ * the Go verifier.
  */
 export async function verifyProof<R = Row>(
   file: Uint8Array,
@@ -91,6 +97,7 @@ export async function verifyFile(
   options: VerifierOptions,
   demand: Lists,
 ): Promise<Proven> {
+  if (isAttested(file)) return verifyAttested(file, parseTrust(root), demand);
   const verdict = await verifyWithGo(file, root, options, demand);
   const { rules } = verdict;
   if (verdict.consistency) {

@@ -23,6 +23,12 @@ export interface TransportOptions {
   fetch?: typeof fetch;
 }
 
+/** For whom a query is executed: a role, or one of its customers. */
+export interface Identity {
+  role: string;
+  subject?: string;
+}
+
 export interface Request {
   params?: Record<string, string | number | undefined>;
   /** With a body the method is POST. Anything but bytes is sent as JSON. */
@@ -81,6 +87,15 @@ export class Transport {
   /** The node's address, without a trailing slash. */
   get url(): string {
     return this.#base.href.slice(0, -1);
+  }
+
+  /** The customer whom the token names, if it is a customer's. */
+  get customer(): Identity | undefined {
+    const payload = /^weir_[\w-]+\.([\w-]+)\.[\w-]+$/.exec(this.#token ?? "")?.[1];
+    if (!payload) return undefined;
+    const text = atob(payload.replaceAll("-", "+").replaceAll("_", "/"));
+    const { role, sub } = parseObject(Uint8Array.from(text, (c) => c.charCodeAt(0)));
+    return { role: String(role), subject: String(sub) };
   }
 
   /** Is a fetch function for the native verifier. Requests to other nodes carry no token. */

@@ -2,7 +2,7 @@
 // and queries through the Go verifier.
 import { sha256 } from "@noble/hashes/sha2.js";
 
-import type { Outcome } from "./call.js";
+import { isAttested } from "./attested.js";
 import { checkProofOf } from "./call.js";
 import type { Timestamp } from "./codec/index.js";
 import { equal, toHex, Reader, toUtf8, typeName, Writer } from "./codec/index.js";
@@ -19,12 +19,12 @@ import type { ChangeBlock, Cursor, FeedOptions } from "./feed.js";
 import type { VerifierOptions } from "./go-verifier.js";
 import { memoryLimit } from "./go-verifier.js";
 import type { LaneHead, Status } from "./network.js";
-import type { Result } from "./proof.js";
+import type { Proven, Result } from "./proof.js";
 import { trustRoot, verifyFile } from "./proof.js";
+import type { Column, Outcome, Row } from "./results.js";
 import { Backoff } from "./retry.js";
 import { inlineClock } from "./statements.js";
-import type { Transport } from "./transport.js";
-import type { Column, Row } from "./values.js";
+import type { Identity, Transport } from "./transport.js";
 import type { KeyConditions, RelationInfo, Trust } from "./verify/index.js";
 import { NodeError, VerificationError, Verifier } from "./verify/index.js";
 import type { Batch, Domain, Header } from "./write/envelope.js";
@@ -48,6 +48,13 @@ export interface KeyRange extends KeyConditions {
   index?: string;
   /** Returns only this many of the first rows. */
   limit?: number;
+}
+
+interface ProofRequest {
+  form: "self-contained" | "auto";
+  reader?: Identity | undefined;
+  demand: Lists;
+  signal?: AbortSignal | undefined;
 }
 
 /** The first bytes of keys in the unit of lanes: docs/spec/lanes.md#state. */
@@ -75,6 +82,28 @@ function warningsOf({ name, failures, completeFrom, links }: RelationInfo): stri
   if (completeFrom.length > 0)
     warnings.push(`"${name}" lacks rows that have expired or been erased`);
   return [...warnings, ...(links?.problems ?? [])];
+}
+
+/** Checks that a proof answers what was asked, for the reader if that is known. */
+function checkQuestion(proven: Proven, sql: string, path: readonly string[], reader?: Identity): void {
+  const { attested, ambiguities } = proven;
+  if (proven.sql !== sql) {
+    throw new VerificationError("proof", "the node has proven another query", {
+      hint: "If a policy restricts you, select your own value of the leading key column.",
+    });
+  }
+  const [used, wanted] = [proven.searchPath, path].map((list) => JSON.stringify(list));
+  if (used !== wanted) {
+    const message = `the node has used the search path ${used}, not ${wanted}`;
+    throw new VerificationError("proof", message);
+  }
+  if (attested && reader && (attested.role !== reader.role || attested.subject !== reader.subject))
+    throw new VerificationError("proof", `the answer is another reader's: it has ${attested.scope}`);
+  if (ambiguities.length > 0) {
+    throw new VerificationError("proof", `the proof is inconclusive: ${ambiguities[0]}`, {
+      hint: "Ask a node of the newest release.",
+    });
+  }
 }
 
 export class Trusted {
@@ -172,51 +201,41 @@ export class Trusted {
 
   /** Returns a verified answer, in which now() is the time of the newest verified block. */
   async query(sql: string, demand: Lists, signal?: AbortSignal): Promise<Result> {
-    return (await this.#prove((now) => inlineClock(sql, now), demand, signal)).answer;
+    const request = { form: "self-contained", demand, signal } as const;
+    return (await this.#prove((now) => inlineClock(sql, now), request)).answer;
   }
 
-  async prove(sql: string, demand: Lists, signal?: AbortSignal): Promise<Uint8Array> {
-    return (await this.#prove(() => sql, demand, signal)).file;
+  async prove(sql: string, request: ProofRequest): Promise<Uint8Array> {
+    return (await this.#prove(() => sql, request)).file;
   }
 
   /** Fetches a proof of a query, and checks that it answers this query, and is current. */
   async #prove(
     sqlAt: (now: Timestamp) => string,
-    demand: Lists,
-    signal?: AbortSignal,
+    { form, reader, demand, signal }: ProofRequest,
   ): Promise<{ file: Uint8Array; answer: Result }> {
     const current = await this.#read((v, minHeight) => v.network({ minHeight, signal }));
     const sql = sqlAt(current.time);
-    const file = await this.#transport.read("/v1/prove", { body: { sql }, signal });
+    const request = { params: { form }, body: { sql }, signal };
+    const file = await this.#transport.read("/v1/prove", request);
+    if (form === "self-contained" && isAttested(file))
+      throw new VerificationError("proof", "the node has sent an attested answer instead");
     const genesis = await this.#genesisFile(signal);
     const proven = await verifyFile(file, genesis, this.#goOptions, { ...this.demand, ...demand });
     const { columns, rows, height, warnings, rules } = proven;
-    if (proven.sql !== sql) {
-      throw new VerificationError("proof", "the node has proven another query", {
-        hint: "If a policy restricts you, select your own value of the leading key column.",
-      });
-    }
-    if (JSON.stringify(proven.searchPath) !== JSON.stringify(this.searchPath)) {
-      const [used, wanted] = [proven.searchPath, this.searchPath].map((path) =>
-        JSON.stringify(path),
-      );
-      const message = `the node has used the search path ${used}, not ${wanted}`;
-      throw new VerificationError("proof", message);
-    }
-    if (proven.ambiguities.length > 0) {
-      throw new VerificationError("proof", `the proof is inconclusive: ${proven.ambiguities[0]}`, {
-        hint: "Ask a node of the newest release.",
-      });
-    }
+    checkQuestion(proven, sql, this.searchPath, reader ?? this.#transport.customer);
     if (height < current.height) {
       throw new VerificationError(
         "stale",
         `the proof is of height ${height}, but ${current.height} is known`,
       );
     }
-    // The Go verifier starts at genesis. The trust root, its period and the witnesses apply as well.
+    // The file starts at genesis. The trust root, its period and the witnesses apply as well.
+    const signed = proven.attested ? height + 1 : height;
     const state =
-      height === current.height ? current : await this.#read((v) => v.network({ height, signal }));
+      signed === current.height
+        ? current
+        : await this.#read((v) => v.network({ height: signed, signal }));
     if (state.header.toLowerCase() !== proven.header.toLowerCase()) {
       throw new VerificationError(
         "chain",

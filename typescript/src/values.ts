@@ -4,18 +4,11 @@ import { BoundedArray, CalendarDate, Decimal, Interval, Json, Kind } from "./cod
 import { parseType, Time, Timestamp, toHex, toValue } from "./codec/index.js";
 import { parseNumeric } from "./codec/value.js";
 import { DataError } from "./errors.js";
+import type { Column, Row } from "./results.js";
 import { malformed } from "./transport.js";
 
 /** A value for a parameter or a column. Other objects are JSON. */
 export type Input = Value | Date | readonly Input[] | { readonly [name: string]: unknown };
-
-export type Row = Record<string, Value>;
-
-export interface Column {
-  name: string;
-  /** The SQL type as PostgreSQL prints it, such as "numeric(10,2)". */
-  type: string;
-}
 
 function parserOf(name: string): (text: string) => Value {
   let type: Type;

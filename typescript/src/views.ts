@@ -2,9 +2,9 @@
 // choose the moment of a verified read.
 import { DatabaseError } from "./errors.js";
 import { readResult } from "./proof.js";
+import type { Row } from "./results.js";
 import { sleep } from "./retry.js";
 import type { Transport } from "./transport.js";
-import type { Row } from "./values.js";
 
 type Query = (sql: string, ...params: string[]) => Promise<Row[]>;
 

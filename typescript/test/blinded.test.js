@@ -21,6 +21,7 @@ const tableOf = ([type, values]) => `
   CREATE TABLE by_${type} (k ${type}, n int, PRIMARY KEY (k, n));
   ALTER TABLE by_${type} ENABLE ROW LEVEL SECURITY, SET (blinded = true);
   CREATE POLICY own ON by_${type} USING (k = '${values[0]}');
+  GRANT SELECT ON by_${type} TO PUBLIC;
   INSERT INTO by_${type} SELECT k, 1 FROM unnest('{${values}}'::${type}[]) k`;
 
 const SCRIPT = `
@@ -32,8 +33,10 @@ const SCRIPT = `
   CREATE MATERIALIZED VIEW totals AS SELECT customer, count(*) AS n FROM bills GROUP BY 1;
   ALTER MATERIALIZED VIEW totals ENABLE ROW LEVEL SECURITY, SET (blinded = true);
   CREATE POLICY own ON totals USING (customer = current_user);
-  GRANT SELECT ON totals TO PUBLIC;
+  GRANT SELECT ON bills, totals TO PUBLIC;
   ${Object.entries(GROUPS).map(tableOf).join(";")}`;
+
+const selfContained = { selfContained: true };
 
 const notes = ({ rows }) => rows.map(({ note }) => note).join();
 
@@ -56,7 +59,7 @@ describe("blinded relations", () => {
     connect(options?.url ?? node.url, { trust: node.trust, token: tokens[role], ...options });
 
   before(async () => {
-    node = await TestNode.start(3);
+    node = await TestNode.start();
     node.weir("sql", "--key", "weir", "-c", SCRIPT);
     for (const role of ["weir", "alice", "bob", "carol"])
       tokens[role] = node.weir("token", "create", "--role", role).trim();
@@ -124,11 +127,11 @@ describe("blinded relations", () => {
     const { trust } = node;
     const sql = "SELECT note FROM bills WHERE customer = 'alice' AND month > 2";
     assert.equal(notes(await alice.query(sql)), "alice3,alice4");
-    const file = await alice.prove(sql);
+    const file = await alice.prove(sql, [], selfContained);
     assert.ok(!Buffer.from(file).includes("bob"), "the file shows a neighbour");
     assert.equal(notes(await verifyProof(file, { trust })), "alice3,alice4");
 
-    const { ranges, relations } = await verifyInputs(file, trust);
+    const { ranges, relations } = await verifyInputs(file, trust, { relations: ["bills"] });
     assert.deepEqual(
       ranges.flatMap(({ rows }) => rows.map(({ values }) => values[2])),
       ["alice3", "alice4"],
@@ -148,7 +151,7 @@ describe("blinded relations", () => {
       const altered = mutate(file, from + random(200), random);
       if (i < 8) await assert.rejects(verifyProof(altered, { trust }), VerificationError);
       // An inserted or removed byte can shift a header, whose protocol is then unknown.
-      await assert.rejects(verifyInputs(altered, trust), {
+      await assert.rejects(verifyInputs(altered, trust, { relations: ["bills"] }), {
         name: /^(Verification|Unsupported)Error$/,
       });
     }
@@ -157,20 +160,22 @@ describe("blinded relations", () => {
   test("a file proves that a role has no rows, and a condition that no key meets", async () => {
     const carol = await as("carol");
     const { ranges, relations } = await verifyInputs(
-      await carol.prove("SELECT * FROM totals WHERE customer = 'carol'"),
+      await carol.prove("SELECT * FROM totals WHERE customer = 'carol'", [], selfContained),
       node.trust,
+      { relations: ["totals"] },
     );
     const key = encodeKey([relations[0].definition.columns[0].type], ["carol"]);
     assert.deepEqual(ranges[0].rows, []);
     assert.ok(compare(ranges[0].after, key) < 0 && compare(key, ranges[0].before) < 0);
     const never = "SELECT * FROM bills WHERE customer = 'carol' AND month > 2 AND month < 1";
-    assert.deepEqual((await verifyInputs(await carol.prove(never), node.trust)).ranges, []);
+    const none = await carol.prove(never, [], selfContained);
+    assert.deepEqual((await verifyInputs(none, node.trust, { relations: ["bills"] })).ranges, []);
   });
 
   test("a query that the node has narrowed is not taken for the one that was asked", async () => {
     await assert.rejects(alice.query("TABLE bills"), { reason: "proof", hint: /leading key/ });
     const plain = await connect(node.url, { token: tokens.alice });
-    const file = await plain.prove("TABLE bills");
+    const file = await plain.prove("TABLE bills", [], selfContained);
     const { sql, rows } = await verifyProof(file, { trust: node.trust });
     assert.match(sql, /^WITH bills AS .* WHERE customer = 'alice'\) TABLE bills$/);
     assert.equal(rows.length, 4);

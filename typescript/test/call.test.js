@@ -14,9 +14,10 @@ describe("calls of procedures", () => {
   const count = async () => Number((await db.query("SELECT count(*) FROM calls")).rows[0].count);
 
   before(async () => {
-    node = await TestNode.start(4);
+    node = await TestNode.start();
     [db, trust] = [await node.connect(), node.trust];
-    await db.execute(`CREATE SCHEMA clearing; ${block("sql")}`);
+    const rules = block("sql").replace(/GRANT EXECUTE .*/, ""); // the banks are no roles here
+    await db.execute(`CREATE SCHEMA clearing; ${rules}`);
     await db.execute(`INSERT INTO clearing.accounts VALUES ('weir', 100), ('birch', 0);
       CREATE TABLE calls (n serial PRIMARY KEY);
       CREATE PROCEDURE echo(INOUT s text, OUT n int) LANGUAGE plpgsql AS $$ BEGIN

@@ -1,4 +1,5 @@
 import { testClient } from "./support/client.js";
+import { LATEST_PROTOCOL } from "./support/node.js";
 
-testClient(4, false);
-testClient(4, true);
+testClient(LATEST_PROTOCOL, false);
+testClient(LATEST_PROTOCOL, true);

@@ -69,7 +69,7 @@ test("numerics.json", () => {
 });
 
 test("JavaScript data converts exactly", () => {
-  for (const [type, input, text, protocol] of [
+  for (const [type, input, text] of [
     ["bigint", 2n ** 63n - 1n, "9223372036854775807"],
     ["integer", new Decimal(500n, 2), "5"],
     ["numeric(10,2)", 316.08, "316.08"],
@@ -96,7 +96,6 @@ test("JavaScript data converts exactly", () => {
       '{"a": "\\n", "bb": 18446744073709551616, "é": [null]}',
     ],
     ["jsonb", '{"a":1,"a":1.50}', '{"a": 1.50}'],
-    ["jsonb", "1.50", "1.5", 2],
     ["json", '{"a":1,  "a":2}', '{"a":1,  "a":2}'],
     ["jsonb", Json.from("a"), '"a"'],
     [
@@ -109,12 +108,12 @@ test("JavaScript data converts exactly", () => {
     ],
     ["integer[]", "[0:1]={ 7 , 8 }", "[0:1]={7,8}"],
   ]) {
-    assert.equal(formatValue(parseType(type), toValue(parseType(type), input, protocol)), text);
+    assert.equal(formatValue(parseType(type), toValue(parseType(type), input)), text);
   }
 });
 
 test("data that does not fit is refused with its SQLSTATE", () => {
-  for (const [type, input, sqlstate, protocol] of [
+  for (const [type, input, sqlstate] of [
     ["bigint", 2 ** 53, "22003"],
     ["bigint", 2n ** 63n, "22003"],
     ["integer", 1.5, "22003"],
@@ -133,7 +132,6 @@ test("data that does not fit is refused with its SQLSTATE", () => {
     ["bytea", "abc", "22P02"],
     ["date", "2023-02-29", "22007"],
     ["date", new Date(1), "22008"],
-    ["date", "infinity", "22008", 2],
     ["timestamp without time zone", "2026-03-01 00:00+01", "22007"],
     ["timestamp with time zone", "2026-03-01 00:00:00.0000001", "22007"],
     ["timestamp with time zone", new Date(NaN), "22007"],
@@ -143,10 +141,9 @@ test("data that does not fit is refused with its SQLSTATE", () => {
     ["jsonb", { a: NaN }, "22P02"],
     ["integer[]", [[1], [2, 3]], "2202E"],
     ["integer[]", "{1,}", "22P02"],
-    ["integer[]", [[1]], "0A000", 1],
   ]) {
     const expected = { name: "ValueError", sqlstate };
-    assert.throws(() => toValue(parseType(type), input, protocol), expected, `${type} ${input}`);
+    assert.throws(() => toValue(parseType(type), input), expected, `${type} ${input}`);
   }
 });
 

@@ -5,7 +5,7 @@ import { WeirError } from "../dist/index.js";
 import { rejects, TestNode } from "./support/node.js";
 
 test("a verified feed never has both names of a renamed label", async (t) => {
-  const node = await TestNode.start(4);
+  const node = await TestNode.start();
   t.after(() => node.remove());
   const db = await node.connect({ trust: node.trust });
   await db.execute("CREATE TYPE mood AS ENUM ('old')");

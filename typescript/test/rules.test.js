@@ -11,10 +11,21 @@ const OTHER_HASH = "0".repeat(64);
 const unmet = (promise, message) => assert.rejects(promise, { reason: "rules", message });
 
 describe("demands on the rules", () => {
-  let node, db, trust, file, hash;
+  let node, db, trust, file, attested, hash;
+
+  /** Returns an attested answer, even if its relations are public. */
+  async function attest(sql) {
+    const token = node.weir("token", "create", "--role", "weir").trim();
+    const response = await fetch(`${node.url}/v1/prove?form=attested&search_path=weir,public`, {
+      method: "POST",
+      headers: { Authorization: `Bearer ${token}` },
+      body: JSON.stringify({ sql }),
+    });
+    return new Uint8Array(await response.arrayBuffer());
+  }
 
   before(async () => {
-    node = await TestNode.start(4);
+    node = await TestNode.start();
     trust = node.trust;
     const [founder, key] = [await node.connect(), Key.generate()];
     await founder.execute(`CALL propose($$CREATE ROLE beta ADMIN '${key.publicKey}'$$)`);
@@ -23,10 +34,12 @@ describe("demands on the rules", () => {
       INSERT INTO sessions VALUES (1, 10);
       CREATE VIEW mine AS SELECT 2 * kwh AS eur FROM sessions`);
     await db.execute(`CALL propose($$CREATE ROLE clearing JOINT (weir, beta);
+      GRANT SELECT ON weir.sessions TO clearing;
       CREATE MATERIALIZED VIEW due AS SELECT id, 3 * kwh AS eur FROM weir.sessions$$)`);
     await (await node.connect({ key, role: "beta" })).execute("CALL vote(2, true)");
     await db.waitForView("clearing.due");
-    file = await db.prove(DUE);
+    file = await db.prove(DUE, [], { selfContained: true });
+    attested = await attest(DUE);
     hash = (await verifyProof(file, { trust })).rules.hash;
   });
   after(() => node?.remove());
@@ -43,15 +56,27 @@ describe("demands on the rules", () => {
     assert.deepEqual((await db.query("TABLE mine")).rules.sole, ["weir"]);
   });
 
-  test("a file is refused unless it meets the demand", async () => {
-    const verify = (demand) => verifyProof(file, { trust, ...demand });
+  test("a file is refused unless it meets the demand", () => checkDemands(file));
+
+  test("an attested answer has the same rules, and meets the same demands", async () => {
+    const [{ rules, objects }, proven] = await Promise.all(
+      [file, attested].map((proof) => verifyProof(proof, { trust })),
+    );
+    assert.deepEqual([proven.attested.role, proven.rules, proven.objects], ["weir", rules, objects]);
+    const mine = await verifyProof(await attest("TABLE mine"), { trust });
+    assert.deepEqual(mine.rules, (await db.query("TABLE mine")).rules);
+    await checkDemands(attested);
+  });
+
+  async function checkDemands(proof) {
+    const verify = (demand) => verifyProof(proof, { trust, ...demand });
     const { rows } = await verify({ rules: [OTHER_HASH, hash], approvedBy: ["weir", "beta"] });
     assert.deepEqual(rows, [{ id: 1, eur: 30 }]);
     await unmet(verify({ rules: OTHER_HASH }), new RegExp(`other definitions.*${hash}`));
     await unmet(verify({ approvedBy: ["beta", "gamma"] }), /gamma has not approved/);
     await unmet(verify({ rules: [hash, `north/${OTHER_HASH}`] }), /the link to "north"/);
     await unmet(verify({ rules: "" }), /other definitions/);
-  });
+  }
 
   test("the demand of a connection holds for each query, unless a call replaces it", async () => {
     const strict = await node.connect({ trust, approvedBy: "beta" });
@@ -89,6 +114,16 @@ describe("demands on the rules", () => {
       () => db.query(DUE, [], { approvedBy: [7] }),
     ])
       await rejects(call(), WeirError, "22023", /rules|approvedBy/);
-    assert.equal((await verifyInputs(file, trust)).relations.length, 1);
+  });
+
+  test("the inputs of a file are those that were asked for", async () => {
+    const inputs = (proof, ...relations) => verifyInputs(proof, trust, { relations });
+    assert.equal((await inputs(file, "Clearing.due")).relations.length, 1);
+    await rejects(verifyInputs(file, trust), WeirError, "22023", /needs the option relations/);
+    await assert.rejects(inputs(file, "due"), /is not about "due"/);
+    await assert.rejects(inputs(attested, "clearing.due"), /is an attested answer/);
+    const mine = await db.prove("TABLE mine", [], { selfContained: true });
+    await inputs(mine, "weir.mine", { schema: "weir", name: "sessions" });
+    await assert.rejects(inputs(mine, "weir.sessions"), /also about "mine"/);
   });
 });

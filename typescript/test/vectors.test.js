@@ -7,6 +7,7 @@ import { build } from "esbuild";
 
 import { concat, decodeAll, fromHex, toHex, toUtf8, Writer } from "../dist/codec/bytes.js";
 import { encodeKey, parseType, toValue, WeirError } from "../dist/codec/index.js";
+import { Timestamp, verifyProof } from "../dist/index.js";
 import { fullKey, keyRange, storedRange } from "../dist/verify/access.js";
 import { merkleRoot, sha256, verifySignature } from "../dist/verify/crypto.js";
 import { diffEntries, verifyDifference } from "../dist/verify/difference.js";
@@ -244,7 +245,8 @@ vectorTest("evidence.json", async ({ Header, Evidence, Consistency }) => {
   ];
   assert.equal(Evidence.length, plans.length);
   for (const [i, { File, Rows }] of Evidence.entries()) {
-    const { ranges, logs } = await verifyInputsFrom(fromHex(File), root);
+    const relations = [{ 3: "events", 4: "events_rejected" }[i] ?? "totals"];
+    const { ranges, logs } = await verifyInputsFrom(fromHex(File), root, { relations });
     const rows = [...ranges, ...logs].flatMap((part) => part.rows.filter(plans[i]));
     const repeated = rows.flatMap(({ values, weight = 1n }) => Array(Number(weight)).fill(values));
     const datum = ({ Kind, I, S }) => (Kind === 0 ? null : Kind === 8 ? S : BigInt(I));
@@ -255,7 +257,8 @@ vectorTest("evidence.json", async ({ Header, Evidence, Consistency }) => {
   }
 
   const lineage = Uint8Array.of(...fromHex(Evidence[0].File).subarray(0, 8), 128, 4);
-  await assert.rejects(verifyInputsFrom(lineage, root), /proves a lineage.*weir verify/);
+  const refused = verifyInputsFrom(lineage, root, { relations: ["totals"] });
+  await assert.rejects(refused, /proves a lineage.*weir verify/);
 
   const { stream, logs } = await verifyConsistencyFrom(fromHex(Consistency.File), root);
   assert.deepEqual(stream.status.completeFrom, [4n]);
@@ -263,6 +266,33 @@ vectorTest("evidence.json", async ({ Header, Evidence, Consistency }) => {
     const claim = `Height ${height}, .*: ${nextOffset} rows in ${size} batches, tree hash ${toHex(hash)}`;
     assert.match(Consistency.Claim, new RegExp(claim));
   }
+});
+
+vectorTest("attestation.json", async ({ genesis, file, renewed, renewed_trust, verdict }) => {
+  const { time_zone: timeZone, ...attested } = verdict.attested;
+  for (const [hex, trust] of [
+    [file, genesis],
+    [renewed, renewed_trust],
+  ]) {
+    const proven = await verifyProof(fromHex(hex), { trust });
+    assert.deepEqual(
+      [proven.sql, proven.height, proven.columns, proven.objects, proven.rules, proven.attested],
+      [
+        verdict.sql,
+        verdict.answer.height,
+        verdict.answer.columns,
+        verdict.objects,
+        verdict.rules,
+        { ...attested, timeZone },
+      ],
+    );
+    const since = Timestamp.fromDate(new Date("2026-01-01T00:00:00Z"));
+    assert.deepEqual(proven.rows, [{ customer: "weir/ann", kwh: 5n, since, note: null }]);
+    assert.deepEqual(proven.warnings, ["view public.bills omits 1 failed rows"]);
+  }
+  const altered = fromHex(renewed);
+  altered[altered.length - 1] ^= 1; // in the path to the old header
+  await assert.rejects(verifyProof(altered, { trust: renewed_trust }), { sqlstate: "XX001" });
 });
 
 test("every vector file is checked, or does not concern a client", () => {

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 
 import { Decimal, Timestamp, verifyInputs } from "../dist/verify/index.js";
-import { TestNode } from "./support/node.js";
+import { LATEST_PROTOCOL, TestNode } from "./support/node.js";
 import { Reference, seeded, texts } from "./support/verifier.js";
 
-/** Values of each type, with the first protocol version that has them. */
+/** Values of each type. */
 const VALUES = [
   ["boolean", "t", "f"],
   ["smallint", "-32768", "32767"],
@@ -33,25 +33,22 @@ const VALUES = [
   ["text[]", '{"a b","","NULL"}'],
   ["timestamptz[]", '{"2026-01-01 00:00Z"}'],
   ["numeric(4,1)[]", "{1.5,-2}"],
-];
-const SINCE_2 = [
   ["bigint[]", "{{1,2},{3,NULL}}", "[-1:0]={7,8}"],
   ["jsonb", "1e60"],
   ["char(4)", "é", "abcd"],
   ["time(3)", "01:02:03.004"],
   ["json", '{"a":  1}'],
   ["inet", "10.0.0.1/32", "::1"],
-];
-const SINCE_3 = [
   ["date", "infinity"],
   ["timestamptz", "-infinity"],
   ["jsonb", "[1.50]"],
   ["varchar", "a"],
 ];
 
-for (const protocol of [1, 2, 3, 4]) {
+for (const protocol of [4, LATEST_PROTOCOL]) {
   describe(`a verifier on protocol version ${protocol}`, () => {
     let node, sql, verifier;
+    const inputsOf = (file, ...relations) => verifyInputs(file, node.trust, { relations });
     before(async () => {
       node = await TestNode.start(protocol);
       sql = new Reference(node);
@@ -60,12 +57,11 @@ for (const protocol of [1, 2, 3, 4]) {
     after(() => node.remove());
 
     test("returns values of every type as SQL does, and finds them as keys", async () => {
-      const all = [...VALUES, ...(protocol >= 2 ? SINCE_2 : []), ...(protocol >= 3 ? SINCE_3 : [])];
-      const columns = all.map(([type], i) => `c${i} ${type}`);
+      const columns = VALUES.map(([type], i) => `c${i} ${type}`);
       const rows = [1, 2, 3, 4, 5, 6].map((n) => {
-        return `(${n}, ${all.map((values) => (n in values ? `'${values[n]}'` : "NULL"))})`;
+        return `(${n}, ${VALUES.map((values) => (n in values ? `'${values[n]}'` : "NULL"))})`;
       });
-      const keyed = [...all.keys()].filter((i) => !["json", "inet"].includes(all[i][0]));
+      const keyed = [...VALUES.keys()].filter((i) => !["json", "inet"].includes(VALUES[i][0]));
       const minHeight = await sql.execute(`
         CREATE TABLE typed (id int PRIMARY KEY, ${columns}); CREATE STREAM logged (id int, ${columns});
         INSERT INTO typed VALUES ${rows}; INSERT INTO logged VALUES ${rows};
@@ -141,19 +137,17 @@ for (const protocol of [1, 2, 3, 4]) {
         await verifier.range("quotients_errors"),
         "SELECT * FROM quotients_errors",
       );
-      await verifyInputs(await sql.prove("TABLE total_errors"), node.trust);
-      if (protocol >= 3) {
-        const minHeight = await sql.execute(`
-          CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT count(*) FROM quotients`);
-        await assert.rejects(verifier.range("exact", { minHeight }), { sqlstate: "22000" });
-      }
+      await inputsOf(await sql.prove("TABLE total_errors"), "total_errors");
+      const created = await sql.execute(`
+        CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT count(*) FROM quotients`);
+      await assert.rejects(verifier.range("exact", { minHeight: created }), { sqlstate: "22000" });
       const minHeight = await sql.execute("ALTER MATERIALIZED VIEW total SUSPEND");
       await assert.rejects(verifier.range("total", { minHeight }), { sqlstate: "55000" });
       assert.equal((await verifier.describe("total")).status.state, "suspended");
       assert.deepEqual((await sql.verifier().range("total", { height })).rows, total.rows);
     });
 
-    test("reads the signing keys of a stream that keeps them", { skip: protocol < 3 }, async () => {
+    test("reads the signing keys of a stream that keeps them", async () => {
       const minHeight = await sql.execute(`
         CREATE STREAM signed (n int) WITH (lineage = true); INSERT INTO signed VALUES (1)`);
       await sql.assertSame(
@@ -162,7 +156,7 @@ for (const protocol of [1, 2, 3, 4]) {
       );
     });
 
-    test("reads views that call a model, and names it", { skip: protocol < 3 }, async () => {
+    test("reads views that call a model, and names it", async () => {
       await sql.execute(`
         CREATE TABLE points (x int PRIMARY KEY, y int); INSERT INTO points VALUES (1, 2), (2, 4);
         CREATE MODEL line WITH (kind = 'linear', label = 'y') AS SELECT x, y FROM points`);
@@ -173,35 +167,35 @@ for (const protocol of [1, 2, 3, 4]) {
       await sql.assertSame(await verifier.range("top", { minHeight }), "SELECT * FROM top");
       const [[version]] = (await sql.query("SELECT version FROM weir_models")).rows;
       for (const view of ["fitted", "top"]) {
-        const { models } = await verifyInputs(await sql.prove(`TABLE ${view}`), node.trust);
+        const { models } = await inputsOf(await sql.prove(`TABLE ${view}`), view);
         assert.deepEqual(models, [{ version, view: "fitted", recomputed: false }]);
       }
       const called = await sql.prove("SELECT predict(line, 3)");
-      await assert.rejects(verifyInputs(called, node.trust), /calls a model.*weir verify/);
+      await assert.rejects(inputsOf(called), /calls a model.*weir verify/);
     });
 
-    test("reads a file with several ranges for a scan", { skip: protocol < 3 }, async () => {
+    test("reads a file with several ranges for a scan", async () => {
       await sql.execute(`
         CREATE TABLE hundred (n int PRIMARY KEY);
         INSERT INTO hundred SELECT generate_series(1, 100)`);
       const file = await sql.prove("SELECT min(n), max(n) FROM hundred");
-      const { ranges } = await verifyInputs(file, node.trust);
+      const { ranges } = await inputsOf(file, "hundred");
       assert.deepEqual(
         ranges.map(({ rows }) => rows.length),
         [1, 1],
       );
     });
 
-    test("loses no batch that equals the one before it", { skip: protocol < 3 }, async () => {
+    test("loses no batch that equals the one before it", async () => {
       await sql.execute(`
         CREATE STREAM twice (n int); INSERT INTO twice VALUES (1); INSERT INTO twice VALUES (1)`);
       const [[height]] = (await sql.query("SELECT max(weir_height) FROM twice")).rows;
       const file = await sql.prove(`SELECT n FROM twice WHERE weir_height = ${height}`);
-      const { logs } = await verifyInputs(file, node.trust);
+      const { logs } = await inputsOf(file, "twice");
       assert.equal(logs[0].rows.at(-1).offset, 1n);
     });
 
-    test("ends a feed when another relation takes its name", { skip: protocol < 3 }, async () => {
+    test("ends a feed when another relation takes its name", async () => {
       const after = await sql.execute("CREATE TABLE swapped (n int)");
       const until = await sql.execute(`
         ALTER TABLE swapped RENAME TO retired; CREATE TABLE swapped (n int)`);
@@ -228,7 +222,7 @@ for (const protocol of [1, 2, 3, 4]) {
       assert.deepEqual(numbers, [0, 0, 2, 2, 4, 4]);
     });
 
-    test("refuses a limit that would select the wrong rows", { skip: protocol < 3 }, async () => {
+    test("refuses a limit that would select the wrong rows", async () => {
       const minHeight = await sql.execute(`
         CREATE TYPE level AS ENUM ('low', 'high');
         CREATE TABLE alerts (l level, n int, host inet, PRIMARY KEY (l, n));
@@ -266,7 +260,7 @@ for (const protocol of [1, 2, 3, 4]) {
         [299, 400],
       ]) {
         const where = `weir_offset >= ${gte} AND weir_offset < ${lt} ORDER BY weir_offset`;
-        for (const name of protocol >= 2 ? ["s", "s_on_time"] : ["s"]) {
+        for (const name of ["s", "s_on_time"]) {
           await sql.assertSame(
             await verifier.range(name, { gte, lt, minHeight }),
             `SELECT * FROM ${name} WHERE ${where}`,
@@ -305,7 +299,7 @@ for (const protocol of [1, 2, 3, 4]) {
       const until = await sql.execute(`
         UPDATE f SET v = 7 WHERE k IN (1, 250); DELETE FROM f WHERE k BETWEEN 40 AND 90;
         ALTER TABLE f ADD COLUMN w int DEFAULT 1; UPDATE f SET w = 2 WHERE k = 2;
-        DELETE FROM f WHERE k > 3; ${protocol >= 2 ? "TRUNCATE f;" : ""} INSERT INTO f VALUES (9, 9);`);
+        DELETE FROM f WHERE k > 3; TRUNCATE f; INSERT INTO f VALUES (9, 9);`);
       for (const [i, query] of ["SELECT k, v FROM f", "SELECT * FROM counts"].entries()) {
         const parts = received[i];
         parts.push((await waiting[i]).value);
@@ -332,7 +326,7 @@ for (const protocol of [1, 2, 3, 4]) {
       await assert.rejects(dropped.next(), { sqlstate: "42P01", message: /dropped/ });
     });
 
-    test("resolves schemas, and reads altered tables", { skip: protocol < 2 }, async () => {
+    test("resolves schemas, and reads altered tables", async () => {
       const minHeight = await sql.execute(`
         CREATE SCHEMA "Sales"; CREATE TYPE mood AS ENUM ('sad', 'ok'); CREATE SEQUENCE numbers;
         CREATE TABLE "Sales".d (id serial, gone text, m mood, u int UNIQUE REFERENCES d, CHECK (id > 0)) WITH (history = true);

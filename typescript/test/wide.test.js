@@ -11,7 +11,7 @@ const keys = ["-Infinity", `-${long}.5`, `0.${"0".repeat(900)}1`, "1.5", long, "
 const valueOf = (text) => (/\d/.test(text) ? Decimal.parse(text) : Number(text));
 
 test("wide numerics are exact in signed rows, results and verified ranges", async (t) => {
-  const node = await TestNode.start(4);
+  const node = await TestNode.start();
   t.after(() => node.remove());
   const db = await node.connect({ trust: node.trust });
   await db.execute(`CREATE TABLE t (k numeric PRIMARY KEY, p numeric(65,30), h numeric(2,5),
@@ -41,20 +41,14 @@ test("wide numerics are exact in signed rows, results and verified ranges", asyn
   await assert.rejects(db.range("periods", { prefix: ["[2026-01-01,)"] }), { sqlstate: "0A000" });
 });
 
-test("the limits of a numeric depend on the protocol version", () => {
+test("a numeric has at most 4,000 digits on each side of its point", () => {
   const numeric = parseType("numeric");
-  for (const [protocol, digits] of [
-    [3, 38],
-    [4, 4000],
-  ]) {
-    for (const text of ["9".repeat(digits), `0.${"9".repeat(digits)}`]) {
-      assert.equal(String(toValue(numeric, text, protocol)), text);
-      assert.throws(() => toValue(numeric, `${text}9`, protocol), { sqlstate: "22003" });
-    }
+  for (const text of ["9".repeat(4000), `0.${"9".repeat(4000)}`]) {
+    assert.equal(String(toValue(numeric, text)), text);
+    assert.throws(() => toValue(numeric, `${text}9`), { sqlstate: "22003" });
   }
   assert.equal(String(toValue(parseType("numeric(2,-2)"), 9900)), "9900");
   for (const n of [9950, 10_000]) {
     assert.throws(() => toValue(parseType("numeric(2,-2)"), n), { sqlstate: "22003" });
   }
-  assert.throws(() => toValue(numeric, "NaN", 3), { sqlstate: "22P02" });
 });

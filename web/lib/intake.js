@@ -15,6 +15,7 @@ export function behind(mark, tables) {
 }
 
 export function Intake({ relation, tables }) {
+  if (relation.private) return html`<p class="soft">Only roles that can read all its rows see these figures.</p>`;
   const mark = relation.watermarks?.[0], late = tables.part(relation, "late"), bad = tables.part(relation, "rejected");
   return html`<div class="figures">
     ${mark?.upto ? html`<${Figure} title="Complete up to" value=${stamp(mark.upto, tables.time)}>

@@ -126,9 +126,9 @@ export const searchPath = async (signal) =>
 
 const along = (path) => new URLSearchParams({ search_path: path.map((schema) => `"${schema.replaceAll('"', '""')}"`).join() });
 
-/** Returns the proof file of a query under a search path. */
-export const prove = async (sql, path, signal) =>
-  new Uint8Array(await (await post(`/v1/prove?${along(path)}`, sql, signal)).arrayBuffer());
+/** Returns the proof file of a query under a search path. `form` may also be "attested" or "auto". */
+export const prove = async (sql, path, signal, form = "self-contained") =>
+  new Uint8Array(await (await post(`/v1/prove?form=${form}&${along(path)}`, sql, signal)).arrayBuffer());
 
 /** Returns the input rows behind the rows of a view that a query selects. */
 export const why = async (sql, signal) => (await post("/v1/why", sql, signal)).json();

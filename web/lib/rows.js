@@ -32,7 +32,7 @@ export function measure(relation) {
 /** Returns a query for the most interesting rows: the newest, the largest, or the first by key. */
 export function question(relation, limit = MOST) {
   if (relation.kind === "stream") {
-    return `SELECT weir_offset, * FROM ${qualified(relation)} WHERE weir_offset >= ${Math.max(0, relation.next - limit)} ORDER BY weir_offset DESC LIMIT ${limit}`;
+    return `SELECT weir_offset, * FROM ${qualified(relation)} WHERE weir_offset >= ${Math.max(0, (relation.next ?? 0) - limit)} ORDER BY weir_offset DESC LIMIT ${limit}`;
   }
   const timed = (relation.plain || relation.rows <= TIMED) && relation.columns[rolesOf(relation.columns, relation.key).time]; // newest first, like late rows
   const by = relation.columns.some((c) => c.name === "weir_offset") ? "weir_offset"
@@ -108,7 +108,7 @@ export class Live extends Component {
       for (let i = Math.max(seen, relation.next - MOST); !first && i < relation.next; i++) {
         this.marks.set(JSON.stringify([String(i)]), { at: now, before: null });
       }
-      return first || seen !== relation.next;
+      return first || relation.private || seen !== relation.next;
     }
     if (first || relation.of || relation.plain) return true;
     // If the changes are too many or no longer available, the rows are refreshed without highlights.
@@ -134,7 +134,7 @@ export class Live extends Component {
     const keyed = stream ? [] : keyOf(relation), partial = answer.rows.length === DRAWN && (relation.plain || relation.rows > DRAWN);
     const note = stream ? "Newest first. New rows are highlighted."
       : relation.of || relation.plain ? "" : "Recent changes are highlighted, with the previous value.";
-    const rest = (relation.plain ? rows.length === MOST : rows.length < (relation.rows ?? 0)) ? `the ${stream ? "last" : "first"} ${some(rows.length, "row")}` : `all ${rows.length}`;
+    const rest = (relation.plain || relation.private ? rows.length === MOST : rows.length < (relation.rows ?? 0)) ? `the ${stream ? "last" : "first"} ${some(rows.length, "row")}` : `all ${rows.length}`;
     return html`${!relation.of && !relation.system && drawable(answer, keyed) && html`<${Chart} answer=${answer} keyed=${keyed}
         first=${measure(relation)} note=${partial && `Of ${count(DRAWN)} ${relation.plain ? "" : `of the ${count(relation.rows)} `}rows.`} />`}
       <${Part} title="Rows" note=${note}>

@@ -72,7 +72,7 @@ async function execute(statements) {
       return await decide(await envelope(body));
     } catch (error) {
       if (/by an append operation/.test(error.message)) error.hint ||= "The console cannot do that. Use weir sql, psql or weir load.";
-      if (error.code !== BLOCK_WORK || body.quota === MAX_WORK || body.status.protocol_version < 2) throw error;
+      if (error.code !== BLOCK_WORK || body.quota === MAX_WORK) throw error;
       body.quota = Math.min(16 * (body.quota || UNDECLARED_WORK), MAX_WORK);
     }
   }

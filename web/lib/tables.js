@@ -31,16 +31,10 @@ export class Tables {
 
   /** Refreshes the relations if a block may have changed them. */
   async refresh(last) {
-    const counting = this.all.some((r) => r.rows === undefined && !r.plain);
+    const counting = this.all.some((r) => r.rows === undefined && !r.plain && !r.private);
     if (this.known && ((last?.height ?? 0) <= this.height && !counting || Date.now() - this.#asked < OFTEN)) return;
     this.#asked = Date.now();
-    let answer;
-    try {
-      answer = await node.relations(this.known);
-    } catch (error) {
-      if (error.status === 404) return; // a node of an older release
-      throw error;
-    }
+    let answer = await node.relations(this.known);
     const same = (r) => this.#old(r)?.version === r.version;
     const brief = this.known && answer.relations.every(same);
     if (this.known && !brief) answer = await node.relations(false);

@@ -40,19 +40,23 @@ export async function verify(file, genesis, expected) {
     worker.postMessage({ id, file, genesis, ...expected });
   });
   const ms = performance.now() - began;
+  // The verifier that `go build` embeds is that of the last release, which may not know the form.
+  if (error?.message === "this is not a proof file" && new TextDecoder().decode(file.subarray(0, 8)) === "WEIRATST")
+    return { refused: { kind: "version", message: "It does not know attested answers." }, ms };
   return error ? { refused: error, ms } : { ...verdict, ms };
 }
 
 /**
  * Returns a refusal unless a verdict answers the question that was asked, without ambiguity. A verdict with
- * `own_rows` covers only some rows, so the caller must show its query.
+ * `own_rows` covers only some rows, so the caller must show its query, and of an attested one its scope.
  * @param {object} verdict
- * @param {{sql: string, path: string[], minHeight?: number, lineage?: boolean}} question
+ * @param {{sql: string, path: string[], minHeight?: number, lineage?: boolean, form?: string}} question
  * @returns {{kind: string, message: string} | undefined}
  */
-export function mismatch(verdict, { sql, path, minHeight = 0, lineage = false }) {
+export function mismatch(verdict, { sql, path, minHeight = 0, lineage = false, form = "self-contained" }) {
   const { search_path: used = ["public"], answer: { height }, ambiguities = [] } = verdict;
   const message = (verdict.sql !== sql && !verdict.own_rows) || lineage !== !!verdict.lineage ? "It proves the result of a different query."
+    : verdict.attested && form === "self-contained" ? "It is an attested answer, which was not asked for."
     : JSON.stringify(used) !== JSON.stringify(path) ? `It looks up names in ${JSON.stringify(used)}, not in ${JSON.stringify(path)}.`
     : !verdict.as_of && height < minHeight ? `It proves block ${height}, although block ${minHeight} exists.`
     : ambiguities.length > 0 && `It is inconclusive: ${ambiguities[0]}.`;

@@ -5,6 +5,7 @@
 //	verify-worker.js   the web worker that runs it; its header documents the messages
 //	page/              a self-contained HTML page around both, which works offline: Page
 //
-// The module is committed because go install cannot run a generator. It is rebuilt rarely, and may
-// lag behind the source; scripts/release builds a fresh one. CONTRIBUTING.md has the rule.
+// The module is committed because go install cannot run a generator. It is rebuilt only for a
+// release, and version.txt names the frozen protocol version that it supports. make build embeds a
+// fresh one in its place through overlay.json, and tests get one from package verifytest.
 package verify

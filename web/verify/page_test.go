@@ -1,4 +1,4 @@
-package verify
+package verify_test
 
 import (
 	"bytes"
@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"weir/internal/browser"
+	"weir/web/verify"
 )
 
 var shots = flag.String("shots", "", "write pictures of the page into this directory")
@@ -20,7 +21,7 @@ func TestPage(t *testing.T) {
 	b := browser.Open(t, "")
 	dir := t.TempDir()
 	page := filepath.Join(dir, "verify.html")
-	if err := os.WriteFile(page, Page("test"), 0o600); err != nil {
+	if err := os.WriteFile(page, verify.Page("test"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	bills, err := os.ReadFile("../../node/testdata/v1/bills.weir")

@@ -57,9 +57,6 @@ async function answer({ id, file, genesis, header, program, rules = [], approved
     await (ready ??= start());
     const expected = JSON.stringify({ rules, approvedBy, asked });
     result = JSON.parse(globalThis.weirVerify(file, genesis ?? null, header ?? "", 0, expected));
-    if (result.verdict && !result.verdict.rules && rules.length + approvedBy.length > 0) {
-      result = { error: { kind: "version", message: "this verifier is of an earlier release, and ignores the demand" } };
-    }
   } catch (e) {
     ready = null;
     result = { error: { kind: "broken", message: `the verifier could not be started: ${e.message}` } };

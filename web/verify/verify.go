@@ -4,16 +4,18 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
+	"io/fs"
 	"strings"
 )
 
 //go:generate ../../client/verify/wasm/build .
 
 // Files contains what a page needs to verify proofs: verify-worker.js, wasm_exec.js and
-// verify.wasm.gz.
-//
+// verify.wasm.gz. Only package verifytest replaces it.
+var Files fs.FS = embedded
+
 //go:embed verify-worker.js wasm_exec.js verify.wasm.gz
-var Files embed.FS
+var embedded embed.FS
 
 //go:embed page/page.html page/page.css page/page.js
 var parts embed.FS
@@ -39,8 +41,8 @@ func hashOf(text string) string {
 	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 }
 
-func read(from embed.FS, name string) string {
-	b, err := from.ReadFile(name)
+func read(from fs.FS, name string) string {
+	b, err := fs.ReadFile(from, name)
 	if err != nil {
 		panic(err) // embedded files always exist
 	}

@@ -1,4 +1,4 @@
-package verify
+package verify_test
 
 import (
 	"bytes"
@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +16,8 @@ import (
 
 	"weir/client/verdict"
 	"weir/client/verify/refusal"
+	"weir/web/verify"
+	"weir/web/verify/verifytest"
 )
 
 // The maximum sizes of the module in bytes, uncompressed and compressed.
@@ -23,8 +26,17 @@ const (
 	maxPacked  = 6_000_000
 )
 
+func read(t *testing.T, name string) []byte {
+	t.Helper()
+	b, err := fs.ReadFile(verify.Files, name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
 func TestSize(t *testing.T) {
-	packed := []byte(read(Files, "verify.wasm.gz"))
+	packed := read(t, "verify.wasm.gz")
 	r, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +57,7 @@ func withSQLText(bills []byte, text string) []byte {
 }
 
 // proofFiles returns the recorded proof files of the first release, corrupted variants of them, and
-// the specification's vectors, which belong to another network.
+// the specification's vectors, which belong to another network. Only the first one is valid.
 func proofFiles(t *testing.T) (files [][]byte) {
 	t.Helper()
 	bills, err := os.ReadFile("../../node/testdata/v1/bills.weir")
@@ -88,21 +100,29 @@ type answer struct {
 	Error   *struct{ Kind, Message string }
 }
 
-// TestProgram checks that the embedded module accepts the same proofs as the source, with the same
-// answers, and refuses the others with the same codes. It ignores the wording of messages, so that
-// rewording them needs no rebuild.
 func TestProgram(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
+	if _, err := exec.LookPath("node"); err != nil {
 		t.Skip("no node is installed")
 	}
+	files := proofFiles(t)
+	// The embedded module may be older than the source, and refuse an invalid file for another reason.
+	t.Run("embedded", func(t *testing.T) { compareWithSource(t, files[:2]) })
+	t.Run("fresh", func(t *testing.T) {
+		verifytest.UseFresh(t)
+		compareWithSource(t, files)
+	})
+}
+
+// compareWithSource checks that the module accepts the same proofs as the source, with the same
+// answers, and refuses the others with the same codes.
+func compareWithSource(t *testing.T, files [][]byte) {
 	genesis, err := os.ReadFile(genesisFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, dir := proofFiles(t), t.TempDir()
+	dir := t.TempDir()
 	for _, name := range []string{"verify.wasm.gz", "wasm_exec.js"} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(read(Files, name)), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, name), read(t, name), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -114,7 +134,7 @@ func TestProgram(t *testing.T) {
 		}
 		args = append(args, name)
 	}
-	cmd := exec.Command(node, args...)
+	cmd := exec.Command("node", args...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {

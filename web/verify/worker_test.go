@@ -1,4 +1,4 @@
-package verify
+package verify_test
 
 import (
 	"encoding/base64"
@@ -9,12 +9,14 @@ import (
 	"testing"
 
 	"weir/internal/browser"
+	"weir/web/verify"
 )
 
 // TestWorker runs the worker as the console does: over HTTP, under its strict Content Security
 // Policy.
 func TestWorker(t *testing.T) {
 	b := browser.Open(t, "")
+	module := read(t, "verify.wasm.gz")
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Security-Policy", "default-src 'none'; worker-src 'self'; "+
 			"script-src 'self' 'wasm-unsafe-eval'; connect-src 'self'; "+
@@ -26,9 +28,9 @@ func TestWorker(t *testing.T) {
 		case "/verify.wasm":
 			w.Header().Set("Content-Type", "application/wasm")
 			w.Header().Set("Content-Encoding", "gzip")
-			_, _ = io.WriteString(w, read(Files, "verify.wasm.gz"))
+			_, _ = w.Write(module)
 		default:
-			http.ServeFileFS(w, r, Files, r.URL.Path)
+			http.ServeFileFS(w, r, verify.Files, r.URL.Path)
 		}
 	}))
 	defer server.Close()

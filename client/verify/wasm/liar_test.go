@@ -11,7 +11,6 @@ import (
 	"weir/testnet/liar"
 )
 
-// The tests of the console run the committed build, which may lag behind this source.
 func TestRefusesLiesAboutDemandsAndOwnRows(t *testing.T) {
 	liar.StartNewest(t).Check(t, func(q liar.Question) (string, error) {
 		c, dialErr := client.New(q.URL)
@@ -28,7 +27,7 @@ func TestRefusesLiesAboutDemandsAndOwnRows(t *testing.T) {
 			r.ApprovedBy = []string{q.ApprovedBy}
 		}
 		expected, encodeErr := json.Marshal(r)
-		file, fetchErr := c.Prove(t.Context(), q.Subject)
+		file, fetchErr := c.ProveRanges(t.Context(), q.Subject)
 		if err := errors.Join(encodeErr, fetchErr); err != nil {
 			t.Fatal(err)
 		}

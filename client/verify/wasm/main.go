@@ -6,20 +6,18 @@ import (
 	"fmt"
 	"os"
 
-	"weir/client/verify"
 	"weir/protocol"
-	"weir/stream/plan"
 )
 
-// main verifies a proof file without a browser. With -formats it prints the versions of the formats
-// that this build supports, which the build script stores next to the WebAssembly module.
+// main verifies a proof file without a browser. With -version it prints the newest frozen protocol
+// version, which the build script stores next to the WebAssembly module.
 func main() {
-	if len(os.Args) == 2 && os.Args[1] == "-formats" {
-		fmt.Print(formats())
+	if len(os.Args) == 2 && os.Args[1] == "-version" {
+		fmt.Print(frozenVersion())
 		return
 	}
 	if len(os.Args) != 3 {
-		fmt.Fprintln(os.Stderr, "usage: wasm FILE GENESIS | wasm -formats")
+		fmt.Fprintln(os.Stderr, "usage: wasm FILE GENESIS | wasm -version")
 		os.Exit(2)
 	}
 	file, err := os.ReadFile(os.Args[1])
@@ -35,7 +33,4 @@ func main() {
 	}
 }
 
-func formats() string {
-	return fmt.Sprintf("protocol version %d\nplan codec %d\nfunction library %d\n",
-		protocol.Newest, plan.NewestCodec, verify.Functions)
-}
+func frozenVersion() string { return fmt.Sprintf("protocol version %d\n", protocol.Stable) }

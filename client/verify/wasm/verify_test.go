@@ -41,14 +41,15 @@ func TestOutdatedVerifier(t *testing.T) {
 	}
 }
 
-// The committed module must be rebuilt when a format gets a new version, and only then.
-func TestCommittedVerifierSupportsAllFormats(t *testing.T) {
-	built, err := os.ReadFile("../../../web/verify/formats.txt")
+// The committed module must be rebuilt when a protocol version is frozen, and only then. A new plan
+// codec or function library comes with a protocol version.
+func TestCommittedVerifierHasTheNewestFrozenVersion(t *testing.T) {
+	built, err := os.ReadFile("../../../web/verify/version.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if string(built) != formats() {
-		t.Errorf("the committed verifier supports\n%sbut the source has\n%srun: make verifier", built,
-			formats())
+	if string(built) != frozenVersion() {
+		t.Errorf("the committed verifier supports %sbut the source has frozen %srun: make verifier",
+			built, frozenVersion())
 	}
 }

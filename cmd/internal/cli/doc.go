@@ -1,4 +1,4 @@
 // Package cli contains what the command-line programs have in common: exit statuses, usage errors,
-// text and JSON output, the headings and former names of flags, and the generator of the command
-// reference. It must not contain the logic of any command.
+// text and JSON output, the headings of flags, and the generator of the command reference. It
+// must not contain the logic of any command.
 package cli

@@ -8,20 +8,6 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Formerly makes a command accept the name under which one of its flags was released. That name is
-// resolved before parsing, so it is the same flag, and is neither listed nor completed.
-func Formerly(cmd *cobra.Command, name, former string) {
-	flags := cmd.Flags()
-	flags.Lookup(name).Usage += " (formerly --" + former + ")"
-	next := flags.GetNormalizeFunc()
-	flags.SetNormalizeFunc(func(set *pflag.FlagSet, given string) pflag.NormalizedName {
-		if given == former {
-			given = name
-		}
-		return next(set, given)
-	})
-}
-
 // MaxListedFlags is the number of flags above which a command's help lists them under headings.
 const MaxListedFlags = 10
 

@@ -23,6 +23,7 @@ type Iceberg struct {
 	Trust, Catalog     string
 	Every              time.Duration
 	FileMiB, Snapshots int
+	DiscloseHidden     bool
 }
 
 func (x *Export) isIceberg() bool {
@@ -32,7 +33,9 @@ func (x *Export) isIceberg() bool {
 // checkIceberg validates the flags that depend on whether the target is an Iceberg table.
 func (x *Export) checkIceberg(changed func(string) bool) error {
 	if !x.isIceberg() {
-		for _, name := range []string{"trust", "catalog", "every", "file-mib", "snapshots"} {
+		for _, name := range []string{
+			"trust", "catalog", "every", "file-mib", "snapshots", "disclose-hidden",
+		} {
 			if changed(name) {
 				return cli.Usagef("--%s applies only to --format iceberg", name)
 			}
@@ -70,6 +73,7 @@ func (x *Export) checkIceberg(changed func(string) bool) error {
 func (x *Export) exportIceberg(ctx context.Context) (err error) {
 	e := &export.Exporter{
 		Relation: x.Source, FileBytes: x.Iceberg.FileMiB << 20, Snapshots: x.Iceberg.Snapshots,
+		DiscloseHidden: x.Iceberg.DiscloseHidden,
 	}
 	if e.Store, err = objstore.Open(x.To); err != nil {
 		return cli.Usage(err)

@@ -1,9 +1,7 @@
 package project
 
 import (
-	"bytes"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -12,7 +10,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"weir/client/detect"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Names with a special meaning at the top of an application's folder.
@@ -77,24 +76,21 @@ func walk(dir, folder string) (files []File, _ error) {
 
 var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
-// readText decodes UTF-8 or UTF-16. It normalises line ends also inside of literals, so that a
-// definition does not depend on the system on which git has checked it out.
+// readText decodes UTF-8, or UTF-16 with a byte-order mark. It normalises line ends also inside of
+// literals, so that a definition does not depend on the system on which git has checked it out.
 func readText(name string) (string, error) {
 	raw, err := os.ReadFile(name)
 	if err != nil {
 		return "", err
 	}
-	encoding, err := detect.FindText(bytes.NewReader(raw), int64(len(raw)), detect.Options{})
-	if err == nil { // otherwise the loop below finds the line
-		if raw, err = io.ReadAll(encoding.Reader(bytes.NewReader(raw))); err != nil {
-			return "", fmt.Errorf("%s: %w", name, err)
-		}
+	if raw, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), raw); err != nil {
+		return "", fmt.Errorf("%s: %w", name, err)
 	}
 	text := lineEnds.Replace(string(raw))
 	for i, line := range strings.Split(text, "\n") {
 		if !utf8.ValidString(line) || strings.ContainsRune(line, 0) {
-			return "", fmt.Errorf("%s:%d: the text is not UTF-8 or UTF-16; save the file as UTF-8",
-				name, i+1)
+			return "", fmt.Errorf("%s:%d: the text is not UTF-8, or UTF-16 with a byte-order mark; "+
+				"save the file as UTF-8", name, i+1)
 		}
 	}
 	return text, nil

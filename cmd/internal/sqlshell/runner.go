@@ -24,10 +24,12 @@ const OwnersKey = "weir"
 
 // Options choose the node and the signer of statements.
 type Options struct {
-	Nodes  []string
-	Key    string // empty to let the node sign
-	Role   string
-	Unseal Unseal
+	Nodes []string
+	Key   string // empty to let the node sign
+	Role  string
+	// RoleChosen says that the user has named Role, so no query may run as another.
+	RoleChosen bool
+	Unseal     Unseal
 }
 
 // Runner sends each statement to the HTTP API or to a session, or signs it.
@@ -161,6 +163,13 @@ func (r *Runner) Run(ctx context.Context, statement string) error {
 		if r.session != nil || r.client == nil {
 			break
 		}
+		if r.RoleChosen && !r.queriesAsRole(ctx) {
+			if r.Key == "" {
+				break
+			}
+			return cli.Usagef("with --key, queries run as the role of the token, which is not %q: "+
+				"omit --key, or give a token of that role", r.Role)
+		}
 		res, err := r.client.Query(ctx, statement)
 		var no *api.Error
 		if errors.As(err, &no) && no.SQLState == notAQuery {
@@ -208,8 +217,18 @@ func (r *Runner) Run(ctx context.Context, statement string) error {
 	return r.Shell.Print(a, func() { printAnswer(r.Shell.Out, a) })
 }
 
+// queriesAsRole reports whether the HTTP API may answer a query that is to run as Role.
+func (r *Runner) queriesAsRole(ctx context.Context) bool {
+	if !r.HasToken() {
+		return r.Key != "" // there is no session, and Role is only the one to sign as
+	}
+	res, err := r.client.Query(ctx, "SELECT current_user")
+	return err == nil && len(res.Rows) == 1 && slices.Equal(Texts(res.Rows)[0], []string{r.Role})
+}
+
 // ownerSigns reports whether a statement that the session was denied is to be signed with the
-// owner's key instead. That applies on a node that requires authentication, for compatibility.
+// owner's key instead. That applies on a node that requires authentication, where
+// docs/operations/access.md runs CREATE ROLE without --key.
 func (r *Runner) ownerSigns(err error) bool {
 	e, ok := errors.AsType[*api.Error](err)
 	if open, _ := r.session.TxStatus(); !ok || e.SQLState != "42501" || open || r.client == nil {
@@ -217,7 +236,7 @@ func (r *Runner) ownerSigns(err error) bool {
 	}
 	home, _ := r.HomeDir()
 	c, err := config.Load(home)
-	if err != nil || c.Access == nil || c.Access.TrustLocal {
+	if err != nil || c.TrustsLocal() {
 		return false
 	}
 	return r.HasKey(OwnersKey)

@@ -233,10 +233,7 @@ func (r *Runner) sessionConfig(ctx context.Context, node string) (*pgconn.Config
 		c.Password, c.RuntimeParams[pgwire.OperatorParam] = password, "on"
 		c.RequireAuth = "none,scram-sha-256" // never send it in the clear
 	}
-	if c.TLSConfig = cmp.Or(encrypted, c.TLSConfig); encrypted != nil && c.Password == "" {
-		// Nodes of older releases encrypt only their HTTP API.
-		c.Fallbacks = []*pgconn.FallbackConfig{{Host: c.Host, Port: c.Port}}
-	}
+	c.TLSConfig = cmp.Or(encrypted, c.TLSConfig)
 	return c, nil
 }
 
@@ -246,7 +243,10 @@ func (r *Runner) operatorPassword(node string) string {
 	if err != nil {
 		return ""
 	}
-	if c, err := config.Load(home); err != nil || c.URL() != node {
+	c, err := config.Load(home)
+	address, _ := pgAddress(node) // sessionConfig has checked it
+	own := c.URL() == node || strings.HasPrefix(node, "postgres") && address == c.Listen.PG
+	if err != nil || !own {
 		return ""
 	}
 	password, _ := authn.OperatorPassword(home) // without it, the role's password applies
@@ -254,8 +254,8 @@ func (r *Runner) operatorPassword(node string) string {
 }
 
 // locatePG returns the address of the PostgreSQL listener of the node with an HTTP API at u, and
-// the TLS configuration for it, if any. It asks the node, and falls back to pgAddress for older
-// releases.
+// the TLS configuration for it, if any. It asks the node, and assumes the default port if the
+// node does not tell, as when its status needs a token.
 func (r *Runner) locatePG(ctx context.Context, node string, u *url.URL) (
 	address string, encrypted *tls.Config, err error,
 ) {

@@ -59,9 +59,10 @@ hash=$("$weir" verify bill.weir --trust old.json --output json | jq -r .rules.ha
 refused 'other definitions' "$weir" verify bill.weir --trust old.json --rules "$(tr 0-9 1-90 <<<"$hash")"
 
 say "a light node pins the rules"
-"$weir" light "${node[@]}" --pg '' --http 127.0.0.1:7348 --home light --trust old.json --rules "$hash" \
+at alpha token create --role alpha >alpha.token
+"$weir" light "${node[@]}" --token alpha.token --pg '' --http 127.0.0.1:7348 --home light --trust old.json --rules "$hash" \
 	2>light.log & pid[light]=$!
-ask() { "$weir" sql --node http://127.0.0.1:7348 -c "$1"; }
+ask() { "$weir" sql --node http://127.0.0.1:7348 --token light/light/password -c "$1"; }
 await ' 30$' ask "TABLE clearing.bills"
 refused 'other definitions' ask "TABLE gamma.due"
 stop light
@@ -91,5 +92,6 @@ at gamma2 org register gamma2.org.json "${node[@]}"
 at gamma2 sql "${node[@]}" --key admin --role gamma -c "INSERT INTO usage VALUES ('2026-01-01', 4)"
 measure 2
 await ' 21$' sql alpha "TABLE clearing.bills_adjustments"
-await passed at gamma2 vote yes 3 "${node[@]}"
+await 'vote is recorded' at gamma2 vote yes 3 --org gamma "${node[@]}" # alpha's node has no credentials for it
+await passed sql alpha "SELECT state FROM weir_proposals WHERE id = 3"
 say done

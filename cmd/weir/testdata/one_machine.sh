@@ -14,7 +14,6 @@ done
 	-e 's/^organisations = .*/organisations = ["alpha", "beta", "gamma"]/' >network.toml
 for org in alpha beta gamma; do
 	"$weir" found network.toml ./*.org.json --home "$org" >/dev/null
-	sed -i 's|^trust_local = .*|trust_local = false|' "$org/config/weir.toml"
 done
 for org in alpha beta gamma; do
 	"$weir" start --home "$org" 2>"$org.log" &

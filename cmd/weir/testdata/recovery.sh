@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# recovery.sh WEIR VERSION: a network loses two of four organisations for good, and goes on. Run it in an
+# recovery.sh WEIR POLICY: a network loses two of four organisations for good, and goes on. Run it in an
 # empty directory and a network namespace of its own.
 source "$(dirname "$0")/common.sh"
-version=$2
+policy=$2
 export HOME=$PWD XDG_STATE_HOME=$PWD/state
 
 declare -A slot=([alpha]=0 [beta]=1 [gamma]=2 [delta]=3 [beta2]=4 [epsilon]=5) pid
@@ -16,9 +16,8 @@ crash() { for home; do kill -9 "${pid[$home]}" && wait "${pid[$home]}" 2>/dev/nu
 stop() { for home; do kill "${pid[$home]}" && wait "${pid[$home]}"; done; }
 sql() { at "$1" sql -c "$2"; }
 write() { await INSERT sql "$1" "INSERT INTO alpha.notes VALUES ('$2') ON CONFLICT DO NOTHING"; }
-v3() { if ((version >= 3)); then "$@"; fi; }
 dump() {
-	for relation in usage total hourly notes secret $(v3 echo notes_history); do
+	for relation in usage total hourly notes secret notes_history; do
 		sql alpha "SELECT * FROM $relation ORDER BY 1, 2" | sed 's/, as of block.*//'
 	done
 }
@@ -27,17 +26,16 @@ node=(--node https://127.0.0.1:9048 --tls-ca alpha/config/members.pem)
 say "four organisations write"
 for org in alpha beta gamma delta; do new $org; done
 "$weir" found --example | sed -e "s/^genesis_time = .*/genesis_time = $(date -u +%FT%TZ)/" \
-	-e "s/^protocol_version.*/protocol_version = $version/" \
+	-e "s/^policy.*/policy = \"$policy\"/" \
 	-e 's/^# checkpoint_blocks.*/checkpoint_blocks = 10/' >network.toml
-if ((version == 2)); then # so that the two runs cover two policies
-	sed -i 's/^policy.*/policy = "stake"/' network.toml
+if [[ $policy == stake ]]; then
 	{ echo '[units]'; printf '%s = 250\n' alpha beta gamma delta; } >>network.toml
 fi
 for org in alpha beta gamma delta; do at $org found network.toml ./*.org.json >/dev/null; done
 cp alpha/config/genesis.json old.json
 start alpha beta gamma delta
-await CREATE sql alpha "CREATE TABLE IF NOT EXISTS notes (t text PRIMARY KEY, n serial) $(v3 echo 'WITH (history = true)')"
-sql alpha "CREATE STREAM usage (at timestamp, kwh int, WATERMARK FOR at AS at) $(v3 echo 'WITH (lineage = true)')"
+await CREATE sql alpha "CREATE TABLE IF NOT EXISTS notes (t text PRIMARY KEY, n serial) WITH (history = true)"
+sql alpha "CREATE STREAM usage (at timestamp, kwh int, WATERMARK FOR at AS at) WITH (lineage = true)"
 sql alpha "CREATE MATERIALIZED VIEW total AS SELECT sum(kwh), count(*) FROM usage;
 	CREATE MATERIALIZED VIEW hourly AS SELECT window_start, sum(kwh) FROM TUMBLE(usage, at, INTERVAL '1 hour')
 		GROUP BY window_start, window_end EMIT ON WINDOW CLOSE;
@@ -56,7 +54,7 @@ dump >before.txt
 say "two are lost, and the last provable state is proven"
 crash gamma delta && rm -r gamma delta
 height() { at "$1" status --output json | jq .height; }
-at alpha prove "SELECT * FROM alpha.total AS OF HEIGHT $(($(height alpha) - 1))" -o last.weir
+at alpha prove "SELECT * FROM alpha.total AS OF HEIGHT $(($(height alpha) - 1))" -o last.weir --self-contained
 await ' 120 ' "$weir" verify last.weir --trust old.json
 refused 'stop its node' at alpha found --from early alpha.org.json beta.org.json
 stop alpha beta
@@ -106,10 +104,11 @@ at alpha prove "SELECT * FROM alpha.total" -o new.weir
 refused 'but you trust' "$weir" verify new.weir --trust old.json
 await ' 1123 ' "$weir" verify new.weir --trust new.json
 for root in old new; do await ' 120 ' "$weir" verify old.weir --trust $root.json; done
-v3 at alpha why "SELECT * FROM alpha.total" --proof why.weir
-v3 "$weir" verify why.weir --trust new.json
-light=(light "${node[@]}" --pg 127.0.0.1:7347 --http 127.0.0.1:7348 --home light)
-ask() { "$weir" sql --node http://127.0.0.1:7348 -c "SELECT * FROM alpha.total"; }
+at alpha why "SELECT * FROM alpha.total" --proof why.weir
+"$weir" verify why.weir --trust new.json
+at alpha token create --role alpha >alpha.token
+light=(light "${node[@]}" --token alpha.token --pg 127.0.0.1:7347 --http 127.0.0.1:7348 --home light)
+ask() { "$weir" sql --node http://127.0.0.1:7348 --token light/light/password -c "SELECT * FROM alpha.total"; }
 "$weir" "${light[@]}" --trust old.json 2>light.log & pid[light]=$!
 await 'serves another network' cat light.log
 crash light
@@ -150,6 +149,6 @@ at alpha found --from second alpha.org.json
 start alpha
 write alpha alone
 await ' 120 ' "$weir" verify old.weir --trust alpha/config/genesis.json
-v3 at alpha why "SELECT * FROM alpha.total" --proof why.weir
-v3 "$weir" verify why.weir --trust alpha/config/genesis.json
+at alpha why "SELECT * FROM alpha.total" --proof why.weir
+"$weir" verify why.weir --trust alpha/config/genesis.json
 say done

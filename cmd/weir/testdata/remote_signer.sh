@@ -86,7 +86,7 @@ at alpha vote admit gamma.org.json >/dev/null
 await . at beta vote yes 1
 at gamma org register gamma.org.json --node https://127.0.0.1:9148 --tls-ca beta/config/members.pem
 join gamma
-at gamma validator signer --listen unix://gamma.sock --export gamma.json --org gamma
+at gamma validator signer --listen unix://gamma.sock --export-key gamma.json --org gamma
 tmkms softsign import gamma.json gamma.key >/dev/null
 start gamma && signer gamma.key "unix://$PWD/gamma.sock"
 write follows && sees standby follows

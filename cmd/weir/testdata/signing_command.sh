@@ -14,7 +14,7 @@ chmod +x weir-signer-kms
 w() { "$weir" "$@" --home home; }
 for key in gateway role; do
 	openssl genpkey -algorithm ed25519 -out $key.pem
-	"$weir" keys add $key --command kms --id $key.pem --home refs
+	"$weir" keys add $key --signing-command kms --id $key.pem --home refs
 done
 w org new --org alpha --address 127.0.0.1:26656 --gateway-key refs/keys/gateway.json --role-key refs/keys/role.json
 w found --example | sed -e "s/^genesis_time = .*/genesis_time = $(date -u +%FT%TZ)/" \
@@ -37,6 +37,8 @@ w keys identity reader.txt >reader.pub
 printf 'who,secret\nload,1\n' >rows.csv
 load=(w load s rows.csv --key refs/keys/role.json --seal "secret int=reader.pub")
 session=(w sql -c "INSERT INTO s (who) VALUES ('session')")
+PGPASSWORD=$(await ^weir_ cat home/light/password)
+export PGPASSWORD
 light=(w sql --node postgres://alpha@127.0.0.1:7000/weir -c "INSERT INTO s (who) VALUES ('light')")
 
 say "the KMS is down"

@@ -11,16 +11,17 @@ prove() { "$weir" prove "SELECT * FROM bills" -o "$@"; }
 verify() { "$weir" verify --trust genesis.json --remember=false "$@"; }
 light() {
 	"$weir" light --trust genesis.json --node https://127.0.0.1:9348 --tls-ca .weir/config/members.pem \
-		--pg '' --http 127.0.0.1:7348 --home "$1" --witness policy 2>"$1.log" &
-	light=$!
+		--pg '' --http 127.0.0.1:7348 --home "$1" --token alpha.token --witness policy 2>"$1.log" &
+	light=$! password=$1/light/password
 }
-ask() { "$weir" sql --node http://127.0.0.1:7348 -c "SELECT * FROM bills"; }
+ask() { "$weir" sql --node http://127.0.0.1:7348 --token "$password" -c "SELECT * FROM bills"; }
 
 "$weir" org new --org alpha --address 127.0.0.1:26656 >/dev/null
 "$weir" found --example | sed -e "s/^genesis_time = .*/genesis_time = $(date -u +%FT%TZ)/" \
 	-e 's/^organisations = .*/organisations = ["alpha"]/' >network.toml
 "$weir" found network.toml alpha.org.json --home .weir >/dev/null
 cp .weir/config/genesis.json .
+"$weir" token create --role alpha >alpha.token
 "$weir" witness init >policy
 read -r _ key <policy
 ssh-agent -D -a agent.sock >/dev/null &
@@ -60,9 +61,9 @@ await '^WRONG +witnesses +w2 ' "$weir" doctor --production
 say "the validator signs another history"
 stop $node && rm -r .weir/data && mv earlier .weir/data && start
 await INSERT sql "INSERT INTO bills VALUES (1, 999) ON CONFLICT DO NOTHING"
-height=$(verify one.weir --output json | jq .answer.height)
+height=$(verify one.weir --output json | jq '.state_header.height - 1')
 for _ in $(seq $((height + 20))); do sql "UPDATE bills SET cents = 999" >/dev/null; done
-"$weir" prove "SELECT * FROM bills AS OF HEIGHT $height" -o forged.weir
+"$weir" prove "SELECT * FROM bills AS OF HEIGHT $height" -o forged.weir --self-contained
 await 999 verify forged.weir # which only witnesses can tell from the honest one
 refused 'cosignatures are missing' verify forged.weir --witness policy
 cp {one,forged}.weir.tlog-proof

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"weir/edge/sink"
+	"weir/internal/backoff"
 )
 
 // The delay between attempts doubles from minBackoff up to maxBackoff.
@@ -24,7 +25,7 @@ const (
 // sink, because a retry would be rejected too.
 func (t *Target) post(ctx context.Context, id string, body []byte) error {
 	logged := ""
-	for pause := minBackoff; ; pause = min(2*pause, maxBackoff) {
+	for delays := backoff.Between(minBackoff, maxBackoff); ; {
 		wait, err := t.try(ctx, id, body)
 		if err == nil || ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
@@ -38,7 +39,7 @@ func (t *Target) post(ctx context.Context, id string, body []byte) error {
 			logged = text
 		}
 		select {
-		case <-time.After(max(pause, wait)):
+		case <-time.After(max(delays.NextBackOff(), wait)):
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -13,7 +13,6 @@ import (
 	"weir/client"
 	"weir/edge/source"
 	"weir/internal/sqlquote"
-	"weir/protocol/legacy"
 	"weir/stream/value"
 )
 
@@ -169,9 +168,6 @@ func (t *table) diff(database, network []value.Datum) string {
 	var names []string
 	for _, c := range t.columns {
 		a, b := database[c.at], network[c.at]
-		if t.rules.Has(legacy.JSONBLosesZeros) {
-			a = a.TrimJSON()
-		}
 		if a.IsNull() != b.IsNull() || value.Format(a) != value.Format(b) {
 			names = append(names, c.Name)
 		}

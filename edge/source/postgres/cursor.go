@@ -107,7 +107,7 @@ func (t *table) read(ctx context.Context, s *session, rest string) ([][]value.Da
 			if text == nil {
 				continue
 			}
-			d, invalid := t.parseText(*text, t.schema.Types[c])
+			d, invalid := value.Settings{}.ParseLossless(*text, t.schema.Types[c])
 			if invalid != nil {
 				return nil, fmt.Errorf("column %s: %w", names[c], invalid)
 			}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"weir/internal/longtest"
-	"weir/protocol"
 )
 
 // hazards lists tables @, and changes that logical replication does not convey row by row.
@@ -103,7 +102,7 @@ func eachVersion(t *testing.T, test func(w *fixture, major int)) {
 			if major != 15 {
 				longtest.Require(t, "it starts further versions of PostgreSQL")
 			}
-			test(newFixtureOf(t, major, protocol.Newest), major)
+			test(newFixtureOf(t, major), major)
 		})
 	}
 }
@@ -296,18 +295,20 @@ var advice = regexp.MustCompile(`run (ALTER TABLE .*?) (in the network|there)`)
 // TestUnstorableValues checks that a value that the network cannot store stops the source, and that
 // each remedy in the message works.
 func TestUnstorableValues(t *testing.T) {
-	w := newFixtureOf(t, 15, 2)
+	w := newFixture(t)
 	w.exec(`CREATE TABLE t (id int PRIMARY KEY, until timestamptz, n numeric, price numeric(10,2),
 		at timestamp(0), list numeric[], needed int NOT NULL DEFAULT 0, code int, body text);
 		INSERT INTO t VALUES (1)`)
 	stop := w.start("")
 	w.awaitEqual("TABLE t")
-	long := "0." + strings.Repeat("123456789", 5)
+	w.exec("UPDATE t SET until = 'infinity', n = 'NaN'")
+	w.awaitEqual("TABLE t")
 	for _, c := range []struct{ change, cause, correction string }{
-		{"UPDATE t SET until = 'infinity'", "need protocol version 3", "UPDATE t SET until = NULL"},
-		{"UPDATE t SET n = " + long, "would be stored as", "UPDATE t SET n = 1"},
-		{"UPDATE t SET list = '{1," + long + "}'", "column list", "UPDATE t SET list = '{1.50}'"},
-		{"UPDATE t SET n = 'NaN'", `in the row (id)=(1): "NaN"`, ""},
+		{"ALTER TABLE t ALTER n TYPE text; UPDATE t SET n = 'x'", `(id)=(1): "x"`, "UPDATE t SET n = 1"},
+		{
+			"ALTER TABLE t ALTER list TYPE text[]; UPDATE t SET list = '{1,x}'", "column list",
+			"UPDATE t SET list = '{1.50}'",
+		},
 		{"ALTER TABLE t ALTER price TYPE numeric(12,4); UPDATE t SET price = 0.0049", "0.0049", ""},
 		{"ALTER TABLE t ALTER at TYPE timestamp; UPDATE t SET at = '2026-01-01 0:0:0.4'", "00.4", ""},
 		{"ALTER TABLE t ALTER code TYPE text; UPDATE t SET code = '007'", `"007" would be`, ""},
@@ -327,7 +328,7 @@ func TestUnstorableValues(t *testing.T) {
 		w.exec("UPDATE t SET body = concat(body, 'x')")
 		w.awaitEqual("TABLE t")
 	}
-	w.exec("UPDATE t SET body = repeat('x', 70000); INSERT INTO t (id) VALUES (2)")
+	w.exec("UPDATE t SET body = repeat('x', 2 << 20); INSERT INTO t (id) VALUES (2)")
 	w.awaitLog("add omit=t.body to the address")
 	stop()
 	w.start("&omit=t.body")

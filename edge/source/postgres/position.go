@@ -25,9 +25,6 @@ func (s *session) openWriter(ctx context.Context, t *table) (err error) {
 	}
 	positions, untracked, err := t.w.Positions()
 	switch {
-	case errors.Is(err, client.ErrNoPositions):
-		return errors.New("the network runs protocol version 1, which does not track positions: " +
-			"sources require version 2")
 	case err != nil:
 		return err
 	case untracked != nil:

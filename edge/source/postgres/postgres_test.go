@@ -21,7 +21,6 @@ import (
 	"weir/edge/source/postgres"
 	"weir/internal/longtest"
 	"weir/node/nodetest"
-	"weir/protocol"
 	server "weir/stream/streamtest/postgres"
 )
 
@@ -40,11 +39,11 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	return newFixtureOf(t, 15, protocol.Newest)
+	return newFixtureOf(t, 15)
 }
 
-// newFixtureOf starts a major version of PostgreSQL, and a network with a protocol version.
-func newFixtureOf(t *testing.T, major int, version uint32, edits ...func(*auth.Genesis)) *fixture {
+// newFixtureOf starts a major version of PostgreSQL, and a network.
+func newFixtureOf(t *testing.T, major int, edits ...func(*auth.Genesis)) *fixture {
 	t.Helper()
 	t.Parallel() // the tests mostly wait
 	w := &fixture{T: t, server: server.StartVersion(t, major, "wal_level=logical", "fsync=off")}
@@ -53,8 +52,7 @@ func newFixtureOf(t *testing.T, major int, version uint32, edits ...func(*auth.G
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := nodetest.Start(t, append(edits, nodetest.Signs(key.Private),
-		func(g *auth.Genesis) { g.ProtocolVersion = version })...)
+	n := nodetest.Start(t, append(edits, nodetest.Signs(key.Private))...)
 	if w.weir, err = pgx.Connect(t.Context(), n.DSN("weir")); err != nil {
 		t.Fatal(err)
 	}
@@ -284,7 +282,7 @@ func (w *fixture) inNetwork(sql string) {
 
 func TestIndexesOfAReplicaDoNotStopItsCopy(t *testing.T) {
 	longtest.Require(t, "fills ten indexes in small blocks")
-	w := newFixtureOf(t, 15, 3, func(g *auth.Genesis) { g.Parameters.BlockWork = 150_000 })
+	w := newFixtureOf(t, 15, func(g *auth.Genesis) { g.Parameters.BlockWork = 150_000 })
 	const create = "CREATE TABLE t (id int PRIMARY KEY, v text);"
 	w.exec(create + "INSERT INTO t SELECT i, md5(i::text) FROM generate_series(1, 9000) i")
 	w.inNetwork(create + strings.Repeat("CREATE INDEX ON t (v);", 10))

@@ -17,7 +17,6 @@ import (
 	"weir/client/api"
 	"weir/edge/source"
 	"weir/internal/sqlquote"
-	"weir/protocol"
 )
 
 // errRestart ends a session so that the next one starts at once, with a new view of the catalog.
@@ -35,7 +34,6 @@ type session struct {
 	system    string         // system identifier of the database cluster
 	database  string
 	slot      string
-	rules     protocol.Rules
 	tables    []*table
 	unusable  []*table             // tables that "*" leaves out
 	relations map[uint32]*relation // the tables and their partitions, by OID
@@ -195,14 +193,13 @@ func (s *session) identify(ctx context.Context, changes *pgconn.PgConn) error {
 	return s.identifyNetwork(ctx)
 }
 
-// identifyNetwork determines the protocol version and the name of the slot. The name includes the
+// identifyNetwork determines the name of the slot. The name includes the
 // genesis hash, so that each network has its own slot.
 func (s *session) identifyNetwork(ctx context.Context) error {
 	status, err := s.dest.Client.Status(ctx)
 	if err != nil {
 		return err
 	}
-	s.rules = protocol.For(uint32(status.ProtocolVersion))
 	s.slot = fmt.Sprintf("%s_%.8s", s.ownName(), status.GenesisHash)
 	return nil
 }

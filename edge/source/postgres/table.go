@@ -7,8 +7,6 @@ import (
 
 	"weir/client"
 	"weir/internal/sqlquote"
-	"weir/protocol"
-	"weir/protocol/legacy"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -48,7 +46,6 @@ type table struct {
 
 	schema           *client.Schema
 	unique           bool // the database enforces the network's key after every changed row
-	rules            protocol.Rules
 	growsByGenerated bool // has a generated column of variable size
 
 	w           *client.Writer
@@ -75,7 +72,7 @@ func (t *table) from() string {
 
 // bind maps the columns of a table to those of the network's table, and checks that they fit.
 func (s *session) bind(t *table, schema *client.Schema) error {
-	t.schema, t.rules = schema, s.rules
+	t.schema = schema
 	if schema.Relation.Kind != "table" || len(schema.Relation.Key) == 0 {
 		return fmt.Errorf("%s of the network must be a table whose CREATE TABLE has the primary key",
 			t.name)
@@ -124,9 +121,7 @@ func (s *session) bind(t *table, schema *client.Schema) error {
 func (t *table) encode(vals []value.Datum) string {
 	replicated := make([]value.Datum, len(t.columns))
 	for i, c := range t.columns {
-		if replicated[i] = vals[c.at]; t.rules.Has(legacy.JSONBLosesZeros) {
-			replicated[i] = replicated[i].TrimJSON()
-		}
+		replicated[i] = vals[c.at]
 	}
 	return string(row.AppendRowDatums(nil, replicated))
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"weir/internal/sqlquote"
-	"weir/protocol/feature"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -35,24 +34,14 @@ func (t *table) parse(c *column, text []byte) (value.Datum, error) {
 		return value.NullDatum, nil
 	}
 	typ := t.schema.Types[c.at]
-	d, invalid := t.parseText(string(text), typ)
+	d, invalid := value.Settings{}.ParseLossless(string(text), typ)
 	switch {
 	case invalid != nil:
 		return value.NullDatum, fmt.Errorf("%.60q: %s", text, invalid.Msg)
-	case !t.rules.Supports(feature.InfiniteTimes) && d.HasInfinite():
-		return value.NullDatum, fmt.Errorf("%.60q: infinite values need protocol version 3", text)
 	case !exact(string(text), d, c.source, typ):
 		return value.NullDatum, fmt.Errorf("%.60q would be stored as %.60q", text, value.Format(d))
 	}
 	return d, nil
-}
-
-// parseText parses PostgreSQL's output with the numerics that the network has.
-func (t *table) parseText(text string, typ value.Type) (value.Datum, *value.Error) {
-	if t.rules.Supports(feature.WideNumerics) {
-		return value.Settings{}.ParseLossless(text, typ)
-	}
-	return value.Settings{}.Parse(text, typ)
 }
 
 // valueError adds the row and the remedies to an error of parse.

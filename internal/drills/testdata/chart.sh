@@ -6,7 +6,8 @@ validators=(alpha-0 beta-0 gamma-0 delta-0)
 
 post() { curl -fsS -m 30 -H "Authorization: Bearer $(<senders)" -d "{\"id\": $1}" http://meters:8080; }
 count() {
-	prints "\[\[\"?$1\"?\]\]" curl -sS -m 30 -d '{"sql": "SELECT count(*) FROM alpha.readings"}' http://reader:9348/v1/query
+	prints "\[\[\"?$1\"?\]\]" curl -sS -m 30 --cacert reader.pem -H "Authorization: Bearer $(<password)" \
+		-d '{"sql": "SELECT count(*) FROM alpha.readings"}' https://reader:9348/v1/query
 }
 all_ready() { for pod in "${validators[@]}" full-0 reader-{0,1} meters-0; do await ready "$pod"; done; }
 evict() {

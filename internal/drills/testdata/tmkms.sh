@@ -2,7 +2,7 @@
 export_key() {
 	local chain node
 	tmkms softsign keygen identity.key
-	weir validator signer --home "$1" --listen "tcp://$(weir keys public identity.key)@127.0.0.1:26659" --export key.json
+	weir validator signer --home "$1" --listen "tcp://$(weir keys public identity.key)@127.0.0.1:26659" --export-key key.json
 	tmkms softsign import key.json validator.key
 	read -r chain node < <(weir validator signer --home "$1" --output json | jq -r '.chain_id + " " + .node_id')
 	cat >tmkms.toml <<-END

@@ -110,7 +110,6 @@ CREATE CONSTRAINT TRIGGER later AFTER INSERT ON shop.orders DEFERRABLE INITIALLY
 ALTER TABLE shop.orders DISABLE TRIGGER later;
 CREATE TRIGGER touch BEFORE UPDATE OF net ON shop.orders FOR EACH ROW WHEN (new.net > 0) EXECUTE FUNCTION public.touch();
 COMMENT ON TRIGGER touch ON shop.orders IS 'keeps placed';
-REVOKE SELECT ON shop.orders FROM PUBLIC;
 GRANT SELECT ON shop.orders TO alice;
 GRANT UPDATE (state) ON shop.orders TO alice;
 GRANT USAGE ON SEQUENCE shop.orders_line_seq TO alice;
@@ -121,7 +120,6 @@ CREATE TABLE shop.prices (
   CONSTRAINT prices_pkey PRIMARY KEY (item)
 ) WITH (history = true, history_retention = '400 days');
 ALTER TABLE shop.prices SET (blinded = true);
-REVOKE SELECT ON shop.prices FROM PUBLIC;
 
 CREATE TYPE shop.state AS ENUM ('new', 'it''s paid');
 

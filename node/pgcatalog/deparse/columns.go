@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/parse"
 )
 
@@ -26,13 +26,13 @@ func (v *view) withColumnNames(statement string, got *boundView) string {
 		}
 	}
 	for i := range want {
-		want[i] = expr.QuoteIdent(want[i])
+		want[i] = texts.QuoteIdent(want[i])
 	}
 	suffix := ""
 	if n := len(query) - len(emitClause); n > 0 && strings.EqualFold(query[n:], emitClause) {
 		query, suffix = query[:n], emitClause
 	}
-	return "SELECT * FROM (" + query + ") " + expr.QuoteIdent(v.def.Name) +
+	return "SELECT * FROM (" + query + ") " + texts.QuoteIdent(v.def.Name) +
 		" (" + strings.Join(want, ", ") + ")" + suffix
 }
 
@@ -44,7 +44,7 @@ func (t *text) setAliases(have, want []string) bool {
 		return false
 	}
 	for i, last := range ends {
-		switch alias := expr.QuoteIdent(want[i]); {
+		switch alias := texts.QuoteIdent(want[i]); {
 		case have[i] == want[i]:
 		case t.is(last-1, "as"):
 			t.replace(last, last, alias)

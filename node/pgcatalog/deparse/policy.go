@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 )
 
 // Policy returns the condition of a policy, using the catalog's current names under a search path.
@@ -30,7 +30,7 @@ func Policy(q *catalog.PolicyQuery, cat *catalog.Catalog, path []string) string 
 	head, condition := cutAtRow(Query(v.shadowed()))
 	row := v.sources[0]
 	return "exists(" + head + " (SELECT " + strings.Join(v.formerColumns(row), ", ") + ") " +
-		expr.QuoteIdent(row.name) + " WHERE " + condition + ")"
+		texts.QuoteIdent(row.name) + " WHERE " + condition + ")"
 }
 
 // cutAtRow returns the query of a policy up to its outermost FROM, and its parenthesised condition.

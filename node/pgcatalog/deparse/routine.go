@@ -6,7 +6,7 @@ import (
 
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/bind"
 )
 
@@ -65,7 +65,7 @@ func declaration(p catalog.Parameter, cat *catalog.Catalog) string {
 	if p.Name == "" {
 		return ParameterType(p, cat)
 	}
-	return expr.QuoteIdent(p.Name) + " " + ParameterType(p, cat)
+	return texts.QuoteIdent(p.Name) + " " + ParameterType(p, cat)
 }
 
 // routine returns the statement that creates a routine, as pg_get_functiondef lays it out.
@@ -91,7 +91,7 @@ func routine(f *catalog.Function, r *catalog.Routine, cat *catalog.Catalog) stri
 		lines = append(lines, traits)
 	}
 	for _, s := range r.Settings {
-		lines = append(lines, " SET "+expr.QuoteIdent(s.Name)+" TO "+settingLiterals(s))
+		lines = append(lines, " SET "+texts.QuoteIdent(s.Name)+" TO "+settingLiterals(s))
 	}
 	body := StandardBody(r)
 	if body == "" {

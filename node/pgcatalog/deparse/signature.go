@@ -7,7 +7,7 @@ import (
 
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -148,7 +148,7 @@ func tableQuery(f *catalog.Function, cat *catalog.Catalog) string {
 		for i := range t.toks {
 			if t.names(i, f.FirstName()) && t.is(i+1, ".") && i+2 < len(t.toks) &&
 				slices.ContainsFunc(f.Args, func(a catalog.Argument) bool { return t.names(i+2, a.Name) }) {
-				t.replace(i, i, expr.QuoteIdent(f.Name))
+				t.replace(i, i, texts.QuoteIdent(f.Name))
 			}
 		}
 		query = t.String()

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 )
 
 // aliasFormerColumns restores the former column names of a source with FOR SYSTEM_TIME, and reports
@@ -29,12 +29,12 @@ func (v *view) aliasFormerColumns(s *source, name string) bool {
 			return false
 		case now == "":
 		case then == "": // a NATURAL JOIN must not match it
-			list = append(list, expr.QuoteIdent(unusedName("added_"+now, &taken)))
+			list = append(list, texts.QuoteIdent(unusedName("added_"+now, &taken)))
 		default:
-			list = append(list, expr.QuoteIdent(then))
+			list = append(list, texts.QuoteIdent(then))
 		}
 	}
-	v.replace(s.first, end, name+" "+v.edited(first, last)+" AS "+expr.QuoteIdent(s.qualifier())+
+	v.replace(s.first, end, name+" "+v.edited(first, last)+" AS "+texts.QuoteIdent(s.qualifier())+
 		" ("+strings.Join(list, ", ")+")")
 	return true
 }

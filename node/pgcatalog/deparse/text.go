@@ -6,7 +6,7 @@ import (
 
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/parse"
 )
 
@@ -208,9 +208,9 @@ func stillResolves(b *catalog.Binding, name, schema string, visible bool) bool {
 
 func qualified(schema, name string, visible bool) string {
 	if visible {
-		return expr.QuoteIdent(name)
+		return texts.QuoteIdent(name)
 	}
-	return expr.QuoteIdent(schema) + "." + expr.QuoteIdent(name)
+	return texts.QuoteIdent(schema) + "." + texts.QuoteIdent(name)
 }
 
 func relationName(r *catalog.Relation, cat *catalog.Catalog) string {

@@ -5,7 +5,7 @@ import (
 
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 )
 
 // Events returns the events of a trigger, in the order in which PostgreSQL prints them.
@@ -37,7 +37,7 @@ func Timing(t *catalog.Trigger) (when, each string) {
 func Trigger(r *catalog.Relation, t *catalog.Trigger, cat *catalog.Catalog, pretty bool) string {
 	var events, columns []string
 	for _, c := range t.Columns {
-		columns = append(columns, expr.QuoteIdent(r.Columns[c].Name))
+		columns = append(columns, texts.QuoteIdent(r.Columns[c].Name))
 	}
 	for _, e := range Events(t) {
 		if events = append(events, e.String()); e == catalog.OnUpdate && columns != nil {
@@ -45,7 +45,7 @@ func Trigger(r *catalog.Relation, t *catalog.Trigger, cat *catalog.Catalog, pret
 		}
 	}
 	when, each := Timing(t)
-	out := "TRIGGER " + expr.QuoteIdent(t.Name) + " " + when + " " + strings.Join(events, " OR ") +
+	out := "TRIGGER " + texts.QuoteIdent(t.Name) + " " + when + " " + strings.Join(events, " OR ") +
 		" ON " + qualified(cat.SchemaName(r.Schema), r.Name, pretty && cat.Visible(r))
 	if t.Constraint {
 		out = "CONSTRAINT " + out + map[catalog.Timing]string{
@@ -58,10 +58,10 @@ func Trigger(r *catalog.Relation, t *catalog.Trigger, cat *catalog.Catalog, pret
 		out += " REFERENCING"
 	}
 	if t.OldTable != "" {
-		out += " OLD TABLE AS " + expr.QuoteIdent(t.OldTable)
+		out += " OLD TABLE AS " + texts.QuoteIdent(t.OldTable)
 	}
 	if t.NewTable != "" {
-		out += " NEW TABLE AS " + expr.QuoteIdent(t.NewTable)
+		out += " NEW TABLE AS " + texts.QuoteIdent(t.NewTable)
 	}
 	out += " FOR EACH " + each
 	if condition := Condition(t); condition != "" && pretty {

@@ -9,7 +9,7 @@ import (
 
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/plpgsql"
 	"weir/stream/sql/statement"
@@ -69,7 +69,7 @@ func InlineVariables(
 		if first < 0 || r.Type.Elem == value.Record && r.Type.RowID() == 0 {
 			return "", &parse.Error{
 				SQLState: "0A000", Hint: "Move this statement to a DO block of its own.",
-				Message: "this use of " + expr.QuoteIdent(r.Last) +
+				Message: "this use of " + texts.QuoteIdent(r.Last) +
 					" is not supported in a DO block that the session runs",
 			}
 		}
@@ -107,7 +107,7 @@ func fieldLiterals(d value.Datum, t value.Type, cat *catalog.Catalog, named bool
 	}
 	for i, f := range fields {
 		if list[i] = literal(values[i], f.Type, cat); named {
-			list[i] += " AS " + expr.QuoteIdent(f.Name)
+			list[i] += " AS " + texts.QuoteIdent(f.Name)
 		}
 	}
 	return strings.Join(list, ", ")

@@ -9,9 +9,8 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/stream/catalog"
-	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/sql"
-	"weir/stream/sql/explicit"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
@@ -74,11 +73,8 @@ func withExplicitLiterals(
 	}
 	opts.Bindings, _ = def.Options.Bindings()
 	v, out := &view{cat: cat, path: path}, *def
-	text, err := explicit.Literals(def.SQL, func(text string) (sql.Statement, error) {
-		return v.statement(text, opts)
-	})
-	if err == nil {
-		out.SQL = text
+	if stmt, err := v.statement(def.SQL, opts); err == nil {
+		out.SQL = sql.WithExplicitLiterals(def.SQL, stmt.Common().SettingUses)
 	}
 	return &out
 }
@@ -151,9 +147,9 @@ func (v *view) renamedInPlace() string {
 // currentQualifier returns the qualifier for a source's columns after renaming in place.
 func currentQualifier(s *source) string {
 	if s.alias != nil || s.def == nil {
-		return expr.QuoteIdent(s.qualifier())
+		return texts.QuoteIdent(s.qualifier())
 	}
-	return expr.QuoteIdent(s.def.Name)
+	return texts.QuoteIdent(s.def.Name)
 }
 
 // renamedReference returns the replacement for a column reference, or "" if it needs no change.
@@ -184,12 +180,12 @@ func (v *view) renamedReference(r *reference) string {
 	if now == "" || now == name && !(moved && len(r.parts) > 1) && !(ambiguous && len(r.parts) == 1) {
 		return ""
 	}
-	out := expr.QuoteIdent(now)
+	out := texts.QuoteIdent(now)
 	if len(r.parts) > 1 || ambiguous {
 		out = currentQualifier(s) + "." + out
 	}
 	if r.target && now != name {
-		out += " AS " + expr.QuoteIdent(name)
+		out += " AS " + texts.QuoteIdent(name)
 	}
 	return out
 }
@@ -220,11 +216,11 @@ func (s *source) selectList(column func(i int) (then, now string), prefix string
 		switch then, now := column(i); {
 		case then == "" || c.Hidden && !c.Dropped():
 		case now == "": // dropped, so the query cannot depend on it
-			list = append(list, "NULL::"+c.Type.String()+" AS "+expr.QuoteIdent(then))
+			list = append(list, "NULL::"+c.Type.String()+" AS "+texts.QuoteIdent(then))
 		case now == then:
-			list = append(list, prefix+expr.QuoteIdent(now))
+			list = append(list, prefix+texts.QuoteIdent(now))
 		default:
-			list = append(list, prefix+expr.QuoteIdent(now)+" AS "+expr.QuoteIdent(then))
+			list = append(list, prefix+texts.QuoteIdent(now)+" AS "+texts.QuoteIdent(then))
 		}
 	}
 	return list
@@ -251,13 +247,13 @@ func (v *view) shadowed() string {
 		if s.changed() || name != s.name && (s.windowed || v.is(s.first-1, "table")) {
 			if shadows[s.binding] == "" {
 				shadows[s.binding] = unusedName(s.name, &taken)
-				ctes = append(ctes, expr.QuoteIdent(shadows[s.binding])+" AS (SELECT "+
+				ctes = append(ctes, texts.QuoteIdent(shadows[s.binding])+" AS (SELECT "+
 					strings.Join(v.formerColumns(s), ", ")+" FROM "+full+")")
 			}
-			name, with = shadows[s.binding], expr.QuoteIdent(shadows[s.binding])
+			name, with = shadows[s.binding], texts.QuoteIdent(shadows[s.binding])
 		}
 		if name != s.name && s.alias == nil && !s.windowed && !v.is(s.first-1, "table") {
-			with += " " + expr.QuoteIdent(s.name)
+			with += " " + texts.QuoteIdent(s.name)
 		}
 		v.replace(s.first, s.last, with)
 	}
@@ -281,7 +277,7 @@ func (v *view) formerColumns(s *source) []string {
 	for i, c := range s.def.RowSpace() {
 		hidden := c.Hidden || i >= len(s.def.Columns)
 		if hidden && v.count(v.start, c.Name) > 0 {
-			list = append(list, expr.QuoteIdent(c.Name))
+			list = append(list, texts.QuoteIdent(c.Name))
 		}
 	}
 	return list

@@ -16,7 +16,6 @@ const MaxCopyRow = 16 << 20
 // incomplete row.
 type CopyStream struct {
 	Input
-	Finite bool // infinite dates and times are refused
 	// Keep decides whether a row is appended. If it is nil, all are.
 	Keep func(row []*string) (bool, error)
 
@@ -211,21 +210,11 @@ func (s *CopyStream) set(i int, text []byte, null, last bool) error {
 		if err != nil {
 			return err
 		}
-		if err := s.append(i, d); err != nil {
-			return err
-		}
+		s.cols[i].AppendDatum(d)
 	}
 	if last && i+1 < len(s.types) {
 		return Errorf(stateBadCopy, "missing data for column %q", s.columns[i+1])
 	}
-	return nil
-}
-
-func (s *CopyStream) append(i int, d value.Datum) error {
-	if s.Finite && d.HasInfinite() {
-		return value.ErrInfinite
-	}
-	s.cols[i].AppendDatum(d)
 	return nil
 }
 
@@ -264,7 +253,7 @@ func (s *CopyStream) binary(last bool) (complete bool, err error) {
 		}
 		for i := 0; i < len(s.vals) && err == nil && !s.skipped; i++ {
 			if s.vals[i], err = s.fit(s.types[i], s.vals[i]); err == nil {
-				err = s.append(i, s.vals[i])
+				s.cols[i].AppendDatum(s.vals[i])
 			}
 		}
 		return true, err

@@ -118,17 +118,6 @@ func TestCopyRowLimit(t *testing.T) {
 	}
 }
 
-func TestCopyStreamRefusesInfinityIfFinite(t *testing.T) {
-	for _, finite := range []bool{false, true} {
-		s := NewCopyStream(TextCopy, []string{"a"}, vectors(value.Date))
-		s.Finite = finite
-		err := s.Read([]byte("infinity\n"), true, func() error { return nil })
-		if errors.Is(err, value.ErrInfinite) != finite {
-			t.Errorf("finite %t: %v", finite, err)
-		}
-	}
-}
-
 func vectors(kinds ...value.Kind) (cols []*value.Vec) {
 	for _, k := range kinds {
 		cols = append(cols, value.NewVec(value.Of(k), 0))

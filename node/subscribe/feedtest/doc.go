@@ -6,6 +6,6 @@
 // Its Source computes changes by comparing query results at consecutive heights. It is thus
 // independent of the ledger, and a reference that a node's Source must agree with.
 //
-// It fakes what lies below a session, and accepts no transactions. testnet/memnet fakes what lies
-// behind the HTTP API, for clients that write, and runs no SQL. They share no interface.
+// It fakes what lies below a session, and accepts no transactions. Tests that write use a real
+// node: see package nodetest.
 package feedtest

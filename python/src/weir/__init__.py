@@ -17,7 +17,7 @@ from weir._function import Function, function
 from weir._keys import Key
 from weir._lineage import Lineage, LineageRow
 from weir._models import Model, ModelUse
-from weir._result import Changes, Proof, Result, Rules
+from weir._result import Attested, Changes, Proof, Result, Rules
 from weir._router import RoutedWriter, Router
 from weir._subscription import Subscription
 from weir._trust import verify
@@ -56,6 +56,7 @@ else:
 
 
 __all__ = [
+    "Attested",
     "AuthorizationError",
     "CallProof",
     "Changes",

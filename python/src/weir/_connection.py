@@ -173,9 +173,14 @@ class Connection:
         if not _views.wait(self.query, name, timeout):
             raise errors.RequestTimeoutError("57014", f"view {name} is still being backfilled")
 
-    def prove(self, sql: str, params: Params = ()) -> bytes:
-        """Returns a proof file of a query's result, which anyone can check with `weir.verify`."""
-        return bytes(self._sidecar().call("prove", _values.statement(sql, params)).body)
+    def prove(self, sql: str, params: Params = (), *, self_contained: bool = False) -> bytes:
+        """Returns a proof file of a query's result, which anyone can check with `weir.verify`.
+
+        If the query reads anything private, the validators attest the result, and the file has
+        nothing else. A `self_contained` file has the rows that it reads, and their neighbours.
+        """
+        request = _values.statement(sql, params) | {"self_contained": self_contained}
+        return bytes(self._sidecar().call("prove", request).body)
 
     def why(
         self, sql: str, params: Params = (), *, proof: bool = False, complete: bool = False

@@ -167,6 +167,24 @@ class Rules:
         self.sole, self.summary = rules.get("sole", []), rules["summary"]
 
 
+class Attested:
+    """The reader for whom the validators have executed a query, with its rights and policies."""
+
+    role: str
+    subject: str | None
+    """The customer, if the role is that of customers."""
+    time_zone: str
+    policies: list[dict[str, Any]]
+    """For each `relation` that is restricted, the restricted `role` and the policies' `names`."""
+    scope: str
+    """The same in a phrase."""
+
+    def __init__(self, attested: Mapping[str, Any]) -> None:
+        self.role, self.subject = attested["role"], attested.get("subject")
+        self.time_zone, self.scope = attested["time_zone"], attested["scope"]
+        self.policies = attested.get("policies", [])
+
+
 class Proof(Result):
     """What a proof file proves: that these rows are the complete result of `sql`."""
 
@@ -187,6 +205,8 @@ class Proof(Result):
     """The models and WebAssembly modules on which the result depends."""
     rules: Rules | None
     """The definitions behind the result, from protocol version 4 on."""
+    attested: Attested | None
+    """If it is set, `sql` has read only the rows that a role may see. Check that role."""
 
     def __init__(self, table: pa.Table, verdict: Mapping[str, Any]) -> None:
         notices = verdict.get("warnings", []) + [
@@ -201,6 +221,7 @@ class Proof(Result):
         ]
         self.time = datetime.datetime.fromisoformat(verdict["state_header"]["time"])
         self.rules = Rules(verdict["rules"]) if "rules" in verdict else None
+        self.attested = Attested(verdict["attested"]) if "attested" in verdict else None
         self.consistency = verdict.get("consistency", [])
         self.lineage = Lineage(verdict["lineage"]) if "lineage" in verdict else None
         self.models = [

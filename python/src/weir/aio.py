@@ -197,8 +197,9 @@ class Connection:
     async def wait_for_view(self, name: str, *, timeout: float | None = None) -> None:
         await _run(lambda: self._connection.wait_for_view(name, timeout=timeout))
 
-    async def prove(self, sql: str, params: Params = ()) -> bytes:
-        return await _run(lambda: self._connection.prove(sql, params))
+    async def prove(self, sql: str, params: Params = (), *, self_contained: bool = False) -> bytes:
+        connection = self._connection
+        return await _run(lambda: connection.prove(sql, params, self_contained=self_contained))
 
     async def why(
         self, sql: str, params: Params = (), *, proof: bool = False, complete: bool = False

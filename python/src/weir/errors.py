@@ -1,10 +1,23 @@
 """The exceptions of the package. Each has an SQLSTATE, which determines its class."""
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
-if TYPE_CHECKING:
-    from weir._call import Outcome
+
+class _Rejection(Protocol):
+    """The weir.Outcome of a rejected call, which has no rows.
+
+    That class raises these exceptions, so this module cannot import it.
+    """
+
+    sqlstate: str
+    height: int
+    verified: bool
+    notices: list[str]
+    proof: bytes | None
+
+    @property
+    def applied(self) -> bool: ...
 
 
 class WeirWarning(UserWarning):
@@ -20,8 +33,8 @@ class Error(Exception):
     detail: str | None = None
     context: str | None = None
     """The routines and lines in which the error was raised."""
-    outcome: "Outcome | None" = None
-    """If a block has rejected a call: its height, notices and proof."""
+    outcome: _Rejection | None = None
+    """If a block has rejected a call: its weir.Outcome, with the height, notices and proof."""
     position: int | None = None
     """The character of the statement at which the error was found, from 1."""
     committed: int | None = None

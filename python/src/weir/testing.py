@@ -25,7 +25,8 @@ class Network:
     """A new network with one validator, on free ports of the loopback interface.
 
     It runs from construction until `close`, the end of a `with` block or the end of the process.
-    `protocol` selects a protocol version instead of the newest.
+    It has the newest protocol version, which may be a draft, unless `protocol` selects another
+    that `weir dev --protocol` accepts.
     """
 
     url: str
@@ -75,7 +76,9 @@ class Network:
             pg, http = (f"127.0.0.1:{s.getsockname()[1]}" for s in (first, second))
         self.url, self.pg_url = f"http://{http}", f"postgresql://weir@{pg}/weir"
         command = [executable(), "dev", "--stop-at-eof", "--home", str(self.home)]
-        command += ["--pg", pg, "--http", http, "--protocol", str(protocol or 0)]
+        command += ["--pg", pg, "--http", http]
+        if protocol:
+            command += ["--protocol", str(protocol)]
         log = self.home / "log"
         with log.open("wb") as output:
             node = subprocess.Popen(

@@ -14,6 +14,8 @@ const (
 	HistoryCovers fn.Func = "history_covers(timestamptz,timestamptz,int8)"
 	// HistoryReached(t) returns true, or fails if t is after the block time.
 	HistoryReached fn.Func = "history_reached(timestamptz)"
+	// ClockTimestamp(now()) reads Env.Clock. Its argument subjects it to all rules for now().
+	ClockTimestamp fn.Func = "clock_timestamp(timestamptz)"
 )
 
 func ambientFunctions() []*fn.Form {
@@ -40,6 +42,13 @@ func ambientFunctions() []*fn.Form {
 			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 				return covered(a[0].I <= x.Env.Now)
 			}, value.TimestampTZ),
+		fn.Define("clock_timestamp", value.TimestampTZ,
+			func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+				if x.Env.Clock == nil {
+					return a[0], nil
+				}
+				return value.NewTimestampTZ(x.Env.Clock.ReadClock()), nil
+			}, value.TimestampTZ).Safe(),
 	}
 	forms = append(forms, callerFunctions()...)
 	for _, f := range forms {

@@ -161,9 +161,6 @@ func merged(a, b fn.About) fn.About {
 			a.Examples = append(a.Examples, e)
 		}
 	}
-	if a.Differs == "" {
-		a.Differs = b.Differs
-	}
 	if len(a.Aliases) == 0 {
 		a.Aliases = b.Aliases
 	}

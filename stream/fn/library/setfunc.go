@@ -1,7 +1,6 @@
 package library
 
 import (
-	"maps"
 	"slices"
 
 	"weir/protocol/feature"
@@ -86,10 +85,6 @@ func ResolveSet(name string, args []value.Type) (
 	id = fn.SetFunc(f.ID(f.Args))
 	return id, casts, setLibrary.byID[id].Columns(casts), nil
 }
-
-// SetFunctions returns the IDs of all set-returning overloads in ascending order, for documentation
-// and tests.
-func SetFunctions() []fn.SetFunc { return slices.Sorted(maps.Keys(setLibrary.byID)) }
 
 // CheckSet returns an error unless the set-returning function has the given argument and output
 // column types.

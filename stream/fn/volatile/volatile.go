@@ -50,6 +50,11 @@ func Functions() []*fn.Form {
 				return value.NewBool(called), err
 			}, value.Int8),
 		define("random", value.Float8, func(d fn.VolatileSource, _ datums) (value.Datum, *value.Error) {
+			if guard, ok := d.(fn.RandomGuard); ok {
+				if err := guard.CheckRandom(); err != nil {
+					return value.NullDatum, err
+				}
+			}
 			bits, err := d.Random()
 			n := binary.BigEndian.Uint64(bits[:]) >> 11 // the 53 bits that fit in a float8 mantissa
 			return value.NewFloat(value.Float8, float64(float64(n)/(1<<53))), err

@@ -111,6 +111,8 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 	keyed := slices.Contains(c.next.Key, i)
 	c.next.DropColumn(i)
 	delete(c.set, i)
+	c.st.DropsColumn = c.old.Kind == catalog.Table && c.old.Schema != catalog.Temporary &&
+		!c.b.rules.Has(legacy.DroppedColumnsStay)
 	c.next.Oldest = c.next.Version
 	if keyed {
 		c.next.NumberRows()
@@ -119,6 +121,16 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 		c.set[last] = expr.Const{T: c.next.Columns[last].Type} // assigned when the rows are rewritten
 	}
 	return nil
+}
+
+// clearDropped rewrites a table with NULL in all its dropped columns, including earlier ones.
+func (c *alteration) clearDropped() {
+	c.next.SetDroppedCleared(true)
+	for i := range c.next.Columns {
+		if col := &c.next.Columns[i]; col.Dropped() {
+			c.set[i] = expr.Const{T: col.Type}
+		}
+	}
 }
 
 // setType changes the type of a column. Existing rows are rewritten unless only the length changes.

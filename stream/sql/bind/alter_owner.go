@@ -73,11 +73,8 @@ func (b *binder) functionOrModel(o *ast.ObjectWithArgs, t ast.ObjectType) (
 // abandonHint continues the hint for an object that cannot be dropped, if its dependent has another
 // owner. kind is the keyword of the object's ALTER statement.
 func (b *binder) abandonHint(kind, owner, dependentOwner string) string {
-	switch {
-	case owner == dependentOwner || !b.rules.Supports(feature.Members):
+	if owner == dependentOwner || b.rules.Has(legacy.NamingPreventsDrop) {
 		return ""
-	case b.rules.Has(legacy.NamingPreventsDrop):
-		return " If another organisation uses it, you cannot get rid of it before protocol version 4."
 	}
 	return " If another organisation uses it, ALTER " + kind + " ... OWNER TO network frees its name."
 }

@@ -250,6 +250,9 @@ func (c *alteration) end() (statement.Statement, error) {
 	}
 	c.b.warnOfWholeRows(c.old, c.next)
 	c.st.Relation, c.st.KeptChecks = c.next, c.keptChecks()
+	if c.st.DropsColumn && !c.next.Versioned {
+		c.clearDropped()
+	}
 	if len(c.set) == 0 {
 		return c.st, nil
 	}

@@ -189,6 +189,8 @@ func (b *binder) since(tree ast.Stmt) feature.Since {
 		return feature.Schemas
 	case *ast.CompositeTypeStmt, *ast.CreateDomainStmt, *ast.AlterDomainStmt:
 		return feature.UserTypes
+	case *ast.AlterDefaultPrivilegesStmt:
+		return feature.DefaultPrivileges
 	case *ast.GrantRoleStmt:
 		return feature.RoleMembership
 	case *ast.CreateRoleStmt, *ast.AlterRoleSetStmt, *ast.DropRoleStmt, *ast.AlterSystemStmt,
@@ -284,6 +286,8 @@ func (b *binder) utilityStatement(tree ast.Stmt) (statement.Statement, error) {
 	switch s := tree.(type) {
 	case *ast.GrantStmt:
 		return b.grant(s)
+	case *ast.AlterDefaultPrivilegesStmt:
+		return b.alterDefaultPrivileges(s)
 	case *ast.GrantRoleStmt:
 		return b.grantRole(s)
 	case *ast.CreateRoleStmt:

@@ -157,7 +157,6 @@ type binder struct {
 	volatileRows map[*ast.SubLink]expr.Expr
 	histories    map[*ast.RangeVar]*catalog.Relation // tables read through their history
 	enums        map[int]*catalog.Relation           // enums used, by type number
-	syntax       map[syntaxKey]ast.Node              // see recordSyntax
 	named        map[uint32]*plan.Named              // see namedIn
 	viewTargets  map[*catalog.Relation]*viewTarget   // see viewOf
 	withOnces    map[int]bool                        // numbers of the plan.Once nodes of WITH queries

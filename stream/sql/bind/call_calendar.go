@@ -4,6 +4,7 @@ import (
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/times"
 	"weir/stream/value"
 )
@@ -59,12 +60,12 @@ func (b *binder) calendarBound(name string, t tumble, of expr.Expr, at int) (exp
 	call := &expr.Call{Args: []expr.Expr{interval(t.size), of, interval(t.offset)}, T: of.Type()}
 	switch {
 	case of.Type().Kind == value.Timestamp:
-		call.Fn = expr.Func(name + "(interval,timestamp,interval)")
+		call.Fn = fn.Func(name + "(interval,timestamp,interval)")
 	case t.zone == "":
-		call.Fn = expr.Func(name + "(interval,timestamptz,interval)")
+		call.Fn = fn.Func(name + "(interval,timestamptz,interval)")
 		return b.localize(call), nil
 	default:
-		call.Fn = expr.Func(name + "(interval,timestamptz,interval,text)")
+		call.Fn = fn.Func(name + "(interval,timestamptz,interval,text)")
 		call.Args = append(call.Args, expr.Const{D: value.NewText(t.zone), T: textType})
 	}
 	return call, nil

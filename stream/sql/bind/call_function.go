@@ -139,7 +139,7 @@ func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scala
 		}
 	case "clock_timestamp":
 		if !HasItems(f.Args) || !b.rules.Supports(feature.ClockFunctions) {
-			return b.otherClock(name+"()", value.TimestampTZ, at, c)
+			return b.clockTimestamp(at, c)
 		}
 	case "timeofday", "random", "gen_random_uuid", "setseed":
 		return scalar{}, b.unsupported(at, name+"() is", "Every validator must get the same value.")
@@ -283,6 +283,15 @@ func (b *binder) blockTime(kind value.Kind, at int, c *exprContext) (scalar, err
 	}
 	e, err := b.castTo(s, value.Type{Kind: kind}, true)
 	return scalar{expr: e, at: at}, err
+}
+
+// clockTimestamp binds clock_timestamp().
+func (b *binder) clockTimestamp(at int, c *exprContext) (scalar, error) {
+	s, err := b.otherClock("clock_timestamp()", value.TimestampTZ, at, c)
+	if err == nil && !b.rules.Has(legacy.SignerChoosesClock) {
+		s.expr = &expr.Call{Fn: library.ClockTimestamp, Args: []expr.Expr{s.expr}, T: s.typ()}
+	}
+	return s, err
 }
 
 // currentTime binds CURRENT_TIME, which is a timetz.

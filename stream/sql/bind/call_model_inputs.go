@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -92,26 +91,20 @@ func (b *binder) checkPositions(m *namedModel, args []ast.Node, positional int) 
 			return foldASCII(LastPart(ref.Fields)) == own
 		})
 	}
-	warned := false
 	for i, n := range args[:positional] {
 		_, plain := withoutCasts(n).(*ast.ColumnRef)
 		for _, ref := range columns[i] {
 			name := LastPart(ref.Fields)
 			at, named := positions[foldASCII(name)]
 			if !named || foldASCII(name) == foldASCII(m.Inputs[i].Name) ||
-				!plain && (inPlace[foldASCII(name)] || at >= positional || warned) {
+				!plain && (inPlace[foldASCII(name)] || at >= positional ||
+					b.rules.Has(legacy.SwappedInputsInExpressions)) {
 				continue
 			}
-			text := fmt.Sprintf("%q is input %d of model %q, but is passed as input %d",
-				name, at+1, m.name, i+1)
-			hint := "Pass the inputs in the order that weir_models shows, or rename the column."
-			if !plain && b.rules.Has(legacy.SwappedInputsInExpressions) {
-				b.unmeteredNotice(text, hint)
-				warned = true
-				continue
-			}
-			e := b.errorf(n.Location(), stateBadParameter, "%s", text)
-			if e.Hint = hint; !plain {
+			e := b.errorf(n.Location(), stateBadParameter,
+				"%q is input %d of model %q, but is passed as input %d", name, at+1, m.name, i+1)
+			e.Hint = "Pass the inputs in the order that weir_models shows, or rename the column."
+			if !plain {
 				e.Hint = "Pass the inputs in the order that weir_models shows, or as name => value."
 			}
 			return e

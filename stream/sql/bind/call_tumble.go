@@ -6,6 +6,7 @@ import (
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/times"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -51,7 +52,6 @@ func (b *binder) tumbleExpr(
 		switch {
 		case byCalendar || origin.Kind != value.TimestampTZ || !b.mayBeZoned():
 		case b.rules.Has(legacy.WindowsIgnoreZone):
-			b.warnOfUTCWindows(plan.Tumble, d.V, d.V, origin.Kind)
 		case size.typ().Kind != value.Interval: // date_bin reports it
 		case !ok || d.IsNull():
 			return scalar{expr: b.tumbleByRow(name, size.expr, time.expr), at: at}, nil
@@ -82,7 +82,7 @@ func (b *binder) tumbleExpr(
 func (b *binder) tumbleByRow(name string, size, time expr.Expr) expr.Expr {
 	bound := func(name string, of expr.Expr) expr.Expr {
 		return b.localize(&expr.Call{
-			Fn:   expr.Func(name + "(interval,timestamptz,interval)"),
+			Fn:   fn.Func(name + "(interval,timestamptz,interval)"),
 			Args: []expr.Expr{size, of, span(0)}, T: of.Type(),
 		})
 	}

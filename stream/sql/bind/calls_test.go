@@ -137,7 +137,7 @@ func callOutcome(cat *catalog.Catalog, text string) string {
 		o := sql.Options{Role: "weir", Rules: protocol.For(1)}
 		if st, err = sql.Bind(raws[0], cat, o); err == nil {
 			node := st.(*sql.Select).Plan
-			return fmt.Sprintf("%v %x", node.Schema()[0].Type, plan.Hash(node))
+			return fmt.Sprintf("%v %x", node.Schema()[0].Type, sha256.Sum256(plan.Encode(node)))
 		}
 	}
 	var e *sql.Error

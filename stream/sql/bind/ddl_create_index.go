@@ -116,7 +116,7 @@ func castConstant(e expr.Expr) expr.Expr {
 		return e
 	}
 	if _, ok := c.Args[0].(expr.Const); ok {
-		if d, err := expr.EvalRow(c, nil, expr.Env{}); err == nil {
+		if d, err := expr.EvalRow(c, nil, fn.Env{}); err == nil {
 			return expr.Const{D: d, T: c.T}
 		}
 	}

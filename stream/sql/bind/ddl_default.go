@@ -53,7 +53,7 @@ func (b *binder) defaultOf(r *catalog.Relation, c catalog.Column) expr.Expr {
 	stored, uses := b.storedDefault(c), len(b.info.SettingUses)
 	e := b.applySettings(stored, r.SQL)
 	for i := uses; i < len(b.info.SettingUses); i++ {
-		b.info.SettingUses[i].Column, b.info.SettingUses[i].Default = c.Name, stored
+		b.info.SettingUses[i].Column = c.Name
 	}
 	if expr.ReadsRole(e) {
 		return expr.WithRole(b.withCaller(e), b.opts.Role)

@@ -112,16 +112,12 @@ func (b *binder) chooseLabels(m *catalog.Model, old *catalog.Function) {
 		return m != nil && m.Task == model.Multiclass && m.Labels == value.Null &&
 			labelKind(m) != value.Null
 	}
-	const message = "predict returns the number of a class of this model, from 0, and not its label"
-	switch {
-	case !hidesLabels(m):
-	case b.rules.Has(legacy.PredictReturnsClassNumber):
-		b.unmeteredNotice(message, "Look the label up in the column outputs of weir_models.")
-	case old != nil && hidesLabels(old.Model()):
-		b.notice("01000", message, "So did the model that it replaces. A new model returns labels.")
-		return
-	}
 	if !b.rules.Has(legacy.PredictReturnsClassNumber) {
+		if hidesLabels(m) && old != nil && hidesLabels(old.Model()) {
+			b.notice("01000", "predict returns the number of a class of this model, from 0, and not "+
+				"its label", "So did the model that it replaces. A new model returns labels.")
+			return
+		}
 		m.Labels = labelKind(m)
 	}
 	// The bytes of a model do not say that labels such as '1' are texts, but its predecessor does.

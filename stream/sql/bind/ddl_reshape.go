@@ -7,6 +7,7 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 )
 
@@ -92,7 +93,7 @@ func (b *binder) reshapeIndexes(old, r *catalog.Relation, same []int, at int) er
 		if len(x.Where) > 0 && slices.ContainsFunc(expr.Columns(b.storedExpr(x.Where)),
 			func(c int) bool { return same[c] != c }) {
 			return b.unsupported(at, "moving or changing a column used in an index predicate is",
-				"Drop the index "+expr.QuoteIdent(x.Name)+" first, and recreate it afterwards.")
+				"Drop the index "+texts.QuoteIdent(x.Name)+" first, and recreate it afterwards.")
 		}
 	}
 	return nil

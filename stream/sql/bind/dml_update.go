@@ -221,7 +221,7 @@ func (b *binder) byKey(
 	conds []expr.Expr, r *catalog.Relation, at int,
 ) (key []expr.Expr, rest expr.Expr, err error) {
 	var other []expr.Expr
-	key, misses := make([]expr.Expr, len(r.Key)), false
+	key = make([]expr.Expr, len(r.Key))
 	for _, c := range conds {
 		col, v, exact := keyEquality(c)
 		i := -1
@@ -236,7 +236,6 @@ func (b *binder) byKey(
 			continue
 		}
 		t := r.Columns[col].Type
-		misses = misses || b.rules.Has(legacy.CastKeyMissesRows) && b.legacyLookupMisses(t, c, v)
 		key[i], err = b.coerceAssign(scalar{expr: v, at: at}, t)
 		if !b.rules.Has(legacy.KeyLookupRounds) {
 			key[i], exact, err = b.strictKey(v, key[i], t, exact, err)
@@ -258,11 +257,6 @@ func (b *binder) byKey(
 			}
 			// Only constants select a range, and 5::bigint is a call.
 			return nil, b.foldCalls(allOf(conds)), nil
-		}
-	}
-	if misses {
-		if err := b.legacyMissedRows(at); err != nil {
-			return nil, nil, err
 		}
 	}
 	if len(other) > 0 {
@@ -321,7 +315,6 @@ func (b *binder) strictKey(v, key expr.Expr, t value.Type, exact bool, err error
 	}
 	if exact && modified && stored.Kind == given.Kind &&
 		value.CompareNulls(stored, given, false) != 0 {
-		b.info.RoundsKey = true
 		return key, false, nil
 	}
 	return key, exact, nil

@@ -67,7 +67,6 @@ func (b *binder) bindExpr(n ast.Node, c *exprContext) (s scalar, err error) {
 		s, err = b.binary(e, name, c)
 	}
 	if b.depth--; err == nil {
-		b.recordSyntax(n, s)
 		if b.PayExpr(s.expr); b.depth == 0 {
 			b.PayPatterns(s.expr) // not every expression becomes part of a plan
 		}

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/multigres/multigres/go/common/parser/ast"
-
+	"weir/internal/sqlquote"
 	"weir/protocol/feature"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/plan"
+	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
 )
@@ -34,23 +34,6 @@ func (b *binder) mayBeZoned() bool {
 // tracing reports whether uses of the settings are recorded, which is the case if any setting
 // differs from its default.
 func (b *binder) tracing() bool { return b.opts.Settings != value.Settings{} }
-
-// syntaxKey identifies a bound scalar by its byte offset and expression.
-type syntaxKey struct {
-	at int
-	e  expr.Expr
-}
-
-// recordSyntax records the syntax tree of a scalar, for statement.SettingUse.
-func (b *binder) recordSyntax(n ast.Node, s scalar) {
-	if !b.opts.Syntax {
-		return
-	}
-	if b.syntax == nil {
-		b.syntax = map[syntaxKey]ast.Node{}
-	}
-	b.syntax[syntaxKey{s.at, s.expr}] = n
-}
 
 // localLiteral parses a literal of a type whose input format depends on the settings.
 func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, error) {
@@ -112,14 +95,14 @@ func (b *binder) localize(call *expr.Call, args ...scalar) expr.Expr {
 		b.rules.Supports(feature.ExtendedArguments) {
 		var settings expr.Expr = expr.Const{D: value.NewText(""), T: textType}
 		if d.Aspects != 0 {
-			settings, _ = b.settingsArg(d.Aspects, call, args)
+			settings, _ = b.settingsArg(d.Aspects)
 		}
 		return &expr.Call{Fn: id, Args: append(slices.Clip(call.Args), settings), T: call.T}
 	}
 	if d == (library.Dependence{}) || b.ignoresSettings(call) {
 		return call
 	}
-	settings, ok := b.settingsArg(d.Aspects, call, args)
+	settings, ok := b.settingsArg(d.Aspects)
 	if !ok && !(d.Infinity && b.rules.Supports(feature.InfiniteTimes)) {
 		return call
 	}
@@ -130,19 +113,13 @@ func (b *binder) localize(call *expr.Call, args ...scalar) expr.Expr {
 
 // settingsArg returns the last argument of a local form. ok is false if all relevant settings have
 // their defaults.
-func (b *binder) settingsArg(
-	aspects value.Aspects, call *expr.Call, args []scalar,
-) (_ expr.Expr, ok bool) {
+func (b *binder) settingsArg(aspects value.Aspects) (_ expr.Expr, ok bool) {
 	if b.followsSession() && b.rules.Supports(feature.SessionZones) {
 		return &expr.Call{Fn: library.SettingsFunc, T: textType}, true
 	}
 	text := b.opts.Settings.Only(aspects).String()
 	if ok = text != "" && !b.followsSession(); ok {
-		use := statement.SettingUse{Call: call}
-		for _, a := range args {
-			use.Args = append(use.Args, b.syntax[syntaxKey{a.at, a.expr}])
-		}
-		b.info.SettingUses = append(b.info.SettingUses, use)
+		b.info.SettingUses = append(b.info.SettingUses, statement.SettingUse{})
 	}
 	return expr.Const{D: value.NewText(text), T: textType}, ok
 }
@@ -182,7 +159,7 @@ func (b *binder) localizeSet(call plan.SetCall) plan.SetCall {
 		strings.HasPrefix(string(call.Fn), "generate_series") && step.D.V.Months|step.D.V.Days == 0 {
 		return call
 	}
-	if settings, ok := b.settingsArg(value.ZoneOffset, nil, nil); ok {
+	if settings, ok := b.settingsArg(value.ZoneOffset); ok {
 		call.Fn, call.Args = library.LocalOf(call.Fn), append(slices.Clip(call.Args), settings)
 	}
 	return call
@@ -352,4 +329,30 @@ func (b *binder) checkFrames(n plan.Node) (err error) {
 		}
 	})
 	return err
+}
+
+// WithExplicitLiterals writes the literals of a text so that all settings read them alike. The text
+// began at byte offset start of the statement that has the uses.
+func WithExplicitLiterals(text string, uses []statement.SettingUse, start int) string {
+	tokens, _ := parse.Tokens(text)
+	explicit := map[int]string{} // by token
+	for _, use := range uses {
+		i, _ := slices.BinarySearchFunc(tokens, use.At-start,
+			func(t parse.Token, at int) int { return t.Start - at })
+		for i < len(tokens) && tokens[i].Kind != parse.String { // skip the name of a type
+			i++
+		}
+		if use.Value != "" && i < len(tokens) && tokens[i].Text == use.Literal {
+			explicit[i] = sqlquote.Literal(use.Value)
+		}
+	}
+	var out strings.Builder
+	done := 0
+	for i, t := range tokens {
+		if literal, ok := explicit[i]; ok {
+			out.WriteString(text[done:t.Start] + literal)
+			done = t.End
+		}
+	}
+	return out.String() + text[done:]
 }

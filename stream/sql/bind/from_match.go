@@ -77,7 +77,7 @@ func (b *binder) longestMatch(within ast.Node) (int64, error) {
 		return 0, err
 	case micros <= 0:
 		return 0, b.errorf(within.Location(), stateBadParameter, "the time of WITHIN must be positive")
-	case b.legacyWithin():
+	case b.rules.Has(legacy.WithinIsInclusive):
 		return micros, nil
 	case micros == 1: // in a plan, 0 means that there is no bound
 		return 0, b.errorf(within.Location(), stateBadParameter,

@@ -11,7 +11,7 @@ import (
 // As in PostgreSQL, a table function applies the policies of the role that runs the statement, even
 // if a plain view calls it. The stored plan of the view does not say which scans come from the
 // function, but the recorded names of both do. Validators apply only the policies of the view's
-// owner, so nodes refuse the statements that would tell the difference.
+// owner, so they reject the statements that would tell the difference.
 
 // restrictedInFunctions returns the relations that the table functions of a plain view read, and
 // whose policies restrict the reader. It is empty in a block.

@@ -119,7 +119,7 @@ func (b *binder) sessionArgs(s *plan.Session, in windowInput, call *ast.FuncCall
 	if s.GapMicros, err = b.sessionGap(args[2]); err != nil {
 		return err
 	}
-	if !b.legacySessionGap() {
+	if !b.rules.Has(legacy.SessionSplitsAtGap) {
 		s.GapMicros, s.Inclusive = s.GapMicros+1, true
 	}
 	keys := args[3:]
@@ -281,8 +281,6 @@ func (b *binder) windowSizes(w *plan.Window, args []ast.Node, intervals int) err
 			return err
 		}
 	}
-	b.warnOfUTCWindows(w.Kind, value.IntervalValue{Micros: w.SlideMicros},
-		value.IntervalValue{Micros: w.SizeMicros}, kind)
 	return nil
 }
 

@@ -87,7 +87,7 @@ func (b *binder) windowZone(t tumble, kind value.Kind) string {
 	if t.zone != "" || kind != value.TimestampTZ {
 		return t.zone
 	}
-	settings, _ := b.settingsArg(value.ZoneOffset, nil, nil)
+	settings, _ := b.settingsArg(value.ZoneOffset)
 	if text, ok := settings.(expr.Const); ok {
 		return text.D.S
 	}
@@ -117,12 +117,7 @@ func (b *binder) tumbleShape(args []ast.Node) (t tumble, err error) {
 			if _, fault := parseDatum(d.S, value.Of(value.Interval)); fault != nil || last > 1 {
 				t.zone, args = d.S, args[:last]
 			}
-			switch zone, ok := utcOffset(d.S); {
-			case !ok:
-			case b.rules.Has(legacy.UTCOffsetShiftsWindows):
-				b.unmeteredNotice("on this protocol version '"+d.S+"' does not mean the time zone UTC"+d.S,
-					"Name the time zone, or write an offset as an INTERVAL.")
-			default:
+			if zone, ok := utcOffset(d.S); ok && !b.rules.Has(legacy.UTCOffsetShiftsWindows) {
 				t.zone, args = zone, args[:last]
 			}
 		}

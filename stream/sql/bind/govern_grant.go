@@ -21,7 +21,8 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 	if s.Objtype == ast.OBJECT_SCHEMA && b.rules.Supports(feature.Schemas) {
 		return b.grantSchema(s)
 	}
-	if routineTargets[s.Objtype] != "" && b.rules.Supports(feature.Routines) {
+	if b.raw.Clauses.OnModel ||
+		routineTargets[s.Objtype] != "" && b.rules.Supports(feature.Routines) {
 		return b.grantExecute(s)
 	}
 	if err := b.checkGrant(s); err != nil {

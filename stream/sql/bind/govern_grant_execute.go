@@ -1,10 +1,12 @@
 package bind
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
 )
@@ -14,7 +16,7 @@ var routineTargets = map[ast.ObjectType]string{
 	ast.OBJECT_FUNCTION: "function", ast.OBJECT_PROCEDURE: "procedure", ast.OBJECT_ROUTINE: "routine",
 }
 
-// grantExecute binds GRANT and REVOKE on functions and procedures.
+// grantExecute binds GRANT and REVOKE on functions, procedures and models.
 func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
 	at := b.raw.Offset
 	switch {
@@ -32,7 +34,7 @@ func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
 			return nil, b.errorf(at, "0LP01", "column privileges are only valid for relations")
 		case !strings.EqualFold(p.PrivName, "execute"):
 			return nil, b.errorf(at, "0LP01", "invalid privilege type %s for %s",
-				strings.ToUpper(p.PrivName), routineTargets[s.Objtype])
+				strings.ToUpper(p.PrivName), cmp.Or(routineTargets[s.Objtype], "model"))
 		}
 	}
 	functions, err := b.grantedFunctions(s)
@@ -64,6 +66,9 @@ func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
 
 // grantedFunctions returns the functions that a GRANT names, individually or by schema.
 func (b *binder) grantedFunctions(s *ast.GrantStmt) (out []*catalog.Function, err error) {
+	if b.raw.Clauses.OnModel {
+		return b.grantedModels(s)
+	}
 	fits := func(f *catalog.Function) bool {
 		return s.Objtype == ast.OBJECT_ROUTINE ||
 			(f.Kind() == catalog.Procedure) == (s.Objtype == ast.OBJECT_PROCEDURE)
@@ -91,6 +96,28 @@ func (b *binder) grantedFunctions(s *ast.GrantStmt) (out []*catalog.Function, er
 				out = append(out, f)
 			}
 		}
+	}
+	return out, nil
+}
+
+// grantedModels returns the models that GRANT ... ON MODEL names.
+func (b *binder) grantedModels(s *ast.GrantStmt) (out []*catalog.Function, _ error) {
+	if b.rules.Has(legacy.NewObjectsArePublic) {
+		return nil, b.unsupported(b.raw.Offset, "GRANT ON MODEL is", "It needs protocol version 5.")
+	}
+	for _, object := range Items(s.Objects) {
+		name, ok := object.(*ast.RangeVar)
+		if !ok {
+			return nil, b.errorf(b.raw.Offset, stateMismatch, "ON MODEL needs the names of models")
+		}
+		f, err := b.findModel(name.SchemaName, name.RelName, name.Location())
+		if err != nil {
+			return nil, err
+		}
+		if f == nil {
+			return nil, b.noModel(name.RelName, name.Location())
+		}
+		out = append(out, f)
 	}
 	return out, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
@@ -181,16 +182,28 @@ func (b *binder) grantSchema(s *ast.GrantStmt) (statement.Statement, error) {
 	}
 	slices.Sort(st.Privileges)
 	st.Privileges = slices.Compact(st.Privileges)
+	return st, b.schemaGrantees(s, st)
+}
+
+// schemaGrantees binds the roles of a statement whose privileges are bound.
+func (b *binder) schemaGrantees(s *ast.GrantStmt, st *statement.GrantSchema) error {
+	creates := !st.Revoke && slices.Contains(st.Privileges, statement.PrivCreate)
 	for _, n := range Items(s.Grantees) {
 		role, ok := n.(*ast.RoleSpec)
+		public := ok && role.Roletype == ast.ROLESPEC_PUBLIC
 		switch {
 		case ok && role.Roletype == ast.ROLESPEC_CSTRING:
 			st.Roles = append(st.Roles, role.Rolename)
-		case ok && role.Roletype == ast.ROLESPEC_PUBLIC && !st.Revoke &&
-			!slices.Contains(st.Privileges, statement.PrivCreate): // every role already has USAGE
+		case b.rules.Supports(feature.SchemaUsage) && !public:
+			st.Roles = append(st.Roles, b.opts.Role)
+		case b.rules.Supports(feature.SchemaUsage) && !creates:
+			st.Roles = append(st.Roles, "")
+		case b.rules.Supports(feature.SchemaUsage):
+			return b.unsupported(b.raw.Offset, "CREATE on a schema for PUBLIC is", "Name the role.")
+		case public && !st.Revoke && !creates: // every role has USAGE
 		default:
-			return nil, b.unsupported(at, st.Tag()+" for PUBLIC or CURRENT_USER is", "Name the role.")
+			return b.unsupported(b.raw.Offset, st.Tag()+" for PUBLIC or CURRENT_USER is", "Name the role.")
 		}
 	}
-	return st, nil
+	return nil
 }

@@ -76,40 +76,6 @@ func legacyLimitsVarchar(r *catalog.Relation, k catalog.Check) bool {
 		"(length("+parse.QuoteIdent(r.Columns[cols[0]].Name)+") <= ")
 }
 
-// exactFloatDigits is the number of decimal digits that survive a round trip through float8.
-const exactFloatDigits = 15
-
-// legacyLookupMisses reports whether looking up the one key v may miss rows.
-// It accepts more than matchesOneKey, because the alternative is an error rather than a scan.
-func (b *binder) legacyLookupMisses(t value.Type, equality, v expr.Expr) bool {
-	_, literal := v.(expr.Const)
-	switch to := keyOperand(equality).Type(); {
-	case !b.sameForAllRows(v):
-		return true
-	case to == value.Of(t.Kind) && !t.Read(), // the cast only drops a modifier
-		t.Kind == value.Int2 && to.Kind == value.Float4,
-		t.Kind == value.Numeric && to.Kind == value.Float8 &&
-			t.Precision > 0 && t.Precision <= exactFloatDigits:
-		return false
-	case t.Kind == value.Int8 && to.Kind == value.Float8 && !literal &&
-		b.rules.Has(legacy.MissedRowsUnreported):
-		return false // evaluating v would change the work that validators count
-	}
-	return !b.matchesOneKey(t, equality, v)
-}
-
-// legacyMissedRows records that legacy.CastKeyMissesRows affects the statement. It returns an error
-// only to a session, because validators must go on.
-func (b *binder) legacyMissedRows(at int) error {
-	e := b.errorf(at, stateUnsupported, "a write that casts its primary key, or compares it "+
-		"with a volatile value, requires protocol version 3")
-	e.Hint = "Cast the value to the type of the key, or write the condition as (a = b) IS TRUE."
-	if b.info.MissesRows = e; b.rules.Has(legacy.MissedRowsUnreported) {
-		return nil
-	}
-	return e
-}
-
 // legacyRecordField is recordField with legacy.RecordFieldsLoseJSON.
 func legacyRecordField(object, key ast.Node, t value.Type, at int) ast.Node {
 	op := "->>"

@@ -6,6 +6,7 @@ import (
 	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -24,7 +25,7 @@ func TestFirstUseOfParameterIsCast(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, fault := expr.EvalRow(st.(*statement.Select).Plan.Scalars()[0], nil, expr.Env{})
+		got, fault := expr.EvalRow(st.(*statement.Select).Plan.Scalars()[0], nil, fn.Env{})
 		if fault != nil || value.Format(got) != want {
 			t.Errorf("version %d: got %v, %v, want %s", version, value.Format(got), fault, want)
 		}

@@ -103,7 +103,6 @@ func (b *binder) readWith(c *withQuery, at int) (plan.Node, []string, error) {
 			"Move the volatile functions to a top-level WITH query.")
 	}
 	b.PayPlan(c.node)
-	b.info.Rereads = b.info.Rereads || c.referenced && b.hasVolatile && plan.Draws(c.node)
 	c.referenced = true
 	return c.node, c.cols, b.countFrom(c.numRelations, at)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/fn/aggregates"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -65,11 +66,11 @@ func (b *binder) preservedSetOp(n *plan.SetOp, at int) (plan.Node, error) {
 func bigint(n int64) expr.Expr { return expr.Const{D: value.NewInt8(n), T: Int8Type} }
 
 // repeatRows repeats each row of n the number of times that an expression specifies. It nests two
-// series, since each returns at most expr.MaxSetRows rows.
+// series, since each returns at most fn.MaxSetRows rows.
 func (b *binder) repeatRows(n plan.Node, times expr.Expr, at int) (plan.Node, error) {
 	first := ColumnAt(plan.Width(n), Int8Type)
-	last := Compare("least", Compare("+", first, bigint(expr.MaxSetRows-1)), times)
-	for _, bounds := range [][]expr.Expr{{bigint(1), times, bigint(expr.MaxSetRows)}, {first, last}} {
+	last := Compare("least", Compare("+", first, bigint(fn.MaxSetRows-1)), times)
+	for _, bounds := range [][]expr.Expr{{bigint(1), times, bigint(fn.MaxSetRows)}, {first, last}} {
 		var args []scalar
 		for _, e := range bounds {
 			args = append(args, scalar{expr: e, at: at})

@@ -69,7 +69,7 @@ var insteadOf = map[string]string{
 	"SECURITY LABEL":     "Use GRANT and row-level security policies.",
 	"REASSIGN OWNED":     "Use ALTER ... OWNER TO for each object.",
 	"OWNED":              "Use REVOKE for its privileges, and ALTER ... OWNER TO for its objects.",
-	"DEFAULT PRIVILEGES": "Use GRANT after creating each object.",
+	"DEFAULT PRIVILEGES": "It needs protocol version 5. Until then, use GRANT on each object.",
 }
 
 // unknownStatement returns the error for an unsupported statement, named by its first words.

@@ -8,6 +8,7 @@ import (
 	"weir/internal/substr"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/fn/volatile"
 	"weir/stream/routine"
 	"weir/stream/sql/plpgsql"
@@ -90,7 +91,7 @@ func NameComputations(cat *catalog.Catalog, e expr.Expr) expr.Expr {
 		for _, k := range f.Routine().Passed(f) {
 			args = append(args, expr.Children(call.Args[1])[k])
 		}
-		name := expr.QuoteIdent(cat.SchemaName(f.Schema)) + "." + expr.QuoteIdent(f.Name)
+		name := texts.QuoteIdent(cat.SchemaName(f.Schema)) + "." + texts.QuoteIdent(f.Name)
 		if e = expr.UserCall(name, f.IsVariadic(), args, call.T); f.Strict && len(args) > 0 {
 			guarded = e
 		}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
-	"weir/internal/sqlquote"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -226,7 +225,7 @@ func (t *triggers) checkWhen(one *catalog.Trigger, f *catalog.Function) error {
 	case one.Before && t.readsGenerated(bound.Expr, newRow):
 		return invalid("BEFORE trigger's WHEN condition cannot reference NEW generated columns")
 	}
-	one.When = withExplicitLiterals(one.When, bound.SettingUses)
+	one.When = WithExplicitLiterals(one.When, bound.SettingUses, len(expressionPrefix))
 	return t.noteUses(one, bound.Bindings)
 }
 
@@ -290,31 +289,6 @@ func (t *triggers) readsGenerated(e expr.Expr, variable int) (found bool) {
 		return true
 	})
 	return found
-}
-
-// withExplicitLiterals writes the literals of a condition so that all settings read them alike.
-func withExplicitLiterals(text string, uses []statement.SettingUse) string {
-	tokens, _ := parse.Tokens(text)
-	explicit := map[int]string{} // by token
-	for _, use := range uses {
-		i, _ := slices.BinarySearchFunc(tokens, use.At-len(expressionPrefix),
-			func(t parse.Token, at int) int { return t.Start - at })
-		for i < len(tokens) && tokens[i].Kind != parse.String { // skip the name of a type
-			i++
-		}
-		if use.Value != "" && i < len(tokens) && tokens[i].Text == use.Literal {
-			explicit[i] = sqlquote.Literal(use.Value)
-		}
-	}
-	var out strings.Builder
-	done := 0
-	for i, t := range tokens {
-		if literal, ok := explicit[i]; ok {
-			out.WriteString(text[done:t.Start] + literal)
-			done = t.End
-		}
-	}
-	return out.String() + text[done:]
 }
 
 func (b *binder) dropTrigger(s *ast.DropStmt) (statement.Statement, error) {

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -120,7 +121,7 @@ func (b *binder) findIn(sc *scope, at int, table, name string) (int, error) {
 			continue
 		}
 		// Hidden columns of several streams are ambiguous like any others.
-		if found >= 0 || c.ambiguous && !b.legacyInputWindowTime() {
+		if found >= 0 || c.ambiguous && !b.rules.Has(legacy.InputHidesWindowTime) {
 			return 0, b.errorf(at, stateAmbiguousColumn, "column reference %q is ambiguous", name)
 		}
 		found = i

@@ -7,6 +7,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -164,9 +165,9 @@ func isWholeRow(e expr.Expr, shown []int) bool {
 func quotedNames(r *catalog.Relation) []string {
 	names := make([]string, len(r.Columns), len(r.Columns)+1)
 	for i, c := range r.Columns {
-		names[i] = expr.QuoteIdent(c.Name)
+		names[i] = texts.QuoteIdent(c.Name)
 	}
-	row := expr.QuoteIdent(r.Name) // t.* would be expanded within ROW(...)
+	row := texts.QuoteIdent(r.Name) // t.* would be expanded within ROW(...)
 	if slices.Contains(names, row) {
 		row += ".*"
 	}

@@ -9,6 +9,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/fn/volatile"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
@@ -141,7 +142,7 @@ func NextNumber(id uint32, t value.Type) expr.Expr {
 	next := &expr.Call{
 		Fn: volatile.Next, Args: []expr.Expr{expr.Const{D: value.NewInt8(int64(id)), T: int8}}, T: int8,
 	}
-	cast, err := expr.Cast(int8, t, false)
+	cast, err := library.Cast(int8, t, false)
 	if err != nil || cast == "" {
 		return next
 	}

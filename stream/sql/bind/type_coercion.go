@@ -439,7 +439,7 @@ func (b *binder) applyVariadic(at int, name string, args []scalar) (scalar, erro
 // makeCall builds a call from the results of overload resolution. If resolution failed, it returns
 // err with a position and a hint.
 func (b *binder) makeCall(
-	at int, args []scalar, fn expr.Func, casts []value.Type, result value.Type, err error,
+	at int, args []scalar, fn fn.Func, casts []value.Type, result value.Type, err error,
 ) (scalar, error) {
 	if err != nil {
 		e := b.asError(err)

@@ -201,7 +201,7 @@ func (b *binder) collateCall(c *expr.Call, args []scalar, at int) error {
 	switch c.Fn {
 	case "unicode.lower(text)", "unicode.upper(text)", "unicode.initcap(text)":
 		own := fn.Original(string(c.Fn[:len(c.Fn)-len("(text)")]))
-		c.Fn, c.Args = expr.Func(fn.CollateVariant+own+"(text,text)"), append(c.Args, name)
+		c.Fn, c.Args = fn.Func(fn.CollateVariant+own+"(text,text)"), append(c.Args, name)
 	case "unicode.ilike(text,text)", "unicode.not_ilike(text,text)", "unicode.ilike(text,text,text)",
 		"unicode.not_ilike(text,text,text)":
 		for i, a := range c.Args[:2] {

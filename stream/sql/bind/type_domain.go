@@ -60,7 +60,7 @@ func (v *validity) of(e expr.Expr, domain uint32) (list []expr.Expr) {
 // constraints returns the conditions of a domain and of the domains below it. As in PostgreSQL,
 // the innermost come first, checks are in the order of their names, and errors name the outermost.
 func (v *validity) constraints(e expr.Expr, d *catalog.Relation) (list []expr.Expr) {
-	b, name, notNull := v.b, expr.QuoteIdent(d.Name), false
+	b, name, notNull := v.b, texts.QuoteIdent(d.Name), false
 	require := func(condition expr.Expr, constraint string) expr.Expr {
 		return &expr.Call{Fn: library.Require, T: boolType, Args: []expr.Expr{
 			condition,

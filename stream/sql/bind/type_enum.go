@@ -211,12 +211,12 @@ func EnumsOf(cat *catalog.Catalog) expr.Enums {
 
 // typeSQL returns the name of a type or row type that is valid under the search path of cat.
 func typeSQL(cat *catalog.Catalog, r *catalog.Relation) string {
-	name, found := expr.QuoteIdent(r.Name), cat.TypeNamed(r.Name)
+	name, found := texts.QuoteIdent(r.Name), cat.TypeNamed(r.Name)
 	if r.Kind != catalog.Enum && found == nil && !reservesTypeName(r.Name) {
 		found = cat.Lookup(r.Name)
 	}
 	if found != r || isBuiltinType(r.Name) {
-		name = expr.QuoteIdent(cat.SchemaName(r.Schema)) + "." + name
+		name = texts.QuoteIdent(cat.SchemaName(r.Schema)) + "." + name
 	}
 	return name
 }

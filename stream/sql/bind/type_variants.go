@@ -14,7 +14,7 @@ import (
 
 // variant returns the implementation of function id that the protocol version selects for the
 // given argument types.
-func (b *binder) variant(id expr.Func, args ...value.Type) expr.Func {
+func (b *binder) variant(id fn.Func, args ...value.Type) fn.Func {
 	if !b.rules.Has(legacy.JSONBRoundsNumbers) {
 		id = library.Exact(id)
 	}

@@ -36,6 +36,7 @@ func (c *cutter) cutAll() error {
 		{c.cutAggregate, feature.FunctionKinds},
 		{c.cutCreateModel, feature.Models},
 		{c.cutDropModel, feature.Models},
+		{c.cutGrantOnModel, feature.Models},
 		{c.cutModelFunctions, feature.Models},
 		{c.cutAlter, 0},
 		{c.cutErase, 0},

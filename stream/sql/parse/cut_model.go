@@ -3,6 +3,8 @@ package parse
 import (
 	"strings"
 
+	"weir/protocol/legacy"
+
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
 )
@@ -207,6 +209,22 @@ func (c *cutter) cutDropModel() error {
 		return c.syntax(at)
 	}
 	c.clauses.DropModel = d
+	return nil
+}
+
+// cutGrantOnModel turns ON MODEL m in a GRANT or REVOKE into ON TABLE m.
+func (c *cutter) cutGrantOnModel() error {
+	if !c.words(0, "grant") && !c.words(0, "revoke") || c.rules.Has(legacy.NewObjectsArePublic) {
+		return nil
+	}
+	for i := 1; i+2 < len(c.toks); i++ {
+		// A table can be named model too.
+		if c.words(i, "on", "model") && c.toks[i+2].word() && !c.words(i+2, "to") &&
+			!c.words(i+2, "from") {
+			c.replace(i+1, "TABLE", parser.TABLE)
+			c.clauses.OnModel = true
+		}
+	}
 	return nil
 }
 

@@ -98,34 +98,3 @@ func checkDecoded(text string, toks []token) error {
 	}
 	return nil
 }
-
-// CheckFrozenEscapes rejects the escapes that legacy.ByteEscapesMisread affects, also in the body
-// of a function. It ignores other errors.
-func CheckFrozenEscapes(text string) (err error) {
-	meter := cost.New(cost.MaxWork)
-	if over := meter.Run(func() { err = checkFrozenEscapes(text, true, meter) }); over != nil {
-		return TooMuchWork(over)
-	}
-	return err
-}
-
-func checkFrozenEscapes(text string, bodies bool, meter *cost.Meter) error {
-	if !strings.Contains(text, `\`) && !strings.Contains(text, "&") { // U& can choose another sign
-		return nil
-	}
-	toks, _ := lexWithin(text, maxSize(plainSyntax), meter)
-	if plain, _, _ := plainEscapes(text, toks, byteEscape, meter); plain != text {
-		return &Error{
-			SQLState: stateBadUTF8, Message: "an escaped byte outside ASCII needs protocol version 3",
-			Hint: `Write the character itself, or an escape such as \u00e9.`,
-		}
-	}
-	for i := 1; bodies && i < len(toks); i++ {
-		if toks[i].kind == parser.SCONST && toks[i-1].is("as") {
-			if err := checkFrozenEscapes(toks[i].str, false, meter); err != nil {
-				return err
-			}
-		}
-	}
-	return checkDecoded(text, toks)
-}

@@ -22,7 +22,7 @@ func TestLegacySyntax(t *testing.T) {
 	}
 	accepted := func(*Raw) string { return "ok" }
 	located := func(r *Raw) string {
-		if CheckClausesLocated(r) != nil {
+		if !clausesLocated(r) {
 			return "lost"
 		}
 		return "located"

@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -123,40 +122,4 @@ func (l *locator) offsetComesFirst(q *ast.SelectStmt) bool {
 	}
 	l.find(func(t token) bool { return t.is("limit") || t.is("fetch") || t.is("offset") })
 	return l.at > 0 && l.toks[l.at-1].is("offset")
-}
-
-// CheckClausesLocated rejects a statement that legacy.StreamingClausesLost affects: a streaming
-// clause would be ignored, because no node has its location.
-func CheckClausesLocated(raw *Raw) error {
-	c := raw.Clauses
-	wanted := slices.Concat(slices.Sorted(maps.Keys(c.Joins)),
-		slices.Sorted(maps.Keys(c.IgnoreNulls)), slices.Sorted(maps.Keys(c.Except)))
-	for _, p := range c.Partitions {
-		wanted = append(wanted, p.At)
-	}
-	for _, m := range c.Matches {
-		wanted = append(wanted, m.Of)
-	}
-	if len(wanted) == 0 {
-		return nil
-	}
-	located := map[int]bool{}
-	Visit(raw.Tree, func(n ast.Node) bool {
-		switch n.(type) {
-		case *ast.JoinExpr, *ast.FuncCall, *ast.ColumnRef, *ast.RangeVar, *ast.RangeSubselect,
-			*ast.RangeFunction, *ast.Alias:
-			located[n.Location()] = true
-		}
-		return true
-	})
-	for _, at := range wanted {
-		if !located[at] {
-			return &Error{
-				SQLState: stateUnsupported, Position: raw.Position(at),
-				Message: "a streaming clause in this place requires protocol version 3",
-				Hint:    "Move the part of the query that has it into a leading WITH query or a view.",
-			}
-		}
-	}
-	return nil
 }

@@ -1,6 +1,28 @@
 package parse
 
-import "testing"
+import (
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+)
+
+// clausesLocated reports whether each streaming clause has a node at its location. One that has
+// none is ignored.
+func clausesLocated(raw *Raw) bool {
+	c := raw.Clauses
+	wanted := slices.Concat(slices.Collect(maps.Keys(c.Joins)),
+		slices.Collect(maps.Keys(c.IgnoreNulls)), slices.Collect(maps.Keys(c.Except)))
+	Visit(raw.Tree, func(n ast.Node) bool {
+		switch n.(type) {
+		case *ast.JoinExpr, *ast.FuncCall, *ast.ColumnRef:
+			wanted = slices.DeleteFunc(wanted, func(at int) bool { return at == n.Location() })
+		}
+		return true
+	})
+	return len(wanted) == 0
+}
 
 func TestSpecialSyntaxDoesNotDisplaceLaterClauses(t *testing.T) {
 	for _, e := range []string{
@@ -13,11 +35,8 @@ func TestSpecialSyntaxDoesNotDisplaceLaterClauses(t *testing.T) {
 	} {
 		raws, err := Parse("SELECT " + e + ", * EXCEPT (c), lag(c) IGNORE NULLS OVER () " +
 			"FROM l ASOF JOIN r ON a = b AND c >= 1 * NULL")
-		if err == nil {
-			err = CheckClausesLocated(&raws[0])
-		}
-		if err != nil {
-			t.Errorf("%s: %v", e, err)
+		if err != nil || !clausesLocated(&raws[0]) {
+			t.Errorf("%s: a clause is lost: %v", e, err)
 		}
 	}
 }

@@ -18,9 +18,6 @@ type merged struct {
 	err  error
 }
 
-// LosesClauses reports whether Tree lacks clauses of a parenthesised query.
-func (r *Raw) LosesClauses() bool { return r.merged != nil }
-
 // Merged returns the statement with a tree that has all its clauses.
 func (r *Raw) Merged() (*Raw, error) {
 	if r.merged == nil {

@@ -73,6 +73,7 @@ type Clauses struct {
 	Upload         *Upload // UPLOAD BLOB
 	CreateModel    *CreateModel
 	DropModel      *DropModel
+	OnModel        bool  // GRANT or REVOKE ... ON MODEL
 	Link           *Link // FROM NETWORK
 	AlterLink      *AlterLink
 	// Retained is FROM RETAINED of a CREATE MATERIALIZED VIEW.

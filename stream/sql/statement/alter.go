@@ -18,6 +18,9 @@ type Alter struct {
 	// Set rewrites the existing rows. It holds one expression over the old columns for each column of
 	// the new definition, and is nil if the stored rows stay unchanged.
 	Set []expr.Expr
+	// DropsColumn is set if the values of dropped columns must be cleared. Set does that, except in a
+	// table with a history.
+	DropsColumn bool
 	// Verify is set if existing rows must be validated against the constraints of the new definition.
 	Verify bool
 	// KeptChecks is true for each CHECK constraint of Relation that the statement does not affect.

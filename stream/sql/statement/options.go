@@ -5,6 +5,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/value"
 )
 
@@ -32,8 +33,6 @@ type Options struct {
 	// OwnCaller, if set, replaces Caller for session_user and current_subject() in the statement's
 	// own text, but not in the definitions that it uses.
 	OwnCaller *expr.Caller
-	// Syntax makes the binder record the syntax trees of arguments in Info.SettingUses.
-	Syntax bool
 	// Role is the role that runs the statement and owns the objects that it creates.
 	Role string
 	// RowSecurity selects the policies to apply. If it is nil, none are, and the privilege check
@@ -68,5 +67,5 @@ type Options struct {
 	// Calls meters the function calls that the binder evaluates for constant folding. Once it is
 	// exhausted, constant expressions are left to be evaluated at run time. If it is nil, the budget
 	// is cost.MaxWork, or unlimited if Meter is off.
-	Calls *expr.Meter
+	Calls *fn.Meter
 }

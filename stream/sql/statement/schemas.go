@@ -24,14 +24,22 @@ type DropSchema struct {
 	Functions []uint32
 }
 
-// GrantSchema grants or revokes privileges on schemas.
+// GrantSchema grants or revokes privileges on schemas, or on the objects that will be created in
+// them.
 type GrantSchema struct {
 	Info
 	Revoke     bool
 	Schemas    []uint32
-	Roles      []string
-	Privileges []Privilege // PrivCreate and PrivUsage, ascending
+	Roles      []string    // "" is PUBLIC
+	Privileges []Privilege // ascending
+	// Future is the kind of objects for ALTER DEFAULT PRIVILEGES, and otherwise 0. Creators then has
+	// the roles that will create them, and Schemas is nil for all schemas.
+	Future   byte
+	Creators []string
 }
+
+// The kinds of objects that have default privileges, as in pg_default_acl.
+const OnTables, OnSequences, OnFunctions, OnSchemas byte = 'r', 'S', 'f', 'n'
 
 // The privileges on schemas.
 const (
@@ -55,6 +63,9 @@ func (*DropSchema) Tag() string { return "DROP SCHEMA" }
 
 // Tag implements Statement.
 func (s *GrantSchema) Tag() string {
+	if s.Future != 0 {
+		return "ALTER DEFAULT PRIVILEGES"
+	}
 	if s.Revoke {
 		return "REVOKE"
 	}

@@ -41,17 +41,11 @@ type Info struct {
 	// CallsRoutines is set if it calls a routine that executes statements. Routines is also set if it
 	// may fire a trigger. For a query, Sets tells whether they may write.
 	CallsRoutines, Routines bool
-	// Rereads: it reads a WITH query with volatile functions more than once. RanksEnums: it orders
-	// enums in a way that legacy.EnumsSortAsText breaks. Sessions on older networks refuse both.
-	Rereads, RanksEnums bool
+	// RanksEnums is set if it depends on the order of an enum's labels.
+	RanksEnums bool
 	// LacksEnum is set if the catalog, such as that of a proof file, lacks an enum that the statement
 	// needs. The plan then treats its values as text.
 	LacksEnum bool
-	// RoundsKey: it compares the primary key with a value that the key's type would round.
-	RoundsKey bool
-	// MissesRows is set if legacy.CastKeyMissesRows affects the statement. It is the error with
-	// which nodes refuse to admit it.
-	MissesRows error
 	// Collates: it has the collation of a language, so it cannot be proven.
 	Collates bool
 	// Converts: it may use an encoding other than UTF-8, so it cannot be proven either.

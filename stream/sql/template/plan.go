@@ -8,6 +8,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -102,7 +103,7 @@ func (p *rightsProbe) hides(uint32) bool {
 
 // Instantiate returns the statement of a shape, or nil if a literal is invalid or a constant
 // expression fails. p may be nil. The caller must be inside m.Run.
-func (p *Plan) Instantiate(shape Shape, env expr.Env, m *cost.Meter) sql.Statement {
+func (p *Plan) Instantiate(shape Shape, env fn.Env, m *cost.Meter) sql.Statement {
 	if p == nil {
 		return nil
 	}
@@ -139,7 +140,7 @@ const leafTicks = 32
 // plans passed through leaf. It folds the operations that then are constant, since only constants
 // select a range of keys. failed is set if one of them remains because it raises an error.
 func Fill(
-	stmt sql.Statement, values []value.Datum, env expr.Env, m *cost.Meter,
+	stmt sql.Statement, values []value.Datum, env fn.Env, m *cost.Meter,
 	leaf func(plan.Node) plan.Node,
 ) (_ sql.Statement, failed bool) {
 	fill := func(e expr.Expr) expr.Expr {

@@ -7,6 +7,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/sql/rewrite"
 	"weir/stream/value"
@@ -65,7 +66,7 @@ func hottest() (counts, top, q5 plan.Node) {
 	counts = aggregate(hop(scan(departedAt, flightID)), []int{2, 3, 1},
 		call(plan.CountStar, -1, value.Int8))
 	top = aggregate(counts, []int{0, 1}, call(plan.Max, 3, value.Int8))
-	fn, _, t, err := expr.Resolve(">=", []value.Type{value.Of(value.Int8), value.Of(value.Int8)})
+	fn, _, t, err := library.Resolve(">=", []value.Type{value.Of(value.Int8), value.Of(value.Int8)})
 	if err != nil {
 		panic(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -31,7 +32,7 @@ func BenchmarkFunctions(b *testing.B) {
 		{"string_agg", plan.StringAgg, 0, value.Text},
 	} {
 		in := &plan.Project{Input: scan(origin, destination, delayMin)}
-		fn, err := expr.Cast(value.Of(i4), value.Of(f8), true)
+		fn, err := library.Cast(value.Of(i4), value.Of(f8), true)
 		if err != nil {
 			b.Fatal(err)
 		}

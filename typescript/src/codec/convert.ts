@@ -2,7 +2,7 @@
 import { fromHex, toHex } from "./bytes.js";
 import { Decimal } from "./decimal.js";
 import { ValueError } from "./errors.js";
-import { checkText, formatJsonb, isNarrow, Json, parseJson } from "./json.js";
+import { checkText, formatJsonb, Json, parseJson } from "./json.js";
 import {
   CalendarDate,
   DAY,
@@ -31,7 +31,6 @@ import {
   fromInteger,
   hasValidShape,
   inRange,
-  isPlain,
   MAX_DIMENSIONS,
   MAX_ELEMENTS,
   nest,
@@ -44,18 +43,15 @@ import {
   withScaleOf,
 } from "./value.js";
 
-/** The newest protocol version that this release knows. */
-export const LATEST_PROTOCOL = 4;
-
 /**
  * Converts input to a value of a type, or throws a ValueError. Only floats are ever rounded.
  *
  * null and undefined are NULL. A string is read in PostgreSQL's text format, so that for jsonb it
  * is JSON text; Json.from("a") makes a JSON string. A Date is read in UTC.
  */
-export function toValue(type: Type, input: unknown, protocol = LATEST_PROTOCOL): Value {
+export function toValue(type: Type, input: unknown): Value {
   if (input === null || input === undefined) return null;
-  const value = convert(type, input, protocol);
+  const value = convert(type, input);
   if (value !== undefined) return value;
   const given =
     typeof input === "string" ? JSON.stringify(input.slice(0, 100)) : `this ${typeof input}`;
@@ -63,7 +59,7 @@ export function toValue(type: Type, input: unknown, protocol = LATEST_PROTOCOL):
   throw new ValueError(sqlstate, `${given} is not a value of type ${typeName(type)}`);
 }
 
-function convert(type: Type, input: unknown, protocol: number): Value | undefined {
+function convert(type: Type, input: unknown): Value | undefined {
   const text = typeof input === "string" ? input : undefined;
   if (isRange(type)) return text;
   switch (type.kind) {
@@ -75,7 +71,7 @@ function convert(type: Type, input: unknown, protocol: number): Value | undefine
     case Kind.Bigint:
       return toWholeNumber(type, input);
     case Kind.Numeric:
-      return toNumeric(type, input, protocol);
+      return toNumeric(type, input);
     case Kind.Real:
     case Kind.Double:
       return toFloat(type, input);
@@ -91,13 +87,13 @@ function convert(type: Type, input: unknown, protocol: number): Value | undefine
       if (text === undefined || !/^([0-9a-f]{4}-?){7}[0-9a-f]{4}$/i.test(text)) return undefined;
       return formatUuid(fromHex(text.replaceAll("-", "")));
     case Kind.Jsonb:
-      return toJson(input, (json) => formatJsonb(parseJson(json), protocol));
+      return toJson(input, (json) => formatJsonb(parseJson(json)));
     case Kind.Array:
-      return toArray(type, text === undefined ? input : parseArray(text), protocol);
+      return toArray(type, text === undefined ? input : parseArray(text));
     case Kind.Interval:
       return toInterval(type, text === undefined ? input : Interval.parse(text));
     default:
-      return toTime(type, input, protocol);
+      return toTime(type, input);
   }
 }
 
@@ -136,12 +132,12 @@ function toWholeNumber(type: Type, input: unknown): Value | undefined {
 }
 
 /** NaN and the infinities must be strings, since such a number is usually a mistake. */
-function toNumeric(type: Type, input: unknown, protocol: number): Value | undefined {
-  const given = typeof input === "string" && protocol >= 4 ? parseNumeric(input) : toDecimal(input);
+function toNumeric(type: Type, input: unknown): Value | undefined {
+  const given = typeof input === "string" ? parseNumeric(input) : toDecimal(input);
   if (given === undefined) return undefined;
   const n = withScaleOf(type, given);
   if (n === undefined) throw wouldRound(type);
-  if (!fitsType(type, n) || (protocol < 4 && !isNarrow(n))) throw outOfRange(type);
+  if (!fitsType(type, n)) throw outOfRange(type);
   return n;
 }
 
@@ -188,7 +184,7 @@ function toInterval(type: Type, input: unknown): Value | undefined {
   return input;
 }
 
-function toTime(type: Type, input: unknown, protocol: number): Value | undefined {
+function toTime(type: Type, input: unknown): Value | undefined {
   const { kind } = type;
   const zoned = kind === Kind.Timestamptz;
   const expected = kind === Kind.Date ? CalendarDate : kind === Kind.Time ? Time : Timestamp;
@@ -205,16 +201,16 @@ function toTime(type: Type, input: unknown, protocol: number): Value | undefined
     value instanceof CalendarDate ? Number.isInteger(value.days) : typeof value.micros === "bigint";
   if (!valid) return undefined;
   const n = toInteger(value);
+  if (!inRange(kind, n)) throw outOfRange(type, "22008");
   const infinite =
     value instanceof CalendarDate
       ? value.toString().endsWith("infinity")
       : n < MIN_TIMESTAMP || n > MAX_TIMESTAMP;
-  if (!inRange(kind, n) || (infinite && protocol < 3)) throw outOfRange(type, "22008");
   if (!infinite) checkPrecision(type, n);
   return fromInteger(kind, n);
 }
 
-function toArray(type: Type, input: unknown, protocol: number): Value | undefined {
+function toArray(type: Type, input: unknown): Value | undefined {
   const values: unknown = input instanceof BoundedArray ? input.values : input;
   if (!Array.isArray(values)) return undefined;
   let items: unknown[] = Array.from(values);
@@ -234,14 +230,11 @@ function toArray(type: Type, input: unknown, protocol: number): Value | undefine
     throw new ValueError("54000", `an array has more than ${MAX_ELEMENTS} elements`);
   }
   const array = {
-    elements: items.map((item) => toValue(elementType(type), item, protocol)),
+    elements: items.map((item) => toValue(elementType(type), item)),
     lengths,
     lowerBounds: input instanceof BoundedArray ? input.lowerBounds : lengths.map(() => 1),
   };
   if (!hasValidShape(array)) throw new ValueError("2202E", "the bounds of an array are invalid");
-  if (protocol < 2 && !isPlain(array)) {
-    throw new ValueError("0A000", "protocol version 1 has only arrays of one dimension, from 1");
-  }
   return nest(array);
 }
 

@@ -21,7 +21,7 @@ export {
   type RelationKind,
   type Status,
 } from "./catalog.js";
-export { formatValue, LATEST_PROTOCOL, toValue } from "./convert.js";
+export { formatValue, toValue } from "./convert.js";
 export { Decimal } from "./decimal.js";
 export { MalformedError, UnsupportedError, ValueError, WeirError } from "./errors.js";
 export { Json, type JsonTree } from "./json.js";

@@ -5,8 +5,6 @@ import { ValueError } from "./errors.js";
 import { MAX_NUMERIC_DIGITS, MAX_PRECISION } from "./types.js";
 
 export const MAX_JSON_DEPTH = 64;
-/** The digits of a number before protocol version 4. */
-const MAX_JSON_DIGITS = 400;
 
 /** A parsed document. The members of its objects are in the order of jsonb. */
 export type JsonTree = null | boolean | string | Decimal | JsonTree[] | Map<string, JsonTree>;
@@ -131,21 +129,14 @@ export function fitsNumeric(n: Decimal): boolean {
   return Math.max(n.scale, n.digits.length - n.scale) <= MAX_NUMERIC_DIGITS;
 }
 
-/**
- * Returns the text that jsonb stores. Before protocol version 3 it has no trailing zeros, and
- * before version 4 only narrow numbers have them.
- */
-export function formatJsonb(tree: JsonTree, protocol: number): string {
-  const format = (item: JsonTree) => formatJsonb(item, protocol);
-  if (Array.isArray(tree)) return `[${tree.map(format).join(", ")}]`;
+/** Returns the text that jsonb stores. */
+export function formatJsonb(tree: JsonTree): string {
+  if (Array.isArray(tree)) return `[${tree.map(formatJsonb).join(", ")}]`;
   if (tree instanceof Map) {
-    return `{${Array.from(tree, ([name, v]) => `${format(name)}: ${format(v)}`).join(", ")}}`;
+    const members = Array.from(tree, ([name, v]) => `${formatJsonb(name)}: ${formatJsonb(v)}`);
+    return `{${members.join(", ")}}`;
   }
   if (!(tree instanceof Decimal)) return JSON.stringify(tree);
-  const n = protocol >= 4 || (protocol === 3 && isNarrow(tree)) ? tree : tree.normalize();
-  if (protocol >= 4 ? fitsNumeric(n) : Math.max(n.digits.length, n.scale) <= MAX_JSON_DIGITS) {
-    return n.toString();
-  }
-  const limit = protocol >= 4 ? MAX_NUMERIC_DIGITS : MAX_JSON_DIGITS;
-  throw new ValueError("22003", `a number in a jsonb has more than ${limit} digits`);
+  if (fitsNumeric(tree)) return tree.toString();
+  throw new ValueError("22003", `a number in a jsonb has more than ${MAX_NUMERIC_DIGITS} digits`);
 }

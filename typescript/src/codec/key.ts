@@ -171,7 +171,7 @@ function readColumn(reader: Reader, type: Type): Value {
     case Kind.Interval:
       return canonicalInterval(readSigned(reader, 16));
     case Kind.Jsonb:
-      return new Json(formatJsonb(readJson(reader, 0), 4));
+      return new Json(formatJsonb(readJson(reader, 0)));
     case Kind.Array:
       return readArray(reader, elementType(type));
     default:

@@ -21,7 +21,7 @@ import { inRange, toInteger, type Numeric, type Value } from "./value.js";
 export const Op = { Insert: 1, Upsert: 2, Delete: 3 } as const;
 
 export interface Payload {
-  /** Protocol version 1 accepts only format 1. */
+  /** Writers use format 2. Batches from protocol version 1 have format 1. */
   format: 1 | 2;
   /** The values of each row, as toValue returns them. */
   rows: readonly (readonly Value[])[];

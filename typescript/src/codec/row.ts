@@ -151,7 +151,7 @@ export function fromContent(type: Type, bytes: Uint8Array): Value {
   if (type.kind === Kind.Text) return isJsonText(type) ? new Json(text) : padded(type, text);
   if (isRange(type)) return text; // validators have checked its form
   try {
-    if (formatJsonb(parseJson(text), 4) === text) return new Json(text);
+    if (formatJsonb(parseJson(text)) === text) return new Json(text);
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;
   }

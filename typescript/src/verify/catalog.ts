@@ -8,7 +8,6 @@ import {
   type IndexDefinition,
   type Status,
 } from "../codec/catalog.js";
-import { LATEST_PROTOCOL } from "../codec/convert.js";
 import { UnsupportedError, WeirError } from "../codec/errors.js";
 import { prefixEnd } from "../codec/key.js";
 import { ensure } from "./errors.js";
@@ -28,6 +27,9 @@ export const CatalogLeaf = {
   Backfill: 6,
 } as const;
 export const CATALOG = unitName(UnitKind.Catalog);
+
+/** The newest protocol version that this release knows. */
+export const LATEST_PROTOCOL = 5;
 
 const GENESIS_HASH = { unit: unitName(UnitKind.Chain), ...singleKey([0x10, 0x02]) };
 const PROTOCOL_VERSION = { unit: unitName(UnitKind.Roles), ...singleKey([0x25]) };
@@ -137,7 +139,7 @@ export async function failuresOf(
 const MEMBERSHIP = 0x27;
 
 /** Splits name or schema.name. As in SQL, the parts are folded to lower case unless they are quoted. */
-function splitName(text: string): string[] {
+export function splitName(text: string): string[] {
   const match = /^(?:("(?:[^"]|"")+"|[^".]+)\.)?("(?:[^"]|"")+"|[^".]+)$/.exec(text);
   const parts = match?.slice(match[1] ? 1 : 2) ?? [];
   return parts.map((part) =>

@@ -30,7 +30,9 @@ import {
   nameRange,
   option,
   type Relation,
+  type RelationName,
   relationRange,
+  splitName,
 } from "./catalog.js";
 import { type Chain, checkAge, isLong, isRoot, readChain, verifyChain } from "./chain.js";
 import { sha256, verifySignature } from "./crypto.js";
@@ -62,6 +64,7 @@ import { isGenesis, parseTrust, type Trust, type TrustRoot } from "./trust.js";
 import { contentSize, isFrame } from "./zstd.js";
 
 export const MAX_FILE_BYTES = 16 << 20;
+export const ATTESTED_MAGIC = toUtf8("WEIRATST");
 
 /** The flags of a file's format. Those of its further bytes are shifted left by 8 and 16. */
 const Flag = {
@@ -90,6 +93,11 @@ export interface FileOptions {
   now?: () => number;
 }
 
+export interface InputsOptions extends FileOptions {
+  /** The tables, streams and views that the file must be about. The default schema is public. */
+  relations: readonly RelationName[];
+}
+
 /** The rows that a proof file contains as the inputs of its query. */
 export interface ProvenInputs {
   height: number;
@@ -107,7 +115,7 @@ export interface ProvenInputs {
     before: Uint8Array;
     rows: Weighted[];
   }[];
-  /** The rows of the batches whose payloads the file has, unless it proves that they are lost. */
+  /** The rows of the batches whose payloads the file has. */
   logs: { relation: number; rows: LogRow[] }[];
 }
 
@@ -126,7 +134,10 @@ function readStart(reader: Reader, magic: string): void {
   if (reader.remaining > MAX_FILE_BYTES) {
     throw new WeirError("54000", `the file exceeds the limit of ${MAX_FILE_BYTES} bytes`);
   }
-  wellFormed(equal(reader.take(8), toUtf8(magic)), `the file does not begin with ${magic}`);
+  const start = reader.take(8);
+  if (equal(start, ATTESTED_MAGIC))
+    throw new UnsupportedError("the file is an attested answer", "Use verifyProof.");
+  wellFormed(equal(start, toUtf8(magic)), `the file does not begin with ${magic}`);
 }
 
 function readItems(r: Reader, min: number, max: number): Item[] {
@@ -136,6 +147,19 @@ function readItems(r: Reader, min: number, max: number): Item[] {
     "ids do not ascend",
   );
   return items;
+}
+
+function readSchema(r: Reader) {
+  return { name: r.short(), proof: r.blob() };
+}
+
+export function readOldHeader(r: Reader) {
+  return {
+    header: readHeader(r),
+    units: r.blob(),
+    tree: r.blob(),
+    path: r.repeat(r.u8(), () => r.take(32)),
+  };
 }
 
 function readFlags(r: Reader): number {
@@ -192,7 +216,7 @@ function readProofFile(r: Reader) {
       ) ?? [],
     names: optional(Flag.Names, () => ({
       path: readList(r, 1, 16, () => fromUtf8(r.short())),
-      schemas: readList(r, 0, 256, () => ({ name: r.short(), proof: r.blob() })),
+      schemas: readList(r, 0, 256, () => readSchema(r)),
       absent: readList(r, 0, 1024, named),
     })),
     views: optional(Flag.Views, () => readItems(r, 1, 256)) ?? [],
@@ -210,29 +234,22 @@ function readProofFile(r: Reader) {
       ranges: readList(r, 0, 8192, () => r.blob()),
     })),
     chain: readChain(r),
-    old: optional(Flag.OldHeader, () => ({
-      header: readHeader(r),
-      units: r.blob(),
-      tree: r.blob(),
-      path: r.repeat(r.u8(), () => r.take(32)),
-    })),
+    old: optional(Flag.OldHeader, () => readOldHeader(r)),
     witnesses: readList(r, 0, 64, () => ({ key: r.take(32), signature: r.take(64) })),
   };
 }
 
 type ProofFile = ReturnType<typeof readProofFile>;
+type SchemaProof = ReturnType<typeof readSchema>;
 type RootOf = (unit: Uint8Array) => Uint8Array;
 type ReadCatalog = (proof: Uint8Array, range: KeyRange) => Entry[];
 
-function checkStateHeader(header: Header, height: number, file: Identity, root: TrustRoot): void {
+function checkSigns(header: Header, height: number): void {
   ensure(
     header.height === height + 1,
     "chain",
     `header ${header.height} does not sign height ${height}`,
   );
-  const expected =
-    file.chainId === header.chainId && (!isGenesis(root) || equal(file.genesisHash, root.hash));
-  ensure(expected, "chain", "the file is from another network");
 }
 
 function checkLongLinks(flagged: boolean, ...chains: Chain[]): void {
@@ -242,10 +259,12 @@ function checkLongLinks(flagged: boolean, ...chains: Chain[]): void {
   );
 }
 
-/** Applies rules 1, 2 and 13, and returns the header that signs the state. */
-async function verifyStateHeader(file: ProofFile, root: TrustRoot): Promise<Header> {
-  const { chain, old, witnesses } = file;
-  checkLongLinks(file.longLinks, chain);
+/** Verifies the headers of a file, and returns the old one if it is renewed, or else the last. */
+export async function verifySigningHeader(
+  file: Identity & { chain: Chain; old?: ReturnType<typeof readOldHeader> },
+  root: TrustRoot,
+): Promise<Header> {
+  const { chain, old } = file;
   const header = old?.header ?? chain.final.header;
   ensure(chain.final.header.chainId === file.chainId, "chain", "the file is from another network");
   if (!isRoot(root, header)) {
@@ -261,7 +280,18 @@ async function verifyStateHeader(file: ProofFile, root: TrustRoot): Promise<Head
       verifyHeaderPath(tree, header.height, header.hash, old.path);
     }
   }
-  checkStateHeader(header, file.height, file, root);
+  const expected =
+    file.chainId === header.chainId && (!isGenesis(root) || equal(file.genesisHash, root.hash));
+  ensure(expected, "chain", "the file is from another network");
+  return header;
+}
+
+/** Applies rules 1, 2 and 13, and returns the header that signs the state. */
+async function verifyStateHeader(file: ProofFile, root: TrustRoot): Promise<Header> {
+  const { chain, witnesses } = file;
+  checkLongLinks(file.longLinks, chain);
+  const header = await verifySigningHeader(file, root);
+  checkSigns(header, file.height);
   for (const [i, { key, signature }] of witnesses.entries()) {
     wellFormed(i === 0 || compare(witnesses[i - 1].key, key) < 0, "the witnesses do not ascend");
     const signed = await verifySignature(
@@ -274,10 +304,37 @@ async function verifyStateHeader(file: ProofFile, root: TrustRoot): Promise<Head
   return header;
 }
 
-/** Verifies the catalog entries with which the SQL text is bound: names, plain views, functions. */
-function verifyBindings({ names, views, functions }: ProofFile, read: ReadCatalog): void {
-  for (const { name, proof } of names?.schemas ?? [])
-    read(proof, nameRange(0, NameClass.Schema, name));
+/** Returns the names of the schemas that a file proves, by id. */
+function verifySchemas(schemas: SchemaProof[], read: ReadCatalog): Map<number, string> {
+  const names = new Map([[0, "public"]]);
+  for (const { name, proof } of schemas) {
+    for (const entry of read(proof, nameRange(0, NameClass.Schema, name)))
+      names.set(namedId(entry), fromUtf8(name));
+  }
+  return names;
+}
+
+/** Checks that a file has the relations that were asked for, and others only as their parents. */
+function checkAsked(
+  asked: readonly RelationName[],
+  proven: Definition[],
+  schemas: Map<number, string>,
+): void {
+  const found = asked.map((given) => {
+    const parts = typeof given === "string" ? splitName(given) : [given.schema, given.name];
+    const [name, schema = "public"] = parts.reverse();
+    const definition = proven.find((d) => d.name === name && schemas.get(d.schema) === schema);
+    ensure(definition !== undefined, "proof", `the file is not about ${JSON.stringify(given)}`);
+    return definition;
+  });
+  for (const { id, name, kind } of proven) {
+    const expected = kind === "enum" || found.some((d) => d.id === id || d.parent === id);
+    ensure(expected, "proof", `the file is also about "${name}", which was not asked for`);
+  }
+}
+
+/** Verifies the catalog entries with which the SQL text is bound, and returns the plain views. */
+function verifyBindings({ names, views, functions }: ProofFile, read: ReadCatalog): Relation[] {
   for (const { schema, name, proof } of names?.absent ?? []) {
     ensure(
       read(proof, nameRange(schema, NameClass.Relation, name)).length === 0,
@@ -285,8 +342,6 @@ function verifyBindings({ names, views, functions }: ProofFile, read: ReadCatalo
       "an absent name exists",
     );
   }
-  for (const { id, proof } of views)
-    decodeRelation(read(proof, leafRange(id, CatalogLeaf.Definition, CatalogLeaf.Plan)));
   for (const { schema, name, proof, leaves } of functions) {
     const ids = read(proof, nameRange(schema, NameClass.Function, name)).map(namedId);
     ensure(ids.length === leaves.length, "proof", "the definition of a function is missing");
@@ -294,6 +349,9 @@ function verifyBindings({ names, views, functions }: ProofFile, read: ReadCatalo
       read(leaves[i], leafRange(id, CatalogLeaf.Function, CatalogLeaf.Function)),
     );
   }
+  return views.map(({ id, proof }) =>
+    decodeRelation(read(proof, leafRange(id, CatalogLeaf.Definition, CatalogLeaf.Plan))),
+  );
 }
 
 /** The ids from here on have the names of the relations that they will replace. */
@@ -383,7 +441,7 @@ function verifyRanges(
   });
 }
 
-/** Returns a test for the leaves of a stream that the file proves to be expired or erased. */
+/** Returns a test for the leaves of a stream that may have expired or been erased. */
 function lostLeaves(
   { retention }: ProofFile,
   { definition: { id }, status }: Relation,
@@ -403,6 +461,8 @@ function lostLeaves(
     lost.push([0n, kept]);
     for (const entry of verifyRange(proofs.erasures, root, { lo: key(1, 0n), hi: key(1, all) }))
       lost.push([number(entry.key.subarray(6)), number(entry.value)]);
+  } else {
+    return ({ firstOffset }) => firstOffset <= lastLost;
   }
   return ({ firstOffset, rows }, index) =>
     (firstOffset <= lastLost && lastLost < firstOffset + BigInt(rows)) ||
@@ -436,29 +496,34 @@ function verifyLogs(
     const byHash = new Map(hashes.map((hash, i) => [hash, payloads[i]]));
     return matching.map((relation) => {
       const [stream, isLost] = [relation.definition, lostLeaves(file, relation, appHash)];
+      const retained = new Set<string>();
       let next = 0;
       const rows = leavesOf(run, stream.id).flatMap((leaf, i) => {
         const hash = toHex(leaf.payloadHash);
         if (hash === hashes[next]) next++;
         const payload = byHash.get(hash);
         if (!payload || isLost(leaf, run.first + i)) return [];
+        retained.add(hash);
         wellFormed((budget -= sizeOf(payload)) >= 0, "the payloads are too large");
         return rowsOf(stream, leaf, payload);
       });
       ensure(next === payloads.length, "proof", "a payload is not in the log");
+      const problem = `the file has rows of "${stream.name}" that may have expired or been erased`;
+      ensure(retained.size === byHash.size, "proof", problem);
       return { relation: stream.id, rows };
     });
   });
 }
 
 /**
- * Verifies the headers, definitions and rows in a proof file, and returns them. This proves neither
- * the file's SQL text nor its result: that takes a SQL engine, such as the Go verifier's.
+ * Verifies the headers, definitions and rows in a proof file about some relations, and returns them.
+ * This proves neither the file's SQL text nor its result: that takes a SQL engine, such as the Go
+ * verifier's. Check that the ranges cover the keys that you need.
  */
 export function verifyInputs(
   bytes: Uint8Array,
   trust: Trust,
-  options: FileOptions = {},
+  options: InputsOptions,
 ): Promise<ProvenInputs> {
   return verifyInputsFrom(bytes, parseTrust(trust), options);
 }
@@ -466,11 +531,16 @@ export function verifyInputs(
 export function verifyInputsFrom(
   bytes: Uint8Array,
   root: TrustRoot,
-  options: FileOptions = {},
+  options: Partial<InputsOptions> = {},
 ): Promise<ProvenInputs> {
   const { maxAgeMs = Infinity, now = Date.now } = options;
   return refusing(async () => {
     refuseDemand(options);
+    if (!options.relations) {
+      throw new WeirError("22023", "verifyInputs needs the option relations", {
+        hint: "List the tables, streams and views that you expect the file to be about.",
+      });
+    }
     const file = decodeAll(bytes, readProofFile);
     const header = await verifyStateHeader(file, root);
     checkAge(header, now(), maxAgeMs);
@@ -482,7 +552,9 @@ export function verifyInputsFrom(
     const below = file.viewsBelow.map(decode);
     checkCurrent(relations, below, header);
     checkBelow(relations, below);
-    verifyBindings(file, read);
+    const views = verifyBindings(file, read).map(({ definition }) => definition);
+    const schemas = verifySchemas(file.names?.schemas ?? [], read);
+    checkAsked(options.relations, [...definitions, ...views], schemas);
     return {
       height: file.height,
       header: nameOf(header),
@@ -503,6 +575,8 @@ export function verifyInputsFrom(
 /** The log of a stream at two heights, the second of which extends the first. */
 export interface ProvenConsistency {
   stream: Relation;
+  /** The name of its schema. Before protocol version 5, only public is proven. */
+  schema?: string;
   logs: (LogState & { height: number })[];
 }
 
@@ -526,13 +600,15 @@ export function verifyConsistencyFrom(
     const file = decodeAll(bytes, (r) => {
       readStart(r, "WEIRCONS");
       const flags = r.u8();
-      if (flags & ~Flag.LongLinks) throw new UnsupportedError("the file has an unknown format");
+      if (flags & ~(Flag.LongLinks | Flag.Names))
+        throw new UnsupportedError("the file has an unknown format");
       return {
-        longLinks: flags !== 0,
+        longLinks: (flags & Flag.LongLinks) !== 0,
         chainId: readChainId(r),
         genesisHash: r.take(32),
         id: r.u32(),
         catalog: r.blob(),
+        schemas: flags & Flag.Names ? [readSchema(r)] : [],
         states: r.repeat(2, () => ({ height: r.count64(), units: r.blob(), chain: readChain(r) })),
         proof: r.blob(),
       };
@@ -542,17 +618,21 @@ export function verifyConsistencyFrom(
     ensure(before.height <= after.height, "chain", "the heights are out of order");
     const roots: RootOf[] = [];
     for (const { height, units, chain } of file.states) {
-      const header = await verifyChain(chain, root);
-      checkStateHeader(header, height, file, root);
+      const header = await verifySigningHeader({ ...file, chain }, root);
+      checkSigns(header, height);
       roots.push(verifyUnits(units, header.appHash));
     }
     checkAge(after.chain.final.header, now(), maxAgeMs);
-    const stream = decodeRelation(
-      verifyRange(file.catalog, roots[1](CATALOG), relationRange(file.id)),
-    );
+    const read: ReadCatalog = (proof, range) => verifyRange(proof, roots[1](CATALOG), range);
+    const stream = decodeRelation(read(file.catalog, relationRange(file.id)));
+    const schema = verifySchemas(file.schemas, read).get(stream.definition.schema);
+    const required = stream.definition.schema !== 0 && after.chain.final.header.appVersion >= 5n;
+    if (required || file.schemas.length > 0)
+      ensure((schema ?? "public") !== "public", "proof", "the schema of the stream is not proven");
     ensure(stream.definition.kind === "stream", "proof", "the relation is not a stream");
     const [oldRoot, newRoot] = roots.map((rootOf) => rootOf(unitName(UnitKind.Log, file.id)));
     const logs = verifyConsistency(file.proof, oldRoot, newRoot);
-    return { stream, logs: logs.map((log, i) => ({ ...log, height: file.states[i].height })) };
+    const dated = logs.map((log, i) => ({ ...log, height: file.states[i].height }));
+    return { stream, schema, logs: dated };
   });
 }

@@ -12,6 +12,7 @@ export type { Failure, ModelUse, RelationName } from "./catalog.js";
 export { NodeError, type Reason, VerificationError } from "./errors.js";
 export {
   type FileOptions,
+  type InputsOptions,
   type ProvenConsistency,
   type ProvenInputs,
   verifyConsistencyFile,

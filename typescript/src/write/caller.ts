@@ -1,7 +1,7 @@
-import type { Outcome } from "../call.js";
 import { checkProofOf, openCall, readOutcome, rejectionOf } from "../call.js";
 import { toHex } from "../codec/index.js";
 import { Code, DatabaseError, isTransient, OutcomeUnknownError, WeirError } from "../errors.js";
+import type { Outcome } from "../results.js";
 import { Backoff } from "../retry.js";
 import { parseObject } from "../transport.js";
 import { VerificationError } from "../verify/index.js";
@@ -21,9 +21,7 @@ export async function prepareCall(
 ): Promise<Uint8Array> {
   const { network, key } = signer;
   await network.refresh(signal);
-  if (network.protocol < 4) {
-    throw new DatabaseError("0A000", "calls need protocol version 4 or later");
-  }
+  await network.requireWritable(signal);
   const header = signer.header([{ kind: "statement", sql, path: network.searchPath }]);
   return signEnvelope(key, network.domain, encodeHeader({ ...header, quota: work }), []);
 }

@@ -44,6 +44,7 @@ export class Signer {
   async execute(statements: string[], signal?: AbortSignal): Promise<Receipt> {
     const { network } = this;
     await network.refresh(signal);
+    // The statements that upgrade version 1 can have neither a search path nor declared work.
     const path = network.protocol >= 2 ? network.searchPath : undefined;
     const header = this.header(statements.map((sql) => ({ kind: "statement", sql, path })));
     const bodies: Uint8Array[] = [];

@@ -44,15 +44,10 @@ export class Target {
   readonly #name: string;
   readonly #columns: TargetColumn[];
   readonly #names: Set<string>;
-  readonly #protocol: number;
   readonly #checksNulls: boolean;
 
   /** With `divert`, a stream decides about rows that lack a value. */
-  constructor(
-    { id, name, kind, version, columns }: Description,
-    protocol: number,
-    divert: boolean,
-  ) {
+  constructor({ id, name, kind, version, columns }: Description, divert: boolean) {
     if (kind !== "stream" && kind !== "table") {
       throw new WeirError("42809", `${JSON.stringify(name)} is neither a stream nor a table`);
     }
@@ -63,7 +58,6 @@ export class Target {
     this.#name = name;
     this.#columns = columns;
     this.#names = new Set(columns.map((column) => column.name));
-    this.#protocol = protocol;
     this.#checksNulls = this.isTable || !divert;
   }
 
@@ -102,7 +96,7 @@ export class Target {
     return encodePayload(
       this.#columns.map((column) => column.type),
       {
-        format: this.#protocol >= 2 ? 2 : 1,
+        format: 2,
         rows: rows.map((row) => row.values),
         ops: this.isTable ? rows.map((row) => row.op) : undefined,
       },
@@ -148,7 +142,7 @@ export class Target {
         },
       );
     }
-    const value = toValue(column.type, input, this.#protocol);
+    const value = toValue(column.type, input);
     if (value === null && this.#checksNulls && (column.notNull || column.watermark || column.key)) {
       throw new WeirError("23502", "it cannot be null");
     }

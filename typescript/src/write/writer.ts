@@ -92,7 +92,7 @@ export class Writer {
     this.#head = head;
     this.#start = head.lastSeq;
     this.#skip = options.resume ? head.lastSeq : 0;
-    this.#whole = options.onInvalid !== "divert" && signer.network.protocol >= 2;
+    this.#whole = options.onInvalid !== "divert";
     this.#batchRows = integerOption(
       "batchRows",
       options.batchRows ?? Math.min(advisedRows, maxBatchRows),
@@ -224,7 +224,7 @@ export class Writer {
       close,
       whole: this.#whole,
       // Rows of one call must not make one another late just because they take several batches.
-      hold: (this.#signer.network.protocol >= 3 && this.#queue.at(this.#next)?.hold) || 0n,
+      hold: this.#queue.at(this.#next)?.hold ?? 0n,
     };
     this.#head = {
       ...this.#head,

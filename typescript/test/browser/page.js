@@ -42,7 +42,7 @@ globalThis.steps = {
     return `${result.rows[0].sum} ${label(result)}`;
   },
   async refusesAlteredProof() {
-    const file = await db.prove("TABLE sales");
+    const file = await db.prove("TABLE sales", [], { selfContained: true });
     file[file.length >> 1] ^= 1;
     return failure(verifyProof(file, { trust, verifierUrl }));
   },

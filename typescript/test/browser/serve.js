@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 
 import { build } from "esbuild";
 
-import { TestNode } from "../support/node.js";
+import { LATEST_PROTOCOL, TestNode } from "../support/node.js";
 
 const files = {};
 const server = createServer(({ url }, response) => {
@@ -16,7 +16,7 @@ const server = createServer(({ url }, response) => {
 await once(server.listen(0, "127.0.0.1"), "listening");
 const origin = `http://127.0.0.1:${server.address().port}`;
 
-const node = await TestNode.start(2, (text) =>
+const node = await TestNode.start(LATEST_PROTOCOL, (text) =>
   text
     .replace("[listen]", `[listen]\norigins = ["${origin}"]`)
     .replace("trust_local = true", "trust_local = false"),

@@ -7,7 +7,7 @@ import { createServer as createProbe } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { TestNode } from "../support/node.js";
+import { LATEST_PROTOCOL, TestNode } from "../support/node.js";
 
 const { createServer } = await import(join(process.argv[2], "dist/node/index.js"));
 const guide = fs.readFileSync("../docs/guides/typescript.md", "utf8");
@@ -37,7 +37,7 @@ for (const [name, install] of Object.entries(installations)) {
 }
 
 const origins = JSON.stringify(servers.map(({ origin }) => origin));
-const node = await TestNode.start(3, (text) =>
+const node = await TestNode.start(LATEST_PROTOCOL, (text) =>
   text.replace("[listen]", `[listen]\norigins = ${origins}`),
 );
 const db = await node.connect();

@@ -1,5 +1,5 @@
 import { testClient } from "../support/client.js";
 
-testClient(2, false);
-testClient(2, true);
-testClient(3, true);
+// The oldest version that takes writes.
+testClient(4, false);
+testClient(4, true);

@@ -5,31 +5,27 @@ import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 
 import * as weir from "../../dist/index.js";
-import { collect, holdsNumbers, numbers, protocols, rejects, TestNode } from "../support/node.js";
+import { collect, holdsNumbers, numbers, rejects, TestNode } from "../support/node.js";
 import { startProxy } from "../support/proxy.js";
 
 const { ConnectionError, OutcomeUnknownError, VerificationError } = weir;
 
 describe("faults", { concurrency: true }, () => {
-  for (const protocol of protocols) {
-    describe(`protocol ${protocol}`, { concurrency: true }, () => {
-      const env = {};
-      before(async () => {
-        env.node = await TestNode.start(protocol);
-        env.direct = await env.node.connect();
-        env.proxied = async (t, options) => {
-          const { url, routes } = await startProxy(t, env.node.url);
-          return { routes, url, db: await env.node.connect({ url, ...options }) };
-        };
-      });
-      after(() => env.node.remove());
-      testLostConnections(env);
-      testStalls(env);
-      testFalseReceipts(env);
-      testFalseAnswers(env);
-      testCrash(protocol);
-    });
-  }
+  const env = {};
+  before(async () => {
+    env.node = await TestNode.start();
+    env.direct = await env.node.connect();
+    env.proxied = async (t, options) => {
+      const { url, routes } = await startProxy(t, env.node.url);
+      return { routes, url, db: await env.node.connect({ url, ...options }) };
+    };
+  });
+  after(() => env.node.remove());
+  testLostConnections(env);
+  testStalls(env);
+  testFalseReceipts(env);
+  testFalseAnswers(env);
+  testCrash();
 });
 
 /** Loses every third request, and the response to every third. */
@@ -208,7 +204,7 @@ function testFalseAnswers(env) {
   test("a valid proof of another query, or of the time before a write, is refused", async (t) => {
     const { db, routes } = await env.proxied(t, { trust: env.node.trust });
     await db.execute("CREATE TABLE replayed (n int PRIMARY KEY)");
-    const old = await db.prove("SELECT n FROM replayed");
+    const old = await db.prove("SELECT n FROM replayed", [], { selfContained: true });
     routes["/v1/prove"] = () => old;
     await rejects(
       db.query("SELECT n + 1 FROM replayed"),
@@ -243,7 +239,7 @@ function testFalseAnswers(env) {
     const { node, direct } = env;
     await direct.execute("CREATE TABLE mutated (n int PRIMARY KEY)");
     await direct.write("mutated", numbers(1, 3));
-    const file = await direct.prove("SELECT sum(n) FROM mutated");
+    const file = await direct.prove("SELECT sum(n) FROM mutated", [], { selfContained: true });
     const mutants = [file.subarray(0, -1), Uint8Array.of(...file, 0), new Uint8Array()];
     for (let i = 0; i < 60; i++) {
       const at = Math.floor((i * file.length) / 60);
@@ -264,9 +260,9 @@ function testFalseAnswers(env) {
   });
 }
 
-function testCrash(protocol) {
+function testCrash() {
   test("a writer and changefeeds continue across a crash of the node", async (t) => {
-    const node = await TestNode.start(protocol);
+    const node = await TestNode.start();
     t.after(() => node.remove());
     const clients = [await node.connect(), await node.connect({ trust: node.trust })];
     const { height: after } = await clients[0].execute("CREATE STREAM crashed (n int)");
@@ -289,7 +285,7 @@ function testCrash(protocol) {
 }
 
 test("names resolve as for the role, with and without a trust root", async () => {
-  const node = await TestNode.start(2);
+  const node = await TestNode.start();
   try {
     const plain = await node.connect();
     await plain.execute("CREATE STREAM notes (n int)");

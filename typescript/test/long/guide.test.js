@@ -27,7 +27,7 @@ async function pack(dir) {
 
 test("the guide's commands print what it shows", async (t) => {
   const dir = fs.mkdtempSync(join(tmpdir(), "weir-guide-"));
-  const [node, tarball] = await Promise.all([TestNode.start(3), pack(dir)]);
+  const [node, tarball] = await Promise.all([TestNode.start(), pack(dir)]);
   t.after(() => node.remove().then(() => fs.rmSync(dir, { recursive: true })));
   const project = join(dir, "shop");
   fs.mkdirSync(project);

@@ -14,7 +14,7 @@ import {
 } from "../../dist/verify/index.js";
 import { MAX_RESPONSE_BYTES } from "../../dist/verify/transport.js";
 import { encodeChain, genesisOf, newValidator, sha256, signedHeader } from "../support/chain.js";
-import { TestNode } from "../support/node.js";
+import { recordedFile, TestNode } from "../support/node.js";
 import { mutate, Reference, seeded } from "../support/verifier.js";
 
 /** Multiplies the number of mutations. */
@@ -22,7 +22,7 @@ const effort = Number(process.env.WEIR_MUTATIONS ?? 1);
 
 let node, sql, early, late;
 before(async () => {
-  node = await TestNode.start(2);
+  node = await TestNode.start();
   sql = new Reference(node);
   early = await sql.execute(`
     CREATE TABLE t (k int PRIMARY KEY, v text); CREATE INDEX by_v ON t (v); CREATE STREAM s (n int);
@@ -271,46 +271,44 @@ function layoutOf(file) {
   return { genesis, query: genesis + 32, state, reader };
 }
 
-test("Go and TypeScript agree about mutated proof files", async () => {
-  node.weir(
-    "prove",
-    "--node",
-    node.url,
-    "--consistency",
-    "s",
-    "--from",
-    early,
-    "-o",
-    join(node.home, "s.weir"),
-  );
-  const files = [[readFileSync(join(node.home, "s.weir")), verifyConsistencyFile]];
+// From version 4 on, a file also proves the rules behind its answer, which only Go checks.
+test("Go and TypeScript agree about mutated proof files", async (t) => {
+  const old = await TestNode.startRecorded(2);
+  t.after(() => old.remove());
+  const [{ trust }, reference, path] = [old, new Reference(old), join(old.home, "s.weir")];
+  const [[from]] = (await reference.query("SELECT min(weir_height) FROM readings")).rows;
+  const consistency = ["--consistency", "readings", "--from-height", from];
+  old.weir("prove", "--node", old.url, ...consistency, "-o", path);
+  const files = [[readFileSync(path), verifyConsistencyFile]];
   for (const query of [
-    "SELECT * FROM sums",
-    "SELECT * FROM t WHERE v = 'v7'",
-    "SELECT n FROM s WHERE weir_offset = 2",
+    "SELECT * FROM bills",
+    "SELECT * FROM cities WHERE name = 'Oslo'",
+    "SELECT kwh FROM readings WHERE weir_offset = 3000",
   ]) {
-    files.push([await sql.prove(query), verifyInputs]);
+    const relations = [/FROM (\w+)/.exec(query)[1]];
+    files.push([await reference.prove(query), verifyInputs, { relations }]);
   }
   const random = seeded("files");
-  for (const [file, verify] of files) {
-    const expected = await verify(file, node.trust);
-    assert.ok(goAccepts(file, node.trust));
+  for (const [file, verify, options] of files) {
+    const expected = await verify(file, trust, options);
+    assert.ok(goAccepts(file, trust));
     const { query, state } = verify === verifyInputs ? layoutOf(file) : {};
     const step = Math.ceil(file.length / (12 * effort));
     for (let at = random(step); at < file.length; at += step) {
       const mutant = mutate(file, at, random);
-      const result = await outcome(verify(mutant, node.trust));
+      const result = await outcome(verify(mutant, trust, options));
       if (result) assert.deepEqual(result, expected);
       // Only Go checks the SQL text, its plan, and the flag 64 that says how the plan is applied.
       const inQuery = at === 8 || (at >= query && at < state);
       if (!result || !inQuery)
-        assert.equal(result !== undefined, goAccepts(mutant, node.trust), `byte ${at}`);
+        assert.equal(result !== undefined, goAccepts(mutant, trust), `byte ${at}`);
     }
   }
 });
 
 test("Go and TypeScript agree about changes of validators", async () => {
-  const file = await sql.prove("SELECT * FROM sums");
+  // In a file of this version, the chain follows the ranges.
+  const file = readFileSync(recordedFile(2, "view.weir"));
   const { genesis: genesisAt, reader } = layoutOf(file);
   reader.take(8);
   reader.blob();
@@ -381,7 +379,8 @@ test("Go and TypeScript agree about changes of validators", async () => {
     const forged = concat(content, chain, [0, 0]);
     forged.set(sha256(genesis), genesisAt);
     forged[8] |= long ? 16 : 0;
-    const accepted = (await outcome(verifyInputs(forged, trust))) !== undefined;
+    const inputs = verifyInputs(forged, trust, { relations: ["bills"] });
+    const accepted = (await outcome(inputs)) !== undefined;
     assert.deepEqual([accepted, goAccepts(forged, trust)], [valid, valid], name);
   }
 });

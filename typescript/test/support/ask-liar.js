@@ -7,7 +7,7 @@ import * as weir from "../../dist/index.js";
 import { verifyInputs } from "../../dist/verify/index.js";
 
 /**
- * Checks that the native verifier returns no row that a file shows to be erased.
+ * Checks that the native verifier returns no erased row.
  * @param {string} url
  * @param {Uint8Array} trust
  * @param {string} sql
@@ -19,11 +19,13 @@ async function checkInputs(url, trust, sql) {
   });
   if (!response.ok) return;
   const file = new Uint8Array(await response.arrayBuffer());
-  const provesErasures = file[8] & file[9] & 128;
-  const { logs } = await verifyInputs(file, trust);
+  const { logs } = await verifyInputs(file, trust, { relations: ["clicks"] }).catch((error) => {
+    assert.match(error.message, /may have expired or been erased/);
+    return {};
+  });
+  if (!logs) return;
   const urls = logs.flatMap(({ rows }) => rows.map(({ values }) => values[0]));
-  const expected = { 0: provesErasures ? [] : ["/ada"], 1: ["/bob"], 2: [] }[sql.at(-1)];
-  assert.deepEqual(urls, expected, sql);
+  assert.deepEqual(urls, ["/bob"], sql);
 }
 
 /**
@@ -43,7 +45,8 @@ async function call(connection, procedure, trust) {
 
 /**
  * @param {{kind: string, url: string, genesis: string, subject: string, from: number, to: number,
- *   rules: string, approved_by: string, key: string, customer: string}} question
+ *   rules: string, approved_by: string, key: string, customer: string, token: string,
+ *   attested: boolean}} question
  * @returns {Promise<unknown>}
  */
 async function answer(question) {
@@ -53,6 +56,7 @@ async function answer(question) {
   const connection = await weir.connect(url, {
     ...(!process.argv.includes("--untrusted") && { trust }),
     ...(key && { key: weir.Key.parse(await readFile(key)), role: "weir" }),
+    ...(kind === "subject" && { token: await readFile(question.token, "utf8") }),
   });
   try {
     if (kind === "call") return await call(connection, subject, trust);
@@ -68,7 +72,10 @@ async function answer(question) {
       return sum;
     }
     const demand = { agreed: { rules }, approved: { approvedBy: approved_by } }[kind];
-    const { rows } = await connection.query(subject, [], demand ?? {});
+    const { rows } =
+      question.attested && kind !== "self-contained"
+        ? await weir.verifyProof(await connection.prove(subject, [], demand), { trust })
+        : await connection.query(subject, [], demand);
     return Object.values(rows[0])[0];
   } finally {
     connection.close();

@@ -55,8 +55,8 @@ export function testClient(protocol, verified) {
       });
       after(() => env.node.remove());
       testValues(env, verified);
-      testWrites(env, protocol);
-      testRefusals(env, protocol);
+      testWrites(env);
+      testRefusals(env);
       testFeeds(env, verified);
       if (verified) testVerifiedReads(env);
     },
@@ -162,7 +162,7 @@ function testValues(env, verified) {
   });
 }
 
-function testWrites(env, protocol) {
+function testWrites(env) {
   test("a writer resumes where its name stands", async () => {
     const { db } = env;
     await db.execute("CREATE STREAM resumed (n int)");
@@ -285,13 +285,12 @@ function testWrites(env, protocol) {
     await db.execute("GRANT INSERT ON notes TO visitors");
     const key = Key.generate();
     const visitor = await env.connect({ key, role: "visitors" });
-    const name = protocol < 3 ? key.publicKey.slice(0, 16) : undefined;
-    await visitor.write("notes", numbers(1, 2), { name });
+    await visitor.write("notes", numbers(1, 2));
     await holdsNumbers(db, "notes", 2);
   });
 }
 
-function testRefusals(env, protocol) {
+function testRefusals(env) {
   test("a call with a row that does not fit writes nothing", async () => {
     const { db } = env;
     await db.execute(
@@ -327,25 +326,20 @@ function testRefusals(env, protocol) {
     await holdsNumbers(db, "typed", 1);
   });
 
-  const skip = protocol < 3 && "generated columns need version 3";
-  test(
-    "a default or generated value is never replaced by NULL or a wrong value",
-    { skip },
-    async () => {
-      const { db } = env;
-      const columns = "d int DEFAULT 7, g int NOT NULL GENERATED ALWAYS AS (n * 2) STORED";
-      await db.execute(`CREATE STREAM computed (n int, ${columns})`);
-      await db.execute(`CREATE TABLE recomputed (n int PRIMARY KEY, ${columns})`);
-      await rejects(db.write("computed", { n: 1, d: 7 }), DataError, "0A000", /"g"/);
-      await rejects(db.write("computed", { n: 1, d: 7, g: 3 }), DataError, "23514");
-      await db.write("computed", { n: 1, d: null, g: 2 });
-      await db.write("recomputed", { n: 1, d: null });
-      for (const name of ["computed", "recomputed"]) {
-        await rejects(db.write(name, { n: 2, g: 4 }), DataError, "0A000", /"d"/);
-        assert.deepEqual((await db.query(`TABLE ${name}`)).rows, [{ n: 1, d: null, g: 2 }]);
-      }
-    },
-  );
+  test("a default or generated value is never replaced by NULL or a wrong value", async () => {
+    const { db } = env;
+    const columns = "d int DEFAULT 7, g int NOT NULL GENERATED ALWAYS AS (n * 2) STORED";
+    await db.execute(`CREATE STREAM computed (n int, ${columns})`);
+    await db.execute(`CREATE TABLE recomputed (n int PRIMARY KEY, ${columns})`);
+    await rejects(db.write("computed", { n: 1, d: 7 }), DataError, "0A000", /"g"/);
+    await rejects(db.write("computed", { n: 1, d: 7, g: 3 }), DataError, "23514");
+    await db.write("computed", { n: 1, d: null, g: 2 });
+    await db.write("recomputed", { n: 1, d: null });
+    for (const name of ["computed", "recomputed"]) {
+      await rejects(db.write(name, { n: 2, g: 4 }), DataError, "0A000", /"d"/);
+      assert.deepEqual((await db.query(`TABLE ${name}`)).rows, [{ n: 1, d: null, g: 2 }]);
+    }
+  });
 
   test("a stream takes only the labels of an enum", async () => {
     const { db } = env;
@@ -355,8 +349,7 @@ function testRefusals(env, protocol) {
     assert.equal((await db.write("moods", { m: "calm", note: "angry" })).rows, 1);
   });
 
-  const noHold = protocol < 3 && "holding the watermark needs version 3";
-  test("the batches of one call do not make one another late", { skip: noHold }, async () => {
+  test("the batches of one call do not make one another late", async () => {
     await env.db.execute(
       "CREATE STREAM timed (ts timestamptz, WATERMARK FOR ts AS ts - INTERVAL '1 s')",
     );
@@ -386,8 +379,7 @@ function testRefusals(env, protocol) {
     await holdsNumbers(db, "shared", 1);
   });
 
-  const noAdvice = protocol < 3 && "only version 3 charges for copied pages";
-  test("batches for a table with indexes have the advised size", { skip: noAdvice }, async () => {
+  test("batches for a table with indexes have the advised size", async () => {
     const { db } = env;
     await db.execute("CREATE TABLE advised (n int PRIMARY KEY, a int UNIQUE, b int UNIQUE)");
     const writer = await db.writer("advised", { inFlight: 1 });

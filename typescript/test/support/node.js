@@ -6,22 +6,53 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
 
 import { connect, Key } from "../../dist/index.js";
+import { LATEST_PROTOCOL } from "../../dist/verify/catalog.js";
 
 const binary = process.env.WEIR_BINARY ?? "weir";
 
-/** The protocol versions that founded networks can run. */
-export const protocols = [2, 3, 4];
+export { LATEST_PROTOCOL };
+
+/** Returns the path of a file that an earlier release has written on a protocol version. */
+export function recordedFile(protocol, name) {
+  return fileURLToPath(new URL(`../../../node/testdata/v${protocol}/${name}`, import.meta.url));
+}
+
+/** Edits the text of weir.toml so that tests need no credentials. */
+function trustingLocalClients(text) {
+  const others = text.replace(/^(\[access]|trust_local =|reviewed =).*/gm, "");
+  return `${others}\n[access]\ntrust_local = true\nreviewed = true\n`;
+}
 
 /** A network of one validator, in a temporary home. */
 export class TestNode {
-  /** `configure` may edit the text of weir.toml. */
-  static async start(protocol, configure = (text) => text) {
+  /** Starts a new network. `configure` may edit the text of weir.toml. */
+  static start(protocol = LATEST_PROTOCOL, configure = (text) => text) {
+    return TestNode.#launch((node, port) => {
+      const chainId = `test-${randomInt(1e9)}`;
+      node.weir("init", "--base-port", port, "--protocol", protocol, "--chain-id", chainId);
+      node.#edit("config/weir.toml", (text) => configure(trustingLocalClients(text)));
+    });
+  }
+
+  /** Starts a copy of the recorded home of a protocol version. */
+  static startRecorded(protocol) {
+    return TestNode.#launch((node, port) => {
+      execFileSync("tar", ["-xf", recordedFile(protocol, "home.tar.zst"), "-C", node.home]);
+      for (const path of ["config/weir.toml", "config/config.toml"]) {
+        node.#edit(path, (text) => text.replace(/(?<=127\.0\.0\.1:)\d+(?=")/g, () => port++));
+      }
+      node.#edit("config/weir.toml", trustingLocalClients);
+    });
+  }
+
+  /** `fill` writes the home of a node whose ports begin at a number. */
+  static async #launch(fill) {
     // A random block of ports, in a range that no other test uses, is almost always free.
     for (let attempt = 1; ; attempt++) {
-      const node = new TestNode(protocol, 10 * randomInt(1300, 1700));
-      writeFileSync(join(node.home, "config/weir.toml"), configure(node.read("config/weir.toml")));
+      const node = new TestNode(fill, 10 * randomInt(1300, 1700));
       try {
         await node.run();
         return node;
@@ -32,13 +63,17 @@ export class TestNode {
     }
   }
 
-  constructor(protocol, port) {
+  constructor(fill, port) {
     this.home = mkdtempSync(join(tmpdir(), "weir-node-"));
-    this.chainId = `test-${randomInt(1e9)}`;
-    this.weir("init", "--base-port", port, "--protocol", protocol, "--chain-id", this.chainId);
+    fill(this, port);
     this.url = `http://${/^http = "(.*)"/m.exec(this.read("config/weir.toml"))[1]}`;
     this.trust = this.read("config/genesis.json");
+    this.chainId = JSON.parse(this.trust).chain_id;
     this.key = Key.parse(this.read("keys/weir.json"));
+  }
+
+  #edit(path, change) {
+    writeFileSync(join(this.home, path), change(this.read(path)));
   }
 
   read(path) {

@@ -66,7 +66,7 @@ const reasons = {
   chain: ["This proof is from another network.", "It may be valid for that network. To verify it, drop the genesis file of that network."],
   malformed: ["This is not a proof.", "Proofs are files that end in .weir, from the console or from weir prove."],
   sql: ["The query in this file is not the one that was proven.", "Do not rely on it. Run the query yourself."],
-  version: ["This verifier is too old for this proof.", "Check the file with weir verify of the release that made it, or a newer one."],
+  version: ["This verifier is too old for this proof.", "Check the file with weir verify of the release that made it, or a newer one. If you built Weir from source, run make build and use bin/weir, which has a current verifier."],
   rules: ["This proof does not meet your requirements.", "Do not rely on it. To see its rules, clear the requirements."],
   broken: ["The verifier could not be started.", "Try another browser, or check the file with weir verify."],
 };
@@ -149,6 +149,9 @@ function proven(v, demand) {
   return [
     el("section", "state", validators ? tally(signers.length, validators) : [], el("h2", "", title, " ", el("span", "soft",
       validators ? `${count(signers.length)} of ${some(validators, "validator")} signed it.` : ""))),
+    v.attested ? part("Scope", "The validators ran the query. The file contains none of its input.",
+      list([`This covers ${v.attested.scope}.`, `Times are in the zone ${v.attested.time_zone}.`,
+        ...(v.attested.policies ?? []).map(({ relation, role }) => `Policies on ${relation} restrict ${role}.`)])) : [],
     warnings.length ? part("Warnings", "The result may not mean what it seems to.", list(warnings)) : [],
     v.consistency ? part("Statement", "", list(v.consistency), uses) : [
       part("Query", "Exactly this query was evaluated.", numbered(v.sql), uses),

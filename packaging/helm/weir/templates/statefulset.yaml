@@ -43,7 +43,7 @@ spec:
       {{- if $v.maintenance }}
       containers:
         - name: weir
-          args: [provision, --wait]
+          args: [provision, --idle]
           {{- include "weir.container" . | nindent 10 }}
           readinessProbe: # fails, so that no client or disruption budget counts on this pod
             httpGet: {path: /readyz, port: 9349}

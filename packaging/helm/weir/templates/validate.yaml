@@ -15,7 +15,7 @@
   {{- fail "a light node needs light.trust and light.nodes" }}
 {{- end }}
 {{- if and (eq $v.role "light") (ne $v.clients.type "ClusterIP") }}
-  {{- fail "a light node has neither authentication nor TLS: clients.type must be ClusterIP" }}
+  {{- fail "a light node without a token has neither authentication nor TLS: clients.type must be ClusterIP" }}
 {{- end }}
 {{- if and (eq $v.role "gateway") (not $v.gateway.config) }}
   {{- fail "a gateway needs its configuration: add --set-file gateway.config=edge.toml" }}

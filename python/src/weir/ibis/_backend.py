@@ -141,9 +141,11 @@ class Backend(
         """Runs an expression to its end, and returns the rows in batches."""
         return self._fetch(expr, params, limit).combine_chunks().to_reader(chunk_size)
 
-    def prove(self, expr: ir.Expr, /, *, params: Params = None) -> bytes:
+    def prove(
+        self, expr: ir.Expr, /, *, params: Params = None, self_contained: bool = False
+    ) -> bytes:
         """Returns a proof file for the result of an expression, which weir.verify checks."""
-        return self.con.prove(self.compile(expr, params=params))
+        return self.con.prove(self.compile(expr, params=params), self_contained=self_contained)
 
     def subscribe(self, expr: ir.Table | str, /, **options: Any) -> Any:
         """Iterates over the changes of a relation, or of a filter and projection of one.

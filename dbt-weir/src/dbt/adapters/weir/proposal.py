@@ -134,10 +134,16 @@ class JointCatalog(Catalog):
             )
         )
         wanted = {(p.lower(), role.lower()) for p, roles in config.items() for role in roles}
-        if "select" not in map(str.lower, config):
+        if not self._new_relations_are_public():
+            members = self.query(
+                "select lower(unnest(members)) from weir_joint_roles where role = %s",
+                self._proposal.role,
+            )
+            current -= {("select", member) for (member,) in members} - wanted  # they need no grant
+        elif "select" not in map(str.lower, config):
             current.discard(("select", "public"))
         elif not self.kind(name):
-            current.add(("select", "public"))  # every role may be able to read a new relation
+            current.add(("select", "public"))
 
         def role(grantee: str) -> str:
             return grantee if grantee == "public" else identifier(grantee)
@@ -145,3 +151,10 @@ class JointCatalog(Catalog):
         return [f"grant {p} on {name} to {role(r)}" for p, r in sorted(wanted - current)] + [
             f"revoke {p} on {name} from {role(r)}" for p, r in sorted(current - wanted)
         ]
+
+    def _new_relations_are_public(self) -> bool:
+        """Is true before protocol version 5."""
+        [(default,)] = self.query(
+            "select acldefault('r', oid)::text from pg_roles where rolname = current_user"
+        )
+        return ",=r/" in default

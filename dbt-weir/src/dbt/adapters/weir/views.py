@@ -41,7 +41,7 @@ def replace_materialized(
     )
     # While a replacement is pending, the catalog shows the query that it is going to replace.
     if rebuild or catalog.statuses()[name].next or _computation(old) != _computation(new):
-        view = _resetting(catalog, name, view, set(old.options) - set(new.options))
+        view = _resetting(view, set(old.options) - set(new.options))
         return _replace(catalog, view.statement("create or replace", name))
     if (on_error := new.options.get("on_error", "warn")) != old.options.get("on_error", "warn"):
         change = f"set (on_error = {literal(on_error)})"
@@ -49,17 +49,12 @@ def replace_materialized(
     return Plan()
 
 
-def _resetting(
-    catalog: Catalog, name: Name, view: MaterializedView, removed: set[str]
-) -> MaterializedView:
+def _resetting(view: MaterializedView, removed: set[str]) -> MaterializedView:
     """Sets removed options to DEFAULT, because a replacement keeps those that it does not give."""
     given = view.options or {}
     if not removed - {"key"} or not isinstance(given, dict):
         return view
-    reset = replace(view, options=dict.fromkeys(sorted(removed - {"key"}), "default") | given)
-    error = catalog.rejection(reset.statement("create or replace", name))
-    # Before protocol version 4, DEFAULT is invalid, and a replacement resets all options.
-    return view if error is not None and (error.pgcode or "").startswith("22") else reset
+    return replace(view, options=dict.fromkeys(sorted(removed - {"key"}), "default") | given)
 
 
 def create_plain(name: Name, query: str) -> Plan:

@@ -16,8 +16,8 @@
 
 
 {#
-  Every role can read a relation until its owner restricts it. That is not a grant for dbt to
-  revoke, unless the model lists its readers.
+  On protocol version 4, every role can read a relation until its owner restricts it. That is not a
+  grant for dbt to revoke, unless the model lists its readers.
 #}
 {% macro weir__get_show_grant_sql(relation) %}
   {{ postgres__get_show_grant_sql(relation) }}

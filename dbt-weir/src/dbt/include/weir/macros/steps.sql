@@ -87,7 +87,7 @@
 {% endmacro %}
 
 
-{# Grants belong to the same transaction, because a new relation is readable by every role. #}
+{# Grants belong to the same transaction, so that no reader loses access in between. #}
 {% macro weir_apply(relation, plan, enabled=true) %}
   {% if enabled and plan.statements %}
     {% do log('Applying ' ~ plan.action ~ ' to: ' ~ relation) %}

@@ -1,6 +1,5 @@
 package weir;
 
-import static weir.error.VerificationException.Reason.CHAIN;
 import static weir.error.VerificationException.Reason.MALFORMED;
 import static weir.error.VerificationException.Reason.PROOF;
 
@@ -14,11 +13,9 @@ import weir.codec.Envelope;
 import weir.codec.Out;
 import weir.error.NodeException;
 import weir.error.OutcomeUnknownException;
-import weir.error.UnsupportedException;
 import weir.error.VerificationException;
 import weir.error.WeirException;
 import weir.proof.Catalog;
-import weir.proof.Header;
 import weir.proof.Nodes;
 import weir.proof.Range;
 import weir.proof.Signatures;
@@ -49,9 +46,7 @@ final class Calls {
   static byte[] prepare(Signer signer, String sql) {
     Network network = signer.network();
     State state = network.newest();
-    if (network.read(state, "", Catalog::protocol) < 4) {
-      throw new UnsupportedException("calls need protocol version 4", "Upgrade the network, or write signed rows.");
-    }
+    network.read(state, "", Catalog::requireWritable);
     byte[] statement = Envelope.statement(MARKER + Values.checkText(sql), network.searchPath());
     return signer.sign(signer.envelope(state.height(), FIRST_WORK, List.of(statement)), Bytes.EMPTY);
   }
@@ -137,11 +132,7 @@ final class Calls {
     String proof = response.json(Reply.class).proof;
     MALFORMED.require(proof != null && proof.length() % 4 == 0 && proof.matches("[A-Za-z0-9+/]*+={0,2}"),
         "an outcome has no proof");
-    Outcome.Proven proven = Outcome.read(Base64.getDecoder().decode(proof), chain -> {
-      Header header = network.headers().at(chain.last().header().height() - 1).header();
-      CHAIN.require(Arrays.equals(header.hash(), chain.last().header().hash()), "a proof ends in an unknown header");
-      return header;
-    });
+    Outcome.Proven proven = Outcome.read(Base64.getDecoder().decode(proof), network::confirm);
     PROOF.require(Arrays.equals(proven.transaction().header(), Envelope.Signed.decode(transaction).header())
         && Arrays.equals(proven.domain().genesisHash(), network.domain().genesisHash()),
             "the node has proven another call");

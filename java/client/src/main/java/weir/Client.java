@@ -40,7 +40,8 @@ public final class Client implements AutoCloseable {
     HttpClient http = b.http != null ? b.http : HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
         .connectTimeout(b.timeout).executor(Runnable::run).build();
     Nodes nodes = new Nodes(http, b.urls, b.token, b.timeout, b.retryFor);
-    lightNode = b.lightNode == null ? null : new Nodes(http, List.of(b.lightNode), () -> null, b.timeout, b.retryFor);
+    lightNode = b.lightNode == null ? null
+        : new Nodes(http, List.of(b.lightNode), () -> b.lightPassword, b.timeout, b.retryFor);
     LightClient headers = new LightClient(nodes, b.trust.root(), b.maxAge, b.trustPeriod, b.clock);
     network = new Network(nodes, headers, b.trust.root(), b.demand, b.searchPath, b.role);
     signer = b.key == null ? null : new Signer(network, b.key, b.role);
@@ -108,6 +109,19 @@ public final class Client implements AutoCloseable {
     return Result.query(lightNode, network, sql, parameters);
   }
 
+  /**
+   * Has the validators execute a query for the role of the token, and returns their verified answer, whose file can be
+   * handed on. It takes a transaction, and protocol version 5. Check the answer's role, which the node could choose.
+   */
+  public AttestedAnswer prove(String sql) {
+    return prove(new AttestedAnswer.Question(sql, network.searchPath(), null, null));
+  }
+
+  /** Is like {@link #prove(String)}, and refuses an answer for another role or customer than the question names. */
+  public AttestedAnswer prove(AttestedAnswer.Question question) {
+    return AttestedAnswer.fetch(network, question);
+  }
+
   /** Runs a query on a node, and believes its answer. */
   public Result queryUnverified(String sql, Object... parameters) {
     return Result.query(network.nodes(), network, sql, parameters);
@@ -128,7 +142,7 @@ public final class Client implements AutoCloseable {
     return Position.read(network, network.newest(), signer().role(), relation, writerPrefix);
   }
 
-  /** Signs and submits a call of a procedure, and returns its proven outcome. It needs protocol version 4. */
+  /** Signs and submits a call of a procedure, and returns its proven outcome. */
   public Outcome call(String procedure, Object... arguments) {
     return submit(prepareCall(procedure, arguments));
   }
@@ -173,6 +187,7 @@ public final class Client implements AutoCloseable {
     private List<String> searchPath;
     private Rules.Demand demand = Rules.Demand.NONE;
     private URI lightNode;
+    private String lightPassword;
     private HttpClient http;
     private Duration timeout = Duration.ofSeconds(30);
     private Duration retryFor = Duration.ofMinutes(2);
@@ -233,6 +248,12 @@ public final class Client implements AutoCloseable {
     public Builder lightNode(String url) {
       lightNode = url(url);
       return this;
+    }
+
+    /** Is like {@link #lightNode(String)} for a light node that has a token or a key, and so a password. */
+    public Builder lightNode(String url, String password) {
+      lightPassword = password.strip();
+      return lightNode(url);
     }
 
     /** Sets the HTTP client, for a proxy, a private authority or a client certificate. */

@@ -44,13 +44,12 @@ public final class Encoder {
   }
 
   private static final int MAX_ROWS = 8192;
-  /** Leaves room for the header in a transaction of protocol version 2. */
+  /** Leaves room for the header in a transaction. */
   private static final int MAX_PAYLOAD_BYTES = 480 << 10;
   private static final int MAX_RAW_BYTES = 2 << 20;
   private static final int MIN_COMPRESSED_BYTES = 1024;
 
   private final Definition definition;
-  private final int protocol;
   private final Relation relation;
   private final List<Type> types;
   /** The position of each supplied value among the relation's columns. */
@@ -71,7 +70,6 @@ public final class Encoder {
       throw new WeirException("42809", "\"" + d.name() + "\" is neither a stream nor a table", "Write to its inputs.");
     }
     definition = d;
-    protocol = catalog.protocol();
     relation = Relation.of(catalog, d);
     types = relation.columns().stream().map(Column::type).toList();
     List<String> all = relation.columns().stream().map(Column::name).toList();
@@ -101,7 +99,7 @@ public final class Encoder {
 
   static Encoder open(Network network, State state, String name, List<String> columns) {
     Encoder encoder = network.read(state, List.of("write", name),
-        catalog -> new Encoder(catalog, network.find(catalog, name).definition(), columns));
+        catalog -> new Encoder(catalog.requireWritable(), network.find(catalog, name).definition(), columns));
     if (encoder.isTable() && !encoder.definition.isSystem()) {
       // Constraints and triggers can make a large batch exceed a block. The advice changes no result.
       String quoted = Relation.quote(encoder.relation.schema(), encoder.relation.name());
@@ -124,10 +122,6 @@ public final class Encoder {
 
   Definition definition() {
     return definition;
-  }
-
-  int protocol() {
-    return protocol;
   }
 
   boolean isTable() {
@@ -183,8 +177,8 @@ public final class Encoder {
     Type type = types.get(column);
     try {
       Object value = Values.convert(type, input);
-      if (value != null && (!labels.isEmpty() || protocol < 4)) {
-        (type.kind() == Kind.ARRAY ? Rows.elements(value) : List.of(value)).forEach(v -> check(type.scalar(), v));
+      if (value != null && !labels.isEmpty()) {
+        (type.kind() == Kind.ARRAY ? Rows.elements(value) : List.of(value)).forEach(v -> checkLabel(type.scalar(), v));
       }
       return value;
     } catch (DataException e) {
@@ -193,11 +187,9 @@ public final class Encoder {
     }
   }
 
-  private void check(Type type, Object value) {
-    if (value != null && type.enumNumber() > 0 && !labels.isEmpty() && !labels.get(type.enumNumber()).contains(value)) {
+  private void checkLabel(Type type, Object value) {
+    if (value != null && type.enumNumber() > 0 && !labels.get(type.enumNumber()).contains(value)) {
       throw new DataException("22P02", "the value is not a label of its enum", "");
-    } else if (value != null && type.kind() == Kind.NUMERIC && protocol < 4 && Rows.isWide(value)) {
-      throw new DataException("22003", "a numeric has at most 38 digits, and is finite", "Upgrade the network.");
     }
   }
 

@@ -1,6 +1,9 @@
 package weir;
 
+import static weir.error.VerificationException.Reason.CHAIN;
+
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import weir.codec.Envelope;
 import weir.proof.Catalog;
+import weir.proof.Chain;
+import weir.proof.Header;
 import weir.proof.LightClient;
 import weir.proof.Nodes;
 import weir.proof.Range;
@@ -64,6 +69,13 @@ final class Network {
 
   State newest() {
     return headers.newest(written.get());
+  }
+
+  /** Returns the final header of a chain, after checking that it is among the verified ones. */
+  Header confirm(Chain chain) {
+    Header header = headers.at(chain.last().header().height() - 1).header();
+    CHAIN.require(Arrays.equals(header.hash(), chain.last().header().hash()), "a proof ends in an unknown header");
+    return header;
   }
 
   void noteWrite(long height) {

@@ -13,7 +13,6 @@ import java.util.function.Function;
 import weir.codec.Bytes;
 import weir.codec.Envelope;
 import weir.codec.In;
-import weir.codec.Proto;
 import weir.error.UnsupportedException;
 import weir.proof.Chain;
 import weir.proof.Header;
@@ -56,11 +55,8 @@ public record Outcome(int code, String sqlState, long height, List<Row> rows, St
       byte[] transaction = in.blob();
       int code = in.u32();
       byte[] data = in.blob();
-      byte[] hash = Merkle.leaf(new Proto().number(1, Integer.toUnsignedLong(code)).bytes(2, data).finish());
+      byte[] hash = Merkle.resultsRoot(code, data, in);
       In outcome = new In(data);
-      for (int i = in.u8(); i > 0; i--) {
-        hash = in.bool() ? Merkle.inner(in.take(32), hash) : Merkle.inner(hash, in.take(32));
-      }
       Header header = trusted.apply(Chain.read(in));
       CHAIN.require(header.chainId().equals(domain.chainId()), "the call is from another network");
       PROOF.require(Arrays.equals(hash, header.results()), "the outcome is not among the results of its block");
@@ -82,7 +78,7 @@ public record Outcome(int code, String sqlState, long height, List<Row> rows, St
     return rows;
   }
 
-  private static String readText(In in) {
+  static String readText(In in) {
     int length = in.u32();
     return length == -1 ? null : new String(in.take(length), UTF_8);
   }

@@ -1,5 +1,6 @@
 package weir;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static weir.error.VerificationException.Reason.CHAIN;
 import static weir.error.VerificationException.Reason.MALFORMED;
 import static weir.error.VerificationException.Reason.PROOF;
@@ -8,13 +9,16 @@ import static weir.error.VerificationException.Reason.SIGNATURE;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import weir.codec.Bytes;
 import weir.codec.Definition;
 import weir.codec.In;
@@ -37,10 +41,11 @@ import weir.value.Row;
 /**
  * What this library can verify in a file of {@code weir prove}, offline: that its rows and definitions were in the
  * signed state. It verifies neither the SQL nor its result, nor that these are all the rows that the query reads.
- * That takes a SQL engine, as in {@code weir verify}. The format is that of docs/spec/evidence.md.
+ * That takes a SQL engine, as in {@code weir verify}, or an {@link AttestedAnswer}. The format is that of
+ * docs/spec/evidence.md.
  */
 public final class ProofFile {
-  private static final int MAX_BYTES = 16 << 20;
+  static final int MAX_BYTES = 16 << 20;
   private static final int INDEXES = 1;
   private static final int LOGS = 2;
   private static final int NAMES = 4;
@@ -59,12 +64,26 @@ public final class ProofFile {
 
   private record Batches(byte[] proof, List<byte[]> payloads) {}
 
+  private record Schema(String name, Range range, byte[] proof) {
+    static Schema read(In in) {
+      byte[] name = in.shortBytes();
+      return new Schema(new String(name, UTF_8), Catalog.names(0, Catalog.SCHEMA_NAMES, name), in.blob());
+    }
+
+    /** Verifies the proof, and returns the id of the schema if it exists. */
+    Optional<Integer> id(UnaryOperator<byte[]> rootOf) {
+      return Trees.decodeRange(proof).of(range, rootOf.apply(range.unit())).stream().map(Catalog::idOf).findFirst();
+    }
+  }
+
   private final In in;
   private final int flags;
   /** The checks that must wait until the header at the end of the file is verified. */
   private final List<Runnable> checks = new ArrayList<>();
   private final Map<Integer, Catalog.Relation> relations = new LinkedHashMap<>();
   private final Map<Integer, Catalog.Relation> below = new LinkedHashMap<>();
+  private final List<Definition> definitions = new ArrayList<>();
+  private final Map<String, Integer> schemas = new HashMap<>(Map.of("public", 0));
   private final List<Integer> named = new ArrayList<>();
   private final Map<String, List<Row>> rows = new LinkedHashMap<>();
   private final Header header;
@@ -100,9 +119,30 @@ public final class ProofFile {
     warnings = Catalog.warnings(List.copyOf(relations.values()), below::get);
   }
 
-  /** Verifies a file. Its age is not checked. */
-  public static ProofFile verify(byte[] file, Trust trust) {
-    return In.all(file, in -> new ProofFile(in, trust.root()));
+  /**
+   * Verifies a file, which must be about exactly the given tables, streams and views. They are written as in SQL, and
+   * their default schema is public. The age of the file is not checked.
+   */
+  public static ProofFile verify(byte[] file, Trust trust, String relation, String... others) {
+    if (AttestedAnswer.isAttested(file)) {
+      throw new UnsupportedException("the file is an attested answer, which has no inputs",
+          "Use AttestedAnswer.verify.");
+    }
+    ProofFile proof = In.all(file, in -> new ProofFile(in, trust.root()));
+    List<Definition> asked = Stream.concat(Stream.of(relation), Stream.of(others)).map(proof::find).toList();
+    // With a further, approved view over it, a table would count as a mere input, and need no approval itself.
+    for (Definition d : proof.definitions) {
+      PROOF.require(d.kind() == Definition.TYPE || asked.stream().anyMatch(a -> a == d || a.parent() == d.id()),
+          "the file is also about \"" + d.name() + "\", which was not asked for");
+    }
+    return proof;
+  }
+
+  private Definition find(String name) {
+    Catalog.Name parts = Catalog.Name.parse(name);
+    int schema = schemas.getOrDefault(Objects.requireNonNullElse(parts.schema(), "public"), -1);
+    return definitions.stream().filter(d -> d.schema() == schema && d.name().equals(parts.name())).findFirst()
+        .orElseThrow(() -> new VerificationException(PROOF, "the file is not about " + name));
   }
 
   /** Returns the last block that the rows reflect. */
@@ -168,6 +208,7 @@ public final class ProofFile {
     if (isRead) {
       relation.requireLive();
       named.add(item.id);
+      definitions.add(relation.definition());
     }
     return relation;
   }
@@ -235,14 +276,16 @@ public final class ProofFile {
   /** Reads the catalog entries with which the SQL is bound: names, plain views and functions. */
   private void readBindings() {
     list(NAMES, 1, 16, in::shortBytes);
-    list(NAMES, 0, 256, () -> readName(0, Catalog.SCHEMA_NAMES));
+    for (Schema schema : list(NAMES, 0, 256, () -> Schema.read(in))) {
+      checks.add(() -> schema.id(rootOf).ifPresent(id -> schemas.put(schema.name, id)));
+    }
     for (Supplier<List<Trees.Entry>> name : list(NAMES, 0, 1024, () -> readName(in.u32(), Catalog.RELATION_NAMES))) {
       checks.add(() -> PROOF.require(name.get().isEmpty(), "an absent name exists"));
     }
     for (Item view : items(VIEWS, 1, 256)) {
       named.add(view.id);
-      checks.add(() ->
-          Catalog.Relation.of(catalog(view.proof, Catalog.leaves(view.id, Catalog.DEFINITION, Catalog.PLAN))));
+      Range leaves = Catalog.leaves(view.id, Catalog.DEFINITION, Catalog.PLAN);
+      checks.add(() -> definitions.add(Catalog.Relation.of(catalog(view.proof, leaves)).definition()));
     }
     list(FUNCTIONS, 1, 1024, () -> {
       Supplier<List<Trees.Entry>> name = readName(in.u32(), Catalog.FUNCTION_NAMES);
@@ -285,17 +328,7 @@ public final class ProofFile {
     Chain chain = Chain.read(in);
     MALFORMED.require(((flags & LONG_LINKS) != 0) == chain.links().stream().anyMatch(Chain.Link::isLong),
         "the flag for long links is wrong");
-    Header state = (flags & OLD_HEADER) == 0 ? chain.verify(root) : Header.read(in);
-    if ((flags & OLD_HEADER) != 0) {
-      byte[] units = in.blob();
-      byte[] tree = in.blob();
-      List<byte[]> path = in.repeat(in.u8(), () -> in.take(32));
-      if (!root.is(state)) {
-        byte[] chainRoot = Trees.verifyUnits(units, chain.verify(root).appHash()).apply(Range.unit(Range.CHAIN));
-        Trees.verifyHeaderPath(Trees.verifyKey(tree, chainRoot, Bytes.of(0x10, 0x0b)), state.height(), state.hash(),
-            path);
-      }
-    }
+    Header state = (flags & OLD_HEADER) == 0 ? chain.verify(root) : chain.verifyOld(in, root);
     byte[] message = Bytes.concat(Bytes.utf8("weir/witness/1"), state.hash());
     for (boolean valid : in.list(0, 64, () -> Signatures.verify(in.take(32), message, in.take(64)))) {
       SIGNATURE.require(valid, "the signature of a witness is wrong");
@@ -313,40 +346,46 @@ public final class ProofFile {
   /**
    * The proof that a stream has only been appended to between two heights.
    *
+   * @param schema the name of its schema, or null if the file does not prove it, as before protocol version 5
    * @param stream its name
    * @param fromHeight the earlier height
    * @param fromRows its rows then
    * @param toHeight the later height
    * @param toRows its rows then
    */
-  public record Consistency(String stream, long fromHeight, long fromRows, long toHeight, long toRows) {
+  public record Consistency(String schema, String stream, long fromHeight, long fromRows, long toHeight, long toRows) {
     /** Verifies a file of {@code weir prove --consistency}. */
     public static Consistency verify(byte[] file, Trust trust) {
-      record Side(long height, UnaryOperator<byte[]> rootOf, boolean hasLongLink) {}
+      record Side(long height, UnaryOperator<byte[]> rootOf, boolean hasLongLink, long protocol) {}
       return In.all(file, in -> {
         int flags = readFlags(in, "WEIRCONS");
         String chainId = Header.readChainId(in);
         byte[] genesisHash = in.take(32);
         int id = in.u32();
         byte[] leaves = in.blob();
+        Schema schema = (flags & NAMES) == 0 ? null : Schema.read(in);
         List<Side> sides = in.repeat(2, () -> {
           long height = in.count64();
           byte[] units = in.blob();
           Chain chain = Chain.read(in);
           requireState(chain.verify(trust.root()), height, chainId, genesisHash, trust.root());
           return new Side(height, Trees.verifyUnits(units, chain.last().header().appHash()),
-              chain.links().stream().anyMatch(Chain.Link::isLong));
+              chain.links().stream().anyMatch(Chain.Link::isLong), chain.last().header().protocol());
         });
-        MALFORMED.require(flags == (sides.stream().anyMatch(Side::hasLongLink) ? LONG_LINKS : 0)
+        MALFORMED.require((flags & ~NAMES) == (sides.stream().anyMatch(Side::hasLongLink) ? LONG_LINKS : 0)
             && sides.get(0).height <= sides.get(1).height, "the flags or the heights of the file are invalid");
         Range range = Catalog.leaves(id, Catalog.DEFINITION, Catalog.STATUS);
         Catalog.Relation stream =
             Catalog.Relation.of(Trees.decodeRange(leaves).of(range, sides.get(1).rootOf.apply(range.unit())));
+        int schemaId = stream.definition().schema();
+        PROOF.require(schema == null ? schemaId == 0 || sides.get(1).protocol < 5
+            : schema.id(sides.get(1).rootOf).equals(Optional.of(schemaId)), "the schema of the stream is not proven");
+        String schemaName = schema != null ? schema.name : schemaId == 0 ? "public" : null;
         byte[] unit = Range.unit(Range.LOG, id, 0);
         List<Log> logs =
             Log.verifyConsistency(in.blob(), sides.get(0).rootOf.apply(unit), sides.get(1).rootOf.apply(unit));
-        return new Consistency(stream.definition().name(), sides.get(0).height, logs.get(0).next(), sides.get(1).height,
-            logs.get(1).next());
+        return new Consistency(schemaName, stream.definition().name(), sides.get(0).height, logs.get(0).next(),
+            sides.get(1).height, logs.get(1).next());
       });
     }
   }

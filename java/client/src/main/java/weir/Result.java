@@ -30,17 +30,23 @@ public record Result(List<Column> columns, List<Row> rows, long height, List<Str
   private record Body(List<Named> columns, List<List<String>> rows, long height, List<String> notices) {}
 
   static Result query(Nodes nodes, Network network, String sql, Object[] parameters) {
-    String path = network.searchPath().stream().map(schema -> '"' + schema.replace("\"", "\"\"") + '"')
-        .collect(Collectors.joining(","));
-    String request = new Gson().toJson(
-        Map.of("sql", sql, "params", Arrays.stream(parameters).map(Texts::format).toList()));
-    Body body = nodes.read("/v1/query?linearizable=true&search_path=" + URLEncoder.encode(path, UTF_8),
-        Bytes.utf8(request)).json(Body.class);
+    Body body = nodes.read("/v1/query?linearizable=true&" + pathParameter(network.searchPath()),
+        request(sql, parameters)).json(Body.class);
     MALFORMED.require(body.columns != null && body.rows != null && !body.rows.contains(null)
         && body.columns.stream().allMatch(c -> c != null && c.name != null && c.type != null), "a result is invalid");
     List<Column> columns = body.columns.stream().map(c -> new Column(c.name, Type.parse(c.type), false)).toList();
     return new Result(columns, body.rows.stream().map(texts -> parse(columns, texts)).toList(), body.height,
         body.notices == null ? List.of() : body.notices);
+  }
+
+  static String pathParameter(List<String> searchPath) {
+    return "search_path=" + URLEncoder.encode(searchPath.stream()
+        .map(schema -> '"' + schema.replace("\"", "\"\"") + '"').collect(Collectors.joining(",")), UTF_8);
+  }
+
+  static byte[] request(String sql, Object... parameters) {
+    return Bytes.utf8(new Gson().toJson(
+        Map.of("sql", sql, "params", Arrays.stream(parameters).map(Texts::format).toList())));
   }
 
   static Row parse(List<Column> columns, List<String> texts) {

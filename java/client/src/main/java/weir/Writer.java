@@ -172,7 +172,7 @@ public final class Writer implements AutoCloseable {
       Batch batch = batches.get(i);
       Envelope.Part position = positions == null ? null : positionPart(positions.get(i), lane.lastSeq() + batch.rows);
       Envelope.Part part = lane.next(batch.version, batch.rows, batch.payload);
-      long hold = holds[i] == Long.MAX_VALUE || encoder.protocol() < 3 ? 0 : holds[i] == 0 ? -1 : holds[i]; // 0 is none
+      long hold = holds[i] == Long.MAX_VALUE ? 0 : holds[i] == 0 ? -1 : holds[i]; // 0 is none
       byte[] operation = encoder.isTable() ? part.change() : part.append(false, !divert, hold);
       start(part, position == null ? List.of(operation) : List.of(operation, position.change()),
           position == null ? batch.payload : Bytes.concat(batch.payload, position.payload()));

@@ -199,7 +199,7 @@ class ReadTest extends NetworkTest {
   void aRestrictedRoleReadsOnlyItsOwnRows() {
     execute("CREATE ROLE alice", "CREATE TABLE bills (customer text, month int, PRIMARY KEY (customer, month))",
         "ALTER TABLE bills ENABLE ROW LEVEL SECURITY, SET (blinded = true)",
-        "CREATE POLICY own ON bills USING (customer = current_user)",
+        "CREATE POLICY own ON bills USING (customer = current_user)", "GRANT SELECT ON bills TO alice",
         "INSERT INTO bills SELECT c, m FROM unnest('{a,alice,bob}'::text[]) c, generate_series(1, 3) m");
     String token = network.weir("token", "create", "--role", "alice").strip();
     Client alice = network.builder().token(() -> token).build();

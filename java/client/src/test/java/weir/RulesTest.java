@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import weir.AttestedAnswer.Question;
 import weir.error.VerificationException;
 
 class RulesTest extends NetworkTest {
@@ -15,7 +17,9 @@ class RulesTest extends NetworkTest {
     SigningKey key = SigningKey.generate();
     client.call("propose", "CREATE ROLE beta ADMIN '" + key.publicKey() + "'");
     Client beta = network.builder().signAs("beta", key).build();
-    client = network.builder().build(); // each organisation now has a schema
+    String token = network.weir("token", "create", "--role", "weir").lines().filter(line -> line.startsWith("weir_"))
+        .findFirst().orElseThrow();
+    client = network.builder().token(() -> token).build(); // each organisation now has a schema
     execute("CREATE TYPE plan AS ENUM ('home')",
         "CREATE TABLE sessions (id serial PRIMARY KEY, kwh numeric(50,3) DEFAULT 0 CHECK (kwh >= 0), p plan, "
             + "during tstzrange, twice int GENERATED ALWAYS AS (2 * id) STORED, UNIQUE (p, id), "
@@ -25,6 +29,7 @@ class RulesTest extends NetworkTest {
             "CREATE MATERIALIZED VIEW mine AS SELECT id, 2 * kwh AS eur FROM sessions");
     client.call("propose", """
         CREATE ROLE clearing JOINT (weir, beta);
+        GRANT SELECT ON weir.sessions TO clearing;
         CREATE DOMAIN price AS numeric(6,2) DEFAULT 1 CHECK (VALUE > 0);
         CREATE TYPE pair AS (a int, b text);
         CREATE TABLE zone (z int PRIMARY KEY);
@@ -39,22 +44,31 @@ class RulesTest extends NetworkTest {
 
     for (String view : List.of("clearing.due", "mine", "sessions", "clearing.tariff")) {
       Path file = network.dir.resolve(view + ".weir");
-      network.weir("prove", "--node", network.urls.get(0), "TABLE " + view, "-o", file.toString());
+      network.weir("prove", "--self-contained", "--node", network.urls.get(0), "TABLE " + view, "-o", file.toString());
       Rules rules = client.rules(view);
       assertTrue(network.weir("verify", "--trust", network.genesis().toString(), "--output", "json", file.toString())
           .contains(rules.hash()), view);
-      ProofFile proof = ProofFile.verify(Files.readAllBytes(file), Trust.genesis(network.genesis()));
+      byte[] bytes = Files.readAllBytes(file);
+      Trust trust = Trust.genesis(network.genesis());
+      ProofFile proof = ProofFile.verify(bytes, trust, view.contains(".") ? view : "weir." + view);
+      refused(VerificationException.class, "XX001", "not about", () -> ProofFile.verify(bytes, trust, "mine"));
       assertEquals(rules, proof.rules().orElseThrow());
       assertEquals(List.of(client.range(view, KeyRange.all()).rows()), List.copyOf(proof.rows().values()));
+
+      AttestedAnswer attested = client.prove("TABLE " + view);
+      assertEquals(List.of("weir", rules), List.of(attested.role(), attested.rules()));
+      assertEquals(client.queryUnverified("TABLE " + view).rows(), attested.rows());
     }
     Rules.Rule due = client.rules("clearing.due").objects().stream().filter(r -> r.name().equals("due")).findAny()
         .get();
     assertEquals(List.of("clearing", List.of("beta", "weir"), List.of(2L), List.of("beta", "weir")),
         List.of(due.owner(), due.members(), due.proposals(), due.approvers()));
 
-    Client strict = network.builder().require(Rules.Demand.approvedBy("beta")).build();
+    Client strict = network.builder().token(() -> token).require(Rules.Demand.approvedBy("beta")).build();
     assertEquals(1, strict.range("clearing.due", KeyRange.all()).rows().size());
     refused(VerificationException.class, "XX001", "beta has not approved", () -> strict.get("mine", 1));
+    refused(VerificationException.class, "XX001", "beta has not approved", () -> strict.prove("TABLE mine"));
+    checkAttestedFile(strict.prove("TABLE clearing.due").file());
     Changefeed feed = network.builder().require(Rules.Demand.hash(client.rules("mine").hash())).build().changes("mine")
         .open();
     execute("CREATE OR REPLACE MATERIALIZED VIEW mine AS SELECT id, 9 * kwh AS eur FROM sessions");
@@ -63,5 +77,17 @@ class RulesTest extends NetworkTest {
         feed.poll().ifPresent(page -> assertEquals(List.of(), page.changes()));
       }
     });
+  }
+
+  private void checkAttestedFile(byte[] file) {
+    Question due = Question.of("TABLE clearing.due").along("weir", "public").askedBy("weir", null);
+    Trust trust = Trust.genesis(network.genesis());
+    assertEquals(1, AttestedAnswer.verify(file, trust, due, Rules.Demand.approvedBy("beta")).rows().size());
+    Map.of("another query", Question.of("TABLE mine"), "another search path", due.along("public"),
+        "another role", due.askedBy("weir", "weir/ann")).forEach((problem, question) ->
+        refused(VerificationException.class, "XX001", problem,
+            () -> AttestedAnswer.verify(file, trust, question, Rules.Demand.NONE)));
+    refused(VerificationException.class, "XX001", "other definitions",
+        () -> AttestedAnswer.verify(file, trust, due, Rules.Demand.hash("00")));
   }
 }

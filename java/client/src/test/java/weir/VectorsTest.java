@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,7 +62,7 @@ class VectorsTest {
   @Test
   void everyFileIsCheckedOrConcernsNoClient() throws IOException {
     String checked = "row key payload payload2 numerics tree range difference log leaves log-leaf headertree frames "
-        + "index envelope header evidence routing";
+        + "index envelope header evidence attestation routing";
     // Validators apply lanes, store pages and state, and meter work. Sealed values are read as bytes.
     String others = "lane pages bounded-leaves state snapshot work sealed";
     try (Stream<Path> files = Files.list(DIRECTORY)) {
@@ -317,9 +318,11 @@ class VectorsTest {
     Trust trust = new Trust(new Root(0, unhex(text(grown.get("Root")).substring(8)), Instant.EPOCH,
         new Root.Genesis("weir-test", 1, set)));
     int checked = 0;
+    Iterator<String> asked = List.of("totals", "totals", "totals", "events", "events_rejected", "totals").iterator();
     for (JsonObject v : objects(all.get("Evidence"))) {
       List<String> proven = new ArrayList<>();
-      ProofFile.verify(bytes(v, "File"), trust).rows().values().forEach(rows -> rows.forEach(row -> proven.add(
+      ProofFile proof = ProofFile.verify(bytes(v, "File"), trust, asked.next());
+      proof.rows().values().forEach(rows -> rows.forEach(row -> proven.add(
           row.values().stream().limit(2).map(x -> x == null || x instanceof String ? x : Integers.of(x)).toList()
               .toString())));
       for (JsonElement row : list(JsonParser.parseString(text(v.get("Rows"))))) {
@@ -335,6 +338,27 @@ class VectorsTest {
     assertTrue(text(grown.get("Claim")).matches("(?s).*Height " + claim.fromHeight() + ", .*: " + claim.fromRows()
         + " rows.*Height " + claim.toHeight() + ", .*: " + claim.toRows() + " rows.*"), claim.toString());
     assertUnique(bytes(grown, "File"), proof -> ProofFile.Consistency.verify(proof, trust));
+  }
+
+  @Test
+  void attestedAnswers() throws IOException {
+    JsonObject all = file("attestation").getAsJsonObject();
+    JsonObject verdict = all.getAsJsonObject("verdict");
+    AttestedAnswer.Question question =
+        AttestedAnswer.Question.of(text(verdict.get("sql"))).askedBy("customers", "weir/ann");
+    Rules.Demand demand = Rules.Demand.hash(text(verdict.getAsJsonObject("rules").get("hash")));
+    Trust genesis = Trust.genesis(Bytes.utf8(text(all.get("genesis"))));
+    Trust later = Trust.header(text(all.get("renewed_trust")));
+    for (AttestedAnswer answer : List.of(AttestedAnswer.verify(bytes(all, "file"), genesis, question, demand),
+        AttestedAnswer.verify(bytes(all, "renewed"), later, question, demand))) {
+      assertEquals(verdict.getAsJsonObject("answer").get("height").getAsLong(), answer.height());
+      assertEquals(Arrays.asList("weir/ann", 5L, Instant.parse("2026-01-01T00:00:00Z"), null),
+          answer.rows().get(0).values());
+      assertEquals(List.of("view public.bills omits 1 failed rows"), answer.warnings());
+      assertEquals(List.of("public.bills"), answer.restricted());
+      assertEquals(Map.of("timezone", "Europe/Oslo"), answer.settings());
+    }
+    assertUnique(bytes(all, "file"), proof -> AttestedAnswer.verify(proof, genesis, question, demand));
   }
 
   @Test

@@ -24,6 +24,7 @@ import weir.codec.Index;
 import weir.codec.Out;
 import weir.codec.Routine;
 import weir.codec.Status;
+import weir.error.RejectedException;
 import weir.error.UnsupportedException;
 import weir.error.WeirException;
 import weir.proof.Trees.Entry;
@@ -34,7 +35,7 @@ import weir.proof.Trees.Entry;
  * @param read returns the proven entries of a small range
  */
 public record Catalog(Function<Range, List<Entry>> read) {
-  public static final int NEWEST_PROTOCOL = 4;
+  public static final int NEWEST_PROTOCOL = 5;
   public static final int RELATION_NAMES = 1;
   public static final int FUNCTION_NAMES = 2;
   public static final int SCHEMA_NAMES = 5;
@@ -45,6 +46,7 @@ public record Catalog(Function<Range, List<Entry>> read) {
   public static final int INDEX = 5;
   public static final int BACKFILL = 6;
   public static final int SCHEMA = 7;
+  private static final int OLDEST_WRITABLE_PROTOCOL = 4;
   private static final String IDENTIFIER = "(\"(?:[^\"]|\"\")+\"|[^\".]+)";
   private static final Pattern NAME = Pattern.compile("(?:" + IDENTIFIER + "\\.)?" + IDENTIFIER);
   private static final Pattern UPPER = Pattern.compile("[A-Z]");
@@ -70,6 +72,23 @@ public record Catalog(Function<Range, List<Entry>> read) {
             + (filling ? "still being filled" : "suspended: " + status.reason()),
             filling ? "Try again when the backfill has finished." : "Resume it with ALTER MATERIALIZED VIEW.");
       }
+    }
+  }
+
+  /**
+   * The name of a relation.
+   *
+   * @param schema its schema, or null if none is given
+   * @param name the name within the schema
+   */
+  public record Name(String schema, String name) {
+    /** Reads a name as SQL does. */
+    public static Name parse(String text) {
+      Matcher parts = NAME.matcher(text);
+      if (!parts.matches()) {
+        throw new WeirException("42602", "\"" + text + "\" is not the name of a relation", "Write it as in SQL.");
+      }
+      return new Name(parts.group(1) == null ? null : identifier(parts.group(1)), identifier(parts.group(2)));
     }
   }
 
@@ -110,8 +129,18 @@ public record Catalog(Function<Range, List<Entry>> read) {
     if (protocol() > NEWEST_PROTOCOL) {
       throw UnsupportedException.unknown("the protocol version", protocol());
     } else if (protocol() < 2) {
-      throw new UnsupportedException("protocol version 1 is not supported", "Upgrade the network.");
+      throw new UnsupportedException("protocol version 1 is not supported", "Run weir upgrade.");
     }
+  }
+
+  /** Returns this catalog, or throws as a node would if the network needs an upgrade before it takes writes. */
+  public Catalog requireWritable() {
+    if (protocol() < OLDEST_WRITABLE_PROTOCOL) {
+      throw new RejectedException(0, "25006", "the network runs protocol version " + protocol()
+          + ", on which this release accepts no writes: run weir upgrade",
+          "Each organisation runs it with its admin key. Queries and proofs work meanwhile.");
+    }
+    return this;
   }
 
   /** Returns the relation with an id, or null. */
@@ -144,12 +173,9 @@ public record Catalog(Function<Range, List<Entry>> read) {
 
   /** Returns the id that a name has in SQL, or null. It may have a schema, and is folded unless it is quoted. */
   public Integer resolve(String name, List<String> searchPath) {
-    Matcher parts = NAME.matcher(name);
-    if (!parts.matches()) {
-      throw new WeirException("42602", "\"" + name + "\" is not the name of a relation", "Write it as in SQL.");
-    }
-    return (parts.group(1) == null ? searchPath : List.of(identifier(parts.group(1)))).stream().map(this::schema)
-        .filter(Objects::nonNull).map(schema -> lookUp(schema, RELATION_NAMES, identifier(parts.group(2))))
+    Name parts = Name.parse(name);
+    return (parts.schema == null ? searchPath : List.of(parts.schema)).stream().map(this::schema)
+        .filter(Objects::nonNull).map(schema -> lookUp(schema, RELATION_NAMES, parts.name))
         .filter(Objects::nonNull).findFirst().orElse(null);
   }
 

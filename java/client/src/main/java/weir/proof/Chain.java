@@ -5,6 +5,7 @@ import static weir.error.VerificationException.Reason.CHAIN;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import weir.codec.Bytes;
 import weir.codec.In;
 
 /**
@@ -78,5 +79,18 @@ public record Chain(Link anchor, List<Link> links, SignedHeader last) {
     }
     at.verify(last, at.set);
     return last.header();
+  }
+
+  /** Reads the old header of a renewed file, and verifies it by this chain: docs/spec/evidence.md#old-headers. */
+  public Header verifyOld(In in, Root root) {
+    Header old = Header.read(in);
+    byte[] units = in.blob();
+    byte[] tree = in.blob();
+    List<byte[]> path = in.repeat(in.u8(), () -> in.take(32));
+    if (!root.is(old)) {
+      byte[] chainRoot = Trees.verifyUnits(units, verify(root).appHash()).apply(Range.unit(Range.CHAIN));
+      Trees.verifyHeaderPath(Trees.verifyKey(tree, chainRoot, Bytes.of(0x10, 0x0b)), old.height(), old.hash(), path);
+    }
+    return old;
   }
 }

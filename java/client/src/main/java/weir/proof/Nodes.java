@@ -149,8 +149,9 @@ public final class Nodes {
       request.header("Authorization", "Bearer " + bearer);
     }
     if (body != null) {
+      boolean isJson = path.startsWith("/v1/query") || path.startsWith("/v1/prove");
       request.POST(HttpRequest.BodyPublishers.ofByteArray(body))
-          .header("Content-Type", path.startsWith("/v1/query") ? "application/json" : "application/octet-stream");
+          .header("Content-Type", isJson ? "application/json" : "application/octet-stream");
     }
     try {
       HttpResponse<byte[]> response = http.send(request.build(), info -> new BoundedBody(timeout));

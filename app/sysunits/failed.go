@@ -1,0 +1,61 @@
+package sysunits
+
+import (
+	"weir/app/tx"
+	"weir/stream/catalog"
+)
+
+// StatusFunc returns the status of a relation, and false if it has none.
+type StatusFunc = func(id uint32) (catalog.Status, bool)
+
+// Failures returns the views, among the relations in read and their inputs, that have omitted rows
+// because of errors.
+func Failures(read []uint32, cat *catalog.Catalog, status StatusFunc) []catalog.Failure {
+	return catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
+		def := cat.ByID(id)
+		if def == nil || def.Kind != catalog.View {
+			return nil, 0
+		}
+		st, _ := status(id)
+		return def, st.ErrorCount
+	})
+}
+
+// FailedRows returns a warning for each of the Failures, and for each relation whose links have
+// problems.
+func FailedRows(read []uint32, cat *catalog.Catalog, status StatusFunc) []tx.Notice {
+	out := Warnings(Failures(read, cat, status), cat)
+	for _, id := range read {
+		st, _ := status(id)
+		if m := st.Imports(); len(m.Problems) > 0 && cat.ByID(id) != nil {
+			out = append(out, tx.Notice{
+				SQLState: catalog.StateLinkProblem, Message: m.Warning(cat.ByID(id).Name),
+				Hint: "See weir_links.",
+			})
+		}
+	}
+	return out
+}
+
+// Warnings returns the warnings for a client that reads views with omitted rows.
+func Warnings(list []catalog.Failure, cat *catalog.Catalog) (out []tx.Notice) {
+	for _, f := range list {
+		out = append(out, tx.Notice{
+			SQLState: catalog.StateFailedRows, Message: f.Message(),
+			Hint: f.Hint(cat.SchemaName(f.View.Schema)),
+		})
+	}
+	return out
+}
+
+// Incomplete rejects a read through a view that has on_error = 'fail' and has omitted rows.
+func Incomplete(list []catalog.Failure, cat *catalog.Catalog) *tx.Reject {
+	for _, f := range list {
+		if f.Strict != nil {
+			rej := tx.RejectSQL(catalog.StateFailedRowsError, f.Message())
+			rej.Hint = f.Hint(cat.SchemaName(f.View.Schema))
+			return rej
+		}
+	}
+	return nil
+}

@@ -1,6 +1,0 @@
-package changes
-
-// Place is the former name of [Position].
-//
-// Deprecated: Use Position.
-type Place = Position

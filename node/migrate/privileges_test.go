@@ -1,0 +1,40 @@
+package migrate_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestUsageDefaultsAndCallersFollowTheFolder(t *testing.T) {
+	n := start(t)
+	const base = `CREATE SCHEMA shop; CREATE TABLE shop.t (n int); CREATE TABLE shop.u (n int);
+		CREATE PROCEDURE shop.p() SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN END';`
+	const defaults = "ALTER DEFAULT PRIVILEGES IN SCHEMA shop GRANT SELECT ON TABLES TO alice;"
+	for _, c := range []struct{ more, want string }{
+		{"", "t f f t"},
+		{"REVOKE USAGE ON SCHEMA shop FROM alice", "f f f t"},
+		{"REVOKE USAGE ON SCHEMA shop FROM PUBLIC; GRANT USAGE ON SCHEMA shop TO alice", "t f f t"},
+		{"REVOKE USAGE ON SCHEMA shop FROM PUBLIC", "f f f t"},
+		{"GRANT USAGE ON SCHEMA shop TO alice", "t f f t"},
+		{defaults, "t t t t"},
+		{defaults + "REVOKE SELECT ON shop.u FROM alice", "t t f t"},
+		{"REVOKE EXECUTE ON PROCEDURE shop.p FROM PUBLIC", "t f f f"},
+		{"GRANT EXECUTE ON PROCEDURE shop.p TO PUBLIC", "t f f t"},
+		{"", "t f f f"}, // no statement restores the default of a definer
+	} {
+		n.apply(application(base + c.more))
+		got := lines(n.query(`SELECT concat_ws(' ', has_schema_privilege('alice', 'shop', 'USAGE'),
+			has_table_privilege('alice', 'shop.t', 'SELECT'),
+			has_table_privilege('alice', 'shop.u', 'SELECT'),
+			has_function_privilege('alice', 'shop.p()', 'EXECUTE'))`).Rows)
+		if strings.Join(got, "") != c.want {
+			t.Errorf("%s: got %v, want %s", c.more, got, c.want)
+		}
+		if p := n.plan(application(n.pull()...)); len(p.Statements) > 0 {
+			t.Errorf("%s: the pulled definitions differ: %+v", c.more, p.Statements)
+		}
+	}
+	_, err := n.client.Plan(t.Context(),
+		application(base+"ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO alice"))
+	refused(t, err, "0A000", "own schemas")
+}
