@@ -30,14 +30,16 @@ func (s *state) newestMetadata(ctx context.Context) (*metadata, *lightclient.Hea
 // does not change the root of the log, so cached rows would still appear current. The result is
 // also true if the stream has since been dropped or truncated by retention, because it then no
 // longer lists the erasures of those rows.
-func (s *state) mayHaveLost(ctx context.Context, stream uint32) (bool, error) {
-	k, _, err := s.newestMetadata(ctx)
-	then := s.retained[stream]
-	if err != nil || then == nil {
-		return false, err
+func (s *state) mayHaveLost(ctx context.Context, l *streamFetch) (bool, error) {
+	k, head, err := s.newestMetadata(ctx)
+	if err != nil || k.catalog.ByID(l.Def.ID) == nil {
+		return true, err
 	}
-	now := k.retained[stream]
-	was, _, _ := then.from()
+	now, err := s.l.retentionAt(ctx, head, l.Def.ID)
+	if err != nil {
+		return true, err
+	}
+	was, _, _ := l.retained.from()
 	is, _, ok := now.from()
 	return !ok || is != was || slices.ContainsFunc(now.erased, func(e sysunits.Erased) bool {
 		return e.Height > s.Height()
@@ -62,13 +64,18 @@ func (s *state) CheckErased(p plan.Node) error {
 		if err != nil {
 			return err
 		}
-		if now := k.catalog.ByID(stream.ID); now != nil && now.ErasedHeight() > s.Height() {
+		now := k.catalog.ByID(stream.ID)
+		if now != nil && now.ErasedHeight() > s.Height() {
 			return replicated.KeyErased(def.Name, s.Height(), now.ErasedHeight())
 		}
-		if k.retained[stream.ID] == nil {
+		if now == nil || !def.Log() {
 			continue
 		}
-		for _, e := range k.retained[stream.ID].erased {
+		retained, err := s.l.retentionAt(ctx, head, stream.ID)
+		if err != nil {
+			return err
+		}
+		for _, e := range retained.erased {
 			if e.Height > s.Height() && e.Expired(head.Now.UnixMicro()) &&
 				replicated.ReadsOffsets(p, id, e.Offset, e.Last) {
 				return replicated.ErasedSince(stream.Name, e.Offset, e.Last)

@@ -199,8 +199,19 @@ func (f *diffFeed) step(ctx context.Context) error {
 // checkRetained returns an error if rows were appended after f.at, and have expired by state s.
 func (f *diffFeed) checkRetained(ctx context.Context, s *state) (err error) {
 	stream := cmp.Or(f.def.Of, f.def.ID)
-	_, before, _ := f.last.retained[stream].from()
-	_, first, some := s.retained[stream].from()
+	existed := f.last.catalog.ByID(f.def.ID) != nil
+	var was retention
+	if existed {
+		if was, err = s.l.retentionAt(ctx, f.last.at, stream); err != nil {
+			return err
+		}
+	}
+	is, err := s.l.retentionAt(ctx, s.at, stream)
+	if err != nil {
+		return err
+	}
+	_, before, _ := was.from()
+	_, first, some := is.from()
 	if !some {
 		first, err = s.logEnd(ctx, f.def.ID)
 	}
@@ -208,7 +219,7 @@ func (f *diffFeed) checkRetained(ctx context.Context, s *state) (err error) {
 		return err
 	}
 	delivered := int64(0)
-	if f.last.catalog.ByID(f.def.ID) != nil {
+	if existed {
 		delivered, err = f.last.logEnd(ctx, f.def.ID)
 	}
 	if err == nil && first > delivered {

@@ -17,16 +17,15 @@ import (
 	"weir/stream/value"
 )
 
-// metadata holds the catalog, roles, parameters and stream retention at one height. It is built
-// from entire units, so a node cannot omit any of it.
+// metadata holds the catalog, roles and parameters at one height. It is built from entire units,
+// so a node cannot omit any of it.
 type metadata struct {
-	unitRoots   [3]proof.Hash // the roots of systemUnits
+	unitRoots   [2]proof.Hash // the roots of systemUnits
 	definitions sortedEntries // the catalog unit
 	catalog     *catalog.Catalog
 	statuses    map[uint32]*catalog.Status
 	indexes     map[uint32][]*catalog.Index // by relation; excludes indexes that are being backfilled
 	roles       sortedEntries
-	retained    map[uint32]*retention // by stream
 	rules       protocol.Rules
 	params      auth.Parameters
 	queries     *engine.Engine // for ad hoc queries only; it maintains no views
@@ -44,7 +43,6 @@ var systemUnits = [...]struct {
 }{
 	{units.KindCatalog, "the catalog"},
 	{units.KindAuth, "roles"},
-	{units.KindRetention, "stream retention"},
 }
 
 // allKeys is the range of all user keys of a unit.
@@ -80,7 +78,7 @@ func (l *Light) loadMetadata(ctx context.Context, at *lightclient.Head) (*metada
 	if err := l.fetch(ctx, at, wants); err != nil {
 		return nil, err
 	}
-	roots := [3]proof.Hash{wants[0].got.root, wants[1].got.root, wants[2].got.root}
+	roots := [2]proof.Hash{wants[0].got.root, wants[1].got.root}
 	learned := 0
 	if l.unsealer != nil {
 		var err error
@@ -91,7 +89,7 @@ func (l *Light) loadMetadata(ctx context.Context, at *lightclient.Head) (*metada
 	if last := l.last.Load(); last != nil && last.unitRoots == roots && last.learned == learned {
 		return last, nil
 	}
-	k, err := decodeMetadata(wants[0].got.rows, wants[1].got.rows, wants[2].got.rows, l.unsealer)
+	k, err := decodeMetadata(wants[0].got.rows, wants[1].got.rows, l.unsealer)
 	if err != nil {
 		return nil, fmt.Errorf("light: this release cannot read the state at height %d: %w",
 			at.State(), err)
@@ -104,9 +102,9 @@ func (l *Light) loadMetadata(ctx context.Context, at *lightclient.Head) (*metada
 	return k, nil
 }
 
-func decodeMetadata(defs, roles, kept sortedEntries, u *unsealer) (*metadata, error) {
+func decodeMetadata(defs, roles sortedEntries, u *unsealer) (*metadata, error) {
 	k := &metadata{
-		roles: roles, retained: map[uint32]*retention{}, indexes: map[uint32][]*catalog.Index{},
+		roles: roles, indexes: map[uint32][]*catalog.Index{},
 		queries: engine.New(engine.Config{}), definitions: defs,
 	}
 	version, err := auth.LoadProtocol(roles)
@@ -115,20 +113,6 @@ func decodeMetadata(defs, roles, kept sortedEntries, u *unsealer) (*metadata, er
 	}
 	k.rules = protocol.For(version)
 	if k.params, err = auth.LoadParameters(roles); err != nil {
-		return nil, err
-	}
-	err = sysunits.ReadRetention(kept, func(id uint32, s *sysunits.Segment, e *sysunits.Erased) error {
-		if k.retained[id] == nil {
-			k.retained[id] = &retention{}
-		}
-		if e != nil {
-			k.retained[id].erased = append(k.retained[id].erased, *e)
-		} else {
-			k.retained[id].segments = append(k.retained[id].segments, *s)
-		}
-		return nil
-	})
-	if err != nil {
 		return nil, err
 	}
 	return k, k.define(defs, u)

@@ -74,7 +74,7 @@ func (r *StateReader) Unit(u proof.Unit, def *catalog.Relation) *Rows {
 func (r *StateReader) History(p plan.Node) engine.History {
 	var wants []*rangeFetch
 	for _, span := range access.Spans(p) {
-		w, err := r.s.newLogFetch(span)
+		w, err := r.s.newLogFetch(r.Ctx, span)
 		if err != nil {
 			invariant.Raise(err)
 		}

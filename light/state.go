@@ -122,6 +122,8 @@ func (s *state) ValidateRows(r session.Rows) (int, error) {
 
 // Notices implements session.State.
 func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
+	defer cancel()
 	var missing []tx.Notice
 	seen := map[uint32]bool{}
 	for _, id := range plan.Inputs(p) {
@@ -132,15 +134,19 @@ func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
 		if def.Of != 0 {
 			def = s.catalog.ByID(def.Of)
 		}
-		if k := s.retained[def.ID]; k != nil && !seen[def.ID] {
-			seen[def.ID] = true
-			if _, from, ok := k.from(); ok && from > 0 {
-				missing = append(missing,
-					sysunits.ExpiredNotice(def, uint64(from), fmt.Sprint("offset ", from)))
-			}
-			if len(k.erased) > 0 {
-				missing = append(missing, sysunits.ErasedNotice(def, k.erased))
-			}
+		if seen[def.ID] {
+			continue
+		}
+		seen[def.ID] = true
+		k, err := s.l.retentionAt(ctx, s.at, def.ID)
+		if err != nil {
+			return nil, err
+		}
+		if _, from, ok := k.from(); ok && from > 0 {
+			missing = append(missing, sysunits.ExpiredNotice(def, uint64(from), fmt.Sprint("offset ", from)))
+		}
+		if len(k.erased) > 0 {
+			missing = append(missing, sysunits.ErasedNotice(def, k.erased))
 		}
 	}
 	out := slices.Concat(session.Notices(missing), s.failedRows(p), s.notices.take(s.at))
@@ -230,11 +236,11 @@ func (s *state) env(ctx context.Context, p plan.Node) (*engine.Env, error) {
 		if s.above > 0 {
 			span.Height.From = max(span.Height.From, s.above+1)
 		}
-		w, err := s.newLogFetch(span)
+		w, err := s.newLogFetch(ctx, span)
 		if err != nil {
 			return nil, err
 		}
-		if w.skipCache, err = s.mayHaveLost(ctx, w.log.Def.ID); err != nil {
+		if w.skipCache, err = s.mayHaveLost(ctx, w.log); err != nil {
 			return nil, err
 		}
 		wants = append(wants, w)

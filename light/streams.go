@@ -10,6 +10,7 @@ import (
 	"weir/app/logrows"
 	"weir/app/sysunits"
 	"weir/app/units"
+	"weir/client/lightclient"
 	"weir/client/ranges"
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
@@ -26,7 +27,7 @@ type streamFetch struct {
 	*logrows.Stream
 	kind     catalog.Kind
 	span     access.Span
-	retained *retention
+	retained retention
 	offsets  []access.Interval // the retained, unerased offsets within span, ascending
 	end      int64             // the next offset of the log, once a node has proven it
 }
@@ -37,16 +38,49 @@ type retention struct {
 	erased   []sysunits.Erased
 }
 
+// retentionAt fetches the retention of a stream. Only its readers may, since it tells the stream's
+// size.
+func (l *Light) retentionAt(
+	ctx context.Context, at *lightclient.Head, stream uint32,
+) (k retention, err error) {
+	w := &rangeFetch{about: "stream retention", id: rangeID{
+		unit: units.System(units.KindRetention),
+		lo:   string(units.RelationPrefix(stream)), hi: string(units.RelationPrefix(stream + 1)),
+	}}
+	if err := l.fetch(ctx, at, []*rangeFetch{w}); err != nil {
+		return k, err
+	}
+	err = sysunits.ReadRetention(sortedEntries(w.got.rows),
+		func(_ uint32, s *sysunits.Segment, e *sysunits.Erased) error {
+			if e != nil {
+				k.erased = append(k.erased, *e)
+			} else {
+				k.segments = append(k.segments, *s)
+			}
+			return nil
+		})
+	return k, err
+}
+
 // from returns the first retained leaf and offset. ok is false if nothing is retained.
-func (k *retention) from() (leaf uint64, offset int64, ok bool) {
-	if k == nil || len(k.segments) == 0 {
+func (k retention) from() (leaf uint64, offset int64, ok bool) {
+	if len(k.segments) == 0 {
 		return 0, 0, false
 	}
 	return k.segments[0].First, int64(k.segments[0].Offset), true
 }
 
 // newLogFetch returns a fetch of the rows within a span of a relation that is stored in a log.
-func (s *state) newLogFetch(span access.Span) (*rangeFetch, error) {
+func (s *state) newLogFetch(ctx context.Context, span access.Span) (*rangeFetch, error) {
+	k, err := s.l.retentionAt(ctx, s.at, s.catalog.Source(span.Relation).ID)
+	if err != nil {
+		return nil, err
+	}
+	return s.newRetainedFetch(span, k)
+}
+
+// newRetainedFetch is newLogFetch for a known retention.
+func (s *state) newRetainedFetch(span access.Span, retained retention) (*rangeFetch, error) {
 	def := s.catalog.ByID(span.Relation)
 	of := def
 	if def.Of != 0 {
@@ -60,8 +94,7 @@ func (s *state) newLogFetch(span access.Span) (*rangeFetch, error) {
 		return nil, err
 	}
 	l := &streamFetch{
-		Stream: rows, kind: def.Shown(), span: span, retained: s.retained[of.ID],
-		end: math.MaxInt64,
+		Stream: rows, kind: def.Shown(), span: span, retained: retained, end: math.MaxInt64,
 	}
 	if _, from, ok := l.retained.from(); ok {
 		all := access.Interval{From: max(span.Offset.From, from), To: span.Offset.To}
@@ -92,14 +125,9 @@ func beyondAllRows(relation uint32) access.Span {
 
 // newEndFetch returns a fetch of the next offset of a relation's log, even if it retains no rows.
 func (s *state) newEndFetch(relation uint32) (*rangeFetch, error) {
-	w, err := s.newLogFetch(beyondAllRows(relation))
-	if err != nil {
-		return nil, err
-	}
 	// Without a retained segment, the fetch would send no request.
-	w.log.offsets = []access.Interval{w.log.span.Offset}
-	w.log.retained = &retention{segments: make([]sysunits.Segment, 1)}
-	return w, nil
+	return s.newRetainedFetch(beyondAllRows(relation),
+		retention{segments: make([]sysunits.Segment, 1)})
 }
 
 // logEnd returns the next offset of the log of a relation.

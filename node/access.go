@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"crypto/tls"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -13,7 +14,6 @@ import (
 	"weir/node/authn"
 	"weir/node/oidc"
 	"weir/protocol/legacy"
-	"weir/stream/value"
 )
 
 // openAuthenticator loads the credentials of the home, and follows its OpenID provider, if any.
@@ -69,17 +69,25 @@ func (n *assembly) organisation() (org string) {
 	return org
 }
 
-// removed reports whether the network has removed an organisation.
-func (n *assembly) removed(org string) (gone bool) {
+// removed is authn.Authenticator.Removed. A certificate that names no organisation may be that of
+// any which the network has removed.
+func (n *assembly) removed(names []string) bool {
 	var unreadable error // then the node answers nothing from its state either
 	defer app.Recover(&unreadable)
 	s := n.app.Snapshot()
 	if s == nil {
 		return false
 	}
-	const stateColumn = 1
-	rows := members.Read(s, &members.Orgs, value.NewText(org))
-	return len(rows) > 0 && rows[0][stateColumn].S == members.Gone
+	const nameColumn, stateColumn = 0, 1
+	namesMember, anyGone := false, false
+	for _, org := range members.Read(s, &members.Orgs) {
+		named, gone := slices.Contains(names, org[nameColumn].S), org[stateColumn].S == members.Gone
+		if named && gone {
+			return true
+		}
+		namesMember, anyGone = namesMember || named, anyGone || gone
+	}
+	return anyGone && !namesMember
 }
 
 // watchCertificates announces expiring certificates in the log and the metrics.

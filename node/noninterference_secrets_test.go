@@ -215,10 +215,12 @@ func (w *secretive) rangesOf(reader, name string, height int64) (out string) {
 	trees := []wire.Tree{
 		{Unit: proof.NewUnit(units.KindRows, rel.Storage, 0), Lo: []byte{1}, Hi: []byte{0xff}},
 		{Unit: units.System(units.KindLanes), Lo: []byte{1}, Hi: []byte{0xff}},
-		{
-			Unit: units.System(units.KindProducers),
-			Lo:   units.RelationPrefix(rel.ID), Hi: units.RelationPrefix(rel.ID + 1),
-		},
+		{Unit: units.System(units.KindRetention), Lo: []byte{1}, Hi: []byte{0xff}},
+	}
+	for _, kind := range []byte{units.KindProducers, units.KindRetention} {
+		trees = append(trees, wire.Tree{
+			Unit: units.System(kind), Lo: units.RelationPrefix(rel.ID), Hi: units.RelationPrefix(rel.ID + 1),
+		})
 	}
 	for _, key := range [][]byte{
 		units.RowNumberKey(rel.ID), units.SequenceKey(rel.ID), units.LeftOutKey(rel.ID),

@@ -3,8 +3,11 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -29,11 +32,16 @@ type peerAllowlist struct {
 	// configured has the IDs from config.toml that are not known as members' nodes. Those are left to
 	// weir_nodes, since config.toml still lists them after they are voted out. mu guards it.
 	configured []string
+	home       string
 	log        *slog.Logger
 	mu         sync.Mutex
 	logged     map[string]bool // IDs of refused peers that have been logged
 	reads      *session.Sessions
 }
+
+// memberPeers is a directory in the home with an empty file for each ID from config.toml that has
+// been seen as a member's node. The state forgets removed nodes, so a restart would admit them.
+const memberPeers = "config/member_peers"
 
 // newPeerAllowlist returns an allowlist that uses the members of the genesis file until the first
 // block is committed.
@@ -46,7 +54,7 @@ func newPeerAllowlist(
 	}
 	c := &peerAllowlist{
 		App: a, admitted: p.Admit, reads: &session.Sessions{Node: from},
-		log: log, logged: map[string]bool{},
+		home: home, log: log, logged: map[string]bool{},
 	}
 	var g struct {
 		Gateways []struct {
@@ -61,7 +69,10 @@ func newPeerAllowlist(
 			c.founders = append(c.founders, gw.Address)
 		}
 	}
-	c.configured = configured
+	c.configured = slices.DeleteFunc(configured, func(id string) bool {
+		_, err := os.Stat(filepath.Join(home, memberPeers, id))
+		return err == nil || containsNode(c.founders, id)
+	})
 	return c, nil
 }
 
@@ -97,7 +108,15 @@ func (c *peerAllowlist) admits(members []string, id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.configured = slices.DeleteFunc(c.configured, func(id string) bool {
-		return containsNode(c.founders, id) || containsNode(members, id)
+		if !containsNode(members, id) {
+			return false
+		}
+		dir := filepath.Join(c.home, memberPeers)
+		err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, id), nil, 0o600))
+		if err != nil {
+			c.log.Warn("cannot record that a peer in config.toml is a member's node", "error", err)
+		}
+		return true
 	})
 	return len(members) == 0 && len(c.founders) == 0 || slices.Contains(c.admitted, id) ||
 		slices.Contains(c.configured, id) || containsNode(members, id)

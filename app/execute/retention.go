@@ -1,14 +1,17 @@
 package execute
 
 import (
+	"encoding/binary"
 	"maps"
 	"math"
 	"slices"
 
 	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/ledger"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -201,12 +204,18 @@ func (k *logRetention) AdvanceErasures() {
 	}
 }
 
-// dropErased deletes the records of erasures whose leaves have all expired.
+// dropErased deletes the records of erasures whose leaves have all expired. The height of the
+// latest stays, because a copy from before it may still have the rows.
 func (k *logRetention) dropErased(id uint32, from uint64) {
 	s := k.State.Segments[id]
 	n := 0
 	for n < len(s.Erased) && s.Erased[n].End <= from {
 		k.Leaves.Set(units.ErasureKey(id, s.Erased[n].First), nil)
+		if !k.State.Rules.Has(legacy.ExpiredErasureLeavesNoTrace) {
+			key := units.ExpiredErasureKey(id)
+			height := max(s.Erased[n].Height, sysunits.ExpiredErasure(k.Leaves.Get(key)))
+			k.Leaves.Set(key, binary.BigEndian.AppendUint64(nil, uint64(height)))
+		}
 		n++
 	}
 	s.Erased = s.Erased[n:]

@@ -46,6 +46,9 @@ func decodeSegment(first uint64, b []byte) (s Segment, ok bool) {
 // in stream order, with the other argument nil.
 func ReadRetention(r Scanner, visit func(stream uint32, s *Segment, e *Erased) error) (err error) {
 	r.Scan([]byte{units.Tag}, []byte{units.Tag + 1}, func(key, value []byte) bool {
+		if len(key) == 1+4+1 && key[5] == 2 {
+			return true // see ExpiredErasure
+		}
 		if len(key) != 1+4+1+8 || key[5] > 1 {
 			err = fmt.Errorf("segments: a key of %d bytes", len(key))
 			return false
@@ -69,4 +72,12 @@ func ReadRetention(r Scanner, visit func(stream uint32, s *Segment, e *Erased) e
 		return err == nil
 	})
 	return err
+}
+
+// ExpiredErasure decodes the value of units.ExpiredErasureKey, and returns 0 if there is none.
+func ExpiredErasure(value []byte) (height int64) {
+	if len(value) != 8 {
+		return 0
+	}
+	return int64(binary.BigEndian.Uint64(value))
 }

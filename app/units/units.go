@@ -233,3 +233,7 @@ func SegmentKey(stream uint32, first uint64) []byte {
 func ErasureKey(stream uint32, first uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(RelationPrefix(stream), 1), first)
 }
+
+// ExpiredErasureKey returns the key in the retention unit whose value is the greatest height of an
+// erasure whose rows have expired: prefix, 2.
+func ExpiredErasureKey(stream uint32) []byte { return append(RelationPrefix(stream), 2) }

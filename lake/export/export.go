@@ -99,7 +99,7 @@ func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
 	if err := e.checkStoredColumns(s); err != nil {
 		return nil, err
 	}
-	erased, err := s.LastErasure(ctx)
+	erased, expired, err := s.LastErasure(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -115,6 +115,11 @@ func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
 		return nil, fmt.Errorf("the table is at block %d already: %s", old.Height, useNewLocation)
 	case s.Height <= old.Height, height == 0 && s.sameRows(old) && !purge:
 		return e.finish(ctx, old, Result{})
+	case s.isLog && expired > old.Height && len(old.segments) > 0 &&
+		old.segments[0].offsets.From < s.Retained().From:
+		return nil, fmt.Errorf("rows were erased in block %d and have expired since, so the table may "+
+			"have them: export to a new location, and delete this table once you have copied its other "+
+			"rows", expired)
 	}
 	return e.commit(ctx, s, old, purge)
 }

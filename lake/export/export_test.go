@@ -356,6 +356,25 @@ func TestRemovedDataLeaveAllFiles(t *testing.T) {
 	n.refuses(n.exporter("sums"), `would disclose the hidden key "k"`)
 }
 
+func TestErasureOfRowsThatExpire(t *testing.T) {
+	t.Parallel()
+	n := start(t, protocol.Newest)
+	n.sql("CREATE STREAM s (who text); CREATE MATERIALIZED VIEW v AS SELECT who FROM s",
+		"INSERT INTO s VALUES ('ann.archer')")
+	stream, view := n.exporter("s"), n.exporter("v")
+	n.sync(stream)
+	n.sync(view)
+	n.sql("ERASE FROM s WHERE weir_offset = 0", "ALTER STREAM s SET (retention = '1 ms')")
+	for len(n.session.ExecParams(t.Context(), "SHOW ERASURES", nil, nil, nil, nil).Read().Rows) > 0 {
+		n.sql("INSERT INTO s VALUES ('bob')")
+	}
+	n.refuses(stream, "have expired since")
+	n.sync(view)
+	if s := must(n.verify(view.Store, Whole)); len(s.table.Snapshots) != 1 {
+		t.Errorf("the view keeps %d snapshots", len(s.table.Snapshots))
+	}
+}
+
 func TestExportOutlivesRetention(t *testing.T) {
 	t.Parallel()
 	n := start(t, protocol.Newest)

@@ -29,8 +29,9 @@ type Authenticator struct {
 	// These may be set before the first use. A Provider needs HasRole.
 	Provider *oidc.Provider
 	HasRole  func(name string) (bool, error)
-	Removed  func(org string) bool // reports whether an organisation has ceased to be a member
-	Audit    *auditlog.Log
+	// Removed reports whether a certificate with these names may be that of a former member.
+	Removed func(names []string) bool
+	Audit   *auditlog.Log
 	// LocalRole returns the role of a trusted HTTP client that has no credentials, or "".
 	LocalRole func() string
 

@@ -185,11 +185,10 @@ func (d *Authenticator) isMember(r *http.Request) bool {
 	}
 	cert := r.TLS.PeerCertificates[0]
 	// The certificate of weir org new names its organisation. All certificates name localhost.
-	removed := func(name string) bool {
-		return name != "localhost" && d.Removed != nil && d.Removed(name)
-	}
-	return slices.ContainsFunc(d.members.read(), cert.Equal) &&
-		!slices.ContainsFunc(cert.DNSNames, removed)
+	names := slices.DeleteFunc(slices.Clone(cert.DNSNames), func(n string) bool {
+		return n == "localhost"
+	})
+	return slices.ContainsFunc(d.members.read(), cert.Equal) && (d.Removed == nil || !d.Removed(names))
 }
 
 // RequestClientCerts returns a configuration that requests an optional client certificate. It lists

@@ -13,6 +13,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -63,7 +64,7 @@ func TestRemovedMemberLosesItsCertificate(t *testing.T) {
 	}
 	d := open(t, home)
 	for gone, want := range map[string]int{"gamma": 200, "localhost": 200, "beta": 401} {
-		d.Removed = func(org string) bool { return org == gone }
+		d.Removed = func(names []string) bool { return slices.Contains(names, gone) }
 		if got := statusOf(d, api.PathQuery, state); got != want {
 			t.Errorf("without %s: status %d, want %d", gone, got, want)
 		}

@@ -34,7 +34,7 @@ var unitRules = map[byte]unitRule{
 	units.KindLanes:      (*check).lanes,
 	units.KindCatalog:    (*check).public, // see keyRules
 	units.KindProducers:  (*check).watermarks,
-	units.KindRetention:  (*check).public,
+	units.KindRetention:  (*check).retention,
 	units.KindLinks:      (*check).public, // not the units of relations, which have their keys
 	units.KindBlobs:      (*check).blobs,
 	units.KindTraining:   (*check).private,
@@ -184,6 +184,25 @@ func (c *check) watermarks(t *ranges.Tree) error {
 	return cmp.Or(c.public(t), c.MayRead(c.r, c.v, id))
 }
 
+// retention is the rule for the retention unit, whose segments tell the size of a stream. The
+// export of a view must learn of erasures from the streams below it.
+func (c *check) retention(t *ranges.Tree) error {
+	id, ok := streamOf(t)
+	switch {
+	case !ok && c.App.Snapshot().Rules().Has(legacy.NewObjectsArePublic):
+		return c.public(t) // the light nodes of release 0.3 fetch the whole unit
+	case !ok:
+		return badRequest("retention must be requested for one stream at a time")
+	}
+	if bytes.Compare(t.Lo, units.ErasureKey(id, 0)) >= 0 &&
+		slices.ContainsFunc(c.cat.Dependents(id), func(def *catalog.Relation) bool {
+			return def.Stored() && c.readsAll(def.ID)
+		}) {
+		return c.public(t)
+	}
+	return cmp.Or(c.public(t), c.MayRead(c.r, c.v, id))
+}
+
 var errGone = &api.Error{
 	Status: http.StatusNotFound, SQLState: "42P01",
 	Message: "these rows are gone: the relation was dropped or recreated",
@@ -233,8 +252,8 @@ func (s *Server) formerRelation(
 	return nil
 }
 
-// streamOf returns the stream whose producers a range covers. ok is false if it covers more than
-// one stream.
+// streamOf returns the stream whose keys a range covers. ok is false if it covers more than one
+// stream.
 func streamOf(t *ranges.Tree) (id uint32, ok bool) {
 	prefix := len(units.RelationPrefix(0))
 	if len(t.Lo) < prefix {

@@ -18,4 +18,7 @@ const (
 	// CorrectionsKeepExpiredRows: the corrections of a stream keep retracted rows beyond its
 	// retention.
 	CorrectionsKeepExpiredRows = fixedIn5
+	// ExpiredErasureLeavesNoTrace: once erased rows have expired, an Iceberg export no longer learns
+	// of their erasure, and keeps them. Test: lake/export.TestErasureOfRowsThatExpire
+	ExpiredErasureLeavesNoTrace = fixedIn5
 )
