@@ -14,6 +14,7 @@ import (
 	"weir/node/authn"
 	"weir/node/oidc"
 	"weir/protocol/legacy"
+	"weir/stream/value"
 )
 
 // openAuthenticator loads the credentials of the home, and follows its OpenID provider, if any.
@@ -69,18 +70,20 @@ func (n *assembly) organisation() (org string) {
 	return org
 }
 
-// removed is authn.Authenticator.Removed. A certificate that names no organisation may be that of
-// any which the network has removed.
+// removed is authn.Authenticator.Removed.
 func (n *assembly) removed(names []string) bool {
 	var unreadable error // then the node answers nothing from its state either
 	defer app.Recover(&unreadable)
 	s := n.app.Snapshot()
-	if s == nil {
-		return false
-	}
+	return s != nil && mayBeRemoved(names, members.Read(s, &members.Orgs))
+}
+
+// mayBeRemoved reports whether a certificate may be that of a removed organisation, given the rows
+// of weir_orgs. One that names no organisation may be that of any.
+func mayBeRemoved(names []string, orgs [][]value.Datum) bool {
 	const nameColumn, stateColumn = 0, 1
 	namesMember, anyGone := false, false
-	for _, org := range members.Read(s, &members.Orgs) {
+	for _, org := range orgs {
 		named, gone := slices.Contains(names, org[nameColumn].S), org[stateColumn].S == members.Gone
 		if named && gone {
 			return true

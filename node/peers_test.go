@@ -9,8 +9,10 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app"
+	"weir/app/members"
 	"weir/consensus"
 	"weir/node/config"
+	"weir/stream/value"
 )
 
 // TestPeerAllowlist checks which peers may connect before the first block: the founders and those
@@ -52,6 +54,21 @@ func TestPeerAllowlist(t *testing.T) {
 		member, others := []string{id(3) + "@beta.example:1"}, []string{id(1) + "@alpha.example:1"}
 		if !c.admits(member, id(3)) || c.admits(others, id(3)) || start().admits(others, id(3)) {
 			t.Errorf("%s: a former member stays admitted", state)
+		}
+	}
+}
+
+func TestCertificatesOfRemovedOrganisations(t *testing.T) {
+	orgs := [][]value.Datum{
+		{value.NewText("alpha"), value.NewText("member")},
+		{value.NewText("beta"), value.NewText(members.Gone)},
+	}
+	for names, want := range map[string]bool{
+		"host alpha": false, "host beta": true, "alpha beta": true, "host": true,
+	} {
+		if mayBeRemoved(strings.Fields(names), orgs) != want ||
+			mayBeRemoved(strings.Fields(names), orgs[:1]) {
+			t.Errorf("a certificate for %s", names)
 		}
 	}
 }

@@ -8,8 +8,6 @@ import (
 	"weir/app/attestation"
 	"weir/app/outcome"
 	"weir/app/tx"
-	"weir/stream/expr"
-	"weir/stream/fn/times"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -125,7 +123,7 @@ func (b *blockExecutor) attest(text string, path []string) ([]byte, *tx.Reject) 
 func unattestable(q *sql.Select) (why string) {
 	const clock = "depends on the current time"
 	switch {
-	case q.Now:
+	case q.Now && !q.PolicyNow: // a policy reads the time of the block, which no signer supplies
 		return clock
 	case q.AsOf != nil:
 		return "has AS OF HEIGHT"
@@ -142,14 +140,6 @@ func unattestable(q *sql.Select) (why string) {
 			why = "has EMIT ON WINDOW CLOSE"
 		case *plan.TemporalFilter:
 			why = clock
-		}
-		for _, e := range n.Scalars() {
-			expr.Walk(e, func(e expr.Expr) bool {
-				if c, ok := e.(*expr.Call); ok && c.Fn == times.NowFunc {
-					why = clock
-				}
-				return true
-			})
 		}
 	})
 	return why

@@ -135,6 +135,18 @@ func TestAttestedAnswersFollowRightsAndPolicies(t *testing.T) {
 	}
 }
 
+func TestPoliciesOfAttestedAnswersReadTheClock(t *testing.T) {
+	for _, using := range []string{"until > now()", "until IN (SELECT at FROM ends WHERE at > now())"} {
+		a := newAsker(t, `CREATE TABLE offers (until timestamptz, n int); CREATE ROLE reader;
+			INSERT INTO offers VALUES ('1970-01-01Z', 1), ('3000-01-01Z', 2);
+			CREATE TABLE ends AS SELECT until AS at FROM offers; GRANT SELECT ON offers, ends TO reader;
+			ALTER TABLE offers ENABLE ROW LEVEL SECURITY; CREATE POLICY open ON offers USING (`+using+")")
+		a.role = "reader"
+		a.answers("SELECT sum(n) FROM offers", "2")
+		a.refuses("SELECT sum(n), now() FROM offers", "0A000")
+	}
+}
+
 func TestOnlyQueriesOfTheStateAreAttested(t *testing.T) {
 	a := newAsker(t, `CREATE TABLE t (n int); CREATE SEQUENCE q; CREATE VIEW clock AS SELECT now();
 		CREATE FUNCTION peek() RETURNS bigint LANGUAGE plpgsql

@@ -40,7 +40,9 @@ func (b *binder) bindPolicies(
 			f.space = &space{width: len(def.Columns)}
 		}
 		if bound[q] == nil && err == nil {
+			usedNow := b.usesNow
 			bound[q], err = b.usePolicyQuery(f, q)
+			b.info.PolicyNow = b.info.PolicyNow || b.usesNow && !usedNow
 		}
 		return cmp.Or(bound[q], boolConst(false))
 	}))

@@ -34,6 +34,8 @@ type Info struct {
 	Notices []Notice
 	// Now: the statement reads block time through now() or its relatives.
 	Now bool
+	// PolicyNow: it does so only in the subquery of a policy.
+	PolicyNow bool
 	// Draws: the statement takes numbers of sequences or random values, see fn.Draws. Sets: it sets a
 	// sequence, or changes tables in WITH beside a query.
 	Draws, Sets bool
