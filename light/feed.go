@@ -288,7 +288,7 @@ func (f *diffFeed) current() plan.Node {
 // answer evaluates the query in state s. If the relation has not changed, it returns the previous
 // batch itself.
 func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
-	if rej := sysunits.CheckLive(f.r.Query, s.catalog, s.Status); rej != nil {
+	if rej := sysunits.CheckLive(f.r.Query, s.catalog, s.Status, s.completeness()); rej != nil {
 		return nil, session.ClientError(rej)
 	}
 	named := []uint32{f.def.ID} // a view below it can be replaced while the feed goes on

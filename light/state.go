@@ -160,9 +160,14 @@ func (s *state) failedRows(p plan.Node) []*pgwire.Error {
 	return session.Notices(sysunits.FailedRows(plan.Inputs(p), s.catalog, s.Status))
 }
 
+// completeness returns the check for failed rows, of which a light node knows only the number.
+func (s *state) completeness() sysunits.Completeness {
+	return sysunits.Completeness{Rules: s.rules}
+}
+
 // Query implements session.State.
 func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
-	if rej := sysunits.CheckLive(p, s.catalog, s.Status); rej != nil {
+	if rej := sysunits.CheckLive(p, s.catalog, s.Status, s.completeness()); rej != nil {
 		return nil, rej
 	}
 	ctx, cancel := watchContext(watch)

@@ -252,7 +252,7 @@ func (w *twin) signed(text string) string {
 
 // materialize creates a materialized view, and reads its rows, errors and statistics.
 func (w *twin) materialize(query string) string {
-	out := w.script("CREATE MATERIALIZED VIEW own AS " + query)
+	out := w.script("CREATE MATERIALIZED VIEW own WITH (on_error = 'warn') AS " + query)
 	if strings.HasPrefix(out, "error ") {
 		return out
 	}

@@ -125,7 +125,7 @@ func (b *blockExecutor) addViews(d *attestation.Document, scanned []uint32) {
 			continue
 		}
 		seen[def.ID], left = true, append(left, def.Inputs...)
-		if n := b.x.Status[def.ID].ErrorCount; n > 0 {
+		if n := b.x.Status[def.ID].ErrorCount; n > 0 && def.SkipsFailedRows() { // or it has no effect
 			d.Failed = append(d.Failed, b.caveat(def, n, true))
 		}
 		if n := replicated.LeftOut(b.meta, def.ID); n > 0 { // it counts rows that the view may hide

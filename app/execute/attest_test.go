@@ -156,7 +156,7 @@ func TestOnlyQueriesOfTheStateAreAttested(t *testing.T) {
 
 func TestAttestedAnswerHasItsCaveatsAndRules(t *testing.T) {
 	a := newAsker(t, `CREATE STREAM s (at timestamp, n int, WATERMARK FOR at AS at);
-		CREATE MATERIALIZED VIEW parts AS SELECT at, 10 / n AS part FROM s;
+		CREATE MATERIALIZED VIEW parts WITH (on_error = 'warn') AS SELECT at, 10 / n AS part FROM s;
 		CREATE MATERIALIZED VIEW total AS SELECT sum(part) FROM parts;
 		CREATE MATERIALIZED VIEW days AS SELECT window_start, count(*)
 			FROM TABLE(TUMBLE(TABLE s, DESCRIPTOR(at), INTERVAL '1 day'))

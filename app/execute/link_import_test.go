@@ -271,8 +271,8 @@ func TestReplacedViewOfAQuietSourceHasAWatermark(t *testing.T) {
 
 func TestTotalWarnsOfRowsThatFailedInAPart(t *testing.T) {
 	s := newSource(t, "north", `CREATE TABLE t (n int); INSERT INTO t VALUES (0), (1);
-		CREATE MATERIALIZED VIEW a AS SELECT 1 / n AS n FROM t; CREATE MATERIALIZED VIEW b AS TABLE a;
-		CREATE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM b`)
+		CREATE MATERIALIZED VIEW a WITH (on_error = 'warn') AS SELECT 1 / n AS n FROM t;
+		CREATE MATERIALIZED VIEW b AS TABLE a; CREATE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM b`)
 	r := newReader(t, `CREATE TABLE v (network text, n bigint) FROM NETWORK north VIEW v;
 		CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM v`, s)
 	for i, change := range []string{
@@ -283,6 +283,22 @@ func TestTotalWarnsOfRowsThatFailedInAPart(t *testing.T) {
 		r.sync("v", s)
 		if got := r.Query("TABLE total"); strings.Contains(got, "has failed rows") != (i%2 == 0) {
 			t.Errorf("after %q: %s", change, got)
+		}
+	}
+}
+
+func TestLinkImportsNoResultThatLacksAFailedRow(t *testing.T) {
+	for version, choice := range map[string]string{"version=4": "v", "version=5": "a"} {
+		s := newSource(t, "north", `CREATE TABLE t (n int); INSERT INTO t VALUES (0), (1);
+			CREATE MATERIALIZED VIEW a AS SELECT 1 / n AS n FROM t;
+			CREATE MATERIALIZED VIEW v WITH (on_error = 'warn') AS SELECT sum(n) AS n FROM a`, version)
+		r := newReader(t, "CREATE TABLE v (network text, n bigint) FROM NETWORK north VIEW v", s)
+		for _, imported := range []bool{false, true} {
+			r.sync("v", s)
+			if got := r.StoredRows("v"); got > 0 != imported {
+				t.Errorf("%s: %d rows are imported, want any: %v", version, got, imported)
+			}
+			s.MustExec("ALTER MATERIALIZED VIEW " + choice + " SET (on_error = 'skip')")
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/value"
@@ -38,29 +39,37 @@ func (b *blockState) inheritWatermark(view, successor uint32) {
 	}
 }
 
-// markFailedInputs records in the status of each live view whether a view below it has failed rows.
-// A network that imports the view learns this without the definitions of those views.
+// markFailedInputs sets catalog.FailedInputs and catalog.Unreadable in the status of each live
+// view. A network that imports the view learns this without the definitions of those below it.
 func (b *blockMaintenance) markFailedInputs() {
 	if !b.x.Rules.Supports(feature.Links) || !b.failuresChanged && !b.upgraded() {
 		return
 	}
-	memo := map[uint32]bool{}
-	var failed func(id uint32) bool
-	failed = func(id uint32) bool {
+	refuses := !b.x.Rules.Has(legacy.FailedRowsOnlyWarn)
+	memo := map[uint32]uint64{}
+	var mark func(id uint32) uint64 // returns what the view passes on to those above it
+	mark = func(id uint32) uint64 {
 		def, st := b.x.Catalog.ByID(id), b.x.Status[id]
 		if known, ok := memo[id]; ok || def == nil || def.Kind != catalog.View ||
 			st.State != catalog.Live {
 			return known
 		}
-		if below := slices.ContainsFunc(def.Inputs, failed); below != (st.Rows == link.FailedInputs) {
-			st.Rows ^= link.FailedInputs
-			b.x.Touched[id] = true
+		rows := uint64(0)
+		for _, in := range def.Inputs {
+			rows = max(rows, mark(in))
 		}
-		memo[id] = st.Rows == link.FailedInputs || st.ErrorCount > 0
+		if own := st.ErrorCount > 0; refuses && (own && def.OnError() == "" ||
+			(own || rows > 0) && def.OnError() == catalog.OnErrorFail) {
+			rows = catalog.Unreadable
+		}
+		if rows != st.Rows {
+			st.Rows, b.x.Touched[id] = rows, true
+		}
+		memo[id] = max(rows, min(st.ErrorCount, catalog.FailedInputs))
 		return memo[id]
 	}
 	for _, def := range b.x.Catalog.All() {
-		failed(def.ID)
+		mark(def.ID)
 	}
 }
 

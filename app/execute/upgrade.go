@@ -11,6 +11,7 @@ import (
 	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
+	"weir/stream/catalog"
 )
 
 // Next returns the protocol version after the current one, and whether it begins with the next
@@ -72,7 +73,23 @@ func (b *blockMaintenance) Upgrade() error {
 	if b.proposed.Has(legacy.NewObjectsArePublic) && !b.x.Rules.Has(legacy.NewObjectsArePublic) {
 		b.closePublicObjects()
 	}
+	if bug := legacy.FailedRowsOnlyWarn; b.proposed.Has(bug) && !b.x.Rules.Has(bug) {
+		b.keepFailedViewsReadable()
+	}
 	return nil
+}
+
+// keepFailedViewsReadable stores the former default on the views that have failed rows.
+func (b *blockMaintenance) keepFailedViewsReadable() {
+	b.x.Catalog = b.x.Catalog.Clone()
+	for _, def := range sysunits.KeepsWarning(b.x.Catalog, func(id uint32) uint64 {
+		return b.x.Status[id].ErrorCount
+	}) {
+		next := *def
+		next.Options = def.Options.With(catalog.OptionOnError, catalog.OnErrorKept)
+		b.x.Catalog.Replace(&next)
+		b.Redefine(&next)
+	}
 }
 
 // closePublicObjects makes the objects private whose owners have not named their readers.

@@ -45,6 +45,9 @@ func (b *blockState) Redefine(def *catalog.Relation) {
 		b.flush()
 	}
 	old := b.x.Relations[def.ID]
+	if old.Def.OnError() != def.OnError() && !b.x.Rules.Has(legacy.FailedRowsOnlyWarn) {
+		b.failuresChanged = true
+	}
 	b.updateConstraintUnits(old.Def, def)
 	err := b.x.AddRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)

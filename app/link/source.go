@@ -9,7 +9,9 @@ import (
 	"weir/app/units"
 	"weir/internal/canon"
 	"weir/ledger/proof"
+	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/row"
@@ -18,6 +20,7 @@ import (
 
 // source is the proven source relation of an import.
 type source struct {
+	rules   protocol.Rules // of its network
 	roots   []proof.UnitRoot
 	def     *catalog.Relation
 	status  *catalog.Status
@@ -54,6 +57,7 @@ func (s *source) get(kind byte, key, encoded []byte) ([]byte, error) {
 // verifySource verifies the definition and the status of the source, and pins it.
 func (i *Import) verifySource(m *Message) (*source, error) {
 	appHash, s := m.Chain.Final.Header.AppHash, new(source)
+	s.rules = protocol.For(uint32(m.Chain.Final.Header.VersionApp))
 	if len(appHash) != len(proof.Hash{}) || i.Link.Source != 0 && m.Source != i.Link.Source {
 		return nil, errOtherRelation
 	}
@@ -130,7 +134,7 @@ func (i *Import) checkStatus(s *source) error {
 	switch {
 	case s.status.State != catalog.Live:
 		return obstacle("the source is suspended or being rebuilt")
-	case s.hasFailedRows() && s.def.Options.Get(catalog.OptionOnError) == catalog.OnErrorFail:
+	case s.hasFailedRows() && i.refusesFailedRows(s):
 		return obstacle("the source has failed rows")
 	case s.def.Options.Get(catalog.OptionCorrections) != "":
 		return obstacle("the source has corrections: link a table to a view of it")
@@ -145,11 +149,20 @@ func (i *Import) checkStatus(s *source) error {
 	return nil
 }
 
-// FailedInputs is the row count in the status of a view that depends on one with failed rows.
-const FailedInputs = 1
-
 func (s *source) hasFailedRows() bool {
-	return s.status.ErrorCount > 0 || s.status.Rows == FailedInputs
+	return s.status.ErrorCount > 0 || s.status.Rows == catalog.FailedInputs || s.unreadable()
+}
+
+func (s *source) unreadable() bool {
+	return s.status.Rows == catalog.Unreadable && !s.rules.Has(legacy.FailedRowsOnlyWarn)
+}
+
+// refusesFailedRows reports whether a source that has failed rows cannot be imported. Under an
+// earlier protocol version its owner has not chosen to skip them, unless with on_error = 'skip'.
+func (i *Import) refusesFailedRows(s *source) bool {
+	unchosen := s.def.OnError() == "" && s.rules.Has(legacy.FailedRowsOnlyWarn)
+	return s.unreadable() || s.def.OnError() == catalog.OnErrorFail ||
+		unchosen && !i.Rules.Has(legacy.FailedRowsOnlyWarn)
 }
 
 // omissions describes the rows that the source itself lacks.

@@ -24,7 +24,7 @@ func (s *Snapshot) NoticesOver(cat *catalog.Catalog, p plan.Node) (out []tx.Noti
 	defer Recover(&err)
 	var streams []uint32
 	read := plan.Inputs(p)
-	out = sysunits.FailedRows(read, cat, s.Status)
+	out = sysunits.FailedRows(read, cat, sysunits.Skipped(s.rules, cat, s.Status))
 	for _, id := range read {
 		if def := s.Catalog.ByID(id); def != nil && def.Log() {
 			if def.Of != 0 {

@@ -12,9 +12,11 @@ import (
 	"weir/internal/invariant"
 	"weir/protocol/feature"
 	"weir/stream/batch"
+	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/fn"
 	"weir/stream/plan"
+	"weir/stream/state"
 )
 
 // Lane returns the head of a lane.
@@ -97,11 +99,21 @@ func FailOnFault(rows *engine.Rows, err error) (*engine.Rows, error) {
 
 // Readable returns an error if p reads a relation that is unavailable: 55000 if it is not live, or
 // ErrNotKept if its rows at this height have been pruned.
-func (s *Snapshot) Readable(p plan.Node) error {
-	if rej := sysunits.CheckLive(p, s.Catalog, s.Status); rej != nil {
+func (s *Snapshot) Readable(p plan.Node) (err error) {
+	defer Recover(&err)
+	complete := sysunits.Completeness{Rules: s.rules, Errors: s.failedRows}
+	if rej := sysunits.CheckLive(p, s.Catalog, s.Status, complete); rej != nil {
 		return rej
 	}
 	return s.checkRetained(p)
+}
+
+// failedRows returns the rows of an error relation, or nil if this height does not have them.
+func (s *Snapshot) failedRows(errors *catalog.Relation) state.Reader {
+	if u := units.RowsOf(errors); s.Version.Keeps(u) && s.ShowsErased(errors) == nil {
+		return s.Version.Reader(u)
+	}
+	return nil
 }
 
 // Reasons for suspending a view; see package sysunits.

@@ -48,14 +48,27 @@ func Warnings(list []catalog.Failure, cat *catalog.Catalog) (out []tx.Notice) {
 	return out
 }
 
-// Incomplete rejects a read through a view that has on_error = 'fail' and has omitted rows.
-func Incomplete(list []catalog.Failure, cat *catalog.Catalog) *tx.Reject {
+// Incomplete returns the rejection for the first failure that is catalog.Failure.Refused.
+func Incomplete(list []catalog.Failure, byDefault bool, cat *catalog.Catalog) *tx.Reject {
 	for _, f := range list {
-		if f.Strict != nil {
+		if f.Refused(byDefault) {
 			rej := tx.RejectSQL(catalog.StateFailedRowsError, f.Message())
-			rej.Hint = f.Hint(cat.SchemaName(f.View.Schema))
+			rej.Hint = f.Remedies(cat.SchemaName(f.View.Schema))
 			return rej
 		}
 	}
 	return nil
+}
+
+// KeepsWarning returns the views on which the upgrade that ends legacy.FailedRowsOnlyWarn stores
+// catalog.OnErrorKept, because they would otherwise become unreadable.
+func KeepsWarning(cat *catalog.Catalog, failedRows func(view uint32) uint64) (
+	views []*catalog.Relation,
+) {
+	for _, def := range cat.All() {
+		if def.Kind == catalog.View && def.OnError() == "" && failedRows(def.ID) > 0 {
+			views = append(views, def)
+		}
+	}
+	return views
 }

@@ -6,8 +6,8 @@ import (
 	"weir/stream/plan"
 )
 
-// CheckLive rejects a query that reads a relation which is not live (55000) or is Incomplete.
-func CheckLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject {
+// CheckLive rejects a query that reads a relation which is not live (55000) or is incomplete.
+func CheckLive(p plan.Node, cat *catalog.Catalog, status StatusFunc, c Completeness) *tx.Reject {
 	read := plan.Inputs(p)
 	for _, id := range read {
 		def := cat.ByID(id)
@@ -36,7 +36,7 @@ func CheckLive(p plan.Node, cat *catalog.Catalog, status StatusFunc) *tx.Reject 
 			return suspended(def, st.Reason)
 		}
 	}
-	return Incomplete(Failures(read, cat, status), cat)
+	return c.Check(p, cat, status)
 }
 
 // Reasons for suspending a view, in addition to those of the engine.

@@ -32,8 +32,17 @@ type Reject struct {
 	// Needs is a role whose approval would lift the rejection of a statement in a script, or "".
 	Needs string
 
+	// Example is a row that has caused the rejection, or nil. It must not leave the node as it is.
+	Example *Example `json:"-"`
+
 	// Object is what a violated constraint is about. Programs go by it; no hashed bytes have it.
 	Object
+}
+
+// Example is a detail for those clients that may read all of a relation.
+type Example struct {
+	Relation uint32
+	Detail   string
 }
 
 // Object names what an error is about, as the fields of PostgreSQL's errors do; "": nothing.

@@ -185,7 +185,7 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 			visited += int64(s.Catalog().ByID(id).DependencyCost())
 		}
 		return s.status(id)
-	})
+	}, s.completeness())
 	if rej == nil && !s.X.Rules.Has(legacy.ViewsKeepErasedRows) {
 		rej = s.refuseSuspendedErrors(p)
 	}
@@ -201,11 +201,20 @@ func (s *State) refuseSuspendedErrors(p plan.Node) *tx.Reject {
 	for _, id := range plan.Inputs(p) {
 		if def := s.Catalog().ByID(id); def != nil && def.Kind == catalog.Errors {
 			if st, _ := s.status(def.Of); st.State == catalog.Suspended {
-				return sysunits.CheckLive(&plan.Scan{Relation: def.Of}, s.Catalog(), s.status)
+				return sysunits.CheckLive(&plan.Scan{Relation: def.Of}, s.Catalog(), s.status, s.completeness())
 			}
 		}
 	}
 	return nil
+}
+
+// completeness returns the check for failed rows. A light node cannot read them.
+func (s *State) completeness() sysunits.Completeness {
+	c := sysunits.Completeness{Rules: s.X.Rules, Budget: s.Budget}
+	if _, remote := s.Base.(Remote); !remote {
+		c.Errors = func(def *catalog.Relation) state.Reader { return rows{s, true}.Relation(def.ID) }
+	}
+	return c
 }
 
 // statusesPerUnit is the number of views that can be checked for failed rows per unit of work.
@@ -225,7 +234,8 @@ func (s *State) status(id uint32) (catalog.Status, bool) {
 
 // warnOfFailedRows adds a warning for each view under p that has omitted rows because of errors.
 func (s *State) warnOfFailedRows(p plan.Node) {
-	for _, n := range sysunits.FailedRows(plan.Inputs(p), s.Catalog(), s.status) {
+	skipped := sysunits.Skipped(s.X.Rules, s.Catalog(), s.status)
+	for _, n := range sysunits.FailedRows(plan.Inputs(p), s.Catalog(), skipped) {
 		if !slices.Contains(s.Warnings, n) {
 			s.Warnings = append(slices.Clip(s.Warnings), n)
 		}

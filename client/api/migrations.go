@@ -20,6 +20,8 @@ type Outdated struct {
 	Objects []OutdatedObject `json:"objects"`
 	// Closed are the objects that lose readers in the upgrade to that version.
 	Closed []ClosedObject `json:"closed,omitempty"`
+	// Incomplete are the views with failed rows, on which that upgrade sets on_error = 'warn'.
+	Incomplete []string `json:"incomplete,omitempty"`
 }
 
 // ClosedObject is a relation, a sequence, a model or a definer that an upgrade makes private.

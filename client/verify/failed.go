@@ -1,11 +1,13 @@
 package verify
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/client/verify/refusal"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -63,9 +65,9 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 		}
 	}
 	for _, f := range rep.Failures {
-		if f.Strict != nil {
+		if f.Refused(!protocol.For(uint32(rep.Protocol)).Has(legacy.FailedRowsOnlyWarn)) {
 			return refusal.New(refusal.State, "%s, and %q has on_error = 'fail'", f.Message(),
-				f.Strict.Name)
+				cmp.Or(f.Strict, f.View).Name)
 		}
 		rep.ErrorCount += f.Rows
 	}

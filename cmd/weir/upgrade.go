@@ -40,6 +40,8 @@ type upgraded struct {
 	Outdated []api.OutdatedObject `json:"outdated"`
 	// Closed are the objects that lose readers in the upgrade.
 	Closed []api.ClosedObject `json:"closed,omitempty"`
+	// Incomplete are the views with failed rows, on which the upgrade sets on_error = 'warn'.
+	Incomplete []string `json:"incomplete,omitempty"`
 }
 
 func upgradeCommand(sh *shell) *cobra.Command {
@@ -89,7 +91,7 @@ func (f *upgradeFlags) run(ctx context.Context, v *orgAdmin) error {
 	if err != nil {
 		return err
 	}
-	res.Outdated, res.Closed = list.Objects, list.Closed
+	res.Outdated, res.Closed, res.Incomplete = list.Objects, list.Closed, list.Incomplete
 	replaces := !f.keepViews && slices.ContainsFunc(res.Outdated, replaceable)
 	if len(res.Steps) > 0 {
 		warnOfDraft(sh.err, res.To)
@@ -222,6 +224,10 @@ func (r *upgraded) printPlan(out io.Writer, keepViews bool) {
 			fate = "stays, because of --keep-views"
 		}
 		fmt.Fprintf(out, "  %s %s %s\n", o.Kind, term.Printable(o.Name), term.Printable(fate))
+	}
+	if len(r.Incomplete) > 0 {
+		fmt.Fprintf(out, "\nThese views lack failed rows, and get on_error = 'warn' to stay readable. "+
+			"Correct the rows\nin <view>_errors, and then RESET (on_error): %s\n", printableList(r.Incomplete))
 	}
 	r.printClosed(out)
 }

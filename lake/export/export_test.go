@@ -219,7 +219,7 @@ func TestRefusals(t *testing.T) {
 	n := start(t, protocol.Newest)
 	n.sql("CREATE TABLE m (a int[]); CREATE TABLE d (t time); CREATE VIEW plain AS TABLE d",
 		"CREATE STREAM c (n int) WITH (corrections = true); CREATE TABLE t (n int)",
-		"CREATE MATERIALIZED VIEW low AS SELECT 1 / n AS x FROM t",
+		"CREATE MATERIALIZED VIEW low WITH (on_error = 'warn') AS SELECT 1 / n AS x FROM t",
 		"CREATE MATERIALIZED VIEW high AS SELECT count(*) FROM low",
 		"INSERT INTO m VALUES ('{{1}}'); INSERT INTO d VALUES ('24:00'); INSERT INTO t VALUES (0)")
 	n.sql("CREATE TABLE many (n int); INSERT INTO many SELECT generate_series(1, 100)",
@@ -239,6 +239,8 @@ func TestRefusals(t *testing.T) {
 	if r := n.sync(e); len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0], "low") {
 		t.Errorf("warnings: %q", r.Warnings)
 	}
+	n.sql("ALTER MATERIALIZED VIEW low RESET (on_error)")
+	n.refuses(e, "1 row that failed")
 	e.Relation = "t"
 	n.refuses(e, "another relation")
 	other := start(t, protocol.Newest)

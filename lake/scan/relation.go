@@ -246,9 +246,8 @@ func (r *Relation) proveFailures(ctx context.Context) error {
 	}
 	lookup := func(id uint32) (*catalog.Relation, uint64) { return defs[id], counts[id] }
 	for _, f := range catalog.Failures([]uint32{r.Def.ID}, lookup) {
-		if f.Strict != nil {
-			return reject("55000", f.Hint(""), "%s, and %q has on_error = 'fail'", f.Message(),
-				f.Strict.Name)
+		if f.Refused(r.Status.Rows == catalog.Unreadable) {
+			return reject("55000", f.Remedies(""), "%s", f.Message())
 		}
 		r.Warnings = append(r.Warnings, f.Message())
 	}

@@ -13,7 +13,6 @@ import (
 	"weir/node/session"
 	"weir/node/subscribe"
 	"weir/stream/catalog"
-	"weir/stream/plan"
 	"weir/stream/sql"
 )
 
@@ -113,7 +112,8 @@ func (p *position) readStatus(s session.State, when string) error {
 	if err := checkLive(p.def, status, when); err != nil {
 		return err
 	}
-	if rej := sysunits.CheckLive(&plan.Scan{Relation: p.def.ID}, s.Catalog(), s.Status); rej != nil {
+	failed := sysunits.Failures([]uint32{p.def.ID}, s.Catalog(), s.Status)
+	if rej := sysunits.Incomplete(failed, status.Rows == catalog.Unreadable, s.Catalog()); rej != nil {
 		return session.ClientError(rej)
 	}
 	for _, n := range sysunits.FailedRows([]uint32{p.def.ID}, s.Catalog(), s.Status) {

@@ -47,8 +47,8 @@ func followHeaders(t *testing.T, node *nodetest.Network, url string) *lightclien
 func TestFailedRowsAreNotOmittedSilently(t *testing.T) {
 	node, exec := startNode(t)
 	exec("CREATE TABLE t (n int PRIMARY KEY)")
-	exec("CREATE MATERIALIZED VIEW lenient AS SELECT 1 / n AS x FROM t")
-	exec("CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT 1 / n AS x FROM t")
+	exec("CREATE MATERIALIZED VIEW lenient WITH (on_error = 'warn') AS SELECT 1 / n AS x FROM t")
+	exec("CREATE MATERIALIZED VIEW exact AS SELECT 1 / n AS x FROM t")
 	feed := changefeed.Feed{From: exec("INSERT INTO t VALUES (1)"), Every: 1}
 	exec("INSERT INTO t VALUES (0)")
 	feed.UpTo = exec("INSERT INTO t VALUES (2)")

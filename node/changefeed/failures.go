@@ -25,7 +25,7 @@ type failures struct {
 	warner  subscribe.Warner
 }
 
-// check attaches warnings to a chunk, or returns an error under on_error = 'fail'.
+// check attaches warnings to a chunk, or returns an error if the view cannot be read.
 func (f *failures) check(led *ledger.Ledger, p *subscribe.Chunk) error {
 	if f.states != nil && p.Height == f.height {
 		return nil
@@ -35,7 +35,7 @@ func (f *failures) check(led *ledger.Ledger, p *subscribe.Chunk) error {
 		f.states = nil
 		return err
 	}
-	if rej := sysunits.Incomplete(list, f.schemas); rej != nil {
+	if rej := sysunits.Incomplete(list, f.states[f.view].unreadable, f.schemas); rej != nil {
 		return &pgwire.Error{
 			SQLState: rej.SQLState, Message: fmt.Sprintf("%s at height %d", rej.Message, p.Height),
 			Hint: rej.Hint + " Restart with a snapshot after the rows are corrected.",

@@ -19,7 +19,8 @@ type relationState struct {
 	reason string
 	errors uint64 // number of rows that a view has omitted because of errors
 
-	imports catalog.Imports
+	imports    catalog.Imports
+	unreadable bool // see catalog.Unreadable
 }
 
 var catalogUnit = units.System(units.KindCatalog)
@@ -70,7 +71,7 @@ func (l *relationState) set(key, leaf []byte) error {
 			return fmt.Errorf("status of a relation: %w", err)
 		}
 		l.state, l.reason, l.errors = st.State, st.Reason, st.ErrorCount
-		l.imports = st.Imports()
+		l.imports, l.unreadable = st.Imports(), st.Rows == catalog.Unreadable
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"weir/app"
+	"weir/app/sysunits"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/protocol/feature"
@@ -42,6 +43,12 @@ func of(
 	}
 	if err := snap.Readable(st.Plan); err != nil {
 		return nil, err
+	}
+	// A range proof has the number of failed rows, but does not show which groups they belong to.
+	whole := sysunits.Completeness{Rules: snap.Rules()}
+	if rej := whole.Check(st.Plan, snap.Catalog, snap.Status); rej != nil {
+		rej.Hint = "An attested answer proves the groups that have no failed rows. " + rej.Hint
+		return nil, rej
 	}
 	codec := snap.Rules().PlanCodec()
 	e := &verify.Evidence{

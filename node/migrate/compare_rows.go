@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"weir/app"
+	"weir/app/tx"
 	"weir/app/units"
 	"weir/client/api"
 	"weir/node/pgcatalog/deparse"
@@ -73,16 +74,20 @@ func (p *previewer) compare(ctx context.Context, was, now *catalog.Relation, hid
 		was, d.Reason = nil, "it has no result today"
 	}
 	for _, side := range []struct {
-		s *app.Snapshot
-		r *catalog.Relation
-		v *version
-	}{{p.today, was, &before}, {fork, now, &after}} {
+		s    *app.Snapshot
+		r    *catalog.Relation
+		v    *version
+		when string
+	}{{p.today, was, &before, "today"}, {fork, now, &after, "afterwards"}} {
 		if side.r == nil {
 			continue
 		}
 		var free func()
 		side.v.rows, free, err = p.query(ctx, side.s, "TABLE "+relationName(side.s.Catalog, side.r))
-		if err != nil {
+		if rej := tx.AsReject(err); rej != nil && rej.SQLState == catalog.StateFailedRowsError {
+			d.Reason = cmp.Or(d.Reason, rej.Message) + "; it has no result " + side.when
+			continue
+		} else if err != nil {
 			return d, err
 		}
 		defer free()
@@ -138,7 +143,7 @@ func failedRows(before, after *app.Snapshot, was, now *catalog.Relation) string 
 	if n+m == 0 {
 		return ""
 	}
-	return fmt.Sprintf("failed rows, which it leaves out: %d before, %d after", n, m)
+	return fmt.Sprintf("failed rows: %d before, %d after", n, m)
 }
 
 func sameRows(before, after *app.Snapshot, was, now *catalog.Relation) bool {

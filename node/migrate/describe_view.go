@@ -67,7 +67,7 @@ func (p *describer) viewOptions(o *object, fixed func(name, value string)) {
 			fixed(name, sqlquote.Literal(text))
 		}
 	}
-	if text := r.Options.Get(catalog.OptionOnError); text != "" && text != "warn" {
+	if text := r.OnError(); text != "" {
 		o.option(catalog.OptionOnError, sqlquote.Literal(text), true)
 	}
 	settings := sql.RecordedSettings(r.Options)

@@ -9,6 +9,7 @@ import (
 
 	"weir/app"
 	"weir/app/auth"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/client/api"
@@ -68,6 +69,12 @@ func (m *Migrator) Outdated(ctx context.Context, version uint32, role string) (
 	}
 	r.listRemoved(all)
 	out := &api.Outdated{Height: m.today.Height(), Objects: r.found}
+	if bug := legacy.FailedRowsOnlyWarn; m.today.Rules().Has(bug) && !r.rules.Has(bug) {
+		failedRows := func(id uint32) uint64 { return statusOf(m.today, id).ErrorCount }
+		for _, view := range sysunits.KeepsWarning(m.today.Catalog, failedRows) {
+			out.Incomplete = append(out.Incomplete, qualify(now.cat.SchemaName(view.Schema), view.Name))
+		}
+	}
 	if m.today.Rules().Has(legacy.NewObjectsArePublic) && !r.rules.Has(legacy.NewObjectsArePublic) {
 		out.Closed, err = m.closedObjects()
 	}

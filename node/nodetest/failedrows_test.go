@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"weir/client/api"
 	"weir/client/changes"
 	"weir/client/verdict"
@@ -21,6 +23,7 @@ const (
 		`See "owed_errors".`
 	createInvoices = "CREATE TABLE invoice (id int PRIMARY KEY, amount text)"
 	owedQuery      = "SELECT id, amount::numeric AS eur FROM invoice"
+	createLaxOwed  = "CREATE MATERIALIZED VIEW owed WITH (on_error = 'warn') AS " + owedQuery
 	createTotal    = "CREATE MATERIALIZED VIEW total AS SELECT sum(eur) AS eur FROM owed"
 )
 
@@ -56,7 +59,7 @@ func TestFailedRowsWarnEveryReader(t *testing.T) {
 			if n.old != nil {
 				n.write("CREATE MATERIALIZED VIEW owed AS "+owedQuery, createTotal)
 			} else {
-				n.warns("CREATE MATERIALIZED VIEW owed AS "+owedQuery, owedWarning)
+				n.warns(createLaxOwed, owedWarning)
 				n.warns(createTotal, totalWarning)
 			}
 			broken := n.height()
@@ -99,8 +102,7 @@ func TestFailedRowsWarnEveryReader(t *testing.T) {
 func TestProofCannotHideFailedRows(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10'), (2, '1,5')",
-		"CREATE MATERIALIZED VIEW owed AS "+owedQuery, createTotal,
-		"CREATE MATERIALIZED VIEW top AS TABLE total")
+		createLaxOwed, createTotal, "CREATE MATERIALIZED VIEW top AS TABLE total")
 	_, file := n.proven("TABLE top")
 	for _, kept := range [][2]int{{0, 0}, {0, 1}, {1, 2}} {
 		e, err := verify.Decode(file)
@@ -121,7 +123,7 @@ func TestProofCannotHideFailedRows(t *testing.T) {
 func TestOnErrorFailRefusesReads(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	n.run(createInvoices, "INSERT INTO invoice VALUES (1, '10')", "CREATE TABLE bill (eur numeric)",
-		"CREATE MATERIALIZED VIEW owed AS "+owedQuery,
+		createLaxOwed,
 		"CREATE MATERIALIZED VIEW total WITH (on_error = 'fail') AS SELECT sum(eur) AS eur FROM owed",
 		"CREATE MATERIALIZED VIEW top AS TABLE total", "CREATE VIEW plain AS TABLE top")
 	n.expect("SELECT reloptions FROM pg_class WHERE relname = 'total'", "{on_error=fail}")
@@ -152,4 +154,53 @@ func TestOnErrorFailRefusesReads(t *testing.T) {
 	restored := n.restored()
 	restored.run("INSERT INTO invoice VALUES (3, 'x')")
 	restored.refuses("TABLE plain", "22000", `"owed" has on_error`)
+}
+
+func TestFailedRowsAreRefusedByDefault(t *testing.T) {
+	n := startViewNet(t, protocol.Newest)
+	const query = " AS SELECT customer, sum(%s) AS eur FROM invoice GROUP BY 1"
+	n.run("CREATE STREAM invoice (customer text, amount text)", "CREATE TABLE bill (eur numeric)",
+		"CREATE MATERIALIZED VIEW owed"+fmt.Sprintf(query, "amount::numeric"), createTotal,
+		"ALTER MATERIALIZED VIEW total SET (on_error = 'warn')",
+		"CREATE ROLE reader", "GRANT SELECT ON owed TO reader",
+		"CREATE PROCEDURE charge() LANGUAGE plpgsql AS 'BEGIN INSERT INTO bill TABLE total; END'",
+		"INSERT INTO invoice VALUES ('a', '10'), ('b', '5')")
+	whole := n.height()
+	n.run("INSERT INTO invoice VALUES ('a', '1,500')")
+	for _, text := range []string{
+		"TABLE owed", "TABLE total", "SELECT eur FROM owed WHERE customer = 'a'", "CALL charge()",
+		"INSERT INTO bill TABLE total", "COPY (TABLE owed) TO STDOUT", "SUBSCRIBE total",
+	} {
+		n.refuses(text, "22000", "TRY_CAST")
+	}
+	n.refuses("TABLE owed", "22000", "Row (a, 1,500) has failed")
+	n.run("SET ROLE reader")
+	_, err := n.try("TABLE owed")
+	if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Code != "22000" || e.Detail != "" {
+		t.Errorf("a reader of the view alone: %#v", err)
+	}
+	n.run("RESET ROLE")
+
+	const other = "SELECT eur FROM owed WHERE customer = 'b'"
+	n.warns(other)
+	n.warns("BEGIN; INSERT INTO bill " + other + "; " + other + "; COMMIT")
+	n.run("PREPARE p AS SELECT eur FROM owed WHERE customer = $1")
+	for range 3 {
+		n.expect("EXECUTE p('b')", "5")
+		n.refuses("EXECUTE p('a')", "22000", "")
+	}
+	_, ranges := n.web.ProveRanges(t.Context(), other)
+	_, following := n.feedWarnings("total", whole)
+	for _, err := range []error{ranges, following} {
+		if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "22000" {
+			t.Errorf("over HTTP: %v", err)
+		}
+	}
+
+	n.run("ALTER MATERIALIZED VIEW owed SET (on_error = 'warn')")
+	n.warns("TABLE total", totalWarning)
+	n.restored().expect("TABLE total", "15")
+	n.run("CREATE OR REPLACE MATERIALIZED VIEW owed WITH (on_error = DEFAULT)" +
+		fmt.Sprintf(query, "TRY_CAST(replace(amount, ',', '') AS numeric)"))
+	n.await("TABLE total", "1515")
 }

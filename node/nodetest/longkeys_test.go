@@ -85,7 +85,7 @@ func TestLongKeysDropNoRow(t *testing.T) {
 func TestWidestRowOfAView(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE part (id int PRIMARY KEY, a text, size int)",
-		"CREATE MATERIALIZED VIEW wide AS "+
+		"CREATE MATERIALIZED VIEW wide WITH (on_error = 'warn') AS "+
 			"SELECT a, a a1, a a2, a a3, a a4, a a5, left(a, size) b FROM part",
 		"CREATE MATERIALIZED VIEW ranked AS SELECT *, rank() OVER (ORDER BY b) r FROM wide")
 	// minus the NULL bitmap, the lengths and six values

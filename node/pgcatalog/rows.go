@@ -138,7 +138,11 @@ func (t *tables) class(id int, name, kind string, of *catalog.Relation, columns 
 func reloptions(r *catalog.Relation) (list []string) {
 	for _, name := range append(value.SettingNames(), catalog.OptionOnError, catalog.OptionInvoker,
 		catalog.OptionCheck) {
-		if to := r.Options.Get(name); to != "" {
+		to := r.Options.Get(name)
+		if name == catalog.OptionOnError {
+			to = r.OnError()
+		}
+		if to != "" {
 			list = append(list, name+"="+to)
 		}
 	}

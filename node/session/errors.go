@@ -7,6 +7,7 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/engine"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -36,6 +37,15 @@ func ClientError(err error) error {
 	}
 	if errors.Is(err, context.Canceled) {
 		return &pgwire.Error{SQLState: "57014", Message: "canceling statement due to user request"}
+	}
+	return err
+}
+
+// withExample adds the tx.Example of a rejection as its detail, if the client may read it.
+func withExample(err error, mayRead func(plan.Node) error) error {
+	rej := tx.AsReject(err)
+	if rej != nil && rej.Example != nil && mayRead(&plan.Scan{Relation: rej.Example.Relation}) == nil {
+		rej.Detail = rej.Example.Detail
 	}
 	return err
 }

@@ -82,7 +82,9 @@ func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string
 func (n *Sessions) Answer(ctx context.Context, q *Query) (*HeldAnswer, []*pgwire.Error, error) {
 	a, err := n.Queries.Answer(ctx, q.State, q.Plan)
 	if err != nil {
-		return nil, nil, evaluationError(err)
+		return nil, nil, evaluationError(withExample(err, func(p plan.Node) error {
+			return cmp.Or(q.MayRead(p), authn.MayRead(ctx, q.State, p))
+		}))
 	}
 	missing, err := q.State.Notices(q.Plan)
 	if err != nil {
@@ -142,7 +144,9 @@ func (s *session) selectRows(ctx context.Context, q *Query, out pgwire.RowWriter
 	if to.err != nil {
 		return "", to.err
 	} else if err != nil {
-		return "", evaluationError(err)
+		return "", evaluationError(withExample(err, func(p plan.Node) error {
+			return q.State.MayRead(s.currentRole(), p)
+		}))
 	}
 	defer a.Free()
 	if err := to.begin(); err != nil {

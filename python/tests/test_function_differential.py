@@ -192,7 +192,8 @@ def test_sql_returns_what_python_returns_or_fails(functions):
     types |= {"datetime": "timestamp", "timedelta": "interval"}
     kinds = {name: kind.removesuffix(" | None") for name, kind in programs.PARAMETERS.items()}
     columns = ", ".join(f"{name} {types.get(kind, kind)}" for name, kind in kinds.items())
-    view = "CREATE MATERIALIZED VIEW {}_view AS SELECT id, {} AS result FROM inputs"
+    view = "CREATE MATERIALIZED VIEW {}_view WITH (on_error = 'warn') AS "
+    view += "SELECT id, {} AS result FROM inputs"
     at_once = 28
     differences = []
     with Network() as network:

@@ -281,9 +281,9 @@ def test_rows_that_fail_in_a_view_are_not_left_out_silently(con):
     with pytest.raises(weir.Error, match="division by zero"):
         half.execute()
     with pytest.warns(Warning, match="left out 1 row"):
-        assert rows(con.create_materialized_view("lenient", half)) == [[0.5]]
+        assert rows(con.create_materialized_view("lenient", half, on_error="warn")) == [[0.5]]
     with pytest.raises(weir.Error) as refused:
-        con.create_materialized_view("strict", half, on_error="fail")
+        con.create_materialized_view("strict", half)
     assert refused.value.sqlstate == "22000"
 
 

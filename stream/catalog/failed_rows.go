@@ -8,9 +8,15 @@ import (
 
 // Options of materialized views.
 const (
-	// OptionOnError is OnErrorFail if reading the view must fail while any of its rows have failed.
+	// OptionOnError says whether a view with failed rows can be read. Without it, that depends on the
+	// protocol version. See Relation.OnError.
 	OptionOnError = "on_error"
-	OnErrorFail   = "fail"
+	// OnErrorFail refuses reads even for the rows that a view below has chosen to skip.
+	OnErrorFail = "fail"
+	OnErrorWarn = "warn"
+	// OnErrorKept is the OnErrorWarn that an upgrade has stored. Since the view behaves as before, it
+	// is no part of its Meaning, and the approvals and the hash of its rules stay valid.
+	OnErrorKept = "kept"
 	// With OnErrorSkip, a view that catches up leaves out a row of a stream that would suspend it.
 	OnErrorSkip = "skip"
 	// OptionLongKeys is set if the view stores rows with keys of any length. This is a property of the
@@ -20,6 +26,25 @@ const (
 	// OptionInputViews lists the inputs that are materialized views, so that the verifier of a proof
 	// knows which error counts the proof must include.
 	OptionInputViews = "weir.input_views"
+)
+
+// OnError returns OptionOnError as a statement would set it, or "".
+func (r *Relation) OnError() string {
+	if text := r.Options.Get(OptionOnError); text != OnErrorKept {
+		return text
+	}
+	return OnErrorWarn
+}
+
+// SkipsFailedRows reports whether r is a view whose owner accepts results without its failed rows.
+func (r *Relation) SkipsFailedRows() bool {
+	return r != nil && (r.OnError() == OnErrorWarn || r.OnError() == OnErrorSkip)
+}
+
+// Values of Status.Rows for a live view. They tell those who lack the definitions below it.
+const (
+	FailedInputs = 1 // a view below it has failed rows
+	Unreadable   = 2 // it has a Failure that is Refused; takes precedence, from protocol version 5 on
 )
 
 // LongKeys reports whether OptionLongKeys is set.
@@ -48,7 +73,7 @@ func (c *Catalog) NoteInputViews(r *Relation) {
 // SQLSTATEs reported when reading a view from which failed rows are missing.
 const (
 	StateFailedRows      = "01F01" // as a warning
-	StateFailedRowsError = "22000" // as an error, under on_error = 'fail'
+	StateFailedRowsError = "22000" // as an error
 )
 
 // Failure describes a materialized view that omits rows because their evaluation failed.
@@ -116,6 +141,12 @@ func (w *failureWalk) visit(id uint32, read, strict *Relation) {
 	}
 }
 
+// Refused reports whether the failure is an error for readers. byDefault is set for the protocol
+// versions in which that holds unless the view has chosen otherwise.
+func (f Failure) Refused(byDefault bool) bool {
+	return f.Strict != nil || byDefault && f.View.OnError() == ""
+}
+
 // Message returns the text of the warning or error.
 func (f Failure) Message() string {
 	rows := fmt.Sprintf("%d rows that failed", f.Rows)
@@ -140,4 +171,14 @@ func (f Failure) Hint(schema string) string {
 		return fmt.Sprintf("See %s. %q has on_error = 'fail'.", name, f.Strict.Name)
 	}
 	return "See " + name + "."
+}
+
+// Remedies is the Hint for a failure that is Refused.
+func (f Failure) Remedies(schema string) string {
+	if f.Strict != nil {
+		return f.Hint(schema)
+	}
+	return f.Hint(schema) + " Correct or delete the rows, or replace the query with one that handles " +
+		"them, as TRY_CAST does. To accept results without them, the owner can run ALTER MATERIALIZED " +
+		"VIEW ... SET (on_error = 'warn')."
 }

@@ -180,7 +180,7 @@ func (o Object) Meaning() Digest {
 		r.Uniques[i].ID, r.Uniques[i].Name = 0, "" // TRUNCATE creates the indexes anew
 	}
 	r.Options = slices.DeleteFunc(slices.Clone(r.Options), func(e Option) bool {
-		return slices.Contains(bookkeeping, e.Name)
+		return slices.Contains(bookkeeping, e.Name) || e == Option{OptionOnError, OnErrorKept}
 	})
 	return sha256.Sum256(AppendDefinition([]byte{byte(LeafDefinition)}, &r))
 }

@@ -6,9 +6,12 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/compile"
+	"weir/stream/failure"
 	"weir/stream/operator"
 	"weir/stream/plan"
 	"weir/stream/row"
@@ -82,6 +85,10 @@ type view struct {
 	timed    bool  // see circuit.Circuit.Timed
 	lateness int64 // see Engine.Lateness
 	buffers  []operator.Scratch
+
+	rules protocol.Rules // under which it was defined
+	// periods is nil unless the plan applies different queries to different periods.
+	periods *failure.Tracer
 }
 
 // New returns an engine without relations.
@@ -208,7 +215,11 @@ func (e *Engine) compile(def *catalog.Relation, p plan.Node) (*view, error) {
 	v.sink.Reuse, v.sink.LongKeys = e.cfg.Reuse, def.LongKeys()
 	v.sink.ExactValues = def.ExactValues()
 	v.errSink = operator.NewSink(operator.ErrorKey(), operator.ErrorTypes())
-	v.buffers = buffersOf(v)
+	v.buffers, v.rules = buffersOf(v), protocol.For(def.DefinedUnder())
+	if def.Options.Get(catalog.OptionCutover) != "" && !v.rules.Has(legacy.RowsFailOutsideTheirQuery) {
+		v.periods = &failure.Tracer{}
+		v.periods.Add(failure.Result, p, nil)
+	}
 	return v, nil
 }
 

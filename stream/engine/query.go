@@ -107,6 +107,8 @@ func (env *Env) context() *operator.Context {
 		Env:    fn.Env{Now: env.BlockTime, Clock: env.Clock, Meter: env.Calls},
 		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Rules: env.Rules,
 		Watch: env.Watch,
+
+		NullForFailedAggregates: env.Replayed && env.Rules.Has(legacy.FailedMatchAggregateIsNull),
 	}
 	// Polling would divide the work of a metered query differently, and its meter outlives it.
 	if env.limit(ctx); env.Watch != nil && env.Budget == nil {

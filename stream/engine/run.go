@@ -6,6 +6,7 @@ import (
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
+	"weir/stream/failure"
 	"weir/stream/fn"
 	"weir/stream/operator"
 	"weir/stream/state"
@@ -71,7 +72,7 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: seg.BlockTime, Meter: fn.NewMeter(seg.CallWork, math.MaxInt64)},
 		Errors: operator.NewErrors(), MaxRows: e.cfg.Limits.MaxStepRows, Rules: seg.Rules,
-		Freeing: seg.Freeing,
+		Freeing: seg.Freeing, NullForFailedAggregates: v.rules.Has(legacy.FailedMatchAggregateIsNull),
 	}
 	ctx.Env.Limits = fn.LimitsFor(v.sink.LongKeys) // as in catalog.Relation.Limits
 	patterns := !seg.Rules.Has(legacy.UnmeteredPatterns)
@@ -116,6 +117,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 	drained := ctx.Done - ctx.Inner
 	out, work := e.stepCircuit(a, ctx)
 	v.heir.inheritErrors(ctx, a)
+	v.discardErrorsOfOtherPeriods(ctx)
 	rows, sunk := out.Rows, ctx.Count(out.Rows)
 	if len(moved) > 0 {
 		if rows != nil {
@@ -162,6 +164,20 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 		Meter:      m,
 		OverBudget: m.Rows > e.cfg.Limits.StepRows, Filling: v.fill != nil,
 	}}
+}
+
+// discardErrorsOfOtherPeriods forgets the rows that have failed in a query whose results for them
+// the view would discard. That depends only on the row, so a retraction meets the same fate.
+func (v *view) discardErrorsOfOtherPeriods(ctx *operator.Context) {
+	if v.periods == nil {
+		return
+	}
+	t := *v.periods
+	t.Env, t.Pay = ctx.Env, func(work int64) bool {
+		ctx.Charge(work, 0)
+		return true
+	}
+	ctx.Errors.Keep(func(op int64, input string) bool { return t.Affects(failure.Result, op, input) })
 }
 
 // chargeStore charges for writing rows to the given number of trees: the relation's own and those

@@ -18,6 +18,9 @@ const (
 	MaxErrorText       = 1024 // the readable form is cut at a character
 )
 
+// ErrorInputHead is the length of the head that is kept of a long row.
+const ErrorInputHead = MaxErrorInput - sha256.Size
+
 // SinkOp is the operator number of the materialisation; plan nodes count from 1 in preorder.
 const SinkOp = 0
 
@@ -108,6 +111,19 @@ func (e *Errors) AddFrom(op int, rows *batch.Batch, i int) {
 	e.b.Add(failed, rows.Weight(i))
 }
 
+// Keep discards the collected rows for which keep, given their operator and input, returns false.
+func (e *Errors) Keep(keep func(op int64, input string) bool) {
+	rows := e.Rows()
+	if e.b = nil; rows == nil {
+		return
+	}
+	for i := range rows.Len {
+		if op := rows.Cols[0].Ints[i]; keep(op, rows.Cols[3].Datum(i).S) {
+			e.AddFrom(int(op), rows, i)
+		}
+	}
+}
+
 // Rows returns what was collected; nil for nothing.
 func (e *Errors) Rows() *batch.Batch {
 	if e.b == nil {
@@ -122,7 +138,7 @@ func CutErrorInput(b []byte) []byte {
 		return b
 	}
 	h := sha256.Sum256(b)
-	return append(b[:MaxErrorInput-len(h)], h[:]...)
+	return append(b[:ErrorInputHead], h[:]...)
 }
 
 // CutText cuts s to at most n bytes at a character.

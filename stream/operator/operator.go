@@ -65,6 +65,8 @@ type Context struct {
 	Done int64
 	// Rules select the prices of work.
 	Rules protocol.Rules
+	// NullForFailedAggregates selects legacy.FailedMatchAggregateIsNull.
+	NullForFailedAggregates bool
 	// DrainRows bounds the rows that a Timed operator moves in the step because time passed; 0: it
 	// moves all that are due.
 	DrainRows int

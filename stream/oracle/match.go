@@ -183,7 +183,7 @@ func (w *matcher) allowed(way []found) bool {
 	if define == nil {
 		return true
 	}
-	d, err := expr.EvalRow(define, w.navs(way, 0, define), w.e.in.Env)
+	d, err := w.eval(define, way, way, 0)
 	if err != nil && !w.failed[last] {
 		w.failed[last] = true
 		w.e.fail(w.op, w.n.Symbols[last.symbol], err.SQLState, Row{w.rows[last.at], 1})
@@ -204,15 +204,8 @@ func (w *matcher) measures(sofar, whole []found, at found, number int) []Row {
 		vals = append(vals, in[w.n.TimeCol])
 	}
 	lead := len(vals)
-	navs := w.navs(sofar, number, w.n.Measures...)
-	final := w.navs(whole, number, w.n.Measures...)
-	for i, v := range w.n.Navs {
-		if v.Final {
-			navs[i] = final[i]
-		}
-	}
 	for i, m := range w.n.Measures {
-		d, err := expr.EvalRow(m, navs, w.e.in.Env)
+		d, err := w.eval(m, sofar, whole, number)
 		if err != nil {
 			w.e.fail(w.op, w.n.Names[lead+i], err.SQLState, Row{in, 1})
 			return nil
@@ -238,15 +231,14 @@ func (w *matcher) stands(symbol, name int) bool {
 	return slices.Contains(w.n.Subsets[name-len(w.n.Symbols)].Symbols, symbol)
 }
 
-// navs computes the navigations that some expressions read.
-func (w *matcher) navs(way []found, number int, readers ...expr.Expr) []value.Datum {
+// eval computes the navigations that an expression reads, and then the expression.
+func (w *matcher) eval(e expr.Expr, sofar, whole []found, number int) (value.Datum, *value.Error) {
 	out := make([]value.Datum, len(w.n.Navs))
-	var read []int
-	for _, e := range readers {
-		read = append(read, expr.Columns(e)...)
-	}
-	for _, i := range read {
-		v := w.n.Navs[i]
+	for _, i := range expr.Columns(e) {
+		v, way := w.n.Navs[i], sofar
+		if v.Final {
+			way = whole
+		}
 		var of []int // rows of the symbol
 		for _, f := range way {
 			if w.stands(f.symbol, v.Symbol) {
@@ -263,7 +255,10 @@ func (w *matcher) navs(way []found, number int, readers ...expr.Expr) []value.Da
 			for _, at := range of {
 				rows = append(rows, Row{w.rows[at], 1})
 			}
-			out[i], _ = fold(v.Call, w.n.Input.Schema(), Consolidate(rows), nil)
+			d, err := fold(v.Call, w.n.Input.Schema(), Consolidate(rows), nil)
+			if out[i] = d; err != nil {
+				return d, err
+			}
 		default:
 			k := v.Offset
 			if v.Kind == plan.NavLast {
@@ -277,7 +272,7 @@ func (w *matcher) navs(way []found, number int, readers ...expr.Expr) []value.Da
 			}
 		}
 	}
-	return out
+	return expr.EvalRow(e, out, w.e.in.Env)
 }
 
 func (w *matcher) skip(at int, way []found) int {

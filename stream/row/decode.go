@@ -25,6 +25,17 @@ func DecodeRow(types []value.Type, b []byte) ([]value.Datum, error) {
 	return ds, nil
 }
 
+// DecodePrefix returns the values of the columns that are complete in the first bytes of a row.
+func DecodePrefix(types []value.Type, b []byte) (ds []value.Datum) {
+	r := reader{b: b}
+	r.row(types, func(_ int, d value.Datum) {
+		if !r.bad {
+			ds = append(ds, d)
+		}
+	})
+	return ds
+}
+
 // DecodeRowInto appends a decoded row to cols, whose types say what to expect. On an error some
 // of cols have grown: the caller discards them.
 func DecodeRowInto(cols []*value.Vec, b []byte) error {

@@ -125,7 +125,7 @@ for (const protocol of [4, LATEST_PROTOCOL]) {
     test("reports the failed rows and the status of views", async () => {
       const height = await sql.execute(`
         CREATE TABLE d (k int PRIMARY KEY, n int); INSERT INTO d VALUES (1, 0), (2, 5), (3, 5);
-        CREATE MATERIALIZED VIEW quotients AS SELECT 10 / n AS q FROM d;
+        CREATE MATERIALIZED VIEW quotients WITH (on_error = 'warn') AS SELECT 10 / n AS q FROM d;
         CREATE MATERIALIZED VIEW total AS SELECT sum(q) FROM quotients;`);
       const total = await verifier.range("total", { minHeight: height });
       assert.deepEqual(
@@ -141,6 +141,8 @@ for (const protocol of [4, LATEST_PROTOCOL]) {
       const created = await sql.execute(`
         CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT count(*) FROM quotients`);
       await assert.rejects(verifier.range("exact", { minHeight: created }), { sqlstate: "22000" });
+      const reset = await sql.execute("ALTER MATERIALIZED VIEW quotients RESET (on_error)");
+      await assert.rejects(verifier.range("total", { minHeight: reset }), { sqlstate: "22000" });
       const minHeight = await sql.execute("ALTER MATERIALIZED VIEW total SUSPEND");
       await assert.rejects(verifier.range("total", { minHeight }), { sqlstate: "55000" });
       assert.equal((await verifier.describe("total")).status.state, "suspended");

@@ -37,7 +37,7 @@ function viewCondition({ state, reason, errors, work = 0 }, { debt, step_debt: m
   if (work >= BUSY * allowance) return condition("wait", "slow", `It did ${count(work)} units of work in a recent block, and is allowed ${count(allowance)}.`);
   if (warning) return condition("wait", "at risk", warning);
   if (next) return condition("wait", "being replaced", `Its new query is ${next}.`);
-  if (errors) return condition("wait", some(errors, "failed row"), "It omits the rows that raised an error.");
+  if (errors) return condition("wait", some(errors, "failed row"), "Rows raised an error. Results that lack them are refused, unless its owner skips them.");
   return condition("", "live");
 }
 

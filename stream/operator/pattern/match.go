@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"weir/stream/batch"
-	"weir/stream/expr"
 	"weir/stream/operator"
 	"weir/stream/row"
 	"weir/stream/state"
@@ -191,7 +190,7 @@ func (m *Match) measure(
 	navs := m.spec.measures.navs
 	s.read(navs, number)
 	if !m.spec.AllRows {
-		m.measureRow(ctx, out, s.rows[s.start], s.values, weight)
+		m.measureRow(ctx, out, s, s.rows[s.start], weight)
 		return
 	}
 	running := slices.DeleteFunc(slices.Clone(navs), func(i int) bool { return m.spec.Navs[i].Final })
@@ -200,14 +199,14 @@ func (m *Match) measure(
 	for i, symbol := range symbols {
 		s.push(int(symbol))
 		s.read(running, number)
-		m.measureRow(ctx, out, s.rows[s.start+i], s.values, weight)
+		m.measureRow(ctx, out, s, s.rows[s.start+i], weight)
 	}
 }
 
 // measureRow emits one output row with its measures. If a measure fails, the row goes to the error
 // relation instead.
 func (m *Match) measureRow(
-	ctx *operator.Context, out *batch.Builder, of, navs []value.Datum, weight int64,
+	ctx *operator.Context, out *batch.Builder, s *matchSearch, of []value.Datum, weight int64,
 ) {
 	charge(ctx, rowWork+valueWork*int64(len(m.types))+m.spec.measures.work)
 	vals := make([]value.Datum, 0, len(m.types))
@@ -219,7 +218,7 @@ func (m *Match) measureRow(
 		vals = append(vals, of[c])
 	}
 	for i, e := range m.spec.Measures {
-		d, err := expr.EvalRow(e, navs, ctx.Env)
+		d, err := s.eval(e)
 		if err != nil {
 			m.fail(ctx, m.spec.Names[i], err.SQLState, of, weight)
 			return

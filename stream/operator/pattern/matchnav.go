@@ -2,6 +2,7 @@ package pattern
 
 import (
 	"weir/stream/agg"
+	"weir/stream/expr"
 	"weir/stream/operator"
 	"weir/stream/value"
 )
@@ -22,6 +23,8 @@ type partialMatch struct {
 	pushes     int64
 	aggregates []*aggregate  // indexed by navigation; nil until first read
 	values     []value.Datum // the most recently read value of each navigation
+	// failures has the error of each aggregate that failed when it was last read.
+	failures map[int]*value.Error
 }
 
 // matchedRow is a row of a match together with the unique sequence number of the push that added
@@ -44,7 +47,7 @@ func (m *partialMatch) reset(rows [][]value.Datum) {
 		charge(m.ctx, valueWork*int64(len(m.spec.Navs)))
 		m.sets = make([][]matchedRow, 1+len(m.spec.Symbols)+len(m.spec.Subsets))
 		m.aggregates = make([]*aggregate, len(m.spec.Navs))
-		m.values = make([]value.Datum, len(m.spec.Navs))
+		m.values, m.failures = make([]value.Datum, len(m.spec.Navs)), map[int]*value.Error{}
 	}
 	m.truncate(0)
 	m.rows = rows
@@ -103,7 +106,7 @@ func (m *partialMatch) navigate(v *MatchNav) value.Datum {
 }
 
 // aggregate computes navigation i incrementally, from the rows that have left and joined its set
-// since it was last read. An aggregate that fails yields NULL.
+// since it was last read.
 func (m *partialMatch) aggregate(i int) value.Datum {
 	v := &m.spec.Navs[i]
 	set := m.sets[v.Symbol+1]
@@ -132,6 +135,21 @@ func (m *partialMatch) aggregate(i int) value.Datum {
 		a.pushes = append(a.pushes, r.push)
 	}
 	charge(m.ctx, resultWork+bytesWork(a.Extra()))
-	d, _ := a.Result()
+	d, err := a.Result()
+	if delete(m.failures, i); err != nil && !m.ctx.NullForFailedAggregates {
+		m.failures[i] = err
+	}
 	return d
+}
+
+// eval evaluates an expression over the navigations. It fails if it has an aggregate that failed.
+func (m *partialMatch) eval(e expr.Expr) (value.Datum, *value.Error) {
+	if len(m.failures) > 0 {
+		for _, i := range expr.Columns(e) {
+			if err := m.failures[i]; err != nil {
+				return value.Datum{}, err
+			}
+		}
+	}
+	return expr.EvalRow(e, m.values, m.ctx.Env)
 }

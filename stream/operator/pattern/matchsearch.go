@@ -3,7 +3,6 @@ package pattern
 import (
 	"slices"
 
-	"weir/stream/expr"
 	"weir/stream/operator"
 	"weir/stream/value"
 )
@@ -194,7 +193,7 @@ func (s *matchSearch) take(symbol int) bool {
 	}
 	s.read(s.spec.defines[symbol].navs, 0)
 	charge(s.ctx, s.spec.defines[symbol].work)
-	d, err := expr.EvalRow(e, s.values, s.ctx.Env)
+	d, err := s.eval(e)
 	if k := (matchErrorKey{next, symbol}); err != nil && !s.known[k] {
 		if s.known == nil {
 			s.known = map[matchErrorKey]bool{}

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -17,9 +18,10 @@ func (b *binder) onError(r *catalog.Relation, d *ast.DefElem) error {
 	}
 	skips := b.rules.Supports(feature.BacklogOptions)
 	switch text = strings.ToLower(text); {
-	case text == "warn":
+	case text == catalog.OnErrorWarn && b.rules.Has(legacy.FailedRowsOnlyWarn): // the default
 		r.Options = r.Options.With(catalog.OptionOnError, "")
-	case text == catalog.OnErrorFail, text == catalog.OnErrorSkip && skips:
+	case text == catalog.OnErrorWarn, text == catalog.OnErrorFail,
+		text == catalog.OnErrorSkip && skips:
 		r.Options = r.Options.With(catalog.OptionOnError, text)
 	case skips:
 		return b.errorf(d.Location(), stateBadParameter, "on_error must be 'skip', 'warn' or 'fail'")

@@ -45,12 +45,12 @@ func parseView(r *catalog.Relation, st statement) *view {
 }
 
 // options returns the WITH clause for one phase. Lateness applies where the events are, and the
-// other options to the result.
+// other options to the result. Rows can fail in both.
 func (v *view) options(inPart bool) string {
 	var list []string
 	if i := v.head.find("with"); v.head.is(i+1, "(") {
 		for _, o := range v.head.inside(i + 1).list() {
-			if (o[0].Text == "allowed_lateness") == inPart {
+			if (o[0].Text == "allowed_lateness") == inPart || o[0].Text == "on_error" {
 				list = append(list, o.String())
 			}
 		}

@@ -10,6 +10,7 @@ CREATE MATERIALIZED VIEW bills AS SELECT m.city, m.meter, sum(r.kwh * m.price) A
 CREATE MATERIALIZED VIEW totals AS SELECT city, sum(cost) AS cost FROM bills GROUP BY city
 CREATE MATERIALIZED VIEW peaks AS SELECT * FROM (SELECT meter, kwh, at, row_number() OVER (PARTITION BY meter ORDER BY kwh DESC, at) AS rn FROM readings) t WHERE rn <= 2
 CREATE MATERIALIZED VIEW inverses AS SELECT x, y, 6 / y AS q FROM grid
+ALTER MATERIALIZED VIEW inverses SET (on_error = 'warn')
 INSERT INTO cities VALUES (1, 'Bergen'), (2, 'Oslo'), (3, 'Tromsø')
 INSERT INTO meters VALUES ('m1', 1, 0.25), ('m2', 2, 0.30), ('m3', 2, 0.41), ('m4', NULL, 0)
 INSERT INTO grid VALUES (1, 0, 'a'), (1, 1, 'B'), (1, 2, 'É'), (2, 1, NULL), (2, 3, 'é'), (3, 3, '')

@@ -79,6 +79,8 @@ export interface Status {
   completeFrom: bigint[];
   /** The number of rows that a view omits because they failed. */
   failedRows: bigint;
+  /** Whether the view lacks failed rows that their view's owner has not chosen to skip. */
+  unreadable: boolean;
 }
 
 export interface IndexColumn {
@@ -217,9 +219,11 @@ export function decodeStatus(bytes: Uint8Array): Status {
       reason: r.text(),
       completeFrom: r.list(() => r.bigVarint()),
       failedRows: r.bigVarint(),
+      unreadable: false,
     };
     const flags = r.u16();
-    const unused = flags & ~0x101; // 0x100: a view below has failed rows; 1: the view has a backlog
+    status.unreadable = (flags & 0x200) !== 0;
+    const unused = flags & ~0x301; // 0x100: a view below has failed rows; 1: the view has a backlog
     if (unused !== 0) unknown("fields of a status", unused);
     if ((flags & 1) !== 0) r.bigVarint(); // the time at which the backlog begins
     r.bigVarint(); // debt

@@ -121,13 +121,14 @@ export async function failuresOf(
   const queue = relations.map((relation): [Relation, string?] => [relation]);
   for (const [{ definition, status }, inherited] of queue) {
     const { id, name, kind } = definition;
-    const strict = inherited ?? (option(definition, "on_error") === "fail" ? name : undefined);
+    const onError = option(definition, "on_error");
+    const strict = inherited ?? (onError === "fail" ? name : undefined);
     const visit = `${id} ${strict === undefined}`;
     if (kind !== "materialized view" || seen.has(visit)) continue;
     seen.add(visit);
     if (status.failedRows > 0n) failures.set(id, { view: name, rows: status.failedRows });
-    if (status.failedRows > 0n && strict !== undefined) {
-      const message = `view "${name}" omits ${status.failedRows} failed rows, and "${strict}" has on_error = 'fail'`;
+    if (status.failedRows > 0n && (strict !== undefined || (status.unreadable && !onError))) {
+      const message = `view "${name}" omits ${status.failedRows} failed rows, and "${strict ?? name}" has on_error = 'fail'`;
       throw new WeirError("22000", message, { hint: `See "${name}_errors".` });
     }
     for (const input of await inputsOf(definition)) queue.push([input, strict]);

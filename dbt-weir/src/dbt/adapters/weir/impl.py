@@ -207,7 +207,7 @@ class WeirAdapter(PostgresAdapter):
                 warnings.append(message)
             elif status.errors and view == name:
                 errors = Name(view.schema, f"{view.name}_errors")
-                warnings.append(f"{view} has left out {status.errors} failed row(s). See {errors}.")
+                warnings.append(f"{view} has {status.errors} failed row(s). See {errors}.")
         return warnings
 
     def rename_relation(self, from_relation: BaseRelation, to_relation: BaseRelation) -> None:

@@ -43,8 +43,8 @@ def replace_materialized(
     if rebuild or catalog.statuses()[name].next or _computation(old) != _computation(new):
         view = _resetting(view, set(old.options) - set(new.options))
         return _replace(catalog, view.statement("create or replace", name))
-    if (on_error := new.options.get("on_error", "warn")) != old.options.get("on_error", "warn"):
-        change = f"set (on_error = {literal(on_error)})"
+    if (on_error := new.options.get("on_error")) != old.options.get("on_error"):
+        change = f"set (on_error = {literal(on_error)})" if on_error else "reset (on_error)"
         return Plan("ALTER", [f"alter materialized view {name} {change}"])
     return Plan()
 

@@ -212,7 +212,7 @@ class ReadTest extends NetworkTest {
   @Test
   void failedRowsAreReported() throws Exception {
     execute("CREATE TABLE divisor (n int PRIMARY KEY)",
-        "CREATE MATERIALIZED VIEW lax AS SELECT n, 1 / n AS q FROM divisor",
+        "CREATE MATERIALIZED VIEW lax WITH (on_error = 'warn') AS SELECT n, 1 / n AS q FROM divisor",
         "CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT n FROM lax",
             "INSERT INTO divisor VALUES (0)");
     await("exact");

@@ -235,8 +235,9 @@ public record Catalog(Function<Range, List<Entry>> read) {
       }
       if (visit.view.status.failedRows() > 0) {
         String warning = "view \"" + view.name() + "\" omits " + visit.view.status.failedRows() + " failed rows";
-        if (strict != null) {
-          throw new WeirException("22000", warning + ", and \"" + strict + "\" has on_error = 'fail'",
+        if (strict != null || visit.view.status.unreadable() && view.option("on_error").isEmpty()) {
+          String refusing = strict == null ? view.name() : strict;
+          throw new WeirException("22000", warning + ", and \"" + refusing + "\" has on_error = 'fail'",
               "See \"" + view.name() + "_errors\".");
         }
         warnings.add(warning);
