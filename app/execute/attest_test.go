@@ -154,6 +154,15 @@ func TestOnlyQueriesOfTheStateAreAttested(t *testing.T) {
 	expectText(t, fmt.Sprint(d.Settings), "[{timezone Asia/Tokyo}]")
 }
 
+func TestAttestedAnswerLacksNoFailedRow(t *testing.T) {
+	a := newAsker(t, `CREATE TABLE t (c text, n int); INSERT INTO t VALUES ('a', 0), ('b', 5);
+		CREATE MATERIALIZED VIEW v AS SELECT c, sum(10 / n) FROM t GROUP BY c`)
+	if d := a.answers("SELECT sum FROM v WHERE c = 'b'", "2"); len(d.Failed) > 0 {
+		t.Errorf("a complete answer has the caveats %v", d.Failed)
+	}
+	a.ExpectResults("22000", a.request("TABLE v"))
+}
+
 func TestAttestedAnswerHasItsCaveatsAndRules(t *testing.T) {
 	a := newAsker(t, `CREATE STREAM s (at timestamp, n int, WATERMARK FOR at AS at);
 		CREATE MATERIALIZED VIEW parts WITH (on_error = 'warn') AS SELECT at, 10 / n AS part FROM s;

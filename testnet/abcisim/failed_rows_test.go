@@ -36,10 +36,11 @@ func TestFailedRowBlocksOnlyTheGroupsThatItCanAffect(t *testing.T) {
 		{"bc", "SELECT DISTINCT ON (c) c, $ AS n FROM t ORDER BY c, 2 DESC"},
 		{"", "SELECT max(c) AS c, sum($) AS n FROM t"},
 		{"bc", "SELECT u.c, n FROM u LEFT JOIN " + sums + " s USING (c)"},
-		{"ab", "SELECT u.c, n FROM u LEFT JOIN " + sums + " s ON s.c = partner"},
+		{"", "SELECT u.c, n FROM u LEFT JOIN " + sums + " s ON s.c = partner"},
 		{"", "SELECT u.c, n FROM " + sums + " s JOIN u ON s.c = partner"},
-		{"", "SELECT s.c, partner FROM u FULL JOIN " + sums + " s ON s.c = u.c"},
-		{"ab", "SELECT c FROM u WHERE NOT EXISTS (SELECT FROM t WHERE t.c = partner AND $ > 2)"},
+		{"", "SELECT s.c, n FROM u FULL JOIN " + sums + " s ON s.c = u.c"},
+		{"", "SELECT c FROM u WHERE NOT EXISTS (SELECT FROM t WHERE t.c = partner AND $ > 2)"},
+		{"bc", "SELECT c FROM u WHERE NOT EXISTS (SELECT FROM t WHERE t.c = u.c AND $ > 2)"},
 		{"", "SELECT c, (SELECT sum($) FROM t) AS n FROM u"},
 		{"bc", "SELECT u.c, id FROM u JOIN t ON t.c = u.c AND $ > length(partner)"},
 		{"bc", "SELECT u.c, id FROM u LEFT JOIN t ON t.c = u.c AND $ > length(partner)"},
@@ -162,10 +163,10 @@ func TestLimitOfTracingFailedRows(t *testing.T) {
 func TestUpgradeKeepsViewsWithFailedRowsReadable(t *testing.T) {
 	x := votedUpgradeFrom(t, 4, protocol.UpgradeName("", 5), "")
 	x.SignAs("alpha")
-	x.MustExec(`CREATE TABLE t (n int); INSERT INTO t VALUES (0), (2);
-		CREATE MATERIALIZED VIEW broken AS SELECT 2 / n AS n FROM t;
+	x.MustExec(`CREATE TABLE d (n int); INSERT INTO d VALUES (0), (2);
+		CREATE MATERIALIZED VIEW broken AS SELECT 2 / n AS n FROM d;
 		CREATE MATERIALIZED VIEW above AS SELECT sum(n) FROM broken;
-		CREATE MATERIALIZED VIEW whole AS SELECT 2 / (n - 1) AS n FROM t`)
+		CREATE MATERIALIZED VIEW whole AS SELECT 2 / (n - 1) AS n FROM d`)
 	meaning := func() catalog.Digest {
 		cat := x.Snapshot().Catalog
 		return catalog.Object{Relation: cat.Find("alpha.broken")}.Meaning()
@@ -175,7 +176,7 @@ func TestUpgradeKeepsViewsWithFailedRowsReadable(t *testing.T) {
 		x.supports(org)
 	}
 	x.Command("blocks n=6", "")
-	x.execAs("alpha", "INSERT INTO t VALUES (1)", "ok 1\n")
+	x.execAs("alpha", "INSERT INTO d VALUES (1)", "ok 1\n")
 	x.Restart()
 	if got := x.Query("TABLE above"); !strings.HasPrefix(got, "NOTICE 01F01") || meaning() != before {
 		t.Errorf("after the upgrade: %s", got)

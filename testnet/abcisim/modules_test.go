@@ -89,7 +89,8 @@ func TestModuleExamples(t *testing.T) {
 		x.ExecAndRestart(inWasm("FUNCTION g(int) RETURNS bool STRICT", code[:99], "luhn"), "42P13")
 		x.ExecAndRestart("CREATE TABLE c (n bigint CHECK (luhn(n)))", "0A000")
 		x.MustExec(`CREATE TABLE t (id int PRIMARY KEY, g text, p bigint, q int);
-			CREATE MATERIALIZED VIEW rows AS SELECT id, luhn(p), slug(g) FROM t;
+			CREATE MATERIALIZED VIEW rows WITH (on_error = 'warn') AS
+				SELECT id, luhn(p), slug(g) FROM t;
 			CREATE MATERIALIZED VIEW groups AS SELECT g, vwap(p, q) AS a,
 				vwap(p, 6 / q) FILTER (WHERE q BETWEEN 1 AND 6) AS b FROM t GROUP BY g;
 			CREATE MATERIALIZED VIEW frames AS SELECT id, vwap(p, q) OVER (ORDER BY id ROWS 1 PRECEDING)
@@ -135,7 +136,8 @@ func TestHostileModulesFailTheirRows(t *testing.T) {
 	for _, c := range cases {
 		code := intFunction(counted + firstArgument + "\x04\x40" + c.code + "\x0b")
 		x.MustExec(inWasm("FUNCTION "+c.name+"(int) RETURNS int STRICT", code, "f"))
-		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW %s AS SELECT id, %[1]s(n) FROM t", c.name))
+		x.MustExec(fmt.Sprintf(
+			"CREATE MATERIALIZED VIEW %s WITH (on_error = 'warn') AS SELECT id, %[1]s(n) FROM t", c.name))
 	}
 	x.ExecAndRestart("INSERT INTO t VALUES (1, 0), (2, 1), (3, 0), (4, 0)", "ok 4")
 	x.RequireViewsLive()

@@ -33,7 +33,7 @@ func TestReplacementKeepsOptions(t *testing.T) {
 			t.Fatalf("%s has options %q and key %v", v.SQL, v.Options, v.Key)
 		}
 	}
-	x.MustExec(`CREATE OR REPLACE MATERIALIZED VIEW v WITH (timezone = DEFAULT, on_error = 'warn',
+	x.MustExec(`CREATE OR REPLACE MATERIALIZED VIEW v WITH (timezone = DEFAULT, on_error = DEFAULT,
 		key = (k, day), state_entries = DEFAULT, allowed_lateness = DEFAULT,
 		backlog_retention = DEFAULT)` + query + "; CREATE MATERIALIZED VIEW plain" + query)
 	plain := x.Snapshot().Catalog.Lookup("plain")

@@ -11,7 +11,7 @@ func TestWindowOutOfRangeFailsItsRow(t *testing.T) {
 		"CUMULATE(t, ts, '50 days', '100 days')",
 	} {
 		x.expect(x.Exec("CREATE TABLE c AS SELECT * FROM "+window, false), "22008")
-		x.MustExec("CREATE MATERIALIZED VIEW v AS SELECT * FROM " + window)
+		x.MustExec("CREATE MATERIALIZED VIEW v WITH (on_error = 'warn') AS SELECT * FROM " + window)
 		x.MustExec("INSERT INTO t VALUES (3, '4714-11-24 BC')")
 		x.expectRows("SELECT DISTINCT id FROM v", "1")
 		x.expectRows("SELECT count(*) FROM v_errors", "2")
