@@ -72,11 +72,10 @@ func Skipped(rules protocol.Rules, cat *catalog.Catalog, status StatusFunc) Stat
 func (c Completeness) tracer(p plan.Node, cat *catalog.Catalog) *failure.Tracer {
 	meter := fn.NewMeter(traceCallWork, math.MaxInt64).WithPatterns(true)
 	meter.Detailed = true
-	var spent, calls int64
+	limit, calls := &batch.Budget{Left: MaxTraceWork}, int64(0)
 	t := &failure.Tracer{Env: fn.Env{Meter: meter}, Pay: func(work int64) bool {
 		work, calls = work+meter.Units-calls, meter.Units
-		spent += work
-		return c.Budget.Take(work) && spent <= MaxTraceWork
+		return c.Budget.Take(work) && limit.Take(work)
 	}}
 	t.Add(failure.Result, p, cat)
 	catalog.Failures(plan.Inputs(p), func(id uint32) (*catalog.Relation, uint64) {

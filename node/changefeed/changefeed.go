@@ -68,7 +68,7 @@ func (f *changefeed) Next(ctx context.Context) (_ *subscribe.Chunk, err error) {
 		p.Columns = c
 	}
 	if err == nil && f.failed != nil {
-		if err := f.failed.check(f.source.ledger(), p); err != nil {
+		if err := f.failed.check(f.source.app, p); err != nil {
 			f.ended = f.source.pruned(err, *f.from.position()) // the chunk cannot be read again
 			return nil, f.ended
 		}

@@ -2,13 +2,16 @@ package changefeed
 
 import (
 	"fmt"
+	"slices"
 
+	"weir/app"
 	"weir/app/sysunits"
 	"weir/ledger"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/node/subscribe"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 )
 
 // reloadAfter is the number of blocks beyond which rereading the catalog is cheaper than applying
@@ -19,6 +22,7 @@ const reloadAfter = 16
 // a changefeed is checked as of its own height.
 type failures struct {
 	view    uint32
+	query   plan.Node
 	schemas *catalog.Catalog // resolves the names of schemas
 	height  int64
 	states  map[uint32]relationState // the relations that the last check visited, as of height
@@ -26,20 +30,24 @@ type failures struct {
 }
 
 // check attaches warnings to a chunk, or returns an error if the view cannot be read.
-func (f *failures) check(led *ledger.Ledger, p *subscribe.Chunk) error {
+func (f *failures) check(a *app.App, p *subscribe.Chunk) error {
 	if f.states != nil && p.Height == f.height {
 		return nil
 	}
-	list, err := f.at(led, p.Height)
+	list, err := f.at(a.Ledger(), p.Height)
 	if err != nil {
 		f.states = nil
 		return err
 	}
 	if rej := sysunits.Incomplete(list, f.states[f.view].unreadable, f.schemas); rej != nil {
-		return &pgwire.Error{
-			SQLState: rej.SQLState, Message: fmt.Sprintf("%s at height %d", rej.Message, p.Height),
-			Hint: rej.Hint + " Restart with a snapshot after the rows are corrected.",
+		if at, err := a.SnapshotAt(p.Height); err != nil || at.Readable(f.query) != nil {
+			return &pgwire.Error{
+				SQLState: rej.SQLState, Message: fmt.Sprintf("%s at height %d", rej.Message, p.Height),
+				Hint: rej.Hint + " Restart with a snapshot after the rows are corrected.",
+			}
 		}
+		// The query excludes the groups of the rows that are not skipped.
+		list = slices.DeleteFunc(list, func(x catalog.Failure) bool { return !x.View.SkipsFailedRows() })
 	}
 	now := session.Notices(sysunits.Warnings(list, f.schemas))
 	if l := f.states[f.view]; l.def != nil && len(l.imports.Problems) > 0 {

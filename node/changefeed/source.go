@@ -99,7 +99,7 @@ func (s *Source) Open(
 	}
 	f := &changefeed{source: s, query: query, upTo: r.UpTo, reported: r.After, fresh: true}
 	if def.Kind == catalog.View || def.Linked() {
-		f.failed = &failures{view: def.ID, schemas: r.Catalog}
+		f.failed = &failures{view: def.ID, query: r.Query, schemas: r.Catalog}
 	}
 	if def.Log() {
 		var log *logRows

@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/app/auth"
 	"weir/client/api"
 	"weir/client/changes"
 	"weir/client/verdict"
@@ -157,12 +158,14 @@ func TestOnErrorFailRefusesReads(t *testing.T) {
 }
 
 func TestFailedRowsAreRefusedByDefault(t *testing.T) {
-	n := startViewNet(t, protocol.Newest)
+	n := startViewNet(t, protocol.Newest, func(g *auth.Genesis) {
+		g.Roles = append(g.Roles, auth.Role{Name: "reader", Gateways: []string{auth.AnyWriter}})
+	})
 	const query = " AS SELECT customer, sum(%s) AS eur FROM invoice GROUP BY 1"
 	n.run("CREATE STREAM invoice (customer text, amount text)", "CREATE TABLE bill (eur numeric)",
 		"CREATE MATERIALIZED VIEW owed"+fmt.Sprintf(query, "amount::numeric"), createTotal,
 		"ALTER MATERIALIZED VIEW total SET (on_error = 'warn')",
-		"CREATE ROLE reader", "GRANT SELECT ON owed TO reader",
+		"GRANT SELECT ON owed TO reader",
 		"CREATE PROCEDURE charge() LANGUAGE plpgsql AS 'BEGIN INSERT INTO bill TABLE total; END'",
 		"INSERT INTO invoice VALUES ('a', '10'), ('b', '5')")
 	whole := n.height()
@@ -174,16 +177,20 @@ func TestFailedRowsAreRefusedByDefault(t *testing.T) {
 		n.refuses(text, "22000", "TRY_CAST")
 	}
 	n.refuses("TABLE owed", "22000", "Row (a, 1,500) has failed")
-	n.run("SET ROLE reader")
-	_, err := n.try("TABLE owed")
+	reader, err := pgconn.Connect(t.Context(), n.DSN("reader"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close(t.Context())
+	_, err = reader.Exec(t.Context(), "TABLE owed").ReadAll()
 	if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Code != "22000" || e.Detail != "" {
 		t.Errorf("a reader of the view alone: %#v", err)
 	}
-	n.run("RESET ROLE")
 
 	const other = "SELECT eur FROM owed WHERE customer = 'b'"
 	n.warns(other)
 	n.warns("BEGIN; INSERT INTO bill " + other + "; " + other + "; COMMIT")
+	n.warns(fmt.Sprintf("SUBSCRIBE (%s) AS OF HEIGHT %d UP TO HEIGHT %d", other, whole, n.height()))
 	n.run("PREPARE p AS SELECT eur FROM owed WHERE customer = $1")
 	for range 3 {
 		n.expect("EXECUTE p('b')", "5")

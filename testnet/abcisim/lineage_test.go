@@ -449,7 +449,7 @@ func TestLineageOfStackedWindows(t *testing.T) {
 	views := []string{
 		"scored AS " + running + "anomaly(v) OVER (ORDER BY k) AS z FROM e",
 		"smoothed AS " + running + "ewma(v, 0.5) OVER (ORDER BY k) AS z FROM e",
-		`failing AS SELECT id, r, count(*) OVER (ORDER BY k) AS z
+		`failing WITH (on_error = 'warn') AS SELECT id, r, count(*) OVER (ORDER BY k) AS z
 			FROM (SELECT id, k, 9 / (sum(v) OVER (ORDER BY id) % 3) AS r FROM e) s`,
 	}
 	x := eventsNetwork(t, protocol.Newest, "", views...)
