@@ -37,7 +37,8 @@ var statements = []string{
 	   WATERMARK FOR at AS at - INTERVAL '1 hour')`,
 	`CREATE MATERIALIZED VIEW airports AS
 	   SELECT origin, count(*) AS flights, max(delay) AS worst FROM flights GROUP BY origin`,
-	`CREATE MATERIALIZED VIEW pace AS SELECT origin, 100 / delay AS pace FROM flights`,
+	`CREATE MATERIALIZED VIEW pace WITH (on_error = 'warn') AS
+		SELECT origin, 100 / delay AS pace FROM flights`,
 	`INSERT INTO flights VALUES ('2026-01-05 08:00', 'LAX', 3), ('2026-01-05 08:01', 'LAX', 7),
 	   ('2026-01-05 08:02', 'OAK', 0)`,
 	`CREATE TABLE "` + markup + `" ("` + turning + `" text PRIMARY KEY, "a""b" text)`,
