@@ -62,7 +62,7 @@ var secrets = []string{
 	`CREATE VIEW top AS SELECT * FROM (SELECT id, v, n::int FROM secret ORDER BY id LIMIT 9) s
 		WHERE id = 1`,
 	"CREATE MATERIALIZED VIEW kept AS SELECT id, v FROM secret WHERE shown",
-	"CREATE MATERIALIZED VIEW total WITH (on_error = 'warn') AS SELECT sum(v::int) FROM secret",
+	"CREATE MATERIALIZED VIEW total AS SELECT sum(v::int) FROM secret",
 	"CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM events",
 	"CREATE MATERIALIZED VIEW above AS TABLE counted",
 	"GRANT SELECT ON visible, top, kept, total, counted, above TO eve",
@@ -128,6 +128,9 @@ func newLeakProbe(t *testing.T, version uint32) *leakProbe {
 		w.old = w.operator(t)
 	}
 	w.exec(t, secrets...)
+	if w.old == nil { // the marker fails in it
+		w.exec(t, "ALTER MATERIALIZED VIEW total SET (on_error = 'warn')")
+	}
 	execAll(t, w.owner, "CREATE PUBLICATION everything FOR ALL TABLES") // local to the node
 	for _, role := range []string{"weir", "eve"} {
 		var err error
