@@ -227,7 +227,8 @@ func (r *upgraded) printPlan(out io.Writer, keepViews bool) {
 	}
 	if len(r.Incomplete) > 0 {
 		fmt.Fprintf(out, "\nThese views lack failed rows, and get on_error = 'warn' to stay readable. "+
-			"Correct the rows\nin <view>_errors, and then RESET (on_error): %s\n", printableList(r.Incomplete))
+			"Correct the rows\nin <view>_errors, and then RESET (on_error): %s\n",
+			printableList(r.Incomplete))
 	}
 	r.printClosed(out)
 }

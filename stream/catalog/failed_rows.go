@@ -178,7 +178,7 @@ func (f Failure) Remedies(schema string) string {
 	if f.Strict != nil {
 		return f.Hint(schema)
 	}
-	return f.Hint(schema) + " Correct or delete the rows, or replace the query with one that handles " +
-		"them, as TRY_CAST does. To accept results without them, the owner can run ALTER MATERIALIZED " +
-		"VIEW ... SET (on_error = 'warn')."
+	return f.Hint(schema) + " Correct or delete the rows, or replace the query with one that " +
+		"handles them, as TRY_CAST does. To accept results without them, the owner can run ALTER " +
+		"MATERIALIZED VIEW ... SET (on_error = 'warn')."
 }
