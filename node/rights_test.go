@@ -128,6 +128,9 @@ func newLeakProbe(t *testing.T, version uint32) *leakProbe {
 		w.old = w.operator(t)
 	}
 	w.exec(t, secrets...)
+	if w.old == nil { // the marker fails in it
+		w.exec(t, "ALTER MATERIALIZED VIEW total SET (on_error = 'warn')")
+	}
 	execAll(t, w.owner, "CREATE PUBLICATION everything FOR ALL TABLES") // local to the node
 	for _, role := range []string{"weir", "eve"} {
 		var err error
