@@ -282,4 +282,8 @@ func TestOIDColumnIsBigint(t *testing.T) {
 	n.run("CREATE TABLE t (a oid, b oid[])")
 	n.expect("INSERT INTO t VALUES (4294967295, '{1}') RETURNING a, pg_typeof(b)",
 		"4294967295|bigint[]")
+	n.run("ALTER TABLE t ADD c oid")
+	for _, row := range []string{"4294967296", "-1", "0, '{1,-1}'", "0, NULL, 4294967296"} {
+		n.refuses("INSERT INTO t VALUES ("+row+")", "23514", "check")
+	}
 }

@@ -32,7 +32,7 @@ func CreatedExtension(raw *parse.Raw) (name string, ifNotExists, ok bool) {
 }
 
 // VariableTypes maps the types that only the catalogs have to those that hold their values.
-var VariableTypes = map[string]string{"name": "text", "oid": "bigint"}
+var VariableTypes = map[string]string{"name": "text", "oid": "bigint", `"char"`: "text"}
 
 // sharedFunctions are the system functions that validators can evaluate too.
 var sharedFunctions = []string{

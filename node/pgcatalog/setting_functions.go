@@ -47,16 +47,18 @@ func askSession(what, a, b expr.Expr) expr.Expr {
 	return &expr.Call{Fn: volatile.Ask, Args: []expr.Expr{what, a, b}, T: value.Of(text)}
 }
 
-// requiredSetting matches current_setting of a custom setting, without missing_ok.
+// requiredSetting matches current_setting of a literal without missing_ok, or of anything else.
 var requiredSetting = regexp.MustCompile(
-	`(?i)current_setting\s*\(\s*'([^']*\.[^']*)'(?:::text)?\s*(?:,\s*false\s*)?\)`)
+	`(?i)current_setting\s*\(\s*(?:'([^']*)'(?:::text)?\s*(?:,\s*false\s*)?\)|[^'\s])`)
 
 func (t *tables) requiresMissingSetting() bool {
 	if !t.mentions("current_setting") {
 		return false
 	}
 	for _, m := range requiredSetting.FindAllStringSubmatch(t.Text, -1) {
-		if _, known := t.Settings[strings.ToLower(m[1])]; !known {
+		name := strings.ToLower(m[1])
+		_, known := t.Settings[name]
+		if exists, _ := IsSetting(name); !known && !exists {
 			return true
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,6 +44,47 @@ var knownSettings, constantSettings = func() (map[string]Setting, map[string]str
 	return known, constant
 }()
 
+// unusedText has the names of PostgreSQL's other settings: those that a session can change, and
+// after an empty line those that it cannot.
+//
+//go:embed settings_unused.txt
+var unusedText string
+
+// IsSetting reports whether Weir or PostgreSQL has a setting with a lower-case name, and whether it
+// belongs to the server, so that no session can change it.
+func IsSetting(name string) (exists, fixed bool) {
+	if s, ok := knownSettings[name]; ok {
+		return true, s.Fixed()
+	}
+	changeable, others, _ := strings.Cut(unusedText, "\n\n")
+	fixed = slices.Contains(strings.Fields(others), name)
+	return fixed || slices.Contains(strings.Fields(changeable), name) || name == viewsAsTables ||
+		name == "weir.restore", fixed
+}
+
+// settingWords has the values of enumerated settings without an effect, besides Boolean ones.
+var settingWords = map[string]string{
+	"client_min_messages": "debug debug1 debug2 debug3 debug4 debug5 log info notice warning error",
+	"synchronous_commit":  "local remote_write remote_apply",
+}
+
+var amountOfSetting = regexp.MustCompile(`^\s*[-+]?[0-9.]+\s*([kMGT]?B|[um]?s|min|h|d)?\s*$`)
+
+// FitsSetting reports whether a text may be a value of a setting, as far as Weir knows its type.
+func FitsSetting(name, text string) bool {
+	_, notBool := value.Parse(text, value.Of(truth))
+	switch kind := knownSettings[name].kind; {
+	case settingWords[name] != "":
+		return slices.Contains(strings.Fields(settingWords[name]), strings.ToLower(text)) ||
+			name == "synchronous_commit" && notBool == nil
+	case kind == "bool" || strings.HasPrefix(name, "enable_"):
+		return notBool == nil
+	case kind == "integer":
+		return amountOfSetting.MatchString(text)
+	}
+	return true
+}
+
 // SettingNamed describes the setting with a lower-case name. An unknown one has only that name.
 func SettingNamed(name string) Setting { return cmp.Or(knownSettings[name], Setting{Name: name}) }
 
@@ -57,7 +99,7 @@ var settingUnits = map[string]int64{
 }
 
 // normal returns a value as pg_settings shows it: a number in the setting's unit, or on or off. ok
-// is false if it is not of the setting's type, which SET does not check if it has no effect.
+// is false if it is not of the setting's type.
 func (s Setting) normal(shown string) (_ string, ok bool) {
 	switch s.kind {
 	case "bool":

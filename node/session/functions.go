@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"weir/app/auth"
 	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -144,16 +145,16 @@ var errNoAdvisoryLocks = &pgwire.Error{
 // currentSetting fails only for a custom setting. Tools also ask for settings of PostgreSQL that
 // Weir lacks.
 func (c *functionCaller) currentSetting(name string, missingOK bool) (string, error) {
+	exists, _ := pgcatalog.IsSetting(name)
 	switch now, known := c.Host.Variables()[name]; {
 	case known && (now != "" || name != searchPath): // the default path depends on the role
 		return "=" + now, nil
-	case missingOK || !isCustomSetting(name):
+	case missingOK || exists || auth.IsVoted(name):
 		return "", nil
 	}
-	return "", &pgwire.Error{
-		SQLState: "42704", Message: "unrecognized configuration parameter " + strconv.Quote(name),
-		Hint: "Set it first, or pass true as the second argument to get NULL.",
-	}
+	e := unknownSetting(name)
+	e.Hint = "Set it first, or pass true as the second argument to get NULL."
+	return "", e
 }
 
 func boolResult(is bool, err error) (string, error) { return strconv.FormatBool(is), err }

@@ -294,7 +294,10 @@ func (m *pipelineBatch) send(ctx context.Context) error {
 		if at := m.at[i]; at >= 0 && indexes[at] >= 0 {
 			op := len(m.buffer.Rows) + indexes[at]
 			n = done.Changed[op]
-			a.Rows, a.Notices = done.returned(op, (&prepared{stmt: stmt}).Columns(), nil)
+			var err error
+			if a.Rows, err = done.returned(op, (&prepared{stmt: stmt}).Columns(), nil); err != nil {
+				return err
+			}
 		}
 		if i == 0 {
 			a.Notices = append(a.Notices, done.Notices...)

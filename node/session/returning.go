@@ -10,10 +10,10 @@ import (
 
 // returned returns the RETURNING rows of a committed operation, in the columns that the client
 // expects. Another session's ALTER TABLE may have been ordered between the statement's description
-// and its execution, and a committed statement must not fail. If the client has not received a
-// description yet, out gets the new one. Otherwise the columns are matched by name, with a warning.
+// and its execution. If the client has not received a description yet, out gets the new one.
+// Otherwise the columns are matched by name.
 func (o *Outcome) returned(op int, described []pgwire.Column, out pgwire.RowWriter) (
-	rows [][]value.Datum, warnings []*pgwire.Error,
+	rows [][]value.Datum, err error,
 ) {
 	if described == nil {
 		return nil, nil
@@ -35,16 +35,19 @@ func (o *Outcome) returned(op int, described []pgwire.Column, out pgwire.RowWrit
 	if w, ok := out.(pgwire.Redescriber); ok && w.Redescribe(columns) {
 		return rows, nil
 	}
-	return convertRows(rows, columns, described), []*pgwire.Error{{
-		Severity: "WARNING", SQLState: "01000",
-		Message: "the statement has committed, but a concurrent ALTER has changed its columns",
-		Detail:  "A column that is gone, or whose value does not fit its former type, is shown as NULL.",
-		Hint:    "Prepare the statement again.",
-	}}
+	return convertRows(rows, columns, described)
+}
+
+// errColumnsChanged has the one SQLSTATE that does not imply that nothing was written.
+var errColumnsChanged = &pgwire.Error{
+	SQLState: "08007",
+	Message:  "the statement has committed, but its rows cannot be returned",
+	Detail:   "A concurrent ALTER has removed a column of the result, or changed its type.",
+	Hint:     "Do not repeat the statement. Read its rows with a query.",
 }
 
 // convertRows matches columns by name, and converts values through their text form.
-func convertRows(rows [][]value.Datum, from, to []pgwire.Column) [][]value.Datum {
+func convertRows(rows [][]value.Datum, from, to []pgwire.Column) ([][]value.Datum, error) {
 	out := make([][]value.Datum, len(rows))
 	for i := range out {
 		out[i] = make([]value.Datum, len(to))
@@ -54,16 +57,19 @@ func convertRows(rows [][]value.Datum, from, to []pgwire.Column) [][]value.Datum
 		if j >= len(from) || from[j].Name != c.Name {
 			at = slices.IndexFunc(from, func(f pgwire.Column) bool { return f.Name == c.Name })
 		}
+		if at < 0 {
+			return nil, errColumnsChanged
+		}
 		for i, r := range rows {
-			if at < 0 || r[at].IsNull() {
+			if out[i][j] = r[at]; r[at].IsNull() || from[at].Type == c.Type {
 				continue
 			}
-			if from[at].Type == c.Type {
-				out[i][j] = r[at]
-			} else if d, err := value.ParseLossless(value.Format(r[at]), c.Type); err == nil {
-				out[i][j] = d
+			d, err := value.ParseLossless(value.Format(r[at]), c.Type.Unmodified())
+			if err != nil {
+				return nil, errColumnsChanged
 			}
+			out[i][j] = d
 		}
 	}
-	return out
+	return out, nil
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"errors"
 	"reflect"
 	"testing"
 
@@ -29,13 +30,17 @@ func TestCommittedWriteSurvivesConcurrentAlter(t *testing.T) {
 	}
 
 	out := &redescribed{}
-	rows, warnings := done.returned(0, described, out)
-	if !reflect.DeepEqual(rows[0], row) || warnings != nil || out.columns[1].Name != "note" {
-		t.Errorf("before the description: %v as %v, %v", rows, out.columns, warnings)
+	rows, err := done.returned(0, described, out)
+	if !reflect.DeepEqual(rows[0], row) || err != nil || out.columns[1].Name != "note" {
+		t.Errorf("before the description: %v as %v, %v", rows, out.columns, err)
 	}
-	rows, warnings = done.returned(0, described, nil)
-	if want := []value.Datum{{}, value.NewInt(value.Int4, 1)}; !reflect.DeepEqual(rows[0], want) ||
-		len(warnings) != 1 {
-		t.Errorf("after the description: %v, %v", rows, warnings)
+	rows, err = done.returned(0, described[1:], nil)
+	if err != nil || !reflect.DeepEqual(rows[0], []value.Datum{value.NewInt(value.Int4, 1)}) {
+		t.Errorf("after the description: %v, %v", rows, err)
+	}
+	for _, lost := range [][]pgwire.Column{described, {{Name: "note", Type: int4}}} {
+		if rows, err = done.returned(0, lost, nil); !errors.Is(err, errColumnsChanged) {
+			t.Errorf("as %v: %v, %v", lost, rows, err)
+		}
 	}
 }

@@ -362,6 +362,14 @@ func (s *session) checkBound(raw *plancache.Raw, b *bound) error {
 			return err
 		}
 	}
+	if r, ok := b.stmt.(*sql.Release); ok && r.What == "COMMENT" {
+		if err := pgcatalog.CheckCommentTarget(&raw.Raw, s.catalogSource(b.state)); err != nil {
+			return err
+		}
+	}
+	if err := b.stmt.Common().Misread; err != nil {
+		return err
+	}
 	return cmp.Or(s.checkCustomer(b), s.checkContinuous(raw, b), s.checkExecute(b))
 }
 

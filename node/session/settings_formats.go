@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/value"
 )
@@ -38,6 +39,7 @@ var supportedValues = map[string][]string{
 	"default_with_oids":           {"off"},
 	"timezone_abbreviations":      {"default"},
 	"session_replication_role":    {"origin", "local"},
+	"transaction_timeout":         {"off"}, // pg_dump 17 sets it to 0
 	"lc_monetary":                 {"c", "", "posix", "c.utf8"},
 	"lc_numeric":                  {"c", "", "posix", "c.utf8", "enus", "enus.utf8"},
 	"lc_time":                     {"c", "", "posix", "c.utf8", "enus", "enus.utf8"},
@@ -61,6 +63,11 @@ func (v Vars) Normalize(name, text string) (string, error) {
 		return encodingName(text)
 	}
 	values := supportedValues[name]
+	if values == nil && !isDuration(name) && !pgcatalog.FitsSetting(name, text) {
+		return "", &pgwire.Error{
+			SQLState: "22023", Message: fmt.Sprintf("invalid value for parameter %q: %q", name, text),
+		}
+	}
 	if values == nil {
 		return text, nil
 	}

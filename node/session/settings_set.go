@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/app/auth"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/sql"
 )
@@ -78,7 +79,8 @@ func (p varScope) reset(name string) error {
 // set validates and stores the value of a setting.
 func (p varScope) set(st *sql.Set) error {
 	name := strings.ToLower(st.Name)
-	if isReadOnlySetting(name) {
+	exists, fixed := pgcatalog.IsSetting(name)
+	if fixed {
 		return &pgwire.Error{
 			SQLState: "55P02", Message: fmt.Sprintf("parameter %q cannot be changed", name),
 		}
@@ -89,13 +91,17 @@ func (p varScope) set(st *sql.Set) error {
 			Hint: fmt.Sprintf("A vote changes it: CALL propose($$ALTER SYSTEM SET %s = ...$$).", name),
 		}
 	}
+	custom := isCustomSetting(name) && !strings.HasPrefix(name, "weir.")
+	if _, own := p.Vars[name]; !exists && !own && !custom && !(st.Reset && name == "all") {
+		return unknownSetting(name)
+	}
 	if name == "session_authorization" && (st.Reset || st.Value == p.Role) {
 		p.Vars[roleSetting] = noRole
 	}
 	if st.Reset {
 		return p.reset(name)
 	}
-	if isCustomSetting(name) && !strings.HasPrefix(name, "weir.") {
+	if custom {
 		return p.store(name, st.Value)
 	}
 	to, err := p.Vars.Normalize(name, strings.Trim(st.Value, "'"))
@@ -125,6 +131,12 @@ func (p varScope) set(st *sql.Set) error {
 		to = path
 	}
 	return p.store(name, to)
+}
+
+func unknownSetting(name string) *pgwire.Error {
+	return &pgwire.Error{
+		SQLState: "42704", Message: fmt.Sprintf("unrecognized configuration parameter %q", name),
+	}
 }
 
 // store sets a normalised value, if the state of the transaction allows that.

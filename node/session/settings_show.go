@@ -1,7 +1,6 @@
 package session
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -33,10 +32,7 @@ func writeSettings(vars Vars, st *sql.Show, out pgwire.RowWriter) error {
 	}
 	v, ok := vars[name]
 	if !ok {
-		return &pgwire.Error{
-			SQLState: "42704",
-			Message:  fmt.Sprintf("unrecognized configuration parameter %q", st.Name),
-		}
+		return unknownSetting(st.Name)
 	}
 	return out.Row([]value.Datum{value.NewText(v)})
 }

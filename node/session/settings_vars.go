@@ -39,7 +39,8 @@ func newSettings(p pgwire.StartupParams) (Vars, error) {
 	scope, given := varScope{Vars: defaultSettings(), Role: p.User}, startupSettings(p.Options)
 	scope.Vars["application_name"] = p.ApplicationName
 	for _, name := range slices.Sorted(maps.Keys(given)) {
-		if isProtocolParameter(name) || isReadOnlySetting(name) || auth.IsVoted(name) ||
+		_, fixed := pgcatalog.IsSetting(name)
+		if isProtocolParameter(name) || fixed || auth.IsVoted(name) ||
 			name == searchPath && given[name] == "" {
 			continue
 		}
@@ -97,17 +98,6 @@ func startupSettings(params map[string]string) map[string]string {
 		out[key] = to
 	}
 	return out
-}
-
-// isReadOnlySetting reports whether a setting cannot be changed.
-func isReadOnlySetting(name string) bool {
-	switch name {
-	case "server_version", "server_version_num", "server_encoding", "integer_datetimes",
-		"max_index_keys", "max_identifier_length", "is_superuser", "lc_collate", "lc_ctype",
-		"wal_level", "wal_segment_size", "data_directory_mode":
-		return true
-	}
-	return false
 }
 
 // settingDisplayName returns the name of a setting with PostgreSQL's capitalisation.

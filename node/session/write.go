@@ -86,8 +86,11 @@ func (s *session) writeDirect(
 		return "", err
 	}
 	s.client.Committed()
-	rows, warnings := done.returned(0, (&prepared{stmt: stmt}).Columns(), out)
-	return commandTag(stmt, done.Changed[0]), deliver(append(done.Notices, warnings...), rows, out)
+	rows, err := done.returned(0, (&prepared{stmt: stmt}).Columns(), out)
+	if err != nil {
+		return "", err
+	}
+	return commandTag(stmt, done.Changed[0]), deliver(done.Notices, rows, out)
 }
 
 // writeOptimistic runs a statement locally in the open transaction, and queues it for COMMIT.

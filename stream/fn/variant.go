@@ -17,6 +17,8 @@ const (
 	// ExtendedVariant accepts the patterns, paths and zones that version 4 has added. It precedes any
 	// other prefix.
 	ExtendedVariant = "extended."
+	// CheckedVariant has the corrections of version 5. It replaces any other prefix.
+	CheckedVariant = "checked."
 )
 
 // LocalPrefix names the form of a function that takes the session's settings as its last argument.
@@ -42,7 +44,7 @@ func SetVariants(prefix string, forms []*SetForm) []*SetForm {
 func Original(name string) string {
 	for _, prefix := range [...]string{
 		ExtendedVariant, UnicodeVariant, ExactVariant, JSONVariant, CollateVariant, FlinkVariant,
-		FallbackVariant,
+		FallbackVariant, CheckedVariant,
 	} {
 		name = strings.TrimPrefix(name, prefix)
 	}

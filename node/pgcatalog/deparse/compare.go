@@ -25,7 +25,8 @@ type boundView struct {
 // statement binds text as the definition of a new view.
 func (v *view) statement(text string, opts sql.Options) (st sql.Statement, err error) {
 	opts.Path, opts.Temporary = v.path, true
-	for _, opts.Rules = range []protocol.Rules{{}, protocol.For(2)} { // the view may be that old
+	// The view may be as old as any of these.
+	for _, opts.Rules = range []protocol.Rules{{}, protocol.For(4), protocol.For(2)} {
 		raws, unparsed := sql.Parse(text)
 		if unparsed != nil {
 			return nil, unparsed

@@ -7,4 +7,4 @@ INSERT INTO v VALUES (1.26, 1.26, 1.26, 1.26, 1.26, 1.26)
 CREATE SEQUENCE s
 INSERT INTO t VALUES (2, 2.5, '2024-01-01', 'a', '{}', 'b')
 CREATE TABLE w AS SELECT nextval('s') AS k, max(n) AS n FROM t GROUP BY id ORDER BY id DESC
-CREATE TABLE z AS SELECT nextval('s') AS k, id, coalesce(CASE WHEN id < 0 THEN c END, 'xx') AS c FROM t ORDER BY id DESC
+CREATE TABLE z AS SELECT nextval('s') AS k, id, coalesce(CASE WHEN id < 0 THEN c END, 'xx')::text AS c FROM t ORDER BY id DESC

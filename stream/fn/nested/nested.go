@@ -18,7 +18,7 @@ func Functions() []*fn.Form {
 			zonedPathFunctions())),
 		fn.Costing(fn.Work{Bytes: readArray},
 			fn.Under(fn.TopicArrays, arrayFunctions(), arraySearches(), arrayTexts(),
-				arrayShapes())),
+				arrayShapes(), shapeChecks())),
 		assignFunctions(),
 	)
 }

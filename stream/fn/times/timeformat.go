@@ -115,6 +115,7 @@ type fields struct {
 	isoYear, isoWeek, isoYearDay int64
 	interval                     bool
 	exact                        bool   // see exactly
+	signed                       bool   // negative hours are AM, as in PostgreSQL
 	east                         int64  // seconds that the zone is east of UTC
 	label                        string // of the zone; "": none
 }
@@ -248,7 +249,7 @@ func (f *fields) appendName(dst []byte, p *timePart) (_ []byte, ok bool) {
 	switch p.word {
 	case "AM", "PM", "A.M.", "P.M.":
 		half := [2]string{"AM", "A.M."}
-		if (f.hour%24+24)%24 >= 12 {
+		if (f.hour%24+24)%24 >= 12 && (f.hour > 0 || !f.signed) {
 			half = [2]string{"PM", "P.M."}
 		}
 		return appendDotted(dst, half, p), true
@@ -336,6 +337,9 @@ func (f *fields) appendNumber(dst []byte, p *timePart) (_ []byte, ok bool) {
 	case "HH", "HH12":
 		if v = f.hour % 12; v == 0 {
 			v = 12
+			if f.signed && f.hour < 0 { // in the place of the sign
+				width = 3
+			}
 		}
 	case "HH24":
 		v = f.hour
@@ -491,6 +495,13 @@ func timeFormats() []*fn.Form {
 			Example("to_char(timestamp '2024-02-29 17:05', 'DD Mon YYYY HH24:MI')", "29 Feb 2024 17:05"),
 		timeFormat(value.TimestampTZ, timestamp),
 		timeFormat(value.Interval, interval))
+	signed := func(d *value.Datum) fields {
+		f := intervalFields(d.V)
+		f.exact, f.signed = true, true
+		return f
+	}
+	forms = append(forms,
+		fn.Variants(fn.CheckedVariant, []*fn.Form{timeFormat(value.Interval, signed)})...)
 	return append(forms, fn.Variants(fn.ExactVariant, []*fn.Form{
 		toDate(true),
 		fn.Define("to_timestamp", value.TimestampTZ,

@@ -24,10 +24,11 @@ func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 		(b.namesFunction(s.Objtype) || s.Objtype == ast.OBJECT_TRIGGER)
 	onType := b.rules.Supports(feature.UserTypes) &&
 		(b.namesType(s.Objtype) || s.Objtype == ast.OBJECT_DOMCONSTRAINT)
-	if !onCode && !onType && !slices.Contains(commentable, s.Objtype) {
+	onSequence := s.Objtype == ast.OBJECT_SEQUENCE && !b.rules.Has(legacy.CommentTargetUnchecked)
+	if !onCode && !onType && !onSequence && !slices.Contains(commentable, s.Objtype) {
 		b.notice("01000", "this comment is not stored",
 			"Only comments on tables, views, columns, indexes and constraints are stored.")
-		return &statement.Release{What: "COMMENT"}, nil
+		return &statement.Release{What: "COMMENT"}, b.checkCommented(s)
 	}
 	if len(s.Comment) > catalog.MaxCommentBytes {
 		return nil, b.limitf(b.raw.Offset, stateProgramLimit, "a comment can have at most %d bytes",
@@ -87,6 +88,24 @@ func (b *binder) comment(s *ast.CommentStmt) (statement.Statement, error) {
 	return commentOn(r, c), nil
 }
 
+// checkCommented rejects a comment on a schema or a policy that does not exist. Sessions check the
+// other objects whose comments are not stored.
+func (b *binder) checkCommented(s *ast.CommentStmt) (err error) {
+	switch name, _ := s.Object.(*ast.String); {
+	case b.rules.Has(legacy.CommentTargetUnchecked):
+	case s.Objtype == ast.OBJECT_SCHEMA && name.SVal != "pg_catalog" &&
+		name.SVal != "information_schema":
+		_, err = b.schema(name.SVal, b.raw.Offset)
+	case s.Objtype == ast.OBJECT_POLICY:
+		policy, table := objectOnTable(s.Object.(*ast.NodeList))
+		_, err = b.editPolicies("COMMENT", table, false, func(p *policies) error {
+			_, err := p.find(policy)
+			return err
+		})
+	}
+	return err
+}
+
 // commentCode binds a comment on a function or a trigger.
 func (b *binder) commentCode(object ast.Node, text string) (statement.Statement, error) {
 	if list, ok := object.(*ast.NodeList); ok {
@@ -118,7 +137,7 @@ func keepComment(f, old *catalog.Function) {
 // commentKinds maps the object types of COMMENT to relation kinds.
 var commentKinds = map[ast.ObjectType]catalog.Kind{
 	ast.OBJECT_TABLE: catalog.Table, ast.OBJECT_VIEW: catalog.PlainView,
-	ast.OBJECT_MATVIEW: catalog.View,
+	ast.OBJECT_MATVIEW: catalog.View, ast.OBJECT_SEQUENCE: catalog.Numbers,
 }
 
 func (b *binder) commentIndex(n *ast.RangeVar, c catalog.Comment) (statement.Statement, error) {

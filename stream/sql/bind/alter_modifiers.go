@@ -3,6 +3,8 @@ package bind
 import (
 	"slices"
 
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/fn/aggregates"
@@ -43,6 +45,14 @@ func (b *binder) isComputed(n plan.Node, col int) bool {
 	switch n := n.(type) {
 	case *plan.Project:
 		return b.computes(n.Exprs[col], n.Input)
+	case *plan.Scan:
+		if b.rules.Has(legacy.TableAsRoundsLaterRows) {
+			return false
+		}
+		if r := b.catalog.ByID(n.Relation); r != nil && r.Kind == catalog.View {
+			query := b.decode(r.Plan)
+			return n.Columns[col] < plan.Width(query) && b.isComputed(query, n.Columns[col])
+		}
 	case *plan.Aggregate:
 		if col < len(n.GroupBy) {
 			return b.isComputed(n.Input, n.GroupBy[col])
@@ -78,6 +88,9 @@ func (b *binder) computes(e expr.Expr, in plan.Node) bool {
 		return len(e.Args) > 1 && some(e.Args)
 	case *expr.Case:
 		return e.Else == nil || some(e.Thens) || b.computes(e.Else, in)
+	case *expr.Call:
+		return !b.rules.Has(legacy.TableAsRoundsLaterRows) && slices.ContainsFunc(e.Args,
+			func(a expr.Expr) bool { return a.Type() != withoutModifier(a.Type()) && b.computes(a, in) })
 	}
 	return false
 }

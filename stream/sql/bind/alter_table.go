@@ -143,8 +143,10 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 			return nil
 		}
 		_, err := c.column(cmd.Name)
-		return err
-	case ast.AT_ClusterOn, ast.AT_DropCluster, ast.AT_SetLogged:
+		return cmp.Or(err, c.checkStorage(cmd))
+	case ast.AT_ClusterOn:
+		return c.checkStorage(cmd)
+	case ast.AT_DropCluster, ast.AT_SetLogged:
 		return nil // ignored, since Weir has only one storage format
 	}
 	if c.b.rules.Supports(feature.Policies) && setsRowSecurity(cmd) {

@@ -97,6 +97,13 @@ func (b *binder) completeInfo(st statement.Statement) error {
 	b.useLockedRows()
 	b.noteRoutines(st)
 	for _, n := range b.raw.Notices {
+		if n.UnitAlias != "" {
+			if err := b.refuseMisread(legacy.FlinkSpellingsMisread, b.raw.Offset,
+				n.UnitAlias+" after an interval, where it could be its unit or the column's name, is",
+				"Add AS and a name after the unit, or write AS before the name."); err != nil {
+				return err
+			}
+		}
 		info.Notices = append(info.Notices,
 			statement.Notice{SQLState: "01000", Message: n.Message, Hint: n.Hint})
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/flink"
 	"weir/stream/value"
@@ -160,8 +161,8 @@ func (b *binder) proctime(at int, c *exprContext) (scalar, error) {
 	return now, err
 }
 
-// flinkTimestamp binds to_timestamp of one text, which PostgreSQL lacks. It also warns about a
-// pattern of Java in the form with two arguments, which keeps PostgreSQL's meaning.
+// flinkTimestamp binds to_timestamp of one text, which PostgreSQL lacks. It also rejects a
+// pattern of Java in the form with two arguments, which has PostgreSQL's meaning.
 func (b *binder) flinkTimestamp(at int, args []scalar) (_ scalar, ok bool, _ error) {
 	if !b.rules.Supports(feature.FlinkSQL) || len(args) == 0 {
 		return scalar{}, false, nil
@@ -171,8 +172,12 @@ func (b *binder) flinkTimestamp(at int, args []scalar) (_ scalar, ok bool, _ err
 	text := literal.D.S
 	if len(args) == 2 && strings.Contains(text, "HH") && strings.Contains(text, "mm") &&
 		strings.Contains(text, "MM") {
-		b.notice("01000", "to_timestamp takes PostgreSQL's patterns, in which mm is the month",
-			"Use parse_timestamp for a pattern of Flink.")
+		b.legacyPatternNotice()
+		if err := b.refuseMisread(legacy.FlinkSpellingsMisread, at,
+			"a pattern of to_timestamp with both MM and mm, which is the month too, is",
+			"Write MI for the minute, or use parse_timestamp for a pattern of Flink."); err != nil {
+			return scalar{}, true, err
+		}
 	}
 	isDate := last.untyped() && len(text) >= 10 && text[4] == '-' && text[7] == '-'
 	if len(args) != 1 || !isDate && last.typ().Kind != value.Text || b.userDefined("to_timestamp") {

@@ -248,6 +248,9 @@ func (b *binder) columnDef(n *ast.ColumnDef, r *catalog.Relation, out *tableShap
 	if b.rules.Supports(feature.Sequences) && r.Kind == catalog.Table {
 		typeName, serial = serialType(typeName)
 	}
+	if !b.rules.Has(legacy.OIDColumnsUnchecked) && b.namesOID(typeName) {
+		typeName, out.checks = asBigint(typeName), append(out.checks, check{oidCheck(n), len(r.Columns)})
+	}
 	t, err := b.declaredOrInferred(n, typeName, out, len(r.Columns))
 	if err == nil {
 		t, length, err = b.columnCollation(t, length, n.Collclause)

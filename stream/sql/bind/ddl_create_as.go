@@ -46,7 +46,9 @@ func (b *binder) createTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 	if b.exactModifiers {
 		n = b.withoutComputedModifiers(n)
 	}
-	n = b.storedTypes(n, r)
+	if n, err = b.storedTypes(n, r); err != nil {
+		return nil, err
+	}
 	var names []string
 	var types []value.Type
 	fields := n.Schema()

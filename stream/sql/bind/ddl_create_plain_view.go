@@ -32,23 +32,23 @@ func (b *binder) definePlainView(s *ast.ViewStmt) (statement.Statement, error) {
 	if err == nil {
 		err = cmp.Or(b.plainViewOptions(r, s.Options, false), b.viewCheckOption(s, r))
 	}
+	if err == nil && s.Replace {
+		err = b.replacesPlain(r, at)
+	}
 	if err != nil {
 		return nil, err
-	}
-	if s.Replace {
-		if err := b.replacesPlain(r, at); err != nil {
-			return nil, err
-		}
 	}
 	b.inPlainView = true
 	n, names, err := b.rows(q)
+	if err == nil {
+		names, err = b.columnAliases(r.Name, names, s.Aliases, at)
+	}
+	if err == nil {
+		n, err = b.storedTypes(n, r)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if names, err = b.columnAliases(r.Name, names, s.Aliases, at); err != nil {
-		return nil, err
-	}
-	n = b.storedTypes(n, r)
 	for i, f := range n.Schema() {
 		if !isStorable(f.Type) {
 			return nil, b.pseudoTypeError(names[i], at)

@@ -137,7 +137,10 @@ func (b *binder) viewPlan(q *ast.SelectStmt, r *catalog.Relation) (plan.Node, er
 			n = s.Input
 		}
 	}
-	if n, err = b.withLateness(b.storedTypes(visibleOnly(n), r)); err != nil {
+	if n, err = b.storedTypes(visibleOnly(n), r); err != nil {
+		return nil, err
+	}
+	if n, err = b.withLateness(n); err != nil {
 		return nil, err
 	}
 	if err := b.noNow(n); err != nil {

@@ -26,6 +26,10 @@ func (b *binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 	if err != nil {
 		return err
 	}
+	if src.Kind == catalog.Numbers && !b.rules.Has(legacy.LikeCopiesSequence) {
+		return b.errorf(n.Relation.Location(), stateWrongObject,
+			"relation %q is invalid in LIKE clause", src.Name)
+	}
 	options := b.likeOptions(n, out.likes)
 	out.likes++
 	has := func(o ast.TableLikeOption) bool { return options&(o|ast.CREATE_TABLE_LIKE_ALL) != 0 }
@@ -196,8 +200,7 @@ func (b *binder) likeIndexes(
 		case !u.OnColumns():
 			b.likeExpressionIndex(u, r, to)
 		case b.rules.Has(legacy.LikeSkipsUniques):
-			b.notice("01000", "the unique constraint \""+u.Name+"\" is not copied",
-				"Add it to the new table.")
+			b.legacyUniqueNotice(u)
 		case u.Where != nil:
 			return b.unsupported(n.Relation.Location(), "copying a unique index with a condition is",
 				"Write EXCLUDING INDEXES, and create the indexes afterwards.")

@@ -9,6 +9,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
 )
@@ -274,4 +275,27 @@ func (f *storageFilter) checkValue(d *ast.DefElem, p storageParameter) error {
 		return nil
 	}
 	return f.b.errorf(at, stateBadParameter, "invalid value for option %q: %s", d.Defname, text)
+}
+
+// checkStorage validates the argument of a subcommand that has no effect.
+func (c *alteration) checkStorage(cmd *ast.AlterTableCmd) error {
+	if c.b.rules.Has(legacy.StorageArgumentsUnchecked) {
+		return nil
+	}
+	words := map[ast.AlterTableType][]string{
+		ast.AT_SetStorage:     {"default", "plain", "external", "extended", "main"},
+		ast.AT_SetCompression: {"default", "pglz", "lz4"},
+	}[cmd.Subtype]
+	if to, ok := cmd.Def.(*ast.String); ok && words != nil &&
+		!slices.Contains(words, strings.ToLower(to.SVal)) {
+		return c.b.errorf(c.at, stateBadParameter, "invalid storage type or compression method %q",
+			to.SVal)
+	}
+	if cmd.Subtype == ast.AT_ClusterOn && c.next.TakesConstraint(cmd.Name) &&
+		!slices.ContainsFunc(c.b.catalog.Indexes(c.old.ID),
+			func(x *catalog.Index) bool { return x.Name == cmd.Name }) {
+		return c.b.errorf(c.at, stateNoObject, "index %q for table %q does not exist", cmd.Name,
+			c.old.Name)
+	}
+	return nil
 }

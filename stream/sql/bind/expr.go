@@ -70,6 +70,9 @@ func (b *binder) bindExpr(n ast.Node, c *exprContext) (s scalar, err error) {
 		if b.PayExpr(s.expr); b.depth == 0 {
 			b.PayPatterns(s.expr) // not every expression becomes part of a plan
 		}
+		if _, stored := n.(*ast.ColumnRef); !stored && s.expr != nil {
+			err = b.rejectBoxes(s.typ(), s.at)
+		}
 	}
 	return s, err
 }
@@ -430,7 +433,7 @@ func (b *binder) collate(e *ast.CollateClause, c *exprContext) (scalar, error) {
 	}
 	s, err := b.bindExpr(e.Arg, c)
 	if err == nil {
-		s, err = b.applyCollation(s, e)
+		s, err = b.applyCollation(s, e, c.clause)
 	}
 	if err == nil && c.match != nil {
 		err = b.rejectCollation("MATCH_RECOGNIZE", []scalar{s})

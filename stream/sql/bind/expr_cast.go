@@ -8,6 +8,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
+	"weir/stream/texttype"
 	"weir/stream/value"
 )
 
@@ -67,6 +68,12 @@ func (b *binder) baseCast(e *ast.TypeCast, c *exprContext) (scalar, error) {
 		s, err = b.coerceUntyped(s, t)
 		s.varchar = varchar
 		return s, err
+	}
+	if to := ElementOf(t).Kind; ElementOf(s.typ()).Spelling() == texttype.Bits && to != value.Text {
+		if err := b.refuseMisread(legacy.BitsCastAsDigits, e.Location(),
+			"a cast of bit varying to "+to.String()+" is", "Cast it to text."); err != nil {
+			return scalar{}, err
+		}
 	}
 	out, err := b.castTo(b.networkText(s, t), t, true)
 	if err != nil {

@@ -92,7 +92,11 @@ func (b *binder) unary(e *ast.A_Expr, name string, c *exprContext) (scalar, erro
 	if err != nil {
 		return scalar{}, err
 	}
-	return b.apply(e.Location(), name, s)
+	s, err = b.apply(e.Location(), name, s)
+	if err == nil && b.exactModifiers && !b.rules.Has(legacy.TableAsRoundsLaterRows) {
+		s.expr = relabel(s.expr, withoutModifier(s.typ()))
+	}
+	return s, err
 }
 
 // bare removes the parentheses around an operand whose syntax has a meaning. PostgreSQL's grammar

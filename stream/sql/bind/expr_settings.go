@@ -7,6 +7,7 @@ import (
 
 	"weir/internal/sqlquote"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
 	"weir/stream/plan"
@@ -312,7 +313,10 @@ func (b *binder) checkFrames(n plan.Node) (err error) {
 		return nil
 	}
 	const year2000 = 946_684_800
-	steady := z.SteadySince(year2000)
+	_, steady := z.Fixed()
+	if b.rules.Has(legacy.RangeDaysIgnoreOldChanges) {
+		steady = z.SteadySince(year2000)
+	}
 	plan.Walk(n, func(n plan.Node) {
 		over, ok := n.(*plan.Over)
 		if !ok || len(over.Keys) == 0 {

@@ -33,9 +33,12 @@ func (b *binder) varchar(t *ast.TypeName) (length int, plain *ast.TypeName) {
 // columnType resolves the type of a column. Unlike a cast, a column keeps an unbounded varchar
 // distinct from text.
 func (b *binder) columnType(name *ast.TypeName) (value.Type, error) {
-	t, err := b.typeName(b.oidAsBigint(name))
+	if b.namesOID(name) {
+		return b.uncheckedOID(name)
+	}
+	t, err := b.typeName(name)
 	if err == nil && t == withElement(t, textType) {
-		b.warnOfChar(name, "a column", "bpchar", "char")
+		err = b.rejectChar(name, "a column", "bpchar", "char")
 	}
 	if !b.rules.Has(legacy.VarcharBecomesText) && t == textType && LastPart(name.Names) == "varchar" {
 		t = value.UnboundedVarchar()
@@ -56,25 +59,24 @@ func (b *binder) signatureType(name *ast.TypeName) (value.Type, error) {
 	}
 	switch last := LastPart(name.Names); {
 	case t.Kind == value.Array:
-		b.warnOfChar(name, "an array parameter or result", "bpchar", "char")
-		return t, nil
+		return t, b.rejectChar(name, "an array parameter or result", "bpchar", "char")
 	case last == "bpchar":
 		return value.UnboundedChar(), nil
 	case last == "varchar":
 		return value.UnboundedVarchar(), nil
 	}
-	b.warnOfChar(name, "a parameter or result", "char")
-	return t, nil
+	return t, b.rejectChar(name, "a parameter or result", "char")
 }
 
-// warnOfChar warns of the given types of the char family in a place that treats them as text. They
-// are not refused, because version 2 accepts them.
-func (b *binder) warnOfChar(t *ast.TypeName, place string, names ...string) {
-	if name := LastPart(t.Names); !b.rules.Has(legacy.CharBecomesText) &&
-		slices.Contains(names, name) {
-		b.notice("01000", place+" of type "+strconv.Quote(name)+" is treated as text: its values are "+
-			"not truncated, and their trailing spaces count", "Use text, or char(n) for a column.")
+// rejectChar rejects the given types of the char family in a place that would treat them as text.
+func (b *binder) rejectChar(t *ast.TypeName, place string, names ...string) error {
+	name := LastPart(t.Names)
+	if b.rules.Has(legacy.CharBecomesText) || !slices.Contains(names, name) {
+		return nil
 	}
+	b.legacyCharNotice(place, name)
+	return b.refuseMisread(legacy.CharColumnsAreText, t.Location(),
+		place+" of type "+strconv.Quote(name)+" is", "Use text, or char(n) for a column.")
 }
 
 // lengthCheck returns the constraint CHECK (length(c) <= length).

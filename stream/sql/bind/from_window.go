@@ -272,9 +272,8 @@ func (b *binder) windowSizes(w *plan.Window, args []ast.Node, intervals int) err
 		size, err := b.constantInterval(args[intervals-1], "the size of a window")
 		w.OffsetMicros = int64(b.weekOffset(size).Days) * value.MicrosPerDay
 		if size.Days > 0 && w.Kind != plan.Tumble && b.opts.Settings.Zone() != nil &&
-			kind == value.TimestampTZ {
-			b.notice("01000", "HOP and CUMULATE count days in UTC, not in the session's time zone",
-				"Give them an offset, or use TUMBLE.")
+			kind == value.TimestampTZ && b.rules.Has(legacy.SpuriousZoneNotice) {
+			b.legacyUTCDaysNotice()
 			return err
 		}
 		if err != nil {

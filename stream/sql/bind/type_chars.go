@@ -310,3 +310,12 @@ func (b *binder) padUnbounded(args []scalar) []scalar {
 	}
 	return out
 }
+
+// checkCollatedChar rejects COLLATE on a char value, which makes it a text, except for sorting.
+func (b *binder) checkCollatedChar(s scalar, at int, clause string) error {
+	if !s.typ().HasChar() || clause == "ORDER BY" {
+		return nil
+	}
+	return b.refuseMisread(legacy.CollateLosesPadding, at, "COLLATE on a char value is",
+		"Cast it to text first, which drops its trailing spaces.")
+}

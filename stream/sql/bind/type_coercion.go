@@ -459,6 +459,8 @@ func (b *binder) makeCall(
 	call := &expr.Call{Fn: b.variant(fn, casts...), Args: out, T: result}
 	b.anyEncoding(call)
 	b.extend(call)
+	b.checkDimensions(fn, call)
+	b.correctMeridiem(call)
 	err = b.collateCall(call, args, at)
 	return scalar{expr: b.localize(call, args...), at: at}, err
 }

@@ -97,13 +97,16 @@ func withCollation(s scalar, collation int) scalar {
 }
 
 // applyCollation binds x COLLATE name.
-func (b *binder) applyCollation(s scalar, c *ast.CollateClause) (scalar, error) {
+func (b *binder) applyCollation(s scalar, c *ast.CollateClause, clause string) (scalar, error) {
 	n, err := b.collationNamed(c)
 	if err == nil {
 		s, err = b.defaultToText(s)
 	}
 	if err == nil && !collatable(s.typ()) {
 		err = b.notCollatable(s.typ(), c)
+	}
+	if err == nil && n > 0 {
+		err = b.checkCollatedChar(s, c.Location(), clause)
 	}
 	if err != nil {
 		return s, err

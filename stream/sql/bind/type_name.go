@@ -177,7 +177,7 @@ func (b *binder) arrayType(t *ast.TypeName) (value.Type, error) {
 		return out, b.unsupported(t.Location(), "an array of a domain over an array is",
 			"Use an array of several dimensions, or jsonb.")
 	}
-	return value.ArrayOf(out), nil
+	return value.ArrayOf(out), b.rejectBoxes(value.ArrayOf(out), t.Location())
 }
 
 // withTypmod applies the type modifier of t to the type out.

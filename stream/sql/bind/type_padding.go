@@ -380,15 +380,19 @@ func (b *binder) paddedUnnest(n *plan.Flatten, i int) (plan.Node, error) {
 }
 
 // storedTypes gives the visible columns of a query the types that they have in the new relation r.
-// A bpchar is stored as text. A view that is replaced keeps its text columns, because earlier
-// protocol versions inferred text for more expressions. A plain view likewise keeps a time without
-// the precision 6, which they dropped.
-func (b *binder) storedTypes(n plan.Node, r *catalog.Relation) plan.Node {
+// A bpchar is stored as text, so it must have no trailing spaces. A view that is replaced keeps its
+// text columns, because earlier protocol versions inferred text for more expressions. A plain view
+// likewise keeps a time without the precision 6, which they dropped.
+func (b *binder) storedTypes(n plan.Node, r *catalog.Relation) (plan.Node, error) {
 	if b.rules.Has(legacy.CharBecomesText) {
-		return n
+		return n, nil
 	}
 	if s, ok := n.(*plan.Sort); ok {
-		return s.With([]plan.Node{b.storedTypes(s.Input, r)})
+		in, err := b.storedTypes(s.Input, r)
+		if err != nil {
+			return nil, err
+		}
+		return s.With([]plan.Node{in}), nil
 	}
 	var old []catalog.Column
 	if replaced := b.catalog.ByID(r.ID); r.ID != 0 && replaced != nil {
@@ -411,13 +415,19 @@ func (b *binder) storedTypes(n plan.Node, r *catalog.Relation) plan.Node {
 		if p == nil {
 			p = editableProjection(n)
 		}
-		if p.Exprs[i] = relabel(p.Exprs[i], plain); padded {
-			b.notice("01000", "column "+strconv.Quote(f.Name)+" has type "+plain.String()+
-				", and its char values lose their trailing spaces", "Cast it to char(n) to keep them.")
+		e := p.Exprs[i]
+		if padded && (b.rules.Has(legacy.CharColumnsAreText) || !b.equal(b.padded(e), e)) {
+			b.legacyStoredCharNotice(f.Name, plain.String())
+			if err := b.refuseMisread(legacy.CharColumnsAreText, 0,
+				"storing the char values of column "+strconv.Quote(f.Name)+" as text is",
+				"Cast the column to text, which drops trailing spaces, or to char(n)."); err != nil {
+				return nil, err
+			}
 		}
+		p.Exprs[i] = relabel(e, plain)
 	}
 	if p == nil {
-		return n
+		return n, nil
 	}
-	return p
+	return p, nil
 }

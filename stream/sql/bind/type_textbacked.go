@@ -119,3 +119,11 @@ func (b *binder) textBackedFunction(
 	}
 	return scalar{expr: call, at: at}, true, nil
 }
+
+// rejectBoxes rejects an array of box, whose elements PostgreSQL separates by semicolons.
+func (b *binder) rejectBoxes(t value.Type, at int) error {
+	if t.Kind != value.Array || t.ElemType().Spelling() != texttype.Box {
+		return nil
+	}
+	return b.refuseMisread(legacy.BoxArraysUseCommas, at, "an array of box is", "Use text[].")
+}

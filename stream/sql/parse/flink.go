@@ -7,15 +7,22 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/multigres/multigres/go/common/parser"
+
 	"weir/protocol"
+	"weir/protocol/legacy"
 )
 
 // The syntax of Flink and RisingWave that has an equivalent in Weir is translated to it before the
 // grammar sees the text. Raw.Text and Raw.Canonical are the translation, so that is what a session
-// signs and what the catalog stores. Only token sequences that PostgreSQL rejects are translated.
+// signs and what the catalog stores. Apart from national literals, only token sequences that
+// PostgreSQL rejects are translated.
 
 // Notice is a warning about a statement that parses.
-type Notice struct{ Message, Hint string }
+type Notice struct {
+	Message, Hint string
+	UnitAlias     string // set if the binder must refuse the statement; see unitAlias
+}
 
 // edit replaces the bytes [from, to) of the text as written.
 type edit struct {
@@ -45,7 +52,7 @@ func Translate(text string) (string, []Notice, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	t, err := translate(text, toks, (*translator).statement)
+	t, err := translate(text, toks, protocol.Rules{}, (*translator).statement)
 	if err != nil {
 		return "", nil, err
 	}
@@ -53,19 +60,25 @@ func Translate(text string) (string, []Notice, error) {
 	for i := 0; len(t.notices) > 0 && i < len(toks); i++ {
 		notices = append(notices, t.notices[i]...)
 	}
-	return t.apply(), notices, nil
+	return t.apply(), slices.DeleteFunc(notices, func(n Notice) bool { return n.UnitAlias != "" }), nil
 }
 
-// translate collects the edits that rules makes to each statement of a text.
-func translate(text string, toks []token, rules func(*translator) error) (*translation, error) {
+// translate collects the edits that step, which may be nil, makes to each statement of a text, and
+// those of its national literals.
+func translate(
+	text string, toks []token, literals protocol.Rules, step func(*translator) error,
+) (*translation, error) {
 	t := &translator{cutter: cutter{source: text}, translation: &translation{written: text}}
-	for len(toks) > 0 {
+	if !literals.Has(legacy.NationalLiteralIsText) {
+		t.nationalLiterals(toks)
+	}
+	for step != nil && len(toks) > 0 {
 		n := slices.IndexFunc(toks, func(t token) bool { return t.punct(';') })
 		if n < 0 {
 			n = len(toks)
 		}
 		if t.toks = toks[:n]; n > 0 {
-			if err := rules(t); err != nil {
+			if err := step(t); err != nil {
 				return nil, err
 			}
 			t.index++
@@ -84,6 +97,15 @@ func translate(text string, toks []token, rules func(*translator) error) (*trans
 		}
 	}
 	return t.translation, nil
+}
+
+// nationalLiterals gives N'text' the type bpchar. The lexer reads it as a plain string.
+func (t *translation) nationalLiterals(toks []token) {
+	for _, tok := range toks {
+		if c := t.written[tok.start]; tok.kind == parser.SCONST && (c == 'N' || c == 'n') {
+			t.edits = append(t.edits, edit{tok.start, tok.start + 1, " bpchar "})
+		}
+	}
 }
 
 // apply returns the translated text.
@@ -136,12 +158,12 @@ func (t *translator) insertAfter(i int, text string) {
 	t.edits = append(t.edits, edit{t.toks[i].end, t.toks[i].end, text})
 }
 
-// warn adds a notice to the statement, unless it has that notice already.
-func (t *translator) warn(message, hint string) {
+// add adds a notice to the statement, unless it has that notice already.
+func (t *translator) add(n Notice) {
 	if t.notices == nil {
 		t.notices = map[int][]Notice{}
 	}
-	if n := (Notice{message, hint}); !slices.Contains(t.notices[t.index], n) {
+	if !slices.Contains(t.notices[t.index], n) {
 		t.notices[t.index] = append(t.notices[t.index], n)
 	}
 }

@@ -87,8 +87,7 @@ func (t *translator) intervalUnit(i int, inTargets bool) {
 	case !standard && unit != "week" && unit != "quarter" && unit != "millisecond":
 	case inTargets && end == i+3 && t.endsTarget(end):
 		if _, err := strconv.ParseFloat(amount, 64); err == nil && unit != "second" {
-			t.warn(strings.ToUpper(written)+" after an interval is a column alias here, as in "+
-				"PostgreSQL, so the interval counts seconds", "Add AS and a name to use it as the unit.")
+			t.unitAlias(strings.ToUpper(written))
 		}
 	case standard:
 		t.rewrite(i+2, end, strings.ToUpper(unit))

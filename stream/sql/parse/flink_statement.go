@@ -79,7 +79,7 @@ func (t *translator) option() {
 		return
 	}
 	t.rewrite(1, 4, " flink.ignored = ''")
-	t.warn("Flink's option '"+t.toks[1].str+"' has no effect", "")
+	t.add(Notice{Message: "Flink's option '" + t.toks[1].str + "' has no effect"})
 }
 
 // posixZone translates an offset of Java, such as GMT+08:00, whose sign is the opposite of

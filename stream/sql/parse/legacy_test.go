@@ -80,3 +80,14 @@ func TestLegacySyntax(t *testing.T) {
 		}
 	}
 }
+
+func TestCarriageReturnInAName(t *testing.T) {
+	const text = "SELECT 1 AS \"a\rb\""
+	if _, err := ParseAs(text, protocol.For(4), nil); err != nil {
+		t.Error(err)
+	}
+	_, err := Parse(text)
+	if e, ok := errors.AsType[*Error](err); !ok || e.SQLState != stateUnsupported {
+		t.Errorf("the newest version: %v", err)
+	}
+}

@@ -2,6 +2,7 @@ package parse
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser"
 
@@ -31,6 +32,9 @@ func correct(text string, toks []token, rules protocol.Rules, meter *cost.Meter)
 	if err == nil && !rules.Has(legacy.SubstringSwapsArguments) {
 		err = checkSubstrings(text, toks)
 	}
+	if err == nil && !rules.Has(legacy.QuotedNameLosesReturn) {
+		err = checkReturns(text, toks)
+	}
 	return text, toks, err
 }
 
@@ -55,6 +59,19 @@ func plainFloats(text string, toks []token, meter *cost.Meter) (string, []token,
 	}
 	toks, err := lexWithin(string(out), anySize, meter)
 	return string(out), toks, err
+}
+
+// checkReturns rejects a carriage return in a quoted name, which the lexer reads as a line feed.
+func checkReturns(text string, toks []token) error {
+	for _, t := range toks {
+		if t.quoted && strings.Contains(text[t.start:t.end], "\r") && strings.Contains(t.str, "\n") {
+			return &Error{
+				SQLState: stateUnsupported, Message: "a carriage return in a name is not supported",
+				Hint: "Use a space or a line feed.", Position: position(text, t.start),
+			}
+		}
+	}
+	return nil
 }
 
 // checkSubstrings rejects SUBSTRING(s FOR n FROM i), in which the grammar exchanges n and i.

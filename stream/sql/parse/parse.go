@@ -66,9 +66,9 @@ func parseWith(
 		switch text, toks, err = lexAs(text, syntax, literals, meter); {
 		case err != nil:
 		case !syntax.Supports(feature.FlinkSQL):
-			out, err = parseAll(text, toks, syntax, literals, meter)
+			out, err = parseTranslated(text, toks, syntax, literals, nil, meter)
 		default:
-			out, err = parseTranslated(text, toks, syntax, edit, meter)
+			out, err = parseTranslated(text, toks, syntax, literals, edit, meter)
 		}
 	}); over != nil {
 		return nil, TooMuchWork(over)
@@ -93,9 +93,10 @@ func lexAs(text string, syntax, literals protocol.Rules, meter *cost.Meter) (
 
 // parseTranslated translates a text and parses the result.
 func parseTranslated(
-	text string, toks []token, rules protocol.Rules, edit func(*translator) error, meter *cost.Meter,
+	text string, toks []token, syntax, literals protocol.Rules, edit func(*translator) error,
+	meter *cost.Meter,
 ) ([]Raw, error) {
-	t, err := translate(text, toks, edit)
+	t, err := translate(text, toks, literals, edit)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +106,7 @@ func parseTranslated(
 			return nil, t.relocate(text, err)
 		}
 	}
-	out, err := parseAll(text, toks, rules, rules, meter)
+	out, err := parseAll(text, toks, syntax, literals, meter)
 	for i := range out {
 		if out[i].Notices = t.notices[i]; len(t.edits) > 0 {
 			out[i].translation = t

@@ -58,6 +58,9 @@ type Info struct {
 	Numbered []*Numbered
 	// AtCommit is what becomes of the temporary table that the statement makes.
 	AtCommit AtCommit
+	// Misread is the error with which a session refuses a statement to which the network's protocol
+	// version would give another meaning.
+	Misread error
 	// Role: the statement reads current_user, current_subject or current_setting.
 	Role bool
 	// Custom has those custom settings of the caller that the statement or its policies may read.

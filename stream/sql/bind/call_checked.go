@@ -1,0 +1,59 @@
+package bind
+
+import (
+	"strings"
+
+	"weir/protocol/legacy"
+	"weir/stream/expr"
+	"weir/stream/fn"
+	"weir/stream/fn/nested"
+	"weir/stream/value"
+)
+
+// checkDimensions makes a call fail for arrays with more dimensions than PostgreSQL allows there.
+// id is the function before the selection of a variant.
+func (b *binder) checkDimensions(id fn.Func, c *expr.Call) {
+	if b.rules.Has(legacy.ArrayDimensionsIgnored) {
+		return
+	}
+	check := nested.OneDimension
+	switch name, _, _ := strings.Cut(fn.Original(string(id)), "("); name {
+	case "jsonb_object", "json_object":
+		if len(c.Args) == 1 {
+			check = nested.TwoColumns
+		}
+	case "width_bucket", "jsonb_set", "jsonb_set_lax", "jsonb_insert", "jsonb_delete_path", "sub":
+	default:
+		return
+	}
+	for i, a := range c.Args {
+		if t := a.Type(); t.Kind == value.Array && !isFlat(a) {
+			form := fn.Form{Name: fn.CheckedVariant + check}
+			c.Args[i] = &expr.Call{Fn: form.ID([]fn.Shape{fn.ShapeOf(t)}), Args: []expr.Expr{a}, T: t}
+		}
+	}
+}
+
+// isFlat reports whether an array is known to have at most one dimension.
+func isFlat(e expr.Expr) bool {
+	if c, ok := e.(expr.Const); ok {
+		return c.D.IsNull() || len(value.ArrayDims(c.D)) <= 1
+	}
+	c, ok := e.(*expr.Call)
+	return ok && strings.HasPrefix(string(c.Fn), "array(")
+}
+
+// correctMeridiem selects the variant of to_char with a correct 12-hour clock for negative
+// intervals. Calls that cannot show the difference keep the name by which indexes match them.
+func (b *binder) correctMeridiem(c *expr.Call) {
+	const toChar = "to_char(interval,text)"
+	if c.Fn != fn.ExactVariant+toChar || b.rules.Has(legacy.NegativeIntervalIsPM) {
+		return
+	}
+	format, constant := c.Args[1].(expr.Const)
+	words := strings.ReplaceAll(strings.ToUpper(format.D.S), "HH24", "")
+	has := func(word string) bool { return strings.Contains(words, word) }
+	if !constant || has("AM") || has("PM") || has(".M.") || has("HH") {
+		c.Fn = fn.CheckedVariant + toChar
+	}
+}
