@@ -7,6 +7,7 @@
 //	tidy_test.go    sizes of files, functions and lines, a doc.go per package, forbidden words
 //	pins_test.go    versions that must not move by themselves
 //	links_test.go   every relative link in a Markdown page points to an existing file
+//	notices_test.go every notice and warning of SQL has a row in docs/sql/notices.md
 //	reserved_test.go  no code takes a number that docs/spec/reserved.md reserves
 //
 // The tests read the files themselves, so that the go test cache sees what each verdict depends
