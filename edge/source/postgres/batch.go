@@ -133,7 +133,7 @@ func (s *session) endMessage(ctx context.Context, t *table) error {
 }
 
 // flushIfFull keeps the batch within its limits. It first sends the complete transactions, and
-// then, if the current one is too large by itself, its changes so far.
+// then, if the current one is too large by itself and may be split, its changes so far.
 func (s *session) flushIfFull(ctx context.Context) error {
 	return s.makeSpace(ctx, &changeSet{})
 }
@@ -149,6 +149,9 @@ func (s *session) makeSpace(ctx context.Context, further *changeSet) error {
 	if err := s.send(ctx); err != nil || !full(&s.open, further) || len(s.open.changes) == 0 {
 		return err
 	}
+	if !s.split {
+		return tooLarge(s.open.touched)
+	}
 	touched := s.open.touched
 	err := s.write(ctx, &s.open, func(t *table) (int64, int64) {
 		return t.position.Next, max(t.seen, t.position.Rows)
@@ -156,6 +159,13 @@ func (s *session) makeSpace(ctx context.Context, further *changeSet) error {
 	// These tables' positions must advance again when the transaction ends.
 	s.open, s.unsent = changeSet{touched: touched, bytes: positionBytes * len(touched)}, nil
 	return err
+}
+
+// tooLarge refuses a transaction that cannot be applied atomically.
+func tooLarge(tables []*table) error {
+	return fmt.Errorf("a transaction that changes %s is too large to be applied atomically. "+
+		"Add the option split to the address if readers may see such a transaction in part",
+		describeTables(tables))
 }
 
 // commit handles the end of the current PostgreSQL transaction.

@@ -3,7 +3,7 @@
 //
 // The source finds the tables on both sides, copies each from a snapshot, and then streams the
 // changes from a replication slot. It batches complete PostgreSQL transactions into Weir
-// transactions, and splits only those that are too large for one.
+// transactions, and stops at one that is too large, unless the option split allows parts.
 //
 // # Positions
 //

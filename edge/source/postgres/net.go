@@ -47,7 +47,9 @@ func (s *session) collect(t *table, old, vals []value.Datum) error {
 		}
 		n.byRow[id].count += 2*i - 1
 	}
-	if full(&n.size) {
+	if full(&n.size) && !s.split {
+		return tooLarge(n.size.touched)
+	} else if full(&n.size) {
 		return s.recompare(fmt.Errorf("a large transaction has changed table %s, whose key is "+
 			"deferrable or not enforced", t.name), n.size.touched...)
 	}
@@ -87,7 +89,9 @@ func (s *session) addNetChanges(ctx context.Context) error {
 	if err := s.complete(ctx); err != nil {
 		return err
 	}
-	if full(&s.open) { // through generated columns
+	if full(&s.open) && !s.split {
+		return tooLarge(s.open.touched)
+	} else if full(&s.open) { // through generated columns
 		return s.recompare(fmt.Errorf("a large transaction has changed %s",
 			describeTables(n.size.touched)), n.size.touched...)
 	}

@@ -21,6 +21,7 @@ type replicator struct {
 	config      *pgconn.Config
 	publication string   // the user's publication; empty if the source manages its own
 	recopy      bool     // compare all tables at the start, and replace rows from elsewhere
+	split       bool     // apply a transaction that is too large in parts, instead of stopping
 	guard       bool     // install the event trigger of guard.go, if the role may
 	omit        []string // columns that are not replicated, as table.column
 	log         func(format string, args ...any)
@@ -45,6 +46,8 @@ func Open(
 			f.publication = v
 		case "recopy":
 			f.recopy = v != "false"
+		case "split":
+			f.split = v != "false"
 		case "guard":
 			f.guard = v != "false"
 		case "omit":

@@ -81,8 +81,12 @@ func (w *fixture) exec(sql string) {
 	}
 }
 
-// open opens the source with further options.
+// open opens the source with further options. Unless it runs only once, it splits large
+// transactions.
 func (w *fixture) open(options string) *source.Instance {
+	if !strings.Contains(options, "once") {
+		options += "&split"
+	}
 	at, err := settings.Parse("postgres://weir@/postgres?host=" + url.QueryEscape(w.server.Dir) +
 		options)
 	if err != nil {
@@ -278,6 +282,25 @@ func (w *fixture) inNetwork(sql string) {
 	if _, err := w.weir.PgConn().Exec(w.Context(), sql).ReadAll(); err != nil {
 		w.Fatalf("%s: %v", sql, err)
 	}
+}
+
+func TestLargeTransactionIsNotAppliedInPart(t *testing.T) {
+	w := newFixture(t)
+	w.exec("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (0)")
+	ended := make(chan error, 1)
+	go func() { ended <- w.follow(t.Context(), "&application_name=once") }()
+	w.awaitLog("copied table t")
+	w.exec("INSERT INTO t SELECT generate_series(1, 8190)")
+	w.awaitEqual("SELECT count(*) FROM t")
+	w.exec("INSERT INTO t SELECT -generate_series(1, 8191)")
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "Add the option split") {
+		t.Fatalf("a transaction of 8,191 rows: %v", err)
+	}
+	if got := lines(w.weir.PgConn(), "SELECT count(*) FROM t WHERE id < 0"); got != "|0" {
+		t.Errorf("the network has %s of its rows", got)
+	}
+	w.start("")
+	w.awaitEqual("SELECT count(*) FROM t")
 }
 
 func TestIndexesOfAReplicaDoNotStopItsCopy(t *testing.T) {
