@@ -33,6 +33,7 @@ type sender struct {
 	config   client.WriterConfig
 	source   string
 	base     int64 // see writerArgs
+	atomic   bool  // see writerArgs
 	schema   *client.Schema
 
 	lane        *client.Writer  // nil if the position has to be read again
@@ -52,6 +53,13 @@ type sender struct {
 const resumeHint = "A write with the same source= resumes after the rows that are committed. " +
 	"Without a source, repeating the write can duplicate rows."
 
+// needsSource refuses rows that a failure would leave half written, with no way to resume.
+func needsSource() error {
+	return fail("54000", "the frame is too large for one transaction, and has no source").
+		withHint("Pass source=, such as the name of its file. The rows are then committed in parts, " +
+			"and a write with the same source resumes after a failure.")
+}
+
 func newSender(c *connection) *sender {
 	s := &sender{conn: c}
 	s.ctx, s.stop = context.WithCancelCause(c.ctx)
@@ -69,7 +77,7 @@ func (s *sender) start(a writerArgs) error {
 	}
 	opening := time.AfterFunc(c.timeout, func() { s.stop(timedOut(c.timeout)) })
 	defer opening.Stop()
-	s.source, s.base, s.next = a.Source, a.Base, a.Base
+	s.source, s.base, s.next, s.atomic = a.Source, a.Base, a.Base, a.Atomic
 	s.config = client.WriterConfig{
 		Key: c.key, Role: c.role, Relation: a.Relation, Replace: a.Replace, Patience: c.timeout,
 		InFlight: 2 * client.DefaultInFlight, Submitter: c.direct, Acknowledged: s.acknowledged,
@@ -251,11 +259,16 @@ func (s *sender) attempt(r *round, prints []uint64) error {
 	}
 	holds, part := holds(r.hold, eventTimes(s.schema, r.cols), rows), slices.Clone(r.cols)
 	for lo, hi := int(max(skip, 0)), 0; lo < rows; lo = hi {
-		hi = min(rows, lo+s.lane.Fitting(client.MaxBatchRows))
+		if hi = rows; !s.atomic {
+			hi = min(rows, lo+s.lane.Fitting(client.MaxBatchRows))
+		}
 		for i, c := range r.cols {
 			part[i] = c.Slice(lo, hi)
 		}
 		err := s.lane.WriteAt(part, func(n int) (client.Position, error) {
+			if s.atomic && lo+n < rows {
+				return client.Position{}, needsSource()
+			}
 			s.lane.Hold(holds[lo+n])
 			next := s.next + int64(lo+n)
 			return client.Position{

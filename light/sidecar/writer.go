@@ -60,6 +60,8 @@ type writerArgs struct {
 	// Base is the position of the first row of a replay. Successive replays with ascending bases can
 	// share a source, and so a single row of weir_positions.
 	Base int64 `json:"base"`
+	// Atomic holds the rows back until the flush, and refuses them unless they fit one transaction.
+	Atomic bool `json:"atomic"`
 }
 
 // open finds the relation and the position of the source, and starts sending.
@@ -79,6 +81,9 @@ func (w *writer) run() {
 	for {
 		var r *round
 		err := w.when(w.ctx, func() bool {
+			if w.atomic && w.queued != nil && w.queued.flushed == nil {
+				return false
+			}
 			r, w.queued = w.queued, nil
 			return r != nil
 		})
@@ -169,13 +174,22 @@ func (w *writer) write(ctx context.Context, a writeArgs, rows []byte) (reply, er
 	if err != nil {
 		return reply{}, err
 	}
-	return reply{}, w.enqueue(ctx, func(r *round) {
+	tooLarge := false
+	err = w.enqueue(ctx, func(r *round) {
+		if tooLarge = w.atomic && (r.cols[0].Len()+cols[0].Len() > client.MaxBatchRows ||
+			r.bytes+len(rows) >= maxQueuedBytes); tooLarge {
+			return
+		}
 		for i, c := range cols {
 			r.cols[i].AppendVec(c)
 		}
 		r.bytes, r.hold = r.bytes+len(rows), a.Hold
 		w.replayed.Add(-int64(cols[0].Len()))
 	})
+	if tooLarge {
+		return reply{}, needsSource()
+	}
+	return reply{}, err
 }
 
 type flushArgs struct {

@@ -149,7 +149,7 @@ def main():
         report(f"{args.rows:,} rows into pandas", f"{ours * 1e3:.0f} ms")
         report("the same from PostgreSQL with ADBC", f"{theirs * 1e3:.0f} ms")
         plain.execute(f"CREATE TABLE points ({COLUMNS}, PRIMARY KEY (id))")
-        points = plain.write("points", table[:POINT_ROWS]).rows
+        points = plain.write("points", table[:POINT_ROWS], source="points").rows
         keys = np.random.default_rng(2).permutation(points).tolist()  # no key is read twice
         report("verified point query", point_times(verified, keys[:POINT_QUERIES], True))
         report("the same with `latest=False`", point_times(verified, keys[-POINT_QUERIES:], False))

@@ -112,7 +112,7 @@ def test_lost_requests_and_receipts_are_retried(net, proxy, through_proxy, creat
     proxy.rules["/v1/tx"] = lambda e: (faults.pop() if faults else Exchange.relay)(e)
     with through_proxy(trust=net.genesis if trusting else None) as con:
         faults += [Exchange.fetch, lambda _: None] * 3
-        assert con.write(stream, FRAME).rows == ROWS
+        assert con.write(stream, FRAME, source="frame").rows == ROWS
         faults += [Exchange.fetch, lambda _: None]
         con.execute(f"INSERT INTO {table} VALUES (1)")
         assert (counts(con, stream), counts(con, table)) == ((ROWS, ROWS), (1, 1))

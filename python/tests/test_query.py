@@ -166,7 +166,7 @@ def test_options_of_to_pandas_give_floats_and_timedeltas(plain):
 
 def test_a_view_can_be_queried_after_waiting_for_it(plain, verified, create):
     stream, count = create("STREAM", "n int"), 210_000  # a backfill takes 100,000 rows in a block
-    plain.write(stream, {"n": range(count)})
+    plain.write(stream, {"n": range(count)}, source="numbers")
     plain.execute(
         f'''CREATE MATERIALIZED VIEW "Awaited" AS SELECT count(*) AS n FROM {stream};
         CREATE VIEW over_awaited AS TABLE "Awaited"'''

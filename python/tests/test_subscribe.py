@@ -24,7 +24,7 @@ def test_snapshot_changes_and_resumption(either, plain, create):
 
 def test_a_block_of_many_events_is_one_item(either, plain, create):
     stream = create("STREAM", "n int")
-    plain.write(stream, {"n": range(10_000)})
+    plain.write(stream, {"n": range(10_000)}, source="numbers")
     with either.subscribe(stream) as feed:
         assert next(feed).to_arrow()["n"].to_pylist() == list(range(10_000))
 

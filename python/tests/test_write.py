@@ -199,6 +199,24 @@ def test_equal_rows_of_concurrent_writers_are_all_kept(plain, create):
     assert plain.query(f"SELECT count(*) FROM {stream}").rows == [(9,)]
 
 
+def test_a_frame_without_a_source_is_atomic(plain, create):
+    stream = create("STREAM", "n int, t text")
+
+    def failing():
+        yield from ({"n": n} for n in range(8000))
+        raise OSError
+
+    for frame in numbers(8193), {"t": ["x" * 1000] * 1000}:
+        with pytest.raises(weir.Error, match="has no source") as caught:
+            plain.write(stream, frame)
+        assert caught.value.sqlstate == "54000"
+    with pytest.raises(OSError):
+        plain.write(stream, failing())
+    plain.write(stream, numbers(8192))
+    query = f"SELECT count(*), count(DISTINCT weir_height) FROM {stream}"
+    assert plain.query(query).rows == [(8192, 1)]
+
+
 def test_keys_of_a_table(plain, create):
     table = create("TABLE", "n int PRIMARY KEY, t text")
     plain.write(table, [{"n": 1, "t": "old"}])
@@ -212,7 +230,7 @@ def test_keys_of_a_table(plain, create):
 def test_rows_of_a_frame_do_not_make_each_other_late(plain, create):
     stream = create("STREAM", "at timestamp, WATERMARK FOR at AS at")
     descending = pa.array(range(CHUNK_ROWS + 10, 0, -1)).cast(pa.timestamp("s"))
-    assert plain.write(stream, pa.table({"at": descending})).late == 0
+    assert plain.write(stream, pa.table({"at": descending}), source="times").late == 0
     with pytest.warns(weir.WeirWarning, match="late") as caught:
         assert plain.write(stream, {"at": [dt.datetime(1970, 1, 1)]}).late == 1
     assert caught[0].filename == __file__

@@ -272,6 +272,8 @@ class Connection:
         which the key is authorised. `replace` overwrites the rows of a table that have the same
         primary key. With `final`, the stream's watermark no longer waits for `name`.
 
+        Without a `source`, the write is atomic, and the frame must fit into one transaction.
+
         With `create`, a relation that does not exist is created with the frame's columns: as a
         table if there is a `primary_key`, and otherwise as a stream.
         """
@@ -286,7 +288,7 @@ class Connection:
             source = self._idle_sources.pop()
         except IndexError:
             source = _random_source()
-        writer = self._writer(relation, name, source, replace, False)
+        writer = self._writer(relation, name, source, replace, False, atomic=True)
         before = writer.position
         try:
             result = self._write(writer, frame, final)
@@ -409,8 +411,17 @@ class Connection:
         self.execute(sql)
         return frame
 
-    def _writer(self, relation: str, name: str, source: str, replace: bool, replay: bool) -> Writer:
-        args = {"relation": relation, "name": name, "source": source}
+    def _writer(
+        self,
+        relation: str,
+        name: str,
+        source: str,
+        replace: bool,
+        replay: bool,
+        *,
+        atomic: bool = False,
+    ) -> Writer:
+        args = {"relation": relation, "name": name, "source": source, "atomic": atomic}
         return Writer(self._sidecar(), args | {"replace": replace, "replay": replay}, self)
 
     @staticmethod
@@ -420,7 +431,7 @@ class Connection:
                 writer.write(frame)
             except Exception as error:
                 # A reader may fail after some of its rows were queued. Settle those.
-                if not writer._closed and not writer._skipped:
+                if not (writer._closed or writer._skipped or writer._atomic):
                     writer.flush()
                 if isinstance(error, errors.Error) and error.committed is None:
                     error.committed = writer.position

@@ -64,7 +64,7 @@ class Router:
         relation: str,
         frame: _frames.Frame,
         *,
-        source: str | None = None,
+        source: str,
         name: str = DEFAULT_NAME,
         replace: bool = False,
         final: bool = False,

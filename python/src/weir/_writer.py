@@ -47,6 +47,7 @@ class Writer:
         opened = sidecar.call("writer", args, handle=self._handle).result
         self.position = opened["position"]
         self._skipped = self.position if args["replay"] else 0
+        self._atomic = args.get("atomic", False)
         self._types = {column["name"]: column["type"] for column in opened["columns"]}
         self._key = [opened["columns"][i]["name"] for i in opened.get("key") or ()]
         self._lock = threading.RLock()

@@ -12,7 +12,6 @@ import dataclasses
 import hashlib
 import itertools
 import os
-import secrets
 import time
 import uuid
 from collections.abc import Iterable, Iterator, Mapping
@@ -399,11 +398,10 @@ class _Sink:
         self._options = options
         self._key = options.require("key", "the path of a key file that every executor has")
         self._replace, self._final = options.flag("replace"), options.flag("final")
-        self._source = options.values.get("source") or secrets.token_hex(12)
 
     def _identify(self, task: TaskContext) -> tuple[str, int]:
         """Returns the source of a task's rows, and the number of their micro-batch."""
-        return self._source, 0
+        raise NotImplementedError
 
     def write(self, iterator: Iterator[pa.RecordBatch]) -> WriterCommitMessage:
         task = TaskContext.get()
@@ -448,7 +446,14 @@ class _Sink:
 
 
 class _BatchSink(_Sink, DataSourceArrowWriter):
-    pass
+    def __init__(self, options: _Options, overwrite: bool) -> None:
+        super().__init__(options, overwrite)
+        self._source = options.require(
+            "source", "a name for these rows, with which a job that has failed partway resumes"
+        )
+
+    def _identify(self, task: TaskContext) -> tuple[str, int]:
+        return self._source, 0
 
 
 class _StreamSink(_Sink, DataSourceStreamArrowWriter):

@@ -45,7 +45,7 @@ def test_sums_and_time_travel(net, create, plain, tmp_path, kind):
     name = create(kind, "id bigint, kwh numeric(10,3)")
     sums, query = {}, "SELECT count(*), sum(id), sum(kwh) FROM "
     for ids in (range(40_000), range(40_000, 40_010)):
-        plain.write(name, {"id": list(ids), "kwh": [i / 8 for i in ids]})
+        plain.write(name, {"id": list(ids), "kwh": [i / 8 for i in ids]}, source=str(ids))
         result = export(net, name, tmp_path)
         sums[result["height"]] = tuple(plain.query(query + name).rows[0])
     table = StaticTable.from_metadata(result["metadata"])

@@ -127,7 +127,10 @@ def test_a_task_refuses_a_lying_node(options, create, plain, proxy):
 
 def test_repeated_tasks_write_once(options, create, plain, monkeypatch):
     name = create("STREAM", "n int, a int[]")
-    sink = source.WeirDataSource(options | {"relation": name, "key": "weir"}).writer(None, False)
+    options |= {"relation": name, "key": "weir"}
+    with pytest.raises(weir.DataError, match="source is missing"):
+        source.WeirDataSource(options).writer(None, False)
+    sink = source.WeirDataSource(options | {"source": name}).writer(None, False)
 
     def write(batch, *numbers):
         sink._write(pa.table({"a": [[n] for n in numbers], "n": numbers}), 0, name, batch)
@@ -149,9 +152,10 @@ def test_repeated_tasks_write_once(options, create, plain, monkeypatch):
 def test_replace_refuses_different_rows_with_one_key(options, create, plain, monkeypatch):
     name = create("TABLE", "a int[], id int, v text, PRIMARY KEY (id)")
     settings = options | {"relation": name, "key": "weir", "replace": "true"}
+    jobs = iter(range(100))
 
     def write(*partitions):
-        sink = source.WeirDataSource(settings).writer(None, False)
+        sink = source.WeirDataSource(settings | {"source": str(next(jobs))}).writer(None, False)
         tables = [pa.table({"v": list(v), "ID": ids, "a": [[1]] * len(v)}) for ids, v in partitions]
         sink.commit([sink._write(table, i, sink._source, 0) for i, table in enumerate(tables)])
 
@@ -286,7 +290,8 @@ def test_all_types_from_an_export_back_to_a_table(cluster, net, options, create,
     table, copy = all_types(create, plain), create("TABLE", COLUMNS)
     export(net, table, tmp_path)
     frame = spark.read.format("weir").load(str(tmp_path), trust=str(net.genesis))
-    frame.write.format("weir").mode("append").save(**options, relation=copy, key="weir")
+    sink = frame.write.format("weir").mode("append")
+    sink.save(**options, relation=copy, key="weir", source="export")
     assert plain.query(f"TABLE {copy}").rows == plain.query(f"TABLE {table}").rows
 
 
@@ -329,7 +334,7 @@ def test_exactly_once_although_a_worker_is_killed(cluster, options, create, plai
         exchange.answer(*answer)
 
     proxy.rules["/v1/tx"] = withhold_receipt
-    height = plain.write(events, {"n": list(range(40_000))}).height
+    height = plain.write(events, {"n": list(range(40_000))}, source="events").height
     query = start_query(sink)
     producers = f"SELECT DISTINCT weir_producer FROM {copy}"
     try:

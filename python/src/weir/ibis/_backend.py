@@ -266,7 +266,7 @@ class Backend(
         self.raw_sql(f"CREATE STREAM {target} ({', '.join(parts)}){options}")
         if source is not None:
             # The stream is not dropped if this fails, because some batches may be committed.
-            self.insert(name, source, database=database)
+            self.insert(name, source, database=database, source="create_stream")
         return self.table(name, database=database)
 
     def create_table(
@@ -302,7 +302,7 @@ class Backend(
         staged = ibis.util.gen_name("staged")
         self.raw_sql(f"CREATE TABLE {self._name(staged, database)} {columns}")
         try:
-            self.insert(staged, source, database=database)
+            self.insert(staged, source, database=database, source=staged)
             rename = (
                 f"ALTER TABLE {self._name(staged, database)} RENAME TO {quote_identifier(name)}"
             )
@@ -399,25 +399,35 @@ class Backend(
     # Writes
 
     def insert(
-        self, name: str, /, obj: Any, *, database: Database = None, overwrite: bool = False
+        self,
+        name: str,
+        /,
+        obj: Any,
+        *,
+        database: Database = None,
+        overwrite: bool = False,
+        source: str | None = None,
     ) -> None:
         """Adds the rows of a frame or an expression to a stream or table, matching columns by name.
 
-        With `overwrite`, one transaction replaces the rows of a table.
+        With `overwrite`, one transaction replaces the rows of a table. A frame that is too large
+        for one transaction needs a `source`, as in `weir.Connection.write`. It does not apply to
+        rows that are inserted by a statement.
         """
-        source = obj if isinstance(obj, ir.Table) else ibis.memtable(obj)
-        op, target = source.op(), self._name(name, database)
+        rows = obj if isinstance(obj, ir.Table) else ibis.memtable(obj)
+        op, target = rows.op(), self._name(name, database)
         columns = self._get_columns_to_insert(
-            target=name, source=source, db=self._schema_name(database)
+            target=name, source=rows, db=self._schema_name(database)
         )
         signed = isinstance(op, ops.InMemoryTable) and not overwrite
         if signed and not self._omits_default(target, list(columns)):
-            self.con.write(target, op.data.to_pyarrow(op.schema).rename_columns(list(columns)))
+            frame = op.data.to_pyarrow(op.schema).rename_columns(list(columns))
+            self.con.write(target, frame, source=source)
             return
         self.raw_sql(
             f"TRUNCATE {target}; " * overwrite
             + f"INSERT INTO {target} ({', '.join(map(quote_identifier, columns))})"
-            + f" {self.compile(source)}"
+            + f" {self.compile(rows)}"
         )
 
     def _omits_default(self, target: str, columns: list[str]) -> bool:
