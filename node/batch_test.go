@@ -9,7 +9,7 @@ import (
 )
 
 // TestBatchReadsItsOwnWrites checks that a statement sees the rows that earlier statements of its
-// batch wrote, in any kind of relation.
+// batch wrote to tables, and is refused if they are in a stream or a view.
 func TestBatchReadsItsOwnWrites(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs a validator for some seconds")
@@ -25,13 +25,13 @@ func TestBatchReadsItsOwnWrites(t *testing.T) {
 		CREATE STREAM s (v int); CREATE MATERIALIZED VIEW m AS SELECT id FROM t`); err != nil {
 		t.Fatal(err)
 	}
-	for _, pair := range [][2]string{
-		{"INSERT INTO s VALUES (1)", "INSERT INTO t SELECT v FROM s WHERE v = 1"},
+	for _, pair := range [][3]string{
+		{"INSERT INTO s VALUES (1)", "INSERT INTO t SELECT v FROM s WHERE v = 1", "0A000"},
 		{"INSERT INTO t VALUES (2)", "INSERT INTO s SELECT id FROM t WHERE id = 2"},
 		{"INSERT INTO t VALUES (3)", "INSERT INTO u SELECT id FROM t WHERE id = 3"},
-		{"INSERT INTO t VALUES (4)", "INSERT INTO u SELECT id FROM m WHERE id = 4"},
-		{"INSERT INTO s VALUES (5)", "DELETE FROM u WHERE id IN (SELECT v - 2 FROM s WHERE v = 5)"},
-		{"INSERT INTO s VALUES (6)", "UPDATE u SET id = 7 WHERE EXISTS (SELECT 1 FROM s WHERE v = 6)"},
+		{"INSERT INTO t VALUES (4)", "INSERT INTO u SELECT id FROM m WHERE id = 4", "0A000"},
+		{"INSERT INTO s VALUES (5)", "DELETE FROM u WHERE id IN (SELECT v - 2 FROM s)", "0A000"},
+		{"INSERT INTO s VALUES (6)", "UPDATE u SET id = 7 WHERE EXISTS (TABLE s)", "0A000"},
 	} {
 		b := &pgx.Batch{}
 		changed := int64(0)
@@ -40,7 +40,11 @@ func TestBatchReadsItsOwnWrites(t *testing.T) {
 			changed = tag.RowsAffected()
 			return nil
 		})
-		if err := c.SendBatch(ctx, b).Close(); err != nil || changed != 1 {
+		err := c.SendBatch(ctx, b).Close()
+		if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Code == pair[2] {
+			continue
+		}
+		if err != nil || changed != 1 || pair[2] != "" {
 			t.Errorf("%s; %s: the second changes %d rows, want 1: %v", pair[0], pair[1], changed, err)
 		}
 	}

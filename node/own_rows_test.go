@@ -23,7 +23,14 @@ func TestDeleteNeverMissesRowsOfItsTransaction(t *testing.T) {
 		}
 	}
 	run(t, c, "CREATE STREAM", "CREATE STREAM s (id int, v int) WITH (corrections = true)")
-	want(exec("INSERT INTO s VALUES (1, 1), (2, 1), (3, 1); DELETE FROM s WHERE id = 3"), "1=1 2=1")
+	refused := func(err error) {
+		t.Helper()
+		if !strings.Contains(refusal(err), "0A000") {
+			t.Errorf("DELETE of an uncommitted row: %v", err)
+		}
+	}
+	refused(exec("INSERT INTO s VALUES (3, 1); DELETE FROM s WHERE id = 3"))
+	want(exec("INSERT INTO s VALUES (1, 1), (2, 1); DELETE FROM s WHERE id = 3"), "1=1 2=1")
 	want(exec(`BEGIN; DELETE FROM s WHERE id = 1; INSERT INTO s VALUES (1, 2);
 		DELETE FROM s WHERE id = 2; INSERT INTO s VALUES (2, 2); COMMIT`), "1=2 2=2")
 	want(exec("DELETE FROM s WHERE id = 1; INSERT INTO s VALUES (1, 3)"), "1=3 2=2")
@@ -33,11 +40,8 @@ func TestDeleteNeverMissesRowsOfItsTransaction(t *testing.T) {
 		pipeline.Queue("DELETE FROM s WHERE id = 2")
 		pipeline.Queue("INSERT INTO s VALUES (2, $1)", v)
 	}
-	want(c.SendBatch(ctx, pipeline).Close(), "1=3 2=5")
+	refused(c.SendBatch(ctx, pipeline).Close())
 
-	err := exec("BEGIN; INSERT INTO s VALUES (4, 1); DELETE FROM s WHERE id = 4")
-	if !strings.Contains(refusal(err), "0A000") {
-		t.Errorf("DELETE of an uncommitted row: %v", err)
-	}
-	want(exec("ROLLBACK"), "1=3 2=5")
+	refused(exec("BEGIN; INSERT INTO s VALUES (4, 1); DELETE FROM s WHERE id = 4"))
+	want(exec("ROLLBACK"), "1=3 2=2")
 }

@@ -82,6 +82,14 @@ func (t *txnState) Query(p plan.Node, watch func(held int64) error) (*engine.Ans
 	return a, t.readError(err)
 }
 
+// ValidateRows implements session.State.
+func (t *txnState) ValidateRows(r session.Rows) (int, error) {
+	if row, rej := t.Txn.ValidateNewRows(r.Relation, r.Cols, r.N); rej != nil {
+		return row, rej
+	}
+	return t.state.ValidateRows(r)
+}
+
 // Executors implements session.State.
 func (t *txnState) Executors(p plan.Node) []engine.Executor { return t.Txn.Executors(p) }
 

@@ -28,6 +28,8 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 		return tx.RejectSQL("25001", "a step of a load must be a transaction of its own")
 	case s.Statement != "":
 		return d.attachResult(s)
+	case d.s.Catalog().ByID(s.Table).Kind == catalog.Stream:
+		return d.appendLoad(s)
 	}
 	rel, rej := d.s.Target(s.Table, sql.PrivInsert)
 	if rej != nil {
@@ -64,6 +66,21 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 		return d.insertLoad(l, rel)
 	}
 	return dml.LoadTooLarge(def, empty)
+}
+
+// appendLoad adds the rows of a load to a stream, and drops the load.
+func (d *Runner) appendLoad(s *sql.Attach) *tx.Reject {
+	l, rej := dml.FindLoad(d.s, s.Load)
+	if rej != nil {
+		return rej
+	}
+	if rej := dml.AppendLoad(d.s, s.Table, l); rej != nil {
+		return rej
+	}
+	d.Rows = int64(l.Rows)
+	l.Forget(d.s)
+	d.addStep(func(b Block) { b.DropLoad(l.Def) })
+	return nil
 }
 
 // adoptLoad makes a load's storage the storage of its table. The table's indexes and the views that

@@ -64,7 +64,7 @@ func (d *Runner) alterSequence(s *sql.AlterSequence) *tx.Reject {
 	if q := s.Relation.Sequence; c.Last < q.Min || c.Last > q.Max {
 		return tx.RejectSQL("22023", "RESTART value cannot be outside of the bounds of the sequence")
 	}
-	d.s.SetCounter(old, c)
+	d.s.RestartCounter(old, c)
 	d.s.Define().Replace(s.Relation)
 	d.s.Defined(s.Relation)
 	d.addStep(func(b Block) { b.Redefine(s.Relation) })
@@ -75,7 +75,7 @@ func (d *Runner) alterSequence(s *sql.AlterSequence) *tx.Reject {
 func (d *Runner) restartSequences(tables []uint32) {
 	for _, id := range tables {
 		for _, seq := range d.s.Catalog().Owned(id) {
-			d.s.SetCounter(seq, d.s.Counter(seq).Set(seq.Sequence.Start, false))
+			d.s.RestartCounter(seq, d.s.Counter(seq).Set(seq.Sequence.Start, false))
 		}
 	}
 }

@@ -3,11 +3,15 @@ package dml
 import (
 	"fmt"
 	"math"
+	"slices"
 
+	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/app/writeset"
+	"weir/internal/invariant"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -31,19 +35,78 @@ func (r *run) appendRows(rel *replicated.Relation, st *sql.Insert) (*Change, *tx
 	if rej != nil || len(rows) == 0 {
 		return &Change{}, rej
 	}
+	e := writeset.SideEffect{Stream: rel, Role: s.Member.Role, Rows: rows}
+	if rej := r.addStreamRows(e, st); rej != nil {
+		return nil, rej
+	}
+	return &Change{rows: int64(len(rows))}, nil
+}
+
+// AppendLoad adds the rows of a load to a stream, as the rows of a routine are. A node is their
+// producer, as it is of the batches that it signs.
+func AppendLoad(s *writeset.State, stream uint32, l *Load) *tx.Reject {
+	rel, rej := s.TargetUnderPolicies(stream, sql.PrivInsert)
+	if rej != nil {
+		return rej
+	}
+	def, from, to := rel.Def, l.Def.ShownColumns(), rel.Def.ShownColumns()
+	sameType := func(a, b int) bool { return l.Def.Columns[a].Type == def.Columns[b].Type }
+	switch {
+	case rel != s.X.Relations[stream]:
+		return StreamRedefined(def)
+	case l.Def.ID != 0 || l.Job != nil || !slices.EqualFunc(from, to, sameType):
+		return DefinitionChanged(def.Name)
+	case !l.Few():
+		return StreamTooLarge(table.StatementRows, "rows")
+	case !s.Budget.Charge(int64(l.Rows), int64(l.Rows)*int64(len(def.Columns))*engine.DatumBytes):
+		return table.BudgetExceeded()
+	}
+	loaded, err := replicated.NewRelation(l.Def)
+	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
+	e := writeset.SideEffect{Stream: rel, Role: s.Member.Role}
+	if s.Member.Gateway != "" {
+		e.Writer = auth.GatewayPrefix + s.Member.Gateway
+	}
+	s.Overlay(units.RowsOf(l.Def)).Scan(nil, nil, func(_, entry []byte) bool {
+		_, vals, err := loaded.Shape.DecodeEntry(entry)
+		invariant.Check(err == nil, "a row of load %d is broken: %v", l.ID, err)
+		row := make([]value.Datum, len(def.Columns))
+		for i, c := range to {
+			row[c] = vals[from[i]]
+		}
+		e.Rows = append(e.Rows, row)
+		return s.Budget.Charge(0, int64(value.TextBytes(row)))
+	})
+	return (&run{s: s}).addStreamRows(e, nil)
+}
+
+// StreamTooLarge rejects a transaction that adds too much to a stream.
+func StreamTooLarge(limit int, unit string) *tx.Reject {
+	rej := tx.RejectSQL("54000",
+		fmt.Sprintf("a transaction cannot add more than %d %s to a stream", limit, unit))
+	rej.Hint = "Split it, or use weir load, which commits in parts and resumes after a failure."
+	return rej
+}
+
+// addStreamRows validates the rows of a side effect, and records it. st is nil for a load, whose
+// policies are checked like those of a batch.
+func (r *run) addStreamRows(e writeset.SideEffect, st *sql.Insert) (rej *tx.Reject) {
+	s, rel, def, rows := r.s, e.Stream, e.Stream.Def, e.Rows
 	size := int64(0)
 	for _, vals := range rows {
 		size += engine.DatumBytes*int64(len(vals)) + int64(value.TextBytes(vals))
 	}
 	if !s.Budget.Charge(appendWork+rel.OpenWork+int64(len(def.Columns))+
 		int64(len(rows))*(1+rel.RowWork), size) {
-		return nil, table.BudgetExceeded()
+		return table.BudgetExceeded()
 	}
 	if rej := table.ComputeGenerated(rel, rows, s.Env()); rej != nil {
-		return nil, rej
+		return rej
 	}
 	policies := s.Policies(def.ID, false)
-	policies.Query(st.Checks, r.checkRows)
+	if st != nil {
+		policies.Query(st.Checks, r.checkRows)
+	}
 	for i := 0; i < len(rows) && rej == nil; i++ {
 		rej = policies.CheckNew(catalog.ForInsert, rows[i])
 	}
@@ -51,10 +114,10 @@ func (r *run) appendRows(rel *replicated.Relation, st *sql.Insert) (*Change, *tx
 		rej = validateStreamRows(s, rel, rows)
 	}
 	if rej != nil {
-		return nil, s.Conceal(def, rej)
+		return s.Conceal(def, rej)
 	}
-	s.AddSideEffect(writeset.SideEffect{Stream: rel, Role: s.Member.Role, Rows: rows}, size)
-	return &Change{rows: int64(len(rows))}, nil
+	s.AddSideEffect(e, size)
+	return nil
 }
 
 // validateStreamRows rejects rows that an atomic batch could not have.

@@ -28,7 +28,7 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 		rej.Hint = sql.OwnRowsHint
 		return nil, rej
 	}
-	found, rej := s.AnswerAll(st.Source)
+	found, rej := s.AnswerRetraction(st)
 	if rej == nil && onlyOwn {
 		rej = r.checkProduced(stream.Def, found.Rows)
 	}

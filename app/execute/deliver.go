@@ -105,7 +105,7 @@ func (b *blockExecutor) run(t *tx.Tx, skip *Exclusion) tx.Result {
 
 // undoRejected rolls back a rejected transaction to its start, except for its sequence advances.
 func (b *blockExecutor) undoRejected(start writeset.Mark, rej *tx.Reject) {
-	var moved map[uint32]writeset.Counter
+	var moved map[uint32]writeset.Advance
 	if b.leavesSequences(rej) {
 		moved = b.s.AdvancedSequences()
 	}
@@ -281,6 +281,9 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		case *weirv1.Operation_Append:
 			e, rej = b.checkAppend(t, &lanes[0])
 			b.s.Batches = append(b.s.Batches, lanes[0].Lane.Relation)
+			if t.Header.GetBegan() == 0 { // a session sends its rows first, and has checked the order
+				b.s.Appended = b.s.Batches
+			}
 			lanes, b.appended = lanes[1:], append(b.appended, e)
 		case *weirv1.Operation_Change:
 			e, rej = b.checkChange(t, &lanes[0], defs)

@@ -44,10 +44,10 @@ func (b *blockExecutor) checkSideEffects(t *tx.Tx) (*sideEffects, *tx.Reject) {
 		switch run := last[e.Stream]; {
 		case e.Stream == nil:
 			out.messages = append(out.messages, &tx.Said{Message: e.Message, Signer: b.s.Signer})
-		case run != nil && run.Role == e.Role:
+		case run != nil && run.Role == e.Role && run.Writer == e.Writer:
 			run.Rows = append(run.Rows, e.Rows...)
 		default:
-			run = &writeset.SideEffect{Stream: e.Stream, Role: e.Role}
+			run = &writeset.SideEffect{Stream: e.Stream, Role: e.Role, Writer: e.Writer}
 			run.Rows, last[e.Stream], runs = append(run.Rows, e.Rows...), run, append(runs, run)
 		}
 	}
@@ -65,13 +65,13 @@ func (e *sideEffects) addRows(b *blockExecutor, t *tx.Tx, run *writeset.SideEffe
 	if b.s.Relation(def.ID) != rel {
 		return dml.StreamRedefined(def)
 	}
+	lane := tx.Lane{Role: run.Role, Writer: cmp.Or(run.Writer, RoutineWriter), Relation: def.ID}
 	for _, p := range rel.Producers {
-		if _, known := p.Get(logrows.Producer(run.Role, RoutineWriter)); !known {
+		if _, known := p.Get(logrows.Producer(lane.Role, lane.Writer)); !known {
 			b.s.Budget.Charge(replicated.ProducerWork, 0)
 		}
 	}
 	rows := dml.StreamBatch(def, run.Rows).Project(def.ShownColumns())
-	lane := tx.Lane{Role: run.Role, Writer: RoutineWriter, Relation: def.ID}
 	return b.unsignedAppends(rel, t, lane, rows, func(a *appendEffect) *tx.Reject {
 		b.s.Budget.Charge(leafWork+int64(len(def.Columns)), batch.StoredByteWeight*int64(len(a.payload)))
 		a.batch.Operation, a.caller = math.MaxUint8, new(b.s.Signer)

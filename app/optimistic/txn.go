@@ -61,6 +61,7 @@ type Txn struct {
 	epochs   map[uint32]uint32 // cache for epoch
 	imported uint64            // number of imported loads
 	randoms  uint64            // random values of the statements that are not sent
+	setvals  []Setval          // see Setvals
 }
 
 // Begin starts a transaction for role, to be signed with key. began is the value of now(), or 0 for
@@ -141,6 +142,10 @@ func (t *Txn) Watch(watch func(held int64) error) { t.s.Watch = watch }
 // SetSubject sets the customer for whom the following statements act.
 func (t *Txn) SetSubject(subject string) { t.s.Subject = subject }
 
+// SetAppended sets the streams for which the session has buffered rows before the following
+// statements.
+func (t *Txn) SetAppended(streams []uint32) { t.s.Appended = streams }
+
 // Run executes a statement. If from is not nil, it supplies volatile values. A rejected statement
 // changes nothing.
 func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result, rej *tx.Reject) {
@@ -151,7 +156,7 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 		if invariant.Contain(recover()) != nil {
 			res, rej = nil, tx.Rejectf(tx.CodeInternal, "internal error in the statement")
 		}
-		if rej != nil {
+		if t.recordSetvals(); rej != nil {
 			rej = rej.After(t.s.Warnings)
 			rej.Private = rej.Private || len(names.temporary) > 0
 			t.s.Undo(m)
@@ -339,11 +344,23 @@ func (t *Txn) Undo(m writeset.Mark) { t.s.Undo(m) }
 // Catalog returns the catalog, including the transaction's DDL.
 func (t *Txn) Catalog() *catalog.Catalog { return t.s.Catalog() }
 
-// Changed reports whether the transaction has written to or redefined a relation that p reads.
+// Changed reports whether the transaction has written to or redefined a relation that p reads, or
+// has written to the inputs of one.
 func (t *Txn) Changed(p plan.Node) bool {
-	return slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
+	defer t.unmetered()()
+	return t.s.CheckOwnWrites(p) != nil || slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
 		return t.s.Written(id) || t.s.Catalog().ByID(id) != t.on.X.Catalog.ByID(id)
 	})
+}
+
+// ValidateNewRows is replicated.Relation.ValidateRows for a stream that the transaction has
+// created. It accepts the rows of any other.
+func (t *Txn) ValidateNewRows(stream uint32, cols []*value.Vec, n int) (int, *tx.Reject) {
+	r := t.s.Relation(stream)
+	if r == nil || t.on.X.Relations[stream] != nil {
+		return 0, nil
+	}
+	return r.ValidateRows(cols, n, t.on.Now, int64(t.on.X.Params.MaxAheadMS)*1000)
 }
 
 // Began returns the value of now() in the transaction.

@@ -1,6 +1,7 @@
 package optimistic
 
 import (
+	"weir/app/auth"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
@@ -48,6 +49,31 @@ func (t *Txn) setVolatile(from VolatileSource) {
 	}
 	if t.on.Clock != nil {
 		t.s.Clock = func() int64 { return from.Time(t.on.Clock) }
+	}
+}
+
+// Setval is the state of a sequence on which a transaction has called setval.
+type Setval struct {
+	Sequence uint32
+	Last     int64
+	Called   bool
+	// Lent is set if only a definer had the privilege, and the signer's role does not.
+	Lent bool
+}
+
+// Setvals returns the state after the last statement, even if that has failed, of the committed
+// sequences on which the transaction has called setval.
+func (t *Txn) Setvals() []Setval { return t.setvals }
+
+func (t *Txn) recordSetvals() {
+	defer t.unmetered()()
+	t.setvals = nil
+	for _, id := range t.s.Setvals() {
+		if def := t.on.X.Catalog.ByID(id); def != nil {
+			c := t.s.Counter(def)
+			_, denied := t.s.Sequence(id, auth.Update)
+			t.setvals = append(t.setvals, Setval{id, c.Last, c.Called, denied != nil})
+		}
 	}
 }
 

@@ -179,6 +179,9 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	if rej := s.refuseStale(p); rej != nil {
 		return nil, rej
 	}
+	if rej := s.CheckOwnWrites(p); rej != nil {
+		return nil, rej
+	}
 	visited := int64(0)
 	rej := sysunits.CheckLive(p, s.Catalog(), func(id uint32) (catalog.Status, bool) {
 		if visited++; s.Catalog().ByID(id) != nil {

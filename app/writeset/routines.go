@@ -5,6 +5,7 @@ import (
 
 	"weir/app/tx"
 	"weir/ledger"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/fn/volatile"
 	"weir/stream/sql"
@@ -136,6 +137,8 @@ func (s *State) Subtransaction() (rollback func()) {
 		s.Budget.Charge(int64(len(moved)), 0)
 		s.Undo(m)
 		s.Randoms, s.Warnings, s.Sequences = was.Randoms, was.Warnings, was.Sequences
-		s.restoreSequences(s.Catalog(), moved)
+		if s.restoreSequences(s.Catalog(), moved); !s.X.Rules.Has(legacy.RollbackUndoesSetval) {
+			s.setvals = was.setvals
+		}
 	}
 }

@@ -15,6 +15,7 @@ type SideEffect struct {
 	// Stream is nil for a notification. Its Rows are valid, and Role has inserted them.
 	Stream *replicated.Relation
 	Role   string
+	Writer string // "" for a routine
 	Rows   [][]value.Datum
 
 	Message tx.Message
@@ -50,9 +51,10 @@ func (s *State) TakeSideEffects() (out []*SideEffect) {
 // HasAppended reports whether the transaction has rows for a stream that the current statement
 // cannot be checked against: those of routines, and within a routine those of batches too.
 func (s *State) HasAppended(stream uint32) bool {
-	if s.InRoutine() && slices.Contains(s.Batches, stream) {
-		return true
-	}
+	return s.InRoutine() && slices.Contains(s.Batches, stream) || s.routineAppended(stream)
+}
+
+func (s *State) routineAppended(stream uint32) bool {
 	for e := s.sideEffects; e != nil; e = e.before {
 		if s.Budget.Charge(0, savepointBytes); e.Stream != nil && e.Stream.Def.ID == stream {
 			return true

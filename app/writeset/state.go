@@ -78,6 +78,13 @@ type State struct {
 	// reset it.
 	NeedsStep bool
 
+	// Appended lists the streams for which the transaction has rows in batches that precede the
+	// current statement.
+	Appended []uint32
+	// firstMarks has the mark of each overlay of rows from before the transaction first used it.
+	firstMarks map[ledger.Unit]int
+	retracting uint32 // see AnswerRetraction
+
 	copies      copies  // Undo does not reset it, since variables keep their values
 	screen      *Screen // may be nil
 	plans       planCache
@@ -167,6 +174,9 @@ type TxState struct {
 	relations map[uint32]*replicated.Relation // created or altered; nil if dropped
 	engine    *engine.Engine                  // over those relations; built lazily
 
+	// The sequences that setval has set, and those that DDL has. Both lists are copy-on-write.
+	setvals, restarted []uint32
+
 	sideEffects *SideEffect // the newest
 	readsBlocks bool        // the signer is an organisation or a node
 }
@@ -192,6 +202,7 @@ func New(x *replicated.State, base Base, height, now int64) *State {
 	s := &State{
 		X: x, Base: base, Height: height, Now: now, Agenda: &members.Agenda{},
 		overlays: map[ledger.Unit]*replicated.Overlay{}, written: map[uint32]bool{},
+		firstMarks: map[ledger.Unit]int{},
 	}
 	s.Began = now
 	s.ViewWork = replicated.NewSharedWork(x, s.System(units.KindAuth))
@@ -254,7 +265,12 @@ func (s *State) System(kind byte) *replicated.Overlay { return s.Overlay(units.S
 // written.
 func (s *State) Rows(relation uint32) *replicated.Overlay {
 	s.written[relation] = true
-	return s.Overlay(s.RowsOf(relation))
+	u := s.RowsOf(relation)
+	o := s.Overlay(u)
+	if _, used := s.firstMarks[u]; !used {
+		s.firstMarks[u] = o.Mark()
+	}
+	return o
 }
 
 // RowsOf returns the unit that holds the rows of a stored relation.
@@ -300,7 +316,10 @@ func (s *State) Undo(m Mark) {
 }
 
 // Begin resets the TxState for the next transaction. The overlays are kept.
-func (s *State) Begin() { s.TxState, s.copies = TxState{Began: s.Now}, copies{} }
+func (s *State) Begin() {
+	s.TxState, s.copies, s.Appended = TxState{Began: s.Now}, copies{}, nil
+	clear(s.firstMarks)
+}
 
 // Stamp returns the time, position and signer of the transaction. Statements of the network itself
 // have no key.

@@ -146,6 +146,27 @@ func (s *State) SetCounter(def *catalog.Relation, c Counter) {
 	s.meta(def.ID).Set(units.SequenceKey(def.ID), c.Encode())
 }
 
+// RestartCounter is SetCounter for DDL. As in PostgreSQL, a rollback undoes that, together with any
+// later setval.
+func (s *State) RestartCounter(def *catalog.Relation, c Counter) {
+	s.restarted = withID(s.restarted, def.ID)
+	s.SetCounter(def, c)
+}
+
+func withID(list []uint32, id uint32) []uint32 {
+	if slices.Contains(list, id) {
+		return list
+	}
+	return append(slices.Clip(list), id)
+}
+
+// Setvals returns the sequences whose setval outlasts a rollback.
+func (s *State) Setvals() []uint32 {
+	return slices.DeleteFunc(slices.Clone(s.setvals), func(id uint32) bool {
+		return slices.Contains(s.restarted, id) || s.Catalog().ByID(id) == nil
+	})
+}
+
 // Next implements nextval.
 func (d draws) Next(id uint32) (int64, *value.Error) {
 	def, err := d.s.Sequence(id, auth.Insert)
@@ -251,6 +272,9 @@ func (d draws) Set(id uint32, n int64, called bool) *value.Error {
 			strconv.Quote(def.Name), q.Min, q.Max)
 	}
 	d.s.SetCounter(def, d.s.Counter(def).Set(n, called))
+	if d.s.Observe == nil { // a script that is only tried must leave nothing behind
+		d.s.setvals = withID(d.s.setvals, id)
+	}
 	if called {
 		d.s.setCurrval(id, n, false)
 	}
@@ -303,16 +327,27 @@ func SeedOf(signer [32]byte, nonce uint64) []byte {
 	return binary.BigEndian.AppendUint64(append([]byte("weir random "), signer[:]...), nonce)
 }
 
+// Advance is the state to which a transaction has moved a sequence.
+type Advance struct {
+	Counter
+	set bool // by setval
+}
+
 // AdvancedSequences returns the counters of the sequences that the transaction has advanced or set.
-func (s *State) AdvancedSequences() map[uint32]Counter {
+func (s *State) AdvancedSequences() map[uint32]Advance {
 	if s.Sequences == nil {
 		return nil
 	}
-	out := map[uint32]Counter{}
+	out := map[uint32]Advance{}
 	//weir:unordered each sequence goes to its own id
 	for id := range s.Sequences.Last {
 		if def := s.Catalog().ByID(id); def != nil && def.Sequence != nil {
-			out[id] = s.Counter(def)
+			out[id] = Advance{Counter: s.Counter(def)}
+		}
+	}
+	if !s.X.Rules.Has(legacy.RollbackUndoesSetval) {
+		for _, id := range s.Setvals() {
+			out[id] = Advance{s.Counter(s.Catalog().ByID(id)), true}
 		}
 	}
 	return out
@@ -320,11 +355,11 @@ func (s *State) AdvancedSequences() map[uint32]Counter {
 
 // RestoreSequences reapplies the sequence advances of a rejected transaction after its rollback. As
 // in PostgreSQL, a retry then gets past a value that is already taken.
-func (s *State) RestoreSequences(moved map[uint32]Counter) {
+func (s *State) RestoreSequences(moved map[uint32]Advance) {
 	s.restoreSequences(s.X.Catalog, moved)
 }
 
-func (s *State) restoreSequences(cat *catalog.Catalog, moved map[uint32]Counter) {
+func (s *State) restoreSequences(cat *catalog.Catalog, moved map[uint32]Advance) {
 	for _, id := range slices.Sorted(maps.Keys(moved)) {
 		def := cat.ByID(id)
 		if def == nil || def.Sequence == nil {
@@ -332,9 +367,9 @@ func (s *State) restoreSequences(cat *catalog.Catalog, moved map[uint32]Counter)
 		}
 		// A restart is undone together with the deletion of the rows that had the earlier values.
 		was := s.Counter(def)
-		if moved[id] != was && (moved[id].Epoch == was.Epoch ||
+		if moved[id].Counter != was && (moved[id].Epoch == was.Epoch || moved[id].set ||
 			s.X.Rules.Has(legacy.RejectionKeepsSetval)) {
-			s.SetCounter(def, moved[id])
+			s.SetCounter(def, moved[id].Counter)
 		}
 	}
 }

@@ -83,6 +83,14 @@ func (t *txn) Query(p plan.Node, watch func(held int64) error) (a *engine.Answer
 	return t.Txn.Answer(p, watch)
 }
 
+// ValidateRows implements session.State.
+func (t *txn) ValidateRows(r session.Rows) (int, error) {
+	if row, rej := t.Txn.ValidateNewRows(r.Relation, r.Cols, r.N); rej != nil {
+		return row, rej
+	}
+	return t.Verified.ValidateRows(r)
+}
+
 // Restricting implements sql.RowSecurity.
 func (t *txn) Restricting(relation uint32, role string) *catalog.Relation {
 	defer t.base.withTimeout()()

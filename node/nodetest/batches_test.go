@@ -3,7 +3,6 @@ package nodetest
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -22,28 +21,46 @@ func connectToNew(t *testing.T) *pgx.Conn {
 	return c
 }
 
-// TestErrorTellsIfABatchIsPartlyCommitted covers the two cases in which a batch is not atomic.
-func TestErrorTellsIfABatchIsPartlyCommitted(t *testing.T) {
+func TestLongBatchIsAtomic(t *testing.T) {
 	c := connectToNew(t)
-	check := func(name string, err error, rows int) {
-		t.Helper()
-		e, ok := errors.AsType[*pgconn.PgError](err)
-		got := one[int](t, c, "SELECT count(*) FROM t")
-		if !ok || got != rows || strings.Contains(e.Detail, "have been committed") != (rows > 0) {
-			t.Errorf("%s: %d rows, want %d: %#v", name, got, rows, err)
+	for _, into := range []string{"t", "s"} {
+		for _, fails := range []bool{true, false} {
+			const rows = 8200 // more than are deferred, and more than a batch of a stream holds
+			var b pgx.Batch
+			for i := range rows {
+				b.Queue("INSERT INTO "+into+" VALUES ($1)", i)
+			}
+			want := rows
+			if fails {
+				b.Queue("INSERT INTO t VALUES (-1), (-1)")
+				want = 0
+			}
+			err := c.SendBatch(t.Context(), &b).Close()
+			if got := one[int](t, c, "SELECT count(*) FROM "+into); got != want || (err != nil) != fails {
+				t.Errorf("%s has %d rows, want %d: %v", into, got, want, err)
+			}
 		}
-		do(t, c, "DELETE FROM t")
 	}
-	for valid, rows := range map[int]int{4095: 0, 4096: 4096} {
+}
+
+func TestPipelineCommitsEarlyOnlyForItsLastQuery(t *testing.T) {
+	c := connectToNew(t)
+	for _, last := range []string{"INSERT INTO t VALUES (1)", ""} {
 		var b pgx.Batch
-		for i := range valid + 1 {
-			b.Queue("INSERT INTO t VALUES ($1)", i%valid)
+		b.Queue("INSERT INTO s VALUES (1)")
+		b.Queue("SELECT count(*) FROM s")
+		state, rows := "", 1
+		if last != "" {
+			b.Queue(last)
+			state, rows = "0A000", 0
 		}
-		check("a long batch", c.SendBatch(t.Context(), &b).Close(), rows)
-	}
-	for from, rows := range map[string]int{"t": 0, "s": 1} {
-		_, err := c.Exec(t.Context(), "INSERT INTO t VALUES (1); SELECT FROM "+from+"; TABLE missing")
-		check("a query of "+from, err, rows)
+		got := ""
+		if e, ok := errors.AsType[*pgconn.PgError](c.SendBatch(t.Context(), &b).Close()); ok {
+			got = e.Code
+		}
+		if n := one[int](t, c, "SELECT count(*) FROM s"); got != state || n != rows {
+			t.Errorf("before %q: %q and %d rows, want %q and %d", last, got, n, state, rows)
+		}
 	}
 }
 

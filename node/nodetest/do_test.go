@@ -15,11 +15,12 @@ func TestWhatCannotUseTheCatalogs(t *testing.T) {
 	n.run("CREATE TABLE t (a int)", "CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t",
 		"CREATE FUNCTION f() RETURNS bigint LANGUAGE plpgsql AS "+
 			"'BEGIN RETURN (SELECT count(*) FROM information_schema.tables); END'")
-	const begin = "DO $$ BEGIN PERFORM FROM pg_class; INSERT INTO t VALUES (1); PERFORM FROM v; "
+	const begin = "DO $$ BEGIN PERFORM FROM pg_class; INSERT INTO t VALUES (1); "
 	for text, want := range map[string]string{
 		"SELECT f()":                         "system catalogs and session functions in a routine",
 		"SELECT f() FROM pg_class":           "a statement that calls a routine cannot use",
 		begin + "EXECUTE 'SELECT 1'; END $$": "dynamic EXECUTE",
+		begin + "PERFORM FROM v; END $$":     "does not show the changes of this transaction",
 		begin + "COMMIT; END $$":             "invalid transaction termination",
 		begin + "LOOP END LOOP; END $$":      "exceeds the fixed limit",
 	} {

@@ -60,7 +60,8 @@ type conn struct {
 
 	next <-chan received // the message behind a statement that speaks both ways; nil: not read yet
 
-	peeked []received // see pipelineContinues
+	peeked []received // see peek
+	rest   restOfTxn
 
 	portalCount int // see Connection.PortalCount
 

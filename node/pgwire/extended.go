@@ -284,7 +284,7 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 	}
 	if p.unstarted() && c.deferCall(p, limit) {
 		if len(c.waits) >= maxDeferredCalls || c.waitsBytes >= maxDeferredBytes {
-			return c.runDeferred()
+			return c.runDeferredInTxn()
 		}
 		return nil
 	}
@@ -297,6 +297,10 @@ func (c *conn) execute(m *pgproto3.Execute) error {
 	paging := limit > 0 && strategyOf(p.statement.prepared) != RunToCompletion
 	if p.unstarted() && (c.commitsAfterRows(p.statement.prepared) || c.pipelineContinues(paging)) {
 		c.beginImplicit()
+	}
+	if c.whole && p.unstarted() {
+		_, c.rest.known = c.peek().(*pgproto3.Sync)
+		defer func() { c.rest = restOfTxn{} }()
 	}
 	var suspended bool
 	p.start(c)

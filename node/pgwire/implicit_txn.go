@@ -25,7 +25,7 @@ func (c *conn) beginImplicit() bool {
 	return began
 }
 
-// maxPeeked limits the Close messages that pipelineContinues reads ahead.
+// maxPeeked limits the Close messages that peek reads ahead.
 const maxPeeked = 4
 
 // pipelineContinues reports whether anything that can fail follows a statement before the next
@@ -36,22 +36,45 @@ func (c *conn) pipelineContinues(paging bool) bool {
 	if _, ok := c.session.(ImplicitTxnSession); !ok || c.txStatus() != TxIdle {
 		return false
 	}
-	for range maxPeeked {
-		m, err := c.receiveFromClient()
-		if closing, ok := m.(*pgproto3.Close); ok {
-			c.peeked = append(c.peeked, received{m: new(*closing)}) // the decoder reuses its message
-			continue
-		}
-		c.peeked = append(c.peeked, received{m, err})
-		switch m.(type) {
-		case *pgproto3.Sync:
-			return false
-		case *pgproto3.Flush, *pgproto3.Execute:
-			return !paging
-		}
-		break
+	switch c.peek().(type) {
+	case *pgproto3.Sync:
+		return false
+	case *pgproto3.Flush, *pgproto3.Execute:
+		return !paging
 	}
 	return true
+}
+
+// peek returns the next message other than Close without consuming it, or nil if it cannot.
+func (c *conn) peek() pgproto3.FrontendMessage {
+	for i := range maxPeeked {
+		if i == len(c.peeked) {
+			m, err := c.receiveFromClient()
+			if closing, ok := m.(*pgproto3.Close); ok {
+				m = new(*closing) // the decoder reuses its message
+			}
+			c.peeked = append(c.peeked, received{m, err})
+		}
+		if _, ok := c.peeked[i].m.(*pgproto3.Close); !ok {
+			return c.peeked[i].m
+		}
+	}
+	return nil
+}
+
+// restOfTxn holds the statements that follow the running one in its message.
+type restOfTxn struct {
+	statements []Statement
+	known      bool // in a pipeline, only if Sync is next
+}
+
+// Following returns the statements that follow the running one before its implicit transaction
+// ends, if they are known.
+func (n *Connection) Following() (statements []Statement, known bool) {
+	if n == nil {
+		return nil, false
+	}
+	return n.c.rest.statements, n.c.rest.known
 }
 
 // endImplicit ends the transaction that beginImplicit started.

@@ -61,7 +61,9 @@ func (c *conn) simpleStatements(sql string) error {
 			return err
 		}
 	}
+	defer func() { c.rest = restOfTxn{} }()
 	for i, s := range statements {
+		c.rest = restOfTxn{statements[i+1:], true}
 		last := i == len(statements)-1
 		if !last { // also after a COMMIT or ROLLBACK in the message
 			c.beginImplicit()

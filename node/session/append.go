@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"weir/app/tx"
-	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -50,7 +49,7 @@ func (s *session) appendToStream(ctx context.Context, state State, st *sql.Inser
 	if err != nil {
 		return "", err
 	}
-	if err := s.ensureStreamCommitted(ctx, st); err != nil {
+	if err := s.markNewStream(ctx, &r); err != nil {
 		return "", err
 	}
 	tag := fmt.Sprintf("INSERT 0 %d", r.N)
@@ -62,30 +61,6 @@ func (s *session) appendToStream(ctx context.Context, state State, st *sql.Inser
 		return "", err
 	}
 	return tag, sendNotices(done.Notices, out)
-}
-
-// ensureStreamCommitted makes sure that a stream was created in an earlier transaction than the one
-// with its rows. It commits an implicit transaction that created the stream, and fails in an
-// explicit one.
-func (s *session) ensureStreamCommitted(ctx context.Context, st *sql.Insert) error {
-	if s.txn.Local == nil {
-		return nil
-	}
-	state, err := s.Node.Newest(ctx, s.lastWrite)
-	if err != nil || state.Catalog().ByID(st.Target) != nil {
-		return err
-	}
-	if s.implicit {
-		return s.commitAndContinue(ctx)
-	}
-	hint := "Create it in a separate transaction."
-	if pgcatalog.Restoring(s.vars) {
-		hint = "Restore the dump without --single-transaction."
-	}
-	return &pgwire.Error{
-		SQLState: "55000", Hint: hint, Message: fmt.Sprintf(
-			"cannot insert into stream %q in the transaction that creates it", st.Name),
-	}
 }
 
 // streamRows converts rows to a batch for their stream and validates it. If a row is invalid, it

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/row"
@@ -15,9 +16,8 @@ import (
 	"weir/stream/value"
 )
 
-// copyIntoStream sends the rows of a COPY into a stream. All rows are validated before the first is
-// sent, so an invalid row fails the entire COPY. Rows that exceed one transaction are sent in
-// several. If one of those fails, the error reports how many rows were committed.
+// copyIntoStream adds the rows of a COPY to a stream atomically. Only a restore commits them in
+// parts. If one of those fails, the error reports how many rows were committed.
 func (s *session) copyIntoStream(ctx context.Context, state State, st *sql.Insert,
 	given [][]value.Datum, out pgwire.RowWriter,
 ) error {
@@ -25,15 +25,15 @@ func (s *session) copyIntoStream(ctx context.Context, state State, st *sql.Inser
 	if err != nil {
 		return err
 	}
-	if err := s.ensureStreamCommitted(ctx, st); err != nil {
+	if err := s.markNewStream(ctx, &all); err != nil {
 		return err
 	}
-	parts := splitRows(all, state.TxLimits())
 	if s.status == pgwire.TxBlock {
-		if len(parts) > 1 {
-			return errTxnTooLarge
-		}
 		return s.txn.Buffer.AddRows(all)
+	}
+	parts := splitRows(all, state.TxLimits())
+	if len(parts) > 1 && !pgcatalog.Restoring(s.vars) {
+		return s.commitRows(ctx, []Rows{all}, out)
 	}
 	statement, end := context.WithCancel(ctx)
 	defer end()

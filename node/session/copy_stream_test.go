@@ -6,8 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"weir/app/table"
 	"weir/app/tx"
 	"weir/node/pgwire"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -70,6 +72,18 @@ func TestInterruptedCopyReportsCommittedRows(t *testing.T) {
 		e, ok := errors.AsType[*pgwire.Error](ClientError(withProgress(c.err, c.sent, 5, 30)))
 		if !ok || e.SQLState != c.state || e.Detail != c.say {
 			t.Errorf("%v after %d rows: %+v", c.err, c.sent, e)
+		}
+	}
+}
+
+func TestLimitsOfTheRowsForAStream(t *testing.T) {
+	for version, rows := range map[uint32]int{4: 8192, 5: table.StatementRows} {
+		q := txnBuffer{Limits: tx.LimitsOf(protocol.For(version))}
+		if err := q.checkStreamSize(rows, maxStreamBytes); err != nil {
+			t.Errorf("version %d, at the limits: %v", version, err)
+		}
+		if q.checkStreamSize(rows+1, 0) == nil || q.checkStreamSize(1, maxStreamBytes+1) == nil {
+			t.Errorf("version %d accepts more than the limits", version)
 		}
 	}
 }

@@ -2,7 +2,7 @@ package session
 
 import "context"
 
-// This file implements watermark holds, which prevent the rows of a COPY from making each other
+// This file implements watermark holds, which prevent the rows of a restore from making each other
 // late when they span several transactions.
 //
 // Each part declares the lowest event time of the parts that follow it, and validators keep the

@@ -29,7 +29,9 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 		return nil, nil, err
 	}
 	q := queryOf(b.stmt)
-	err = stmt.validateReads(ctx, b, args)
+	if err = s.checkOwnRows(ctx, b); err == nil {
+		err = stmt.validateReads(ctx, b, args)
+	}
 	if err == nil && s.inOptimisticTxn() && q.Keys != nil && q.AsOf == nil {
 		_, err = s.selectForUpdate(ctx, q, discardAllWriter{})
 	}

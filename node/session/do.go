@@ -63,7 +63,7 @@ func (s *session) runBlock(ctx context.Context, u *plpgsql.Unit, out pgwire.RowW
 func (s *session) interpret(ctx context.Context, u *plpgsql.Unit, out pgwire.RowWriter) error {
 	h := &blockHost{s: s, ctx: ctx, unit: u, out: out, memory: s.Queries.Pool.Open()}
 	implicit, savepoints := s.implicit, len(s.txn.savepoints)
-	s.implicit = false // or a query of a view would commit the block's earlier writes
+	s.implicit = false // its handlers can roll back, as the client of a transaction block can
 	defer func() {
 		s.implicit, s.txn.savepoints = implicit, s.txn.savepoints[:savepoints]
 		h.memory.Close()
@@ -128,7 +128,7 @@ func (h *blockHost) Notify(level string, message *value.Error) {
 func (h *blockHost) Savepoint() (func(rollback bool) *value.Error, *value.Error) {
 	name := fmt.Sprint("weir do ", len(h.s.txn.savepoints))
 	do := func(action sql.SavepointAction) *value.Error {
-		return h.fail(h.s.savepoint(&sql.Savepoint{Do: action, Name: name}, h.out))
+		return h.fail(h.s.savepoint(h.ctx, &sql.Savepoint{Do: action, Name: name}))
 	}
 	return func(rollback bool) (err *value.Error) {
 		if rollback {

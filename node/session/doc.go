@@ -98,7 +98,10 @@
 //   - SERIALIZABLE also sends and validates queries, statements that were rolled back to a
 //     savepoint, and errors that a savepoint caught.
 //
-// Streams and materialized views reflect a transaction's writes only after it has committed.
+// Streams and materialized views reflect a transaction's writes only after it has committed,
+// so it cannot read those that it has changed. An implicit transaction commits early for such a
+// query if no write can follow.
+//
 // Temporary relations exist only on this node, and statements that involve nothing else are not
 // sent.
 //
@@ -157,7 +160,7 @@
 //	xactid.go                         pg_current_xact_id and pg_xact_status
 //	rowlock.go, skip_locked.go        the lock table and deadlock detection; SKIP LOCKED in writes
 //	txn_commute.go, rowlock_pass.go   early lock release for statements that commute
-//	sequence*.go                      the sequence cache and volatile values
+//	sequence*.go                      the sequence cache, volatile values and setval
 //	copy*.go, bulk*.go                COPY FROM; writes that take several blocks
 //	functions*.go, resources.go       functions with side effects, such as pg_notify and pg_sleep
 //	advisory_*.go, notify_*.go        advisory locks; LISTEN and NOTIFY

@@ -70,8 +70,7 @@ func (s *session) executors(state State, st *sql.Explain) []engine.Executor {
 		return []engine.Executor{engine.Vectorized} // a point lookup has no operators to count
 	}
 	if st.Select != nil {
-		mode := s.chooseMode(&bound{stmt: st.Select, state: state}, "")
-		if mode == modeRead || mode == modeCommitThenRead {
+		if s.chooseMode(&bound{stmt: st.Select, state: state}, "") == modeRead {
 			return state.Executors(st.Select.Plan)
 		}
 	}

@@ -1,8 +1,6 @@
 package session
 
 import (
-	"slices"
-
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -33,8 +31,6 @@ import (
 //	VolatileRead    a query that calls nextval or      yes           no      none
 //	                random outside a transaction, or
 //	                that readsThroughRoutines
-//	CommitThenRead  a query of a stream or view after  chosen again after the writes have committed
-//	                writes in an implicit transaction
 //	SessionCall     a query that calls pg_notify, an   yes           no      none
 //	                advisory lock function or the like
 //	Read            any other query                    yes           no      none
@@ -51,7 +47,6 @@ const (
 	modeUtility execMode = iota
 	modeRead
 	modeSessionCall
-	modeCommitThenRead
 	modeVolatileRead
 	modeLockingRead
 	modeAppend
@@ -68,8 +63,6 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 	switch st := b.stmt.(type) {
 	case *sql.Select:
 		switch {
-		case s.readsPendingWrites(b.state.Catalog(), st.Plan):
-			return modeCommitThenRead
 		case s.readsThroughRoutines(st, text):
 			return modeVolatileRead
 		case b.system && s.resources != nil && plan.Draws(st.Plan):
@@ -96,9 +89,6 @@ func (s *session) chooseMode(b *bound, text string) execMode {
 			return modeAppend
 		}
 	case *sql.Copy:
-		if st.Query != nil && s.readsPendingWrites(b.state.Catalog(), st.Query.Plan) {
-			return modeCommitThenRead
-		}
 		return modeUtility
 	case *sql.SetConstraints:
 		if s.status == 0 {
@@ -138,16 +128,6 @@ func (s *session) modeBeforeUpgrade(b *bound) execMode {
 
 // inOptimisticTxn reports whether a transaction is open that uses optimistic concurrency.
 func (s *session) inOptimisticTxn() bool { return s.status == pgwire.TxBlock && s.optimistic }
-
-// readsPendingWrites reports whether a query in an implicit transaction with uncommitted writes
-// reads a stream or a view. Those show the effect of a write only after it has committed.
-func (s *session) readsPendingWrites(cat *catalog.Catalog, p plan.Node) bool {
-	return s.implicit && !s.txn.Buffer.Empty() &&
-		slices.ContainsFunc(plan.Inputs(p), func(id uint32) bool {
-			def := cat.ByID(id)
-			return def == nil || def.Kind != catalog.Table
-		})
-}
 
 // needsLocalRun reports whether a write outside a transaction depends on something that only this
 // node has (temporary relations, the row locks that SKIP LOCKED skips, cached sequence values), or

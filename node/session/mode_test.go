@@ -106,7 +106,7 @@ func TestChooseMode(t *testing.T) {
 			s.BeginImplicit(t.Context())
 			ask(t, s, sqlAppendRow)
 		}, map[string]execMode{
-			sqlReadOfStream: modeCommitThenRead, sqlQuery: modeRead, sqlRemove: modeOptimistic,
+			sqlReadOfStream: modeRead, sqlQuery: modeRead, sqlRemove: modeOptimistic,
 		}},
 		{"version that is not writable", func(t *testing.T, s *session) {
 			s.Node = oldNode{l}

@@ -1,22 +1,28 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
 
 	"weir/node/pgwire"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 	"weir/stream/sql"
 )
 
-// missedOwnRows returns an error if a DELETE on a stream would miss rows that the transaction has
-// inserted. Those have no offset until it commits, so they cannot be retracted.
-func (s *session) missedOwnRows(ctx context.Context, b *bound) (missed, err error) {
+// checkOwnRows refuses a statement that would miss the stream rows that the transaction has
+// buffered. They have no offset until it commits, so they cannot be read or retracted. A LocalTxn
+// checks the statements that it runs, and the effects of all other writes.
+func (s *session) checkOwnRows(ctx context.Context, b *bound) error {
 	if len(s.txn.Buffer.Rows) == 0 {
-		return nil, nil
+		return nil
 	}
 	cat := b.state.Catalog()
+	if err := cmp.Or(s.checkReadsOwnRows(cat, b.stmt), s.checkAfterNewRows(b.stmt)); err != nil {
+		return err
+	}
 	for _, d := range sql.Retractions(cat, b.stmt) {
 		for _, r := range s.txn.Buffer.Rows {
 			rows := sql.OwnRows{
@@ -26,32 +32,36 @@ func (s *session) missedOwnRows(ctx context.Context, b *bound) (missed, err erro
 			query, misses := rows.MissedBy(cat, d)
 			if query != nil {
 				if err := b.state.MayRead(s.currentRole(), d.Source); err != nil {
-					return nil, err
+					return err
 				}
 				found, err := s.evaluate(ctx, b.state, query)
 				if err != nil {
-					return nil, err
+					return err
 				}
 				misses = len(found.Rows) > 0
 			}
 			if misses {
-				return &pgwire.Error{SQLState: "0A000", Message: rows.Message(cat), Hint: sql.OwnRowsHint}, nil
+				return &pgwire.Error{SQLState: "0A000", Message: rows.Message(cat), Hint: sql.OwnRowsHint}
 			}
 		}
 	}
-	return nil, nil
+	return nil
 }
 
-// insertsAfterRetraction reports whether a pipeline deletes from a stream before it inserts into
-// one. Its rows are sent before its statements, so validators need a result digest to tell that the
-// DELETE is not meant for them.
-func insertsAfterRetraction(calls []pgwire.Call) bool {
-	first := slices.IndexFunc(calls, func(c pgwire.Call) bool {
-		p := c.Prepared.(*prepared)
-		return p.cat != nil && len(sql.Retractions(p.cat, p.stmt)) > 0
+// checkReadsOwnRows is the part of checkOwnRows for the queries that this node evaluates.
+func (s *session) checkReadsOwnRows(cat *catalog.Catalog, stmt sql.Statement) error {
+	var read []uint32
+	if q := queryOf(stmt); q != nil && q.AsOf == nil {
+		read = plan.Inputs(q.Plan)
+	} else if st, ok := stmt.(*sql.Insert); ok && st.Rows == nil {
+		read = plan.Inputs(st.Source)
+	}
+	streams := s.txn.Buffer.Streams()
+	r := sql.Outdated(cat, read, func(r *catalog.Relation) bool {
+		return slices.Contains(streams, r.ID)
 	})
-	return first >= 0 && slices.ContainsFunc(calls[first:], func(c pgwire.Call) bool {
-		st, ok := c.Prepared.(*prepared).stmt.(*sql.Insert)
-		return ok && st.Kind == catalog.Stream
-	})
+	if r == nil {
+		return nil
+	}
+	return &pgwire.Error{SQLState: "0A000", Message: sql.OwnWritesMessage(r), Hint: sql.OwnWritesHint}
 }

@@ -37,9 +37,9 @@ func firstWord(raw *plancache.Raw) string {
 	return strings.ToUpper(word)
 }
 
-// Together implements pgwire.Joiner. It sends the calls as one transaction, or as several if they
-// exceed the limits of one. Their results are then those that validators computed. If the calls
-// need a local run, they use an implicit transaction instead.
+// Together implements pgwire.Joiner. It sends the calls as one transaction, and their results
+// are those that validators computed. If the calls need a local run, they use an implicit
+// transaction instead.
 func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 	_ []pgwire.Answer, err error,
 ) {
@@ -55,13 +55,13 @@ func (s *session) Together(ctx context.Context, calls []pgwire.Call) (
 		(rowsLocked || s.mayNeedLocalRun(calls[0])) {
 		return s.executeEach(ctx, calls)
 	}
-	if rowsLocked || s.RunWritesLocally || s.txn.HasTemporaries() || insertsAfterRetraction(calls) {
+	if rowsLocked || s.RunWritesLocally || s.txn.HasTemporaries() {
 		if answers, ok, err := s.togetherInTxn(ctx, calls); ok {
 			return answers, err
 		}
 	}
 	answers, needsRun, err := s.sendTogether(ctx, calls)
-	if _, full := s.bulkSender(); !needsRun || !full {
+	if _, full := s.bulkSender(); !needsRun || !full && len(calls) == 1 {
 		return answers, err
 	}
 	if len(calls) == 1 { // only Execute spreads or narrows a statement
@@ -90,8 +90,8 @@ func (s *session) togetherInTxn(ctx context.Context, calls []pgwire.Call) (
 	return answers, ok, pipelineError(err)
 }
 
-// sendTogether sends the calls without a local run. needsRun means that none has had an effect,
-// because they were too large for one block or have to wait for a lock.
+// sendTogether sends the calls without a local run. needsRun means that they had no effect,
+// because they are too large for one block, depend on each other or have to wait for a lock.
 func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
 	_ []pgwire.Answer, needsRun bool, err error,
 ) {
@@ -100,14 +100,23 @@ func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
 	for i := 0; i < len(calls) && err == nil; i++ {
 		err = m.add(ctx, calls[i])
 	}
+	if errors.Is(err, errNeedsRun) || errors.Is(err, errTxnTooLarge) {
+		return nil, true, err
+	}
 	if err == nil {
 		err = m.send(ctx)
 	}
-	needsRun = len(m.answers) == 0 && (dml.TooLarge(tx.AsReject(err)) || tx.IsLockBusy(err))
+	needsRun = dml.TooLarge(tx.AsReject(err)) || tx.IsLockBusy(err)
 	if err = pipelineError(err); err != nil {
-		return append(m.answers, s.answersBefore(ctx, calls[len(m.answers):], err)...), needsRun, err
+		return s.answersBefore(ctx, calls, err), needsRun, err
 	}
 	return m.answers, false, nil
+}
+
+// errNeedsRun means that validators cannot run the calls of a pipeline in their order.
+var errNeedsRun = &pgwire.Error{
+	SQLState: "25001", Message: "these statements cannot run as one transaction here",
+	Hint: "Send them separately.",
 }
 
 // pipelineError is ClientError for calls that have no row writer for the notices of a rejection.
@@ -156,30 +165,31 @@ func (s *session) mayNeedLocalRun(c pgwire.Call) bool {
 		insertBytes(p.raw.Text, c.Args) >= minBulkSeriesBytes)
 }
 
-// pipelineBatch collects the calls of a pipeline for one transaction. It also holds the results of
-// the transactions that it has already sent.
+// pipelineBatch collects the calls of a pipeline for one transaction.
 type pipelineBatch struct {
 	s       *session
 	buffer  txnBuffer
 	stmts   []sql.Statement
 	rows    []int64 // the row count of each statement, if it is known in advance
 	at      []int   // each statement's index in buffer.Statements, or -1 for a stream insert
+	reads   bool    // a statement may read a stream or a view
 	answers []pgwire.Answer
 }
 
-// add adds a call. It first sends the calls so far if the new one does not fit, or if it must see
-// their effects.
+// add adds a call. Stream rows are computed now and sent before all statements, so a call that
+// depends on the order fails with errNeedsRun.
 func (m *pipelineBatch) add(ctx context.Context, c pgwire.Call) error {
 	p := c.Prepared.(*prepared)
 	b, err := p.rebind(ctx, c.Args)
-	if err == nil && len(m.stmts) > 0 && needsEarlierCommit(b) {
-		if err = m.send(ctx); err == nil {
-			b, err = p.rebind(ctx, c.Args)
-		}
-	}
 	if err != nil {
 		return err
 	}
+	st, inserts := b.stmt.(*sql.Insert)
+	misses := mayMissWrites(b)
+	if len(m.stmts) > 0 && misses || m.reads && inserts && st.Kind == catalog.Stream {
+		return errNeedsRun
+	}
+	m.reads = m.reads || misses || b.stmt.Common().Routines
 	if err := m.s.checkWritable(b.stmt); err != nil {
 		return err
 	}
@@ -192,22 +202,14 @@ func (m *pipelineBatch) add(ctx context.Context, c pgwire.Call) error {
 	if m.buffer.Limits.Operations == 0 {
 		m.buffer.Limits = b.state.TxLimits()
 	}
-	err = m.put(ctx, b, p, c.Args)
-	if !errors.Is(err, errTxnTooLarge) || len(m.stmts) == 0 {
-		return err
-	}
-	if err := m.send(ctx); err != nil {
-		return err
-	}
-	m.buffer.Limits = b.state.TxLimits()
 	return m.put(ctx, b, p, c.Args)
 }
 
-// needsEarlierCommit reports whether a statement could miss the effects of earlier statements in
+// mayMissWrites reports whether a statement could miss the effects of earlier statements in
 // the same transaction. Writes to tables are visible immediately, but streams and views change only
 // at commit. The query of an INSERT into a stream is evaluated before the transaction is sent, so
 // it sees none of its writes.
-func needsEarlierCommit(b *bound) bool {
+func mayMissWrites(b *bound) bool {
 	var p plan.Node
 	early := false
 	switch st := b.stmt.(type) {
@@ -302,6 +304,5 @@ func (m *pipelineBatch) send(ctx context.Context) error {
 		a.Tag = commandTag(stmt, n)
 		m.answers = append(m.answers, a)
 	}
-	*m = pipelineBatch{s: m.s, answers: m.answers}
 	return nil
 }

@@ -27,6 +27,7 @@ func (s *session) newVolatileSource(stmt sql.Statement) *VolatileSource {
 		d.Rows = uint32(len(st.Rows))
 	}
 	if s.status == pgwire.TxBlock {
+		d.lastClock = &s.clock
 		d.TxnID = func() uint64 {
 			if s.txnID == 0 {
 				s.txnID = s.Sender.NewTxnID(true)
@@ -54,17 +55,6 @@ func (s *session) recordLastValues(list []tx.Drawn) {
 // maxLastValues limits the sequences for which a session remembers currval. A statement carries
 // these values together with its leases.
 const maxLastValues = tx.MaxRanges / 2
-
-// warnOfSetval tells the client if a rollback has undone calls of setval. PostgreSQL keeps them.
-func warnOfSetval(undone int, out pgwire.RowWriter) error {
-	if undone == 0 {
-		return nil
-	}
-	return out.Notice(&pgwire.Error{
-		Severity: "WARNING", SQLState: "01000", Message: "the rollback has also undone setval",
-		Hint: "Call setval outside the transaction to keep its effect.",
-	})
-}
 
 // lastValuesFor returns the session's last sequence values if the statement calls currval or
 // lastval, because validators then need them. setval needs them to leave lastval as it is.

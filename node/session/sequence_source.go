@@ -31,6 +31,8 @@ type VolatileSource struct {
 
 	salt  tx.Numbers // set once the statement has drawn a random value
 	clock int64      // set once it has called clock_timestamp()
+	// lastClock, if set, points to the session's previous reading.
+	lastClock *int64
 
 	sequences map[uint32]*sequenceValues
 	order     []uint32 // the sequences, in order of first use
@@ -178,10 +180,15 @@ func newSalt() tx.Numbers {
 	}
 }
 
-// Time returns the statement's value of clock_timestamp().
+// Time returns the statement's value of clock_timestamp(). It is later than that of the session's
+// previous statement, even if no block has been committed in between.
 func (d *VolatileSource) Time(c fn.Clock) int64 {
-	if d.clock == 0 {
-		d.clock = c.ReadClock()
+	if d.clock != 0 {
+		return d.clock
+	}
+	if d.clock = c.ReadClock(); d.lastClock != nil {
+		d.clock = max(d.clock, *d.lastClock+1)
+		*d.lastClock = d.clock
 	}
 	return d.clock
 }

@@ -142,8 +142,10 @@ type session struct {
 	outerVars    Vars           // the values of settings before SET LOCAL changed them
 	rollbackVars Vars           // the settings to restore on rollback; nil if none changed
 	noticed      []pgwire.Error // the notices of the transaction's local runs; see newNotices
-	setvals      int            // the transaction's statements that have called setval
 	txnID        uint64         // the transaction's ID, or 0 if none has been assigned
+
+	setvals map[uint32]Setval // of the transaction, by sequence
+	clock   int64             // the last value of clock_timestamp() in a write
 }
 
 var _ pgwire.Session = (*session)(nil)
@@ -158,6 +160,7 @@ func (s *session) TxStatus() byte {
 
 // Close implements pgwire.Session. It rolls back any open transaction.
 func (s *session) Close() {
+	_ = s.keepSetvals(s.setvals, discardWriter{})
 	s.resources.Close()
 	s.dump.releaseAll()
 	s.staleStreams.publish(s, time.Now().Add(workersConnectWithin))

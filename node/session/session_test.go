@@ -93,6 +93,8 @@ func (fakeTxn) Run(text string, _ []string, _ *VolatileSource) (*RunResult, erro
 }
 
 func (fakeTxn) SetSubject(string)                    {}
+func (fakeTxn) SetAppended([]uint32)                 {}
+func (fakeTxn) Setvals() []Setval                    { return nil }
 func (fakeTxn) Mark() func()                         { return func() {} }
 func (fakeTxn) RowName(uint32, []value.Datum) string { return "" }
 func (fakeTxn) Hide([]string)                        {}

@@ -53,6 +53,11 @@ type LocalTxn interface {
 	Run(text string, path []string, from *VolatileSource) (*RunResult, error)
 	// SetSubject sets the customer for whom the following statements act.
 	SetSubject(subject string)
+	// SetAppended sets the streams for which rows are buffered before the following statements.
+	SetAppended(streams []uint32)
+	// Setvals returns the state after the last statement, even if that has failed, of the sequences
+	// on which the transaction has called setval.
+	Setvals() []Setval
 	// Mark returns a function that undoes all changes made after the call.
 	Mark() (undo func())
 	// RowName returns the lock name of the table row with the given primary key.

@@ -225,6 +225,11 @@ func (p *prepared) Execute(ctx context.Context, args []value.Datum, out pgwire.R
 ) {
 	defer p.s.trackStatement(p.raw.Text, isData(p.stmt) && firstWord(p.raw) != "DO")(&err)
 	tag, err = p.withRestoreRights(ctx, func() (string, error) { return p.run(ctx, args, out) })
+	if err != nil && p.mayCommitFirst(ctx, err) {
+		if err = p.s.commitAndContinue(ctx); err == nil {
+			tag, err = p.run(ctx, args, out)
+		}
+	}
 	if rej := tx.AsReject(err); rej != nil {
 		err = cmp.Or(sendNotices(Notices(rej.Notices), out), err)
 	}
@@ -284,11 +289,6 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	case modeSessionCall:
 		n, err := s.runSessionCall(ctx, &Query{Select: query, State: b.state}, out)
 		return fmt.Sprintf("SELECT %d", n), err
-	case modeCommitThenRead:
-		if err := s.commitAndContinue(ctx); err != nil {
-			return "", err
-		}
-		return p.run(ctx, args, out)
 	case modeVolatileRead:
 		return s.readVolatile(ctx, p, b, args, out)
 	case modeLockingRead:
@@ -308,13 +308,10 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 // enterMode chooses the mode of a statement, and has its reads validated if that mode does not.
 func (p *prepared) enterMode(ctx context.Context, b *bound, args []value.Datum) (execMode, error) {
 	mode := p.s.chooseMode(b, p.raw.Text)
-	switch missed, err := p.s.missedOwnRows(ctx, b); {
-	case missed != nil && p.s.implicit:
-		mode = modeCommitThenRead
-	case missed != nil || err != nil:
-		return mode, cmp.Or(err, missed)
+	if err := p.s.checkOwnRows(ctx, b); err != nil {
+		return mode, err
 	}
-	if err := checkSealedTarget(b.state, b.stmt); err != nil || mode == modeCommitThenRead {
+	if err := checkSealedTarget(b.state, b.stmt); err != nil {
 		return mode, err
 	}
 	if err := p.s.checkSealedRead(b, p.raw.Text); err != nil {

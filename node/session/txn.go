@@ -141,6 +141,8 @@ func (txn *transaction) runIn(
 		defer w.Watch(nil)
 	}
 	t.SetSubject(txn.subject)
+	t.SetAppended(one.Appended)
+	defer t.SetAppended(nil)
 	done, err := runWithRefill(ctx, t, one, txn.session.Lease)
 	return done, step.Cause(err)
 }
@@ -257,6 +259,7 @@ func (txn *transaction) PrepareCommit(
 	if txn.Local == nil {
 		return list, nil, nil
 	}
+	txn.Local.SetAppended(txn.Buffer.Streams())
 	if err := txn.Local.CheckDeferred(); err != nil {
 		return nil, nil, err
 	}

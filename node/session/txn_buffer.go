@@ -30,7 +30,10 @@ type Rows struct {
 	Relation, Version uint32 // the stream's ID and schema version
 	Cols              []*value.Vec
 	N                 int
-	Hold              WatermarkHold // set for one part of a COPY
+	Hold              WatermarkHold // set for one part of a restore
+
+	created *newStream // set if the transaction has created the stream
+	owned   bool       // nothing else refers to Cols, so rows can be appended in place
 }
 
 // Slice returns the rows in the range [from, to).
@@ -56,6 +59,7 @@ type bufferedStatement struct {
 	// currval and lastval.
 	Volatile   *VolatileSource
 	LastValues []tx.Numbers
+	Appended   []uint32 // the streams for which earlier statements have buffered rows
 
 	rewritten string // the text for validators, if it differs from Text
 	localOnly bool   // it involves only temporary relations and is not sent
@@ -94,10 +98,18 @@ func (q *txnBuffer) Clone() txnBuffer {
 	out := *q
 	out.Statements, out.Rows = slices.Clone(q.Statements), slices.Clone(q.Rows)
 	out.Messages = slices.Clone(q.Messages)
-	for i := range out.Rows { // AddRows replaces the elements of Cols
-		out.Rows[i].Cols = slices.Clone(out.Rows[i].Cols)
+	for i := range out.Rows {
+		q.Rows[i].owned, out.Rows[i].owned = false, false
 	}
 	return out
+}
+
+// Streams returns the streams for which it has rows.
+func (q *txnBuffer) Streams() (ids []uint32) {
+	for _, r := range q.Rows {
+		ids = append(ids, r.Relation)
+	}
+	return ids
 }
 
 // AddRows adds rows for a stream. Rows for the same stream are merged into one batch, because a
@@ -105,6 +117,9 @@ func (q *txnBuffer) Clone() txnBuffer {
 func (q *txnBuffer) AddRows(r Rows) error {
 	i := slices.IndexFunc(q.Rows, func(o Rows) bool { return o.Relation == r.Relation })
 	if i < 0 {
+		if err := q.checkStreamSize(r.N, r.size()); err != nil {
+			return err
+		}
 		if q.full(0) || len(q.Rows) == tx.MaxAppends {
 			return errTxnTooLarge
 		}
@@ -112,19 +127,23 @@ func (q *txnBuffer) AddRows(r Rows) error {
 		return nil
 	}
 	into := &q.Rows[i]
-	if into.Version != r.Version {
+	if into.Version != r.Version || !into.created.same(r.created) {
 		return &pgwire.Error{
 			SQLState: "40001", Message: "the columns of the stream have changed since the transaction began",
 		}
 	}
-	if into.N+r.N > int(q.Limits.BatchRows) {
-		return errTxnTooLarge
+	if err := q.checkStreamSize(into.N+r.N, into.size()+r.size()); err != nil {
+		return err
+	}
+	if !into.owned {
+		into.Cols, into.owned = slices.Clone(into.Cols), true
+		for c, v := range into.Cols {
+			into.Cols[c] = value.NewVec(v.Type, into.N+r.N)
+			into.Cols[c].AppendVec(v)
+		}
 	}
 	for c, v := range into.Cols {
-		joined := value.NewVec(v.Type, into.N+r.N)
-		joined.AppendVec(v)
-		joined.AppendVec(r.Cols[c])
-		into.Cols[c] = joined
+		v.AppendVec(r.Cols[c])
 	}
 	into.N += r.N
 	return nil
@@ -196,7 +215,6 @@ func (q *txnBuffer) maxTextBytes() int {
 // errTxnTooLarge means that the buffer has reached a limit of a transaction.
 var errTxnTooLarge = &pgwire.Error{
 	SQLState: "54000", Message: "the transaction exceeds the size limit",
-	Hint: "A transaction holds at most 16,384 statements, 4 MiB of text, and batch_rows rows " +
-		"for each stream. Split it, or use COPY or " +
-		"INSERT ... VALUES without RETURNING and ON CONFLICT, which have no such limit.",
+	Hint: "A transaction holds at most 16,384 statements and 4 MiB of text. Split it, or use " +
+		"COPY or INSERT ... VALUES without RETURNING and ON CONFLICT, which have no such limit.",
 }

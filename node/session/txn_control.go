@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"strings"
 
@@ -26,7 +27,7 @@ func (s *session) control(ctx context.Context, stmt sql.Statement, out pgwire.Ro
 		end := func() (string, error) { return s.rollback(out) }
 		return s.endAndChain(ctx, st.Chain, st.Tag(), out, end)
 	case *sql.Savepoint:
-		return stmt.Tag(), s.savepoint(st, out)
+		return stmt.Tag(), s.savepoint(ctx, st)
 	case *sql.Set:
 		_, err := s.Assign(st)
 		return stmt.Tag(), err
@@ -150,11 +151,36 @@ func (s *session) setModes(st *sql.Begin) error {
 
 // commit sends everything that the transaction has buffered as one atomic write. An aborted
 // transaction is rolled back instead.
-func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, err error) {
-	if err := s.endSeries(ctx, out); err != nil {
+func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (tag string, err error) {
+	later, err := s.takeNewRows()
+	if err == nil {
+		err = s.endSeries(ctx, out)
+	}
+	if err == nil {
+		err = s.loadLargeBatches(ctx, out)
+	}
+	if err != nil {
 		_, _ = s.rollback(discardWriter{})
 		return "", err
 	}
+	setvals := s.setvals
+	switch tag, err = s.commitBuffer(ctx, out); {
+	case tag == "ROLLBACK" || rolledBack(err):
+		return tag, cmp.Or(err, s.keepSetvals(setvals, out))
+	case err == nil && later != nil:
+		return tag, s.commitNewRows(ctx, later, out)
+	}
+	return tag, err
+}
+
+// rolledBack reports whether a commit has failed, and is certain to have had no effect.
+func rolledBack(err error) bool {
+	e, ok := errors.AsType[*pgwire.Error](ClientError(err))
+	return ok && e.SQLState != "08007"
+}
+
+// commitBuffer ends the transaction, and sends its buffer unless it was aborted.
+func (s *session) commitBuffer(ctx context.Context, out pgwire.RowWriter) (_ string, err error) {
 	failed, empty, idle := s.status == pgwire.TxFailed, s.txn.Buffer.Empty(), s.status == 0
 	defer func() {
 		s.txn.Release()
@@ -172,7 +198,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 	if !failed && err == nil {
 		keepTemporaries, err = s.txn.PrepareTemporaries(ctx)
 	}
-	undo, setvals, noticed := s.rollbackVars, s.setvals, s.noticed
+	undo, noticed := s.rollbackVars, s.noticed
 	defer func() {
 		if err != nil || failed {
 			s.undoSettings(undo)
@@ -185,7 +211,7 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (_ string, e
 	case idle:
 		return "COMMIT", out.Notice(noTransaction)
 	case failed:
-		return "ROLLBACK", warnOfSetval(setvals, out)
+		return "ROLLBACK", nil
 	case empty:
 		keepTemporaries()
 		return "COMMIT", nil
@@ -208,7 +234,7 @@ func (s *session) rollback(out pgwire.RowWriter) (string, error) {
 	if idle {
 		return "ROLLBACK", out.Notice(noTransaction)
 	}
-	return "ROLLBACK", warnOfSetval(setvals, out)
+	return "ROLLBACK", s.keepSetvals(setvals, out)
 }
 
 func (s *session) resetTxn() {
@@ -218,7 +244,7 @@ func (s *session) resetTxn() {
 	s.txn.Reset()
 	s.status, s.asOf, s.optimistic, s.implicit = 0, nil, false, false
 	s.readsPast, s.sealedRead = false, nil
-	s.statementSet, s.setvals, s.noticed = false, 0, nil
+	s.statementSet, s.setvals, s.noticed = false, nil, nil
 	s.releaseTxnID()
 	s.resetModes()
 }

@@ -3,11 +3,14 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
 	"weir/node/pgwire"
 	"weir/stream/batch"
+	"weir/stream/plan"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -43,6 +46,45 @@ func (s *session) EndImplicit(ctx context.Context, failed bool) error {
 	}
 	s.client.EndTransaction(!failed && err == nil)
 	return ClientError(err)
+}
+
+// mayCommitFirst reports whether a query has failed only because it needs the writes of its
+// implicit transaction to be committed, and those are complete: nothing that follows can write, or
+// roll them back.
+func (p *prepared) mayCommitFirst(ctx context.Context, refused error) bool {
+	e, ok := errors.AsType[*pgwire.Error](ClientError(refused))
+	rest, known := p.s.client.Following()
+	if !ok || e.Hint != sql.OwnWritesHint || !p.s.implicit || !known || !p.onlyReads() {
+		return false
+	}
+	for _, next := range rest {
+		if w, ok := next.(interface{ Unwrap() pgwire.Statement }); ok {
+			next = w.Unwrap()
+		}
+		parsed, ok := next.(*parsedStatement)
+		if !ok {
+			return false
+		}
+		later, err := parsed.prepare(ctx, nil)
+		if err != nil {
+			return false
+		}
+		if _, ends := later.stmt.(*sql.Commit); ends || !later.onlyReads() {
+			return ends
+		}
+	}
+	return true
+}
+
+// onlyReads reports whether a statement leaves nothing for a commit.
+func (p *prepared) onlyReads() bool {
+	switch p.stmt.(type) {
+	case *sql.Set, *sql.Show:
+		return true
+	}
+	q := queryOf(p.stmt)
+	return q != nil && q.Command == "" && !q.Sets && len(q.Parts) == 0 &&
+		(p.cat != nil || !plan.Draws(q.Plan)) // as pg_notify does
 }
 
 // commitAndContinue commits the implicit transaction and begins another for the rest of the

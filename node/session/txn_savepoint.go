@@ -21,7 +21,7 @@ type savepoint struct {
 
 	vars, outerVars Vars
 	resources       resourceMark
-	setvals         int
+	setvals         map[uint32]Setval
 }
 
 var savepointWords = map[sql.SavepointAction]string{
@@ -30,7 +30,7 @@ var savepointWords = map[sql.SavepointAction]string{
 }
 
 // savepoint executes SAVEPOINT, RELEASE and ROLLBACK TO.
-func (s *session) savepoint(st *sql.Savepoint, out pgwire.RowWriter) error {
+func (s *session) savepoint(ctx context.Context, st *sql.Savepoint) error {
 	if s.status == 0 {
 		return &pgwire.Error{
 			SQLState: "25P01",
@@ -63,9 +63,8 @@ func (s *session) savepoint(st *sql.Savepoint, out pgwire.RowWriter) error {
 	if err != nil {
 		return err
 	}
-	undone := s.setvals - to.setvals
-	s.status, s.setvals = pgwire.TxBlock, to.setvals
-	return warnOfSetval(undone, out)
+	s.status = pgwire.TxBlock
+	return s.repeatSetvals(ctx, to.setvals)
 }
 
 func (s *session) setSavepoint(name string) error {
@@ -79,7 +78,7 @@ func (s *session) setSavepoint(name string) error {
 	at := savepoint{
 		name: name, buffer: txn.Buffer.Clone(), locks: txn.locks.Count(txn.owner),
 		vars: maps.Clone(s.vars), outerVars: maps.Clone(s.outerVars),
-		resources: s.resources.mark(), setvals: s.setvals,
+		resources: s.resources.mark(), setvals: maps.Clone(s.setvals),
 	}
 	if txn.Local != nil {
 		at.undo = txn.Local.Mark()

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -59,14 +60,12 @@ func (s *session) runInTxn(
 	}
 	one.Role = s.assumedRole()
 	one.Volatile, one.LastValues = s.newVolatileSource(stmt), s.lastValuesFor(stmt)
+	one.Appended = s.txn.Buffer.Streams()
 	done, err := s.txn.Run(ctx, one)
-	if err != nil {
+	if err = cmp.Or(err, s.recordSetvals()); err != nil {
 		return 0, err
 	}
 	s.recordLastValues(done.LastValues)
-	if info := stmt.Common(); info.Sets && len(info.Parts) == 0 && !info.CallsRoutines {
-		s.setvals++
-	}
 	one.setValidatorText(done.Text)
 	_, query := stmt.(*sql.Select)
 	one.ReadOnly = query && !stmt.Common().Sets

@@ -93,6 +93,9 @@ type txnEnd struct {
 // Wrap implements dispatch.Wrapper.
 func (t *txnEnd) Wrap(inner pgwire.Statement) { t.Statement = inner }
 
+// Unwrap lets the session see where the transaction of a message ends.
+func (t *txnEnd) Unwrap() pgwire.Statement { return t.Statement }
+
 // Prepare implements pgwire.Statement.
 func (t *txnEnd) Prepare(ctx context.Context, oids []uint32) (pgwire.Prepared, error) {
 	p, err := t.Statement.Prepare(ctx, oids)

@@ -26,6 +26,17 @@ func (t *LocalTxn) Watch(watch func(held int64) error) { t.Txn.Watch(watch) }
 // SetSubject implements session.LocalTxn.
 func (t *LocalTxn) SetSubject(subject string) { t.Txn.SetSubject(subject) }
 
+// SetAppended implements session.LocalTxn.
+func (t *LocalTxn) SetAppended(streams []uint32) { t.Txn.SetAppended(streams) }
+
+// Setvals implements session.LocalTxn.
+func (t *LocalTxn) Setvals() (out []session.Setval) {
+	for _, v := range t.Txn.Setvals() {
+		out = append(out, session.Setval(v))
+	}
+	return out
+}
+
 // BeginLocalTxn starts a transaction that key will sign. For role, began, repeatable and temp, see
 // session.OptimisticState.
 func BeginLocalTxn(

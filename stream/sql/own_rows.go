@@ -2,6 +2,7 @@ package sql
 
 import (
 	"fmt"
+	"slices"
 
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -83,4 +84,39 @@ func (o OwnRows) values(s *plan.Scan) plan.Node {
 		}
 	}
 	return out
+}
+
+// OwnWritesHint is the hint for OwnWritesMessage.
+const OwnWritesHint = "Streams and materialized views change at COMMIT. Read them before the " +
+	"write or after COMMIT, or read the tables instead."
+
+// OwnWritesMessage describes the refusal to read a result of Outdated. Its SQLSTATE is 0A000.
+func OwnWritesMessage(r *catalog.Relation) string {
+	return fmt.Sprintf("cannot read %q, because it does not show the changes of this transaction yet",
+		r.Name)
+}
+
+// Outdated returns the first of some relations that lacks changes of the transaction, or nil.
+// Tables show them at once, whereas streams and everything that is derived do so at commit. changed
+// is called at most once for each relation.
+func Outdated(
+	cat *catalog.Catalog, read []uint32, changed func(*catalog.Relation) bool,
+) *catalog.Relation {
+	visited := map[uint32]bool{}
+	var affected func(id uint32) bool
+	affected = func(id uint32) bool {
+		def := cat.ByID(id)
+		if def == nil || visited[id] {
+			return false
+		}
+		visited[id] = true
+		return changed(def) ||
+			!def.Grows() && (affected(def.Of) || slices.ContainsFunc(def.Inputs, affected))
+	}
+	for _, id := range read {
+		if def := cat.ByID(id); def != nil && !def.Grows() && affected(id) {
+			return def
+		}
+	}
+	return nil
 }

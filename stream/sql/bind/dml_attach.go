@@ -20,7 +20,11 @@ func (b *binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
 		valid = false
 	}
 	if st.Statement == "" {
-		r, err := b.writeTarget(s.Relation, "copy to", catalog.Table)
+		kinds := []catalog.Kind{catalog.Table}
+		if b.rules.Supports(feature.StreamLoads) && st.Step == 0 {
+			kinds = append(kinds, catalog.Stream)
+		}
+		r, err := b.writeTarget(s.Relation, "copy to", kinds...)
 		if err != nil {
 			return nil, err
 		}

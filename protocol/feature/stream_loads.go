@@ -1,0 +1,8 @@
+package feature
+
+// Large transactions on streams. See docs/spec/header.md.
+const (
+	// StreamLoads: a load can be attached to a stream, so that a transaction adds more rows than a
+	// batch holds.
+	StreamLoads Since = 5
+)
