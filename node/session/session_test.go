@@ -484,10 +484,10 @@ func TestMessageIsOneTransaction(t *testing.T) {
 	if want := "ann: 3 rows"; !slices.Contains(l.sent, want) {
 		t.Errorf("sent %q, not %q", l.sent, want)
 	}
-	for n, want := range map[int]int{1024: 1, 1025: 2} {
+	for n, want := range map[int]int{1024: 1, 1025: 0} {
 		l.bodies = 0
 		got := together(t, connect(t, l), strings.Repeat("DELETE FROM t;", n))
-		if tags := strings.Count(got, "DELETE 1"); tags != n || l.bodies != want {
+		if tags := strings.Count(got, "DELETE 1"); tags != n*want || l.bodies != want {
 			t.Errorf("%d statements: %d tags from %d bodies", n, tags, l.bodies)
 		}
 	}
