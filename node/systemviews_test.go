@@ -56,8 +56,8 @@ func TestWeirViews(t *testing.T) {
 	if got := read("SELECT errors::text FROM weir_views WHERE name = 'v'"); got != "1" {
 		t.Errorf("%s errors", got)
 	}
-	run("INSERT INTO t SELECT s, 1 FROM generate_series(3001, 9000) AS s") // 18000
-	want := "above suspended INPUT 0 true, v suspended BUDGET"
+	run("ALTER MATERIALIZED VIEW v SUSPEND")
+	want := "above suspended INPUT 0 true, v suspended GOVERNED"
 	if got := read(all); !strings.HasPrefix(got, want) {
 		t.Errorf("%s, want %s", got, want)
 	}

@@ -8,17 +8,24 @@ import (
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
+	"weir/stream/sql"
 )
 
 // resume lets a suspended view catch up. It is rebuilt instead if it cannot, or if the statement
 // says FROM RETAINED, which is how erased rows are purged from a view.
-func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
+func (d *Runner) resume(view *catalog.Relation, s *sql.AlterView) *tx.Reject {
+	fromRetained := s.Retained
 	if !fromRetained {
 		if rej := d.checkNoErasedCopies(view); rej != nil {
 			return rej
 		}
 	}
 	next := d.s.Catalog().ByID(catalog.SuccessorOf(view.ID))
+	if s.Gap && (d.hasEnded(view.ID) || next != nil && d.hasEnded(next.ID)) {
+		d.warnOfErasures(view)
+		d.addStep(func(b Block) { b.SkipGap(view.ID) })
+		return nil
+	}
 	if next != nil && !d.s.X.Rules.Has(legacy.ReplaceRebuildsReaders) {
 		return d.resumeReplaced(view, next, fromRetained)
 	}
@@ -28,7 +35,9 @@ func (d *Runner) resume(view *catalog.Relation, fromRetained bool) *tx.Reject {
 		return nil
 	}
 	hint := HintResume
-	if !d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
+	if d.hasEnded(view.ID) {
+		hint = sysunits.HintEnded
+	} else if !d.s.X.Rules.Has(legacy.SuspensionDiscardsState) {
 		hint = "It can no longer catch up. " + hint + " What it has computed from the others is lost."
 	}
 	if rej := d.checkRetained(view, fromRetained, hint); rej != nil {
@@ -73,6 +82,12 @@ func (d *Runner) hasBacklog(id uint32) bool {
 	deadlines := sysunits.CatchUpDeadlines{Catalog: d.s.Catalog(), Status: d.backlogStatus}
 	deadline, ok := deadlines.Of(id)
 	return ok && deadline > d.s.Now
+}
+
+// hasEnded reports whether a view or a successor still has its state after the end of its backlog.
+func (d *Runner) hasEnded(id uint32) bool {
+	st, _ := d.backlogStatus(id)
+	return st.Ended()
 }
 
 // backlogStatus returns the state and the watermark that a view has after the statements so far.

@@ -330,7 +330,7 @@ func (d *Runner) dependenciesOf(id uint32) (owner string, ids []uint32, behindSi
 		if r.Kind == catalog.View && st.State != catalog.Suspended {
 			return "", nil, nil
 		}
-		if st.Watermark != nil && (behindSince == nil || *st.Watermark > *behindSince) {
+		if st.CanCatchUp() && (behindSince == nil || *st.Watermark > *behindSince) {
 			behindSince = st.Watermark
 		}
 		ids, named = append(ids, def.Inputs...), slices.Concat(named, def.Uses, d.called(def.Options))

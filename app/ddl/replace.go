@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"weir/app/statement"
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
@@ -208,7 +209,7 @@ func (d *Runner) rebuildBelowReaders(view *catalog.Relation, fromRetained bool) 
 	d.s.ChargeCatalog(1)
 	if !slices.ContainsFunc(d.s.Catalog().Dependents(view.ID), func(v *catalog.Relation) bool {
 		d.s.ChargeCatalog(1)
-		return d.mayLoseRows(v) && d.canCatchUp(v)
+		return d.mayLoseRows(v) && (d.canCatchUp(v) || d.hasEnded(v.ID))
 	}) {
 		return false, nil
 	}
@@ -219,7 +220,7 @@ func (d *Runner) rebuildBelowReaders(view *catalog.Relation, fromRetained bool) 
 // resumeReplaced resumes a view that has a successor, next. Either may have the only copy of some
 // totals, so the successor is rebuilt only if it cannot catch up, and loses nothing.
 func (d *Runner) resumeReplaced(view, next *catalog.Relation, fromRetained bool) *tx.Reject {
-	if st, _ := d.s.X.StatusOf(next.ID); st.Watermark != nil && !fromRetained {
+	if st, _ := d.s.X.StatusOf(next.ID); st.CanCatchUp() && !fromRetained {
 		d.addStep(func(b Block) {
 			b.Continue(view.ID)
 			b.Continue(next.ID)
@@ -232,7 +233,7 @@ func (d *Runner) resumeReplaced(view, next *catalog.Relation, fromRetained bool)
 			" has missed changes of the old one")
 		rej.Hint = "Repeat CREATE OR REPLACE MATERIALIZED VIEW."
 	}
-	if st, _ := d.backlogStatus(view.ID); rej != nil && st.Watermark != nil {
+	if st, _ := d.backlogStatus(view.ID); rej != nil && st.CanCatchUp() {
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "01000", Message: "only the old query is resumed: " + rej.Message, Hint: rej.Hint,
 		})
@@ -241,6 +242,8 @@ func (d *Runner) resumeReplaced(view, next *catalog.Relation, fromRetained bool)
 	}
 	if rej == nil {
 		_, rej = d.beforeRebuild(view)
+	} else if d.hasEnded(view.ID) || d.hasEnded(next.ID) {
+		rej.Hint = sysunits.HintEnded
 	}
 	d.addStep(func(b Block) { b.Restart(view.ID) })
 	return cmp.Or(rej, d.s.PayRestart(view))

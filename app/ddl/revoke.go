@@ -85,13 +85,11 @@ func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (ou
 		return nil
 	}
 	now, next := s.Catalog(), s.Catalog().Next()
+	changed = append(replacedAbove(s, changed), changed...)
 	for _, cat := range slices.Compact([]*catalog.Catalog{now, next}) {
 		owners := newRechecker(s, cat, budget, recheckWork)
 		for _, v := range downstreamViews(cat, changed) {
-			// The old query of a view that is being replaced runs only while the view is live.
-			st := s.X.Status[v.ID]
-			if cat != next && now.ByID(catalog.SuccessorOf(v.ID)) != nil &&
-				(st == nil || st.State != catalog.Live) {
+			if cat != next && now.ByID(catalog.SuccessorOf(v.ID)) != nil && !runsOldQuery(s.X, v.ID) {
 				continue
 			}
 			var rej *tx.Reject
@@ -104,11 +102,36 @@ func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (ou
 	return out
 }
 
+// runsOldQuery reports whether the old query of a view that is being replaced runs, or may continue.
+func runsOldQuery(x *replicated.State, view uint32) bool {
+	st, _ := x.StatusOf(view)
+	return st.State == catalog.Live ||
+		!x.Rules.Has(legacy.ReplacementStalls) && (x.Running(view) || st.Watermark != nil)
+}
+
+// replacedAbove returns the views with a successor of which either query depends on the changed
+// relations. Both queries continue together, so the privileges of both must be checked.
+func replacedAbove(s *writeset.State, changed []uint32) (out []uint32) {
+	if s.X.Rules.Has(legacy.ReplacementStalls) {
+		return nil
+	}
+	now, next := s.Catalog(), s.Catalog().Next()
+	if now == next {
+		return nil
+	}
+	for _, v := range append(downstreamViews(now, changed), downstreamViews(next, changed)...) {
+		if now.ByID(catalog.SuccessorOf(v.ID)) != nil {
+			out = append(out, v.ID)
+		}
+	}
+	return out
+}
+
 // Authorized returns the views downstream of the changed relations that are not among unauthorized,
 // which is the result of Unauthorized.
 func Authorized(s *writeset.State, changed, unauthorized []uint32) (out []uint32) {
 	unauthorized = slices.Sorted(slices.Values(unauthorized))
-	for _, v := range downstreamViews(s.Catalog(), changed) {
+	for _, v := range downstreamViews(s.Catalog(), append(replacedAbove(s, changed), changed...)) {
 		if _, found := slices.BinarySearch(unauthorized, v.ID); !found {
 			out = append(out, v.ID)
 		}

@@ -40,6 +40,10 @@ type Block interface {
 	Restart(view uint32)
 	// Continue lets a suspended view catch up. Without a backlog, it stays suspended.
 	Continue(view uint32)
+	// SkipGap lets a view whose backlog has ended continue without the unread rows that have expired.
+	SkipGap(view uint32)
+	// Cancel removes a group of successors, given with their error relations.
+	Cancel(gone []*catalog.Relation)
 	// DropBacklog discards the state of a suspended view, and of the views above it.
 	DropBacklog(view uint32)
 	// Withhold suspends a view that may show rows erased from a stream or a history, unless it has yet

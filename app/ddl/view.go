@@ -130,7 +130,7 @@ func (d *Runner) checkNoBackfill(table *catalog.Relation) *tx.Reject {
 	return nil
 }
 
-// alterView suspends or resumes a view.
+// alterView suspends or resumes a view, or cancels its replacement.
 func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 	cat := d.s.Catalog()
 	def := cat.ByID(s.View)
@@ -142,6 +142,9 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 	}
 	if rej := d.s.PaySuspension(def, cat.Dependents(def.ID)); rej != nil {
 		return rej
+	}
+	if s.Cancel {
+		return d.cancel(def)
 	}
 	if reason := members.StopReason(d.s.Member); !s.Resume {
 		d.noteHalted(true, append(cat.Next().Dependents(def.ID), def)...)
@@ -170,7 +173,7 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 		if rej := d.s.MayStop(v, true); rej != nil {
 			return rej
 		}
-		if rej := d.resume(v, s.Retained); rej != nil {
+		if rej := d.resume(v, s); rej != nil {
 			return rej
 		}
 		d.resumed[v.ID] = true

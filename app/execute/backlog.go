@@ -20,9 +20,12 @@ import (
 // A view that is suspended keeps its state, and the engine keeps a backlog of what it misses.
 //
 //	live ──► suspended with a backlog ──► catching up (catalog.Backfilling) ──► live
-//	                   │ the backlog is too old or too large
+//	                   │ too old or too large       ▲ RESUME WITH GAP
+//	                   ▼                            │
+//	         its backlog has ended; it has its state only if that is irreplaceable
+//	                   │ RESUME [FROM RETAINED]
 //	                   ▼
-//	         suspended without one ──► rebuilt by RESUME
+//	                rebuilt
 //
 // The status of a view has a watermark exactly while it has a backlog, because sessions validate
 // statements without the engine.
@@ -139,14 +142,21 @@ func (b *blockState) checkRestart(id uint32) *tx.Reject {
 func (b *blockState) keepsState(id uint32) bool {
 	def := b.x.Catalog.ByID(id)
 	return b.backlogs() != nil && def != nil && def.Kind == catalog.View && b.x.Upcoming(id) == id &&
-		(b.x.Engine.Behind(id) || b.x.Status[id].State == catalog.Live)
+		(b.x.Status[id].CanCatchUp() || b.x.Status[id].State == catalog.Live)
 }
 
-// awaitsResume reports whether a view with a backlog stays suspended until a statement resumes it.
+// mayContinue reports whether a suspended view can run again without a statement of its owner. It
+// needs a backlog, unless it is a successor; see restartReplacements.
+func (b *blockState) mayContinue(id uint32) bool {
+	return b.x.Engine.Behind(id) ||
+		catalog.Succeeds(id) != id && !b.x.Rules.Has(legacy.ReplacementStalls)
+}
+
+// awaitsResume reports whether a view that mayContinue stays suspended until a statement resumes it.
 // One that has lost a privilege or an input continues by itself.
 func (b *blockState) awaitsResume(id uint32) bool {
 	st := b.x.Status[id]
-	return b.x.Engine.Behind(id) && st.State == catalog.Suspended &&
+	return b.mayContinue(id) && st.State == catalog.Suspended &&
 		st.Reason != engine.ReasonInput && st.Reason != replicated.ReasonRevoked
 }
 
@@ -159,7 +169,11 @@ func (b *blockState) Continue(id uint32) {
 	if b.x.Upcoming(id) != id && b.x.Engine.Filling(id) {
 		return // its backfill would have the status of a retired view; see State.Replaced
 	}
+	if st.Ended() && len(b.gaps(id)) > 0 {
+		return
+	}
 	if st.State == catalog.Suspended && b.x.Engine.Continue(id) {
+		b.noteBacklog(id) // it may have ended
 		st.Debt, b.continued = 0, true
 		b.x.CheckedEntries = 0 // boundStates has skipped it, and it may not change in this block
 		b.x.SetState(id, catalog.Backfilling, "")
@@ -175,20 +189,24 @@ func (b *blockState) continueWaiting(regranted, unauthorized []uint32) {
 	for _, view := range ddl.Authorized(b.s, regranted, unauthorized) {
 		// During a handover, it is the successor that has the totals and the backlog.
 		for _, id := range []uint32{view, b.x.Upcoming(view)} {
-			if b.x.Engine.Behind(id) && b.x.Status[id].Reason == replicated.ReasonRevoked {
+			if b.mayContinue(id) && b.x.Status[id].Reason == replicated.ReasonRevoked {
 				b.x.SetState(id, catalog.Suspended, engine.ReasonInput)
 			}
 		}
 	}
+	if b.continueReaders(); b.continued {
+		b.catchUpAll()
+	}
+	b.continued = false
+}
+
+// continueReaders lets the views catch up that were waiting for inputs which are now running.
+func (b *blockState) continueReaders() {
 	for _, id := range b.x.Engine.AllBehind() {
 		if b.x.Status[id].Reason == engine.ReasonInput {
 			b.Continue(id)
 		}
 	}
-	if b.continued {
-		b.catchUpAll()
-	}
-	b.continued = false
 }
 
 // catchUpAll lets views catch up, inputs first, until the budget of backfills is used up.
@@ -268,6 +286,9 @@ func (b *blockState) failPiece(id uint32, work int64, reason string) {
 	}
 	stream, completeFrom, ok := b.x.Engine.PassRow(id, reason, b.backlogs())
 	if !ok {
+		if reason == engine.ReasonBudget && b.healing(id) && b.x.Engine.FailedOnStoredRow() {
+			b.stuck = append(b.stuck, id)
+		}
 		b.suspend(id, reason)
 		return
 	}
@@ -282,7 +303,7 @@ func (b *blockState) failPiece(id uint32, work int64, reason string) {
 // caughtUp makes a view live, unless it was suspended during its backfill. It lacks the erased rows
 // that the views below it have missed.
 func (b *blockState) caughtUp(def *catalog.Relation) {
-	if !b.x.Engine.Filling(def.ID) {
+	if b.x.Status[def.ID].Debt = 0; !b.x.Engine.Filling(def.ID) {
 		b.x.SetState(def.ID, catalog.Live, "")
 	}
 	b.failuresChanged, b.linksChanged = true, true
@@ -294,13 +315,21 @@ func (b *blockState) caughtUp(def *catalog.Relation) {
 	}
 }
 
-// expireBacklogs drops the backlogs of suspended views that have reached the backlog_retention of
-// an input.
+// expireBacklogs ends the backlogs of suspended views that have reached the backlog_retention of an
+// input. A view that is healing is suspended halfway, which leaves its owner time to act.
 func (b *blockMaintenance) expireBacklogs() {
 	for _, id := range b.x.Engine.AllBehind() {
 		st := b.x.Status[id]
-		if st.State == catalog.Suspended && st.Watermark != nil &&
-			b.x.Catalog.BacklogDeadline(b.relation(id), *st.Watermark) <= b.now {
+		if !st.CanCatchUp() {
+			continue
+		}
+		since := *st.Watermark
+		deadline := b.x.Catalog.BacklogDeadline(b.relation(id), since)
+		if b.healing(id) && b.now-since > (deadline-since)/2 {
+			b.suspend(id, replicated.ReasonBudget)
+			b.changed = true
+		}
+		if st.State == catalog.Suspended && deadline <= b.now && !b.endBacklog(id) {
 			b.dropBacklog(id, replicated.ReasonGoverned)
 		}
 	}
@@ -324,7 +353,11 @@ func (b *blockMaintenance) boundBacklogs() {
 		}
 	}
 	for _, id := range views {
-		if largest[sizes[id].Org] == id {
+		if largest[sizes[id].Org] != id || !b.x.Engine.Behind(id) {
+			continue
+		}
+		pins := sizes[id].Entries > b.x.Engine.Backlog(id).Entries
+		if !pins || !b.endBacklog(id) {
 			b.dropBacklog(id, replicated.ReasonState)
 		}
 	}

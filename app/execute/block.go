@@ -48,6 +48,7 @@ type blockState struct {
 	started      []uint32          // views that it has started; empty between transactions
 	stopped      []uint32          // views that it has suspended, for its notices
 	continued    bool              // it has let a view catch up, or given one its privileges back
+	stuck        []uint32          // see rebuildStuck
 
 	// Budgets, which transactions and maintenance use up in the order in which they run.
 	viewWork *replicated.SharedWork

@@ -62,6 +62,7 @@ func (b *blockMaintenance) updateDebts() {
 		ids = slices.Sorted(maps.Keys(b.x.Status))
 	}
 	b.x.DebtFree = true
+	var overrun []uint32
 	for _, id := range ids {
 		st := b.x.Status[id]
 		if st == nil || st.State != catalog.Live || b.metered[id] <= b.x.Params.StepRows && st.Debt == 0 {
@@ -76,8 +77,10 @@ func (b *blockMaintenance) updateDebts() {
 		}
 		if st.Debt > b.x.Params.StepDebt {
 			b.suspend(id, replicated.ReasonBudget)
+			overrun = append(overrun, id)
 		}
 	}
+	b.heal(overrun)
 }
 
 // viewBudget gives the engine the work limit of each view in a step.

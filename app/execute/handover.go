@@ -111,11 +111,7 @@ func (b *blockState) swapped(group []*catalog.Relation) {
 			continue
 		}
 		b.x.FollowCompleteFrom(s.Of)
-		for _, id := range b.x.Engine.AllBehind() {
-			if b.x.Status[id].Reason == engine.ReasonInput { // the old query may have been suspended
-				b.Continue(id)
-			}
-		}
+		b.continueReaders() // the old query may have been suspended
 	}
 }
 

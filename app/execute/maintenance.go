@@ -63,7 +63,10 @@ func (b *blockMaintenance) Retain() {
 func (b *blockMaintenance) finish() {
 	b.flush()
 	b.updateDebts()
+	b.stuck = nil // a later transaction may have suspended those views, or revoked their privileges
 	b.catchUpAll()
+	b.rebuildStuck(b.stuck)
+	b.restartReplacements()
 	b.backfill()
 	b.handOver()
 	b.boundStates()

@@ -20,6 +20,9 @@ func stateOf(x *abcisim.Script, view string) string {
 	if st.State == catalog.Live {
 		return "live"
 	}
+	if st.State == catalog.Backfilling && st.Debt > 0 {
+		return "healing"
+	}
 	return st.Reason
 }
 
@@ -84,7 +87,7 @@ func TestRowsAdmittedByTimeAreWork(t *testing.T) {
 	x.Advance(2 * time.Minute)
 	x.Block(nil)
 	limit := x.Snapshot().Params().ViewWork
-	if stateOf(x, "small") != "live" || stateOf(x, "huge") != "BUDGET" ||
+	if stateOf(x, "small") != "live" || stateOf(x, "huge") != "healing" ||
 		x.LastBlock.Work > limit+limit/replicated.ReserveShare {
 		t.Errorf("small is %s, huge %s, after %d units", stateOf(x, "small"), stateOf(x, "huge"),
 			x.LastBlock.Work)

@@ -21,6 +21,12 @@ func (b *blockState) stopViews(unauthorized []uint32) (stopped []uint32) {
 		if st != nil && !b.imposed(st.Reason) && !b.awaitsResume(id) && !b.awaitsResume(next) {
 			b.Halt(id, replicated.ReasonRevoked)
 			stopped = append(stopped, id)
+		} else if next != id && !b.x.Rules.Has(legacy.ReplacementStalls) {
+			for _, v := range []uint32{id, next} { // one of the two queries may still run
+				if !b.x.Replaced(v) && !b.awaitsResume(v) {
+					b.suspend(v, replicated.ReasonRevoked)
+				}
+			}
 		}
 	}
 	return stopped
@@ -41,7 +47,7 @@ func (b *blockState) impose(id uint32, reason string) {
 		(was != sysunits.ReasonErased || reason != replicated.ReasonRevoked) {
 		b.x.SetState(id, catalog.Suspended, reason)
 	}
-	if reason == replicated.ReasonGoverned && b.x.Engine.Behind(id) && !b.awaitsResume(id) {
+	if reason == replicated.ReasonGoverned && b.mayContinue(id) && !b.awaitsResume(id) {
 		b.x.SetState(id, catalog.Suspended, reason) // or it would continue by itself
 	}
 }

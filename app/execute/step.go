@@ -59,6 +59,7 @@ func (b *blockState) flush() {
 	b.applyTrees(trees...)
 	b.x.Engine.Accept()
 	clear(b.unstepped)
+	earlier := len(b.stopped)
 	b.noteSuspended(res.Suspensions) // the engine has already stopped them and their dependents
 	if backlogs != nil {
 		for _, id := range backlogs.Overflown {
@@ -67,6 +68,7 @@ func (b *blockState) flush() {
 	}
 	b.viewsPanicked(res.Panics)
 	b.suspendOverBudget(res)
+	b.heal(b.stopped[earlier:])
 	b.pendingMarks = map[uint32][]int64{}
 	b.segment = map[uint32][]*batch.Batch{}
 }

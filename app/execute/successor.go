@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"weir/app/auth"
+	"weir/app/replicated"
+	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
@@ -53,6 +55,26 @@ func (b *blockState) Succeed(made []*catalog.Relation) {
 		if was := b.x.Status[s.Of]; was.State == catalog.Suspended {
 			b.suspend(s.ID, was.Reason)
 		}
+	}
+}
+
+// Cancel implements ddl.Block. A view that had been retired is suspended, without a backlog.
+func (b *blockState) Cancel(gone []*catalog.Relation) {
+	var retired []engine.Suspension
+	for _, s := range slices.Backward(gone) {
+		// The catalog no longer has the successor, so State.Replaced does not apply.
+		if s.Kind == catalog.Successor && b.x.Engine.Unretire(s.Of) {
+			reason := b.x.Status[s.ID].Reason
+			if !b.imposed(reason) && reason != sysunits.ReasonErased {
+				reason = replicated.ReasonGoverned
+			}
+			retired = append(retired, engine.Suspension{ID: s.Of, Reason: reason})
+		}
+		b.Forget(s)
+	}
+	b.noteSuspended(retired)
+	for _, s := range retired {
+		b.suspend(s.ID, s.Reason) // for the views above it
 	}
 }
 

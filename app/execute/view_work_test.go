@@ -153,9 +153,9 @@ func (l *slowBlock) send(t *testing.T) {
 	stopped := 0
 	snap := x.Snapshot()
 	for _, r := range snap.Catalog.All() {
-		if st, ok := snap.Status(r.ID); ok && r.Kind == catalog.View && st.State == catalog.Suspended {
+		if st, ok := snap.Status(r.ID); ok && r.Kind == catalog.View && st.State != catalog.Live {
 			stopped++
-			if st.Reason != "BUDGET" {
+			if st.State == catalog.Suspended && st.Reason != "BUDGET" {
 				t.Errorf("%s is suspended for %s", r.Name, st.Reason)
 			}
 		}

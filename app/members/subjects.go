@@ -24,7 +24,7 @@ const (
 func (s *State) recordSubject(id int64, stmt sql.Statement) *tx.Reject {
 	switch st := stmt.(type) {
 	case *sql.AlterView:
-		if st.Resume || s.Rules.Has(legacy.RenamingEvadesVote) {
+		if st.Resume || st.Cancel || s.Rules.Has(legacy.RenamingEvadesVote) {
 			return nil
 		}
 		record := append(binary.BigEndian.AppendUint32([]byte{subjectView}, st.View), 0)

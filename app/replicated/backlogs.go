@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 	"weir/stream/state"
 )
 
@@ -71,7 +72,7 @@ func (w *SharedWork) countBacklogs(views []uint32, counted func(stream uint32) o
 	sizes, used = map[uint32]uint64{}, map[string]uint64{}
 	pinned, overdue := map[pin]uint64{}, map[uint32]overdueSegments{}
 	for _, id := range views {
-		backlog, org, own := w.x.Engine.Backlog(id), w.org(id), map[uint32]uint64{}
+		backlog, org, own := w.x.pinned(id), w.org(id), map[uint32]uint64{}
 		size := backlog.Entries
 		used[org] += size
 		//weir:unordered sums of maxima do not depend on order
@@ -87,6 +88,15 @@ func (w *SharedWork) countBacklogs(views []uint32, counted func(stream uint32) o
 		sizes[id] = size
 	}
 	return sizes, used
+}
+
+// pinned returns the backlog of a view, with only those unread rows that it keeps from expiring.
+func (x *State) pinned(view uint32) engine.Backlog {
+	backlog := x.Engine.Backlog(view)
+	if x.Status[view].Ended() {
+		backlog.Unread = nil
+	}
+	return backlog
 }
 
 // overdueSegments are the log segments of a stream that have left its retention, oldest first.
@@ -167,7 +177,7 @@ func (s *Snapshot) Backlogs() map[uint32]sysunits.BacklogStatus {
 	deadlines := sysunits.CatchUpDeadlines{Catalog: s.Catalog, Status: s.Status}
 	//weir:unordered fills a map
 	for id, st := range s.statuses {
-		if st.Watermark == nil {
+		if !st.CanCatchUp() {
 			continue
 		}
 		b := sysunits.BacklogStatus{BacklogSize: s.backlogs[id]}
@@ -192,7 +202,7 @@ func (s *Snapshot) Backlogs() map[uint32]sysunits.BacklogStatus {
 // sysunits.GuaranteedReaders. It returns "" if there is none.
 func (s *Snapshot) RetentionWarning(view *catalog.Relation) string {
 	st, _ := s.Status(view.ID)
-	if st.State == catalog.Suspended && st.Watermark == nil ||
+	if st.State == catalog.Suspended && !st.CanCatchUp() ||
 		!sysunits.OutlivesRows(s.Catalog, s.Status, view) {
 		return ""
 	}

@@ -139,7 +139,7 @@ func (x *State) Unread() map[uint32]uint64 {
 	x.Engine.EachUnread(note)
 	for _, view := range x.Engine.AllBehind() {
 		//weir:unordered a minimum does not depend on order
-		for id, offset := range x.Engine.Backlog(view).Unread {
+		for id, offset := range x.pinned(view).Unread {
 			note(id, offset)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 )
 
 // Ready reports whether a group of successors can replace their views. That is the case once all
@@ -17,11 +18,20 @@ func (x *State) Ready(group []*catalog.Relation) bool {
 	for _, s := range group {
 		st, was := x.Status[s.ID], x.Status[s.Of]
 		needed := x.Running(s.Of) || s.HandsOver() || s.Inherits() != nil ||
-			was.Watermark != nil && x.Irreplaceable(x.Catalog, x.Catalog.ByID(s.Of))
+			was.Watermark != nil && x.Irreplaceable(x.Catalog, x.Catalog.ByID(s.Of)) ||
+			x.restartsLater(s)
 		live = live || needed
 		wait = wait || st.State == catalog.Backfilling || st.State == catalog.Suspended && needed
 	}
 	return !live || !wait
+}
+
+// restartsLater reports whether a successor only waits for a privilege or an input. One that is
+// rebuilt because of another does not count, or its owner could hold that up.
+func (x *State) restartsLater(s *catalog.Relation) bool {
+	st := x.Status[s.ID]
+	return !x.Rules.Has(legacy.ReplacementStalls) && !x.Catalog.ReadsNext(s) &&
+		(st.Reason == ReasonRevoked || st.Reason == engine.ReasonInput)
 }
 
 // BackfillNotices returns a notice for each of the views that is still being backfilled, or whose

@@ -68,7 +68,7 @@ type CatchUpDeadlines struct {
 // view below it. ok is false unless the view is suspended and has a backlog.
 func (d *CatchUpDeadlines) Of(id uint32) (deadline int64, ok bool) {
 	st, _ := d.Status(id)
-	if st.State != catalog.Suspended || st.Watermark == nil {
+	if st.State != catalog.Suspended || !st.CanCatchUp() {
 		return math.MaxInt64, false
 	}
 	if deadline, ok = d.known[id]; ok {
@@ -94,10 +94,20 @@ func TimeText(micros int64) string {
 	return string(value.AppendText(nil, value.NewTimestampTZ(micros)))
 }
 
+// HintEnded says what the owner of a view can do whose status has catalog.BacklogEnded.
+const HintEnded = "Its backlog has ended. ALTER MATERIALIZED VIEW ... RESUME WITH GAP keeps its " +
+	"totals, without the rows that have expired before it could read them. RESUME FROM RETAINED " +
+	"loses all expired rows."
+
 // behind returns the rejection for reading a view that has a backlog.
 func behind(
 	def *catalog.Relation, st catalog.Status, cat *catalog.Catalog, status StatusFunc,
 ) *tx.Reject {
+	if st.Ended() {
+		rej := suspended(def, st.Reason)
+		rej.Hint = HintEnded
+		return rej
+	}
 	deadline, ok := (&CatchUpDeadlines{Catalog: cat, Status: status}).Of(def.ID)
 	if !ok {
 		rej := tx.Rejectf(tx.CodeSuspended, "materialized view %q is catching up", def.Name)
@@ -125,5 +135,5 @@ func CatchUpHint(reason string, deadline int64) string {
 		remedy = "its limit is raised and it is resumed"
 	}
 	return "It catches up if " + remedy + " before " + TimeText(deadline) +
-		". After that it can only be rebuilt, without the rows that have expired."
+		". After that it can lose the rows that have expired."
 }

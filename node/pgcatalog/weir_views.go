@@ -139,14 +139,14 @@ func backlogColumns(all map[uint32]sysunits.BacklogStatus, view uint32) (
 	return until, size, warning
 }
 
-// stalledReplacement warns of a new query that has stopped and will not continue by itself. The
+// stalledReplacement warns of a new query that has stopped, and may not continue by itself. The
 // view may look healthy meanwhile, although it still has the former rules.
 func stalledReplacement(s viewsState, view uint32) string {
 	st, _ := s.Status(catalog.SuccessorOf(view))
-	if st.State != catalog.Suspended || st.Watermark != nil {
+	if st.State != catalog.Suspended || st.CanCatchUp() {
 		return ""
 	}
-	return "its new query is suspended: RESUME the view, or repeat the replacement"
+	return "its new query is suspended: RESUME the view, or repeat or cancel the replacement"
 }
 
 // nextState returns the state of the view's pending replacement, or NULL if there is none.

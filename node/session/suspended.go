@@ -39,10 +39,14 @@ func (s *session) withSuspendedViews(q *Query, out pgwire.RowWriter) (*Query, er
 	}
 	var warnings []*pgwire.Error
 	for _, id := range views {
+		since := ""
+		if status, _ := q.State.Status(id); status.CanCatchUp() {
+			since = " since " + sysunits.TimeText(*status.Watermark)
+		}
 		warnings = append(warnings, &pgwire.Error{
 			Severity: "WARNING", SQLState: "01000",
-			Message: fmt.Sprintf("materialized view %q is suspended, and lacks what it has missed",
-				q.State.Catalog().ByID(id).Name),
+			Message: fmt.Sprintf("materialized view %q is suspended, and lacks what it has missed%s",
+				q.State.Catalog().ByID(id).Name, since),
 			Detail: "If it was backfilling or catching up, it has read only a part of its inputs.",
 		})
 	}
@@ -56,20 +60,46 @@ func (s *session) ownsSuspended(state State, id uint32) bool {
 		return false
 	}
 	// A joint role has no sessions, so its members read for it.
-	role := s.currentRole()
-	roles, ok := state.(pgcatalog.Members)
-	return def.Owner == role || ok && slices.ContainsFunc(roles.Members(),
-		func(m pgcatalog.Member) bool { return m.Name == def.Owner && slices.Contains(m.Joint, role) })
+	return def.Owner == s.currentRole() || slices.Contains(parties(state, def), s.currentRole())
+}
+
+// parties returns the members of the joint role that owns a view, if one does.
+func parties(state State, view *catalog.Relation) []string {
+	if roles, ok := state.(pgcatalog.Members); ok {
+		for _, m := range roles.Members() {
+			if m.Name == view.Owner {
+				return m.Joint
+			}
+		}
+	}
+	return nil
+}
+
+// revocable returns the inputs on which a reader of a suspended view needs SELECT. The parties of a
+// joint view have agreed on its rows, so none of them can take those back, except by ERASE.
+func revocable(state State, view *catalog.Relation) []uint32 {
+	erasures, ok := state.(interface{ ShowsErased(*catalog.Relation) error })
+	agreed := parties(state, view)
+	if agreed == nil || !ok || erasures.ShowsErased(view) != nil {
+		return view.Inputs
+	}
+	return slices.DeleteFunc(slices.Clone(view.Inputs), func(in uint32) bool {
+		return slices.Contains(agreed, state.Catalog().Source(in).Owner)
+	})
 }
 
 // mayReadKept reports whether reading a suspended view of the role respects votes and revocations,
 // also those that have suspended its own views below. checked has the views that have passed.
 func (s *session) mayReadKept(state State, id uint32, checked map[uint32]bool) bool {
 	status, _ := state.Status(id)
-	inputs := state.Catalog().ByID(id).Inputs
+	view := state.Catalog().ByID(id)
 	checked[id] = true
-	return status.Reason != sysunits.ReasonVoted && readsAll(state, s.currentRole(), inputs) &&
-		!slices.ContainsFunc(inputs, func(in uint32) bool {
+	needed := view.Inputs
+	if status.Reason != sysunits.ReasonErased {
+		needed = revocable(state, view)
+	}
+	return status.Reason != sysunits.ReasonVoted && readsAll(state, s.currentRole(), needed) &&
+		!slices.ContainsFunc(view.Inputs, func(in uint32) bool {
 			return !checked[in] && s.ownsSuspended(state, in) && !s.mayReadKept(state, in, checked)
 		})
 }

@@ -56,6 +56,16 @@ func (r *Relation) KeepBacklogRetention(old *Relation, now int64, lowered bool) 
 	}
 }
 
+// BacklogEnded is the Status.Watermark of a suspended view that still has its state, but no longer
+// keeps the rows that it has not read from expiring.
+const BacklogEnded = -1
+
+// Ended reports whether the watermark is BacklogEnded.
+func (s *Status) Ended() bool { return s.Watermark != nil && *s.Watermark == BacklogEnded }
+
+// CanCatchUp reports whether a view has a backlog that has not ended.
+func (s *Status) CanCatchUp() bool { return s.Watermark != nil && !s.Ended() }
+
 // after adds a span to a block time. The result stays below math.MaxInt64, which means "never".
 func after(t, micros int64) int64 { return t + min(micros, math.MaxInt64-1-max(t, 0)) }
 

@@ -166,7 +166,7 @@ type Status struct {
 	ErrorCount   uint64
 	Rows         uint64
 	// Watermark is set only for a view that has a backlog: the block time, in microseconds, up to
-	// which it has received all changes of its inputs.
+	// which it has received all changes of its inputs, or BacklogEnded.
 	Watermark *int64
 	// Debt is by how many metered rows a view has gone beyond its budget and not made up for yet.
 	Debt uint64

@@ -102,3 +102,17 @@ func (c *Catalog) SucceedAll(views []*Relation) []*Relation {
 	}
 	return c.succeed(next, views)
 }
+
+// HasInherited reports whether a successor has taken over states, which its view then lacks.
+func (r *Relation) HasInherited() bool { return r.Options.Get(optionStates) != "" }
+
+// SucceedAgain is like SucceedAll, but changes no definition. It also accepts successors, which it
+// replaces with equal ones.
+func (c *Catalog) SucceedAgain(views []*Relation) []*Relation {
+	views = slices.Clone(views)
+	for i, v := range views {
+		views[i] = promoted(v)
+		views[i].Options = v.Options.With(optionStates, "")
+	}
+	return c.succeed(c.Next().Clone(), views)
+}

@@ -186,6 +186,24 @@ func (c *Catalog) Replacements() (out [][]*Relation) {
 	return out
 }
 
+// ReplacementOf returns the group of Replacements that has the successor of a view, or nil.
+func (c *Catalog) ReplacementOf(view uint32) []*Relation {
+	for _, group := range c.Replacements() {
+		if slices.ContainsFunc(group, func(s *Relation) bool { return s.Of == view }) {
+			return group
+		}
+	}
+	return nil
+}
+
+// Cancel removes a group of successors. It returns them, each followed by its error relation.
+func (c *Catalog) Cancel(group []*Relation) (gone []*Relation) {
+	for _, s := range group {
+		gone = append(gone, c.dropSuccessor(s.Of)...)
+	}
+	return gone
+}
+
 // sources returns the inputs, and the relations that they belong to.
 func (c *Catalog) sources(inputs []uint32) (out []uint32) {
 	for _, in := range inputs {

@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"encoding/binary"
+	"slices"
 
 	"weir/stream/catalog"
 	"weir/stream/operator"
@@ -56,6 +57,17 @@ func (e *Engine) PassRow(id uint32, reason string, k *Backlogs) (
 	c.rows = int64(-1 - log) // only a piece can write a failed row
 	e.writeBacklog(v, c.entry())
 	return stream, c.next[log] + 1, true
+}
+
+// FailedOnStoredRow reports whether the last piece had a single row, which was not from a stream.
+func (e *Engine) FailedOnStoredRow() bool { return e.lastPiece == 1 && e.lastLog == 0 }
+
+// SkipTo advances the cursor of a backlog in one log to at least an offset.
+func (e *Engine) SkipTo(id, log uint32, offset int64) {
+	v := e.rels[id].view
+	c, i := v.cursor(), slices.Index(v.prog.Inputs, log)
+	c.next[i] = max(c.next[i], offset)
+	e.writeBacklog(v, c.entry())
 }
 
 func (e *Engine) streamOf(v *view, in uint32) uint32 {

@@ -31,6 +31,14 @@ func (e *Engine) Retire(id uint32) {
 	v.retired = true
 }
 
+// Unretire makes a retired view an ordinary suspended one, and reports whether it was retired. The
+// caller must then Pause it, to suspend the views that read it.
+func (e *Engine) Unretire(id uint32) (was bool) {
+	v := e.rels[id].view
+	was, v.retired, e.cached = v.retired, false, nil
+	return was
+}
+
 // stops reports whether the suspension of an input stops a view.
 func (input *view) stops(reader *view) bool {
 	if h := reader.heir; h.reads(input.id) && h.inherits == nil {

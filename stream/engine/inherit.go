@@ -114,6 +114,12 @@ func (h *heir) reads(id uint32) bool {
 	return h != nil && (id == h.of || id == h.errors || id == groupsInput)
 }
 
+// Scans reports whether a view reads an input itself, and not only through the operators that it
+// has yet to inherit.
+func (e *Engine) Scans(id, in uint32) bool {
+	return slices.Contains(e.rels[id].view.prog.Inputs, in)
+}
+
 // useOldView records that a successor reads all columns of those inputs.
 func (e *Engine) useOldView(v *view) {
 	for _, id := range v.prog.Inputs {

@@ -254,8 +254,7 @@ func TestCatchingUpSplitsWhatExceedsTheBudget(t *testing.T) {
 		CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n, sum(k * n) AS total FROM s, t
 		  WHERE at > now() - INTERVAL '1 hour';
 		INSERT INTO s SELECT n, now() + n * INTERVAL '1 s' FROM generate_series(1, 400) n`)
-	x.expect(x.status(), "v suspended BUDGET")
-	x.MustExec("ALTER MATERIALIZED VIEW v RESUME")
+	x.expect(x.status(), "v backfilling")
 	x.awaitBackfills()
 	x.expect(x.Query("TABLE v"), "40000 | 405010000")
 	x.MustExec("ALTER MATERIALIZED VIEW v SUSPEND")

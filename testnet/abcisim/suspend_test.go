@@ -120,9 +120,9 @@ func TestViewOverInputSuspendedInItsBody(t *testing.T) {
 	}
 }
 
-// TestBudgetSuspendsTheViewAlone: a view whose step makes more rows than the engine's limit is
-// suspended with its dependents, says so in its status, and everything else goes on.
-func TestBudgetSuspendsTheViewAlone(t *testing.T) {
+// TestBudgetStopsTheViewAlone: a view whose step makes more rows than the engine's limit is
+// behind with its dependents, says so in its status, and everything else goes on.
+func TestBudgetStopsTheViewAlone(t *testing.T) {
 	x := newSuspender(t)
 	x.body(`CREATE MATERIALIZED VIEW pairs AS SELECT a.weir_offset AS x, b.weir_offset AS y
 		FROM readings a JOIN readings b ON a.meter = b.meter`)
@@ -147,11 +147,11 @@ func TestBudgetSuspendsTheViewAlone(t *testing.T) {
 	if code := x.history[len(x.history)-1].codes[0]; code != 0 {
 		t.Fatalf("the batch is refused with code %d", code)
 	}
-	x.want("pairs", catalog.Suspended)
-	x.want("of_pairs", catalog.Suspended)
+	x.want("pairs", catalog.Backfilling)
+	x.want("of_pairs", catalog.Backfilling)
 	x.want("totals", catalog.Live)
 	x.restart()
-	x.want("pairs", catalog.Suspended)
+	x.want("pairs", catalog.Backfilling)
 	if err := x.checkViews(); err != nil {
 		t.Error(err)
 	}

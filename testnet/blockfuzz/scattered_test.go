@@ -8,7 +8,6 @@ import (
 	"weir/internal/longtest"
 	"weir/stream/batch"
 	"weir/stream/catalog"
-	"weir/stream/engine"
 )
 
 // The table of these tests has even ids, and a leaf of about 8 KiB for every 24 rows.
@@ -79,7 +78,7 @@ func TestScatteredWritesStopBeforeTheirLeavesAreCopied(t *testing.T) {
 		t.Fatalf("adjacent rows have stopped the view: %+v", st)
 	}
 	b := r.must(t, insertEvery(1, 48, n))
-	if st := status(); st.Reason != engine.ReasonBudget || b.Allocated > copied/3 {
+	if st := status(); st.State == catalog.Live || b.Allocated > copied/3 {
 		t.Errorf("view: %+v after %v", st, b)
 	}
 }

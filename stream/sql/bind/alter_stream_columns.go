@@ -8,6 +8,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -228,7 +229,7 @@ func storedAlike(from, to value.Type) bool {
 }
 
 // streamUsers is like users for a stream. A dropped column is NULL in new rows, so a view does not
-// count if only the operators that it has inherited from an earlier query read it.
+// count if only the operators that it has inherited from an earlier query read it, and cannot fail.
 func (c *alteration) streamUsers(col int, dropping bool) (out []*catalog.Relation) {
 	cat := c.b.catalog
 	own := func(id uint32) bool { return id == c.old.ID || cat.ByID(id).Of == c.old.ID }
@@ -241,13 +242,24 @@ func (c *alteration) streamUsers(col int, dropping bool) (out []*catalog.Relatio
 			continue
 		}
 		if dropping && r.Kind == catalog.View && r.Options.Get(catalog.OptionCutover) == "" {
-			if fresh, err := c.b.replan(cat, r); err == nil && !reads(fresh) {
+			if fresh, err := c.b.replan(cat, r); err == nil && !reads(fresh) &&
+				(c.b.rules.Has(legacy.InheritedOperatorsFailOnNull) || !c.failsWithout(r, col)) {
 				continue
 			}
 		}
 		out = append(out, r)
 	}
 	return out
+}
+
+// failsWithout reports whether the plan of a view computes anything that can fail from a column of
+// the stream.
+func (c *alteration) failsWithout(view *catalog.Relation, col int) bool {
+	_, fails := plan.Affected(c.b.decode(view.Plan), func(s *plan.Scan, i int) bool {
+		own := c.old.StreamColumns(c.b.catalog.ByID(s.Relation), s.Version)
+		return own != nil && own[s.Columns[i]] == col
+	})
+	return fails
 }
 
 // ReadsStreamColumn reports whether a plan uses a column of a stream, or of one of its relations.

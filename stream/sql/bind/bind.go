@@ -172,7 +172,7 @@ func usesPendingCatalog(raw *parse.Raw, opts statement.Options) bool {
 	case *ast.IndexStmt, *ast.DropStmt, *ast.AlterTableStmt:
 		return true
 	}
-	return raw.Clauses.Alter != nil
+	return raw.Clauses.Alter != nil && !raw.Clauses.Alter.Cancel
 }
 
 // since returns the first protocol version that has a kind of statement. MERGE and the statements

@@ -114,12 +114,14 @@ type Watermark struct {
 	Global bool
 }
 
-// Alter is ALTER MATERIALIZED VIEW View SUSPEND or RESUME.
+// Alter is ALTER MATERIALIZED VIEW View SUSPEND, RESUME or CANCEL REPLACEMENT.
 type Alter struct {
 	View            Name
 	Resume, Cascade bool
 	Retained        bool // FROM RETAINED
 	NoBacklog       bool // WITHOUT BACKLOG
+	Gap             bool // WITH GAP
+	Cancel          bool
 }
 
 // Erase is ERASE FROM Stream: its rows with offsets First to Last, or the key that Where names.

@@ -390,7 +390,7 @@ type Grant struct {
 	Also       []*Grant // the same for the statement's other relations and roles
 }
 
-// AlterView suspends or resumes a materialised view.
+// AlterView suspends or resumes a materialised view, or cancels its replacement.
 type AlterView struct {
 	Info
 	View     uint32
@@ -400,6 +400,8 @@ type AlterView struct {
 	Retained bool // RESUME ... FROM RETAINED: rebuild it, although its inputs may have lost rows
 	// NoBacklog is SUSPEND WITHOUT BACKLOG, which discards the view's state.
 	NoBacklog bool
+	Gap       bool // RESUME ... WITH GAP: keep its state, and skip the unread rows that have expired
+	Cancel    bool // CANCEL REPLACEMENT, instead of a suspension
 }
 
 // Erase takes rows out of a stream for good, or one key out of a table and its history.
