@@ -12,6 +12,7 @@ import (
 	"weir/app/tx"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/legacy"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 )
 
@@ -395,12 +396,14 @@ func (l *life) revokeBriefly() {
 	l.mustExec(p.org, fmt.Sprintf("GRANT SELECT ON %s_usage TO PUBLIC", p.org))
 }
 
-// checkContinued checks that no view with a backlog still waits for a privilege. A later repair
-// would hide that.
+// checkContinued checks that no view with a backlog, and no successor, still waits for a privilege.
+// A later repair would hide that.
 func (l *life) checkContinued() {
 	snap := l.Snapshot()
 	for _, r := range slices.Concat(snap.Catalog.All(), snap.Catalog.Successors()) {
-		if st, _ := snap.Status(r.ID); st.Reason == replicated.ReasonRevoked && st.Watermark != nil {
+		restarts := r.Kind == catalog.Successor && !snap.Rules().Has(legacy.ReplacementStalls)
+		st, _ := snap.Status(r.ID)
+		if st.Reason == replicated.ReasonRevoked && (st.Watermark != nil || restarts) {
 			l.fatalf("%s does not continue by itself", r.Name)
 		}
 	}

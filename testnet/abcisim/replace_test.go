@@ -136,7 +136,7 @@ func totalsStatement(rng *rand.Rand) (role, text string) {
 		text = "CREATE OR REPLACE MATERIALIZED VIEW \"" + v.name + "\"" +
 			pick("", "", "", " WITH (backlog_retention = 0)") + retained + " AS " + pick(v.queries...)
 	case 4:
-		text = alter + pick("SUSPEND", "SUSPEND", "SUSPEND WITHOUT BACKLOG")
+		text = alter + pick("SUSPEND", "SUSPEND", "SUSPEND WITHOUT BACKLOG", "CANCEL REPLACEMENT")
 	case 5, 6, 7:
 		text = alter + "RESUME" + retained
 	case 8:
@@ -259,7 +259,7 @@ func keptTotals(x *Script) map[string]uint64 {
 	for _, v := range totalsViews {
 		view := totalsView(x, v.owner, v.name)
 		if st, _ := snap.Status(view.ID); !slices.ContainsFunc(view.Inputs, isLog) ||
-			st.State == catalog.Suspended && st.Watermark == nil {
+			st.State == catalog.Suspended && !st.CanCatchUp() {
 			continue
 		}
 		out[v.name] = 0
@@ -304,6 +304,10 @@ var awaitsViewAbove = regexp.MustCompile(
 // resumeTotals is one round of reviveTotals. It reports false if a view cannot be rebuilt before
 // one above it gives up its totals, which is in docs/known-defects.md.
 func resumeTotals(x *Script) bool {
+	for _, v := range totalsViews {
+		x.SignAs(v.owner)
+		x.Exec(`ALTER MATERIALIZED VIEW "`+v.name+`" CANCEL REPLACEMENT`, false)
+	}
 	kept := keptTotals(x)
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
