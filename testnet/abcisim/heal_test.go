@@ -78,6 +78,7 @@ func TestViewHealsForHalfOfItsBacklogRetention(t *testing.T) {
 		x := billing(t, 100, "WITH (backlog_retention = '2 hours')")
 		x.MustExec("UPDATE tariff SET price = 5")
 		x.Advance(wait)
+		x.Block(nil)
 		x.expect(x.status(), want)
 	}
 }
@@ -113,13 +114,12 @@ func TestReplacementResumesWhenPrivilegesReturn(t *testing.T) {
 		x := replacing(t, c.options, c.query)
 		x.SignAs("alpha")
 		x.MustExec("REVOKE SELECT ON " + c.input + " FROM beta; INSERT INTO s VALUES (1, 5)")
-		x.MustExec("GRANT SELECT ON s, t TO alpha") // which does not help
-		x.Command("blocks n=3", "")
+		x.ExecAndRestart("GRANT SELECT ON s, t TO alpha", "ok") // which does not help
 		x.expect(x.status(), "v suspended REVOKED")
 		x.MustExec("GRANT SELECT ON " + c.input + " TO beta")
 		x.settleViews()
 		x.SignAs("beta")
-		x.expectRows("TABLE w", "90")
+		x.expect(x.Query("TABLE w"), "  90\n")
 	}
 }
 
@@ -131,7 +131,7 @@ func TestPrivilegesDoNotResumeAReplacementThatItsOwnerSuspended(t *testing.T) {
 	x.MustExec("ALTER MATERIALIZED VIEW v SUSPEND")
 	x.SignAs("alpha")
 	x.MustExec("GRANT SELECT ON s TO beta; REVOKE SELECT ON s FROM beta; GRANT SELECT ON s TO beta")
-	x.Command("blocks n=3", "")
+	x.Block(nil)
 	x.expect(x.status(), "v suspended GOVERNED")
 }
 
@@ -147,10 +147,10 @@ func TestCancelledReplacementLeavesTheOldQuery(t *testing.T) {
 		x.SignAs("alpha")
 		x.MustExec("INSERT INTO s VALUES (1, 5)")
 		x.SignAs("beta")
-		x.expectRows("TABLE w", "45")
+		x.expect(x.Query("TABLE w"), "  45\n")
 		x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW v AS " + doubledSums)
 		x.settleViews()
-		x.expectRows("TABLE w", "90")
+		x.expect(x.Query("TABLE w"), "  90\n")
 	}
 
 	x := replacing(t, "", joinedSums) // only the new query lacks a privilege
@@ -159,7 +159,7 @@ func TestCancelledReplacementLeavesTheOldQuery(t *testing.T) {
 	x.SignAs("beta")
 	x.MustExec(cancel)
 	x.settleViews()
-	x.expectRows("TABLE w", "40")
+	x.expect(x.Query("TABLE w"), "  40\n")
 
 	x.MustExec("ALTER MATERIALIZED VIEW v SUSPEND; CREATE OR REPLACE MATERIALIZED VIEW v AS " +
 		doubledSums) // which discards the state of the old query
@@ -167,7 +167,7 @@ func TestCancelledReplacementLeavesTheOldQuery(t *testing.T) {
 	x.expect(x.status(), "v suspended GOVERNED")
 	x.MustExec("ALTER MATERIALIZED VIEW w RESUME CASCADE")
 	x.settleViews()
-	x.expectRows("TABLE w", "40")
+	x.expect(x.Query("TABLE w"), "  40\n")
 
 	x = handingOver(t)
 	x.expect(x.Exec(cancel, false), "The switch to the new query has begun")
