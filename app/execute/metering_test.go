@@ -162,7 +162,7 @@ func TestRoutedViewsGetTheirRows(t *testing.T) {
 	}
 }
 
-// TestBusyViewsStarveNobody checks that an organisation's runaway views are suspended, while its
+// TestBusyViewsStarveNobody checks that an organisation's runaway views fall behind, while its
 // small view and another organisation's large view keep running.
 func TestBusyViewsStarveNobody(t *testing.T) {
 	x := abcisim.NewScript(t, "view_work=1000000 backfill_rows=100000 orgs=(a, b)")
@@ -178,7 +178,7 @@ func TestBusyViewsStarveNobody(t *testing.T) {
 	x.SignAs("a")
 	x.ExpectResults("ok", x.SignSQL("INSERT INTO t SELECT generate_series(1, 20000)"))
 	for view, want := range map[string]string{
-		"a.busy0": "BUDGET", "a.busy4": "BUDGET", "a.small": "live", "b.large": "live",
+		"a.busy0": "healing", "a.busy4": "healing", "a.small": "live", "b.large": "live",
 	} {
 		if got := stateOf(x, view); got != want {
 			t.Errorf("%s is %s, want %s", view, got, want)

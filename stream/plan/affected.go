@@ -10,9 +10,14 @@ import (
 // NULL, and whether that may make a row fail. It errs towards true.
 func Affected(n Node, null func(s *Scan, col int) bool) (out []bool, fails bool) {
 	var in []bool
+	width := len(n.Schema())
+	aligned := make([]bool, width) // if the inputs keep their positions
 	for _, child := range n.Children() {
 		cols, below := Affected(child, null)
 		in, fails = append(in, cols...), fails || below
+		for i := range min(width, len(cols)) {
+			aligned[i] = aligned[i] || cols[i]
+		}
 	}
 	reads := func(e expr.Expr) bool {
 		return slices.ContainsFunc(expr.Columns(e), func(c int) bool { return c >= len(in) || in[c] })
@@ -39,10 +44,13 @@ func Affected(n Node, null func(s *Scan, col int) bool) (out []bool, fails bool)
 			// Of two arguments, one may be the key of an object, which must not be NULL.
 			out, fails = append(out, affected), fails || affected && call.Extra >= 0
 		}
-	case *Filter, *Join:
+	case *Join:
 		out = in
+	case *Filter, *TemporalFilter, *Window, *TopN, *UnionAll, *Retract, *Admit, *Lateness,
+		*DropClosed, *EmitOnClose:
+		out = aligned
 	}
-	if width := len(n.Schema()); len(out) != width {
+	if len(out) != width {
 		out = slices.Repeat([]bool{slices.Contains(in, true)}, width)
 	}
 	return out, fails
