@@ -304,6 +304,8 @@ var awaitsViewAbove = regexp.MustCompile(
 // resumeTotals is one round of reviveTotals. It reports false if a view cannot be rebuilt before
 // one above it gives up its totals, which is in docs/known-defects.md.
 func resumeTotals(x *Script) bool {
+	x.SignAs("alpha")
+	x.Exec("GRANT SELECT ON rates, brief, base TO alpha_clerk", false) // it may own a view by now
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
 		x.Exec(`ALTER MATERIALIZED VIEW "`+v.name+`" CANCEL REPLACEMENT`, false)
