@@ -7,7 +7,7 @@ import (
 	"weir/stream/catalog"
 )
 
-// cancel removes the successor of a view, with all that would have been swapped in together with it.
+// cancel removes the successor of a view, with all that would have been swapped in with it.
 func (d *Runner) cancel(view *catalog.Relation) *tx.Reject {
 	cat := d.s.Catalog()
 	d.s.ChargeCatalog(3)

@@ -102,7 +102,7 @@ func unauthorized(s *writeset.State, changed []uint32, budget *batch.Budget) (ou
 	return out
 }
 
-// runsOldQuery reports whether the old query of a view that is being replaced runs, or may continue.
+// runsOldQuery reports whether the old query of a replaced view runs, or may continue.
 func runsOldQuery(x *replicated.State, view uint32) bool {
 	st, _ := x.StatusOf(view)
 	return st.State == catalog.Live ||

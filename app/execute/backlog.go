@@ -152,7 +152,7 @@ func (b *blockState) mayContinue(id uint32) bool {
 		catalog.Succeeds(id) != id && !b.x.Rules.Has(legacy.ReplacementStalls)
 }
 
-// awaitsResume reports whether a view that mayContinue stays suspended until a statement resumes it.
+// awaitsResume reports whether a view that mayContinue stays suspended until it is resumed.
 // One that has lost a privilege or an input continues by itself.
 func (b *blockState) awaitsResume(id uint32) bool {
 	st := b.x.Status[id]
