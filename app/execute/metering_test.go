@@ -20,6 +20,9 @@ func stateOf(x *abcisim.Script, view string) string {
 	if st.State == catalog.Live {
 		return "live"
 	}
+	if st.State == catalog.Backfilling && st.Debt > 0 {
+		return "healing"
+	}
 	return st.Reason
 }
 
@@ -84,7 +87,7 @@ func TestRowsAdmittedByTimeAreWork(t *testing.T) {
 	x.Advance(2 * time.Minute)
 	x.Block(nil)
 	limit := x.Snapshot().Params().ViewWork
-	if stateOf(x, "small") != "live" || stateOf(x, "huge") != "BUDGET" ||
+	if stateOf(x, "small") != "live" || stateOf(x, "huge") != "healing" ||
 		x.LastBlock.Work > limit+limit/replicated.ReserveShare {
 		t.Errorf("small is %s, huge %s, after %d units", stateOf(x, "small"), stateOf(x, "huge"),
 			x.LastBlock.Work)
@@ -159,7 +162,7 @@ func TestRoutedViewsGetTheirRows(t *testing.T) {
 	}
 }
 
-// TestBusyViewsStarveNobody checks that an organisation's runaway views are suspended, while its
+// TestBusyViewsStarveNobody checks that an organisation's runaway views fall behind, while its
 // small view and another organisation's large view keep running.
 func TestBusyViewsStarveNobody(t *testing.T) {
 	x := abcisim.NewScript(t, "view_work=1000000 backfill_rows=100000 orgs=(a, b)")
@@ -175,7 +178,7 @@ func TestBusyViewsStarveNobody(t *testing.T) {
 	x.SignAs("a")
 	x.ExpectResults("ok", x.SignSQL("INSERT INTO t SELECT generate_series(1, 20000)"))
 	for view, want := range map[string]string{
-		"a.busy0": "BUDGET", "a.busy4": "BUDGET", "a.small": "live", "b.large": "live",
+		"a.busy0": "healing", "a.busy4": "healing", "a.small": "live", "b.large": "live",
 	} {
 		if got := stateOf(x, view); got != want {
 			t.Errorf("%s is %s, want %s", view, got, want)
