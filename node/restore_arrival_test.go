@@ -17,9 +17,9 @@ func TestDumpWarnsOfOrderAcrossStreams(t *testing.T) {
 		CREATE MATERIALIZED VIEW total AS SELECT sum(v) FROM united;
 		CREATE MATERIALIZED VIEW copied AS TABLE a;
 		CREATE MATERIALIZED VIEW last_a AS SELECT last_value(v) FROM copied;
-		CREATE MATERIALIZED VIEW w1 AS SELECT last_value(v) FROM positive;
-		CREATE MATERIALIZED VIEW w2 AS SELECT last_value(v) FROM plain;
-		CREATE VIEW w3 AS SELECT last_value(v) FROM plain;
+		CREATE MATERIALIZED VIEW w1 AS SELECT last_value(v ORDER BY v > 0) FROM positive;
+		CREATE MATERIALIZED VIEW w2 AS SELECT last_value(v ORDER BY v > 0) FROM plain;
+		CREATE VIEW w3 AS SELECT last_value(v ORDER BY v > 0) FROM plain;
 		BEGIN; INSERT INTO b VALUES (5); INSERT INTO a VALUES (2); COMMIT;`)
 	expectRows(t, url, "SELECT * FROM w1 UNION ALL TABLE w2 UNION ALL TABLE w3", "2 2 2")
 	expectText(t, runProgram(t, "pg_dump", "", "-f", filepath.Join(t.TempDir(), "dump"), "-d", url),

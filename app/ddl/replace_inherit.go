@@ -8,6 +8,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/engine"
@@ -183,12 +184,14 @@ func (d *Runner) checkCutover(old *catalog.Relation, s *sql.CreateView) *tx.Reje
 		return rej
 	}
 	var bound, until, from value.Datum
-	separable, known, misaligned := false, false, false
+	separable, known, misaligned, checked := false, false, false, false
 	rej := d.s.Planning(func(m *cost.Meter) {
 		m.PayCompile(s.Plan)
 		was := plan.Transform(d.decodeRunning(m, old), d.currentScan)
 		separable = len(def.Key) == 0 || slices.Contains(def.Key, c.Column) || followsKey(was, old, s)
 		until, from, misaligned = c.Misaligned(was, s.Plan, m.PayExpr)
+		checked = d.s.X.Rules.Has(legacy.UncheckedCutover) ||
+			c.Comparable(was, s.Plan, d.streamOf, m.PayExpr)
 		bound, known = plan.Losses{Of: d.hasLost, Latest: d.latestLost}.Bound(s.Plan, c.Column)
 	})
 	switch {
@@ -203,6 +206,13 @@ func (d *Runner) checkCutover(old *catalog.Relation, s *sql.CreateView) *tx.Reje
 			", and the new one those from " + value.Format(from) + "."
 		rej.Hint = "Choose a time at which a window begins in both queries, or a second after it " +
 			"if the column is the end of a window."
+	case !checked:
+		rej = tx.RejectSQL("0A000", "cannot check that the periods of the old and the new query of "+
+			quote(def)+" meet")
+		rej.Detail = "They compute \"" + name + "\" from different columns, or in ways that cannot be " +
+			"compared, so rows could count twice or not at all."
+		rej.Hint = "Compute it as the old query does. Or create the new query under another name, and " +
+			"unite both in a plain view."
 	case !s.Retained && (!known || !bound.IsNull() && bound.I >= c.First.I):
 		rej = d.checkRetained(def, false, hintLaterWindow)
 		rej.Detail = "It is not known which values of \"" + name + "\" the lost rows belong to."
@@ -212,6 +222,14 @@ func (d *Runner) checkCutover(old *catalog.Relation, s *sql.CreateView) *tx.Reje
 		}
 	}
 	return rej
+}
+
+// streamOf returns the stream of a relation with its on-time or late rows, and otherwise id.
+func (d *Runner) streamOf(id uint32) uint32 {
+	if def := d.s.Catalog().ByID(id); def.Events() || def.Kind == catalog.Late {
+		return cmp.Or(def.Of, id)
+	}
+	return id
 }
 
 // sameShape reports whether the rows of old, with NULL in the added columns, satisfy what def

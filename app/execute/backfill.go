@@ -50,7 +50,6 @@ func (b *blockState) fillStarted() {
 	if len(b.started) > 0 && len(b.segment) > 0 {
 		b.flush()
 	}
-	b.readPast = false
 	for _, id := range b.started {
 		if b.x.Engine.Filling(id) {
 			b.fill(id)

@@ -79,7 +79,6 @@ type blockState struct {
 	panics      []tx.Panic
 	cachedEdges catalogEdges // see edges
 	writeCounts map[uint32]tx.WriteCounts
-	readPast    bool // a view that the last transaction has started has looked up past watermarks
 }
 
 // Begin starts a block on top of the replicated state x. If wants is not nil, it reports whether a

@@ -49,9 +49,8 @@ func (b *blockExecutor) applyAll(effects []effect) []tx.OpResult {
 		return runner != nil
 	})
 	var regranted []uint32
-	var peers [][]uint32
 	if first >= 0 {
-		regranted, peers = runner.Regranted, b.peersOf(runner.Created)
+		regranted = runner.Regranted
 	}
 	// Check privileges before the effects, so that no row of the transaction reaches an unauthorized
 	// view, and again afterwards for the views that it creates or restarts.
@@ -73,7 +72,7 @@ func (b *blockExecutor) applyAll(effects []effect) []tx.OpResult {
 	b.promote()
 	b.linksChanged = true
 	res[first].Notices = slices.Concat(res[first].Notices, runner.Notices,
-		b.x.BackfillNotices(runner.Created), b.unrecordedNotices(runner.Created, peers),
+		b.x.BackfillNotices(runner.Created),
 		b.leftOutNotices(runner.Created), b.x.FailedRows(runner.Created),
 		ddl.AffectedViews(b.s, regranted, stopped), b.x.SuspensionNotices(b.stopped))
 	return res

@@ -3,6 +3,7 @@ package execute
 import (
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"slices"
 
 	"weir/app/leaf"
@@ -91,6 +92,25 @@ func (b *blockState) countLeftOut(view uint32, n uint64) {
 	if n > 0 {
 		sum := replicated.LeftOut(b.meta, view) + n
 		b.meta.Set(units.LeftOutKey(view), binary.BigEndian.AppendUint64(nil, sum))
+		if sum == n && b.x.Rules.Supports(feature.LateRowsInStatus) {
+			b.x.Touched[view] = true
+		}
+	}
+}
+
+// markLateRows sets Status.Late of the views whose status has changed, and at an upgrade of all.
+func (b *blockMaintenance) markLateRows() {
+	if !b.x.Rules.Supports(feature.LateRowsInStatus) {
+		return
+	}
+	ids := maps.Keys(b.x.Touched)
+	if b.upgraded() {
+		ids = maps.Keys(b.x.Status)
+	}
+	for _, id := range slices.Sorted(ids) {
+		if st := b.x.Status[id]; st.Late != (replicated.LeftOut(b.meta, id) > 0) {
+			st.Late, b.x.Touched[id] = !st.Late, true
+		}
 	}
 }
 

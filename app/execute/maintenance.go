@@ -88,6 +88,7 @@ func (b *blockMaintenance) finish() {
 	b.retention.Save()
 	b.saveLinks()
 	b.markFailedInputs()
+	b.markLateRows()
 	b.saveStatuses()
 	if next := b.x.Catalog.NextID(); next != catalog.FirstUserID {
 		b.meta.Set(units.MetaNextID, binary.BigEndian.AppendUint32(nil, next))

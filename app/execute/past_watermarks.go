@@ -1,11 +1,9 @@
 package execute
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/app/replicated"
-	"weir/app/tx"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -110,40 +108,6 @@ func (b *blockState) closingBy(peer uint32) []*catalog.Relation {
 // pastWatermark implements operator.PastWatermarks. The view pays for it, not a transaction.
 func (b *blockState) pastWatermark(late uint32, k int, height int64, tx uint32) int64 {
 	defer func(of *batch.Budget) { b.s.Budget = of }(b.s.Budget)
-	b.s.Budget, b.readPast = nil, true
+	b.s.Budget = nil
 	return replicated.PastWatermark(b.producers, late, k, height, tx)
-}
-
-// peersOf returns the Peers of each of the views.
-func (b *blockState) peersOf(views []uint32) (out [][]uint32) {
-	for _, id := range views {
-		out = append(out, b.x.Engine.Peers(id))
-	}
-	return out
-}
-
-// unrecordedNotices warns of the views that begin to compare watermarks, given their Peers before
-// the transaction, if their streams may have late changes already. The past watermarks do not show
-// whether they were recorded for a change, and an unfinished backfill may yet find one.
-func (b *blockState) unrecordedNotices(views []uint32, before [][]uint32) (out []tx.Notice) {
-	hasRows := func(late uint32) bool {
-		r := b.x.Relations[late]
-		return r != nil && b.nextOffset(r.Def.Of) > 0
-	}
-	for i, id := range views {
-		filled := b.x.Upcoming(id)
-		peers := b.x.Engine.Peers(filled)
-		isNew := func(late uint32) bool { return !slices.Contains(before[i], late) }
-		if slices.ContainsFunc(peers, isNew) && slices.ContainsFunc(peers, hasRows) &&
-			(b.readPast || b.x.Engine.Filling(filled)) {
-			out = append(out, tx.Notice{
-				SQLState: "01000",
-				Message: fmt.Sprintf("materialized view %q can include earlier late rows in results that "+
-					"had closed when they arrived", b.relation(id).Name),
-				Hint: "It closes by several watermarks. Their past values are known only if another view " +
-					"compared them at the time.",
-			})
-		}
-	}
-	return out
 }

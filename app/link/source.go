@@ -82,6 +82,9 @@ func (i *Import) verifySource(m *Message) (*source, error) {
 	if err == nil {
 		s.status, err = catalog.DecodeStatus(b)
 	}
+	if err == nil && s.status.Late && !i.Rules.Supports(feature.LateRowsInStatus) {
+		err = canon.ErrValue
+	}
 	if err == nil {
 		err = i.checkStatus(s)
 	}

@@ -17,6 +17,7 @@ type provenView struct {
 	def    *catalog.Relation
 	errors uint64
 	live   bool
+	late   bool
 }
 
 // failures verifies how many failed rows are missing from the views that the plan reads, and from
@@ -32,7 +33,7 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 			return refusal.New(refusal.Catalog,
 				"relation %d is not a view that the query depends on", def.ID)
 		}
-		l.views[def.ID] = provenView{def, status.ErrorCount, status.State == catalog.Live}
+		l.views[def.ID] = provenView{def, status.ErrorCount, status.State == catalog.Live, status.Late}
 	}
 	parents, err := l.liveParents(rep)
 	if err != nil {
@@ -54,6 +55,9 @@ func (e *Evidence) failures(l *ledger, rep *Report) error {
 		}
 		if !reached[r.ID] {
 			return refusal.New(refusal.Catalog, "relation %d is not a view that the query depends on", r.ID)
+		}
+		if v.late {
+			rep.Late = append(rep.Late, v.def)
 		}
 		for _, in := range v.def.InputViews() {
 			if _, ok := l.views[in]; !ok {
@@ -94,8 +98,8 @@ func (l *ledger) liveParents(rep *Report) (ids []uint32, err error) {
 	return ids, nil
 }
 
-// Warnings returns the Ambiguities, and one message for each of the Failures and for each problem
-// of a link.
+// Warnings returns the Ambiguities, and one message for each of the Failures, each Late view and
+// each problem of a link.
 func (r *Report) Warnings() []string {
 	out := slices.Clone(r.Ambiguities)
 	for _, f := range r.Failures {
@@ -106,6 +110,9 @@ func (r *Report) Warnings() []string {
 			}
 		}
 		out = append(out, f.Message()+". "+f.Hint(schema))
+	}
+	for _, view := range r.Late {
+		out = append(out, view.LateRowsWarning())
 	}
 	for _, problem := range r.Imports.Problems {
 		out = append(out, "the answer may be incomplete or outdated: "+problem)

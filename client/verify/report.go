@@ -69,6 +69,8 @@ type Report struct {
 	ErrorCount  uint64 // the sum of the rows of Failures
 	// Failures are the views, read or below those, that have moved rows to their error relations.
 	Failures []catalog.Failure
+	// Late are the views, read or below those, that have left late rows out of closed results.
+	Late []*catalog.Relation
 	// Partial are the views read that were made from inputs that had forgotten rows, and the streams
 	// read that have. A view that is not here was made from all that its inputs ever had; a stream
 	// that is here has all rows that the answer needs.

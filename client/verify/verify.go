@@ -273,7 +273,7 @@ func (e *Evidence) definition(l *ledger, r *Relation, rep *Report) error {
 	}
 	rep.Relations = append(rep.Relations, def)
 	if def.Kind == catalog.View {
-		l.views[def.ID] = provenView{def, status.ErrorCount, true}
+		l.views[def.ID] = provenView{def, status.ErrorCount, true, status.Late}
 	}
 	rep.Imports.Merge(status.Imports())
 	if len(status.CompleteFrom) > 0 {

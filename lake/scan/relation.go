@@ -235,11 +235,17 @@ func (r *Relation) proveNames(ctx context.Context) error {
 func (r *Relation) proveFailures(ctx context.Context) error {
 	defs := map[uint32]*catalog.Relation{r.Def.ID: r.Def}
 	counts := map[uint32]uint64{r.Def.ID: r.Status.ErrorCount}
+	if r.Status.Late {
+		r.Warnings = append(r.Warnings, r.Def.LateRowsWarning())
+	}
 	for queue := r.Def.InputViews(); len(queue) > 0; queue = queue[1:] {
 		if id := queue[0]; defs[id] == nil {
 			def, status, err := r.definition(ctx, id)
 			if err != nil {
 				return err
+			}
+			if status.Late {
+				r.Warnings = append(r.Warnings, def.LateRowsWarning())
 			}
 			defs[id], counts[id], queue = def, status.ErrorCount, append(queue, def.InputViews()...)
 		}

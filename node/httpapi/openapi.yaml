@@ -820,7 +820,7 @@ components:
         columns: { type: array, items: { $ref: "#/components/schemas/Column" }, description: "Only in the first event." }
         snapshot: { type: boolean, description: "The rows are the contents at this height, not the changes of its block." }
         changes: { type: array, items: { $ref: "#/components/schemas/RowChange" } }
-        warnings: { type: array, items: { type: string }, description: "The views that omit failed rows." }
+        warnings: { type: array, items: { type: string }, description: "The views that omit failed or late rows." }
         whole: { type: boolean, description: "No more changes follow for this height." }
         error: { $ref: "#/components/schemas/Error", description: "Ends the changefeed." }
         renamed: { $ref: "#/components/schemas/Names", description: "With `whole`, if the relation or one of the columns has a new name." }

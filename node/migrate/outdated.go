@@ -152,7 +152,10 @@ func (r *reviewer) bind(o *object, rules protocol.Rules) (catalog.Object, error)
 	switch st := st.(type) {
 	case *sql.CreateView:
 		return catalog.Object{Relation: st.Relation}, err
-	case *sql.CreatePlainView:
+	case *sql.CreatePlainView: // the order of its rows is resolved, or refused, only when it is read
+		if raws, err = sql.Parse("TABLE " + o.name); err == nil {
+			_, err = sql.Bind(raws[0], r.today.Catalog, sql.Options{Rules: rules, Role: o.owner})
+		}
 		return catalog.Object{Relation: st.Relation}, err
 	case *sql.CreateFunction:
 		return catalog.Object{Function: st.Function}, err

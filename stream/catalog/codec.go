@@ -224,6 +224,9 @@ func exprBytes(rd *canon.Reader) []byte {
 	return bytes.Clone(b)
 }
 
+// The flags of a status leaf.
+const statusBacklog, statusLate = 1, 2
+
 // AppendStatus appends the status leaf.
 //
 //	format, state, reason, complete from, error count, rows, watermark (0 | 1, zigzag), debt
@@ -240,9 +243,14 @@ func AppendStatus(b []byte, s *Status) []byte {
 	}
 	b = canon.AppendUvarint(b, s.ErrorCount)
 	b = canon.AppendUvarint(b, s.Rows)
-	b = canon.AppendBool(b, s.Watermark != nil)
+	var flags byte
+	if s.Late {
+		flags = statusLate
+	}
 	if s.Watermark != nil {
-		b = canon.AppendVarint(b, *s.Watermark)
+		b = canon.AppendVarint(append(b, flags|statusBacklog), *s.Watermark)
+	} else {
+		b = append(b, flags)
 	}
 	return canon.AppendUvarint(b, s.Debt)
 }
@@ -264,7 +272,11 @@ func DecodeStatus(b []byte) (*Status, error) {
 		s.CompleteFrom = append(s.CompleteFrom, rd.Uvarint())
 	}
 	s.ErrorCount, s.Rows = rd.Uvarint(), rd.Uvarint()
-	if rd.Bool() {
+	flags := rd.Byte()
+	if flags > statusBacklog|statusLate {
+		rd.Fail(canon.ErrValue)
+	}
+	if s.Late = flags&statusLate != 0; flags&statusBacklog != 0 {
 		w := rd.Varint()
 		s.Watermark = &w
 	}

@@ -52,12 +52,29 @@ type threshold struct {
 	least value.Datum
 }
 
+// traced is the least value in a column of a node with which a row reaches a given period.
+type traced struct {
+	node  Node
+	col   int
+	least value.Datum
+}
+
+// atScans returns the thresholds of the columns that have been traced to a scan.
+func atScans(list []traced) (out []threshold) {
+	for _, t := range list {
+		if s, ok := t.node.(*Scan); ok {
+			out = append(out, threshold{source{s.Relation, s.Columns[t.col]}, t.least})
+		}
+	}
+	return out
+}
+
 // Misaligned reports whether the two queries divide the rows of an input at different times, so
 // that those in between would count twice or not at all. It returns the first time that old leaves
 // out, and the first that next takes. Only times that follow from the same column are compared.
 func (c *Cutover) Misaligned(old, next Node, pay Pay) (until, from value.Datum, _ bool) {
-	was := thresholds(old, c.Column, c.First, pay)
-	is := thresholds(next, c.Column, c.First, pay)
+	was := atScans(thresholds(old, c.Column, c.First, pay))
+	is := atScans(thresholds(next, c.Column, c.First, pay))
 	// The branches of a union can have different windows, and may be added or removed. It takes a
 	// surplus threshold on each side for rows to be lost or repeated.
 	surplus := map[threshold]int{} // of old
@@ -81,14 +98,13 @@ func (c *Cutover) Misaligned(old, next Node, pay Pay) (until, from value.Datum, 
 	return until, from, false
 }
 
-// thresholds returns, for each scan whose time determines a column, the least time that makes the
-// column at least first.
-func thresholds(n Node, col int, first value.Datum, pay Pay) (out []threshold) {
+// thresholds traces a column down each branch, to a scan or as far as it follows monotonically from
+// a single time, and returns the least time there that makes the column at least first.
+func thresholds(n Node, col int, first value.Datum, pay Pay) (out []traced) {
+	here := traced{n, col, first}
 	pay(expr.Const{D: first})
 	var of func(value.Datum) (value.Datum, *value.Error) // the column, from one of the input
 	switch n := n.(type) {
-	case *Scan:
-		return []threshold{{source{n.Relation, n.Columns[col]}, first}}
 	case *UnionAll:
 		for _, in := range n.branchesAt(col, first) {
 			out = append(out, thresholds(in, col, first, pay)...)
@@ -124,7 +140,7 @@ func thresholds(n Node, col int, first value.Datum, pay Pay) (out []threshold) {
 	} else if in, at := ColumnBelow(n, col); in != nil {
 		return thresholds(in, at, first, pay)
 	}
-	return nil
+	return []traced{here}
 }
 
 // branchesAt returns the inputs of a union that can have rows with a value in a column.

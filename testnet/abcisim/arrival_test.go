@@ -25,7 +25,8 @@ func TestViewsPassOnArrivalOrder(t *testing.T) {
 		"SELECT k, v, max(ts) AS ts FROM #0 GROUP BY k, v",
 	}
 	upper := []string{
-		"SELECT k, first_value(v), last_value(v), max_by(v, ts), array_agg(v) FROM # GROUP BY k",
+		"SELECT k, first_value(v ORDER BY k), last_value(v ORDER BY k), max_by(v, ts), " +
+			"array_agg(v ORDER BY k) FROM # GROUP BY k",
 		"SELECT k, v FROM # QUALIFY row_number() OVER (PARTITION BY k ORDER BY ts DESC) = 1",
 		"SELECT * FROM # MATCH_RECOGNIZE (PARTITION BY k ORDER BY ts MEASURES x.v AS high, " +
 			"y.v AS low PATTERN (x y) DEFINE y AS y.v < x.v)",
@@ -57,7 +58,7 @@ func TestViewsPassOnArrivalOrder(t *testing.T) {
 			}
 			x.together(block.String())
 		}
-		x.wantRows("SELECT string_agg(v::text, ' ') FROM p0", "  "+strings.Join(sent, " ")+"\n")
+		x.wantRows("SELECT string_agg(v::text, ' ' ORDER BY k * 0) FROM p0", "  "+strings.Join(sent, " ")+"\n")
 		for _, text := range ddl[early+1:] {
 			x.MustExec(text)
 		}

@@ -445,14 +445,14 @@ func TestIntervalJoinWithBoundOfLocalDaysCloses(t *testing.T) {
 	x.wantClosed("unpaid", "2", 0)
 }
 
-func TestNoticesOfKeptRowsAndOfResultsAboveSessions(t *testing.T) {
+func TestKeptRowsAreNoticedAndOpenResultsAboveSessionsRefused(t *testing.T) {
 	x := SingleNode(t)
 	x.MustExec(twoStreams)
 	const (
 		hours    = "(SELECT window_end AS ts, sum(v) AS v FROM TUMBLE(b, ts, '1 hour') GROUP BY 1)"
 		sessions = "(SELECT window_end AS ts, sum(v) AS v FROM SESSION(b, ts, '1 hour') GROUP BY 1)"
 		keeps    = "keeps all rows"
-		misses   = "can miss open results"
+		misses   = "can stay open after their sessions"
 	)
 	for _, c := range [][2]string{
 		{"SELECT ts, sum(v) OVER (ORDER BY ts) FROM " + hours + " h", ""},
@@ -461,13 +461,24 @@ func TestNoticesOfKeptRowsAndOfResultsAboveSessions(t *testing.T) {
 		{"SELECT ts FROM (" + sessions + " UNION ALL SELECT ts, v FROM a) s", misses},
 		{"SELECT ts, sum(v) OVER (ORDER BY ts) FROM " + sessions + " s", misses},
 		{"SELECT window_end, sum(v) FROM TUMBLE(" + sessions + ", ts, '1 day') s GROUP BY 1", misses},
+		{"SELECT window_end FROM SESSION(" + sessions + ", ts, '1 day') s GROUP BY 1", misses},
+		{"SELECT ts FROM " + sessions + " s QUALIFY row_number() OVER (ORDER BY ts) = 1", misses},
+		{"SELECT ts FROM " + sessions + " s JOIN " + sessions + " t USING (ts)", ""},
+		{"SELECT s.ts FROM " + sessions + " s ASOF JOIN " + sessions + " t ON s.ts > t.ts", misses},
+		{"SELECT s.ts FROM " + sessions + " s JOIN " + sessions + " t ON t.ts BETWEEN " +
+			"s.ts - INTERVAL '1 day' AND s.ts", misses},
 	} {
 		raws, err := sql.Parse("CREATE MATERIALIZED VIEW v AS " + c[0] + " EMIT ON WINDOW CLOSE")
 		if err != nil {
 			t.Fatal(err)
 		}
 		st, err := sql.Bind(raws[0], x.Snapshot().Catalog, sql.Options{})
-		if err != nil {
+		if refused := err != nil && strings.Contains(err.Error(), misses); refused != (c[1] == misses) {
+			t.Errorf("%s gives %v", c[0], err)
+			continue
+		} else if refused {
+			continue
+		} else if err != nil {
 			t.Fatal(err)
 		}
 		got := st.(*sql.CreateView).Notices

@@ -14,6 +14,8 @@ type known struct {
 	name string
 	// The matches of pattern in Weir's query are replaced, so that it has Flink's meaning.
 	pattern, replacement string
+	// refusal, if set, limits the pattern to differences with this error.
+	refusal string
 	// without is for causes that no query removes. It returns the program that both systems run
 	// instead, or nil if the difference cannot have this cause.
 	without func(*Difference) *Program
@@ -33,6 +35,11 @@ var knownDifferences = []known{
 		name:    "Weir refuses a RANGE frame of days in a zone that changes its clocks",
 		pattern: `(INTERVAL '\d+') DAY PRECEDING`, replacement: "24 * $1 HOUR PRECEDING",
 	},
+	{
+		name:    "Weir refuses the first and last values of several streams without sort keys",
+		pattern: `_VALUE\((v|id)\) AS`, refusal: "several streams have no common order",
+		replacement: "_VALUE($1 ORDER BY k) FILTER (WHERE $1 IS NOT NULL) AS",
+	},
 	{name: "Flink assigns windows by the wall clock while it jumps", without: withoutClockChange},
 	{name: "a result closes with the last inner window that it contains", without: withoutWaiting},
 	{name: "Flink drops rows that arrive on time", without: withoutWatermarks},
@@ -41,7 +48,8 @@ var knownDifferences = []known{
 	{name: "Flink does not wait in a window join over inner windows", without: withoutEagerJoin},
 	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
 	{name: "Weir refuses to close by a stream and a view that lags", without: withoutLayers},
-	{name: "a union does not keep the arrival order of a view", without: withoutUnitedView},
+	{name: "Weir refuses to close results after their sessions", without: withoutClosingSessions},
+	{name: "a view, or a union with one, does not keep the arrival order", without: withoutLostOrder},
 }
 
 // explainByQuery returns the known differences that account for d, or else what remains of it.
@@ -51,7 +59,7 @@ func explainByQuery(d *Difference, check func(*Program) *Difference) ([]string, 
 	p := *d.Program
 	p.stages = slices.Clone(p.stages)
 	for _, k := range knownDifferences {
-		if k.without != nil {
+		if k.without != nil || !strings.Contains(d.detail, k.refusal) {
 			continue
 		}
 		before := p.query()
@@ -216,11 +224,18 @@ func withoutLayers(d *Difference) *Program {
 	return &p
 }
 
-// withoutUnitedView applies to the first and last values of a union that reads another view.
-func withoutUnitedView(d *Difference) *Program {
+// withoutClosingSessions applies if Weir refuses results that a late row would miss.
+func withoutClosingSessions(d *Difference) *Program {
+	if !strings.Contains(d.detail, "0A000: closing results that can stay open after their sessions") {
+		return nil
+	}
+	return d.Program.updating()
+}
+
+// withoutLostOrder applies if Weir refuses to take the rows of an inner view in arrival order.
+func withoutLostOrder(d *Difference) *Program {
 	p := *d.Program
-	if !p.layered || p.last().kind != "first and last" ||
-		!slices.ContainsFunc(p.stages[1:], func(s stage) bool { return s.kind == "union" }) {
+	if !p.layered || !strings.Contains(d.detail, "order of arrival") {
 		return nil
 	}
 	p.layered = false

@@ -77,8 +77,9 @@ function columnsOf(relation: RelationInfo): Column[] {
   return relation.columns.map(({ name, type }) => ({ name, type: typeName(type) }));
 }
 
-function warningsOf({ name, failures, completeFrom, links }: RelationInfo): string[] {
+function warningsOf({ name, failures, late, completeFrom, links }: RelationInfo): string[] {
   const warnings = failures.map(({ view, rows }) => `view "${view}" omits ${rows} failed rows`);
+  warnings.push(...late.map((view) => `view "${view}" omits rows that came late`));
   if (completeFrom.length > 0)
     warnings.push(`"${name}" lacks rows that have expired or been erased`);
   return [...warnings, ...(links?.problems ?? [])];

@@ -14,6 +14,10 @@ import (
 	"weir/stream/value"
 )
 
+const sessionsHint = "A late row that misses a closed session would also miss those results. " +
+	"Omit EMIT ON WINDOW CLOSE to count every row. Or set allowed_lateness, beyond which rows are " +
+	"left out, or emit the sessions in a view of their own, and read them as they were emitted."
+
 // admitLateRows changes the rewritten plan of a view so that a late row or a correction is left
 // out only of results that had closed when it arrived. In general that takes a plan.Frontier. If
 // the watermark of a row's own stream decides for all its results, admitAtSources gives a cheaper
@@ -40,6 +44,10 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	if p.a.err != nil || out == nil {
 		return simple, p.a.err
 	}
+	if p.outlastsSessions && b.lateness == 0 && !b.rules.Has(legacy.SessionsCloseBeforeTheirResults) {
+		return nil, b.unsupported(b.raw.Clauses.EmitAt,
+			"closing results that can stay open after their sessions have closed is", sessionsHint)
+	}
 	if view := (&sourceTracer{a: p.a}).setSources(out); view != nil {
 		return nil, b.unsupported(b.raw.Clauses.EmitAt, "closing results by a stream and by this time "+
 			"of materialized view "+strconv.Quote(view.Name)+" is", laggingHint)
@@ -52,10 +60,9 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	b.logical = logical
 	b.PayCompile(out)
 	b.noticeKeptRows(out)
-	if p.outlastsSessions {
+	if p.outlastsSessions && b.rules.Has(legacy.SessionsCloseBeforeTheirResults) {
 		b.notice("01000", "a late row can miss open results of this view, because its sessions close "+
-			"independently of the rest of the query", "weir_views.late counts such rows. Use a longer "+
-			"watermark delay, or omit EMIT ON WINDOW CLOSE.")
+			"independently of the rest of the query", sessionsHint)
 	}
 	return out, err
 }
@@ -145,9 +152,7 @@ func (p *frontierPlanner) above(n plan.Node, by closeKey) plan.Node {
 				p.outlastsSessions = p.outlastsSessions || by.bucket != nil && admitsLateRows(kids[i])
 			}
 		}
-		if over, ok := n.(*plan.Over); ok && by.bucket != nil {
-			p.outlastsSessions = p.outlastsSessions || !slices.Contains(over.PartitionBy, by.col)
-		}
+		p.outlastsSessions = p.outlastsSessions || by.bucket != nil && combinesTimes(n, by.col)
 		if emits {
 			kids[0] = &plan.Frontier{Input: kids[0], Prompt: perSession(kids[0], e.WindowEnd, nil)}
 		}
@@ -172,6 +177,32 @@ func (p *frontierPlanner) above(n plan.Node, by closeKey) plan.Node {
 	p.outlastsSessions = p.outlastsSessions || rounds(by.bucket)
 	out.Input, out.AtFrontier, p.spreads = in, true, true
 	return &out
+}
+
+// combinesTimes reports whether a result of n can depend on rows that have an earlier time in col.
+func combinesTimes(n plan.Node, col int) bool {
+	switch n := n.(type) {
+	case *plan.Over:
+		return !slices.Contains(n.PartitionBy, col)
+	case *plan.TopN:
+		return !slices.Contains(n.PartitionBy, col)
+	case *plan.Session:
+		return !slices.Contains(n.PartitionBy, col)
+	case *plan.Join:
+		return n.Band != nil && !slices.Contains(n.LeftKeys, col) &&
+			!slices.Contains(n.RightKeys, col-plan.Width(n.Left))
+	case *plan.Asof:
+		return hasSessions(n.Right)
+	}
+	return false
+}
+
+func hasSessions(n plan.Node) (found bool) {
+	plan.Walk(n, func(n plan.Node) {
+		_, ok := n.(*plan.Session)
+		found = found || ok
+	})
+	return found
 }
 
 func admitsLateRows(n plan.Node) (found bool) {

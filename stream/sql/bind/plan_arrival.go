@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/order"
@@ -110,7 +111,7 @@ func (b *binder) keepsArrival(old, r *catalog.Relation, readers []*catalog.Relat
 }
 
 // dropsArrival reports whether a materialized view reads rows that have an arrival order, and does
-// not pass it on. A verifier lacks the plan, which only costs it a notice.
+// not pass it on. A verifier lacks the plan, and so accepts more queries than a node.
 func (b *binder) dropsArrival(r *catalog.Relation, seen map[uint32]bool) bool {
 	if r.Kind != catalog.View || len(r.Plan) == 0 || seen[r.ID] {
 		return false
@@ -127,27 +128,52 @@ func (b *binder) dropsArrival(r *catalog.Relation, seen map[uint32]bool) bool {
 		})
 }
 
-// warnTied implements order.Options.Tied.
-func (b *binder) warnTied(t order.Ties, possible func() bool) {
-	warn := func(because, hint string) {
+// arrivalCheck refuses a query that needs an arrival order which its rows do not have.
+type arrivalCheck struct {
+	b   *binder
+	err error
+}
+
+func (c *arrivalCheck) refuse(message, hint string) {
+	if c.b.rules.Has(legacy.LostArrivalOrderIsGuessed) {
+		c.b.noticeOnce(message, hint)
+	} else if c.err == nil {
+		e := c.b.errorf(0, stateUnsupported, "%s", message)
+		e.Hint, c.err = hint, e
+	}
+}
+
+// tied implements order.Options.Tied.
+func (c *arrivalCheck) tied(t order.Ties, possible func() bool) {
+	refuse := func(because, hint string) {
 		if possible() {
-			b.noticeOnce("the order of arrival does not break all ties, because "+because, hint)
+			c.refuse("the order of arrival does not break all ties, because "+because, hint)
 		}
 	}
 	const hint = "Read the streams through a plain view, or add sort keys that break the ties."
 	if t.ByBranch {
-		warn("a union takes its branches one after the other", hint)
+		refuse("a union takes its branches one after the other", hint)
 	}
 	if t.ByStream {
-		warn("a stream in a union is from before protocol version 4",
+		refuse("a stream in a union is from before protocol version 4",
 			"Within a block, its rows come first. Add sort keys that break the ties.")
+	}
+	if t.InTransaction && !c.b.rules.Has(legacy.LostArrivalOrderIsGuessed) {
+		refuse("the rows that one transaction writes to several streams have no common order",
+			"Add ORDER BY, such as an event time. Such rows that tie in it are taken stream by stream.")
 	}
 	seen := map[uint32]bool{}
 	for _, s := range t.Sources {
-		if r := b.catalog.ByID(s.Relation); r != nil && b.dropsArrival(r, seen) {
-			warn("materialized view "+strconv.Quote(r.Name)+" does not keep it", hint)
+		if r := c.b.catalog.ByID(s.Relation); r != nil && c.b.dropsArrival(r, seen) {
+			refuse("materialized view "+strconv.Quote(r.Name)+" does not keep it", hint)
 		}
 	}
+}
+
+// unordered implements order.Options.Unordered.
+func (c *arrivalCheck) unordered(call plan.AggCall) {
+	c.refuse(call.Func.String()+" has no ORDER BY, and its rows have no common order of arrival",
+		"Write "+call.Func.String()+"(x ORDER BY y), or any_value(x) if any row will do.")
 }
 
 // hasProctime reports whether a table has a column AS PROCTIME(), and so stands for a stream of
@@ -156,14 +182,6 @@ func (b *binder) hasProctime(r *catalog.Relation) bool {
 	return slices.ContainsFunc(r.Columns, func(c catalog.Column) bool {
 		return len(c.Default) > 0 && isProctime(b.storedExpr(c.Default))
 	})
-}
-
-// warnUnordered warns, once for each function, of first_value or last_value over rows without an
-// order.
-func (b *binder) warnUnordered(c plan.AggCall) {
-	b.noticeOnce(c.Func.String()+" has no ORDER BY, and its rows have no common order of arrival",
-		"It orders them by their keys or values, and a union by its branches. Write "+
-			c.Func.String()+"(x ORDER BY y).")
 }
 
 // noticeOnce adds a warning, unless the statement already has it.

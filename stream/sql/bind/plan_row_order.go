@@ -28,7 +28,10 @@ func (b *binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 		}
 	}
 	if !b.rules.Has(legacy.RowsLoseOrder) {
-		out = order.Resolve(out, use, b.Meter, b.orderOptions(out))
+		check := &arrivalCheck{b: b}
+		if out = order.Resolve(out, use, b.Meter, b.orderOptions(out, check)); check.err != nil {
+			return nil, check.err
+		}
 	}
 	if out == n {
 		return n, nil
@@ -36,13 +39,13 @@ func (b *binder) resolveOrder(n plan.Node, use order.Use) (plan.Node, error) {
 	return out, b.checkPlan(out)
 }
 
-func (b *binder) orderOptions(n plan.Node) order.Options {
+func (b *binder) orderOptions(n plan.Node, check *arrivalCheck) order.Options {
 	o := order.Options{Keyed: b.addKeyColumns, ExplicitOnly: b.opts.Unordered}
 	if !b.rules.Has(legacy.EqualTimesOrderedByValue) {
-		o.Locate, o.Tied, o.Keep = b.locateArrival, b.warnTied, b.keepArrival(n)
+		o.Locate, o.Tied, o.Keep = b.locateArrival, check.tied, b.keepArrival(n)
 	}
 	if !b.rules.Has(legacy.LastValueIsGreatest) {
-		o.Unordered = b.warnUnordered
+		o.Unordered = check.unordered
 	}
 	return o
 }

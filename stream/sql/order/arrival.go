@@ -46,6 +46,9 @@ type arrived struct {
 	// byBranch is set if a union could not merge the rows of two streams, and byStream if it could
 	// merge them only by block.
 	byBranch, byStream bool
+	// merged is set if a union has merged several streams. It takes the rows of one transaction stream
+	// by stream, whatever the order of its statements.
+	merged bool
 	// ranked is set above a top-n or a window function, up to the next union.
 	ranked bool
 }
@@ -184,6 +187,7 @@ func (a *arrivals) scan(n *plan.Scan, height bool) (out arrived) {
 		out.position = p.Leading
 	}
 	out.coarse, out.byStream = p.Coarse && p.Leading == 2, p.Coarse && p.Leading == 3
+	out.merged = p.Leading == 3
 	return out
 }
 
@@ -261,7 +265,7 @@ func (a *arrivals) join(n *plan.Join, height bool) arrived {
 	}
 	out.orderedNode = joined(a.Meter, n, left.orderedNode, right.orderedNode)
 	out.strength, out.byBranch = max(left.strength, right.strength), left.byBranch || right.byBranch
-	out.byStream = left.byStream || right.byStream
+	out.byStream, out.merged = left.byStream || right.byStream, left.merged || right.merged
 	out.own = make([]int, plan.Width(n))
 	width := plan.Width(n.Left)
 	copy(out.own[:width], left.own)
@@ -321,8 +325,10 @@ func (a *arrivals) union(n *plan.UnionAll, height bool) (out arrived) {
 			out.byBranch = out.byBranch || b.byBranch || streamRun >= 0 && streamRun != run
 			streamRun = run
 		}
-		out.byStream = out.byStream || b.byStream || b.coarse && slices.ContainsFunc(in,
+		mixed := slices.ContainsFunc(in,
 			func(other arrived) bool { return other.position > 0 && other.log != b.log })
+		out.byStream = out.byStream || b.byStream || b.coarse && mixed
+		out.merged = out.merged || b.merged || b.position > 0 && mixed
 		if b.strength == stated {
 			imposed = stated
 		}

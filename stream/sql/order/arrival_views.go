@@ -48,6 +48,9 @@ type Ties struct {
 	// ByBranch is set if a union takes streams one after the other, and ByStream if it does so within
 	// each block.
 	ByBranch, ByStream bool
+	// InTransaction is set if nothing but their arrival orders the rows of several streams, although
+	// that is unknown within a transaction.
+	InTransaction bool
 	// Sources are the scans whose order would matter, of which some have none.
 	Sources []*plan.Scan
 }
@@ -55,12 +58,13 @@ type Ties struct {
 // checkTies reports an observer that asks for the arrival order and may not get it. That is one
 // without sort keys, or whose last key is a time. The arguments are those of ties.
 func (a *arrivals) checkTies(in arrived, equal []int, keys []plan.SortKey) {
-	if in.unique && !in.byBranch && !in.byStream || in.strength == stated ||
+	inTransaction := in.merged && len(keys) == 0
+	if in.unique && !in.byBranch && !in.byStream && !inTransaction || in.strength == stated ||
 		len(keys) == 0 && (in.strength == incidental || a.ExplicitOnly) ||
 		len(keys) > 0 && !isTime(in.node.Schema()[keys[len(keys)-1].Col].Type) {
 		return
 	}
-	t := Ties{ByBranch: in.byBranch, ByStream: in.byStream}
+	t := Ties{ByBranch: in.byBranch, ByStream: in.byStream, InTransaction: inTransaction}
 	if !in.unique {
 		t.Sources = Sources(in.node, a.Meter)
 	}

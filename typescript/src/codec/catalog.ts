@@ -79,6 +79,8 @@ export interface Status {
   completeFrom: bigint[];
   /** The number of rows that a view omits because they failed. */
   failedRows: bigint;
+  /** Whether a view has left late rows out of closed results. */
+  late: boolean;
 }
 
 export interface IndexColumn {
@@ -212,18 +214,18 @@ export function decodeStatus(bytes: Uint8Array): Status {
   return decodeAll(bytes, (r) => {
     const [format, state] = [r.u8(), r.u8()];
     if (format !== 2) unknown("format of a status", format);
-    const status: Status = {
+    const status: Omit<Status, "late"> = {
       state: (["live", "backfilling", "suspended"] as const)[state - 1] ?? unknown("state", state),
       reason: r.text(),
       completeFrom: r.list(() => r.bigVarint()),
       failedRows: r.bigVarint(),
     };
     const flags = r.u16();
-    const unused = flags & ~0x101; // 0x100: a view below has failed rows; 1: the view has a backlog
+    const unused = flags & ~0x103; // 0x100: a view below has failed rows; 2: late rows; 1: a backlog
     if (unused !== 0) unknown("fields of a status", unused);
     if ((flags & 1) !== 0) r.bigVarint(); // the time at which the backlog begins
     r.bigVarint(); // debt
-    return status;
+    return { ...status, late: (flags & 2) !== 0 };
   });
 }
 

@@ -135,6 +135,19 @@ export async function failuresOf(
   return [...failures.values()];
 }
 
+/** Returns the names of the views, among these and those that they depend on, that omit late rows. */
+export async function lateViewsOf(
+  relations: Relation[],
+  inputsOf: (view: Definition) => Promise<Relation[]>,
+): Promise<string[]> {
+  const all = new Map(relations.map((relation) => [relation.definition.id, relation]));
+  for (const { definition } of all.values()) {
+    if (definition.kind !== "materialized view") continue;
+    for (const input of await inputsOf(definition)) all.set(input.definition.id, input);
+  }
+  return [...all.values()].filter(({ status }) => status.late).map((view) => view.definition.name);
+}
+
 /** The first byte of a role's membership key. */
 const MEMBERSHIP = 0x27;
 

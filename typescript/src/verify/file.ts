@@ -105,6 +105,8 @@ export interface ProvenInputs {
   header: string;
   relations: Relation[];
   failures: Failure[];
+  /** The names of the views, read or below those, that have left late rows out of closed results. */
+  late: string[];
   /** The models and modules that the validators have run for these views, and for those below. */
   models: ModelUse[];
   /** All rows whose keys, in the relation or in one of its indexes, lie between two others. */
@@ -560,6 +562,7 @@ export function verifyInputsFrom(
       header: nameOf(header),
       relations,
       failures: await verifyFailures(relations, below),
+      late: [...relations, ...below].filter((r) => r.status.late).map((r) => r.definition.name),
       models: [...relations, ...below].flatMap(({ definition }) => modelsOf(definition)),
       ranges: verifyRanges(file, definitions.filter(isStored), read, rootOf),
       logs: verifyLogs(

@@ -12,6 +12,7 @@ import {
   checkLive,
   type Failure,
   failuresOf,
+  lateViewsOf,
   option,
   type Relation,
 } from "./catalog.js";
@@ -34,6 +35,8 @@ export interface RelationInfo {
   columns: Column[];
   /** The views, among this one and those that it depends on, that omit failed rows. */
   failures: Failure[];
+  /** The names of those views that have left late rows out of closed results. */
+  late: string[];
   /**
    * Empty if no rows are missing. For a stream, the offset after the last expired or erased
    * row. For a view, that offset for each of its inputs when the view was filled.
@@ -90,13 +93,14 @@ export async function openSource(
   }
   checkLive(relation);
   const failures = await failuresOf([relation], (view) => catalog.all(view.inputs));
+  const late = await lateViewsOf([relation], (view) => catalog.all(view.inputs));
   const own = base.definition.columns;
   const signer = option(base.definition, "lineage") ? [SIGNING_KEY] : [];
   const all: Column[] = inLog && metadata ? [...own, ...STREAM_COLUMNS, ...signer] : own;
   const positions = [...all.keys()].filter((i) => !own.at(i)?.hidden);
   const columns = positions.map((i) => ({ name: all[i].name, type: all[i].type }));
   const { completeFrom, reason } = base.status;
-  const info: RelationInfo = { id, name, kind, columns, failures, completeFrom };
+  const info: RelationInfo = { id, name, kind, columns, failures, late, completeFrom };
   const [summary, ...problems] = reason.split("; ");
   const servers = /^level \d+: (.*)$/.exec(summary)?.[1].split(", ");
   if (servers) info.links = { servers, problems };

@@ -10,11 +10,13 @@ import weir.error.UnsupportedException;
  * @param reason why it is suspended, or a summary of its links
  * @param completeFrom empty if no rows are missing
  * @param failedRows the number of rows that a view omits
+ * @param late whether a view has left late rows out of closed results
  */
-public record Status(int state, String reason, List<Long> completeFrom, long failedRows) {
+public record Status(int state, String reason, List<Long> completeFrom, long failedRows, boolean late) {
   public static final int LIVE = 1;
   public static final int BACKFILLING = 2;
   public static final int SUSPENDED = 3;
+  private static final int LATE = 2;
 
   public static Status decode(byte[] leaf) {
     In in = new In(leaf);
@@ -22,6 +24,11 @@ public record Status(int state, String reason, List<Long> completeFrom, long fai
     if (format != 2) {
       throw UnsupportedException.unknown("the status format", format);
     }
-    return new Status(in.u8(), in.text(), in.list(in::varint), in.varint());
+    return new Status(in.u8(), in.text(), in.list(in::varint), in.varint(), isLate(in));
+  }
+
+  private static boolean isLate(In in) {
+    in.varint(); // the row count
+    return (in.u8() & LATE) != 0;
   }
 }

@@ -241,6 +241,10 @@ public record Catalog(Function<Range, List<Entry>> read) {
         }
         warnings.add(warning);
       }
+      String late = "view \"" + view.name() + "\" omits rows that came late";
+      if (visit.view.status.late() && !warnings.contains(late)) {
+        warnings.add(late);
+      }
       view.inputs().stream().map(inputs::apply).filter(Objects::nonNull).forEach(r -> queue.add(new Visit(r, strict)));
     }
     return warnings;
