@@ -111,8 +111,9 @@ func TestUpgradeLeavesCorrectViewsAlone(t *testing.T) {
 			t.Errorf("to its own version: %+v, %v", res, err)
 		}
 		out := o.must("upgrade", "--home", o.home, "--dry-run", "--protocol", "5")
-		if !strings.Contains(out, "version 5 is a draft") ||
-			strings.Count(out, "\n  materialized view") != 1 {
+		// Another takes the last value of two streams without sort keys.
+		if !strings.Contains(out, "version 5 is a draft") || !strings.Contains(out, "public.latest") ||
+			strings.Count(out, "\n  materialized view") != 2 {
 			t.Errorf("to the draft: %s", out)
 		}
 		if !strings.Contains(out, "public.bookings of weir is closed to alice, analysts") ||
