@@ -13,7 +13,8 @@ func TestOutdatedListsViewsThatVersion5Refuses(t *testing.T) {
 	for name, definition := range map[string]string{
 		"plain":  "VIEW plain AS SELECT last_value(v) FROM t",
 		"stored": "MATERIALIZED VIEW stored AS SELECT last_value(v) FROM t",
-		"running": `MATERIALIZED VIEW running AS SELECT window_end, sum(sum(v)) OVER (ORDER BY window_end)
+		"running": `MATERIALIZED VIEW running AS SELECT window_end,
+			sum(sum(v)) OVER (ORDER BY window_end)
 			FROM SESSION(s, ts, '1 hour') GROUP BY 1 EMIT ON WINDOW CLOSE`,
 	} {
 		execAll(t, r.owner, "CREATE "+definition)

@@ -83,6 +83,7 @@ func TestCutoverAcceptsOnlyWhatItCanCheck(t *testing.T) {
 		byCase   = "SELECT CASE WHEN k > %d THEN t ELSE u END AS p FROM s"
 		sessions = "SELECT window_end AS p FROM SESSION(%s, t, '%d minutes', k) q"
 		plain    = "SELECT t AS p FROM s"
+		filtered = "(SELECT * FROM s WHERE k > 0)"
 	)
 	for i, c := range []struct{ old, next, want string }{
 		{plain, plain + " WHERE k > 0", "ok"},
@@ -95,7 +96,7 @@ func TestCutoverAcceptsOnlyWhatItCanCheck(t *testing.T) {
 		{"SELECT max(t) AS p FROM s GROUP BY k", "SELECT max(t) AS p FROM s GROUP BY u", "0A000"},
 		{fmt.Sprintf(sessions, "s", 5), fmt.Sprintf(sessions, "s", 5), "ok"},
 		{fmt.Sprintf(sessions, "s", 5), fmt.Sprintf(sessions, "s", 6), "0A000"},
-		{fmt.Sprintf(sessions, "s", 5), fmt.Sprintf(sessions, "(SELECT * FROM s WHERE k > 0)", 5), "0A000"},
+		{fmt.Sprintf(sessions, "s", 5), fmt.Sprintf(sessions, filtered, 5), "0A000"},
 		{plain, plain + " UNION ALL SELECT u FROM other", "ok"},
 		{plain + " UNION ALL SELECT u FROM s", plain, "0A000"},
 	} {
