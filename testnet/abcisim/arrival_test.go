@@ -58,7 +58,8 @@ func TestViewsPassOnArrivalOrder(t *testing.T) {
 			}
 			x.together(block.String())
 		}
-		x.wantRows("SELECT string_agg(v::text, ' ' ORDER BY k * 0) FROM p0", "  "+strings.Join(sent, " ")+"\n")
+		x.wantRows("SELECT string_agg(v::text, ' ' ORDER BY k * 0) FROM p0",
+			"  "+strings.Join(sent, " ")+"\n")
 		for _, text := range ddl[early+1:] {
 			x.MustExec(text)
 		}
