@@ -50,12 +50,13 @@ func TestProofStatesLateRows(t *testing.T) {
 			x.wantClosed("bill", "11", 1)
 			x.expectLate("TABLE bill", 1)
 			x.expectLate("TABLE total", 1)
+			x.MustExec("DROP MATERIALIZED VIEW total")
 			for keeps, query := range []string{
 				strings.TrimSuffix(dailyBill, "EMIT ON WINDOW CLOSE"), dailyBill,
 			} {
 				x.MustExec("CREATE OR REPLACE " + query)
 				x.awaitBackfills()
-				x.expectLate("TABLE total", keeps)
+				x.expectLate("TABLE bill", keeps)
 			}
 		})
 	}
