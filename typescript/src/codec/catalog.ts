@@ -81,6 +81,8 @@ export interface Status {
   failedRows: bigint;
   /** Whether the view lacks failed rows that their view's owner has not chosen to skip. */
   unreadable: boolean;
+  /** Whether a view has left late rows out of closed results. */
+  late: boolean;
 }
 
 export interface IndexColumn {
@@ -214,7 +216,7 @@ export function decodeStatus(bytes: Uint8Array): Status {
   return decodeAll(bytes, (r) => {
     const [format, state] = [r.u8(), r.u8()];
     if (format !== 2) unknown("format of a status", format);
-    const status: Status = {
+    const status: Omit<Status, "late"> = {
       state: (["live", "backfilling", "suspended"] as const)[state - 1] ?? unknown("state", state),
       reason: r.text(),
       completeFrom: r.list(() => r.bigVarint()),
@@ -223,11 +225,11 @@ export function decodeStatus(bytes: Uint8Array): Status {
     };
     const flags = r.u16();
     status.unreadable = (flags & 0x200) !== 0;
-    const unused = flags & ~0x301; // 0x100: a view below has failed rows; 1: the view has a backlog
+    const unused = flags & ~0x303; // 0x100: a view below has failed rows; 2: late rows; 1: a backlog
     if (unused !== 0) unknown("fields of a status", unused);
     if ((flags & 1) !== 0) r.bigVarint(); // the time at which the backlog begins
     r.bigVarint(); // debt
-    return status;
+    return { ...status, late: (flags & 2) !== 0 };
   });
 }
 
