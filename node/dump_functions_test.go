@@ -97,7 +97,7 @@ func TestDumpRestoresFunctions(t *testing.T) {
 		CREATE AGGREGATE mean(x int, y int DEFAULT 0) RETURNS int STRICT RETURN sum(plus(x)) / count(*);
 		CREATE FUNCTION above(k int, m mood DEFAULT 'ok') RETURNS TABLE (id int, m mood) LANGUAGE sql
 			AS $$ SELECT id, m FROM t WHERE n > k + above.k $$;
-		CREATE FUNCTION rows() RETURNS SETOF t LANGUAGE sql AS 'SELECT * FROM t';
+		CREATE FUNCTION rows() RETURNS SETOF t LANGUAGE sql AS 'SELECT id, n FROM t';
 		CREATE MATERIALIZED VIEW v AS SELECT mean(id) FROM above(0);
 		ALTER TABLE t RENAME TO u; ALTER TABLE u RENAME n TO amount; ALTER TABLE u ADD k int;
 		ALTER FUNCTION one RENAME TO unit; ALTER FUNCTION above RENAME TO beyond;`)

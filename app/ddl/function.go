@@ -44,6 +44,11 @@ func (d *Runner) createFunction(s *sql.CreateFunction) *tx.Reject {
 	}
 	d.putFunction(f)
 	d.grantFunctionDefaults(old, f)
+	if old != nil && !old.SameMeaning(f) {
+		if rej := d.checkOldCopies(old); rej != nil {
+			return rej
+		}
+	}
 	if old != nil && (s.Moves || !old.SameMeaning(f)) {
 		d.warnOfCopies(append([]*catalog.Function{old}, s.Callers...))
 	}

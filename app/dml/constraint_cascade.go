@@ -28,6 +28,7 @@ func (ck *Checker) orderCascades() {
 		start := len(ordered)
 		for i := first; !seen[i]; {
 			c := changes[i]
+			c.position = changes[first].position // no trigger may see the chain half moved
 			if seen[i] = true; previous[i] != i {
 				c.collides, i = previous[i] == first, previous[i]
 			}

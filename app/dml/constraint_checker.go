@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/table"
@@ -14,6 +15,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -48,7 +50,8 @@ type Checker struct {
 	added         int            // rows stored so far
 	writers       []*table.Writer
 	writerOf      map[uint32]*table.Writer
-	triggers      *triggerQueue // nil if actions cannot fire triggers
+	triggers      *triggerQueue  // nil if actions cannot fire triggers
+	settings      value.Settings // of the statement, for SET DEFAULT
 }
 
 // check is a pending check of constraint id of table of, for the given values.
@@ -341,6 +344,10 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 	case action == catalog.Restrict:
 		return stillReferenced(ck.s, rel.Def, f, l.old)
 	}
+	parent := ck.s.Catalog().ByID(f.Parent)
+	if parent.Options.Get(catalog.OptionActionsDisabled) != "" {
+		return actionDisabled(parent, f)
+	}
 	if l.collides {
 		return ck.cascadeCollision(f)
 	}
@@ -370,6 +377,14 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 	return rej
 }
 
+// actionDisabled returns the rejection for an action that PostgreSQL would skip, leaving orphans.
+func actionDisabled(parent *catalog.Relation, f *catalog.Reference) *tx.Reject {
+	rej := tx.RejectSQL("55000", "foreign key constraint "+strconv.Quote(f.Name)+
+		" needs its action, but all triggers of table "+strconv.Quote(parent.Name)+" are disabled")
+	rej.Hint = "Run ENABLE TRIGGER ALL, or drop the constraint."
+	return rej
+}
+
 // updateChildren runs an action that assigns new values to the child rows with the given keys.
 func (ck *Checker) updateChildren(
 	w *table.Writer, keys [][]byte, l *parentChange, action catalog.Action,
@@ -381,7 +396,7 @@ func (ck *Checker) updateChildren(
 	}
 	var volatile map[int]expr.Expr
 	if action == catalog.SetDefault && !ck.s.X.Rules.Has(legacy.SetDefaultEvaluatedOnce) {
-		volatile = volatileDefaults(def, next)
+		volatile = ck.volatileDefaults(def, next)
 	}
 	used := false // next has gone to a row
 	rows := w.Lookup(keys, func(old []value.Datum) []value.Datum {
@@ -411,17 +426,32 @@ func (ck *Checker) updateChildren(
 }
 
 // volatileDefaults returns the defaults of assigned columns that each row must evaluate anew.
-func volatileDefaults(def *catalog.Relation, assigned []*value.Datum) map[int]expr.Expr {
+func (ck *Checker) volatileDefaults(
+	def *catalog.Relation, assigned []*value.Datum,
+) map[int]expr.Expr {
 	out := map[int]expr.Expr{}
 	for c, d := range assigned {
 		if d == nil || len(def.Columns[c].Default) == 0 {
 			continue
 		}
 		if e, _, err := expr.DecodeExpr(def.Columns[c].Default); err == nil && expr.Draws(e) {
-			out[c] = e
+			out[c] = ck.withSettings(e)
 		}
 	}
 	return out
+}
+
+// withSettings fills the time zone and formats of the statement into a default.
+func (ck *Checker) withSettings(e expr.Expr) expr.Expr {
+	if ck.settings == (value.Settings{}) || ck.s.X.Rules.Has(legacy.SetDefaultInUTC) {
+		return e
+	}
+	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
+		if call, ok := e.(*expr.Call); ok && call.Fn == library.SettingsFunc {
+			return expr.Const{D: value.NewText(ck.settings.String()), T: call.T}
+		}
+		return e
+	})
 }
 
 // newChildValues returns the values that an action assigns to child rows, by column. A nil element
@@ -460,7 +490,7 @@ func (ck *Checker) newChildValues(
 			return nil, tx.Rejectf(tx.CodeInternal, "the default of column %q does not decode",
 				def.Columns[c].Name)
 		}
-		vals, rej := ck.s.EvalAs(def, e)
+		vals, rej := ck.s.EvalAs(def, ck.withSettings(e))
 		if rej != nil {
 			return nil, rej
 		}

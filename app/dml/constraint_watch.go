@@ -30,6 +30,27 @@ type watcher struct {
 	unvalidated *tx.Reject // set while constraints are being validated
 	where       conditions
 	skipParents bool // do not check for parent rows yet
+
+	// If ordered is set, placeRow is called for each row. unplaced has the ranges of
+	// Checker.parentChanges for the rows that have been removed but not placed, and firstCheck is the
+	// number of Checker.checks before the last row was added.
+	ordered    bool
+	unplaced   [][2]int
+	firstCheck int
+}
+
+// placeRow makes the actions and checks of the next row precede the AFTER trigger with a position.
+func (w *watcher) placeRow(position int, removed, added bool) {
+	ck := w.checker
+	if removed && len(w.unplaced) > 0 {
+		for i := w.unplaced[0][0]; i < w.unplaced[0][1]; i++ {
+			ck.parentChanges[i].position = position
+		}
+		w.unplaced = w.unplaced[1:]
+	}
+	for i := w.firstCheck; added && i < len(ck.checks); i++ {
+		ck.checks[i].position = position
+	}
 }
 
 // Watch returns the watcher that enforces a table's constraints other than its primary key. It
@@ -98,6 +119,7 @@ func (c *conditions) holds(s *writeset.State, u *catalog.Unique, vals []value.Da
 // Added implements table.Watcher.
 func (w *watcher) Added(key, entry []byte, vals, old []value.Datum) *tx.Reject {
 	w.checker.added++
+	w.firstCheck = len(w.checker.checks)
 	w.chargeLateCopies(key, vals)
 	for _, x := range w.indexes {
 		w.checker.s.Entries(x.ID).Queue(index.AppendKeyDatums(nil, x, vals, key), entry)
@@ -203,7 +225,10 @@ func (w *watcher) Removed(key []byte, vals, next []value.Datum) {
 			w.checker.s.Budget.Take(1)
 		}
 	}
-	w.queueActions(vals, next)
+	first := len(w.checker.parentChanges)
+	if w.queueActions(vals, next); w.ordered {
+		w.unplaced = append(w.unplaced, [2]int{first, len(w.checker.parentChanges)})
+	}
 }
 
 // keepsEntry reports whether an update leaves the row's key and the given columns unchanged, so

@@ -1,6 +1,8 @@
 package dml
 
 import (
+	"slices"
+
 	"weir/app/blind"
 	"weir/app/replicated"
 	"weir/app/table"
@@ -109,6 +111,7 @@ func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, 
 	}
 	info := stmt.Common()
 	r := &run{s: s, parts: info.Parts, triggers: triggerQueue{s: s}, callsRoutines: info.CallsRoutines}
+	r.settings = info.Settings
 	c, rej = r.all(stmt, keep)
 	return c, true, rej
 }
@@ -196,6 +199,7 @@ func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, visible b
 	s := r.s
 	c := Open(s, rel, s.Budget, false)
 	c.checker.triggers, c.w.RowByRow = &r.triggers, r.callsRoutines
+	c.checker.settings = r.settings
 	if s.Digest.CoversFoundRows() {
 		c.w.Readable = s.ReadableColumns(rel.Def)
 	}
@@ -221,6 +225,13 @@ func (r *run) begin(c *Change, id uint32, events catalog.Event, named []int) *tx
 		return rej
 	}
 	c.triggers = t
+	if r.readsPart && r.triggers.firedBefore && t.has(true, false, events) &&
+		!r.s.X.Rules.Has(legacy.WithPrecedesStatementTrigger) {
+		rej := tx.RejectSQL("0A000", "a statement with a BEFORE STATEMENT trigger cannot read a WITH "+
+			"query that fires BEFORE triggers")
+		rej.Hint = "Use two statements."
+		return rej
+	}
 	return t.beginWith(c.w, events, named)
 }
 
@@ -283,6 +294,11 @@ func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 	w.Policies = s.PoliciesThrough(st.Through, st.Target, st.Restriction == sql.ByCommandAndSelect)
 	w.Policies.Query(st.Checks, r.checkRows)
 	w.Named = st.Named
+	if !s.X.Rules.Has(legacy.ExclusionCheckedAfterUpdate) && len(old) > 1 {
+		w.RowByRow = w.RowByRow || slices.ContainsFunc(rel.Def.Uniques, func(u catalog.Unique) bool {
+			return u.Excludes() && u.Timing == catalog.Immediate
+		})
+	}
 	if rej := views.finish(w.Policies.Finish(w.UpdateRows(old, st.Set, out))); rej != nil {
 		return nil, rej
 	}

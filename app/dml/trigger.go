@@ -7,6 +7,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -23,6 +24,8 @@ type triggerQueue struct {
 	begun  []tableEvent       // those whose AFTER STATEMENT triggers have yet to be queued
 	after  []*writeset.Firing // Trigger is nil in one that has been cancelled or deferred
 	acting bool               // a referential action is running
+	// firedBefore is set once a BEFORE trigger has fired.
+	firedBefore bool
 }
 
 type tableEvent struct {
@@ -36,8 +39,9 @@ type tableTriggers struct {
 	def   *catalog.Relation
 	list  []catalog.Trigger
 	row   value.Type
-	shown []int // the columns that are the fields of row
-	named []int // the columns that the current UPDATE assigns
+	shown []int    // the columns that are the fields of row
+	named []int    // the columns that the current UPDATE assigns
+	watch *watcher // of the current writer, if its actions and checks take turns with the triggers
 
 	begun       catalog.Event
 	transitions map[catalog.Event]*writeset.Transition
@@ -65,6 +69,12 @@ func (q *triggerQueue) attach(w *table.Writer, def *catalog.Relation) (*tableTri
 	}
 	if w != nil {
 		w.Triggers, w.RowByRow = t, w.RowByRow || t.has(true, true, ^catalog.Event(0))
+		if t.watch, _ = w.Watch.(*watcher); q.s.X.Rules.Has(legacy.ActionsPrecedeTriggers) {
+			t.watch = nil
+		}
+		if t.watch != nil {
+			t.watch.ordered = true
+		}
 	}
 	return t, nil
 }
@@ -82,7 +92,7 @@ func (t *tableTriggers) begin(events catalog.Event, named []int) *tx.Reject {
 	if t == nil {
 		return nil
 	}
-	t.named = withGenerated(t.def, named)
+	t.named = t.withGenerated(named)
 	for e := catalog.OnInsert; e <= catalog.OnTruncate; e <<= 1 {
 		if events&e != 0 && !slices.Contains(t.q.begun, tableEvent{t, e}) {
 			t.q.begun = append(t.q.begun, tableEvent{t, e})
@@ -109,13 +119,16 @@ func (t *tableTriggers) begin(events catalog.Event, named []int) *tx.Reject {
 	return nil
 }
 
-// withGenerated adds the generated columns that depend on some columns.
-func withGenerated(def *catalog.Relation, named []int) []int {
-	for i, c := range def.Columns {
+// withGenerated adds the generated columns that depend on some columns. As in PostgreSQL, it adds
+// all of them if a BEFORE trigger could change any column.
+func (t *tableTriggers) withGenerated(named []int) []int {
+	all := t.has(true, true, catalog.OnUpdate) &&
+		!t.q.s.X.Rules.Has(legacy.GeneratedColumnSkipsTrigger)
+	for i, c := range t.def.Columns {
 		if !c.Computed || len(named) == 0 {
 			continue
 		}
-		if e, _, err := expr.DecodeExpr(c.Default); err == nil &&
+		if e, _, err := expr.DecodeExpr(c.Default); all || err == nil &&
 			slices.ContainsFunc(expr.Columns(e), func(c int) bool { return slices.Contains(named, c) }) {
 			named = append(slices.Clip(named), i)
 		}
@@ -144,6 +157,7 @@ func (t *tableTriggers) each(
 		f.Trigger, f.Transition, f.InAction = one, t.transitions[e], before && t.q.acting
 		ok, rej := s.Routines.Applies(&f)
 		if ok && rej == nil {
+			t.q.firedBefore = t.q.firedBefore || before
 			if ok, rej = visit(&f); !ok {
 				return rej
 			}
@@ -215,8 +229,20 @@ func (t *tableTriggers) After(e catalog.Event, old, next []value.Datum) *tx.Reje
 			rows.New = append(rows.New, t.fields(next))
 		}
 	}
-	return t.each(false, true, e, old, next, t.q.enqueue)
+	position := len(t.q.after)
+	rej := t.each(false, true, e, old, next, t.q.enqueue)
+	if t.watch != nil {
+		for position < len(t.q.after) && t.q.after[position].Trigger.Name < foreignKeyTrigger {
+			position++
+		}
+		t.watch.placeRow(position, old != nil, next != nil)
+	}
+	return rej
 }
+
+// foreignKeyTrigger begins the names of the triggers by which PostgreSQL enforces foreign keys. The
+// triggers of a row fire in the order of their names.
+const foreignKeyTrigger = "RI_ConstraintTrigger_a"
 
 // firingBytes is charged for each queued firing, besides its rows.
 const firingBytes = 512

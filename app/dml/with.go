@@ -22,6 +22,8 @@ type run struct {
 
 	triggers      triggerQueue
 	callsRoutines bool
+	readsPart     bool // the statement that is running reads the rows of a part
+	settings      value.Settings
 }
 
 // executed is a statement that has run but whose constraints have not been checked yet.
@@ -107,6 +109,7 @@ func (r *run) part(p *sql.Part) *tx.Reject {
 // one executes a statement after the parts whose rows it reads. Its result enters the result digest
 // only if it is visible to the client.
 func (r *run) one(stmt sql.Statement, keep, visible bool) (c *Change, rej *tx.Reject) {
+	readsPart := false
 	for _, p := range Plans(stmt) {
 		for _, number := range plan.GivenBy(p) {
 			i := slices.IndexFunc(r.parts, func(p *sql.Part) bool { return p.Number == number })
@@ -116,8 +119,10 @@ func (r *run) one(stmt sql.Statement, keep, visible bool) (c *Change, rej *tx.Re
 			if rej := r.part(r.parts[i]); rej != nil {
 				return nil, rej
 			}
+			readsPart = true
 		}
 	}
+	r.readsPart = readsPart
 	switch st := stmt.(type) {
 	case *sql.Insert:
 		c, rej = r.insert(st, keep, visible)

@@ -10,6 +10,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/protocol/legacy"
 	"weir/stream/cost"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -105,6 +106,9 @@ func (h *host) Eval(f *bytecode.Frame, i int) (d value.Datum, t bytecode.Type, e
 		if len(rows) == 1 {
 			d = rows[0][0]
 		}
+		if !h.s.X.Rules.Has(legacy.SubqueryKeepsRowCount) {
+			f.Count = int64(len(rows))
+		}
 		h.steps += len(row) / 8
 		row = append(slices.Clip(row), d)
 	}
@@ -118,7 +122,11 @@ func (h *host) Execute(f *bytecode.Frame, i int) (res bytecode.Result, err *valu
 	b, rej := h.bind(f, i)
 	var rows [][]value.Datum
 	if rej == nil && b.Statement == nil {
+		before := h.s.LastEffect()
 		d, err := h.evaluate(b, f.Values)
+		if err == nil {
+			err = h.fail(h.checkLazy(i, before))
+		}
 		return bytecode.Result{Kind: bytecode.Query, Type: b.rows, Rows: []value.Datum{d}, Count: 1}, err
 	}
 	if rej == nil {
@@ -150,6 +158,9 @@ func (h *host) Execute(f *bytecode.Frame, i int) (res bytecode.Result, err *valu
 func (h *host) evaluate(b *bound, variables []value.Datum) (value.Datum, *value.Error) {
 	if b.CallsRoutines {
 		defer h.s.UseSnapshot(h.snapshot)()
+		if h.snapshot == (writeset.Snapshot{}) && !h.s.X.Rules.Has(legacy.StableCallSeesOwnExpression) {
+			defer h.s.PinSnapshot()()
+		}
 	}
 	h.s.Calls.Calls(b.calls)
 	d, err := expr.EvalRow(b.value, variables, h.s.Env())
@@ -190,6 +201,9 @@ func (h *host) execute(f *bytecode.Frame, b *bound, i int) ([][]value.Datum, int
 				"function that writes is not supported")
 			rej.Hint = "Add LIMIT 1, or use PERFORM or a loop to call it for all rows."
 		}
+		if rej == nil {
+			rej = h.checkLazy(i, before)
+		}
 		return rows, int64(len(rows)), rej
 	}
 	effect := s.AddEffect()
@@ -202,6 +216,18 @@ func (h *host) execute(f *bytecode.Frame, b *bound, i int) ([][]value.Datum, int
 	}
 	count, rej := h.define(stmt, h.Fragments[i].SQL, effect)
 	return nil, count, rej
+}
+
+// checkLazy rejects a query that has written since an effect, if its rows may never be fetched.
+func (h *host) checkLazy(fragment int, before *writeset.Effect) *tx.Reject {
+	if !h.Fragments[fragment].Lazy || h.s.LastEffect() == before ||
+		h.s.X.Rules.Has(legacy.SurplusWritingCalls) {
+		return nil
+	}
+	rej := tx.RejectSQL("0A000", "calling a function that writes in the query of a cursor, or of a "+
+		"loop that can be left early, is not supported")
+	rej.Hint = "Call it for each row after that has been fetched."
+	return rej
 }
 
 // checkAllowed rejects a statement that the routine, or the statement that has called it, cannot

@@ -55,16 +55,12 @@ func (s *connection) typeOIDs(ctx context.Context, list string) (out []uint32, e
 	if err != nil {
 		return nil, err
 	}
-	for i := range parts {
-		parts[i] = "NULL::" + parts[i]
-	}
-	p, err := s.inner.Prepare(ctx, "SELECT "+strings.Join(parts, ", "), nil)
-	if err != nil {
-		return nil, withoutPosition(err)
-	}
-	for _, c := range p.Columns() {
-		oid, _ := c.OnWire()
-		out = append(out, oid)
+	for _, name := range parts {
+		p, err := s.inner.Prepare(ctx, "SELECT NULL::"+name, nil)
+		if err != nil {
+			return nil, withoutPosition(err)
+		}
+		out = append(out, session.DeclaredOID(p))
 	}
 	return out, nil
 }

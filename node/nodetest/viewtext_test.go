@@ -84,6 +84,9 @@ func TestViewTextFollowsRenames(t *testing.T) {
 			views := []string{"aliased"}
 			n.write("CREATE VIEW aliased (a, b) AS SELECT id, net + 1 FROM price")
 			for i, q := range renamedQueries {
+				if !protocol.For(version).Has(legacy.WholeRowsMissColumns) { // it would prevent the renames
+					q = strings.Replace(q, "AS j FROM price", "AS j FROM (TABLE price) price", 1)
+				}
 				n.write(fmt.Sprintf("CREATE VIEW v%d AS %s", i, q))
 				if views = append(views, fmt.Sprint("v", i)); !strings.Contains(q, "base") {
 					n.write(fmt.Sprintf("CREATE MATERIALIZED VIEW m%d AS %s", i, q))

@@ -247,6 +247,9 @@ func (w *resultWriter) OnResume(check func() error) { w.resumed = check }
 
 // Notice sends a notice ahead of the rows that follow.
 func (w *resultWriter) Notice(n *Error) error {
+	if w.out.variables != nil && isBelow(n.Severity, w.out.variables("client_min_messages")) {
+		return nil
+	}
 	return w.out.send((*pgproto3.NoticeResponse)(errorResponse(n, "NOTICE")))
 }
 

@@ -24,6 +24,13 @@ var reportedVariables = []reportedVariable{
 	{"TimeZone", "timezone", "UTC"},
 }
 
+// isBelow reports whether client_min_messages suppresses a notice. INFO is always sent.
+func isBelow(severity, minimum string) bool {
+	notice := severity == "" || severity == "NOTICE"
+	return strings.EqualFold(minimum, "warning") && notice ||
+		strings.EqualFold(minimum, "error") && (notice || severity == "WARNING")
+}
+
 // reportVariables sends a ParameterStatus message for each variable that has changed since it was
 // last reported.
 func (c *conn) reportVariables() error {

@@ -2,7 +2,6 @@ package session
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
 	"weir/node/pgwire"
@@ -124,71 +123,4 @@ func firstInStringBody(f *catalog.Function, names []string) string {
 		}
 	}
 	return ""
-}
-
-// warnOfStandardBodies handles the opposite case. PostgreSQL resolves the names in a standard body
-// (RETURN or BEGIN ATOMIC) when the routine is created, and Weir at each call if the body has
-// statements. It warns when a relation that such a body may name loses that name, or gains columns
-// that the body may read implicitly. A refusal would let any routine keep a relation from changing.
-func warnOfStandardBodies(b *bound, out pgwire.RowWriter) error {
-	cat := b.state.Catalog()
-	freed, widened := changedNames(b.stmt, cat)
-	if len(freed)+len(widened) == 0 {
-		return nil
-	}
-	for _, f := range cat.Functions("") {
-		if !f.Interpreted() {
-			continue
-		}
-		r := f.Routine()
-		names := freed
-		if r.Atomic && implicitColumns.MatchString(r.Source) {
-			names = slices.Concat(freed, widened)
-		}
-		i := slices.IndexFunc(names, func(name string) bool { return slices.Contains(r.Names, name) })
-		if !r.Atomic || i < 0 {
-			continue
-		}
-		if err := out.Notice(&pgwire.Error{
-			Severity: "WARNING", SQLState: "01000",
-			Message: fmt.Sprintf("%s will use the relation and columns that %q has at each call, "+
-				"not those of its creation as in PostgreSQL", f.Signature(), names[i]),
-			Hint: "Check its body, and replace it if necessary.",
-		}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// implicitColumns matches NATURAL, and a * that is not the argument of an aggregate.
-var implicitColumns = regexp.MustCompile(`(?i)\bnatural\b|[^(]\*`)
-
-// changedNames returns the names of the relations that a statement drops, renames or moves, and of
-// those to which it adds columns.
-func changedNames(stmt sql.Statement, cat *catalog.Catalog) (freed, widened []string) {
-	var next *catalog.Relation
-	switch st := stmt.(type) {
-	case *sql.Drop:
-		for _, id := range st.Relations {
-			if r := cat.ByID(id); r != nil {
-				freed = append(freed, r.Name)
-			}
-		}
-	case *sql.Alter:
-		next = st.Relation
-	case *sql.AlterTable:
-		next = st.Relation
-	}
-	if next == nil {
-		return freed, nil
-	}
-	switch old := cat.ByID(next.ID); {
-	case old == nil:
-	case old.Name != next.Name || old.Schema != next.Schema:
-		freed = []string{old.Name}
-	case len(next.Columns) > len(old.Columns):
-		widened = []string{old.Name}
-	}
-	return freed, widened
 }

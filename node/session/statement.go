@@ -73,12 +73,8 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		return nil, err
 	}
 	text, oids = pgcatalog.WithoutVoid(text, oids)
-	if text != raw.Text {
-		again, err := plancache.Parse(text)
-		if err != nil {
-			return nil, err
-		}
-		raw, again[0].Settings, again[0].Custom = &again[0], raw.Settings, raw.Custom
+	if raw, err = withText(raw, text); err != nil {
+		return nil, err
 	}
 	oids = slices.Clone(oids)
 	for i, oid := range pgcatalog.OidParams(t.raw.Text) {
@@ -90,6 +86,12 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		}
 	}
 	state, err := t.s.stateFor(ctx, raw)
+	if err != nil {
+		return nil, err
+	}
+	if text, err = withDomainCasts(raw.Text, oids, state.Catalog()); err == nil {
+		raw, err = withText(raw, text)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -109,6 +111,19 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		p.cat, p.bound = b.state.Catalog(), b
 	}
 	return p, nil
+}
+
+// withText returns a statement with the settings of raw and the given text.
+func withText(raw *plancache.Raw, text string) (*plancache.Raw, error) {
+	if text == raw.Text {
+		return raw, nil
+	}
+	again, err := plancache.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	again[0].Settings, again[0].Custom = raw.Settings, raw.Custom
+	return &again[0], nil
 }
 
 // prepared is a prepared statement of a session.

@@ -21,7 +21,7 @@ type writeFunc func(
 func (p *prepared) write(
 	ctx context.Context, run writeFunc, b *bound, args []value.Datum, out pgwire.RowWriter,
 ) (tag string, err error) {
-	if err := warnOfStandardBodies(b, out); err != nil {
+	if err := checkStandardBodies(b); err != nil {
 		return "", err
 	}
 	if _, attach := b.stmt.(*sql.Attach); attach {

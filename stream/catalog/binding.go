@@ -7,6 +7,10 @@ import (
 // optionBindings is the option that stores the bindings of a definition.
 const optionBindings = "weir.bindings"
 
+// optionBodyBindings stores what the names in a routine's standard body meant at its creation.
+// Unlike those of optionBindings, these objects can be changed and dropped.
+const optionBodyBindings = "weir.body"
+
 // Class is the kind of object to which a name refers. The values are part of the encoding of
 // definitions.
 type Class uint8
@@ -38,7 +42,19 @@ const hasVersion = 0x80
 // Bindings returns the bindings stored by WithBindings. ok is false if none were stored, which
 // means that the definition predates protocol version 3.
 func (o Options) Bindings() (list []Binding, ok bool) {
-	text := o.Get(optionBindings)
+	return decodeBindings(o.Get(optionBindings))
+}
+
+// BodyBindings returns the bindings stored by WithBodyBindings.
+func (o Options) BodyBindings() []Binding {
+	list, _ := decodeBindings(o.Get(optionBodyBindings))
+	return list
+}
+
+// HasBodyBindings reports whether WithBodyBindings has stored a list, which may be empty.
+func (o Options) HasBodyBindings() bool { return o.Get(optionBodyBindings) != "" }
+
+func decodeBindings(text string) (list []Binding, ok bool) {
 	if text == "" {
 		return nil, false
 	}
@@ -58,6 +74,15 @@ func (o Options) Bindings() (list []Binding, ok bool) {
 
 // WithBindings returns a copy of the options that contains the given bindings.
 func (o Options) WithBindings(list []Binding) Options {
+	return o.With(optionBindings, encodeBindings(list))
+}
+
+// WithBodyBindings is like WithBindings for the names in a standard body.
+func (o Options) WithBodyBindings(list []Binding) Options {
+	return o.With(optionBodyBindings, encodeBindings(list))
+}
+
+func encodeBindings(list []Binding) string {
 	out := canon.AppendUvarint(nil, uint64(len(list)))
 	for _, b := range list {
 		if b.Version > 0 {
@@ -72,7 +97,7 @@ func (o Options) WithBindings(list []Binding) Options {
 			out = canon.AppendU32(out, b.Version)
 		}
 	}
-	return o.With(optionBindings, string(out))
+	return string(out)
 }
 
 // BindingBytes returns the size of the encoded bindings.

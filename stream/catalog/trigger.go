@@ -123,3 +123,7 @@ func (r *Relation) SetTriggers(list []Trigger) {
 	}
 	r.Options = r.Options.With(OptionTriggers, string(b))
 }
+
+// OptionActionsDisabled is set on a table between DISABLE TRIGGER ALL and ENABLE TRIGGER ALL, if
+// it takes part in a foreign key. A change of its rows that needs an action is then refused.
+const OptionActionsDisabled = "weir.actions_disabled"

@@ -47,6 +47,27 @@ func NewCompute(p *routine.Program, args, fragments *Row) Expr {
 	return &Call{Fn: volatile.Compute, Args: []Expr{code, args, fragments}, T: result}
 }
 
+// VolatileResult is the name of the last field of the fragments of a volatile computation.
+const VolatileResult = "volatile"
+
+// MustEvaluate reports whether e calls a volatile routine that only computes. As in PostgreSQL, a
+// column with such a call is computed, and can fail, even if nothing reads it.
+func MustEvaluate(e Expr) (found bool) {
+	Walk(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		if !ok || c.Fn != volatile.Compute {
+			return !found
+		}
+		last := ""
+		for f := range c.Args[2].Type().EachField() {
+			last = f.Name
+		}
+		found = found || last == VolatileResult
+		return false
+	})
+	return found
+}
+
 // NewVariable returns a call of volatile.Variable or volatile.Local.
 func NewVariable(f fn.Func, index int, t value.Type) Expr {
 	return &Call{Fn: f, Args: []Expr{letID(int64(index))}, T: t}

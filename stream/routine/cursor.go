@@ -75,7 +75,7 @@ func (m *machine) cursorStep(in *Instruction) *value.Error {
 	case Forget:
 		*c = cursor{}
 	case Count:
-		m.count = c.count
+		m.Count = c.count
 	case Close:
 		if !declared {
 			m.setFound(c.count > 0)
@@ -124,13 +124,13 @@ func (m *machine) fetch(c *cursor, variable, count int, absolute bool) *value.Er
 	default:
 		c.at = d.I
 	}
-	c.at, m.count = max(0, min(c.at, c.count+1)), 0
+	c.at, m.Count = max(0, min(c.at, c.count+1)), 0
 	if c.at >= 1 && c.at <= c.count {
 		m.Set(variable, c.row(), c.t)
-		m.count = 1
+		m.Count = 1
 	} else {
 		m.Set(variable, nullRow(c.t), c.t)
 	}
-	m.setFound(m.count > 0)
+	m.setFound(m.Count > 0)
 	return nil
 }

@@ -190,7 +190,7 @@ func (m *machine) diagnostic(in *Instruction) *value.Error {
 	option, stacked := StackedItems[item]
 	switch {
 	case item == RowCount:
-		m.Set(in.Args[0], value.NewInt8(m.count), value.Of(value.Int8))
+		m.Set(in.Args[0], value.NewInt8(m.Count), value.Of(value.Int8))
 		return nil
 	case stacked && len(m.caught) == 0:
 		return value.Errorf("0Z002",

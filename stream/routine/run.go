@@ -18,6 +18,7 @@ type Frame struct {
 	Types  []Type
 	// Emitted has the rows of RETURN NEXT and RETURN QUERY.
 	Emitted []value.Datum
+	Count   int64 // ROW_COUNT
 }
 
 // NewFrame returns a frame for p in which all variables but FOUND are NULL.
@@ -78,7 +79,6 @@ type machine struct {
 	cursors []cursor
 	tries   []try          // the blocks with handlers that have been entered, innermost last
 	caught  []*value.Error // the errors whose handlers are running, innermost last
-	count   int64          // ROW_COUNT
 	opened  []int          // the declared cursors that were opened inside the outermost try
 }
 
@@ -211,11 +211,11 @@ func (m *machine) execute(in *Instruction) *value.Error {
 	if err != nil {
 		return err
 	}
-	if m.count = res.Count; res.Kind != Utility {
+	if m.Count = res.Count; res.Kind != Utility {
 		m.setFound(res.Count > 0)
 	}
 	if in.Op == Into && res.Kind == Query { // PostgreSQL stops at the first row, or the second
-		m.count = min(m.count, 1+int64(in.Args[2]))
+		m.Count = min(m.Count, 1+int64(in.Args[2]))
 	}
 	returns, flag := res.Type.Kind != value.Null, in.Args[n-1] == 1
 	switch {

@@ -75,6 +75,10 @@ func (c *alteration) rebind(names []string, col int) error {
 		}
 		if expr.Calls(e, volatile.Compute) { // its text needs the function, which must stay
 			c.b.noteTemplate(template{check: true, name: k.Name}, condition, e.Type(), in)
+		} else if c.b.refuses(legacy.FunctionCopiesGoStale) &&
+			c.next.Options.Get(checkOption+k.Name) != "" {
+			return c.b.unsupported(c.at, "changing the type of a column whose check calls a function is",
+				"Drop the constraint "+parse.QuoteIdent(k.Name)+" first, and add it again afterwards.")
 		}
 		c.reprint(k)
 		c.st.Verify, c.recheck[k.Name] = true, true

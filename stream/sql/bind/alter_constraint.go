@@ -196,7 +196,8 @@ func (b *binder) uniqueIndex(
 	}
 	next := *r
 	u := catalog.Unique{Name: x.Name, NullsNotDistinct: s.NullsNotDistinct, Index: true, Where: where}
-	if catalog.HasExpression(x.Columns) {
+	if catalog.HasExpression(x.Columns) || // only this form records the calls of a predicate
+		b.calledFunctions() != nil && !b.rules.Has(legacy.FunctionCopiesGoStale) {
 		b.setKeys(&u, x.Columns)
 		u.Calls, u.AllowsDuplicates = b.calledFunctions(), !s.Unique
 	} else {

@@ -70,9 +70,8 @@ func (b *binder) alterTable(s *ast.AlterTableStmt) (statement.Statement, error) 
 	if len(b.params) > 0 {
 		return nil, b.errorf(0, stateNoParameter, "parameters are not allowed in a definition")
 	}
-	b.warnOfWholeRows(old, &next)
 	st.Relation = &next
-	return st, nil
+	return st, b.checkWholeRows(old, &next)
 }
 
 // missing reports whether a name means no relation.

@@ -248,7 +248,9 @@ func (c *alteration) end() (statement.Statement, error) {
 	if err := cmp.Or(c.checkSequencesUnused(), c.checkRetypedKeys()); err != nil {
 		return nil, err
 	}
-	c.b.warnOfWholeRows(c.old, c.next)
+	if err := c.b.checkWholeRows(c.old, c.next); err != nil {
+		return nil, err
+	}
 	c.st.Relation, c.st.KeptChecks = c.next, c.keptChecks()
 	if c.st.DropsColumn && !c.next.Versioned {
 		c.clearDropped()

@@ -108,7 +108,10 @@ func (b *binder) inline(
 	}
 	if f.Interpreted() {
 		call, err := b.interpretedCall(at, f, args, noType, c)
-		return scalar{expr: call, at: at}, err
+		if err != nil {
+			return scalar{}, err
+		}
+		return b.withArgumentCollation(scalar{expr: call, at: at}, args), nil
 	}
 	args, err := b.withDefaults(at, f, args, len(f.Args), c)
 	if err != nil {
@@ -118,10 +121,12 @@ func (b *binder) inline(
 	if err != nil {
 		return scalar{}, err
 	}
-	if err := b.rejectCollation(f.Name, args); err != nil {
+	if err := b.checkCollation(f, args); err != nil {
 		return scalar{}, err
 	}
-	b.warnOfCollation(f.Name, body, args)
+	if b.rules.Has(legacy.FunctionsIgnoreCollation) {
+		b.legacyCollationNotice(f.Name, body, args)
+	}
 	b.callsUDF = true
 	with := make([]expr.Expr, len(args))
 	var nulls []expr.Expr
@@ -157,7 +162,7 @@ func (b *binder) inline(
 	for _, bind := range slices.Backward(binds) {
 		out = bind(out)
 	}
-	return scalar{expr: out, at: at}, nil
+	return b.withArgumentCollation(scalar{expr: out, at: at}, args), nil
 }
 
 // countUses counts the inlined body and its duplicated arguments against the statement's limits.

@@ -94,7 +94,7 @@ func (b *binder) resolveKind(
 	if args, err = b.withDefaults(at, fn, args, len(fn.Args), c); err != nil {
 		return nil, nil, err
 	}
-	if err := b.rejectCollation(fn.Name, args); err != nil {
+	if err := b.checkCollation(fn, args); err != nil {
 		return nil, nil, err
 	}
 	for i, a := range args {

@@ -57,6 +57,9 @@ func (b *binder) checkDefinition(r *catalog.Relation, at int) error {
 	if err := b.applyDomains(r); err != nil {
 		return err
 	}
+	if err := b.checkNamedRowTypes(r); err != nil {
+		return err
+	}
 	b.storeTemplates(r)
 	seen := map[string]bool{}
 	for _, c := range r.Columns {

@@ -62,6 +62,9 @@ func (b *binder) createTableAs(s *ast.CreateTableAsStmt) (statement.Statement, e
 		}
 		r.Columns = append(r.Columns, catalog.Column{Name: names[i], Type: t})
 	}
+	if !b.rules.Has(legacy.TableAsLosesDomains) {
+		b.keepDomains(r, q, n)
+	}
 	r.NumberRows()
 	if err := b.checkDefinition(r, at); err != nil {
 		return nil, err

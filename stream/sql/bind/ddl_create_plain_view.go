@@ -112,6 +112,9 @@ func (b *binder) checkReplacePlain(r *catalog.Relation, at int) error {
 	if err := b.keepsColumns(old, r, at); err != nil {
 		return err
 	}
+	if err := b.checkWholeRows(old, r); err != nil {
+		return err
+	}
 	for i, c := range old.Columns {
 		r.Columns[i].Default = c.Default
 	}

@@ -62,6 +62,11 @@ func (b *binder) defineView(s *ast.CreateTableAsStmt) (statement.Statement, erro
 		if err := b.replaceable(r, n, rel.Location()); err != nil {
 			return nil, err
 		}
+		if old := b.catalog.ByID(r.ID); len(r.ShownColumns()) > len(old.ShownColumns()) {
+			if err := b.checkWholeRows(old, r); err != nil {
+				return nil, err
+			}
+		}
 	}
 	cutover, err := b.cutover(r)
 	if err != nil {

@@ -47,6 +47,23 @@ func (b *binder) functionUsers(functions []uint32) (out []*catalog.Relation) {
 	return out
 }
 
+// checkTemporaryCallers refuses to change functions of which a temporary relation has a copy.
+func (b *binder) checkTemporaryCallers(functions []uint32) error {
+	if !b.opts.Temporary || !b.catalog.HasTemporaries() {
+		return nil
+	}
+	for _, r := range b.catalog.All() {
+		if catalog.IsTemporary(r.ID) &&
+			slices.ContainsFunc(functions, func(id uint32) bool { return Calls(r, id) }) {
+			e := b.errorf(b.raw.Offset, stateDependents,
+				"cannot change a function that the temporary %s calls", b.dependent(r))
+			e.Hint = "Drop that first, and create it again afterwards."
+			return e
+		}
+	}
+	return nil
+}
+
 // withCallers returns the functions and all their direct and indirect callers, in topological
 // order: each function follows those that it calls.
 func (b *binder) withCallers(functions []uint32) (out []uint32) {
@@ -138,7 +155,7 @@ func (b *binder) dropOtherUsers(
 	}
 	st.Functions = all
 	b.cascadeNotice(cascaded)
-	return nil
+	return b.checkTemporaryCallers(all)
 }
 
 // moveFunction binds ALTER FUNCTION ... RENAME TO or SET SCHEMA. Exactly one of schema and name is

@@ -67,7 +67,7 @@ func (b *binder) rebindCallers(st *statement.CreateFunction) error {
 		}
 		st.Followers = append(st.Followers, follower)
 	}
-	return nil
+	return b.checkTemporaryCallers(changed)
 }
 
 // callerError adapts an error in a definition that calls the replaced function.

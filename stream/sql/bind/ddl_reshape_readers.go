@@ -250,7 +250,8 @@ func (b *binder) misfitOfText(f *catalog.Function, view *catalog.Relation) *misf
 			continue
 		}
 		for i, c := range view.FormerLayout(o.Version) {
-			if i < len(o.Columns) && !c.Hidden && c.In(view) < 0 && b.mayRead(f, o.Name, o.Columns[i]) {
+			if i < len(o.Columns) && !c.Hidden && c.In(view) < 0 &&
+				b.mayRead(string(f.Body), o.Name, o.Columns[i]) {
 				return &misfit{o.Columns[i]}
 			}
 		}

@@ -234,7 +234,7 @@ func (b *binder) checkColumnUnread(r *catalog.Relation, col int, verb string) er
 			} else if o.ID != r.ID {
 				continue
 			}
-			if i < len(o.Columns) && b.mayRead(f, o.Name, o.Columns[i]) {
+			if i < len(o.Columns) && b.mayRead(string(f.Body), o.Name, o.Columns[i]) {
 				e := b.errorf(b.raw.Offset, stateDependents,
 					"cannot %s column %s of table %s because other objects depend on it", verb,
 					parse.QuoteIdent(r.Columns[col].Name), parse.QuoteIdent(r.Name))
@@ -247,14 +247,14 @@ func (b *binder) checkColumnUnread(r *catalog.Relation, col int, verb string) er
 	return nil
 }
 
-// mayRead reports whether the text of a table function mentions a column, or reads columns of the
-// relation without naming them.
-func (b *binder) mayRead(f *catalog.Function, relation, column string) bool {
-	b.Pay(len(f.Body))
-	raws, err := parse.ParseAs(string(f.Body), parse.StoredSyntax(b.rules), b.Meter)
-	toks, _ := parse.Tokens(string(f.Body))
+// mayRead reports whether the text of a statement mentions one of some columns, or reads columns of
+// the relation without naming them.
+func (b *binder) mayRead(text, relation string, columns ...string) bool {
+	b.Pay(len(text) * (1 + len(columns)/16))
+	raws, err := parse.ParseAs(text, parse.StoredSyntax(b.rules), b.Meter)
+	toks, _ := parse.Tokens(text)
 	found := err != nil || slices.ContainsFunc(toks, func(t parse.Token) bool {
-		return t.Text == column && (t.Kind == parse.Word || t.Kind == parse.Quoted)
+		return (t.Kind == parse.Word || t.Kind == parse.Quoted) && slices.Contains(columns, t.Text)
 	})
 	if found {
 		return true

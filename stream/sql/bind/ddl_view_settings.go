@@ -44,11 +44,17 @@ const settingOption = "weir.setting."
 // statement's text again.
 func (b *binder) withBindings(o catalog.Options, list []catalog.Binding) catalog.Options {
 	if len(b.info.SettingUses) > 0 {
-		for _, name := range b.opts.Settings.Changed() {
-			o = o.With(settingOption+name, b.opts.Settings.Get(name))
-		}
+		o = b.withSettings(o)
 	}
 	return o.WithBindings(list)
+}
+
+// withSettings returns o extended with the settings that differ from their defaults.
+func (b *binder) withSettings(o catalog.Options) catalog.Options {
+	for _, name := range b.opts.Settings.Changed() {
+		o = o.With(settingOption+name, b.opts.Settings.Get(name))
+	}
+	return o
 }
 
 // RecordedSettings returns the settings that WithBindings or recordSettings has recorded in o.

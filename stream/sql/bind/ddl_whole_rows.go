@@ -3,42 +3,63 @@ package bind
 import (
 	"slices"
 	"strconv"
-	"strings"
 
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
 
-// wholeRowsNamed is the maximum number of objects that warnOfWholeRows names.
-const wholeRowsNamed = 8
+// refuses reports whether a statement is refused that gives a wrong result under a bug. A session
+// refuses it even where validators still accept it.
+func (b *binder) refuses(bug legacy.Bug) bool { return !b.rules.Has(bug) || b.opts.Temporary }
 
-// warnOfWholeRows names the stored whole-row references to a relation if its next definition adds
-// or renames columns. Unlike in PostgreSQL, they keep the fields with which they were bound. Only
-// sessions search for them, since validators discard the notices of the binder.
-func (b *binder) warnOfWholeRows(old, next *catalog.Relation) {
-	if !b.opts.Temporary || !slices.ContainsFunc(next.ShownColumns(), func(i int) bool {
-		return i >= len(old.Columns) || old.Columns[i].Name != next.Columns[i].Name
-	}) {
-		return
+// checkWholeRows refuses to add or rename columns of a relation while a definition refers to its
+// whole row. Unlike in PostgreSQL, that would keep the fields with which it was bound.
+func (b *binder) checkWholeRows(old, next *catalog.Relation) error {
+	if !b.refuses(legacy.WholeRowsMissColumns) ||
+		!slices.ContainsFunc(next.ShownColumns(), func(i int) bool {
+			return i >= len(old.Columns) || old.Columns[i].Name != next.Columns[i].Name
+		}) {
+		return nil
 	}
 	names := b.wholeRowParts(old, 0)
-	for _, r := range b.catalog.All() {
+	for _, r := range slices.Concat(b.catalog.All(), b.catalog.Successors()) {
 		b.PaySearch(len(r.Inputs) + len(r.Uses))
 		reads := slices.Contains(r.Inputs, old.ID) || slices.Contains(r.Uses, old.ID)
-		if reads && len(r.Plan) > 0 && len(names) <= wholeRowsNamed && b.readsWholeRow(r, old) {
+		if reads && len(r.Plan) > 0 && names == nil && b.readsWholeRow(r, old) {
 			names = append(names, b.dependent(r))
 		}
 	}
-	if len(names) > wholeRowsNamed {
-		names = append(names[:wholeRowsNamed], "others")
+	if names == nil {
+		return nil
 	}
-	if len(names) > 0 {
-		b.notice("01000", "whole-row references to "+strconv.Quote(old.Name)+
-			" keep its former columns in: "+strings.Join(names, ", "),
-			"Define them again, for example with CREATE OR REPLACE.")
+	e := b.errorf(b.raw.Offset, stateDependents,
+		"cannot add or rename a column of %q because %s uses its whole row", old.Name, names[0])
+	e.Hint = "List the columns there instead, or drop it first and create it again afterwards."
+	return e
+}
+
+// checkNamedRowTypes refuses the row type of a relation in the defaults and constraints of r, which
+// would keep its present fields. That of a column of r is protected from changes.
+func (b *binder) checkNamedRowTypes(r *catalog.Relation) error {
+	_, query := b.raw.Tree.(*ast.CreateTableAsStmt)
+	if query || r.Kind != catalog.Table && r.Kind != catalog.Stream ||
+		!b.refuses(legacy.WholeRowsMissColumns) {
+		return nil
 	}
+	for _, o := range b.info.Bindings {
+		named := b.catalog.ByID(o.ID)
+		if o.Class == catalog.ClassType && named != nil && named.Kind != catalog.Enum &&
+			!slices.Contains(catalog.Object{Relation: r}.Types(), o.ID) {
+			return b.unsupported(0, "the row type of "+named.Name+" in a default or constraint is",
+				"Use a composite type, or a trigger.")
+		}
+	}
+	return nil
 }
 
 // wholeRowParts describes the checks, indexes and policies of r that refer to its whole row, and
@@ -69,27 +90,21 @@ func (b *binder) wholeRowParts(r *catalog.Relation, fields int) (names []string)
 	return names
 }
 
-// readsWholeRow reports whether a view builds a record whose fields are named like the columns that
-// its input had when the view was created. Without a recorded binding, the current names are used.
+// readsWholeRow reports whether a view names the row type of its input, or builds a row of it. That
+// has a named type only for a permanent table. Otherwise any record with its column names counts.
 func (b *binder) readsWholeRow(view, input *catalog.Relation) (found bool) {
 	b.payOptions(view.Options, 1)
-	b.PaySearch(len(input.Columns))
 	bindings, _ := view.Options.Bindings()
-	at := slices.IndexFunc(bindings, func(o catalog.Binding) bool { return o.ID == input.ID })
-	if at >= 0 && bindings[at].Class == catalog.ClassType { // as in NULL::t
+	if slices.ContainsFunc(bindings, func(o catalog.Binding) bool { // as in NULL::t
+		return o.ID == input.ID && o.Class == catalog.ClassType
+	}) {
 		return true
 	}
-	var names []string
-	for _, i := range input.ShownColumns() {
-		if at < 0 {
-			names = append(names, input.Columns[i].Name)
-		} else if i < len(bindings[at].Columns) {
-			names = append(names, bindings[at].Columns[i])
-		}
-	}
+	unnamed := catalog.IsTemporary(input.ID) || input.Kind != catalog.Table
 	whole := func(e *expr.Row) bool {
-		return slices.EqualFunc(e.T.RecordFields(), names,
-			func(f value.Field, name string) bool { return f.Name == name })
+		return e.T.RowID() == input.ID || unnamed &&
+			slices.EqualFunc(e.T.RecordFields(), input.ShownColumns(),
+				func(f value.Field, i int) bool { return f.Name == input.Columns[i].Name })
 	}
 	plan.Walk(b.decode(view.Plan), func(n plan.Node) {
 		for _, e := range n.Scalars() {

@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -32,12 +33,18 @@ func (ch *changedRows) filterByPolicies(
 		return statement.Unrestricted, nil
 	}
 	out := statement.ByCommand
+	subquery := ret != nil && ret.Asked != nil // whether that reads the target is not known
 	if setReads || slices.ContainsFunc(ch.where, ch.readsTarget) ||
-		ret != nil && (ret.Asked != nil || slices.ContainsFunc(ret.Exprs, ch.readsTarget)) ||
+		subquery && !ch.b.refuses(legacy.ReturningSubquerySkipsRows) ||
+		ret != nil && !subquery && slices.ContainsFunc(ret.Exprs, ch.readsTarget) ||
 		slices.ContainsFunc(ch.b.outerRefs, func(o outerRef) bool {
 			return o.space == ch.list.space && o.expr != nil && ch.readsTarget(o.expr)
 		}) {
 		out = statement.ByCommandAndSelect
+	} else if subquery {
+		return out, ch.b.unsupported(0,
+			"a subquery in RETURNING under row security, unless WHERE or SET reads the table, is",
+			"Move RETURNING into a WITH query, and the subquery into the query that reads it.")
 	}
 	ch.scan.Policies = def.ActivePolicies()
 	filter, err := ch.b.bindPolicies(def, set, ch.scan.Through, func(s policy.Set) []expr.Expr {

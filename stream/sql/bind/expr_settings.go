@@ -48,7 +48,11 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 		}
 		return d, nil
 	}
-	d, err := b.parseUnder(b.opts.Settings, text, t)
+	settings := b.opts.Settings
+	if b.inStandardBody() {
+		settings = RecordedSettings(b.routine.unit.Function.Options)
+	}
+	d, err := b.parseUnder(settings, text, t)
 	if err != nil {
 		return d, err
 	}

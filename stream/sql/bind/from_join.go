@@ -268,6 +268,11 @@ func (b *binder) outerJoin(
 	case ast.JOIN_FULL:
 		kind = plan.FullJoin
 	}
+	if kind == plan.LeftJoin {
+		if err := b.checkWritingSide(rf, r); err != nil {
+			return nil, err
+		}
+	}
 	on, err := b.outerOn(f.space, kind, l, r, conds, j.Location())
 	if err != nil {
 		return nil, err

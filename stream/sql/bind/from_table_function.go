@@ -80,6 +80,9 @@ func (b *binder) expandCall(f *catalog.Function, args []scalar, at int) (plan.No
 		b.Pay(columnTicks + len(o.Columns))
 		switch callee := b.catalog.FunctionByID(o.ID); {
 		case o.Class == catalog.ClassRelation:
+			if b.missesAddedColumn(f, o) {
+				return nil, changedSinceCreation(f, o.Name)
+			}
 		case o.Class == catalog.ClassFunction && callee != nil:
 			b.info.Callable = append(b.info.Callable, callee.Named())
 		case o.Class == catalog.ClassType && b.catalog.ByID(o.ID) != nil:
@@ -119,6 +122,23 @@ func (b *binder) expandCall(f *catalog.Function, args []scalar, at int) (plan.No
 	}
 	known, err := b.allKnown(args)
 	return &plan.Filter{Input: node, Pred: known}, err
+}
+
+// missesAddedColumn reports whether a session calls a table function whose body, in PostgreSQL,
+// may read a column that has been added to a relation since o was recorded.
+func (b *binder) missesAddedColumn(f *catalog.Function, o catalog.Binding) bool {
+	r := b.catalog.ByID(o.ID)
+	if !b.opts.Temporary || r == nil || b.opts.Bindings != nil && b.expansion == nil {
+		return false
+	}
+	var added []string
+	former := formerNames(o, r)
+	for _, i := range r.ShownColumns() {
+		if i >= len(former) || former[i] == "" {
+			added = append(added, r.Columns[i].Name)
+		}
+	}
+	return added != nil && b.mayRead(string(f.Body), o.Name, added...)
 }
 
 // outerValues returns the references to outer rows in the arguments of a call.

@@ -1,6 +1,8 @@
 package bind
 
 import (
+	"slices"
+
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
@@ -31,7 +33,7 @@ func (b *binder) subLink(e *ast.SubLink, c *exprContext) (scalar, error) {
 	}
 	switch e.SubLinkType {
 	case ast.EXISTS_SUBLINK:
-		return scalar{expr: b.exists(n, at), at: at}, nil
+		return scalar{expr: b.exists(withoutUnusedCalls(n), at), at: at}, nil
 	case ast.EXPR_SUBLINK:
 		if err := b.checkWidth(n, 1, at); err != nil {
 			return scalar{}, err
@@ -45,6 +47,22 @@ func (b *binder) subLink(e *ast.SubLink, c *exprContext) (scalar, error) {
 	}
 	return scalar{}, b.unsupported(at, "this kind of subquery is",
 		"Use a scalar subquery, EXISTS, IN, ANY, ALL or ARRAY with a SELECT.")
+}
+
+// withoutUnusedCalls removes the calls that would be evaluated although EXISTS, as in PostgreSQL,
+// ignores its select list.
+func withoutUnusedCalls(n plan.Node) plan.Node {
+	p, ok := n.(*plan.Project)
+	if !ok || !slices.ContainsFunc(p.Exprs, expr.MustEvaluate) {
+		return n
+	}
+	list := slices.Clone(p.Exprs)
+	for i, e := range list {
+		if expr.MustEvaluate(e) {
+			list[i] = expr.Const{T: e.Type()}
+		}
+	}
+	return p.WithScalars(list)
 }
 
 // subqueryIn checks that the context allows a subquery, and returns the subquery's syntax tree.

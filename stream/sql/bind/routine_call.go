@@ -119,7 +119,7 @@ func (b *binder) interpretedCall(
 	if err == nil && result == noType {
 		result, err = b.currentType(f.Result, r.ResultOf)
 	}
-	if err = cmp.Or(err, b.rejectCollation(f.Name, args)); err != nil {
+	if err = cmp.Or(err, b.checkCollation(f, args)); err != nil {
 		return nil, err
 	}
 	var list []expr.Expr

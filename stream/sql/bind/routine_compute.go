@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/internal/substr"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
@@ -55,8 +56,12 @@ func (b *binder) compileComputation(f *catalog.Function, r *catalog.Routine, u *
 			c.fragments[i] = boolConst(false)
 		}
 	}
-	given, fragments := plainRow(args), plainRow(append(c.fragments,
-		expr.NewVariable(volatile.Local, u.Result, f.Result)))
+	result := ""
+	if r.Volatility == "volatile" && !b.rules.Has(legacy.UnusedCallsSkipped) {
+		result = expr.VolatileResult
+	}
+	given, fragments := plainRow(args, ""), plainRow(append(c.fragments,
+		expr.NewVariable(volatile.Local, u.Result, f.Result)), result)
 	if given == nil || fragments == nil {
 		return
 	}
@@ -125,11 +130,15 @@ func computingFunction(cat *catalog.Catalog, call *expr.Call) *catalog.Function 
 	return found[0]
 }
 
-// plainRow returns a row of expressions, or nil if that exceeds a limit.
-func plainRow(list []expr.Expr) *expr.Row {
+// plainRow returns a row of expressions, or nil if that exceeds a limit. last names its last field,
+// unless it is empty.
+func plainRow(list []expr.Expr, last string) *expr.Row {
 	fields := make([]value.Field, len(list))
 	for i, e := range list {
 		fields[i] = value.Field{Name: "f" + strconv.Itoa(i+1), Type: e.Type()}
+	}
+	if last != "" {
+		fields[len(fields)-1].Name = last
 	}
 	t, err := value.RecordOf(fields)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/fn"
 	"weir/stream/fn/library"
@@ -105,6 +106,9 @@ func (b *binder) defineRoutine(s *ast.CreateFunctionStmt, language string) (
 	}
 	if f.Body == nil {
 		f.Options = b.withBindings(f.Options, signature)
+	}
+	if f.Body == nil && r.Atomic && !b.rules.Has(legacy.StandardBodiesBindLate) {
+		b.recordStandardBody(f, r)
 	}
 	if b.opts.CheckBodies && language == "sql" && !b.inStoredText() {
 		err = b.checkSQLBody(f, r, u)
@@ -434,10 +438,14 @@ func (b *binder) alterFunction(s *ast.AlterFunctionStmt) (statement.Statement, e
 		}
 		return sub.createFunction(create)
 	})
-	if err == nil {
-		st.(*statement.CreateFunction).Alters = true
+	if err != nil {
+		return nil, err
 	}
-	return st, err
+	altered := st.(*statement.CreateFunction)
+	if altered.Alters = true; old.Options.HasBodyBindings() { // its names keep their meaning
+		altered.Function.Options = altered.Function.Options.WithBodyBindings(old.Options.BodyBindings())
+	}
+	return altered, nil
 }
 
 // along makes a binder of a stored definition resolve names that it has not recorded through a

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -62,6 +63,9 @@ func Fragment(
 			if out.Statement, err = b.ignoringStorage(); err == nil {
 				_, err = statement.RowType(out.Statement)
 			}
+			if err == nil && !b.rules.Has(legacy.RecordsLoseDomains) {
+				out.Domains = b.resultDomains(out.Statement)
+			}
 			return err
 		})
 		if err == nil && fr.Use != plpgsql.Statement {
@@ -70,6 +74,9 @@ func Fragment(
 			}
 			err = bindWith(evaluate)
 		}
+	}
+	if fr.rebound != "" {
+		return nil, changedSinceCreation(u.Function, fr.rebound)
 	}
 	slices.Sort(fr.uses)
 	out.Uses = slices.Compact(fr.uses)
@@ -295,7 +302,7 @@ func (b *binder) assignVariable(s scalar, c *exprContext) (e expr.Expr, t routin
 	} else {
 		e, err = b.assignPath(fr.variable(fr.Target, 0), path, s, c)
 	}
-	if err == nil {
+	if err == nil && (path == nil || b.checksWholeRow(t.Type)) {
 		e, err = b.checkDomains(e, t.Of)
 	}
 	return e, t, err

@@ -9,6 +9,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/routine"
@@ -336,10 +337,15 @@ var triggerStates = map[ast.AlterTableType]byte{
 
 // enableTriggers binds ENABLE and DISABLE TRIGGER. Foreign keys are always enforced.
 func (c *alteration) enableTriggers(cmd *ast.AlterTableCmd) error {
-	if cmd.Subtype == ast.AT_DisableTrigAll &&
+	if cmd.Subtype == ast.AT_EnableTrigAll {
+		c.next.Options = c.next.Options.With(catalog.OptionActionsDisabled, "")
+	} else if cmd.Subtype == ast.AT_DisableTrigAll &&
 		len(c.old.References)+len(c.b.catalog.ReferredBy(c.old.ID)) > 0 {
-		c.b.notice("01000", "foreign keys and their actions cannot be disabled",
-			"Drop the constraint, and add it again afterwards.")
+		if c.b.rules.Has(legacy.DisabledActionsRun) {
+			c.b.legacyDisabledKeysNotice()
+		} else {
+			c.next.Options = c.next.Options.With(catalog.OptionActionsDisabled, "true")
+		}
 	}
 	return c.editTriggers(func(t *triggers) (err error) {
 		for i := range t.list {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/volatile"
@@ -26,6 +27,9 @@ type frame struct {
 	uses  []int             // see statement.Fragment.Uses
 
 	references *[]statement.Reference // nil unless the statement has statement.Options.Variables
+
+	recorded []catalog.Binding // the BodyBindings of the routine, once they are needed
+	rebound  string            // a name that has changed its meaning since then, or ""
 }
 
 func (fr *frame) typeOf(v int) routine.Type {
@@ -197,7 +201,11 @@ func (b *binder) assignPath(old scalar, path []ast.Node, s scalar, c *exprContex
 			b.PayExpr(old.expr)
 			e = &expr.Field{Arg: old.expr, Index: i, T: f.Type}
 			if f.Name == name.SVal && !found {
-				if e, err = b.assignPath(scalar{expr: e}, path[1:], s, c); err != nil {
+				if e, err = b.assignPath(scalar{expr: e}, path[1:], s, c); err == nil &&
+					!b.checksWholeRow(old.typ()) {
+					e, err = b.checkDomains(e, f.Domain)
+				}
+				if err != nil {
 					return nil, err
 				}
 				found = true
@@ -224,6 +232,12 @@ func (b *binder) assignPath(old scalar, path []ast.Node, s scalar, c *exprContex
 	return b.assignPart(&ast.ResTarget{Indirection: ast.NewNodeList(path[:n]...)},
 		catalog.Column{Name: b.routine.unit.Variables[b.routine.Target].Name, Type: old.typ()}, old.expr,
 		scalar{expr: part.expr}, c)
+}
+
+// checksWholeRow reports whether an assignment to a field checks the domains of all fields. Those
+// of a query's row can be NULL whatever their domain, as after an outer join.
+func (b *binder) checksWholeRow(t value.Type) bool {
+	return t.Kind != value.Record || t.RowID() != 0 || b.rules.Has(legacy.RecordsLoseDomains)
 }
 
 // convert coerces s as an assignment in PL/pgSQL does: by an assignment cast if there is one, and

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/plan"
 )
@@ -107,12 +108,26 @@ func (t *joining) filterBeforeWrites(it fromItem, conds []expr.Expr) ([]expr.Exp
 }
 
 // checkWritingItems refuses conditions on the items of a FROM list that write for each of their own
-// rows.
+// rows, and joins in which PostgreSQL need not run such an item.
 func (b *binder) checkWritingItems(f *fromList) error {
 	for _, it := range f.items {
 		if len(f.conds) > 0 && b.writes(it.node, writingCalls{perRow: true, skipWith: true}) {
 			return b.refuseWritingCall(it.at, "for rows that an outer condition filters")
 		}
+		if len(f.items) > 1 {
+			if err := b.checkWritingSide(f, it); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkWritingSide refuses an item of a join that writes, unless it is LATERAL.
+func (b *binder) checkWritingSide(f *fromList, it fromItem) error {
+	if !b.rules.Has(legacy.SurplusWritingCalls) && b.writes(it.node, writingCalls{skipWith: true}) &&
+		len(b.outerColumns(f.space, it.node)) == 0 {
+		return b.refuseWritingCall(it.at, "in a join whose other side may have no rows")
 	}
 	return nil
 }

@@ -19,6 +19,7 @@ func (b *binder) noteBinding(class catalog.Class, schema, name string, id uint32
 	if !b.rules.Supports(feature.StoredBindings) {
 		return nil
 	}
+	b.compareWithCreation(class, schema, name, id)
 	b.PaySearch(len(b.info.Bindings))
 	if slices.ContainsFunc(b.info.Bindings, func(o catalog.Binding) bool {
 		return o.ID == id && o.Schema == schema && o.Name == name
@@ -35,18 +36,24 @@ func (b *binder) noteBinding(class catalog.Class, schema, name string, id uint32
 func (b *binder) noteRelation(schema, name string, r *catalog.Relation) {
 	inWhen := b.routine != nil && b.routine.ListsLiterals && r.Sequence != nil
 	if !b.inView && !b.inPlainView && b.function == nil && !inWhen {
+		b.compareWithCreation(catalog.ClassRelation, schema, name, r.ID)
 		return
 	}
 	if noted := b.noteBinding(catalog.ClassRelation, schema, name, r.ID); noted != nil {
-		if b.Pay(len(r.Columns)); r.WasReshaped() {
-			noted.Version = r.Version
+		b.noteColumns(noted, r)
+	}
+}
+
+// noteColumns records the current column names of a relation in its binding.
+func (b *binder) noteColumns(o *catalog.Binding, r *catalog.Relation) {
+	if b.Pay(len(r.Columns)); r.WasReshaped() {
+		o.Version = r.Version
+	}
+	for _, c := range r.Columns {
+		if c.Dropped() {
+			c.Name = ""
 		}
-		for _, c := range r.Columns {
-			if c.Dropped() {
-				c.Name = ""
-			}
-			noted.Columns = append(noted.Columns, c.Name)
-		}
+		o.Columns = append(o.Columns, c.Name)
 	}
 }
 

@@ -1,12 +1,15 @@
 package bind
 
 import (
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/substr"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/texts"
@@ -223,17 +226,38 @@ func (b *binder) rejectCollation(what string, args []scalar) error {
 	return nil
 }
 
-// warnOfCollation warns if the body of a function would treat letters differently under the
-// collation of an argument. Unlike in PostgreSQL, the body was bound without it.
-func (b *binder) warnOfCollation(function string, body expr.Expr, args []scalar) {
-	if slices.ContainsFunc(args, func(s scalar) bool { return s.typ().Collation() > 0 }) &&
-		!walkWhile(body, func(e expr.Expr) bool {
-			call, ok := e.(*expr.Call)
-			return !ok || !strings.Contains(string(call.Fn), fn.UnicodeVariant)
-		}) {
-		b.notice("01000", "function "+function+` ignores COLLATE "C" of its argument`,
-			`Write COLLATE "C" in its body, or COLLATE "default" after the argument.`)
+// dependsOnCollation matches the functions and operators whose result for non-ASCII letters differs
+// under "C".
+var dependsOnCollation = regexp.MustCompile(
+	`(?i)\b(lower|upper|initcap|casefold|ilike|similar|regexp_\w+)\b|~`)
+
+// checkCollation rejects arguments with a collation that the body of f may depend on, since that is
+// bound without it.
+func (b *binder) checkCollation(f *catalog.Function, args []scalar) error {
+	if err := b.rejectCollation(f.Name, args); err != nil {
+		return err
 	}
+	i := slices.IndexFunc(args, func(s scalar) bool { return s.typ().Collation() > 0 })
+	if i < 0 || !b.refuses(legacy.FunctionsIgnoreCollation) || b.inStoredText() {
+		return nil
+	}
+	b.Pay(len(f.SQL) + len(f.Body)/8)
+	bound := len(f.Body) > 0 && f.Kind() != catalog.TableFunction
+	if bound && !substr.ContainsBytes(f.Body, []byte(fn.UnicodeVariant)) ||
+		!bound && !dependsOnCollation.MatchString(f.SQL) {
+		return nil
+	}
+	return b.unsupported(args[i].at, `COLLATE "C" in an argument of `+f.Name+" is",
+		`Write COLLATE "default" after the argument, and COLLATE "C" in the body where it is meant.`)
+}
+
+// withArgumentCollation gives the result of a user's function the collation of its arguments.
+func (b *binder) withArgumentCollation(s scalar, args []scalar) scalar {
+	if b.rules.Has(legacy.FunctionsIgnoreCollation) || b.inStoredText() ||
+		!slices.ContainsFunc(args, func(a scalar) bool { return a.typ().Collation() > 0 }) {
+		return s
+	}
+	return withCollation(s, value.CollationC) // checkCollation has rejected all others
 }
 
 // checkPatterns rejects linguistic collations in the input of MATCH_RECOGNIZE, which breaks ties

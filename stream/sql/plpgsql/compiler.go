@@ -84,7 +84,7 @@ func (c *compiler) compile(name string, body func()) (_ *Unit, err error) {
 	if c.tokens, err = parse.Tokens(c.source); err != nil {
 		return nil, err
 	}
-	c.Unit = &Unit{Program: &routine.Program{Name: name}}
+	c.Unit = &Unit{Function: c.f, Program: &routine.Program{Name: name}}
 	c.declareParameters()
 	c.open = []construct{{}}
 	body()

@@ -10,7 +10,8 @@ import (
 func (c *compiler) loop(label string) {
 	defer func(s *Scope) { c.scope = s }(c.scope)
 	c.scope = c.scope.with(label, -1)
-	k := construct{label: label, loop: true, top: len(c.Program.Code)}
+	start := len(c.Program.Code)
+	k := construct{label: label, loop: true, top: start}
 	switch {
 	case c.is("loop"):
 		c.at("at LOOP")
@@ -28,7 +29,10 @@ func (c *compiler) loop(label string) {
 	}
 	c.expect("loop")
 	place, closeLoop := c.place, c.enter(k)
-	c.statements()
+	exits := c.exitCount()
+	if c.statements(); c.exitCount() > exits {
+		c.markLazy(c.Program.Code[start:k.top])
+	}
 	c.place = place
 	c.emit(routine.Jump, k.top)
 	if closeLoop(); k.leave != nil {
@@ -36,6 +40,23 @@ func (c *compiler) loop(label string) {
 	}
 	c.expect("end", "loop")
 	c.endLabel(label)
+}
+
+// exitCount returns the number of jumps out of the enclosing constructs.
+func (c *compiler) exitCount() (n int) {
+	for _, k := range c.open {
+		n += len(k.exits)
+	}
+	return n
+}
+
+// markLazy sets Fragment.Lazy for the queries that some instructions open.
+func (c *compiler) markLazy(code []routine.Instruction) {
+	for _, in := range code {
+		if in.Op == routine.Open {
+			c.Fragments[in.Args[1]].Lazy = true
+		}
+	}
 }
 
 // forHeader compiles what stands between FOR and LOOP, and returns the instruction Next.
@@ -190,7 +211,8 @@ func (c *compiler) boundQuery(k *cursor) int {
 func (c *compiler) cursorStatement() {
 	switch word := c.name(); word {
 	case "open":
-		k := c.cursorName()
+		k, start := c.cursorName(), len(c.Program.Code)
+		defer func() { c.markLazy(c.Program.Code[start:]) }()
 		if k.query >= 0 {
 			c.emitText(routine.Open, []string{k.name}, k.number, c.boundQuery(k))
 			return

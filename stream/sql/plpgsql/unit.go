@@ -1,11 +1,13 @@
 package plpgsql
 
 import (
+	"weir/stream/catalog"
 	"weir/stream/routine"
 )
 
 // Unit is a compiled body. It is immutable. Its first variables are the routine's parameters.
 type Unit struct {
+	Function  *catalog.Function // has no name for a DO block or a condition
 	Program   *routine.Program
 	Variables []Variable
 	Fragments []Fragment
@@ -72,6 +74,9 @@ type Fragment struct {
 	Exact bool
 	// FirstRow is set for a statement that PostgreSQL stops after its first row.
 	FirstRow bool
+	// Lazy is set for the query of a cursor, or of a loop that can be left early. PostgreSQL computes
+	// its rows as they are fetched.
+	Lazy bool
 	// TypeName is a type as SQL names it. Like has the parts of the name before %TYPE.
 	TypeName string
 	Like     []string

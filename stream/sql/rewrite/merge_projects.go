@@ -25,7 +25,7 @@ func (r rewriter) mergeProjects(n plan.Node) plan.Node {
 		})
 	}
 	for i, e := range inner.Exprs {
-		if uses[i] > 1 && !leaf(e) {
+		if uses[i] > 1 && !leaf(e) || uses[i] == 0 && expr.MustEvaluate(e) {
 			return n
 		}
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // pruneColumns drops columns that nobody reads, down to the scans. An expression that nobody
-// reads is not evaluated and cannot fail.
+// reads is not evaluated and cannot fail, unless expr.MustEvaluate holds.
 func (r rewriter) pruneColumns(n plan.Node) plan.Node {
 	r.PayDerive(n) // for the keys below windows, and the common input of grouping sets
 	need := make([]bool, plan.Width(n))
@@ -191,9 +191,10 @@ func pruneScan(n *plan.Scan, need []bool) (plan.Node, moved) {
 }
 
 func pruneProject(n *plan.Project, need []bool) (plan.Node, moved) {
+	need = append([]bool(nil), need...)
 	below := make([]bool, plan.Width(n.Input))
 	for i, e := range n.Exprs {
-		if need[i] {
+		if need[i] = need[i] || expr.MustEvaluate(e); need[i] {
 			want(below, e)
 		}
 	}

@@ -58,6 +58,8 @@ type Fragment struct {
 	Type routine.Type // of Expr
 	// Uses lists the variables on whose types the result depends.
 	Uses []int
+	// Domains has the domain, or 0, of each column that Statement returns. It is nil if unknown.
+	Domains []uint32
 }
 
 // MapExprs returns a copy of a query, an INSERT, UPDATE, DELETE or MERGE, or a CREATE TABLE AS,
@@ -178,13 +180,15 @@ func (f *Fragment) RowType() value.Type {
 	if f.Statement == nil {
 		return f.Type.Type
 	}
-	t, _ := RowType(f.Statement) // the binder has checked it
+	t, _ := rowType(f.Statement, f.Domains) // the binder has checked it
 	return t
 }
 
 // RowType returns the record type of the rows that a statement returns. Its Kind is Null if there
 // are none.
-func RowType(stmt Statement) (value.Type, error) {
+func RowType(stmt Statement) (value.Type, error) { return rowType(stmt, nil) }
+
+func rowType(stmt Statement, domains []uint32) (value.Type, error) {
 	var columns []plan.Field
 	if q, ok := stmt.(*Select); ok && (q.Command == "" || q.Columns != nil) {
 		columns = q.Columns
@@ -195,7 +199,9 @@ func RowType(stmt Statement) (value.Type, error) {
 	}
 	fields := make([]value.Field, len(columns))
 	for i, c := range columns {
-		fields[i] = value.Field{Name: c.Name, Type: c.Type}
+		if fields[i] = (value.Field{Name: c.Name, Type: c.Type}); i < len(domains) {
+			fields[i].Domain = domains[i]
+		}
 	}
 	t, err := value.RecordOf(fields)
 	if err != nil {

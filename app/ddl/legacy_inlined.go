@@ -20,11 +20,49 @@ const (
 	copiesSearched = 4 << 20
 )
 
+// checkOldCopies refuses to replace a function that a view or function of its owner may have
+// inlined before protocol version 3. These record no calls, so they cannot follow.
+func (d *Runner) checkOldCopies(f *catalog.Function) *tx.Reject {
+	if d.s.X.Rules.Has(legacy.FunctionCopiesGoStale) {
+		return nil
+	}
+	user := ""
+	note := func(name, owner, text string, options catalog.Options) {
+		if owner != f.Owner || options.BindingBytes() > 0 {
+			return
+		}
+		if d.s.Budget.Take(int64(len(text) >> 10)); name != f.Name && mentions(text, f.Name) {
+			user = name
+		}
+	}
+	d.s.ChargeCatalog(1)
+	for _, r := range d.s.Catalog().All() {
+		if r.Of == 0 && (r.Kind == catalog.View || r.Kind == catalog.PlainView) {
+			note(r.Name, r.Owner, r.SQL, r.Options)
+		}
+	}
+	for _, o := range d.s.Catalog().Functions("") {
+		if o.Module() == nil && !o.IsModel() {
+			note(o.Name, o.Owner, strings.ToLower(o.SQL), o.Options)
+		}
+	}
+	if user == "" {
+		return nil
+	}
+	rej := tx.RejectSQL("0A000", fmt.Sprintf("cannot replace function %s because %q, which was "+
+		"defined before protocol version 3, would keep its old body", f.Signature(), user))
+	rej.Hint = "Define that again first, with CREATE OR REPLACE."
+	return rej
+}
+
 // warnOfCopies adds a notice that names the definitions which still contain an inlined copy of a
 // function that was just replaced, renamed or dropped. These are temporary definitions, index
 // predicates, and definitions from before protocol version 3, which record no calls and are found
 // by a text search.
 func (d *Runner) warnOfCopies(functions []*catalog.Function) {
+	if !d.s.X.Rules.Has(legacy.FunctionCopiesGoStale) {
+		return
+	}
 	cat, left := d.s.Catalog(), copiesSearched
 	var names []string
 	for _, f := range functions {

@@ -1,0 +1,97 @@
+package bind
+
+import (
+	"cmp"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/stream/catalog"
+	"weir/stream/expr"
+	"weir/stream/fn/library"
+	"weir/stream/plan"
+	"weir/stream/sql/statement"
+)
+
+// Plans have only base types. Record variables and CREATE TABLE AS need the domains of a result all
+// the same, so they are found by following its columns to where they come from.
+
+// resultDomains returns the domain, or 0, of each column that a statement returns.
+func (b *binder) resultDomains(st statement.Statement) (domains []uint32) {
+	if q, ok := st.(*statement.Select); ok && q.Command == "" {
+		for _, col := range plan.Visible(q.Plan.Schema()) {
+			domains = append(domains, b.columnDomain(q.Plan, col))
+		}
+	} else if r := statement.Returns(st); r != nil && r.Asked == nil {
+		target := b.catalog.ByID(statement.Target(st))
+		for _, e := range r.Exprs {
+			domain := castDomain(e)
+			if c, ok := e.(expr.Column); ok && target != nil && c.Index < len(target.Columns) {
+				domain = target.Columns[c.Index].Domain
+			}
+			domains = append(domains, domain)
+		}
+	}
+	return domains
+}
+
+// keepDomains gives the columns of r the domains of the query q, whose plan is n.
+func (b *binder) keepDomains(r *catalog.Relation, q *ast.SelectStmt, n plan.Node) {
+	casts := map[string]uint32{} // one to the base type leaves no trace in the plan
+	for _, item := range Items(q.TargetList) {
+		t := item.(*ast.ResTarget)
+		if cast, ok := StripParens(t.Val).(*ast.TypeCast); ok {
+			casts[cmp.Or(t.Name, OutputName(t.Val))] = b.domainNamed(cast.TypeName)
+		}
+	}
+	fields := n.Schema()
+	for i, col := range plan.Visible(fields) {
+		domain, cast := casts[fields[col].Name]
+		if !cast {
+			domain = b.columnDomain(n, col)
+		}
+		c := &r.Columns[i]
+		if d := b.catalog.ByID(domain); d != nil &&
+			(d.Type() == c.Type || d.Type() == ElementOf(c.Type)) {
+			c.Domain = domain
+		}
+	}
+}
+
+// columnDomain returns the domain of a column of n, or 0.
+func (b *binder) columnDomain(n plan.Node, col int) uint32 {
+	b.Pay(exprTicks)
+	switch n := n.(type) {
+	case *plan.Scan:
+		if r := b.catalog.ByID(n.Relation); r != nil && n.Columns[col] < len(r.Columns) {
+			return r.Columns[n.Columns[col]].Domain
+		}
+	case *plan.Project:
+		if c, ok := n.Exprs[col].(expr.Column); ok {
+			return b.columnDomain(n.Input, c.Index)
+		}
+		return castDomain(n.Exprs[col])
+	case *plan.Aggregate:
+		if col < len(n.GroupBy) {
+			return b.columnDomain(n.Input, n.GroupBy[col])
+		}
+	case *plan.Filter, *plan.Sort, *plan.TopN, *plan.Once, *plan.Join, *plan.Over, *plan.Flatten:
+		for _, in := range n.Children() { // these have the columns of their inputs, and then their own
+			width := plan.Width(in)
+			if b.Pay(width); col < width {
+				return b.columnDomain(in, col)
+			}
+			col -= width
+		}
+	}
+	return 0
+}
+
+// castDomain returns the domain to which, or to whose array, e is a cast, or 0.
+func castDomain(e expr.Expr) uint32 {
+	call, ok := e.(*expr.Call)
+	if !ok || call.Fn != library.Checked {
+		return 0
+	}
+	id, _ := call.Args[2].(expr.Const)
+	return uint32(max(id.D.I, -id.D.I))
+}
