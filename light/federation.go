@@ -144,15 +144,15 @@ func (f *federation) HasRole(string) (bool, error) { return true, nil }
 func (f *federation) AcceptsAnyRole() {}
 
 // Lag implements session.Freshness with the greatest lag of any member.
-func (f *federation) Lag(ctx context.Context, limit time.Duration) (time.Duration, bool) {
+func (f *federation) Lag(ctx context.Context, limit time.Duration) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // Newest reports a network without a header
 	defer cancel()
 	lags := make([]time.Duration, len(f.members))
 	_ = f.each(func(i int, l *Light) error {
-		lags[i], _ = freshness{l.Follower}.Lag(ctx, limit)
+		lags[i] = freshness{l.Follower}.Lag(ctx, limit)
 		return nil
 	})
-	return slices.Max(lags), slices.Max(lags) > WarnLag
+	return slices.Max(lags)
 }
 
 // Sync implements session.Freshness.

@@ -12,9 +12,9 @@ import (
 	"weir/node/session"
 )
 
-// WarnLag is the age of the newest header above which a light node warns its readers. On an idle
-// network a header is up to three block intervals old when the next one is fetched.
-const WarnLag = 15 * time.Second
+// MaxLag is the age of the newest header above which a light node refuses reads by default. On an
+// idle network a header is up to three block intervals old when the next one is fetched.
+const MaxLag = 15 * time.Second
 
 // freshness implements session.Freshness by the age of verified headers.
 type freshness struct{ *lightclient.Follower }
@@ -22,13 +22,12 @@ type freshness struct{ *lightclient.Follower }
 var _ session.Freshness = freshness{}
 
 // Lag implements session.Freshness.
-func (f freshness) Lag(ctx context.Context, _ time.Duration) (time.Duration, bool) {
+func (f freshness) Lag(ctx context.Context, _ time.Duration) time.Duration {
 	head, err := f.Newest(ctx, 0, session.MaxTimeout)
 	if err != nil {
-		return 0, false // the read will fail with the same error
+		return 0 // the read will fail with the same error
 	}
-	lag := time.Since(head.Time())
-	return lag, lag > WarnLag
+	return time.Since(head.Time())
 }
 
 // Sync implements session.Freshness. It has a node confirm its height with the validators, and

@@ -170,20 +170,18 @@ func (systemOnly) BeginRead(context.Context, string) (session.ReadTxn, error) {
 }
 
 // QueryArrow implements httpapi.ArrowQuerier.
-func (d *httpBackend) QueryArrow(
-	ctx context.Context, w io.Writer, warning string, q api.Query,
-) error {
+func (d *httpBackend) QueryArrow(ctx context.Context, w io.Writer, q api.Query) error {
 	r, err := httpquery.EvaluateAny(ctx, d.Sessions, restrictToSystem, q.SQL, q.Params)
 	if err != nil {
 		return httpquery.Error(err)
 	}
 	defer r.Rows.Free()
-	return r.WriteArrow(w, warning)
+	return r.WriteArrow(w)
 }
 
 // CheckFresh implements httpapi.FreshnessChecker.
 func (d *httpBackend) CheckFresh(ctx context.Context, want httpapi.Freshness) (
-	context.Context, string, error,
+	context.Context, error,
 ) {
 	return httpquery.CheckFresh(ctx, d.Sessions, want)
 }
@@ -338,7 +336,7 @@ func (d *httpBackend) verifyReport(
 ) (*verdict.Verdict, *verify.Report, error) {
 	step := memory.Step{Pool: &d.Sessions.Queries.Pool}
 	defer step.Close()
-	o := verify.Options{MaxMemory: d.MaxProofMemory}
+	o := verify.Options{MaxMemory: d.MaxProofMemory, AllowAmbiguous: true} // for Question.Check
 	o.Watch = func(held int64) error {
 		if err := cmp.Or(ctx.Err(), step.Watch(held)); err != nil {
 			return fmt.Errorf("%w: %w", verdict.ErrInconclusive, err)

@@ -76,7 +76,7 @@ func (l *Light) At(ctx context.Context, height int64) (session.State, error) {
 func (l *Light) HasRole(role string) (bool, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
-	s, err := l.Newest(ctx, 0)
+	s, err := l.Newest(session.WithLag(ctx, 0), 0) // the session may accept stale rows
 	if err != nil {
 		return false, err
 	}

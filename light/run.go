@@ -194,6 +194,8 @@ func (l *Light) newSessions(log *slog.Logger) *session.Sessions {
 		Node: l, Sender: readOnlySender{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
 		Queries:  session.QueryRunner{Pool: memory.Pool{Each: queryBytes, All: queriesBytes}},
 		Activity: session.Activity{Started: time.Now(), Log: log, Slow: time.Second},
+
+		DefaultMaxLag: cmp.Or(l.MaxLag, MaxLag),
 	}
 }
 

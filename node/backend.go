@@ -264,13 +264,13 @@ func (b *backend) Query(ctx context.Context, text string, params ...*string) (*a
 }
 
 // QueryArrow implements httpapi.ArrowQuerier.
-func (b *backend) QueryArrow(ctx context.Context, w io.Writer, warning string, q api.Query) error {
+func (b *backend) QueryArrow(ctx context.Context, w io.Writer, q api.Query) error {
 	r, err := b.evaluate(ctx, q.SQL, q.Params)
 	if err != nil {
 		return err
 	}
 	defer r.Rows.Free()
-	return r.WriteArrow(w, warning)
+	return r.WriteArrow(w)
 }
 
 func (b *backend) evaluate(ctx context.Context, text string, params []*string) (

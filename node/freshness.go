@@ -12,24 +12,21 @@ import (
 	"weir/node/session"
 )
 
-// WarnLag is the replication lag above which a node adds a warning to query results.
-const WarnLag = 5 * time.Second
+// MaxLag is the replication lag above which a node refuses reads by default.
+const MaxLag = 5 * time.Second
 
 // freshness implements session.Freshness with the ReadIndex protocol, which asks the validators for
 // their heights.
 type freshness struct{ chain *consensus.Node }
 
 // Lag implements session.Freshness.
-func (f freshness) Lag(ctx context.Context, limit time.Duration) (time.Duration, bool) {
-	if limit == 0 || limit > WarnLag {
-		limit = WarnLag
-	}
+func (f freshness) Lag(ctx context.Context, limit time.Duration) time.Duration {
 	f.chain.Wake(ctx)
 	lag := f.chain.ReadIndex().Lag(ctx, limit)
 	if lag == readindex.Unknown {
-		return session.UnknownLag, true
+		return session.UnknownLag
 	}
-	return lag, lag > WarnLag
+	return lag
 }
 
 // Sync implements session.Freshness.
@@ -49,8 +46,6 @@ func (n *assembly) waking(next http.Handler) http.Handler {
 }
 
 // CheckFresh implements httpapi.FreshnessChecker.
-func (b *backend) CheckFresh(ctx context.Context, want httpapi.Freshness) (
-	context.Context, string, error,
-) {
+func (b *backend) CheckFresh(ctx context.Context, want httpapi.Freshness) (context.Context, error) {
 	return httpquery.CheckFresh(ctx, b.sessions, want)
 }

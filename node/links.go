@@ -24,6 +24,12 @@ func (s *state) RelayProblem(relation uint32, server string) string {
 	return s.relay.Problem(relation, server)
 }
 
+// LegacyStaleLink implements session.LegacyLinks.
+func (s *state) LegacyStaleLink(relation uint32) (reason string, err error) {
+	defer s.recoverRead(&err)
+	return link.LegacyStale(s.Links(), s.Catalog(), relation, s.Now(), map[uint32]bool{}), nil
+}
+
 // linkMetrics returns the status of the links that have not been dropped.
 func (n *assembly) linkMetrics(s *app.Snapshot) (out []monitor.Link) {
 	if !s.Rules().Supports(feature.Links) {

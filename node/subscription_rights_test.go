@@ -38,7 +38,7 @@ func TestSubscriberIsNotSilentlyStale(t *testing.T) {
 
 	runEach(t, s.weir, "REVOKE SELECT ON marks FROM PUBLIC", "INSERT INTO marks VALUES (3)")
 	awaitSubscriber(t, server, func(log string) bool {
-		return strings.Contains(log, `stale, for "public"."bills", "public"."wages", "public"."marks"`)
+		return strings.Contains(log, `the copy of "public"."marks" would become stale`)
 	})
 	runEach(t, s.weir, "GRANT SELECT ON marks TO ann")
 	s.awaitEqual(t, marks)

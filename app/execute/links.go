@@ -7,6 +7,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/value"
@@ -82,6 +83,9 @@ func (b *blockMaintenance) saveLinks() {
 		b.rows += uint64(len(net))
 		b.apply(link.Unit(id), net)
 	}
+	if !b.x.Rules.Has(legacy.StaleLinksAreRead) {
+		b.linksChanged = true // time alone can make a link stale
+	}
 	if !b.x.Rules.Supports(feature.Links) || !b.linksChanged && len(b.x.Touched) == 0 ||
 		!b.hasServers() {
 		return
@@ -90,7 +94,7 @@ func (b *blockMaintenance) saveLinks() {
 	if b.linksChanged {
 		for _, l := range link.All(b.links) {
 			m := all[l.Relation]
-			m.Merge(l.Imports(b.links, b.x.Catalog, b.x.Rules))
+			m.Merge(l.Imports(b.links, b.x.Catalog, b.x.Rules, b.now))
 			all[l.Relation] = m
 		}
 	}
@@ -128,6 +132,9 @@ func (b *blockMaintenance) imports(
 	case def.Kind == catalog.View:
 		for _, id := range def.Inputs {
 			m.Merge(b.imports(b.x.Catalog.ByID(id), memo))
+		}
+		if def.EmitOnClose {
+			m.Stale = "" // its rows are final
 		}
 	case def.Kind != catalog.Successor && def.Of != 0:
 		m = b.imports(b.x.Catalog.ByID(def.Of), memo)

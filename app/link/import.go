@@ -10,6 +10,7 @@ import (
 	"weir/ledger/proof"
 	"weir/protocol"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -131,7 +132,7 @@ func (i *Import) verifyOvertaken(m *Message) error {
 		return fmt.Errorf("header %d is older than header %d of the last import",
 			m.Chain.Final.Header.Height, l.Height)
 	}
-	l.State, l.Detail, l.Updated = old.State, old.Detail, i.Now
+	l.State, l.Detail, l.Complete, l.Updated = old.State, old.Detail, old.Complete, i.Now
 	return nil
 }
 
@@ -158,7 +159,9 @@ func (i *Import) verifyRows(m *Message) error {
 		complete, err = i.appendEntries(src, m)
 	}
 	if l.State, l.Detail = Copying, src.omissions(); complete {
-		l.State = Active
+		l.State, l.Complete = Active, 0
+	} else if !i.Rules.Has(legacy.StaleLinksAreRead) {
+		l.Complete = i.old.link.completeAt()
 	}
 	l.Rows += uint64(i.Rows())
 	return err

@@ -155,6 +155,8 @@ func (s *source) hasFailedRows() bool {
 // omissions describes the rows that the source itself lacks.
 func (s *source) omissions() string {
 	switch {
+	case s.status.Imports().Stale != "":
+		return staleSource
 	case s.hasFailedRows():
 		return "the source has failed rows"
 	case len(s.status.Imports().Problems) > 0:

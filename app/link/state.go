@@ -2,9 +2,7 @@ package link
 
 import (
 	"encoding/binary"
-	"fmt"
 	"strconv"
-	"strings"
 
 	"weir/app/units"
 	"weir/internal/canon"
@@ -12,10 +10,7 @@ import (
 	"weir/ledger/comet"
 	"weir/ledger/proof"
 	"weir/ledger/wire"
-	"weir/protocol"
-	"weir/protocol/feature"
 	"weir/stream/catalog"
-	"weir/stream/value"
 	"weir/stream/window"
 )
 
@@ -103,6 +98,9 @@ type Link struct {
 	PausedAt int64
 	// Accepted lets the comparison in progress succeed although imported rows have changed.
 	Accepted bool
+	// Complete is the Time at which a link that is Copying was last Active, or 0 if that is not
+	// recorded.
+	Complete int64
 }
 
 // NewLink returns a link that has imported nothing.
@@ -115,34 +113,6 @@ func NewLink(def *catalog.Relation, server string) *Link {
 // position.
 func (l *Link) Unpin(now int64) {
 	l.State, l.Detail, l.Source, l.Named, l.Accepted = Waiting, "", 0, now, false
-}
-
-// Imports returns the link's contribution to the status of its relation.
-func (l *Link) Imports(r Reader, cat *catalog.Catalog, rules protocol.Rules) catalog.Imports {
-	key := ServerKey(l.Server)
-	s := readServerHead(key, wire.NewReader(r.Get(key)))
-	m := catalog.Imports{Level: l.Level, Servers: []string{l.Server}}
-	name, state, detail, since := s.Name, l.State.String(), l.Detail, int64(0)
-	switch {
-	case l.State == Dropped, l.State == Active && detail == "" && s.Frozen == "":
-		return m
-	case s.Frozen != "":
-		state, detail, since = fmt.Sprint("frozen at ", s.Height), s.Frozen, l.Updated
-	case l.State == Paused:
-		since = l.PausedAt
-	}
-	if def := cat.ByID(l.Relation); def != nil && rules.Supports(feature.NamedLinkProblems) {
-		// Semicolons separate the problems in a status.
-		name = `the link of "` + strings.ReplaceAll(def.Name, ";", ",") + `" to ` + name
-		if since != 0 {
-			state += " since " + value.Format(value.NewTimestampTZ(since-since%1_000_000))
-		}
-	}
-	if detail != "" {
-		state += " (" + detail + ")"
-	}
-	m.Problems = []string{name + " is " + state}
-	return m
 }
 
 // Position says what a link has imported. It contains keys of rows, so it is never served.
@@ -235,8 +205,11 @@ func (l *Link) Encode() []byte {
 		b = canon.AppendVarint(b, n)
 	}
 	b = append(append(canon.AppendUvarint(b, l.Rows), l.Header[:]...), l.Relay[:]...)
-	if l.PausedAt != 0 || l.Accepted {
+	if l.PausedAt != 0 || l.Accepted || l.Complete != 0 {
 		b = canon.AppendBool(canon.AppendVarint(b, l.PausedAt), l.Accepted)
+	}
+	if l.Complete != 0 {
+		b = canon.AppendVarint(b, l.Complete)
 	}
 	return b
 }
@@ -251,8 +224,11 @@ func decodeLink(key, b []byte) *Link {
 	}
 	copy(l.Header[:], r.Take(len(l.Header)))
 	if copy(l.Relay[:], r.Take(len(l.Relay))); r.Len() > 0 {
-		l.PausedAt, l.Accepted = r.Varint(), r.Bool()
-		invariant.Check(l.PausedAt != 0 || l.Accepted, "link %x stores an empty extension", key)
+		if l.PausedAt, l.Accepted = r.Varint(), r.Bool(); r.Len() > 0 {
+			l.Complete = r.Varint()
+		}
+		invariant.Check(l.PausedAt != 0 || l.Accepted || l.Complete != 0,
+			"link %x stores an empty extension", key)
 	}
 	invariant.Check(r.Close() == nil && l.State <= Dropped, "link %x does not decode", key)
 	return l

@@ -165,7 +165,7 @@ func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
 		return nil, false
 	}
 	def := s.Catalog().ByID(scan.Relation)
-	if def == nil || def.Version != scan.Version {
+	if def == nil || def.Version != scan.Version || s.refuseStaleLink(def.ID) != nil {
 		return nil, false
 	}
 	if rows, ok = s.lookUp(def, scan.Columns, filter.Pred); rows == nil {

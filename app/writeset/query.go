@@ -1,6 +1,7 @@
 package writeset
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/app/replicated"
@@ -189,10 +190,27 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	if rej == nil && !s.X.Rules.Has(legacy.ViewsKeepErasedRows) {
 		rej = s.refuseSuspendedErrors(p)
 	}
+	for _, id := range plan.Inputs(p) {
+		rej = cmp.Or(rej, s.refuseStaleLink(id))
+	}
 	if !s.X.Rules.Has(legacy.UnmeteredPlanning) {
 		s.Budget.Take(visited / statusesPerUnit)
 	}
 	return p, rej
+}
+
+// refuseStaleLink rejects a read of a relation that depends on a stale link.
+func (s *State) refuseStaleLink(id uint32) *tx.Reject {
+	def, st := s.Catalog().ByID(id), s.X.Status[id]
+	switch {
+	case def == nil || s.X.Rules.Has(legacy.StaleLinksAreRead):
+		return nil
+	case st != nil && st.Links != "":
+		return sysunits.StaleLink(def, st.Imports().Stale)
+	case def.Linked() && def.MaxLag() > 0: // its status follows at the end of the block
+		return sysunits.StaleLink(def, "it has imported nothing yet")
+	}
+	return nil
 }
 
 // refuseSuspendedErrors rejects a plan that reads the errors of a suspended view. They may quote a

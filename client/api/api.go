@@ -285,7 +285,6 @@ type Result struct {
 const (
 	ParamMaxLag       = "max_lag"      // URL parameter: as the setting weir.max_lag
 	ParamLinearizable = "linearizable" // URL parameter: as the setting weir.linearizable
-	HeaderWarning     = "Weir-Warning" // response header
 )
 
 // RelationColumn is one visible column of a stored relation.

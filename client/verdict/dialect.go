@@ -6,6 +6,7 @@ import (
 
 	"weir/client/verify"
 	"weir/client/verify/comet"
+	"weir/client/verify/refusal"
 	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -65,9 +66,19 @@ func ProvenPath(path []string, network protocol.Rules) []string {
 // That release had only version 1, but the builds that added version 2 kept its dialect.
 const lastProtocolOf01 = 2
 
-// verifyQuery verifies the proof of a query, including its text. The prover chooses the dialect, so
-// an older one is ambiguous unless the file also proves the same answer in the newest.
+// verifyQuery verifies the proof of a query, and refuses an ambiguous one unless o allows it.
 func verifyQuery(file []byte, root comet.Root, o verify.Options) (*verify.Report, error) {
+	rep, err := verifyInDialect(file, root, o)
+	if err == nil && len(rep.Ambiguities) > 0 && !o.AllowAmbiguous {
+		return nil, refusal.New(refusal.SQL, "the file is ambiguous: %s. Get a new proof, or, if an "+
+			"earlier release made it, accept it with weir verify --allow-ambiguous", rep.Ambiguities[0])
+	}
+	return rep, err
+}
+
+// verifyInDialect verifies the proof of a query, including its text. The prover chooses the dialect, so
+// an older one is ambiguous unless the file also proves the same answer in the newest.
+func verifyInDialect(file []byte, root comet.Root, o verify.Options) (*verify.Report, error) {
 	if verify.IsAttested(file) {
 		return verify.VerifyAttested(file, root, o)
 	}

@@ -49,6 +49,8 @@ func (q Question) Check(v *Verdict) error {
 			q.MinHeight)
 	case len(v.Ambiguities) > 0:
 		return fmt.Errorf("%w: %s. Ask a node of the newest release", ErrInconclusive, v.Ambiguities[0])
+	case !v.AsOf && v.Stale != "":
+		return fmt.Errorf("%w: %s", ErrInconclusive, v.Stale)
 	case q.Complete && !v.Complete:
 		return fmt.Errorf("%w: it does not show that the lineage is complete", ErrInconclusive)
 	}
@@ -78,6 +80,7 @@ func Inspect(file []byte, o verify.Options) (*Verdict, error) {
 		return nil, err
 	}
 	root := comet.Root{Height: own.Height, Hash: own.Hash()}
+	o.AllowAmbiguous = true // for Question.Check
 	v, err := VerifyWithRoot(file, root, o)
 	if code := refusal.CodeOf(err); code == refusal.SQL || code == refusal.Evaluation {
 		err = fmt.Errorf("the query cannot be proven, because its proof would be %w", err)

@@ -26,13 +26,15 @@ type Options struct {
 	// Rules lists the acceptable values of Rules.Hash. ApprovedBy lists organisations that must have
 	// approved the definitions behind the answer. If both are empty, any definitions are accepted.
 	Rules, ApprovedBy []string
+	// AllowAmbiguous accepts a file with Verdict.Ambiguities, as earlier releases have made some.
+	AllowAmbiguous bool
 }
 
 // Checks returns the options that do not concern the trust root.
 func (o Options) Checks() verify.Options {
 	return verify.Options{
 		Now: o.Now, MaxAge: o.MaxAge, MaxMemory: o.MaxMemory, Watch: o.Watch,
-		Demand: verify.Demand{Hashes: o.Rules, ApprovedBy: o.ApprovedBy},
+		Demand: verify.Demand{Hashes: o.Rules, ApprovedBy: o.ApprovedBy}, AllowAmbiguous: o.AllowAmbiguous,
 	}
 }
 
@@ -55,8 +57,10 @@ type Verdict struct {
 	// Rules has the definitions behind the answer, and who controls them, from protocol version 4 on.
 	Rules *Rules `json:"rules,omitempty"`
 	// Ambiguities are the choices of the prover that may have changed the answer. Honest nodes of
-	// this release leave none. They are among the Warnings too.
+	// this release leave none, and only AllowAmbiguous accepts any. They are among the Warnings too.
 	Ambiguities []string `json:"ambiguities,omitempty"`
+	// Stale says which link was too far behind its source when the answer was signed, if any.
+	Stale string `json:"stale,omitempty"`
 	// Errors is the number of rows that the views in the answer omit because of errors.
 	Errors uint64 `json:"errors"`
 	// Warnings names those views, and the relations that hold the failed rows.
@@ -200,6 +204,7 @@ func render(rep *verify.Report) *Verdict {
 		Ambiguities: rep.Ambiguities, Errors: rep.ErrorCount, Warnings: rep.Warnings(),
 		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules), blinded: blindedOf(rep),
 	}
+	v.Stale = rep.Imports.Stale
 	signers, of := rep.Signers()
 	for _, s := range signers {
 		v.Signers = append(v.Signers, Signer{s.Address[:], s.Name})

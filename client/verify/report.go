@@ -34,6 +34,8 @@ type Options struct {
 	Watch func(held int64) error
 	// Demand refuses an answer that rests on other definitions.
 	Demand Demand
+	// AllowAmbiguous makes package verdict accept a file that has Report.Ambiguities.
+	AllowAmbiguous bool
 }
 
 // check is what judges the text, nil if nothing does.

@@ -84,7 +84,7 @@ func lightCommand(sh *shell) *cobra.Command {
 	f.rules.register(cmd)
 	f.origins.register(cmd)
 	f.networks.register(cmd)
-	cmd.Flags().DurationVar(&f.lag, "max-lag", lightclient.MaxLag,
+	cmd.Flags().DurationVar(&f.lag, "max-lag", light.MaxLag,
 		"refuse queries if the newest verified block is older than this")
 	cmd.Flags().StringArrayVar(&f.keep, "replicate", nil,
 		"table or view to replicate locally; can be repeated")

@@ -41,6 +41,7 @@ type verifyFlags struct {
 	maxAge         time.Duration
 	maxMemoryMiB   uint32
 	remember       bool
+	allowAmbiguous bool
 	page           bool
 	export         verifyExportFlags
 	witness        policyFlag
@@ -166,6 +167,8 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 		"another proof file to check for conflicts with this one")
 	cmd.Flags().BoolVar(&f.remember, "remember", true,
 		"record the newest header of each network, and refuse files that conflict with it")
+	cmd.Flags().BoolVar(&f.allowAmbiguous, "allow-ambiguous", false,
+		"accept a file of an earlier release whose prover may have chosen the answer")
 	cmd.Flags().BoolVar(&f.page, "page", false,
 		"print a web page that verifies proof files, instead of verifying one")
 	f.rules.register(cmd)
@@ -176,7 +179,7 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 
 func (f *verifyFlags) options() (o verdict.Options, err error) {
 	o = verdict.Options{MaxAge: f.maxAge, Now: time.Now(), MaxMemory: int64(f.maxMemoryMiB) << 20}
-	o.Rules, o.ApprovedBy = f.rules.Hashes, f.rules.ApprovedBy
+	o.Rules, o.ApprovedBy, o.AllowAmbiguous = f.rules.Hashes, f.rules.ApprovedBy, f.allowAmbiguous
 	switch {
 	case f.trust == "":
 		err = usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")

@@ -185,6 +185,9 @@ func (r *Relation) prove(ctx context.Context, id uint32) (err error) {
 	case status.State != catalog.Live:
 		return reject("55000", "Try again when it is live.",
 			"%q is being filled or is suspended at block %d", def.Name, r.Height)
+	case r.Status.Imports().Stale != "" && def.Kind != catalog.Errors:
+		return reject(sysunits.StateStale, "See weir_links.", "%q is stale at block %d: %s", def.Name,
+			r.Height, r.Status.Imports().Stale)
 	}
 	if r.Shape, err = row.NewShape(r.Def.Growth()); err != nil {
 		return err

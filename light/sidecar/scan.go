@@ -89,7 +89,7 @@ func (s *scanner) open(ctx context.Context, a scanArgs, _ []byte) (_ reply, err 
 }
 
 func (s *scanner) at(ctx context.Context, name string, height int64) (*scan.Relation, error) {
-	head, err := s.conn.verifier.Newest(ctx, height, lightclient.MaxLag)
+	head, err := s.conn.verifier.Newest(ctx, height, light.MaxLag)
 	if err == nil && height > 0 {
 		head, err = s.conn.verifier.At(ctx, height)
 	}

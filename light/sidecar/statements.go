@@ -143,8 +143,9 @@ type verifyArgs struct {
 	Models       [][]string `json:"models"`
 	MaxMemoryMiB uint32     `json:"max_memory_mib"` // 0 means the default
 	// These are as in verdict.Options.
-	Rules      []string `json:"rules"`
-	ApprovedBy []string `json:"approved_by"`
+	Rules          []string `json:"rules"`
+	ApprovedBy     []string `json:"approved_by"`
+	AllowAmbiguous bool     `json:"allow_ambiguous"`
 }
 
 // verifyFile verifies a proof file offline, and returns the verdict with its rows as Arrow.
@@ -153,7 +154,7 @@ func verifyFile(ctx context.Context, a verifyArgs, file []byte) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	o := verify.Options{Now: time.Now(), MaxAge: seconds(a.MaxAge)}
+	o := verify.Options{Now: time.Now(), MaxAge: seconds(a.MaxAge), AllowAmbiguous: a.AllowAmbiguous}
 	o.MaxMemory = int64(a.MaxMemoryMiB) << 20
 	o.Demand = verify.Demand{Hashes: a.Rules, ApprovedBy: a.ApprovedBy}
 	o.Watch = func(int64) error { return ctx.Err() }

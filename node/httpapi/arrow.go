@@ -32,7 +32,7 @@ func (s *Server) queryArrow(ctx context.Context, w http.ResponseWriter, q api.Qu
 		return refuse(http.StatusNotAcceptable, "0A000", "this server cannot answer as Arrow", "")
 	}
 	out := &arrowResponse{w: w, rc: http.NewResponseController(w)}
-	err := backend.QueryArrow(ctx, out, w.Header().Get(api.HeaderWarning), q)
+	err := backend.QueryArrow(ctx, out, q)
 	if err == nil || !out.begun {
 		return err
 	}

@@ -69,9 +69,8 @@ type Attester interface {
 
 // ArrowQuerier is a Backend that can answer a query as an Arrow stream.
 type ArrowQuerier interface {
-	// QueryArrow is like Query, but writes the result to out, with warning among its notices unless
-	// that is empty. ctx bounds only the evaluation.
-	QueryArrow(ctx context.Context, out io.Writer, warning string, q api.Query) error
+	// QueryArrow is like Query, but writes the result to out. ctx bounds only the evaluation.
+	QueryArrow(ctx context.Context, out io.Writer, q api.Query) error
 }
 
 // Feed follows the chain.

@@ -11,22 +11,19 @@ import (
 // Freshness specifies how up to date a result must be. It holds the URL parameters max_lag and
 // linearizable.
 type Freshness struct {
-	MaxLag       string // a duration in the syntax of SET; empty allows any lag
+	MaxLag       string // a duration in the syntax of SET; empty for the default
 	Linearizable bool
 }
 
 // FreshnessChecker is implemented by a Backend that knows how far it lags behind its network.
 type FreshnessChecker interface {
-	// CheckFresh is called before a query. It returns the context for the query and, if the node lags,
-	// a warning. It returns an error if the node is less up to date than the caller requires.
-	CheckFresh(ctx context.Context, want Freshness) (_ context.Context, warning string, err error)
+	// CheckFresh is called before a query, and returns its context. It returns an error if the node is
+	// less up to date than the caller requires.
+	CheckFresh(ctx context.Context, want Freshness) (context.Context, error)
 }
 
-// checkFresh applies the freshness parameters of a request, and puts any warning in a response
-// header.
-func (s *Server) checkFresh(ctx context.Context, w http.ResponseWriter, r *http.Request) (
-	_ context.Context, err error,
-) {
+// checkFresh applies the freshness parameters of a request.
+func (s *Server) checkFresh(ctx context.Context, r *http.Request) (_ context.Context, err error) {
 	want := Freshness{MaxLag: r.URL.Query().Get(api.ParamMaxLag)}
 	if want.Linearizable, err = linearizable(r); err != nil {
 		return nil, err
@@ -38,11 +35,7 @@ func (s *Server) checkFresh(ctx context.Context, w http.ResponseWriter, r *http.
 	case !ok:
 		return ctx, nil
 	}
-	ctx, warning, err := checker.CheckFresh(ctx, want)
-	if warning != "" {
-		w.Header().Set(api.HeaderWarning, warning)
-	}
-	return ctx, err
+	return checker.CheckFresh(ctx, want)
 }
 
 func linearizable(r *http.Request) (bool, error) {

@@ -29,9 +29,6 @@ func (s *Server) why(from Tracer) func(http.ResponseWriter, *http.Request) error
 			if err != nil {
 				return err
 			}
-			if warning := w.Header().Get(api.HeaderWarning); warning != "" {
-				l.Notices = append(l.Notices, warning)
-			}
 			writeJSON(w, http.StatusOK, l)
 			return nil
 		})

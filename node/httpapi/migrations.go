@@ -92,7 +92,7 @@ func asQuery[Out any](
 	defer s.queries.leave()
 	ctx, cancel := context.WithTimeout(r.Context(), s.limits.QueryWait)
 	defer cancel()
-	ctx, err := s.checkFresh(ctx, w, r)
+	ctx, err := s.checkFresh(ctx, r)
 	if err != nil {
 		return err
 	}

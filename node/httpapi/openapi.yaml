@@ -44,8 +44,6 @@ paths:
       responses:
         "200":
           description: The rows.
-          headers:
-            Weir-Warning: { description: Set if the node lags behind its network., schema: { type: string } }
           content:
             application/json: { schema: { $ref: "#/components/schemas/Result" } }
             application/vnd.apache.arrow.stream: {}
@@ -184,6 +182,7 @@ paths:
         - $ref: "#/components/parameters/relation"
         - $ref: "#/components/parameters/query"
         - $ref: "#/components/parameters/params"
+        - $ref: "#/components/parameters/max_lag"
         - name: snapshot
           in: query
           description: Start with all existing rows.
@@ -553,7 +552,7 @@ components:
     ticket: { type: apiKey, in: query, name: ticket, description: A ticket from `POST /v1/tickets`. }
   parameters:
     max_lag:
-      { name: max_lag, in: query, description: "Fail with status 503 if the node lags by more than this, such as `2s`.", schema: { type: string, examples: [10min] } }
+      { name: max_lag, in: query, description: "Fail with status 503 if the node lags by more than this. `0` accepts stale rows.", schema: { type: string, examples: [10min] } }
     linearizable:
       { name: linearizable, in: query, description: See every write that was acknowledged before the request., schema: { type: boolean } }
     search_path:

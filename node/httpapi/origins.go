@@ -22,7 +22,7 @@ func allowOrigins(origins []string, next http.Handler) http.Handler {
 		allowed := slices.Contains(origins, origin)
 		if allowed {
 			h.Set("Access-Control-Allow-Origin", origin)
-			h.Set("Access-Control-Expose-Headers", api.HeaderWarning+", Retry-After")
+			h.Set("Access-Control-Expose-Headers", "Retry-After")
 		}
 		switch {
 		case r.Method != http.MethodOptions || r.Header.Get("Access-Control-Request-Method") == "":

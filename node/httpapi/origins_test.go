@@ -57,7 +57,7 @@ func TestOrigins(t *testing.T) {
 // failsMidway sends part of a result.
 type failsMidway struct{ httpapi.Backend }
 
-func (failsMidway) QueryArrow(_ context.Context, out io.Writer, _ string, _ api.Query) error {
+func (failsMidway) QueryArrow(_ context.Context, out io.Writer, _ api.Query) error {
 	_, _ = out.Write([]byte("rows"))
 	return errors.New("the disk is gone")
 }

@@ -35,9 +35,6 @@ func (s *Server) query(w http.ResponseWriter, r *http.Request) error {
 		if res.Rows == nil {
 			res.Rows = [][]*string{} // [] rather than null
 		}
-		if warning := w.Header().Get(api.HeaderWarning); warning != "" {
-			res.Notices = append(res.Notices, warning)
-		}
 		res.Linearizable, _ = linearizable(r) // checkFresh has refused a bad value
 		writeJSON(w, http.StatusOK, res)
 		return nil
@@ -122,7 +119,7 @@ func (s *Server) withSQL(
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), s.limits.QueryWait)
 	defer cancel()
-	if ctx, err = s.checkFresh(ctx, w, r); err != nil {
+	if ctx, err = s.checkFresh(ctx, r); err != nil {
 		return err
 	}
 	return do(ctx, ask)

@@ -18,14 +18,10 @@ const (
 	recordBytes = 4 << 20
 )
 
-// WriteArrow writes the result as an Arrow stream. warning, if not empty, is added to its notices.
+// WriteArrow writes the result as an Arrow stream.
 // If it fails after the first record batch, it leaves a stream that no reader accepts.
-func (r *Result) WriteArrow(out io.Writer, warning string) error {
-	notices := append([]string{}, r.Notices...)
-	if warning != "" {
-		notices = append(notices, warning)
-	}
-	encoded, err := json.Marshal(notices)
+func (r *Result) WriteArrow(out io.Writer) error {
+	encoded, err := json.Marshal(append([]string{}, r.Notices...))
 	if err != nil {
 		return err
 	}

@@ -2,35 +2,25 @@ package httpquery
 
 import (
 	"context"
-	"errors"
-	"net/http"
 
-	"weir/client/api"
 	"weir/node/httpapi"
 	"weir/node/session"
 )
 
-// CheckFresh implements httpapi.FreshnessChecker over sessions.
+// CheckFresh implements httpapi.FreshnessChecker over sessions. The default bound depends on what
+// the query reads, and so is enforced when that is bound.
 func CheckFresh(ctx context.Context, n *session.Sessions, want httpapi.Freshness) (
-	_ context.Context, warning string, err error,
+	_ context.Context, err error,
 ) {
+	if want == (httpapi.Freshness{}) {
+		return ctx, nil
+	}
+	lag := n.DefaultMaxLag
 	if want.MaxLag != "" {
-		lag, err := session.ParseTime(session.MaxLag, want.MaxLag)
-		if err != nil {
-			return nil, "", Error(err)
+		if lag, err = session.ParseTime(session.MaxLag, want.MaxLag); err != nil {
+			return nil, Error(err)
 		}
-		ctx = session.WithLag(ctx, lag)
 	}
-	w, err := n.CheckFresh(ctx, session.Lag(ctx), want.Linearizable)
-	if err != nil {
-		err = Error(err)
-		if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "57P03" {
-			e.Status = http.StatusServiceUnavailable
-		}
-		return nil, "", err
-	}
-	if w != nil {
-		warning = w.Message
-	}
-	return ctx, warning, nil
+	ctx = session.WithLag(ctx, lag)
+	return ctx, Error(n.CheckFresh(ctx, lag, want.Linearizable))
 }

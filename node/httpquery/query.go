@@ -155,7 +155,7 @@ func Error(err error) error {
 			Detail: e.Detail, Context: e.Where,
 		}
 		switch e.SQLState {
-		case "53200": // other queries are using the memory
+		case "53200", "57P03": // other queries are using the memory, or the node lags
 			out.Status = http.StatusServiceUnavailable
 		case "28000":
 			out.Status = http.StatusUnauthorized

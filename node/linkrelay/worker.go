@@ -26,6 +26,8 @@ const (
 	TakeOver = 3 * time.Second
 	// refreshInterval is how often a quiet link gets a new header, so that it does not expire.
 	refreshInterval = time.Hour
+	// refreshesPerLag is how many headers an active link gets within its max_lag.
+	refreshesPerLag = 3
 	// pollInterval limits the rate of requests to a source that produces many blocks.
 	pollInterval   = 100 * time.Millisecond
 	retryInterval  = time.Second
@@ -114,7 +116,7 @@ func (w *worker) step(ctx context.Context, c *client.Client) (pause time.Duratio
 		return retryInterval, nil
 	case rej != nil:
 		return 0, w.shrink(rej)
-	case !i.Significant() && i.Link.Time < old.Time+refreshInterval.Microseconds():
+	case !i.Significant() && i.Link.Time < old.Time+refreshAfter(i):
 		w.seen, w.same, w.expected, w.failures = i.Link.Height, i.Position, nil, 0
 		w.checked.Store(i.Link.Time)
 		return pollInterval, nil
@@ -125,6 +127,14 @@ func (w *worker) step(ctx context.Context, c *client.Client) (pause time.Duratio
 	links := len(link.Of(s.Reader(units.KindLinks), w.id.relation))
 	return w.submit(ctx, message,
 		work+uint64(tx.UndeclaredWork+len(message)/8+4*links+rowWork*(i.Rows()+len(i.Removed))))
+}
+
+// refreshAfter returns the microseconds after which a quiet link needs a new header.
+func refreshAfter(i *link.Import) int64 {
+	if bound := i.Target.MaxLag(); bound > 0 && i.Link.State == link.Active {
+		return min(bound/refreshesPerLag, refreshInterval.Microseconds())
+	}
+	return refreshInterval.Microseconds()
 }
 
 // submit submits a message. Only execution finds a violated constraint or quota, so after those it

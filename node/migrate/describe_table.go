@@ -124,6 +124,9 @@ func (p *describer) tableOptions(o *object) {
 		}
 	}
 	p.backlogRetention(o)
+	if r.Options.Get(catalog.OptionMaxLag) != "" {
+		o.option(catalog.OptionMaxLag, cmp.Or(interval(r.MaxLag()), "0"), true)
+	}
 	if r.Kind == catalog.Stream {
 		o.option("retention", interval(r.Retention.Micros), true)
 		if r.Retention.Bytes != 0 {

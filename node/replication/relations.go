@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
@@ -84,23 +83,27 @@ func publishedRelations(
 	return out, nil
 }
 
-// withheldWarning returns the warning, if any, about the relations whose changes are not sent.
-func withheldWarning(all []publishedRelation, cat *catalog.Catalog) []*pgwire.Error {
-	var names []string
-	for _, m := range all {
-		if m.withheld {
-			names = append(names, fmt.Sprintf("%q.%q", cat.SchemaName(m.Schema), m.Name))
-		}
-	}
-	if names == nil {
+// checkCopies returns an error if the client has a copy of a relation whose changes are withheld,
+// unless that has ended in newest. The relation is then sent again in full.
+func (s *stream) checkCopies(
+	all []Publication, published []publishedRelation, newest session.State,
+) error {
+	copied := s.Store.noteCopied(s.slot, published)
+	stale := func(m publishedRelation) bool { return m.withheld && slices.Contains(copied, m.ID) }
+	if !slices.ContainsFunc(published, stale) {
 		return nil
 	}
-	return []*pgwire.Error{{
-		Severity: "WARNING", SQLState: "01000",
-		Message: "changes are not replicated, so any copy is stale, for " + strings.Join(names, ", "),
-		Detail:  "The role lacks SELECT, a policy hides rows from it, or the view is suspended.",
-		Hint:    "Once that ends, the relation is sent again in full.",
-	}}
+	latest, err := publishedRelations(all, newest, newest, s.role)
+	if i := slices.IndexFunc(latest, stale); i >= 0 {
+		return &pgwire.Error{
+			SQLState: "55000", Message: fmt.Sprintf("the copy of %q.%q would become stale",
+				newest.Catalog().SchemaName(latest[i].Schema), latest[i].Name),
+			Detail: "The role lacks SELECT, a policy hides rows from it, or the view is suspended.",
+			Hint: "Once that ends, the slot continues and sends the relation again in full. To go on " +
+				"without it, drop the copy and use a publication that does not have the relation.",
+		}
+	}
+	return err
 }
 
 // scan returns a plan that reads the columns that SELECT * returns.

@@ -114,6 +114,24 @@ func (s *Store) confirm(one *Slot, pos LSN) {
 	}
 }
 
+// noteCopied updates Copied from the relations that are published, and returns it.
+func (s *Store) noteCopied(one *Slot, published []publishedRelation) []uint32 {
+	s.mu.Lock()
+	var copied []uint32
+	for _, m := range published {
+		if _, was := slices.BinarySearch(one.Copied, m.ID); was || m.live {
+			copied = append(copied, m.ID)
+		}
+	}
+	changed := !one.Temporary && !slices.Equal(copied, one.Copied)
+	one.Copied = copied
+	s.mu.Unlock()
+	if changed {
+		s.save()
+	}
+	return copied
+}
+
 // advance confirms pos for a slot that is not in use, and returns the slot's new position.
 func (s *Store) advance(name, role string, pid uint32, pos LSN) (LSN, error) {
 	one, _, err := s.acquire(name, role, pid)

@@ -37,6 +37,8 @@ type Slot struct {
 	Owner     string
 	Temporary bool `json:"-"`
 	Kept      LSN  // the client has confirmed everything up to here
+	// Copied has the ids of the published relations that the client has been able to read, ascending.
+	Copied []uint32 `json:",omitempty"`
 
 	user uint32 // PID of the session that uses the slot or owns it as a temporary slot, or 0
 	busy bool   // a session is using the slot

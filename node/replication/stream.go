@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -262,6 +261,7 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 		if was, err = publishedRelations(all, s.state, newest, s.role); err != nil {
 			return err
 		}
+		s.Store.noteCopied(s.slot, was)
 	}
 	from, to := s.state.Height(), newest
 	last := min(newest.Height(), from+blocksPerRound)
@@ -286,6 +286,9 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 		// A block that changes a definition or rebuilds a relation is sent on its own. Halve the range
 		// until that holds.
 		if to.Height() == from+1 || slices.EqualFunc(was, now, publishedRelation.same) {
+			if err := s.checkCopies(all, now, newest); err != nil {
+				return err
+			}
 			return s.blocks(ctx, was, now, to)
 		}
 		if to, err = s.host.Node.At(ctx, from+(to.Height()-from)/2); err != nil {
@@ -304,9 +307,6 @@ func (s *stream) blocks(
 			c.feed.Close()
 		}
 	}()
-	if err := s.warner(wholeStream)(withheldWarning(now, to.Catalog())); err != nil {
-		return err
-	}
 	for _, m := range now {
 		i, found := slices.BinarySearchFunc(was, m.ID, func(o publishedRelation, id uint32) int {
 			return cmp.Compare(o.ID, id)
@@ -349,9 +349,6 @@ func (s *stream) blocks(
 		}
 	}
 }
-
-// wholeStream is the id of no relation.
-const wholeStream = math.MaxUint32
 
 // warner returns a function that sends the warnings of a relation. It suppresses the repetitions
 // that result from reopening the changefeed for each run of blocks.

@@ -286,3 +286,20 @@ func TestChangesBetweenRevokeAndGrantAreNotLost(t *testing.T) {
 		I t N 1 a
 		C 4`)
 }
+
+func TestStreamEndsWhileACopyWouldBeStale(t *testing.T) {
+	n := newNetwork(t, tables)
+	c := n.connect(t, "ann")
+	ask(t, c, "CREATE PUBLICATION everything FOR ALL TABLES")
+	ask(t, c, "CREATE_REPLICATION_SLOT s LOGICAL pgoutput")
+	n.Block(t, "", change(1, 1, "a"))
+	f := follow(t, c, "s", "0/0", "everything")
+	f.transaction(t)
+	n.Revoke(t, "t")
+	const refusal = `55000 the copy of "public"."t" would become stale`
+	expect(t, f.next(t), refusal)
+
+	n.stop()
+	n.start(t) // the slot remembers what it has sent
+	expect(t, follow(t, n.connect(t, "ann"), "s", "0/0", "everything").next(t), refusal)
+}

@@ -43,7 +43,7 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 	if err == nil {
 		a.Check = func() error { return CheckErased(b.state, q.Plan) }
 	}
-	return a, append(s.lagNotices(stmt.raw), notices...), err
+	return a, notices, err
 }
 
 // discardAllWriter is a discardWriter that also discards batches.

@@ -47,7 +47,7 @@
 // state of its open transaction, or else the node's newest state. The session remembers the height
 // of its last write and waits for that height, so it always reads its own writes. The settings
 // weir.max_lag and weir.linearizable bound how far the state may lag behind the network; see
-// [Freshness].
+// [Freshness]. Without them, reads of the users' relations have a default bound.
 //
 // # Execution modes
 //

@@ -1,13 +1,20 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
+	"weir/app/sysunits"
 	"weir/node/pgwire"
 	"weir/node/plancache"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/plan"
+	"weir/stream/sql"
 )
 
 // UnknownLag is the lag of a node that has not been up to date at any time since it started.
@@ -16,48 +23,54 @@ const UnknownLag = time.Duration(math.MaxInt64)
 // SyncWait is how long a linearizable read waits for the network's confirmation.
 const SyncWait = 10 * time.Second
 
+// recentLag is the lag below which a read waits for the node to catch up before it is refused.
+const recentLag = time.Minute
+
 // Freshness reports how far a node may be behind its network.
 type Freshness interface {
-	// Lag returns an upper bound on the age of the oldest write that the node lacks, or UnknownLag,
-	// and whether the lag deserves a warning. limit is the lag that the caller accepts, or 0 for any.
-	// The node may wait briefly to establish that it is within the limit.
-	Lag(ctx context.Context, limit time.Duration) (lag time.Duration, warn bool)
+	// Lag returns an upper bound on the age of the oldest write that the node lacks, or UnknownLag.
+	// limit is the lag that the caller accepts. The node may wait briefly to establish that it is
+	// within the limit.
+	Lag(ctx context.Context, limit time.Duration) time.Duration
 	// Sync returns once the node has every write that any node acknowledged before the call.
 	Sync(ctx context.Context) error
 }
 
-// CheckFresh is called before reading the newest state. It returns a warning if the node lags. It
-// fails with SQLSTATE 57P03 if the node lags by more than maxLag or cannot confirm a linearizable
-// read.
-func (n *Sessions) CheckFresh(ctx context.Context, maxLag time.Duration, linearizable bool) (
-	warning *pgwire.Error, err error,
-) {
-	switch {
-	case linearizable:
-		return nil, n.sync(ctx)
-	case n.Freshness == nil:
-		return nil, nil
+// CheckFresh fails with SQLSTATE 57P03 if the node lags by more than maxLag, unless that is 0, or
+// if it cannot confirm a linearizable read.
+func (n *Sessions) CheckFresh(ctx context.Context, maxLag time.Duration, linearizable bool) error {
+	if linearizable {
+		return n.sync(ctx)
 	}
-	lag, warn := n.Freshness.Lag(ctx, maxLag)
-	if !warn && (maxLag == 0 || lag <= maxLag) {
-		return nil, nil
+	if lag := n.excessLag(ctx, maxLag); lag > 0 {
+		return lagError(lag, maxLag)
 	}
+	return nil
+}
+
+// excessLag returns the node's lag if it exceeds a positive limit, and otherwise 0.
+func (n *Sessions) excessLag(ctx context.Context, limit time.Duration) time.Duration {
+	if n.Freshness == nil {
+		return 0
+	}
+	// Asking also wakes a sleeping network, so it is done without a limit too.
+	if lag := n.Freshness.Lag(ctx, cmp.Or(limit, MaxTimeout)); limit > 0 && lag > limit {
+		return lag
+	}
+	return 0
+}
+
+func lagError(lag, limit time.Duration) error {
 	message := fmt.Sprintf("this node may be up to %s behind the network", lag.Round(time.Millisecond))
 	if lag == UnknownLag {
 		message = "this node may be behind the network: it has not caught up since it started"
 	}
-	if maxLag > 0 && lag > maxLag {
-		return nil, &pgwire.Error{
-			SQLState: "57P03", Message: message,
-			Detail: fmt.Sprintf("%s is %s.", MaxLag, formatDuration(maxLag)),
-			Hint:   "Ask another node, or accept older answers with SET weir.max_lag.",
-		}
-	}
 	return &pgwire.Error{
-		Severity: "WARNING", SQLState: "01000", Message: message,
-		Hint: "The answer may lack acknowledged writes. Set weir.max_lag or weir.linearizable to " +
-			"get an error instead.",
-	}, nil
+		SQLState: sysunits.StateStale, Message: message,
+		Detail: fmt.Sprintf("%s is %s.", MaxLag, formatDuration(limit)),
+		Hint: "Ask another node, or accept stale rows with SET weir.max_lag = 0, or with max_lag=0 " +
+			"over HTTP.",
+	}
 }
 
 func (n *Sessions) sync(ctx context.Context) error {
@@ -89,24 +102,116 @@ func (n *Sessions) sync(ctx context.Context) error {
 }
 
 // checkFreshness enforces weir.max_lag and weir.linearizable before a statement chooses its state.
-// A transaction that already has a snapshot keeps the warning from the time that it was taken.
-func (s *session) checkFreshness(ctx context.Context) (err error) {
-	if s.vars == nil || s.txn.Local != nil || s.asOf != nil {
+// The default bound spares system tables and most writes, so its excess is only recorded here, for
+// bindFresh. A transaction that has a snapshot keeps the lag from the time that it was taken.
+func (s *session) checkFreshness(ctx context.Context) error {
+	if s.txn.Local != nil || s.asOf != nil {
 		return nil
 	}
+	s.lag = 0
 	ctx, cancel := s.vars.WithStatementTimeout(ctx)
 	defer cancel()
-	s.lagWarning, err = s.CheckFresh(ctx, s.vars.Duration(MaxLag),
-		s.vars[linearizable] == onOff[true])
-	return err
+	ctx = s.vars.WithLag(ctx)
+	if strict := s.vars[linearizable] == onOff[true]; strict || Lag(ctx) != 0 {
+		if s.vars == nil {
+			return nil // an HTTP request, which has been checked
+		}
+		return s.CheckFresh(ctx, s.vars.Duration(MaxLag), strict)
+	}
+	s.lag = s.excessLag(ctx, s.DefaultMaxLag)
+	if s.status != 0 && s.vars.Isolation() != readCommitted && s.awaitNetwork(ctx) {
+		s.lag = s.excessLag(ctx, s.DefaultMaxLag) // there is no second chance to take the snapshot
+	}
+	return nil
 }
 
-// lagNotices returns the warning for a statement that reads the state of a lagging node.
-func (s *session) lagNotices(raw *plancache.Raw) []*pgwire.Error {
-	if s.lagWarning == nil || raw.Clauses.AsOf != nil {
+// awaitNetwork gives a node that has only recently fallen behind, as during a slow block, the time
+// to catch up. It reports whether the node has done so.
+func (s *session) awaitNetwork(ctx context.Context) bool {
+	return s.lag > 0 && min(s.lag, time.Since(s.Activity.Started)) < recentLag && s.sync(ctx) == nil
+}
+
+// bindFresh calls bind, and refuses a statement that would read stale rows.
+func (s *session) bindFresh(ctx context.Context, raw *plancache.Raw, bind func() (*bound, error)) (
+	*bound, error,
+) {
+	b, err := bind()
+	accepted := Lag(s.vars.WithLag(ctx))
+	if err != nil || raw.Clauses.AsOf != nil || s.readsPast || accepted == anyLag {
+		return b, err
+	}
+	if s.lag > accepted && s.readsHere(b.stmt) {
+		if s.txn.Local == nil && s.asOf == nil && s.awaitNetwork(ctx) {
+			b, err = bind()
+		}
+		if err == nil && s.lag > 0 {
+			err = cmp.Or(context.Cause(ctx), lagError(s.lag, s.DefaultMaxLag))
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b, refuseStaleLinks(b)
+}
+
+// readsHere reports whether this node, not the validators, gives a statement rows other than those
+// of system tables, to return them or to send them to a stream.
+func (s *session) readsHere(stmt sql.Statement) bool {
+	if insert, ok := stmt.(*sql.Insert); queryOf(stmt) != nil || ok && insert.Kind == catalog.Stream {
+		return stmt.Common().CallsRoutines || slices.ContainsFunc(inputsOf(stmt),
+			func(id uint32) bool { return id >= catalog.FirstUserID })
+	}
+	return s.status != 0 && sql.Returns(stmt) != nil
+}
+
+// inputsOf returns the relations that a query or a write of rows reads.
+func inputsOf(stmt sql.Statement) []uint32 {
+	var source plan.Node
+	switch st := stmt.(type) {
+	case *sql.Insert:
+		source = st.Source
+	case *sql.Update:
+		source = st.Source
+	case *sql.Delete:
+		source = st.Source
+	case *sql.Merge:
+		source = st.Source
+	case *sql.CreateTableAs:
+		source = st.Source
+	}
+	if q := queryOf(stmt); q != nil {
+		source = q.Plan
+	}
+	if source == nil {
 		return nil
 	}
-	return []*pgwire.Error{s.lagWarning}
+	return plan.Inputs(source)
+}
+
+// LegacyLinks is a State that can tell a stale link where the status of a relation does not.
+type LegacyLinks interface {
+	LegacyStaleLink(relation uint32) (reason string, err error)
+}
+
+// refuseStaleLinks returns an error if a statement reads a relation that depends on a stale link.
+func refuseStaleLinks(b *bound) (err error) {
+	for _, id := range inputsOf(b.stmt) {
+		status, _ := b.state.Status(id)
+		if status.Links == "" {
+			continue
+		}
+		reason := status.Imports().Stale
+		old, ok := b.state.(LegacyLinks)
+		if ok && b.state.TxLimits().Rules.Has(legacy.StaleLinksAreRead) {
+			if reason, err = old.LegacyStaleLink(id); err != nil {
+				return err
+			}
+		}
+		if rej := sysunits.StaleLink(b.state.Catalog().ByID(id), reason); rej != nil {
+			return rej
+		}
+	}
+	return nil
 }
 
 // isSessionLocal reports whether a statement affects only the session. Such a statement runs

@@ -42,7 +42,9 @@ func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string
 	}
 	s := &session{Sessions: n, role: authn.CallerOf(ctx).Role, askedPath: api.SearchPathOf(ctx)}
 	s.setSubject(cmp.Or(authn.CallerOf(ctx).Subject, n.Subject))
-	b, err := s.bind(ctx, &raws[0], sql.Options{})
+	b, err := s.bindFresh(ctx, &raws[0], func() (*bound, error) {
+		return s.bind(ctx, &raws[0], sql.Options{})
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -92,9 +94,10 @@ func (n *Sessions) Answer(ctx context.Context, q *Query) (*HeldAnswer, []*pgwire
 	return a, missing, nil
 }
 
-// Read returns all rows of a small query that the node itself asks, without its notices.
+// Read returns all rows of a small query that the node itself asks, without its notices. It
+// accepts any lag, and does not wake the network.
 func (n *Sessions) Read(ctx context.Context, text string) (*batch.Batch, error) {
-	q, err := n.BindQuery(ctx, text)
+	q, err := n.BindQuery(WithLag(ctx, 0), text)
 	if err != nil {
 		return nil, err
 	}

@@ -47,6 +47,8 @@ type Sessions struct {
 	Advisory         *AdvisoryLocks // nil if advisory locks are not supported
 	Channels         *Channels      // nil if LISTEN is not supported
 	RunWritesLocally bool           // the Sender cannot report results; see needsLocalRun
+	// DefaultMaxLag bounds the lag of reads unless weir.max_lag is set.
+	DefaultMaxLag time.Duration
 	// Subject is that of all sessions of a light node that has a customer's token.
 	Subject string
 	// Settings has the values of PostgreSQL's settings that describe this node.
@@ -116,9 +118,9 @@ type session struct {
 
 	askedPath api.SearchPath // of an HTTP request; it replaces the role's default
 
-	initial    Vars          // the settings at connection time
-	hadCustom  bool          // vars has had a custom setting; only the login and Assign add any
-	lagWarning *pgwire.Error // the warning for the most recently chosen state, or nil
+	initial   Vars          // the settings at connection time
+	hadCustom bool          // vars has had a custom setting; only the login and Assign add any
+	lag       time.Duration // of the most recently chosen state, if it exceeds DefaultMaxLag
 
 	lastValues []tx.Numbers    // the last value taken from each sequence, most recent last
 	plans      plancache.Cache // the plan cache

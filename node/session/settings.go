@@ -69,6 +69,7 @@ func (s *session) visibleSettings(state State, rolePath []string) (Vars, error) 
 func (s *session) withServerSettings(own Vars) Vars {
 	all := Vars(pgcatalog.ConstantSettings())
 	maps.Copy(all, s.Settings)
+	all[MaxLag] = formatDuration(s.DefaultMaxLag)
 	if at := s.client.Endpoints(); at.MaxSessions > 0 {
 		all["max_connections"], all["ssl"] = strconv.Itoa(at.MaxSessions), onOff[at.OffersTLS]
 		all["port"], all["session_authorization"] = strconv.Itoa(int(at.Server.Port())), s.role

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -125,20 +126,23 @@ var (
 
 type lagKey struct{}
 
+const anyLag = UnknownLag
+
 // WithLag adds weir.max_lag to a context, for a Node that follows other nodes.
 func (v Vars) WithLag(ctx context.Context) context.Context {
-	if v[MaxLag] == "" || v[MaxLag] == "0" {
+	if v[MaxLag] == "" {
 		return ctx
 	}
 	return WithLag(ctx, v.Duration(MaxLag))
 }
 
-// WithLag adds a maximum lag to a context, for callers without a session.
+// WithLag adds a maximum lag to a context, for callers without a session. 0 accepts any lag, also
+// of links.
 func WithLag(ctx context.Context, lag time.Duration) context.Context {
-	return context.WithValue(ctx, lagKey{}, lag)
+	return context.WithValue(ctx, lagKey{}, cmp.Or(lag, anyLag))
 }
 
-// Lag returns the maximum lag in a context, or 0 if there is none.
+// Lag returns the maximum lag in a context, or 0 for the default.
 func Lag(ctx context.Context) time.Duration {
 	lag, _ := ctx.Value(lagKey{}).(time.Duration)
 	return lag

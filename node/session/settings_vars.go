@@ -29,7 +29,7 @@ func defaultSettings() Vars {
 		"jit": "off", "wal_level": "logical", "wal_segment_size": "16MB", "data_directory_mode": "0700",
 		transactionDeferrable: "off", defaultDeferrable: "off",
 		commitWait: defaultCommitWait, idleInTxnTimeout: defaultIdleInTxnTimeout, sessionTimeout: "0",
-		MaxLag: "0", linearizable: "off", readSuspended: "off", roleSetting: noRole,
+		MaxLag: "", linearizable: "off", readSuspended: "off", roleSetting: noRole,
 	}
 }
 

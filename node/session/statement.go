@@ -133,6 +133,10 @@ var _ pgwire.CatalogParams = (*prepared)(nil)
 // parameter values are now known. A statement without parameters reuses its binding if the catalog
 // and the relevant settings are unchanged.
 func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, error) {
+	return p.s.bindFresh(ctx, p.raw, func() (*bound, error) { return p.bindArgs(ctx, args) })
+}
+
+func (p *prepared) bindArgs(ctx context.Context, args []value.Datum) (*bound, error) {
 	state, err := p.s.stateFor(ctx, p.raw)
 	if err != nil {
 		return nil, err
@@ -265,7 +269,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 		tag, err := p.run(ctx, args, out)
 		return tag, cmp.Or(err, s.EndImplicit(ctx, err != nil))
 	}
-	if err := s.beginResult(p.raw, b, out); err != nil {
+	if err := s.beginResult(b, out); err != nil {
 		return "", err
 	}
 	mode, err := p.enterMode(ctx, b, args)
@@ -383,16 +387,13 @@ func newWrite(rows []Rows, list []bufferedStatement) Write {
 
 // beginResult sends the notices that precede a statement's result. For a query, it also arranges
 // the check for erased rows.
-func (s *session) beginResult(raw *plancache.Raw, b *bound, out pgwire.RowWriter) error {
+func (s *session) beginResult(b *bound, out pgwire.RowWriter) error {
 	q := queryOf(b.stmt)
 	if err := sendBindNotices(b.stmt, out); err != nil || q == nil {
 		return err
 	}
 	checkOnResume(b.state, q, out)
-	if err := s.warnOfDump(b.state, out); err != nil {
-		return err
-	}
-	return sendNotices(s.lagNotices(raw), out)
+	return s.warnOfDump(b.state, out)
 }
 
 // sendBindNotices sends the notices that binding a statement produced.

@@ -199,6 +199,7 @@ func sendChunks(
 // httpParams holds the parameters of a request.
 type httpParams struct {
 	relation, query string
+	maxLag          string
 	params          api.Params
 	selected        []string // names of columns; empty for all
 	after, upTo     int64    // -1 if absent
@@ -212,6 +213,7 @@ type httpParams struct {
 func parseHTTPParams(r *http.Request) (a httpParams, err error) {
 	q := r.URL.Query()
 	a = httpParams{relation: q.Get("relation"), query: q.Get("query"), after: -1, upTo: -1}
+	a.maxLag = q.Get(api.ParamMaxLag)
 	if (a.relation == "") == (a.query == "") {
 		return a, badRequest("specify exactly one of relation= and query=")
 	}
@@ -295,6 +297,11 @@ func (d Endpoint) bind(ctx context.Context, a httpParams) (
 		}
 		text = "SELECT " + strings.Join(list, ", ") + " FROM " + from
 	}
+	if a.snapshot && a.after < 0 {
+		if err := d.checkFresh(ctx, text, a); err != nil {
+			return nil, nil, err
+		}
+	}
 	asOf := fmt.Sprintf("%s\nAS OF HEIGHT %d", text, state.Height())
 	q, err := d.Sessions.BindQuery(ctx, asOf, a.params...)
 	if err != nil {
@@ -311,6 +318,22 @@ func (d Endpoint) bind(ctx context.Context, a httpParams) (
 	return q, def, nil // Ask has also checked the caller's privileges
 }
 
+// checkFresh returns an error if a snapshot of the newest state would be stale.
+func (d Endpoint) checkFresh(ctx context.Context, query string, a httpParams) error {
+	if a.maxLag != "" {
+		lag, err := session.ParseTime(session.MaxLag, a.maxLag)
+		if err == nil {
+			err = d.Sessions.CheckFresh(ctx, lag, false)
+		}
+		if err != nil {
+			return err
+		}
+		ctx = session.WithLag(ctx, lag)
+	}
+	_, err := d.Sessions.BindQuery(ctx, query, a.params...)
+	return err
+}
+
 // apiError converts an SQL error into an api.Error, and returns other errors unchanged.
 func apiError(err error) error {
 	e, ok := errors.AsType[*pgwire.Error](session.ClientError(err))
@@ -325,6 +348,8 @@ func apiError(err error) error {
 		out.Status = http.StatusForbidden
 	case "55000":
 		out.Status = http.StatusGone
+	case "57P03":
+		out.Status = http.StatusServiceUnavailable
 	}
 	return out
 }

@@ -15,6 +15,17 @@ const (
 	OptionLinkLevel  = "weir.link.level"  // absent if the first import determines it
 )
 
+// OptionMaxLag is how far a linked relation may be behind its sources and still be read, in
+// microseconds. 0 means any lag.
+const OptionMaxLag = "max_lag"
+
+// The default and the least positive value of OptionMaxLag. An import takes a few blocks of each
+// network, so a shorter bound could not be kept.
+const (
+	DefaultMaxLag = 60_000_000
+	MinMaxLag     = 10_000_000
+)
+
 const (
 	// MaxLinkLevel is the length of the longest chain of links.
 	MaxLinkLevel = 16
@@ -41,6 +52,16 @@ func (r *Relation) Linked() bool {
 	return (r.Kind == Stream || r.Kind == Table) && r.Options.Get(OptionLinkName) != ""
 }
 
+// MaxLag returns OptionMaxLag of a linked relation. A stream with the option wait goes on without a
+// slow source, so it has no bound by default.
+func (r *Relation) MaxLag() int64 {
+	micros, err := strconv.ParseInt(r.Options.Get(OptionMaxLag), 10, 64)
+	if err != nil && r.IdleMicros() == 0 {
+		return DefaultMaxLag
+	}
+	return micros
+}
+
 // LinkSource returns the name that the source of a linked relation has in the other networks.
 func (r *Relation) LinkSource() (schema, name string) {
 	return cmp.Or(r.Options.Get(OptionLinkSchema), PublicName), r.Options.Get(OptionLinkName)
@@ -53,7 +74,12 @@ type Imports struct {
 	Level int
 	// Servers and Problems are sorted. Each keeps maxListed items, followed by More if it had others.
 	Servers, Problems []string
+	// Stale is the least of the problems that make the relation unreadable, or "".
+	Stale string
 }
+
+// staleMark follows the servers in the stored form if the next item is Imports.Stale.
+const staleMark = " (stale)"
 
 // More ends a truncated list of Imports. No server can have this name.
 const More = "and more"
@@ -64,6 +90,9 @@ const maxListed = 8
 func (m *Imports) Merge(o Imports) {
 	m.Level = max(m.Level, o.Level)
 	m.Servers, m.Problems = mergeListed(m.Servers, o.Servers), mergeListed(m.Problems, o.Problems)
+	if m.Stale == "" || o.Stale != "" && o.Stale < m.Stale {
+		m.Stale = o.Stale
+	}
 }
 
 func mergeListed(a, b []string) []string {
@@ -86,6 +115,9 @@ func (m Imports) String() string {
 		return ""
 	}
 	head := fmt.Sprintf("level %d: %s", m.Level, strings.Join(m.Servers, ", "))
+	if m.Stale != "" {
+		head += staleMark + "; " + m.Stale
+	}
 	return strings.Join(append([]string{head}, m.Problems...), "; ")
 }
 
@@ -98,7 +130,12 @@ func (s *Status) Imports() (m Imports) {
 	parts := strings.Split(text, "; ")
 	level, servers, _ := strings.Cut(parts[0], ": ")
 	n, _ := strconv.ParseUint(level, 10, 16)
-	return Imports{Level: int(n), Servers: strings.Split(servers, ", "), Problems: parts[1:]}
+	servers, stale := strings.CutSuffix(servers, staleMark)
+	m = Imports{Level: int(n), Servers: strings.Split(servers, ", "), Problems: parts[1:]}
+	if stale && len(m.Problems) > 0 {
+		m.Stale, m.Problems = m.Problems[0], m.Problems[1:]
+	}
+	return m
 }
 
 // Warning returns the warning for readers of the relation, or "" if its links have no problems.

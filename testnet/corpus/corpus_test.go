@@ -90,7 +90,12 @@ func TestReleasedProofsStillVerify(t *testing.T) {
 			}
 			old := filepath.Base(filepath.Dir(path)) == "0.2.0"
 			for i, p := range rec.proofs {
-				v, err := verdict.VerifyWithRoot(p.file, root, verify.Options{})
+				v, err := verdict.VerifyWithRoot(p.file, root, verify.Options{AllowAmbiguous: true})
+				if err == nil && len(v.Ambiguities) > 0 {
+					if _, err := verdict.VerifyWithRoot(p.file, root, verify.Options{}); err == nil {
+						t.Errorf("proof %d, of %q, is ambiguous, but verifies by default", i, v.SQL)
+					}
+				}
 				if err != nil {
 					t.Errorf("proof %d, of %q: %v", i, queryOf(p.file), err)
 				} else if !bytes.Equal(digest(v), p.digest) {

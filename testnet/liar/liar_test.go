@@ -165,10 +165,10 @@ func (n *Node) testOffline(t *testing.T) {
 		want, listed := map[string]string{
 			"a table in another schema":        "does not match",
 			"a table of a similar name":        "does not match",
-			"the older planner":                "warning: the query is read as release 0.1 read it",
+			"the older planner":                "ambiguous: the query is read as release 0.1 read it",
 			"the last erased rows":             "offsets 2 to 2 of clicks had expired or been erased",
 			"erased rows":                      "offsets 0 to 0 of clicks had expired or been erased",
-			"erased rows without the erasures": "warning: the file uses rows of clicks below offset 3",
+			"erased rows without the erasures": "ambiguous: the file uses rows of clicks below offset 3",
 		}[l.name]
 		if !listed || l.proof == nil {
 			continue
@@ -199,7 +199,7 @@ func (n *Node) testShadowedEnum(t *testing.T) {
 	}
 	n.Exec("CREATE TYPE acme.grade AS ENUM ('a', 'b')")
 	got := n.complaint(t, n.proofOf("SELECT 'a'::public.grade < 'b'", path, labelled(query)))
-	if !strings.Contains(got, "warning: the type grade may mean") {
+	if !strings.Contains(got, "ambiguous: the type grade may mean") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -86,7 +86,7 @@ func postQuery(t *testing.T, node *testnet.Node, params, sql string) string {
 	defer res.Body.Close()
 	body, err := io.ReadAll(res.Body)
 	must(t, err)
-	return fmt.Sprintf("%d [%s] %s", res.StatusCode, res.Header.Get(api.HeaderWarning), body)
+	return fmt.Sprintf("%d %s", res.StatusCode, body)
 }
 
 func startFour(t *testing.T, firstPort int) *testnet.Network {
@@ -104,11 +104,10 @@ func startFour(t *testing.T, firstPort int) *testnet.Network {
 	return n
 }
 
-// Regression test: a node that had restarted or was partitioned answered from stale state without a
-// warning.
+// Regression test: a node that had restarted or was partitioned answered from stale state.
 func TestLaggingNodeDoesNotAnswerSilently(t *testing.T) {
 	if testing.Short() {
-		t.Skip("runs four validators for 25 s")
+		t.Skip("runs four validators for 35 s")
 	}
 	t.Parallel() // the test mostly waits
 	n := startFour(t, testPorts+200)
@@ -132,7 +131,7 @@ func TestLaggingNodeDoesNotAnswerSilently(t *testing.T) {
 	}
 	must(t, n.Start(3, true))
 	got := connect(t, n, 3, "").run(t, "BEGIN ISOLATION LEVEL SERIALIZABLE; "+count+"; COMMIT")
-	if got != "40" && !strings.HasSuffix(got, " 01000") {
+	if got != "40" && got != "57P03" {
 		t.Errorf("just after a restart: %q", got)
 	}
 	cut := connect(t, n, 3, "")
@@ -151,14 +150,13 @@ func testCutOff(t *testing.T, n *testnet.Network, cut *session) {
 	cut.want(t, "RESET statement_timeout", "")
 	cut.want(t, count, "57P03")
 	cut.want(t, "RESET weir.linearizable", "")
-	cut.want(t, count, "40 01000")
-	cut.want(t, "DECLARE c CURSOR WITH HOLD FOR "+count, "01000")
-	cut.want(t, "SET weir.max_lag = '1h'; "+count, "40 01000")
+	cut.want(t, "SELECT count(*) FROM weir_validators", "4")
+	cut.want(t, "SET weir.max_lag = '1h'; "+count, "40")
 	cut.want(t, "SET weir.max_lag = '2s'; "+count, "57P03")
 	cut.want(t, "SET weir.max_lag = '2s'", "")
 	cut.want(t, "SHOW weir.max_lag", "2s")
 	for params, want := range map[string]string{
-		"": "200 [this node may be up to ", "?max_lag=2s": "503 [] ", "?max_lag=soon": "422 [] ",
+		"": "503 ", "?max_lag=0": "200 ", "?max_lag=2s": "503 ", "?max_lag=soon": "422 ",
 	} {
 		if got := postQuery(t, n.Nodes[3], params, count); !strings.HasPrefix(got, want) {
 			t.Errorf("over HTTP with %q: %s", params, got)
@@ -167,14 +165,14 @@ func testCutOff(t *testing.T, n *testnet.Network, cut *session) {
 
 	// The node's last block is recent, but after a restart it cannot know what it has missed.
 	must(t, n.Restart(3, true))
-	connect(t, n, 3, "").want(t, count, "40 01000")
+	connect(t, n, 3, "-c weir.max_lag=0").want(t, count, "40")
 	connect(t, n, 3, "-c weir.max_lag=1h").want(t, count, "57P03")
 	for i := range 3 {
 		must(t, n.Resume(i))
 	}
 	until(t, time.Minute, func() string {
 		got := postQuery(t, n.Nodes[3], "?linearizable=true", count)
-		if strings.HasPrefix(got, "200 [] ") && strings.Contains(got, `"linearizable":true`) {
+		if strings.HasPrefix(got, "200 ") && strings.Contains(got, `"linearizable":true`) {
 			return ""
 		}
 		return got

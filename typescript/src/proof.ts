@@ -49,6 +49,8 @@ export interface Proven<R = Row> extends Result<R> {
 
 export interface VerifyOptions extends VerifierOptions, Demand {
   trust: Trust;
+  /** Accepts a file with `ambiguities`, as earlier releases have made some. */
+  allowAmbiguous?: boolean;
 }
 
 /** Returns the bytes of a genesis file, or the text of a header. */
@@ -88,7 +90,13 @@ export async function verifyProof<R = Row>(
   if (!(file instanceof Uint8Array))
     throw new WeirError("22023", "a proof file must be a Uint8Array");
   const root = trustRoot(options.trust);
-  return (await verifyFile(file, root, options, demandOf(options))) as Proven<R>;
+  const proven = await verifyFile(file, root, options, demandOf(options));
+  if (proven.ambiguities.length > 0 && !options.allowAmbiguous) {
+    throw new VerificationError("proof", `the file is ambiguous: ${proven.ambiguities[0]}`, {
+      hint: "Get a new proof, or, if an earlier release made it, accept it with allowAmbiguous.",
+    });
+  }
+  return proven as Proven<R>;
 }
 
 export async function verifyFile(

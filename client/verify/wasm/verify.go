@@ -23,6 +23,8 @@ type request struct {
 	Rules      []string `json:"rules"`
 	ApprovedBy []string `json:"approvedBy"`
 	Asked      string   `json:"asked"` // the query that the caller has sent to a node
+	// AllowAmbiguous is set by a caller that checks the ambiguities of the verdict itself.
+	AllowAmbiguous bool `json:"allow_ambiguous"`
 }
 
 type proven struct {
@@ -62,7 +64,7 @@ func verifyRequest(file []byte, expected string, o verdict.Options) (*proven, er
 	if err := json.Unmarshal([]byte(expected), &r); err != nil {
 		return nil, refusal.New(refusal.Rules, "the demand is not valid: %v", err)
 	}
-	o.Rules, o.ApprovedBy = r.Rules, r.ApprovedBy
+	o.Rules, o.ApprovedBy, o.AllowAmbiguous = r.Rules, r.ApprovedBy, r.AllowAmbiguous
 	v, err := verdict.Verify(file, o)
 	if err != nil {
 		return nil, blameAge(err, file, protocol.Newest)

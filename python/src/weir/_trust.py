@@ -57,6 +57,7 @@ def verify(
     max_memory_mib: int | None = None,
     rules: str | Sequence[str] | None = None,
     approved_by: str | Sequence[str] | None = None,
+    allow_ambiguous: bool = False,
 ) -> Proof:
     """Verifies a proof file, including its SQL, without contacting any node.
 
@@ -70,6 +71,8 @@ def verify(
     With `rules`, it raises unless `Proof.rules.hash` is one of these. With `approved_by`, it raises
     unless each of these organisations owns or has approved the definitions behind the result. For a
     deep proof, `SERVER/HASH` and `SERVER/ORG` apply to the source behind that link.
+
+    `allow_ambiguous` accepts a file of an earlier release whose prover may have chosen the result.
     """
     if isinstance(max_age, datetime.timedelta):
         max_age = max_age.total_seconds()
@@ -81,6 +84,7 @@ def verify(
     args["max_memory_mib"] = memory_limit(max_memory_mib)
     args["rules"] = _demanded("rules", rules)
     args["approved_by"] = _demanded("approved_by", approved_by)
+    args["allow_ambiguous"] = allow_ambiguous
     with Sidecar() as sidecar:
         if models is not None:
             args["models"] = [_versions(sidecar, model) for model in models]

@@ -62,10 +62,6 @@ _OPTIONS = {
 }
 
 _TABLE_OPTIONS = "weir.options"
-_STALE = (
-    "{} has changed, but this frame keeps reading block {}. For the newest rows, load it again or "
-    "use CREATE TABLE ... USING weir. To keep a block without this warning, set the option height"
-)
 
 _Offset = dict[str, Any]
 
@@ -254,16 +250,22 @@ class _Reader:
             if scan.identity != partition.identity or scan.schema != self._schema:
                 raise _replaced(scan.info["name"])
             if reused:
-                self._warn_if_stale(sidecar, scan)
+                self._refuse_if_stale(sidecar, scan)
             for rows in scan.pieces(partition.start, partition.end):
                 yield from rows.rename_columns(schema.names).cast(schema).to_batches(_BATCH_ROWS)
 
-    def _warn_if_stale(self, sidecar: Sidecar, scan: _Scan) -> None:
+    def _refuse_if_stale(self, sidecar: Sidecar, scan: _Scan) -> None:
         """Spark plans the partitions of a frame only once. Its tasks cannot agree on a newer
-        height by themselves, so later queries of that frame read the same one."""
+        height by themselves, so later queries of that frame would read the same one."""
         newest = _Scan(sidecar, self._options, 0).info
         if newest["root"] != scan.info["root"]:
-            warn([_STALE.format(newest["name"], scan.info["height"])])
+            height = scan.info["height"]
+            raise errors.OperationalError(
+                "57P03",
+                f"{newest['name']} has changed since this frame read block {height}",
+                "For the newest rows, load it again or use CREATE TABLE ... USING weir. To keep "
+                f"reading that block, set the option height to {height}.",
+            )
 
 
 class _BatchReader(_Reader, DataSourceReader):

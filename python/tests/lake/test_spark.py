@@ -290,22 +290,19 @@ def test_all_types_from_an_export_back_to_a_table(cluster, net, options, create,
     assert plain.query(f"TABLE {copy}").rows == plain.query(f"TABLE {table}").rows
 
 
-def test_a_query_sees_new_rows_or_warns(cluster, options, create, plain, tmp_path_factory):
+def test_a_query_sees_new_rows_or_fails(cluster, options, create, plain):
     spark, _ = cluster
     name = create("STREAM", "n int")
     settings = ", ".join(f"{k} '{v}'" for k, v in (options | {"relation": name}).items())
     spark.sql(f"CREATE TABLE live USING weir OPTIONS ({settings})")
     frame = spark.read.format("weir").load(**options, relation=name)
 
-    def warned():
-        logs = tmp_path_factory.getbasetemp().glob("spark*/*/app-*/*/stderr")
-        return any(f"{name} has changed, but this frame" in log.read_text() for log in logs)
-
-    assert (len(spark.table("live").collect()), len(frame.collect()), warned()) == (0, 0, False)
+    assert (len(spark.table("live").collect()), len(frame.collect())) == (0, 0)
+    assert not frame.select("n").collect()
     plain.write(name, {"n": [1]})
     assert len(spark.table("live").collect()) == 1
-    assert not frame.select("n").collect()
-    wait_for(warned)
+    with pytest.raises(Exception, match=f"{name} has changed since this frame read block"):
+        frame.select("n").collect()
 
 
 def test_exactly_once_although_a_worker_is_killed(cluster, options, create, plain, proxy, tmp_path):

@@ -10,14 +10,18 @@ import (
 	"weir/stream/catalog"
 )
 
-// history binds the ALTER TABLE subcommands that concern a table's history. known is false for all
-// others.
+// history binds the ALTER TABLE subcommands that concern a table's history, or set its max_lag.
+// known is false for all others.
 func (c *alteration) history(cmd *ast.AlterTableCmd) (known bool, err error) {
 	list, _ := cmd.Def.(*ast.NodeList)
 	options := cmd.Subtype == ast.AT_SetRelOptions || cmd.Subtype == ast.AT_ResetRelOptions
 	drops := cmd.Subtype == ast.AT_DropColumn && cmd.Name == "system" && c.b.raw.Clauses.Unversioned
+	bounds := slices.ContainsFunc(Items(list), func(n ast.Node) bool {
+		d, ok := n.(*ast.DefElem)
+		return ok && c.b.isMaxLagOption(c.next, d)
+	})
 	switch {
-	case options && !slices.ContainsFunc(Items(list), aboutHistory):
+	case options && !slices.ContainsFunc(Items(list), aboutHistory) && !bounds:
 		return false, nil
 	case !options && !drops && !c.addsVersioning(cmd):
 		return false, nil
@@ -35,7 +39,11 @@ func (c *alteration) history(cmd *ast.AlterTableCmd) (known bool, err error) {
 	for _, n := range Items(list) {
 		d, _ := n.(*ast.DefElem)
 		reset := cmd.Subtype == ast.AT_ResetRelOptions
-		if known, err := c.b.historyOption(c.next, d, reset); err != nil {
+		if c.b.isMaxLagOption(c.next, d) {
+			if err := c.b.maxLagOption(c.next, d, reset); err != nil {
+				return true, err
+			}
+		} else if known, err := c.b.historyOption(c.next, d, reset); err != nil {
 			return true, err
 		} else if !known {
 			return true, c.b.unknownOption(c.next, d)

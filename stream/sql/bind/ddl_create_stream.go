@@ -137,12 +137,14 @@ func (b *binder) watermark(
 }
 
 // streamFlag binds the boolean options of a new stream: corrections and lineage. It also binds the
-// level of a linked relation.
+// level and max_lag of a linked relation.
 func (b *binder) streamFlag(r *catalog.Relation, d *ast.DefElem) (known bool, err error) {
 	var enabled bool
 	switch {
 	case d.Defname == "level" && b.raw.Clauses.Link != nil:
 		return true, b.levelOption(r, d)
+	case b.isMaxLagOption(r, d):
+		return true, b.maxLagOption(r, d, false)
 	case r.Kind != catalog.Stream:
 		return false, nil
 	case d.Defname == catalog.OptionCorrections:

@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
@@ -106,6 +107,38 @@ func (b *binder) levelOption(r *catalog.Relation, d *ast.DefElem) error {
 			catalog.MaxLinkLevel)
 	}
 	r.Options = r.Options.With(catalog.OptionLinkLevel, strconv.Itoa(n.IVal))
+	return nil
+}
+
+// isMaxLagOption reports whether d is the option max_lag of a linked relation.
+func (b *binder) isMaxLagOption(r *catalog.Relation, d *ast.DefElem) bool {
+	return d.Defname == catalog.OptionMaxLag && (r.Linked() || b.raw.Clauses.Link != nil) &&
+		!b.rules.Has(legacy.StaleLinksAreRead)
+}
+
+// maxLagOption sets or resets that option.
+func (b *binder) maxLagOption(r *catalog.Relation, d *ast.DefElem, reset bool) error {
+	text, _ := d.Arg.(*ast.String)
+	stored := ""
+	switch {
+	case reset:
+	case isZeroSpan(d.Arg):
+		stored = "0"
+	case text == nil:
+		return b.errorf(d.Location(), stateBadParameter,
+			"max_lag must be 0 or an interval, such as '1 minute'")
+	default:
+		micros, err := b.spanText(d.Location(), d.Defname, text.SVal)
+		if err != nil {
+			return err
+		}
+		if micros < catalog.MinMaxLag {
+			return b.errorf(d.Location(), stateBadParameter, "max_lag must be 0 or at least %d seconds",
+				catalog.MinMaxLag/1_000_000)
+		}
+		stored = strconv.FormatInt(micros, 10)
+	}
+	r.Options = r.Options.With(catalog.OptionMaxLag, stored)
 	return nil
 }
 

@@ -124,6 +124,8 @@ func (b *binder) setOptions(r *catalog.Relation, c *ast.AlterTableCmd) error {
 		switch {
 		case b.isBacklogOption(d):
 			known, err = true, b.backlogOption(r, d, c.Subtype == ast.AT_ResetRelOptions)
+		case b.isMaxLagOption(r, d):
+			known, err = true, b.maxLagOption(r, d, c.Subtype == ast.AT_ResetRelOptions)
 		case known || r.Kind != catalog.Stream:
 		case d.Defname == catalog.OptionCorrections:
 			err = b.unsupported(d.Location(), "changing the option corrections is",

@@ -98,6 +98,8 @@ export async function openSource(
   const { completeFrom, reason } = base.status;
   const info: RelationInfo = { id, name, kind, columns, failures, completeFrom };
   const [summary, ...problems] = reason.split("; ");
+  if (summary.endsWith(" (stale)") && kind !== "view errors")
+    throw new WeirError("57P03", `"${name}" is stale: ${problems[0]}`, { hint: "See weir_links." });
   const servers = /^level \d+: (.*)$/.exec(summary)?.[1].split(", ");
   if (servers) info.links = { servers, problems };
   return { state, definition, stream: inLog ? base.definition : undefined, positions, info };

@@ -53,6 +53,10 @@ record Source(Network network, State state, Definition definition, Definition st
     if (d.kind() == Definition.ERRORS) {
       catalog.relation(d.parent()).requireLive();
     }
+    String[] links = relation.status().reason().split("; ");
+    if (links.length > 1 && links[0].endsWith(" (stale)") && d.kind() != Definition.ERRORS) {
+      throw new WeirException("57P03", "\"" + d.name() + "\" is stale: " + links[1], "See weir_links.");
+    }
     if (!network.demand().isEmpty()) {
       Rules.read(catalog, List.of(d.id())).require(network.demand());
     }
