@@ -12,7 +12,7 @@ func TestLinearizableReadSeesTheLastWrite(t *testing.T) {
 	n.sessions.Freshness = freshness{n.Follower}
 	for i := 1; i <= 3; i++ {
 		w.run(t, "INSERT INTO t VALUES (1)")
-		if _, err := n.sessions.CheckFresh(t.Context(), 0, true); err != nil {
+		if err := n.sessions.CheckFresh(t.Context(), 0, true); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := n.ask(t, "SELECT count(*) FROM t"); got != fmt.Sprint(i, " ; ") {

@@ -1,6 +1,7 @@
 package light
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"

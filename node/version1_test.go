@@ -150,6 +150,10 @@ func readFile(t *testing.T, path ...string) []byte {
 // recorded ones.
 func checkRecordedQueries(t *testing.T, c *pgx.Conn, folder string) {
 	t.Helper()
+	// The sources of the recorded links are gone.
+	if _, err := c.Exec(t.Context(), "SET weir.max_lag = 0"); err != nil {
+		t.Fatal(err)
+	}
 	results, err := c.PgConn().Exec(t.Context(), string(readFile(t, folder, "ask.sql"))).ReadAll()
 	if err != nil {
 		t.Fatal(err)

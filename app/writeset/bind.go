@@ -74,6 +74,7 @@ func (s *State) ChargeBinding(o sql.Options, bind func(sql.Options) *tx.Reject) 
 	left := s.Budget.Within(cost.MaxWork)
 	o.Meter, o.Calls = cost.New(left), fn.NewMeter(math.MaxInt64, left)
 	o.Calls.Detailed, o.Calls.Patterns = true, true
+	o.Calls.Inputs = !s.X.Rules.Has(legacy.CheapFailedCasts)
 	rej := bind(o)
 	s.chargeMeter(o.Meter)
 	if s.Budget.Take(o.Calls.Units); o.Calls.Out() && rej == nil {

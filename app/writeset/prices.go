@@ -46,6 +46,7 @@ func (s *State) NewCalls(perCall, total int64) *fn.Meter {
 	m := fn.NewMeter(perCall, total).WithPatterns(!s.X.Rules.Has(legacy.UnmeteredPatterns))
 	if m != nil {
 		m.Detailed = !s.X.Rules.Has(legacy.UnmeteredBytes)
+		m.Inputs = !s.X.Rules.Has(legacy.CheapFailedCasts)
 	}
 	return m
 }

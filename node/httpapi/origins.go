@@ -3,8 +3,6 @@ package httpapi
 import (
 	"net/http"
 	"slices"
-
-	"weir/client/api"
 )
 
 // preflightSeconds is how long a browser may cache the response to a preflight request.

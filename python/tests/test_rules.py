@@ -93,7 +93,7 @@ def test_a_demand_reaches_across_a_link(joint, tmp_path):
         con.execute("CREATE MATERIALIZED VIEW total AS SELECT network, sum(sum) FROM s GROUP BY 1")
         con.wait_for_view("total")
         deadline = time.monotonic() + 60
-        while not con.query("TABLE total").rows:
+        while "active" not in run("sql", "--node", parent.url, "-c", "TABLE weir_links"):
             assert time.monotonic() < deadline, "the link imports nothing"
             time.sleep(0.05)
         run("prove", "--deep", "TABLE total", "--node", parent.url, "--links", links, "-o", file)

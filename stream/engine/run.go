@@ -82,6 +82,7 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 		}
 		ctx.Env.Meter = fn.NewMeter(seg.CallWork, (tooMuch-1)/ViewCallWeight).WithPatterns(patterns)
 		ctx.Env.Meter.Detailed = true
+		ctx.Env.Meter.Inputs = !seg.Rules.Has(legacy.CheapFailedCasts)
 		ctx.Errors.ChargeTo(ctx)
 		if !seg.Rules.Has(legacy.UnmeteredSeeks) && e.StateEntries(v.id) > SmallViewEntries {
 			v.meterSeeks(&state.Meter{

@@ -2,6 +2,7 @@ package fn
 
 import (
 	"math"
+	"strings"
 
 	"weir/stream/value"
 )
@@ -102,7 +103,23 @@ func (x *Context) ChargeInput(text string) *value.Error {
 	if ElemOf(ShapeOf(x.Type)).Class() == value.ClassFloat {
 		calls += floatCalls(text)
 	}
+	if x.Env.Meter.Inputs {
+		calls += elementCalls(text, x.Type)
+	}
 	return x.Charge(int64(calls))
+}
+
+// elementCalls returns the price of parsing the elements or fields in a text. The result pays for
+// them too, but far less, and a cast that fails has none.
+func elementCalls(text string, t value.Type) (calls int) {
+	const commaCalls, subnormalCalls = 16, 128
+	if t.Kind > value.JSONB {
+		calls = commaCalls * strings.Count(text, ",")
+	}
+	if ElemOf(ShapeOf(t)) == value.Float4 {
+		calls += subnormalCalls * strings.Count(text, "-")
+	}
+	return calls
 }
 
 // floatCalls returns the price of the floats in a text that may need multiprecision arithmetic.

@@ -72,6 +72,8 @@ type Meter struct {
 	calls int64 // calls that do not yet add up to a unit
 	// Patterns is set if compiling a non-constant pattern is also charged PatternWork.
 	Patterns bool
+	// Inputs is set if a cast from text pays in advance for each element that the text may have.
+	Inputs bool
 
 	// Detailed is set if calls are weighted by their types and charged for the bytes that they
 	// produce.

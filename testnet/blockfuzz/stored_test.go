@@ -105,3 +105,18 @@ func TestUnmeteredLeafReads(t *testing.T) {
 		t.Errorf("the second transaction costs %d, and %d in version 3", work[1], work[0])
 	}
 }
+
+// TestCheapFailedCasts checks that a cast pays for the elements that it parses before it fails.
+func TestCheapFailedCasts(t *testing.T) {
+	const elements = 64_000
+	const price = elements * (16 + 128) / 64 * replicated.CallWeight
+	var work [2]uint64
+	for i, version := range []uint32{4, 5} {
+		work[i] = newRunOf(t, version).try(t, fmt.Sprintf(
+			"CREATE TABLE t AS SELECT ('{' || repeat('1e-45,', g) || 'x}')::float4[] AS a "+
+				"FROM generate_series(%d, %[1]d) g", elements)).TxWork
+	}
+	if work[1] < price || work[0] >= price {
+		t.Errorf("the cast costs %d, and %d in version 4", work[1], work[0])
+	}
+}
