@@ -73,6 +73,9 @@ func TestCopiesEqualTheirSources(t *testing.T) {
 	for seed := range uint64(3) {
 		rng := rand.New(rand.NewPCG(seed, 38))
 		s, r := pair(t)
+		for i, kind := range []string{"STREAM", "STREAM", "STREAM", "TABLE", "TABLE"} {
+			r.MustExec("ALTER " + kind + " " + linked[i] + " SET (max_lag = 0)") // the clocks drift apart
+		}
 		for round := range 70 {
 			switch r.rows = 1 + rng.IntN(12); rng.IntN(12) {
 			case 0, 1:

@@ -67,7 +67,9 @@ func (l *Link) completeAt() int64 {
 
 // LegacyStale returns what Imports.Stale of a relation would be, on a protocol version whose
 // statuses lack it. seen has the relations that need no visit.
-func LegacyStale(r Reader, cat *catalog.Catalog, id uint32, now int64, seen map[uint32]bool) string {
+func LegacyStale(
+	r Reader, cat *catalog.Catalog, id uint32, now int64, seen map[uint32]bool,
+) string {
 	def := cat.ByID(id)
 	if def == nil || def.EmitOnClose || seen[id] {
 		return ""

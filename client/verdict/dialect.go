@@ -76,8 +76,8 @@ func verifyQuery(file []byte, root comet.Root, o verify.Options) (*verify.Report
 	return rep, err
 }
 
-// verifyInDialect verifies the proof of a query, including its text. The prover chooses the dialect, so
-// an older one is ambiguous unless the file also proves the same answer in the newest.
+// verifyInDialect verifies the proof of a query, including its text. The prover chooses the
+// dialect, so an older one is ambiguous unless the file also proves the same answer in the newest.
 func verifyInDialect(file []byte, root comet.Root, o verify.Options) (*verify.Report, error) {
 	if verify.IsAttested(file) {
 		return verify.VerifyAttested(file, root, o)

@@ -34,7 +34,8 @@ type Options struct {
 func (o Options) Checks() verify.Options {
 	return verify.Options{
 		Now: o.Now, MaxAge: o.MaxAge, MaxMemory: o.MaxMemory, Watch: o.Watch,
-		Demand: verify.Demand{Hashes: o.Rules, ApprovedBy: o.ApprovedBy}, AllowAmbiguous: o.AllowAmbiguous,
+		Demand:         verify.Demand{Hashes: o.Rules, ApprovedBy: o.ApprovedBy},
+		AllowAmbiguous: o.AllowAmbiguous,
 	}
 }
 

@@ -301,5 +301,6 @@ func TestStreamEndsWhileACopyWouldBeStale(t *testing.T) {
 
 	n.stop()
 	n.start(t) // the slot remembers what it has sent
-	expect(t, follow(t, n.connect(t, "ann"), "s", "0/0", "everything").next(t), refusal)
+	n.Block(t, "")
+	expect(t, follow(t, n.connect(t, "ann"), "s", "0/3FFFFFF", "everything").next(t), refusal)
 }

@@ -140,7 +140,7 @@ func (s *session) bindFresh(ctx context.Context, raw *plancache.Raw, bind func()
 	if err != nil || raw.Clauses.AsOf != nil || s.readsPast || accepted == anyLag {
 		return b, err
 	}
-	if s.lag > accepted && s.readsHere(b.stmt) {
+	if s.lag > accepted && s.readsHere(b) {
 		if s.txn.Local == nil && s.asOf == nil && s.awaitNetwork(ctx) {
 			b, err = bind()
 		}
@@ -156,10 +156,11 @@ func (s *session) bindFresh(ctx context.Context, raw *plancache.Raw, bind func()
 
 // readsHere reports whether this node, not the validators, gives a statement rows other than those
 // of system tables, to return them or to send them to a stream.
-func (s *session) readsHere(stmt sql.Statement) bool {
+func (s *session) readsHere(b *bound) bool {
+	stmt, cat := b.stmt, b.state.Catalog()
 	if insert, ok := stmt.(*sql.Insert); queryOf(stmt) != nil || ok && insert.Kind == catalog.Stream {
 		return stmt.Common().CallsRoutines || slices.ContainsFunc(inputsOf(stmt),
-			func(id uint32) bool { return id >= catalog.FirstUserID })
+			func(id uint32) bool { return cat.ByID(id) == nil || !cat.ByID(id).System() })
 	}
 	return s.status != 0 && sql.Returns(stmt) != nil
 }
