@@ -1,6 +1,7 @@
 package light
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -194,6 +195,8 @@ func (l *Light) newSessions(log *slog.Logger) *session.Sessions {
 		Node: l, Sender: readOnlySender{}, ReadOnly: errNoKey, Freshness: freshness{l.Follower},
 		Queries:  session.QueryRunner{Pool: memory.Pool{Each: queryBytes, All: queriesBytes}},
 		Activity: session.Activity{Started: time.Now(), Log: log, Slow: time.Second},
+
+		DefaultMaxLag: cmp.Or(l.MaxLag, MaxLag),
 	}
 }
 

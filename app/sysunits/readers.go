@@ -174,11 +174,15 @@ func (r *Readers) needs(read plan.Reading) (
 	if err := r.checkPolicies(def, read); err != nil {
 		return nil, nil, err
 	}
+	if def.Kind != catalog.View && def.Kind != catalog.PlainView {
+		// Scripts first, so that the error does not depend on whether a block has arrived meanwhile.
+		if err := r.checkScripts(def, read); err != nil {
+			return nil, nil, err
+		}
+		return nil, nil, r.checkPast(def, read)
+	}
 	if err := r.checkPast(def, read); err != nil {
 		return nil, nil, err
-	}
-	if def.Kind != catalog.View && def.Kind != catalog.PlainView {
-		return nil, nil, r.checkScripts(def, read)
 	}
 	if member, err := auth.ReadsOnlyAsMember(r.Grants, id, def.Owner, role); err != nil || member {
 		return nil, allRowsOf(r.jointInputs(def), role), err

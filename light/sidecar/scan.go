@@ -9,13 +9,13 @@ import (
 	"slices"
 
 	"weir/client/arrowipc"
-	"weir/client/lightclient"
 	"weir/client/verify/refusal"
 	"weir/internal/objstore"
 	"weir/lake/export"
 	"weir/lake/iceberg"
 	"weir/lake/scan"
 	"weir/ledger/proof"
+	"weir/light"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -89,7 +89,7 @@ func (s *scanner) open(ctx context.Context, a scanArgs, _ []byte) (_ reply, err 
 }
 
 func (s *scanner) at(ctx context.Context, name string, height int64) (*scan.Relation, error) {
-	head, err := s.conn.verifier.Newest(ctx, height, lightclient.MaxLag)
+	head, err := s.conn.verifier.Newest(ctx, height, light.MaxLag)
 	if err == nil && height > 0 {
 		head, err = s.conn.verifier.At(ctx, height)
 	}

@@ -3,8 +3,6 @@ package httpapi
 import (
 	"net/http"
 	"slices"
-
-	"weir/client/api"
 )
 
 // preflightSeconds is how long a browser may cache the response to a preflight request.
@@ -22,7 +20,7 @@ func allowOrigins(origins []string, next http.Handler) http.Handler {
 		allowed := slices.Contains(origins, origin)
 		if allowed {
 			h.Set("Access-Control-Allow-Origin", origin)
-			h.Set("Access-Control-Expose-Headers", api.HeaderWarning+", Retry-After")
+			h.Set("Access-Control-Expose-Headers", "Retry-After")
 		}
 		switch {
 		case r.Method != http.MethodOptions || r.Header.Get("Access-Control-Request-Method") == "":

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -124,6 +125,9 @@ func (p *describer) tableOptions(o *object) {
 		}
 	}
 	p.backlogRetention(o)
+	if r.Options.Get(catalog.OptionMaxLag) != "" {
+		o.option(catalog.OptionMaxLag, cmp.Or(interval(r.MaxLag()), "0"), true)
+	}
 	if r.Kind == catalog.Stream {
 		o.option("retention", interval(r.Retention.Micros), true)
 		if r.Retention.Bytes != 0 {
