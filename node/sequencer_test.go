@@ -24,6 +24,7 @@ import (
 	"weir/node/commands"
 	"weir/node/dispatch"
 	"weir/node/pgwire"
+	"weir/node/session"
 	"weir/node/submit"
 	"weir/node/subscribe"
 	"weir/stream/streamtest/machine"
@@ -87,19 +88,40 @@ func ServeApplication(t testing.TB, found func(*auth.Genesis)) (string, *app.App
 // ServeGateway is like ServeApplication, and also returns the gateway that signs for the node.
 func ServeGateway(t testing.TB, found func(*auth.Genesis)) (string, *app.App, *submit.Gateway) {
 	t.Helper()
+	addresses, a, gates := serveNodes(t, 1, found)
+	return addresses[0], a, gates[0]
+}
+
+// ServeNodes is like ServeWithoutConsensus for several nodes. Each has its own key, sessions and
+// lock table, and all see a block at the same moment.
+func ServeNodes(t testing.TB, n int, found func(*auth.Genesis)) (addresses []string) {
+	t.Helper()
+	addresses, _, _ = serveNodes(t, n, found)
+	return addresses
+}
+
+func serveNodes(t testing.TB, n int, found func(*auth.Genesis)) (
+	addresses []string, _ *app.App, gates []*submit.Gateway,
+) {
+	t.Helper()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	pub, key, err := ed25519.GenerateKey(nil)
-	must(err)
 	genesis := auth.Genesis{
-		Gateways: []auth.Gateway{{Node: "node0", Key: auth.Key(pub)}},
 		Roles: []auth.Role{{
 			Name: "weir", Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{auth.AnyWriter},
 		}},
+	}
+	keys := make([]ed25519.PrivateKey, n)
+	for i := range keys {
+		pub, key, err := ed25519.GenerateKey(nil)
+		must(err)
+		keys[i] = key
+		genesis.Gateways = append(genesis.Gateways,
+			auth.Gateway{Node: fmt.Sprint("node", i), Key: auth.Key(pub)})
 	}
 	found(&genesis)
 	state, err := json.Marshal(genesis)
@@ -119,11 +141,24 @@ func ServeGateway(t testing.TB, found func(*auth.Genesis)) (string, *app.App, *s
 	must(chain.block(ctx))
 	sub := submit.New(a, hub, chain)
 	go sub.Run(ctx)
-	gate, err := submit.NewGateway("node0", key, domain, state, sub)
-	must(err)
-	t.Cleanup(gate.Close)
+	for i, key := range keys {
+		gate, err := submit.NewGateway(fmt.Sprint("node", i), key, domain, state, sub)
+		must(err)
+		t.Cleanup(gate.Close)
+		from, to := &states{app: a, hub: hub, key: gate.Key()}, sender{a, gate, count, hub}
+		addresses, gates = append(addresses, serveSessions(t, from, to)), append(gates, gate)
+	}
+	return addresses, a, gates
+}
+
+// serveSessions serves the PostgreSQL wire for one node, and returns its address.
+func serveSessions(t testing.TB, from *states, to sender) string {
+	t.Helper()
 	o := &Options{Log: slog.New(slog.DiscardHandler)}
-	all := sessions(o, &states{app: a, hub: hub, key: gate.Key()}, sender{a, gate, count, hub})
+	all := sessions(o, from, to)
+	all.Channels = &session.Channels{}
+	all.Advisory = &session.AdvisoryLocks{Network: replicatedLocks{from, to}, Local: &all.RowLocks}
+	t.Cleanup(all.Advisory.Close)
 	srv := pgwire.New(pgwire.Config{
 		Backend: &dispatch.Backend{
 			Sessions: all, Extensions: []dispatch.Extension{commands.Extension{}, subscribe.Extension{}},
@@ -131,8 +166,10 @@ func ServeGateway(t testing.TB, found func(*auth.Genesis)) (string, *app.App, *s
 		Version: Version, Logger: o.Log,
 	})
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	must(err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	go func() { _ = srv.Serve(ln) }()
-	t.Cleanup(func() { _ = srv.Shutdown(ctx) })
-	return ln.Addr().String(), a, gate
+	t.Cleanup(func() { _ = srv.Shutdown(t.Context()) })
+	return ln.Addr().String()
 }

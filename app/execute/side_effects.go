@@ -15,6 +15,7 @@ import (
 	"weir/ledger/eventlog"
 	"weir/stream/batch"
 	"weir/stream/row"
+	"weir/stream/sql"
 )
 
 // RoutineWriter is the writer name of the rows that routines insert into streams.
@@ -150,3 +151,6 @@ func (l *blockLocker) LockAdvisory(lock tx.Lock, _ bool) bool {
 
 // LockTable implements writeset.Locker.
 func (*blockLocker) LockTable() {}
+
+// LockRows implements writeset.Locker.
+func (*blockLocker) LockRows(sql.Statement, string) {}

@@ -170,6 +170,9 @@ func (h *host) execute(f *bytecode.Frame, b *bound, i int) ([][]value.Datum, int
 	if rej := h.checkAllowed(stmt); rej != nil {
 		return nil, 0, rej
 	}
+	if s.Locker != nil {
+		s.Locker.LockRows(stmt, h.Fragments[i].SQL)
+	}
 	if h.r.Volatility == "volatile" {
 		for _, id := range b.reads {
 			if h.reads == nil {

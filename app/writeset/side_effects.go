@@ -5,6 +5,7 @@ import (
 
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -69,6 +70,8 @@ type Locker interface {
 	LockAdvisory(l tx.Lock, try bool) bool
 	// LockTable is called for LOCK TABLE in a mode that excludes writers.
 	LockTable()
+	// LockRows is called for each statement of a routine, whether or not it locks any.
+	LockRows(stmt sql.Statement, text string)
 }
 
 // InRoutine reports whether the current statement is one of a routine.

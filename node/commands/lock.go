@@ -2,7 +2,6 @@ package commands
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"weir/node/dispatch"
@@ -23,8 +22,8 @@ var modes = [][]string{
 
 // lock parses LOCK [TABLE] names [IN mode MODE] [NOWAIT]. No table lock is taken. A transaction
 // reads from a snapshot, which already provides what ACCESS SHARE guarantees. The stronger modes
-// would block concurrent writers; instead the transaction becomes SERIALIZABLE, so that COMMIT
-// fails if a concurrent write conflicts with it.
+// would block concurrent writers; instead validators check the later reads, so that COMMIT fails if
+// a concurrent write has changed them.
 func (s *connection) lock(r *dispatch.Reader) (pgwire.Statement, error) {
 	r.Word("table")
 	var names []string
@@ -64,15 +63,8 @@ func (s *connection) lock(r *dispatch.Reader) (pgwire.Statement, error) {
 					return withoutPosition(err)
 				}
 			}
-			if mode == 0 {
-				return nil
-			}
-			p, err := s.inner.Prepare(ctx, "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", nil)
-			if err == nil {
-				_, err = p.Execute(ctx, nil, new(oneRow))
-			}
-			if err != nil {
-				return fmt.Errorf("lock: %w", err)
+			if mode > 0 {
+				s.inner.LockTable()
 			}
 			return nil
 		}), r.End()

@@ -73,6 +73,9 @@ func (p *prepared) retryLarge(
 	if !dml.TooLarge(tx.AsReject(refused)) {
 		return s.retryInBulk(ctx, b, one, refused, out)
 	}
+	if q, ok := b.stmt.(*sql.Select); ok && !q.Sets && s.txn.locked {
+		return "", errLockedReadTooLarge
+	}
 	rejected := func(err error, states ...string) bool {
 		rej := tx.AsReject(err)
 		return rej != nil && slices.Contains(states, rej.SQLState)
@@ -85,7 +88,7 @@ func (p *prepared) retryLarge(
 	tag, err := s.retryInBulk(ctx, b, one, refused, out)
 	// Jobs and loads also refuse a role that is under policies, or has privileges only on columns.
 	if _, full := s.Sender.(BulkSender); rejected(err, "54000", "0A000", "42501") && full &&
-		!isDDL(b.stmt) && s.vars.Isolation() != serializable {
+		!isDDL(b.stmt) && !s.validatesLargeWrites() {
 		text, _ := inlineParams(p, args) // it has succeeded for one
 		tag, err = p.writeNarrowed(ctx, run, b, text, err, out)
 	}
@@ -117,7 +120,7 @@ func (s *session) retryInBulk(
 	}
 	// Validators cannot validate what a query on this node has read, which SERIALIZABLE requires.
 	sel := selectLoadFor(b.stmt, cat, refused)
-	if sel == nil || s.vars.Isolation() == serializable {
+	if sel == nil || s.validatesLargeWrites() {
 		return "", refused
 	}
 	return s.withinTxn(ctx, func() (string, error) { return s.loadSelect(ctx, b, sel, refused, out) })
@@ -190,8 +193,8 @@ func (s *session) checkJob(ctx context.Context, b *bound, text string) error {
 	switch {
 	case !s.mayRunJobs():
 		return dml.NotInSteps("It is in a REPEATABLE READ or SERIALIZABLE transaction block.")
-	case len(inputs) > 0 && s.vars.Isolation() == serializable:
-		return dml.NotInSteps("It reads other relations under SERIALIZABLE.")
+	case len(inputs) > 0 && s.validatesLargeWrites():
+		return dml.NotInSteps("It reads other relations under SERIALIZABLE or LOCK TABLE.")
 	case !s.inOptimisticTxn() || s.txn.Buffer.Empty():
 		return nil
 	}

@@ -24,14 +24,16 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 	if err := s.endSeries(ctx, discardWriter{}); err != nil {
 		return nil, nil, err
 	}
-	b, err := stmt.rebind(ctx, args)
+	b, err := stmt.bindCaughtUp(ctx, args)
 	if err != nil {
 		return nil, nil, err
 	}
 	q := queryOf(b.stmt)
-	err = stmt.validateReads(ctx, b, args)
-	if err == nil && s.inOptimisticTxn() && q.Keys != nil && q.AsOf == nil {
-		_, err = s.selectForUpdate(ctx, q, discardAllWriter{})
+	if s.inOptimisticTxn() && q.Keys != nil && q.AsOf == nil {
+		_, err = stmt.lockingRead(ctx, b, args, discardAllWriter{})
+		b.state = s.txn.Local // it may have waited
+	} else {
+		err = stmt.validateReads(ctx, b, args)
 	}
 	if err == nil {
 		err = b.state.MayRead(s.currentRole(), q.Plan)

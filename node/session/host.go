@@ -21,6 +21,8 @@ type Host interface {
 	Run(ctx context.Context, text string, do func(context.Context) error) error
 	// ReadAsOf makes the open transaction read the state at a height.
 	ReadAsOf(ctx context.Context, height int64) error
+	// LockTable makes validators check all that the open transaction reads from now on.
+	LockTable()
 	// Resources returns the session's advisory locks and notification channels.
 	Resources() *Resources
 }

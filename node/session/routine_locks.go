@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"weir/app/tx"
+	"weir/stream/sql"
 )
 
 // A routine in an open transaction runs on a snapshot, and the transaction goes on after it. The
@@ -16,6 +17,7 @@ type routineLocks struct {
 	granted map[tx.Lock]bool // the outcomes of the attempts so far
 	wanted  []wantedLock     // the locks that the last run has assumed, in order
 	table   bool             // a routine has locked a table
+	rows    bool             // a routine may have locked rows
 }
 
 // wantedLock is a lock that the session has yet to take. try is set if it must not wait.
@@ -35,6 +37,11 @@ func (r *routineLocks) LockAdvisory(l tx.Lock, try bool) bool {
 
 // LockTable implements writeset.Locker.
 func (r *routineLocks) LockTable() { r.table = true }
+
+// LockRows implements writeset.Locker.
+func (r *routineLocks) LockRows(stmt sql.Statement, text string) {
+	r.rows = r.rows || locksRows(stmt, text)
+}
 
 // takeRoutineLocks takes the locks that the last run of a statement has assumed. It stops at the
 // first that is unavailable, since the routine would then have taken another course.

@@ -97,6 +97,9 @@ func (s *session) readVolatile(
 	var done *RunResult
 	if q.CallsRoutines {
 		done, err = s.callRoutines(ctx, q, one)
+		if one.Volatile.rows && s.inOptimisticTxn() { // its locks last beyond the statement
+			return p.writeInTxn(ctx, b, args, out)
+		}
 	} else {
 		done, err = s.readSequences(ctx, q, one)
 	}

@@ -292,7 +292,7 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	case modeVolatileRead:
 		return s.readVolatile(ctx, p, b, args, out)
 	case modeLockingRead:
-		return s.selectForUpdate(ctx, query, out)
+		return p.lockingRead(ctx, b, args, out)
 	case modeAppend:
 		return s.appendToStream(ctx, b.state, b.stmt.(*sql.Insert), out)
 	case modeDirect:
@@ -324,7 +324,7 @@ func (p *prepared) enterMode(ctx context.Context, b *bound, args []value.Datum) 
 		}
 		return mode, nil
 	}
-	if mode == modeOptimistic || !b.state.TxLimits().Rules.Writable() {
+	if mode == modeOptimistic || mode == modeLockingRead || !b.state.TxLimits().Rules.Writable() {
 		return mode, nil
 	}
 	return mode, p.validateReads(ctx, b, args)

@@ -60,7 +60,10 @@ type transaction struct {
 	seriesMemory    memoryAccount // the memory of its rows
 	sawRowNumbers   bool          // see noteCTIDs
 	passFrom        int           // the number of its locks that it cannot pass on, or noneToPass
-	lockedTable     bool          // by LOCK TABLE in a routine; later queries are validated
+	locked          bool          // it holds a lock after which its queries are validated
+	lockedTable     bool          // it has run LOCK TABLE
+	keepsState      bool          // a replay could change its definitions or temporary rows
+	refreshWork     uint64        // the work of the replays that refresh has made
 }
 
 // newTxn returns the transaction state for a new session.
@@ -76,7 +79,8 @@ func newTxn(
 // Reset discards the transaction's writes and savepoints. Its row locks remain held until Release.
 func (txn *transaction) Reset() {
 	txn.Buffer, txn.Local, txn.savepoints, txn.caught = txnBuffer{}, nil, nil, nil
-	txn.sawRowNumbers, txn.lockedTable, txn.temporary = false, false, txn.committedTemp
+	txn.sawRowNumbers, txn.locked, txn.temporary = false, false, txn.committedTemp
+	txn.lockedTable, txn.keepsState, txn.refreshWork = false, false, 0
 	txn.memory.Release()
 	txn.discardSeries()
 }

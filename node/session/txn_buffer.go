@@ -51,6 +51,7 @@ type bufferedStatement struct {
 	Insert   *simpleInsert // set if the statement is a simple INSERT
 	Change   *tableChange  // set in a transaction, for some kinds of statements
 	ReadOnly bool          // it changes nothing and is sent only to validate its digest
+	Returned bool          // it has returned rows to the client
 	// Volatile supplied the statement's sequence and random values when it ran locally, and is nil if
 	// it has not. LastValues are the session's earlier sequence values, which validators need for
 	// currval and lastval.

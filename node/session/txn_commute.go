@@ -106,7 +106,11 @@ func (p *prepared) bindCaughtUp(ctx context.Context, args []value.Datum) (*bound
 	if b.commutes = !s.txn.usesSnapshot() && commutes(b); b.commutes {
 		return b, nil
 	}
-	if moved, err := s.txn.catchUp(ctx); err != nil || !moved {
+	moved, err := s.txn.catchUp(ctx)
+	if err == nil && !moved && readsRows(b.stmt) {
+		moved, err = s.txn.refresh(ctx)
+	}
+	if err != nil || !moved {
 		return b, err
 	}
 	return p.rebind(ctx, args)

@@ -24,7 +24,7 @@ func (txn *transaction) SelectForUpdate(
 	ctx context.Context, q *sql.Select, standalone bool, sendRows func(State) error,
 ) error {
 	wanted := func(names ...string) RowLockSet { return locksFor(strongest(q.Lock), names) }
-	for try := 1; ; try++ {
+	for try, refreshed := 1, false; ; try++ {
 		t, err := txn.localTxn(ctx)
 		if err != nil {
 			return err
@@ -50,7 +50,16 @@ func (txn *transaction) SelectForUpdate(
 			}
 			continue
 		}
+		if locked && !refreshed && txn.missedCommit(ctx) {
+			undo()
+			if _, err := txn.refresh(ctx); err != nil {
+				return err
+			}
+			refreshed = true
+			continue
+		}
 		if locked {
+			txn.noteRowLock()
 			err := sendRows(t)
 			if undo(); err != nil || standalone {
 				return err
@@ -58,6 +67,7 @@ func (txn *transaction) SelectForUpdate(
 			return txn.validateLockedRows(ctx, t.Catalog(), q, keys)
 		}
 		undo()
+		refreshed = false
 		switch wait := q.Lock[0].Wait; {
 		case wait == sql.SkipLocked && try < 10: // a row was locked in the meantime, so skip it too
 			continue

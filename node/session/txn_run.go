@@ -16,7 +16,7 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 	} else if txn.passFrom == noneToPass {
 		txn.passFrom = txn.locks.Count(txn.owner)
 	}
-	for first := txn.Local == nil; ; first = false {
+	for refreshed := false; ; {
 		t, err := txn.localTxn(ctx)
 		if err != nil {
 			return nil, err
@@ -24,7 +24,11 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 		undo := t.Mark()
 		done, err := txn.runIn(ctx, t, one)
 		if from := one.Volatile; from != nil {
-			txn.lockedTable = txn.lockedTable || from.table
+			if from.table {
+				txn.lockTable()
+			} else if from.rows {
+				txn.noteRowLock()
+			}
 			if from.wanted != nil { // even an error may be due to not having waited
 				undo()
 				if err := txn.takeRoutineLocks(ctx, &from.routineLocks); err != nil {
@@ -37,7 +41,16 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 		// An error or a missing row may be due to being behind, and so may a key that seems free.
 		trusted := !txn.owner.Behind() || one.Commutes && locked && done.Count > 0 &&
 			!(one.Inserts && txn.locks.Passed(done.Locks.Exclusive))
-		if locked && trusted && !(first && txn.missedRelease(ctx, done)) {
+		if trusted && !refreshed && (err != nil || locked && one.showsState(done)) &&
+			txn.missedCommit(ctx) {
+			undo()
+			if _, err = txn.refresh(ctx); err != nil {
+				return nil, err
+			}
+			refreshed = true
+			continue
+		}
+		if locked && trusted {
 			if err := txn.checkValidated(done); err != nil {
 				return nil, err
 			}
@@ -71,6 +84,14 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 	}
 }
 
+// showsState reports whether the result of a write could differ after another one's commit.
+func (s *bufferedStatement) showsState(done *RunResult) bool {
+	if s.Commutes {
+		return done.Count == 0
+	}
+	return len(done.Digest) > 0 && len(done.Locks.Exclusive)+len(done.Locks.Shared) > 0
+}
+
 // await runs one wait for a lock. As in PostgreSQL, lock_timeout bounds each wait, and not the time
 // that the statement takes to run.
 func (txn *transaction) await(ctx context.Context, wait func(context.Context) error) error {
@@ -84,16 +105,6 @@ func (txn *transaction) awaitRelease(ctx context.Context, locks RowLockSet) erro
 	return txn.await(ctx, func(ctx context.Context) error {
 		return txn.locks.Wait(ctx, txn.owner, locks)
 	})
-}
-
-// missedRelease reports whether the previous owner of a statement's locks may have committed after
-// its snapshot was taken. Only the first statement is checked, which has nothing to replay.
-func (txn *transaction) missedRelease(ctx context.Context, done *RunResult) bool {
-	if txn.usesSnapshot() || len(done.Locks.Exclusive) == 0 || len(done.Digest) == 0 {
-		return false
-	}
-	now, err := txn.session.Latest(ctx)
-	return err == nil && now.Height() > txn.Local.Height()
 }
 
 // checkAfterWait is called after a transaction with a snapshot has waited for a row lock. It

@@ -17,6 +17,7 @@ type savepoint struct {
 	name   string
 	buffer txnBuffer
 	locks  int    // the number of row locks held
+	locked bool   // as in transaction
 	undo   func() // undoes later writes; nil if no statement had run
 
 	vars, outerVars Vars
@@ -79,7 +80,7 @@ func (s *session) setSavepoint(name string) error {
 	at := savepoint{
 		name: name, buffer: txn.Buffer.Clone(), locks: txn.locks.Count(txn.owner),
 		vars: maps.Clone(s.vars), outerVars: maps.Clone(s.outerVars),
-		resources: s.resources.mark(), setvals: s.setvals,
+		resources: s.resources.mark(), setvals: s.setvals, locked: txn.locked,
 	}
 	if txn.Local != nil {
 		at.undo = txn.Local.Mark()
@@ -91,13 +92,17 @@ func (s *session) setSavepoint(name string) error {
 // rollbackTo rolls back to a savepoint.
 func (txn *transaction) rollbackTo(to *savepoint) (err error) {
 	txn.discardSeries()
-	if txn.sendsSavepoints() {
+	switch {
+	case txn.sendsSavepoints():
 		was := to.buffer.Clone()
 		txn.Buffer.Rows, txn.Buffer.Messages = was.Rows, was.Messages
 		err = txn.bufferRollback(to)
-	} else {
-		txn.Buffer = to.buffer.Clone()
+	case to.locked:
+		err = txn.keepLockedReads(to)
+	default:
+		txn.Buffer, txn.caught = to.buffer.Clone(), nil
 	}
+	txn.locked = to.locked
 	if to.undo != nil {
 		to.undo()
 	} else {

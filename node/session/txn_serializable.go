@@ -2,6 +2,8 @@ package session
 
 import (
 	"bytes"
+	"cmp"
+	"slices"
 	"strconv"
 
 	"weir/app/tx"
@@ -45,6 +47,26 @@ func (txn *transaction) bufferRollback(to *savepoint) error {
 	return txn.bufferControl("ROLLBACK TO SAVEPOINT " + savepointName(at))
 }
 
+// keepLockedReads rolls the buffer back to a savepoint that was set under a lock. If the client has
+// read anything since, the undone statements stay, between a SAVEPOINT and a ROLLBACK TO.
+func (txn *transaction) keepLockedReads(to *savepoint) error {
+	at := len(to.buffer.Statements)
+	undone := txn.Buffer.Statements[at:]
+	txn.Buffer = to.buffer.Clone()
+	isRead := func(s bufferedStatement) bool { return s.ReadOnly || s.Returned }
+	if txn.caught == nil && !slices.ContainsFunc(undone, isRead) {
+		return nil
+	}
+	err := txn.bufferControl("SAVEPOINT " + savepointName(at))
+	for _, one := range undone {
+		err = cmp.Or(err, txn.Buffer.Add(one))
+	}
+	if err = cmp.Or(err, txn.bufferRollback(to)); err == nil {
+		to.buffer = txn.Buffer.Clone()
+	}
+	return err
+}
+
 func (txn *transaction) bufferControl(text string) error {
 	return txn.Buffer.Add(bufferedStatement{Text: text, ReadOnly: true})
 }
@@ -53,7 +75,7 @@ func (txn *transaction) bufferControl(text string) error {
 // back to a savepoint.
 func (txn *transaction) recordError(one bufferedStatement, err error) {
 	rej := tx.AsReject(err)
-	if rej == nil || !txn.sendsSavepoints() {
+	if rej == nil || !txn.sendsSavepoints() && !txn.locked {
 		return
 	}
 	if one.Digest = tx.ShownError(rej); one.Digest != nil {

@@ -64,18 +64,22 @@ func (s *session) runInTxn(
 		return 0, err
 	}
 	s.recordLastValues(done.LastValues)
+	s.txn.keepsState = s.txn.keepsState || isDDL(stmt) || done.Unvalidated
 	if info := stmt.Common(); info.Sets && len(info.Parts) == 0 && !info.CallsRoutines {
 		s.setvals++
 	}
 	one.setValidatorText(done.Text)
 	_, query := stmt.(*sql.Select)
-	one.ReadOnly = query && !stmt.Common().Sets
+	one.ReadOnly, one.Returned = query && !stmt.Common().Sets, len(done.Returned) > 0
 	if !stmt.Common().Draws || !query || stmt.Common().CallsRoutines ||
 		s.mustValidate(stmt, one.Text) {
 		one.Digest = done.Digest
 	}
 	if err := s.txn.Buffer.Add(one); err != nil {
 		return 0, err // the caller aborts the transaction
+	}
+	if !one.localOnly && (len(done.Locks.Shared) > 0 || locksRows(stmt, one.Text)) {
+		s.txn.noteRowLock()
 	}
 	if isDDL(stmt) { // validators do not repeat the warnings of other statements
 		for _, n := range done.Notices {

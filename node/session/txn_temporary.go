@@ -80,9 +80,15 @@ func hasTemporaries(state State) bool {
 		func(r *catalog.Relation) bool { return r.Schema == catalog.Temporary })
 }
 
-// checkValidated refuses, under SERIALIZABLE, a statement that copies replicated data into
-// temporary relations. Validators do not see that statement, so they could not validate its reads.
+// checkValidated refuses, under SERIALIZABLE or a lock, a statement that copies replicated data
+// into temporary relations. Validators do not see it, so they could not validate its reads.
 func (txn *transaction) checkValidated(done *RunResult) error {
+	if done.Unvalidated && txn.locked {
+		return &pgwire.Error{
+			SQLState: "0A000", Message: "cannot fill a temporary relation from permanent ones after a lock",
+			Hint: "Fill it before the transaction locks or changes rows, or use a WITH query.",
+		}
+	}
 	if !done.Unvalidated || txn.session.Variables().Isolation() != serializable {
 		return nil
 	}

@@ -13,9 +13,9 @@ import (
 	"weir/stream/value"
 )
 
-// Validators check the reads of a serializable transaction. They also check a query whose locking
-// clause the node cannot turn into row locks, so that a conflict fails COMMIT. modeOptimistic sends
-// such reads by itself, and this file sends those of the other modes.
+// Validators check the reads of a serializable transaction, those after a lock, and a query whose
+// locking clause the node cannot turn into row locks, so that a conflict fails COMMIT.
+// modeOptimistic sends such reads by itself, and this file sends those of the other modes.
 
 // lockingClause may also match inside a string, which costs only a needless validation.
 var lockingClause = regexp.MustCompile(`(?i)\bFOR\s+(?:NO\s+)?(?:KEY\s+)?(?:UPDATE|SHARE)\b`)
@@ -26,8 +26,8 @@ func (s *session) mustValidate(stmt sql.Statement, text string) bool {
 		return false
 	}
 	q, ok := stmt.(*sql.Select)
-	return s.vars.Isolation() == serializable || s.txn.lockedTable ||
-		ok && (q.Keys == nil || plan.Draws(q.Plan)) && lockingClause.MatchString(text)
+	return s.vars.Isolation() == serializable || s.txn.locked && readsRows(stmt) ||
+		ok && (q.Keys == nil || plan.Draws(q.Plan)) && hasLockingClause(text)
 }
 
 // validateReads buffers queries that cover the reads of a statement: the statement itself if
@@ -36,6 +36,9 @@ func (p *prepared) validateReads(ctx context.Context, b *bound, args []value.Dat
 	s := p.s
 	if !s.mustValidate(b.stmt, p.raw.Text) || s.willNeverWrite() {
 		return nil
+	}
+	if hasLockingClause(p.raw.Text) {
+		s.txn.noteRowLock()
 	}
 	inputs := inputsToValidate(b.stmt)
 	if _, ok := b.stmt.(*sql.Select); ok && len(inputs) > 0 {

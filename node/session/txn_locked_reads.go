@@ -1,0 +1,120 @@
+package session
+
+import (
+	"context"
+	"strings"
+
+	"weir/app/tx"
+	"weir/node/pgwire"
+	"weir/stream/plan"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// Under READ COMMITTED, applications take a lock and then read, and rely on seeing what the lock's
+// previous holder has committed. Two mechanisms provide that:
+//
+//   - refresh moves the transaction to the newest state before a statement, and again once the
+//     statement has its locks. That covers the holders that have committed by then.
+//   - Validators check all that the transaction reads after its first lock. That covers the holders
+//     for which it has not waited, such as those on other nodes: the later commit fails with 40001.
+
+// locksRows reports whether PostgreSQL may lock an existing row for a statement, apart from those
+// that foreign keys reference. It includes copying rows, because validators repeat that on a later
+// state, and so can store other values than the transaction has read back.
+func locksRows(stmt sql.Statement, text string) bool {
+	switch st := stmt.(type) {
+	case *sql.Update, *sql.Delete, *sql.Merge:
+		return true
+	case *sql.Insert:
+		return st.Conflict != nil || len(st.Parts) > 0 ||
+			st.Rows == nil && len(plan.Inputs(st.Source)) > 0
+	case *sql.Select:
+		return st.Lock != nil || len(st.Parts) > 0 || hasLockingClause(text)
+	}
+	return false
+}
+
+// hasLockingClause reports whether a text may have FOR UPDATE or a relative at any level.
+func hasLockingClause(text string) bool {
+	return strings.Contains(strings.ToLower(text), "for") && lockingClause.MatchString(text)
+}
+
+// noteRowLock records that a statement has locked rows. A transaction with a single snapshot does
+// not see the previous holder's commit in PostgreSQL either.
+func (txn *transaction) noteRowLock() { txn.locked = txn.locked || !txn.usesSnapshot() }
+
+// mayRefresh reports whether the transaction should move to a newer state without having waited for
+// a lock. If it does not, validation protects its reads, unless it has nothing to send.
+func (txn *transaction) mayRefresh() bool {
+	if txn.Local == nil || txn.usesSnapshot() {
+		return false
+	}
+	affordable := txn.refreshWork+txn.Local.Work() <= txn.Buffer.Limits.Work
+	return affordable && !txn.keepsState && !txn.sawRowNumbers && txn.series.tables == nil ||
+		txn.locked && txn.Buffer.Empty()
+}
+
+// refresh moves the transaction to the newest state if it may, and reports whether it has moved.
+func (txn *transaction) refresh(ctx context.Context) (moved bool, err error) {
+	if !txn.mayRefresh() {
+		return false, nil
+	}
+	before := txn.Local
+	if err = txn.rebase(ctx); tx.AsReject(err) != nil {
+		return false, tx.ShownDiffers() // an earlier statement has failed, and not the current one
+	}
+	if moved = txn.Local != before; moved {
+		txn.refreshWork += before.Work()
+		txn.discardSeries()
+	}
+	return moved, err
+}
+
+// missedCommit reports whether a statement should run again, because something that the transaction
+// has read has changed. The previous holder of its locks may have committed while it ran.
+func (txn *transaction) missedCommit(ctx context.Context) bool {
+	if !txn.mayRefresh() {
+		return false
+	}
+	now, err := txn.session.Latest(ctx)
+	return err == nil && now.Height() > txn.Local.Height() && !txn.Local.StillValid(now)
+}
+
+// readsRows reports whether the result of a statement can depend on the rows of relations.
+func readsRows(stmt sql.Statement) bool {
+	if q := queryOf(stmt); q != nil {
+		return q.AsOf == nil && (q.Sets || q.CallsRoutines || len(plan.Inputs(q.Plan)) > 0)
+	}
+	st, insert := stmt.(*sql.Insert)
+	return isWrite(stmt) && !(insert && st.Rows != nil)
+}
+
+// lockingRead executes a query in modeLockingRead. After an earlier lock, validators check all of
+// its result. That is recorded only once it has its locks, because waiting can change the result.
+func (p *prepared) lockingRead(
+	ctx context.Context, b *bound, args []value.Datum, out pgwire.RowWriter,
+) (string, error) {
+	validate := p.s.mustValidate(b.stmt, p.raw.Text)
+	tag, err := p.s.selectForUpdate(ctx, queryOf(b.stmt), out)
+	if err == nil && validate {
+		err = p.validateReads(ctx, b, args)
+	}
+	return tag, err
+}
+
+// LockTable implements Host.
+func (s *session) LockTable() { s.txn.lockTable() }
+
+func (txn *transaction) lockTable() { txn.locked, txn.lockedTable = true, true }
+
+// validatesLargeWrites reports whether a write must not rest on what only this node has read.
+func (s *session) validatesLargeWrites() bool {
+	return s.vars.Isolation() == serializable || s.txn.lockedTable
+}
+
+var errLockedReadTooLarge = &pgwire.Error{
+	SQLState: "54000", Message: "the query is too large to run after a lock in the same transaction",
+	Detail: "Validators repeat such a query at COMMIT, within the work limit of the transaction.",
+	Hint:   "Run it before the transaction locks or changes rows, or after COMMIT.",
+}
