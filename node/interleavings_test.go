@@ -217,12 +217,15 @@ func performStep(ctx context.Context, c *pgconn.PgConn, step txnStep) string {
 	return "error " + e.Code
 }
 
+var statementErrors = []string{"error 23505", "error 23514", "error P0001"}
+
 // survivors returns the transactions that a witness must contain.
 func survivors(p interleaving) (sessions []int) {
 	for i, txn := range p.txns {
 		last := txn.steps[len(txn.steps)-1]
-		if !strings.HasPrefix(last.result, "error 40") &&
-			!(last.sql == "COMMIT" && strings.HasPrefix(last.result, "error 23")) {
+		// COMMIT can report an error that a statement would have had after waiting.
+		late := last.sql == "COMMIT" && slices.Contains(statementErrors, last.result)
+		if !late && !strings.HasPrefix(last.result, "error 40") {
 			sessions = append(sessions, i)
 		}
 	}
@@ -252,16 +255,13 @@ func witnessTimes(steps []txnStep) (ways [][]int) {
 	for from := range len(steps) - 1 {
 		add(from, last.time)
 	}
-	if last.result == "COMMIT" && slices.ContainsFunc(steps, mayStoreRows) {
-		return ways
-	}
-	// One that stores nothing takes effect when it reads: at its snapshot, or its last statement.
+	// It may also take effect when it reads: at its snapshot, or at its last statement.
 	if !strings.Contains(steps[0].sql, "READ COMMITTED") {
 		add(0, steps[0].time)
-		return ways
-	}
-	for from := range len(steps) - 1 {
-		add(from, steps[len(steps)-2].time)
+	} else if last.result != "COMMIT" || !slices.ContainsFunc(steps, mayStoreRows) {
+		for from := range len(steps) - 1 {
+			add(from, steps[len(steps)-2].time)
+		}
 	}
 	return ways
 }

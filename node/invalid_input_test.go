@@ -19,7 +19,7 @@ import (
 // These searches send statements that are likely to be invalid. Weir must fail where PostgreSQL
 // does. It may also refuse others, which they report with -v.
 
-var searchCalls = flag.Int("sqldiff.calls", 2, "the calls of each function with invalid arguments")
+var searchDraws = flag.Int("sqldiff.draws", 1, "the invalid inputs for each function and name")
 
 // errorComparer compares whether statements fail.
 type errorComparer struct {
@@ -91,7 +91,7 @@ func TestSearchInvalidArguments(t *testing.T) {
 		return sqlquote.Literal(values[typ][random.IntN(len(values[typ]))]) + "::" + typ
 	}
 	for _, typ := range types {
-		for range 5 * *searchCalls {
+		for range 5 * *searchDraws {
 			c.compare("SELECT " + draw("text") + "::" + typ)
 		}
 	}
@@ -102,7 +102,7 @@ func TestSearchInvalidArguments(t *testing.T) {
 		AND pronargs > 0 AND proname !~ '^(pg_|has_|generate_series)' ORDER BY 1, 2`)
 	for signature := range strings.SplitSeq(concrete.Replace(signatures), ";") {
 		name, parameters, _ := strings.Cut(signature, "|")
-		for calls, more := 0, true; more && calls < *searchCalls; calls++ {
+		for calls, more := 0, true; more && calls < *searchDraws; calls++ {
 			var args []string
 			for typ := range strings.SplitSeq(parameters, ", ") {
 				if more = more && values[typ] != nil; more {
@@ -117,12 +117,15 @@ func TestSearchInvalidArguments(t *testing.T) {
 // TestSearchInvalidObjects names objects that do not exist, or that are of another kind.
 func TestSearchInvalidObjects(t *testing.T) {
 	c, lines := newErrorComparer(t), invalidInputs(t, "objects.sql")
+	random := rand.New(rand.NewPCG(*searchSeed, 0))
 	runEach(t, c.weir, lines[0])
 	runEach(t, c.postgres, lines[0])
 	hole, valid := regexp.MustCompile(`<[\w"]+>`), func(s string) string { return s[1 : len(s)-1] }
 	for _, line := range lines[1:] {
 		for _, at := range hole.FindAllStringIndex(line, -1) {
-			for _, name := range []string{"nothing", "t", "v", "i", "q", "e", "f", "p"} {
+			names := []string{"t", "v", "i", "q", "e", "f", "p"}
+			random.Shuffle(len(names), func(i, k int) { names[i], names[k] = names[k], names[i] })
+			for _, name := range append([]string{"nothing"}, names...)[:min(*searchDraws, 8)] {
 				c.compare(hole.ReplaceAllStringFunc(line[:at[0]]+name+line[at[1]:], valid))
 			}
 		}

@@ -28,7 +28,7 @@
 //
 // The isolation level determines what is compared:
 //
-//   - READ COMMITTED: row counts, and the rows of RETURNING and SELECT ... FOR UPDATE.
+//   - READ COMMITTED: row counts, the rows of RETURNING and FOR UPDATE, and queries after a lock.
 //   - REPEATABLE READ: also the previous values of the rows that UPDATE and DELETE found.
 //   - SERIALIZABLE: also the results of queries, including statements that a savepoint rolled back
 //     and errors that it caught.

@@ -48,7 +48,39 @@ func (t *tables) roleArgument(i int, kind value.Kind) expr.Expr {
 	if kind == number {
 		return lookup(t.roleNames(), argument(i, number))
 	}
-	return argument(i, text)
+	name := argument(i, text)
+	if _, known := t.State.(Members); !known {
+		return name
+	}
+	roles := map[string]string{}
+	for _, role := range append([]string{"public", "pg_database_owner"}, t.roles()...) {
+		roles[role] = role
+	}
+	for _, m := range t.members() {
+		roles[m.Name] = m.Name
+	}
+	return orUnknown(lookup(roles, name), "role", name)
+}
+
+// orUnknown is e, or an error if that is NULL although name is not. The library has no function
+// that raises an error, so it is that of an invalid cast.
+func orUnknown(e expr.Expr, what string, name expr.Expr) expr.Expr {
+	failure := cast(call("||", textOf("unknown "+what+": "), name), number)
+	return &expr.Coalesce{T: e.Type(), Args: []expr.Expr{e, cast(failure, e.Type().Kind)}}
+}
+
+// privilegeList matches a list of the privileges of any kind of object.
+const privilegeList = `(?i)^(?:\s*(?:SELECT|INSERT|UPDATE|DELETE|TRUNCATE|REFERENCES|TRIGGER|` +
+	`RULE|RETRACT|USAGE|CREATE|CONNECT|TEMP|TEMPORARY|EXECUTE|MEMBER|SET|ALTER SYSTEM)` +
+	`(?: WITH (?:GRANT|ADMIN) OPTION)?\s*(?:,|$))+$`
+
+// privilegeArgument returns an argument that lists privileges, and fails for an unknown one.
+func privilegeArgument(i int) expr.Expr {
+	list := argument(i, text)
+	return orUnknown(&expr.Case{
+		Whens: []expr.Expr{call("~", list, textOf(privilegeList))}, Thens: []expr.Expr{list},
+		T: value.Of(text),
+	}, "privilege", list)
 }
 
 // asksFor is true if the comma-separated privileges in wanted include one of those in have, which
@@ -73,7 +105,7 @@ func (t *tables) roleRights() (out []*catalog.Function) {
 		}
 	}
 	add := func(member, group expr.Expr, args ...value.Kind) {
-		body := asksFor(argument(len(args)-1, text), lookup(has, keyOf(member, group)))
+		body := asksFor(privilegeArgument(len(args)-1), lookup(has, keyOf(member, group)))
 		out = append(out, function("pg_has_role", body, args...))
 	}
 	for _, group := range []value.Kind{text, number} {
@@ -126,7 +158,7 @@ func (t *tables) relationRights() (out []*catalog.Function) {
 		if !t.mentions(name) {
 			return
 		}
-		wanted := argument(len(args)-1, text)
+		wanted := privilegeArgument(len(args) - 1)
 		var may []expr.Expr
 		for _, by := range []expr.Expr{role, textOf("")} {
 			may = append(may, asksFor(wanted, lookup(whole, keyOf(by, relation))))
@@ -148,6 +180,7 @@ func (t *tables) relationRights() (out []*catalog.Function) {
 			relation := argument(at, number)
 			if kind == text {
 				relation = expr.Remap(names, func(int) int { return at })
+				relation = orUnknown(relation, "relation", argument(at, text))
 			}
 			args := func(more ...value.Kind) []value.Kind {
 				return slices.Concat(first, []value.Kind{kind}, more)

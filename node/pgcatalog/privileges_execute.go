@@ -85,7 +85,7 @@ func (t *tables) functionRights() (out []*catalog.Function) {
 				lookup(may, keyOf(role, id)), lookup(may, keyOf(id)), cast(known, text),
 			}}
 			body := &expr.And{Args: []expr.Expr{
-				call("=", has, textOf("true")), asksFor(argument(at+1, text), textOf("EXECUTE")),
+				call("=", has, textOf("true")), asksFor(privilegeArgument(at+1), textOf("EXECUTE")),
 			}}
 			args := slices.Concat(first, []value.Kind{kind, text})
 			out = append(out, function("has_function_privilege", body, args...))

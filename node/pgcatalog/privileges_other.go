@@ -27,9 +27,12 @@ func (t *tables) otherRights() (out []*catalog.Function) {
 			}
 			for _, kind := range []value.Kind{text, number} {
 				have := rights(role, argument(at, kind))
+				if kind == text {
+					have = orUnknown(have, object, argument(at, text))
+				}
 				out = append(out, function(name, &expr.Case{
 					Whens: []expr.Expr{call("is_null", have)}, Thens: []expr.Expr{null(truth)},
-					Else: asksFor(argument(at+1, text), have), T: value.Of(truth),
+					Else: asksFor(privilegeArgument(at+1), have), T: value.Of(truth),
 				}, slices.Concat(first, []value.Kind{kind, text})...))
 			}
 		}

@@ -90,11 +90,11 @@
 //
 // The isolation level determines what is validated:
 //
-//   - READ COMMITTED validates the results of writes, and the rows selected FOR UPDATE. Each
-//     statement reads the newest state until the first write. The transaction then keeps its
-//     snapshot, except that it is replayed on the newest state after it has waited for a lock.
+//   - READ COMMITTED validates the results of writes, the rows selected FOR UPDATE, and all
+//     queries after the first lock. Each statement reads the newest state, on which the
+//     transaction is replayed; see txn_locked_reads.go.
 //   - REPEATABLE READ keeps one snapshot. Its digests also cover the rows that UPDATE and DELETE
-//     matched.
+//     matched. Where that is not enough, its queries are validated; see txn_snapshot_reads.go.
 //   - SERIALIZABLE also sends and validates queries, statements that were rolled back to a
 //     savepoint, and errors that a savepoint caught.
 //

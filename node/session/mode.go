@@ -21,7 +21,7 @@ import (
 //	--------------  ---------------------------------  ------------  ------  ----------------------
 //	Direct          a write outside a transaction      no (1)        no      waits, takes none
 //	Optimistic      a write, volatile query or         yes           yes (2) held until the
-//	                SERIALIZABLE query in an open                            transaction ends
+//	                validated query in an open                               transaction ends
 //	                transaction
 //	ImplicitTxn     a write outside a transaction      yes           yes (2) held until it commits
 //	                that needsLocalRun

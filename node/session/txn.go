@@ -62,8 +62,9 @@ type transaction struct {
 	passFrom        int           // the number of its locks that it cannot pass on, or noneToPass
 	locked          bool          // it holds a lock after which its queries are validated
 	lockedTable     bool          // it has run LOCK TABLE
-	keepsState      bool          // a replay could change its definitions or temporary rows
-	refreshWork     uint64        // the work of the replays that refresh has made
+	snapshotReads   snapshotReads
+	keepsState      bool   // a replay could change its definitions or temporary rows
+	refreshWork     uint64 // the work of the replays that refresh has made
 }
 
 // newTxn returns the transaction state for a new session.
@@ -81,6 +82,7 @@ func (txn *transaction) Reset() {
 	txn.Buffer, txn.Local, txn.savepoints, txn.caught = txnBuffer{}, nil, nil, nil
 	txn.sawRowNumbers, txn.locked, txn.temporary = false, false, txn.committedTemp
 	txn.lockedTable, txn.keepsState, txn.refreshWork = false, false, 0
+	txn.snapshotReads = snapshotReads{}
 	txn.memory.Release()
 	txn.discardSeries()
 }
@@ -248,6 +250,10 @@ type LocalRun struct {
 func (txn *transaction) PrepareCommit(
 	ctx context.Context,
 ) (list []bufferedStatement, run *LocalRun, err error) {
+	reads, readWork, err := txn.earlierReads(ctx) // before a rebase replaces the snapshot
+	if err != nil {
+		return nil, nil, err
+	}
 	if txn.Local != nil {
 		now, err := txn.session.Latest(ctx)
 		if err == nil && !txn.Local.StillValid(now) {
@@ -265,6 +271,7 @@ func (txn *transaction) PrepareCommit(
 		return nil, nil, err
 	}
 	run = &LocalRun{Began: txn.Local.Began(), Repeatable: txn.usesSnapshot(), Work: txn.Local.Work()}
+	list, run.Work = append(reads, list...), min(run.Work+readWork, txn.Buffer.Limits.Work)
 	for _, one := range list {
 		run.Digests = append(run.Digests, one.Digest)
 	}

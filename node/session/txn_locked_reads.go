@@ -27,12 +27,15 @@ func locksRows(stmt sql.Statement, text string) bool {
 	case *sql.Update, *sql.Delete, *sql.Merge:
 		return true
 	case *sql.Insert:
-		return st.Conflict != nil || len(st.Parts) > 0 ||
-			st.Rows == nil && len(plan.Inputs(st.Source)) > 0
+		return st.Conflict != nil || copiesRows(st)
 	case *sql.Select:
 		return st.Lock != nil || len(st.Parts) > 0 || hasLockingClause(text)
 	}
 	return false
+}
+
+func copiesRows(st *sql.Insert) bool {
+	return len(st.Parts) > 0 || st.Rows == nil && len(plan.Inputs(st.Source)) > 0
 }
 
 // hasLockingClause reports whether a text may have FOR UPDATE or a relative at any level.
@@ -43,6 +46,15 @@ func hasLockingClause(text string) bool {
 // noteRowLock records that a statement has locked rows. A transaction with a single snapshot does
 // not see the previous holder's commit in PostgreSQL either.
 func (txn *transaction) noteRowLock() { txn.locked = txn.locked || !txn.usesSnapshot() }
+
+// noteLocks records the locks of a statement that has run.
+func (txn *transaction) noteLocks(stmt sql.Statement, text string, done *RunResult) {
+	if txn.usesSnapshot() {
+		txn.locked = txn.locked || escapesSnapshot(stmt, text)
+	} else {
+		txn.locked = txn.locked || len(done.Locks.Shared) > 0 || locksRows(stmt, text)
+	}
+}
 
 // mayRefresh reports whether the transaction should move to a newer state without having waited for
 // a lock. If it does not, validation protects its reads, unless it has nothing to send.
@@ -99,6 +111,8 @@ func (p *prepared) lockingRead(
 	tag, err := p.s.selectForUpdate(ctx, queryOf(b.stmt), out)
 	if err == nil && validate {
 		err = p.validateReads(ctx, b, args)
+	} else if err == nil && queryOf(b.stmt).Lock[0].Wait != sql.SkipLocked {
+		p.rememberRead(b, args)
 	}
 	return tag, err
 }
@@ -114,7 +128,7 @@ func (s *session) validatesLargeWrites() bool {
 }
 
 var errLockedReadTooLarge = &pgwire.Error{
-	SQLState: "54000", Message: "the query is too large to run after a lock in the same transaction",
+	SQLState: "54000", Message: "a query is too large for a transaction that locks rows",
 	Detail: "Validators repeat such a query at COMMIT, within the work limit of the transaction.",
-	Hint:   "Run it before the transaction locks or changes rows, or after COMMIT.",
+	Hint:   "Run it outside the transaction, or under READ COMMITTED before the first change.",
 }

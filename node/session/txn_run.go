@@ -24,10 +24,8 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 		undo := t.Mark()
 		done, err := txn.runIn(ctx, t, one)
 		if from := one.Volatile; from != nil {
-			if from.table {
+			if txn.locked = txn.locked || from.rows; from.table {
 				txn.lockTable()
-			} else if from.rows {
-				txn.noteRowLock()
 			}
 			if from.wanted != nil { // even an error may be due to not having waited
 				undo()

@@ -78,8 +78,8 @@ func (s *session) runInTxn(
 	if err := s.txn.Buffer.Add(one); err != nil {
 		return 0, err // the caller aborts the transaction
 	}
-	if !one.localOnly && (len(done.Locks.Shared) > 0 || locksRows(stmt, one.Text)) {
-		s.txn.noteRowLock()
+	if !one.localOnly {
+		s.txn.noteLocks(stmt, one.Text, done)
 	}
 	if isDDL(stmt) { // validators do not repeat the warnings of other statements
 		for _, n := range done.Notices {

@@ -35,6 +35,7 @@ func (s *session) mustValidate(stmt sql.Statement, text string) bool {
 func (p *prepared) validateReads(ctx context.Context, b *bound, args []value.Datum) error {
 	s := p.s
 	if !s.mustValidate(b.stmt, p.raw.Text) || s.willNeverWrite() {
+		p.rememberRead(b, args)
 		return nil
 	}
 	if hasLockingClause(p.raw.Text) {

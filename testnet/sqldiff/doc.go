@@ -28,4 +28,6 @@
 // TestSearchRestores compares a network with its restored dump, for what PostgreSQL lacks; see
 // restore.go. TestTenantsEqualPostgres compares policies that read settings; see tenants.go.
 // TestSearchRoutines compares functions, procedures and triggers; see routines.go.
+// TestSearchInterleavings compares concurrent transactions; see node/interleavings_test.go.
+// TestSearchInvalidArguments and TestSearchInvalidObjects compare which statements fail.
 package sqldiff

@@ -1,0 +1,77 @@
+package node_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/app/auth"
+	"weir/node"
+	"weir/node/nodetest"
+)
+
+// lockingSessions returns two sessions of one node and one of another, over interleavingSchema.
+func lockingSessions(t *testing.T, found func(*auth.Genesis)) (a, near, far *pgconn.PgConn) {
+	nodes := node.ServeNodes(t, 2, found)
+	connect := func(i int) *pgconn.PgConn { return nodetest.Connect(t, roleDSN("weir", nodes[i])) }
+	a, near, far = connect(0), connect(0), connect(1)
+	runEach(t, a, interleavingSchema, interleavingReset)
+	return a, near, far
+}
+
+const (
+	readBalance = "SELECT n FROM account WHERE id = 1"
+	deposit     = "SELECT FROM customer WHERE id = 1 FOR UPDATE; UPDATE account SET n = n + 10"
+)
+
+func TestReadAfterLockSeesThePreviousHolder(t *testing.T) {
+	a, near, far := lockingSessions(t, newestVersion)
+	for _, lock := range lockingStatements {
+		lock = strings.NewReplacer("$k", "1", "$u", "1").Replace(lock)
+		for _, first := range []string{"SELECT 1", "INSERT INTO log VALUES (1)"} {
+			t.Run(first+"; "+lock, func(t *testing.T) {
+				runEach(t, a, interleavingReset, "BEGIN", first)
+				runEach(t, near, deposit)
+				nodetest.ExpectAll(t, a, lock, "", readBalance, "1010", "COMMIT", "COMMIT")
+				if strings.Contains(lock, "advisory") { // it excludes the sessions of all nodes
+					return
+				}
+				runEach(t, a, interleavingReset, "BEGIN", first, lock, "INSERT INTO log VALUES (2)",
+					"SAVEPOINT s", readBalance, "ROLLBACK TO s", "ROLLBACK TO s")
+				runEach(t, far, deposit)
+				nodetest.ExpectAll(t, a, "COMMIT", "40001", "SELECT count(*) FROM log", "0")
+			})
+		}
+	}
+}
+
+func TestReadsWithoutLockAreNotValidated(t *testing.T) {
+	a, near, _ := lockingSessions(t, newestVersion)
+	runEach(t, a, "BEGIN", "INSERT INTO log VALUES (1)", "SAVEPOINT s",
+		"SELECT FROM customer FOR UPDATE", "ROLLBACK TO s", readBalance)
+	runEach(t, near, deposit)
+	nodetest.ExpectAll(t, a, readBalance, "1010", "COMMIT", "COMMIT")
+}
+
+func TestRepeatableReadLosesNoUpdate(t *testing.T) {
+	a, _, far := lockingSessions(t, newestVersion)
+	for _, write := range []string{
+		"CALL store(1, 1010)", "UPDATE customer SET n = n", "INSERT INTO log SELECT n FROM account",
+		"UPDATE customer SET n = (SELECT sum(n) FROM account)",
+	} {
+		runEach(t, a, "BEGIN ISOLATION LEVEL REPEATABLE READ", readBalance, write, "COMMIT",
+			"BEGIN ISOLATION LEVEL REPEATABLE READ", readBalance, write)
+		runEach(t, far, deposit)
+		nodetest.ExpectAll(t, a, "COMMIT", "40001")
+	}
+}
+
+func TestReadAfterLockIsRefusedIfItCannotBeValidated(t *testing.T) {
+	a, _, _ := lockingSessions(t, newestVersion)
+	const large = "SELECT count(*) FROM account, generate_series(1, 2000) a, " +
+		"generate_series(1, 2000) b WHERE a + b = n"
+	nodetest.ExpectAll(t, a, "BEGIN", "", large, "1998", "DELETE FROM item", "", large, "54000",
+		"ROLLBACK", "", "BEGIN", "", "DELETE FROM item", "",
+		"CREATE TEMP TABLE copy AS TABLE account", "0A000")
+}
