@@ -118,7 +118,8 @@ func TestExplainNamesTheExecutor(t *testing.T) {
 		{"BEGIN", lookup, "point lookup"},
 		{"BEGIN", lookup + " FOR UPDATE", "circuit"},
 		{"BEGIN", "DELETE FROM t WHERE id = 7", "circuit"},
-		{"BEGIN; DELETE FROM t WHERE id = 1", lookup, "vectorized"},
+		{"BEGIN; CREATE TABLE u (n int)", lookup, "vectorized"},
+		{"BEGIN; DELETE FROM t WHERE id = 1", lookup, "circuit"},
 		{"BEGIN ISOLATION LEVEL SERIALIZABLE", lookup, "circuit"},
 	} {
 		if _, err := c.Exec(t.Context(), q.before); err != nil {

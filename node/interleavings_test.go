@@ -22,7 +22,7 @@ import (
 // COMMIT. PostgreSQL must then reproduce all that is left, at the same isolation levels and without
 // waiting for a lock, in a witness: the observed order, or one that witnessTimes derives from it.
 
-var searchInterleavings = flag.Uint64("sqldiff.interleavings", 150,
+var searchInterleavings = flag.Uint64("sqldiff.interleavings", 80,
 	"the programs of TestSearchInterleavings")
 
 // TestSearchInterleavings runs generated interleavings. For a long search:

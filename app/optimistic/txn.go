@@ -127,7 +127,7 @@ type Result struct {
 	// Text is the statement to send to validators, or "" if they need not run it. It lacks the prefix
 	// of statement.WithRole.
 	Text string
-	// Unvalidated is set if the statement read replicated relations but is not sent to validators, so
+	// Unvalidated is set if the statement read replicated rows but is not sent to validators, so
 	// that conflict detection does not cover it.
 	Unvalidated bool
 	// Drawn holds the last value taken from each sequence, most recent last.
@@ -184,7 +184,9 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 		return nil, rej
 	}
 	if local {
-		res.Digest, res.Unvalidated = nil, len(names.network) > 0
+		res.Digest = nil
+		res.Unvalidated = slices.ContainsFunc(names.network,
+			func(r *catalog.Relation) bool { return r.Sequence == nil })
 		return res, nil
 	}
 	res.Text, rej = t.inlineTemporaries(text, names.temporary)

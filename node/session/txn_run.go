@@ -3,6 +3,7 @@ package session
 import (
 	"bytes"
 	"context"
+	"slices"
 
 	"weir/app/tx"
 )
@@ -116,8 +117,14 @@ func (txn *transaction) checkAfterWait(
 		return err
 	}
 	ran, err := txn.runIn(ctx, now, one)
-	if err == nil && done != nil && !bytes.Equal(ran.Digest, done.Digest) {
-		err = tx.ShownDiffers()
+	if done == nil {
+		return err
+	}
+	// In PostgreSQL too, keys are checked against the newest rows.
+	rej := tx.AsReject(err)
+	if rej != nil && !slices.Contains([]string{"23503", "23505", "23P01"}, rej.SQLState) ||
+		err == nil && !bytes.Equal(ran.Digest, done.Digest) {
+		return tx.ShownDiffers()
 	}
 	return err
 }
