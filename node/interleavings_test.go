@@ -223,8 +223,11 @@ var statementErrors = []string{"error 23505", "error 23514", "error P0001"}
 func survivors(p interleaving) (sessions []int) {
 	for i, txn := range p.txns {
 		last := txn.steps[len(txn.steps)-1]
-		// COMMIT can report an error that a statement would have had after waiting.
-		late := last.sql == "COMMIT" && slices.Contains(statementErrors, last.result)
+		// COMMIT can report an error that a statement would have had after waiting. After one that a
+		// savepoint has caught, it must be a new one.
+		caught := slices.ContainsFunc(txn.steps[:len(txn.steps)-1],
+			func(s txnStep) bool { return s.result == last.result })
+		late := last.sql == "COMMIT" && !caught && slices.Contains(statementErrors, last.result)
 		if !late && !strings.HasPrefix(last.result, "error 40") {
 			sessions = append(sessions, i)
 		}

@@ -54,6 +54,15 @@ func TestReadsWithoutLockAreNotValidated(t *testing.T) {
 	nodetest.ExpectAll(t, a, readBalance, "1010", "COMMIT", "COMMIT")
 }
 
+func TestErrorThatIsCaughtUnderALockDoesNotFailCommit(t *testing.T) {
+	a, _, _ := lockingSessions(t, newestVersion)
+	for _, level := range isolationLevels {
+		nodetest.ExpectAll(t, a, "BEGIN ISOLATION LEVEL "+level, "", "CALL touch(1, 1)", "",
+			"SAVEPOINT s", "", readBalance, "1000", "CALL withdraw(1, 5000)", "P0001",
+			"ROLLBACK TO s", "", "COMMIT", "COMMIT")
+	}
+}
+
 func TestRepeatableReadLosesNoUpdate(t *testing.T) {
 	a, _, far := lockingSessions(t, newestVersion)
 	for _, write := range []string{

@@ -75,7 +75,8 @@ func (txn *transaction) bufferControl(text string) error {
 // back to a savepoint.
 func (txn *transaction) recordError(one bufferedStatement, err error) {
 	rej := tx.AsReject(err)
-	if rej == nil || !txn.sendsSavepoints() && !txn.locked {
+	// Validators accept errors only from transactions with a snapshot.
+	if rej == nil || !txn.sendsSavepoints() && !(txn.locked && txn.usesSnapshot()) {
 		return
 	}
 	if one.Digest = tx.ShownError(rej); one.Digest != nil {
