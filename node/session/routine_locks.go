@@ -43,6 +43,13 @@ func (r *routineLocks) LockRows(stmt sql.Statement, text string) {
 	r.rows = r.rows || locksRows(stmt, text)
 }
 
+// noteRoutineLocks records the row and table locks of a statement's routines.
+func (txn *transaction) noteRoutineLocks(r *routineLocks) {
+	if txn.locked = txn.locked || r.rows; r.table {
+		txn.lockTable()
+	}
+}
+
 // takeRoutineLocks takes the locks that the last run of a statement has assumed. It stops at the
 // first that is unavailable, since the routine would then have taken another course.
 func (txn *transaction) takeRoutineLocks(ctx context.Context, r *routineLocks) error {

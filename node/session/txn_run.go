@@ -25,9 +25,7 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 		undo := t.Mark()
 		done, err := txn.runIn(ctx, t, one)
 		if from := one.Volatile; from != nil {
-			if txn.locked = txn.locked || from.rows; from.table {
-				txn.lockTable()
-			}
+			txn.noteRoutineLocks(&from.routineLocks)
 			if from.wanted != nil { // even an error may be due to not having waited
 				undo()
 				if err := txn.takeRoutineLocks(ctx, &from.routineLocks); err != nil {
