@@ -21,7 +21,8 @@ func TestRelations(t *testing.T) {
 		   WATERMARK FOR at AS at - INTERVAL '1 hour')`,
 		`CREATE TABLE meters (id bigint PRIMARY KEY, place text)`,
 		`CREATE MATERIALIZED VIEW places AS SELECT place FROM meters`, // equal rows, a hidden key
-		`CREATE MATERIALIZED VIEW shares WITH (on_error = 'warn') AS SELECT 10 / kwh AS share FROM readings`,
+		`CREATE MATERIALIZED VIEW shares WITH (on_error = 'warn')
+			AS SELECT 10 / kwh AS share FROM readings`,
 		`CREATE MATERIALIZED VIEW hours AS SELECT window_end, count(*) AS n
 		   FROM TUMBLE(readings, at, INTERVAL '1 hour') GROUP BY window_start, window_end
 		   EMIT ON WINDOW CLOSE`,

@@ -136,7 +136,9 @@ func TestAttestedAnswersFollowRightsAndPolicies(t *testing.T) {
 }
 
 func TestPoliciesOfAttestedAnswersReadTheClock(t *testing.T) {
-	for _, using := range []string{"until > now()", "until IN (SELECT at FROM ends WHERE at > now())"} {
+	for _, using := range []string{
+		"until > now()", "until IN (SELECT at FROM ends WHERE at > now())",
+	} {
 		a := newAsker(t, `CREATE TABLE offers (until timestamptz, n int); CREATE ROLE reader;
 			INSERT INTO offers VALUES ('1970-01-01Z', 1), ('3000-01-01Z', 2);
 			CREATE TABLE ends AS SELECT until AS at FROM offers; GRANT SELECT ON offers, ends TO reader;

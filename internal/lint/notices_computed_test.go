@@ -20,8 +20,6 @@ var computedNotices = map[string][]string{
 	"app/sysunits/failed.go FailedRows": {"… may be incomplete or outdated: …"},
 	"node/changefeed/failures.go check": {"… may be incomplete or outdated: …"},
 
-	"node/session/freshness.go CheckFresh": {"this node may be … behind the network"},
-
 	"light/write/outcome.go lateNotices": {"… late: results that are already final leave …"},
 	"node/receipt.go newNotice":          {"… late: results that are already final leave …"},
 

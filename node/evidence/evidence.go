@@ -38,17 +38,8 @@ func OfLineage(
 func of(
 	snap *app.Snapshot, st *sql.Select, text string, l *verify.LineageProof, own OwnKeys,
 ) (*verify.Evidence, error) {
-	if err := verdict.Provable(st); err != nil {
+	if err := checkProvable(snap, st); err != nil {
 		return nil, err
-	}
-	if err := snap.Readable(st.Plan); err != nil {
-		return nil, err
-	}
-	// A range proof has the number of failed rows, but does not show which groups they belong to.
-	whole := sysunits.Completeness{Rules: snap.Rules()}
-	if rej := whole.Check(st.Plan, snap.Catalog, snap.Status); rej != nil {
-		rej.Hint = "An attested answer proves the groups that have no failed rows. " + rej.Hint
-		return nil, rej
 	}
 	codec := snap.Rules().PlanCodec()
 	e := &verify.Evidence{
@@ -106,6 +97,23 @@ func of(
 		left -= rows.Size()
 	}
 	return e, proveRetention(e, snap)
+}
+
+// checkProvable refuses a query that has no self-contained proof in a state.
+func checkProvable(snap *app.Snapshot, st *sql.Select) error {
+	if err := verdict.Provable(st); err != nil {
+		return err
+	}
+	if err := snap.Readable(st.Plan); err != nil {
+		return err
+	}
+	// A range proof has the number of failed rows, but does not show which groups they belong to.
+	whole := sysunits.Completeness{Rules: snap.Rules()}
+	if rej := whole.Check(st.Plan, snap.Catalog, snap.Status); rej != nil {
+		rej.Hint = "An attested answer proves the groups that have no failed rows. " + rej.Hint
+		return rej
+	}
+	return nil
 }
 
 // basicPaths makes the engine find the paths that the verifiers of all releases expect.

@@ -61,8 +61,7 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	b.PayCompile(out)
 	b.noticeKeptRows(out)
 	if p.outlastsSessions && b.rules.Has(legacy.SessionsCloseBeforeTheirResults) {
-		b.notice("01000", "a late row can miss open results of this view, because its sessions close "+
-			"independently of the rest of the query", sessionsHint)
+		b.noticeEarlySessions()
 	}
 	return out, err
 }

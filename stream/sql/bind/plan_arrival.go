@@ -10,7 +10,6 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql/order"
-	"weir/stream/sql/statement"
 )
 
 // locateArrival implements order.Locate. It decides by definitions alone, because a verifier does
@@ -134,7 +133,7 @@ type arrivalCheck struct {
 	err error
 }
 
-func (c *arrivalCheck) refuse(message, hint string) {
+func (c *arrivalCheck) lacksOrder(message, hint string) {
 	if c.b.rules.Has(legacy.LostArrivalOrderIsGuessed) {
 		c.b.noticeOnce(message, hint)
 	} else if c.err == nil {
@@ -145,34 +144,34 @@ func (c *arrivalCheck) refuse(message, hint string) {
 
 // tied implements order.Options.Tied.
 func (c *arrivalCheck) tied(t order.Ties, possible func() bool) {
-	refuse := func(because, hint string) {
+	tie := func(because, hint string) {
 		if possible() {
-			c.refuse("the order of arrival does not break all ties, because "+because, hint)
+			c.lacksOrder("the order of arrival does not break all ties, because "+because, hint)
 		}
 	}
 	const hint = "Read the streams through a plain view, or add sort keys that break the ties."
 	if t.ByBranch {
-		refuse("a union takes its branches one after the other", hint)
+		tie("a union takes its branches one after the other", hint)
 	}
 	if t.ByStream {
-		refuse("a stream in a union is from before protocol version 4",
+		tie("a stream in a union is from before protocol version 4",
 			"Within a block, its rows come first. Add sort keys that break the ties.")
 	}
 	if t.InTransaction && !c.b.rules.Has(legacy.LostArrivalOrderIsGuessed) {
-		refuse("the rows that one transaction writes to several streams have no common order",
+		tie("the rows that one transaction writes to several streams have no common order",
 			"Add ORDER BY, such as an event time. Such rows that tie in it are taken stream by stream.")
 	}
 	seen := map[uint32]bool{}
 	for _, s := range t.Sources {
 		if r := c.b.catalog.ByID(s.Relation); r != nil && c.b.dropsArrival(r, seen) {
-			refuse("materialized view "+strconv.Quote(r.Name)+" does not keep it", hint)
+			tie("materialized view "+strconv.Quote(r.Name)+" does not keep it", hint)
 		}
 	}
 }
 
 // unordered implements order.Options.Unordered.
 func (c *arrivalCheck) unordered(call plan.AggCall) {
-	c.refuse(call.Func.String()+" has no ORDER BY, and its rows have no common order of arrival",
+	c.lacksOrder(call.Func.String()+" has no ORDER BY, and its rows have no common order of arrival",
 		"Write "+call.Func.String()+"(x ORDER BY y), or any_value(x) if any row will do.")
 }
 
@@ -182,14 +181,4 @@ func (b *binder) hasProctime(r *catalog.Relation) bool {
 	return slices.ContainsFunc(r.Columns, func(c catalog.Column) bool {
 		return len(c.Default) > 0 && isProctime(b.storedExpr(c.Default))
 	})
-}
-
-// noticeOnce adds a warning, unless the statement already has it.
-func (b *binder) noticeOnce(message, hint string) {
-	b.PaySearch(len(b.info.Notices))
-	if !slices.ContainsFunc(b.info.Notices, func(n statement.Notice) bool {
-		return n.Message == message
-	}) {
-		b.notice("01000", message, hint)
-	}
 }
