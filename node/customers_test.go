@@ -145,7 +145,8 @@ func (w shop) sessions(t *testing.T) {
 	bob := connectCustomer(t, w.network, "alice", "weir/bob")
 	expectOutcome(t, bob, "SELECT amount FROM bills WHERE month = 1", "SELECT 1 [[5]]")
 	for _, c := range [][2]string{
-		{"SET weir.subject = 'weir/bob'; SELECT current_subject()", "SELECT 1 [[weir/ann]]"},
+		{"SET weir.subject = 'weir/bob'", "42704"},
+		{"SELECT current_subject()", "SELECT 1 [[weir/ann]]"},
 		{"SELECT amount FROM bills WHERE month = 1", "SELECT 1 [[10]]"},
 		{"INSERT INTO bills (month) VALUES (3) RETURNING customer", "INSERT 0 1 [[weir/ann]]"},
 		{"INSERT INTO bills VALUES ('weir/bob', 3)", "42501"},

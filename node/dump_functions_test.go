@@ -99,7 +99,7 @@ func TestDumpRestoresFunctions(t *testing.T) {
 			AS $$ SELECT id, m FROM t WHERE n > k + above.k $$;
 		CREATE FUNCTION rows() RETURNS SETOF t LANGUAGE sql AS 'SELECT id, n FROM t';
 		CREATE MATERIALIZED VIEW v AS SELECT mean(id) FROM above(0);
-		ALTER TABLE t RENAME TO u; ALTER TABLE u RENAME n TO amount; ALTER TABLE u ADD k int;
+		ALTER TABLE t RENAME TO u; ALTER TABLE u RENAME n TO amount; ALTER TABLE u ADD z int;
 		ALTER FUNCTION one RENAME TO unit; ALTER FUNCTION above RENAME TO beyond;`)
 	code, err := os.ReadFile("../stream/wasm/testdata/rust.wasm")
 	if err != nil {

@@ -128,6 +128,8 @@ func (h *oldHome) testReads(t *testing.T, c *pgx.Conn, zone string) {
 
 func (h *oldHome) testDump(t *testing.T, zone string) {
 	t.Setenv("PGTZ", zone)
+	runProgram(t, "pg_dump", "", "--schema-only", "-d", h.url())
+	t.Setenv("PGOPTIONS", "-c weir.max_lag=0") // the sources of its links are gone
 	expectText(t, runProgram(t, "pg_dump", "", "-d", h.url()), "CREATE TABLE public.meters",
 		"CREATE MATERIALIZED VIEW public.bills", "COPY public.meters ", "COPY public.readings ", "\nm1\t")
 }

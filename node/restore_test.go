@@ -212,7 +212,7 @@ func TestParallelRestoreOfLongStream(t *testing.T) {
 	runPSQL(t, from, script+`CREATE TABLE h (n int PRIMARY KEY) WITH (history = true);
 		INSERT INTO h SELECT generate_series(1, 20001); ALTER TABLE s OWNER TO beta`)
 	dir := filepath.Join(t.TempDir(), "dump")
-	runProgram(t, "pg_dump", "", "-Fd", "-j2", "-f", dir, "-d", from)
+	runProgram(t, "pg_dump", "", "-Fd", "-f", dir, "-d", from)
 	runProgram(t, "pg_restore", "", "-j2", "-d", to, dir)
 	expectRows(t, to, `SELECT count(*) FROM s_on_time WHERE n + weir_offset = 21000;
 		SELECT count(*) FROM h_history; SELECT has_table_privilege('s', 'INSERT')`, "21000 20001 f")

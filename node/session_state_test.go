@@ -106,23 +106,11 @@ func TestStartupSettingsAreNotIgnored(t *testing.T) {
 	}
 }
 
-func TestRollbackOfSetvalWarns(t *testing.T) {
-	config, err := pgconn.ParseConfig(newNetwork(t).url())
-	if err != nil {
-		t.Fatal(err)
-	}
-	warnings := 0
-	config.OnNotice = func(*pgconn.PgConn, *pgconn.Notice) { warnings++ }
-	c, err := pgconn.ConnectConfig(t.Context(), config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close(t.Context())
+func TestRollbackKeepsSetval(t *testing.T) {
+	c := nodetest.Connect(t, newNetwork(t).url())
 	runEach(t, c, "CREATE SEQUENCE q", "BEGIN", "SELECT setval('q', 5)", "SAVEPOINT s",
 		"ROLLBACK TO s", "SELECT setval('q', 6)", "ROLLBACK TO s", "ROLLBACK")
-	if warnings != 2 {
-		t.Errorf("%d warnings, want 2", warnings)
-	}
+	expectOutcome(t, c, "SELECT nextval('q')", "SELECT 1 [[7]]")
 }
 
 func TestCommitStoresTheValuesThatTheTransactionSaw(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 
 	"weir/node/dispatch"
 	"weir/node/pgwire"
+	"weir/node/session"
 )
 
 // modes lists the modes of LOCK TABLE, weakest first.
@@ -57,7 +58,8 @@ func (s *connection) lock(r *dispatch.Reader) (pgwire.Statement, error) {
 			for _, name := range names {
 				p, err := s.inner.Prepare(ctx, "TABLE "+name, nil)
 				if err == nil {
-					_, err = s.inner.Bound(ctx, p, nil) // checks the SELECT privilege
+					// This checks the SELECT privilege. It reads no rows, so they may be stale.
+					_, err = s.inner.Bound(session.WithLag(ctx, 0), p, nil)
 				}
 				if err != nil {
 					return withoutPosition(err)

@@ -206,6 +206,7 @@ func TestFailedRowsAreRefusedByDefault(t *testing.T) {
 
 	n.run("ALTER MATERIALIZED VIEW owed SET (on_error = 'warn')")
 	n.warns("TABLE total", totalWarning)
+	n.run("REVOKE SELECT ON owed FROM reader")
 	n.restored().expect("TABLE total", "15")
 	n.run("CREATE OR REPLACE MATERIALIZED VIEW owed WITH (on_error = DEFAULT)" +
 		fmt.Sprintf(query, "TRY_CAST(replace(amount, ',', '') AS numeric)"))

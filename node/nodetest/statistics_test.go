@@ -160,7 +160,8 @@ func TestSettingsDescribeTheNode(t *testing.T) {
 	_, port, _ := net.SplitHostPort(n.PG)
 	n.expect("SELECT inet_server_addr(), inet_server_port(), current_setting('port')",
 		"127.0.0.1|"+port+"|"+port)
-	n.run("SET max_connections = 1", "SET statement_timeout = '2min'", "SET application_name = 'x'",
+	n.refuses("SET max_connections = 1", "55P02", "")
+	n.run("SET statement_timeout = '2min'", "SET application_name = 'x'",
 		"BEGIN; SET LOCAL work_mem = '1MB'; COMMIT")
 	n.expect("SHOW max_connections", "300")
 	n.expect(`SELECT name, setting, unit, source, reset_val FROM pg_settings

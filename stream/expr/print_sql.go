@@ -219,6 +219,8 @@ func (p printer) sourceCall(e *Call) bool {
 	switch base, variadic := strings.CutPrefix(name, library.VariadicPrefix); {
 	case e.Fn == texts.SortKey, e.Fn == texts.SortedText, e.Fn == texts.EnumRanks:
 		p.expr(e.Args[0]) // comparisons add them again
+	case name == "one_dimension", name == "two_columns":
+		p.expr(e.Args[0]) // the binder adds them again
 	case e.Fn == userCall:
 		p.userCall(e)
 	case name == library.Checked:

@@ -26,7 +26,9 @@ type seenRelation struct {
 	def  *catalog.Relation
 	cat  *catalog.Catalog
 	live bool
-	rows [][]value.Datum
+	// failed is set if it lacks a failed row, at which a changefeed ends.
+	failed bool
+	rows   [][]value.Datum
 }
 
 // follower is a subscriber that sums the changes it receives.
@@ -159,7 +161,7 @@ func (f *followers) look() error {
 		if err != nil {
 			return err
 		}
-		r := &seenRelation{def: def, cat: snap.Catalog}
+		r := &seenRelation{def: def, cat: snap.Catalog, failed: st.Rows == catalog.Unreadable}
 		r.live = st.State == catalog.Live || def.Kind == catalog.Errors
 		for _, row := range rows {
 			r.rows = append(r.rows, row.Vals)
@@ -276,7 +278,7 @@ func (f *followers) take(r *follower, p *subscribe.Chunk) error {
 	}
 	r.within, r.height, r.begun = 0, p.Height, true
 	seen := f.heights[p.Height-1][r.def.ID]
-	if seen == nil || !seen.live {
+	if seen == nil || !seen.live || seen.failed {
 		return errors.New("it does not answer then")
 	}
 	if r.def.Log() {
@@ -360,7 +362,7 @@ func (f *followers) refused(r *follower, err error, after int64, must bool) erro
 	}
 	f.ended++
 	seen := f.heights[height-1][r.def.ID]
-	if height < after || seen != nil && seen.live && seen.def.SQL == r.def.SQL {
+	if height < after || seen != nil && seen.live && !seen.failed && seen.def.SQL == r.def.SQL {
 		return fmt.Errorf("%s answers at height %d, behind %d: %w", r.def.Name, height, after, err)
 	}
 	return nil

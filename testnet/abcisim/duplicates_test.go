@@ -69,7 +69,7 @@ func TestCountsDoNotWrapOverManyBlocks(t *testing.T) {
 			x.expectRows("SELECT n FROM c", fmt.Sprint(int64(1+64*i)<<50))
 		}
 	}
-	x.expectOverBudget("c")
+	x.expectRows("SELECT 1 FROM c LIMIT 1", `ERROR 55000: materialized view "c" is catching up`)
 }
 
 func TestAggregatesOfManyDuplicatesAreExact(t *testing.T) {

@@ -163,10 +163,10 @@ func TestLimitOfTracingFailedRows(t *testing.T) {
 func TestUpgradeKeepsViewsWithFailedRowsReadable(t *testing.T) {
 	x := votedUpgradeFrom(t, 4, protocol.UpgradeName("", 5), "")
 	x.SignAs("alpha")
-	x.MustExec(`CREATE TABLE d (n int); INSERT INTO d VALUES (0), (2);
+	x.Exec(`CREATE TABLE d (n int); INSERT INTO d VALUES (0), (2);
 		CREATE MATERIALIZED VIEW broken AS SELECT 2 / n AS n FROM d;
 		CREATE MATERIALIZED VIEW above AS SELECT sum(n) FROM broken;
-		CREATE MATERIALIZED VIEW whole AS SELECT 2 / (n - 1) AS n FROM d`)
+		CREATE MATERIALIZED VIEW whole AS SELECT 2 / (n - 1) AS n FROM d`, true)
 	meaning := func() catalog.Digest {
 		cat := x.Snapshot().Catalog
 		return catalog.Object{Relation: cat.Find("alpha.broken")}.Meaning()
