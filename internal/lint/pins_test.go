@@ -15,7 +15,7 @@ var pins = []struct{ file, module, version string }{
 	{"go.mod", "github.com/cometbft/cometbft", "v0.40.1"},
 	{"go.mod", "github.com/cosmos/cosmos-db", "v1.1.3"},
 	{"go.mod", "github.com/tetratelabs/wazero", "v1.12.0"},
-	{"go.mod", "golang.org/x/text", "v0.43.0"},
+	{"go.mod", "golang.org/x/text", "v0.45.0"},
 	{"go.tools.mod", "mvdan.cc/gofumpt", "v0.12.0"},
 	{"go.tools.mod", "honnef.co/go/tools", "v0.8.2"},
 }

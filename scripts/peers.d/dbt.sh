@@ -3,7 +3,7 @@
 # checkout. dbt's optional second parser is left out, because it is downloaded from outside PyPI.
 source "$(dirname "$0")/common"
 
-requirements=(dbt-core==1.12.6 dbt-postgres==1.11.0 dbt-tests-adapter==1.20.0 pytest==9.2.0)
+requirements=(dbt-core==1.12.8 dbt-postgres==1.11.0 dbt-tests-adapter==1.20.0 pytest==9.2.0)
 fill() {
 	python3 -m venv "$1"
 	"$1/bin/pip" install -q --no-compile uv==0.13.15

@@ -1,4 +1,4 @@
 #!/usr/bin/env bash
 # Installs Django, for the test of its transaction idioms.
 source "$(dirname "${BASH_SOURCE[0]}")/common"
-virtualenv django django==5.2.20 psycopg==3.3.9
+virtualenv django django==6.1.4 psycopg==3.3.11

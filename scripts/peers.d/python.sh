@@ -4,11 +4,11 @@
 source "$(dirname "${BASH_SOURCE[0]}")/common"
 
 requirements=(
-	pyarrow==26.0.1 pandas==3.1.2 polars==2.2.0
-	'ibis-framework[postgres]==12.0.0' psycopg==3.3.9 sqlglot==28.10.1 duckdb==2.0.1
+	pyarrow==27.0.0 pandas==3.1.2 polars==2.2.0
+	'ibis-framework[postgres]==12.0.0' psycopg==3.3.11 sqlglot==28.10.1 duckdb==2.0.1
 	nbclient==0.11.0 ipykernel==7.4.0 matplotlib==3.11.2
 	adbc-driver-postgresql==1.13.0
-	pytest==9.2.0 hatchling==1.33.0 ruff==0.17.8 mypy==2.5.0 pandas-stubs==3.1.2.261202
+	pytest==9.2.0 hatchling==1.33.0 ruff==0.17.9 mypy==2.5.0 pandas-stubs==3.1.2.261202
 )
 fill() {
 	python3 -m venv "$1"

@@ -5,10 +5,10 @@ source "$(dirname "${BASH_SOURCE[0]}")/common"
 
 # NumPy comes from that environment, so the other dependencies are listed too.
 requirements=(
-	scikit-learn==1.9.1 xgboost-cpu==3.2.0 lightgbm==4.7.0 skl2onnx==1.20.0
+	scikit-learn==1.10.0 xgboost-cpu==3.4.1 lightgbm==4.7.0 skl2onnx==1.21.0
 	openpyxl==3.1.5 xlsxwriter==3.3.8
 	cloudpickle==3.1.3 et-xmlfile==2.0.0 joblib==1.6.0 ml-dtypes==0.7.0 narwhals==2.31.0
-	onnx==1.24.0 protobuf==7.37.1 scipy==1.17.1 threadpoolctl==3.8.0
+	onnx==1.24.0 protobuf==7.37.1 scipy==1.18.1 threadpoolctl==3.8.0
 )
 debian libgomp1
 fill() {
