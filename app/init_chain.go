@@ -10,6 +10,7 @@ import (
 	"weir/app/execute"
 	"weir/app/members"
 	"weir/app/replicated"
+	"weir/internal/txt"
 	"weir/protocol"
 )
 
@@ -19,7 +20,7 @@ func (a *App) InitChain(_ context.Context, r *abci.RequestInitChain) (
 	*abci.ResponseInitChain, error,
 ) {
 	if r.ChainId != a.cfg.Domain.ChainID {
-		return nil, fmt.Errorf("genesis is of chain %q, this node was started for %q",
+		return nil, txt.Errorf("genesis is of chain %q, this node was started for %q",
 			r.ChainId, a.cfg.Domain.ChainID)
 	}
 	a.running.Lock()

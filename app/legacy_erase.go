@@ -2,13 +2,13 @@ package app
 
 import (
 	"fmt"
-	"strings"
 
 	"weir/app/schema"
 	"weir/app/statement"
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/internal/substr"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -55,7 +55,7 @@ func admitErasures(s *Snapshot, t *tx.Tx) error {
 
 // mentionsErase spares other statements the parser.
 func mentionsErase(text string) bool {
-	_, _, found := substr.Cut(strings.ToLower(text), "erase")
+	_, _, found := substr.Cut(txt.ToLower(text), "erase")
 	return found
 }
 

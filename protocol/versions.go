@@ -1,6 +1,6 @@
 package protocol
 
-import "fmt"
+import "weir/internal/txt"
 
 // This release executes the protocol versions First to Newest. Those up to Stable are frozen. While
 // Drafted is a draft, its rules change between releases, and a release cannot open a network that
@@ -53,5 +53,5 @@ func Known(version, draft uint32) error {
 }
 
 func unsupported(format string, args ...any) error {
-	return Unsupported(fmt.Sprintf(format, args...))
+	return Unsupported(txt.Sprintf(format, args...))
 }

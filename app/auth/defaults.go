@@ -2,10 +2,10 @@ package auth
 
 import (
 	"encoding/binary"
-	"fmt"
 	"math"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 )
 
 // Default is what one grantee gets on the objects of one kind that a role creates.
@@ -55,7 +55,7 @@ func LoadDefaults(r Reader, role string) (out []Default, err error) {
 // SaveDefaults replaces the defaults of a role, or rejects more than MaxDefaults.
 func SaveDefaults(st State, role string, all []Default) error {
 	if len(all) > MaxDefaults {
-		rej := tx.RejectSQL("54000", fmt.Sprintf(
+		rej := tx.RejectSQL("54000", txt.Sprintf(
 			"role %q would exceed the fixed limit of %d default privileges", role, MaxDefaults))
 		rej.Hint = "Grant them to a role of which the others are members."
 		return rej

@@ -1,11 +1,11 @@
 package auth
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 )
 
 // A role that has been granted to another is one of that role's groups. Membership confers the
@@ -57,8 +57,8 @@ func CheckSetRole(r Reader, session, role string) error {
 	if err != nil || role == session || slices.Contains(groups, role) {
 		return err
 	}
-	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied to set role %q", role))
-	rej.Hint = fmt.Sprintf("Role %q is not a member of it. RESET ROLE returns to that role.", session)
+	rej := tx.RejectSQL("42501", txt.Sprintf("permission denied to set role %q", role))
+	rej.Hint = txt.Sprintf("Role %q is not a member of it. RESET ROLE returns to that role.", session)
 	return rej
 }
 
@@ -70,7 +70,7 @@ func (m Member) As(r Reader, role string) (Member, error) {
 	}
 	i, err := LoadInfo(r, role)
 	if i.Absent {
-		return m, tx.RejectSQL("42501", fmt.Sprintf(
+		return m, tx.RejectSQL("42501", txt.Sprintf(
 			"organisation %q was left out of a recovery, so nobody acts as role %q", i.Org, role))
 	}
 	return Member{
@@ -168,10 +168,10 @@ func (g *Memberships) closure(member string, pay func(edges int)) ([]string, err
 			switch {
 			case group == member:
 				return nil, tx.RejectSQL("0LP01",
-					fmt.Sprintf("role %q is a member of role %q", member, reached[i]))
+					txt.Sprintf("role %q is a member of role %q", member, reached[i]))
 			case slices.Contains(reached, group):
 			case len(reached) > MaxGroups:
-				return nil, tx.RejectSQL("54000", fmt.Sprintf(
+				return nil, tx.RejectSQL("54000", txt.Sprintf(
 					"role %q would exceed the fixed limit of %d memberships of a role", member, MaxGroups))
 			default:
 				reached = append(reached, group)

@@ -2,10 +2,10 @@ package auth
 
 import (
 	"encoding/binary"
-	"fmt"
 
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 )
 
 // Joint defines a joint role. Such a role has no keys and no gateways, so it acts only through
@@ -74,7 +74,7 @@ func (m Member) CheckApprover() error {
 	if m.Admin || m.Rights.Has(Approve) && m.Gateway == "" && m.Stamp == 0 {
 		return nil
 	}
-	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: the statement must be signed with "+
+	rej := tx.RejectSQL("42501", txt.Sprintf("permission denied: the statement must be signed with "+
 		"an admin key of organisation %q, or with a key of a sub-role that has may_approve", m.Org))
 	rej.Hint = "Sign it yourself: weir vote --key NAME."
 	return rej

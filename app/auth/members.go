@@ -6,7 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
+
+	"weir/internal/txt"
 )
 
 // maxDepth bounds the nesting of the genesis state.
@@ -40,8 +41,8 @@ func checkValue(d *json.Decoder, depth int) error {
 				return noEOF(err)
 			}
 			s, _ := name.(string)
-			if seen[s] || strings.ToLower(s) != s {
-				return fmt.Errorf("member %q is repeated or not in lower case", s)
+			if seen[s] || txt.ToLower(s) != s {
+				return txt.Errorf("member %q is repeated or not in lower case", s)
 			}
 			seen[s] = true
 		}

@@ -1,10 +1,10 @@
 package auth
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 )
 
 // MaxOffers is the number of roles to which one group can be on offer.
@@ -31,7 +31,7 @@ func SetOffer(st State, group, member string, on bool) (was bool, _ error) {
 		open = sorted(append(open, member))
 	}
 	if len(open) > MaxOffers {
-		rej := tx.RejectSQL("54000", fmt.Sprintf(
+		rej := tx.RejectSQL("54000", txt.Sprintf(
 			"role %q would exceed the fixed limit of %d memberships on offer", group, MaxOffers))
 		rej.Hint = "REVOKE withdraws an offer."
 		return was, rej

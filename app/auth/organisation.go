@@ -2,9 +2,9 @@ package auth
 
 import (
 	"encoding/binary"
-	"fmt"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 )
 
 // Membership holds the attributes that protocol version 2 adds to a role.
@@ -98,7 +98,7 @@ func (m Member) CheckAdmin() error {
 	if m.Admin {
 		return nil
 	}
-	rej := tx.RejectSQL("42501", fmt.Sprintf(
+	rej := tx.RejectSQL("42501", txt.Sprintf(
 		"permission denied: the statement must be signed with an admin key of organisation %q", m.Org))
 	rej.Hint = "Sign it yourself: weir sql --key NAME --role " + m.Org + "."
 	return rej

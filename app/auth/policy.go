@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol"
 )
 
@@ -44,14 +45,14 @@ func (p Parameters) Set(name, value string) (Parameters, *tx.Reject) {
 func (p Parameters) SetUnder(r protocol.Rules, name, value string) (Parameters, *tx.Reject) {
 	n, err := strconv.ParseUint(value, 10, 64)
 	if err != nil {
-		return p, tx.RejectSQL("22023", "parameter "+strconv.Quote(name)+" requires a whole number")
+		return p, tx.RejectSQL("22023", "parameter "+txt.Quote(name)+" requires a whole number")
 	}
 	known := false
 	for _, b := range p.boundsOf(r) {
 		known = known || b.name == name
 	}
 	if !known {
-		return p, tx.RejectSQL("42704", "unrecognized parameter "+strconv.Quote(name))
+		return p, tx.RejectSQL("42704", "unrecognized parameter "+txt.Quote(name))
 	}
 	text, err := json.Marshal(map[string]uint64{name: n})
 	if err == nil {
@@ -64,7 +65,7 @@ func (p Parameters) SetUnder(r protocol.Rules, name, value string) (Parameters, 
 		err = bad("a vote cannot set it below %d: clients sign that far ahead", MinVotedAhead)
 	}
 	if err != nil {
-		rej := tx.RejectSQL("22023", "invalid value for parameter "+strconv.Quote(name)+": "+value)
+		rej := tx.RejectSQL("22023", "invalid value for parameter "+txt.Quote(name)+": "+value)
 		if why := tx.AsReject(err); why != nil {
 			rej.Detail = why.Message
 		}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol"
 	"weir/protocol/feature"
 )
@@ -100,7 +101,7 @@ func CheckSafeValue(rules protocol.Rules, name, value string) *tx.Reject {
 	}
 	for _, r := range new(Parameters).SafeRanges(rules) {
 		if r.Value = n; r.Name == name && r.check() != nil {
-			rej := tx.RejectSQL("22023", "invalid value for parameter "+strconv.Quote(name)+": "+value)
+			rej := tx.RejectSQL("22023", "invalid value for parameter "+txt.Quote(name)+": "+value)
 			rej.Detail = tx.AsReject(r.check()).Message
 			rej.Hint = "Choose a value from " + strconv.FormatUint(r.Min, 10) + " to " +
 				strconv.FormatUint(r.Max, 10) + "."

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"weir/internal/txt"
 	"weir/stream/access"
 	"weir/stream/batch"
 	"weir/stream/value"
@@ -29,7 +30,7 @@ type Key struct {
 const nameFormat = "v1-%d-%x-%d-%d-%d-%s"
 
 func (k Key) name() string {
-	return fmt.Sprintf(nameFormat, k.Relation, k.Shape, k.Level, k.First, k.End,
+	return txt.Sprintf(nameFormat, k.Relation, k.Shape, k.Level, k.First, k.End,
 		hex.EncodeToString(k.Hash[:]))
 }
 

@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -90,7 +91,7 @@ func (d *Runner) releaseSequence(seq *catalog.Relation) *tx.Reject {
 	sql.DropDefault(&table, seq.Sequence.Column)
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "00000",
-		Message:  fmt.Sprintf("column %q of %q no longer has a default", c.Name, table.Name),
+		Message:  txt.Sprintf("column %q of %q no longer has a default", c.Name, table.Name),
 	})
 	return d.redefine(d.s.Catalog().ByID(table.ID), &sql.Alter{Relation: &table})
 }
@@ -143,7 +144,7 @@ func (d *Runner) requireForeignUser(
 		}
 	}
 	rej := tx.RejectSQL("55000",
-		fmt.Sprintf("cannot give %q to the network, because no other organisation uses it", name))
+		txt.Sprintf("cannot give %q to the network, because no other organisation uses it", name))
 	rej.Hint = "Drop it instead."
 	return rej
 }
@@ -157,7 +158,7 @@ func (d *Runner) abandonedName(old string, id uint32, taken func(string) bool) (
 	}
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "00000",
-		Message:  fmt.Sprintf("%q now belongs to the network, as %q in schema public", old, name),
+		Message:  txt.Sprintf("%q now belongs to the network, as %q in schema public", old, name),
 		Hint:     "A vote can drop it once nothing uses it.",
 	})
 	return name

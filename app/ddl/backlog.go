@@ -6,6 +6,7 @@ import (
 
 	"weir/app/sysunits"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -141,7 +142,7 @@ func (d *Runner) checkBacklogsKept(view, cause *catalog.Relation, consent bool) 
 		}
 		rej := tx.RejectSQL("55000", fmt.Sprintf("materialized view %s is suspended, and could no "+
 			"longer catch up", cat.Describe(v)))
-		rej.Hint = fmt.Sprintf("It would lose what it has computed from expired rows. To accept that, "+
+		rej.Hint = txt.Sprintf("It would lose what it has computed from expired rows. To accept that, "+
 			"its owner can SUSPEND it WITHOUT BACKLOG. Otherwise its backlog ends at the "+
 			"backlog_retention of %q.", cause.Name)
 		return rej
@@ -167,7 +168,7 @@ func (d *Runner) keepBacklogRetention(next *catalog.Relation) {
 		_, until := next.FormerBacklogRetention()
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "00000",
-			Message: fmt.Sprintf("the former backlog_retention of %q applies until %s, because views of "+
+			Message: txt.Sprintf("the former backlog_retention of %q applies until %s, because views of "+
 				"other roles depend on it", old.Name, sysunits.TimeText(until)),
 		})
 	}

@@ -2,11 +2,11 @@ package ddl
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/dml"
 	"weir/app/statement"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -49,7 +49,7 @@ func (d *Runner) constrain(cat *catalog.Catalog, old, def *catalog.Relation) (
 	for _, child := range append(cat.ReferredBy(def.ID), def) {
 		for _, f := range child.References {
 			if (child == def || f.Parent == def.ID) && child.Strange(&f, cat.ByID(f.Parent)) >= 0 {
-				return nil, tx.RejectSQL("42804", "foreign key constraint "+strconv.Quote(f.Name)+
+				return nil, tx.RejectSQL("42804", "foreign key constraint "+txt.Quote(f.Name)+
 					" cannot be implemented")
 			}
 		}

@@ -1,10 +1,9 @@
 package ddl
 
 import (
-	"fmt"
-
 	"weir/app/dml"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -36,7 +35,7 @@ func (d *Runner) redefineAndClear(old *catalog.Relation, s *sql.Alter) *tx.Rejec
 	if !fits() {
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "01000",
-			Message: fmt.Sprintf("the history of %q is too large to clear the dropped values, so only "+
+			Message: txt.Sprintf("the history of %q is too large to clear the dropped values, so only "+
 				"its owner gets range proofs of it", old.Name),
 			Hint: "Others can verify a materialized view of it.",
 		})

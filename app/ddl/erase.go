@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -36,13 +37,13 @@ func (d *Runner) erase(s *sql.Erase) *tx.Reject {
 	earlier := slices.Concat(d.s.ErasedFrom(def.ID), d.s.X.Segments[def.ID].Erased)
 	for _, o := range earlier {
 		if e.First < o.End && o.First < e.End {
-			return tx.RejectSQL("55000", fmt.Sprintf("offsets %d to %d of %q are already erased",
+			return tx.RejectSQL("55000", txt.Sprintf("offsets %d to %d of %q are already erased",
 				o.Offset, o.Last-1, def.Name))
 		}
 	}
 	if len(earlier) >= MaxErasures {
 		return tx.RejectSQL(
-			"54000", fmt.Sprintf("%q has reached the limit of %d erasures", def.Name, MaxErasures))
+			"54000", txt.Sprintf("%q has reached the limit of %d erasures", def.Name, MaxErasures))
 	}
 	if now := d.s.Catalog().ByID(def.ID); now.Corrected() {
 		if rej := d.eraseCorrections(now, e); rej != nil {
@@ -81,7 +82,7 @@ func (d *Runner) checkRetained(view *catalog.Relation, fromRetained bool, hint s
 		return rej
 	}
 	rej = tx.RejectSQL("55000",
-		fmt.Sprintf("%q reads a stream from which the transaction has erased rows", view.Name))
+		txt.Sprintf("%q reads a stream from which the transaction has erased rows", view.Name))
 	rej.Hint = hint
 	return rej
 }

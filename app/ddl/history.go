@@ -11,6 +11,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -102,7 +103,7 @@ func (d *Runner) alteredHistory(old, now *catalog.Relation) *tx.Reject {
 	if d.s.Catalog().ByID(now.ID).Seeding() {
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "00000",
-			Message:  fmt.Sprintf("the rows of %q get their first versions in the next blocks", now.Name),
+			Message:  txt.Sprintf("the rows of %q get their first versions in the next blocks", now.Name),
 			Hint:     "The history is complete when weir_histories.since has a value.",
 		})
 	}
@@ -188,7 +189,7 @@ func (d *Runner) eraseKey(s *sql.Delete) *tx.Reject {
 // erasedNotice reports the result of an ERASE, and which views may still hold the versions.
 func (d *Runner) erasedNotice(def *catalog.Relation, n int, more bool) tx.Notice {
 	out := tx.Notice{
-		SQLState: "00000", Message: fmt.Sprintf("versions erased from %q: %d", def.Name, n),
+		SQLState: "00000", Message: txt.Sprintf("versions erased from %q: %d", def.Name, n),
 	}
 	if more {
 		out.SQLState = "01000"
@@ -199,7 +200,7 @@ func (d *Runner) erasedNotice(def *catalog.Relation, n int, more bool) tx.Notice
 	}
 	var views []string
 	for _, v := range d.readers(d.s.Catalog().HistoryOf(def).ID) {
-		views = append(views, strconv.Quote(v.Name))
+		views = append(views, txt.Quote(v.Name))
 	}
 	if n > 0 && len(views) > 0 && d.s.X.Rules.Has(legacy.ViewsKeepErasedRows) {
 		out.Hint = "These views keep rows derived from the erased versions until they are rebuilt: " +

@@ -11,6 +11,7 @@ import (
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
@@ -62,7 +63,7 @@ func (d *Runner) checkAgreedServers(def *catalog.Relation) *tx.Reject {
 			continue
 		}
 		if owner := link.LoadServer(unit, l.Server).Owner; !c.Collective(owner) {
-			rej := tx.RejectSQL("42P17", fmt.Sprintf("%q cannot depend on server %q, which %q alone "+
+			rej := tx.RejectSQL("42P17", txt.Sprintf("%q cannot depend on server %q, which %q alone "+
 				"controls", def.Name, l.Server, owner))
 			rej.Hint = "Propose CREATE SERVER, which gives the network one. Or leave the linked relation " +
 				"to an organisation, and read it with a joint view."

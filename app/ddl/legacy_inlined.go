@@ -7,6 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/substr"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -43,13 +44,13 @@ func (d *Runner) checkOldCopies(f *catalog.Function) *tx.Reject {
 	}
 	for _, o := range d.s.Catalog().Functions("") {
 		if o.Module() == nil && !o.IsModel() {
-			note(o.Name, o.Owner, strings.ToLower(o.SQL), o.Options)
+			note(o.Name, o.Owner, txt.ToLower(o.SQL), o.Options)
 		}
 	}
 	if user == "" {
 		return nil
 	}
-	rej := tx.RejectSQL("0A000", fmt.Sprintf("cannot replace function %s because %q, which was "+
+	rej := tx.RejectSQL("0A000", txt.Sprintf("cannot replace function %s because %q, which was "+
 		"defined before protocol version 3, would keep its old body", f.Signature(), user))
 	rej.Hint = "Define that again first, with CREATE OR REPLACE."
 	return rej
@@ -68,7 +69,7 @@ func (d *Runner) warnOfCopies(functions []*catalog.Function) {
 	for _, f := range functions {
 		note := func(kind, name, text string) {
 			if left -= len(text) + 16; left > 0 && mentions(text, f.Name) {
-				if name = fmt.Sprintf("%s %q", kind, name); !slices.Contains(names, name) {
+				if name = txt.Sprintf("%s %q", kind, name); !slices.Contains(names, name) {
 					names = append(names, name)
 				}
 			}
@@ -89,7 +90,7 @@ func (d *Runner) warnOfCopies(functions []*catalog.Function) {
 			left -= searchCost(o.Options)
 			_, recorded := o.Options.Bindings()
 			if o.Name != f.Name && (!recorded || dropped && o.Options.Calls(f.ID)) {
-				note("function", o.Name, strings.ToLower(o.SQL))
+				note("function", o.Name, txt.ToLower(o.SQL))
 			}
 		}
 		if left <= 0 || len(names) > copiesNamed {

@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/ledger/comet"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
@@ -24,7 +25,7 @@ func (d *Runner) server(st *sql.Server) (rej *tx.Reject) {
 		switch create := st.Action == sql.CreateServer; {
 		case st.Optional && create == (s != nil):
 		case create && s != nil:
-			rej = tx.RejectSQL("42710", fmt.Sprintf("server %q already exists", name))
+			rej = tx.RejectSQL("42710", txt.Sprintf("server %q already exists", name))
 		case create:
 			rej = d.createServer(name, st.Trust)
 		case s == nil:
@@ -42,7 +43,7 @@ func (d *Runner) server(st *sql.Server) (rej *tx.Reject) {
 }
 
 func unknownServer(name string) *tx.Reject {
-	return tx.RejectSQL("42704", fmt.Sprintf("server %q does not exist", name))
+	return tx.RejectSQL("42704", txt.Sprintf("server %q does not exist", name))
 }
 
 func (d *Runner) createServer(name, trust string) *tx.Reject {
@@ -125,7 +126,7 @@ func (d *Runner) dropServer(s *link.Server) *tx.Reject {
 	unit := d.s.System(units.KindLinks)
 	for _, l := range link.All(unit) {
 		if def := d.s.Catalog().ByID(l.Relation); def != nil && l.Server == s.Name {
-			return tx.RejectSQL("2BP01", fmt.Sprintf("cannot drop server %s because %q depends on it",
+			return tx.RejectSQL("2BP01", txt.Sprintf("cannot drop server %s because %q depends on it",
 				s.Name, def.Name))
 		}
 	}
@@ -176,7 +177,7 @@ func (d *Runner) alterLink(st *sql.AlterLink) *tx.Reject {
 	for _, name := range st.Servers {
 		l := link.Load(unit, def.ID, name)
 		if l == nil {
-			return tx.RejectSQL("42704", fmt.Sprintf("%q does not import from %q", def.Name, name))
+			return tx.RejectSQL("42704", txt.Sprintf("%q does not import from %q", def.Name, name))
 		}
 		l.State, l.Detail = link.Dropped, ""
 		unit.Set(link.Key(def.ID, name), l.Encode())
@@ -208,7 +209,7 @@ func (d *Runner) checkLinked(before *catalog.Catalog) *tx.Reject {
 		if now != nil && len(d.s.Catalog().ReferredBy(old.ID)) > 0 {
 			// An import deletes and inserts an updated row, and must not wait for local rows.
 			return tx.RejectSQL("0A000",
-				fmt.Sprintf("a foreign key cannot refer to the linked table %q", now.Name))
+				txt.Sprintf("a foreign key cannot refer to the linked table %q", now.Name))
 		}
 	}
 	return nil

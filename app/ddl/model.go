@@ -8,6 +8,7 @@ import (
 	"weir/app/training"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/blob"
 	"weir/stream/model"
@@ -77,7 +78,7 @@ func (d *Runner) createModel(s *sql.CreateModel) *tx.Reject {
 	training.Begin(unit, s.Function.ID, options, answer)
 	d.Notices = append(d.Notices, tx.Notice{
 		SQLState: "00000",
-		Message:  fmt.Sprintf("model %q is being trained in the background", s.Function.Name),
+		Message:  txt.Sprintf("model %q is being trained in the background", s.Function.Name),
 		Hint:     "SELECT * FROM weir_models shows the progress.",
 	})
 	return nil

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/sql"
 )
@@ -53,7 +54,7 @@ func (d *Runner) hintAtDependents(stmt sql.Statement, rej *tx.Reject) {
 // other organisations can be the cause. It goes by the text, since binding may not have finished.
 func WorkHint(text string) string {
 	const prefixBytes = 64
-	text = strings.Join(strings.Fields(strings.ToLower(text[:min(len(text), prefixBytes)])), " ")
+	text = strings.Join(strings.Fields(txt.ToLower(text[:min(len(text), prefixBytes)])), " ")
 	begins := func(prefixes ...string) bool {
 		return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(text, p) })
 	}

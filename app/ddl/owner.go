@@ -2,12 +2,12 @@ package ddl
 
 import (
 	"cmp"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/stream/sql"
 )
 
@@ -41,11 +41,11 @@ func (d *Runner) mayGiveTo(owner string) *tx.Reject {
 		return rej
 	}
 	if !exists {
-		return tx.RejectSQL("42704", "role "+strconv.Quote(owner)+" does not exist")
+		return tx.RejectSQL("42704", "role "+txt.Quote(owner)+" does not exist")
 	}
 	owns, err := d.s.Member.Owns(roles, owner)
 	if rej := writeset.Refusal(err); rej != nil || owns {
 		return rej
 	}
-	return d.s.NeedsOwner(owner, "must be member of role "+strconv.Quote(owner))
+	return d.s.NeedsOwner(owner, "must be member of role "+txt.Quote(owner))
 }

@@ -2,9 +2,9 @@ package ddl
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -57,11 +57,11 @@ func (d *Runner) checkAcyclic(def *catalog.Relation) *tx.Reject {
 	next := d.s.Catalog().Next()
 	if next.DependsOnItself(def) {
 		return tx.RejectSQL("42P17", "infinite recursion detected in rules for relation "+
-			strconv.Quote(def.Name))
+			txt.Quote(def.Name))
 	}
 	if now := d.s.Catalog(); !d.s.X.Rules.Has(legacy.CycleThroughOldQuery) &&
 		now != next && mayCycle(def, now, next) {
-		rej := tx.RejectSQL("55000", strconv.Quote(def.Name)+
+		rej := tx.RejectSQL("55000", txt.Quote(def.Name)+
 			" would depend on itself through the old query of a view that is being replaced")
 		rej.Hint = "Try again when its new query has been backfilled."
 		return rej

@@ -8,6 +8,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -22,7 +23,7 @@ func (d *Runner) alteredRowSecurity(old *catalog.Relation, s *sql.Alter) *tx.Rej
 			return rej
 		}
 		if !exists {
-			return tx.RejectSQL("42704", fmt.Sprintf("role %q does not exist", role))
+			return tx.RejectSQL("42704", txt.Sprintf("role %q does not exist", role))
 		}
 	}
 	def := s.Relation

@@ -2,13 +2,13 @@ package ddl
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"weir/app/dml"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -85,7 +85,7 @@ func (d *Runner) correctedPeriod(s *sql.Correction, def *catalog.Relation) (
 		rej = tx.RejectSQL("22000", "the period of FOR PORTION OF must not end after now()")
 		rej.Hint = "Correct the past TO now(), and change the current row without FOR PORTION OF."
 	case from < since && def.Options.Get(catalog.OptionGap) != "":
-		rej = tx.RejectSQL(value.StateNotCovered, fmt.Sprintf("the history of %q does not cover %s",
+		rej = tx.RejectSQL(value.StateNotCovered, txt.Sprintf("the history of %q does not cover %s",
 			def.Name, value.Format(bounds[0])))
 		rej.Detail = "It is complete since " + value.Format(value.NewTimestampTZ(since)) + "."
 	}

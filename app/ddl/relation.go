@@ -1,13 +1,12 @@
 package ddl
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -240,7 +239,7 @@ func (d *Runner) chargeClosing(def *catalog.Relation, roles []string, limit int)
 	if n > limit {
 		n = limit
 		d.Notices = append(d.Notices, tx.Notice{
-			SQLState: "01000", Message: fmt.Sprintf("some producers of stream %q stay open, because "+
+			SQLState: "01000", Message: txt.Sprintf("some producers of stream %q stay open, because "+
 				"a statement can close only %d (block_work / 256)", def.Name, d.s.X.ClosingLimit()),
 			Hint: "They cannot append, but hold back the watermark until they are idle. " +
 				"Repeat the statement to close more.",
@@ -260,7 +259,7 @@ func (d *Runner) warnOfIdleGrant(s *sql.Grant, def *catalog.Relation) {
 	warn := func(privilege, hint string) {
 		d.Notices = append(d.Notices, tx.Notice{
 			SQLState: "01007", Hint: hint,
-			Message: "the privilege " + privilege + " has no effect on stream " + strconv.Quote(def.Name),
+			Message: "the privilege " + privilege + " has no effect on stream " + txt.Quote(def.Name),
 		})
 	}
 	if has(sql.PrivUpdate) {

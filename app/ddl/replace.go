@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"slices"
-	"strconv"
 
 	"weir/app/statement"
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -196,7 +196,7 @@ func (d *Runner) decodeRunning(m *cost.Meter, view *catalog.Relation) plan.Node 
 	return p
 }
 
-func quote(r *catalog.Relation) string { return strconv.Quote(r.Name) }
+func quote(r *catalog.Relation) string { return txt.Quote(r.Name) }
 
 // rebuildBelowReaders rebuilds a suspended view as its own successor, if a view above it has totals
 // that a rebuild would lose. done is false if there is none.

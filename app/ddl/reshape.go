@@ -1,12 +1,12 @@
 package ddl
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -81,7 +81,7 @@ func (d *Runner) alterStream(old, next *catalog.Relation) *tx.Reject {
 		for _, c := range changes {
 			if sql.ReadsStreamColumn(cat, p, old, c.Column) {
 				rej := d.checkNoSuccessor(view)
-				rej.Detail = fmt.Sprintf("Its old query reads column %q.", old.Columns[c.Column].Name)
+				rej.Detail = txt.Sprintf("Its old query reads column %q.", old.Columns[c.Column].Name)
 				return rej
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
@@ -33,7 +34,7 @@ func (d *Runner) checkLeafSize(before *catalog.Catalog) *tx.Reject {
 	if size <= limit {
 		return nil
 	}
-	rej := tx.RejectSQL("54000", fmt.Sprintf("the definition of %q has %d bytes, more than %d",
+	rej := tx.RejectSQL("54000", txt.Sprintf("the definition of %q has %d bytes, more than %d",
 		name, size, limit))
 	rej.Hint = "Each call of an SQL function repeats its body: use fewer calls, or shorter constants."
 	return rej

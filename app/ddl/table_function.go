@@ -1,9 +1,8 @@
 package ddl
 
 import (
-	"fmt"
-
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -25,7 +24,7 @@ func (d *Runner) checkTableFunctions(before *catalog.Catalog) *tx.Reject {
 			}
 			if now.ByID(o.ID) == nil && now.FunctionByID(o.ID) == nil {
 				rej := tx.RejectSQL("2BP01",
-					fmt.Sprintf("cannot drop %q because other objects depend on it", name))
+					txt.Sprintf("cannot drop %q because other objects depend on it", name))
 				rej.Detail = "function " + f.Signature() + " depends on it."
 				rej.Hint = "Drop or replace the function first."
 				return rej

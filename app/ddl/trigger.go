@@ -2,10 +2,10 @@ package ddl
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/dml"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -40,7 +40,7 @@ func (d *Runner) dropTriggersOf(f *catalog.Function, cascade bool) *tx.Reject {
 		if !cascade {
 			rej := tx.RejectSQL("2BP01",
 				"cannot drop function "+f.Signature()+" because other objects depend on it")
-			rej.Detail = trigger + " depends on function " + strconv.Quote(f.Name) + "."
+			rej.Detail = trigger + " depends on function " + txt.Quote(f.Name) + "."
 			rej.Hint = "Use DROP ... CASCADE to drop the dependent objects too."
 			return rej
 		}

@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -80,12 +81,12 @@ func (d *Runner) propagateTruncate(def *catalog.Relation) *tx.Reject {
 		d.addStep(func(b Block) { w.Deltas(b.Stage) })
 		return nil
 	case def.Versioned:
-		rej := tx.RejectSQL("54000", "cannot truncate "+strconv.Quote(def.Name)+
+		rej := tx.RejectSQL("54000", "cannot truncate "+txt.Quote(def.Name)+
 			": its history takes at most "+strconv.Itoa(table.StatementRows)+" rows at once")
 		rej.Hint = "DELETE the rows in parts."
 		return rej
 	case lossy != nil:
-		lossy.Message = "cannot truncate " + strconv.Quote(def.Name) + ", which has more than " +
+		lossy.Message = "cannot truncate " + txt.Quote(def.Name) + ", which has more than " +
 			strconv.Itoa(limit) + " rows: " + lossy.Message
 		return lossy
 	}

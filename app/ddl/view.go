@@ -2,11 +2,11 @@ package ddl
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/members"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -55,7 +55,7 @@ func (d *Runner) checkNoSuccessor(def *catalog.Relation) *tx.Reject {
 	if d.s.Catalog().ByID(catalog.SuccessorOf(def.ID)) == nil {
 		return nil
 	}
-	rej := tx.RejectSQL("55000", "materialized view "+strconv.Quote(def.Name)+" is being replaced")
+	rej := tx.RejectSQL("55000", "materialized view "+txt.Quote(def.Name)+" is being replaced")
 	rej.Hint = "Try again when its new query has been backfilled."
 	return rej
 }

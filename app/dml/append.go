@@ -12,6 +12,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -153,7 +154,7 @@ func StreamBatch(def *catalog.Relation, rows [][]value.Datum) *batch.Batch {
 
 // StreamRedefined rejects a routine's rows for a stream that the same transaction defines.
 func StreamRedefined(def *catalog.Relation) *tx.Reject {
-	rej := tx.RejectSQL("55000", fmt.Sprintf(
+	rej := tx.RejectSQL("55000", txt.Sprintf(
 		"cannot insert into stream %q in a transaction that creates, alters or drops it", def.Name))
 	rej.Hint = "Change the definition in a separate transaction."
 	return rej

@@ -2,9 +2,9 @@ package dml
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
@@ -75,8 +75,8 @@ func previousHolders(changes []parentChange) []int {
 // reports a cycle as a duplicate key, because it checks uniqueness after each row.
 func (ck *Checker) cascadeCollision(f *catalog.Reference) *tx.Reject {
 	rej := tx.RejectSQL("23505", "cannot give a row of table "+
-		strconv.Quote(ck.s.Catalog().ByID(f.Parent).Name)+
-		" the former key of another, because foreign key constraint "+strconv.Quote(f.Name)+" cascades")
+		txt.Quote(ck.s.Catalog().ByID(f.Parent).Name)+
+		" the former key of another, because foreign key constraint "+txt.Quote(f.Name)+" cascades")
 	rej.Hint = HintCascade
 	return rej
 }

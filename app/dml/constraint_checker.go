@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -379,8 +379,8 @@ func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 
 // actionDisabled returns the rejection for an action that PostgreSQL would skip, leaving orphans.
 func actionDisabled(parent *catalog.Relation, f *catalog.Reference) *tx.Reject {
-	rej := tx.RejectSQL("55000", "foreign key constraint "+strconv.Quote(f.Name)+
-		" needs its action, but all triggers of table "+strconv.Quote(parent.Name)+" are disabled")
+	rej := tx.RejectSQL("55000", "foreign key constraint "+txt.Quote(f.Name)+
+		" needs its action, but all triggers of table "+txt.Quote(parent.Name)+" are disabled")
 	rej.Hint = "Run ENABLE TRIGGER ALL, or drop the constraint."
 	return rej
 }

@@ -1,11 +1,11 @@
 package dml
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -78,7 +78,7 @@ func (j *Checker) fit(
 		return tx.RejectSQL(err.SQLState, err.Msg)
 	}
 	if value.CompareNulls(fitted, *d, false) != 0 {
-		return tx.RejectSQL("23503", fmt.Sprintf(
+		return tx.RejectSQL("23503", txt.Sprintf(
 			"the new key does not fit column %q of table %q, which violates foreign key constraint %q",
 			def.Columns[c].Name, def.Name, f.Name))
 	}

@@ -3,15 +3,14 @@ package dml
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 	"slices"
-	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -114,7 +113,7 @@ func (g *overlapGroup) add(rowKey []byte) *tx.Reject {
 	for _, r := range value.Ranges(g.ranged) {
 		key := g.position(r.Upper)
 		if len(key)-len(g.prefix) > maxEntryBytes {
-			return tx.RejectSQL("54000", fmt.Sprintf(
+			return tx.RejectSQL("54000", txt.Sprintf(
 				"a bound in exclusion constraint %q exceeds the fixed limit of %d bytes for a key",
 				g.u.Name, maxEntryBytes))
 		}
@@ -201,7 +200,7 @@ func exclusionViolation(
 	s *writeset.State, def *catalog.Relation, u *catalog.Unique, picked, existing []value.Datum,
 ) *tx.Reject {
 	rej := tx.RejectSQL("23P01",
-		"conflicting key value violates exclusion constraint "+strconv.Quote(u.Name))
+		"conflicting key value violates exclusion constraint "+txt.Quote(u.Name))
 	rej.Detail = conflictText(def, u, picked, "existing key", existing)
 	rej.Object = object(s, def, u.Name)
 	return s.Conceal(def, rej)
@@ -209,7 +208,7 @@ func exclusionViolation(
 
 // exclusionFails returns the rejection for two existing rows that conflict.
 func (f *Filler) exclusionFails(u *catalog.Unique, first, second []value.Datum) *tx.Reject {
-	rej := tx.RejectSQL("23P01", "could not create exclusion constraint "+strconv.Quote(u.Name))
+	rej := tx.RejectSQL("23P01", "could not create exclusion constraint "+txt.Quote(u.Name))
 	rej.Detail = conflictText(f.def, u, first, "key", second)
 	rej.Object = object(f.s, f.def, u.Name)
 	return rej

@@ -3,13 +3,13 @@ package dml
 import (
 	"bytes"
 	"slices"
-	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -113,7 +113,7 @@ func (f *Filler) Row(key []byte, vals []value.Datum) *tx.Reject {
 			return f.exclusionFails(u, picked, picked)
 		}
 		if len(has) > 0 {
-			rej := tx.RejectSQL("23505", "could not create unique index "+strconv.Quote(u.Name))
+			rej := tx.RejectSQL("23505", "could not create unique index "+txt.Quote(u.Name))
 			keys, columns := keyColumns(f.def, u)
 			rej.Detail = replicated.KeyText(keys, columns, picked) + " is duplicated."
 			rej.Object = object(f.s, f.def, u.Name)

@@ -3,13 +3,13 @@ package dml
 import (
 	"bytes"
 	"crypto/sha256"
-	"fmt"
 
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -55,7 +55,7 @@ func (ck *Checker) parents(rel *replicated.Relation, f *catalog.Reference) *tx.R
 			break
 		}
 		if n > MaxParents {
-			rej := tx.RejectSQL("54000", fmt.Sprintf(
+			rej := tx.RejectSQL("54000", txt.Sprintf(
 				"the rows refer to more than %d different rows by foreign key %q", MaxParents, f.Name))
 			rej.Hint = "Add the foreign key after the rows, or write them in parts."
 			return rej

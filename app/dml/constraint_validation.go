@@ -2,7 +2,6 @@ package dml
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/tx"
@@ -10,6 +9,7 @@ import (
 	"weir/app/writeset"
 	"weir/internal/canon"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -161,9 +161,9 @@ func storedViolation(sqlState string, of tx.Object) *tx.Reject {
 	what := "a new constraint"
 	switch {
 	case of.Constraint != "":
-		what = "constraint " + strconv.Quote(of.Constraint)
+		what = "constraint " + txt.Quote(of.Constraint)
 	case of.Column != "":
-		what = "the not-null constraint of column " + strconv.Quote(of.Column)
+		what = "the not-null constraint of column " + txt.Quote(of.Column)
 	}
 	rej := tx.RejectSQL(sqlState, what+" is violated by some row")
 	rej.Object = of

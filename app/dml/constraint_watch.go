@@ -3,13 +3,13 @@ package dml
 import (
 	"math"
 	"slices"
-	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -277,10 +277,10 @@ func (w *watcher) Holder(constraint uint32, vals []value.Datum) []byte {
 func missingParent(s *writeset.State, def *catalog.Relation, f *catalog.Reference,
 	vals []value.Datum,
 ) *tx.Reject {
-	rej := tx.RejectSQL("23503", "insert or update on table "+strconv.Quote(def.Name)+
-		" violates foreign key constraint "+strconv.Quote(f.Name))
+	rej := tx.RejectSQL("23503", "insert or update on table "+txt.Quote(def.Name)+
+		" violates foreign key constraint "+txt.Quote(f.Name))
 	rej.Detail = keyDetail(s, def, f.Columns, vals) + " is not present in table " +
-		strconv.Quote(s.Catalog().ByID(f.Parent).Name) + "."
+		txt.Quote(s.Catalog().ByID(f.Parent).Name) + "."
 	rej.Object = object(s, def, f.Name)
 	return rej
 }
@@ -299,11 +299,11 @@ func stillReferenced(s *writeset.State, def *catalog.Relation, f *catalog.Refere
 	vals []value.Datum,
 ) *tx.Reject {
 	parent := s.Catalog().ByID(f.Parent)
-	rej := tx.RejectSQL("23503", "update or delete on table "+strconv.Quote(parent.Name)+
-		" violates foreign key constraint "+strconv.Quote(f.Name)+" on table "+
-		strconv.Quote(def.Name))
+	rej := tx.RejectSQL("23503", "update or delete on table "+txt.Quote(parent.Name)+
+		" violates foreign key constraint "+txt.Quote(f.Name)+" on table "+
+		txt.Quote(def.Name))
 	rej.Detail = keyDetail(s, parent, f.To, vals) + " is still referenced from table " +
-		strconv.Quote(def.Name) + "."
+		txt.Quote(def.Name) + "."
 	rej.Object = object(s, def, f.Name)
 	return rej
 }

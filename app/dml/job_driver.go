@@ -4,9 +4,9 @@ import (
 	"math"
 	"math/big"
 	"slices"
-	"strconv"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -50,7 +50,7 @@ func (p *program) findDrivers(cat *catalog.Catalog) string {
 	}
 	for _, id := range plan.Inputs(p.source) {
 		if def := cat.ByID(id); !isUserTable(def) && !hasOffsets(def) {
-			return "It reads " + strconv.Quote(def.Name) + ", which is not a user table or a stream."
+			return "It reads " + txt.Quote(def.Name) + ", which is not a user table or a stream."
 		}
 	}
 	return "Its query cannot be evaluated for one range of rows at a time."

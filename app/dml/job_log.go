@@ -2,13 +2,13 @@ package dml
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
 
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/ledger"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
@@ -62,7 +62,7 @@ func (l *Load) startLogging(s *writeset.State, table uint32, nth int) *tx.Reject
 		limit, whose = MaxWriterChangeLogs, "a role that does not own it"
 	}
 	if active := len(list) / len(u); active >= limit {
-		rej := tx.RejectSQL("53400", fmt.Sprintf(
+		rej := tx.RejectSQL("53400", txt.Sprintf(
 			"%q is in use by %d large statements, and the limit for %s is %d",
 			def.Name, active, whose, limit))
 		rej.Hint = "Wait for one of them to end."

@@ -3,12 +3,12 @@ package dml
 import (
 	"crypto/sha256"
 	"slices"
-	"strconv"
 	"strings"
 
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/canon"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -235,7 +235,7 @@ func (p *program) checkSource(cat *catalog.Catalog) (reason string) {
 	}
 	for _, id := range JobInputs(p.stmt) {
 		if !isUserTable(cat.ByID(id)) {
-			return "It reads " + strconv.Quote(cat.ByID(id).Name) + ", which is not a user table."
+			return "It reads " + txt.Quote(cat.ByID(id).Name) + ", which is not a user table."
 		}
 	}
 	plan.Walk(p.source, func(n plan.Node) {
@@ -267,7 +267,7 @@ func (p *program) checkRewrite(cat *catalog.Catalog) string {
 				plain = f.OnDelete == catalog.NoAction || f.OnDelete == catalog.Restrict
 			}
 			if f.Parent == p.table.ID && !plain && slices.ContainsFunc(f.To, p.changes) {
-				return "Foreign key " + strconv.Quote(f.Name) + " has a referential action."
+				return "Foreign key " + txt.Quote(f.Name) + " has a referential action."
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package dml
 
 import (
 	"fmt"
-	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/table"
@@ -10,6 +9,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -69,7 +69,7 @@ func bindJob(s *writeset.State, st *sql.Attach) (*program, *tx.Reject) {
 		return nil, rej
 	}
 	if p.table != nil && p.table.Name != st.Name || p.table == nil && p.next.Name != st.Name {
-		return nil, tx.RejectSQL("42601", "the statement does not write to "+strconv.Quote(st.Name))
+		return nil, tx.RejectSQL("42601", "the statement does not write to "+txt.Quote(st.Name))
 	}
 	if p.stages != nil { // each has been authorized
 		return p, nil

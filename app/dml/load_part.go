@@ -11,6 +11,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
 	"weir/protocol/feature"
@@ -88,7 +89,7 @@ func newLoad(s *writeset.State, id uint64, def *catalog.Relation) (*Load, *tx.Re
 	}
 	l.Def = loadDefinition(def, s.NextStorage(catalog.Public))
 	if size := len(catalog.AppendDefinition(nil, l.Def)); size > MaxDefinitionBytes {
-		return nil, tx.RejectSQL("54000", fmt.Sprintf(
+		return nil, tx.RejectSQL("54000", txt.Sprintf(
 			"the definition of %q has %d bytes, more than %d", def.Name, size, MaxDefinitionBytes))
 	}
 	return l, nil
@@ -97,7 +98,7 @@ func newLoad(s *writeset.State, id uint64, def *catalog.Relation) (*Load, *tx.Re
 // DefinitionChanged returns the rejection for rows that were validated under an outdated definition
 // of their table.
 func DefinitionChanged(table string) *tx.Reject {
-	rej := tx.RejectSQL("55000", "the definition of "+strconv.Quote(table)+
+	rej := tx.RejectSQL("55000", "the definition of "+txt.Quote(table)+
 		" has changed since the first rows were copied")
 	rej.Hint = "Copy the rows again."
 	return rej
@@ -120,7 +121,7 @@ func checkLoadLimits(s *writeset.State, org string, loads, size uint64) *tx.Reje
 	}
 	p, hint := &s.X.Params, "Wait for other loads to end, or raise the limit by a vote."
 	if loads > p.OpenLoads {
-		rej := tx.RejectSQL("53400", fmt.Sprintf(
+		rej := tx.RejectSQL("53400", txt.Sprintf(
 			"%q has %d loads in progress, the limit of open_loads",
 			org, p.OpenLoads))
 		rej.Hint = hint
@@ -128,7 +129,7 @@ func checkLoadLimits(s *writeset.State, org string, loads, size uint64) *tx.Reje
 	}
 	if size > p.LoadBytes {
 		rej := tx.RejectSQL("53400",
-			fmt.Sprintf(
+			txt.Sprintf(
 				"the loads of %q exceed %d bytes, the limit of load_bytes",
 				org, p.LoadBytes))
 		rej.Hint = hint + " Copy larger files in parts."
@@ -146,7 +147,7 @@ func targetTable(s *writeset.State, op *weirv1.Stage) (*catalog.Relation, *tx.Re
 		}
 		switch def := rel.Def; {
 		case def.Kind != catalog.Table || def.System():
-			return nil, tx.RejectSQL("42809", "cannot load rows into "+strconv.Quote(def.Name))
+			return nil, tx.RejectSQL("42809", "cannot load rows into "+txt.Quote(def.Name))
 		case def.Version != op.GetSchemaVersion():
 			return nil, DefinitionChanged(def.Name)
 		default:
@@ -303,11 +304,11 @@ func (p *Part) Def() *catalog.Relation { return p.load.Def }
 func LoadTooLarge(def *catalog.Relation, empty bool) *tx.Reject {
 	limit := strconv.Itoa(table.StatementRows)
 	rej := tx.RejectSQL("54000", "cannot copy more than "+limit+" rows into "+
-		strconv.Quote(def.Name)+" at once: it has rows already")
+		txt.Quote(def.Name)+" at once: it has rows already")
 	rej.Hint = "Copy them into a new table and rename that, or copy them in parts."
 	if empty {
 		rej = tx.RejectSQL("0A000", "cannot copy more than "+limit+" rows into "+
-			strconv.Quote(def.Name)+" at once: it has a history, or foreign keys that are new")
+			txt.Quote(def.Name)+" at once: it has a history, or foreign keys that are new")
 		rej.Hint = "Copy them in parts, or commit the foreign keys first."
 	}
 	return rej

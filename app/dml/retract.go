@@ -1,11 +1,11 @@
 package dml
 
 import (
-	"fmt"
 	"strings"
 
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -23,7 +23,7 @@ func (r *run) retract(stream *replicated.Relation, st *sql.Delete, keep, visible
 		return nil, rej
 	}
 	if s.HasAppended(st.Target) {
-		rej := tx.RejectSQL("0A000", fmt.Sprintf("cannot delete from stream %q in a transaction that "+
+		rej := tx.RejectSQL("0A000", txt.Sprintf("cannot delete from stream %q in a transaction that "+
 			"has inserted into it, if a routine does either", stream.Def.Name))
 		rej.Hint = sql.OwnRowsHint
 		return nil, rej
@@ -75,7 +75,7 @@ func (r *run) checkProduced(stream *catalog.Relation, rows [][]value.Datum) *tx.
 	own := r.s.Member.Role + "/"
 	for _, vals := range rows {
 		if !strings.HasPrefix(vals[len(stream.Columns)+catalog.HiddenProducer].S, own) {
-			rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied for %s: role %q can retract only "+
+			rej := tx.RejectSQL("42501", txt.Sprintf("permission denied for %s: role %q can retract only "+
 				"the rows that it has produced", stream.Name, r.s.Member.Role))
 			rej.Hint = "Add the condition starts_with(weir_producer, current_user || '/')."
 			return rej

@@ -2,11 +2,11 @@ package dml
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -420,7 +420,7 @@ func (n noTriggers) After(e catalog.Event, _, _ []value.Datum) *tx.Reject {
 	for _, t := range n.def.Triggers() {
 		if t.Fires(e) {
 			rej := tx.RejectSQL("0A000", "this way of writing cannot fire the trigger "+
-				strconv.Quote(t.Name)+" of table "+strconv.Quote(n.def.Name))
+				txt.Quote(t.Name)+" of table "+txt.Quote(n.def.Name))
 			rej.Hint = "Use INSERT, UPDATE or DELETE, with as many rows as fit into a transaction."
 			return rej
 		}
@@ -458,7 +458,7 @@ func (r *run) guardTarget(id uint32) func(rows int, found bool) *tx.Reject {
 			return nil
 		}
 		rej := tx.RejectSQL("0A000", "calling a volatile function that uses "+
-			strconv.Quote(s.Relation(id).Def.Name)+
+			txt.Quote(s.Relation(id).Def.Name)+
 			", in a statement that changes its rows, is not supported")
 		rej.Hint = "If it only reads, declare it STABLE. It then sees the rows as they were before the " +
 			"statement. Otherwise change one row at a time, or use a trigger."

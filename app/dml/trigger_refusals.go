@@ -1,10 +1,10 @@
 package dml
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql"
@@ -23,7 +23,7 @@ func RefuseTriggers(def *catalog.Relation, events catalog.Event, what string) *t
 		return nil
 	}
 	rej := tx.RejectSQL("0A000",
-		fmt.Sprintf("%s cannot fire the triggers of table %q", what, def.Name))
+		txt.Sprintf("%s cannot fire the triggers of table %q", what, def.Name))
 	rej.Hint = HintTriggers
 	return rej
 }
@@ -44,7 +44,7 @@ func (p *program) checkRoutines() *tx.Reject {
 	if !sql.Fires(p.table, event) {
 		return nil
 	}
-	rej := NotInSteps(fmt.Sprintf("Table %q has triggers, which must run in one block.", p.table.Name))
+	rej := NotInSteps(txt.Sprintf("Table %q has triggers, which must run in one block.", p.table.Name))
 	rej.Hint += " " + HintTriggers
 	return rej
 }

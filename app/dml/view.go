@@ -2,11 +2,11 @@ package dml
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -98,7 +98,7 @@ func (v *viewChecker) CheckConflict(old []value.Datum) *tx.Reject {
 		hidden, rej := v.firstHidden(v.filters[i], [][]value.Datum{old})
 		if hidden != nil {
 			rej = tx.RejectSQL("42501", "ON CONFLICT DO UPDATE cannot change a row that view "+
-				strconv.Quote(v.filters[i].View)+" hides")
+				txt.Quote(v.filters[i].View)+" hides")
 		}
 		if rej != nil {
 			return v.r.s.Conceal(v.def, rej)

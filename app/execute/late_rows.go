@@ -10,6 +10,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
@@ -145,7 +146,7 @@ func (b *blockExecutor) leftOutNotices(views []uint32) (out []tx.Notice) {
 		}
 		out = append(out, tx.Notice{
 			SQLState: "01000",
-			Message:  fmt.Sprintf("materialized view %q leaves out %s", b.relation(id).Name, rows),
+			Message:  txt.Sprintf("materialized view %q leaves out %s", b.relation(id).Name, rows),
 			Hint: "They arrived after their results were final, and are counted in weir_views.late. " +
 				"Use allowed_lateness, or a view without EMIT ON WINDOW CLOSE, to include them.",
 		})

@@ -14,6 +14,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/sqlquote"
+	"weir/internal/txt"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -242,7 +243,7 @@ func (r *scriptRun) chooseRole(list []sql.Raw) *tx.Reject {
 	}
 	if m := r.s.Members(); !m.Joint().Collective(r.sc.Role) {
 		return cmp.Or(m.CheckRole(r.sc.Role),
-			tx.RejectSQL("42809", fmt.Sprintf("role %q is not a joint role", r.sc.Role)))
+			tx.RejectSQL("42809", txt.Sprintf("role %q is not a joint role", r.sc.Role)))
 	}
 	r.sc.Parties = []string{r.sc.Role}
 	return nil
@@ -383,7 +384,7 @@ func (r *scriptRun) checkKind(stmt sql.Statement) *tx.Reject {
 // set executes SET for the rest of the script.
 func (r *scriptRun) set(st *sql.Set) *tx.Reject {
 	if !slices.Contains(value.SettingNames(), st.Name) {
-		rej := tx.RejectSQL("0A000", fmt.Sprintf("a script cannot set %q", st.Name))
+		rej := tx.RejectSQL("0A000", txt.Sprintf("a script cannot set %q", st.Name))
 		rej.Hint = "Its search path is the schema of its role, and public. Qualify other names."
 		return rej
 	}
@@ -405,7 +406,7 @@ func (r *scriptRun) checkOwnSchema() *tx.Reject {
 	if s == nil || s.Owner == r.sc.Role || slices.Contains(r.sc.Parties, r.sc.Role) {
 		return nil
 	}
-	rej := tx.RejectSQL("42710", fmt.Sprintf(
+	rej := tx.RejectSQL("42710", txt.Sprintf(
 		"joint role %q cannot be created because a schema of role %q has its name", s.Name, s.Owner))
 	rej.Hint = "Choose another name, or hand the schema over with ALTER SCHEMA ... OWNER TO."
 	return rej
@@ -435,7 +436,7 @@ func (r *scriptRun) repin(changed []uint32) *tx.Reject {
 		for _, owner := range owners {
 			if !r.addParty(owner) && !slices.Contains(r.s.Member.Parties, c.Party(owner)) {
 				return tx.RejectSQL("42501",
-					fmt.Sprintf("%q has not consented to the use of its objects by %q", owner, role))
+					txt.Sprintf("%q has not consented to the use of its objects by %q", owner, role))
 			}
 		}
 	}

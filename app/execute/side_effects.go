@@ -3,7 +3,6 @@ package execute
 import (
 	"cmp"
 	"crypto/sha256"
-	"fmt"
 	"math"
 
 	"weir/app/dml"
@@ -12,6 +11,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/ledger/eventlog"
 	"weir/stream/batch"
 	"weir/stream/row"
@@ -105,7 +105,7 @@ func (b *blockExecutor) unsignedAppends(
 	}}
 	var err error
 	if a.cols, _, err = rel.Log.DecodeUnpacked(rel.Def.Version, payload, rows.Len, nil); err != nil {
-		return tx.RejectSQL("22000", fmt.Sprintf("the rows for %q are invalid", rel.Def.Name))
+		return tx.RejectSQL("22000", txt.Sprintf("the rows for %q are invalid", rel.Def.Name))
 	}
 	return add(a)
 }
@@ -114,7 +114,7 @@ func (e *sideEffects) apply(b *blockState, position int) (out tx.OpResult) {
 	for _, a := range e.appends {
 		res := a.apply(b, position)
 		if out.Nested = append(out.Nested, res); res.Late > 0 {
-			out.Notices = append(out.Notices, tx.Notice{SQLState: "01000", Message: fmt.Sprintf(
+			out.Notices = append(out.Notices, tx.Notice{SQLState: "01000", Message: txt.Sprintf(
 				"%d of the rows for stream %q are late: results that are already final leave them out",
 				res.Late, a.rel.Def.Name)})
 		}

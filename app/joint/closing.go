@@ -7,6 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/sqlquote"
+	"weir/internal/txt"
 	"weir/protocol"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -124,16 +125,16 @@ func CreateClosingView(
 	}
 	switch {
 	case !ok:
-		return nil, tx.RejectSQL("3F000", fmt.Sprintf("%q is not a name in an existing schema", name))
+		return nil, tx.RejectSQL("3F000", txt.Sprintf("%q is not a name in an existing schema", name))
 	case from == nil:
-		return nil, tx.RejectSQL("42P01", fmt.Sprintf("relation %q does not exist", source))
+		return nil, tx.RejectSQL("42P01", txt.Sprintf("relation %q does not exist", source))
 	case from.Kind != catalog.View && from.Kind != catalog.Table:
-		return nil, tx.RejectSQL("42809", fmt.Sprintf("%q is not a table or materialized view", source))
+		return nil, tx.RejectSQL("42809", txt.Sprintf("%q is not a table or materialized view", source))
 	}
 	v.name.Name, from = parts[len(parts)-1], cat.Upcoming(from.ID).Relation
 	if len(from.Key) == 0 ||
 		slices.ContainsFunc(from.Key, func(c int) bool { return from.Columns[c].Hidden }) {
-		rej := tx.RejectSQL("42P16", fmt.Sprintf("%q has no key, so its amounts cannot be told from the "+
+		rej := tx.RejectSQL("42P16", txt.Sprintf("%q has no key, so its amounts cannot be told from the "+
 			"columns that identify a row", source))
 		rej.Hint = "Use a view that ends with GROUP BY, or a table that was created with a primary key."
 		return nil, rej
@@ -144,7 +145,7 @@ func CreateClosingView(
 	}
 	at := slices.IndexFunc(columns, func(c catalog.Column) bool { return c.Name == period })
 	if at < 0 {
-		return nil, tx.RejectSQL("42703", fmt.Sprintf("%q has no column %q", source, period))
+		return nil, tx.RejectSQL("42703", txt.Sprintf("%q has no column %q", source, period))
 	}
 	tables, rej := v.tableStatements(from, columns[at])
 	if rej != nil {
@@ -163,9 +164,9 @@ func (v closingView) checkColumns(from *catalog.Relation) *tx.Reject {
 	closed := v.part(closedSuffix)
 	for _, c := range visibleColumns(v.definition()) {
 		if !hasColumn(visibleColumns(from), c.Name) {
-			rej := tx.RejectSQL("55000", fmt.Sprintf("%q lacks column %q of closing view %q", from.Name,
+			rej := tx.RejectSQL("55000", txt.Sprintf("%q lacks column %q of closing view %q", from.Name,
 				c.Name, v.name.Name))
-			rej.Hint = fmt.Sprintf("Keep the column, or rename it in %q and %q too.", v.name.Name,
+			rej.Hint = txt.Sprintf("Keep the column, or rename it in %q and %q too.", v.name.Name,
 				closed.Name)
 			return rej
 		}
@@ -174,9 +175,9 @@ func (v closingView) checkColumns(from *catalog.Relation) *tx.Reject {
 		if slices.ContainsFunc(closed.Columns, func(was catalog.Column) bool {
 			return was.Name == c.Name && columnDefinition(v.cat, was) != columnDefinition(v.cat, c)
 		}) {
-			rej := tx.RejectSQL("55000", fmt.Sprintf("column %q has different types in %q and %q", c.Name,
+			rej := tx.RejectSQL("55000", txt.Sprintf("column %q has different types in %q and %q", c.Name,
 				from.Name, closed.Name))
-			rej.Hint = fmt.Sprintf("Rename the column of %q, call create_closing_view, and copy the "+
+			rej.Hint = txt.Sprintf("Rename the column of %q, call create_closing_view, and copy the "+
 				"values to the new column with UPDATE, all in one script.", closed.Name)
 			return rej
 		}
@@ -202,7 +203,7 @@ func CheckClosingViews(cat *catalog.Catalog, role string, changed []uint32) *tx.
 		own, key := keyColumns(v.definition()), keyColumns(cat.Upcoming(from.ID).Relation)
 		if len(key) == 0 ||
 			slices.ContainsFunc(key, func(c catalog.Column) bool { return !hasColumn(own, c.Name) }) {
-			rej := tx.RejectSQL("55000", fmt.Sprintf("closing view %q lacks the key of its source %q",
+			rej := tx.RejectSQL("55000", txt.Sprintf("closing view %q lacks the key of its source %q",
 				def.Name, from.Name))
 			rej.Hint = "Call create_closing_view again in the same script."
 			return rej
@@ -218,7 +219,7 @@ func (v closingView) tableStatements(from *catalog.Relation, period catalog.Colu
 	if v.part("") != nil {
 		if was := v.source(); was == nil || was.ID != from.ID ||
 			v.part(periodsSuffix).Columns[0].Name != period.Name {
-			return nil, tx.RejectSQL("42P07", fmt.Sprintf("relation %q already exists, and does not close "+
+			return nil, tx.RejectSQL("42P07", txt.Sprintf("relation %q already exists, and does not close "+
 				"the periods of %q by %q", v.name.Name, from.Name, period.Name))
 		}
 		for _, c := range visibleColumns(from) {
@@ -295,19 +296,19 @@ func isAmount(t value.Type) bool {
 func ClosePeriod(cat *catalog.Catalog, view, period string) ([]string, *tx.Reject) {
 	def := cat.Find(view)
 	if def == nil {
-		return nil, tx.RejectSQL("42P01", fmt.Sprintf("relation %q does not exist", view))
+		return nil, tx.RejectSQL("42P01", txt.Sprintf("relation %q does not exist", view))
 	}
 	v := closingView{cat, def.Named()}
 	from := v.source()
 	if from == nil {
-		rej := tx.RejectSQL("42809", fmt.Sprintf("%q is not a closing view", view))
+		rej := tx.RejectSQL("42809", txt.Sprintf("%q is not a closing view", view))
 		rej.Hint = "CALL create_closing_view(name, source, period) creates one. Its tables must keep " +
 			"its name, followed by " + closedSuffix + " and " + periodsSuffix + "."
 		return nil, rej
 	}
 	columns := visibleColumns(from)
 	if len(columns) != len(visibleColumns(v.definition())) {
-		rej := tx.RejectSQL("55000", fmt.Sprintf("%q lacks columns of its source %q", view, from.Name))
+		rej := tx.RejectSQL("55000", txt.Sprintf("%q lacks columns of its source %q", view, from.Name))
 		rej.Hint = "Call create_closing_view again, which adds them."
 		return nil, rej
 	}

@@ -11,6 +11,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -59,7 +60,7 @@ func (c Context) pay(o catalog.Object) {
 
 // Describe names an object for a message.
 func Describe(cat *catalog.Catalog, o catalog.Object) string {
-	return fmt.Sprintf("%s %q", o.Kind(), cat.SchemaName(o.Named().Schema)+"."+o.Named().Name)
+	return txt.Sprintf("%s %q", o.Kind(), cat.SchemaName(o.Named().Schema)+"."+o.Named().Name)
 }
 
 // closure visits the roots and what they depend on, breadth first, each once. visit gets an object
@@ -213,7 +214,7 @@ func (c Context) Repin(cat *catalog.Catalog, role string, changed []uint32) (
 }
 
 func dependsOnOne(cat *catalog.Catalog, joint, on catalog.Object) *tx.Reject {
-	rej := tx.RejectSQL("42P17", fmt.Sprintf("%s cannot depend on %s, which %q alone controls",
+	rej := tx.RejectSQL("42P17", txt.Sprintf("%s cannot depend on %s, which %q alone controls",
 		Describe(cat, joint), Describe(cat, on), on.Owner()))
 	rej.Hint = "Hand that over in the same script, with ALTER ... OWNER TO, or create a joint copy."
 	return rej
@@ -241,7 +242,7 @@ func (c Context) CheckPins(
 		for _, id := range changed {
 			was, now := before.Upcoming(id), after.Upcoming(id)
 			if pins.has(id) && (c.redefines(was, now) || c.renamesForRoutine(before, role, was, now)) {
-				rej = tx.RejectSQL("42501", fmt.Sprintf("%s is part of the rules of %q, and cannot be "+
+				rej = tx.RejectSQL("42501", txt.Sprintf("%s is part of the rules of %q, and cannot be "+
 					"changed or dropped without its approval", Describe(before, was), role))
 				rej.Hint, rej.Needs = HintPropose(role), role
 				return rej

@@ -1,11 +1,11 @@
 package joint
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
@@ -104,7 +104,7 @@ func (c Context) checkSearchPath(cat *catalog.Catalog, o catalog.Object) *tx.Rej
 	for _, name := range searchPath(cat, o.Function) {
 		id, _ := cat.SchemaNamed(name)
 		if s := cat.SchemaByID(id); s != nil && !c.Collective(s.Owner) {
-			rej := tx.RejectSQL("42P17", fmt.Sprintf("the search path of %s cannot have the schema %q, "+
+			rej := tx.RejectSQL("42P17", txt.Sprintf("the search path of %s cannot have the schema %q, "+
 				"which %q alone controls", Describe(cat, o), name, s.Owner))
 			rej.Hint = "Give the routine a SET search_path without it, and qualify the names."
 			return rej

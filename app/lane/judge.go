@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 )
 
 // Verdict says what becomes of a batch or body that is not rejected.
@@ -20,7 +21,7 @@ func Load(r Reader, l tx.Lane) (Head, error) {
 	}
 	h, err := DecodeHead(v)
 	if err != nil {
-		return Head{}, fmt.Errorf("head of lane %q/%q/%d: %w", l.Role, l.Writer, l.Relation, err)
+		return Head{}, txt.Errorf("head of lane %q/%q/%d: %w", l.Role, l.Writer, l.Relation, err)
 	}
 	return h, nil
 }
@@ -86,7 +87,7 @@ func (h Head) Judge(r Reader, b *tx.Batch) (Verdict, error) {
 	}
 	old, err := DecodeReceipt(b.FirstSeq, v)
 	if err != nil {
-		return Verdict{}, fmt.Errorf("receipt %d of lane %q/%q/%d: %w",
+		return Verdict{}, txt.Errorf("receipt %d of lane %q/%q/%d: %w",
 			b.FirstSeq, b.Lane.Role, b.Lane.Writer, b.Lane.Relation, err)
 	}
 	switch {

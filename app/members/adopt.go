@@ -1,10 +1,9 @@
 package members
 
 import (
-	"strconv"
-
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 )
 
@@ -14,7 +13,7 @@ import (
 // adopt makes such a role a sub-role of org, so that exactly the nodes of org can sign for it.
 func (s *State) adopt(role *auth.Info, org string) *tx.Reject {
 	if to, rej := s.info(org); rej != nil || !to.Organisation() {
-		return tx.RejectSQL("42704", "organisation "+strconv.Quote(org)+" does not exist")
+		return tx.RejectSQL("42704", "organisation "+txt.Quote(org)+" does not exist")
 	}
 	role.Org, role.Gateways = org, nil
 	auth.SaveInfo(s.Auth, *role)

@@ -1,11 +1,10 @@
 package members
 
 import (
-	"fmt"
-
 	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/internal/txt"
 )
 
 // CheckSubject returns a rejection unless a signer can vouch for a well-formed subject. A gateway
@@ -20,7 +19,7 @@ func (s *State) CheckSubject(who auth.Member, subject string) *tx.Reject {
 		}
 	}
 	if org, _ := tx.SubjectOrg(subject); org != own || who.Stamp > 0 {
-		return tx.RejectSQL("28000", fmt.Sprintf(
+		return tx.RejectSQL("28000", txt.Sprintf(
 			"the signer cannot vouch for a customer of organisation %q", org))
 	}
 	return nil

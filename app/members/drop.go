@@ -4,12 +4,12 @@ import (
 	"encoding/hex"
 	"math"
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
@@ -84,7 +84,7 @@ func (s *State) dropSubRole(name, org string) *tx.Reject {
 		}
 	}
 	if owned != "" {
-		rej := tx.RejectSQL("2BP01", "role "+strconv.Quote(name)+
+		rej := tx.RejectSQL("2BP01", "role "+txt.Quote(name)+
 			" cannot be dropped because some objects depend on it")
 		rej.Detail = "It owns " + owned + "."
 		return rej
@@ -98,8 +98,8 @@ func (s *State) dropSubRole(name, org string) *tx.Reject {
 		}
 	}
 	if producer != "" {
-		rej := tx.RejectSQL("55006", "role "+strconv.Quote(name)+" still sends rows to "+
-			strconv.Quote(s.Catalog.ByID(stream).Name)+" as "+strconv.Quote(producer))
+		rej := tx.RejectSQL("55006", "role "+txt.Quote(name)+" still sends rows to "+
+			txt.Quote(s.Catalog.ByID(stream).Name)+" as "+txt.Quote(producer))
 		rej.Hint = "Close the producer, or wait until it is idle."
 		return rej
 	}

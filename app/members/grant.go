@@ -2,12 +2,11 @@ package members
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -86,7 +85,7 @@ func (s *State) checkRevokesSomething(g *sql.Grant, def *catalog.Relation, reads
 		return rejection(err)
 	}
 	rej := tx.RejectSQL("0LP01",
-		fmt.Sprintf("%q reads %q as a member of %q", g.Role, def.Name, def.Owner))
+		txt.Sprintf("%q reads %q as a member of %q", g.Role, def.Name, def.Owner))
 	rej.Hint = hintHideFromMembers
 	return rej
 }
@@ -102,12 +101,12 @@ func (s *State) stillReads(g *sql.Grant, def *catalog.Relation) *tx.Notice {
 	}
 	return &tx.Notice{
 		SQLState: "01006", Hint: hintHideFromMembers,
-		Message: fmt.Sprintf("%q still reads %q as a member of %q", g.Role, def.Name, def.Owner),
+		Message: txt.Sprintf("%q still reads %q as a member of %q", g.Role, def.Name, def.Owner),
 	}
 }
 
 func noReaders(def *catalog.Relation) *tx.Reject {
-	rej := tx.RejectSQL("42809", strconv.Quote(def.Name)+" has no readers of its own")
+	rej := tx.RejectSQL("42809", txt.Quote(def.Name)+" has no readers of its own")
 	rej.Hint = "It has the readers of the relation that it belongs to; name that relation."
 	return rej
 }

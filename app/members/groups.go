@@ -1,11 +1,11 @@
 package members
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/sql"
@@ -31,12 +31,12 @@ func grantRole(s *State, who auth.Member, st *sql.GrantRole) *tx.Reject {
 			case graph.Set(group, member, !st.Revoke):
 			case st.Revoke:
 				s.Notices = append(s.Notices, tx.Notice{
-					SQLState: "01000", Message: fmt.Sprintf("role %q is not a member of role %q", member, group),
+					SQLState: "01000", Message: txt.Sprintf("role %q is not a member of role %q", member, group),
 				})
 			default:
 				s.Notices = append(s.Notices, tx.Notice{
 					SQLState: "00000",
-					Message:  fmt.Sprintf("role %q is already a member of role %q", member, group),
+					Message:  txt.Sprintf("role %q is already a member of role %q", member, group),
 				})
 			}
 		}
@@ -77,7 +77,7 @@ func (s *State) agreeMembership(who auth.Member, group, member string, revoke bo
 	case offers:
 		s.Notices = append(s.Notices, tx.Notice{
 			SQLState: "01000",
-			Message: fmt.Sprintf("role %q is not a member of role %q until %q accepts",
+			Message: txt.Sprintf("role %q is not a member of role %q until %q accepts",
 				member, group, m.Org),
 			Hint: "It accepts by running the same statement.",
 		})
@@ -94,11 +94,11 @@ func checkGrantRole(who auth.Member, g, m *auth.Info, revoke bool) (rej *tx.Reje
 		return foreignRole(g)
 	case revoke:
 	case g.Organisation():
-		rej = tx.RejectSQL("0LP01", fmt.Sprintf("organisation %q cannot be granted to a role", g.Name))
+		rej = tx.RejectSQL("0LP01", txt.Sprintf("organisation %q cannot be granted to a role", g.Name))
 		rej.Hint = "Create a sub-role, grant privileges to it, and grant that role."
 	case m.Org == "" || m.Joint():
 		// The group's organisation could then decide alone which policies apply to a joint view.
-		rej = tx.RejectSQL("0LP01", fmt.Sprintf("role %q cannot be a member of another role", m.Name))
+		rej = tx.RejectSQL("0LP01", txt.Sprintf("role %q cannot be a member of another role", m.Name))
 		rej.Hint = "It belongs to no single organisation. Grant the privileges to it directly."
 	}
 	return rej

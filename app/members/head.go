@@ -2,9 +2,9 @@ package members
 
 import (
 	"encoding/hex"
-	"strings"
 
 	"weir/app/replicated"
+	"weir/internal/txt"
 )
 
 // Head is the information that consensus supplies with a block, apart from its transactions.
@@ -34,4 +34,4 @@ type Fault struct {
 type Founder = replicated.Founder
 
 // AddressText formats a validator address as the system tables store it.
-func AddressText(address []byte) string { return strings.ToUpper(hex.EncodeToString(address)) }
+func AddressText(address []byte) string { return txt.ToUpper(hex.EncodeToString(address)) }

@@ -2,7 +2,6 @@ package members
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 	"weir/app/joint"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -39,7 +39,7 @@ func requireParty(who auth.Member, party string) *tx.Reject {
 	if slices.Contains(who.Parties, party) {
 		return nil
 	}
-	rej := tx.RejectSQL("42501", fmt.Sprintf("the statement needs the approval of %q", party))
+	rej := tx.RejectSQL("42501", txt.Sprintf("the statement needs the approval of %q", party))
 	rej.Hint, rej.Needs = "Propose it: weir vote propose, or CALL propose($$...$$).", party
 	return rej
 }
@@ -57,7 +57,7 @@ func (s *State) alterJoint(who auth.Member, a *sql.AlterRole) *tx.Reject {
 	old := s.jointRole(a.Name)
 	if old == nil {
 		return cmp.Or(s.CheckRole(a.Name),
-			tx.RejectSQL("42809", fmt.Sprintf("role %q is not a joint role", a.Name)))
+			tx.RejectSQL("42809", txt.Sprintf("role %q is not a joint role", a.Name)))
 	}
 	if rej := requireParty(who, a.Name); rej != nil {
 		return rej
@@ -80,7 +80,7 @@ func (s *State) defineJoint(
 		row := s.Row(&Orgs, text(org))
 		stays := row != nil && row[1].S == Absent && slices.Contains(old.Members, org)
 		if !stays && (row == nil || row[1].S != Member) {
-			return tx.RejectSQL("42704", fmt.Sprintf("organisation %q does not exist", org))
+			return tx.RejectSQL("42704", txt.Sprintf("organisation %q does not exist", org))
 		}
 		pledged, roles := shares.Pledged(org)
 		s.pay(roles + auth.MaxRoles)
@@ -94,7 +94,7 @@ func (s *State) defineJoint(
 			continue
 		}
 		if pledged+more > MaxPledged {
-			rej := tx.RejectSQL("53400", fmt.Sprintf("organisation %q would give %d%% of its resources to "+
+			rej := tx.RejectSQL("53400", txt.Sprintf("organisation %q would give %d%% of its resources to "+
 				"joint roles, more than the fixed limit of %d%%", org, pledged+more, MaxPledged))
 			rej.Hint = "Choose a lower share, or lower that of another joint role."
 			return rej

@@ -8,6 +8,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/value"
 )
@@ -24,8 +25,8 @@ func addKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return rej
 	}
 	if k.Admin && !of.Organisation() {
-		return tx.RejectSQL("22023", "role "+strconv.Quote(of.Name)+" is a sub-role of "+
-			strconv.Quote(of.Org)+": only organisations have admin keys")
+		return tx.RejectSQL("22023", "role "+txt.Quote(of.Name)+" is a sub-role of "+
+			txt.Quote(of.Org)+": only organisations have admin keys")
 	}
 	return s.giveKey(of, k)
 }
@@ -55,7 +56,7 @@ func (s *State) giveKey(of *auth.Info, k auth.RoleKey) *tx.Reject {
 }
 
 func stolenKey(role string) *tx.Reject {
-	return tx.RejectSQL("22023", "the key was dropped as stolen from role "+strconv.Quote(role)+
+	return tx.RejectSQL("22023", "the key was dropped as stolen from role "+txt.Quote(role)+
 		" and cannot be added again")
 }
 
@@ -168,7 +169,7 @@ func replaceKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return rej
 	}
 	if s.Row(&Keys, text(of.Name), text(hex.EncodeToString(next[:]))) != nil {
-		return tx.RejectSQL("42710", "role "+strconv.Quote(of.Name)+" has the new key already")
+		return tx.RejectSQL("42710", "role "+txt.Quote(of.Name)+" has the new key already")
 	}
 	old, _, err := auth.LoadKey(s.Auth, of.Name, was)
 	if rej := rejection(err); rej != nil {
@@ -184,7 +185,7 @@ func replaceKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 func (s *State) heldKey(role string, key auth.Key) ([]value.Datum, *tx.Reject) {
 	row := s.Row(&Keys, text(role), text(hex.EncodeToString(key[:])))
 	if row == nil || !row[keyStolen].IsNull() {
-		rej := tx.RejectSQL("42704", "role "+strconv.Quote(role)+" does not have the key")
+		rej := tx.RejectSQL("42704", "role "+txt.Quote(role)+" does not have the key")
 		rej.Hint = "SELECT * FROM weir_keys lists the keys of all roles."
 		return nil, rej
 	}
@@ -202,7 +203,7 @@ func (s *State) requireOtherAdmin(of *auth.Info, except auth.Key) *tx.Reject {
 	if slices.ContainsFunc(all, func(k auth.RoleKey) bool { return k.Admin && k.Key != except }) {
 		return nil
 	}
-	rej := tx.RejectSQL("55000", "organisation "+strconv.Quote(of.Name)+" must keep one admin key")
+	rej := tx.RejectSQL("55000", "organisation "+txt.Quote(of.Name)+" must keep one admin key")
 	rej.Hint = "Add another one first, or call replace_key."
 	return rej
 }
@@ -221,7 +222,7 @@ func (s *State) putKey(role string, k auth.RoleKey) {
 
 // readKey parses a hexadecimal public key.
 func readKey(d value.Datum) (key auth.Key, rej *tx.Reject) {
-	if d.IsNull() || key.UnmarshalText([]byte(strings.ToLower(d.S))) != nil {
+	if d.IsNull() || key.UnmarshalText([]byte(txt.ToLower(d.S))) != nil {
 		return key, tx.Rejectf(tx.CodeBadKey, "a key must have %d hexadecimal digits", 2*tx.KeySize)
 	}
 	return key, rejection(tx.CheckKey(key[:]))

@@ -1,10 +1,9 @@
 package members
 
 import (
-	"strconv"
-
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -28,7 +27,7 @@ func (s *State) legacyGrantRead(g *sql.Grant, def *catalog.Relation, role string
 
 // readNotice describes the effect of a statement on public read access.
 func (s *State) readNotice(def *catalog.Relation, now auth.ReadAccess) (*tx.Notice, *tx.Reject) {
-	name := strconv.Quote(def.Name)
+	name := txt.Quote(def.Name)
 	switch now {
 	case auth.Closed:
 		return &tx.Notice{

@@ -4,12 +4,12 @@ import (
 	"encoding/hex"
 	"maps"
 	"slices"
-	"strings"
 
 	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -45,7 +45,7 @@ func (s *State) owners() (out map[string]owner, ok bool) {
 		invariant.Check(err == nil, "a row of %s is broken: %v", OwnersTable, err)
 		key, err := hex.DecodeString(vals[2].S)
 		if err == nil && tx.CheckKey(key) == nil && auth.CheckRoleName(vals[1].S, s.TxLimits()) == nil {
-			out[strings.ToUpper(vals[0].S)] = owner{vals[1].S, auth.Key(key)}
+			out[txt.ToUpper(vals[0].S)] = owner{vals[1].S, auth.Key(key)}
 		}
 		return true
 	})

@@ -7,6 +7,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/value"
 )
 
@@ -39,12 +40,12 @@ func (s *State) putNode(org, name string, key auth.Key, address value.Datum) *tx
 		return rejection(err)
 	}
 	if name == "" || name == auth.AnyWriter {
-		return tx.RejectSQL("22023", "a node cannot be called "+strconv.Quote(name))
+		return tx.RejectSQL("22023", "a node cannot be called "+txt.Quote(name))
 	}
 	old := s.Row(&Nodes, text(name))
 	if old != nil && old[nodeOrg].S != org {
-		return tx.RejectSQL("42501", "permission denied: node "+strconv.Quote(name)+
-			" belongs to organisation "+strconv.Quote(old[nodeOrg].S))
+		return tx.RejectSQL("42501", "permission denied: node "+txt.Quote(name)+
+			" belongs to organisation "+txt.Quote(old[nodeOrg].S))
 	}
 	if rej := s.checkGatewayKey(key, name); rej != nil {
 		return rej
@@ -112,7 +113,7 @@ func (s *State) checkNodeLimit(org string) *tx.Reject {
 	if own < int(auth.LoadShares(s.Auth).Of(org, auth.MaxGateways)) {
 		return nil
 	}
-	return tx.RejectSQL("53400", "organisation "+strconv.Quote(org)+" has "+strconv.Itoa(own)+
+	return tx.RejectSQL("53400", "organisation "+txt.Quote(org)+" has "+strconv.Itoa(own)+
 		" nodes, its share of those that the network can have")
 }
 
@@ -123,11 +124,11 @@ func dropNode(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	old := s.Row(&Nodes, args[0])
 	if old == nil {
-		return tx.RejectSQL("42704", "node "+strconv.Quote(args[0].S)+" does not exist")
+		return tx.RejectSQL("42704", "node "+txt.Quote(args[0].S)+" does not exist")
 	}
 	if old[nodeOrg].S != who.Org {
-		return tx.RejectSQL("42501", "permission denied: node "+strconv.Quote(args[0].S)+
-			" belongs to organisation "+strconv.Quote(old[nodeOrg].S))
+		return tx.RejectSQL("42501", "permission denied: node "+txt.Quote(args[0].S)+
+			" belongs to organisation "+txt.Quote(old[nodeOrg].S))
 	}
 	s.removeNode(old)
 	return nil

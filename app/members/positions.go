@@ -8,6 +8,7 @@ import (
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/row"
 	"weir/stream/value"
 )
@@ -47,8 +48,8 @@ func checkPosition(s *State, t *tx.Tx, in *tx.Batch, op row.Op, vals []value.Dat
 	if !ok || vals[positionRole].S != in.Lane.Role || vals[positionWriter].S != writer ||
 		vals[positionRelation].I != int64(relation) {
 		rej := tx.RejectSQL("42501", "permission denied for a row of weir_positions")
-		rej.Detail = "The lane " + strconv.Quote(in.Lane.Writer) + " of role " +
-			strconv.Quote(in.Lane.Role) + " can write only its own rows."
+		rej.Detail = "The lane " + txt.Quote(in.Lane.Writer) + " of role " +
+			txt.Quote(in.Lane.Role) + " can write only its own rows."
 		return rej
 	}
 	if op == row.OpDelete {
@@ -62,7 +63,7 @@ func checkPosition(s *State, t *tx.Tx, in *tx.Batch, op row.Op, vals []value.Dat
 		return rej
 	}
 	if storage := int64(def.Origin()); vals[positionStorage].I != storage {
-		return tx.RejectSQL("55000", "the rows of "+strconv.Quote(def.Name)+" are in storage "+
+		return tx.RejectSQL("55000", "the rows of "+txt.Quote(def.Name)+" are in storage "+
 			strconv.FormatInt(storage, 10)+", but the position names another one")
 	}
 	data := tx.Lane{Role: in.Lane.Role, Writer: writer, Relation: relation}

@@ -5,11 +5,11 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
-	"strconv"
 	"time"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/value"
 )
@@ -73,8 +73,8 @@ func ready(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	node := s.Row(&Nodes, args[1])
 	if node == nil || node[1].S != who.Org {
-		return tx.RejectSQL("22023", "organisation "+strconv.Quote(who.Org)+" has no node "+
-			strconv.Quote(args[1].S))
+		return tx.RejectSQL("22023", "organisation "+txt.Quote(who.Org)+" has no node "+
+			txt.Quote(args[1].S))
 	}
 	return s.markReady(who.Org, [32]byte(key), args[1])
 }
@@ -126,8 +126,8 @@ func leave(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	v := s.Row(&Validators, args[0])
 	if v == nil || v[validatorOrg].S != who.Org {
-		return tx.RejectSQL("22023", "organisation "+strconv.Quote(who.Org)+" has no validator "+
-			strconv.Quote(args[0].S))
+		return tx.RejectSQL("22023", "organisation "+txt.Quote(who.Org)+" has no validator "+
+			txt.Quote(args[0].S))
 	}
 	switch v[validatorState].S {
 	case Ousted, Gone, Leaving:

@@ -9,6 +9,7 @@ import (
 	"weir/app/schema"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -29,7 +30,7 @@ func rejection(err error) *tx.Reject {
 func (s *State) info(name string) (*auth.Info, *tx.Reject) {
 	i, err := auth.LoadInfo(s.Auth, name)
 	if rej := rejection(err); rej != nil {
-		return nil, tx.RejectSQL("42704", "role "+strconv.Quote(name)+" does not exist")
+		return nil, tx.RejectSQL("42704", "role "+txt.Quote(name)+" does not exist")
 	}
 	return &i, nil
 }
@@ -59,9 +60,9 @@ func foreignRole(i *auth.Info) *tx.Reject {
 	if i.Joint() {
 		of = "its members"
 	} else if i.Org != "" {
-		of = "organisation " + strconv.Quote(i.Org)
+		of = "organisation " + txt.Quote(i.Org)
 	}
-	return tx.RejectSQL("42501", "permission denied: role "+strconv.Quote(i.Name)+" belongs to "+of)
+	return tx.RejectSQL("42501", "permission denied: role "+txt.Quote(i.Name)+" belongs to "+of)
 }
 
 // createRole executes CREATE ROLE. The network creates organisations, and an organisation creates
@@ -121,12 +122,12 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 }
 
 func foreignSubRole(org string) *tx.Reject {
-	return tx.RejectSQL("42501", "permission denied: only organisation "+strconv.Quote(org)+
+	return tx.RejectSQL("42501", "permission denied: only organisation "+txt.Quote(org)+
 		" can create its sub-roles")
 }
 
 func tooManyRoles(org string, own int) *tx.Reject {
-	return tx.RejectSQL("53400", "organisation "+strconv.Quote(org)+" has "+strconv.Itoa(own)+
+	return tx.RejectSQL("53400", "organisation "+txt.Quote(org)+" has "+strconv.Itoa(own)+
 		" roles, its share of those that the network can have")
 }
 
@@ -140,20 +141,20 @@ func (s *State) checkNameFree(name string) *tx.Reject {
 			"names of producers")
 	}
 	if slices.Contains([]string{"public", "none", "network"}, name) || strings.HasPrefix(name, "pg_") {
-		return tx.RejectSQL("42939", "role name "+strconv.Quote(name)+" is reserved")
+		return tx.RejectSQL("42939", "role name "+txt.Quote(name)+" is reserved")
 	}
 	exists, err := auth.RoleExists(s.Auth, name)
 	if rej := rejection(err); rej != nil {
 		return rej
 	}
 	if exists {
-		return tx.RejectSQL("42710", "role "+strconv.Quote(name)+" already exists")
+		return tx.RejectSQL("42710", "role "+txt.Quote(name)+" already exists")
 	}
 	was, err := auth.NameTaken(s.Auth, name)
 	if rej := rejection(err); rej != nil || !was {
 		return rej
 	}
-	rej := tx.RejectSQL("42710", "role "+strconv.Quote(name)+" existed before")
+	rej := tx.RejectSQL("42710", "role "+txt.Quote(name)+" existed before")
 	rej.Hint = "Choose another name: rows written by the former role still carry this one. " +
 		"From protocol version 4, a vote can give its objects to the new role."
 	return rej
@@ -217,8 +218,8 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 	}
 	set, known := settings[a.Setting]
 	if !known || !s.Rules.Supports(set.since) || set.network != who.Network && !set.both {
-		rej := tx.RejectSQL("42704", "role "+strconv.Quote(a.Name)+" has no setting "+
-			strconv.Quote(a.Setting))
+		rej := tx.RejectSQL("42704", "role "+txt.Quote(a.Name)+" has no setting "+
+			txt.Quote(a.Setting))
 		rej.Hint = "A sub-role has rows_per_minute, stamp_bits and may_create, an organisation " +
 			"rows_per_minute and shares."
 		return rej
@@ -288,7 +289,7 @@ func (set *setting) read(a *sql.AlterRole) (uint64, *tx.Reject) {
 		return 0, nil
 	}
 	if set.limit == 1 {
-		switch strings.ToLower(a.Value) {
+		switch txt.ToLower(a.Value) {
 		case "on", "true":
 			return 1, nil
 		case "off", "false":

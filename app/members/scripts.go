@@ -13,6 +13,7 @@ import (
 	"weir/app/auth"
 	"weir/app/joint"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -129,7 +130,7 @@ func (s *State) proposeScript(who auth.Member, statements, role, at value.Datum)
 	}
 	var open []int64
 	if sc.ID, open = auth.LoadProposals(s.Auth); s.openOf(who.Org, open, true) >= MaxOpenScripts {
-		return tx.RejectSQL("53400", fmt.Sprintf("organisation %q has %d open or scheduled scripts, "+
+		return tx.RejectSQL("53400", txt.Sprintf("organisation %q has %d open or scheduled scripts, "+
 			"which is the fixed limit", who.Org, MaxOpenScripts))
 	}
 	if s.Executor == nil { // only a block can try the script
@@ -214,7 +215,7 @@ func (s *State) voteOnScript(sc *Script, org string, yes bool) *tx.Reject {
 	c := s.recount(sc)
 	switch {
 	case !slices.Contains(c.voters, org):
-		return tx.RejectSQL("42501", fmt.Sprintf("organisation %q has no vote on a script for %q",
+		return tx.RejectSQL("42501", txt.Sprintf("organisation %q has no vote on a script for %q",
 			org, sc.Role))
 	case !c.canPass || !yes && org == was[proposalOrg].S:
 		s.close(sc.ID, Rejected, "")

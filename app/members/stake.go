@@ -3,11 +3,10 @@ package members
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/value"
 )
@@ -57,7 +56,7 @@ func (s *State) addFreeStake(holder string, units int64) *tx.Reject {
 	}
 	switch balance += units; {
 	case balance < 0:
-		return tx.RejectSQL("22003", fmt.Sprintf("role %q has only %d free units", holder, balance-units))
+		return tx.RejectSQL("22003", txt.Sprintf("role %q has only %d free units", holder, balance-units))
 	case balance == 0:
 		s.Delete(&Units, text(holder))
 	default:
@@ -73,7 +72,7 @@ func bond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	v := s.Row(&Validators, args[0])
 	if v == nil || v[validatorState].S == Ousted || v[validatorState].S == Gone {
-		rej := tx.RejectSQL("22023", "validator "+strconv.Quote(args[0].S)+" does not exist")
+		rej := tx.RejectSQL("22023", "validator "+txt.Quote(args[0].S)+" does not exist")
 		return withAddressHint(rej, args[0].S)
 	}
 	units := args[1].I
@@ -98,12 +97,12 @@ func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	old := s.Row(&Bonds, text(who.Role), args[0])
 	if old == nil {
-		rej := tx.RejectSQL("22003", fmt.Sprintf("role %q has no units bonded to validator %q", who.Role,
+		rej := tx.RejectSQL("22003", txt.Sprintf("role %q has no units bonded to validator %q", who.Role,
 			args[0].S))
 		return withAddressHint(rej, args[0].S)
 	}
 	if old[bondUnits].I < args[1].I {
-		return tx.RejectSQL("22003", fmt.Sprintf("role %q has only %d units bonded to validator %q",
+		return tx.RejectSQL("22003", txt.Sprintf("role %q has only %d units bonded to validator %q",
 			who.Role, old[bondUnits].I, args[0].S))
 	}
 	if len(s.Rows(&Unbonding, text(who.Role))) >= MaxBonds {
@@ -116,7 +115,7 @@ func unbond(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 
 // withAddressHint explains why an address in lower case, as the HTTP API has it, matches nothing.
 func withAddressHint(rej *tx.Reject, address string) *tx.Reject {
-	if address != strings.ToUpper(address) {
+	if address != txt.ToUpper(address) {
 		rej.Hint = "Give the validator's address in upper case, as weir_validators has it."
 	}
 	return rej
@@ -151,7 +150,7 @@ func transfer(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return rej
 	}
 	if ok, err := auth.RoleExists(s.Auth, args[0].S); err != nil || !ok {
-		return tx.RejectSQL("42704", "role "+strconv.Quote(args[0].S)+" does not exist")
+		return tx.RejectSQL("42704", "role "+txt.Quote(args[0].S)+" does not exist")
 	}
 	if rej := s.addFreeStake(who.Role, -args[1].I); rej != nil {
 		return rej
@@ -219,7 +218,7 @@ func (s *State) returnStake(role, org string) *tx.Reject {
 		return nil
 	}
 	if len(s.Rows(&Bonds, text(role)))+len(s.Rows(&Unbonding, text(role))) > 0 {
-		rej := tx.RejectSQL("2BP01", fmt.Sprintf("role %q has bonded or unbonding units", role))
+		rej := tx.RejectSQL("2BP01", txt.Sprintf("role %q has bonded or unbonding units", role))
 		rej.Hint = "Unbond them, and wait until they are free."
 		return rej
 	}

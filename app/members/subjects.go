@@ -2,12 +2,12 @@ package members
 
 import (
 	"encoding/binary"
-	"fmt"
 
 	"weir/app/auth"
 	"weir/app/schema"
 	"weir/app/tx"
 	"weir/internal/sqlquote"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/sql"
 )
@@ -54,7 +54,7 @@ func (s *State) recordSubject(id int64, stmt sql.Statement) *tx.Reject {
 		if node := s.gatewayAmong(st.Admins); node != "" {
 			s.Notices = append(s.Notices, tx.Notice{
 				SQLState: "01000",
-				Message:  fmt.Sprintf("an admin key is registered as the gateway key of node %q", node),
+				Message:  txt.Sprintf("an admin key is registered as the gateway key of node %q", node),
 				Hint:     "Check that it is the newcomer's own key.",
 			})
 		}
@@ -91,7 +91,7 @@ func (s *State) CheckNameUnreserved(name string) (rej *tx.Reject) {
 	}
 	s.Auth.Scan(auth.SubjectKey(0), auth.SubjectKey(-1), func(key, record []byte) bool {
 		if record[0] == subjectNewcomer && string(record[1:]) == name {
-			rej = tx.RejectSQL("55006", fmt.Sprintf("the name %q is reserved for the role that "+
+			rej = tx.RejectSQL("55006", txt.Sprintf("the name %q is reserved for the role that "+
 				"proposal %d would create", name, binary.BigEndian.Uint64(key[1:])))
 			rej.Hint = "Choose another one, or wait until the proposal is closed."
 		}

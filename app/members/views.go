@@ -1,11 +1,10 @@
 package members
 
 import (
-	"strconv"
-
 	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -22,7 +21,7 @@ func (s *State) MayStop(who auth.Member, def *catalog.Relation, resume bool) *tx
 // SuspendedByVote returns the rejection for a statement that would restart a view suspended by
 // vote.
 func SuspendedByVote(def *catalog.Relation) *tx.Reject {
-	rej := tx.RejectSQL("42501", "the network has suspended "+strconv.Quote(def.Name)+" by a vote")
+	rej := tx.RejectSQL("42501", "the network has suspended "+txt.Quote(def.Name)+" by a vote")
 	rej.Hint = "Propose to resume it: CALL propose('ALTER MATERIALIZED VIEW ... RESUME')."
 	return rej
 }

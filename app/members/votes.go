@@ -3,10 +3,10 @@ package members
 import (
 	"fmt"
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/sql"
@@ -59,7 +59,7 @@ func (s *State) checkVoter(who auth.Member) *tx.Reject {
 
 func (s *State) checkMember(name string) *tx.Reject {
 	if org := s.Row(&Orgs, text(name)); org == nil || org[1].S != Member {
-		return tx.RejectSQL("42501", "organisation "+strconv.Quote(name)+" is not a member")
+		return tx.RejectSQL("42501", "organisation "+txt.Quote(name)+" is not a member")
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func propose(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	next, open := auth.LoadProposals(s.Auth)
 	if s.openOf(who.Org, open, false) >= MaxOpen {
-		return tx.RejectSQL("53400", fmt.Sprintf(
+		return tx.RejectSQL("53400", txt.Sprintf(
 			"organisation %q has %d open proposals, which is the fixed limit",
 			who.Org, MaxOpen))
 	}
@@ -161,7 +161,7 @@ func (s *State) castVote(id int64, org string, yes bool) *tx.Reject {
 		return nil
 	}
 	if what.against == org {
-		return tx.RejectSQL("42501", "organisation "+strconv.Quote(org)+
+		return tx.RejectSQL("42501", "organisation "+txt.Quote(org)+
 			" has no vote on whether it stays")
 	}
 	s.Put(&Votes, number(id), text(org), value.NewBool(yes))

@@ -8,6 +8,7 @@ import (
 
 	"weir/app/sysunits"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -213,17 +214,17 @@ func (s *Snapshot) RetentionWarning(view *catalog.Relation) string {
 		switch {
 		case in.Owner == view.Owner:
 		case until > s.TimeMicros && micros < former:
-			return fmt.Sprintf("a lower backlog_retention of %q applies from %s", in.Name,
+			return txt.Sprintf("a lower backlog_retention of %q applies from %s", in.Name,
 				sysunits.TimeText(until))
 		case micros == 0:
-			return fmt.Sprintf("a suspension would discard its state, since the backlog_retention of %q "+
+			return txt.Sprintf("a suspension would discard its state, since the backlog_retention of %q "+
 				"is 0", in.Name)
 		}
 	}
 	for _, id := range view.Inputs {
 		if in := s.Catalog.ByID(id); in.Stored() &&
 			!slices.Contains(sysunits.GuaranteedReaders(s.Catalog, s.Status, id), view.ID) {
-			return fmt.Sprintf("a block with very many changes of %q can end its backlog, since only "+
+			return txt.Sprintf("a block with very many changes of %q can end its backlog, since only "+
 				"the %d oldest views over expiring rows are exempt from that limit", in.Name,
 				sysunits.GuaranteedBacklogs)
 		}

@@ -3,11 +3,11 @@ package replicated
 import (
 	"bytes"
 	"errors"
-	"fmt"
 
 	"weir/app/blind"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/ledger"
 	"weir/stream/catalog"
 	"weir/stream/policy"
@@ -27,13 +27,13 @@ func (s *Snapshot) ProveBlinded(def *catalog.Relation, lo, hi []byte) ([]byte, e
 		return s.Version.ProveRange(units.Blinded(def), lo, hi)
 	})
 	if errors.Is(err, blind.ErrOutside) && s.lacksSubject(def, blind.GroupOfRange(def, lo, hi)) {
-		rej := tx.RejectSQL("P0002", fmt.Sprintf(
+		rej := tx.RejectSQL("P0002", txt.Sprintf(
 			"%q has no rows of this customer at height %d, which cannot be proven", def.Name, s.Height()))
 		rej.Hint = "The proof would show another customer. Proofs begin with a customer's first row."
 		return nil, rej
 	}
 	if errors.Is(err, blind.ErrOutside) {
-		rej := tx.RejectSQL("55000", fmt.Sprintf(
+		rej := tx.RejectSQL("55000", txt.Sprintf(
 			"the blinded tree of %q does not have this key yet at height %d", def.Name, s.Height()))
 		rej.Hint = "Try again when its backfill has finished."
 		return nil, rej

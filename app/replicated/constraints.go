@@ -2,18 +2,18 @@ package replicated
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
 
 // NotNullViolation returns PostgreSQL's error for NULL in a NOT NULL column.
 func NotNullViolation(def *catalog.Relation, column int, vals []value.Datum) *tx.Reject {
-	rej := tx.RejectSQL("23502", "null value in column "+strconv.Quote(def.Columns[column].Name)+
-		" of relation "+strconv.Quote(def.Name)+" violates not-null constraint")
+	rej := tx.RejectSQL("23502", "null value in column "+txt.Quote(def.Columns[column].Name)+
+		" of relation "+txt.Quote(def.Name)+" violates not-null constraint")
 	rej.Detail = failingRow(def, vals)
 	rej.Object = tx.Object{Table: def.Name, Column: def.Columns[column].Name}
 	return rej
@@ -21,8 +21,8 @@ func NotNullViolation(def *catalog.Relation, column int, vals []value.Datum) *tx
 
 // CheckViolation returns the error for a row that violates a CHECK constraint.
 func CheckViolation(def *catalog.Relation, check int, vals []value.Datum) *tx.Reject {
-	rej := tx.RejectSQL("23514", "new row for relation "+strconv.Quote(def.Name)+
-		" violates check constraint "+strconv.Quote(def.Checks[check].Name))
+	rej := tx.RejectSQL("23514", "new row for relation "+txt.Quote(def.Name)+
+		" violates check constraint "+txt.Quote(def.Checks[check].Name))
 	rej.Detail = failingRow(def, vals)
 	rej.Object = tx.Object{Table: def.Name, Constraint: def.Checks[check].Name}
 	return rej
@@ -30,7 +30,7 @@ func CheckViolation(def *catalog.Relation, check int, vals []value.Datum) *tx.Re
 
 // CheckOptionViolation returns the error for a row of a table that a view would not show.
 func CheckOptionViolation(def *catalog.Relation, view string, vals []value.Datum) *tx.Reject {
-	rej := tx.RejectSQL("44000", "new row violates check option for view "+strconv.Quote(view))
+	rej := tx.RejectSQL("44000", "new row violates check option for view "+txt.Quote(view))
 	rej.Detail = failingRow(def, vals)
 	return rej
 }
@@ -40,7 +40,7 @@ func UniqueViolation(
 	def *catalog.Relation, constraint string, columns []int, vals []value.Datum,
 ) *tx.Reject {
 	rej := tx.RejectSQL("23505", "duplicate key value violates unique constraint "+
-		strconv.Quote(constraint))
+		txt.Quote(constraint))
 	rej.Detail = KeyText(def, columns, vals) + " already exists."
 	rej.Object = tx.Object{Table: def.Name, Constraint: constraint}
 	return rej

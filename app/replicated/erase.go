@@ -5,6 +5,7 @@ import (
 
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/ledger/eventlog"
 	"weir/stream/sql"
 )
@@ -16,7 +17,7 @@ const MaxEraseLeaves = 256
 // time. The statement's offsets must cover complete batches.
 func FindErased(log *eventlog.Log, s *sql.Erase, height, now int64) (*Erased, *tx.Reject) {
 	if kept := log.Kept().Offset; s.First < kept || s.Last >= log.Next() {
-		rej := tx.RejectSQL("22023", fmt.Sprintf("stream %q does not have all these offsets", s.Name))
+		rej := tx.RejectSQL("22023", txt.Sprintf("stream %q does not have all these offsets", s.Name))
 		if rej.Hint = "It has no rows."; kept < log.Next() {
 			rej.Hint = fmt.Sprintf("It has offsets %d to %d.", kept, log.Next()-1)
 		}

@@ -1,12 +1,12 @@
 package replicated
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -34,7 +34,7 @@ func (s *Snapshot) ShowsErased(def *catalog.Relation) error {
 		if slices.ContainsFunc(list, func(e Erased) bool {
 			return e.Height > after && (e.Height <= s.Height() || e.Expired(now) && s.had(source, &e))
 		}) && sysunits.Shows(s.Catalog, s.Status, def, source.ID) {
-			rej := tx.RejectSQL("55000", fmt.Sprintf(
+			rej := tx.RejectSQL("55000", txt.Sprintf(
 				"%q cannot be read at height %d: it may show rows that were erased from %q", def.Name,
 				s.Height(), source.Name))
 			rej.Hint = "Read a height after the ERASE at which the view is live."

@@ -2,11 +2,11 @@ package replicated
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -66,7 +66,7 @@ func (s *Snapshot) KeyErasedAfter(def *catalog.Relation, height int64) error {
 
 // KeyErased returns the error for reading a table or its history at a height before an ERASE.
 func KeyErased(name string, height, erased int64) *tx.Reject {
-	rej := tx.RejectSQL("55000", fmt.Sprintf(
+	rej := tx.RejectSQL("55000", txt.Sprintf(
 		"%q cannot be read at height %d: rows were erased at height %d", name, height, erased))
 	rej.Hint = "Read a later height, or a table with history FOR SYSTEM_TIME AS OF an earlier time."
 	return rej

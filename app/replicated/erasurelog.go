@@ -3,13 +3,13 @@ package replicated
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/ledger"
 	"weir/ledger/eventlog"
 	"weir/stream/access"
@@ -166,7 +166,7 @@ func (s *Snapshot) checkLogRetained(p plan.Node, def *catalog.Relation) error {
 	if err := s.CheckErased(p); err != nil {
 		return err
 	}
-	return tx.RejectSQL("22023", fmt.Sprintf(
+	return tx.RejectSQL("22023", txt.Sprintf(
 		"this node no longer has the rows of %q at height %d: it was dropped", def.Name, s.Height()))
 }
 
@@ -180,7 +180,7 @@ func ReadsOffsets(p plan.Node, relation uint32, first, end uint64) bool {
 // ErasedSince returns the error for reading the erased rows first <= offset < end of a stream at a
 // height before their erasure. It wraps a *tx.Reject with 55000, and eventlog.ErrErased.
 func ErasedSince(stream string, first, end uint64) error {
-	return erasedSince{tx.RejectSQL("55000", fmt.Sprintf(
+	return erasedSince{tx.RejectSQL("55000", txt.Sprintf(
 		"rows of %q with weir_offset BETWEEN %d AND %d were erased since", stream, first, end-1))}
 }
 

@@ -1,9 +1,8 @@
 package replicated
 
 import (
-	"fmt"
-
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -74,7 +73,7 @@ func (x *State) CheckRetained(def *catalog.Relation, fromRetained bool, hint str
 		id := x.Source(in)
 		st, of := x.Status[id], x.Catalog.ByID(id)
 		if x.isPrunedHistory(in) {
-			rej := tx.RejectSQL("55000", fmt.Sprintf(
+			rej := tx.RejectSQL("55000", txt.Sprintf(
 				"%q reads the history of %q, which has lost old versions to its retention", def.Name, of.Name))
 			rej.Hint = hint
 			return rej
@@ -82,7 +81,7 @@ func (x *State) CheckRetained(def *catalog.Relation, fromRetained bool, hint str
 		if st == nil || of.Kind != catalog.Stream || len(st.CompleteFrom) == 0 {
 			continue
 		}
-		rej := tx.RejectSQL("55000", fmt.Sprintf(
+		rej := tx.RejectSQL("55000", txt.Sprintf(
 			"%q reads the stream %q, which is complete only from offset %d on", def.Name,
 			of.Name, st.CompleteFrom[0]))
 		rej.Hint = hint

@@ -2,9 +2,9 @@ package replicated
 
 import (
 	"bytes"
-	"fmt"
 
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/ledger"
 	"weir/stream/catalog"
 	"weir/stream/index"
@@ -58,7 +58,7 @@ func checkIndex(v *ledger.Version, of *catalog.Relation, x *catalog.Index) (
 		}
 		entries.ProbeSorted(keys, func(i int, got []byte) {
 			if err == nil && !bytes.Equal(got, want[i].Value) {
-				key, err = keys[i], fmt.Errorf("the index does not match the row of %q", of.Name)
+				key, err = keys[i], txt.Errorf("the index does not match the row of %q", of.Name)
 			}
 		})
 		n += uint64(len(rows))
@@ -77,7 +77,7 @@ func checkIndex(v *ledger.Version, of *catalog.Relation, x *catalog.Index) (
 	left := n
 	entries.Scan(nil, nil, func(k, _ []byte) bool {
 		if left == 0 {
-			key, err = bytes.Clone(k), fmt.Errorf("the index has more entries than %q has rows", of.Name)
+			key, err = bytes.Clone(k), txt.Errorf("the index has more entries than %q has rows", of.Name)
 			return false
 		}
 		left--

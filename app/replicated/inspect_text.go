@@ -7,6 +7,7 @@ import (
 
 	"weir/app/leaf"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/ledger"
 	"weir/stream/catalog"
 	"weir/stream/row"
@@ -33,7 +34,7 @@ func UnitName(u ledger.Unit, cat *catalog.Catalog) string {
 	relation := func(id uint64) string {
 		if cat != nil {
 			if def := cat.ByStorage(id); def != nil {
-				return fmt.Sprintf("%q", def.Name)
+				return txt.Sprintf("%q", def.Name)
 			}
 		}
 		return fmt.Sprintf("relation %d", id)
@@ -55,7 +56,7 @@ func UnitName(u ledger.Unit, cat *catalog.Catalog) string {
 	case k == units.KindIndex:
 		if cat != nil && u.ID() < 1<<32 {
 			if x := cat.IndexByID(uint32(u.ID())); x != nil {
-				return fmt.Sprintf("index %q", x.Name)
+				return txt.Sprintf("index %q", x.Name)
 			}
 		}
 		return fmt.Sprintf("index %d", u.ID())

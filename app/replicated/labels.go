@@ -2,9 +2,9 @@ package replicated
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -76,7 +76,7 @@ func CheckLabels(
 			for _, d := range values {
 				if _, ok := slices.BinarySearch(labels, d.S); !ok && !d.IsNull() {
 					return tx.RejectSQL("22P02",
-						"invalid input value for enum "+enum.Name+": "+strconv.Quote(d.S))
+						"invalid input value for enum "+enum.Name+": "+txt.Quote(d.S))
 				}
 			}
 		}

@@ -1,9 +1,8 @@
 package replicated
 
 import (
-	"strconv"
-
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
@@ -48,7 +47,7 @@ func (w *SharedWork) CheckRunningViews(
 	}
 	who := "the network's limit for the work of views"
 	if all+uint64(more) <= total {
-		who = "of which organisation " + strconv.Quote(org) + " has a share"
+		who = "of which organisation " + txt.Quote(org) + " has a share"
 	}
 	rej := tx.RejectSQL("54000", "another view would exceed view_work, "+who)
 	rej.Hint = "Drop or suspend a view."

@@ -8,6 +8,7 @@ import (
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/ledger/tree"
 	"weir/stream/access"
 	"weir/stream/catalog"
@@ -32,7 +33,7 @@ func (s *Snapshot) ProveLog(span access.Span, limit int) (*logproof.Proof, error
 	switch {
 	case errors.As(err, &forgotten):
 		return nil, tooMany(def, "55000",
-			fmt.Sprintf("the answer needs rows below offset %d, which %q no longer has",
+			txt.Sprintf("the answer needs rows below offset %d, which %q no longer has",
 				forgotten.Kept, stream.Name),
 			fmt.Sprintf("Ask only for stored rows: WHERE weir_offset >= %d.", forgotten.Kept))
 	case errors.As(err, &erased):
@@ -43,11 +44,11 @@ func (s *Snapshot) ProveLog(span access.Span, limit int) (*logproof.Proof, error
 			hint = fmt.Sprintf("Ask only for later rows: WHERE weir_offset > %d.", erased.Last)
 		}
 		return nil, tooMany(def, "55000",
-			fmt.Sprintf("the answer needs rows of %q that were erased: offsets %d to %d", stream.Name,
+			txt.Sprintf("the answer needs rows of %q that were erased: offsets %d to %d", stream.Name,
 				erased.First, erased.Last), hint)
 	case errors.Is(err, logproof.ErrTooLarge):
 		return nil, tooMany(def, "54000",
-			fmt.Sprintf("the proof of the rows of %q is larger than %d MiB", def.Name, tree.ProofMax>>20),
+			txt.Sprintf("the proof of the rows of %q is larger than %d MiB", def.Name, tree.ProofMax>>20),
 			fmt.Sprintf("Ask for fewer rows: restrict weir_offset, which goes from %d to %d.",
 				log.Kept().Offset, max(log.Next(), 1)-1))
 	}

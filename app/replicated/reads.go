@@ -10,6 +10,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -175,7 +176,7 @@ type ErrNotKept struct {
 }
 
 func (e ErrNotKept) Error() string {
-	return fmt.Sprintf("this node no longer has the rows of %q at height %d: its history of this "+
+	return txt.Sprintf("this node no longer has the rows of %q at height %d: its history of this "+
 		"relation is shorter than that of others", e.Relation, e.Height)
 }
 

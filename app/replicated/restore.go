@@ -9,6 +9,7 @@ import (
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/ledger"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -96,7 +97,7 @@ func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*
 // checkDomain rejects a store that belongs to another chain or another genesis file.
 func checkDomain(domain tx.Domain, meta *Overlay) error {
 	if got := string(meta.Get(units.MetaChain)); got != domain.ChainID {
-		return fmt.Errorf("the data are from chain %q, but the genesis file is from %q", got,
+		return txt.Errorf("the data are from chain %q, but the genesis file is from %q", got,
 			domain.ChainID)
 	}
 	if got := meta.Get(units.MetaGenesis); string(got) != string(domain.GenesisHash[:]) &&

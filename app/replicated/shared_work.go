@@ -7,6 +7,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -192,7 +193,7 @@ func (w *SharedWork) CheckViewCount(cat *catalog.Catalog, org string) *tx.Reject
 		return tooManyViews("the network has reached its maximum number of views", w.x.Params.Views)
 	}
 	if allowed := w.parts().Of(org, uint64(w.x.Params.Views)); w.parts().Several() && own >= allowed {
-		return tooManyViews("organisation "+strconv.Quote(org)+" has "+strconv.FormatUint(own, 10)+
+		return tooManyViews("organisation "+txt.Quote(org)+" has "+strconv.FormatUint(own, 10)+
 			" views, its share of those that the network can have", w.x.Params.Views)
 	}
 	return nil

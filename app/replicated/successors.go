@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -50,7 +51,7 @@ func (x *State) backfillNotice(id uint32) *tx.Notice {
 	if st == nil {
 		return nil
 	}
-	name, pace := strconv.Quote(x.Catalog.ByID(id).Name), strconv.FormatUint(x.Params.BackfillRows, 10)
+	name, pace := txt.Quote(x.Catalog.ByID(id).Name), strconv.FormatUint(x.Params.BackfillRows, 10)
 	switch {
 	case st.State == catalog.Backfilling && st.Watermark != nil:
 		return &tx.Notice{

@@ -1,10 +1,9 @@
 package replicated
 
 import (
-	"fmt"
-
 	"weir/app/logrows"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -62,7 +61,7 @@ func (r *Relation) Refusal(cols []*value.Vec, i int, version uint32, now, ahead 
 	case logrows.NullTime, logrows.NotNull:
 		rej := NotNullViolation(r.Def, f.Column, vals)
 		if c := r.Def.Columns[f.Column]; !c.NotNull {
-			rej.Hint = fmt.Sprintf("The watermark of the stream is computed from %q, so it cannot be null.",
+			rej.Hint = txt.Sprintf("The watermark of the stream is computed from %q, so it cannot be null.",
 				c.Name)
 		}
 		return rej
@@ -77,14 +76,14 @@ func (r *Relation) Refusal(cols []*value.Vec, i int, version uint32, now, ahead 
 	at := r.Def.Watermarks[0].Column
 	for _, wm := range r.Def.Watermarks {
 		if vals[wm.Column].Infinite() != 0 {
-			return tx.RejectSQL("22008", fmt.Sprintf("event time in column %q cannot be infinite",
+			return tx.RejectSQL("22008", txt.Sprintf("event time in column %q cannot be infinite",
 				r.Def.Columns[wm.Column].Name))
 		}
 		if vals[wm.Column].I > vals[at].I {
 			at = wm.Column
 		}
 	}
-	return tx.RejectSQL("22008", fmt.Sprintf(
+	return tx.RejectSQL("22008", txt.Sprintf(
 		"time %s in column %q is too far ahead: the limit is %s after block time, which is %s",
 		ValueText(vals[at]), r.Def.Columns[at].Name,
 		ValueText(value.NewInterval(value.IntervalValue{Micros: ahead})),

@@ -10,6 +10,7 @@ import (
 	"weir/app/table"
 	"weir/app/tx"
 	"weir/app/writeset"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/cost"
 	"weir/stream/engine"
@@ -81,7 +82,7 @@ func (h *host) Notify(level string, e *value.Error) {
 		})
 	default:
 		s.Warnings = append(s.Warnings, tx.Notice{
-			Level: strings.ToUpper(level), SQLState: e.SQLState, Message: e.Msg, Detail: e.Fields.Detail,
+			Level: txt.ToUpper(level), SQLState: e.SQLState, Message: e.Msg, Detail: e.Fields.Detail,
 			Hint: e.Fields.Hint,
 		})
 	}

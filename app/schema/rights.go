@@ -2,12 +2,12 @@ package schema
 
 import (
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -139,8 +139,8 @@ func (n *Network) mayOwn(cat *catalog.Catalog, schema uint32) *tx.Reject {
 // valid schema name, because the name heads the organisation's search path.
 func CheckOrganisation(cat *catalog.Catalog, name string, rules protocol.Rules) *tx.Reject {
 	if id, taken := cat.SchemaNamed(name); taken && id != catalog.Public {
-		rej := tx.RejectSQL("42710", "organisation "+strconv.Quote(name)+
-			" cannot be created because a schema of role "+strconv.Quote(cat.SchemaByID(id).Owner)+
+		rej := tx.RejectSQL("42710", "organisation "+txt.Quote(name)+
+			" cannot be created because a schema of role "+txt.Quote(cat.SchemaByID(id).Owner)+
 			" has its name")
 		rej.Hint = "Choose another name, or ask the owner to drop the schema."
 		return rej

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/sql/parse"
 )
 
@@ -11,7 +12,7 @@ import (
 // proposes or the routine that it runs or defines. That has no effect without feature.SchemaUsage.
 func RevokesUsage(text string) bool {
 	// This spares most statements the lexer.
-	if !strings.Contains(strings.ToLower(text), "revoke") {
+	if !strings.Contains(txt.ToLower(text), "revoke") {
 		return false
 	}
 	tokens, _ := parse.Tokens(text) // binding reports the error

@@ -3,11 +3,11 @@ package sysunits
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"slices"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/fn/volatile"
 	"weir/stream/plan"
@@ -34,7 +34,7 @@ func (r *Readers) CheckCopy(role string, source uint32, target *catalog.Relation
 	if private == nil || w.partyOf(target.Owner) == w.partyOf(role) && !w.readsPart(target) {
 		return w.err
 	}
-	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: %s %q of %q could copy rows of %q "+
+	rej := tx.RejectSQL("42501", txt.Sprintf("permission denied: %s %q of %q could copy rows of %q "+
 		"that its owner may not read to %q", o.Kind(), o.Named().Name, w.author, private.Name,
 		target.Name))
 	rej.Hint = "What it shows depends on its reader. To pass those rows on, select them directly."

@@ -3,10 +3,10 @@ package sysunits
 import (
 	"maps"
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -24,7 +24,7 @@ func (r *Readers) checkExecute(f *catalog.Function, role string) error {
 	}
 	rej := tx.RejectSQL("42501",
 		"permission denied for "+catalog.Object{Function: f}.Kind()+" "+f.Name)
-	rej.Hint = "Its owner, " + strconv.Quote(f.Owner) + ", can GRANT EXECUTE on it."
+	rej.Hint = "Its owner, " + txt.Quote(f.Owner) + ", can GRANT EXECUTE on it."
 	return rej
 }
 

@@ -1,11 +1,11 @@
 package sysunits
 
 import (
-	"fmt"
 	"math"
 
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
@@ -109,7 +109,7 @@ func (c Completeness) affects(t *failure.Tracer, f catalog.Failure, cat *catalog
 			unaffecting += weight
 			return true
 		}
-		example = &tx.Example{Relation: errors.ID, Detail: fmt.Sprintf(
+		example = &tx.Example{Relation: errors.ID, Detail: txt.Sprintf(
 			"Row (%s) has failed in %q with SQLSTATE %s.",
 			r[catalog.ErrInputText].S, r[catalog.ErrExpression].S, r[catalog.ErrSQLState].S)}
 		return false

@@ -1,9 +1,8 @@
 package sysunits
 
 import (
-	"fmt"
-
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -12,7 +11,7 @@ import (
 func ExpiredNotice(def *catalog.Relation, kept uint64, from string) tx.Notice {
 	return tx.Notice{
 		SQLState: "01000",
-		Message:  fmt.Sprintf("stream %q no longer has its rows below offset %d", def.Name, kept),
+		Message:  txt.Sprintf("stream %q no longer has its rows below offset %d", def.Name, kept),
 		Hint:     "The answer covers the rows from " + from + " on.",
 	}
 }
@@ -24,7 +23,7 @@ func ErasedNotice(def *catalog.Relation, erased []Erased) tx.Notice {
 		rows += e.Last - e.Offset
 	}
 	return tx.Notice{
-		SQLState: "01000", Message: fmt.Sprintf("%d rows of stream %q were erased", rows, def.Name),
+		SQLState: "01000", Message: txt.Sprintf("%d rows of stream %q were erased", rows, def.Name),
 		Hint: "The answer covers the other rows. SHOW ERASURES lists the erased ones.",
 	}
 }

@@ -1,10 +1,9 @@
 package sysunits
 
 import (
-	"strconv"
-
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
@@ -75,7 +74,7 @@ func (r *Readers) checkPolicies(def *catalog.Relation, read plan.Reading) error 
 		return nil
 	}
 	rej := tx.RejectSQL("42501", "permission denied for "+def.Name)
-	rej.Hint = "Row-level security hides some rows of " + strconv.Quote(def.Name) +
+	rej.Hint = "Row-level security hides some rows of " + txt.Quote(def.Name) +
 		" from this role, and the operation needs all of them."
 	if read.Policies != "" {
 		rej.Message = "the policies of " + def.Name + " have changed"

@@ -3,10 +3,10 @@ package sysunits
 import (
 	"encoding/binary"
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 )
@@ -319,11 +319,11 @@ func (r *Readers) rejection(id uint32, denied *catalog.Relation) *tx.Reject {
 	def := r.Catalog.ByID(id)
 	if def == nil || def.ID == denied.ID || def.Of == denied.ID {
 		rej := tx.RejectSQL("42501", "permission denied for "+denied.Name)
-		rej.Hint = "Its owner, " + strconv.Quote(denied.Owner) + ", can GRANT SELECT on it."
+		rej.Hint = "Its owner, " + txt.Quote(denied.Owner) + ", can GRANT SELECT on it."
 		return rej
 	}
 	rej := tx.RejectSQL("42501", "permission denied for "+def.Name)
-	rej.Hint = "It shows rows of " + strconv.Quote(denied.Name) + ", whose owner, " +
-		strconv.Quote(denied.Owner) + ", can GRANT SELECT on that."
+	rej.Hint = "It shows rows of " + txt.Quote(denied.Name) + ", whose owner, " +
+		txt.Quote(denied.Owner) + ", can GRANT SELECT on that."
 	return rej
 }

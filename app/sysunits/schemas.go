@@ -3,10 +3,10 @@ package sysunits
 import (
 	"maps"
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -42,7 +42,7 @@ func (r *Readers) CheckUsage(id uint32, role string) error {
 		return err
 	}
 	rej := tx.RejectSQL("42501", "permission denied for schema "+r.Catalog.SchemaName(schema))
-	rej.Hint = "Its owner can GRANT USAGE on it to " + strconv.Quote(role) + "."
+	rej.Hint = "Its owner can GRANT USAGE on it to " + txt.Quote(role) + "."
 	if role == "" {
 		rej.Hint = "Log in as a role that has USAGE on it."
 	}

@@ -1,9 +1,8 @@
 package sysunits
 
 import (
-	"fmt"
-
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 )
 
@@ -16,7 +15,7 @@ func StaleLink(def *catalog.Relation, reason string) *tx.Reject {
 	if reason == "" || def.Kind == catalog.Errors {
 		return nil
 	}
-	rej := tx.RejectSQL(StateStale, fmt.Sprintf("%q is stale: %s", def.Name, reason))
+	rej := tx.RejectSQL(StateStale, txt.Sprintf("%q is stale: %s", def.Name, reason))
 	rej.Hint = "See weir_links. A query accepts stale rows after SET weir.max_lag = 0, and the " +
 		"owner of the linked relation can change its option max_lag."
 	return rej

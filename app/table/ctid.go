@@ -1,9 +1,8 @@
 package table
 
 import (
-	"strconv"
-
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
 	"weir/stream/row"
@@ -28,7 +27,7 @@ func (w *Writer) CheckCTIDs(ctid expr.Expr) (rej *tx.Reject) {
 			rej = TooManyRows()
 			rej.Hint = "Identify the rows by their primary key instead of ctid."
 		case seen[d.S]:
-			rej = tx.RejectSQL("21000", "two rows of "+strconv.Quote(w.rel.Def.Name)+" have the same ctid")
+			rej = tx.RejectSQL("21000", "two rows of "+txt.Quote(w.rel.Def.Name)+" have the same ctid")
 			rej.Hint = "Identify the rows by their primary key."
 		}
 		seen[d.S] = true

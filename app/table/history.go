@@ -1,11 +1,10 @@
 package table
 
 import (
-	"strconv"
-
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -46,7 +45,7 @@ func (h *history) add(table *catalog.Relation, vals []value.Datum, deleted bool)
 	if old := h.overlay.Get(key); old != nil {
 		h.delta.Add(h.decode(old), -1)
 	} else if h.overlay.Wrote(key) && !deleted {
-		rej := tx.RejectSQL("55000", "this key of "+strconv.Quote(table.Name)+" has just been erased")
+		rej := tx.RejectSQL("55000", "this key of "+txt.Quote(table.Name)+" has just been erased")
 		rej.Hint = "Write it in a later transaction."
 		return rej
 	}

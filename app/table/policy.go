@@ -3,9 +3,9 @@ package table
 import (
 	"maps"
 	"slices"
-	"strconv"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -180,5 +180,5 @@ func (p *Policies) require(cond expr.Expr, vals []value.Datum, clause string) *t
 
 func (p *Policies) violation(clause string) *tx.Reject {
 	return tx.RejectSQL("42501",
-		"new row violates row-level security policy "+clause+"for table "+strconv.Quote(p.name))
+		"new row violates row-level security policy "+clause+"for table "+txt.Quote(p.name))
 }

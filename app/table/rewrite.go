@@ -1,10 +1,10 @@
 package table
 
 import (
-	"strconv"
 	"strings"
 
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -113,13 +113,13 @@ func (w *Writer) existingRowError(rej *tx.Reject, vals []value.Datum) *tx.Reject
 				break
 			}
 		}
-		out.Message = "column " + strconv.Quote(def.Columns[c].Name) + " of relation " +
-			strconv.Quote(def.Name) + " contains null values"
+		out.Message = "column " + txt.Quote(def.Columns[c].Name) + " of relation " +
+			txt.Quote(def.Name) + " contains null values"
 	case state == "23514":
 		for _, k := range def.Checks {
-			if strings.HasSuffix(rej.Message, " "+strconv.Quote(k.Name)) {
-				out.Message = "check constraint " + strconv.Quote(k.Name) + " of relation " +
-					strconv.Quote(def.Name) + " is violated by some row"
+			if strings.HasSuffix(rej.Message, " "+txt.Quote(k.Name)) {
+				out.Message = "check constraint " + txt.Quote(k.Name) + " of relation " +
+					txt.Quote(def.Name) + " is violated by some row"
 			}
 		}
 	default:

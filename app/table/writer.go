@@ -8,6 +8,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -224,7 +225,7 @@ func (w *Writer) findByPrimaryKey(vals []value.Datum) ([]byte, *tx.Reject) {
 
 // keyless returns the rejection for a change by key to a table without a primary key.
 func (w *Writer) keyless() *tx.Reject {
-	rej := tx.RejectSQL("55000", "rows of "+strconv.Quote(w.rel.Def.Name)+
+	rej := tx.RejectSQL("55000", "rows of "+txt.Quote(w.rel.Def.Name)+
 		" cannot be replaced or deleted by key: the table has no primary key")
 	rej.Hint = "Insert rows only, or use UPDATE and DELETE."
 	return rej

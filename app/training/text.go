@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"weir/internal/txt"
 	"weir/stream/model"
 	"weir/stream/model/train"
 	"weir/stream/value"
@@ -34,7 +35,7 @@ func Encode(o train.Options, types []value.Type, rows [][]value.Datum) (train.Op
 		}
 		what, most := "the label", train.MaxClasses
 		if c < label {
-			what, most = fmt.Sprintf("column %q", o.Features[c]), train.MaxFeatures
+			what, most = txt.Sprintf("column %q", o.Features[c]), train.MaxFeatures
 		}
 		values, err := encodeColumn(rows, c, label, most)
 		switch {

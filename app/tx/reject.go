@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol"
 )
 
@@ -64,7 +65,7 @@ func (r *Reject) Name() string {
 func Rejectf(code uint32, format string, args ...any) *Reject {
 	info, ok := Info(code)
 	invariant.Check(ok && info.SQLState != "", "rejection code %d has no SQLSTATE", code)
-	return &Reject{Code: code, SQLState: info.SQLState, Message: fmt.Sprintf(format, args...)}
+	return &Reject{Code: code, SQLState: info.SQLState, Message: txt.Sprintf(format, args...)}
 }
 
 // RejectSQL makes the rejection of a statement that failed with a SQLSTATE of its own.

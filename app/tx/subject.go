@@ -6,6 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"weir/internal/txt"
 	weirv1 "weir/proto/weir/v1"
 )
 
@@ -21,9 +22,9 @@ func SubjectOrg(subject string) (string, error) {
 		return "", fmt.Errorf("the subject has %d bytes, but the fixed limit is %d", len(subject),
 			MaxSubjectBytes)
 	case org == "" || name == "":
-		return "", fmt.Errorf("the subject %q does not have the form organisation/name", subject)
+		return "", txt.Errorf("the subject %q does not have the form organisation/name", subject)
 	case !utf8.ValidString(subject) || strings.ContainsFunc(subject, unicode.IsControl):
-		return "", fmt.Errorf("the subject %q is not UTF-8, or contains a control character", subject)
+		return "", txt.Errorf("the subject %q is not UTF-8, or contains a control character", subject)
 	}
 	return org, nil
 }

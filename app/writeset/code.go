@@ -3,7 +3,6 @@ package writeset
 import (
 	"cmp"
 	"encoding/hex"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"weir/app/joint"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -191,7 +191,7 @@ func (s *State) enterDefiner(f *catalog.Function, confining []author) *tx.Reject
 	i, err := auth.LoadInfo(s.System(units.KindAuth), f.Owner)
 	// The network also owns what others have abandoned or left behind.
 	if Refusal(err) != nil || i.Absent || c.pins != nil && !c.pins.Has(f.ID) {
-		rej := tx.RejectSQL("42501", fmt.Sprintf("nobody lends the privileges of %q to %s", f.Owner,
+		rej := tx.RejectSQL("42501", txt.Sprintf("nobody lends the privileges of %q to %s", f.Owner,
 			f.Name))
 		rej.Hint = "Its owner is absent, or has inherited it. The owner can define it again."
 		return rej

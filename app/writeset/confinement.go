@@ -3,12 +3,12 @@ package writeset
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"slices"
 
 	"weir/app/joint"
 	"weir/app/sysunits"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -19,7 +19,7 @@ import (
 )
 
 func confined(a author, action string) *tx.Reject {
-	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: code that %q owns cannot %s with "+
+	rej := tx.RejectSQL("42501", txt.Sprintf("permission denied: code that %q owns cannot %s with "+
 		"the privileges of another organisation", a.role, action))
 	rej.Hint = "It can change only the tables of its own organisation, and read only what its " +
 		"owner can. A SECURITY DEFINER routine has the privileges of its owner instead."
@@ -49,7 +49,7 @@ func (s *State) MayAct(action string) *tx.Reject {
 	if role == "" {
 		return nil
 	}
-	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied: %q can %s only directly in an "+
+	rej := tx.RejectSQL("42501", txt.Sprintf("permission denied: %q can %s only directly in an "+
 		"approved script, not in a routine", role, action))
 	rej.Hint = joint.HintPropose(role)
 	return rej
@@ -73,7 +73,7 @@ func (s *State) use(id uint32) *tx.Reject {
 		o.Relation != nil && o.Relation.System() || s.Observe != nil && o.Owner() == c.collective {
 		return nil
 	}
-	rej := tx.RejectSQL("42P17", fmt.Sprintf("a routine of %q cannot use %s, which is no part of "+
+	rej := tx.RejectSQL("42P17", txt.Sprintf("a routine of %q cannot use %s, which is no part of "+
 		"its agreed rules", c.collective, joint.Describe(s.Catalog(), o)))
 	rej.Hint = "Propose CREATE OR REPLACE of the routine, with the schema of that name."
 	return rej

@@ -1,11 +1,10 @@
 package writeset
 
 import (
-	"strconv"
-
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -115,7 +114,7 @@ func (s *State) refuseStale(p plan.Node) (rej *tx.Reject) {
 		scan, ok := n.(*plan.Scan)
 		if ok && rej == nil && s.relations[scan.Relation] != nil &&
 			s.Relation(scan.Relation).Def.Kind == catalog.Errors && s.X.Relations[scan.Relation] == nil {
-			rej = tx.RejectSQL("0A000", "cannot read "+strconv.Quote(s.Relation(scan.Relation).Def.Name)+
+			rej = tx.RejectSQL("0A000", "cannot read "+txt.Quote(s.Relation(scan.Relation).Def.Name)+
 				" in the transaction that creates it or adds columns to it")
 			rej.Hint = HintStale
 		}

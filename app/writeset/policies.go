@@ -1,11 +1,10 @@
 package writeset
 
 import (
-	"strconv"
-
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -43,7 +42,7 @@ func (s *State) Target(id uint32, p sql.Privilege) (*replicated.Relation, *tx.Re
 	rel, rej := s.TargetUnderPolicies(id, p)
 	if rej == nil && s.Restricting(id, s.Member.Role) != nil {
 		rej = tx.RejectSQL("0A000", "MERGE and bulk changes are not supported under the row-level "+
-			"security of "+strconv.Quote(rel.Def.Name))
+			"security of "+txt.Quote(rel.Def.Name))
 		rej.Hint = "Use INSERT, UPDATE or DELETE, with as many rows as fit into a transaction."
 	}
 	return rel, rej

@@ -3,7 +3,6 @@ package writeset
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"weir/app/auth"
@@ -15,6 +14,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -96,7 +96,7 @@ func (s *State) MayUse(id uint32, role string) *tx.Reject {
 
 // ReadOnlyLink rejects a change to a relation whose rows only imports may write.
 func ReadOnlyLink(def *catalog.Relation) *tx.Reject {
-	return tx.RejectSQL("42809", "cannot change "+strconv.Quote(def.Name)+
+	return tx.RejectSQL("42809", "cannot change "+txt.Quote(def.Name)+
 		": its rows and columns come from another network")
 }
 
@@ -144,7 +144,7 @@ func (s *State) Conceal(def *catalog.Relation, rej *tx.Reject) *tx.Reject {
 	}
 	out := *rej
 	if out.Detail = ""; strings.HasPrefix(rej.SQLState, "22") { // data errors can quote operands
-		out.Message = "an expression fails for a row of relation " + strconv.Quote(def.Name)
+		out.Message = "an expression fails for a row of relation " + txt.Quote(def.Name)
 		out.Hint = "Roles with SELECT on the relation see the full message."
 	}
 	return &out
@@ -199,7 +199,7 @@ func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
 // MayOwn returns a rejection unless the signer owns the relation.
 func (s *State) MayOwn(def *catalog.Relation) *tx.Reject {
 	if def.System() {
-		return tx.RejectSQL("42501", "permission denied: "+strconv.Quote(def.Name)+
+		return tx.RejectSQL("42501", "permission denied: "+txt.Quote(def.Name)+
 			" is a system table")
 	}
 	owns, err := s.Member.Owns(s.System(units.KindAuth), def.Owner)

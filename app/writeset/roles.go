@@ -1,11 +1,10 @@
 package writeset
 
 import (
-	"strconv"
-
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 )
 
@@ -29,7 +28,7 @@ func (s *State) checkNotGuest() *tx.Reject {
 		return nil
 	}
 	rej := tx.RejectSQL("42501", "permission denied to define objects as role "+
-		strconv.Quote(s.Member.Role))
+		txt.Quote(s.Member.Role))
 	rej.Hint = "After SET ROLE, that needs a key or a node of the role's own organisation."
 	return rej
 }

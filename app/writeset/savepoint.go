@@ -1,9 +1,8 @@
 package writeset
 
 import (
-	"strconv"
-
 	"weir/app/tx"
+	"weir/internal/txt"
 	"weir/stream/sql"
 )
 
@@ -36,5 +35,5 @@ func (s *State) Savepoint(st *sql.Savepoint, at int) (back int, rej *tx.Reject) 
 		s.saved = p
 		return p.at, nil
 	}
-	return -1, tx.RejectSQL("3B001", "savepoint "+strconv.Quote(st.Name)+" does not exist")
+	return -1, tx.RejectSQL("3B001", "savepoint "+txt.Quote(st.Name)+" does not exist")
 }

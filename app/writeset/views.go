@@ -3,13 +3,13 @@ package writeset
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"slices"
 
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/internal/bitset"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -43,7 +43,7 @@ func (s *State) passViews(p sql.Privilege, a Access) (role string, _ *tx.Reject)
 		}
 		if s.Restricting(v.ID, role) != nil {
 			rej := tx.RejectSQL("0A000",
-				fmt.Sprintf("writing through %q is not supported under its own policies", def.Name))
+				txt.Sprintf("writing through %q is not supported under its own policies", def.Name))
 			rej.Hint = "Put the policies on the table, or the condition in the view's query."
 			return "", rej
 		}
@@ -101,7 +101,7 @@ func (s *State) checkLender(view *catalog.Relation, owner string) *tx.Reject {
 		return nil
 	}
 	rej := tx.RejectSQL("42501",
-		fmt.Sprintf("nobody lends the privileges of %q to view %s", owner, view.Name))
+		txt.Sprintf("nobody lends the privileges of %q to view %s", owner, view.Name))
 	rej.Hint = "Its owner is absent, or is the network. Write to the table, or set security_invoker."
 	return rej
 }

@@ -6,11 +6,11 @@ import (
 	"encoding/binary"
 	"maps"
 	"slices"
-	"strconv"
 
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -200,7 +200,7 @@ func (s *State) AtEnd(def *catalog.Relation) *value.Error {
 		what, end = "minimum", def.Sequence.Min
 	}
 	return value.Errorf("2200H", "nextval: reached %s value of sequence %s (%d)", what,
-		strconv.Quote(def.Name), end)
+		txt.Quote(def.Name), end)
 }
 
 // LastValues returns the last value that the transaction has taken from each sequence, most recent
@@ -256,7 +256,7 @@ func (d draws) Last(id uint32) (int64, *value.Error) {
 	}
 	if !ok {
 		return 0, value.Errorf("55000", "currval of sequence %s is not yet defined in this session",
-			strconv.Quote(def.Name))
+			txt.Quote(def.Name))
 	}
 	return n, nil
 }
@@ -269,7 +269,7 @@ func (d draws) Set(id uint32, n int64, called bool) *value.Error {
 	}
 	if q := def.Sequence; n < q.Min || n > q.Max {
 		return value.Errorf("22003", "setval: value %d is out of bounds for sequence %s (%d..%d)", n,
-			strconv.Quote(def.Name), q.Min, q.Max)
+			txt.Quote(def.Name), q.Min, q.Max)
 	}
 	d.s.SetCounter(def, d.s.Counter(def).Set(n, called))
 	if d.s.Observe == nil { // a script that is only tried must leave nothing behind

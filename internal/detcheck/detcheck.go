@@ -114,7 +114,7 @@ func (c *checker) report(at token.Pos, w word, what string) {
 	if w == float && c.pass.Pkg.Path() == optimizer {
 		return
 	}
-	if w == superlinear && generatorOrTest(c.pass.Pkg.Path()) {
+	if (w == superlinear || w == tables) && generatorOrTest(c.pass.Pkg.Path()) {
 		return
 	}
 	if !c.waivers.cover(c.pass.Fset.Position(at), w) {

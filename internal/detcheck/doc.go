@@ -18,6 +18,7 @@
 //	pointer    addresses that are printed
 //	encoding   protobuf marshalling, whose bytes are not canonical
 //	signature  signature checks other than ZIP-215
+//	tables     quoting and case mapping by the toolchain's version of Unicode
 //
 // One more word, superlinear, is about routines on which chosen input takes more time than a block
 // is charged for: substring searches, hashes with fixed seeds, and package regexp.

@@ -7,22 +7,33 @@ import (
 	"strings"
 )
 
-// pointerVerb matches %p with any flags, width and argument index.
-var pointerVerb = regexp.MustCompile(`%[-+# 0-9.*\[\]]*p`)
+// These match %p and %q with any flags, width and argument index.
+var (
+	pointerVerb = regexp.MustCompile(`%[-+# 0-9.*\[\]]*p`)
+	quoteVerb   = regexp.MustCompile(`%[-+# 0-9.*\[\]]*q`)
+)
 
-// printed reports calls into package fmt with a constant format that has a %p.
+// printed reports formats that have a %p, and those of package fmt that may have a %q.
 func (c *checker) printed(n *ast.CallExpr) {
-	if !strings.HasPrefix(c.callee(n), "fmt.") {
+	callee := c.callee(n)
+	plain := strings.HasPrefix(callee, "fmt.")
+	if !plain && !strings.HasPrefix(callee, "weir/internal/txt.") {
 		return
 	}
-	for _, arg := range n.Args {
+	for i, arg := range n.Args {
 		v := c.pass.TypesInfo.Types[arg].Value
+		if v == nil && i == 0 && (callee == "fmt.Sprintf" || callee == "fmt.Errorf") {
+			c.report(arg.Pos(), tables, "a format that may have %q")
+		}
 		if v == nil || v.Kind() != constant.String {
 			continue
 		}
 		format := strings.ReplaceAll(constant.StringVal(v), "%%", "")
 		if pointerVerb.MatchString(format) {
 			c.report(arg.Pos(), pointer, "%p in a format")
+		}
+		if plain && quoteVerb.MatchString(format) {
+			c.report(arg.Pos(), tables, "%q in a format")
 		}
 	}
 }

@@ -54,6 +54,20 @@ var banned = map[string]word{
 	"(reflect.Value).Pointer":    pointer,
 	"(reflect.Value).UnsafeAddr": pointer,
 
+	"bytes.ToLower":       tables,
+	"bytes.ToUpper":       tables,
+	"strings.ToLower":     tables,
+	"strings.ToUpper":     tables,
+	"strconv.AppendQuote": tables,
+	"strconv.IsPrint":     tables,
+	"strconv.Quote":       tables,
+	"strconv.QuoteRune":   tables,
+	"unicode.IsDigit":     tables,
+	"unicode.IsLetter":    tables,
+	"unicode.IsPrint":     tables,
+	"unicode.ToLower":     tables,
+	"unicode.ToUpper":     tables,
+
 	"weir/stream/value.HashBytes":       superlinear,
 	"(*weir/stream/value.Vec).HashInto": superlinear,
 

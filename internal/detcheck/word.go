@@ -13,6 +13,7 @@ const (
 	pointer   word = "pointer"
 	encoding  word = "encoding"
 	signature word = "signature"
+	tables    word = "tables"
 
 	superlinear word = "superlinear"
 )
@@ -38,6 +39,8 @@ func (w word) advice() string {
 		return "use the canonical codec"
 	case signature:
 		return "verify with app/tx, by the rules of ZIP-215"
+	case tables:
+		return "use internal/txt"
 	case superlinear:
 		return "use internal/substr, stream/regex or a map, or bound the worst case"
 	default:

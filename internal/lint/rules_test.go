@@ -103,6 +103,7 @@ func judge(rules []rule, pkgs []pkg) (faults []string) {
 					p.path, own, r.allow))
 			case imp == "runtime" && p.path == "internal/invariant": // for the stack of a panic
 			case imp == "sync" && p.path == "stream/blob": // for a cache that affects no result
+			case p.path == "internal/txt" && strings.Contains(imp, "unicode"): // it fixes their version
 			case p.path == "stream/wasm" && slices.Contains(wasmEngine, imp):
 			case !isOwn && r.pure && !slices.Contains(pureStd, imp):
 				faults = append(faults, fmt.Sprintf("%s imports %s: pure packages take only %v",

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/internal/txt"
 	"weir/ledger/eventlog"
 	"weir/ledger/layout"
 	"weir/ledger/proof"
@@ -110,7 +111,7 @@ type differ struct {
 }
 
 func (d *differ) note(u Unit, format string, args ...any) {
-	d.found = append(d.found, Difference{Unit: u, Note: fmt.Sprintf(format, args...)})
+	d.found = append(d.found, Difference{Unit: u, Note: txt.Sprintf(format, args...)})
 }
 
 // unit compares a unit that both have, with different roots.

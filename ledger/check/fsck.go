@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	"weir/internal/txt"
 	"weir/ledger/layout"
 	"weir/ledger/store"
 	"weir/ledger/tree"
@@ -146,7 +147,7 @@ func (f *fsck) problem(height uint64, u Unit, key []byte, err error) error {
 // corrupt makes a problem.
 func (f *fsck) corrupt(height uint64, u Unit, key []byte, format string, args ...any) error {
 	return f.problem(height, u, key,
-		fmt.Errorf("%w: %s", layout.ErrCorrupt, fmt.Sprintf(format, args...)))
+		fmt.Errorf("%w: %s", layout.ErrCorrupt, txt.Sprintf(format, args...)))
 }
 
 func (f *fsck) progress(n uint64) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"weir/internal/txt"
 	"weir/ledger/refusal"
 )
 
@@ -108,7 +109,7 @@ func genesisValidator(raw json.RawMessage) (v Validator, err error) {
 	}
 	var kind, value, address string
 	if json.Unmarshal(key["type"], &kind) != nil || kind != ed25519JSON {
-		return bad("has a public key of type " + strconv.Quote(kind) + ", but only Ed25519 is supported")
+		return bad("has a public key of type " + txt.Quote(kind) + ", but only Ed25519 is supported")
 	}
 	if json.Unmarshal(key["value"], &value) != nil {
 		return bad("has no public key")

@@ -2,7 +2,8 @@ package comet
 
 import (
 	"encoding/hex"
-	"strings"
+
+	"weir/internal/txt"
 )
 
 // Limits on what is decoded.
@@ -30,7 +31,7 @@ const (
 type Hash [HashSize]byte
 
 // String returns the hash in upper-case hexadecimal, as CometBFT prints it.
-func (h Hash) String() string { return strings.ToUpper(hex.EncodeToString(h[:])) }
+func (h Hash) String() string { return txt.ToUpper(hex.EncodeToString(h[:])) }
 
 // Address is the first 20 bytes of the SHA-256 of a public key.
 type Address [AddressSize]byte

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/ledger/tree"
 )
 
@@ -39,7 +40,7 @@ const SizeMax = 3 + tree.Fanout*(tree.KeyMax+tree.ValueMax+2*binary.MaxVarintLen
 var ErrInvalid = errors.New("invalid page")
 
 func invalid(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", ErrInvalid, txt.Sprintf(format, args...))
 }
 
 // Append appends the canonical encoding of a hashed page, whose children must have their ids.

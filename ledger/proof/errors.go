@@ -3,6 +3,8 @@ package proof
 import (
 	"errors"
 	"fmt"
+
+	"weir/internal/txt"
 )
 
 // ErrInvalid is in the chain of every error of this package: the proof, or the question put to
@@ -10,7 +12,7 @@ import (
 var ErrInvalid = errors.New("invalid proof")
 
 func invalid(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", ErrInvalid, txt.Sprintf(format, args...))
 }
 
 // guard runs a verification; a panic in it is an invalid proof.

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"weir/internal/txt"
 )
 
 // Code says which rule refused. The numbers and names are stable.
@@ -68,7 +70,7 @@ func New(code Code, format string, args ...any) *Error {
 			args[i] = inner.Reason
 		}
 	}
-	return &Error{code, fmt.Sprintf(format, args...)}
+	return &Error{code, txt.Sprintf(format, args...)}
 }
 
 // CodeOf returns the code of the refusal in err's chain, or 0 when there is none.

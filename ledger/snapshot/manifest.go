@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"weir/internal/txt"
 	"weir/ledger/eventlog"
 	"weir/ledger/proof"
 )
@@ -34,7 +35,7 @@ var (
 )
 
 func invalid(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", ErrInvalid, txt.Sprintf(format, args...))
 }
 
 // Kind says what a part holds.

@@ -11,6 +11,8 @@ import (
 
 	"github.com/cockroachdb/pebble/vfs"
 	dbm "github.com/cosmos/cosmos-db"
+
+	"weir/internal/txt"
 )
 
 // Backend names a storage engine.
@@ -81,7 +83,7 @@ func Open(backend Backend, name, dir string, o Options) (*Store, error) {
 	case backend == BackendGoLevelDB:
 		db, err = openLevelDB(name, dir, o)
 	default:
-		err = fmt.Errorf("unknown storage backend %q", backend)
+		err = txt.Errorf("unknown storage backend %q", backend)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open store %s in %s: %w", name, dir, err)

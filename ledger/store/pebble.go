@@ -12,6 +12,8 @@ import (
 	"github.com/cockroachdb/pebble"
 	"github.com/cockroachdb/pebble/vfs"
 	dbm "github.com/cosmos/cosmos-db"
+
+	"weir/internal/txt"
 )
 
 // pebbleDB is the default backend: Pebble behind cosmos-db's DB, hardened against full and damaged
@@ -124,7 +126,7 @@ func (f failing) Fatalf(format string, args ...any) {
 			f.p.fail(err)
 		}
 	}
-	f.p.fail(fmt.Errorf(format, args...))
+	f.p.fail(txt.Errorf(format, args...))
 	//weir:goroutine waits for the disk; no answer depends on it
 	select {} // pebble is not made for going on here
 }

@@ -1,10 +1,10 @@
 package catalog
 
 import (
-	"fmt"
 	"slices"
 
 	"weir/internal/canon"
+	"weir/internal/txt"
 	"weir/stream/value"
 )
 
@@ -97,7 +97,7 @@ func (c *Catalog) refer(old, now *Relation) {
 // CheckNewIndex, or with SQLSTATE 54000 if there are too many foreign keys.
 func (c *Catalog) Constrain(r *Relation) (made []*Index, err error) {
 	if len(r.References) > MaxReferences {
-		return nil, &Error{SQLState: "54000", Message: fmt.Sprintf(
+		return nil, &Error{SQLState: "54000", Message: txt.Sprintf(
 			"table %q exceeds the protocol's limit of %d foreign keys", r.Name, MaxReferences)}
 	}
 	for i := range r.Uniques {

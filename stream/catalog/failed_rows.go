@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"weir/internal/txt"
 )
 
 // Options of materialized views.
@@ -154,21 +156,21 @@ func (f Failure) Message() string {
 		rows = "1 row that failed"
 	}
 	if f.Read.ID == f.View.ID {
-		return fmt.Sprintf("materialized view %q has left out %s", f.View.Name, rows)
+		return txt.Sprintf("materialized view %q has left out %s", f.View.Name, rows)
 	}
-	return fmt.Sprintf("materialized view %q reads %q, which has left out %s", f.Read.Name,
+	return txt.Sprintf("materialized view %q reads %q, which has left out %s", f.Read.Name,
 		f.View.Name, rows)
 }
 
 // Hint returns a hint that names the relation containing the failed rows. schema is the name of the
 // view's schema, or empty.
 func (f Failure) Hint(schema string) string {
-	name := strconv.Quote(f.View.Name + ErrorsSuffix)
+	name := txt.Quote(f.View.Name + ErrorsSuffix)
 	if schema != "" && schema != PublicName {
-		name = strconv.Quote(schema) + "." + name
+		name = txt.Quote(schema) + "." + name
 	}
 	if f.Strict != nil {
-		return fmt.Sprintf("See %s. %q has on_error = 'fail'.", name, f.Strict.Name)
+		return txt.Sprintf("See %s. %q has on_error = 'fail'.", name, f.Strict.Name)
 	}
 	return "See " + name + "."
 }

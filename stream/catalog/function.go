@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/internal/canon"
+	"weir/internal/txt"
 	"weir/stream/value"
 )
 
@@ -99,7 +100,7 @@ func (c *Catalog) CheckNewFunction(f *Function, replace bool) error {
 	if !replace && c.SameFunction(f) != nil {
 		return &Error{
 			SQLState: "42723",
-			Message:  fmt.Sprintf("function %q already exists with same argument types", f.Name),
+			Message:  txt.Sprintf("function %q already exists with same argument types", f.Name),
 		}
 	}
 	return nil

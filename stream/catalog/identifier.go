@@ -1,6 +1,10 @@
 package catalog
 
-import "strings"
+import (
+	"strings"
+
+	"weir/internal/txt"
+)
 
 // Dotted splits a name such as public."Trips" into its parts, following SQL's rules for
 // identifiers. It returns nil if text is not a valid name.
@@ -46,7 +50,7 @@ func identifier(text string) (name, rest string, ok bool) {
 		if end < 0 {
 			end = len(text)
 		}
-		return strings.ToLower(text[:end]), text[end:], end > 0
+		return txt.ToLower(text[:end]), text[end:], end > 0
 	}
 	var b strings.Builder
 	for rest = text[1:]; ; {

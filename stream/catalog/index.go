@@ -8,6 +8,7 @@ import (
 
 	"weir/internal/canon"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 )
 
 // The leaves of an index. Its id comes from the counter of relations.
@@ -70,7 +71,7 @@ func (c *Catalog) taken(name Name) error {
 	if c.byName[name] == nil && len(c.indexNames[name]) == 0 {
 		return nil
 	}
-	return &Error{SQLState: "42P07", Message: fmt.Sprintf("relation %q already exists", name.Name)}
+	return &Error{SQLState: "42P07", Message: txt.Sprintf("relation %q already exists", name.Name)}
 }
 
 // CheckNewIndex judges whether an index could be created: its name (42602, 42622, 42939, 42P07),
@@ -91,7 +92,7 @@ func (c *Catalog) CheckNewIndex(x *Index) error {
 	if len(c.Indexes(x.Of)) >= MaxIndexes {
 		return &Error{
 			SQLState: "54000",
-			Message: fmt.Sprintf("%q has as many indexes as a relation can have, %d",
+			Message: txt.Sprintf("%q has as many indexes as a relation can have, %d",
 				c.byID[x.Of].Name, MaxIndexes),
 			Hint: "Drop one first.",
 		}

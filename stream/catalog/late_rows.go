@@ -1,8 +1,8 @@
 package catalog
 
-import "fmt"
+import "weir/internal/txt"
 
 // LateRowsWarning returns what a proof says of a view that has Status.Late.
 func (r *Relation) LateRowsWarning() string {
-	return fmt.Sprintf("materialized view %q has left out rows that came late", r.Name)
+	return txt.Sprintf("materialized view %q has left out rows that came late", r.Name)
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"weir/internal/txt"
 )
 
 // The options of a linked stream or table, which name its source in the other networks.
@@ -143,6 +145,6 @@ func (m Imports) Warning(relation string) string {
 	if len(m.Problems) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%q may be incomplete or outdated: %s", relation,
+	return txt.Sprintf("%q may be incomplete or outdated: %s", relation,
 		strings.Join(m.Problems, "; "))
 }

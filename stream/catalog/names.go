@@ -3,6 +3,8 @@ package catalog
 import (
 	"fmt"
 	"strings"
+
+	"weir/internal/txt"
 )
 
 // Limits of names and shapes.
@@ -42,7 +44,7 @@ func CheckRelationName(name string) error {
 		name == "information_schema" {
 		return &Error{
 			SQLState: "42939",
-			Message:  fmt.Sprintf("the name %q is reserved", name),
+			Message:  txt.Sprintf("the name %q is reserved", name),
 			Hint:     "Names that begin with pg_ or weir_ belong to the system.",
 		}
 	}
@@ -58,7 +60,7 @@ func CheckColumnName(name string) error {
 	if strings.HasPrefix(name, SystemPrefix) {
 		return &Error{
 			SQLState: "42939",
-			Message:  fmt.Sprintf("the column name %q is reserved", name),
+			Message:  txt.Sprintf("the column name %q is reserved", name),
 			Hint:     "Column names that begin with weir_ belong to the system; use AS to rename.",
 		}
 	}
@@ -72,7 +74,7 @@ func checkName(what, name string) error {
 	case len(name) > MaxNameBytes:
 		return &Error{
 			SQLState: "42622",
-			Message: fmt.Sprintf("the %s name %q is longer than %d bytes", what, name,
+			Message: txt.Sprintf("the %s name %q is longer than %d bytes", what, name,
 				MaxNameBytes),
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"weir/internal/canon"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 )
 
 // LeafSchema is the kind of the single leaf that stores a schema. Schemas take their ids from the
@@ -116,10 +117,10 @@ func (c *Catalog) CheckSchemaName(name string) error {
 	_, taken := c.SchemaNamed(name)
 	switch {
 	case taken || name == "information_schema":
-		return &Error{SQLState: "42P06", Message: fmt.Sprintf("schema %q already exists", name)}
+		return &Error{SQLState: "42P06", Message: txt.Sprintf("schema %q already exists", name)}
 	case strings.HasPrefix(name, "pg_"):
 		return &Error{
-			SQLState: "42939", Message: fmt.Sprintf("unacceptable schema name %q", name),
+			SQLState: "42939", Message: txt.Sprintf("unacceptable schema name %q", name),
 			Hint: `The prefix "pg_" is reserved for system schemas.`,
 		}
 	}
@@ -202,7 +203,7 @@ func DecodeSchema(b []byte) (*Schema, error) {
 func (c *Catalog) loadSchemas(schemas []*Schema) error {
 	for _, s := range schemas {
 		if _, taken := c.SchemaNamed(s.Name); taken || c.schemas[s.ID] != nil || s.ID >= c.next {
-			return fmt.Errorf("catalog: schema %d (%q) contradicts the others", s.ID, s.Name)
+			return txt.Errorf("catalog: schema %d (%q) contradicts the others", s.ID, s.Name)
 		}
 		c.schemas[s.ID], c.schemaIDs[s.Name] = s, s.ID
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/stream/blob"
 )
 
@@ -188,7 +189,7 @@ func (c *Catalog) checkDerived(n, r *Relation) error {
 	if len(n.Name) > MaxNameBytes {
 		return &Error{
 			SQLState: "42622",
-			Message: fmt.Sprintf("the name %q, which belongs to %q, is longer than %d bytes",
+			Message: txt.Sprintf("the name %q, which belongs to %q, is longer than %d bytes",
 				n.Name, r.Name, MaxNameBytes),
 		}
 	}
@@ -273,7 +274,7 @@ func LoadSchemas(
 			continue
 		}
 		if c.byID[r.ID] != nil || c.byName[r.Named()] != nil || r.ID >= next || !c.hasSchema(r.Schema) {
-			return nil, fmt.Errorf("catalog: relation %d (%q) contradicts the others", r.ID, r.Name)
+			return nil, txt.Errorf("catalog: relation %d (%q) contradicts the others", r.ID, r.Name)
 		}
 		c.byID[r.ID], c.byName[r.Named()] = r, r
 		c.refer(nil, r)
@@ -421,14 +422,14 @@ func (c *Catalog) Drop(id uint32) ([]*Relation, error) {
 	if r.Of != 0 {
 		return nil, &Error{
 			SQLState: "42809",
-			Message: fmt.Sprintf("%q belongs to %q and lives as long as it", r.Name,
+			Message: txt.Sprintf("%q belongs to %q and lives as long as it", r.Name,
 				c.byID[r.Of].Name),
 		}
 	}
 	if deps := c.Users(id); len(deps) > 0 {
 		return nil, &Error{
 			SQLState: "2BP01",
-			Message: fmt.Sprintf("cannot drop %q because %s depends on it", r.Name,
+			Message: txt.Sprintf("cannot drop %q because %s depends on it", r.Name,
 				c.Describe(deps[len(deps)-1])),
 			Hint: "Drop the dependents first.",
 		}
@@ -436,7 +437,7 @@ func (c *Catalog) Drop(id uint32) ([]*Relation, error) {
 	if deps := c.Next().Users(id); len(deps) > 0 {
 		return nil, &Error{
 			SQLState: "2BP01",
-			Message: fmt.Sprintf("cannot drop %q because the next definition of %s depends on it",
+			Message: txt.Sprintf("cannot drop %q because the next definition of %s depends on it",
 				r.Name, c.Describe(deps[len(deps)-1])),
 			Hint: "Drop the dependents first.",
 		}

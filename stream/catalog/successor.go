@@ -1,11 +1,11 @@
 package catalog
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
 	"weir/internal/invariant"
+	"weir/internal/txt"
 )
 
 // When the query of a view is replaced, the view continues to serve reads with its old query while
@@ -261,7 +261,7 @@ func (c *Catalog) checkSuccessors() error {
 	for _, s := range c.allSuccessors() {
 		n := promoted(s)
 		if r := c.byID[n.ID]; r == nil || r.Named() != n.Named() || n.Kind != r.Kind || n.Of != r.Of {
-			return fmt.Errorf("catalog: successor %d (%q) succeeds no view", n.ID, s.Name)
+			return txt.Errorf("catalog: successor %d (%q) succeeds no view", n.ID, s.Name)
 		}
 	}
 	return nil

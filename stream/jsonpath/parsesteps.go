@@ -1,8 +1,7 @@
 package jsonpath
 
 import (
-	"strings"
-
+	"weir/internal/txt"
 	"weir/stream/value"
 )
 
@@ -133,7 +132,7 @@ func (p *parser) dot() (*node, *value.Error) {
 	if !p.symbol("(") {
 		return &node{kind: kMember, name: t.text}, nil
 	}
-	name := strings.ToLower(t.text)
+	name := txt.ToLower(t.text)
 	if name == "datetime" {
 		return p.datetime()
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/internal/txt"
 	"weir/stream/batch"
 	"weir/stream/blob"
 	"weir/stream/catalog"
@@ -112,7 +113,7 @@ func (g *Graph) add(id uint32, src Source, seen map[uint32]bool) error {
 	}
 	g.Relations = append(g.Relations, def)
 	if def.Kind == catalog.Rejected || def.Kind == catalog.Errors {
-		return &Error{SQLState: "0A000", Message: fmt.Sprintf(
+		return &Error{SQLState: "0A000", Message: txt.Sprintf(
 			"lineage is not supported for views over rejected or failed rows, such as %q", def.Name)}
 	}
 	if def.Kind != catalog.View {
@@ -120,10 +121,10 @@ func (g *Graph) add(id uint32, src Source, seen map[uint32]bool) error {
 	}
 	p, err := plan.Decode(def.Plan)
 	if err != nil {
-		return fmt.Errorf("the plan of view %q: %w", def.Name, err)
+		return txt.Errorf("the plan of view %q: %w", def.Name, err)
 	}
 	if what := unsupported(p, true); what != "" {
-		return &Error{SQLState: "0A000", Message: fmt.Sprintf(
+		return &Error{SQLState: "0A000", Message: txt.Sprintf(
 			"lineage is not supported for %s, which view %q uses", what, def.Name)}
 	}
 	for _, in := range plan.Inputs(p) {
@@ -245,7 +246,7 @@ func (t *tracer) countPair(a, b int64) {
 }
 
 func tooManyRows(at *catalog.Relation) error {
-	return &Error{"54000", fmt.Sprintf(
+	return &Error{"54000", txt.Sprintf(
 		"tracing the rows exceeds the lineage limit of %d input rows at %q", MaxRead, at.Name,
 	), narrowHint}
 }
@@ -278,7 +279,7 @@ func (t *tracer) explain(v View) {
 		found, ok = t.recompute(v, conds, want)
 	}
 	if !ok && t.err == nil {
-		t.err = &Error{SQLState: StateDiffers, Message: fmt.Sprintf(
+		t.err = &Error{SQLState: StateDiffers, Message: txt.Sprintf(
 			"a row of view %q cannot be recomputed from the stored rows of its inputs", v.Def.Name)}
 	}
 	if t.err != nil {

@@ -3,6 +3,7 @@ package lineage
 import (
 	"fmt"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/oracle"
@@ -41,10 +42,10 @@ func Ask(query plan.Node, src Source) (*Question, error) {
 		return nil, err
 	}
 	if def.Kind != catalog.View {
-		return nil, notAView(fmt.Sprintf("%q is not a materialized view, so it has no lineage", def.Name))
+		return nil, notAView(txt.Sprintf("%q is not a materialized view, so it has no lineage", def.Name))
 	}
 	if def.Version != scan.Version {
-		return nil, &Error{SQLState: "55000", Message: fmt.Sprintf("view %q is being replaced", def.Name)}
+		return nil, &Error{SQLState: "55000", Message: txt.Sprintf("view %q is being replaced", def.Name)}
 	}
 	q := &Question{View: def, Plan: widen(def, scan, chain[1:])}
 	if sorted {
@@ -133,7 +134,7 @@ func (q *Question) Rows(result [][]value.Datum, src Source) (out []oracle.Row, e
 			return nil, err
 		}
 		if out[len(out)-1].Weight == 0 {
-			return nil, &Error{SQLState: StateDiffers, Message: fmt.Sprintf(
+			return nil, &Error{SQLState: StateDiffers, Message: txt.Sprintf(
 				"a selected row of view %q is not among its stored rows", q.View.Name)}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/stream/value"
 )
 
@@ -123,7 +124,7 @@ func (m *machine) raise(in *Instruction) *value.Error {
 		case texts[i].IsNull():
 			return value.Errorf("22004", "RAISE statement option cannot be null")
 		case level != Failure && (*to != "" || slices.Contains(options[:i], name)):
-			return value.Errorf("42601", "RAISE option already specified: %s", strings.ToUpper(name))
+			return value.Errorf("42601", "RAISE option already specified: %s", txt.ToUpper(name))
 		default:
 			*to = texts[i].S
 		}

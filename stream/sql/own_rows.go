@@ -1,9 +1,9 @@
 package sql
 
 import (
-	"fmt"
 	"slices"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -35,7 +35,7 @@ const OwnRowsHint = "Run the DELETE before the INSERT, or commit the rows first.
 
 // Message describes the refusal of a DELETE that would miss the rows. Its SQLSTATE is 0A000.
 func (o OwnRows) Message(cat *catalog.Catalog) string {
-	return fmt.Sprintf("DELETE cannot see the rows that this transaction has added to stream %q",
+	return txt.Sprintf("DELETE cannot see the rows that this transaction has added to stream %q",
 		cat.ByID(o.Stream).Name)
 }
 
@@ -92,7 +92,7 @@ const OwnWritesHint = "Streams and materialized views change at COMMIT. Read the
 
 // OwnWritesMessage describes the refusal to read a result of Outdated. Its SQLSTATE is 0A000.
 func OwnWritesMessage(r *catalog.Relation) string {
-	return fmt.Sprintf("cannot read %q, because it does not show the changes of this transaction yet",
+	return txt.Sprintf("cannot read %q, because it does not show the changes of this transaction yet",
 		r.Name)
 }
 

@@ -3,6 +3,8 @@ package texttype
 import (
 	"strconv"
 	"strings"
+
+	"weir/internal/txt"
 )
 
 // network normalises an inet or, if cidr is set, a cidr. A cidr must have no bits set after its
@@ -207,7 +209,7 @@ func hasHostBits(address []byte, prefix int) bool {
 
 // macAddress normalises a macaddr, given as twelve hexadecimal digits in groups or as six numbers.
 func macAddress(text string) (string, bool) {
-	text = strings.ToLower(strings.TrimSpace(text))
+	text = txt.ToLower(strings.TrimSpace(text))
 	var digits string
 	for _, separator := range []string{":", "-", "."} {
 		//weir:superlinear each separator is one byte

@@ -1,6 +1,6 @@
 package value
 
-import "fmt"
+import "weir/internal/txt"
 
 // Error is a scalar error: what PostgreSQL would raise for one value. In a view it is data (the
 // row moves to the error relation), in a statement it rejects. Msg enters hashed bytes only if
@@ -41,7 +41,7 @@ func (e *Error) Error() string { return e.Msg + " (SQLSTATE " + e.SQLState + ")"
 
 // Errorf makes an Error.
 func Errorf(sqlState, format string, args ...any) *Error {
-	return &Error{SQLState: sqlState, Msg: fmt.Sprintf(format, args...)}
+	return &Error{SQLState: sqlState, Msg: txt.Sprintf(format, args...)}
 }
 
 // SQLSTATEs that values, expressions and encodings raise.

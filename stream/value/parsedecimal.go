@@ -1,6 +1,10 @@
 package value
 
-import "strings"
+import (
+	"strings"
+
+	"weir/internal/txt"
+)
 
 // trimSpace cuts the white space that PostgreSQL's input functions skip.
 func trimSpace(s string) string { return strings.Trim(s, " \t\n\v\f\r") }
@@ -22,7 +26,7 @@ func ParseDecimal(text string) (Decimal, *Error) {
 	if s != "" && (s[0] == '-' || s[0] == '+') {
 		neg, s = s[0] == '-', s[1:]
 	}
-	switch strings.ToLower(s) {
+	switch txt.ToLower(s) {
 	case "nan", "infinity", "inf":
 		return Decimal{}, Errorf(StateUnsupported, "numeric %s is not supported", s)
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"weir/internal/txt"
 	"weir/stream/engine"
 	"weir/stream/plan"
 )
@@ -37,7 +38,7 @@ func (p *profile) add(n plan.Node) *nodeProfile {
 		return np
 	}
 	np := &nodeProfile{}
-	np.Operator = strings.ToLower(strings.TrimPrefix(fmt.Sprintf("%T", n), "*plan."))
+	np.Operator = txt.ToLower(strings.TrimPrefix(fmt.Sprintf("%T", n), "*plan."))
 	if scan, ok := n.(*plan.Scan); ok {
 		np.Operator, np.Relation = "source", scan.Relation
 	}

@@ -1,6 +1,6 @@
 package zone
 
-import "strings"
+import "weir/internal/txt"
 
 // dynamic maps the abbreviations whose offset has changed to their zones. With those of zones.bin,
 // they are the file timezonesets/Default of PostgreSQL 15.
@@ -29,7 +29,7 @@ var abbreviated = func() map[string]*Zone {
 	all := make(map[string]*Zone, len(dynamic))
 	//weir:unordered it fills a map
 	for short, name := range dynamic {
-		all[short] = Find(name).labelled(strings.ToUpper(short))
+		all[short] = Find(name).labelled(txt.ToUpper(short))
 	}
 	return all
 }()

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"weir/internal/txt"
 	"weir/stream/model"
 )
 
@@ -82,7 +83,7 @@ func Defaults(kind Kind, features []string) Options {
 
 func (o *Options) validate() error {
 	if o.Kind != Linear && o.Kind != Logistic && o.Kind != KMeans && o.Kind != BoostedTrees {
-		return fmt.Errorf("%w: unknown kind %q", ErrOptions, o.Kind)
+		return txt.Errorf("%w: unknown kind %q", ErrOptions, o.Kind)
 	}
 	for _, r := range []struct {
 		name               string

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/substr"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -59,7 +59,7 @@ func (b *binder) moveEnum(object ast.Node, schema, name string) (statement.State
 
 // alterTypeTag returns the command tag of a statement that ALTER TYPE and ALTER DOMAIN share.
 func (b *binder) alterTypeTag() string {
-	if strings.HasPrefix(strings.ToUpper(b.raw.Canonical), "ALTER DOMAIN") {
+	if strings.HasPrefix(txt.ToUpper(b.raw.Canonical), "ALTER DOMAIN") {
 		return "ALTER DOMAIN"
 	}
 	return "ALTER TYPE"
@@ -223,7 +223,7 @@ func (l *relabeling) relation(r *catalog.Relation) *statement.Alter {
 	}
 	for _, t := range r.Triggers() {
 		if (t.Uses != nil || l.inColumns(r)) && l.inText(t.When) {
-			l.refuse("may have the label in trigger "+strconv.Quote(t.Name), hintDropUser)
+			l.refuse("may have the label in trigger "+txt.Quote(t.Name), hintDropUser)
 		}
 	}
 	security := r.RowSecurity()
@@ -232,7 +232,7 @@ func (l *relabeling) relation(r *catalog.Relation) *statement.Alter {
 		p.Using, p.Check = l.code(p.Using), l.code(p.Check)
 		for _, q := range p.Queries() {
 			if l.named(q.Options) && l.inText(q.SQL) {
-				l.refuse("has the label in policy "+strconv.Quote(p.Name), hintDropUser)
+				l.refuse("has the label in policy "+txt.Quote(p.Name), hintDropUser)
 			}
 		}
 	}
@@ -324,7 +324,7 @@ func (l *relabeling) checkNoOldLabel(e expr.Expr) {
 		values = value.ArrayElems(c.D)
 	}
 	if slices.ContainsFunc(values, func(d value.Datum) bool { return d.S == l.from }) {
-		l.refuse("uses both the type and the text "+strconv.Quote(l.from), hintDropUser)
+		l.refuse("uses both the type and the text "+txt.Quote(l.from), hintDropUser)
 	}
 }
 
@@ -418,7 +418,7 @@ func (l *relabeling) expressions(r *catalog.Relation) {
 	r.Uniques = slices.Clone(r.Uniques)
 	for i, c := range r.Columns {
 		if c.Computed && mentions(l.b.storedExpr(c.Default), l.enum) {
-			l.refuse("uses the type in the generated column "+strconv.Quote(c.Name), hintDropUser)
+			l.refuse("uses the type in the generated column "+txt.Quote(c.Name), hintDropUser)
 		}
 		r.Columns[i].Default = l.code(c.Default)
 	}

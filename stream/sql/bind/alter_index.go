@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
@@ -24,8 +24,8 @@ func (c *alteration) rebindIndexes(col int) error {
 			if err := c.rebindKey(&keys[k]); err != nil {
 				e := c.b.asError(err)
 				e.Position = 0
-				e.Detail = "The index " + strconv.Quote(u.Name) + " reads the column " +
-					strconv.Quote(c.next.Columns[col].Name) + "."
+				e.Detail = "The index " + txt.Quote(u.Name) + " reads the column " +
+					txt.Quote(c.next.Columns[col].Name) + "."
 				return e
 			}
 		}

@@ -3,10 +3,10 @@ package bind
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
@@ -17,7 +17,7 @@ func (b *binder) plainViewOptions(r *catalog.Relation, list *ast.NodeList, reset
 	for _, n := range Items(list) {
 		d := n.(*ast.DefElem)
 		if d.Defname == catalog.OptionCheck {
-			option := strings.ToLower(optionText(d))
+			option := txt.ToLower(optionText(d))
 			if reset {
 				option = ""
 			} else if option != "local" && option != "cascaded" {

@@ -1,12 +1,12 @@
 package bind
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/parse"
@@ -136,7 +136,7 @@ func (b *binder) dropPolicy(s *ast.DropStmt) (statement.Statement, error) {
 			p.Policies = slices.Delete(p.Policies, i, i+1)
 		} else if s.MissingOk {
 			b.notice("00000",
-				fmt.Sprintf("policy %q for relation %q does not exist, skipping", name, n.RelName), "")
+				txt.Sprintf("policy %q for relation %q does not exist, skipping", name, n.RelName), "")
 			return nil
 		}
 		return err

@@ -2,12 +2,12 @@ package bind
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/cost"
@@ -190,7 +190,7 @@ func (b *binder) enterSubquery(c *exprContext) (leave func()) {
 // errorf returns an error with the given SQLSTATE at a byte offset of the statement text. Offset 0
 // means that the error has no position.
 func (b *binder) errorf(at int, state, format string, args ...any) *parse.Error {
-	e := &parse.Error{SQLState: state, Message: fmt.Sprintf(format, args...)}
+	e := &parse.Error{SQLState: state, Message: txt.Sprintf(format, args...)}
 	if at > 0 {
 		e.Position = b.position(at)
 	}

@@ -3,6 +3,7 @@ package bind
 import (
 	"strings"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -51,7 +52,7 @@ func (b *binder) correctMeridiem(c *expr.Call) {
 		return
 	}
 	format, constant := c.Args[1].(expr.Const)
-	words := strings.ReplaceAll(strings.ToUpper(format.D.S), "HH24", "")
+	words := strings.ReplaceAll(txt.ToUpper(format.D.S), "HH24", "")
 	has := func(word string) bool { return strings.Contains(words, word) }
 	if !constant || has("AM") || has("PM") || has(".M.") || has("HH") {
 		c.Fn = fn.CheckedVariant + toChar

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -56,7 +57,7 @@ func (b *binder) mayExtend(id string, args []expr.Expr) bool {
 	case strings.HasPrefix(name, "jsonb_path_"):
 		// Only the variant is exact. A backslash can spell any character.
 		if b.rules.WideNumerics() || strings.Contains(c.D.S, `\`) ||
-			strings.Contains(strings.ToLower(c.D.S), "datetime") {
+			strings.Contains(txt.ToLower(c.D.S), "datetime") {
 			return true
 		}
 	}

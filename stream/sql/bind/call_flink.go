@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
@@ -45,7 +46,7 @@ func (b *binder) flinkCall(
 	f *ast.FuncCall, name string, c *exprContext,
 ) (scalar, error) {
 	at, list := f.Location(), Items(f.Args)
-	if err := b.needsFlink(at, strings.ToUpper(name)); err != nil {
+	if err := b.needsFlink(at, txt.ToUpper(name)); err != nil {
 		return scalar{}, err
 	}
 	switch window, _, _ := strings.Cut(name, "_"); {

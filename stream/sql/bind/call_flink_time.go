@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/stream/expr"
 	"weir/stream/fn/flink"
 	"weir/stream/value"
@@ -21,7 +22,7 @@ func (x *flinkExpansion) point(s scalar) scalar {
 		return x.cast(s, value.Timestamp)
 	}
 	return x.keep(s, x.b.errorf(s.at, value.StateUndefined,
-		"%s needs a timestamp or a date, not %s", strings.ToUpper(x.name), s.typ()))
+		"%s needs a timestamp or a date, not %s", txt.ToUpper(x.name), s.typ()))
 }
 
 // local converts a point in time to a timestamp in the session's time zone.
@@ -32,9 +33,9 @@ func (x *flinkExpansion) local(s scalar) scalar {
 // unit reads the name of a time unit.
 func (x *flinkExpansion) unit(s scalar) string {
 	c, _ := s.expr.(expr.Const)
-	unit := strings.ToLower(c.D.S)
+	unit := txt.ToLower(c.D.S)
 	if months, micros := flink.UnitSize(unit); months == 0 && micros == 0 {
-		x.keep(s, x.b.unsupported(x.at, "this time unit of "+strings.ToUpper(x.name)+" is",
+		x.keep(s, x.b.unsupported(x.at, "this time unit of "+txt.ToUpper(x.name)+" is",
 			"Use SECOND, MINUTE, HOUR, DAY, WEEK, MONTH, QUARTER or YEAR."))
 	}
 	return unit
@@ -198,5 +199,5 @@ func (b *binder) groupWindowCall(
 		}
 	}
 	return s, b.errorf(f.Location(), stateGrouping,
-		"%s needs GROUP BY %s with the same arguments", strings.ToUpper(name), strings.ToUpper(window))
+		"%s needs GROUP BY %s with the same arguments", txt.ToUpper(name), txt.ToUpper(window))
 }

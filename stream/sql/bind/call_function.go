@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -152,10 +153,10 @@ func (b *binder) scalarCall(f *ast.FuncCall, name string, c *exprContext) (scala
 		fallthrough
 	case "hop", "cumulate", "session":
 		return scalar{}, b.errorf(at, stateWrongObject,
-			"%s is a table function and can only be used in FROM", strings.ToUpper(name))
+			"%s is a table function and can only be used in FROM", txt.ToUpper(name))
 	case "hop_start", "hop_end", "session_start", "session_end":
-		window, _, _ := strings.Cut(strings.ToUpper(name), "_")
-		return scalar{}, b.unsupported(at, strings.ToUpper(name)+" is",
+		window, _, _ := strings.Cut(txt.ToUpper(name), "_")
+		return scalar{}, b.unsupported(at, txt.ToUpper(name)+" is",
 			"Use "+window+" in FROM, which adds the columns window_start and window_end.")
 	}
 	return b.overloadedCall(f, name, c)
@@ -318,7 +319,7 @@ func (b *binder) atTimeZone(f *ast.FuncCall, c *exprContext) (scalar, error) {
 		return b.apply(f.Location(), "timezone", args...)
 	}
 	zone, ok := args[0].expr.(expr.Const)
-	name := strings.ToUpper(zone.D.S)
+	name := txt.ToUpper(zone.D.S)
 	s, err := b.zoneOperand(args[1])
 	if err != nil {
 		return scalar{}, err

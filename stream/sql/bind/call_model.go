@@ -1,13 +1,13 @@
 package bind
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -88,7 +88,7 @@ func (b *binder) readyModel(n ast.Node) (*namedModel, error) {
 	if !m.Ready() {
 		e := b.errorf(at, "55000", "model %q is still being trained", name)
 		if e.Hint = "SELECT * FROM weir_models shows the progress."; !m.Training() {
-			e.Message, e.Detail = fmt.Sprintf("the training of model %q has failed", name), m.Failure
+			e.Message, e.Detail = txt.Sprintf("the training of model %q has failed", name), m.Failure
 			e.Hint = "Train it again with CREATE OR REPLACE MODEL."
 		}
 		return nil, e

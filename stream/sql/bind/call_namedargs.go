@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -125,10 +126,10 @@ func (b *binder) positional(f *ast.FuncCall, name string) (*ast.NodeList, error)
 	if f.Args == nil || !slices.ContainsFunc(f.Args.Items, isNamed) {
 		return f.Args, nil
 	}
-	params := b.builtinParameters(strings.ToLower(name))
+	params := b.builtinParameters(txt.ToLower(name))
 	ok := params != nil
 	if user := b.namesUserParameters(f); user || !ok && !b.rules.Has(legacy.NamedArgumentsRejected) {
-		if params, ok = laterParameters[strings.ToLower(name)]; user || !ok {
+		if params, ok = laterParameters[txt.ToLower(name)]; user || !ok {
 			in, schema := b.catalog, ""
 			if !b.rules.Has(legacy.OverloadsResolvedByKind) {
 				in, schema, _ = b.calledIn(f)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -311,7 +312,7 @@ func (b *binder) checkKeyTypes(r, parent *catalog.Relation, f *catalog.Reference
 	}
 	x, y := r.Columns[f.Columns[i]], parent.Columns[f.To[i]]
 	e := b.errorf(at, stateMismatch, "foreign key constraint %q cannot be implemented", f.Name)
-	e.Detail = "Key columns " + strconv.Quote(x.Name) + " and " + strconv.Quote(y.Name) +
+	e.Detail = "Key columns " + txt.Quote(x.Name) + " and " + txt.Quote(y.Name) +
 		" are of incompatible types: " + x.Type.String() + " and " + y.Type.String() + "."
 	return e
 }

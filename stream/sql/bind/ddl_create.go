@@ -3,10 +3,10 @@ package bind
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -156,7 +156,7 @@ func (b *binder) boolOption(d *ast.DefElem) (bool, error) {
 	case *ast.Boolean:
 		return v.BoolVal, nil
 	case *ast.String:
-		switch strings.ToLower(v.SVal) {
+		switch txt.ToLower(v.SVal) {
 		case "true", "on":
 			return true, nil
 		case "false", "off":

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -195,7 +196,7 @@ func (b *binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 				continue
 			}
 			if table || !b.rules.Supports(feature.FunctionKinds) || !marksAggregate(d) {
-				what := strings.ToUpper(d.Defname) + " of a function is"
+				what := txt.ToUpper(d.Defname) + " of a function is"
 				return "", nil, b.unsupported(at, what, "Leave out the clause, or use LANGUAGE plpgsql.")
 			}
 			aggregate = true
@@ -207,7 +208,7 @@ func (b *binder) functionOptions(s *ast.CreateFunctionStmt, f *catalog.Function)
 	if language == "" && s.SQLBody == nil {
 		return "", nil, b.errorf(at, "42P13", "no language specified")
 	}
-	if language != "" && strings.ToLower(language) != "sql" && !b.isWasm(language) {
+	if language != "" && txt.ToLower(language) != "sql" && !b.isWasm(language) {
 		return "", nil, b.noLanguage(language)
 	}
 	return language, as, nil

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -130,7 +131,7 @@ func (b *binder) checkIndexKind(s *ast.IndexStmt) error {
 	case s.Unique && !b.rules.Supports(feature.Constraints):
 		return b.unsupported(at, "a unique index is", "The primary key of a table is unique.")
 	case s.AccessMethod != "" && s.AccessMethod != "btree":
-		return b.unsupported(at, "access method "+strconv.Quote(s.AccessMethod)+" is",
+		return b.unsupported(at, "access method "+txt.Quote(s.AccessMethod)+" is",
 			"Every index is a btree, also of an expression. To search arrays, jsonb or words, index a "+
 				"materialized view of their elements.")
 	case !parse.IsNil(s.WhereClause) && !b.rules.Supports(feature.IndexClauses):

@@ -2,11 +2,11 @@ package bind
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -120,7 +120,7 @@ func (b *binder) checkExclusion(r *catalog.Relation, u *catalog.Unique, at int) 
 			`operator &&(anyrange,anyrange) is not a member of operator family "range_ops"`)
 		e.Detail = "The exclusion operator must be related to the index operator class for the " +
 			"constraint."
-		e.Hint = "Write EXCLUDE USING gist instead of " + strconv.Quote(x.Method) + "."
+		e.Hint = "Write EXCLUDE USING gist instead of " + txt.Quote(x.Method) + "."
 		return e
 	}
 	return nil

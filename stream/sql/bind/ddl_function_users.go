@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/statement"
@@ -136,7 +136,7 @@ func (b *binder) dropOtherUsers(
 		switch name := b.dependent(r); {
 		case gone[r.ID] != nil:
 		case indexCalling(r, all...) != nil:
-			return reject("index "+strconv.Quote(indexCalling(r, all...).Name), r.Owner,
+			return reject("index "+txt.Quote(indexCalling(r, all...).Name), r.Owner,
 				"Drop the index first.")
 		case r.Kind != catalog.View && r.Kind != catalog.PlainView:
 			return reject(name, r.Owner, "Drop the default, generated column or check that calls it first.")

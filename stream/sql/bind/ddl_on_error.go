@@ -1,10 +1,9 @@
 package bind
 
 import (
-	"strings"
-
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -17,7 +16,7 @@ func (b *binder) onError(r *catalog.Relation, d *ast.DefElem) error {
 		text = LastPart(word.Names)
 	}
 	skips := b.rules.Supports(feature.BacklogOptions)
-	switch text = strings.ToLower(text); {
+	switch text = txt.ToLower(text); {
 	case text == catalog.OnErrorWarn && b.rules.Has(legacy.FailedRowsOnlyWarn): // the default
 		r.Options = r.Options.With(catalog.OptionOnError, "")
 	case text == catalog.OnErrorWarn, text == catalog.OnErrorFail,

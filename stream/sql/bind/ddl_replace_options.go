@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -96,7 +97,7 @@ func (b *binder) keepSettings(old, r *catalog.Relation, given map[string]bool) {
 		}
 		to := settings.Get(name)
 		if name == value.TimeZone && b.opts.Settings.Get(name) != to {
-			b.notice("00000", "materialized view "+strconv.Quote(r.Name)+" keeps its time zone "+to,
+			b.notice("00000", "materialized view "+txt.Quote(r.Name)+" keeps its time zone "+to,
 				"WITH (timezone = ...) changes it.")
 		}
 		_, _ = b.opts.Settings.Set(name, to) // it was valid when it was stored

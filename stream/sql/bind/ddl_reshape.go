@@ -2,8 +2,8 @@ package bind
 
 import (
 	"slices"
-	"strconv"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -84,7 +84,7 @@ func (b *binder) reshapeIndexes(old, r *catalog.Relation, same []int, at int) er
 	for _, x := range b.catalog.Indexes(old.ID) {
 		moved := x.Moved(r.Places(old, true))
 		if moved == nil {
-			b.notice("00000", "index "+strconv.Quote(x.Name)+" is dropped with its column", "")
+			b.notice("00000", "index "+txt.Quote(x.Name)+" is dropped with its column", "")
 			continue
 		}
 		if err := b.checkUniqueIndex(moved, r, at); err != nil {

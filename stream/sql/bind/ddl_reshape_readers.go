@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -22,7 +23,7 @@ type misfit struct {
 func (b *binder) misfitError(view *catalog.Relation, m misfit, user string) error {
 	what := "change the key of"
 	if m.column != "" {
-		what = fmt.Sprintf("drop or retype column %q of", m.column)
+		what = txt.Sprintf("drop or retype column %q of", m.column)
 	}
 	e := b.errorf(0, stateDependents, "cannot %s materialized view %q because %s depends on it", what,
 		view.Name, user)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -96,7 +97,7 @@ func bytesOf(s string) (uint64, bool) {
 		return 0, false
 	}
 	shift := 0
-	switch strings.ToLower(strings.TrimSpace(s[digits:])) {
+	switch txt.ToLower(strings.TrimSpace(s[digits:])) {
 	case "", "b", "bytes":
 	case "kb":
 		shift = 10

@@ -8,6 +8,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -287,7 +288,7 @@ func (c *alteration) checkStorage(cmd *ast.AlterTableCmd) error {
 		ast.AT_SetCompression: {"default", "pglz", "lz4"},
 	}[cmd.Subtype]
 	if to, ok := cmd.Def.(*ast.String); ok && words != nil &&
-		!slices.Contains(words, strings.ToLower(to.SVal)) {
+		!slices.Contains(words, txt.ToLower(to.SVal)) {
 		return c.b.errorf(c.at, stateBadParameter, "invalid storage type or compression method %q",
 			to.SVal)
 	}

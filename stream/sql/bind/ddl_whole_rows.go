@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -71,7 +71,7 @@ func (b *binder) wholeRowParts(r *catalog.Relation, fields int) (names []string)
 		if slices.ContainsFunc(codes, func(code []byte) bool {
 			return len(code) > 0 && hasRow(b.storedExpr(code), whole)
 		}) {
-			names = append(names, kind+" "+strconv.Quote(name))
+			names = append(names, kind+" "+txt.Quote(name))
 		}
 	}
 	for _, k := range r.Checks {

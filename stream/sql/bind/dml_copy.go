@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -156,7 +157,7 @@ func (b *binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
 		if !ok {
 			continue
 		}
-		name := strings.ToLower(d.Defname)
+		name := txt.ToLower(d.Defname)
 		if _, twice := given[name]; twice {
 			return b.errorf(b.raw.Offset, stateSyntax, "conflicting or redundant options")
 		}
@@ -199,7 +200,7 @@ func (b *binder) copyOptions(s *ast.CopyStmt, out *statement.Copy) error {
 
 // copyHeader binds the option HEADER.
 func (b *binder) copyHeader(s *ast.CopyStmt, text string, out *statement.Copy) error {
-	switch strings.ToLower(text) {
+	switch txt.ToLower(text) {
 	case "true", "on", "1":
 		out.Header = true
 	case "false", "off", "0":

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/sql/parse"
@@ -48,10 +49,10 @@ func (b *binder) copyQuotes(s *ast.CopyStmt, given map[string]string, out *state
 func (b *binder) copyForcedColumns(s *ast.CopyStmt, out *statement.Copy) error {
 	for _, n := range Items(s.Options) {
 		d, ok := n.(*ast.DefElem)
-		if !ok || !strings.HasPrefix(strings.ToLower(d.Defname), "force_") {
+		if !ok || !strings.HasPrefix(txt.ToLower(d.Defname), "force_") {
 			continue
 		}
-		option := strings.ToUpper(d.Defname)
+		option := txt.ToUpper(d.Defname)
 		if _, all := d.Arg.(*ast.A_Star); all && option == "FORCE_QUOTE" {
 			out.ForceQuoteAll = true
 			continue

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -301,7 +302,7 @@ func (b *binder) test(arg ast.Node, name string, at int, c *exprContext) (scalar
 // applyTest applies a test such as IS NULL or IS TRUE to a bound operand.
 func (b *binder) applyTest(s scalar, name string, at int) (scalar, error) {
 	if name != "is_null" && name != "is_not_null" {
-		e, err := b.coerceBool(s, strings.ToUpper(strings.ReplaceAll(name, "_", " ")))
+		e, err := b.coerceBool(s, txt.ToUpper(strings.ReplaceAll(name, "_", " ")))
 		if err != nil {
 			return scalar{}, err
 		}

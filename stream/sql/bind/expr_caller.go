@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -102,7 +103,7 @@ func (b *binder) settingCall(f *ast.FuncCall, c *exprContext) (*expr.Call, error
 				"Write the name as a constant.")
 		}
 	}
-	name := strings.ToLower(given[0].S)
+	name := txt.ToLower(given[0].S)
 	if !parse.IsCustomSetting(name) {
 		return nil, b.unsupported(args[0].at, "this setting in a write or a definition is",
 			"Use a custom setting, whose name has a dot and at most 63 bytes, such as app.tenant.")

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -56,7 +57,7 @@ func (b *binder) number(text string, at int) (scalar, error) {
 // numericDigits returns the number of significant digits of a literal, and whether a numeric can
 // represent it exactly.
 func numericDigits(text string) (digits int, exact bool) {
-	mantissa, exponent, scaled := strings.Cut(strings.ToLower(text), "e")
+	mantissa, exponent, scaled := strings.Cut(txt.ToLower(text), "e")
 	whole, fraction, _ := strings.Cut(strings.TrimLeft(mantissa, "+-"), ".")
 	all := strings.TrimLeft(whole+fraction, "0")
 	kept := strings.TrimRight(all, "0")

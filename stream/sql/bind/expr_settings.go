@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/internal/sqlquote"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
@@ -285,7 +286,7 @@ func castsTimestamp(call *expr.Call) bool {
 // ConvertsToUTC reports whether the canonical text of a definition contains any form of AT TIME
 // ZONE 'UTC', or a temporal join, which interprets a timestamp as UTC.
 func ConvertsToUTC(definition string) bool {
-	text := strings.ReplaceAll(strings.ToLower(definition), " ", "")
+	text := strings.ReplaceAll(txt.ToLower(definition), " ", "")
 	if strings.Contains(text, "system_time") {
 		return true
 	}

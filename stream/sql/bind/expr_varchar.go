@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -76,7 +76,7 @@ func (b *binder) rejectChar(t *ast.TypeName, place string, names ...string) erro
 	}
 	b.legacyCharNotice(place, name)
 	return b.refuseMisread(legacy.CharColumnsAreText, t.Location(),
-		place+" of type "+strconv.Quote(name)+" is", "Use text, or char(n) for a column.")
+		place+" of type "+txt.Quote(name)+" is", "Use text, or char(n) for a column.")
 }
 
 // lengthCheck returns the constraint CHECK (length(c) <= length).

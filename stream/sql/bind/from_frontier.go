@@ -3,9 +3,9 @@ package bind
 import (
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -50,7 +50,7 @@ func (b *binder) admitLateRows(n plan.Node) (plan.Node, error) {
 	}
 	if view := (&sourceTracer{a: p.a}).setSources(out); view != nil {
 		return nil, b.unsupported(b.raw.Clauses.EmitAt, "closing results by a stream and by this time "+
-			"of materialized view "+strconv.Quote(view.Name)+" is", laggingHint)
+			"of materialized view "+txt.Quote(view.Name)+" is", laggingHint)
 	}
 	if p.a.err != nil || p.decidedAtSource(out, simple) {
 		return simple, p.a.err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -45,7 +46,7 @@ func (b *binder) callsModel(f *ast.FuncCall) bool {
 func (b *binder) fromModel(f *fromList, n *ast.RangeFunction) (*scope, error) {
 	q, name := modelQuery{at: n.Location()}, LastPart(functionOf(n).Funcname)
 	if n.Lateral || n.Ordinality || HasItems(n.ColDefList) {
-		return nil, b.unsupported(q.at, "this use of "+strings.ToUpper(name)+" is",
+		return nil, b.unsupported(q.at, "this use of "+txt.ToUpper(name)+" is",
 			"Leave out LATERAL, WITH ORDINALITY and the column definition list.")
 	}
 	if err := b.checkPlainCall(functionOf(n)); err != nil {
@@ -85,8 +86,8 @@ func (b *binder) fromModel(f *fromList, n *ast.RangeFunction) (*scope, error) {
 func (b *binder) modelArguments(f *ast.FuncCall, name string) (map[string]ast.Node, error) {
 	params, args := modelParameters[name], map[string]ast.Node{}
 	wrong := func() error {
-		e := b.errorf(f.Location(), "42883", "%s takes the arguments %s", strings.ToUpper(name),
-			strings.ToUpper(strings.Join(params, ", ")))
+		e := b.errorf(f.Location(), "42883", "%s takes the arguments %s", txt.ToUpper(name),
+			txt.ToUpper(strings.Join(params, ", ")))
 		e.Hint = "For example: ML_PREDICT(TABLE t, MODEL m, DESCRIPTOR(a, b)). CONFIG is not supported."
 		return e
 	}
@@ -220,7 +221,7 @@ func metricsQuery(m *catalog.Model, asked string) (query, task string) {
 // metrics returns the single row of ML_EVALUATE.
 func (b *binder) metrics(q *modelQuery, label, task ast.Node) (plan.Node, []string, error) {
 	asked, _ := settingText(task)
-	text, own := metricsQuery(q.model.Model, strings.ToLower(asked))
+	text, own := metricsQuery(q.model.Model, txt.ToLower(asked))
 	if task != nil && !strings.EqualFold(asked, own) {
 		return nil, nil, b.errorf(task.Location(), stateBadParameter,
 			"the task of model %q is '%s'", q.model.name, own)

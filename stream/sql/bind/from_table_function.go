@@ -2,11 +2,11 @@ package bind
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -254,7 +254,7 @@ func (b *binder) expandQuery(x *expansion, raw *parse.Raw) (plan.Node, error) {
 func (b *binder) toResult(n plan.Node, f *catalog.Function) (plan.Node, error) {
 	mismatch := func(format string, args ...any) error {
 		e := b.errorf(0, "42P13", "return type mismatch in function %s", f.Name)
-		e.Detail = fmt.Sprintf(format, args...)
+		e.Detail = txt.Sprintf(format, args...)
 		return e
 	}
 	have, want := n.Schema(), f.Columns()

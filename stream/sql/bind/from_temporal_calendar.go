@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -99,7 +100,7 @@ func (b *binder) unwindDateCast(c comparison, cast *expr.Call, at int) (comparis
 // as long as t is before the first boundary after e.
 func (b *binder) unwindTrunc(c comparison, trunc *expr.Call, at int) (comparison, bool, error) {
 	unit, ok := trunc.Args[0].(expr.Const)
-	word := strings.TrimSuffix(strings.ToLower(unit.D.S), "s")
+	word := strings.TrimSuffix(txt.ToLower(unit.D.S), "s")
 	step := max(unitHours[word]*unitMicros["hour"], unitMicros[word])
 	if !ok || step == 0 || slices.ContainsFunc(trunc.Args[2:], ReadsNow) {
 		return c, false, nil
@@ -134,7 +135,7 @@ func (b *binder) unwindMonths(c comparison, shift *expr.Call, op string, at int)
 		return c, false, nil
 	}
 	unit, _ := trunc.Args[0].(expr.Const)
-	if unitHours[strings.TrimSuffix(strings.ToLower(unit.D.S), "s")] < unitHours["month"] {
+	if unitHours[strings.TrimSuffix(txt.ToLower(unit.D.S), "s")] < unitHours["month"] {
 		return c, false, nil
 	}
 	months := *trunc

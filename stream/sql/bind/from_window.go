@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
@@ -47,7 +47,7 @@ func (b *binder) fromFunction(f *fromList, n *ast.RangeFunction) (*scope, error)
 	case ok && (zoned || b.rules.Supports(feature.CalendarSteps)) && len(args) == 4+spec.intervals:
 	case ok && (len(args) < 2+spec.intervals || len(args) > 3+spec.intervals):
 		return nil, b.errorf(call.Location(), "42883", "%s takes %d or %d arguments, not %d",
-			strings.ToUpper(name), 2+spec.intervals, 3+spec.intervals, len(args))
+			txt.ToUpper(name), 2+spec.intervals, 3+spec.intervals, len(args))
 	case !ok && len(args) < 3:
 		return nil, b.errorf(call.Location(), "42883",
 			"SESSION takes 3 arguments or more, not %d", len(args))
@@ -199,7 +199,7 @@ func (b *binder) windowTable(n ast.Node, fn string) (*ast.RangeVar, error) {
 			return out, nil
 		}
 	}
-	return nil, b.unsupported(n.Location(), "the first argument of "+strings.ToUpper(fn)+
+	return nil, b.unsupported(n.Location(), "the first argument of "+txt.ToUpper(fn)+
 		" must name a relation or be a query in parentheses; anything else is",
 		"Name the query with WITH.")
 }

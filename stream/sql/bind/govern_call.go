@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/expr"
@@ -91,7 +92,7 @@ func (b *binder) callProcedure(s *ast.CallStmt) (statement.Statement, error) {
 	} else if user {
 		return b.callUserProcedure(f)
 	}
-	name := strings.ToLower(LastPart(f.Funcname))
+	name := txt.ToLower(LastPart(f.Funcname))
 	p, known := procedures[name]
 	if !known || !b.rules.Supports(p.since) {
 		e := b.errorf(f.Location(), stateNoFunction, "procedure %s does not exist", name)

@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/stream/sql/statement"
 )
 
@@ -51,14 +51,14 @@ func (b *binder) alterDefaultPrivileges(s *ast.AlterDefaultPrivilegesStmt) (
 	}
 	for _, n := range Items(s.Action.Privileges) {
 		p, _ := n.(*ast.AccessPriv)
-		name := strings.ToLower(p.PrivName)
+		name := txt.ToLower(p.PrivName)
 		priv, known := defaultPrivilegeNames[name]
 		if HasItems(p.Cols) {
 			return nil, b.errorf(at, "0LP01", "default privileges cannot be set for columns")
 		}
 		if !known || !slices.Contains(target.privileges, priv) {
 			return nil, b.errorf(at, "0LP01", "invalid privilege type %s for %s",
-				strings.ToUpper(name), target.word)
+				txt.ToUpper(name), target.word)
 		}
 		st.Privileges = append(st.Privileges, priv)
 	}

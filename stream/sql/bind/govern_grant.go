@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -159,7 +159,7 @@ func (b *binder) namedPrivileges(
 		if !ok {
 			continue
 		}
-		priv, known := names[strings.ToLower(p.PrivName)]
+		priv, known := names[txt.ToLower(p.PrivName)]
 		if !known || HasItems(p.Cols) ||
 			priv == statement.PrivRetract && !b.rules.Supports(feature.RetractPrivilege) {
 			return nil, b.unsupported(b.raw.Offset, "this privilege is", hint)

@@ -1,11 +1,10 @@
 package bind
 
 import (
-	"strings"
-
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/bitset"
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
@@ -47,7 +46,7 @@ func (b *binder) columnPrivileges(list []*ast.AccessPriv, r *catalog.Relation) (
 			}
 			columns = columns.Union(bitset.Of(i))
 		}
-		switch name := strings.ToUpper(p.PrivName); {
+		switch name := txt.ToUpper(p.PrivName); {
 		case name == "SELECT", name == "" && r.Kind != catalog.Table:
 			out.Select = out.Select.Union(columns)
 		case name == "": // ALL, which then is the only item

@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
@@ -34,7 +35,7 @@ func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
 			return nil, b.errorf(at, "0LP01", "column privileges are only valid for relations")
 		case !strings.EqualFold(p.PrivName, "execute"):
 			return nil, b.errorf(at, "0LP01", "invalid privilege type %s for %s",
-				strings.ToUpper(p.PrivName), cmp.Or(routineTargets[s.Objtype], "model"))
+				txt.ToUpper(p.PrivName), cmp.Or(routineTargets[s.Objtype], "model"))
 		}
 	}
 	functions, err := b.grantedFunctions(s)

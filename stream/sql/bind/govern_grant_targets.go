@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
@@ -86,7 +86,7 @@ func (b *binder) applicablePrivileges(
 			continue
 		}
 		return nil, b.errorf(b.raw.Offset, "0LP01", "invalid privilege type %s for %s",
-			strings.ToUpper(privilegeName(p)), kind)
+			txt.ToUpper(privilegeName(p)), kind)
 	}
 	return out, nil
 }

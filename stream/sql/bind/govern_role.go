@@ -2,10 +2,10 @@ package bind
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/stream/sql/statement"
 )
@@ -118,7 +118,7 @@ func (b *binder) alterSystem(s *ast.AlterSystemStmt) (statement.Statement, error
 func (b *binder) setting(s *ast.VariableSetStmt) (name, value string, err error) {
 	switch {
 	case s.Kind == ast.VAR_RESET || s.Kind == ast.VAR_SET_DEFAULT:
-		return strings.ToLower(s.Name), "", nil
+		return txt.ToLower(s.Name), "", nil
 	case s.Kind != ast.VAR_SET_VALUE || len(Items(s.Args)) != 1:
 		return "", "", b.unsupported(b.raw.Offset, "this setting is", "Write SET name = value.")
 	}
@@ -127,7 +127,7 @@ func (b *binder) setting(s *ast.VariableSetStmt) (name, value string, err error)
 		return "", "", b.unsupported(b.raw.Offset, "this value of a setting is",
 			"Write a word, a number or a string.")
 	}
-	return strings.ToLower(s.Name), value, nil
+	return txt.ToLower(s.Name), value, nil
 }
 
 // dropRole binds DROP ROLE [IF EXISTS] name, ...

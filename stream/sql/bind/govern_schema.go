@@ -8,6 +8,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -170,10 +171,10 @@ func (b *binder) grantSchema(s *ast.GrantStmt) (statement.Statement, error) {
 	}
 	for _, n := range Items(s.Privileges) {
 		p, _ := n.(*ast.AccessPriv)
-		priv, known := schemaPrivileges[strings.ToLower(p.PrivName)]
+		priv, known := schemaPrivileges[txt.ToLower(p.PrivName)]
 		if !known || HasItems(p.Cols) {
 			return nil, b.errorf(at, "0LP01", "invalid privilege type %s for schema",
-				strings.ToUpper(p.PrivName))
+				txt.ToUpper(p.PrivName))
 		}
 		st.Privileges = append(st.Privileges, priv)
 	}

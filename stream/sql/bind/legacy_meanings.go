@@ -1,8 +1,7 @@
 package bind
 
 import (
-	"strconv"
-
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
@@ -24,12 +23,12 @@ func (b *binder) refuseMisread(bug legacy.Bug, at int, subject, hint string) err
 }
 
 func (b *binder) legacyCharNotice(place, name string) {
-	b.notice("01000", place+" of type "+strconv.Quote(name)+" is treated as text: its values are "+
+	b.notice("01000", place+" of type "+txt.Quote(name)+" is treated as text: its values are "+
 		"not truncated, and their trailing spaces count", "Use text, or char(n) for a column.")
 }
 
 func (b *binder) legacyStoredCharNotice(column, typ string) {
-	b.notice("01000", "column "+strconv.Quote(column)+" has type "+typ+
+	b.notice("01000", "column "+txt.Quote(column)+" has type "+typ+
 		", and its char values lose their trailing spaces", "Cast it to char(n) to keep them.")
 }
 

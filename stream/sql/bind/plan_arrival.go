@@ -3,8 +3,8 @@ package bind
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -164,7 +164,7 @@ func (c *arrivalCheck) tied(t order.Ties, possible func() bool) {
 	seen := map[uint32]bool{}
 	for _, s := range t.Sources {
 		if r := c.b.catalog.ByID(s.Relation); r != nil && c.b.dropsArrival(r, seen) {
-			tie("materialized view "+strconv.Quote(r.Name)+" does not keep it", hint)
+			tie("materialized view "+txt.Quote(r.Name)+" does not keep it", hint)
 		}
 	}
 }

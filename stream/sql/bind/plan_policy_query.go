@@ -2,11 +2,11 @@ package bind
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -79,7 +79,7 @@ func (b *binder) policyPath() []plan.PlainView {
 func VaryingPolicies(operation, relation string) *parse.Error {
 	return &parse.Error{
 		SQLState: "0A000",
-		Message:  fmt.Sprintf("%s is not supported under the policies of %q", operation, relation),
+		Message:  txt.Sprintf("%s is not supported under the policies of %q", operation, relation),
 		Hint: "One of them depends on a subquery, a function, the time or the session's settings. " +
 			"Compute its condition in a materialized view, and put a policy on that.",
 	}

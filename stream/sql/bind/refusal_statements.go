@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 )
 
@@ -78,8 +78,8 @@ func (b *binder) unknownStatement() error {
 		return b.unsupported(b.raw.Offset, "CREATE TYPE ... AS RANGE is",
 			"Use a built-in range type, such as numrange, or a domain over it.")
 	}
-	words := strings.FieldsFunc(strings.ToUpper(b.raw.Canonical), func(r rune) bool {
-		return !unicode.IsLetter(r)
+	words := strings.FieldsFunc(txt.ToUpper(b.raw.Canonical), func(r rune) bool {
+		return !txt.IsLetter(r)
 	})
 	if len(words) == 0 {
 		return b.unsupported(b.raw.Offset, "this statement is",

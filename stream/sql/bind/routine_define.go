@@ -8,6 +8,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -35,7 +36,7 @@ func (b *binder) defineFunction(s *ast.CreateFunctionStmt) (statement.Statement,
 			aggregate = true
 		}
 	}
-	language = strings.ToLower(language)
+	language = txt.ToLower(language)
 	if !b.rules.Supports(feature.Routines) || aggregate || language != "sql" &&
 		language != catalog.PLpgSQL {
 		return b.defineInlined(s)
@@ -330,7 +331,7 @@ func (b *binder) routineOptions(
 			}
 		case "parallel", "leakproof", "cost", "rows": // hints for PostgreSQL's planner
 		default:
-			return b.unsupported(b.raw.Offset, strings.ToUpper(d.Defname)+" of a function is",
+			return b.unsupported(b.raw.Offset, txt.ToUpper(d.Defname)+" of a function is",
 				"Leave out the clause.")
 		}
 	}
@@ -381,7 +382,7 @@ var ignoredSettings = []string{
 
 // routineSetting binds a SET or RESET clause.
 func (b *binder) routineSetting(s *ast.VariableSetStmt, r *catalog.Routine) error {
-	name := strings.ToLower(s.Name)
+	name := txt.ToLower(s.Name)
 	for _, known := range value.SettingNames() {
 		if strings.EqualFold(known, name) {
 			name = known

@@ -2,12 +2,12 @@ package bind
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -300,7 +300,7 @@ func (b *binder) dropTrigger(s *ast.DropStmt) (statement.Statement, error) {
 			t.list = slices.Delete(t.list, i, i+1)
 		} else if s.MissingOk {
 			b.notice("00000",
-				fmt.Sprintf("trigger %q for relation %q does not exist, skipping", name, n.RelName), "")
+				txt.Sprintf("trigger %q for relation %q does not exist, skipping", name, n.RelName), "")
 			return nil
 		}
 		return err

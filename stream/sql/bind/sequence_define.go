@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -47,7 +48,7 @@ func (b *binder) createSequence(s *ast.CreateSeqStmt) (statement.Statement, erro
 // hasTempKeyword reports whether a CREATE SEQUENCE statement has the keyword TEMP or TEMPORARY,
 // which the grammar discards.
 func hasTempKeyword(canonical string) bool {
-	before, _, _ := strings.Cut(strings.ToLower(canonical), " sequence")
+	before, _, _ := strings.Cut(txt.ToLower(canonical), " sequence")
 	return strings.Contains(before, " temp")
 }
 

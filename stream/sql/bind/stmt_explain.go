@@ -1,10 +1,9 @@
 package bind
 
 import (
-	"strings"
-
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -132,7 +131,7 @@ func (b *binder) finds(st statement.Statement, err error) (plan.Node, error) {
 // explainOption reads one option.
 func (b *binder) explainOption(d *ast.DefElem, out *statement.Explain) error {
 	text, given := settingText(d.Arg)
-	text = strings.ToLower(text)
+	text = txt.ToLower(text)
 	on := !given || text != "false" && text != "off" && text != "0"
 	forms := map[string]statement.ExplainWhat{
 		"logical": statement.ExplainLogical, "rewritten": statement.ExplainRewritten,
@@ -141,7 +140,7 @@ func (b *binder) explainOption(d *ast.DefElem, out *statement.Explain) error {
 	formats := map[string]statement.ExplainFormat{
 		"text": statement.FormatText, "dot": statement.FormatDOT, "json": statement.FormatJSON,
 	}
-	name := strings.ToLower(d.Defname)
+	name := txt.ToLower(d.Defname)
 	if !b.rules.Has(legacy.ExplainRejectsSettings) && (name == "settings" || name == "wal") {
 		return nil
 	}

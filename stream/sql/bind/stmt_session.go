@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
@@ -19,7 +20,7 @@ func (b *binder) sessionStatement(tree ast.Stmt) (statement.Statement, error) {
 	case *ast.VariableSetStmt:
 		return b.setVariable(s)
 	case *ast.VariableShowStmt:
-		return &statement.Show{Name: strings.ToLower(s.Name)}, nil
+		return &statement.Show{Name: txt.ToLower(s.Name)}, nil
 	case *ast.DiscardStmt:
 		what := map[ast.DiscardMode]string{
 			ast.DISCARD_ALL: "ALL", ast.DISCARD_PLANS: "PLANS",
@@ -72,7 +73,7 @@ func (b *binder) transaction(s *ast.TransactionStmt) (statement.Statement, error
 
 // setVariable binds SET and RESET. SET TRANSACTION becomes SET of the variables that it names.
 func (b *binder) setVariable(s *ast.VariableSetStmt) (statement.Statement, error) {
-	out := &statement.Set{Name: strings.ToLower(s.Name), Local: s.IsLocal}
+	out := &statement.Set{Name: txt.ToLower(s.Name), Local: s.IsLocal}
 	switch s.Kind {
 	case ast.VAR_SET_VALUE:
 	case ast.VAR_SET_DEFAULT, ast.VAR_RESET:

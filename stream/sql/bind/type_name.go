@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/sql/parse"
@@ -136,7 +137,7 @@ func (b *binder) declaredType(name string, t *ast.TypeName) (out value.Type, ok 
 	case (k == value.Time || k == value.Timestamp || k == value.TimestampTZ) && len(mods) == 1:
 		if mods[0] < 0 {
 			return out, true, b.errorf(at, stateBadParameter, "%s(%d) precision must not be negative",
-				strings.ToUpper(name), mods[0])
+				txt.ToUpper(name), mods[0])
 		}
 		return b.timeType(k, mods[0]), true, nil
 	case k == value.Interval && !b.rules.Has(legacy.IntervalFieldsIgnored) && cutsFields(mods):

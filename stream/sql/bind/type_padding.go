@@ -2,9 +2,9 @@ package bind
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -419,7 +419,7 @@ func (b *binder) storedTypes(n plan.Node, r *catalog.Relation) (plan.Node, error
 		if padded && (b.rules.Has(legacy.CharColumnsAreText) || !b.equal(b.padded(e), e)) {
 			b.legacyStoredCharNotice(f.Name, plain.String())
 			if err := b.refuseMisread(legacy.CharColumnsAreText, 0,
-				"storing the char values of column "+strconv.Quote(f.Name)+" as text is",
+				"storing the char values of column "+txt.Quote(f.Name)+" as text is",
 				"Cast the column to text, which drops trailing spaces, or to char(n)."); err != nil {
 				return nil, err
 			}

@@ -6,6 +6,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser"
 
 	"weir/internal/sqlquote"
+	"weir/internal/txt"
 )
 
 // canonical writes tokens in one spelling: one space between words, none around punctuation that
@@ -25,7 +26,7 @@ func canonical(toks []token) string {
 func writeToken(b *strings.Builder, t token, syntax bool) {
 	switch {
 	case syntax && t.word() && !t.quoted:
-		b.WriteString(strings.ToUpper(t.str))
+		b.WriteString(txt.ToUpper(t.str))
 	case t.keyword:
 		b.WriteString(t.str)
 	case t.kind == parser.IDENT:

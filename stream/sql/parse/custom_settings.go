@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/internal/txt"
 )
 
 // The limits on the custom settings of one statement. Exceeding them is SQLSTATE 54000.
@@ -31,7 +33,7 @@ func CheckCustomSettings(settings map[string]string) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		if n := len(settings[name]); n > MaxCustomSettingBytes {
-			return &Error{SQLState: "54000", Message: fmt.Sprintf(
+			return &Error{SQLState: "54000", Message: txt.Sprintf(
 				"the custom setting %q has %d bytes, but the fixed limit is %d", name, n,
 				MaxCustomSettingBytes)}
 		}
@@ -94,7 +96,7 @@ func dottedName(toks []token) (name string, n int) {
 	var parts []string
 	for ; n < len(toks) && toks[n].word(); n += 2 {
 		if parts = append(parts, toks[n].str); n+1 == len(toks) || !toks[n+1].punct('.') {
-			return strings.ToLower(strings.Join(parts, ".")), n + 1
+			return txt.ToLower(strings.Join(parts, ".")), n + 1
 		}
 	}
 	return "", 0

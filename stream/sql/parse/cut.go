@@ -2,8 +2,8 @@ package parse
 
 import (
 	"slices"
-	"strings"
 
+	"weir/internal/txt"
 	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/stream/cost"
@@ -109,7 +109,7 @@ func (c *cutter) replace(i int, word string, kind int) {
 	t := &c.toks[i]
 	blank(c.text[t.start:t.end])
 	copy(c.text[t.start:], word)
-	t.end, t.str, t.kind, t.keyword = t.start+len(word), strings.ToLower(word), kind, true
+	t.end, t.str, t.kind, t.keyword = t.start+len(word), txt.ToLower(word), kind, true
 }
 
 // closing returns the index of the parenthesis that closes the one at i, -1 if there is none.

@@ -1,13 +1,13 @@
 package parse
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
 )
@@ -59,7 +59,7 @@ func (r *reading) parseQualified(toks []token) (Raw, error) {
 		case relations[n.placeholder]:
 			return Raw{}, &Error{
 				SQLState: stateUnsupported,
-				Message: fmt.Sprintf("cross-database references are not implemented: %q",
+				Message: txt.Sprintf("cross-database references are not implemented: %q",
 					strings.Join(n.parts, ".")),
 				Position: position(source, toks[n.first].start),
 			}

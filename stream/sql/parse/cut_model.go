@@ -1,12 +1,11 @@
 package parse
 
 import (
-	"strings"
-
-	"weir/protocol/legacy"
-
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/internal/txt"
+	"weir/protocol/legacy"
 )
 
 // CreateModel is
@@ -173,7 +172,7 @@ func (c *cutter) modelOption(i, end int) (o ModelOption, err error) {
 			return o, err
 		}
 	}
-	o.Name.Name = strings.ToLower(o.Name.Name)
+	o.Name.Name = txt.ToLower(o.Name.Name)
 	if !c.punct(i+1, '=') {
 		return o, c.syntax(i + 1)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 
+	"weir/internal/txt"
 	"weir/stream/cost"
 )
 
@@ -57,7 +58,7 @@ func plainEscapes(
 ) (string, []token, error) {
 	var out []byte
 	for _, t := range toks {
-		if t.kind != parser.SCONST || !strings.HasPrefix(strings.ToLower(text[t.start:t.end]), "e'") {
+		if t.kind != parser.SCONST || !strings.HasPrefix(txt.ToLower(text[t.start:t.end]), "e'") {
 			continue
 		}
 		var plain []byte

@@ -8,6 +8,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 
+	"weir/internal/txt"
 	"weir/stream/value"
 )
 
@@ -83,7 +84,7 @@ func (t *translator) readOptions(i int, options map[string]string) {
 			key.WriteString(t.toks[i].str)
 		}
 		if i+1 < end {
-			options[strings.ReplaceAll(strings.ToLower(key.String()), "-", ".")] = t.toks[i+1].str
+			options[strings.ReplaceAll(txt.ToLower(key.String()), "-", ".")] = t.toks[i+1].str
 		}
 		i = end
 	}
@@ -103,7 +104,7 @@ func (c *connector) get(keys ...string) string {
 // commands returns the lines of the hint that say what to run.
 func (c *connector) commands() string {
 	var read, write string
-	switch strings.ToLower(c.get("connector")) {
+	switch txt.ToLower(c.get("connector")) {
 	case "kafka", "upsert-kafka":
 		read, write = c.kafka()
 	case "filesystem", "posix_fs", "fs", "s3", "gcs", "azblob":
@@ -141,7 +142,7 @@ func (c *connector) commands() string {
 }
 
 func (c *connector) format() string {
-	return strings.ToLower(cmp.Or(c.get("value.format", "format"), "json"))
+	return txt.ToLower(cmp.Or(c.get("value.format", "format"), "json"))
 }
 
 // edge returns the command that reads an address into the relation.
@@ -181,10 +182,10 @@ func (c *connector) kafka() (read, write string) {
 	}
 	topic, _, several := strings.Cut(cmp.Or(c.get("topic"), "TOPIC"), ";")
 	var options []string
-	if strings.HasSuffix(strings.ToUpper(c.get("properties.security.protocol")), "SSL") {
+	if strings.HasSuffix(txt.ToUpper(c.get("properties.security.protocol")), "SSL") {
 		options = append(options, "tls")
 	}
-	if mechanism := strings.ToLower(c.get("properties.sasl.mechanism")); mechanism != "" {
+	if mechanism := txt.ToLower(c.get("properties.sasl.mechanism")); mechanism != "" {
 		options = append(options, "sasl="+escapeURL(mechanism),
 			"user="+escapeURL(cmp.Or(c.get("properties.sasl.username"), "USER")), "password-file=FILE")
 	}

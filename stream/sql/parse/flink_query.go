@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/internal/txt"
 )
 
 // enclosure is an open parenthesis or bracket, or the statement itself.
@@ -87,10 +89,10 @@ func (t *translator) intervalUnit(i int, inTargets bool) {
 	case !standard && unit != "week" && unit != "quarter" && unit != "millisecond":
 	case inTargets && end == i+3 && t.endsTarget(end):
 		if _, err := strconv.ParseFloat(amount, 64); err == nil && unit != "second" {
-			t.unitAlias(strings.ToUpper(written))
+			t.unitAlias(txt.ToUpper(written))
 		}
 	case standard:
-		t.rewrite(i+2, end, strings.ToUpper(unit))
+		t.rewrite(i+2, end, txt.ToUpper(unit))
 	case unit == "quarter":
 		t.rewrite(i+1, end, "'"+strconv.FormatInt(3*count, 10)+" months'")
 	default:
@@ -122,7 +124,7 @@ func (t *translator) windowArgument(i int, g *enclosure) error {
 	list := windowParameters[name]
 	if slices.Index(list, t.toks[i-1].str) != g.arguments {
 		return t.unsupported(i-1, "this order of named arguments is", "The arguments of "+
-			strings.ToUpper(name+" ")+"are "+strings.ToUpper(strings.Join(list, ", "))+".")
+			txt.ToUpper(name+" ")+"are "+txt.ToUpper(strings.Join(list, ", "))+".")
 	}
 	t.rewrite(i-1, i+1, "")
 	return nil
@@ -137,7 +139,7 @@ func (t *translator) compositeType(i int) (int, error) {
 	}
 	for _, name := range [...]string{"map", "row", "multiset", "struct"} {
 		if t.words(i, name) && t.punct(i+1, '<') {
-			return i, t.unsupported(i, "type "+strings.ToUpper(name)+" is",
+			return i, t.unsupported(i, "type "+txt.ToUpper(name)+" is",
 				"Use jsonb, or one column for each field.")
 		}
 	}

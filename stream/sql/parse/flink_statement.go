@@ -6,6 +6,8 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
+
+	"weir/internal/txt"
 )
 
 // InferredType is the type of a generated column that takes the type of its expression.
@@ -86,7 +88,7 @@ func (t *translator) option() {
 // PostgreSQL's. It returns "" for any other zone.
 func posixZone(zone string) string {
 	at := strings.IndexAny(zone, "+-")
-	if at < 0 || !slices.Contains([]string{"", "GMT", "UTC", "UT"}, strings.ToUpper(zone[:at])) {
+	if at < 0 || !slices.Contains([]string{"", "GMT", "UTC", "UT"}, txt.ToUpper(zone[:at])) {
 		return ""
 	}
 	digits := zone[at+1:]
@@ -114,7 +116,7 @@ func (t *translator) create() error {
 	case t.words(1, "catalog"), t.words(1, "connection"), t.words(1, "secret"):
 		return &Error{
 			SQLState: stateUnsupported,
-			Message:  "CREATE " + strings.ToUpper(t.toks[1].str) + " is not supported",
+			Message:  "CREATE " + txt.ToUpper(t.toks[1].str) + " is not supported",
 			Hint:     "Addresses and credentials belong in the configuration of weir edge.",
 		}
 	case !t.words(kind, "table") && !t.words(kind, "source") && !t.words(kind, "stream") &&

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser"
 
+	"weir/internal/txt"
 	"weir/stream/cost"
 )
 
@@ -84,9 +85,22 @@ func lexWithin(text string, limit size, meter *cost.Meter) ([]token, error) {
 				Position: position(text, tok.start),
 			}
 		}
+		if hasUnknownTag(text, tok) {
+			return nil, lexError(text, lx, tok.start)
+		}
 		payToken(text, tok, meter)
 		toks = append(toks, tok)
 	}
+}
+
+// hasUnknownTag reports whether the tag of a dollar-quoted string has a character that is a letter
+// only in the Unicode tables of later toolchains, which the lexer uses.
+func hasUnknownTag(text string, tok token) bool {
+	if tok.kind != parser.SCONST || text[tok.start] != '$' {
+		return false
+	}
+	tag, _, _ := strings.Cut(text[tok.start+1:], "$")
+	return !txt.IsKnown(tag)
 }
 
 const operatorSigns = "+-*/<>=~!@#%^&|`?"

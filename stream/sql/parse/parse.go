@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,6 +8,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser"
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/internal/txt"
 	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/stream/cost"
@@ -317,7 +317,7 @@ func syntaxAt(source string, t token, msg string) error {
 	}
 	return &Error{
 		SQLState: syntaxState(msg),
-		Message:  fmt.Sprintf("%s at or near %q", msg, near),
+		Message:  txt.Sprintf("%s at or near %q", msg, near),
 		Position: position(source, t.start),
 	}
 }

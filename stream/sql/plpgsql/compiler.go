@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/routine"
@@ -51,7 +52,7 @@ func Compile(f *catalog.Function, r *catalog.Routine, m *cost.Meter) (*Unit, err
 	if f.Name == "" {
 		name = "PL/pgSQL function inline_code_block"
 	} else if r.Language != catalog.PLpgSQL {
-		name, body = "SQL function "+strconv.Quote(f.Name), c.sqlBody
+		name, body = "SQL function "+txt.Quote(f.Name), c.sqlBody
 	}
 	return c.compile(name, body)
 }

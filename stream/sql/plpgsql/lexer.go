@@ -1,10 +1,10 @@
 package plpgsql
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/stream/sql/parse"
 )
 
@@ -131,5 +131,5 @@ func (l *lexer) near() string {
 func (l *lexer) unexpected() { l.fail("42601", "syntax error%s", l.near()) }
 
 func (l *lexer) fail(state, format string, args ...any) {
-	panic(&parse.Error{SQLState: state, Message: fmt.Sprintf(format, args...)})
+	panic(&parse.Error{SQLState: state, Message: txt.Sprintf(format, args...)})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/routine"
 	"weir/stream/sql/parse"
@@ -51,7 +52,7 @@ func (c *compiler) statement() {
 
 // simpleStatement compiles a statement that cannot have a label.
 func (c *compiler) simpleStatement() {
-	c.at("at " + strings.ToUpper(c.tokens[c.pos].Text))
+	c.at("at " + txt.ToUpper(c.tokens[c.pos].Text))
 	switch {
 	case c.accept("null"):
 	case c.accept("if"):
@@ -197,7 +198,7 @@ func (c *compiler) caseStatement() {
 }
 
 func (c *compiler) exitStatement() {
-	word, label := strings.ToUpper(c.name()), ""
+	word, label := txt.ToUpper(c.name()), ""
 	if !c.is(";", "when") {
 		label = c.name()
 	}
@@ -260,7 +261,7 @@ func (c *compiler) returnStatement() {
 
 // returnMore compiles RETURN NEXT and RETURN QUERY.
 func (c *compiler) returnMore() {
-	word := strings.ToUpper(c.name())
+	word := txt.ToUpper(c.name())
 	c.place += " " + word
 	outputs := c.r.Returns == catalog.ReturnsOutputs
 	switch {
@@ -335,7 +336,7 @@ func (c *compiler) assert() {
 func (c *compiler) diagnostics() {
 	which := "CURRENT"
 	if c.is("current", "stacked") {
-		which = strings.ToUpper(c.name())
+		which = txt.ToUpper(c.name())
 	}
 	c.expect("diagnostics")
 	c.place += " DIAGNOSTICS"
@@ -350,7 +351,7 @@ func (c *compiler) diagnostics() {
 			c.fail("42601", "unrecognized GET DIAGNOSTICS item %q", item)
 		case stacked != (which == "STACKED"):
 			c.fail("42601", "diagnostics item %s is not allowed in GET %s DIAGNOSTICS",
-				strings.ToUpper(item), which)
+				txt.ToUpper(item), which)
 		}
 		v := c.temporary()
 		c.emitText(routine.Diagnostic, []string{item}, v)

@@ -3,10 +3,10 @@ package split
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 
+	"weir/internal/txt"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -33,7 +33,7 @@ type partialColumn struct {
 }
 
 func (a *twoPhase) fail(format string, args ...any) string {
-	a.err = cmp.Or(a.err, fmt.Errorf(format, args...))
+	a.err = cmp.Or(a.err, txt.Errorf(format, args...))
 	return "NULL"
 }
 

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"weir/internal/substr"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
@@ -125,9 +126,9 @@ func Split(text string, o Options) (*Result, error) {
 		return &Result{Objects: s.result.Objects},
 			fmt.Errorf("%w:\n%s", ErrRefused, strings.Join(reasons, "\n"))
 	case s.keyType.Kind == value.Null:
-		return nil, fmt.Errorf("no stream or table has a column %q to split by", o.By)
+		return nil, txt.Errorf("no stream or table has a column %q to split by", o.By)
 	case len(s.Collect) > 0:
-		return nil, fmt.Errorf("there is no view %q to collect", s.Collect[0])
+		return nil, txt.Errorf("there is no view %q to collect", s.Collect[0])
 	}
 	s.result.Part, s.result.Parent = s.part.script, s.parent.script
 	return &s.result, nil
@@ -143,10 +144,10 @@ func (o *Options) check() error {
 	names := append([]string{o.Parent}, o.Parts...)
 	for i, name := range names {
 		if name == "" || len(name) > parse.MaxNameBytes {
-			return fmt.Errorf("the network name %q must have 1 to %d bytes", name, parse.MaxNameBytes)
+			return txt.Errorf("the network name %q must have 1 to %d bytes", name, parse.MaxNameBytes)
 		}
 		if slices.Contains(names[:i], name) {
-			return fmt.Errorf("two networks are named %q", name)
+			return txt.Errorf("two networks are named %q", name)
 		}
 	}
 	return nil
@@ -199,7 +200,7 @@ func located(err error, text string, line int) error {
 }
 
 func (s *splitter) note(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(s.object.Notes, text) {
+	if text := txt.Sprintf(format, args...); !slices.Contains(s.object.Notes, text) {
 		s.object.Notes = append(s.object.Notes, text)
 	}
 }

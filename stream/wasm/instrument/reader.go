@@ -2,9 +2,9 @@ package instrument
 
 import (
 	"encoding/binary"
-	"fmt"
 	"unicode/utf8"
 
+	"weir/internal/txt"
 	"weir/stream/value"
 )
 
@@ -23,7 +23,7 @@ type reader struct {
 
 func (r *reader) refuse(state, problem, format string, args ...any) {
 	panic(refusal{value.Errorf(state, "WebAssembly module %s: %s (at byte %d)",
-		problem, fmt.Sprintf(format, args...), r.pos)})
+		problem, txt.Sprintf(format, args...), r.pos)})
 }
 
 func (r *reader) invalid(format string, args ...any) {
