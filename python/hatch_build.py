@@ -15,12 +15,12 @@ from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
-# The executable is static, so it runs with any C library. Go 1.26 needs macOS 12.
+# The executable is static, so it runs with any C library. Go 1.27 needs macOS 13.
 TAGS = {
     "linux/amd64": "manylinux_2_17_x86_64.musllinux_1_1_x86_64",
     "linux/arm64": "manylinux_2_17_aarch64.musllinux_1_1_aarch64",
-    "darwin/amd64": "macosx_12_0_x86_64",
-    "darwin/arm64": "macosx_12_0_arm64",
+    "darwin/amd64": "macosx_13_0_x86_64",
+    "darwin/arm64": "macosx_13_0_arm64",
     "windows/amd64": "win_amd64",
 }
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
@@ -35,7 +35,7 @@ def this_platform() -> str:
 def go_build(repository: Path, target: str, output: Path) -> None:
     if not shutil.which("go") or not (repository / "go.mod").is_file():
         sys.exit(
-            "Building this package needs Go 1.26 and the whole Weir repository. "
+            "Building this package needs Go 1.27 and the whole Weir repository. "
             "Install a wheel from a release instead, which needs neither."
         )
     system, architecture = target.split("/")

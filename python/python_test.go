@@ -14,14 +14,14 @@ import (
 // interpreter returns a Python with the packages that the tests need, or skips the test.
 func interpreter(t *testing.T) string {
 	t.Helper()
-	const probe = "import sys, importlib.util as u; sys.exit(sys.version_info < (3, 11) or " +
+	const probe = "import sys, importlib.util as u; sys.exit(sys.version_info < (3, 15) or " +
 		"not all(map(u.find_spec, ['pytest', 'pyarrow', 'pandas', 'polars'])))"
 	for _, python := range []string{"/opt/weir-programs/python/bin/python", "python3"} {
 		if exec.Command(python, "-c", probe).Run() == nil {
 			return python
 		}
 	}
-	t.Skip("Python 3.11 with pytest, PyArrow, pandas and Polars is missing: run scripts/peers")
+	t.Skip("Python 3.15 with pytest, PyArrow, pandas and Polars is missing: run scripts/peers")
 	return ""
 }
 

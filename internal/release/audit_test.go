@@ -16,7 +16,7 @@ const unreachableDB = "http://127.0.0.1:0"
 
 // auditFixture is a module of small programs, and a database with an invented vulnerability.
 var auditFixture = map[string]string{
-	"go.mod":        "module a.test\ngo 1.26\nrequire b.test v0.0.0\nreplace b.test => ./b\n",
+	"go.mod":        "module a.test\ngo 1.27\nrequire b.test v0.0.0\nreplace b.test => ./b\n",
 	"b/go.mod":      "module b.test\n",
 	"b/b.go":        "package b\n",
 	"clean/main.go": "package main\nfunc main() {}\n",

@@ -83,6 +83,16 @@ func publishedRelations(
 	return out, nil
 }
 
+// noteFirstCopies records what the client can read when it connects. The first block that it is
+// sent may already revoke that. advance reports any error.
+func (s *stream) noteFirstCopies() {
+	if all, err := s.Store.named(s.publications); err == nil {
+		if published, err := publishedRelations(all, s.state, s.state, s.role); err == nil {
+			s.Store.noteCopied(s.slot, published)
+		}
+	}
+}
+
 // checkCopies returns an error if the client has a copy of a relation whose changes are withheld,
 // unless that has ended in newest. The relation is then sent again in full.
 func (s *stream) checkCopies(

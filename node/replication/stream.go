@@ -73,6 +73,7 @@ func (s *connection) follow(
 	if f.state, err = subscribe.StateAt(ctx, s.host.Node, pos.after()); err != nil {
 		return s.removed(ctx, pos, err)
 	}
+	f.noteFirstCopies()
 	if f.peer, err = begin(); err != nil {
 		return err
 	}
@@ -261,7 +262,6 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 		if was, err = publishedRelations(all, s.state, newest, s.role); err != nil {
 			return err
 		}
-		s.Store.noteCopied(s.slot, was)
 	}
 	from, to := s.state.Height(), newest
 	last := min(newest.Height(), from+blocksPerRound)

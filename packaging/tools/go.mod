@@ -1,7 +1,7 @@
 // Tools that build and check a release, kept separate from Weir's own dependencies.
 module tools
 
-go 1.26.8
+go 1.27.0
 
 tool (
 	github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod // writes bills of materials

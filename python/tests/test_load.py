@@ -80,7 +80,7 @@ class Frame:
             return f"NULL::{kind}" if value is None else f"$${value}$$::{kind}"
 
         rows = ", ".join(
-            f"({n}, {', '.join(map(literal, row, self.types))})"
+            f"({n}, {', '.join(map(literal, row, self.types, strict=True))})"
             for n, row in enumerate(zip(*self.columns, strict=True))
         )
         inner = [f"c{i}" for i in range(len(names))]
@@ -220,7 +220,7 @@ def test_r(frame, check, tmp_path):
         return f"as.{TYPES[kind][1]}(c({texts}))"
 
     (tmp_path / "write.R").write_text(f"""
-        df <- data.frame({", ".join(map(vector, frame.columns, frame.types))})
+        df <- data.frame({", ".join(map(vector, frame.columns, frame.types, strict=True))})
         names(df) <- c({", ".join(f'"{name}"' for name in frame.names)})
         write.csv(df, "f.csv")
         write.csv2(df, "semicolons.csv")

@@ -204,13 +204,13 @@ def test_a_frame_without_a_source_is_atomic(plain, create):
 
     def failing():
         yield from ({"n": n} for n in range(8000))
-        raise OSError
+        raise OSError("unplugged")
 
     for frame in numbers(8193), {"t": ["x" * 1000] * 1000}:
         with pytest.raises(weir.Error, match="has no source") as caught:
             plain.write(stream, frame)
         assert caught.value.sqlstate == "54000"
-    with pytest.raises(OSError):
+    with pytest.raises(OSError, match="unplugged"):
         plain.write(stream, failing())
     plain.write(stream, numbers(8192))
     query = f"SELECT count(*), count(DISTINCT weir_height) FROM {stream}"

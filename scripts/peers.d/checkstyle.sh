@@ -2,5 +2,4 @@
 # Installs Checkstyle, with which scripts/lint-java checks Java files. Debian's is too old for records.
 source "$(dirname "${BASH_SOURCE[0]}")/common"
 
-debian maven openjdk-17-jre-headless
 jars checkstyle scripts/checkstyle/pom.xml

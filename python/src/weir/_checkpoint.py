@@ -99,7 +99,7 @@ class Checkpoint:
     def __exit__(self, *_: object) -> None:
         self._writers.close()
 
-    def commit(self, cursor: Cursor, results: "_frames.Frame | None") -> None:
+    def commit(self, cursor: Cursor, results: _frames.Frame | None) -> None:
         parts = () if results is None else _frames.parts(results, self._output._types)
         chunks = [chunk for part in parts for chunk in part if chunk.num_rows]
         self._output._check(chunks)  # stored results that do not fit could never be delivered

@@ -1,13 +1,11 @@
 """Turns frames and events into Arrow tables. The sidecar converts those to the columns' types."""
 
-from __future__ import annotations
-
 import datetime
 import decimal
 import numbers
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Protocol, TypeAlias
+from typing import TYPE_CHECKING, Any, Protocol
 
 import pyarrow as pa
 
@@ -25,9 +23,9 @@ class ArrowStream(Protocol):
     def __arrow_c_stream__(self, requested_schema: Any = None) -> object: ...
 
 
-Event: TypeAlias = Mapping[str, Any]
-Frame: TypeAlias = "ArrowStream | pd.DataFrame | Mapping[str, Any] | Iterable[Event]"
-Types: TypeAlias = Mapping[str, str]
+type Event = Mapping[str, Any]
+type Frame = ArrowStream | pd.DataFrame | Mapping[str, Any] | Iterable[Event]
+type Types = Mapping[str, str]
 """The SQL type of each column of a relation."""
 
 _PLAIN = {str, int, float, bool, bytes, datetime.date, datetime.datetime, decimal.Decimal}

@@ -4,7 +4,7 @@ import contextlib
 import functools
 from collections.abc import Callable, Iterator
 from types import FunctionType
-from typing import Generic, ParamSpec, Protocol, TypeVar, cast, overload
+from typing import Protocol, cast, overload
 
 from weir import errors
 from weir._connection import Connection, Receipt
@@ -12,24 +12,21 @@ from weir._translate.definition import create_function
 from weir._translate.source import ATTRIBUTE, Source
 from weir._translate.sql import Refusal
 
-_P = ParamSpec("_P")
-_R = TypeVar("_R")
-
 # The grammar treats these like built-in functions, but pg_proc does not list them.
 _SYNTAX = frozenset({"coalesce", "nullif", "greatest", "least", "trim", "row", "grouping"})
 
 
-class Function(Generic[_P, _R]):
+class Function[**P, R]:
     """A Python function that has an equivalent in SQL. Create it with `weir.function`."""
 
     name: str
     """The name in SQL."""
 
-    def __init__(self, function: Callable[_P, _R], name: str | None, approximate: bool) -> None:
+    def __init__(self, function: Callable[P, R], name: str | None, approximate: bool) -> None:
         if not isinstance(function, FunctionType):
             raise TypeError(f"weir.function takes a function, not {type(function).__name__}")
         functools.update_wrapper(self, function)
-        self._function: Callable[_P, _R] = function
+        self._function: Callable[P, R] = function
         self._approximate = approximate
         self.name = name or function.__name__
         with _translating():
@@ -37,7 +34,7 @@ class Function(Generic[_P, _R]):
             create_function(self._source, self.name, approximate)
         setattr(self, ATTRIBUTE, self._source)
 
-    def __call__(self, *args: _P.args, **kwargs: _P.kwargs) -> _R:
+    def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R:
         return self._function(*args, **kwargs)
 
     @property
@@ -63,20 +60,20 @@ class Function(Generic[_P, _R]):
 
 
 class _Decorator(Protocol):
-    def __call__(self, function: Callable[_P, _R], /) -> Function[_P, _R]: ...
+    def __call__[**P, R](self, function: Callable[P, R], /) -> Function[P, R]: ...
 
 
 @overload
-def function(definition: Callable[_P, _R], /) -> Function[_P, _R]: ...
+def function[**P, R](definition: Callable[P, R], /) -> Function[P, R]: ...
 @overload
 def function(*, name: str | None = None, approximate: bool = False) -> _Decorator: ...
-def function(
-    definition: Callable[_P, _R] | None = None,
+def function[**P, R](
+    definition: Callable[P, R] | None = None,
     /,
     *,
     name: str | None = None,
     approximate: bool = False,
-) -> Function[_P, _R] | _Decorator:
+) -> Function[P, R] | _Decorator:
     """Translates a function to SQL, or raises `TranslationError` with the file and line.
 
     The SQL function returns what the Python function returns, or fails.

@@ -17,7 +17,7 @@ class LineageRow:
     """The values by column, in PostgreSQL's text format."""
     count: int
     """How often the relation has this row."""
-    inputs: list["LineageRow"] = dataclasses.field(repr=False)
+    inputs: list[LineageRow] = dataclasses.field(repr=False)
     """For a row of a view, the rows that it was computed from."""
     repeated: bool = False
     """Whether this row of a view occurs earlier in the lineage, where its inputs are listed."""
@@ -27,7 +27,7 @@ class LineageRow:
     offset: int | None = None
     height: int | None = None
 
-    def sources(self) -> Iterator["LineageRow"]:
+    def sources(self) -> Iterator[LineageRow]:
         """Yields the rows of streams and tables below this row, through all views."""
         for row in self.inputs:
             if row.kind == "view":

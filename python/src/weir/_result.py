@@ -1,7 +1,5 @@
 """Results as Arrow tables, and their conversion to frames and Python values."""
 
-from __future__ import annotations
-
 import datetime
 import decimal
 import functools
@@ -69,7 +67,7 @@ class Result:
     @functools.cached_property
     def rows(self) -> list[tuple[Any, ...]]:
         """The rows as tuples of Python values."""
-        columns = map(_python_values, self._table.schema, self._table.columns)
+        columns = map(_python_values, self._table.schema, self._table.columns, strict=True)
         return list(zip(*columns, strict=True))
 
     def to_arrow(self) -> pa.Table:
@@ -115,7 +113,7 @@ class Result:
         Polars' 38 digits become strings."""
         import polars as pl
 
-        columns = list(map(_for_polars, self._table.schema, self._table.columns))
+        columns = list(map(_for_polars, self._table.schema, self._table.columns, strict=True))
         return pl.DataFrame(pa.table(columns, names=self.columns))
 
     def __arrow_c_stream__(self, requested_schema: object = None) -> object:

@@ -88,7 +88,7 @@ class Router:
         *,
         source: str | None = None,
         replace: bool = False,
-    ) -> "RoutedWriter":
+    ) -> RoutedWriter:
         """Opens a writer for events and frames.
 
         With a `source`, give it the rows from the first one on: it skips those that are committed.

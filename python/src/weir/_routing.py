@@ -8,11 +8,11 @@ import hashlib
 import re
 import uuid
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from weir import errors
 
-Key: TypeAlias = int | decimal.Decimal | bytes
+type Key = int | decimal.Decimal | bytes
 
 _MASK = (1 << 64) - 1
 _EPOCH = datetime.datetime(1970, 1, 1, tzinfo=datetime.UTC)

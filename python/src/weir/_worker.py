@@ -44,7 +44,7 @@ class Worker:
         *,
         source: str,
         target: str,
-        function: Callable[[Any], "Frame | None"],
+        function: Callable[[Any], Frame | None],
         format: Literal["arrow", "pandas", "polars"] = "arrow",
         batch_rows: int = 8192,
         retractions: Literal["error", "ignore", "include"] = "error",
@@ -120,7 +120,7 @@ class Worker:
                 if self._stopping.is_set():
                     return
 
-    def _call(self, rows: pa.Table, cursor: Cursor) -> "Frame | None":
+    def _call(self, rows: pa.Table, cursor: Cursor) -> Frame | None:
         batch = Result(rows, cursor.height, self._connection.verified, [])
         return self._function(getattr(batch, f"to_{self._format}")())
 

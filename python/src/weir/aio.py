@@ -12,7 +12,7 @@ import threading
 from collections.abc import Awaitable, Callable, Generator, Sequence
 from contextlib import AbstractAsyncContextManager
 from types import TracebackType
-from typing import Any, Generic, Self, TypeVar, Unpack
+from typing import Any, Self, Unpack
 
 import pyarrow as pa
 
@@ -27,14 +27,11 @@ from weir._values import Params
 
 __all__ = ["Connection", "Subscription", "Writer", "connect", "verify", "verify_call"]
 
-_T = TypeVar("_T")
-_Resource = TypeVar("_Resource", bound=AbstractAsyncContextManager[Any])
 
-
-async def _run(call: Callable[[], _T], discard: Callable[[_T], object] | None = None) -> _T:
+async def _run[T](call: Callable[[], T], discard: Callable[[T], object] | None = None) -> T:
     """Runs a blocking call. An executor's few threads would be used up by subscriptions."""
     scope = _cancel.Scope()
-    future: concurrent.futures.Future[_T] = concurrent.futures.Future()
+    future: concurrent.futures.Future[T] = concurrent.futures.Future()
     future.set_running_or_notify_cancel()
 
     def work() -> None:
@@ -55,16 +52,16 @@ async def _run(call: Callable[[], _T], discard: Callable[[_T], object] | None = 
         raise
 
 
-class _Opening(Generic[_Resource]):
+class _Opening[Resource: AbstractAsyncContextManager[Any]]:
     """Serves both `await` and `async with`."""
 
-    def __init__(self, open_: Callable[[], Awaitable[_Resource]]) -> None:
+    def __init__(self, open_: Callable[[], Awaitable[Resource]]) -> None:
         self._open = open_
 
-    def __await__(self) -> Generator[Any, None, _Resource]:
+    def __await__(self) -> Generator[Any, None, Resource]:
         return self._open().__await__()
 
-    async def __aenter__(self) -> _Resource:
+    async def __aenter__(self) -> Resource:
         self._resource = await self
         return self._resource
 
@@ -106,7 +103,7 @@ class Writer:
     ) -> None:
         await self._call(lambda: self._writer.__exit__(kind, error, None))
 
-    async def _call(self, call: Callable[[], _T]) -> _T:
+    async def _call[T](self, call: Callable[[], T]) -> T:
         async with self._lock:
             try:
                 return await _run(call)

@@ -39,11 +39,11 @@ class Checks:
         self.fail_if(is_none(value), NULL_VALUE)
         return Value(value.kind, value.sql, False, value.constant)
 
-    def branch(self, condition: Sql, holds: bool = True) -> "Checks":
+    def branch(self, condition: Sql, holds: bool = True) -> Checks:
         """Returns empty checks for code that runs only if the condition has this value."""
         return Checks(self.approximate, self._facts | sql.implied(condition, holds))
 
-    def join(self, condition: Sql, then: "Checks | None", otherwise: "Checks | None") -> None:
+    def join(self, condition: Sql, then: Checks | None, otherwise: Checks | None) -> None:
         """Adds the checks of the two branches of a condition."""
         first, second = (c.expression() if c else sql.FALSE for c in (then, otherwise))
         self.fail_if(sql.case(condition, first, second), sql.TRUE)

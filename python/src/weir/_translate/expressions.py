@@ -141,7 +141,7 @@ class Scope:
         return boolean(result.sql) if result.kind is bool and not result.optional else result
 
     def _short_circuit(
-        self, op: ast.boolop, nodes: list[ast.expr], evaluate: Callable[["Scope", ast.expr], Value]
+        self, op: ast.boolop, nodes: list[ast.expr], evaluate: Callable[[Scope, ast.expr], Value]
     ) -> Value:
         first = evaluate(self, nodes[0])
         if len(nodes) == 1:

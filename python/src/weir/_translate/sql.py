@@ -23,7 +23,7 @@ class Sql:
     """A format string and its operands. A node without operands is literal text."""
 
     template: str
-    operands: tuple["Sql", ...] = ()
+    operands: tuple[Sql, ...] = ()
     nodes: int = 1
     depth: int = 1
 

@@ -1,11 +1,9 @@
 """Runs compiled expressions and definitions on a weir.Connection."""
 
-from __future__ import annotations
-
 import contextlib
 import datetime
 from collections.abc import Iterator, Mapping
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 from urllib.parse import ParseResult, unquote
 
 import ibis
@@ -33,7 +31,7 @@ from weir.ibis._windows import interval_sql
 DEFAULT_PORT = 9348
 
 Database = str | tuple[str | None, str | None] | None
-Duration: TypeAlias = ir.IntervalScalar | datetime.timedelta | str
+type Duration = ir.IntervalScalar | datetime.timedelta | str
 Params = Mapping[ir.Scalar, Any] | None
 
 

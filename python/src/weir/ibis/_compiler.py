@@ -4,8 +4,6 @@ The compiler is that of PostgreSQL, with time windows added. It replaces the rul
 extension of PostgreSQL, and those that return something other than what Ibis documents.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from typing import Any, ClassVar
@@ -217,7 +215,7 @@ class WeirCompiler(PostgresCompiler):  # type: ignore[misc]
             return self.cast(self.visit_DefaultLiteral(op, value=value, dtype=dtype), dtype)
         if dtype.is_struct():
             fields = [self.visit_Literal(op, value=value[k], dtype=t) for k, t in dtype.items()]
-            return self.f.anon.row(*map(self.cast, fields, dtype.types))
+            return self.f.anon.row(*map(self.cast, fields, dtype.types, strict=True))
         return super().visit_NonNullLiteral(op, value=value, dtype=dtype)
 
     def visit_StructField(self, op: Any, *, arg: Sql, field: str) -> Sql:

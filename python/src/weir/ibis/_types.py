@@ -1,7 +1,5 @@
 """Maps types and values between Ibis and Weir."""
 
-from __future__ import annotations
-
 import datetime
 import json
 import re

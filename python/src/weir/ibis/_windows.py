@@ -1,7 +1,5 @@
 """Prepares tumbling and hopping windows for Weir's TUMBLE and HOP."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import ibis.common.exceptions as exc

@@ -25,7 +25,7 @@ class Name(NamedTuple):
         return f"{identifier(self.schema)}.{identifier(self.name)}"
 
     @classmethod
-    def of(cls, relation: BaseRelation) -> "Name":
+    def of(cls, relation: BaseRelation) -> Name:
         """Returns the name as it is stored: folded to lower case unless dbt quotes it."""
         schema, name, quoted = relation.schema or "", relation.name or "", relation.quote_policy
         return cls(

@@ -243,7 +243,7 @@ class WeirAdapter(PostgresAdapter):
             logger.info("Dropping {} also drops {}", name, ", ".join(map(str, dependents)))
 
     @available
-    def copy_rows(self, statement: str, table: "agate.Table") -> str:
+    def copy_rows(self, statement: str, table: agate.Table) -> str:
         """Loads a seed with COPY, which unlike INSERT is not limited to a transaction's size."""
         data = io.StringIO("".join(",".join(map(_csv_field, row)) + "\n" for row in table.rows))
         handle = self.connections.get_thread_connection().handle

@@ -51,7 +51,7 @@ class Proposal:
         statements = [each for model in models for each in self.statements[model]]
         # A model can end with a comment.
         ends = ["\n;" if "--" in each.rsplit("\n", 1)[-1] else ";" for each in statements]
-        return self._heading + "\n".join(map(str.__add__, statements, ends))
+        return self._heading + "\n".join(map(str.__add__, statements, ends, strict=True))
 
     def open(self, catalog: Catalog, script: str) -> str:
         """Opens a proposal unless an equal one is pending, and returns a report."""

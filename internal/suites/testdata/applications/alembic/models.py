@@ -18,7 +18,7 @@ class User(Base):
     name: Mapped[str] = mapped_column(String(50), unique=True, index=True)
     password: Mapped[str] = mapped_column(String(200))
     came: Mapped[datetime.datetime] = mapped_column(server_default=func.now())
-    notes: Mapped[list["Note"]] = relationship(back_populates="user", order_by="Note.id")
+    notes: Mapped[list[Note]] = relationship(back_populates="user", order_by="Note.id")
 
 
 class Session(Base):
