@@ -1,5 +1,6 @@
 """Estimators of the real libraries, whose scores in SQL are compared with their own."""
 
+import json
 import os
 import random
 import subprocess
@@ -278,11 +279,16 @@ def test_a_booster_that_has_lost_its_categories_is_not_scored_by_codes(con, tmp_
     model = stopped_early(x, y, early_stopping_rounds=3)
     sliced = model.get_booster()[: model.best_iteration + 1]
     best = stopped_early(x, y, callbacks=[xgboost.callback.EarlyStopping(rounds=3, save_best=True)])
-    for lost in sliced, best:
-        with pytest.raises(weir.DataError, match='categories of "city", "month"'):
-            load(con, lost)
-        load(con, lost, examples=x)
+    for kept in sliced, best:
+        load(con, kept)
         assert_agrees(con, model, x[TRAINED:])
+    stored = json.loads(sliced.save_raw("json"))
+    del stored["learner"]["gradient_booster"]["model"]["cats"]  # as in the slices of XGBoost 3.2
+    lost = xgboost.Booster(model_file=bytearray(json.dumps(stored).encode()))
+    with pytest.raises(weir.DataError, match='categories of "city", "month"'):
+        load(con, lost)
+    load(con, lost, examples=x)
+    assert_agrees(con, model, x[TRAINED:])
 
     load(con, model.get_booster())
     everything = xgboost.DMatrix(x[TRAINED:], enable_categorical=True)

@@ -1,6 +1,6 @@
 // Waits for the backfill of materialized views. The states are the node's word, which is enough to
 // choose the moment of a verified read.
-import { DatabaseError } from "./errors.js";
+import { DatabaseError, WeirError } from "./errors.js";
 import { readResult } from "./proof.js";
 import type { Row } from "./results.js";
 import { sleep } from "./retry.js";
@@ -15,6 +15,9 @@ const findQuery =
   "SELECT coalesce(to_regclass(quote_ident($1))::text, to_regclass($1)::text) AS name";
 const statesQuery = `SELECT to_regclass(format('%I.%I', schema, name)) = to_regclass($1) AS target,
   state = 'backfilling' OR coalesce(reason = 'REPLACED', false) AS busy, next FROM weir_views`;
+
+/** The error of a view over a link that has not yet imported its rows. */
+const firstImport = / is stale: .* is (waiting|copying)\b/;
 
 /** Resolves once a view can be read with its newest query. */
 export async function waitForView(
@@ -44,6 +47,8 @@ async function isReady(query: Query, name: string): Promise<boolean> {
     await query(`SELECT 1 FROM ${name} LIMIT 1`); // a suspended view fails with its reason
     return true;
   } catch (error) {
+    if (error instanceof WeirError && error.sqlstate === "57P03" && firstImport.test(error.message))
+      return false;
     // A plain view is not listed, but fails while one of its inputs is being backfilled.
     const notReady = error instanceof DatabaseError && error.sqlstate === "55000";
     if (notReady && !own && views.some((view) => view.busy)) return false;

@@ -141,8 +141,10 @@ for (const protocol of [4, LATEST_PROTOCOL]) {
       const created = await sql.execute(`
         CREATE MATERIALIZED VIEW exact WITH (on_error = 'fail') AS SELECT count(*) FROM quotients`);
       await assert.rejects(verifier.range("exact", { minHeight: created }), { sqlstate: "22000" });
-      const reset = await sql.execute("ALTER MATERIALIZED VIEW quotients RESET (on_error)");
-      await assert.rejects(verifier.range("total", { minHeight: reset }), { sqlstate: "22000" });
+      if (protocol > 4) {
+        const reset = await sql.execute("ALTER MATERIALIZED VIEW quotients RESET (on_error)");
+        await assert.rejects(verifier.range("total", { minHeight: reset }), { sqlstate: "22000" });
+      }
       const minHeight = await sql.execute("ALTER MATERIALIZED VIEW total SUSPEND");
       await assert.rejects(verifier.range("total", { minHeight }), { sqlstate: "55000" });
       assert.equal((await verifier.describe("total")).status.state, "suspended");

@@ -1,5 +1,6 @@
 """Waits for the backfill of materialized views."""
 
+import re
 import time
 from collections.abc import Callable
 
@@ -14,6 +15,7 @@ _POLL_SECONDS = 0.05
 _FIND = "SELECT coalesce(to_regclass(quote_ident($1))::text, to_regclass($1)::text)"
 _STATES = """SELECT to_regclass(format('%I.%I', schema, name)) = to_regclass($1),
     state = 'backfilling' OR coalesce(reason = 'REPLACED', false), next FROM weir_views"""
+_FIRST_IMPORT = re.compile(r" is stale: .* is (waiting|copying)\b")
 
 
 class ReplacementError(errors.OperationalError):
@@ -47,6 +49,8 @@ def _is_ready(query: Query, name: str) -> bool:
         # A plain view is not listed, but fails while one of its inputs is being backfilled.
         plain = not any(is_target for is_target, _, _ in views)
         if error.sqlstate == "55000" and plain and any(busy for _, busy, _ in views):
+            return False
+        if error.sqlstate == "57P03" and _FIRST_IMPORT.search(str(error)):  # a link below it
             return False
         raise
     return True
