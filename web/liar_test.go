@@ -57,7 +57,8 @@ func TestConsoleRefusesEveryLie(t *testing.T) {
 	c := &console{Page: browser.Open(t, node.URL)}
 	node.Check(t, c.askConsole, liar.Query, liar.Current)
 
-	// Both verifiers of files show the query as it is, the relations, and all warnings.
+	// Both verifiers of files show the query as it is, and the relations. They refuse an
+	// ambiguous file.
 	const query = "SELECT url FROM clicks WHERE weir_offset = 1 -- the second row, no other LIMIT 0"
 	honest, err := client.New(node.Honest.URL())
 	if err != nil {
@@ -69,25 +70,28 @@ func TestConsoleRefusesEveryLie(t *testing.T) {
 		t.Fatal(fetchErr, err)
 	}
 	e.Retention = nil
-	b, err = verify.Build(e)
+	stripped, err := verify.Build(e)
 	dir := t.TempDir()
 	file, html := filepath.Join(dir, "answer.weir"), filepath.Join(dir, "verify.html")
-	err = errors.Join(err, os.WriteFile(file, b, 0o600), os.WriteFile(html, page.Page("test"), 0o600))
+	ambiguous := filepath.Join(dir, "ambiguous.weir")
+	err = errors.Join(err, os.WriteFile(file, b, 0o600), os.WriteFile(ambiguous, stripped, 0o600),
+		os.WriteFile(html, page.Page("test"), 0o600))
 	if err != nil {
 		t.Fatal(err)
 	}
-	shown := func() {
+	check := func(input string) {
 		t.Helper()
-		c.Shows("does not prove that they had not expired", "stream public.clicks, owned by weir", " UTC")
+		c.Choose(input, file)
+		c.Shows("stream public.clicks, owned by weir", " UTC")
 		c.has("pre .line:only-child", query)
+		c.Choose(input, ambiguous)
+		c.Shows("the file is ambiguous", "does not prove that they had not expired")
 	}
 	c.open("check", 1280, 800)
 	c.Until(`!!document.querySelector(".drop input")`)
-	c.Choose(".drop input", file)
-	shown()
+	check(".drop input")
 	c.Ask("Page.navigate", map[string]any{"url": "file://" + html}, nil)
 	c.Until(`document.readyState === "complete" && !!document.querySelector("#proof input")`)
 	c.Choose("#trust input", node.Honest.GenesisFile())
-	c.Choose("#proof input", file)
-	shown()
+	check("#proof input")
 }

@@ -48,8 +48,7 @@ func formatterOf(t parquet.Type) (w valueFormatter, quoted bool) {
 			}, false
 		case *format.NullType:
 			return func(dst []byte, _ parquet.Value) []byte { return dst }, false
-		case *format.Float16Type, *format.VariantType, *format.BsonType, *format.GeometryType,
-			*format.GeographyType:
+		case *format.VariantType, *format.BsonType, *format.GeometryType, *format.GeographyType:
 			return nil, false
 		}
 	}

@@ -195,6 +195,16 @@ func (txn *transaction) rebase(ctx context.Context) error {
 	return nil
 }
 
+// advance is rebase on behalf of a statement. If an earlier one now fails, that is a conflict, and
+// no error of the current statement.
+func (txn *transaction) advance(ctx context.Context) error {
+	err := txn.rebase(ctx)
+	if tx.AsReject(err) != nil {
+		return tx.ShownDiffers()
+	}
+	return err
+}
+
 // replay runs the buffered statements again over the newest state, and returns the new local state
 // with an undo function for each savepoint. now is nil if there is no newer state. This is conflict
 // detection on the node: it fails if any result differs from the one that the client saw.

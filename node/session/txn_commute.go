@@ -125,7 +125,7 @@ func (txn *transaction) catchUp(ctx context.Context) (moved bool, err error) {
 	if err := txn.await(ctx, txn.owner.AwaitPredecessors); err != nil || txn.usesSnapshot() {
 		return true, err
 	}
-	return true, txn.rebase(ctx)
+	return true, txn.advance(ctx)
 }
 
 // PassLocks passes on the locks of the last statements, if those commute. The caller must call

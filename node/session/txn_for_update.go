@@ -81,7 +81,7 @@ func (txn *transaction) SelectForUpdate(
 			return err
 		}
 		if !txn.usesSnapshot() {
-			if err := txn.rebase(ctx); err != nil {
+			if err := txn.advance(ctx); err != nil {
 				return err
 			}
 		}

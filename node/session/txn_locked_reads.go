@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -73,9 +72,7 @@ func (txn *transaction) refresh(ctx context.Context) (moved bool, err error) {
 		return false, nil
 	}
 	before := txn.Local
-	if err = txn.rebase(ctx); tx.AsReject(err) != nil {
-		return false, tx.ShownDiffers() // an earlier statement has failed, and not the current one
-	}
+	err = txn.advance(ctx)
 	if moved = txn.Local != before; moved {
 		txn.refreshWork += before.Work()
 		txn.discardSeries()

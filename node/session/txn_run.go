@@ -70,7 +70,7 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 			return nil, err
 		}
 		if !txn.usesSnapshot() {
-			err = txn.rebase(ctx)
+			err = txn.advance(ctx)
 		} else if err = txn.checkAfterWait(ctx, one, done); duplicateKey && err == nil {
 			// the row still exists in its own snapshot
 			err = tx.ShownDiffers()

@@ -130,7 +130,7 @@ func (txn *transaction) Refresh(ctx context.Context) error {
 	if txn.Local == nil || txn.usesSnapshot() {
 		return nil
 	}
-	return txn.rebase(ctx)
+	return txn.advance(ctx)
 }
 
 // Release releases the row locks of a finished transaction, and drops the bulk loads that it did
