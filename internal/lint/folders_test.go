@@ -10,7 +10,8 @@ import (
 // folderLevels orders the top-level folders, lowest first. Code imports only its own folder and the
 // folders of lower levels. ARCHITECTURE.md draws the same order.
 var folderLevels = [][]string{
-	{"internal", "proto", "protocol", "web"},
+	{"internal"},
+	{"proto", "protocol", "web"},
 	{"stream", "ledger"},
 	{"app"},
 	{"client"},

@@ -111,8 +111,9 @@ func TestStatementOfAGroupSeesCurrentViews(t *testing.T) {
 	b.run("CREATE TABLE spent (id serial, amount int)")
 	rej, _ := b.run("CREATE MATERIALIZED VIEW total AS SELECT sum(amount) AS s FROM spent",
 		`CREATE PROCEDURE spend(n int, INOUT made int) LANGUAGE plpgsql AS $$ BEGIN
-			INSERT INTO spent (amount) VALUES (n) RETURNING id INTO made;
+			made := nextval('spent_id_seq');
 			IF (SELECT s FROM total) + n > 100 THEN RAISE 'over the limit'; END IF;
+			INSERT INTO spent VALUES (made, n);
 		END $$`)
 	if rej != nil {
 		t.Fatal(rej)
