@@ -17,6 +17,7 @@ func TestSealedLoadThroughALightNodeThatOpensTheColumn(t *testing.T) {
 	w := newWorld(t)
 	w.run(t, "CREATE TABLE bills (id int PRIMARY KEY, old int, price bytea)",
 		"ALTER TABLE bills DROP COLUMN old")
+	//lint:ignore SA1019 the identities that Weir generates are X25519 keys
 	reader, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

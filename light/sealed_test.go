@@ -30,6 +30,7 @@ func testSealed(t *testing.T, w *world) {
 	as := value.Type{Kind: value.Numeric}
 	for i, price := range []string{"12.50", "8.25"} {
 		var err error
+		//lint:ignore SA1019 the identities that Weir generates are X25519 keys
 		if who[i], err = age.GenerateX25519Identity(); err != nil {
 			t.Fatal(err)
 		}

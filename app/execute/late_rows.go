@@ -104,11 +104,11 @@ func (b *blockMaintenance) markLateRows() {
 	if !b.x.Rules.Supports(feature.LateRowsInStatus) {
 		return
 	}
-	ids := maps.Keys(b.x.Touched)
+	ids := slices.Sorted(maps.Keys(b.x.Touched))
 	if b.upgraded() {
-		ids = maps.Keys(b.x.Status)
+		ids = slices.Sorted(maps.Keys(b.x.Status))
 	}
-	for _, id := range slices.Sorted(ids) {
+	for _, id := range ids {
 		if st := b.x.Status[id]; st.Late != (replicated.LeftOut(b.meta, id) > 0) {
 			st.Late, b.x.Touched[id] = !st.Late, true
 		}

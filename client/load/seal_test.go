@@ -13,6 +13,7 @@ import (
 
 func TestColumnsOfANodeCannotDivertSealedValues(t *testing.T) {
 	p := newFixture(t)
+	//lint:ignore SA1019 the identities that Weir generates are X25519 keys
 	reader, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 // NewIdentity generates a reader's private key and writes it to a new file in the format of
 // age-keygen. It returns the recipient, which is the public key.
 func NewIdentity(file string, now time.Time) (recipient string, err error) {
+	//lint:ignore SA1019 the identities that Weir generates are X25519 keys
 	id, err := age.GenerateX25519Identity()
 	if err != nil {
 		return "", fmt.Errorf("generate an identity: %w", err)
@@ -63,6 +64,7 @@ func ReadRecipients(list string) (to []age.Recipient, err error) {
 			}
 			text, from = string(b), one
 		}
+		//lint:ignore SA1019 existing readers have X25519 keys
 		some, err := age.ParseRecipients(strings.NewReader(text))
 		if err != nil {
 			return nil, fmt.Errorf("%s contains no age recipient: %w", from, err)

@@ -18,6 +18,7 @@ import (
 
 func identity(t *testing.T) *age.X25519Identity {
 	t.Helper()
+	//lint:ignore SA1019 the identities that Weir generates are X25519 keys
 	id, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

@@ -26,6 +26,7 @@ func must[T any](v T, err error) T {
 
 func testRepository(t testing.TB) (*repository, Source) {
 	s := Source{Location: t.TempDir(), Identity: filepath.Join(t.TempDir(), "key")}
+	//lint:ignore SA1019 the identities that Weir generates are X25519 keys
 	text := "\ufeff# saved on Windows\r\n" + must(age.GenerateX25519Identity()).String() + "\r\n"
 	must(0, os.WriteFile(s.Identity, []byte(text), 0o600))
 	r := must(newRepository(s.Location, s.Identity))

@@ -53,6 +53,7 @@ func (b *binder) correctMeridiem(c *expr.Call) {
 	}
 	format, constant := c.Args[1].(expr.Const)
 	words := strings.ReplaceAll(txt.ToUpper(format.D.S), "HH24", "")
+	//weir:superlinear the words are short constants
 	has := func(word string) bool { return strings.Contains(words, word) }
 	if !constant || has("AM") || has("PM") || has(".M.") || has("HH") {
 		c.Fn = fn.CheckedVariant + toChar

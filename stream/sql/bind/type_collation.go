@@ -231,6 +231,8 @@ func (b *binder) rejectCollation(what string, args []scalar) error {
 
 // dependsOnCollation matches the functions and operators whose result for non-ASCII letters differs
 // under "C".
+//
+//weir:superlinear the pattern is constant, so matching is linear in the text
 var dependsOnCollation = regexp.MustCompile(
 	`(?i)\b(lower|upper|initcap|casefold|ilike|similar|regexp_\w+)\b|~`)
 
@@ -247,6 +249,7 @@ func (b *binder) checkCollation(f *catalog.Function, args []scalar) error {
 	b.Pay(len(f.SQL) + len(f.Body)/8)
 	bound := len(f.Body) > 0 && f.Kind() != catalog.TableFunction
 	if bound && !substr.ContainsBytes(f.Body, []byte(fn.UnicodeVariant)) ||
+		//weir:superlinear the pattern is that constant
 		!bound && !dependsOnCollation.MatchString(f.SQL) {
 		return nil
 	}
