@@ -21,6 +21,10 @@ import (
 // and the final rows. It removes the transactions that have failed with 40001 or 40P01, or at
 // COMMIT. PostgreSQL must then reproduce all that is left, at the same isolation levels and without
 // waiting for a lock, in a witness: the observed order, or one that witnessTimes derives from it.
+//
+// Where Weir does not wait for a lock, the conflict is decided at COMMIT. A transaction that ends
+// with ROLLBACK never learns that it has lost. If PostgreSQL would have waited in the observed
+// order, a witness may therefore lack those transactions too. It has all that committed.
 
 var searchInterleavings = flag.Uint64("sqldiff.interleavings", 80,
 	"the programs of TestSearchInterleavings")
@@ -81,10 +85,33 @@ func newConcurrencyOracle(t *testing.T, reference string) *concurrencyOracle {
 
 // check runs an interleaving, and returns an error unless PostgreSQL has a witness for it.
 func (o *concurrencyOracle) check(p interleaving) error {
-	rows := o.observe(p)
+	rows, sessions := o.observe(p), survivors(p)
+	err := o.findWitness(candidateOrders(p, sessions), rows)
+	if errors.Is(err, errWouldWait) {
+		sessions = slices.DeleteFunc(sessions, func(i int) bool {
+			steps := p.txns[i].steps
+			return steps[len(steps)-1].sql == "ROLLBACK"
+		})
+		err = o.findWitness(candidateOrders(p, sessions), rows)
+	}
+	if err == nil {
+		return nil
+	}
+	var lines []string
+	for _, s := range stepsInOrder(p, nil) {
+		lines = append(lines, fmt.Sprintf("%d at node %d: %s => %s", s.session,
+			p.txns[s.session].node, s.sql, s.result))
+	}
+	return fmt.Errorf("PostgreSQL has no such outcome:\n%s\nrows: %s\nin that order, %w",
+		strings.Join(lines, "\n"), rows, err)
+}
+
+var errWouldWait = errors.New("PostgreSQL waits")
+
+// findWitness returns nil if one of the orders is a witness, and otherwise why the first is none.
+func (o *concurrencyOracle) findWitness(orders [][]placedStep, rows string) (first error) {
 	refuted := map[string]bool{} // the beginnings of orders that are no witnesses
-	var first error
-	for _, order := range candidateOrders(p) {
+	for _, order := range orders {
 		key, skip := "", false
 		keys := make([]string, len(order))
 		for i, s := range order {
@@ -102,13 +129,7 @@ func (o *concurrencyOracle) check(p interleaving) error {
 			refuted[keys[at]] = true
 		}
 	}
-	var lines []string
-	for _, s := range stepsInOrder(p, nil) {
-		lines = append(lines, fmt.Sprintf("%d at node %d: %s => %s", s.session,
-			p.txns[s.session].node, s.sql, s.result))
-	}
-	return fmt.Errorf("PostgreSQL has no such outcome:\n%s\nrows: %s\nin that order, %w",
-		strings.Join(lines, "\n"), rows, first)
+	return first
 }
 
 // liveTxn is a transaction that is running on Weir.
@@ -299,7 +320,7 @@ func stepsInOrder(p interleaving, times map[int][]int) (order []placedStep) {
 }
 
 // candidateOrders returns the orders that may be witnesses, beginning with the observed one.
-func candidateOrders(p interleaving) (orders [][]placedStep) {
+func candidateOrders(p interleaving, sessions []int) (orders [][]placedStep) {
 	times := map[int][]int{}
 	var place func(sessions []int)
 	place = func(sessions []int) {
@@ -312,7 +333,7 @@ func candidateOrders(p interleaving) (orders [][]placedStep) {
 			place(sessions[1:])
 		}
 	}
-	place(survivors(p))
+	place(sessions)
 	return orders
 }
 
@@ -328,7 +349,9 @@ func (o *concurrencyOracle) replay(order []placedStep, rows string) (int, error)
 		}
 	}()
 	for i, s := range order {
-		if got := performStep(ctx, o.postgres[s.session], s.txnStep); got != s.result {
+		if got := performStep(ctx, o.postgres[s.session], s.txnStep); got == "error 55P03" {
+			return i, fmt.Errorf("%w in %d: %s", errWouldWait, s.session, s.sql)
+		} else if got != s.result {
 			return i, fmt.Errorf("PostgreSQL has %d: %s => %s", s.session, s.sql, got)
 		}
 	}

@@ -84,3 +84,38 @@ func TestReadAfterLockIsRefusedIfItCannotBeValidated(t *testing.T) {
 		"ROLLBACK", "", "BEGIN", "", "DELETE FROM item", "",
 		"CREATE TEMP TABLE copy AS TABLE account", "0A000")
 }
+
+func TestLockOfARowThatChangedSinceTheSnapshotFails(t *testing.T) {
+	a, _, far := lockingSessions(t, newestVersion)
+	for _, level := range []string{"REPEATABLE READ", "SERIALIZABLE"} {
+		begin := "BEGIN ISOLATION LEVEL " + level + "; SELECT 0"
+		for _, lock := range []string{
+			"SELECT n FROM customer WHERE id = 1 FOR UPDATE", "UPDATE customer SET n = 5 WHERE id = 1",
+			"SELECT n FROM (SELECT * FROM customer WHERE id = 1 FOR UPDATE) c",
+		} {
+			runEach(t, a, begin)
+			runEach(t, far, "UPDATE customer SET n = n + 1 WHERE id = 2")
+			runEach(t, a, "SAVEPOINT s", lock, "ROLLBACK TO s")
+			runEach(t, far, "UPDATE customer SET n = n + 1 WHERE id = 1")
+			nodetest.ExpectAll(t, a, lock, "40001", "ROLLBACK", "")
+		}
+	}
+}
+
+func TestRolledBackWriteIsValidated(t *testing.T) {
+	a, _, far := lockingSessions(t, newestVersion)
+	const withdraw = "UPDATE account SET n = n - 600 WHERE id = 1"
+	runEach(t, a, "BEGIN", "UPDATE customer SET n = 1", "SAVEPOINT s", withdraw, "ROLLBACK TO s")
+	runEach(t, far, withdraw)
+	nodetest.ExpectAll(t, a, "COMMIT", "40001", "SELECT sum(n) FROM customer", "0")
+}
+
+// TestPastInterleavings repeats programs that have found faults of Weir or of the oracle.
+func TestPastInterleavings(t *testing.T) {
+	o := newConcurrencyOracle(t, referenceDatabase(t))
+	for _, seed := range []uint64{200, 1726, 1956, 2887, 3231, 4279, 4725, 4822} {
+		if err := o.check(generateInterleaving(seed)); err != nil {
+			t.Errorf("seed %d: %v", seed, err)
+		}
+	}
+}

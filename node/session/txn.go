@@ -197,8 +197,10 @@ func (txn *transaction) rebase(ctx context.Context) error {
 
 // advance is rebase on behalf of a statement. If an earlier one now fails, that is a conflict, and
 // no error of the current statement.
-func (txn *transaction) advance(ctx context.Context) error {
-	err := txn.rebase(ctx)
+func (txn *transaction) advance(ctx context.Context) error { return asConflict(txn.rebase(ctx)) }
+
+// asConflict turns the rejection of a statement that is replayed into a serialisation failure.
+func asConflict(err error) error {
 	if tx.AsReject(err) != nil {
 		return tx.ShownDiffers()
 	}
@@ -235,7 +237,9 @@ func (txn *transaction) replay(ctx context.Context) (now LocalTxn, marks []func(
 		if failsAsRecorded(one, err) {
 			continue
 		}
-		if err != nil {
+		if err != nil && one.ReadOnly { // it stores nothing that could violate a constraint
+			return nil, nil, asConflict(err)
+		} else if err != nil {
 			return nil, nil, err
 		}
 		if len(one.Digest) > 0 && !bytes.Equal(done.Digest, one.Digest) {

@@ -61,9 +61,13 @@ func (txn *transaction) mayRefresh() bool {
 	if txn.Local == nil || txn.usesSnapshot() {
 		return false
 	}
+	return txn.mayReplay() || txn.locked && txn.Buffer.Empty()
+}
+
+// mayReplay reports whether a replay is affordable, and repeats what the client has seen.
+func (txn *transaction) mayReplay() bool {
 	affordable := txn.refreshWork+txn.Local.Work() <= txn.Buffer.Limits.Work
-	return affordable && !txn.keepsState && !txn.sawRowNumbers && txn.series.tables == nil ||
-		txn.locked && txn.Buffer.Empty()
+	return affordable && !txn.keepsState && !txn.sawRowNumbers && txn.series.tables == nil
 }
 
 // refresh moves the transaction to the newest state if it may, and reports whether it has moved.
@@ -83,9 +87,11 @@ func (txn *transaction) refresh(ctx context.Context) (moved bool, err error) {
 // missedCommit reports whether a statement should run again, because something that the transaction
 // has read has changed. The previous holder of its locks may have committed while it ran.
 func (txn *transaction) missedCommit(ctx context.Context) bool {
-	if !txn.mayRefresh() {
-		return false
-	}
+	return txn.mayRefresh() && txn.isOutdated(ctx)
+}
+
+// isOutdated reports whether something that the transaction has read has changed.
+func (txn *transaction) isOutdated(ctx context.Context) bool {
 	now, err := txn.session.Latest(ctx)
 	return err == nil && now.Height() > txn.Local.Height() && !txn.Local.StillValid(now)
 }

@@ -38,10 +38,9 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 		// An error or a missing row may be due to being behind, and so may a key that seems free.
 		trusted := !txn.owner.Behind() || one.Commutes && locked && done.Count > 0 &&
 			!(one.Inserts && txn.locks.Passed(done.Locks.Exclusive))
-		if trusted && !refreshed && (err != nil || locked && one.showsState(done)) &&
-			txn.missedCommit(ctx) {
+		if trusted && !refreshed && (err != nil || locked) && txn.mustRecheck(ctx, one, done) {
 			undo()
-			if _, err = txn.refresh(ctx); err != nil {
+			if err = txn.recheck(ctx, one, done); err != nil {
 				return nil, err
 			}
 			refreshed = true
@@ -81,6 +80,36 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 	}
 }
 
+// mustRecheck reports whether a statement that has not waited for a lock may have missed the commit
+// of the lock's previous holder. done is nil if it has failed.
+func (txn *transaction) mustRecheck(
+	ctx context.Context, one bufferedStatement, done *RunResult,
+) bool {
+	if !txn.usesSnapshot() {
+		return (done == nil || one.showsState(done)) && txn.missedCommit(ctx)
+	}
+	// COMMIT reports the conflict, unless the statement is rolled back or nothing is sent.
+	return done != nil && txn.mayReplay() &&
+		(one.mayLockRows() || len(txn.savepoints) > 0 && len(done.Locks.Exclusive) > 0) &&
+		txn.isOutdated(ctx)
+}
+
+// mayLockRows reports whether a statement that has run may have locked rows without writing them.
+// Before it is buffered, only the query of validateLockedRows is marked as ReadOnly.
+func (s *bufferedStatement) mayLockRows() bool {
+	return s.ReadOnly || s.Volatile != nil && s.Volatile.routineLocks.rows || hasLockingClause(s.Text)
+}
+
+// recheck prepares for running such a statement again, or reports a conflict.
+func (txn *transaction) recheck(ctx context.Context, one bufferedStatement, done *RunResult) error {
+	if !txn.usesSnapshot() {
+		_, err := txn.refresh(ctx)
+		return err
+	}
+	txn.refreshWork += txn.Local.Work()
+	return txn.checkAfterWait(ctx, one, done)
+}
+
 // showsState reports whether the result of a write could differ after another one's commit.
 func (s *bufferedStatement) showsState(done *RunResult) bool {
 	if s.Commutes {
@@ -104,15 +133,15 @@ func (txn *transaction) awaitRelease(ctx context.Context, locks RowLockSet) erro
 	})
 }
 
-// checkAfterWait is called after a transaction with a snapshot has waited for a row lock. It
-// reports a conflict if the transaction or the statement would have a different result over the
+// checkAfterWait is called when a transaction with a snapshot follows another holder of a row lock.
+// It reports a conflict if the transaction or the statement would have a different result over the
 // newest state.
 func (txn *transaction) checkAfterWait(
 	ctx context.Context, one bufferedStatement, done *RunResult,
 ) error {
 	now, _, err := txn.replay(ctx)
 	if now == nil || err != nil {
-		return err
+		return asConflict(err)
 	}
 	ran, err := txn.runIn(ctx, now, one)
 	if done == nil {

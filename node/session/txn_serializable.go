@@ -53,7 +53,9 @@ func (txn *transaction) keepLockedReads(to *savepoint) error {
 	at := len(to.buffer.Statements)
 	undone := txn.Buffer.Statements[at:]
 	txn.Buffer = to.buffer.Clone()
-	isRead := func(s bufferedStatement) bool { return s.ReadOnly || s.Returned }
+	isRead := func(s bufferedStatement) bool { // a row count is a read too
+		return s.ReadOnly || s.Returned || s.Insert == nil && len(s.Digest) > 0
+	}
 	if txn.caught == nil && !slices.ContainsFunc(undone, isRead) {
 		return nil
 	}
