@@ -245,10 +245,15 @@ func survivors(p interleaving) (sessions []int) {
 	for i, txn := range p.txns {
 		last := txn.steps[len(txn.steps)-1]
 		// COMMIT can report an error that a statement would have had after waiting. After one that a
-		// savepoint has caught, it must be a new one.
+		// savepoint has caught, it must be a new one, so another transaction must have ended first.
 		caught := slices.ContainsFunc(txn.steps[:len(txn.steps)-1],
 			func(s txnStep) bool { return s.result == last.result })
-		late := last.sql == "COMMIT" && !caught && slices.Contains(statementErrors, last.result)
+		overtaken := slices.ContainsFunc(p.txns, func(other *plannedTxn) bool {
+			end := other.steps[len(other.steps)-1].time
+			return end > txn.steps[0].time && end < last.time
+		})
+		late := last.sql == "COMMIT" && (!caught || overtaken) &&
+			slices.Contains(statementErrors, last.result)
 		if !late && !strings.HasPrefix(last.result, "error 40") {
 			sessions = append(sessions, i)
 		}
