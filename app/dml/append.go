@@ -13,6 +13,7 @@ import (
 	"weir/app/writeset"
 	"weir/internal/invariant"
 	"weir/internal/txt"
+	"weir/protocol/feature"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -24,27 +25,47 @@ import (
 // for each column and each row.
 const appendWork = 8
 
-// appendRows executes an INSERT into a stream on behalf of a routine. It validates the rows at
-// once, so that an exception block can catch the error. They enter the log when the transaction
-// commits, which also decides whether they are late.
+// isNewStream reports whether the transaction has created a stream, and can add rows to it. No
+// batch can name such a stream, because it has no ID in advance.
+func isNewStream(s *writeset.State, id uint32) bool {
+	return s.X.Rules.Supports(feature.NewStreamRows) && s.X.Relations[id] == nil
+}
+
+// signersRows returns the side effect for rows that take the place of a batch. A node is their
+// producer, as it is of the batches that it signs. Any other signer will use another writer name,
+// so the producer of these rows must not hold back the watermark.
+func signersRows(s *writeset.State, rel *replicated.Relation) writeset.SideEffect {
+	e := writeset.SideEffect{Stream: rel, Role: s.Member.Role, Closes: s.Member.Gateway == ""}
+	if !e.Closes {
+		e.Writer = auth.GatewayPrefix + s.Member.Gateway
+	}
+	return e
+}
+
+// appendRows executes an INSERT into a stream that is new, or on behalf of a routine. It validates
+// the rows at once, so that an exception block can catch the error. They enter the log when the
+// transaction commits, which also decides whether they are late.
 func (r *run) appendRows(rel *replicated.Relation, st *sql.Insert) (*Change, *tx.Reject) {
 	s, def := r.s, rel.Def
-	if rel != s.X.Relations[def.ID] {
+	if rel != s.X.Relations[def.ID] && !isNewStream(s, def.ID) {
 		return nil, StreamRedefined(def)
 	}
 	rows, rej := insertedRows(s, st)
 	if rej != nil || len(rows) == 0 {
 		return &Change{}, rej
 	}
-	e := writeset.SideEffect{Stream: rel, Role: s.Member.Role, Rows: rows}
+	e := writeset.SideEffect{Stream: rel, Role: s.Member.Role}
+	if !s.InRoutine() {
+		e = signersRows(s, rel)
+	}
+	e.Rows = rows
 	if rej := r.addStreamRows(e, st); rej != nil {
 		return nil, rej
 	}
 	return &Change{rows: int64(len(rows))}, nil
 }
 
-// AppendLoad adds the rows of a load to a stream, as the rows of a routine are. A node is their
-// producer, as it is of the batches that it signs.
+// AppendLoad adds the rows of a load to a stream, as the rows of a routine are.
 func AppendLoad(s *writeset.State, stream uint32, l *Load) *tx.Reject {
 	rel, rej := s.TargetUnderPolicies(stream, sql.PrivInsert)
 	if rej != nil {
@@ -53,7 +74,7 @@ func AppendLoad(s *writeset.State, stream uint32, l *Load) *tx.Reject {
 	def, from, to := rel.Def, l.Def.ShownColumns(), rel.Def.ShownColumns()
 	sameType := func(a, b int) bool { return l.Def.Columns[a].Type == def.Columns[b].Type }
 	switch {
-	case rel != s.X.Relations[stream]:
+	case rel != s.X.Relations[stream] && !isNewStream(s, stream):
 		return StreamRedefined(def)
 	case l.Def.ID != 0 || l.Job != nil || !slices.EqualFunc(from, to, sameType):
 		return DefinitionChanged(def.Name)
@@ -64,10 +85,7 @@ func AppendLoad(s *writeset.State, stream uint32, l *Load) *tx.Reject {
 	}
 	loaded, err := replicated.NewRelation(l.Def)
 	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
-	e := writeset.SideEffect{Stream: rel, Role: s.Member.Role}
-	if s.Member.Gateway != "" {
-		e.Writer = auth.GatewayPrefix + s.Member.Gateway
-	}
+	e := signersRows(s, rel)
 	s.Overlay(units.RowsOf(l.Def)).Scan(nil, nil, func(_, entry []byte) bool {
 		_, vals, err := loaded.Shape.DecodeEntry(entry)
 		invariant.Check(err == nil, "a row of load %d is broken: %v", l.ID, err)
@@ -155,7 +173,7 @@ func StreamBatch(def *catalog.Relation, rows [][]value.Datum) *batch.Batch {
 // StreamRedefined rejects a routine's rows for a stream that the same transaction defines.
 func StreamRedefined(def *catalog.Relation) *tx.Reject {
 	rej := tx.RejectSQL("55000", txt.Sprintf(
-		"cannot insert into stream %q in a transaction that creates, alters or drops it", def.Name))
+		"cannot insert into stream %q in a transaction that changes its definition", def.Name))
 	rej.Hint = "Change the definition in a separate transaction."
 	return rej
 }

@@ -342,7 +342,7 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
-	if st.Kind == catalog.Stream && s.InRoutine() {
+	if st.Kind == catalog.Stream && (s.InRoutine() || isNewStream(s, st.Target)) {
 		return r.appendRows(rel, st)
 	}
 	if st.Kind != catalog.Table {

@@ -33,6 +33,7 @@ type appendEffect struct {
 	from       *link.Link   // set for imported rows
 	caller     *auth.Key    // set for the rows of a routine; zero in a script
 	onTimeFrom *int64       // see lateHint
+	newStream  bool         // the transaction creates the stream
 }
 
 // checkAppend validates an Append against the state before its transaction. An invalid row is

@@ -45,10 +45,10 @@ func (b *blockExecutor) checkSideEffects(t *tx.Tx) (*sideEffects, *tx.Reject) {
 		switch run := last[e.Stream]; {
 		case e.Stream == nil:
 			out.messages = append(out.messages, &tx.Said{Message: e.Message, Signer: b.s.Signer})
-		case run != nil && run.Role == e.Role && run.Writer == e.Writer:
+		case run != nil && run.Role == e.Role && run.Writer == e.Writer && run.Closes == e.Closes:
 			run.Rows = append(run.Rows, e.Rows...)
 		default:
-			run = &writeset.SideEffect{Stream: e.Stream, Role: e.Role, Writer: e.Writer}
+			run = &writeset.SideEffect{Stream: e.Stream, Role: e.Role, Writer: e.Writer, Closes: e.Closes}
 			run.Rows, last[e.Stream], runs = append(run.Rows, e.Rows...), run, append(runs, run)
 		}
 	}
@@ -76,6 +76,7 @@ func (e *sideEffects) addRows(b *blockExecutor, t *tx.Tx, run *writeset.SideEffe
 	return b.unsignedAppends(rel, t, lane, rows, func(a *appendEffect) *tx.Reject {
 		b.s.Budget.Charge(leafWork+int64(len(def.Columns)), batch.StoredByteWeight*int64(len(a.payload)))
 		a.batch.Operation, a.caller = math.MaxUint8, new(b.s.Signer)
+		a.batch.Close, a.newStream = run.Closes, b.x.Relations[def.ID] == nil
 		a.verdict = rel.Producers.Classify(a.times(), b.now, b.aheadMicros())
 		a.chargeExcluded(b)
 		e.appends = append(e.appends, a)
@@ -112,6 +113,9 @@ func (b *blockExecutor) unsignedAppends(
 
 func (e *sideEffects) apply(b *blockState, position int) (out tx.OpResult) {
 	for _, a := range e.appends {
+		if a.newStream { // its definition has been applied, and has the watermarks that last
+			a.rel = b.x.Relations[a.rel.Def.ID]
+		}
 		res := a.apply(b, position)
 		if out.Nested = append(out.Nested, res); res.Late > 0 {
 			out.Notices = append(out.Notices, tx.Notice{SQLState: "01000", Message: txt.Sprintf(

@@ -17,6 +17,7 @@ type SideEffect struct {
 	Stream *replicated.Relation
 	Role   string
 	Writer string // "" for a routine
+	Closes bool   // the producer closes after the rows
 	Rows   [][]value.Datum
 
 	Message tx.Message

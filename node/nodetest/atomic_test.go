@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"weir/app/auth"
 )
 
 const accountsAndTotal = `CREATE TABLE account (id int PRIMARY KEY, eur int CHECK (eur >= 0));
@@ -90,6 +92,48 @@ func TestLargeCopyIntoStreamIsOneTransaction(t *testing.T) {
 	ExpectAll(t, c, "TABLE v", "9001|81009000",
 		`SELECT count(DISTINCT weir_height), count(DISTINCT weir_producer),
 			count(DISTINCT weir_offset - n), min(m), min(v) FROM s`, "2|1|1|ok|abc")
+}
+
+func TestNewStreamCommitsWithItsRows(t *testing.T) {
+	c := Connect(t, Start(t).DSN("weir"))
+	for _, rows := range []int{2, 8000} { // the latter need a load
+		ExpectAll(t, c, fmt.Sprintf(`
+			CREATE STREAM s (n int, twice int GENERATED ALWAYS AS (2 * n) STORED, ts timestamptz,
+				WATERMARK FOR ts AS ts);
+			CREATE MATERIALIZED VIEW early AS SELECT count(*), sum(twice) FROM s;
+			CREATE STREAM marker (n int); DO $$BEGIN INSERT INTO marker VALUES (1); END$$;
+			INSERT INTO s (n, ts) SELECT 1, '2020-01-02' FROM generate_series(1, %d);
+			CREATE MATERIALIZED VIEW late AS SELECT count(*) FROM s`, rows), "",
+			"SELECT * FROM early, late", fmt.Sprintf("%d|%d|%[1]d", rows, 2*rows),
+			"SELECT DISTINCT s.weir_height - marker.weir_height FROM s, marker", "0",
+			"INSERT INTO s (n, ts) VALUES (2, '2020-01-01')", "", "SELECT n FROM s_late", "2",
+			"INSERT INTO s (n, ts) VALUES (3, '2020-01-03')", "",
+			"SELECT count(DISTINCT weir_producer) FROM s", "1",
+			"DROP STREAM s, marker CASCADE", "")
+	}
+}
+
+func TestRowsFollowTheirNewStreamInVersion4(t *testing.T) {
+	n := Start(t, func(g *auth.Genesis) { g.ProtocolVersion = 4 })
+	ExpectAll(t, Connect(t, n.DSN("weir")),
+		"CREATE STREAM s (n int); INSERT INTO s VALUES (1); TABLE s", "1",
+		"DO $$BEGIN CREATE STREAM r (n int); INSERT INTO r VALUES (1); END$$", "55000")
+}
+
+func TestNewStreamKeepsItsValues(t *testing.T) {
+	const (
+		columns = `(m mood, a text[], j jsonb, k json, b bytea, f float8, d numeric, c char(3),
+			i interval, ts timestamptz, r int4range, v text DEFAULT 'x');`
+		values = ` VALUES ('ok', '{NULL,"NULL",""}', 'null', '{"b": 1,  "a": 2}', '\x005c',
+			0.1::float8 + 0.2, 1.50, 'a', '-1 day 2 hours', '02/01/2020 10:00', '[1,3)', E'\\''\n'),
+			(NULL, '{}', NULL, NULL, '', '-0', 0, '', NULL, 'infinity', 'empty', NULL);`
+	)
+	ExpectAll(t, Connect(t, Start(t).DSN("weir")),
+		"SET timezone = 'Asia/Tokyo'; SET datestyle = 'SQL, DMY'; SET intervalstyle = sql_standard", "",
+		"CREATE TYPE mood AS ENUM ('ok'); CREATE STREAM a "+
+			columns+"INSERT INTO a"+values+"CREATE STREAM b "+columns, "",
+		"INSERT INTO b"+values, "",
+		"SELECT count(*) FROM a JOIN b ON ROW(a.*)::text = ROW(b.*)::text", "2")
 }
 
 func TestRollbackKeepsSetval(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"weir/node/pgwire"
+	"weir/protocol/feature"
 	"weir/stream/sql"
 )
 
@@ -155,6 +156,9 @@ func (s *session) commit(ctx context.Context, out pgwire.RowWriter) (tag string,
 	later, err := s.takeNewRows()
 	if err == nil {
 		err = s.endSeries(ctx, out)
+	}
+	if err == nil && later != nil && s.txn.Buffer.Limits.Rules.Supports(feature.NewStreamRows) {
+		later, err = nil, s.insertNewRows(ctx, later, out)
 	}
 	if err == nil {
 		err = s.loadLargeBatches(ctx, out)

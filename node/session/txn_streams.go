@@ -15,11 +15,13 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // This file commits the stream rows that cannot be a batch of their transaction. Rows that are too
 // many are staged in a load, which the transaction attaches. Rows for a stream that does not exist
-// yet follow in a transaction of their own, once every statement of the message has succeeded.
+// yet become the last statements of the transaction. Before feature.NewStreamRows, they follow in
+// a transaction of their own, once every statement of the message has succeeded.
 
 // maxStreamBytes limits the size of the rows that a transaction adds to one stream.
 const maxStreamBytes = 32 << 20
@@ -172,17 +174,60 @@ func (s *session) takeNewRows() (list []Rows, err error) {
 	return list, nil
 }
 
-// findNewStream returns the ID that the stream of some rows has in a state.
-func (s *session) findNewStream(state State, r Rows) (uint32, error) {
+// findNewStream returns a COPY into the stream of some rows, which has the stream's ID in a state.
+func (s *session) findNewStream(state State, r Rows) (*sql.Copy, error) {
 	stmt, err := s.bindText(state, "COPY "+r.created.name+" FROM STDIN")
 	if err != nil {
-		return 0, errNewStreamChanged
+		return nil, errNewStreamChanged
 	}
-	def := state.Catalog().ByID(stmt.(*sql.Copy).Table)
+	st := stmt.(*sql.Copy)
+	def := state.Catalog().ByID(st.Table)
 	if def.Kind != catalog.Stream || def.Version != r.Version || def.Owner != r.created.owner {
-		return 0, errNewStreamChanged
+		return nil, errNewStreamChanged
 	}
-	return def.ID, nil
+	return st, nil
+}
+
+// insertNewRows adds the result of takeNewRows to the open transaction, as statements.
+func (s *session) insertNewRows(ctx context.Context, list []Rows, out pgwire.RowWriter) error {
+	for _, r := range list {
+		st, err := s.findNewStream(s.txn.Local, r)
+		if err != nil {
+			return err
+		}
+		r.Relation = st.Table
+		if to, ok := s.bulkSender(); ok && r.size() > maxInlineCopyBytes {
+			err = s.loadIntoStream(ctx, to, r, out)
+		} else {
+			err = s.insertAsText(ctx, st, r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// insertAsText runs and buffers the INSERT statements for the rows of a new stream.
+func (s *session) insertAsText(ctx context.Context, st *sql.Copy, r Rows) error {
+	def, rows := s.txn.Local.Catalog().ByID(st.Table), make([][]*string, r.N)
+	for at, c := range def.ShownColumns() {
+		for i := 0; i < r.N && !def.Columns[c].Computed; i++ {
+			var text *string
+			if d := r.Cols[at].Datum(i); !d.IsNull() {
+				text = new(value.Format(d))
+			}
+			rows[i] = append(rows[i], text)
+		}
+	}
+	texts, _, err := insertTexts(st, rows, 1)
+	for i := 0; i < len(texts) && err == nil; i++ {
+		one := bufferedStatement{Text: texts[i]}
+		if _, err = s.txn.Run(ctx, one); err == nil {
+			err = s.txn.Buffer.Add(one)
+		}
+	}
+	return err
 }
 
 // commitNewRows commits the result of takeNewRows, after the transaction that it comes from.
@@ -193,10 +238,11 @@ func (s *session) commitNewRows(ctx context.Context, list []Rows, out pgwire.Row
 		return err
 	}
 	for i, r := range list {
-		if list[i].Relation, err = s.findNewStream(state, r); err != nil {
+		st, err := s.findNewStream(state, r)
+		if err != nil {
 			return err
 		}
-		list[i].created = nil
+		list[i].Relation, list[i].created = st.Table, nil
 	}
 	return s.commitRows(ctx, list, out)
 }
