@@ -287,6 +287,7 @@ func witnessTimes(steps []txnStep) (ways [][]int) {
 	// It may also take effect when it reads: at its snapshot, or at its last statement.
 	if !strings.Contains(steps[0].sql, "READ COMMITTED") {
 		add(0, steps[0].time)
+		add(len(steps)-1, steps[len(steps)-2].time)
 	} else if last.result != "COMMIT" || !slices.ContainsFunc(steps, mayStoreRows) {
 		for from := range len(steps) - 1 {
 			add(from, steps[len(steps)-2].time)

@@ -113,7 +113,7 @@ func TestRolledBackWriteIsValidated(t *testing.T) {
 // TestPastInterleavings repeats programs that have found faults of Weir or of the oracle.
 func TestPastInterleavings(t *testing.T) {
 	o := newConcurrencyOracle(t, referenceDatabase(t))
-	for _, seed := range []uint64{200, 1726, 1956, 2887, 3231, 4279, 4725, 4822, 5876} {
+	for _, seed := range []uint64{200, 1726, 1956, 2887, 3231, 4279, 4725, 4822, 5876, 8063} {
 		if err := o.check(generateInterleaving(seed)); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}
