@@ -179,6 +179,11 @@ func (d *Runner) alterTable(s *sql.AlterTable) *tx.Reject {
 // grant grants or revokes privileges on relations, and opens the producers that it names.
 func (d *Runner) grant(all *sql.Grant) *tx.Reject {
 	if all.Relation == 0 {
+		for _, s := range all.Also {
+			if rej := d.checkRevokedRoles(s.Role); rej != nil {
+				return rej
+			}
+		}
 		return nil
 	}
 	d.s.Budget.Take(int64(len(all.Also)))

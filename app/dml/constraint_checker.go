@@ -65,6 +65,7 @@ type check struct {
 type queuedCheck struct {
 	check
 	position int
+	deferred bool // it then joins the transaction's queue instead
 }
 
 // parentChange is a deleted or updated parent row, together with a foreign key that may reference
@@ -76,6 +77,14 @@ type parentChange struct {
 	batch     int  // equal for rows that were all removed before any of them was stored again
 	collides  bool // its children would join those of a parent whose action has yet to run
 	position  int  // as in queuedCheck
+}
+
+// action returns the referential action of f that applies to the change.
+func (l *parentChange) action(f *catalog.Reference) catalog.Action {
+	if l.next == nil {
+		return f.OnDelete
+	}
+	return f.OnUpdate
 }
 
 // newChecker returns the Checker for a statement. open creates writers for child tables. With
@@ -101,8 +110,10 @@ func (ck *Checker) enqueue(c check, timing catalog.Timing) {
 
 func (ck *Checker) enqueueAt(c check, timing catalog.Timing, position int) {
 	if ck.atEnd || ck.s.Timings.Deferred(c.id, timing) {
-		ck.s.DeferredChecks = &writeset.DeferredCheck{
-			Prev: ck.s.DeferredChecks, Table: c.of, ID: c.id, Values: c.vals, Parent: c.parent,
+		if !c.parent && ck.ordersDeferred() {
+			ck.checks = append(ck.checks, queuedCheck{c, position, true})
+		} else {
+			deferCheck(ck.s, c)
 		}
 		return
 	}
@@ -114,7 +125,41 @@ func (ck *Checker) enqueueAt(c check, timing catalog.Timing, position int) {
 		slices.EqualFunc(ck.checks[n-1].vals, c.vals, same) {
 		return // consecutive rows often share a parent
 	}
-	ck.checks = append(ck.checks, queuedCheck{c, position})
+	ck.checks = append(ck.checks, queuedCheck{c, position, false})
+}
+
+func deferCheck(s *writeset.State, c check) {
+	s.DeferredChecks = &writeset.DeferredCheck{
+		Prev: s.DeferredChecks, Table: c.of, ID: c.id, Values: c.vals, Parent: c.parent,
+	}
+}
+
+// ordersDeferred reports whether deferred checks must take turns with the statement's triggers.
+func (ck *Checker) ordersDeferred() bool {
+	return !ck.atEnd && ck.triggers != nil && len(ck.triggers.tables) > 0 &&
+		!ck.s.X.Rules.Has(legacy.DeferredEventsOutOfOrder)
+}
+
+// takeDeferred removes and returns the deferred checks, including those of NO ACTION.
+func (ck *Checker) takeDeferred() (out []queuedCheck) {
+	if !ck.ordersDeferred() {
+		return nil
+	}
+	ck.parentChanges = slices.DeleteFunc(ck.parentChanges, func(l parentChange) bool {
+		f := ck.s.Catalog().ByID(l.child).Reference(l.id)
+		deferred := l.action(f) == catalog.NoAction && ck.s.Timings.Deferred(l.id, f.Timing)
+		if deferred {
+			out = append(out, queuedCheck{check{l.child, l.id, l.old, true}, l.position, true})
+		}
+		return deferred
+	})
+	ck.checks = slices.DeleteFunc(ck.checks, func(c queuedCheck) bool {
+		if c.deferred {
+			out = append(out, c)
+		}
+		return c.deferred
+	})
+	return out
 }
 
 // End finishes the statement. It runs the referential actions, and then the immediate checks.
@@ -148,7 +193,9 @@ func (ck *Checker) runBefore(position int) *tx.Reject {
 		}
 	}
 	for ; len(ck.checks) > 0 && ck.checks[0].position <= position; ck.checks = ck.checks[1:] {
-		if rej := runCheck(ck.s, ck.checks[0].check); rej != nil {
+		if c := ck.checks[0]; c.deferred {
+			deferCheck(ck.s, c.check)
+		} else if rej := runCheck(ck.s, c.check); rej != nil {
 			return rej
 		}
 	}
@@ -317,10 +364,7 @@ func prefixEnd(prefix []byte) []byte {
 func (ck *Checker) runAction(l *parentChange) *tx.Reject {
 	rel := ck.s.Relation(l.child)
 	f := rel.Def.Reference(l.id)
-	action := f.OnUpdate
-	if l.next == nil {
-		action = f.OnDelete
-	}
+	action := l.action(f)
 	if action == catalog.NoAction {
 		ck.enqueueAt(check{l.child, l.id, l.old, true}, f.Timing, l.position)
 		return nil

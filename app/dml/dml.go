@@ -199,6 +199,7 @@ func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, visible b
 	s := r.s
 	c := Open(s, rel, s.Budget, false)
 	c.checker.triggers, c.w.RowByRow = &r.triggers, r.callsRoutines
+	r.triggers.checkers = append(r.triggers.checkers, c.checker)
 	c.checker.settings = r.settings
 	if s.Digest.CoversFoundRows() {
 		c.w.Readable = s.ReadableColumns(rel.Def)

@@ -26,6 +26,7 @@ type triggerQueue struct {
 	acting bool               // a referential action is running
 	// firedBefore is set once a BEFORE trigger has fired.
 	firedBefore bool
+	checkers    []*Checker // of the statement and its parts
 }
 
 type tableEvent struct {
@@ -352,11 +353,19 @@ func (q *triggerQueue) fire(check func(position int) *tx.Reject) *tx.Reject {
 	}
 }
 
-// deferFrom moves the deferred triggers from a position on to the transaction's queue, and returns
-// the position after the last.
+// deferFrom moves the deferred triggers from a position on to the transaction's queue, with the
+// deferred checks between them. It returns the position after the last trigger.
 func (q *triggerQueue) deferFrom(position int) int {
 	s := q.s
-	for _, f := range q.after[position:] {
+	var checks []queuedCheck
+	for _, ck := range q.checkers {
+		checks = append(checks, ck.takeDeferred()...)
+	}
+	slices.SortStableFunc(checks, func(a, b queuedCheck) int { return a.position - b.position })
+	for i, f := range q.after[position:] {
+		for ; len(checks) > 0 && checks[0].position <= position+i; checks = checks[1:] {
+			deferCheck(s, checks[0].check)
+		}
 		if f.Trigger == nil {
 			continue
 		}
@@ -366,6 +375,9 @@ func (q *triggerQueue) deferFrom(position int) int {
 			}
 			f.Trigger = nil
 		}
+	}
+	for _, c := range checks {
+		deferCheck(s, c.check)
 	}
 	return len(q.after)
 }

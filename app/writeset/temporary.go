@@ -1,8 +1,10 @@
 package writeset
 
 import (
+	"bytes"
 	"encoding/binary"
 	"maps"
+	"slices"
 
 	"github.com/google/btree"
 
@@ -22,6 +24,8 @@ type Temporaries struct {
 	relations map[uint32]*replicated.Relation
 	atCommit  map[uint32]sql.AtCommit
 	units     map[ledger.Unit]*tree
+	// inlined has the functions whose bodies each relation contains, as they were at the commit.
+	inlined map[uint32][]*catalog.Function
 }
 
 // tree holds the entries of one unit in a copy-on-write B-tree.
@@ -92,8 +96,39 @@ func (s *State) Adopt(t *Temporaries) {
 		return
 	}
 	s.temporaries, s.atCommit = t, t.atCommit
-	s.Define().Adopt(t.defs)
+	s.Define().Adopt(t.definitionsIn(s.Catalog()))
 	s.relations = maps.Clone(t.relations)
+}
+
+// definitionsIn returns the definitions, and marks those whose functions have changed in cat.
+func (t *Temporaries) definitionsIn(cat *catalog.Catalog) catalog.Temporaries {
+	defs := t.defs
+	defs.Relations = slices.Clone(defs.Relations)
+	for i, r := range defs.Relations {
+		for _, f := range t.inlined[r.ID] {
+			if now := cat.FunctionByID(f.ID); now == nil || !bytes.Equal(now.Body, f.Body) {
+				marked := *r
+				marked.Options = r.Options.With(catalog.OptionOutdated, f.Signature())
+				defs.Relations[i] = &marked
+			}
+		}
+	}
+	return defs
+}
+
+// inlinedFunctions returns the functions whose bodies are part of the definition of r.
+func inlinedFunctions(cat *catalog.Catalog, r *catalog.Relation) (out []*catalog.Function) {
+	ids := sql.Callees(r)
+	bindings, _ := r.Options.Bindings()
+	for _, b := range bindings {
+		ids = append(ids, b.ID)
+	}
+	for _, id := range ids {
+		if f := cat.FunctionByID(id); f != nil && !f.Interpreted() {
+			out = append(out, f)
+		}
+	}
+	return out
 }
 
 // AtCommit records the ON COMMIT action of a temporary table.
@@ -118,13 +153,14 @@ func (s *State) TemporariesAtCommit() *Temporaries {
 	out := &Temporaries{
 		defs: s.Catalog().Temporaries(), relations: map[uint32]*replicated.Relation{},
 		atCommit: s.atCommit, units: map[ledger.Unit]*tree{},
+		inlined: map[uint32][]*catalog.Function{},
 	}
 	if len(out.defs.Relations) == 0 {
 		return nil
 	}
 	live := map[uint64]bool{units.FirstTemporary: true}
 	for _, r := range out.defs.Relations {
-		out.relations[r.ID] = s.Relation(r.ID)
+		out.relations[r.ID], out.inlined[r.ID] = s.Relation(r.ID), inlinedFunctions(s.Catalog(), r)
 		live[r.Storage] = s.atCommit[r.ID] != sql.DeleteRows
 	}
 	if s.temporaries != nil {

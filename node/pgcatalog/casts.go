@@ -51,7 +51,7 @@ func aliasCasts(typ string, names map[string]string, id expr.Expr) []*catalog.Fu
 	names["0"] = noFunction
 	known := &expr.Case{
 		Whens: []expr.Expr{call("=", name, textOf(noFunction)), call("~", name, textOf("^[0-9]+$"))},
-		Thens: []expr.Expr{textOf("0"), name}, Else: either(id, name), T: value.Of(text),
+		Thens: []expr.Expr{textOf("0"), name}, Else: orUnknown(id, typ, name), T: value.Of(text),
 	}
 	return []*catalog.Function{
 		function(typ, either(lookup(names, oid), cast(oid, text)), number),
@@ -84,7 +84,7 @@ func (t *tables) relationCasts() []*catalog.Function {
 	if !t.mentions("regclass", "pg_get_viewdef", "pg_relation_is", "last_value", "_size") {
 		return nil
 	}
-	id, names := argument(0, number), map[string]string{"0": noFunction}
+	names := map[string]string{}
 	cat := t.alongPath()
 	for _, r := range relations {
 		names[strconv.Itoa(tableOIDs[r.ID])] = r.Name
@@ -95,11 +95,7 @@ func (t *tables) relationCasts() []*catalog.Function {
 	t.eachIndex(func(x index) {
 		names[strconv.Itoa(x.id)] = displayName(cat, x.of, x.name, x.visible(cat))
 	})
-	relation := t.relationID()
-	return []*catalog.Function{
-		function("regclass", either(lookup(names, id), cast(id, text)), number),
-		function("regclass", relation, text), function("to_regclass", relation, text),
-	}
+	return aliasCasts("regclass", names, cast(t.relationID(), text))
 }
 
 // fixedCasts returns the casts that do not depend on the catalog.

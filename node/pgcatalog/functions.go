@@ -224,7 +224,9 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 		}
 	})
 	part := call("||", call("||", cast(id, text), textOf(":")), cast(argument(1, small), text))
-	add("pg_get_serial_sequence", t.serialSequence(), text, text)
+	if t.mentions("pg_get_serial_sequence") {
+		add("pg_get_serial_sequence", t.serialSequence(), text, text)
+	}
 	unknown := call("||", call("||", textOf("unknown (OID="), cast(id, text)), textOf(")"))
 	add("pg_get_userbyid", either(lookup(roles, id), unknown), number)
 	add("pg_get_viewdef", lookup(views, id), number, small)

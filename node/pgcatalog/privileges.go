@@ -9,6 +9,7 @@ import (
 
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/value"
 )
 
@@ -62,11 +63,38 @@ func (t *tables) roleArgument(i int, kind value.Kind) expr.Expr {
 	return orUnknown(lookup(roles, name), "role", name)
 }
 
-// orUnknown is e, or an error if that is NULL although name is not. The library has no function
-// that raises an error, so it is that of an invalid cast.
+// unknownStates has the SQLSTATE for an unknown name of each kind, unless it is 42704.
+var unknownStates = map[string]string{
+	"relation": "42P01", "sequence": "42P01", "column": "42703", "schema": "3F000",
+	"function": "42883", "privilege": "22023",
+	"regclass": "42P01", "regnamespace": "3F000", regproc: "42883", "regprocedure": "42883",
+}
+
+// orUnknown is e, or an error if that is NULL although name is not.
 func orUnknown(e expr.Expr, what string, name expr.Expr) expr.Expr {
-	failure := cast(call("||", textOf("unknown "+what+": "), name), number)
+	failure := &expr.Call{Fn: library.Raise, T: value.Of(text), Args: []expr.Expr{
+		textOf(cmp.Or(unknownStates[what], "42704")), call("||", textOf("unknown "+what+": "), name),
+	}}
 	return &expr.Coalesce{T: e.Type(), Args: []expr.Expr{e, cast(failure, e.Type().Kind)}}
+}
+
+// knownColumn returns a function that yields the name of a column, and fails if the user's
+// relation with the given OID lacks it.
+func (t *tables) knownColumn() func(relation, name expr.Expr) expr.Expr {
+	columns, users := map[string]string{}, map[string]string{}
+	for _, r := range t.Catalog().All() {
+		id := digitsOf(int(r.ID))
+		users[id], columns[id+keySeparator+"ctid"] = "", "ctid"
+		for _, i := range visible(r) {
+			columns[id+keySeparator+r.Columns[i].Name] = r.Columns[i].Name
+		}
+	}
+	return func(relation, name expr.Expr) expr.Expr {
+		return &expr.Case{
+			Whens: []expr.Expr{call("is_null", lookup(users, relation))}, Thens: []expr.Expr{name},
+			Else: orUnknown(lookup(columns, keyOf(relation, name)), "column", name), T: value.Of(text),
+		}
+	}
 }
 
 // privilegeList matches a list of the privileges of any kind of object.
@@ -152,7 +180,7 @@ func (t *tables) rightsByKey() (whole, onColumns map[string]string) {
 // has_column_privilege. If the state does not know the grants, every role has SELECT.
 func (t *tables) relationRights() (out []*catalog.Function) {
 	whole, onColumns := t.rightsByKey()
-	names := t.relationID()
+	names, column := t.relationID(), t.knownColumn()
 	_, known := t.State.(Members)
 	add := func(name string, role, relation, column expr.Expr, args ...value.Kind) {
 		if !t.mentions(name) {
@@ -165,6 +193,9 @@ func (t *tables) relationRights() (out []*catalog.Function) {
 			if column != nil {
 				may = append(may, asksFor(wanted, lookup(onColumns, keyOf(by, relation, column))))
 			}
+		}
+		if column != nil {
+			slices.Reverse(may) // an unknown column must fail, whatever the rights on its relation
 		}
 		if !known {
 			may = append(may, asksFor(wanted, textOf("SELECT")))
@@ -187,7 +218,10 @@ func (t *tables) relationRights() (out []*catalog.Function) {
 			}
 			add("has_table_privilege", role, relation, nil, args(text)...)
 			add("has_any_column_privilege", role, relation, textOf(""), args(text)...)
-			add("has_column_privilege", role, relation, argument(at+1, text), args(text, text)...)
+			if t.mentions("has_column_privilege") {
+				add("has_column_privilege", role, relation, column(relation, argument(at+1, text)),
+					args(text, text)...)
+			}
 			add("has_column_privilege", role, relation, keyOf(textOf(""), argument(at+1, value.Int2)),
 				args(value.Int2, text)...)
 		}

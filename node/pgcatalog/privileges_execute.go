@@ -79,8 +79,9 @@ func (t *tables) functionRights() (out []*catalog.Function) {
 			id := argument(at, number)
 			if kind == text {
 				id = expr.Remap(byText, func(int) int { return at })
+				id = orUnknown(id, "function", argument(at, text))
 			}
-			known := call("=", cast(id, text), cast(id, text)) // NULL for an unknown signature
+			known := call("=", cast(id, text), cast(id, text)) // NULL for NULL
 			has := &expr.Coalesce{T: value.Of(text), Args: []expr.Expr{
 				lookup(may, keyOf(role, id)), lookup(may, keyOf(id)), cast(known, text),
 			}}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/internal/sqlquote"
 	"weir/node/pgcatalog/deparse"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -101,6 +102,10 @@ func (t *tables) shownRoutine(f *catalog.Function) *catalog.Routine {
 	}
 	if r.Atomic = false; deparse.IsReturn(r) {
 		r.Source = deparse.Body(r.Source)
+	}
+	if name := bind.StaleName(f, r, t.Catalog(), t.Rules); name != "" { // its calls must still fail
+		r.Source = "SELECT " + sqlquote.Literal(name+" has changed since this body was written; check "+
+			"the body, and remove this statement") + "::integer;\n" + r.Source
 	}
 	if r.Settings.Get(bind.SearchPathSetting) == "" {
 		path := append(r.Path, t.Catalog().SchemaName(f.Schema), catalog.PublicName)

@@ -10,7 +10,6 @@ import (
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/fn/texts"
 	"weir/stream/value"
 )
 
@@ -140,25 +139,17 @@ func (t *tables) sequenceOwners() (out []row) {
 	return out
 }
 
-// serialSequence returns the body of pg_get_serial_sequence. It accepts the spellings of a table
-// name that clients commonly use.
+// serialSequence returns the body of pg_get_serial_sequence.
 func (t *tables) serialSequence() expr.Expr {
 	of := map[string]string{}
 	t.eachSequence(func(r *catalog.Relation, s *catalog.Sequence) {
-		table := t.Catalog().ByID(s.Table)
-		if table == nil {
-			return
-		}
-		schema := schemaOf(t.Catalog(), table)
-		for _, name := range []string{
-			table.Name, texts.QuoteIdent(table.Name), `"` + table.Name + `"`, schema + "." + table.Name,
-			schema + "." + texts.QuoteIdent(table.Name), `"` + schema + `"."` + table.Name + `"`,
-		} {
-			of[name+" "+table.Columns[s.Column].Name] = displayName(t.Catalog(), r, r.Name, false)
+		if table := t.Catalog().ByID(s.Table); table != nil {
+			key := digitsOf(int(table.ID)) + keySeparator + table.Columns[s.Column].Name
+			of[key] = displayName(t.Catalog(), r, r.Name, false)
 		}
 	})
-	key := call("||", call("||", argument(0, text), textOf(" ")), argument(1, text))
-	return lookup(of, key)
+	table := orUnknown(t.relationID(), "relation", argument(0, text))
+	return lookup(of, keyOf(table, t.knownColumn()(table, argument(1, text))))
 }
 
 // sequenceOf returns the ID of the sequence if e is a call of nextval, currval or setval, or 0.

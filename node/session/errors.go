@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"weir/app/tx"
 	"weir/node/pgwire"
@@ -26,7 +27,7 @@ func ClientError(err error) error {
 		}
 	}
 	if e, ok := errors.AsType[*value.Error](err); ok {
-		err = tx.RejectError(e)
+		err = tx.RejectError(namingMissingObject(e))
 	}
 	if e := tx.AsReject(err); e != nil {
 		return &pgwire.Error{
@@ -77,4 +78,18 @@ func Notices(list []tx.Notice) (out []*pgwire.Error) {
 		})
 	}
 	return out
+}
+
+// namingMissingObject rewords the error of an expression that names an unknown object. The engine
+// has no message for these SQLSTATEs, and cannot get one without changing what routines catch.
+func namingMissingObject(e *value.Error) *value.Error {
+	object := map[string]string{
+		"3F000": "schema", "42703": "column", "42704": "object", "42883": "function",
+		"42P01": "relation",
+	}[e.SQLState]
+	where, generic := strings.CutPrefix(e.Msg, value.StateMessage(e.SQLState))
+	if object == "" || !generic {
+		return e
+	}
+	return value.Errorf(e.SQLState, "%s does not exist%s", object, where)
 }

@@ -30,14 +30,19 @@ func DeclaredOID(statement pgwire.Prepared) uint32 {
 	return oid
 }
 
-// withDomainCasts casts each parameter of a statement that is declared with a domain, since its
-// value has only the base type.
-func withDomainCasts(text string, oids []uint32, cat *catalog.Catalog) (string, error) {
+// withDeclaredCasts casts each parameter of a statement that is declared with a domain or an enum,
+// since its value, or the literal that replaces it, has only the base type.
+func withDeclaredCasts(text string, oids []uint32, cat *catalog.Catalog) (string, error) {
 	casts := map[string]string{}
 	for i, oid := range oids {
 		id, array := format.NamedID(oid)
 		d := cat.ByID(id)
-		if id == 0 || d == nil || !d.IsDomain() {
+		if n, many := format.EnumByOID(oid); n > 0 {
+			d, array = cat.TypeNumbered(n), many
+		} else if id == 0 || d != nil && !d.IsDomain() {
+			continue
+		}
+		if d == nil {
 			continue
 		}
 		name := parse.QuoteIdent(cat.SchemaName(d.Schema)) + "." + parse.QuoteIdent(d.Name)

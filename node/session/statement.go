@@ -89,7 +89,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 	if err != nil {
 		return nil, err
 	}
-	if text, err = withDomainCasts(raw.Text, oids, state.Catalog()); err == nil {
+	if text, err = withDeclaredCasts(raw.Text, oids, state.Catalog()); err == nil {
 		raw, err = withText(raw, text)
 	}
 	if err != nil {

@@ -14,6 +14,10 @@ const Temporary = 1 << 30
 // TemporaryName is the SQL name of the temporary schema.
 const TemporaryName = "pg_temp"
 
+// OptionOutdated is the signature of a function that has changed since a temporary relation copied
+// its body.
+const OptionOutdated = "weir.outdated"
+
 // IsTemporary reports whether id belongs to a temporary relation or to the temporary schema.
 func IsTemporary(id uint32) bool { return id >= Temporary && id < successorBit }
 

@@ -14,10 +14,11 @@ const (
 	FlinkVariant   = "flink."   // a function of Flink SQL; there is no original
 	// FallbackVariant is called unless a user has defined the name; there is no original.
 	FallbackVariant = "fallback."
-	// ExtendedVariant accepts the patterns, paths and zones that version 4 has added. It precedes any
-	// other prefix.
+	// ExtendedVariant accepts the patterns, paths and zones that version 4 has added. It precedes the
+	// prefixes above.
 	ExtendedVariant = "extended."
-	// CheckedVariant has the corrections of version 5. It replaces any other prefix.
+	// CheckedVariant has the corrections of version 5. It precedes ExtendedVariant, and replaces
+	// any other prefix.
 	CheckedVariant = "checked."
 )
 
@@ -43,8 +44,8 @@ func SetVariants(prefix string, forms []*SetForm) []*SetForm {
 // Original returns a function name without its variant prefix.
 func Original(name string) string {
 	for _, prefix := range [...]string{
-		ExtendedVariant, UnicodeVariant, ExactVariant, JSONVariant, CollateVariant, FlinkVariant,
-		FallbackVariant, CheckedVariant,
+		CheckedVariant, ExtendedVariant, UnicodeVariant, ExactVariant, JSONVariant, CollateVariant,
+		FlinkVariant, FallbackVariant,
 	} {
 		name = strings.TrimPrefix(name, prefix)
 	}

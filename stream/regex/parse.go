@@ -76,7 +76,8 @@ type parser struct {
 	single bool
 	err    *value.Error
 
-	unicode bool // see CompileUnicode
+	unicode  bool // see CompileUnicode
+	balanced bool // an unmatched ) is an error, and not a character
 
 	lookaround bool   // it is allowed
 	looks      []look // inner ones first
@@ -171,7 +172,7 @@ func (p *parser) alternatives() *node {
 func (p *parser) branch() *node {
 	var subs []*node
 	for {
-		if p.skip(); !p.more() || p.has("|") || p.has(")") && p.depth > 1 {
+		if p.skip(); !p.more() || p.has("|") || p.has(")") && (p.depth > 1 || p.balanced) {
 			break
 		}
 		n := p.atom()

@@ -79,6 +79,30 @@ func CompileUnicodeExtended(pattern, flags string) (*Regexp, *value.Error) {
 	return compilePattern(&parser{s: pattern, unicode: true, lookaround: true}, flags)
 }
 
+// CompileBalanced is CompileUnicodeExtended, but rejects an unmatched closing parenthesis.
+func CompileBalanced(pattern, flags string) (*Regexp, *value.Error) {
+	return compilePattern(&parser{s: pattern, unicode: true, lookaround: true, balanced: true}, flags)
+}
+
+// CompileBalancedASCII is CompileBalanced with the classes and the case mapping of Compile.
+func CompileBalancedASCII(pattern, flags string) (*Regexp, *value.Error) {
+	return compilePattern(&parser{s: pattern, lookaround: true, balanced: true}, flags)
+}
+
+// IsBalanced reports whether a pattern is known to have no unmatched closing parenthesis, under any
+// flags. It takes time in proportion to the pattern's length.
+func IsBalanced(pattern string) bool {
+	if !strings.Contains(pattern, ")") {
+		return true
+	}
+	p := &parser{s: pattern, lookaround: true, balanced: true}
+	if len(pattern) > MaxPattern || strings.Contains(pattern, "#") { // the flag x makes a comment
+		return false
+	}
+	p.parse()
+	return p.err == nil
+}
+
 func compilePattern(p *parser, flags string) (*Regexp, *value.Error) {
 	for i, r := range flags {
 		if r >= utf8.RuneSelf || !p.o.set(flags[i]) {

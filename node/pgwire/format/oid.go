@@ -125,11 +125,10 @@ func TypeByOID(oid uint32) (t value.Type, ok bool) {
 	if t, ok := textBackedByOID(oid); ok {
 		return t, true
 	}
-	if oid > firstEnum && oid <= firstEnum+value.MaxEnum {
-		return value.Enum(int(oid - firstEnum)), true
-	}
-	if oid > firstEnumArray && oid <= firstEnumArray+value.MaxEnum { // it is checked where it is used
+	if n, array := EnumByOID(oid); array { // it is checked where it is used
 		return value.ArrayOf(value.Of(value.Text)), true
+	} else if n > 0 {
+		return value.Enum(n), true
 	}
 	for _, k := range value.ScalarKinds() {
 		switch oid {
@@ -163,4 +162,15 @@ func NamedID(oid uint32) (id uint32, array bool) {
 		return 0, false
 	}
 	return (oid - NamedOID(0)) / 2, oid%2 == 1
+}
+
+// EnumByOID returns the number of the enum that has an OID, or whose array has it; or else 0.
+func EnumByOID(oid uint32) (number int, array bool) {
+	switch {
+	case oid > firstEnum && oid <= firstEnum+value.MaxEnum:
+		return int(oid - firstEnum), false
+	case oid > firstEnumArray && oid <= firstEnumArray+value.MaxEnum:
+		return int(oid - firstEnumArray), true
+	}
+	return 0, false
 }

@@ -18,6 +18,8 @@ const (
 	// Require(condition, domain, constraint) fails if the condition is false, and otherwise returns
 	// true. The constraint is "" for NOT NULL.
 	Require fn.Func = "domain_require(bool,text,text)"
+	// Raise(SQLSTATE, message) fails. Only the functions over a session's catalogs call it.
+	Raise fn.Func = "checked.raise(text,text)"
 )
 
 // Body evaluates an expression on the value of its one column.
@@ -33,6 +35,7 @@ var bodyWork = fn.Work{Call: 1, Bytes: 32}
 func domainFunctions() []*fn.Form {
 	forms := []*fn.Form{
 		fn.Define("domain_require", value.Bool, require, value.Bool, value.Text, value.Text).Callable(),
+		fn.Define(fn.CheckedVariant+"raise", value.Text, raise, value.Text, value.Text),
 		fn.Define(MapRows, fn.Rows, mapRows, fn.Rows, value.Bytea).Typed().Costs(bodyWork),
 	}
 	for _, k := range fn.AllKinds() {
@@ -62,6 +65,10 @@ func require(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	}
 	err.Fields = &value.ErrorFields{DataType: domain, Constraint: constraint}
 	return value.NullDatum, err
+}
+
+func raise(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	return value.NullDatum, value.Errorf(a[0].S, "%s", a[1].S)
 }
 
 // decodedBody is what a call keeps in its Context for the next row.

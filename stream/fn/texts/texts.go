@@ -22,6 +22,8 @@ func Functions() []*fn.Form {
 		charFunctions(), fallbackFunctions(),
 		fn.Variants(fn.ExtendedVariant, append(regexForms(regex.CompileExtended),
 			fn.Variants(fn.UnicodeVariant, regexForms(regex.CompileUnicodeExtended))...)),
+		fn.Variants(fn.CheckedVariant+fn.ExtendedVariant, append(regexForms(regex.CompileBalancedASCII),
+			fn.Variants(fn.UnicodeVariant, regexForms(regex.CompileBalanced))...)),
 	))
 }
 
@@ -30,7 +32,10 @@ func Sets() []*fn.SetForm {
 	return slices.Concat(regexSets(regex.Compile),
 		fn.SetVariants(fn.UnicodeVariant, regexSets(regex.CompileUnicode)),
 		fn.SetVariants(fn.ExtendedVariant, append(regexSets(regex.CompileExtended),
-			fn.SetVariants(fn.UnicodeVariant, regexSets(regex.CompileUnicodeExtended))...)))
+			fn.SetVariants(fn.UnicodeVariant, regexSets(regex.CompileUnicodeExtended))...)),
+		fn.SetVariants(fn.CheckedVariant+fn.ExtendedVariant,
+			append(regexSets(regex.CompileBalancedASCII),
+				fn.SetVariants(fn.UnicodeVariant, regexSets(regex.CompileBalanced))...)))
 }
 
 // regexForms returns the scalar functions that compile a regular expression.

@@ -37,6 +37,19 @@ func (b *binder) withoutComputedModifiers(n plan.Node) plan.Node {
 	return out
 }
 
+// withoutNullLiterals removes the untyped NULLs from the arguments of COALESCE if all others have a
+// type. PostgreSQL's planner does so before it derives the modifier.
+func withoutNullLiterals(list []scalar) []scalar {
+	typed := slices.DeleteFunc(slices.Clone(list), scalar.untyped)
+	if len(typed) == 0 || slices.ContainsFunc(list, isUntypedValue) {
+		return list
+	}
+	if len(typed) == 1 { // a single argument would be taken for a cast
+		return append(typed, scalar{expr: expr.Const{T: typed[0].typ()}})
+	}
+	return typed
+}
+
 // isComputed reports whether a column of n is the result of an aggregate, of a window or
 // set-returning function, or of a CASE without ELSE.
 func (b *binder) isComputed(n plan.Node, col int) bool {
@@ -58,7 +71,9 @@ func (b *binder) isComputed(n plan.Node, col int) bool {
 			return b.isComputed(n.Input, n.GroupBy[col])
 		}
 		c := n.Calls[col-len(n.GroupBy)]
-		return c.Func != aggregates.Representative && c.Func != plan.SingleValue ||
+		constructor := c.Func == plan.ArrayAgg && n.Names[col] == arrayColumn &&
+			!b.rules.Has(legacy.TableAsLosesModifiers)
+		return c.Func != aggregates.Representative && c.Func != plan.SingleValue && !constructor ||
 			b.isComputed(n.Input, c.Arg)
 	case *plan.UnionAll, *plan.SetOp:
 		return slices.ContainsFunc(inputs, func(in plan.Node) bool { return b.isComputed(in, col) })

@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
 )
@@ -87,6 +88,9 @@ func (b *binder) renameIndex(s *ast.RenameStmt) (statement.Statement, error) {
 	}
 	x := in.LookupIndex(name)
 	switch {
+	case x != nil && s.RenameType != ast.OBJECT_INDEX && s.RenameType != ast.OBJECT_TABLE &&
+		!b.rules.Has(legacy.RelationKindUnchecked):
+		return nil, b.errorf(s.Relation.Location(), stateWrongObject, "%q is an index", name)
 	case x != nil:
 		return &statement.RenameIndex{Index: x.ID, Name: s.Newname}, nil
 	case s.RenameType != ast.OBJECT_INDEX:

@@ -69,6 +69,9 @@ func bindBy(
 		return nil, b.limitf(0, stateProgramLimit, "a statement can have at most %d parameters",
 			MaxParams)
 	}
+	if err := b.checkNotShadowed(); err != nil {
+		return nil, err
+	}
 	st, err := by(b)
 	if len(b.missingMarkers) > 0 { // whole-row references need marker columns, so bind again
 		unmarked := b.missingMarkers
@@ -165,6 +168,9 @@ func (b *binder) checkBound(st statement.Statement) error {
 		if err != nil {
 			return err
 		}
+	}
+	if err := b.checkCopiedBodies(st); err != nil {
+		return err
 	}
 	return b.checkBlobs(st)
 }

@@ -8,6 +8,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/nested"
+	"weir/stream/regex"
 	"weir/stream/value"
 )
 
@@ -42,6 +43,20 @@ func isFlat(e expr.Expr) bool {
 	}
 	c, ok := e.(*expr.Call)
 	return ok && strings.HasPrefix(string(c.Fn), "array(")
+}
+
+// mayBeUnbalanced reports whether a regular expression needs the variant that rejects an unmatched
+// parenthesis. Other calls keep the name by which indexes match them.
+func (b *binder) mayBeUnbalanced(pattern expr.Expr) bool {
+	if b.rules.Has(legacy.UnmatchedParenthesisIsLiteral) {
+		return false
+	}
+	c, ok := pattern.(expr.Const)
+	if !ok || c.D.Kind == value.Array {
+		return true
+	}
+	b.Pay(exprTicks * len(c.D.S))
+	return !regex.IsBalanced(c.D.S)
 }
 
 // correctMeridiem selects the variant of to_char with a correct 12-hour clock for negative

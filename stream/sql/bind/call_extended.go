@@ -21,15 +21,22 @@ func (b *binder) extend(c *expr.Call) {
 		return
 	}
 	id := library.Variant(fn.ExtendedVariant, c.Fn)
-	if id != c.Fn && b.mayExtend(string(id), c.Args) {
+	if checked := library.Variant(fn.CheckedVariant, id); id != c.Fn && checked != id &&
+		b.mayBeUnbalanced(c.Args[1]) {
+		c.Fn = checked
+	} else if id != c.Fn && b.mayExtend(string(id), c.Args) {
 		c.Fn = id
 	}
 }
 
 // extendSet is like extend for a set-returning function.
 func (b *binder) extendSet(id fn.SetFunc, args []expr.Expr) fn.SetFunc {
-	if to := library.SetVariant(fn.ExtendedVariant, id); to != id &&
-		b.rules.Supports(feature.ExtendedArguments) && b.mayExtend(string(id), args) {
+	to := library.SetVariant(fn.ExtendedVariant, id)
+	if checked := library.SetVariant(fn.CheckedVariant, to); checked != to &&
+		b.mayBeUnbalanced(args[1]) {
+		return checked
+	}
+	if to != id && b.rules.Supports(feature.ExtendedArguments) && b.mayExtend(string(id), args) {
 		return to
 	}
 	return id

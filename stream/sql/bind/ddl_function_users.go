@@ -64,6 +64,27 @@ func (b *binder) checkTemporaryCallers(functions []uint32) error {
 	return nil
 }
 
+// checkCopiedBodies refuses to read a temporary view, or to change a temporary table, that has a
+// copy of a function which another session has since replaced or dropped.
+func (b *binder) checkCopiedBodies(st statement.Statement) error {
+	if !b.catalog.HasTemporaries() {
+		return nil
+	}
+	used := append(slices.Clip(b.info.Views), statement.Target(st))
+	for _, p := range b.info.Parts {
+		used = append(used, statement.Target(p.Statement))
+	}
+	for _, id := range used {
+		if r := b.catalog.ByID(id); r != nil && r.Options.Get(catalog.OptionOutdated) != "" {
+			e := b.errorf(0, stateUnsupported, "the temporary %s calls %s, which has changed since",
+				b.dependent(r), r.Options.Get(catalog.OptionOutdated))
+			e.Hint = "Create it again. The rows of a table can still be read and copied."
+			return e
+		}
+	}
+	return nil
+}
+
 // withCallers returns the functions and all their direct and indirect callers, in topological
 // order: each function follows those that it calls.
 func (b *binder) withCallers(functions []uint32) (out []uint32) {

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -169,6 +170,7 @@ func (f *storageFilter) subcommand(
 		if cmd.Name != defaultTablespace {
 			return &cmd
 		}
+		f.err = cmp.Or(f.err, f.b.checkKindFor("SET TABLESPACE", s.Relation))
 	default:
 		f.checkElement(cmd.Def)
 		return &cmd
@@ -299,4 +301,22 @@ func (c *alteration) checkStorage(cmd *ast.AlterTableCmd) error {
 			c.old.Name)
 	}
 	return nil
+}
+
+// checkKindFor rejects a plain view or a sequence in a command that needs stored rows. The command
+// itself reports a name that does not resolve.
+func (b *binder) checkKindFor(command string, n *ast.RangeVar) error {
+	if b.rules.Has(legacy.RelationKindUnchecked) {
+		return nil
+	}
+	r, _ := b.relation(n)
+	if r == nil || r.Kind != catalog.PlainView && r.Kind != catalog.Numbers || r.Beside() {
+		return nil
+	}
+	e := b.errorf(n.Location(), stateWrongObject, "%s cannot be applied to %s", command,
+		b.dependent(r))
+	if command == "COPY" {
+		e.Hint = "Write COPY (SELECT ...) TO."
+	}
+	return e
 }

@@ -46,6 +46,9 @@ func (b *binder) copyRows(s *ast.CopyStmt) (statement.Statement, error) {
 	}
 	q, ok := s.Query.(*ast.SelectStmt)
 	if s.Relation != nil {
+		if err := b.checkKindFor("COPY", s.Relation); err != nil {
+			return nil, err
+		}
 		q, ok = ast.NewSelectStmt(), true
 		q.FromClause = ast.NewNodeList(s.Relation)
 		for _, c := range Items(s.Attlist) {

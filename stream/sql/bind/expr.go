@@ -8,6 +8,7 @@ import (
 
 	"weir/internal/txt"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/plan"
@@ -324,6 +325,9 @@ func (b *binder) coalesce(e *ast.CoalesceExpr, c *exprContext) (scalar, error) {
 	if len(list) > fn.MaxArgs {
 		return scalar{}, b.limitf(e.Location(), stateTooComplex,
 			"COALESCE takes at most %d arguments", fn.MaxArgs)
+	}
+	if b.exactModifiers && !b.rules.Has(legacy.TableAsLosesModifiers) {
+		list = withoutNullLiterals(list)
 	}
 	args, t, err := b.unify(list, e.Location())
 	if err != nil {

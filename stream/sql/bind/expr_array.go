@@ -181,7 +181,12 @@ func (b *binder) subscript(
 	if err != nil {
 		return scalar{}, err
 	}
-	return b.apply(at, "[:]", s, lo, hi)
+	out, err := b.apply(at, "[:]", s, lo, hi)
+	if err == nil && b.exactModifiers && s.typ().Kind == value.Array && s.typ().Elem != value.Text &&
+		!b.rules.Has(legacy.TableAsLosesModifiers) {
+		out.expr = relabel(out.expr, s.typ())
+	}
+	return out, err
 }
 
 // withModifier gives an array element the type modifier of its array.

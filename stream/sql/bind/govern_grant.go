@@ -41,7 +41,7 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 		return nil, b.limitf(b.raw.Offset, stateProgramLimit,
 			"a statement can change at most %d grants", b.maxGrants())
 	} else if n == 0 {
-		return &statement.Grant{Revoke: !s.IsGrant}, nil
+		return b.emptyGrant(s)
 	}
 	var all []*statement.Grant
 	for _, r := range relations {
@@ -74,6 +74,22 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 	all[0].Cascade = s.Behavior == ast.DropCascade && !s.IsGrant &&
 		!b.rules.Has(legacy.NamingPreventsDrop)
 	return all[0], nil
+}
+
+// emptyGrant binds a GRANT or REVOKE that applies to no relation. Its roles must still exist.
+func (b *binder) emptyGrant(s *ast.GrantStmt) (statement.Statement, error) {
+	out := &statement.Grant{Revoke: !s.IsGrant}
+	if b.rules.Has(legacy.EmptyGrantIgnoresRoles) {
+		return out, nil
+	}
+	for _, n := range s.Grantees.Items {
+		role, err := b.grantee(n)
+		if err != nil {
+			return nil, err
+		}
+		out.Also = append(out.Also, &statement.Grant{Role: role})
+	}
+	return out, nil
 }
 
 func (b *binder) maxGrants() int {

@@ -161,9 +161,9 @@ func (b *binder) arrayQuery(
 	empty := expr.Const{D: value.NewArray(t, nil), T: out}
 	call := plan.Call(plan.ArrayAgg, 0, out)
 	call.OrderBy = keys
-	agg := &plan.Aggregate{Input: n, Calls: []plan.AggCall{call}, Names: []string{"array"}}
+	agg := &plan.Aggregate{Input: n, Calls: []plan.AggCall{call}, Names: []string{arrayColumn}}
 	node := &plan.Project{
-		Input: agg, Names: []string{"array"},
+		Input: agg, Names: []string{arrayColumn},
 		Exprs: []expr.Expr{&expr.Coalesce{Args: []expr.Expr{ColumnAt(0, out), empty}, T: out}},
 	}
 	return scalar{
@@ -425,3 +425,6 @@ func (b *binder) joinSubqueriesInRow(
 	}
 	return l.node, out, nil
 }
+
+// arrayColumn names the result of ARRAY(SELECT ...), and the aggregate that computes it.
+const arrayColumn = "array"

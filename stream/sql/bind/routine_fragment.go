@@ -208,7 +208,11 @@ func (b *binder) fragmentSource(c *exprContext) (scalar, error) {
 				return scalar{}, err
 			}
 		}
-		return b.record(list, names, 0)
+		s, err := b.record(list, names, 0)
+		if err == nil && !b.rules.Has(legacy.RecordsLoseDomains) {
+			err = keepFieldDomains(s.expr.(*expr.Row), list)
+		}
+		return s, err
 	default:
 		for _, n := range Items(b.raw.Tree.(*ast.SelectStmt).TargetList) {
 			s, err := b.bindExpr(n.(*ast.ResTarget).Val, c)

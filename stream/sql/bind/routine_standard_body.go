@@ -6,8 +6,10 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/sql/parse"
+	"weir/stream/sql/statement"
 )
 
 // PostgreSQL resolves the names in a standard body (RETURN or BEGIN ATOMIC) when the routine is
@@ -19,14 +21,8 @@ import (
 // settings for its literals. It reads tokens, since a statement may need the values of parameters
 // to be bound.
 func (b *binder) recordStandardBody(f *catalog.Function, r *catalog.Routine) {
-	path, set := SearchPath(r)
-	if !set {
-		path = slices.Concat(r.Path, []string{b.catalog.SchemaName(f.Schema), catalog.PublicName})
-	} else if i := slices.Index(path, "$user"); i >= 0 {
-		path[i] = f.Owner
-	}
 	var list []catalog.Binding
-	cat, seen := b.catalog.Along(path), map[[2]string]bool{}
+	cat, seen := b.catalog.Along(b.bodyPath(f, r)), map[[2]string]bool{}
 	record := func(schema, name string) {
 		if key := [2]string{schema, name}; !seen[key] {
 			seen[key], list = true, append(list, b.objectsNamed(cat, schema, name)...)
@@ -50,6 +46,17 @@ func (b *binder) recordStandardBody(f *catalog.Function, r *catalog.Routine) {
 		}
 	}
 	f.Options = f.Options.WithBodyBindings(list)
+}
+
+// bodyPath returns the search path of a standard body.
+func (b *binder) bodyPath(f *catalog.Function, r *catalog.Routine) []string {
+	path, set := SearchPath(r)
+	if !set {
+		path = slices.Concat(r.Path, []string{b.catalog.SchemaName(f.Schema), catalog.PublicName})
+	} else if i := slices.Index(path, "$user"); i >= 0 {
+		path[i] = f.Owner
+	}
+	return path
 }
 
 // objectsNamed returns the relation, the type and the functions that have a name.
@@ -155,4 +162,32 @@ func changedSinceCreation(f *catalog.Function, name string) error {
 			f.Signature() + " was created",
 		Hint: "Check the body, and replace the routine. If its result changes, drop it first.",
 	}
+}
+
+// StaleName returns a name in the standard body of f that has changed its meaning since f was
+// created, or "". r.Source is that body as a list of statements.
+func StaleName(
+	f *catalog.Function, r *catalog.Routine, cat *catalog.Catalog, rules protocol.Rules,
+) string {
+	b := newBinder(&parse.Raw{}, cat, statement.Options{Rules: rules}, nil)
+	cat = cat.Along(b.bodyPath(f, r))
+	recorded := f.Options.BodyBindings()
+	raws, _ := parse.ParseAs(r.Source, parse.StoredSyntax(rules), b.Meter)
+	for _, o := range recorded {
+		now := slices.DeleteFunc(b.objectsNamed(cat, o.Schema, o.Name),
+			func(n catalog.Binding) bool { return n.Class != o.Class })
+		if len(now) > 0 && !slices.ContainsFunc(now, func(n catalog.Binding) bool {
+			return slices.ContainsFunc(recorded, func(was catalog.Binding) bool {
+				return was.ID == n.ID && was.Name == n.Name
+			})
+		}) {
+			return o.Name
+		}
+		for i := range raws {
+			if b.raw = &raws[i]; o.Class == catalog.ClassRelation && b.readsChangedColumn(o) {
+				return o.Name
+			}
+		}
+	}
+	return ""
 }

@@ -103,7 +103,9 @@ func withCollation(s scalar, collation int) scalar {
 func (b *binder) applyCollation(s scalar, c *ast.CollateClause, clause string) (scalar, error) {
 	n, err := b.collationNamed(c)
 	if err == nil {
+		yields := (s.untyped() || s.isVarchar()) && !b.rules.Has(legacy.CollatedLiteralCountsSpaces)
 		s, err = b.defaultToText(s)
+		s.textParam = s.textParam || yields // a comparison with a char still converts it to char
 	}
 	if err == nil && !collatable(s.typ()) {
 		err = b.notCollatable(s.typ(), c)

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -10,6 +11,7 @@ import (
 	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/sql/statement"
+	"weir/stream/value"
 )
 
 // Plans have only base types. Record variables and CREATE TABLE AS need the domains of a result all
@@ -86,10 +88,24 @@ func (b *binder) columnDomain(n plan.Node, col int) uint32 {
 	return 0
 }
 
+// keepFieldDomains gives the fields of a row the domains of the values that it was built from.
+func keepFieldDomains(row *expr.Row, values []scalar) error {
+	fields := row.T.RecordFields()
+	for i, s := range values {
+		fields[i].Domain = s.domain
+	}
+	t, err := value.RecordOf(fields)
+	if err != nil {
+		return err
+	}
+	row.T = t
+	return nil
+}
+
 // castDomain returns the domain to which, or to whose array, e is a cast, or 0.
 func castDomain(e expr.Expr) uint32 {
 	call, ok := e.(*expr.Call)
-	if !ok || call.Fn != library.Checked {
+	if !ok || !strings.HasPrefix(string(call.Fn), library.Checked+"(") {
 		return 0
 	}
 	id, _ := call.Args[2].(expr.Const)
