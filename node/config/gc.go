@@ -15,6 +15,11 @@ import (
 // headroom is part of baseBytes.
 const minHeadroom = 192 << 20
 
+// A collection takes time for the part of the heap that holds pointers, and next to none for the
+// bytes of wide values. If those fill the page cache, letting the heap double would only waste
+// memory. It therefore grows by headroomPerScanned times that part, within minPercent and 100%.
+const headroomPerScanned, minPercent = 6, 33
+
 // minHeap is the smallest heap size to which the runtime applies the GC percentage.
 const minHeap = 4 << 20
 
@@ -37,11 +42,14 @@ var TuneGC = sync.OnceFunc(func() {
 // collection.
 func pace(struct{}) {
 	used := []metrics.Sample{
-		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}, {Name: "/gc/scan/globals:bytes"},
+		{Name: "/gc/heap/live:bytes"},
+		{Name: "/gc/scan/stack:bytes"},
+		{Name: "/gc/scan/globals:bytes"},
+		{Name: "/gc/scan/heap:bytes"},
 	}
 	metrics.Read(used)
 	live := used[0].Value.Uint64() + used[1].Value.Uint64() + used[2].Value.Uint64()
-	debug.SetGCPercent(percent(live))
+	debug.SetGCPercent(percent(live, used[3].Value.Uint64()))
 	if b := followed.Load(); b != nil {
 		debug.SetMemoryLimit(b.limit(int64(live)))
 	}
@@ -49,9 +57,12 @@ func pace(struct{}) {
 	runtime.AddCleanup(new(*byte), pace, struct{}{})
 }
 
-// percent returns the GC percentage that lets the heap grow by used or minHeadroom, whichever is
-// greater.
-func percent(used uint64) int { return int(max(100, 100*minHeadroom/max(used, minHeap))) }
+// percent returns the GC percentage for a live heap of used bytes, of which a collection must scan
+// the given number.
+func percent(used, scanned uint64) int {
+	headroom := max(minHeadroom, min(used, headroomPerScanned*scanned))
+	return int(max(minPercent, 100*headroom/max(used, minHeap)))
+}
 
 // Budgets is the memory that a node's settings grant.
 type Budgets struct {

@@ -12,8 +12,18 @@ func TestPercent(t *testing.T) {
 		0: 4800, minHeap: 4800, minHeadroom / 2: 200, minHeadroom: 100, minHeadroom + 1: 100,
 		1 << 40: 100,
 	} {
-		if got := percent(used); got != want {
+		if got := percent(used, used); got != want {
 			t.Errorf("a heap of %d bytes grows by %d %%, want %d", used, got, want)
+		}
+	}
+}
+
+// A page cache that is full of wide rows must not double the memory of a node.
+func TestHeapWithFewPointersGrowsLess(t *testing.T) {
+	const used = 1200 << 20
+	for scanned, want := range map[uint64]int{0: minPercent, used / 12: 50, used / 6: 100} {
+		if got := percent(used, scanned); got != want {
+			t.Errorf("with %d bytes to scan, the heap grows by %d %%, want %d", scanned, got, want)
 		}
 	}
 }
@@ -35,7 +45,7 @@ func TestHeadroomFollowsTheHeap(t *testing.T) {
 	}
 	TuneGC()
 	large := make([]byte, minHeadroom)
-	reaches(func(percent uint64) bool { return percent == 100 })
+	reaches(func(percent uint64) bool { return percent <= 100 })
 	runtime.KeepAlive(large)
 	reaches(func(percent uint64) bool { return percent > 1000 })
 }
