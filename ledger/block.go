@@ -143,9 +143,9 @@ func (b *Block) treeOf(u Unit) *tree.Tree {
 }
 
 // Footprint returns tree.Tree.Footprint for a tree as the block has it so far.
-func (b *Block) Footprint(u Unit, batch []tree.Change, limit int64) int64 {
+func (b *Block) Footprint(u Unit, batch []tree.Change, prices tree.LeafPrices, limit int64) int64 {
 	if c := b.get(u); c != nil {
-		return c.Tree.Footprint(batch, limit)
+		return c.Tree.Footprint(batch, prices, limit)
 	}
 	return 0
 }

@@ -94,7 +94,7 @@ func (b *blockState) fill(id uint32) {
 		invariant.Check(err == nil, "view %d cannot be filled: %v", id, err)
 		writes := b.viewWrites(&res.ViewResult)
 		pages := b.pageWork(work, writes.trees...)
-		if pages > work {
+		if pages > work && b.copyWork(work, writes.trees...) > work {
 			b.x.Engine.Discard()
 			b.viewWork.SpentOnBackfill(id, work, 0)
 			b.suspend(id, engine.ReasonBudget)

@@ -46,6 +46,9 @@ func (b *blockState) flush() {
 		mu.Unlock()
 		return b.pageWork(limit, w.trees...)
 	}
+	if !b.x.Rules.Has(legacy.CheapScatteredKeys) {
+		seg.Lookups = b.lookupWork
+	}
 	res, err := b.x.Engine.Step(seg)
 	invariant.Check(err == nil, "the engine refused a segment: %v", err)
 	var trees []ledger.Write

@@ -7,6 +7,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/units"
 	"weir/ledger"
+	"weir/ledger/tree"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/engine"
@@ -55,14 +56,38 @@ func (b *blockState) applyWrites(w rowWrites) { b.applyTrees(w.trees...) }
 
 // pageWork returns the work of copying the pages that the writes change, or any amount above limit
 // if it exceeds that.
-func (b *blockState) pageWork(limit int64, writes ...ledger.Write) (work int64) {
+func (b *blockState) pageWork(limit int64, writes ...ledger.Write) int64 {
+	return b.footprintWork(replicated.LeafPrices(b.x.Rules), limit, writes)
+}
+
+// copyWork is pageWork as if all leaves were in memory. It decides whether a backfill fails, which
+// must not depend on when a checkpoint is taken.
+func (b *blockState) copyWork(limit int64, writes ...ledger.Write) int64 {
+	prices := replicated.LeafPrices(b.x.Rules)
+	prices.Stored = 0
+	return b.footprintWork(prices, limit, writes)
+}
+
+func (b *blockState) footprintWork(
+	prices tree.LeafPrices, limit int64, writes []ledger.Write,
+) (work int64) {
 	if b.x.Rules.Has(legacy.UnmeteredPages) {
 		return 0
 	}
 	for _, t := range writes {
-		work += b.ledger.Footprint(t.Unit, t.Changes, (limit-work+1)*batch.UnitBytes) / batch.UnitBytes
+		left := (limit - work + 1) * batch.UnitBytes
+		work += b.ledger.Footprint(t.Unit, t.Changes, prices, left) / batch.UnitBytes
 	}
 	return work
+}
+
+// lookupWork is like pageWork for looking up ascending keys in the rows of a relation.
+func (b *blockState) lookupWork(id uint32, keys [][]byte, limit int64) int64 {
+	w := ledger.Write{Unit: b.x.RowsOf(id), Changes: make([]state.Change, len(keys))}
+	for i, key := range keys {
+		w.Changes[i].Key = key
+	}
+	return b.pageWork(limit, w)
 }
 
 // applyFilled writes a chunk of the backfill of an index or a blinded tree. The chunk has already

@@ -8,6 +8,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/stages"
 	"weir/ledger/tree"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/state"
 )
@@ -66,9 +67,10 @@ func (o *Overlay) ChargeTo(budget **batch.Budget) { o.budget = budget }
 
 // MeterPages makes writes pay for the pages of base that they will copy, once for each page.
 // Temporary tables and the rows of a light node have no pages.
-func (o *Overlay) MeterPages() {
+func (o *Overlay) MeterPages(rules protocol.Rules) {
 	if t, ok := o.base.(*tree.Tree); ok {
 		o.paths = t.NewPathSet()
+		o.paths.LeastLeaf = LeafPrices(rules).Least
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"weir/internal/stages"
 	"weir/ledger/tree"
+	"weir/protocol"
 	"weir/stream/batch"
 )
 
@@ -30,7 +31,7 @@ func TestLookAheadChangesNothing(t *testing.T) {
 	for i := range overlays {
 		budgets[i], overlays[i] = (&batch.Budget{Left: 1 << 30}).Meter(), NewOverlay(base)
 		overlays[i].ChargeTo(&budgets[i])
-		overlays[i].MeterPages()
+		overlays[i].MeterPages(protocol.Rules{})
 	}
 	r, task := rand.New(rand.NewPCG(1, 1)), stages.Start(nil, nil)
 	for range 10 {

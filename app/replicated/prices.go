@@ -1,6 +1,11 @@
 package replicated
 
-import "weir/stream/catalog"
+import (
+	"weir/ledger/tree"
+	"weir/protocol"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+)
 
 // The prices of accessing replicated state in a transaction with a metered budget. Overlay and
 // History charge them, so no caller can read or write for free. Stored bytes count
@@ -29,6 +34,18 @@ const FillRowBytes = 256
 
 // FillRowWork is the work of copying pages that counts as one row towards backfill_rows.
 const FillRowWork = 8
+
+// StoredLeafBytes is what a view or a backfill pays to write to a leaf that may not be in memory.
+// A unit of a transaction stands for more time, so the price of a full leaf covers that there.
+const StoredLeafBytes = 32 << 10
+
+// LeafPrices returns the least prices of the leaves that a write copies.
+func LeafPrices(rules protocol.Rules) tree.LeafPrices {
+	if rules.Has(legacy.CheapScatteredKeys) {
+		return tree.LeafPrices{}
+	}
+	return tree.LeafPrices{Least: tree.FullLeaf, Stored: StoredLeafBytes}
+}
 
 // CallWeight is the work that a metered transaction is charged for one unit of function calls.
 const CallWeight = 2

@@ -229,7 +229,7 @@ func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 
 func (s *State) meterPages(u ledger.Unit, o *replicated.Overlay) {
 	if !s.X.Rules.Has(legacy.UnmeteredPages) && u != units.System(u[0]) {
-		o.MeterPages()
+		o.MeterPages(s.X.Rules)
 	}
 }
 

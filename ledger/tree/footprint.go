@@ -12,21 +12,47 @@ const PageOverhead = 2 << 10
 // footprint returns what the page adds to a footprint.
 func (p *Page) footprint() int64 { return int64(len(p.body) + PageOverhead) }
 
-// Footprint returns the footprint of a batch with ascending keys. It stops reading pages once the
-// result exceeds limit.
-func (t *Tree) Footprint(batch []Change, limit int64) int64 {
-	a := prefetcher{root: t.root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
-	return t.root.Page().footprintBelow(&a, batch, limit)
+// LeafPrices raise what a leaf adds to a footprint, since reading and hashing it take about the
+// same time whatever its size. The zero value adds nothing.
+type LeafPrices struct {
+	Least int64 // for any leaf
+	// Stored is the least for a leaf that is unchanged since the last checkpoint, which a node may
+	// have to read and verify.
+	Stored int64
 }
 
-func (p *Page) footprintBelow(a *prefetcher, batch []Change, limit int64) (size int64) {
+// FullLeaf is the footprint of a leaf of LeafBytes.
+const FullLeaf = LeafBytes + PageOverhead
+
+// of returns what a page adds to a footprint in a tree of the given epoch.
+func (c LeafPrices) of(p *Page, epoch uint32) int64 {
+	switch {
+	case p.level > 0:
+		return p.footprint()
+	case p.from.epoch < epoch:
+		return max(p.footprint(), c.Least, c.Stored)
+	}
+	return max(p.footprint(), c.Least)
+}
+
+// Footprint returns the footprint of a batch with ascending keys. It stops reading pages once the
+// result exceeds limit.
+func (t *Tree) Footprint(batch []Change, prices LeafPrices, limit int64) int64 {
+	a := prefetcher{root: t.root, n: len(batch), key: func(i int) []byte { return batch[i].Key }}
+	price := func(p *Page) int64 { return prices.of(p, t.epoch) }
+	return t.root.Page().footprintBelow(&a, batch, price, limit)
+}
+
+func (p *Page) footprintBelow(
+	a *prefetcher, batch []Change, price func(*Page) int64, limit int64,
+) (size int64) {
 	for i := 0; p.level > 0 && len(batch) > 0 && size <= limit; i++ {
 		var part []Change
 		i = p.floor(i, batch[0].Key)
 		if part, batch = p.route(i, batch); !p.kids[i].Oversized() {
 			kid := a.page(p.kids[i], part[0].Key)
-			size += kid.footprint()
-			size += kid.footprintBelow(a, part, limit-size)
+			size += price(kid)
+			size += kid.footprintBelow(a, part, price, limit-size)
 		}
 	}
 	return size
@@ -34,6 +60,9 @@ func (p *Page) footprintBelow(a *prefetcher, batch []Change, limit int64) (size 
 
 // PathSet accumulates the footprint of keys that arrive one at a time, in any order.
 type PathSet struct {
+	// LeastLeaf is as LeafPrices.Least.
+	LeastLeaf int64
+
 	root *Ref
 	// levels has the first keys of the counted pages, by level. A Ref would not identify a page,
 	// because reloading an evicted parent makes new ones.
@@ -67,8 +96,15 @@ func (s *PathSet) Add(key []byte) (size int64) {
 		}
 		if _, counted := s.levels[level][string(s.lo)]; !counted && !r.Oversized() {
 			s.levels[level][string(s.lo)] = struct{}{}
-			size += r.Page().footprint()
+			size += s.price(level, r.Page().footprint())
 		}
 	}
 	return size
+}
+
+func (s *PathSet) price(level int, footprint int64) int64 {
+	if level > 0 {
+		return footprint
+	}
+	return max(footprint, s.LeastLeaf)
 }

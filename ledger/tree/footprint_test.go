@@ -55,7 +55,7 @@ func TestFootprintDependsOnNeitherOrderNorEviction(t *testing.T) {
 		batch := sortedBatch(drawBatch(rt, keys))
 		want := copiedFrom(tr.root.Page(), pastEnd, batch)
 		for _, limit := range []int64{math.MaxInt64, want, want / 2} {
-			if got := tr.Footprint(batch, limit); got > want || got < want && got <= limit {
+			if got := tr.Footprint(batch, LeafPrices{}, limit); got > want || got < want && got <= limit {
 				rt.Fatalf("footprint with limit %d is %d, want %d", limit, got, want)
 			}
 		}
@@ -67,6 +67,30 @@ func TestFootprintDependsOnNeitherOrderNorEviction(t *testing.T) {
 		}
 		if sum != want {
 			rt.Fatalf("the paths add up to %d, want %d", sum, want)
+		}
+	})
+}
+
+// A node that has restarted must charge the same as one that has the checkpoint in memory.
+func TestStoredLeavesCostTheSameAfterARestart(t *testing.T) {
+	prices := LeafPrices{Least: 1 << 20, Stored: 1 << 30}
+	rapid.Check(t, func(rt *rapid.T) {
+		var dense []Change
+		for i := range 2000 {
+			dense = append(dense, Change{userKey(2 * i), []byte{1}})
+		}
+		sealed := mustApplyAs(rt, New(), BySize, dense).Seal().Seal()
+		opened := Open(newRef(reloaded(rt, sealed.root.Page())))
+		if got := sealed.Footprint(dense[:1], prices, math.MaxInt64); got < prices.Stored {
+			rt.Fatalf("a stored leaf costs %d", got)
+		}
+		for range 3 {
+			batch := sortedBatch(drawBatch(rt, 4000))
+			want := sealed.Footprint(batch, prices, math.MaxInt64)
+			if got := opened.Footprint(batch, prices, math.MaxInt64); got != want {
+				rt.Fatalf("the footprint is %d after a restart, and otherwise %d", got, want)
+			}
+			sealed, opened = mustApplyAs(rt, sealed, BySize, batch), mustApplyAs(rt, opened, BySize, batch)
 		}
 	})
 }

@@ -73,7 +73,7 @@ func (s *PathSet) AddKnown(l *Lookup) (size int64) {
 		if s.levels[level][p.first] = struct{}{}; len(s.levels[level]) == before {
 			break // its ancestors have been counted too
 		}
-		size += p.footprint
+		size += s.price(level, p.footprint)
 	}
 	return size
 }

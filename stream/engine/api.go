@@ -59,6 +59,10 @@ type Segment struct {
 	// the minimum of Meter.Cost. If it exceeds limit, the view's remaining budget, the view fails.
 	// It may be called for several views at once, and again for one view, whose last call counts.
 	Storage func(v *ViewResult, limit int64) int64
+	// Lookups, if set, is called before a view looks up keys in its stored rows or errors. It returns
+	// the work of that, which counts like that of Storage. It needs Budget, and may be called for
+	// several views at once.
+	Lookups func(relation uint32, keys [][]byte, limit int64) int64
 	// Budget says what each view may do in the step, and needs CallWork. If it is nil, only Limits
 	// apply, bytes are not metered, and idle views run too.
 	Budget Budget

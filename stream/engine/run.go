@@ -29,9 +29,11 @@ const (
 	StepWork = 16
 	// TreeWork is the fixed work of modifying a Merkle tree, which copies a path to its root.
 	TreeWork = 32
-	// ExtentWork is charged, as bytes, for each extent of operator state in which a step seeks. A byte
-	// of it costs as much as one of a page that is copied.
-	ExtentWork = state.ExtentBytes / batch.UnitBytes
+	// ExtentWork is charged, as bytes, for each extent of operator state in which a step seeks. It
+	// covers reading the extent from disk, and holding it until the block ends.
+	ExtentWork = 256
+	// LegacyExtentWork replaces it under legacy.CheapScatteredKeys.
+	LegacyExtentWork = 128
 	// SmallViewEntries is the entry count up to which a view pays for no extents.
 	SmallViewEntries = 2048
 )
@@ -86,9 +88,13 @@ func (e *Engine) begin(v *view, seg Segment, tooMuch int64) (*operator.Context, 
 		ctx.Env.Meter.Inputs = !seg.Rules.Has(legacy.CheapFailedCasts)
 		ctx.Errors.ChargeTo(ctx)
 		if !seg.Rules.Has(legacy.UnmeteredSeeks) && e.StateEntries(v.id) > SmallViewEntries {
+			price := int64(ExtentWork)
+			if seg.Rules.Has(legacy.CheapScatteredKeys) {
+				price = LegacyExtentWork
+			}
 			v.meterSeeks(&state.Meter{
-				Charge:   func(n int) { ctx.Charge(0, int64(n)*ExtentWork*ViewUnitBytes) },
-				Prefetch: int(min(tooMuch, math.MaxInt32) * batch.UnitBytes),
+				Charge:   func(n int) { ctx.Charge(0, int64(n)*price*ViewUnitBytes) },
+				Prefetch: int(min(tooMuch, math.MaxInt32) * state.ExtentBytes / price),
 			})
 		}
 		return ctx, e.drain(v, ctx)
@@ -141,9 +147,10 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 		ctx.Afford(SinkWork * sunk) // check the budget before writing
 	}
 	cost := ctx.Work() + SinkWork*sunk
-	w := v.sink.Write(rows, a.rows, ctx.Errors)
+	lookups := lookupMeter{price: seg.Lookups, limit: tooMuch - 1}
+	w := v.sink.Write(rows, lookups.on(v.id, a.rows), ctx.Errors)
 	cost += e.compare(ctx, a, w.Delta)
-	ew := v.errSink.Write(ctx.Errors.Rows(), a.errors, nil)
+	ew := v.errSink.Write(ctx.Errors.Rows(), lookups.on(v.errors, a.errors), nil)
 	written := ctx.Count(w.Delta)
 	if sunk = min(sunk, written); len(moved) == 0 {
 		sunk = written
@@ -156,7 +163,7 @@ func (e *Engine) run(a *attempt, seg Segment, tooMuch int64) outcome {
 		StateEntries: ctx.Entries, StateBytes: ctx.Bytes, Large: work.Large,
 	}
 	if m.Cost = m.Rows; seg.metered {
-		m.Cost = max(cost, ctx.Cost.Bytes/ViewUnitBytes)
+		m.Cost = max(cost, ctx.Cost.Bytes/ViewUnitBytes, lookups.work)
 	}
 	return outcome{freed: ctx.Forgotten, res: ViewResult{
 		ID: v.id, Changes: w.Changes, Delta: w.Delta,

@@ -117,9 +117,32 @@ func elementCalls(text string, t value.Type) (calls int) {
 		calls = commaCalls * strings.Count(text, ",")
 	}
 	if ElemOf(ShapeOf(t)) == value.Float4 {
-		calls += subnormalCalls * strings.Count(text, "-")
+		calls += subnormalCalls * smallExponents(text)
 	}
 	return calls
+}
+
+// smallExponents returns the number of exponents of -10 or less in a text. A real without one is
+// subnormal only if it has so many digits that floatCalls charges for them.
+func smallExponents(text string) (n int) {
+	var previous byte
+	digits := -1 // the significant ones, within a negative exponent
+	for _, c := range []byte(text) {
+		switch {
+		case c == '\\' || c == '"':
+			continue
+		case c == '-' && (previous == 'e' || previous == 'E'):
+			digits = 0
+		case c < '0' || c > '9':
+			digits = -1
+		case digits > 0:
+			n, digits = n+1, -1
+		case digits == 0 && c != '0':
+			digits = 1
+		}
+		previous = c
+	}
+	return n
 }
 
 // floatCalls returns the price of the floats in a text that may need multiprecision arithmetic.

@@ -20,6 +20,7 @@ var large = flag.String("large", "", "the script in testdata for TestLargeBlocks
 //
 //	scale n       divides the budgets by n; it must come first
 //	evict n       the same, with a store on disk and all operator state evicted from memory
+//	cache n       like evict 1, with a page cache of n MiB
 //	wait          advances block time by an hour
 //	n statements  executes n blocks with a transaction each, and logs the slowest. $N is the number
 //	              of the block, from 0, and $W a list of 256 writers
@@ -39,8 +40,12 @@ func TestLargeBlocks(t *testing.T) {
 		word, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 		switch word {
 		case "", "#":
-		case "scale", "evict":
-			r = newLargeRun(t, number(t, rest), word == "evict")
+		case "scale":
+			r = newRun(t, uint64(number(t, rest)))
+		case "evict":
+			r = newRunOnDisk(t, number(t, rest), 0)
+		case "cache":
+			r = newRunOnDisk(t, 1, number(t, rest)<<20)
 		case "wait":
 			r.now = r.now.Add(time.Hour)
 		default:
@@ -57,10 +62,8 @@ func number(t *testing.T, text string) int {
 	return n
 }
 
-func newLargeRun(t *testing.T, scale int, evict bool) *run {
-	if !evict {
-		return newRun(t, uint64(scale))
-	}
+// newRunOnDisk uses the default page cache if cacheBytes is 0.
+func newRunOnDisk(t *testing.T, scale, cacheBytes int) *run {
 	disk, err := store.OpenPebble("ledger", t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -68,6 +71,7 @@ func newLargeRun(t *testing.T, scale int, evict bool) *run {
 	t.Cleanup(func() { _ = disk.Close() })
 	return newRun(t, uint64(scale), func(cfg *app.Config, p *auth.Parameters) {
 		cfg.Store, cfg.StateBytes, p.CheckpointBlocks = disk, -1, 2
+		cfg.CacheBytes = cacheBytes
 	})
 }
 

@@ -2,10 +2,14 @@ package blockfuzz
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"testing"
 
+	"weir/app"
+	"weir/app/auth"
 	"weir/app/replicated"
+	"weir/ledger/tree"
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/state"
@@ -48,9 +52,9 @@ func TestScatteredKindsPayForTheirReads(t *testing.T) {
 	}
 }
 
-func newRunOf(t *testing.T, version uint32) *run {
+func newRunOf(t *testing.T, version uint32, options ...func(*app.Config, *auth.Parameters)) *run {
 	t.Helper()
-	n, err := newNetworkOf(version, 1)
+	n, err := newNetworkOf(version, 1, options...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,10 +79,10 @@ func TestUnmeteredSeeks(t *testing.T) {
 	if got := work(4, small, extent); got != old {
 		t.Errorf("a small view does %d units of work, and %d in version 3", got, old)
 	}
-	if got := work(4, small+1, extent); got < probes*engine.ExtentWork || got < 4*old {
+	if got := work(4, small+1, extent); got < probes*engine.LegacyExtentWork || got < 4*old {
 		t.Errorf("scattered rows cost %d, and %d in version 3", got, old)
 	}
-	if got := work(4, small+1, 1); got > old+engine.ExtentWork {
+	if got := work(4, small+1, 1); got > old+engine.LegacyExtentWork {
 		t.Errorf("adjacent rows cost %d, and %d in version 3", got, old)
 	}
 }
@@ -118,5 +122,68 @@ func TestCheapFailedCasts(t *testing.T) {
 	}
 	if work[1] < price || work[0] >= price {
 		t.Errorf("the cast costs %d, and %d in version 4", work[1], work[0])
+	}
+}
+
+// Only a real that can be subnormal is slow to parse.
+func TestOrdinaryNegativeRealsCostNoMore(t *testing.T) {
+	const elements = 6400
+	r := newRunOf(t, 5)
+	r.must(t, "CREATE TABLE t (n int)")
+	work := func(number string) uint64 {
+		return r.must(t, fmt.Sprintf("INSERT INTO t SELECT cardinality(('{' || repeat('%s,', g) || "+
+			"'0}')::float4[]) FROM generate_series(%d, %[2]d) g", number, elements)).TxWork
+	}
+	const surcharge = elements * 128 / 64 * replicated.CallWeight
+	plain := work("0.123456")
+	for number, small := range map[string]bool{
+		"-0.12345": false, `"-0.123"`: false, "-1.2e-05": false, "-1.23e-9": false, "-1.2e+30": false,
+		"1.23e-10": true, "-1.2E-40": true, `1.2e\-40`: true, `1.2e-4\0`: true,
+	} {
+		if got := work(number); got > plain+surcharge/2 != small {
+			t.Errorf("%s costs %d, and a positive number %d", number, got, plain)
+		}
+	}
+}
+
+// TestCheapScatteredKeys checks that short rows pay for full leaves, that a view pays more for
+// those of the last checkpoint, and the price of an extent.
+func TestCheapScatteredKeys(t *testing.T) {
+	const n, full = 100, tree.FullLeaf / batch.UnitBytes
+	const stored = replicated.StoredLeafBytes / batch.UnitBytes
+	for _, version := range []uint32{4, 5} {
+		check := func(what string, work, price uint64) {
+			t.Helper()
+			if work >= n*price != (version == 5) || work > n*price*3/2 {
+				t.Errorf("version %d: %d %s cost %d, at a price of %d", version, n, what, work, price)
+			}
+		}
+		r := newRunOf(t, version, func(_ *app.Config, p *auth.Parameters) { p.IdleBlocks = 10 })
+		r.must(t, "CREATE TABLE t (id int PRIMARY KEY); CREATE MATERIALIZED VIEW v AS TABLE t")
+		r.must(t, insertEvery(0, 8, 64*n))
+		b := r.must(t, insertEvery(1, 8*64, n))
+		check("leaves of a table", b.TxWork, full)
+		check("new leaves of a view", b.Work, full)
+		for int64(r.app.Durable()) < b.Height {
+			if err := errors.Join(r.finalize(nil), r.commit()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		check("stored leaves", r.must(t, insertEvery(2, 8*64, n)).Work, stored)
+		check("rewritten leaves", r.must(t, insertEvery(3, 8*64, n)).Work, full)
+
+		r = newRunOf(t, version)
+		r.must(t, "CREATE TABLE t (id int PRIMARY KEY, x int);"+
+			"CREATE MATERIALIZED VIEW v AS SELECT id FROM t")
+		r.must(t, insertEvery(0, 1, 64*n))
+		check("leaves that stay the same", r.must(t, "UPDATE t SET x = 1 WHERE id % 64 = 0").Work, full)
+
+		const extent = state.ExtentBytes / state.EntryCost
+		r = newRunOf(t, version)
+		r.must(t, "CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE p (id int PRIMARY KEY);"+
+			"CREATE MATERIALIZED VIEW v AS SELECT id FROM t JOIN p USING (id)")
+		r.must(t, insertEvery(0, 2, n*extent))
+		check("extents", r.must(t, fmt.Sprintf("INSERT INTO p SELECT 1 + %d * g "+
+			"FROM generate_series(0, %d) g", 2*extent, n-1)).Work, engine.ExtentWork)
 	}
 }
