@@ -85,8 +85,11 @@ func lexWithin(text string, limit size, meter *cost.Meter) ([]token, error) {
 				Position: position(text, tok.start),
 			}
 		}
-		if hasUnknownTag(text, tok) {
-			return nil, lexError(text, lx, tok.start)
+		if hasUnknownTag(text, tok) { // as the lexer reports any other character there
+			return nil, &Error{
+				SQLState: stateSyntax, Message: "unterminated dollar-quote delimiter",
+				Position: position(text, tok.start),
+			}
 		}
 		payToken(text, tok, meter)
 		toks = append(toks, tok)
