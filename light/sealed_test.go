@@ -26,8 +26,7 @@ func testSealed(t *testing.T, w *world) {
 		"CREATE TABLE sealed_keys ("+sealed.Columns+")",
 		"CREATE STREAM locked (price bytea)", `INSERT INTO locked VALUES ('\x00')`,
 		"GRANT SELECT ON bills, cells, offers, sealed_keys TO stranger") // locked must not affect them
-	var who [2]*age.X25519Identity
-	as := value.Type{Kind: value.Numeric}
+	who, as := [2]*age.X25519Identity{}, value.Type{Kind: value.Numeric}
 	for i, price := range []string{"12.50", "8.25"} {
 		var err error
 		//lint:ignore SA1019 the identities that Weir generates are X25519 keys

@@ -39,10 +39,14 @@ func rehearse(t *testing.T, ctx context.Context, verify verifier) (string, error
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(temporary) })
 	t.Setenv("TMPDIR", temporary)
+	ports, err := testnet.RandomPorts(4) // another test may be about to take the default ones
+	if err != nil {
+		t.Fatal(err)
+	}
 	var out bytes.Buffer
 	var network *testnet.Network
 	err = demo.Run(ctx, demo.Options{
-		Out: &out,
+		Out: &out, BasePort: ports.PG,
 		Homes: func(n *testnet.Network, appState []byte) error {
 			network = n
 			return errors.Join(n.Install(weir), testnet.MakeHomes(n, appState))
