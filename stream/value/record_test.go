@@ -183,6 +183,7 @@ func FuzzRecordBytes(f *testing.F) {
 	})})
 	f.Add(typ.Fields, []byte(d.S))
 	f.Add("", []byte{0})
+	f.Add(value.RowTag(0), []byte{0})
 	f.Add("\x80\x00\x00\x00\x04\x00"+typ.Fields, []byte(d.S))
 	f.Add(typ.Fields[:3], []byte{1, 0})
 	f.Fuzz(func(t *testing.T, fields string, b []byte) {
@@ -191,7 +192,9 @@ func FuzzRecordBytes(f *testing.F) {
 			return
 		}
 		want := typ
-		if typ.RowID() != 0 { // the fields of a row type follow its mark and its id
+		// The fields of a row type follow its mark and its id. Frozen versions also accept the id 0 if
+		// no field follows, which is then a plain record.
+		if typ.RowID() != 0 || fields == value.RowTag(0) {
 			want.Fields = fields[2+4:]
 		}
 		if again, err := value.RecordOf(typ.RecordFields()); err != nil || again != want {
