@@ -226,6 +226,7 @@ func decodeLink(key, b []byte) *Link {
 	if copy(l.Relay[:], r.Take(len(l.Relay))); r.Len() > 0 {
 		if l.PausedAt, l.Accepted = r.Varint(), r.Bool(); r.Len() > 0 {
 			l.Complete = r.Varint()
+			invariant.Check(l.Complete != 0, "link %x stores an empty time", key)
 		}
 		invariant.Check(l.PausedAt != 0 || l.Accepted || l.Complete != 0,
 			"link %x stores an empty extension", key)
