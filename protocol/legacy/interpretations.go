@@ -11,6 +11,9 @@ const (
 	// EmptyGrantIgnoresRoles: GRANT and REVOKE on all tables of a schema that has none accept roles
 	// that do not exist.
 	EmptyGrantIgnoresRoles = fixedIn5
+	// FloatKeysIgnoreDigits: a float that is a key of jsonb_object_agg ignores extra_float_digits. Old
+	// views keep it. Test: node.TestMeaningsEqualPostgres
+	FloatKeysIgnoreDigits = fixedIn5
 	// PathOrderIgnored: a name means the built-in object even if the search path has another schema
 	// with that name before pg_catalog. Fix: an error. Old views keep it.
 	PathOrderIgnored = fixedIn5

@@ -22,6 +22,22 @@ func ParseExtended(text string) (*Path, *value.Error) {
 	return parse(text, parser{compile: regex.CompileUnicodeExtended, extended: true})
 }
 
+// ParseBalanced is ParseExtended, but rejects an unmatched closing parenthesis in like_regex.
+func ParseBalanced(text string) (*Path, *value.Error) {
+	return parse(text, parser{compile: regex.CompileBalanced, extended: true})
+}
+
+// MayBeUnbalanced reports whether ParseBalanced may differ from ParseExtended for a path. It
+// compiles no pattern, and so takes time in proportion to the path's length.
+func MayBeUnbalanced(text string) (may bool) {
+	scan := func(pattern, _ string) (*regex.Regexp, *value.Error) {
+		may = may || !regex.IsBalanced(pattern)
+		return nil, nil
+	}
+	_, _ = parse(text, parser{compile: scan, extended: true}) // both report other errors alike
+	return may
+}
+
 type regexCompiler func(pattern, flags string) (*regex.Regexp, *value.Error)
 
 func parse(text string, p parser) (*Path, *value.Error) {

@@ -6,6 +6,10 @@ SELECT CASE c WHEN 'a ' COLLATE "C" THEN 1 END, nullif(c, 'a ' COLLATE "C") FROM
 SELECT c = 'a '::varchar(3) COLLATE "C", c = 'a '::varchar COLLATE "C" FROM t
 -- Regular expressions.
 SELECT 'a)' ~ 'a)'
+SELECT '"a)"'::jsonb @? '$ ? (@ like_regex "a)")'
+SELECT jsonb_path_query(to_jsonb(r), ('$ ? (@ like_regex "' || r || '")')::jsonpath) FROM t
+SELECT jsonb_path_match_tz(to_jsonb(r), '$ like_regex "a)"') FROM t
+SELECT to_jsonb(r) @@ '$ like_regex "a)" flag "q"', jsonb_path_exists(to_jsonb(r), '$ ? (@ like_regex "(a)[)]")') FROM t
 SELECT r ~* r FROM t
 SELECT r COLLATE "C" ~ r FROM t
 SELECT r ~ ANY (ARRAY[r]) FROM t
@@ -67,3 +71,8 @@ SELECT has_column_privilege('t', 'c', 'select'), has_column_privilege('pg_class'
 SELECT pg_get_serial_sequence('t', 'nothing')
 SELECT pg_get_serial_sequence('nothing', 'id')
 SELECT pg_get_serial_sequence('public."t"', 'id'), pg_get_serial_sequence('T', 'c')
+-- Floats as keys.
+SELECT jsonb_object_agg(x, 1) FROM (VALUES (1 / 3::float8), (1e30)) v (x)
+SET extra_float_digits = -10
+SELECT jsonb_object_agg(x, x), jsonb_object_agg(x::real, 1) FROM (VALUES (1 / 3::float8), (1e30)) v (x)
+RESET extra_float_digits

@@ -2,6 +2,7 @@ package nested
 
 import (
 	"weir/stream/fn"
+	"weir/stream/jsonpath"
 	"weir/stream/value"
 )
 
@@ -12,6 +13,10 @@ const (
 	TwoColumns   = "two_columns" // also accepts one dimension
 )
 
+// BalancedPath names the function that returns a JSON path unchanged, unless one of its regular
+// expressions is invalid.
+const BalancedPath = "balanced_path"
+
 var (
 	errSubscripts = value.Errorf("2202E", "wrong number of array subscripts")
 	errNotPairs   = value.Errorf("2202E", "array must have two columns")
@@ -19,7 +24,10 @@ var (
 
 func shapeChecks() []*fn.Form {
 	texts := fn.ArrayOf(value.Text)
-	forms := []*fn.Form{fn.Define(TwoColumns, texts, twoColumns, texts)}
+	forms := []*fn.Form{
+		fn.Define(TwoColumns, texts, twoColumns, texts),
+		fn.Define(BalancedPath, value.Text, balancedPath, value.Text).Costs(pathWork),
+	}
 	for _, k := range fn.ScalarKinds() {
 		forms = append(forms, fn.Define(OneDimension, fn.ArrayOf(k), oneDimension, fn.ArrayOf(k)))
 	}
@@ -39,6 +47,15 @@ func twoColumns(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 		return oneDimension(x, a)
 	case dims[1].Len != 2:
 		return value.NullDatum, errNotPairs
+	}
+	return a[0], nil
+}
+
+func balancedPath(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	if jsonpath.MayBeUnbalanced(a[0].S) {
+		if _, err := jsonpath.ParseBalanced(a[0].S); err != nil {
+			return value.NullDatum, err
+		}
 	}
 	return a[0], nil
 }

@@ -8,6 +8,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/nested"
+	"weir/stream/jsonpath"
 	"weir/stream/regex"
 	"weir/stream/value"
 )
@@ -57,6 +58,24 @@ func (b *binder) mayBeUnbalanced(pattern expr.Expr) bool {
 	}
 	b.Pay(exprTicks * len(c.D.S))
 	return !regex.IsBalanced(c.D.S)
+}
+
+// checkPath makes a function of JSON paths fail for an unmatched parenthesis in like_regex. A
+// constant without one stays as it is, so that it is parsed only once.
+func (b *binder) checkPath(id string, args []expr.Expr) {
+	if b.rules.Has(legacy.UnmatchedParenthesisIsLiteral) ||
+		!strings.HasPrefix(fn.Original(id), "jsonb_path_") {
+		return
+	}
+	if c, ok := args[1].(expr.Const); ok {
+		if b.Pay(exprTicks * len(c.D.S)); !jsonpath.MayBeUnbalanced(c.D.S) {
+			return
+		}
+	}
+	form := fn.Form{Name: fn.CheckedVariant + nested.BalancedPath}
+	args[1] = &expr.Call{
+		Fn: form.ID([]fn.Shape{value.Text}), Args: []expr.Expr{args[1]}, T: args[1].Type(),
+	}
 }
 
 // correctMeridiem selects the variant of to_char with a correct 12-hour clock for negative

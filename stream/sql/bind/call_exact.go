@@ -103,6 +103,12 @@ func (b *binder) jsonbArgs(
 	f *ast.FuncCall, args []scalar, order []orderExpr,
 ) ([]scalar, error) {
 	out, err := b.localJSON(args)
+	if err == nil && calledName(f) == "jsonb_object_agg" && len(out) > 0 &&
+		!b.rules.Has(legacy.FloatKeysIgnoreDigits) {
+		if k := out[0].typ().Kind; k == value.Float4 || k == value.Float8 {
+			out[0].expr, err = b.castTo(out[0], textType, true)
+		}
+	}
 	if err == nil {
 		out, err = b.jsonToJSONB(out)
 	}

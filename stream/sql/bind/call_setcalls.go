@@ -196,6 +196,7 @@ func (b *binder) resolveSet(
 		call.Args = append(call.Args, e)
 	}
 	call.Fn = b.extendSet(call.Fn, call.Args)
+	b.checkPath(string(fn), call.Args)
 	return b.localizeSet(call), cols, nil
 }
 

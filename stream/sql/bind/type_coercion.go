@@ -460,6 +460,7 @@ func (b *binder) makeCall(
 	b.anyEncoding(call)
 	b.extend(call)
 	b.checkDimensions(fn, call)
+	b.checkPath(string(fn), call.Args)
 	b.correctMeridiem(call)
 	err = b.collateCall(call, args, at)
 	return scalar{expr: b.localize(call, args...), at: at}, err
