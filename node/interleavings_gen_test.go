@@ -48,6 +48,7 @@ var (
 		"UPDATE customer SET n = n + $u WHERE id = $k",
 		"UPDATE customer SET n = n + $u WHERE id = $k RETURNING n",
 		"UPDATE customer SET n = n WHERE id = $k",
+		"UPDATE customer SET n = 0 WHERE id = $k", // often keeps or restores the value
 		"DELETE FROM item WHERE id = $k",
 		"INSERT INTO customer VALUES ($k + 1, $u) ON CONFLICT (id) DO UPDATE SET n = customer.n + $u",
 		"INSERT INTO item VALUES ($k, $k)",

@@ -76,10 +76,54 @@ func TestRepeatableReadLosesNoUpdate(t *testing.T) {
 	}
 }
 
+const (
+	beginRepeatable = "BEGIN ISOLATION LEVEL REPEATABLE READ"
+	tooLargeQuery   = "SELECT count(*) FROM account, generate_series(1, 2000) a, " +
+		"generate_series(1, 2000) b WHERE a + b = n"
+)
+
+func TestRepeatableReadDetectsChangesThatKeepValues(t *testing.T) {
+	a, _, far := lockingSessions(t, newestVersion)
+	for _, touch := range [][]string{
+		{"UPDATE customer SET n = n WHERE id = 1"},
+		{"CALL touch(1, 1)", "CALL touch(1, -1)"},
+		{"DELETE FROM customer WHERE id = 1", "INSERT INTO customer VALUES (1, 0)"},
+		{"INSERT INTO customer VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET n = excluded.n"},
+	} {
+		for _, read := range []string{readBalance, "INSERT INTO log VALUES (1); " + readBalance} {
+			runEach(t, a, interleavingReset, beginRepeatable, read)
+			runEach(t, far, append(touch, "UPDATE account SET n = 0")...)
+			nodetest.ExpectAll(t, a, "UPDATE customer SET n = 5 WHERE id = 1", "", "COMMIT", "40001",
+				"SELECT sum(n) FROM customer", "0")
+		}
+	}
+}
+
+func TestRepeatableReadNeedsOnlyItsQueriesOrItsTablesUnchanged(t *testing.T) {
+	a, _, far := lockingSessions(t, newestVersion)
+	const otherRow, readRow = "CALL touch(2, 1)", "UPDATE account SET n = n + 1"
+	for _, c := range []struct {
+		read   string
+		others []string
+		want   string
+	}{
+		{readBalance, []string{otherRow}, "COMMIT"},
+		{readBalance, []string{readRow, "INSERT INTO customer VALUES (3, 0)"}, "COMMIT"},
+		{readBalance, []string{readRow, otherRow}, "40001"},
+		{tooLargeQuery, []string{readRow}, "COMMIT"},
+		{tooLargeQuery, []string{otherRow}, "40001"},
+		{"SELECT 0", []string{readRow, otherRow}, "COMMIT"},
+	} {
+		runEach(t, a, interleavingReset, beginRepeatable, c.read,
+			"UPDATE customer SET n = 5 WHERE id = 1")
+		runEach(t, far, c.others...)
+		nodetest.ExpectAll(t, a, "COMMIT", c.want)
+	}
+}
+
 func TestReadAfterLockIsRefusedIfItCannotBeValidated(t *testing.T) {
 	a, _, _ := lockingSessions(t, newestVersion)
-	const large = "SELECT count(*) FROM account, generate_series(1, 2000) a, " +
-		"generate_series(1, 2000) b WHERE a + b = n"
+	const large = tooLargeQuery
 	nodetest.ExpectAll(t, a, "BEGIN", "", large, "1998", "DELETE FROM item", "", large, "54000",
 		"ROLLBACK", "", "BEGIN", "", "DELETE FROM item", "",
 		"CREATE TEMP TABLE copy AS TABLE account", "0A000")

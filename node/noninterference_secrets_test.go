@@ -224,6 +224,7 @@ func (w *secretive) rangesOf(reader, name string, height int64) (out string) {
 	}
 	for _, key := range [][]byte{
 		units.RowNumberKey(rel.ID), units.SequenceKey(rel.ID), units.LeftOutKey(rel.ID),
+		units.LastChangeKey(rel.ID),
 	} {
 		trees = append(trees,
 			wire.Tree{Unit: units.System(units.KindMeta), Lo: key, Hi: append(slices.Clip(key), 0)})

@@ -44,6 +44,7 @@ func (d *Runner) attachResult(s *sql.Attach) *tx.Reject {
 		if rej := d.adoptResult(r, d.s.Catalog().ByID(r.Def.ID)); rej != nil {
 			return rej
 		}
+		d.s.NoteChange(r.Def.ID)
 		switch counts := &d.s.Rows(r.Def.ID).Counts; r.Statement.(type) {
 		case *sql.Update:
 			counts.Updated += d.Rows

@@ -175,6 +175,7 @@ func writer(
 	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.BeforeWrite = logChanges(s, rel.Def)
 	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }
+	w.FirstChange = func() { s.NoteChange(rel.Def.ID) }
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)
 		invariant.Check(history != nil, "history %d of table %d is not loaded", def.ID, rel.Def.ID)

@@ -271,7 +271,7 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	effects := make([]effect, 0, len(t.Header.GetOperations()))
 	defs := ddl.New(b.s)
 	defs.Alone = len(t.Header.GetOperations()) == 1
-	lanes := t.Batches
+	lanes, snapshot := t.Batches, newSnapshotCheck(t)
 	defer func() { b.appended = nil }() // a script that follows must not take them for its own
 	for i, op := range t.Header.GetOperations() {
 		var e effect
@@ -289,7 +289,9 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 			e, rej = b.checkChange(t, &lanes[0], defs)
 			lanes = lanes[1:]
 		case *weirv1.Operation_Statement:
-			if e, rej = b.checkWithSavepoints(t, k.Statement, defs, effects); rej == nil {
+			if snapshot.queries > 0 {
+				e, rej = b.checkSnapshotQuery(t, k.Statement, defs, &snapshot)
+			} else if e, rej = b.checkWithSavepoints(t, k.Statement, defs, effects); rej == nil {
 				rej = b.recordRows(e)
 			}
 		case *weirv1.Operation_Stage:
@@ -318,7 +320,10 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 		}
 		effects = append(effects, e)
 	}
-	return effects, b.checkEnd(t, effects, defs)
+	if rej := b.checkEnd(t, effects, defs); rej != nil { // deferred triggers can change rows too
+		return effects, rej
+	}
+	return effects, snapshot.verdict(b.s)
 }
 
 // checkEnd makes the checks that follow the last operation of a transaction or a script.

@@ -81,6 +81,9 @@ func (b *blockState) Forget(def *catalog.Relation) {
 		b.meta.Set(units.ClearedCorrectionsKey(def.ID), nil)
 	}
 	b.meta.Set(units.SequenceKey(def.ID), nil)
+	if b.x.Rules.Supports(feature.SnapshotChecks) {
+		b.meta.Set(units.LastChangeKey(def.ID), nil)
+	}
 	if b.x.Rules.Supports(feature.Histories) {
 		b.meta.Set(units.MaintenanceKey(def.ID), nil)
 		b.x.DropErasure(def)

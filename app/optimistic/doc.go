@@ -29,7 +29,8 @@
 // The isolation level determines what is compared:
 //
 //   - READ COMMITTED: row counts, the rows of RETURNING and FOR UPDATE, and queries after a lock.
-//   - REPEATABLE READ: also the previous values of the rows that UPDATE and DELETE found.
+//   - REPEATABLE READ: also the previous values of the rows that UPDATE and DELETE found, and the
+//     results of queries if others have changed the tables of those rows since the snapshot.
 //   - SERIALIZABLE: also the results of queries, including statements that a savepoint rolled back
 //     and errors that it caught.
 //

@@ -368,6 +368,9 @@ func (t *Txn) ValidateNewRows(stream uint32, cols []*value.Vec, n int) (int, *tx
 // Began returns the value of now() in the transaction.
 func (t *Txn) Began() int64 { return t.began }
 
+// ChangesRows is as in writeset.State.
+func (t *Txn) ChangesRows() bool { return t.s.ChangesRows() }
+
 // Work returns the work of the statements so far, which the transaction must declare.
 func (t *Txn) Work() uint64 {
 	return t.on.X.TxLimits().Work - uint64(max(t.s.Budget.Remaining(), 0))

@@ -88,6 +88,8 @@ type Writer struct {
 	NoDeltas bool
 	// BeforeWrite, if set, is called before the row with a key is written or removed.
 	BeforeWrite func(key []byte)
+	// FirstChange, if set, is called when the first existing row is updated or deleted.
+	FirstChange func()
 }
 
 // Watcher observes each row that is removed from or added to a table.
@@ -180,6 +182,7 @@ func (w *Writer) Insert(vals []value.Datum, upsert bool) *tx.Reject {
 		if rej != nil {
 			return rej
 		}
+		w.noteChange()
 		w.addDelta(was, -1)
 		if w.Watch != nil {
 			w.Watch.Removed(key, was, vals)
@@ -320,6 +323,7 @@ func (w *Writer) put(key []byte, vals, old []value.Datum) *tx.Reject {
 // remove deletes the existing row with key. next is the row that will replace it, or nil.
 func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.digestFound(vals)
+	w.noteChange()
 	w.pay(nil)
 	w.Wide.Charge(w.rel.RowWork, 0)
 	w.chargeCopies(nil)
@@ -331,6 +335,13 @@ func (w *Writer) remove(key []byte, vals, next []value.Datum) {
 	w.history.add(w.rel.Def, vals, true)
 	if w.Watch != nil {
 		w.Watch.Removed(key, vals, next)
+	}
+}
+
+func (w *Writer) noteChange() {
+	if w.FirstChange != nil {
+		w.FirstChange()
+		w.FirstChange = nil
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 func (t *Tx) IsCall() bool {
 	ops := t.Header.GetOperations()
 	return len(ops) == 1 && !t.Header.GetGroup() && len(t.Header.GetTexts()) == 0 &&
+		t.Header.GetSnapshotQueries() == 0 &&
 		strings.HasPrefix(ops[0].GetStatement().GetSql(), outcome.Marker)
 }
 

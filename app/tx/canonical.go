@@ -67,6 +67,9 @@ var laterFields = map[protoreflect.FullName]feature.Since{
 	"weir.v1.Statement.numbers": feature.Sequences,
 	"weir.v1.Statement.path":    feature.Schemas,
 	"weir.v1.Statement.shown":   feature.ConflictDetection,
+
+	"weir.v1.Header.snapshot":         feature.SnapshotChecks,
+	"weir.v1.Header.snapshot_queries": feature.SnapshotChecks,
 }
 
 // hasField reports whether a protocol version has a field of the schema. None has Operation.run.

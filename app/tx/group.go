@@ -16,7 +16,8 @@ func checkGroup(h *weirv1.Header) *Reject {
 			return Rejectf(CodeMalformed, "operation %d of a group is not a statement without a digest", i)
 		}
 	}
-	if h.GetBegan() != 0 || h.GetRepeatable() {
+	if h.GetBegan() != 0 || h.GetRepeatable() ||
+		h.GetSnapshot() != 0 || h.GetSnapshotQueries() != 0 {
 		return Rejectf(CodeMalformed, "a group cannot have a start time or an isolation level")
 	}
 	return nil

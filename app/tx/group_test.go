@@ -13,6 +13,7 @@ func TestGroupHasOnlyUnseenStatements(t *testing.T) {
 		"digest":     func(h *weirv1.Header) { h.Operations[1].GetStatement().Shown = []byte{1} },
 		"began":      func(h *weirv1.Header) { h.Began = 1 },
 		"repeatable": func(h *weirv1.Header) { h.Repeatable = true },
+		"snapshot":   func(h *weirv1.Header) { h.Snapshot = 1 },
 	} {
 		h := &weirv1.Header{
 			Group: true, Operations: []*weirv1.Operation{StatementOp("CALL p()"), StatementOp("CALL p()")},

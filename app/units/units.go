@@ -155,6 +155,12 @@ func ClearedCorrectionsKey(stream uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte{Tag, 0x18}, stream)
 }
 
+// LastChangeKey returns the meta unit key of the u64 height of the last block that has updated or
+// deleted a row of a table.
+func LastChangeKey(table uint32) []byte {
+	return binary.BigEndian.AppendUint32([]byte{Tag, 0x1e}, table)
+}
+
 // ValidationKey returns the meta unit key for the background validation of a table's new
 // constraints.
 func ValidationKey(table uint32) []byte {

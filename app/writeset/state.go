@@ -167,6 +167,7 @@ type TxState struct {
 
 	code      code                            // the routines that are running
 	atCommit  map[uint32]sql.AtCommit         // ON COMMIT actions of temporary tables
+	changes   []tableChange                   // see NoteChange; copy-on-write
 	effects   *Effect                         // the newest effect of a routine
 	saved     *savepoint                      // the newest savepoint
 	needed    []string                        // names of rows that must continue to exist

@@ -157,9 +157,7 @@ func (s *Sender) operations(
 	}
 	h.Operations = append(h.Operations, writepath.StatementOps(&jobs[0].Write)...)
 	h.Operations = append(h.Operations, jobs[0].SideEffects.Ops()...)
-	if ahead := jobs[0].LocalRun; ahead != nil {
-		h.Began, h.Repeatable = uint64(ahead.Began), ahead.Repeatable
-	}
+	writepath.SetLocalRun(h, jobs[0].LocalRun)
 	return payloads, nil
 }
 

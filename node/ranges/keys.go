@@ -40,6 +40,7 @@ var keyRules = map[keyKind]keyRule{
 	metaKey(units.LeftOutKey(0)):     readersOfInputs,
 	metaKey(units.ValidationPrefix):  readersOfTable,
 	metaKey(units.MaintenancePrefix): readersOfTable,
+	metaKey(units.LastChangeKey(0)):  readersOfTable,
 	metaKey(units.MetaSecret):        nobody,
 
 	metaKey(units.ClearedCorrectionsKey(0)): readersOfTable,

@@ -102,6 +102,7 @@ func (fakeTxn) CheckDeferred() error                 { return nil }
 func (fakeTxn) TemporariesAtCommit() TempRelations   { return nil }
 func (fakeTxn) StillValid(State) bool                { return true }
 func (t fakeTxn) Began() int64                       { return t.Now() }
+func (fakeTxn) ChangesRows() bool                    { return false }
 func (fakeTxn) Size() int64                          { return 0 }
 func (fakeTxn) Work() uint64                         { return 0 }
 

@@ -72,6 +72,9 @@ type LocalTxn interface {
 	// StillValid reports whether everything that the transaction has read is unchanged in a later
 	// state.
 	StillValid(now State) bool
+	// ChangesRows reports whether the statements have updated or deleted rows. It is false where
+	// validators cannot check a LocalRun's Snapshot.
+	ChangesRows() bool
 	Began() int64
 	// Size returns the approximate memory use of the transaction in bytes.
 	Size() int64

@@ -257,6 +257,10 @@ type LocalRun struct {
 	Began      int64    // the value of now()
 	Repeatable bool     // the digests also cover the rows that UPDATE and DELETE matched
 	Work       uint64   // the work that the statements used
+	// Snapshot, unless it is 0, is the height at which the transaction has read. The first
+	// SnapshotQueries statements are all its queries, or none. See txn_snapshot_reads.go.
+	Snapshot        int64
+	SnapshotQueries int
 }
 
 // PrepareCommit returns the statements to send and the description of their local run, which is nil
@@ -266,7 +270,7 @@ type LocalRun struct {
 func (txn *transaction) PrepareCommit(
 	ctx context.Context,
 ) (list []bufferedStatement, run *LocalRun, err error) {
-	reads, readWork, err := txn.earlierReads(ctx) // before a rebase replaces the snapshot
+	reads, err := txn.earlierReads(ctx) // before a rebase replaces the snapshot
 	if err != nil {
 		return nil, nil, err
 	}
@@ -288,7 +292,10 @@ func (txn *transaction) PrepareCommit(
 		return nil, nil, err
 	}
 	run = &LocalRun{Began: txn.Local.Began(), Repeatable: txn.usesSnapshot(), Work: txn.Local.Work()}
-	list, run.Work = append(reads, list...), min(run.Work+readWork, txn.Buffer.Limits.Work)
+	if run.Snapshot = reads.snapshot; run.Snapshot != 0 {
+		run.SnapshotQueries = len(reads.list)
+	}
+	list, run.Work = append(reads.list, list...), min(run.Work+reads.work, txn.Buffer.Limits.Work)
 	for _, one := range list {
 		run.Digests = append(run.Digests, one.Digest)
 	}

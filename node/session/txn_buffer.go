@@ -207,6 +207,12 @@ func (q *txnBuffer) full(bytes int) bool {
 		q.size+bytes+operationBytes > q.maxTextBytes()
 }
 
+// hasRoomFor reports whether the statements of another buffer fit into the same transaction.
+func (q *txnBuffer) hasRoomFor(other *txnBuffer) bool {
+	return len(q.Rows)+q.operations+other.operations <= q.Limits.Operations &&
+		q.size+other.size <= q.maxTextBytes()
+}
+
 // maxTextBytes returns the limit on the total size of the statements. Whether they fit in the
 // header after compression is known only when they are sent.
 func (q *txnBuffer) maxTextBytes() int {

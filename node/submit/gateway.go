@@ -262,9 +262,7 @@ func (g *Gateway) send(ops []*weirv1.Operation, payloads [][]byte, work uint64, 
 		Role: of[0].Role, ValidUntil: b.until, Nonce: id, Operations: ops, Quota: work,
 		Subject: of[0].Subject, Group: group,
 	}
-	if run := of[0].LocalRun; run != nil {
-		h.Began, h.Repeatable = uint64(run.Began), run.Repeatable
-	}
+	writepath.SetLocalRun(h, of[0].LocalRun)
 	hideNonce(h, s.Rules())
 	tx.Pack(h, s.TxLimits())
 	raw, err := writepath.Sign(g.key, g.domain, h, payloads)

@@ -33,6 +33,14 @@ func StatementOps(w *session.Write) (ops []*weirv1.Operation) {
 	return ops
 }
 
+// SetLocalRun puts into a header what validators need to repeat a local run, which may be nil.
+func SetLocalRun(h *weirv1.Header, run *session.LocalRun) {
+	if run != nil {
+		h.Began, h.Repeatable = uint64(run.Began), run.Repeatable
+		h.Snapshot, h.SnapshotQueries = uint64(run.Snapshot), uint32(run.SnapshotQueries)
+	}
+}
+
 // InitialWork returns the work that the first transaction for a write declares, given the work
 // limit of a block. Zero declares nothing, which allows tx.UndeclaredWork.
 func InitialWork(w *session.Write, r protocol.Rules, blockWork uint64) uint64 {

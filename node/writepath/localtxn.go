@@ -29,6 +29,9 @@ func (t *LocalTxn) SetSubject(subject string) { t.Txn.SetSubject(subject) }
 // SetAppended implements session.LocalTxn.
 func (t *LocalTxn) SetAppended(streams []uint32) { t.Txn.SetAppended(streams) }
 
+// ChangesRows implements session.LocalTxn.
+func (t *LocalTxn) ChangesRows() bool { return t.Txn.ChangesRows() }
+
 // Setvals implements session.LocalTxn.
 func (t *LocalTxn) Setvals() (out []session.Setval) {
 	for _, v := range t.Txn.Setvals() {

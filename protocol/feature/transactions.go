@@ -33,4 +33,7 @@ const (
 	Templates Since = 4
 	// PointLookups: a statement finds a row by its key or a unique index without building a circuit.
 	PointLookups Since = 4
+	// SnapshotChecks: the state records when each table last had a row updated or deleted, so that
+	// REPEATABLE READ also detects the changes that leave a row's values as they were.
+	SnapshotChecks Since = 5
 )

@@ -146,9 +146,13 @@ type Header struct {
 	// The customer for whom the signer acts, as organisation/name. From protocol version 4 on.
 	Subject string `protobuf:"bytes,10,opt,name=subject,proto3" json:"subject,omitempty"`
 	// Each operation is a statement that commits or fails by itself. From protocol version 4 on.
-	Group         bool `protobuf:"varint,11,opt,name=group,proto3" json:"group,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Group bool `protobuf:"varint,11,opt,name=group,proto3" json:"group,omitempty"`
+	// The height at which a REPEATABLE READ transaction has read, and how many of its first
+	// statements are queries of that height. From protocol version 5 on.
+	Snapshot        uint64 `protobuf:"varint,12,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
+	SnapshotQueries uint32 `protobuf:"varint,13,opt,name=snapshot_queries,json=snapshotQueries,proto3" json:"snapshot_queries,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Header) Reset() {
@@ -256,6 +260,20 @@ func (x *Header) GetGroup() bool {
 		return x.Group
 	}
 	return false
+}
+
+func (x *Header) GetSnapshot() uint64 {
+	if x != nil {
+		return x.Snapshot
+	}
+	return 0
+}
+
+func (x *Header) GetSnapshotQueries() uint32 {
+	if x != nil {
+		return x.SnapshotQueries
+	}
+	return 0
 }
 
 // Operation is one step of a body.
@@ -1495,7 +1513,7 @@ var File_weir_v1_header_proto protoreflect.FileDescriptor
 
 const file_weir_v1_header_proto_rawDesc = "" +
 	"\n" +
-	"\x14weir/v1/header.proto\x12\aweir.v1\"\xb1\x02\n" +
+	"\x14weir/v1/header.proto\x12\aweir.v1\"\xf8\x02\n" +
 	"\x06Header\x12\x16\n" +
 	"\x06signer\x18\x01 \x01(\fR\x06signer\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x1f\n" +
@@ -1513,7 +1531,9 @@ const file_weir_v1_header_proto_rawDesc = "" +
 	"\x05texts\x18\t \x01(\fR\x05texts\x12\x18\n" +
 	"\asubject\x18\n" +
 	" \x01(\tR\asubject\x12\x14\n" +
-	"\x05group\x18\v \x01(\bR\x05group\"\xbb\x03\n" +
+	"\x05group\x18\v \x01(\bR\x05group\x12\x1a\n" +
+	"\bsnapshot\x18\f \x01(\x04R\bsnapshot\x12)\n" +
+	"\x10snapshot_queries\x18\r \x01(\rR\x0fsnapshotQueries\"\xbb\x03\n" +
 	"\tOperation\x12)\n" +
 	"\x06append\x18\x01 \x01(\v2\x0f.weir.v1.AppendH\x00R\x06append\x12)\n" +
 	"\x06change\x18\x02 \x01(\v2\x0f.weir.v1.ChangeH\x00R\x06change\x122\n" +
