@@ -284,13 +284,17 @@ func witnessTimes(steps []txnStep) (ways [][]int) {
 	for from := range len(steps) - 1 {
 		add(from, last.time)
 	}
-	// It may also take effect when it reads: at its snapshot, or at its last statement.
+	// It may also take effect when it reads: at its snapshot, or at its last statement that reads.
 	if !strings.Contains(steps[0].sql, "READ COMMITTED") {
 		add(0, steps[0].time)
 		add(len(steps)-1, steps[len(steps)-2].time)
 	} else if last.result != "COMMIT" || !slices.ContainsFunc(steps, mayStoreRows) {
-		for from := range len(steps) - 1 {
-			add(from, steps[len(steps)-2].time)
+		lastRead := len(steps) - 2
+		for lastRead > 0 && strings.Contains(steps[lastRead].sql, "INSERT INTO log VALUES") {
+			lastRead--
+		}
+		for from := range lastRead + 1 {
+			add(from, steps[lastRead].time)
 		}
 	}
 	return ways
