@@ -45,6 +45,17 @@ func TestNamesThatShadowBuiltinsMustBeQualified(t *testing.T) {
 	}
 }
 
+func TestLaterOverloadIsRefusedInAStringBody(t *testing.T) {
+	conn := nodetest.Connect(t, roleDSN("weir", node.ServeWithoutConsensus(t, newestVersion)))
+	const caller = "CREATE OR REPLACE FUNCTION caller() RETURNS text LANGUAGE sql AS 'SELECT kind(1)'"
+	runEach(t, conn, "CREATE FUNCTION kind(numeric) RETURNS text RETURN 'numeric'", caller,
+		"CREATE FUNCTION bound() RETURNS text RETURN kind(1)",
+		"CREATE FUNCTION kind(date) RETURNS text RETURN 'date'")
+	nodetest.ExpectAll(t, conn, "SELECT caller()", "numeric",
+		"CREATE FUNCTION kind(int) RETURNS text RETURN 'int'", "", "SELECT caller()", "0A000",
+		"SELECT bound()", "numeric", caller, "", "SELECT caller()", "int")
+}
+
 func TestTemporaryRelationsRefuseReplacedFunctions(t *testing.T) {
 	dsn := roleDSN("weir", node.ServeWithoutConsensus(t, newestVersion))
 	conn, other := nodetest.Connect(t, dsn), nodetest.Connect(t, dsn)

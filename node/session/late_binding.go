@@ -2,6 +2,7 @@ package session
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 
 	"weir/node/pgwire"
@@ -37,7 +38,9 @@ func checkCalled(bindings []catalog.Binding, cat *catalog.Catalog, seen map[uint
 		uses, _ := f.Options.Bindings()
 		var rebound []string
 		for _, o := range uses {
-			rebound = append(rebound, reboundNames(o, cat)...)
+			if rebound = append(rebound, reboundNames(o, cat)...); isOutmatched(o, f, cat) {
+				rebound = append(rebound, o.Name)
+			}
 		}
 		if name := firstInStringBody(f, rebound); name != "" {
 			return &pgwire.Error{
@@ -87,6 +90,30 @@ func reboundNames(o catalog.Binding, cat *catalog.Catalog) (names []string) {
 		}
 	}
 	return names
+}
+
+var createOrReplace = regexp.MustCompile(`(?i)^create(\s+or\s+replace)?`)
+
+// isOutmatched reports whether f would now call a later overload instead of a function in its
+// bindings. Only binding its body again can tell, since the types of the arguments are not stored.
+func isOutmatched(o catalog.Binding, f *catalog.Function, cat *catalog.Catalog) bool {
+	later := func(other *catalog.Function) bool { return other.ID > f.ID }
+	if o.Class != catalog.ClassFunction || !slices.ContainsFunc(cat.FunctionsWithHidden(o.Name), later) {
+		return false
+	}
+	raws, err := sql.Parse(createOrReplace.ReplaceAllString(f.SQL, "create or replace"))
+	if err != nil || len(raws) != 1 {
+		return false
+	}
+	stmt, _ := sql.Bind(raws[0], cat, sql.Options{Role: f.Owner})
+	again, ok := stmt.(*sql.CreateFunction)
+	if !ok {
+		return false
+	}
+	uses, _ := again.Function.Options.Bindings()
+	return slices.ContainsFunc(uses, func(now catalog.Binding) bool {
+		return now.Class == o.Class && now.Name == o.Name && !f.Options.Calls(now.ID)
+	})
 }
 
 // isHidden reports whether the first of the overloads with the argument types of f is not f.

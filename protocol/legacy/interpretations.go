@@ -2,6 +2,10 @@ package legacy
 
 // Names, patterns and types that PostgreSQL reads otherwise. See docs/sql/differences.md.
 const (
+	// BodyLiteralsIgnoreCaller: a time literal in the string body of a scalar function is read under
+	// the settings of its creator. Old objects: Functions keep it until they are replaced.
+	// Test: node.TestMeaningsEqualPostgres
+	BodyLiteralsIgnoreCaller = fixedIn5
 	// CollatedLiteralCountsSpaces: the trailing spaces of a literal or varchar with COLLATE are
 	// significant in a comparison with a char value. Old views keep it.
 	CollatedLiteralCountsSpaces = fixedIn5

@@ -26,8 +26,8 @@ const (
 	// RecordsLoseDomains: an assignment to a field of a record variable ignores the domain of the
 	// column that it was read from.
 	RecordsLoseDomains = fixedIn5
-	// TableAsLosesDomains: the columns of CREATE TABLE AS have the base types of their domains. Old
-	// objects: Such a table does not check them.
+	// TableAsLosesDomains: the columns of CREATE TABLE AS, and of LIKE a view, have the base types of
+	// their domains. Old objects: Such a table does not check them.
 	TableAsLosesDomains = fixedIn5
 	// ReturningSubquerySkipsRows: with a subquery in RETURNING, UPDATE and DELETE skip the rows that
 	// policies for SELECT hide, even if nothing reads the table. Fix: 0A000.

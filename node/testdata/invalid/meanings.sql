@@ -76,3 +76,44 @@ SELECT jsonb_object_agg(x, 1) FROM (VALUES (1 / 3::float8), (1e30)) v (x)
 SET extra_float_digits = -10
 SELECT jsonb_object_agg(x, x), jsonb_object_agg(x::real, 1) FROM (VALUES (1 / 3::float8), (1e30)) v (x)
 RESET extra_float_digits
+-- Domains in the columns of new tables.
+CREATE DOMAIN positive AS numeric(6, 2) CHECK (VALUE > 0); CREATE TABLE amounts (x positive); INSERT INTO amounts VALUES (1)
+CREATE FUNCTION amount() RETURNS positive LANGUAGE plpgsql AS 'BEGIN RETURN 1; END'
+CREATE VIEW plain_amounts AS SELECT 1 AS n, x FROM amounts; CREATE MATERIALIZED VIEW stored_amounts AS SELECT 1 AS n, x FROM amounts
+CREATE TABLE c0 AS SELECT amount() AS x
+INSERT INTO c0 (x) VALUES (-1)
+CREATE TABLE c1 AS TABLE amounts UNION ALL TABLE amounts
+INSERT INTO c1 (x) VALUES (-1)
+CREATE TABLE c2 AS TABLE amounts UNION TABLE amounts
+INSERT INTO c2 (x) VALUES (-1)
+CREATE TABLE c3 AS TABLE amounts EXCEPT TABLE amounts
+INSERT INTO c3 (x) VALUES (-1)
+CREATE TABLE c4 AS TABLE amounts UNION ALL SELECT 1.0
+INSERT INTO c4 (x) VALUES (-1)
+CREATE TABLE c5 AS SELECT coalesce(x, amount()) AS x FROM amounts
+INSERT INTO c5 (x) VALUES (-1)
+CREATE TABLE c6 AS SELECT coalesce(x, 0) AS x FROM amounts
+INSERT INTO c6 (x) VALUES (-1)
+CREATE TABLE c7 AS SELECT CASE WHEN x > 1 THEN x ELSE x END AS x FROM amounts
+INSERT INTO c7 (x) VALUES (-1)
+CREATE TABLE c8 AS SELECT CASE WHEN x > 1 THEN x END AS x FROM amounts
+INSERT INTO c8 (x) VALUES (-1)
+CREATE TABLE c9 AS SELECT (SELECT x FROM amounts) AS x
+INSERT INTO c9 (x) VALUES (-1)
+CREATE TABLE c10 AS TABLE stored_amounts
+INSERT INTO c10 (x) VALUES (-1)
+CREATE TABLE c11 (LIKE plain_amounts)
+INSERT INTO c11 (x) VALUES (-1)
+CREATE TABLE c12 (LIKE stored_amounts)
+INSERT INTO c12 (x) VALUES (-1)
+-- Time literals in a string body follow the caller.
+CREATE FUNCTION new_year() RETURNS timestamptz LANGUAGE sql AS $$SELECT '2020-01-01 00:00'::timestamptz$$
+CREATE FUNCTION is_new(at timestamptz) RETURNS bool LANGUAGE sql STABLE AS $$SELECT at >= '2020-01-01'$$
+CREATE FUNCTION due() RETURNS date LANGUAGE sql AS $$SELECT date '01/02/2020'$$
+CREATE FUNCTION fixed() RETURNS timestamptz RETURN '2020-01-01 00:00'::timestamptz
+CREATE FUNCTION never() RETURNS timestamptz LANGUAGE sql AS $$SELECT 'noon'::timestamptz$$
+SET timezone = 'Asia/Tokyo'; SET datestyle = 'ISO, DMY'
+SELECT new_year(), is_new('2020-01-01 01:00'), due(), fixed()
+CREATE TABLE years AS SELECT new_year() AS at
+RESET timezone; RESET datestyle
+SELECT new_year(), is_new('2019-12-31 23:00'), due(), at FROM years

@@ -109,6 +109,7 @@ type binder struct {
 	// exactModifiers is set if type modifiers matter, because the columns define a table. A merge with
 	// NULL or another type then drops the modifier, and a redundant cast becomes a COALESCE.
 	exactModifiers bool
+	lateLiterals   bool              // see readsLate
 	function       *catalog.Function // the function whose body is being bound, or nil
 	routine        *frame            // the fragment of a routine that is being bound, or nil
 	setOf          *catalog.Relation // the relation whose rows the new function returns, or nil

@@ -87,9 +87,9 @@ func (b *binder) defineInlined(s *ast.CreateFunctionStmt) (statement.Statement, 
 	case b.isWasm(language):
 		err = b.moduleBody(s, st, as)
 	case len(as) == 1:
-		err = b.functionBody(f, as[0], s.SQLBody)
+		err = b.functionBody(f, as[0], s)
 	default:
-		err = b.functionBody(f, "", s.SQLBody)
+		err = b.functionBody(f, "", s)
 	}
 	if err != nil {
 		return nil, err
@@ -244,8 +244,20 @@ func (b *binder) checkNotBuiltin(f *catalog.Function) error {
 		f.Name)
 }
 
+func isImmutable(s *ast.CreateFunctionStmt) bool {
+	return slices.ContainsFunc(Items(s.Options), func(n ast.Node) bool {
+		d, ok := n.(*ast.DefElem)
+		if !ok || d.Defname != "volatility" {
+			return false
+		}
+		text, _ := settingText(d.Arg)
+		return text == "immutable"
+	})
+}
+
 // functionBody binds the body, which is SELECT expression or RETURN expression.
-func (b *binder) functionBody(f *catalog.Function, text string, tree ast.Node) error {
+func (b *binder) functionBody(f *catalog.Function, text string, st *ast.CreateFunctionStmt) error {
+	tree := st.SQLBody
 	if f.Kind() == catalog.TableFunction {
 		return b.tableBody(f, text, tree)
 	}
@@ -261,6 +273,7 @@ func (b *binder) functionBody(f *catalog.Function, text string, tree ast.Node) e
 	}
 	sub := b.bodyBinder(raw)
 	sub.function = f
+	sub.lateLiterals = raw != b.raw && !isImmutable(st) && !b.rules.Has(legacy.BodyLiteralsIgnoreCaller)
 	sc := &scope{tables: []string{f.Name}}
 	for i, a := range f.Args {
 		if a.Name != "" {

@@ -46,6 +46,9 @@ func (b *binder) like(n *ast.TableLikeClause, r *catalog.Relation, out *tableSha
 		}
 		to[i] = len(r.Columns)
 		column := catalog.Column{Name: c.Name, Type: c.Type, NotNull: c.NotNull, Domain: c.Domain}
+		if c.Domain == 0 && !b.rules.Has(legacy.TableAsLosesDomains) {
+			b.setDomain(&column, b.storedDomain(src, i))
+		}
 		identity := c.Identity != catalog.NoIdentity && !b.rules.Has(legacy.LikeSharesIdentity)
 		if !c.Computed && !identity && has(ast.CREATE_TABLE_LIKE_DEFAULTS) {
 			column.Default, column.DomainDefault = c.Default, c.DomainDefault

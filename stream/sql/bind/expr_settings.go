@@ -70,6 +70,23 @@ func (b *binder) localLiteral(text string, t value.Type, at int) (value.Datum, e
 	return d, b.checkFinite(d)
 }
 
+// otherSettings differ from the defaults in every way that matters to a literal.
+var otherSettings, _ = value.ReadSettings(
+	value.TimeZone + "=Asia/Tokyo;" + value.DateStyle + "=ISO, DMY;" +
+		value.IntervalStyle + "=sql_standard")
+
+// readsLate reports whether a literal must be parsed under the settings of each caller. PostgreSQL
+// does that in the string body of a function. An IMMUTABLE one promises that it does not matter.
+func (b *binder) readsLate(text string, t value.Type) bool {
+	if !b.lateLiterals || t.InputAspects() == 0 {
+		return false
+	}
+	b.Pay(2 * (exprTicks + len(text)))
+	usual, usualErr := b.parseUnder(value.Settings{}, text, t)
+	other, otherErr := b.parseUnder(otherSettings, text, t)
+	return (usualErr == nil) != (otherErr == nil) || usualErr == nil && usual != other
+}
+
 // readsLocally reports whether literals of type t must be parsed by localLiteral.
 func (b *binder) readsLocally(t value.Type) bool {
 	if t.Kind == value.Time {

@@ -87,6 +87,10 @@ func (b *binder) coerceUntyped(s scalar, t value.Type) (scalar, error) {
 	if t.Kind == value.Text {
 		return scalar{expr: expr.Const{D: c.D, T: t}, at: s.at}, nil
 	}
+	if b.readsLate(c.D.S, t) {
+		e, err := b.castTo(scalar{expr: expr.Const{D: c.D, T: textType}, at: s.at}, t, true)
+		return scalar{expr: e, at: s.at}, err
+	}
 	d, err := b.literal(c.D.S, t, s.at)
 	if err != nil {
 		return scalar{}, b.positioned(s.at, err)

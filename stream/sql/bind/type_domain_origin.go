@@ -2,6 +2,7 @@ package bind
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -26,11 +27,12 @@ func (b *binder) resultDomains(st statement.Statement) (domains []uint32) {
 	} else if r := statement.Returns(st); r != nil && r.Asked == nil {
 		target := b.catalog.ByID(statement.Target(st))
 		for _, e := range r.Exprs {
-			domain := castDomain(e)
-			if c, ok := e.(expr.Column); ok && target != nil && c.Index < len(target.Columns) {
-				domain = target.Columns[c.Index].Domain
-			}
-			domains = append(domains, domain)
+			domains = append(domains, b.exprDomain(e, func(col int) uint32 {
+				if target == nil || col >= len(target.Columns) {
+					return 0
+				}
+				return target.Columns[col].Domain
+			}))
 		}
 	}
 	return domains
@@ -51,11 +53,14 @@ func (b *binder) keepDomains(r *catalog.Relation, q *ast.SelectStmt, n plan.Node
 		if !cast {
 			domain = b.columnDomain(n, col)
 		}
-		c := &r.Columns[i]
-		if d := b.catalog.ByID(domain); d != nil &&
-			(d.Type() == c.Type || d.Type() == ElementOf(c.Type)) {
-			c.Domain = domain
-		}
+		b.setDomain(&r.Columns[i], domain)
+	}
+}
+
+// setDomain gives a column a domain, unless a conversion has changed its type on the way.
+func (b *binder) setDomain(c *catalog.Column, domain uint32) {
+	if d := b.catalog.ByID(domain); d != nil && (d.Type() == c.Type || d.Type() == ElementOf(c.Type)) {
+		c.Domain = domain
 	}
 }
 
@@ -65,13 +70,12 @@ func (b *binder) columnDomain(n plan.Node, col int) uint32 {
 	switch n := n.(type) {
 	case *plan.Scan:
 		if r := b.catalog.ByID(n.Relation); r != nil && n.Columns[col] < len(r.Columns) {
-			return r.Columns[n.Columns[col]].Domain
+			return b.storedDomain(r, n.Columns[col])
 		}
 	case *plan.Project:
-		if c, ok := n.Exprs[col].(expr.Column); ok {
-			return b.columnDomain(n.Input, c.Index)
-		}
-		return castDomain(n.Exprs[col])
+		return b.exprDomain(n.Exprs[col], func(col int) uint32 { return b.columnDomain(n.Input, col) })
+	case *plan.UnionAll, *plan.SetOp:
+		return commonDomain(n.Children(), func(in plan.Node) uint32 { return b.columnDomain(in, col) })
 	case *plan.Aggregate:
 		if col < len(n.GroupBy) {
 			return b.columnDomain(n.Input, n.GroupBy[col])
@@ -86,6 +90,50 @@ func (b *binder) columnDomain(n plan.Node, col int) uint32 {
 		}
 	}
 	return 0
+}
+
+// storedDomain returns the domain of a column of a relation, or 0. Views do not record theirs.
+func (b *binder) storedDomain(r *catalog.Relation, col int) uint32 {
+	if r.Kind != catalog.View && r.Kind != catalog.PlainView {
+		return r.Columns[col].Domain
+	}
+	if n := b.decode(r.Plan); col < plan.Width(n) {
+		return b.columnDomain(n, col)
+	}
+	return 0
+}
+
+// exprDomain returns the domain of an expression over columns with the given domains, or 0.
+func (b *binder) exprDomain(e expr.Expr, column func(int) uint32) uint32 {
+	b.Pay(exprTicks)
+	each := func(e expr.Expr) uint32 { return b.exprDomain(e, column) }
+	switch e := e.(type) {
+	case expr.Column:
+		return column(e.Index)
+	case *expr.Coalesce:
+		return commonDomain(e.Args, each)
+	case *expr.Case:
+		return commonDomain(append(slices.Clip(e.Thens), e.Else), each)
+	}
+	if f := b.catalog.FunctionByID(expr.RoutineOf(e)); f != nil {
+		b.Pay(f.RoutineBytes() / 8)
+		if of := b.catalog.ByID(f.Routine().ResultOf); of != nil && of.IsDomain() {
+			return of.ID
+		}
+	}
+	return castDomain(e)
+}
+
+// commonDomain returns the domain that all alternatives have, or 0.
+func commonDomain[T any](list []T, domainOf func(T) uint32) (domain uint32) {
+	for i, one := range list {
+		own := domainOf(one)
+		if own == 0 || i > 0 && own != domain {
+			return 0
+		}
+		domain = own
+	}
+	return domain
 }
 
 // keepFieldDomains gives the fields of a row the domains of the values that it was built from.
