@@ -153,7 +153,7 @@ func (f *diffFeed) nextState(ctx context.Context) (*state, error) {
 			return nil, err
 		}
 		after = s.Height()
-		if st, _ := s.Status(f.def.ID); st.State != catalog.Backfilling || after == f.r.UpTo {
+		if st, _ := s.Status(f.def.ID); !st.Filling() || after == f.r.UpTo {
 			return s, nil
 		}
 	}

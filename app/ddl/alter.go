@@ -165,6 +165,9 @@ func (d *Runner) alterRows(
 // change stages a new definition of a relation and of its derived relations.
 func (d *Runner) change(def *catalog.Relation) *tx.Reject {
 	old := d.s.Catalog().ByID(def.ID)
+	if rej := dml.CheckNotLoading(d.s, def); rej != nil {
+		return rej
+	}
 	if rej := d.dropHistory(old, def); rej != nil {
 		return rej
 	}

@@ -68,7 +68,7 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	return dml.LoadTooLarge(def, empty)
 }
 
-// appendLoad adds the rows of a load to a stream, and drops the load.
+// appendLoad adds the rows of a load to a stream, and drops the load unless it still holds them.
 func (d *Runner) appendLoad(s *sql.Attach) *tx.Reject {
 	l, rej := dml.FindLoad(d.s, s.Load)
 	if rej != nil {
@@ -77,9 +77,10 @@ func (d *Runner) appendLoad(s *sql.Attach) *tx.Reject {
 	if rej := dml.AppendLoad(d.s, s.Table, l); rej != nil {
 		return rej
 	}
-	d.Rows = int64(l.Rows)
-	l.Forget(d.s)
-	d.addStep(func(b Block) { b.DropLoad(l.Def) })
+	if d.Rows = int64(l.Rows); !l.Attached() {
+		l.Forget(d.s)
+		d.addStep(func(b Block) { b.DropLoad(l.Def) })
+	}
 	return nil
 }
 

@@ -3,6 +3,7 @@ package ddl
 import (
 	"slices"
 
+	"weir/app/dml"
 	"weir/app/replicated"
 	"weir/app/statement"
 	"weir/app/tx"
@@ -161,6 +162,9 @@ func (d *Runner) alterTable(s *sql.AlterTable) *tx.Reject {
 		return nil
 	}
 	if rej := d.s.MayOwn(s.Relation); rej != nil {
+		return rej
+	}
+	if rej := dml.CheckNotLoading(d.s, s.Relation); rej != nil {
 		return rej
 	}
 	d.keepBacklogRetention(s.Relation)

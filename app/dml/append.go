@@ -65,8 +65,12 @@ func (r *run) appendRows(rel *replicated.Relation, st *sql.Insert) (*Change, *tx
 	return &Change{rows: int64(len(rows))}, nil
 }
 
-// AppendLoad adds the rows of a load to a stream, as the rows of a routine are.
+// AppendLoad adds the rows of a load to a stream. Unless it is a StreamLoad, they are those of a
+// table, and are appended with the transaction, as the rows of a routine are.
 func AppendLoad(s *writeset.State, stream uint32, l *Load) *tx.Reject {
+	if l.Def.ID == stream {
+		return l.attachToStream(s)
+	}
 	rel, rej := s.TargetUnderPolicies(stream, sql.PrivInsert)
 	if rej != nil {
 		return rej
@@ -130,7 +134,7 @@ func (r *run) addStreamRows(e writeset.SideEffect, st *sql.Insert) (rej *tx.Reje
 		rej = policies.CheckNew(catalog.ForInsert, rows[i])
 	}
 	if rej = policies.Finish(rej); rej == nil {
-		rej = validateStreamRows(s, rel, rows)
+		rej = validateStreamRows(s, rel, StreamBatch(def, rows).Cols, len(rows))
 	}
 	if rej != nil {
 		return s.Conceal(def, rej)
@@ -141,15 +145,15 @@ func (r *run) addStreamRows(e writeset.SideEffect, st *sql.Insert) (rej *tx.Reje
 
 // validateStreamRows rejects rows that an atomic batch could not have.
 func validateStreamRows(
-	s *writeset.State, rel *replicated.Relation, rows [][]value.Datum,
+	s *writeset.State, rel *replicated.Relation, cols []*value.Vec, n int,
 ) *tx.Reject {
 	env := s.Env()
 	if s.Calls != nil { // as for a batch, the limit on a single call does not apply
 		env.Meter = s.NewCalls(math.MaxInt64, s.Calls.Left)
 		defer func() { s.Calls.Spend(env.Meter.Units) }()
 	}
-	cols, ahead := StreamBatch(rel.Def, rows).Cols, int64(s.X.Params.MaxAheadMS)*1000
-	bad := rel.FirstInvalid(cols, len(rows), env, s.Now, ahead)
+	ahead := int64(s.X.Params.MaxAheadMS) * 1000
+	bad := rel.FirstInvalid(cols, n, env, s.Now, ahead)
 	switch {
 	case env.Meter.Out():
 		return table.BudgetExceeded()
@@ -163,11 +167,15 @@ func validateStreamRows(
 
 // StreamBatch converts rows for a stream to columns.
 func StreamBatch(def *catalog.Relation, rows [][]value.Datum) *batch.Batch {
+	return batch.FromRows(columnTypes(def), rows, nil)
+}
+
+func columnTypes(def *catalog.Relation) []value.Type {
 	types := make([]value.Type, len(def.Columns))
 	for i, c := range def.Columns {
 		types[i] = c.Type
 	}
-	return batch.FromRows(types, rows, nil)
+	return types
 }
 
 // StreamRedefined rejects a routine's rows for a stream that the same transaction defines.

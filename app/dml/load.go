@@ -57,15 +57,26 @@ type Load struct {
 	Signer auth.Key
 	// Job is set if validators compute rows of the load.
 	Job *Job
+	// Stream is set if Def is that of a stream.
+	Stream *StreamLoad
 }
 
+// The byte after the signer in a leaf says what follows.
+const withNothing, withJob, withStream = 0, 1, 2
+
+func isForStream(leaf []byte) bool { return leaf[0] == 0 && leaf[1+len(auth.Key{})] == withStream }
+
 // append appends the encoded leaf: role, organisation, rows, bytes, next, begun, seen, definition.
-// A zero byte, the signer and the job precede these if there is a signer.
+// A zero byte, the signer and the job or StreamLoad precede these if there is a signer.
 func (l *Load) append(b []byte) []byte {
 	if l.Signer != (auth.Key{}) {
-		b = canon.AppendBool(append(append(b, 0), l.Signer[:]...), l.Job != nil)
-		if l.Job != nil {
-			b = l.Job.append(b)
+		switch b = append(append(b, 0), l.Signer[:]...); {
+		case l.Job != nil:
+			b = l.Job.append(append(b, withJob))
+		case l.Stream != nil:
+			b = l.Stream.append(append(b, withStream))
+		default:
+			b = append(b, withNothing)
 		}
 	}
 	b = canon.AppendString(canon.AppendString(b, l.Role), l.Org)
@@ -83,8 +94,14 @@ func decodeLoad(id uint64, leaf []byte) *Load {
 		if copy(l.Signer[:], rd.Take(len(l.Signer))); l.Signer == (auth.Key{}) {
 			rd.Fail(canon.ErrValue)
 		}
-		if rd.Bool() {
+		switch rd.Byte() {
+		case withNothing:
+		case withJob:
 			l.Job = readJob(rd)
+		case withStream:
+			l.Stream = readStreamLoad(rd)
+		default:
+			rd.Fail(canon.ErrValue)
 		}
 	}
 	l.Role, l.Org = rd.String(), rd.String()
@@ -131,11 +148,15 @@ func FindLoad(s *writeset.State, id uint64) (*Load, *tx.Reject) {
 	return l, l.checkOwner(s)
 }
 
+// checkOwner rejects any use of a load of another role, or of one that is already committed.
 func (l *Load) checkOwner(s *writeset.State) *tx.Reject {
-	if l.Role == s.Member.Role {
-		return nil
+	switch name := "load " + strconv.FormatUint(l.ID, 10); {
+	case l.Role != s.Member.Role:
+		return tx.RejectSQL("42501", name+" belongs to another role")
+	case l.Attached():
+		return tx.RejectSQL("55000", name+" is already attached")
 	}
-	return tx.RejectSQL("42501", "load "+strconv.FormatUint(l.ID, 10)+" belongs to another role")
+	return nil
 }
 
 // Loads returns all loads in the meta unit, ordered by id.
@@ -147,10 +168,10 @@ func Loads(meta *replicated.Overlay) []*Load {
 	return out
 }
 
-// Copies returns the definitions of the loads in a snapshot whose rows a client sends.
+// Copies returns the definitions of the loads in a snapshot whose rows a client sends for a table.
 func Copies(s *replicated.Snapshot) (defs []*catalog.Relation) {
 	for _, l := range Loads(s.Reader(units.KindMeta)) {
-		if l.Job == nil {
+		if l.Job == nil && l.Stream == nil {
 			defs = append(defs, l.Def)
 		}
 	}
@@ -169,7 +190,8 @@ func (l *Load) Forget(s *writeset.State) {
 
 // Expired reports whether the load is to be dropped at the given height.
 func (l *Load) Expired(height uint64) bool {
-	return height > l.Seen+idleBlocks || l.Job == nil && height > l.Begun+oldestBlocks
+	return !l.Attached() &&
+		(height > l.Seen+idleBlocks || l.Job == nil && height > l.Begun+oldestBlocks)
 }
 
 // Few reports whether the load is small enough for one statement to insert row by row.

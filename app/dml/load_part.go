@@ -66,15 +66,18 @@ func OpenPart(s *writeset.State, op *weirv1.Stage, payload []byte) (*Part, *tx.R
 	if l.Def.ID != op.GetRelation() || l.Def.ID == 0 && l.Def.SQL != op.GetTable() {
 		return nil, tx.RejectSQL("55000", "the parts of a load must be for one table")
 	}
+	p := &Part{load: l, op: op, bytes: uint64(len(payload))}
 	if l.Def.ID != 0 {
 		if l.Def.Version != op.GetSchemaVersion() {
 			return nil, DefinitionChanged(l.Def.Name)
+		}
+		if l.Stream != nil {
+			return p, p.decodeForStream(s, payload)
 		}
 		if _, rej := s.Target(l.Def.ID, sql.PrivInsert); rej != nil {
 			return nil, rej
 		}
 	}
-	p := &Part{load: l, op: op, bytes: uint64(len(payload))}
 	return p, p.decode(s, payload)
 }
 
@@ -88,6 +91,9 @@ func newLoad(s *writeset.State, id uint64, def *catalog.Relation) (*Load, *tx.Re
 		return nil, rej
 	}
 	l.Def = loadDefinition(def, s.NextStorage(catalog.Public))
+	if def.Kind == catalog.Stream {
+		l.Stream = newStreamLoad(def)
+	}
 	if size := len(catalog.AppendDefinition(nil, l.Def)); size > MaxDefinitionBytes {
 		return nil, tx.RejectSQL("54000", txt.Sprintf(
 			"the definition of %q has %d bytes, more than %d", def.Name, size, MaxDefinitionBytes))
@@ -138,8 +144,13 @@ func checkLoadLimits(s *writeset.State, org string, loads, size uint64) *tx.Reje
 	return nil
 }
 
-// targetTable returns the definition of the table that a new load is for.
+// targetTable returns the definition of the relation that a new load is for.
 func targetTable(s *writeset.State, op *weirv1.Stage) (*catalog.Relation, *tx.Reject) {
+	if rel := s.Relation(op.GetRelation()); rel != nil && rel.Def.Kind == catalog.Stream &&
+		s.X.Rules.Supports(feature.StreamLoads) {
+		_, rej := s.TargetUnderPolicies(rel.Def.ID, sql.PrivInsert)
+		return rel.Def, rej
+	}
 	if op.GetRelation() != 0 {
 		rel, rej := s.Target(op.GetRelation(), sql.PrivInsert)
 		if rej != nil {
@@ -225,21 +236,13 @@ func (p *Part) defaults() (at []int, list []expr.Expr) {
 	return at, list
 }
 
-// Write validates the rows and adds them to the load. A rejection identifies the offending row.
-func (p *Part) Write(s *writeset.State) *tx.Reject {
+// Write validates the rows, which are those of the transaction t, and adds them to the load.
+func (p *Part) Write(s *writeset.State, t *tx.Tx) (rej *tx.Reject) {
 	l := p.load
-	rel, err := replicated.NewRelation(l.Def)
-	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
-	rows := s.Overlay(units.RowsOf(l.Def))
-	rows.ExpectAscending(int(p.op.GetRows()))
-	w := table.NewWriter(rel, rows, s.Now)
-	w.SetEnv(s.Env())
-	w.Watch, w.NoDeltas, w.Wide = loadWatcher(s, l.Def), true, s.Budget
-	var rej *tx.Reject
-	if w.TakesColumns(p.Cols) {
-		rej = w.InsertColumns(p.Cols)
+	if l.Stream != nil {
+		rej = p.writeForStream(s, t)
 	} else {
-		rej = p.insertRows(s, w)
+		rej = p.writeForTable(s)
 	}
 	if rej != nil {
 		return rej
@@ -249,6 +252,22 @@ func (p *Part) Write(s *writeset.State) *tx.Reject {
 	l.Next, l.Seen = max(l.Next, p.op.GetFirst()+n), uint64(s.Height)
 	l.save(s)
 	return nil
+}
+
+// writeForTable writes the rows to the load's storage. A rejection identifies the offending row.
+func (p *Part) writeForTable(s *writeset.State) *tx.Reject {
+	l := p.load
+	rel, err := replicated.NewRelation(l.Def)
+	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
+	rows := s.Overlay(units.RowsOf(l.Def))
+	rows.ExpectAscending(int(p.op.GetRows()))
+	w := table.NewWriter(rel, rows, s.Now)
+	w.SetEnv(s.Env())
+	w.Watch, w.NoDeltas, w.Wide = loadWatcher(s, l.Def), true, s.Budget
+	if w.TakesColumns(p.Cols) {
+		return w.InsertColumns(p.Cols)
+	}
+	return p.insertRows(s, w)
 }
 
 // insertRows inserts the rows one by one, with their defaults and row numbers.

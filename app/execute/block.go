@@ -70,6 +70,7 @@ type blockState struct {
 	// What maintenance must look at when the block ends.
 	delivered       bool     // a transaction has got its result
 	loading         bool     // the block contains load parts
+	appending       bool     // loads were attached to streams when its transactions had ended
 	imported        []uint32 // relations that have received imports
 	linksChanged    bool     // the state of a link may have changed
 	failuresChanged bool     // the set of live views with failed rows may have changed
@@ -133,6 +134,7 @@ func (b *Block) RunGovernance() (updates []members.Update) {
 
 // Finish runs the phases that follow the last transaction. The caller must then call Seal or Abort.
 func (b *Block) Finish() {
+	b.appendLoads()
 	b.finish()
 	for i := range b.results {
 		if r := &b.results[i]; r.Rejected == nil {

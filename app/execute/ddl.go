@@ -70,6 +70,7 @@ func (b *blockExecutor) applyAll(effects []effect) []tx.OpResult {
 	}
 	b.handOver()
 	b.promote()
+	b.markLoading()
 	b.linksChanged = true
 	res[first].Notices = slices.Concat(res[first].Notices, runner.Notices,
 		b.x.BackfillNotices(runner.Created),

@@ -5,10 +5,10 @@ import "iter"
 // debtBlocks is the number of blocks over which a view's debt approaches half of step_debt.
 const debtBlocks = 8
 
-// Headroom yields, for each view that has run in a finished block, the percentage of that work
+// Headroom yields, for each view that has run in the block, the percentage of that work
 // which it may do in the next one. That leaves half of step_debt and of view_work for bursts, such
-// as windows that close. The order is unspecified, so the result must not affect replicated state.
-func (b *Block) Headroom() iter.Seq2[uint32, uint64] {
+// as windows that close. The order is unspecified, so it must not affect replicated state.
+func (b *blockState) Headroom() iter.Seq2[uint32, uint64] {
 	return func(yield func(uint32, uint64) bool) {
 		p := &b.x.Params
 		//weir:unordered the caller takes minima

@@ -62,10 +62,17 @@ const readersPerUnit, excludedRows = 2, 256
 
 // chargeExcluded charges for countExcluded.
 func (e *appendEffect) chargeExcluded(b *blockExecutor) {
-	if b.s.Budget.Meters() && e.rel.Marked != e.rel.Def.ID && e.verdict.Late.Count() > 0 {
-		readers := int64(len(b.edges().readers[e.rel.Marked]))
-		b.s.Budget.Charge(readers*(1+int64(e.batch.Rows)/excludedRows)/readersPerUnit, 0)
+	if work := e.excludedWork(b.blockState); work > 0 {
+		b.s.Budget.Charge(work, 0)
 	}
+}
+
+func (e *appendEffect) excludedWork(b *blockState) int64 {
+	if e.rel.Marked == e.rel.Def.ID || e.verdict.Late.Count() == 0 {
+		return 0
+	}
+	readers := int64(len(b.edges().readers[e.rel.Marked]))
+	return readers * (1 + int64(e.batch.Rows)/excludedRows) / readersPerUnit
 }
 
 // countExcluded counts, for each view that reads only on-time rows, the late rows of a batch that

@@ -92,6 +92,9 @@ func (b *blockMaintenance) finish() {
 	b.saveLinks()
 	b.markFailedInputs()
 	b.markLateRows()
+	if b.appending {
+		b.markLoading()
+	}
 	b.saveStatuses()
 	if next := b.x.Catalog.NextID(); next != catalog.FirstUserID {
 		b.meta.Set(units.MetaNextID, binary.BigEndian.AppendUint32(nil, next))

@@ -44,7 +44,7 @@ func (b *blockExecutor) checkStage(t *tx.Tx) (effect, *tx.Reject) {
 	if rej := b.checkEnumLabels(p.Def(), p.Cols); rej != nil {
 		return nil, rej
 	}
-	rej = p.Write(b.s)
+	rej = p.Write(b.s, t)
 	return stageEffect{int(t.Stage.GetRows()), len(raw), b.s.LastValues()}, rej
 }
 

@@ -29,6 +29,7 @@ const leafWork = 24
 // the effect of the last operation.
 type sideEffects struct {
 	appends  []*appendEffect
+	loads    []attachedLoad
 	messages []*tx.Said
 }
 
@@ -45,6 +46,8 @@ func (b *blockExecutor) checkSideEffects(t *tx.Tx) (*sideEffects, *tx.Reject) {
 		switch run := last[e.Stream]; {
 		case e.Stream == nil:
 			out.messages = append(out.messages, &tx.Said{Message: e.Message, Signer: b.s.Signer})
+		case e.Load:
+			out.loads = append(out.loads, b.checkAttached(e))
 		case run != nil && run.Role == e.Role && run.Writer == e.Writer && run.Closes == e.Closes:
 			run.Rows = append(run.Rows, e.Rows...)
 		default:
@@ -122,6 +125,9 @@ func (e *sideEffects) apply(b *blockState, position int) (out tx.OpResult) {
 				"%d of the rows for stream %q are late: results that are already final leave them out",
 				res.Late, a.rel.Def.Name)})
 		}
+	}
+	for _, l := range e.loads {
+		out.Notices = append(out.Notices, l.apply(b)...)
 	}
 	for _, m := range e.messages {
 		out.Nested = append(out.Nested, tx.OpResult{Height: b.height, Said: m})

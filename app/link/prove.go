@@ -136,7 +136,7 @@ func (p *prover) relation(def *catalog.Relation, base func() *ledger.Version) {
 	}
 	st, err := catalog.DecodeStatus(get(p.v, units.KindCatalog, key))
 	switch p.err = cmp.Or(p.err, err); {
-	case p.err != nil || st.State != catalog.Live:
+	case p.err != nil || st.State != catalog.Live || st.Loading:
 	case def.Kind == catalog.Stream && !p.q.Table:
 		p.leaves(def, st)
 	case def.Kind != catalog.Stream && p.q.Table:

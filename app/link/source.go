@@ -137,6 +137,8 @@ func (i *Import) checkStatus(s *source) error {
 	switch {
 	case s.status.State != catalog.Live:
 		return obstacle("the source is suspended or being rebuilt")
+	case s.status.Loading:
+		return obstacle("the source is receiving the rows of a large COPY")
 	case s.hasFailedRows() && i.refusesFailedRows(s):
 		return obstacle("the source has failed rows")
 	case s.def.Options.Get(catalog.OptionCorrections) != "":

@@ -17,7 +17,11 @@ func CheckLive(p plan.Node, cat *catalog.Catalog, status StatusFunc, c Completen
 		if def.Kind == catalog.Errors {
 			continue // the errors may explain why the view is suspended
 		}
-		if st, _ := status(id); st.State != catalog.Live {
+		st, _ := status(id)
+		if st.State == catalog.Live && st.Loading {
+			return Loading(def)
+		}
+		if st.State != catalog.Live {
 			if st.Watermark != nil {
 				return behind(def, st, cat, status)
 			}
@@ -37,6 +41,13 @@ func CheckLive(p plan.Node, cat *catalog.Catalog, status StatusFunc, c Completen
 		}
 	}
 	return c.Check(p, cat, status)
+}
+
+// Loading returns the rejection for reading a relation that has catalog.Status.Loading.
+func Loading(def *catalog.Relation) *tx.Reject {
+	rej := tx.Rejectf(tx.CodeSuspended, "%q is receiving the rows of a large COPY", def.Name)
+	rej.Hint = "Try again when that has ended, or read an earlier state with AS OF HEIGHT."
+	return rej
 }
 
 // Reasons for suspending a view, in addition to those of the engine.

@@ -19,6 +19,10 @@ type SideEffect struct {
 	Writer string // "" for a routine
 	Closes bool   // the producer closes after the rows
 	Rows   [][]value.Datum
+	// Load is set instead of Rows if they are in a load, and Earliest then has their least event time
+	// for each watermark.
+	Load     bool
+	Earliest []int64
 
 	Message tx.Message
 

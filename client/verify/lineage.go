@@ -219,7 +219,7 @@ func (r *LineageRelation) definition(root proof.Hash) (*Input, error) {
 		return nil, refusal.New(refusal.Catalog, "relation %d: invalid definition", r.ID)
 	}
 	status, err := catalog.DecodeStatus(leaves[1].Value)
-	if err != nil || status.State != catalog.Live {
+	if err != nil || status.State != catalog.Live || status.Loading {
 		return nil, refusal.New(refusal.State, "relation %d %q is not live", r.ID, def.Name)
 	}
 	in := &Input{Def: def, next: -1}

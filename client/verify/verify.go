@@ -267,7 +267,7 @@ func (e *Evidence) definition(l *ledger, r *Relation, rep *Report) error {
 	if err != nil {
 		return refusal.New(refusal.Proof, "relation %d is not proven: %v", r.ID, err)
 	}
-	if status.State != catalog.Live {
+	if status.State != catalog.Live || status.Loading {
 		return refusal.New(refusal.State, "relation %d %q had no complete answer at height %d",
 			def.ID, def.Name, e.Height)
 	}

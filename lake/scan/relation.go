@@ -182,7 +182,7 @@ func (r *Relation) prove(ctx context.Context, id uint32) (err error) {
 		return reject("0A000", useView, "%q is not a table, a stream or a materialized view", def.Name)
 	case def.Corrected():
 		return reject("0A000", useView, "the log of %q includes the rows that were corrected", def.Name)
-	case status.State != catalog.Live:
+	case status.State != catalog.Live || status.Loading:
 		return reject("55000", "Try again when it is live.",
 			"%q is being filled or is suspended at block %d", def.Name, r.Height)
 	case r.Status.Imports().Stale != "" && def.Kind != catalog.Errors:

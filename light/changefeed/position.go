@@ -126,9 +126,9 @@ func (p *position) readStatus(s session.State, when string) error {
 // a view's errors is always readable.
 func checkLive(def *catalog.Relation, s catalog.Status, when string) error {
 	switch {
-	case def.Kind != catalog.View || s.State == catalog.Live:
+	case def.Kind != catalog.View || s.State == catalog.Live && !s.Loading:
 		return nil
-	case s.State == catalog.Backfilling:
+	case s.State != catalog.Suspended:
 		return &api.Error{
 			SQLState: "55000",
 			Message:  fmt.Sprintf("materialized view %q was still being filled %s", def.Name, when),
@@ -178,7 +178,7 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 	}
 	p.setColumns(moved)
 	last := w.feed.UpTo > 0 && head.State()+w.feed.Every > w.feed.UpTo
-	if st, _ := s.Status(old.ID); st.State == catalog.Backfilling && !last {
+	if st, _ := s.Status(old.ID); st.Filling() && !last {
 		return nil, errFilling
 	}
 	if p.def.Log() {

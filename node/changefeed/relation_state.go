@@ -71,6 +71,9 @@ func (l *relationState) set(key, leaf []byte) error {
 			return fmt.Errorf("status of a relation: %w", err)
 		}
 		l.state, l.reason, l.errors = st.State, st.Reason, st.ErrorCount
+		if st.Filling() && l.def != nil && l.def.Kind == catalog.View {
+			l.state = catalog.Backfilling // a load is one step too
+		}
 		l.imports, l.unreadable = st.Imports(), st.Rows == catalog.Unreadable
 	}
 	return nil

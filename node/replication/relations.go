@@ -75,7 +75,8 @@ func publishedRelations(
 				continue
 			}
 			st, known := state.Status(r.ID)
-			live := !omitted && (!known || st.State == catalog.Live)
+			loading := st.Loading && r.Kind == catalog.View
+			live := !omitted && (!known || st.State == catalog.Live && !loading)
 			withheld := omitted || known && st.State == catalog.Suspended
 			out = slices.Insert(out, i, publishedRelation{r, live, withheld, !p.NoTruncate})
 		}

@@ -170,8 +170,14 @@ type Status struct {
 	Watermark *int64
 	// Late is set if a view has left late rows out of closed results. Their number is private.
 	Late bool
+	// Loading is set while a stream has only a part of the rows of a committed load, and for all
+	// relations above that stream. They must not be read.
+	Loading bool
 	// Debt is by how many metered rows a view has gone beyond its budget and not made up for yet.
 	Debt uint64
 	// Links is the text of Imports. While the relation is live, it is encoded in the place of Reason.
 	Links string
 }
+
+// Filling reports whether a relation is unreadable only until it has received more rows.
+func (s *Status) Filling() bool { return s.State == Backfilling || s.State == Live && s.Loading }

@@ -225,7 +225,7 @@ func exprBytes(rd *canon.Reader) []byte {
 }
 
 // The flags of a status leaf.
-const statusBacklog, statusLate = 1, 2
+const statusBacklog, statusLate, statusLoading = 1, 2, 4
 
 // AppendStatus appends the status leaf.
 //
@@ -246,6 +246,9 @@ func AppendStatus(b []byte, s *Status) []byte {
 	var flags byte
 	if s.Late {
 		flags = statusLate
+	}
+	if s.Loading {
+		flags |= statusLoading
 	}
 	if s.Watermark != nil {
 		b = canon.AppendVarint(append(b, flags|statusBacklog), *s.Watermark)
@@ -273,9 +276,10 @@ func DecodeStatus(b []byte) (*Status, error) {
 	}
 	s.ErrorCount, s.Rows = rd.Uvarint(), rd.Uvarint()
 	flags := rd.Byte()
-	if flags > statusBacklog|statusLate {
+	if flags > statusBacklog|statusLate|statusLoading {
 		rd.Fail(canon.ErrValue)
 	}
+	s.Loading = flags&statusLoading != 0
 	if s.Late = flags&statusLate != 0; flags&statusBacklog != 0 {
 		w := rd.Varint()
 		s.Watermark = &w

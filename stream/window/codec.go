@@ -24,7 +24,11 @@ var ErrEntry = errors.New("window: malformed event-time state entry")
 // StreamEntry encodes the stream's own entry.
 func (p *Producers) StreamEntry() []byte {
 	b := binary.BigEndian.AppendUint64(nil, uint64(p.stream))
-	return appendSet(b, p.floor, p.active, p.withheld)
+	b = appendSet(b, p.floor, p.active, p.withheld)
+	if p.ceiling != noCeiling {
+		b = binary.BigEndian.AppendUint64(b, uint64(p.ceiling))
+	}
+	return b
 }
 
 // appendSet appends words unless all of them are None.
@@ -66,6 +70,9 @@ func (p *Producers) TakeDirty() (producers []string, stream bool) {
 
 // LoadStream restores the stream's own entry.
 func (p *Producers) LoadStream(b []byte) error {
+	if n := len(b) - 8; (n == streamSize || n == longStreamSize) && wordAt(b, n) != noCeiling {
+		b, p.ceiling = b[:n], wordAt(b, n)
+	}
 	switch {
 	case len(b) == longStreamSize && max(wordAt(b, 8), wordAt(b, 16), wordAt(b, 24)) != None:
 		p.floor, p.active, p.withheld = wordAt(b, 8), wordAt(b, 16), wordAt(b, 24)

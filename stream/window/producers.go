@@ -50,6 +50,8 @@ type Producers struct {
 	// of the last append, if the stream has an idle timeout. withheld is what a hold keeps from a
 	// Global watermark. Each is None without one.
 	floor, active, withheld int64
+	// ceiling is the most that the watermark is, or noCeiling; see Watermarks.Freeze.
+	ceiling int64
 
 	dirty map[string]struct{}
 	moved bool // the stream's own entry is dirty
@@ -63,7 +65,7 @@ type Producers struct {
 func New(cfg Config) *Producers {
 	return &Producers{
 		cfg: cfg, by: map[string]*member{}, stream: None, dirty: map[string]struct{}{},
-		floor: None, active: None, withheld: None,
+		floor: None, active: None, withheld: None, ceiling: noCeiling,
 	}
 }
 
@@ -71,7 +73,7 @@ func New(cfg Config) *Producers {
 func (p *Producers) Clone() *Producers {
 	c := &Producers{
 		cfg: p.cfg, stream: p.stream, floor: p.floor, active: p.active, withheld: p.withheld,
-		moved: p.moved, dirty: maps.Clone(p.dirty),
+		ceiling: p.ceiling, moved: p.moved, dirty: maps.Clone(p.dirty),
 	}
 	c.by = make(map[string]*member, len(p.by))
 	for _, name := range p.Names() {
@@ -132,7 +134,7 @@ func (p *Producers) Get(name string) (Producer, bool) {
 }
 
 // Uncapped is the stream's watermark as state keeps it.
-func (p *Producers) Uncapped() int64 { return max(p.stream, p.floor) }
+func (p *Producers) Uncapped() int64 { return min(max(p.stream, p.floor), p.ceiling) }
 
 // Used is the stream's watermark as it is used: never above block time.
 func (p *Producers) Used(blockTime int64) int64 { return min(p.At(blockTime), blockTime) }

@@ -85,7 +85,9 @@ func (p *Producers) followed(blockTime int64) int64 {
 func (p *Producers) Follows() bool { return p.active != None }
 
 // At returns the stream's watermark at a block time, without capping it at that time.
-func (p *Producers) At(blockTime int64) int64 { return max(p.Uncapped(), p.followed(blockTime)) }
+func (p *Producers) At(blockTime int64) int64 {
+	return min(max(p.Uncapped(), p.followed(blockTime)), p.ceiling)
+}
 
 // At returns Producers.At for each watermark.
 func (w Watermarks) At(blockTime int64) []int64 {

@@ -1,6 +1,10 @@
 package window
 
-import "weir/stream/value"
+import (
+	"math"
+
+	"weir/stream/value"
+)
 
 // Watermarks is the event-time state of one stream: the producers' for each of its watermarks, in
 // their order. They are independent but for the judgement: a row is late if it lies below any.
@@ -62,6 +66,24 @@ func (w Watermarks) Grant(name string, blockTime, idleMicros int64) {
 func (w Watermarks) Tick(blockTime int64) {
 	for _, p := range w {
 		p.Tick(blockTime)
+	}
+}
+
+// noCeiling is the ceiling of a watermark that is not frozen.
+const noCeiling = math.MaxInt64
+
+// Freeze keeps the watermarks from passing the given values until Thaw. Producers and timers go on
+// advancing in the meantime.
+func (w Watermarks) Freeze(marks []int64) {
+	for k, p := range w {
+		p.ceiling, p.moved = min(p.ceiling, marks[k]), true
+	}
+}
+
+// Thaw ends Freeze.
+func (w Watermarks) Thaw() {
+	for _, p := range w {
+		p.ceiling, p.moved = noCeiling, true
 	}
 }
 
