@@ -31,6 +31,24 @@ func (s sender) AwaitRebuild(ctx context.Context, table uint32, height int64) {
 	}
 }
 
+// AwaitLoad implements session.BulkSender.
+func (s sender) AwaitLoad(ctx context.Context, load uint64, height int64) (int64, error) {
+	for {
+		if err := s.hub.Reach(ctx, height); err != nil {
+			return 0, err
+		}
+		snap := s.app.Snapshot()
+		loads, err := loadsOf(snap)
+		switch i := slices.IndexFunc(loads, func(l *dml.Load) bool { return l.ID == load }); {
+		case i < 0:
+			return 0, err
+		case !loads[i].Attached():
+			return int64(loads[i].Rows), nil
+		}
+		height = snap.Height() + 1
+	}
+}
+
 // IsEmpty implements session.TableProber.
 func (s *state) IsEmpty(table uint32) (_ bool, err error) {
 	defer app.Recover(&err)
@@ -56,7 +74,7 @@ func dropAbandonedLoads(ctx context.Context, to sender) {
 		}
 		loads, _ := loadsOf(snap) // a storage fault also stops block execution, which reports it
 		for _, l := range loads {
-			if to.gate.Abandoned(l.ID, l.Signer) {
+			if to.gate.Abandoned(l.ID, l.Signer) && !l.Attached() {
 				session.DropLoad(ctx, to, l.Role, l.ID)
 			}
 		}

@@ -192,3 +192,13 @@ func TestShortSequenceHasNoGaps(t *testing.T) {
 		t.Error(out)
 	}
 }
+
+func TestLargeCopyIntoStreamIsRefusedAsAWhole(t *testing.T) {
+	w := newWorld(t)
+	n := w.light(t, t.TempDir(), &write.Options{Key: w.user}, w.url)
+	out := psql(t, n.at, "weir", "CREATE STREAM s (n int);\nCOPY s FROM STDIN;\n"+
+		strings.Repeat("1\n", 8193)+"\\.\nSELECT 'stored ' || count(*) FROM s;")
+	if !strings.Contains(out, "more than 8192 rows") || !strings.Contains(out, "stored 0") {
+		t.Error(out)
+	}
+}

@@ -37,14 +37,6 @@ func (s *session) appendToStream(ctx context.Context, state State, st *sql.Inser
 	if len(given) == 0 {
 		return "INSERT 0 0", nil
 	}
-	if len(given) > int(tx.DefaultLimits().BatchRows) {
-		return "", &pgwire.Error{
-			SQLState: "54000",
-			Message: fmt.Sprintf("an INSERT can have at most %d rows",
-				tx.DefaultLimits().BatchRows),
-			Hint: "Split the statement, or use weir load.",
-		}
-	}
 	r, err := s.streamRows(state, st, given)
 	if err != nil {
 		return "", err
@@ -54,7 +46,10 @@ func (s *session) appendToStream(ctx context.Context, state State, st *sql.Inser
 	}
 	tag := fmt.Sprintf("INSERT 0 %d", r.N)
 	if s.status == pgwire.TxBlock {
-		return tag, s.txn.Buffer.AddRows(r)
+		return tag, s.bufferRows(ctx, r)
+	}
+	if r.N > int(state.TxLimits().BatchRows) {
+		return tag, s.commitRows(ctx, []Rows{r}, out)
 	}
 	done, err := s.send(ctx, Write{Rows: []Rows{r}})
 	if err != nil {
@@ -152,6 +147,7 @@ func (s *session) insertRows(ctx context.Context, state State, st *sql.Insert) (
 	}
 	out := make([][]value.Datum, len(st.Rows))
 	for i, list := range st.Rows {
+		out[i] = make([]value.Datum, 0, len(list))
 		for _, e := range list {
 			d, fault := expr.EvalRow(e, nil, env)
 			if fault != nil {

@@ -23,6 +23,8 @@ import (
 //	write                         mechanism             chosen
 //	----------------------------  --------------------  -----------------------------------------
 //	COPY into a table             load                  by its size, or by retryCopyAsLoad
+//	rows for a stream             load                  by their size: bufferRows, and
+//	                                                    loadLargeBatches
 //	INSERT ... VALUES, or a       load                  by its size: needsBulkLoad, and
 //	series of them                                      insertInSeries in a transaction
 //	INSERT ... SELECT, CREATE     job, or else a load   by retryInBulk

@@ -53,6 +53,9 @@ type BulkSender interface {
 	// AwaitRebuild waits until, at or after the given height, the indexes of a table and the views
 	// over it have been backfilled, or until ctx ends.
 	AwaitRebuild(ctx context.Context, table uint32, height int64)
+	// AwaitLoad waits until, at or after the given height, a load is not being appended to a stream.
+	// It returns the number of rows that the load then has, which is 0 if it does not exist.
+	AwaitLoad(ctx context.Context, load uint64, height int64) (rows int64, err error)
 }
 
 // bulkLoad is a bulk load in progress.
@@ -79,7 +82,9 @@ type bulkLoad struct {
 	first    int
 	hasLines bool // the rows come from a client, whose errors name their lines
 	inFlight []bulkPart
-	staged   bool // at least one part has been committed
+	staged   bool      // at least one part has been committed
+	attached bool      // to a stream, by a transaction that is about to commit
+	stagedAt time.Time // when a transaction has last added rows for a stream
 }
 
 // bulkPart is a part that is in flight.
@@ -134,10 +139,14 @@ func (l *bulkLoad) Copy(
 	l.hasLines = true
 	rows := format.NewCopyStream(f, l.target.columns[:n], parsed)
 	rows.Settings, rows.Keep = l.target.Settings, keep
-	add := func() error { return l.add(l.target.Fill, rows.Line) }
+	return readCopy(rows, head, more, func() error { return l.add(l.target.Fill, rows.Line) })
+}
+
+// readCopy parses head and then the rest of the data, and calls add after each row.
+func readCopy(rows *format.CopyStream, head []byte, more pgwire.CopyData, add func() error) error {
 	for last := false; ; {
 		if err := rows.Read(head, last, add); err != nil {
-			if _, ok := errors.AsType[*lineError](err); !ok && !l.isAbort(err) {
+			if _, ok := errors.AsType[*lineError](err); !ok && !isAbort(err) {
 				err = &lineError{rows.Line, err}
 			}
 			return err
@@ -155,7 +164,7 @@ func (l *bulkLoad) Copy(
 }
 
 // isAbort reports whether an error was caused by something other than an invalid row.
-func (l *bulkLoad) isAbort(err error) bool {
+func isAbort(err error) bool {
 	_, bad := errors.AsType[*value.Error](err)
 	_, wrong := errors.AsType[*pgwire.Error](err)
 	return !bad && !wrong
@@ -290,7 +299,20 @@ func (l *bulkLoad) finish() error {
 	for err == nil && len(l.inFlight) > 0 {
 		err = l.await()
 	}
+	if err != nil {
+		return err
+	}
+	// The part that follows the expiry of a load begins it again, without the earlier rows.
+	rows, err := l.to.AwaitLoad(l.ctx, l.id, l.Height)
+	if err == nil && rows != l.Rows {
+		return errLoadExpired
+	}
 	return err
+}
+
+var errLoadExpired = &pgwire.Error{
+	SQLState: "55000", Message: "the first rows have expired before the last ones arrived",
+	Hint: "Send the rows again without long pauses, or use weir load.",
 }
 
 // finishLoad sends the remaining rows of a load and attaches it, unless adding its rows has failed

@@ -22,6 +22,13 @@ func (*parts) HasOtherWriters() bool                       { return false }
 func (*parts) NewLoadID() uint64                           { return 1 }
 func (*parts) AwaitRebuild(context.Context, uint32, int64) {}
 
+func (s *parts) AwaitLoad(context.Context, uint64, int64) (rows int64, _ error) {
+	for _, p := range *s {
+		rows += int64(p.Rows)
+	}
+	return rows, nil
+}
+
 // TestPartsUnpackWithinLimit checks that rows which fit in one transaction when compressed are
 // still split by their uncompressed size.
 func TestPartsUnpackWithinLimit(t *testing.T) {

@@ -90,15 +90,27 @@ func (p *prepared) copyIn(
 	if err != nil {
 		return "", err
 	}
-	data, complete, err := bufferCopyData(more, load != nil)
-	if err == nil && !complete {
-		return p.s.bulkCopy(ctx, st, load, data, more, out)
-	}
-	if err == nil && !st.Binary {
-		err = checkText(data)
-	}
-	if err != nil {
+	streams := p.s.streamsCopy(now, st)
+	data, complete, err := bufferCopyData(more, load != nil || streams)
+	switch {
+	case err != nil:
 		return "", err
+	case complete:
+		return p.copyAsInserts(ctx, st, load, data, out)
+	case streams:
+		return p.s.copyLargeIntoStream(ctx, st, data, more, out)
+	}
+	return p.s.bulkCopy(ctx, st, load, data, more, out)
+}
+
+// copyAsInserts executes a COPY whose data has been read. load, which may be nil, is the fallback.
+func (p *prepared) copyAsInserts(
+	ctx context.Context, st *sql.Copy, load *bulkLoad, data []byte, out pgwire.RowWriter,
+) (string, error) {
+	if !st.Binary {
+		if err := checkText(data); err != nil {
+			return "", err
+		}
 	}
 	all, err := format.ReadCopy(data, p.s.copyFormat(st))
 	if err != nil {

@@ -29,7 +29,7 @@ func (s *session) copyIntoStream(ctx context.Context, state State, st *sql.Inser
 		return err
 	}
 	if s.status == pgwire.TxBlock {
-		return s.txn.Buffer.AddRows(all)
+		return s.bufferRows(ctx, all)
 	}
 	parts := splitRows(all, state.TxLimits())
 	if len(parts) > 1 && !pgcatalog.Restoring(s.vars) {

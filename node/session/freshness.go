@@ -131,7 +131,8 @@ func (s *session) awaitNetwork(ctx context.Context) bool {
 	return s.lag > 0 && min(s.lag, time.Since(s.Activity.Started)) < recentLag && s.sync(ctx) == nil
 }
 
-// bindFresh calls bind, and refuses a statement that would read stale rows.
+// bindFresh calls bind, and refuses a statement that would read stale rows. It waits for the
+// relations that are receiving a load.
 func (s *session) bindFresh(ctx context.Context, raw *plancache.Raw, bind func() (*bound, error)) (
 	*bound, error,
 ) {
@@ -146,6 +147,14 @@ func (s *session) bindFresh(ctx context.Context, raw *plancache.Raw, bind func()
 		}
 		if err == nil && s.lag > 0 {
 			err = cmp.Or(context.Cause(ctx), lagError(s.lag, s.DefaultMaxLag))
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if read := inputsOf(b.stmt); s.txn.Local == nil && s.asOf == nil && isLoading(b.state, read) {
+		if err = s.awaitLoads(ctx, read); err == nil {
+			b, err = bind()
 		}
 	}
 	if err != nil {

@@ -30,6 +30,10 @@ func (s *session) checkOwnRows(ctx context.Context, b *bound) error {
 				Height: math.MaxInt64 / 2, Time: b.state.Now(), Producer: s.role + "/",
 			}
 			query, misses := rows.MissedBy(cat, d)
+			if r.loads != nil { // most of the rows are gone from the buffer
+				rows.N, rows.Cols = 1, nil
+				query, misses = rows.MissedBy(cat, d)
+			}
 			if query != nil {
 				if err := b.state.MayRead(s.currentRole(), d.Source); err != nil {
 					return err

@@ -34,6 +34,11 @@ type Rows struct {
 
 	created *newStream // set if the transaction has created the stream
 	owned   bool       // nothing else refers to Cols, so rows can be appended in place
+
+	// loads have the rows that precede Cols; see txn_stream_loads.go. ownsLoad is set if no savepoint
+	// refers to the last of them, so that it can take more.
+	loads    []*bulkLoad
+	ownsLoad bool
 }
 
 // Slice returns the rows in the range [from, to).
@@ -101,6 +106,7 @@ func (q *txnBuffer) Clone() txnBuffer {
 	out.Messages = slices.Clone(q.Messages)
 	for i := range out.Rows {
 		q.Rows[i].owned, out.Rows[i].owned = false, false
+		q.Rows[i].ownsLoad, out.Rows[i].ownsLoad = false, false
 	}
 	return out
 }
@@ -113,28 +119,33 @@ func (q *txnBuffer) Streams() (ids []uint32) {
 	return ids
 }
 
-// AddRows adds rows for a stream. Rows for the same stream are merged into one batch, because a
-// transaction may use each lane only once.
+// AddRows adds rows for a stream, unless the transaction then has too many to hold.
 func (q *txnBuffer) AddRows(r Rows) error {
+	held, err := q.mergeRows(r)
+	if err != nil {
+		return err
+	}
+	return q.checkStreamSize(held.N, held.size())
+}
+
+var errStreamChanged = &pgwire.Error{
+	SQLState: "40001", Message: "the columns of the stream have changed since the transaction began",
+}
+
+// mergeRows adds rows for a stream, and returns all that the buffer holds for it. They are merged
+// into one batch, because a transaction may use each lane only once.
+func (q *txnBuffer) mergeRows(r Rows) (*Rows, error) {
 	i := slices.IndexFunc(q.Rows, func(o Rows) bool { return o.Relation == r.Relation })
 	if i < 0 {
-		if err := q.checkStreamSize(r.N, r.size()); err != nil {
-			return err
-		}
 		if q.full(0) || len(q.Rows) == tx.MaxAppends {
-			return errTxnTooLarge
+			return nil, errTxnTooLarge
 		}
 		q.Rows = append(q.Rows, r)
-		return nil
+		return &q.Rows[len(q.Rows)-1], nil
 	}
 	into := &q.Rows[i]
 	if into.Version != r.Version || !into.created.same(r.created) {
-		return &pgwire.Error{
-			SQLState: "40001", Message: "the columns of the stream have changed since the transaction began",
-		}
-	}
-	if err := q.checkStreamSize(into.N+r.N, into.size()+r.size()); err != nil {
-		return err
+		return nil, errStreamChanged
 	}
 	if !into.owned {
 		into.Cols, into.owned = slices.Clone(into.Cols), true
@@ -147,7 +158,7 @@ func (q *txnBuffer) AddRows(r Rows) error {
 		v.AppendVec(r.Cols[c])
 	}
 	into.N += r.N
-	return nil
+	return into, nil
 }
 
 // AddMessage adds a notification, unless an identical one is already buffered.

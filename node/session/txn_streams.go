@@ -23,7 +23,7 @@ import (
 // yet become the last statements of the transaction. Before feature.NewStreamRows, they follow in
 // a transaction of their own, once every statement of the message has succeeded.
 
-// maxStreamBytes limits the size of the rows that a transaction adds to one stream.
+// maxStreamBytes limits the size of the rows that a transaction holds for one stream.
 const maxStreamBytes = 32 << 20
 
 // size returns the approximate size of the rows in bytes.
@@ -34,7 +34,7 @@ func (r Rows) size() (n int) {
 	return n
 }
 
-// checkStreamSize returns an error unless a transaction can add so much to a stream.
+// checkStreamSize returns an error unless a transaction can hold so much for a stream.
 func (q *txnBuffer) checkStreamSize(rows, bytes int) error {
 	limit := int(q.Limits.BatchRows)
 	if q.Limits.Rules.Supports(feature.StreamLoads) {
@@ -54,6 +54,13 @@ func (s *session) loadLargeBatches(ctx context.Context, out pgwire.RowWriter) er
 	q := &s.txn.Buffer
 	for i := len(q.Rows) - 1; i >= 0 && s.status == pgwire.TxBlock; i-- {
 		r := q.Rows[i]
+		if r.loads != nil {
+			q.Rows = slices.Delete(q.Rows, i, i+1)
+			if err := s.attachStreamLoads(ctx, r, out); err != nil {
+				return err
+			}
+			continue
+		}
 		if r.N <= int(q.Limits.BatchRows) && r.size() < q.Limits.TxBytes/2 ||
 			len(splitRows(r, q.Limits)) == 1 {
 			continue
@@ -251,7 +258,7 @@ func (s *session) commitNewRows(ctx context.Context, list []Rows, out pgwire.Row
 func (s *session) commitRows(ctx context.Context, list []Rows, out pgwire.RowWriter) error {
 	ok, err := s.runImplicitTxn(ctx, func() (err error) {
 		for i := 0; i < len(list) && err == nil; i++ {
-			err = s.txn.Buffer.AddRows(list[i])
+			err = s.bufferRows(ctx, list[i])
 		}
 		return err
 	}, out)
