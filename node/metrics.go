@@ -81,8 +81,9 @@ func (n *assembly) metricsState() (now monitor.MetricsState) {
 			})
 			if b, ok := backlogs[def.ID]; ok {
 				now.Views[len(now.Views)-1].Backlog = &monitor.Backlog{
-					Age:  float64(s.TimeMicros-*st.Watermark) / float64(max(1, b.Deadline-*st.Watermark)),
-					Size: float64(b.Used) / float64(max(1, b.Limit)),
+					Age: float64(s.TimeMicros-*st.Watermark) / float64(max(1, b.Deadline-*st.Watermark)),
+					Size: max(float64(b.Used)/float64(max(1, b.Limit)),
+						float64(b.Entries)/float64(max(1, s.Params().ViewEntries))),
 				}
 			}
 		}

@@ -30,7 +30,8 @@ func (d *Runner) resume(view *catalog.Relation, s *sql.AlterView) *tx.Reject {
 	if next != nil && !d.s.X.Rules.Has(legacy.ReplaceRebuildsReaders) {
 		return d.resumeReplaced(view, next, fromRetained)
 	}
-	if !fromRetained && d.canCatchUp(view) {
+	missedNothing := d.hasEnded(view.ID) && d.checkRetained(view, false, "") == nil
+	if !fromRetained && (d.canCatchUp(view) || missedNothing) {
 		d.warnOfErasures(view)
 		d.addStep(func(b Block) { b.Continue(view.ID) })
 		return nil

@@ -68,9 +68,7 @@ func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Rej
 			d.s.ChargeCatalog(1)
 		}
 		for _, v := range append(d.s.Catalog().Dependents(r.ID), r) {
-			// A view that was suspended only because of an input restarts with the rebuild.
-			if st := x.Status[v.ID]; d.staysSuspended(v) && st != nil &&
-				st.State == catalog.Suspended && st.Reason != engine.ReasonInput {
+			if d.staysSuspendedAbove(v) {
 				continue
 			}
 			if rej := d.checkRetained(v, false, hint); rej != nil {
@@ -92,6 +90,13 @@ func (d *Runner) checkLossyRebuild(table *catalog.Relation, hint string) *tx.Rej
 func (d *Runner) staysSuspended(view *catalog.Relation) bool {
 	return !d.s.X.Rules.Has(legacy.RebuildsLoseExpiredRows) && view.Kind == catalog.View &&
 		d.checkNoSuccessor(view) == nil && d.suspended(view)
+}
+
+// staysSuspendedAbove is staysSuspended for a view whose input is rebuilt. One that was suspended
+// only because of an input restarts with it.
+func (d *Runner) staysSuspendedAbove(view *catalog.Relation) bool {
+	st, _ := d.s.X.StatusOf(view.ID)
+	return d.staysSuspended(view) && st.State == catalog.Suspended && st.Reason != engine.ReasonInput
 }
 
 // suspended reports whether a view is suspended, taking the statements so far into account.

@@ -97,6 +97,30 @@ func (d *Runner) succeedWithReaders(
 		}
 	}
 	d.startSuccessors(d.s.Define().SucceedAll(views))
+	return d.checkNoSwitch(def.ID)
+}
+
+// checkNoSwitch rejects a change to the successors in the group of a view, if it has one that had
+// begun an irrevocable handover. Nothing may keep that from finishing.
+func (d *Runner) checkNoSwitch(view uint32) *tx.Reject {
+	before := d.s.X.Catalog
+	if !catalog.Switches(before.Successors()) {
+		return nil
+	}
+	d.s.ChargeCatalog(4)
+	changed := map[uint32]bool{}
+	for _, s := range d.s.Catalog().ReplacementOf(view) {
+		changed[s.Of] = true
+	}
+	for _, group := range before.Replacements() {
+		at := slices.IndexFunc(group, func(s *catalog.Relation) bool { return changed[s.Of] })
+		if at >= 0 && catalog.Switches(group) {
+			rej := tx.RejectSQL("55000", "materialized view "+before.Describe(before.ByID(group[at].Of))+
+				" is switching to its new query")
+			rej.Hint = "Try again afterwards. The switch finishes by itself, even during a suspension."
+			return rej
+		}
+	}
 	return nil
 }
 
@@ -226,6 +250,9 @@ func (d *Runner) resumeReplaced(view, next *catalog.Relation, fromRetained bool)
 			b.Continue(next.ID)
 		})
 		return nil
+	}
+	if rej := d.checkNoSwitch(view.ID); rej != nil {
+		return rej
 	}
 	rej := d.checkRetained(next, fromRetained, HintResume)
 	if next.Inherits() != nil || d.s.X.Outdated(view.ID) {

@@ -31,7 +31,7 @@ type Block interface {
 	AwaitView(def *catalog.Relation, p plan.Node)
 	// ReplaceView replaces a view's query immediately. Succeed instead backfills a successor while the
 	// old query keeps running; see catalog.Succeed.
-	ReplaceView(def *catalog.Relation, p plan.Node)
+	ReplaceView(def *catalog.Relation, p plan.Node, spared ...uint32)
 	Succeed(made []*catalog.Relation)
 	DefineIndex(x *catalog.Index)
 	ForgetIndex(x *catalog.Index)

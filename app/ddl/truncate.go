@@ -112,15 +112,31 @@ func (d *Runner) rebuildReaders(def *catalog.Relation) *tx.Reject {
 			d.addStep(func(b Block) { b.DropBacklog(r.ID) })
 			continue
 		}
-		if rej := d.rebuild(r); rej != nil {
+		if rej := d.rebuild(r, d.sparedAbove(r)...); rej != nil {
 			return rej
 		}
 	}
 	return nil
 }
 
-// rebuild empties a view and those above it, which cannot be read until they are backfilled.
-func (d *Runner) rebuild(r *catalog.Relation) *tx.Reject {
+// sparedAbove returns the views that keep their rows when a view below them is rebuilt, since those
+// may be the only copy of totals.
+func (d *Runner) sparedAbove(view *catalog.Relation) (ids []uint32) {
+	if d.s.X.Rules.Has(legacy.RebuildEmptiesSuspendedViews) {
+		return nil
+	}
+	d.s.ChargeCatalog(1)
+	for _, v := range d.s.Catalog().Dependents(view.ID) {
+		if d.staysSuspendedAbove(v) {
+			ids = append(ids, v.ID)
+		}
+	}
+	return ids
+}
+
+// rebuild empties a view and those above it, which cannot be read until they are backfilled. The
+// spared ones among those stay suspended, and lose only their state.
+func (d *Runner) rebuild(r *catalog.Relation, spared ...uint32) *tx.Reject {
 	cat := d.s.Catalog()
 	below := cat.Dependents(r.ID)
 	for _, v := range slices.Concat([]*catalog.Relation{r}, below, cat.Next().Dependents(r.ID)) {
@@ -132,6 +148,9 @@ func (d *Runner) rebuild(r *catalog.Relation) *tx.Reject {
 		return rej
 	}
 	for _, v := range append(cat.Dependents(r.ID), r) {
+		if slices.Contains(spared, v.ID) {
+			continue
+		}
 		next, rej := d.beforeRebuild(v)
 		if rej != nil {
 			return rej
@@ -142,7 +161,7 @@ func (d *Runner) rebuild(r *catalog.Relation) *tx.Reject {
 	}
 	p, err := plan.DecodeLinked(r.Plan, d.s.Catalog().Blob)
 	invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
-	d.addStep(func(b Block) { b.ReplaceView(r, p) })
+	d.addStep(func(b Block) { b.ReplaceView(r, p, spared...) })
 	return nil
 }
 

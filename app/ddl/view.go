@@ -144,7 +144,7 @@ func (d *Runner) alterView(s *sql.AlterView) *tx.Reject {
 		return rej
 	}
 	if s.Cancel {
-		return d.cancel(def)
+		return d.cancel(def, s.Waiting)
 	}
 	if reason := members.StopReason(d.s.Member); !s.Resume {
 		d.noteHalted(true, append(cat.Next().Dependents(def.ID), def)...)

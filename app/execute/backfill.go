@@ -2,6 +2,7 @@ package execute
 
 import (
 	"errors"
+	"slices"
 
 	"weir/app/units"
 	"weir/internal/invariant"
@@ -10,6 +11,7 @@ import (
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/state"
 )
 
 // fillChunk is the maximum number of rows in one backfill chunk.
@@ -120,6 +122,47 @@ func (b *blockState) fill(id uint32) {
 			return
 		}
 	}
+}
+
+// startOver deletes a chunk of the rows that a discarded backfill has left. If there are none, it
+// begins the next backfill. work and left are the limits of a chunk.
+func (b *blockState) startOver(def *catalog.Relation, work, left int64) {
+	b.changed = true
+	for _, r := range append(b.x.Catalog.Derived(def.ID), def) {
+		gone, size := b.firstRows(r.ID, min(b.chunkRows(def), left))
+		if rows := int64(len(gone)); rows > 0 {
+			writes := b.writesOf(r.ID, gone)
+			cost := max(engine.StoreWork*(rows+int64(writes.indexed)), size/engine.ViewUnitBytes,
+				b.pageWork(work, writes.trees...))
+			b.applyWrites(writes)
+			b.viewWork.SpentOnBackfill(def.ID, cost, rows)
+			b.fillLeft -= rows
+			return
+		}
+	}
+	b.chargeCompiling(def)
+	err := b.x.Engine.Refill(def.ID)
+	invariant.Check(err == nil, "view %d cannot be filled: %v", def.ID, err)
+	b.restartBackfill(def.ID)
+}
+
+// firstRows returns the deletions of at most limit stored rows of a relation, and their size.
+func (b *blockState) firstRows(id uint32, limit int64) (gone []state.Change, size int64) {
+	prefix := []byte{units.Tag}
+	b.ledger.Reader(b.x.RowsOf(id)).Scan(prefix, state.Successor(prefix), func(key, row []byte) bool {
+		gone, size = state.AppendChange(gone, slices.Clone(key), nil), size+int64(len(key)+len(row))
+		return int64(len(gone)) < limit && size < engine.PieceBytes
+	})
+	return gone, size
+}
+
+// restartBackfill resets the status of a view that the engine has emptied, and begins its backfill.
+func (b *blockState) restartBackfill(id uint32) {
+	*b.x.Status[id] = catalog.Status{
+		State: catalog.Backfilling, CompleteFrom: b.x.CompleteFrom(b.relation(id)),
+	}
+	b.x.Touched[id] = true
+	b.beginFill(id)
 }
 
 // chunkRows returns the maximum number of rows in a backfill chunk of a view.

@@ -22,7 +22,7 @@ import (
 //	live ──► suspended with a backlog ──► catching up (catalog.Backfilling) ──► live
 //	                   │ too old or too large       ▲ RESUME WITH GAP
 //	                   ▼                            │
-//	         its backlog has ended; it has its state only if that is irreplaceable
+//	         its backlog has ended; it has its state only if totals depend on that
 //	                   │ RESUME [FROM RETAINED]
 //	                   ▼
 //	                rebuilt
@@ -37,7 +37,7 @@ func (b *blockState) backlogs() *engine.Backlogs {
 	}
 	guaranteed := map[uint32][]uint32{} // by input
 	return &engine.Backlogs{
-		Now: b.now,
+		Rules: b.x.Rules, Now: b.now,
 		Stepped: func(stream uint32) int64 {
 			if offset, ok := b.unstepped[stream]; ok {
 				return int64(offset)
@@ -169,7 +169,8 @@ func (b *blockState) Continue(id uint32) {
 	if b.x.Upcoming(id) != id && b.x.Engine.Filling(id) {
 		return // its backfill would have the status of a retired view; see State.Replaced
 	}
-	if st.Ended() && len(b.gaps(id)) > 0 {
+	if st.State == catalog.Suspended && b.hasGap(id) {
+		b.endBacklog(id) // its owner must decide
 		return
 	}
 	if st.State == catalog.Suspended && b.x.Engine.Continue(id) {
@@ -236,8 +237,12 @@ const pieceWork = 64
 func (b *blockState) catchUp(def *catalog.Relation) bool {
 	id := def.ID
 	work, left := b.viewWork.BackfillLimits(id, b.fillLeft)
-	if left <= 0 {
+	if left <= 0 || b.x.Engine.Purging(id) {
 		return false
+	}
+	if b.x.Engine.StartsOver(id) {
+		b.startOver(def, work, left)
+		return true
 	}
 	// Limits on state are checked after each block, so every RESUME could otherwise add to it.
 	if b.x.Engine.StateEntries(id) > b.x.Params.ViewEntries+b.x.Params.ViewWork {
@@ -318,6 +323,7 @@ func (b *blockState) caughtUp(def *catalog.Relation) {
 // expireBacklogs ends the backlogs of suspended views that have reached the backlog_retention of an
 // input. A view that is healing is suspended halfway, which leaves its owner time to act.
 func (b *blockMaintenance) expireBacklogs() {
+	kept := b.x.KeptForTotals()
 	for _, id := range b.x.Engine.AllBehind() {
 		st := b.x.Status[id]
 		if !st.CanCatchUp() {
@@ -329,13 +335,17 @@ func (b *blockMaintenance) expireBacklogs() {
 			b.suspend(id, replicated.ReasonBudget)
 			b.changed = true
 		}
-		if st.State == catalog.Suspended && deadline <= b.now && !b.endBacklog(id) {
+		switch {
+		case st.State != catalog.Suspended || deadline > b.now:
+		case kept[id]:
+			b.endBacklog(id)
+		default:
 			b.dropBacklog(id, replicated.ReasonGoverned)
 		}
 	}
 }
 
-// boundBacklogs adds milestones to the backlogs, and drops the largest backlog of each organisation
+// boundBacklogs adds milestones to the backlogs, and ends the largest backlog of each organisation
 // that has exceeded its limit. It runs after the last step of a block.
 func (b *blockMaintenance) boundBacklogs() {
 	views, k := b.x.Engine.AllBehind(), b.backlogs()
@@ -346,19 +356,22 @@ func (b *blockMaintenance) boundBacklogs() {
 		b.x.Engine.AddMilestone(id, k)
 	}
 	sizes := b.viewWork.MeasureBacklogs(views, b.now, b.nextOffset)
-	largest := map[string]uint32{}
+	kept, largest, counted := b.x.KeptForTotals(), map[string]uint32{}, map[uint32]uint64{}
 	for _, id := range views {
-		if s := sizes[id]; s.Used > s.Limit && s.Entries >= sizes[largest[s.Org]].Entries {
+		s := sizes[id]
+		if counted[id] = s.Entries; kept[id] {
+			counted[id] -= b.x.Engine.Backlog(id).Entries
+		}
+		if s.Used > s.Limit && counted[id] >= counted[largest[s.Org]] {
 			largest[s.Org] = id
 		}
 	}
 	for _, id := range views {
-		if largest[sizes[id].Org] != id || !b.x.Engine.Behind(id) {
-			continue
-		}
-		pins := sizes[id].Entries > b.x.Engine.Backlog(id).Entries
-		if !pins || !b.endBacklog(id) {
+		switch over := largest[sizes[id].Org] == id; {
+		case over && !kept[id], kept[id] && sizes[id].Entries-counted[id] > b.x.Params.ViewEntries:
 			b.dropBacklog(id, replicated.ReasonState)
+		case over && b.x.Engine.Behind(id):
+			b.endBacklog(id)
 		}
 	}
 	b.x.Backlogs = sizes
@@ -379,6 +392,19 @@ func (b *blockState) eraseFromBacklogs(stream *catalog.Relation, e replicated.Er
 		}
 		return e.Last, ok
 	})
+}
+
+// purgeBacklogs deletes the corrections of erased and skipped rows from backlogs, with the budget
+// that the changes of the block have left.
+func (b *blockMaintenance) purgeBacklogs() {
+	for _, id := range b.x.Engine.AllBehind() {
+		for more := true; more && b.x.Engine.Purging(id); {
+			in, end, finished := b.x.Engine.Purge(id, b.backlogs())
+			def := b.relation(id)
+			b.x.RaiseInputCompleteFrom(def, slices.Index(def.Inputs, in), uint64(end))
+			more = finished
+		}
+	}
 }
 
 // Withhold implements ddl.Block. A view that a row has suspended can thus be resumed after its

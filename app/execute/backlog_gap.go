@@ -3,24 +3,24 @@ package execute
 import (
 	"weir/app/replicated"
 	"weir/app/units"
-	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
-// endBacklog lets the rows expire that a view has not read, but keeps its state. It reports false
-// if that state is not worth keeping, or needs more than the backlog has: a backfill holds rows
-// back too, and a view with peers the past watermarks.
-func (b *blockMaintenance) endBacklog(id uint32) bool {
-	if b.x.Rules.Has(legacy.DeadlineDiscardsTotals) || b.x.Engine.Filling(id) ||
-		len(b.x.Engine.Peers(id)) > 0 || !b.x.Irreplaceable(b.x.Catalog, b.relation(id)) {
-		return false
-	}
+// endBacklog lets the rows expire that a view has not read, but keeps its state.
+func (b *blockState) endBacklog(id uint32) {
 	if b.x.Engine.Suspended(id) == "" {
 		b.suspend(id, replicated.ReasonState)
 	}
 	b.x.Status[id].Watermark = new(int64(catalog.BacklogEnded))
 	b.x.Touched[id], b.changed = true, true
-	return true
+}
+
+// hasGap reports whether a view with a backlog would continue without rows that it needs.
+func (b *blockState) hasGap(id uint32) bool {
+	if b.x.Engine.StartsOver(id) {
+		return b.x.LacksRows(b.relation(id))
+	}
+	return b.x.Status[id].Ended() && len(b.gaps(id)) > 0
 }
 
 // gaps returns the first retained offset of each stream of which a view has missed expired rows.
@@ -48,16 +48,17 @@ func (b *blockState) SkipGap(view uint32) {
 	}
 }
 
-// skipGap leaves the cursor where it is if the budget does not suffice for the corrections.
 func (b *blockState) skipGap(def *catalog.Relation) {
 	gaps := b.gaps(def.ID)
 	for _, in := range def.Inputs {
 		kept := int64(gaps[b.x.Source(in)])
 		if kept > 0 && b.relation(in).Kind == catalog.Corrections {
-			if _, ok := b.x.Engine.ForgetCorrections(def.ID, in, 0, kept, b.backlogs()); !ok {
-				return
-			}
+			b.x.Engine.ForgetCorrections(def.ID, in, 0, kept, b.backlogs())
 		}
+	}
+	if b.x.Engine.StartsOver(def.ID) {
+		b.x.Status[def.ID].CompleteFrom, b.x.Touched[def.ID] = b.x.CompleteFrom(def), true
+		return
 	}
 	for i, in := range def.Inputs {
 		kept := gaps[b.x.Source(in)]

@@ -31,10 +31,42 @@ func (b *blockState) handOver() {
 			b.retire(s.Of)
 		}
 		b.holdReaders()
+		b.beginSwitch(group)
 		for _, s := range group {
-			b.hand(s.ID)
+			b.hand(b.relation(s.ID))
 		}
 	}
+}
+
+// beginSwitch marks a group whose views have been retired, unless a rebuild could restore them.
+func (b *blockState) beginSwitch(group []*catalog.Relation) {
+	final := func(s *catalog.Relation) bool {
+		return b.x.Reshaping(s) || b.x.Irreplaceable(b.x.Catalog, s)
+	}
+	if b.x.Rules.Has(legacy.SuspensionStopsSwitch) || catalog.Switches(group) ||
+		!slices.ContainsFunc(group, final) && !slices.ContainsFunc(group, b.hasInherited) {
+		return
+	}
+	b.x.Catalog = b.x.Catalog.Clone()
+	for _, s := range group {
+		if s.HandsOver() {
+			b.redefineSuccessor(b.x.Catalog.BeginSwitch(s.ID))
+		}
+	}
+}
+
+func (b *blockState) hasInherited(s *catalog.Relation) bool {
+	return b.relation(s.ID).HasInherited()
+}
+
+// redefineSuccessor installs a definition that differs only in its options.
+func (b *blockState) redefineSuccessor(def *catalog.Relation) {
+	err := b.x.AddRelation(def)
+	invariant.Check(err == nil, "a successor does not load: %v", err)
+	err = b.x.Engine.Redefine(def)
+	invariant.Check(err == nil, "the engine refused view %d: %v", def.ID, err)
+	b.putDefinition(def)
+	b.changed = true
 }
 
 // awaitsReaders reports whether a backfill still needs the stored rows of a view, which the
@@ -63,24 +95,21 @@ func (b *blockState) inheritAll(group []*catalog.Relation) bool {
 		}
 		b.retire(s.Of)
 		b.x.Catalog = b.x.Catalog.Clone()
-		def := b.x.Catalog.Inherited(s.ID, names)
-		err := b.x.AddRelation(def)
-		invariant.Check(err == nil, "a successor does not load: %v", err)
-		err = b.x.Engine.Redefine(def)
-		invariant.Check(err == nil, "the engine refused view %d: %v", def.ID, err)
-		b.putDefinition(def)
+		b.redefineSuccessor(b.x.Catalog.Inherited(s.ID, names))
 		b.recountLeftOut(s.ID) // the inherited operators have counted all late rows so far
 		b.countLeftOut(s.ID, replicated.LeftOut(b.meta, s.Of))
-		b.changed = true
 	}
 	return true
 }
 
 // hand passes what a successor owes to the readers of its view.
-func (b *blockState) hand(successor uint32) {
-	view := catalog.Succeeds(successor)
-	for b.x.Status[successor].State == catalog.Live && b.x.Engine.Owes(successor) {
-		work, left := b.viewWork.BackfillLimits(successor, b.fillLeft)
+func (b *blockState) hand(s *catalog.Relation) {
+	successor, view, limits := s.ID, s.Of, b.viewWork.BackfillLimits
+	if s.Switching() {
+		limits = b.viewWork.LimitsWithoutInputs
+	}
+	for (s.Switching() || b.x.Status[successor].State == catalog.Live) && b.x.Engine.Owes(successor) {
+		work, left := limits(successor, b.fillLeft)
 		if left <= 0 {
 			return
 		}
@@ -90,7 +119,9 @@ func (b *blockState) hand(successor uint32) {
 			if failed.Panic != nil {
 				b.viewsPanicked(map[uint32]*invariant.Panic{successor: failed.Panic})
 			}
-			b.suspend(successor, failed.Reason)
+			if b.suspend(successor, failed.Reason); s.Switching() { // it will try again
+				b.viewWork.SpentOnBackfill(successor, work, 0)
+			}
 			return
 		}
 		writes, rows := b.writesOf(view, res.Changes), int64(res.Delta.Len)
@@ -106,6 +137,11 @@ func (b *blockState) hand(successor uint32) {
 // swapped completes the swap of a group of successors for the views that have received a
 // difference.
 func (b *blockState) swapped(group []*catalog.Relation) {
+	for _, s := range group {
+		if st := b.x.Status[s.Of]; s.Switching() && st.State == catalog.Suspended {
+			b.suspend(s.Of, st.Reason) // for the views above it
+		}
+	}
 	for _, s := range group {
 		if !s.HandsOver() {
 			continue

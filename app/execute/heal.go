@@ -90,7 +90,8 @@ func (b *blockMaintenance) restartReplacements() {
 		return b.x.Status[s.ID].State == catalog.Suspended && !b.x.Engine.Behind(s.ID)
 	}
 	for _, group := range b.x.Catalog.Replacements() {
-		if !slices.ContainsFunc(group, stalled) || slices.ContainsFunc(group, b.preventsRestart) {
+		if !slices.ContainsFunc(group, stalled) || catalog.Switches(group) ||
+			slices.ContainsFunc(group, b.preventsRestart) {
 			continue
 		}
 		if _, rows := b.viewWork.BackfillLimits(group[0].ID, b.fillLeft); rows > 0 {
@@ -108,33 +109,28 @@ func (b *blockMaintenance) preventsRestart(s *catalog.Relation) bool {
 		!b.x.Catalog.CanSucceed(spareIDs) {
 		return true
 	}
-	now := b.x.CompleteFrom(s)
-	for i, in := range s.Inputs {
+	return b.x.LacksRows(s) || slices.ContainsFunc(s.Inputs, func(in uint32) bool {
 		input := b.relation(b.x.InputOf(s, in))
-		if input.Kind == catalog.View && b.x.Status[input.ID].State == catalog.Suspended {
-			return true
-		}
-		lost := now != nil && now[i] > 0 && (st.CompleteFrom == nil || now[i] > st.CompleteFrom[i])
-		if lost && b.relation(b.x.Source(in)).Kind != catalog.View && b.x.Engine.Scans(s.ID, in) {
-			return true
-		}
-	}
-	return false
+		return input.Kind == catalog.View && b.x.Status[input.ID].State == catalog.Suspended
+	})
 }
 
-// succeedAgain gives views new successors with the same definitions. Compiling those is charged
-// like a backfill.
+// succeedAgain gives views new successors with the same definitions.
 func (b *blockMaintenance) succeedAgain(views []*catalog.Relation) {
 	b.x.Catalog = b.x.Catalog.Clone()
 	made := b.x.Catalog.SucceedAgain(views)
 	for _, s := range made {
-		if s.Storage = b.s.NextStorage(s.Schema); s.Kind != catalog.Successor {
-			continue
+		if s.Storage = b.s.NextStorage(s.Schema); s.Kind == catalog.Successor {
+			b.chargeCompiling(s)
 		}
-		m := cost.New(cost.MaxWork)
-		_ = m.Run(func() { m.PayCompile(m.Decode(s.Plan)) }) // an old plan may exceed the limit
-		b.viewWork.SpentOnBackfill(s.ID, m.Used()+int64(b.x.Catalog.Len()), 0)
 	}
 	b.Succeed(made)
 	b.changed, b.linksChanged = true, true
+}
+
+// chargeCompiling charges for a new circuit of a view like a backfill.
+func (b *blockState) chargeCompiling(view *catalog.Relation) {
+	m := cost.New(cost.MaxWork)
+	_ = m.Run(func() { m.PayCompile(m.Decode(view.Plan)) }) // an old plan may exceed the limit
+	b.viewWork.SpentOnBackfill(view.ID, m.Used()+int64(b.x.Catalog.Len()), 0)
 }

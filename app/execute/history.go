@@ -10,6 +10,7 @@ import (
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 )
 
 // Limits on the maintenance of all histories in one block.
@@ -59,6 +60,9 @@ func (b *blockMaintenance) maintenanceQuota() table.Quota {
 
 // fillsFrom reports whether any view is being backfilled from a relation.
 func (b *blockMaintenance) fillsFrom(relation uint32) bool {
+	if !b.x.Rules.Has(legacy.InterruptedBackfillLosesRows) {
+		return slices.Contains(b.x.BackfilledInputs(), relation)
+	}
 	_, ok := b.x.Engine.Unread(relation)
 	return ok
 }

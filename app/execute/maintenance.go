@@ -64,6 +64,7 @@ func (b *blockMaintenance) finish() {
 	b.flush()
 	b.updateDebts()
 	b.stuck = nil // a later transaction may have suspended those views, or revoked their privileges
+	b.purgeBacklogs()
 	b.catchUpAll()
 	b.rebuildStuck(b.stuck)
 	b.restartReplacements()

@@ -149,6 +149,9 @@ func (b *blockState) Restart(id uint32) {
 		if b.x.Status[id].State == catalog.Suspended {
 			b.x.SetState(id, catalog.Backfilling, "")
 		}
+	case catalog.Switches(b.x.Catalog.ReplacementOf(id)):
+		b.Continue(s)
+		return
 	case b.relation(s).Inherits() != nil: // it can only be replaced again
 		b.Continue(id)
 		return

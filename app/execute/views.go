@@ -137,14 +137,17 @@ func (b *blockState) defineView(def *catalog.Relation, p plan.Node) {
 }
 
 // ReplaceView implements ddl.Block. It replaces a view's definition, and rebuilds the view and its
-// dependents. Dependents that were suspended for a reason other than their input stay suspended.
-func (b *blockState) ReplaceView(def *catalog.Relation, p plan.Node) {
-	var dependents []*catalog.Relation
-	for _, r := range b.x.Catalog.Dependents(def.ID) {
-		dependents = append(dependents, r)
-		b.unload(r)
+// dependents. Dependents that were suspended for a reason other than their input stay suspended,
+// and the spared ones among them keep their rows.
+func (b *blockState) ReplaceView(def *catalog.Relation, p plan.Node, spared ...uint32) {
+	for _, id := range spared {
+		b.DropBacklog(id)
 	}
-	b.unload(b.x.Catalog.ByID(def.ID))
+	dependents := b.x.Catalog.Dependents(def.ID)
+	for _, r := range dependents {
+		b.unload(r, slices.Contains(spared, r.ID))
+	}
+	b.unload(b.x.Catalog.ByID(def.ID), false)
 	err := b.x.AddRelation(def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
 	b.putDefinition(def)
@@ -157,6 +160,12 @@ func (b *blockState) ReplaceView(def *catalog.Relation, p plan.Node) {
 		was := *b.x.Status[r.ID]
 		p, err := plan.DecodeLinked(r.Plan, b.x.Catalog.Blob)
 		invariant.Check(err == nil, "the plan of view %d does not decode: %v", r.ID, err)
+		if slices.Contains(spared, r.ID) {
+			b.defineView(r, p)
+			_, err := b.x.Engine.Suspend(r.ID, was.Reason)
+			invariant.Check(err == nil, "the engine cannot suspend view %d: %v", r.ID, err)
+			continue
+		}
 		*b.x.Status[r.ID] = catalog.Status{State: catalog.Live}
 		b.StartView(r, p)
 		if was.State == catalog.Suspended && was.Reason != engine.ReasonInput {
@@ -165,12 +174,14 @@ func (b *blockState) ReplaceView(def *catalog.Relation, p plan.Node) {
 	}
 }
 
-// unload removes a view from the engine and deletes its rows, but keeps its definition.
-func (b *blockState) unload(def *catalog.Relation) {
+// unload removes a view from the engine, but keeps its definition.
+func (b *blockState) unload(def *catalog.Relation, keepRows bool) {
 	for _, r := range append(b.x.Catalog.Derived(def.ID), def) {
 		err := b.x.Engine.Drop(r.ID)
 		invariant.Check(err == nil, "the engine cannot drop relation %d: %v", r.ID, err)
-		b.clear(r.ID)
+		if !keepRows {
+			b.clear(r.ID)
+		}
 	}
 	b.x.Touched[def.ID] = true
 }
@@ -224,11 +235,7 @@ func (b *blockState) resume(id uint32) {
 	for _, r := range b.x.Catalog.Derived(id) {
 		b.clear(r.ID)
 	}
-	*b.x.Status[id] = catalog.Status{
-		State: catalog.Backfilling, CompleteFrom: b.x.CompleteFrom(b.relation(id)),
-	}
-	b.x.Touched[id] = true
-	b.beginFill(id)
+	b.restartBackfill(id)
 }
 
 // clear deletes all stored rows of a relation.

@@ -45,10 +45,11 @@ func (w *SharedWork) MeasureBacklogs(
 	views []uint32, now int64, next func(stream uint32) uint64,
 ) map[uint32]sysunits.BacklogSize {
 	x, out := w.x, map[uint32]sysunits.BacklogSize{}
-	sizes, used := w.countBacklogs(views, func(stream uint32) overdueSegments {
+	kept := x.KeptForTotals()
+	sizes, used := w.countBacklogs(views, kept, func(stream uint32) overdueSegments {
 		return x.overdue(stream, x.Catalog.ByID(stream).Retention, now, next(stream))
 	})
-	_, unread := w.countBacklogs(views, func(stream uint32) overdueSegments {
+	_, unread := w.countBacklogs(views, kept, func(stream uint32) overdueSegments {
 		return x.overdue(stream, catalog.Retention{Micros: 1}, math.MaxInt64, next(stream))
 	})
 	for _, id := range views {
@@ -62,10 +63,11 @@ func (w *SharedWork) MeasureBacklogs(
 }
 
 // countBacklogs returns the entries of backlogs by view and by organisation, with the unread rows
-// in the segments that counted returns for each stream.
-func (w *SharedWork) countBacklogs(views []uint32, counted func(stream uint32) overdueSegments) (
-	sizes map[uint32]uint64, used map[string]uint64,
-) {
+// in the segments that counted returns for each stream. The changes that a kept view has recorded
+// have a limit of their own, like its state.
+func (w *SharedWork) countBacklogs(
+	views []uint32, kept map[uint32]bool, counted func(stream uint32) overdueSegments,
+) (sizes map[uint32]uint64, used map[string]uint64) {
 	type pin struct {
 		org    string
 		stream uint32
@@ -75,7 +77,9 @@ func (w *SharedWork) countBacklogs(views []uint32, counted func(stream uint32) o
 	for _, id := range views {
 		backlog, org, own := w.x.pinned(id), w.org(id), map[uint32]uint64{}
 		size := backlog.Entries
-		used[org] += size
+		if !kept[id] {
+			used[org] += size
+		}
 		//weir:unordered sums of maxima do not depend on order
 		for in, offset := range backlog.Unread {
 			stream := w.x.Source(in)
@@ -96,8 +100,31 @@ func (x *State) pinned(view uint32) engine.Backlog {
 	backlog := x.Engine.Backlog(view)
 	if x.Status[view].Ended() {
 		backlog.Unread = nil
+	} else if x.Engine.Filling(view) && !x.Rules.Has(legacy.InterruptedBackfillLosesRows) {
+		//weir:unordered sets all values of a map
+		for in := range backlog.Unread {
+			backlog.Unread[in] = 0 // see BackfilledInputs
+		}
 	}
 	return backlog
+}
+
+// KeptForTotals returns the views that keep their state when their backlogs end: those that are
+// Irreplaceable, and the ones below them, whose rebuild they might be unable to follow.
+func (x *State) KeptForTotals() map[uint32]bool {
+	kept := map[uint32]bool{}
+	if x.Rules.Has(legacy.DeadlineDiscardsTotals) {
+		return kept
+	}
+	for _, id := range slices.Backward(x.Engine.AllBehind()) {
+		def := x.Catalog.ByID(id)
+		if kept[id] = kept[id] || x.Irreplaceable(x.Catalog, def); kept[id] {
+			for _, in := range def.Inputs {
+				kept[x.InputOf(def, in)] = true
+			}
+		}
+	}
+	return kept
 }
 
 // overdueSegments are the log segments of a stream that have left its retention, oldest first.
@@ -161,7 +188,7 @@ func (x *State) SuspensionNotices(views []uint32) (out []tx.Notice) {
 				"have expired", x.Catalog.Describe(def)),
 		}
 		if deadline, ok := deadlines.Of(id); ok {
-			n.Message = "materialized view " + x.Catalog.Describe(def) + " keeps its state until " +
+			n.Message = "materialized view " + x.Catalog.Describe(def) + " can catch up until " +
 				sysunits.TimeText(deadline)
 			n.Hint = sysunits.CatchUpHint(st.Reason, deadline)
 		} else if x.Rules.Has(legacy.SuspensionDiscardsState) {
@@ -186,6 +213,8 @@ func (s *Snapshot) Backlogs() map[uint32]sysunits.BacklogStatus {
 		switch {
 		case b.Limit > 0 && b.Used >= b.Limit-b.Limit/5:
 			b.Warning = "the backlogs of its organisation have reached 80% of their limit"
+		case b.Entries >= s.params.ViewEntries-s.params.ViewEntries/5:
+			b.Warning = "its backlog has reached 80% of view_entries"
 		case b.Deadline-s.TimeMicros <= (b.Deadline-*st.Watermark)/5:
 			b.Warning = "it cannot catch up after " + sysunits.TimeText(b.Deadline)
 		case b.Limit == 0: // not measured yet

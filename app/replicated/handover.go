@@ -6,6 +6,8 @@ import (
 	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/ledger"
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/engine"
 )
@@ -41,7 +43,8 @@ func (x *State) Reshaping(s *catalog.Relation) bool {
 // Outdated reports whether the stored rows of a view may differ from those that its readers have.
 func (x *State) Outdated(view uint32) bool {
 	s := x.Catalog.ByID(catalog.SuccessorOf(view))
-	return s != nil && x.Replaced(view) && x.Reshaping(s)
+	return s != nil && x.Replaced(view) && x.Reshaping(s) &&
+		(s.Switching() || protocol.For(s.DefinedUnder()).Has(legacy.SuspensionStopsSwitch))
 }
 
 // OperatorUnit returns the unit that stores a stream of the engine.

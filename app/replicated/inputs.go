@@ -3,6 +3,7 @@ package replicated
 import (
 	"weir/app/tx"
 	"weir/internal/txt"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -125,7 +126,35 @@ func (x *State) RaiseCompleteFrom(id uint32, from uint64) {
 	}
 }
 
-// Unread returns, for each stream that a backfill or a backlog has yet to read, the smallest such
+// LacksRows reports whether a new backfill of a view would lack rows of a stream or a history that
+// its status does not admit to. It needs the engine only for a successor that has yet to inherit.
+func (x *State) LacksRows(view *catalog.Relation) bool {
+	had := x.Status[view.ID].CompleteFrom
+	for i, from := range x.CompleteFrom(view) {
+		in := view.Inputs[i]
+		lost := from > 0 && (had == nil || from > had[i])
+		if lost && x.Catalog.ByID(x.Source(in)).Kind != catalog.View &&
+			(view.Inherits() == nil || x.Engine.Scans(view.ID, in)) {
+			return true
+		}
+	}
+	return false
+}
+
+// BackfilledInputs returns the inputs of which no row may expire, some more than once. A backfill
+// needs even those that it has read, because a suspension can make it start over.
+func (x *State) BackfilledInputs() (out []uint32) {
+	for _, view := range x.Engine.AllFilling() {
+		for _, in := range x.Catalog.ByID(view).Inputs {
+			if !x.Status[view].Ended() && x.Engine.Scans(view, in) {
+				out = append(out, in)
+			}
+		}
+	}
+	return out
+}
+
+// Unread returns, for each stream that a backfill or a backlog may have to read, the smallest such
 // offset.
 func (x *State) Unread() map[uint32]uint64 {
 	least := map[uint32]uint64{}
@@ -135,7 +164,13 @@ func (x *State) Unread() map[uint32]uint64 {
 			least[id] = uint64(offset)
 		}
 	}
-	x.Engine.EachUnread(note)
+	if x.Rules.Has(legacy.InterruptedBackfillLosesRows) {
+		x.Engine.EachUnread(note)
+	} else {
+		for _, in := range x.BackfilledInputs() {
+			note(in, 0)
+		}
+	}
 	for _, view := range x.Engine.AllBehind() {
 		//weir:unordered a minimum does not depend on order
 		for id, offset := range x.pinned(view).Unread {

@@ -128,10 +128,15 @@ func (w *SharedWork) Spent(view uint32, work uint64) {
 // BackfillLimits returns the work that a view's backfill may do, and how many of the block's
 // remaining rows it may read. If rows is 0, it must wait for the next block.
 func (w *SharedWork) BackfillLimits(view uint32, left int64) (work, rows int64) {
-	o := w.of(view)
-	if w.x.readsBehind(view) {
+	if w.of(view); w.x.readsBehind(view) { // the first call for an organisation fixes its share
 		return 0, 0
 	}
+	return w.LimitsWithoutInputs(view, left)
+}
+
+// LimitsWithoutInputs is BackfillLimits for work that does not read the inputs of the view.
+func (w *SharedWork) LimitsWithoutInputs(view uint32, left int64) (work, rows int64) {
+	o := w.of(view)
 	if o.Full(&o.params) && !w.x.Rules.Has(legacy.ViewsOverrunBudgets) {
 		return 0, 0
 	}

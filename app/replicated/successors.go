@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"slices"
 	"strconv"
 
 	"weir/app/tx"
@@ -13,8 +14,13 @@ import (
 // Ready reports whether a group of successors can replace their views. That is the case once all
 // are backfilled, or if none of the views is live anyway. A successor that was suspended during its
 // backfill does not replace a live view, nor one that can catch up but not be rebuilt. One that
-// inherits or hands over must be complete.
+// inherits or hands over must be complete, as it is once its group Switches.
 func (x *State) Ready(group []*catalog.Relation) bool {
+	if catalog.Switches(group) {
+		return !slices.ContainsFunc(group, func(s *catalog.Relation) bool {
+			return x.Status[s.ID].State == catalog.Backfilling
+		})
+	}
 	live, wait := false, false
 	for _, s := range group {
 		st, was := x.Status[s.ID], x.Status[s.Of]
@@ -65,7 +71,8 @@ func (x *State) backfillNotice(id uint32) *tx.Notice {
 			Message:  "materialized view " + name + " is being filled from the rows of its inputs",
 			Hint:     "It can be queried once it has read them all, " + pace + " rows a block.",
 		}
-		if !x.Rules.Has(legacy.SuspensionDiscardsState) && x.Catalog.ReadsExpiring(x.Catalog.ByID(id)) {
+		if x.Rules.Has(legacy.InterruptedBackfillLosesRows) &&
+			!x.Rules.Has(legacy.SuspensionDiscardsState) && x.Catalog.ReadsExpiring(x.Catalog.ByID(id)) {
 			n.Hint += " If it is suspended in the middle of a table or view, it must start again, " +
 				"without the rows that have expired."
 		}

@@ -13,8 +13,8 @@ import (
 // have expired without it count one for every state.EntryCost bytes.
 type BacklogSize struct {
 	Entries uint64
-	// Org is the view's organisation. Used is the size of all its backlogs, in which a row of a stream
-	// counts once, and Limit is its share of view_entries.
+	// Org is the view's organisation. Used is what its backlogs count towards Limit, its share of
+	// view_entries. A row of a stream counts once.
 	Org         string
 	Used, Limit uint64
 	// Unread is what Used would be if all unread rows were due to expire, which the owners of the

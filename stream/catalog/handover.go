@@ -26,6 +26,24 @@ func (r *Relation) HandsOver() bool { return r.Options.Get(optionHandsOver) != "
 // WithHandover returns a copy of the options for which HandsOver is true.
 func (o Options) WithHandover() Options { return o.With(optionHandsOver, "on") }
 
+// handoverBegun is the value of optionHandsOver for which Switching is true.
+const handoverBegun = "begun"
+
+// Switching reports whether a successor has begun a handover that cannot be undone. Its group then
+// finishes that and is swapped in, even if it is suspended meanwhile.
+func (r *Relation) Switching() bool { return r.Options.Get(optionHandsOver) == handoverBegun }
+
+// Switches reports whether a group of successors has one that is Switching.
+func Switches(group []*Relation) bool { return slices.ContainsFunc(group, (*Relation).Switching) }
+
+// BeginSwitch makes a successor that hands over Switching, and returns its new definition.
+func (c *Catalog) BeginSwitch(successor uint32) *Relation {
+	s := *c.successors[successor]
+	s.Options = s.Options.With(optionHandsOver, handoverBegun)
+	c.successors[s.ID] = &s
+	return &s
+}
+
 // Inheritance says which operators a successor will take over from its view, with their state.
 // Until then it reads their output.
 type Inheritance struct {

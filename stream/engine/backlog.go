@@ -7,6 +7,8 @@ import (
 
 	"weir/internal/canon"
 	"weir/internal/invariant"
+	"weir/protocol"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/operator"
 	"weir/stream/state"
@@ -31,6 +33,8 @@ const (
 	keyMilestone        // followed by the block time
 	keyRetracted        // followed by changeKey
 	keyInserted
+	keyStartsOver // one entry, if the backfill of the view will begin again; see startOver
+	keyErased     // followed by an input and two offsets; see ForgetCorrections
 )
 
 // milestoneRows is the number of rows by which a backlog changes between two milestones.
@@ -38,7 +42,8 @@ const milestoneRows = 4096
 
 // Backlogs is what the engine needs from its caller to keep backlogs.
 type Backlogs struct {
-	Now int64 // block time
+	Rules protocol.Rules
+	Now   int64 // block time
 	// Stepped returns the offset of a stream's first row that no accepted step has delivered.
 	Stepped func(stream uint32) int64
 	// Afford charges the owner of a view for work on its backlog, and reports whether that was
@@ -132,8 +137,14 @@ func (e *Engine) Backlog(id uint32) Backlog {
 // stop suspends a view. If k is set, the view keeps its state and gets a backlog where possible. A
 // step that failed must have been discarded.
 func (e *Engine) stop(v *view, reason string, k *Backlogs) {
-	if k == nil || v.fill != nil && !v.behind() && !e.keepsFill(v, k) || e.followsOldView(v) {
+	if k == nil || e.followsOldView(v) {
 		e.suspend(v, reason)
+		return
+	}
+	if v.fill != nil && !v.behind() && !e.keepsFill(v, k) {
+		if e.suspend(v, reason); e.mayStartOver(v, k) {
+			e.startOver(v, k.Now, k)
+		}
 		return
 	}
 	if v.reason = reason; e.cached != nil {
@@ -154,12 +165,58 @@ func (e *Engine) stop(v *view, reason string, k *Backlogs) {
 func (e *Engine) keepsFill(v *view, k *Backlogs) bool {
 	return v.heir == nil && k.KeepsFill(v.id) &&
 		!slices.ContainsFunc(v.prog.Inputs, func(in uint32) bool {
-			c, r := v.fill.at[in], e.input(v, in)
-			if r.def.Kind == catalog.Errors {
-				r = e.rels[r.def.Of]
-			}
-			return c.key != nil && !c.done || r.view != nil && r.view.reason != "" && !r.view.behind()
+			c, def, below := v.fill.at[in], e.input(v, in).def, e.viewBelow(v, in)
+			needsKeys := c.key != nil || !def.Log() && def.Kind != catalog.Corrections &&
+				!k.Rules.Has(legacy.InterruptedBackfillLosesRows)
+			return needsKeys && !c.done || below != nil && below.reason != "" && !below.behind()
 		})
+}
+
+// viewBelow returns the view whose rows or errors are an input, or nil.
+func (e *Engine) viewBelow(v *view, in uint32) *view {
+	r := e.input(v, in)
+	if r.def.Kind == catalog.Errors {
+		r = e.rels[r.def.Of]
+	}
+	return r.view
+}
+
+// mayStartOver reports whether a view whose backfill is discarded gets a backlog for another. It
+// gets none above a view that can only be rebuilt together with it, since that would hold it up.
+func (e *Engine) mayStartOver(v *view, k *Backlogs) bool {
+	return !k.Rules.Has(legacy.InterruptedBackfillLosesRows) && (!v.next || k.KeepsFill(v.id)) &&
+		!slices.ContainsFunc(v.prog.Inputs, func(in uint32) bool {
+			below := e.viewBelow(v, in)
+			return below != nil && below.stops(v) && !below.behind() &&
+				!e.input(v, in).def.PassesDifference()
+		})
+}
+
+// startOver gives a view without state a backlog that records nothing, and only stands for the rows
+// that a new backfill will need.
+func (e *Engine) startOver(v *view, since int64, k *Backlogs) {
+	v.fill, e.mayFill = newFill(), true
+	c := backlogCursor{position: e.position(v, k), size: e.backlogSize(v, k)}
+	c.time = since
+	e.writeBacklog(v, c.entry(), c.marksEntry(),
+		state.Change{Key: []byte{keyStartsOver}, Value: []byte{1}})
+}
+
+// StartsOver reports whether a view has a backlog on which it does not catch up. Once it has been
+// continued, the caller must instead empty its stored relations, and call Refill.
+func (e *Engine) StartsOver(id uint32) bool {
+	return e.Behind(id) && e.rels[id].view.startsOver()
+}
+
+func (v *view) startsOver() bool { return v.fill != nil && v.has(keyStartsOver) }
+
+// has reports whether the backlog has an entry of a kind.
+func (v *view) has(kind byte) (found bool) {
+	v.backlog.Accepted().ScanPrefix([]byte{kind}, func(_, _ []byte) bool {
+		found = true
+		return false
+	})
+	return found
 }
 
 // unfilled reports whether the backfill of a view has yet to reach the end of an input.

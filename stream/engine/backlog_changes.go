@@ -54,7 +54,8 @@ func (e *Engine) recordAll(plan *schedule, afford affordFunc) []uint32 {
 		for _, in := range v.prog.Inputs {
 			r := e.input(v, in)
 			part := plan.rows(v, r.def.ID)
-			if r.def.Log() || part.rows == nil || v.unfilled(in) { // see keepsFill
+			// See keepsFill. The changes of a successor's own view come from Hand.
+			if r.def.Log() || part.rows == nil || v.unfilled(in) || v.heir.reads(in) {
 				continue
 			}
 			if !e.record(v, in, part, afford) {
@@ -186,55 +187,4 @@ func offsetColumn(def *catalog.Relation) int {
 		}
 	}
 	return -1
-}
-
-// ForgetCorrections removes from a view's backlog the corrections of erased rows, with offsets from
-// first to before end. It keeps those that take a row out of the view again. See forget for the
-// results.
-func (e *Engine) ForgetCorrections(id, in uint32, first, end int64, k *Backlogs) (found, ok bool) {
-	v := e.rels[id].view
-	next, stream := v.cursor().next, e.input(v, in).def.Of
-	if v.retracts && e.awaitsCorrections(v, in) {
-		return true, false // the erasure clears the copies with which it would subtract rows
-	}
-	for i, log := range v.prog.Inputs {
-		def := e.input(v, log).def
-		if v.retracts && offsetColumn(def) >= 0 && cmp.Or(def.Of, def.ID) == stream {
-			first = max(first, next[i])
-		}
-	}
-	return e.forget(v, changePrefix(keyInserted, in), k, func(group []byte) bool {
-		offset := int64(binary.BigEndian.Uint64(group[8:]))
-		return first <= offset && offset < end
-	})
-}
-
-// ForgetVersions removes from a view's backlog the versions of an erased primary key. It keeps the
-// deletions, which end a version that the view may have. See forget for the results.
-func (e *Engine) ForgetVersions(id, in uint32, key []byte, k *Backlogs) (found, ok bool) {
-	sum := sha256.Sum256(key)
-	prefix := append(changePrefix(keyInserted, in), sum[:]...)
-	return e.forget(e.rels[id].view, prefix, k, func(rest []byte) bool { return rest[0] == 0 })
-}
-
-// forget deletes the entries of a backlog whose keys have a prefix and a rest that matches, and
-// reports whether there were any. If ok is false, the budget did not suffice, and the caller must
-// drop the whole backlog.
-func (e *Engine) forget(v *view, prefix []byte, k *Backlogs, matches func(rest []byte) bool) (
-	found, ok bool,
-) {
-	var gone []state.Change
-	ok = true
-	v.backlog.Accepted().ScanPrefix(prefix, func(key, entry []byte) bool {
-		work := 1 + int64(len(entry))/ViewUnitBytes
-		if matches(key[len(prefix):]) {
-			gone, work = state.AppendChange(gone, slices.Clone(key), nil), work+operator.EntryWork
-		}
-		ok = k.Afford(v.id, work)
-		return ok
-	})
-	if ok && len(gone) > 0 {
-		e.writeBacklog(v, gone...)
-	}
-	return len(gone) > 0, ok
 }

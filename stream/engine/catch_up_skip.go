@@ -2,7 +2,6 @@ package engine
 
 import (
 	"cmp"
-	"encoding/binary"
 	"slices"
 
 	"weir/stream/catalog"
@@ -42,7 +41,7 @@ func (e *Engine) PassRow(id uint32, reason string, k *Backlogs) (
 			continue
 		}
 		found, ok := e.forget(v, changePrefix(keyInserted, in), k, func(group []byte) bool {
-			return int64(binary.BigEndian.Uint64(group[8:])) == c.next[log]
+			return correctedOffset(group) == c.next[log]
 		})
 		// Any other row could be retracted later, and the view would subtract what it never added.
 		if found && ok {

@@ -302,7 +302,9 @@ func (e *Engine) Pause(id uint32, reason string, k *Backlogs) ([]Suspension, err
 // compiled again only by restart: one step may suspend thousands of views.
 func (e *Engine) suspend(v *view, reason string) {
 	for _, s := range v.prog.Circuit.States() {
-		state.RunsOf(s).Clear()
+		if !v.owes(s) || !e.rels[v.id].def.Switching() { // Hand needs nothing else to finish
+			state.RunsOf(s).Clear()
+		}
 	}
 	v.reason, v.fill, e.dirty[v.id] = reason, nil, true
 	delete(e.marks, v.id)

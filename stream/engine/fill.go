@@ -144,6 +144,19 @@ func (e *Engine) AnyFilling() bool {
 	return e.mayFill
 }
 
+// AllFilling returns the views that are being filled, inputs before their readers.
+func (e *Engine) AllFilling() (out []uint32) {
+	if !e.AnyFilling() {
+		return nil
+	}
+	for _, v := range e.views() {
+		if v.fill != nil {
+			out = append(out, v.id)
+		}
+	}
+	return out
+}
+
 // Unread is the smallest offset of a log that a backfill has still to read; ok is false when
 // there is none.
 func (e *Engine) Unread(log uint32) (offset int64, ok bool) {
@@ -212,7 +225,7 @@ func (e *Engine) Fill(id uint32, env Env, maxRows int) (*FillResult, error) {
 		v.fill.discard()
 		return nil, err
 	}
-	if env.Backlogs != nil && e.keepsFill(v, env.Backlogs) {
+	if k := env.Backlogs; k != nil && (e.keepsFill(v, k) || e.mayStartOver(v, k)) {
 		o = v.checkEntries(o)
 	}
 	if o.failed != "" {

@@ -38,7 +38,7 @@ func (e *Engine) recheck(v *view) {
 func (e *Engine) dueViews(now int64) []*view {
 	at := e.instant(now)
 	at.maybeDue = slices.DeleteFunc(at.maybeDue, func(v *view) bool {
-		return v.reason != "" || !v.prog.Circuit.Due(now) &&
+		return v.reason != "" || v.startsOver() || !v.prog.Circuit.Due(now) &&
 			!slices.ContainsFunc(v.prog.Inputs, func(id uint32) bool { return e.behind(id, now) })
 	})
 	return at.maybeDue

@@ -81,9 +81,8 @@
 //	go test ./testnet/abcisim ./app/execute -amnesia -run 'TestScripts|TestNoRoleDiscards'
 //
 // Three organisations suspend, resume, replace and restrict views that read one another's, over
-// rows that expire at once. A view may lose its totals only through its owner. The views have no
-// watermarks, and two known defects are tolerated: a view can lose a backfill that its owner has
-// begun, and a replacement cannot be cancelled.
+// rows that expire at once. A view may lose its totals only through its owner, and in the end all
+// must become live again without a loss. The views have no watermarks.
 //
 // With -amnesia, a second node restarts from a checkpoint before every block, and must have the
 // same statuses, results and metered work. The flag also works with TestLife and testnet/flinkdiff,

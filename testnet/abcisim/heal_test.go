@@ -170,7 +170,7 @@ func TestCancelledReplacementLeavesTheOldQuery(t *testing.T) {
 	x.expect(x.Query("TABLE w"), "  40\n")
 
 	x = handingOver(t)
-	x.expect(x.Exec(cancel, false), "The switch to the new query has begun")
+	x.expect(x.Exec(cancel, false), "is switching to its new query")
 }
 
 func TestReplacementThatFollowsAPlainViewCannotBeCancelled(t *testing.T) {
@@ -218,4 +218,47 @@ func TestViewKeepsItsTotalsWhenItsBacklogEnds(t *testing.T) {
 			t.Errorf("missed rows: %v\n%s", missed, x.status())
 		}
 	}
+}
+
+// Only the old query of v remains for the views that another role has created over the new one.
+func TestCancellingStartsTheViewsThatWaited(t *testing.T) {
+	const cancel = "ALTER MATERIALIZED VIEW v CANCEL REPLACEMENT"
+	x := replacing(t, "", "SELECT k, 2 * sum(n) AS n, max(n) AS top FROM alpha.s GROUP BY k")
+	x.MustExec("GRANT SELECT ON v TO alpha")
+	x.SignAs("alpha")
+	x.MustExec(`CREATE MATERIALIZED VIEW sums AS SELECT sum(n) AS n FROM beta.v;
+		CREATE MATERIALIZED VIEW above AS SELECT n + 1 AS n FROM sums;
+		CREATE MATERIALIZED VIEW tops AS SELECT max(top) FROM beta.v`)
+	x.SignAs("beta")
+	x.expect(x.Exec(cancel, false), "ERROR 2BP01")
+	x.SignAs("alpha")
+	x.MustExec("DROP MATERIALIZED VIEW tops")
+	x.SignAs("beta")
+	x.ExecAndRestart(cancel, "ok")
+	x.settleViews()
+	x.SignAs("alpha")
+	x.MustExec("INSERT INTO s VALUES (1, 5)")
+	x.expect(x.Query("TABLE above"), "  46\n")
+}
+
+func TestStoppedReplacementAboveDoesNotPreventCancelling(t *testing.T) {
+	x := Restarting(t, protocol.Newest, "orgs=(alpha, beta) backfill_rows=8")
+	x.SignAs("alpha")
+	x.MustExec(`CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 40);
+		CREATE MATERIALIZED VIEW v AS TABLE t; GRANT SELECT ON v TO beta`)
+	x.SignAs("beta")
+	x.MustExec("CREATE MATERIALIZED VIEW w AS SELECT sum(k) AS n FROM alpha.v")
+	x.settleViews()
+	x.SignAs("alpha")
+	x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k FROM t WHERE k > 1")
+	x.SignAs("beta")
+	x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW w AS SELECT sum(2 * k) AS n FROM alpha.v")
+	const cancel = "ALTER MATERIALIZED VIEW v CANCEL REPLACEMENT"
+	x.SignAs("alpha")
+	x.expect(x.Exec(cancel, false), "ERROR 42501")
+	x.MustExec("REVOKE SELECT ON v FROM beta")
+	x.MustExec(cancel + "; GRANT SELECT ON v TO beta")
+	x.settleViews()
+	x.SignAs("beta")
+	x.expect(x.Query("TABLE w"), "  820\n")
 }

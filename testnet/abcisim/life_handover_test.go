@@ -92,3 +92,45 @@ func TestSuspendedReplacementDoesNotKeepReadersFromResuming(t *testing.T) {
 		t.Errorf("got %s, want 40", got)
 	}
 }
+
+// The new query has the only copy of the totals. Until it has taken its place, the views below it
+// could not be rebuilt, nor it be altered.
+func TestSwitchFinishesDuringASuspension(t *testing.T) {
+	x := handingOver(t)
+	for _, change := range []string{
+		"CREATE OR REPLACE MATERIALIZED VIEW w AS SELECT max(n) AS n FROM v",
+		"ALTER MATERIALIZED VIEW v SUSPEND; ALTER MATERIALIZED VIEW v RESUME FROM RETAINED",
+	} {
+		x.expect(x.Exec(change, true), "is switching to its new query")
+	}
+	x.SignAs("alpha")
+	x.MustExec("REVOKE SELECT ON s FROM PUBLIC; INSERT INTO s VALUES (1, 5)")
+	x.settleViews()
+	x.expect(x.status(), "v suspended REVOKED")
+	x.expect(x.status(), "w suspended INPUT")
+	x.MustExec("GRANT SELECT ON s TO PUBLIC")
+	x.settleViews()
+	x.expect(x.Query("TABLE beta.w"), "  50\n")
+}
+
+// The view above has received a part of the difference, which the stored rows do not show.
+func TestSwitchToOtherColumnsOutlivesTheBacklog(t *testing.T) {
+	x := Restarting(t, protocol.Newest, "backfill_rows=8")
+	x.SkipChecks = true
+	x.MustExec(`CREATE TABLE t (k int PRIMARY KEY) WITH (backlog_retention = 0);
+		CREATE STREAM s (k int) WITH (retention = '1 hour');
+		CREATE MATERIALIZED VIEW v AS SELECT k, 0 AS unused, 1 AS n FROM t;
+		CREATE MATERIALIZED VIEW w AS SELECT sum(n) FROM v JOIN s USING (k);
+		INSERT INTO t SELECT generate_series(1, 40); INSERT INTO s TABLE t`)
+	x.settleViews()
+	x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT k, 2 AS n FROM t")
+	for !strings.Contains(x.status(), "HANDOVER") {
+		x.Block(nil)
+	}
+	x.MustExec("ALTER MATERIALIZED VIEW v SUSPEND")
+	x.Advance(oneDay)
+	x.settleViews()
+	x.MustExec("DELETE FROM t WHERE k = 1; ALTER MATERIALIZED VIEW v RESUME")
+	x.settleViews()
+	x.expectRows("TABLE w", "78")
+}

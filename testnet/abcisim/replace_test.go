@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -187,7 +186,7 @@ func TestNoRoleDiscardsTheTotalsOfAnother(t *testing.T) {
 			for step := range 100 {
 				role, text := totalsStatement(rng)
 				before := keptTotals(x)
-				maps.DeleteFunc(before, func(name string, _ uint64) bool { return isRefilling(x, name) })
+				maps.DeleteFunc(before, func(name string, _ uint64) bool { return isRetired(x, name) })
 				x.SignAs(role)
 				out := x.Exec(text, false)
 				if t.Logf("%s: %s\n%s", role, text, out); strings.Contains(out, "drop cascades") {
@@ -244,11 +243,14 @@ func totalsView(x *Script, owner, name string) *catalog.Relation {
 	return all[at]
 }
 
-// isRefilling reports whether a view is in a backfill, for which its owner has given up its state.
-// It gets no backlog while that is in the middle of a stored input.
-func isRefilling(x *Script, name string) bool {
-	st, _ := x.Snapshot().Status(totalsView(x, "", name).ID)
-	return st.State == catalog.Backfilling && st.Reason == "" && st.Watermark == nil
+// isRetired reports whether a view has no state, because its owner has replaced it while it was not
+// live. Its new query has no totals until it is readable.
+func isRetired(x *Script, name string) bool {
+	cat, id := x.Snapshot().Catalog, totalsView(x, "", name).ID
+	st, _ := x.Snapshot().Status(id)
+	group := cat.ReplacementOf(id)
+	return st.State == catalog.Backfilling && st.Reason == "" && st.Watermark == nil &&
+		group != nil && !catalog.Switches(group)
 }
 
 // keptTotals returns, for each view over a stream that is running or can catch up, the offset from
@@ -274,65 +276,54 @@ func keptTotals(x *Script) map[string]uint64 {
 }
 
 // reviveTotals restores all privileges and resumes all views, with a rebuild only where their
-// owners have given up their state. All must become live, and are then compared with the oracle.
-// That can take several rounds, because a view that is being replaced cannot be altered.
+// owners have given up their state. All must become live without a loss, and are then compared with
+// the oracle. That can take several rounds, since a view that is being replaced cannot be altered.
 func reviveTotals(x *Script, blocks int) {
 	stopped := func(v totalsDef) bool {
 		st, _ := x.Snapshot().Status(totalsView(x, v.owner, v.name).ID)
 		return st.State != catalog.Live
 	}
-	for range 4 {
-		if !resumeTotals(x) {
-			return
+	before := keptTotals(x)
+	maps.DeleteFunc(before, func(name string, _ uint64) bool { return isRetired(x, name) })
+	for round := 0; round == 0 || slices.ContainsFunc(totalsViews, stopped) ||
+		len(x.Snapshot().Catalog.Successors()) > 0; round++ {
+		if round == 4 {
+			x.t.Fatalf("a view is not live, or is still being replaced\n%s", x.status())
 		}
+		resumeTotals(x)
 		for range blocks {
 			x.Block(nil)
 		}
-		if !slices.ContainsFunc(totalsViews, stopped) {
-			return
-		}
 	}
-	restricted := func(r *catalog.Relation) bool { return r.RowSecurity().Enabled }
-	if !slices.ContainsFunc(x.Snapshot().Catalog.Successors(), restricted) { // a known defect
-		x.t.Fatalf("a view is not live\n%s", x.status())
+	for name, from := range keptTotals(x) {
+		if was, kept := before[name]; kept && from > was {
+			x.t.Fatalf("%s has lost its totals\n%s", name, x.status())
+		}
 	}
 }
 
-var awaitsViewAbove = regexp.MustCompile(
-	`is being replaced|could no longer catch up|would have to be rebuilt`)
-
-// resumeTotals is one round of reviveTotals. It reports false if a view cannot be rebuilt before
-// one above it gives up its totals, which is in docs/known-defects.md.
-func resumeTotals(x *Script) bool {
+// resumeTotals is one round of reviveTotals.
+func resumeTotals(x *Script) {
 	x.SignAs("alpha")
-	x.Exec("GRANT SELECT ON rates, brief, base TO alpha_clerk", false) // it may own a view by now
-	for _, v := range totalsViews {
-		x.SignAs(v.owner)
-		x.Exec(`ALTER MATERIALIZED VIEW "`+v.name+`" CANCEL REPLACEMENT`, false)
+	for _, input := range []string{"rates", "brief", "base"} {
+		x.Exec("GRANT SELECT ON "+input+" TO alpha_clerk", false) // it may own a view by now
 	}
-	kept := keptTotals(x)
 	for _, v := range totalsViews {
 		x.SignAs(v.owner)
-		view := `MATERIALIZED VIEW "` + v.name + `"`
+		x.t.Log(v.name, x.Exec(`ALTER MATERIALIZED VIEW "`+v.name+`" CANCEL REPLACEMENT`, false))
+	}
+	for _, v := range totalsViews {
+		x.SignAs(v.owner)
+		alter := `ALTER MATERIALIZED VIEW "` + v.name + `"`
 		x.MustExec(`GRANT SELECT ON s, "` + v.name + `" TO PUBLIC`)
 		for _, input := range []string{"s", `"` + v.name + `"`} {
 			x.Exec("ALTER TABLE "+input+" DISABLE ROW LEVEL SECURITY", false)
 		}
-		x.Exec("ALTER "+view+" SET (state_entries = 1000)", false)
-		resume := "ALTER " + view + " RESUME"
-		_, ok := kept[v.name]
-		id := totalsView(x, v.owner, v.name).ID
-		if !ok || x.Snapshot().Catalog.ByID(catalog.SuccessorOf(id)) != nil {
-			resume += " FROM RETAINED"
+		x.Exec(alter+" SET (state_entries = 1000)", false)
+		out := x.Exec(alter+" RESUME", false)
+		if _, kept := keptTotals(x)[v.name]; !kept && strings.Contains(out, "FROM RETAINED") {
+			out += x.Exec(alter+" RESUME FROM RETAINED", false)
 		}
-		out := x.Exec(resume, false)
-		if strings.Contains(out, "has missed changes") { // as the hint says
-			out += x.Exec("CREATE OR REPLACE "+view+" FROM RETAINED AS "+v.queries[0], false)
-		}
-		x.t.Log(resume, out)
-		if awaitsViewAbove.MatchString(out) {
-			return false
-		}
+		x.t.Log(v.name, out)
 	}
-	return true
 }

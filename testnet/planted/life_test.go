@@ -11,7 +11,7 @@ var lifeBugs = []struct {
 	symptom string // a regular expression
 }{
 	{"unsaved-inheritance", edit{
-		"app/execute/handover.go", "		b.putDefinition(def)\n",
+		"app/execute/handover.go", "	b.putDefinition(def)\n",
 		`if planted != "unsaved-inheritance" { b.putDefinition(def) }
 		`,
 	}, `ledger and memory differ`},

@@ -6,6 +6,7 @@ import (
 
 	"weir/protocol/feature"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
 )
@@ -19,25 +20,63 @@ func (b *binder) alterView(a *parse.Alter) (statement.Statement, error) {
 	if r.Kind != catalog.View {
 		return nil, b.errorf(a.View.At, stateWrongObject, "%q is not a materialized view", r.Name)
 	}
-	if a.Cancel {
-		if err := b.checkCancel(r); err != nil {
-			return nil, err
-		}
-	}
-	return &statement.AlterView{
+	st := &statement.AlterView{
 		View: r.ID, Name: r.Name, Resume: a.Resume, Cascade: a.Cascade,
 		Retained: a.Retained, NoBacklog: a.NoBacklog, Gap: a.Gap, Cancel: a.Cancel,
-	}, nil
-}
-
-// checkCancel checks that all views still mean what their texts say once a replacement has been
-// cancelled. A plan contains the queries of other views, of which it may have another version.
-func (b *binder) checkCancel(view *catalog.Relation) error {
-	group := b.catalog.ReplacementOf(view.ID)
+	}
+	if !a.Cancel {
+		return st, nil
+	}
+	group := b.catalog.ReplacementOf(r.ID)
 	b.Pay(b.catalog.Len())
 	after := b.catalog.Clone()
 	after.Cancel(group)
 	after = after.Next()
+	if st.Waiting, err = b.rebindWaiting(after, group); err != nil {
+		return nil, err
+	}
+	if err := b.checkCancel(after, group, r); err != nil {
+		return nil, err
+	}
+	return st, nil
+}
+
+// rebindWaiting returns statement.AlterView.Waiting for a group of successors, and replaces those
+// views in after, the catalog without the group.
+func (b *binder) rebindWaiting(after *catalog.Catalog, group []*catalog.Relation) (
+	out []*statement.CreateView, _ error,
+) {
+	rebound := map[uint32]bool{}
+	for _, s := range group {
+		view, waits := after.ByID(s.Of), false
+		plan.Walk(b.decode(view.Plan), func(n plan.Node) {
+			if scan, ok := n.(*plan.Scan); ok {
+				in := after.ByID(scan.Relation)
+				waits = waits || rebound[after.Source(in.ID).ID] ||
+					in.Kind == catalog.View && scan.Version > in.Version
+			}
+		})
+		if !waits {
+			continue
+		}
+		st, err := b.rebindViewAlone(after, view, true)
+		if err != nil || st.Relation.Reshapes(view) {
+			e := b.errorf(0, stateDependents, "cannot cancel the replacement, because %s depends on "+
+				"the columns of a new query", b.dependent(view))
+			e.Hint = "Drop that view first. It has no rows yet."
+			return nil, e
+		}
+		after.Replace(st.Relation)
+		out, rebound[view.ID] = append(out, st), true
+	}
+	return out, nil
+}
+
+// checkCancel checks that all views still mean what their texts say once a replacement has been
+// cancelled. A plan contains the queries of other views, of which it may have another version.
+func (b *binder) checkCancel(
+	after *catalog.Catalog, group []*catalog.Relation, view *catalog.Relation,
+) error {
 	expands := func(r *catalog.Relation) bool {
 		return slices.ContainsFunc(r.Uses, func(id uint32) bool {
 			used := after.ByID(id)

@@ -407,6 +407,9 @@ type AlterView struct {
 	NoBacklog bool
 	Gap       bool // RESUME ... WITH GAP: keep its state, and skip the unread rows that have expired
 	Cancel    bool // CANCEL REPLACEMENT, instead of a suspension
+	// Waiting are the views that were created over a query that is cancelled, bound to the remaining
+	// ones, inputs first.
+	Waiting []*CreateView
 }
 
 // Erase takes rows out of a stream for good, or one key out of a table and its history.
