@@ -7,7 +7,6 @@ import (
 	"io"
 	"slices"
 
-	"weir/app/sysunits"
 	"weir/app/units"
 	"weir/ledger/proof"
 	"weir/node/pgwire"
@@ -299,8 +298,8 @@ func (f *diffFeed) current() plan.Node {
 // answer evaluates the query in state s. If the relation has not changed, it returns the previous
 // batch itself.
 func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
-	if rej := sysunits.CheckLive(f.r.Query, s.catalog, s.Status, s.completeness()); rej != nil {
-		return nil, session.ClientError(rej)
+	if rej := s.checkLive(ctx, f.r.Query); rej != nil {
+		return nil, cmp.Or(context.Cause(ctx), session.ClientError(rej))
 	}
 	named := []uint32{f.def.ID} // a view below it can be replaced while the feed goes on
 	plan.Walk(f.r.Query, func(n plan.Node) {

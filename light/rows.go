@@ -88,6 +88,11 @@ func (r *StateReader) History(p plan.Node) engine.History {
 	return out
 }
 
+// ErrorRows fetches the rows of an error relation, or returns nil if no node proves them.
+func (r *StateReader) ErrorRows(def *catalog.Relation) stored.Reader {
+	return r.s.errorRows(r.Ctx, def)
+}
+
 // Rows reads one unit of a state, fetching ranges on demand.
 type Rows struct {
 	reader *StateReader

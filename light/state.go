@@ -11,6 +11,7 @@ import (
 	"weir/app/auth"
 	"weir/app/sysunits"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/client/lightclient"
 	"weir/ledger/proof"
 	"weir/node/pgcatalog"
@@ -163,21 +164,36 @@ func (s *state) Notices(p plan.Node) ([]*pgwire.Error, error) {
 // failedRows returns a warning for each view read by a plan that has omitted rows because of
 // errors.
 func (s *state) failedRows(p plan.Node) []*pgwire.Error {
-	return session.Notices(sysunits.FailedRows(plan.Inputs(p), s.catalog, s.Status))
+	skipped := sysunits.Skipped(s.rules, s.catalog, s.Status)
+	return session.Notices(sysunits.FailedRows(plan.Inputs(p), s.catalog, skipped))
 }
 
-// completeness returns the check for failed rows, of which a light node knows only the number.
-func (s *state) completeness() sysunits.Completeness {
-	return sysunits.Completeness{Rules: s.rules}
+// checkLive rejects a plan that reads a relation which is not live, or that lacks failed rows.
+func (s *state) checkLive(ctx context.Context, p plan.Node) *tx.Reject {
+	status := sysunits.Concerning(plan.Inputs(p), s.catalog, s.Status)
+	return sysunits.CheckLive(p, s.catalog, status, sysunits.Completeness{
+		Rules:  s.rules,
+		Errors: func(def *catalog.Relation) stored.Reader { return s.errorRows(ctx, def) },
+	})
+}
+
+// errorRows fetches all rows of an error relation. It returns nil if no node proves them, as for a
+// role that may not read them.
+func (s *state) errorRows(ctx context.Context, def *catalog.Relation) stored.Reader {
+	w, f := entireUnit(units.RowsOf(def), def.Name), fetcher{l: s.l, at: s.at}
+	if f.fetch(lightclient.OnInvalidResponse(ctx, s.notices.warn), []*rangeFetch{w}) != nil {
+		return nil
+	}
+	return &Rows{have: rangeSet(nil).add(allKeys.lo, allKeys.hi, w.got.rows)}
 }
 
 // Query implements session.State.
 func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer, error) {
-	if rej := sysunits.CheckLive(p, s.catalog, s.Status, s.completeness()); rej != nil {
-		return nil, rej
-	}
 	ctx, cancel := watchContext(watch)
 	defer cancel()
+	if rej := s.checkLive(ctx, p); rej != nil {
+		return nil, cmp.Or[error](context.Cause(ctx), rej)
+	}
 	env, err := s.env(ctx, p)
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"weir/app/tx"
 	"weir/client/api"
 	"weir/node/authn"
+	"weir/node/evidence"
 	"weir/node/session"
 	"weir/node/submit"
 	"weir/node/writepath"
@@ -28,6 +29,24 @@ func readsOnlyPublic(ctx context.Context, q *session.Query) bool {
 		authn.Role(ctx) != ""
 	return !hasModels && !q.Role && q.Restricted == "" &&
 		authn.MayRead(anonymous, at, q.Plan) == nil && authn.MayProve(anonymous, at, q.Plan) == nil
+}
+
+// checkFailedRows refuses a self-contained proof that would disclose the failed rows of other
+// groups, unless they are public, or the caller may read them and has asked for them.
+func checkFailedRows(ctx context.Context, form api.ProofForm, q *session.Query) error {
+	at := q.State.(*state)
+	if form != api.WithFailedRows {
+		ctx = context.Background() // that of an anonymous caller
+	}
+	for _, id := range evidence.ErrorRelations(at.Snapshot, q.Plan) {
+		if authn.MayFetch(ctx, at, id) != nil {
+			rej := evidence.CheckNoFailedRows(at.Snapshot, q.Plan)
+			rej.Hint = "The failed rows are private, but an attested answer proves the other groups " +
+				"without them. " + rej.Hint
+			return rej
+		}
+	}
+	return nil
 }
 
 // attest has validators execute a query for the caller, and returns the proof file.

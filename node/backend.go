@@ -297,13 +297,15 @@ func (b *backend) ProveAs(
 	if text, err = httpquery.Inline(ctx, b.sessions, text, params); err != nil {
 		return nil, apiError(err)
 	}
-	q, err := b.sessions.BindQuery(ctx, text)
+	q, err := b.sessions.BindProof(ctx, text)
 	if err != nil {
 		return nil, apiError(err)
 	}
-	prove := b.proveQuery
-	if form == api.Attested || form == api.AutoForm && !readsOnlyPublic(ctx, q) {
+	prove, withheld := b.proveQuery, checkFailedRows(ctx, form, q)
+	if form == api.Attested || form == api.AutoForm && (withheld != nil || !readsOnlyPublic(ctx, q)) {
 		prove = b.attest
+	} else if withheld != nil {
+		return nil, apiError(withheld)
 	}
 	file, err := prove(ctx, q, text)
 	if err != nil {

@@ -72,7 +72,7 @@ type blockState struct {
 	loading         bool     // the block contains load parts
 	imported        []uint32 // relations that have received imports
 	linksChanged    bool     // the state of a link may have changed
-	failuresChanged bool     // the set of live views with failed rows may have changed
+	failuresChanged bool     // the failed rows of live views may have changed
 
 	// These must never affect replicated state.
 	changes     map[uint32]int    // net row changes per view, for statistics

@@ -146,7 +146,7 @@ func TestForkOrExpiryFreezesTheServer(t *testing.T) {
 		if rej := r.submit("odd", s, m); rej != nil {
 			t.Fatal(name, rej)
 		}
-		contains(t, r.Query("TABLE total"), "north is frozen at")
+		contains(t, linkProblems(r.Script, "total"), "north is frozen at")
 		s.change()
 		contains(t, r.submit("levels", s, s.answer(q)), "is frozen")
 		s.anchor.Header = s.header(s.keys).Header
@@ -258,7 +258,7 @@ func TestLimitsOnServersAndLinks(t *testing.T) {
 	const create = "CREATE TABLE %s (network text) FROM NETWORK %s VIEW v"
 	x.MustExec(fmt.Sprintf(create, "a", strings.Join(names[:link.MaxLinks], ", ")))
 	contains(t, x.Exec(fmt.Sprintf(create, "b", "s0"), false), "at most 4096 links")
-	contains(t, x.Query("TABLE a"), "is waiting; and more")
+	contains(t, linkProblems(x, "a"), "is waiting; and more")
 }
 
 func TestFirstImportCannotStartFromAnExpiredHeader(t *testing.T) {

@@ -174,7 +174,7 @@ func TestObstaclesPauseTheLink(t *testing.T) {
 		contains(t, r.sync(c.relation, s).Detail, c.want)
 		r.Restart()
 		contains(t, r.Query("TABLE "+c.relation), before)
-		contains(t, r.Query("TABLE "+c.relation), "north is paused")
+		contains(t, linkProblems(r.Script, c.relation), "north is paused")
 		if c.repair+c.local != "" {
 			s.MustExec(c.repair)
 			r.MustExec(c.local)
@@ -272,7 +272,7 @@ func TestReplacedViewOfAQuietSourceHasAWatermark(t *testing.T) {
 	}
 }
 
-func TestTotalWarnsOfRowsThatFailedInAPart(t *testing.T) {
+func TestTotalStatesRowsThatAPartHasSkipped(t *testing.T) {
 	s := newSource(t, "north", `CREATE TABLE t (n int); INSERT INTO t VALUES (0), (1);
 		CREATE MATERIALIZED VIEW a WITH (on_error = 'warn') AS SELECT 1 / n AS n FROM t;
 		CREATE MATERIALIZED VIEW b AS TABLE a; CREATE MATERIALIZED VIEW v AS SELECT sum(n) AS n FROM b`)
@@ -284,7 +284,8 @@ func TestTotalWarnsOfRowsThatFailedInAPart(t *testing.T) {
 	} {
 		s.MustExec(change)
 		r.sync("v", s)
-		if got := r.Query("TABLE total"); strings.Contains(got, "has failed rows") != (i%2 == 0) {
+		got := linkProblems(r.Script, "total")
+		if strings.Contains(got, "has failed rows") != (i%2 == 0) {
 			t.Errorf("after %q: %s", change, got)
 		}
 	}

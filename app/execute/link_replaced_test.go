@@ -68,7 +68,8 @@ func TestLinkPausesIfAnyImportedRowChanges(t *testing.T) {
 		s.MustExec(replaceOdd + query)
 		contains(t, r.settle("odd", s).Detail, "changed rows that were already imported")
 	}
-	contains(t, r.Query("TABLE odd"), `the link of "odd" to north is paused since 2026-01-01 `)
+	contains(t, linkProblems(r.Script, "odd"),
+		`the link of "odd" to north is paused since 2026-01-01 `)
 
 	// The source restores the rows.
 	s.MustExec(replaceOdd + "item FROM sales WHERE item % 2 = 1")

@@ -166,7 +166,7 @@ func (r *reader) begin(relation string, s *source) *link.Import {
 	snap := r.Snapshot()
 	i, rej := link.Begin(
 		func(u ledger.Unit) link.Reader { return replicated.NewOverlay(snap.Version.Reader(u)) },
-		snap.Catalog.Lookup(relation), s.name, r.LastBlock.TimeMicros)
+		snap.Catalog.Find(relation), s.name, r.LastBlock.TimeMicros)
 	if rej != nil {
 		r.T().Fatal(rej)
 	}
@@ -219,4 +219,10 @@ func contains(t *testing.T, got any, want string) {
 	if !strings.Contains(fmt.Sprint(got), want) {
 		t.Errorf("got %v, want %q", got, want)
 	}
+}
+
+// linkProblems returns what the status of a relation says about its links.
+func linkProblems(x *abcisim.Script, relation string) string {
+	status, _ := x.Snapshot().Status(x.RelationID(relation))
+	return strings.Join(status.Imports().Problems, "; ")
 }

@@ -39,40 +39,6 @@ func (b *blockState) inheritWatermark(view, successor uint32) {
 	}
 }
 
-// markFailedInputs sets catalog.FailedInputs and catalog.Unreadable in the status of each live
-// view. A network that imports the view learns this without the definitions of those below it.
-func (b *blockMaintenance) markFailedInputs() {
-	if !b.x.Rules.Supports(feature.Links) || !b.failuresChanged && !b.upgraded() {
-		return
-	}
-	refuses := !b.x.Rules.Has(legacy.FailedRowsOnlyWarn)
-	memo := map[uint32]uint64{}
-	var mark func(id uint32) uint64 // returns what the view passes on to those above it
-	mark = func(id uint32) uint64 {
-		def, st := b.x.Catalog.ByID(id), b.x.Status[id]
-		if known, ok := memo[id]; ok || def == nil || def.Kind != catalog.View ||
-			st.State != catalog.Live {
-			return known
-		}
-		rows := uint64(0)
-		for _, in := range def.Inputs {
-			rows = max(rows, mark(in))
-		}
-		if own := st.ErrorCount > 0; refuses && (own && def.OnError() == "" ||
-			(own || rows > 0) && def.OnError() == catalog.OnErrorFail) {
-			rows = catalog.Unreadable
-		}
-		if rows != st.Rows {
-			st.Rows, b.x.Touched[id] = rows, true
-		}
-		memo[id] = max(rows, min(st.ErrorCount, catalog.FailedInputs))
-		return memo[id]
-	}
-	for _, def := range b.x.Catalog.All() {
-		mark(def.ID)
-	}
-}
-
 // dropLinks deletes the links of a relation that is being dropped.
 func (b *blockState) dropLinks(def *catalog.Relation) {
 	if def.Linked() {

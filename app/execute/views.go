@@ -194,6 +194,9 @@ func (b *blockState) recordView(v *engine.ViewResult) {
 	}
 	b.recordWatermark(v)
 	b.countLeftOut(v.ID, uint64(v.LeftOut))
+	if len(v.ErrorChanges) > 0 && !b.x.Rules.Has(legacy.FailedRowsOnlyWarn) {
+		b.failuresChanged = true // they may be of other groups, even if their number is the same
+	}
 	if v.ErrorCount != 0 {
 		st := b.x.Status[v.ID]
 		before := st.ErrorCount

@@ -21,20 +21,9 @@ func Failures(read []uint32, cat *catalog.Catalog, status StatusFunc) []catalog.
 	})
 }
 
-// FailedRows returns a warning for each of the Failures, and for each relation whose links have
-// problems.
+// FailedRows returns a warning for each of the Failures.
 func FailedRows(read []uint32, cat *catalog.Catalog, status StatusFunc) []tx.Notice {
-	out := Warnings(Failures(read, cat, status), cat)
-	for _, id := range read {
-		st, _ := status(id)
-		if m := st.Imports(); len(m.Problems) > 0 && cat.ByID(id) != nil {
-			out = append(out, tx.Notice{
-				SQLState: catalog.StateLinkProblem, Message: m.Warning(cat.ByID(id).Name),
-				Hint: "See weir_links.",
-			})
-		}
-	}
-	return out
+	return Warnings(Failures(read, cat, status), cat)
 }
 
 // Warnings returns the warnings for a client that reads views with omitted rows.

@@ -1,28 +1,18 @@
 package sysunits
 
 import (
-	"math"
+	"slices"
 
 	"weir/app/tx"
-	"weir/internal/invariant"
 	"weir/internal/txt"
 	"weir/protocol"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/failure"
-	"weir/stream/fn"
-	"weir/stream/operator"
 	"weir/stream/plan"
-	"weir/stream/row"
 	"weir/stream/state"
 )
-
-// MaxTraceWork is the work that one query may spend on showing that failed rows do not affect it.
-const MaxTraceWork = 1 << 23
-
-// traceCallWork bounds the work of one call in an expression that is evaluated for a failed row.
-const traceCallWork = 1 << 10
 
 // Completeness decides whether failed rows keep a query from being answered.
 type Completeness struct {
@@ -46,7 +36,7 @@ func (c Completeness) Check(p plan.Node, cat *catalog.Catalog, status StatusFunc
 			return rej
 		}
 		if tracer == nil {
-			tracer = c.tracer(p, cat)
+			tracer = failure.ForQuery(p, cat, c.Budget)
 		}
 		if affects, example := c.affects(tracer, f, cat); affects {
 			rej.Example = example
@@ -68,51 +58,38 @@ func Skipped(rules protocol.Rules, cat *catalog.Catalog, status StatusFunc) Stat
 	}
 }
 
-// tracer returns a tracer with a query and the plans of all views below it.
-func (c Completeness) tracer(p plan.Node, cat *catalog.Catalog) *failure.Tracer {
-	meter := fn.NewMeter(traceCallWork, math.MaxInt64).WithPatterns(true)
-	meter.Detailed = true
-	limit, calls := &batch.Budget{Left: MaxTraceWork}, int64(0)
-	t := &failure.Tracer{Env: fn.Env{Meter: meter}, Pay: func(work int64) bool {
-		work, calls = work+meter.Units-calls, meter.Units
-		return c.Budget.Take(work) && limit.Take(work)
-	}}
-	t.Add(failure.Result, p, cat)
-	catalog.Failures(plan.Inputs(p), func(id uint32) (*catalog.Relation, uint64) {
-		def := cat.ByID(id)
-		if def == nil || def.Kind != catalog.View || t.Has(id) || !t.Pay(int64(len(def.Plan))) {
-			return nil, 0
-		}
-		below, err := plan.Decode(def.Plan)
-		invariant.Check(err == nil, "the plan of view %d does not decode: %v", id, err)
-		t.Add(id, below, cat)
-		return def, 0
+// Concerning returns the statuses of a committed state with catalog.Status.FailedRowsFor a read.
+func Concerning(read []uint32, cat *catalog.Catalog, status StatusFunc) StatusFunc {
+	unreadable := slices.ContainsFunc(read, func(id uint32) bool {
+		st, _ := status(id)
+		return st.Rows == catalog.Unreadable
 	})
-	return t
+	return func(id uint32) (catalog.Status, bool) {
+		st, ok := status(id)
+		st.ErrorCount = st.FailedRowsFor(cat.ByID(id), unreadable)
+		return st, ok
+	}
+}
+
+// ErrorsOf returns the error relation of a view.
+func ErrorsOf(view *catalog.Relation, cat *catalog.Catalog) *catalog.Relation {
+	return cat.Named(catalog.Name{Schema: view.Schema, Name: view.Name + catalog.ErrorsSuffix})
 }
 
 // affects reports whether a failed row of a view may affect the query, and describes the first.
 func (c Completeness) affects(t *failure.Tracer, f catalog.Failure, cat *catalog.Catalog) (
 	affects bool, example *tx.Example,
 ) {
-	errors := cat.Named(catalog.Name{Schema: f.View.Schema, Name: f.View.Name + catalog.ErrorsSuffix})
+	errors := ErrorsOf(f.View, cat)
 	rows := c.Errors(errors)
 	if rows == nil {
 		return true, nil
 	}
-	unaffecting := uint64(0)
-	rows.Scan(nil, nil, func(_, entry []byte) bool {
-		weight, r, err := row.DecodeEntry(operator.ErrorTypes(), entry)
-		invariant.Check(err == nil, "a failed row of view %d does not decode: %v", f.View.ID, err)
-		if t.Pay(operator.ErrorWork) &&
-			!t.Affects(f.View.ID, r[catalog.ErrOperator].I, r[catalog.ErrInput].S) {
-			unaffecting += weight
-			return true
-		}
+	excludes, r := t.Excludes(f, func(yield func(_, _ []byte) bool) { rows.Scan(nil, nil, yield) })
+	if r != nil {
 		example = &tx.Example{Relation: errors.ID, Detail: txt.Sprintf(
 			"Row (%s) has failed in %q with SQLSTATE %s.",
 			r[catalog.ErrInputText].S, r[catalog.ErrExpression].S, r[catalog.ErrSQLState].S)}
-		return false
-	})
-	return unaffecting != f.Rows, example
+	}
+	return !excludes, example
 }

@@ -229,11 +229,12 @@ func (s *State) refuseSuspendedErrors(p plan.Node) *tx.Reject {
 	return nil
 }
 
-// completeness returns the check for failed rows. A light node cannot read them.
+// completeness returns the check for failed rows.
 func (s *State) completeness() sysunits.Completeness {
 	c := sysunits.Completeness{Rules: s.X.Rules, Budget: s.Budget}
-	if _, remote := s.Base.(Remote); !remote {
-		c.Errors = func(def *catalog.Relation) state.Reader { return rows{s, true}.Relation(def.ID) }
+	c.Errors = func(def *catalog.Relation) state.Reader { return rows{s, true}.Relation(def.ID) }
+	if remote, ok := s.Base.(Remote); ok {
+		c.Errors = remote.ErrorRows
 	}
 	return c
 }

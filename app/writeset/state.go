@@ -40,6 +40,8 @@ type Base interface {
 // needs.
 type Remote interface {
 	History(p plan.Node) engine.History
+	// ErrorRows returns the rows of an error relation, or nil if they cannot be fetched.
+	ErrorRows(def *catalog.Relation) state.Reader
 }
 
 // State is a write set: the replicated state together with the changes of the operations so far.

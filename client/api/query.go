@@ -71,6 +71,9 @@ type ProofForm string
 const (
 	// SelfContained has all rows that the query reads, and the verifier evaluates the query.
 	SelfContained ProofForm = "self-contained"
+	// WithFailedRows is SelfContained for a reader who keeps the file. Where the query excludes
+	// failed rows, the file has them even if they are private.
+	WithFailedRows ProofForm = "with-failed-rows"
 	// Attested has only the answer, which validators have computed for the caller's role.
 	Attested ProofForm = "attested"
 	// AutoForm is SelfContained if that discloses nothing private, and otherwise Attested.

@@ -48,12 +48,14 @@ const (
 
 	FormatRetention = 1 << 16 // it proves the erasures of streams
 	FormatRules     = 1 << 17 // it proves the definitions behind the answer
+	FormatFailed    = 1 << 18 // it has failed rows that do not affect the answer
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
 	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow |
-	FormatPaths | FormatBlinded | FormatPredecessors | FormatThird | FormatRetention | FormatRules
+	FormatPaths | FormatBlinded | FormatPredecessors | FormatThird | FormatRetention | FormatRules |
+	FormatFailed
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -98,6 +100,8 @@ type Evidence struct {
 	// Below are materialized views that those in Relations read, directly or not, ascending by id.
 	// They prove how many failed rows are missing.
 	Below []Relation
+	// Failed is set only if one of those views has failed rows that its owner does not skip.
+	Failed *FailedRows
 	// Lineage has the rows from which the rows of the answer can be recomputed. It is usually nil.
 	Lineage *LineageProof
 	// Retention is set only if the file has batches of a stream from before an erasure.
@@ -177,7 +181,8 @@ func Build(e *Evidence) ([]byte, error) {
 		return nil, err
 	}
 	b = e.appendBlobs(e.appendOverloads(appendViews(e.Names.append(e.appendLogs(b)), e.Views)))
-	b = e.Chain.Append(e.Rules.append(e.Retention.append(e.Lineage.append(appendViews(b, e.Below)))))
+	b = e.Rules.append(e.Retention.append(e.Lineage.append(appendViews(b, e.Below))))
+	b = e.Chain.Append(e.Failed.append(b))
 	if e.Old != nil {
 		b = e.Old.append(comet.AppendHeader(b, &e.Old.Header))
 	}
@@ -225,6 +230,9 @@ func (e *Evidence) thirdFormatByte() (third byte) {
 	}
 	if e.Rules != nil {
 		third |= FormatRules >> 16
+	}
+	if e.Failed != nil {
+		third |= FormatFailed >> 16
 	}
 	return third
 }
@@ -308,6 +316,9 @@ func (e *Evidence) decodeOptional(r *wire.Reader, format uint32) {
 	}
 	if format&FormatRules != 0 {
 		e.Rules = decodeRules(r)
+	}
+	if format&FormatFailed != 0 {
+		e.Failed = decodeFailedRows(r)
 	}
 }
 

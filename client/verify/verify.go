@@ -49,7 +49,7 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 		memory: memory{opts: &opts}, units: e.Units, appHash: appHash, views: map[uint32]provenView{},
 		roots: map[uint32]proof.Hash{}, indexRoots: map[uint32]proof.Hash{},
 	}
-	if err := e.proveCatalog(l, scans, rep); err != nil {
+	if err := e.proveCatalog(l, node, scans, rep); err != nil {
 		return nil, err
 	}
 	if err := opts.Demand.Check(rep.Rules); err != nil {
@@ -89,12 +89,15 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 }
 
 // proveCatalog proves all that the file takes from the catalog.
-func (e *Evidence) proveCatalog(l *ledger, scans []*plan.Scan, rep *Report) error {
+func (e *Evidence) proveCatalog(l *ledger, query plan.Node, scans []*plan.Scan, rep *Report) error {
 	if err := e.definitions(l, scans, rep); err != nil {
 		return err
 	}
+	if err := e.failures(l, query, rep); err != nil {
+		return err
+	}
 	for _, prove := range []func(*ledger, *Report) error{
-		e.failures, e.views, e.overloads, e.names, e.indexes, e.rules,
+		e.views, e.overloads, e.names, e.indexes, e.rules,
 	} {
 		if err := prove(l, rep); err != nil {
 			return err
@@ -273,7 +276,7 @@ func (e *Evidence) definition(l *ledger, r *Relation, rep *Report) error {
 	}
 	rep.Relations = append(rep.Relations, def)
 	if def.Kind == catalog.View {
-		l.views[def.ID] = provenView{def, status.ErrorCount, true, status.Late}
+		l.views[def.ID] = provenView{def, *status}
 	}
 	rep.Imports.Merge(status.Imports())
 	if len(status.CompleteFrom) > 0 {

@@ -17,9 +17,6 @@ var computedNotices = map[string][]string{
 
 	"app/sysunits/failed.go Warnings": {"materialized view … has left out … that failed"},
 
-	"app/sysunits/failed.go FailedRows": {"… may be incomplete or outdated: …"},
-	"node/changefeed/failures.go check": {"… may be incomplete or outdated: …"},
-
 	"light/write/outcome.go lateNotices": {"… late: results that are already final leave …"},
 	"node/receipt.go newNotice":          {"… late: results that are already final leave …"},
 

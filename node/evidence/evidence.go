@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"weir/app"
-	"weir/app/sysunits"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/protocol/feature"
@@ -81,7 +80,11 @@ func of(
 	if err != nil {
 		return nil, err
 	}
-	if e.Units, err = snap.Version.ProveUnits(append(units, through...)...); err != nil {
+	failed, err := proveFailedRows(e, snap, st.Plan)
+	if err != nil {
+		return nil, err
+	}
+	if e.Units, err = snap.Version.ProveUnits(slices.Concat(units, through, failed)...); err != nil {
 		return nil, err
 	}
 	if e.Ranges, err = proveRanges(e, snap, paths); err != nil {
@@ -104,16 +107,7 @@ func checkProvable(snap *app.Snapshot, st *sql.Select) error {
 	if err := verdict.Provable(st); err != nil {
 		return err
 	}
-	if err := snap.Readable(st.Plan); err != nil {
-		return err
-	}
-	// A range proof has the number of failed rows, but does not show which groups they belong to.
-	whole := sysunits.Completeness{Rules: snap.Rules()}
-	if rej := whole.Check(st.Plan, snap.Catalog, snap.Status); rej != nil {
-		rej.Hint = "An attested answer proves the groups that have no failed rows. " + rej.Hint
-		return rej
-	}
-	return nil
+	return snap.Readable(st.Plan)
 }
 
 // basicPaths makes the engine find the paths that the verifiers of all releases expect.

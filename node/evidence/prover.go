@@ -97,6 +97,11 @@ func rowBytes(e *verify.Evidence) (n int) {
 	for i := range e.Logs {
 		n += e.Logs[i].Size()
 	}
+	if e.Failed != nil {
+		for _, r := range e.Failed.Rows {
+			n += len(r)
+		}
+	}
 	return n
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // proveViews proves the definitions of the plain views that a query refers to.
-func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) error {
+func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) (err error) {
 	for _, id := range views {
 		if r := snap.Catalog.ByID(id); r.Kind != catalog.PlainView && r.Kind != catalog.Enum &&
 			r.Kind != catalog.View {
@@ -20,14 +20,9 @@ func proveViews(e *verify.Evidence, snap *app.Snapshot, views []uint32) error {
 				Message: fmt.Sprintf("a query that names the row type of %q cannot be proven", r.Name),
 			}
 		}
-		lo, hi := verify.ViewRange(id)
-		leaves, err := snap.Version.ProveRange(app.CatalogUnit(), lo, hi)
-		if err != nil {
-			return err
-		}
-		e.Views = append(e.Views, verify.Relation{ID: id, Catalog: leaves})
 	}
-	return nil
+	e.Views, err = proveLeaves(snap, views, verify.ViewRange)
+	return err
 }
 
 // proveBelow proves the error counts of the materialized views on which the views in read depend.
@@ -36,26 +31,42 @@ func proveBelow(e *verify.Evidence, snap *app.Snapshot, read []uint32) error {
 	if err != nil {
 		return err
 	}
-	catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
-		def := snap.Catalog.ByID(id)
-		if def.Kind != catalog.View {
-			return nil, 0
-		}
+	for _, id := range viewsOf(snap, read) {
 		if !slices.Contains(read, id) {
 			below = append(below, id)
 		}
+	}
+	slices.Sort(below)
+	e.Below, err = proveLeaves(snap, slices.Compact(below), verify.CatalogRange)
+	return err
+}
+
+// viewsOf returns the materialized views in read and below them, in ascending order.
+func viewsOf(snap *app.Snapshot, read []uint32) (ids []uint32) {
+	catalog.Failures(read, func(id uint32) (*catalog.Relation, uint64) {
+		def := snap.Catalog.ByID(id)
+		if def.Kind == catalog.View {
+			ids = append(ids, id)
+		}
 		return def, 0
 	})
-	slices.Sort(below)
-	for _, id := range slices.Compact(below) {
-		lo, hi := verify.CatalogRange(id)
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// proveLeaves proves a range of the catalog for each of some relations.
+func proveLeaves(snap *app.Snapshot, ids []uint32, rangeOf func(uint32) (lo, hi []byte)) (
+	out []verify.Relation, err error,
+) {
+	for _, id := range ids {
+		lo, hi := rangeOf(id)
 		leaves, err := snap.Version.ProveRange(app.CatalogUnit(), lo, hi)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		e.Below = append(e.Below, verify.Relation{ID: id, Catalog: leaves})
+		out = append(out, verify.Relation{ID: id, Catalog: leaves})
 	}
-	return nil
+	return out, nil
 }
 
 // liveParents returns the views outside read whose status must accompany their error relations.

@@ -59,11 +59,11 @@ func (s *Server) proveAs(ctx context.Context, form api.ProofForm, q api.Query) (
 	switch attester, ok := s.backend.(Attester); {
 	case form == "" || form == api.SelfContained:
 		return s.backend.Prove(ctx, q.SQL, q.Params...)
-	case ok && (form == api.AutoForm || form == api.Attested):
+	case ok && (form == api.AutoForm || form == api.Attested || form == api.WithFailedRows):
 		return attester.ProveAs(ctx, form, q.SQL, q.Params...)
 	}
 	return nil, refuse(http.StatusBadRequest, stateBadInput,
-		"form must be auto, attested or self-contained", "")
+		"form must be auto, attested, self-contained or with-failed-rows", "")
 }
 
 // consistency answers the consistency file of ?stream= since height ?from=.

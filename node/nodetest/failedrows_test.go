@@ -196,7 +196,7 @@ func TestFailedRowsAreRefusedByDefault(t *testing.T) {
 		n.expect("EXECUTE p('b')", "5")
 		n.refuses("EXECUTE p('a')", "22000", "")
 	}
-	_, ranges := n.web.ProveRanges(t.Context(), other)
+	_, ranges := n.web.ProveRanges(t.Context(), "TABLE owed")
 	_, following := n.feedWarnings("total", whole)
 	for _, err := range []error{ranges, following} {
 		if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "22000" {

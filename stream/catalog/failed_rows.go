@@ -46,8 +46,18 @@ func (r *Relation) SkipsFailedRows() bool {
 // Values of Status.Rows for a live view. They tell those who lack the definitions below it.
 const (
 	FailedInputs = 1 // a view below it has failed rows
-	Unreadable   = 2 // it has a Failure that is Refused; takes precedence, from protocol version 5 on
+	Unreadable   = 2 // a Failure that is Refused may affect it; takes precedence, from version 5 on
 )
+
+// FailedRowsFor returns the failed rows of the view def that concern a read of a committed state.
+// unreadable says whether a view that the read scans is Unreadable. If none is, the validators have
+// found that only skipped rows can affect it.
+func (s *Status) FailedRowsFor(def *Relation, unreadable bool) uint64 {
+	if !unreadable && s.Rows == Unreadable && !def.SkipsFailedRows() {
+		return 0
+	}
+	return s.ErrorCount
+}
 
 // LongKeys reports whether OptionLongKeys is set.
 func (r *Relation) LongKeys() bool { return r.Options.Get(OptionLongKeys) != "" }

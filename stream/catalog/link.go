@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"weir/internal/txt"
 )
 
 // The options of a linked stream or table, which name its source in the other networks.
@@ -45,9 +44,6 @@ func ValidServerName(name string) bool {
 
 // NetworkColumn is the first column of a linked relation. It holds the name of the server.
 const NetworkColumn = "network"
-
-// StateLinkProblem is the SQLSTATE of the warning about Imports.Problems.
-const StateLinkProblem = "01F02"
 
 // Linked reports whether r imports its rows from other networks.
 func (r *Relation) Linked() bool {
@@ -138,13 +134,4 @@ func (s *Status) Imports() (m Imports) {
 		m.Stale, m.Problems = m.Problems[0], m.Problems[1:]
 	}
 	return m
-}
-
-// Warning returns the warning for readers of the relation, or "" if its links have no problems.
-func (m Imports) Warning(relation string) string {
-	if len(m.Problems) == 0 {
-		return ""
-	}
-	return txt.Sprintf("%q may be incomplete or outdated: %s", relation,
-		strings.Join(m.Problems, "; "))
 }

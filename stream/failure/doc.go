@@ -5,5 +5,7 @@
 // be missing or wrong because of it. The row cannot affect the result if filters reject all its
 // patterns.
 //
+// Nodes, validators and the verifier of proof files all use it.
+//
 // It must never report that a row has no effect unless that is certain.
 package failure

@@ -42,7 +42,7 @@ type site struct {
 }
 
 // Add registers the plan of a view, or of the Result. cat may be nil if no input is added.
-func (t *Tracer) Add(view uint32, root plan.Node, cat *catalog.Catalog) {
+func (t *Tracer) Add(view uint32, root plan.Node, cat Relations) {
 	if t.plans == nil {
 		t.plans, t.scans = map[uint32][]*site{}, map[uint32][]*site{}
 	}
@@ -78,7 +78,7 @@ func (t *Tracer) Add(view uint32, root plan.Node, cat *catalog.Catalog) {
 
 // usesForeignPlainView reports whether another owner may hide rows from a view. Its stored plan
 // does not say at which scans.
-func usesForeignPlainView(cat *catalog.Catalog, view *catalog.Relation) bool {
+func usesForeignPlainView(cat Relations, view *catalog.Relation) bool {
 	return slices.ContainsFunc(view.Uses, func(id uint32) bool {
 		used := cat.ByID(id)
 		return used != nil && used.Kind == catalog.PlainView && used.Owner != view.Owner

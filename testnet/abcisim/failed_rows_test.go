@@ -10,6 +10,7 @@ import (
 	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	tracing "weir/stream/failure"
 
 	"weir/stream/state"
 )
@@ -152,9 +153,9 @@ func TestLimitOfTracingFailedRows(t *testing.T) {
 		}}
 		return c.Check(query, snap.Catalog, snap.Status) == nil
 	}
-	all := &batch.Budget{Left: sysunits.MaxTraceWork}
+	all := &batch.Budget{Left: tracing.MaxWork}
 	check(all)
-	if need := sysunits.MaxTraceWork - all.Left; !check(&batch.Budget{Left: need}) ||
+	if need := tracing.MaxWork - all.Left; !check(&batch.Budget{Left: need}) ||
 		check(&batch.Budget{Left: need - 1}) {
 		t.Errorf("the query does not need exactly %d units", need)
 	}

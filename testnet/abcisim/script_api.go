@@ -84,7 +84,7 @@ func (x *Script) Snapshot() *app.Snapshot { return x.App().Snapshot() }
 func (x *Script) Height() int64 { return int64(len(x.history)) }
 
 // RelationID returns the id of an existing relation.
-func (x *Script) RelationID(name string) uint32 { return x.Snapshot().Catalog.Lookup(name).ID }
+func (x *Script) RelationID(name string) uint32 { return x.Snapshot().Catalog.Find(name).ID }
 
 // StoredRows counts the rows that the ledger holds for a relation, even for a suspended view.
 func (x *Script) StoredRows(name string) int {

@@ -17,7 +17,6 @@ import (
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/node/evidence"
-	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -112,11 +111,10 @@ func visibleRows(res *engine.Rows) [][]value.Datum {
 }
 
 // unprovable reports whether err is a valid reason for not proving a result: verifiers cannot
-// evaluate the query, rows have been removed and the result's notices report that, or a view has
-// failed rows, which only the node can see not to affect the result.
+// evaluate the query, or rows have been removed and the result's notices report that.
 func unprovable(err error, notices []app.Notice) bool {
 	if rej := tx.AsReject(err); rej != nil {
-		return rej.SQLState == "55000" && len(notices) > 0 || rej.SQLState == catalog.StateFailedRowsError
+		return rej.SQLState == "55000" && len(notices) > 0
 	}
 	var e *api.Error
 	return errors.As(err, &e) && e.SQLState == "0A000"
