@@ -283,7 +283,7 @@ func (c *Client) call(ctx context.Context, method, path string, body []byte) ([]
 	if err = errors.Join(err, c.tokens.Authorize(req, node)); err != nil {
 		return nil, err
 	}
-	api.SearchPathOf(ctx).AddTo(req.URL)
+	api.AddOptions(ctx, req.URL)
 	if body != nil && path != api.PathTx && !strings.HasPrefix(path, api.PathCall) {
 		req.Header.Set("Content-Type", "application/json")
 	}

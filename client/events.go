@@ -79,7 +79,7 @@ func (c *Client) Stream(ctx context.Context, path string, header http.Header) (
 		return nil, leave, err
 	}
 	req.Header = header
-	api.SearchPathOf(ctx).AddTo(req.URL)
+	api.AddOptions(ctx, req.URL)
 	if err = c.tokens.Authorize(req, node); err != nil {
 		return nil, leave, err
 	}

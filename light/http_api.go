@@ -215,6 +215,7 @@ func (d *httpBackend) proven(ctx context.Context, q *session.Query, asked verdic
 	file []byte, rep *verify.Report, err error,
 ) {
 	asked.SearchPath, asked.MinHeight = q.Path, q.State.Height()
+	asked.AllowStale = api.AllowsStale(ctx)
 	ctx = api.WithSearchPath(ctx, searchPathOf(q))
 	about := "evidence"
 	if asked.Lineage {

@@ -21,7 +21,6 @@ type freshness struct{ chain *consensus.Node }
 
 // Lag implements session.Freshness.
 func (f freshness) Lag(ctx context.Context, limit time.Duration) time.Duration {
-	f.chain.Wake(ctx)
 	lag := f.chain.ReadIndex().Lag(ctx, limit)
 	if lag == readindex.Unknown {
 		return session.UnknownLag

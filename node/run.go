@@ -244,7 +244,7 @@ func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
 		n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
 	}
 	n.sessions.Freshness, n.sessions.Writes = freshness{n.chain}, n.count.writes.of
-	n.sessions.DefaultMaxLag = MaxLag
+	n.sessions.DefaultMaxLag, n.sessions.Wake = MaxLag, n.chain.Wake
 	n.sessions.Advisory = &session.AdvisoryLocks{
 		Network: replicatedLocks{from, to}, Local: &n.sessions.RowLocks,
 	}

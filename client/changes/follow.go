@@ -41,6 +41,8 @@ type Feed struct {
 	Columns []string
 	// Renamed is the last api.Changes.Renamed that an earlier call delivered, if any.
 	Renamed *api.Names
+	// Stale, if set, is told why the feed waits, once for each outage of the nodes or of a link.
+	Stale func(error)
 }
 
 // Position records how far a changefeed has been delivered. The zero Position means the latest
@@ -54,15 +56,17 @@ type Position struct {
 // Follow delivers changes in order until ctx is done, deliver fails, or UpTo is reached, in which
 // case it returns nil. The first event has the columns and no changes. An *api.Error comes from a
 // node; its SQLSTATE is 55000 if the position is no longer retained or the relation can no longer
-// be read.
+// be read. While the rows are stale, Follow waits, unless ctx comes from api.AllowStale.
 func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Changes) error) error {
 	w := &follower{client: c, feed: f, deliver: deliver, at: f.From, known: f.From.Height > 0}
 	wait, refused := backoff.New(), map[string]bool{}
+	reported := false
 	for {
 		progressed, err := w.once(ctx)
 		if progressed {
 			wait.Reset()
 			clear(refused)
+			reported = false
 		}
 		var stop *permanentError
 		var apiErr *api.Error
@@ -88,8 +92,29 @@ func Follow(ctx context.Context, c *client.Client, f Feed, deliver func(*api.Cha
 			continue
 		case errors.As(err, &apiErr) && apiErr.Status < http.StatusInternalServerError:
 			return err
+		case apiErr != nil && apiErr.SQLState == api.StateStale && f.Stale != nil && !reported:
+			f.Stale(err)
+			reported = true
 		}
 		if err := wait.Wait(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// CheckFresh returns an error if no node has a snapshot of the feed that is not stale. Otherwise
+// the next request of c goes to such a node. Other refusals are left to Follow.
+func CheckFresh(ctx context.Context, c *client.Client, f Feed) error {
+	w := follower{feed: Feed{Relation: f.Relation, Query: f.Query}, at: Position{Snapshot: true}}
+	for first := c.Node(); ; {
+		body, _, err := c.Stream(ctx, w.path(), http.Header{})
+		if err == nil {
+			return body.Close()
+		}
+		if e, ok := errors.AsType[*api.Error](err); ok && e.Status < http.StatusInternalServerError {
+			return nil
+		}
+		if c.Node() == first {
 			return err
 		}
 	}
@@ -248,7 +273,7 @@ func (w *follower) once(ctx context.Context) (progressed bool, err error) {
 // feedError handles an error event with which a node ended the feed.
 func (w *follower) feedError(e *api.Error) error {
 	switch e.SQLState {
-	case "58000", "57P01": // local to that node: try another
+	case "58000", "57P01", api.StateStale: // another node, or a later attempt, may succeed
 		w.leave()
 		e.Status = http.StatusInternalServerError
 	}

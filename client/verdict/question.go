@@ -20,6 +20,8 @@ type Question struct {
 	SearchPath []string
 	// MinHeight is the height of the oldest acceptable state. It does not apply to AS OF HEIGHT.
 	MinHeight int64
+	// AllowStale accepts rows of a stale link.
+	AllowStale bool
 	// Lineage asks for the input rows of the answer, and Complete for proof that none is missing.
 	Lineage, Complete bool
 	// Form is the form of the file. The zero value is api.SelfContained.
@@ -49,7 +51,7 @@ func (q Question) Check(v *Verdict) error {
 			q.MinHeight)
 	case len(v.Ambiguities) > 0:
 		return fmt.Errorf("%w: %s. Ask a node of the newest release", ErrInconclusive, v.Ambiguities[0])
-	case !v.AsOf && v.Stale != "":
+	case !v.AsOf && v.Stale != "" && !q.AllowStale:
 		return fmt.Errorf("%w: %s", ErrInconclusive, v.Stale)
 	case q.Complete && !v.Complete:
 		return fmt.Errorf("%w: it does not show that the lineage is complete", ErrInconclusive)

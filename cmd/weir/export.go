@@ -45,6 +45,7 @@ func exportCommand(sh *shell) *cobra.Command {
 		},
 	}
 	sh.nodeFlag(cmd, &f.Nodes)
+	sh.staleFlag(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.To, "to", "-",
 		"file, directory/, s3://..., postgres://... or kafka:...; - is standard output")

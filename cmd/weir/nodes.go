@@ -32,6 +32,12 @@ func (sh *shell) nodeFlag(cmd *cobra.Command, to *[]string) {
 	cli.Heading(cmd, "Connection", "node", "tls-ca", "token")
 }
 
+// staleFlag adds --allow-stale to a command that reads.
+func (sh *shell) staleFlag(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&sh.allowStale, "allow-stale", false,
+		"accept stale rows: of a node that lags or has halted, and of links that are behind")
+}
+
 // connect returns a client for the given nodes. For https:// URLs it trusts the certificates that
 // the user specifies, or else the members' certificates in the home, or else the system roots.
 func (sh *shell) connect(nodes ...string) (*client.Client, error) {

@@ -74,6 +74,7 @@ func proveCommand(sh *shell) *cobra.Command {
 		},
 	}
 	sh.nodeFlag(cmd, &f.nodes)
+	sh.staleFlag(cmd)
 	cmd.Flags().StringVar(&f.stream, "consistency", "",
 		"prove that this stream has only grown since --from-height")
 	cmd.Flags().Int64Var(&f.from, "from-height", 0, "earlier height, for --consistency")

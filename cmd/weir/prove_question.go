@@ -27,7 +27,7 @@ func (f *searchPathFlag) add(cmd *cobra.Command) {
 func (f searchPathFlag) ask(ctx context.Context, query string) (
 	context.Context, verdict.Question, error,
 ) {
-	q := verdict.Question{SQL: query}
+	q := verdict.Question{SQL: query, AllowStale: api.AllowsStale(ctx)}
 	if f.list == "" {
 		return ctx, q, nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/client/api"
 	"weir/client/keys"
 	"weir/cmd/internal/cli"
 	"weir/cmd/weir/edge"
@@ -39,6 +40,7 @@ type shell struct {
 	keys     *keys.Cache
 
 	readsAsOwner bool // see findRole
+	allowStale   bool // see staleFlag
 	shortLineage bool // see shownInputs
 }
 
@@ -69,6 +71,9 @@ func (sh *shell) root() *cobra.Command {
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 			if err := sh.Begin(); err != nil {
 				return err
+			}
+			if sh.allowStale {
+				cmd.SetContext(api.AllowStale(cmd.Context()))
 			}
 			if err := sh.findRole(cmd); err != nil {
 				return err

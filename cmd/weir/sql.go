@@ -43,6 +43,7 @@ func sqlCommand(sh *shell) *cobra.Command {
 	cmd.Flags().StringArrayVarP(&commands, "command", "c", nil,
 		"the `statements` to run; can be repeated")
 	unsealFlags(cmd, &f.Unseal)
+	sh.staleFlag(cmd)
 	return cmd
 }
 

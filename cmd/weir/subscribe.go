@@ -32,6 +32,7 @@ func subscribeCommand(sh *shell) *cobra.Command {
 		},
 	}
 	sh.nodeFlag(cmd, &f.Nodes)
+	sh.staleFlag(cmd)
 	cmd.Flags().Int64Var(&f.From, "from-height", 0,
 		"print the changes after this block (default: the newest)")
 	cmd.Flags().Int64Var(&f.To, "to-height", 0, "stop after this block (default: never)")

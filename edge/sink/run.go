@@ -54,6 +54,7 @@ func Run(
 	ctx context.Context, c *client.Client, f changes.Feed, to Target, o Options,
 ) error {
 	o.applyDefaults()
+	f.Stale = func(err error) { o.Log("%v; waiting", err) }
 	r := &run{Options: o, client: c, feed: f, target: to, wait: backoff.New()}
 	logged := ""
 	for {
@@ -76,6 +77,9 @@ func Run(
 		}
 	}
 }
+
+// stateFailedRows is the SQLSTATE with which the changefeed of a view ends at a failed row.
+const stateFailedRows = "22000"
 
 // errRestart ends an attempt so that the next one starts immediately, with new columns or a reload.
 var errRestart = errors.New("restart the changefeed")
@@ -358,6 +362,8 @@ func (r *run) handleFeedEnd(ctx context.Context, err error) error {
 		})
 	case !errors.As(err, &refused):
 		return err
+	case refused.SQLState == stateFailedRows && (r.committed.Height > 0 || r.feed.From.Height == 0):
+		return err // until they are corrected, which a snapshot of a given height never is
 	case refused.Status != http.StatusGone && refused.SQLState != "55000" &&
 		refused.SQLState != "42P01":
 		return &permanentError{err}

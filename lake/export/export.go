@@ -92,6 +92,9 @@ func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
 	if s.Relation, err = scan.Open(ctx, e.Client, e.Relation, at); err != nil {
 		return nil, err
 	}
+	if err := s.CheckFresh(ctx); err != nil && height == 0 {
+		return nil, err
+	}
 	s.relation, s.answers, s.isLog = s.Def.ID, s.Proof, s.IsStream()
 	if s.columns = s.Project(iceberg.Supports); len(s.columns.Fields) == 0 {
 		return nil, fmt.Errorf("%q has no columns", s.Name())

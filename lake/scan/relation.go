@@ -82,6 +82,16 @@ func Open(ctx context.Context, c *client.Client, name string, at State) (*Relati
 	return r, r.proveMeant(ctx, name)
 }
 
+// CheckFresh refuses a relation whose link is stale, unless ctx comes from api.AllowStale.
+func (r *Relation) CheckFresh(ctx context.Context) error {
+	if stale := r.Status.Imports().Stale; stale != "" && r.Def.Kind != catalog.Errors &&
+		!api.AllowsStale(ctx) {
+		return reject(api.StateStale, "See weir_links.", "%q is stale at block %d: %s", r.Def.Name,
+			r.Height, stale)
+	}
+	return nil
+}
+
 // Replay proves a relation offline, from the Proof of an earlier Open. The result reads no rows.
 func Replay(id uint32, at State, answers [][]byte) (*Relation, error) {
 	r := &Relation{State: at, Proof: answers}
@@ -185,18 +195,12 @@ func (r *Relation) prove(ctx context.Context, id uint32) (err error) {
 	case status.State != catalog.Live:
 		return reject("55000", "Try again when it is live.",
 			"%q is being filled or is suspended at block %d", def.Name, r.Height)
-	case r.Status.Imports().Stale != "" && def.Kind != catalog.Errors:
-		return reject(sysunits.StateStale, "See weir_links.", "%q is stale at block %d: %s", def.Name,
-			r.Height, r.Status.Imports().Stale)
 	}
 	if r.Shape, err = row.NewShape(r.Def.Growth()); err != nil {
 		return err
 	}
 	if err := r.proveNames(ctx); err != nil {
 		return err
-	}
-	if warning := r.Status.Imports().Warning(r.Def.Name); warning != "" {
-		r.Warnings = append(r.Warnings, warning)
 	}
 	if r.IsStream() {
 		return r.proveLog(ctx)
@@ -238,6 +242,7 @@ func (r *Relation) proveNames(ctx context.Context) error {
 func (r *Relation) proveFailures(ctx context.Context) error {
 	defs := map[uint32]*catalog.Relation{r.Def.ID: r.Def}
 	counts := map[uint32]uint64{r.Def.ID: r.Status.ErrorCount}
+	unreadable := r.Status.Rows == catalog.Unreadable
 	if r.Status.Late {
 		r.Warnings = append(r.Warnings, r.Def.LateRowsWarning())
 	}
@@ -250,12 +255,13 @@ func (r *Relation) proveFailures(ctx context.Context) error {
 			if status.Late {
 				r.Warnings = append(r.Warnings, def.LateRowsWarning())
 			}
-			defs[id], counts[id], queue = def, status.ErrorCount, append(queue, def.InputViews()...)
+			defs[id], counts[id] = def, status.FailedRowsFor(def, unreadable)
+			queue = append(queue, def.InputViews()...)
 		}
 	}
 	lookup := func(id uint32) (*catalog.Relation, uint64) { return defs[id], counts[id] }
 	for _, f := range catalog.Failures([]uint32{r.Def.ID}, lookup) {
-		if f.Refused(r.Status.Rows == catalog.Unreadable) {
+		if f.Refused(unreadable) {
 			return reject("55000", f.Remedies(""), "%s", f.Message())
 		}
 		r.Warnings = append(r.Warnings, f.Message())

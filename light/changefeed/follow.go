@@ -15,6 +15,7 @@ import (
 	"weir/light"
 	"weir/node/httpquery"
 	"weir/node/pgwire"
+	"weir/node/session"
 )
 
 const (
@@ -60,6 +61,9 @@ type Deliver func(*api.Changes, *Proof) error
 func Follow(ctx context.Context, f *lightclient.Follower, feed Feed, deliver Deliver) error {
 	if feed.Renamed != nil {
 		feed.Relation = feed.Renamed.Relation
+	}
+	if api.AllowsStale(ctx) {
+		ctx = session.WithLag(ctx, 0)
 	}
 	w := &follower{Light: light.New(f, 0), feed: feed, deliver: deliver}
 	wait := backoff.New()
@@ -130,7 +134,7 @@ type follower struct {
 
 // begin resolves the relation at the feed's starting height and delivers the first event.
 func (w *follower) begin(ctx context.Context) error {
-	head, err := w.Follower.Newest(ctx, 0, 0)
+	head, err := w.Follower.Newest(ctx, 0, session.Lag(ctx))
 	if err != nil {
 		return err
 	}
@@ -255,7 +259,7 @@ func (w *follower) isTransient(err error) bool {
 		return yet || e.Status >= http.StatusInternalServerError || e.SQLState == "57P03"
 	}
 	if e, ok := errors.AsType[*pgwire.Error](err); ok {
-		return e.SQLState == "58000"
+		return e.SQLState == "58000" || e.SQLState == api.StateStale
 	}
 	return errors.Is(err, lightclient.ErrNobody)
 }

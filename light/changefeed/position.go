@@ -1,6 +1,7 @@
 package changefeed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,7 +74,8 @@ func (w *follower) find(ctx context.Context, head *lightclient.Head) (*position,
 	if def.Of != 0 && def.Log() {
 		p.base = s.Catalog().ByID(def.Of)
 	}
-	return p, p.readStatus(s, fmt.Sprintf("at block %d", head.State()))
+	return p, cmp.Or(p.readStatus(s, fmt.Sprintf("at block %d", head.State())),
+		w.checkFresh(ctx, s, def))
 }
 
 // selected returns the indexes of the feed's columns in its first definition.
@@ -106,17 +108,48 @@ func (p *position) setColumns(c *subscribe.Columns) {
 // errFilling reports that a view cannot be read in a block, but will be in a later one.
 var errFilling = errors.New("the view is being filled")
 
+// checkFresh returns an error if the relation is stale both in s and in the newest state. The
+// blocks of an outage that is over are delivered.
+func (w *follower) checkFresh(ctx context.Context, s session.State, def *catalog.Relation) error {
+	if status, _ := s.Status(def.ID); status.Imports().Stale == "" || api.AllowsStale(ctx) {
+		return nil
+	}
+	now, err := w.Newest(ctx, 0)
+	if err != nil || w.feed.UpTo > 0 && w.feed.UpTo <= now.Height() {
+		return err
+	}
+	status, _ := now.Status(def.ID)
+	if rej := sysunits.StaleLink(def, status.Imports().Stale); rej != nil {
+		return &api.Error{SQLState: rej.SQLState, Message: rej.Message, Hint: rej.Hint}
+	}
+	return nil
+}
+
+// corrected reports whether a view has failed rows in s that it no longer has in the newest state.
+func (w *follower) corrected(ctx context.Context, s session.State, view uint32) bool {
+	unreadable := func(s session.State) bool {
+		status, _ := s.Status(view)
+		return status.State == catalog.Live && status.Rows == catalog.Unreadable
+	}
+	if !unreadable(s) {
+		return false
+	}
+	now, err := w.Newest(ctx, 0)
+	return err == nil && !unreadable(now)
+}
+
 // readStatus sets the warnings, or returns an error if a query could not read the relation in s.
 func (p *position) readStatus(s session.State, when string) error {
 	status, _ := s.Status(p.def.ID)
 	if err := checkLive(p.def, status, when); err != nil {
 		return err
 	}
-	failed := sysunits.Failures([]uint32{p.def.ID}, s.Catalog(), s.Status)
+	read := []uint32{p.def.ID}
+	failed := sysunits.Failures(read, s.Catalog(), sysunits.Concerning(read, s.Catalog(), s.Status))
 	if rej := sysunits.Incomplete(failed, status.Rows == catalog.Unreadable, s.Catalog()); rej != nil {
 		return session.ClientError(rej)
 	}
-	for _, n := range sysunits.FailedRows([]uint32{p.def.ID}, s.Catalog(), s.Status) {
+	for _, n := range sysunits.Warnings(failed, s.Catalog()) {
 		p.warnings = append(p.warnings, n.Message+". "+n.Hint)
 	}
 	return nil
@@ -178,7 +211,8 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 	}
 	p.setColumns(moved)
 	last := w.feed.UpTo > 0 && head.State()+w.feed.Every > w.feed.UpTo
-	if st, _ := s.Status(old.ID); st.State == catalog.Backfilling && !last {
+	st, _ := s.Status(old.ID)
+	if !last && (st.State == catalog.Backfilling || w.corrected(ctx, s, old.ID)) {
 		return nil, errFilling
 	}
 	if p.def.Log() {
@@ -186,7 +220,7 @@ func (w *follower) move(ctx context.Context, head *lightclient.Head) (*position,
 			return nil, relationChanged("42P01", old, "lost its stream "+when)
 		}
 	}
-	return p, p.readStatus(s, when)
+	return p, cmp.Or(p.readStatus(s, when), w.checkFresh(ctx, s, p.def))
 }
 
 func relationChanged(state string, def *catalog.Relation, what string) error {

@@ -66,3 +66,27 @@ func TestFailedRowsAreNotOmittedSilently(t *testing.T) {
 		}
 	}
 }
+
+func TestFeedPassesFailedRowsThatWereCorrected(t *testing.T) {
+	node, exec := startNode(t)
+	exec("CREATE TABLE t (n int PRIMARY KEY)")
+	exec("CREATE MATERIALIZED VIEW v AS SELECT 6 / n AS x FROM t")
+	feed := changefeed.Feed{Relation: "v", From: exec("INSERT INTO t VALUES (1)"), Every: 1}
+	exec("INSERT INTO t VALUES (0), (2)")
+	feed.UpTo = exec("UPDATE t SET n = 3 WHERE n = 0")
+
+	follower := followHeaders(t, node, node.URL())
+	_, err := follower.Newest(t.Context(), feed.UpTo, 0)
+	must(err)
+	got := ""
+	deliver := func(e *api.Changes, _ *changefeed.Proof) error {
+		for _, c := range e.Changes {
+			got += fmt.Sprintf("%s at %d; ", *c.Row[0], e.Height)
+		}
+		return nil
+	}
+	must(changefeed.Follow(t.Context(), follower, feed, deliver))
+	if want := fmt.Sprintf("2 at %d; 3 at %[1]d; ", feed.UpTo); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

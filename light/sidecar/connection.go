@@ -38,6 +38,7 @@ type connectArgs struct {
 	Trust   *trustRoot        `json:"trust"`
 	Home    string            `json:"home"`
 
+	AllowStale   bool   `json:"allow_stale"`
 	MaxMemoryMiB uint32 `json:"max_memory_mib"` // see verifyArgs
 }
 
@@ -60,6 +61,9 @@ func (a *connectArgs) dial(urls ...string) (*client.Client, error) {
 // connect configures the connection. It does not wait for any node.
 func (s *server) connect(_ context.Context, a connectArgs, _ []byte) (_ reply, err error) {
 	ctx := api.WithSearchPath(s.ctx, api.SearchPath{Role: a.PathOf})
+	if a.AllowStale {
+		ctx = api.AllowStale(ctx)
+	}
 	c := &connection{ctx: ctx, timeout: seconds(a.Timeout), role: a.Role}
 	for _, url := range a.URLs {
 		c.subject = cmp.Or(c.subject, authn.SubjectOf(strings.TrimSpace(a.Tokens[url])))
@@ -97,9 +101,10 @@ func (c *connection) close() {
 	}
 }
 
-// catchUp makes the next read see everything that the node has committed.
+// catchUp makes the next read see everything that the node has committed, unless the
+// connection accepts stale rows: a halted network never signs its last state.
 func (c *connection) catchUp(ctx context.Context) error {
-	if c.verifier == nil {
+	if c.verifier == nil || api.AllowsStale(c.ctx) {
 		return nil
 	}
 	return c.verifier.catchUp(ctx)

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"weir/client/api"
 	"weir/client/arrowipc"
 	"weir/client/verify/refusal"
 	"weir/internal/objstore"
@@ -74,6 +75,9 @@ func (s *scanner) open(ctx context.Context, a scanArgs, _ []byte) (_ reply, err 
 	if s.relation, err = s.at(ctx, a.Relation, a.Height); err != nil {
 		return reply{}, err
 	}
+	if err := s.relation.CheckFresh(ctx); err != nil && a.Height == 0 {
+		return reply{}, err
+	}
 	if a.Since > 0 {
 		if s.since, err = s.at(ctx, a.Relation, a.Since); err != nil {
 			return reply{}, err
@@ -89,7 +93,11 @@ func (s *scanner) open(ctx context.Context, a scanArgs, _ []byte) (_ reply, err 
 }
 
 func (s *scanner) at(ctx context.Context, name string, height int64) (*scan.Relation, error) {
-	head, err := s.conn.verifier.Newest(ctx, height, light.MaxLag)
+	lag := light.MaxLag
+	if api.AllowsStale(ctx) {
+		lag = anyAge
+	}
+	head, err := s.conn.verifier.Newest(ctx, height, lag)
 	if err == nil && height > 0 {
 		head, err = s.conn.verifier.At(ctx, height)
 	}

@@ -39,23 +39,17 @@ func (f *failures) check(a *app.App, p *subscribe.Chunk) error {
 		f.states = nil
 		return err
 	}
-	if rej := sysunits.Incomplete(list, f.states[f.view].unreadable, f.schemas); rej != nil {
+	if rej := sysunits.Incomplete(list, f.states[f.view].unreadable(), f.schemas); rej != nil {
 		if at, err := a.SnapshotAt(p.Height); err != nil || at.Readable(f.query) != nil {
 			return &pgwire.Error{
 				SQLState: rej.SQLState, Message: fmt.Sprintf("%s at height %d", rej.Message, p.Height),
-				Hint: rej.Hint + " Restart with a snapshot after the rows are corrected.",
+				Hint: rej.Hint + " Then resume after the last complete height.",
 			}
 		}
 		// The query excludes the groups of the rows that are not skipped.
 		list = slices.DeleteFunc(list, func(x catalog.Failure) bool { return !x.View.SkipsFailedRows() })
 	}
-	now := session.Notices(sysunits.Warnings(list, f.schemas))
-	if l := f.states[f.view]; l.def != nil && len(l.imports.Problems) > 0 {
-		now = append(now, &pgwire.Error{
-			Severity: "WARNING", SQLState: catalog.StateLinkProblem, Message: l.imports.Warning(l.def.Name),
-		})
-	}
-	p.Warnings = f.warner.Changed(now)
+	p.Warnings = f.warner.Changed(session.Notices(sysunits.Warnings(list, f.schemas)))
 	return nil
 }
 
@@ -69,7 +63,7 @@ func (f *failures) at(led *ledger.Ledger, height int64) (list []catalog.Failure,
 	list = catalog.Failures([]uint32{f.view}, func(id uint32) (*catalog.Relation, uint64) {
 		l, known := f.states[id]
 		if known || err != nil {
-			return l.def, l.errors
+			return l.def, l.failed.FailedRowsFor(l.def, f.states[f.view].unreadable())
 		}
 		if l, known = before[id]; !known {
 			var v *ledger.Version
@@ -77,15 +71,27 @@ func (f *failures) at(led *ledger.Ledger, height int64) (list []catalog.Failure,
 				l, err = relationStateAt(v, id)
 			}
 		}
-		for h := from + 1; known && err == nil && h <= height && l.canWarn(); h++ {
+		for h := from + 1; known && err == nil && h <= height && l.isView(); h++ {
 			l, err = l.next(led, id, h)
 		}
 		f.states[id] = l
-		return l.def, l.errors
+		return l.def, l.failed.FailedRowsFor(l.def, f.states[f.view].unreadable())
 	})
 	return list, err
 }
 
-func (l *relationState) canWarn() bool {
-	return l.def != nil && (l.def.Kind == catalog.View || l.def.Linked())
+func (l *relationState) isView() bool { return l.def != nil && l.def.Kind == catalog.View }
+
+// lacksRows reports whether failed rows keep a query of a view from being answered at a height.
+func (s *Source) lacksRows(query plan.Node, view relationState, height int64) bool {
+	if !view.unreadable() {
+		return false
+	}
+	at, err := s.app.SnapshotAt(height)
+	return err != nil || at.Readable(query) != nil
+}
+
+// checkCorrected returns an error unless a query can be answered in the newest state.
+func (s *Source) checkCorrected(query plan.Node) error {
+	return session.ClientError(s.app.Snapshot().Readable(query))
 }

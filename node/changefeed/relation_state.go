@@ -17,10 +17,7 @@ type relationState struct {
 	raw    []byte            // the encoded definition
 	state  catalog.State
 	reason string
-	errors uint64 // number of rows that a view has omitted because of errors
-
-	imports    catalog.Imports
-	unreadable bool // see catalog.Unreadable
+	failed catalog.Status // only ErrorCount and Rows
 }
 
 var catalogUnit = units.System(units.KindCatalog)
@@ -70,10 +67,14 @@ func (l *relationState) set(key, leaf []byte) error {
 		if err != nil {
 			return fmt.Errorf("status of a relation: %w", err)
 		}
-		l.state, l.reason, l.errors = st.State, st.Reason, st.ErrorCount
-		l.imports, l.unreadable = st.Imports(), st.Rows == catalog.Unreadable
+		l.state, l.reason = st.State, st.Reason
+		l.failed = catalog.Status{ErrorCount: st.ErrorCount, Rows: st.Rows}
 	}
 	return nil
+}
+
+func (l relationState) unreadable() bool {
+	return l.state == catalog.Live && l.failed.Rows == catalog.Unreadable
 }
 
 // checkReadable returns an error if the relation cannot be read at height. The error relation of a

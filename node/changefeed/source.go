@@ -98,7 +98,7 @@ func (s *Source) Open(
 		return nil, &pgwire.Error{SQLState: "42P01", Message: "the relation does not exist"}
 	}
 	f := &changefeed{source: s, query: query, upTo: r.UpTo, reported: r.After, fresh: true}
-	if def.Kind == catalog.View || def.Linked() {
+	if def.Kind == catalog.View {
 		f.failed = &failures{view: def.ID, query: r.Query, schemas: r.Catalog}
 	}
 	if def.Log() {

@@ -29,6 +29,7 @@ type position struct {
 type treeRows struct {
 	at         position
 	source     *Source
+	request    subscribe.Request
 	scan       bool      // the initial snapshot, the rows as of at.height, is being returned
 	key        []byte    // key at which the next chunk begins
 	done       uint64    // copies of that key's rows already returned
@@ -57,7 +58,7 @@ func (s *Source) openTree(def *catalog.Relation, r subscribe.Request) (changeRea
 		return nil, prunedError(r.After)
 	}
 	return &treeRows{
-		source: s, scan: r.Snapshot, at: position{
+		source: s, request: r, scan: r.Snapshot, at: position{
 			height: r.After, within: r.Snapshot, relation: def.ID, unit: units.RowsOf(l.def), state: l,
 			columns: columns,
 		},
@@ -76,6 +77,12 @@ func (s *Source) start(id uint32, r subscribe.Request) (*ledger.Version, relatio
 		l, err := relationStateAt(v, id)
 		if err != nil {
 			return nil, l, err
+		}
+		if !r.Snapshot && s.lacksRows(r.Query, l, height) {
+			if err := s.checkCorrected(r.Query); err != nil {
+				return nil, l, err
+			}
+			continue
 		}
 		if err = l.checkReadable(height); err == nil {
 			return v, l, nil
@@ -113,7 +120,8 @@ func (t *treeRows) next(ctx context.Context, tip int64) (*rawChunk, error) {
 }
 
 // readBlock advances t.after by one block. While a view hands over to a new query or is rebuilt, it
-// cannot be read. The step then extends to the block in which the view is live again.
+// cannot be read. The step then extends to the block in which the view is live again. It does the
+// same over failed rows that have been corrected since.
 func (t *treeRows) readBlock() (err error) {
 	next := *cmp.Or(t.after, &t.at)
 	next.height, next.within, next.ahead = next.height+1, false, 0
@@ -130,7 +138,7 @@ func (t *treeRows) readBlock() (err error) {
 			return err
 		}
 	}
-	if next.state.refilling() {
+	if next.state.refilling() || t.passesFailedRows(&next) {
 		t.at.ahead = next.height
 	} else if err := next.state.checkReadable(next.height); err != nil {
 		return err
@@ -138,6 +146,12 @@ func (t *treeRows) readBlock() (err error) {
 	next.unit = units.RowsOf(def)
 	t.after = &next
 	return nil
+}
+
+func (t *treeRows) passesFailedRows(at *position) bool {
+	s, r := t.source, &t.request
+	return at.height != r.UpTo && s.lacksRows(r.Query, at.state, at.height) &&
+		s.checkCorrected(r.Query) == nil
 }
 
 // checkDecodable ends the changefeed of a table at a block that retypes any column, also one that

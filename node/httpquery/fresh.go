@@ -3,6 +3,7 @@ package httpquery
 import (
 	"context"
 
+	"weir/client/api"
 	"weir/node/httpapi"
 	"weir/node/session"
 )
@@ -21,6 +22,8 @@ func CheckFresh(ctx context.Context, n *session.Sessions, want httpapi.Freshness
 			return nil, Error(err)
 		}
 	}
-	ctx = session.WithLag(ctx, lag)
+	if ctx = session.WithLag(ctx, lag); lag == 0 {
+		ctx = api.AllowStale(ctx) // a light node passes it on
+	}
 	return ctx, Error(n.CheckFresh(ctx, lag, want.Linearizable))
 }

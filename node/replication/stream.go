@@ -63,7 +63,7 @@ func (s *connection) follow(
 		return err
 	}
 	defer s.Store.release(one)
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(s.host.WithLag(ctx))
 	defer cancel()
 	f := &stream{
 		connection: s, slot: one, publications: of, known: map[uint32]*relationInfo{},
@@ -165,7 +165,7 @@ func (s *stream) run(ctx context.Context, reader Reader) error {
 				return err
 			}
 		case <-ticks.C:
-			if err := s.tick(); err != nil {
+			if err := cmp.Or(s.checkFresh(ctx, s.last), s.tick()); err != nil {
 				return err
 			}
 		case <-stopping:
@@ -264,7 +264,10 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 		}
 	}
 	from, to := s.state.Height(), newest
-	last := min(newest.Height(), from+blocksPerRound)
+	last, err := s.endOfRun(ctx, was, newest.Height())
+	if err != nil {
+		return err
+	}
 	if history, ok := newest.(subscribe.PrivilegeHistory); ok {
 		// A privilege may have been revoked and granted again in between.
 		changed, err := history.NextPrivilegeChange(from, last-1)
@@ -286,7 +289,7 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 		// A block that changes a definition or rebuilds a relation is sent on its own. Halve the range
 		// until that holds.
 		if to.Height() == from+1 || slices.EqualFunc(was, now, publishedRelation.same) {
-			if err := s.checkCopies(all, now, newest); err != nil {
+			if err := cmp.Or(s.checkFresh(ctx, now), s.checkCopies(all, now, newest)); err != nil {
 				return err
 			}
 			return s.blocks(ctx, was, now, to)
@@ -295,6 +298,38 @@ func (s *stream) advance(ctx context.Context, newest session.State) error {
 			return err
 		}
 	}
+}
+
+// endOfRun returns the last block of the next run. It avoids one in which a view has failed rows,
+// because a changefeed can pass such blocks but cannot end in them.
+func (s *stream) endOfRun(ctx context.Context, published []publishedRelation, newest int64) (
+	int64, error,
+) {
+	for last := s.state.Height() + blocksPerRound; last < newest; last += blocksPerRound {
+		at, err := s.host.Node.At(ctx, last)
+		if err != nil || !slices.ContainsFunc(published, func(m publishedRelation) bool {
+			return m.live && hasFailedRows(at, m.ID)
+		}) {
+			return last, err
+		}
+	}
+	return newest, nil
+}
+
+func hasFailedRows(at session.State, view uint32) bool {
+	status, _ := at.Status(view)
+	return status.State == catalog.Live && status.Rows == catalog.Unreadable
+}
+
+// checkFresh returns an error while the node, or the link of a published relation, is stale.
+func (s *stream) checkFresh(ctx context.Context, published []publishedRelation) error {
+	var ids []uint32
+	for _, m := range published {
+		if m.live {
+			ids = append(ids, m.ID)
+		}
+	}
+	return s.host.CheckFeed(ctx, ids)
 }
 
 // blocks sends the changes of the published relations in the blocks up to the state to.
@@ -380,7 +415,8 @@ func (s *stream) unchanged(r *catalog.Relation, height int64) bool {
 	source, ok := s.Changes.(interface {
 		Still(def *catalog.Relation, height int64) bool
 	})
-	return ok && height == s.state.Height()+1 && source.Still(r, height)
+	return ok && height == s.state.Height()+1 && !hasFailedRows(s.state, r.ID) &&
+		source.Still(r, height)
 }
 
 // infoOf returns the current description of a relation. It returns the same pointer until the

@@ -53,12 +53,39 @@ func (n *Sessions) excessLag(ctx context.Context, limit time.Duration) time.Dura
 	if n.Freshness == nil {
 		return 0
 	}
-	// Asking also wakes a sleeping network, so it is done without a limit too.
+	if n.Wake != nil {
+		n.Wake(ctx)
+	}
 	if lag := n.Freshness.Lag(ctx, cmp.Or(limit, MaxTimeout)); limit > 0 && lag > limit {
 		return lag
 	}
 	return 0
 }
+
+// CheckFeed fails with SQLSTATE 57P03 if a changefeed of some relations must end, because the node
+// or a link is stale. It is safe for concurrent use, and takes the accepted lag from ctx.
+func (n *Sessions) CheckFeed(ctx context.Context, relations []uint32) error {
+	// By default, a changefeed outlasts the delays for which a read would wait.
+	limit := cmp.Or(Lag(ctx), n.DefaultMaxLag+SyncWait)
+	if limit == anyLag {
+		return nil
+	}
+	ctx = context.WithoutCancel(ctx) // an interrupted probe would look like lag
+	// An idle subscriber wakes a sleeping network only to confirm a suspicion.
+	if n.Freshness != nil && n.Freshness.Lag(ctx, limit) > limit {
+		if lag := n.excessLag(ctx, limit); lag > 0 {
+			return lagError(lag, cmp.Or(Lag(ctx), n.DefaultMaxLag))
+		}
+	}
+	now, err := n.Node.Newest(ctx, 0)
+	if err != nil {
+		return err
+	}
+	return ClientError(refuseStaleLinks(now, relations))
+}
+
+// WithLag implements Host.
+func (s *session) WithLag(ctx context.Context) context.Context { return s.vars.WithLag(ctx) }
 
 func lagError(lag, limit time.Duration) error {
 	message := fmt.Sprintf("this node may be up to %s behind the network", lag.Round(time.Millisecond))
@@ -68,8 +95,8 @@ func lagError(lag, limit time.Duration) error {
 	return &pgwire.Error{
 		SQLState: sysunits.StateStale, Message: message,
 		Detail: fmt.Sprintf("%s is %s.", MaxLag, formatDuration(limit)),
-		Hint: "Ask another node, or accept stale rows with SET weir.max_lag = 0, or with max_lag=0 " +
-			"over HTTP.",
+		Hint: "Ask another node, or accept stale rows: with SET weir.max_lag = 0, max_lag=0 over " +
+			"HTTP, or --allow-stale.",
 	}
 }
 
@@ -151,7 +178,7 @@ func (s *session) bindFresh(ctx context.Context, raw *plancache.Raw, bind func()
 	if err != nil {
 		return nil, err
 	}
-	return b, refuseStaleLinks(b)
+	return b, refuseStaleLinks(b.state, inputsOf(b.stmt))
 }
 
 // readsHere reports whether this node, not the validators, gives a statement rows other than those
@@ -194,21 +221,21 @@ type LegacyLinks interface {
 	LegacyStaleLink(relation uint32) (reason string, err error)
 }
 
-// refuseStaleLinks returns an error if a statement reads a relation that depends on a stale link.
-func refuseStaleLinks(b *bound) (err error) {
-	for _, id := range inputsOf(b.stmt) {
-		status, _ := b.state.Status(id)
+// refuseStaleLinks returns an error if one of some relations depends on a stale link.
+func refuseStaleLinks(state State, relations []uint32) (err error) {
+	for _, id := range relations {
+		status, _ := state.Status(id)
 		if status.Links == "" {
 			continue
 		}
 		reason := status.Imports().Stale
-		old, ok := b.state.(LegacyLinks)
-		if ok && b.state.TxLimits().Rules.Has(legacy.StaleLinksAreRead) {
+		old, ok := state.(LegacyLinks)
+		if ok && state.TxLimits().Rules.Has(legacy.StaleLinksAreRead) {
 			if reason, err = old.LegacyStaleLink(id); err != nil {
 				return err
 			}
 		}
-		if rej := sysunits.StaleLink(b.state.Catalog().ByID(id), reason); rej != nil {
+		if rej := sysunits.StaleLink(state.Catalog().ByID(id), reason); rej != nil {
 			return rej
 		}
 	}

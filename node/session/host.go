@@ -19,6 +19,10 @@ type Host interface {
 	Bound(ctx context.Context, p pgwire.Prepared, args []value.Datum) (*Query, error)
 	// Run calls do as a statement of the session, under statement_timeout.
 	Run(ctx context.Context, text string, do func(context.Context) error) error
+	// WithLag adds the session's weir.max_lag to a context.
+	WithLag(ctx context.Context) context.Context
+	// CheckFeed is Sessions.CheckFeed.
+	CheckFeed(ctx context.Context, relations []uint32) error
 	// ReadAsOf makes the open transaction read the state at a height.
 	ReadAsOf(ctx context.Context, height int64) error
 	// LockTable makes validators check all that the open transaction reads from now on.

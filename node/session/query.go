@@ -33,6 +33,28 @@ func (q *Query) MayRead(p plan.Node) error { return q.State.MayRead(q.role, p) }
 // connection. The caller's role comes from ctx, and a missing privilege results in SQLSTATE 42501.
 // params are the values of $1, $2, ... in text format, where nil is NULL.
 func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string) (*Query, error) {
+	return n.bindQuery(ctx, nil, text, params)
+}
+
+// BindProof is BindQuery for a proof. A node that lags may never get the header that signs its
+// newest state, so a caller who accepts stale rows gets the state before.
+func (n *Sessions) BindProof(ctx context.Context, text string) (_ *Query, err error) {
+	var signed State
+	if Lag(ctx) == anyLag && n.excessLag(ctx, n.DefaultMaxLag) > 0 {
+		if signed, err = n.Node.Newest(ctx, 0); err == nil {
+			signed, err = n.Node.At(ctx, signed.Height()-1)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return n.bindQuery(ctx, signed, text, nil)
+}
+
+// bindQuery is BindQuery for the state at, or the newest if that is nil.
+func (n *Sessions) bindQuery(ctx context.Context, at State, text string, params []*string) (
+	*Query, error,
+) {
 	raws, err := plancache.ParseWithin(text, &n.Queries.Pool)
 	if err != nil {
 		return nil, err
@@ -42,6 +64,7 @@ func (n *Sessions) BindQuery(ctx context.Context, text string, params ...*string
 	}
 	s := &session{Sessions: n, role: authn.CallerOf(ctx).Role, askedPath: api.SearchPathOf(ctx)}
 	s.setSubject(cmp.Or(authn.CallerOf(ctx).Subject, n.Subject))
+	s.asOf = at
 	b, err := s.bindFresh(ctx, &raws[0], func() (*bound, error) {
 		return s.bind(ctx, &raws[0], sql.Options{})
 	})

@@ -47,6 +47,8 @@ type Sessions struct {
 	Advisory         *AdvisoryLocks // nil if advisory locks are not supported
 	Channels         *Channels      // nil if LISTEN is not supported
 	RunWritesLocally bool           // the Sender cannot report results; see needsLocalRun
+	// Wake, if set, wakes a sleeping network before a statement.
+	Wake func(context.Context)
 	// DefaultMaxLag bounds the lag of reads unless weir.max_lag is set.
 	DefaultMaxLag time.Duration
 	// Subject is that of all sessions of a light node that has a customer's token.

@@ -40,7 +40,7 @@ type connection struct {
 
 // run executes one of this package's statements, and cancels it if the node shuts down.
 func (s *connection) run(ctx context.Context, text string, do func(context.Context) error) error {
-	ctx, cancel := context.WithCancelCause(ctx)
+	ctx, cancel := context.WithCancelCause(s.host.WithLag(ctx))
 	defer cancel(nil)
 	if s.host.Stopping != nil {
 		defer context.AfterFunc(s.host.Stopping, func() { cancel(ErrStopping) })()

@@ -104,6 +104,7 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 		w.WriteHeader(http.StatusNoContent) // this status stops a browser from reconnecting
 		return nil
 	}
+	r = r.WithContext(a.withLag(r.Context()))
 	q, named, err := d.bind(r.Context(), a)
 	if err == nil {
 		err = checkFollowable(q)
@@ -121,7 +122,8 @@ func (d Endpoint) serve(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	source := Guarded{
-		Source: d.Source, Node: d.Sessions.Node, MayRead: func(now session.State, p plan.Node) error {
+		Source: d.Source, Node: d.Sessions.Node, CheckFeed: d.Sessions.CheckFeed,
+		MayRead: func(now session.State, p plan.Node) error {
 			return authn.MayRead(r.Context(), now, p)
 		},
 	}
@@ -199,7 +201,7 @@ func sendChunks(
 // httpParams holds the parameters of a request.
 type httpParams struct {
 	relation, query string
-	maxLag          string
+	maxLag          *time.Duration // nil if absent
 	params          api.Params
 	selected        []string // names of columns; empty for all
 	after, upTo     int64    // -1 if absent
@@ -213,7 +215,13 @@ type httpParams struct {
 func parseHTTPParams(r *http.Request) (a httpParams, err error) {
 	q := r.URL.Query()
 	a = httpParams{relation: q.Get("relation"), query: q.Get("query"), after: -1, upTo: -1}
-	a.maxLag = q.Get(api.ParamMaxLag)
+	if text := q.Get(api.ParamMaxLag); text != "" {
+		lag, err := session.ParseTime(session.MaxLag, text)
+		if err != nil {
+			return a, apiError(err)
+		}
+		a.maxLag = &lag
+	}
 	if (a.relation == "") == (a.query == "") {
 		return a, badRequest("specify exactly one of relation= and query=")
 	}
@@ -252,6 +260,13 @@ func parseHTTPParams(r *http.Request) (a httpParams, err error) {
 		return a, badRequest("upto must not be below after")
 	}
 	return a, nil
+}
+
+func (a httpParams) withLag(ctx context.Context) context.Context {
+	if a.maxLag == nil {
+		return ctx
+	}
+	return session.WithLag(ctx, *a.maxLag)
 }
 
 func badRequest(message string) error {
@@ -320,15 +335,10 @@ func (d Endpoint) bind(ctx context.Context, a httpParams) (
 
 // checkFresh returns an error if a snapshot of the newest state would be stale.
 func (d Endpoint) checkFresh(ctx context.Context, query string, a httpParams) error {
-	if a.maxLag != "" {
-		lag, err := session.ParseTime(session.MaxLag, a.maxLag)
-		if err == nil {
-			err = d.Sessions.CheckFresh(ctx, lag, false)
-		}
-		if err != nil {
+	if a.maxLag != nil {
+		if err := d.Sessions.CheckFresh(ctx, *a.maxLag, false); err != nil {
 			return err
 		}
-		ctx = session.WithLag(ctx, lag)
 	}
 	_, err := d.Sessions.BindQuery(ctx, query, a.params...)
 	return err

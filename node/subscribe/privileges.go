@@ -23,6 +23,8 @@ type Guarded struct {
 	Node session.Node
 	// MayRead returns an error if the subscriber may not read p under the privileges of now.
 	MayRead func(now session.State, p plan.Node) error
+	// CheckFeed is session.Sessions.CheckFeed. A changefeed also ends when that fails.
+	CheckFeed func(ctx context.Context, relations []uint32) error
 }
 
 // PrivilegeHistory is implemented by the state of a full node.
@@ -49,6 +51,10 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 	if err := g.mayFollow(now, r.Query); err != nil {
 		return nil, err
 	}
+	checked := &fresh{source: g, relations: plan.Inputs(r.Query), upTo: r.UpTo}
+	if err := checked.check(ctx); err != nil {
+		return nil, err
+	}
 	f, err := g.Source.Open(ctx, r)
 	if err != nil {
 		return nil, err
@@ -64,11 +70,12 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 			return nil, err
 		}
 	}
-	return &guarded{
+	checked.Changefeed = &guarded{
 		Changefeed: f, source: g, query: r.Query, keyed: r.Keyed, bound: r.Catalog, checked: r.Catalog,
 		functions: r.Functions, resumable: r.Resumable, allColumns: r.AllColumns, upTo: r.UpTo,
 		passed: r.After,
-	}, nil
+	}
+	return checked, nil
 }
 
 // checkFollowable refuses a query whose result for a row can change although the row has not:

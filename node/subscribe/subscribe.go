@@ -162,7 +162,7 @@ func (p *prepared) open(ctx context.Context, args []value.Datum) (
 	if r, err = request(q, p.st); err != nil {
 		return nil, r, source, err
 	}
-	source = Guarded{p.s.source, p.s.host.Node, q.MayStillRead}
+	source = Guarded{p.s.source, p.s.host.Node, q.MayStillRead, p.s.host.CheckFeed}
 	feed, err := source.openAt(ctx, q.State, r)
 	if err != nil {
 		return nil, r, source, err

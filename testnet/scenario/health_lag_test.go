@@ -13,7 +13,10 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/client"
 	"weir/client/api"
+	"weir/client/verdict"
+	"weir/client/verify"
 	"weir/testnet"
 )
 
@@ -107,7 +110,7 @@ func startFour(t *testing.T, firstPort int) *testnet.Network {
 // Regression test: a node that had restarted or was partitioned answered from stale state.
 func TestLaggingNodeDoesNotAnswerSilently(t *testing.T) {
 	if testing.Short() {
-		t.Skip("runs four validators for 35 s")
+		t.Skip("runs four validators for a minute")
 	}
 	t.Parallel() // the test mostly waits
 	n := startFour(t, testPorts+200)
@@ -140,11 +143,35 @@ func TestLaggingNodeDoesNotAnswerSilently(t *testing.T) {
 	testCutOff(t, n, cut)
 }
 
+// testStaleClient reads and proves the 40 rows at a node that is cut off.
+func testStaleClient(t *testing.T, node string) {
+	c, err := client.New(node)
+	must(t, err)
+	defer c.Close()
+	if _, err := c.ProveRanges(t.Context(), count); !strings.Contains(fmt.Sprint(err), "behind") {
+		t.Errorf("by default: %v", err)
+	}
+	ctx := api.AllowStale(t.Context())
+	res, err := c.Query(ctx, count)
+	must(t, err)
+	file, err := c.ProveRanges(ctx, count)
+	must(t, err)
+	v, err := verdict.Inspect(file, verify.Options{})
+	must(t, err)
+	if *res.Rows[0][0] != "40" || v.Answer.Height != res.Height-1 {
+		t.Errorf("%s rows at height %d, proven at %d", *res.Rows[0][0], res.Height, v.Answer.Height)
+	}
+}
+
 // testCutOff removes all peers of the last node, whose table has 40 rows.
 func testCutOff(t *testing.T, n *testnet.Network, cut *session) {
+	feed := connect(t, n, 3, "")
+	feed.want(t, "DECLARE c CURSOR WITH HOLD FOR SUBSCRIBE t WITH (SNAPSHOT = false)", "")
 	for i := range 3 {
 		must(t, n.Pause(i))
 	}
+	feed.want(t, "FETCH 1 FROM c", "57P03") // it waits for a change until the node lags
+	testStaleClient(t, n.Nodes[3].HTTP())
 	cut.want(t, "SET weir.linearizable = on; SET statement_timeout = '300ms'", "")
 	cut.want(t, count, "57014")
 	cut.want(t, "RESET statement_timeout", "")

@@ -126,6 +126,11 @@ func (x *Export) runExport(ctx context.Context) error {
 	if cli.IsQuery(x.Source) {
 		feed.Relation, feed.Query = "", x.Source
 	}
+	if x.AsOf == 0 && !x.Follow { // it is going to name a height, which is never stale
+		if err := changes.CheckFresh(ctx, c, feed); err != nil {
+			return err
+		}
+	}
 	st, err := c.Status(ctx) // fail fast on a wrong address; later errors are retried
 	if err != nil {
 		return err

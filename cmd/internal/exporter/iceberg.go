@@ -114,7 +114,7 @@ func (x *Export) exportIceberg(ctx context.Context) (err error) {
 func isTransientExport(err error) bool {
 	if e, ok := errors.AsType[*api.Error](err); ok {
 		return e.Status >= http.StatusInternalServerError || e.Status == http.StatusTooManyRequests ||
-			e.SQLState == "55000" || e.SQLState == "22023"
+			e.SQLState == "55000" || e.SQLState == "22023" || e.SQLState == api.StateStale
 	}
 	_, network := errors.AsType[*net.OpError](err)
 	return network || errors.Is(err, objstore.ErrUnavailable) || errors.Is(err, io.EOF) ||

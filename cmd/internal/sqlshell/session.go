@@ -229,6 +229,9 @@ func (r *Runner) sessionConfig(ctx context.Context, node string) (*pgconn.Config
 	if err != nil {
 		return nil, fmt.Errorf("invalid session address: %w", err)
 	}
+	if api.AllowsStale(ctx) {
+		c.RuntimeParams["weir.max_lag"] = "0"
+	}
 	if password := r.operatorPassword(node); password != "" {
 		c.Password, c.RuntimeParams[pgwire.OperatorParam] = password, "on"
 		c.RequireAuth = "none,scram-sha-256" // never send it in the clear

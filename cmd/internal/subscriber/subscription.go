@@ -82,13 +82,16 @@ func (f *Subscription) Run(ctx context.Context, changed func(flag string) bool) 
 	if f.Prove {
 		return f.finish(ctx, f.followWithProofs(ctx, position, out), out)
 	}
-	feed.From = position
+	feed.From, feed.Stale = position, func(err error) { f.Shell.Logf("%v; waiting", err) }
 	c, err := f.Connect(f.Nodes...)
 	if err != nil {
 		return cli.Usage(err)
 	}
 	defer c.Close()
 	if f.Once {
+		if err := changes.CheckFresh(ctx, c, feed); err != nil {
+			return err
+		}
 		st, err := c.Status(ctx)
 		if err != nil {
 			return err
