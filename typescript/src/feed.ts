@@ -84,7 +84,8 @@ export async function* follow(
     } catch (error) {
       // A connection that has outlived the timeout was working, even if nothing changed.
       if (performance.now() - began > 2 * transport.timeout) backoff.reset();
-      if (!isTransient(error) || !(await backoff.wait(options.signal))) throw error;
+      const stale = error instanceof WeirError && error.sqlstate === "57P03";
+      if (!(stale || isTransient(error)) || !(await backoff.wait(options.signal))) throw error;
     }
   }
 }

@@ -23,6 +23,8 @@ export interface Verdict {
   objects?: ProvenObject[];
   rules?: { hash: string; objects: Rule[] | null; sole?: string[]; summary: string[] };
   ambiguities?: string[];
+  as_of?: boolean;
+  stale?: string;
   warnings?: string[];
   complete_from?: string[];
   consistency?: string[];

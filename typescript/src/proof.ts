@@ -37,6 +37,8 @@ export interface Proven<R = Row> extends Result<R> {
   time: Date;
   /** The prover's choices that may have changed the answer. They are among the warnings too. */
   ambiguities: string[];
+  /** Says which link was too far behind its source, unless the query names its height. */
+  stale?: string;
   /** The newest header in the proof, or the one that signs an attested answer, as HEIGHT:HASH. */
   header: string;
   /** The assumptions, as `weir verify` prints them. */
@@ -125,6 +127,7 @@ export async function verifyFile(
     objects: verdict.objects ?? [],
     time: new Date(verdict.state_header.time),
     ambiguities: verdict.ambiguities ?? [],
+    ...(verdict.stale && !verdict.as_of && { stale: verdict.stale }),
     header: `${verdict.header.height}:${verdict.header.hash}`,
     reliedOn: verdict.relied_on,
     models: verdict.models ?? [],

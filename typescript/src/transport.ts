@@ -19,6 +19,8 @@ export interface TransportOptions {
   retryFor?: number;
   /** The size of one response, or of one block of a changefeed. The default is 256 MiB. */
   maxResponseBytes?: number;
+  /** Accepts the rows of a node that lags or has halted, and of links that are behind. */
+  allowStale?: boolean;
   /** Replaces the global `fetch`, for example to present a client certificate. */
   fetch?: typeof fetch;
 }
@@ -54,6 +56,7 @@ export class Transport {
   readonly timeout: number;
   readonly retryFor: number;
   readonly maxResponseBytes: number;
+  readonly allowStale: boolean;
   /** The URL parameters that tell the node how to resolve unqualified names. */
   naming: { search_path?: string; search_path_of?: string } = {};
   readonly #base: URL;
@@ -75,6 +78,7 @@ export class Transport {
       throw classify("28000", "the token is empty or contains invalid characters");
     }
     this.#fetch = options.fetch ?? ((...args) => fetch(...args));
+    this.allowStale = options.allowStale ?? false;
     this.timeout = integerOption("timeout", options.timeout ?? 45_000, 1, maxTimeout);
     this.retryFor = integerOption("retryFor", options.retryFor ?? 120_000, 0);
     this.maxResponseBytes = integerOption(
@@ -213,7 +217,8 @@ export class Transport {
 
   #start(path: string, { params, body, accept }: Request, signal: AbortSignal): Promise<Response> {
     const url = new URL(path.replace(/^\//, ""), this.#base);
-    for (const [name, value] of Object.entries({ ...this.naming, ...params })) {
+    const lag = { max_lag: this.allowStale ? 0 : undefined };
+    for (const [name, value] of Object.entries({ ...this.naming, ...lag, ...params })) {
       if (value !== undefined) url.searchParams.set(name, String(value));
     }
     const headers: Record<string, string> = {};

@@ -51,7 +51,7 @@ export interface KeyRange extends KeyConditions {
 }
 
 interface ProofRequest {
-  form: "self-contained" | "auto";
+  form: "self-contained" | "with-failed-rows" | "auto";
   reader?: Identity | undefined;
   demand: Lists;
   signal?: AbortSignal | undefined;
@@ -126,7 +126,9 @@ export class Trusted {
   ): Promise<Trusted> {
     const trusted = new Trusted(transport, options);
     // Names must not resolve as before a statement that has returned.
-    trusted.#domain = await trusted.catchUp(status);
+    // A halted network, however, never signs its last state.
+    const height = transport.allowStale ? 0 : status.height;
+    trusted.#domain = await trusted.catchUp({ ...status, height });
     if (role !== undefined && !options.searchPath) {
       const { searchPath } = await trusted.#read((verifier) => verifier.searchPathOf(role));
       trusted.#verifier.searchPath = searchPath;
@@ -147,6 +149,7 @@ export class Trusted {
       trust: root,
       searchPath: options.searchPath,
       maxAgeMs: options.maxAge,
+      allowStale: transport.allowStale,
       trustPeriodMs: options.trustPeriod,
       witnesses: options.witnesses,
     });
@@ -202,8 +205,14 @@ export class Trusted {
 
   /** Returns a verified answer, in which now() is the time of the newest verified block. */
   async query(sql: string, demand: Lists, signal?: AbortSignal): Promise<Result> {
-    const request = { form: "self-contained", demand, signal } as const;
-    return (await this.#prove((now) => inlineClock(sql, now), request)).answer;
+    const prove = (form: ProofRequest["form"]) =>
+      this.#prove((now) => inlineClock(sql, now), { form, demand, signal });
+    // The file goes to nobody else. Only nodes that refuse failed rows know the second form.
+    const proven = await prove("self-contained").catch((error: unknown) => {
+      if (!(error instanceof WeirError) || error.sqlstate !== "22000") throw error;
+      return prove("with-failed-rows");
+    });
+    return proven.answer;
   }
 
   async prove(sql: string, request: ProofRequest): Promise<Uint8Array> {
@@ -219,12 +228,14 @@ export class Trusted {
     const sql = sqlAt(current.time);
     const request = { params: { form }, body: { sql }, signal };
     const file = await this.#transport.read("/v1/prove", request);
-    if (form === "self-contained" && isAttested(file))
+    if (form !== "auto" && isAttested(file))
       throw new VerificationError("proof", "the node has sent an attested answer instead");
     const genesis = await this.#genesisFile(signal);
     const proven = await verifyFile(file, genesis, this.#goOptions, { ...this.demand, ...demand });
     const { columns, rows, height, warnings, rules } = proven;
     checkQuestion(proven, sql, this.searchPath, reader ?? this.#transport.customer);
+    if (proven.stale && !this.#transport.allowStale)
+      throw new VerificationError("stale", `the answer is stale: ${proven.stale}`);
     if (height < current.height) {
       throw new VerificationError(
         "stale",

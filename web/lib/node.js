@@ -18,6 +18,21 @@ const TOKEN = "weir token";
 let token = "";
 try { token = sessionStorage.getItem(TOKEN) ?? ""; } catch { /* without storage, ask on every load */ }
 
+const STALE = "weir stale";
+
+let stale = false;
+try { stale = sessionStorage.getItem(STALE) !== null; } catch { /* without storage, ask on every load */ }
+
+/** Whether this tab accepts the rows of a node that lags or has halted, and of links that are behind. */
+export const allowsStale = () => stale;
+
+/** Changes that for this tab. */
+export function allowStale(on) {
+  stale = on;
+  try { if (on) sessionStorage.setItem(STALE, "1"); else sessionStorage.removeItem(STALE); } catch { /* as above */ }
+  hooks.stale();
+}
+
 /** Whether an error is an authentication or authorisation failure, which another token may fix. */
 export const locked = (error) => error?.status === 401 || error?.status === 403 || error?.sqlstate === "28000";
 
@@ -30,8 +45,9 @@ export function enter(text) {
   try { sessionStorage.setItem(TOKEN, token); } catch { /* ask again on the next load */ }
 }
 
-/** Callbacks: `renew` may replace the token before a request, and `refused` learns that it is no longer valid. */
-export const hooks = { renew() {}, refused() {} };
+/** Callbacks: `renew` may replace the token before a request, `refused` learns that it is no longer valid, and
+ * `stale` that allowStale was called. */
+export const hooks = { renew() {}, refused() {}, stale() {} };
 
 async function call(path, { headers, anonymous, ...options } = {}) {
   if (token && !anonymous) await hooks.renew();
@@ -52,7 +68,8 @@ async function call(path, { headers, anonymous, ...options } = {}) {
 
 const get = async (path) => (await call(path, { signal: AbortSignal.timeout(TIMEOUT) })).json();
 const post = (path, sql, signal) =>
-  call(path, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ sql }), signal });
+  call(stale ? `${path}${path.includes("?") ? "&" : "?"}max_lag=0` : path,
+    { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ sql }), signal });
 
 /** Describes the node's OpenID provider. The result is empty if there is none. */
 export const provider = () => call("/v1/signin", { anonymous: true })

@@ -60,7 +60,7 @@ async function proven(sql, root, signal) {
   if (root.hash && proof.header.genesis !== root.hash) {
     throw new Unproven({ kind: "chain", message: "Its genesis file does not have the hash in this page’s address." });
   }
-  const refusal = mismatch(proof, { sql, path }); // the wall compares the height itself
+  const refusal = mismatch(proof, { sql, path, stale: node.allowsStale() }); // the wall compares the height itself
   if (refusal) throw new Unproven(refusal);
   return proof;
 }

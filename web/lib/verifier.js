@@ -50,15 +50,16 @@ export async function verify(file, genesis, expected) {
  * Returns a refusal unless a verdict answers the question that was asked, without ambiguity. A verdict with
  * `own_rows` covers only some rows, so the caller must show its query, and of an attested one its scope.
  * @param {object} verdict
- * @param {{sql: string, path: string[], minHeight?: number, lineage?: boolean, form?: string}} question
+ * @param {{sql: string, path: string[], minHeight?: number, lineage?: boolean, form?: string, stale?: boolean}} question
  * @returns {{kind: string, message: string} | undefined}
  */
-export function mismatch(verdict, { sql, path, minHeight = 0, lineage = false, form = "self-contained" }) {
+export function mismatch(verdict, { sql, path, minHeight = 0, lineage = false, form = "self-contained", stale = false }) {
   const { search_path: used = ["public"], answer: { height }, ambiguities = [] } = verdict;
   const message = (verdict.sql !== sql && !verdict.own_rows) || lineage !== !!verdict.lineage ? "It proves the result of a different query."
     : verdict.attested && form === "self-contained" ? "It is an attested answer, which was not asked for."
     : JSON.stringify(used) !== JSON.stringify(path) ? `It looks up names in ${JSON.stringify(used)}, not in ${JSON.stringify(path)}.`
     : !verdict.as_of && height < minHeight ? `It proves block ${height}, although block ${minHeight} exists.`
+    : !verdict.as_of && verdict.stale && !stale ? `It is stale: ${verdict.stale}.`
     : ambiguities.length > 0 && `It is inconclusive: ${ambiguities[0]}.`;
   return message ? { kind: "question", message } : undefined;
 }

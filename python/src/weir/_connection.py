@@ -42,6 +42,7 @@ class Options(TypedDict, total=False):
     timeout: float
     home: StrPath | None
     max_memory_mib: int | None
+    allow_stale: bool
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,6 +68,7 @@ class Connection:
         timeout: float = 60,
         home: StrPath | None = None,
         max_memory_mib: int | None = None,
+        allow_stale: bool = False,
     ) -> None:
         urls = [u.rstrip("/") for u in ([url] if isinstance(url, str) else url)]
         if not urls:
@@ -90,6 +92,7 @@ class Connection:
             "trust": None if trust is None else trust_root(trust),
             "home": str(home_directory(home).absolute()),
             "max_memory_mib": memory_limit(max_memory_mib),
+            "allow_stale": bool(allow_stale),
         }
         self._key = key
         self._closed = False
@@ -117,11 +120,7 @@ class Connection:
         proof of the node's newest state, unless `latest` is False. A `linearizable` query sees
         every write that any node has acknowledged.
         """
-        options = {
-            "search_path_of": self._settings["search_path_of"],
-            "linearizable": "true" if linearizable else "",
-        }
-        path = "/v1/query?" + urllib.parse.urlencode({k: v for k, v in options.items() if v})
+        path = self._path("/v1/query", linearizable="true" if linearizable else "")
         body = json.dumps({"sql": sql, "params": _values.texts(params)}).encode()
         stream: bytes | bytearray
         if self.verified:
@@ -190,12 +189,7 @@ class Connection:
         With a trust root, the rows are recomputed on this machine and their signatures checked.
         `proof` adds a proof file. `complete` adds one that also proves that no input is missing.
         """
-        options = {
-            "search_path_of": self._settings["search_path_of"],
-            "proof": "1" if proof else "",
-            "complete": "1" if complete else "",
-        }
-        path = "/v1/why?" + urllib.parse.urlencode({k: v for k, v in options.items() if v})
+        path = self._path("/v1/why", proof="1" if proof else "", complete="1" if complete else "")
         body = json.dumps({"sql": sql, "params": _values.texts(params)}).encode()
         answer: bytes | bytearray
         if self.verified:
@@ -387,6 +381,12 @@ class Connection:
                 self._child = child
             return self._child
 
+    def _path(self, route: str, **options: str) -> str:
+        """Adds the connection's options, and those given that are not empty, to a route."""
+        options["search_path_of"] = str(self._settings["search_path_of"])
+        options["max_lag"] = "0" if self._settings["allow_stale"] else ""
+        return route + "?" + urllib.parse.urlencode({k: v for k, v in options.items() if v})
+
     def _post(self, path: str, body: bytes, accept: str) -> bytes:
         """Asks the nodes in turn, and stays with the one that answers."""
         self._check_open()
@@ -455,6 +455,7 @@ def connect(url: str | Sequence[str] = DEFAULT_URL, **options: Unpack[Options]) 
     timeout: how many seconds a request, or a write without progress, may take; 60 by default.
     home: the directory with the keys and the newest verified header; ~/.weir by default.
     max_memory_mib: limits the rows held to verify `prove` and `why`; 2,048 MiB by default.
+    allow_stale: accepts the rows of a node that lags or has halted, and of links that are behind.
     """
     return Connection(url, **options)
 

@@ -118,6 +118,7 @@ export async function failuresOf(
 ): Promise<Failure[]> {
   const failures = new Map<number, Failure>();
   const seen = new Set<string>();
+  const unreadable = relations.some(({ status }) => status.unreadable);
   const queue = relations.map((relation): [Relation, string?] => [relation]);
   for (const [{ definition, status }, inherited] of queue) {
     const { id, name, kind } = definition;
@@ -126,8 +127,11 @@ export async function failuresOf(
     const visit = `${id} ${strict === undefined}`;
     if (kind !== "materialized view" || seen.has(visit)) continue;
     seen.add(visit);
-    if (status.failedRows > 0n) failures.set(id, { view: name, rows: status.failedRows });
-    if (status.failedRows > 0n && (strict !== undefined || (status.unreadable && !onError))) {
+    // The validators have found that these rows do not affect the views above.
+    const excluded = !unreadable && status.unreadable && (!onError || onError === "fail");
+    const failed = status.failedRows > 0n && !excluded;
+    if (failed) failures.set(id, { view: name, rows: status.failedRows });
+    if (failed && (strict !== undefined || (status.unreadable && !onError))) {
       const message = `view "${name}" omits ${status.failedRows} failed rows, and "${strict ?? name}" has on_error = 'fail'`;
       throw new WeirError("22000", message, { hint: `See "${name}_errors".` });
     }

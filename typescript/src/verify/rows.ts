@@ -72,6 +72,8 @@ export interface Source {
   /** The position of each of info's columns among a row's values. */
   positions: number[];
   info: RelationInfo;
+  /** Says which link is too far behind its source, if any. */
+  stale?: string | undefined;
 }
 
 /** Checks that a relation can be read. metadata adds STREAM_COLUMNS to those of a stream. */
@@ -101,12 +103,11 @@ export async function openSource(
   const columns = positions.map((i) => ({ name: all[i].name, type: all[i].type }));
   const { completeFrom, reason } = base.status;
   const info: RelationInfo = { id, name, kind, columns, failures, late, completeFrom };
-  const [summary, ...problems] = reason.split("; ");
-  if (summary.endsWith(" (stale)") && kind !== "view errors")
-    throw new WeirError("57P03", `"${name}" is stale: ${problems[0]}`, { hint: "See weir_links." });
-  const servers = /^level \d+: (.*)$/.exec(summary)?.[1].split(", ");
+  const [summary, ...problems] = new Set(reason.split("; "));
+  const servers = /^level \d+: (.*?)(?: \(stale\))?$/.exec(summary)?.[1].split(", ");
+  const stale = summary.endsWith(" (stale)") && kind !== "view errors" ? problems[0] : undefined;
   if (servers) info.links = { servers, problems };
-  return { state, definition, stream: inLog ? base.definition : undefined, positions, info };
+  return { state, definition, stream: inLog ? base.definition : undefined, positions, info, stale };
 }
 
 export function toRow(

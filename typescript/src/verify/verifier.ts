@@ -34,6 +34,8 @@ export interface VerifierOptions {
   searchPath?: readonly string[];
   /** The age beyond which the newest header is refused. The default is one minute. */
   maxAgeMs?: number;
+  /** Accepts the rows of links that are behind, and by default a header of any age. */
+  allowStale?: boolean;
   /** For how long a header's validators remain trusted. The default is 14 days. */
   trustPeriodMs?: number;
   /** The addresses of other nodes, with which each header is compared to detect a fork. */
@@ -154,12 +156,14 @@ export class Verifier {
   private readonly headers: LightClient;
   private readonly genesisHash?: Uint8Array;
   private readonly maxRows: number;
+  private readonly allowStale: boolean;
   /** The catalog ranges that each recent read needed, so that the next takes one request. */
   private readonly likelyRanges = new Map<string, TreeRange[]>();
 
   constructor(options: VerifierOptions) {
     const {
-      maxAgeMs = 60_000,
+      allowStale = false,
+      maxAgeMs = allowStale ? Infinity : 60_000,
       trustPeriodMs = 14 * 86_400_000,
       timeoutMs = 30_000,
       maxRows = 1_000_000,
@@ -183,6 +187,7 @@ export class Verifier {
     this.genesisHash = isGenesis(root) ? root.hash : undefined;
     this.searchPath = options.searchPath ?? ["public"];
     this.maxRows = maxRows;
+    this.allowStale = allowStale;
   }
 
   /** Returns the identity and the protocol version of the network. */
@@ -271,6 +276,11 @@ export class Verifier {
     const resumed = typeof options.after === "object" ? positions.get(options.after) : undefined;
     const after = typeof options.after === "object" ? options.after.height : options.after;
     const height = typeof after === "string" ? Number(/^(\d+):/.exec(after)?.[1]) - 1 : after;
+    // Failed rows and stale links stop a feed only for as long as the newest state has them.
+    const checkNewest = () => this.open(name, { signal });
+    const checkFresh = async ({ stale }: Source) => {
+      if (stale && !this.allowStale && !this.headers.hasReached(until)) await checkNewest();
+    };
     try {
       refuseDemand(options);
       checkNumbers({ after: height, until });
@@ -280,6 +290,7 @@ export class Verifier {
       const same =
         typeof after !== "string" || after.toUpperCase() === nameOf(at.state.head.header);
       ensure(same, "chain", `the feed followed header ${after}, which this network does not have`);
+      await checkFresh(at);
       const path = at.stream ? undefined : accessPath(at.definition);
       yield* inParts(at, options.snapshot ? rowsOf(at, path, {}) : [], {
         snapshot: options.snapshot,
@@ -291,8 +302,13 @@ export class Verifier {
           at.state = new State(this.node, head, signal);
           continue;
         }
-        const source = await this.reopen(name, at, head, options);
+        const source = await this.reopen(name, at, head, options).catch(async (error: unknown) => {
+          const failed = error instanceof WeirError && error.sqlstate === "22000";
+          if (!failed || head.block.height >= until) throw error;
+          await checkNewest();
+        });
         if (!source) continue;
+        await checkFresh(source);
         const next = continued(at, source);
         const changed = failedRows(next) !== failedRows(at);
         yield* inParts(next, changesBetween(at, next), { always: changed });
@@ -367,7 +383,12 @@ export class Verifier {
         await catalog.find(name, this.searchPath),
         options.metadata,
       );
-      const { definition } = source;
+      const { definition, stale } = source;
+      if (stale && options.height === undefined && !this.allowStale) {
+        throw new WeirError("57P03", `"${definition.name}" is stale: ${stale}`, {
+          hint: "See weir_links, or accept stale rows with allowStale.",
+        });
+      }
       const wanted = options.index ?? definition.primaryIndex;
       const index = wanted === undefined ? undefined : await catalog.index(definition, wanted);
       return { source, path: source.stream ? undefined : accessPath(definition, index) };

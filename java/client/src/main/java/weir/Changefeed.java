@@ -154,12 +154,35 @@ public final class Changefeed {
     long height = isLog ? last : cursor.next.length > 0 ? cursor.to : coalesce || cursor.from == 0 ? last : least;
     // A view that is being refilled has no rows to compare.
     for (; newer == null && height <= last; height++) {
-      newer = open(network.headers().at(height), height < until);
+      newer = openNext(height);
     }
     if (newer == null) {
       network.headers().poll(last + 1);
     }
     return newer != null;
+  }
+
+  /**
+   * Opens the relation at a later height, or returns null to pass over that. Failed rows and stale links stop the feed
+   * only for as long as the newest state has them.
+   */
+  private Side openNext(long height) {
+    Side side = null;
+    try {
+      side = open(network.headers().at(height), height < until);
+    } catch (WeirException e) {
+      if (!e.sqlState().equals("22000") || height >= until) {
+        throw e;
+      }
+      open(network.newest(), false);
+    }
+    if (side != null && side.source.stale() != null) {
+      State now = network.newest();
+      if (now.height() < until) {
+        open(now, false).source.requireFresh();
+      }
+    }
+    return side;
   }
 
   private Side open(State state, boolean mayBeFilling) {

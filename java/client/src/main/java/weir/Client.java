@@ -42,8 +42,9 @@ public final class Client implements AutoCloseable {
     Nodes nodes = new Nodes(http, b.urls, b.token, b.timeout, b.retryFor);
     lightNode = b.lightNode == null ? null
         : new Nodes(http, List.of(b.lightNode), () -> b.lightPassword, b.timeout, b.retryFor);
-    LightClient headers = new LightClient(nodes, b.trust.root(), b.maxAge, b.trustPeriod, b.clock);
-    network = new Network(nodes, headers, b.trust.root(), b.demand, b.searchPath, b.role);
+    Duration maxAge = b.maxAge != null ? b.maxAge : b.allowStale ? b.trustPeriod : Duration.ofMinutes(1);
+    LightClient headers = new LightClient(nodes, b.trust.root(), maxAge, b.trustPeriod, b.clock);
+    network = new Network(nodes, headers, b.trust.root(), b.demand, b.searchPath, b.role, b.allowStale);
     signer = b.key == null ? null : new Signer(network, b.key, b.role);
   }
 
@@ -75,12 +76,12 @@ public final class Client implements AutoCloseable {
 
   /** Returns the row with a key, or proves that there is none. The key of a stream is the offset. */
   public Answer get(String relation, Object... key) {
-    return Source.open(network, network.newest(), relation).read(KeyRange.prefix(key), true);
+    return Source.newest(network, relation).read(KeyRange.prefix(key), true);
   }
 
   /** Returns all rows in a range of keys, in key order, and proves that there are no others. */
   public Answer range(String relation, KeyRange range) {
-    return Source.open(network, network.newest(), relation).read(range, false);
+    return Source.newest(network, relation).read(range, false);
   }
 
   /** Is like {@link #range(String, KeyRange)} for the state after a block, if a node still has that. */
@@ -191,7 +192,8 @@ public final class Client implements AutoCloseable {
     private HttpClient http;
     private Duration timeout = Duration.ofSeconds(30);
     private Duration retryFor = Duration.ofMinutes(2);
-    private Duration maxAge = Duration.ofMinutes(1);
+    private Duration maxAge;
+    private boolean allowStale;
     private Duration trustPeriod = Duration.ofDays(14);
     private Clock clock = Clock.systemUTC();
 
@@ -271,6 +273,12 @@ public final class Client implements AutoCloseable {
     /** Limits the time for which a failed request is repeated. The default is 2 minutes. */
     public Builder retryFor(Duration limit) {
       retryFor = limit;
+      return this;
+    }
+
+    /** Accepts the rows of a node that lags or has halted, and of links that are behind. */
+    public Builder allowStale() {
+      allowStale = true;
       return this;
     }
 

@@ -31,12 +31,15 @@ final class Network {
   private final Rules.Demand demand;
   private final List<String> searchPath;
   private final Envelope.Domain domain;
+  private final boolean allowStale;
   /** The height of this client's last proven write. */
   private final AtomicLong written = new AtomicLong();
   /** The small ranges that each recent read needed, so that the next fetches them in one request. */
   private final Map<Object, List<Range>> likely = new ConcurrentHashMap<>();
 
-  Network(Nodes nodes, LightClient headers, Root root, Rules.Demand demand, List<String> searchPath, String role) {
+  Network(Nodes nodes, LightClient headers, Root root, Rules.Demand demand, List<String> searchPath, String role,
+      boolean allowStale) {
+    this.allowStale = allowStale;
     this.nodes = nodes;
     this.headers = headers;
     this.root = root;
@@ -53,6 +56,10 @@ final class Network {
 
   LightClient headers() {
     return headers;
+  }
+
+  boolean allowsStale() {
+    return allowStale;
   }
 
   Rules.Demand demand() {

@@ -22,7 +22,7 @@ public record Position(String writer, String source, long next, long rows, byte[
     KeyRange writers = KeyRange.prefix(role).atLeast(writerPrefix).below(writerPrefix + Character.toString(0x10ffff));
     // A demand on the rules concerns answers, not this bookkeeping.
     Source table = network.read(state, TABLE,
-        catalog -> new Source(network, state, network.find(catalog, TABLE).definition(), null, false, List.of()));
+        catalog -> new Source(network, state, network.find(catalog, TABLE).definition(), null, false, null, List.of()));
     return table.read(writers, false).rows().stream().filter(row -> row.get("relation").equals((long) target.id()))
         .map(Position::of).toList();
   }

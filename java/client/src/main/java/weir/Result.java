@@ -30,7 +30,8 @@ public record Result(List<Column> columns, List<Row> rows, long height, List<Str
   private record Body(List<Named> columns, List<List<String>> rows, long height, List<String> notices) {}
 
   static Result query(Nodes nodes, Network network, String sql, Object[] parameters) {
-    Body body = nodes.read("/v1/query?linearizable=true&" + pathParameter(network.searchPath()),
+    String freshness = network.allowsStale() ? "max_lag=0" : "linearizable=true";
+    Body body = nodes.read("/v1/query?" + freshness + "&" + pathParameter(network.searchPath()),
         request(sql, parameters)).json(Body.class);
     MALFORMED.require(body.columns != null && body.rows != null && !body.rows.contains(null)
         && body.columns.stream().allMatch(c -> c != null && c.name != null && c.type != null), "a result is invalid");

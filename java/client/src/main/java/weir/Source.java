@@ -32,10 +32,15 @@ import weir.value.Values;
  *
  * @param stream the stream whose log has the rows, or null if they are in a tree
  * @param lossy whether rows of that stream have expired or been erased
+ * @param stale which link is too far behind its source, or null if none is or the client accepts that
  */
 record Source(Network network, State state, Definition definition, Definition stream, boolean lossy,
-    List<String> warnings) {
+    String stale, List<String> warnings) {
   private static final String USE_SQL = "Read a materialized view, or query a light node.";
+
+  static Source newest(Network network, String name) {
+    return open(network, network.newest(), name).requireFresh();
+  }
 
   static Source open(Network network, State state, String name) {
     return network.read(state, name, catalog -> of(network, state, catalog, network.find(catalog, name)));
@@ -54,9 +59,8 @@ record Source(Network network, State state, Definition definition, Definition st
       catalog.relation(d.parent()).requireLive();
     }
     String[] links = relation.status().reason().split("; ");
-    if (links.length > 1 && links[0].endsWith(" (stale)") && d.kind() != Definition.ERRORS) {
-      throw new WeirException("57P03", "\"" + d.name() + "\" is stale: " + links[1], "See weir_links.");
-    }
+    boolean stale = links.length > 1 && links[0].endsWith(" (stale)") && d.kind() != Definition.ERRORS
+        && !network.allowsStale();
     if (!network.demand().isEmpty()) {
       Rules.read(catalog, List.of(d.id())).require(network.demand());
     }
@@ -65,7 +69,15 @@ record Source(Network network, State state, Definition definition, Definition st
     if (lossy) {
       warnings.add("\"" + d.name() + "\" lacks rows that have expired or been erased");
     }
-    return new Source(network, state, d, inLog ? base.definition() : null, lossy, warnings);
+    return new Source(network, state, d, inLog ? base.definition() : null, lossy, stale ? links[1] : null, warnings);
+  }
+
+  Source requireFresh() {
+    if (stale != null) {
+      throw new WeirException("57P03", "\"" + definition.name() + "\" is stale: " + stale,
+          "See weir_links, or accept stale rows with allowStale.");
+    }
+    return this;
   }
 
   /** Returns the columns of the rows that are read, including hidden ones. */

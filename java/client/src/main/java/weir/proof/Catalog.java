@@ -224,8 +224,9 @@ public record Catalog(Function<Range, List<Entry>> read) {
     Set<List<Object>> seen = new HashSet<>();
     List<String> warnings = new ArrayList<>();
     for (Relation relation : relations) { // the reason of a live relation summarises its links
-      Arrays.stream(relation.status.reason().split("; ")).skip(1).forEach(warnings::add);
+      Arrays.stream(relation.status.reason().split("; ")).skip(1).distinct().forEach(warnings::add);
     }
+    boolean unreadable = relations.stream().anyMatch(r -> r.status.unreadable());
     while (!queue.isEmpty()) {
       Visit visit = queue.remove();
       Definition view = visit.view.definition;
@@ -233,7 +234,10 @@ public record Catalog(Function<Range, List<Entry>> read) {
       if (view.kind() != Definition.VIEW || !seen.add(List.of(view.id(), strict == null))) {
         continue;
       }
-      if (visit.view.status.failedRows() > 0) {
+      // The validators have found that these rows do not affect the views above.
+      boolean excluded = !unreadable && visit.view.status.unreadable()
+          && List.of("", "fail").contains(view.option("on_error"));
+      if (visit.view.status.failedRows() > 0 && !excluded) {
         String warning = "view \"" + view.name() + "\" omits " + visit.view.status.failedRows() + " failed rows";
         if (strict != null || visit.view.status.unreadable() && view.option("on_error").isEmpty()) {
           String refusing = strict == null ? view.name() : strict;

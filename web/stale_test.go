@@ -1,0 +1,24 @@
+package web_test
+
+import (
+	"strings"
+	"testing"
+
+	"weir/internal/longtest"
+	"weir/node/nodetest"
+)
+
+func TestStaleRowsAreShownOnRequestInBrowser(t *testing.T) {
+	longtest.Require(t, "drives a browser")
+	c := openConsole(t, nodetest.Start(t),
+		"CREATE SERVER north FOREIGN DATA WRAPPER weir OPTIONS (trust '1:"+strings.Repeat("AB", 32)+`');
+		CREATE TABLE rates (network text, eur int) FROM NETWORK north TABLE rates;
+		GRANT SELECT ON rates TO PUBLIC`)
+	c.open("ask", 1280, 800)
+	c.enter("TABLE rates")
+	c.has("[role=alert]", "is stale")
+	c.press("Show stale rows")
+	c.has("main", "This tab accepts stale rows.", "No row matches.")
+	c.press("Refuse stale rows")
+	c.has("[role=alert]", "is stale")
+}
