@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
 )
 
 // The options of a linked stream or table, which name its source in the other networks.
