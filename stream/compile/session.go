@@ -44,7 +44,7 @@ func (c *compiler) sessions(op int, n *plan.Session) (
 		if c.frontier == nil {
 			return nil, nil, nil, errNoFrontier
 		}
-		s.CloseAt(c.frontier.op, !plan.Derive(n.Input).AppendOnly)
+		s.CloseAt(c.frontier.op, !plan.Derive(n.Input).AppendOnly, n.FullReach)
 	}
 	if n.Late == nil {
 		return s, timed, []int{in.at}, nil

@@ -213,7 +213,7 @@ func (r *replay) bound(last expr.Expr, n plan.Node, col int) int64 {
 	floor := r.frontier
 	//weir:unordered a minimum does not depend on order
 	for _, s := range r.sessions {
-		floor = min(floor, s.floor)
+		floor = min(floor, s.inputFloor())
 	}
 	if _, plain := last.(expr.Column); plain || floor == window.None {
 		return floor

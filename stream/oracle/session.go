@@ -13,11 +13,7 @@ import (
 // session gives each row an interval as long as the gap, and merges those that overlap.
 func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 	rows, m := e.node(n.Input)
-	var history *SessionHistory
-	if n.AtFrontier && e.replay != nil {
-		history = e.replay.sessions[e.number(n)]
-		rows = history.Update(rows)
-	}
+	rows, history := e.inSessions(op, n, rows)
 	fields := n.Input.Schema()
 	byKey := map[string]sessions{}
 	var kept []Row
@@ -78,6 +74,20 @@ func (e *evaluator) session(op int, n *plan.Session) ([]Row, []int64) {
 		marks[c] = max(marks[c], m[c])
 	}
 	return out, marks
+}
+
+// inSessions returns the rows of an input that sessions have accepted, and their history if they
+// close at a frontier.
+func (e *evaluator) inSessions(op int, n *plan.Session, input []Row) ([]Row, *SessionHistory) {
+	if !n.AtFrontier || e.replay == nil {
+		return input, nil
+	}
+	history := e.replay.sessions[e.number(n)]
+	rows := history.Update(input)
+	for _, r := range history.failed {
+		e.fail(op, plan.BeyondReach, value.StateTooLarge, r)
+	}
+	return rows, history
 }
 
 // interval includes its start, but not its end.

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"maps"
 	"math"
 	"slices"
 
@@ -17,6 +18,7 @@ type SessionHistory struct {
 	Partial bool
 
 	input, rows            []Row // the last input, and those of its rows that sessions have accepted
+	failed                 []Row // beyond the reach
 	begun, advanced        bool
 	frontier, reach, floor int64
 }
@@ -64,10 +66,26 @@ func (h *SessionHistory) Advance(frontier int64) {
 	}
 	furthest := window.Before(frontier,
 		min(gap, math.MaxInt64/plan.MaxSessionReach)*plan.MaxSessionReach)
-	if h.reach = max(h.reach, furthest, value.MinTimestamp); !h.Partial {
+	if h.reach = max(h.reach, furthest, value.MinTimestamp); !h.Partial && !h.Node.FullReach {
 		h.reach = max(h.reach, window.Before(start, gap-1))
 	}
 	h.floor = min(h.reach, start)
+}
+
+// inputFloor returns the earliest time of a late change that can be applied or fail.
+func (h *SessionHistory) inputFloor() int64 {
+	if h.Node.FullReach && h.floor != window.None {
+		return max(window.Before(h.floor, h.Node.GapMicros), value.MinTimestamp)
+	}
+	return h.floor
+}
+
+// beyondReach reports whether a row at time t would move the start of an open one of the sessions
+// below the reach. The closed sessions below the reach are forgotten.
+func (h *SessionHistory) beyondReach(of sessions, t int64) bool {
+	lo, hi := of.overlapping(interval{t, t + h.Node.GapMicros})
+	i := slices.IndexFunc(of[lo:hi], func(s interval) bool { return s.end > h.reach })
+	return h.Node.FullReach && t < h.reach && i >= 0 && t < of[lo+i].start && of[lo+i].end > h.frontier
 }
 
 // Update takes the input after one more transaction, and returns the rows that are in sessions. The
@@ -83,10 +101,14 @@ func (h *SessionHistory) Update(input []Row) []Row {
 	}
 	byTime := []plan.SortKey{{Col: h.Node.TimeCol, Desc: true}}
 	sortByColumns(delta, nil, byTime, nil)
-	gap, all := h.Node.GapMicros, h.sessions()
+	gap, before := h.Node.GapMicros, h.sessions()
+	all := maps.Clone(before)
 	for _, r := range delta {
 		k, t := h.partition(r), r.Vals[h.Node.TimeCol].I
 		if h.timed(r) {
+			if r.Weight > 0 && h.beyondReach(before[k], t) {
+				h.failed = append(h.failed, r)
+			}
 			lo, hi := all[k].overlapping(interval{t, t + gap})
 			touched, joined := all[k][lo:hi], slices.Clone(all[k]).add(t, gap)
 			inside := len(touched) > 0 && touched[0].start <= t

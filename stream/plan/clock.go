@@ -16,7 +16,7 @@ func Clock(n Node) Node {
 	case *Session:
 		if n.AtFrontier {
 			c := *n
-			c.Input, c.AtFrontier = Clock(n.Input), false
+			c.Input, c.AtFrontier, c.FullReach = Clock(n.Input), false, false
 			return &c
 		}
 	case *EmitOnClose:

@@ -58,6 +58,7 @@ const (
 	tagCalendarWindow  = 38 // a Window with a Calendar
 	tagInclusive       = 39 // precedes the tag of a Session with Inclusive
 	tagSeparate        = 45 // a Project with Separate
+	tagFullReach       = 46 // a Session with AtFrontier and FullReach
 )
 
 var (
@@ -195,7 +196,7 @@ func (r *reader) decoder(tag byte) func(depth int) Node {
 		tagFrontier: r.frontier, tagLateInput: r.lateInput, tagDropClosed: r.dropClosed,
 		tagFrontierSession: r.frontierSession, tagInclusive: r.inclusiveSession,
 		tagRetract: r.retract, tagLateSession: r.lateSession, tagEmitWindows: r.emitWindows,
-		tagInStep: r.inStep, tagOnce: r.once, 255: nil,
+		tagInStep: r.inStep, tagOnce: r.once, tagFullReach: r.fullReachSession, 255: nil,
 	}[tag]
 }
 

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -34,6 +35,9 @@ type Frontier struct {
 // MaxSessionReach is the number of gaps below the frontier down to which a late row can extend a
 // session backwards. A closed session is kept at most that long, so that sessions never overlap.
 const MaxSessionReach = 32
+
+// BeyondReach is the expression of a failed row that would extend an open session further.
+var BeyondReach = fmt.Sprintf("window_start more than %d gaps below the watermark", MaxSessionReach)
 
 // Schema implements Node.
 func (n *Frontier) Schema() []Field { return n.Input.Schema() }
@@ -114,6 +118,40 @@ func (n *LateInput) Clocks() []Source {
 		return n.Sources
 	}
 	return []Source{{n.Relation(), n.Watermark, n.Schema()[n.TimeCol].Type, n.First}}
+}
+
+// Comparison says that the late changes of one stream are admitted by the past watermarks of
+// another, or by its own other ones. Both are identified by their late relations.
+type Comparison struct{ Late, Peer uint32 }
+
+// Compare orders comparisons.
+func (c Comparison) Compare(d Comparison) int {
+	return cmp.Or(cmp.Compare(c.Late, d.Late), cmp.Compare(c.Peer, d.Peer))
+}
+
+// Comparisons returns those of the frontiers in a plan, in ascending order. A comparison can occur
+// once for each input and watermark.
+func Comparisons(n Node) (out []Comparison) {
+	Walk(n, func(n Node) {
+		if _, ok := n.(*Frontier); !ok {
+			return
+		}
+		inputs := LateInputs(n)
+		var clocks []Source
+		for _, in := range inputs {
+			clocks = append(clocks, in.Clocks()...)
+		}
+		for _, in := range inputs {
+			own := in.Relation()
+			for _, s := range clocks {
+				if own != 0 && (s.Late != own || s.Watermark != in.Watermark) {
+					out = append(out, Comparison{own, s.Late})
+				}
+			}
+		}
+	})
+	slices.SortFunc(out, Comparison.Compare)
+	return out
 }
 
 // The columns of LateInput.Late and Retracted, counted from the end of those of OnTime.

@@ -25,6 +25,10 @@ import (
 // session. Outside the open sessions, the row must be less than a gap before the start of the
 // oldest one of any partition, and at most MaxSessionReach gaps below the frontier.
 //
+// With FullReach too, only the second limit applies, so the marks of window_start and of the time
+// column lag by that much. A row beyond it that would extend an open session is an error (54000).
+// Without it, rows may miss open sessions, as those may that are later than allowed_lateness.
+//
 // With Inclusive, rows that are exactly SQL's gap apart share a session. GapMicros is then a
 // microsecond more than that gap, so that all of the above holds, and the column window_end and its
 // watermark are a microsecond before the end.
@@ -34,6 +38,7 @@ type Session struct {
 	TimeCol     int
 	GapMicros   int64
 	AtFrontier  bool
+	FullReach   bool
 	Inclusive   bool
 }
 
@@ -129,14 +134,20 @@ func (n *Session) describe() string {
 	} else if n.AtFrontier {
 		text += ", closing at the frontier"
 	}
+	if n.FullReach {
+		text += ", with full reach"
+	}
 	return text
 }
 
 func (n *Session) encode(b []byte) []byte {
 	tag := byte(tagSession)
-	if n.Late != nil {
+	switch {
+	case n.Late != nil:
 		tag = tagLateSession
-	} else if n.AtFrontier {
+	case n.AtFrontier && n.FullReach:
+		tag = tagFullReach
+	case n.AtFrontier:
 		tag = tagFrontierSession
 	}
 	if n.Inclusive {
@@ -160,6 +171,8 @@ func (r *reader) inclusiveSession(depth int) Node {
 		read = r.lateSession
 	case tagFrontierSession:
 		read = r.frontierSession
+	case tagFullReach:
+		read = r.fullReachSession
 	} // any other tag than tagSession is refused, since it is not what Encode writes
 	n := read(depth).(*Session)
 	n.Inclusive = true
@@ -169,6 +182,12 @@ func (r *reader) inclusiveSession(depth int) Node {
 func (r *reader) frontierSession(depth int) Node {
 	n := r.session(depth).(*Session)
 	n.AtFrontier = true
+	return n
+}
+
+func (r *reader) fullReachSession(depth int) Node {
+	n := r.frontierSession(depth).(*Session)
+	n.FullReach = true
 	return n
 }
 

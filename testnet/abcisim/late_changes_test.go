@@ -98,20 +98,28 @@ func TestLateRowReachesEndedWindowsOfAnOpenResult(t *testing.T) {
 	x.wantClosed("hourly", "222", 0)
 }
 
+// A row beyond the reach fails, which leaves the other partitions readable.
 func TestLateRowExtendsSessionWithinItsReach(t *testing.T) {
 	x := SingleNode(t)
 	x.SkipChecks = false
-	x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW bill" + sessionBills)
+	x.MustExec(twoStreams + "CREATE MATERIALIZED VIEW bill" + sessionBills +
+		"; CREATE MATERIALIZED VIEW lenient WITH (allowed_lateness = '1 minute')" + sessionBills)
 	const watermark = 10 * plan.MaxSessionReach
-	events := []streamRow{{k: 2, minute: -5}} // holds the start of the oldest session below the limit
-	for m := 0; m <= watermark; m += 5 {
-		events = append(events, streamRow{k: 0, minute: min(m+5, watermark)},
-			streamRow{k: 1, minute: min(m+5, watermark)}, streamRow{k: 2, minute: m})
+	x.MustExec(advancing("a", watermark))
+	var events []streamRow
+	for m := 5; m <= watermark; m += 5 {
+		events = append(events, streamRow{k: 0, minute: m, v: 1}, streamRow{k: 1, minute: m, v: 1})
 	}
 	x.MustExec(insertion("a", events...))
-	x.MustExec(insertion("a", streamRow{k: 0, minute: 0, v: 1}, streamRow{k: 1, minute: -1, v: 2}))
+	x.MustExec(insertion("a", streamRow{k: 0, minute: 0, v: 100}))
+	x.MustExec(insertion("a", streamRow{k: 1, minute: -1, v: 1000}))
 	x.MustExec(advancing("a", 2*watermark))
-	x.wantClosed("bill", "0 0 1", 1)
+	x.expect(x.Query("SELECT sqlstate, expression FROM bill_errors"), "54000 | "+plan.BeyondReach)
+	x.expect(x.Query("SELECT count(*) FROM lenient_errors"), "0")
+	x.expect(x.Exec("CREATE TABLE copy AS SELECT v FROM bill", false), "ERROR 22000")
+	x.MustExec("CREATE TABLE copy AS SELECT v FROM bill WHERE k = 0")
+	x.MustExec("ALTER MATERIALIZED VIEW bill SET (on_error = 'warn')")
+	x.expect(x.Query("SELECT array_agg(v ORDER BY k) FROM bill"), "{164,64}")
 }
 
 const unpaid = ` AS SELECT ts, v FROM a WHERE NOT EXISTS (SELECT FROM b WHERE b.k = a.k AND

@@ -46,11 +46,11 @@ func TestRowsExactlyOneIntervalApart(t *testing.T) {
 }
 
 // A late row that moves the oldest open session back pays for the closed ones that it passes, which
-// are examined again if the row is retracted.
+// are examined again if the row is retracted. Without allowed_lateness, none is passed twice.
 func TestLateRowPaysForClosedSessions(t *testing.T) {
 	x := newScript(t, &datadriven.TestData{})
 	x.MustExec(`CREATE STREAM s (k int, at timestamp, WATERMARK FOR at AS at);
-		CREATE MATERIALIZED VIEW v AS SELECT window_end, count(*)
+		CREATE MATERIALIZED VIEW v WITH (allowed_lateness = '1 second') AS SELECT window_end, count(*)
 		  FROM SESSION(s, at, INTERVAL '1 hour', k) GROUP BY k, 1 EMIT ON WINDOW CLOSE;
 		INSERT INTO s SELECT k, '2025-01-01 00:50' FROM generate_series(1, 8000) k;
 		INSERT INTO s VALUES (0, '2025-01-01 01:00'), (0, '2025-01-01 01:50'), (0, '2025-01-01 02:40')`)

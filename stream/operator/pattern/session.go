@@ -53,9 +53,9 @@ type Session struct {
 	lateStream uint32 // the stream whose late rows are the second input, or 0; see sessionlate.go
 
 	// These are used instead if sessions close at a frontier; see session_frontier.go.
-	frontier *operator.Frontier
-	splits   bool
-	bounds   operator.Register
+	frontier          *operator.Frontier
+	splits, fullReach bool
+	bounds            operator.Register
 }
 
 // NewSession returns sessions of a gap in microseconds over column time; op is its number in the

@@ -24,9 +24,35 @@ const (
 
 // CloseAt makes sessions close at a frontier instead of the input's watermark, and accept the late
 // changes of open sessions; see plan.Session. splits says that the input can retract rows.
-func (s *Session) CloseAt(f *operator.Frontier, splits bool) {
-	s.frontier, s.splits = f, splits
-	f.AddFloor(func() int64 { return s.bounds.Get(floorBound) })
+func (s *Session) CloseAt(f *operator.Frontier, splits, fullReach bool) {
+	s.frontier, s.splits, s.fullReach = f, splits, fullReach
+	f.AddFloor(s.inputFloor)
+}
+
+// inputFloor returns the earliest time of a late row that the operator must see. With full reach,
+// one just below the floor can fail.
+func (s *Session) inputFloor() int64 {
+	floor := s.bounds.Get(floorBound)
+	if s.fullReach && floor != window.None {
+		return max(window.Before(floor, s.gap), value.MinTimestamp)
+	}
+	return floor
+}
+
+// furthest returns the time that is plan.MaxSessionReach gaps below the frontier.
+func (s *Session) furthest() int64 {
+	reach := min(s.gap, math.MaxInt64/plan.MaxSessionReach) * plan.MaxSessionReach
+	return max(window.Before(s.frontier.Mark(), reach), value.MinTimestamp)
+}
+
+// oldestStart returns the earliest start of an open session, but at most the frontier, or with full
+// reach the furthest time.
+func (s *Session) oldestStart(ctx *operator.Context) int64 {
+	w := s.frontier.Mark()
+	if s.fullReach {
+		return s.earliestOpen(ctx, w, s.furthest())
+	}
+	return s.earliestOpen(ctx, w, w)
 }
 
 // advance moves the bounds up to the frontier, frees closed sessions, and returns the watermarks.
@@ -35,9 +61,8 @@ func (s *Session) advance(ctx *operator.Context) []int64 {
 	if w == window.None {
 		return nil
 	}
-	start := s.earliestOpen(ctx, w, w)
-	furthest := window.Before(w, min(s.gap, math.MaxInt64/plan.MaxSessionReach)*plan.MaxSessionReach)
-	reach := max(s.bounds.Get(reachBound), window.Before(start, s.gap-1), furthest, value.MinTimestamp)
+	start := s.oldestStart(ctx)
+	reach := max(s.bounds.Get(reachBound), window.Before(start, s.gap-1), s.furthest())
 	floor := min(reach, start)
 	s.bounds.Set(ctx, reach, floor)
 	s.freeClosed(ctx, reach)
@@ -56,7 +81,7 @@ func (s *Session) openChanges(ctx *operator.Context, b *batch.Batch) *batch.Batc
 		return b
 	}
 	// After a restart, no earlier pass may have set what rewind charges from.
-	s.earliestOpen(ctx, s.frontier.Mark(), s.frontier.Mark())
+	s.oldestStart(ctx)
 	d := s.encode(ctx, b, true)
 	out := batch.NewBuilder(s.in, len(d.Order))
 	var last []byte
@@ -69,8 +94,11 @@ func (s *Session) openChanges(ctx *operator.Context, b *batch.Batch) *batch.Batc
 		ctx.Again(len(key))
 		t, want := b.Cols[s.time].Ints[i], d.Entries.Weights[at]
 		weight := want
-		switch {
-		case !s.joinsOpen(part, t, next):
+		switch place := s.place(part, t, next); {
+		case place == beyondReach && want > 0:
+			ctx.Errors.Add(s.op, plan.BeyondReach, value.StateTooLarge, b.Cols, i, want)
+			weight = 0
+		case place != inOpen:
 			weight = 0
 		case want < 0: // the row may have been left out
 			weight = 0
@@ -88,25 +116,54 @@ func (s *Session) openChanges(ctx *operator.Context, b *batch.Batch) *batch.Batc
 	return operator.RowsOrNil(out.Batch())
 }
 
-// joinsOpen reports whether a row at time t would be in an open session, and in no closed one. next
-// is the time of a later row that is about to be added.
-func (s *Session) joinsOpen(part []byte, t, next int64) bool {
+// placement is where a late row belongs.
+type placement uint8
+
+const (
+	inOpen      placement = iota // in an open session, and in no closed one
+	inClosed                     // in a closed session, or in one that would be closed
+	beyondReach                  // at the start of an open session, which cannot move that far
+)
+
+// place returns where a row at time t belongs. next is the time of a later row that is about to be
+// added.
+func (s *Session) place(part []byte, t, next int64) placement {
 	w := s.frontier.Mark()
-	if t >= w || t < s.bounds.Get(floorBound) {
-		return t >= w
+	switch {
+	case t >= w:
+		return inOpen
+	case t < s.inputFloor():
+		return inClosed
+	}
+	ending := func(end int64) placement {
+		if end > w {
+			return inOpen
+		}
+		return inClosed
 	}
 	cur := s.open.Version().Cursor()
 	cur.Seek(row.AppendKeyDatum(slices.Clip(part), value.NewInt(s.in[s.time].Kind, t+1)))
 	if before := cur; before.Back() {
 		if _, end, ok := before.Under(part); ok && t < operator.KeyTime(end) {
-			return operator.KeyTime(end) > w
+			// One that ends at or before the reach may have been freed, and so must not matter.
+			if !s.fullReach || operator.KeyTime(end) > s.furthest() {
+				return ending(operator.KeyTime(end))
+			}
 		}
 	}
-	if t < s.bounds.Get(reachBound) {
-		return false
+	beyond := t < s.bounds.Get(reachBound)
+	if beyond && !s.fullReach {
+		return inClosed
 	}
-	if key, end, ok := cur.Under(part); ok && operator.KeyTime(key[len(part):]) < t+s.gap {
-		return operator.KeyTime(end) > w
+	key, end, ok := cur.Under(part)
+	extends := ok && operator.KeyTime(key[len(part):]) < t+s.gap
+	switch {
+	case beyond && extends && operator.KeyTime(end) > w:
+		return beyondReach
+	case extends:
+		return ending(operator.KeyTime(end))
+	case !beyond && t+s.gap > next:
+		return inOpen
 	}
-	return t+s.gap > min(w, next)
+	return ending(t + s.gap)
 }

@@ -175,6 +175,7 @@ func (p *frontierPlanner) above(n plan.Node, by closeKey) plan.Node {
 	out := *s
 	p.outlastsSessions = p.outlastsSessions || rounds(by.bucket)
 	out.Input, out.AtFrontier, p.spreads = in, true, true
+	out.FullReach = p.a.b.lateness == 0 && !p.a.b.rules.Has(legacy.LateRowsMissOpenSessions)
 	return &out
 }
 

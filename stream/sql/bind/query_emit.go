@@ -84,6 +84,10 @@ func (b *binder) addWindowEnd(blk *block) {
 		return
 	}
 	start, n := blk.groupWindow(windowStart)
+	if s, ok := n.(*plan.Session); ok {
+		b.addSessionEnd(blk, s)
+		return
+	}
 	_, calendar := n.(*plan.Project)
 	if w, ok := n.(*plan.Window); !calendar && (!ok || w.Kind == plan.Cumulate) {
 		return
@@ -98,6 +102,41 @@ func (b *binder) addWindowEnd(blk *block) {
 			return
 		}
 	}
+}
+
+// addSessionEnd groups by the end of a session too if each group is one session. It then need not
+// wait for the watermark of its start, which lags. A declared key must remain the key.
+func (b *binder) addSessionEnd(blk *block, s *plan.Session) {
+	if b.rules.Has(legacy.LateRowsMissOpenSessions) || b.raw.Clauses.Key != nil || b.lateness > 0 {
+		return
+	}
+	grouped := map[int]bool{}
+	for _, g := range blk.group.list {
+		if c, ok := g.(expr.Column); ok {
+			grouped[sessionColumn(blk.in, c.Index, s)] = true
+		}
+	}
+	if slices.ContainsFunc(s.PartitionBy, func(col int) bool { return !grouped[col] }) {
+		return
+	}
+	for _, c := range blk.scope.cols {
+		if sessionColumn(blk.in, c.index, s) == plan.Width(s.Input)+1 {
+			blk.group.add(ColumnAt(c.index, c.typ))
+			return
+		}
+	}
+}
+
+// sessionColumn returns the column of s that a column of n repeats, or -1 if there is none or if n
+// combines s with other inputs.
+func sessionColumn(n plan.Node, col int, s *plan.Session) int {
+	for n != s {
+		if n == nil || len(n.Children()) != 1 {
+			return -1
+		}
+		n, col = plan.ColumnBelow(n, col)
+	}
+	return col
 }
 
 // windowLength identifies the length of the windows whose start and end two columns are. It returns
