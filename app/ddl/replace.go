@@ -88,6 +88,7 @@ func (d *Runner) succeedWithReaders(
 	}
 	for i, v := range views {
 		d.s.ChargeCatalog(1)
+		d.noteComparisons(v, s.Retained)
 		if slices.ContainsFunc(cat.Readers(v.ID), func(r *catalog.Relation) bool {
 			return changed[r.ID] == nil && d.checkNoSuccessor(r) == nil &&
 				!slices.Contains(s.Unfit, r.ID)

@@ -73,7 +73,9 @@ type Runner struct {
 	Created []uint32
 	// Regranted lists the relations whose readers, owner or query the transaction may have changed.
 	Regranted []uint32
-	Notices   []tx.Notice
+	// Comparisons has those that the transaction's views begin to make.
+	Comparisons []Comparison
+	Notices     []tx.Notice
 	// Alone is set if the transaction has only one operation.
 	Alone bool
 	// Signature is that of the transaction, unless a log could publish it; see blind.NewSecret.
@@ -116,7 +118,7 @@ func (d *Runner) Copy() Runner {
 	out := *d
 	out.resumed = maps.Clone(d.resumed)
 	out.Created, out.Notices = slices.Clip(d.Created), slices.Clip(d.Notices)
-	out.Regranted = slices.Clip(d.Regranted)
+	out.Regranted, out.Comparisons = slices.Clip(d.Regranted), slices.Clip(d.Comparisons)
 	return out
 }
 

@@ -35,6 +35,7 @@ func (d *Runner) createView(s *sql.CreateView) *tx.Reject {
 	if rej := d.checkRetained(s.Relation, s.Retained, HintCreate); rej != nil {
 		return rej
 	}
+	d.noteComparisons(s.Relation, s.Retained)
 	return d.create(s.Relation, s.Plan, false)
 }
 

@@ -352,7 +352,10 @@ func (b *blockExecutor) checkEnd(t *tx.Tx, effects []effect, defs *ddl.Runner) *
 	if mixed && !b.x.Rules.Supports(feature.MixedTransactions) {
 		return tx.Rejectf(tx.CodeDDLNotAlone, "a transaction with DDL can contain only DDL statements")
 	}
-	b.recordPastWatermarks(effects)
+	b.recordPastWatermarks(effects, defs.Comparisons)
+	if rej := b.checkComparisons(defs.Comparisons); rej != nil {
+		return rej
+	}
 	return b.checkLogLimits(effects)
 }
 
