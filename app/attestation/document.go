@@ -21,8 +21,9 @@ type Document struct {
 	Settings      []Setting // the time zone, and those that the query has changed
 	Policies      []Policy
 	Uses          []Object
-	// Failed and Late are the views that omit such rows, with their number. Expired are the streams
-	// that have lost rows, with the offset from which they are complete, and the views made from them.
+	// Failed and Late are the views that omit such rows, with their number. That of late rows is an
+	// upper bound. Expired are the streams that have lost rows, with the offset from which they are
+	// complete, and the views made from them.
 	Failed, Late, Expired []Caveat
 	Links, LinkProblems   []string
 	Models                []Model

@@ -99,7 +99,8 @@ func (b *blockState) countLeftOut(view uint32, n uint64) {
 	}
 }
 
-// markLateRows sets Status.Late of the views whose status has changed, and at an upgrade of all.
+// markLateRows sets Status.Late of the views whose status has changed and of those above them, and
+// at an upgrade of all. A network that imports a view does not see the statuses below it.
 func (b *blockMaintenance) markLateRows() {
 	if !b.x.Rules.Supports(feature.LateRowsInStatus) {
 		return
@@ -109,8 +110,30 @@ func (b *blockMaintenance) markLateRows() {
 		ids = slices.Sorted(maps.Keys(b.x.Status))
 	}
 	for _, id := range ids {
-		if st := b.x.Status[id]; st.Late != (replicated.LeftOut(b.meta, id) > 0) {
-			st.Late, b.x.Touched[id] = !st.Late, true
+		b.markLate(b.x.Catalog.ByID(id))
+		b.markLateReaders(id) // also if a rebuild has reset the status
+	}
+}
+
+// markLate updates Status.Late of a view, and reports whether it has changed.
+func (b *blockMaintenance) markLate(def *catalog.Relation) bool {
+	if def == nil || def.Kind != catalog.View {
+		return false
+	}
+	st := b.x.Status[def.ID]
+	late := replicated.LeftOut(b.meta, def.ID) > 0 || slices.ContainsFunc(def.Inputs,
+		func(in uint32) bool { return b.x.Status[in] != nil && b.x.Status[in].Late })
+	if st.Late == late {
+		return false
+	}
+	st.Late, b.x.Touched[def.ID] = late, true
+	return true
+}
+
+func (b *blockMaintenance) markLateReaders(id uint32) {
+	for _, r := range b.edges().readers[id] {
+		if b.markLate(r) {
+			b.markLateReaders(r.ID)
 		}
 	}
 }

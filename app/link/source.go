@@ -173,6 +173,10 @@ func (s *source) omissions() string {
 	switch {
 	case s.status.Imports().Stale != "":
 		return staleSource
+	case s.hasFailedRows() && s.status.Late:
+		return "the source has failed rows, and lacks late rows"
+	case s.status.Late:
+		return "the source lacks late rows"
 	case s.hasFailedRows():
 		return "the source has failed rows"
 	case len(s.status.Imports().Problems) > 0:

@@ -89,8 +89,12 @@ func (v *Verdict) addCaveats(d *attestation.Document) {
 			verify.QuoteIn(c.Schema, c.Relation), rowsText(c.Number)))
 	}
 	for _, c := range d.Late {
+		rows := rowsText(c.Number)
+		if c.Number != nil { // a view counts changes together where it cannot tell them apart
+			rows = "up to " + rows
+		}
 		v.Warnings = append(v.Warnings, fmt.Sprintf("materialized view %s has left out %s that came late",
-			verify.QuoteIn(c.Schema, c.Relation), rowsText(c.Number)))
+			verify.QuoteIn(c.Schema, c.Relation), rows))
 	}
 	for _, c := range d.Expired {
 		text := verify.QuoteIn(c.Schema, c.Relation) + " lacks rows that have expired or been erased"

@@ -168,7 +168,8 @@ type Status struct {
 	// Watermark is set only for a view that has a backlog: the block time, in microseconds, up to
 	// which it has received all changes of its inputs, or BacklogEnded.
 	Watermark *int64
-	// Late is set if a view has left late rows out of closed results. Their number is private.
+	// Late is set if a view, or one below it, has left late rows out of closed results. Their number
+	// is private.
 	Late bool
 	// Debt is by how many metered rows a view has gone beyond its budget and not made up for yet.
 	Debt uint64

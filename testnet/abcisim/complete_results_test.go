@@ -49,7 +49,7 @@ func TestProofStatesLateRows(t *testing.T) {
 			x.Restart()
 			x.wantClosed("bill", "11", 1)
 			x.expectLate("TABLE bill", 1)
-			x.expectLate("TABLE total", 1)
+			x.expectLate("TABLE total", 2)
 			x.MustExec("DROP MATERIALIZED VIEW total")
 			for keeps, query := range []string{
 				strings.TrimSuffix(dailyBill, "EMIT ON WINDOW CLOSE"), dailyBill,

@@ -158,7 +158,8 @@ function definitionsOf(document: Document): Definition[] {
 function warningsOf(document: Document): string[] {
   const omitted = (tag: "failed" | "late") =>
     document.all(tag).map(([schema, name, rows]) => {
-      return `view ${qualified(schema, name)} omits ${rows || "some"} ${tag} rows`;
+      const bound = tag === "late" ? "up to " : "";
+      return `view ${qualified(schema, name)} omits ${rows ? bound + rows : "some"} ${tag} rows`;
     });
   const expired = document.all("expired").map(([schema, name, offset]) => {
     const rest = offset && `, and is complete from offset ${offset}`;

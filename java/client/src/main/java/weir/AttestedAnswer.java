@@ -215,8 +215,9 @@ public final class AttestedAnswer {
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     for (String tag : List.of("failed", "late")) {
+      String bound = tag.equals("late") ? "up to " : "";
       all(tag).forEach(r -> warnings.add("view " + nameOf(r) + " omits "
-          + Objects.requireNonNullElse(r.get(2), "some") + " " + tag + " rows"));
+          + (r.get(2) == null ? "some" : bound + r.get(2)) + " " + tag + " rows"));
     }
     all("expired").forEach(r -> warnings.add(nameOf(r) + " lacks rows that have expired or been erased"));
     all("link_problem").forEach(warnings::addAll);
