@@ -111,9 +111,9 @@ func TestUpgradeLeavesCorrectViewsAlone(t *testing.T) {
 			t.Errorf("to its own version: %+v, %v", res, err)
 		}
 		out := o.must("upgrade", "--home", o.home, "--dry-run", "--protocol", "5")
-		// Another takes the last value of two streams without sort keys.
+		// Another takes the last value of two streams without sort keys, and a third has sessions.
 		if !strings.Contains(out, "version 5 is a draft") || !strings.Contains(out, "public.latest") ||
-			strings.Count(out, "\n  materialized view") != 2 {
+			!strings.Contains(out, "public.bursts") || strings.Count(out, "\n  materialized view") != 3 {
 			t.Errorf("to the draft: %s", out)
 		}
 		if !strings.Contains(out, "public.bookings of weir is closed to alice, analysts") ||
