@@ -168,7 +168,7 @@ func (b *blockExecutor) appendPart(l *dml.Load, budget *batch.Budget) (last bool
 	}
 	e.verdict = rel.Producers.Classify(e.times(), b.now, math.MaxInt64) // staging has checked that
 	budget.Charge(e.excludedWork(b.blockState), weight)
-	b.recordPastWatermarks([]effect{e})
+	b.recordPastWatermarks([]effect{e}, nil)
 	e.apply(b.blockState, int(b.position))
 	b.position++
 	return last
