@@ -37,6 +37,11 @@ type pebbleDB struct {
 // compactions is the number of compactions that may run at once.
 const compactions = 2
 
+// blockFill is the percentage of its usual size from which a block of a table ends before an entry
+// that does not fit. With Pebble's 90, the header of a block's changes would share one with a value
+// of many megabytes, all of which a lookup would read.
+const blockFill = 1
+
 // shardTables is the least size of a shard of the table cache, unless there is only one.
 const shardTables = 16
 
@@ -94,6 +99,7 @@ func (p *pebbleDB) options(o Options) *pebble.Options {
 		Logger:                   failing{p},
 		FS:                       p.disk(o.FS),
 		ReadOnly:                 o.ReadOnly,
+		Levels:                   []pebble.LevelOptions{{BlockSizeThreshold: blockFill}},
 		EventListener: &pebble.EventListener{BackgroundError: func(err error) {
 			if !errors.Is(err, pebble.ErrCancelledCompaction) {
 				p.fail(err)
