@@ -52,6 +52,10 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
+	checked, rej := l.CheckedParents(d.s, def)
+	if rej != nil {
+		return rej
+	}
 	d.Rows = int64(l.Rows)
 	few, empty := l.Few(), dml.IsEmpty(d.s.Rows(def.ID))
 	followed := len(def.References) > 0 || len(d.readers(def.ID)) > 0
@@ -60,10 +64,10 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 		return d.adoptLoad(l, def, uniques, HintCopy, func() *tx.Reject {
 			d.s.Rows(def.ID).Counts.Inserted += int64(l.Rows)
 			all := func(*catalog.Reference) bool { return true }
-			return dml.CheckParents(d.s, d.s.Relation(def.ID), all)
+			return dml.CheckParents(d.s, d.s.Relation(def.ID), all, checked)
 		})
 	case few:
-		return d.insertLoad(l, rel)
+		return d.insertLoad(l, rel, checked)
 	}
 	return dml.LoadTooLarge(def, empty)
 }
@@ -138,13 +142,14 @@ func (d *Runner) adoptRows(l *dml.Load, def *catalog.Relation) {
 }
 
 // insertLoad inserts the rows of a load individually, and drops the load.
-func (d *Runner) insertLoad(l *dml.Load, rel *replicated.Relation) *tx.Reject {
+func (d *Runner) insertLoad(l *dml.Load, rel *replicated.Relation, checked dml.Checked) *tx.Reject {
 	from, err := replicated.NewRelation(l.Def)
 	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
 	if !d.s.Budget.Take(int64(l.Rows)) {
 		return table.BudgetExceeded()
 	}
 	c := dml.Open(d.s, rel, d.s.Budget, false)
+	c.Skip(checked)
 	var rej *tx.Reject
 	d.s.Overlay(units.RowsOf(l.Def)).Scan(nil, nil, func(_, entry []byte) bool {
 		_, vals, err := from.Shape.DecodeEntry(entry)

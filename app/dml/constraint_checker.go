@@ -44,6 +44,7 @@ type Checker struct {
 	parentChanges []parentChange // changes that await their referential actions, in order
 	checks        []queuedCheck  // due at the end of the statement, in order
 	overdue       []check        // those of NO ACTION that precede a trigger which is already queued
+	checked       []uint32       // foreign keys whose new rows need no check; see skip
 	unvalidated   *tx.Reject     // set if a lookup used a constraint that is still being validated
 	fault         *tx.Reject     // set if removing rows has exhausted the budget for function calls
 	acted         int            // child rows changed by referential actions
@@ -109,6 +110,9 @@ func (ck *Checker) enqueue(c check, timing catalog.Timing) {
 }
 
 func (ck *Checker) enqueueAt(c check, timing catalog.Timing, position int) {
+	if !c.parent && slices.Contains(ck.checked, c.id) {
+		return
+	}
 	if ck.atEnd || ck.s.Timings.Deferred(c.id, timing) {
 		if !c.parent && ck.ordersDeferred() {
 			ck.checks = append(ck.checks, queuedCheck{c, position, true})

@@ -44,6 +44,8 @@ type Job struct {
 	cursor        []byte // the last key that was read from a table
 	position, end int64  // the next and the last+1 offset in a stream or a series
 	shift         int64  // of a merge: the amount added to the row numbers of the load
+
+	parents *parentCheck // nil unless one has begun
 }
 
 type jobKind byte
@@ -55,9 +57,17 @@ const (
 	jobMerge
 )
 
+// withParents is added to the encoded kind of a job that has a parentCheck.
+const withParents = 0x80
+
 // append appends the encoding of j.
 func (j *Job) append(b []byte) []byte {
-	b = append(append(b, byte(j.kind)), j.fingerprint[:]...)
+	if j.parents == nil {
+		b = append(b, byte(j.kind))
+	} else {
+		b = j.parents.append(append(b, byte(j.kind)|withParents))
+	}
+	b = append(b, j.fingerprint[:]...)
 	b = canon.AppendUvarint(b, uint64(len(j.inputs)))
 	for _, id := range j.inputs {
 		b = canon.AppendU32(b, id)
@@ -71,6 +81,9 @@ func (j *Job) append(b []byte) []byte {
 
 func readJob(rd *canon.Reader) *Job {
 	j := &Job{kind: jobKind(rd.Byte())}
+	if j.kind&withParents != 0 {
+		j.kind, j.parents = j.kind&^withParents, readParentCheck(rd)
+	}
 	copy(j.fingerprint[:], rd.Take(sha256.Size))
 	for range rd.Count() {
 		j.inputs = append(j.inputs, rd.U32())

@@ -108,7 +108,7 @@ func (r *Result) CheckReferences(s *writeset.State, id uint32) *tx.Reject {
 
 func (p *program) checkReferences(s *writeset.State, id uint32) *tx.Reject {
 	if !p.deletes {
-		if rej := CheckParents(s, s.Relation(id), p.affects); rej != nil {
+		if rej := CheckParents(s, s.Relation(id), p.affects, Checked{}); rej != nil {
 			return rej
 		}
 	}

@@ -159,8 +159,7 @@ func beginMerge(s *writeset.State, l *Load, p *program) *tx.Reject {
 	if l.Job != nil && (l.Job.kind != jobInsert || !l.Job.scanned) {
 		return l.incomplete()
 	}
-	if _, ok := LoadFits(l.Def, def); !ok || l.Def.ID != def.ID || l.Def.Version != def.Version ||
-		!l.Refers(def) {
+	if !l.isFor(def) {
 		return DefinitionChanged(def.Name)
 	}
 	if def.Versioned {
@@ -169,6 +168,9 @@ func beginMerge(s *writeset.State, l *Load, p *program) *tx.Reject {
 	job := &Job{kind: jobMerge, fingerprint: p.fingerprint(s), began: s.Began}
 	if l.Job != nil {
 		job.inputs = l.Job.inputs // their logs are dropped with the load
+		if l.Job.parents != nil {
+			l.stopLogging(s)
+		}
 	}
 	if def.RowNumber() >= 0 { // reserve numbers that neither the table nor the load uses yet
 		job.shift = max(s.NumberRow(def.ID), int64(l.Next)) - 1

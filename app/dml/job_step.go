@@ -34,6 +34,9 @@ func Advance(s *writeset.State, st *sql.Attach) (Progress, *tx.Reject) {
 		return Progress{}, tx.RejectSQL("22023",
 			fmt.Sprintf("a step can process at most %d rows", MaxStepRows))
 	}
+	if st.Parents {
+		return advanceParents(s, st)
+	}
 	p, rej := bindJob(s, st)
 	if rej != nil {
 		return Progress{}, rej

@@ -221,6 +221,12 @@ func (l *Load) Refers(table *catalog.Relation) bool {
 	})
 }
 
+// isFor reports whether the load was made for a table as it is now.
+func (l *Load) isFor(table *catalog.Relation) bool {
+	_, ok := LoadFits(l.Def, table)
+	return ok && l.Def.ID == table.ID && l.Def.Version == table.Version && l.Refers(table)
+}
+
 // Generates reports whether the load has computed its generated columns as table does.
 func (l *Load) Generates(table *catalog.Relation) bool {
 	return slices.EqualFunc(l.Def.Columns, table.Columns, func(a, b catalog.Column) bool {

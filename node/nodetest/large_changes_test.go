@@ -194,3 +194,32 @@ func TestSeriesOfScatteredInsertsCommits(t *testing.T) {
 	c.run("COMMIT")
 	c.ask("15000", "SELECT count(*)::text FROM t")
 }
+
+// TestForeignKeysOverMoreLeavesThanABlockReads writes rows whose parents are each in a leaf of
+// their own. A block can read 1,638 leaves.
+func TestForeignKeysOverMoreLeavesThanABlockReads(t *testing.T) {
+	longtest.Require(t, "loads 60,000 rows")
+	c := connectTo(t, nodetest.Start(t, smallBlocks))
+	c.run("CREATE TABLE parent (id int PRIMARY KEY)",
+		"CREATE TABLE child (id int PRIMARY KEY, of int REFERENCES parent, x text)")
+	c.tagged("INSERT 0 60000", "INSERT INTO parent SELECT generate_series(1, 60000)")
+	insert := func(first int) string {
+		return fmt.Sprintf("INSERT INTO child SELECT %d + g, 30 * g FROM generate_series(1, 2000) g",
+			first)
+	}
+	c.tagged("INSERT 0 2000", insert(0))
+	c.run("BEGIN")
+	c.tagged("INSERT 0 2000", insert(2000))
+	c.run("COMMIT")
+	var rows strings.Builder
+	for i := 1; i <= 2000; i++ {
+		fmt.Fprintf(&rows, "%d\t%d\t%070d\n", -i, 30*i, i)
+	}
+	if n, err := c.copies("child", strings.NewReader(rows.String())); n != 2000 || err != nil {
+		t.Fatal(n, err)
+	}
+	c.ask("6000", "SELECT count(*) FROM child")
+	_, err := c.Exec(t.Context(),
+		"INSERT INTO child SELECT 4000 + g, 30 * g + 1 FROM generate_series(1, 2000) g")
+	refused(t, err, "23503", `"child_of_fkey"`, "")
+}

@@ -31,6 +31,9 @@ import (
 //	the same, after others on     job of a script       by retryLarge
 //	its table in a transaction    (bulk_script.go)
 //
+// If the foreign keys of new rows are too much for that statement, steps check them first
+// (retryChecked).
+//
 // A write that neither can execute is narrowed if it changes few rows (bulk_narrow.go).
 // That is the only one of these ways for a write that fires triggers.
 //
@@ -291,19 +294,53 @@ func (j *job) attachOrMerge(
 ) error {
 	var refused error
 	if rows <= table.StatementRows {
-		if refused = attach(); !dml.TooLarge(tx.AsReject(refused)) {
+		if refused = j.retryChecked(ctx, known, out, attach()); !dml.TooLarge(tx.AsReject(refused)) {
 			return refused
 		}
 	}
 	merge, err := j.s.checkLargeLoad(ctx, j.def, known)
 	switch {
 	case merge:
-		if _, err = j.steps(ctx); err == nil {
-			_, err = j.attach(ctx, out)
+		if _, err = j.steps(ctx); err != nil {
+			return err
 		}
-		return err
+		_, err = j.attach(ctx, out)
+		return j.retryChecked(ctx, known, out, err)
 	case refused != nil || err != nil:
 		return cmp.Or(refused, err)
 	}
-	return attach()
+	return j.retryChecked(ctx, known, out, attach())
+}
+
+// retryChecked returns refused, the result of attaching a load, unless its foreign keys may have
+// been too much for one block. It then checks them in steps, and attaches the load again.
+func (j *job) retryChecked(
+	ctx context.Context, known bool, out pgwire.RowWriter, refused error,
+) error {
+	s := j.s
+	if !known || !s.mayRunJobs() || !dml.TooLarge(tx.AsReject(refused)) {
+		return refused
+	}
+	committed, err := s.Latest(ctx)
+	if err != nil {
+		return err
+	}
+	def := committed.Catalog().ByID(j.def.ID)
+	if def == nil || def.StorageID() != j.def.StorageID() {
+		return refused
+	}
+	// Steps see neither the parents that the transaction has written, nor those that it will.
+	pending := func(f *catalog.Reference) bool {
+		return s.txn.mayHaveChanged(f.Parent) || s.status != 0 && f.Timing != catalog.Immediate
+	}
+	keys := dml.CheckedInSteps(committed.Catalog(), def)
+	if len(keys) == 0 || slices.ContainsFunc(keys, pending) {
+		return refused
+	}
+	j.checks = true
+	_, err = j.steps(ctx)
+	if j.checks = false; err == nil {
+		_, err = j.attach(ctx, out)
+	}
+	return err
 }

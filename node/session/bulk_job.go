@@ -44,6 +44,7 @@ type job struct {
 	change *tableChange // of the statement in its transaction, or nil
 	path   []string
 	patch  bool
+	checks bool  // its steps check the parents of the complete load
 	opened bool  // the load may exist
 	rows   int64 // that the statement affects so far
 }
@@ -107,6 +108,9 @@ func (j *job) statement(rows int) string {
 	}
 	if j.patch {
 		options = append(options, "patch")
+	}
+	if j.checks && rows > 0 {
+		options = append(options, "parents")
 	}
 	if j.text != "" {
 		options = append(options, "statement "+sqlquote.Literal(j.text))

@@ -15,7 +15,7 @@ import (
 // attach binds COPY ... FROM 'load:...'.
 func (b *binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
 	st := &statement.Attach{Name: s.Relation.RelName}
-	valid := !HasItems(s.Options) || b.rules.Supports(feature.Jobs) && loadOptions(s.Options, st)
+	valid := !HasItems(s.Options) || b.rules.Supports(feature.Jobs) && b.loadOptions(s.Options, st)
 	if st.Next != nil && !b.rules.Supports(feature.JobScripts) {
 		valid = false
 	}
@@ -41,7 +41,8 @@ func (b *binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
 
 // loadOptions reads the options of COPY ... FROM 'load:...' into st, and reports whether they are
 // valid.
-func loadOptions(list *ast.NodeList, st *statement.Attach) bool {
+func (b *binder) loadOptions(list *ast.NodeList, st *statement.Attach) bool {
+	parents := b.rules.Supports(feature.ParentChecks)
 	for _, n := range Items(list) {
 		d, ok := n.(*ast.DefElem)
 		if !ok {
@@ -61,9 +62,14 @@ func loadOptions(list *ast.NodeList, st *statement.Attach) bool {
 			st.Step = int(rows)
 		case d.Defname == "patch" && !st.Patch && !given:
 			st.Patch = true
+		case d.Defname == "parents" && parents && !st.Parents && !given:
+			st.Parents = true
 		default:
 			return false
 		}
+	}
+	if st.Parents && (st.Step == 0 || st.Statement != "") {
+		return false
 	}
 	return !st.Patch || st.Statement != "" && st.Next == nil
 }

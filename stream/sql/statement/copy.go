@@ -55,6 +55,8 @@ type Attach struct {
 	Step int
 	// Patch specifies that the load of an UPDATE or DELETE holds only the affected rows.
 	Patch bool
+	// Parents specifies that the step checks the foreign keys of a complete load.
+	Parents bool
 }
 
 // Tag implements Statement.
