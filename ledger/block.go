@@ -24,6 +24,7 @@ type Block struct {
 	saved   *checkpoint              // set by Checkpoint
 	shape   tree.Shape               // set by SetShape
 	task    *stages.Task
+	pins    tree.Pins
 
 	journal    *journal       // set by Journal, if something changed
 	journaled  *journalKeeper // its new pages
@@ -145,10 +146,13 @@ func (b *Block) treeOf(u Unit) *tree.Tree {
 // Footprint returns tree.Tree.Footprint for a tree as the block has it so far.
 func (b *Block) Footprint(u Unit, batch []tree.Change, prices tree.LeafPrices, limit int64) int64 {
 	if c := b.get(u); c != nil {
-		return c.Tree.Footprint(batch, prices, limit)
+		return c.Tree.Footprint(batch, prices, limit, &b.pins)
 	}
 	return 0
 }
+
+// Pins returns the pages that stay in memory until the block ends.
+func (b *Block) Pins() *tree.Pins { return &b.pins }
 
 // Replaced returns what the block has added to tree.Tree.Replaced, over all trees.
 func (b *Block) Replaced() int64 { return b.replaced }
@@ -380,6 +384,7 @@ func (b *Block) SetTime(micros int64) { b.time = micros }
 // and the ledger must be opened again.
 func (b *Block) Commit(height uint64) (*Version, error) {
 	b.Root()
+	b.pins.Release()
 	invariant.Check(height > b.base.height, "height %d after %d", height, b.base.height)
 	v := &Version{height: height, time: b.time, top: b.top, contents: b.contents()}
 	if b.saved != nil {
@@ -422,5 +427,6 @@ func sealed(list []layout.Content) []layout.Content {
 func (b *Block) Discard() {
 	if !b.ended {
 		b.ended, b.ledger.writing = true, false
+		b.pins.Release()
 	}
 }

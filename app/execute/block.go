@@ -97,6 +97,7 @@ func Begin(
 	b.ledger.SetShape(replicated.TreeShape(x.Rules))
 	b.s = writeset.New(x, inBlock{b}, head.Height, head.Now)
 	b.s.Inherit, b.viewWork = b.inherit, b.s.ViewWork
+	b.s.Pages.PinTo(b.ledger.Pins())
 	unit := b.s.System
 	for _, kind := range systemKinds {
 		unit(kind) // the price of a statement depends on the number of overlays

@@ -32,6 +32,7 @@ type blockExecutor struct {
 	poolUsed int64                    // work taken from the shared pool, even by rejected transactions
 	frames   zstd.Decoder             // holds the payload that was decompressed last
 	ahead    map[*tx.Batch]decoded    // see DecodeAhead
+	unused   int                      // keys that were looked up ahead in vain
 	wants    func(hash [32]byte) bool // whose RETURNING rows to keep; may be nil
 	appended []effect                 // the appends of the current transaction so far
 	outcome  *outcome.Outcome         // of the current transaction, if it is a call
@@ -209,10 +210,15 @@ func (b *blockExecutor) checkBody(t *tx.Tx, inGroup int) (effects []effect, rej 
 	b.s.Calls, b.s.Locker = b.meter(t), b.newLocker(t)
 	allowed := b.limitToPool(t)
 	defer b.chargePool(allowed)
-	rej = b.withinBudget(func() (rej *tx.Reject) {
-		effects, rej = b.checkOps(t)
-		return rej
+	crowded := b.withinPages(m.Org, func() {
+		rej = b.withinBudget(func() (rej *tx.Reject) {
+			effects, rej = b.checkOps(t)
+			return rej
+		})
 	})
+	if crowded != nil {
+		return nil, crowded
+	}
 	if over := b.checkOverrun(t, allowed); over != nil {
 		return nil, over
 	}

@@ -32,6 +32,7 @@ type blockMaintenance struct {
 	training *replicated.Overlay
 	evidence uint64  // evidence_ms at the start of the block
 	fillRows int64   // initial value of fillLeft
+	busy     bool    // see yieldIfBusy
 	party    *string // the only one that may use the rest of fillLeft, or nil; see chooseParty
 
 	recovery        bool // see Recover; such a block has no header
@@ -74,6 +75,7 @@ func (b *blockMaintenance) finish() {
 	b.boundEntries() // such a successor must not be promoted
 	b.promote()
 	b.boundEntries()
+	b.yieldIfBusy()
 	b.chooseParty()
 	b.validateConstraints()
 	b.syncOrgSchemas()

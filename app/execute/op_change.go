@@ -60,19 +60,25 @@ func (b *blockExecutor) checkChange(t *tx.Tx, in *tx.Batch, defs *ddl.Runner) (
 	return b.withNested(&changeEffect{c, b.s.Warnings}), nil
 }
 
+// maxUnusedLookups is the number of keys that a block may look up ahead for rows that it never
+// reaches, before it stops doing so. Nobody pays for their leaves.
+const maxUnusedLookups = 1024
+
 // writeChanges passes the rows of a Change to the writer of its table.
 func (b *blockExecutor) writeChanges(
 	t *tx.Tx, in *tx.Batch, w *table.Writer, ops []row.Op, cols []*value.Vec,
-) *tx.Reject {
+) (rej *tx.Reject) {
 	def := b.x.Relations[in.Lane.Relation].Def
 	byKey := slices.ContainsFunc(ops, func(op row.Op) bool { return op != row.OpInsert })
 	w.Policies = b.s.Policies(def.ID, byKey)
 	vals := make([]value.Datum, len(cols))
 	rights, rej := b.changeRights(in, def)
-	if rej == nil && len(ops) >= aheadMinRows {
+	i := 0
+	if rej == nil && len(ops) >= aheadMinRows && b.unused < maxUnusedLookups {
 		w.LookAhead(b.Task(), cols, len(ops))
+		defer func() { b.unused += len(ops) - i }()
 	}
-	for i := 0; i < len(ops) && rej == nil; i++ {
+	for ; i < len(ops) && rej == nil; i++ {
 		if !rights.Has(neededFor[ops[i]]) {
 			return tx.RejectSQL("42501", "permission denied for "+def.Name)
 		}

@@ -21,7 +21,7 @@ const storingWork = 250_000
 // Some steps of training cannot be divided. What they use beyond the budget is a debt, and training
 // pauses while that amounts to the budget of a block.
 func (b *blockMaintenance) train() {
-	if !b.x.Rules.Supports(feature.Models) || b.fillLeft <= 0 ||
+	if !b.x.Rules.Supports(feature.Models) || b.fillLeft <= 0 || b.busy ||
 		b.party != nil && *b.party != trainingParty {
 		return
 	}

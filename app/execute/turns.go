@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/app/dml"
+	"weir/app/replicated"
 	"weir/app/training"
 	"weir/app/units"
 	"weir/protocol/legacy"
@@ -18,6 +19,15 @@ import (
 
 // trainingParty is not the name of any organisation.
 const trainingParty = "/training"
+
+// yieldIfBusy cuts the backfill budget of a block that has already taken most of its time. Training
+// then pauses, since some of its steps cannot be divided.
+func (b *blockMaintenance) yieldIfBusy() {
+	if b.busy = b.viewWork.Busy(b.budgeted); b.busy {
+		cut := max(0, b.fillLeft-max(1, b.fillRows/replicated.LeastShare))
+		b.fillLeft, b.fillRows = b.fillLeft-cut, b.fillRows-cut
+	}
+}
 
 // chooseParty decides whose turn it is, if there is a contest.
 func (b *blockMaintenance) chooseParty() {

@@ -8,7 +8,6 @@ import (
 	"weir/app/tx"
 	"weir/internal/stages"
 	"weir/ledger/tree"
-	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/state"
 )
@@ -37,9 +36,10 @@ type Overlay struct {
 	gaps    orderedSet[gap] // disjoint; may be nil
 
 	budget **batch.Budget // see ChargeTo
-	paths  *tree.PathSet  // see MeterPages; Undo leaves it alone, as it does the budget
-	reads  meteredTree    // see MeterReads
+	pages  meteredTree    // see MeterPages; Undo leaves it alone, as it does the budget
 	ahead  []tree.Lookup  // see LookAhead
+
+	legacyPaths *tree.PathSet // see legacyChargePages
 
 	// Counts is for statistics, and must never affect replicated state. Undo leaves it alone, because
 	// PostgreSQL too counts the rows of transactions that fail.
@@ -65,27 +65,6 @@ func NewOverlay(base state.Reader) *Overlay {
 // metered.
 func (o *Overlay) ChargeTo(budget **batch.Budget) { o.budget = budget }
 
-// MeterPages makes writes pay for the pages of base that they will copy, once for each page.
-// Temporary tables and the rows of a light node have no pages.
-func (o *Overlay) MeterPages(rules protocol.Rules) {
-	if t, ok := o.base.(*tree.Tree); ok {
-		o.paths = t.NewPathSet()
-		o.paths.LeastLeaf = LeafPrices(rules).Least
-	}
-}
-
-// ChargePages charges for the pages that a write to key will copy.
-func (o *Overlay) ChargePages(key []byte) {
-	if o.paths == nil || !o.metered() {
-		return
-	}
-	if l := o.lookedUp(key); l != nil {
-		o.charge(0, o.paths.AddKnown(l))
-	} else {
-		o.charge(0, o.paths.Add(key))
-	}
-}
-
 func (o *Overlay) metered() bool { return o.budget != nil && (*o.budget).Meters() }
 
 func (o *Overlay) charge(work, bytes int64) {
@@ -107,7 +86,7 @@ func (o *Overlay) Get(key []byte) []byte {
 	if o.absent != nil && bytes.Compare(key, o.absent) >= 0 {
 		return nil
 	}
-	if o.reads.count(key, known); known != nil {
+	if o.pages.count(key, known); known != nil {
 		o.charge(ProbeWork, int64(len(key)+len(known.Value)))
 		return known.Value
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"weir/internal/stages"
+	"weir/ledger"
 	"weir/ledger/tree"
 	"weir/protocol"
 	"weir/stream/batch"
@@ -31,7 +32,7 @@ func TestLookAheadChangesNothing(t *testing.T) {
 	for i := range overlays {
 		budgets[i], overlays[i] = (&batch.Budget{Left: 1 << 30}).Meter(), NewOverlay(base)
 		overlays[i].ChargeTo(&budgets[i])
-		overlays[i].MeterPages(protocol.Rules{})
+		overlays[i].MeterPages(NewPageMeter(&protocol.Rules{}, &budgets[i]), ledger.Unit{})
 	}
 	r, task := rand.New(rand.NewPCG(1, 1)), stages.Start(nil, nil)
 	for range 10 {

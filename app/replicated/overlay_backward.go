@@ -6,7 +6,7 @@ import "weir/stream/state"
 // each deleted key that it passes.
 func (o *Overlay) ScanBackward(lo, hi []byte, visit func(key, value []byte) bool) {
 	o.charge(ScanWork, 0)
-	o.reads.count(hi, nil)
+	o.pages.count(hi, nil)
 	o.dequeue()
 	o.indexKeys()
 	emit := func(key, value []byte) bool {

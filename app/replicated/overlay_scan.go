@@ -32,7 +32,7 @@ type gap struct{ lo, hi string }
 // Scan visits the entries with lo <= key < hi in key order, including all writes so far. A nil hi
 // means no upper bound. visit must not write.
 func (o *Overlay) Scan(lo, hi []byte, visit func(key, value []byte) bool) {
-	if o.reads.count(lo, nil); o.metered() {
+	if o.pages.count(lo, nil); o.metered() {
 		o.charge(ScanWork, 0)
 		unmetered := visit
 		visit = func(key, value []byte) bool {

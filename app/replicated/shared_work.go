@@ -25,6 +25,7 @@ type SharedWork struct {
 	by     map[string]*orgWork
 	orgs   map[uint32]string // by view id
 	lent   uint64            // spare work in use
+	pages  map[string]uint64 // see SpentOnPages; "" has the total
 }
 
 // orgWork tracks the work of one organisation's views against its share of the parameters.
@@ -39,7 +40,10 @@ type orgWork struct {
 
 // NewSharedWork returns the budget for a block. roles is the block's overlay of the auth unit.
 func NewSharedWork(x *State, roles *Overlay) *SharedWork {
-	return &SharedWork{x: x, roles: roles, by: map[string]*orgWork{}, orgs: map[uint32]string{}}
+	return &SharedWork{
+		x: x, roles: roles, by: map[string]*orgWork{}, orgs: map[uint32]string{},
+		pages: map[string]uint64{},
+	}
 }
 
 func (w *SharedWork) parts() *auth.Shares {
@@ -77,7 +81,7 @@ func (w *SharedWork) Org(role string) string {
 // Usage returns the work that the views of a view's organisation have done, and its share.
 func (w *SharedWork) Usage(view uint32) (used, share uint64) {
 	o := w.of(view)
-	return o.Done, o.share
+	return o.Done, min(o.share, w.beside(view, o).ViewWork)
 }
 
 func (w *SharedWork) of(view uint32) *orgWork {
@@ -114,14 +118,14 @@ func (w *SharedWork) borrow(o *orgWork) {
 // live view.
 func (w *SharedWork) Left(view uint32, live bool, owes uint64) int64 {
 	o := w.of(view)
-	return o.ViewWork.Left(&o.params, view, live, owes)
+	return o.ViewWork.Left(w.beside(view, o), view, live, owes)
 }
 
 // Spent records the work of a view.
 func (w *SharedWork) Spent(view uint32, work uint64) {
 	o := w.of(view)
 	w.Done += work
-	o.ViewWork.Spent(&o.params, view, work)
+	o.ViewWork.Spent(w.beside(view, o), view, work)
 	w.borrow(o)
 }
 
@@ -141,7 +145,7 @@ func (w *SharedWork) BackfillLimits(view uint32, left int64) (work, rows int64) 
 	if w.x.Rules.Has(legacy.UnmeteredBackfills) {
 		return int64(o.params.ViewWork), left
 	}
-	if o.Done > o.params.ViewWork/2 { // a chunk gets at least half, and live views the rest
+	if o.Done > w.beside(view, o).ViewWork/2 { // a chunk gets at least half, live views the rest
 		return 0, 0
 	}
 	return int64(o.params.ViewWork - o.Done), left

@@ -51,13 +51,14 @@ type State struct {
 	Now    int64 // block time, in Unix microseconds
 	// ViewWork is the work budget that views share.
 	ViewWork *replicated.SharedWork
+	// Pages charges for the pages of all units but the system units.
+	Pages *replicated.PageMeter
 	// Agenda and Inherit are for membership statements; see members.State.
 	Agenda  *members.Agenda
 	Inherit func(gone []string)
 
 	overlays map[ledger.Unit]*replicated.Overlay
 	order    []*replicated.Overlay // the overlays, in order of creation
-	reads    *replicated.ReadMeter // see readMeter
 	units    []ledger.Unit         // their units, in the same order
 	written  map[uint32]bool       // relations whose rows have an overlay
 	pinned   *statementSnapshot    // what queries see; nil means all writes
@@ -204,7 +205,7 @@ func New(x *replicated.State, base Base, height, now int64) *State {
 		overlays: map[ledger.Unit]*replicated.Overlay{}, written: map[uint32]bool{},
 		firstMarks: map[ledger.Unit]int{},
 	}
-	s.Began = now
+	s.Began, s.Pages = now, replicated.NewPageMeter(&x.Rules, &s.Budget)
 	s.ViewWork = replicated.NewSharedWork(x, s.System(units.KindAuth))
 	return s
 }
@@ -220,41 +221,32 @@ func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
 	if o == nil {
 		o = replicated.NewOverlay(s.reader(u))
 		o.ChargeTo(&s.Budget)
-		s.meterPages(u, o)
-		o.MeterReads(s.readMeter(u), u)
+		o.MeterPages(s.pageMeter(u), u)
 		s.overlays[u], s.order, s.units = o, append(s.order, o), append(s.units, u)
 	}
 	return o
 }
 
-func (s *State) meterPages(u ledger.Unit, o *replicated.Overlay) {
-	if !s.X.Rules.Has(legacy.UnmeteredPages) && u != units.System(u[0]) {
-		o.MeterPages(s.X.Rules)
-	}
-}
-
-// readMeter returns the meter for reads of a unit, or nil if they are not counted.
-func (s *State) readMeter(u ledger.Unit) *replicated.ReadMeter {
-	if s.X.Rules.Has(legacy.UnmeteredLeafReads) || u == units.System(u[0]) {
+// pageMeter returns the meter for the pages of a unit, or nil if they are not counted.
+func (s *State) pageMeter(u ledger.Unit) *replicated.PageMeter {
+	if s.X.Rules.Has(legacy.UnmeteredPages) || u == units.System(u[0]) {
 		return nil
 	}
-	if s.reads == nil {
-		s.reads = replicated.NewReadMeter(&s.Budget)
-	}
-	return s.reads
+	return s.Pages
 }
 
 // meteredReader is like reader, but counts the leaves that it reads.
 func (s *State) meteredReader(u ledger.Unit) state.Reader {
-	return s.readMeter(u).Reader(u, s.reader(u))
+	return s.pageMeter(u).Reader(u, s.reader(u))
 }
 
 // Refund restores an earlier budget, for undone statements that a session will not send. All pages
 // are then charged anew, since validators will not have seen them paid for.
 func (s *State) Refund(to batch.Budget) {
 	*s.Budget = to
+	s.Pages.Forget()
 	for i, o := range s.order {
-		s.meterPages(s.units[i], o)
+		o.MeterPages(s.pageMeter(s.units[i]), s.units[i])
 	}
 }
 

@@ -55,7 +55,8 @@ func TestFootprintDependsOnNeitherOrderNorEviction(t *testing.T) {
 		batch := sortedBatch(drawBatch(rt, keys))
 		want := copiedFrom(tr.root.Page(), pastEnd, batch)
 		for _, limit := range []int64{math.MaxInt64, want, want / 2} {
-			if got := tr.Footprint(batch, LeafPrices{}, limit); got > want || got < want && got <= limit {
+			got := tr.Footprint(batch, LeafPrices{}, limit, nil)
+			if got > want || got < want && got <= limit {
 				rt.Fatalf("footprint with limit %d is %d, want %d", limit, got, want)
 			}
 		}
@@ -81,16 +82,27 @@ func TestStoredLeavesCostTheSameAfterARestart(t *testing.T) {
 		}
 		sealed := mustApplyAs(rt, New(), BySize, dense).Seal().Seal()
 		opened := Open(newRef(reloaded(rt, sealed.root.Page())))
-		if got := sealed.Footprint(dense[:1], prices, math.MaxInt64); got < prices.Stored {
+		if got := sealed.Footprint(dense[:1], prices, math.MaxInt64, nil); got < prices.Stored {
 			rt.Fatalf("a stored leaf costs %d", got)
 		}
 		for range 3 {
 			batch := sortedBatch(drawBatch(rt, 4000))
-			want := sealed.Footprint(batch, prices, math.MaxInt64)
-			if got := opened.Footprint(batch, prices, math.MaxInt64); got != want {
+			want := sealed.Footprint(batch, prices, math.MaxInt64, nil)
+			if got := opened.Footprint(batch, prices, math.MaxInt64, nil); got != want {
 				rt.Fatalf("the footprint is %d after a restart, and otherwise %d", got, want)
 			}
 			sealed, opened = mustApplyAs(rt, sealed, BySize, batch), mustApplyAs(rt, opened, BySize, batch)
 		}
 	})
+}
+
+func TestLargeLeavesCostMore(t *testing.T) {
+	for footprint, want := range map[int64]int64{
+		PageOverhead: FullLeaf, PlainLeaf: FullLeaf, PlainLeaf + 1: FullLeaf + 1,
+		FullLeaf: 14_628, FullLeaf + 1: 14_628, 20_000: 20_000,
+	} {
+		if got := leafPrice(footprint, FullLeaf); got != want {
+			t.Errorf("a footprint of %d costs %d, want %d", footprint, got, want)
+		}
+	}
 }

@@ -15,6 +15,8 @@ type Lookup struct {
 type pathPage struct {
 	first     string
 	footprint int64
+	ref       *Ref
+	page      *Page
 }
 
 const (
@@ -47,9 +49,9 @@ func (t *Tree) lookUp(l *Lookup, path []pathPage, copies *arena) {
 		if p.kids[i].Oversized() {
 			return
 		}
-		first := string(p.Key(i))
-		p = p.kids[i].Page()
-		path[p.level] = pathPage{first, p.footprint()}
+		first, r := string(p.Key(i)), p.kids[i]
+		p = r.Page()
+		path[p.level] = pathPage{first, p.footprint(), r, p}
 	}
 	if value := p.match(p.ceil(0, l.Key), l.Key); value == nil {
 		l.path = path
@@ -73,6 +75,7 @@ func (s *PathSet) AddKnown(l *Lookup) (size int64) {
 		if s.levels[level][p.first] = struct{}{}; len(s.levels[level]) == before {
 			break // its ancestors have been counted too
 		}
+		s.pins.add(p.ref, p.page)
 		size += s.price(level, p.footprint)
 	}
 	return size

@@ -26,10 +26,13 @@ type prefetcher struct {
 	next int // pages have been prefetched for the keys before this index
 }
 
+// absent reports whether the page would have to be read.
+func (r *Ref) absent() bool { return r.Resident() == nil && r.pinned.Load() == nil }
+
 // page returns r.Page(), first prefetching if that page is not in memory. key is the key of the
 // batch that led to r.
 func (a *prefetcher) page(r *Ref, key []byte) *Page {
-	if a.n-a.next > 1 && r.Resident() == nil {
+	if a.n-a.next > 1 && r.absent() {
 		if src, ok := r.src.(ManySource); ok && bytes.Compare(a.key(a.next), key) <= 0 {
 			a.read(src, sort.Search(a.n, func(i int) bool { return bytes.Compare(a.key(i), key) >= 0 }))
 		}
@@ -49,8 +52,7 @@ func (a *prefetcher) read(src ManySource, from int) {
 		for i, r := range at {
 			p := r.Page()
 			at[i] = p.kids[max(0, p.floor(0, a.key(from+i)))]
-			if at[i].Resident() == nil && (i == 0 || at[i] != at[i-1]) &&
-				!at[i].excludes(a.key(from+i)) {
+			if at[i].absent() && (i == 0 || at[i] != at[i-1]) && !at[i].excludes(a.key(from+i)) {
 				absent = append(absent, at[i])
 			}
 		}

@@ -52,6 +52,8 @@ type Ref struct {
 	used  atomic.Bool // since the keeper last asked
 	page  atomic.Pointer[Page]
 	src   Source
+
+	pinned atomic.Pointer[Page] // see Pins
 }
 
 func newRef(p *Page) *Ref {
@@ -86,6 +88,9 @@ func (r *Ref) Page() *Page {
 }
 
 func (r *Ref) load() *Page {
+	if p := r.pinned.Load(); p != nil {
+		return p
+	}
 	invariant.Check(r.src != nil, "a page without a source has left memory")
 	p, err := r.src.Load(r)
 	if err != nil {

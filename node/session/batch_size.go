@@ -7,13 +7,15 @@ import (
 
 // scatteredWork is about the work of a write that copies a full leaf and its parent. The sizes in
 // this file assume it for each row in each tree, so that they hold however large a table grows.
-const scatteredWork = 50
+const scatteredWork = 66
 
 // BatchRows returns the number of rows up to which a signed batch for a table fits into a block, or
 // 0 if the largest batch does.
 func BatchRows(cat *catalog.Catalog, def *catalog.Relation, lim tx.Limits) int {
-	// An update can remove an entry from one leaf, and add it to another.
-	rows := fittingRows(1+2*secondaryTrees(cat, def), lim)
+	// An update can remove an entry from one leaf, add it to another, and look up a parent. A delete
+	// looks for children.
+	trees := secondaryTrees(cat, def)
+	rows := fittingRows(1+trees+max(trees+len(def.References), len(cat.ReferredBy(def.ID))), lim)
 	if def.Kind != catalog.Table || rows == int(lim.BatchRows) {
 		return 0
 	}
@@ -38,7 +40,7 @@ func insertRowWork(state State, table uint32) uint64 {
 	if def == nil {
 		return unindexed
 	}
-	return unindexed + scatteredWork*uint64(secondaryTrees(state.Catalog(), def))
+	return unindexed + scatteredWork*uint64(secondaryTrees(state.Catalog(), def)+len(def.References))
 }
 
 // secondaryTrees returns the number of other trees that a write to a table changes.

@@ -70,8 +70,8 @@ func newRunOnDisk(t *testing.T, scale, cacheBytes int) *run {
 	}
 	t.Cleanup(func() { _ = disk.Close() })
 	return newRun(t, uint64(scale), func(cfg *app.Config, p *auth.Parameters) {
-		cfg.Store, cfg.StateBytes, p.CheckpointBlocks = disk, -1, 2
-		cfg.CacheBytes = cacheBytes
+		cfg.Store.(*countingStore).KV = disk
+		cfg.CacheBytes, cfg.StateBytes, p.CheckpointBlocks = cacheBytes, -1, 2
 	})
 }
 

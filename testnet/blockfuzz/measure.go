@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/cputime"
 )
@@ -27,8 +26,8 @@ const (
 	UnitAllocation  = 1536
 	FixedTime       = 60 * time.Millisecond
 	FixedAllocation = 64 << 20
-	// A block may read UnitRead bytes from the store for each unit, plus FixedRead and its free
-	// leaves. Each byte that it reads allows it ReadTime and ReadAllocation more.
+	// A block may read UnitRead bytes from the store for each unit, plus FixedRead. Each byte that
+	// it reads allows it ReadTime and ReadAllocation more.
 	UnitRead       = 1024
 	FixedRead      = 1 << 20
 	ReadTime       = 10 * time.Nanosecond
@@ -66,13 +65,9 @@ func (b *Block) Load() float64 {
 			b.Read*ReadAllocation))
 }
 
-// lookupUnits is the least work of a row that looks up a key.
-const lookupUnits = 3
-
 // ReadLoad is like Load, but considers only reads, which do not depend on the machine's speed.
 func (b *Block) ReadLoad() float64 {
-	free := min(b.txUnits()/lookupUnits, replicated.FreeLeaves) * replicated.LeafBytes
-	return max(float64(b.Read)/float64(FixedRead+free+(b.txUnits()+b.Work)*UnitRead),
+	return max(float64(b.Read)/float64(FixedRead+(b.txUnits()+b.Work)*UnitRead),
 		float64(b.Chunks)/float64(FixedChunks+b.Work/ChunkUnits))
 }
 

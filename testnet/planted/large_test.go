@@ -13,7 +13,7 @@ func init() {
 	}{
 		{"unmetered-scan", edit{
 			"app/replicated/overlay.go", "	out := o.fromBase(key)\n",
-			`if planted == "unmetered-scan" && o.reads.meter != nil {
+			`if planted == "unmetered-scan" && o.pages.meter != nil {
 				o.base.Scan(nil, key, func(_, _ []byte) bool { return true })
 			}
 			out := o.fromBase(key)
@@ -25,7 +25,7 @@ func init() {
 			`,
 		}, stored, `scattered appends reads more than it pays for`},
 		{"free-leaves", edit{
-			"app/replicated/read_meter.go", "	if m.leaves > FreeLeaves {",
+			"app/replicated/legacy_reads.go", "	if m.leaves > FreeLeaves {",
 			`if m.leaves > FreeLeaves && planted != "free-leaves" {`,
 		}, leaves, `the second transaction costs`},
 		{"price-of-residency", edit{
