@@ -96,7 +96,6 @@ func (a *App) attempt(r *abci.RequestFinalizeBlock, c culprits) (res attempt, er
 		opened = a.openAhead(b, r.Txs)
 	}
 	b.DecodeAhead(opened)
-	b.ReserveDeclared(opened)
 	b.Task().Enter(stages.Transactions)
 	for i, raw := range r.Txs {
 		res.begun = i + 1

@@ -66,7 +66,7 @@ func (b *blockExecutor) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 }
 
 // withinPages runs a transaction of an organisation, and rejects it if it needs more pages than the
-// views before it have left. The first of a block has no such limit, so that retrying can succeed.
+// organisation has left. The first of a block has no such limit, so that retrying can succeed.
 func (b *blockExecutor) withinPages(org string, run func()) (crowded *tx.Reject) {
 	limit := uint64(math.MaxUint64)
 	if b.position > 0 {
@@ -83,22 +83,6 @@ func (b *blockExecutor) withinPages(org string, run func()) (crowded *tx.Reject)
 	}()
 	run()
 	return nil
-}
-
-// ReserveDeclared deducts the share of the block's SQL from the pool, so that all transactions
-// together use about block_work at most. A few statements leave the pool full, or else a batch that
-// is too large for it would never be told so. Elements of txs may be nil.
-func (b *blockExecutor) ReserveDeclared(txs []*tx.Tx) {
-	if b.x.Rules.Has(legacy.BudgetsAddUp) {
-		return
-	}
-	declared := -int64(b.x.Params.BlockWork / replicated.LeastShare)
-	for _, t := range txs {
-		if t != nil {
-			declared += int64(t.Declared)
-		}
-	}
-	b.poolUsed += max(0, declared) / poolShare
 }
 
 // bodyLimit returns the most work that a transaction without SQL can get, which it does as the

@@ -32,19 +32,19 @@ func (w *SharedWork) SpentOnPages(org string, work uint64) {
 	}
 }
 
-// PagesLeft returns the work that the next transaction of an organisation may pay for pages.
+// PagesLeft returns the work that the next transaction of an organisation may pay for pages. It
+// also keeps statements and the pool from adding up to more than block_work of them.
 func (w *SharedWork) PagesLeft(org string) uint64 {
-	if len(w.by) == 0 || w.x.Rules.Has(legacy.BudgetsAddUp) {
+	if w.x.Rules.Has(legacy.BudgetsAddUp) {
 		return math.MaxUint64
 	}
-	if !w.parts().Several() {
+	if len(w.by) > 0 && !w.parts().Several() { // without views, the shares need not be loaded
 		org = ""
 	}
-	o := w.by[org]
-	if o == nil {
-		return math.MaxUint64
+	all := w.x.Params.BlockWork
+	if o := w.by[org]; o != nil {
+		all = remainder(all, o.Done, w.x.Params.ViewWork)
 	}
-	all := remainder(w.x.Params.BlockWork, o.Done, w.x.Params.ViewWork)
 	return all - min(all, w.pages[org])
 }
 

@@ -2,15 +2,18 @@ package blockfuzz
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 	"testing"
 
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/replicated"
+	"weir/app/tx"
 	"weir/ledger/tree"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/row"
+	"weir/stream/value"
 )
 
 const (
@@ -172,17 +175,23 @@ func trainingYieldsToViews(t *testing.T, version uint32) bool {
 		"SELECT g AS y, g AS x FROM generate_series(1, 100) g", exhaustViews).FillRows == 0
 }
 
+// batchesYieldToStatements follows a statement that pays for 83% of block_work in pages by a batch
+// that would take another 20% from the pool.
 func batchesYieldToStatements(t *testing.T, version uint32) bool {
-	r := newTenthOf(t, version, 0)
-	r.must(t, "CREATE TABLE u (id int PRIMARY KEY, "+columns+")"+
-		strings.Repeat("; CREATE INDEX ON u (id)", 4))
-	rows := Step{Kind: "typed rows", Rows: 500, Width: 2000, Count: 1}
-	r.typedInto("u", rows)
-	if rej := r.try(t).Txs[0].Rejected; rej != nil {
-		t.Fatal(rej)
+	const n, rows = 4100, 1000
+	r := newTenthOf(t, version, n+rows)
+	types := []value.Type{value.Of(value.Int4)}
+	keys := batch.NewBuilder(types, rows)
+	for i := range int64(rows) {
+		keys.Add([]value.Datum{value.NewInt(value.Int4, 1+2*leafRows*(n+i))}, 1)
 	}
-	r.serial++
-	r.typedInto("u", rows)
-	rej := r.try(t, insertEvery(0, 1, 1)).Txs[0].Rejected // the statement declares the whole rest
+	r.add([]string{writeLeaves(n)}, false)
+	r.send(r.app.Snapshot().Catalog.Lookup("t"), tx.ChangeOp,
+		row.Format2.Changes(slices.Repeat([]row.Op{row.OpUpsert}, rows), keys.Cols, rows), rows)
+	b := r.try(t)
+	if len(b.Txs) != 2 || b.Txs[0].Rejected != nil {
+		t.Fatalf("%+v", b.Txs)
+	}
+	rej := b.Txs[1].Rejected
 	return rej != nil && rej.Crowded()
 }
