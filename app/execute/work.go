@@ -65,6 +65,26 @@ func (b *blockExecutor) withinBudget(run func() *tx.Reject) (rej *tx.Reject) {
 	return run()
 }
 
+// withinPages runs a transaction of an organisation, and rejects it if it needs more pages than the
+// organisation has left. The first of a block has no such limit, so that retrying can succeed.
+func (b *blockExecutor) withinPages(org string, run func()) (crowded *tx.Reject) {
+	limit := uint64(math.MaxUint64)
+	if b.position > 0 {
+		limit = b.viewWork.PagesLeft(org)
+	}
+	b.s.Pages.Begin(limit)
+	defer func() {
+		work, exceeded := b.s.Pages.End()
+		if b.viewWork.SpentOnPages(org, work); exceeded {
+			crowded = tx.RejectSQL(tx.StateCrowded,
+				"the transaction reads or writes more pages than the block has work left for")
+			crowded.Hint = "Send it again."
+		}
+	}()
+	run()
+	return nil
+}
+
 // bodyLimit returns the most work that a transaction without SQL can get, which it does as the
 // first in its block.
 func (b *blockExecutor) bodyLimit(t *tx.Tx) int64 { return b.ownAllowance(t) + b.pool() }
