@@ -91,6 +91,9 @@ func (b *blockState) noteBacklog(id uint32) {
 
 // DropBacklog implements ddl.Block. The views above may have backlogs although this one has none.
 func (b *blockState) DropBacklog(id uint32) {
+	if b.x.Status[id] != nil && b.x.Status[id].Debt > 0 && !b.x.Rules.Has(legacy.OverrunNeedsResume) {
+		b.x.Status[id].Debt, b.x.Touched[id] = 0, true // or it would be taken for overflown
+	}
 	if b.backlogs() != nil && (b.x.Engine.Behind(id) || b.x.Engine.Suspended(id) != "") {
 		b.discardState(id, replicated.ReasonGoverned, true)
 	}

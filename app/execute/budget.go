@@ -55,8 +55,9 @@ func (b *blockState) suspendOverBudget(res *engine.Result) {
 
 // updateDebts updates the debt of each view at the end of the block. Work beyond the parameter
 // step_rows adds to the debt, and unused work pays it off. A view whose debt exceeds step_debt is
-// suspended with the reason BUDGET, together with its dependents.
-func (b *blockMaintenance) updateDebts() {
+// suspended with the reason BUDGET, together with its dependents. It returns the views that were
+// already overflown.
+func (b *blockMaintenance) updateDebts() (overflown []uint32) {
 	ids := slices.Sorted(maps.Keys(b.metered))
 	if !b.x.DebtFree {
 		ids = slices.Sorted(maps.Keys(b.x.Status))
@@ -65,6 +66,11 @@ func (b *blockMaintenance) updateDebts() {
 	var overrun []uint32
 	for _, id := range ids {
 		st := b.x.Status[id]
+		if st != nil && st.State != catalog.Live && st.Debt > 0 {
+			if b.x.DebtFree = false; b.overflown(id) {
+				overflown = append(overflown, id)
+			}
+		}
 		if st == nil || st.State != catalog.Live || b.metered[id] <= b.x.Params.StepRows && st.Debt == 0 {
 			continue
 		}
@@ -81,6 +87,7 @@ func (b *blockMaintenance) updateDebts() {
 		}
 	}
 	b.heal(overrun)
+	return overflown
 }
 
 // viewBudget gives the engine the work limit of each view in a step.

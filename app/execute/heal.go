@@ -22,9 +22,13 @@ func (b *blockState) heal(stopped []uint32) {
 	}
 	var overrun []uint32
 	for _, id := range stopped {
-		if b.x.Status[id].Reason == replicated.ReasonBudget && b.mayContinue(id) {
+		switch st := b.x.Status[id]; {
+		case st.Reason != replicated.ReasonBudget:
+		case b.mayContinue(id):
 			b.x.SetState(id, catalog.Suspended, engine.ReasonInput) // only an input can hold it up
 			overrun = append(overrun, id)
+		default: // see overflown
+			st.Debt, b.x.Touched[id], b.x.DebtFree = b.x.Params.StepDebt+1, true, false
 		}
 	}
 	if len(overrun) == 0 {
@@ -35,7 +39,7 @@ func (b *blockState) heal(stopped []uint32) {
 	b.continued = continued
 	for _, id := range overrun {
 		if st := b.x.Status[id]; st.State == catalog.Backfilling {
-			st.Debt = b.x.Params.StepDebt + 1
+			st.Debt, b.x.DebtFree = b.x.Params.StepDebt+1, false
 		}
 	}
 }
@@ -44,6 +48,33 @@ func (b *blockState) heal(stopped []uint32) {
 func (b *blockState) healing(id uint32) bool {
 	st := b.x.Status[id]
 	return st.State == catalog.Backfilling && st.Watermark != nil && st.Debt > 0
+}
+
+// overflown reports whether a view has exceeded its budget, cannot catch up because its changes
+// were also too many for a backlog, and has yet to be considered for a rebuild.
+func (b *blockState) overflown(id uint32) bool {
+	st := b.x.Status[id]
+	return st.Debt > 0 && st.State == catalog.Suspended && st.Reason == replicated.ReasonBudget &&
+		!b.mayContinue(id) && !b.x.Rules.Has(legacy.OverrunNeedsResume)
+}
+
+// rebuildOverflown tries to rebuild each of those views once, as soon as its organisation has work
+// left for that.
+func (b *blockMaintenance) rebuildOverflown(views []uint32) {
+	suspended := func(in uint32) bool {
+		st, _ := b.x.StatusOf(b.x.Source(in))
+		return st.State == catalog.Suspended
+	}
+	for _, id := range views {
+		if _, rows := b.viewWork.LimitsWithoutInputs(id, b.fillLeft); rows <= 0 || !b.overflown(id) {
+			continue
+		}
+		b.x.Status[id].Debt, b.x.Touched[id], b.changed = 0, true, true
+		b.viewWork.SpentOnBackfill(id, int64(b.x.Catalog.Len()), 0) // for mayRebuild
+		if !slices.ContainsFunc(b.relation(id).Inputs, suspended) {
+			b.rebuildStuck([]uint32{id})
+		}
+	}
 }
 
 // rebuildStuck rebuilds the views that could not heal because a single change of a table or view

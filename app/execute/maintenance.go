@@ -63,11 +63,12 @@ func (b *blockMaintenance) Retain() {
 // the backfill budget, so their order is part of the protocol.
 func (b *blockMaintenance) finish() {
 	b.flush()
-	b.updateDebts()
+	overflown := b.updateDebts()
 	b.stuck = nil // a later transaction may have suspended those views, or revoked their privileges
 	b.purgeBacklogs()
 	b.catchUpAll()
 	b.rebuildStuck(b.stuck)
+	b.rebuildOverflown(overflown)
 	b.restartReplacements()
 	b.backfill()
 	b.handOver()

@@ -47,7 +47,8 @@ func (b *blockState) impose(id uint32, reason string) {
 		(was != sysunits.ReasonErased || reason != replicated.ReasonRevoked) {
 		b.x.SetState(id, catalog.Suspended, reason)
 	}
-	if reason == replicated.ReasonGoverned && b.mayContinue(id) && !b.awaitsResume(id) {
+	if reason == replicated.ReasonGoverned &&
+		(b.mayContinue(id) && !b.awaitsResume(id) || b.overflown(id)) {
 		b.x.SetState(id, catalog.Suspended, reason) // or it would continue by itself
 	}
 }

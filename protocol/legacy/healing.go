@@ -3,7 +3,8 @@ package legacy
 // Views that continue by themselves. See docs/spec/backlogs.md.
 const (
 	// OverrunNeedsResume: a view that exceeds its work budget in one block stays suspended until
-	// RESUME. Fix: it catches up by itself. Old objects: One that is suspended still needs RESUME.
+	// RESUME. Fix: it catches up, or is rebuilt, by itself. Old objects: One that is suspended may
+	// still need RESUME.
 	OverrunNeedsResume = fixedIn5
 	// ReplacementStalls: a new query that a REVOKE suspends during its backfill stays suspended after
 	// the GRANT, and a second REVOKE then does not suspend the old query.

@@ -57,6 +57,44 @@ func TestViewFollowsAChangeOfAllTariffs(t *testing.T) {
 	}
 }
 
+// copies returns a network in which a write has been too much for some views and their backlogs.
+func copies(t *testing.T) *Script {
+	x := Restarting(t, protocol.Newest, "orgs=(alpha, beta)",
+		"view_work=40000 step_rows=8192 backfill_rows=2000")
+	x.SkipChecks = true
+	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE t (id int PRIMARY KEY, doc text); GRANT SELECT ON t TO beta")
+	x.SignAs("beta")
+	for i := range 6 {
+		x.MustExec(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS SELECT *, %[1]d AS k FROM alpha.t", i))
+	}
+	x.MustExec("CREATE MATERIALIZED VIEW total AS SELECT count(*) FROM v5")
+	x.settleViews()
+	x.SignAs("alpha")
+	x.MustExec("INSERT INTO t SELECT i, repeat('x', 100) FROM generate_series(1, 3000) i")
+	x.expect(x.status(), "v5 suspended BUDGET")
+	return x
+}
+
+func TestViewWithoutRoomForABacklogIsRebuilt(t *testing.T) {
+	x := copies(t)
+	for range 10 {
+		x.settleViews()
+	}
+	x.RequireViewsLive()
+	x.SignAs("beta")
+	x.expectRows("TABLE beta.total", "3000")
+}
+
+func TestViewIsNotRebuiltAgainstARevocation(t *testing.T) {
+	x := copies(t)
+	x.MustExec("REVOKE SELECT ON t FROM beta")
+	for range 10 {
+		x.settleViews()
+	}
+	x.expect(x.status(), "v5 suspended REVOKED")
+}
+
 // A rebuild could lose rows that expire, so the view stops, and then costs nothing.
 func TestViewThatCannotCatchUpStops(t *testing.T) {
 	x := billing(t, 1, "WITH (retention = '1 day')")
