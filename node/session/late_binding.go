@@ -98,7 +98,8 @@ var createOrReplace = regexp.MustCompile(`(?i)^create(\s+or\s+replace)?`)
 // bindings. Only binding its body again can tell, since the types of the arguments are not stored.
 func isOutmatched(o catalog.Binding, f *catalog.Function, cat *catalog.Catalog) bool {
 	later := func(other *catalog.Function) bool { return other.ID > f.ID }
-	if o.Class != catalog.ClassFunction || !slices.ContainsFunc(cat.FunctionsWithHidden(o.Name), later) {
+	if o.Class != catalog.ClassFunction ||
+		!slices.ContainsFunc(cat.FunctionsWithHidden(o.Name), later) {
 		return false
 	}
 	raws, err := sql.Parse(createOrReplace.ReplaceAllString(f.SQL, "create or replace"))

@@ -273,7 +273,8 @@ func (b *binder) functionBody(f *catalog.Function, text string, st *ast.CreateFu
 	}
 	sub := b.bodyBinder(raw)
 	sub.function = f
-	sub.lateLiterals = raw != b.raw && !isImmutable(st) && !b.rules.Has(legacy.BodyLiteralsIgnoreCaller)
+	sub.lateLiterals = raw != b.raw && !isImmutable(st) &&
+		!b.rules.Has(legacy.BodyLiteralsIgnoreCaller)
 	sc := &scope{tables: []string{f.Name}}
 	for i, a := range f.Args {
 		if a.Name != "" {
