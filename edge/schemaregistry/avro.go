@@ -2,6 +2,7 @@ package schemaregistry
 
 import (
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,7 +16,7 @@ import (
 // avroOptions replace the library's handling of logical types, which would lose the scale of a
 // decimal and the difference between local and global times.
 var avroOptions = func() []avro.SchemaOpt {
-	opts := []avro.SchemaOpt{avro.WithLaxNames(nil)} // the registry has validated the names
+	opts := []avro.SchemaOpt{avro.WithLaxNames(func(string) error { return nil })}
 	for _, kind := range []string{"int", "long", "bytes", "fixed", "string", "record"} {
 		opts = append(opts, avro.CustomType{AvroType: kind, Decode: withLogicalType})
 	}
@@ -27,6 +28,10 @@ var avroOptions = func() []avro.SchemaOpt {
 func withLogicalType(decoded any, node *avro.SchemaNode) (any, error) {
 	v := nativeValue(decoded)
 	v.Logical, v.Scale = node.LogicalType, node.Scale
+	if scale, ok := node.Props[scaleProperty].(string); ok {
+		v.Logical = "decimal"
+		v.Scale, _ = strconv.Atoi(scale) // relax has formatted it
+	}
 	name, _ := node.Props["connect.name"].(string)
 	if v.Logical != "" || name == "" {
 		return v, nil
@@ -43,14 +48,55 @@ func withLogicalType(decoded any, node *avro.SchemaNode) (any, error) {
 	return v, nil
 }
 
+// scaleProperty replaces the logical type decimal, whose precision the library would validate.
+const scaleProperty = "weir.scale"
+
+// relaxed returns a schema without the attributes that do not affect how a value is encoded.
+// Confluent's deserializers do not validate them, whereas the library would.
+func relaxed(text string) string {
+	var schema any
+	if json.Unmarshal([]byte(text), &schema) != nil {
+		return text // the library reports it
+	}
+	relax(schema)
+	out, _ := json.Marshal(schema) // it has just been decoded
+	return string(out)
+}
+
+// relax implements relaxed for a schema, a field, or a list of either.
+func relax(node any) {
+	switch n := node.(type) {
+	case []any:
+		for _, item := range n {
+			relax(item)
+		}
+	case map[string]any:
+		for _, name := range []string{"default", "order", "aliases", "doc", scaleProperty} {
+			delete(n, name)
+		}
+		if n["logicalType"] == "decimal" {
+			scale, isNumber := n["scale"].(float64)
+			if (isNumber || n["scale"] == nil) && (n["type"] == "bytes" || n["type"] == "fixed") {
+				n[scaleProperty] = strconv.Itoa(int(scale))
+			}
+			for _, name := range []string{"logicalType", "precision", "scale"} {
+				delete(n, name)
+			}
+		}
+		for _, name := range []string{"type", "fields", "items", "values"} {
+			relax(n[name])
+		}
+	}
+}
+
 func avroReader(text string, refs []reference) (func([]byte) (record.Value, error), error) {
 	var cache avro.SchemaCache
 	for _, ref := range refs {
-		if _, err := cache.Parse(ref.text, avroOptions...); err != nil {
+		if _, err := cache.Parse(relaxed(ref.text), avroOptions...); err != nil {
 			return nil, fmt.Errorf("reference %s: %w", ref.name, err)
 		}
 	}
-	s, err := cache.Parse(text, avroOptions...)
+	s, err := cache.Parse(relaxed(text), avroOptions...)
 	if err != nil {
 		return nil, err
 	}

@@ -93,6 +93,24 @@ var encodings = []struct{ schema, bytes, want string }{
 		`duration "0123456789ab"`,
 	},
 	{`{"type": "bytes", "logicalType": "big-decimal"}`, "\x02a\x02", `big-decimal "\x02a\x02"`},
+	{ // Java's parser accepts all of this unless it is told to validate names and defaults
+		`{"type": "record", "name": "1-a", "namespace": "my-db..x", "fields": [
+			{"name": "a b", "type": ["null", "int"], "default": "none", "order": "ASCENDING"},
+			{"name": "c", "aliases": ["a b"], "default": null, "type": {"type": "array", "items":
+				{"type": "enum", "name": "e", "symbols": ["1 x"]}}}]}`,
+		"\x02\x02\x02\x00\x00", `(a b="1", c=("1 x"))`,
+	},
+	{`{"type": "error", "name": "e", "fields": [{"name": "a", "type": "int"}]}`, "\x02", `(a="1")`},
+	{
+		`{"type": "record", "name": "r", "fields": [{"name": "a", "type": {"type": "fixed", "name": "f",
+			"size": 1}}, {"name": "b", "type": {"type": "f"}}]}`, "ab", `(a="a", b="b")`,
+	},
+	{`{"type": "bytes", "logicalType": "decimal", "scale": 2}`, "a", `decimal "a"`},
+	{`{"type": "bytes", "logicalType": "decimal", "scale": 3, "precision": 2}`, "a", `decimal "a"`},
+	{
+		`{"type": "fixed", "name": "f", "size": 1, "logicalType": "decimal", "precision": 9}`, "a",
+		`decimal "a"`,
+	},
 	{`"bytes"`, "abc", `"abc"`}, // Confluent's serializers write no length, except in a union
 	{`["null", "bytes"]`, "\x02\x06abc", `"abc"`},
 	{
