@@ -64,6 +64,8 @@ func exportCommand(sh *shell) *cobra.Command {
 		"prefix an apostrophe to text that a spreadsheet would treat as a formula")
 	flags.BoolVar(&f.JSONBAsText, "jsonb-as-text", false,
 		"write jsonb columns as text, so that JSON can tell a jsonb null from NULL")
+	flags.BoolVar(&f.KeepColumns, "keep-columns", false,
+		"continue a target without the columns that were added after it began")
 	icebergFlags(flags, &f.Iceberg)
 	cli.Heading(cmd, "CSV", "bom", "separator", "decimal", "excel-safe")
 	cli.Heading(cmd, "Iceberg", "trust", "catalog", "every", "file-mib", "snapshots",

@@ -1,6 +1,7 @@
 package sink_test
 
 import (
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -25,6 +26,7 @@ type source struct {
 	t      *testing.T
 	conn   *pgconn.PgConn
 	client *client.Client
+	sink.Options
 }
 
 func newSource(t *testing.T) *source {
@@ -67,7 +69,7 @@ func (s *source) export(relation string, open sink.Open, address string) error {
 	s.t.Helper()
 	at, err := settings.Parse(address)
 	s.must(err)
-	to, err := open(s.t.Context(), relation, at, sink.Env{})
+	to, err := open(s.t.Context(), strings.Fields(relation)[0], at, sink.Env{})
 	s.must(err)
 	defer to.Close()
 	now, err := s.client.Status(s.t.Context())
@@ -75,7 +77,10 @@ func (s *source) export(relation string, open sink.Open, address string) error {
 	f := changes.Feed{
 		Relation: relation, From: changes.Position{Height: now.Height, Snapshot: true}, UpTo: now.Height,
 	}
-	return sink.Run(s.t.Context(), s.client, f, to, sink.Options{})
+	if strings.HasPrefix(relation, "SELECT ") {
+		f.Relation, f.Query = "", relation
+	}
+	return sink.Run(s.t.Context(), s.client, f, to, s.Options)
 }
 
 const pricedView = "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1); " +
@@ -92,6 +97,7 @@ var compatibleChanges = [][2]string{
 
 func TestFilesKeepTheirColumns(t *testing.T) {
 	s, dir := newSource(t), t.TempDir()
+	s.KeepColumns = true
 	s.exec(s.conn, pricedView)
 	address := "files:" + dir + "?format=csv"
 	for i, step := range compatibleChanges {
@@ -127,13 +133,55 @@ func TestTableKeepsItsColumnsUntilItHasTheNewOnes(t *testing.T) {
 		}
 	}
 	s.exec(s.conn, pricedView)
+	s.KeepColumns = true
 	for _, step := range compatibleChanges {
 		s.exec(s.conn, step[0])
 		expect(step[1])
+	}
+	s.KeepColumns = false
+	s.exec(s.conn, "UPDATE t SET n = 0")
+	if err := s.export("v", postgres.Open, address); !errors.Is(err, sink.ErrNoColumn) {
+		t.Fatal(err)
 	}
 	s.exec(target, "ALTER TABLE v RENAME id TO k; ALTER TABLE v ADD more int")
 	for _, n := range []int{5, 6} {
 		s.exec(s.conn, fmt.Sprint("UPDATE t SET n = ", n))
 		expect(fmt.Sprintf("1,%d,7", 2*n))
+	}
+}
+
+func TestAddedColumnStopsASink(t *testing.T) {
+	s, target := newSource(t), server.Start(t)
+	host, _, _ := strings.Cut(target.Conn().RemoteAddr().String(), "/.s.PGSQL")
+	s.exec(s.conn, "CREATE TABLE t (n int PRIMARY KEY); CREATE STREAM s (n int); "+
+		"INSERT INTO t VALUES (1); INSERT INTO s VALUES (1)")
+	folder := func() string { return "files:" + t.TempDir() + "?format=csv" }
+	cases := []struct {
+		from    string
+		open    sink.Open
+		address string
+		stops   bool
+	}{
+		{"t", files.Open, folder(), true},
+		{"s", files.Open, folder(), true},
+		{"s", postgres.Open, "postgres://weir@/postgres?host=" + url.QueryEscape(host), true},
+		{"SELECT * FROM s", files.Open, folder(), true},
+		{"SELECT n * 2 AS n FROM s", files.Open, folder(), false},
+	}
+	for _, c := range cases {
+		s.must(s.export(c.from, c.open, c.address))
+	}
+	s.exec(s.conn, "ALTER TABLE t ADD more int; ALTER STREAM s ADD more int")
+	for n := 2; n <= 3; n++ { // in the second round, the position is past the change
+		s.exec(s.conn, fmt.Sprintf("INSERT INTO t VALUES (%d, 7); INSERT INTO s VALUES (%[1]d, 7)", n))
+		for _, c := range cases {
+			s.KeepColumns = false
+			err := s.export(c.from, c.open, c.address)
+			if c.stops != (err != nil) || c.stops && !strings.Contains(err.Error(), "keep_columns") {
+				t.Errorf("round %d, %s to %s: %v", n, c.from, c.address, err)
+			}
+			s.KeepColumns = true
+			s.must(s.export(c.from, c.open, c.address))
+		}
 	}
 }

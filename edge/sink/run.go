@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 
@@ -20,6 +21,9 @@ type Options struct {
 	Retry bool
 	// JSONBAsText delivers jsonb columns as text, so that JSON can tell a jsonb null from NULL.
 	JSONBAsText bool
+	// KeepColumns lets a target omit the columns that its relation gains. Otherwise a Replacer is
+	// reloaded with them, and any other target stops.
+	KeepColumns bool
 	// Log receives messages for the operator, such as the reason for a retry.
 	Log func(format string, args ...any)
 	// Written is called for each chunk that has been written but not yet committed.
@@ -45,7 +49,8 @@ func (o *Options) applyDefaults() {
 // Run returns nil once it has reached f.UpTo.
 //
 // A target that holds changes from another relation or network is rejected. A target keeps the
-// columns with which it began, under their first names, unless it is a Replacer.
+// columns with which it began, under their first names, unless it is a Replacer. It never omits a
+// column that was added, except with Options.KeepColumns.
 //
 // If the nodes have pruned the changes after the target's position, or the relation has been
 // recreated, a Replacer is reloaded with all rows. For other targets, Run returns an error that
@@ -55,7 +60,7 @@ func Run(
 ) error {
 	o.applyDefaults()
 	f.Stale = func(err error) { o.Log("%v; waiting", err) }
-	r := &run{Options: o, client: c, feed: f, target: to, wait: backoff.New()}
+	r := &run{Options: o, client: c, feed: f, target: to, wait: backoff.New(), pinned: o.KeepColumns}
 	logged := ""
 	for {
 		err := r.attempt(ctx)
@@ -93,7 +98,7 @@ type run struct {
 	wait   *backoff.Backoff
 
 	reload bool // the target's rows must be replaced
-	pinned bool // the target is a Replacer, but keeps its columns, since it lacks a new one
+	pinned bool // the target is a Replacer, but resumes with the columns of its layout
 
 	origin string
 	layout *layout // nil until it is known
@@ -151,15 +156,20 @@ func (r *run) attempt(ctx context.Context) (err error) {
 	return r.handleFeedEnd(ctx, <-ended)
 }
 
+// selectsAll matches a query with TABLE, or with an asterisk that is no multiplication.
+var selectsAll = regexp.MustCompile(`(?i)\btable\s|\*\s*([,)]|from\b|--|/\*)`)
+
+// keepColumnsHint names the way to continue without a new column.
+const keepColumnsHint = "keep_columns = true (--keep-columns) continues without added columns"
+
 // resumed returns the changefeed with the names and columns that continue the target's rows.
 func (r *run) resumed(ctx context.Context) changes.Feed {
 	f, last := r.feed, r.layout
 	if r.layout = r.committed.layout(); r.reload && last != nil {
 		r.layout = last // it may know of a rename that has not been committed
 	}
-	if _, able := r.target.(Replacer); able && (r.reload || !r.pinned) {
-		f.AllColumns = f.Relation != ""
-	} else if r.layout != nil {
+	f.AllColumns = !r.KeepColumns && (f.Relation != "" || selectsAll.MatchString(f.Query))
+	if _, able := r.target.(Replacer); r.layout != nil && (!able || r.pinned && !r.reload) {
 		f.Columns = r.layout.Columns
 	}
 	if r.name, f.Renamed = f.Relation, r.layout.renamed(); f.Renamed == nil {
@@ -296,10 +306,8 @@ func (r *run) begin(ctx context.Context, e *api.Changes) error {
 		rel.Name, next.Name = r.layout.Name, r.layout.Name
 	}
 	err = r.target.Begin(ctx, r.retype(rel))
-	if errors.Is(err, ErrNoColumn) && r.committed.Height > 0 && !r.pinned {
-		r.Log("%v; continuing with the columns that it has", err)
-		r.reload, r.pinned = false, true
-		return errRestart
+	if errors.Is(err, ErrNoColumn) && r.committed.Height > 0 && !r.KeepColumns {
+		return fmt.Errorf("%w; %s", err, keepColumnsHint)
 	}
 	if err != nil {
 		return err
@@ -308,7 +316,7 @@ func (r *run) begin(ctx context.Context, e *api.Changes) error {
 	if !r.reload {
 		return nil
 	}
-	r.reload, r.replacing, r.pinned = false, true, false
+	r.reload, r.replacing, r.pinned = false, true, r.KeepColumns
 	return r.target.(Replacer).Replace(ctx)
 }
 
@@ -357,7 +365,7 @@ func (r *run) handleFeedEnd(ctx context.Context, err error) error {
 			return errRestart
 		}
 		return r.handleCannotResume(ctx, &api.Error{
-			SQLState: "55000", Message: "the relation no longer has the columns of the target",
+			SQLState: "55000", Message: "the relation and the target have different columns",
 			Hint: api.HintIncompatible,
 		})
 	case !errors.As(err, &refused):
@@ -409,9 +417,13 @@ func (r *run) handleCannotResume(ctx context.Context, why *api.Error) error {
 			r.committed.Height))
 	}
 	if _, able := r.target.(Replacer); !able || keep {
+		hint := ""
+		if why.SQLState == "55000" && !r.KeepColumns {
+			hint = "; " + keepColumnsHint
+		}
 		return Permanent("%w; the target has all changes up to block %d and cannot resume: export to a "+
-			"new target, which gets all current rows but not the changes in between", why,
-			r.committed.Height)
+			"new target, which gets all current rows but not the changes in between%s", why,
+			r.committed.Height, hint)
 	}
 	r.Log("%v; reloading the target with all rows", why)
 	r.reload = true

@@ -34,7 +34,7 @@ type Target interface {
 var ErrNoColumn = errors.New("the target lacks a column")
 
 // Replacer is a target whose entire contents can be replaced atomically. It is reloaded when its
-// relation gains a column that it has too.
+// relation gains a column.
 type Replacer interface {
 	// Replace is called after Begin. It deletes the existing rows atomically with the next Commit.
 	// Before that commit, Run writes a complete snapshot.

@@ -189,7 +189,7 @@ paths:
           schema: { type: string, enum: ["1", "0", "true", "false"] }
         - $ref: "#/components/parameters/after"
         - { name: upto, in: query, description: Stop after this block., schema: { $ref: "#/components/schemas/Count" } }
-        - { name: columns, in: query, description: "With `all`, end when the table or view gains a column.", schema: { type: string } }
+        - { name: columns, in: query, description: "With `all`, end when the relation gains a column.", schema: { type: string } }
         - { name: select, in: query, description: "The columns to send, as a JSON array of names. Default: all.", schema: { type: string } }
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/search_path"

@@ -37,7 +37,7 @@ type Request struct {
 	// Resumable specifies that the subscriber resumes by binding the query again at a later height.
 	// The changefeed must then not pass a height at which the query would mean something else.
 	Resumable bool
-	// AllColumns specifies that the subscriber needs the later columns of a table or view too.
+	// AllColumns specifies that the subscriber needs the later columns of the relation too.
 	AllColumns bool
 }
 

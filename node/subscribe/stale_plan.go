@@ -35,7 +35,7 @@ func (f *guarded) checkPlan(at session.State) error {
 			return changed("the key of", was.Name)
 		}
 		if f.allColumns && gainedColumn(was, is) {
-			return changed("the columns of", was.Name)
+			return Incompatible(fmt.Sprintf("%q gained a column by height %d", was.Name, at.Height()))
 		}
 		err := ColumnsOf(was, f.query).CheckLabels(f.bound, now, fmt.Sprint("by height ", at.Height()))
 		if err != nil {
@@ -65,14 +65,14 @@ func (f *guarded) checkPlan(at session.State) error {
 	return nil
 }
 
-// gainedColumn reports whether a column was added to a table or view.
+// gainedColumn reports whether a column was added to a relation.
 func gainedColumn(was, is *catalog.Relation) bool {
 	if is.Kind == catalog.View {
 		return len(is.ShownColumns()) > len(was.ShownColumns())
 	}
 	for i, c := range is.Columns { // dropped columns keep their indexes
 		if !c.Hidden && (i >= len(was.Columns) || was.Columns[i].Hidden) {
-			return is.Kind == catalog.Table
+			return true
 		}
 	}
 	return false

@@ -31,6 +31,7 @@ type Export struct {
 	Format             string
 	Separator, Decimal string
 	JSONBAsText        bool
+	KeepColumns        bool
 	CSV                format.Options
 	Iceberg            Iceberg
 
@@ -142,7 +143,7 @@ func (x *Export) runExport(ctx context.Context) error {
 	}
 	start, res := time.Now(), exportResult{To: what}
 	o := sink.Options{
-		Retry: x.Follow, Log: x.Shell.Logf, JSONBAsText: x.JSONBAsText,
+		Retry: x.Follow, Log: x.Shell.Logf, JSONBAsText: x.JSONBAsText, KeepColumns: x.KeepColumns,
 		Committed: func(at sink.Position, rows int64) { res.Height, res.Rows = at.Height, res.Rows+rows },
 	}
 	var bar *term.Progress // only for the initial snapshot: changes have no known total

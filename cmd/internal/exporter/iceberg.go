@@ -46,7 +46,7 @@ func (x *Export) checkIceberg(changed func(string) bool) error {
 		return nil
 	}
 	for _, name := range []string{
-		"after", "name", "bom", "separator", "decimal", "excel-safe", "jsonb-as-text",
+		"after", "name", "bom", "separator", "decimal", "excel-safe", "jsonb-as-text", "keep-columns",
 	} {
 		if changed(name) {
 			return cli.Usagef("--%s does not apply to --format iceberg", name)
