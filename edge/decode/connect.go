@@ -217,10 +217,7 @@ func (c *connectSchema) applyToFields(v record.Value) record.Value {
 		if f == nil {
 			return invalid("the payload has a member %.40q that its schema lacks", name)
 		}
-		raw := v.Items[i].Text
 		v.Items[i] = f.apply(v.Items[i])
-		v.Items[i].Default = f.Optional && f.Default != nil && string(f.Default) != "null" &&
-			(raw == "null" || raw == string(f.Default))
 	}
 	if len(v.Names) == len(c.Fields) {
 		return v

@@ -21,7 +21,7 @@ func (s *Decoder) convert(v record.Value, t value.Type) (value.Datum, error) {
 	if v = expand(v); v.Kind == record.Null {
 		return value.NullDatum, nil
 	}
-	if t.Kind == value.JSONB || t.IsJSON() {
+	if holdsJSON(t) {
 		if untyped && s.rule.Debezium && v.Kind == record.String { // Debezium sends documents as strings
 			return s.literal(v.Text, t)
 		}
@@ -36,14 +36,7 @@ func (s *Decoder) convert(v record.Value, t value.Type) (value.Datum, error) {
 		v = variableDecimalSchema.apply(original)
 	}
 	if t.Kind == value.Array && v.Kind == record.List {
-		elems := make([]value.Datum, len(v.Items))
-		for i, item := range v.Items {
-			var err error
-			if elems[i], err = s.convert(item, t.ElemType()); err != nil {
-				return value.NullDatum, err
-			}
-		}
-		return value.NewArray(t.ElemType(), elems), nil
+		return s.convertList(v.Items, t)
 	}
 	if d, ok := s.distantTime(v, t); ok {
 		return d, nil
@@ -53,6 +46,28 @@ func (s *Decoder) convert(v record.Value, t value.Type) (value.Datum, error) {
 		return value.NullDatum, err
 	}
 	return s.convertScalar(from, t, untyped)
+}
+
+// convertList converts items to an array of type t. Nested lists are further dimensions.
+func (s *Decoder) convertList(items []record.Value, t value.Type) (_ value.Datum, err error) {
+	elem, itemType := t.ElemType(), t.ElemType()
+	if len(items) > 0 && !holdsJSON(elem) && expand(items[0]).Kind == record.List {
+		itemType = t
+	}
+	elems := make([]value.Datum, len(items))
+	for i, item := range items {
+		if elems[i], err = s.convert(item, itemType); err != nil {
+			return value.NullDatum, err
+		}
+	}
+	if itemType.Kind != value.Array {
+		return value.NewArray(elem, elems), nil
+	}
+	d, wrong := stackArrays(elem, elems)
+	if wrong != nil {
+		return d, errors.New(wrong.Msg)
+	}
+	return d, nil
 }
 
 func isTemporal(k value.Kind) bool { return k >= value.Date && k <= value.Interval }

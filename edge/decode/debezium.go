@@ -125,7 +125,7 @@ func (s *Decoder) fillEvent(r *record.Record, event record.Value, row []value.Da
 		}
 	case op == "t" && r.Partitioned:
 		return &record.DecodeError{Reason: "the source table was truncated, but the topic has several " +
-			"partitions, so it is not known which rows came before: the table keeps them all"}
+			"partitions, so it is not known which rows came before: use a topic with one partition"}
 	case op == "t":
 		s.change.Action = ingest.Truncate
 		return nil
@@ -134,10 +134,6 @@ func (s *Decoder) fillEvent(r *record.Record, event record.Value, row []value.Da
 	}
 	if _, err := s.eventKey(r); err != nil {
 		return err
-	}
-	source := event.Field("source")
-	if snapshot := source.Field("snapshot"); snapshot.Default && snapshot.Kind == record.Null {
-		s.keepsNulls = true
 	}
 	if after.Kind != record.Struct {
 		if after.Kind == record.Invalid {
@@ -154,7 +150,9 @@ func (s *Decoder) fillEvent(r *record.Record, event record.Value, row []value.Da
 	if err := s.fillFields(after, row); err != nil {
 		return err
 	}
-	s.checkRow(row, op == "u" && before.Kind != record.Struct)
+	if err := s.checkRow(row, op == "u" && before.Kind != record.Struct); err != nil {
+		return err
+	}
 	if old := s.change.OldKey; old != nil && !slices.ContainsFunc(s.schema.Relation.Key,
 		func(k int) bool { return !value.Equal(old[k], row[k]) }) {
 		s.change.OldKey = nil

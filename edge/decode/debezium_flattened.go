@@ -13,10 +13,15 @@ import (
 // deletion, if it is told to rewrite deletions. The other fields of that row may be made up.
 const deletedField = "__deleted"
 
-// isRewrittenDeletion reports whether v is such a row. A relation with a column for the mark keeps
-// it as a row.
-func (s *Decoder) isRewrittenDeletion(v record.Value) bool {
-	return expand(v.Field(deletedField)).Text == "true" && detect.FindColumn(s.cols, deletedField) < 0
+// errFlattened refuses a record that only Debezium can have written, if the frame does not say so.
+var errFlattened = &record.DecodeError{
+	Reason:      "the record is a flattened change event of Debezium: add flattened to the frame",
+	ChangeEvent: true,
+}
+
+// isMarked reports whether v has deletedField. For a relation with such a column, it is just data.
+func (s *Decoder) isMarked(v record.Value) bool {
+	return v.Field(deletedField).Kind != record.Null && detect.FindColumn(s.cols, deletedField) < 0
 }
 
 // fillRewrittenDeletion deletes the row that v marks as deleted.
@@ -45,6 +50,9 @@ func (s *Decoder) fillDeletion(r *record.Record, before record.Value, row []valu
 
 // keepUnchanged handles Debezium's placeholder as the value of column c.
 func (s *Decoder) keepUnchanged(c int) error {
+	if !s.rule.Debezium {
+		return errFlattened
+	}
 	if !s.schema.IsTable() || len(s.schema.Relation.Key) == 0 || s.isKey(c) {
 		return s.columnError(c, "Debezium has omitted this unchanged value: set REPLICA IDENTITY FULL "+
 			"on the source table")
@@ -62,6 +70,5 @@ func (s *Decoder) fillFlattened(r *record.Record, after record.Value, row []valu
 	if err := s.fillFields(after, row); err != nil {
 		return err
 	}
-	s.checkRow(row, true)
-	return nil
+	return s.checkRow(row, true)
 }

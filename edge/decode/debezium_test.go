@@ -1,7 +1,10 @@
 package decode_test
 
 import (
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -11,8 +14,8 @@ import (
 	"weir/edge/settings"
 )
 
-// tableDecoder returns a decoder for a table whose first column is its key, and the decoder's log.
-func tableDecoder(t *testing.T, rule, columns string) (*decode.Decoder, *strings.Builder) {
+// tableDecoder returns a decoder for a table whose first column is its key.
+func tableDecoder(t *testing.T, rule, columns string) *decode.Decoder {
 	t.Helper()
 	table := schema(t, columns)
 	table.Relation.Kind, table.Relation.Key = "table", []int{0}
@@ -24,9 +27,7 @@ func tableDecoder(t *testing.T, rule, columns string) (*decode.Decoder, *strings
 	if err != nil {
 		t.Fatal(err)
 	}
-	log := new(strings.Builder)
-	s.Log = func(format string, args ...any) { fmt.Fprintf(log, format+"\n", args...) }
-	return s, log
+	return s
 }
 
 func TestFlattenedPlaceholdersAndDeletionsAreNeverStored(t *testing.T) {
@@ -34,27 +35,29 @@ func TestFlattenedPlaceholdersAndDeletionsAreNeverStored(t *testing.T) {
 		omitted = `{"id": 1, "v": "__debezium_unavailable_value"}`
 		deleted = `{"id": 2, "v": "", "__deleted": "true"}`
 		keeps   = "1|null {Action:0 OldKey:[] Unchanged:[1]"
+		refused = "! the record is a flattened change event"
 		deletes = "2|null {Action:1"
 	)
 	bytes := strings.ReplaceAll(fmt.Sprint([]byte("__debezium_unavailable_value")), " ", ", ")
 	for _, c := range []struct{ rule, column, body, want string }{
-		{"json", "v text", omitted, keeps},
-		{"json", "v jsonb", omitted, keeps},
-		{"json", "v text[]", `{"id": 1, "v": ["__debezium_unavailable_value"]}`, keeps},
-		{"json", "v integer[]", `{"id": 1, "v": ` + bytes + `}`, keeps},
-		{"json", "v bytea", `{"id": 1, "v": "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="}`, keeps},
+		{"flattened", "v jsonb", omitted, keeps},
+		{"flattened", "v text[]", `{"id": 1, "v": ["__debezium_unavailable_value"]}`, keeps},
+		{"flattened", "v integer[]", `{"id": 1, "v": ` + bytes + `}`, keeps},
+		{"flattened", "v bytea", `{"id": 1, "v": "X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="}`, keeps},
 		{"flattened", "v text", omitted, keeps},
-		{"json", "v text", deleted, deletes},
-		{"json ignore=__deleted", "v text", deleted, deletes},
-		{"json ignore=*", "v text", `{"schema": null, "payload": ` + deleted + `}`, deletes},
 		{"flattened", "v text", deleted, deletes},
-		{"json", "v text", `{"id": 3, "v": "a", "__deleted": "false"}`, "3|a {Action:0"},
+		{"flattened ignore=*", "v text", `{"schema": null, "payload": ` + deleted + `}`, deletes},
+		{"flattened", "v text", `{"id": 3, "v": "a", "__deleted": "false"}`, "3|a {Action:0"},
+		{"json", "v text", omitted, refused},
+		{"json", "v integer[]", `{"id": 1, "v": ` + bytes + `}`, refused},
+		{"json ignore=__deleted", "v text", deleted, refused},
+		{"json", "v text", `{"id": 3, "v": "a", "__deleted": "false"}`, refused},
 		{"json ignore=v", "__deleted boolean", deleted, "2|t {Action:0"},
 		{"flattened", "v jsonb", `{"id": 1, "v": "[1]"}`, "1|[1] {Action:0"},
 		{"flattened", "v text", `{"op": "d", "before": {"id": 2}}`, deletes},
 		{"debezium", "v text", omitted, "! the record is not a change event"},
 	} {
-		s, _ := tableDecoder(t, c.rule, "id integer, "+c.column)
+		s := tableDecoder(t, c.rule, "id integer, "+c.column)
 		r := record.Record{Body: []byte(c.body)}
 		got := fmt.Sprintf("%s %+v", row(t, s, r, 2), s.Change(&r))
 		if !strings.HasPrefix(got, c.want) {
@@ -116,7 +119,7 @@ func TestDebeziumInfinityAndDistantYears(t *testing.T) {
 	}
 }
 
-func TestSignsOfLostInformationAreLoggedOnce(t *testing.T) {
+func TestSignsOfLostInformationAreRefused(t *testing.T) {
 	const (
 		optional = `"type": "string", "optional": true, "default": "d"`
 		doubles  = `"type": "array", "items": {"type": "double"}`
@@ -131,30 +134,68 @@ func TestSignsOfLostInformationAreLoggedOnce(t *testing.T) {
 	insert := func(schema, v string) string { return event("c", "null", schema, `, "v": `+v) }
 	for _, c := range []struct {
 		column string
-		events []string
+		event  string
 		want   string
 	}{
-		{"text", []string{insert(optional, `"d"`)}, "replace.null.with.default=false"},
-		{"text", []string{insert(optional, "null"), insert(optional, `"d"`)}, ""},
-		{"real[]", []string{event("u", "null", doubles, `, "v": null`)}, "REPLICA IDENTITY FULL"},
-		{"real[]", []string{event("u", `{"id": 1}`, doubles, `, "v": null`)}, ""},
-		{"real[]", []string{insert(doubles, "null")}, ""},
-		{"text", []string{insert(optional, `"x"`)}, ""},
-		{"real[]", []string{insert(doubles, "[null, null]")}, "several dimensions"},
-		{"text", []string{event("c", "null", `"type": "string"`, "")}, "include.unknown.datatypes"},
-		{"numeric", []string{insert(`"type": "double"`, "0.1")}, "decimal.handling.mode=string"},
-		{"numeric", []string{insert(cents, "0.1")}, ""},
-		{"timestamptz", []string{insert(millis, "1")}, "time.precision.mode=connect"},
+		{"text", insert(optional, `"d"`), ""},
+		{"real[]", event("u", "null", doubles, `, "v": null`), "REPLICA IDENTITY FULL"},
+		{"real[]", event("u", `{"id": 1}`, doubles, `, "v": null`), ""},
+		{"real[]", insert(doubles, "null"), ""},
+		{"text", insert(optional, `"x"`), ""},
+		{"real[]", insert(doubles, "[null, null]"), "several dimensions"},
+		{"text", event("c", "null", `"type": "string"`, ""), "include.unknown.datatypes"},
+		{"numeric", insert(`"type": "double"`, "0.1"), "decimal.handling.mode=string"},
+		{"numeric", insert(cents, "0.1"), ""},
+		{"timestamptz", insert(millis, "1"), "time.precision.mode=connect"},
 	} {
-		s, log := tableDecoder(t, "debezium", "id integer, v "+c.column)
-		for _, body := range append(c.events, c.events...) {
-			if got := row(t, s, record.Record{Body: []byte(body)}, 2); got[0] == '!' {
-				t.Fatal(got)
-			}
+		decode := func(rule string) string {
+			s := tableDecoder(t, rule, "id integer, v "+c.column)
+			return row(t, s, record.Record{Body: []byte(c.event)}, 2)
 		}
-		if got := log.String(); !strings.Contains(got, c.want) ||
-			strings.Count(got, "\n") != min(1, len(c.want)) {
-			t.Errorf("%s\nlogs %q, want %q", c.events, got, c.want)
+		got, verified := decode("debezium"), decode("debezium verified=v")
+		if !strings.Contains(got, c.want) || (got[0] == '!') != (c.want != "") || verified[0] == '!' {
+			t.Errorf("%s\ngives %q and %q, want %q", c.event, got, verified, c.want)
+		}
+	}
+}
+
+func TestConnectorSettingsAreChecked(t *testing.T) {
+	const (
+		good = "key.converter.replace.null.with.default=false\r\n skipped.operations : none\n" +
+			"value.converter.replace.null.with.default=false\ninterval.handling.mode=string\n" +
+			"decimal.handling.mode=string\ninclude.unknown.datatypes=true\n"
+		apicurio = "apicurio.registry.as-confluent=true\napicurio.registry.headers.enabled=false\n"
+	)
+	for _, c := range []struct{ rule, file, want string }{
+		{"debezium", good, ""},
+		{"debezium", "#" + good, "[key.converter.replace.null.with.default=false in"},
+		{"debezium", good + "skipped.operations=t", "[skipped.operations=none in"},
+		{"avro debezium", good, "value.converter.ignore.default.for.nullables=true in"},
+		{
+			"flattened", good + "transforms.f.type=io.debezium.transforms.ExtractNewRecordState",
+			"f.replace.null.with.default=false, transforms.f.delete.tombstone.handling.mode=tombstone",
+		},
+		{
+			"debezium", `{"config": {"connector.class": "MySqlConnector",
+				"key.converter": "StringConverter", "value.converter.replace.null.with.default": false}}`,
+			"[skipped.operations=none in",
+		},
+		{"avro", apicurio, "[apicurio.registry.use-id=contentId in"},
+		{"avro", apicurio + "apicurio.registry.use-id=contentId", ""},
+		{"avro", "value.converter=io.apicurio.X", "value.converter.apicurio.registry.use-id"},
+		{"avro", "value.serializer=io.confluent.X", ""},
+	} {
+		file := filepath.Join(t.TempDir(), "connector")
+		rule, err := frame.Parse(c.rule)
+		if err := errors.Join(err, os.WriteFile(file, []byte(c.file), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		check := func(file string) []string { return decode.CheckConnector(rule, file, !rule.Debezium) }
+		if got := check(file); !strings.Contains(fmt.Sprint(got), c.want) || c.want == "" && got != nil {
+			t.Errorf("%s\nneeds %q, want %q", c.file, got, c.want)
+		}
+		if check("") == nil || check(file+"x") == nil || check(settings.ConnectorChecked) != nil {
+			t.Errorf("%s: a source must be shown or told the settings", c.rule)
 		}
 	}
 }

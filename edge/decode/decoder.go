@@ -27,11 +27,6 @@ type format interface {
 
 // Decoder turns records into rows of one relation. It is not safe for concurrent use.
 type Decoder struct {
-	// Log, if not nil, is told when a column rounds values, or may not receive the original ones.
-	Log     func(format string, args ...any)
-	rounded []int64 // the number of rounded values in each column
-	warned  map[warning]bool
-
 	rule    frame.Rule
 	schema  *client.Schema
 	cols    []detect.Column
@@ -55,7 +50,6 @@ type Decoder struct {
 	placeholder    placeholder
 	storesWrapper  bool // the relation has columns for Kafka Connect's schema and payload
 	storesEvents   bool // the relation has columns for the members of a change event
-	keepsNulls     bool // Kafka Connect has been seen not to replace NULL with a default
 }
 
 // New returns a Decoder that turns the records of source s into rows of schema. part is the name of
@@ -65,11 +59,9 @@ func New(rule frame.Rule, s *settings.Source, part string, schema *client.Schema
 ) {
 	z := &Decoder{
 		rule: rule, schema: schema, part: part,
-		opt:     detect.Options{Decimal: rule.Decimal, Dates: rule.Dates, Zone: rule.Zone},
-		rounded: make([]int64, len(schema.Types)),
-		warned:  map[warning]bool{},
-		filled:  make([]bool, len(schema.Types)),
-		fields:  jsonFormat{columns: map[string]int{}}, placeholder: newPlaceholder(rule.Unavailable),
+		opt:    detect.Options{Decimal: rule.Decimal, Dates: rule.Dates, Zone: rule.Zone},
+		filled: make([]bool, len(schema.Types)),
+		fields: jsonFormat{columns: map[string]int{}}, placeholder: newPlaceholder(rule.Unavailable),
 	}
 	if err := z.opt.Check(); err != nil {
 		return nil, fmt.Errorf("source %s, frame %q: %s", s.Name, rule,
@@ -296,19 +288,13 @@ func (s *Decoder) set(i int, text string, row []value.Datum) error {
 	return nil
 }
 
-// noteRounding refuses or reports a plain field that column i stores as d, with fewer digits. It
-// reports the first such value, the tenth, the hundredth and so on.
+// noteRounding refuses a plain field that column i would store as d, unless rounding is asked for.
 func (s *Decoder) noteRounding(i int, text string, d value.Datum) error {
-	if s.rule.Exact {
-		return s.columnError(i, fmt.Sprintf("%.60q would be rounded to %s", text, value.Format(d)))
+	if s.rule.Round {
+		return nil
 	}
-	s.rounded[i]++
-	n := s.rounded[i]
-	if s.Log != nil && !s.rule.Round && strings.TrimRight(strconv.FormatInt(n, 10), "0") == "1" {
-		s.Log("column %q rounds %.60q to %s (rounded values so far: %d): change its type, or add exact "+
-			"to the frame to make such records dead letters", s.cols[i].Name, text, value.Format(d), n)
-	}
-	return nil
+	return s.columnError(i, fmt.Sprintf("%.60q would be rounded to %.60s: change the column's type, "+
+		"or add round to the frame to drop the digits", text, value.Format(d)))
 }
 
 func (s *Decoder) isNullText(text string) bool { return slices.Contains(s.rule.Null, text) }
@@ -316,7 +302,11 @@ func (s *Decoder) isNullText(text string) bool { return slices.Contains(s.rule.N
 // parseField parses text as type t by the rules of the frame. If that fails, reason explains why.
 func (s *Decoder) parseField(text string, t value.Type) (_ value.Datum, reason string) {
 	if isTimestamp(t) && s.rule.Epoch != "" {
-		if micros, ok := parseEpoch(text, s.rule.Epoch); ok && !t.Declared() {
+		_, fraction, _ := strings.Cut(text, ".")
+		rounds := len(strings.TrimRight(fraction, "0")) > epochShift[s.rule.Epoch]
+		if micros, ok := parseEpoch(text, s.rule.Epoch); ok && rounds && !s.rule.Round {
+			return value.NullDatum, roundingError(text, t).Error()
+		} else if ok && !t.Declared() {
 			return value.NewInt(t.Kind, micros), ""
 		} else if ok { // a lower precision rounds
 			return s.reading.Typed(value.Format(value.NewInt(t.Kind, micros)), t)

@@ -77,7 +77,7 @@ var rows = []struct{ rule, match, time, columns, in, want string }{
 	{"csv", "", "", "ip inet", "x", `! column ip: invalid input syntax for type inet: "x"`},
 	{"csv", "", "", "doc json", "{", "! column doc: invalid input syntax for type json"},
 	{
-		"json epoch=ms", "", "", "at timestamp(0) with time zone", `{"at": 1769853600600}`,
+		"json epoch=ms round", "", "", "at timestamp(0) with time zone", `{"at": 1769853600600}`,
 		"2026-01-31 10:00:01+00",
 	},
 	{"text", "", "", "raw bytea", "\xff\x00", `\xff00`},

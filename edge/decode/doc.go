@@ -2,21 +2,24 @@
 // expression, JSON, CSV or OCMF) and parses each field as the type of its column, by the same rules
 // that apply to loading files. It implements ingest.Decoder.
 //
-// New validates the source's frame rule against the relation. After that, no record may stop the
-// source: one that cannot be decoded yields a *record.DecodeError that names the column. The
-// decoder never guesses. An ambiguous value is an error, whose message names the option that
+// New validates the source's frame rule against the relation. After that, a record that cannot be
+// stored exactly yields a *record.DecodeError that names the column. The decoder never rounds
+// unless the frame allows that, and never guesses.
+//
+// An ambiguous value is an error, whose message names the option that
 // resolves the ambiguity.
 //
 // # Schemas and change events
 //
 // A source that knows the schema of a record supplies it as a record.Value, and Kafka Connect's
-// JSON carries its own. Such values keep their logical types (logical.go), and must never be
-// rounded to fit a column unless the frame allows that (convert.go). The libraries for Avro and
+// JSON carries its own. Such values keep their logical types (logical.go).
+// The libraries for Avro and
 // Protobuf are in package schemaregistry, so that the small binary weir-edge does not link them.
 //
 // With the option debezium, a record is a change event, and Decoder.Change reports its effect.
-// The marks that Debezium leaves in flattened events are obeyed even without that option, so that a
-// placeholder or a deleted row is never stored as data.
+// Without that option, the marks that Debezium leaves in flattened events are errors, so that a
+// placeholder or a deleted row is never stored as data. CheckConnector covers the losses that
+// leave no trace in a record.
 //
 // # OCMF
 //

@@ -3,6 +3,7 @@ package decode
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/client/detect"
@@ -100,7 +101,6 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 		return s.columnError(c, "two members for one column")
 	}
 	if s.isPlaceholderText(raw) {
-		s.warn(warnFlattened, name)
 		return s.keepUnchanged(c)
 	}
 	s.filled[c] = true
@@ -122,7 +122,7 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 	case isTimestamp(t):
 		return s.set(c, raw, row)
 	case t.Kind == value.Array && raw[0] == '[':
-		d, rounded, err := parseArray(s, raw, t.ElemType())
+		d, rounded, err := parseArray(raw, t.ElemType(), 1)
 		if err != nil {
 			return s.columnError(c, err.Msg)
 		}
@@ -139,16 +139,29 @@ func (f *jsonFormat) setMember(s *Decoder, n int, name, raw string, row []value.
 }
 
 // parseArray converts a JSON array to an SQL array, and reports whether it rounded an element.
-func parseArray(s *Decoder, raw string, elem value.Type) (
+// Nested arrays are further dimensions, and dim is the number of this one.
+func parseArray(raw string, elem value.Type, dim int) (
 	_ value.Datum, rounded bool, _ *value.Error,
 ) {
+	if dim > value.MaxDims {
+		return value.NullDatum, false, errTooManyDims
+	}
 	var parts []json.RawMessage
 	if err := json.Unmarshal([]byte(raw), &parts); err != nil {
 		return value.NullDatum, false, value.Errorf(value.StateBadText, "%v", err)
 	}
 	elems := make([]value.Datum, len(parts))
+	nested := len(parts) > 0 && parts[0][0] == '[' && !holdsJSON(elem)
 	for i, p := range parts {
 		text := string(p)
+		if nested && text[0] == '[' {
+			row, inRow, err := parseArray(text, elem, dim+1)
+			if err != nil {
+				return row, false, err
+			}
+			elems[i], rounded = row, rounded || inRow
+			continue
+		}
 		if text == "null" {
 			continue
 		}
@@ -164,7 +177,34 @@ func parseArray(s *Decoder, raw string, elem value.Type) (
 		}
 		elems[i], rounded = d, rounded || detect.Rounds(text, elem, d)
 	}
+	if nested {
+		d, err := stackArrays(elem, elems)
+		return d, rounded, err
+	}
 	return value.NewArray(elem, elems), rounded, nil
+}
+
+func holdsJSON(t value.Type) bool { return t.Kind == value.JSONB || t.IsJSON() }
+
+var errTooManyDims = value.Errorf(value.StateBadText, "an array can have at most %d dimensions",
+	value.MaxDims)
+
+// stackArrays returns the array whose first dimension consists of rows.
+func stackArrays(elem value.Type, rows []value.Datum) (value.Datum, *value.Error) {
+	var dims []value.Dim
+	var elems []value.Datum
+	for i, row := range rows {
+		if row.Kind != value.Array || i > 0 && !slices.Equal(dims, value.ArrayDims(row)) {
+			return value.NullDatum, value.Errorf(value.StateBadText,
+				"the nested arrays differ in shape: use a jsonb column")
+		}
+		dims, elems = value.ArrayDims(row), append(elems, value.ArrayElems(row)...)
+	}
+	if len(dims) == value.MaxDims {
+		return value.NullDatum, errTooManyDims
+	}
+	dims = slices.Insert(dims, 0, value.Dim{Len: len(rows), Lower: 1})
+	return value.NewShapedArray(elem, dims, elems), nil
 }
 
 // unquote decodes a JSON string that contains escapes.

@@ -1,41 +1,60 @@
 package decode_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
 	"weir/edge/record"
 	"weir/edge/settings"
+	"weir/stream/value"
 )
 
-func TestRoundedFieldIsReportedOrRefused(t *testing.T) {
-	for rule, records := range map[string][2]string{
-		"json":              {`{"price": 2.7}`, `{"price": 2.75}`},
-		"csv columns=price": {"2.70", "2.75"},
+func TestValuesAreRoundedOnlyOnRequest(t *testing.T) {
+	for _, c := range []struct{ rule, column, fits, rounds, want string }{
+		{"json", "numeric(8,1)", `{"v": 2.70}`, `{"v": 2.75}`, "2.8"},
+		{"json", "numeric(8,1)[]", `{"v": [[2.7]]}`, `{"v": [[2.75]]}`, "{{2.8}}"},
+		{"json", "date", `{"v": "2026-01-02"}`, `{"v": "2026-01-02 10:00"}`, "2026-01-02"},
+		{"csv columns=v", "numeric(8,1)", "2.70", "2.75", "2.8"},
+		{"text", "real", "0.1", "0.123456789", "0.12345679"},
+		{"json epoch=us", "timestamptz", `{"v": 1.0}`, `{"v": 1.2}`, "1970-01-01 00:00:00.000001+00"},
 	} {
-		fits, rounds := record.Record{Body: []byte(records[0])}, record.Record{Body: []byte(records[1])}
-		d, err := build(t, rule, settings.Source{}, "price numeric(8,1)")
-		if err != nil {
-			t.Fatal(err)
-		}
-		var log []string
-		d.Log = func(format string, args ...any) { log = append(log, fmt.Sprintf(format, args...)) }
-		for range 10 {
-			if got := row(t, d, fits, 1) + " " + row(t, d, rounds, 1); got != "2.7 2.8" {
-				t.Fatalf("%s: %s", rule, got)
+		decode := func(rule, body string) string {
+			d, err := build(t, rule, settings.Source{}, "v "+c.column)
+			if err != nil {
+				t.Fatal(err)
 			}
+			return row(t, d, record.Record{Body: []byte(body)}, 1)
 		}
-		if len(log) != 2 || !strings.Contains(log[1],
-			`rounds "2.75" to 2.8 (rounded values so far: 10)`) {
-			t.Errorf("%s: the log has %q", rule, log)
+		fits, refused := decode(c.rule, c.fits), decode(c.rule, c.rounds)
+		rounded := decode(c.rule+" round", c.rounds)
+		if fits[0] == '!' || !matches(refused, "! add round") || rounded != c.want {
+			t.Errorf("%+v: %s; %s; %s", c, fits, refused, rounded)
 		}
-		if d, err = build(t, rule+" exact", settings.Source{}, "price numeric(8,1)"); err != nil {
-			t.Fatal(err)
-		}
-		got := row(t, d, rounds, 1) + "; " + row(t, d, fits, 1)
-		if got != `! column price: "2.75" would be rounded to 2.8; 2.7` {
-			t.Errorf("%s exact: %s", rule, got)
+	}
+}
+
+func TestNestedArraysAreDimensions(t *testing.T) {
+	nest := func(n int, brackets string) string {
+		return strings.Repeat(brackets[:1], n) + "1" + strings.Repeat(brackets[1:], n)
+	}
+	for _, c := range []struct{ column, v, want string }{
+		{"text[]", `[["a", "b"], [null, "d"]]`, "{{a,b},{NULL,d}}"},
+		{"text[]", `[["a", "b"], ["c"]]`, "! differ in shape"},
+		{"text[]", `[["a"], null]`, "! differ in shape"},
+		{"text[]", `[["a"], "b"]`, "! column v"},
+		{"jsonb[]", `[[1], [2, 3]]`, `{[1],"[2, 3]"}`},
+		{"integer[]", nest(value.MaxDims, "[]"), nest(value.MaxDims, "{}")},
+		{"integer[]", nest(value.MaxDims+1, "[]"), "! dimensions"},
+	} {
+		for _, rule := range []string{"json", "flattened"} {
+			d, err := build(t, rule, settings.Source{}, "v "+c.column)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := row(t, d, record.Record{Body: []byte(`{"v": ` + c.v + "}")}, 1)
+			if !matches(got, c.want) {
+				t.Errorf("%s: %s as %s: %s, want %s", rule, c.v, c.column, got, c.want)
+			}
 		}
 	}
 }

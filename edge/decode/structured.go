@@ -2,6 +2,7 @@ package decode
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -47,11 +48,7 @@ func (s *Decoder) structured(r *record.Record, text string) (body record.Value, 
 	if top.Kind == record.Struct {
 		body = top
 	}
-	if top.Field(deletedField).Kind != record.Null && !s.rule.Debezium {
-		s.warn(warnFlattened, deletedField)
-	}
-	return body, r.Value != nil || s.rule.Debezium || s.isUnexpectedEvent(top) ||
-		s.isRewrittenDeletion(top)
+	return body, r.Value != nil || s.rule.Debezium || s.isUnexpectedEvent(top) || s.isMarked(top)
 }
 
 // mayHaveEnvelope is a quick test that spares most plain JSON a second scan. An event is looked for
@@ -80,7 +77,9 @@ func (s *Decoder) fillStructured(r *record.Record, body record.Value, row []valu
 		return &record.DecodeError{Reason: top.Text}
 	case top.Kind == record.Null: // some converters wrap the null value of a tombstone
 		return s.decodeTombstone(r, row)
-	case s.isRewrittenDeletion(top):
+	case s.isMarked(top) && !s.rule.Debezium:
+		return errFlattened
+	case s.isMarked(top) && expand(top.Field(deletedField)).Text == "true":
 		return s.fillRewrittenDeletion(r, top, row)
 	case s.rule.Flattened && isRow(top) && !s.isUnexpectedEvent(top):
 		return s.fillFlattened(r, top, row)
@@ -88,7 +87,8 @@ func (s *Decoder) fillStructured(r *record.Record, body record.Value, row []valu
 		return s.fillEvent(r, top, row)
 	case s.isUnexpectedEvent(top):
 		return &record.DecodeError{
-			Reason: "the record is a change event of Debezium: add debezium to the frame to apply it",
+			Reason:      "the record is a change event of Debezium: add debezium to the frame to apply it",
+			ChangeEvent: true,
 		}
 	case isRow(top):
 		return s.fillFields(top, row)
@@ -121,8 +121,7 @@ func (s *Decoder) fillFields(v record.Value, row []value.Datum) error {
 		case s.isPlaceholder(v.Items[n]):
 			err = s.keepUnchanged(c)
 		default:
-			err = s.assign(c, v.Items[n], row)
-			s.checkField(c, v.Items[n])
+			err = cmp.Or(s.assign(c, v.Items[n], row), s.checkField(c, v.Items[n]))
 		}
 		if err != nil {
 			return err

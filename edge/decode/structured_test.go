@@ -68,7 +68,7 @@ func TestConnectValuesAreExactOrRefused(t *testing.T) {
 		},
 		{"", "text", `"type": "bytes"`, `"YQ=="`, "! does not fit type text"},
 		{"", "text", `"type": "string"`, `"a\u0000"`, "! 0x00"},
-		{"", "text", `"type": "string"`, `"__debezium_unavailable_value"`, "! omitted"},
+		{"", "text", `"type": "string"`, `"__debezium_unavailable_value"`, "! flattened"},
 		{"", "text", `"type": "string", "default": "d"`, "null", "null"},
 		{"", "text[]", `"type": "array", "items": {"type": "string"}`, `["a", null]`, "{a,NULL}"},
 		{"", "integer", `"type": "array", "items": {"type": "int8"}`, `[1]`, "! use jsonb"},

@@ -77,8 +77,9 @@ type Rule struct {
 	Flattened   bool   // each change event is only the new row; implies Debezium
 	Unavailable string // Debezium's placeholder for an unchanged value, if not the default
 	Binary      string // base64 or hex: the encoding of bytes in strings
-	Round       bool   // values of records with a schema may be rounded to fit their columns
-	Exact       bool   // values of records without a schema may not be rounded either
+	Round       bool   // values may be rounded to fit their columns
+	// Verified lists the columns whose values in change events are right although they look damaged.
+	Verified []string
 
 	text string
 }
@@ -127,9 +128,11 @@ func (r *Rule) set(name, v string, hasValue bool) (err error) {
 		case "debezium", "flattened":
 			r.Debezium, r.Flattened = true, r.Flattened || name == "flattened"
 			return nil
-		case "round", "exact":
-			r.Round, r.Exact = name == "round", name == "exact"
+		case "round":
+			r.Round = true
 			return nil
+		case "exact":
+			return fmt.Errorf("remove exact: values are rounded only with round")
 		case Text, JSON, CSV, OCMF, Avro, Protobuf:
 			if r.Format != "" {
 				return fmt.Errorf("%s and %s exclude each other", r.Format, name)
@@ -194,6 +197,7 @@ func (r *Rule) option(name, v string) (err error) {
 	}
 	lists := map[string]*[]string{
 		"columns": &r.Columns, "ignore": &r.Ignore, "null": &r.Null, "headers": &r.Headers,
+		"verified": &r.Verified,
 	}
 	switch {
 	case texts[name] != nil:
@@ -260,8 +264,10 @@ func (r *Rule) check() error {
 		return fmt.Errorf("epoch must be s, ms or us, not %q", r.Epoch)
 	case r.Binary != "" && r.Binary != "base64" && r.Binary != "hex":
 		return fmt.Errorf("binary must be base64 or hex, not %q", r.Binary)
-	case !r.Format.HasSchemas() && (r.Debezium || r.Round || r.Binary+r.Unavailable != ""):
-		return fmt.Errorf("debezium, round, binary and unavailable belong to json, avro and protobuf")
+	case !r.Format.HasSchemas() && (r.Debezium || r.Binary+r.Unavailable != ""):
+		return fmt.Errorf("debezium, binary and unavailable belong to json, avro and protobuf")
+	case r.Verified != nil && !r.Debezium:
+		return fmt.Errorf("verified belongs to debezium and flattened")
 	case r.Format != OCMF && r.Keys != "":
 		return fmt.Errorf("keys belongs to ocmf")
 	case r.Format != CSV && (r.Separator != 0 || r.Columns != nil):

@@ -18,9 +18,8 @@ import (
 	"weir/edge/record"
 )
 
-// maxDeadLetterFile is the maximum size of a dead-letter file in bytes. Each source has up to two
-// files.
-const maxDeadLetterFile = 32 << 20
+// maxDeadLetterFile is the size in bytes from which a dead-letter file accepts no more records.
+const maxDeadLetterFile = 64 << 20
 
 // deadLetter is one line of a dead-letter file.
 type deadLetter struct {
@@ -50,38 +49,33 @@ func (e *deadLetter) key() deadLetterKey {
 // the cause, so that an operator can inspect them, correct the settings and resend them. It is safe
 // for concurrent use.
 //
-// A record that is read again after a crash is stored only once. When the file reaches its maximum
-// size, it is rotated and replaces the previous file.
+// A record that is read again after a crash is stored only once. Only the operator removes dead
+// letters, by moving the file away.
 type deadLetterFile struct {
 	path string
 	max  int64
 
 	mu   sync.Mutex
-	file *os.File
+	file *os.File // nil until a dead letter is added
 	size int64
-	// The records in the current file and in the rotated one. They are not added in order: the network
-	// can reject a row after later records of its batch have failed to decode.
-	current, rotated map[deadLetterKey]bool
+	// The stored records. They are not added in order: the network can reject a row after later
+	// records of its batch have failed to decode.
+	stored map[deadLetterKey]bool
 }
 
-// openDeadLetterFile opens the file NAME.ndjson in dir. The file is not created until the first
-// dead letter is added.
-func openDeadLetterFile(dir, name string) (*deadLetterFile, error) {
-	f := &deadLetterFile{
-		path: filepath.Join(dir, name+".ndjson"), max: maxDeadLetterFile,
-		current: map[deadLetterKey]bool{}, rotated: map[deadLetterKey]bool{},
-	}
-	_, err := readDeadLetters(f.rotatedPath(), f.rotated)
-	if err == nil {
-		_, err = readDeadLetters(f.path, f.current)
-	}
+// newDeadLetterFile returns the file NAME.ndjson in dir, which the first dead letter creates.
+func newDeadLetterFile(dir, name string) *deadLetterFile {
+	return &deadLetterFile{path: filepath.Join(dir, name+".ndjson"), max: maxDeadLetterFile}
+}
+
+// Size returns the size of the file, including the dead letters of earlier runs.
+func (f *deadLetterFile) Size() int64 {
+	info, err := os.Stat(f.path)
 	if err != nil {
-		return nil, fmt.Errorf("read the dead letters of %s: %w", name, err)
+		return 0
 	}
-	return f, nil
+	return info.Size()
 }
-
-func (f *deadLetterFile) rotatedPath() string { return f.path + ".old" }
 
 // readDeadLetters adds the records in a file to keys, and returns the offset after its last
 // complete line.
@@ -111,7 +105,7 @@ func readDeadLetters(path string, keys map[deadLetterKey]bool) (end int64, err e
 	}
 }
 
-// Add appends a dead letter for relation to. It returns false if the record is stored already.
+// Add appends a dead letter for relation to, and reports whether it was not stored yet.
 func (f *deadLetterFile) Add(to, source string, r *record.Record, cause error) (bool, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -123,50 +117,40 @@ func (f *deadLetterFile) Add(to, source string, r *record.Record, cause error) (
 	} else {
 		e.Bytes = r.Body
 	}
+	if err := f.open(); err != nil {
+		return false, fmt.Errorf("open the dead letters: %w", err)
+	}
 	key := e.key()
-	if f.current[key] || f.rotated[key] {
+	if f.stored[key] {
 		return false, nil
+	}
+	if f.size >= f.max {
+		return false, fmt.Errorf("%s is full: move it elsewhere to continue", f.path)
 	}
 	line, err := json.Marshal(e)
 	if err == nil {
-		err = f.write(append(line, '\n'))
+		_, err = f.file.WriteAt(append(line, '\n'), f.size)
 	}
 	if err != nil {
 		return false, fmt.Errorf("write a dead letter: %w", err)
 	}
-	f.current[key] = true
+	f.stored[key], f.size = true, f.size+int64(len(line))+1
 	return true, nil
 }
 
-func (f *deadLetterFile) write(line []byte) error {
-	if f.file != nil && f.size+int64(len(line)) > f.max {
-		if err := errors.Join(f.file.Sync(), f.file.Close()); err != nil {
-			return err
-		}
-		f.file = nil
-		if err := os.Rename(f.path, f.rotatedPath()); err != nil {
-			return err
-		}
-		f.current, f.rotated = map[deadLetterKey]bool{}, f.current
-	}
-	if f.file == nil {
-		if err := f.open(); err != nil {
-			return err
-		}
-	}
-	_, err := f.file.WriteAt(line, f.size)
-	if err == nil {
-		f.size += int64(len(line))
-	}
-	return err
-}
-
-// open opens the file for appending, and truncates an incomplete last line.
+// open opens the file unless it is open and still in place, and truncates an incomplete last line.
 func (f *deadLetterFile) open() error {
+	if f.file != nil && f.size > 0 && f.Size() == f.size {
+		return nil
+	}
+	if err := f.close(); err != nil {
+		return err
+	}
+	f.stored = map[deadLetterKey]bool{}
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o700); err != nil {
 		return err
 	}
-	end, err := readDeadLetters(f.path, f.current)
+	end, err := readDeadLetters(f.path, f.stored)
 	if err != nil {
 		return err
 	}
@@ -195,6 +179,10 @@ func (f *deadLetterFile) Sync() error {
 func (f *deadLetterFile) Close() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	return f.close()
+}
+
+func (f *deadLetterFile) close() error {
 	if f.file == nil {
 		return nil
 	}

@@ -11,6 +11,7 @@
 // Sources, flows and sinks fail independently. Transient errors are retried with backoff and logged
 // once. A gateway that was killed resumes where it stopped; packages ingest and spool describe how.
 //
-// The package must never depend on a particular kind of source or sink. The program that runs the
-// gateway supplies them in Config.
+// The package must never delete a dead letter, or let a flow pass a bad record or a gap without
+// storing it. It must never depend on a particular kind of source or sink. The program that runs
+// the gateway supplies them in Config.
 package gateway

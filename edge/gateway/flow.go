@@ -45,11 +45,14 @@ type flow struct {
 	rows, late, rejected, deadLetters, gaps atomic.Int64
 	nextLogCount                            int64 // dead-letter count at which to log next
 
+	// setAside is true once the flow has passed a dead letter, even one that an earlier run stored.
+	setAside atomic.Bool
+
 	gapLoggedAt  time.Time // when a gap was last logged
 	unloggedGaps int       // gaps not logged since then
 
 	mu    sync.Mutex
-	state string // why the flow is waiting or has stopped; empty while it runs
+	state error // why the flow is waiting or has stopped; nil while it runs
 }
 
 // addSpoolFlow adds a flow that reads from a spool.
@@ -103,10 +106,11 @@ func (f *flow) run(ctx context.Context) error {
 		if err == nil || ctx.Err() != nil {
 			return nil
 		}
-		f.setState(err.Error())
+		f.setState(err)
 		err = f.withGrantHint(ctx, err)
 		var refused *api.Error
-		rejected := errors.As(err, &refused) && refused.Status < 500 || errors.Is(err, keys.ErrPIN)
+		rejected := errors.As(err, &refused) && refused.Status < 500 || errors.Is(err, keys.ErrPIN) ||
+			errors.Is(err, ingest.ErrStopped)
 		if isPermanent(err) || !f.in.g.Retry && rejected {
 			err = fmt.Errorf("source %q, relation %s: %w", f.in.settings.Name, f.to, err)
 			f.in.g.logFailure(err)
@@ -172,7 +176,13 @@ func isPermanent(err error) bool {
 		errors.Is(err, spool.ErrForeign) || errors.Is(err, route.ErrChanged)
 }
 
-func (f *flow) setState(state string) {
+func (f *flow) currentState() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.state
+}
+
+func (f *flow) setState(state error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.state = state
@@ -183,9 +193,9 @@ func (f *flow) attempt(ctx context.Context) error {
 	writer := client.WriterConfig{
 		Key: f.key, Role: role, Relation: f.relation,
 		Writer:  c.Producer(ctx, f.key, role, f.producer),
-		Replace: f.in.settings.OnConflict == settings.OnConflictReplace,
+		Replace: f.in.onConflict() == settings.OnConflictReplace,
 		Acknowledged: func(r *api.Receipt, rows int) {
-			f.setState("")
+			f.setState(nil)
 			if !r.Resend {
 				f.rows.Add(int64(rows) - int64(r.Late) - int64(r.Rejected))
 				f.late.Add(int64(r.Late))
@@ -198,7 +208,7 @@ func (f *flow) attempt(ctx context.Context) error {
 	}
 	return ingest.Run(ctx, f.reader, ingest.Config{
 		Client: c, Writer: writer, Route: f.route(), Keys: f.origins,
-		Wait: f.in.wait(),
+		Wait: f.in.wait(), ReplaceKeyed: f.in.onConflict() == "",
 		NewDecoder: func(s *client.Schema) (ingest.Decoder, error) {
 			decoder, err := f.newDecoder(s)
 			if err != nil {
@@ -209,17 +219,33 @@ func (f *flow) attempt(ctx context.Context) error {
 		DeadLetter:      f.addDeadLetter,
 		SyncDeadLetters: f.in.deadLetters.Sync,
 		Gap: func(ctx context.Context, r *record.Record) error {
+			if f.in.settings.Gaps == "" && *f.in.g.Settings.Network[f.network].Required {
+				return ingest.Stop("input may have been lost (%s). To record that and continue, set %s",
+					r.Gap.Cause, gapsSetting)
+			}
 			f.gaps.Add(1)
 			return f.recordGap(ctx, r, writer)
 		},
 	})
 }
 
-// addDeadLetter stores a record that could not become a row. It logs only the 1st, 10th, 100th and
-// so on, because a wrong setting turns every record into a dead letter.
+// addDeadLetter stores a record that could not become a row, or stops the flow before it. It logs
+// only the 1st, 10th, 100th and so on, because a wrong setting makes every record bad.
 func (f *flow) addDeadLetter(r *record.Record, cause error) error {
-	if added, err := f.in.deadLetters.Add(f.to, f.reader.Source(), r, cause); !added {
-		return err
+	const stopped = "stopped before the record %.80q: %v. %s"
+	switch bad, _ := errors.AsType[*record.DecodeError](cause); {
+	case f.in.rule.Debezium || bad.ChangeEvent:
+		return ingest.Stop(stopped, r.Body, cause, "A change event is never skipped")
+	case f.in.bad() == settings.BadRefuse:
+		return ingest.Stop(stopped, r.Body, cause, `Correct the relation or the frame, or set `+
+			`bad = "aside" (--bad aside) to keep such records in a file instead of the relation`)
+	}
+	added, err := f.in.deadLetters.Add(f.to, f.reader.Source(), r, cause)
+	if err != nil {
+		return ingest.Stop("%w", err)
+	}
+	if f.setAside.Store(true); !added {
+		return nil
 	}
 	n := f.deadLetters.Add(1)
 	if n == f.nextLogCount {

@@ -56,7 +56,7 @@ func (f *flow) logGap(g *record.Gap) {
 func (f *flow) recordGap(ctx context.Context, r *record.Record, writer client.WriterConfig) error {
 	f.logGap(r.Gap)
 	network, relation := f.in.g.Settings.Relation(f.in.settings.Gaps)
-	if relation == "" || network != f.network {
+	if network != f.network {
 		return nil
 	}
 	key := gapsKey{f.network, f.producer}

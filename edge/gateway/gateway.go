@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 
 	"weir/client"
 	"weir/client/keys"
+	"weir/edge/ingest"
 	"weir/edge/settings"
 	"weir/edge/sink"
 	"weir/edge/source"
@@ -124,7 +126,8 @@ func (g *Gateway) client(network string) (*client.Client, error) {
 }
 
 // Run runs until all sources have ended and all their records are committed, or until ctx is done.
-// It returns the errors of the sources, flows and sinks that had to stop.
+// It returns the errors of the sources, flows and sinks that had to stop, and an error for each
+// flow whose relation lacks records that it has read.
 func (g *Gateway) Run(ctx context.Context) (err error) {
 	g.began = time.Now()
 	ctx, cancel := context.WithCancel(ctx)
@@ -177,14 +180,30 @@ func (g *Gateway) Run(ctx context.Context) (err error) {
 	running.Wait()
 	cancel()
 	clocks.Wait()
-	if failed.err != nil && !g.Retry {
-		for _, in := range g.inputs {
-			if hint := in.backlogHint(); hint != "" {
-				return fmt.Errorf("%w. %s", failed.err, hint)
+	return g.outcome(failed.err)
+}
+
+// outcome completes the error with which the gateway ends.
+func (g *Gateway) outcome(err error) error {
+	for _, in := range g.inputs {
+		if hint := in.backlogHint(); hint != "" && err != nil && !g.Retry {
+			err = fmt.Errorf("%w. %s", err, hint)
+		}
+		for _, f := range in.flows {
+			problems := f.rowsElsewhere()
+			if f.setAside.Load() {
+				problems = append(problems, in.deadLetterProblem())
+			}
+			if state := f.currentState(); errors.Is(state, ingest.ErrStopped) && !errors.Is(err, state) {
+				problems = append(problems, state.Error())
+			}
+			if problems != nil {
+				err = errors.Join(err, fmt.Errorf("source %q, relation %s: %s", in.settings.Name, f.to,
+					strings.Join(problems, "; ")))
 			}
 		}
 	}
-	return failed.err
+	return err
 }
 
 // check verifies the target relations before any input is received. Otherwise piped input would be

@@ -135,12 +135,13 @@ nodes = ["NODE"]
 name = "numbers"
 from = "stdin:"
 match = '^(?P<n>\d+)$'
+bad = "aside"
 to = ["plant.got"]
 `, map[string]source.Open{"stdin": source.FromReader(strings.NewReader("1\n2\nthree\n4"))}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := g.Run(t.Context()); err != nil {
+	if err := g.Run(t.Context()); !strings.Contains(fmt.Sprint(err), "numbers.ndjson") {
 		t.Fatal(err)
 	}
 	if n := w.int(t, "SELECT sum(n)::bigint FROM got WHERE received IS NOT NULL"); n != 7 {

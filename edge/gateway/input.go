@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"weir/client"
@@ -61,7 +62,10 @@ func (r *replay) problem() string {
 
 // newInput validates the settings of a source.
 func (g *Gateway) newInput(s *settings.Source) (*input, error) {
-	in := &input{g: g, settings: s, gaps: map[gapsKey]*gapWriter{}}
+	in := &input{
+		g: g, settings: s, gaps: map[gapsKey]*gapWriter{},
+		deadLetters: newDeadLetterFile(filepath.Join(g.Home, "aside"), s.Name),
+	}
 	if _, _, err := lookupKind(g.Sources, g.FullBinary, s.From); err != nil {
 		return nil, err
 	}
@@ -126,14 +130,9 @@ func (in *input) newSpool(name string, redelivers, recordDowntime bool) (*spool.
 	return spool.Open(o)
 }
 
-// open opens the source, its dead-letter file and its spools, and prepares the flows to its
-// relations.
+// open opens the source and its spools, and prepares the flows to its relations.
 func (in *input) open(ctx context.Context) (err error) {
 	s := in.settings
-	if in.deadLetters, err = openDeadLetterFile(filepath.Join(in.g.Home, "aside"),
-		s.Name); err != nil {
-		return err
-	}
 	env := source.Env{Log: in.log, Dir: in.spoolDir(s.Name + ".kept")}
 	if s.Record != "" {
 		if in.record, err = in.newSpool(s.Name+".record", false, len(s.To) == 0); err != nil {
@@ -153,6 +152,9 @@ func (in *input) open(ctx context.Context) (err error) {
 	}
 	if err := checkReplicationSettings(s, in.source.Replicate != nil); err != nil {
 		return err
+	}
+	if needs := in.needs(in.source); needs != nil {
+		return fmt.Errorf("it needs %s", strings.Join(needs, "; and "))
 	}
 	if in.source.Replicate != nil {
 		return in.addReplicationFlow()
@@ -191,7 +193,7 @@ func (in *input) find(ctx context.Context, r *replay) (flows []*flow, err error)
 	if err != nil {
 		return nil, err
 	}
-	origins := new(ingest.KeyOrigins)
+	origins := &ingest.KeyOrigins{Accept: r.source.Lossy}
 	for _, p := range parts {
 		f, err := in.newFlow(r.to, p.Name, p.Reader, in.decoderFor(p.Name))
 		if err != nil {
@@ -212,7 +214,6 @@ func (in *input) decoderFor(part string) decoderFactory {
 		if err != nil {
 			return nil, err
 		}
-		d.Log = in.log
 		return d, in.checkRouteColumn(schema)
 	}
 }
@@ -222,10 +223,23 @@ func (in *input) run(ctx context.Context) error {
 	if in.broken != nil {
 		return in.fail(in.broken)
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	var running sync.WaitGroup
 	var failed errorList
+	var received atomic.Bool
+	runFlow := func(f *flow) {
+		err := f.run(ctx)
+		switch failed.add(err); {
+		case err == nil || in.g.Retry:
+		case f.spooled == nil:
+			cancel()
+		case !received.Load(): // ending now would lose the rest of a pipe
+			in.log("%v. Further input only goes to the spool", f.currentState())
+		}
+	}
 	for _, f := range in.flows {
-		running.Go(func() { failed.add(f.run(ctx)) })
+		running.Go(func() { runFlow(f) })
 	}
 	for _, r := range in.replays {
 		running.Go(func() {
@@ -234,28 +248,16 @@ func (in *input) run(ctx context.Context) error {
 				failed.add(in.fail(err))
 			}
 			for _, f := range flows {
-				running.Go(func() { failed.add(f.run(ctx)) })
+				running.Go(func() { runFlow(f) })
 			}
 		})
 	}
 	if in.source.Receive != nil {
 		failed.add(in.receive(ctx))
+		received.Store(true)
 	}
 	running.Wait()
-	in.logDeadLetterTotal()
 	return failed.err
-}
-
-// logDeadLetterTotal logs the number of dead letters of this run, of which the flows log only a
-// few. The flows must have ended.
-func (in *input) logDeadLetterTotal() {
-	total := int64(0)
-	for _, f := range in.flows {
-		total += f.deadLetters.Load()
-	}
-	if total > 1 {
-		in.log("%d records in total did not fit and went to %s", total, in.deadLetters.path)
-	}
 }
 
 // errorList joins the errors of several goroutines.
@@ -332,9 +334,7 @@ func (in *input) close() {
 			in.logError(s.Close())
 		}
 	}
-	if in.deadLetters != nil {
-		in.logError(in.deadLetters.Close())
-	}
+	in.logError(in.deadLetters.Close())
 }
 
 func (in *input) logError(err error) {

@@ -62,6 +62,7 @@ func (o *output) run(ctx context.Context) error {
 	if err == nil {
 		err = sink.Run(ctx, o.g.clients[network], changes.Feed{Relation: relation}, to, sink.Options{
 			Retry: true, Log: o.log, JSONBAsText: o.settings.JSONBAsText,
+			KeepColumns: o.settings.KeepColumns,
 			Committed: func(at sink.Position, changes int64) {
 				o.mu.Lock()
 				defer o.mu.Unlock()

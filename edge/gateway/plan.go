@@ -28,13 +28,18 @@ type PlannedSource struct {
 	// Producers lists the producer names under which the source writes. A name that ends in -N
 	// represents one producer per partition.
 	Producers []string `json:"producers"`
+	// Needs lists the settings without which the source does not start.
+	Needs []string `json:"needs,omitempty"`
+	// Formerly lists the settings that restore the defaults of release 0.3.0.
+	Formerly []string `json:"formerly,omitempty"`
 }
 
 // PlannedSink describes one sink of a Plan.
 type PlannedSink struct {
-	Name string `json:"name"`
-	From string `json:"from"`
-	To   string `json:"to"`
+	Name     string   `json:"name"`
+	From     string   `json:"from"`
+	To       string   `json:"to"`
+	Formerly []string `json:"formerly,omitempty"` // as in PlannedSource
 }
 
 // The delivery guarantees of the different kinds of sources.
@@ -57,6 +62,7 @@ func (g *Gateway) Plan(ctx context.Context) (*Plan, error) {
 		of := PlannedSource{
 			Name: s.Name, From: s.From, Frame: s.Frame, Promise: promiseOnce, To: s.To, Gaps: s.Gaps,
 			Record: s.Record, Serve: s.Serve, Producers: in.producers(o.Partitions),
+			Needs: in.needs(o), Formerly: in.formerly(o),
 		}
 		if o.Find != nil {
 			of.Producers = []string{s.Name + "-N"}
@@ -73,7 +79,11 @@ func (g *Gateway) Plan(ctx context.Context) (*Plan, error) {
 		in.closeSource(o)
 	}
 	for _, s := range g.Settings.Sink {
-		p.Sinks = append(p.Sinks, PlannedSink{s.Name, s.From, s.To})
+		of := PlannedSink{Name: s.Name, From: s.From, To: s.To}
+		if !s.KeepColumns {
+			of.Formerly = []string{"keep_columns = true, to omit the columns that the relation gains"}
+		}
+		p.Sinks = append(p.Sinks, of)
 	}
 	return p, nil
 }

@@ -129,6 +129,7 @@ wait = "10ms"
 name = "meters"
 from = "udp:%s"
 to = ["plant.sent"]
+gaps = "plant.gaps"
 wait = "10ms"
 [[source]]
 name = "device"

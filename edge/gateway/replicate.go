@@ -45,7 +45,7 @@ func (f *flow) replicate(ctx context.Context, writer client.WriterConfig) error 
 		Client: f.in.g.clients[f.network], Writer: writer, Relations: f.in.tables(),
 		Create: f.in.settings.Create, Wait: f.in.wait(),
 		Committed: func(rows int) {
-			f.setState("")
+			f.setState(nil)
 			f.rows.Add(int64(rows))
 		},
 	})
@@ -59,7 +59,7 @@ func checkReplicationSettings(s *settings.Source, replicates bool) error {
 		return fmt.Errorf("create applies only to database sources")
 	case replicates && (s.Frame != "" || s.Match != "" || s.Time != "" || s.ID != "" || s.Gaps != "" ||
 		len(s.Serve) > 0 || s.Record != "" || s.Route != nil ||
-		s.OnConflict != settings.OnConflictReplace):
+		s.OnConflict == settings.OnConflictRefuse || s.Bad == settings.BadAside || s.Connector != ""):
 		return fmt.Errorf("a database source accepts only the settings to, create, key and wait")
 	case replicates && len(s.To) == 0:
 		return fmt.Errorf("the source has no target: add to = [\"*\"] for all tables")

@@ -40,7 +40,7 @@ func TestRoutedChangesReachOnePartEach(t *testing.T) {
 			input += fmt.Sprintf(`{"op":"%c","before":{"k":%c},"after":{"k":%c}}`+"\n", c[0], c[1], c[2])
 		}
 		cfg := configOf(t, home, networks+"[[source]]\nname = 'n'\nfrom = 'stdin:'\n"+
-			"frame = 'line debezium'\n"+targets, map[string]source.Open{
+			"frame = 'line debezium'\nconnector = 'checked'\n"+targets, map[string]source.Open{
 			"stdin": source.FromReader(strings.NewReader(strings.ReplaceAll(input, `{"k":-}`, "null"))),
 		})
 		cfg.LoadKey = func(string) (*client.Key, error) { return key, nil }

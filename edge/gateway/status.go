@@ -34,6 +34,10 @@ type SourceStatus struct {
 	// Notes holds counters specific to the kind of source, such as the errors of a serial line.
 	Notes map[string]int64 `json:"notes,omitempty"`
 	Flows []FlowStatus     `json:"flows"`
+	// Missing says where the records are that the source has passed, but that its relations lack.
+	Missing []string `json:"missing,omitempty"`
+	// AsideBytes is the size of the dead-letter file.
+	AsideBytes int64 `json:"aside_bytes"`
 }
 
 // FlowStatus is the progress of a source into one relation. The counts start when the gateway does.
@@ -64,6 +68,9 @@ func (g *Gateway) Status() Status {
 	seconds := max(1, time.Since(g.began).Seconds())
 	for _, in := range g.inputs {
 		of := SourceStatus{Name: in.settings.Name, From: in.settings.From}
+		if of.AsideBytes = in.deadLetters.Size(); of.AsideBytes > 0 {
+			of.Missing = []string{in.deadLetterProblem()}
+		}
 		if in.source != nil && in.source.Counters != nil {
 			of.Notes = in.source.Counters()
 		}
@@ -79,9 +86,11 @@ func (g *Gateway) Status() Status {
 		}
 		in.mu.Unlock()
 		for _, f := range flows {
-			f.mu.Lock()
-			state := cmp.Or(problems[f.to], f.state)
-			f.mu.Unlock()
+			state := problems[f.to]
+			if err := f.currentState(); err != nil {
+				state = cmp.Or(state, err.Error())
+			}
+			of.Missing = append(of.Missing, f.rowsElsewhere()...)
 			at := FlowStatus{
 				To: f.to, Rows: f.rows.Load(), PerSec: float64(f.rows.Load()) / seconds,
 				Late: f.late.Load(), Rejected: f.rejected.Load(), Aside: f.deadLetters.Load(),
@@ -98,6 +107,23 @@ func (g *Gateway) Status() Status {
 		s.Sources = append(s.Sources, of)
 	}
 	return s
+}
+
+func (in *input) deadLetterProblem() string {
+	return "records that did not fit are in " + in.deadLetters.path
+}
+
+// rowsElsewhere describes the rows that validators have kept out of the flow's stream.
+func (f *flow) rowsElsewhere() (problems []string) {
+	if n := f.rejected.Load(); n > 0 {
+		problems = append(problems,
+			fmt.Sprintf("%s rejected (see %s_rejected)", records(n, "was", "were"), f.relation))
+	}
+	if n := f.late.Load(); n > 0 {
+		problems = append(problems,
+			fmt.Sprintf("%s late (see %s_late)", records(n, "was", "were"), f.relation))
+	}
+	return problems
 }
 
 // runningDir is the directory in the home that contains one file per running gateway.

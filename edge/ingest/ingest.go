@@ -58,6 +58,12 @@ type Successor interface {
 	Succeeds(source string, mark []byte)
 }
 
+// KeyOrderer is a Reader that can tell when the records of a key may be out of order.
+type KeyOrderer interface {
+	// KeepKeyOrder is called before Seek if records replace rows, so that their order matters.
+	KeepKeyOrder()
+}
+
 // Decoder turns records into rows.
 type Decoder interface {
 	// Decode fills row with one value per column. For a tombstone, it fills only the key. It returns a
@@ -76,15 +82,18 @@ type Config struct {
 	Wait       time.Duration // how long rows are collected into a batch; 0 means DefaultWait
 	Batch      int           // maximum rows per batch; 0 means client.DefaultBatchRows
 	// DeadLetter stores a record that could not become a row. After a restart, it may be called again
-	// for the same record.
+	// for the same record. If it fails, Run commits the rows before the record and returns the error.
 	DeadLetter func(r *record.Record, cause error) error
 	// SyncDeadLetters, if set, makes all dead letters durable. It is called before a position beyond
 	// them is signed.
 	SyncDeadLetters func() error
-	// Gap records a gap. After a restart, it may be called again for the same gap.
+	// Gap records a gap. After a restart, it may be called again for the same gap. Its error
+	// is treated like that of DeadLetter.
 	Gap func(ctx context.Context, r *record.Record) error
 	// Committed, if set, is called with each committed position, after Reader.Committed.
 	Committed func(at client.Position)
+	// ReplaceKeyed lets a record that has a key replace a row, even without Writer.Replace.
+	ReplaceKeyed bool
 	// Route, if set, selects the rows of one part.
 	Route *Route
 	// Keys, if set, is shared by the partitions of a source that write to the same relation.
@@ -93,6 +102,17 @@ type Config struct {
 
 // ErrProducerInUse reports that another process is writing as the same producer.
 var ErrProducerInUse = errors.New("the producer is in use elsewhere")
+
+// ErrStopped matches the errors of a source that cannot pass a record without losing data. It stays
+// there until somebody changes the relation or the settings.
+var ErrStopped = errors.New("the source has stopped")
+
+// Stop formats an error that matches ErrStopped.
+func Stop(format string, args ...any) error { return stopError{fmt.Errorf(format, args...)} }
+
+type stopError struct{ error }
+
+func (stopError) Is(target error) bool { return target == ErrStopped }
 
 // Run ingests the records of a source until the source ends, ctx is done or an error occurs that
 // Run cannot recover from.
@@ -221,11 +241,18 @@ func (p *ingester) resume(ctx context.Context) error {
 		last := positions[len(positions)-1]
 		s.Succeeds(last.Source, last.Mark)
 	}
+	if k, ok := p.from.(KeyOrderer); ok && p.hasPrimaryKey() && (p.Writer.Replace || p.ReplaceKeyed) {
+		k.KeepKeyOrder()
+	}
 	if p.began.IsZero() {
 		p.began = time.Now()
 	}
 	p.next, p.readAt, p.bytes = p.position.Next, time.Time{}, 0
 	return p.from.Seek(ctx, p.position.Next, p.position.Mark)
+}
+
+func (p *ingester) hasPrimaryKey() bool {
+	return p.w.Schema().IsTable() && len(p.w.Schema().Relation.Key) > 0
 }
 
 // readMore reads records, blocking no longer than the pending rows or position may wait. It returns
@@ -278,6 +305,9 @@ func (p *ingester) add(ctx context.Context, r *record.Record) (err error) {
 		p.unsynced = true
 		err = p.DeadLetter(r, err)
 	}
+	if err != nil {
+		return cmp.Or(p.commitPending(), err)
+	}
 	// The position advances only now, because apply may have sent the rows before the record.
 	if p.next = r.Next; p.readAt.IsZero() {
 		p.readAt = time.Now()
@@ -286,7 +316,6 @@ func (p *ingester) add(ctx context.Context, r *record.Record) (err error) {
 		p.stored, p.readAt = true, time.Now().Add(-idlePositionDelay)
 	}
 	switch {
-	case err != nil:
 	case searching && p.reason == nil:
 		// If the next row is rejected too, the search must resume after this one.
 		if err = p.sendPosition(); err == nil {
@@ -311,7 +340,14 @@ func (p *ingester) apply(ctx context.Context, r *record.Record) error {
 	if err != nil || c.Action == Ignore {
 		return err
 	}
-	if c.Action != Truncate {
+	op := p.w.Put()
+	switch {
+	case c.Action == Delete:
+		op = row.OpDelete
+	case p.ReplaceKeyed && r.Key != nil && p.hasPrimaryKey():
+		op = row.OpUpsert
+	}
+	if c.Action != Truncate && op != row.OpInsert {
 		err = p.checkKeyOrigin(ctx)
 	}
 	if err != nil {
@@ -336,13 +372,10 @@ func (p *ingester) apply(ctx context.Context, r *record.Record) error {
 	if err := p.takeRejection(); err != nil {
 		return err
 	}
-	op := p.w.Put()
-	switch {
-	case c.Action == Truncate:
+	if c.Action == Truncate {
 		return p.truncate(ctx)
-	case c.Action == Delete:
-		op = row.OpDelete
-	case c.OldKey != nil:
+	}
+	if c.OldKey != nil {
 		p.appendRow(row.OpDelete, c.OldKey, p.next)
 	}
 	p.appendRow(op, p.row, r.Next)

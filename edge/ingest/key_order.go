@@ -21,6 +21,9 @@ var keySeed = maphash.MakeSeed()
 // are read independently, so an older change may then be applied last. The zero value is ready for
 // use, and it is safe for concurrent use.
 type KeyOrigins struct {
+	// Accept makes that a gap. Otherwise it stops the partition.
+	Accept bool
+
 	mu         sync.Mutex
 	partitions map[uint64]uint64 // the hash of a producer's name, by the hash of a key
 	reported   bool
@@ -47,10 +50,10 @@ func (o *KeyOrigins) add(key []byte, producer string, report func() error) error
 	return nil
 }
 
-// checkKeyOrigin records a gap if another partition has changed the row that has just been decoded.
+// checkKeyOrigin detects that another partition has changed the row that has just been decoded.
 func (p *ingester) checkKeyOrigin(ctx context.Context) error {
 	schema := p.w.Schema()
-	if p.Keys == nil || !schema.IsTable() || len(schema.Relation.Key) == 0 {
+	if p.Keys == nil || !p.hasPrimaryKey() {
 		return nil
 	}
 	key := make([]value.Datum, 0, 4)
@@ -59,12 +62,16 @@ func (p *ingester) checkKeyOrigin(ctx context.Context) error {
 	}
 	p.encoded = row.AppendRowDatums(p.encoded[:0], key)
 	return p.Keys.add(p.encoded, p.Writer.Writer, func() error {
+		cause := "several partitions change the same rows of " + schema.Relation.Name + ", as after " +
+			"partitions were added, so an older change may replace a newer one"
+		if !p.Keys.Accept {
+			return Stop("%s: send all records of a row to one partition, or add the option accept-gap "+
+				"to continue at that risk", cause)
+		}
 		now := time.Now()
 		return p.Gap(ctx, &record.Record{Next: p.next, At: now, Gap: &record.Gap{
 			Since: now, Until: now, Rewinds: true,
-			Cause: "several partitions change the same rows of " + schema.Relation.Name + ", as after " +
-				"partitions were added, so an older change may replace a newer one: once the source has " +
-				"caught up, compare the table with its origin",
+			Cause: cause + ": once the source has caught up, compare the table with its origin",
 		}})
 	})
 }

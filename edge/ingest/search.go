@@ -7,7 +7,7 @@ import (
 
 // rejectionSearch finds the row that makes the network reject a batch. A table rejects a batch as a
 // whole without identifying the row, so the rows are resent in ever smaller batches until the
-// offending one is alone. Its record then becomes a dead letter.
+// offending one is alone. Its record then goes to Config.DeadLetter.
 type rejectionSearch struct {
 	limit  int   // maximum rows per batch; 0 if no search is in progress
 	reason error // why the next record's row was rejected on its own

@@ -12,6 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"weir/edge/decode"
+	"weir/edge/frame"
 	"weir/edge/queuetest"
 	"weir/internal/porttest"
 	"weir/stream/streamtest/postgres"
@@ -106,8 +108,8 @@ func capture(
 	return events
 }
 
-// With the settings of the guide, a table equals its origin. With Debezium's defaults, the log
-// names the settings whose absence can be detected.
+// With the settings of the guide, a table equals its origin. With Debezium's defaults, the
+// source stops at a loss that it can detect.
 func TestLiveDebeziumWithTheSettingsOfTheGuide(t *testing.T) {
 	if jars, _ := filepath.Glob(debeziumJars + "/*.jar"); jars == nil {
 		t.Skip("Debezium is not installed: run scripts/peers --all")
@@ -132,7 +134,8 @@ func TestLiveDebeziumWithTheSettingsOfTheGuide(t *testing.T) {
 
 	n, sources := startNetwork(t), ""
 	for name, frame := range map[string]string{
-		"guided": "debezium", "defaults": "debezium", "flat": "flattened", "rewritten": "json",
+		"guided": "debezium", "defaults": "debezium",
+		"flat": "flattened verified=samples", "rewritten": "flattened verified=samples",
 	} {
 		k.Topic(t, name, 1, nil)
 		write(t, k.Client(t), name, events[name]...)
@@ -140,6 +143,8 @@ func TestLiveDebeziumWithTheSettingsOfTheGuide(t *testing.T) {
 		sources += sourceOf(name, k.Address+"/"+name, frame)
 	}
 	g := n.run(t, sources)
+	g.awaitProblem(t, "defaults", "REPLICA IDENTITY FULL")
+	delete(events, "defaults")
 	for name := range events {
 		n.awaitPosition(t, name, len(events[name]))
 		query := strings.Replace(shop, "shop", name, 1)
@@ -147,13 +152,16 @@ func TestLiveDebeziumWithTheSettingsOfTheGuide(t *testing.T) {
 			query = strings.Replace(query, "ORDER", "WHERE id <> 9 ORDER", 1)
 		}
 		got := n.query(t, query)
-		if aside := g.deadLetters(name); (got == want) == (name == "defaults") || aside != "" {
+		if aside := g.deadLetters(name); got != want || aside != "" {
 			t.Errorf("%s has\n%.1500s\nand PostgreSQL\n%.1500s\n%.500s", name, got, want, aside)
 		}
 	}
-	for _, want := range []string{`defaults: column "status" has`, `defaults: column "samples" is`} {
-		if !strings.Contains(g.log(), want) || strings.Contains(g.log(), "guided: column") {
-			t.Errorf("the log lacks %q, or warns of the guide's settings", want)
-		}
+}
+
+func TestSettingsOfTheGuideSatisfyTheGateway(t *testing.T) {
+	file := writeFile(t, strings.Join(guideBlocks(t, "properties"), ""))
+	if needs := decode.CheckConnector(frame.Rule{Debezium: true, Format: frame.JSON}, file,
+		false); needs != nil {
+		t.Error(needs)
 	}
 }

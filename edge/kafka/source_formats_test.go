@@ -96,10 +96,11 @@ func TestDebeziumTablesEqualPostgres(t *testing.T) {
 	for _, format := range []string{"avro", "connect", "schemaless"} {
 		n.query(t, strings.ReplaceAll(string(tables), "TABLE ", "TABLE "+format+"_"))
 	}
+	// The recording lacks REPLICA IDENTITY FULL, but its arrays are small.
 	cases := []struct{ format, table, options, frame string }{
-		{"avro", "kinds", registry, "avro debezium"},
+		{"avro", "kinds", registry, "avro debezium verified=amounts"},
 		{"avro", "notes", registry, "avro debezium"},
-		{"connect", "kinds", "", "debezium"},
+		{"connect", "kinds", "", "debezium verified=amounts"},
 		{"connect", "notes", "", "debezium"},
 		{"schemaless", "notes", "", "debezium binary=base64"},
 		{"schemaless", "kinds", "", "debezium"},
@@ -113,13 +114,13 @@ func TestDebeziumTablesEqualPostgres(t *testing.T) {
 	g := n.run(t, sources)
 	for _, one := range cases {
 		name := one.format + "_" + one.table
+		if name == "schemaless_kinds" { // its decimals have no scale
+			g.awaitProblem(t, name, "may be a decimal in base64")
+			continue
+		}
 		n.awaitPosition(t, name, len(r.Topics[one.format+".db.public."+one.table]))
 		got, aside := n.query(t, "SELECT * FROM "+name+" ORDER BY 1, 2"), g.deadLetters(name)
-		if name == "schemaless_kinds" { // its decimals have no scale
-			if !strings.Contains(aside, "may be a decimal in base64") || strings.Contains(got, "\n2|") {
-				t.Errorf("%s has\n%s\nand the dead letters %.500s", name, got, aside)
-			}
-		} else if got != r.Tables[one.table] || aside != "" {
+		if got != r.Tables[one.table] || aside != "" {
 			t.Errorf("%s has\n%.2000s\nwant\n%.2000s\n%.500s", name, got, r.Tables[one.table], aside)
 		}
 	}
@@ -129,27 +130,33 @@ func TestDebeziumTablesEqualPostgres(t *testing.T) {
 func TestDebeziumKeyChangeAndUnorderedTruncation(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	t.Parallel()
-	k.Topic(t, "moves", 2, nil)
-	c := k.Client(t, kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	for _, event := range []string{
-		`{"op": "c", "after": {"id": 1, "note": "it's", "due": "2999-01-01T00:00:00Z"}}`,
-		`{"op": "t", "source": {}}`,
-		`{"op": "d", "before": null}`,
-		`{"op": "u", "before": {"id": 8}, "after": {"id": 8, "note": "__debezium_unavailable_value"}}`,
-		`{"op": "u", "before": {"id": 1}, "after": {"id": 2, "note": "__debezium_unavailable_value"}}`,
-	} {
-		write(t, c, "moves", &kgo.Record{Value: []byte(event)})
+	c, n := k.Client(t, kgo.RecordPartitioner(kgo.ManualPartitioner())), startNetwork(t)
+	const omitted = `"note": "__debezium_unavailable_value", "due": null}}`
+	cases := []struct{ name, event, problem string }{
+		{"truncated", `{"op": "t", "source": {}}`, "several partitions"},
+		{"deleted", `{"op": "d", "before": null}`, "old value"},
+		{"updated", `{"op": "u", "before": {"id": 8}, "after": {"id": 8, ` + omitted, "IDENTITY FULL"},
 	}
-	n := startNetwork(t)
-	n.query(t, "CREATE TABLE moves (id int PRIMARY KEY, note text NOT NULL UNIQUE, due timestamptz)")
-	g := n.run(t, sourceOf("moves", k.Address+"/moves", "debezium"))
-	n.awaitPosition(t, "moves", 5)
-	if got := n.query(t, "SELECT * FROM moves"); got != "2|it's|\n" {
-		t.Errorf("the table has %q", got)
+	sources := ""
+	for _, one := range cases {
+		k.Topic(t, one.name, 2, nil)
+		for _, event := range []string{
+			`{"op": "c", "after": {"id": 1, "note": "it's", "due": "2999-01-01T00:00:00Z"}}`,
+			`{"op": "u", "before": {"id": 1}, "after": {"id": 2, ` + omitted,
+			one.event, `{"op": "d", "before": {"id": 2}}`,
+		} {
+			write(t, c, one.name, &kgo.Record{Value: []byte(event)})
+		}
+		n.query(t, "CREATE TABLE "+one.name+
+			" (id int PRIMARY KEY, note text NOT NULL UNIQUE, due timestamptz)")
+		sources += sourceOf(one.name, k.Address+"/"+one.name, "debezium")
 	}
-	for _, want := range []string{"several partitions", "old value", "REPLICA IDENTITY FULL"} {
-		if aside := g.deadLetters("moves"); !strings.Contains(aside, want) {
-			t.Errorf("no dead letter says %q: %s", want, aside)
+	g := n.run(t, sources)
+	for _, one := range cases {
+		g.awaitProblem(t, one.name, one.problem)
+		n.awaitPosition(t, one.name, 2)
+		if got := n.query(t, "TABLE "+one.name); got != "2|it's|\n" {
+			t.Errorf("%s has %q", one.name, got)
 		}
 	}
 }
@@ -219,7 +226,7 @@ func TestUnreachableRegistrySetsNoRecordAside(t *testing.T) {
 		"untrusted": strings.Split(registry, "&")[0],
 	} {
 		n.query(t, "CREATE STREAM "+name+protobufColumns+")")
-		sources += sourceOf(name, k.Address+"/waits"+options, "protobuf")
+		sources += sourceOf(name, k.Address+"/waits"+options, "protobuf") + setAside
 	}
 	g := n.run(t, sources)
 	for name, problem := range map[string]string{
@@ -269,8 +276,8 @@ func TestUnreadableSchemaStopsTheSource(t *testing.T) {
 			&kgo.Record{Key: []byte("\x00\xc4\x1b\x7e\x52"), Value: []byte(good)})
 		n.query(t, "CREATE STREAM "+one.name+" (n bigint)")
 		address := k.Address + "/" + one.name + registry
-		stopping += sourceOf(one.name, address, "avro")
-		skipping += sourceOf(one.name, address+"&skip-schemas="+one.skip, "avro")
+		stopping += sourceOf(one.name, address, "avro") + setAside
+		skipping += sourceOf(one.name, address+"&skip-schemas="+one.skip, "avro") + setAside
 	}
 	g := n.run(t, stopping)
 	for _, one := range cases {
@@ -290,7 +297,7 @@ func TestUnreadableSchemaStopsTheSource(t *testing.T) {
 			t.Errorf("%s has %q, and the dead letters %s", one.name, got, aside)
 		}
 	}
-	if g.stop(); !strings.Contains(g.log(), "unusable: 2 records in total did not fit") {
-		t.Error("the log lacks the total of dead letters")
+	if g.stop(); !strings.Contains(g.log(), "unusable: records that did not fit are in") {
+		t.Error("the gateway has ended without reporting the dead letters")
 	}
 }

@@ -3,6 +3,7 @@ package kafka_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -216,36 +217,46 @@ func TestAbortedTransactionAfterLongAbsenceIsNoGap(t *testing.T) {
 	}
 }
 
-func TestAddedPartitionIsAGap(t *testing.T) {
+func TestAddedPartitionStopsATableAndIsAGap(t *testing.T) {
 	k := queuetest.StartKafka(t)
 	t.Parallel()
 	k.Topic(t, "grown", 1, nil)
 	c, n := k.Client(t, kgo.RecordPartitioner(kgo.ManualPartitioner())), startNetwork(t)
 	n.query(t, "CREATE STREAM grown (id int, v text);"+
+		"CREATE TABLE kept (id int PRIMARY KEY, v text);"+
 		"CREATE TABLE fresh (id int PRIMARY KEY, v text);"+gapsStream)
 	settings := func(name string) string {
 		return sourceOf(name, k.Address+"/grown", "json") + "gaps = \"gaps\"\n"
 	}
-	g := n.run(t, settings("grown"))
+	g := n.run(t, settings("grown")+settings("kept"))
 	n.awaitPosition(t, "grown", 0)
+	n.awaitPosition(t, "kept", 0)
 	g.stop()
-	write(t, c, "grown", &kgo.Record{Value: []byte(`{"id": 1, "v": "old"}`)})
+	key := []byte("1")
+	write(t, c, "grown", &kgo.Record{Key: key, Value: []byte(`{"id": 1, "v": "old"}`)})
 	if _, err := kadm.NewClient(c).CreatePartitions(t.Context(), 1, "grown"); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "<nil>", func() string { // a client takes a moment to learn of the partition
-		one := &kgo.Record{Topic: "grown", Partition: 1, Value: []byte(`{"id": 1, "v": "new"}`)}
+		one := &kgo.Record{Topic: "grown", Partition: 1, Key: key}
+		one.Value = []byte(`{"id": 1, "v": "new"}`)
 		c.ForceMetadataRefresh()
 		return fmt.Sprint(c.ProduceSync(t.Context(), one).FirstErr())
 	})
 	// The source fresh has no position that would show the change, but sees a key in both partitions.
-	n.run(t, settings("grown")+settings("fresh"))
+	g = n.run(t, settings("kept")+settings("fresh"))
+	g.awaitProblem(t, "kept", "has grown from 1 to 2")
+	g.awaitProblem(t, "fresh", "the same rows of fresh")
+	eventually(t, "1|new", func() string { return n.query(t, "TABLE kept") })
+	g.stop()
+	n.query(t, "CREATE TABLE risked (id int PRIMARY KEY, v text)")
+	n.run(t, settings("grown")+strings.Replace(settings("risked"), "/grown", "/grown?accept-gap", 1))
 	eventually(t, "2|2\n", func() string {
 		return n.query(t, "SELECT count(*), (SELECT count(*) FROM gaps) FROM grown")
 	})
 	got := n.query(t, `SELECT left(source, 5), cause LIKE '%from 1 to 2 partitions%',
-		cause LIKE '%the same rows of fresh%' FROM gaps ORDER BY 1`)
-	if got != "fresh|f|t\ngrown|t|f\n" {
+		cause LIKE '%the same rows of risked%' FROM gaps ORDER BY 1`)
+	if got != "grown|t|f\nriske|f|t\n" {
 		t.Errorf("the gaps are %q", got)
 	}
 }

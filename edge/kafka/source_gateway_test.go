@@ -100,10 +100,12 @@ type running struct {
 	text string
 }
 
+const setAside = "bad = 'aside'\n"
+
 // sourceOf returns the settings of a source that has the name of its relation.
 func sourceOf(name, address, frame string) string {
-	return fmt.Sprintf("[[source]]\nname = %q\nfrom = %q\nframe = %q\nto = [%[1]q]\nwait = \"10ms\"\n",
-		name, "kafka:"+address, frame)
+	return fmt.Sprintf("[[source]]\nname = %q\nfrom = %q\nframe = %q\nto = [%[1]q]\nwait = '10ms'\n"+
+		"connector = 'checked'\n", name, "kafka:"+address, frame)
 }
 
 func (n *network) run(t *testing.T, sources string) *running {
@@ -131,8 +133,8 @@ func (n *network) run(t *testing.T, sources string) *running {
 	ctx, cancel := context.WithCancel(context.Background())
 	var done sync.WaitGroup
 	done.Go(func() {
-		if err := r.Run(ctx); err != nil && ctx.Err() == nil {
-			t.Log(err)
+		if err := r.Run(ctx); err != nil {
+			r.Log("%v", err)
 		}
 	})
 	r.stop = func() {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"weir/edge/frame"
@@ -36,6 +37,7 @@ func OpenSource(
 	if t.rule, err = frame.Parse(s.Frame); err != nil {
 		return nil, err
 	}
+	apicurio := strings.Contains(address.rest.Get("registry"), "/ccompat")
 	if t.registry, err = address.parseRegistry(t.rule); err != nil {
 		return nil, err
 	}
@@ -44,5 +46,8 @@ func OpenSource(
 	if err := address.Done(known...); err != nil {
 		return nil, err
 	}
-	return &source.Instance{Find: t.find, Problem: t.currentProblem, Close: t.close}, nil
+	return &source.Instance{
+		Find: t.find, Problem: t.currentProblem, Close: t.close,
+		Keyed: true, Lossy: t.acceptGap, Apicurio: apicurio,
+	}, nil
 }

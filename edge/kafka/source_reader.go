@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"weir/edge/ingest"
 	"weir/edge/record"
 	"weir/internal/backoff"
 )
@@ -46,6 +47,7 @@ type reader struct {
 	unknownSince time.Time // when the topic was first reported as unknown
 	// hadPartitions is the number of partitions at the stored position, until a change is reported.
 	hadPartitions int32
+	keyed         bool             // see KeepKeyOrder
 	strayIDs      map[string]int64 // offset of the first record with an unknown schema ID
 	compaction
 }
@@ -66,6 +68,9 @@ func (r *reader) Succeeds(source string, mark []byte) {
 		r.replaces = source
 	}
 }
+
+// KeepKeyOrder implements ingest.KeyOrderer.
+func (r *reader) KeepKeyOrder() { r.keyed = true }
 
 // Seek moves to position next. Position 0 without a mark means that the source is new.
 func (r *reader) Seek(_ context.Context, next int64, stored []byte) error {
@@ -160,6 +165,11 @@ func (r *reader) Read(ctx context.Context, limit int) (records []record.Record, 
 			}
 		case r.next == unplaced:
 			records, err = r.place(ctx)
+		case r.hadPartitions < r.partitions && r.keyed && !r.acceptGap:
+			// Every old partition stops. The new ones have only later records.
+			err = ingest.Stop("topic %q has grown from %d to %d partitions, so an older record of a key "+
+				"could replace a newer one: load a new table from a new topic, or add the option "+
+				"accept-gap to continue at that risk", r.Topic, r.hadPartitions, r.partitions)
 		case r.partition == 0 && r.hadPartitions < r.partitions: // one gap for the whole topic
 			records = r.addedPartitionsGap()
 		case r.client == nil:
@@ -272,8 +282,7 @@ func (r *reader) newPartitionError() error {
 		r.Topic, r.partitions, fmt.Sprintf("%s-%d", r.name, r.partitions))
 }
 
-// addedPartitionsGap reports that the topic has gained partitions. It does not stop the source,
-// because reading on loses nothing that could still be saved.
+// addedPartitionsGap reports that the topic has gained partitions.
 func (r *reader) addedPartitionsGap() []record.Record {
 	now := time.Now()
 	cause := fmt.Sprintf("topic %q has grown from %d to %d partitions: keys have moved, so their "+

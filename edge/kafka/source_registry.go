@@ -155,6 +155,6 @@ func (r *reader) checkSchemaError(bad *schemaregistry.SchemaError, offset int64)
 
 func (r *reader) stopAt(offset int64, cause error, skip string) error {
 	return fmt.Errorf("offset %d of partition %d of topic %q cannot be read: %w; the option "+
-		"skip-schemas=%s continues without such records, which become dead letters", offset, r.partition,
-		r.Topic, cause, skip)
+		`skip-schemas=%s with bad = "aside" continues without such records, which become dead letters`,
+		offset, r.partition, r.Topic, cause, skip)
 }

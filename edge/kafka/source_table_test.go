@@ -70,3 +70,18 @@ func TestTable(t *testing.T) {
 		t.Errorf("the table has %q: %v", got, err)
 	}
 }
+
+func TestOnlyMessagesWithAKeyReplaceRows(t *testing.T) {
+	k := queuetest.StartKafka(t)
+	t.Parallel()
+	k.Topic(t, "prices", 1, nil)
+	write(t, k.Client(t), "prices", &kgo.Record{Value: []byte(`{"id": 1, "eur": 1}`)},
+		&kgo.Record{Key: []byte("1"), Value: []byte(`{"id": 1, "eur": 2}`)},
+		&kgo.Record{Value: []byte(`{"id": 1, "eur": 3}`)})
+	n := startNetwork(t)
+	n.query(t, "CREATE TABLE prices (id int PRIMARY KEY, eur int)")
+	n.run(t, sourceOf("prices", k.Address+"/prices", "json")).awaitProblem(t, "prices", "duplicate")
+	if got := n.query(t, "TABLE prices"); got != "1|2\n" {
+		t.Errorf("the table has %q", got)
+	}
+}

@@ -54,6 +54,9 @@ var ErrHeader = errors.New("a header that names the columns, not a row")
 type DecodeError struct {
 	Column string // empty if the error concerns the entire record
 	Reason string
+	// ChangeEvent is true if the record is a change event although the frame does not say so. It must
+	// not be skipped.
+	ChangeEvent bool
 }
 
 func (b *DecodeError) Error() string {

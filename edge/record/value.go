@@ -34,8 +34,6 @@ type Value struct {
 	Scale   int
 	Names   []string
 	Items   []Value
-	// Default is true for an optional field with a default, if its value is that default or null.
-	Default bool
 }
 
 // Field returns the named field of a Struct, or Null if there is none.

@@ -66,7 +66,6 @@ func (s *Settings) applyDefaults() {
 	for i := range s.Source {
 		in := &s.Source[i]
 		in.Key = cmp.Or(in.Key, in.Name)
-		in.OnConflict = cmp.Or(in.OnConflict, OnConflictReplace)
 		in.Wait = cmp.Or(in.Wait, new(DefaultWait))
 	}
 }
@@ -124,9 +123,12 @@ func (s *Settings) checkSource(in *Source) error {
 	if err := in.Wait.check("wait"); err != nil {
 		return err
 	}
-	if in.OnConflict != OnConflictReplace && in.OnConflict != OnConflictRefuse {
+	if !slices.Contains([]string{"", OnConflictReplace, OnConflictRefuse}, in.OnConflict) {
 		return fmt.Errorf("on_conflict must be %q or %q, not %q", OnConflictReplace, OnConflictRefuse,
 			in.OnConflict)
+	}
+	if !slices.Contains([]string{"", BadRefuse, BadAside}, in.Bad) {
+		return fmt.Errorf("bad must be %q or %q, not %q", BadRefuse, BadAside, in.Bad)
 	}
 	if len(in.To) == 0 && in.Record == "" && len(in.Serve) == 0 {
 		return errors.New(`the source has no target: add to = ["NETWORK.RELATION"]`)

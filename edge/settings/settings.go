@@ -59,6 +59,15 @@ const (
 	OnConflictRefuse  = "refuse"
 )
 
+// The values of Source.Bad.
+const (
+	BadRefuse = "refuse"
+	BadAside  = "aside"
+)
+
+// ConnectorChecked is the value of Source.Connector with which the user vouches for the settings.
+const ConnectorChecked = "checked"
+
 // Source configures one source: its address, its decoder and its targets.
 type Source struct {
 	Name string `toml:"name"` // also the producer name
@@ -75,8 +84,15 @@ type Source struct {
 	// Route divides the rows between the targets. If it is nil, every target receives all rows.
 	Route *Route `toml:"route"`
 	// OnConflict determines what happens to a row whose key already exists in a table. With
-	// OnConflictReplace it replaces the old row, and with OnConflictRefuse it becomes a dead letter.
+	// OnConflictReplace it replaces the old row, and with OnConflictRefuse its record is bad. If it is
+	// empty, only change events and messages with a key replace rows.
 	OnConflict string `toml:"on_conflict"`
+	// Bad determines what happens at a record that cannot be stored. With BadRefuse the source stops
+	// before it, and with BadAside it becomes a dead letter. The default depends on the source.
+	Bad string `toml:"bad"`
+	// Connector is a file with the settings of the program that writes the records, or
+	// ConnectorChecked.
+	Connector string `toml:"connector"`
 	// Create makes a database source create the tables that the network lacks.
 	Create bool      `toml:"create"`
 	Gaps   string    `toml:"gaps"` // stream that receives one row per gap
@@ -96,6 +112,7 @@ type Sink struct {
 	To   string `toml:"to"`   // an Address
 
 	JSONBAsText bool `toml:"jsonb_as_text"` // see sink.Options
+	KeepColumns bool `toml:"keep_columns"`  // see sink.Options
 }
 
 // Duration is a time.Duration that is written as text, such as "1s".

@@ -64,6 +64,17 @@ type Instance struct {
 	// Redelivers reports that senders retain a record that Add has refused, and send it again. For
 	// other sources such a record is lost, and the spool records a gap.
 	Redelivers bool
+	// Lossy reports that gaps are to be expected, so that the source needs a stream for them.
+	Lossy bool
+	// Noisy reports that the source is the line of a device, on which some garbage is normal.
+	Noisy bool
+	// Keyed reports that a message with a key supersedes the earlier ones with that key.
+	Keyed bool
+	// Apicurio reports that schemas come from Apicurio's registry, whose serializers by default write
+	// IDs that its Confluent API takes for those of other schemas.
+	Apicurio bool
+	// Formerly is the option that restores a changed default of this kind of source, or "".
+	Formerly string
 	// Counters returns statistics for weir edge status, such as the parity errors of a serial line. It
 	// may be nil.
 	Counters func() map[string]int64

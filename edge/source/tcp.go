@@ -66,9 +66,13 @@ func OpenTCP(
 	if err != nil {
 		return nil, err
 	}
-	return &Instance{Receive: receive, Redelivers: true, Counters: func() map[string]int64 {
+	counters := func() map[string]int64 {
 		return map[string]int64{"connected": t.connected.Load(), "broken": t.broken.Load()}
-	}}, nil
+	}
+	return &Instance{
+		Receive: receive, Counters: counters, Redelivers: true,
+		Lossy: len(t.ack) == 0, Noisy: len(t.ack) == 0,
+	}, nil
 }
 
 // listen accepts and serves connections until ctx is done.

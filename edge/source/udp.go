@@ -35,7 +35,7 @@ func OpenUDP(
 	if err != nil {
 		return nil, err
 	}
-	return &Instance{Receive: func(ctx context.Context, to Receiver) error {
+	return &Instance{Lossy: true, Noisy: true, Receive: func(ctx context.Context, to Receiver) error {
 		conn, err := new(net.ListenConfig).ListenPacket(ctx, "udp", address)
 		if err != nil {
 			return err

@@ -1,6 +1,7 @@
 package probes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -15,7 +16,9 @@ import (
 // Report is the state of a process at the time of a request.
 type Report struct {
 	// Unready is the reason why clients should not use the process, or "".
-	Unready  string
+	Unready string
+	// Problems lists what needs an operator, although clients may still use the process.
+	Problems []string
 	families map[string]string
 }
 
@@ -60,6 +63,12 @@ func (collect Collector) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	case "/readyz":
 		if collect(ctx, &r); r.Unready != "" {
 			http.Error(w, r.Unready, http.StatusServiceUnavailable)
+			return
+		}
+		fmt.Fprintln(w, "ok")
+	case "/healthz":
+		if collect(ctx, &r); r.Unready != "" || r.Problems != nil {
+			http.Error(w, cmp.Or(r.Unready, strings.Join(r.Problems, "\n")), http.StatusServiceUnavailable)
 			return
 		}
 		fmt.Fprintln(w, "ok")

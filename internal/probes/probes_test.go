@@ -34,3 +34,13 @@ b 2
 		}
 	}
 }
+
+func TestProblemsAffectHealthButNotReadiness(t *testing.T) {
+	h := Collector(func(_ context.Context, r *Report) { r.Problems = []string{"Blocked."} })
+	for path, want := range map[string]int{"/readyz": 200, "/healthz": 503} {
+		w := httptest.NewRecorder()
+		if h.ServeHTTP(w, httptest.NewRequest("GET", path, nil)); w.Code != want {
+			t.Errorf("%s: %d", path, w.Code)
+		}
+	}
+}

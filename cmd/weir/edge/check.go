@@ -16,7 +16,8 @@ func (sh Shell) checkCommand() *cobra.Command {
 		Use:   "check FILE",
 		Short: "Validate a configuration file and print what would run",
 		Long: "Validates everything that can be checked without a device, a port or a network, and\n" +
-			"prints what would run and the delivery guarantee of each source.",
+			"prints what would run and the delivery guarantee of each source. It also prints the\n" +
+			"settings that a source needs to start, and those that restore the defaults of release 0.3.0.",
 		Example: "  weir edge check edge.toml",
 		Args:    cobra.ExactArgs(1),
 		RunE: sh.withGateway(&sourceFlags{}, func(ctx context.Context, g *gateway.Gateway) error {
@@ -24,7 +25,15 @@ func (sh Shell) checkCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return sh.Print(p, func() { sh.printPlan(p) })
+			if err := sh.Print(p, func() { sh.printPlan(p) }); err != nil {
+				return err
+			}
+			for _, s := range p.Sources {
+				if s.Needs != nil {
+					return fmt.Errorf("source %q does not start without the settings that it needs", s.Name)
+				}
+			}
+			return nil
 		}),
 	}
 }
@@ -43,12 +52,22 @@ func (sh Shell) printPlan(p *gateway.Plan) {
 			{"promise", s.Promise},
 		} {
 			if l.text != "" {
-				fmt.Fprintf(sh.Out, "  %-9s %s\n", l.name, term.Printable(l.text))
+				sh.printLines(l.name, l.text)
 			}
 		}
+		sh.printLines("needs", s.Needs...)
+		sh.printLines("formerly", s.Formerly...)
 	}
 	for _, s := range p.Sinks {
-		fmt.Fprintf(sh.Out, "sink %s\n  %-9s %s\n  %-9s %s\n", term.Printable(s.Name), "from",
-			term.Printable(s.From), "to", term.Printable(s.To))
+		fmt.Fprintf(sh.Out, "sink %s\n", term.Printable(s.Name))
+		sh.printLines("from", s.From)
+		sh.printLines("to", s.To)
+		sh.printLines("formerly", s.Formerly...)
+	}
+}
+
+func (sh Shell) printLines(label string, lines ...string) {
+	for _, line := range lines {
+		fmt.Fprintf(sh.Out, "  %-9s %s\n", label, term.Printable(line))
 	}
 }

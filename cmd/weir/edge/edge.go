@@ -76,11 +76,18 @@ func (sh Shell) addSourceFlags(cmd *cobra.Command, l *sourceFlags) {
 		"column with the event time, or received for the time of arrival")
 	flags.BoolVar(&l.source.Create, "create", false,
 		"for a database source: create missing tables in the network")
-	flags.StringVar(&l.source.OnConflict, "on-conflict", settings.OnConflictReplace,
-		"action for a duplicate key: replace the existing row, or refuse the new one")
+	flags.StringVar(&l.source.OnConflict, "on-conflict", "",
+		"action for a duplicate key: refuse the record, or replace the existing row "+
+			"(default: replace only for change events and Kafka messages with a key)")
+	flags.StringVar(&l.source.Bad, "bad", "",
+		"action for a bad record: refuse it and stop, or set it aside as a dead letter "+
+			"(default: aside only for the lines of devices)")
+	flags.StringVar(&l.source.Connector, "connector", "",
+		"file with the settings of Debezium or of Apicurio's serializer, or checked to vouch for them")
 	flags.StringVar(&l.source.Gaps, "gaps", "", "relation that receives a row for each gap")
-	cli.Heading(cmd, "A single source", "to", "name", "frame", "match", "time", "create",
-		"on-conflict", "gaps", "key", "role")
+	cli.Heading(cmd, "A single source", "to", "name", "frame", "match", "time", "create", "key",
+		"role")
+	cli.Heading(cmd, "Conflicts and losses", "on-conflict", "bad", "connector", "gaps")
 }
 
 // loadSettings reads a configuration file, or builds the settings from an address and flags.

@@ -62,6 +62,7 @@ name = "scale-1"
 from = "stdin:"
 match = '^(?P<kg>[0-9.]+) kg (?P<item>\w+)$'
 time = "received"
+bad = "aside"
 to = ["plant.weights"]
 gaps = "plant.gaps"
 `
@@ -181,7 +182,7 @@ func (d *fixture) weigh(file string) {
 		t.Error(out)
 	}
 	_ = scale.Close() // never fails
-	if out := <-ended; strings.Count(out, "\n") != 1 || !strings.Contains(out, "does not fit") {
+	if out := <-ended; strings.Count(out, "\n") != 2 || !strings.Contains(out, "did not fit are in") {
 		t.Error(out)
 	}
 }
@@ -201,9 +202,10 @@ func TestOneLine(t *testing.T) {
 	} {
 		exec(sql)
 	}
-	feed := func(text, to string) (string, int) {
-		return d.run(t.Context(), strings.NewReader(text), "run", "stdin:", "--frame", "json", "--to", to,
-			"--key", "scale", "--role", "scales")
+	feed := func(text, to string, more ...string) (string, int) {
+		return d.run(t.Context(), strings.NewReader(text), append([]string{
+			"run", "stdin:", "--frame", "json", "--to", to, "--key", "scale", "--role", "scales",
+		}, more...)...)
 	}
 	const waits = "1 record waits in "
 	out, status := feed(`{"kg":1}`, "weights")
@@ -218,7 +220,11 @@ func TestOneLine(t *testing.T) {
 		t.Error(status, out)
 	}
 	out, status = feed(`{"kg":2} {"kilos":3}`+"\n"+`{"kg":4}`, "notes")
-	if status != 0 || !strings.Contains(out, "1 record does not fit") {
+	if status != 1 || !strings.Contains(out, "2 records wait in ") {
+		t.Error(status, out)
+	}
+	out, status = feed("", "notes", "--bad", "aside")
+	if status != 1 || !strings.Contains(out, "1 record does not fit") {
 		t.Error(status, out)
 	}
 	conn, err := pgx.Connect(t.Context(), n.DSN("weir"))

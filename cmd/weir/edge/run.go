@@ -17,7 +17,7 @@ func (sh Shell) runCommand() *cobra.Command {
 		Short: "Run a gateway from a configuration file, or for a single source",
 		Long: "Runs until Ctrl-C, or until the input has ended and all of it is committed. With a\n" +
 			"configuration file it keeps retrying when the network rejects data, because the owner of\n" +
-			"the relation may fix the cause.",
+			"the relation may fix the cause. It fails if records were set aside, rejected or late.",
 		Example: "  weir edge run edge.toml\n" +
 			"  weir edge run serial:/dev/ttyUSB0?9600,8n1 --frame line --to readings\n" +
 			"  weir edge run tcp:127.0.0.1:4001 --frame json --to readings",

@@ -67,6 +67,11 @@ func (sh Shell) printStatus(s *gateway.Status) {
 			"source", "relation", "rows", "backlog", "late", "rejected", "aside", "gaps", "rows/s", "state",
 		}, rows, right)
 	}
+	for _, in := range s.Sources {
+		for _, text := range in.Missing {
+			fmt.Fprintf(sh.Out, "%s: %s\n", in.Name, term.Printable(text))
+		}
+	}
 	var sinks [][]string
 	for _, o := range s.Sinks {
 		sinks = append(sinks, []string{

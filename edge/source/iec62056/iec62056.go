@@ -75,9 +75,10 @@ func Open(
 			return rfc2217.Dial(ctx, at.Target)
 		}
 	}
-	return &source.Instance{Receive: func(ctx context.Context, to source.Receiver) error {
+	receive := func(ctx context.Context, to source.Receiver) error {
 		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: m.poll, Log: env.Log})
-	}}, nil
+	}
+	return &source.Instance{Receive: receive, Lossy: true, Noisy: true}, nil
 }
 
 // poll performs a readout. The port is open only for its duration.

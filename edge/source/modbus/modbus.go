@@ -48,13 +48,14 @@ func Open(
 	if err != nil {
 		return nil, err
 	}
-	return &source.Instance{Receive: func(ctx context.Context, to source.Receiver) (err error) {
+	receive := func(ctx context.Context, to source.Receiver) (err error) {
 		if d.link, err = acquireLink(d.endpoint); err != nil {
 			return err
 		}
 		defer d.link.release()
 		return source.RunPoll(ctx, to, source.PollConfig{Every: every, Poll: d.poll, Log: env.Log})
-	}}, nil
+	}
+	return &source.Instance{Receive: receive, Lossy: true, Noisy: true}, nil
 }
 
 func newDevice(s *settings.Source, at settings.Address) (*device, time.Duration, error) {

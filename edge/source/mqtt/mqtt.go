@@ -57,13 +57,18 @@ func Open(
 	if err != nil {
 		return nil, err
 	}
+	// A broker can lose a session at any QoS.
+	o := &source.Instance{Receive: b.receive, Redelivers: b.qos > 0, Lossy: true}
+	if !at.Options.Has("qos") {
+		o.Formerly = "qos=1 in the address, for a broker without QoS 2; messages can then arrive twice"
+	}
 	if b.log, b.dir = env.Log, env.Dir; env.DryRun { // do not take over a running gateway's session
 		b.client, b.qos, b.dir = b.client+"-try", 0, ""
 	}
 	if b.qos == 0 {
 		b.keep = 0
 	}
-	return &source.Instance{Receive: b.receive, Redelivers: b.qos > 0}, nil
+	return o, nil
 }
 
 // options lists the valid address options.
@@ -103,7 +108,7 @@ func newBroker(s *settings.Source, at settings.Address) (*broker, error) {
 	case "0", "1", "2":
 		b.qos = qos[0] - '0'
 	case "":
-		b.qos = 1
+		b.qos = 2
 	default:
 		return nil, fmt.Errorf("qos must be 0, 1 or 2, not %q", qos)
 	}

@@ -182,10 +182,10 @@ func TestExpiredSessionIsAGap(t *testing.T) {
 
 func TestLoweredQoSIsAGap(t *testing.T) {
 	inBothVersions(t, "max_qos 0", func(s *scene) {
-		s.run("a", "qos=1")
-		s.expect("gap: the broker grants only QoS 0 instead of 1")
+		s.run("a", "")
+		s.expect("gap: the broker grants only QoS 0 instead of 2")
 		s.stop()
-		s.run("a", "qos=1")
+		s.run("a", "")
 		s.publish(&paho.Publish{Topic: "a", Payload: []byte("1")})
 		s.expect("gap: the broker grants only QoS 0, so it kept no messages", "a=1")
 	})

@@ -53,7 +53,7 @@ func Open(
 		}
 	}
 	t.login, err = readLogin(at.Options.Get("access-key"), at.Options.Get("secret-file"))
-	return &source.Instance{Find: t.find, Close: t.close}, err
+	return &source.Instance{Find: t.find, Close: t.close, Lossy: t.acceptGap}, err
 }
 
 // invalidInTopic reports whether r is not allowed in a topic name.

@@ -53,7 +53,7 @@ func Open(
 		p.line.Record = env.Record
 	}
 	p.line.Log = env.Log
-	return &source.Instance{Receive: p.receive, Counters: p.counters}, nil
+	return &source.Instance{Receive: p.receive, Counters: p.counters, Lossy: true, Noisy: true}, nil
 }
 
 // parse converts the address of a port to the configuration of a line.
