@@ -92,7 +92,9 @@ func TestParquetRowIsNotTakenForTheHeader(t *testing.T) {
 
 // The expected values are those that pyarrow was given; see testdata/make.py.
 func TestParquetTypesComeFromTheFile(t *testing.T) {
-	expect(t, created(t, sample("scalars.parquet"), flags()), "small smallint, wide bigint, "+
+	round := flags(func(c *config) { c.Round = true })
+	expect(t, created(t, sample("scalars.parquet"), flags()), "column ns: ", "use --round")
+	expect(t, created(t, sample("scalars.parquet"), round), "small smallint, wide bigint, "+
 		"v double precision, r real, half real, halves real[], ids bigint[], raw bytea, doc jsonb, "+
 		`ns timestamp: -128|4294967295|NaN|0.1|0.33325195|{1.5,NULL}|{1,2}|\x6162|{"a": 1}|`+
 		`1970-01-01 00:00:01;null|null|-Infinity|1e+30|-65504|{}|{}|\x|null|1970-01-01 00:00:00;`)
@@ -237,8 +239,8 @@ func TestCreateWithZoneMakesTimestamptz(t *testing.T) {
 	}
 }
 
-func TestExactMakesRoundedValuesBadRows(t *testing.T) {
-	exact := func(c *config) { c.Exact, c.Zone = true, "UTC" }
+func TestRoundedValuesAreBadRows(t *testing.T) {
+	utc := func(c *config) { c.Zone = "UTC" }
 	for _, c := range []struct{ column, fits, rounded string }{
 		{"numeric(8,1)", "2.50", "2.75"},
 		{"numeric(8,1)", "25e-1", "4e-2"},
@@ -254,14 +256,14 @@ func TestExactMakesRoundedValuesBadRows(t *testing.T) {
 		{"numeric(8,1)[]", "{2.5}", "{2.75}"},
 	} {
 		for _, got := range []string{
-			loaded(t, "v "+c.column, "v\n"+c.fits+"\n"+c.rounded+"\n", flags(exact)),
+			loaded(t, "v "+c.column, "v\n"+c.fits+"\n"+c.rounded+"\n", flags(utc)),
 			loaded(t, "v "+c.column, fmt.Sprintf("\n{\"v\":%q}\n{\"v\":%q}\n", c.fits, c.rounded),
-				flags(exact, asJSON)),
+				flags(utc, asJSON)),
 		} {
 			expect(t, got, fmt.Sprintf("a row is bad: line 3, column v: %q would be rounded", c.rounded))
 		}
 	}
-	expect(t, loaded(t, "v numeric(8,1)[]", `{"v":[1,2.75]}`, flags(exact, asJSON)), "rounded to 2.8")
+	expect(t, loaded(t, "v numeric(8,1)[]", `{"v":[1,2.75]}`, flags(utc, asJSON)), "rounded to 2.8")
 	expect(t, loaded(t, "v integer", "v\n12.0\n", flags()), "12;")
 	expect(t, loaded(t, "v integer", `{"v":1.2e1}`, flags(asJSON)), "12;")
 	expect(t, loaded(t, "v character varying(2)", "v\nabc\n", flags()), "column v: value too long")

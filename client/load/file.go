@@ -45,8 +45,8 @@ type FileConfig struct {
 	// SkipFirst is the number of lines to skip below the header. If it is negative, meaning
 	// unspecified, Describe refuses a file whose first row looks like units.
 	SkipFirst int
-	// Exact makes a row bad if its columns would round a value.
-	Exact bool
+	// Round lets columns round values. Without it, a row with such a value is bad.
+	Round bool
 	// TrustFormulas loads the stored values of formulas that may not have been calculated.
 	TrustFormulas bool
 	// Types overrides the types that Describe infers.
@@ -60,11 +60,8 @@ type FileConfig struct {
 
 	trackedKeys int  // how many primary keys to remember, to find duplicates within the file
 	keepOrigins bool // fill chunk.origins
-	// countFrom is the offset at which a load began, if it has reopened the file since. The rounded
-	// values of the rows that it has committed are counted again.
-	countFrom *int64
-	defaults  rows.Defaults
-	sealed    []int // indexes of the columns to seal
+	defaults    rows.Defaults
+	sealed      []int // indexes of the columns to seal
 }
 
 // File is a client.Source that reads a file. It infers the separator, header, date order and
@@ -90,7 +87,6 @@ type File struct {
 	end         bool
 	seen        int64   // end offset of the last row read, including bad rows
 	keys        *keySet // nil if duplicate keys are left to the network
-	rounding    rounding
 	marks
 }
 
@@ -303,7 +299,6 @@ func (f *File) characters() (io.Reader, error) {
 func (f *File) rewind() (err error) {
 	f.metered.read.Store(0)
 	f.checked, f.end, f.good, f.bad, f.blank = nil, false, 0, 0, nil
-	f.rounding = rounding{Rounding: rows.Rounding{Refuse: f.config.Exact}}
 	f.keys = newKeySet(f.schema, f.config.trackedKeys, f.lineWord())
 	if !f.json {
 		f.rows, err = f.table()
@@ -315,7 +310,7 @@ func (f *File) rewind() (err error) {
 	}
 	objects := rows.NewJSON(io.LimitReader(text, f.limit), f.schema, f.parser, f.config.Ignore,
 		f.transcoded)
-	objects.Rounding, objects.Null = &f.rounding.Rounding, f.config.Null
+	objects.Round, objects.Null = f.config.Round, f.config.Null
 	objects.Defaults = f.config.defaults
 	objects.More(f.config.Follow)
 	f.rows = objects
@@ -345,7 +340,7 @@ func (f *File) table() (*rows.CSV, error) {
 	return &rows.CSV{
 		Records: records, Schema: f.schema, Layout: f.layout, Parser: f.parser,
 		Options: &f.config.Options, Transcoded: f.transcoded, Typed: f.typed != nil,
-		Skip: f.config.SkipFirst, Rounding: &f.rounding.Rounding, Defaults: f.config.defaults,
+		Skip: f.config.SkipFirst, Round: f.config.Round, Defaults: f.config.defaults,
 	}, nil
 }
 
@@ -459,7 +454,6 @@ const maxBlank = 10_000
 // fill reads rows from the file. It reports bad rows and skips rows that are already committed.
 func (f *File) fill(to *chunk, maxRows int) error {
 	for len(to.ends) < maxRows {
-		f.rounding.Last = f.rounding.Last[:0]
 		err := f.rows.Next(to.cols)
 		line, end := f.rows.Position()
 		bad, isBad := errors.AsType[*rows.InputError](err)
@@ -474,9 +468,6 @@ func (f *File) fill(to *chunk, maxRows int) error {
 		case err != nil && !isBad:
 			return err
 		case committed:
-			if from := f.config.countFrom; err == nil && from != nil && end > *from && line >= f.first {
-				f.rounding.count(line)
-			}
 			to.dropPartial()
 			continue
 		case isBad && bad.Blank && len(f.blank) < maxBlank:
@@ -505,7 +496,6 @@ func (f *File) fill(to *chunk, maxRows int) error {
 		if f.config.keepOrigins {
 			to.origins = append(to.origins, origin{line, f.rows.Raw()})
 		}
-		f.rounding.count(line)
 		f.good++
 	}
 	f.metered.text.Store(f.seen)

@@ -55,13 +55,12 @@ type follower struct {
 
 // followedFile is a file that has been read to its current end.
 type followedFile struct {
-	in      *input
-	info    os.FileInfo // as of the last read
-	src     *File       // nil if not opened yet, or if the format cannot grow
-	loader  *loader
-	ended   bool // an unterminated last line counts as complete
-	rounded int  // rounded values that the result includes
-	retry   bool // opening failed while it was being written; retry later
+	in     *input
+	info   os.FileInfo // as of the last read
+	src    *File       // nil if not opened yet, or if the format cannot grow
+	loader *loader
+	ended  bool // an unterminated last line counts as complete
+	retry  bool // opening failed while it was being written; retry later
 }
 
 func (f *follower) attempt(ctx context.Context) (err error) {
@@ -275,13 +274,6 @@ func (f *follower) more(ctx context.Context, o *followedFile) error {
 // files that are opened later.
 func (f *follower) send(ctx context.Context, o *followedFile) error {
 	n, err := o.loader.Run(ctx)
-	if src := o.loader.f; src.rounding.total > o.rounded {
-		if o.rounded == 0 && f.roundedNoted == 0 {
-			f.printRounding(src)
-		}
-		f.res.Rounded += src.rounding.total - o.rounded
-		o.rounded = src.rounding.total
-	}
 	if p := o.loader.Position(); n > 0 {
 		f.config.Positions = append(slices.DeleteFunc(f.config.Positions, func(q client.Position) bool {
 			return q.Source == p.Source

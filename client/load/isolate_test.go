@@ -78,20 +78,18 @@ func TestRejectedRowsEndInProgress(t *testing.T) {
 	}
 }
 
-func TestRoundedValuesAreCounted(t *testing.T) {
+func TestValuesAreRoundedOnlyOnRequest(t *testing.T) {
 	p := newFixture(t)
 	p.exec("CREATE STREAM fees (fee numeric(8,1), day date)")
 	p.job.Writer.Relation = "fees"
-	p.write("a.csv", "fee;day\n2,5;2026-01-31\n2,75;2026-01-31 08:00\n0,04;2026-01-31\n")
-	if res, err := p.job.Run(t.Context(), "a.csv"); err != nil || res.Rounded != 3 {
-		t.Fatalf("%+v, %v", res, err)
+	p.write("a.csv", "fee;day\n2,5;2026-01-31\n2,7;2026-01-31 08:00\n0,04;2026-01-31\n")
+	_, err := p.job.Run(t.Context(), "a.csv")
+	expect(t, fmt.Sprint(err), "nothing was sent, because 2 rows are bad", "use --round")
+	p.job.File.Round = true
+	if _, err := p.job.Run(t.Context(), "a.csv"); err != nil {
+		t.Fatal(err)
 	}
-	expect(t, p.out.String(), "column day of type date rounds 1 value",
-		`column fee of type numeric(8,1) rounds 2 values, such as "2,75" to 2.8 in line 3; --exact`)
-	p.add("a.csv", "1,25;\n")
-	if res, err := p.job.Run(t.Context(), "a.csv"); err != nil || res.Rounded != 1 {
-		t.Fatalf("%+v, %v", res, err)
-	}
+	p.rows("SELECT sum(fee)::text FROM fees WHERE day = '2026-01-31'", "5.2")
 }
 
 func TestFollowedFilesThatStartEmptyAreLoadedOnce(t *testing.T) {

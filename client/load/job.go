@@ -46,8 +46,6 @@ type Result struct {
 	Height          int64   `json:"height"` // block of the last acknowledged batch
 	Seconds         float64 `json:"seconds"`
 	Aside           int     `json:"aside"` // bad rows that were not sent
-	// values that their columns have rounded
-	Rounded int `json:"rounded,omitempty"`
 	// number of a last line held back as incomplete
 	Waits   int    `json:"waits,omitempty"`
 	BadFile string `json:"bad_file,omitempty"` // the file with the bad rows
@@ -58,12 +56,10 @@ type run struct {
 	Job
 	name         string
 	notesPrinted bool // the notes about the format have been printed
-	roundedNoted int  // the number of rounded values that has been printed
 	seal         *sealer
 	res          Result
 
-	isolating bool   // the network has rejected a batch because of a row; see runIsolating
-	began     *int64 // the offset at which the first attempt resumed
+	isolating bool // the network has rejected a batch because of a row; see runIsolating
 }
 
 // Run loads a file. Batches that an earlier load left in flight may still commit after this one has
@@ -128,13 +124,9 @@ func (r *run) attempt(ctx context.Context, in *input, badRows *badFile) error {
 	if !r.Writer.Replace {
 		config.trackedKeys = maxKeys
 	}
-	config.countFrom = r.began
 	src, err := r.open(ctx, w.Writer, in, config)
 	if err != nil {
 		return err
-	}
-	if r.began == nil {
-		r.began = new(src.from.Next)
 	}
 	r.Progress.open(in, src)
 	committed := r.res.Rows
@@ -143,10 +135,6 @@ func (r *run) attempt(ctx context.Context, in *input, badRows *badFile) error {
 		return err
 	}
 	r.Progress.done(in)
-	if src.rounding.total > r.roundedNoted {
-		r.printRounding(src)
-	}
-	r.res.Rounded = src.rounding.total
 	r.res.Aside, r.res.BadFile, r.res.Waits = badRows.rows, badRows.path, src.PendingLine()
 	return badRows.close()
 }
@@ -232,19 +220,8 @@ func (r *run) open(
 	if len(notes) > 0 && !r.notesPrinted {
 		fmt.Fprintf(r.Out, "%s: %s\n", r.name, strings.Join(notes, ", "))
 	}
-	if !r.notesPrinted {
-		r.printRounding(src)
-	}
 	r.notesPrinted = true
 	return src, nil
-}
-
-// printRounding says which columns round the values that have been read.
-func (r *run) printRounding(src *File) {
-	r.roundedNoted = src.rounding.total
-	for _, note := range src.roundingNotes() {
-		fmt.Fprintf(r.Out, "%s: %s\n", r.name, note)
-	}
 }
 
 // isJSON reports whether a file is JSON. Binary formats are recognised by their contents.

@@ -196,7 +196,8 @@ func (p *profile) infer(name, lineWord string) (t value.Type, note string) {
 	case p.letters[0] > 0 && p.letters[1] > 0 && p.letters[2] == 0: // as PostgreSQL writes them
 		return value.Of(value.Bool), ""
 	case t.Kind == value.Float8 && p.digits:
-		return t, "is double precision because it has more digits than Excel displays"
+		return t, "is double precision because it has more digits than Excel displays: to " +
+			"drop those and make it numeric, use --round"
 	case t.Kind == value.Float8:
 		return t, "is double precision because numeric cannot hold its largest or smallest values"
 	case t.Kind != value.Text:
@@ -241,7 +242,7 @@ func (p *profile) explain(name string, family int, where func(example) string) s
 		}
 		if c.outlier.line == 0 {
 			return fmt.Sprintf("is text because no type holds %s and the other numbers: to round them, "+
-				"use %s", where(c.misfit), flag(t))
+				"use %s --round", where(c.misfit), flag(t))
 		}
 	}
 	if c.outlier.line == 0 {

@@ -53,6 +53,7 @@ func (f *File) openSheet(c *content) error {
 			in: cells, layout: layout, targets: targets,
 			skipsEmpty: f.config.EmptyRows == "" && layout.Width > 1 && !f.schema.HasNotNull(),
 			distrust:   book.uncalculated && !f.config.TrustFormulas,
+			round:      f.config.Round,
 		}, err
 	}
 	return nil
@@ -170,17 +171,20 @@ const maxHeaderRows = 4
 // uncalculated is the placeholder for a formula whose stored value is a placeholder itself.
 const uncalculated = "#UNCALCULATED"
 
+// submillisecond is the placeholder for a time that the text of a sheet has rounded.
+const submillisecond = "#SUBMILLISECOND"
+
 // sheetRows implements typedRows for a sheet.
 type sheetRows struct {
 	in       *sheetReader
 	layout   *detect.Layout
 	targets  []value.Type
 	distrust bool // the stored values of formulas may not have been calculated
+	round    bool // load the digits that Excel displays, and times in whole milliseconds
 	// skipsEmpty is set if empty rows could be rows of NULLs, and no option says what they are.
 	skipsEmpty bool
 	fields     []detect.Field
 
-	shortened int // numbers that are loaded with fewer digits than they have
 	empty     int // empty rows since the last row with cells
 	skipped   int // empty rows above that row
 	headerEnd int // last row of a merged header
@@ -194,10 +198,6 @@ func (r *sheetRows) notes() (notes []string) {
 	if r.suspect > 0 {
 		notes = append(notes, "the workbook asks to be recalculated, so the stored values of its "+
 			"formulas may be out of date")
-	}
-	if r.shortened > 0 {
-		notes = append(notes, fmt.Sprintf("numbers are rounded to the %d digits that Excel displays, "+
-			"except in columns of type double precision", excelDigits))
 	}
 	if r.skipped > 0 && r.skipsEmpty {
 		notes = append(notes, "empty rows are skipped (--empty-rows null loads them as NULLs)")
@@ -263,27 +263,20 @@ func (r *sheetRows) field(column int, c cell) detect.Field {
 	}
 	f := fieldOf(c.text)
 	f.Kind = c.kind
-	if c.kind != value.Numeric || column >= len(r.targets) {
+	stored, err := strconv.ParseFloat(strings.TrimSpace(c.stored), 64)
+	if err != nil || column >= len(r.targets) {
 		return f
 	}
-	stored := strings.TrimSpace(c.stored)
-	switch target := r.targets[column].Kind; {
-	case target == value.Float8:
-		f.Text = stored
-	case c.formula || sameDouble(stored, f.Text): // the last digits of a formula are noise
-	case target == value.Null:
-		f.Kind = value.Float8
-	default:
-		r.shortened++
+	switch c.kind {
+	case value.Date, value.Timestamp, value.Time, value.Interval:
+		if !r.round && !isWholeMillis(stored) {
+			return detect.Field{Text: submillisecond}
+		}
+	case value.Numeric:
+		displayed, _ := strconv.ParseFloat(f.Text, 64) // formatDecimal wrote it
+		if displayed != stored && (!r.round || r.targets[column].Kind == value.Float8) {
+			f.Text, f.Kind = strconv.FormatFloat(stored, 'f', -1, 64), value.Float8
+		}
 	}
 	return f
-}
-
-func sameDouble(a, b string) bool {
-	if a == b {
-		return true
-	}
-	x, errA := strconv.ParseFloat(a, 64)
-	y, errB := strconv.ParseFloat(b, 64)
-	return errA != nil || errB != nil || x == y
 }

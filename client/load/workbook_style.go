@@ -130,6 +130,16 @@ func (b *workbook) format(text string, id int) string {
 	return out
 }
 
+// timeNoise is the error in milliseconds that a day number has if it is saved with excelDigits
+// digits, as LibreOffice does.
+const timeNoise = 0.005
+
+// isWholeMillis reports whether a number of days stands for a whole number of milliseconds.
+func isWholeMillis(days float64) bool {
+	millis := days * 86_400_000
+	return math.Abs(millis-math.Round(millis)) <= timeNoise
+}
+
 // formatClock formats a time of day or a duration, with milliseconds unless they are zero.
 func formatClock(millis, hours int64) string {
 	sign := ""

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"weir/internal/fuzztest"
+	"weir/stream/value"
 )
 
 // sheet returns the text of a workbook whose only sheet has the given XML rows.
@@ -22,13 +23,16 @@ func sheet(t testing.TB, rows string) (string, error) {
 	return string(all), err
 }
 
-func opened(t testing.TB, rows string) (io.Reader, error) {
+// workbookOf returns a workbook whose only sheet has the given XML rows. Style 1 is a timestamp.
+func workbookOf(t testing.TB, rows string) *bytes.Reader {
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	for name, text := range map[string]string{
 		"xl/workbook.xml": `<workbook><sheets><sheet name="a" r:id="r1"/></sheets></workbook>`,
 		"xl/_rels/workbook.xml.rels": `<Relationships><Relationship Id="r1" Type="x/worksheet" ` +
-			`Target="worksheets/a.xml"/></Relationships>`,
+			`Target="worksheets/a.xml"/><Relationship Id="r2" Type="x/styles" Target="s.xml"/>` +
+			`</Relationships>`,
+		"xl/s.xml":            `<cellXfs><xf numFmtId="0"/><xf numFmtId="22"/></cellXfs>`,
 		"xl/worksheets/a.xml": rows,
 	} {
 		w, err := z.Create(name)
@@ -42,7 +46,12 @@ func opened(t testing.TB, rows string) (io.Reader, error) {
 	if err := z.Close(); err != nil {
 		t.Fatal(err)
 	}
-	r, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
+	return bytes.NewReader(b.Bytes())
+}
+
+func opened(t testing.TB, rows string) (io.Reader, error) {
+	file := workbookOf(t, rows)
+	r, err := zip.NewReader(file, file.Size())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,4 +118,38 @@ func FuzzSheet(f *testing.F) {
 			t.Errorf("%q ends within a line", text)
 		}
 	})
+}
+
+func TestCellsAreRoundedOnlyOnRequest(t *testing.T) {
+	const sum = `<c><f>0.1+0.2</f><v>0.30000000000000004</v></c>`
+	after := func(micros float64) string {
+		return fmt.Sprintf(`<c s="1"><v>%v</v></c>`, 46053.5+micros/86_400e6)
+	}
+	for _, c := range []struct{ column, cell, exact, rounded string }{
+		{"numeric", sum, "0.30000000000000004", "0.3"},
+		{"numeric(8,2)", sum, "use --round", "0.30"},
+		{"double precision", sum, "0.30000000000000004", "0.30000000000000004"},
+		{"numeric(8,2)", `<c><v>1.1000000000000001</v></c>`, "1.10", "1.10"},
+		{"timestamp", `<c s="1"><v>46053.3368055556</v></c>`, "08:05:00", "08:05:00"},
+		{"timestamp", after(1000*timeNoise - 1), "12:00:00", "12:00:00"},
+		{"timestamp", after(1000*timeNoise + 1), "use --round", "12:00:00"},
+		{"timestamp", after(123_456), "use --round", "12:00:00.123"},
+		{"date", after(0), "use --round", "2026-01-31"},
+	} {
+		typ, err := ParseType(c.column)
+		if err != nil {
+			t.Fatal(err)
+		}
+		file := workbookOf(t, `<row><c t="str"><v>v</v></c></row><row>`+c.cell+`</row>`)
+		for round, want := range map[bool]string{false: c.exact, true: c.rounded} {
+			cols, err := ReadAll(file, FileConfig{Round: round}, []Column{{Name: "v", Type: typ}})
+			got := fmt.Sprint(err)
+			if err == nil {
+				got = value.Format(cols[0].Datum(0))
+			}
+			if !strings.HasSuffix(got, want) {
+				t.Errorf("%s as %s, round %t: %s, not %s", c.cell, c.column, round, got, want)
+			}
+		}
+	}
 }

@@ -31,8 +31,8 @@ type CSV struct {
 	// Typed is set for a workbook or Parquet file, in which only quoted fields are strings. The
 	// others are SQL literals, to which no date order or decimal mark applies.
 	Typed    bool
-	Skip     int       // number of records to leave out before the first row
-	Rounding *Rounding // nil to round values silently, as SQL does
+	Skip     int  // number of records to leave out before the first row
+	Round    bool // accept values that their columns round
 	Defaults Defaults
 
 	plain *detect.Parser
@@ -206,7 +206,7 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 		read = s.Parser.Typed
 	}
 	d, reason := read(field.Text, t)
-	if reason = s.Rounding.check(s.Parser, i, field.Text, d, reason); reason != "" {
+	if reason = checkValue(s.Parser, s.Round, field.Text, d, reason); reason != "" {
 		return d, s.inputError(def.Name, reason)
 	}
 	return d, nil
@@ -221,6 +221,8 @@ var placeholderErrors = map[string]string{
 		"--trust-formulas if the stored values are right",
 	"#MERGED": "the cell is merged with the one above, whose number may stand for both: write a " +
 		"number into each row, or load NULL for the others with --null \"#MERGED\"",
+	"#SUBMILLISECOND": "the time has a fraction of a millisecond, which a workbook does not store " +
+		"exactly: to round it to milliseconds, use --round",
 	"#NESTED": "the column is a map, or a list of lists or structures: leave it out with --ignore",
 }
 

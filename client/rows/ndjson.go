@@ -19,8 +19,8 @@ import (
 
 // JSON reads one JSON object per line.
 type JSON struct {
-	Rounding *Rounding // nil to round values silently, as SQL does
-	Null     []string  // strings that mean NULL
+	Round    bool     // accept values that their columns round
+	Null     []string // strings that mean NULL
 	Defaults Defaults
 
 	lines  *detect.Lines
@@ -142,7 +142,7 @@ func (s *JSON) members(cols []*value.Vec, line []byte) error {
 		if members[def.Name] == nil && s.Defaults.has(i) {
 			return s.inputError(def.Name, missingDefault)
 		}
-		d, err := s.datum(i, members[def.Name], t)
+		d, err := s.datum(members[def.Name], t)
 		delete(members, def.Name)
 		if err != nil {
 			return s.inputError(def.Name, err.Msg)
@@ -206,7 +206,7 @@ func (s *JSON) rename(members map[string]json.RawMessage) {
 }
 
 // datum parses the value of a member, or an element of it, as type t.
-func (s *JSON) datum(column int, raw json.RawMessage, t value.Type) (value.Datum, *value.Error) {
+func (s *JSON) datum(raw json.RawMessage, t value.Type) (value.Datum, *value.Error) {
 	text, read := string(raw), s.parser.Typed
 	switch {
 	case text == "" || text == "null":
@@ -214,7 +214,7 @@ func (s *JSON) datum(column int, raw json.RawMessage, t value.Type) (value.Datum
 	case t.Kind == value.JSONB:
 		return value.ParseLossless(text, t)
 	case t.Kind == value.Array && raw[0] == '[':
-		return s.array(column, raw, t.ElemType())
+		return s.array(raw, t.ElemType())
 	case raw[0] == '"':
 		if err := json.Unmarshal(raw, &text); err != nil {
 			return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
@@ -229,28 +229,26 @@ func (s *JSON) datum(column int, raw json.RawMessage, t value.Type) (value.Datum
 	}
 	s.parser.Line = s.lines.Line()
 	d, reason := read(text, t)
-	if reason = s.Rounding.check(s.parser, column, text, d, reason); reason != "" {
+	if reason = checkValue(s.parser, s.Round, text, d, reason); reason != "" {
 		return d, &value.Error{SQLState: value.StateBadText, Msg: reason}
 	}
 	return d, nil
 }
 
 // array parses a JSON array.
-func (s *JSON) array(
-	column int, raw json.RawMessage, elem value.Type,
-) (value.Datum, *value.Error) {
+func (s *JSON) array(raw json.RawMessage, elem value.Type) (value.Datum, *value.Error) {
 	var members []json.RawMessage
 	if err := json.Unmarshal(raw, &members); err != nil {
 		return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
 	}
 	if len(members) > 0 && members[0][0] == '[' && elem.Kind != value.JSONB && !elem.IsJSON() &&
 		s.schema.Relation.Storage != 0 {
-		return s.nestedArray(column, members, elem)
+		return s.nestedArray(members, elem)
 	}
 	elems := make([]value.Datum, len(members))
 	for i, m := range members {
 		var err *value.Error
-		if elems[i], err = s.datum(column, m, elem); err != nil {
+		if elems[i], err = s.datum(m, elem); err != nil {
 			return value.NullDatum, err
 		}
 	}
@@ -258,9 +256,7 @@ func (s *JSON) array(
 }
 
 // nestedArray parses JSON arrays of equal shape as the rows of an array with one more dimension.
-func (s *JSON) nestedArray(
-	column int, members []json.RawMessage, elem value.Type,
-) (value.Datum, *value.Error) {
+func (s *JSON) nestedArray(members []json.RawMessage, elem value.Type) (value.Datum, *value.Error) {
 	inner := depth(members[0])
 	if inner >= value.MaxDims {
 		return value.NullDatum, value.Errorf(value.StateBadText,
@@ -272,7 +268,7 @@ func (s *JSON) nestedArray(
 		var row value.Datum
 		if depth(m) == inner {
 			var err *value.Error
-			if row, err = s.array(column, m, elem); err != nil {
+			if row, err = s.array(m, elem); err != nil {
 				return row, err
 			}
 		}

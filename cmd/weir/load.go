@@ -24,7 +24,7 @@ type loadFlags struct {
 	maxBad               string
 	file                 detect.Options
 	skipFirst, skipLast  int
-	exact, trustFormulas bool
+	round, trustFormulas bool
 	types                []string
 	complete             bool
 	resume               load.Resume
@@ -51,8 +51,8 @@ func loadCommand(sh *shell) *cobra.Command {
 			"\n" +
 			"The separator, header, date order and decimal mark are detected. An ambiguous\n" +
 			"file is refused, and the message names the flag to set. Files up to 64 MiB are validated\n" +
-			"completely before anything is sent. Values that their columns round are counted;\n" +
-			"--exact makes their rows bad rows.\n" +
+			"completely before anything is sent. A value is stored exactly, or its row is bad,\n" +
+			"unless --round allows rounding.\n" +
 			"\n" +
 			"--create creates the stream for the first file if it does not exist, after showing the\n" +
 			"statement and asking for confirmation. With --primary-key it creates a table.\n" +
@@ -61,7 +61,7 @@ func loadCommand(sh *shell) *cobra.Command {
 		Example: "  weir load flights flights.csv --writer p0 --close\n" +
 			"  weir load usage meters.xlsx --create\n" +
 			"  weir load customers customers.csv --create --primary-key id\n" +
-			"  weir load orders orders.json --create --type \"total=numeric(12,2)\" --exact\n" +
+			"  weir load orders orders.json --create --type \"total=numeric(12,2)\" --round\n" +
 			"  weir load customers changed.csv --on-conflict replace\n" +
 			"  weir load readings today.ndjson --key meter7 --role meters --writer meter7\n" +
 			"  weir load readings january.csv february.csv.gz march.parquet\n" +
@@ -110,7 +110,7 @@ func loadCommand(sh *shell) *cobra.Command {
 func loadHeadings(cmd *cobra.Command) {
 	cli.Heading(cmd, "File format", "format", "encoding", "separator", "header", "sheet",
 		"skip-first", "skip-last", "empty-rows", "trust-formulas", "ignore")
-	cli.Heading(cmd, "Values", "decimal", "dates", "zone", "null", "unit", "exact", "seal")
+	cli.Heading(cmd, "Values", "decimal", "dates", "zone", "null", "unit", "round", "seal")
 	cli.Heading(cmd, "Bad rows", "bad", "max-bad", "on-conflict")
 	cli.Heading(cmd, "Creating the relation", "create", "primary-key", "type", "yes")
 	cli.Heading(cmd, "Signing and sending", "key", "role", "writer", "batch", "in-flight")
@@ -135,8 +135,8 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 		"action for bad rows: refuse the file, or set them aside in FILE.bad.csv and load the others")
 	set.StringVar(&f.maxBad, "max-bad", "", "with --bad aside: refuse the file if there are "+
 		"more bad rows than this, such as 100 or 1%")
-	set.BoolVar(&f.exact, "exact", false,
-		"treat a row as bad if a column would round one of its values")
+	set.BoolVar(&f.round, "round", false,
+		"let columns round values or drop their time of day, instead of treating the row as bad")
 	set.IntVar(&f.file.Header, "header", 0, "line number of the header (default: detected)")
 	set.IntVar(&f.skipFirst, "skip-first", -1, "number of lines to skip below the header, such as "+
 		"units (default: none, but --create refuses a file that seems to have units there)")
@@ -288,7 +288,7 @@ func loadJob(
 		},
 		File: load.FileConfig{
 			Options: f.file, SkipLast: f.skipLast, MaxBad: maxBad, Resume: f.resume, Sheet: f.sheet,
-			SkipFirst: f.skipFirst, Exact: f.exact, TrustFormulas: f.trustFormulas, Types: types,
+			SkipFirst: f.skipFirst, Round: f.round, TrustFormulas: f.trustFormulas, Types: types,
 		},
 	}, nil
 }
@@ -362,9 +362,6 @@ func printLoadResult(out io.Writer, res *load.Result) {
 			were = "was"
 		}
 		fmt.Fprintf(out, "; %d %s already loaded", res.Skipped, were)
-	}
-	if res.Rounded > 0 {
-		fmt.Fprintf(out, "; %s rounded", cli.Count(res.Rounded, "value"))
 	}
 	if res.Aside > 0 {
 		fmt.Fprintf(out, "; %s put into %s", cli.Count(res.Aside, "bad row"), res.BadFile)

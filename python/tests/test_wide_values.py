@@ -83,7 +83,7 @@ def test_frames_are_not_rounded(plain, create):
 def test_exports_load_again(plain, name, create, command, tmp_path, suffix):
     file, copy = tmp_path / f"rows.{suffix}", create("TABLE", COLUMNS)
     command("export", name, "--to", file)
-    command("load", copy, file, "--exact")
+    command("load", copy, file)
     assert plain.query(f"SELECT * FROM {copy} ORDER BY id").rows == ROWS
     if suffix == "parquet":
         assert pq.read_table(file)["p"][0].as_py() == str(PRICE)
@@ -116,7 +116,7 @@ def test_load_creates_numerics_for_long_numbers(plain, command, tmp_path):
     assert [amount for (amount,) in rows] == [TOKENS, Decimal("0.5"), *amounts.to_pylist()]
 
 
-def test_load_reports_rounding_to_a_wide_modifier(create, command, tmp_path):
+def test_load_refuses_rounding_to_a_wide_modifier(create, command, tmp_path):
     (tmp_path / "a.csv").write_text("id,h\n1,0.00012\n2,0.000125\n")
     stream = create("STREAM", "id int, h numeric(2,5)")
-    assert "0.000125" in command("load", stream, tmp_path / "a.csv", "--exact", fails=True)
+    assert "0.000125" in command("load", stream, tmp_path / "a.csv", fails=True)
