@@ -14,6 +14,9 @@ import (
 // returns the names of the columns. The header is the first line that differs from data, and whose
 // field count matches most of the lines below it.
 func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
+	if opt.NoHeader {
+		return inferPositional(head, opt)
+	}
 	var best *inferredHeader
 	for _, separator := range separators(head, opt) {
 		h := inferHeader(head, separator, opt)
@@ -27,7 +30,7 @@ func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
 	switch {
 	case best == nil:
 		return nil, nil, refuse("the file has no header, or its names cannot be told from values: if " +
-			"the first line names the columns and is no row, use --header 1")
+			"the first line names the columns and is no row, use --header 1; if it is a row, --header 0")
 	case best.rival > 0:
 		return nil, nil, refuse("%s does not look like a header, because some names are missing, "+
 			"or are numbers or dates; %s does, but it may be data: use --header %d, or --header %d to "+

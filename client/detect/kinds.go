@@ -1,6 +1,7 @@
 package detect
 
 import (
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -58,6 +59,9 @@ func (r *Parser) KindsOf(text string) Kinds {
 		switch strings.ToLower(text) {
 		case "true", "false", "wahr", "falsch", "vrai", "faux":
 			return IsBool
+		}
+		if infiniteSign(text) != 0 {
+			return IsDate | IsTimestamp | IsTimestampTZ
 		}
 		return 0
 	}
@@ -151,5 +155,14 @@ var nullWords = map[string]bool{
 // spreadsheet.
 func MayMeanNull(text string) bool {
 	word := strings.ToLower(strings.TrimSpace(text))
-	return word == "" || nullWords[word] || word[0] == '#'
+	return word == "" || nullWords[word] || cellError.MatchString(word)
+}
+
+// cellError matches #n/a, #div/0! and ####, but no number such as #1042.
+var cellError = regexp.MustCompile(`^#(#*|n/a|nv|\pL[\pL/0]*[!?])$`)
+
+// NullHint returns the advice to load a text for which MayMeanNull holds as NULL.
+func NullHint(text string) string {
+	return fmt.Sprintf("if that means no value, use --null %q, which applies to all columns",
+		strings.TrimSpace(text))
 }

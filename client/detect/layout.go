@@ -16,7 +16,7 @@ const MaxAbove = 50
 type Layout struct {
 	Separator byte
 	SkipSpace bool   // a space follows each separator
-	Line      int    // line number of the header
+	Line      int    // line number of the header, or 0 if the file has none
 	Header    string // the header line, verbatim
 	Fields    []int  // field index of each column, or -1 if the file lacks it
 	Width     int    // number of fields in the header
@@ -121,6 +121,9 @@ func separators(head []byte, opt Options) []byte {
 // FindLayout finds the separator and the header in the beginning of a file. The header is the first
 // of the lines that name the most columns.
 func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layout, error) {
+	if opt.NoHeader {
+		return findPositional(head, relation, cols, opt)
+	}
 	best := &header{}
 	for _, separator := range separators(head, opt) {
 		r := NewRecords(bytes.NewReader(head), separator)
@@ -191,7 +194,8 @@ func (h *header) validate(relation string, cols []Column) (*Layout, error) {
 	line := "line " + strconv.Itoa(h.Line) + ": "
 	switch {
 	case h.named == 0:
-		return nil, refuse("the file has no header with names of columns; %s", has)
+		return nil, refuse("the file has no header with names of columns; %s. To fill them in this "+
+			"order from a file without a header, use --header 0", has)
 	case h.duplicate != "":
 		return nil, refuse("%scolumn %s appears twice in the header", line, h.duplicate)
 	case len(h.unknown) > 0:

@@ -21,6 +21,7 @@ type Options struct {
 	Unit      []string // units to strip from numbers: €, kWh, %
 	EmptyRows string   // skip or null: how to treat a row of only separators
 	Header    int      // line number of the header
+	NoHeader  bool     // the file has no header, so its fields are matched by position
 	// Cells is set for the text of a workbook. Its records are numbered as rows, and omit trailing
 	// empty cells.
 	Cells bool

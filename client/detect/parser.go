@@ -2,7 +2,10 @@ package detect
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
+
+	"golang.org/x/text/currency"
 
 	"weir/stream/value"
 	"weir/stream/zone"
@@ -115,8 +118,8 @@ func (r *Parser) sql(text string, t value.Type) (d value.Datum, reason string) {
 		if _, err = s.Set("timezone", r.zoneName); err == nil {
 			d, err = s.ParseLossless(text, t)
 		}
-	} else {
-		d, err = value.ParseLossless(text, t)
+	} else if d, err = value.ParseLossless(text, t); err != nil && strings.Contains(text, "infinity") {
+		d, err = value.Settings{}.ParseLossless(text, t) // as an element or a bound
 	}
 	if err != nil {
 		return d, err.Msg
@@ -219,12 +222,35 @@ func UnitOf(text string) string {
 	whole := strings.TrimSpace(text)
 	unit := strings.Trim(whole, digits)
 	before, after, _ := strings.Cut(whole, unit)
-	letters := strings.Trim(strings.ToLower(unit), "abcdefghijklmnopqrstuvwxyz/") == ""
-	if unit == whole || before != "" && after != "" ||
-		letters && !strings.ContainsAny(before+after, " \u00a0\u202f") {
-		return ""
+	spaced := strings.ContainsAny(before+after, " \u00a0\u202f")
+	_, notCode := currency.ParseISO(unit)
+	switch {
+	case unit == whole || before != "" && after != "":
+	case currencySign.MatchString(unit), notCode == nil && spaced && unit == strings.ToUpper(unit):
+		return unit
+	case after == "" && unitSymbol.MatchString(unit) &&
+		(spaced || strings.ContainsAny(unit, "%‰°²³")):
+		return unit
 	}
-	return unit
+	return ""
+}
+
+// Only a currency may precede a number: other text there, as in "Room 12", makes it an identifier.
+var (
+	currencySign = regexp.MustCompile(`^[A-Z]{0,2}\p{Sc}$`)
+	unitSymbol   = regexp.MustCompile(`^[\pL\p{Sc}%‰°²³/]{1,8}$`)
+)
+
+// infiniteSign returns the sign of an infinite date or timestamp as PostgreSQL writes it, and 0 for
+// any other text.
+func infiniteSign(text string) int {
+	switch text {
+	case "infinity":
+		return 1
+	case "-infinity":
+		return -1
+	}
+	return 0
 }
 
 // parseDate parses a date, with or without a time.
@@ -239,7 +265,9 @@ func (r *Parser) parseDate(text string, t value.Type) (value.Datum, string) {
 	}
 	text = strings.TrimSpace(text)
 	parts, mark, rest := dateParts(text)
-	switch {
+	switch sign := infiniteSign(text); {
+	case sign != 0:
+		return value.NewInfinite(t.Kind, sign), ""
 	case strings.Trim(text, "0123456789.") == "" && len(strings.Split(text, ".")[0]) == 5:
 		return value.NullDatum, "\"" + text +
 			"\" is a day number of a spreadsheet: save the column as dates"

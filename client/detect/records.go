@@ -142,13 +142,10 @@ func (r *Records) splitQuoted(data string) (size int, err error) {
 			}
 		} else {
 			from := at
-			for at < len(data) && !r.ends(data[at]) && data[at] != '"' {
+			for at < len(data) && !r.ends(data[at]) {
 				at++
 			}
-			f.Text = data[from:at]
-			if at < len(data) && data[at] == '"' {
-				reason = "a quote in an unquoted field: put the field in quotes and double the quote"
-			}
+			f, reason = unquoted(data[from:at])
 		}
 		if reason != "" && (r.eof || at < len(data)) {
 			return r.malformed(data, reason)
@@ -171,6 +168,20 @@ func (r *Records) splitQuoted(data string) (size int, err error) {
 }
 
 func (r *Records) ends(c byte) bool { return c == r.Separator || c == '\n' || c == '\r' }
+
+// unquoted parses a field that does not begin with a quote. Quotes in it are ordinary characters,
+// except in ="0123", the formula with which exports keep Excel from reading digits as a number.
+func unquoted(text string) (f Field, reason string) {
+	if strings.HasPrefix(strings.TrimLeft(text, " "), `"`) { // the quote may or may not be data
+		return f, "a space before the opening quote of a field: remove it, or put the field in quotes"
+	}
+	inner, isFormula := strings.CutPrefix(text, `="`)
+	if inner, closed := strings.CutSuffix(inner, `"`); isFormula && closed &&
+		!strings.Contains(inner, `"`) {
+		return Field{Text: inner, Quoted: true}, ""
+	}
+	return Field{Text: text}, ""
+}
 
 // quoted parses a quoted field. at is the offset after the opening quote, and end the offset after
 // the closing one.

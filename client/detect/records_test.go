@@ -48,8 +48,10 @@ func TestRecords(t *testing.T) {
 		"a,b\r1,2\r":               "1|a|b;2|1|2;",
 		"a\rb\nc\r\nd":             "1|a;2|b;3|c;4|d;",
 		"\"a\"\"b\",c":             "1|<a\"b>|c;",
-		"x\"y\n2\n": "line 1: a quote in an unquoted field: " +
-			"put the field in quotes and double the quote;2|2;",
+		"1/2\" x,3\"\n2\n":         "1|1/2\" x|3\";2|2;",
+		`="01",="a"&"b",="`:        `1|<01>|="a"&"b"|=";`,
+		"1, \"x\"\n2\n": "line 1: a space before the opening quote of a field: " +
+			"remove it, or put the field in quotes;2|2;",
 		"\"x\"y,1\n2\n": "line 1: text after the closing quote of a field; " +
 			"double a quote inside a field;2|2;",
 		"1\n\"x\n2\n": "1|1;line 2: a closing quote is missing;3|2;",

@@ -284,7 +284,7 @@ var corpus = []corpusFile{
 		none, "0.250;1234.500;",
 	},
 	{"no header", usage, "2026-01-31 08:00,m1,0.25\n", none, "no header"},
-	{"a quote in the middle", "v text, w text", "v,w\n12\" pipe,1\n", none, "put the field in quotes"},
+	{"a quote in the middle", "v text, w text", "v,w\n12\" pipe,1\n", none, `12" pipe|1;`},
 	// Workbooks.
 	{"openpyxl", usage, sample("plain.xlsx"), none, usageRows},
 	{

@@ -227,8 +227,9 @@ func (f *File) valueOf(record []detect.Field, i int) (field detect.Field, ok boo
 	if at := f.layout.Fields[i]; at >= 0 && at < len(record) {
 		field = record[at]
 	}
-	isNull := slices.Contains(f.config.Null, field.Text) && !(f.bareNA && field.Quoted)
-	return field, field.Text != "" && !isNull &&
+	text := strings.TrimSpace(field.Text)
+	isNull := slices.Contains(f.config.Null, field.Text) || slices.Contains(f.config.Null, text)
+	return field, text != "" && (!isNull || f.bareNA && field.Quoted) &&
 		(f.typed == nil || field.Quoted || field.Text[0] != '#')
 }
 

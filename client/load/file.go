@@ -261,7 +261,7 @@ func (f *File) detectFormat(in io.ReaderAt) (err error) {
 
 // detectNA makes an unquoted NA mean NULL in a file that quotes its strings, as R writes them.
 func (f *File) detectNA(head []byte) {
-	if f.typed != nil || len(f.config.Null) > 0 {
+	if f.typed != nil || len(f.config.Null) > 0 || f.config.NoHeader {
 		return
 	}
 	var found bool

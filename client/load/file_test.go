@@ -206,7 +206,8 @@ var openFileCases = []struct {
 	{
 		"no header", readingColumns, "2026-01-31,m1,1\n",
 		detect.Options{},
-		"the file has no header with names of columns; r has at, meter, kwh",
+		"the file has no header with names of columns; r has at, meter, kwh. To fill them in this " +
+			"order from a file without a header, use --header 0",
 	},
 	{
 		"nothing", readingColumns, "",

@@ -53,10 +53,13 @@ func leafOf(t parquet.Type, e *format.SchemaElement) (l leaf) {
 			l.sql.Precision, l.sql.Scale = uint8(logical.Precision), uint8(logical.Scale)
 		}
 	case *format.DateType:
-		l.sql = value.Of(value.Date)
+		l.sql, l.literal = value.Of(value.Date), withInfinities(l.append, math.MaxInt32)
 	case *format.TimestampType:
 		if l.sql = value.Of(value.Timestamp); logical.IsAdjustedToUTC {
 			l.sql = value.Of(value.TimestampTZ)
+		}
+		if logical.Unit.Value.Duration() > time.Nanosecond { // whose largest value is in 2262
+			l.literal = withInfinities(l.append, math.MaxInt64)
 		}
 	case *format.TimeType:
 		l.sql, l.literal = value.Of(value.Time), withEndOfDay(l.append, logical.Unit)
@@ -150,5 +153,23 @@ func withEndOfDay(clock valueFormatter, unit format.TimeUnit) valueFormatter {
 			return append(dst, "24:00:00"...)
 		}
 		return clock(dst, v)
+	}
+}
+
+// withInfinities extends a formatter of dates or timestamps by the infinities, which weir export
+// and DuckDB write as the largest integer and its negation.
+func withInfinities(finite valueFormatter, largest int64) valueFormatter {
+	return func(dst []byte, v parquet.Value) []byte {
+		n := v.Int64()
+		if v.Kind() == parquet.Int32 {
+			n = int64(v.Int32())
+		}
+		switch n {
+		case largest:
+			return append(dst, "infinity"...)
+		case -largest:
+			return append(dst, "-infinity"...)
+		}
+		return finite(dst, v)
 	}
 }

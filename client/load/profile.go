@@ -158,7 +158,7 @@ func (p *profile) observeJSON(text string, null []string, line int) {
 	case '{', '[':
 		p.declared = value.Of(value.JSONB)
 	case '"':
-		if text = value.UnquoteJSON(text); !slices.Contains(null, text) {
+		if text = strings.TrimSpace(value.UnquoteJSON(text)); text != "" && !slices.Contains(null, text) {
 			p.observeText(text, anyDate, line)
 		}
 	case 't', 'f':
@@ -206,8 +206,12 @@ func (p *profile) infer(name, lineWord string) (t value.Type, note string) {
 	where := func(e example) string { return fmt.Sprintf("%q in %s %d", e.text, lineWord, e.line) }
 	present := p.values - p.missing
 	if p.units > 0 && 2*p.units >= present {
-		return t, fmt.Sprintf("is text because of %s: to load the numbers alone, use --unit %q%s",
-			where(p.withUnit), p.unit, alsoType(name, value.Of(value.Numeric), p.strings))
+		note = fmt.Sprintf("is text because of %s: to load the numbers alone, use --unit %q",
+			where(p.withUnit), p.unit)
+		if p.strings {
+			note += fmt.Sprintf(" --type %q", name+"=numeric")
+		}
+		return t, note
 	}
 	for i, c := range p.families {
 		if c.count > 0 && 2*c.count >= present {
@@ -215,18 +219,9 @@ func (p *profile) infer(name, lineWord string) (t value.Type, note string) {
 		}
 	}
 	if p.marker.line > 0 {
-		return t, fmt.Sprintf("has the text %s: if that means no value, use --null %q", where(p.marker),
-			p.marker.text)
+		return t, fmt.Sprintf("has the text %s: %s", where(p.marker), detect.NullHint(p.marker.text))
 	}
 	return t, ""
-}
-
-// alsoType returns the advice to add --type, which strings of a typed file need.
-func alsoType(name string, t value.Type, needed bool) string {
-	if !needed {
-		return ""
-	}
-	return fmt.Sprintf(" --type %q", name+"="+typeName(t))
 }
 
 // explain says why a column whose values mostly belong to a family is text, and which flag changes
@@ -250,15 +245,19 @@ func (p *profile) explain(name string, family int, where func(example) string) s
 			"use %s", families[family].name, where(p.asString), flag(t))
 	}
 	because := "is text because of " + where(c.outlier)
-	null := fmt.Sprintf("if that means no value, use --null %q%s", c.outlier.text,
-		alsoType(name, t, p.asString.line > 0))
+	null := detect.NullHint(text)
+	if p.asString.line > 0 {
+		null += ", and " + flag(t)
+	}
 	switch word := strings.ToLower(strings.TrimLeft(text, "+-")); {
-	case family == 0 && (word == "nan" || word == "inf" || word == "infinity"):
+	case family == 0 && (word == "inf" || word == "infinity"):
+		return fmt.Sprintf("%s: to keep it, use %s", because, flag(value.Of(value.Float8)))
+	case family == 0 && word == "nan":
 		return fmt.Sprintf("%s: %s; to keep it, use %s", because, null, flag(value.Of(value.Float8)))
 	case detect.MayMeanNull(text):
 		return because + ": " + null
 	case family == 0 && len(word) > 1 && word[0] == '0' && strings.Trim(word, "0123456789") == "":
 		return fmt.Sprintf("%s: to drop leading zeros, use %s", because, flag(t))
 	}
-	return fmt.Sprintf("%s: %s; to set such rows aside, use %s --bad aside", because, null, flag(t))
+	return fmt.Sprintf("%s: to set such rows aside, use %s --bad aside", because, flag(t))
 }

@@ -2,6 +2,7 @@ package load
 
 import (
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -59,6 +60,10 @@ func generatedFrom(c api.RelationColumn, at int) bool {
 // checkSealedFields refuses a layout that lacks a sealed column although head names it. The node's
 // columns decide the separator and the header, so a column "meter,price" would get entire lines.
 func (f *File) checkSealedFields(head []byte) error {
+	if f.config.NoHeader && len(f.config.sealed) > 0 {
+		return errors.New("--seal needs a header: without one, the order of columns that the node " +
+			"reports would decide which values are sent in clear text")
+	}
 	separators := ",;\t|\r\n" + string(f.layout.Separator)
 	separates := func(r rune) bool { return strings.ContainsRune(separators, r) }
 	for _, at := range f.config.sealed {

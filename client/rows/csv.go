@@ -175,6 +175,9 @@ func (s *CSV) Next(cols []*value.Vec) error {
 // datum parses the field of column i.
 func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 	t, def := s.Schema.Types[i], s.Schema.Relation.Columns[i]
+	if isBlank(field.Text, t) {
+		field.Text = ""
+	}
 	if field.Text == "" && !(t.Kind == value.Text && (def.NotNull && !s.Typed || field.Quoted)) {
 		if def.NotNull {
 			return value.NullDatum, s.inputError(def.Name,
@@ -183,7 +186,7 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 		return value.NullDatum, nil
 	}
 	isText := field.Quoted && !s.Typed && t.Kind == value.Text
-	if !isText && !def.NotNull && slices.Contains(s.Options.Null, field.Text) {
+	if !isText && !def.NotNull && isNullText(s.Options.Null, field.Text, t) {
 		return value.NullDatum, nil
 	}
 	if s.Transcoded && strings.Contains(field.Text, "\ufffd") {

@@ -219,7 +219,7 @@ func (s *JSON) datum(raw json.RawMessage, t value.Type) (value.Datum, *value.Err
 		if err := json.Unmarshal(raw, &text); err != nil {
 			return value.NullDatum, value.Errorf(value.StateBadText, "%v", err)
 		}
-		if slices.Contains(s.Null, text) {
+		if isNullText(s.Null, text, t) || s.parser != nil && isBlank(text, t) {
 			return value.NullDatum, nil
 		}
 		read = s.parser.Datum

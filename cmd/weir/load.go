@@ -23,6 +23,7 @@ type loadFlags struct {
 	format, bad          string
 	maxBad               string
 	file                 detect.Options
+	header               int
 	skipFirst, skipLast  int
 	round, trustFormulas bool
 	types                []string
@@ -44,7 +45,8 @@ func loadCommand(sh *shell) *cobra.Command {
 		Use:   "load RELATION FILE...",
 		Short: "Sign the rows of files and load them into a stream or a table",
 		Long: "Loads CSV, JSON, Excel workbooks (.xlsx) and Parquet files in signed batches. A\n" +
-			"header must name the columns. Each row is loaded exactly once: if a load was interrupted\n" +
+			"header names the columns; with --header 0, the fields fill them in order.\n" +
+			"Each row is loaded exactly once: if a load was interrupted\n" +
 			"or the file has grown, run the same command again to load the rest. A file is recognised\n" +
 			"by its contents, not by its name. Compressed files (gzip, zstd, bzip2, zip) are\n" +
 			"decompressed. - is standard input, which is read to its end first.\n" +
@@ -137,7 +139,8 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 		"more bad rows than this, such as 100 or 1%")
 	set.BoolVar(&f.round, "round", false,
 		"let columns round values or drop their time of day, instead of treating the row as bad")
-	set.IntVar(&f.file.Header, "header", 0, "line number of the header (default: detected)")
+	set.IntVar(&f.header, "header", -1,
+		"line number of the header, or 0 if there is none (default: detected)")
 	set.IntVar(&f.skipFirst, "skip-first", -1, "number of lines to skip below the header, such as "+
 		"units (default: none, but --create refuses a file that seems to have units there)")
 	set.BoolVar(&f.trustFormulas, "trust-formulas", false,
@@ -167,7 +170,7 @@ func (f *loadFlags) check(files []string) error {
 	if err := f.file.Check(); err != nil {
 		return cli.Usage(err)
 	}
-	if f.skipFirst < -1 || f.skipLast < -1 || f.resume.FromLine < 0 || f.file.Header < 0 {
+	if f.skipFirst < -1 || f.skipLast < -1 || f.resume.FromLine < 0 || f.header < -1 {
 		return cli.Usagef("--header, --skip-first, --skip-last and --from-line must not be negative")
 	}
 	if f.follow && (f.end || f.skipLast > 0 || slices.Contains(files, load.Stdin)) {
@@ -278,6 +281,7 @@ func loadJob(
 	if f.writer == "" {
 		f.writer = c.Producer(cmd.Context(), key, f.role, f.key)
 	}
+	f.file.Header, f.file.NoHeader = max(f.header, 0), f.header == 0
 	return load.Job{
 		Client: c, Batch: f.batch, Format: f.format, SkipBad: f.bad == "aside", In: sh.in,
 		Complete: f.complete, Out: sh.err, Seal: seals, Home: home,
