@@ -27,7 +27,7 @@ func (r *Parser) Append(col *value.Vec, text string) bool {
 		col.AppendInt(n)
 		return true
 	case value.Numeric:
-		if r.Learn || r.decimal.answer == "," {
+		if r.Learn || r.decimal.answer == "," || r.doubts(text) {
 			return false
 		}
 		d, ok := plainDecimal(text, col.Type)

@@ -32,9 +32,9 @@ func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
 		return nil, nil, refuse("the file has no header, or its names cannot be told from values: if " +
 			"the first line names the columns and is no row, use --header 1; if it is a row, --header 0")
 	case best.rival > 0:
-		return nil, nil, refuse("%s does not look like a header, because some names are missing, "+
-			"or are numbers or dates; %s does, but it may be data: use --header %d, or --header %d to "+
-			"leave out the lines above it",
+		return nil, nil, refuse("%s may be a title, a row or the header, and %s may be the header or a "+
+			"row: use --header %d, or --header %d to leave out the lines above it, or --header 0 if the "+
+			"file has no header",
 			opt.location(best.rival), opt.location(best.Line), best.rival, best.Line)
 	case best.duplicate != "":
 		return nil, nil, refuse("%s: column %s appears twice in the header", opt.location(best.Line),
@@ -76,7 +76,7 @@ type inferredHeader struct {
 	*header
 	names []string
 	fit   int // number of records below it whose field count matches
-	rival int // an earlier line with as many values, which would be lost; 0 if there is none
+	rival int // an earlier line that may be no title, and would be lost; 0 if there is none
 }
 
 // sampledRecord is a record at the beginning of a file.
@@ -132,7 +132,7 @@ func inferHeader(head []byte, separator byte, opt Options) *inferredHeader {
 			if h.fit*2 < len(c.below) || !c.isHeader() {
 				continue
 			}
-			h.rival = c.rival(records[:i])
+			h.rival = c.rival(records[:i], opt)
 		}
 		h.Separator, h.Line, h.Header = separator, r.line, r.raw
 		n := strings.Count(r.raw, string(separator))
@@ -163,13 +163,14 @@ func (c candidate) read(opt Options) *inferredHeader {
 	return h
 }
 
-// rival returns the first line above a header that has too many values for a title, or 0 if there
-// is none.
-func (c candidate) rival(above []sampledRecord) int {
-	certain := c.onlyNames() && c.contrasts()
+// rival returns the first line above a header that may be no title, or 0 if there is none. A line
+// with one value may be a header with empty cells, unless the types below show which line it is.
+func (c candidate) rival(above []sampledRecord, opt Options) int {
+	mayBeRow := c.onlyNames() && !c.contrasts()
 	for _, r := range above {
-		if n := filled(r.fields); n >= filled(c.fields) && (n > 1 || len(c.fields) == 1) ||
-			!certain && 2*n > len(c.fields) {
+		asWide := opt.Cells || len(r.fields) >= len(c.fields)
+		if !strings.HasPrefix(r.raw, "sep=") &&
+			(filled(r.fields) > 1 || len(c.fields) == 1 || mayBeRow && asWide) {
 			return r.line
 		}
 	}

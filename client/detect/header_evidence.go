@@ -1,6 +1,7 @@
 package detect
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -99,7 +100,26 @@ func (c candidate) isHeader() bool {
 	case len(gaps) == 1 && c.next().contrasts(): // group labels above the header
 		return false
 	}
-	return c.onlyNames() || c.isSeries(false)
+	return c.onlyNames() && !c.resemblesRows() || c.isSeries(false)
+}
+
+var digitRuns = regexp.MustCompile(`\d+`)
+
+// resemblesRows reports whether a field occurs again below it, apart from its digits. A repetition
+// of the entire line does not count, because joined files repeat their header.
+func (c candidate) resemblesRows() bool {
+	shape := func(f Field) string { return digitRuns.ReplaceAllString(f.Text, "0") }
+	for _, r := range c.below[:min(len(c.below), comparedRows)] {
+		if slices.Equal(r.fields, c.fields) {
+			continue
+		}
+		for i := range c.fields {
+			if name := cell(c.fields, i); name.Text != "" && shape(name) == shape(cell(r.fields, i)) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // repeats reports whether two neighbouring fields have the same name.

@@ -150,7 +150,25 @@ func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layo
 			}
 		}
 	}
+	if line := best.rowAbove(head, opt); line > 0 {
+		return nil, refuse("%s may be a row, but the header is %s: use --header %d to leave out the "+
+			"lines above it", opt.location(line), opt.location(best.Line), best.Line).
+			orLikely(func(o *Options) { o.Header = best.Line })
+	}
 	return best.validate(relation, cols)
+}
+
+// rowAbove returns the first line above a detected header that has values in most columns, or 0.
+func (h *header) rowAbove(head []byte, opt Options) int {
+	if opt.Header > 0 || h.Line <= 1 {
+		return 0
+	}
+	for _, r := range sampleRecords(head, h.Separator, opt) {
+		if n := filled(r.fields); r.line < h.Line && n > 1 && 2*n > h.Width {
+			return r.line
+		}
+	}
+	return 0
 }
 
 // DeclaredLayout returns the layout of a file whose schema names its columns. line is the header

@@ -3,6 +3,7 @@ package detect
 import (
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"golang.org/x/text/currency"
@@ -21,6 +22,8 @@ type Parser struct {
 	// lines.
 	Line int
 	Rows bool
+	// DoubtPoint makes 1.234 ambiguous, until a number such as 0.25 shows what the point means.
+	DoubtPoint bool
 
 	dates, decimal ambiguity
 	zone           *zone.Zone
@@ -28,6 +31,7 @@ type Parser struct {
 	units          []string
 	refusal        *Refusal
 	rounded        bool // see Rounded
+	commas         bool // a number has a comma
 	shifted        bool // a timestamp with an offset was converted to UTC
 
 	day      string // date of the last timestamp that plainTime parsed
@@ -147,17 +151,23 @@ func (r *Parser) parseNumber(text string, t value.Type) (value.Datum, string) {
 // number parses a number whose decimal mark may be a comma.
 func (r *Parser) number(text string, t value.Type) (value.Datum, string) {
 	bare := r.bare(text)
-	if r.decimal.answer != "," && !r.Learn {
+	doubted := r.doubts(bare)
+	if r.decimal.answer != "," && !r.Learn && (!doubted || isInteger(t)) {
 		d, reason := r.parseNumber(bare, t)
 		if reason == "" {
 			return d, ""
+		}
+		if doubted {
+			return d, reason + "; if the point separates thousands, use --decimal ,"
 		}
 		if !strings.ContainsAny(bare, ", '\u00a0\u202f") {
 			return d, unitHint(text, reason)
 		}
 	}
 	marks := []string{".", ","}
-	needed := strings.Contains(bare, ",")
+	comma := strings.Contains(bare, ",")
+	r.commas = r.commas || comma
+	needed := comma || doubted
 	d, reason := r.decimal.try(r, bare, needed, marks, func(mark string) (value.Datum, string) {
 		plain, ok := plainNumber(bare, mark[0])
 		if !ok {
@@ -171,6 +181,33 @@ func (r *Parser) number(text string, t value.Type) (value.Datum, string) {
 		}
 	}
 	return d, unitHint(text, reason)
+}
+
+var (
+	// pointGroups matches a number whose points may separate thousands.
+	pointGroups = regexp.MustCompile(`^[+-]?[1-9]\d{0,2}(\.\d{3})+$`)
+	dottedDate  = regexp.MustCompile(`\b\d\d?\.\d\d?\.\d{4}\b`)
+)
+
+// doubts reports whether the points of a number may separate thousands in this file. Any other
+// number with a point ends that doubt.
+func (r *Parser) doubts(number string) bool {
+	if !r.DoubtPoint || r.decimal.answer != "" || !strings.Contains(number, ".") {
+		return false
+	}
+	if pointGroups.MatchString(number) {
+		return true
+	}
+	if _, err := strconv.ParseFloat(number, 64); err == nil {
+		r.DoubtPoint = false
+	}
+	return false
+}
+
+// SuggestsDecimalComma reports whether a file that begins with head has the semicolons or the
+// dotted dates of the countries that write 1.234,5.
+func (l *Layout) SuggestsDecimalComma(head []byte) bool {
+	return l.Separator == ';' || dottedDate.Match(head)
 }
 
 // bare strips the unit from a number and converts the accounting notations 5.00- and (5.00) to a
@@ -597,7 +634,7 @@ func (r *Parser) Notes() (notes []string) {
 	switch {
 	case r.decimal.answer == ",":
 		notes = append(notes, "decimal comma")
-	case r.decimal.needed:
+	case r.decimal.needed && r.commas:
 		notes = append(notes, "commas between thousands")
 	}
 	if r.shifted {

@@ -294,7 +294,7 @@ var corpus = []corpusFile{
 	},
 	{"title, empty rows, total", usage, sample("title.xlsx"), none, "--skip-last 1"},
 	{"days from 1904", usage, sample("1904.xlsx"), none, usageRows},
-	{"sheets, one hidden", usage, sample("sheets.xlsx"), none, usageRows},
+	{"sheets, one hidden", usage, sample("sheets.xlsx"), none, `with --sheet "January" or`},
 	{
 		"numbers and dates as text", usage,
 		sample("text.xlsx"),

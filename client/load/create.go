@@ -8,17 +8,13 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"weir/client/api"
+	"weir/internal/sqlquote"
 	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
-
-// maxDisorder is how far event times may be out of order for Statement to still declare a
-// watermark.
-const maxDisorder = 24 * time.Hour
 
 // Statement returns a CREATE STREAM or CREATE TABLE statement that fits the rows of a file, and
 // notes for the user. The statement is empty if the relation exists. Statement fails if the load
@@ -55,8 +51,7 @@ func (j Job) Statement(ctx context.Context, name string) (sql string, notes []st
 	if len(j.Key) > 0 {
 		return tableStatement(relation, cols, j.Key)
 	}
-	sql, notes = streamStatement(relation, cols)
-	return sql, notes, nil
+	return streamStatement(relation, cols, j.Watermark)
 }
 
 // tableStatement returns a CREATE TABLE statement.
@@ -67,7 +62,7 @@ func tableStatement(relation string, cols []Column, key []string) (
 	if err != nil {
 		return "", nil, err
 	}
-	lines, notes, _ := columnDefinitions(cols)
+	lines, notes := columnDefinitions(cols)
 	parts := make([]string, len(key))
 	for i, at := range schema.Relation.Key {
 		if cols[at].Nulls {
@@ -94,48 +89,58 @@ func quoteRelation(relation string) string {
 	return strings.Join(parts, ".")
 }
 
-// columnDefinitions returns the definitions of a file's columns, notes about them, and the
-// timestamp columns.
-func columnDefinitions(cols []Column) (lines, notes []string, times []Column) {
+// columnDefinitions returns the definitions of a file's columns, and notes about them.
+func columnDefinitions(cols []Column) (lines, notes []string) {
 	for _, c := range cols {
 		lines = append(lines, identifier(c.Name)+" "+typeName(c.Type))
-		if c.Type.Kind == value.Timestamp || c.Type.Kind == value.TimestampTZ {
-			times = append(times, c)
-		}
 		if c.Note != "" {
 			notes = append(notes, identifier(c.Name)+" "+c.Note)
 		}
 	}
-	return lines, notes, times
+	return lines, notes
 }
 
-func streamStatement(relation string, cols []Column) (sql string, notes []string) {
-	lines, notes, times := columnDefinitions(cols)
-	how := func(name string) string {
-		return fmt.Sprintf("to close windows by %s, add WATERMARK FOR %[1]s AS %[1]s - INTERVAL "+
-			"'5 minutes'", name)
+func isTimestamp(c Column) bool {
+	return c.Type.Kind == value.Timestamp || c.Type.Kind == value.TimestampTZ
+}
+
+// watermarkDefinition converts the argument of --watermark, such as at=5 minutes.
+func watermarkDefinition(cols []Column, watermark string) (string, error) {
+	name, delay, _ := strings.CutLast(watermark, "=")
+	if _, err := value.Parse(delay, value.Of(value.Interval)); err != nil {
+		return "", fmt.Errorf("--watermark: %q does not name a column and a delay, as in "+
+			"'at=5 minutes'", watermark)
 	}
+	at := slices.IndexFunc(cols, func(c Column) bool { return namesColumn(name, c.Name) })
 	switch {
-	case len(times) > 1:
-		notes = append(notes, fmt.Sprintf("no watermark, because %d columns are times: %s", len(times),
-			how(identifier(times[0].Name))))
-	case len(times) == 1 && times[0].Nulls:
-		notes = append(notes, fmt.Sprintf("no watermark, because %s is NULL in some rows",
-			identifier(times[0].Name)))
-	case len(times) == 1 && times[0].Disorder > maxDisorder.Microseconds():
-		notes = append(notes, fmt.Sprintf("no watermark, because the rows are not in the order of %s: %s",
-			identifier(times[0].Name), how(identifier(times[0].Name))))
-	case len(times) == 1:
-		at := identifier(times[0].Name)
-		minutes := max(5, (times[0].Disorder+60_000_000-1)/60_000_000)
-		lines = append(lines, fmt.Sprintf("WATERMARK FOR %s AS %[1]s - INTERVAL '%d minutes'", at,
-			minutes))
+	case at < 0 || !isTimestamp(cols[at]):
+		return "", fmt.Errorf("--watermark: the file has no column %q of timestamps", name)
+	case cols[at].Nulls:
+		return "", fmt.Errorf("--watermark: column %s has no value in some rows", cols[at].Name)
+	}
+	return fmt.Sprintf("WATERMARK FOR %s AS %[1]s - INTERVAL %s", identifier(cols[at].Name),
+		sqlquote.Literal(strings.TrimSpace(delay))), nil
+}
+
+// streamStatement returns a CREATE STREAM statement. It never guesses a watermark, because one file
+// does not show how far the next ones reach back.
+func streamStatement(relation string, cols []Column, watermark string) (string, []string, error) {
+	lines, notes := columnDefinitions(cols)
+	if watermark != "" {
+		line, err := watermarkDefinition(cols, watermark)
+		if err != nil {
+			return "", nil, err
+		}
+		lines = append(lines, line)
+	} else if at := slices.IndexFunc(cols, isTimestamp); at >= 0 {
+		notes = append(notes, fmt.Sprintf("no watermark: to close windows, use --watermark %q; rows of "+
+			"later files that reach back further are then late", cols[at].Name+"=5 minutes"))
 	}
 	if at := slices.IndexFunc(cols, func(c Column) bool { return c.Key }); at >= 0 {
 		notes = append(notes, fmt.Sprintf("%[1]s is unique: for a table with this key, add "+
 			"--primary-key %[1]s", identifier(cols[at].Name)))
 	}
-	return create("STREAM", relation, lines), notes
+	return create("STREAM", relation, lines), notes, nil
 }
 
 // identifier quotes a name if necessary. Most keywords need no quotes.

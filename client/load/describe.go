@@ -21,9 +21,6 @@ type Column struct {
 	Name  string
 	Type  value.Type
 	Nulls bool
-	// Disorder is the most by which a timestamp is earlier than the maximum of the preceding rows, in
-	// microseconds.
-	Disorder int64
 	// Note explains a type that the user may not expect. It is a sentence that lacks its subject, the
 	// name of the column.
 	Note string
@@ -84,11 +81,11 @@ func describe(in io.ReaderAt, config FileConfig, key []string) ([]Column, error)
 			return nil, err
 		}
 	}
-	profile := f.profileTable
+	read := f.profileTable
 	if f.json {
-		profile = f.profileJSON
+		read = f.profileJSON
 	}
-	profiles, err := profile()
+	profiles, err := read()
 	if err != nil {
 		return nil, err
 	}
@@ -101,10 +98,15 @@ func describe(in io.ReaderAt, config FileConfig, key []string) ([]Column, error)
 		return nil, err
 	}
 	src, err := openOnce(in, schema, config)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		err = measure(src, schema, cols)
 	}
-	return cols, measure(src, schema, cols)
+	at := slices.IndexFunc(profiles, func(p *profile) bool { return p.narrowed })
+	if at >= 0 && (errors.As(err, new(*BadRows)) || errors.As(err, new(*rows.InputError))) {
+		return nil, fmt.Errorf("%w\nif the first and last lines are rows, use --type %q", err,
+			cols[at].Name+"=text")
+	}
+	return cols, err
 }
 
 // columnsOf chooses the names and types of the columns.
@@ -192,32 +194,34 @@ func (f *File) newProfiles() (profiles []*profile, err error) {
 
 // profileTable reads all fields of any file but JSON.
 func (f *File) profileTable() ([]*profile, error) {
+	profiles, ends, err := f.profileBetween(0, math.MaxInt)
+	if err != nil || f.declared != nil {
+		return profiles, err
+	}
+	return profiles, f.dropForeignLines(profiles, ends)
+}
+
+// profileBetween reads the fields of the records between two lines.
+func (f *File) profileBetween(after, before int) (_ []*profile, ends tableEnds, _ error) {
 	profiles, err := f.newProfiles()
 	if err != nil || len(profiles) == 0 {
-		return nil, err
+		return nil, ends, err
 	}
 	table, err := f.table()
 	if err != nil {
-		return nil, err
+		return nil, ends, err
 	}
-	var first []detect.Field // observed last, after it has been compared with the other rows
-	firstLine := 0
 	for {
 		record, err := table.Record()
 		switch {
 		case errors.Is(err, io.EOF):
-			if err := f.refuseUnits(profiles, first, firstLine); err != nil {
-				return nil, err
-			}
-			f.observe(profiles, first, firstLine)
-			return profiles, nil
+			return profiles, ends, nil
 		case errors.As(err, new(*rows.InputError)): // reported when the rows are parsed
 		case err != nil:
-			return nil, err
-		case first == nil:
-			first, firstLine = slices.Clone(record), table.Line()
-		default:
+			return nil, ends, err
+		case after < table.Line() && table.Line() < before:
 			f.observe(profiles, record, table.Line())
+			ends.add(record, table.Line())
 		}
 	}
 }
@@ -246,36 +250,6 @@ func (f *File) observe(profiles []*profile, record []detect.Field, line int) {
 			p.observeTyped(field.Text, field.Kind, line)
 		}
 	}
-}
-
-// refuseUnits returns an error if the first row looks like units or a second header: it has only
-// text, also in a column in which all other rows have numbers or dates.
-func (f *File) refuseUnits(profiles []*profile, first []detect.Field, line int) error {
-	if f.config.SkipFirst >= 0 || f.declared != nil {
-		return nil
-	}
-	example, isRow := "", true // isRow: it may be a row whose numbers are missing
-	for i, p := range profiles {
-		field, ok := f.valueOf(first, i)
-		switch typed := p.kinds != 0 && p.values > 0; {
-		case !ok:
-			isRow = isRow && p.values == 0
-		case field.Kind != value.Null || f.parser.KindsOf(field.Text) != 0 ||
-			detect.IsInfinity(field.Text):
-			return nil
-		case typed:
-			isRow = isRow && detect.MayMeanNull(field.Text)
-			if example == "" {
-				example = fmt.Sprintf("%q in column %s", field.Text, p.name)
-			}
-		}
-	}
-	if example == "" || isRow {
-		return nil
-	}
-	return &detect.Refusal{Reason: fmt.Sprintf("%s %d looks like units or a second header, because "+
-		"it has only text, such as %s: use --skip-first 1 to leave it out, --header %[2]d if it names "+
-		"the columns, or --skip-first 0 to load it", f.lineWord(), line, example)}
 }
 
 // profileJSON reads all members of a JSON file.
@@ -322,12 +296,8 @@ func (f *File) profileJSON() (profiles []*profile, err error) {
 	}
 }
 
-// measure determines the disorder of timestamps, and which columns are unique or have NULLs.
+// measure determines which columns are unique or have NULLs.
 func measure(src *File, schema *rows.Schema, out []Column) error {
-	latest := make([]int64, len(out))
-	for i := range latest {
-		latest[i] = math.MinInt64
-	}
 	rows, keys := chunk{cols: schema.NewColumns(checkRows)}, newKeyCandidates(schema)
 	for {
 		rows.reset()
@@ -341,15 +311,6 @@ func measure(src *File, schema *rows.Schema, out []Column) error {
 		keys.observe(rows.cols)
 		for i, c := range rows.cols {
 			out[i].Nulls = out[i].Nulls || c.HasNulls()
-			if c.Type.Kind != value.Timestamp && c.Type.Kind != value.TimestampTZ {
-				continue
-			}
-			for row, at := range c.Ints {
-				if !c.IsNull(row) {
-					latest[i] = max(latest[i], at)
-					out[i].Disorder = max(out[i].Disorder, latest[i]-at)
-				}
-			}
 		}
 	}
 }

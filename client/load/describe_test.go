@@ -169,7 +169,7 @@ func TestRowOfUnitsIsNotLoadedAsData(t *testing.T) {
 	for _, text := range []string{
 		"name,weight\n,-\nAda,60.5\n", "name,weight\ntext,kg\nAda,60.5\n", sample("units.xlsx"),
 	} {
-		expect(t, created(t, text, flags()), "2 looks like units", "--skip-first 1")
+		expect(t, created(t, text, flags()), "2, column weight", "--skip-first 1", "weight=text")
 		expect(t, loaded(t, "name text, weight numeric", text, flags()), "--skip-first 1")
 		expect(t, created(t, text, skip), "name text, weight numeric: Ada|60.5;")
 	}

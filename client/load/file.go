@@ -31,7 +31,7 @@ const (
 type FileConfig struct {
 	detect.Options
 	JSON  bool   // a text file is JSON rather than CSV
-	Sheet string // workbook sheet; empty for the first with a matching header
+	Sheet string // workbook sheet; empty for the only one with a matching header
 	// OnBadRow receives each bad row verbatim, and the other rows are loaded. If it is nil, a bad row
 	// causes the file to be refused.
 	OnBadRow func(BadRow) error
@@ -40,10 +40,9 @@ type FileConfig struct {
 	// Checked is the number of bytes to validate before loading; 0 means maxChecked.
 	Checked int64
 	// SkipLast is the number of lines to skip at the end of the file. If it is negative, meaning
-	// unspecified, a file whose last line looks like a total is refused.
+	// unspecified, a file that seems to end with a total or with remarks is refused.
 	SkipLast int
-	// SkipFirst is the number of lines to skip below the header. If it is negative, meaning
-	// unspecified, Describe refuses a file whose first row looks like units.
+	// SkipFirst is the number of lines to skip below the header, or negative if it is unspecified.
 	SkipFirst int
 	// Round lets columns round values. Without it, a row with such a value is bad.
 	Round bool
@@ -117,8 +116,10 @@ type BadRow struct {
 type BadRows struct {
 	Listed []*rows.InputError // the first MaxListed
 	Count  int
-	Last   int  // how many are at the end of the file, where a total would be
-	First  bool // the first row is bad and may have units
+	First  int // the --skip-first that leaves out those at the top, if they may be units; or 0
+	Last   int // the --skip-last that leaves out all others, if they are at the end; or 0
+
+	restFrom int64 // end offset of the first bad row that follows a valid one, or 0
 }
 
 func (e *BadRows) Error() string {
@@ -134,8 +135,9 @@ func (e *BadRows) Error() string {
 			fmt.Fprintf(&b, "\n  and %d more", more)
 		}
 	}
-	if e.First {
-		b.WriteString("\nif the first row has units or is part of the header, use --skip-first 1")
+	if e.First > 0 {
+		fmt.Fprintf(&b, "\nto leave out units or further lines of the header, use --skip-first %d",
+			e.First)
 	}
 	if e.Last > 0 {
 		fmt.Fprintf(&b, "\nto leave out the end of the file, such as a total, use --skip-last %d", e.Last)
@@ -187,9 +189,9 @@ func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 		return openOnce(in, schema, config)
 	}
 	if bad.Count > 0 && (config.OnBadRow == nil || config.MaxBad.Exceeded(f.bad, f.good)) {
-		return nil, bad
+		return nil, f.withFooterHint(bad)
 	}
-	if err := f.refuseTotalRow(); err != nil {
+	if err := f.refuseFooter(); err != nil {
 		return nil, err
 	}
 	return f, f.resumeCounted()
@@ -256,6 +258,7 @@ func (f *File) detectFormat(in io.ReaderAt) (err error) {
 		return err
 	}
 	f.detectNA(head)
+	f.parser.DoubtPoint = f.typed == nil && f.layout.SuggestsDecimalComma(head)
 	return f.checkSealedFields(head)
 }
 
@@ -374,16 +377,16 @@ func (f *File) check() (*BadRows, error) {
 	onBadRow := f.config.OnBadRow
 	defer func() { f.config.OnBadRow = onBadRow }()
 	var kept []BadRow
-	lastGood := -1 // number of valid rows before the last bad one
+	leading, units := 0, false // the bad rows above the first valid one
 	f.config.OnBadRow = func(row BadRow) error {
 		if bad.Count++; bad.Count <= MaxListed {
 			bad.Listed = append(bad.Listed, row.Cause)
 		}
-		if bad.Count == 1 {
-			bad.First = f.good == 0 && f.mayBeUnits(row)
-		}
-		if bad.Last++; f.good > lastGood {
-			bad.Last, lastGood = 1, f.good
+		if f.good == 0 {
+			leading++
+			units = units || leading <= maxForeign && f.mayBeUnits(row)
+		} else if bad.restFrom == 0 {
+			bad.restFrom = f.seen
 		}
 		if onBadRow != nil {
 			kept = append(kept, row)
@@ -402,11 +405,9 @@ func (f *File) check() (*BadRows, error) {
 			f.checked = append(f.checked, next)
 		}
 	}
-	if !f.end || f.good > lastGood || f.good == 0 || f.json || f.declared != nil ||
-		bad.Count > bad.Last {
-		bad.Last = 0
+	if units && f.good > 0 {
+		bad.First = max(f.config.SkipFirst, 0) + leading
 	}
-	bad.First = bad.First && f.good > 0
 	if f.parser.Learn || onBadRow == nil || f.config.MaxBad.Exceeded(f.bad, f.good) {
 		return bad, nil
 	}
@@ -420,8 +421,7 @@ func (f *File) check() (*BadRows, error) {
 
 // mayBeUnits reports whether a bad row at the top of the file has no number or date.
 func (f *File) mayBeUnits(row BadRow) bool {
-	if f.json || f.declared != nil || f.from.Next > 0 || f.config.SkipFirst >= 0 ||
-		row.Cause.Column == "" {
+	if f.json || f.declared != nil || f.from.Next > 0 || f.config.SkipFirst == 0 {
 		return false
 	}
 	record, _ := detect.NewRecords(strings.NewReader(row.raw), f.layout.Separator).Next()

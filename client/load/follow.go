@@ -27,8 +27,8 @@ const (
 
 // Follow loads files, rows that are appended to them, and new files that match a pattern, until ctx
 // is done. It then waits for the batches in flight, so that the next load resumes after them. A
-// line is loaded once it is terminated. After a log rotation the old file is finished first; see
-// package fileio.
+// line is loaded once it is terminated, since a writer may pause within it; see Job.Complete. After
+// a log rotation the old file is finished first; see package fileio.
 func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
 	f := &follower{run: run{Job: j}, patterns: patterns, unloaded: map[string]os.FileInfo{}}
 	f.res = Result{Relation: j.Writer.Relation, Writer: j.Writer.Writer}
@@ -59,7 +59,7 @@ type followedFile struct {
 	info   os.FileInfo // as of the last read
 	src    *File       // nil if not opened yet, or if the format cannot grow
 	loader *loader
-	ended  bool // an unterminated last line counts as complete
+	ended  bool // it has been rotated, or has not changed for a while
 	retry  bool // opening failed while it was being written; retry later
 }
 
@@ -120,13 +120,15 @@ func (f *follower) close() {
 // loadAll loads the new rows of all files, oldest file first.
 func (f *follower) loadAll(ctx context.Context) error {
 	for _, pattern := range f.patterns {
-		list, err := f.list(pattern)
+		list, isLog, err := f.list(pattern)
 		if err != nil {
 			return err
 		}
 		for i, file := range list {
-			last := !slices.ContainsFunc(list[i+1:], func(t fileio.File) bool { return t.Info.Size() > 0 })
-			if err := f.load(ctx, file, last); err != nil {
+			rotated := isLog && slices.ContainsFunc(list[i+1:], func(t fileio.File) bool {
+				return t.Info.Size() > 0
+			})
+			if err := f.load(ctx, file, rotated); err != nil {
 				return fmt.Errorf("%s: %w", file.Name, err)
 			}
 		}
@@ -136,11 +138,12 @@ func (f *follower) loadAll(ctx context.Context) error {
 }
 
 // list returns the files that match a pattern, oldest first. For a plain file name, it returns the
-// file preceded by its rotated predecessors, back to the newest one that has committed rows.
-func (f *follower) list(pattern string) ([]fileio.File, error) {
+// file preceded by its rotated predecessors, back to the newest one that has committed rows, and
+// sets isLog.
+func (f *follower) list(pattern string) (list []fileio.File, isLog bool, err error) {
 	names, err := fileio.Expand(pattern)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", pattern, err)
+		return nil, false, fmt.Errorf("%s: %w", pattern, err)
 	}
 	if len(names) == 1 && names[0] == pattern {
 		if f.Format == "" { // rotation suffixes such as .1 hide the format
@@ -150,7 +153,7 @@ func (f *follower) list(pattern string) ([]fileio.File, error) {
 		log := all[len(all)-1]
 		if log.Info == nil && f.reportedAt.IsZero() && len(f.open) == 0 {
 			_, err := os.Stat(pattern)
-			return nil, err
+			return nil, true, err
 		}
 		from := len(all) - 1
 		for i := from - 1; i >= 0; i-- {
@@ -161,9 +164,8 @@ func (f *follower) list(pattern string) ([]fileio.File, error) {
 		}
 		return slices.DeleteFunc(all[from:], func(t fileio.File) bool {
 			return t.Info == nil || fileio.Copied(t, log)
-		}), nil
+		}), true, nil
 	}
-	var list []fileio.File
 	for _, name := range names {
 		if badFileName.MatchString(name) {
 			continue
@@ -175,7 +177,7 @@ func (f *follower) list(pattern string) ([]fileio.File, error) {
 	slices.SortStableFunc(list, func(a, b fileio.File) int {
 		return cmp.Or(a.Info.ModTime().Compare(b.Info.ModTime()), cmp.Compare(a.Name, b.Name))
 	})
-	return list, nil
+	return list, false, nil
 }
 
 // wasLoaded reports whether some rows of a file have been loaded.
@@ -214,20 +216,20 @@ func isUnchanged(before, now os.FileInfo) bool {
 	return before.Size() == now.Size() && before.ModTime().Equal(now.ModTime())
 }
 
-// load loads the new rows of a file. last is set if no newer file has any data.
-func (f *follower) load(ctx context.Context, file fileio.File, last bool) error {
+// load loads the new rows of a file. rotated is set if its writer has moved on to a newer one.
+func (f *follower) load(ctx context.Context, file fileio.File, rotated bool) error {
 	at := slices.IndexFunc(f.open,
 		func(o *followedFile) bool { return os.SameFile(o.info, file.Info) })
 	if at >= 0 {
 		o := f.open[at]
-		ended := !last || time.Since(file.Info.ModTime()) > quietPeriod
+		ended := rotated || time.Since(file.Info.ModTime()) > quietPeriod
 		same := isUnchanged(o.info, file.Info)
 		switch {
 		case same && (o.ended || !ended || o.src == nil && !o.retry):
 			return nil
 		case o.src != nil && file.Info.Size() >= o.info.Size():
 			o.info, o.ended = file.Info, ended
-			if err := f.more(ctx, o); !errors.Is(err, errReplaced) {
+			if err := f.more(ctx, o, rotated); !errors.Is(err, errReplaced) {
 				return err
 			}
 		}
@@ -265,8 +267,13 @@ func (f *follower) load(ctx context.Context, file fileio.File, last bool) error 
 }
 
 // more loads the rows that have been appended since the last read.
-func (f *follower) more(ctx context.Context, o *followedFile) error {
-	o.src.More(o.ended)
+func (f *follower) more(ctx context.Context, o *followedFile, rotated bool) error {
+	complete := rotated || o.ended && f.Complete
+	if o.ended && !complete && endsWithinLine(o.in, o.info.Size()) {
+		fmt.Fprintf(f.Out, "%s: the last line is not loaded, because it has no line end and may be "+
+			"incomplete: if it is complete, use --finished\n", o.info.Name())
+	}
+	o.src.More(complete)
 	return f.send(ctx, o)
 }
 

@@ -22,8 +22,7 @@ func TestEmptyNumericAndRepeatedHeaderCellsLoad(t *testing.T) {
 		",column_1\n0,x\n":                     "column_1_2 bigint, column_1 text: 0|x;",
 		"Report,,\n,a,b\n0,1,2\n":              "column_1 bigint, a bigint, b bigint: 0|1|2;",
 		"Report\nk,2019,2020\nDE,1,2\n":        "k text, _2019 bigint, _2020 bigint: DE|1|2;",
-		"Report,\nname,city\nAda,Ulm\n":        "name text, city text: Ada|Ulm;",
-		",Q1,Q2\nname,sales,cost\nAda,1,2\n":   "name text, sales bigint, cost bigint: Ada|1|2;",
+		"Report\nname,city\nAda,Ulm\n":         "name text, city text: Ada|Ulm;",
 		"price\n1,5\n2,25\n":                   "price numeric: 1.5;2.25;",
 		"\"\",\"7\"\n\"x\",1\n\"y\",2\n":       "column_1 text, _7 bigint: x|1;y|2;",
 		"\"a\",\"b\"\n\"NA\",NA\nNA,1.5\n":     "a text, b numeric: NA|null;null|1.5;",
@@ -40,6 +39,9 @@ func TestFileWithoutHeaderIsNotLoadedAsOneColumn(t *testing.T) {
 		"DE,1.5,2.5\nFR,3.5,4.5\n", "Alien,1979,1986\nJaws,1975,1978\n", "0,1,2\n3,4,5\n",
 		",1.5\n7,2.5\n9,3.5\n", "a;1,5\nb;2,5\n", "a\t1\nb\t2\n", "Report\nDE,1\nFR,2\n",
 		"a,,c\nx,y,z\nu,v,w\n", "k,2019,2020\n", "k,7,9\nDE,1\nFR,2,3\n",
+		"Report,\nname,city\nAda,Ulm\n", ",Q1,Q2\nname,sales,cost\nAda,1,2\n",
+		"name,,,city\nann,red,tall,Ulm\nbob,blue,short,Kiel\ncy,green,big,Jena\n",
+		"ann,Ulm\nbob,Kiel\ncy,Ulm\n", "m1,north\nm2,south\n",
 		"place,sales,\ncountry,2019,2020\nDE,1,2\n", "place,sales,sales\ncountry,2019,2020\nDE,1,2\n",
 	} {
 		expect(t, created(t, text, flags()), "--header 1")

@@ -24,16 +24,18 @@ type Job struct {
 	Batch  int  // maximum rows per batch; 0 means client.DefaultBatchRows
 	Close  bool // close the producer after the file
 	// Complete treats an unterminated last line as complete, even in a recently modified file.
-	Complete bool
-	File     FileConfig
-	Format   string    // csv, ndjson or json, for text files; empty to use the extension
-	SkipBad  bool      // write bad rows to FILE.bad.csv
-	In       io.Reader // standard input
-	Progress *Progress // shared by all files; nil for one per file
-	Out      io.Writer
-	Seal     []Seal   // columns to seal
-	Key      []string // primary key for Statement; empty to create a stream
-	Home     string   // home directory with the sealing keys
+	// Follow does so only once the file has stopped changing.
+	Complete  bool
+	File      FileConfig
+	Format    string    // csv, ndjson or json, for text files; empty to use the extension
+	SkipBad   bool      // write bad rows to FILE.bad.csv
+	In        io.Reader // standard input
+	Progress  *Progress // shared by all files; nil for one per file
+	Out       io.Writer
+	Seal      []Seal   // columns to seal
+	Key       []string // primary key for Statement; empty to create a stream
+	Watermark string   // for Statement: a column and its delay, as in at=5 minutes; empty for none
+	Home      string   // home directory with the sealing keys
 }
 
 // Result summarises the load of a file.

@@ -124,7 +124,7 @@ func TestLoadKindsOfFiles(t *testing.T) {
 		{"b.ndjson", "meter text, at timestamp, kwh numeric", 1},
 	} {
 		job := p.job
-		job.Writer.Relation = fmt.Sprint("s", i)
+		job.Writer.Relation, job.Watermark = fmt.Sprint("s", i), "at=5 minutes"
 		sql, _, err := job.Statement(t.Context(), c.name)
 		want := fmt.Sprintf("CREATE STREAM s%d (%s, WATERMARK FOR at AS at - INTERVAL '5 minutes')", i,
 			c.statement)

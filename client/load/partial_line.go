@@ -48,3 +48,11 @@ func (f *File) holdPartialLine() error {
 	}
 	return nil
 }
+
+// endsWithinLine reports whether a file of the given size lacks a final line feed, which takes two
+// bytes in UTF-16.
+func endsWithinLine(in io.ReaderAt, size int64) bool {
+	last := make([]byte, min(size, 2))
+	n, _ := in.ReadAt(last, size-int64(len(last))) // the load reports a failure
+	return n > 0 && !bytes.HasSuffix(bytes.TrimSuffix(last[:n], []byte{0}), []byte{'\n'})
+}

@@ -16,6 +16,7 @@ type profile struct {
 	declared value.Type   // from the file's schema; zero if it has none
 	kinds    detect.Kinds // the types that hold all values
 
+	narrowed bool // foreign lines, which would make it text, are left out
 	strings  bool // some values are strings of a typed file
 	values   int
 	missing  int // values that may mean NULL, such as n/a

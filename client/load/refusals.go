@@ -25,7 +25,7 @@ func (e refusals) Unwrap() []error { return e }
 
 // maxRefusals is how often a file is reopened to find further ambiguities: once for each flag that
 // can resolve one.
-const maxRefusals = 6
+const maxRefusals = 7
 
 // collectRefusals extends a refusal with those that would follow it. It repeatedly assumes the most
 // likely resolution and calls open again.

@@ -365,26 +365,32 @@ func (f *File) lineAt(offset int64) (number int, line string, at int, err error)
 // endWithout returns the offset at which the text ends without its last lines, not counting empty
 // ones.
 func (f *File) endWithout(lines int) (int64, error) {
-	text, err := f.characters()
-	if err != nil {
+	var begins []int64
+	err := f.eachLine(func(begin int64) {
+		begins = append(begins, begin)
+		begins = begins[max(0, len(begins)-lines):]
+	})
+	if err != nil || len(begins) < lines {
 		return 0, err
 	}
-	r := bufio.NewReaderSize(text, 64<<10)
-	var begins []int64
-	for at := int64(0); ; {
-		line, err := r.ReadString('\n')
-		if strings.TrimSpace(line) != "" {
-			begins = append(begins, at)
-			begins = begins[max(0, len(begins)-lines):]
-		}
-		at += int64(len(line))
+	return begins[0], nil
+}
+
+// eachLine visits the offset of each line of the text that is not empty.
+func (f *File) eachLine(visit func(begin int64)) error {
+	text, err := f.characters()
+	if err != nil {
+		return err
+	}
+	for lines := detect.NewLines(text); ; {
+		line, err := lines.Next()
 		switch {
-		case errors.Is(err, io.EOF) && len(begins) < lines:
-			return 0, nil
 		case errors.Is(err, io.EOF):
-			return begins[0], nil
+			return nil
 		case err != nil:
-			return 0, fmt.Errorf("read the file: %w", err)
+			return err
+		case strings.TrimSpace(line) != "":
+			visit(lines.End() - int64(len(line)))
 		}
 	}
 }

@@ -51,7 +51,7 @@ func (f *File) computeHolds() (out holds) {
 // first error, which the load itself will report.
 func (f *File) readAgain(from Resume, visit func(chunk)) {
 	config := f.config
-	config.Resume = from
+	config.Resume, config.SkipLast = from, max(config.SkipLast, 0) // no second look for a footer
 	config.OnBadRow, config.MaxBad = func(BadRow) error { return nil }, Tolerance{}
 	again, err := openOnce(f.in, f.schema, config)
 	p := chunk{cols: f.schema.NewColumns(checkRows)}

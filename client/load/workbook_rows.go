@@ -35,13 +35,13 @@ func (f *File) openSheet(c *content) error {
 	if err != nil {
 		return err
 	}
+	if len(sheets) > 1 {
+		return &detect.Refusal{Reason: "several sheets have these columns: load each one that you " +
+			"need, with " + sheetFlags(sheets)}
+	}
 	sheet := sheets[0].worksheet
 	if len(book.Sheets) > 1 {
 		c.notes = append(c.notes, fmt.Sprintf("sheet %q", sheet.Name))
-	}
-	if len(sheets) > 1 {
-		c.notes = append(c.notes, fmt.Sprintf("%d other sheets have the same columns: load them with "+
-			"--sheet %q and so on", len(sheets)-1, sheets[1].Name))
 	}
 	c.open = func(io.ReaderAt) (io.Reader, error) { return book.Text(sheet) }
 	c.typed = func(in io.ReaderAt, layout *detect.Layout, targets []value.Type) (typedRows, error) {
@@ -57,6 +57,15 @@ func (f *File) openSheet(c *content) error {
 		}, err
 	}
 	return nil
+}
+
+// sheetFlags lists the flags that select the sheets.
+func sheetFlags(sheets []sheetHead) string {
+	flags := make([]string, len(sheets))
+	for i, s := range sheets {
+		flags[i] = fmt.Sprintf("--sheet %q", s.Name)
+	}
+	return strings.Join(flags, " or ")
 }
 
 // sheetHead is a sheet with the beginning of its text.
@@ -97,10 +106,10 @@ func (f *File) candidateSheets(book *workbook) (sheets []sheetHead, err error) {
 	}
 }
 
-// sheetsWithColumns returns the sheets whose headers fit the relation. The first one names the most
-// columns, so that a cover sheet that mentions one of them is not taken for the data.
+// sheetsWithColumns returns the sheets whose headers fit the relation. It omits a cover sheet that
+// merely mentions a column, if another sheet names more of them.
 func (f *File) sheetsWithColumns(sheets []sheetHead) (fit []sheetHead, first error) {
-	most := 0
+	var tables []sheetHead
 	for _, s := range sheets {
 		layout, err := detect.FindLayout(s.head, f.schema.Relation.Name, f.schema.Columns(),
 			f.config.Options)
@@ -111,13 +120,14 @@ func (f *File) sheetsWithColumns(sheets []sheetHead) (fit []sheetHead, first err
 			continue
 		}
 		named := len(slices.DeleteFunc(layout.Fields, func(field int) bool { return field < 0 }))
-		if named > most {
-			most, fit = named, slices.Insert(fit, 0, s)
-		} else if named == most {
-			fit = append(fit, s)
+		if named > 1 {
+			tables = append(tables, s)
 		}
+		fit = append(fit, s)
 	}
 	switch {
+	case len(tables) > 0:
+		return tables, nil
 	case len(fit) > 0:
 		return fit, nil
 	case first == nil:
@@ -132,7 +142,7 @@ func (f *File) sheetsWithTable(sheets []sheetHead) ([]sheetHead, error) {
 	if tables := slices.DeleteFunc(slices.Clone(sheets), sheetHead.isCover); len(tables) > 0 {
 		sheets = tables
 	}
-	var headers, flags []string
+	var headers []string
 	var err error
 	for _, s := range sheets {
 		var names []string
@@ -140,11 +150,10 @@ func (f *File) sheetsWithTable(sheets []sheetHead) ([]sheetHead, error) {
 			err = fmt.Errorf("sheet %q: %w", s.Name, err)
 		}
 		headers = append(headers, detect.Fold(strings.Join(names, ",")))
-		flags = append(flags, fmt.Sprintf("--sheet %q", s.Name))
 	}
 	if len(slices.Compact(headers)) > 1 {
 		return nil, &detect.Refusal{
-			Reason: "the sheets have different columns: use " + strings.Join(flags, " or "),
+			Reason: "the sheets have different columns: use " + sheetFlags(sheets),
 		}
 	}
 	return sheets, err

@@ -95,6 +95,10 @@ func (s *CSV) readHeader(header []detect.Field) error {
 func (s *CSV) Record() ([]detect.Field, error) {
 	for {
 		record, err := s.Records.Next()
+		if s.Skip > 0 && errors.As(err, new(*detect.RecordError)) {
+			s.Skip--
+			continue
+		}
 		if err != nil {
 			return nil, s.recordError(err)
 		}

@@ -34,6 +34,7 @@ type loadFlags struct {
 	follow               bool
 	create, yes          bool
 	primaryKey           []string
+	watermark            string
 	onConflict           string
 }
 
@@ -96,13 +97,13 @@ func loadCommand(sh *shell) *cobra.Command {
 		"keep loading rows that are appended to the files, until Ctrl-C")
 	dialectFlags(cmd, &f)
 	set.BoolVar(&f.complete, "finished", false,
-		"load an unterminated last line even if the file was just modified")
+		"load an unterminated last line even if the file was just modified, or is followed")
 	set.BoolVar(&f.resume.Again, "again", false, "load the file a second time")
 	set.BoolVar(&f.resume.New, "new", false,
 		"load the whole file even if it begins like one that was loaded before")
 	set.IntVar(&f.resume.FromLine, "from-line", 0, "like --new, but start at this line")
 	set.IntVar(&f.skipLast, "skip-last", -1, "number of lines to skip at the end of the file, such "+
-		"as a total (default: none, but refuse a file that seems to end with a total)")
+		"as a total (default: none, but refuse a file that seems to end with a total or remarks)")
 	set.StringArrayVar(&f.seal, "seal", nil, "column to seal, with the type of its values and "+
 		"its recipients: \"price numeric(12,2)=age1...,FILE\"")
 	loadHeadings(cmd)
@@ -114,7 +115,7 @@ func loadHeadings(cmd *cobra.Command) {
 		"skip-first", "skip-last", "empty-rows", "trust-formulas", "ignore")
 	cli.Heading(cmd, "Values", "decimal", "dates", "zone", "null", "unit", "round", "seal")
 	cli.Heading(cmd, "Bad rows", "bad", "max-bad", "on-conflict")
-	cli.Heading(cmd, "Creating the relation", "create", "primary-key", "type", "yes")
+	cli.Heading(cmd, "Creating the relation", "create", "primary-key", "type", "watermark", "yes")
 	cli.Heading(cmd, "Signing and sending", "key", "role", "writer", "batch", "in-flight")
 }
 
@@ -127,6 +128,8 @@ func createFlags(cmd *cobra.Command, f *loadFlags) {
 		"with --create: create a table with these columns as its key")
 	set.StringArrayVar(&f.types, "type", nil,
 		"with --create: the type of a column, such as \"price=numeric(12,2)\"")
+	set.StringVar(&f.watermark, "watermark", "",
+		"with --create: the event time column and its delay, such as \"at=5 minutes\"")
 	set.BoolVar(&f.yes, "yes", false, "with --create: do not ask")
 }
 
@@ -142,7 +145,7 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 	set.IntVar(&f.header, "header", -1,
 		"line number of the header, or 0 if there is none (default: detected)")
 	set.IntVar(&f.skipFirst, "skip-first", -1, "number of lines to skip below the header, such as "+
-		"units (default: none, but --create refuses a file that seems to have units there)")
+		"units (default: none, but refuse a file that seems to have units there)")
 	set.BoolVar(&f.trustFormulas, "trust-formulas", false,
 		"load the stored values of formulas even if the workbook says that they are not calculated")
 	set.StringVar(&f.file.Encoding, "encoding", "",
@@ -157,7 +160,7 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 	set.StringSliceVar(&f.file.Null, "null", nil, "strings that mean NULL, such as NA,-")
 	set.StringSliceVar(&f.file.Unit, "unit", nil, "units to strip from numbers, such as € or kWh")
 	set.StringVar(&f.sheet, "sheet", "",
-		"sheet of a workbook (default: the first with a matching header)")
+		"sheet of a workbook (default: the only one with a matching header)")
 	set.StringVar(&f.file.EmptyRows, "empty-rows", "",
 		"action for lines with only separators: skip, or null to load rows of NULLs")
 }
@@ -184,6 +187,9 @@ func (f *loadFlags) check(files []string) error {
 	}
 	if f.types != nil && !f.create {
 		return cli.Usagef("--type can only be used with --create")
+	}
+	if f.watermark != "" && (!f.create || f.primaryKey != nil) {
+		return cli.Usagef("--watermark can only be used with --create, and not with --primary-key")
 	}
 	if f.onConflict != "refuse" && f.onConflict != "replace" {
 		return cli.Usagef("--on-conflict must be refuse or replace, not %q", f.onConflict)
@@ -285,7 +291,7 @@ func loadJob(
 	return load.Job{
 		Client: c, Batch: f.batch, Format: f.format, SkipBad: f.bad == "aside", In: sh.in,
 		Complete: f.complete, Out: sh.err, Seal: seals, Home: home,
-		Key: f.primaryKey,
+		Key: f.primaryKey, Watermark: f.watermark,
 		Writer: client.WriterConfig{
 			Key: key, Role: f.role, Writer: f.writer, Relation: relation, InFlight: f.inFlight,
 			Replace: f.onConflict == "replace",
