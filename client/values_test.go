@@ -121,3 +121,21 @@ func TestValuesStayWhatTheyWere(t *testing.T) {
 		})
 	}
 }
+
+func TestSourcesRoundOnlyOnRequest(t *testing.T) {
+	s := schemaOf(t, "v numeric(10,2)")
+	for want, options := range map[string][]client.SourceOption{
+		`"0.004" would be rounded to 0.00`: nil, "0.00;": {client.Round},
+	} {
+		csv, err := client.NewCSV(strings.NewReader("v\n0.004\n"), s, options...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		json := client.NewNDJSON(strings.NewReader(`{"v":0.004}`), s, options...)
+		for _, src := range []client.Source{csv, json} {
+			if got, err := rows(s, src); !strings.Contains(fmt.Sprint(got, err), want) {
+				t.Errorf("%s, %v, not %s", got, err, want)
+			}
+		}
+	}
+}

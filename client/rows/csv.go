@@ -41,10 +41,10 @@ type CSV struct {
 // NewCSV returns a Source for a CSV file whose first line names the columns, in any order. A column
 // that is missing from the file is NULL. An empty field is NULL too, except in a text column, where
 // it is the empty string if it is quoted or the column is NOT NULL.
-func NewCSV(in io.Reader, schema *Schema) (Source, error) {
+func NewCSV(in io.Reader, schema *Schema, options ...Option) (Source, error) {
 	s := &CSV{
 		Records: detect.NewRecords(detect.SkipBOM(in), ','), Schema: schema,
-		Options: &detect.Options{EmptyRows: "null"},
+		Options: &detect.Options{EmptyRows: "null"}, Round: slices.Contains(options, Round),
 	}
 	header, err := s.Records.Next()
 	if errors.Is(err, io.EOF) {
@@ -201,7 +201,7 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 		return value.NullDatum, s.inputError(def.Name, cellError(field.Text))
 	}
 	if s.Parser == nil || t.Kind == value.JSONB || t.Elem == value.JSONB {
-		d, err := value.ParseLossless(field.Text, t)
+		d, err := parseLiteral(field.Text, t, s.Round)
 		if err != nil {
 			return d, s.inputError(def.Name, err.Msg)
 		}

@@ -40,8 +40,11 @@ type JSON struct {
 // columns. A missing or null member is NULL, and numbers keep every digit. Strings are parsed like
 // SQL literals, except that a string stays a JSON string in a jsonb column. Arrays fill array
 // columns; objects and arrays are stored unchanged in jsonb columns. Empty lines are skipped.
-func NewNDJSON(in io.Reader, schema *Schema) Source {
-	return source{&JSON{lines: detect.NewLines(detect.SkipBOM(in)), schema: schema}}
+func NewNDJSON(in io.Reader, schema *Schema, options ...Option) Source {
+	return source{&JSON{
+		lines: detect.NewLines(detect.SkipBOM(in)), schema: schema,
+		Round: slices.Contains(options, Round),
+	}}
 }
 
 // NewJSON returns a lenient NDJSON reader, which matches member names loosely and parses strings
@@ -225,7 +228,7 @@ func (s *JSON) datum(raw json.RawMessage, t value.Type) (value.Datum, *value.Err
 		read = s.parser.Datum
 	}
 	if s.parser == nil {
-		return value.ParseLossless(text, t)
+		return parseLiteral(text, t, s.Round)
 	}
 	s.parser.Line = s.lines.Line()
 	d, reason := read(text, t)

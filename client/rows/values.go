@@ -16,10 +16,29 @@ func checkValue(p *detect.Parser, round bool, text string, d value.Datum, reason
 	case reason != "" && detect.MayMeanNull(text):
 		return reason + "; " + detect.NullHint(text)
 	case reason == "" && rounded && !round && !p.Learn:
-		return fmt.Sprintf("%q would be rounded to %s: change the column's type, or use --round",
-			text, value.Format(d))
+		return wouldRound(text, d) + ": change the column's type, or use --round"
 	}
 	return reason
+}
+
+func wouldRound(text string, d value.Datum) string {
+	return fmt.Sprintf("%q would be rounded to %s", text, value.Format(d))
+}
+
+// Option changes how a Source reads values.
+type Option int
+
+// Round lets columns round values, as in SQL. Without it, such a value is an *InputError.
+const Round Option = 1
+
+// parseLiteral parses a value in SQL syntax.
+func parseLiteral(text string, t value.Type, round bool) (value.Datum, *value.Error) {
+	d, err := value.ParseLossless(text, t)
+	if err == nil && !round && detect.Rounds(text, t, d) {
+		err = value.Errorf(value.StateBadText, "%s: change the column's type, or pass client.Round",
+			wouldRound(text, d))
+	}
+	return d, err
 }
 
 // keepsSpaces reports whether spaces around a value of type t belong to it.
