@@ -52,7 +52,8 @@ func TestWatermarkFlag(t *testing.T) {
 		"At=1 day": "WATERMARK FOR at AS at - INTERVAL '1 day'", "at": "a column and a delay",
 		"n=1 day": `no column "n" of timestamps`, "end=1 day": "no value in some rows",
 	} {
-		if sql, _, err := streamStatement("s", cols, flag); !strings.Contains(fmt.Sprint(sql, err), want) {
+		sql, _, err := streamStatement("s", cols, flag)
+		if !strings.Contains(fmt.Sprint(sql, err), want) {
 			t.Errorf("%s: %s, %v", flag, sql, err)
 		}
 	}

@@ -82,7 +82,9 @@ func TestLinesAroundTheRowsAreNotLoaded(t *testing.T) {
 }
 
 func TestMostForeignLines(t *testing.T) {
-	for n, want := range map[int]string{detect.MaxAbove: "--skip-last", detect.MaxAbove + 1: "v text"} {
+	for n, want := range map[int]string{
+		detect.MaxAbove: "--skip-last", detect.MaxAbove + 1: "v text",
+	} {
 		expect(t, created(t, "v\n1\n2\n"+strings.Repeat("x\n", n), flags()), want)
 	}
 }
@@ -102,7 +104,8 @@ func TestTotalNeedsEvidence(t *testing.T) {
 		"a,1,1\nAda King,,\nb,5,1\nc,2,1\nBo Berg,,\n": false,
 	} {
 		const columns = "k text, a bigint, b bigint"
-		if got := loaded(t, columns, "k,a,b\n"+rows, flags()); strings.Contains(got, "--skip") != isTotal {
+		got := loaded(t, columns, "k,a,b\n"+rows, flags())
+		if strings.Contains(got, "--skip") != isTotal {
 			t.Errorf("%q: %s", rows, got)
 		}
 		if got := loaded(t, columns, "k,a,b\n"+rows, config{}); !strings.HasSuffix(got, ";") {

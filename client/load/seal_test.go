@@ -42,4 +42,8 @@ func TestColumnsOfANodeCannotDivertSealedValues(t *testing.T) {
 			t.Errorf("%s, %s: %v", c.columns, c.file, err)
 		}
 	}
+	p.job.File.NoHeader = true
+	p.write("a.csv", "secret,low\n")
+	_, err = p.job.Run(t.Context(), "a.csv")
+	expect(t, fmt.Sprint(err), "--seal needs a header")
 }
