@@ -16,7 +16,7 @@ const MaxAbove = 50
 type Layout struct {
 	Separator byte
 	SkipSpace bool   // a space follows each separator
-	Line      int    // line number of the header
+	Line      int    // line number of the header, or 0 if the file has none
 	Header    string // the header line, verbatim
 	Fields    []int  // field index of each column, or -1 if the file lacks it
 	Width     int    // number of fields in the header
@@ -121,6 +121,9 @@ func separators(head []byte, opt Options) []byte {
 // FindLayout finds the separator and the header in the beginning of a file. The header is the first
 // of the lines that name the most columns.
 func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layout, error) {
+	if opt.NoHeader {
+		return findPositional(head, relation, cols, opt)
+	}
 	best := &header{}
 	for _, separator := range separators(head, opt) {
 		r := NewRecords(bytes.NewReader(head), separator)
@@ -147,7 +150,25 @@ func FindLayout(head []byte, relation string, cols []Column, opt Options) (*Layo
 			}
 		}
 	}
+	if line := best.rowAbove(head, opt); line > 0 {
+		return nil, refuse("%s may be a row, but the header is %s: use --header %d to leave out the "+
+			"lines above it", opt.location(line), opt.location(best.Line), best.Line).
+			orLikely(func(o *Options) { o.Header = best.Line })
+	}
 	return best.validate(relation, cols)
+}
+
+// rowAbove returns the first line above a detected header that has values in most columns, or 0.
+func (h *header) rowAbove(head []byte, opt Options) int {
+	if opt.Header > 0 || h.Line <= 1 {
+		return 0
+	}
+	for _, r := range sampleRecords(head, h.Separator, opt) {
+		if n := filled(r.fields); r.line < h.Line && n > 1 && 2*n > h.Width {
+			return r.line
+		}
+	}
+	return 0
 }
 
 // DeclaredLayout returns the layout of a file whose schema names its columns. line is the header
@@ -191,7 +212,8 @@ func (h *header) validate(relation string, cols []Column) (*Layout, error) {
 	line := "line " + strconv.Itoa(h.Line) + ": "
 	switch {
 	case h.named == 0:
-		return nil, refuse("the file has no header with names of columns; %s", has)
+		return nil, refuse("the file has no header with names of columns; %s. To fill them in this "+
+			"order from a file without a header, use --header 0", has)
 	case h.duplicate != "":
 		return nil, refuse("%scolumn %s appears twice in the header", line, h.duplicate)
 	case len(h.unknown) > 0:

@@ -2,7 +2,11 @@ package detect
 
 import (
 	"fmt"
+	"regexp"
+	"strconv"
 	"strings"
+
+	"golang.org/x/text/currency"
 
 	"weir/stream/value"
 	"weir/stream/zone"
@@ -18,6 +22,8 @@ type Parser struct {
 	// lines.
 	Line int
 	Rows bool
+	// DoubtPoint makes 1.234 ambiguous, until a number such as 0.25 shows what the point means.
+	DoubtPoint bool
 
 	dates, decimal ambiguity
 	zone           *zone.Zone
@@ -25,6 +31,7 @@ type Parser struct {
 	units          []string
 	refusal        *Refusal
 	rounded        bool // see Rounded
+	commas         bool // a number has a comma
 	shifted        bool // a timestamp with an offset was converted to UTC
 
 	day      string // date of the last timestamp that plainTime parsed
@@ -115,8 +122,8 @@ func (r *Parser) sql(text string, t value.Type) (d value.Datum, reason string) {
 		if _, err = s.Set("timezone", r.zoneName); err == nil {
 			d, err = s.ParseLossless(text, t)
 		}
-	} else {
-		d, err = value.ParseLossless(text, t)
+	} else if d, err = value.ParseLossless(text, t); err != nil && strings.Contains(text, "infinity") {
+		d, err = value.Settings{}.ParseLossless(text, t) // as an element or a bound
 	}
 	if err != nil {
 		return d, err.Msg
@@ -144,17 +151,23 @@ func (r *Parser) parseNumber(text string, t value.Type) (value.Datum, string) {
 // number parses a number whose decimal mark may be a comma.
 func (r *Parser) number(text string, t value.Type) (value.Datum, string) {
 	bare := r.bare(text)
-	if r.decimal.answer != "," && !r.Learn {
+	doubted := r.doubts(bare)
+	if r.decimal.answer != "," && !r.Learn && (!doubted || isInteger(t)) {
 		d, reason := r.parseNumber(bare, t)
 		if reason == "" {
 			return d, ""
+		}
+		if doubted {
+			return d, reason + "; if the point separates thousands, use --decimal ,"
 		}
 		if !strings.ContainsAny(bare, ", '\u00a0\u202f") {
 			return d, unitHint(text, reason)
 		}
 	}
 	marks := []string{".", ","}
-	needed := strings.Contains(bare, ",")
+	comma := strings.Contains(bare, ",")
+	r.commas = r.commas || comma
+	needed := comma || doubted
 	d, reason := r.decimal.try(r, bare, needed, marks, func(mark string) (value.Datum, string) {
 		plain, ok := plainNumber(bare, mark[0])
 		if !ok {
@@ -168,6 +181,33 @@ func (r *Parser) number(text string, t value.Type) (value.Datum, string) {
 		}
 	}
 	return d, unitHint(text, reason)
+}
+
+var (
+	// pointGroups matches a number whose points may separate thousands.
+	pointGroups = regexp.MustCompile(`^[+-]?[1-9]\d{0,2}(\.\d{3})+$`)
+	dottedDate  = regexp.MustCompile(`\b\d\d?\.\d\d?\.\d{4}\b`)
+)
+
+// doubts reports whether the points of a number may separate thousands in this file. Any other
+// number with a point ends that doubt.
+func (r *Parser) doubts(number string) bool {
+	if !r.DoubtPoint || r.decimal.answer != "" || !strings.Contains(number, ".") {
+		return false
+	}
+	if pointGroups.MatchString(number) {
+		return true
+	}
+	if _, err := strconv.ParseFloat(number, 64); err == nil {
+		r.DoubtPoint = false
+	}
+	return false
+}
+
+// SuggestsDecimalComma reports whether a file that begins with head has the semicolons or the
+// dotted dates of the countries that write 1.234,5.
+func (l *Layout) SuggestsDecimalComma(head []byte) bool {
+	return l.Separator == ';' || dottedDate.Match(head)
 }
 
 // bare strips the unit from a number and converts the accounting notations 5.00- and (5.00) to a
@@ -219,12 +259,35 @@ func UnitOf(text string) string {
 	whole := strings.TrimSpace(text)
 	unit := strings.Trim(whole, digits)
 	before, after, _ := strings.Cut(whole, unit)
-	letters := strings.Trim(strings.ToLower(unit), "abcdefghijklmnopqrstuvwxyz/") == ""
-	if unit == whole || before != "" && after != "" ||
-		letters && !strings.ContainsAny(before+after, " \u00a0\u202f") {
-		return ""
+	spaced := strings.ContainsAny(before+after, " \u00a0\u202f")
+	_, notCode := currency.ParseISO(unit)
+	switch {
+	case unit == whole || before != "" && after != "":
+	case currencySign.MatchString(unit), notCode == nil && spaced && unit == strings.ToUpper(unit):
+		return unit
+	case after == "" && unitSymbol.MatchString(unit) &&
+		(spaced || strings.ContainsAny(unit, "%‰°²³")):
+		return unit
 	}
-	return unit
+	return ""
+}
+
+// Only a currency may precede a number: other text there, as in "Room 12", makes it an identifier.
+var (
+	currencySign = regexp.MustCompile(`^[A-Z]{0,2}\p{Sc}$`)
+	unitSymbol   = regexp.MustCompile(`^[\pL\p{Sc}%‰°²³/]{1,8}$`)
+)
+
+// infiniteSign returns the sign of an infinite date or timestamp as PostgreSQL writes it, and 0 for
+// any other text.
+func infiniteSign(text string) int {
+	switch text {
+	case "infinity":
+		return 1
+	case "-infinity":
+		return -1
+	}
+	return 0
 }
 
 // parseDate parses a date, with or without a time.
@@ -239,7 +302,9 @@ func (r *Parser) parseDate(text string, t value.Type) (value.Datum, string) {
 	}
 	text = strings.TrimSpace(text)
 	parts, mark, rest := dateParts(text)
-	switch {
+	switch sign := infiniteSign(text); {
+	case sign != 0:
+		return value.NewInfinite(t.Kind, sign), ""
 	case strings.Trim(text, "0123456789.") == "" && len(strings.Split(text, ".")[0]) == 5:
 		return value.NullDatum, "\"" + text +
 			"\" is a day number of a spreadsheet: save the column as dates"
@@ -569,7 +634,7 @@ func (r *Parser) Notes() (notes []string) {
 	switch {
 	case r.decimal.answer == ",":
 		notes = append(notes, "decimal comma")
-	case r.decimal.needed:
+	case r.decimal.needed && r.commas:
 		notes = append(notes, "commas between thousands")
 	}
 	if r.shifted {

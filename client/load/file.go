@@ -31,7 +31,7 @@ const (
 type FileConfig struct {
 	detect.Options
 	JSON  bool   // a text file is JSON rather than CSV
-	Sheet string // workbook sheet; empty for the first with a matching header
+	Sheet string // workbook sheet; empty for the only one with a matching header
 	// OnBadRow receives each bad row verbatim, and the other rows are loaded. If it is nil, a bad row
 	// causes the file to be refused.
 	OnBadRow func(BadRow) error
@@ -40,13 +40,12 @@ type FileConfig struct {
 	// Checked is the number of bytes to validate before loading; 0 means maxChecked.
 	Checked int64
 	// SkipLast is the number of lines to skip at the end of the file. If it is negative, meaning
-	// unspecified, a file whose last line looks like a total is refused.
+	// unspecified, a file that seems to end with a total or with remarks is refused.
 	SkipLast int
-	// SkipFirst is the number of lines to skip below the header. If it is negative, meaning
-	// unspecified, Describe refuses a file whose first row looks like units.
+	// SkipFirst is the number of lines to skip below the header, or negative if it is unspecified.
 	SkipFirst int
-	// Exact makes a row bad if its columns would round a value.
-	Exact bool
+	// Round lets columns round values. Without it, a row with such a value is bad.
+	Round bool
 	// TrustFormulas loads the stored values of formulas that may not have been calculated.
 	TrustFormulas bool
 	// Types overrides the types that Describe infers.
@@ -60,11 +59,8 @@ type FileConfig struct {
 
 	trackedKeys int  // how many primary keys to remember, to find duplicates within the file
 	keepOrigins bool // fill chunk.origins
-	// countFrom is the offset at which a load began, if it has reopened the file since. The rounded
-	// values of the rows that it has committed are counted again.
-	countFrom *int64
-	defaults  rows.Defaults
-	sealed    []int // indexes of the columns to seal
+	defaults    rows.Defaults
+	sealed      []int // indexes of the columns to seal
 }
 
 // File is a client.Source that reads a file. It infers the separator, header, date order and
@@ -90,7 +86,6 @@ type File struct {
 	end         bool
 	seen        int64   // end offset of the last row read, including bad rows
 	keys        *keySet // nil if duplicate keys are left to the network
-	rounding    rounding
 	marks
 }
 
@@ -121,8 +116,10 @@ type BadRow struct {
 type BadRows struct {
 	Listed []*rows.InputError // the first MaxListed
 	Count  int
-	Last   int  // how many are at the end of the file, where a total would be
-	First  bool // the first row is bad and may have units
+	First  int // the --skip-first that leaves out those at the top, if they may be units; or 0
+	Last   int // the --skip-last that leaves out all others, if they are at the end; or 0
+
+	restFrom int64 // end offset of the first bad row that follows a valid one, or 0
 }
 
 func (e *BadRows) Error() string {
@@ -138,8 +135,9 @@ func (e *BadRows) Error() string {
 			fmt.Fprintf(&b, "\n  and %d more", more)
 		}
 	}
-	if e.First {
-		b.WriteString("\nif the first row has units or is part of the header, use --skip-first 1")
+	if e.First > 0 {
+		fmt.Fprintf(&b, "\nto leave out units or further lines of the header, use --skip-first %d",
+			e.First)
 	}
 	if e.Last > 0 {
 		fmt.Fprintf(&b, "\nto leave out the end of the file, such as a total, use --skip-last %d", e.Last)
@@ -191,9 +189,9 @@ func openOnce(in io.ReaderAt, schema *rows.Schema, config FileConfig) (*File, er
 		return openOnce(in, schema, config)
 	}
 	if bad.Count > 0 && (config.OnBadRow == nil || config.MaxBad.Exceeded(f.bad, f.good)) {
-		return nil, bad
+		return nil, f.withFooterHint(bad)
 	}
-	if err := f.refuseTotalRow(); err != nil {
+	if err := f.refuseFooter(); err != nil {
 		return nil, err
 	}
 	return f, f.resumeCounted()
@@ -260,12 +258,13 @@ func (f *File) detectFormat(in io.ReaderAt) (err error) {
 		return err
 	}
 	f.detectNA(head)
+	f.parser.DoubtPoint = f.typed == nil && f.layout.SuggestsDecimalComma(head)
 	return f.checkSealedFields(head)
 }
 
 // detectNA makes an unquoted NA mean NULL in a file that quotes its strings, as R writes them.
 func (f *File) detectNA(head []byte) {
-	if f.typed != nil || len(f.config.Null) > 0 {
+	if f.typed != nil || len(f.config.Null) > 0 || f.config.NoHeader {
 		return
 	}
 	var found bool
@@ -303,7 +302,6 @@ func (f *File) characters() (io.Reader, error) {
 func (f *File) rewind() (err error) {
 	f.metered.read.Store(0)
 	f.checked, f.end, f.good, f.bad, f.blank = nil, false, 0, 0, nil
-	f.rounding = rounding{Rounding: rows.Rounding{Refuse: f.config.Exact}}
 	f.keys = newKeySet(f.schema, f.config.trackedKeys, f.lineWord())
 	if !f.json {
 		f.rows, err = f.table()
@@ -315,7 +313,7 @@ func (f *File) rewind() (err error) {
 	}
 	objects := rows.NewJSON(io.LimitReader(text, f.limit), f.schema, f.parser, f.config.Ignore,
 		f.transcoded)
-	objects.Rounding, objects.Null = &f.rounding.Rounding, f.config.Null
+	objects.Round, objects.Null = f.config.Round, f.config.Null
 	objects.Defaults = f.config.defaults
 	objects.More(f.config.Follow)
 	f.rows = objects
@@ -345,7 +343,7 @@ func (f *File) table() (*rows.CSV, error) {
 	return &rows.CSV{
 		Records: records, Schema: f.schema, Layout: f.layout, Parser: f.parser,
 		Options: &f.config.Options, Transcoded: f.transcoded, Typed: f.typed != nil,
-		Skip: f.config.SkipFirst, Rounding: &f.rounding.Rounding, Defaults: f.config.defaults,
+		Skip: f.config.SkipFirst, Round: f.config.Round, Defaults: f.config.defaults,
 	}, nil
 }
 
@@ -379,16 +377,16 @@ func (f *File) check() (*BadRows, error) {
 	onBadRow := f.config.OnBadRow
 	defer func() { f.config.OnBadRow = onBadRow }()
 	var kept []BadRow
-	lastGood := -1 // number of valid rows before the last bad one
+	leading, units := 0, false // the bad rows above the first valid one
 	f.config.OnBadRow = func(row BadRow) error {
 		if bad.Count++; bad.Count <= MaxListed {
 			bad.Listed = append(bad.Listed, row.Cause)
 		}
-		if bad.Count == 1 {
-			bad.First = f.good == 0 && f.mayBeUnits(row)
-		}
-		if bad.Last++; f.good > lastGood {
-			bad.Last, lastGood = 1, f.good
+		if f.good == 0 {
+			leading++
+			units = units || leading <= maxForeign && f.mayBeUnits(row)
+		} else if bad.restFrom == 0 {
+			bad.restFrom = f.seen
 		}
 		if onBadRow != nil {
 			kept = append(kept, row)
@@ -407,11 +405,9 @@ func (f *File) check() (*BadRows, error) {
 			f.checked = append(f.checked, next)
 		}
 	}
-	if !f.end || f.good > lastGood || f.good == 0 || f.json || f.declared != nil ||
-		bad.Count > bad.Last {
-		bad.Last = 0
+	if units && f.good > 0 {
+		bad.First = max(f.config.SkipFirst, 0) + leading
 	}
-	bad.First = bad.First && f.good > 0
 	if f.parser.Learn || onBadRow == nil || f.config.MaxBad.Exceeded(f.bad, f.good) {
 		return bad, nil
 	}
@@ -425,8 +421,7 @@ func (f *File) check() (*BadRows, error) {
 
 // mayBeUnits reports whether a bad row at the top of the file has no number or date.
 func (f *File) mayBeUnits(row BadRow) bool {
-	if f.json || f.declared != nil || f.from.Next > 0 || f.config.SkipFirst >= 0 ||
-		row.Cause.Column == "" {
+	if f.json || f.declared != nil || f.from.Next > 0 || f.config.SkipFirst == 0 {
 		return false
 	}
 	record, _ := detect.NewRecords(strings.NewReader(row.raw), f.layout.Separator).Next()
@@ -459,7 +454,6 @@ const maxBlank = 10_000
 // fill reads rows from the file. It reports bad rows and skips rows that are already committed.
 func (f *File) fill(to *chunk, maxRows int) error {
 	for len(to.ends) < maxRows {
-		f.rounding.Last = f.rounding.Last[:0]
 		err := f.rows.Next(to.cols)
 		line, end := f.rows.Position()
 		bad, isBad := errors.AsType[*rows.InputError](err)
@@ -474,9 +468,6 @@ func (f *File) fill(to *chunk, maxRows int) error {
 		case err != nil && !isBad:
 			return err
 		case committed:
-			if from := f.config.countFrom; err == nil && from != nil && end > *from && line >= f.first {
-				f.rounding.count(line)
-			}
 			to.dropPartial()
 			continue
 		case isBad && bad.Blank && len(f.blank) < maxBlank:
@@ -505,7 +496,6 @@ func (f *File) fill(to *chunk, maxRows int) error {
 		if f.config.keepOrigins {
 			to.origins = append(to.origins, origin{line, f.rows.Raw()})
 		}
-		f.rounding.count(line)
 		f.good++
 	}
 	f.metered.text.Store(f.seen)

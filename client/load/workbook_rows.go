@@ -35,13 +35,13 @@ func (f *File) openSheet(c *content) error {
 	if err != nil {
 		return err
 	}
+	if len(sheets) > 1 {
+		return &detect.Refusal{Reason: "several sheets have these columns: load each one that you " +
+			"need, with " + sheetFlags(sheets)}
+	}
 	sheet := sheets[0].worksheet
 	if len(book.Sheets) > 1 {
 		c.notes = append(c.notes, fmt.Sprintf("sheet %q", sheet.Name))
-	}
-	if len(sheets) > 1 {
-		c.notes = append(c.notes, fmt.Sprintf("%d other sheets have the same columns: load them with "+
-			"--sheet %q and so on", len(sheets)-1, sheets[1].Name))
 	}
 	c.open = func(io.ReaderAt) (io.Reader, error) { return book.Text(sheet) }
 	c.typed = func(in io.ReaderAt, layout *detect.Layout, targets []value.Type) (typedRows, error) {
@@ -53,9 +53,19 @@ func (f *File) openSheet(c *content) error {
 			in: cells, layout: layout, targets: targets,
 			skipsEmpty: f.config.EmptyRows == "" && layout.Width > 1 && !f.schema.HasNotNull(),
 			distrust:   book.uncalculated && !f.config.TrustFormulas,
+			round:      f.config.Round,
 		}, err
 	}
 	return nil
+}
+
+// sheetFlags lists the flags that select the sheets.
+func sheetFlags(sheets []sheetHead) string {
+	flags := make([]string, len(sheets))
+	for i, s := range sheets {
+		flags[i] = fmt.Sprintf("--sheet %q", s.Name)
+	}
+	return strings.Join(flags, " or ")
 }
 
 // sheetHead is a sheet with the beginning of its text.
@@ -96,10 +106,10 @@ func (f *File) candidateSheets(book *workbook) (sheets []sheetHead, err error) {
 	}
 }
 
-// sheetsWithColumns returns the sheets whose headers fit the relation. The first one names the most
-// columns, so that a cover sheet that mentions one of them is not taken for the data.
+// sheetsWithColumns returns the sheets whose headers fit the relation. It omits a cover sheet that
+// merely mentions a column, if another sheet names more of them.
 func (f *File) sheetsWithColumns(sheets []sheetHead) (fit []sheetHead, first error) {
-	most := 0
+	var tables []sheetHead
 	for _, s := range sheets {
 		layout, err := detect.FindLayout(s.head, f.schema.Relation.Name, f.schema.Columns(),
 			f.config.Options)
@@ -110,13 +120,14 @@ func (f *File) sheetsWithColumns(sheets []sheetHead) (fit []sheetHead, first err
 			continue
 		}
 		named := len(slices.DeleteFunc(layout.Fields, func(field int) bool { return field < 0 }))
-		if named > most {
-			most, fit = named, slices.Insert(fit, 0, s)
-		} else if named == most {
-			fit = append(fit, s)
+		if named > 1 {
+			tables = append(tables, s)
 		}
+		fit = append(fit, s)
 	}
 	switch {
+	case len(tables) > 0:
+		return tables, nil
 	case len(fit) > 0:
 		return fit, nil
 	case first == nil:
@@ -131,7 +142,7 @@ func (f *File) sheetsWithTable(sheets []sheetHead) ([]sheetHead, error) {
 	if tables := slices.DeleteFunc(slices.Clone(sheets), sheetHead.isCover); len(tables) > 0 {
 		sheets = tables
 	}
-	var headers, flags []string
+	var headers []string
 	var err error
 	for _, s := range sheets {
 		var names []string
@@ -139,11 +150,10 @@ func (f *File) sheetsWithTable(sheets []sheetHead) ([]sheetHead, error) {
 			err = fmt.Errorf("sheet %q: %w", s.Name, err)
 		}
 		headers = append(headers, detect.Fold(strings.Join(names, ",")))
-		flags = append(flags, fmt.Sprintf("--sheet %q", s.Name))
 	}
 	if len(slices.Compact(headers)) > 1 {
 		return nil, &detect.Refusal{
-			Reason: "the sheets have different columns: use " + strings.Join(flags, " or "),
+			Reason: "the sheets have different columns: use " + sheetFlags(sheets),
 		}
 	}
 	return sheets, err
@@ -170,17 +180,20 @@ const maxHeaderRows = 4
 // uncalculated is the placeholder for a formula whose stored value is a placeholder itself.
 const uncalculated = "#UNCALCULATED"
 
+// submillisecond is the placeholder for a time that the text of a sheet has rounded.
+const submillisecond = "#SUBMILLISECOND"
+
 // sheetRows implements typedRows for a sheet.
 type sheetRows struct {
 	in       *sheetReader
 	layout   *detect.Layout
 	targets  []value.Type
 	distrust bool // the stored values of formulas may not have been calculated
+	round    bool // load the digits that Excel displays, and times in whole milliseconds
 	// skipsEmpty is set if empty rows could be rows of NULLs, and no option says what they are.
 	skipsEmpty bool
 	fields     []detect.Field
 
-	shortened int // numbers that are loaded with fewer digits than they have
 	empty     int // empty rows since the last row with cells
 	skipped   int // empty rows above that row
 	headerEnd int // last row of a merged header
@@ -194,10 +207,6 @@ func (r *sheetRows) notes() (notes []string) {
 	if r.suspect > 0 {
 		notes = append(notes, "the workbook asks to be recalculated, so the stored values of its "+
 			"formulas may be out of date")
-	}
-	if r.shortened > 0 {
-		notes = append(notes, fmt.Sprintf("numbers are rounded to the %d digits that Excel displays, "+
-			"except in columns of type double precision", excelDigits))
 	}
 	if r.skipped > 0 && r.skipsEmpty {
 		notes = append(notes, "empty rows are skipped (--empty-rows null loads them as NULLs)")
@@ -263,27 +272,20 @@ func (r *sheetRows) field(column int, c cell) detect.Field {
 	}
 	f := fieldOf(c.text)
 	f.Kind = c.kind
-	if c.kind != value.Numeric || column >= len(r.targets) {
+	stored, err := strconv.ParseFloat(strings.TrimSpace(c.stored), 64)
+	if err != nil || column >= len(r.targets) {
 		return f
 	}
-	stored := strings.TrimSpace(c.stored)
-	switch target := r.targets[column].Kind; {
-	case target == value.Float8:
-		f.Text = stored
-	case c.formula || sameDouble(stored, f.Text): // the last digits of a formula are noise
-	case target == value.Null:
-		f.Kind = value.Float8
-	default:
-		r.shortened++
+	switch c.kind {
+	case value.Date, value.Timestamp, value.Time, value.Interval:
+		if !r.round && !isWholeMillis(stored) {
+			return detect.Field{Text: submillisecond}
+		}
+	case value.Numeric:
+		displayed, _ := strconv.ParseFloat(f.Text, 64) // formatDecimal wrote it
+		if displayed != stored && (!r.round || r.targets[column].Kind == value.Float8) {
+			f.Text, f.Kind = strconv.FormatFloat(stored, 'f', -1, 64), value.Float8
+		}
 	}
 	return f
-}
-
-func sameDouble(a, b string) bool {
-	if a == b {
-		return true
-	}
-	x, errA := strconv.ParseFloat(a, 64)
-	y, errB := strconv.ParseFloat(b, 64)
-	return errA != nil || errB != nil || x == y
 }

@@ -31,8 +31,8 @@ type CSV struct {
 	// Typed is set for a workbook or Parquet file, in which only quoted fields are strings. The
 	// others are SQL literals, to which no date order or decimal mark applies.
 	Typed    bool
-	Skip     int       // number of records to leave out before the first row
-	Rounding *Rounding // nil to round values silently, as SQL does
+	Skip     int  // number of records to leave out before the first row
+	Round    bool // accept values that their columns round
 	Defaults Defaults
 
 	plain *detect.Parser
@@ -41,10 +41,10 @@ type CSV struct {
 // NewCSV returns a Source for a CSV file whose first line names the columns, in any order. A column
 // that is missing from the file is NULL. An empty field is NULL too, except in a text column, where
 // it is the empty string if it is quoted or the column is NOT NULL.
-func NewCSV(in io.Reader, schema *Schema) (Source, error) {
+func NewCSV(in io.Reader, schema *Schema, options ...Option) (Source, error) {
 	s := &CSV{
 		Records: detect.NewRecords(detect.SkipBOM(in), ','), Schema: schema,
-		Options: &detect.Options{EmptyRows: "null"},
+		Options: &detect.Options{EmptyRows: "null"}, Round: slices.Contains(options, Round),
 	}
 	header, err := s.Records.Next()
 	if errors.Is(err, io.EOF) {
@@ -95,6 +95,10 @@ func (s *CSV) readHeader(header []detect.Field) error {
 func (s *CSV) Record() ([]detect.Field, error) {
 	for {
 		record, err := s.Records.Next()
+		if s.Skip > 0 && errors.As(err, new(*detect.RecordError)) {
+			s.Skip--
+			continue
+		}
 		if err != nil {
 			return nil, s.recordError(err)
 		}
@@ -175,6 +179,9 @@ func (s *CSV) Next(cols []*value.Vec) error {
 // datum parses the field of column i.
 func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 	t, def := s.Schema.Types[i], s.Schema.Relation.Columns[i]
+	if isBlank(field.Text, t) {
+		field.Text = ""
+	}
 	if field.Text == "" && !(t.Kind == value.Text && (def.NotNull && !s.Typed || field.Quoted)) {
 		if def.NotNull {
 			return value.NullDatum, s.inputError(def.Name,
@@ -183,7 +190,7 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 		return value.NullDatum, nil
 	}
 	isText := field.Quoted && !s.Typed && t.Kind == value.Text
-	if !isText && !def.NotNull && slices.Contains(s.Options.Null, field.Text) {
+	if !isText && !def.NotNull && isNullText(s.Options.Null, field.Text, t) {
 		return value.NullDatum, nil
 	}
 	if s.Transcoded && strings.Contains(field.Text, "\ufffd") {
@@ -194,7 +201,7 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 		return value.NullDatum, s.inputError(def.Name, cellError(field.Text))
 	}
 	if s.Parser == nil || t.Kind == value.JSONB || t.Elem == value.JSONB {
-		d, err := value.ParseLossless(field.Text, t)
+		d, err := parseLiteral(field.Text, t, s.Round)
 		if err != nil {
 			return d, s.inputError(def.Name, err.Msg)
 		}
@@ -206,7 +213,7 @@ func (s *CSV) datum(i int, field detect.Field) (value.Datum, error) {
 		read = s.Parser.Typed
 	}
 	d, reason := read(field.Text, t)
-	if reason = s.Rounding.check(s.Parser, i, field.Text, d, reason); reason != "" {
+	if reason = checkValue(s.Parser, s.Round, field.Text, d, reason); reason != "" {
 		return d, s.inputError(def.Name, reason)
 	}
 	return d, nil
@@ -221,6 +228,8 @@ var placeholderErrors = map[string]string{
 		"--trust-formulas if the stored values are right",
 	"#MERGED": "the cell is merged with the one above, whose number may stand for both: write a " +
 		"number into each row, or load NULL for the others with --null \"#MERGED\"",
+	"#SUBMILLISECOND": "the time has a fraction of a millisecond, which a workbook does not store " +
+		"exactly: to round it to milliseconds, use --round",
 	"#NESTED": "the column is a map, or a list of lists or structures: leave it out with --ignore",
 }
 

@@ -23,8 +23,9 @@ type loadFlags struct {
 	format, bad          string
 	maxBad               string
 	file                 detect.Options
+	header               int
 	skipFirst, skipLast  int
-	exact, trustFormulas bool
+	round, trustFormulas bool
 	types                []string
 	complete             bool
 	resume               load.Resume
@@ -33,6 +34,7 @@ type loadFlags struct {
 	follow               bool
 	create, yes          bool
 	primaryKey           []string
+	watermark            string
 	onConflict           string
 }
 
@@ -44,15 +46,16 @@ func loadCommand(sh *shell) *cobra.Command {
 		Use:   "load RELATION FILE...",
 		Short: "Sign the rows of files and load them into a stream or a table",
 		Long: "Loads CSV, JSON, Excel workbooks (.xlsx) and Parquet files in signed batches. A\n" +
-			"header must name the columns. Each row is loaded exactly once: if a load was interrupted\n" +
+			"header names the columns; with --header 0, the fields fill them in order.\n" +
+			"Each row is loaded exactly once: if a load was interrupted\n" +
 			"or the file has grown, run the same command again to load the rest. A file is recognised\n" +
 			"by its contents, not by its name. Compressed files (gzip, zstd, bzip2, zip) are\n" +
 			"decompressed. - is standard input, which is read to its end first.\n" +
 			"\n" +
 			"The separator, header, date order and decimal mark are detected. An ambiguous\n" +
 			"file is refused, and the message names the flag to set. Files up to 64 MiB are validated\n" +
-			"completely before anything is sent. Values that their columns round are counted;\n" +
-			"--exact makes their rows bad rows.\n" +
+			"completely before anything is sent. A value is stored exactly, or its row is bad,\n" +
+			"unless --round allows rounding.\n" +
 			"\n" +
 			"--create creates the stream for the first file if it does not exist, after showing the\n" +
 			"statement and asking for confirmation. With --primary-key it creates a table.\n" +
@@ -61,7 +64,7 @@ func loadCommand(sh *shell) *cobra.Command {
 		Example: "  weir load flights flights.csv --writer p0 --close\n" +
 			"  weir load usage meters.xlsx --create\n" +
 			"  weir load customers customers.csv --create --primary-key id\n" +
-			"  weir load orders orders.json --create --type \"total=numeric(12,2)\" --exact\n" +
+			"  weir load orders orders.json --create --type \"total=numeric(12,2)\" --round\n" +
 			"  weir load customers changed.csv --on-conflict replace\n" +
 			"  weir load readings today.ndjson --key meter7 --role meters --writer meter7\n" +
 			"  weir load readings january.csv february.csv.gz march.parquet\n" +
@@ -94,13 +97,13 @@ func loadCommand(sh *shell) *cobra.Command {
 		"keep loading rows that are appended to the files, until Ctrl-C")
 	dialectFlags(cmd, &f)
 	set.BoolVar(&f.complete, "finished", false,
-		"load an unterminated last line even if the file was just modified")
+		"load an unterminated last line even if the file was just modified, or is followed")
 	set.BoolVar(&f.resume.Again, "again", false, "load the file a second time")
 	set.BoolVar(&f.resume.New, "new", false,
 		"load the whole file even if it begins like one that was loaded before")
 	set.IntVar(&f.resume.FromLine, "from-line", 0, "like --new, but start at this line")
 	set.IntVar(&f.skipLast, "skip-last", -1, "number of lines to skip at the end of the file, such "+
-		"as a total (default: none, but refuse a file that seems to end with a total)")
+		"as a total (default: none, but refuse a file that seems to end with a total or remarks)")
 	set.StringArrayVar(&f.seal, "seal", nil, "column to seal, with the type of its values and "+
 		"its recipients: \"price numeric(12,2)=age1...,FILE\"")
 	loadHeadings(cmd)
@@ -110,9 +113,9 @@ func loadCommand(sh *shell) *cobra.Command {
 func loadHeadings(cmd *cobra.Command) {
 	cli.Heading(cmd, "File format", "format", "encoding", "separator", "header", "sheet",
 		"skip-first", "skip-last", "empty-rows", "trust-formulas", "ignore")
-	cli.Heading(cmd, "Values", "decimal", "dates", "zone", "null", "unit", "exact", "seal")
+	cli.Heading(cmd, "Values", "decimal", "dates", "zone", "null", "unit", "round", "seal")
 	cli.Heading(cmd, "Bad rows", "bad", "max-bad", "on-conflict")
-	cli.Heading(cmd, "Creating the relation", "create", "primary-key", "type", "yes")
+	cli.Heading(cmd, "Creating the relation", "create", "primary-key", "type", "watermark", "yes")
 	cli.Heading(cmd, "Signing and sending", "key", "role", "writer", "batch", "in-flight")
 }
 
@@ -125,6 +128,8 @@ func createFlags(cmd *cobra.Command, f *loadFlags) {
 		"with --create: create a table with these columns as its key")
 	set.StringArrayVar(&f.types, "type", nil,
 		"with --create: the type of a column, such as \"price=numeric(12,2)\"")
+	set.StringVar(&f.watermark, "watermark", "",
+		"with --create: the event time column and its delay, such as \"at=5 minutes\"")
 	set.BoolVar(&f.yes, "yes", false, "with --create: do not ask")
 }
 
@@ -135,11 +140,12 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 		"action for bad rows: refuse the file, or set them aside in FILE.bad.csv and load the others")
 	set.StringVar(&f.maxBad, "max-bad", "", "with --bad aside: refuse the file if there are "+
 		"more bad rows than this, such as 100 or 1%")
-	set.BoolVar(&f.exact, "exact", false,
-		"treat a row as bad if a column would round one of its values")
-	set.IntVar(&f.file.Header, "header", 0, "line number of the header (default: detected)")
+	set.BoolVar(&f.round, "round", false,
+		"let columns round values or drop their time of day, instead of treating the row as bad")
+	set.IntVar(&f.header, "header", -1,
+		"line number of the header, or 0 if there is none (default: detected)")
 	set.IntVar(&f.skipFirst, "skip-first", -1, "number of lines to skip below the header, such as "+
-		"units (default: none, but --create refuses a file that seems to have units there)")
+		"units (default: none, but refuse a file that seems to have units there)")
 	set.BoolVar(&f.trustFormulas, "trust-formulas", false,
 		"load the stored values of formulas even if the workbook says that they are not calculated")
 	set.StringVar(&f.file.Encoding, "encoding", "",
@@ -154,7 +160,7 @@ func dialectFlags(cmd *cobra.Command, f *loadFlags) {
 	set.StringSliceVar(&f.file.Null, "null", nil, "strings that mean NULL, such as NA,-")
 	set.StringSliceVar(&f.file.Unit, "unit", nil, "units to strip from numbers, such as € or kWh")
 	set.StringVar(&f.sheet, "sheet", "",
-		"sheet of a workbook (default: the first with a matching header)")
+		"sheet of a workbook (default: the only one with a matching header)")
 	set.StringVar(&f.file.EmptyRows, "empty-rows", "",
 		"action for lines with only separators: skip, or null to load rows of NULLs")
 }
@@ -167,7 +173,7 @@ func (f *loadFlags) check(files []string) error {
 	if err := f.file.Check(); err != nil {
 		return cli.Usage(err)
 	}
-	if f.skipFirst < -1 || f.skipLast < -1 || f.resume.FromLine < 0 || f.file.Header < 0 {
+	if f.skipFirst < -1 || f.skipLast < -1 || f.resume.FromLine < 0 || f.header < -1 {
 		return cli.Usagef("--header, --skip-first, --skip-last and --from-line must not be negative")
 	}
 	if f.follow && (f.end || f.skipLast > 0 || slices.Contains(files, load.Stdin)) {
@@ -181,6 +187,9 @@ func (f *loadFlags) check(files []string) error {
 	}
 	if f.types != nil && !f.create {
 		return cli.Usagef("--type can only be used with --create")
+	}
+	if f.watermark != "" && (!f.create || f.primaryKey != nil) {
+		return cli.Usagef("--watermark can only be used with --create, and not with --primary-key")
 	}
 	if f.onConflict != "refuse" && f.onConflict != "replace" {
 		return cli.Usagef("--on-conflict must be refuse or replace, not %q", f.onConflict)
@@ -278,17 +287,18 @@ func loadJob(
 	if f.writer == "" {
 		f.writer = c.Producer(cmd.Context(), key, f.role, f.key)
 	}
+	f.file.Header, f.file.NoHeader = max(f.header, 0), f.header == 0
 	return load.Job{
 		Client: c, Batch: f.batch, Format: f.format, SkipBad: f.bad == "aside", In: sh.in,
 		Complete: f.complete, Out: sh.err, Seal: seals, Home: home,
-		Key: f.primaryKey,
+		Key: f.primaryKey, Watermark: f.watermark,
 		Writer: client.WriterConfig{
 			Key: key, Role: f.role, Writer: f.writer, Relation: relation, InFlight: f.inFlight,
 			Replace: f.onConflict == "replace",
 		},
 		File: load.FileConfig{
 			Options: f.file, SkipLast: f.skipLast, MaxBad: maxBad, Resume: f.resume, Sheet: f.sheet,
-			SkipFirst: f.skipFirst, Exact: f.exact, TrustFormulas: f.trustFormulas, Types: types,
+			SkipFirst: f.skipFirst, Round: f.round, TrustFormulas: f.trustFormulas, Types: types,
 		},
 	}, nil
 }
@@ -362,9 +372,6 @@ func printLoadResult(out io.Writer, res *load.Result) {
 			were = "was"
 		}
 		fmt.Fprintf(out, "; %d %s already loaded", res.Skipped, were)
-	}
-	if res.Rounded > 0 {
-		fmt.Fprintf(out, "; %s rounded", cli.Count(res.Rounded, "value"))
 	}
 	if res.Aside > 0 {
 		fmt.Fprintf(out, "; %s put into %s", cli.Count(res.Aside, "bad row"), res.BadFile)
