@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"reflect"
 	"slices"
+	"strings"
 )
 
 // exportProperty marks a table in a catalog with the UUID of the export that it shows.
@@ -26,7 +26,34 @@ type catalogTable struct {
 
 type catalogSchema struct {
 	ID     int `json:"schema-id"`
-	Fields any `json:"fields"`
+	Fields []catalogField
+}
+
+// catalogField is what a column means to a reader, however a catalog spells it.
+type catalogField struct {
+	ID       int
+	Name     string
+	Required bool
+	Type     catalogType
+}
+
+// catalogType is a primitive type or a list of one. Other types have only their kind.
+type catalogType struct {
+	Kind            string `json:"type"`
+	Element         string
+	ElementID       int  `json:"element-id"`
+	ElementRequired bool `json:"element-required"`
+}
+
+// UnmarshalJSON implements json.Unmarshaler. Catalogs write both decimal(9,2) and decimal(9, 2).
+func (t *catalogType) UnmarshalJSON(b []byte) error {
+	type plain catalogType // without this method
+	if json.Unmarshal(b, &t.Kind) != nil {
+		_ = json.Unmarshal(b, (*plain)(t)) // a nested element stays empty, and so matches no column
+	}
+	canonical := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, " ", "")) }
+	t.Kind, t.Element = canonical(t.Kind), canonical(t.Element)
+	return nil
 }
 
 // Publish gives the catalog's table the schema and the snapshots of t, in one commit, and reports
@@ -72,13 +99,17 @@ func (c *Catalog) publish(ctx context.Context, t *Table, id []string) (changed b
 	case m.Current%intermediateIDs > t.Current().ID:
 		return false, errors.New("it is ahead of the export: stop any other export to it, or " + recreate)
 	}
+	schemaID, err := c.schemaID(ctx, t, paths, m)
+	if err != nil {
+		return false, err
+	}
 	main := object{"type": "assert-ref-snapshot-id", "ref": "main", "snapshot-id": nil}
 	if m.Current > 0 {
 		main["snapshot-id"] = m.Current
 	}
 	return true, c.call(ctx, paths.table, object{
 		"requirements": []object{{"type": "assert-table-uuid", "uuid": m.UUID}, main},
-		"updates":      m.updates(t),
+		"updates":      m.updates(t, schemaID),
 	}, nil)
 }
 
@@ -99,27 +130,46 @@ func (c *Catalog) create(ctx context.Context, t *Table, p paths, id []string, lo
 	}, loaded)
 }
 
-// updates returns the changes that make m equal to t.
-func (m *catalogTable) updates(t *Table) (updates []object) {
-	var schema catalogSchema
-	_ = json.Unmarshal(t.schema, &schema) // it has been compared with a valid one
-	// A catalog numbers schemas itself: an equal one keeps its ID, and a new one gets the next.
-	if i := slices.IndexFunc(m.Schemas, func(s catalogSchema) bool {
-		return reflect.DeepEqual(s.Fields, schema.Fields)
-	}); i >= 0 {
-		schema.ID = m.Schemas[i].ID
-	} else {
-		schema.ID = 0
-		for _, s := range m.Schemas {
-			schema.ID = max(schema.ID, s.ID+1)
-		}
-		updates = append(updates, object{
-			"action": "add-schema", "last-column-id": t.lastColumnID,
-			"schema": object{"type": "struct", "schema-id": schema.ID, "fields": schema.Fields},
-		})
+// schemaID returns the ID that the schema of t has in the catalog's table m, and first adds the
+// schema if m lacks it. The catalog chooses that ID, and snapshots must name it, so this takes a
+// commit of its own. Readers do not notice it, because the current schema stays.
+func (c *Catalog) schemaID(ctx context.Context, t *Table, p paths, m *catalogTable) (int, error) {
+	var want catalogSchema
+	_ = json.Unmarshal(t.schema, &want) // it has been compared with a valid one
+	equal := func(s catalogSchema) bool { return slices.Equal(s.Fields, want.Fields) }
+	if i := slices.IndexFunc(m.Schemas, equal); i >= 0 {
+		return m.Schemas[i].ID, nil
 	}
-	if schema.ID != m.SchemaID {
-		updates = append(updates, object{"action": "set-current-schema", "schema-id": schema.ID})
+	var schema object
+	_ = json.Unmarshal(t.schema, &schema)
+	unused := 0 // for catalogs that keep the ID which they are given
+	for _, s := range m.Schemas {
+		unused = max(unused, s.ID+1)
+	}
+	schema["schema-id"] = unused
+	var added struct{ Metadata catalogTable }
+	err := c.call(ctx, p.table, object{
+		"requirements": []object{{"type": "assert-table-uuid", "uuid": m.UUID}},
+		"updates": []object{
+			{"action": "add-schema", "last-column-id": t.lastColumnID, "schema": schema},
+		},
+	}, &added)
+	if err != nil {
+		return 0, err
+	}
+	i := slices.IndexFunc(added.Metadata.Schemas, equal)
+	if i < 0 {
+		return 0, errors.New("the catalog has changed the types or field IDs of the schema that it " +
+			"was given, so readers would get wrong columns: use another catalog")
+	}
+	m.Millis = added.Metadata.Millis
+	return added.Metadata.Schemas[i].ID, nil
+}
+
+// updates returns the changes that make m equal to t, whose schema it has under schemaID.
+func (m *catalogTable) updates(t *Table, schemaID int) (updates []object) {
+	if schemaID != m.SchemaID {
+		updates = append(updates, object{"action": "set-current-schema", "schema-id": schemaID})
 	}
 	var newest int64
 	for _, s := range m.Snapshots {
@@ -128,7 +178,7 @@ func (m *catalogTable) updates(t *Table) (updates []object) {
 	for _, s := range t.Snapshots {
 		if s.Sequence > newest {
 			// Catalogs refuse a snapshot that is much older than their last update, as a block may be.
-			s.SchemaID, s.Millis = schema.ID, max(s.Millis, m.Millis)
+			s.SchemaID, s.Millis = schemaID, max(s.Millis, m.Millis)
 			updates = append(updates, object{"action": "add-snapshot", "snapshot": s})
 		}
 	}

@@ -26,7 +26,11 @@ const (
 	credentialVariable = "WEIR_CATALOG_CREDENTIAL"
 )
 
-const catalogTimeout = time.Minute
+const (
+	catalogTimeout = time.Minute
+	// statusTokenExpired is what the REST specification allows instead of 401 for an expired token.
+	statusTokenExpired = 419
+)
 
 // Catalog is a client of an Iceberg REST catalog. It follows no redirect, and no address that the
 // catalog's configuration names.
@@ -35,6 +39,7 @@ type Catalog struct {
 	warehouse string
 	table     []string // the levels of the namespace, and the name; nil for the default
 	client    *http.Client
+	dropToken func() // makes the next request fetch a new token; nil without a credential
 }
 
 // OpenCatalog returns a client for an address such as https://host/api?table=lake.usage. It reads
@@ -85,7 +90,8 @@ func OpenCatalog(address string, getenv func(string) string) (*Catalog, error) {
 			return nil, fmt.Errorf("%s has the form CLIENT_ID:SECRET", credentialVariable)
 		}
 		plain := context.WithValue(context.Background(), oauth2.HTTPClient, new(*c.client))
-		c.client.Transport = &oauth2.Transport{Source: config.TokenSource(plain)}
+		c.dropToken = func() { c.client.Transport = &oauth2.Transport{Source: config.TokenSource(plain)} }
+		c.dropToken()
 	}
 	return c, nil
 }
@@ -127,7 +133,7 @@ func hasStatus(err error, status int) bool {
 func (e *statusError) Error() string {
 	text := fmt.Sprintf("status %d %.300q", e.status, e.message)
 	switch e.status {
-	case http.StatusUnauthorized, http.StatusForbidden:
+	case http.StatusUnauthorized, http.StatusForbidden, statusTokenExpired:
 		return fmt.Sprintf("%s: check %s or %s", text, tokenVariable, credentialVariable)
 	case http.StatusNotFound:
 		return text + ": check the address and the option warehouse"
@@ -142,8 +148,19 @@ func (e *statusError) Is(target error) bool {
 		e.status == http.StatusConflict || e.status == http.StatusTooManyRequests)
 }
 
-// call posts a request, or gets the resource if the request is nil.
+// call posts a request, or gets the resource if the request is nil. A catalog can revoke a token
+// before it expires, so a refused request is repeated once with a new one.
 func (c *Catalog) call(ctx context.Context, path string, request, response any) error {
+	err := c.send(ctx, path, request, response)
+	refused := hasStatus(err, http.StatusUnauthorized) || hasStatus(err, statusTokenExpired)
+	if !refused || c.dropToken == nil {
+		return err
+	}
+	c.dropToken()
+	return c.send(ctx, path, request, response)
+}
+
+func (c *Catalog) send(ctx context.Context, path string, request, response any) error {
 	method, body := http.MethodGet, []byte(nil)
 	if request != nil {
 		method, body = http.MethodPost, must(json.Marshal(request))
