@@ -1,7 +1,9 @@
 package export
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"slices"
 
 	"weir/lake/iceberg"
@@ -36,9 +38,11 @@ func (s *Snapshot) notIn(other *Snapshot) (indexes []int, rows int) {
 // separateNewRows divides the commit that leads from old to s, so that new rows arrive in an
 // append. Incremental scans silently skip every other kind of snapshot.
 //
-//	stream                 replace or overwrite (old rows), then append (new rows)
-//	tree, only insertions  append (new rows), then replace (them and their neighbours)
-//	tree, otherwise        overwrite
+//	stream  replace or overwrite (old rows), append (new rows)
+//	tree    overwrite (deleted rows), append (new rows), replace (them and their neighbours)
+//
+// A step that has nothing to do is left out. An update is a deletion and a new row, in that order,
+// so that a reader who applies a changelog by key keeps the row.
 func (s *Snapshot) separateNewRows(ctx context.Context, old *Snapshot, c *iceberg.Commit) error {
 	c.Previous = old.entries
 	removed, removedRows := old.notIn(s)
@@ -56,79 +60,162 @@ func (s *Snapshot) separateNewRows(ctx context.Context, old *Snapshot, c *iceber
 		if len(step.Files) == len(c.Final.Files) {
 			c.Final = step
 		} else {
-			c.Intermediate = &step
+			c.Intermediate = []iceberg.Step{step}
 		}
-	case writtenRows > removedRows && c.Keep > 1:
-		inserted, err := s.insertions(ctx, written, &rowCursor{s: old, segments: removed},
-			writtenRows-removedRows)
-		if inserted != nil {
-			c.Intermediate = &iceberg.Step{Files: slices.Concat(files(old.segments), inserted)}
-			c.Final.SameRows = true
+	case c.Keep > 1: // otherwise no snapshot remains from which a scan could start
+		existed, err := s.matchRows(ctx, written, &oldRows{s: old, segments: removed})
+		if err != nil {
+			return err
 		}
-		return err
+		return s.separateTree(ctx, old, existed, removedRows, c)
 	}
 	return nil
 }
 
-// rowCursor reads the rows of some segments in order.
-type rowCursor struct {
-	s        *Snapshot
-	segments []int // that are still unread
-	cols     []*value.Vec
-	at       int
+// separateTree is separateNewRows for a tree. existed is the result of matchRows, and removedRows
+// the number of rows in the files that old no longer shares with s.
+func (s *Snapshot) separateTree(
+	ctx context.Context, old *Snapshot, existed [][]bool, removedRows int, c *iceberg.Commit,
+) error {
+	deletedRows, mixed := removedRows, false
+	for _, rows := range existed {
+		kept := len(indexesOf(rows, true))
+		deletedRows, mixed = deletedRows-kept, mixed || 0 < kept && kept < len(rows)
+	}
+	inserted, err := s.filesWith(ctx, existed, false)
+	if err != nil || len(inserted) == 0 {
+		return err
+	}
+	before := files(old.segments)
+	if deletedRows > 0 {
+		if before, err = s.filesWith(ctx, existed, true); err != nil {
+			return err
+		}
+		if c.Intermediate = []iceberg.Step{{Files: before}}; !mixed {
+			return nil // the final snapshot only appends
+		}
+	}
+	c.Intermediate = append(c.Intermediate, iceberg.Step{Files: slices.Concat(before, inserted)})
+	c.Final.SameRows = true
+	return nil
 }
 
-// skip advances if the next row is row i of cols.
-func (c *rowCursor) skip(ctx context.Context, cols []*value.Vec, i int) (_ bool, err error) {
-	if c.cols == nil || c.at == c.cols[0].Len() {
-		if len(c.segments) == 0 {
-			return false, nil
-		}
-		if c.cols, err = c.s.Read(ctx, c.segments[0]); err != nil {
-			return false, err
-		}
-		c.segments, c.at = c.segments[1:], 0
-	}
-	for k, col := range cols {
-		if !col.Identical(i, c.cols[k], c.at) {
-			return false, nil
-		}
-	}
-	c.at++
-	return true, nil
-}
-
-// insertions returns data files with the rows by which some segments exceed the old rows, or nil if
-// they lack one of those. Both are in key order, so one pass finds out. surplus is the difference
-// between their numbers of rows. Files that were written in vain are swept after the commit.
-func (s *Snapshot) insertions(ctx context.Context, segments []int, old *rowCursor, surplus int) (
-	inserted []iceberg.DataFile, err error,
-) {
-	for _, i := range segments {
-		cols, err := s.Read(ctx, i)
+// matchRows reports for each row of each segment whether the previous snapshot has it too. Only the
+// written segments are compared: the others, which both share, get nil.
+func (s *Snapshot) matchRows(ctx context.Context, written []int, old *oldRows) ([][]bool, error) {
+	existed := make([][]bool, len(s.segments))
+	for _, i := range written {
+		rows, err := s.rowTexts(ctx, i)
 		if err != nil {
 			return nil, err
 		}
-		var selection []int32
-		for r := range cols[0].Len() {
-			if existed, err := old.skip(ctx, cols, r); err != nil {
-				return nil, err
-			} else if !existed {
-				selection = append(selection, int32(r))
-			}
+		if existed[i], err = old.take(ctx, &s.segments[i], rows); err != nil {
+			return nil, err
 		}
-		file := s.segments[i].file
-		switch surplus -= len(selection); {
-		case surplus < 0:
-			return nil, nil
-		case len(selection) == 0:
-			continue
-		case len(selection) < cols[0].Len():
-			if file, err = s.writeData(ctx, s.table.NewStem(), scan.Gather(cols, selection)); err != nil {
-				return nil, err
-			}
-		}
-		inserted = append(inserted, file)
 	}
-	return inserted, nil
+	return existed, nil
+}
+
+// rowTexts returns a text for each row of a segment. Equal rows have equal texts, even if a column
+// has meanwhile got another SQL type with the same Iceberg type.
+func (s *Snapshot) rowTexts(ctx context.Context, segment int) ([]string, error) {
+	cols, err := s.Read(ctx, segment)
+	if err != nil {
+		return nil, err
+	}
+	var b []byte
+	rows := make([]string, cols[0].Len())
+	for r := range rows {
+		for _, col := range cols {
+			if col.IsNull(r) {
+				b = binary.AppendVarint(b, -1)
+				continue
+			}
+			text := value.Format(col.Datum(r))
+			b = append(binary.AppendVarint(b, int64(len(text))), text...)
+		}
+		rows[r], b = string(b), b[:0]
+	}
+	return rows, nil
+}
+
+// oldRows hands out each row of some segments at most once. It holds one segment at a time.
+type oldRows struct {
+	s        *Snapshot
+	segments []int          // that may still have matches, in key order
+	left     map[string]int // the copies of each row that segments[0] has left; nil if it is unread
+}
+
+// take reports which rows of a new segment it has. The new segments must come in key order.
+func (o *oldRows) take(ctx context.Context, of *segment, rows []string) ([]bool, error) {
+	found := make([]bool, len(rows))
+	for ; len(o.segments) > 0; o.segments, o.left = o.segments[1:], nil {
+		old := &o.s.segments[o.segments[0]]
+		if bytes.Compare(old.lastKey, of.firstKey) < 0 {
+			continue
+		}
+		if bytes.Compare(old.firstKey, of.lastKey) > 0 {
+			break
+		}
+		if err := o.read(ctx); err != nil {
+			return nil, err
+		}
+		for r, row := range rows {
+			if !found[r] && o.left[row] > 0 {
+				found[r] = true
+				o.left[row]--
+			}
+		}
+		if bytes.Compare(old.lastKey, of.lastKey) > 0 {
+			break // it reaches into the next new segment
+		}
+	}
+	return found, nil
+}
+
+func (o *oldRows) read(ctx context.Context) error {
+	if o.left != nil {
+		return nil
+	}
+	rows, err := o.s.rowTexts(ctx, o.segments[0])
+	o.left = make(map[string]int, len(rows))
+	for _, row := range rows {
+		o.left[row]++
+	}
+	return err
+}
+
+// filesWith returns data files with either the old or the new rows of s, given the result of
+// matchRows. It writes a file for each segment that has both.
+func (s *Snapshot) filesWith(ctx context.Context, existed [][]bool, old bool) (
+	all []iceberg.DataFile, err error,
+) {
+	for i, seg := range s.segments {
+		selection := indexesOf(existed[i], old)
+		switch shared := existed[i] == nil; {
+		case seg.rows == 0:
+		case shared && old, len(selection) == seg.rows:
+			all = append(all, seg.file)
+		case len(selection) > 0:
+			cols, err := s.Read(ctx, i)
+			if err != nil {
+				return nil, err
+			}
+			file, err := s.writeData(ctx, s.table.NewStem(), scan.Gather(cols, selection))
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, file)
+		}
+	}
+	return all, nil
+}
+
+func indexesOf(flags []bool, want bool) (indexes []int32) {
+	for i, flag := range flags {
+		if flag == want {
+			indexes = append(indexes, int32(i))
+		}
+	}
+	return indexes
 }

@@ -197,6 +197,8 @@ func TestTypes(t *testing.T) {
 		{"json", `{"a" :1}`},
 		{"inet", "127.0.0.1"},
 		{"mood", "glad"},
+		{"int4range", "[1,3)"},
+		{"datemultirange", "{[2026-01-01,2026-02-01)}"},
 	} {
 		columns = append(columns, fmt.Sprintf("c%d %s, a%[1]d %[2]s[], e%[1]d %[2]s[]", i, c[0]))
 		values = append(values, fmt.Sprintf("'%s', ARRAY['%[1]s'::%[2]s, NULL], '{}'", c[1], c[0]))

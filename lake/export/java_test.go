@@ -140,10 +140,9 @@ func (j java) testTable() {
 		j.sql(step[0])
 		for i, e := range []*Exporter{table, bag} {
 			height, want := j.sync(e).Height, strings.Fields(step[1+i])
-			onlyInserts := strings.HasPrefix(step[0], "INSERT")
-			if j.want(e, "changelog", from[e], want, !onlyInserts); onlyInserts {
-				j.want(e, "appends", from[e], want, false)
-			}
+			j.want(e, "changelog", from[e], want, !strings.HasPrefix(step[0], "INSERT"))
+			deleted := func(row string) bool { return strings.Contains(row, "=-") }
+			j.want(e, "appends", from[e], slices.DeleteFunc(want, deleted), false)
 			from[e] = height
 		}
 	}
@@ -214,7 +213,7 @@ func (j java) testCatalog() {
 		}
 		j.sql("UPDATE c SET n = n + 1")
 	}
-	j.want(e, "snapshots", 0, []string{"overwrite=2"}, false)
+	j.want(e, "snapshots", 0, []string{"append=2", "overwrite=1"}, false)
 	if files := must(e.Store.List(j.Context(), "data")); len(files) != 2 {
 		j.Errorf("files: %q", files)
 	}

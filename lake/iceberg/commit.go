@@ -16,9 +16,9 @@ type Commit struct {
 	Schema     Schema  // if it differs from the table's, the earlier snapshots expire
 	Purge      bool    // they expire in any case
 	Previous   []Entry // of the current snapshot
-	// Intermediate, if set, is a snapshot between the current one and the new one. Incremental scans
-	// read only snapshots that delete no file, so new rows need one apart from rewritten files.
-	Intermediate *Step
+	// Intermediate has the snapshots between the current one and the new one. Incremental scans read
+	// only snapshots that delete no file, so new rows need one apart from all other changes.
+	Intermediate []Step
 	Final        Step
 	Properties   map[string]string
 	Keep         int // how many commits keep their snapshots, including this one
@@ -32,7 +32,7 @@ type Step struct {
 
 // Commit atomically creates the next version. After an error, t must be loaded again.
 func (t *Table) Commit(ctx context.Context, c Commit) (err error) {
-	parent, entries, stem := Snapshot{}, c.Previous, t.NewStem()
+	parent, entries := Snapshot{}, c.Previous
 	if t.Version > 0 {
 		parent = *t.Current()
 	}
@@ -43,7 +43,6 @@ func (t *Table) Commit(ctx context.Context, c Commit) (err error) {
 	if c.Purge {
 		t.Snapshots, entries, c.Intermediate = nil, nil, nil
 	}
-	t.Version++
 	add := func(id int64, stem string, step Step) error {
 		s := Snapshot{
 			ID: id, Parent: parent.ID, Sequence: parent.Sequence + 1, Millis: c.Millis,
@@ -54,14 +53,15 @@ func (t *Table) Commit(ctx context.Context, c Commit) (err error) {
 		t.Snapshots, parent = append(t.Snapshots, s), s
 		return t.writeManifests(ctx, &s, entries)
 	}
-	if c.Intermediate != nil {
-		if err := add(intermediateIDs+c.ID, stem, *c.Intermediate); err != nil {
+	for i, step := range c.Intermediate {
+		if err := add(int64(i+1)*intermediateIDs+c.ID, t.NewStem(), step); err != nil {
 			return err
 		}
 	}
 	if err := add(c.ID, c.Stem, c.Final); err != nil {
 		return err
 	}
+	t.Version++
 	t.expire(c.Keep)
 	if err := t.Store.Create(ctx, t.MetadataFile(), t.encode()); errors.Is(err, fs.ErrExist) {
 		return ErrConflict

@@ -25,8 +25,8 @@ const (
 	hintFile   = "metadata/version-hint.text"
 	listSuffix = ".list.avro"
 
-	// intermediateIDs is added to the ID of a commit to get that of its intermediate snapshot. The
-	// sum is still exact as a float64.
+	// The n-th intermediate snapshot of a commit has n times intermediateIDs more than the commit's
+	// ID. The sum is still exact as a float64.
 	intermediateIDs = 1_000_000_000_000_000
 )
 
@@ -49,8 +49,8 @@ type Snapshot struct {
 	SchemaID     int               `json:"schema-id"`
 }
 
-// Intermediate reports whether the snapshot is only the first step of a Commit. It is never the
-// current one.
+// Intermediate reports whether the snapshot is only a step of a Commit. It is never the current
+// one.
 func (s *Snapshot) Intermediate() bool { return s.ID >= intermediateIDs }
 
 // Stem returns the stem of the snapshot's own files.
@@ -185,7 +185,8 @@ func (t *Table) decode(b []byte) bool {
 	var parent Snapshot
 	for i, s := range t.Snapshots {
 		id, after := s.ID%intermediateIDs, parent.ID%intermediateIDs
-		if parent.Intermediate() && s.ID != after || !parent.Intermediate() && id <= after ||
+		sameCommit := s.ID == after || s.ID == parent.ID+intermediateIDs
+		if parent.Intermediate() && !sameCommit || !parent.Intermediate() && id <= after ||
 			s.Millis < parent.Millis || s.Parent != parent.ID || s.SchemaID != t.schemaID ||
 			s.Sequence < 1 || i > 0 && s.Sequence != parent.Sequence+1 || !IsStem(s.Stem()) ||
 			s.ManifestList != t.Location+"/metadata/"+s.Stem()+listSuffix {
