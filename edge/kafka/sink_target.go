@@ -97,7 +97,7 @@ func (l *jsonEncoder) encode() ([]byte, error) {
 	}
 	from := l.buf.Len()
 	if err := errors.Join(l.Write(&l.row), l.Flush()); err != nil {
-		return nil, err
+		return nil, sink.Permanent("%w", err) // the buffer cannot fail, so the row is the cause
 	}
 	all := l.buf.Bytes()
 	return all[from : len(all)-1 : len(all)-1], nil

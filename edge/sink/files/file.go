@@ -49,7 +49,7 @@ func (f *File) Begin(_ context.Context, rel *api.Relation) error {
 		if err := f.open(); err != nil {
 			return err
 		}
-		to, f.Exact = f.file, true
+		to = f.file
 	}
 	w, err := format.New(f.Format, to, rel.Columns, f.Options)
 	f.w = w

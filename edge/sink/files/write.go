@@ -1,6 +1,7 @@
 package files
 
 import (
+	"errors"
 	"io"
 
 	"weir/edge/sink"
@@ -18,7 +19,9 @@ func write(w format.Writer, p *sink.Chunk, changes bool) error {
 				p.Height)
 		}
 		r.Index, r.Diff, r.Values = p.Index(i), c.Diff, c.Row
-		if err := w.Write(&r); err != nil {
+		if err := w.Write(&r); errors.Is(err, format.ErrJSONNull) {
+			return sink.Permanent("%w", err)
+		} else if err != nil {
 			return err
 		}
 	}

@@ -61,8 +61,6 @@ type Options struct {
 	Changes bool
 	// NoHeader omits the line with the column names.
 	NoHeader bool
-	// Exact refuses a jsonb null in NDJSON, which is otherwise written like NULL.
-	Exact bool
 	// The remaining options apply only to CSV.
 
 	Separator rune // 0 means a comma

@@ -367,7 +367,7 @@ func TestAmbiguousValuesAreKeptOrRefused(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		columns := []api.RelationColumn{{Name: "a", Type: c[1]}}
-		w, err := format.New(c[0], &out, columns, format.Options{Exact: true})
+		w, err := format.New(c[0], &out, columns, format.Options{})
 		if err == nil {
 			err = errors.Join(w.Write(&format.Row{Values: []*string{&c[2]}}), w.Close())
 		}

@@ -2,6 +2,7 @@ package format
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -11,6 +12,9 @@ import (
 	"weir/client/api"
 	"weir/stream/value"
 )
+
+// ErrJSONNull refuses a jsonb null in NDJSON.
+var ErrJSONNull = errors.New("a JSON null, which JSON cannot tell from NULL")
 
 // ndjson writes one JSON object per row. Numbers keep all their digits, jsonb is embedded
 // unchanged, and arrays become JSON arrays, or strings if that would change them.
@@ -51,9 +55,9 @@ func (f *ndjson) Write(r *Row) error {
 			f.buf = append(f.buf, "null"...)
 			continue
 		}
-		if f.Exact && f.types[i].Kind == value.JSONB && *v == "null" {
-			return fmt.Errorf("column %s has a JSON null, which NDJSON cannot tell from NULL: export it "+
-				"as CSV or Parquet, or to standard output to accept that", strings.Trim(f.names[i], ",:"))
+		if f.types[i].Kind == value.JSONB && *v == "null" {
+			return fmt.Errorf("column %s has %w: export to a new target with --jsonb-as-text, or "+
+				"jsonb_as_text in a [[sink]]", strings.Trim(f.names[i], ",:"), ErrJSONNull)
 		}
 		if f.types[i].Kind != value.Array {
 			f.buf = appendValue(f.buf, *v, f.types[i].Kind)
