@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -59,9 +60,10 @@ var alertCases = []struct {
 		weir_witness_last_cosigned_timestamp_seconds{witness="b"} 0+60x20`},
 }
 
+type object = map[string]any
+
 // TestRules evaluates the alerts with promtool.
 func TestRules(t *testing.T) {
-	type object = map[string]any
 	var tests []object
 	for _, c := range alertCases {
 		var input []object
@@ -81,7 +83,47 @@ func TestRules(t *testing.T) {
 		}
 		tests = append(tests, object{"interval": "1m", "input_series": input, "promql_expr_test": checks})
 	}
-	suite, err := json.Marshal(object{"rule_files": []string{"alerts.yml"}, "tests": tests})
+	promtool(t, "1m", tests)
+}
+
+// TestIdleNetwork scrapes a sleeping node at many offsets from the evaluations. No alert may even
+// be pending until the node halts.
+func TestIdleNetwork(t *testing.T) {
+	const gap, lag, halt, end = 12, 13, 600, 840 // seconds; the metric lags by up to gap + lag
+	for _, every := range [][2]int{{60, 60}, {60, 15}, {30, 30}, {15, 30}} {
+		scrape, evaluate := every[0], every[1]
+		var tests []object
+		for offset := 0; offset < scrape; offset += 2 {
+			times, heights := slices.Repeat([]string{"_"}, end), slices.Repeat([]string{"_"}, end)
+			for at := offset; at < end; at += scrape {
+				height := min(at, halt) / gap
+				times[at], heights[at] = fmt.Sprint(height*gap-lag), fmt.Sprint(height+1)
+			}
+			tests = append(tests, object{
+				"interval": "1s",
+				"input_series": []object{
+					{"series": "weir_block_time_seconds", "values": strings.Join(times, " ")},
+					{"series": "weir_height", "values": strings.Join(heights, " ")},
+				},
+				"promql_expr_test": []object{
+					{"eval_time": fmt.Sprint(halt, "s"), "expr": "count_over_time(ALERTS[1h])"},
+					{
+						"eval_time": fmt.Sprint(end, "s"), "expr": `sum(ALERTS{alertstate="firing"})`,
+						"exp_samples": []object{{"labels": "{}", "value": 1}},
+					},
+				},
+			})
+		}
+		promtool(t, fmt.Sprint(evaluate, "s"), tests)
+	}
+}
+
+// promtool runs tests of the rules, which it evaluates at an interval.
+func promtool(t *testing.T, interval string, tests []object) {
+	t.Helper()
+	suite, err := json.Marshal(object{
+		"rule_files": []string{"alerts.yml"}, "evaluation_interval": interval, "tests": tests,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,8 +3,12 @@
 groups:
   - name: weir
     rules:
+      # The lag is measured at the time of the scrape. time() would add up to one scrape interval.
       - alert: WeirStands
-        expr: time() - max by (network) (weir_block_time_seconds or weir_height == 0) > 30
+        expr: |
+          min by (network) (
+            timestamp(weir_block_time_seconds) - weir_block_time_seconds or timestamp(weir_height == 0)
+          ) > 30
         for: 30s
         labels: {severity: critical}
         annotations:
