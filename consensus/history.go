@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/cometbft/cometbft/blocksync"
 	cfg "github.com/cometbft/cometbft/config"
@@ -117,6 +118,22 @@ func (p *syncStateProvider) Commit(ctx context.Context, height uint64) (*types.C
 		setStartHeight(r.(*delayedBlockSync).Reactor, int64(height)+1)
 	}
 	return c, err
+}
+
+// Transitions returns the changes of the validator set at the heights in (from, to], ascending,
+// also those whose blocks were pruned. A node that joined later first fetches them from its peers.
+//
+// Errors: ErrNoBlock if no peer has them.
+func (n *Node) Transitions(from, to int64) (all []Transition, err error) {
+	defer caught(&err)
+	if all, err = n.trust.List(from, to); !errors.Is(err, history.ErrJoinedLater) {
+		return all, err
+	}
+	genesis := n.node.GenesisDoc().ValidatorHash()
+	if failure := n.past.FillChanges(n.source.Context(), genesis); failure != nil {
+		return nil, fmt.Errorf("%w, and %w", err, failure)
+	}
+	return n.trust.List(from, to)
 }
 
 // Path returns the Merkle path of the header at a height in a header tree from the replicated

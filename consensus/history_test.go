@@ -148,3 +148,43 @@ func TestOldEvidence(t *testing.T) {
 		t.Errorf("it knows the hashes of headers from %d on", from)
 	}
 }
+
+func TestRestoredNodeFetchesEarlierChangesOfValidators(t *testing.T) {
+	check := func(err error) {
+		if t.Helper(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	port := freePorts(t, 2)
+	founder, err := InitHome(InitOptions{Home: t.TempDir(), ChainID: "t", Port: port})
+	check(err)
+	startFounder := func() *Node {
+		n, err := Start(t.Context(), Config{Home: founder.Dir, App: &movingApp{key: founder.PubKey}})
+		check(err)
+		return n
+	}
+	first := startFounder()
+	for i := range byte(10) {
+		_, _, err := first.SubmitTx(t.Context(), []byte{i})
+		check(err)
+		waitHeight(t, first, int64(i)+2)
+	}
+	check(first.Stop())
+	genesis, err := os.ReadFile(founder.config.GenesisFile())
+	check(err)
+	home, err := InitHome(InitOptions{
+		Home: t.TempDir(), Genesis: genesis, Port: port + PortStep, Peers: []string{founder.Peer},
+	})
+	check(err)
+	app := restored(t, founder.Dir, home.Dir, nil)
+	defer startFounder().Stop()
+	late, err := Start(t.Context(), Config{Home: home.Dir, App: app})
+	check(err)
+	defer late.Stop()
+	waitHeight(t, late, app.height+2)
+	all, err := late.Transitions(1, app.height+2)
+	check(err)
+	if len(all) != 2 || all[0].First.Height != 5 || all[1].First.Height != 9 {
+		t.Errorf("the changes are %v", all)
+	}
+}

@@ -456,9 +456,3 @@ func lightBlock(b *blocks.BlockStore, states sm.Store, h int64) (_ *types.LightB
 	defer caught(&err)
 	return history.LightBlock(b, states, h)
 }
-
-// Transitions returns the changes of the validator set at the heights in (from, to], ascending,
-// also those whose blocks were pruned.
-//
-// Errors: ErrNoBlock when this node has not seen all of these heights.
-func (n *Node) Transitions(from, to int64) ([]Transition, error) { return n.trust.List(from, to) }

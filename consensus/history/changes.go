@@ -52,22 +52,11 @@ func (c *Changes) Verify(chainID string) error {
 	}
 	at, set := c.From, []byte(nil)
 	for _, change := range c.List {
-		t, err := DecodeTransition(change.Bytes)
+		t, err := verifyTransition(chainID, change.Bytes)
 		if err != nil {
 			return err
 		}
-		for _, b := range []*types.LightBlock{t.Before, t.First} {
-			if err := b.ValidateBasic(chainID); err != nil {
-				return err
-			}
-			err := b.ValidatorSet.VerifyCommitLight(chainID, b.Commit.BlockID, b.Height, b.Commit)
-			if err != nil {
-				return err
-			}
-		}
 		if change.Height <= at || change.Height > c.To || t.First.Height != change.Height ||
-			t.Before.Height != change.Height-1 ||
-			!bytes.Equal(t.Before.NextValidatorsHash, t.First.ValidatorsHash) ||
 			set != nil && !bytes.Equal(set, t.Before.ValidatorsHash) {
 			return errDamaged
 		}
@@ -77,6 +66,28 @@ func (c *Changes) Verify(chainID string) error {
 		return errDamaged
 	}
 	return nil
+}
+
+// verifyTransition decodes a transition, and checks that its headers are adjacent, that each is
+// signed by its validators, and that the first names those of the second.
+func verifyTransition(chainID string, encoded []byte) (t Transition, err error) {
+	if t, err = DecodeTransition(encoded); err != nil {
+		return t, err
+	}
+	for _, b := range []*types.LightBlock{t.Before, t.First} {
+		if err := b.ValidateBasic(chainID); err != nil {
+			return t, err
+		}
+		err := b.ValidatorSet.VerifyCommitLight(chainID, b.Commit.BlockID, b.Height, b.Commit)
+		if err != nil {
+			return t, err
+		}
+	}
+	if t.Before.Height != t.First.Height-1 ||
+		!bytes.Equal(t.Before.NextValidatorsHash, t.First.ValidatorsHash) {
+		return t, errDamaged
+	}
+	return t, nil
 }
 
 // Add durably stores changes. They are merged with the stored ones if the two ranges of heights

@@ -44,10 +44,12 @@ const ReactorName = "HISTORY"
 const (
 	formatHeaders uint32 = 1 // light blocks from a height downwards
 	formatHashes  uint32 = 2 // header hashes from a height upwards
+	formatChanges uint32 = 3 // changes of the validator set above a height
 )
 
-// Reactor serves old headers and header hashes to peers, and fetches them from peers. It reuses the
-// chunk messages of state sync, which carry a height, a format and bytes.
+// Reactor serves old headers, header hashes and changes of the validator set to peers, and fetches
+// them from peers. It reuses the chunk messages of state sync, which carry a height, a format and
+// bytes.
 type Reactor struct {
 	p2p.BaseReactor
 	Chain  string
@@ -90,6 +92,8 @@ func (r *Reactor) Receive(e p2p.Envelope) {
 			chunk = r.headers(int64(m.Height))
 		case formatHashes:
 			chunk = r.hashes(int64(m.Height))
+		case formatChanges:
+			chunk = r.changes(int64(m.Height))
 		}
 		e.Src.TrySend(p2p.Envelope{ChannelID: channel, Message: &ssproto.ChunkResponse{
 			Height: m.Height, Format: m.Format, Chunk: chunk, Missing: len(chunk) == 0,

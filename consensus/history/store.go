@@ -17,6 +17,9 @@ import (
 // ErrNoBlock means that this node has no block at a height: pruned, or not yet made.
 var ErrNoBlock = errors.New("consensus: this node does not have the block")
 
+// ErrJoinedLater is the ErrNoBlock of a node that has started from a snapshot.
+var ErrJoinedLater = fmt.Errorf("%w, since it joined later", ErrNoBlock)
+
 // Transition is a change of the validator set, for ever kept outside of CometBFT's stores, which
 // are pruned: the last block before, which names the next set and is signed by the old one, and
 // the first after, with the new set.
@@ -29,7 +32,6 @@ type Transition struct{ Before, First *types.LightBlock }
 //	                 hash of the set of the last
 //	t | height    -> length u32, light block before, light block at the height
 //	g, h, n       -> hashes of headers: see hashes.go
-//	g, h, n       -> hashes: see hashes.go
 type Store struct {
 	blocks *blocks.BlockStore
 	states sm.Store
@@ -163,7 +165,7 @@ func DecodeTransition(b []byte) (t Transition, err error) {
 
 // List returns the transitions at the heights in (from, to], ascending.
 //
-// Errors: ErrNoBlock when this node has not seen all of these heights.
+// Errors: ErrJoinedLater or ErrNoBlock when this node has not seen all of these heights.
 func (t *Store) List(from, to int64) (all []Transition, err error) {
 	if err := t.Advance(to); err != nil {
 		return nil, err
@@ -171,8 +173,8 @@ func (t *Store) List(from, to int64) (all []Transition, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if from < t.from {
-		return nil, fmt.Errorf("%w: height %d; this node knows the validators only from %d on",
-			ErrNoBlock, from, t.from)
+		return nil, fmt.Errorf("%w: it knows the validators only from height %d on", ErrJoinedLater,
+			t.from)
 	}
 	it, err := t.db.Iterator(transitionKey(from+1), transitionKey(to+1))
 	if err != nil {

@@ -25,7 +25,7 @@ const maxBlocksAhead = 10
 //
 // Errors: *api.Error for headers that this node cannot prove.
 func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err error) {
-	defer explainPruned(&err)
+	defer p.explainPruned(&err)
 	defer app.Recover(&err)
 	snap := p.App.Snapshot()
 	if snap == nil {
@@ -95,10 +95,14 @@ func (p *Prover) proveHeader(
 }
 
 // explainPruned, when deferred, converts the lack of a block into an error for clients.
-func explainPruned(err *error) {
-	if errors.Is(*err, consensus.ErrNoBlock) {
-		*err = &api.Error{
-			SQLState: "55000", Message: (*err).Error(), Hint: "Ask a node that has run for longer.",
-		}
+func (p *Prover) explainPruned(err *error) {
+	if !errors.Is(*err, consensus.ErrNoBlock) {
+		return
 	}
+	hint := "Ask a node that has run for longer."
+	if st, failure := p.Chain.Status(); failure == nil && len(st.Hash) > 0 {
+		hint += fmt.Sprintf(" A light node or an export can instead start here with --trust %d:%X, "+
+			"once another member has confirmed that header.", st.Height, st.Hash)
+	}
+	*err = &api.Error{SQLState: "55000", Message: (*err).Error(), Hint: hint}
 }

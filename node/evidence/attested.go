@@ -42,7 +42,7 @@ func (p *Prover) Attested(ctx context.Context, a *tx.Attested, height int64) (
 		ChainID: p.Domain.ChainID, GenesisHash: comet.Hash(p.Domain.GenesisHash), Salt: a.Salt,
 		Document: a.Document, Path: resultPath(results, index),
 	}
-	if proof.Chain, err = p.chainFrom(0, height+1); err != nil {
+	if proof.Chain, err = p.chainFromGenesis(height + 1); err != nil {
 		return nil, err
 	}
 	return proof.Encode(), nil

@@ -16,7 +16,7 @@ import (
 func (p *Prover) Call(
 	ctx context.Context, raw []byte, height int64, results []*abci.ExecTxResult, index int,
 ) (file []byte, err error) {
-	defer explainPruned(&err)
+	defer p.explainPruned(&err)
 	defer app.Recover(&err)
 	if err := p.Heights.Reach(ctx, height+1); err != nil {
 		return nil, err

@@ -74,7 +74,7 @@ func (p *Prover) Consistency(ctx context.Context, stream string, from int64) (
 		return nil, fmt.Errorf("waiting for the header that signs height %d: %w", now.Height(), err)
 	}
 	for _, a := range []*verify.Anchor{&c.Old, &c.New} {
-		if a.Chain, err = p.chainFrom(0, a.Height+1); err != nil {
+		if a.Chain, err = p.chainFromGenesis(a.Height + 1); err != nil {
 			return nil, err
 		}
 	}

@@ -83,7 +83,7 @@ func (p *Prover) prove(
 	if err := p.awaitHeader(ctx, snap.Height()); err != nil {
 		return nil, err
 	}
-	if e.Chain, err = p.chainFrom(0, snap.Height()+1); err != nil {
+	if e.Chain, err = p.chainFromGenesis(snap.Height() + 1); err != nil {
 		return nil, err
 	}
 	return verify.Build(e)
@@ -148,16 +148,21 @@ func (p *Prover) linksFromGenesis(final *types.Header) ([]comet.Link, error) {
 	if err != nil {
 		return nil, err
 	}
-	first := g.Set.Hash()
-	changes, err := p.Chain.Transitions(p.Initial, final.Height)
-	if errors.Is(err, consensus.ErrNoBlock) && bytes.Equal(first[:], final.ValidatorsHash) {
-		return nil, nil // this node joined later, but the genesis validators signed this header
+	if first := g.Set.Hash(); bytes.Equal(first[:], final.ValidatorsHash) {
+		return nil, nil
 	}
+	changes, err := p.Chain.Transitions(p.Initial, final.Height)
 	if err != nil {
 		return nil, err
 	}
 	list, err := setChanges(changes)
 	return link(g.Set, list, final), err
+}
+
+// chainFromGenesis is chainFrom for a proof file, with errors for clients.
+func (p *Prover) chainFromGenesis(height int64) (_ comet.Chain, err error) {
+	defer p.explainPruned(&err)
+	return p.chainFrom(0, height)
 }
 
 // chainFrom returns the chain of trust from the header at from, or from genesis if that is 0, to

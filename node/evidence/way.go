@@ -15,7 +15,7 @@ import (
 //
 // Errors: *api.Error for headers that this node does not have; ctx.Err().
 func (p *Prover) Way(ctx context.Context, height, trust int64) (w *ranges.HeaderChain, err error) {
-	defer explainPruned(&err)
+	defer p.explainPruned(&err)
 	least := cmp.Or(height, max(trust, p.Initial)+1) // the first header signs no state
 	if height != 0 && (height < trust || height <= p.Initial) {
 		return nil, &api.Error{
