@@ -5,6 +5,7 @@ import (
 	"time"
 
 	cs "github.com/cometbft/cometbft/consensus"
+	cmtlog "github.com/cometbft/cometbft/libs/log"
 	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/types"
 
@@ -36,6 +37,38 @@ func checkMedian(block *types.Block, signers *types.ValidatorSet) error {
 			want)
 	}
 	return err
+}
+
+// clockWarningEvery is the least interval between two messages about a wrong clock.
+const clockWarningEvery = time.Minute
+
+// clockCheck applies the setting block_time_tolerance to this node's votes alone. CometBFT applies
+// it to decided blocks too, so that a node with a slow clock would panic, or ban its peers.
+type clockCheck struct {
+	tolerance time.Duration
+	log       cmtlog.Logger
+	warned    time.Time
+}
+
+// newClockCheck takes the check over from an executor that has not started.
+func (n *Node) newClockCheck(executor *sm.BlockExecutor, log cmtlog.Logger) *clockCheck {
+	sm.BlockExecutorWithBlockTimeTolerance(0)(executor)
+	return &clockCheck{tolerance: n.node.Config().Consensus.BlockTimeTolerance, log: log}
+}
+
+// accepts reports whether this node may vote for a block with a given time.
+func (c *clockCheck) accepts(block, now time.Time) bool {
+	ahead := block.Sub(now)
+	if ahead < c.tolerance {
+		return true
+	}
+	if now.Sub(c.warned) >= clockWarningEvery {
+		c.warned = now
+		c.log.Error("this machine's clock is behind the time of a proposed block: synchronise it; "+
+			"the node follows decided blocks, but votes against such proposals",
+			"behind", ahead.Round(time.Second), "block_time_tolerance", c.tolerance)
+	}
+	return false
 }
 
 // installBlockTime makes this node's proposals have the time of blockTime. CometBFT has no hook for

@@ -3,10 +3,12 @@ package consensus
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
+	cmtlog "github.com/cometbft/cometbft/libs/log"
 	sm "github.com/cometbft/cometbft/state"
 	"github.com/cometbft/cometbft/types"
 )
@@ -47,6 +49,21 @@ func TestProtocolVersionSelectsTheMedianOfBlockTimes(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestSlowClockIsNamedOnceAMinute(t *testing.T) {
+	var out strings.Builder
+	c := clockCheck{tolerance: time.Minute, log: cmtlog.NewTMLogger(&out)}
+	now := time.Now()
+	if !c.accepts(now.Add(time.Minute-1), now) || c.accepts(now.Add(time.Minute), now) {
+		t.Error("the tolerance is not the limit")
+	}
+	for i, later := range []time.Duration{clockWarningEvery - 1, clockWarningEvery} {
+		c.accepts(now.Add(time.Hour), now.Add(later))
+		if strings.Count(out.String(), "clock is behind") != i+1 {
+			t.Errorf("after %v, the log has:\n%s", later, out.String())
+		}
 	}
 }
 

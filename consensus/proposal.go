@@ -3,6 +3,7 @@ package consensus
 import (
 	"bytes"
 	"errors"
+	"time"
 
 	cs "github.com/cometbft/cometbft/consensus"
 	cstypes "github.com/cometbft/cometbft/consensus/types"
@@ -42,14 +43,20 @@ func (n *Node) installProposalFilter() {
 		// CometBFT finds and reports an error again.
 		validate: func(b *types.Block) { _ = executor.ValidateBlockSkipLastCommit(*last, b) },
 	}
+	clock := n.newClockCheck(executor, state.Logger)
 	step := privateField(state, "doPrevote").(*func(int64, int32))
 	prevote := *step
 	*step = func(height int64, round int32) {
-		if block := state.ProposalBlock; block != nil && namesAnotherProposer(&state.RoundState) {
+		block := state.ProposalBlock
+		defer func() { state.ProposalBlock = block }() // it is kept, in case a quorum decides on it
+		switch {
+		case block == nil:
+		case !clock.accepts(block.Time, time.Now()):
+			state.ProposalBlock = nil
+		case namesAnotherProposer(&state.RoundState):
 			state.Logger.Info("voting against a block that names another proposer", "height", height,
 				"round", round, "proposer", state.Validators.GetProposer().Address)
-			state.ProposalBlock = nil // it is kept, in case a quorum of an earlier release decides on it
-			defer func() { state.ProposalBlock = block }()
+			state.ProposalBlock = nil
 		}
 		prevote(height, round)
 	}

@@ -17,6 +17,7 @@ type scriptedValidator struct {
 	*testing.T
 	types.MockPV
 	follower *Detached
+	ahead    time.Duration // by which each vote is later than its block
 }
 
 func newScriptedValidator(t *testing.T) *scriptedValidator {
@@ -83,7 +84,7 @@ func (v *scriptedValidator) decide(proposed, decided variant) {
 
 	id, parts = encode(decided)
 	vote := types.MakeVoteNoError(v.T, v.MockPV, "t", 0, height, 0, cmtproto.PrecommitType, id,
-		block.Time.Add(time.Millisecond))
+		block.Time.Add(time.Millisecond+v.ahead))
 	vote.ExtensionSignature = nil
 	_, err = m.State.AddVote(vote, "peer")
 	v.must(err)
@@ -145,6 +146,29 @@ func TestValidatorVotesAgainstABlockThatNamesAnotherProposer(t *testing.T) {
 		if vote.BlockID.IsZero() != forged {
 			t.Errorf("forged: %t, but the prevote is %v", forged, vote)
 		}
+	}
+}
+
+func TestNodeWithASlowClockFollowsButVotesAgainstNewBlocks(t *testing.T) {
+	v := newScriptedValidator(t)
+	m := v.follower
+	v.ahead = 24 * time.Hour
+	for range 3 {
+		v.decide(original, original)
+	}
+	block, err := m.State.GetState().MakeBlock(4, nil, m.node.BlockStore().LoadSeenCommit(3), nil,
+		v.PrivKey.PubKey().Address())
+	v.must(err)
+	parts, err := block.MakePartSet(types.BlockPartSizeBytes)
+	v.must(err)
+	v.propose(4, types.BlockID{Hash: block.Hash(), PartSetHeader: parts.Header()}, parts)
+	var vote *types.Vote
+	awaitTrue(t, "the follower votes", func() bool {
+		vote = m.State.GetRoundState().Votes.Prevotes(0).GetByAddress(m.book.view.address)
+		return vote != nil
+	})
+	if !vote.BlockID.IsZero() {
+		t.Errorf("the prevote is %v", vote)
 	}
 }
 

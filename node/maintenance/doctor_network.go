@@ -41,8 +41,8 @@ type networkChecker struct {
 }
 
 // ExamineNetwork runs the checks of weir doctor that concern a node's place in a network of several
-// organisations. It changes nothing. It returns no findings for a network that was not created by
-// weir found, because such nodes either run on one machine or were configured by hand.
+// organisations. It changes nothing. In a network that was not created by weir found it reports
+// only a slow clock, because such nodes either run on one machine or were configured by hand.
 func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 	g, err := home.ReadGenesis(dir)
 	if err != nil {
@@ -50,7 +50,7 @@ func ExamineNetwork(ctx context.Context, dir string) (out []Finding) {
 	}
 	members, err := setup.Peers(g.File)
 	if err != nil || len(members) == 0 {
-		return nil
+		return examineClock(ctx, dir)
 	}
 	c := &networkChecker{ctx: ctx, dir: dir}
 	c.id, _ = consensus.CheckNodeKey(dir) // Examine reports a damaged key
@@ -179,9 +179,35 @@ func (c *networkChecker) peers() (string, error) {
 	return fmt.Sprintf("%d are connected; %s", len(c.now.Peers), reach), nil
 }
 
+// examineClock returns a finding if the node is running, and its newest block is in the future.
+func examineClock(ctx context.Context, dir string) []Finding {
+	node, err := connect(dir)
+	if err != nil {
+		return nil
+	}
+	defer node.Close()
+	status, err := node.Status(ctx)
+	if err != nil || status.Height == 0 {
+		return nil
+	}
+	if err := checkBlockTime(time.Until(status.BlockTime)); err != nil {
+		return []Finding{{Name: "clock", Detail: err.Error()}}
+	}
+	return nil
+}
+
+// checkBlockTime needs no new block, because slow clocks may have halted the network.
+func checkBlockTime(ahead time.Duration) error {
+	if ahead <= clockMax {
+		return nil
+	}
+	return fmt.Errorf("it is at least %v behind the time of the newest block: synchronise it",
+		ahead.Truncate(time.Second))
+}
+
 func (c *networkChecker) clock() (string, error) {
 	if c.now.Clock == nil {
-		return "not checked: no new block arrived", nil
+		return "not checked: no new block arrived", checkBlockTime(time.Until(c.now.Newest))
 	}
 	off := c.now.Clock.Round(10 * time.Millisecond)
 	if off.Abs() > clockMax {
