@@ -16,8 +16,7 @@ import (
 
 // This file detects, from CometBFT's log, that consensus has failed permanently or cannot write its
 // write-ahead log (WAL). CometBFT keeps serving after such a failure and reports it in no other
-// way. The matched strings are CometBFT's log messages and must be checked whenever CometBFT is
-// upgraded.
+// way. The matched strings are CometBFT's log messages, which upstream_test.go checks.
 
 // failureMessage is logged by CometBFT when its consensus routine has recovered from a panic and
 // stopped.
