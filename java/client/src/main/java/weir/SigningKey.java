@@ -107,7 +107,7 @@ public final class SigningKey {
       Map<?, ?> fields = (Map<?, ?>) Json.parse(text, true);
       byte[] publicKey = Bytes.unhex((String) fields.get("public"));
       if (fields.get("pkcs11") instanceof Map<?, ?> token) {
-        return of(publicKey, new Pkcs11(token, pin));
+        return of(publicKey, new Pkcs11(token, pin, file));
       }
       SigningKey key = ofSeed(Bytes.unhex((String) fields.get("private")));
       if (key.publicKey().equals(Bytes.hex(publicKey))) {

@@ -2,11 +2,15 @@ package weir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import weir.error.AuthorizationException;
@@ -53,6 +57,18 @@ class KeysTest extends NetworkTest {
     SigningKey wrong = SigningKey.load(file, "0000");
     refused(AuthorizationException.class, "28000", "has not signed", () -> wrong.sign(new byte[32]));
     refused(AuthorizationException.class, "28000", "has refused the PIN", () -> wrong.sign(new byte[32]));
+
+    Path marker = file.resolveSibling("k.pin-refused");
+    Files.delete(marker);
+    List<String> answers = IntStream.range(0, 4).mapToObj(subtask -> CompletableFuture.supplyAsync(
+        () -> assertThrows(AuthorizationException.class, () -> SigningKey.load(file, "0000").sign(new byte[32]))
+            .problem(), task -> new Thread(task).start())).toList().stream().map(CompletableFuture::join).toList();
+    assertEquals(1, answers.stream().filter(answer -> answer.contains("has not signed")).count(), answers.toString());
+    Files.delete(marker);
+    SigningKey.load(file, "1234").sign(new byte[32]);
+
+    TestNetwork.run("softhsm2-util", "--init-token", "--free", "--label", "weir", "--pin", "4321", "--so-pin", "5678");
+    refused(AuthorizationException.class, "28000", "2 tokens", () -> SigningKey.load(file, "1234").sign(new byte[32]));
   }
 
   @Test
