@@ -3,6 +3,7 @@ package weir;
 import java.util.List;
 import weir.codec.In;
 import weir.codec.Out;
+import weir.codec.Payload;
 import weir.error.UnsupportedException;
 import weir.value.Column;
 import weir.value.Kind;
@@ -41,6 +42,21 @@ public final class Batch {
   /** Returns the size of the rows as they are transmitted. */
   public int bytes() {
     return payload.length;
+  }
+
+  /** Returns this batch with upserts in place of its insertions into a table. */
+  public Batch asUpserts() {
+    List<Type> types = columns.stream().map(Column::type).toList();
+    Payload changes = Payload.decode(types, payload);
+    boolean changed = false;
+    for (int i = 0; i < rows && changes.ops() != null; i++) {
+      if (changes.ops()[i] == Encoder.Op.INSERT.ordinal() + 1) {
+        changes.ops()[i] = (byte) (Encoder.Op.UPSERT.ordinal() + 1);
+        changed = true;
+      }
+    }
+    return !changed ? this
+        : new Batch(relation, version, columns, supplied, rows, earliest, Encoder.pack(changes, types));
   }
 
   /** Returns bytes that can be stored. Later releases can read them. */

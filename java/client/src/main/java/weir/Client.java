@@ -25,7 +25,7 @@ import weir.proof.Nodes;
  *     .signAs("alice", SigningKey.load(Path.of("alice.json")))
  *     .build()) {
  *   try (Writer writer = client.writer("readings").open()) {
- *     writer.write(7, Instant.now(), new BigDecimal("1.250"));
+ *     writer.write(7, Instant.now().truncatedTo(MICROS), new BigDecimal("1.250"));
  *   }
  *   Optional<Row> total = client.get("totals", 7).row();
  * }

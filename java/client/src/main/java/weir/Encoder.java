@@ -11,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import weir.codec.Definition;
 import weir.codec.Payload;
 import weir.codec.Rows;
@@ -37,10 +39,18 @@ public final class Encoder {
   public enum Op {
     /** Appends to a stream, or inserts a row with a new key. */
     INSERT,
-    /** Inserts a row, or replaces the one with its key. */
+    /** Inserts a row, or replaces all columns of the one with its key. */
     UPSERT,
     /** Deletes the row with a key. The other values are ignored. */
     DELETE
+  }
+
+  /** A loss of data that is refused unless a program allows it. */
+  public enum Loss {
+    /** Numbers and times are rounded to the digits of their columns. */
+    ROUND,
+    /** An upsert sets the columns that rows do not have to NULL. */
+    CLEAR_OMITTED_COLUMNS
   }
 
   private static final int MAX_ROWS = 8192;
@@ -59,6 +69,9 @@ public final class Encoder {
   private final List<Integer> eventTimes;
   /** The labels of a stream's enums, which validators check only in tables, by the enum's number. */
   private final Map<Integer, Set<String>> labels = new HashMap<>();
+  /** The stored columns for which rows have no values. */
+  private final List<String> omitted = new ArrayList<>();
+  private Set<Loss> allowed = Set.of();
   private int maxRows = MAX_ROWS;
 
   private final List<Object[]> rows = new ArrayList<>();
@@ -86,6 +99,8 @@ public final class Encoder {
       if (!supplied.contains(i) && !isComputed[i] && d.hasDefault(visible.get(i))) {
         throw new UnsupportedException("column \"" + all.get(i) + "\" has a default, which signed rows do not get",
             "Supply its value.");
+      } else if (!supplied.contains(i) && !isComputed[i]) {
+        omitted.add(all.get(i));
       }
     }
     eventTimes = d.kind() == Definition.STREAM ? d.watermarks().stream().map(visible::indexOf).toList() : List.of();
@@ -108,6 +123,21 @@ public final class Encoder {
       encoder.maxRows = advised > 0 ? Math.min(advised, MAX_ROWS) : MAX_ROWS;
     }
     return encoder;
+  }
+
+  /** Sets the losses that later rows may have, and returns this encoder. */
+  public Encoder allow(Set<Loss> losses) {
+    allowed = Set.copyOf(losses);
+    return this;
+  }
+
+  /** Throws a DataException if an upsert would clear columns, and that is not allowed. */
+  public void checkUpserts() {
+    if (!omitted.isEmpty() && !allowed.contains(Loss.CLEAR_OMITTED_COLUMNS)) {
+      throw new DataException("22023", "an upsert would set " + omitted + " of \"" + relation.name() + "\" to NULL",
+          "Supply all columns, or move these to another table. To erase their values, allow CLEAR_OMITTED_COLUMNS, "
+              + "or in Flink set sink.omitted-columns to 'clear'.");
+    }
   }
 
   /** Returns the relation. */
@@ -150,6 +180,8 @@ public final class Encoder {
     } else if (values.length != supplied.size()) {
       throw new DataException("42601", "the row has " + values.length + " values for " + supplied.size() + " columns",
           "Name the columns when you open the writer.");
+    } else if (op == Op.UPSERT) {
+      checkUpserts();
     }
     Object[] row = new Object[types.size()];
     for (int i = 0; i < values.length; i++) {
@@ -176,7 +208,7 @@ public final class Encoder {
   private Object convert(int column, Object input) {
     Type type = types.get(column);
     try {
-      Object value = Values.convert(type, input);
+      Object value = Values.convert(type, input, allowed.contains(Loss.ROUND));
       if (value != null && !labels.isEmpty()) {
         (type.kind() == Kind.ARRAY ? Rows.elements(value) : List.of(value)).forEach(v -> checkLabel(type.scalar(), v));
       }
@@ -202,15 +234,26 @@ public final class Encoder {
     return batches;
   }
 
+  /** Returns the batches of those rows of one of this encoder's batches that pass a test of their index. */
+  public List<Batch> filter(Batch batch, IntPredicate keep) {
+    if (!rows.isEmpty()) {
+      throw new IllegalStateException("call finish first");
+    }
+    Payload old = Payload.decode(types, batch.payload);
+    IntStream.range(0, batch.rows).filter(keep).forEach(i -> {
+      ops[rows.size()] = old.ops() == null ? 0 : old.ops()[i];
+      rows.add(old.rows().get(i));
+    });
+    return finish();
+  }
+
   /** Adds the batch of some rows, which it halves until each part fits into a transaction. */
   private void encode(int from, int to, List<Batch> batches) {
     if (from == to) {
       return;
     }
     List<Object[]> part = rows.subList(from, to);
-    byte[] raw = new Payload(part, isTable() ? Arrays.copyOfRange(ops, from, to) : null).encode(types, 2);
-    byte[] frame = raw.length < MIN_COMPRESSED_BYTES || raw.length > 2 * MAX_RAW_BYTES ? raw : Zstd.compress(raw);
-    byte[] payload = frame.length < raw.length ? frame : raw;
+    byte[] payload = pack(new Payload(part, isTable() ? Arrays.copyOfRange(ops, from, to) : null), types);
     if (payload.length > MAX_PAYLOAD_BYTES && part.size() > 1) {
       encode(from, (from + to) / 2, batches);
       encode((from + to) / 2, to, batches);
@@ -226,13 +269,20 @@ public final class Encoder {
         payload));
   }
 
+  /** Encodes rows, and compresses them if that makes them smaller. */
+  static byte[] pack(Payload payload, List<Type> types) {
+    byte[] raw = payload.encode(types, 2);
+    byte[] frame = raw.length < MIN_COMPRESSED_BYTES || raw.length > 2 * MAX_RAW_BYTES ? raw : Zstd.compress(raw);
+    return frame.length < raw.length ? frame : raw;
+  }
+
   /** Returns a stored batch in the present schema version. Its columns correspond by name. */
-  static Batch convert(Network network, State state, Relation now, Batch batch) {
-    String name = Relation.quote(now.schema(), now.name());
+  Batch convert(Network network, State state, Batch batch) {
+    String name = Relation.quote(relation.schema(), relation.name());
     try {
       Encoder encoder =
           open(network, state, name, batch.supplied.stream().map(i -> batch.columns.get(i).name()).toList());
-      encoder.maxRows = MAX_ROWS;
+      encoder.allow(allowed).maxRows = MAX_ROWS;
       Payload old = Payload.decode(batch.columns.stream().map(Column::type).toList(), batch.payload);
       List<Batch> parts = new ArrayList<>();
       for (int i = 0; i < batch.rows; i++) {
@@ -247,7 +297,8 @@ public final class Encoder {
       return parts.get(0);
     } catch (DataException | UnsupportedException e) {
       throw new SchemaChangedException("rows that were encoded earlier no longer fit " + name + ": " + e.problem(),
-          "Give it those columns again, with their types and without new defaults, and try again.").because(e);
+          "Give it those columns again, with their types and without new defaults, and try again. " + e.hint())
+          .because(e);
     }
   }
 }

@@ -226,6 +226,6 @@ record Source(Network network, State state, Definition definition, Definition st
   private static byte[] operand(Column column, Object value, boolean ordering) {
     checkComparable(column, ordering);
     Type loose = column.type().unbounded();
-    return Keys.column(loose, Values.convert(loose, value));
+    return Keys.column(loose, Values.convert(loose, value, true));
   }
 }

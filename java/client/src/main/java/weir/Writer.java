@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -64,6 +65,7 @@ public final class Writer implements AutoCloseable {
   private Reply reported = new Reply(0, 0, 0, 0);
   private Receipt receipt = new Receipt(0, 0, 0, 0);
   private long skip;
+  private boolean holding;
   private boolean closed;
   private volatile WeirException failure;
 
@@ -78,7 +80,7 @@ public final class Writer implements AutoCloseable {
     maxInFlight = b.inFlight;
     opened = network.newest();
     height = new AtomicLong(opened.height());
-    encoder = Encoder.open(network, opened, b.relation, b.columns);
+    encoder = Encoder.open(network, opened, b.relation, b.columns).allow(b.allowed);
     lane = new Lane(opened, signer.role(), name, encoder.relation().id());
     start = lane.lastSeq();
     skip = b.resume ? start : 0;
@@ -106,7 +108,7 @@ public final class Writer implements AutoCloseable {
     add(Encoder.Op.INSERT, values);
   }
 
-  /** Inserts a row into a table, or replaces the one with its primary key. */
+  /** Inserts a row into a table, or replaces all columns of the one with its primary key. */
   public void upsert(Object... values) {
     add(Encoder.Op.UPSERT, values);
   }
@@ -145,9 +147,26 @@ public final class Writer implements AutoCloseable {
             + "\" has replaced", "It is not known which of them that one has. Write the input again from its start.");
       }
       current.add(batch.version == encoder.definition().version() ? batch
-          : Encoder.convert(network, opened, encoder.relation(), batch));
+          : encoder.convert(network, opened, batch));
     }
     sendAll(current, positions);
+  }
+
+  /** Flushes, and then commits a position without rows. */
+  public void store(Position position) {
+    flush();
+    Envelope.Part part = positionPart(position, lane.lastSeq());
+    inFlight.add(signer.start(() -> deliver(List.of(part.change()), part.payload(), null)));
+    awaitReplies(0);
+    network.noteWrite(positionLane.confirm(network.headers().newest(reported.height), part));
+  }
+
+  /**
+   * Keeps this writer's rows from advancing a stream's watermark, until its name is closed or sends rows without a
+   * hold. Other writers can thus begin with older rows.
+   */
+  public void holdWatermark() {
+    holding = true;
   }
 
   private void checkUsable() {
@@ -163,7 +182,7 @@ public final class Writer implements AutoCloseable {
       return;
     }
     long[] holds = new long[batches.size()]; // the least event time of the batches after each
-    holds[holds.length - 1] = Long.MAX_VALUE;
+    holds[holds.length - 1] = holding ? Long.MIN_VALUE : Long.MAX_VALUE;
     for (int i = holds.length - 2; i >= 0; i--) {
       holds[i] = Math.min(holds[i + 1], batches.get(i + 1).earliest);
     }
@@ -247,8 +266,7 @@ public final class Writer implements AutoCloseable {
       case Codes.SEQ_CONFLICT, Codes.SEQ_TOO_OLD, Codes.SEQ_OVERLAP, Codes.PREVIOUS_MISMATCH, Codes.MIXED_RESEND ->
           new ConflictException("other rows were written as " + name + ": " + e.problem(),
               "Use a name in one program at a time. " + RESUME);
-      case Codes.BAD_PAYLOAD -> new DataException(e.sqlState(), e.problem(),
-          "Ranges, json, inet and similar values must be written exactly as Weir prints them.");
+      case Codes.BAD_PAYLOAD -> new DataException(e.sqlState(), e.problem(), "");
       default -> e;
     };
   }
@@ -322,6 +340,7 @@ public final class Writer implements AutoCloseable {
     private final Signer signer;
     private final String relation;
     private List<String> columns = List.of();
+    private Set<Encoder.Loss> allowed = Set.of();
     private String name;
     private boolean resume;
     private boolean divert;
@@ -343,6 +362,12 @@ public final class Writer implements AutoCloseable {
      */
     public Builder name(String writer) {
       name = writer;
+      return this;
+    }
+
+    /** Sets the losses that rows may have. By default, a value is stored exactly or refused. */
+    public Builder allow(Set<Encoder.Loss> losses) {
+      allowed = losses;
       return this;
     }
 

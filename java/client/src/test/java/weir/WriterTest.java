@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,8 @@ import weir.error.WeirException;
 import weir.value.Interval;
 import weir.value.ShapedArray;
 import weir.value.Texts;
+import weir.value.Type;
+import weir.value.Values;
 
 class WriterTest extends NetworkTest {
   private static final Object[][] VALUES = {
@@ -77,6 +81,7 @@ class WriterTest extends NetworkTest {
       {0, 32_768, "22003"}, {0, 1.0, "42804"}, {1, new BigDecimal("0.001"), "22003"}, {1, 100, "22003"},
       {1, 0.5, "42804"}, {1, new BigDecimal("1e999999999"), "22003"}, {2, "abc", "22001"}, {2, "\ud800", "22021"},
       {3, "bad", "22P02"}, {4, LocalDateTime.MIN, "42804"}, {4, "2026-01-01 00:00:00", "22P02"},
+      {4, Instant.ofEpochSecond(0, 1), "22008"}, {5, "[1,2]", "22P02"},
     };
     try (Writer writer = client.writer("strict").open()) {
       for (Object[] c : cases) {
@@ -87,10 +92,6 @@ class WriterTest extends NetworkTest {
       writer.write(32_767, 99, "ab  ", "ok", null, "[1,3)");
     }
     assertEquals("[32767, 99.00, ab, ok, null, [1,3)]", text("TABLE strict"));
-    Writer writer = client.writer("strict").columns("r").open();
-    writer.write("[1,2]");
-    assertTrue(assertThrows(DataException.class, writer::flush).hint()
-        .contains("Ranges"));
     execute("CREATE TABLE defaults (id int PRIMARY KEY, n int DEFAULT 1, "
         + "twice int GENERATED ALWAYS AS (2 * id) STORED)");
     refused(UnsupportedException.class, "0A000", "default", () -> client.writer("defaults").columns("id").open());
@@ -101,6 +102,55 @@ class WriterTest extends NetworkTest {
       other.delete(2);
     }
     assertEquals("[{id=1, n=6, twice=2}]", query("TABLE defaults").toString());
+  }
+
+  @Test
+  void roundingIsAskedFor() {
+    Object[][] cases = {
+      {"timestamp(3)", LocalDateTime.of(2026, 1, 1, 0, 0, 0, 1_500_000), "'2026-01-01 00:00:00.002'"},
+      {"timestamptz", Instant.ofEpochSecond(0, 1500), "'1970-01-01 00:00:00.000002Z'"},
+      {"time(0)", "01:02:03.5", "'01:02:04'"}, {"interval", Duration.ofNanos(1), "'0'"},
+      {"interval(0)", new Interval(0, 0, 1), "'0'"}, {"numeric(4,2)", new BigDecimal("0.005"), "0.01"},
+      {"int", new BigDecimal("1.5"), "2"}, {"real", 16_777_217, "16777216"}, {"real", 0.1 + 0.2, "0.3"},
+      {"float8", (1L << 53) + 1, "9007199254740992"}, {"real", "0.123456789", "0.12345679"},
+      {"real[]", "{0.123456789}", "'{0.12345679}'"},
+    };
+    for (Object[] c : cases) {
+      execute("DROP TABLE IF EXISTS rounded", "CREATE TABLE rounded (v " + c[0] + ")");
+      assertTrue(assertThrows(DataException.class, () -> client.encoder("rounded").add(Encoder.Op.INSERT, c[1]))
+          .hint().contains("option round"));
+      try (Writer writer = client.writer("rounded").allow(Set.of(Encoder.Loss.ROUND)).open()) {
+        writer.write(c[1]);
+      }
+      assertEquals("[true]", text("SELECT v = " + c[2] + "::" + c[0] + " FROM rounded"));
+    }
+    assertEquals(19.99f, Values.convert(Type.parse("real"), 19.99));
+    assertThrows(DataException.class, () -> Values.convert(Type.parse("real"), "1e99", true));
+  }
+
+  @Test
+  void anUpsertClearsNoColumnUnasked() {
+    execute("CREATE TABLE players (id int PRIMARY KEY, score int, name text)",
+        "INSERT INTO players VALUES (1, 0, 'A')");
+    try (Writer writer = client.writer("players").columns("id", "score").open()) {
+      refused(DataException.class, "22023", "[name]", () -> writer.upsert(1, 5));
+    }
+    Encoder encoder = client.encoder("players");
+    encoder.add(Encoder.Op.UPSERT, 1, 5, "B");
+    List<Batch> batches = encoder.finish();
+    execute("ALTER TABLE players ADD team text", "UPDATE players SET team = 'red'");
+    refused(SchemaChangedException.class, "55000", "[team]", () -> client.writer("players").open().send(batches, null));
+    assertEquals("[1, 0, A, red]", text("TABLE players"));
+    try (Writer writer = client.writer("players").allow(Set.of(Encoder.Loss.CLEAR_OMITTED_COLUMNS)).open()) {
+      writer.send(batches, null);
+    }
+    assertEquals("[1, 5, B, null]", text("TABLE players"));
+    Encoder whole = client.encoder("players");
+    whole.add(Encoder.Op.INSERT, 1, 6, "C", "blue");
+    try (Writer writer = client.writer("players").open()) {
+      writer.send(List.of(whole.finish().get(0).asUpserts()), null);
+    }
+    assertEquals("[1, 6, C, blue]", text("TABLE players"));
   }
 
   @Test
@@ -225,7 +275,7 @@ class WriterTest extends NetworkTest {
   @Test
   void storedBatchesSurviveAChangeOfTheSchemaOrAreRefused() {
     execute("CREATE TABLE evolving (id int PRIMARY KEY, n int, old text)");
-    Encoder encoder = client.encoder("evolving", "id", "n");
+    Encoder encoder = client.encoder("evolving", "id", "n").allow(Set.of(Encoder.Loss.CLEAR_OMITTED_COLUMNS));
     encoder.add(Encoder.Op.UPSERT, 1, 2);
     List<Batch> batches = List.of(Batch.deserialize(encoder.finish().get(0).serialize()));
     Writer stale = client.writer("evolving").open();

@@ -369,7 +369,7 @@ public final class Definition extends CatalogObject {
       return step.label.equals(value) ? step.newLabel : value;
     }
     // A stream's column can only be widened, so this is exact.
-    return value instanceof Number ? Values.convert(to, value) : value;
+    return value instanceof Number ? Values.convert(to, value, true) : value;
   }
 
   /**

@@ -152,13 +152,13 @@ public final class Texts {
       LocalDateTime utc = (LocalDateTime) Integers.toValue(Kind.TIMESTAMP, Integers.of(t));
       return formatDate(utc.toLocalDate(), " " + utc.toLocalTime() + "+00");
     } else if (value instanceof OffsetDateTime || value instanceof ZonedDateTime) {
-      return format(Values.convert(Type.of(Kind.TIMESTAMPTZ), value));
+      return format(Values.convert(Type.of(Kind.TIMESTAMPTZ), value, true));
     } else if (value instanceof Interval v) {
       return String.format(Locale.ROOT, "%+d mons %+d days %s%02d:%02d:%09.6f", v.months(), v.days(),
           v.micros() < 0 ? "-" : "+", Math.abs(v.micros() / 3_600_000_000L), Math.abs(v.micros() / 60_000_000 % 60),
           BigDecimal.valueOf(Math.abs(v.micros() % 60_000_000), 6));
     } else if (value instanceof Duration || value instanceof Period) {
-      return format(Values.convert(Type.of(Kind.INTERVAL), value));
+      return format(Values.convert(Type.of(Kind.INTERVAL), value, true));
     } else if (value instanceof Object[] array) {
       return format(Arrays.asList(array));
     } else if (value instanceof List<?> list) {

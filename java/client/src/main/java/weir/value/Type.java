@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  */
 public record Type(Kind kind, Kind element, int modifier, int scale) {
   private static final int CHAR = 0x4000;
-  private static final int JSON = 0x8000;
-  private static final int SPELLED = 0xff00;
+  static final int JSON = 0x8000;
+  static final int SPELLED = 0xff00;
   private static final int BPCHAR = 0xff3f;
   private static final int COLLATED = 0xff40;
   private static final Pattern MODIFIER = Pattern.compile("\\((\\d{1,5})(?:,(-?\\d{1,4}))?\\)");
