@@ -29,6 +29,7 @@ final class Cluster implements AutoCloseable {
         Map.entry("taskmanager.memory.jvm-metaspace.size", "256m"),
         Map.entry("taskmanager.memory.jvm-overhead.min", "192m"),
             Map.entry("taskmanager.memory.jvm-overhead.max", "192m"),
+        Map.entry("pekko.ask.timeout", "1min"), Map.entry("rest.retry.max-attempts", "100"),
         Map.entry("heartbeat.interval", "1s"), Map.entry("io.tmp.dirs", dir.toString()),
         Map.entry("execution.checkpointing.dir", dir.resolve("checkpoints").toUri().toString()));
     Files.write(dir.resolve("config.yaml"),
@@ -40,7 +41,7 @@ final class Cluster implements AutoCloseable {
 
   private void start(String program) throws IOException {
     processes.add(new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1",
-        "-XX:+UseSerialGC", "-Xmx1g", "-Dlog4j2.level=INFO",
+        "-XX:+UseSerialGC", "-Xmx1g", "-Dlog4j2.level=INFO", "-Dpekko.remote.classic.startup-timeout=300s",
         "--add-opens=java.base/java.util=ALL-UNNAMED", "-cp",
         System.getProperty("java.class.path"), "org.apache.flink.runtime." + program, "--configDir", dir.toString())
         .redirectErrorStream(true).redirectOutput(dir.resolve(processes.size() + ".log").toFile()).start());

@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -50,6 +51,11 @@ public final class FlinkCheck {
       check.guide(Files.readString(Path.of(arguments[1])));
       check.types();
       check.badInput();
+      check.losses();
+      check.sinkUsedTwice();
+      check.updates();
+      check.parallelWindows();
+      check.lateRows();
       check.watermarks();
       check.parts();
       check.exactlyOnce();
@@ -190,6 +196,132 @@ public final class FlinkCheck {
     run(flink, named);
     refused("ConflictException", "another sink.name", () -> run(flink, named));
     expect("[[1, 1.25], [2, 1.00]]", query("TABLE amounts"));
+  }
+
+  private void losses() throws Exception {
+    define("CREATE TABLE players (id int PRIMARY KEY, score int, name text)", "INSERT INTO players VALUES (1, 0, 'A')",
+        "CREATE STREAM notes (at timestamp(3), j json)");
+    TableEnvironment flink = environment("execution.runtime-mode", "batch");
+    flink.executeSql("CREATE TEMPORARY TABLE scores (id INT PRIMARY KEY NOT ENFORCED, score INT)"
+        + with("connector", "weir", "relation", "players"));
+    String replacing = "INSERT INTO players /*+ OPTIONS('sink.on-conflict' = 'replace') */ ";
+    refused("DataException", "would set [name]", () -> run(flink, "INSERT INTO scores VALUES (1, 5)"));
+    refused("DataException", "would set [name]", () -> run(flink, replacing + "(id, score) VALUES (1, 5)"));
+    refused("RejectedException", "sink.on-conflict",
+        () -> run(environment(), "INSERT INTO players VALUES (1, 5, 'B')"));
+    expect("[[1, 0, A]]", query("TABLE players"));
+    run(flink, replacing + "VALUES (1, 5, 'B')");
+    expect("[[1, 5, B]]", query("TABLE players"));
+
+    String notes = with("connector", "weir", "relation", "notes");
+    flink.executeSql("CREATE TEMPORARY TABLE micros (`at` TIMESTAMP(6))" + notes);
+    flink.executeSql("CREATE TEMPORARY TABLE seconds (`at` TIMESTAMP(0))" + notes);
+    String rounding = " /*+ OPTIONS('round' = 'true') */ ";
+    String time = "VALUES (TIMESTAMP '2026-01-01 00:00:00.001500')";
+    refused("DataException", "column \"j\": invalid JSON", () -> run(flink, "INSERT INTO notes (j) VALUES ('{')"));
+    refused("DataException", "option round", () -> run(flink, "INSERT INTO micros " + time));
+    run(flink, "INSERT INTO micros" + rounding + time);
+    expect("[[2026-01-01T00:00:00.002, null]]", query("TABLE notes"));
+    refused("DataException", "option round", () -> collect(flink, "SELECT * FROM seconds", 1));
+    expect("[+I[2026-01-01T00:00]]", collect(flink, "SELECT * FROM seconds" + rounding, 1).toString());
+  }
+
+  private void sinkUsedTwice() throws Exception {
+    define("CREATE STREAM twice (n bigint)");
+    refused("ConflictException", "its own sink.name", () -> writeTwice("relation", "twice", "sink.name", "shared"));
+    writeTwice("relation", "twice");
+    expect("[[6, 12]]", query("SELECT count(*), sum(n) FROM twice"));
+  }
+
+  private Object writeTwice(String... options) throws Exception {
+    StreamExecutionEnvironment flink = new StreamExecutionEnvironment(cluster.job("execution.attached", "true",
+        "execution.checkpointing.interval", "1s", "parallelism.default", "2"));
+    WeirSink<Row> sink = WeirSink.inserting(options(network, options), "n");
+    for (int use = 0; use < 2; use++) {
+      flink.fromSequence(1, 3).map(Row::of, Types.ROW(Types.LONG)).sinkTo(sink);
+    }
+    return flink.execute();
+  }
+
+  /** Copies updates in pairs, and as deletions and insertions that are pages apart, to tables with children. */
+  private void updates() throws Exception {
+    int meters = 9000;
+    define("CREATE TABLE accounts (meter int PRIMARY KEY, kwh int)",
+        "CREATE MATERIALIZED VIEW used AS SELECT kwh, meter + 0 AS meter FROM accounts",
+        "INSERT INTO accounts SELECT g, 20 FROM generate_series(1, " + meters + ") g");
+    StreamExecutionEnvironment flink = new StreamExecutionEnvironment(
+        cluster.job("execution.checkpointing.interval", "1s", "parallelism.default", "2"));
+    List<String> sources = List.of("accounts", "used");
+    for (String from : sources) {
+      define("CREATE TABLE " + from + "_copy (meter int PRIMARY KEY, kwh int)",
+          "CREATE TABLE " + from + "_bills (meter int PRIMARY KEY REFERENCES " + from + "_copy ON DELETE CASCADE)");
+      flink.fromSource(WeirSource.of(options(network, "relation", from), "meter", "kwh"),
+          WatermarkStrategy.noWatermarks(), from).keyBy(row -> (Integer) row.getField(0), Types.INT)
+          .sinkTo(WeirSink.upserting(options(network, "relation", from + "_copy"), "meter", "kwh"));
+    }
+    JobClient job = flink.executeAsync();
+    for (String from : sources) {
+      await("SELECT count(*) FROM " + from + "_copy", "[[" + meters + "]]", job);
+      define("INSERT INTO " + from + "_bills VALUES (1), (2), (3)");
+    }
+    define("UPDATE accounts SET kwh = 10");
+    long updated = client.height();
+    define("DELETE FROM accounts WHERE meter = 3");
+    for (String from : sources) {
+      await("SELECT count(*), max(kwh) FROM " + from + "_copy", "[[" + (meters - 1) + ", 10]]", job);
+      expect("[[1], [2]]", query("TABLE " + from + "_bills"));
+    }
+    job.cancel().get();
+
+    TableEnvironment sql = environment();
+    sql.executeSql("CREATE TEMPORARY TABLE keyed (meter INT PRIMARY KEY NOT ENFORCED, kwh INT)"
+        + with("connector", "weir", "relation", "used"));
+    refused("DataException", "Declare the same one, or none", () -> run(sql, "SELECT * FROM keyed"));
+    String deletion = "SELECT * FROM accounts /*+ OPTIONS('scan.after-height' = '" + updated
+        + "', 'scan.until-height' = 'latest', 'scan.buffer-rows' = '%d') */";
+    expect("[-D[3, 10]]", collect(sql, deletion.formatted(1), 2).toString());
+    refused("WeirException", "scan.buffer-rows, 0", () -> collect(sql, deletion.formatted(0), 2));
+  }
+
+  /** Each subtask has rows of all ten minutes, in order. */
+  private void parallelWindows() throws Exception {
+    for (String mode : List.of("batch", "streaming", "idle")) {
+      define("CREATE STREAM " + mode + "_ticks (at timestamp(3), WATERMARK FOR at AS at)",
+          "CREATE MATERIALIZED VIEW " + mode + "_minutes AS SELECT window_start, count(*) AS c FROM TUMBLE(" + mode
+              + "_ticks, at, INTERVAL '1 minute') GROUP BY window_start EMIT ON WINDOW CLOSE");
+      boolean idle = mode.equals("idle");
+      StreamExecutionEnvironment flink = new StreamExecutionEnvironment(cluster.job("parallelism.default", "3",
+          "execution.runtime-mode", idle ? "streaming" : mode, "execution.checkpointing.interval", "1s"));
+      // Without an end of the input, a subtask that gets no rows holds the watermark until it is idle.
+      int busy = idle ? 1 : 3;
+      Map<String, String> sink = options(network, "relation", mode + "_ticks", "sink.idle-timeout", idle ? "1s" : "1h");
+      flink.fromSequence(0, idle ? Long.MAX_VALUE - 1 : 599).setParallelism(1).filter(FlinkCheck::isTick)
+          .setParallelism(1).partitionCustom((Long n, int all) -> (int) (n % busy), n -> n)
+          .map(n -> Row.of(LocalDateTime.ofEpochSecond(n, 0, ZoneOffset.UTC)), Types.ROW(Types.LOCAL_DATE_TIME))
+          .sinkTo(WeirSink.inserting(sink, "at"));
+      JobClient job = flink.executeAsync();
+      if (!idle) {
+        job.getJobExecutionResult().get();
+      }
+      await("SELECT count(*), sum(c) FROM " + mode + "_minutes", "[[9, 540]]", job);
+      if (idle) {
+        job.cancel().get();
+      }
+    }
+  }
+
+  private static boolean isTick(long n) throws InterruptedException {
+    Thread.sleep(n < 600 ? 0 : 10);
+    return n < 600;
+  }
+
+  private void lateRows() throws Exception {
+    String insert = "INSERT INTO batch_ticks %s VALUES (TIMESTAMP '1970-01-01 00:00:00')";
+    TableEnvironment flink = environment("execution.checkpointing.interval", "1s",
+        "restart-strategy.type", "fixed-delay", "restart-strategy.fixed-delay.attempts", "1");
+    refused("DataException", "closed windows lack them", () -> run(flink, insert.formatted("")));
+    run(flink, insert.formatted("/*+ OPTIONS('sink.on-late' = 'keep') */"));
+    expect("[[2]]", query("SELECT count(*) FROM batch_ticks_late"));
   }
 
   private void watermarks() throws Exception {

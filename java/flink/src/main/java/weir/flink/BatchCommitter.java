@@ -4,47 +4,169 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.flink.api.connector.sink2.Committer;
+import org.apache.flink.api.connector.sink2.CommitterInitContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import weir.Client;
 import weir.Position;
 import weir.Writer;
 import weir.error.ConflictException;
+import weir.error.DataException;
+import weir.error.RejectedException;
 
-/** Signs and sends the rows of completed checkpoints. After a restore, it may get rows that were already sent. */
+/**
+ * Signs and sends the rows of completed checkpoints. After a restore, it may get rows that were already sent.
+ *
+ * <p>A stream's watermark waits only for the writers that have sent rows. So parallel subtasks announce themselves in
+ * weir_positions, and hold the watermark until all have. None waits for another, which may not have a slot yet.
+ */
 final class BatchCommitter implements Committer<Commit> {
-  private static final String ONE_JOB = "Use a sink.name in one job at a time. Without checkpoints, a job that was "
-      + "interrupted while it committed can finish only if its rows come in the same order.";
+  /** The source of an announcement, whose rows are WRITING or RESTING. */
+  static final String ANNOUNCEMENT = "flink-subtask";
+  /** The source of the number of a commit's late rows, by which each retry fails as well. */
+  static final String LATE = "flink-late";
+  private static final long WRITING = 1;
+  private static final long RESTING = 0;
+  private static final String ONE_JOB = "Give each sink of each job its own sink.name. Without checkpoints, a job that "
+      + "was interrupted while it committed can finish only if its rows come in the same order.";
+  private static final Logger LOG = LoggerFactory.getLogger(BatchCommitter.class);
 
   private final WeirSink<?> sink;
+  private final int parallelism;
+  private final long restored;
   private final Map<String, Client> clients = new HashMap<>();
+  /** The last announcement of each part, run and writer. */
+  private final Map<List<?>, Long> announced = new HashMap<>();
+  /** The parts and runs in which all subtasks are known to have announced themselves. */
+  private final Set<List<?>> complete = new HashSet<>();
 
-  BatchCommitter(WeirSink<?> sink) {
+  BatchCommitter(WeirSink<?> sink, CommitterInitContext context) {
     this.sink = sink;
+    parallelism = context.getTaskInfo().getNumberOfParallelSubtasks();
+    restored = context.getRestoredCheckpointId().orElse(0);
   }
 
   @Override
   public void commit(Collection<CommitRequest<Commit>> requests) {
-    requests.stream().map(CommitRequest::getCommittable).sorted(Comparator.comparingLong(Commit::epoch))
-        .forEach(this::send);
+    List<Commit> commits = requests.stream().map(CommitRequest::getCommittable)
+        .sorted(Comparator.comparingLong(Commit::epoch)).toList();
+    // A restored checkpoint can have more subtasks than the job.
+    int subtasks = commits.stream().mapToInt(commit -> subtask(commit.writer()) + 1).reduce(parallelism, Math::max);
+    commits.forEach(commit -> send(commit, subtasks));
   }
 
-  private void send(Commit commit) {
-    Settings settings = sink.parts.stream().filter(part -> part.part().equals(commit.part())).findFirst()
-        .orElseThrow(() -> new ConflictException("the checkpoint has rows for a part that the sink no longer has",
-            "Restore the routing."));
-    // Another subtask may have used this name since, so its lane is read anew each time.
-    Writer.Builder builder = clients.computeIfAbsent(commit.part(), part -> settings.connect(true))
-        .writer(settings.get("relation")).name(commit.writer());
-    Writer writer = (sink.divert ? builder.divertInvalidRows() : builder).open();
+  private void send(Commit commit, int subtasks) {
+    Writer writer = open(commit, commit.writer());
+    boolean shared = subtasks > 1 && client(commit).describe(settings(commit).get("relation")).watermark() != null;
+    List<?> run = List.of(commit.part(), commit.run());
+    if (shared && !complete.contains(run)) {
+      if (others(commit).size() < subtasks - 1) {
+        writer.holdWatermark();
+      } else {
+        complete.add(run);
+      }
+    }
     List<Position> positions = commit.positions();
     int sent = commit.batches().isEmpty() ? 0
         : writer.position(commit.source()).map(stored -> countSent(commit, positions, stored)).orElse(0);
-    writer.send(commit.batches().subList(sent, positions.size()), positions.subList(sent, positions.size()));
-    writer.flush();
-    if (commit.last()) {
+    // Restoring a job with upserts is the way past a duplicate key in its checkpoint.
+    boolean replace = sink.upserts && commit.epoch() <= restored;
+    try {
+      writer.send(commit.batches().stream().skip(sent).map(batch -> replace ? batch.asUpserts() : batch).toList(),
+          positions.subList(sent, positions.size()));
+      report(commit, writer, sent > 0);
+    } catch (RejectedException e) {
+      throw sink.upserts || !e.sqlState().equals("23505") ? e : new RejectedException(e.code(), e.sqlState(),
+          e.problem(), "To overwrite rows that have the same primary key, set sink.on-conflict to 'replace', or use "
+              + "WeirSink.upserting.");
+    }
+    if (shared) {
+      announce(commit, writer, subtasks);
+    } else if (commit.last()) {
       writer.close(); // only now may a stream's watermark pass this subtask
+    }
+  }
+
+  private Settings settings(Commit commit) {
+    return sink.parts.stream().filter(part -> part.part().equals(commit.part())).findFirst()
+        .orElseThrow(() -> new ConflictException("the checkpoint has rows for a part that the sink no longer has",
+            "Restore the routing."));
+  }
+
+  private Client client(Commit commit) {
+    return clients.computeIfAbsent(commit.part(), part -> settings(commit).connect(true));
+  }
+
+  /** Another subtask may have used a name since, so its lane is read anew each time. */
+  private Writer open(Commit commit, String name) {
+    Settings settings = settings(commit);
+    Writer.Builder builder = client(commit).writer(settings.get("relation")).name(name).allow(settings.losses());
+    return (sink.divert ? builder.divertInvalidRows() : builder).open();
+  }
+
+  /** Waits for the rows, and fails or warns if results may lack some of them. */
+  private void report(Commit commit, Writer writer, boolean retry) {
+    Writer.Receipt receipt = writer.flush();
+    String relation = settings(commit).get("relation");
+    if (receipt.rejected() > 0 || receipt.late() > 0) {
+      LOG.warn("{} has diverted {} rows of {}, and {} were late", relation, receipt.rejected(), commit.writer(),
+          receipt.late());
+    }
+    if (sink.keepsLate) {
+      return;
+    }
+    long late = receipt.late() + (!retry ? 0 : writer.position(LATE)
+        .filter(p -> p.next() == commit.epoch() && Commit.isOf(p, commit.run())).map(Position::rows).orElse(0L));
+    if (receipt.late() > 0) {
+      writer.store(commit.note(LATE, late));
+    }
+    if (late > 0) {
+      throw new DataException("22000", late + " rows of " + commit.writer() + " came after the watermark of " + relation
+          + ". They are stored, but closed windows lack them", "The stream's relation of late rows lists them. "
+          + "Increase the watermark's delay. To go on without them in those windows, restore the job with "
+          + "sink.on-late = 'keep'. A job that starts anew would write its rows again.");
+    }
+  }
+
+  /** Returns an announcement of each other subtask. Those that a rescaling has added have another default name. */
+  private Collection<Position> others(Commit commit) {
+    Settings settings = settings(commit);
+    String prefix = settings.get("sink.name") == null ? "" : settings.get("sink.name");
+    Map<Integer, Position> found = new HashMap<>();
+    client(commit).positions(settings.get("relation"), prefix).stream()
+        .filter(p -> p.source().equals(ANNOUNCEMENT) && Commit.isOf(p, commit.run()))
+        .forEach(p -> found.put(subtask(p.writer()), p));
+    found.remove(subtask(commit.writer()));
+    return found.values();
+  }
+
+  private static int subtask(String writer) {
+    return Integer.parseInt(writer.substring(writer.lastIndexOf('-') + 1));
+  }
+
+  /**
+   * Stores a change in the state of a subtask. Closing a writer ends its hold, so the last subtask to arrive closes
+   * those that rest by then. Each writes before it reads, so one of them sees all.
+   */
+  private void announce(Commit commit, Writer writer, int subtasks) {
+    Long state = commit.last() || commit.batches().isEmpty() ? RESTING : WRITING;
+    Long before = announced.put(List.of(commit.part(), commit.run(), commit.writer()), state);
+    if (state.equals(before) && !commit.last()) {
+      return;
+    }
+    writer.store(commit.note(ANNOUNCEMENT, state));
+    Collection<Position> others = others(commit);
+    if (others.size() < subtasks - 1) {
+      return;
+    }
+    others.stream().filter(p -> before == null && p.rows() == RESTING).forEach(p -> open(commit, p.writer()).close());
+    if (state == RESTING) {
+      writer.close();
     }
   }
 

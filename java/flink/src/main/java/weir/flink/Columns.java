@@ -2,6 +2,7 @@ package weir.flink;
 
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -33,7 +34,7 @@ import weir.value.Row;
 import weir.value.Texts;
 import weir.value.Type;
 
-/** Converts between Weir's values and those of Flink's tables. It must never round an amount. */
+/** Converts between Weir's values and those of Flink's tables. It must never round unasked. */
 final class Columns implements Serializable {
   private static final long serialVersionUID = 1;
   private static final Set<Kind> EXACT = Set.of(Kind.SMALLINT, Kind.INTEGER, Kind.BIGINT, Kind.NUMERIC);
@@ -41,10 +42,12 @@ final class Columns implements Serializable {
   private static final int DEFAULT_SCALE = 18;
 
   private final RowType row;
+  private final boolean round;
   private final RowData.FieldGetter[] getters;
 
-  Columns(RowType row) {
+  Columns(RowType row, boolean round) {
     this.row = row;
+    this.round = round;
     getters = IntStream.range(0, row.getFieldCount())
         .mapToObj(i -> RowData.createFieldGetter(row.getTypeAt(i).copy(true), i))
         .toArray(RowData.FieldGetter[]::new);
@@ -127,38 +130,39 @@ final class Columns implements Serializable {
         data.setField(i, toFlink(row.getTypeAt(i), values.get(i)));
       } catch (ArithmeticException | ClassCastException e) {
         throw new DataException("22003", "a value of column \"" + row.getFieldNames().get(i) + "\" does not fit into "
-            + row.getTypeAt(i), "Declare the column as a nullable STRING, or round it in a view.").because(e);
+            + row.getTypeAt(i), "Declare the column as a nullable STRING, round it in a view, or set the option round.")
+            .because(e);
       }
     }
     return data;
   }
 
   /** Throws ArithmeticException or ClassCastException unless the type has the value. */
-  private static Object toFlink(LogicalType type, Object value) {
+  private Object toFlink(LogicalType type, Object value) {
     if (value == null) {
       return exactIf(type.isNullable(), null);
     }
     return switch (type.getTypeRoot()) {
       case CHAR, VARCHAR -> StringData.fromString(Texts.format(value));
-      case TINYINT -> decimal(value).byteValueExact();
-      case SMALLINT -> decimal(value).shortValueExact();
-      case INTEGER -> value instanceof Integer ? value : decimal(value).intValueExact();
-      case BIGINT -> value instanceof Long ? value : decimal(value).longValueExact();
+      case TINYINT -> decimal(value, 0).byteValueExact();
+      case SMALLINT -> decimal(value, 0).shortValueExact();
+      case INTEGER -> value instanceof Integer ? value : decimal(value, 0).intValueExact();
+      case BIGINT -> value instanceof Long ? value : decimal(value, 0).longValueExact();
       case DECIMAL -> {
         DecimalType d = (DecimalType) type;
-        DecimalData data =
-            DecimalData.fromBigDecimal(decimal(value).setScale(d.getScale()), d.getPrecision(), d.getScale());
+        DecimalData data = DecimalData.fromBigDecimal(decimal(value, d.getScale()), d.getPrecision(), d.getScale());
         yield exactIf(data != null, data);
       }
       case DATE -> Math.toIntExact(((LocalDate) value).toEpochDay());
       case TIME_WITHOUT_TIME_ZONE -> {
         long nanos = ((LocalTime) value).toNanoOfDay();
-        yield exactIf(nanos % 1_000_000 == 0, (int) (nanos / 1_000_000));
+        yield exactIf(round || nanos % 1_000_000 == 0, (int) (nanos / 1_000_000));
       }
       case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> {
-        // A time attribute has at most milliseconds, so a lower precision truncates, as CAST does.
+        // Truncation, as by Flink's CAST, keeps a row in its window.
         Instant time = instant(value);
         int unit = (int) Math.pow(10, 9 - LogicalTypeChecks.getPrecision(type));
+        exactIf(round || time.getNano() % unit == 0, time);
         time = time.minusNanos(time.getNano() % unit);
         yield TimestampData.fromEpochMillis(time.toEpochMilli(), time.getNano() % 1_000_000);
       }
@@ -172,9 +176,10 @@ final class Columns implements Serializable {
     return timestamp instanceof LocalDateTime t ? t.toInstant(ZoneOffset.UTC) : (Instant) timestamp;
   }
 
-  private static BigDecimal decimal(Object value) {
-    return value instanceof BigDecimal || value instanceof Double ? (BigDecimal) value // NaN is a Double
+  private BigDecimal decimal(Object value, int scale) {
+    BigDecimal number = value instanceof BigDecimal || value instanceof Double ? (BigDecimal) value // NaN is a Double
         : BigDecimal.valueOf(((Number) value).longValue());
+    return number.setScale(scale, round ? RoundingMode.HALF_UP : RoundingMode.UNNECESSARY);
   }
 
   private static Object exactIf(boolean exact, Object value) {

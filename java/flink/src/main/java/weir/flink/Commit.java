@@ -21,7 +21,7 @@ import weir.Position;
  * @param source the source of its positions
  * @param run identifies the sink in one run of its job
  * @param epoch one more than the id of the checkpoint before the rows
- * @param batches the rows
+ * @param batches the rows. Without any, the subtask is idle or has ended
  * @param last whether the input has ended
  */
 public record Commit(String part, String writer, String source, UUID run, long epoch, List<Batch> batches,
@@ -42,6 +42,11 @@ public record Commit(String part, String writer, String source, UUID run, long e
       positions.add(new Position(writer, source, epoch, positions.size() + 1, mark));
     }
     return positions;
+  }
+
+  /** Returns a note about this subtask and run, which is stored as the position of another source. */
+  Position note(String kind, long rows) {
+    return new Position(writer, kind, epoch, rows, bytes(run));
   }
 
   private static byte[] bytes(UUID run) {

@@ -1,8 +1,10 @@
 package weir.flink;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,11 +21,16 @@ import org.slf4j.LoggerFactory;
 import weir.Changefeed;
 import weir.Changes;
 import weir.Client;
+import weir.Relation;
+import weir.error.WeirException;
 import weir.value.Row;
 
 /**
  * Emits the pages of a changefeed, while another thread fetches the next. A page is emitted in one call, so no
  * checkpoint falls between its rows and its cursor.
+ *
+ * <p>Changes come in the order of Weir's keys, so a row can come before the deletion of the one that it replaces. All
+ * changes up to a height are therefore joined into one page, whose deletions are emitted first.
  */
 final class FeedReader<T> implements SourceReader<T, Feed> {
   private static final Logger LOG = LoggerFactory.getLogger(FeedReader.class);
@@ -42,6 +49,9 @@ final class FeedReader<T> implements SourceReader<T, Feed> {
   // The fetcher sets these before it completes the first page.
   private Changefeed feed;
   private int eventTime;
+  private boolean isStream;
+  /** The positions of the key among the columns. Empty if there is none, or if a part of it is not read. */
+  private List<Integer> key;
 
   FeedReader(WeirSource<T> source, SourceReaderContext context) {
     this.source = source;
@@ -75,15 +85,32 @@ final class FeedReader<T> implements SourceReader<T, Feed> {
         .resume(start.cursor().isEmpty() ? null : start.cursor());
     builder = start.after() == 0 ? builder.snapshot() : builder.after(start.after());
     feed = (start.until() == 0 ? builder : builder.until(start.until())).open();
-    eventTime = Arrays.asList(source.columns).indexOf(client.describe(relation).watermark());
+    Relation described = client.describe(relation);
+    List<String> columns = Arrays.asList(source.columns);
+    eventTime = columns.indexOf(described.watermark());
+    isStream = described.isStream();
+    key = columns.containsAll(described.key()) ? described.key().stream().map(columns::indexOf).toList() : List.of();
   }
 
   private Optional<Changes> fetch() {
-    Optional<Changes> page = Optional.empty();
-    while (page.isEmpty() && !feed.isFinished()) {
-      page = feed.poll();
+    List<Changes.Change> changes = new ArrayList<>();
+    while (!feed.isFinished()) {
+      Changes page = feed.poll().orElse(null);
+      if (page == null) {
+        continue;
+      } else if (isStream || page.snapshot()) {
+        return Optional.of(page);
+      }
+      changes.addAll(page.changes());
+      if (changes.size() > source.bufferRows) {
+        throw new WeirException("54000", "the changes up to height " + page.height() + " exceed scan.buffer-rows, "
+            + source.bufferRows, "Raise the option. The task manager keeps that many rows in memory.");
+      } else if (page.complete()) {
+        return Optional.of(
+            new Changes(changes, page.height(), false, true, page.watermark(), page.warnings(), page.cursor()));
+      }
     }
-    return page;
+    return Optional.empty();
   }
 
   @Override
@@ -122,9 +149,14 @@ final class FeedReader<T> implements SourceReader<T, Feed> {
 
   private void emit(Changes page, ReaderOutput<T> output) {
     for (Changes.Change change : page.changes()) {
-      boolean update = change.before() != null && change.after() != null;
+      for (long i = 0; i < change.count() && !isUpdate(change); i++) {
+        collect(output, RowKind.DELETE, change.before());
+      }
+    }
+    for (Changes.Change change : page.changes()) {
+      boolean update = isUpdate(change);
       for (long i = 0; i < change.count(); i++) {
-        collect(output, update ? RowKind.UPDATE_BEFORE : RowKind.DELETE, change.before());
+        collect(output, RowKind.UPDATE_BEFORE, update ? change.before() : null);
         collect(output, update ? RowKind.UPDATE_AFTER : RowKind.INSERT, change.after());
       }
     }
@@ -137,6 +169,12 @@ final class FeedReader<T> implements SourceReader<T, Feed> {
       warned.forEach(LOG::warn);
     }
     height = page.height();
+  }
+
+  /** Reports whether a row keeps its key. Flink may drop the row before an update, so nothing else is one. */
+  private boolean isUpdate(Changes.Change change) {
+    return change.before() != null && change.after() != null && !key.isEmpty()
+        && key.stream().allMatch(i -> Objects.deepEquals(change.before().get(i), change.after().get(i)));
   }
 
   private void collect(ReaderOutput<T> output, RowKind kind, Row row) {

@@ -9,13 +9,16 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.flink.util.TimeUtils;
 import weir.Client;
+import weir.Encoder;
 import weir.Relation;
 import weir.Routing;
 import weir.Rules;
@@ -33,8 +36,9 @@ final class Settings implements Serializable {
   static final List<String> NETWORK = List.of("url", "trust", "role", "key", "key-store", "key-store.alias",
       "key-store.password", "token-file", "approved-by", "rules", "timeout", "retry-for", "max-age", "trust-period");
   static final List<String> TABLE = List.of("connector", "relation", "scan.after-height", "scan.until-height",
-      "sink.name", "sink.on-invalid", "sink.buffer-size", "sink.parallelism", "parts", "route.column", "route.bounds",
-      "route.default");
+      "scan.buffer-rows", "round", "sink.name", "sink.on-invalid", "sink.on-late", "sink.on-conflict",
+      "sink.omitted-columns", "sink.idle-timeout", "sink.buffer-size", "sink.parallelism", "parts", "route.column",
+      "route.bounds", "route.default");
   private static final long serialVersionUID = 1;
 
   private final TreeMap<String, String> options;
@@ -103,6 +107,29 @@ final class Settings implements Serializable {
     } catch (IllegalArgumentException e) {
       throw invalid(name, expected).because(e);
     }
+  }
+
+  /** Reports whether an option with two values has the one that is not its default. */
+  boolean chooses(String name, String other, String standard) {
+    if (get(name) != null && !List.of(standard, other).contains(get(name).strip())) {
+      throw invalid(name, "'" + standard + "' or '" + other + "'");
+    }
+    return get(name) != null && get(name).strip().equals(other);
+  }
+
+  boolean rounds() {
+    return chooses("round", "true", "false");
+  }
+
+  Set<Encoder.Loss> losses() {
+    Set<Encoder.Loss> losses = EnumSet.noneOf(Encoder.Loss.class);
+    if (rounds()) {
+      losses.add(Encoder.Loss.ROUND);
+    }
+    if (chooses("sink.omitted-columns", "clear", "fail")) {
+      losses.add(Encoder.Loss.CLEAR_OMITTED_COLUMNS);
+    }
+    return losses;
   }
 
   WeirException invalid(String name, String expected) {

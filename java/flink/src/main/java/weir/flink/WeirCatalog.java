@@ -111,6 +111,7 @@ public final class WeirCatalog extends ReadOnlyCatalog {
       }
     }
     Map<String, String> own = new HashMap<>(options);
+    own.putIfAbsent("sink.on-conflict", "fail"); // the user has not declared this key, and so asked for no upserts
     own.put("connector", WeirTableFactory.IDENTIFIER);
     own.put("relation", Relation.quote(relation.schema(), relation.name()));
     return CatalogTable.newBuilder().schema((keyed ? schema.primaryKey(relation.key()) : schema).build()).options(own)

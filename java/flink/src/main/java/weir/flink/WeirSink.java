@@ -1,6 +1,7 @@
 package weir.flink;
 
 import java.io.Serializable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -20,6 +21,7 @@ import org.apache.flink.configuration.MemorySize;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
+import org.apache.flink.util.TimeUtils;
 
 /**
  * Writes signed rows to a stream or a table, exactly once.
@@ -42,8 +44,10 @@ public final class WeirSink<T> implements Sink<T>, SupportsWriterState<T, String
   final Accessor<T, RowKind> kind;
   final Accessor<T, Object[]> values;
   final boolean divert;
+  final boolean keepsLate;
+  final Duration idleTimeout;
   final long bufferBytes;
-  /** Tells this sink from all others, also those of the same job. */
+  /** Tells this object from other sinks, also in jobs that have the same id. */
   final String token = UUID.randomUUID().toString();
 
   WeirSink(List<Settings> parts, List<String> columns, boolean upserts, Accessor<T, RowKind> kind,
@@ -56,12 +60,13 @@ public final class WeirSink<T> implements Sink<T>, SupportsWriterState<T, String
     Settings first = parts.get(0);
     first.require("relation");
     parts.forEach(part -> part.require("role"));
-    if (!List.of("fail", "divert").contains(first.get("sink.on-invalid", "fail", "", text -> text))) {
-      throw first.invalid("sink.on-invalid", "'fail' or 'divert'");
-    } else if (first.get("sink.name") != null && !first.get("sink.name").matches("[\\w.-]{1,40}")) {
+    if (first.get("sink.name") != null && !first.get("sink.name").matches("[\\w.-]{1,40}")) {
       throw first.invalid("sink.name", "1 to 40 letters, digits, dots, hyphens and underscores");
     }
-    divert = "divert".equals(first.get("sink.on-invalid"));
+    divert = first.chooses("sink.on-invalid", "divert", "fail");
+    keepsLate = first.chooses("sink.on-late", "keep", "fail");
+    idleTimeout = first.get("sink.idle-timeout", Duration.ofMinutes(10), "a duration such as '30 s'",
+        TimeUtils::parseDuration);
     bufferBytes = first.get("sink.buffer-size", 128L << 20, "a size such as '128 mb'", MemorySize::parseBytes);
   }
 
@@ -77,7 +82,7 @@ public final class WeirSink<T> implements Sink<T>, SupportsWriterState<T, String
 
   /**
    * Is like {@link #inserting} for a changelog of a table with a primary key. All changes of one key must reach the
-   * same subtask, as after keyBy.
+   * same subtask, as after keyBy. The rows must have all columns of the table.
    */
   public static WeirSink<Row> upserting(Map<String, String> options, String... columns) {
     return new WeirSink<>(Settings.of(options), List.of(columns), true, Row::getKind, WeirSink::fields);
@@ -106,7 +111,7 @@ public final class WeirSink<T> implements Sink<T>, SupportsWriterState<T, String
 
   @Override
   public Committer<Commit> createCommitter(CommitterInitContext context) {
-    return new BatchCommitter(this);
+    return new BatchCommitter(this, context);
   }
 
   @Override

@@ -41,6 +41,7 @@ public final class WeirSource<T> implements Source<T, Feed, List<Feed>>, ResultT
   final Settings settings;
   final String[] columns;
   final Converter<T> converter;
+  final int bufferRows;
   private final TypeInformation<T> type;
   /** Each is a height, LATEST or 0 for none. */
   private final long after;
@@ -51,6 +52,7 @@ public final class WeirSource<T> implements Source<T, Feed, List<Feed>>, ResultT
     this.columns = columns.toArray(String[]::new);
     this.type = type;
     this.converter = converter;
+    bufferRows = settings.get("scan.buffer-rows", 1_000_000, "a number", Integer::valueOf);
     after = height("scan.after-height", 0);
     until = height("scan.until-height", batch ? LATEST : 0);
   }

@@ -25,6 +25,9 @@ import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.types.RowKind;
+import weir.Client;
+import weir.Encoder;
 import weir.Relation;
 import weir.error.DataException;
 import weir.error.WeirException;
@@ -60,16 +63,35 @@ public final class WeirTableFactory implements DynamicTableSourceFactory, Dynami
   public DynamicTableSource createDynamicTableSource(Context context) {
     Settings settings = Settings.single(options(context));
     RowType row = (RowType) context.getPhysicalRowDataType().getLogicalType();
-    new Columns(row).check(settings.get("relation"), WeirSource.columnsOf(settings, row.getFieldNames()));
-    boolean batch = context.getConfiguration().get(ExecutionOptions.RUNTIME_MODE) == RuntimeExecutionMode.BATCH;
-    return new TableSource(settings, settings.describe(), context.getPhysicalRowDataType(), batch);
+    new Columns(row, false).check(settings.get("relation"), WeirSource.columnsOf(settings, row.getFieldNames()));
+    Relation relation = settings.describe();
+    // The planner relies on a declared key. A view whose key is the whole row can have equal rows.
+    boolean isBag = !relation.kind().equals("table") && relation.key().size() == relation.columns().size();
+    checkKey(context, relation.isStream() ? List.of("weir_offset") : isBag ? List.of() : relation.key());
+    return new TableSource(settings, relation, context.getPhysicalRowDataType(), isBatch(context));
+  }
+
+  private static boolean isBatch(Context context) {
+    return context.getConfiguration().get(ExecutionOptions.RUNTIME_MODE) == RuntimeExecutionMode.BATCH;
+  }
+
+  /** Checks that Flink's table has Weir's key or none, and reports whether it has one. */
+  private static boolean checkKey(Context context, List<String> actual) {
+    List<String> key = context.getCatalogTable().getResolvedSchema().getPrimaryKey().map(UniqueConstraint::getColumns)
+        .orElse(List.of());
+    if (!key.isEmpty() && !new HashSet<>(key).equals(new HashSet<>(actual))) {
+      throw new DataException("42P10", "the primary key is " + key + " in Flink, but " + actual + " in Weir",
+          "Declare the same one, or none.");
+    }
+    return !key.isEmpty();
   }
 
   private record TableSource(Settings settings, Relation relation, DataType type, boolean batch)
       implements ScanTableSource, SupportsSourceWatermark {
     private WeirSource<RowData> source(TypeInformation<RowData> produced) {
       RowType row = (RowType) type.getLogicalType();
-      return new WeirSource<>(settings, row.getFieldNames(), batch, produced, new Columns(row)::toFlink);
+      Columns columns = new Columns(row, settings.rounds());
+      return new WeirSource<>(settings, row.getFieldNames(), batch, produced, columns::toFlink);
     }
 
     @Override
@@ -105,33 +127,55 @@ public final class WeirTableFactory implements DynamicTableSourceFactory, Dynami
   public DynamicTableSink createDynamicTableSink(Context context) {
     List<Settings> parts = Settings.of(options(context));
     RowType row = (RowType) context.getPhysicalRowDataType().getLogicalType();
-    Columns columns = new Columns(row);
-    List<String> key = context.getCatalogTable().getResolvedSchema().getPrimaryKey().map(UniqueConstraint::getColumns)
-        .orElse(List.of());
+    boolean keyed = false;
     for (Settings part : parts) {
       Relation relation = part.describe();
-      columns.check(part.get("relation"), relation.columns());
-      if (!key.isEmpty() && !new HashSet<>(key).equals(new HashSet<>(relation.key()))) {
-        throw new DataException("42P10", "the primary key is " + key + " in Flink, but " + relation.key() + " in Weir",
-            "Declare the same one. A stream has none.");
-      }
+      new Columns(row, false).check(part.get("relation"), relation.columns());
+      keyed = checkKey(context, relation.key());
     }
-    Integer parallelism = parts.get(0).get("sink.parallelism", null, "a number", Integer::valueOf);
-    return new TableSink(parts, row, !key.isEmpty(), parallelism);
+    return new TableSink(parts, row, keyed, isBatch(context));
   }
 
-  private record TableSink(List<Settings> parts, RowType row, boolean upserts, Integer parallelism)
-      implements DynamicTableSink {
+  private static final class TableSink implements DynamicTableSink {
+    private final List<Settings> parts;
+    private final RowType row;
+    private final boolean keyed;
+    /** Whether the query is known to have only insertions. */
+    private boolean insertOnly;
+
+    TableSink(List<Settings> parts, RowType row, boolean keyed, boolean batch) {
+      this.parts = parts;
+      this.row = row;
+      this.keyed = keyed;
+      insertOnly = batch;
+    }
+
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
-      return upserts ? ChangelogMode.upsert() : ChangelogMode.insertOnly();
+      insertOnly = requested.containsOnly(RowKind.INSERT);
+      return keyed ? ChangelogMode.upsert() : ChangelogMode.insertOnly();
     }
 
     @Override
     public SinkRuntimeProvider getSinkRuntimeProvider(DynamicTableSink.Context context) {
+      Settings first = parts.get(0);
+      boolean upserts = keyed && !(first.chooses("sink.on-conflict", "fail", "replace") && insertOnly);
+      // Flink fills the columns that an INSERT does not list with NULL, so only here can they be told from values.
+      String[] listed = context.getTargetColumns().stream().flatMap(Stream::of)
+          .map(path -> row.getFieldNames().get(path[0])).toArray(String[]::new);
+      for (Settings part : parts) {
+        try (Client client = part.connect(false)) {
+          Encoder encoder = client.encoder(part.get("relation"),
+              listed.length > 0 ? listed : row.getFieldNames().toArray(String[]::new));
+          if (upserts) {
+            encoder.allow(part.losses()).checkUpserts();
+          }
+        }
+      }
+      Columns columns = new Columns(row, false);
       return SinkV2Provider.of(
-          new WeirSink<RowData>(parts, row.getFieldNames(), upserts, RowData::getRowKind, new Columns(row)::toWeir),
-          parallelism);
+          new WeirSink<RowData>(parts, row.getFieldNames(), upserts, RowData::getRowKind, columns::toWeir),
+          first.get("sink.parallelism", null, "a number", Integer::valueOf));
     }
 
     @Override
