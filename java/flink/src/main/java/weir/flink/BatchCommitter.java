@@ -164,9 +164,18 @@ final class BatchCommitter implements Committer<Commit> {
     if (others.size() < subtasks - 1) {
       return;
     }
-    others.stream().filter(p -> before == null && p.rows() == RESTING).forEach(p -> open(commit, p.writer()).close());
+    others.stream().filter(p -> before == null && p.rows() == RESTING).forEach(p -> release(open(commit, p.writer())));
     if (state == RESTING) {
+      release(writer);
+    }
+  }
+
+  /** Closes a writer that has no rows left to send. Subtasks that arrive together may all try to. */
+  private static void release(Writer writer) {
+    try {
       writer.close();
+    } catch (ConflictException e) {
+      LOG.debug("another subtask has closed or resumed {}", writer.name(), e);
     }
   }
 

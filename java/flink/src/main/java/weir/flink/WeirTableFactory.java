@@ -152,7 +152,8 @@ public final class WeirTableFactory implements DynamicTableSourceFactory, Dynami
 
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
-      insertOnly = requested.containsOnly(RowKind.INSERT);
+      // The planner also asks with all kinds of change, to learn what the sink can take.
+      insertOnly |= requested.containsOnly(RowKind.INSERT);
       return keyed ? ChangelogMode.upsert() : ChangelogMode.insertOnly();
     }
 
