@@ -8,6 +8,7 @@ SELECT c = 'a '::varchar(3) COLLATE "C", c = 'a '::varchar COLLATE "C" FROM t
 SELECT 'a)' ~ 'a)'
 SELECT '"a)"'::jsonb @? '$ ? (@ like_regex "a)")'
 SELECT jsonb_path_query(to_jsonb(r), ('$ ? (@ like_regex "' || r || '")')::jsonpath) FROM t
+SELECT to_jsonb(t) #> ARRAY[left(r, 0) || 'r'], to_jsonb(t) #>> ARRAY[r] FROM t
 SELECT jsonb_path_match_tz(to_jsonb(r), '$ like_regex "a)"') FROM t
 SELECT to_jsonb(r) @@ '$ like_regex "a)" flag "q"', jsonb_path_exists(to_jsonb(r), '$ ? (@ like_regex "(a)[)]")') FROM t
 SELECT r ~* r FROM t

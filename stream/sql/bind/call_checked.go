@@ -64,7 +64,8 @@ func (b *binder) mayBeUnbalanced(pattern expr.Expr) bool {
 // constant without one stays as it is, so that it is parsed only once.
 func (b *binder) checkPath(id string, args []expr.Expr) {
 	if b.rules.Has(legacy.UnmatchedParenthesisIsLiteral) ||
-		!strings.HasPrefix(fn.Original(id), "jsonb_path_") {
+		!strings.HasPrefix(fn.Original(id), "jsonb_path_") ||
+		args[1].Type().Kind != value.Text { // the operator #> has such a name, and takes an array
 		return
 	}
 	if c, ok := args[1].(expr.Const); ok {
