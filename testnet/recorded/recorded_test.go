@@ -201,6 +201,7 @@ func allKinds(version uint32) []string {
 	// No version accepts the operation run, and version 2 has neither imports nor holds.
 	return slices.DeleteFunc(all, func(kind string) bool {
 		return kind == "field Operation.run" || strings.HasPrefix(kind, "field Run.") ||
+			version < 5 && strings.HasPrefix(kind, "field Header.snapshot") ||
 			version < 4 && (kind == "field Header.subject" || kind == "field Header.group") ||
 			version == 2 && (kind == "field Operation.import" ||
 				strings.HasPrefix(kind, "field Import.") || kind == "field Append.hold")
