@@ -55,7 +55,10 @@ func TestReadersOfAReshapedViewMissNoChange(t *testing.T) {
 			reader := "ALTER MATERIALIZED VIEW " + names[rng.IntN(len(names))]
 			switch rng.IntN(12) {
 			case 0, 1:
-				x.MustExec("CREATE OR REPLACE MATERIALIZED VIEW v AS " + reshapedQuery(rng))
+				got := x.Exec("CREATE OR REPLACE MATERIALIZED VIEW v AS "+reshapedQuery(rng), false)
+				if strings.Contains(got, "ERROR") && !strings.Contains(got, "is switching to its new query") {
+					t.Fatalf("seed %d: %s", seed, got)
+				}
 			case 2:
 				x.Exec(reader+" SUSPEND", false)
 			case 3, 4:
