@@ -28,7 +28,7 @@ func InferLayout(head []byte, opt Options) (*Layout, []string, error) {
 		best = nil
 	}
 	switch {
-	case best == nil:
+	case best == nil, best.mayBeRow && best.rival == 0:
 		return nil, nil, refuse("the file has no header, or its names cannot be told from values: if " +
 			"the first line names the columns and is no row, use --header 1; if it is a row, --header 0")
 	case best.rival > 0:
@@ -77,6 +77,8 @@ type inferredHeader struct {
 	names []string
 	fit   int // number of records below it whose field count matches
 	rival int // an earlier line that may be no title, and would be lost; 0 if there is none
+
+	mayBeRow bool
 }
 
 // sampledRecord is a record at the beginning of a file.
@@ -132,7 +134,7 @@ func inferHeader(head []byte, separator byte, opt Options) *inferredHeader {
 			if h.fit*2 < len(c.below) || !c.isHeader() {
 				continue
 			}
-			h.rival = c.rival(records[:i], opt)
+			h.rival, h.mayBeRow = c.rival(records[:i], opt), c.mayBeRow()
 		}
 		h.Separator, h.Line, h.Header = separator, r.line, r.raw
 		n := strings.Count(r.raw, string(separator))
@@ -166,11 +168,11 @@ func (c candidate) read(opt Options) *inferredHeader {
 // rival returns the first line above a header that may be no title, or 0 if there is none. A line
 // with one value may be a header with empty cells, unless the types below show which line it is.
 func (c candidate) rival(above []sampledRecord, opt Options) int {
-	mayBeRow := c.onlyNames() && !c.contrasts()
+	onlyText := c.onlyNames() && !c.contrasts()
 	for _, r := range above {
 		asWide := opt.Cells || len(r.fields) >= len(c.fields)
 		if !strings.HasPrefix(r.raw, "sep=") &&
-			(filled(r.fields) > 1 || len(c.fields) == 1 || mayBeRow && asWide) {
+			(filled(r.fields) > 1 || len(c.fields) == 1 || onlyText && asWide) {
 			return r.line
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 // This file decides whether a line is a header by comparing it with the lines below it. A row that
 // is taken for the header is lost, and a header that is taken for a title loses the first row, so
-// a line with numbers or with gaps needs evidence.
+// every header needs evidence.
 
 const (
 	maxNameLength = 200 // bytes of a name in a header for which there is no evidence
@@ -101,6 +101,40 @@ func (c candidate) isHeader() bool {
 		return false
 	}
 	return c.onlyNames() && !c.resemblesRows() || c.isSeries(false)
+}
+
+// columnName matches words that name columns and are hardly ever values, alone or as the end of an
+// identifier.
+var columnName = regexp.MustCompile(`(?i)^(\w+_|(first|last|full|user) ?)?(id|name|key|value|` +
+	`code|type|kind|category|status|title|label|description|text|note|comment|e-?mail|address|` +
+	`city|country|region|customer|product|date|time|amount|price|total)$`)
+
+// traits are properties that all values of a column of text often share, and its name lacks.
+var traits = []*regexp.Regexp{
+	regexp.MustCompile(`^\p{Lu}`), regexp.MustCompile(`^\P{Ll}+$`), regexp.MustCompile(`\d`),
+	regexp.MustCompile(`[@/.]`),
+}
+
+// mayBeRow reports whether nothing shows that a line is no row, as in a list of people and places.
+func (c candidate) mayBeRow() bool {
+	if !c.onlyNames() || c.contrasts() || c.hasRowNumbers() {
+		return false
+	}
+	for i := range c.fields {
+		name, values := cell(c.fields, i).Text, c.values(i)
+		typed := slices.DeleteFunc(c.values(i), func(f Field) bool { return family(f.Text) == 0 })
+		if columnName.MatchString(name) || 3*len(typed) > len(values) {
+			return false
+		}
+		for _, trait := range traits {
+			lacks := func(f Field) bool { return !trait.MatchString(f.Text) }
+			if name != "" && len(values) > 1 && !trait.MatchString(name) &&
+				!slices.ContainsFunc(values, lacks) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 var digitRuns = regexp.MustCompile(`\d+`)

@@ -180,7 +180,7 @@ func TestRowIsNotTakenForTheHeader(t *testing.T) {
 	expect(t, created(t, text, flags()), "use --header 1, or --header 2")
 	expect(t, created(t, text, flags(func(c *config) { c.Header = 1 })),
 		"_7 text, _3 text: ada|ulm;bo|rome;")
-	expect(t, created(t, "a,b\nx,y\na,b\n", flags()), "line 3: the header is repeated")
+	expect(t, created(t, "name,b\nx,y\nname,b\n", flags()), "line 3: the header is repeated")
 }
 
 func TestFallbackToTextNamesValueAndFlag(t *testing.T) {

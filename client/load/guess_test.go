@@ -83,9 +83,9 @@ func TestLinesAroundTheRowsAreNotLoaded(t *testing.T) {
 
 func TestMostForeignLines(t *testing.T) {
 	for n, want := range map[int]string{
-		detect.MaxAbove: "--skip-last", detect.MaxAbove + 1: "v text",
+		detect.MaxAbove: "--skip-last", detect.MaxAbove + 1: "value text",
 	} {
-		expect(t, created(t, "v\n1\n2\n"+strings.Repeat("x\n", n), flags()), want)
+		expect(t, created(t, "value\n1\n2\n"+strings.Repeat("x\n", n), flags()), want)
 	}
 }
 
