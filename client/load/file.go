@@ -73,6 +73,7 @@ type File struct {
 	schema *rows.Schema
 
 	limit       int64 // number of text bytes to load
+	firstLine   int   // number of the first line that was not committed; 0 until it is read
 	pendingLine int   // number of the last line, if it is held back as incomplete
 	layout      *detect.Layout
 	bareNA      bool // see detectNA
@@ -470,7 +471,11 @@ func (f *File) fill(to *chunk, maxRows int) error {
 		case committed:
 			to.dropPartial()
 			continue
-		case isBad && bad.Blank && len(f.blank) < maxBlank:
+		}
+		if f.firstLine == 0 {
+			f.firstLine = line
+		}
+		if isBad && bad.Blank && len(f.blank) < maxBlank {
 			f.blank = append(f.blank, f.badRow(f.rows.Raw(), bad))
 			continue
 		}

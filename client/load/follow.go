@@ -29,10 +29,12 @@ const (
 // is done. It then waits for the batches in flight, so that the next load resumes after them. A
 // line is loaded once it is terminated, since a writer may pause within it; see Job.Complete. After
 // a log rotation the old file is finished first; see package fileio.
-func (j Job) Follow(ctx context.Context, patterns []string) (*Result, error) {
+func (j Job) Follow(ctx context.Context, patterns []string) (_ *Result, err error) {
 	f := &follower{run: run{Job: j}, patterns: patterns, unloaded: map[string]os.FileInfo{}}
 	f.res = Result{Relation: j.Writer.Relation, Writer: j.Writer.Writer}
-	f.badRows = &badFile{name: trimCompressedExt(patterns[0])}
+	if f.badRows, err = openBadFile(trimCompressedExt(patterns[0])); err != nil {
+		return nil, err
+	}
 	defer f.badRows.close()
 	return f.retry(func() error { return f.attempt(ctx) })
 }
@@ -87,7 +89,7 @@ func (f *follower) attempt(ctx context.Context) (err error) {
 		}
 		if ctx.Err() != nil {
 			defer time.AfterFunc(drainTimeout, stop).Stop()
-			f.res.Aside, f.res.BadFile = f.badRows.rows, f.badRows.path
+			f.res.Aside, f.res.BadFile = len(f.badRows.entries), f.badRows.path
 			return f.w.Flush()
 		}
 		if err := f.w.Flush(); err != nil {

@@ -1,9 +1,11 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"path/filepath"
 	"strings"
 	"time"
@@ -60,6 +62,7 @@ type run struct {
 	notesPrinted bool // the notes about the format have been printed
 	seal         *sealer
 	res          Result
+	firstLine    int // where the first attempt that committed rows began; 0 if there was none
 
 	isolating bool // the network has rejected a batch because of a row; see runIsolating
 }
@@ -78,7 +81,10 @@ func (j Job) Run(ctx context.Context, name string) (*Result, error) {
 		r.Progress = NewProgress(r.Out, 0)
 		defer r.Progress.Finish()
 	}
-	badRows := r.badRows()
+	badRows, err := r.badRows()
+	if err != nil {
+		return nil, err
+	}
 	defer badRows.close()
 	return r.retry(func() error { return r.attempt(ctx, in, badRows) })
 }
@@ -133,16 +139,21 @@ func (r *run) attempt(ctx context.Context, in *input, badRows *badFile) error {
 	r.Progress.open(in, src)
 	committed := r.res.Rows
 	r.res.Skipped = src.CommittedRows() - min(src.CommittedRows(), committed)
-	if err := r.write(ctx, w, src); err != nil {
+	err = r.write(ctx, w, src)
+	if r.res.Rows > committed && r.firstLine == 0 {
+		r.firstLine = src.firstLine
+	}
+	if err != nil {
 		return err
 	}
 	r.Progress.done(in)
-	r.res.Aside, r.res.BadFile, r.res.Waits = badRows.rows, badRows.path, src.PendingLine()
-	return badRows.close()
+	err = badRows.finish(cmp.Or(r.firstLine, math.MaxInt))
+	r.res.Aside, r.res.BadFile, r.res.Waits = len(badRows.entries), badRows.path, src.PendingLine()
+	return err
 }
 
 // badRows returns the destination for the bad rows of the file.
-func (r *run) badRows() *badFile {
+func (r *run) badRows() (*badFile, error) {
 	name := trimCompressedExt(r.name)
 	if r.name == Stdin {
 		name = "stdin.csv"
@@ -151,7 +162,7 @@ func (r *run) badRows() *badFile {
 	case ".xlsx", ".xlsm", ".parquet":
 		name = name[:len(name)-len(ext)] + ".csv"
 	}
-	return &badFile{name: name}
+	return openBadFile(name)
 }
 
 func (r *run) write(ctx context.Context, w *lane, src *File) error {
