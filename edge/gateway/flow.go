@@ -45,8 +45,6 @@ type flow struct {
 	rows, late, rejected, deadLetters, gaps atomic.Int64
 	nextLogCount                            int64 // dead-letter count at which to log next
 
-	// setAside is true once the flow has passed a dead letter, even one that an earlier run stored.
-	setAside atomic.Bool
 
 	gapLoggedAt  time.Time // when a gap was last logged
 	unloggedGaps int       // gaps not logged since then
@@ -244,7 +242,7 @@ func (f *flow) addDeadLetter(r *record.Record, cause error) error {
 	if err != nil {
 		return ingest.Stop("%w", err)
 	}
-	if f.setAside.Store(true); !added {
+	if !added {
 		return nil
 	}
 	n := f.deadLetters.Add(1)

@@ -191,7 +191,7 @@ func (g *Gateway) outcome(err error) error {
 		}
 		for _, f := range in.flows {
 			problems := f.rowsElsewhere()
-			if f.setAside.Load() {
+			if in.deadLetters.Size() > 0 { // also those of a run that was killed
 				problems = append(problems, in.deadLetterProblem())
 			}
 			if state := f.currentState(); errors.Is(state, ingest.ErrStopped) && !errors.Is(err, state) {
