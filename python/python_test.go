@@ -44,9 +44,20 @@ func watchSources(t *testing.T) {
 	}
 }
 
-// TestPytest runs python/tests against weir, which it builds unless WEIR_BINARY names one.
-func TestPytest(t *testing.T) {
-	python := interpreter(t)
+// sparkInterpreter returns the Python that has Spark and PyIceberg, or skips the test.
+func sparkInterpreter(t *testing.T) string {
+	t.Helper()
+	longtest.RequireAll(t, "starts Spark")
+	const python = "/opt/weir-programs/spark/bin/python"
+	if _, err := os.Stat(python); err != nil {
+		t.Skip("Spark and PyIceberg are missing: run scripts/peers")
+	}
+	return python
+}
+
+// weirBinary builds weir, unless WEIR_BINARY names one.
+func weirBinary(t *testing.T) string {
+	t.Helper()
 	watchSources(t)
 	binary := os.Getenv("WEIR_BINARY")
 	if binary == "" {
@@ -56,6 +67,12 @@ func TestPytest(t *testing.T) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 	}
+	return binary
+}
+
+// TestPytest runs python/tests against weir.
+func TestPytest(t *testing.T) {
+	python, binary := interpreter(t), weirBinary(t)
 	t.Run("package", func(t *testing.T) { pytest(t, python, binary, "tests", "--ignore=tests/lake") })
 	t.Run("lying node", func(t *testing.T) {
 		askLiar(t, python, binary, liar.Query, liar.Current, liar.Lineage)
@@ -66,11 +83,7 @@ func TestPytest(t *testing.T) {
 		liar.StartSuccessor(t).CheckProgram(t, liarClient(python, binary), liar.Query, liar.Current)
 	})
 	t.Run("lake", func(t *testing.T) {
-		longtest.RequireAll(t, "starts Spark")
-		const python = "/opt/weir-programs/spark/bin/python"
-		if _, err := os.Stat(python); err != nil {
-			t.Skip("Spark and PyIceberg are missing: run scripts/peers")
-		}
+		python := sparkInterpreter(t)
 		t.Run("tests", func(t *testing.T) { pytest(t, python, binary, "tests/lake") })
 		t.Run("lying node", func(t *testing.T) { askLiar(t, python, binary, liar.Scan) })
 	})
