@@ -42,6 +42,9 @@ type WriterConfig struct {
 	// Replace lets rows for a table take the place of those with their keys. Without it the network
 	// refuses a batch in which a key is taken.
 	Replace bool
+	// Whole makes a stream refuse a batch with an invalid row, as a table does. Without it the row
+	// goes to <stream>_rejected. The writer fails only after the earlier batches are acknowledged.
+	Whole bool
 	// Patience is how long a batch that nobody decides is sent again; 0 means DefaultPatience.
 	Patience time.Duration
 	// Acknowledged, if set, is called for every batch once its block is committed, with its
@@ -250,6 +253,9 @@ func (w *Writer) take(payload []byte, rows uint32, end bool, at *Position) error
 	w.begin(number, at)
 	w.wg.Go(func() {
 		receipt, err := w.send(number, b)
+		if w.config.Whole && IsRowError(err) {
+			w.awaitEarlier(number)
+		}
 		if err != nil {
 			w.fail(fmt.Errorf("rows %d to %d of writer %s: %w", first, first+uint64(rows)-1,
 				w.config.Writer, err))
@@ -271,7 +277,7 @@ func (w *Writer) add(b *body, payload []byte, rows uint32, end bool) {
 		Previous: w.last, Payload: payload, Close: end,
 	}
 	if !end {
-		spec.Hold = w.hold
+		spec.Hold, spec.Whole = w.hold, w.config.Whole
 	}
 	spec.Pack(w.signer.rules)
 	if w.schema.IsTable() {
@@ -376,6 +382,15 @@ func (w *Writer) await(done <-chan struct{}) error {
 	case <-w.ctx.Done():
 		return context.Cause(w.ctx)
 	}
+}
+
+// awaitEarlier waits for the batches before this one, whose receipts a failure would discard.
+func (w *Writer) awaitEarlier(number uint64) {
+	first, turn := w.turn(number)
+	for !first && w.await(turn) == nil {
+		first, turn = w.turn(number)
+	}
+	w.commit()
 }
 
 // begin notes that a batch is under way, and the position behind it.
