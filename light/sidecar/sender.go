@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -34,6 +35,7 @@ type sender struct {
 	source   string
 	base     int64 // see writerArgs
 	atomic   bool  // see writerArgs
+	keepLate bool  // see writerArgs
 	schema   *client.Schema
 
 	lane        *client.Writer  // nil if the position has to be read again
@@ -43,12 +45,18 @@ type sender struct {
 	width       int             // of the fingerprint: see fingerprints
 	candidates  []uint64        // while a replay is below stored: the fingerprint for each width
 	reported    int64           // next at the last flush, or the first position if that is higher
+	late        int64           // as stored under lateSource
 
 	acks      sync.Mutex // guards the rest
 	committed int64
 	height    int64
 	outcomes  api.RowOutcomes
+	newlyLate int64 // not yet part of late
 }
+
+// lateSource precedes the name of a source in the position that counts its late rows. They are
+// committed like any others, so without it a repeated write would skip them and succeed.
+const lateSource = "weir-late:"
 
 const resumeHint = "A write with the same source= resumes after the rows that are committed. " +
 	"Without a source, repeating the write can duplicate rows."
@@ -78,15 +86,19 @@ func (s *sender) start(a writerArgs) error {
 	opening := time.AfterFunc(c.timeout, func() { s.stop(timedOut(c.timeout)) })
 	defer opening.Stop()
 	s.source, s.base, s.next, s.atomic = a.Source, a.Base, a.Base, a.Atomic
+	s.keepLate = a.KeepLate
 	s.config = client.WriterConfig{
 		Key: c.key, Role: c.role, Relation: a.Relation, Replace: a.Replace, Patience: c.timeout,
 		InFlight: 2 * client.DefaultInFlight, Submitter: c.direct, Acknowledged: s.acknowledged,
-		Committed: func(p client.Position) { s.advance(p.Next) },
+		Committed: func(p client.Position) { s.advance(p.Next) }, Whole: !a.Divert,
 	}
 	err := c.catchUp(s.ctx)
 	if err == nil {
 		s.config.Writer = c.reader.Producer(s.ctx, c.key, c.role, a.Name)
 		s.lane, s.stored, err = s.openLane()
+	}
+	if err == nil {
+		err = s.readLate()
 	}
 	if s.ctx.Err() != nil {
 		return context.Cause(s.ctx)
@@ -140,6 +152,45 @@ func (s *sender) openLane() (*client.Writer, client.Position, error) {
 	return lane, at, nil
 }
 
+// readLate reads how many late rows the source has that no writer has accepted.
+func (s *sender) readLate() error {
+	watermarked := func(c api.RelationColumn) bool { return c.Watermark }
+	if s.stored.Next == 0 || !slices.ContainsFunc(s.lane.Schema().Relation.Columns, watermarked) {
+		return nil
+	}
+	// Reading a position moves a lane to its head, so s.lane would miss rows committed since stored.
+	lane, err := s.conn.reader.NewWriter(s.ctx, s.config)
+	if err != nil {
+		return err
+	}
+	at, err := lane.PositionOf(lateSource + s.source)
+	s.late = at.Rows
+	return errors.Join(err, lane.Close())
+}
+
+// storeLate adds the late rows of the last round to the stored count, or clears it if they are
+// accepted.
+func (s *sender) storeLate() error {
+	s.acks.Lock()
+	late := s.late + s.newlyLate
+	s.newlyLate = 0
+	s.acks.Unlock()
+	if s.keepLate {
+		late = 0
+	}
+	if late == s.late {
+		return nil
+	}
+	s.late = late
+	return s.retry(func() error {
+		if err := s.reopen(); err != nil {
+			return err
+		}
+		err := s.lane.WritePosition(client.Position{Source: lateSource + s.source, Rows: late})
+		return cmp.Or(err, s.lane.Flush())
+	})
+}
+
 func (s *sender) advance(committed int64) {
 	s.acks.Lock()
 	defer s.acks.Unlock()
@@ -152,11 +203,18 @@ func (s *sender) acknowledged(r *api.Receipt, _ int) {
 	defer s.acks.Unlock()
 	s.height = max(s.height, r.Height)
 	s.outcomes.Add(r)
+	s.newlyLate += int64(r.Late)
 }
 
 // failed returns the error that has stopped the sender, with its progress.
 func (s *sender) failed() error {
-	out := describe(context.Cause(s.ctx))
+	cause := context.Cause(s.ctx)
+	out := describe(cause)
+	if client.IsRowError(cause) && s.config.Whole && !s.schema.IsTable() {
+		out.Hint = fmt.Sprintf("The other rows were not written. Correct the invalid one, or pass "+
+			`on_invalid="divert" to move such rows to %s_rejected. `, s.schema.Relation.Name) +
+			resumeHint
+	}
 	s.acks.Lock()
 	defer s.acks.Unlock()
 	out.Committed = new(s.committed)
@@ -180,9 +238,16 @@ func (s *sender) send(r *round) error {
 	}
 	prints := fingerprints(s.fingerprint, r.cols, s.width)
 	if err := s.retry(func() error { return s.attempt(r, prints) }); err != nil {
+		if client.IsRowError(err) { // the batches before the invalid one may have had late rows
+			s.dropLane()
+			err = cmp.Or(s.storeLate(), err)
+		}
 		return err
 	}
 	s.next, s.fingerprint = s.next+int64(r.cols[0].Len()), prints[len(prints)-1]
+	if err := s.storeLate(); err != nil {
+		return err
+	}
 	if r.flushed == nil {
 		return nil
 	}
@@ -222,13 +287,17 @@ func (s *sender) retry(step func() error) error {
 		if err == nil || !retryable(err) {
 			return err
 		}
-		if s.lane != nil {
-			_ = s.lane.Close() // it has failed with err, or has nothing in flight
-			s.lane = nil
-		}
+		s.dropLane()
 		if wait.Wait(s.ctx) != nil {
 			return context.Cause(s.ctx)
 		}
+	}
+}
+
+func (s *sender) dropLane() {
+	if s.lane != nil {
+		_ = s.lane.Close() // it has failed, or has nothing in flight
+		s.lane = nil
 	}
 }
 
@@ -245,10 +314,8 @@ func retryable(err error) bool {
 
 // attempt sends the rows of a round that lie above the stored position, and waits for them.
 func (s *sender) attempt(r *round, prints []uint64) error {
-	if s.lane == nil {
-		if err := s.reopen(); err != nil {
-			return err
-		}
+	if err := s.reopen(); err != nil {
+		return err
 	}
 	rows, skip := r.cols[0].Len(), s.stored.Next-s.next
 	if skip > int64(rows) {
@@ -287,8 +354,11 @@ func (s *sender) attempt(r *round, prints []uint64) error {
 	return s.lane.Flush()
 }
 
-// reopen reads the position again.
+// reopen reads the position again if the lane has failed.
 func (s *sender) reopen() error {
+	if s.lane != nil {
+		return nil
+	}
 	if err := s.conn.catchUp(s.ctx); err != nil {
 		return err
 	}
@@ -348,6 +418,7 @@ func (s *sender) totals() fields {
 	out := fields{
 		"rows": s.next - s.reported, "position": s.next, "height": s.height,
 		"late": s.outcomes.Late, "rejected": s.outcomes.Rejected, "notices": notices,
+		"unaccepted": s.late,
 	}
 	s.reported, s.outcomes = s.next, api.RowOutcomes{}
 	return out

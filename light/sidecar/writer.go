@@ -4,13 +4,16 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
 	"weir/app/tx"
 	"weir/client"
 	"weir/client/arrowipc"
+	"weir/stream/row"
 	"weir/stream/value"
 )
 
@@ -33,6 +36,8 @@ type writer struct {
 	changed chan struct{} // closed and replaced when queued changes
 	// defaults says which columns have a default. It is nil until a frame omits a column.
 	defaults map[string]bool
+	// rowOfKey has the hash of each row that "distinct" has seen, by its primary key.
+	rowOfKey map[string]uint64
 }
 
 // round is the rows that are sent, and committed, before any later ones.
@@ -45,7 +50,9 @@ type round struct {
 }
 
 func newWriter(c *connection) *writer {
-	return &writer{sender: newSender(c), changed: make(chan struct{})}
+	return &writer{
+		sender: newSender(c), changed: make(chan struct{}), rowOfKey: map[string]uint64{},
+	}
 }
 
 func (w *writer) close() { w.stop(errClosed) }
@@ -62,6 +69,10 @@ type writerArgs struct {
 	Base int64 `json:"base"`
 	// Atomic holds the rows back until the flush, and refuses them unless they fit one transaction.
 	Atomic bool `json:"atomic"`
+	// Divert moves the invalid rows of a stream to <stream>_rejected, instead of failing.
+	Divert bool `json:"divert"`
+	// KeepLate accepts late rows, including those that earlier writers of the source have sent.
+	KeepLate bool `json:"keep_late"`
 }
 
 // open finds the relation and the position of the source, and starts sending.
@@ -139,6 +150,8 @@ func (w *writer) dispatch(ctx context.Context, r *request) (reply, error) {
 	switch r.Op {
 	case "check":
 		return call(ctx, r, w.check)
+	case "distinct":
+		return call(ctx, r, w.distinct)
 	case "write":
 		return call(ctx, r, w.write)
 	case "flush":
@@ -149,19 +162,79 @@ func (w *writer) dispatch(ctx context.Context, r *request) (reply, error) {
 
 type checkArgs struct {
 	Before int64 `json:"before"` // the number of rows that will be written before these
+	// Partial says that the rows will not be sent, and so may omit any column.
+	Partial bool `json:"partial"`
 }
 
-// check converts rows without writing them, and returns their lowest event time.
+// check converts rows without writing them, and returns their lowest event time. latest is the
+// greatest time of the first watermark with the index of its last row, or nil without a watermark.
 func (w *writer) check(ctx context.Context, a checkArgs, rows []byte) (reply, error) {
-	cols, err := w.convert(ctx, rows, w.replayed.Load()-a.Before)
+	unsent := w.replayed.Load() - a.Before
+	if a.Partial {
+		unsent = math.MaxInt64
+	}
+	cols, err := w.convert(ctx, rows, unsent)
 	if err != nil {
 		return reply{}, err
 	}
 	var hold int64
-	for _, times := range eventTimes(w.schema, cols) {
-		hold = tx.HoldFor(hold, times)
+	var latest []int64
+	for i, times := range eventTimes(w.schema, cols) {
+		if hold = tx.HoldFor(hold, times); i == 0 {
+			latest = latestOf(times)
+		}
 	}
-	return reply{result: fields{"hold": hold}}, nil
+	return reply{result: fields{"hold": hold, "latest": latest}}, nil
+}
+
+// latestOf returns the greatest time, and the last index that has it.
+func latestOf(times *value.Vec) []int64 {
+	greatest, at := int64(math.MinInt64), 0
+	for i, t := range times.Ints {
+		if t >= greatest && !times.IsNull(i) {
+			greatest, at = t, i
+		}
+	}
+	return []int64{greatest, int64(at)}
+}
+
+// distinct converts rows without writing them, and refuses one that has the primary key of a
+// different row of this or an earlier call. Keys are compared as the table compares them.
+func (w *writer) distinct(ctx context.Context, _ struct{}, rows []byte) (reply, error) {
+	cols, err := w.convert(ctx, rows, math.MaxInt64)
+	if err != nil {
+		return reply{}, err
+	}
+	cols = w.schema.Generate(cols)
+	hashes := make([]uint64, cols[0].Len())
+	for _, c := range cols {
+		c.HashInto(hashes)
+	}
+	var keyCols []*value.Vec
+	for _, i := range w.schema.Relation.Key {
+		keyCols = append(keyCols, cols[i])
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for i, hash := range hashes {
+		key := string(row.AppendKey(nil, keyCols, i))
+		if other, seen := w.rowOfKey[key]; seen && other != hash {
+			return reply{}, repeatedKey(keyCols, i)
+		}
+		w.rowOfKey[key] = hash
+	}
+	return reply{}, nil
+}
+
+func repeatedKey(keyCols []*value.Vec, i int) error {
+	var texts []string
+	for _, c := range keyCols {
+		texts = append(texts, value.Format(c.Datum(i)))
+	}
+	return fail("21000", "several different rows have the key (%s), and they have no order; none "+
+		"of the rows was written", strings.Join(texts, ", ")).
+		withHint("Keep one row for each key, for example with row_number() over the key, ordered " +
+			"by time.")
 }
 
 type writeArgs struct {

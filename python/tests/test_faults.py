@@ -15,6 +15,7 @@ from proxy import Exchange
 
 import weir
 import weir.aio
+from weir._writer import Policy
 
 ROWS = 40_000  # five batches
 FRAME = pa.table({"n": range(ROWS)})
@@ -164,7 +165,7 @@ def test_a_killed_process_resumes_exactly(net, proxy, plain, create):
         process.kill()
     assert process.returncode == -signal.SIGKILL
     # The new run reads its position, and only then do the old run's transactions commit.
-    with plain._writer(stream, "python", "frame", replace=False, replay=True) as writer:
+    with plain._writer(stream, "python", "frame", Policy(), replay=True) as writer:
         late.set()
         while counts(plain, stream)[0] < ROWS:
             time.sleep(0.01)

@@ -246,15 +246,19 @@ def test_a_window_is_emitted_once_when_it_closes(con, kind):
     hourly = t.window_by("ts").tumble(size=HOUR).agg(kwh=_.kwh.sum())
     closed = con.create_materialized_view(f"{name}_hourly", hourly, emit_on_window_close=True)
 
-    def send(minutes, kwh):
-        con.insert(name, {"ts": [START + datetime.timedelta(minutes=minutes)], "kwh": [kwh]})
+    def send(minutes, kwh, **options):
+        at = START + datetime.timedelta(minutes=minutes)
+        con.insert(name, {"ts": [at], "kwh": [kwh]}, **options)
         return [row[2] for row in rows(closed)]
 
     assert send(10, 1) == []
     assert send(64, 10) == []
-    assert send(20, 100) == []
+    with pytest.warns(weir.WeirWarning, match="late"):
+        assert send(20, 100, on_late="keep") == []
     assert send(66, 1000) == [101]
-    assert send(30, 10000) == [101]
+    with pytest.raises(weir.DataError, match="came after the watermark"):
+        send(30, 10000)
+    assert [row[2] for row in rows(closed)] == [101]
     assert rows(hourly)[0][2] == 10101
 
 
@@ -439,6 +443,16 @@ def test_a_column_that_a_frame_omits_gets_its_default(verified):
     )
     verified.insert("tickets", [{"t": "a"}])
     assert rows(verified.table("tickets")) == [[1, 7, "a"]]
+
+
+def test_a_frame_is_not_rounded_even_if_a_statement_inserts_it(verified):
+    verified.raw_sql("CREATE TABLE fees (n int NOT NULL DEFAULT 7, fee numeric(5,2))")
+    for frame in {"fee": [0.004]}, {"n": [1], "fee": [0.004]}:
+        for overwrite in False, True:
+            with pytest.raises(weir.DataError, match="would be rounded"):
+                verified.insert("fees", frame, overwrite=overwrite)
+    verified.insert("fees", {"fee": [0.25]})
+    assert verified.table("fees").count().execute() == 1
 
 
 def test_writes_need_the_key(network, views):

@@ -60,6 +60,20 @@ def test_resume_after_one_part_failed(parts):
     assert found == [[(30, 2)], [(71, 9)]]
 
 
+def test_invalid_and_late_rows_fail_unless_they_are_accepted(parts):
+    columns = "k int CHECK (k < 9), ts timestamp, WATERMARK FOR ts AS ts"
+    everywhere(parts, f"CREATE STREAM judged ({columns})")
+    router = weir.Router(parts, "k", bounds=[3])
+    router.write("judged", {"k": [5], "ts": ["2026-01-02"]}, source="first")
+    frame = {"k": [5, 9], "ts": ["2026-01-01", "2026-01-03"]}
+    with pytest.raises(weir.IntegrityError, match=r"part b.*committed there: 0"):
+        router.write("judged", frame, source="file")
+    for _ in range(2):
+        with pytest.raises(weir.DataError, match=r"part b.*came after.*committed there: 2"):
+            router.write("judged", frame, source="file", on_invalid="divert")
+    assert router.write("judged", frame, source="file", on_late="keep")["b"].skipped == 2
+
+
 def test_spellings_of_a_key_reach_one_part(parts):
     everywhere(parts, "CREATE STREAM spelled (n numeric, t timestamptz, u uuid, c char(3))")
     noon = datetime.datetime(2026, 1, 1, 12, tzinfo=datetime.UTC)

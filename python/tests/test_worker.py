@@ -305,3 +305,14 @@ def test_another_relation_takes_the_name_of_the_source(verified):
     )
     with pytest.raises(weir.OperationalError, match="was replaced"):
         job.worker(copy).run(job.feed([2]))
+
+
+def test_a_result_that_a_stream_rejects_stops_the_worker_unless_it_is_diverted(plain):
+    job = Job(plain, target="STREAM {} (n int CHECK (n <> 2))")
+    height = job.feed([1, 2, 3])
+    for _ in range(2):
+        with pytest.raises(weir.IntegrityError):
+            job.worker(copy).run(until=height)
+    with pytest.warns(weir.WeirWarning, match="rejected"):
+        job.worker(copy, on_invalid="divert").run(until=height)
+    assert job.numbers() == [1, 3]

@@ -1,6 +1,8 @@
 import concurrent.futures
 import datetime as dt
 import stat
+import sys
+import types
 import warnings
 from decimal import Decimal, localcontext
 
@@ -11,7 +13,7 @@ import pyarrow as pa
 import pytest
 
 import weir
-from weir._frames import CHUNK_ROWS
+from weir._frames import CHUNK_ROWS, parts
 
 
 def numbers(count, first=0):
@@ -232,10 +234,89 @@ def test_rows_of_a_frame_do_not_make_each_other_late(plain, create):
     descending = pa.array(range(CHUNK_ROWS + 10, 0, -1)).cast(pa.timestamp("s"))
     assert plain.write(stream, pa.table({"at": descending}), source="times").late == 0
     with pytest.warns(weir.WeirWarning, match="late") as caught:
-        assert plain.write(stream, {"at": [dt.datetime(1970, 1, 1)]}).late == 1
+        assert plain.write(stream, {"at": [dt.datetime(1970, 1, 1)]}, on_late="keep").late == 1
     assert caught[0].filename == __file__
+
+
+def test_an_invalid_row_ends_a_write_unless_it_is_diverted(either, create):
+    stream, numbers = create("STREAM", "n int CHECK (n > 0)"), [*range(1, 9000), -1, 9000]
+    with pytest.raises(weir.IntegrityError, match="known to be committed: 0"):
+        either.write(stream, {"n": [1, -1]})
+    assert not either.query(f"TABLE {stream}").rows
+    for _ in range(2):
+        with pytest.raises(weir.IntegrityError, match=f"not written.*{stream}_rejected") as caught:
+            either.write(stream, {"n": numbers}, source="file")
+    [(stored,)] = either.query(f"SELECT count(*) FROM {stream}")
+    assert 0 < caught.value.committed == stored < 9000
+    with pytest.raises(weir.IntegrityError), either.writer(stream) as writer:
+        writer.append({"n": -2})
     with pytest.warns(weir.WeirWarning, match="rejected"):
-        assert plain.write(stream, {"at": [dt.datetime(2999, 1, 1)]}, final=True).rejected == 1
+        rest = either.write(stream, {"n": numbers}, source="file", on_invalid="divert")
+    assert (rest.skipped, rest.rejected) == (stored, 1)
+    assert either.query(f"SELECT count(*) FROM {stream}").rows == [(9000,)]
+    assert either.query(f"SELECT n FROM {stream}_rejected").rows == [(-1,)]
+
+
+def test_late_rows_fail_every_write_of_their_source_until_they_are_kept(either, create):
+    stream = create("STREAM", "at timestamp, WATERMARK FOR at AS at")
+    either.write(stream, {"at": ["2026-01-02"]})
+    frame = {"at": ["2026-01-01", "2026-01-03"]}
+    for _ in range(2):
+        with pytest.raises(weir.DataError, match="1 of the rows came after") as caught:
+            either.write(stream, frame, source="file")
+        assert caught.value.committed == 2
+    with pytest.raises(weir.DataError, match="came after"):
+        either.writer(stream, source="file").close()
+    assert either.write(stream, frame, source="file", on_late="keep").skipped == 2
+    assert either.write(stream, frame, source="file").skipped == 2
+    with pytest.raises(weir.DataError, match=r"came after.*known to be committed: 2"):
+        either.write(stream, {"at": ["2026-01-01", "2026-01-04"]})
+    assert either.write(stream, {"at": ["2026-01-05"]}).rows == 1
+    assert either.query(f"SELECT count(*) FROM {stream}").rows == [(6,)]
+    for option in "on_late", "on_invalid":
+        with pytest.raises(weir.DataError, match=f'{option} must be "fail" or'):
+            either.write(stream, frame, **{option: "ignore"})
+
+
+def test_late_rows_before_an_invalid_one_are_reported_once_that_is_corrected(plain, create):
+    stream = create("STREAM", "n int CHECK (n > 0), at timestamp, WATERMARK FOR at AS at")
+    plain.write(stream, {"at": ["2026-01-02"]})
+    times = ["2026-01-01"] + ["2026-01-03"] * 9000
+    with pytest.raises(weir.IntegrityError):
+        plain.write(stream, {"at": times, "n": [1] * 9000 + [0]}, source="file")
+    with pytest.raises(weir.DataError, match="1 of the rows came after"):
+        plain.write(stream, {"at": times, "n": [1] * 9001}, source="file")
+
+
+def test_a_frame_is_recognised_while_another_thread_imports_pandas(monkeypatch):
+    frame = pa.table({"n": [1]})
+    monkeypatch.setitem(sys.modules, "pandas", types.ModuleType("pandas"))
+    assert list(parts(frame, {})) == [[frame]]
+
+
+def test_a_value_is_stored_exactly_or_refused(plain, create):
+    nanos = np.datetime64("2026-01-01T00:00:00.000000001")
+    cases = [
+        ("numeric(5,2)", [0.004]),
+        ("real", [0.1 + 0.2]),
+        ("real", [2**24 + 1]),
+        ("float8", [2**53 + 1]),
+        ("float8", [0.5, 2**53 + 1]),
+        ("float8", [0.5, Decimal("0.12345678901234567890123")]),
+        ("float8[]", [[0.5, 2**53 + 1]]),
+        ("int", [1.5]),
+        ("timestamp", [nanos]),
+        ("timestamp", [pd.Timestamp(nanos)]),
+        ("timestamp(0)", [dt.datetime(2026, 1, 1, microsecond=1)]),
+        ("date", [dt.date(2026, 1, 1), dt.datetime(2026, 1, 1, 8)]),
+        ("date", ["2026-01-01 08:00"]),
+        ("varchar(2)", ["abc"]),
+    ]
+    stream = create("STREAM", ", ".join(f"c{i} {kind}" for i, (kind, _) in enumerate(cases)))
+    for i, (_, values) in enumerate(cases):
+        for column in values, pd.Series(values, dtype=object):
+            with pytest.raises(weir.DataError):
+                plain.write(stream, {f"c{i}": column})
 
 
 @pytest.mark.parametrize("trusting", [False, True])

@@ -18,7 +18,7 @@ import pyarrow as pa
 
 from weir import _frames, errors
 from weir._connection import Connection
-from weir._writer import Writer
+from weir._writer import Policy, Writer
 
 MAX_RESULT_BYTES = 32 << 20
 """The limit on the results of a batch as Arrow data. A verified query must be able to read them."""
@@ -70,10 +70,10 @@ class Checkpoint:
     """The height at which the checkpoint was read."""
 
     def __init__(
-        self, connection: Connection, name: str, source: str, target: str, replace: bool
+        self, connection: Connection, name: str, source: str, target: str, policy: Policy
     ) -> None:
         self._connection, self._name, self._table = connection, name, f"{name}_checkpoint"
-        self._source, self._target, self._replace = source, target, replace
+        self._source, self._target, self._policy = source, target, policy
         self._writers = contextlib.ExitStack()
 
     def __enter__(self) -> Self:
@@ -125,21 +125,21 @@ class Checkpoint:
         self.cursor = cursor
         _write(self._output, chunks)
 
-    def _open(self, relation: str, replace: bool) -> Writer:
+    def _open(self, relation: str, policy: Policy) -> Writer:
         source = f"worker:{self._name}"
-        writer = self._connection.writer(relation, self._name, source=source, replace=replace)
+        writer = self._connection._writer(relation, self._name, source, policy, False)
         self._writers.callback(writer.abort)
         return writer
 
     def _recover(self) -> bool:
-        self._output = self._open(self._target, self._replace)
+        self._output = self._open(self._target, self._policy)
         try:
-            self._log = self._open(self._table, True)
+            self._log = self._open(self._table, Policy(replace=True))
         except errors.ProgrammingError as error:
             if error.sqlstate != "42P01":
                 raise
             self._connection.execute(f"CREATE TABLE IF NOT EXISTS {self._table} ({COLUMNS})")
-            self._log = self._open(self._table, True)
+            self._log = self._open(self._table, Policy(replace=True))
         stored = self._connection.query(f"SELECT part, position, data FROM {self._table}")
         self.cursor, self.height = None, stored.height
         if max((position for _, position, _ in stored), default=0) != self._log.position:

@@ -24,7 +24,7 @@ from weir._sidecar import Sidecar
 from weir._subscription import Subscription
 from weir._trust import Trust, memory_limit, read_file, read_model, trust_root
 from weir._values import Params
-from weir._writer import Writer, WriteResult, close_writers
+from weir._writer import OnInvalid, OnLate, Policy, Writer, WriteResult, close_writers
 
 ARROW = "application/vnd.apache.arrow.stream"
 DEFAULT_NAME = "python"
@@ -255,6 +255,8 @@ class Connection:
         source: str | None = None,
         name: str = DEFAULT_NAME,
         replace: bool = False,
+        on_invalid: OnInvalid = "fail",
+        on_late: OnLate = "fail",
         final: bool = False,
         create: bool = False,
         primary_key: str | Sequence[str] = (),
@@ -266,23 +268,28 @@ class Connection:
         which the key is authorised. `replace` overwrites the rows of a table that have the same
         primary key. With `final`, the stream's watermark no longer waits for `name`.
 
+        A row that a stream rejects ends the write with an error, unless `on_invalid` is "divert",
+        which moves it to <stream>_rejected. Late rows are stored, but closed windows lack them, so
+        they raise DataError unless `on_late` is "keep".
+
         Without a `source`, the write is atomic, and the frame must fit into one transaction.
 
         With `create`, a relation that does not exist is created with the frame's columns: as a
         table if there is a `primary_key`, and otherwise as a stream.
         """
+        policy = Policy(replace, on_invalid, on_late)
         if primary_key and not create:
             raise errors.DataError("22023", "primary_key applies only with create=True")
         if create:
             frame = self._create(relation, frame, name, primary_key)
         if source is not None:
-            return self._write(self._writer(relation, name, source, replace, True), frame, final)
+            return self._write(self._writer(relation, name, source, policy, True), frame, final)
         # Each source is a row of weir_positions, so sources without a name are used again.
         try:
             source = self._idle_sources.pop()
         except IndexError:
             source = _random_source()
-        writer = self._writer(relation, name, source, replace, False, atomic=True)
+        writer = self._writer(relation, name, source, policy, False, atomic=True)
         before = writer.position
         try:
             result = self._write(writer, frame, final)
@@ -300,6 +307,8 @@ class Connection:
         *,
         source: str | None = None,
         replace: bool = False,
+        on_invalid: OnInvalid = "fail",
+        on_late: OnLate = "fail",
     ) -> Writer:
         """Opens a writer for events and frames.
 
@@ -309,7 +318,8 @@ class Connection:
         """
         if source is None:
             source = name or _random_source()
-        return self._writer(relation, name or DEFAULT_NAME, source, replace, False)
+        policy = Policy(replace, on_invalid, on_late)
+        return self._writer(relation, name or DEFAULT_NAME, source, policy, False)
 
     def subscribe(
         self,
@@ -401,7 +411,7 @@ class Connection:
     def _create(self, relation: str, frame: Frame, name: str, key: str | Sequence[str]) -> Frame:
         """Creates a relation unless a write would find one, and returns the frame to write."""
         try:
-            self._writer(relation, name, _random_source(), False, False).abort()
+            self._writer(relation, name, _random_source(), Policy(), False).abort()
         except errors.ProgrammingError as error:
             if error.sqlstate != "42P01":
                 raise
@@ -416,13 +426,13 @@ class Connection:
         relation: str,
         name: str,
         source: str,
-        replace: bool,
+        policy: Policy,
         replay: bool,
         *,
         atomic: bool = False,
     ) -> Writer:
         args = {"relation": relation, "name": name, "source": source, "atomic": atomic}
-        return Writer(self._sidecar(), args | {"replace": replace, "replay": replay}, self)
+        return Writer(self._sidecar(), args | policy.args() | {"replay": replay}, self)
 
     @staticmethod
     def _write(writer: Writer, frame: Frame, final: bool) -> WriteResult:

@@ -53,13 +53,17 @@ def column_name(name: str, types: Types) -> str:
     return similar[0] if len(similar) == 1 else name
 
 
+def _is(value: Any, module: str, name: str) -> bool:
+    """Is isinstance for a module that may be absent, or that another thread is still importing."""
+    return isinstance(value, getattr(sys.modules.get(module), name, ()))
+
+
 def _parts(frame: Frame, types: Types) -> Iterator[list[pa.Table]]:
-    pandas, polars = sys.modules.get("pandas"), sys.modules.get("polars")
     data: Any = frame
-    if pandas and isinstance(data, pandas.DataFrame):
+    if _is(data, "pandas", "DataFrame"):
         yield _chunks(_from_pandas(data, types))
-    elif polars and isinstance(data, polars.DataFrame):
-        yield _chunks(data.to_arrow(compat_level=polars.CompatLevel.oldest()))
+    elif _is(data, "polars", "DataFrame"):
+        yield _chunks(data.to_arrow(compat_level=sys.modules["polars"].CompatLevel.oldest()))
     elif is_in_memory(data):
         yield _chunks(pa.table(data))
     elif hasattr(data, "__arrow_c_stream__"):
@@ -125,8 +129,7 @@ def _from_series(name: str, series: Any, types: Types) -> pa.Array:
 
 
 def is_series(values: Any) -> bool:
-    pandas = sys.modules.get("pandas")
-    return pandas is not None and isinstance(values, pandas.Series | pandas.Index)
+    return _is(values, "pandas", "Series") or _is(values, "pandas", "Index")
 
 
 def series_values(series: Iterable[Any]) -> list[Any]:

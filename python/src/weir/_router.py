@@ -12,7 +12,7 @@ import pyarrow as pa
 from weir import _frames, errors
 from weir._connection import DEFAULT_NAME, Connection, _random_source
 from weir._routing import Routing
-from weir._writer import Writer, WriteResult
+from weir._writer import OnInvalid, OnLate, Policy, Writer, WriteResult
 
 _COLUMNS = """SELECT attname, attgenerated <> '', attnum = ANY (conkey), attrelid::bigint
 FROM pg_attribute LEFT JOIN pg_constraint ON conrelid = attrelid AND contype = 'p'
@@ -67,6 +67,8 @@ class Router:
         source: str,
         name: str = DEFAULT_NAME,
         replace: bool = False,
+        on_invalid: OnInvalid = "fail",
+        on_late: OnLate = "fail",
         final: bool = False,
     ) -> dict[str, WriteResult]:
         """Writes a frame like `Connection.write`, and returns the result of each part.
@@ -74,7 +76,9 @@ class Router:
         The parts commit independently. After a failure, a write with the same `source` skips the
         rows that each part has.
         """
-        writer = self.writer(relation, name, source=source, replace=replace)
+        writer = self.writer(
+            relation, name, source=source, replace=replace, on_invalid=on_invalid, on_late=on_late
+        )
         try:
             writer.write(frame)
             return writer.close(final=final)
@@ -88,6 +92,8 @@ class Router:
         *,
         source: str | None = None,
         replace: bool = False,
+        on_invalid: OnInvalid = "fail",
+        on_late: OnLate = "fail",
     ) -> RoutedWriter:
         """Opens a writer for events and frames.
 
@@ -96,7 +102,8 @@ class Router:
 
         Raises `ConflictError` if `name` has written to the relation under another routing.
         """
-        return RoutedWriter(self, relation, name, source or _random_source(), replace)
+        policy = Policy(replace, on_invalid, on_late)
+        return RoutedWriter(self, relation, name, source or _random_source(), policy)
 
 
 @contextlib.contextmanager
@@ -104,14 +111,15 @@ def _in_part(part: str) -> Iterator[None]:
     try:
         yield
     except errors.Error as error:
-        error.message, error.committed = f"part {part}: {error.message}", None
+        stored = "" if error.committed is None else f" (rows committed there: {error.committed})"
+        error.message, error.committed = f"part {part}: {error.message}{stored}", None
         raise
 
 
 class RoutedWriter:
     """A `Writer` for each part. Create it with `Router.writer`."""
 
-    def __init__(self, router: Router, relation: str, name: str, source: str, replace: bool):
+    def __init__(self, router: Router, relation: str, name: str, source: str, policy: Policy):
         self._parts, self._name = router._parts, name
         self._writers: dict[str, Writer] = {}
         self._lock = threading.RLock()
@@ -119,7 +127,7 @@ class RoutedWriter:
         self._ids = {
             part: self._relation_id(part, relation, router._column) for part in self._parts
         }
-        first = next(iter(self._parts.values()))._writer(relation, name, source, replace, True)
+        first = next(iter(self._parts.values()))._writer(relation, name, source, policy, True)
         first.abort()
         self._types = first._types
         self._routing = router._routing(self._types[router._column])
@@ -128,7 +136,7 @@ class RoutedWriter:
             for part, con in self._parts.items():
                 with _in_part(part):
                     own = source + self._routing.suffix(part)
-                    self._writers[part] = con._writer(relation, name, own, replace, True)
+                    self._writers[part] = con._writer(relation, name, own, policy, True)
                     if self._writers[part]._types != self._types:
                         raise errors.DataError("42804", f"{relation} has other columns here")
 

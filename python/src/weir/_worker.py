@@ -13,6 +13,7 @@ from weir._connection import Connection
 from weir._frames import Frame
 from weir._result import Changes, Result, warn
 from weir._subscription import Subscription
+from weir._writer import OnInvalid, OnLate, Policy
 
 IDLE_BLOCKS = 1000
 """An idle worker advances its checkpoint this often, to stay within the heights that nodes keep."""
@@ -34,6 +35,7 @@ class Worker:
     retractions: what to do with deleted rows, including the old versions of updated ones: raise
         an error, ignore them, or include them. "include" adds the column weir_diff.
     replace: whether a result overwrites the row of a table that has the same primary key.
+    on_invalid, on_late: as in `Connection.write`.
     snapshot: whether the first run begins with the rows that the source already has.
     """
 
@@ -49,6 +51,8 @@ class Worker:
         batch_rows: int = 8192,
         retractions: Literal["error", "ignore", "include"] = "error",
         replace: bool = False,
+        on_invalid: OnInvalid = "fail",
+        on_late: OnLate = "fail",
         snapshot: bool = True,
     ) -> None:
         if not re.fullmatch(r"[a-z_][a-z0-9_]{0,51}", name):
@@ -63,7 +67,8 @@ class Worker:
             raise errors.DataError("22023", "batch_rows must be at least 1")
         self._connection, self._name, self._source, self._target = connection, name, source, target
         self._function, self._format, self._batch_rows = function, format, batch_rows
-        self._retractions, self._replace, self._snapshot = retractions, replace, snapshot
+        self._retractions, self._snapshot = retractions, snapshot
+        self._policy = Policy(replace, on_invalid, on_late)
         self._order = f"retractions={retractions}, {'with' if connection.verified else 'no'} trust"
         self._stopping = threading.Event()
 
@@ -78,7 +83,7 @@ class Worker:
         while not self._stopping.is_set():
             try:
                 with Checkpoint(
-                    self._connection, self._name, self._source, self._target, self._replace
+                    self._connection, self._name, self._source, self._target, self._policy
                 ) as checkpoint:
                     self._follow(checkpoint, until)
                 break

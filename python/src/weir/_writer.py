@@ -7,13 +7,38 @@ import re
 import threading
 from collections.abc import Iterator, Mapping
 from types import TracebackType
-from typing import Any, Self
+from typing import Any, Literal, Self
 
 import pyarrow as pa
 
 from weir import _frames, errors
 from weir._result import warn
 from weir._sidecar import Sidecar
+
+type OnInvalid = Literal["fail", "divert"]
+type OnLate = Literal["fail", "keep"]
+
+
+@dataclasses.dataclass(frozen=True)
+class Policy:
+    """What a write does with rows that conflict, are invalid or are late."""
+
+    replace: bool = False
+    on_invalid: str = "fail"
+    on_late: str = "fail"
+
+    def __post_init__(self) -> None:
+        if self.on_invalid not in ("fail", "divert"):
+            raise errors.DataError("22023", 'on_invalid must be "fail" or "divert"')
+        if self.on_late not in ("fail", "keep"):
+            raise errors.DataError("22023", 'on_late must be "fail" or "keep"')
+
+    def args(self) -> dict[str, bool]:
+        return {
+            "replace": self.replace,
+            "divert": self.on_invalid == "divert",
+            "keep_late": self.on_late == "keep",
+        }
 
 
 @dataclasses.dataclass(frozen=True)
@@ -27,9 +52,9 @@ class WriteResult:
     height: int
     """The last block with rows of this writer, or 0 if it has sent none."""
     late: int
-    """How many of the rows were too late for windows that had closed."""
+    """How many of the rows were too late for windows that had closed, with on_late="keep"."""
     rejected: int
-    """How many of the rows the stream has moved to <stream>_rejected."""
+    """How many of the rows the stream has moved to <stream>_rejected, with on_invalid="divert"."""
 
 
 class Writer:
@@ -47,9 +72,10 @@ class Writer:
         opened = sidecar.call("writer", args, handle=self._handle).result
         self.position = opened["position"]
         self._skipped = self.position if args["replay"] else 0
-        self._atomic = args.get("atomic", False)
+        self._relation, self._atomic = args["relation"], args.get("atomic", False)
         self._types = {column["name"]: column["type"] for column in opened["columns"]}
         self._key = [opened["columns"][i]["name"] for i in opened.get("key") or ()]
+        self._watermarked = any(column.get("watermark") for column in opened["columns"])
         self._lock = threading.RLock()
         self._closed = False
         _open.add(self)
@@ -120,11 +146,12 @@ class Writer:
     def _call(self, op: str, args: Mapping[str, Any], body: Any = b"") -> Any:
         return self._sidecar.call(op, args, body, self._handle).result
 
-    def _write_part(self, chunks: list[pa.Table]) -> None:
+    def _write_part(self, chunks: list[pa.Table], hold: int = 0) -> None:
+        """Queues rows. Unless `hold` is 0, they do not move the watermark beyond that time."""
         with self._using():
             holds = self._check(chunks) if len(chunks) > 1 else [0] * len(chunks)
-            for chunk, hold in zip(chunks, holds, strict=True):
-                self._call("write", {"hold": hold}, _frames.serialize(chunk))
+            for chunk, own in zip(chunks, holds, strict=True):
+                self._call("write", {"hold": lowest_hold(own, hold)}, _frames.serialize(chunk))
 
     def _check(self, chunks: list[pa.Table]) -> list[int]:
         """Converts all chunks, and returns for each the lowest event time in the later ones."""
@@ -144,16 +171,44 @@ class Writer:
             raise
         holds = [0]
         for time in reversed(lowest[1:]):
-            holds.append(min(filter(None, (time, holds[-1])), default=0))
+            holds.append(lowest_hold(time, holds[-1]))
         return holds[::-1]
+
+    def _inspect(self, op: str, rows: pa.Table) -> list[tuple[int, Any]]:
+        """Converts rows without writing them, and refuses values that do not fit exactly. Any
+        column may be omitted. Returns the first row of each chunk, and the sidecar's result."""
+        [chunks], first, results = _frames.parts(rows, self._types), 0, []
+        for chunk in chunks:
+            results.append((first, self._call(op, {"partial": True}, _frames.serialize(chunk))))
+            first += chunk.num_rows
+        return results
 
     def _flush(self, final: bool) -> WriteResult:
         with self._using():
             done = self._call("flush", {"final": final})
             self.position = done["position"]
             skipped, self._skipped = self._skipped, 0
+            if done["unaccepted"]:
+                raise self._late(done["unaccepted"])
         warn(done["notices"] or [])
         return WriteResult(done["rows"], skipped, done["height"], done["late"], done["rejected"])
+
+    def _late(self, rows: int) -> errors.Error:
+        error = errors.DataError(
+            "22000",
+            f"{rows} of the rows came after the watermark of {self._relation}: they are stored, "
+            "but any windows that had closed lack them",
+            "The relation <stream>_late lists them. Increase the watermark's delay for later rows. "
+            'To accept these, write with the same source and on_late="keep". Without that source, '
+            "repeating the write duplicates its rows.",
+        )
+        error.committed = self.position
+        return error
+
+
+def lowest_hold(*holds: int) -> int:
+    """Returns the lowest of some event times, among which 0 means none."""
+    return min(filter(None, holds), default=0)
 
 
 _open: set[Writer] = set()

@@ -24,6 +24,7 @@ from weir._keys import StrPath
 from weir._models import Model, ModelSource
 from weir._trust import Trust
 from weir._values import Params
+from weir._writer import OnInvalid, OnLate
 
 __all__ = ["Connection", "Subscription", "Writer", "connect", "verify", "verify_call"]
 
@@ -241,6 +242,8 @@ class Connection:
         source: str | None = None,
         name: str = DEFAULT_NAME,
         replace: bool = False,
+        on_invalid: OnInvalid = "fail",
+        on_late: OnLate = "fail",
         final: bool = False,
         create: bool = False,
         primary_key: str | Sequence[str] = (),
@@ -252,6 +255,8 @@ class Connection:
                 source=source,
                 name=name,
                 replace=replace,
+                on_invalid=on_invalid,
+                on_late=on_late,
                 final=final,
                 create=create,
                 primary_key=primary_key,
@@ -265,9 +270,18 @@ class Connection:
         *,
         source: str | None = None,
         replace: bool = False,
+        on_invalid: OnInvalid = "fail",
+        on_late: OnLate = "fail",
     ) -> _Opening[Writer]:
         def open_sync() -> weir.Writer:
-            return self._connection.writer(relation, name, source=source, replace=replace)
+            return self._connection.writer(
+                relation,
+                name,
+                source=source,
+                replace=replace,
+                on_invalid=on_invalid,
+                on_late=on_late,
+            )
 
         async def open_() -> Writer:
             return Writer(await _run(open_sync, weir.Writer.abort))

@@ -46,6 +46,8 @@ class Error(Exception):
 
     def __str__(self) -> str:
         text = f"{self.message} (SQLSTATE {self.sqlstate})"
+        if self.committed is not None:
+            text += f". Rows known to be committed: {self.committed}"
         return printable(f"{text}. {self.hint}" if self.hint else text)
 
 

@@ -24,6 +24,7 @@ from ibis.expr.schema import Schema
 
 import weir
 from weir import _views
+from weir._writer import OnInvalid, OnLate
 from weir.ibis._compiler import MAX_IDENTIFIER_BYTES, compiler
 from weir.ibis._types import WeirType, quote_identifier, quote_literal, to_arrow, to_pandas
 from weir.ibis._windows import interval_sql
@@ -405,23 +406,27 @@ class Backend(
         database: Database = None,
         overwrite: bool = False,
         source: str | None = None,
+        on_invalid: OnInvalid = "fail",
+        on_late: OnLate = "fail",
     ) -> None:
         """Adds the rows of a frame or an expression to a stream or table, matching columns by name.
 
         With `overwrite`, one transaction replaces the rows of a table. A frame that is too large
-        for one transaction needs a `source`, as in `weir.Connection.write`. It does not apply to
-        rows that are inserted by a statement.
+        for one transaction needs a `source`, as in `weir.Connection.write`. Neither that nor
+        `on_invalid` and `on_late` apply to rows that are inserted by a statement.
         """
         rows = obj if isinstance(obj, ir.Table) else ibis.memtable(obj)
         op, target = rows.op(), self._name(name, database)
         columns = self._get_columns_to_insert(
             target=name, source=rows, db=self._schema_name(database)
         )
-        signed = isinstance(op, ops.InMemoryTable) and not overwrite
-        if signed and not self._omits_default(target, list(columns)):
+        if isinstance(op, ops.InMemoryTable):
             frame = op.data.to_pyarrow(op.schema).rename_columns(list(columns))
-            self.con.write(target, frame, source=source)
-            return
+            if not overwrite and not self._omits_default(target, list(columns)):
+                self.con.write(target, frame, source=source, on_invalid=on_invalid, on_late=on_late)
+                return
+            with self.con.writer(target) as writer:
+                writer._inspect("check", frame)  # INSERT would round them
         self.raw_sql(
             f"TRUNCATE {target}; " * overwrite
             + f"INSERT INTO {target} ({', '.join(map(quote_identifier, columns))})"
