@@ -7,14 +7,14 @@ The driver only plans. Each task starts a sidecar on its executor, which verifie
 from the trust root; see light/sidecar/scan.go.
 """
 
+import concurrent.futures
 import contextlib
 import dataclasses
-import hashlib
 import itertools
 import os
 import time
 import uuid
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 import pyarrow as pa
@@ -36,11 +36,11 @@ from pyspark.sql.types import LongType, StructType
 
 from weir import errors
 from weir._connection import Connection
-from weir._frames import column_name
+from weir._frames import parts
 from weir._result import read_table, warn
 from weir._sidecar import Sidecar
 from weir._trust import _HEADER, Trust, read_file, trust_root
-from weir._writer import Writer
+from weir._writer import Policy, Writer, lowest_hold
 
 __all__ = ["WeirDataSource", "register"]
 
@@ -49,14 +49,14 @@ PARTITION_ROWS = 500_000
 MAX_PARTITIONS = 10_000
 MAX_TASK_ROWS = (1 << 31) - 1
 """How many rows one task can write. A position has the micro-batch in the bits above."""
-COMPARED_KEYS = 1000
-"""With `replace`, how many of its lowest keys each task sends to the driver for comparison."""
 
 _BATCH_ROWS = 1 << 16
+_DRIVER_THREADS = 16
+_HOLD_ALL = -(1 << 63)  # below every event time
 _OPTIONS = {
     *("url", "relation", "path", "trust", "token", "tlsca", "timeout", "home"),
     *("height", "startingheight", "changes", "partitions"),
-    *("key", "role", "name", "source", "replace", "final"),
+    *("key", "role", "name", "source", "replace", "final", "on_invalid", "on_late"),
     *("checkpointlocation", "queryname"),  # Spark's own
 }
 
@@ -335,60 +335,92 @@ class _StreamReader(_Reader, DataSourceStreamReader, SupportsTriggerAvailableNow
             self._connection.close()
 
 
-def _comparable(rows: pa.Table) -> pa.Table:
-    """Returns rows in types that Arrow can sort and group, with their positions as names."""
-    columns = [
-        list(map(repr, column.to_pylist())) if pa.types.is_nested(column.type) else column
-        for column in rows.columns
-    ]
-    return pa.table({str(i): column for i, column in enumerate(columns)})
-
-
 def _sorted(rows: pa.Table) -> pa.Table:
     """Orders rows by their values, since a shuffle delivers them differently to each attempt."""
-    keys = _comparable(rows)
-    return rows.take(pc.sort_indices(keys, [(name, "ascending") for name in keys.column_names]))
+    keys = {
+        str(i): list(map(repr, column.to_pylist())) if pa.types.is_nested(column.type) else column
+        for i, column in enumerate(rows.columns)
+    }
+    return rows.take(pc.sort_indices(pa.table(keys), [(name, "ascending") for name in keys]))
+
+
+def _latest_last(writer: Writer, rows: pa.Table) -> pa.Table:
+    """Moves the row with the greatest event time to the end."""
+    chunks = writer._inspect("check", rows)
+    _, at = max((found["latest"][0], first + found["latest"][1]) for first, found in chunks)
+    return pa.concat_tables([rows.slice(0, at), rows.slice(at + 1), rows.slice(at, 1)])
 
 
 @dataclasses.dataclass
-class _Written(WriterCommitMessage):
-    """With `replace`, the digests of the rows with the lowest keys, by the text of the key."""
+class _Partial(WriterCommitMessage):
+    """The rows of a task that it leaves to the driver, and the arguments of its writer."""
 
-    rows: dict[str, bytes] = dataclasses.field(default_factory=dict)
-
-
-def _repeated_key(key: str, effect: str) -> errors.Error:
-    return errors.DataError(
-        "21000",
-        f"several different rows have the key {key}, and Spark gives them no order; {effect}",
-        "Keep one row for each key, for example with row_number() over the key, ordered by time.",
-    )
+    args: dict[str, Any]
+    rows: pa.Table
 
 
-def _key_text(row: Mapping[str, Any], key: Iterable[str]) -> str:
-    return "(" + ", ".join(repr(row[name]) for name in key) + ")"
+@dataclasses.dataclass
+class _LastRow(_Partial):
+    """The latest row of a partition whose other rows are committed."""
+
+    position: int  # of the source before that row
+    time: int  # in the column of the first watermark
+    hold: int  # the lowest of its event times
 
 
-def _check_keys(rows: pa.Table, positions: list[int]) -> _Written:
-    """Refuses different rows with the same key, of which an arbitrary one would remain."""
-    rows, key = _comparable(rows), [str(i) for i in positions]
-    if len(rows.group_by(key).aggregate([])) < len(rows):
-        rows = rows.group_by(rows.column_names).aggregate([])
-        counts = rows.group_by(key).aggregate([([], "count_all")])
-        for row in counts.filter(pc.field("count_all") > 1)[:1].to_pylist():
-            raise _repeated_key(_key_text(row, key), "this partition was not written")
-    order = pc.sort_indices(rows, [(name, "ascending") for name in key])
-    return _Written(
-        {
-            _key_text(row, key): hashlib.sha256(repr(sorted(row.items())).encode()).digest()[:8]
-            for row in rows.take(order[:COMPARED_KEYS]).to_pylist()
-        }
-    )
+@contextlib.contextmanager
+def _open(connection: Connection, args: Mapping[str, Any]) -> Iterator[Writer]:
+    writer = Writer(connection._sidecar(), args, connection)
+    try:
+        yield writer
+    except errors.Error as error:
+        if error.committed is not None:
+            error.committed -= args["base"]
+        error.message = f"{args['name']}: {error.message}"
+        raise
+    finally:
+        writer.abort()
+
+
+def _send(writer: Writer, rows: pa.Table, hold: int = 0) -> None:
+    [chunks] = parts(rows, writer._types)
+    writer._write_part(chunks, hold)
+    writer.flush()
+
+
+def _send_all_but_last(connection: Connection, args: dict[str, Any], rows: pa.Table) -> _LastRow:
+    """Commits rows without moving the watermark. Only an append can end that hold and leave the
+    producer open, so one row is kept for the driver."""
+    last, position = rows.take([len(rows) - 1]), args["base"] + len(rows) - 1
+    with _open(connection, args) as writer:
+        finished = writer.position > position  # by an earlier run, whose rows are only compared
+        _send(writer, rows if finished else rows.slice(0, len(rows) - 1), _HOLD_ALL)
+        [(_, found)] = writer._inspect("check", last)
+    return _LastRow(args, last, position, found["latest"][0], found["hold"])
+
+
+def _send_last(connection: Connection, last: _LastRow, hold: int) -> None:
+    with _open(connection, last.args | {"replay": False}) as writer:
+        if writer.position < last.position:
+            raise errors.UnavailableError(
+                "57P03", "the node lacks rows that a task has committed", "Run the job again."
+            )
+        if writer.position == last.position:
+            _send(writer, last.rows, hold)
+
+
+def _for_each[T](items: Sequence[T], step: Callable[[T], object]) -> None:
+    with concurrent.futures.ThreadPoolExecutor(_DRIVER_THREADS) as pool:
+        list(pool.map(step, items))
 
 
 class _Sink:
     """Writes each partition as one producer, whose position is committed with its rows. A repeated
-    task skips the rows below that position, after checking their fingerprint."""
+    task skips the rows below that position, after checking their fingerprint.
+
+    A task knows nothing of the others, and a Python data source cannot ask for a partitioning. So
+    what depends on all partitions is left to the driver: moving a watermark, and replacing rows.
+    """
 
     def __init__(self, options: _Options, overwrite: bool) -> None:
         options.refuse("a write", "path", "height", "startingHeight", "changes", "partitions")
@@ -397,9 +429,10 @@ class _Sink:
                 "a write cannot remove rows",
                 "Use the mode append or update, and the option replace to overwrite rows by key.",
             )
-        self._options = options
-        self._key = options.require("key", "the path of a key file that every executor has")
-        self._replace, self._final = options.flag("replace"), options.flag("final")
+        self._options, self._final = options, options.flag("final")
+        self._key = options.require("key", "a key file that the driver and every executor have")
+        chosen = (options.values.get(name, "fail") for name in ("on_invalid", "on_late"))
+        self._policy = Policy(options.flag("replace"), *chosen)
 
     def _identify(self, task: TaskContext) -> tuple[str, int]:
         """Returns the source of a task's rows, and the number of their micro-batch."""
@@ -408,43 +441,76 @@ class _Sink:
     def write(self, iterator: Iterator[pa.RecordBatch]) -> WriterCommitMessage:
         task = TaskContext.get()
         assert task is not None
-        if not (batches := list(iterator)):
-            return _Written()
+        if not (batches := [batch for batch in iterator if len(batch)]):
+            return WriterCommitMessage()
         rows = pa.Table.from_batches(batches)
         return self._write(rows, task.partitionId(), *self._identify(task))
 
-    def commit(self, messages: list[WriterCommitMessage | None], batchId: int = 0) -> None:
-        """Runs on the driver, which alone can find a key that is in two partitions."""
-        seen: dict[str, bytes] = {}
-        for message in messages:
-            for key, digest in message.rows.items() if isinstance(message, _Written) else ():
-                if seen.setdefault(key, digest) != digest:
-                    raise _repeated_key(key, "the table now has an arbitrary one of them")
-
-    def _write(self, rows: pa.Table, partition: int, source: str, batch: int) -> _Written:
+    def _write(
+        self, rows: pa.Table, partition: int, source: str, batch: int
+    ) -> WriterCommitMessage:
         if len(rows) > MAX_TASK_ROWS:
             raise _invalid(
                 f"a task can write {MAX_TASK_ROWS} rows",
                 "Use more partitions. That writes again any rows that other tasks have committed.",
             )
-        args = {
+        args: dict[str, Any] = {
             "relation": self._options.relation,
             "name": f"{self._options.values.get('name', 'spark')}-{partition}",
             "source": f"spark:{source}:{partition}",
             "base": batch * (MAX_TASK_ROWS + 1),
-            "replace": self._replace,
             "replay": True,
+            **self._policy.args(),
         }
+        rows = _sorted(rows)
         with self._options.connect(self._key) as connection:
-            writer = Writer(connection._sidecar(), args, connection)
-            names, written = [column_name(n, writer._types) for n in rows.column_names], _Written()
+            with _open(connection, args) as writer:
+                if self._policy.replace and writer._key:
+                    return _Partial(args, rows)
+                if not writer._watermarked:
+                    connection._write(writer, rows, self._final)
+                    return WriterCommitMessage()
+                reordered = _latest_last(writer, rows)
             try:
-                if self._replace and writer._key and set(writer._key) <= set(names):
-                    written = _check_keys(rows, [names.index(name) for name in writer._key])
-                connection._write(writer, _sorted(rows), self._final)
-            finally:
-                writer.abort()
-        return written
+                return _send_all_but_last(connection, args, reordered)
+            except errors.ConflictError:  # release 0.3.0 wrote them without moving a row
+                return _send_all_but_last(connection, args, rows)
+
+    def commit(self, messages: list[WriterCommitMessage | None], batchId: int = 0) -> None:
+        """Runs on the driver once all tasks have succeeded."""
+        if not (left := [message for message in messages if isinstance(message, _Partial)]):
+            return
+        with self._options.connect(self._key) as connection:
+            if last_rows := [message for message in left if isinstance(message, _LastRow)]:
+                self._release(connection, last_rows)
+            else:
+                self._replace(connection, left)
+
+    def _release(self, connection: Connection, last_rows: list[_LastRow]) -> None:
+        """Lets the watermark move. The latest row goes last, since it alone has no hold."""
+        *earlier, latest = sorted(last_rows, key=lambda last: last.time)
+        hold = lowest_hold(*(last.hold for last in last_rows))
+        _for_each(earlier, lambda last: _send_last(connection, last, hold))
+        _send_last(connection, latest, 0)
+
+        def close(last: _LastRow) -> None:
+            connection.write(self._options.relation, [], name=last.args["name"], final=True)
+
+        if self._final:  # the watermark stays where the last open producer had it
+            _for_each(earlier, close)
+            close(latest)
+
+    def _replace(self, connection: Connection, partitions: list[_Partial]) -> None:
+        """Writes nothing if different rows have one key, since any of them could remain."""
+        with connection.writer(self._options.relation) as checker:
+            for partition in partitions:
+                checker._inspect("distinct", partition.rows)
+
+        def send(partition: _Partial) -> None:
+            with _open(connection, partition.args) as writer:
+                _send(writer, partition.rows)
+
+        _for_each(partitions, send)
 
 
 class _BatchSink(_Sink, DataSourceArrowWriter):

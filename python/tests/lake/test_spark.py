@@ -11,6 +11,7 @@ import subprocess
 import sys
 import threading
 import time
+import warnings
 from pathlib import Path
 
 import pyarrow as pa
@@ -149,25 +150,86 @@ def test_repeated_tasks_write_once(options, create, plain, monkeypatch):
     assert len(plain.query(f"SELECT 1 FROM weir_positions WHERE source ~ '{name}:'").rows) == 1
 
 
-def test_replace_refuses_different_rows_with_one_key(options, create, plain, monkeypatch):
+def job(settings, *partitions, commit=True):
+    """Runs the tasks of a batch job one after the other, and then the driver's part."""
+    sink = source.WeirDataSource({"key": "weir", "source": "job"} | settings).writer(None, False)
+    left = [sink._write(pa.table(rows), i, sink._source, 0) for i, rows in enumerate(partitions)]
+    if commit:
+        sink.commit(left)
+
+
+def test_replace_refuses_different_rows_with_one_key(options, create, plain):
     name = create("TABLE", "a int[], id int, v text, PRIMARY KEY (id)")
-    settings = options | {"relation": name, "key": "weir", "replace": "true"}
-    jobs = iter(range(100))
+    settings = options | {"relation": name, "replace": "true"}
 
     def write(*partitions):
-        sink = source.WeirDataSource(settings | {"source": str(next(jobs))}).writer(None, False)
-        tables = [pa.table({"v": list(v), "ID": ids, "a": [[1]] * len(v)}) for ids, v in partitions]
-        sink.commit([sink._write(table, i, sink._source, 0) for i, table in enumerate(tables)])
+        job(settings, *({"v": list(v), "ID": ids, "a": [[1]] * len(v)} for ids, v in partitions))
 
-    with pytest.raises(weir.DataError, match=r"the key \(1\).*not written"):
-        write(([1, 2, 1], "oxc"))
+    for partitions in [
+        [([3], "a"), ([1, 2, 2], "oxc")],
+        [(range(-2000, 3), "a" * 2003), ([2], "d")],
+        [(["2"], "a"), (["02"], "b")],
+    ]:
+        with pytest.raises(weir.DataError, match=r"the key \(2\).*none of the rows was written"):
+            write(*partitions)
     assert not plain.query(f"TABLE {name}").rows
-    write(([1, 1, 2], "oox"), ([2], "x"))  # equal rows leave no choice
+    for _ in range(2):
+        write(([1, 1, 2], "oox"), ([2], "x"))  # equal rows leave no choice
     assert [v for (v,) in plain.query(f"SELECT v FROM {name} ORDER BY id").rows] == ["o", "x"]
-    monkeypatch.setattr(source, "COMPARED_KEYS", 2)
-    with pytest.raises(weir.DataError, match=r"the key \(2\).*arbitrary"):
-        write(([3, 2, 1], "abc"), ([2], "d"))
-    write(([3, 2, 1], "abc"), ([3], "d"))  # beyond the limit
+
+
+def hours(*numbers):
+    """Returns rows whose order by value is not that of their times."""
+    return {"n": [-n for n in numbers], "at": [f"2026-01-01 {n:02}:00" for n in numbers]}
+
+
+def hourly(create, con, scope=""):
+    """Returns a new stream, and a function that lists the counts of its closed hours."""
+    name = create("STREAM", f"n int CHECK (n <> 99), at timestamp, WATERMARK FOR at AS at {scope}")
+    con.execute(f"""CREATE MATERIALIZED VIEW {name}_hours AS SELECT window_start, count(*) AS n
+        FROM TUMBLE({name}, at, INTERVAL '1 hour') GROUP BY 1 EMIT ON WINDOW CLOSE""")
+    return name, lambda: [n for _, n in con.query(f"TABLE {name}_hours ORDER BY 1")]
+
+
+@pytest.mark.parametrize(
+    ("scope", "final", "closed"), [("", "false", 2), ("", "true", 5), ("GLOBAL", "false", 5)]
+)
+def test_partitions_do_not_make_each_other_late(options, create, plain, scope, final, closed):
+    name, counts = hourly(create, plain, scope)
+    settings = options | {"relation": name, "final": final}
+    partitions = hours(0, 1, 2, 3, 4, 5), hours(0, 1, 3), hours(2)
+    job(settings, *partitions[:2], commit=False)
+    assert counts() == []
+    for _ in range(2):
+        job(settings, *partitions)
+        assert counts() == [2, 2, 2, 2, 1][:closed]
+    assert plain.query(f"SELECT count(*) FROM {name}").rows == [(10,)]
+
+
+def test_late_and_invalid_rows_fail_each_run_of_a_job(options, create, plain):
+    name, _ = hourly(create, plain)
+    plain.write(name, hours(5))
+    settings = options | {"relation": name}
+    for run, rows, accept, problem in [
+        ("task", hours(1, 6), {"on_late": "keep"}, "came after the watermark"),
+        ("driver", hours(2), {"on_late": "keep"}, "came after the watermark"),
+        ("invalid", hours(7, 8) | {"n": [99, 0]}, {"on_invalid": "divert"}, "check constraint"),
+    ]:
+        for _ in range(2):
+            with pytest.raises(weir.Error, match=problem):
+                job(settings | {"source": run}, rows)
+        with warnings.catch_warnings(action="ignore"):
+            job(settings | {"source": run} | accept, rows)
+    assert plain.query(f"SELECT count(*) FROM {name}").rows == [(5,)]
+
+
+def test_a_job_of_release_0_3_0_resumes(options, create, plain):
+    name, _ = hourly(create, plain)
+    plain.write(name, hours(3, 2), name="spark-0", source="spark:job:0")
+    job(options | {"relation": name, "on_late": "keep"}, hours(2, 3))
+    with pytest.warns(weir.WeirWarning, match="late"):
+        job(options | {"relation": name, "on_late": "keep"}, hours(0, 1, 2, 3))
+    assert plain.query(f"SELECT n FROM {name} ORDER BY n").rows == [(-3,), (-2,), (-1,), (0,)]
 
 
 def test_changes_of_a_history_have_each_column_once(options, create, plain):
@@ -308,6 +370,29 @@ def test_a_query_sees_new_rows_or_fails(cluster, options, create, plain):
     assert len(spark.table("live").collect()) == 1
     with pytest.raises(Exception, match=f"{name} has changed since this frame read block"):
         frame.select("n").collect()
+
+
+def test_tasks_hold_the_watermark_and_keys_are_compared(cluster, options, create, plain, tmp_path):
+    spark, _ = cluster
+    options |= {"key": "weir"}
+    # Three partitions for two cores: one starts only after another has committed.
+    columns = "int(id) AS n", "timestampadd(HOUR, id % 4, timestamp_ntz '2026-01-01') AS at"
+    sink = spark.range(12, numPartitions=3).selectExpr(*columns).write.format("weir").mode("append")
+    events, counts = hourly(create, plain)
+    sink.save(**options, relation=events, source="batch")
+    assert counts() == [3, 3, 3]
+
+    copy, counts = hourly(create, plain)
+    frame = spark.readStream.format("weir").load(**options, relation=events, partitions=3)
+    stream = frame.select("n", "at").repartition(3).writeStream.format("weir")
+    stream = stream.options(**options, relation=copy, final=True, checkpointLocation=str(tmp_path))
+    assert start_query(stream.trigger(availableNow=True)).awaitTermination(600)
+    assert counts() == [3, 3, 3]
+
+    table = create("TABLE", "n int, at timestamp PRIMARY KEY")
+    with pytest.raises(Exception, match="several different rows have the key"):
+        sink.save(**options, relation=table, source="batch", replace=True)
+    assert not plain.query(f"TABLE {table}").rows
 
 
 def test_exactly_once_although_a_worker_is_killed(cluster, options, create, plain, proxy, tmp_path):
