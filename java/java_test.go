@@ -135,7 +135,8 @@ func TestFlinkCluster(t *testing.T) {
 	dir := t.TempDir()
 	path := strings.Join([]string{flinkJars + "/*", built(t), dir}, string(os.PathListSeparator))
 	run(t, command("", "javac", "-proc:none", "-cp", path, "-d", dir, "testdata/Cluster.java",
-		"testdata/FlinkCheck.java", "client/src/test/java/weir/testing/TestNetwork.java"))
+		"testdata/FlinkCheck.java", "client/src/test/java/weir/testing/TestNetwork.java",
+		"client/src/test/java/weir/testing/Proxy.java"))
 	t.Log(run(t, command("", "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", path,
 		"FlinkCheck", dir, "../docs/guides/flink-connector.md")))
 }

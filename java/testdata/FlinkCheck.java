@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.Types;
@@ -28,6 +29,7 @@ import weir.SigningKey;
 import weir.Writer;
 import weir.flink.WeirSink;
 import weir.flink.WeirSource;
+import weir.testing.Proxy;
 import weir.testing.TestNetwork;
 import weir.value.Type;
 
@@ -56,6 +58,7 @@ public final class FlinkCheck {
       check.updates();
       check.parallelWindows();
       check.lateRows();
+      check.lostReplies();
       check.watermarks();
       check.parts();
       check.exactlyOnce();
@@ -322,6 +325,41 @@ public final class FlinkCheck {
     refused("DataException", "closed windows lack them", () -> run(flink, insert.formatted("")));
     run(flink, insert.formatted("/*+ OPTIONS('sink.on-late' = 'keep') */"));
     expect("[[2]]", query("SELECT count(*) FROM batch_ticks_late"));
+  }
+
+  /** Loses the reply that counts late rows. After status 400 the job restarts, and after 502 it sends them again. */
+  private void lostReplies() throws Exception {
+    define("CREATE STREAM lossy (at timestamp(3), WATERMARK FOR at AS at)");
+    try (Writer writer = client.writer("lossy").open()) {
+      writer.write(LocalDateTime.of(2000, 1, 1, 0, 0));
+    }
+    String late = "1 rows of";
+    refused("DataException", late, () -> writeAndLose(1999, "\"late\"", 400));
+    refused("DataException", late, () -> writeAndLose(1999, "\"late\"", 502));
+    writeAndLose(2001, "\"first_offset\"", 400);
+    define("ALTER STREAM lossy ENABLE ROW LEVEL SECURITY");
+    refused("DataException", "not known whether", () -> writeAndLose(1999, "\"late\"", 400));
+    refused("DataException", late, () -> writeAndLose(1999, "no reply has this", 400));
+    expect("[[6, 4]]", query("SELECT count(*), (SELECT count(*) FROM lossy_late) FROM lossy"));
+  }
+
+  /** Writes a row through a proxy, which replaces the first receipt that has some text by an error. */
+  private Object writeAndLose(int year, String text, int status) throws Exception {
+    try (Proxy proxy = new Proxy(network.urls.get(0))) {
+      AtomicInteger matches = new AtomicInteger();
+      proxy.behaviour = (path, honest) -> {
+        Proxy.Reply reply = honest.call();
+        boolean lost = path.equals("/v1/tx") && new String(reply.body()).contains(text) && matches.addAndGet(1) == 1;
+        return lost ? new Proxy.Reply(status, new byte[0]) : reply;
+      };
+      StreamExecutionEnvironment flink = new StreamExecutionEnvironment(cluster.job("parallelism.default", "2",
+          "execution.checkpointing.interval", "1s", "restart-strategy.type", "fixed-delay"));
+      flink.fromData(year).map(y -> Row.of(LocalDateTime.of(y, 1, 1, 0, 0)), Types.ROW(Types.LOCAL_DATE_TIME))
+          .sinkTo(WeirSink.inserting(options(network, "relation", "lossy", "url", proxy.url()), "at"));
+      flink.executeAsync().getJobExecutionResult().get();
+      expect(true, matches.get() > 0);
+      return null;
+    }
   }
 
   private void watermarks() throws Exception {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -39,10 +40,11 @@ public final class Writer implements AutoCloseable {
    * @param height the block of the last of them, which is proven; 0 if there are none
    * @param late those that came after the watermark, as the nodes report
    * @param rejected those that a stream has diverted, as the nodes report
+   * @param resent whether a batch was sent again after it had been committed. Those two counts then omit its rows
    */
-  public record Receipt(long rows, long height, long late, long rejected) {}
+  public record Receipt(long rows, long height, long late, long rejected, boolean resent) {}
 
-  private record Reply(int code, long height, long late, long rejected) {}
+  private record Reply(int code, long height, long late, long rejected, boolean resend) {}
 
   private final Signer signer;
   private final Network network;
@@ -62,8 +64,8 @@ public final class Writer implements AutoCloseable {
   private final Deque<CompletableFuture<Reply>> inFlight = new ArrayDeque<>();
   /** The last batch that was sent, until a proof has confirmed it. */
   private Envelope.Part unconfirmed;
-  private Reply reported = new Reply(0, 0, 0, 0);
-  private Receipt receipt = new Receipt(0, 0, 0, 0);
+  private Reply reported = new Reply(0, 0, 0, 0, false);
+  private Receipt receipt = new Receipt(0, 0, 0, 0, false);
   private long skip;
   private boolean holding;
   private boolean closed;
@@ -101,6 +103,24 @@ public final class Writer implements AutoCloseable {
     Relation relation = encoder.relation();
     return Position.read(network, opened, signer.role(), Relation.quote(relation.schema(), relation.name()), name)
         .stream().filter(p -> p.writer().equals(name) && p.source().equals(source)).findFirst();
+  }
+
+  /**
+   * Asks a node how many late rows this name has written to a stream with a watermark in the blocks after a height.
+   * The result is empty if the client may not read them, or a policy could hide some.
+   */
+  public OptionalLong lateRowsAfter(long height) {
+    if (!encoder.definition().option("weir.row_security").isEmpty()) {
+      return OptionalLong.empty();
+    }
+    String sql = "SELECT count(*) FROM " + Relation.quote(encoder.relation().schema(), encoder.relation().name()
+        + "_late") + " WHERE weir_height > $1 AND weir_producer = $2";
+    try {
+      Result count = Result.query(network.nodes(), network, sql, new Object[] {height, signer.role() + "/" + name});
+      return OptionalLong.of((Long) count.rows().get(0).get(0));
+    } catch (AuthorizationException e) {
+      return OptionalLong.empty();
+    }
   }
 
   /** Appends a row to a stream, or inserts it into a table. It has a value for each of the writer's columns. */
@@ -288,7 +308,7 @@ public final class Writer implements AutoCloseable {
       while (inFlight.size() > most || !inFlight.isEmpty() && inFlight.peek().isDone()) {
         Reply reply = await(inFlight.remove());
         reported = new Reply(0, Math.max(reported.height, reply.height), reported.late + reply.late,
-            reported.rejected + reply.rejected);
+            reported.rejected + reply.rejected, reported.resend || reply.resend);
       }
     } catch (WeirException e) {
       failure = e;
@@ -305,7 +325,7 @@ public final class Writer implements AutoCloseable {
       try {
         long applied = lane.confirm(network.headers().newest(reported.height), unconfirmed);
         network.noteWrite(applied);
-        receipt = new Receipt(lane.lastSeq() - start, applied, reported.late, reported.rejected);
+        receipt = new Receipt(lane.lastSeq() - start, applied, reported.late, reported.rejected, reported.resend);
         unconfirmed = null;
       } catch (WeirException e) {
         failure = !(e instanceof NodeException) ? e

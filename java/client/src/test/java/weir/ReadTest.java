@@ -23,6 +23,7 @@ import weir.error.SchemaChangedException;
 import weir.error.UnsupportedException;
 import weir.error.VerificationException;
 import weir.error.WeirException;
+import weir.testing.Proxy;
 import weir.testing.TestNetwork;
 import weir.value.Row;
 

@@ -14,6 +14,7 @@ import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -28,6 +29,7 @@ import weir.error.SchemaChangedException;
 import weir.error.UnsupportedException;
 import weir.error.VerificationException;
 import weir.error.WeirException;
+import weir.testing.Proxy;
 import weir.value.Interval;
 import weir.value.ShapedArray;
 import weir.value.Texts;
@@ -245,6 +247,30 @@ class WriterTest extends NetworkTest {
     assertEquals(query("SELECT * FROM unordered ORDER BY weir_offset"),
         client.range("unordered", KeyRange.all()).rows());
     assertEquals(3, client.range("unordered_on_time", KeyRange.all()).rows().size());
+  }
+
+  @Test
+  void lateRowsAreCountedByNameAndHeightIfTheyCanBeRead() {
+    execute("CREATE STREAM tardy (at timestamptz, WATERMARK FOR at AS at)", "CREATE ROLE meter",
+        "GRANT INSERT ON tardy TO meter");
+    for (int second : new int[] {9, 5}) {
+      try (Writer other = client.writer("tardy").open()) {
+        other.write(Instant.ofEpochSecond(second));
+      }
+    }
+    try (Writer writer = client.writer("tardy").open()) {
+      writer.write(Instant.EPOCH);
+      long height = writer.flush().height();
+      assertEquals(OptionalLong.of(1), writer.lateRowsAfter(0));
+      assertEquals(OptionalLong.of(1), writer.lateRowsAfter(height - 1));
+      assertEquals(OptionalLong.of(0), writer.lateRowsAfter(height));
+    }
+    String token = network.weir("token", "create", "--role", "meter").strip();
+    SigningKey key = SigningKey.generate();
+    client.call("add_key", "meter", key.publicKey(), "*");
+    try (Client producer = network.builder().signAs("meter", key).token(() -> token).build()) {
+      assertEquals(OptionalLong.empty(), producer.writer("tardy").open().lateRowsAfter(0));
+    }
   }
 
   @Test

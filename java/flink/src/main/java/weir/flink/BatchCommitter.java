@@ -1,12 +1,13 @@
 package weir.flink;
 
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommitterInitContext;
@@ -14,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import weir.Client;
 import weir.Position;
+import weir.Relation;
 import weir.Writer;
 import weir.error.ConflictException;
 import weir.error.DataException;
@@ -28,7 +30,7 @@ import weir.error.RejectedException;
 final class BatchCommitter implements Committer<Commit> {
   /** The source of an announcement, whose rows are WRITING or RESTING. */
   static final String ANNOUNCEMENT = "flink-subtask";
-  /** The source of the number of a commit's late rows, by which each retry fails as well. */
+  /** The source of the number of a commit's late rows, where a retry could not count them. */
   static final String LATE = "flink-late";
   private static final long WRITING = 1;
   private static final long RESTING = 0;
@@ -44,6 +46,8 @@ final class BatchCommitter implements Committer<Commit> {
   private final Map<List<?>, Long> announced = new HashMap<>();
   /** The parts and runs in which all subtasks are known to have announced themselves. */
   private final Set<List<?>> complete = new HashSet<>();
+  /** Whether the sink can read the late rows of each part. */
+  private final Map<String, Boolean> readsLate = new HashMap<>();
 
   BatchCommitter(WeirSink<?> sink, CommitterInitContext context) {
     this.sink = sink;
@@ -62,7 +66,8 @@ final class BatchCommitter implements Committer<Commit> {
 
   private void send(Commit commit, int subtasks) {
     Writer writer = open(commit, commit.writer());
-    boolean shared = subtasks > 1 && client(commit).describe(settings(commit).get("relation")).watermark() != null;
+    Relation relation = client(commit).describe(settings(commit).get("relation"));
+    boolean shared = subtasks > 1 && relation.watermark() != null;
     List<?> run = List.of(commit.part(), commit.run());
     if (shared && !complete.contains(run)) {
       if (others(commit).size() < subtasks - 1) {
@@ -71,20 +76,25 @@ final class BatchCommitter implements Committer<Commit> {
         complete.add(run);
       }
     }
-    List<Position> positions = commit.positions();
-    int sent = commit.batches().isEmpty() ? 0
-        : writer.position(commit.source()).map(stored -> countSent(commit, positions, stored)).orElse(0);
+    Optional<Position> stored = commit.batches().isEmpty() ? Optional.empty() : writer.position(commit.source());
+    OptionalLong since = sink.keepsLate || relation.watermark() == null || commit.batches().isEmpty()
+        ? OptionalLong.empty() : heightBefore(commit, stored);
+    List<Position> positions = commit.positions(since);
+    int sent = stored.map(p -> countSent(commit, positions, p)).orElse(0);
     // Restoring a job with upserts is the way past a duplicate key in its checkpoint.
     boolean replace = sink.upserts && commit.epoch() <= restored;
+    Writer.Receipt receipt;
     try {
       writer.send(commit.batches().stream().skip(sent).map(batch -> replace ? batch.asUpserts() : batch).toList(),
           positions.subList(sent, positions.size()));
-      report(commit, writer, sent > 0);
+      receipt = writer.flush();
     } catch (RejectedException e) {
       throw sink.upserts || !e.sqlState().equals("23505") ? e : new RejectedException(e.code(), e.sqlState(),
           e.problem(), "To overwrite rows that have the same primary key, set sink.on-conflict to 'replace', or use "
               + "WeirSink.upserting.");
     }
+    report(commit, receipt, since.isEmpty() ? receipt.late()
+        : countLate(commit, writer, since.getAsLong(), sent > 0 || receipt.resent()));
     if (shared) {
       announce(commit, writer, subtasks);
     } else if (commit.last()) {
@@ -109,23 +119,40 @@ final class BatchCommitter implements Committer<Commit> {
     return (sink.divert ? builder.divertInvalidRows() : builder).open();
   }
 
-  /** Waits for the rows, and fails or warns if results may lack some of them. */
-  private void report(Commit commit, Writer writer, boolean retry) {
-    Writer.Receipt receipt = writer.flush();
+  /**
+   * Returns a height between the writer's earlier commits and this one. It is empty if an earlier attempt did not
+   * check for late rows, or has gone on to a later commit.
+   */
+  private OptionalLong heightBefore(Commit commit, Optional<Position> stored) {
+    return stored.filter(p -> p.next() >= commit.epoch())
+        .map(p -> p.next() == commit.epoch() ? Commit.heightOf(p) : OptionalLong.empty())
+        .orElseGet(() -> OptionalLong.of(client(commit).height()));
+  }
+
+  /** Returns the number of a commit's late rows. Only the first reply to a batch has it, which a retry lacks. */
+  private long countLate(Commit commit, Writer writer, long since, boolean retry) {
+    if (!retry) {
+      long late = writer.flush().late();
+      if (!readsLate.computeIfAbsent(commit.part(), part -> writer.lateRowsAfter(since).isPresent())) {
+        writer.store(commit.note(LATE, late));
+      }
+      return late;
+    }
+    return writer.position(LATE).filter(p -> p.next() == commit.epoch() && Commit.isOf(p, commit.run()))
+        .map(Position::rows).orElseGet(() -> writer.lateRowsAfter(since).orElseThrow(() -> new DataException("22000",
+            "it is not known whether rows of " + commit.writer() + " came after the watermark of "
+                + settings(commit).get("relation") + ": the reply was lost, and the job cannot read all of the stream",
+            "They are stored. Have the stream's owner look for late rows after height " + since + ", which closed "
+                + "windows lack, and restore the job with sink.on-late = 'keep'.")));
+  }
+
+  /** Fails or warns if results may lack some rows of a commit. */
+  private void report(Commit commit, Writer.Receipt receipt, long late) {
     String relation = settings(commit).get("relation");
-    if (receipt.rejected() > 0 || receipt.late() > 0) {
-      LOG.warn("{} has diverted {} rows of {}, and {} were late", relation, receipt.rejected(), commit.writer(),
-          receipt.late());
+    if (receipt.rejected() > 0 || late > 0) {
+      LOG.warn("{} has diverted {} rows of {}, and {} were late", relation, receipt.rejected(), commit.writer(), late);
     }
-    if (sink.keepsLate) {
-      return;
-    }
-    long late = receipt.late() + (!retry ? 0 : writer.position(LATE)
-        .filter(p -> p.next() == commit.epoch() && Commit.isOf(p, commit.run())).map(Position::rows).orElse(0L));
-    if (receipt.late() > 0) {
-      writer.store(commit.note(LATE, late));
-    }
-    if (late > 0) {
+    if (late > 0 && !sink.keepsLate) {
       throw new DataException("22000", late + " rows of " + commit.writer() + " came after the watermark of " + relation
           + ". They are stored, but closed windows lack them", "The stream's relation of late rows lists them. "
           + "Increase the watermark's delay. To go on without them in those windows, restore the job with "
@@ -186,7 +213,7 @@ final class BatchCommitter implements Committer<Commit> {
     } else if (stored.next() > commit.epoch() && Commit.isOf(stored, commit.run())) {
       return positions.size();
     }
-    return positions.stream().filter(p -> p.next() == stored.next() && Arrays.equals(p.mark(), stored.mark()))
+    return positions.stream().filter(p -> Commit.isSame(p, stored))
         .map(p -> (int) p.rows()).findFirst().orElseThrow(() -> new ConflictException(
             commit.writer() + " has written other rows than the checkpoint has, so they could be doubled",
             "Start the job from its latest checkpoint or savepoint. " + ONE_JOB));

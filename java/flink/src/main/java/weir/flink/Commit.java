@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
@@ -26,8 +27,14 @@ import weir.Position;
  */
 public record Commit(String part, String writer, String source, UUID run, long epoch, List<Batch> batches,
     boolean last) {
-  /** Returns the position after each batch. Its mark is the run, and a hash of this and the earlier batches. */
-  List<Position> positions() {
+  /** The length of the run and the hash in a mark. */
+  private static final int IDENTITY_BYTES = 16 + 32;
+
+  /**
+   * Returns the position after each batch. Its mark is the run, a hash of this and the earlier batches, and any height
+   * after which a retry is to look for late rows.
+   */
+  List<Position> positions(OptionalLong height) {
     List<Position> positions = new ArrayList<>();
     byte[] hash = {};
     for (Batch batch : batches) {
@@ -38,10 +45,24 @@ public record Commit(String part, String writer, String source, UUID run, long e
       } catch (NoSuchAlgorithmException e) {
         throw new IllegalStateException(e);
       }
-      byte[] mark = ByteBuffer.allocate(16 + hash.length).put(bytes(run)).put(hash).array();
-      positions.add(new Position(writer, source, epoch, positions.size() + 1, mark));
+      ByteBuffer mark = ByteBuffer.allocate(IDENTITY_BYTES + (height.isPresent() ? Long.BYTES : 0));
+      mark.put(bytes(run)).put(hash);
+      height.ifPresent(mark::putLong);
+      positions.add(new Position(writer, source, epoch, positions.size() + 1, mark.array()));
     }
     return positions;
+  }
+
+  /** Reports whether two positions follow the same batch. */
+  static boolean isSame(Position a, Position b) {
+    return a.next() == b.next()
+        && Arrays.equals(Arrays.copyOf(a.mark(), IDENTITY_BYTES), Arrays.copyOf(b.mark(), IDENTITY_BYTES));
+  }
+
+  /** Returns the height in the mark of a position. */
+  static OptionalLong heightOf(Position position) {
+    return position.mark().length < IDENTITY_BYTES + Long.BYTES ? OptionalLong.empty()
+        : OptionalLong.of(ByteBuffer.wrap(position.mark()).getLong(IDENTITY_BYTES));
   }
 
   /** Returns a note about this subtask and run, which is stored as the position of another source. */

@@ -1,4 +1,4 @@
-package weir;
+package weir.testing;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -10,25 +10,24 @@ import java.net.http.HttpResponse;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import weir.testing.TestNetwork;
 
 /** Stands before a node, and lies or fails on request. */
-final class Proxy implements AutoCloseable {
-  record Reply(int status, byte[] body) {}
+public final class Proxy implements AutoCloseable {
+  public record Reply(int status, byte[] body) {}
 
   /** Returns the reply to a request, or null to drop the connection. */
-  interface Behaviour {
+  public interface Behaviour {
     Reply reply(String path, Callable<Reply> honest) throws Exception;
   }
 
-  static final Behaviour HONEST = (path, honest) -> honest.call();
+  public static final Behaviour HONEST = (path, honest) -> honest.call();
 
-  volatile Behaviour behaviour = HONEST;
+  public volatile Behaviour behaviour = HONEST;
   private final HttpServer server;
   private final HttpClient http = HttpClient.newHttpClient();
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
-  Proxy(String node) throws IOException {
+  public Proxy(String node) throws IOException {
     System.setProperty("sun.net.httpserver.nodelay", "true");
     server = TestNetwork.localServer();
     server.setExecutor(threads);
@@ -36,7 +35,7 @@ final class Proxy implements AutoCloseable {
     server.start();
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
