@@ -54,6 +54,7 @@ public final class FlinkCheck {
       check.types();
       check.badInput();
       check.losses();
+      check.compiledPlans();
       check.sinkUsedTwice();
       check.updates();
       check.parallelWindows();
@@ -227,6 +228,24 @@ public final class FlinkCheck {
     expect("[[2026-01-01T00:00:00.002, null]]", query("TABLE notes"));
     refused("DataException", "option round", () -> collect(flink, "SELECT * FROM seconds", 1));
     expect("[+I[2026-01-01T00:00]]", collect(flink, "SELECT * FROM seconds" + rounding, 1).toString());
+  }
+
+  private void compiledPlans() throws Exception {
+    define("CREATE TABLE planned (id int PRIMARY KEY, n bigint)", "INSERT INTO planned VALUES (1, 0)");
+    String replacing = "INSERT INTO planned /*+ OPTIONS('sink.on-conflict' = 'replace') */ ";
+    String counting = "SELECT id, count(*) FROM (VALUES (2), (2)) t (id) GROUP BY id";
+    refused("RejectedException", "sink.on-conflict", () -> compileAndRun("INSERT INTO planned VALUES (1, 5)"));
+    refused("WeirException", "compiled plan", () -> compileAndRun("INSERT INTO planned " + counting));
+    compileAndRun("INSERT INTO planned VALUES (3, 5)");
+    expect("[[1, 0], [3, 5]]", query("TABLE planned"));
+    compileAndRun(replacing + counting);
+    expect("[[1, 0], [2, 2], [3, 5]]", query("TABLE planned"));
+  }
+
+  private Object compileAndRun(String insert) throws Exception {
+    Path plan = Files.createTempDirectory(cluster.dir, "plan").resolve("plan.json");
+    environment().executeSql("COMPILE PLAN '" + plan + "' FOR " + insert);
+    return run(environment("parallelism.default", "2"), "EXECUTE PLAN '" + plan + "'");
   }
 
   private void sinkUsedTwice() throws Exception {

@@ -125,7 +125,8 @@ final class BatchWriter<T> implements StatefulSinkWriter<T, String>, CommittingS
     RowKind kind = sink.kind.apply(record);
     if (kind != RowKind.INSERT && !sink.upserts) {
       throw new WeirException("42809", "a sink that only inserts has received " + kind,
-          "Write changes to a table, and declare its primary key.");
+          "Write changes to a table, and declare its primary key. A compiled plan also needs sink.on-conflict = "
+              + "'replace', which overwrites rows that have the same key.");
     }
     // The row before an update can have another key than the one after it.
     Encoder.Op op = !sink.upserts ? Encoder.Op.INSERT

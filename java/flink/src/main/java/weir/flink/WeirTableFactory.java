@@ -142,6 +142,8 @@ public final class WeirTableFactory implements DynamicTableSourceFactory, Dynami
     private final boolean keyed;
     /** Whether the query is known to have only insertions. */
     private boolean insertOnly;
+    /** Whether the planner has described the query. It does not for a compiled plan, which is taken to only insert. */
+    private boolean planned;
 
     TableSink(List<Settings> parts, RowType row, boolean keyed, boolean batch) {
       this.parts = parts;
@@ -153,6 +155,7 @@ public final class WeirTableFactory implements DynamicTableSourceFactory, Dynami
     @Override
     public ChangelogMode getChangelogMode(ChangelogMode requested) {
       // The planner also asks with all kinds of change, to learn what the sink can take.
+      planned = true;
       insertOnly |= requested.containsOnly(RowKind.INSERT);
       return keyed ? ChangelogMode.upsert() : ChangelogMode.insertOnly();
     }
@@ -160,7 +163,7 @@ public final class WeirTableFactory implements DynamicTableSourceFactory, Dynami
     @Override
     public SinkRuntimeProvider getSinkRuntimeProvider(DynamicTableSink.Context context) {
       Settings first = parts.get(0);
-      boolean upserts = keyed && !(first.chooses("sink.on-conflict", "fail", "replace") && insertOnly);
+      boolean upserts = keyed && !(first.chooses("sink.on-conflict", "fail", "replace") && (insertOnly || !planned));
       // Flink fills the columns that an INSERT does not list with NULL, so only here can they be told from values.
       String[] listed = context.getTargetColumns().stream().flatMap(Stream::of)
           .map(path -> row.getFieldNames().get(path[0])).toArray(String[]::new);
