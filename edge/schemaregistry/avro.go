@@ -5,8 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/twmb/avro"
 
@@ -30,7 +33,7 @@ func withLogicalType(decoded any, node *avro.SchemaNode) (any, error) {
 	v.Logical, v.Scale = node.LogicalType, node.Scale
 	if scale, ok := node.Props[scaleProperty].(string); ok {
 		v.Logical = "decimal"
-		v.Scale, _ = strconv.Atoi(scale) // relax has formatted it
+		v.Scale, _ = strconv.Atoi(scale) // relaxAttributes has formatted it
 	}
 	name, _ := node.Props["connect.name"].(string)
 	if v.Logical != "" || name == "" {
@@ -51,41 +54,97 @@ func withLogicalType(decoded any, node *avro.SchemaNode) (any, error) {
 // scaleProperty replaces the logical type decimal, whose precision the library would validate.
 const scaleProperty = "weir.scale"
 
-// relaxed returns a schema without the attributes that do not affect how a value is encoded.
-// Confluent's deserializers do not validate them, whereas the library would.
+// stringOrComment finds the comments that Java's parser allows in JSON.
+var stringOrComment = regexp.MustCompile(`(?s)("(?:[^"\\]|\\.)*")|/\*.*?\*/|//[^\n]*`)
+
+// relaxed returns a schema without what does not affect how a value is encoded. Confluent's
+// deserializers do not validate that, whereas the library would.
 func relaxed(text string) string {
 	var schema any
-	if json.Unmarshal([]byte(text), &schema) != nil {
+	if json.Unmarshal([]byte(stringOrComment.ReplaceAllString(text, "$1 ")), &schema) != nil {
 		return text // the library reports it
 	}
-	relax(schema)
+	defined := definitions{}
+	defined.relax(schema, "")
+	defined.replaceRepeats()
 	out, _ := json.Marshal(schema) // it has just been decoded
 	return string(out)
 }
 
-// relax implements relaxed for a schema, a field, or a list of either.
-func relax(node any) {
+// definitions has the definitions of each full name, in the order of the text.
+type definitions map[string][]map[string]any
+
+// relax implements relaxed for a schema or a union within a namespace.
+func (d definitions) relax(node any, namespace string) {
 	switch n := node.(type) {
 	case []any:
-		for _, item := range n {
-			relax(item)
+		for _, branch := range n {
+			d.relax(branch, namespace)
 		}
 	case map[string]any:
-		for _, name := range []string{"default", "order", "aliases", "doc", scaleProperty} {
-			delete(n, name)
+		relaxAttributes(n)
+		switch n["type"] {
+		case "record", "error", "enum", "fixed":
+			namespace = d.add(n, namespace)
+		default:
+			deleteKeys(n, "name", "namespace", "size", "symbols", "fields")
 		}
-		if n["logicalType"] == "decimal" {
-			scale, isNumber := n["scale"].(float64)
-			if (isNumber || n["scale"] == nil) && (n["type"] == "bytes" || n["type"] == "fixed") {
-				n[scaleProperty] = strconv.Itoa(int(scale))
+		fields, _ := n["fields"].([]any)
+		for _, f := range fields {
+			if field, ok := f.(map[string]any); ok {
+				relaxAttributes(field)
+				d.relax(field["type"], namespace)
 			}
-			for _, name := range []string{"logicalType", "precision", "scale"} {
-				delete(n, name)
-			}
 		}
-		for _, name := range []string{"type", "fields", "items", "values"} {
-			relax(n[name])
+		d.relax([]any{n["type"], n["items"], n["values"]}, namespace)
+	}
+}
+
+// add records a named type, and returns its namespace.
+func (d definitions) add(n map[string]any, namespace string) string {
+	if own, ok := n["namespace"].(string); ok {
+		namespace = own
+	} else {
+		delete(n, "namespace")
+	}
+	name, _ := n["name"].(string)
+	if i := strings.LastIndex(name, "."); i >= 0 {
+		namespace, name = name[:i], name[i+1:]
+	}
+	d[namespace+"."+name] = append(d[namespace+"."+name], n)
+	return namespace
+}
+
+// replaceRepeats turns each definition that equals the first of its name into a reference.
+func (d definitions) replaceRepeats() {
+	for name, all := range d { // all are compared before any changes, because they can be nested
+		d[name] = slices.DeleteFunc(all[1:], func(n map[string]any) bool {
+			return !reflect.DeepEqual(n, all[0])
+		})
+	}
+	for name, repeats := range d {
+		for _, n := range repeats {
+			clear(n)
+			n["type"] = name
 		}
+	}
+}
+
+// relaxAttributes implements relaxed for the attributes of a schema or a field.
+func relaxAttributes(n map[string]any) {
+	deleteKeys(n, "default", "order", "aliases", "doc", scaleProperty)
+	if n["logicalType"] == "decimal" {
+		scale, isNumber := n["scale"].(float64)
+		if (isNumber || n["scale"] == nil) && (n["type"] == "bytes" || n["type"] == "fixed") {
+			n[scaleProperty] = strconv.Itoa(int(scale))
+		}
+		deleteKeys(n, "logicalType", "precision", "scale")
+	}
+}
+
+func deleteKeys(n map[string]any, keys ...string) {
+	for _, key := range keys {
+		delete(n, key)
 	}
 }
 

@@ -71,6 +71,16 @@ const (
 	nested = proto3 + "message A { map<string, int32> m = 1; message B { int32 b = 1; } "
 )
 
+func pairOf(a, b string) string {
+	return `{"type": "record", "name": "pair", "fields": [{"name": "a", "type": ` + a +
+		`}, {"name": "b", "type": ` + b + `}]}`
+}
+
+func wrappedFixed(size int) string {
+	return fmt.Sprintf(`{"type": "record", "name": "x.w", "fields": [{"name": "v", "type":
+		{"type": "fixed", "name": "f", "size": %d, "logicalType": "decimal", "scale": 1}}]}`, size)
+}
+
 // The encodings of real producers are tested in package kafka. These are the unusual and the
 // invalid ones.
 var encodings = []struct{ schema, bytes, want string }{
@@ -105,6 +115,14 @@ var encodings = []struct{ schema, bytes, want string }{
 		`{"type": "record", "name": "r", "fields": [{"name": "a", "type": {"type": "fixed", "name": "f",
 			"size": 1}}, {"name": "b", "type": {"type": "f"}}]}`, "ab", `(a="a", b="b")`,
 	},
+	{ // a namespace that is no string is inherited, and a reference ignores other attributes
+		`{"type": "record", "name": "x.r", "fields": [{"name": "a", "type": {"type": "fixed", "name": "f",
+			"namespace": null, "size": 1}},
+			{"name": "b", "type": {"type": "x.f", "name": "g", "size": 3}}]}`,
+		"ab", `(a="a", b="b")`,
+	},
+	{pairOf(wrappedFixed(1), wrappedFixed(1)), "ab", `(a=(v=decimal "a"), b=(v=decimal "b"))`},
+	{pairOf(wrappedFixed(1), wrappedFixed(2)), "abc", "stops: duplicate named type"},
 	{`{"type": "bytes", "logicalType": "decimal", "scale": 2}`, "a", `decimal "a"`},
 	{`{"type": "bytes", "logicalType": "decimal", "scale": 3, "precision": 2}`, "a", `decimal "a"`},
 	{
@@ -163,6 +181,17 @@ func TestEncodings(t *testing.T) {
 		if got := outcome(t, r, append(id, c.bytes...), nil); !expected(got, c.want) {
 			t.Errorf("%s, %q: %s; want %s", c.schema, c.bytes, got, c.want)
 		}
+	}
+}
+
+func TestAvroSchemaWithComments(t *testing.T) {
+	read, err := avroReader(`/* " */ {"type": "enum", "name": "e", // a comment
+		"symbols": ["/* \" // */"]}`, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v, err := read([]byte{0}); v.Text != `/* " // */` {
+		t.Errorf("%s, %v", show(&v), err)
 	}
 }
 
