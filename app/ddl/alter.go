@@ -27,6 +27,9 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 		return d.abandon(old)
 	}
 	if s.Relabels {
+		if rej := d.checkModelsOfLabel(old, s); rej != nil {
+			return rej
+		}
 		return d.relabel(old, s)
 	}
 	d.keepBacklogRetention(s.Relation)

@@ -11,9 +11,11 @@ import (
 	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/blob"
+	"weir/stream/catalog"
 	"weir/stream/model"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // trainedChunk is the size of the chunks in which a trained model is stored.
@@ -116,6 +118,49 @@ func (d *Runner) mayImport(h blob.Hash) *tx.Reject {
 	rej := tx.RejectSQL("42501", fmt.Sprintf("permission denied for blob %s", h))
 	rej.Hint = "Another role has uploaded it. The owner of its model can GRANT EXECUTE ON MODEL."
 	return rej
+}
+
+// checkModelsOfLabel refuses to rename a label that a model may have. A model keeps texts, and does
+// not know from which enum they came, so any with the old or the new label counts. Those that the
+// signer may not call do not, or the refusal would disclose their categories.
+func (d *Runner) checkModelsOfLabel(enum *catalog.Relation, s *sql.Alter) *tx.Reject {
+	if d.s.X.Rules.Has(legacy.RenamedLabelsChangePredictions) {
+		return nil
+	}
+	d.s.ChargeCatalog(1)
+	roles, signer := d.s.System(units.KindAuth), d.s.Member
+	for _, f := range d.s.Catalog().Functions("") {
+		m := f.Model()
+		if m == nil {
+			continue
+		}
+		d.s.Budget.Take(int64(1 + len(m.Inputs) + len(m.Outputs)))
+		if !m.HasTexts() && m.Labels != value.Text ||
+			!signer.Network && !mustRead(auth.MayExecute(roles, f.ID, f.Owner, signer.Role)) {
+			continue
+		}
+		if m.Training() {
+			rej := tx.RejectSQL("55000", txt.Sprintf(
+				"cannot rename a label of type %s while model %q is being trained", enum.Name, f.Name))
+			rej.Hint = "SELECT * FROM weir_models shows the progress."
+			return rej
+		}
+		if !m.Ready() {
+			continue
+		}
+		decoded := mustRead(blob.Compiled(d.s.Catalog().Blob(m.Hash), model.Decode))
+		for _, label := range [...]string{s.OldLabel, s.NewLabel} {
+			if decoded.Knows(label) {
+				rej := tx.RejectSQL("0A000", txt.Sprintf(
+					"cannot rename a label of type %s, because model %q has the category %q",
+					enum.Name, f.Name, label))
+				rej.Hint = "Export the model, drop it, and rename the label. Then train it again, or " +
+					"import it again if its categories are not those of this type."
+				return rej
+			}
+		}
+	}
+	return nil
 }
 
 // FinishTraining stores the model that training has produced or, if that is nil, the reason for its

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 
 	"weir/internal/canon"
@@ -12,6 +13,9 @@ import (
 
 // optionModel is the option that makes a function a model.
 const optionModel = "weir.model"
+
+// OptionRequires marks a model that can refuse a number as an unknown category.
+const OptionRequires = "weir.model_requires"
 
 // OptionTrainedOn returns the option of a model that has learned the labels of the enum with an id.
 func OptionTrainedOn(enum uint32) string {
@@ -47,6 +51,11 @@ func (m *Model) Ready() bool { return m.Hash != blob.Hash{} }
 
 // Training reports whether the validators are still training the model.
 func (m *Model) Training() bool { return !m.Ready() && m.Failure == "" }
+
+// HasTexts reports whether an input is a text.
+func (m *Model) HasTexts() bool {
+	return slices.ContainsFunc(m.Inputs, func(in Argument) bool { return in.Type.Kind == value.Text })
+}
 
 // Describe sets the fields that follow from the model's bytes.
 func (m *Model) Describe(of *model.Model) {

@@ -13,8 +13,11 @@ import (
 	"weir/internal/canon"
 )
 
-// Magic begins every encoded model. Its last byte is the version of the format.
-const Magic = "WEIRMDL\x01"
+// One of these begins every encoded model. Its last byte is the version of the format.
+const (
+	Magic           = "WEIRMDL\x01"
+	textLabelsMagic = "WEIRMDL\x02" // the same encoding, of a model with Spec.TextLabels
+)
 
 // The flags of a node. A leaf has none.
 const (
@@ -42,7 +45,11 @@ func appendList[T any](b []byte, list []T, item func([]byte, T) []byte) []byte {
 }
 
 func (s Spec) encode() []byte {
-	b := append([]byte(Magic), byte(s.Task))
+	magic := Magic
+	if s.TextLabels {
+		magic = textLabelsMagic
+	}
+	b := append([]byte(magic), byte(s.Task))
 	b = appendList(b, s.Inputs, func(b []byte, in Input) []byte {
 		b = appendFloat(canon.AppendString(b, in.Name), in.Baseline)
 		return appendList(b, in.Vocabulary, canon.AppendString[string])
@@ -86,12 +93,11 @@ func Decode(b []byte) (*Model, error) {
 	if len(b) > MaxBytes {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrLimit, len(b), MaxBytes)
 	}
-	body, ok := bytes.CutPrefix(b, []byte(Magic))
-	if !ok {
-		return nil, fmt.Errorf("%w: not a Weir model of format 1", ErrInvalid)
+	m := &Model{spec: Spec{TextLabels: bytes.HasPrefix(b, []byte(textLabelsMagic))}}
+	if !m.spec.TextLabels && !bytes.HasPrefix(b, []byte(Magic)) {
+		return nil, fmt.Errorf("%w: not a Weir model of format 1 or 2", ErrInvalid)
 	}
-	d := &decoder{Reader: canon.NewReader(body)}
-	m := &Model{}
+	d := &decoder{Reader: canon.NewReader(b[len(Magic):])}
 	m.spec.Task = Task(d.Byte())
 	m.spec.Inputs = readList(d, "inputs", MaxInputs, d.input)
 	m.spec.Steps = readList(d, "steps", MaxSteps, d.step)
@@ -99,6 +105,7 @@ func Decode(b []byte) (*Model, error) {
 	d.require(m.spec.Task <= Clustering, "unknown task")
 	d.require(len(m.spec.Inputs) > 0 && len(m.spec.Outputs) > 0, "no inputs or no outputs")
 	d.require(m.spec.Task != Binary || len(m.spec.Outputs) == 1, "binary task with several outputs")
+	d.require(!m.spec.TextLabels || m.spec.classifies(), "text labels without classes")
 	if err := d.Close(); d.exceeded {
 		return nil, fmt.Errorf("%w: %w", ErrLimit, err)
 	} else if err != nil {

@@ -45,12 +45,16 @@ type Spec struct {
 	Inputs  []Input
 	Steps   []Step
 	Outputs []Output
+	// TextLabels says that the names of the classes are texts, although all of them look like
+	// numbers. Only such a model needs format 2: see [Spec.MarkTextLabels].
+	TextLabels bool
 }
 
 // Input is one argument of a model.
 type Input struct {
 	Name string
-	// Baseline is the value with which the [Permutation] method compares a row.
+	// Baseline is the value with which the [Permutation] method compares a row. That of a text is
+	// [Unknown] if the model has a rule for unknown texts.
 	Baseline float64
 	// Vocabulary lists the known values of a text input; see [Model.Code]. A numeric input has none.
 	Vocabulary []string
@@ -171,6 +175,7 @@ type Model struct {
 	steps   []compiledStep
 	slots   int
 	codes   []map[string]int // by input
+	closed  []bool           // by input: see Refuses
 	work    int64            // nanoseconds
 }
 
@@ -187,14 +192,14 @@ func (m *Model) Bytes() []byte { return m.encoded }
 func (m *Model) Hash() [sha256.Size]byte { return m.hash }
 
 // Code returns the number that represents a text as the value of an input: its index in the
-// input's vocabulary, or -1.
+// input's vocabulary, or [Unknown].
 func (m *Model) Code(input int, text string) float64 {
 	if len(text) <= MaxNameLength { // bounds the work of hashing
 		if code, ok := m.codes[input][text]; ok {
 			return float64(code)
 		}
 	}
-	return -1
+	return Unknown
 }
 
 // Scalar reduces the outputs for one row to a single value: the index of the likeliest class or of

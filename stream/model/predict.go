@@ -29,7 +29,7 @@ func (m *Model) compile() {
 		}
 		m.steps = append(m.steps, s)
 	}
-	m.work = m.predictNanos()
+	m.work, m.closed = m.predictNanos(), m.spec.closedInputs()
 }
 
 // flush replaces tiny values by 0, so that no product is subnormal. Subnormal arithmetic is many
@@ -83,13 +83,14 @@ func (m *Model) NewPredictor() *Predictor {
 }
 
 // Predict evaluates the model on row, which has a value for each input, and stores a value for each
-// output in out. NaN is NULL in both.
-func (p *Predictor) Predict(row, out []float64) {
+// output in out. NaN is NULL in both. ok is false if a [Require] step has made all outputs NULL.
+func (p *Predictor) Predict(row, out []float64) (ok bool) {
 	p.load(row)
-	ok := p.run()
+	ok = p.run()
 	for i := range p.model.spec.Outputs {
 		out[i] = p.result(p.model.spec.Outputs[i].Slot, ok)
 	}
+	return ok
 }
 
 // Column holds the values of one input, in the layout of a value.Vec of floats.

@@ -111,8 +111,13 @@ func TestTrainingOnTexts(t *testing.T) {
 		x.Block(nil)
 	}
 	x.expectValue("round(predict(fare, 'blue', 3))", "26")
-	x.expectValue("round(predict(fare, 'pink', 3))", "16") // the mean over the colours
-	x.expectValue("round(predict(fare, NULL, 3))", "16")
+	x.expectValue("round(predict(fare, NULL, 3))", "16") // the mean over the colours
+	for _, function := range []string{"predict", "predict_all", "predict_why"} {
+		x.expect(x.Query("SELECT "+function+"(fare, 'pink', 3)"), `the unknown category "pink"`)
+	}
+	long := "SELECT predict(fare, repeat('x', %d), 3)"
+	x.expect(x.Query(fmt.Sprintf(long, model.MaxNameLength)), `the unknown category "xxx`)
+	x.expect(x.Query(fmt.Sprintf(long, model.MaxNameLength+1)), "has an unknown category")
 	x.expectValue("SELECT bool_and(predict(band, km, colour) = band) FROM t", "true")
 	x.expectValue("predict(high, 'blue') > 0.5 AND predict(high, 'red') < 0.5", "true")
 	x.expectValue(`SELECT accuracy FROM ML_EVALUATE((SELECT 'blue' AS colour, 'yes' AS y), MODEL high,
@@ -129,6 +134,58 @@ func TestRetrainedModelKeepsTextLabelsThatLookLikeNumbers(t *testing.T) {
 	version := x.Snapshot().Catalog.Functions("m")[0].Model().Hash
 	x.MustExec(fmt.Sprintf("CREATE OR REPLACE MODEL m FROM '%s'", version))
 	x.expectValue("pg_typeof(predict(m, 1))::text", "text")
+}
+
+func TestBytesOfAModelKeepItsRulesForTexts(t *testing.T) {
+	x := Restarting(t, protocol.Newest, "backfill_rows=2000")
+	x.MustExec(`CREATE MODEL m WITH (kind = 'logistic', label = 'y', unknown_categories = 'null') AS
+		SELECT 'c' || g % 3 AS c, (g % 3)::text AS y FROM generate_series(1, 60) g`)
+	x.Restart()
+	for range 12 {
+		x.Block(nil)
+	}
+	exported := x.Snapshot().Catalog.Blob(x.modelHash("m")).Bytes()
+
+	restored := NewScript(t)
+	restored.MustExec("CREATE MODEL m FROM '" + restored.upload(exported) + "'")
+	restored.expectValue("pg_typeof(predict(m, 'c1')) || predict(m, 'c1')", "text1")
+	restored.expectValue("predict_all(m, 'other') = predict_all(m, NULL)", "true")
+
+	old := Restarting(t, 4)
+	old.expect(old.Exec("CREATE MODEL m FROM '"+old.upload(exported)+"'", false),
+		"not a Weir model of format 1\nHINT: A model whose labels are texts")
+}
+
+func TestRenameValueRespectsTheModelsThatItsSignerMayCall(t *testing.T) {
+	x := NewScript(t, "orgs=(alpha, beta)")
+	tiers, err := model.New(model.Spec{
+		Inputs:  []model.Input{{Name: "tier", Vocabulary: []string{"basic", "gold"}}},
+		Steps:   []model.Step{{Op: model.Copy, In: []int{0}}},
+		Outputs: []model.Output{{Name: "prediction", Slot: 1, Margin: 1}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	x.SignAs("beta")
+	x.MustExec("CREATE MODEL tiers FROM '" + x.upload(tiers.Bytes()) + "'")
+	x.SignAs("alpha")
+	x.MustExec("CREATE MODEL pets FROM '" + x.upload(largestOf(t, "cat", "dog", "eel")) + `';
+		CREATE TYPE e AS ENUM ('basic', 'gold', 'dog', 'other')`)
+	rename := func(from, to string) string {
+		return x.Exec("ALTER TYPE e RENAME VALUE '"+from+"' TO '"+to+"'", false)
+	}
+	x.expect(rename("basic", "free"), "ok") // the categories of tiers are private
+	x.expect(rename("dog", "hound"), `model "pets" has the category "dog"`)
+	x.SignAs("beta")
+	x.MustExec("GRANT EXECUTE ON MODEL tiers TO alpha")
+	x.SignAs("alpha")
+	x.expect(x.Exec("CREATE TABLE t AS SELECT predict(beta.tiers, 'free'::e)", false),
+		"unknown category")
+	x.expect(rename("gold", "premium"), `model "tiers" has the category "gold"`)
+	x.expect(rename("other", "basic"), `model "tiers" has the category "basic"`)
+	x.expect(rename("other", "rest"), "ok")
+	x.expect(x.Exec(`CREATE MODEL young WITH (kind = 'kmeans', clusters = 1) AS SELECT 'a' AS s;
+		ALTER TYPE e RENAME VALUE 'rest' TO 'other'`, false), `while model "young" is being trained`)
 }
 
 func TestLimitsOfTrainingOnTexts(t *testing.T) {

@@ -2,7 +2,9 @@ package embedded
 
 import (
 	"math"
+	"slices"
 	"strconv"
+	"strings"
 
 	"weir/stream/blob"
 	"weir/stream/fn"
@@ -21,6 +23,8 @@ const (
 	// PredictWhy returns a jsonb object with the contribution of each input. It takes a text[] with
 	// their names before the inputs.
 	PredictWhy = ModelPrefix + "predict_why"
+	// Checked follows each of these names in a call that fails for an unknown category.
+	Checked = "_checked"
 )
 
 // BaseKey is the key of the base value in the result of PredictWhy.
@@ -31,14 +35,15 @@ var float8Array, textArray = fn.ArrayOf(value.Float8), fn.ArrayOf(value.Text)
 func modelForm(name string, kinds []fn.Shape) *fn.Form {
 	f := &fn.Form{Name: name, Args: kinds, Hidden: true, Nullable: true}
 	f.Work = fn.Work{Steps: true, Prepaid: true}
-	inputs := kinds[1:]
+	name, checked := strings.CutSuffix(name, Checked)
+	call, inputs := modelCall{checked}, kinds[1:]
 	switch {
 	case name == Predict:
-		f.Result, f.Scalar = value.Float8, predict
+		f.Result, f.Scalar = value.Float8, call.predict
 	case name == PredictAll:
-		f.Result, f.Scalar = float8Array, predictAll
+		f.Result, f.Scalar = float8Array, call.predictAll
 	case name == PredictWhy && len(inputs) > 0 && inputs[0] == textArray:
-		f.Result, f.Scalar, inputs = value.JSONB, predictWhy, inputs[1:]
+		f.Result, f.Scalar, inputs = value.JSONB, call.predictWhy, inputs[1:]
 	default:
 		return nil
 	}
@@ -65,10 +70,23 @@ type evaluator struct {
 	model     *model.Model
 	predictor *model.Predictor
 	row, out  []float64
+	// unknown is the last input of the row with a text that is not in its vocabulary, and refused the
+	// last for which the model also has no rule.
+	unknown, refused category
 }
 
+// category is the value of a text input. The zero value stands for none.
+type category struct {
+	set   bool
+	input int
+	text  string
+}
+
+// modelCall has the functions of models.
+type modelCall struct{ checked bool }
+
 // evaluate runs the model on the given inputs. The result is nil if one of them is a NULL array.
-func evaluate(x *fn.Context, inputs []value.Datum) (*evaluator, *value.Error) {
+func (c modelCall) evaluate(x *fn.Context, inputs []value.Datum) (*evaluator, *value.Error) {
 	e, _ := x.Cache.(*evaluator)
 	if e == nil {
 		if x.Blob == nil {
@@ -85,15 +103,44 @@ func evaluate(x *fn.Context, inputs []value.Datum) (*evaluator, *value.Error) {
 	if err := x.Prepay(e.model.Work() + int64(want+len(e.out))/inputsPerUnit); err != nil {
 		return nil, err
 	}
-	e.row = e.row[:0]
+	e.row, e.unknown, e.refused = e.row[:0], category{}, category{}
 	if got := e.load(inputs, want); got != want {
 		if len(inputs) == 1 && inputs[0].IsNull() {
 			return nil, nil
 		}
 		return nil, value.Errorf("22023", "the model has %d inputs, but received %d values", want, got)
 	}
-	e.predictor.Predict(e.row, e.out)
+	switch accepted := e.predictor.Predict(e.row, e.out); {
+	case !c.checked:
+	case e.refused.set:
+		return nil, e.unknownCategory(e.refused)
+	case !accepted && (e.unknown.set || !slices.ContainsFunc(e.row, math.IsNaN)):
+		// A Require step does not say which input it refuses. If that may be NULL, so is the result.
+		return nil, e.unknownCategory(e.unknown)
+	}
 	return e, nil
+}
+
+func (e *evaluator) unknownCategory(c category) *value.Error {
+	err := value.Errorf("22023", "an input of the model has an unknown category")
+	if c.set && len(c.text) <= model.MaxNameLength { // bounds the work of quoting
+		err = value.Errorf("22023", "input %q of the model has the unknown category %q",
+			e.model.Spec().Inputs[c.input].Name, c.text)
+	}
+	return err.WithHint("Train the model again with that category, or replace it with CASE. A model " +
+		"that is trained WITH (unknown_categories = 'null') takes an unknown text for NULL.")
+}
+
+// loadText appends the code of a text to the row.
+func (e *evaluator) loadText(text string) {
+	input := len(e.row)
+	code := e.model.Code(input, text)
+	if e.row = append(e.row, code); code == model.Unknown {
+		e.unknown = category{true, input, text}
+	}
+	if e.model.Refuses(input, code) {
+		e.refused = e.unknown
+	}
 }
 
 // load appends up to limit values to the row, and returns how many there are.
@@ -111,7 +158,8 @@ func (e *evaluator) load(values []value.Datum, limit int) (n int) {
 		case d.Kind == value.Float8:
 			e.row, n = append(e.row, d.F), n+1
 		case d.Kind == value.Text:
-			e.row, n = append(e.row, e.model.Code(len(e.row), d.S)), n+1
+			e.loadText(d.S)
+			n++
 		default:
 			e.row, n = append(e.row, math.NaN()), n+1
 		}
@@ -126,16 +174,16 @@ func float8OrNull(f float64) value.Datum {
 	return value.NewFloat(value.Float8, f)
 }
 
-func predict(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	e, err := evaluate(x, a[1:])
+func (c modelCall) predict(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	e, err := c.evaluate(x, a[1:])
 	if e == nil {
 		return value.NullDatum, err
 	}
 	return float8OrNull(e.model.Scalar(e.out)), nil
 }
 
-func predictAll(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	e, err := evaluate(x, a[1:])
+func (c modelCall) predictAll(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	e, err := c.evaluate(x, a[1:])
 	if e == nil {
 		return value.NullDatum, err
 	}
@@ -148,8 +196,8 @@ func predictAll(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 
 // predictWhy explains the output that predict selects: the likeliest class, the nearest centre, or
 // else the first.
-func predictWhy(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-	e, err := evaluate(x, a[2:])
+func (c modelCall) predictWhy(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+	e, err := c.evaluate(x, a[2:])
 	if e == nil || a[1].IsNull() || value.ArrayLen(a[1]) != len(e.row) {
 		return value.NullDatum, err
 	}

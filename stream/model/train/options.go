@@ -51,6 +51,10 @@ type Options struct {
 	Vocabularies [][]string
 	// Classes has the names of the labels 0, 1 and so on, if they are texts.
 	Classes []string
+	// TextLabels makes the model say so, even if all Classes look like numbers.
+	TextLabels bool
+	// UnknownIsNull lets the model take a text that is not in its vocabulary for NULL.
+	UnknownIsNull bool
 	// Classify makes BoostedTrees a classifier. The labels of a classifier are the integers from 0.
 	Classify bool
 	// L2 is the penalty on squared weights or leaf values: scikit-learn's alpha, 1/C or

@@ -8,10 +8,11 @@ import (
 	"weir/internal/canon"
 )
 
-// The formats of the state. Only options with texts have the second.
+// The formats of the state. Only options with texts have the later ones.
 const (
-	stateFormat     = 1
-	textStateFormat = 2
+	stateFormat      = 1
+	textStateFormat  = 2
+	flagsStateFormat = 3 // with TextLabels or UnknownIsNull
 )
 
 // codec writes the fields that it is shown, or reads them if it has a reader. One description of
@@ -106,10 +107,17 @@ func codeList[T any](c *codec, list *[]T, most int, item func(*T)) {
 func (o *Options) code(c *codec) {
 	format := stateFormat
 	if len(o.Vocabularies)+len(o.Classes) > 0 {
-		format = textStateFormat
+		if format = textStateFormat; o.TextLabels || o.UnknownIsNull {
+			format = flagsStateFormat
+		}
 	}
-	c.int(&format, textStateFormat)
-	if c.require(format >= stateFormat); format == textStateFormat {
+	c.int(&format, flagsStateFormat)
+	if format == flagsStateFormat {
+		c.bool(&o.TextLabels)
+		c.bool(&o.UnknownIsNull)
+		c.require(o.TextLabels || o.UnknownIsNull)
+	}
+	if c.require(format >= stateFormat); format >= textStateFormat {
 		codeList(c, &o.Vocabularies, MaxFeatures, func(v *[]string) {
 			codeList(c, v, MaxFeatures, c.text)
 		})

@@ -48,7 +48,8 @@ func (o *Options) appendEncoded(row []float64, column int, x float64) []float64 
 const encodingSteps = 5
 
 // describeInputs gives a model over the encoded features its real inputs, and the steps that encode
-// them. The baseline of a number is its mean, and that of a text its most frequent value.
+// them. The baseline of a number is its mean, and that of a text its most frequent value,
+// unless it declares that unknown texts are accepted.
 func (t *Trainer) describeInputs(spec *model.Spec) {
 	n := len(t.options.Features)
 	var slots, texts []int // by encoded feature, the input; by indicator, the input
@@ -64,6 +65,9 @@ func (t *Trainer) describeInputs(spec *model.Spec) {
 				in.Baseline = float64(code)
 			}
 			slots, texts, codes = append(slots, j), append(texts, j), append(codes, float64(code))
+		}
+		if len(in.Vocabulary) > 0 && t.options.UnknownIsNull {
+			in.Baseline = model.Unknown
 		}
 		spec.Inputs = append(spec.Inputs, in)
 	}
@@ -124,6 +128,9 @@ func (o *Options) nameClasses(spec *model.Spec) error {
 	}
 	for i, name := range names {
 		spec.Outputs[i].Name = name
+	}
+	if o.TextLabels {
+		spec.MarkTextLabels()
 	}
 	return nil
 }

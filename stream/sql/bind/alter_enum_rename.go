@@ -79,7 +79,7 @@ type relabeling struct {
 
 // renameLabel sets st.Relabels and st.Relabeled.
 func (b *binder) renameLabel(enum *catalog.Relation, from, to string, st *statement.Alter) error {
-	st.Relabels = true
+	st.Relabels, st.OldLabel, st.NewLabel = true, from, to
 	b.Pay(b.catalog.Len())
 	l := &relabeling{b: b, enum: enum, from: from, to: to, next: b.catalog.Next().Clone()}
 	l.next.Replace(st.Relation)

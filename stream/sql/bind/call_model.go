@@ -1,7 +1,6 @@
 package bind
 
 import (
-	"math"
 	"slices"
 	"strconv"
 
@@ -9,6 +8,7 @@ import (
 
 	"weir/internal/txt"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -30,6 +30,8 @@ var modelResults = map[string]value.Type{
 type namedModel struct {
 	*catalog.Model
 	name string
+	// categorical is set if an input can have an unknown category.
+	categorical bool
 }
 
 // findModel returns the function that stores the named model, or nil.
@@ -95,7 +97,7 @@ func (b *binder) readyModel(n ast.Node) (*namedModel, error) {
 	}
 	b.noteBinding(catalog.ClassFunction, schema, name, f.ID)
 	b.callsUDF, b.runsBlobs = true, true
-	return &namedModel{m, name}, nil
+	return &namedModel{m, name, m.HasTexts() || f.Options.Get(catalog.OptionRequires) != ""}, nil
 }
 
 // modelCall binds predict(model, ...) and its relatives. ok is false for any other call. A user's
@@ -132,15 +134,14 @@ func (b *binder) modelCall(f *ast.FuncCall, name string, c *exprContext) (
 }
 
 // labelKind returns the type of the labels of a classifier, or Null if predict need not look them
-// up. A label is a number only if it prints as itself, unlike 007.
+// up.
 func labelKind(m *catalog.Model) (kind value.Kind) {
 	if m.Task != model.Multiclass && m.Task != model.Binary {
 		return value.Null
 	}
 	for i, name := range m.Outputs {
-		f, err := strconv.ParseFloat(name, 64)
-		switch {
-		case err != nil || !(math.Abs(f) <= 1<<53) || strconv.FormatFloat(f, 'f', -1, 64) != name:
+		switch f, numeric := model.NumericLabel(name); {
+		case !numeric:
 			return value.Text
 		case f != float64(i) && m.Task == model.Multiclass:
 			kind = value.Float8
@@ -158,7 +159,7 @@ func labelValues(m *catalog.Model) (values []value.Datum) {
 	for _, name := range m.Outputs {
 		d := value.NewText(name)
 		if m.Labels == value.Float8 {
-			f, _ := strconv.ParseFloat(name, 64) // labelKind has accepted it
+			f, _ := model.NumericLabel(name) // labelKind has accepted it
 			d = value.NewFloat(value.Float8, f)
 		}
 		values = append(values, d)
@@ -229,6 +230,9 @@ func (b *binder) callModel(function string, m *namedModel, args []scalar, at int
 	kinds := make([]fn.Shape, len(call.Args))
 	for i, a := range call.Args {
 		kinds[i] = fn.ShapeOf(a.Type())
+	}
+	if m.categorical && !b.rules.Has(legacy.UnknownCategoriesAreNull) {
+		function += embedded.Checked
 	}
 	call.Fn = (&fn.Form{Name: function}).ID(kinds)
 	b.PayExpr(call)

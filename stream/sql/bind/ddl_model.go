@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -17,6 +18,8 @@ import (
 	"weir/stream/sql/statement"
 	"weir/stream/value"
 )
+
+const hintImportModel = "weir model import converts the files of XGBoost, LightGBM and ONNX."
 
 // defineModel binds CREATE MODEL. query is nil for an imported model.
 func (b *binder) defineModel(s *parse.CreateModel, query *ast.SelectStmt) (
@@ -59,7 +62,7 @@ func (b *binder) defineModel(s *parse.CreateModel, query *ast.SelectStmt) (
 	if query != nil {
 		m, err = b.trainedModel(s, query, st)
 	} else {
-		m, err = b.importedModel(s, old)
+		m, err = b.importedModel(s, f, old)
 	}
 	if err != nil {
 		return nil, err
@@ -77,8 +80,9 @@ func SetModel(f *catalog.Function, m *catalog.Model) {
 	}
 }
 
-// importedModel binds CREATE MODEL ... FROM. old is the model that it replaces, or nil.
-func (b *binder) importedModel(s *parse.CreateModel, old *catalog.Function) (
+// importedModel binds CREATE MODEL ... FROM, which f will store. old is the model that it replaces,
+// or nil.
+func (b *binder) importedModel(s *parse.CreateModel, f, old *catalog.Function) (
 	*catalog.Model, error,
 ) {
 	if len(s.Options) > 0 {
@@ -90,15 +94,22 @@ func (b *binder) importedModel(s *parse.CreateModel, old *catalog.Function) (
 		return nil, err
 	}
 	b.Pay(cost.Unit * int(model.DecodeWork(len(data.Bytes()))))
+	if b.rules.Has(legacy.TextLabelsBecomeNumbers) &&
+		!bytes.HasPrefix(data.Bytes(), []byte(model.Magic)) {
+		return nil, b.legacyNotAModel(data, s.Hash.At)
+	}
 	decoded, err := embedded.Model(data)
 	if err != nil {
 		e := b.errorf(s.Hash.At, stateBadParameter, "blob %s is not a model: %v", data.Hash(), err)
-		e.Hint = "weir model import converts the files of XGBoost, LightGBM and ONNX."
+		e.Hint = hintImportModel
 		return nil, e
+	}
+	if decoded.Requires() && !b.rules.Has(legacy.UnknownCategoriesAreNull) {
+		f.Options = f.Options.With(catalog.OptionRequires, "true")
 	}
 	m := new(catalog.Model)
 	m.Describe(decoded)
-	b.chooseLabels(m, old)
+	b.chooseLabels(m, old, decoded.Spec().TextLabels)
 	if err := b.nameModelInputs(m, s.Inputs); err != nil {
 		return nil, err
 	}
@@ -107,7 +118,7 @@ func (b *binder) importedModel(s *parse.CreateModel, old *catalog.Function) (
 
 // chooseLabels decides whether predict returns the labels of an imported model. It does not if the
 // model replaces one that hid its labels, because the callers of that one expect numbers.
-func (b *binder) chooseLabels(m *catalog.Model, old *catalog.Function) {
+func (b *binder) chooseLabels(m *catalog.Model, old *catalog.Function, textLabels bool) {
 	hidesLabels := func(m *catalog.Model) bool {
 		return m != nil && m.Task == model.Multiclass && m.Labels == value.Null &&
 			labelKind(m) != value.Null
@@ -118,9 +129,11 @@ func (b *binder) chooseLabels(m *catalog.Model, old *catalog.Function) {
 				"its label", "So did the model that it replaces. A new model returns labels.")
 			return
 		}
-		m.Labels = labelKind(m)
+		if m.Labels = labelKind(m); textLabels {
+			m.Labels = value.Text
+		}
 	}
-	// The bytes of a model do not say that labels such as '1' are texts, but its predecessor does.
+	// A model of format 1 does not say that labels such as '1' are texts, but its predecessor does.
 	if old != nil {
 		if was := old.Model(); was != nil && was.Labels == value.Text && was.Task == m.Task &&
 			slices.Equal(was.Outputs, m.Outputs) {

@@ -8,6 +8,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/embedded"
@@ -18,7 +19,7 @@ import (
 	"weir/stream/value"
 )
 
-// trainingOptions lists the options of each learning algorithm, besides kind.
+// trainingOptions lists the options of each learning algorithm, besides those that all have.
 var trainingOptions = map[train.Kind][]string{
 	train.Linear:   {"label", "l2"},
 	train.Logistic: {"label", "l2", "iterations"},
@@ -57,6 +58,8 @@ func (b *binder) trainedModel(s *parse.CreateModel, q *ast.SelectStmt, st *state
 	st.Training = train.Defaults(train.Kind(given["kind"].Value), features)
 	st.Training.Classify = st.Training.Kind == train.BoostedTrees &&
 		(labelType.Kind == value.Bool || labelType.Kind == value.Text)
+	st.Training.TextLabels = labelType.Kind == value.Text &&
+		!b.rules.Has(legacy.TextLabelsBecomeNumbers)
 	for _, o := range s.Options {
 		if !setTrainingOption(&st.Training, o) {
 			return nil, b.errorf(o.Name.At, stateBadParameter, "invalid value for option %q: %q",
@@ -105,6 +108,9 @@ func (b *binder) trainingOptions(s *parse.CreateModel) (map[string]parse.ModelOp
 	if known == nil {
 		return nil, b.errorf(kind.Name.At, stateBadParameter,
 			"the option kind must be 'linear', 'logistic', 'kmeans' or 'boosted_trees'")
+	}
+	if !b.rules.Has(legacy.UnknownCategoriesAreNull) {
+		known = append(slices.Clip(known), "unknown_categories")
 	}
 	for _, o := range s.Options {
 		if o.Name.Name != "kind" && !slices.Contains(known, o.Name.Name) {
@@ -176,6 +182,9 @@ func setTrainingOption(to *train.Options, o parse.ModelOption) bool {
 	case "task":
 		to.Classify = o.Value == "classification"
 		return to.Classify || o.Value == "regression"
+	case "unknown_categories":
+		to.UnknownIsNull = o.Value == "null"
+		return to.UnknownIsNull || o.Value == "error"
 	case "seed":
 		to.Seed, err = strconv.ParseUint(o.Value, 10, 64)
 	case "l2":

@@ -32,9 +32,10 @@ type Alter struct {
 	Roles []string
 	// Relabels is set if the statement renames a label of an enum. Relabeled then has the changes of
 	// other relations, in dependency order, and their Reindexed the new definitions of their indexes.
-	Relabels  bool
-	Relabeled []*Alter
-	Reindexed []*catalog.Index
+	Relabels           bool
+	OldLabel, NewLabel string
+	Relabeled          []*Alter
+	Reindexed          []*catalog.Index
 	// Followers has the changes of the tables and streams that follow from the change of a domain.
 	Followers []*Alter
 }
