@@ -12,8 +12,9 @@ import (
 // builder assembles the description of a model. All inputs must be added before the first step.
 type builder struct {
 	Options
-	// earlier reproduces the models of Weir 0.2.0, mistakes included, whose versions are in proofs.
-	earlier bool
+	// These reproduce the models of earlier releases, mistakes included, whose versions are in proofs.
+	earlier bool // Weir 0.2.0
+	lax     bool // up to Weir 0.3: no rules for unknown categories, and no Spec.TextLabels
 
 	spec         model.Spec
 	slots        int
@@ -24,6 +25,8 @@ type builder struct {
 	splitValues map[int][]float64  // by input: values on both sides of its splits
 	notes       []string
 	doubt       string
+	// mayBeSparse is set if XGBoost may have taken zeros for missing values, and that matters.
+	mayBeSparse bool
 }
 
 func (b *builder) note(format string, args ...any) {

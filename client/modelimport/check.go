@@ -77,7 +77,9 @@ func (e Example) row(m *model.Model) (row []float64, _ error) {
 		switch {
 		case text == nil:
 		case inputs[i].Vocabulary != nil:
-			v = m.Code(i, *text)
+			if v = m.Code(i, *text); m.Refuses(i, v) {
+				return nil, fmt.Errorf("input %q has the unknown category %q", inputs[i].Name, *text)
+			}
 		default:
 			if v, err = parseNumber(*text); err != nil {
 				return nil, fmt.Errorf("input %q: %w", inputs[i].Name, err)

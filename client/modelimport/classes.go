@@ -42,7 +42,7 @@ func (b *builder) reduceToBinary() {
 	b.spec.Task, b.spec.Outputs = model.Binary, []model.Output{second}
 }
 
-// applyNames applies Options.Inputs and Options.Classes.
+// applyNames applies Options.Inputs, Options.Classes and Options.TextLabels.
 func (b *builder) applyNames() {
 	if b.Inputs != nil && len(b.Inputs) != len(b.spec.Inputs) {
 		unsupported("names: there are %d for %d inputs", len(b.Inputs), len(b.spec.Inputs))
@@ -61,6 +61,10 @@ func (b *builder) applyNames() {
 	}
 	for i, name := range names {
 		b.spec.Outputs[i].Name = name
+	}
+	// A binary classifier returns no label, and can keep the format that all networks accept.
+	if b.TextLabels && b.spec.Task == model.Multiclass && !b.lax {
+		b.spec.MarkTextLabels()
 	}
 }
 

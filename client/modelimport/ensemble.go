@@ -1,6 +1,7 @@
 package modelimport
 
 import (
+	"maps"
 	"math"
 	"slices"
 
@@ -99,9 +100,28 @@ func (b *builder) encode(input int, list categories, splits []*model.Node) int {
 			slices.Sort(n.Categories)
 		}
 	case len(splits) > 0:
+		if texts != nil && ordered && !b.lax {
+			in.Baseline = model.Unknown
+		}
 		return b.lookup(input, numbers, codes, math.NaN())
 	}
 	return input
+}
+
+// requireCategories makes the model refuse a number that is not among the categories of its input,
+// as XGBoost does. Texts need no step: see model.Model.Refuses.
+func (b *builder) requireCategories() {
+	for _, input := range slices.Sorted(maps.Keys(b.categories)) {
+		in := &b.spec.Inputs[input]
+		_, numbers := b.categories[input].values(in.Name)
+		if numbers == nil || b.lax {
+			continue
+		}
+		in.Baseline = numbers[0] // a baseline must not make the result NULL
+		keys := append(numbers, math.NaN())
+		known := b.lookup(input, keys, slices.Repeat([]float64{1}, len(keys)), 0)
+		b.apply(model.Require, false, []int{known})
+	}
 }
 
 // valuesAround returns values on both sides of each split.

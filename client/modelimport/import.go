@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 
 	"weir/stream/model"
 )
@@ -45,6 +46,8 @@ type Options struct {
 	// Inputs and Classes replace the names of the inputs and of all classes.
 	Inputs  []string `json:"inputs"`
 	Classes []string `json:"classes"`
+	// TextLabels says that the labels of the classes are texts, even if they look like numbers.
+	TextLabels bool `json:"text_labels"`
 	// Preprocessing is an ONNX file whose output has the features of the model.
 	Preprocessing []byte `json:"preprocessing"`
 }
@@ -58,6 +61,10 @@ type Result struct {
 	// Doubt, if it is not empty, says why the model is probably wrong. It must then not be used
 	// unless Check accepts it.
 	Doubt string
+	// MayBeSparse is set for a model of XGBoost that scores zeros differently if it was trained on a
+	// sparse matrix, which it does not record. It must then not be used until the user has said what
+	// zero means. Examples cannot tell, since the library scores dense rows alike in both cases.
+	MayBeSparse bool
 
 	builder *builder
 }
@@ -75,19 +82,24 @@ func ImportFS(file []byte, dir fs.FS) (m *model.Model, format Format, err error)
 // Convert is like Import, with options. After an error, the result has only the format.
 func Convert(file []byte, o Options) (*Result, error) { return convert(file, &builder{Options: o}) }
 
-// Versions returns the version of the model that Convert makes of a file. If Weir 0.2.0 made
-// another model of it, that version follows.
+// Versions returns the version of the model that Convert makes of a file. If earlier releases made
+// other models of it, their versions follow.
 func Versions(file []byte, o Options) ([]string, error) {
 	r, err := Convert(file, o)
 	if err != nil {
 		return nil, err
 	}
 	versions := []string{fmt.Sprintf("%x", r.Model.Hash())}
-	old, err := convert(file, &builder{Options: Options{Dir: o.Dir}, earlier: true})
-	if err == nil && o.Preprocessing == nil && old.Model.Hash() != r.Model.Hash() {
-		versions = append(versions, fmt.Sprintf("%x", old.Model.Hash()))
+	releases := []*builder{{Options: o, lax: true}}
+	if o.Preprocessing == nil {
+		releases = append(releases, &builder{Options: Options{Dir: o.Dir}, lax: true, earlier: true})
 	}
-	return versions, nil
+	for _, b := range releases {
+		if old, err := convert(file, b); err == nil {
+			versions = append(versions, fmt.Sprintf("%x", old.Model.Hash()))
+		}
+	}
+	return slices.Compact(versions), nil
 }
 
 func convert(file []byte, b *builder) (r *Result, err error) {
@@ -117,7 +129,11 @@ func convert(file []byte, b *builder) (r *Result, err error) {
 		if b.Inputs != nil || b.Classes != nil || b.Preprocessing != nil {
 			unsupported("option: a model that is already converted cannot be changed")
 		}
-		r.Model, err = model.Decode(file)
+		if r.Model, err = model.Decode(file); err == nil && b.lax && r.Model.Spec().TextLabels {
+			spec := r.Model.Spec() // weir model export marks the labels of old models
+			spec.TextLabels = false
+			r.Model, err = model.New(spec)
+		}
 		return r, err
 	case XGBoostJSON:
 		importXGBoost(b, parseJSON(file))
@@ -132,7 +148,7 @@ func convert(file []byte, b *builder) (r *Result, err error) {
 		b.reduceToBinary()
 	}
 	b.applyNames()
-	r.Notes, r.Doubt = b.notes, b.doubt
+	r.Notes, r.Doubt, r.MayBeSparse = b.notes, b.doubt, b.mayBeSparse
 	r.Model, err = model.New(b.spec)
 	return r, err
 }

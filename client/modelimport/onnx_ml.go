@@ -29,6 +29,8 @@ func (n *node) extractFeatures() *tensor {
 	l := *chosen
 	if l.classes = n.operand(0).texts; l.classes == nil {
 		l.classes = formatNumbers(n.valuesOf(n.operand(0)))
+	} else if n.Classes == nil {
+		n.TextLabels = true
 	}
 	if chosen.classes != nil || len(l.classes) != len(l.scores) {
 		malformed("%d classes do not fit %d scores", len(l.classes), len(l.scores))
@@ -113,7 +115,7 @@ func (g *graph) codes(slot int, texts []string) []float64 {
 		unsupported("use of text that is not an input")
 	}
 	in := &g.spec.Inputs[input]
-	in.Baseline = -1
+	in.Baseline = model.Unknown
 	known := map[string]int{}
 	for code, text := range in.Vocabulary {
 		known[text] = code
@@ -207,6 +209,7 @@ func (n *node) regression(scores *tensor) *tensor {
 }
 
 func (n *node) classes(intsAttribute string) []string {
+	n.TextLabels = n.TextLabels || n.attrs["classlabels_strings"] != nil && n.Classes == nil
 	classes := append(n.attr("classlabels_strings").texts(attrTexts),
 		formatNumbers(toFloats(n.ints(intsAttribute)))...)
 	if len(classes) < 2 {

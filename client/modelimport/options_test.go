@@ -46,7 +46,11 @@ func TestVersionsOfRelease020AreKept(t *testing.T) {
 	for line := range strings.Lines(string(list)) {
 		want, name, _ := strings.Cut(strings.TrimSpace(line), " ")
 		got, err := Versions(readFixture(t, name), Options{Dir: os.DirFS(*fixtures)})
-		if err != nil || !slices.Equal(got, []string{want}) {
+		count := 1
+		if strings.HasPrefix(name, "xgboost_categories") { // now refuses unknown numbers
+			count = 2
+		}
+		if err != nil || len(got) != count || got[count-1] != want {
 			t.Errorf("%s has the versions %v, %v; want %s", name, got, err, want)
 		}
 	}

@@ -67,10 +67,33 @@ func importXGBoost(b *builder, file document) {
 			step.Trees = b.untilBestRound(step.Trees, ensemble, best.count(), outputs)
 		}
 		margins = b.ensemble(step, b.xgboostLists(file, ensemble, names))
+		b.requireCategories()
+		b.mayBeSparse = !b.trainedOnFrame(learner) && zeroMatters(step.Trees)
 	default:
 		unsupported("booster %q", name)
 	}
 	b.finish(link.task, link.apply(b, true, margins), margins)
+}
+
+// trainedOnFrame reports whether the model, or its pipeline, has what only a data frame supplies.
+func (b *builder) trainedOnFrame(learner document) bool {
+	return b.Inputs != nil ||
+		slices.ContainsFunc(b.spec.Inputs, func(in model.Input) bool { return in.Vocabulary != nil }) ||
+		len(learner.optional("feature_names").list()) > 0 &&
+			len(learner.optional("feature_types").list()) > 0
+}
+
+// zeroMatters reports whether a split sends 0 to another side than a missing value.
+func zeroMatters(trees []model.Tree) bool {
+	return slices.ContainsFunc(trees, func(t model.Tree) bool {
+		return slices.ContainsFunc(t.Nodes, func(n model.Node) bool {
+			left := n.Threshold >= 0
+			if n.Categories != nil {
+				left = slices.Contains(n.Categories, 0)
+			}
+			return n.Leaf == nil && !n.ZeroMissing && left != n.MissingLeft
+		})
+	})
 }
 
 func xgboostNames(learner document) (names []string) {

@@ -66,8 +66,8 @@ func (v *Verdict) RequireModelFiles(files [][]string) error {
 				continue
 			}
 			if chosen = append(chosen, s); i > 0 {
-				v.Warnings = append(v.Warnings, fmt.Sprintf("model %s was imported by Weir 0.2.0, and its "+
-					"predictions can differ from those of its library: import it again", s))
+				v.Warnings = append(v.Warnings, fmt.Sprintf("model %s was imported by an earlier "+
+					"release, and its predictions can differ from those of its library: import it again", s))
 			}
 		}
 		if len(chosen) == before && len(versions) > 0 {

@@ -44,9 +44,10 @@ type modelInput struct {
 
 func modelCommand(sh *shell) *cobra.Command {
 	return cli.Group(&cobra.Command{
-		Use:     "model",
-		Short:   "Import, train and inspect machine learning models",
-		Example: "  weir model import fraud.json --name fraud\n  weir model list",
+		Use:   "model",
+		Short: "Import, train and inspect machine learning models",
+		Example: "  weir model import fraud.json --name fraud --examples scored.csv\n" +
+			"  weir model list",
 	}, modelImportCommand(sh), modelShowCommand(sh), modelListCommand(sh),
 		modelWaitCommand(sh), modelExportCommand(sh))
 }
@@ -56,7 +57,7 @@ type modelImportFlags struct {
 	session             sqlshell.Options
 	options             modelimport.Options
 	out, name, examples string
-	replace             bool
+	replace, unchecked  bool
 }
 
 func modelImportCommand(sh *shell) *cobra.Command {
@@ -70,9 +71,9 @@ func modelImportCommand(sh *shell) *cobra.Command {
 			"operator, objective or option is an error that names it.\n\n" +
 			"--examples refuses a model that does not reproduce the library's predictions. Its file, in\n" +
 			"any format of weir load, has a column for each input, and the column prediction or one\n" +
-			"column for each output.",
+			"column for each output. Only a Weir model, or --unchecked, can do without.",
 		Example: "  weir model import fraud.json --name fraud --examples scored.csv\n" +
-			"  weir model import pipeline.onnx -o churn.model --output json",
+			"  weir model import pipeline.onnx -o churn.model --unchecked",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return importModel(cmd.Context(), sh, args[0], f)
@@ -83,8 +84,10 @@ func modelImportCommand(sh *shell) *cobra.Command {
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "file to write the model to")
 	cmd.Flags().StringVar(&f.examples, "examples", "",
 		"file of inputs and the library's predictions, which the model must reproduce")
+	cmd.Flags().BoolVar(&f.unchecked, "unchecked", false,
+		"import without examples, although the predictions may differ from the library's")
 	cmd.Flags().Float64SliceVar(&f.options.Missing, "missing", nil,
-		"for XGBoost: a number that means NULL, such as 0 after training on a sparse matrix")
+		"for XGBoost: a number that means NULL: 0 after training on a sparse matrix, nan for none")
 	cmd.Flags().BoolVar(&f.options.AllRounds, "all-rounds", false,
 		"for XGBoost: keep the rounds after the best iteration, as Booster.predict does")
 	cmd.Flags().StringSliceVar(&f.options.Classes, "classes", nil,
@@ -99,18 +102,27 @@ func importModel(ctx context.Context, sh *shell, path string, f modelImportFlags
 		return usagef("name the model to create with --name, or the file to write with -o")
 	case f.replace && f.name == "":
 		return usagef("--replace needs --name")
+	case f.unchecked && f.examples != "":
+		return usagef("--unchecked and --examples exclude each other")
 	case sameFile(path, f.out):
 		return usagef("-o names the file to import; choose another name")
 	}
-	if f.options.Missing != nil {
-		f.options.Missing = slices.DeleteFunc(f.options.Missing, math.IsNaN) // it always means NULL
+	statesMissing := f.options.Missing != nil
+	if statesMissing {
+		// NaN always means NULL. An empty list must be nil, to give the version that the file has.
+		f.options.Missing = append([]float64(nil), slices.DeleteFunc(f.options.Missing, math.IsNaN)...)
 	}
 	r, err := readModel(path, f.options, modelimport.Convert)
 	if err != nil {
 		return err
 	}
+	if r.MayBeSparse && !statesMissing {
+		return fmt.Errorf("%s: XGBoost does not save whether it was trained on a sparse matrix, whose "+
+			"zeros it takes for missing values: pass --missing 0 if it was, and otherwise --missing nan",
+			path)
+	}
 	printNotes(sh, r.Notes...)
-	outcome, err := checkExamples(r, f.examples)
+	outcome, err := checkExamples(r, f.examples, f.unchecked)
 	if err != nil {
 		return err
 	}

@@ -13,17 +13,19 @@ import (
 	"weir/stream/value"
 )
 
-// checkExamples applies --examples, and returns a sentence about the outcome.
-func checkExamples(r *modelimport.Result, path string) (string, error) {
+// checkExamples applies --examples and --unchecked, and returns a sentence about the outcome.
+func checkExamples(r *modelimport.Result, path string, unchecked bool) (string, error) {
 	switch {
 	case path == "" && r.Doubt != "":
 		return "", fmt.Errorf("%s. Import the whole model, or import it from Python with the training "+
 			"frame as examples. If it was trained on codes, show that with --examples", r.Doubt)
 	case path == "" && r.Format == modelimport.Weir:
 		return "", nil
+	case unchecked:
+		return "the model is not checked against its library" + xgboostAdvice(r), nil
 	case path == "":
-		return "the model is not checked, because there are no examples: --examples compares it with " +
-			"the library's predictions" + xgboostAdvice(r), nil
+		return "", usagef("the file does not say everything that decides a prediction: pass rows that " +
+			"the library has scored with --examples, or waive the check with --unchecked")
 	}
 	examples, err := readExamples(path, r.Model)
 	if err != nil {

@@ -202,9 +202,9 @@ func downloadModel(ctx context.Context, c *client.Client, name string) (*model.M
 		return nil, err
 	}
 	inputs, _ := strconv.Atoi(row[2])
-	file, err := c.ProveRanges(ctx, fmt.Sprintf("SELECT pg_catalog.predict(%s.%s%s)",
-		parse.QuoteIdent(row[0]), parse.QuoteIdent(row[1]),
-		strings.Repeat(", NULL", min(inputs, model.MaxInputs))))
+	call := fmt.Sprintf("pg_catalog.predict(%s.%s%s)", parse.QuoteIdent(row[0]),
+		parse.QuoteIdent(row[1]), strings.Repeat(", NULL", min(inputs, model.MaxInputs)))
+	file, err := c.ProveRanges(ctx, "SELECT "+call)
 	if err != nil {
 		return nil, err
 	}
@@ -215,5 +215,25 @@ func downloadModel(ctx context.Context, c *client.Client, name string) (*model.M
 	if len(proof.Blobs) != 1 {
 		return nil, &api.Error{SQLState: "XX000", Message: "the node's proof does not contain the model"}
 	}
-	return model.Decode(proof.Blobs[0].Bytes())
+	m, err := model.Decode(proof.Blobs[0].Bytes())
+	if err != nil {
+		return nil, err
+	}
+	return withTextLabels(ctx, c, m, call)
+}
+
+// withTextLabels marks the labels of a model as texts if its call returns those. Only the catalog
+// knows that of a model that was trained under legacy.TextLabelsBecomeNumbers.
+func withTextLabels(ctx context.Context, c *client.Client, m *model.Model, call string) (
+	*model.Model, error,
+) {
+	spec := m.Spec()
+	if spec.MarkTextLabels(); spec.TextLabels == m.Spec().TextLabels {
+		return m, nil
+	}
+	res, err := c.Query(ctx, "SELECT 1 WHERE pg_catalog.pg_typeof("+call+")::text = 'text'")
+	if err != nil || len(res.Rows) == 0 {
+		return m, err
+	}
+	return model.New(spec)
 }

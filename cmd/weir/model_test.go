@@ -58,8 +58,10 @@ func TestModelImportAndShow(t *testing.T) {
 	expect(exitFailed, "stump.model", "show", out)
 	check(exitDone, "agrees with all 2", ",0,p0,p1\n0,5,0.377541,0.622459\n1,,0.377541,0.622459\n")
 	check(exitDone, `second class, "yes"`, "prediction;Amount\n0,622459;1\n", "--classes=no,yes")
-	expect(exitDone, "not checked", "import", source, "-o", out)
-	expect(exitDone, `"amount" float8`, "import", source, "-o", out)
+	check(exitUsage, "exclude each other", "amount,prediction\n1,0.622459\n", "--unchecked=true")
+	expect(exitUsage, "--unchecked", "import", source, "-o", out)
+	expect(exitDone, "not checked", "import", source, "-o", out, "--unchecked")
+	expect(exitDone, `"amount" float8`, "import", out, "-o", filepath.Join(dir, "copy.model"))
 	written, err := os.ReadFile(out)
 	if err != nil {
 		t.Fatal(err)
@@ -112,4 +114,35 @@ func TestModelCommandsOnANetwork(t *testing.T) {
 	}
 	expect(exitDone, "-7", append(verify, in("down"))...)
 	expect(exitFailed, "another model", append(verify, in("up"))...)
+}
+
+func TestExportKeepsTheTextLabelsOfAnOldModel(t *testing.T) {
+	old := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = 4 })
+	next := nodetest.Start(t, func(g *auth.Genesis) { g.ProtocolVersion = protocol.Newest })
+	dir := t.TempDir()
+	file, proof := filepath.Join(dir, "m.model"), filepath.Join(dir, "proof")
+	expect := func(want string, args ...string) {
+		t.Helper()
+		var b bytes.Buffer
+		with := parts()
+		with.verify = verdict.Verify
+		got := run(t.Context(), append([]string{"--home", dir}, args...), nil, &b, &b, with)
+		if got != exitDone || !strings.Contains(b.String(), want) {
+			t.Fatalf("%v: exit status %d, want %q\n%s", args, got, want, &b)
+		}
+	}
+	for label, want := range map[string]string{"int": "double precision", "text": "text"} {
+		expect("CREATE MODEL", "sql", "--node=postgres://"+old.PG, "-c", `CREATE OR REPLACE MODEL m
+			WITH (kind = logistic, label = y) AS
+			SELECT g, g::`+label+` AS y FROM generate_series(0, 2) g`)
+		expect("version", "model", "wait", "--node="+old.URL(), "m")
+		expect("multiclass", "model", "export", "--node="+old.URL(), "m", "-o", file)
+		expect("bytes", "prove", "--node="+old.URL(), "SELECT predict(m, 1)", "-o", proof)
+		expect("predict", "verify", proof, "--remember=false", "--model", file,
+			"--trust", filepath.Join(old.Home, "config", "genesis.json"))
+
+		session := "--node=postgres://" + next.PG
+		expect("multiclass", "model", "import", session, file, "--name", "m_"+label)
+		expect(want, "sql", session, "-c", "SELECT pg_typeof(predict(m_"+label+", 1))")
+	}
 }

@@ -26,7 +26,7 @@ func convertModel(_ context.Context, o modelimport.Options, file []byte) (reply,
 		r.Notes = append(r.Notes, text)
 	}
 	return reply{fields{
-		"format": r.Format, "notes": r.Notes, "doubt": r.Doubt,
+		"format": r.Format, "notes": r.Notes, "doubt": r.Doubt, "may_be_sparse": r.MayBeSparse,
 		"samples": r.Samples(), "categories": r.Categories(),
 	}, r.Model.Bytes()}, nil
 }

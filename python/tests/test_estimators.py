@@ -294,8 +294,9 @@ def test_a_booster_that_has_lost_its_categories_is_not_scored_by_codes(con, tmp_
     everything = xgboost.DMatrix(x[TRAINED:], enable_categorical=True)
     assert_agrees(con, model, x[TRAINED:], model.get_booster().predict(everything))
     model.save_model(tmp_path / "m.json")
-    with pytest.warns(weir.WeirWarning, match="not checked"):
+    with pytest.raises(weir.DataError, match="cannot check the model"):
         load(con, tmp_path / "m.json")
+    load(con, tmp_path / "m.json", unchecked=True)
     assert_agrees(con, model, x[TRAINED:])
 
 
@@ -317,6 +318,66 @@ def test_zeros_of_a_sparse_matrix_are_missing(con):
     for options in {"examples": sparse.csr_matrix(x)}, {"missing": 0}:
         load(con, model, **options)
         assert_agrees(con, model, x[:50], want[:50])
+    scaled = pipeline.make_pipeline(preprocessing.MaxAbsScaler(), base.clone(model))
+    scaled.fit(sparse.csr_matrix(x), y)
+    for doubtful, examples in (model, None), (model, x), (model.get_booster(), None), (scaled, x):
+        with pytest.raises(weir.DataError, match="sparse matrix"):
+            load(con, doubtful, examples=examples)
+    load(con, model.fit(x, y), missing=np.nan)
+    assert_agrees(con, model, x[:50])
+
+
+def encoded(encoder):
+    columns = compose.make_column_transformer((encoder, ["city", "month"]), sparse_threshold=0)
+    return pipeline.make_pipeline(columns, tree.DecisionTreeRegressor(random_state=0))
+
+
+@pytest.mark.parametrize("ordered", [False, True])
+@pytest.mark.parametrize(
+    "model",
+    [
+        xgboost.XGBRegressor(enable_categorical=True, **TREES),
+        lightgbm.LGBMRegressor(**LEAVES),
+        encoded(preprocessing.OneHotEncoder()),
+        encoded(preprocessing.OneHotEncoder(handle_unknown="ignore")),
+        encoded(preprocessing.OrdinalEncoder()),
+        encoded(
+            preprocessing.OrdinalEncoder(handle_unknown="use_encoded_value", unknown_value=np.nan)
+        ),
+    ],
+    ids=["xgboost", "lightgbm", "one-hot", "one-hot ignores", "ordinal", "ordinal gives NaN"],
+)
+def test_an_unknown_category_fails_only_if_it_does_in_the_library(con, model, ordered):
+    def categorise(rows):
+        return rows[["city", "month"]].astype(pd.CategoricalDtype(ordered=ordered))
+
+    x, y = data()
+    load(con, model.fit(categorise(x), y), examples=categorise(x))
+    assert "null" not in con.query("SELECT predict_why(m, 'Ulm', 1)::text").rows[0][0]
+    for city, month in ("Paris", 1), ("Ulm", 13):
+        row = categorise(pd.DataFrame({"city": [city], "month": [month]}))
+        try:
+            want = model.predict(row)
+        except ValueError:
+            with pytest.raises(weir.DataError, match="unknown category"):
+                scores(con, row)
+        else:
+            assert_agrees(con, model, row, want)
+
+
+def test_text_labels_that_look_like_numbers_stay_texts(con):
+    x, y = data()
+    x, y = x.drop(columns="city"), (np.digitize(y, [2, 4]) + 1).astype(str)
+    linear = linear_model.LogisticRegression().fit(x, y)
+    file = skl2onnx.to_onnx(linear, x.to_numpy(np.float32)).SerializeToString()
+    for model, options in [
+        (lightgbm.LGBMClassifier(**LEAVES).fit(x, y), {}),
+        (linear, {}),
+        (file, {"predictions": linear.predict(x)}),
+    ]:
+        con.execute("DROP MODEL IF EXISTS m")
+        load(con, model, examples=x, **options)
+        assert con.query("SELECT predict(m, 9, 3, 1)").rows[0][0] == "3"
 
 
 def test_a_model_that_differs_is_refused_before_it_is_signed(con):
@@ -346,7 +407,7 @@ def test_labels_are_kept_and_their_numbers_are_told(con, net):
     assert weir.verify(proof, net.genesis, models=[model]).rows
     # Weir 0.2.0 imported only the booster.
     load(con, model.booster_)
-    with pytest.warns(weir.WeirWarning, match="0.2.0"):
+    with pytest.warns(weir.WeirWarning, match="an earlier release"):
         weir.verify(con.prove("SELECT predict(m, 1, 1, 1)"), net.genesis, models=[model])
 
 
@@ -380,7 +441,14 @@ def test_the_command_checks_a_file_of_examples(tmp_path):
     assert (status, "differs" in printed, (tmp_path / "m.model").exists()) == (1, True, False)
     for name in "e.csv", "e.parquet":
         assert f"agrees with all {ROWS} examples" in run("--examples", name, "--missing", "2")[1]
-    assert "there are no examples" in run()[1]
+    assert run()[0] == 2
+    assert run("--unchecked")[0] == 0
+
+    x = x.drop(columns="city").astype(float).to_numpy()
+    xgboost.XGBRegressor(**TREES).fit(sparse.csr_matrix(x), y).save_model(tmp_path / "m.json")
+    status, printed = run("--unchecked")
+    assert (status, "sparse matrix" in printed) == (1, True)
+    assert [run("--unchecked", "--missing", zero)[0] for zero in ("0", "nan")] == [0, 0]
 
 
 def test_examples_beyond_the_limit_are_thinned():

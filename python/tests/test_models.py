@@ -23,7 +23,9 @@ def model_file(name):
 def test_an_imported_model_is_required_of_a_proof(net, verified, tmp_path):
     con, path = verified, tmp_path / "model.txt"
     path.write_bytes(model_file("lightgbm_binary"))
-    model = con.import_model('public."Im""ported"', path)
+    with pytest.raises(weir.DataError, match="cannot check the model"):
+        con.import_model('public."Im""ported"', path)
+    model = con.import_model('public."Im""ported"', path, unchecked=True)
     assert (model.name, model.state, model.task) == ('Im"ported', "ready", "binary")
     assert model in con.models()
 
@@ -43,8 +45,9 @@ def test_an_imported_model_is_required_of_a_proof(net, verified, tmp_path):
         weir.verify(file, net.genesis, models=model.version)
 
     with pytest.raises(weir.ProgrammingError, match="exists"):
-        con.import_model('"Im""ported"', other)
-    assert con.import_model('"Im""ported"', other, replace=True).task == "regression"
+        con.import_model('"Im""ported"', other, unchecked=True)
+    replaced = con.import_model('"Im""ported"', other, unchecked=True, replace=True)
+    assert replaced.task == "regression"
 
 
 def test_bad_models_and_names_are_refused(plain):

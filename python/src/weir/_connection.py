@@ -212,6 +212,7 @@ class Connection:
         examples: Any = None,
         predictions: Any = None,
         missing: float | None = None,
+        unchecked: bool = False,
         replace: bool = False,
     ) -> Model:
         """Converts a model on this machine, checks it, uploads it, and creates it under `name`.
@@ -220,13 +221,15 @@ class Connection:
         a file of XGBoost, LightGBM, ONNX or Weir. `replace` overwrites a model of that name.
 
         Raises DataError, before anything is signed, if Weir and the library score a row
-        differently. `examples` is a frame or an array of such rows. scikit-learn needs it, and a
-        file is checked only with it and the library's `predictions`. `missing` is a number that
-        XGBoost treats like NULL, such as 0 after training on a sparse matrix.
+        differently. `examples` is a frame or an array of such rows. scikit-learn needs it. So does
+        a library's file, with its `predictions`, unless `unchecked` waives the check. `missing` is
+        a number that XGBoost treats like NULL: 0 after training on a sparse matrix, NaN for none.
         """
         args = {"name": _models.split_name(name), "replace": replace}
         source = read_model(model)
-        file, notes = _models.convert(self._sidecar(), source, examples, predictions, missing)
+        file, notes = _models.convert(
+            self._sidecar(), source, examples, predictions, missing, unchecked
+        )
         warn(notes)
         version = self._sidecar().call("import_model", args, file).result["version"]
         # Other schemas may have a model of this name.

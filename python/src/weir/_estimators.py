@@ -114,18 +114,18 @@ def _lightgbm(model: Any, examples: Any, missing: float | None) -> Export:
     options = {
         "missing": None if missing is None else [missing],
         "categories": _categories(examples),
-        "classes": class_names(model),
-    }
+    } | class_options(model)
     return Export(booster.model_to_string().encode(), options, predict, frame)
 
 
-def class_names(model: Any) -> list[str] | None:
+def class_options(model: Any) -> dict[str, Any]:
     if not hasattr(model, "classes_"):
-        return None
-    return [
-        str(int(label)) if _is_number(label) and label == int(label) else str(label)
-        for label in model.classes_.tolist()
-    ]
+        return {}
+    labels = model.classes_.tolist()
+    return {
+        "classes": [str(int(v)) if _is_number(v) and v == int(v) else str(v) for v in labels],
+        "text_labels": isinstance(labels[0], str),
+    }
 
 
 def _frame(

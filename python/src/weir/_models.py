@@ -74,13 +74,21 @@ def versions(sidecar: Sidecar, model: Any) -> list[str]:
 
 
 def convert(
-    sidecar: Sidecar, model: Any, examples: Any, predictions: Any, missing: float | None
+    sidecar: Sidecar,
+    model: Any,
+    examples: Any,
+    predictions: Any,
+    missing: float | None,
+    unchecked: bool,
 ) -> tuple[bytes, list[str]]:
     """Converts and checks the bytes of a file or a fitted model. Returns it with its notes."""
     is_file = isinstance(model, bytes)
     if (predictions is not None) != (is_file and examples is not None):
         raise _estimators.refuse("the examples of a file, and only those, need predictions")
-    if missing is not None and missing != missing:
+    if unchecked and (examples is not None or not is_file):
+        raise _estimators.refuse("only a file without examples can be unchecked")
+    states_missing = missing is not None
+    if missing != missing:
         missing = None
     examples = None if examples is None else _estimators.select(examples)
     if is_file:
@@ -95,11 +103,18 @@ def convert(
             f"cannot import the model: {result['doubt']}",
             "Import the whole model, or pass the training frame as examples.",
         )
+    if result["may_be_sparse"] and not states_missing:
+        raise _estimators.refuse(
+            "cannot import the model: XGBoost does not save whether it was trained on a sparse"
+            " matrix, whose zeros it takes for missing values",
+            "Pass missing=0 if it was, and otherwise missing=math.nan.",
+        )
     if is_file and examples is None:
-        if result["format"] != "Weir":
-            notes.append(
-                "the model is not checked, because there are no examples: import the fitted model,"
-                " or pass examples and the library's predictions for them"
+        if result["format"] != "Weir" and not unchecked:
+            raise _estimators.refuse(
+                "cannot check the model: a file does not say everything that decides a prediction",
+                "Import the fitted model, pass examples and the library's predictions for them,"
+                " or waive the check with unchecked=True.",
             )
         return bytes(converted), notes
     if is_file:

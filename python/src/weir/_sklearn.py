@@ -58,7 +58,7 @@ def export(model: Any, examples: Any, missing: float | None) -> Export:
     else:
         tensor = FloatTensorType if _takes_float32(final) else DoubleTensorType
         file = _onnx(final, [("x", tensor([None, features.shape[1]]))])
-        options["classes"] = _estimators.class_names(final)
+        options |= _estimators.class_options(final)
         options["missing"] = None if missing is None else [missing]
     method = next(m for m in ("predict_proba", "decision_function", "predict") if hasattr(model, m))
     return Export(file, options, getattr(model, method))
@@ -195,6 +195,11 @@ class _Graph:
             default_tensor=numpy_helper.from_array(np.array([default], dtype=float)),
         )
 
+    def one_hot(self, code: str, count: int) -> str:
+        """Returns `count` indicators. Any other code refuses the row as an unknown category."""
+        flags = self.node("OneHotEncoder", code, cats_int64s=list(range(count)), zeros=0)
+        return self.node("Reshape", flags, self.constant(np.array([-1, count])))
+
     def finish(self, parts: list[str]) -> None:
         if not _is_text(self._output):
             parts = [self.node("Cast", part, to=TensorProto.DOUBLE) for part in parts]
@@ -246,8 +251,16 @@ def _ordinal(scope: Any, operator: Any, container: Any) -> None:
     parts = []
     for i, (_, is_text) in enumerate(graph.columns):
         known, unknown = _encodings(encoder, i, is_text)
-        default = math.nan if unknown is None else unknown[i]
-        parts.append(graph.lookup(i, encoder.categories_[i], known[:, i], default))
+        categories = encoder.categories_[i]
+        parts.append(
+            graph.lookup(i, categories, known[:, i], math.nan if unknown is None else unknown[i])
+        )
+        if unknown is None:
+            one = graph.one_hot(graph.lookup(i, categories, [0] * len(categories), math.nan), 1)
+            parts[-1] = graph.node("Mul", parts[-1], graph.node("Cast", one, to=TensorProto.DOUBLE))
+        elif math.isnan(unknown[i]):
+            # The importer takes a default of NaN for a refusal, unless a later lookup has another.
+            parts[-1] = graph.node("Mul", parts[-1], graph.lookup(i, categories[:1], [1], 1))
     graph.finish(parts)
 
 
@@ -261,10 +274,9 @@ def _one_hot(scope: Any, operator: Any, container: Any) -> None:
 
     for i, width in enumerate(encoder._n_features_outs):
         known, unknown = _encodings(encoder, i, graph.columns[i][1])
-        default = -1 if unknown is None else position(unknown)  # -1 makes the prediction NULL
+        default = math.nan if unknown is None else position(unknown)
         code = graph.lookup(i, encoder.categories_[i], list(map(position, known)), default)
-        flags = graph.node("OneHotEncoder", code, cats_int64s=list(range(width + 1)), zeros=0)
-        flags = graph.node("Reshape", flags, graph.constant(np.array([-1, width + 1])))
+        flags = graph.one_hot(code, width + 1)
         if width:
             parts.append(graph.node("Gather", flags, graph.constant(np.arange(width) + 1), axis=1))
         start += width

@@ -214,9 +214,11 @@ class Connection:
         examples: Any = None,
         predictions: Any = None,
         missing: float | None = None,
+        unchecked: bool = False,
         replace: bool = False,
     ) -> Model:
         options = {"examples": examples, "predictions": predictions, "missing": missing}
+        options["unchecked"] = unchecked
         return await _run(
             lambda: self._connection.import_model(name, model, replace=replace, **options)
         )
