@@ -167,11 +167,15 @@ func (c *connector) edge(address string) string {
 	default:
 		return "weir edge does not decode this format. Convert the records to JSON or CSV."
 	}
-	if debezium {
-		frame += " debezium"
+	needs := ""
+	switch {
+	case debezium:
+		frame, needs = frame+" debezium", " --connector DEBEZIUM.properties"
+	case strings.HasPrefix(address, "tcp:"), strings.HasPrefix(address, "mqtt:"):
+		needs = " --gaps STREAM"
 	}
 	return "weir edge run " + shellWord(address) + " --frame " + shellWord(frame) + " --to " +
-		c.relation
+		c.relation + needs
 }
 
 func (c *connector) kafka() (read, write string) {

@@ -172,14 +172,15 @@ func TestConnectorsAreAnsweredWithCommands(t *testing.T) {
 		{
 			table + `'kafka', 'topic' = 'x', 'properties.bootstrap.servers' = 'a:1',
 			'format' = 'debezium-avro-confluent', 'debezium-avro-confluent.url' = 'https://u:hunter2@r:2')`,
-			"weir edge run 'kafka:a:1/x?registry=https://r:2' --frame 'avro debezium' --to t",
+			"weir edge run 'kafka:a:1/x?registry=https://r:2' --frame 'avro debezium' --to t" +
+				" --connector DEBEZIUM.properties",
 		},
 		{table + "'print')", "weir subscribe t"},
 		{table + "'datagen')", "weir edge run stdin: --frame json --to t"},
 		{
 			"CREATE SOURCE s (a int) WITH (connector = 'mqtt', url = 'tcp://me:hunter2@h:1883', " +
 				"topic = 'a/+') FORMAT PLAIN ENCODE JSON",
-			"weir edge run 'mqtt:h:1883/a/+' --frame json --to s",
+			"weir edge run 'mqtt:h:1883/a/+' --frame json --to s --gaps STREAM",
 		},
 		{
 			"CREATE SINK s FROM v WITH (connector = 'kafka', properties.bootstrap.server = 'a:1', " +
