@@ -134,6 +134,13 @@ groups:
           summary: The gateway at {{ $labels.instance }} is not delivering.
           description: Its spool is filling up. Run weir edge status for the reason.
           runbook_url: docs/operations/runbooks.md#weirgatewayblocked
+      - alert: WeirGatewayDeadLetters
+        expr: weir_edge_dead_letter_bytes > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The source {{ $labels.source }} at {{ $labels.instance }} has set records aside.
+          description: Its relation lacks them. Run weir edge status for their file.
+          runbook_url: docs/operations/runbooks.md#weirgatewaydeadletters
       - alert: WeirLightNodeStale
         expr: weir_light_ready == 0
         for: 5m
