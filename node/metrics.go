@@ -66,7 +66,7 @@ func (n *assembly) metricsState() (now monitor.MetricsState) {
 		}
 	}
 	s := n.app.Snapshot()
-	now.Awaited = members.Awaiting(s, n.opts.Name)
+	now.Awaited, now.Overdue = members.Awaiting(s, n.opts.Name)
 	if s == nil {
 		return now
 	}

@@ -108,6 +108,11 @@ func DueKey(at, proposal int64) []byte {
 	return binary.BigEndian.AppendUint64(b, uint64(proposal))
 }
 
+// ScheduleKey returns the key of the next run of a scheduled proposal.
+func ScheduleKey(proposal int64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{kindSchedule}, uint64(proposal))
+}
+
 // WatchPrefix begins the keys of all proposals that lapse when the rows of a table change.
 func WatchPrefix(table uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte{kindWatch}, table)

@@ -49,6 +49,7 @@ const (
 	kindGroups     = 0x34 // role name -> the same, together with those that it has through them
 	kindDefaults   = 0x38 // role name -> its default privileges, as the names of an entry
 	kindOffers     = 0x39 // role name -> the roles to which it is on offer, as in a role's entry
+	kindSchedule   = 0x3a // u64 proposal -> its next run; see package members
 )
 
 // RolePrefix returns the bytes that precede the name of a role in the key of its entry.

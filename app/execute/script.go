@@ -102,22 +102,6 @@ func (r *scriptRun) runApproved() ([]effect, *tx.Reject) {
 	return r.effects, c.CheckSame(before, r.sc.ID, used)
 }
 
-// runDueScripts executes the scripts whose time has come, in order. Each can use all of block_work,
-// so the rest wait for the next block once an eighth of that is gone.
-func (b *blockExecutor) runDueScripts() {
-	for b.proposalWork < int64(b.x.Params.BlockWork/8) {
-		var sc *members.Script
-		if b.changeMembers(func(s *members.State) { sc = s.NextDue() }); sc == nil {
-			return
-		}
-		rej := b.runProposal(int64(b.x.Params.BlockWork), func(t *tx.Tx) (effect, *tx.Reject) {
-			effects, rej := b.newScriptRun(t, sc).runApproved()
-			return scriptEffect{b, effects}, rej
-		})
-		b.changeMembers(func(s *members.State) { s.RecordOutcome(sc.ID, rej) })
-	}
-}
-
 // scriptRun is one execution of a script in the write set.
 type scriptRun struct {
 	*blockExecutor
@@ -139,6 +123,8 @@ type scriptRun struct {
 	step     int      // the number of the last statement, from 1
 	// reached has the objects that its routines have used.
 	reached map[uint32]bool
+	skipped bool  // its trial has skipped a statement that cannot complete yet
+	next    int64 // when it runs again, if it is recurring
 }
 
 func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
@@ -183,7 +169,7 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 	for i := range list {
 		r.step = i + 1
 		if rej := r.retrying(&list[i]); rej != nil && r.excuses(rej) {
-			r.copied = append(r.copied, r.last...)
+			r.copied, r.skipped = append(r.copied, r.last...), r.skipped || r.mayWait(rej)
 		} else if rej != nil {
 			failed := *rej
 			if len(list) > 1 {
@@ -199,6 +185,9 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 	if rej := cmp.Or(rej, r.repin(changed)); rej != nil {
 		return nil, rej
 	}
+	if r.next != 0 {
+		return nil, r.checkRecurring()
+	}
 	c := r.s.Members().Joint()
 	for _, id := range changed {
 		// Anybody can create dependents that change with an object, and must not make the script lapse.
@@ -208,7 +197,7 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 			}
 		}
 	}
-	if r.s.ReachedHidden() {
+	if r.incomplete() {
 		return c.RecordPossible(before, r.named, r.copied, r.sc.Role, strings.Join(r.code, "\n")), nil
 	}
 	return c.Record(before, r.named, r.copied), nil
@@ -315,6 +304,9 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	case *sql.Set:
 		return r.set(st)
 	case *sql.Call:
+		if st.Name == "repeat_every" {
+			return r.repeatEvery(st, settings)
+		}
 		if st.Name == "create_closing_view" || st.Name == "close_period" {
 			return r.closePeriods(st, settings)
 		}
@@ -337,28 +329,6 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	return nil
 }
 
-// closePeriods executes the statements for which a procedure of closing views stands.
-func (r *scriptRun) closePeriods(c *sql.Call, settings value.Settings) *tx.Reject {
-	args, rej := r.s.Members().Arguments(c)
-	if r.s.PayCalls(); rej != nil {
-		return rej
-	}
-	if c.Functions || slices.ContainsFunc(args, value.Datum.IsNull) {
-		return tx.RejectSQL("22023", "the arguments of "+c.Name+" cannot be NULL, or call "+
-			"user-defined functions")
-	}
-	var statements []string
-	if cat := r.s.Catalog().Along(c.Path); c.Name == "close_period" {
-		statements, rej = joint.ClosePeriod(cat, args[0].S, args[1].S)
-	} else {
-		statements, rej = joint.CreateClosingView(r.s.X.Rules, cat, args[0].S, args[1].S, args[2].S)
-	}
-	for i := 0; i < len(statements) && rej == nil; i++ {
-		rej = r.execute(&sql.Raw{Text: statements[i], Settings: &settings})
-	}
-	return rej
-}
-
 // checkKind rejects statements that would let a script act beyond objects and joint roles.
 func (r *scriptRun) checkKind(stmt sql.Statement) *tx.Reject {
 	allowed := !members.Handles(stmt)
@@ -373,7 +343,7 @@ func (r *scriptRun) checkKind(stmt sql.Statement) *tx.Reject {
 		allowed = false
 	}
 	if allowed {
-		return nil
+		return r.checkRecurringKind(stmt)
 	}
 	rej := tx.RejectSQL("0A000", "this "+stmt.Tag()+" cannot be part of a script")
 	rej.Hint = "A script is one transaction of DDL and DML, and can define only its own joint role. " +
@@ -396,48 +366,4 @@ func (r *scriptRun) set(st *sql.Set) *tx.Reject {
 		return tx.RejectSQL(err.SQLState, err.Msg)
 	}
 	return nil
-}
-
-// checkOwnSchema rejects a script that creates a joint role, but leaves the schema of that name to
-// another owner, who would become a party to every script that creates an object.
-func (r *scriptRun) checkOwnSchema() *tx.Reject {
-	id, _ := r.s.Catalog().SchemaNamed(r.sc.Role)
-	s := r.s.Catalog().SchemaByID(id)
-	if s == nil || s.Owner == r.sc.Role || slices.Contains(r.sc.Parties, r.sc.Role) {
-		return nil
-	}
-	rej := tx.RejectSQL("42710", txt.Sprintf(
-		"joint role %q cannot be created because a schema of role %q has its name", s.Name, s.Owner))
-	rej.Hint = "Choose another name, or hand the schema over with ALTER SCHEMA ... OWNER TO."
-	return rej
-}
-
-// repin updates the pins of all collectives that the script acts for. The owner of an object must
-// be a party to the script that first pins it.
-func (r *scriptRun) repin(changed []uint32) *tx.Reject {
-	if rej := r.checkOwnSchema(); rej != nil {
-		return rej
-	}
-	c := r.s.Members().Joint()
-	for done := map[string]bool{}; ; { // planning can add parties
-		i := slices.IndexFunc(r.s.Member.Parties, func(p string) bool { return !done[p] })
-		if i < 0 {
-			return nil
-		}
-		role := r.s.Member.Parties[i]
-		if done[role] = true; !c.Collective(role) {
-			continue
-		}
-		r.s.ChargeCatalog(3)
-		owners, rej := c.Repin(r.s.Catalog(), role, changed)
-		if rej = cmp.Or(rej, joint.CheckClosingViews(r.s.Catalog(), role, changed)); rej != nil {
-			return rej
-		}
-		for _, owner := range owners {
-			if !r.addParty(owner) && !slices.Contains(r.s.Member.Parties, c.Party(owner)) {
-				return tx.RejectSQL("42501",
-					txt.Sprintf("%q has not consented to the use of its objects by %q", owner, role))
-			}
-		}
-	}
 }

@@ -35,8 +35,12 @@ func (x *voteExecutor) Plan(sc *members.Script) (joint.Dependencies, *tx.Reject)
 // excuses reports whether the trial of a script goes on after a failure, because that may be due
 // to the rows that it lacks. The deciding vote will tell.
 func (r *scriptRun) excuses(rej *tx.Reject) bool {
-	return r.s.ReachedHidden() && !r.unbound && rej.Needs == "" && !r.s.Budget.Gone()
+	return (r.incomplete() || r.planning && r.mayWait(rej)) && !r.unbound && rej.Needs == "" &&
+		!r.s.Budget.Gone()
 }
+
+// incomplete reports whether a trial has lacked rows that the script will find when it runs.
+func (r *scriptRun) incomplete() bool { return r.s.ReachedHidden() || r.skipped }
 
 // runConcealing runs an approved script for the voter who has decided it.
 func (x *voteExecutor) runConcealing(sc *members.Script) ([]effect, *tx.Reject) {
@@ -49,6 +53,9 @@ func (x *voteExecutor) runConcealing(sc *members.Script) ([]effect, *tx.Reject) 
 	defer s.UseScreen(screen)()
 	r := x.b.newScriptRun(x.t, sc)
 	effects, rej := r.runApproved()
+	if rej != nil && r.mayWait(rej) { // its time has not come
+		return nil, nil
+	}
 	maps.DeleteFunc(hidden, func(u ledger.Unit, _ uint32) bool { return !screen.Opened[u] })
 	return effects, r.conceal(rej, hidden)
 }

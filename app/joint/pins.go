@@ -158,6 +158,11 @@ func (p pinned) has(id uint32) bool {
 	return i < p.len() && p.at(i) == id
 }
 
+// Pins reports whether a collective owns an object, or has pinned it.
+func (c Context) Pins(role string, id uint32) bool {
+	return pinned(c.Auth.Get(auth.PinsKey(role))).has(id)
+}
+
 // Repin recomputes the pins of a collective at the end of a script that has changed the given
 // objects. It returns the owners of the newly pinned objects, all of whom must have consented.
 func (c Context) Repin(cat *catalog.Catalog, role string, changed []uint32) (

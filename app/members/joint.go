@@ -138,6 +138,7 @@ func (s *State) dropJoint(who auth.Member, name string) *tx.Reject {
 func (s *State) forgetJoint(name string) {
 	auth.DeleteJoint(s.Auth, name)
 	s.Delete(&JointRoles, text(name))
+	s.endRecurring(name)
 }
 
 // leaveJointRoles removes a former organisation from its joint roles. A threshold falls only if the

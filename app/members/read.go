@@ -34,24 +34,30 @@ func Read(s *replicated.Snapshot, t *Table, prefix ...value.Datum) (out [][]valu
 	return out
 }
 
-// Awaiting returns the number of open proposals that wait for the vote of a node's organisation.
-func Awaiting(s *replicated.Snapshot, node string) (n int) {
+// Awaiting returns the number of open proposals that wait for the vote of a node's organisation,
+// and that of the scripts which concern it, are due, and cannot complete.
+func Awaiting(s *replicated.Snapshot, node string) (n, overdue int) {
 	nodes := Read(s, &Nodes, text(node))
 	if len(nodes) == 0 {
-		return 0
+		return 0, 0
 	}
 	org := nodes[0][nodeOrg]
 	_, open := auth.LoadProposals(s.Reader(units.KindAuth))
 	for _, id := range open {
 		p, script := Read(s, &Proposals, number(id))[0], Read(s, &Scripts, number(id))
 		switch {
+		case p[proposalState].S == Approved && !p[proposalCode].IsNull():
+			role := Read(s, &JointRoles, script[0][scriptRole])
+			if len(role) == 0 || slices.Contains(Texts(role[0][1]), org.S) {
+				overdue++
+			}
 		case p[proposalState].S != Open || p[proposalEnds].I <= s.TimeMicros:
 		case len(script) == 0 && len(Read(s, &Votes, number(id), org)) == 0,
 			len(script) > 0 && slices.Contains(Texts(script[0][scriptMissing]), org.S):
 			n++
 		}
 	}
-	return n
+	return n, overdue
 }
 
 // NewestAwaits returns the newest proposal and an organisation whose vote it lacks, or "" if that

@@ -32,6 +32,9 @@ var procedures = map[string]procedure{
 
 	"create_closing_view": onlyInScripts,
 	"close_period":        onlyInScripts,
+	"repeat_every": func(*State, auth.Member, []value.Datum) *tx.Reject {
+		return tx.RejectSQL("42601", "repeat_every must begin a script that has a time")
+	},
 }
 
 func onlyInScripts(*State, auth.Member, []value.Datum) *tx.Reject {

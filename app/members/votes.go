@@ -366,7 +366,7 @@ func (s *State) RecordOutcome(id int64, rej *tx.Reject) {
 
 func (s *State) close(id int64, state, code string) {
 	p := slices.Clone(s.Row(&Proposals, number(id)))
-	p[proposalState] = text(state)
+	p[proposalState], p[proposalCode] = text(state), value.Datum{} // that of an earlier attempt
 	if code != "" {
 		p[proposalCode] = text(code)
 	}

@@ -39,7 +39,8 @@ func voteOnCommand(sh *shell, yes bool) *cobra.Command {
 		Use:   word + " PROPOSAL",
 		Short: short,
 		Long: short + ". You can change your vote until the proposal is decided or,\n" +
-			"if it is a script with an agreed time, until it runs.\n" +
+			"if it is a script with an agreed time, until it runs. A recurring script ends when as\n" +
+			"many members vote against it as had to approve it.\n" +
 			"With --digest, validators refuse the vote unless it is for the text that you have read.",
 		Example: "  weir vote " + word + " 7",
 		Args:    cobra.ExactArgs(1),

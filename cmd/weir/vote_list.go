@@ -165,6 +165,9 @@ func (v *orgAdmin) print(p *proposal) {
 	case p.State == "open":
 		state = fmt.Sprintf("open until %s, %d of %s", p.Ends, p.Yes,
 			plural(p.Needed, "required vote", "required votes"))
+	case p.State == "approved" && p.Code != "":
+		state = fmt.Sprintf("due since %s: its last attempt failed with %s, which weir preview "+
+			"--proposal %d explains", p.Ends, p.Code, p.ID)
 	case p.Code != "":
 		state += ": its statement was refused with " + p.Code
 	}
@@ -192,6 +195,10 @@ func (v *orgAdmin) printScript(p *proposal) {
 	when := "once it is approved"
 	if p.RunAt != "" {
 		when = "at " + p.RunAt
+	}
+	if first, _ := time.Parse(time.RFC3339Nano, p.RunAt); p.State == "approved" &&
+		p.Ends > first.Format("2006-01-02 15:04 MST") {
+		when += ", and next at " + p.Ends
 	}
 	fmt.Fprintf(v.sh.out, "  runs as %s, %s\n", term.Printable(p.Role), when)
 	fmt.Fprintf(v.sh.out, "  needs the approval of, and can change what belongs to: %s\n",

@@ -19,6 +19,8 @@ type MetricsState struct {
 	ViewState          ViewState
 	// Awaited is the number of open proposals that wait for the vote of the node's organisation.
 	Awaited int
+	// Overdue is the number of its scheduled scripts whose last attempt has failed.
+	Overdue int
 }
 
 // ViewState describes where the operator state of all views resides. Sizes are in bytes.
@@ -84,6 +86,8 @@ var (
 		"view", "limit")
 	awaited = desc("weir_proposals_awaiting",
 		"Open proposals on which the node's organisation can vote, and has not.")
+	overdue = desc("weir_scripts_overdue",
+		"Scheduled scripts of the node's organisation whose last attempt has failed.")
 )
 
 // Describe implements prometheus.Collector.
@@ -91,7 +95,7 @@ func (s *scrape) Describe(out chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		height, blockTime, checkpoint, poolBytes, cacheLoads, diskBytes, feedBehind, viewState, viewLag,
 		viewErrors, viewDebt, viewBacklog, stateBytes, stateBudget, stateReads, stateWait,
-		linkState, linkRows, linkCurrent, linkRelayed, awaited,
+		linkState, linkRows, linkCurrent, linkRelayed, awaited, overdue,
 	} {
 		out <- d
 	}
@@ -109,6 +113,7 @@ func (s *scrape) Collect(out chan<- prometheus.Metric) {
 	}
 	gauge(checkpoint, float64(now.Checkpoint))
 	gauge(awaited, float64(now.Awaited))
+	gauge(overdue, float64(now.Overdue))
 	gauge(poolBytes, float64(now.PoolBytes))
 	gauge(feedBehind, float64(s.feeds.maxLag(now.Height)))
 	out <- prometheus.MustNewConstMetric(cacheLoads, prometheus.CounterValue, float64(now.CacheLoads))

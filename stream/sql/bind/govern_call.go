@@ -63,6 +63,9 @@ var procedures = map[string]procedure{
 	"close_period": {since: feature.JointRoles, parameters: []procedureParameter{
 		{"view", value.Text}, {"period", value.Text},
 	}},
+	"repeat_every": {since: feature.RecurringScripts, parameters: []procedureParameter{
+		{"interval", value.Interval},
+	}},
 	"ready": {parameters: []procedureParameter{
 		{"key", value.Text}, {"node", value.Text}, {"height", value.Int8}, {"signature", value.Text},
 	}},

@@ -22,7 +22,8 @@ func (b *binder) callsUserProcedure(call *ast.FuncCall) (bool, error) {
 	if !b.rules.Supports(feature.Routines) || in == nil {
 		return false, nil
 	}
-	if !procedures[name].takes(len(Items(call.Args))) || schema != "" && schema != catalog.PublicName {
+	if p := procedures[name]; !p.takes(len(Items(call.Args))) || !b.rules.Supports(p.since) ||
+		schema != "" && schema != catalog.PublicName {
 		return len(b.candidates(in, schema, name)) > 0, nil
 	}
 	for _, f := range b.candidates(in, schema, name) {
