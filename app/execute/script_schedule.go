@@ -59,7 +59,7 @@ func (r *scriptRun) repeatEvery(c *sql.Call, settings value.Settings) *tx.Reject
 			"the argument of repeat_every cannot be NULL, or call user-defined functions")
 	}
 	if r.sc.At != 0 { // a preview may have no time
-		r.s.Began = r.sc.Due
+		r.s.Began, r.s.Scheduled = r.sc.Due, true
 	}
 	r.next, rej = r.sc.Following(args[0].V, settings)
 	r.sc.Recurs = true

@@ -140,3 +140,39 @@ func TestProofWithoutItsLargeRulesMeetsNoDemand(t *testing.T) {
 		t.Errorf("the demand gives %v", err)
 	}
 }
+
+func TestIntervalsOfRecurringScripts(t *testing.T) {
+	x := abcisim.NewScript(t, "orgs=(alpha, beta)")
+	x.KeepOneNode()
+	x.Block(nil)
+	x.SignAs("alpha")
+	x.MustExec("CALL propose('CREATE ROLE j JOINT (alpha, beta)')")
+	x.SignAs("beta")
+	x.MustExec("CALL vote(1, true)")
+	for _, c := range [][2]string{
+		{"1 second", "ok"}, {"0.999999 seconds", "ERROR 22023"},
+		{"750 days", "ok"}, {"750 days 0.000001 seconds", "ERROR 22023"},
+	} {
+		got := x.Exec("CALL propose($$CALL repeat_every('"+c[0]+"')$$, role => 'j', at => '2026-02-01')",
+			false)
+		if !strings.HasPrefix(got, c[1]) {
+			t.Errorf("%s gives %s", c[0], got)
+		}
+	}
+}
+
+func TestVoteAgainstCanBeChanged(t *testing.T) {
+	for version, want := range map[string]string{"4": "rejected", "5": "passed"} {
+		x := abcisim.NewScript(t, "orgs=(alpha, beta) version="+version)
+		x.KeepOneNode()
+		x.Block(nil)
+		x.SignAs("alpha")
+		x.MustExec("CALL propose('CREATE ROLE j JOINT (alpha, beta)')")
+		x.SignAs("beta")
+		x.MustExec("CALL vote(1, false)")
+		x.Exec("CALL vote(1, true)", false)
+		if got := strings.TrimSpace(x.Query("SELECT state FROM weir_proposals")); got != want {
+			t.Errorf("on version %s the proposal is %s", version, got)
+		}
+	}
+}

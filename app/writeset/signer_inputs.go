@@ -118,7 +118,7 @@ func (s *State) isStale(reading int64) bool {
 // changes a result that the client has seen, conflict detection rejects the transaction.
 func (s *State) timeFor(reading int64) int64 {
 	if s.isStale(reading) &&
-		(s.code.guards.clock || s.inForeignCode() || s.code.running && !s.readsBlocks) {
+		(s.code.guards.clock || s.inForeignCode() || s.code.running && !s.readsBlocks && !s.Scheduled) {
 		return s.Now
 	}
 	return reading

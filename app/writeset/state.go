@@ -122,6 +122,8 @@ type TxState struct {
 	Substitutes map[uint32]*replicated.Overlay
 	// Began is the value of now().
 	Began int64
+	// Scheduled is set if Began is the agreed time of a recurring script, which no signer has chosen.
+	Scheduled bool
 	// Clock returns the current statement's value of clock_timestamp(). If it is nil, that is Now.
 	Clock func() int64
 	// Salt is the tx.InputSalt of the current statement, or the zero value.

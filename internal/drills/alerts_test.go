@@ -38,6 +38,7 @@ var alertCases = []struct {
 	{"ViewBacklog", 2, `weir_view_backlog_ratio{limit="age"} 0.1 0.79 0.8x9`},
 	{"ProposalAwaitsVote", 2, `weir_proposals_awaiting 0 0 1x9`},
 	{"GatewayDeadLetters", 2, `weir_edge_dead_letter_bytes 0 0 90x9`},
+	{"ScriptOverdue", 7, `weir_scripts_overdue 0 0 1x9`},
 	{"InternalError", 2, `weir_contained_panics_total 0 0 1`},
 	{"ViewLags", 11, `weir_view_lag_seconds 3600 3601x20`},
 	{"RowsRejected", 11, `weir_rows_total{fate="rejected"} 0+1x20`},

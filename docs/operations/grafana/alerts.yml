@@ -76,6 +76,14 @@ groups:
           summary: A proposal waits for the vote of your organisation.
           description: The others may decide it without you. Read it with weir vote list.
           runbook_url: docs/operations/runbooks.md#weirproposalawaitsvote
+      - alert: WeirScriptOverdue
+        expr: max by (network, instance) (weir_scripts_overdue) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A scheduled script, such as a month end, cannot complete.
+          description: It is tried again. Run weir vote list for the error.
+          runbook_url: docs/operations/runbooks.md#weirscriptoverdue
       - alert: WeirInternalError
         expr: sum by (network, instance) (increase(weir_contained_panics_total[1h])) > 0
         labels: {severity: warning}
