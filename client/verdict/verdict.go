@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"weir/client/api"
+	"weir/client/statement"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/stream/catalog"
@@ -53,6 +54,8 @@ type Verdict struct {
 	AsOf    bool   `json:"as_of,omitempty"`
 	// Attested is set if validators have computed the answer for a role. The file has no input rows.
 	Attested *Attested `json:"attested,omitempty"`
+	// Statement is set if the file is one. Its formulas are those of the close, unlike Rules.
+	Statement *statement.Statement `json:"statement,omitempty"`
 	// Objects lists the relations, types and functions to which the names in SQL refer.
 	Objects []Object `json:"objects,omitempty"`
 	// Rules has the definitions behind the answer, and who controls them, from protocol version 4 on.
@@ -157,6 +160,10 @@ func VerifyWithRoot(file []byte, root comet.Root, o verify.Options) (*Verdict, e
 func VerifyValues(file []byte, root comet.Root, o verify.Options) (
 	*Verdict, *verify.Answer, error,
 ) {
+	if statement.Is(file) {
+		v, err := verifyStatement(file, root, o)
+		return v, &verify.Answer{}, err
+	}
 	if verify.IsConsistency(file) {
 		if err := o.Demand.Check(nil); err != nil {
 			return nil, nil, err

@@ -61,16 +61,7 @@ func proveCommand(sh *shell) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := os.WriteFile(f.file, evidence, 0o644); err != nil {
-				return fmt.Errorf("write the proof: %w", err)
-			}
-			res := struct {
-				File  string `json:"file"`
-				Bytes int    `json:"bytes"`
-			}{f.file, len(evidence)}
-			return sh.print(res, func() {
-				fmt.Fprintf(sh.out, "%s: %d bytes of proof\n", f.file, len(evidence))
-			})
+			return writeProof(sh, f.file, evidence)
 		},
 	}
 	sh.nodeFlag(cmd, &f.nodes)
@@ -86,15 +77,30 @@ func proveCommand(sh *shell) *cobra.Command {
 		"have validators attest the answer, even if the query reads only what is public")
 	cmd.Flags().BoolVar(&f.selfContained, "self-contained", false,
 		"put all rows that the query reads into the file, even if they are private")
-	cmd.Flags().StringVar(&f.key, "key", "",
-		"sign with this key of the home, or key file, instead of letting the node sign")
-	cmd.Flags().StringVar(&f.role, "role", "", "role to sign as")
+	f.signerFlags(cmd)
 	cli.Heading(cmd, "Form of the file", "attested", "self-contained", "key", "role")
 	f.deep.add(cmd)
 	f.path.add(cmd)
 	f.witness.register(cmd,
 		"also fetch the cosignatures that this `policy` requires, as FILE"+cosignaturesExt)
 	return cmd
+}
+
+func (f *proveFlags) signerFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.key, "key", "",
+		"sign with this key of the home, or key file, instead of letting the node sign")
+	cmd.Flags().StringVar(&f.role, "role", "", "role to sign as")
+}
+
+func writeProof(sh *shell, name string, proof []byte) error {
+	if err := os.WriteFile(name, proof, 0o644); err != nil {
+		return fmt.Errorf("write the proof: %w", err)
+	}
+	res := struct {
+		File  string `json:"file"`
+		Bytes int    `json:"bytes"`
+	}{name, len(proof)}
+	return sh.print(res, func() { fmt.Fprintf(sh.out, "%s: %d bytes of proof\n", name, len(proof)) })
 }
 
 func (f *proveFlags) check(query bool) error {

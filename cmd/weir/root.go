@@ -111,7 +111,8 @@ func tasks(sh *shell) []task {
 		}},
 		{"Move data", commands{loadCommand(sh), exportCommand(sh), edgeCommand(sh)}},
 		{"Prove and verify", commands{
-			proveCommand(sh), whyCommand(sh), verifyCommand(sh), lightCommand(sh),
+			proveCommand(sh), statementCommand(sh), whyCommand(sh), verifyCommand(sh),
+			lightCommand(sh),
 			witnessCommand(sh), reportCommand(sh),
 		}},
 		{"Run a node", commands{

@@ -56,6 +56,7 @@ func verifyCommand(sh *shell) *cobra.Command {
 			"contacting any node. Exit status 0 means that the printed answer is proven to be correct\n" +
 			"and complete. Exit status 1 means that the file proves nothing.\n" +
 			"For the proof of a call, it prints whether a block has applied or rejected the call.\n" +
+			"For a page of weir statement, it also checks that the page displays what is proven.\n" +
 			"It records the newest header that it has seen of each network, and refuses a file that\n" +
 			"conflicts with it.\n" +
 			"With --against it compares two files, and writes " + attackFile + " if they conflict.\n" +
@@ -135,7 +136,10 @@ func verifyFile(ctx context.Context, sh *shell, name string, f *verifyFlags) err
 		}
 	}
 	return sh.print(v, func() {
-		if printVerdict(sh, v); f.showSQL {
+		if v.Statement != nil {
+			printStatement(sh, v.Statement, f.showSQL)
+			printReliedOn(sh, v.ReliedOn)
+		} else if printVerdict(sh, v); f.showSQL {
 			printDefinitions(sh, v.Rules)
 		}
 	})

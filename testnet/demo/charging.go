@@ -63,6 +63,9 @@ func Charging(ctx context.Context, o Options) (err error) {
 		{"Prove the bills for November, and verify them without a server", c.proveBill},
 		{"All three agree on a bill for each of the provider's drivers", c.billDrivers},
 		{"A driver proves her own bill, and sees who approved its rules", c.proveAsDriver},
+		{"All three approve the month end once, and October closes on schedule", c.schedule},
+		{"The supplier corrects October's price, and November closes with the adjustment", c.correct},
+		{"The supplier gets its statement for November, and verifies it without a server", c.issue},
 	})
 }
 

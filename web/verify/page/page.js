@@ -141,7 +141,18 @@ const definitions = ({ hash, objects, summary, sole = [] }, { rules, approvedBy 
   objects.map(({ text, sql }) => el("details", "", el("summary", "", plain(text)), numbered(sql))),
   el("p", "soft", "Open a definition to see its SQL. Together they have the hash ", el("code", "", hash)));
 
+/** Shows what a page of weir statement displays, from its proof. */
+const statement = ({ schema, view, column, period, role, subject, owner, tables, formulas, closing }) => [
+  el("section", "state", el("h2", "", "This statement is proven. ", el("span", "soft", "Its page displays exactly this."))),
+  part("Period", "", el("p", "", plain(`${column} ${period} of ${schema}.${view}, which belongs to ${owner}`)),
+    el("p", "soft", plain(`For ${subject || role}. Closed at ${closing.closed_at}, in block ${count(closing.height)}.`))),
+  ...tables.filter((t) => t.rows.length).map((t) => part(t.title, "", table(t, t.title))),
+  part("Rules", "As of the close.", el("div", "rules", formulas.map((f) => el("details", "",
+    el("summary", "", plain(`${f.kind} ${f.schema}.${f.name}: owned by ${f.owner}${f.approvers?.length ? `; approved by ${f.approvers.join(", ")}` : ""}`)),
+    numbered(f.definition)))))];
+
 function proven(v, demand) {
+  if (v.statement) return statement(v.statement);
   const { answer, header, signers = [], validators = 0, warnings = [], objects = [] } = v;
   const title = v.consistency ? "This is proven." : "This result is proven.";
   const list = (texts) => el("ul", "", texts.map((t) => el("li", "", plain(t))));

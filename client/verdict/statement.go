@@ -1,0 +1,102 @@
+package verdict
+
+import (
+	"bytes"
+	"encoding/hex"
+	"errors"
+	"slices"
+
+	"weir/app/attestation"
+	"weir/app/rules"
+	"weir/client/statement"
+	"weir/client/verify"
+	"weir/client/verify/comet"
+	"weir/client/verify/refusal"
+)
+
+// NewStatement returns the page for the attested answer to a request. Like Inspect, it establishes
+// no trust.
+func NewStatement(r statement.Request, proof []byte) ([]byte, error) {
+	own, err := verify.HeaderOf(proof)
+	if err != nil {
+		return nil, err
+	}
+	v, err := readStatement(r, proof, comet.Root{Height: own.Height, Hash: own.Hash()},
+		verify.Options{})
+	if err != nil {
+		return nil, err
+	}
+	return v.Statement.Page(proof), nil
+}
+
+// verifyStatement verifies the proof in a page, and that the page displays exactly that.
+func verifyStatement(file []byte, root comet.Root, o verify.Options) (*Verdict, error) {
+	page := statement.Normalise(file)
+	r, proof, err := statement.Unwrap(page)
+	if errors.Is(err, statement.ErrNewer) {
+		return nil, refusal.New(refusal.Version, "%v", err)
+	} else if err != nil {
+		return nil, refusal.New(refusal.Malformed, "%v", err)
+	}
+	v, err := readStatement(r, proof, root, o)
+	if err == nil && !bytes.Equal(page, v.Statement.Page(proof)) {
+		return nil, refusal.New(refusal.Malformed, "the page differs from what its proof shows: it was "+
+			"edited, or saved again by a browser")
+	}
+	return v, err
+}
+
+func readStatement(r statement.Request, proof []byte, root comet.Root, o verify.Options) (
+	*Verdict, error,
+) {
+	demand := o.Demand
+	o.Demand = verify.Demand{} // it concerns the rules as of the close, and not those of today
+	rep, err := verify.VerifyAttested(proof, root, o)
+	if err != nil {
+		return nil, err
+	}
+	d := rep.Attested
+	if d.SQL != r.SQL() {
+		return nil, refusal.New(refusal.SQL, "the proof is not for this statement")
+	}
+	origin := statement.Origin{
+		ChainID: rep.ChainID, Genesis: rep.Genesis[:], Role: d.Role, Subject: d.Subject,
+	}
+	if origin.Owner, err = closingOwner(d, r); err != nil {
+		return nil, err
+	}
+	v := render(rep)
+	if v.Statement, err = statement.Parse(r, origin, d.Rows); err != nil {
+		return nil, refusal.New(refusal.SQL, "%v", err)
+	}
+	return v, checkClosedRules(v.Statement, demand)
+}
+
+// closingOwner returns the owner of a closing view. It refuses other tables of the same names,
+// which their owners could have filled with anything.
+func closingOwner(d *attestation.Document, r statement.Request) (owner string, _ error) {
+	for _, suffix := range statement.Tables {
+		at := slices.IndexFunc(d.Rules.Objects, func(o rules.Rule) bool {
+			return o.Schema == r.Schema && o.Name == r.View+suffix && o.Collective()
+		})
+		if at < 0 {
+			return "", refusal.New(refusal.Rules, "%s is not a table that only close_period writes",
+				verify.QuoteIn(r.Schema, r.View+suffix))
+		}
+		owner = d.Rules.Objects[at].Owner
+	}
+	return owner, nil
+}
+
+func checkClosedRules(s *statement.Statement, demand verify.Demand) error {
+	var closed rules.Rules
+	hash, _ := hex.DecodeString(s.Closing.Rules) // any other text meets no demand
+	copy(closed.Hash[:], hash)
+	for _, f := range s.Formulas {
+		closed.Objects = append(closed.Objects, rules.Rule{
+			Kind: f.Kind, Schema: f.Schema, Name: f.Name, Owner: f.Owner, Approvers: f.Approvers,
+			Decides: f.Decides,
+		})
+	}
+	return demand.Check(&closed)
+}
