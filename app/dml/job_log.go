@@ -20,6 +20,14 @@ import (
 // absent stands for a row that does not exist. No stored row is as short.
 var absent = []byte{0}
 
+// Logged returns what a change log has for the entry of a row, which is nil if there is no row.
+func Logged(entry []byte) []byte {
+	if entry == nil {
+		return absent
+	}
+	return entry
+}
+
 // The change logs of a job.
 const (
 	logTarget  = iota // rows of the target that were written since the job processed them
@@ -109,13 +117,8 @@ func logChanges(s *writeset.State, def *catalog.Relation) func(key []byte) {
 	}
 	return func(key []byte) {
 		for _, log := range logs {
-			if log.Get(key) != nil {
-				continue
-			}
-			if before := rows.Get(key); before != nil {
-				log.Set(key, before)
-			} else {
-				log.Set(key, absent)
+			if log.Get(key) == nil {
+				log.Set(key, Logged(rows.Get(key)))
 			}
 		}
 	}
@@ -171,4 +174,15 @@ func readSnapshot(rows, log *replicated.Overlay, after []byte, limit int) (
 		}
 	}
 	return out, last, moreNow || moreWas || len(now)+len(was) > 0
+}
+
+// ReadSnapshot is readSnapshot without the keys of the rows.
+func ReadSnapshot(rows, log *replicated.Overlay, after []byte, limit int) (
+	entries [][]byte, last []byte, more bool,
+) {
+	found, last, more := readSnapshot(rows, log, after, limit)
+	for _, row := range found {
+		entries = append(entries, row.entry)
+	}
+	return entries, last, more
 }

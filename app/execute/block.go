@@ -71,6 +71,7 @@ type blockState struct {
 	delivered       bool     // a transaction has got its result
 	loading         bool     // the block contains load parts
 	appending       bool     // loads were attached to streams when its transactions had ended
+	copying         bool     // there may be a periodCopy
 	imported        []uint32 // relations that have received imports
 	linksChanged    bool     // the state of a link may have changed
 	failuresChanged bool     // the failed rows of live views may have changed
@@ -107,6 +108,7 @@ func Begin(
 	b.catalogLeaves, b.producers = unit(units.KindCatalog), unit(units.KindProducers)
 	b.x.Engine.SetPast(b.pastWatermark)
 	b.links = unit(units.KindLinks)
+	b.findPeriodCopies()
 	b.retention = &logRetention{x, b.ledger, unit(units.KindRetention), b.height, b.now, &b.changed}
 	return &Block{b, blockExecutor{blockState: b, wants: wants}, blockMaintenance{
 		blockState: b, head: head, training: unit(units.KindTraining),
@@ -136,6 +138,7 @@ func (b *Block) RunGovernance() (updates []members.Update) {
 // Finish runs the phases that follow the last transaction. The caller must then call Seal or Abort.
 func (b *Block) Finish() {
 	b.appendLoads()
+	b.copyPeriods()
 	b.finish()
 	for i := range b.results {
 		if r := &b.results[i]; r.Rejected == nil {

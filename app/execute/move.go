@@ -15,7 +15,7 @@ func (b *blockState) move(old, now *catalog.Relation) {
 		if old.Kind == catalog.View {
 			b.x.DropStates(old)
 		}
-		b.ledger.Drop(units.RowsOf(old))
+		b.dropRows(old)
 		b.ledger.Create(units.RowsOf(now))
 	}
 	for _, k := range b.x.Indexes[now.ID] {

@@ -80,7 +80,7 @@ func (b *blockState) markLoading() {
 	loading := func(id uint32) bool { return b.x.Status[id] != nil && b.x.Status[id].Loading }
 	all, _ := b.x.Catalog.InOrder()
 	for _, def := range all {
-		if def.Kind != catalog.Stream {
+		if def.Kind != catalog.Stream && def.Kind != catalog.Table { // see periodCopy for tables
 			b.setLoading(def.ID, loading(def.Of) || slices.ContainsFunc(def.Inputs, loading))
 		}
 	}

@@ -107,7 +107,7 @@ func (b *blockState) takeOver(group []*catalog.Relation) {
 			invariant.Check(err == nil, "the grants on view %d cannot be read: %v", def.ID, err)
 		}
 		b.x.DropStates(old)
-		b.ledger.Drop(units.RowsOf(old))
+		b.dropRows(old)
 		b.forgetIndexes(def.ID)
 		for _, k := range b.x.Indexes[from] {
 			k.Def = cat.IndexByID(k.Def.ID)

@@ -29,6 +29,7 @@ func (b *blockState) writesOf(id uint32, net []state.Change) (w rowWrites) {
 	}
 	rows := b.x.RowsOf(id)
 	w.trees = append(w.trees, ledger.Write{Unit: rows, Changes: net})
+	w.trees = append(w.trees, b.logForCopies(rows, net)...)
 	if blinded, n := b.blindedWrite(id, net); n > 0 {
 		w.trees, w.indexed = append(w.trees, blinded), blind.Weight*n
 	}

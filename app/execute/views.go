@@ -98,7 +98,7 @@ func (b *blockState) Forget(def *catalog.Relation) {
 	case def.Kind == catalog.Stream:
 		b.ledger.Drop(units.Log(def.ID))
 	case def.Stored():
-		b.ledger.Drop(units.RowsOf(def))
+		b.dropRows(def)
 	}
 }
 

@@ -137,6 +137,15 @@ func ChangeLogsKey(table uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte{Tag, 0x0e}, table)
 }
 
+// PeriodCopyKeys is the prefix of all keys of PeriodCopyKey.
+var PeriodCopyKeys = []byte{Tag, 0x1d}
+
+// PeriodCopyKey returns the meta unit key of the closed period that is being copied into a table;
+// see package execute.
+func PeriodCopyKey(table uint32) []byte {
+	return binary.BigEndian.AppendUint32(bytes.Clone(PeriodCopyKeys), table)
+}
+
 // firstChangeLog is above the ids of all constraints of a load.
 const firstChangeLog = 0xffff0000
 
