@@ -125,6 +125,7 @@ func (p *describer) tableOptions(o *object) {
 		}
 	}
 	p.backlogRetention(o)
+	o.option(catalog.OptionAppendOnly, r.Options.Get(catalog.OptionAppendOnly), true)
 	if r.Options.Get(catalog.OptionMaxLag) != "" {
 		o.option(catalog.OptionMaxLag, cmp.Or(interval(r.MaxLag()), "0"), true)
 	}

@@ -175,6 +175,9 @@ func (t *tables) postData(r *catalog.Relation) string {
 	if micros, set := r.BacklogRetention(); set {
 		options = append(options, catalog.OptionBacklogRetention+" = "+intervalLiteral(micros))
 	}
+	if r.Final() { // the tables of a closing view would otherwise refuse their rows
+		options = append(options, catalog.OptionAppendOnly+" = true")
+	}
 	if options != nil {
 		clauses = append(clauses, "SET ("+strings.Join(options, ", ")+")")
 	}

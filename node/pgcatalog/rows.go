@@ -163,6 +163,9 @@ func (t *tables) classes() (out []row) {
 		if r.Blinding() != 0 && !Dumping(t.Settings) { // see dumpedSecurity
 			list = append(list, catalog.OptionBlinded+"=true")
 		}
+		if r.Final() && !Dumping(t.Settings) { // see postData
+			list = append(list, catalog.OptionAppendOnly+"=true")
+		}
 		if micros, set := r.BacklogRetention(); set && !autoCreated(r) && !Dumping(t.Settings) {
 			list = append(list, catalog.OptionBacklogRetention+"="+
 				strings.Trim(intervalLiteral(micros), "'")) // a dump has it in postData

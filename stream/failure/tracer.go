@@ -88,6 +88,16 @@ func usesForeignPlainView(cat Relations, view *catalog.Relation) bool {
 // Has reports whether the plan of a view has been added.
 func (t *Tracer) Has(view uint32) bool { return t.plans[view] != nil }
 
+// Operator returns the node of a view's plan that the column operator of its error relation names.
+// For any other number, that is the root. The plan must have been added.
+func (t *Tracer) Operator(view uint32, op int64) plan.Node {
+	sites := t.plans[view]
+	if op < 1 || op > int64(len(sites)) {
+		return sites[0].node
+	}
+	return sites[op-1].node
+}
+
 // Affects reports whether a row of a view's error relation may affect the Result. op and input are
 // its columns operator and input.
 func (t *Tracer) Affects(view uint32, op int64, input string) bool {

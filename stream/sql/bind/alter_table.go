@@ -131,7 +131,7 @@ func (b *binder) isMissing(n *ast.RangeVar) bool {
 
 // subcommand binds one subcommand of ALTER TABLE.
 func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
-	cmd, err := c.backlogOptions(cmd)
+	cmd, err := c.takeOptions(cmd)
 	if cmd == nil {
 		return err
 	}

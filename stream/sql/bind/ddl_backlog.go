@@ -43,16 +43,28 @@ func isZeroSpan(arg ast.Node) bool {
 	return false
 }
 
-// backlogOptions applies backlog_retention in a subcommand of ALTER. It returns the subcommand
-// without that option, or nil if nothing remains.
-func (c *alteration) backlogOptions(cmd *ast.AlterTableCmd) (*ast.AlterTableCmd, error) {
+// takeOptions applies the options that can be set together with any others, like takeOption.
+func (c *alteration) takeOptions(cmd *ast.AlterTableCmd) (*ast.AlterTableCmd, error) {
+	cmd, err := c.takeOption(cmd, c.b.isBacklogOption, c.b.backlogOption)
+	if cmd == nil {
+		return nil, err
+	}
+	return c.takeOption(cmd, c.b.isAppendOnlyOption, c.b.appendOnlyOption)
+}
+
+// takeOption applies the option that match selects in a subcommand of ALTER. It returns the
+// subcommand without that option, or nil if nothing remains.
+func (c *alteration) takeOption(
+	cmd *ast.AlterTableCmd, match func(ast.Node) bool,
+	apply func(r *catalog.Relation, d *ast.DefElem, reset bool) error,
+) (*ast.AlterTableCmd, error) {
 	list, _ := cmd.Def.(*ast.NodeList)
-	at := slices.IndexFunc(Items(list), c.b.isBacklogOption)
+	at := slices.IndexFunc(Items(list), match)
 	reset := cmd.Subtype == ast.AT_ResetRelOptions
 	if at < 0 || !reset && cmd.Subtype != ast.AT_SetRelOptions || c.old.Static() {
 		return cmd, nil
 	}
-	err := c.b.backlogOption(c.next, list.Items[at].(*ast.DefElem), reset)
+	err := apply(c.next, list.Items[at].(*ast.DefElem), reset)
 	if err != nil || len(list.Items) == 1 {
 		return nil, err
 	}

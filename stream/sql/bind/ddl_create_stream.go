@@ -137,7 +137,7 @@ func (b *binder) watermark(
 }
 
 // streamFlag binds the boolean options of a new stream: corrections and lineage. It also binds the
-// level and max_lag of a linked relation.
+// level and max_lag of a linked relation, and append_only.
 func (b *binder) streamFlag(r *catalog.Relation, d *ast.DefElem) (known bool, err error) {
 	var enabled bool
 	switch {
@@ -145,6 +145,8 @@ func (b *binder) streamFlag(r *catalog.Relation, d *ast.DefElem) (known bool, er
 		return true, b.levelOption(r, d)
 	case b.isMaxLagOption(r, d):
 		return true, b.maxLagOption(r, d, false)
+	case b.isAppendOnlyOption(d):
+		return true, b.appendOnlyOption(r, d, false)
 	case r.Kind != catalog.Stream:
 		return false, nil
 	case d.Defname == catalog.OptionCorrections:

@@ -125,6 +125,8 @@ func (b *binder) setOptions(r *catalog.Relation, c *ast.AlterTableCmd) error {
 		switch {
 		case b.isBacklogOption(d):
 			known, err = true, b.backlogOption(r, d, c.Subtype == ast.AT_ResetRelOptions)
+		case b.isAppendOnlyOption(d):
+			known, err = true, b.appendOnlyOption(r, d, c.Subtype == ast.AT_ResetRelOptions)
 		case b.isMaxLagOption(r, d):
 			known, err = true, b.maxLagOption(r, d, c.Subtype == ast.AT_ResetRelOptions)
 		case known || r.Kind != catalog.Stream:

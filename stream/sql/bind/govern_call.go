@@ -60,9 +60,11 @@ var procedures = map[string]procedure{
 	"create_closing_view": {since: feature.JointRoles, parameters: []procedureParameter{
 		{"name", value.Text}, {"source", value.Text}, {"period", value.Text},
 	}},
-	"close_period": {since: feature.JointRoles, parameters: []procedureParameter{
-		{"view", value.Text}, {"period", value.Text},
-	}},
+	"close_period": {
+		since: feature.JointRoles, addedIn: feature.FinalPeriods,
+		parameters: []procedureParameter{{"view", value.Text}, {"period", value.Text}},
+		added:      []procedureParameter{{"empty", value.Bool}, {"deadline", value.Interval}},
+	},
 	"repeat_every": {since: feature.RecurringScripts, parameters: []procedureParameter{
 		{"interval", value.Interval},
 	}},
