@@ -5,6 +5,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/dml"
+	"weir/app/joint"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/app/units"
@@ -56,6 +57,9 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	}
 	if rej := d.checkNoSuccessor(old); rej != nil {
 		return rej
+	}
+	if old.Final() && s.Set != nil {
+		return joint.FinalRows(old, "be rewritten")
 	}
 	if old.Kind == catalog.Table {
 		if rej := dml.RequireValidated(d.s, old); rej != nil {

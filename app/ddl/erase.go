@@ -27,7 +27,7 @@ func (d *Runner) erase(s *sql.Erase) *tx.Reject {
 	if def == nil {
 		return tx.Rejectf(tx.CodeUnknownRelation, "%q was created by the same transaction", s.Name)
 	}
-	if rej := d.s.MayOwn(def); rej != nil {
+	if rej := d.mayErase(def); rej != nil {
 		return rej
 	}
 	e, rej := replicated.FindErased(d.s.Base.Log(units.Log(s.Stream)), s, d.s.Height, d.s.Now)

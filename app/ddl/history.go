@@ -151,8 +151,11 @@ func (d *Runner) MaintainHistory(id uint32, q *table.Quota) ([]Step, *tx.Reject)
 // eraseKey deletes the row with a given key, as DELETE does, and then removes its versions.
 func (d *Runner) eraseKey(s *sql.Delete) *tx.Reject {
 	def := d.s.Catalog().ByID(s.Target)
-	if rej := d.s.MayOwn(def); rej != nil {
+	if rej := d.mayErase(def); rej != nil {
 		return rej
+	}
+	if def.Final() {
+		defer d.s.Unseal()()
 	}
 	// A trigger could keep the row, or copy what is to be erased.
 	if rej := dml.RefuseTriggers(def, catalog.OnDelete, "ERASE"); rej != nil {

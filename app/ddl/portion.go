@@ -30,6 +30,9 @@ func (d *Runner) correctHistory(s *sql.Correction) *tx.Reject {
 	if def.Linked() {
 		return writeset.ReadOnlyLink(def)
 	}
+	if rej := d.s.CheckAppendOnly(def, false); rej != nil {
+		return rej
+	}
 	const changes = catalog.OnInsert | catalog.OnUpdate | catalog.OnDelete
 	if rej := dml.RefuseTriggers(def, changes, "FOR PORTION OF"); rej != nil {
 		return rej

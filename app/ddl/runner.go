@@ -170,6 +170,9 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 		rej = d.settlePolicies(stmt.Common().Cascade)
 	}
 	if rej == nil {
+		rej = d.checkFinal(stmt, before)
+	}
+	if rej == nil {
 		d.releaseBlobs(before)
 		rej = cmp.Or(d.checkLeafSize(before), d.checkTableFunctions(before), d.checkLinked(before),
 			d.checkDependencies(before), d.checkCatalogQuotas(before), d.checkNamed(before),

@@ -37,6 +37,9 @@ func (d *Runner) truncate(s *sql.Truncate) *tx.Reject {
 		if rej := d.s.MayOwn(def); rej != nil {
 			return rej
 		}
+		if rej := d.s.CheckAppendOnly(def, false); rej != nil {
+			return rej
+		}
 		if rej := d.propagateTruncate(def); rej != nil {
 			if rej.SQLState == "55000" && rej.Hint != HintTruncate {
 				rej.Hint += " Or DELETE in parts."

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/app/auth"
@@ -73,6 +74,7 @@ func (b *blockExecutor) writeChanges(
 	w.Policies = b.s.Policies(def.ID, byKey)
 	vals := make([]value.Datum, len(cols))
 	rights, rej := b.changeRights(in, def)
+	rej = cmp.Or(rej, b.s.CheckAppendOnly(def, !byKey))
 	i := 0
 	if rej == nil && len(ops) >= aheadMinRows && b.unused < maxUnusedLookups {
 		w.LookAhead(b.Task(), cols, len(ops))

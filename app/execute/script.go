@@ -120,6 +120,7 @@ type scriptRun struct {
 	unbound  bool     // the last statement has failed before it read any row
 	copied   []uint32 // those whose rows it copies or takes over
 	code     []string // the statements that can have the source of a routine
+	closed   []uint32 // the closing views of which it has closed a period
 	step     int      // the number of the last statement, from 1
 	// reached has the objects that its routines have used.
 	reached map[uint32]bool

@@ -1,35 +1,343 @@
 package execute
 
 import (
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
 	"slices"
+	"strconv"
 
+	"weir/app/auth"
 	"weir/app/joint"
+	"weir/app/members"
+	"weir/app/replicated"
+	"weir/app/rules"
+	"weir/app/sysunits"
 	"weir/app/tx"
+	"weir/app/units"
+	"weir/internal/invariant"
+	"weir/internal/sqlquote"
+	"weir/internal/txt"
+	"weir/ledger/proof"
+	"weir/ledger/tree"
+	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/feature"
+	"weir/stream/batch"
+	"weir/stream/catalog"
+	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
 
+const (
+	// DefaultDeadlineDays is for how long after its time a closing waits for failed rows.
+	DefaultDeadlineDays = 3
+	// MaxDeadlineDays bounds that wait, so that a script is still tried when it ends.
+	MaxDeadlineDays = members.RetryDays - 1
+	// MaxClosingTraceWork is what a closing spends on finding the periods of failed rows.
+	MaxClosingTraceWork = 1 << 17
+)
+
 // closePeriods executes the statements for which a procedure of closing views stands.
 func (r *scriptRun) closePeriods(c *sql.Call, settings value.Settings) *tx.Reject {
-	args, rej := r.s.Members().Arguments(c)
+	m := r.s.Members()
+	m.Now = r.s.Began
+	args, rej := m.Arguments(c)
 	if r.s.PayCalls(); rej != nil {
 		return rej
 	}
-	if c.Functions || slices.ContainsFunc(args, value.Datum.IsNull) {
+	required := args
+	if c.Name == "close_period" {
+		required = args[:2]
+	}
+	if c.Functions || slices.ContainsFunc(required, value.Datum.IsNull) {
 		return tx.RejectSQL("22023", "the arguments of "+c.Name+" cannot be NULL, or call "+
 			"user-defined functions")
 	}
-	var statements []string
-	if cat := r.s.Catalog().Along(c.Path); c.Name == "close_period" {
-		if view := cat.Find(args[0].S); view != nil && r.sc.At != 0 {
-			r.last = append(r.last, view.ID) // a trial that cannot close it yet still depends on it
-		}
-		statements, rej = joint.ClosePeriod(cat, args[0].S, args[1].S)
-	} else {
-		statements, rej = joint.CreateClosingView(r.s.X.Rules, cat, args[0].S, args[1].S, args[2].S)
+	run, cat := &closingRun{scriptRun: r, in: settings}, r.s.Catalog().Along(c.Path)
+	if c.Name == "close_period" {
+		return run.closePeriod(cat, args)
 	}
+	def, rej := joint.CreateClosingView(r.x.Rules, cat, args[0].S, args[1].S, args[2].S)
+	if rej != nil {
+		return rej
+	}
+	return run.define(def)
+}
+
+// closingRun is one call of a procedure of closing views.
+type closingRun struct {
+	*scriptRun
+	in      value.Settings // those of the call
+	closing *joint.Closing
+	trace   batch.Budget // what is left of MaxClosingTraceWork
+}
+
+func (r *closingRun) executeAll(statements ...string) (rej *tx.Reject) {
 	for i := 0; i < len(statements) && rej == nil; i++ {
-		rej = r.execute(&sql.Raw{Text: statements[i], Settings: &settings})
+		rej = r.execute(&sql.Raw{Text: statements[i], Settings: &r.in})
 	}
 	return rej
+}
+
+// define executes create_closing_view. A view takes no policies while it is being replaced, so one
+// that exists gets them first.
+func (r *closingRun) define(def *joint.Definition) *tx.Reject {
+	if !r.x.Rules.Supports(feature.FinalPeriods) {
+		return r.executeAll(def.Tables...)
+	}
+	defer r.s.Unseal()()
+	for _, statements := range [][]string{def.Tables, def.Views} {
+		if rej := r.executeAll(statements...); rej != nil {
+			return rej
+		}
+		changes, rej := r.s.Members().Joint().PolicyChanges(r.s.Catalog(), def.Name)
+		if rej != nil {
+			return rej
+		}
+		for _, next := range changes {
+			op := &weirv1.Statement{Sql: "CALL create_closing_view(" + sqlquote.Literal(def.Name.Name) +
+				", ...) -- gives it the policies of the source"}
+			e, rej := r.checkBound(r.t, op, &sql.Alter{What: "ALTER TABLE", Relation: next}, r.defs)
+			if rej != nil {
+				return rej
+			}
+			r.effects = append(r.effects, e)
+		}
+	}
+	return nil
+}
+
+// closePeriod executes close_period(view, period, empty, deadline).
+func (r *closingRun) closePeriod(cat *catalog.Catalog, args []value.Datum) (rej *tx.Reject) {
+	var used []uint32 // a trial that cannot close the period yet still depends on them
+	if view := cat.Find(args[0].S); view != nil && r.sc.At != 0 {
+		used = []uint32{view.ID}
+	}
+	defer func() { r.last = append(r.last, used...) }()
+	if r.closing, rej = joint.ClosePeriod(cat, args[0].S); rej != nil {
+		return rej
+	}
+	c, period := r.closing, args[1].S
+	if !r.x.Rules.Supports(feature.FinalPeriods) {
+		return r.executeAll(c.LegacyStatements(period)...)
+	}
+	used, r.named = slices.Concat(used, c.Parts, []uint32{c.Source.ID}), append(r.named, c.Parts...)
+	overdue, rej := r.overdue(args[3])
+	if rej != nil {
+		return rej
+	}
+	var failed []sysunits.FailedGroup
+	if r.trace.Left = MaxClosingTraceWork; c.Final { // an older view cannot record failed rows
+		defer r.s.Unseal()()
+		if failed, rej = r.failedRows(period); rej != nil {
+			return rej
+		}
+	}
+	count, rej := r.query(c.Count(period))
+	switch at := slices.IndexFunc(failed, refused); {
+	case rej != nil:
+		return rej
+	case at >= 0 && !overdue:
+		rej = sysunits.Incomplete([]catalog.Failure{failed[at].Failure}, true, cat)
+		rej.Detail = "The period is closed without them once the deadline of close_period has passed."
+		return rej
+	case count[0][0].I == 0 && len(failed) == 0 && !args[2].Bool():
+		rej = tx.RejectSQL("55000",
+			txt.Sprintf("%q has no rows for the period %q", c.Source.Name, period))
+		rej.Hint = "The value must equal one of the column, also in its time zone. To close a period " +
+			"without rows, pass empty => true."
+		return rej
+	case !c.Final:
+		return r.executeAll(c.LegacyStatements(period)...)
+	}
+	if rej := r.settle(period); rej != nil {
+		return rej
+	}
+	return r.record(period, count[0][0].I, failed)
+}
+
+func refused(f sysunits.FailedGroup) bool { return f.Refused(true) }
+
+// overdue reports whether the closing has waited for as long as its deadline allows.
+func (r *closingRun) overdue(deadline value.Datum) (bool, *tx.Reject) {
+	wait, since := value.IntervalValue{Days: DefaultDeadlineDays}, r.now
+	if !deadline.IsNull() {
+		wait = deadline.V
+	}
+	longest := value.IntervalValue{Days: MaxDeadlineDays}
+	if wait.Cmp(value.IntervalValue{}) < 0 || wait.Cmp(longest) > 0 {
+		return false, tx.RejectSQL("22023",
+			fmt.Sprintf("the deadline of close_period must be from 0 to %d days", MaxDeadlineDays))
+	}
+	if r.sc.At != 0 {
+		since = max(r.sc.At, r.sc.Due)
+	}
+	micros, _ := wait.Span().Int64()
+	return r.now >= since+micros, nil
+}
+
+func (r *closingRun) bind(query string) (plan.Node, *tx.Reject) {
+	stmt, rej := r.s.BindObserving(sql.WithSettings(query, r.in), nil, func(*catalog.Relation) {})
+	if r.unbound = rej != nil; r.unbound {
+		return nil, rej
+	}
+	return stmt.(*sql.Select).Plan, nil
+}
+
+func (r *closingRun) query(text string) ([][]value.Datum, *tx.Reject) {
+	p, rej := r.bind(text)
+	if rej != nil {
+		return nil, rej
+	}
+	defer r.s.PayCalls()
+	return r.s.Answer(p)
+}
+
+// failedRows returns the failed rows that may belong to a period.
+func (r *closingRun) failedRows(period string) ([]sysunits.FailedGroup, *tx.Reject) {
+	p, rej := r.bind(r.closing.Count(period))
+	if rej != nil {
+		return nil, rej
+	}
+	before := max(r.trace.Left, 0)
+	failed := r.s.FailedRowsOf(p, &r.trace)
+	r.s.Budget.Charge(before-max(r.trace.Left, 0), 0)
+	return failed, nil
+}
+
+// settle takes the open adjustments. Those of a period with failed rows stay open, because a total
+// that has failed looks like one that has gone.
+func (r *closingRun) settle(period string) *tx.Reject {
+	c := r.closing
+	view, open := c.Parts[0], c.Parts[1]
+	if slices.Contains(r.closed, view) { // the script has just taken them
+		return nil
+	}
+	count, rej := r.query(c.CountClosed())
+	if rej != nil || count[0][0].I == 0 {
+		return rej
+	}
+	adjustments := c.Adjustments(r.s.Catalog().ByID(catalog.SuccessorOf(open)) == nil &&
+		r.s.CheckOwnWrites(&plan.Scan{Relation: open}) == nil)
+	periods, rej := r.query(c.PeriodsOf(adjustments))
+	if rej != nil {
+		return rej
+	}
+	var except []string
+	for _, p := range periods {
+		failed, rej := r.failedRows(p[0].S)
+		if rej != nil {
+			return rej
+		}
+		if slices.ContainsFunc(failed, refused) {
+			except = append(except, p[0].S)
+		}
+	}
+	return r.executeAll(c.Settle(adjustments, period, except))
+}
+
+// record copies the rows of a period, and notes what they were computed from and what they lack.
+func (r *closingRun) record(period string, rows int64, failed []sysunits.FailedGroup) *tx.Reject {
+	c, cat := r.closing, r.s.Catalog()
+	statements, lacking := []string{c.Copy(period)}, uint64(0)
+	for _, f := range failed {
+		var producers []string
+		for _, id := range f.Inputs {
+			for _, in := range r.inputsOf(cat.Source(id)) {
+				producers = append(producers, in.Owner)
+			}
+		}
+		slices.Sort(producers)
+		lacking += f.Rows
+		statements = append(statements,
+			c.RecordFailure(period, f.Failure, f.SQLState, slices.Compact(producers)))
+	}
+	found, err := rules.Read([]uint32{c.Source.ID}, r.readCurrent)
+	r.s.Budget.Charge(0, 0) // aborts if the budget has run out
+	invariant.Check(err == nil, "the definitions behind a period cannot be read: %v", err)
+	now := sqlquote.Literal(value.Settings{}.Format(value.NewTimestampTZ(r.now)))
+	inputs, late := r.positions()
+	rej := r.executeAll(append(statements, c.Record(period, now, strconv.FormatInt(rows, 10),
+		strconv.FormatInt(r.height, 10), sqlquote.Literal(hex.EncodeToString(found.Hash[:])), inputs,
+		strconv.FormatUint(lacking, 10), late))...)
+	if rej == nil {
+		r.closed = append(r.closed, c.Parts[0])
+	}
+	return rej
+}
+
+// readCurrent is a rules.RangeReader that sees the changes of the block and of the script.
+func (r *closingRun) readCurrent(u proof.Unit, lo, hi []byte) (out []proof.Entry, _ error) {
+	r.s.Budget.Charge(definitionReadWork, 0)
+	if u == units.System(units.KindCatalog) && len(lo) == len(units.CatalogKey(0, 0)) {
+		id := binary.BigEndian.Uint32(lo[1:])
+		if def := r.s.Catalog().ByID(id); def != nil &&
+			slices.Equal(lo, units.CatalogKey(id, catalog.LeafDefinition)) {
+			leaf := catalog.AppendDefinition(nil, def)
+			r.s.Budget.Charge(int64(len(leaf)/definitionUnitBytes), 0)
+			return []proof.Entry{{Key: lo, Value: leaf}}, nil
+		}
+	}
+	r.s.Overlay(u).Scan(lo, hi, func(key, value []byte) bool {
+		out = append(out, proof.Entry{Key: slices.Clone(key), Value: slices.Clone(value)})
+		return true
+	})
+	return out, nil
+}
+
+// inputsOf returns the streams and tables below a view, or else the relation itself.
+func (r *closingRun) inputsOf(def *catalog.Relation) []*catalog.Relation {
+	if def.Kind != catalog.View {
+		return []*catalog.Relation{def}
+	}
+	r.s.ChargeCatalog(1)
+	return r.s.Catalog().SourcesBelow(def)
+}
+
+// positions returns expressions for the positions of the source's inputs, and for the number of
+// late rows that it has left out. They are NULL where a member may not read all rows of an input.
+func (r *closingRun) positions() (inputs, late string) {
+	cat, private := r.s.Catalog(), false
+	all := map[string]any{}
+	for _, in := range r.inputsOf(r.closing.Source) {
+		var position map[string]any
+		switch {
+		case !r.membersRead(in):
+			private = true
+		case in.Kind == catalog.Stream:
+			position = map[string]any{"end": r.s.Base.Log(units.Log(in.ID)).Next()}
+		default:
+			rows, ok := r.s.Base.Reader(units.RowsOf(in)).(*tree.Tree)
+			if !ok {
+				rows = tree.New()
+			}
+			root := rows.Root()
+			position = map[string]any{"root": hex.EncodeToString(root[:]), "changed": r.rowsChanged(in.ID)}
+		}
+		all[cat.SchemaName(in.Schema)+"."+in.Name] = position
+	}
+	text, err := json.Marshal(all)
+	invariant.Check(err == nil, "positions cannot be encoded: %v", err)
+	n := uint64(0)
+	for _, view := range cat.ReadBy(r.closing.Source.ID) {
+		n += replicated.LeftOut(r.meta, view.ID)
+	}
+	if late = strconv.FormatUint(n, 10); n > 0 && private {
+		late = "NULL"
+	}
+	return sqlquote.Literal(string(text)), late
+}
+
+// membersRead reports whether all who can read a closing view without a grant can read a relation.
+func (r *closingRun) membersRead(def *catalog.Relation) bool {
+	readers := []string{""} // what belongs to no joint role may have any readers
+	if j, _ := auth.LoadJoint(r.auth, r.s.Catalog().ByID(r.closing.Parts[0]).Owner); j != nil {
+		readers = j.Members
+	}
+	check := r.s.Readers(r.s.Catalog())
+	return !slices.ContainsFunc(readers, func(org string) bool {
+		return check.Check(org, []plan.Reading{{Relation: def.ID}}) != nil
+	})
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"weir/app/joint"
 	"weir/app/tx"
 	"weir/internal/txt"
 )
@@ -41,7 +40,7 @@ func (r *scriptRun) repin(changed []uint32) *tx.Reject {
 		}
 		r.s.ChargeCatalog(3)
 		owners, rej := c.Repin(r.s.Catalog(), role, changed)
-		if rej = cmp.Or(rej, joint.CheckClosingViews(r.s.Catalog(), role, changed)); rej != nil {
+		if rej = cmp.Or(rej, c.CheckClosingViews(r.s.Catalog(), role, changed)); rej != nil {
 			return rej
 		}
 		for _, owner := range owners {

@@ -9,7 +9,7 @@ import (
 	"weir/internal/sqlquote"
 	"weir/internal/txt"
 	"weir/protocol"
-	"weir/protocol/legacy"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -25,6 +25,8 @@ const (
 	closedSuffix      = "_closed"      // a table with the rows of closed periods
 	periodsSuffix     = "_periods"     // a table that lists those periods in its first column
 	adjustmentsSuffix = "_adjustments" // a view of how the source now differs from those rows
+	settledSuffix     = "_settled"     // a table with the adjustments that closings have taken
+	failedSuffix      = "_failed"      // a table that counts the failed rows which a period lacks
 )
 
 // closingView locates the relations of a closing view, which need not exist yet.
@@ -59,6 +61,26 @@ func (v closingView) source() *catalog.Relation {
 		return nil
 	}
 	return v.cat.ByID(others[0])
+}
+
+// isFinalPart reports whether a relation belongs, under one of the suffixes, to a closing view
+// whose closed periods are final. def may be nil.
+func isFinalPart(cat *catalog.Catalog, def *catalog.Relation, suffixes ...string) bool {
+	return def != nil && slices.ContainsFunc(suffixes, func(suffix string) bool {
+		name, ok := strings.CutSuffix(def.Name, suffix)
+		v := closingView{cat, catalog.Name{Schema: def.Schema, Name: name}}
+		return ok && v.part(closedSuffix).Final() && v.source() != nil
+	})
+}
+
+// HoldsClosedPeriods reports whether def is one of the tables that only close_period writes.
+func HoldsClosedPeriods(cat *catalog.Catalog, def *catalog.Relation) bool {
+	return isFinalPart(cat, def, closedSuffix, periodsSuffix, settledSuffix, failedSuffix)
+}
+
+// ShowsFinalPeriods reports whether def is one of the views that only create_closing_view defines.
+func ShowsFinalPeriods(cat *catalog.Catalog, def *catalog.Relation) bool {
+	return isFinalPart(cat, def, "", adjustmentsSuffix) && def.Kind == catalog.View
 }
 
 func qualified(cat *catalog.Catalog, name catalog.Name) string {
@@ -101,20 +123,17 @@ func hasColumn(columns []catalog.Column, name string) bool {
 	return slices.ContainsFunc(columns, func(c catalog.Column) bool { return c.Name == name })
 }
 
-// underPolicies reports whether a relation has policies, or is a view over a relation of the same
-// owner that has.
-func underPolicies(cat *catalog.Catalog, from *catalog.Relation) bool {
-	below := append(cat.ReadBy(from.ID), cat.SourcesBelow(from)...)
-	return slices.ContainsFunc(append(below, from), func(r *catalog.Relation) bool {
-		return r.Owner == from.Owner && r.ActivePolicies() != ""
-	})
+// Definition has the statements that define the tables and the views of a closing view.
+type Definition struct {
+	Name          catalog.Name
+	Tables, Views []string
 }
 
 // CreateClosingView returns the statements for create_closing_view(name, source, period). If the
 // view exists, they give it the columns that its source has gained. cat has the search path.
 func CreateClosingView(
 	rules protocol.Rules, cat *catalog.Catalog, name, source, period string,
-) ([]string, *tx.Reject) {
+) (*Definition, *tx.Reject) {
 	v, from := closingView{cat: cat}, cat.Find(source)
 	parts, ok := catalog.Dotted(name), false
 	switch len(parts) {
@@ -147,15 +166,19 @@ func CreateClosingView(
 	if at < 0 {
 		return nil, tx.RejectSQL("42703", txt.Sprintf("%q has no column %q", source, period))
 	}
-	tables, rej := v.tableStatements(from, columns[at])
-	if rej != nil {
-		return nil, rej
+	if v.part("") != nil {
+		if rej := v.checkExisting(from, period); rej != nil {
+			return nil, rej
+		}
 	}
-	if !rules.Has(legacy.MembersCannotReadJointObjects) && underPolicies(cat, from) {
-		// Members would otherwise read in the copy what the source's policies hide from them.
-		tables = append(tables, "ALTER TABLE "+v.partName(closedSuffix)+" ENABLE ROW LEVEL SECURITY")
+	if !rules.Supports(feature.FinalPeriods) {
+		return &Definition{Tables: v.legacyStatements(from, columns[at])}, nil
 	}
-	return append(tables, v.viewStatements(from, columns[at])...), nil
+	return &Definition{v.name, v.tableStatements(from, columns[at]), []string{
+		v.viewStatement(from, columns[at]),
+		"CREATE OR REPLACE MATERIALIZED VIEW " + v.partName(adjustmentsSuffix) + " AS " +
+			v.adjustments(from, columns[at]),
+	}}, nil
 }
 
 // checkColumns rejects a source that has lost a column of the view, or changed its type. Closed
@@ -166,8 +189,8 @@ func (v closingView) checkColumns(from *catalog.Relation) *tx.Reject {
 		if !hasColumn(visibleColumns(from), c.Name) {
 			rej := tx.RejectSQL("55000", txt.Sprintf("%q lacks column %q of closing view %q", from.Name,
 				c.Name, v.name.Name))
-			rej.Hint = txt.Sprintf("Keep the column, or rename it in %q and %q too.", v.name.Name,
-				closed.Name)
+			rej.Hint = txt.Sprintf("Keep the column. If all members agree, RESET (append_only) and "+
+				"rename it in %q and its tables too.", v.name.Name)
 			return rej
 		}
 	}
@@ -177,17 +200,36 @@ func (v closingView) checkColumns(from *catalog.Relation) *tx.Reject {
 		}) {
 			rej := tx.RejectSQL("55000", txt.Sprintf("column %q has different types in %q and %q", c.Name,
 				from.Name, closed.Name))
-			rej.Hint = txt.Sprintf("Rename the column of %q, call create_closing_view, and copy the "+
-				"values to the new column with UPDATE, all in one script.", closed.Name)
+			rej.Hint = "Keep the column with its type, and add one of the new type under another name."
 			return rej
 		}
 	}
 	return nil
 }
 
+// checkSettled rejects settled adjustments that no longer match the columns of the closed rows.
+// They would be billed again, or rounded.
+func (v closingView) checkSettled() *tx.Reject {
+	closed, settled := v.part(closedSuffix), v.part(settledSuffix)
+	for _, c := range visibleColumns(settled) {
+		if c.Name != "row_change" && c.Name != "settled_with" &&
+			!slices.ContainsFunc(closed.Columns, func(o catalog.Column) bool {
+				return o.Name == c.Name &&
+					(o.Type == c.Type || isAmount(o.Type) && differenceType(o.Type) == c.Type)
+			}) {
+			return tx.RejectSQL("55000", txt.Sprintf("column %q of %q matches none of %q", c.Name,
+				settled.Name, closed.Name))
+		}
+	}
+	return nil
+}
+
 // CheckClosingViews rejects a script after which the key of a role's closing view no longer tells
-// the rows of its source apart. The view would omit some of them.
-func CheckClosingViews(cat *catalog.Catalog, role string, changed []uint32) *tx.Reject {
+// the rows of its source apart. The view would omit some of them. So it does if the view's
+// relations lack the policies of the source.
+func (c Context) CheckClosingViews(
+	cat *catalog.Catalog, role string, changed []uint32,
+) *tx.Reject {
 	for _, def := range cat.All() {
 		if def.Kind != catalog.View || def.Owner != role {
 			continue
@@ -197,12 +239,17 @@ func CheckClosingViews(cat *catalog.Catalog, role string, changed []uint32) *tx.
 		if from == nil {
 			continue
 		}
+		if len(changed) > 0 && v.part(closedSuffix).Final() {
+			if rej := c.checkPolicies(v); rej != nil {
+				return rej
+			}
+		}
 		if _, found := slices.BinarySearch(changed, from.ID); !found {
 			continue
 		}
 		own, key := keyColumns(v.definition()), keyColumns(cat.Upcoming(from.ID).Relation)
 		if len(key) == 0 ||
-			slices.ContainsFunc(key, func(c catalog.Column) bool { return !hasColumn(own, c.Name) }) {
+			slices.ContainsFunc(key, func(k catalog.Column) bool { return !hasColumn(own, k.Name) }) {
 			rej := tx.RejectSQL("55000", txt.Sprintf("closing view %q lacks the key of its source %q",
 				def.Name, from.Name))
 			rej.Hint = "Call create_closing_view again in the same script."
@@ -212,40 +259,87 @@ func CheckClosingViews(cat *catalog.Catalog, role string, changed []uint32) *tx.
 	return nil
 }
 
-func (v closingView) tableStatements(from *catalog.Relation, period catalog.Column) (
-	out []string, _ *tx.Reject,
-) {
-	closed := v.partName(closedSuffix)
-	if v.part("") != nil {
-		if was := v.source(); was == nil || was.ID != from.ID ||
-			v.part(periodsSuffix).Columns[0].Name != period.Name {
-			return nil, tx.RejectSQL("42P07", txt.Sprintf("relation %q already exists, and does not close "+
-				"the periods of %q by %q", v.name.Name, from.Name, period.Name))
-		}
-		for _, c := range visibleColumns(from) {
-			if !hasColumn(v.part(closedSuffix).Columns, c.Name) {
-				out = append(out, "ALTER TABLE "+closed+" ADD COLUMN "+columnDefinition(v.cat, c))
-			}
-		}
-		return out, v.checkColumns(from)
+// checkExisting rejects a relation of the view's name that closes other periods, or none.
+func (v closingView) checkExisting(from *catalog.Relation, period string) *tx.Reject {
+	if was := v.source(); was == nil || was.ID != from.ID ||
+		v.part(periodsSuffix).Columns[0].Name != period {
+		return tx.RejectSQL("42P07", txt.Sprintf("relation %q already exists, and does not close "+
+			"the periods of %q by %q", v.name.Name, from.Name, period))
 	}
-	var definitions []string
-	for _, c := range visibleColumns(from) {
-		definitions = append(definitions, columnDefinition(v.cat, c))
+	if rej := v.checkColumns(from); rej != nil || !v.settles() {
+		return rej
 	}
-	periods := v.partName(periodsSuffix)
-	return []string{
-		"CREATE TABLE " + closed + " (" + strings.Join(definitions, ", ") + ")",
-		"CREATE TABLE " + periods + " (" + columnDefinition(v.cat, period) +
-			" PRIMARY KEY, closed_at timestamptz NOT NULL, row_count bigint NOT NULL)",
-		// A new table may be public, and the copy must not have more readers than the source.
-		"REVOKE SELECT ON " + closed + ", " + periods + " FROM PUBLIC",
-	}, nil
+	return v.checkSettled()
 }
 
-func (v closingView) viewStatements(from *catalog.Relation, period catalog.Column) []string {
-	columns := visibleColumns(from)
-	// A row can move to another period, and only a former key may tell the closed rows apart.
+// settles reports whether the view's adjustments leave out the settled ones.
+func (v closingView) settles() bool {
+	open, settled := v.part(adjustmentsSuffix), v.part(settledSuffix)
+	return open != nil && settled != nil &&
+		slices.Contains(v.cat.Upcoming(open.ID).Relation.Inputs, settled.ID)
+}
+
+// columnSQL is the name of a column with its definition.
+type columnSQL struct{ name, definition string }
+
+// tableStatements creates the append-only tables of the view, or gives them what they lack.
+func (v closingView) tableStatements(from *catalog.Relation, period catalog.Column) []string {
+	fixed := func(definitions ...string) (out []columnSQL) {
+		for _, d := range definitions {
+			out = append(out, columnSQL{strings.Fields(d)[0], d})
+		}
+		return out
+	}
+	first, with := columnSQL{period.Name, columnDefinition(v.cat, period)}, period
+	with.Name = "settled_with"
+	var closed []columnSQL
+	settled := fixed("row_change integer")
+	key := v.key(from, period)
+	for _, c := range visibleColumns(from) {
+		closed = append(closed, columnSQL{c.Name, columnDefinition(v.cat, c)})
+		if isAmount(c.Type) && !hasColumn(key, c.Name) {
+			c.Type = differenceType(c.Type)
+		}
+		settled = append(settled, columnSQL{c.Name, columnDefinition(v.cat, c)})
+	}
+	settled = append(settled, columnSQL{with.Name, columnDefinition(v.cat, with)})
+	failed := append([]columnSQL{first},
+		fixed("view text", "sqlstate text", "producers text[]", "row_count bigint")...)
+	first.definition += " PRIMARY KEY"
+	periods := append([]columnSQL{first}, fixed("closed_at timestamptz NOT NULL",
+		"row_count bigint NOT NULL", "height bigint", "rules text", "inputs jsonb",
+		"failed_rows bigint", "late_rows bigint")...)
+	return slices.Concat(v.table(closedSuffix, closed), v.table(periodsSuffix, periods),
+		v.table(settledSuffix, settled), v.table(failedSuffix, failed))
+}
+
+func (v closingView) table(suffix string, columns []columnSQL) (out []string) {
+	name, old, view := v.partName(suffix), v.part(suffix), v.part("")
+	if old == nil || view == nil || old.Owner != view.Owner { // CREATE refuses a name that is taken
+		var list []string
+		for _, c := range columns {
+			list = append(list, c.definition)
+		}
+		return []string{
+			"CREATE TABLE " + name + " (" + strings.Join(list, ", ") + ") WITH (append_only = true)",
+			// The copy must not have more readers than the source.
+			"REVOKE SELECT ON " + name + " FROM PUBLIC",
+		}
+	}
+	for _, c := range columns {
+		if !hasColumn(old.Columns, c.name) {
+			out = append(out, "ALTER TABLE "+name+" ADD COLUMN "+c.definition)
+		}
+	}
+	if !old.Final() {
+		out = append(out, "ALTER TABLE "+name+" SET (append_only = true)")
+	}
+	return out
+}
+
+// key returns the columns that identify a row of the view. A row can move to another period, and
+// only a former key may tell the closed rows apart.
+func (v closingView) key(from *catalog.Relation, period catalog.Column) []catalog.Column {
 	key, more := keyColumns(from), []catalog.Column{period}
 	if v.part("") != nil {
 		more = append(more, keyColumns(v.definition())...)
@@ -255,72 +349,71 @@ func (v closingView) viewStatements(from *catalog.Relation, period catalog.Colum
 			key = append(key, c)
 		}
 	}
-	groups := slices.Clone(key)
-	var outputs, changes []string
+	return key
+}
+
+// inClosedPeriod returns the condition that the row s of the source belongs to a closed period.
+func (v closingView) inClosedPeriod(period catalog.Column) string {
+	return fmt.Sprintf("EXISTS (SELECT FROM %s p WHERE p.%s = s.%[2]s)", v.partName(periodsSuffix),
+		sqlquote.Ident(period.Name))
+}
+
+func (v closingView) viewStatement(from *catalog.Relation, period catalog.Column) string {
+	// DISTINCT ON removes no row. It gives the view the key, which lookups and blinding need.
+	return fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s AS SELECT DISTINCT ON (%s) %s "+
+		"FROM (SELECT %[3]s FROM %s UNION ALL SELECT %[3]s FROM %[5]s s WHERE NOT %s) u",
+		v.partName(""), columnList(v.key(from, period)), columnList(visibleColumns(from)),
+		v.partName(closedSuffix), qualified(v.cat, from.Named()), v.inClosedPeriod(period))
+}
+
+// adjustments returns the query for the source minus what has been closed or settled.
+func (v closingView) adjustments(from *catalog.Relation, period catalog.Column) string {
+	columns := visibleColumns(from)
+	outputs, groups, changes := differences(columns, v.key(from, period),
+		func(c catalog.Column) string {
+			return fmt.Sprintf("coalesce(sum(weir_sign * %s), 0)::%s", sqlquote.Ident(c.Name),
+				differenceType(c.Type))
+		})
+	return fmt.Sprintf("SELECT sum(row_change) AS row_change, %s "+
+		"FROM (SELECT -1 AS row_change, -1 AS weir_sign, %s FROM %s "+
+		"UNION ALL SELECT -row_change, -1, %[2]s FROM %[4]s "+
+		"UNION ALL SELECT 1, 1, %[2]s FROM %[5]s s WHERE %s) d GROUP BY %s HAVING sum(row_change) <> 0%s",
+		outputs, columnList(columns), v.partName(closedSuffix), v.partName(settledSuffix),
+		qualified(v.cat, from.Named()), v.inClosedPeriod(period), groups, changes)
+}
+
+// differences returns the parts of a query that sums the amounts of rows which are otherwise equal:
+// its outputs, its groups, and conditions that an amount has changed, each behind an OR.
+func differences(columns, key []catalog.Column, sum func(catalog.Column) string) (_, _, _ string) {
+	groups, changes := slices.Clone(key), ""
+	var outputs []string
 	for _, c := range columns {
 		output := sqlquote.Ident(c.Name)
 		switch {
 		case hasColumn(key, c.Name):
 		case isAmount(c.Type):
-			sum := "coalesce(sum(row_change * " + output + "), 0)"
-			output, changes = sum+" AS "+output, append(changes, " OR "+sum+" <> 0")
+			output, changes = sum(c)+" AS "+output, changes+" OR "+sum(c)+" <> 0"
 		default:
 			groups = append(groups, c)
 		}
 		outputs = append(outputs, output)
 	}
-	all, closed := columnList(columns), v.partName(closedSuffix)
-	inClosedPeriod := fmt.Sprintf("EXISTS (SELECT FROM %s p WHERE p.%s = s.%[2]s)",
-		v.partName(periodsSuffix), sqlquote.Ident(period.Name))
-	source := qualified(v.cat, from.Named())
-	return []string{
-		// DISTINCT ON removes no row. It gives the view the key, which lookups and blinding need.
-		fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s AS SELECT DISTINCT ON (%s) %s "+
-			"FROM (SELECT %[3]s FROM %s UNION ALL SELECT %[3]s FROM %[5]s s WHERE NOT %s) u",
-			v.partName(""), columnList(key), all, closed, source, inClosedPeriod),
-		fmt.Sprintf("CREATE OR REPLACE MATERIALIZED VIEW %s AS SELECT sum(row_change) AS row_change, %s "+
-			"FROM (SELECT -1 AS row_change, %s FROM %s UNION ALL SELECT 1, %[3]s FROM %[5]s s WHERE %s) d "+
-			"GROUP BY %s HAVING sum(row_change) <> 0%s",
-			v.partName(adjustmentsSuffix), strings.Join(outputs, ", "), all, closed, source, inClosedPeriod,
-			columnList(groups), strings.Join(changes, "")),
+	return strings.Join(outputs, ", "), columnList(groups), changes
+}
+
+// differenceType returns a type that holds the difference of two amounts.
+func differenceType(t value.Type) value.Type {
+	switch t.Kind {
+	case value.Int2, value.Int4:
+		return value.Of(value.Int8)
+	case value.Float4, value.Float8:
+		return value.Of(value.Float8)
 	}
+	return value.Of(value.Numeric)
 }
 
 func isAmount(t value.Type) bool {
 	return slices.Contains([]value.Kind{
 		value.Int2, value.Int4, value.Int8, value.Numeric, value.Float4, value.Float8,
 	}, t.Kind)
-}
-
-// ClosePeriod returns the statements for close_period(view, period).
-func ClosePeriod(cat *catalog.Catalog, view, period string) ([]string, *tx.Reject) {
-	def := cat.Find(view)
-	if def == nil {
-		return nil, tx.RejectSQL("42P01", txt.Sprintf("relation %q does not exist", view))
-	}
-	v := closingView{cat, def.Named()}
-	from := v.source()
-	if from == nil {
-		rej := tx.RejectSQL("42809", txt.Sprintf("%q is not a closing view", view))
-		rej.Hint = "CALL create_closing_view(name, source, period) creates one. Its tables must keep " +
-			"its name, followed by " + closedSuffix + " and " + periodsSuffix + "."
-		return nil, rej
-	}
-	columns := visibleColumns(from)
-	if len(columns) != len(visibleColumns(v.definition())) {
-		rej := tx.RejectSQL("55000", txt.Sprintf("%q lacks columns of its source %q", view, from.Name))
-		rej.Hint = "Call create_closing_view again, which adds them."
-		return nil, rej
-	}
-	if rej := v.checkColumns(from); rej != nil {
-		return nil, rej
-	}
-	rows := fmt.Sprintf("FROM %s WHERE %s = %s", qualified(cat, from.Named()),
-		sqlquote.Ident(v.part(periodsSuffix).Columns[0].Name), sqlquote.Literal(period))
-	return []string{
-		fmt.Sprintf("INSERT INTO %s VALUES (%s, now(), (SELECT count(*) %s))", v.partName(periodsSuffix),
-			sqlquote.Literal(period), rows),
-		fmt.Sprintf("INSERT INTO %s (%s) SELECT %[2]s %s", v.partName(closedSuffix), columnList(columns),
-			rows),
-	}, nil
 }

@@ -62,6 +62,9 @@ func (s *State) alterJoint(who auth.Member, a *sql.AlterRole) *tx.Reject {
 	if rej := requireParty(who, a.Name); rej != nil {
 		return rej
 	}
+	if rej := joint.CheckLeaving(s.Defined, who, a.Name, old.Members, a.Joint.Members); rej != nil {
+		return rej
+	}
 	return s.defineJoint(who, a.Name, old, a.Joint)
 }
 

@@ -2,15 +2,19 @@ package sysunits
 
 import (
 	"slices"
+	"strconv"
 
 	"weir/app/tx"
+	"weir/internal/invariant"
 	"weir/internal/txt"
 	"weir/protocol"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/failure"
+	"weir/stream/operator"
 	"weir/stream/plan"
+	"weir/stream/row"
 	"weir/stream/state"
 )
 
@@ -21,6 +25,7 @@ type Completeness struct {
 	// counts as affecting every query of its view.
 	Errors func(*catalog.Relation) state.Reader
 	Budget *batch.Budget // may be nil
+	Waived bool          // the caller accounts for failed rows itself
 }
 
 // Check rejects a query that lacks a failed row which the owner of its view has not chosen to skip.
@@ -28,7 +33,7 @@ func (c Completeness) Check(p plan.Node, cat *catalog.Catalog, status StatusFunc
 	byDefault := !c.Rules.Has(legacy.FailedRowsOnlyWarn)
 	var tracer *failure.Tracer
 	for _, f := range Failures(plan.Inputs(p), cat, status) {
-		if !f.Refused(byDefault) {
+		if c.Waived || !f.Refused(byDefault) {
 			continue
 		}
 		rej := Incomplete([]catalog.Failure{f}, true, cat)
@@ -92,4 +97,48 @@ func (c Completeness) affects(t *failure.Tracer, f catalog.Failure, cat *catalog
 			r[catalog.ErrInputText].S, r[catalog.ErrExpression].S, r[catalog.ErrSQLState].S)}
 	}
 	return !excludes, example
+}
+
+// FailedGroup counts rows of a view that have failed alike.
+type FailedGroup struct {
+	catalog.Failure
+	SQLState string   // "" for rows that were not examined
+	Inputs   []uint32 // the relations that the failing operator reads
+}
+
+// Affecting returns all failed rows that may affect a query, whether or not their view skips them.
+// Those that the budget does not reach count as affecting it, so their number cannot make it fail.
+func (c Completeness) Affecting(p plan.Node, cat *catalog.Catalog, status StatusFunc) (
+	out []FailedGroup,
+) {
+	var t *failure.Tracer
+	for _, f := range Failures(plan.Inputs(p), cat, status) {
+		if t == nil {
+			t = failure.ForQuery(p, cat, c.Budget)
+		}
+		left, groups := f.Rows, map[[2]string]int{}
+		c.Errors(ErrorsOf(f.View, cat)).Scan(nil, nil, func(_, entry []byte) bool {
+			if !t.Has(f.View.ID) || !t.Pay(operator.ErrorWork) {
+				return false
+			}
+			weight, r, err := row.DecodeEntry(operator.ErrorTypes(), entry)
+			invariant.Check(err == nil, "a failed row of view %d does not decode: %v", f.View.ID, err)
+			op, code := r[catalog.ErrOperator].I, r[catalog.ErrSQLState].S
+			if left -= min(left, weight); !t.Affects(f.View.ID, op, r[catalog.ErrInput].S) {
+				return true
+			}
+			key := [2]string{strconv.FormatInt(op, 10), code}
+			if _, known := groups[key]; !known {
+				g := FailedGroup{f, code, plan.Inputs(t.Operator(f.View.ID, op))}
+				g.Rows, groups[key] = 0, len(out)
+				out = append(out, g)
+			}
+			out[groups[key]].Rows += weight
+			return true
+		})
+		if f.Rows = left; left > 0 {
+			out = append(out, FailedGroup{Failure: f, Inputs: f.View.Inputs})
+		}
+	}
+	return out
 }

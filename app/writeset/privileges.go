@@ -55,7 +55,8 @@ func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
 	}
 	role, rej := s.passViews(p, a)
 	if rej == nil {
-		rej = cmp.Or(s.mayWrite(rel.Def, role, p, a), s.confineViews(rel.Def, a.Through))
+		rej = cmp.Or(s.mayWrite(rel.Def, role, p, a), s.confineViews(rel.Def, a.Through),
+			s.CheckAppendOnly(rel.Def, p == sql.PrivInsert))
 	}
 	if rej == nil && (p == sql.PrivInsert || p == sql.PrivUpdate) {
 		rej = s.mayCallDefaults(rel.Def)

@@ -231,12 +231,20 @@ func (s *State) refuseSuspendedErrors(p plan.Node) *tx.Reject {
 
 // completeness returns the check for failed rows.
 func (s *State) completeness() sysunits.Completeness {
-	c := sysunits.Completeness{Rules: s.X.Rules, Budget: s.Budget}
+	c := sysunits.Completeness{Rules: s.X.Rules, Budget: s.Budget, Waived: s.Unsealed()}
 	c.Errors = func(def *catalog.Relation) state.Reader { return rows{s, true}.Relation(def.ID) }
 	if remote, ok := s.Base.(Remote); ok {
 		c.Errors = remote.ErrorRows
 	}
 	return c
+}
+
+// FailedRowsOf returns the failed rows that may affect a query. It examines them until limit is
+// used up, and does not charge the transaction.
+func (s *State) FailedRowsOf(p plan.Node, limit *batch.Budget) []sysunits.FailedGroup {
+	c := sysunits.Completeness{Budget: limit}
+	c.Errors = func(def *catalog.Relation) state.Reader { return rows{s, false}.Relation(def.ID) }
+	return c.Affecting(p, s.Catalog(), s.status)
 }
 
 // statusesPerUnit is the number of views that can be checked for failed rows per unit of work.

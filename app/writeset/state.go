@@ -182,6 +182,7 @@ type TxState struct {
 	setvals, restarted []uint32
 
 	sideEffects *SideEffect // the newest
+	unsealed    bool        // see Unseal
 	readsBlocks bool        // the signer is an organisation or a node
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"weir/app/members"
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 )
 
@@ -299,8 +300,12 @@ func (l *life) closePeriod() {
 	if c == nil || slices.Contains(c.periods, month) {
 		return
 	}
+	empty := ""
+	if l.Snapshot().Rules().Supports(feature.FinalPeriods) {
+		empty = ", empty => true"
+	}
 	l.agree("CALL create_closing_view('bills', source => 'due', period => 'month'); "+
-		"CALL close_period('bills', '"+month+"')", func() {
+		"CALL close_period('bills', '"+month+"'"+empty+")", func() {
 		l.counts["closed periods"]++
 		c.periods = append(c.periods, month)
 		c.closed.addAll(l.due(), inMonths([]string{month}, 1, 0))

@@ -255,8 +255,11 @@ func (l *life) check() {
 		l.compare("bills_closed", "month customer eur", c.closed)
 		l.compare("bills", "month customer eur",
 			maps.Clone(c.closed).addAll(due, inMonths(c.periods, 0, 1)))
-		l.compare("bills_adjustments", "month customer eur",
-			sums{}.addAll(due, inMonths(c.periods, 1, 0)).addAll(c.closed, inMonths(nil, 0, -1)))
+		open := sums{}.addAll(due, inMonths(c.periods, 1, 0)).addAll(c.closed, inMonths(nil, 0, -1))
+		if settled := l.Snapshot().Catalog.Find("clearing.bills_settled"); settled != nil {
+			open.addAll(l.sumsOf(settled, l.Height(), "month customer eur"), inMonths(nil, 0, -1))
+		}
+		l.compare("bills_adjustments", "month customer eur", open)
 		l.compare("accounts", "org balance", c.balances)
 		turnover := sums{}
 		turnover.add("", c.turnover, 1)

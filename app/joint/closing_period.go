@@ -1,0 +1,146 @@
+package joint
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"weir/app/tx"
+	"weir/internal/sqlquote"
+	"weir/internal/txt"
+	"weir/stream/catalog"
+)
+
+// Closing writes the statements of close_period. Periods are given as text.
+type Closing struct {
+	Source *catalog.Relation
+	// Final is unset for a view that protocol version 4 has defined, and that has no further Parts.
+	Final bool
+	// Parts are the view's relations, beginning with itself and its adjustments.
+	Parts []uint32
+
+	view   closingView
+	period catalog.Column
+}
+
+// ClosePeriod returns the Closing of a view, unless create_closing_view has to be called first.
+func ClosePeriod(cat *catalog.Catalog, view string) (*Closing, *tx.Reject) {
+	def := cat.Find(view)
+	if def == nil {
+		return nil, tx.RejectSQL("42P01", txt.Sprintf("relation %q does not exist", view))
+	}
+	v := closingView{cat, def.Named()}
+	from := v.source()
+	if from == nil {
+		rej := tx.RejectSQL("42809", txt.Sprintf("%q is not a closing view", view))
+		rej.Hint = "CALL create_closing_view(name, source, period) creates one. Its tables must keep " +
+			"its name, followed by " + closedSuffix + " and " + periodsSuffix + "."
+		return nil, rej
+	}
+	if len(visibleColumns(from)) != len(visibleColumns(v.definition())) {
+		rej := tx.RejectSQL("55000", txt.Sprintf("%q lacks columns of its source %q", view, from.Name))
+		rej.Hint = "Call create_closing_view again, which adds them."
+		return nil, rej
+	}
+	c := &Closing{Source: from, view: v, period: v.part(periodsSuffix).Columns[0]}
+	if rej := v.checkColumns(from); rej != nil {
+		return nil, rej
+	}
+	if c.Final = v.part(closedSuffix).Final() || v.settles(); !c.Final {
+		return c, nil
+	}
+	return c, c.findParts()
+}
+
+func (c *Closing) findParts() *tx.Reject {
+	v := c.view
+	for _, suffix := range []string{
+		"", adjustmentsSuffix, closedSuffix, periodsSuffix, settledSuffix, failedSuffix,
+	} {
+		def := v.part(suffix)
+		if def == nil || def.Kind != catalog.View && !def.Final() || !v.settles() {
+			rej := tx.RejectSQL("55000", txt.Sprintf("closing view %q is incomplete", v.name.Name))
+			rej.Hint = "Call create_closing_view again."
+			return rej
+		}
+		if slices.ContainsFunc(def.Triggers(), func(t catalog.Trigger) bool { return t.Before }) {
+			rej := tx.RejectSQL("42809", txt.Sprintf("a BEFORE trigger of %q could change what is closed",
+				def.Name))
+			rej.Hint = "Drop it, or use an AFTER trigger."
+			return rej
+		}
+		c.Parts = append(c.Parts, def.ID)
+	}
+	return nil
+}
+
+func (c *Closing) rows(period string) string {
+	return fmt.Sprintf("FROM %s WHERE %s = %s", qualified(c.view.cat, c.Source.Named()),
+		sqlquote.Ident(c.period.Name), sqlquote.Literal(period))
+}
+
+// Count returns the query that counts the rows of a period.
+func (c *Closing) Count(period string) string { return "SELECT count(*) " + c.rows(period) }
+
+// CountClosed returns the query that counts the closed periods.
+func (c *Closing) CountClosed() string {
+	return "SELECT count(*) FROM " + c.view.partName(periodsSuffix)
+}
+
+// Copy returns the statement that copies the rows of a period.
+func (c *Closing) Copy(period string) string {
+	return fmt.Sprintf("INSERT INTO %s (%s) SELECT %[2]s %s", c.view.partName(closedSuffix),
+		columnList(visibleColumns(c.Source)), c.rows(period))
+}
+
+// Adjustments returns the open adjustments as an item of FROM: their view, or else its query.
+func (c *Closing) Adjustments(materialized bool) string {
+	if materialized {
+		return c.view.partName(adjustmentsSuffix)
+	}
+	return "(" + c.view.adjustments(c.Source, c.period) + ") a"
+}
+
+// PeriodsOf returns the query for the periods that have adjustments.
+func (c *Closing) PeriodsOf(adjustments string) string {
+	return fmt.Sprintf("SELECT %s::text FROM %s GROUP BY %[1]s ORDER BY 1",
+		sqlquote.Ident(c.period.Name), adjustments)
+}
+
+// Settle returns the statement that settles adjustments with a period, except those of some others.
+func (c *Closing) Settle(adjustments, period string, except []string) string {
+	text := fmt.Sprintf("INSERT INTO %s (settled_with, row_change, %s) SELECT %s, row_change, %[2]s "+
+		"FROM %[4]s", c.view.partName(settledSuffix), columnList(visibleColumns(c.Source)),
+		sqlquote.Literal(period), adjustments)
+	if len(except) == 0 {
+		return text
+	}
+	return fmt.Sprintf("%s WHERE %s NOT IN (%s)", text, sqlquote.Ident(c.period.Name),
+		literals(except))
+}
+
+// Record returns the statement that lists a period as closed. The values are literals.
+func (c *Closing) Record(period string, values ...string) string {
+	return fmt.Sprintf("INSERT INTO %s (%s, closed_at, row_count, height, rules, inputs, "+
+		"failed_rows, late_rows) VALUES (%s, %s)", c.view.partName(periodsSuffix),
+		sqlquote.Ident(c.period.Name), sqlquote.Literal(period), strings.Join(values, ", "))
+}
+
+// RecordFailure returns the statement that records failed rows of a period.
+func (c *Closing) RecordFailure(
+	period string, f catalog.Failure, sqlState string, producers []string,
+) string {
+	view := c.view.cat.SchemaName(f.View.Schema) + "." + f.View.Name
+	return fmt.Sprintf("INSERT INTO %s (%s, view, sqlstate, producers, row_count) "+
+		"VALUES (%s, nullif(%s, ''), ARRAY[%s]::text[], %d)", c.view.partName(failedSuffix),
+		sqlquote.Ident(c.period.Name), literals([]string{period, view}), sqlquote.Literal(sqlState),
+		literals(producers), f.Rows)
+}
+
+func literals(texts []string) string {
+	list := make([]string, len(texts))
+	for i, text := range texts {
+		list[i] = sqlquote.Literal(text)
+	}
+	return strings.Join(list, ", ")
+}
