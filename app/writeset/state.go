@@ -184,6 +184,7 @@ type TxState struct {
 	setvals, restarted []uint32
 
 	sideEffects *SideEffect // the newest
+	unsealed    bool        // see Unseal
 	readsBlocks bool        // the signer is an organisation or a node
 }
 
