@@ -32,14 +32,18 @@ func (w *world) asNetwork(t *testing.T, name, url string) Network {
 
 // serveFederation returns a function that runs a query and prints its rows or its error.
 func serveFederation(t *testing.T, networks ...Network) func(string) string {
+	return serve(t, Options{Networks: networks})
+}
+
+// serve is serveFederation for any light node.
+func serve(t *testing.T, o Options) func(string) string {
 	pg, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	done, log := make(chan error), slog.New(slog.DiscardHandler)
-	go func() {
-		done <- Run(t.Context(), Options{Networks: networks, PG: pg, Log: log, MaxLag: time.Hour})
-	}()
+	o.PG, o.Log, o.MaxLag = pg, slog.New(slog.DiscardHandler), time.Hour
+	done := make(chan error)
+	go func() { done <- Run(t.Context(), o) }()
 	c, err := pgx.Connect(t.Context(), "postgres://weir@"+pg.Addr().String()+"/weir")
 	if err != nil {
 		t.Fatal(err)

@@ -309,7 +309,7 @@ func (f *diffFeed) answer(ctx context.Context, s *state) (*batch.Batch, error) {
 			}
 		}
 	})
-	if err := s.checkRules(ctx, named); err != nil {
+	if err := s.checkRules(ctx, named, "", f.r.Query); err != nil { // it has only one scan
 		return nil, err
 	}
 	f.warnings = s.failedRows(f.r.Query)

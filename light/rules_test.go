@@ -51,6 +51,7 @@ func TestLightNodeRefusesRulesThatWereNotPinned(t *testing.T) {
 	check(bill, "4 ;")
 	check("SELECT count(*) FROM weir_orgs", "1 ;")
 	check("TABLE low", refused)
+	check("SELECT t.n FROM t, due", refused)
 	w.run(t, "CREATE OR REPLACE FUNCTION vat(n bigint) RETURNS bigint LANGUAGE sql RETURN 3 * n")
 	check(bill, refused)
 	check("TABLE due", "1 ;")
@@ -73,5 +74,31 @@ func TestLightNodeRefusesRulesThatWereNotPinned(t *testing.T) {
 	}
 	if !strings.Contains(err.Error(), refused) {
 		t.Errorf("the changefeed ends with %v", err)
+	}
+}
+
+func TestEveryStatementOfASessionMeetsTheDemand(t *testing.T) {
+	w := newWorld(t)
+	w.run(t, "CREATE TABLE t (day date PRIMARY KEY, n int)",
+		"CREATE MATERIALIZED VIEW due AS SELECT day, 999 * n AS n FROM t",
+		"CREATE OR REPLACE MATERIALIZED VIEW due FROM WINDOW day = '2999-01-01' AS "+
+			"SELECT day, 30 * n AS n FROM t")
+	ask := serve(t, Options{
+		Follow: w.asNetwork(t, "", w.url).Follow, Demand: verify.Demand{ApprovedBy: []string{"beta"}},
+	})
+	const refused = "beta has not approved"
+	for text, want := range map[string]string{
+		"SELECT n FROM due, pg_class LIMIT 1":                refused,
+		"COPY (SELECT n, version() FROM due) TO STDOUT":      refused,
+		"EXPLAIN ANALYZE TABLE due":                          refused,
+		"PREPARE p AS TABLE due; EXECUTE p":                  refused,
+		"UPDATE t SET n = (SELECT n FROM due) RETURNING n":   "the rows that a write returns",
+		"SELECT relname FROM pg_class WHERE relname = 'due'": "[[due]]",
+		"SELECT pg_get_viewdef('due'::regclass)": "FROM WINDOW day = '2999-01-01'. Earlier periods " +
+			"have:\n-- CREATE MATERIALIZED VIEW due AS SELECT day, 999 * n",
+	} {
+		if got := ask(text); !strings.Contains(got, want) {
+			t.Errorf("%s gives %s, want %s", text, got, want)
+		}
 	}
 }

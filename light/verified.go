@@ -186,10 +186,7 @@ func (s *state) BeginRead(ctx context.Context, role string) (session.ReadTxn, er
 		return nil, session.ErrNoRoutines
 	}
 	if !s.l.Demand.Empty() { // only the query itself has been checked against it
-		return nil, &pgwire.Error{
-			SQLState: "0A000", Hint: "Query the relations directly, or through a view.",
-			Message: "with --rules or --approved-by, a query cannot call a routine that runs queries",
-		}
+		return nil, errDemandAndRoutine
 	}
 	return s.l.Read(ctx, Verified{s}, role)
 }

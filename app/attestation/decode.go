@@ -90,6 +90,13 @@ func (d *Document) read(tag string, r record) error {
 			return ErrMalformed
 		}
 		r.addTo(&d.Rules.Objects[len(d.Rules.Objects)-1], tag)
+	case "earlier", "writer", "final":
+		if r.number(0) >= uint64(len(d.Rules.Objects)) {
+			return ErrMalformed
+		}
+		r.addTo(&d.Rules.Objects[r.number(0)], tag)
+	case "computes":
+		d.Rules.Computes = true
 	case "columns":
 		for i := 0; i < len(r); i += 2 {
 			d.Columns = append(d.Columns, outcome.Column{Name: r.text(i), Type: r.text(i + 1)})
@@ -149,13 +156,20 @@ func (r record) rule() rules.Rule {
 	}
 }
 
-// addTo sets one of the lists of a rule.
+// addTo adds a record to the rule that it is about.
 func (r record) addTo(rule *rules.Rule, tag string) {
 	switch tag {
 	case "members":
 		rule.Members = r.from(0)
 	case "approvers":
 		rule.Approvers = r.from(0)
+	case "earlier":
+		rule.Earlier = append(rule.Earlier,
+			rules.Formula{SQL: r.text(1), Height: int64(r.number(2)), Approvers: r.from(3)})
+	case "writer":
+		rule.Writers = append(rule.Writers, rules.Writer{Role: r.text(1), Through: r.text(2)})
+	case "final":
+		rule.Final = true
 	default:
 		for i := range r {
 			rule.Proposals = append(rule.Proposals, int64(r.number(i)))

@@ -40,6 +40,12 @@ func (d *Document) Encode() []byte {
 	for i := range d.Rules.Objects {
 		e.rule(&d.Rules.Objects[i])
 	}
+	for i := range d.Rules.Objects {
+		e.details(strconv.Itoa(i), &d.Rules.Objects[i])
+	}
+	if d.Rules.Computes {
+		e.add("computes")
+	}
 	var columns []string
 	for _, c := range d.Columns {
 		columns = append(columns, c.Name, c.Type)
@@ -98,6 +104,20 @@ func (e *encoder) rule(r *rules.Rule) {
 	}
 	e.add("proposals", proposals...)
 	e.add("approvers", r.Approvers...)
+}
+
+// details adds the records that only some rules have, which begin with the rule's number.
+func (e *encoder) details(number string, r *rules.Rule) {
+	for _, f := range r.Earlier {
+		e.add("earlier",
+			append([]string{number, f.SQL, strconv.FormatInt(f.Height, 10)}, f.Approvers...)...)
+	}
+	for _, w := range r.Writers {
+		e.add("writer", number, w.Role, w.Through)
+	}
+	if r.Final {
+		e.add("final", number)
+	}
 }
 
 func truth(b bool) string {

@@ -91,9 +91,10 @@ func (b *blockExecutor) describe(d *attestation.Document, q *sql.Select) {
 	}
 	b.addViews(d, scanned)
 	b.addSources(d, scanned)
-	found, err := rules.Read(named, b.readDefinitions)
+	found, err := rules.Writers.Read(named, b.readDefinitions)
 	b.s.Budget.Charge(0, 0) // aborts if the budget has run out
 	invariant.Check(err == nil, "the definitions behind an answer cannot be read: %v", err)
+	found.SetQuery(d.SQL, q.Plan)
 	d.Rules = *found
 }
 

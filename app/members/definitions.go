@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -18,6 +19,8 @@ const (
 	Replaced = "replace"
 	Altered  = "alter"
 	Dropped  = "drop"
+	// Cancelled: the query that was to replace a view's never has. The row has the view's meaning.
+	Cancelled = "cancel"
 )
 
 const (
@@ -60,6 +63,15 @@ func (s *State) RecordDefinitions(
 		if was.Exists() && !s.hasHistory(id) {
 			if rej := s.putDefinition(before, was, 0, Existing, was.SQL(), Author{}); rej != nil {
 				return rej
+			}
+		}
+		if live := before.Object(id); now.Exists() && was.SQL() != now.SQL() &&
+			was.SQL() != live.SQL() && s.Rules.Supports(feature.Attestations) {
+			if rej := s.putDefinition(before, live, s.Height, Cancelled, statement, by); rej != nil {
+				return rej
+			}
+			if was = live; was.Identity() == now.Identity() {
+				continue
 			}
 		}
 		cat, change, text := after, Altered, statement

@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
-	"encoding/hex"
 	"errors"
 	"slices"
 
 	"weir/app/units"
 	"weir/ledger/proof"
+	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/row"
 	"weir/stream/value"
@@ -21,6 +22,12 @@ type Rules struct {
 	Objects []Rule // ascending by id
 	// Hash identifies their meaning. Rows and the names and owners of views do not affect it.
 	Hash [sha256.Size]byte
+	// Computes is set if the query does more than to filter, project and order one relation.
+	Computes bool
+	// LacksWriters is set if there is a joint table or stream, and its writers have not been read.
+	LacksWriters bool
+
+	reached map[uint32]catalog.Object // includes derived relations
 }
 
 // Rule is a definition, with who controls it and who has approved it.
@@ -38,10 +45,19 @@ type Rule struct {
 	Approvals int
 	// Height is that of its last change, or 0 if it is older than the history.
 	Height int64
-	// Proposals lists those that have changed it since it got its text or its owner. Approvers are the
-	// organisations that approved all of these, and there are none if any change had no proposal.
+	// Proposals lists those that have given it and its Earlier formulas their text or their owner, or
+	// have changed them since. Approvers are the organisations that approved all of these, and there
+	// are none if any change had no proposal.
 	Proposals []int64
 	Approvers []string
+	// Earlier are the formulas besides SQL from which rows can come, the newest first.
+	Earlier []Formula
+	// Writers can change the rows of a joint table or stream without a script. Final is set if rows
+	// can only be added.
+	Writers []Writer
+	Final   bool
+
+	id uint32
 }
 
 // Collective reports whether the owner acts only by vote.
@@ -64,97 +80,114 @@ func Overloads(cat *catalog.Catalog, callable []catalog.Name) (ids []uint32) {
 // RangeReader returns all entries of a tree from lo to below hi.
 type RangeReader func(u proof.Unit, lo, hi []byte) ([]proof.Entry, error)
 
-// Read reads the rules behind the objects that a query units. Its sequence of reads depends on
+// Extent says how much is read. Each begins with the reads of the one before.
+type Extent int
+
+// The extents.
+const (
+	Definitions Extent = iota // the named objects, and all that they read or call
+	Sources                   // also the sources from which closed periods were copied
+	Writers                   // also who can write the joint tables, which does not affect the hash
+)
+
+// ExtentOf returns the extent of the proofs of a protocol version.
+func ExtentOf(version protocol.Rules) Extent {
+	if version.Supports(feature.Attestations) {
+		return Writers
+	}
+	return Definitions
+}
+
+// Read reads the rules behind some objects, without their writers.
+func Read(named []uint32, read RangeReader) (*Rules, error) { return Sources.Read(named, read) }
+
+// Read reads the rules behind the objects that a query names. Its sequence of reads depends on
 // nothing but their results, so a prover records proofs for it, and a verifier replays them.
-func Read(named []uint32, read RangeReader) (*Rules, error) {
-	r := rulesReader{read: read, joint: map[string][]value.Datum{}}
-	history, roles := r.systemTable("weir_definitions"), r.systemTable("weir_joint_roles")
-	objects, indirect := r.reach(named)
-	out, hash := &Rules{}, sha256.New()
+func (e Extent) Read(named []uint32, read RangeReader) (*Rules, error) {
+	r := rulesReader{
+		read: read, joint: map[string][]value.Datum{}, seen: map[uint32]catalog.Object{},
+	}
+	r.history, r.roles = r.systemTable("weir_definitions"), r.systemTable("weir_joint_roles")
+	r.reach(named)
+	for i := 0; e >= Sources && i < len(r.found); i++ {
+		r.reachSource(r.found[i])
+	}
+	slices.SortFunc(r.found, func(a, b *definition) int { return cmp.Compare(a.id, b.id) })
+	out, hash := &Rules{reached: r.seen}, sha256.New()
 	hash.Write([]byte("weir/rules/1"))
-	for _, o := range objects {
-		if r.err != nil {
-			break
-		}
-		rule := Rule{
-			Kind: o.Kind(), Name: o.Named().Name, Owner: o.Owner(), SQL: o.SQL(), Formula: !o.Data(),
-			Network: o.Owner() == history.Owner,
-		}
-		if role := r.jointRole(roles, rule.Owner); role != nil {
-			rule.Members, rule.Approvals = textsOf(role[1]), int(role[2].I)
-		}
-		rule.setHistory(o, r.rows(history, value.NewInt8(int64(o.ID()))))
+	indirect, since := r.indirect(), r.copiedSince()
+	for _, d := range r.found {
+		o, rule := d.object, &d.Rule
+		superseded := d.setHistory(since[d.id]).superseded
 		rule.Decides = o.Relation == nil || !o.Relation.System() &&
-			(rule.agreed() || rule.Formula || !indirect[o.ID()] && o.Relation.Kind != catalog.Enum)
+			(rule.agreed() || rule.Formula || !indirect[d.id] && o.Relation.Kind != catalog.Enum)
 		meaning := o.MeaningToReaders()
 		if rule.agreed() {
 			meaning = o.Meaning()
 		}
-		hash.Write(meaning[:])
-		out.Objects = append(out.Objects, rule)
+		hash.Write(append(meaning[:], superseded...))
+		if d.isJointTable() && e >= Writers {
+			rule.Writers = r.writers(o.Relation)
+		}
+		out.LacksWriters = out.LacksWriters || d.isJointTable() && e < Writers
+		out.Objects = append(out.Objects, *rule)
 	}
 	hash.Sum(out.Hash[:0])
 	return out, r.err
 }
 
-// reach returns the named objects and all that they read, in ascending order. indirect has those
-// that another of them reads.
-func (r *rulesReader) reach(named []uint32) (objects []catalog.Object, indirect map[uint32]bool) {
-	seen := map[uint32]catalog.Object{}
+// definition is a rule that is being read.
+type definition struct {
+	Rule
+	object  catalog.Object
+	changes [][]value.Datum // its rows of weir_definitions
+}
+
+func (d *definition) isJointTable() bool {
+	r := d.object.Relation
+	return d.Collective() && d.object.Data() && r.Kind != catalog.Enum && !r.System()
+}
+
+// reach adds the named objects and all that they read, in ascending order.
+func (r *rulesReader) reach(named []uint32) {
+	var objects []catalog.Object
 	for i, queue := 0, slices.Sorted(slices.Values(named)); i < len(queue) && r.err == nil; i++ {
-		if _, ok := seen[queue[i]]; ok {
+		if _, ok := r.seen[queue[i]]; ok {
 			continue
 		}
 		o := r.object(queue[i])
-		seen[queue[i]] = o
+		r.seen[queue[i]] = o
 		if queue = append(queue, o.Reads()...); o.Exists() && !o.Derived() {
 			objects = append(objects, o)
 		}
 	}
 	slices.SortFunc(objects, func(a, b catalog.Object) int { return cmp.Compare(a.ID(), b.ID()) })
-	indirect = map[uint32]bool{}
-	for _, o := range objects {
-		for _, id := range o.Reads() {
-			if indirect[id] = true; seen[id].Derived() {
-				indirect[seen[id].Relation.Of] = true
+	for i := 0; i < len(objects) && r.err == nil; i++ {
+		o := objects[i]
+		d := &definition{object: o, Rule: Rule{
+			Kind: o.Kind(), Name: o.Named().Name, Owner: o.Owner(), SQL: o.SQL(), Formula: !o.Data(),
+			Network: o.Owner() == r.history.Owner, id: o.ID(),
+			Final: o.Relation != nil && o.Relation.Options.Get("append_only") != "",
+		}}
+		if role := r.jointRole(r.roles, d.Owner); role != nil {
+			d.Members, d.Approvals = textsOf(role[1]), int(role[2].I)
+		}
+		d.changes = r.rows(r.history, value.NewInt8(int64(d.id)))
+		r.found = append(r.found, d)
+	}
+}
+
+// indirect returns the objects that another one reads.
+func (r *rulesReader) indirect() map[uint32]bool {
+	indirect := map[uint32]bool{}
+	for _, d := range r.found {
+		for _, id := range d.object.Reads() {
+			if indirect[id] = true; r.seen[id].Derived() {
+				indirect[r.seen[id].Relation.Of] = true
 			}
 		}
 	}
-	return objects, indirect
-}
-
-// The columns of weir_definitions that setHistory reads.
-const (
-	historyHeight, historySchema, historyOwner, historyChange = 1, 4, 6, 7
-	historyMeaning, historyProposal, historyApprovers         = 9, 12, 13
-)
-
-// setHistory finds the changes that have led to the rule's definition, among its rows of
-// weir_definitions.
-func (r *Rule) setHistory(o catalog.Object, rows [][]value.Datum) {
-	// The last rows can be about a query that has not replaced the view's yet. Other objects change
-	// at once, but some also without a statement, as when training ends.
-	meaning := o.Meaning()
-	for o.Relation != nil && o.Relation.Kind == catalog.View && len(rows) > 0 &&
-		rows[len(rows)-1][historyMeaning].S != hex.EncodeToString(meaning[:]) {
-		rows = rows[:len(rows)-1]
-	}
-	for i, change := range slices.Backward(rows) {
-		approvers := textsOf(change[historyApprovers])
-		if i == len(rows)-1 {
-			r.Schema, r.Height, r.Approvers = change[historySchema].S, change[historyHeight].I, approvers
-		}
-		r.Approvers = slices.DeleteFunc(r.Approvers, func(org string) bool {
-			return !slices.Contains(approvers, org)
-		})
-		if p := change[historyProposal]; !p.IsNull() && !slices.Contains(r.Proposals, p.I) {
-			r.Proposals = slices.Insert(r.Proposals, 0, p.I)
-		}
-		handedOver := i > 0 && rows[i-1][historyOwner].S != change[historyOwner].S
-		if handedOver || change[historyChange].S != "alter" {
-			break
-		}
-	}
+	return indirect
 }
 
 func textsOf(array value.Datum) (list []string) {
@@ -174,6 +207,11 @@ type rulesReader struct {
 	read  RangeReader
 	err   error
 	joint map[string][]value.Datum // rows of weir_joint_roles by owner, nil for others
+
+	history, roles *catalog.Relation
+	seen           map[uint32]catalog.Object
+	found          []*definition
+	access         *access // nil until writers are read
 }
 
 func (r *rulesReader) entries(u proof.Unit, lo, hi []byte) (out []proof.Entry) {
@@ -199,15 +237,23 @@ func (r *rulesReader) object(id uint32) (o catalog.Object) {
 	return o
 }
 
-func (r *rulesReader) systemTable(name string) *catalog.Relation {
-	lo, hi := units.NameRange(units.RelationNames, catalog.Name{Name: name})
+// relation returns the relation that has a name, or nil.
+func (r *rulesReader) relation(name catalog.Name) *catalog.Relation {
+	lo, hi := units.NameRange(units.RelationNames, name)
 	for _, e := range r.entries(catalogUnit, lo, hi) {
 		if o := r.object(binary.BigEndian.Uint32(e.Key[len(e.Key)-4:])); o.Relation != nil {
 			return o.Relation
 		}
 	}
-	r.err = cmp.Or(r.err, errors.New("the network has no table "+name))
 	return nil
+}
+
+func (r *rulesReader) systemTable(name string) *catalog.Relation {
+	table := r.relation(catalog.Name{Name: name})
+	if table == nil {
+		r.err = cmp.Or(r.err, errors.New("the network has no table "+name))
+	}
+	return table
 }
 
 // rows returns the rows of a table whose key begins with a value.

@@ -83,6 +83,9 @@ func checkSQLUnder(
 	if !bytes.Equal(plan.EncodeAs(uint32(want[0]), q.Plan), want) {
 		return errors.New("it gives another plan")
 	}
+	if rep.Rules != nil {
+		rep.Rules.SetQuery(rep.SQL, q.Plan)
+	}
 	rep.Dialect, rep.AsOf = dialect, q.AsOf != nil
 	rep.Ambiguities = append(rep.Ambiguities, ambiguities...)
 	return nil

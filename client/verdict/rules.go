@@ -16,7 +16,9 @@ type Rules struct {
 	Objects []Rule `json:"objects"`
 	// Sole lists the roles that can change a formula behind the answer without anybody else.
 	Sole []string `json:"sole,omitempty"`
-	// Summary says in sentences who controls the formulas, and what a vote of the network can do.
+	// Computes is set if the query does more than to filter, project and order one relation.
+	Computes bool `json:"computes,omitempty"`
+	// Summary says in sentences who controls the answer, and what a vote of the network can do.
 	Summary []string `json:"summary"`
 }
 
@@ -34,8 +36,37 @@ type Rule struct {
 	Proposals []int64  `json:"proposals,omitempty"`
 	Approvers []string `json:"approvers,omitempty"`
 	SQL       string   `json:"sql"`
+	// Earlier are the formulas besides SQL from which rows can come, the newest first.
+	Earlier []Formula `json:"earlier,omitempty"`
+	// Writers says who can change the rows of a joint table without a script, and through what.
+	Writers []string `json:"writers,omitempty"`
+	Final   bool     `json:"final,omitempty"` // rows can only be added
 	// Text says in a phrase who can change the object, and who has approved it.
 	Text string `json:"text"`
+}
+
+// Formula is an earlier text of a view or a function, which was defined at Height.
+type Formula struct {
+	SQL       string   `json:"sql"`
+	Height    int64    `json:"height"`
+	Approvers []string `json:"approvers,omitempty"`
+}
+
+func (r *Rule) addDetails(from *verify.Rule) {
+	for _, f := range from.Earlier {
+		r.Earlier = append(r.Earlier, Formula{f.SQL, f.Height, quoteNames(f.Approvers)})
+	}
+	for _, w := range from.Writers {
+		who := "every role"
+		if w.Role != "" {
+			who = verify.QuoteName(w.Role)
+		}
+		if w.Through != "" {
+			who += " through " + verify.QuoteName(w.Through)
+		}
+		r.Writers = append(r.Writers, who)
+	}
+	r.Final = from.Final
 }
 
 func (r *Rule) describe() string {
@@ -63,6 +94,15 @@ func (r *Rule) describe() string {
 	if r.Height > 0 {
 		fmt.Fprintf(&b, "; last changed at height %d", r.Height)
 	}
+	for _, f := range r.Earlier {
+		fmt.Fprintf(&b, "; rows can come from the earlier formula of height %d", f.Height)
+	}
+	if len(r.Writers) > 0 {
+		fmt.Fprintf(&b, "; can be written by %s", strings.Join(r.Writers, ", "))
+	}
+	if r.Final {
+		b.WriteString("; its rows are final")
+	}
 	return b.String()
 }
 
@@ -70,7 +110,8 @@ func rulesOf(rules *verify.Rules) *Rules {
 	if rules == nil {
 		return nil
 	}
-	out, collective := &Rules{Hash: hex.EncodeToString(rules.Hash[:])}, false
+	out := &Rules{Hash: hex.EncodeToString(rules.Hash[:]), Computes: rules.Computes}
+	collective := false
 	for i := range rules.Objects {
 		r := &rules.Objects[i]
 		rule := Rule{
@@ -86,21 +127,41 @@ func rulesOf(rules *verify.Rules) *Rules {
 		case rule.Formula:
 			out.Sole = append(out.Sole, rule.Owner)
 		}
+		rule.addDetails(r)
 		rule.Text = rule.describe()
 		out.Objects = append(out.Objects, rule)
 	}
 	slices.Sort(out.Sole)
 	out.Sole = slices.Compact(out.Sole)
-	for _, role := range out.Sole {
-		out.Summary = append(out.Summary, role+" alone controls a formula behind this answer, and can "+
-			"change it without anybody's approval.")
-	}
-	if collective && out.Sole == nil {
-		out.Summary = append(out.Summary, "No single party can change a formula behind this answer.")
-	}
-	out.Summary = append(out.Summary, "A vote of the network can still suspend or rebuild a view, "+
-		"remove a member, which may lower a threshold, and upgrade the protocol.")
+	out.summarise(collective, rules.LacksWriters)
 	return out
+}
+
+// summarise sets Summary. collective is set if a collective owns an object that decides the answer.
+func (r *Rules) summarise(collective, lacksWriters bool) {
+	say := func(sentence string) { r.Summary = append(r.Summary, sentence) }
+	for _, role := range r.Sole {
+		say(role + " alone controls a formula behind this answer, and can change it without " +
+			"anybody's approval.")
+	}
+	for _, o := range r.Objects {
+		if len(o.Writers) > 0 {
+			say(fmt.Sprintf("Without anybody's approval, %s can write %s %s.",
+				strings.Join(o.Writers, ", "), o.Kind, o.Name))
+		}
+	}
+	if lacksWriters {
+		say("The file does not prove who can write the joint tables, or what has filled them, " +
+			"which needs protocol version 5.")
+	}
+	if collective && r.Computes {
+		say("The query itself computes or combines values, and nobody has approved that formula.")
+	}
+	if collective && r.Summary == nil {
+		say("No single party can change a formula behind this answer.")
+	}
+	say("A vote of the network can still suspend or rebuild a view, remove a member, which may " +
+		"lower a threshold, and upgrade the protocol.")
 }
 
 func quoteNames(list []string) (out []string) {

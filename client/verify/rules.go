@@ -12,6 +12,9 @@ import (
 // Rules are the definitions behind an answer.
 type Rules = rules.Rules
 
+// Rule is one of those definitions.
+type Rule = rules.Rule
+
 // Demand is what a reader requires of the rules behind an answer. The zero value accepts all.
 type Demand struct {
 	// Hashes lists the acceptable values of Rules.Hash, in hexadecimal.

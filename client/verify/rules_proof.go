@@ -8,6 +8,7 @@ import (
 	"weir/client/verify/refusal"
 	"weir/ledger/proof"
 	"weir/ledger/wire"
+	"weir/protocol"
 )
 
 // MaxRuleRanges is the maximum number of ranges that prove the rules of a file. An object needs two
@@ -60,7 +61,7 @@ func (e *Evidence) rules(l *ledger, rep *Report) error {
 	units, err := proof.DecodeUnits(e.Rules.Units)
 	left := e.Rules.Ranges
 	if err == nil {
-		rep.Rules, err = rules.Read(rep.namedObjects(),
+		rep.Rules, err = rules.ExtentOf(protocol.For(uint32(rep.Protocol))).Read(rep.namedObjects(),
 			func(u proof.Unit, lo, hi []byte) ([]proof.Entry, error) {
 				if len(left) == 0 {
 					return nil, errors.New("a proof is missing")

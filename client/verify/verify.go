@@ -52,9 +52,6 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 	if err := e.proveCatalog(l, node, scans, rep); err != nil {
 		return nil, err
 	}
-	if err := opts.Demand.Check(rep.Rules); err != nil {
-		return nil, err
-	}
 	rows, err := e.rows(l, node, rep)
 	if err != nil {
 		return nil, err
@@ -67,6 +64,9 @@ func Verify(file []byte, root comet.Root, opts Options) (rep *Report, err error)
 			return nil, refusal.New(refusal.SQL, "the SQL text does not match what is proven: %v", err)
 		}
 		rep.SQLChecked = true
+	}
+	if err := opts.Demand.Check(rep.Rules); err != nil { // the text says what the query reads itself
+		return nil, err
 	}
 	// The proven state holds until the time of the next header.
 	answer, err := evaluate(node, l.input(rows), rep.HeaderTime.UnixMicro()-1)

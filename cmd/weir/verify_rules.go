@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -25,7 +27,7 @@ func (f *demandFlags) register(cmd *cobra.Command) {
 // single parties, the list of its objects has said that already.
 func printRules(sh *shell, rules *verdict.Rules) {
 	if rules == nil || !slices.ContainsFunc(rules.Objects, func(r verdict.Rule) bool {
-		return r.Formula || len(r.Approvers) > 0
+		return r.Formula || len(r.Proposals) > 0
 	}) {
 		return
 	}
@@ -45,5 +47,9 @@ func printDefinitions(sh *shell, rules *verdict.Rules) {
 	}
 	for _, r := range rules.Objects {
 		fmt.Fprintf(sh.out, "\n-- %s\n%s;\n", r.Object, term.Exact(r.SQL))
+		for _, f := range r.Earlier {
+			fmt.Fprintf(sh.out, "-- its earlier formula of height %d, approved by %s\n%s;\n", f.Height,
+				cmp.Or(strings.Join(f.Approvers, ", "), "nobody"), term.Exact(f.SQL))
+		}
 	}
 }

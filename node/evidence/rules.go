@@ -38,7 +38,8 @@ func proveRules(e *verify.Evidence, snap *app.Snapshot) error {
 	}
 	p, size := &verify.RulesProof{}, 0
 	var units []proof.Unit
-	_, err := rules.Read(named, func(u proof.Unit, lo, hi []byte) (out []proof.Entry, _ error) {
+	extent := rules.ExtentOf(snap.Rules())
+	_, err := extent.Read(named, func(u proof.Unit, lo, hi []byte) (out []proof.Entry, _ error) {
 		snap.Version.Reader(u).Scan(lo, hi, func(key, value []byte) bool {
 			out = append(out, proof.Entry{Key: bytes.Clone(key), Value: bytes.Clone(value)})
 			size += len(value)

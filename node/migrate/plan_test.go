@@ -151,6 +151,11 @@ func TestNewFormulaCanLeaveEarlierPeriods(t *testing.T) {
 	n.exec("INSERT INTO t VALUES ('2026-01-01', 1), ('2026-02-01', 1)")
 	n.apply(app("FROM WINDOW month = '2026-02-01'", "3"))
 	n.gives("TABLE v", "2026-01-01|2", "2026-02-01|3")
+	rename := api.PreviewRequest{SQL: "ALTER MATERIALIZED VIEW v RENAME TO w"}
+	if d := must(n.client.Preview(t.Context(), rename))(t).Definitions; len(d) != 1 ||
+		!strings.Contains(d[0].After, "2 * sum(kwh)") || !strings.Contains(d[0].After, "FROM WINDOW") {
+		t.Errorf("the preview omits the earlier query: %+v", d)
+	}
 	if s := n.apply(app("", "4")); !strings.Contains(s[0].Loses, "earlier formulas") {
 		t.Errorf("%+v", s)
 	}

@@ -191,7 +191,7 @@ func statusOf(s *app.Snapshot, id uint32) catalog.Status {
 
 func (p *previewer) definitions() (out []api.DefinitionChange) {
 	describe := func(s *app.Snapshot) *model {
-		return readDefinitions(s.Catalog, s.Reader).model(schemaNames(s.Catalog))
+		return readDefinitions(s.Catalog, s.Reader).model(schemaNames(s.Catalog)).withEarlierQueries(s)
 	}
 	before, after := describe(p.today), describe(p.Fork.Snapshot())
 	paired, sole := map[*object]bool{}, soleOwner(p.today)

@@ -206,7 +206,7 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 			statements[strconv.Itoa(int(r.ID))] = createStatement(r)
 		}
 		if r.Kind == catalog.View || r.Kind == catalog.PlainView {
-			views[strconv.Itoa(int(r.ID))] = t.viewQuery(r)
+			views[strconv.Itoa(int(r.ID))] = t.earlierQueries(r) + t.viewQuery(r)
 		}
 	}
 	cat := t.alongPath()

@@ -49,6 +49,8 @@ type Source struct {
 	LastValue func(*catalog.Relation) (last int64, called bool)
 	// ReadsAll reports whether the role may read all rows of the relations. nil: it may
 	ReadsAll func(relations []uint32) bool
+	// EarlierQueries returns a comment with the queries of a view's earlier periods. nil: unknown
+	EarlierQueries func(view *catalog.Relation) string
 	// EnumArrays is set if the network can restore an array of an enum that is named with its schema.
 	EnumArrays bool
 	// DumpsRows is set once the session's pg_dump has shown that it dumps rows; see AsksForRows.

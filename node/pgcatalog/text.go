@@ -41,6 +41,16 @@ func (t *tables) viewQuery(def *catalog.Relation) string {
 	return t.settingsComment(bind.RecordedSettings(def.Options)) + c.texts[def.ID]
 }
 
+// earlierQueries returns the comment that precedes the query of a view after FROM WINDOW or FROM
+// HEIGHT. A dump has a warning instead.
+func (t *tables) earlierQueries(def *catalog.Relation) string {
+	if def.Options.Get(catalog.OptionCutover) == "" || t.EarlierQueries == nil ||
+		!t.mentions("view") || Dumping(t.Settings) {
+		return ""
+	}
+	return t.EarlierQueries(def)
+}
+
 // DefaultText writes the default of column i of a relation: a literal, unless it is not constant,
 // or what it is computed by; "" if it has none.
 func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {

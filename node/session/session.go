@@ -258,7 +258,18 @@ func (s *session) current(ctx context.Context) (State, error) {
 	return state, err
 }
 
+// bindOver binds a statement. Every statement that a session runs passes through it.
 func (s *session) bindOver(
+	state State, raw *plancache.Raw, o sql.Options, xacts pgcatalog.Transactions,
+) (*bound, error) {
+	b, err := s.bindAny(state, raw, o, xacts)
+	if c, ok := state.(StatementChecker); ok && err == nil {
+		err = c.CheckStatement(raw.Text, b.stmt)
+	}
+	return b, err
+}
+
+func (s *session) bindAny(
 	state State, raw *plancache.Raw, o sql.Options, xacts pgcatalog.Transactions,
 ) (*bound, error) {
 	raw.Memory = &s.Queries.Pool
@@ -364,11 +375,6 @@ func (s *session) checkBound(raw *plancache.Raw, b *bound) error {
 	if err := checkLateBinding(b.stmt, b.state.Catalog()); err != nil {
 		return err
 	}
-	if c, ok := b.state.(QueryChecker); ok && queryOf(b.stmt) != nil {
-		if err := c.CheckQuery(queryOf(b.stmt)); err != nil {
-			return err
-		}
-	}
 	if r, ok := b.stmt.(*sql.Release); ok && r.What == "COMMENT" {
 		if err := pgcatalog.CheckCommentTarget(&raw.Raw, s.catalogSource(b.state)); err != nil {
 			return err
@@ -405,8 +411,11 @@ func (s *session) checkExecute(b *bound) error {
 	return nil
 }
 
-// QueryChecker is a State that can refuse a bound query, for reasons that its plan does not show.
-type QueryChecker interface{ CheckQuery(q *sql.Select) error }
+// StatementChecker is a State that can refuse a bound statement, for reasons that its plan does not
+// show.
+type StatementChecker interface {
+	CheckStatement(text string, stmt sql.Statement) error
+}
 
 // queryOf returns the query of a SELECT or COPY TO, or nil for any other statement.
 func queryOf(stmt sql.Statement) *sql.Select {
@@ -432,6 +441,7 @@ func (s *session) catalogSource(state State) pgcatalog.Source {
 		ReadsAll:   func(relations []uint32) bool { return s.readsAll(state, relations) },
 		Server:     pgcatalog.Server{Started: s.Activity.Started, Writes: s.Writes},
 	}
+	out.EarlierQueries = definitionHistory{state}.earlierQueries
 	if s.role != "" { // not for an Anonymous session
 		out.Usage = s.Activity.Usage
 		out.Functions, out.LastValue = s.resources.Functions(), s.sequenceReader(state)

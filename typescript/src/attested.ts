@@ -47,6 +47,10 @@ const TAGS = {
   members: 0,
   proposals: 0,
   approvers: 0,
+  earlier: 3,
+  writer: 3,
+  final: 1,
+  computes: 0,
   columns: 0,
   row: 0,
 };
@@ -137,6 +141,7 @@ function definitionsOf(document: Document): Definition[] {
       return lists;
     },
   );
+  const about = (rule: number, tag: Tag) => document.all(tag).filter(([n]) => n === String(rule));
   return rules.map(
     ([kind, schema, name, owner, sql, formula, decides, network, approvals, height], i) => ({
       kind,
@@ -151,6 +156,16 @@ function definitionsOf(document: Document): Definition[] {
       members: members[i],
       proposals: proposals[i].map(Number),
       approvers: approvers[i],
+      earlier: about(i, "earlier").map(([, text, since, ...by]) => ({
+        sql: text,
+        height: Number(since),
+        ...(by.length > 0 && { approvers: by.map(quoteName) }),
+      })),
+      writers: about(i, "writer").map(([, role, through]) => {
+        const who = role ? quoteName(role) : "every role";
+        return through ? `${who} through ${quoteName(through)}` : who;
+      }),
+      final: about(i, "final").length > 0,
     }),
   );
 }
@@ -220,7 +235,7 @@ export function verifyAttested(bytes: Uint8Array, root: TrustRoot, demand: Lists
         ...(view && { view }),
         recomputed: false,
       })),
-      rules: describeRules(hash, definitions),
+      rules: describeRules(hash, definitions, document.all("computes").length > 0),
       attested: attestedOf(document),
     };
   });

@@ -23,10 +23,16 @@ export interface Rule {
   network?: boolean;
   /** The height of its last change. */
   height?: number;
-  /** The proposals that have changed it since it got its text, and who has approved them all. */
+  /** The proposals behind it and its earlier formulas, and who has approved them all. */
   proposals?: number[];
   approvers?: string[];
   sql: string;
+  /** The formulas besides `sql` from which rows can come, the newest first. */
+  earlier?: { sql: string; height: number; approvers?: string[] }[];
+  /** Who can change the rows of a joint table without a script, and through what. */
+  writers?: string[];
+  /** Whether rows can only be added. */
+  final?: boolean;
   /** Says in a phrase who can change it, and who has approved it. */
   text: string;
 }
@@ -38,7 +44,9 @@ export interface Rules {
   objects: Rule[];
   /** The roles that can change a formula without anybody's approval. */
   sole: string[];
-  /** The same in sentences, and what a vote of the network can still do. */
+  /** Set if the query does more than to filter, project and order one relation. */
+  computes?: boolean;
+  /** Says in sentences who controls the answer, and what a vote of the network can still do. */
   summary: string[];
 }
 

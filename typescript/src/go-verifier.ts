@@ -1,6 +1,6 @@
 // Runs the verifier of `weir verify`, compiled to WebAssembly. Nothing is loaded before the first
 // call. scripts/build.js puts the program and Go's runtime support into dist/go.
-import type { Lists, Rule } from "./demand.js";
+import type { Lists, Rule, Rules } from "./demand.js";
 import { hasDemand } from "./demand.js";
 import { integerOption, WeirError } from "./errors.js";
 import type { ModelUse, Reason } from "./verify/index.js";
@@ -21,7 +21,7 @@ export interface Verdict {
   relied_on: string[];
   search_path?: string[];
   objects?: ProvenObject[];
-  rules?: { hash: string; objects: Rule[] | null; sole?: string[]; summary: string[] };
+  rules?: Omit<Rules, "objects" | "sole"> & { objects: Rule[] | null; sole?: string[] };
   ambiguities?: string[];
   as_of?: boolean;
   stale?: string;

@@ -2,7 +2,7 @@
 import type { Lists, Rule, Rules } from "./demand.js";
 import { ensure } from "./verify/errors.js";
 
-/** A definition as the validators have attested it. Only `name` is quoted. */
+/** A definition as the validators have attested it. Only `name`, `earlier` and `writers` are quoted. */
 export interface Definition extends Required<Omit<Rule, "text">> {
   /** Whether it bears on the answer beyond supplying one party's own rows. */
   decides: boolean;
@@ -52,6 +52,7 @@ function control({ kind, owner, formula, network, members = [], approvals }: Omi
 
 function describe(definition: Definition): Rule {
   const { kind, name, formula, sql, network, approvals, height, proposals } = definition;
+  const { earlier, writers, final } = definition;
   const members = definition.members.map(quoteName);
   const approvers = definition.approvers.map(quoteName);
   const rule = {
@@ -65,15 +66,22 @@ function describe(definition: Definition): Rule {
     ...(height > 0 && { height }),
     ...(proposals.length > 0 && { proposals }),
     ...(approvers.length > 0 && { approvers }),
+    ...(earlier.length > 0 && { earlier }),
+    ...(writers.length > 0 && { writers }),
+    ...(final && { final }),
   };
   const phrases = [`${kind} ${name}: ${control(rule)}`];
   if (approvers.length > 0)
     phrases.push(`approved by ${approvers.join(", ")} in proposal ${proposals.join(", ")}`);
   if (height > 0) phrases.push(`last changed at height ${height}`);
+  for (const formula of earlier)
+    phrases.push(`rows can come from the earlier formula of height ${formula.height}`);
+  if (writers.length > 0) phrases.push(`can be written by ${writers.join(", ")}`);
+  if (final) phrases.push("its rows are final");
   return { ...rule, text: phrases.join("; ") };
 }
 
-export function describeRules(hash: string, definitions: Definition[]): Rules {
+export function describeRules(hash: string, definitions: Definition[], computes: boolean): Rules {
   const isCollective = ({ network, members }: Definition) => network || members.length > 0;
   const alone = definitions.flatMap((definition) => {
     if (definition.approvals === 1) return definition.members;
@@ -84,10 +92,17 @@ export function describeRules(hash: string, definitions: Definition[]): Rules {
     (role) =>
       `${role} alone controls a formula behind this answer, and can change it without anybody's approval.`,
   );
-  if (sole.length === 0 && definitions.some((d) => d.decides && isCollective(d)))
+  for (const { kind, name, writers } of definitions.filter((d) => d.writers.length > 0))
+    summary.push(`Without anybody's approval, ${writers.join(", ")} can write ${kind} ${name}.`);
+  const collective = definitions.some((d) => d.decides && isCollective(d) && d.approvals !== 1);
+  if (collective && computes)
+    summary.push(
+      "The query itself computes or combines values, and nobody has approved that formula.",
+    );
+  if (collective && summary.length === 0)
     summary.push("No single party can change a formula behind this answer.");
   summary.push(
     "A vote of the network can still suspend or rebuild a view, remove a member, which may lower a threshold, and upgrade the protocol.",
   );
-  return { hash, objects: definitions.map(describe), sole, summary };
+  return { hash, objects: definitions.map(describe), sole, ...(computes && { computes }), summary };
 }

@@ -12,6 +12,7 @@ const unmet = (promise, message) => assert.rejects(promise, { reason: "rules", m
 
 describe("demands on the rules", () => {
   let node, db, trust, file, attested, hash;
+  const betaKey = Key.generate();
 
   /** Returns an attested answer, even if its relations are public. */
   async function attest(sql) {
@@ -27,7 +28,7 @@ describe("demands on the rules", () => {
   before(async () => {
     node = await TestNode.start();
     trust = node.trust;
-    const [founder, key] = [await node.connect(), Key.generate()];
+    const [founder, key] = [await node.connect(), betaKey];
     await founder.execute(`CALL propose($$CREATE ROLE beta ADMIN '${key.publicKey}'$$)`);
     db = await node.connect({ trust }); // each organisation now has a schema
     await db.execute(`CREATE TABLE sessions (id int PRIMARY KEY, kwh int);
@@ -66,6 +67,26 @@ describe("demands on the rules", () => {
     const mine = await verifyProof(await attest("TABLE mine"), { trust });
     assert.deepEqual(mine.rules, (await db.query("TABLE mine")).rules);
     await checkDemands(attested);
+  });
+
+  test("both forms name writers, earlier formulas and a query that computes", async () => {
+    const beta = await node.connect({ key: betaKey, role: "beta" });
+    const view = (clause, rate) =>
+      `CREATE OR REPLACE MATERIALIZED VIEW daily ${clause} AS SELECT day, ${rate} * eur AS eur FROM tariff`;
+    await db.execute(`CALL propose($$CREATE TABLE tariff (day date PRIMARY KEY, eur int);
+      GRANT UPDATE ON tariff TO beta; ${view("", 9)}$$, role => 'clearing')`);
+    await beta.execute("CALL vote(3, true)");
+    await db.waitForView("clearing.daily");
+    await db.execute(
+      `CALL propose($$${view("FROM WINDOW day = '2027-01-01'", 3)}$$, role => 'clearing')`,
+    );
+    await beta.execute("CALL vote(4, true)");
+    const sql = "SELECT 2 * eur FROM clearing.daily";
+    let rules;
+    do ({ rules } = await db.query(sql));
+    while (!rules.objects.at(-1).earlier);
+    assert.deepEqual([rules.objects[0].writers, rules.computes], [["beta"], true]);
+    assert.deepEqual((await verifyProof(await attest(sql), { trust })).rules, rules);
   });
 
   async function checkDemands(proof) {

@@ -41,5 +41,6 @@ export const Rules = ({ proof: { rules, demand } }) => html`<div class="rules">
   ${demand.approvedBy.length > 0 && html`<p><strong>Owned or approved by ${plain(listed(demand.approvedBy))}, as you require.</strong></p>`}
   ${demand.rules.length > 0 && html`<p><strong>These are the rules that you require.</strong></p>`}
   ${rules.summary.map((text, i) => html`<p class=${i < (rules.sole?.length ?? 0) ? "sole" : null}>${plain(text)}</p>`)}
-  ${rules.objects.map(({ text, sql }) => html`<details><summary>${plain(text)}</summary><${ProvenSql} text=${sql} /></details>`)}
+  ${rules.objects.map(({ text, sql, earlier = [] }) => html`<details><summary>${plain(text)}</summary><${ProvenSql} text=${sql} />
+    ${earlier.map((formula) => html`<p>The earlier formula of height ${formula.height}:</p><${ProvenSql} text=${formula.sql} />`)}</details>`)}
   <p class="soft">Open a definition to see its SQL. Together they have the hash <code>${rules.hash}</code></p></div>`;

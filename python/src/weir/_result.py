@@ -154,15 +154,19 @@ class Rules:
     hash: str
     """Identifies their meaning. Pass it to `verify` to accept no others."""
     objects: list[dict[str, Any]]
-    """For each, its `kind`, `name`, `owner` and `sql`, and any `members` and `approvers`."""
+    """For each, its `kind`, `name`, `owner` and `sql`, and any `members`, `approvers`, `earlier`
+    formulas and `writers`."""
     sole: list[str]
     """The roles that can change a formula without anybody's approval."""
+    computes: bool
+    """Whether the query does more than to filter, project and order one relation."""
     summary: list[str]
-    """The same in sentences, and what a vote of the network can still do."""
+    """Says in sentences who controls the answer, and what a vote of the network can still do."""
 
     def __init__(self, rules: Mapping[str, Any]) -> None:
         self.hash, self.objects = rules["hash"], rules["objects"] or []
         self.sole, self.summary = rules.get("sole", []), rules["summary"]
+        self.computes = rules.get("computes", False)
 
 
 class Attested:

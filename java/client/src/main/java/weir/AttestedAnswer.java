@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import weir.codec.Bytes;
 import weir.codec.In;
 import weir.error.UnsupportedException;
@@ -38,7 +39,8 @@ public final class AttestedAnswer {
       Map.entry("failed", 3), Map.entry("late", 3), Map.entry("expired", 3), Map.entry("link", 1),
       Map.entry("link_problem", 1), Map.entry("model", 2), Map.entry("rules", 1), Map.entry("rule", 10),
       Map.entry("members", 0), Map.entry("proposals", 0), Map.entry("approvers", 0), Map.entry("columns", 0),
-      Map.entry("row", 0));
+      Map.entry("row", 0), Map.entry("earlier", 3), Map.entry("writer", 3), Map.entry("final", 1),
+      Map.entry("computes", 0));
 
   /**
    * What a reader expects an answer to be about. A valid file can answer any question.
@@ -237,7 +239,22 @@ public final class AttestedAnswer {
       List<String> rule = rules.get(i);
       return new Rules.Rule(rule.get(2), rule.get(3), rule.get(4), all("members").get(i),
           all("proposals").get(i).stream().map(Long::valueOf).toList(), all("approvers").get(i),
-          "t".equals(rule.get(6)));
+          "t".equals(rule.get(6)), about(i, "earlier").map(formula -> formula.get(1)).toList(),
+          about(i, "final").findAny().isPresent());
     }).toList());
+  }
+
+  private Stream<List<String>> about(int rule, String tag) {
+    return all(tag).stream().filter(texts -> String.valueOf(rule).equals(texts.get(0)));
+  }
+
+  /** Returns the roles that can write one of the rules' objects without a script. An empty name is every role. */
+  public List<String> writers(Rules.Rule jointTable) {
+    return about(rules().objects().indexOf(jointTable), "writer").map(writer -> writer.get(1)).distinct().toList();
+  }
+
+  /** Reports whether the query does more than to filter, project and order one relation. Nobody has approved that. */
+  public boolean computes() {
+    return !all("computes").isEmpty();
   }
 }

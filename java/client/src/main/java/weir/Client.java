@@ -71,7 +71,7 @@ public final class Client implements AutoCloseable {
   /** Returns the definitions behind a relation, with their verified approvals. */
   public Rules rules(String relation) {
     return network.read(network.newest(), List.of("rules", relation),
-        catalog -> Rules.read(catalog, List.of(network.find(catalog, relation).definition().id())));
+        catalog -> RulesReader.read(catalog, network.find(catalog, relation).definition().id()));
   }
 
   /** Returns the row with a key, or proves that there is none. The key of a stream is the offset. */

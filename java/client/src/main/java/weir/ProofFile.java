@@ -314,11 +314,16 @@ public final class ProofFile {
       Iterator<byte[]> proofs = in.list(0, 8192, in::blob).iterator();
       checks.add(() -> {
         UnaryOperator<byte[]> roots = Trees.verifyUnits(units, header.appHash());
-        rules = Rules.read(new Catalog(range -> {
+        RulesReader reader = new RulesReader(new Catalog(range -> {
           PROOF.require(proofs.hasNext(), "a proof of the rules is missing");
           return Trees.decodeRange(proofs.next()).of(range, roots.apply(range.unit()));
-        }), named);
-        PROOF.require(!proofs.hasNext(), "a proof of the rules is not needed");
+        }), named, header.protocol());
+        // The remaining proofs are about the writers of joint tables, which this library does not report.
+        PROOF.require(!proofs.hasNext() || header.protocol() >= RulesReader.EXTENDED && reader.hasJointTable(),
+            "a proof of the rules is not needed");
+        // Only the query says whether it reads the input of a plain view or a function itself too.
+        boolean inlines = named.size() > definitions.size() || definitions.stream().anyMatch(Approvals::isInlined);
+        rules = reader.rules(inlines ? List.of() : relations.keySet());
       });
     }
   }

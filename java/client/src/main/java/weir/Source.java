@@ -62,7 +62,7 @@ record Source(Network network, State state, Definition definition, Definition st
     boolean stale = links.length > 1 && links[0].endsWith(" (stale)") && d.kind() != Definition.ERRORS
         && !network.allowsStale();
     if (!network.demand().isEmpty()) {
-      Rules.read(catalog, List.of(d.id())).require(network.demand());
+      RulesReader.read(catalog, d.id()).require(network.demand());
     }
     List<String> warnings = new ArrayList<>(Catalog.warnings(List.of(relation), catalog::relation));
     boolean lossy = base.status().completeFrom().stream().anyMatch(offset -> offset > 0);

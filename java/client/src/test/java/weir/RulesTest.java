@@ -37,12 +37,24 @@ class RulesTest extends NetworkTest {
         INSERT INTO tariff (rate) VALUES (3);
         CREATE FUNCTION gross(n numeric, tags text[] DEFAULT '{}') RETURNS numeric RETURN n * 1.2;
         CREATE MATERIALIZED VIEW due AS
-          SELECT id, gross(rate * kwh) AS eur FROM weir.sessions JOIN tariff USING (id)""");
+          SELECT id, gross(rate * kwh) AS eur FROM weir.sessions JOIN tariff USING (id);
+        CREATE MATERIALIZED VIEW monthly AS SELECT date '2027-01-01' + id AS day, sum(eur) AS eur FROM due GROUP BY 1;
+        CALL create_closing_view('bills', source => 'monthly', period => 'day');
+        GRANT UPDATE ON tariff TO beta""");
     beta.call("vote", 2, true);
     await("due");
     await("mine");
+    await("bills");
+    await("bills_adjustments");
+    client.call("propose", """
+        CREATE OR REPLACE MATERIALIZED VIEW monthly AS
+          SELECT date '2027-01-01' + id AS day, sum(2 * eur) AS eur FROM due GROUP BY 1""", "clearing");
+    beta.call("vote", 3, true);
+    while (client.rules("clearing.bills").objects().stream().allMatch(rule -> rule.earlier().isEmpty())) {
+      Thread.sleep(50);
+    }
 
-    for (String view : List.of("clearing.due", "mine", "sessions", "clearing.tariff")) {
+    for (String view : List.of("clearing.due", "mine", "sessions", "clearing.tariff", "clearing.bills_closed")) {
       Path file = network.dir.resolve(view + ".weir");
       network.weir("prove", "--self-contained", "--node", network.urls.get(0), "TABLE " + view, "-o", file.toString());
       Rules rules = client.rules(view);
@@ -63,6 +75,9 @@ class RulesTest extends NetworkTest {
         .get();
     assertEquals(List.of("clearing", List.of("beta", "weir"), List.of(2L), List.of("beta", "weir")),
         List.of(due.owner(), due.members(), due.proposals(), due.approvers()));
+    AttestedAnswer own = client.prove("SELECT 2 * rate FROM clearing.tariff");
+    assertTrue(own.computes());
+    assertEquals(List.of("beta"), own.rules().objects().stream().flatMap(rule -> own.writers(rule).stream()).toList());
 
     Client strict = network.builder().token(() -> token).require(Rules.Demand.approvedBy("beta")).build();
     assertEquals(1, strict.range("clearing.due", KeyRange.all()).rows().size());

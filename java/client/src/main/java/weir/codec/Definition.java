@@ -23,6 +23,7 @@ public final class Definition extends CatalogObject {
   public static final int VIEW = 3;
   public static final int ERRORS = 6;
   public static final int HISTORY = 7;
+  public static final int PLAIN_VIEW = 8;
   public static final int ON_TIME = 10;
   public static final int TYPE = 12;
   public static final int CORRECTIONS = 13;
