@@ -123,9 +123,10 @@ type scriptRun struct {
 	closed   []uint32 // the closing views of which it has closed a period
 	step     int      // the number of the last statement, from 1
 	// reached has the objects that its routines have used.
-	reached map[uint32]bool
-	skipped bool  // its trial has skipped a statement that cannot complete yet
-	next    int64 // when it runs again, if it is recurring
+	reached  map[uint32]bool
+	deferred bool  // it has begun a periodCopy
+	skipped  bool  // its trial has skipped a statement that cannot complete yet
+	next     int64 // when it runs again, if it is recurring
 }
 
 func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
@@ -183,7 +184,7 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 	if rej = r.checkEnd(r.t, r.effects, r.defs); rej != nil && r.excuses(rej) {
 		rej = nil
 	}
-	if rej := cmp.Or(rej, r.repin(changed)); rej != nil {
+	if rej := cmp.Or(rej, r.checkCopies(), r.repin(changed)); rej != nil {
 		return nil, rej
 	}
 	if r.next != 0 {
@@ -299,6 +300,9 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		named = append(named, binding.ID)
 	}
 	r.last = named
+	if c, ok := stmt.(*sql.Call); r.deferred && !r.s.Unsealed() && !(ok && c.Name == "close_period") {
+		return afterCopy()
+	}
 	switch st := stmt.(type) {
 	case *sql.Select, *sql.CreateFunction:
 		r.code = append(r.code, raw.Text)

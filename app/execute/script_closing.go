@@ -72,6 +72,7 @@ type closingRun struct {
 	in      value.Settings // those of the call
 	closing *joint.Closing
 	trace   batch.Budget // what is left of MaxClosingTraceWork
+	large   bool         // its period is left to a periodCopy
 }
 
 func (r *closingRun) executeAll(statements ...string) (rej *tx.Reject) {
@@ -135,7 +136,10 @@ func (r *closingRun) closePeriod(cat *catalog.Catalog, args []value.Datum) (rej 
 			return rej
 		}
 	}
-	count, rej := r.query(c.Count(period))
+	if r.isCopyingInto(c.Table()) {
+		return sysunits.Loading(cat.ByID(c.Table()))
+	}
+	count, rej := r.count(period, args[2].Bool() || len(failed) > 0)
 	switch at := slices.IndexFunc(failed, refused); {
 	case rej != nil:
 		return rej
@@ -143,7 +147,7 @@ func (r *closingRun) closePeriod(cat *catalog.Catalog, args []value.Datum) (rej 
 		rej = sysunits.Incomplete([]catalog.Failure{failed[at].Failure}, true, cat)
 		rej.Detail = "The period is closed without them once the deadline of close_period has passed."
 		return rej
-	case count[0][0].I == 0 && len(failed) == 0 && !args[2].Bool():
+	case count == 0 && len(failed) == 0 && !args[2].Bool():
 		rej = tx.RejectSQL("55000",
 			txt.Sprintf("%q has no rows for the period %q", c.Source.Name, period))
 		rej.Hint = "The value must equal one of the column, also in its time zone. To close a period " +
@@ -155,7 +159,7 @@ func (r *closingRun) closePeriod(cat *catalog.Catalog, args []value.Datum) (rej 
 	if rej := r.settle(period); rej != nil {
 		return rej
 	}
-	return r.record(period, count[0][0].I, failed)
+	return r.record(period, count, failed)
 }
 
 func refused(f sysunits.FailedGroup) bool { return f.Refused(true) }
@@ -241,7 +245,8 @@ func (r *closingRun) settle(period string) *tx.Reject {
 // record copies the rows of a period, and notes what they were computed from and what they lack.
 func (r *closingRun) record(period string, rows int64, failed []sysunits.FailedGroup) *tx.Reject {
 	c, cat := r.closing, r.s.Catalog()
-	statements, lacking := []string{c.Copy(period)}, uint64(0)
+	var statements []string
+	lacking := uint64(0)
 	for _, f := range failed {
 		var producers []string
 		for _, id := range f.Inputs {
@@ -259,9 +264,17 @@ func (r *closingRun) record(period string, rows int64, failed []sysunits.FailedG
 	invariant.Check(err == nil, "the definitions behind a period cannot be read: %v", err)
 	now := sqlquote.Literal(value.Settings{}.Format(value.NewTimestampTZ(r.now)))
 	inputs, late := r.positions()
-	rej := r.executeAll(append(statements, c.Record(period, now, strconv.FormatInt(rows, 10),
-		strconv.FormatInt(r.height, 10), sqlquote.Literal(hex.EncodeToString(found.Hash[:])), inputs,
-		strconv.FormatUint(lacking, 10), late))...)
+	values := []string{
+		now, strconv.FormatInt(rows, 10), strconv.FormatInt(r.height, 10),
+		sqlquote.Literal(hex.EncodeToString(found.Hash[:])), inputs, strconv.FormatUint(lacking, 10), late,
+	}
+	if statements = append(statements, c.RecordRules(period, found.Objects)); !r.large {
+		statements = append(statements, c.Copy(period), c.Record(period, values...))
+	}
+	rej := r.executeAll(statements...)
+	if rej == nil && r.large {
+		rej = r.beginCopy(period, values)
+	}
 	if rej == nil {
 		r.closed = append(r.closed, c.Parts[0])
 	}

@@ -6,7 +6,6 @@ import (
 	"weir/app/auth"
 	"weir/app/replicated"
 	"weir/app/sysunits"
-	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"

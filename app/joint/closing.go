@@ -27,6 +27,7 @@ const (
 	adjustmentsSuffix = "_adjustments" // a view of how the source now differs from those rows
 	settledSuffix     = "_settled"     // a table with the adjustments that closings have taken
 	failedSuffix      = "_failed"      // a table that counts the failed rows which a period lacks
+	rulesSuffix       = "_rules"       // a table with the definitions behind each period
 )
 
 // closingView locates the relations of a closing view, which need not exist yet.
@@ -75,7 +76,8 @@ func isFinalPart(cat *catalog.Catalog, def *catalog.Relation, suffixes ...string
 
 // HoldsClosedPeriods reports whether def is one of the tables that only close_period writes.
 func HoldsClosedPeriods(cat *catalog.Catalog, def *catalog.Relation) bool {
-	return isFinalPart(cat, def, closedSuffix, periodsSuffix, settledSuffix, failedSuffix)
+	return isFinalPart(cat, def, closedSuffix, periodsSuffix, settledSuffix, failedSuffix,
+		rulesSuffix)
 }
 
 // ShowsFinalPeriods reports whether def is one of the views that only create_closing_view defines.
@@ -108,6 +110,10 @@ func columnList(columns []catalog.Column) string {
 }
 
 func columnDefinition(cat *catalog.Catalog, c catalog.Column) string {
+	return sqlquote.Ident(c.Name) + " " + columnType(cat, c)
+}
+
+func columnType(cat *catalog.Catalog, c catalog.Column) string {
 	name := c.Type.String()
 	if n := c.Type.EnumNumber(); n > 0 {
 		name = qualified(cat, catalog.Object{Relation: cat.TypeNumbered(n)}.Named())
@@ -116,7 +122,7 @@ func columnDefinition(cat *catalog.Catalog, c catalog.Column) string {
 	} else if c.Type.RowID() != 0 {
 		name = sql.TypeSQL(cat.Along([]string{}), c.Type, 0)
 	}
-	return sqlquote.Ident(c.Name) + " " + name
+	return name
 }
 
 func hasColumn(columns []catalog.Column, name string) bool {
@@ -305,12 +311,16 @@ func (v closingView) tableStatements(from *catalog.Relation, period catalog.Colu
 	settled = append(settled, columnSQL{with.Name, columnDefinition(v.cat, with)})
 	failed := append([]columnSQL{first},
 		fixed("view text", "sqlstate text", "producers text[]", "row_count bigint")...)
+	with.Name = "period"
+	rules := append([]columnSQL{{with.Name, columnDefinition(v.cat, with)}},
+		fixed("number integer", "kind text", "schema text", "name text", "owner text",
+			"approvers text[]", "definition text", "decides boolean")...)
 	first.definition += " PRIMARY KEY"
 	periods := append([]columnSQL{first}, fixed("closed_at timestamptz NOT NULL",
 		"row_count bigint NOT NULL", "height bigint", "rules text", "inputs jsonb",
 		"failed_rows bigint", "late_rows bigint")...)
 	return slices.Concat(v.table(closedSuffix, closed), v.table(periodsSuffix, periods),
-		v.table(settledSuffix, settled), v.table(failedSuffix, failed))
+		v.table(settledSuffix, settled), v.table(failedSuffix, failed), v.table(rulesSuffix, rules))
 }
 
 func (v closingView) table(suffix string, columns []columnSQL) (out []string) {

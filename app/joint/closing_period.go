@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/app/rules"
 	"weir/app/tx"
 	"weir/internal/sqlquote"
 	"weir/internal/txt"
@@ -55,7 +56,7 @@ func ClosePeriod(cat *catalog.Catalog, view string) (*Closing, *tx.Reject) {
 func (c *Closing) findParts() *tx.Reject {
 	v := c.view
 	for _, suffix := range []string{
-		"", adjustmentsSuffix, closedSuffix, periodsSuffix, settledSuffix, failedSuffix,
+		"", adjustmentsSuffix, closedSuffix, periodsSuffix, settledSuffix, failedSuffix, rulesSuffix,
 	} {
 		def := v.part(suffix)
 		if def == nil || def.Kind != catalog.View && !def.Final() || !v.settles() {
@@ -81,6 +82,51 @@ func (c *Closing) rows(period string) string {
 
 // Count returns the query that counts the rows of a period.
 func (c *Closing) Count(period string) string { return "SELECT count(*) " + c.rows(period) }
+
+// Table returns the id of the table of closed rows.
+func (c *Closing) Table() uint32 { return c.view.part(closedSuffix).ID }
+
+// Column returns the name of the column with the period.
+func (c *Closing) Column() string { return c.period.Name }
+
+// Select returns the query for the row that Record would insert, or for its first values.
+func (c *Closing) Select(period string, values ...string) string {
+	list := append([]string{sqlquote.Literal(period)}, values...)
+	for i := range list {
+		list[i] += "::" + columnType(c.view.cat, c.view.part(periodsSuffix).Columns[i])
+	}
+	return "SELECT " + strings.Join(list, ", ")
+}
+
+// CountListed returns the query that tells whether a period is closed.
+func (c *Closing) CountListed(period string) string {
+	return fmt.Sprintf("%s WHERE %s = %s", c.CountClosed(), sqlquote.Ident(c.period.Name),
+		sqlquote.Literal(period))
+}
+
+// MaxRecordedFormula is the length in bytes from which a closing cuts the text of a definition.
+const MaxRecordedFormula = 256 << 10
+
+// RecordRules returns the statement that records the definitions behind a period.
+func (c *Closing) RecordRules(period string, objects []rules.Rule) string {
+	var rows []string
+	for _, r := range objects {
+		add := func(kind, text string) {
+			if len(text) > MaxRecordedFormula {
+				text = strings.ToValidUTF8(text[:MaxRecordedFormula], "") + " ..."
+			}
+			rows = append(rows, fmt.Sprintf("(%s, %d, %s, ARRAY[%s]::text[], %s, %t)",
+				sqlquote.Literal(period), len(rows)+1, literals([]string{kind, r.Schema, r.Name, r.Owner}),
+				literals(r.Approvers), sqlquote.Literal(text), r.Decides))
+		}
+		add(r.Kind, r.SQL)
+		for _, f := range r.Earlier {
+			add("earlier formula of "+r.Kind, f.SQL)
+		}
+	}
+	return fmt.Sprintf("INSERT INTO %s (period, number, kind, schema, name, owner, approvers, "+
+		"definition, decides) VALUES %s", c.view.partName(rulesSuffix), strings.Join(rows, ", "))
+}
 
 // CountClosed returns the query that counts the closed periods.
 func (c *Closing) CountClosed() string {

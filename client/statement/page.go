@@ -2,6 +2,7 @@ package statement
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/base64"
 	"encoding/json"
@@ -69,11 +70,15 @@ func (s *Statement) Page(proof []byte) []byte {
 <h1>Statement for %[3]s %[2]s</h1>
 <dl>
 <dt>Party<dd>%[4]s
-<dt>Issued from<dd>%[5]s.%[6]s, which belongs to %[7]s
+<dt>Issued from<dd>%[5]s.%[6]s, which belongs to %[7]s, and was approved by %[11]s
 <dt>Closed<dd>%[8]s, in block %[9]d of %[10]s
 </dl>
 `, style, text(s.Period), text(s.Column), party, text(s.Schema), text(s.View), text(s.Owner),
-		text(s.Closing.At), s.Closing.Height, text(s.ChainID))
+		text(s.Closing.At), s.Closing.Height, text(s.ChainID),
+		text(cmp.Or(strings.Join(s.Approvers, ", "), "nobody")))
+	if s.Closing.Incomplete {
+		b.WriteString("<p><strong>" + IncompleteText + "</strong>\n")
+	}
 	for part := range s.Tables {
 		if t := &s.Tables[part]; len(t.Rows) > 0 || part == partLines {
 			t.write(&b, part == partTotals)

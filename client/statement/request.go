@@ -27,14 +27,13 @@ const (
 	partLines = iota
 	partAdjustments
 	partTotals
-	partFailed
 	partFormulas
 	partClosing
 	parts
 )
 
 // Tables are the suffixes of the closing view's tables that a statement reads.
-var Tables = []string{"_closed", "_settled", "_failed", "_rules", "_periods"}
+var Tables = []string{"_closed", "_settled", "_rules", "_periods"}
 
 // SQL returns the query whose attested answer is the statement. Each row has the number of its part
 // and a JSON object. The functions are qualified, so that nobody's overload can take their place.
@@ -43,16 +42,15 @@ func (r *Request) SQL() string {
 		return fmt.Sprintf("FROM %s WHERE %s = %s", r.table(suffix), sqlquote.Ident(column),
 			sqlquote.Literal(r.Period))
 	}
-	lines, adjustments := from("_closed", r.Column), from("_settled", "settled_in")
+	lines, adjustments := from("_closed", r.Column), from("_settled", "settled_with")
 	queries := [parts]string{
 		partLines:       "SELECT * " + lines,
 		partAdjustments: "SELECT * " + adjustments,
 		partTotals:      r.totals(lines, adjustments),
-		partFailed:      "SELECT * " + from("_failed", r.Column),
 		partFormulas: "SELECT kind, schema, name, owner, approvers, definition, decides " +
-			from("_rules", "period") + " ORDER BY position",
+			from("_rules", "period") + " ORDER BY number",
 		// The other columns tell how many rows the other parties have.
-		partClosing: "SELECT " + sqlquote.Ident(r.Column) + ", closed_at, height, rules " +
+		partClosing: "SELECT closed_at, height, rules, failed_rows > 0 AS incomplete " +
 			from("_periods", r.Column),
 	}
 	for part, query := range queries {

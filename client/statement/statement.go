@@ -14,8 +14,8 @@ import (
 type Statement struct {
 	Request
 	Origin
-	// Tables has the lines, the adjustments of earlier periods, their totals, and the rows that had
-	// failed at the close. Their columns have the type numeric or text.
+	// Tables has the lines, the adjustments of earlier periods, and their totals. Their columns
+	// have the type numeric or text.
 	Tables   []Table   `json:"tables"`
 	Formulas []Formula `json:"formulas"`
 	Closing  Closing   `json:"closing"`
@@ -26,8 +26,10 @@ type Origin struct {
 	ChainID string  `json:"chain_id"`
 	Genesis api.Hex `json:"genesis"`
 	Owner   string  `json:"owner"` // of the closing view
-	Role    string  `json:"role"`
-	Subject string  `json:"subject,omitempty"`
+	// Approvers have approved the tables of the closing view, and so vouch for who has filled them.
+	Approvers []string `json:"approvers"`
+	Role      string   `json:"role"`
+	Subject   string   `json:"subject,omitempty"`
 }
 
 // Table is a part of a statement.
@@ -53,11 +55,16 @@ type Closing struct {
 	At     string `json:"closed_at"`
 	Height int64  `json:"height"`
 	Rules  string `json:"rules"` // their hash
+	// Incomplete is set if it was closed without some rows that had failed, of whichever party.
+	Incomplete bool `json:"incomplete"`
 }
+
+// IncompleteText is the warning of a statement whose Closing is Incomplete.
+const IncompleteText = "The period was closed without some rows that had failed. They may belong " +
+	"to any party, and follow as adjustments once they are corrected."
 
 var titles = [...]string{
 	partLines: "Lines", partAdjustments: "Adjustments of earlier periods", partTotals: "Totals",
-	partFailed: "Failed rows, which the lines lack",
 }
 
 // Parse builds a statement from the answer to r.SQL.

@@ -62,9 +62,11 @@ func readStatement(r statement.Request, proof []byte, root comet.Root, o verify.
 	origin := statement.Origin{
 		ChainID: rep.ChainID, Genesis: rep.Genesis[:], Role: d.Role, Subject: d.Subject,
 	}
-	if origin.Owner, err = closingOwner(d, r); err != nil {
+	tables, err := closingTables(d, r)
+	if err != nil {
 		return nil, err
 	}
+	origin.Owner, origin.Approvers = tables.Owner, tables.Approvers
 	v := render(rep)
 	if v.Statement, err = statement.Parse(r, origin, d.Rows); err != nil {
 		return nil, refusal.New(refusal.SQL, "%v", err)
@@ -72,24 +74,35 @@ func readStatement(r statement.Request, proof []byte, root comet.Root, o verify.
 	return v, checkClosedRules(v.Statement, demand)
 }
 
-// closingOwner returns the owner of a closing view. It refuses other tables of the same names,
-// which their owners could have filled with anything.
-func closingOwner(d *attestation.Document, r statement.Request) (owner string, _ error) {
-	for _, suffix := range statement.Tables {
+// closingTables returns one rule for the tables of a closing view, with the approvers of them all.
+// It refuses other tables of those names, which their owner could have filled with anything.
+func closingTables(d *attestation.Document, r statement.Request) (all rules.Rule, _ error) {
+	for i, suffix := range statement.Tables {
 		at := slices.IndexFunc(d.Rules.Objects, func(o rules.Rule) bool {
-			return o.Schema == r.Schema && o.Name == r.View+suffix && o.Collective()
+			return o.Schema == r.Schema && o.Name == r.View+suffix && o.Collective() && o.Final
 		})
 		if at < 0 {
-			return "", refusal.New(refusal.Rules, "%s is not a table that only close_period writes",
+			return all, refusal.New(refusal.Rules, "%s is not a joint table with final rows",
 				verify.QuoteIn(r.Schema, r.View+suffix))
 		}
-		owner = d.Rules.Objects[at].Owner
+		table := &d.Rules.Objects[at]
+		if i == 0 {
+			all.Owner, all.Approvers = table.Owner, slices.Clone(table.Approvers)
+		}
+		all.Approvers = slices.DeleteFunc(all.Approvers, func(org string) bool {
+			return !slices.Contains(table.Approvers, org)
+		})
 	}
-	return owner, nil
+	return all, nil
 }
 
+// checkClosedRules applies a demand to the formulas as of the close, and to the tables that have
+// recorded them.
 func checkClosedRules(s *statement.Statement, demand verify.Demand) error {
-	var closed rules.Rules
+	closed := rules.Rules{Objects: []rules.Rule{{
+		Kind: "closing view", Schema: s.Schema, Name: s.View, Owner: s.Owner, Approvers: s.Approvers,
+		Decides: true,
+	}}}
 	hash, _ := hex.DecodeString(s.Closing.Rules) // any other text meets no demand
 	copy(closed.Hash[:], hash)
 	for _, f := range s.Formulas {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -76,6 +77,12 @@ func printStatement(sh *shell, s *statement.Statement, showSQL bool) {
 	fmt.Fprintf(sh.out, "statement of %s.%s for %s %s, closed at %s in block %d\n",
 		verify.QuoteName(s.Schema), verify.QuoteName(s.View), verify.QuoteName(s.Column),
 		term.Exact(s.Period), term.Exact(s.Closing.At), s.Closing.Height)
+	fmt.Fprintf(sh.out, "for %s; the view belongs to %s, and was approved by %s\n",
+		verify.QuoteName(cmp.Or(s.Subject, s.Role)), verify.QuoteName(s.Owner),
+		printableList(s.Approvers))
+	if s.Closing.Incomplete {
+		fmt.Fprintln(sh.out, "WARNING:", statement.IncompleteText)
+	}
 	for i := range s.Tables {
 		if t := &s.Tables[i]; len(t.Rows) > 0 {
 			fmt.Fprintf(sh.out, "\n%s\n", t.Title)

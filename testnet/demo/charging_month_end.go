@@ -117,7 +117,7 @@ func (c *charging) issue(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("a valid statement was rejected: %w", err)
 	}
-	for _, t := range v.Statement.Tables[:3] {
+	for _, t := range v.Statement.Tables {
 		if c.say("   %s\n", t.Title); len(t.Rows) != 1 {
 			return fmt.Errorf("%s has %d rows instead of the supplier's one", t.Title, len(t.Rows))
 		}
