@@ -21,7 +21,8 @@ func TestClosingViewOfVersion4(t *testing.T) {
 	x.MustExec(`CALL propose($$CREATE ROLE j JOINT (alpha, beta) WITH (approvals = 1);
 		CREATE TABLE due (month int PRIMARY KEY, eur int);
 		INSERT INTO due VALUES (1, 10), (2, 20), (3, 30);
-		CALL create_closing_view('bills', 'due', 'month')$$)`)
+		CALL create_closing_view('bills', 'due', 'month');
+		GRANT SELECT ON bills_closed, bills_adjustments TO PUBLIC$$)`)
 	vote(1)
 	x.MustExec(script("CALL close_period('bills', '1'); UPDATE due SET eur = 11 WHERE month = 1"))
 	x.MustExec("CALL propose($$CALL close_period('bills', '2')$$, 'j', now() + interval '1 day')")
@@ -39,7 +40,7 @@ func TestClosingViewOfVersion4(t *testing.T) {
 	contains(t, x.Exec(script("CALL close_period('bills', '4')"), false), "55000")
 
 	x.MustExec(script("CALL create_closing_view('bills', 'due', 'month'); " +
-		"CALL close_period('bills', '3')"))
+		"CALL close_period('bills', '3'); GRANT SELECT ON bills_settled TO PUBLIC"))
 	contains(t, x.Exec(script("UPDATE bills_closed SET eur = 0"), false), "42809")
 	x.Command("blocks n=10", "")
 	expectText(t, x.Query("SELECT *, (SELECT count(*) FROM j.bills_adjustments) FROM j.bills_settled"),
