@@ -16,9 +16,12 @@ import (
 )
 
 // createInvoices shows each party only its own bills, and keeps those of closed months.
-const createInvoices = `ALTER MATERIALIZED VIEW provider.settlement ENABLE ROW LEVEL SECURITY;
-CREATE POLICY own ON provider.settlement USING (current_user IN (payer, payee));
-CALL create_closing_view('invoices', source => 'provider.settlement', period => 'month')`
+const createInvoices = `CREATE MATERIALIZED VIEW due AS
+SELECT month, payer, payee, sum(kwh) AS kwh, sum(eur) AS eur
+FROM provider.settlement GROUP BY 1, 2, 3;
+ALTER MATERIALIZED VIEW due ENABLE ROW LEVEL SECURITY;
+CREATE POLICY own ON due USING (current_user IN (payer, payee));
+CALL create_closing_view('invoices', source => 'due', period => 'month')`
 
 // monthEnd closes a month of 2022 every two seconds, once the next month's energy price is known.
 // MONTH stands for that month. A real script repeats every '1 month', and computes it from now().
