@@ -51,7 +51,7 @@ func (r *Relation) Type() value.Type {
 func (c *Catalog) TypeNamed(name string) *Relation {
 	for _, schema := range c.searchPath() {
 		at := Name{schema, typePrefix + name}
-		if r := c.byName[at]; r != nil {
+		if r := c.byName[at]; r != nil && !c.hides(Object{Relation: r}) {
 			return r
 		}
 		if c.missing != nil && schema != Temporary {

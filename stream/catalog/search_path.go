@@ -19,6 +19,8 @@ type resolver struct {
 	missing func(Name)
 	// scanned, if set, is called with the number of entries that each catalog search examines.
 	scanned func(entries int)
+	// among, if set, reports whether a name can resolve to an object.
+	among func(Object) bool
 }
 
 var publicOnly = []uint32{Public}
@@ -49,7 +51,9 @@ func (c *Catalog) Along(path []string) *Catalog {
 		}
 	}
 	out := *c
-	out.resolver = resolver{path: ids, missing: c.missing, found: c.found, scanned: c.scanned}
+	out.resolver = resolver{
+		path: ids, missing: c.missing, found: c.found, scanned: c.scanned, among: c.among,
+	}
 	return &out
 }
 
@@ -58,9 +62,21 @@ func (c *Catalog) Within(schema uint32) *Catalog {
 	out := *c
 	out.resolver = resolver{
 		path: []uint32{schema}, qualified: true, found: c.found,
-		scanned: c.scanned,
+		scanned: c.scanned, among: c.among,
 	}
 	return &out
+}
+
+// Among returns a view of c in which names resolve only to system objects and to those that visible
+// accepts, or to all if it is nil. The others are still found by their ids, and keep their names.
+func (c *Catalog) Among(visible func(Object) bool) *Catalog {
+	out := *c
+	out.among = visible
+	return &out
+}
+
+func (c *Catalog) hides(o Object) bool {
+	return c.among != nil && o.ID() >= FirstUserID && !o.header().System() && !c.among(o)
 }
 
 // Noting returns a view of c that calls note for each name that is looked up in a schema of the
@@ -121,13 +137,13 @@ func (c *Catalog) Lookup(name string) *Relation {
 	c.scan(len(c.path) / 2)
 	for _, schema := range c.relationPath() {
 		at := Name{schema, name}
-		if r := c.byName[at]; r != nil {
+		if r := c.byName[at]; r != nil && !c.hides(Object{Relation: r}) {
 			if c.found != nil {
 				c.found(r)
 			}
 			return r
 		}
-		if len(c.indexNames[at]) > 0 {
+		if ids := c.indexNames[at]; len(ids) > 0 && !c.hides(c.Object(c.indexes[ids[0]].Of)) {
 			return nil
 		}
 		if c.missing != nil && schema != Temporary {
@@ -204,7 +220,8 @@ func (c *Catalog) Functions(name string) []*Function {
 func (c *Catalog) FunctionsWithHidden(name string) []*Function {
 	var out []*Function
 	for _, id := range sortedIDs(c, c.functions) {
-		if f := c.functions[id]; name == "" || f.Name == name && c.rank(f) >= 0 {
+		f := c.functions[id]
+		if name == "" || f.Name == name && c.rank(f) >= 0 && !c.hides(Object{Function: f}) {
 			out = append(out, f)
 		}
 	}

@@ -8,6 +8,12 @@ import (
 // TakesEnum reports whether a function has an argument or a result of an enum type.
 func TakesEnum(f *catalog.Function, enum *catalog.Relation) bool { return bind.TakesEnum(f, enum) }
 
+// MayCastTo returns those of the types that the stored expressions of a relation may name, and the
+// number of bytes that it has searched.
+func MayCastTo(r *catalog.Relation, types []*catalog.Relation) (ids []uint32, searched int) {
+	return bind.MayCastTo(r, types)
+}
+
 // MayHoldEnum reports whether a column of a relation has an enum type, or one of its stored
 // expressions may have. It decodes nothing.
 func MayHoldEnum(r, enum *catalog.Relation) bool { return bind.MayHoldEnum(r, enum) }

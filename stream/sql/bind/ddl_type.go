@@ -393,6 +393,19 @@ func (b *binder) checkNoCasts(domain *catalog.Relation) error {
 		"Drop that, alter the domain, and create it again.")
 }
 
+// MayCastTo returns those of the types that the stored expressions of a relation may name, and the
+// number of bytes that it has searched.
+func MayCastTo(r *catalog.Relation, types []*catalog.Relation) (ids []uint32, searched int) {
+	for _, code := range storedExprs(r) {
+		for _, t := range types {
+			if searched += len(code); t.IsEnum() && mayMention(code, t) || mayName(code, t.ID) {
+				ids = append(ids, t.ID)
+			}
+		}
+	}
+	return ids, searched
+}
+
 // mayName reports whether encoded expressions may have the row type with an id, or a cast to the
 // domain with it.
 func mayName(code []byte, id uint32) bool {
