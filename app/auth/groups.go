@@ -10,7 +10,7 @@ import (
 
 // A role that has been granted to another is one of that role's groups. Membership confers the
 // group's privileges, and lets the member run statements as the group. It never confers keys,
-// votes, stake or quotas. Only sub-roles can be groups, so nobody can act as an organisation, a
+// votes, stake or quotas. Only sub-roles can be granted, so nobody can act as an organisation, a
 // joint role or the network through it.
 
 // MaxGroups is the number of roles of which one role can be a member, directly or indirectly. It
@@ -69,6 +69,10 @@ func (m Member) As(r Reader, role string) (Member, error) {
 		return m, err
 	}
 	i, err := LoadInfo(r, role)
+	if err == nil && i.Org == "" { // a member would hide among the others
+		return m, tx.RejectSQL("42501", txt.Sprintf(
+			"role %q stands for the members of a joint role, so nobody acts as it", role))
+	}
 	if i.Absent {
 		return m, tx.RejectSQL("42501", txt.Sprintf(
 			"organisation %q was left out of a recovery, so nobody acts as role %q", i.Org, role))

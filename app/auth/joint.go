@@ -80,10 +80,11 @@ func (m Member) CheckApprover() error {
 	return rej
 }
 
-// RevokeWrites takes the privileges to change a relation from all roles but its owner, and returns
-// those that had any.
-func RevokeWrites(st Directory, relation uint32, owner string) (roles []string, err error) {
-	const writes = Owner | References | Retract
+// RevokeFromOthers takes the privileges to change a relation or a schema from all roles but its
+// owner, and returns those that had any.
+func RevokeFromOthers(st Directory, relation uint32, owner string, writes Rights) (
+	roles []string, err error,
+) {
 	prefix := GrantPrefix(relation)
 	for _, key := range st.Keys(prefix) {
 		role := string(key[len(prefix):])
@@ -111,6 +112,29 @@ func DueKey(at, proposal int64) []byte {
 // ScheduleKey returns the key of the next run of a scheduled proposal.
 func ScheduleKey(proposal int64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{kindSchedule}, uint64(proposal))
+}
+
+// ReadersKey returns the key of the readers that a proposal has found on what it hands over.
+func ReadersKey(proposal int64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{kindReaders}, uint64(proposal))
+}
+
+// EachReader visits the roles that have been granted SELECT on a relation or on some of its
+// columns, with an encoding of that privilege.
+func EachReader(st Directory, relation uint32, visit func(role string, privilege []byte)) error {
+	prefix := GrantPrefix(relation)
+	for _, key := range st.Keys(prefix) {
+		role := string(key[len(prefix):])
+		g, err := LoadGrant(st, relation, role)
+		if err != nil {
+			return err
+		}
+		e := entry{rights: g.Rights & Select, names: []string{role}}
+		if e.columns.Select = g.Columns.Select; e.rights|e.columns.Rights() != 0 && !isMarker(role) {
+			visit(role, append(GrantPrefix(relation), e.encode()...))
+		}
+	}
+	return nil
 }
 
 // WatchPrefix begins the keys of all proposals that lapse when the rows of a table change.

@@ -103,13 +103,18 @@ func May(r Reader, relation uint32, role string, want Rights) (bool, error) {
 	return has.Has(want), err
 }
 
+// isMarker reports whether the grantee of an entry is a pseudo-role other than Everybody.
+func isMarker(role string) bool {
+	return role == ownRows || role == restrictedMarker || role == inheritedMarker ||
+		role == membersMarker || role == organisationMarker
+}
+
 // EachGrant visits all grants of roles, by relation.
 func EachGrant(r Scanner, visit func(relation uint32, role string, g Grant)) {
 	r.Scan([]byte{kindGrant}, []byte{kindGrant + 1}, func(key, value []byte) bool {
 		e, err := decodeEntry(value)
 		role := string(key[1+4:])
-		if err == nil && role != ownRows && role != restrictedMarker && role != inheritedMarker &&
-			role != membersMarker && role != organisationMarker {
+		if err == nil && !isMarker(role) {
 			visit(binary.BigEndian.Uint32(key[1:]), role, Grant{e.rights, e.names, e.columns})
 		}
 		return true

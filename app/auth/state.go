@@ -50,6 +50,7 @@ const (
 	kindDefaults   = 0x38 // role name -> its default privileges, as the names of an entry
 	kindOffers     = 0x39 // role name -> the roles to which it is on offer, as in a role's entry
 	kindSchedule   = 0x3a // u64 proposal -> its next run; see package members
+	kindReaders    = 0x3c // u64 proposal -> the readers of what it hands over; see package ddl
 )
 
 // RolePrefix returns the bytes that precede the name of a role in the key of its entry.

@@ -203,7 +203,7 @@ func (d *Runner) change(def *catalog.Relation) *tx.Reject {
 
 // mayAlter checks the privileges needed to change a relation's definition, schema and owner.
 func (d *Runner) mayAlter(old, now *catalog.Relation) *tx.Reject {
-	if rej := d.s.MayOwn(old); rej != nil {
+	if rej := d.s.MayOwn(old); rej != nil && !(d.relabelingJoint && len(old.Plan) > 0) {
 		return rej
 	}
 	if old.Schema != now.Schema {

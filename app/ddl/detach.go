@@ -90,10 +90,15 @@ func (d *Runner) withoutReferences(t *catalog.Relation, parents map[uint32]bool)
 // Its plan already contains their queries. The result is nil if there are none, or if the view
 // could not run without their privileges.
 func (d *Runner) detached(v *catalog.Relation) *catalog.Relation {
+	return d.detachedFrom(v, func(id uint32) bool { return d.revokedUnder(v.Owner, id) != nil })
+}
+
+// detachedFrom is detached for the plain views and functions that cutOff selects.
+func (d *Runner) detachedFrom(v *catalog.Relation, cutOff func(uint32) bool) *catalog.Relation {
 	d.s.Budget.Charge(int64(1+len(v.Uses)+v.Options.BindingBytes()>>7), 0)
 	lost := func(id uint32) bool {
 		r := d.before.ByID(id)
-		return (r == nil || r.Kind == catalog.PlainView) && d.revokedUnder(v.Owner, id) != nil
+		return (r == nil || r.Kind == catalog.PlainView) && cutOff(id)
 	}
 	next := *v
 	next.Version, next.Uses = v.Version+1, slices.DeleteFunc(slices.Clone(v.Uses), lost)

@@ -13,6 +13,7 @@ import (
 	"weir/app/units"
 	"weir/internal/txt"
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -27,6 +28,11 @@ func (d *Runner) checkAgreed(before *catalog.Catalog) *tx.Reject {
 	changed, m := after.Changed(before), d.s.Members()
 	if rej := m.Joint().CheckPins(before, after, changed, d.s.Member); rej != nil {
 		return rej
+	}
+	if !d.s.X.Rules.Has(legacy.DependentsStopScripts) {
+		if rej := m.Joint().CheckHolders(before, after, changed, d.s.Member); rej != nil {
+			return rej
+		}
 	}
 	if d.s.InSession() || !d.s.X.Rules.Supports(feature.DefinitionHistory) {
 		return nil // a session neither runs scripts, nor knows its height
@@ -92,18 +98,23 @@ func (d *Runner) revokeFromHandedOver(c joint.Context, before *catalog.Catalog, 
 		if was.Relation == nil {
 			continue
 		}
-		roles := mustRead(auth.RevokeWrites(c.Auth, id, now.Owner()))
-		if len(roles) == 0 {
-			continue
-		}
-		if i := slices.Index(roles, auth.Everybody); i >= 0 {
-			roles[i] = "PUBLIC"
-		}
-		d.Notices = append(d.Notices, tx.Notice{
-			SQLState: "01000",
-			Message: fmt.Sprintf("%s can no longer write to %s", strings.Join(roles, ", "),
-				joint.Describe(d.s.Catalog(), now)),
-			Hint: "A script can GRANT that again, after OWNER TO.",
-		})
+		const writes = auth.Owner | auth.References | auth.Retract
+		d.warnOfRevoked(mustRead(auth.RevokeFromOthers(c.Auth, id, now.Owner(), writes)),
+			"write to "+joint.Describe(d.s.Catalog(), now))
+		d.closeProducers(now.Relation)
 	}
+}
+
+// warnOfRevoked reports the roles, if any, from which a handover has taken a privilege.
+func (d *Runner) warnOfRevoked(roles []string, action string) {
+	if len(roles) == 0 {
+		return
+	}
+	if i := slices.Index(roles, auth.Everybody); i >= 0 {
+		roles[i] = "PUBLIC"
+	}
+	d.Notices = append(d.Notices, tx.Notice{
+		SQLState: "01000", Hint: "A script can GRANT that again, after OWNER TO.",
+		Message: fmt.Sprintf("%s can no longer %s", strings.Join(roles, ", "), action),
+	})
 }

@@ -18,6 +18,7 @@ func (d *Runner) alterOwner(s *sql.AlterOwner) *tx.Reject {
 		if rej != nil {
 			return rej
 		}
+		d.resetSchemaGrants(s.Schema, s.Owner)
 		return d.schema(s)
 	}
 	if d.abandons(s.Owner) {

@@ -6,6 +6,7 @@ import (
 	"weir/app/dml"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -29,7 +30,9 @@ func (d *Runner) relabel(enum *catalog.Relation, s *sql.Alter) *tx.Reject {
 		d.keepBacklogRetention(one.Relation)
 	}
 	d.relabeling = true
-	defer func() { d.relabeling = false }()
+	d.relabelingJoint = !d.s.X.Rules.Has(legacy.DependentsStopScripts) && d.s.Member.Parties != nil &&
+		d.s.Members().Joint().Agreed(catalog.Object{Relation: enum})
+	defer func() { d.relabeling, d.relabelingJoint = false, false }()
 	for _, step := range []func(old *catalog.Relation, s *sql.Alter) *tx.Reject{
 		d.redefine, d.refillConstraints, d.rebuildRelabeled(),
 	} {

@@ -101,6 +101,8 @@ type Runner struct {
 	memo     memo
 	// relabeling is set while the tables that hold an enum are rewritten, one after another.
 	relabeling bool
+	// relabelingJoint is also set if the enum is a joint one, which the views of others follow.
+	relabelingJoint bool
 }
 
 // Step is one deferred action of a statement, to be run when its transaction is applied.
@@ -265,6 +267,10 @@ func (d *Runner) defineSchemaOrOwner(stmt sql.Statement) *tx.Reject {
 		return d.alterOwner(s)
 	case *sql.Correction:
 		return d.correctHistory(s)
+	case *Eviction:
+		return d.evict(s)
+	case *Handover:
+		return d.settleHandover(s)
 	}
 	return tx.RejectSQL("0A000", stmt.Tag()+" cannot be part of a transaction")
 }

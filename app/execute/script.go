@@ -94,6 +94,7 @@ func (r *scriptRun) runApproved() ([]effect, *tx.Reject) {
 	if !r.x.Rules.Has(legacy.GuessableRandomValues) {
 		r.secret = r.meta.Get(units.MetaSecret)
 	}
+	r.s.Scope = c.ScopeOf(before, r.sc.ID, r.sc.Role)
 	used, rej := r.run()
 	if rej != nil {
 		return nil, rej
@@ -179,7 +180,7 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 		}
 	}
 	changed := r.s.Catalog().Changed(before)
-	if rej = r.checkEnd(r.t, r.effects, r.defs); rej != nil && r.excuses(rej) {
+	if rej = r.finish(before); rej != nil && r.excuses(rej) {
 		rej = nil
 	}
 	if rej := cmp.Or(rej, r.repin(changed)); rej != nil {
@@ -266,7 +267,7 @@ func (r *scriptRun) addParty(role string) bool {
 func (r *scriptRun) retrying(raw *sql.Raw) *tx.Reject {
 	for {
 		mark, defs, done := r.s.Mark(), r.defs.Copy(), len(r.effects)
-		rej := r.execute(raw)
+		rej := r.executeEvicting(raw)
 		if rej == nil || !r.planning || rej.Needs == "" && !r.excuses(rej) {
 			return rej
 		}
@@ -303,6 +304,10 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		r.code = append(r.code, raw.Text)
 	case *sql.Set:
 		return r.set(st)
+	case *sql.DropRole:
+		if r.sc.Removes != "" {
+			return r.removeOrganisation(op, st)
+		}
 	case *sql.Call:
 		if st.Name == "repeat_every" {
 			return r.repeatEvery(st, settings)

@@ -4,9 +4,14 @@ import (
 	"cmp"
 	"slices"
 
+	"weir/app/ddl"
 	"weir/app/joint"
 	"weir/app/tx"
 	"weir/internal/txt"
+	weirv1 "weir/proto/weir/v1"
+	"weir/protocol/legacy"
+	"weir/stream/catalog"
+	"weir/stream/sql"
 )
 
 // checkOwnSchema rejects a script that creates a joint role, but leaves the schema of that name to
@@ -20,6 +25,24 @@ func (r *scriptRun) checkOwnSchema() *tx.Reject {
 	rej := tx.RejectSQL("42710", txt.Sprintf(
 		"joint role %q cannot be created because a schema of role %q has its name", s.Name, s.Owner))
 	rej.Hint = "Choose another name, or hand the schema over with ALTER SCHEMA ... OWNER TO."
+	return rej
+}
+
+// settleHandovers ends what others have arranged for the objects that collectives have taken over
+// since the catalog before.
+func (r *scriptRun) settleHandovers(before *catalog.Catalog) *tx.Reject {
+	if r.x.Rules.Has(legacy.HandoverKeepsArrangements) {
+		return nil
+	}
+	h := ddl.Handovers(r.s, before)
+	if h == nil {
+		return nil
+	}
+	if !r.planning {
+		h.Readers = r.s.Members().AgreedReaders(r.sc.ID)
+	}
+	rej := r.define(h, "-- the end of a handover")
+	r.sc.Readers = h.Readers
 	return rej
 }
 
@@ -51,4 +74,18 @@ func (r *scriptRun) repin(changed []uint32) *tx.Reject {
 			}
 		}
 	}
+}
+
+// removeOrganisation executes the DROP ROLE of a scheduled removal, once its time has come.
+func (r *scriptRun) removeOrganisation(op *weirv1.Statement, stmt *sql.DropRole) *tx.Reject {
+	if r.planning || r.now < r.sc.At {
+		return nil
+	}
+	defer r.assumeRole()
+	r.s.Member = r.networkMember()
+	e, rej := r.checkBound(r.t, op, stmt, r.defs)
+	if rej == nil {
+		r.effects = append(r.effects, e)
+	}
+	return rej
 }

@@ -12,6 +12,7 @@ import (
 	"weir/app/tx"
 	"weir/internal/invariant"
 	"weir/internal/txt"
+	"weir/protocol"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -22,6 +23,11 @@ type Context struct {
 	Auth    *replicated.Overlay
 	Network string        // the name of the network's own role
 	Budget  *batch.Budget // may be nil
+	Rules   protocol.Rules
+	// Scope, if set, has the objects to which the names of the running script resolve.
+	Scope func(catalog.Object) bool
+
+	repinning *repinning // set during Repin
 }
 
 // Party returns who must approve a change of what a role owns: its organisation, or the role itself
@@ -79,11 +85,7 @@ func (c Context) closure(
 	for _, id := range roots {
 		queue = append(queue, edge{id: id})
 	}
-	enums := map[int]uint32{}
-	for _, t := range cat.Types() {
-		enums[int(t.Number)] = t.ID
-	}
-	seen := map[uint32]bool{}
+	enums, seen := enumIDs(cat), map[uint32]bool{}
 	for ; len(queue) > 0; queue = queue[1:] {
 		o := cat.Object(queue[0].id)
 		if o.Derived() {
@@ -163,6 +165,13 @@ func (c Context) Pins(role string, id uint32) bool {
 	return pinned(c.Auth.Get(auth.PinsKey(role))).has(id)
 }
 
+// PoliciesPinned reports whether the policies of a relation read anything, and are part of the
+// rules of some collective.
+func (c Context) PoliciesPinned(o catalog.Object) bool {
+	return o.Relation.HasPolicyQueries() && slices.ContainsFunc(c.Auth.Keys(auth.PinsKey("")),
+		func(key []byte) bool { return pinned(c.Auth.Get(key)).has(o.ID()) })
+}
+
 // Repin recomputes the pins of a collective at the end of a script that has changed the given
 // objects. It returns the owners of the newly pinned objects, all of whom must have consented.
 func (c Context) Repin(cat *catalog.Catalog, role string, changed []uint32) (
@@ -181,6 +190,7 @@ func (c Context) Repin(cat *catalog.Catalog, role string, changed []uint32) (
 	// since got a name in its source, or on the defaults of an input that has passed to a collective.
 	settled := func(id uint32) bool { return old.has(id) && !touched(id) }
 	ignores := func(from, id uint32) bool { return settled(from) && !old.has(id) && !touched(id) }
+	c.Scope, c.repinning = nil, &repinning{role, old, touched}
 	var now pinned
 	for _, id := range c.closure(cat, roots, ignores, func(o, from catalog.Object) bool {
 		if !old.has(o.ID()) && !(o.Relation != nil && o.Relation.System()) {

@@ -6,6 +6,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/txt"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
@@ -13,7 +14,7 @@ import (
 
 // The statements of a routine are bound when they run, so its definition has no bindings to pin.
 // Instead, a script pins the objects that the source appears to name, and a collective's routine
-// can use nothing but what is pinned.
+// sees nothing but what is pinned.
 
 // Pins are the objects that a collective has pinned.
 type Pins struct{ ids pinned }
@@ -24,6 +25,74 @@ func (c Context) LoadPins(role string) *Pins { return &Pins{c.Auth.Get(auth.Pins
 // Has reports whether an object is pinned.
 func (p *Pins) Has(id uint32) bool { return p.ids.has(id) }
 
+// Key identifies the pins in a cache.
+func (p *Pins) Key() string { return string(p.ids) }
+
+// Whole returns the id under which an object is pinned: that of its table or view if it is a
+// derived relation or the sequence of a column, and otherwise its own.
+func Whole(o catalog.Object) uint32 {
+	if r := o.Relation; o.Derived() {
+		return r.Of
+	} else if r != nil && r.Sequence != nil && r.Sequence.Table != 0 {
+		return r.Sequence.Table
+	}
+	return o.ID()
+}
+
+// ScopeOf returns the objects that the names of an approved script can mean: those that it has used
+// when it was proposed, those that it creates in cat, and those that its role owns or has pinned.
+func (c Context) ScopeOf(
+	cat *catalog.Catalog, proposal int64, role string,
+) func(catalog.Object) bool {
+	if c.Rules.Has(legacy.NewNamesStopJointCode) {
+		return nil
+	}
+	pins, first, used := c.LoadPins(role), cat.NextID(), map[uint32]bool{}
+	for _, d := range c.Load(proposal) {
+		used[d.ID] = true
+	}
+	return func(o catalog.Object) bool {
+		return used[Whole(o)] || o.ID() >= first || o.Owner() == role || pins.Has(Whole(o))
+	}
+}
+
+// repinning describes the script at whose end a collective gets new pins.
+type repinning struct {
+	role    string
+	old     pinned
+	touched func(id uint32) bool
+}
+
+// seenBy returns the catalog in which the source of a routine or a trigger resolves its names.
+func (c Context) seenBy(cat *catalog.Catalog, o catalog.Object) *catalog.Catalog {
+	touched := func(id uint32) bool { return c.repinning != nil && c.repinning.touched(id) }
+	if !c.Rules.Has(legacy.NewNamesStopJointCode) && !touched(o.ID()) {
+		if pins := c.LoadPins(o.Owner()); pins.Has(o.ID()) {
+			return cat.Among(func(o catalog.Object) bool { return pins.Has(Whole(o)) || touched(o.ID()) })
+		}
+	}
+	return cat.Among(c.Scope)
+}
+
+// preferred returns those of the objects of one name that a new routine pins. Anybody may have
+// added to them, so it takes those that are agreed, or else those that it may use, or else all.
+func (c Context) preferred(cat *catalog.Catalog, ids []uint32) []uint32 {
+	r := c.repinning
+	if r == nil || len(ids) < 2 || c.Rules.Has(legacy.NewNamesStopJointCode) {
+		return ids
+	}
+	for _, prefers := range []func(catalog.Object) bool{
+		func(o catalog.Object) bool { return o.Owner() == r.role || r.old.has(Whole(o)) },
+		func(o catalog.Object) bool { return o.Data() || c.Collective(o.Owner()) },
+	} {
+		others := func(id uint32) bool { return !prefers(cat.Object(id)) }
+		if some := slices.DeleteFunc(slices.Clone(ids), others); len(some) > 0 {
+			return some
+		}
+	}
+	return ids
+}
+
 // sourceBytesPerUnit is the size of a source that can be split into tokens for one unit of work.
 const sourceBytesPerUnit = 16
 
@@ -31,14 +100,14 @@ const sourceBytesPerUnit = 16
 // table's triggers, may name.
 func (c Context) lazyNames(cat *catalog.Catalog, o catalog.Object) (ids []uint32) {
 	if f := o.Function; f != nil && f.Interpreted() {
-		return c.namedBy(cat, f.Routine().Source, searchPath(cat, f))
+		return c.namedBy(c.seenBy(cat, o), f.Routine().Source, searchPath(cat, f))
 	} else if f != nil {
 		return nil
 	}
 	for _, t := range o.Relation.Triggers() {
 		if f := cat.FunctionByID(t.Function); t.When != "" && f != nil {
 			path := append([]string{cat.SchemaName(o.Relation.Schema)}, searchPath(cat, f)...)
-			ids = append(ids, c.namedBy(cat, t.When, path)...)
+			ids = append(ids, c.namedBy(c.seenBy(cat, o), t.When, path)...)
 		}
 	}
 	return ids
@@ -73,6 +142,7 @@ func (c Context) namedBy(cat *catalog.Catalog, source string, path []string) (id
 			continue
 		}
 		seen[[2]string{schema, t.Text}] = true
+		known := len(ids)
 		if def := in.TypeNamed(t.Text); def != nil {
 			ids = append(ids, def.ID)
 		}
@@ -82,13 +152,14 @@ func (c Context) namedBy(cat *catalog.Catalog, source string, path []string) (id
 		for _, callee := range in.FunctionsWithHidden(t.Text) {
 			ids = append(ids, callee.ID)
 		}
+		ids = append(ids[:known], c.preferred(cat, ids[known:])...)
 	}
 	return ids
 }
 
 // namedWithin is namedBy for statements, and for their strings, which may be bodies of routines.
 func (c Context) namedWithin(cat *catalog.Catalog, source string, path []string) []uint32 {
-	ids := c.namedBy(cat, source, path)
+	ids := c.namedBy(cat.Among(c.Scope), source, path)
 	tokens, _ := parse.Tokens(source)
 	for _, t := range tokens {
 		if t.Kind == parse.String && !c.Budget.Gone() {

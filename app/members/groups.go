@@ -89,6 +89,9 @@ func (s *State) agreeMembership(who auth.Member, group, member string, revoke bo
 // a membership too.
 func checkGrantRole(who auth.Member, g, m *auth.Info, revoke bool) (rej *tx.Reject) {
 	switch {
+	case g.Org == "" && g.Rights.Has(auth.NoLogin): // leaving it would evade its policies
+		rej = tx.RejectSQL("0LP01", txt.Sprintf("role %q has the members of a joint role", g.Name))
+		rej.Hint = "A script changes those with ALTER ROLE ... JOINT."
 	case revoke && m.Org == who.Org:
 	case g.Org != who.Org:
 		return foreignRole(g)

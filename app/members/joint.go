@@ -24,7 +24,10 @@ const (
 
 // Joint returns the view of the state that package joint uses.
 func (s *State) Joint() joint.Context {
-	return joint.Context{Auth: s.Auth, Network: s.relation(&Orgs).Def.Owner, Budget: s.Budget}
+	return joint.Context{
+		Auth: s.Auth, Network: s.relation(&Orgs).Def.Owner, Budget: s.Budget, Rules: s.Rules,
+		Scope: s.Scope,
+	}
 }
 
 // jointRole returns the definition of a joint role, or nil.
@@ -46,7 +49,8 @@ func requireParty(who auth.Member, party string) *tx.Reject {
 
 // createJoint executes CREATE ROLE ... JOINT.
 func (s *State) createJoint(who auth.Member, c *sql.CreateRole) *tx.Reject {
-	if rej := cmp.Or(s.checkNameFree(c.Name), s.CheckNameUnreserved(c.Name)); rej != nil {
+	if rej := cmp.Or(s.checkNameFree(c.Name), s.CheckNameUnreserved(c.Name),
+		s.checkNoGroupName(c.Name), s.checkGroupNameFree(c.Name)); rej != nil {
 		return rej
 	}
 	return s.defineJoint(who, c.Name, &auth.Joint{Share: DefaultJointShare}, c.Joint)
@@ -104,7 +108,7 @@ func (s *State) defineJoint(
 		}
 	}
 	s.putJoint(name, j)
-	return nil
+	return s.syncGroup(name, old.Members, j.Members)
 }
 
 func (s *State) putJoint(name string, j auth.Joint) {
@@ -136,6 +140,9 @@ func (s *State) dropJoint(who auth.Member, name string) *tx.Reject {
 }
 
 func (s *State) forgetJoint(name string) {
+	if s.hasGroup(name) {
+		s.deleteRoles(name + groupSuffix)
+	}
 	auth.DeleteJoint(s.Auth, name)
 	s.Delete(&JointRoles, text(name))
 	s.endRecurring(name)
@@ -159,6 +166,27 @@ func (s *State) leaveJointRoles(org string) (empty []string) {
 		}
 	}
 	return empty
+}
+
+// saveReaders stores the Readers of a new script, if it has any, behind a byte that is 1.
+func (s *State) saveReaders(sc *Script) {
+	if sc.Readers != nil {
+		s.Auth.Set(auth.ReadersKey(sc.ID), append([]byte{1}, sc.Readers...))
+	}
+}
+
+// AgreedReaders returns the Readers with which a script was proposed.
+func (s *State) AgreedReaders(proposal int64) []byte {
+	if b := s.Auth.Get(auth.ReadersKey(proposal)); b != nil {
+		return b[1:]
+	}
+	return nil
+}
+
+func (s *State) forgetReaders(proposal int64) {
+	if key := auth.ReadersKey(proposal); s.Auth.Peek(key) {
+		s.Auth.Delete(key)
+	}
 }
 
 // texts returns a value of type text[].

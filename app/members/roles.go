@@ -1,6 +1,7 @@
 package members
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -105,7 +106,7 @@ func createRole(s *State, who auth.Member, c *sql.CreateRole) *tx.Reject {
 		}
 		return s.createOrganisation(c, all)
 	}
-	if rej := s.CheckNameUnreserved(c.Name); rej != nil {
+	if rej := cmp.Or(s.CheckNameUnreserved(c.Name), s.checkNoGroupName(c.Name)); rej != nil {
 		return rej
 	}
 	shares := auth.LoadShares(s.Auth)
@@ -202,7 +203,7 @@ func alterRole(s *State, who auth.Member, a *sql.AlterRole) *tx.Reject {
 	}
 	switch {
 	case who.Network && a.Setting == "organisation" && i.Org == "" && i.Name != who.Role &&
-		s.Rules.Supports(feature.RoleAdoption):
+		!i.Rights.Has(auth.NoLogin) && s.Rules.Supports(feature.RoleAdoption):
 		return s.adopt(i, a.Value)
 	case who.Network && !i.Organisation():
 		return foreignRole(i)

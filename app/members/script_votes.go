@@ -54,6 +54,7 @@ func (s *State) voteOnScript(sc *Script, org string, yes bool) *tx.Reject {
 	was := s.Row(&Proposals, number(sc.ID))
 	running := sc.Recurs && was[proposalState].S == Approved
 	c := s.recount(sc, running)
+	s.explainRemoval(sc.Removes)
 	switch {
 	case !slices.Contains(c.voters, org):
 		return tx.RejectSQL("42501", txt.Sprintf("organisation %q has no vote on a script for %q",
@@ -106,8 +107,12 @@ func (s *State) count(id int64, parties []string) scriptCount {
 		votes[v[1].S] = v[2].Bool()
 	}
 	c, lacking := scriptCount{passes: true, canPass: true}, 0
+	leaver := s.removedBy(id)
 	for _, party := range parties {
 		voters, threshold := s.electorate(party)
+		if i := slices.Index(voters, leaver); i >= 0 {
+			voters, threshold = slices.Delete(voters, i, i+1), min(threshold, len(voters)-1)
+		}
 		var yes, no, silent []string
 		for _, org := range voters {
 			switch vote, voted := votes[org]; {
@@ -121,7 +126,7 @@ func (s *State) count(id int64, parties []string) scriptCount {
 		}
 		passes, canPass := len(yes) >= threshold, len(yes)+len(silent) >= threshold
 		if party == s.Joint().Network { // its votes have weights
-			t := s.tally(id, subject{great: true})
+			t := s.tally(id, subject{great: true, against: leaver})
 			passes, canPass = t.passes(), t.open()
 		}
 		if !passes {

@@ -55,6 +55,8 @@ type Script struct {
 	// Role, unless the script creates that.
 	Parties   []string
 	Approvers []string // the organisations that are in favour
+	Removes   string   // the organisation that it removes, if it is a scheduled removal
+	Readers   []byte   // of what it hands over, once it has been executed; see ddl.Handover
 	Schedule           // of one with a time
 }
 
@@ -93,7 +95,7 @@ func (s *State) Script(id int64) *Script {
 	return &Script{
 		ID: id, Role: row[scriptRole].S, Text: row[scriptText].S, At: row[scriptRunAt].I,
 		Parties: Texts(row[scriptParties]), Approvers: s.count(id, Texts(row[scriptParties])).yes,
-		Schedule: s.schedule(id, row[scriptRunAt].I),
+		Schedule: s.schedule(id, row[scriptRunAt].I), Removes: s.removedBy(id),
 	}
 }
 
@@ -139,11 +141,15 @@ func (s *State) proposeScript(who auth.Member, statements, role, at value.Datum)
 	if s.Executor == nil { // only a block can try the script
 		return nil
 	}
+	if rej := s.recordRemoval(sc, statements.S); rej != nil {
+		return rej
+	}
 	dependencies, rej := s.Executor.Plan(sc)
 	if rej != nil {
 		return rej
 	}
 	s.Joint().Save(sc.ID, dependencies)
+	s.saveReaders(sc)
 	if !slices.Contains(sc.Parties, sc.Role) {
 		s.Auth.Set(auth.SubjectKey(sc.ID), append([]byte{subjectNewcomer}, sc.Role...))
 	}
@@ -186,6 +192,7 @@ func (s *State) closeScript(id int64) {
 		return
 	}
 	s.Joint().Forget(id)
+	s.forgetReaders(id)
 	s.unschedule(id, row[scriptRunAt].I)
 	row[scriptMissing] = texts(nil)
 	s.Put(&Scripts, row...)

@@ -30,6 +30,8 @@ type State struct {
 	// Defined is the catalog including the transaction's DDL so far, which Catalog gets only on
 	// acceptance.
 	Defined *catalog.Catalog
+	// Scope is joint.Context.Scope.
+	Scope func(catalog.Object) bool
 	// Domain returns the signature domain of the network.
 	Domain func() tx.Domain
 	Height int64

@@ -17,6 +17,7 @@ import (
 const (
 	subjectView     = 1 // id u32 of the view to be suspended, and 1 if it is to lose its backlog
 	subjectNewcomer = 2 // name of the organisation to be admitted
+	subjectLeaver   = 3 // name of the organisation that a script removes
 )
 
 // recordSubject writes the record of a new proposal, if it needs one. It rejects an admission whose

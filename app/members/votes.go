@@ -165,6 +165,7 @@ func (s *State) castVote(id int64, org string, yes bool) *tx.Reject {
 			" has no vote on whether it stays")
 	}
 	s.Put(&Votes, number(id), text(org), value.NewBool(yes))
+	s.explainRemoval(what.against)
 	tally := s.tally(id, what)
 	p = slices.Clone(p)
 	p[proposalYes], p[proposalNo] = number(tally.yes), number(tally.no)

@@ -112,6 +112,7 @@ type fragmentKey struct {
 	body               any // compiled.key; unlike the Unit, it does not depend on what was cached
 	fragment           int
 	role, rights, path string
+	scope              string
 	settings           value.Settings
 	private            bool
 }
@@ -188,7 +189,8 @@ func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
 		h.steps += len(h.r.Source) / 1024
 	}
 	rights, path := h.s.Rights().Key(), strings.Join(h.path, "\x00")
-	var key any = fragmentKey{h.key, i, h.s.Member.Role, rights, path, h.settings, h.private}
+	scope, lasts := h.s.ScopeKey()
+	var key any = fragmentKey{h.key, i, h.s.Member.Role, rights, path, scope, h.settings, h.private}
 	find := func(entry any) (list []*bound, b *bound) {
 		list, _ = entry.([]*bound)
 		if k := slices.IndexFunc(list, func(b *bound) bool { return b.fits(h, f) }); k >= 0 {
@@ -223,7 +225,7 @@ func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
 		b = &bound{catalog: h.cached, tables: h.tables}
 	case !isData(b.Statement): // DDL is changed by running it
 		return b.once(), nil
-	case shareable:
+	case shareable && lasts:
 		h.s.SharePlan(key, add(others, b), b.work)
 		h.s.KeepPlan(key, add(paid, b))
 		return b, nil
@@ -273,13 +275,15 @@ func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
 		temporary = temporary ||
 			catalog.IsTemporary(r.ID)
 	})
-	rej = s.ChargeBinding(o, func(o sql.Options) *tx.Reject {
-		var err error
-		in := sql.Frame{Types: f.Types, Values: values, Tables: h.tables}
-		if b.Fragment, err = sql.BindFragment(h.Unit, i, in, cat, o); err != nil {
-			return statement.Refused(err)
-		}
-		return nil
+	rej = s.BindInScope(cat, func(cat *catalog.Catalog) *tx.Reject {
+		return s.ChargeBinding(o, func(o sql.Options) *tx.Reject {
+			var err error
+			in := sql.Frame{Types: f.Types, Values: values, Tables: h.tables}
+			if b.Fragment, err = sql.BindFragment(h.Unit, i, in, cat, o); err != nil {
+				return statement.Refused(err)
+			}
+			return nil
+		})
 	})
 	if temporary {
 		rej = tx.RejectSQL("0A000", "a routine cannot use a temporary relation")

@@ -44,7 +44,10 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 	o.Path = path
 	stmt, rej := s.fromTemplate(text, o)
 	if stmt == nil && rej == nil {
-		stmt, rej = s.bindCharged(text, cat, o)
+		rej = s.BindInScope(cat, func(cat *catalog.Catalog) (rej *tx.Reject) {
+			stmt, rej = s.bindCharged(text, cat, o)
+			return rej
+		})
 	}
 	if rej == nil {
 		s.Custom, rej = stmt.Common().Custom, s.mayCallStatement(stmt)
@@ -163,7 +166,7 @@ func (s *State) Members() *members.State {
 	return &members.State{
 		State: s.X, Auth: s.System(units.KindAuth), Lanes: s.System(units.KindLanes), Height: s.Height,
 		Now: s.Now, Overlay: s.Rows, Inherit: s.Inherit, Budget: s.Budget, Agenda: s.Agenda,
-		Domain: s.domain, Defined: s.Catalog(), Calls: s.Calls,
+		Domain: s.domain, Defined: s.Catalog(), Calls: s.Calls, Scope: s.Scope,
 		ServerOwnedBy: func(role string) string {
 			return link.ServerOwnedBy(s.System(units.KindLinks), role)
 		},

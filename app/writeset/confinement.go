@@ -64,19 +64,65 @@ func (s *State) use(id uint32) *tx.Reject {
 	if s.Observe != nil {
 		s.Observe(id)
 	}
-	if r := o.Relation; o.Derived() {
-		o = s.Catalog().Object(r.Of)
-	} else if r != nil && r.Sequence != nil && r.Sequence.Table != 0 {
-		o = s.Catalog().Object(r.Sequence.Table)
-	}
-	if c.pins == nil || !o.Exists() || c.pins.Has(o.ID()) ||
-		o.Relation != nil && o.Relation.System() || s.Observe != nil && o.Owner() == c.collective {
+	o = s.Catalog().Object(joint.Whole(o))
+	if c.pins == nil || !o.Exists() || s.isPinned(o) || o.Relation != nil && o.Relation.System() {
 		return nil
 	}
 	rej := tx.RejectSQL("42P17", txt.Sprintf("a routine of %q cannot use %s, which is no part of "+
 		"its agreed rules", c.collective, joint.Describe(s.Catalog(), o)))
-	rej.Hint = "Propose CREATE OR REPLACE of the routine, with the schema of that name."
+	rej.Hint = hintRepin
 	return rej
+}
+
+const hintRepin = "A joint routine sees only the objects that it was agreed with. Propose CREATE " +
+	"OR REPLACE of the routine, with the schema of that name."
+
+// isPinned reports whether the running code of a collective may use an object.
+func (s *State) isPinned(o catalog.Object) bool {
+	return s.code.pins.Has(joint.Whole(o)) || s.Observe != nil && o.Owner() == s.code.collective
+}
+
+func (s *State) resolvesAmongPins() bool {
+	return s.code.pins != nil && !s.X.Rules.Has(legacy.NewNamesStopJointCode)
+}
+
+// BindInScope calls bind with the part of cat that the running code or script sees. A script may
+// name more than its dependencies, as in a GRANT, so it falls back on the whole catalog. It lapses
+// if that changes what it depends on.
+func (s *State) BindInScope(
+	cat *catalog.Catalog, bind func(*catalog.Catalog) *tx.Reject,
+) *tx.Reject {
+	visible, hidden := s.Scope, false
+	if s.resolvesAmongPins() {
+		visible = s.isPinned
+	} else if visible == nil {
+		return bind(cat)
+	}
+	rej := bind(cat.Among(func(o catalog.Object) bool {
+		sees := visible(o)
+		hidden = hidden || !sees
+		return sees
+	}))
+	switch {
+	case rej == nil || !hidden:
+	case s.resolvesAmongPins():
+		rej.Hint = hintRepin
+	default:
+		return bind(cat)
+	}
+	return rej
+}
+
+// ScopeKey is part of the key of a cached plan, because plans differ with what BindInScope shows.
+// ok is false if the plan must not outlive its statement.
+func (s *State) ScopeKey() (key string, ok bool) {
+	switch {
+	case s.resolvesAmongPins() && s.Observe == nil:
+		return s.code.pins.Key(), true
+	case s.resolvesAmongPins() || s.Scope != nil:
+		return "script " + s.code.collective, false
+	}
+	return "", true
 }
 
 // MayChange checks that the running code may change a table or a sequence.
