@@ -31,6 +31,7 @@ type proposal struct {
 	For       []string `json:"for"`
 	Against   []string `json:"against"`
 	NotVoted  []string `json:"not_voted"`
+	Effects   []string `json:"effects,omitempty"` // of a removal
 	// Digest covers all that a vote approves. It is computed here, from what is shown.
 	Digest string `json:"digest"`
 	// These are set for a script, for which NotVoted has only those that it still waits for.
@@ -64,6 +65,9 @@ func (v *orgAdmin) show(ctx context.Context, condition string) error {
 	if err != nil {
 		return err
 	}
+	if err := v.addRemovals(ctx, found); err != nil {
+		return err
+	}
 	plans, err := v.queryStrings(ctx, "SELECT u.version, u.height, u.name FROM weir_upgrade u "+
 		"WHERE u.height > 0 ORDER BY u.version DESC LIMIT 1")
 	if err != nil {
@@ -75,6 +79,7 @@ func (v *orgAdmin) show(ctx context.Context, condition string) error {
 		}
 		for i := range found {
 			v.print(&found[i])
+			v.printEffects(&found[i])
 		}
 		if st, err := v.client.Status(ctx); err == nil && len(plans) > 0 {
 			at, _ := strconv.ParseInt(plans[0][1], 10, 64)

@@ -78,20 +78,6 @@ func (v *orgAdmin) propose(ctx context.Context, statement string, more ...string
 	return v.show(ctx, "id = "+rows[0][0])
 }
 
-func voteRemoveCommand(sh *shell) *cobra.Command {
-	return sh.adminCommand(&cobra.Command{
-		Use:   "remove ORGANISATION",
-		Short: "Propose to remove an organisation",
-		Long: "Proposes to remove an organisation with its roles and validators. Its objects then\n" +
-			"belong to the network. The organisation cannot vote on its own removal, but counts\n" +
-			"towards the total number of votes.",
-		Example: "  weir vote remove epsilon",
-		Args:    cobra.ExactArgs(1),
-	}, func(ctx context.Context, v *orgAdmin, args []string) error {
-		return v.propose(ctx, "DROP ROLE "+sqlquote.Ident(args[0]))
-	})
-}
-
 func voteUpgradeCommand(sh *shell) *cobra.Command {
 	var height int64
 	var name string
