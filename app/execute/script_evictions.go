@@ -10,7 +10,6 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
-	"weir/stream/sql/parse"
 )
 
 // Dozens of rules let a dependent refuse a change. Instead of knowing them, a script repeats a
@@ -30,16 +29,9 @@ type eviction struct {
 
 // executeEvicting is execute, but removes the dependents that keep DDL from succeeding.
 func (r *scriptRun) executeEvicting(raw *sql.Raw) *tx.Reject {
-	return r.evicting(r.s.Catalog(), func() *tx.Reject { return r.execute(raw) }, func() bool {
-		tokens, _ := parse.Tokens(raw.Text)
-		return slices.ContainsFunc(tokens[:min(len(tokens), 2)], func(t parse.Token) bool {
-			return slices.Contains(redefining, t.Text)
-		})
-	})
+	return r.evicting(r.s.Catalog(), func() *tx.Reject { return r.execute(raw) },
+		func() bool { return joint.MayRedefine(raw.Text) })
 }
-
-// redefining has one of the first two words of each statement that can change a definition.
-var redefining = []string{"create", "alter", "drop", "truncate", "create_closing_view"}
 
 // finish makes the checks at the end of a script, which began with the catalog before.
 func (r *scriptRun) finish(before *catalog.Catalog) *tx.Reject {

@@ -9,12 +9,23 @@ import (
 	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 )
 
 // The dependents of a joint role's objects must give their owners no veto. Views and functions can
 // be created again, and tables can do without a foreign key, a trigger or a policy, so a script
 // removes those if it must. A table cannot do without its types and the functions in its
 // constraints, so only a script can make it use those of a joint role.
+
+// MayRedefine reports whether a statement can change a definition, and so have dependents in its
+// way. It goes by the first two words, since they can keep it from being bound.
+func MayRedefine(statement string) bool {
+	words := []string{"create", "alter", "drop", "truncate", "create_closing_view"}
+	tokens, _ := parse.Tokens(statement)
+	return slices.ContainsFunc(tokens[:min(len(tokens), 2)], func(t parse.Token) bool {
+		return slices.Contains(words, t.Text)
+	})
+}
 
 // Graph has the dependencies between the objects of a catalog.
 type Graph struct {

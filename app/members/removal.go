@@ -15,8 +15,11 @@ import (
 // A removal with a time is a script of the network, with DROP ROLE as its only statement. As with
 // any removal, the organisation has no vote, and the statement is not tried, since it is unmetered.
 
+// JointRole is the definition of a joint role.
+type JointRole = auth.Joint
+
 // RemovalEffects describes what removing an organisation does to it and to its joint roles.
-func RemovalEffects(org string, roles map[string]auth.Joint) []string {
+func RemovalEffects(org string, roles map[string]JointRole) []string {
 	effects := []string{txt.Sprintf("%q loses its keys, nodes and sub-roles, and all access "+
 		"that is not public, even to its own rows. The network inherits its objects", org)}
 	for _, name := range slices.Sorted(maps.Keys(roles)) {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/auth"
 	"weir/app/members"
 	"weir/client/api"
 	"weir/internal/sqlquote"
@@ -70,14 +69,14 @@ func (v *orgAdmin) addRemovals(ctx context.Context, list []proposal) error {
 	return nil
 }
 
-func (v *orgAdmin) jointRoles(ctx context.Context) (map[string]auth.Joint, error) {
+func (v *orgAdmin) jointRoles(ctx context.Context) (map[string]members.JointRole, error) {
 	rows, err := v.queryStrings(ctx, "SELECT role, to_json(members), approvals FROM weir_joint_roles")
 	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "42P01" {
 		return nil, nil // before protocol version 4
 	}
-	roles := map[string]auth.Joint{}
+	roles := map[string]members.JointRole{}
 	for _, r := range rows {
-		var j auth.Joint
+		var j members.JointRole
 		if err := json.Unmarshal([]byte(r[1]), &j.Members); err != nil {
 			return nil, fmt.Errorf("joint role %q: %w", r[0], err)
 		}
