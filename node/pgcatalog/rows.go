@@ -100,7 +100,7 @@ func (t *tables) roles() []string {
 			}
 		}
 		for _, m := range t.members() {
-			if m.Org != "" {
+			if m.Org != "" || m.NoLogin { // the group of a joint role has no organisation
 				users = append(users, m.Name)
 			}
 		}

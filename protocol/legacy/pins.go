@@ -14,8 +14,8 @@ const (
 	NewNamesStopJointCode = fixedIn5
 
 	// DependentsStopScripts: an organisation makes a script fail with a definition that depends on an
-	// object of the joint role. Fix: the script detaches or drops what is in its way, and only a script
-	// can make an organisation's table, stream or type use a joint function or type. Those that do so
-	// already keep it. Test: app/members.TestOnePartyObstructsOnlyVersion4
+	// object of the joint role. Fix: the script detaches or drops what is in its way, and only a
+	// script can make an organisation's table, stream or type use a joint function or type. Those that
+	// already do keep it. Test: app/members.TestOnePartyObstructsOnlyVersion4
 	DependentsStopScripts = fixedIn5
 )
