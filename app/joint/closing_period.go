@@ -110,7 +110,7 @@ const MaxRecordedFormula = 256 << 10
 // RecordRules returns the statement that records the definitions behind a period.
 func (c *Closing) RecordRules(period string, objects []rules.Rule) string {
 	var rows []string
-	for _, r := range objects {
+	for _, r := range slices.Backward(objects) { // views before their inputs
 		add := func(kind, text string) {
 			if len(text) > MaxRecordedFormula {
 				text = strings.ToValidUTF8(text[:MaxRecordedFormula], "") + " ..."

@@ -50,8 +50,8 @@ func (r *Request) SQL() string {
 		partFormulas: "SELECT kind, schema, name, owner, approvers, definition, decides " +
 			from("_rules", "period") + " ORDER BY number",
 		// The other columns tell how many rows the other parties have.
-		partClosing: "SELECT closed_at, height, rules, failed_rows > 0 AS incomplete " +
-			from("_periods", r.Column),
+		partClosing: "SELECT closed_at::timestamptz(0)::text AS closed_at, height, rules, " +
+			"failed_rows > 0 AS incomplete " + from("_periods", r.Column),
 	}
 	for part, query := range queries {
 		queries[part] = fmt.Sprintf("SELECT %d, pg_catalog.to_json(r.*)::text FROM (%s) r", part, query)
