@@ -24,8 +24,10 @@ var sample = &Document{
 	Rules: rules.Rules{Hash: [32]byte{3}, Objects: []rules.Rule{{
 		Kind: "view", Schema: "acme", Name: "bills", Owner: "both", SQL: "CREATE", Formula: true,
 		Decides: true, Members: []string{"a", "b"}, Approvals: 2, Height: 9, Proposals: []int64{4},
-		Approvers: []string{"a", "b"},
-	}}},
+		Approvers: []string{"a", "b"}, Final: true,
+		Earlier: []rules.Formula{{SQL: "CREATE", Height: 3, Approvers: []string{"a"}}},
+		Writers: []rules.Writer{{Role: "", Through: "pay"}, {Role: "a"}},
+	}}, Computes: true},
 	Columns: []outcome.Column{{Name: "n", Type: "integer"}, {Name: "s", Type: "text"}},
 	Rows:    [][]*string{{new("1"), nil}, {nil, new("")}},
 }

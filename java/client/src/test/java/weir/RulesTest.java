@@ -47,6 +47,7 @@ class RulesTest extends NetworkTest {
     await("bills");
     await("bills_adjustments");
     client.call("propose", """
+        CALL close_period('bills', '2027-01-02');
         CREATE OR REPLACE MATERIALIZED VIEW monthly AS
           SELECT date '2027-01-01' + id AS day, sum(2 * eur) AS eur FROM due GROUP BY 1""", "clearing");
     beta.call("vote", 3, true);
