@@ -66,7 +66,7 @@ func (s *State) RecordDefinitions(
 			}
 		}
 		if live := before.Object(id); now.Exists() && was.SQL() != now.SQL() &&
-			was.SQL() != live.SQL() && s.Rules.Supports(feature.Attestations) {
+			was.SQL() != live.SQL() && s.Rules.Supports(feature.CompleteRules) {
 			if rej := s.putDefinition(before, live, s.Height, Cancelled, statement, by); rej != nil {
 				return rej
 			}

@@ -92,7 +92,7 @@ const (
 
 // ExtentOf returns the extent of the proofs of a protocol version.
 func ExtentOf(version protocol.Rules) Extent {
-	if version.Supports(feature.Attestations) {
+	if version.Supports(feature.CompleteRules) {
 		return Writers
 	}
 	return Definitions
