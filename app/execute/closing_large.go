@@ -13,8 +13,8 @@ import (
 	"weir/stream/value"
 )
 
-// MaxDirectRows is the most rows of its source that a closing reads within its script. With more, it
-// begins a periodCopy.
+// MaxDirectRows is the most rows of its source that a closing reads within its script. With more,
+// it begins a periodCopy.
 const MaxDirectRows = 50_000
 
 // count returns the number of rows of a period. If they are too many to be read, it sets r.large,
@@ -72,8 +72,8 @@ func (r *closingRun) probe(view *catalog.Relation, period value.Datum, mayBeEmpt
 	return n, read > MaxDirectRows
 }
 
-// beginCopy leaves the rows of a period to later blocks. values are the rest of its row in the table
-// of periods.
+// beginCopy leaves the rows of a period to later blocks. values are the rest of its row in the
+// table of periods.
 func (r *closingRun) beginCopy(period string, values []string) *tx.Reject {
 	c := r.closing
 	listed, rej := r.query(c.Select(period, values...))
@@ -128,7 +128,8 @@ func isConstrained(def *catalog.Relation) bool {
 }
 
 func requiresValue(def *catalog.Relation) bool {
-	return slices.ContainsFunc(def.Columns, func(c catalog.Column) bool { return c.NotNull && !c.Hidden })
+	required := func(c catalog.Column) bool { return c.NotNull && !c.Hidden }
+	return slices.ContainsFunc(def.Columns, required)
 }
 
 // afterCopy rejects a statement behind the closing of a large period, which would find it open.

@@ -266,7 +266,8 @@ func (r *closingRun) record(period string, rows int64, failed []sysunits.FailedG
 	inputs, late := r.positions()
 	values := []string{
 		now, strconv.FormatInt(rows, 10), strconv.FormatInt(r.height, 10),
-		sqlquote.Literal(hex.EncodeToString(found.Hash[:])), inputs, strconv.FormatUint(lacking, 10), late,
+		sqlquote.Literal(hex.EncodeToString(found.Hash[:])), inputs,
+		strconv.FormatUint(lacking, 10), late,
 	}
 	if statements = append(statements, c.RecordRules(period, found.Objects)); !r.large {
 		statements = append(statements, c.Copy(period), c.Record(period, values...))

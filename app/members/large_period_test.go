@@ -9,7 +9,7 @@ import (
 	"weir/testnet/abcisim"
 )
 
-// periodsOf returns a network whose closing view has the given number of rows in each of two months.
+// periodsOf returns a network whose closing view has the given number of rows in month 1.
 func periodsOf(t *testing.T, rows int, key string) *abcisim.Script {
 	x := abcisim.NewScript(t, "orgs=(alpha, beta) backfill_rows=100000 checkpoint_blocks=4")
 	x.SkipChecks = true
@@ -47,7 +47,8 @@ func await(t *testing.T, x *abcisim.Script, query, want string) {
 
 func asJ(script string) string { return "CALL propose($$" + script + "$$, role => 'j')" }
 
-const closeAndRead = "CALL close_period('bills', '1'); CREATE TABLE n AS SELECT count(*) FROM bills_closed"
+const closeAndRead = "CALL close_period('bills', '1'); " +
+	"CREATE TABLE n AS SELECT count(*) FROM bills_closed"
 
 func TestPeriodIsClosedWithinItsScriptUpToALimit(t *testing.T) {
 	x := periodsOf(t, execute.MaxDirectRows+1, "month, customer")

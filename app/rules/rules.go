@@ -167,7 +167,7 @@ func (r *rulesReader) reach(named []uint32) {
 		d := &definition{object: o, Rule: Rule{
 			Kind: o.Kind(), Name: o.Named().Name, Owner: o.Owner(), SQL: o.SQL(), Formula: !o.Data(),
 			Network: o.Owner() == r.history.Owner, id: o.ID(),
-			Final: o.Relation != nil && o.Relation.Options.Get("append_only") != "",
+			Final: o.Relation.Final(),
 		}}
 		if role := r.jointRole(r.roles, d.Owner); role != nil {
 			d.Members, d.Approvals = textsOf(role[1]), int(role[2].I)

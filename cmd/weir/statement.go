@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -66,6 +67,10 @@ func fetchStatement(
 	}
 	f.attested = true
 	proof, err := f.fetch(ctx, sh, c, []string{r.SQL()})
+	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "54000" {
+		return nil, fmt.Errorf("%w. A script can create an index on %s_closed, by the period and the "+
+			"column that its policy compares", err, r.View)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -131,7 +131,8 @@ var rulesProbes = []string{
 var rulesRowActions = []string{
 	"UPDATE offer SET eur = 999", "TRUNCATE offer", "INSERT INTO feed VALUES (999)",
 	"INSERT INTO debts VALUES ('999')",
-	"INSERT INTO used VALUES ('2025-11-01', 'no number')", "INSERT INTO used VALUES ('2025-11-01', '5')",
+	"INSERT INTO used VALUES ('2025-11-01', 'no number')",
+	"INSERT INTO used VALUES ('2025-11-01', '5')",
 }
 
 // rulesActions are all else that she tries alone.
@@ -185,7 +186,8 @@ var rulesOutvoted = []struct {
 }{
 	{[]string{forgedView, "ALTER MATERIALIZED VIEW fees SET (on_error = 'warn')"}, showFees},
 	{[]string{
-		forgedView, "CREATE OR REPLACE MATERIALIZED VIEW fees FROM WINDOW month = '2025-12-01'" + fairView,
+		forgedView,
+		"CREATE OR REPLACE MATERIALIZED VIEW fees FROM WINDOW month = '2025-12-01'" + fairView,
 	}, showFees},
 	{[]string{
 		forgedView + "; CALL create_closing_view('kept', 'fees', 'month')",

@@ -16,9 +16,9 @@ import (
 var rulesSeeds = flag.Uint64("rules.seeds", 0,
 	"number of seeds for TestDishonestApprover, from -seed on; 0: one for each proposal")
 
-// TestDishonestApprover runs a proposal of a joint role on two networks. On the first it is approved
-// at once, which is what a preview shows. On the second, the member mallory acts before and after
-// the deciding vote. Both must end alike, unless the proposal lapses because it takes her rows.
+// TestDishonestApprover runs a proposal of a joint role on two networks. On the first, nothing
+// happens meanwhile, as in a preview. On the second, the member mallory acts before and after the
+// deciding vote. Both must end alike, unless the proposal lapses because it takes her rows.
 func TestDishonestApprover(t *testing.T) {
 	first, count := max(*seed, 1), *rulesSeeds
 	if count == 0 {
@@ -43,7 +43,7 @@ func TestDishonestApproverFindsFaultsOfVersion4(t *testing.T) {
 			n := uint64(len(rulesProposals))
 			at := slices.IndexFunc(rulesProposals, func(p rulesProposal) bool { return p.name == name })
 			for s := uint64(at); s < 12*n; s += n {
-				if fault := searchRules(t, s, 4); fault != "" {
+				if fault := searchRules(t, s, 4); strings.HasPrefix(fault, name) {
 					t.Logf("seed %d: %s", s, fault)
 					return
 				}
@@ -146,7 +146,8 @@ func (r *rulesRun) run(p rulesProposal) string {
 		r.Block(nil)
 	}
 	r.SignAs("alpha")
-	r.state = strings.TrimSpace(r.Query(fmt.Sprint("SELECT state FROM weir_proposals WHERE id = ", id)))
+	r.state = r.Query(fmt.Sprint("SELECT state FROM weir_proposals WHERE id = ", id))
+	r.state = strings.TrimSpace(r.state)
 	r.lapsed = strings.Contains(out, "ERROR 55000") || r.state == "lapsed" || r.state == "failed"
 	meddle(rulesActions)
 	seen := r.state + "\n"
@@ -161,8 +162,8 @@ func (r *rulesRun) run(p rulesProposal) string {
 	return seen
 }
 
-// checkDemands lets mallory and gamma outvote beta. No answer that their factor 999 has computed may
-// then pass as approved by beta, even after beta has approved other changes.
+// checkDemands lets mallory and gamma outvote beta. No answer that their factor 999 has computed
+// may then pass as approved by beta, even after beta has approved other changes.
 func (r *rulesRun) checkDemands() string {
 	for _, i := range r.own.Perm(len(rulesOutvoted))[:2] {
 		change := rulesOutvoted[i]

@@ -100,9 +100,9 @@
 //
 //	go test ./testnet/abcisim -run 'TestDishonestApprover$' -timeout 0 -rules.seeds 5000
 //
-// Here it is a member of a joint role, and acts between a proposal and its execution. The script must
-// do what it does on a second network without that, and no answer of a formula that an honest member
-// has not approved may meet that member's demand.
+// Here it is a member of a joint role, and acts between a proposal and its execution. The script
+// must do what it does on a second network without that, and no answer of a formula that an honest
+// member has not approved may meet that member's demand.
 //
 // The search has one node, and skips the mempool and the checks of proposals. Members do not
 // collude, and honest ones do not approve its proposals, change types that it uses or copy rows
