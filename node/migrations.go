@@ -16,7 +16,9 @@ import (
 	"weir/node/httpapi"
 	"weir/node/migrate"
 	"weir/node/pgwire"
+	"weir/stream/expr"
 	"weir/stream/plan"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -105,8 +107,18 @@ func (b *backend) migrate(ctx context.Context, do func(*migrate.Migrator) error)
 		Member: caller.Trusted ||
 			caller.Role != "" && membership.Org == caller.Role && caller.Subject == "",
 		MayRead: func(id uint32) error { return authn.MayRead(ctx, today, &plan.Scan{Relation: id}) },
-		Query:   b.queryFork,
-		Charge:  func(bytes int64) error { return account.Set(ctx, bytes) },
+		BindOwn: func(query string) (plan.Node, error) {
+			p, err := migrate.BindQuery(today.Catalog(), query, sql.Options{
+				Rules: today.Rules(), Role: caller.Role, RowSecurity: today,
+				Caller: &expr.Caller{Subject: caller.Subject},
+			})
+			if err != nil {
+				return nil, err
+			}
+			return p, authn.MayRead(ctx, today, p)
+		},
+		Query:  b.queryFork,
+		Charge: func(bytes int64) error { return account.Set(ctx, bytes) },
 	})
 }
 

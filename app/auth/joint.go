@@ -123,6 +123,11 @@ func WatchKey(table uint32, proposal int64) []byte {
 	return binary.BigEndian.AppendUint64(WatchPrefix(table), uint64(proposal))
 }
 
+// LapseKey returns the key of the cause for which a proposal has lapsed.
+func LapseKey(proposal int64) []byte {
+	return binary.BigEndian.AppendUint64([]byte{kindLapse}, uint64(proposal))
+}
+
 // DependsKey returns the key of the definitions on which an open proposal depends.
 func DependsKey(proposal int64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{kindDepends}, uint64(proposal))

@@ -50,6 +50,7 @@ const (
 	kindDefaults   = 0x38 // role name -> its default privileges, as the names of an entry
 	kindOffers     = 0x39 // role name -> the roles to which it is on offer, as in a role's entry
 	kindSchedule   = 0x3a // u64 proposal -> its next run; see package members
+	kindLapse      = 0x3b // u64 proposal -> why it has lapsed; for 0, see members.State.CloseLapsed
 )
 
 // RolePrefix returns the bytes that precede the name of a role in the key of its entry.

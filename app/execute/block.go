@@ -74,6 +74,7 @@ type blockState struct {
 	imported        []uint32 // relations that have received imports
 	linksChanged    bool     // the state of a link may have changed
 	failuresChanged bool     // the failed rows of live views may have changed
+	lapses          lapses
 
 	// These must never affect replicated state.
 	changes     map[uint32]int    // net row changes per view, for statistics
@@ -95,6 +96,7 @@ func Begin(
 		metered:  map[uint32]uint64{}, costs: map[uint32]uint64{}, inputRows: map[uint32]uint64{},
 		changes: map[uint32]int{}, segment: map[uint32][]*batch.Batch{}, unstepped: map[uint32]uint64{},
 	}
+	b.lapses = lapses{logged: map[uint32]bool{}, agreed: map[uint32]int{}, catalog: x.Catalog}
 	b.ledger.SetShape(replicated.TreeShape(x.Rules))
 	b.s = writeset.New(x, inBlock{b}, head.Height, head.Now)
 	b.s.Inherit, b.viewWork = b.inherit, b.s.ViewWork
@@ -136,6 +138,7 @@ func (b *Block) RunGovernance() (updates []members.Update) {
 // Finish runs the phases that follow the last transaction. The caller must then call Seal or Abort.
 func (b *Block) Finish() {
 	b.appendLoads()
+	b.closeLapsed()
 	b.finish()
 	for i := range b.results {
 		if r := &b.results[i]; r.Rejected == nil {

@@ -120,4 +120,5 @@ func (b *blockState) DropGrants(id uint32) { writeset.ClearPrefix(b.auth, auth.G
 func (b *blockState) Erase(def *catalog.Relation, e replicated.Erased) {
 	b.eraseFromBacklogs(def, e)
 	b.retention.Erase(def, e)
+	b.lapses.logged[def.ID] = true
 }

@@ -103,6 +103,7 @@ func (b *blockMaintenance) finish() {
 	if next := b.x.Catalog.NextID(); next != catalog.FirstUserID {
 		b.meta.Set(units.MetaNextID, binary.BigEndian.AppendUint32(nil, next))
 	}
+	b.requestReview() // of what has changed since closeLapsed
 	b.writeSystem()
 }
 
@@ -118,7 +119,8 @@ func (b *blockMaintenance) writeTables() {
 			b.writeCounts[id] = b.s.Rows(id).Counts
 			net := b.s.Rows(id).NetWith(task)
 			b.rows += uint64(len(net))
-			if len(net) > 0 && b.x.Rules.Supports(feature.JointRoles) {
+			if len(net) > 0 && b.x.Rules.Supports(feature.JointRoles) &&
+				b.s.Rows(id).Mark() > b.lapses.agreed[id] {
 				joint.Context{Auth: b.auth}.RowsChanged(id)
 			}
 			trees = append(trees, b.writesOf(id, net).trees...)

@@ -192,6 +192,7 @@ func (e *appendEffect) apply(b *blockState, position int) tx.OpResult {
 	index, _, err := b.ledger.Append(units.Log(id), lf.Append(nil), e.batch.Rows, e.payload)
 	invariant.Check(err == nil, "the log of stream %d refused an append: %v", id, err)
 	b.retention.Grow(id, index, lf.FirstOffset, len(e.payload))
+	b.lapses.logged[id] = true
 	if _, ok := b.unstepped[id]; !ok {
 		b.unstepped[id] = lf.FirstOffset
 	}

@@ -138,6 +138,7 @@ func (b *blockExecutor) checkMembership(t *tx.Tx, stmt sql.Statement, defs *ddl.
 	m, votes := b.s.Members(), &voteExecutor{b: b, t: t, alone: defs.Alone}
 	m.Executor = votes
 	rej := members.Run(m, b.s.Member, stmt)
+	m.Notices = append(m.Notices, votes.notices...)
 	if votes.effects != nil {
 		return scriptEffect{b, append(votes.effects, memberEffect{m})}, rej
 	}

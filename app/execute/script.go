@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"weir/app/auth"
 	"weir/app/ddl"
@@ -29,6 +28,7 @@ type voteExecutor struct {
 	t       *tx.Tx
 	alone   bool     // the call is the only operation of its transaction
 	effects []effect // of the script that it has run
+	notices []tx.Notice
 }
 
 // Run implements members.Executor.
@@ -60,16 +60,6 @@ func (x *voteExecutor) Try(text string) *tx.Reject {
 // Written implements members.Executor.
 func (x *voteExecutor) Written(table uint32) bool { return x.b.rowsChanged(table) }
 
-// rowsChanged reports whether the block has changed the rows of a table so far.
-func (b *blockState) rowsChanged(table uint32) bool {
-	if !b.s.Written(table) {
-		return false
-	}
-	rows := b.s.Rows(table)
-	b.s.Budget.Charge(int64(rows.Mark()/8), 0)
-	return len(rows.Net()) > 0
-}
-
 // scriptEffect is a validated script, and the vote that has decided it, if any.
 type scriptEffect struct {
 	executor *blockExecutor
@@ -87,19 +77,48 @@ func (e scriptEffect) apply(*blockState, int) (out tx.OpResult) {
 // runApproved validates an approved script, which must use the objects that it was proposed with.
 func (r *scriptRun) runApproved() ([]effect, *tx.Reject) {
 	c, before := r.s.Members().Joint(), r.s.Catalog()
-	if rej := c.CheckCurrent(before, r.sc.ID, r.rowsChanged); rej != nil {
-		return nil, rej
+	if cause := c.Outdated(before, r.sc.ID, r.rowsChanged); cause != "" {
+		return nil, r.lapse(cause)
 	}
 	r.auth.Delete(auth.SubjectKey(r.sc.ID)) // the name that is reserved for it
 	if !r.x.Rules.Has(legacy.GuessableRandomValues) {
 		r.secret = r.meta.Get(units.MetaSecret)
 	}
+	r.keepMethod()
 	used, rej := r.run()
 	if rej != nil {
 		return nil, rej
 	}
 	r.step = 0
-	return r.effects, c.CheckSame(before, r.sc.ID, used)
+	if cause := r.diverged(before, used); cause != "" {
+		return nil, r.lapse(cause)
+	}
+	if !r.x.Rules.Has(legacy.ScriptsWatchNames) {
+		r.effects = append(r.effects, agreedEffect(r.agreedWrites()))
+	}
+	return r.effects, nil
+}
+
+// keepMethod makes a proposed script record its dependencies as its trial did.
+func (r *scriptRun) keepMethod() {
+	r.byName = r.byName || r.s.Members().Joint().Load(r.sc.ID).Legacy()
+}
+
+// diverged is joint.Context.Diverged for a proposed script. A recurring one is confined instead.
+func (r *scriptRun) diverged(before *catalog.Catalog, used joint.Dependencies) string {
+	if r.next != 0 {
+		return ""
+	}
+	c := r.s.Members().Joint()
+	return c.Diverged(before, c.Load(r.sc.ID), used, r.sc.At != 0)
+}
+
+// lapse rejects a proposed script, which the end of the block will close.
+func (r *scriptRun) lapse(cause string) *tx.Reject {
+	if !r.s.Budget.Gone() { // the dependencies would be incomplete
+		r.lapses.found = append(r.lapses.found, members.Lapse{Proposal: r.sc.ID, Cause: cause})
+	}
+	return joint.Lapsed(r.sc.ID, cause)
 }
 
 // scriptRun is one execution of a script in the write set.
@@ -115,14 +134,9 @@ type scriptRun struct {
 	defs     *ddl.Runner
 	effects  []effect
 	settings value.Settings
-	named    []uint32 // the objects that its names refer to
-	last     []uint32 // those of the last statement, even if it has failed
-	unbound  bool     // the last statement has failed before it read any row
-	copied   []uint32 // those whose rows it copies or takes over
-	code     []string // the statements that can have the source of a routine
-	step     int      // the number of the last statement, from 1
-	// reached has the objects that its routines have used.
-	reached map[uint32]bool
+	usage
+	unbound bool  // the last statement has failed before it read any row
+	step    int   // the number of the last statement, from 1
 	skipped bool  // its trial has skipped a statement that cannot complete yet
 	next    int64 // when it runs again, if it is recurring
 }
@@ -139,18 +153,12 @@ func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
 		return fmt.Appendf(nil, "weir script %d %d%s", sc.ID, b.height, r.secret), nil
 	}
 	r.reached, b.s.Observe = map[uint32]bool{}, r.observe
+	r.scanned, b.s.ObserveRead = map[uint32]bool{}, r.observeRead
+	r.byName = b.x.Rules.Has(legacy.ScriptsWatchNames)
 	if sc.At == 0 {
 		r.defs.Signature = t.Signature()
 	}
 	return r
-}
-
-// observe makes the script depend on an object that one of its routines uses.
-func (r *scriptRun) observe(id uint32) {
-	if r.reached[id] {
-		return
-	}
-	r.reached[id], r.named, r.copied = true, append(r.named, id), append(r.copied, id)
 }
 
 // run executes the script, and returns what it depends on.
@@ -169,7 +177,8 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 	for i := range list {
 		r.step = i + 1
 		if rej := r.retrying(&list[i]); rej != nil && r.excuses(rej) {
-			r.copied, r.skipped = append(r.copied, r.last...), r.skipped || r.mayWait(rej)
+			r.skip()
+			r.skipped = r.skipped || r.mayWait(rej)
 		} else if rej != nil {
 			failed := *rej
 			if len(list) > 1 {
@@ -178,7 +187,13 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 			return nil, &failed
 		}
 	}
+	return r.end(before)
+}
+
+// end makes the checks that follow the last statement, and returns what the script depends on.
+func (r *scriptRun) end(before *catalog.Catalog) (_ joint.Dependencies, rej *tx.Reject) {
 	changed := r.s.Catalog().Changed(before)
+	r.closing = false
 	if rej = r.checkEnd(r.t, r.effects, r.defs); rej != nil && r.excuses(rej) {
 		rej = nil
 	}
@@ -186,21 +201,9 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 		return nil, rej
 	}
 	if r.next != 0 {
-		return nil, r.checkRecurring()
+		return r.dependencies(before, nil).Unchecked(), r.checkRecurring()
 	}
-	c := r.s.Members().Joint()
-	for _, id := range changed {
-		// Anybody can create dependents that change with an object, and must not make the script lapse.
-		if was := before.Object(id); was.Exists() && slices.Contains(r.sc.Parties, c.Party(was.Owner())) {
-			if r.named = append(r.named, id); was.Data() && was.Owner() != r.s.Catalog().Object(id).Owner() {
-				r.copied = append(r.copied, id)
-			}
-		}
-	}
-	if r.incomplete() {
-		return c.RecordPossible(before, r.named, r.copied, r.sc.Role, strings.Join(r.code, "\n")), nil
-	}
-	return c.Record(before, r.named, r.copied), nil
+	return r.dependencies(before, changed), nil
 }
 
 func (r *scriptRun) parse() (list []sql.Raw, rej *tx.Reject) {
@@ -266,6 +269,7 @@ func (r *scriptRun) addParty(role string) bool {
 func (r *scriptRun) retrying(raw *sql.Raw) *tx.Reject {
 	for {
 		mark, defs, done := r.s.Mark(), r.defs.Copy(), len(r.effects)
+		r.closing = false
 		rej := r.execute(raw)
 		if rej == nil || !r.planning || rej.Needs == "" && !r.excuses(rej) {
 			return rej
@@ -288,6 +292,7 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	}
 	var named []uint32
 	op := &weirv1.Statement{Sql: sql.WithSettings(raw.Text, settings)}
+	r.defining = true // binding checks privileges, but reads nothing
 	stmt, rej := r.s.BindObserving(op.Sql, nil, func(def *catalog.Relation) {
 		named = append(named, def.ID)
 	})
@@ -297,7 +302,10 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	for _, binding := range stmt.Common().Bindings {
 		named = append(named, binding.ID)
 	}
-	r.last = named
+	if !r.closing {
+		r.last = nil
+	}
+	r.last = append(r.last, named...)
 	switch st := stmt.(type) {
 	case *sql.Select, *sql.CreateFunction:
 		r.code = append(r.code, raw.Text)
@@ -308,22 +316,23 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 			return r.repeatEvery(st, settings)
 		}
 		if st.Name == "create_closing_view" || st.Name == "close_period" {
+			r.closing = !r.byName
 			return r.closePeriods(st, settings)
 		}
 	}
 	if rej := r.checkKind(stmt); rej != nil {
 		return rej
 	}
+	r.classify(stmt)
 	e, rej := r.checkBound(r.t, op, stmt, r.defs)
 	if r.s.PayCalls(); rej != nil {
 		return rej
 	}
 	r.effects, r.named = append(r.effects, e), append(r.named, named...)
-	switch st := stmt.(type) {
-	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge, *sql.Select, *sql.CreateTableAs,
-		*sql.CreateModel:
+	if !r.defining && !r.closing {
 		r.copied = append(r.copied, named...)
-	case *sql.CreateRole:
+	}
+	if st, ok := stmt.(*sql.CreateRole); ok {
 		return r.execute(&sql.Raw{Text: "CREATE SCHEMA IF NOT EXISTS " + sqlquote.Ident(st.Name)})
 	}
 	return nil

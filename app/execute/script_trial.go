@@ -56,6 +56,9 @@ func (x *voteExecutor) runConcealing(sc *members.Script) ([]effect, *tx.Reject) 
 	if rej != nil && r.mayWait(rej) { // its time has not come
 		return nil, nil
 	}
+	if rej == nil {
+		x.notices = r.warnOfLapses()
+	}
 	maps.DeleteFunc(hidden, func(u ledger.Unit, _ uint32) bool { return !screen.Opened[u] })
 	return effects, r.conceal(rej, hidden)
 }

@@ -1,7 +1,6 @@
 package execute
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -28,6 +27,10 @@ type Trial struct {
 	run    *scriptRun
 	before *catalog.Catalog
 	hidden map[ledger.Unit]uint32
+	script bool
+	// partial is the screen of a PartialTrial, which stays in place, and nil for any other.
+	partial *writeset.Screen
+	uses    joint.Dependencies // of a script that has ended
 }
 
 func (b *Block) newTrial(sc *members.Script, mayRead func(id uint32) bool) *Trial {
@@ -37,7 +40,8 @@ func (b *Block) newTrial(sc *members.Script, mayRead func(id uint32) bool) *Tria
 	b.s.Calls = b.meter(t)
 	r := b.newScriptRun(t, sc)
 	r.defs.Signature = make([]byte, 64) // no secret of a fork protects anything
-	return &Trial{r, b.s.Catalog(), writeset.HiddenUnits(b.s.Catalog(), nil, mayRead)}
+	cat := b.s.Catalog()
+	return &Trial{run: r, before: cat, hidden: writeset.HiddenUnits(cat, nil, mayRead)}
 }
 
 // Trial begins a transaction with the privileges of a role.
@@ -51,37 +55,40 @@ func (b *Block) Trial(role string, mayRead func(id uint32) bool) (*Trial, *tx.Re
 	return t, nil
 }
 
-// ScriptTrial begins a script as if every party that it needs had approved. It takes the role from
-// sc as a proposal does, and returns the statements of sc.Text without executing them.
+// ScriptTrial begins a script as if every party that it needs had approved. For one that is not
+// proposed yet, it takes the role from sc as a proposal does. It returns the statements of sc.Text
+// without executing them.
 func (b *Block) ScriptTrial(sc members.Script, mayRead func(id uint32) bool) (
 	*Trial, []sql.Raw, *tx.Reject,
 ) {
 	if !b.x.Rules.Supports(feature.JointRoles) {
 		return nil, nil, tx.RejectSQL("0A000", "scripts need protocol version 4")
 	}
-	if sc.ID != 0 {
-		if rej := b.s.Members().Joint().CheckCurrent(b.s.Catalog(), sc.ID, b.rowsChanged); rej != nil {
-			return nil, nil, rej
+	t := b.newTrial(&sc, mayRead)
+	if t.script, t.run.planning = true, sc.ID == 0; sc.ID != 0 {
+		cause := b.s.Members().Joint().Outdated(t.before, sc.ID, func(uint32) bool { return false })
+		if cause != "" {
+			return nil, nil, joint.Lapsed(sc.ID, cause)
 		}
 		b.auth.Delete(auth.SubjectKey(sc.ID))
+		t.run.keepMethod()
 	}
-	sc.Parties = nil
-	t := b.newTrial(&sc, mayRead)
-	t.run.planning = true
 	var list []sql.Raw
+	var rej *tx.Reject
 	if sc.Text != "" {
-		var rej *tx.Reject
 		if list, rej = t.run.parse(); rej != nil {
 			return nil, nil, rej
 		}
 	}
-	rej := t.run.chooseRole(list)
+	if t.run.planning {
+		rej = t.run.chooseRole(list)
+	}
 	t.run.assumeRole()
 	return t, list, rej
 }
 
-// Script returns the script of a proposal, or nil.
-func (b *Block) Script(proposal int64) *members.Script { return b.s.Members().Script(proposal) }
+// Members returns the proposals and the joint roles.
+func (b *Block) Members() *members.State { return b.s.Members() }
 
 // Try executes a statement. One that is rejected leaves the transaction as it was.
 func (t *Trial) Try(raw *sql.Raw) *tx.Reject {
@@ -94,7 +101,9 @@ func (t *Trial) check(run func() *tx.Reject) *tx.Reject {
 	mark, defs, budget, calls := r.s.Mark(), r.defs.Copy(), *r.s.Budget, *r.s.Calls
 	parties, member, effects := slices.Clone(r.sc.Parties), r.s.Member, len(r.effects)
 	screen := &writeset.Screen{Hidden: t.hidden}
-	defer r.s.UseScreen(screen)()
+	if t.partial == nil {
+		defer r.s.UseScreen(screen)()
+	}
 	rej := r.contain(func() string { return "a trial" }, func() *tx.Reject {
 		rej := r.withinBudget(run)
 		if r.s.Budget.Gone() {
@@ -118,9 +127,13 @@ func (t *Trial) check(run func() *tx.Reject) *tx.Reject {
 func RejectHidden(cat *catalog.Catalog, id uint32) *tx.Reject {
 	rej := tx.RejectSQL("42501", "permission denied: the change reads "+
 		joint.Describe(cat, cat.Object(id))+", and you cannot read all of its rows")
-	rej.Hint = "A role that can read it must do this. Privileges that the change grants do not count."
+	rej.Hint = HintHidden
 	return rej
 }
+
+// HintHidden is the hint of RejectHidden.
+const HintHidden = "Privileges that the change grants do not count. A member of a joint role can " +
+	"preview its scripts and proposals for the rows that it can read."
 
 // Changed returns the tables that the statements so far have written, the streams that they have
 // erased from, and the views that they have suspended or restarted.
@@ -148,15 +161,33 @@ func (t *Trial) Joint() joint.Context { return t.run.s.Members().Joint() }
 // End makes the checks of COMMIT. For a script, it returns the parties that must approve it.
 func (t *Trial) End() (parties []string, _ *tx.Reject) {
 	r := t.run
-	rej := t.check(func() *tx.Reject {
-		rej := r.checkEnd(r.t, r.effects, r.defs)
-		if !r.planning {
+	rej := t.check(func() (rej *tx.Reject) {
+		if !t.script {
+			return r.checkEnd(r.t, r.effects, r.defs)
+		}
+		if t.uses, rej = r.end(t.before); rej != nil || r.sc.ID == 0 {
 			return rej
 		}
-		return cmp.Or(rej, r.repin(r.s.Catalog().Changed(t.before)))
+		if !r.incomplete() {
+			rej = joint.Lapsed(r.sc.ID, r.diverged(t.before, t.uses))
+		}
+		t.uses = t.Joint().Load(r.sc.ID)
+		return rej
 	})
 	return r.sc.Parties, rej
 }
+
+// Dependencies returns those of a script that End has accepted, and otherwise nil.
+func (t *Trial) Dependencies() joint.Dependencies { return t.uses }
+
+// Cancelled returns the proposals that the statements so far make lapse.
+func (t *Trial) Cancelled() []members.Lapse {
+	list, _ := t.run.cancelled(func() bool { return false })
+	return list
+}
+
+// Erasures returns those of the statements so far.
+func (t *Trial) Erasures() []writeset.Erasure { return t.run.s.Erasures }
 
 // Apply applies a transaction that End has accepted.
 func (t *Trial) Apply() {

@@ -2,74 +2,54 @@ package joint
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"strings"
 
 	"weir/app/auth"
 	"weir/app/tx"
+	"weir/internal/canon"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 )
 
 // Dependency is an object as a proposal found it. It is stored in this form, big-endian.
 type Dependency struct {
-	ID     uint32
+	ID uint32
+	// Digest covers as much of the definition as the script relies on, and is zero for nothing.
 	Digest catalog.Digest
-	// Storage is not 0 if the proposal depends on the rows of a table too. Statements that replace all
-	// rows change it, and others delete the proposal's auth.WatchKey.
+	// Storage is not 0 if the proposal depends on the contents too. Statements that replace all rows
+	// change it, and others delete the proposal's auth.WatchKey.
 	Storage uint64
 }
 
-// Dependencies is a list in ascending order of ids.
+// Dependencies is a list in ascending order of ids. It begins with a header of the id 0.
 type Dependencies []Dependency
 
-// Record returns the dependencies of a script in the catalog from before it. used lists the objects
-// that the script names or changes, and copied those whose rows it takes. It depends on those rows
-// if they are in a table that one organisation could change after the others have approved.
-func (c Context) Record(cat *catalog.Catalog, used, copied []uint32) (out Dependencies) {
-	rows := c.closure(cat, copied, nil, func(o, _ catalog.Object) bool {
-		return !o.Data() && !c.Collective(o.Owner())
-	})
-	for _, id := range c.closure(cat, used, nil, func(o, _ catalog.Object) bool {
-		return !o.Data() || c.Collective(o.Owner())
-	}) {
-		o := cat.Upcoming(id)
-		d := Dependency{ID: id, Digest: o.Identity()}
-		if _, found := slices.BinarySearch(rows, id); found && o.Relation != nil &&
-			o.Relation.Kind == catalog.Table && !c.Collective(o.Owner()) {
-			d.Storage = o.Relation.StorageID()
-		}
-		out = append(out, d)
+// incomplete is the Storage of the header of a list for which Usage.Incomplete was set.
+const incomplete = 1
+
+// Legacy reports whether a list was recorded by LegacyRecord.
+func (l Dependencies) Legacy() bool { return len(l) == 0 || l[0].ID != 0 }
+
+// WatchesRows reports whether the proposal lapses if the contents of the object change.
+func (d Dependency) WatchesRows() bool { return d.ID != 0 && d.Storage != 0 }
+
+// Unchecked returns a list that names the same objects, but never lapses.
+func (l Dependencies) Unchecked() (out Dependencies) {
+	for _, d := range l {
+		out = append(out, Dependency{ID: d.ID})
 	}
 	return out
 }
 
-// RecordPossible is Record for a trial that has lacked some rows. With them, the script may take
-// other branches and fire other triggers, so it depends on all that it could reach from the copied
-// objects, and from the names in the source of its own code. The list begins with the id 0.
-func (c Context) RecordPossible(
-	cat *catalog.Catalog, used, copied []uint32, role, source string,
-) Dependencies {
-	children := map[uint32][]uint32{} // referential actions reach these
-	for _, r := range cat.All() {
-		for _, key := range r.References {
-			children[key.Parent] = append(children[key.Parent], r.ID)
-		}
-	}
-	var reached []uint32
-	roots := slices.Concat(copied, c.namedWithin(cat, source, []string{role, catalog.PublicName}))
-	for len(reached) != len(roots) && !c.Budget.Gone() {
-		reached = c.closure(cat, roots, nil, func(o, _ catalog.Object) bool {
-			return o.Relation == nil || o.Relation.Kind != catalog.View || !c.Collective(o.Owner())
-		})
-		roots = slices.Clone(reached)
-		for _, id := range reached {
-			roots = append(roots, children[id]...)
-		}
-		roots = slices.Compact(slices.Sorted(slices.Values(roots)))
-	}
-	return append(Dependencies{{}}, c.Record(cat, slices.Concat(used, reached), reached)...)
+// identityToReaders is like Identity, but has the meaning to readers.
+func identityToReaders(o catalog.Object) catalog.Digest {
+	meaning, name := o.MeaningToReaders(), o.Named()
+	b := canon.AppendString(canon.AppendU32(meaning[:], name.Schema), name.Name)
+	return sha256.Sum256(canon.AppendString(b, o.Owner()))
 }
 
 // Save stores the dependencies of a new proposal.
@@ -80,7 +60,7 @@ func (c Context) Save(proposal int64, list Dependencies) {
 		c.Auth.Set(auth.DependsKey(proposal), b)
 	}
 	for _, d := range list {
-		if d.Storage != 0 {
+		if d.WatchesRows() {
 			c.Auth.Set(auth.WatchKey(d.ID, proposal), []byte{1})
 		}
 	}
@@ -98,7 +78,7 @@ func (c Context) Load(proposal int64) Dependencies {
 // Forget deletes what Save has stored.
 func (c Context) Forget(proposal int64) {
 	for _, d := range c.Load(proposal) {
-		if d.Storage != 0 {
+		if d.WatchesRows() {
 			c.Auth.Delete(auth.WatchKey(d.ID, proposal))
 		}
 	}
@@ -113,50 +93,62 @@ func (c Context) RowsChanged(table uint32) {
 	}
 }
 
-// CheckCurrent rejects a proposal of which a dependency has changed. written reports whether the
-// current block has changed the rows of a table.
-func (c Context) CheckCurrent(
-	cat *catalog.Catalog, proposal int64, written func(table uint32) bool,
-) *tx.Reject {
+// Outdated returns why a proposal has lapsed, or "". written reports whether the current block has
+// changed the contents of a relation.
+func (c Context) Outdated(
+	cat *catalog.Catalog, proposal int64, written func(relation uint32) bool,
+) string {
 	for _, d := range c.Load(proposal) {
 		o := cat.Upcoming(d.ID)
 		switch c.pay(o); {
-		case d.ID == 0: // see RecordPossible
+		case d.Digest == catalog.Digest{}:
 		case !o.Exists():
-			return lapsed(proposal, "an object that it uses has been dropped")
-		case o.Identity() != d.Digest:
-			return lapsed(proposal, Describe(cat, o)+" has been changed")
-		case d.Storage != 0 && (d.Storage != o.Relation.StorageID() || written(d.ID) ||
+			return "an object that it uses has been dropped"
+		case d.Digest != o.Identity() && d.Digest != o.MeaningToReaders() &&
+			d.Digest != identityToReaders(o):
+			return Describe(cat, o) + " has been changed"
+		case d.WatchesRows() && (d.Storage != o.Relation.StorageID() || written(d.ID) ||
 			c.Auth.Get(auth.WatchKey(d.ID, proposal)) == nil):
-			return lapsed(proposal, "the rows of "+Describe(cat, o)+" have been changed")
+			return "the rows of " + Describe(cat, o) + " have been changed"
 		}
 	}
-	return nil
+	return ""
 }
 
-// CheckSame rejects a proposal whose script now uses other objects than when it was made, as after
-// a new one has hidden a name.
-func (c Context) CheckSame(cat *catalog.Catalog, proposal int64, now Dependencies) *tx.Reject {
-	then := c.Load(proposal)
-	possible := len(then) > 0 && then[0].ID == 0 // see RecordPossible
+// Diverged returns how a script now uses other objects than when it was proposed, as after a new
+// one has hidden a name, or "". timed is Usage.Timed.
+func (c Context) Diverged(cat *catalog.Catalog, then, now Dependencies, timed bool) string {
 	for _, d := range now {
-		if i, found := slices.BinarySearchFunc(then, d.ID, func(e Dependency, id uint32) int {
+		i, found := slices.BinarySearchFunc(then, d.ID, func(e Dependency, id uint32) int {
 			return cmp.Compare(e.ID, id)
-		}); !found || possible && d.Storage != 0 && d != then[i] {
-			return lapsed(proposal, "it would now use or change "+Describe(cat, cat.Object(d.ID)))
+		})
+		o := cat.Object(d.ID)
+		// Rows that it takes as of its time can lead it to joint relations that its trial did not read.
+		if !found || !then.Legacy() && d.WatchesRows() && !then[i].WatchesRows() &&
+			!(timed && c.Collective(o.Owner())) {
+			return "it would now use or change " + Describe(cat, o)
 		}
 	}
-	if !possible && !slices.Equal(then, now) {
-		return lapsed(proposal, "its names now refer to other objects")
+	if then.Legacy() && !slices.Equal(then, now) ||
+		len(then) != len(now) && then[0].Storage != incomplete {
+		return "its names now refer to other objects"
 	}
-	return nil
+	return ""
 }
 
 // StateLapsed is the SQLSTATE of a proposal whose dependencies have changed.
 const StateLapsed = "55000"
 
-func lapsed(proposal int64, cause string) *tx.Reject {
+// Lapsed returns the rejection of a proposal that has lapsed, or nil if cause is "".
+func Lapsed(proposal int64, cause string) *tx.Reject {
+	if cause == "" {
+		return nil
+	}
 	rej := tx.RejectSQL(StateLapsed, fmt.Sprintf("proposal %d has lapsed: %s", proposal, cause))
-	rej.Hint = "Its proposer can withdraw it by voting against it, and propose it again."
+	rej.Hint = "Propose it again."
+	if strings.HasPrefix(cause, "the rows") {
+		rej.Hint += " If they keep changing, read them through a joint materialized view, in a script " +
+			"that has a time."
+	}
 	return rej
 }

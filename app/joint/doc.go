@@ -9,8 +9,8 @@
 //     parties ([Context.CheckPins]). Of what belongs to a single organisation, only streams, tables
 //     and enums can be pinned. Anything else could change without DDL, as by a rebuild. Its
 //     routines bind their names when they run, and can then use nothing else ([Pins]).
-//   - The [Dependencies] of a proposal are the definitions that its script used when it was made.
-//     If one of them changes, the proposal lapses.
+//   - The [Dependencies] of a proposal are the definitions and rows that its script used when it
+//     was made ([Usage]). If one of them changes, the proposal lapses.
 //
 // Pins may list more than is still needed, until the collective's next script. They must never list
 // less. docs/spec/joint.md specifies the rules.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"weir/app/auth"
+	"weir/app/joint"
 	"weir/app/tx"
 	"weir/internal/txt"
 	"weir/protocol/feature"
@@ -20,6 +21,8 @@ func (s *State) approve(who auth.Member, sc *Script, yes bool, digest value.Datu
 	}
 	switch p := s.Row(&Proposals, number(sc.ID)); {
 	case p[proposalState].S == Approved:
+	case p[proposalState].S == Lapsed:
+		return s.CheckNotLapsed(sc.ID)
 	case p[proposalState].S != Open:
 		return tx.RejectSQL("55000", fmt.Sprintf("proposal %d is not open any more: it has the state %s",
 			sc.ID, p[proposalState].S))
@@ -30,8 +33,8 @@ func (s *State) approve(who auth.Member, sc *Script, yes bool, digest value.Datu
 		return rej
 	}
 	if yes {
-		if rej := s.Joint().CheckCurrent(s.Defined, sc.ID, s.Executor.Written); rej != nil {
-			return rej
+		if cause := s.Joint().Outdated(s.Defined, sc.ID, s.Executor.Written); cause != "" {
+			return joint.Lapsed(sc.ID, cause)
 		}
 	}
 	return s.voteOnScript(sc, who.Org, yes)

@@ -77,7 +77,7 @@ type Executor interface {
 	Run(sc *Script) *tx.Reject
 	// Try executes a governance statement as the network, and rolls it back.
 	Try(statement string) *tx.Reject
-	// Written reports whether the block has changed the rows of a table.
+	// Written reports whether the block has changed the contents of a relation.
 	Written(table uint32) bool
 }
 

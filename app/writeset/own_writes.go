@@ -58,6 +58,32 @@ func (s *State) hasChanged(def *catalog.Relation) bool {
 	return at < len(s.pinned.marks) && s.pinned.marks[at] > first
 }
 
+// HasChanged reports whether the transaction has changed the rows of a stream or a table.
+func (s *State) HasChanged(id uint32) bool {
+	def := s.Catalog().ByID(id)
+	return def != nil &&
+		(s.hasChanged(def) || def.Corrected() && s.hasChanged(s.Catalog().CorrectionsOf(def)))
+}
+
+// Targets reports whether the transaction has tried to write to a table, even if it found no row.
+func (s *State) Targets(def *catalog.Relation) bool {
+	_, used := s.firstMarks[units.RowsOf(def)]
+	return used && def.Grows()
+}
+
+// OwnWrites returns how many writes the transaction has made to the rows of a table.
+func (s *State) OwnWrites(table uint32) int {
+	def := s.Catalog().ByID(table)
+	if def == nil || !def.Grows() {
+		return 0
+	}
+	u := units.RowsOf(def)
+	if first, used := s.firstMarks[u]; used && s.overlays[u] != nil {
+		return s.overlays[u].Mark() - first
+	}
+	return 0
+}
+
 // AnswerRetraction is AnswerAll for the source of a DELETE on a stream. The caller has checked that
 // it selects none of the transaction's own rows of that stream.
 func (s *State) AnswerRetraction(st *sql.Delete) (*engine.Rows, *tx.Reject) {

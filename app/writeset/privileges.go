@@ -179,6 +179,11 @@ func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
 			return catalog.IsTemporary(r.Relation)
 		})
 	}
+	if s.ObserveRead != nil {
+		for _, read := range relations {
+			s.ObserveRead(read.Relation, s.code.running)
+		}
+	}
 	r := s.Readers(s.Catalog())
 	defer s.payRights(r)
 	if rej := s.codeMayRead(r, relations); rej != nil {

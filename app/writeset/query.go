@@ -150,7 +150,11 @@ func (s *State) answerLive(source plan.Node) (*engine.Rows, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
-	rows, rej := s.answer(source)
+	filled, rej := s.withVisible(source)
+	if rej != nil {
+		return nil, rej
+	}
+	rows, rej := s.answer(filled)
 	if rej != nil {
 		return nil, rej
 	}

@@ -11,6 +11,7 @@ import (
 	"weir/ledger/proof"
 	"weir/stream/catalog"
 	"weir/stream/plan"
+	"weir/stream/value"
 )
 
 // Screen stands between a write set and stored data, for statements that run with more rights than
@@ -23,6 +24,8 @@ type Screen struct {
 	Opened map[ledger.Unit]bool
 	// Reached is the last hidden object that a statement has tried to read, or 0.
 	Reached uint32
+	// Visible, if it is not nil, has the rows that queries get from hidden relations other than tables.
+	Visible map[uint32][][]value.Datum
 }
 
 // UseScreen puts a screen in place until remove is called. What has been written to hidden

@@ -105,6 +105,8 @@ type TxState struct {
 	// Observe is set while a script runs. It is told each routine that runs, and the objects that its
 	// statements use.
 	Observe func(id uint32)
+	// ObserveRead is set likewise. It is told each relation for which a statement needs SELECT.
+	ObserveRead func(id uint32, inRoutine bool)
 	// Position is the transaction's index in the block, where each statement of a group and each
 	// proposal counts as a transaction. It orders histories, logs and past watermarks alike.
 	Position int32

@@ -91,6 +91,8 @@ type Plan struct {
 	Approvals  []Approval         `json:"approvals,omitempty"`
 	// Unsettled names the views whose new query, from an earlier change, has yet to take effect.
 	Unsettled []string `json:"unsettled,omitempty"`
+	// Cancels lists the proposals that the statements would make lapse.
+	Cancels []Lapse `json:"cancels,omitempty"`
 	// Blocks estimates how long the statements and their backfills take.
 	Blocks int64 `json:"blocks"`
 	// From, Next and To are digests of the definitions: now, after the statements that are not
@@ -141,6 +143,8 @@ type PreviewRequest struct {
 	Proposal int64  `json:"proposal,omitempty"`
 	SQL      string `json:"sql,omitempty"`   // runs as Role; if that is joint, as if approved
 	Limit    int    `json:"limit,omitempty"` // of the example rows of each relation; 0 means 20
+	// UsesOnly asks for nothing but the Uses of a Proposal, which is then not executed.
+	UsesOnly bool `json:"uses_only,omitempty"`
 }
 
 // Preview is what a change would do to the state at Height, as computed by one node.
@@ -148,6 +152,35 @@ type Preview struct {
 	Height      int64                `json:"height"`
 	Definitions []DefinitionChange   `json:"definitions,omitempty"`
 	Relations   []RelationDifference `json:"relations,omitempty"`
+	// Effects are the changes that are neither definitions nor rows.
+	Effects []Effect     `json:"effects,omitempty"`
+	Uses    []UsedObject `json:"uses,omitempty"`
+	Cancels []Lapse      `json:"cancels,omitempty"`
+	// Partial names the relations of which the caller cannot read all rows. If there are any, both
+	// sides of Relations are computed as if the other rows did not exist.
+	Partial []string `json:"partial,omitempty"`
+}
+
+// Effect says what a change does to an object, such as a sequence, besides defining it.
+type Effect struct {
+	Name   string `json:"name"`
+	Kind   string `json:"kind"`
+	Effect string `json:"effect"`
+}
+
+// UsedObject is an existing object on which a script depends.
+type UsedObject struct {
+	// Name has the schema, and is in ASCII: a part with unusual characters is quoted and escaped.
+	Name  string `json:"name"`
+	Kind  string `json:"kind"`
+	Owner string `json:"owner"`
+	Rows  bool   `json:"rows,omitempty"` // the script lapses if they change
+}
+
+// Lapse is an open or approved proposal that a change would cancel.
+type Lapse struct {
+	Proposal int64  `json:"proposal"`
+	Cause    string `json:"cause"`
 }
 
 // DefinitionChange is the SQL of an object before and after a change, or "" if it does not exist.
@@ -158,7 +191,7 @@ type DefinitionChange struct {
 	After  string `json:"after"`
 }
 
-// RelationDifference is how the rows of a table or a view would change.
+// RelationDifference is how the rows of a stream, a table or a view would change.
 type RelationDifference struct {
 	Name string `json:"name"`
 	Kind string `json:"kind"`

@@ -131,6 +131,9 @@ func printPlan(w io.Writer, p *api.Plan) {
 		}
 	}
 	fmt.Fprintln(w)
+	for _, l := range p.Cancels {
+		comment("%s", describeLapse(l))
+	}
 	comment("%s at height %d; about %s to read, in %s", cli.Count(len(p.Statements), "statement"),
 		p.Height, cli.Count(rows, "row"), cli.Count(p.Blocks, "block"))
 	for _, a := range p.Affected {

@@ -24,7 +24,8 @@ func previewCommand(sh *shell) *cobra.Command {
 		Short: "Show the rows and totals that a plan or a proposal would change",
 		Long: "Makes the change on a private copy of the node's state, and compares the rows of all\n" +
 			"tables and views that it reaches. The network does not change. Ask your own node, since\n" +
-			"the result has no proof. You must be able to read today all that the change reads.",
+			"the result has no proof. You must be able to read today all that the change reads,\n" +
+			"except that the script of a joint role is previewed for the rows that you can read.",
 		Example: "  weir preview app\n  weir preview --proposal 12\n" +
 			"  weir preview --script tariff.sql --role clearing",
 		Args: cobra.MaximumNArgs(1),
@@ -78,8 +79,37 @@ func printPreview(w io.Writer, p *api.Preview) {
 		printDifference(w, &p.Relations[i])
 		fmt.Fprintln(w)
 	}
-	fmt.Fprintf(w, "(%s and %s, at height %d)\n", cli.Count(len(p.Definitions), "definition"),
-		cli.Count(len(p.Relations), "relation"), p.Height)
+	for _, e := range p.Effects {
+		printLines(w, "", e.Kind+" "+e.Name+": "+e.Effect)
+	}
+	printUses(w, "", p.Uses)
+	for _, l := range p.Cancels {
+		printLines(w, "", describeLapse(l))
+	}
+	if len(p.Partial) > 0 {
+		printLines(w, "", "PARTIAL: computed as if the rows that you cannot read did not exist in "+
+			strings.Join(p.Partial, ", ")+". With them, your own results may differ too.")
+	}
+	counts := cli.Count(len(p.Definitions), "definition") + " and " +
+		cli.Count(len(p.Relations), "relation")
+	if len(p.Effects) > 0 {
+		counts += ", with " + cli.Count(len(p.Effects), "other effect")
+	}
+	fmt.Fprintf(w, "(%s, at height %d)\n", counts, p.Height)
+}
+
+func printUses(w io.Writer, indent string, uses []api.UsedObject) {
+	for _, u := range uses {
+		line := "uses " + u.Kind + " " + u.Name + ", owned by " + u.Owner
+		if u.Rows {
+			line += "; lapses if its rows change"
+		}
+		fmt.Fprintln(w, indent+term.Printable(line))
+	}
+}
+
+func describeLapse(l api.Lapse) string {
+	return fmt.Sprintf("CANCELS proposal %d, which lapses once %s", l.Proposal, l.Cause)
 }
 
 func printDifference(w io.Writer, d *api.RelationDifference) {

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -37,6 +38,9 @@ type proposal struct {
 	Role    string   `json:"role,omitempty"`
 	Parties []string `json:"parties,omitempty"`
 	RunAt   string   `json:"run_at,omitempty"`
+	// Uses is set while it has yet to run. UsesError says why it is unknown.
+	Uses      []api.UsedObject `json:"uses,omitempty"`
+	UsesError string           `json:"uses_error,omitempty"`
 }
 
 func voteListCommand(sh *shell) *cobra.Command {
@@ -152,8 +156,21 @@ func (v *orgAdmin) addScripts(ctx context.Context, condition string, list []prop
 			p.RunAt = time.UnixMicro(sc.At).UTC().Format(time.RFC3339Nano)
 		}
 		p.Role, p.Statement, p.Parties, p.Digest = sc.Role, sc.Text, sc.Parties, sc.Digest()
+		if p.State == members.Open || p.State == members.Approved {
+			v.addUses(ctx, p)
+		}
 	}
 	return err
+}
+
+// addUses asks the node which objects the names of a script refer to.
+func (v *orgAdmin) addUses(ctx context.Context, p *proposal) {
+	found, err := v.client.Preview(ctx, api.PreviewRequest{Proposal: p.ID, UsesOnly: true})
+	if err != nil {
+		p.UsesError = err.Error()
+		return
+	}
+	p.Uses = found.Uses
 }
 
 // print prints a proposal as text.
@@ -168,6 +185,8 @@ func (v *orgAdmin) print(p *proposal) {
 	case p.State == "approved" && p.Code != "":
 		state = fmt.Sprintf("due since %s: its last attempt failed with %s, which weir preview "+
 			"--proposal %d explains", p.Ends, p.Code, p.ID)
+	case p.State == members.Lapsed:
+		state += fmt.Sprintf(": weir preview --proposal %d says why", p.ID)
 	case p.Code != "":
 		state += ": its statement was refused with " + p.Code
 	}
@@ -191,6 +210,12 @@ func (v *orgAdmin) printScript(p *proposal) {
 		line = strings.TrimSuffix(line, "\r")
 		rest := strings.TrimLeft(line, "\t") // other tabs are escaped, like all control characters
 		fmt.Fprintf(v.sh.out, "  | %s%s\n", line[:len(line)-len(rest)], term.Exact(rest))
+		if strings.ContainsFunc(rest, func(r rune) bool { return r > unicode.MaxASCII }) {
+			fmt.Fprintf(v.sh.out, "  in ASCII: %+q\n", rest) // a letter can look like another
+		}
+	}
+	if printUses(v.sh.out, "  ", p.Uses); p.UsesError != "" {
+		fmt.Fprintf(v.sh.out, "  the node does not list what it uses: %s\n", term.Printable(p.UsesError))
 	}
 	when := "once it is approved"
 	if p.RunAt != "" {

@@ -706,6 +706,7 @@ components:
         affected: { type: array, items: { $ref: "#/components/schemas/Affected" }, description: "Views, links and feeds." }
         approvals: { type: array, items: { $ref: "#/components/schemas/Approval" }, description: "All of them are needed." }
         unsettled: { type: array, items: { type: string }, description: "The views whose new query, from an earlier change, has yet to take effect." }
+        cancels: { type: array, items: { $ref: "#/components/schemas/Lapse" }, description: "The proposals that the statements would make lapse." }
         blocks: { type: integer, description: "An estimate of how long the statements and their backfills take." }
         from: { type: string, description: "A digest of the present definitions." }
         next: { type: string, description: "A digest of the definitions after the statements that are not deferred." }
@@ -748,13 +749,39 @@ components:
         proposal: { type: integer, description: "An open or scheduled script. Give exactly one of `proposal`, `sql` and `files`." }
         sql: { type: string, description: "A script. It runs as `role`, and if that is joint, as if all parties had approved." }
         limit: { type: integer, description: "The number of example rows of each relation: by default 20, and at most 10,000." }
+        uses_only: { type: boolean, description: "Return only the `uses` of the proposal, without executing it." }
     Preview:
       type: object
       required: [height]
       properties:
         height: { type: integer, description: "The block on whose state the change was made." }
         definitions: { type: array, items: { $ref: "#/components/schemas/DefinitionChange" }, description: "Those that differ." }
-        relations: { type: array, items: { $ref: "#/components/schemas/RelationDifference" }, description: "The tables and views that the change can reach." }
+        relations: { type: array, items: { $ref: "#/components/schemas/RelationDifference" }, description: "The tables and views that the change can reach, and the streams that it writes to." }
+        effects: { type: array, items: { $ref: "#/components/schemas/Effect" }, description: "The changes that are neither definitions nor rows." }
+        uses: { type: array, items: { $ref: "#/components/schemas/UsedObject" }, description: "The existing objects on which the script of a joint role depends." }
+        cancels: { type: array, items: { $ref: "#/components/schemas/Lapse" }, description: "The proposals that the change would make lapse." }
+        partial: { type: array, items: { type: string }, description: "The relations of which the caller cannot read all rows. Differences with such a `reason` are computed as if the other rows did not exist." }
+    Effect:
+      type: object
+      required: [name, kind, effect]
+      properties:
+        name: { type: string }
+        kind: { type: string }
+        effect: { type: string }
+    UsedObject:
+      type: object
+      required: [name, kind, owner]
+      properties:
+        name: { type: string, description: "With its schema, in ASCII. A part with unusual characters is quoted and escaped." }
+        kind: { type: string }
+        owner: { type: string }
+        rows: { type: boolean, description: "The script lapses if its rows change." }
+    Lapse:
+      type: object
+      required: [proposal, cause]
+      properties:
+        proposal: { type: integer }
+        cause: { type: string }
     DefinitionChange:
       type: object
       required: [name, kind, before, after]

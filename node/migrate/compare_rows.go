@@ -29,13 +29,13 @@ func (v *version) index(column string) int {
 	return slices.IndexFunc(v.columns, func(c api.Column) bool { return c.Name == column })
 }
 
-func versionOf(s *app.Snapshot, r *catalog.Relation) (v version) {
+func versionOf(cat *catalog.Catalog, r *catalog.Relation) (v version) {
 	if r == nil {
 		return v
 	}
 	for _, i := range r.ShownColumns() {
 		c := r.Columns[i]
-		v.columns = append(v.columns, api.Column{Name: c.Name, Type: deparse.TypeName(c.Type, s.Catalog)})
+		v.columns = append(v.columns, api.Column{Name: c.Name, Type: deparse.TypeName(c.Type, cat)})
 		v.numeric = append(v.numeric, serialTypes[c.Type.Kind] != "" || c.Type.Kind == value.Numeric ||
 			c.Type.Kind == value.Float4 || c.Type.Kind == value.Float8)
 	}
@@ -52,7 +52,7 @@ func (p *previewer) compare(ctx context.Context, was, now *catalog.Relation, hid
 	} else {
 		d.Name, d.Key = relationName(p.today.Catalog, was), keyOf(was)
 	}
-	before, after := versionOf(p.today, was), versionOf(fork, now)
+	before, after := versionOf(p.today.Catalog, was), versionOf(fork.Catalog, now)
 	d.Kind = catalog.Object{Relation: cmp.Or(now, was)}.Kind()
 	d.ColumnsBefore, d.ColumnsAfter = before.columns, after.columns
 	if hidden {

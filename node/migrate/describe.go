@@ -38,13 +38,8 @@ type definitions struct {
 func readDefinitions(cat *catalog.Catalog, unit func(kind byte) *replicated.Overlay) *definitions {
 	roles := unit(units.KindAuth)
 	d := &definitions{
-		cat: cat.Next(), privileges: readPrivileges(roles, cat), joint: map[string]auth.Joint{},
+		cat: cat.Next(), privileges: readPrivileges(roles, cat), joint: auth.JointRoles(roles),
 		servers: map[uint32][]string{},
-	}
-	for _, s := range cat.Schemas() { // every joint role has a schema of its name
-		if j, _ := auth.LoadJoint(roles, s.Name); j != nil {
-			d.joint[s.Name] = *j
-		}
 	}
 	for _, l := range link.All(unit(units.KindLinks)) {
 		if l.State != link.Dropped {

@@ -10,7 +10,8 @@
 // own code on a private fork of the state, and compares again. So it needs no rules of its own for
 // the order of statements, for privileges or for approvals, and a plan is known to leave no
 // difference. A preview commits such a transaction to the fork, lets the backfills finish, and
-// compares the rows (preview.go).
+// compares the rows (preview.go). A member from whom rows are hidden gets one that is computed
+// without them (preview_own_rows.go).
 //
 // After a protocol upgrade, the same descriptions and trials tell which views a correction changes,
 // and which of them can be replaced without loss (outdated*.go).

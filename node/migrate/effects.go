@@ -14,7 +14,7 @@ import (
 func (p *planner) result() *api.Plan {
 	out := &api.Plan{
 		Height: p.snapshot.Height(), Schemas: p.schemas, Role: p.role,
-		Statements: []api.PlannedStatement{}, Affected: p.affected(),
+		Statements: []api.PlannedStatement{}, Affected: p.affected(), Cancels: cancels(p.trial),
 		From: p.initial.digest(), Next: p.current.digest(), To: p.desired.digest(),
 	}
 	for _, s := range p.done {

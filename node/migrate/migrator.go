@@ -27,6 +27,8 @@ type Migrator struct {
 	Member bool
 	// MayRead returns an error unless the caller can read all rows of a relation of the real state.
 	MayRead func(relation uint32) error
+	// BindOwn binds a query on the real state under the caller's policies, and checks its privileges.
+	BindOwn func(query string) (plan.Node, error)
 	// Query evaluates a plan. Its rows count towards the request's memory until free is called.
 	Query func(context.Context, *app.Snapshot, plan.Node) (rows [][]value.Datum, free func(), _ error)
 	// Charge reports all other memory that the request holds.
@@ -125,15 +127,28 @@ func hiddenBelow(
 func (m *Migrator) query(ctx context.Context, s *app.Snapshot, text string) (
 	rows [][]value.Datum, free func(), _ error,
 ) {
-	raws, err := sql.Parse(text)
+	q, err := m.bind(s.Catalog, text)
 	if err != nil {
 		return nil, nil, err
 	}
-	st, err := sql.Bind(raws[0], s.Catalog, sql.Options{Rules: s.Rules(), Role: m.Role})
+	return m.Query(ctx, s, q)
+}
+
+func (m *Migrator) bind(cat *catalog.Catalog, query string) (plan.Node, error) {
+	return BindQuery(cat, query, sql.Options{Rules: m.Fork.Snapshot().Rules(), Role: m.Role})
+}
+
+// BindQuery returns the plan of a text that is one query.
+func BindQuery(cat *catalog.Catalog, query string, o sql.Options) (plan.Node, error) {
+	raws, err := sql.Parse(query)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	return m.Query(ctx, s, st.(*sql.Select).Plan)
+	st, err := sql.Bind(raws[0], cat, o)
+	if err != nil {
+		return nil, err
+	}
+	return st.(*sql.Select).Plan, nil
 }
 
 // recordedRenames returns the renames in weir_definitions, the newest first.

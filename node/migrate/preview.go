@@ -32,31 +32,39 @@ type previewer struct {
 	limit int
 	// written has the relations that the transactions have changed directly.
 	written map[uint32]bool
+	out     *api.Preview
 }
 
 // Preview makes a change on the fork, and returns how the result differs from the real state.
 func (m *Migrator) Preview(ctx context.Context, r *api.PreviewRequest) (*api.Preview, error) {
 	m.today = m.Fork.Snapshot()
-	p := &previewer{m, cmp.Or(r.Limit, DefaultPreviewRows), map[uint32]bool{}}
-	var err error
+	p := &previewer{
+		m, cmp.Or(r.Limit, DefaultPreviewRows), map[uint32]bool{}, &api.Preview{Height: m.today.Height()},
+	}
 	switch {
 	case p.limit < 0 || p.limit > MaxPreviewRows:
-		err = tx.RejectSQL("22023", fmt.Sprintf("a preview shows at most %d rows of each relation",
+		return nil, tx.RejectSQL("22023", fmt.Sprintf("a preview shows at most %d rows of each relation",
 			MaxPreviewRows))
-	case r.Proposal != 0 && r.SQL == "" && r.Files == nil,
-		r.SQL != "" && r.Proposal == 0 && r.Files == nil:
-		err = p.runScript(ctx, r)
+	case r.Proposal != 0 && r.SQL == "" && r.Files == nil:
+		return p.previewProposal(ctx, r)
+	case r.SQL != "" && r.Proposal == 0 && r.Files == nil:
+		return p.previewSQL(ctx, cmp.Or(r.Role, p.Role), r.SQL)
 	case r.Files != nil && r.Proposal == 0 && r.SQL == "":
-		err = p.apply(ctx, &r.Application)
-	default:
-		err = tx.RejectSQL("22023", "a preview needs exactly one of proposal, sql and files")
+		return p.result(ctx, p.apply(ctx, &r.Application))
 	}
+	return nil, tx.RejectSQL("22023", "a preview needs exactly one of proposal, sql and files")
+}
+
+// result compares the fork with the real state, unless making the change has failed with err.
+func (p *previewer) result(ctx context.Context, err error) (*api.Preview, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &api.Preview{Height: m.today.Height(), Definitions: p.definitions()}
-	out.Relations, err = p.relations(ctx)
-	return out, err
+	fork := p.Fork.Snapshot()
+	p.describe(p.out, readDefinitions(fork.Catalog, fork.Reader), fork.Reader)
+	p.out.Effects = append(p.out.Effects, p.committedEffects()...)
+	p.out.Relations, err = p.relations(ctx)
+	return p.out, err
 }
 
 // commit applies a trial, unless that would compute a new view or index from hidden rows.
@@ -81,58 +89,103 @@ func (p *previewer) commit(ctx context.Context, b *execute.Block, t *execute.Tri
 		}
 	}
 	maps.Copy(p.written, t.Changed())
+	p.noteTrial(p.out, t)
 	t.Apply()
 	return p.settle(ctx, b)
 }
 
-func (p *previewer) runScript(ctx context.Context, r *api.PreviewRequest) error {
+// readsScripts reports whether the caller is an organisation or an approver.
+func (p *previewer) readsScripts() bool {
+	def := p.today.Catalog.Lookup(members.Scripts.Name)
+	return def == nil || p.readable(def.ID)
+}
+
+func (p *previewer) previewProposal(ctx context.Context, r *api.PreviewRequest) (
+	*api.Preview, error,
+) {
+	if !p.readsScripts() { // the result shows what the script defines and writes
+		return nil, tx.RejectSQL("42501", "permission denied: only organisations and roles "+
+			"with may_approve can preview a proposal")
+	}
 	b := p.Fork.Begin()
-	t, list, rej := p.beginScript(ctx, b, r)
-	for i := 0; i < len(list) && rej == nil; i++ {
-		rej = t.Try(&list[i])
+	s := b.Members()
+	sc, uses, lapsed := s.Script(r.Proposal), s.Joint().Load(r.Proposal), s.CheckNotLapsed(r.Proposal)
+	_, open := auth.LoadProposals(s.Auth)
+	switch b.Abort(); {
+	case lapsed != nil:
+		return nil, lapsed
+	case sc == nil || !slices.Contains(open, r.Proposal):
+		return nil, tx.RejectSQL("55000", fmt.Sprintf("proposal %d is not a script that has yet to run",
+			r.Proposal))
+	case r.UsesOnly:
+		p.out.Uses = usedObjects(p.today.Catalog, uses)
+		return p.out, nil
 	}
-	if rej == nil {
-		_, rej = t.End()
+	return p.previewScript(ctx, sc)
+}
+
+func (p *previewer) previewSQL(ctx context.Context, role, text string) (*api.Preview, error) {
+	if info, err := auth.LoadInfo(p.today.Reader(units.KindAuth), role); err != nil || info.Joint() {
+		return p.previewScript(ctx, &members.Script{Role: role, Text: text})
 	}
+	list, err := sql.Parse(text)
+	if err != nil {
+		return nil, statement.Refused(err)
+	} else if len(list) == 0 {
+		return nil, tx.RejectSQL("42601", "the script has no statement")
+	}
+	b := p.Fork.Begin()
+	t, rej := b.Trial(role, p.mayScan)
 	if rej != nil {
+		return nil, rej
+	}
+	return p.result(ctx, p.runAndCommit(ctx, b, t, list))
+}
+
+// previewScript previews the script of a collective: exactly as far as the caller may know the
+// outcome, and otherwise for its own rows.
+func (p *previewer) previewScript(ctx context.Context, sc *members.Script) (*api.Preview, error) {
+	var partial *api.Preview
+	var partialErr error
+	if p.readsScripts() && slices.ContainsFunc(p.today.Catalog.All(), func(r *catalog.Relation) bool {
+		return !r.System() && !p.readable(r.ID)
+	}) {
+		partial, partialErr = p.previewOwnRows(ctx, sc) // first, since it leaves the fork as it is
+	}
+	b := p.Fork.Begin()
+	t, list, rej := b.ScriptTrial(*sc, p.mayScan)
+	if rej != nil {
+		return nil, rej
+	}
+	exact, err := p.result(ctx, p.runAndCommit(ctx, b, t, list))
+	if rej := tx.AsReject(err); rej != nil && rej.Hint == execute.HintHidden &&
+		(partial != nil || partialErr != nil) {
+		return partial, partialErr
+	}
+	if err == nil && partial != nil {
+		fillHidden(exact, partial)
+	}
+	return exact, err
+}
+
+func (p *previewer) runAndCommit(
+	ctx context.Context, b *execute.Block, t *execute.Trial, list []sql.Raw,
+) error {
+	if rej := runAll(t, list); rej != nil {
 		return rej
 	}
 	return p.commit(ctx, b, t)
 }
 
-func (p *previewer) beginScript(ctx context.Context, b *execute.Block, r *api.PreviewRequest) (
-	*execute.Trial, []sql.Raw, *tx.Reject,
-) {
-	if r.Proposal != 0 {
-		// The result shows what the script defines and writes.
-		if def := p.today.Catalog.Lookup(members.Scripts.Name); def != nil && !p.readable(def.ID) {
-			return nil, nil, tx.RejectSQL("42501", "permission denied: only organisations and roles "+
-				"with may_approve can preview a proposal")
+// runAll executes statements, and ends their transaction.
+func runAll(t *execute.Trial, list []sql.Raw) *tx.Reject {
+	for i := range list {
+		if rej := t.Try(&list[i]); rej != nil {
+			return rej
 		}
-		rows, free, err := p.query(ctx, p.today, fmt.Sprintf("SELECT 1 FROM weir_proposals "+
-			"WHERE id = %d AND state IN ('%s', '%s')", r.Proposal, members.Open, members.Approved))
-		if err == nil {
-			defer free()
-		}
-		sc := b.Script(r.Proposal)
-		if sc == nil || len(rows) == 0 {
-			return nil, nil, tx.RejectSQL("55000", fmt.Sprintf("proposal %d is not a script that has yet "+
-				"to run", r.Proposal))
-		}
-		return b.ScriptTrial(*sc, p.mayScan)
 	}
-	role := cmp.Or(r.Role, p.Role)
-	if info, err := auth.LoadInfo(p.today.Reader(units.KindAuth), role); err != nil || info.Joint() {
-		return b.ScriptTrial(members.Script{Role: role, Text: r.SQL}, p.mayScan)
-	}
-	list, err := sql.Parse(r.SQL)
-	if err != nil {
-		return nil, nil, statement.Refused(err)
-	} else if len(list) == 0 {
-		return nil, nil, tx.RejectSQL("42601", "the script has no statement")
-	}
-	t, rej := b.Trial(role, p.mayScan)
-	return t, list, rej
+	_, rej := t.End()
+	return rej
 }
 
 // apply does on the fork what weir apply does on the network.
@@ -189,11 +242,22 @@ func statusOf(s *app.Snapshot, id uint32) catalog.Status {
 	return status
 }
 
-func (p *previewer) definitions() (out []api.DefinitionChange) {
-	describe := func(s *app.Snapshot) *model {
-		return readDefinitions(s.Catalog, s.Reader).model(schemaNames(s.Catalog))
+// definitions returns the definitions that differ, and the ids of their objects.
+func (p *previewer) definitions(today, changed *definitions) (
+	out []api.DefinitionChange, listed map[uint32]bool,
+) {
+	describe := func(d *definitions) *model {
+		names := slices.AppendSeq(schemaNames(d.cat), maps.Keys(d.joint)) // a role may lack its schema
+		slices.Sort(names[1:])
+		return d.model(slices.Compact(names))
 	}
-	before, after := describe(p.today), describe(p.Fork.Snapshot())
+	before, after, listed := describe(today), describe(changed), map[uint32]bool{}
+	list := func(o *object, c api.DefinitionChange) {
+		out, listed[o.id] = append(out, c), true
+		for _, seq := range slices.Concat(today.cat.Owned(o.id), changed.cat.Owned(o.id)) {
+			listed[seq.ID] = true
+		}
+	}
 	paired, sole := map[*object]bool{}, soleOwner(p.today)
 	for _, o := range after.objects {
 		c := api.DefinitionChange{Name: o.name, Kind: o.kind, After: o.sql(sole)}
@@ -205,18 +269,18 @@ func (p *previewer) definitions() (out []api.DefinitionChange) {
 			c.Before, paired[was] = was.sql(sole), true
 		}
 		if c.Before != c.After {
-			out = append(out, c)
+			list(o, c)
 		}
 	}
 	for _, o := range before.objects {
 		if !paired[o] {
-			out = append(out, api.DefinitionChange{Name: o.name, Kind: o.kind, Before: o.sql(sole)})
+			list(o, api.DefinitionChange{Name: o.name, Kind: o.kind, Before: o.sql(sole)})
 		}
 	}
-	return out
+	return out, listed
 }
 
-// logSize returns the number of batches and retractions that a stream has had.
+// logSize returns the number of batches that a stream has had.
 func logSize(s *app.Snapshot, id uint32) uint64 {
 	if log := s.Version.Log(units.Log(id)); log != nil {
 		return log.Size()
@@ -224,13 +288,26 @@ func logSize(s *app.Snapshot, id uint32) uint64 {
 	return 0
 }
 
-// relations compares the tables and views that the change can have reached.
+// compared reports whether a preview compares the rows of a relation whenever a change reaches it.
+// A stream can be far too long for that, and is compared only if it gains or retracts rows.
+func compared(r *catalog.Relation) bool {
+	return !r.System() &&
+		(r.Kind == catalog.Table || r.Kind == catalog.View || r.Kind == catalog.PlainView)
+}
+
+// writesToStream reports whether the change inserts or retracts rows of r, which may be nil.
+func (p *previewer) writesToStream(r *catalog.Relation) bool {
+	fork := p.Fork.Snapshot()
+	return r != nil && r.Kind == catalog.Stream && (logSize(p.today, r.ID) != logSize(fork, r.ID) ||
+		r.Corrected() && p.written[fork.Catalog.CorrectionsOf(r).ID])
+}
+
+// relations compares the streams, tables and views that the change can have reached.
 func (p *previewer) relations(ctx context.Context) (out []api.RelationDifference, _ error) {
 	before, after := p.today.Catalog, p.Fork.Snapshot().Catalog
-	reached, hidden, paired := p.written, map[uint32]bool{}, map[uint32]bool{}
+	reached, hidden, paired := maps.Clone(p.written), map[uint32]bool{}, map[uint32]bool{}
 	add := func(was, now *catalog.Relation, hide bool) error {
-		if r := cmp.Or(now, was); r.System() || r.Kind != catalog.Table && r.Kind != catalog.View &&
-			r.Kind != catalog.PlainView {
+		if !compared(cmp.Or(now, was)) && !p.writesToStream(now) {
 			return nil
 		}
 		d, err := p.compare(ctx, was, now, hide)
@@ -251,7 +328,7 @@ func (p *previewer) relations(ctx context.Context) (out []api.RelationDifference
 		}
 		reached[r.ID] = reached[r.ID] || o.Derived() && reached[r.Of] || !o.Derived() &&
 			after.Upcoming(r.ID).MeaningToReaders() != before.Object(r.ID).MeaningToReaders()
-		reached[r.ID] = reached[r.ID] || logSize(p.today, r.ID) != logSize(p.Fork.Snapshot(), r.ID)
+		reached[r.ID] = reached[r.ID] || p.writesToStream(r)
 		// A view reveals more of its inputs to one who chooses the rows of some of them.
 		hidden[r.ID] = !p.readable(r.ID) || was != nil && !p.readable(was.ID) ||
 			r.Kind == catalog.PlainView && hiddenBelow(after, r.ID, false, p.readable) != 0

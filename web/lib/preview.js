@@ -22,17 +22,21 @@ export class Preview extends Component {
       ${!error ? html`<p class="soft" role="status">This node is computing what would change.</p>`
         : /no such route/.test(error.message) ? html`<${Note} title="This node computes no previews.">Open this page on a full node.<//>`
         : html`<${Failure} error=${error} />`}<//>`;
-    const { height, definitions = [], relations = [] } = preview;
+    const { height, definitions = [], relations = [], effects = [], uses = [], cancels = [], partial = [] } = preview;
     const named = (change) => relations.filter((r) => r.change === change).map((r) => r.name), same = named("unchanged"), hidden = named("hidden");
     const changed = relations.filter((r) => r.change !== "unchanged" && r.change !== "hidden");
     return html`<${Part} title="Difference" note="Of the definitions, before and after">
         ${!definitions.length && html`<p>No definition would change.</p>`}
         <ol class="versions">${definitions.map((d) => html`<li>
           <h3>${plain(d.name)} <span class="soft">${plain(d.kind)}, ${!d.before ? "created" : d.after ? "changed" : "dropped"}</span></h3>
-          <${Diff} before=${d.before} after=${d.after} /></li>`)}</ol><//>
+          <${Diff} before=${d.before} after=${d.after} /></li>`)}</ol>
+        ${effects.map((e) => html`<p>${plain(`${e.kind} ${e.name}: ${e.effect}.`)}</p>`)}
+        ${cancels.map((c) => html`<p><strong class="stop">It would cancel proposal ${c.proposal}: ${plain(c.cause)}.</strong></p>`)}
+        ${uses.length > 0 && html`<p class="soft">It uses ${plain(listed(uses.map((u) => `${u.kind} ${u.name} of ${u.owner}`)))}.</p>`}<//>
       <${Part} title="Preview" note=${html`What would change in the rows of block ${count(height)}. This node computed it, without a proof.${again}`}>
+        ${partial.length > 0 && html`<p><strong class="wait">This is computed as if the rows that you may not read did not exist in ${plain(listed(partial))}.</strong></p>`}
         <ol class="versions effects">${changed.map((r) => html`<${Effect} ...${r} />`)}
-          ${!changed.length && html`<li>No row ${hidden.length > 0 && "that you may read "}would change.</li>`}
+          ${!changed.length && !effects.length && html`<li>No row ${hidden.length > 0 && "that you may read "}would change.</li>`}
           ${hidden.length > 0 && html`<li><strong class="wait">You may not read ${plain(listed(hidden))}, which could change too.</strong></li>`}
           ${same.length > 0 && html`<li class="soft">Unchanged: ${plain(listed(same))}.</li>`}</ol><//>`;
   }
