@@ -16,9 +16,7 @@ import (
 	"weir/node/httpapi"
 	"weir/node/migrate"
 	"weir/node/pgwire"
-	"weir/stream/expr"
 	"weir/stream/plan"
-	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -108,10 +106,7 @@ func (b *backend) migrate(ctx context.Context, do func(*migrate.Migrator) error)
 			caller.Role != "" && membership.Org == caller.Role && caller.Subject == "",
 		MayRead: func(id uint32) error { return authn.MayRead(ctx, today, &plan.Scan{Relation: id}) },
 		BindOwn: func(query string) (plan.Node, error) {
-			p, err := migrate.BindQuery(today.Catalog(), query, sql.Options{
-				Rules: today.Rules(), Role: caller.Role, RowSecurity: today,
-				Caller: &expr.Caller{Subject: caller.Subject},
-			})
+			p, err := migrate.BindAs(today.Snapshot, today, caller.Role, caller.Subject, query)
 			if err != nil {
 				return nil, err
 			}

@@ -10,7 +10,6 @@ import (
 
 	"weir/app/auth"
 	"weir/app/tx"
-	"weir/internal/canon"
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 )
@@ -48,8 +47,8 @@ func (l Dependencies) Unchecked() (out Dependencies) {
 // identityToReaders is like Identity, but has the meaning to readers.
 func identityToReaders(o catalog.Object) catalog.Digest {
 	meaning, name := o.MeaningToReaders(), o.Named()
-	b := canon.AppendString(canon.AppendU32(meaning[:], name.Schema), name.Name)
-	return sha256.Sum256(canon.AppendString(b, o.Owner()))
+	b := binary.BigEndian.AppendUint32(meaning[:], name.Schema)
+	return sha256.Sum256(append(b, name.Name+"\x00"+o.Owner()...))
 }
 
 // Save stores the dependencies of a new proposal.

@@ -24,7 +24,7 @@ type Screen struct {
 	Opened map[ledger.Unit]bool
 	// Reached is the last hidden object that a statement has tried to read, or 0.
 	Reached uint32
-	// Visible, if it is not nil, has the rows that queries get from hidden relations other than tables.
+	// Visible, if it is not nil, has what queries get from the hidden relations other than tables.
 	Visible map[uint32][][]value.Datum
 }
 

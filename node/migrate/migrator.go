@@ -12,6 +12,7 @@ import (
 	"weir/app/units"
 	"weir/client/api"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
@@ -135,11 +136,19 @@ func (m *Migrator) query(ctx context.Context, s *app.Snapshot, text string) (
 }
 
 func (m *Migrator) bind(cat *catalog.Catalog, query string) (plan.Node, error) {
-	return BindQuery(cat, query, sql.Options{Rules: m.Fork.Snapshot().Rules(), Role: m.Role})
+	return bindQuery(cat, query, sql.Options{Rules: m.Fork.Snapshot().Rules(), Role: m.Role})
 }
 
-// BindQuery returns the plan of a text that is one query.
-func BindQuery(cat *catalog.Catalog, query string, o sql.Options) (plan.Node, error) {
+// BindAs returns the plan of a query under the policies for a role and its subject.
+func BindAs(s *app.Snapshot, policies sql.RowSecurity, role, subject, query string) (
+	plan.Node, error,
+) {
+	return bindQuery(s.Catalog, query, sql.Options{
+		Rules: s.Rules(), Role: role, RowSecurity: policies, Caller: &expr.Caller{Subject: subject},
+	})
+}
+
+func bindQuery(cat *catalog.Catalog, query string, o sql.Options) (plan.Node, error) {
 	raws, err := sql.Parse(query)
 	if err != nil {
 		return nil, err

@@ -49,7 +49,8 @@ func usedObjects(cat *catalog.Catalog, list joint.Dependencies) (out []api.UsedO
 			at := o.Named()
 			name := verify.QuoteName(cat.SchemaName(at.Schema)) + "." + verify.QuoteName(at.Name)
 			if o.Function != nil {
-				name += strings.Trim(strconv.QuoteToASCII(deparse.Signature(o.Function, cat.Along([]string{}))), `"`)
+				signature := deparse.Signature(o.Function, cat.Along([]string{}))
+				name += strings.Trim(strconv.QuoteToASCII(signature), `"`)
 			}
 			out = append(out, api.UsedObject{
 				Name: name, Kind: o.Kind(), Owner: verify.QuoteName(o.Owner()), Rows: d.WatchesRows(),

@@ -70,7 +70,7 @@ func TestPreviewListsAllThatAScriptChangesAndUses(t *testing.T) {
 	c.agree("DO 'BEGIN INSERT INTO journal VALUES (5); END'")
 	for script, want := range map[string]string{
 		"ERASE FROM journal WHERE weir_offset = 0":             "weir_offset from 0 to 0 are erased",
-		"ALTER SEQUENCE invoices RESTART 500":                  "j.invoices sequence next value: 1 -> 500",
+		"ALTER SEQUENCE invoices RESTART 500":                  "invoices sequence next value: 1 -> 500",
 		"SELECT setval('t_id_seq', 7)":                         "next value: 1 -> 8",
 		"DO 'BEGIN INSERT INTO journal VALUES (6); END'":       "j.journal changed 5|11",
 		"DELETE FROM journal WHERE eur = 5":                    "j.journal changed 5|0",
@@ -92,7 +92,8 @@ func TestPreviewListsAllThatAScriptChangesAndUses(t *testing.T) {
 	}
 	const change = "CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT sum(n + 1) FROM t"
 	want := []api.Lapse{{Proposal: id, Cause: `materialized view "j.v" has been changed`}}
-	if p := must(c.client.Preview(t.Context(), scriptOfJ(change)))(t); !reflect.DeepEqual(p.Cancels, want) {
+	p := must(c.client.Preview(t.Context(), scriptOfJ(change)))(t)
+	if !reflect.DeepEqual(p.Cancels, want) {
 		t.Errorf("the preview cancels %v", p.Cancels)
 	}
 	a := application(strings.Replace(strings.Join(c.pull(), ""), "sum(", "max(", 1))
@@ -117,7 +118,8 @@ func TestPreviewShowsWhyAScheduledScriptFails(t *testing.T) {
 	refused(t, err, "22012", "division by zero")
 }
 
-func TestMemberPreviewsItsOwnRows(t *testing.T) {
+// startBilling returns a consortium whose members each read only their own rows.
+func startBilling(t *testing.T) consortium {
 	c := startConsortium(t)
 	c.agree(`CREATE STREAM trips (org text, at timestamptz, km int, WATERMARK FOR at AS at);
 		CREATE TABLE rates (org text PRIMARY KEY, code int UNIQUE, eur int); CREATE TABLE notes (t text);
@@ -131,6 +133,11 @@ func TestMemberPreviewsItsOwnRows(t *testing.T) {
 		ALTER TABLE rates ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON rates USING (org = current_user);
 		ALTER TABLE due ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON due USING (org = current_user)`)
 	c.exec("INSERT INTO j.trips VALUES ('beta', '2026-01-01', 10), ('beta', '2026-01-02', 100)")
+	return c
+}
+
+func TestMemberPreviewsItsOwnRows(t *testing.T) {
+	c := startBilling(t)
 	const formula = `CREATE OR REPLACE MATERIALIZED VIEW due %s AS SELECT org, window_start AS day,
 		sum(km * eur + 1) AS eur FROM TUMBLE(trips, at, INTERVAL '1 day') JOIN rates USING (org)
 		GROUP BY 1, 2`

@@ -230,7 +230,9 @@ func (l *life) checkProposals() {
 		switch state := l.stateOf(p.id); {
 		case state == members.Open, state == members.Approved:
 		case state != members.Passed:
-			l.logf("proposal %d is %s", p.id, state)
+			if l.logf("proposal %d is %s", p.id, state); state == members.Lapsed {
+				l.counts["lapsed scripts"]++
+			}
 			l.proposals = slices.DeleteFunc(l.proposals, func(q *jointScript) bool { return q == p })
 		case !l.approved(p) || p.at.After(l.now):
 			l.fatalf("proposal %d has run without the required approvals, or early: %v, at %v", p.id,
