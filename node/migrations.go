@@ -105,8 +105,15 @@ func (b *backend) migrate(ctx context.Context, do func(*migrate.Migrator) error)
 		Member: caller.Trusted ||
 			caller.Role != "" && membership.Org == caller.Role && caller.Subject == "",
 		MayRead: func(id uint32) error { return authn.MayRead(ctx, today, &plan.Scan{Relation: id}) },
-		Query:   b.queryFork,
-		Charge:  func(bytes int64) error { return account.Set(ctx, bytes) },
+		BindOwn: func(query string) (plan.Node, error) {
+			p, err := migrate.BindAs(today.Snapshot, today, caller.Role, caller.Subject, query)
+			if err != nil {
+				return nil, err
+			}
+			return p, authn.MayRead(ctx, today, p)
+		},
+		Query:  b.queryFork,
+		Charge: func(bytes int64) error { return account.Set(ctx, bytes) },
 	})
 }
 

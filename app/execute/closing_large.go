@@ -20,7 +20,7 @@ const MaxDirectRows = 50_000
 // count returns the number of rows of a period. If they are too many to be read, it sets r.large,
 // and returns only whether there are any, or else nothing if they need not exist.
 func (r *closingRun) count(period string, mayBeEmpty bool) (n int64, _ *tx.Reject) {
-	c := r.closing
+	c := r.target
 	p, rej := r.bind(c.Count(period))
 	if rej != nil {
 		return 0, rej
@@ -51,7 +51,7 @@ func (r *closingRun) count(period string, mayBeEmpty bool) (n int64, _ *tx.Rejec
 func (r *closingRun) probe(view *catalog.Relation, period value.Datum, mayBeEmpty bool) (
 	n int64, large bool,
 ) {
-	at, types := columnNamed(view, r.closing.Column()), typesOf(view)
+	at, types := columnNamed(view, r.target.Column()), typesOf(view)
 	var lo, hi []byte
 	if len(view.Key) > 0 && view.Key[0] == at {
 		lo = row.AppendKeyDatums(nil, []value.Datum{period})
@@ -75,7 +75,7 @@ func (r *closingRun) probe(view *catalog.Relation, period value.Datum, mayBeEmpt
 // beginCopy leaves the rows of a period to later blocks. values are the rest of its row in the
 // table of periods.
 func (r *closingRun) beginCopy(period string, values []string) *tx.Reject {
-	c := r.closing
+	c := r.target
 	listed, rej := r.query(c.Select(period, values...))
 	if rej != nil {
 		return rej

@@ -69,10 +69,10 @@ func (r *scriptRun) closePeriods(c *sql.Call, settings value.Settings) *tx.Rejec
 // closingRun is one call of a procedure of closing views.
 type closingRun struct {
 	*scriptRun
-	in      value.Settings // those of the call
-	closing *joint.Closing
-	trace   batch.Budget // what is left of MaxClosingTraceWork
-	large   bool         // its period is left to a periodCopy
+	in     value.Settings // those of the call
+	target *joint.Closing
+	trace  batch.Budget // what is left of MaxClosingTraceWork
+	large  bool         // its period is left to a periodCopy
 }
 
 func (r *closingRun) executeAll(statements ...string) (rej *tx.Reject) {
@@ -117,10 +117,10 @@ func (r *closingRun) closePeriod(cat *catalog.Catalog, args []value.Datum) (rej 
 		used = []uint32{view.ID}
 	}
 	defer func() { r.last = append(r.last, used...) }()
-	if r.closing, rej = joint.ClosePeriod(cat, args[0].S); rej != nil {
+	if r.target, rej = joint.ClosePeriod(cat, args[0].S); rej != nil {
 		return rej
 	}
-	c, period := r.closing, args[1].S
+	c, period := r.target, args[1].S
 	if !r.x.Rules.Supports(feature.FinalPeriods) {
 		return r.executeAll(c.LegacyStatements(period)...)
 	}
@@ -201,7 +201,7 @@ func (r *closingRun) query(text string) ([][]value.Datum, *tx.Reject) {
 
 // failedRows returns the failed rows that may belong to a period.
 func (r *closingRun) failedRows(period string) ([]sysunits.FailedGroup, *tx.Reject) {
-	p, rej := r.bind(r.closing.Count(period))
+	p, rej := r.bind(r.target.Count(period))
 	if rej != nil {
 		return nil, rej
 	}
@@ -214,7 +214,7 @@ func (r *closingRun) failedRows(period string) ([]sysunits.FailedGroup, *tx.Reje
 // settle takes the open adjustments. Those of a period with failed rows stay open, because a total
 // that has failed looks like one that has gone.
 func (r *closingRun) settle(period string) *tx.Reject {
-	c := r.closing
+	c := r.target
 	view, open := c.Parts[0], c.Parts[1]
 	if slices.Contains(r.closed, view) { // the script has just taken them
 		return nil
@@ -244,7 +244,7 @@ func (r *closingRun) settle(period string) *tx.Reject {
 
 // record copies the rows of a period, and notes what they were computed from and what they lack.
 func (r *closingRun) record(period string, rows int64, failed []sysunits.FailedGroup) *tx.Reject {
-	c, cat := r.closing, r.s.Catalog()
+	c, cat := r.target, r.s.Catalog()
 	var statements []string
 	lacking := uint64(0)
 	for _, f := range failed {
@@ -315,7 +315,7 @@ func (r *closingRun) inputsOf(def *catalog.Relation) []*catalog.Relation {
 func (r *closingRun) positions() (inputs, late string) {
 	cat, private := r.s.Catalog(), false
 	all := map[string]any{}
-	for _, in := range r.inputsOf(r.closing.Source) {
+	for _, in := range r.inputsOf(r.target.Source) {
 		var position map[string]any
 		switch {
 		case !r.membersRead(in):
@@ -335,7 +335,7 @@ func (r *closingRun) positions() (inputs, late string) {
 	text, err := json.Marshal(all)
 	invariant.Check(err == nil, "positions cannot be encoded: %v", err)
 	n := uint64(0)
-	for _, view := range cat.ReadBy(r.closing.Source.ID) {
+	for _, view := range cat.ReadBy(r.target.Source.ID) {
 		n += replicated.LeftOut(r.meta, view.ID)
 	}
 	if late = strconv.FormatUint(n, 10); n > 0 && private {
@@ -347,7 +347,7 @@ func (r *closingRun) positions() (inputs, late string) {
 // membersRead reports whether all who can read a closing view without a grant can read a relation.
 func (r *closingRun) membersRead(def *catalog.Relation) bool {
 	readers := []string{""} // what belongs to no joint role may have any readers
-	if j, _ := auth.LoadJoint(r.auth, r.s.Catalog().ByID(r.closing.Parts[0]).Owner); j != nil {
+	if j, _ := auth.LoadJoint(r.auth, r.s.Catalog().ByID(r.target.Parts[0]).Owner); j != nil {
 		readers = j.Members
 	}
 	check := r.s.Readers(r.s.Catalog())

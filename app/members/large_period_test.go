@@ -71,7 +71,7 @@ func TestLargePeriodIsCopiedAsOfItsScript(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			x := periodsOf(t, rows, c.key)
 			for script, state := range map[string]string{
-				"CALL close_period('bills', '3')": "55000",
+				"CALL close_period('bills', '3')":                                               "55000",
 				"ALTER TABLE bills_closed ADD CHECK (eur > 0); CALL close_period('bills', '1')": "0A000",
 			} {
 				if got := x.Exec(asJ(script), false); !strings.HasPrefix(got, "ERROR "+state) {

@@ -107,6 +107,8 @@ type TxState struct {
 	Observe func(id uint32)
 	// Scope is set while an approved script runs; see joint.Context.ScopeOf.
 	Scope func(catalog.Object) bool
+	// ObserveRead is set likewise. It is told each relation for which a statement needs SELECT.
+	ObserveRead func(id uint32, inRoutine bool)
 	// Position is the transaction's index in the block, where each statement of a group and each
 	// proposal counts as a transaction. It orders histories, logs and past watermarks alike.
 	Position int32

@@ -12,10 +12,10 @@ import (
 
 // withEarlierQueries adds to the statement of each view the queries of its earlier periods, as a
 // comment, so that whoever reviews a change sees every formula in effect.
-func (m *model) withEarlierQueries(s *app.Snapshot) *model {
+func (m *model) withEarlierQueries(cat *catalog.Catalog, s *app.Snapshot) *model {
 	for _, o := range m.objects {
 		if r := o.relation; r != nil && r.Options.Get(catalog.OptionCutover) != "" {
-			o.create = rules.EarlierQueries(s.Catalog.Upcoming(r.ID).Relation, changesOf(s, r.ID)) +
+			o.create = rules.EarlierQueries(cat.Upcoming(r.ID).Relation, changesOf(s, r.ID)) +
 				o.create
 		}
 	}
