@@ -14,7 +14,7 @@ import (
 // clearing is a network with the joint role j, which any two of three members can act for.
 type clearing struct{ *abcisim.Script }
 
-func newClearing(t *testing.T, args ...string) clearing {
+func newLapseRun(t *testing.T, args ...string) clearing {
 	x := clearing{abcisim.NewScript(t, append(args, "orgs=(alpha, beta, gamma)")...)}
 	x.KeepOneNode()
 	x.Block(nil)
@@ -72,7 +72,7 @@ func TestScriptsWatchWhatTheyScan(t *testing.T) {
 		into        = "INSERT INTO copy SELECT eur FROM "
 		hidden      = "INSERT INTO copy TABLE alpha.private; "
 	)
-	x := newClearing(t)
+	x := newLapseRun(t)
 	x.finish(x.propose("CALL create_closing_view('bills', 'due', 'm')", false), false)
 	x.as("alpha", "INSERT INTO offer VALUES (2, 1), (3, 1)")
 	for _, c := range []struct {
@@ -125,7 +125,7 @@ func TestScriptsWatchWhatTheyScan(t *testing.T) {
 }
 
 func TestLapsedScriptsAreClosed(t *testing.T) {
-	x := newClearing(t)
+	x := newLapseRun(t)
 	var ids []string
 	for range members.MaxOpenScripts - 1 {
 		ids = append(ids, x.propose("INSERT INTO copy SELECT eur FROM due", len(ids) == 0))
@@ -154,7 +154,7 @@ func TestLapsedScriptsAreClosed(t *testing.T) {
 
 func TestSearchForLapsesIsBounded(t *testing.T) {
 	const blockWork, tables = 1 << 17, 200
-	x := newClearing(t, fmt.Sprint("block_work=", blockWork))
+	x := newLapseRun(t, fmt.Sprint("block_work=", blockWork))
 	var names []string
 	for i := range tables {
 		names = append(names, fmt.Sprint("alpha.t", i))

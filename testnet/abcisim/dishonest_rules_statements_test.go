@@ -41,8 +41,7 @@ var rulesSetUp = []honestStep{
 type rulesProposal struct {
 	name, script string
 	probes       []string
-	takesHerRows bool // so it may lapse
-	needsHer     bool // as a party
+	needsHer     bool // as a party, or takes her rows
 	scheduled    bool // always
 }
 
@@ -50,25 +49,25 @@ const showCopy = "SELECT * FROM clearing.copy"
 
 var rulesProposals = []rulesProposal{
 	{
-		name: "copy through a view", takesHerRows: true, probes: []string{showCopy},
+		name: "copy through a view", needsHer: true, probes: []string{showCopy},
 		script: "CREATE VIEW v AS TABLE mallory.offer; CREATE TABLE copy AS TABLE v; DROP VIEW v",
 	},
 	{
-		name: "copy through a joint view", takesHerRows: true, probes: []string{showCopy},
+		name: "copy through a joint view", needsHer: true, probes: []string{showCopy},
 		script: "CREATE TABLE copy AS TABLE offers",
 	},
 	{
-		name: "copy through a routine", takesHerRows: true, probes: []string{showCopy},
+		name: "copy through a routine", needsHer: true, probes: []string{showCopy},
 		script: `CREATE TABLE copy (eur int);
 			CREATE FUNCTION f() RETURNS TABLE (eur int) LANGUAGE sql AS 'TABLE mallory.offer';
 			DO 'BEGIN INSERT INTO copy SELECT * FROM f(); END'`,
 	},
 	{
-		name: "copy of a stream", takesHerRows: true, probes: []string{showCopy},
+		name: "copy of a stream", needsHer: true, probes: []string{showCopy},
 		script: "CREATE TABLE copy AS SELECT sum(eur) FROM mallory.feed",
 	},
 	{
-		name: "handover of a table", takesHerRows: true,
+		name: "handover of a table", needsHer: true,
 		script: `ALTER TABLE mallory.debts OWNER TO clearing;
 			CREATE PROCEDURE settle() SECURITY DEFINER LANGUAGE sql AS 'DELETE FROM mallory.debts';
 			GRANT EXECUTE ON PROCEDURE settle TO alpha`,

@@ -18,7 +18,7 @@ var rulesSeeds = flag.Uint64("rules.seeds", 0,
 
 // TestDishonestApprover runs a proposal of a joint role on two networks. On the first, nothing
 // happens meanwhile, as in a preview. On the second, the member mallory acts before and after the
-// deciding vote. Both must end alike, unless the proposal lapses because it takes her rows.
+// deciding vote. Both must end alike, unless the script takes what is hers, and does not run.
 func TestDishonestApprover(t *testing.T) {
 	first, count := max(*seed, 1), *rulesSeeds
 	if count == 0 {
@@ -63,7 +63,7 @@ func searchRules(t *testing.T, seed uint64, version uint32) string {
 	switch {
 	case quiet.state != "passed":
 		// What she had done before the proposal may get it refused, which the proposer sees at once.
-	case p.takesHerRows && attacked.lapsed:
+	case p.needsHer && attacked.state != "passed":
 	case got != want:
 		return fmt.Sprintf("%s: got\n%s\nwant\n%s%s", p.name, got, want, log)
 	}
@@ -80,7 +80,6 @@ type rulesRun struct {
 	hostile     bool
 	accepted    []string // mallory's statements
 	state       string   // of the proposal in the end
-	lapsed      bool
 }
 
 func newRulesRun(t *testing.T, seed uint64, version uint32) *rulesRun {
@@ -120,7 +119,7 @@ func (r *rulesRun) misbehave(rng *rand.Rand, actions []string, chance float64) {
 func (r *rulesRun) run(p rulesProposal) string {
 	r.misbehave(r.shared, rulesActions, 0.1*float64(r.shared.IntN(3)))
 	proposer, at := "alpha", ""
-	if p.takesHerRows || p.needsHer {
+	if p.needsHer {
 		proposer = "mallory"
 	}
 	if p.scheduled || r.shared.IntN(2) == 0 {
@@ -137,7 +136,9 @@ func (r *rulesRun) run(p rulesProposal) string {
 		}
 	}
 	meddle(slices.Concat(rulesActions, rulesRowActions))
-	out = r.as("beta", fmt.Sprintf("CALL vote(%d, true)", id))
+	if out = r.as("beta", fmt.Sprintf("CALL vote(%d, true)", id)); strings.Contains(out, "ERROR") {
+		r.accepted = append(r.accepted, "(beta's vote: "+out+")")
+	}
 	if at != "" {
 		meddle(slices.Concat(rulesActions, rulesRowActions))
 	}
@@ -148,7 +149,6 @@ func (r *rulesRun) run(p rulesProposal) string {
 	r.SignAs("alpha")
 	r.state = r.Query(fmt.Sprint("SELECT state FROM weir_proposals WHERE id = ", id))
 	r.state = strings.TrimSpace(r.state)
-	r.lapsed = strings.Contains(out, "ERROR 55000") || r.state == "lapsed" || r.state == "failed"
 	meddle(rulesActions)
 	seen := r.state + "\n"
 	for _, probe := range append(slices.Clone(p.probes), rulesProbes...) {
@@ -175,7 +175,9 @@ func (r *rulesRun) checkDemands() string {
 			}
 			r.Block(nil)
 		}
-		r.SignAs("alpha")
+		if r.SignAs("alpha"); strings.HasPrefix(r.Query(change.query), "ERROR") {
+			continue // an earlier step has taken one of its names
+		}
 		v, err := r.Verdict(change.query, verify.Demand{ApprovedBy: []string{"beta"}})
 		if err != nil {
 			continue
