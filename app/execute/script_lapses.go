@@ -153,10 +153,13 @@ func (b *blockState) closeLapsed() {
 
 // requestReview requests one if a definition or a watch may have changed since the last call.
 func (b *blockState) requestReview() {
-	l := &b.lapses
-	if !b.x.Rules.Has(legacy.LapsedScriptsStayOpen) &&
-		(l.catalog != b.x.Catalog || l.authMark != b.auth.Mark()) {
+	if b.x.Rules.Has(legacy.LapsedScriptsStayOpen) {
+		return
+	}
+	l, watches := &b.lapses, auth.WatchPrefix(0)[0]
+	needed := l.catalog != b.x.Catalog || b.proposed.Has(legacy.LapsedScriptsStayOpen)
+	b.auth.Since(l.authMark, func(key string) { needed = needed || key[0] == watches })
+	if l.catalog = b.x.Catalog; needed {
 		b.s.Members().RequestReview()
-		l.catalog = b.x.Catalog
 	}
 }

@@ -162,7 +162,7 @@ func protectedEntry(key, entry []byte, theirs map[uint32]bool) string {
 			return ""
 		}
 		key = nil
-	case 0x28, 0x2a, 0x2b, 0x2c, 0x30, 0x31, 0x32: // token buckets, open proposals, cleanup
+	case 0x28, 0x2a, 0x2b, 0x2c, 0x30, 0x31, 0x32, 0x3a, 0x3b: // token buckets, open proposals, cleanup
 		return ""
 	case 0x33, 0x34: // memberships: mallory may grant its own roles to anybody
 		return strings.Join(honestRole.FindAllString(string(entry), -1), " ")

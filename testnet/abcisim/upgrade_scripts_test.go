@@ -8,11 +8,13 @@ import (
 
 // Proposals of version 4 keep their dependencies. Those that have lapsed get their state.
 func TestOpenScriptsAfterUpgrade(t *testing.T) {
-	x := votedUpgradeFrom(t, 4, protocol.UpgradeName("", 5), "")
+	x := NewScript(t, "version=4 orgs=(alpha, beta)")
 	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE t (n int); CALL propose($$CALL upgrade(5, 20, '" +
+		protocol.UpgradeName("", 5) + "')$$)")
 	x.MustExec(`CALL propose('CREATE ROLE j JOINT (alpha, beta); CREATE TABLE u (n int)')`)
 	x.SignAs("beta")
-	x.MustExec("CALL vote(2, true)")
+	x.MustExec("CALL vote(1, true); CALL vote(2, true)")
 	x.SignAs("alpha")
 	x.MustExec(`CALL propose('UPDATE u SET n = n + 1', role => 'j');
 		CALL propose('INSERT INTO u TABLE alpha.t', role => 'j'); INSERT INTO t VALUES (1)`)
@@ -23,10 +25,10 @@ func TestOpenScriptsAfterUpgrade(t *testing.T) {
 		}
 	}
 	expect("  open\n  open\n")
-	for _, org := range fourOrgs {
-		x.supports(org)
-	}
-	x.Command("blocks n=6", "")
+	x.supports("alpha")
+	x.supports("beta")
+	x.Command("blocks n=12", "")
+	expect("  open\n  lapsed\n")
 	x.SignAs("beta")
 	x.MustExec("CALL vote(3, true)")
 	expect("  passed\n  lapsed\n")
