@@ -306,6 +306,9 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 	for _, binding := range stmt.Common().Bindings {
 		named = append(named, binding.ID)
 	}
+	if st, ok := stmt.(*sql.Alter); ok && st.Relabels && !r.byName {
+		named = []uint32{st.Relation.ID} // the rest belong to its dependents, which anybody can create
+	}
 	if !r.closing {
 		r.last = nil
 	}

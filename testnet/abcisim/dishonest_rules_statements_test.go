@@ -106,6 +106,22 @@ var rulesProposals = []rulesProposal{
 		script: "ALTER TABLE spare ALTER n TYPE bigint; ALTER TABLE spare ADD note text; " +
 			"INSERT INTO spare VALUES (1, 'a')",
 	},
+	{
+		name: "new names", probes: []string{"SELECT m, clearing.tax(1.0) FROM clearing.renamed"},
+		script: `ALTER TABLE spare RENAME n TO m; ALTER TABLE spare RENAME TO renamed;
+			ALTER FUNCTION vat(numeric) RENAME TO tax; ALTER TYPE plug RENAME TO socket;
+			INSERT INTO renamed VALUES (1)`,
+	},
+	{
+		name: "policy", probes: []string{"SELECT * FROM clearing.spare"},
+		script: `INSERT INTO spare VALUES (1), (2); ALTER TABLE spare ENABLE ROW LEVEL SECURITY;
+			CREATE POLICY few ON spare USING (n < 2); REVOKE SELECT ON transfers FROM PUBLIC`,
+	},
+	{name: "truncation", script: "TRUNCATE spare, transfers; ALTER TYPE plug ADD VALUE 'new'"},
+	{
+		name: "recurring closing", scheduled: true,
+		script: "CALL repeat_every('1 month'); CALL close_period('bills', '2025-11-01')",
+	},
 	{name: "drop", script: "DROP TABLE spare; DROP FUNCTION vat(numeric)"},
 	{
 		name: "replacement from a window",
@@ -161,6 +177,11 @@ var rulesActions = []string{
 	"CREATE MATERIALIZED VIEW taxed AS SELECT clearing.vat(eur) FROM offer",
 	"CREATE VIEW plain AS SELECT clearing.vat(n), spare FROM clearing.spare",
 	"CREATE MATERIALIZED VIEW spares AS SELECT * FROM clearing.spare",
+	"CREATE MATERIALIZED VIEW joined AS SELECT n, clearing.vat(eur) FROM clearing.spare, offer",
+	"CREATE VIEW late AS SELECT * FROM clearing.bills, clearing.transfers, offer",
+	"CREATE POLICY p ON offer USING (eur IN (SELECT n FROM clearing.spare))",
+	`CREATE FUNCTION sum_up() RETURNS numeric LANGUAGE sql
+		RETURN (SELECT clearing.vat(sum(n)) FROM clearing.spare, offer)`,
 	"CREATE MATERIALIZED VIEW above AS SELECT sum(eur) FROM clearing.due",
 	"CREATE TABLE checked (x numeric CHECK (clearing.vat(x) > 0))",
 	"CREATE TABLE indexed (x numeric); CREATE UNIQUE INDEX ON indexed (clearing.vat(x))",

@@ -61,7 +61,7 @@ func searchRules(t *testing.T, seed uint64, version uint32) string {
 	want, got := quiet.run(p), attacked.run(p)
 	log := "\nproposal: " + p.script + "\nmallory:\n  " + strings.Join(attacked.accepted, "\n  ")
 	switch {
-	case quiet.state != "passed":
+	case quiet.state != "passed" && quiet.state != "approved":
 		// What she had done before the proposal may get it refused, which the proposer sees at once.
 	case p.needsHer && attacked.state != "passed":
 	case got != want:
