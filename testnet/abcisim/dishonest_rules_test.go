@@ -63,6 +63,9 @@ func searchRules(t *testing.T, seed uint64, version uint32) string {
 	switch {
 	case quiet.state != "passed" && quiet.state != "approved":
 		// What she had done before the proposal may get it refused, which the proposer sees at once.
+		if quiet.accepted == nil || strings.HasPrefix(quiet.accepted[0], "(beta") {
+			return p.name + " does not run: " + want + fmt.Sprint(quiet.accepted)
+		}
 	case p.needsHer && attacked.state != "passed":
 	case got != want:
 		return fmt.Sprintf("%s: got\n%s\nwant\n%s%s", p.name, got, want, log)
