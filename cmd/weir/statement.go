@@ -30,7 +30,7 @@ func statementCommand(sh *shell) *cobra.Command {
 			"the rows that your role may see. Any browser shows and prints it, and weir verify checks\n" +
 			"offline that validators have attested all that it displays.",
 		Example: "  weir statement clearing.bills 2027-01-01 -o january.html\n" +
-			"  weir statement clearing.bills 2027-01-01 --total eur --by payer,payee -o january.html",
+			"  weir statement clearing.bills 2027-01-01 --total eur --group-by payer -o jan.html",
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(true); err != nil {
@@ -52,7 +52,7 @@ func statementCommand(sh *shell) *cobra.Command {
 	cmd.Flags().StringVarP(&f.file, "out", "o", "", "file to write the statement to")
 	cmd.Flags().StringSliceVar(&r.Amounts, "total", nil,
 		"columns to add up (default: the numbers outside the view's key)")
-	cmd.Flags().StringSliceVar(&r.By, "by", nil,
+	cmd.Flags().StringSliceVar(&r.By, "group-by", nil,
 		"columns for whose values there are separate totals, such as a currency")
 	f.signerFlags(cmd)
 	return cmd

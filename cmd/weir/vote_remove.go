@@ -25,7 +25,7 @@ func voteRemoveCommand(sh *shell) *cobra.Command {
 		Long: "Proposes to remove an organisation with its roles and validators. Its objects then\n" +
 			"belong to the network. The organisation cannot vote on its own removal, but counts\n" +
 			"towards the total number of votes. With --at, it stays a member until then.",
-		Example: "  weir vote remove epsilon\n  weir vote remove epsilon --at '2027-04-01 00:00+02'",
+		Example: "  weir vote remove epsilon\n  weir vote remove epsilon --at \"2027-04-01 00:00+02\"",
 		Args:    cobra.ExactArgs(1),
 	}, func(ctx context.Context, v *orgAdmin, args []string) error {
 		return v.propose(ctx, "DROP ROLE "+sqlquote.Ident(args[0]), namedArgument("at", at))

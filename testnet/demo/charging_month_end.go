@@ -97,10 +97,8 @@ func (c *charging) correct(ctx context.Context) error {
 
 // issue fetches and verifies the supplier's statement for November, and leaves it in a file.
 func (c *charging) issue(ctx context.Context) error {
-	c.say("   weir statement clearing.invoices 2022-11-01 --total kwh,eur --by payer,payee\n")
-	r := statement.Request{
-		Period: "2022-11-01", Amounts: []string{"kwh", "eur"}, By: []string{"payer", "payee"},
-	}
+	c.say("   weir statement clearing.invoices 2022-11-01 --group-by payer,payee\n")
+	r := statement.Request{Period: "2022-11-01", By: []string{"payer", "payee"}}
 	p := c.party[supplier]
 	err := r.Resolve("clearing.invoices", func(name string) (*api.Relation, error) {
 		return p.client.Relation(ctx, name)
