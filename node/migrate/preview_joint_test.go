@@ -3,6 +3,7 @@ package migrate_test
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -127,11 +128,12 @@ func startBilling(t *testing.T) consortium {
 		CREATE MATERIALIZED VIEW due AS SELECT org, window_start AS day, sum(km * eur) AS eur
 			FROM TUMBLE(trips, at, INTERVAL '1 day') JOIN rates USING (org) GROUP BY 1, 2;
 		CREATE VIEW total AS SELECT sum(eur) AS eur FROM due;
-		CALL create_closing_view('bills', 'due', 'day'); GRANT INSERT ON trips TO weir;
+		GRANT INSERT ON trips TO weir;
 		ALTER TABLE trips ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON trips USING (org = current_user);
 		CREATE POLICY w ON trips FOR INSERT WITH CHECK (true);
 		ALTER TABLE rates ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON rates USING (org = current_user);
-		ALTER TABLE due ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON due USING (org = current_user)`)
+		ALTER TABLE due ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON due USING (org = current_user);
+		CALL create_closing_view('bills', 'due', 'day')`)
 	c.exec("INSERT INTO j.trips VALUES ('beta', '2026-01-01', 10), ('beta', '2026-01-02', 100)")
 	return c
 }
@@ -177,7 +179,8 @@ func TestMemberPreviewsItsOwnRows(t *testing.T) {
 		p.Height = 0
 		for i, d := range p.Relations {
 			if d.Name == "j.bills_periods" {
-				p.Relations[i].Rows = nil // they have the time
+				p.Relations[i].Rows = nil // they have the time, and the second total is the height
+				p.Relations[i].Totals = slices.Delete(d.Totals, 1, 2)
 			}
 		}
 		return summary(p), p

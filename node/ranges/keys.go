@@ -41,6 +41,7 @@ var keyRules = map[keyKind]keyRule{
 	metaKey(units.ValidationPrefix):  readersOfTable,
 	metaKey(units.MaintenancePrefix): readersOfTable,
 	metaKey(units.LastChangeKey(0)):  readersOfTable,
+	metaKey(units.PeriodCopyKeys):    nobody,
 	metaKey(units.MetaSecret):        nobody,
 
 	metaKey(units.ClearedCorrectionsKey(0)): readersOfTable,

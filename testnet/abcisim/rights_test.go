@@ -40,7 +40,7 @@ var nodeLocal = map[string]bool{
 var newer = map[string]bool{
 	"Merge": true, "UploadBlob": true, "CreateModel": true, "DropModel": true,
 	"Server": true, "AlterLink": true, "GrantRole": true, "Correction": true,
-	"create_closing_view": true, "close_period": true,
+	"create_closing_view": true, "close_period": true, "repeat_every": true,
 }
 
 // TestRights runs every kind of statement and procedure as each of two organisations, their keys,
