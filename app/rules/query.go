@@ -62,8 +62,11 @@ func onlySelects(tokens []parse.Token) bool {
 			tokens = tokens[slices.IndexFunc(tokens, oneOf("for"))+1:]
 		}
 	}
-	tokens, ok := skip(tokens, "table")
+	tokens, ok := skipWith(tokens)
 	if !ok {
+		return false
+	}
+	if tokens, ok = skip(tokens, "table"); !ok {
 		if tokens, ok = skip(tokens, "select"); !ok {
 			return false
 		}
@@ -79,6 +82,32 @@ func onlySelects(tokens []parse.Token) bool {
 	_, clause := skip(tokens, "where", "order", "limit", "offset", "fetch", "height", ";")
 	return len(tokens) == 0 || clause && !slices.ContainsFunc(tokens,
 		oneOf("select", "table", "values", "group", "having", "qualify"))
+}
+
+// skipWith removes a WITH clause, as in the proof of one key, unless it does more than to select.
+func skipWith(tokens []parse.Token) (rest []parse.Token, ok bool) {
+	for tokens, more := skip(tokens, "with"); ; tokens, more = skip(tokens, ",") {
+		if !more {
+			return tokens, true
+		}
+		if len(tokens) < 3 || !isName(tokens[0]) || !oneOf("as")(tokens[1]) || !oneOf("(")(tokens[2]) {
+			return nil, false
+		}
+		end := 3
+		for depth := 1; depth > 0 && end < len(tokens); end++ {
+			if oneOf("(")(tokens[end]) {
+				depth++
+			} else if oneOf(")")(tokens[end]) {
+				depth--
+			}
+		}
+		// Without nesting, the time is linear.
+		body := tokens[3:max(3, end-1)]
+		if slices.ContainsFunc(body, oneOf("with")) || !onlySelects(body) {
+			return nil, false
+		}
+		tokens = tokens[end:]
+	}
 }
 
 // skipReference removes a name, which may be qualified or a star, and its alias.

@@ -11,7 +11,10 @@ func TestQueryComputes(t *testing.T) {
 		"TABLE a.due;": false,
 		`SELECT DISTINCT d.*, eur e, "from" AS f FROM a.due d WHERE 2 * eur > 1 ORDER BY 1`: false,
 		"SET STATEMENT timezone = 'UTC' FOR SELECT * FROM due AS OF HEIGHT 5":               false,
+		"WITH due AS (SELECT * FROM due WHERE (k) = 'a'), b AS (TABLE c) TABLE due":         false,
 
+		"WITH due AS (TABLE a), b AS (SELECT 1) TABLE b": true,
+		"WITH due AS (":                                       true,
 		"SELECT 30 AS eur FROM due":                           true,
 		"SELECT eur * eur FROM due":                           true,
 		"SELECT eur::int FROM due":                            true,

@@ -53,7 +53,7 @@ var lifeBugs = []struct {
 		`,
 	}, `(_gap|due|total) \(.*\) differs from the model`},
 	{"missing-approval", edit{
-		"app/members/scripts.go", "		return j.Members, j.Approvals\n",
+		"app/members/script_votes.go", "		return j.Members, j.Approvals\n",
 		`if planted == "missing-approval" {
 			return j.Members, j.Approvals - 1
 		}
