@@ -97,13 +97,17 @@ func TestScriptsWatchWhatTheyScan(t *testing.T) {
 		{"UPDATE prices SET eur = 2 * eur", "CALL j.raise()", true, false},
 		{"INSERT INTO prices VALUES (1)", "CALL j.raise()", false, false},
 		{hidden + "INSERT INTO prices VALUES (1)", "CALL j.raise()", false, false},
-		{"DO 'BEGIN IF EXISTS (TABLE alpha.private) THEN " + into + "prices; END IF; END'",
-			"CALL j.raise()", true, true},
+		{
+			"DO 'BEGIN IF EXISTS (TABLE alpha.private) THEN " + into + "prices; END IF; END'",
+			"CALL j.raise()", true, true,
+		},
 		{"CALL close_period('bills', '1')", update + "; ALTER TABLE offer ALTER eur SET DEFAULT 1;" +
 			"ALTER TABLE offer RENAME TO o; ALTER TABLE o ADD CHECK (eur > 0); " +
 			"ALTER TABLE o RENAME TO offer", true, false},
-		{"CREATE VIEW w AS TABLE alpha.offer", update + "; ALTER TABLE offer ALTER eur SET DEFAULT 2",
-			true, false},
+		{
+			"CREATE VIEW w AS TABLE alpha.offer", update + "; ALTER TABLE offer ALTER eur SET DEFAULT 2",
+			true, false,
+		},
 	} {
 		id := x.propose(c.script, c.timed)
 		x.as("alpha", c.change)

@@ -150,8 +150,10 @@ func TestIntervalsOfRecurringScripts(t *testing.T) {
 	x.SignAs("beta")
 	x.MustExec("CALL vote(1, true)")
 	for _, c := range [][2]string{
-		{"1 second", "ok"}, {"0.999999 seconds", "ERROR 22023"},
-		{"750 days", "ok"}, {"750 days 0.000001 seconds", "ERROR 22023"},
+		{"1 second", "ok"},
+		{"0.999999 seconds", "ERROR 22023"},
+		{"750 days", "ok"},
+		{"750 days 0.000001 seconds", "ERROR 22023"},
 	} {
 		got := x.Exec("CALL propose($$CALL repeat_every('"+c[0]+"')$$, role => 'j', at => '2026-02-01')",
 			false)

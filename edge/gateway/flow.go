@@ -45,7 +45,6 @@ type flow struct {
 	rows, late, rejected, deadLetters, gaps atomic.Int64
 	nextLogCount                            int64 // dead-letter count at which to log next
 
-
 	gapLoggedAt  time.Time // when a gap was last logged
 	unloggedGaps int       // gaps not logged since then
 

@@ -43,7 +43,7 @@ func (c *charging) schedule(ctx context.Context) error {
 	}
 	c.say("   %s\n", strings.ReplaceAll(monthEnd, "\n", "\n   "))
 	// The votes must be cast by then. They take about as long as one of the earlier steps.
-	first := time.Now().Add(2*time.Second + time.Since(c.began)/4).UTC().Format(time.DateTime) + "Z"
+	first := time.Now().Add(2*time.Second+time.Since(c.began)/4).UTC().Format(time.DateTime) + "Z"
 	month := "(date '2022-10-01' + interval '1 month' * " +
 		"(extract(epoch FROM now() - timestamptz '" + first + "') / 2))::date"
 	err := c.agree(ctx, scheduleProposal, strings.ReplaceAll(monthEnd, "MONTH", month),
