@@ -31,11 +31,12 @@ def with_library(url, home, relation):
 
 
 def with_spark(url, home, relation):
-    from pyspark.sql import SparkSession  # noqa: PLC0415
+    from pyspark.sql import SparkSession
 
-    from weir.spark import register  # noqa: PLC0415
+    from weir.spark import register
 
-    spark = SparkSession.builder.master("local[2,2]").config("spark.ui.enabled", False).getOrCreate()
+    builder = SparkSession.builder.master("local[2,2]").config("spark.ui.enabled", False)
+    spark = builder.getOrCreate()
     register(spark)
     schema = ", ".join(f"{name} {kind}" for name, (_, kind) in COLUMNS.items())
     options = {"url": url, "trust": f"{home}/config/genesis.json", "home": home, "key": "weir"}

@@ -56,21 +56,7 @@ class RulesTest extends NetworkTest {
     }
 
     for (String view : List.of("clearing.due", "mine", "sessions", "clearing.tariff", "clearing.bills_closed")) {
-      Path file = network.dir.resolve(view + ".weir");
-      network.weir("prove", "--self-contained", "--node", network.urls.get(0), "TABLE " + view, "-o", file.toString());
-      Rules rules = client.rules(view);
-      assertTrue(network.weir("verify", "--trust", network.genesis().toString(), "--output", "json", file.toString())
-          .contains(rules.hash()), view);
-      byte[] bytes = Files.readAllBytes(file);
-      Trust trust = Trust.genesis(network.genesis());
-      ProofFile proof = ProofFile.verify(bytes, trust, view.contains(".") ? view : "weir." + view);
-      refused(VerificationException.class, "XX001", "not about", () -> ProofFile.verify(bytes, trust, "mine"));
-      assertEquals(rules, proof.rules().orElseThrow());
-      assertEquals(List.of(client.range(view, KeyRange.all()).rows()), List.copyOf(proof.rows().values()));
-
-      AttestedAnswer attested = client.prove("TABLE " + view);
-      assertEquals(List.of("weir", rules), List.of(attested.role(), attested.rules()));
-      assertEquals(client.queryUnverified("TABLE " + view).rows(), attested.rows());
+      checkSameRules(view);
     }
     Rules.Rule due = client.rules("clearing.due").objects().stream().filter(r -> r.name().equals("due")).findAny()
         .get();
@@ -93,6 +79,24 @@ class RulesTest extends NetworkTest {
         feed.poll().ifPresent(page -> assertEquals(List.of(), page.changes()));
       }
     });
+  }
+
+  private void checkSameRules(String view) throws Exception {
+    Path file = network.dir.resolve(view + ".weir");
+    network.weir("prove", "--self-contained", "--node", network.urls.get(0), "TABLE " + view, "-o", file.toString());
+    Rules rules = client.rules(view);
+    assertTrue(network.weir("verify", "--trust", network.genesis().toString(), "--output", "json", file.toString())
+        .contains(rules.hash()), view);
+    byte[] bytes = Files.readAllBytes(file);
+    Trust trust = Trust.genesis(network.genesis());
+    ProofFile proof = ProofFile.verify(bytes, trust, view.contains(".") ? view : "weir." + view);
+    refused(VerificationException.class, "XX001", "not about", () -> ProofFile.verify(bytes, trust, "mine"));
+    assertEquals(rules, proof.rules().orElseThrow());
+    assertEquals(List.of(client.range(view, KeyRange.all()).rows()), List.copyOf(proof.rows().values()));
+
+    AttestedAnswer attested = client.prove("TABLE " + view);
+    assertEquals(List.of("weir", rules), List.of(attested.role(), attested.rules()));
+    assertEquals(client.queryUnverified("TABLE " + view).rows(), attested.rows());
   }
 
   private void checkAttestedFile(byte[] file) {
