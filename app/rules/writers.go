@@ -199,8 +199,9 @@ func decodeEntry(b []byte) (names []string, writes bool) {
 		names = append(names, string(r.Take(int(r.U8()))))
 	}
 	if rights&hasColumns != 0 {
-		r.Take(int(r.U8())) // the columns for SELECT, which those for INSERT and UPDATE follow
-		writes = r.U8() > 0 || r.U8() > 0
+		r.Take(int(r.U8())) // the columns for SELECT
+		inserted := r.Take(int(r.U8()))
+		writes = len(inserted) > 0 || r.U8() > 0 // those for UPDATE
 	}
 	return names, writes || rights&writeRights != 0
 }
