@@ -71,21 +71,16 @@ func (d *Runner) settleHandover(h *Handover) *tx.Reject {
 			rej.Hint = "Hand that over too, or create a joint copy. A type needs no handover."
 			return rej
 		}
-		for _, child := range d.s.Catalog().ReferredBy(o.ID()) {
-			next := d.withoutReferences(child, map[uint32]bool{o.ID(): true})
-			if next == nil || c.Agreed(catalog.Object{Relation: child}) {
-				continue
-			}
-			if rej := d.change(next); rej != nil {
-				return rej
-			}
-			d.Notices = append(d.Notices, tx.Notice{
-				SQLState: "01000", Hint: "A script keeps them with GRANT REFERENCES, after OWNER TO.",
-				Message: joint.Describe(d.before, catalog.Object{Relation: child}) +
-					" loses its foreign keys to " + joint.Describe(d.before, o),
-			})
-		}
 	}
+	tables := Unlinked(c, d.before)
+	for _, t := range tables {
+		d.Notices = append(d.Notices, tx.Notice{
+			SQLState: "01000", Hint: joint.HintNoForeignKey,
+			Message: joint.Describe(d.before, catalog.Object{Relation: t}) +
+				" loses its foreign keys to joint tables",
+		})
+	}
+	d.rewrite(tables, nil)
 	return nil
 }
 

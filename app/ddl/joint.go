@@ -37,6 +37,11 @@ func (d *Runner) checkAgreed(before *catalog.Catalog) *tx.Reject {
 	if d.s.InSession() || !d.s.X.Rules.Supports(feature.DefinitionHistory) {
 		return nil // a session neither runs scripts, nor knows its height
 	}
+	if !d.s.X.Rules.Has(legacy.DependentsStopScripts) && !d.evicts {
+		if rej := m.CheckScriptInputs(before, after, changed, d.s.Member); rej != nil {
+			return rej
+		}
+	}
 	if d.s.Member.Parties != nil {
 		d.revokeFromHandedOver(m.Joint(), before, changed)
 	}

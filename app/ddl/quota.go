@@ -176,7 +176,7 @@ func catalogUsage(cat *catalog.Catalog) [7]usage {
 
 // checkCatalogQuotas rejects a statement that has changed the catalog beyond a quota.
 func (d *Runner) checkCatalogQuotas(before *catalog.Catalog) *tx.Reject {
-	if d.s.X.Rules.Has(legacy.MemberUsesUpLimits) || d.s.Catalog() == before {
+	if d.s.X.Rules.Has(legacy.MemberUsesUpLimits) || d.s.Catalog() == before || d.evicts {
 		return nil
 	}
 	d.s.ChargeCatalog(1)

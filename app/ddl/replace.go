@@ -27,6 +27,9 @@ func (d *Runner) replace(s *sql.CreateView) *tx.Reject {
 	if rej := d.s.MayReplace(d.s.Catalog().ByID(s.Relation.ID)); rej != nil {
 		return rej
 	}
+	if old := d.s.Catalog().ByID(s.Relation.ID); old.IsSevered() && !s.Retained {
+		return sysunits.Severed(old)
+	}
 	if rej := d.mayRead(s.Relation, s.Plan); rej != nil {
 		return rej
 	}

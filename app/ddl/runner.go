@@ -40,6 +40,9 @@ type Block interface {
 	Restart(view uint32)
 	// Continue lets a suspended view catch up. Without a backlog, it stays suspended.
 	Continue(view uint32)
+	// Sever installs severed views, each followed by its error relation. They keep their rows, and
+	// are suspended without a backlog.
+	Sever(defs []*catalog.Relation)
 	// SkipGap lets a view whose backlog has ended continue without the unread rows that have expired.
 	SkipGap(view uint32)
 	// Cancel removes a group of successors, given with their error relations.
@@ -99,6 +102,7 @@ type Runner struct {
 	inScript bool             // a job has applied the current ALTER TABLE to rows that follow it
 	before   *catalog.Catalog // the catalog before the current statement
 	memo     memo
+	evicts   bool // it is an Eviction, which the quotas and scripts of others must not stop
 	// relabeling is set while the tables that hold an enum are rewritten, one after another.
 	relabeling bool
 	// relabelingJoint is also set if the enum is a joint one, which the views of others follow.
@@ -168,6 +172,7 @@ func (d *Runner) Run(stmt sql.Statement) (steps []Step, rej *tx.Reject) {
 	defer d.linkColumnSequences(stmt)
 	before := d.s.Catalog()
 	d.before, d.memo = before, memo{}
+	_, d.evicts = stmt.(*Eviction)
 	if rej = d.define(stmt); rej == nil {
 		rej = d.settlePolicies(stmt.Common().Cascade)
 	}

@@ -58,6 +58,7 @@ type blockState struct {
 	freeing  int64             // state entries that views may still free
 	// proposalWork is the work that the statements of passed proposals have used.
 	proposalWork int64
+	overheads    map[string]int64 // of scripts, by the organisation of the signer; see MaxOverhead
 
 	// What a replay would have to repeat. These only grow, and decide when a checkpoint is due.
 	payload int    // uncompressed bytes of applied payloads
@@ -97,6 +98,7 @@ func Begin(
 		metered:  map[uint32]uint64{}, costs: map[uint32]uint64{}, inputRows: map[uint32]uint64{},
 		changes: map[uint32]int{}, segment: map[uint32][]*batch.Batch{}, unstepped: map[uint32]uint64{},
 	}
+	b.overheads = map[string]int64{}
 	b.lapses = lapses{logged: map[uint32]bool{}, agreed: map[uint32]int{}, catalog: x.Catalog}
 	b.ledger.SetShape(replicated.TreeShape(x.Rules))
 	b.s = writeset.New(x, inBlock{b}, head.Height, head.Now)

@@ -141,6 +141,9 @@ type scriptRun struct {
 	skipped bool  // its trial has skipped a statement that cannot complete yet
 	next    int64 // when it runs again, if it is recurring
 
+	signer   string // the organisation whose transaction runs it, or ""
+	overhead int64  // see MaxOverhead
+
 	closed   []uint32 // the closing views of which it has closed a period
 	deferred bool     // it has begun a periodCopy
 }
@@ -152,7 +155,7 @@ func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
 	b.s.Leases, b.s.Sequences = nil, nil
 	b.s.Locker = nil // it belongs to no organisation
 	b.s.Author = members.Author{Proposal: sc.ID, Approvers: sc.Approvers}
-	r := &scriptRun{blockExecutor: b, t: t, sc: sc, defs: ddl.New(b.s)}
+	r := &scriptRun{blockExecutor: b, t: t, sc: sc, defs: ddl.New(b.s), signer: b.s.Member.Org}
 	b.s.Seed = func() ([]byte, *value.Error) {
 		return fmt.Appendf(nil, "weir script %d %d%s", sc.ID, b.height, r.secret), nil
 	}
@@ -168,7 +171,7 @@ func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
 // run executes the script, and returns what it depends on.
 func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 	list, rej := r.parse()
-	if rej != nil {
+	if rej = cmp.Or(rej, r.checkOverhead()); rej != nil {
 		return nil, rej
 	}
 	if r.planning {
@@ -181,7 +184,7 @@ func (r *scriptRun) run() (joint.Dependencies, *tx.Reject) {
 	for i := range list {
 		r.step = i + 1
 		if rej := r.retrying(&list[i]); rej != nil && r.excuses(rej) {
-			r.skip()
+			r.skip(list[i].Text)
 			r.skipped = r.skipped || r.mayWait(rej)
 		} else if rej != nil {
 			failed := *rej
@@ -317,8 +320,6 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		return afterCopy()
 	}
 	switch st := stmt.(type) {
-	case *sql.Select, *sql.CreateFunction:
-		r.code = append(r.code, raw.Text)
 	case *sql.Set:
 		return r.set(st)
 	case *sql.DropRole:
@@ -338,6 +339,7 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		return rej
 	}
 	r.classify(stmt)
+	r.noteCode(stmt, raw.Text)
 	e, rej := r.checkBound(r.t, op, stmt, r.defs)
 	if r.s.PayCalls(); rej != nil {
 		return rej

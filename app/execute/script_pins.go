@@ -40,7 +40,8 @@ func (r *scriptRun) settleHandovers(before *catalog.Catalog) *tx.Reject {
 	if !r.planning {
 		h.Readers = r.s.Members().AgreedReaders(r.sc.ID)
 	}
-	rej := r.define(h, "-- the end of a handover")
+	// Others can have any number of foreign keys and privileges.
+	rej := r.asOverhead(func() *tx.Reject { return r.define(h, "-- the end of a handover") })
 	r.sc.Readers = h.Readers
 	return rej
 }

@@ -15,7 +15,8 @@ type usage struct {
 	named  []uint32 // the objects that its names refer to
 	last   []uint32 // those of the last statement, even if it has failed
 	copied []uint32 // those that its DML statements and routines use
-	code   []string // the statements that can have the source of a routine
+	code   []string // the statements that can have the source of a routine that it runs
+	stored []string // those that define a routine which no statement could have called yet
 	// reached has the objects that its routines have used.
 	reached map[uint32]bool
 	read    []uint32 // the relations whose rows it depends on
@@ -30,7 +31,8 @@ type usage struct {
 	// they are when the script runs.
 	closing bool
 	// adjusted is the joint relation that it changes as it finds it at the agreed time, or 0.
-	adjusted uint32
+	adjusted    uint32
+	insertsInto uint32 // the target of an INSERT, or 0
 }
 
 // observe makes the script depend on an object that one of its routines uses.
@@ -58,9 +60,11 @@ func (r *scriptRun) observeRead(id uint32, inRoutine bool) {
 
 // classify describes the statement that is about to be executed.
 func (r *scriptRun) classify(stmt sql.Statement) {
-	r.defining, r.adjusted = false, 0
+	r.defining, r.adjusted, r.insertsInto = false, 0, 0
 	switch st := stmt.(type) {
-	case *sql.Insert, *sql.Select, *sql.CreateTableAs, *sql.CreateModel:
+	case *sql.Insert:
+		r.insertsInto = st.Target
+	case *sql.Select, *sql.CreateTableAs, *sql.CreateModel:
 	case *sql.Update:
 		r.adjusted = st.Target
 	case *sql.Delete:
@@ -76,14 +80,30 @@ func (r *scriptRun) classify(stmt sql.Statement) {
 	}
 }
 
+// noteCode collects the sources of the routines that the script may run.
+func (r *scriptRun) noteCode(stmt sql.Statement, text string) {
+	switch stmt.(type) {
+	case *sql.CreateFunction:
+		r.stored = append(r.stored, text)
+	case *sql.Grant, *sql.CreatePlainView:
+	case *sql.Select:
+		r.code, r.stored = append(append(r.code, r.stored...), text), nil
+	default:
+		r.code, r.stored = append(r.code, r.stored...), nil
+	}
+}
+
 // skip notes that a trial has skipped its last statement, which may not have got to its reads.
-func (r *scriptRun) skip() {
+func (r *scriptRun) skip(text string) {
 	if r.named = append(r.named, r.last...); r.closing {
 		return
 	}
 	r.copied = append(r.copied, r.last...)
+	read := r.s.Members().Joint().MayRead(r.s.Catalog(), text, r.sc.Role)
 	for _, id := range r.last {
-		r.observeRead(id, false)
+		if id != r.insertsInto || slices.Contains(read, id) {
+			r.observeRead(id, false)
+		}
 	}
 }
 

@@ -76,6 +76,9 @@ func (b *blockMaintenance) Upgrade() error {
 	if bug := legacy.FailedRowsOnlyWarn; b.proposed.Has(bug) && !b.x.Rules.Has(bug) {
 		b.keepFailedViewsReadable()
 	}
+	if bug := legacy.DependentsStopScripts; b.proposed.Has(bug) && !b.x.Rules.Has(bug) {
+		b.unlinkJointTables()
+	}
 	if bug := legacy.LateRowsEnterClosedResults; b.proposed.Has(bug) && !b.x.Rules.Has(bug) {
 		return b.noteEarlierLateChanges()
 	}

@@ -51,6 +51,14 @@ func identityToReaders(o catalog.Object) catalog.Digest {
 	return sha256.Sum256(append(b, name.Name+"\x00"+o.Owner()...))
 }
 
+// ChangesInput reports whether a script that names an organisation's table, stream or type would no
+// longer find it as it was.
+func (c Context) ChangesInput(was, now catalog.Object) bool {
+	c.pay(was)
+	return was.Data() && (!now.Exists() || identityToReaders(was) != identityToReaders(now)) &&
+		!c.Collective(was.Owner())
+}
+
 // Save stores the dependencies of a new proposal.
 func (c Context) Save(proposal int64, list Dependencies) {
 	b, err := binary.Append(nil, binary.BigEndian, list)

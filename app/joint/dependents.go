@@ -13,9 +13,10 @@ import (
 )
 
 // The dependents of a joint role's objects must give their owners no veto. Views and functions can
-// be created again, and tables can do without a foreign key, a trigger or a policy, so a script
-// removes those if it must. A table cannot do without its types and the functions in its
-// constraints, so only a script can make it use those of a joint role.
+// be created again, and tables can do without a trigger or a policy, so a script removes those if
+// it must. A table cannot do without its types and the functions in its
+// constraints, so only a script can make it use those of a joint role. A foreign key to a joint
+// table would stop routines too, which can remove nothing, so there are none.
 
 // MayRedefine reports whether a statement can change a definition, and so have dependents in its
 // way. It goes by the first two words, since they can keep it from being bound.
@@ -55,6 +56,18 @@ func enumIDs(cat *catalog.Catalog) map[int]uint32 {
 // objects returns the ids of all objects but derived relations, in ascending order.
 func (g *Graph) objects() []uint32 { return g.cat.Changed(catalog.New()) }
 
+// uses returns all that a definition can keep from being changed.
+func (g *Graph) uses(o catalog.Object) []uint32 {
+	ids := dependencies(o, g.enums, true)
+	if o.Relation == nil {
+		return ids
+	}
+	for _, t := range o.Relation.Triggers() {
+		ids = append(ids, t.Uses...)
+	}
+	return append(ids, g.casts(o)...)
+}
+
 // Dependents returns the objects that depend on the given ones, directly or through views and
 // functions, in ascending order.
 func (g *Graph) Dependents(ids []uint32) []uint32 {
@@ -63,7 +76,7 @@ func (g *Graph) Dependents(ids []uint32) []uint32 {
 		for _, id := range g.objects() {
 			for _, def := range slices.Compact([]catalog.Object{g.cat.Object(id), g.cat.Upcoming(id)}) {
 				g.c.pay(def)
-				for _, used := range dependencies(def, g.enums, true) {
+				for _, used := range g.uses(def) {
 					used = Whole(g.cat.Object(used))
 					g.users[used] = append(g.users[used], id)
 				}
@@ -142,14 +155,48 @@ func Embeddable(o catalog.Object) bool {
 	return o.Function != nil || o.Relation != nil && o.Relation.Kind == catalog.Enum
 }
 
+// HintNoForeignKey gives the alternatives to a foreign key that Restrains a joint table.
+const HintNoForeignKey = "Check new rows with a trigger, or hand the table over to the joint role."
+
+// Restrains reports whether a foreign key lets an owner keep the rows of a joint table from being
+// changed, although that owner is no collective.
+func (c Context) Restrains(cat *catalog.Catalog, t *catalog.Relation, f catalog.Reference) bool {
+	return !c.Collective(t.Owner) && c.Agreed(cat.Object(f.Parent))
+}
+
+// checkForeignKeys rejects a table with a new owner or a new foreign key that Restrains another.
+// Those that it has when the other is handed over end with that script.
+func (c Context) checkForeignKeys(cat *catalog.Catalog, was, now catalog.Object) *tx.Reject {
+	if now.Relation == nil {
+		return nil
+	}
+	for _, f := range now.Relation.References {
+		same := func(old catalog.Reference) bool { return old.ID == f.ID }
+		if was.Owner() == now.Owner() && slices.ContainsFunc(was.Relation.References, same) ||
+			!c.Restrains(cat, now.Relation, f) {
+			continue
+		}
+		rej := tx.RejectSQL("42P17", txt.Sprintf("%s cannot have a foreign key to the joint %s, whose "+
+			"rows it could keep from being changed", Describe(cat, now),
+			Describe(cat, cat.Object(f.Parent))))
+		rej.Hint = HintNoForeignKey
+		return rej
+	}
+	return nil
+}
+
 // CheckHolders rejects a statement that has made a table, a stream or a type use a function or a
-// type of a joint role for which the signer does not act. changed is after.Changed(before).
+// type of a joint role for which the signer does not act, or has given it a foreign key to a joint
+// table. changed is after.Changed(before).
 func (c Context) CheckHolders(
 	before, after *catalog.Catalog, changed []uint32, signer auth.Member,
 ) *tx.Reject {
 	was, is := c.Graph(before), c.Graph(after)
 	for _, id := range changed {
 		holder, known := after.Object(id), was.held(before.Object(id))
+		if rej := c.checkForeignKeys(after, before.Object(id), holder); rej != nil {
+			return rej
+		}
 		for _, usedID := range is.held(holder) {
 			used := after.Object(usedID)
 			role := used.Owner()

@@ -28,6 +28,7 @@ type Context struct {
 	Scope func(catalog.Object) bool
 
 	repinning *repinning // set during Repin
+	readsOnly bool       // the names in a source exclude the tables to which it only adds rows
 }
 
 // Party returns who must approve a change of what a role owns: its organisation, or the role itself

@@ -128,6 +128,9 @@ func (c Context) namedBy(cat *catalog.Catalog, source string, path []string) (id
 	cat = cat.Counting(func(entries int) { scanned += entries })
 	defer func() { c.Budget.Charge(int64(scanned/16), 0) }()
 	tokens, _ := parse.Tokens(source)
+	if c.readsOnly {
+		tokens = withoutInsertTargets(tokens)
+	}
 	along, seen := cat.Along(path), map[[2]string]bool{}
 	for i, t := range tokens {
 		in, schema := along, ""
@@ -155,6 +158,37 @@ func (c Context) namedBy(cat *catalog.Catalog, source string, path []string) (id
 		ids = append(ids[:known], c.preferred(cat, ids[known:])...)
 	}
 	return ids
+}
+
+// withoutInsertTargets removes the names behind INSERT INTO, unless that statement may read the
+// rows of its target.
+func withoutInsertTargets(tokens []parse.Token) []parse.Token {
+	is := func(i int, kind parse.TokenKind, text string) bool {
+		return i >= 0 && i < len(tokens) && tokens[i].Kind == kind && tokens[i].Text == text
+	}
+	reads := false
+	for i := len(tokens) - 1; i >= 0; i-- {
+		reads = reads && !is(i, parse.Sign, ";") ||
+			is(i, parse.Word, "conflict") || is(i, parse.Word, "returning")
+		if reads || !is(i-2, parse.Word, "insert") || !is(i-1, parse.Word, "into") {
+			continue
+		}
+		if tokens[i].Text = ""; is(i+1, parse.Sign, ".") && i+2 < len(tokens) {
+			tokens[i+2].Text = ""
+		}
+	}
+	return tokens
+}
+
+// Names returns the objects that the text of a role's script may name.
+func (c Context) Names(cat *catalog.Catalog, script, role string) []uint32 {
+	return c.namedWithin(cat, script, []string{role, catalog.PublicName})
+}
+
+// MayRead is Names without the tables to which the text only adds rows.
+func (c Context) MayRead(cat *catalog.Catalog, script, role string) []uint32 {
+	c.readsOnly = true
+	return c.Names(cat, script, role)
 }
 
 // namedWithin is namedBy for statements, and for their strings, which may be bodies of routines.

@@ -89,11 +89,13 @@ func (c Context) widen(cat *catalog.Catalog, u Usage) Usage {
 	children := map[uint32][]uint32{} // referential actions reach these
 	for _, r := range cat.All() {
 		for _, key := range r.References {
-			children[key.Parent] = append(children[key.Parent], r.ID)
+			if acts(key.OnDelete) || acts(key.OnUpdate) {
+				children[key.Parent] = append(children[key.Parent], r.ID)
+			}
 		}
 	}
 	follow := func(o, _ catalog.Object) bool { return !c.sharedView(o) }
-	code := c.namedWithin(cat, u.Code, []string{u.Role, catalog.PublicName})
+	code := c.Names(cat, u.Code, u.Role)
 	var reached []uint32
 	for roots := slices.Concat(u.Operands, code); len(reached) != len(roots) && !c.Budget.Gone(); {
 		reached = c.closure(cat, roots, c.unpinned(cat), follow)
@@ -103,12 +105,29 @@ func (c Context) widen(cat *catalog.Catalog, u Usage) Usage {
 		}
 		roots = slices.Compact(slices.Sorted(slices.Values(roots)))
 	}
-	for _, id := range reached {
-		if cat.FunctionByID(id) != nil {
-			code = append(code, id)
-		}
-	}
 	u.Named, u.Operands = slices.Concat(u.Named, reached), reached
-	u.Read = slices.Concat(u.Read, c.closure(cat, code, c.unpinned(cat), follow))
+	u.Read = slices.Concat(u.Read, c.queried(cat, u, reached))
 	return u
 }
+
+// queried returns the relations whose rows a script's code, and the objects that it reaches, could
+// read. Foreign keys and the targets of INSERT do not count.
+func (c Context) queried(cat *catalog.Catalog, u Usage, reached []uint32) []uint32 {
+	ids := c.MayRead(cat, u.Code, u.Role)
+	c.readsOnly = true
+	for _, id := range reached {
+		switch o := cat.Object(id); {
+		case o.Function != nil:
+			ids = slices.Concat(ids, o.Reads(), c.lazyNames(cat, o))
+		case o.Relation.Sequence != nil && o.Relation.Sequence.Table == 0:
+			ids = append(ids, id)
+		default:
+			ids = append(ids, o.Relation.PolicyUses()...)
+		}
+	}
+	return slices.DeleteFunc(ids, func(id uint32) bool {
+		return cat.ByID(id) == nil || !has(reached, Whole(cat.Object(id)))
+	})
+}
+
+func acts(a catalog.Action) bool { return a != catalog.NoAction && a != catalog.Restrict }

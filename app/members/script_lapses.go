@@ -7,6 +7,8 @@ import (
 	"weir/app/auth"
 	"weir/app/joint"
 	"weir/app/tx"
+	"weir/internal/txt"
+	"weir/stream/catalog"
 )
 
 // Lapsed is the state of a script that can no longer run, because a dependency has changed.
@@ -75,6 +77,50 @@ func (s *State) CheckNotLapsed(id int64) *tx.Reject {
 		return nil
 	}
 	return joint.Lapsed(id, string(s.Auth.Get(auth.LapseKey(id))))
+}
+
+// CheckScriptInputs rejects a statement with which an owner would stop a script that it cannot stop
+// with its vote, or has approved. changed is after.Changed(before).
+func (s *State) CheckScriptInputs(
+	before, after *catalog.Catalog, changed []uint32, signer auth.Member,
+) *tx.Reject {
+	c := s.Joint()
+	changed = slices.DeleteFunc(slices.Clone(changed), func(id uint32) bool {
+		return !c.ChangesInput(before.Object(id), after.Object(id))
+	})
+	if len(changed) == 0 {
+		return nil
+	}
+	c.Scope = nil // that of the signer's script
+	_, open := auth.LoadProposals(s.Auth)
+	for _, id := range open {
+		sc := s.Script(id)
+		if sc == nil || slices.Contains(signer.Parties, sc.Role) {
+			continue
+		}
+		for _, input := range changed {
+			if o := before.Object(input); s.holds(sc, o) && slices.ContainsFunc(
+				c.Names(before, sc.Text, sc.Role),
+				func(id uint32) bool { return joint.Whole(before.Object(id)) == input },
+			) {
+				rej := tx.RejectSQL("2BP01", txt.Sprintf("cannot change %s, because proposal %d names it",
+					joint.Describe(before, o), id))
+				rej.Hint = "Wait until that has run, or enough members have voted against it. " +
+					joint.HintPropose(sc.Role)
+				return rej
+			}
+		}
+	}
+	return nil
+}
+
+// holds reports whether a script keeps an input from being changed, if it names it.
+func (s *State) holds(sc *Script, o catalog.Object) bool {
+	approved := s.Row(&Proposals, number(sc.ID))[proposalState].S == Approved
+	if slices.Contains(sc.Parties, s.Joint().Party(o.Owner())) {
+		return approved
+	}
+	return s.Joint().Pins(sc.Role, o.ID()) && (approved || s.count(sc.ID, sc.Parties).canPass)
 }
 
 // Cancelled returns the other scripts that lapse with what the transaction has done so far for sc,

@@ -128,6 +128,33 @@ func TestScriptsWatchWhatTheyScan(t *testing.T) {
 	}
 }
 
+func TestIncompleteTrialWatchesOnlyWhatItCouldRead(t *testing.T) {
+	const (
+		hidden, add = "INSERT INTO copy TABLE alpha.private; ", "INSERT INTO j.prices VALUES (1)"
+		branch      = "DO 'DECLARE n int; BEGIN IF EXISTS (TABLE alpha.private) THEN %s; END IF; END'"
+		routine     = "CREATE PROCEDURE %s() LANGUAGE sql AS 'INSERT INTO copy TABLE prices'; "
+	)
+	x := newLapseRun(t)
+	x.finish(x.propose("CREATE PROCEDURE add() LANGUAGE sql AS '"+add+"'", false), false)
+	x.as("alpha", "INSERT INTO private VALUES (1)")
+	for _, c := range []struct{ script, want string }{
+		{fmt.Sprintf(branch, add), members.Passed},
+		{fmt.Sprintf(branch, "CALL add()"), members.Passed},
+		{"INSERT INTO prices SELECT 1 / count(*) FROM alpha.private", members.Passed},
+		{hidden + fmt.Sprintf(routine, "later"), members.Passed},
+		{fmt.Sprintf(branch, "CALL later()"), members.Lapsed},
+		{fmt.Sprintf(routine, "soon") + fmt.Sprintf(branch, "CALL soon()"), members.Lapsed},
+		{fmt.Sprintf(branch, add+" RETURNING eur INTO n"), members.Lapsed},
+		{"INSERT INTO prices SELECT 1 / count(*) FROM alpha.private, prices", members.Lapsed},
+	} {
+		id := x.propose(c.script, true)
+		x.as("alpha", "CALL j.raise()")
+		if x.finish(id, true); x.state(id) != c.want {
+			t.Errorf("%s is %s", c.script, x.state(id))
+		}
+	}
+}
+
 func TestLapsedScriptsAreClosed(t *testing.T) {
 	x := newLapseRun(t)
 	var ids []string

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/internal/txt"
 	"weir/protocol/legacy"
@@ -69,6 +70,9 @@ func (x *State) isPrunedHistory(id uint32) bool {
 func (x *State) CheckRetained(def *catalog.Relation, fromRetained bool, hint string) *tx.Reject {
 	if fromRetained {
 		return nil
+	}
+	if def.IsSevered() {
+		return sysunits.Severed(def)
 	}
 	for _, in := range def.Inputs {
 		id := x.Source(in)

@@ -70,8 +70,21 @@ const HintErased = "ALTER MATERIALIZED VIEW ... RESUME FROM RETAINED rebuilds it
 // replaced, and it may have received only part of the difference.
 const ReasonHandover = "HANDOVER"
 
+// Severed returns the rejection for reading or resuming a view that has lost its query.
+func Severed(def *catalog.Relation) *tx.Reject {
+	rej := tx.Rejectf(tx.CodeSuspended,
+		"materialized view %q is suspended: it has lost its query to the script of a joint role",
+		def.Name)
+	rej.Hint = "Its owner can save its rows after SET weir.read_suspended = on, and then drop it or " +
+		"replace it FROM RETAINED, which deletes them. weir_definitions has the query."
+	return rej
+}
+
 // suspended returns the rejection for reading a suspended view, with a hint on how to recover.
 func suspended(def *catalog.Relation, reason string) *tx.Reject {
+	if def.IsSevered() {
+		return Severed(def)
+	}
 	if reason == ReasonState {
 		limit := "view_entries"
 		if def.StateEntries > 0 {

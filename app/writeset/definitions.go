@@ -1,6 +1,8 @@
 package writeset
 
 import (
+	"maps"
+
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/invariant"
@@ -29,18 +31,33 @@ func (s *State) Define() *catalog.Catalog {
 }
 
 // Defined registers a relation that the transaction has created or altered in the catalog.
-func (s *State) Defined(def *catalog.Relation) {
+func (s *State) Defined(def *catalog.Relation) { s.setRelation(def.ID, s.load(def)) }
+
+func (s *State) load(def *catalog.Relation) *replicated.Relation {
 	if s.Budget.Meters() {
 		s.ChargeDefinition(len(catalog.AppendDefinition(nil, def)) + len(def.Plan))
 		s.chargePatterns(def)
 	}
 	r, err := replicated.Redefined(s.Relation(def.ID), def)
 	invariant.Check(err == nil, "an accepted definition does not load: %v", err)
-	s.setRelation(def.ID, r)
+	return r
 }
 
 // Dropped records that the transaction has dropped a relation.
 func (s *State) Dropped(id uint32) { s.setRelation(id, nil) }
+
+// Rewritten is Defined and Dropped for many relations.
+func (s *State) Rewritten(changed, dropped []*catalog.Relation) {
+	next := map[uint32]*replicated.Relation{}
+	maps.Copy(next, s.relations)
+	for _, def := range changed {
+		next[def.ID] = s.load(def)
+	}
+	for _, def := range dropped {
+		next[def.ID] = nil
+	}
+	s.relations, s.engine = next, nil
+}
 
 // setRelation updates s.relations by copy-on-write, because a Mark may share the map.
 func (s *State) setRelation(id uint32, r *replicated.Relation) {

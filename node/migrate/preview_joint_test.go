@@ -106,6 +106,31 @@ func TestPreviewListsAllThatAScriptChangesAndUses(t *testing.T) {
 	refused(t, err, "55000", want[0].Cause)
 }
 
+func TestOwnerReadsViewThatAScriptHasSevered(t *testing.T) {
+	c := startConsortium(t)
+	c.agree(`CREATE TYPE plug AS ENUM ('ac'); CREATE TYPE pair AS (p plug);
+		CREATE STREAM s (plug plug, eur int); GRANT INSERT ON s TO weir`)
+	c.exec("INSERT INTO j.s VALUES ('ac', 2), ('ac', 0)")
+	c.exec(`CREATE MATERIALIZED VIEW totals AS SELECT plug, array_agg(plug) AS plugs,
+			ROW(plug)::j.pair AS pair, sum(eur) FROM j.s GROUP BY plug;
+		CREATE MATERIALIZED VIEW failing AS SELECT 14 / eur AS n FROM j.s`)
+	const script = "DROP STREAM s; DROP TYPE pair; DROP TYPE plug"
+	p := must(c.client.Preview(t.Context(), scriptOfJ(script)))(t)
+	if got := summary(p); got != "weir.totals suspended; weir.failing suspended; " {
+		t.Errorf("the preview has %s", got)
+	}
+	c.agree(script)
+	c.exec("SET weir.read_suspended = on")
+	var got string
+	const kept = "SELECT concat_ws(' ', t, n) FROM totals t, failing WHERE plug = 'ac'"
+	if err := c.conn.QueryRow(t.Context(), kept).Scan(&got); got != `(ac,"{ac,ac}","(ac)",2) 7` {
+		t.Errorf("the views have %s, %v", got, err)
+	}
+	// A dump restores the definition.
+	must(0, c.conn.QueryRow(t.Context(), "SELECT pg_get_viewdef('totals')").Scan(&got))(t)
+	c.exec("CREATE MATERIALIZED VIEW restored AS " + got)
+}
+
 func TestPreviewShowsWhyAScheduledScriptFails(t *testing.T) {
 	c := startConsortium(t)
 	c.agree("CREATE TABLE t (n int); GRANT INSERT ON t TO weir")

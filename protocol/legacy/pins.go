@@ -14,8 +14,10 @@ const (
 	NewNamesStopJointCode = fixedIn5
 
 	// DependentsStopScripts: an organisation makes a script fail with a definition that depends on an
-	// object of the joint role. Fix: the script detaches or drops what is in its way, and only a
-	// script can make an organisation's table, stream or type use a joint function or type. Those that
-	// already do keep it. Test: app/members.TestOnePartyObstructsOnlyVersion4
+	// object of the joint role, or by renaming an input. Fix: the script detaches or drops what is in
+	// its way, its inputs keep their names, and only a script can make an organisation's table, stream
+	// or type use a joint function or type. Those that already do keep it. The upgrade drops the
+	// foreign keys of organisations to joint tables, and new ones are rejected.
+	// Test: app/members.TestOnePartyObstructsOnlyVersion4
 	DependentsStopScripts = fixedIn5
 )
