@@ -18,25 +18,32 @@ import (
 	"weir/stream/value"
 )
 
-// A period with too many rows for one block is copied over several. Its script decides everything
-// else, and leaves a periodCopy. The blocks that follow must look like one:
+// A period with too many rows for one block is copied over several, and so are too many
+// adjustments. The script decides everything else, and leaves a periodCopy for each of the two. The
+// blocks that follow must look like one:
 //
 //   - A change log has the former entry of each row of the source that is written, and the source's
 //     tree outlives its view. So the rows are those that the script would have read.
-//   - The table of closed rows and all views above it have Status.Loading.
-//   - The period is listed as closed with its last rows.
+//   - The table that is filled and all views above it have Status.Loading.
+//   - The period is listed as closed with its last closed rows.
 
 // periodCopyRows is the number of the source's rows that a block reads for a periodCopy.
 const periodCopyRows = 25_000
 
 // periodCopy is stored in the meta unit, under the id of the table that it fills.
 type periodCopy struct {
-	closed, periods uint32
-	source          *catalog.Relation // as the script has found it
-	log             uint64            // the storage id of the change log
-	listed          []byte            // the row for periods, whose first column is the period
-	cursor          []byte            // the last key that was read
-	rows, limit     int64             // copied so far; to be read in the next step
+	table, periods uint32
+	source         *catalog.Relation // a view, as the script has found it
+	log            uint64            // the storage id of the change log
+	settles        bool              // it copies adjustments, and leaves periods as it is
+	listed         []byte            // the row for periods, whose first column is the period
+	only           []string          // the periodKey of each period that it copies; empty for all
+	cursor         []byte            // the last key that was read
+	rows, limit    int64             // copied so far; to be read in the next step
+}
+
+func periodKey(period value.Datum) string {
+	return string(row.AppendKeyDatums(nil, []value.Datum{period}))
 }
 
 func (c *periodCopy) logUnit() ledger.Unit {
@@ -47,7 +54,11 @@ func (c *periodCopy) save(meta *replicated.Overlay) {
 	b := canon.AppendUvarint(canon.AppendU32(nil, c.periods), c.log)
 	b = canon.AppendString(canon.AppendString(b, c.listed), c.cursor)
 	b = canon.AppendVarint(canon.AppendVarint(b, c.rows), c.limit)
-	meta.Set(units.PeriodCopyKey(c.closed), catalog.AppendDefinition(b, c.source))
+	b = canon.AppendUvarint(canon.AppendBool(b, c.settles), uint64(len(c.only)))
+	for _, period := range c.only {
+		b = canon.AppendString(b, period)
+	}
+	meta.Set(units.PeriodCopyKey(c.table), catalog.AppendDefinition(b, c.source))
 }
 
 // periodCopies returns those that are in progress, in the order of their tables. It is not metered.
@@ -60,13 +71,16 @@ func (b *blockState) periodCopies() (all []*periodCopy) {
 	defer func() { b.s.Budget = budget }()
 	for _, key := range b.meta.Keys(units.PeriodCopyKeys) {
 		rd := canon.NewReader(b.meta.Get(key))
-		c := &periodCopy{closed: canon.NewReader(key[len(units.PeriodCopyKeys):]).U32()}
+		c := &periodCopy{table: canon.NewReader(key[len(units.PeriodCopyKeys):]).U32()}
 		c.periods, c.log = rd.U32(), rd.Uvarint()
 		c.listed, c.cursor = slices.Clone(rd.Bytes()), slices.Clone(rd.Bytes())
-		c.rows, c.limit = rd.Varint(), rd.Varint()
+		c.rows, c.limit, c.settles = rd.Varint(), rd.Varint(), rd.Bool()
+		for range rd.Uvarint() {
+			c.only = append(c.only, string(rd.Bytes()))
+		}
 		var err error
 		c.source, err = catalog.DecodeDefinition(rd.Take(rd.Len()))
-		invariant.Check(rd.Err() == nil && err == nil, "the copy into %d is broken: %v", c.closed, err)
+		invariant.Check(rd.Err() == nil && err == nil, "the copy into %d is broken: %v", c.table, err)
 		all = append(all, c)
 	}
 	return all
@@ -79,7 +93,7 @@ func (b *blockState) findPeriodCopies() {
 
 // isCopyingInto reports whether a table has yet to receive rows of a period.
 func (b *blockState) isCopyingInto(table uint32) bool {
-	return slices.ContainsFunc(b.periodCopies(), func(c *periodCopy) bool { return c.closed == table })
+	return slices.ContainsFunc(b.periodCopies(), func(c *periodCopy) bool { return c.table == table })
 }
 
 // logForCopies returns the writes that record the rows of a tree before they change.
@@ -123,13 +137,13 @@ func (b *blockExecutor) copyPeriods() {
 		return
 	}
 	for _, c := range all {
-		b.setLoading(c.closed, true)
+		b.setLoading(c.table, true)
 	}
 	if b.proposalWork >= int64(b.x.Params.BlockWork/8) {
 		return
 	}
 	c := all[b.height%int64(len(all))]
-	done := b.x.Relations[c.closed] == nil || b.x.Relations[c.periods] == nil
+	done := b.x.Relations[c.table] == nil || b.x.Relations[c.periods] == nil
 	if !done {
 		done = b.stepCopy(c)
 	}
@@ -137,15 +151,15 @@ func (b *blockExecutor) copyPeriods() {
 		c.save(b.meta)
 		return
 	}
-	b.meta.Set(units.PeriodCopyKey(c.closed), nil)
-	b.setLoading(c.closed, false)
+	b.meta.Set(units.PeriodCopyKey(c.table), nil)
+	b.setLoading(c.table, false)
 	b.ledger.Drop(c.logUnit())
 	if id := c.source.ID; b.x.Relations[id] == nil || b.x.RowsOf(id) != units.RowsOf(c.source) {
 		b.dropRows(c.source)
 	}
 }
 
-// stepCopy copies the next rows, and reports whether the period is closed.
+// stepCopy copies the next rows, and reports whether they were the last.
 func (b *blockExecutor) stepCopy(c *periodCopy) (done bool) {
 	b.flush() // the log must be complete
 	entries, last, more := dml.ReadSnapshot(
@@ -153,15 +167,15 @@ func (b *blockExecutor) stepCopy(c *periodCopy) (done bool) {
 		replicated.NewOverlay(b.ledger.Reader(c.logUnit())), c.cursor, int(c.limit))
 	periods := b.relation(c.periods)
 	listed := row.DecodePrefix(typesOf(periods), c.listed)
-	rows := c.selectRows(entries, listed[0], periods.Columns[0].Name, b.relation(c.closed))
-	if b.insertRows(c.closed, rows) == nil {
+	rows := c.selectRows(entries, listed[0], periods.Columns[0].Name, b.relation(c.table))
+	if b.insertRows(c.table, rows) == nil {
 		c.rows, c.limit = c.rows+int64(len(rows)), min(2*c.limit, periodCopyRows)
 	} else if c.limit > 1 { // they need more work than a block has
 		c.limit /= 2
 		return false
 	} // a row that no table can hold remains an adjustment
-	if c.cursor = last; more {
-		return false
+	if c.cursor = last; more || c.settles {
+		return !more
 	}
 	all := make([]value.Datum, len(periods.Columns))
 	copy(all, listed)
@@ -169,8 +183,8 @@ func (b *blockExecutor) stepCopy(c *periodCopy) (done bool) {
 	return b.insertRows(c.periods, [][]value.Datum{all}) == nil
 }
 
-// selectRows returns the rows of a period among some entries of the source, with the columns of the
-// table into which they go.
+// selectRows returns the rows to copy among some entries of the source, with the columns of the
+// table into which they go. period is the one that is being closed, and column has such values.
 func (c *periodCopy) selectRows(
 	entries [][]byte, period value.Datum, column string, into *catalog.Relation,
 ) (rows [][]value.Datum) {
@@ -179,15 +193,22 @@ func (c *periodCopy) selectRows(
 		from[i] = columnNamed(c.source, col.Name)
 	}
 	types := typesOf(c.source)
+	change, with := columnNamed(into, "row_change"), columnNamed(into, "settled_with")
 	for _, entry := range entries {
 		_, vals, err := row.DecodeEntry(types, entry)
 		invariant.Check(err == nil, "a row of view %d is broken: %v", c.source.ID, err)
-		if !value.Equal(vals[at], period) {
+		if _, found := slices.BinarySearch(c.only, periodKey(vals[at])); !found && c.only != nil {
 			continue
 		}
 		out := make([]value.Datum, len(from))
 		for i := range out {
-			if from[i] >= 0 && !into.Columns[i].Hidden {
+			switch {
+			case c.settles && i == with:
+				out[i] = period
+			case from[i] < 0 || into.Columns[i].Hidden:
+			case c.settles && i == change: // the view has a sum, and thus a wider type
+				out[i] = value.NewInt(value.Int4, vals[from[i]].I)
+			default:
 				out[i] = vals[from[i]]
 			}
 		}

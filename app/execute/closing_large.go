@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/app/tx"
@@ -8,14 +9,38 @@ import (
 	"weir/internal/invariant"
 	"weir/internal/txt"
 	"weir/stream/catalog"
+	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/state"
 	"weir/stream/value"
 )
 
-// MaxDirectRows is the most rows of its source that a closing reads within its script. With more,
-// it begins a periodCopy.
-const MaxDirectRows = 50_000
+const (
+	// MaxDirectRows is the most rows of its source and of its adjustments that a closing reads within
+	// its script. For more, it begins a periodCopy.
+	MaxDirectRows = 50_000
+	// DirectRowBytes is the size of an entry for which it counts as one more of those rows.
+	DirectRowBytes = 256
+)
+
+// copyable returns why a periodCopy cannot read one of the two views of the closing view in place
+// of its query, or nil.
+func (r *closingRun) copyable(view uint32) *tx.Reject {
+	if r.s.Catalog().ByID(catalog.SuccessorOf(view)) != nil {
+		rej := tx.RejectSQL("55000", txt.Sprintf("%q is being replaced", r.s.Catalog().ByID(view).Name))
+		rej.Hint = "A large closing has to wait for that, in a later script."
+		return rej
+	}
+	return r.s.CheckOwnWrites(&plan.Scan{Relation: view})
+}
+
+// insteadOfLimit explains that a statement has read too many rows because no copy was possible.
+func insteadOfLimit(rej, obstacle *tx.Reject) *tx.Reject {
+	if rej != nil && rej.SQLState == "54000" {
+		return cmp.Or(obstacle, rej)
+	}
+	return rej
+}
 
 // count returns the number of rows of a period. If they are too many to be read, it sets r.large,
 // and returns only whether there are any, or else nothing if they need not exist.
@@ -25,9 +50,8 @@ func (r *closingRun) count(period string, mayBeEmpty bool) (n int64, _ *tx.Rejec
 	if rej != nil {
 		return 0, rej
 	}
-	// A table's rows are written at the end of the block, too late for the log of a copy.
-	if rel := r.x.Relations[c.Source.ID]; c.Final && rel != nil && rel.Def.Kind == catalog.View &&
-		r.s.Restricting(c.Source.ID, r.sc.Role) == nil && r.s.MayRead(p) == nil {
+	var obstacle *tx.Reject
+	if c.Final && r.s.MayRead(p) == nil {
 		if _, rej := r.s.Readable(p); rej != nil {
 			return 0, rej
 		}
@@ -35,74 +59,81 @@ func (r *closingRun) count(period string, mayBeEmpty bool) (n int64, _ *tx.Rejec
 		if rej != nil {
 			return 0, rej
 		}
-		if n, r.large = r.probe(rel.Def, typed[0][0], mayBeEmpty); r.large {
-			return n, nil
+		from := c.Source.ID
+		// A table is written at the end of the block, too late for the log of a copy. Under a policy,
+		// not all entries count. The closing view has the right rows for as long as the period is open.
+		if c.Source.Kind == catalog.Table || r.s.Restricting(from, r.sc.Role) != nil {
+			from = c.View
+			_, rej = r.s.Readable(&plan.Scan{Relation: from})
+			obstacle = cmp.Or(r.copyable(from), rej)
+		}
+		if rel := r.x.Relations[from]; rel != nil && obstacle == nil {
+			if n = r.probe(rel.Def, typed[0][0], mayBeEmpty); r.read > MaxDirectRows {
+				r.large, r.read = rel.Def, 0
+				return n, nil
+			}
 		}
 	}
 	rows, rej := r.s.Answer(p)
 	if r.s.PayCalls(); rej != nil {
-		return 0, rej
+		return 0, insteadOfLimit(rej, obstacle)
 	}
 	return rows[0][0].I, nil
 }
 
-// probe reports whether more than MaxDirectRows of a view must be read for a period. It then goes
-// on until it has found one of the period, which n tells.
-func (r *closingRun) probe(view *catalog.Relation, period value.Datum, mayBeEmpty bool) (
-	n int64, large bool,
-) {
+// probe adds the rows of a view that must be read for a period to r.read. Beyond MaxDirectRows it
+// goes on only until it has found one of the period, which n tells. A NULL period stands for all.
+func (r *closingRun) probe(view *catalog.Relation, period value.Datum, mayBeEmpty bool) (n int64) {
 	at, types := columnNamed(view, r.target.Column()), typesOf(view)
 	var lo, hi []byte
-	if len(view.Key) > 0 && view.Key[0] == at {
-		lo = row.AppendKeyDatums(nil, []value.Datum{period})
+	if len(view.Key) > 0 && view.Key[0] == at && !period.IsNull() {
+		lo = []byte(periodKey(period))
 		hi = state.Successor(lo)
 	}
-	read := 0
 	r.s.Overlay(r.x.RowsOf(view.ID)).Scan(lo, hi, func(_, entry []byte) bool {
-		if n == 0 {
+		if n == 0 && !period.IsNull() {
 			_, vals, err := row.DecodeEntry(types, entry)
 			invariant.Check(err == nil, "a row of view %d is broken: %v", view.ID, err)
 			if value.Equal(vals[at], period) {
 				n = 1
 			}
 		}
-		read++
-		return r.s.Budget.Take(1) && (read <= MaxDirectRows || n == 0 && !mayBeEmpty)
+		r.read += 1 + len(entry)/DirectRowBytes
+		return r.s.Budget.Take(1) && (r.read <= MaxDirectRows || n == 0 && !mayBeEmpty)
 	})
-	return n, read > MaxDirectRows
+	return n
 }
 
-// beginCopy leaves the rows of a period to later blocks. values are the rest of its row in the
-// table of periods.
-func (r *closingRun) beginCopy(period string, values []string) *tx.Reject {
-	c := r.target
-	listed, rej := r.query(c.Select(period, values...))
+// beginCopy leaves the rows of c.source to later blocks. values are the rest of the period's row in
+// the table of periods.
+func (r *closingRun) beginCopy(c *periodCopy, period string, values ...string) *tx.Reject {
+	listed, rej := r.query(r.target.Select(period, values...))
 	if rej != nil {
 		return rej
 	}
-	taken, rej := r.query(c.CountListed(period))
+	taken, rej := r.query(r.target.CountListed(period))
 	if rej != nil {
 		return rej
 	} else if taken[0][0].I > 0 {
 		return tx.RejectSQL("23505", txt.Sprintf("the period %q is already closed", period))
 	}
-	job := &periodCopy{
-		closed: c.Parts[2], periods: c.Parts[3], source: r.x.Relations[c.Source.ID].Def,
-		log: r.s.NextStorage(c.Source.Schema), listed: row.AppendRowDatums(nil, listed[0]),
-		limit: periodCopyRows,
+	c.periods, c.listed = r.target.Periods, row.AppendRowDatums(nil, listed[0])
+	c.log, c.limit = r.s.NextStorage(c.source.Schema), periodCopyRows
+	if slices.Sort(c.only); !c.settles {
+		c.only = []string{periodKey(listed[0][0])}
 	}
-	invariant.Check(units.RowsOf(job.source) == r.x.RowsOf(c.Source.ID), "a view has two trees")
-	job.save(r.meta)
+	invariant.Check(units.RowsOf(c.source) == r.x.RowsOf(c.source.ID), "a view has two trees")
+	c.save(r.meta)
 	r.copying, r.deferred = true, true
-	r.effects = append(r.effects, copyEffect{job.closed})
+	r.effects = append(r.effects, copyEffect{c.table})
 	return nil
 }
 
-// copyEffect keeps the later transactions of its block from reading a table that lacks a period.
-type copyEffect struct{ closed uint32 }
+// copyEffect keeps the later transactions of its block from reading a table that lacks rows.
+type copyEffect struct{ table uint32 }
 
 func (e copyEffect) apply(b *blockState, _ int) tx.OpResult {
-	b.setLoading(e.closed, true)
+	b.setLoading(e.table, true)
 	b.markLoading()
 	return tx.OpResult{Height: b.height}
 }
@@ -110,11 +141,14 @@ func (e copyEffect) apply(b *blockState, _ int) tx.OpResult {
 // checkCopies rejects a script after which a table could refuse, or react to, the rows of a copy.
 func (r *scriptRun) checkCopies() *tx.Reject {
 	for _, c := range r.periodCopies() {
-		for _, id := range []uint32{c.closed, c.periods} {
+		for _, id := range []uint32{c.table, c.periods} {
 			def := r.s.Catalog().ByID(id)
-			if def != nil && (isConstrained(def) || id == c.closed && requiresValue(def)) {
+			if def == nil || id == c.periods && c.settles {
+				continue
+			}
+			if isConstrained(def) || id == c.table && requiresValue(def) {
 				rej := tx.RejectSQL("0A000", txt.Sprintf("%q cannot have triggers or constraints while it "+
-					"receives a period of more than %d rows", def.Name, MaxDirectRows))
+					"receives a closing of more than %d rows", def.Name, MaxDirectRows))
 				rej.Hint = "Drop them, and let a script of its own do their work."
 				return rej
 			}
@@ -132,10 +166,10 @@ func requiresValue(def *catalog.Relation) bool {
 	return slices.ContainsFunc(def.Columns, required)
 }
 
-// afterCopy rejects a statement behind the closing of a large period, which would find it open.
+// afterCopy rejects a statement behind a large closing, which would not find its rows.
 func afterCopy() *tx.Reject {
-	rej := tx.RejectSQL("0A000", txt.Sprintf("only close_period can follow the closing of a period "+
-		"with more than %d rows", MaxDirectRows))
+	rej := tx.RejectSQL("0A000", txt.Sprintf("only close_period can follow a closing with more "+
+		"than %d rows and adjustments", MaxDirectRows))
 	rej.Hint = "Its rows are copied after the script. Use them in another scheduled script."
 	return rej
 }

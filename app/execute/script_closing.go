@@ -37,6 +37,8 @@ const (
 	MaxDeadlineDays = members.RetryDays - 1
 	// MaxClosingTraceWork is what a closing spends on finding the periods of failed rows.
 	MaxClosingTraceWork = 1 << 17
+	// periodTraceWork is the least of that for each period, which pays for planning its query.
+	periodTraceWork = 64
 )
 
 // closePeriods executes the statements for which a procedure of closing views stands.
@@ -72,7 +74,9 @@ type closingRun struct {
 	in     value.Settings // those of the call
 	target *joint.Closing
 	trace  batch.Budget // what is left of MaxClosingTraceWork
-	large  bool         // its period is left to a periodCopy
+	read   int          // the rows that count towards MaxDirectRows
+	// large is the view from which a periodCopy takes the rows of the period, or nil.
+	large *catalog.Relation
 }
 
 func (r *closingRun) executeAll(statements ...string) (rej *tx.Reject) {
@@ -132,12 +136,12 @@ func (r *closingRun) closePeriod(cat *catalog.Catalog, args []value.Datum) (rej 
 	var failed []sysunits.FailedGroup
 	if r.trace.Left = MaxClosingTraceWork; c.Final { // an older view cannot record failed rows
 		defer r.s.Unseal()()
-		if failed, rej = r.failedRows(period); rej != nil {
+		if failed, rej = r.failedRows(c.Count(period)); rej != nil {
 			return rej
 		}
 	}
-	if r.isCopyingInto(c.Table()) {
-		return sysunits.Loading(cat.ByID(c.Table()))
+	if r.isCopyingInto(c.Closed) {
+		return sysunits.Loading(cat.ByID(c.Closed))
 	}
 	count, rej := r.count(period, args[2].Bool() || len(failed) > 0)
 	switch at := slices.IndexFunc(failed, refused); {
@@ -199,9 +203,9 @@ func (r *closingRun) query(text string) ([][]value.Datum, *tx.Reject) {
 	return r.s.Answer(p)
 }
 
-// failedRows returns the failed rows that may belong to a period.
-func (r *closingRun) failedRows(period string) ([]sysunits.FailedGroup, *tx.Reject) {
-	p, rej := r.bind(r.target.Count(period))
+// failedRows returns the failed rows that may affect a query.
+func (r *closingRun) failedRows(query string) ([]sysunits.FailedGroup, *tx.Reject) {
+	p, rej := r.bind(query)
 	if rej != nil {
 		return nil, rej
 	}
@@ -211,35 +215,60 @@ func (r *closingRun) failedRows(period string) ([]sysunits.FailedGroup, *tx.Reje
 	return failed, nil
 }
 
-// settle takes the open adjustments. Those of a period with failed rows stay open, because a total
-// that has failed looks like one that has gone.
+// settle takes the open adjustments.
 func (r *closingRun) settle(period string) *tx.Reject {
 	c := r.target
-	view, open := c.Parts[0], c.Parts[1]
-	if slices.Contains(r.closed, view) { // the script has just taken them
+	if slices.Contains(r.closed, c.View) { // the script has just taken them
 		return nil
+	} else if r.isCopyingInto(c.Settled) {
+		return sysunits.Loading(r.s.Catalog().ByID(c.Settled))
 	}
 	count, rej := r.query(c.CountClosed())
 	if rej != nil || count[0][0].I == 0 {
 		return rej
 	}
-	adjustments := c.Adjustments(r.s.Catalog().ByID(catalog.SuccessorOf(open)) == nil &&
-		r.s.CheckOwnWrites(&plan.Scan{Relation: open}) == nil)
-	periods, rej := r.query(c.PeriodsOf(adjustments))
-	if rej != nil {
-		return rej
-	}
-	var except []string
-	for _, p := range periods {
-		failed, rej := r.failedRows(p[0].S)
-		if rej != nil {
+	obstacle, open := r.copyable(c.Open), r.x.Relations[c.Open]
+	adjustments, large := c.Adjustments(obstacle == nil), false
+	if obstacle == nil && open != nil {
+		if _, rej := r.s.Readable(&plan.Scan{Relation: c.Open}); rej != nil {
 			return rej
 		}
-		if slices.ContainsFunc(failed, refused) {
-			except = append(except, p[0].S)
+		before := r.read
+		r.probe(open.Def, value.Datum{}, true)
+		large = r.read > max(before, MaxDirectRows)
+	}
+	only, all, rej := r.completePeriods(c.PeriodsOf(adjustments, large))
+	if rej != nil || !all && only == nil {
+		return insteadOfLimit(rej, obstacle)
+	}
+	var texts, keys []string
+	for _, p := range only {
+		texts, keys = append(texts, p[0].S), append(keys, periodKey(p[1]))
+	}
+	if !large {
+		return insteadOfLimit(r.executeAll(c.Settle(adjustments, period, texts)), obstacle)
+	}
+	job := &periodCopy{table: c.Settled, source: open.Def, settles: true, only: keys}
+	return r.beginCopy(job, period)
+}
+
+// completePeriods returns the rows of a query for periods that no failed row affects, or just that
+// there is no such row. The adjustments of the others must stay open, because a total that has
+// failed looks like one that has gone.
+func (r *closingRun) completePeriods(query string) (only [][]value.Datum, all bool, _ *tx.Reject) {
+	p, rej := r.bind(r.target.CountAll())
+	if rej != nil || !slices.ContainsFunc(r.s.FailedRowsOf(p, &batch.Budget{}), refused) {
+		return nil, true, rej
+	}
+	periods, rej := r.query(query)
+	for i := 0; i < len(periods) && rej == nil && r.trace.Take(periodTraceWork); i++ {
+		var failed []sysunits.FailedGroup
+		failed, rej = r.failedRows(r.target.Count(periods[i][0].S))
+		if !slices.ContainsFunc(failed, refused) {
+			only = append(only, periods[i])
 		}
 	}
-	return r.executeAll(c.Settle(adjustments, period, except))
+	return only, false, rej
 }
 
 // record copies the rows of a period, and notes what they were computed from and what they lack.
@@ -269,15 +298,15 @@ func (r *closingRun) record(period string, rows int64, failed []sysunits.FailedG
 		sqlquote.Literal(hex.EncodeToString(found.Hash[:])), inputs,
 		strconv.FormatUint(lacking, 10), late,
 	}
-	if statements = append(statements, c.RecordRules(period, found.Objects)); !r.large {
+	if statements = append(statements, c.RecordRules(period, found.Objects)); r.large == nil {
 		statements = append(statements, c.Copy(period), c.Record(period, values...))
 	}
 	rej := r.executeAll(statements...)
-	if rej == nil && r.large {
-		rej = r.beginCopy(period, values)
+	if rej == nil && r.large != nil {
+		rej = r.beginCopy(&periodCopy{table: c.Closed, source: r.large}, period, values...)
 	}
 	if rej == nil {
-		r.closed = append(r.closed, c.Parts[0])
+		r.closed = append(r.closed, c.View)
 	}
 	return rej
 }
@@ -347,7 +376,7 @@ func (r *closingRun) positions() (inputs, late string) {
 // membersRead reports whether all who can read a closing view without a grant can read a relation.
 func (r *closingRun) membersRead(def *catalog.Relation) bool {
 	readers := []string{""} // what belongs to no joint role may have any readers
-	if j, _ := auth.LoadJoint(r.auth, r.s.Catalog().ByID(r.target.Parts[0]).Owner); j != nil {
+	if j, _ := auth.LoadJoint(r.auth, r.s.Catalog().ByID(r.target.View).Owner); j != nil {
 		readers = j.Members
 	}
 	check := r.s.Readers(r.s.Catalog())

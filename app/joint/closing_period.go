@@ -17,8 +17,10 @@ type Closing struct {
 	Source *catalog.Relation
 	// Final is unset for a view that protocol version 4 has defined, and that has no further Parts.
 	Final bool
-	// Parts are the view's relations, beginning with itself and its adjustments.
-	Parts []uint32
+	// Parts are the view's relations. They include itself, the view of its open adjustments, and its
+	// tables of closed rows, periods and settled adjustments.
+	Parts                                []uint32
+	View, Open, Closed, Periods, Settled uint32
 
 	view   closingView
 	period catalog.Column
@@ -44,6 +46,7 @@ func ClosePeriod(cat *catalog.Catalog, view string) (*Closing, *tx.Reject) {
 		return nil, rej
 	}
 	c := &Closing{Source: from, view: v, period: v.part(periodsSuffix).Columns[0]}
+	c.View, c.Closed, c.Periods = def.ID, v.part(closedSuffix).ID, v.part(periodsSuffix).ID
 	if rej := v.checkColumns(from); rej != nil {
 		return nil, rej
 	}
@@ -72,6 +75,7 @@ func (c *Closing) findParts() *tx.Reject {
 		}
 		c.Parts = append(c.Parts, def.ID)
 	}
+	c.Open, c.Settled = v.part(adjustmentsSuffix).ID, v.part(settledSuffix).ID
 	return nil
 }
 
@@ -83,8 +87,10 @@ func (c *Closing) rows(period string) string {
 // Count returns the query that counts the rows of a period.
 func (c *Closing) Count(period string) string { return "SELECT count(*) " + c.rows(period) }
 
-// Table returns the id of the table of closed rows.
-func (c *Closing) Table() uint32 { return c.view.part(closedSuffix).ID }
+// CountAll returns the query that counts the rows of all periods.
+func (c *Closing) CountAll() string {
+	return "SELECT count(*) FROM " + qualified(c.view.cat, c.Source.Named())
+}
 
 // Column returns the name of the column with the period.
 func (c *Closing) Column() string { return c.period.Name }
@@ -147,22 +153,26 @@ func (c *Closing) Adjustments(materialized bool) string {
 	return "(" + c.view.adjustments(c.Source, c.period) + ") a"
 }
 
-// PeriodsOf returns the query for the periods that have adjustments.
-func (c *Closing) PeriodsOf(adjustments string) string {
-	return fmt.Sprintf("SELECT %s::text FROM %s GROUP BY %[1]s ORDER BY 1",
+// PeriodsOf returns the query for the periods that have adjustments, as texts and as values, from
+// the last one. If the adjustments are too many to be read, it is for all closed periods.
+func (c *Closing) PeriodsOf(adjustments string, tooMany bool) string {
+	if tooMany {
+		adjustments = c.view.partName(periodsSuffix)
+	}
+	return fmt.Sprintf("SELECT p::text, p FROM (SELECT DISTINCT %s FROM %s) d (p) ORDER BY 2 DESC",
 		sqlquote.Ident(c.period.Name), adjustments)
 }
 
-// Settle returns the statement that settles adjustments with a period, except those of some others.
-func (c *Closing) Settle(adjustments, period string, except []string) string {
+// Settle returns the statement that settles adjustments with a period: those of some periods, or
+// else all.
+func (c *Closing) Settle(adjustments, period string, only []string) string {
 	text := fmt.Sprintf("INSERT INTO %s (settled_with, row_change, %s) SELECT %s, row_change, %[2]s "+
 		"FROM %[4]s", c.view.partName(settledSuffix), columnList(visibleColumns(c.Source)),
 		sqlquote.Literal(period), adjustments)
-	if len(except) == 0 {
+	if len(only) == 0 {
 		return text
 	}
-	return fmt.Sprintf("%s WHERE %s NOT IN (%s)", text, sqlquote.Ident(c.period.Name),
-		literals(except))
+	return fmt.Sprintf("%s WHERE %s IN (%s)", text, sqlquote.Ident(c.period.Name), literals(only))
 }
 
 // Record returns the statement that lists a period as closed. The values are literals.
