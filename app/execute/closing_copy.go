@@ -37,14 +37,13 @@ type periodCopy struct {
 	log            uint64            // the storage id of the change log
 	settles        bool              // it copies adjustments, and leaves periods as it is
 	listed         []byte            // the row for periods, whose first column is the period
-	only           []string          // the periodKey of each period that it copies; empty for all
+	only           []string          // the keys of the periods to copy, ascending; nil for all
 	cursor         []byte            // the last key that was read
 	rows, limit    int64             // copied so far; to be read in the next step
 }
 
-func periodKey(period value.Datum) string {
-	return string(row.AppendKeyDatums(nil, []value.Datum{period}))
-}
+// keyOf returns a key that consists of one value, or begins with it.
+func keyOf(d value.Datum) string { return string(row.AppendKeyDatums(nil, []value.Datum{d})) }
 
 func (c *periodCopy) logUnit() ledger.Unit {
 	return units.ChangeLog(&catalog.Relation{Storage: c.log}, 0)
@@ -197,7 +196,7 @@ func (c *periodCopy) selectRows(
 	for _, entry := range entries {
 		_, vals, err := row.DecodeEntry(types, entry)
 		invariant.Check(err == nil, "a row of view %d is broken: %v", c.source.ID, err)
-		if _, found := slices.BinarySearch(c.only, periodKey(vals[at])); !found && c.only != nil {
+		if _, found := slices.BinarySearch(c.only, keyOf(vals[at])); !found && c.only != nil {
 			continue
 		}
 		out := make([]value.Datum, len(from))

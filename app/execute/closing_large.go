@@ -87,7 +87,7 @@ func (r *closingRun) probe(view *catalog.Relation, period value.Datum, mayBeEmpt
 	at, types := columnNamed(view, r.target.Column()), typesOf(view)
 	var lo, hi []byte
 	if len(view.Key) > 0 && view.Key[0] == at && !period.IsNull() {
-		lo = []byte(periodKey(period))
+		lo = []byte(keyOf(period))
 		hi = state.Successor(lo)
 	}
 	r.s.Overlay(r.x.RowsOf(view.ID)).Scan(lo, hi, func(_, entry []byte) bool {
@@ -120,7 +120,7 @@ func (r *closingRun) beginCopy(c *periodCopy, period string, values ...string) *
 	c.periods, c.listed = r.target.Periods, row.AppendRowDatums(nil, listed[0])
 	c.log, c.limit = r.s.NextStorage(c.source.Schema), periodCopyRows
 	if slices.Sort(c.only); !c.settles {
-		c.only = []string{periodKey(listed[0][0])}
+		c.only = []string{keyOf(listed[0][0])}
 	}
 	invariant.Check(units.RowsOf(c.source) == r.x.RowsOf(c.source.ID), "a view has two trees")
 	c.save(r.meta)

@@ -11,7 +11,6 @@ import (
 	"weir/app/auth"
 	"weir/app/joint"
 	"weir/app/members"
-	"weir/app/replicated"
 	"weir/app/rules"
 	"weir/app/sysunits"
 	"weir/app/tx"
@@ -111,7 +110,7 @@ func (r *closingRun) define(def *joint.Definition) *tx.Reject {
 			r.effects = append(r.effects, e)
 		}
 	}
-	return nil
+	return r.executeAll(joint.IndexStatements(r.s.Catalog(), def.Name)...)
 }
 
 // closePeriod executes close_period(view, period, empty, deadline).
@@ -243,7 +242,7 @@ func (r *closingRun) settle(period string) *tx.Reject {
 	}
 	var texts, keys []string
 	for _, p := range only {
-		texts, keys = append(texts, p[0].S), append(keys, periodKey(p[1]))
+		texts, keys = append(texts, p[0].S), append(keys, keyOf(p[1]))
 	}
 	if !large {
 		return insteadOfLimit(r.executeAll(c.Settle(adjustments, period, texts)), obstacle)
@@ -273,30 +272,21 @@ func (r *closingRun) completePeriods(query string) (only [][]value.Datum, all bo
 
 // record copies the rows of a period, and notes what they were computed from and what they lack.
 func (r *closingRun) record(period string, rows int64, failed []sysunits.FailedGroup) *tx.Reject {
-	c, cat := r.target, r.s.Catalog()
+	c := r.target
 	var statements []string
 	lacking := uint64(0)
-	for _, f := range failed {
-		var producers []string
-		for _, id := range f.Inputs {
-			for _, in := range r.inputsOf(cat.Source(id)) {
-				producers = append(producers, in.Owner)
-			}
-		}
-		slices.Sort(producers)
+	for _, f := range r.attribute(failed) {
 		lacking += f.Rows
-		statements = append(statements,
-			c.RecordFailure(period, f.Failure, f.SQLState, slices.Compact(producers)))
+		statements = append(statements, c.RecordFailure(period, f))
 	}
 	found, err := rules.Read([]uint32{c.Source.ID}, r.readCurrent)
 	r.s.Budget.Charge(0, 0) // aborts if the budget has run out
 	invariant.Check(err == nil, "the definitions behind a period cannot be read: %v", err)
 	now := sqlquote.Literal(value.Settings{}.Format(value.NewTimestampTZ(r.now)))
-	inputs, late := r.positions()
 	values := []string{
 		now, strconv.FormatInt(rows, 10), strconv.FormatInt(r.height, 10),
-		sqlquote.Literal(hex.EncodeToString(found.Hash[:])), inputs,
-		strconv.FormatUint(lacking, 10), late,
+		sqlquote.Literal(hex.EncodeToString(found.Hash[:])), r.positions(),
+		strconv.FormatUint(lacking, 10),
 	}
 	if statements = append(statements, c.RecordRules(period, found.Objects)); r.large == nil {
 		statements = append(statements, c.Copy(period), c.Record(period, values...))
@@ -339,16 +329,15 @@ func (r *closingRun) inputsOf(def *catalog.Relation) []*catalog.Relation {
 	return r.s.Catalog().SourcesBelow(def)
 }
 
-// positions returns expressions for the positions of the source's inputs, and for the number of
-// late rows that it has left out. They are NULL where a member may not read all rows of an input.
-func (r *closingRun) positions() (inputs, late string) {
-	cat, private := r.s.Catalog(), false
+// positions returns a literal with the positions of the source's inputs. They are null where a
+// member may not read all rows of an input.
+func (r *closingRun) positions() string {
+	cat := r.s.Catalog()
 	all := map[string]any{}
 	for _, in := range r.inputsOf(r.target.Source) {
 		var position map[string]any
 		switch {
 		case !r.membersRead(in):
-			private = true
 		case in.Kind == catalog.Stream:
 			position = map[string]any{"end": r.s.Base.Log(units.Log(in.ID)).Next()}
 		default:
@@ -363,14 +352,7 @@ func (r *closingRun) positions() (inputs, late string) {
 	}
 	text, err := json.Marshal(all)
 	invariant.Check(err == nil, "positions cannot be encoded: %v", err)
-	n := uint64(0)
-	for _, view := range cat.ReadBy(r.target.Source.ID) {
-		n += replicated.LeftOut(r.meta, view.ID)
-	}
-	if late = strconv.FormatUint(n, 10); n > 0 && private {
-		late = "NULL"
-	}
-	return sqlquote.Literal(string(text)), late
+	return sqlquote.Literal(string(text))
 }
 
 // membersRead reports whether all who can read a closing view without a grant can read a relation.

@@ -310,7 +310,8 @@ func (v closingView) tableStatements(from *catalog.Relation, period catalog.Colu
 	}
 	settled = append(settled, columnSQL{with.Name, columnDefinition(v.cat, with)})
 	failed := append([]columnSQL{first},
-		fixed("view text", "sqlstate text", "producers text[]", "row_count bigint")...)
+		fixed("view text", "sqlstate text", "producers text[]", "row_count bigint",
+			"traced boolean")...)
 	with.Name = "period"
 	rules := append([]columnSQL{{with.Name, columnDefinition(v.cat, with)}},
 		fixed("number integer", "kind text", "schema text", "name text", "owner text",
@@ -318,7 +319,7 @@ func (v closingView) tableStatements(from *catalog.Relation, period catalog.Colu
 	first.definition += " PRIMARY KEY"
 	periods := append([]columnSQL{first}, fixed("closed_at timestamptz NOT NULL",
 		"row_count bigint NOT NULL", "height bigint", "rules text", "inputs jsonb",
-		"failed_rows bigint", "late_rows bigint")...)
+		"failed_rows bigint")...)
 	return slices.Concat(v.table(closedSuffix, closed), v.table(periodsSuffix, periods),
 		v.table(settledSuffix, settled), v.table(failedSuffix, failed), v.table(rulesSuffix, rules))
 }

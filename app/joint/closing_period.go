@@ -178,19 +178,31 @@ func (c *Closing) Settle(adjustments, period string, only []string) string {
 // Record returns the statement that lists a period as closed. The values are literals.
 func (c *Closing) Record(period string, values ...string) string {
 	return fmt.Sprintf("INSERT INTO %s (%s, closed_at, row_count, height, rules, inputs, "+
-		"failed_rows, late_rows) VALUES (%s, %s)", c.view.partName(periodsSuffix),
+		"failed_rows) VALUES (%s, %s)", c.view.partName(periodsSuffix),
 		sqlquote.Ident(c.period.Name), sqlquote.Literal(period), strings.Join(values, ", "))
 }
 
+// FailedRows counts failed rows that a period lacks.
+type FailedRows struct {
+	catalog.Failure
+	SQLState string
+	// Producers have sent the rows if Traced is set. Otherwise they own the inputs.
+	Producers []string
+	Traced    bool
+}
+
+// Key is equal for the rows that are counted together.
+func (f FailedRows) Key() string {
+	return fmt.Sprintf("%d %s %t %s", f.View.ID, f.SQLState, f.Traced, literals(f.Producers))
+}
+
 // RecordFailure returns the statement that records failed rows of a period.
-func (c *Closing) RecordFailure(
-	period string, f catalog.Failure, sqlState string, producers []string,
-) string {
+func (c *Closing) RecordFailure(period string, f FailedRows) string {
 	view := c.view.cat.SchemaName(f.View.Schema) + "." + f.View.Name
-	return fmt.Sprintf("INSERT INTO %s (%s, view, sqlstate, producers, row_count) "+
-		"VALUES (%s, nullif(%s, ''), ARRAY[%s]::text[], %d)", c.view.partName(failedSuffix),
-		sqlquote.Ident(c.period.Name), literals([]string{period, view}), sqlquote.Literal(sqlState),
-		literals(producers), f.Rows)
+	return fmt.Sprintf("INSERT INTO %s (%s, view, sqlstate, producers, row_count, traced) "+
+		"VALUES (%s, nullif(%s, ''), ARRAY[%s]::text[], %d, %t)", c.view.partName(failedSuffix),
+		sqlquote.Ident(c.period.Name), literals([]string{period, view}), sqlquote.Literal(f.SQLState),
+		literals(f.Producers), f.Rows, f.Traced)
 }
 
 func literals(texts []string) string {

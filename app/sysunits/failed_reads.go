@@ -16,6 +16,7 @@ import (
 	"weir/stream/plan"
 	"weir/stream/row"
 	"weir/stream/state"
+	"weir/stream/value"
 )
 
 // Completeness decides whether failed rows keep a query from being answered.
@@ -104,6 +105,17 @@ type FailedGroup struct {
 	catalog.Failure
 	SQLState string   // "" for rows that were not examined
 	Inputs   []uint32 // the relations that the failing operator reads
+	// Origins are the streams from which the rows can come. If there are any, Examined has the rows.
+	Origins  []failure.Origin
+	Examined []FailedRow
+
+	types []value.Type // of the rows
+}
+
+// FailedRow has the known values of a row that has failed a number of times.
+type FailedRow struct {
+	Values []value.Datum
+	Weight uint64
 }
 
 // Affecting returns all failed rows that may affect a query, whether or not their view skips them.
@@ -129,11 +141,16 @@ func (c Completeness) Affecting(p plan.Node, cat *catalog.Catalog, status Status
 			}
 			key := [2]string{strconv.FormatInt(op, 10), code}
 			if _, known := groups[key]; !known {
-				g := FailedGroup{f, code, plan.Inputs(t.Operator(f.View.ID, op))}
+				g := FailedGroup{Failure: f, SQLState: code, Inputs: plan.Inputs(t.Operator(f.View.ID, op))}
+				g.Origins, g.types = t.Origins(f.View.ID, op, cat)
 				g.Rows, groups[key] = 0, len(out)
 				out = append(out, g)
 			}
-			out[groups[key]].Rows += weight
+			g := &out[groups[key]]
+			if g.Rows += weight; g.Origins != nil {
+				values := failure.DecodeInput(g.types, r[catalog.ErrInput].S)
+				g.Examined = append(g.Examined, FailedRow{values, weight})
+			}
 			return true
 		})
 		if f.Rows = left; left > 0 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/app/attestation"
 	"weir/client"
 	"weir/client/api"
 	"weir/client/statement"
@@ -68,8 +69,10 @@ func fetchStatement(
 	f.attested = true
 	proof, err := f.fetch(ctx, sh, c, []string{r.SQL()})
 	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "54000" {
-		return nil, fmt.Errorf("%w. A script can create an index on %s_closed, by the period and the "+
-			"column that its policy compares", err, r.View)
+		return nil, fmt.Errorf("your lines of the period, or the rows that your policy must examine "+
+			"to find them, are too many for one attested answer (%d MiB, and the parameter block_work): "+
+			"%s (54000). A query of %s_closed still returns them", attestation.MaxBytes>>20, e.Message,
+			view)
 	}
 	if err != nil {
 		return nil, err

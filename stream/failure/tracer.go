@@ -127,20 +127,23 @@ func (t *Tracer) Affects(view uint32, op int64, input string) bool {
 	})
 }
 
-// decode returns the pattern of a failed row. Of a long one, only the first columns are recorded.
+// decode returns the pattern of a failed row.
 func (s *site) decode(input string, fields []plan.Field) pattern {
 	p := pattern{restricted: s.restricted}
 	p.values, p.known = make([]value.Datum, len(fields)), make([]bool, len(fields))
-	var values []value.Datum
-	if types := plan.Types(fields); len(input) < operator.MaxErrorInput {
-		values, _ = row.DecodeRow(types, []byte(input)) // without values, no column is known
-	} else {
-		values = row.DecodePrefix(types, []byte(input[:operator.ErrorInputHead]))
-	}
-	for i, d := range values {
+	for i, d := range DecodeInput(plan.Types(fields), input) {
 		p.set(i, d)
 	}
 	return p
+}
+
+// DecodeInput returns the known values of a failed row. Of a long one, those are the first few.
+func DecodeInput(types []value.Type, input string) []value.Datum {
+	if len(input) >= operator.MaxErrorInput {
+		return row.DecodePrefix(types, []byte(input[:operator.ErrorInputHead]))
+	}
+	values, _ := row.DecodeRow(types, []byte(input)) // without values, no column is known
+	return values
 }
 
 // rise reports whether a pattern of the output of s may affect the Result.
