@@ -69,10 +69,11 @@ func fetchStatement(
 	f.attested = true
 	proof, err := f.fetch(ctx, sh, c, []string{r.SQL()})
 	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "54000" {
-		return nil, fmt.Errorf("your lines of the period, or the rows that your policy must examine "+
-			"to find them, are too many for one attested answer (%d MiB, and the parameter block_work): "+
-			"%s (54000). A query of %s_closed still returns them", attestation.MaxBytes>>20, e.Message,
-			view)
+		e.Hint = fmt.Sprintf("A statement is one attested answer, which has at most %d MiB, and the "+
+			"work of the parameter block_work. Your lines of the period, or the rows that your policy "+
+			"must examine, exceed that. A query of %s_closed still returns them.",
+			attestation.MaxBytes>>20, view)
+		return nil, e
 	}
 	if err != nil {
 		return nil, err

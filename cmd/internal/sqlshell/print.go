@@ -31,6 +31,10 @@ func PrintResult(out io.Writer, res *api.Result) {
 	for _, n := range res.Notices {
 		fmt.Fprintf(out, "NOTICE: %s\n", n)
 	}
+	if res.Height == 0 { // a part of a statement
+		fmt.Fprintf(out, "(%s)\n", cli.Count(len(res.Rows), "row"))
+		return
+	}
 	fmt.Fprintf(out, "(%s, as of block %d)\n", cli.Count(len(res.Rows), "row"), res.Height)
 }
 
