@@ -19,8 +19,10 @@ const (
 	// MaxDirectRows is the most rows of its source and of its adjustments that a closing reads within
 	// its script. For more, it begins a periodCopy.
 	MaxDirectRows = 50_000
-	// DirectRowBytes is the size of an entry for which it counts as one more of those rows.
-	DirectRowBytes = 256
+	// DirectRowBytes is the size for which an entry counts as one more of those rows. That includes
+	// its copies in the indexes of the table, and directEntryBytes for each.
+	DirectRowBytes   = 256
+	directEntryBytes = 64
 )
 
 // copyable returns why a periodCopy cannot read one of the two views of the closing view in place
@@ -68,7 +70,7 @@ func (r *closingRun) count(period string, mayBeEmpty bool) (n int64, _ *tx.Rejec
 			obstacle = cmp.Or(r.copyable(from), rej)
 		}
 		if rel := r.x.Relations[from]; rel != nil && obstacle == nil {
-			if n = r.probe(rel.Def, typed[0][0], mayBeEmpty); r.read > MaxDirectRows {
+			if n = r.probe(rel.Def, c.Closed, typed[0][0], mayBeEmpty); r.read > MaxDirectRows {
 				r.large, r.read = rel.Def, 0
 				return n, nil
 			}
@@ -81,9 +83,13 @@ func (r *closingRun) count(period string, mayBeEmpty bool) (n int64, _ *tx.Rejec
 	return rows[0][0].I, nil
 }
 
-// probe adds the rows of a view that must be read for a period to r.read. Beyond MaxDirectRows it
-// goes on only until it has found one of the period, which n tells. A NULL period stands for all.
-func (r *closingRun) probe(view *catalog.Relation, period value.Datum, mayBeEmpty bool) (n int64) {
+// probe adds the rows of a view that must be read to copy a period into a table to r.read. Beyond
+// MaxDirectRows it goes on only until it has found one of the period, which n tells. A NULL period
+// stands for all.
+func (r *closingRun) probe(
+	view *catalog.Relation, table uint32, period value.Datum, mayBeEmpty bool,
+) (n int64) {
+	copies := 1 + len(r.s.Catalog().Indexes(table))
 	at, types := columnNamed(view, r.target.Column()), typesOf(view)
 	var lo, hi []byte
 	if len(view.Key) > 0 && view.Key[0] == at && !period.IsNull() {
@@ -98,7 +104,7 @@ func (r *closingRun) probe(view *catalog.Relation, period value.Datum, mayBeEmpt
 				n = 1
 			}
 		}
-		r.read += 1 + len(entry)/DirectRowBytes
+		r.read += 1 + copies*(directEntryBytes+len(entry))/DirectRowBytes
 		return r.s.Budget.Take(1) && (r.read <= MaxDirectRows || n == 0 && !mayBeEmpty)
 	})
 	return n

@@ -233,7 +233,7 @@ func (r *closingRun) settle(period string) *tx.Reject {
 			return rej
 		}
 		before := r.read
-		r.probe(open.Def, value.Datum{}, true)
+		r.probe(open.Def, c.Settled, value.Datum{}, true)
 		large = r.read > max(before, MaxDirectRows)
 	}
 	only, all, rej := r.completePeriods(c.PeriodsOf(adjustments, large))

@@ -111,8 +111,8 @@ func TestSearchForSendersIsBounded(t *testing.T) {
 	send("VALUES (2, '', 'new'), (3, 'kept', 'new')")
 	a.SignAs("alpha")
 	for i := range pads {
-		a.MustExec(fmt.Sprintf("CALL propose($$ALTER STREAM alpha.ticks ADD p%d text DEFAULT '%s'$$, 'j')",
-			i, strings.Repeat("x", padWork*batch.UnitBytes)))
+		a.MustExec(fmt.Sprintf("CALL propose($$ALTER STREAM alpha.ticks ADD p%d text "+
+			"DEFAULT '%s'$$, 'j')", i, strings.Repeat("x", padWork*batch.UnitBytes)))
 	}
 	for month := 1; month <= 3; month++ {
 		a.MustExec(fmt.Sprintf("CALL propose($$CALL close_period('bills', '%d', deadline => '0')$$, 'j')",

@@ -108,8 +108,6 @@ type FailedGroup struct {
 	// Origins are the streams from which the rows can come. If there are any, Examined has the rows.
 	Origins  []failure.Origin
 	Examined []FailedRow
-
-	types []value.Type // of the rows
 }
 
 // FailedRow has the known values of a row that has failed a number of times.
@@ -142,13 +140,13 @@ func (c Completeness) Affecting(p plan.Node, cat *catalog.Catalog, status Status
 			key := [2]string{strconv.FormatInt(op, 10), code}
 			if _, known := groups[key]; !known {
 				g := FailedGroup{Failure: f, SQLState: code, Inputs: plan.Inputs(t.Operator(f.View.ID, op))}
-				g.Origins, g.types = t.Origins(f.View.ID, op, cat)
+				g.Origins = t.Origins(f.View.ID, op, cat)
 				g.Rows, groups[key] = 0, len(out)
 				out = append(out, g)
 			}
 			g := &out[groups[key]]
 			if g.Rows += weight; g.Origins != nil {
-				values := failure.DecodeInput(g.types, r[catalog.ErrInput].S)
+				values := t.Values(f.View.ID, op, r[catalog.ErrInput].S)
 				g.Examined = append(g.Examined, FailedRow{values, weight})
 			}
 			return true

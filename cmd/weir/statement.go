@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"weir/app/attestation"
 	"weir/client"
 	"weir/client/api"
 	"weir/client/statement"
@@ -69,10 +68,9 @@ func fetchStatement(
 	f.attested = true
 	proof, err := f.fetch(ctx, sh, c, []string{r.SQL()})
 	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "54000" {
-		e.Hint = fmt.Sprintf("A statement is one attested answer, which has at most %d MiB, and the "+
-			"work of the parameter block_work. Your lines of the period, or the rows that your policy "+
-			"must examine, exceed that. A query of %s_closed still returns them.",
-			attestation.MaxBytes>>20, view)
+		e.Hint = "A statement is one attested answer, which its size and the parameter block_work " +
+			"limit. Your lines of the period, or the rows that your policy must examine, exceed that. " +
+			"A query of " + view + "_closed still returns them."
 		return nil, e
 	}
 	if err != nil {

@@ -34,19 +34,27 @@ func (o Origin) Select(known []value.Datum) (columns []int, values []value.Datum
 	return columns, values
 }
 
-// Origins returns the streams with a value that can make an operator fail, and the types of its
-// failed rows. There are none behind an aggregate, whose rows have no single sender. The plan of
-// the view must have been added.
-func (t *Tracer) Origins(view uint32, op int64, cat Relations) (out []Origin, _ []value.Type) {
+// inputTypes returns the types of the concatenated inputs of a node.
+func (s *site) inputTypes() (types []value.Type) {
+	for _, child := range s.children {
+		types = append(types, plan.Types(child.fields)...)
+	}
+	return types
+}
+
+// Values returns the known values of a row that has failed in an operator with Origins.
+func (t *Tracer) Values(view uint32, op int64, input string) []value.Datum {
+	return knownValues(t.plans[view][op-1].inputTypes(), input)
+}
+
+// Origins returns the streams with a value that can make an operator of a view fail. There are none
+// behind an aggregate, whose rows have no single sender.
+func (t *Tracer) Origins(view uint32, op int64, cat Relations) (out []Origin) {
 	if op < 1 || op > int64(len(t.plans[view])) {
-		return nil, nil
+		return nil
 	}
 	s := t.plans[view][op-1]
-	var fields []plan.Field
 	var suspects []int
-	for _, child := range s.children {
-		fields = append(fields, child.fields...)
-	}
 	for _, e := range s.node.Scalars() {
 		if expr.CanFail(e) {
 			suspects = append(suspects, expr.Columns(e)...)
@@ -98,9 +106,9 @@ func (t *Tracer) Origins(view uint32, op int64, cat Relations) (out []Origin, _ 
 	}
 	switch s.node.(type) {
 	case *plan.Filter, *plan.Project, *plan.Flatten, *plan.Join:
-		inputs(s.children, firstColumns(len(fields)))
+		inputs(s.children, firstColumns(len(s.inputTypes())))
 	}
-	return out, plan.Types(fields)
+	return out
 }
 
 // originOf finds the columns of a scan by name, since the stream may have gained others since.

@@ -131,14 +131,14 @@ func (t *Tracer) Affects(view uint32, op int64, input string) bool {
 func (s *site) decode(input string, fields []plan.Field) pattern {
 	p := pattern{restricted: s.restricted}
 	p.values, p.known = make([]value.Datum, len(fields)), make([]bool, len(fields))
-	for i, d := range DecodeInput(plan.Types(fields), input) {
+	for i, d := range knownValues(plan.Types(fields), input) {
 		p.set(i, d)
 	}
 	return p
 }
 
-// DecodeInput returns the known values of a failed row. Of a long one, those are the first few.
-func DecodeInput(types []value.Type, input string) []value.Datum {
+// knownValues returns the values of a failed row. Of a long one, those are the first few.
+func knownValues(types []value.Type, input string) []value.Datum {
 	if len(input) >= operator.MaxErrorInput {
 		return row.DecodePrefix(types, []byte(input[:operator.ErrorInputHead]))
 	}
