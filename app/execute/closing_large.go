@@ -65,11 +65,12 @@ func (r *closingRun) count(period string, mayBeEmpty bool) (n int64, _ *tx.Rejec
 		// A table is written at the end of the block, too late for the log of a copy. Under a policy,
 		// not all entries count. The closing view has the right rows for as long as the period is open.
 		if c.Source.Kind == catalog.Table || r.s.Restricting(from, r.sc.Role) != nil {
-			from = c.View
-			_, rej = r.s.Readable(&plan.Scan{Relation: from})
-			obstacle = cmp.Or(r.copyable(from), rej)
+			from, obstacle = c.View, r.copyable(c.View)
 		}
 		if rel := r.x.Relations[from]; rel != nil && obstacle == nil {
+			if _, rej := r.s.Readable(&plan.Scan{Relation: from}); rej != nil {
+				return 0, rej
+			}
 			if n = r.probe(rel.Def, c.Closed, typed[0][0], mayBeEmpty); r.read > MaxDirectRows {
 				r.large, r.read = rel.Def, 0
 				return n, nil
