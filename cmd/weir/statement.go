@@ -68,8 +68,10 @@ func fetchStatement(
 	f.attested = true
 	proof, err := f.fetch(ctx, sh, c, []string{r.SQL()})
 	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "54000" {
-		return nil, fmt.Errorf("%w. A script can create an index on %s_closed, by the period and the "+
-			"column that its policy compares", err, r.View)
+		e.Hint = "A statement is one attested answer, which its size and the parameter block_work " +
+			"limit. Your lines of the period, or the rows that your policy must examine, exceed that. " +
+			"A query of " + view + "_closed still returns them."
+		return nil, e
 	}
 	if err != nil {
 		return nil, err
