@@ -11,6 +11,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/row"
+	"weir/stream/sql"
 	"weir/stream/state"
 	"weir/stream/value"
 )
@@ -48,6 +49,11 @@ func insteadOfLimit(rej, obstacle *tx.Reject) *tx.Reject {
 // and returns only whether there are any, or else nothing if they need not exist.
 func (r *closingRun) count(period string, mayBeEmpty bool) (n int64, _ *tx.Reject) {
 	c := r.target
+	for _, id := range []uint32{c.Closed, c.Periods, c.Settled} { // see checkAfterClosing
+		if def := r.s.Catalog().ByID(id); r.next != 0 && def != nil && isConstrained(def) {
+			return 0, constrained(def)
+		}
+	}
 	p, rej := r.bind(c.Count(period))
 	if rej != nil {
 		return 0, rej
@@ -154,14 +160,18 @@ func (r *scriptRun) checkCopies() *tx.Reject {
 				continue
 			}
 			if isConstrained(def) || id == c.table && requiresValue(def) {
-				rej := tx.RejectSQL("0A000", txt.Sprintf("%q cannot have triggers or constraints while it "+
-					"receives a closing of more than %d rows", def.Name, MaxDirectRows))
-				rej.Hint = "Drop them, and let a script of its own do their work."
-				return rej
+				return constrained(def)
 			}
 		}
 	}
 	return nil
+}
+
+func constrained(def *catalog.Relation) *tx.Reject {
+	rej := tx.RejectSQL("0A000", txt.Sprintf("%q cannot have triggers or constraints while it "+
+		"receives a closing that recurs, or has more than %d rows", def.Name, MaxDirectRows))
+	rej.Hint = "Drop them, and let a script of its own do their work."
+	return rej
 }
 
 func isConstrained(def *catalog.Relation) bool {
@@ -173,10 +183,20 @@ func requiresValue(def *catalog.Relation) bool {
 	return slices.ContainsFunc(def.Columns, required)
 }
 
-// afterCopy rejects a statement behind a large closing, which would not find its rows.
-func afterCopy() *tx.Reject {
-	rej := tx.RejectSQL("0A000", txt.Sprintf("only close_period can follow a closing with more "+
-		"than %d rows and adjustments", MaxDirectRows))
-	rej.Hint = "Its rows are copied after the script. Use them in another scheduled script."
+// checkAfterClosing rejects a statement that would not find the rows of a large closing. Any
+// party's rows can make a closing large, so a recurring script is held to that from its proposal
+// on.
+func (r *scriptRun) checkAfterClosing(stmt sql.Statement) *tx.Reject {
+	if c, ok := stmt.(*sql.Call); ok && c.Name == "close_period" {
+		r.deferred = r.deferred || r.next != 0
+		return nil
+	}
+	if !r.deferred || r.s.Unsealed() {
+		return nil
+	}
+	r.unbound = r.next != 0 // an error in the text, which no trial excuses
+	rej := tx.RejectSQL("0A000", txt.Sprintf("only close_period can follow a closing that recurs, or "+
+		"has more than %d rows and adjustments", MaxDirectRows))
+	rej.Hint = "Its rows may be copied after the script. Use them in another scheduled script."
 	return rej
 }

@@ -145,7 +145,7 @@ type scriptRun struct {
 	overhead int64  // see MaxOverhead
 
 	closed   []uint32 // the closing views of which it has closed a period
-	deferred bool     // it has begun a periodCopy
+	deferred bool     // it has begun a periodCopy, or recurs and has reached a closing
 }
 
 func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
@@ -316,8 +316,8 @@ func (r *scriptRun) execute(raw *sql.Raw) *tx.Reject {
 		r.last = nil
 	}
 	r.last = append(r.last, named...)
-	if c, ok := stmt.(*sql.Call); r.deferred && !r.s.Unsealed() && !(ok && c.Name == "close_period") {
-		return afterCopy()
+	if rej := r.checkAfterClosing(stmt); rej != nil {
+		return rej
 	}
 	switch st := stmt.(type) {
 	case *sql.Set:

@@ -22,6 +22,8 @@ type Outdated struct {
 	Closed []ClosedObject `json:"closed,omitempty"`
 	// Incomplete are the views with failed rows, on which that upgrade sets on_error = 'warn'.
 	Incomplete []string `json:"incomplete,omitempty"`
+	// Unlinked are the tables whose foreign keys to joint tables that upgrade drops.
+	Unlinked []string `json:"unlinked,omitempty"`
 }
 
 // ClosedObject is a relation, a sequence, a model or a definer that an upgrade makes private.

@@ -42,6 +42,8 @@ type upgraded struct {
 	Closed []api.ClosedObject `json:"closed,omitempty"`
 	// Incomplete are the views with failed rows, on which the upgrade sets on_error = 'warn'.
 	Incomplete []string `json:"incomplete,omitempty"`
+	// Unlinked are the tables whose foreign keys to joint tables the upgrade drops.
+	Unlinked []string `json:"unlinked,omitempty"`
 }
 
 func upgradeCommand(sh *shell) *cobra.Command {
@@ -92,6 +94,7 @@ func (f *upgradeFlags) run(ctx context.Context, v *orgAdmin) error {
 		return err
 	}
 	res.Outdated, res.Closed, res.Incomplete = list.Objects, list.Closed, list.Incomplete
+	res.Unlinked = list.Unlinked
 	replaces := !f.keepViews && slices.ContainsFunc(res.Outdated, replaceable)
 	if len(res.Steps) > 0 {
 		warnOfDraft(sh.err, res.To)
@@ -229,6 +232,10 @@ func (r *upgraded) printPlan(out io.Writer, keepViews bool) {
 		fmt.Fprintf(out, "\nThese views lack failed rows, and get on_error = 'warn' to stay readable. "+
 			"Correct the rows\nin <view>_errors, and then RESET (on_error): %s\n",
 			printableList(r.Incomplete))
+	}
+	if len(r.Unlinked) > 0 {
+		fmt.Fprintf(out, "\nThese tables lose their foreign keys to joint tables. Check new rows with a "+
+			"trigger instead: %s\n", printableList(r.Unlinked))
 	}
 	r.printClosed(out)
 }

@@ -664,6 +664,7 @@ components:
         objects: { type: array, items: { $ref: "#/components/schemas/OutdatedObject" }, description: "Each after those that it uses." }
         closed: { type: array, items: { $ref: "#/components/schemas/ClosedObject" }, description: "The objects that lose readers in the upgrade to that version." }
         incomplete: { type: array, items: { type: string }, description: "The views with failed rows, on which that upgrade sets on_error = 'warn'." }
+        unlinked: { type: array, items: { type: string }, description: The tables whose foreign keys to joint tables that upgrade drops. }
     ClosedObject:
       type: object
       required: [name, owner, roles, anonymous]

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/app/auth"
+	"weir/app/joint"
 	"weir/app/members"
 	"weir/app/sysunits"
 	"weir/app/units"
@@ -79,6 +80,21 @@ func closedDefiners(cat *catalog.Catalog, grants auth.Reader, roles []auth.Info)
 		out = append(out, closed)
 	}
 	return out
+}
+
+// unlinkedTables lists the tables of organisations that have foreign keys to joint tables.
+func (m *Migrator) unlinkedTables() (names []string) {
+	cat := m.today.Catalog
+	c := joint.Context{
+		Auth: m.today.Reader(units.KindAuth), Network: systemOwner(cat), Rules: m.today.Rules(),
+	}
+	for _, t := range cat.All() {
+		restrains := func(f catalog.Reference) bool { return c.Restrains(cat, t, f) }
+		if slices.ContainsFunc(t.References, restrains) {
+			names = append(names, qualify(cat.SchemaName(t.Schema), t.Name))
+		}
+	}
+	return names
 }
 
 // systemOwner returns the role of the network itself, or "" if it has none yet.

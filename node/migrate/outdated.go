@@ -75,6 +75,9 @@ func (m *Migrator) Outdated(ctx context.Context, version uint32, role string) (
 			out.Incomplete = append(out.Incomplete, qualify(now.cat.SchemaName(view.Schema), view.Name))
 		}
 	}
+	if bug := legacy.DependentsStopScripts; m.today.Rules().Has(bug) && !r.rules.Has(bug) {
+		out.Unlinked = m.unlinkedTables()
+	}
 	if m.today.Rules().Has(legacy.NewObjectsArePublic) && !r.rules.Has(legacy.NewObjectsArePublic) {
 		out.Closed, err = m.closedObjects()
 	}
