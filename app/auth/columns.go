@@ -93,9 +93,8 @@ func RevokeColumns(st State, relation uint32, role string, c Columns) error {
 	return err
 }
 
-// MoveColumns lets the privileges on the columns of a relation follow them to their new places. The
-// place of a dropped column is -1.
-func MoveColumns(st Directory, relation uint32, places []int) error {
+// eachGrant visits the grants on a relation, in the order of their roles.
+func eachGrant(st Directory, relation uint32, visit func(role string, g Grant)) error {
 	prefix := GrantPrefix(relation)
 	for _, key := range st.Keys(prefix) {
 		role := string(key[len(prefix):])
@@ -103,8 +102,17 @@ func MoveColumns(st Directory, relation uint32, places []int) error {
 		if err != nil {
 			return err
 		}
+		visit(role, g)
+	}
+	return nil
+}
+
+// MoveColumns lets the privileges on the columns of a relation follow them to their new places. The
+// place of a dropped column is -1.
+func MoveColumns(st Directory, relation uint32, places []int) error {
+	return eachGrant(st, relation, func(role string, g Grant) {
 		if g.Columns == (Columns{}) {
-			continue
+			return
 		}
 		for _, set := range []*bitset.Set{&g.Columns.Select, &g.Columns.Insert, &g.Columns.Update} {
 			var moved []int
@@ -116,8 +124,7 @@ func MoveColumns(st Directory, relation uint32, places []int) error {
 			*set = bitset.Of(moved...)
 		}
 		saveGrant(st, relation, role, g)
-	}
-	return nil
+	})
 }
 
 // ColumnsOn returns the privileges of a role on the columns of a relation, by grants to it, to its

@@ -122,19 +122,12 @@ func ReadersKey(proposal int64) []byte {
 // EachReader visits the roles that have been granted SELECT on a relation or on some of its
 // columns, with an encoding of that privilege.
 func EachReader(st Directory, relation uint32, visit func(role string, privilege []byte)) error {
-	prefix := GrantPrefix(relation)
-	for _, key := range st.Keys(prefix) {
-		role := string(key[len(prefix):])
-		g, err := LoadGrant(st, relation, role)
-		if err != nil {
-			return err
-		}
+	return eachGrant(st, relation, func(role string, g Grant) {
 		e := entry{rights: g.Rights & Select, names: []string{role}}
 		if e.columns.Select = g.Columns.Select; e.rights|e.columns.Rights() != 0 && !isMarker(role) {
 			visit(role, append(GrantPrefix(relation), e.encode()...))
 		}
-	}
-	return nil
+	})
 }
 
 // WatchPrefix begins the keys of all proposals that lapse when the rows of a table change.
