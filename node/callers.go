@@ -78,7 +78,7 @@ func (b *backend) mayReadHashes(ctx context.Context, relation uint32) error {
 	return &api.Error{
 		Status: http.StatusForbidden, SQLState: "42501",
 		Message: "permission denied for the row counts and hashes of this relation",
-		Hint: "Send a token of an organisation, or of a role that can read all its rows. " +
-			"For a producer's lane, a token of the producer's role is enough.",
+		Hint: "That needs SELECT on all its rows and columns, which its owner can grant. " +
+			"The role of a producer can see that producer's lane without it.",
 	}
 }

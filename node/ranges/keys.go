@@ -78,7 +78,8 @@ func kindOf(unit byte, key []byte) keyKind {
 var errHiddenKey = &api.Error{
 	Status: http.StatusForbidden, SQLState: "42501",
 	Message: "permission denied for the progress of work on a relation that this role may not read",
-	Hint:    "Send a token of a role that can read all its rows, or wait until the work has ended.",
+	Hint: "That needs SELECT on all its rows and columns, which its owner can grant. " +
+		"Or wait until the work has ended.",
 }
 
 // firstHidden returns the first key of a range that the caller may not read, or nil.

@@ -108,8 +108,8 @@ func (c *check) lanes(t *ranges.Tree) error {
 	return &api.Error{
 		Status: http.StatusForbidden, SQLState: "42501",
 		Message: "permission denied for the records of transactions",
-		Hint: "Send a token of an organisation, or of the role that signs. That role must be able to " +
-			"read all rows of blinded relations.",
+		Hint: "Only organisations and the role that signs can read them. That role needs SELECT on " +
+			"all rows of blinded relations, which their owners can grant.",
 	}
 }
 
