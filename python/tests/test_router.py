@@ -62,16 +62,16 @@ def test_resume_after_one_part_failed(parts):
 
 def test_invalid_and_late_rows_fail_unless_they_are_accepted(parts):
     columns = "k int CHECK (k < 9), ts timestamp, WATERMARK FOR ts AS ts"
-    everywhere(parts, f"CREATE STREAM judged ({columns})")
+    everywhere(parts, f"CREATE STREAM checked ({columns})")
     router = weir.Router(parts, "k", bounds=[3])
-    router.write("judged", {"k": [5], "ts": ["2026-01-02"]}, source="first")
+    router.write("checked", {"k": [5], "ts": ["2026-01-02"]}, source="first")
     frame = {"k": [5, 9], "ts": ["2026-01-01", "2026-01-03"]}
     with pytest.raises(weir.IntegrityError, match=r"part b.*committed there: 0"):
-        router.write("judged", frame, source="file")
+        router.write("checked", frame, source="file")
     for _ in range(2):
         with pytest.raises(weir.DataError, match=r"part b.*came after.*committed there: 2"):
-            router.write("judged", frame, source="file", on_invalid="divert")
-    assert router.write("judged", frame, source="file", on_late="keep")["b"].skipped == 2
+            router.write("checked", frame, source="file", on_invalid="divert")
+    assert router.write("checked", frame, source="file", on_late="keep")["b"].skipped == 2
 
 
 def test_spellings_of_a_key_reach_one_part(parts):
