@@ -56,13 +56,14 @@ public abstract sealed class CatalogObject permits Definition, Routine {
     in.list(() -> options.put(in.text(), in.bytes()));
     if (options.containsKey("weir.bindings")) {
       In bindings = new In(options.get("weir.bindings"));
-      bindings.list(() -> {
+      dependencies.addAll(0, bindings.list(() -> { // they come before the types
         int kind = bindings.u8();
         bindings.repeat(2, bindings::bytes);
-        dependencies.add(bindings.u32());
+        int bound = bindings.u32();
         bindings.list(bindings::bytes);
-        return bindings.take(kind >= 128 ? 4 : 0);
-      });
+        bindings.take(kind >= 128 ? 4 : 0);
+        return bound;
+      }));
     }
   }
 

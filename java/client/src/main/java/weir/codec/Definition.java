@@ -113,11 +113,12 @@ public final class Definition extends CatalogObject {
     if (format == 4) {
       readFormat4(in);
     }
-    dependencies.addAll(inputs);
-    dependencies.addAll(uses);
+    // A proof file has them in this order: inputs, uses, the parent, bindings and types.
     if (parent != 0) {
-      dependencies.add(parent);
+      dependencies.add(0, parent);
     }
+    dependencies.addAll(0, uses);
+    dependencies.addAll(0, inputs);
   }
 
   public static Definition decode(byte[] leaf) {
