@@ -90,7 +90,7 @@ func (d *Document) read(tag string, r record) error {
 			return ErrMalformed
 		}
 		r.addTo(&d.Rules.Objects[len(d.Rules.Objects)-1], tag)
-	case "earlier", "writer", "final":
+	case "earlier", "writer", "final", "former", "unknown":
 		if r.number(0) >= uint64(len(d.Rules.Objects)) {
 			return ErrMalformed
 		}
@@ -170,6 +170,10 @@ func (r record) addTo(rule *rules.Rule, tag string) {
 		rule.Writers = append(rule.Writers, rules.Writer{Role: r.text(1), Through: r.text(2)})
 	case "final":
 		rule.Final = true
+	case "former":
+		rule.Former = true
+	case "unknown":
+		rule.Unknown = true
 	default:
 		for i := range r {
 			rule.Proposals = append(rule.Proposals, int64(r.number(i)))

@@ -118,6 +118,12 @@ func (e *encoder) details(number string, r *rules.Rule) {
 	if r.Final {
 		e.add("final", number)
 	}
+	if r.Former {
+		e.add("former", number)
+	}
+	if r.Unknown {
+		e.add("unknown", number)
+	}
 }
 
 func truth(b bool) string {

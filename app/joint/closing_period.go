@@ -119,7 +119,9 @@ func (c *Closing) RecordRules(period string, objects []rules.Rule) string {
 				sqlquote.Literal(period), len(rows)+1, literals([]string{kind, r.Schema, r.Name, r.Owner}),
 				literals(r.Approvers), sqlquote.Literal(text), r.Decides))
 		}
-		add(r.Kind, r.SQL)
+		if add(r.Kind, r.SQL); r.Unknown {
+			add(rules.UnknownKind, "-- It is not known what has computed its earlier rows.")
+		}
 		for _, f := range r.Earlier {
 			add("earlier formula of "+r.Kind, f.SQL)
 		}

@@ -2,8 +2,10 @@ package members
 
 import (
 	"encoding/hex"
+	"slices"
 	"strings"
 
+	"weir/app/rules"
 	"weir/app/tx"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
@@ -21,6 +23,8 @@ const (
 	Dropped  = "drop"
 	// Cancelled: the query that was to replace a view's never has. The row has the view's meaning.
 	Cancelled = "cancel"
+	// Detached: the table has closed rows of a view that can no longer be found by its name.
+	Detached = "detach"
 )
 
 const (
@@ -61,13 +65,16 @@ func (s *State) RecordDefinitions(
 			continue
 		}
 		if was.Exists() && !s.hasHistory(id) {
-			if rej := s.putDefinition(before, was, 0, Existing, was.SQL(), Author{}); rej != nil {
+			if rej := s.putDefinition(before, was, 0, Existing, was.SQL(), "", Author{}); rej != nil {
 				return rej
 			}
 		}
+		if rej := s.recordDetached(before, after, was.Relation, statement, by); rej != nil {
+			return rej
+		}
 		if live := before.Object(id); now.Exists() && was.SQL() != now.SQL() &&
 			was.SQL() != live.SQL() && s.Rules.Supports(feature.CompleteRules) {
-			if rej := s.putDefinition(before, live, s.Height, Cancelled, statement, by); rej != nil {
+			if rej := s.putDefinition(before, live, s.Height, Cancelled, statement, "", by); rej != nil {
 				return rej
 			}
 			if was = live; was.Identity() == now.Identity() {
@@ -83,7 +90,57 @@ func (s *State) RecordDefinitions(
 		case was.SQL() != now.SQL():
 			change, text = Replaced, now.SQL()
 		}
-		if rej := s.putDefinition(cat, now, s.Height, change, text, by); rej != nil {
+		ended := ""
+		if (change == Dropped || change == Replaced) && s.Rules.Supports(feature.CompleteRules) {
+			ended = s.endedReads(before, was)
+		}
+		if rej := s.putDefinition(cat, now, s.Height, change, text, ended, by); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
+// endedReads lists what a formula has read. Derived relations have no history, so their parents
+// stand for them.
+func (s *State) endedReads(cat *catalog.Catalog, o catalog.Object) string {
+	ids := o.Reads()
+	s.pay(len(ids))
+	for i, id := range ids {
+		if in := cat.Object(id); in.Derived() {
+			ids[i] = in.Relation.Of
+		}
+	}
+	return rules.EndedReads(slices.DeleteFunc(ids, func(id uint32) bool {
+		return !cat.Object(id).Exists()
+	}))
+}
+
+// recordDetached notes the closing view in the history of its tables, if a change of one of them
+// parts the two. Verifiers otherwise find the view, and so the source of the rows, by its name.
+func (s *State) recordDetached(
+	before, after *catalog.Catalog, changed *catalog.Relation, statement string, by Author,
+) *tx.Reject {
+	if changed == nil || by.Proposal == 0 || !s.Rules.Supports(feature.CompleteRules) {
+		return nil
+	}
+	var pairs [][2]uint32
+	for _, id := range changed.Inputs {
+		pairs = append(pairs, [2]uint32{changed.ID, id})
+	}
+	for _, name := range rules.ClosingNames(changed) {
+		if view := before.Named(name); view != nil {
+			pairs = append(pairs, [2]uint32{view.ID, changed.ID})
+		}
+	}
+	for _, pair := range pairs {
+		view, table := pair[0], pair[1]
+		if !rules.Closes(before.Upcoming(view).Relation, before.ByID(table)) ||
+			rules.Closes(after.Upcoming(view).Relation, after.ByID(table)) {
+			continue
+		}
+		if rej := s.putDefinition(before, before.Object(table), s.Height, Detached,
+			truncated(statement, maxSharedText), rules.EndedReads([]uint32{view}), by); rej != nil {
 			return rej
 		}
 	}
@@ -100,7 +157,7 @@ func (s *State) hasHistory(id uint32) (found bool) {
 }
 
 func (s *State) putDefinition(
-	cat *catalog.Catalog, o catalog.Object, height int64, change, definition string, by Author,
+	cat *catalog.Catalog, o catalog.Object, height int64, change, definition, ended string, by Author,
 ) *tx.Reject {
 	var at, role, proposal, approvers value.Datum
 	if height > 0 {
@@ -113,6 +170,6 @@ func (s *State) putDefinition(
 	step := value.NewInt4(int32(s.CountOf(&Definitions, id, number(height))))
 	return s.tryPut(&Definitions, id, number(height), step, text(o.Kind()),
 		text(cat.SchemaName(o.Named().Schema)), text(o.Named().Name), text(o.Owner()), text(change),
-		text(truncated(definition, MaxDefinitionText)), text(hex.EncodeToString(meaning[:])), at, role,
-		proposal, approvers)
+		text(truncated(definition, MaxDefinitionText)), text(hex.EncodeToString(meaning[:])+ended),
+		at, role, proposal, approvers)
 }

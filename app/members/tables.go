@@ -120,8 +120,8 @@ var (
 			"run_at timestamptz, parties text[] NOT NULL, digest text NOT NULL, missing text[] NOT NULL",
 	}
 	// Definitions is the history of all relations, types and functions. Nothing deletes from it. step
-	// numbers the changes of an object within a block, and meaning is catalog.Object.Meaning.
-	// Verifiers read its columns by position, and those of JointRoles too.
+	// numbers the changes of an object within a block, and meaning is catalog.Object.Meaning, which
+	// rules.EndedReads can follow. Verifiers read its columns by position, and those of JointRoles too.
 	Definitions = Table{
 		Name: "weir_definitions", Since: feature.DefinitionHistory,
 		Columns: "object bigint, height bigint, step integer, kind text NOT NULL, " +

@@ -2,7 +2,9 @@ package rules
 
 import (
 	"encoding/hex"
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"weir/stream/catalog"
@@ -18,14 +20,38 @@ type Formula struct {
 
 // The columns of weir_definitions.
 const (
-	historyHeight, historySchema, historyOwner, historyChange      = 1, 4, 6, 7
-	historyText, historyMeaning, historyProposal, historyApprovers = 8, 9, 12, 13
+	historyHeight, historyKind, historySchema, historyName   = 1, 3, 4, 5
+	historyOwner, historyChange, historyText, historyMeaning = 6, 7, 8, 9
+	historyRole, historyProposal, historyApprovers           = 11, 12, 13
 )
+
+// EndedReads returns what follows the meaning in a row of weir_definitions that ends a formula: the
+// ids of the objects that it has read.
+func EndedReads(ids []uint32) string {
+	return "/" + strings.Trim(fmt.Sprint(slices.Compact(slices.Sorted(slices.Values(ids)))), "[]")
+}
+
+// endedReads decodes EndedReads. Protocol version 4 has not recorded them.
+func endedReads(change []value.Datum) (ids []uint32, recorded bool) {
+	_, list, recorded := strings.Cut(change[historyMeaning].S, "/")
+	for text := range strings.FieldsSeq(list) {
+		id, err := strconv.ParseUint(text, 10, 32)
+		ids, recorded = append(ids, uint32(id)), recorded && err == nil
+	}
+	return ids, recorded
+}
+
+func meaningOf(change []value.Datum) string {
+	meaning, _, _ := strings.Cut(change[historyMeaning].S, "/")
+	return meaning
+}
 
 // earlierFormulas is what the earlier formulas of a definition mean for others.
 type earlierFormulas struct {
 	firstCutover int64  // the height of the oldest FROM WINDOW or FROM HEIGHT among them, or 0
 	superseded   []byte // the meanings of those that no later one contains, in hexadecimal
+	// ends are the changes that have replaced them.
+	ends [][]value.Datum
 }
 
 // setHistory finds the formulas in effect, with the changes that have led to them. Unless since is
@@ -39,9 +65,9 @@ func (d *definition) setHistory(since int64) (out earlierFormulas) {
 	d.Schema, d.Height = last[historySchema].S, last[historyHeight].I
 	d.Approvers, d.Proposals, d.Earlier = textsOf(last[historyApprovers]), nil, nil
 	// The text of a table or a type grows with each ALTER, which leaves the earlier statements valid.
-	grows := d.object.Data() && d.Collective() && last[historyOwner].S == d.Owner
+	grows := !d.Formula && d.Collective() && last[historyOwner].S == d.Owner
 	approvers, present := textsOf(last[historyApprovers]), true
-	handedOver := false // whoever approves a handover approves all formulas that are then in effect
+	handedOver := false // to approve a handover is to approve all formulas that are then in effect
 	for i, change := range slices.Backward(rows) {
 		if !handedOver {
 			d.approve(change)
@@ -58,14 +84,15 @@ func (d *definition) setHistory(since int64) (out earlierFormulas) {
 		switch present = false; {
 		case i == 0:
 			return out
-		case isView(d.object) && cutoverClause(text) != "":
+		case d.isView() && cutoverClause(text) != "":
 			out.firstCutover = height
 		case height == out.firstCutover: // version 4 does not record whether it took effect
-		case since > 0 && height >= since && (isView(d.object) || isInlined(d.object)):
-			out.superseded, handedOver = append(out.superseded, rows[i-1][historyMeaning].S...), false
+		case since > 0 && height >= since && (d.isView() || d.isInlined()):
+			out.superseded, handedOver = append(out.superseded, meaningOf(rows[i-1])...), false
 		default:
 			return out
 		}
+		out.ends = append(out.ends, change)
 		if !handedOver {
 			approvers = textsOf(rows[i-1][historyApprovers])
 		}
@@ -84,34 +111,34 @@ func common(a, b []string) []string {
 	return slices.DeleteFunc(slices.Clone(a), func(s string) bool { return !slices.Contains(b, s) })
 }
 
-func isView(o catalog.Object) bool { return o.Relation != nil && o.Relation.Kind == catalog.View }
+func (r *Rule) isView() bool { return r.Kind == "materialized view" }
 
 // isInlined reports whether the plans that use an object contain a copy of its formula.
-func isInlined(o catalog.Object) bool {
-	return o.Function != nil || o.Relation != nil && o.Relation.Kind == catalog.PlainView
-}
+func (r *Rule) isInlined() bool { return r.Formula && !r.isView() && r.Kind != "sequence" }
 
 // effectiveChanges omits the changes of a materialized view that are about a query which has not
 // replaced its own. Other objects change at once, but some also without a statement, as when
 // training ends.
 func (d *definition) effectiveChanges() (rows [][]value.Datum) {
-	if !isView(d.object) {
+	if !d.isView() {
 		return d.changes
 	}
 	revertTo := func(meaning string) {
-		for len(rows) > 0 && rows[len(rows)-1][historyMeaning].S != meaning {
+		for len(rows) > 0 && meaningOf(rows[len(rows)-1]) != meaning {
 			rows = rows[:len(rows)-1]
 		}
 	}
 	for _, change := range d.changes {
 		if change[historyChange].S == "cancel" {
-			revertTo(change[historyMeaning].S)
+			revertTo(meaningOf(change))
 		} else {
 			rows = append(rows, change)
 		}
 	}
-	meaning := d.object.Meaning()
-	revertTo(hex.EncodeToString(meaning[:]))
+	if !d.Former {
+		meaning := d.object.Meaning()
+		revertTo(hex.EncodeToString(meaning[:]))
+	}
 	return rows
 }
 
@@ -142,74 +169,14 @@ func hasWords(text, words string) bool {
 	return len(text) >= len(words) && strings.EqualFold(text[:len(words)], words)
 }
 
-// copiedSince returns the objects whose earlier formulas live on in others, each with the height
-// from which that is so. A closing view keeps the rows of everything below it, and the earlier
-// periods of a view keep the functions and plain views that were inlined.
-func (r *rulesReader) copiedSince() map[uint32]int64 {
-	since := map[uint32]int64{}
-	mark := func(from catalog.Object, height int64, keeps func(catalog.Object) bool) {
-		seen := map[uint32]bool{}
-		for left := from.Reads(); len(left) > 0; left = left[1:] {
-			if id := left[0]; !seen[id] && keeps(r.seen[id]) {
-				if seen[id] = true; since[id] == 0 || height < since[id] {
-					since[id] = height
-				}
-				left = append(left, r.seen[id].Reads()...)
-			}
-		}
-	}
-	for _, d := range r.found {
-		if view := r.closingView(d); view.Exists() && len(d.changes) > 0 {
-			mark(view, max(1, d.changes[0][historyHeight].I), catalog.Object.Exists)
-		}
-	}
-	for _, d := range r.found {
-		if height := d.setHistory(since[d.id]).firstCutover; height > 0 {
-			mark(d.object, height, isInlined)
-		}
-	}
-	return since
-}
-
-// closingName returns the name of the closing view whose closed periods d may hold.
-func (d *definition) closingName() (name catalog.Name, ok bool) {
-	name = d.object.Named()
-	name.Name, ok = strings.CutSuffix(name.Name, "_closed")
-	return name, ok && d.isJointTable()
-}
-
-// closingView returns a view among the rules that compares the closed periods in d with their
-// source, or the zero value.
-func (r *rulesReader) closingView(d *definition) catalog.Object {
-	name, ok := d.closingName()
-	for i := 0; ok && i < len(r.found); i++ {
-		o := r.found[i].object
-		if n := o.Named(); isView(o) && slices.Contains(o.Relation.Inputs, d.id) &&
-			n.Schema == name.Schema && o.Owner() == d.Owner &&
-			(n.Name == name.Name || n.Name == name.Name+"_adjustments") {
-			return o
-		}
-	}
-	return catalog.Object{}
-}
-
-// reachSource adds the closing view, and so its source, if d holds closed periods.
-func (r *rulesReader) reachSource(d *definition) {
-	if name, ok := d.closingName(); ok && !r.closingView(d).Exists() {
-		if view := r.relation(name); view != nil && view.Kind == catalog.View &&
-			view.Owner == d.Owner && slices.Contains(view.Inputs, d.id) {
-			r.reach([]uint32{view.ID})
-		}
-	}
-}
-
 // EarlierQueries returns a comment with the queries that a materialized view applies to earlier
 // periods, or "". changes are its rows of weir_definitions, in the order of their key.
 func EarlierQueries(view *catalog.Relation, changes [][]value.Datum) string {
 	if view.Options.Get(catalog.OptionCutover) == "" {
 		return ""
 	}
-	d := definition{object: catalog.Object{Relation: view}, changes: changes}
+	o := catalog.Object{Relation: view}
+	d := definition{Rule: Rule{Kind: o.Kind(), Formula: true}, object: o, changes: changes}
 	d.setHistory(0)
 	text := "The query applies only " + cutoverClause(view.SQL) + ". Earlier periods have:"
 	if len(d.Earlier) == 0 {

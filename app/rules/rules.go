@@ -56,9 +56,17 @@ type Rule struct {
 	// can only be added.
 	Writers []Writer
 	Final   bool
+	// Former is set if only earlier formulas or closed rows use it. It may have been dropped.
+	Former bool
+	// Unknown is set if the history lacks what its earlier formulas have read, or the source of its
+	// closed rows. The rules then meet no demand.
+	Unknown bool
 
 	id uint32
 }
+
+// UnknownKind is the kind under which a closing records that a rule is Unknown.
+const UnknownKind = "unknown history of"
 
 // Collective reports whether the owner acts only by vote.
 func (r *Rule) Collective() bool { return r.Network || len(r.Members) > 0 }
@@ -106,31 +114,31 @@ func Read(named []uint32, read RangeReader) (*Rules, error) { return Sources.Rea
 func (e Extent) Read(named []uint32, read RangeReader) (*Rules, error) {
 	r := rulesReader{
 		read: read, joint: map[string][]value.Datum{}, seen: map[uint32]catalog.Object{},
+		extent: e, byID: map[uint32]*definition{},
 	}
 	r.history, r.roles = r.systemTable("weir_definitions"), r.systemTable("weir_joint_roles")
 	r.reach(named)
-	for i := 0; e >= Sources && i < len(r.found); i++ {
-		r.reachSource(r.found[i])
+	for i := 0; i < len(r.found); i++ {
+		d := r.found[i]
+		d.closedBy = r.closingView(d)
+		r.reach(d.closedBy)
 	}
+	indirect := r.indirect()
+	r.followEarlier()
 	slices.SortFunc(r.found, func(a, b *definition) int { return cmp.Compare(a.id, b.id) })
+	for _, d := range r.found {
+		d.Unknown = r.lostSource(d) || d.Unknown
+	}
 	out, hash := &Rules{reached: r.seen}, sha256.New()
 	hash.Write([]byte("weir/rules/1"))
-	indirect, since := r.indirect(), r.copiedSince()
 	for _, d := range r.found {
-		o, rule := d.object, &d.Rule
-		superseded := d.setHistory(since[d.id]).superseded
-		rule.Decides = o.Relation == nil || !o.Relation.System() &&
-			(rule.agreed() || rule.Formula || !indirect[d.id] && o.Relation.Kind != catalog.Enum)
-		meaning := o.MeaningToReaders()
-		if rule.agreed() {
-			meaning = o.Meaning()
-		}
-		hash.Write(append(meaning[:], superseded...))
-		if d.isJointTable() && e >= Writers {
-			rule.Writers = r.writers(o.Relation)
+		meaning, decides := d.meaning(indirect[d.id])
+		hash.Write(meaning)
+		if d.Decides = decides; d.isJointTable() && e >= Writers {
+			d.Writers = r.writers(d.object.Relation)
 		}
 		out.LacksWriters = out.LacksWriters || d.isJointTable() && e < Writers
-		out.Objects = append(out.Objects, *rule)
+		out.Objects = append(out.Objects, d.Rule)
 	}
 	hash.Sum(out.Hash[:0])
 	return out, r.err
@@ -139,8 +147,28 @@ func (e Extent) Read(named []uint32, read RangeReader) (*Rules, error) {
 // definition is a rule that is being read.
 type definition struct {
 	Rule
-	object  catalog.Object
-	changes [][]value.Datum // its rows of weir_definitions
+	object catalog.Object // as it is now
+	// history and detached are its rows of weir_definitions. changes are those of history that count.
+	history, detached, changes [][]value.Datum
+
+	closedBy []uint32 // the view that closes it now, if any
+	span     span
+	followed bool // past, and the spans of what it reads, reflect span
+	past     earlierFormulas
+}
+
+// meaning returns what a definition adds to the hash, and whether it decides the answer.
+func (d *definition) meaning(indirect bool) (_ []byte, decides bool) {
+	if d.Former {
+		return d.formerMeaning()
+	}
+	o := d.object
+	meaning := o.MeaningToReaders()
+	if d.agreed() {
+		meaning = o.Meaning()
+	}
+	return append(meaning[:], d.past.superseded...), o.Relation == nil || !o.Relation.System() &&
+		(d.agreed() || d.Formula || !indirect && o.Relation.Kind != catalog.Enum)
 }
 
 func (d *definition) isJointTable() bool {
@@ -163,17 +191,39 @@ func (r *rulesReader) reach(named []uint32) {
 	}
 	slices.SortFunc(objects, func(a, b catalog.Object) int { return cmp.Compare(a.ID(), b.ID()) })
 	for i := 0; i < len(objects) && r.err == nil; i++ {
-		o := objects[i]
-		d := &definition{object: o, Rule: Rule{
-			Kind: o.Kind(), Name: o.Named().Name, Owner: o.Owner(), SQL: o.SQL(), Formula: !o.Data(),
-			Network: o.Owner() == r.history.Owner, id: o.ID(),
-			Final: o.Relation.Final(),
-		}}
-		if role := r.jointRole(r.roles, d.Owner); role != nil {
-			d.Members, d.Approvals = textsOf(role[1]), int(role[2].I)
+		r.add(r.load(objects[i].ID(), objects[i]))
+	}
+}
+
+// load reads the owner and the history of an object, which is the zero value if it was dropped.
+func (r *rulesReader) load(id uint32, o catalog.Object) *definition {
+	d := &definition{object: o, Rule: Rule{
+		Kind: o.Kind(), Name: o.Named().Name, SQL: o.SQL(), Formula: !o.Data(), id: id,
+		Final: o.Relation.Final(),
+	}}
+	if o.Exists() {
+		r.setOwner(d, o.Owner())
+	}
+	for _, change := range r.rows(r.history, value.NewInt8(int64(id))) {
+		if change[historyChange].S == "detach" {
+			d.detached = append(d.detached, change)
+		} else {
+			d.history = append(d.history, change)
 		}
-		d.changes = r.rows(r.history, value.NewInt8(int64(d.id)))
-		r.found = append(r.found, d)
+	}
+	if d.changes = d.history; !o.Exists() && len(d.history) > 0 {
+		d.Kind = d.history[0][historyKind].S
+		d.Formula = !slices.Contains([]string{"stream", "table", "type", "domain"}, d.Kind)
+	}
+	return d
+}
+
+func (r *rulesReader) add(d *definition) { r.found, r.byID[d.id] = append(r.found, d), d }
+
+func (r *rulesReader) setOwner(d *definition, owner string) {
+	d.Owner, d.Network, d.Members, d.Approvals = owner, owner == r.history.Owner, nil, 0
+	if role := r.jointRole(r.roles, owner); role != nil {
+		d.Members, d.Approvals = textsOf(role[1]), int(role[2].I)
 	}
 }
 
@@ -208,8 +258,10 @@ type rulesReader struct {
 	err   error
 	joint map[string][]value.Datum // rows of weir_joint_roles by owner, nil for others
 
+	extent         Extent
 	history, roles *catalog.Relation
-	seen           map[uint32]catalog.Object
+	seen           map[uint32]catalog.Object // what the present formulas reach
+	byID           map[uint32]*definition
 	found          []*definition
 	access         *access // nil until writers are read
 }

@@ -41,6 +41,10 @@ type Rule struct {
 	// Writers says who can change the rows of a joint table without a script, and through what.
 	Writers []string `json:"writers,omitempty"`
 	Final   bool     `json:"final,omitempty"` // rows can only be added
+	// Former is set if only earlier formulas or closed rows use it, and Unknown if the history lacks
+	// what has computed its earlier rows.
+	Former  bool `json:"former,omitempty"`
+	Unknown bool `json:"unknown,omitempty"`
 	// Text says in a phrase who can change the object, and who has approved it.
 	Text string `json:"text"`
 }
@@ -66,7 +70,7 @@ func (r *Rule) addDetails(from *verify.Rule) {
 		}
 		r.Writers = append(r.Writers, who)
 	}
-	r.Final = from.Final
+	r.Final, r.Former, r.Unknown = from.Final, from.Former, from.Unknown
 }
 
 func (r *Rule) describe() string {
@@ -102,6 +106,9 @@ func (r *Rule) describe() string {
 	}
 	if r.Final {
 		b.WriteString("; its rows are final")
+	}
+	if r.Former {
+		b.WriteString("; only earlier formulas or closed rows use it")
 	}
 	return b.String()
 }
@@ -148,6 +155,10 @@ func (r *Rules) summarise(collective, lacksWriters bool) {
 		if len(o.Writers) > 0 {
 			say(fmt.Sprintf("Without anybody's approval, %s can write %s %s.",
 				strings.Join(o.Writers, ", "), o.Kind, o.Name))
+		}
+		if o.Unknown {
+			say(fmt.Sprintf("It is not known what has computed the earlier rows of %s %s, so the answer "+
+				"meets no demand.", o.Kind, o.Name))
 		}
 	}
 	if lacksWriters {

@@ -108,7 +108,7 @@ func checkClosedRules(s *statement.Statement, demand verify.Demand) error {
 	for _, f := range s.Formulas {
 		closed.Objects = append(closed.Objects, rules.Rule{
 			Kind: f.Kind, Schema: f.Schema, Name: f.Name, Owner: f.Owner, Approvers: f.Approvers,
-			Decides: f.Decides,
+			Decides: f.Decides, Unknown: f.Kind == rules.UnknownKind,
 		})
 	}
 	return demand.Check(&closed)

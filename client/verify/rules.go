@@ -42,6 +42,12 @@ func (d Demand) Check(rules *Rules) error {
 				"the file does not prove the definitions behind the link to %q", server)
 		}
 	}
+	for i := range rules.Objects {
+		if r := &rules.Objects[i]; r.Unknown {
+			return refusal.New(refusal.Rules, "it is not known what has computed the earlier rows of %s",
+				QuoteIn(r.Schema, r.Name))
+		}
+	}
 	hash := hex.EncodeToString(rules.Hash[:])
 	if len(d.Hashes) > 0 &&
 		!slices.ContainsFunc(d.Hashes, func(h string) bool { return strings.EqualFold(h, hash) }) {

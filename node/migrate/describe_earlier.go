@@ -11,7 +11,7 @@ import (
 )
 
 // withEarlierQueries adds to the statement of each view the queries of its earlier periods, as a
-// comment, so that whoever reviews a change sees every formula in effect.
+// comment, so that the reviewer of a change sees every formula in effect.
 func (m *model) withEarlierQueries(cat *catalog.Catalog, s *app.Snapshot) *model {
 	for _, o := range m.objects {
 		if r := o.relation; r != nil && r.Options.Get(catalog.OptionCutover) != "" {

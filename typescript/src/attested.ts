@@ -50,6 +50,8 @@ const TAGS = {
   earlier: 3,
   writer: 3,
   final: 1,
+  former: 1,
+  unknown: 1,
   computes: 0,
   columns: 0,
   row: 0,
@@ -166,6 +168,8 @@ function definitionsOf(document: Document): Definition[] {
         return through ? `${who} through ${quoteName(through)}` : who;
       }),
       final: about(i, "final").length > 0,
+      former: about(i, "former").length > 0,
+      unknown: about(i, "unknown").length > 0,
     }),
   );
 }

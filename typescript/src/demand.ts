@@ -33,6 +33,10 @@ export interface Rule {
   writers?: string[];
   /** Whether rows can only be added. */
   final?: boolean;
+  /** Whether only earlier formulas or closed rows use it. It may have been dropped. */
+  former?: boolean;
+  /** Whether the history lacks what has computed its earlier rows. No demand is then met. */
+  unknown?: boolean;
   /** Says in a phrase who can change it, and who has approved it. */
   text: string;
 }

@@ -29,6 +29,9 @@ export function checkDemand(demand: Lists, hash: string, definitions: Definition
     const link = `the link to ${JSON.stringify(entry.split("/")[0])}`;
     ensure(!entry.includes("/"), "rules", `the file does not prove the definitions behind ${link}`);
   }
+  const demands = rules.length + approvedBy.length > 0;
+  for (const { name, unknown } of demands ? definitions : [])
+    ensure(!unknown, "rules", `it is not known what has computed the earlier rows of ${name}`);
   const accepted = rules.length === 0 || rules.some((given) => given.toLowerCase() === hash);
   ensure(accepted, "rules", `the answer rests on other definitions, with the hash ${hash}`);
   const deciding = definitions.filter(({ decides }) => decides);
@@ -52,7 +55,7 @@ function control({ kind, owner, formula, network, members = [], approvals }: Omi
 
 function describe(definition: Definition): Rule {
   const { kind, name, formula, sql, network, approvals, height, proposals } = definition;
-  const { earlier, writers, final } = definition;
+  const { earlier, writers, final, former, unknown } = definition;
   const members = definition.members.map(quoteName);
   const approvers = definition.approvers.map(quoteName);
   const rule = {
@@ -69,6 +72,8 @@ function describe(definition: Definition): Rule {
     ...(earlier.length > 0 && { earlier }),
     ...(writers.length > 0 && { writers }),
     ...(final && { final }),
+    ...(former && { former }),
+    ...(unknown && { unknown }),
   };
   const phrases = [`${kind} ${name}: ${control(rule)}`];
   if (approvers.length > 0)
@@ -78,6 +83,7 @@ function describe(definition: Definition): Rule {
     phrases.push(`rows can come from the earlier formula of height ${formula.height}`);
   if (writers.length > 0) phrases.push(`can be written by ${writers.join(", ")}`);
   if (final) phrases.push("its rows are final");
+  if (former) phrases.push("only earlier formulas or closed rows use it");
   return { ...rule, text: phrases.join("; ") };
 }
 
@@ -92,8 +98,14 @@ export function describeRules(hash: string, definitions: Definition[], computes:
     (role) =>
       `${role} alone controls a formula behind this answer, and can change it without anybody's approval.`,
   );
-  for (const { kind, name, writers } of definitions.filter((d) => d.writers.length > 0))
-    summary.push(`Without anybody's approval, ${writers.join(", ")} can write ${kind} ${name}.`);
+  for (const { kind, name, writers, unknown } of definitions) {
+    if (writers.length > 0)
+      summary.push(`Without anybody's approval, ${writers.join(", ")} can write ${kind} ${name}.`);
+    if (unknown)
+      summary.push(
+        `It is not known what has computed the earlier rows of ${kind} ${name}, so the answer meets no demand.`,
+      );
+  }
   const collective = definitions.some((d) => d.decides && isCollective(d) && d.approvals !== 1);
   if (collective && computes)
     summary.push(

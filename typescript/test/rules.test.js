@@ -69,12 +69,13 @@ describe("demands on the rules", () => {
     await checkDemands(attested);
   });
 
-  test("both forms name writers, earlier formulas and a query that computes", async () => {
+  test("both forms name writers, earlier formulas, their functions and a query that computes", async () => {
     const beta = await node.connect({ key: betaKey, role: "beta" });
     const view = (clause, rate) =>
       `CREATE OR REPLACE MATERIALIZED VIEW daily ${clause} AS SELECT day, ${rate} * eur AS eur FROM tariff`;
     await db.execute(`CALL propose($$CREATE TABLE tariff (day date PRIMARY KEY, eur int);
-      GRANT UPDATE ON tariff TO beta; ${view("", 9)}$$, role => 'clearing')`);
+      GRANT UPDATE ON tariff TO beta; CREATE FUNCTION rate() RETURNS int RETURN 9;
+      ${view("", "rate()")}$$, role => 'clearing')`);
     await beta.execute("CALL vote(3, true)");
     await db.waitForView("clearing.daily");
     await db.execute(
@@ -86,6 +87,7 @@ describe("demands on the rules", () => {
     do ({ rules } = await db.query(sql));
     while (!rules.objects.at(-1).earlier);
     assert.deepEqual([rules.objects[0].writers, rules.computes], [["beta"], true]);
+    assert.deepEqual([rules.objects[1].name, rules.objects[1].former], ["clearing.rate", true]);
     assert.deepEqual((await verifyProof(await attest(sql), { trust })).rules, rules);
   });
 

@@ -7,7 +7,8 @@ import { count, listed, plain, some, upper } from "./text.js";
 
 const FEW = 5; // versions shown initially
 
-const changes = { existing: "existed already", create: "created", replace: "replaced", alter: "altered", drop: "dropped" };
+const changes = { existing: "existed already", create: "created", replace: "replaced", alter: "altered", drop: "dropped",
+  detach: "parted from its closing view" };
 
 /** An SQL expression for a timestamptz as text, whatever the node's time zone is. */
 export const utc = (column) => `to_char(${column} AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI') || ' UTC' AS ${column}`;
@@ -25,14 +26,14 @@ export async function versions(condition, signal) {
     WHERE ${condition} ORDER BY object, height, step`, signal, ["approvers"]), current = new Map();
   for (const version of all) {
     version.before = current.get(version.object) ?? "";
-    if (version.change !== "alter" && version.change !== "drop") current.set(version.object, version.text);
+    if (!["alter", "drop", "detach"].includes(version.change)) current.set(version.object, version.text);
   }
   return all;
 }
 
 /** Shows what a version changed. An alteration is recorded as its statement, not as a new definition. */
 export function Change({ version: { change, before, text } }) {
-  if (change === "alter" || change === "existing") return html`<${Sql} text=${text} />`;
+  if (["alter", "existing", "detach"].includes(change)) return html`<${Sql} text=${text} />`;
   return html`<${Diff} before=${before} after=${change === "drop" ? "" : text} />`;
 }
 

@@ -3,6 +3,7 @@ package weir;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import weir.codec.Bytes;
 import weir.codec.CatalogObject;
 import weir.codec.Definition;
@@ -16,6 +17,7 @@ import weir.codec.Definition;
 record Approvals(CatalogObject object, boolean collective, List<Object[]> changes) {
   // The columns of weir_definitions.
   private static final int HEIGHT = 1;
+  private static final int NAME = 5;
   private static final int OWNER = 6;
   private static final int CHANGE = 7;
   private static final int TEXT = 8;
@@ -28,13 +30,34 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
    *
    * @param firstCutover the height of the oldest FROM WINDOW or FROM HEIGHT among them, or 0
    * @param superseded the meanings of those that no later one contains, in hexadecimal
+   * @param ends the changes that have replaced the earlier ones, or have parted the object from its closing view
    */
   record Result(List<Long> proposals, List<String> approvers, List<String> earlier, long firstCutover,
-      String superseded) {}
+      String superseded, List<Object[]> ends) {}
 
   /** Returns the height of the first change, which is at least 1, or 0 if there is none. */
   long firstHeight() {
     return changes.isEmpty() ? 0 : Math.max(1, (Long) changes.get(0)[HEIGHT]);
+  }
+
+  /** Returns the name under which a script has created the object, or "". */
+  String scriptedName() {
+    return changes.isEmpty() || changes.get(0)[PROPOSAL] == null ? "" : (String) changes.get(0)[NAME];
+  }
+
+  /** Returns the ids of what the formula that a change ends has read, or null if they are not recorded. */
+  static List<Integer> endedReads(Object[] change) {
+    String[] parts = ((String) change[MEANING]).split("/", -1);
+    return parts.length < 2 ? null
+        : Stream.of(parts[1].split(" ")).filter(id -> !id.isEmpty()).map(Integer::valueOf).toList();
+  }
+
+  private static String meaningOf(Object[] change) {
+    return ((String) change[MEANING]).split("/")[0];
+  }
+
+  private static boolean detaches(Object[] change) {
+    return change[CHANGE].equals("detach");
   }
 
   /** Finds the formulas in effect, and unless the height is 0 also those that were at any time from then on. */
@@ -44,6 +67,7 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
     List<String> approvers = new ArrayList<>(rows.isEmpty() ? List.of() : texts(rows.get(rows.size() - 1)[APPROVERS]));
     List<String> formulas = new ArrayList<>();
     StringBuilder superseded = new StringBuilder();
+    List<Object[]> ends = new ArrayList<>(changes.stream().filter(Approvals::detaches).toList());
     long firstCutover = 0;
     // The text of a table or a type grows with each ALTER, which leaves the earlier statements valid.
     boolean grows = collective && !rows.isEmpty() && rows.get(rows.size() - 1)[OWNER].equals(object.owner())
@@ -66,13 +90,15 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
       if (i > 0 && (isView() && hasCutover((String) change[TEXT]) || (Long) change[HEIGHT] == firstCutover)) {
         firstCutover = (Long) change[HEIGHT];
       } else if (i > 0 && since > 0 && (Long) change[HEIGHT] >= since && (isView() || isInlined(object))) {
-        superseded.append(rows.get(i - 1)[MEANING]);
+        superseded.append(meaningOf(rows.get(i - 1)));
         handedOver = false;
       } else {
         break;
       }
+      ends.add(change);
     }
-    return new Result(proposals, approvers, formulas.stream().skip(1).toList(), firstCutover, superseded.toString());
+    return new Result(proposals, approvers, formulas.stream().skip(1).toList(), firstCutover, superseded.toString(),
+        ends);
   }
 
   private boolean isView() {
@@ -87,12 +113,12 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
   /** Omits the changes of a materialized view that are about a query which has not replaced its own. */
   private List<Object[]> effectiveChanges() {
     if (!isView()) {
-      return changes;
+      return changes.stream().filter(change -> !detaches(change)).toList();
     }
     List<Object[]> rows = new ArrayList<>();
     for (Object[] change : changes) {
       if (change[CHANGE].equals("cancel")) {
-        revertTo(rows, change[MEANING]);
+        revertTo(rows, meaningOf(change));
       } else {
         rows.add(change);
       }
@@ -101,8 +127,8 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
     return rows;
   }
 
-  private static void revertTo(List<Object[]> rows, Object meaning) {
-    while (!rows.isEmpty() && !rows.get(rows.size() - 1)[MEANING].equals(meaning)) {
+  private static void revertTo(List<Object[]> rows, String meaning) {
+    while (!rows.isEmpty() && !meaningOf(rows.get(rows.size() - 1)).equals(meaning)) {
       rows.remove(rows.size() - 1);
     }
   }

@@ -40,7 +40,7 @@ public final class AttestedAnswer {
       Map.entry("link_problem", 1), Map.entry("model", 2), Map.entry("rules", 1), Map.entry("rule", 10),
       Map.entry("members", 0), Map.entry("proposals", 0), Map.entry("approvers", 0), Map.entry("columns", 0),
       Map.entry("row", 0), Map.entry("earlier", 3), Map.entry("writer", 3), Map.entry("final", 1),
-      Map.entry("computes", 0));
+      Map.entry("former", 1), Map.entry("unknown", 1), Map.entry("computes", 0));
 
   /**
    * What a reader expects an answer to be about. A valid file can answer any question.
@@ -241,7 +241,8 @@ public final class AttestedAnswer {
           all("proposals").get(i).stream().map(Long::valueOf).toList(), all("approvers").get(i),
           "t".equals(rule.get(6)), about(i, "earlier").map(formula -> formula.get(1)).toList(),
           about(i, "final").findAny().isPresent());
-    }).toList());
+    }).toList(), IntStream.range(0, rules.size()).filter(i -> about(i, "unknown").findAny().isPresent())
+        .mapToObj(i -> Rules.unknownHistory(rules.get(i).get(2))).toList());
   }
 
   private Stream<List<String>> about(int rule, String tag) {

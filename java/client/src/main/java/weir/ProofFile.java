@@ -165,7 +165,10 @@ public final class ProofFile {
     return warnings;
   }
 
-  /** Returns the definitions behind the rows, which files have from protocol version 4 on. */
+  /**
+   * Returns the definitions behind the rows, which files have from protocol version 4 on. They say nothing about who
+   * can write a joint table.
+   */
   public Optional<Rules> rules() {
     return Optional.ofNullable(rules);
   }
@@ -318,12 +321,10 @@ public final class ProofFile {
           PROOF.require(proofs.hasNext(), "a proof of the rules is missing");
           return Trees.decodeRange(proofs.next()).of(range, roots.apply(range.unit()));
         }), named, header.protocol());
-        // The remaining proofs are about the writers of joint tables, which this library does not report.
-        PROOF.require(!proofs.hasNext() || header.protocol() >= RulesReader.EXTENDED && reader.hasJointTable(),
+        PROOF.require(!proofs.hasNext() || header.protocol() >= RulesReader.EXTENDED && reader.leavesProofs(),
             "a proof of the rules is not needed");
-        // Only the query says whether it reads the input of a plain view or a function itself too.
         boolean inlines = named.size() > definitions.size() || definitions.stream().anyMatch(Approvals::isInlined);
-        rules = reader.rules(inlines ? List.of() : relations.keySet());
+        rules = reader.rules(relations.keySet(), inlines);
       });
     }
   }

@@ -11,8 +11,14 @@ import weir.error.UnsupportedException;
  *
  * @param hash identifies their meaning, as in the output of weir verify
  * @param objects the definitions, by id
+ * @param gaps what is not known about them. If there are any, the rules meet no demand, and the hash may be empty
  */
-public record Rules(String hash, List<Rule> objects) {
+public record Rules(String hash, List<Rule> objects, List<String> gaps) {
+  /** Describes the gap of an object whose history the network lacks. */
+  static String unknownHistory(String name) {
+    return "it is not known what has computed the earlier rows of \"" + name + "\"";
+  }
+
   /**
    * A definition.
    *
@@ -62,6 +68,7 @@ public record Rules(String hash, List<Rule> objects) {
         || demand.approvers.stream().anyMatch(org -> org.contains("/"))) {
       throw new UnsupportedException("the rules behind a link cannot be checked", "Use weir prove --deep.");
     }
+    RULES.require(demand.isEmpty() || gaps.isEmpty(), String.join("; ", gaps));
     RULES.require(demand.hashes.isEmpty() || demand.hashes.stream().anyMatch(hash::equalsIgnoreCase),
         "the answer rests on other definitions, with the hash " + hash);
     for (String org : demand.approvers) {

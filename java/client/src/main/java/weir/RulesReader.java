@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,7 @@ final class RulesReader {
   /** The protocol version from which proofs have the sources of closed periods, and then the writers. */
   static final int EXTENDED = 5;
   private static final String CLOSED = "_closed";
+  private static final String ASK = ", which takes an attested answer or weir verify to check";
 
   private final Catalog catalog;
   private final Definition history;
@@ -33,37 +35,61 @@ final class RulesReader {
   private final Map<String, List<String>> members = new HashMap<>();
   private final List<CatalogObject> found = new ArrayList<>();
   private final Map<Integer, Approvals> changes = new HashMap<>();
+  /** The closing view of each table that has one. */
+  private final Map<Integer, Integer> closers = new HashMap<>();
+  private final Map<Integer, Approvals.Result> pasts = new HashMap<>();
+  private final Set<String> gaps = new LinkedHashSet<>();
 
   RulesReader(Catalog catalog, Collection<Integer> named, long protocol) {
     this.catalog = catalog;
     history = systemTable("weir_definitions");
     roles = systemTable("weir_joint_roles");
     reach(named);
-    for (int i = 0; protocol >= EXTENDED && i < found.size(); i++) {
-      reachSource(found.get(i));
+    for (int i = 0; i < found.size(); i++) {
+      CatalogObject o = found.get(i);
+      if (protocol >= EXTENDED) {
+        reachSource(o);
+      }
+      if (closingView(o) != null) {
+        closers.put(o.id(), closingView(o).id());
+      }
     }
     found.sort((a, b) -> Integer.compare(a.id(), b.id()));
+    Map<Integer, Long> since = copiedSince();
+    for (CatalogObject o : found) {
+      pasts.put(o.id(), changes.get(o.id()).since(since.getOrDefault(o.id(), 0L)));
+      checkEarlier(o, pasts.get(o.id()));
+    }
+    // After a gap, the proofs of a file are those of other reads.
+    for (int i = 0; gaps.isEmpty() && i < found.size(); i++) {
+      if (lostSource(found.get(i), protocol)) {
+        gaps.add(Rules.unknownHistory(found.get(i).name()));
+      }
+    }
   }
 
   /** Returns the rules behind a relation. */
   static Rules read(Catalog catalog, int relation) {
-    return new RulesReader(catalog, List.of(relation), catalog.protocol()).rules(List.of());
+    return new RulesReader(catalog, List.of(relation), catalog.protocol()).rules(List.of(), false);
   }
 
-  boolean hasJointTable() {
-    return found.stream().anyMatch(this::isJointTable);
+  /** Reports whether a file has further proofs: of writers, or of what only earlier formulas use. */
+  boolean leavesProofs() {
+    return !gaps.isEmpty() || found.stream().anyMatch(this::isJointTable);
   }
 
-  /** Returns the rules of a query that reads some relations itself, and not only through views. */
-  Rules rules(Collection<Integer> scanned) {
+  /**
+   * Returns the rules of a query that scans some relations. If it inlines a plain view or a function, only its SQL
+   * says whether it reads them past the views.
+   */
+  Rules rules(Collection<Integer> scanned, boolean inlines) {
     Set<Integer> indirect = new HashSet<>();
     found.forEach(o -> o.dependencies().forEach(id -> indirect.addAll(List.of(id, parentOf(seen.get(id))))));
-    Map<Integer, Long> since = copiedSince();
     Out meanings = new Out().raw(Bytes.utf8("weir/rules/1"));
     List<Rules.Rule> rules = new ArrayList<>();
     List<Integer> readPastViews = new ArrayList<>();
     for (CatalogObject o : found) {
-      Approvals.Result past = changes.get(o.id()).since(since.getOrDefault(o.id(), 0L));
+      Approvals.Result past = pasts.get(o.id());
       // The network also gets what a member leaves behind, which no vote has approved.
       boolean agreed = isCollective(o) && !past.proposals().isEmpty();
       meanings.raw(o.meaning(!agreed)).raw(Bytes.utf8(past.superseded()));
@@ -71,6 +97,9 @@ final class RulesReader {
       if (!deciding && isDeciding(o, agreed, scanned.stream().anyMatch(id -> id == o.id()
           || parentOf(seen.get(id)) == o.id()))) {
         deciding = readPastViews.add(rules.size());
+        if (inlines) {
+          gaps.add("the query may read \"" + o.name() + "\" past its views" + ASK);
+        }
       }
       rules.add(new Rules.Rule(o.name(), o.owner(), o.sql(), members.get(o.owner()), past.proposals(),
           past.approvers(), deciding, past.earlier(), !o.option("append_only").isEmpty()));
@@ -79,7 +108,7 @@ final class RulesReader {
     for (int position : readPastViews) {
       hash = Bytes.sha256(new Out().raw(hash).u32(position).finish());
     }
-    return new Rules(Bytes.hex(hash), rules);
+    return new Rules(gaps.isEmpty() ? Bytes.hex(hash) : "", rules, List.copyOf(gaps));
   }
 
   private void reach(Collection<Integer> named) {
@@ -101,53 +130,95 @@ final class RulesReader {
     }
   }
 
-  /** Adds the closing view, and so its source, if an object holds closed periods. */
+  /** Adds the closing view, and so its source, if an object holds closed or settled rows. */
   private void reachSource(CatalogObject o) {
-    if (holdsClosedPeriods(o) && closingView(o) == null) {
-      Integer id = catalog.lookUp(((Definition) o).schema(), Catalog.RELATION_NAMES, closingName(o));
-      if (id != null && readsOwnTable(catalog.object(id), o)) {
+    if (!closingNames(o).isEmpty() && closingView(o) == null) {
+      Integer id = catalog.lookUp(((Definition) o).schema(), Catalog.RELATION_NAMES, closingNames(o).get(0));
+      if (id != null && closes(catalog.object(id), o)) {
         reach(List.of(id));
       }
     }
   }
 
-  private boolean holdsClosedPeriods(CatalogObject o) {
-    return isJointTable(o) && o.name().endsWith(CLOSED);
+  /** Returns the names of the views that can show the closed or settled rows in a table. */
+  private List<String> closingNames(CatalogObject o) {
+    if (!isCollective(o) || !(o instanceof Definition d) || d.kind() != Definition.TABLE) {
+      return List.of();
+    }
+    String stem = o.name().substring(0, Math.max(0, o.name().lastIndexOf('_')));
+    if (o.name().endsWith(CLOSED)) {
+      return List.of(stem, stem + "_adjustments");
+    }
+    return o.name().endsWith("_settled") ? List.of(stem + "_adjustments") : List.of();
   }
 
-  private static String closingName(CatalogObject closed) {
-    return closed.name().substring(0, closed.name().length() - CLOSED.length());
-  }
-
-  private static boolean readsOwnTable(CatalogObject view, CatalogObject table) {
-    return view instanceof Definition d && d.kind() == Definition.VIEW && d.inputs().contains(table.id())
+  private boolean closes(CatalogObject view, CatalogObject table) {
+    return view instanceof Definition d && d.kind() == Definition.VIEW && closingNames(table).contains(d.name())
+        && d.schema() == ((Definition) table).schema() && d.inputs().contains(table.id())
         && d.owner().equals(table.owner());
   }
 
-  /** Returns a view among the rules that compares closed periods with their source, or null. */
-  private CatalogObject closingView(CatalogObject closed) {
-    List<String> names = List.of(closingName(closed), closingName(closed) + "_adjustments");
-    return found.stream().filter(o -> readsOwnTable(o, closed) && names.contains(o.name())
-        && ((Definition) o).schema() == ((Definition) closed).schema()).findFirst().orElse(null);
+  /** Returns a view among the rules that compares closed or settled rows with their source, or null. */
+  private CatalogObject closingView(CatalogObject table) {
+    return found.stream().filter(o -> closes(o, table)).findFirst().orElse(null);
+  }
+
+  /** Notes a gap unless the earlier formulas of an object have read only what its present one does. */
+  private void checkEarlier(CatalogObject o, Approvals.Result past) {
+    Set<Integer> present = new HashSet<>();
+    o.dependencies().forEach(id -> present.addAll(List.of(id, parentOf(seen.get(id)))));
+    if (closers.containsKey(o.id())) {
+      present.add(closers.get(o.id()));
+    }
+    for (Object[] end : past.ends()) {
+      List<Integer> reads = Approvals.endedReads(end);
+      if (reads == null) {
+        gaps.add(Rules.unknownHistory(o.name()));
+      } else if (!present.containsAll(reads)) {
+        gaps.add("earlier rows of \"" + o.name() + "\" come from other objects" + ASK);
+      }
+    }
+  }
+
+  /** Reports whether a table was created for closed rows, together with a view that cannot be found. */
+  private boolean lostSource(CatalogObject o, long protocol) {
+    Approvals own = changes.get(o.id());
+    if (!(o instanceof Definition d) || d.kind() != Definition.TABLE || !own.scriptedName().endsWith(CLOSED)
+        || closers.containsKey(o.id()) && changes.get(closers.get(o.id())).firstHeight() == own.firstHeight()) {
+      return false;
+    }
+    if (protocol < EXTENDED) {
+      return true;
+    }
+    Approvals next = new Approvals(null, true, rows(history, Kind.BIGINT, o.id() + 1L));
+    return next.firstHeight() == own.firstHeight()
+        && next.scriptedName().equals(own.scriptedName().replaceFirst(CLOSED + "$", "_periods"));
   }
 
   /** Returns the objects whose earlier formulas live on in others, each with the height from which that is so. */
   private Map<Integer, Long> copiedSince() {
     Map<Integer, Long> since = new HashMap<>();
     for (CatalogObject o : found) {
-      if (holdsClosedPeriods(o) && closingView(o) != null) {
-        mark(since, closingView(o), changes.get(o.id()).firstHeight(), below -> true);
+      if (closers.containsKey(o.id())) {
+        mark(since, List.of(closers.get(o.id())), changes.get(o.id()).firstHeight(), below -> true);
       }
     }
     for (CatalogObject o : found) {
-      mark(since, o, changes.get(o.id()).since(since.getOrDefault(o.id(), 0L)).firstCutover(), Approvals::isInlined);
+      mark(since, o.dependencies(), changes.get(o.id()).since(since.getOrDefault(o.id(), 0L)).firstCutover(),
+          below -> Approvals.isInlined(below) || evaluates(o, below));
     }
     return since;
   }
 
-  private void mark(Map<Integer, Long> since, CatalogObject from, long height, Predicate<CatalogObject> keeps) {
+  /** Reports whether a view evaluates the query of a materialized view itself. */
+  private static boolean evaluates(CatalogObject view, CatalogObject inner) {
+    return inner instanceof Definition d && d.kind() == Definition.VIEW && d.parent() == 0
+        && view.dependencies().contains(d.id()) && !((Definition) view).inputs().contains(d.id());
+  }
+
+  private void mark(Map<Integer, Long> since, List<Integer> from, long height, Predicate<CatalogObject> keeps) {
     Set<Integer> marked = new HashSet<>();
-    List<Integer> queue = new ArrayList<>(from.dependencies());
+    List<Integer> queue = new ArrayList<>(from);
     for (int i = 0; height > 0 && i < queue.size(); i++) {
       CatalogObject o = seen.get(queue.get(i));
       if (o != null && keeps.test(o) && marked.add(o.id())) {

@@ -55,7 +55,8 @@ class RulesTest extends NetworkTest {
       Thread.sleep(50);
     }
 
-    for (String view : List.of("clearing.due", "mine", "sessions", "clearing.tariff", "clearing.bills_closed")) {
+    for (String view : List.of("clearing.due", "mine", "sessions", "clearing.tariff", "clearing.bills_closed",
+        "clearing.bills_settled")) {
       checkSameRules(view);
     }
     Rules.Rule due = client.rules("clearing.due").objects().stream().filter(r -> r.name().equals("due")).findAny()
@@ -71,6 +72,7 @@ class RulesTest extends NetworkTest {
     refused(VerificationException.class, "XX001", "beta has not approved", () -> strict.get("mine", 1));
     refused(VerificationException.class, "XX001", "beta has not approved", () -> strict.prove("TABLE mine"));
     checkAttestedFile(strict.prove("TABLE clearing.due").file());
+    checkGaps(beta, strict);
     Changefeed feed = network.builder().require(Rules.Demand.hash(client.rules("mine").hash())).build().changes("mine")
         .open();
     execute("CREATE OR REPLACE MATERIALIZED VIEW mine AS SELECT id, 9 * kwh AS eur FROM sessions");
@@ -81,9 +83,37 @@ class RulesTest extends NetworkTest {
     });
   }
 
+  /** What this library cannot follow in a self-contained file meets no demand, unlike its attested answer. */
+  private void checkGaps(Client beta, Client strict) throws Exception {
+    client.call("propose", """
+        CREATE VIEW plain AS SELECT id, 2 * kwh AS eur FROM weir.sessions;
+        ALTER MATERIALIZED VIEW bills RENAME TO invoices""", "clearing");
+    beta.call("vote", 4, true);
+    Trust trust = Trust.genesis(network.genesis());
+    Rules.Demand demand = Rules.Demand.approvedBy("beta");
+    String past = "SELECT s.kwh FROM clearing.plain, sessions s";
+    Rules direct = ProofFile.verify(Files.readAllBytes(prove(past)), trust, "clearing.plain", "weir.sessions").rules()
+        .orElseThrow();
+    refused(VerificationException.class, "XX001", "past its views", () -> direct.require(demand));
+    refused(VerificationException.class, "XX001", "beta has not approved", () -> strict.prove(past));
+
+    String closed = "TABLE clearing.bills_closed";
+    Rules parted = ProofFile.verify(Files.readAllBytes(prove(closed)), trust, "clearing.bills_closed").rules()
+        .orElseThrow();
+    refused(VerificationException.class, "XX001", "come from other objects", () -> parted.require(demand));
+    assertEquals(parted, client.rules("clearing.bills_closed"));
+    assertTrue(strict.prove(closed).rules().objects().stream().anyMatch(rule -> rule.name().equals("monthly")));
+  }
+
+  private Path prove(String sql) throws Exception {
+    Path file = network.dir.resolve(sql.replaceAll("\\W", "_") + ".weir");
+    Files.deleteIfExists(file);
+    network.weir("prove", "--self-contained", "--node", network.urls.get(0), sql, "-o", file.toString());
+    return file;
+  }
+
   private void checkSameRules(String view) throws Exception {
-    Path file = network.dir.resolve(view + ".weir");
-    network.weir("prove", "--self-contained", "--node", network.urls.get(0), "TABLE " + view, "-o", file.toString());
+    Path file = prove("TABLE " + view);
     Rules rules = client.rules(view);
     assertTrue(network.weir("verify", "--trust", network.genesis().toString(), "--output", "json", file.toString())
         .contains(rules.hash()), view);
