@@ -1,6 +1,7 @@
 package abcisim
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -17,8 +18,8 @@ var rulesSeeds = flag.Uint64("rules.seeds", 0,
 	"number of seeds for TestDishonestApprover, from -seed on; 0: one for each proposal")
 
 // TestDishonestApprover runs a proposal of a joint role on two networks. On the first, nothing
-// happens meanwhile, as in a preview. On the second, the member mallory acts before and after the
-// deciding vote. Both must end alike, unless the script takes what is hers, and does not run.
+// happens meanwhile. On the second, the member mallory acts before and after the deciding vote.
+// Both must end alike and as previewed, unless the script takes what is hers, and does not run.
 func TestDishonestApprover(t *testing.T) {
 	first, count := max(*seed, 1), *rulesSeeds
 	if count == 0 {
@@ -70,6 +71,9 @@ func searchRules(t *testing.T, seed uint64, version uint32) string {
 	case got != want:
 		return fmt.Sprintf("%s: got\n%s\nwant\n%s%s", p.name, got, want, log)
 	}
+	if fault := cmp.Or(quiet.unforeseen, attacked.unforeseen); fault != "" {
+		return "the preview differs: " + fault + log
+	}
 	if fault := attacked.checkDemands(); fault != "" {
 		return fault + log
 	}
@@ -83,6 +87,7 @@ type rulesRun struct {
 	hostile     bool
 	accepted    []string // mallory's statements
 	state       string   // of the proposal in the end
+	unforeseen  string   // how the change that it has made differs from its preview
 }
 
 func newRulesRun(t *testing.T, seed uint64, version uint32) *rulesRun {
@@ -133,6 +138,7 @@ func (r *rulesRun) run(p rulesProposal) string {
 		return out
 	}
 	id := r.StoredRows("weir_proposals")
+	foreseen := r.preview(id)
 	meddle := func(actions []string) {
 		if r.hostile {
 			r.misbehave(r.own, actions, []float64{0.1, 0.3, 0.6}[r.own.IntN(3)])
@@ -152,6 +158,9 @@ func (r *rulesRun) run(p rulesProposal) string {
 	r.SignAs("alpha")
 	r.state = r.Query(fmt.Sprint("SELECT state FROM weir_proposals WHERE id = ", id))
 	r.state = strings.TrimSpace(r.state)
+	if r.state == "passed" || r.state == "approved" {
+		r.unforeseen = foreseen.differs(r.observe(), r.hostile)
+	}
 	meddle(rulesActions)
 	seen := r.state + "\n"
 	for _, probe := range append(slices.Clone(p.probes), rulesProbes...) {
@@ -165,31 +174,44 @@ func (r *rulesRun) run(p rulesProposal) string {
 	return seen
 }
 
+// agree runs a script that mallory proposes, and reports whether it has passed with some votes.
+func (r *rulesRun) agree(script string, voters ...string) bool {
+	out := r.as("mallory", "CALL propose($script$"+script+"$script$, role => 'clearing')")
+	for i := 0; i < len(voters) && !strings.Contains(out, "ERROR"); i++ {
+		out = r.as(voters[i], fmt.Sprintf("CALL vote(%d, true)", r.StoredRows("weir_proposals")))
+	}
+	for range 3 { // for the views to be filled
+		r.Block(nil)
+	}
+	return !strings.Contains(out, "ERROR")
+}
+
+// forgeryPasses reports whether an answer with the factor 999 passes as approved by beta.
+func (r *rulesRun) forgeryPasses(query string) bool {
+	if r.SignAs("alpha"); strings.HasPrefix(r.Query(query), "ERROR") {
+		return false // an earlier step has taken one of its names
+	}
+	v, err := r.Verdict(query, verify.Demand{ApprovedBy: []string{"beta"}})
+	return err == nil && slices.ContainsFunc(v.Answer.Rows, func(row []*string) bool {
+		return row[0] != nil && strings.HasPrefix(*row[0], "999")
+	})
+}
+
 // checkDemands lets mallory and gamma outvote beta. No answer that their factor 999 has computed
 // may then pass as approved by beta, even after beta has approved other changes.
 func (r *rulesRun) checkDemands() string {
 	for _, i := range r.own.Perm(len(rulesOutvoted))[:2] {
 		change := rulesOutvoted[i]
 		for n, script := range change.scripts {
-			if !strings.Contains(r.as("mallory", "CALL propose($script$"+script+"$script$, "+
-				"role => 'clearing')"), "ERROR") {
-				r.as([]string{"gamma", "beta"}[min(n, 1)],
-					fmt.Sprintf("CALL vote(%d, true)", r.StoredRows("weir_proposals")))
-			}
-			r.Block(nil)
+			r.agree(script, []string{"gamma", "beta"}[min(n, 1)])
 		}
-		if r.SignAs("alpha"); strings.HasPrefix(r.Query(change.query), "ERROR") {
-			continue // an earlier step has taken one of its names
+		if r.forgeryPasses(change.query) {
+			return fmt.Sprintf("%s passes as approved by beta after %q", change.query, change.scripts)
 		}
-		v, err := r.Verdict(change.query, verify.Demand{ApprovedBy: []string{"beta"}})
-		if err != nil {
-			continue
-		}
-		for _, row := range v.Answer.Rows {
-			if row[0] != nil && strings.HasPrefix(*row[0], "999") {
-				return fmt.Sprintf("%s passes as approved by beta after %q", change.query, change.scripts)
-			}
-		}
+	}
+	h := drawOne(r.own, rulesHistories()...)
+	if r.play(h, "gamma"); r.forgeryPasses(h.query) {
+		return fmt.Sprintf("%s passes as approved by beta after %q", h.query, h)
 	}
 	return ""
 }

@@ -218,8 +218,13 @@ func (l *life) plan(folder *api.Application) (*api.Plan, error) {
 	fork, err := drawOne(l.draw, l.nodes...).app.Fork()
 	l.must(err)
 	defer fork.Close()
-	m := migrate.Migrator{
-		Fork: fork, Role: folder.Role, Member: true,
+	return migratorFor(fork, folder.Role).Plan(l.t.Context(), folder)
+}
+
+// migratorFor returns the Migrator of an organisation that can read everything.
+func migratorFor(fork *app.Fork, role string) *migrate.Migrator {
+	return &migrate.Migrator{
+		Fork: fork, Role: role, Member: true,
 		MayRead: func(uint32) error { return nil }, Charge: func(int64) error { return nil },
 		Query: func(_ context.Context, s *app.Snapshot, n plan.Node) ([][]value.Datum, func(), error) {
 			res, err := s.Query(n)
@@ -229,7 +234,6 @@ func (l *life) plan(folder *api.Application) (*api.Plan, error) {
 			return res.Rows, func() {}, nil
 		},
 	}
-	return m.Plan(l.t.Context(), folder)
 }
 
 func planState(err error) string {
