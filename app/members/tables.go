@@ -121,7 +121,7 @@ var (
 	}
 	// Definitions is the history of all relations, types and functions. Nothing deletes from it. step
 	// numbers the changes of an object within a block, and meaning is catalog.Object.Meaning, which
-	// rules.EndedReads can follow. Verifiers read its columns by position, and those of JointRoles too.
+	// rules.EndedReads can follow. Verifiers read its columns by position, and those of JointRoles.
 	Definitions = Table{
 		Name: "weir_definitions", Since: feature.DefinitionHistory,
 		Columns: "object bigint, height bigint, step integer, kind text NOT NULL, " +

@@ -122,7 +122,8 @@ class RulesTest extends NetworkTest {
     ProofFile proof = ProofFile.verify(bytes, trust, view.contains(".") ? view : "weir." + view);
     refused(VerificationException.class, "XX001", "not about", () -> ProofFile.verify(bytes, trust, "mine"));
     assertEquals(rules, proof.rules().orElseThrow());
-    assertEquals(List.of(client.range(view, KeyRange.all()).rows()), List.copyOf(proof.rows().values()));
+    assertEquals(client.range(view, KeyRange.all()).rows(),
+        proof.rows().values().stream().flatMap(List::stream).toList());
 
     AttestedAnswer attested = client.prove("TABLE " + view);
     assertEquals(List.of("weir", rules), List.of(attested.role(), attested.rules()));
