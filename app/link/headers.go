@@ -19,11 +19,9 @@ const (
 // The work of verifying a signature, and of checking and hashing a stored validator.
 const voteWork, validatorWork = 80, 4
 
-func micros(t comet.Time) int64 { return t.Seconds*1_000_000 + int64(t.Nanos/1000) }
-
 // Expired reports whether the server's validators can no longer be trusted at a block time.
 func (s *Server) Expired(now int64) bool {
-	return s.Anchor != nil && micros(s.Anchor.Header.Time) < now-TrustPeriod
+	return s.Anchor != nil && s.Anchor.Header.Time.Micros() < now-TrustPeriod
 }
 
 // verifyHeaders verifies the final header of a message, and advances or freezes the server.
@@ -58,10 +56,10 @@ func (i *Import) verifyHeaders(m *Message) error {
 		}
 		s.Frozen = Forked
 		return comet.VerifySigned(m.Conflict, final.ChainID, newest.Next)
-	case micros(final.Time) > i.Now+MaxAhead:
+	case final.Time.Micros() > i.Now+MaxAhead:
 		return tx.Rejectf(tx.CodeImportEarly, "header %d of %q is more than %d s ahead of block time",
 			final.Height, s.Name, MaxAhead/1_000_000)
-	case micros(final.Time) < i.Now-TrustPeriod:
+	case final.Time.Micros() < i.Now-TrustPeriod:
 		return fmt.Errorf("header %d is older than the trust period of 14 days", final.Height)
 	}
 	if final.Height > s.Height && bytes.Equal(final.ValidatorsHash, final.NextValidatorsHash) {

@@ -112,12 +112,12 @@ func (i *Import) verifyState(m *Message) error {
 	case h.Height == l.Height && hash != l.Header:
 		i.Server.Frozen = Forked
 		return nil
-	case l.Source == 0 && micros(h.Time) < max(l.Named, micros(i.Server.Anchor.Header.Time))-MaxPinLag:
+	case l.Source == 0 && h.Time.Micros() < max(l.Named, i.Server.Anchor.Header.Time.Micros())-MaxPinLag:
 		return fmt.Errorf("header %d is too old to show which relation has the linked name", h.Height)
 	case h.Height > l.Height && i.InPass() && i.Now < l.Updated+PassTimeout:
 		return fmt.Errorf("the table is still being copied as of header %d", l.Height)
 	default:
-		l.Height, l.Header, l.Time, l.Updated = h.Height, hash, micros(h.Time), i.Now
+		l.Height, l.Header, l.Time, l.Updated = h.Height, hash, h.Time.Micros(), i.Now
 	}
 	return i.verifyRows(m)
 }

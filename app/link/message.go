@@ -68,6 +68,9 @@ func Decode(b []byte) (*Message, error) {
 		r.Fail(refusal.Version, "the message has the unknown format %d", format)
 	}
 	m := &Message{Chain: comet.DecodeChain(r)}
+	if m.Chain.Certificate != nil {
+		r.Fail(refusal.Malformed, "the message has a certificate of a private database")
+	}
 	if r.Count(1, 1, "conflicting headers") == 1 {
 		m.Conflict = new(comet.DecodeSignedHeader(r))
 	}

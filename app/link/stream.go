@@ -365,7 +365,7 @@ func (i *Import) streamWatermark(s *source, m *Message, complete bool) error {
 	if err := producers.LoadStream(entry); err != nil {
 		return err
 	}
-	i.raiseWatermark(producers.Used(micros(m.Chain.Final.Header.Time))) // as its block begins
+	i.raiseWatermark(producers.Used(m.Chain.Final.Header.Time.Micros())) // as its block begins
 	return nil
 }
 

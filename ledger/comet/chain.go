@@ -64,6 +64,8 @@ type Chain struct {
 	Anchor *Anchor
 	Links  []Link
 	Final  SignedHeader
+	// Certificate, in a chain without the first two, says who signs Final for a private database.
+	Certificate *Certificate
 }
 
 // Relied is a validator set that a verified chain rests on.
@@ -107,6 +109,10 @@ func (c *Chain) Headers(root *Root) ([]Signed, error) {
 }
 
 func (c *Chain) walk(root *Root) (*walk, error) {
+	if c.Certificate != nil {
+		return nil, refusal.New(refusal.Chain, "the headers are from the private database %q",
+			c.Certificate.Database.Name)
+	}
 	w, links, err := c.start(root)
 	if err != nil || w == nil {
 		return nil, err
@@ -233,6 +239,9 @@ func (w *walk) link(l *Link) error {
 
 // Append appends the chain's canonical encoding.
 func (c *Chain) Append(dst []byte) []byte {
+	if c.Certificate != nil {
+		return AppendSignedHeader(c.Certificate.append(append(dst, flagCertificate)), &c.Final)
+	}
 	if c.Anchor == nil {
 		dst = append(dst, 0)
 	} else {
@@ -246,8 +255,19 @@ func (c *Chain) Append(dst []byte) []byte {
 }
 
 // DecodeChain reads what Chain.Append wrote.
-func DecodeChain(r *wire.Reader) (c Chain) {
-	switch flag := r.U8(); flag {
+func DecodeChain(r *wire.Reader) Chain {
+	flag := r.U8()
+	if flag == flagCertificate {
+		return Chain{Certificate: decodeCertificate(r), Final: DecodeSignedHeader(r)}
+	}
+	return decodeNetworkChain(r, flag)
+}
+
+// flagCertificate begins the encoding of a chain with a certificate.
+const flagCertificate = 2
+
+func decodeNetworkChain(r *wire.Reader, flag uint8) (c Chain) {
+	switch flag {
 	case 0:
 	case 1:
 		h := DecodeHeader(r)

@@ -54,6 +54,9 @@ func (t Time) valid() bool {
 	return minSeconds <= t.Seconds && t.Seconds < endSeconds && 0 <= t.Nanos && t.Nanos < 1e9
 }
 
+// Micros returns t in Unix microseconds.
+func (t Time) Micros() int64 { return t.Seconds*1_000_000 + int64(t.Nanos/1000) }
+
 // After reports whether t is later than u.
 func (t Time) After(u Time) bool {
 	return t.Seconds > u.Seconds || t.Seconds == u.Seconds && t.Nanos > u.Nanos

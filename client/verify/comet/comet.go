@@ -15,6 +15,8 @@ type (
 	Link        = comet.Link
 	Relied      = comet.Relied
 	Signed      = comet.Signed
+	Certificate = comet.Certificate
+	Database    = comet.Database
 )
 
 // The structures of CometBFT.
