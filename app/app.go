@@ -14,6 +14,7 @@ import (
 	"weir/app/execute"
 	"weir/app/members"
 	"weir/app/pool"
+	"weir/app/registry"
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/internal/stages"
@@ -31,6 +32,8 @@ type Config struct {
 	Domain tx.Domain
 	// Founders are the validators of the genesis file.
 	Founders []members.Founder
+	// Derived is set for a private database, whose blocks come through FinalizeDerived.
+	Derived bool
 	// Store is where checkpoints go.
 	Store store.KV
 	// OnCommit, if set, is called after every Commit with what the block did. It must not block.
@@ -118,9 +121,10 @@ type App struct {
 	usage     atomic.Pointer[residencyUsage]
 	pending   *execute.Block // executed, not yet committed
 	published atomic.Pointer[replicated.Snapshot]
-	running   sync.Mutex   // held while FinalizeBlock or InitChain changes state
-	pressure  backpressure // owned by the consensus connection
-	pacing    pacing       // likewise
+	running   sync.Mutex     // held while FinalizeBlock or InitChain changes state
+	pressure  backpressure   // owned by the consensus connection
+	pacing    pacing         // likewise
+	news      *registry.News // of the derived block that is being executed
 	pasts     pasts
 	snaps     snapshots
 	joining   *joining     // the snapshot that is being restored; under running

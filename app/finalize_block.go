@@ -79,6 +79,9 @@ func (a *App) begin(b *execute.Block) error {
 	if err := b.Upgrade(); err != nil {
 		return err
 	}
+	if a.news != nil {
+		b.Mirror(a.news)
+	}
 	b.RecordAttendance()
 	b.Tick()
 	b.Retain()

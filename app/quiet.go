@@ -34,7 +34,8 @@ const blocksPerEpoch = 20
 func (a *App) untilElection(now time.Time, limit time.Duration) time.Duration {
 	a.running.Lock()
 	defer a.running.Unlock()
-	if a.state == nil || a.state.Attendance.Last == 0 { // the protocol version has no elections
+	// Early protocol versions and private databases have no elections.
+	if a.state == nil || a.state.Attendance.Last == 0 || a.cfg.Derived {
 		return limit
 	}
 	epoch := int64(a.state.Params.EpochMS) * 1000

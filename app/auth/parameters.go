@@ -52,6 +52,9 @@ type Parameters struct {
 	Wasm uint64 `json:"wasm,omitempty"`
 }
 
+// MinTxBytes is the least value of tx_bytes.
+const MinTxBytes = 4 << 10
+
 // DefaultParameters returns the parameters of a new network.
 func DefaultParameters() Parameters { return ParametersOf(protocol.Newest) }
 
@@ -122,7 +125,7 @@ type bound struct {
 func (p *Parameters) bounds() []bound {
 	const day = 24 * 60 * 60 * 1000
 	return []bound{
-		{1, "tx_bytes", uint64(p.TxBytes), 4 << 10, 4 << 20},
+		{1, "tx_bytes", uint64(p.TxBytes), MinTxBytes, 4 << 20},
 		{1, "block_bytes", uint64(p.BlockBytes), 4 << 10, 64 << 20},
 		{1, "block_work", p.BlockWork, 8192, 1 << 40},
 		{1, "step_rows", p.StepRows, 8192, 1 << 40},

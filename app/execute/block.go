@@ -142,6 +142,7 @@ func (b *Block) Finish() {
 	b.appendLoads()
 	b.copyPeriods()
 	b.closeLapsed()
+	b.updateRegistry()
 	b.finish()
 	for i := range b.results {
 		if r := &b.results[i]; r.Rejected == nil {
@@ -159,7 +160,7 @@ func (b *Block) Summary() *tx.Committed {
 		Height: b.height, TimeMicros: b.now, AppHash: b.appHash, Txs: b.results, Work: b.viewWork.Done,
 		Changes: b.changes, ViewWork: b.costs, Panics: b.panics, Writes: b.writeCounts,
 		Idle:   !b.changed && len(b.results) == 0 && b.fillRows == b.fillLeft,
-		TxWork: b.txWork, FillRows: uint64(b.fillRows - b.fillLeft),
+		TxWork: b.txWork, Budgeted: b.budgeted, FillRows: uint64(b.fillRows - b.fillLeft),
 	}
 }
 

@@ -41,6 +41,10 @@ const maxDelegates = 100
 // Elect returns the validator updates of this block. At the end of an epoch, it takes one step
 // towards the policy's result. Otherwise it only removes ousted validators.
 func (s *State) Elect() []Update {
+	if s.Private() {
+		s.expire()
+		return nil
+	}
 	a := &s.Attendance
 	epoch := s.epochOf(s.Now)
 	due := epoch > s.epochOf(a.Begun) && a.Blocks >= minEpochBlocks && s.Height > a.Changed+updateDelay

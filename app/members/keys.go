@@ -135,10 +135,16 @@ func dropKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("22023", "since must be a height from 1 to "+
 			strconv.FormatInt(s.Height, 10))
 	}
+	s.removeKey(of, row, key, since)
+	return nil
+}
+
+// removeKey removes the key with the given row of weir_keys. since is that of dropKey.
+func (s *State) removeKey(of *auth.Info, row []value.Datum, key auth.Key, since value.Datum) {
 	auth.RemoveKey(s.Auth, of.Name, key)
 	if since.IsNull() {
 		s.Delete(&Keys, row[:2]...)
-		return nil
+		return
 	}
 	row = slices.Clone(row)
 	row[keyStolen] = since
@@ -146,7 +152,6 @@ func dropKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if s.has(&Scripts) && (row[keyAdmin].Bool() || of.Rights.Has(auth.Approve)) {
 		s.withdrawApprovals(of.Org)
 	}
-	return nil
 }
 
 // replaceKey executes replace_key(role, old, new). The new key takes over the permissions of the
@@ -211,6 +216,7 @@ func (s *State) requireOtherAdmin(of *auth.Info, except auth.Key) *tx.Reject {
 // The columns of Keys that this package reads.
 const (
 	keyAdmin  = 2
+	keySince  = 4
 	keyStolen = 5
 )
 

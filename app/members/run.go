@@ -13,7 +13,8 @@ import (
 // Handles reports whether stmt is a membership or governance statement, which Run executes.
 func Handles(stmt sql.Statement) bool {
 	switch stmt.(type) {
-	case *sql.Call, *sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.GrantRole, *sql.AlterSystem:
+	case *sql.Call, *sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.GrantRole, *sql.AlterSystem,
+		*sql.CreateDatabase, *sql.AlterDatabase, *sql.DropDatabase:
 		return true
 	}
 	return false
@@ -63,7 +64,16 @@ func Run(s *State, who auth.Member, stmt sql.Statement) *tx.Reject {
 		rej.Hint = "Membership confers no keys, votes or stake. Use RESET ROLE."
 		return rej
 	}
+	if rej := s.checkNotOfNetwork(who, stmt); rej != nil {
+		return rej
+	}
 	switch c := stmt.(type) {
+	case *sql.CreateDatabase:
+		return createDatabase(s, who, c)
+	case *sql.AlterDatabase:
+		return alterDatabase(s, who, c)
+	case *sql.DropDatabase:
+		return dropDatabase(s, who, c)
 	case *sql.GrantRole:
 		return grantRole(s, who, c)
 	case *sql.CreateRole:

@@ -202,7 +202,7 @@ func (s *State) subject(statement string) (subject, *tx.Reject) {
 		return subject{stmt: st}, nil
 	case *sql.AlterSystem:
 		return subject{stmt: st, great: greatParameters[st.Name]}, nil
-	case *sql.CreateRole, *sql.AlterRole:
+	case *sql.CreateRole, *sql.AlterRole, *sql.AlterDatabase:
 		return subject{stmt: st, great: true}, nil
 	case *sql.Drop, *sql.DropFunction, *sql.DropModel: // of what the network has inherited
 		if s.Rules.Supports(feature.VotedDrops) {

@@ -106,6 +106,14 @@ func (b *Block) Add(t *tx.Tx) error {
 	if t.Laneless {
 		b.nonces[nonceOf{t.Signer(), t.Header.GetNonce()}] = true
 	}
+	return b.Reserve(t)
+}
+
+// Reserve counts t towards the limits of the block, or returns a *tx.Reject if it exceeds one.
+func (b *Block) Reserve(t *tx.Tx) error {
+	if err := b.fits(t); err != nil {
+		return err
+	}
 	b.bytes += uint64(len(t.Raw))
 	b.unpacked += t.Unpacked
 	b.work += t.Work()

@@ -21,7 +21,9 @@ type Committed struct {
 	// TxWork is the work that transactions used, and FillRows is the part of backfill_rows that
 	// backfills used.
 	TxWork, FillRows uint64
-	Panics           []Panic
+	// Budgeted is the work that statements took from their budgets, even if they were rejected.
+	Budgeted uint64
+	Panics   []Panic
 	// Idle is set if the block had no transaction and nothing to maintain.
 	Idle bool
 	// Writes counts the rows that the block has written, by table.

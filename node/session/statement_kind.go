@@ -22,7 +22,8 @@ func isWrite(stmt sql.Statement) bool {
 		*sql.DropIndex, *sql.Drop, *sql.Grant, *sql.AlterView, *sql.Erase, *sql.Correction,
 		*sql.CreateRole, *sql.AlterRole, *sql.DropRole, *sql.GrantRole, *sql.AlterSystem, *sql.Call,
 		*sql.DropSchema, *sql.GrantSchema, *sql.AlterOwner, *sql.SetConstraints, *sql.CreateSequence,
-		*sql.AlterSequence, *sql.UploadBlob, *sql.CreateModel, *sql.DropModel:
+		*sql.AlterSequence, *sql.UploadBlob, *sql.CreateModel, *sql.DropModel, *sql.CreateDatabase,
+		*sql.AlterDatabase, *sql.DropDatabase:
 		return true
 	}
 	return false

@@ -16,11 +16,11 @@ func (r *Relation) System() bool { return strings.HasPrefix(r.Name, SystemPrefix
 func (r *Relation) Beside() bool { return r.ID < FirstUserID }
 
 // CreateSystem adds a table of the network itself, with an id like that of any other. Its name is
-// free: users cannot give it.
-func (c *Catalog) CreateSystem(r *Relation) {
+// free: users cannot give it. It returns the relation and those derived from it.
+func (c *Catalog) CreateSystem(r *Relation) []*Relation {
 	free := r.System() && c.taken(r.Named()) == nil
 	invariant.Check(free, "%q is no name for a system table", r.Name)
-	c.add(r)
+	return c.add(r)
 }
 
 // With returns a copy with a system relation beside the others, for binding queries of one node:

@@ -101,6 +101,9 @@ type (
 	DropRole        = statement.DropRole
 	GrantRole       = statement.GrantRole
 	AlterSystem     = statement.AlterSystem
+	CreateDatabase  = statement.CreateDatabase
+	AlterDatabase   = statement.AlterDatabase
+	DropDatabase    = statement.DropDatabase
 	Call            = statement.Call
 	CreateSchema    = statement.CreateSchema
 	DropSchema      = statement.DropSchema

@@ -206,6 +206,8 @@ func (b *binder) since(tree ast.Stmt) feature.Since {
 		return feature.DefaultPrivileges
 	case *ast.GrantRoleStmt:
 		return feature.RoleMembership
+	case *ast.CreatedbStmt, *ast.AlterDatabaseStmt, *ast.DropdbStmt:
+		return feature.PrivateDatabases
 	case *ast.CreateRoleStmt, *ast.AlterRoleSetStmt, *ast.DropRoleStmt, *ast.AlterSystemStmt,
 		*ast.CallStmt:
 		return feature.Members
@@ -315,6 +317,12 @@ func (b *binder) utilityStatement(tree ast.Stmt) (statement.Statement, error) {
 		return b.dropRole(s)
 	case *ast.AlterSystemStmt:
 		return b.alterSystem(s)
+	case *ast.CreatedbStmt:
+		return b.createDatabase(s)
+	case *ast.AlterDatabaseStmt:
+		return b.alterDatabase(s)
+	case *ast.DropdbStmt:
+		return &statement.DropDatabase{Name: s.Dbname, Exists: s.MissingOk}, nil
 	case *ast.CallStmt:
 		return b.callProcedure(s)
 	case *ast.DoStmt:

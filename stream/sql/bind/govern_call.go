@@ -68,6 +68,9 @@ var procedures = map[string]procedure{
 	"repeat_every": {since: feature.RecurringScripts, parameters: []procedureParameter{
 		{"interval", value.Interval},
 	}},
+	"set_database_key": {since: feature.PrivateDatabases, parameters: []procedureParameter{
+		{"signer", value.Text}, {"recipient", value.Text}, {"signature", value.Text},
+	}},
 	"ready": {parameters: []procedureParameter{
 		{"key", value.Text}, {"node", value.Text}, {"height", value.Int8}, {"signature", value.Text},
 	}},

@@ -1,0 +1,154 @@
+package members
+
+import (
+	"encoding/hex"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/registry"
+	"weir/ledger/comet"
+)
+
+// Streams keeps the streams that order the entries of private databases.
+type Streams interface {
+	// Create returns the id of a new stream.
+	Create(name string) uint32
+	Drop(id uint32)
+}
+
+// UpdateRegistry draws the consequences of a block for private databases, from its net changes to
+// the auth unit. before is that unit after the previous block.
+func (s *State) UpdateRegistry(before registry.Registry, streams Streams) {
+	r := s.registry()
+	var databases []string
+	var subjects []auth.Subject
+	for _, c := range s.Auth.Net() {
+		name, org := registry.Written(c.Key)
+		if subject, ok := auth.SubjectOf(c.Key); ok {
+			subjects = append(subjects, subject)
+			if c.Value == nil { // it may be an organisation that has been removed
+				databases = append(databases, r.Accepted(subject.Role)...)
+			}
+		} else if name != "" {
+			databases = append(databases, name)
+		} else if org != "" {
+			databases = append(databases, r.Accepted(org)...)
+			if _, had := before.Signer(org); !had {
+				subjects = append(subjects, s.subjectsOf(org)...)
+			}
+		}
+	}
+	for _, subject := range subjects {
+		c := s.identity(subject, before)
+		if _, needed := r.Signer(c.Org); needed || c.Role == "" {
+			r.Record(s.Height, c)
+		}
+	}
+	slices.Sort(databases)
+	for _, name := range slices.Compact(databases) {
+		s.updateEpoch(r.Database(name), streams)
+	}
+}
+
+// subjectsOf returns the roles of an organisation, their keys, and all gateway keys.
+func (s *State) subjectsOf(org string) (list []auth.Subject) {
+	for _, g := range auth.Gateways(s.Auth) {
+		list = append(list, auth.Subject{Key: g.Key})
+	}
+	roles, err := auth.List(s.Auth)
+	s.mustSucceed(rejection(err))
+	for _, role := range roles {
+		if role.Org != org {
+			continue
+		}
+		keys, err := auth.KeysOf(s.Auth, role.Name)
+		s.mustSucceed(rejection(err))
+		list = append(list, auth.Subject{Role: role.Name})
+		for _, k := range keys {
+			list = append(list, auth.Subject{Role: role.Name, Key: k.Key})
+		}
+	}
+	return list
+}
+
+// identity returns what a subject is now. The keys of a dropped role have no organisation.
+func (s *State) identity(subject auth.Subject, before auth.Reader) *registry.Change {
+	c, key := &registry.Change{Subject: subject}, text(hex.EncodeToString(subject.Key[:]))
+	if subject.Role == "" {
+		node, _ := auth.GatewayOf(s.Auth, subject.Key)
+		row := s.Row(&Nodes, text(node))
+		if c.Removed = row == nil; !c.Removed {
+			c.Org, c.Names, c.Number = row[nodeOrg].S, []string{node}, uint32(row[NodeNumber].I)
+		}
+		return c
+	}
+	role, rej := s.info(subject.Role)
+	switch {
+	case rej != nil && subject.Key == auth.Key{}:
+		was, _ := auth.LoadMembership(before, subject.Role)
+		c.Org, c.Removed = was.Org, true
+	case rej != nil:
+	case subject.Key == auth.Key{}:
+		c.Org, c.Rights, c.Names = role.Org, role.Rights, role.Gateways
+		c.RowsPerMinute, c.StampBits = role.RowsPerMinute, role.StampBits
+	default:
+		k, found, _ := auth.LoadKey(s.Auth, subject.Role, subject.Key)
+		c.Org, c.Names, c.Removed = role.Org, k.Writers, !found
+		c.Stolen = !found && s.Row(&Keys, text(subject.Role), key) != nil
+		if k.Admin {
+			c.Rights = auth.Admin
+		}
+	}
+	return c
+}
+
+// updateEpoch begins or ends a database, or begins an epoch if its signers have changed.
+func (s *State) updateEpoch(d *registry.Database, streams Streams) {
+	r := s.registry()
+	staying := slices.DeleteFunc(d.Orgs(), func(org string) bool { return s.checkMember(org) != nil })
+	if len(staying) < len(d.Members) {
+		if d.Epoch == 0 { // this is not what the others have accepted
+			staying = nil
+		}
+		retainMembers(d, staying)
+	}
+	next := &comet.Database{
+		ID: d.ID, Epoch: d.Epoch + 1, Name: d.Name, Height: s.Height, Since: s.Now,
+		Hash: comet.DatabaseHash(s.Domain().GenesisHash, d.ID, d.Name),
+	}
+	for _, m := range d.Members {
+		signer, found := r.Signer(m.Org)
+		if !m.Accepted || !found {
+			return
+		}
+		next.Members = append(next.Members, comet.Member{Org: m.Org, Signer: signer})
+	}
+	if d.Epoch > 0 {
+		last := r.Epoch(d.ID, d.Epoch)
+		if slices.Equal(last.Members, next.Members) {
+			return
+		}
+		last.Until, next.Hash = s.Now, last.Hash // a recovery changes the network's hash
+		r.PutEpoch(last)
+		for _, org := range last.Orgs() {
+			s.mustSucceed(rejection(auth.RevokeGrant(s.Auth, d.Stream, org, auth.Insert)))
+		}
+	}
+	if d.Members == nil {
+		if r.Put(d); d.Stream != 0 {
+			streams.Drop(d.Stream)
+		}
+		r.Remove(d.Name)
+		return
+	}
+	if d.Epoch++; d.Stream == 0 {
+		d.Stream = streams.Create(d.StreamName())
+		auth.MakePrivate(s.Auth, d.Stream) // so that no view can depend on it
+	}
+	for _, org := range d.Orgs() {
+		_, err := auth.AddGrant(s.Auth, d.Stream, org, auth.Insert, nil, s.TxLimits())
+		s.mustSucceed(rejection(err))
+	}
+	r.PutEpoch(next)
+	r.Put(d)
+}

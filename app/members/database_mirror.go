@@ -1,0 +1,122 @@
+package members
+
+import (
+	"encoding/hex"
+	"slices"
+
+	"weir/app/auth"
+	"weir/app/registry"
+	"weir/app/tx"
+	"weir/protocol/feature"
+	"weir/stream/sql"
+	"weir/stream/value"
+)
+
+// This file has what differs in the state of a private database. Its organisations, their roles and
+// all keys are copies of the network's, and it has no validators.
+
+// Private reports whether this is the state of a private database.
+func (s *State) Private() bool {
+	return s.Rules.Supports(feature.PrivateDatabases) && s.registry().OwnName() != ""
+}
+
+// checkNotOfNetwork rejects in a private database the statements that govern its network.
+func (s *State) checkNotOfNetwork(who auth.Member, stmt sql.Statement) *tx.Reject {
+	refused := false
+	switch st := stmt.(type) {
+	case *sql.CreateDatabase, *sql.AlterDatabase, *sql.DropDatabase:
+		refused = true
+	case *sql.CreateRole:
+		refused = who.Network && st.Joint == nil
+	case *sql.DropRole:
+		refused = who.Network && who.Parties == nil
+	case *sql.Call:
+		refused = !slices.Contains([]string{
+			"propose", "vote", "create_closing_view", "close_period", "repeat_every",
+		}, st.Name)
+	}
+	if !refused || !s.Private() {
+		return nil
+	}
+	rej := tx.RejectSQL("0A000", "this "+stmt.Tag()+" cannot run in a private database")
+	rej.Hint = "Run it in the database weir. Organisations, keys and nodes are those of the network."
+	return rej
+}
+
+// Mirror applies the network's changes at the start of a block.
+func (s *State) Mirror(news *registry.News) {
+	if !s.Private() {
+		s.registry().SetOwnName(news.Name)
+	}
+	for _, org := range s.Rows(&Orgs) {
+		if org[1].S == Member && !slices.Contains(news.Members, org[0].S) {
+			s.mustSucceed(s.expel(org[0].S))
+		}
+	}
+	for i := range news.Changes {
+		c := &news.Changes[i]
+		if c.Role == "" {
+			s.mirrorNode(c)
+			continue
+		}
+		// A role that was created or dropped in this database keeps its name.
+		taken, _ := auth.NameTaken(s.Auth, c.Role)
+		role, rej := s.info(c.Role)
+		switch {
+		case taken && (rej != nil || role.Org != c.Org), !taken && c.Removed:
+		case c.Key == auth.Key{}:
+			s.mirrorRole(c)
+		case taken:
+			s.mirrorKey(c, role)
+		}
+	}
+}
+
+func (s *State) mirrorNode(c *registry.Change) {
+	key := hex.EncodeToString(c.Key[:])
+	for _, row := range s.Rows(&Nodes) {
+		if row[NodeKey].S == key {
+			s.Delete(&Nodes, row[nodeName])
+		}
+	}
+	if auth.PutGateway(s.Auth, c.Key, ""); !c.Removed {
+		auth.PutGateway(s.Auth, c.Key, c.Names[0])
+		s.Put(&Nodes, text(c.Names[0]), text(c.Org), text(key), value.Datum{},
+			value.NewInt4(int32(c.Number)))
+	}
+}
+
+// mirrorRole copies a role. One that the network has dropped may still own objects here, so it only
+// loses its keys and rights.
+func (s *State) mirrorRole(c *registry.Change) {
+	role := auth.Info{Name: c.Role, Rights: c.Rights, Gateways: c.Names, Membership: auth.Membership{
+		Org: c.Org, RowsPerMinute: c.RowsPerMinute, StampBits: c.StampBits,
+	}}
+	if c.Removed {
+		role.Rights = auth.NoLogin
+		keys, err := auth.KeysOf(s.Auth, c.Role)
+		s.mustSucceed(rejection(err))
+		for _, k := range keys {
+			s.mirrorKey(&registry.Change{Subject: auth.Subject{Key: k.Key}, Removed: true}, &role)
+		}
+	}
+	auth.SaveInfo(s.Auth, role)
+}
+
+func (s *State) mirrorKey(c *registry.Change, of *auth.Info) {
+	if !c.Removed {
+		k := auth.RoleKey{Key: c.Key, Writers: c.Names, Admin: c.Rights.Has(auth.Admin)}
+		auth.PutKey(s.Auth, of.Name, k)
+		s.putKey(of.Name, k)
+		return
+	}
+	row, rej := s.heldKey(of.Name, c.Key)
+	if rej != nil {
+		return
+	}
+	var since value.Datum
+	if c.Stolen { // the network's heights mean nothing here
+		since = row[keySince]
+	}
+	s.removeKey(of, row, c.Key, since)
+}

@@ -1,0 +1,260 @@
+package registry
+
+import (
+	"encoding/binary"
+	"slices"
+	"strconv"
+
+	"weir/app/auth"
+	"weir/app/replicated"
+	"weir/internal/canon"
+	"weir/internal/invariant"
+	"weir/ledger/comet"
+	"weir/ledger/wire"
+)
+
+// Kinds of keys. They follow those of package auth; comet.EpochKey begins with 0x40.
+const (
+	kindDatabase  = 0x41 // name -> Database
+	kindSigner    = 0x42 // organisation -> its present signer
+	kindRecipient = 0x43 // signer -> the public key that goes with it
+	kindAccepted  = 0x44 // organisation, name of a database that it has accepted -> 1
+	kindChange    = 0x45 // organisation, u64 height, subject -> Change
+	kindCount     = 0x46 // -> u32 databases ever offered; absent while the registry is empty
+	kindOwnName   = 0x47 // -> name; only in the state of a private database
+)
+
+// RecipientSize is the size of an X-Wing public key.
+const RecipientSize = 1216
+
+// Registry is a view of the auth unit.
+type Registry struct{ *replicated.Overlay }
+
+// Database is a private database, or the offer of one.
+type Database struct {
+	ID      uint32
+	Name    string
+	Members []Member // ascending by Org; none once it is dropped
+	// Epoch and Stream are 0 until all members have accepted and have keys.
+	Epoch, Stream uint32
+	// The parameters with which it begins.
+	Protocol, TxBytes uint32
+	Wasm              bool
+}
+
+// Member is an organisation in a Database.
+type Member struct {
+	Org      string
+	Accepted bool
+	// Voted is set if it has asked for the members Wants. For DROP DATABASE, those are none.
+	Voted bool
+	Wants []string
+}
+
+// Orgs returns the names of the members.
+func (d *Database) Orgs() (orgs []string) {
+	for _, m := range d.Members {
+		orgs = append(orgs, m.Org)
+	}
+	return orgs
+}
+
+// Member returns the member of that name, or nil.
+func (d *Database) Member(org string) *Member {
+	if i := slices.Index(d.Orgs(), org); i >= 0 {
+		return &d.Members[i]
+	}
+	return nil
+}
+
+// StreamName returns the name of the network's stream that orders the database's entries.
+func (d *Database) StreamName() string {
+	return "weir_database_" + strconv.FormatUint(uint64(d.ID), 10)
+}
+
+func key(kind byte, name string) []byte { return append([]byte{kind}, name...) }
+
+func orgPrefix(kind byte, org string) []byte { return canon.AppendString([]byte{kind}, org) }
+
+// Used reports whether the registry has anything. It costs no work.
+func (r Registry) Used() bool { return r.Peek([]byte{kindCount}) }
+
+func (r Registry) count() uint32 {
+	if b := r.Get([]byte{kindCount}); b != nil {
+		return binary.BigEndian.Uint32(b)
+	}
+	return 0
+}
+
+func (r Registry) setCount(n uint32) { r.Set([]byte{kindCount}, canon.AppendU32(nil, n)) }
+
+// NewID returns an id that no database has had.
+func (r Registry) NewID() uint32 {
+	id := r.count() + 1
+	r.setCount(id)
+	return id
+}
+
+// Database returns the database of that name, or nil.
+func (r Registry) Database(name string) *Database {
+	b := r.Get(key(kindDatabase, name))
+	if b == nil {
+		return nil
+	}
+	in := canon.NewReader(b)
+	d := &Database{
+		Name: name, ID: in.U32(), Epoch: in.U32(), Stream: in.U32(), Protocol: in.U32(),
+		TxBytes: in.U32(), Wasm: in.Bool(),
+	}
+	for range in.Count() {
+		d.Members = append(d.Members, Member{in.String(), in.Bool(), in.Bool(), readNames(in)})
+	}
+	mustClose(in)
+	return d
+}
+
+// Databases returns all databases, sorted by name.
+func (r Registry) Databases() (all []*Database) {
+	for _, k := range r.Keys([]byte{kindDatabase}) {
+		all = append(all, r.Database(string(k[1:])))
+	}
+	return all
+}
+
+// Put stores a database.
+func (r Registry) Put(d *Database) {
+	if old := r.Database(d.Name); old != nil {
+		for _, m := range old.Members {
+			r.Delete(append(orgPrefix(kindAccepted, m.Org), d.Name...))
+		}
+	}
+	var b []byte
+	for _, n := range []uint32{d.ID, d.Epoch, d.Stream, d.Protocol, d.TxBytes} {
+		b = canon.AppendU32(b, n)
+	}
+	b = canon.AppendUvarint(canon.AppendBool(b, d.Wasm), uint64(len(d.Members)))
+	for _, m := range d.Members {
+		b = canon.AppendBool(canon.AppendString(b, m.Org), m.Accepted)
+		b = appendNames(canon.AppendBool(b, m.Voted), m.Wants)
+		if m.Accepted {
+			r.Set(append(orgPrefix(kindAccepted, m.Org), d.Name...), []byte{1})
+		}
+	}
+	r.Set(key(kindDatabase, d.Name), b)
+}
+
+// Remove frees the name of a database that has no members.
+func (r Registry) Remove(name string) { r.Delete(key(kindDatabase, name)) }
+
+// Accepted returns the names of the databases that an organisation has accepted, ascending.
+func (r Registry) Accepted(org string) (names []string) {
+	prefix := orgPrefix(kindAccepted, org)
+	for _, k := range r.Keys(prefix) {
+		names = append(names, string(k[len(prefix):]))
+	}
+	return names
+}
+
+// Acceptors returns the organisations that have accepted any database.
+func (r Registry) Acceptors() (orgs []string) {
+	for from := []byte{kindAccepted}; from != nil; {
+		lo := from
+		from = nil
+		r.Scan(lo, []byte{kindAccepted + 1}, func(k, _ []byte) bool {
+			org := canon.NewReader(k[1:]).String()
+			orgs, from = append(orgs, org), append(orgPrefix(kindAccepted, org), 0xff) // names are ASCII
+			return false
+		})
+	}
+	return orgs
+}
+
+// Dropped reports whether a database has begun, and no longer exists.
+func (r Registry) Dropped(id uint32) bool {
+	if r.Get(comet.EpochKey(id, 1)) == nil {
+		return false
+	}
+	d := r.Database(r.Epoch(id, 1).Name)
+	return d == nil || d.ID != id
+}
+
+// Epoch returns an epoch that exists.
+func (r Registry) Epoch(id, epoch uint32) *comet.Database {
+	in := wire.NewReader(r.Get(comet.EpochKey(id, epoch)))
+	d := comet.DecodeDatabase(in)
+	invariant.Check(in.Done() == nil, "epoch %d of database %d is broken", epoch, id)
+	return &d
+}
+
+// PutEpoch stores an epoch.
+func (r Registry) PutEpoch(d *comet.Database) { r.Set(comet.EpochKey(d.ID, d.Epoch), d.Append(nil)) }
+
+// Signer returns the key with which an organisation signs the headers of its databases.
+func (r Registry) Signer(org string) (signer auth.Key, found bool) {
+	b := r.Get(key(kindSigner, org))
+	copy(signer[:], b)
+	return signer, b != nil
+}
+
+// Recipient returns the public key for which the holder of a signer decrypts, or nil if the signer
+// was never registered.
+func (r Registry) Recipient(signer auth.Key) []byte {
+	return r.Get(key(kindRecipient, string(signer[:])))
+}
+
+// SetKey registers the keys of an organisation.
+func (r Registry) SetKey(org string, signer auth.Key, recipient []byte) {
+	r.Set(key(kindSigner, org), signer[:])
+	r.Set(key(kindRecipient, string(signer[:])), recipient)
+	r.setCount(r.count())
+}
+
+// KeyClaim returns what a signer signs in order to be registered. Without it, one organisation
+// could register the key of another first.
+func KeyClaim(org string, recipient []byte) []byte {
+	return append(canon.AppendString([]byte("weir/database/key/1"), org), recipient...)
+}
+
+// Written interprets a key that a block has written. It returns the name of the database that has
+// changed, or of the organisation whose key has, or neither.
+func Written(k []byte) (database, org string) {
+	switch k[0] {
+	case kindDatabase:
+		return string(k[1:]), ""
+	case kindSigner:
+		return "", string(k[1:])
+	}
+	return "", ""
+}
+
+// OwnName returns the name of the private database whose state this is, or "" for a network. For a
+// network it costs no work.
+func (r Registry) OwnName() string {
+	if !r.Peek([]byte{kindOwnName}) {
+		return ""
+	}
+	return string(r.Get([]byte{kindOwnName}))
+}
+
+// SetOwnName marks the state as that of a private database.
+func (r Registry) SetOwnName(name string) { r.Set([]byte{kindOwnName}, []byte(name)) }
+
+func appendNames(b []byte, names []string) []byte {
+	b = canon.AppendUvarint(b, uint64(len(names)))
+	for _, name := range names {
+		b = canon.AppendString(b, name)
+	}
+	return b
+}
+
+func readNames(in *canon.Reader) (names []string) {
+	for range in.Count() {
+		names = append(names, in.String())
+	}
+	return names
+}
+
+func mustClose(in *canon.Reader) {
+	err := in.Close()
+	invariant.Check(err == nil, "a record of the registry is broken: %v", err)
+}
