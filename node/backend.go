@@ -112,7 +112,7 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 
 // Status implements httpapi.Inspector.
 func (b *backend) Status(ctx context.Context) (*api.Status, error) {
-	st, err := b.chain.Status()
+	st, err := b.prover.Chain.Status()
 	if err != nil {
 		return nil, err
 	}
@@ -158,6 +158,9 @@ func (b *backend) Status(ctx context.Context) (*api.Status, error) {
 		Memory: int64(u.Memory), Held: int64(u.Held), Disk: int64(u.Disk), Budget: int64(u.Limit),
 		Reads: u.Reads, WaitSeconds: float64(u.WaitedMicros) / 1e6, NearLimit: u.NearLimit,
 	}
+	if b.prover.Database != nil {
+		return out, nil
+	}
 	parts, err := home.Usage(b.home, b.kv)
 	if err != nil {
 		return nil, err
@@ -186,6 +189,9 @@ func (b *backend) AppHash(_ context.Context, height int64) (*api.AppHash, error)
 
 // Header implements httpapi.Inspector.
 func (b *backend) Header(_ context.Context, height int64) (*api.Header, error) {
+	if b.prover.Database != nil {
+		return nil, notFound("a private database has no headers for light clients of CometBFT")
+	}
 	h, err := b.chain.Header(height)
 	if errors.Is(err, consensus.ErrNoBlock) {
 		return nil, notFound("this node does not have block %d", height)
@@ -384,6 +390,9 @@ func (b *backend) block(c submit.Summary) api.Block {
 	out := api.Block{
 		Height: c.Height, AppHash: c.AppHash[:], Txs: c.Txs, Rows: c.Rows,
 		Time: time.UnixMicro(c.TimeMicros).UTC(),
+	}
+	if b.prover.Database != nil {
+		return out
 	}
 	if h := b.chain.Attendance().Summary(c.Height); h != nil { // else it is pruned
 		out.Hash, out.Proposer = h.Hash, h.Proposer

@@ -9,22 +9,19 @@ import (
 
 	"weir/client/api"
 	"weir/node/httpapi"
-	"weir/web"
-	"weir/web/verify"
 )
 
-// consoleRoutes returns the routes of the web console's files and of the endpoints that only its
-// pages use.
+// consoleRoutes returns the endpoints that only the pages of the web console use.
 func (n *assembly) consoleRoutes() []httpapi.Route {
 	var counter rowCounter
-	return append(httpapi.Routes(web.Files, verify.Files), httpapi.Route{
+	return []httpapi.Route{{
 		Pattern: "GET " + api.PathGenesis,
 		Handle: func(w http.ResponseWriter, _ *http.Request) error {
 			w.Header().Set("Content-Type", "application/json")
 			_, _ = w.Write(n.gen.File) // a write error means that the client has disconnected
 			return nil
 		},
-	}, httpapi.Route{
+	}, {
 		Pattern: "GET " + api.PathRelations,
 		Handle: func(w http.ResponseWriter, r *http.Request) error {
 			s := n.app.Snapshot()
@@ -47,7 +44,7 @@ func (n *assembly) consoleRoutes() []httpapi.Route {
 			}
 			return sendList(w, r, list)
 		},
-	})
+	}}
 }
 
 // viewWatermarks returns the current watermarks of a view.

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"time"
 
-	"weir/consensus"
 	"weir/consensus/readindex"
 	"weir/node/httpapi"
 	"weir/node/httpquery"
@@ -16,8 +15,8 @@ import (
 const MaxLag = 5 * time.Second
 
 // freshness implements session.Freshness with the ReadIndex protocol, which asks the validators for
-// their heights.
-type freshness struct{ chain *consensus.Node }
+// their heights. A private database must also have executed what the node has of the network.
+type freshness struct{ *assembly }
 
 // Lag implements session.Freshness.
 func (f freshness) Lag(ctx context.Context, limit time.Duration) time.Duration {
@@ -25,20 +24,33 @@ func (f freshness) Lag(ctx context.Context, limit time.Duration) time.Duration {
 	if lag == readindex.Unknown {
 		return session.UnknownLag
 	}
+	if f.private != nil {
+		lag += f.private.chain.Lag()
+	}
 	return lag
 }
 
 // Sync implements session.Freshness.
 func (f freshness) Sync(ctx context.Context) error {
 	f.chain.Wake(ctx)
-	return f.chain.ReadIndex().Confirm(ctx)
+	if err := f.chain.ReadIndex().Confirm(ctx); err != nil || f.private == nil {
+		return err
+	}
+	return f.private.chain.Sync(ctx)
+}
+
+// wake gives a client a current block time.
+func (n *assembly) wake(ctx context.Context) {
+	if n.chain.Wake(ctx); n.private != nil {
+		n.private.chain.Wake(ctx)
+	}
 }
 
 // waking wakes the network for each request, except for the probes of a supervisor.
 func (n *assembly) waking(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p := r.URL.Path; p != "/livez" && p != "/readyz" {
-			n.chain.Wake(r.Context())
+			n.wake(r.Context())
 		}
 		next.ServeHTTP(w, r)
 	})

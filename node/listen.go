@@ -17,6 +17,8 @@ import (
 	"weir/node/pgwire"
 	"weir/node/ranges"
 	"weir/node/subscribe"
+	"weir/web"
+	"weir/web/verify"
 )
 
 // listen starts the listeners for the PostgreSQL protocol, the HTTP API and the metrics.
@@ -83,7 +85,7 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 		tokens = authenticator
 	}
 	srv := pgwire.New(pgwire.Config{
-		Backend: n.wire(ctx), Keeper: authenticator, TLS: tlsConfig,
+		Backend: databaseRouter{n.wire(ctx), n.databases}, Keeper: authenticator, TLS: tlsConfig,
 		Version: Version, Logger: n.opts.Log,
 		Limits: wireLimits(n.opts.Limits), Logins: authenticator, Tokens: tokens,
 		Customers: authenticator, Recheck: authenticator.Recheck,
@@ -105,7 +107,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.RequestClientCerts(tlsConfig),
 		Origins: n.opts.Origins, Failed: authenticator.RequestFailed,
 		Guard: func(next http.Handler) http.Handler {
-			next = authenticator.Handler(n.waking(next))
+			next = n.databases.route(authenticator.Handler(n.waking(next)), authenticator)
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {
 				next = authn.Hosts(n.opts.Names, next)
 			}
@@ -124,12 +126,18 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 
 // routes returns the HTTP routes that other packages implement.
 func (n *assembly) routes(b *backend) []httpapi.Route {
+	return slices.Concat(n.health().Routes(), httpapi.Routes(web.Files, verify.Files),
+		n.headerLog.Routes(), n.dataRoutes(b))
+}
+
+// dataRoutes returns those of them that a private database has too.
+func (n *assembly) dataRoutes(b *backend) []httpapi.Route {
 	changes := subscribe.Endpoint{
 		Sessions: n.sessions, Source: n.meteredSource(monitor.HTTP),
 		Log: n.opts.Log,
 	}
 	return append(slices.Concat(
-		n.health().Routes(), n.consoleRoutes(), n.headerLog.Routes(),
+		n.consoleRoutes(),
 		(&ranges.Server{
 			Memory: &n.sessions.Queries.Pool,
 			App:    n.app, Way: b.prover, Headers: b.prover, MayRead: b.mayReadAt, OwnKey: b.ownKey,

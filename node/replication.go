@@ -33,6 +33,9 @@ func (n *assembly) wire(stopping context.Context) pgwire.Backend {
 
 // blockTime returns the timestamp of a block in microseconds since the Unix epoch.
 func (n *assembly) blockTime(height int64) (int64, error) {
+	if n.private != nil {
+		return n.private.chain.BlockTime(height)
+	}
 	b, err := n.chain.LightBlock(height)
 	if err != nil {
 		return 0, fmt.Errorf("the time of block %d: %w", height, err)

@@ -33,6 +33,7 @@ import (
 	"weir/node/session"
 	"weir/node/submit"
 	"weir/node/subscribe"
+	"weir/stream/engine"
 )
 
 // Options say what to run. The addresses are host:port.
@@ -149,6 +150,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	n := &assembly{
 		opts: o, gen: gen, kv: kv, app: a, hub: h, chain: chain, storeFailure: storeFailure,
 		sub: submit.New(a, h, chain), count: count, channels: channels, admin: admin,
+		folder: o.Home, executor: conf.Executor,
 	}
 	count.node.Store(n)
 	return n.run(ctx)
@@ -161,27 +163,38 @@ func (n *assembly) run(ctx context.Context) error {
 	n.admin.replayed()
 	defer n.admin.audit.Flush()
 	o := &n.opts
-	gate, err := submit.NewGateway(o.Name, o.gatewayKey(), n.gen.Domain, n.gen.AppState, n.sub)
-	if err != nil {
+	if err := n.openWrites(ctx); err != nil {
 		return err
 	}
-	defer gate.Close()
-	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, gate.Close) })
-	go dropAbandonedLoads(ctx, sender{n.app, gate, n.count, n.hub})
-	go announce(ctx, n.app, n.hub, gate, o.Name, o.Log)
-	n.relay = &linkrelay.Relay{File: networks.Path(o.Home), App: n.app, Gateway: gate, Log: o.Log}
-	n.attester = &submit.Attester{
-		Gateway:   gate,
-		PerMinute: cmp.Or(o.Queries.AttestationsPerMinute, config.DefaultAttestationsPerMinute),
-	}
-	if err := n.openSessions(gate); err != nil {
-		return err
-	}
+	defer n.gate.Close()
 	defer n.closeSessions()
+	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, n.gate.Close) })
+	go announce(ctx, n.app, n.hub, n.gate, o.Name, o.Log)
+	n.databases = newDatabases(n)
 	n.headerLog = headerlog.New(o.Home, n.gen.Domain.ChainID, n.gen.Initial, n.backend().prover, o.Log)
 	n.count.Registry().MustRegister(n.headerLog)
 	n.awaitFirstBlock(ctx)
 	return n.serve(ctx, cancel)
+}
+
+// openWrites opens the gateway, and the sessions and other parts that write through it.
+func (n *assembly) openWrites(ctx context.Context) (err error) {
+	o := &n.opts
+	n.gate, err = submit.NewGateway(o.Name, o.gatewayKey(), n.gen.Domain, n.gen.AppState, n.sub)
+	if err != nil {
+		return err
+	}
+	n.relay = &linkrelay.Relay{File: networks.Path(o.Home), App: n.app, Gateway: n.gate, Log: o.Log}
+	n.attester = &submit.Attester{
+		Gateway:   n.gate,
+		PerMinute: cmp.Or(o.Queries.AttestationsPerMinute, config.DefaultAttestationsPerMinute),
+	}
+	if err := n.openSessions(ctx); err != nil {
+		n.gate.Close()
+		return err
+	}
+	go dropAbandonedLoads(ctx, sender{n.app, n.gate, n.count, n.hub})
+	return nil
 }
 
 // firstBlockWait bounds how long the servers of a new network stay closed.
@@ -232,19 +245,23 @@ func told(channels *session.Channels, next func(*app.Committed)) func(*app.Commi
 }
 
 // openSessions makes what answers clients.
-func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
-	if n.store, err = replication.Open(n.opts.Home, n.opts.Log); err != nil {
+func (n *assembly) openSessions(ctx context.Context) (err error) {
+	if n.store, err = replication.Open(n.folder, n.opts.Log); err != nil {
 		return err
 	}
-	n.key = gate.Key()
-	from := &states{n.app, n.hub, n.key, n.store, n.relay}
-	to := sender{n.app, gate, n.count, n.hub}
+	n.key = n.gate.Key()
+	from := &states{app: n.app, hub: n.hub, key: n.key, streams: n.store, relay: n.relay}
+	to := sender{n.app, n.gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
-	if !n.opts.SharedProcess {
+	if n.private != nil {
+		from.open = ctx
+		n.sessions.Private, n.sessions.Shared = n.private.def.Name, n.network.sessions
+		n.sessions.Queries.Shared = &n.network.sessions.Queries.Pool
+	} else if !n.opts.SharedProcess {
 		n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
 	}
-	n.sessions.Freshness, n.sessions.Writes = freshness{n.chain}, n.count.writes.of
-	n.sessions.DefaultMaxLag, n.sessions.Wake = MaxLag, n.chain.Wake
+	n.sessions.Freshness, n.sessions.Writes = freshness{n}, n.count.writes.of
+	n.sessions.DefaultMaxLag, n.sessions.Wake = MaxLag, n.wake
 	n.sessions.Advisory = &session.AdvisoryLocks{
 		Network: replicatedLocks{from, to}, Local: &n.sessions.RowLocks,
 	}
@@ -318,7 +335,7 @@ func (r *retention) low(needed int64) int64 {
 	return low
 }
 
-// assembly is a node whose parts are made.
+// assembly is a node whose parts are made, or one of its private databases.
 type assembly struct {
 	opts  Options
 	gen   *home.Genesis
@@ -340,7 +357,16 @@ type assembly struct {
 	relay    *linkrelay.Relay
 	attester *submit.Attester
 
+	gate   *submit.Gateway
+	folder string // has the publications and slots
+
+	// Only the node itself has these, and admin.
 	headerLog *headerlog.Publisher
+	executor  engine.VectorizedExecutor
+	databases *databases
+	// Only a private database has these. Its chain, above, is that of the network.
+	private *database
+	network *assembly
 }
 
 // serve opens the servers and returns when ctx ends, or a server, a store or consensus fails.
@@ -359,6 +385,7 @@ func (n *assembly) serve(ctx context.Context, cancel func()) error {
 	running.Go(func() { n.headerLog.Run(ctx) })
 	running.Go(func() { n.relay.Run(ctx) })
 	running.Go(func() { n.maintainColumnFiles(ctx) })
+	start("run private databases", func() error { return n.databases.run(ctx) })
 	if n.opts.feeds != nil {
 		n.opts.feeds(n.changes(), n.sessions.Node)
 	}
@@ -405,13 +432,22 @@ func (n *assembly) backend() *backend {
 	pg, _ := strconv.Atoi(port) // 0 where there is none
 	return &backend{
 		pg: pg, app: n.app, hub: n.hub, chain: n.chain, domain: n.gen.Domain, origin: n.gen.Origin,
-		sessions: n.sessions, prover: &evidence.Prover{
-			App: n.app, Heights: n.hub, Chain: n.chain, Domain: n.gen.Domain, Initial: n.gen.Initial,
-			Genesis: n.gen.File, Gateway: n.key, Memory: &n.sessions.Queries.Pool, Owns: n.owns,
-		},
-		sub: n.sub, count: n.count, moniker: n.opts.Name, home: n.opts.Home, kv: n.kv,
-		attester: n.attester,
+		sessions: n.sessions, prover: n.prover(), sub: n.sub, count: n.count, moniker: n.opts.Name,
+		home: n.opts.Home, kv: n.kv, attester: n.attester,
 	}
+}
+
+func (n *assembly) prover() *evidence.Prover {
+	p := &evidence.Prover{
+		App: n.app, Heights: n.hub, Chain: n.chain, Node: n.chain, Domain: n.gen.Domain,
+		Initial: n.gen.Initial, Genesis: n.gen.File, Gateway: n.key, Memory: &n.sessions.Queries.Pool,
+		Owns: n.owns,
+	}
+	if db := n.private; db != nil {
+		p.Heights, p.Chain, p.Node = db.chain, db.chain, nil
+		p.Database = &evidence.Database{ID: db.def.ID, Network: n.network.prover(), Epoch: db.chain.Epoch}
+	}
+	return p
 }
 
 // shutdownWait is how long clients may take to end after the node was told to stop.

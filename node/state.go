@@ -30,12 +30,20 @@ type states struct {
 
 	streams *replication.Store // nil if the node does not serve logical replication
 	relay   *linkrelay.Relay   // may be nil
+	open    context.Context    // ends with a private database; nil for the shared one
 }
 
 var _ session.Node = (*states)(nil)
 
+var errDatabaseClosed = &pgwire.Error{
+	Severity: "FATAL", SQLState: "57P01", Message: "this node no longer runs the database",
+}
+
 // Newest implements session.Node.
 func (n *states) Newest(ctx context.Context, height int64) (session.State, error) {
+	if n.open != nil && n.open.Err() != nil {
+		return nil, errDatabaseClosed
+	}
 	if err := n.hub.Reach(ctx, height); err != nil {
 		return nil, err
 	}
@@ -48,6 +56,9 @@ func (n *states) Newest(ctx context.Context, height int64) (session.State, error
 
 // At implements session.Node.
 func (n *states) At(_ context.Context, height int64) (session.State, error) {
+	if n.open != nil && n.open.Err() != nil {
+		return nil, errDatabaseClosed
+	}
 	s, err := n.app.SnapshotAt(height)
 	if err != nil {
 		return nil, notKept(err)

@@ -9,6 +9,9 @@ const PathRelations = "/v1/relations"
 // compare its hash with one from an independent source.
 const PathGenesis = "/v1/genesis"
 
+// PathDatabases, followed by the name of a private database, precedes the paths of its API.
+const PathDatabases = "/db/"
+
 // Relations lists all queryable relations as of Height, sorted by name.
 type Relations struct {
 	Height    int64     `json:"height"`

@@ -29,6 +29,8 @@ type Options struct {
 	Rules, ApprovedBy []string
 	// AllowAmbiguous accepts a file with Verdict.Ambiguities, as earlier releases have made some.
 	AllowAmbiguous bool
+	// Database is the private database that the file must be from; empty means the shared one.
+	Database string
 }
 
 // Checks returns the options that do not concern the trust root.
@@ -36,7 +38,7 @@ func (o Options) Checks() verify.Options {
 	return verify.Options{
 		Now: o.Now, MaxAge: o.MaxAge, MaxMemory: o.MaxMemory, Watch: o.Watch,
 		Demand:         verify.Demand{Hashes: o.Rules, ApprovedBy: o.ApprovedBy},
-		AllowAmbiguous: o.AllowAmbiguous,
+		AllowAmbiguous: o.AllowAmbiguous, Database: o.Database,
 	}
 }
 
@@ -54,6 +56,8 @@ type Verdict struct {
 	AsOf    bool   `json:"as_of,omitempty"`
 	// Attested is set if validators have computed the answer for a role. The file has no input rows.
 	Attested *Attested `json:"attested,omitempty"`
+	// Database is set if the answer is from a private database.
+	Database *Database `json:"database,omitempty"`
 	// Statement is set if the file is one. Its formulas are those of the close, unlike Rules.
 	Statement *statement.Statement `json:"statement,omitempty"`
 	// Objects lists the relations, types and functions to which the names in SQL refer.
@@ -139,6 +143,13 @@ func stateHeader(rep *verify.Report) Header {
 	return Header{rep.ChainID, rep.Genesis[:], rep.Height + 1, rep.HeaderHash[:], rep.HeaderTime}
 }
 
+// Database describes the private database that an answer is from.
+type Database struct {
+	Name     string   `json:"name"`
+	Members  []string `json:"members"`
+	SignedBy []string `json:"signed_by"`
+}
+
 // Verify verifies a proof file and returns what it proves. If it returns an error, the file proves
 // nothing.
 func Verify(file []byte, o Options) (*Verdict, error) {
@@ -213,6 +224,9 @@ func render(rep *verify.Report) *Verdict {
 		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules), blinded: blindedOf(rep),
 	}
 	v.Stale = rep.Imports.Stale
+	if d := rep.Database; d != nil {
+		v.Database = &Database{Name: d.Name, Members: d.Orgs(), SignedBy: rep.DatabaseSigners()}
+	}
 	signers, of := rep.Signers()
 	for _, s := range signers {
 		v.Signers = append(v.Signers, Signer{s.Address[:], s.Name})

@@ -14,6 +14,9 @@ const namesShown = 8
 
 // ReliedOn returns the assumptions on which the result depends, as sentences.
 func (r *Report) ReliedOn() []string {
+	if r.Database != nil {
+		return r.databaseReliedOn()
+	}
 	out := []string{r.rootText()}
 	if g := r.root.Genesis; g != nil && g.Predecessor != nil {
 		out = append(out, fmt.Sprintf("your decision that this network succeeds chain %s after its %s: "+

@@ -32,6 +32,9 @@ type Options struct {
 	// Watch, if set, is called very often with that size. Its first error interrupts the verification
 	// and is returned as it is, since it says nothing about the file.
 	Watch func(held int64) error
+	// Database is the private database that the file must be from. If it is empty, the file must be
+	// from the shared one.
+	Database string
 	// Demand refuses an answer that rests on other definitions.
 	Demand Demand
 	// AllowAmbiguous makes package verdict accept a file that has Report.Ambiguities.
@@ -107,14 +110,17 @@ type Report struct {
 	// Lineage is set if the file also proves the input rows behind the answer.
 	Lineage *Lineage
 	Relied  []comet.Relied
+	// Database is set for a private database. Relied then describes its network.
+	Database *comet.Database
 	// Witnesses are keys with valid cosignatures; only a reader who knows a key learns from it.
 	Witnesses []comet.Hash
 
-	root    *comet.Root
-	signed  *comet.SignedHeader // at which the chain ends; nil: the root is the state's header
-	long    bool                // the chain has long links
-	now     time.Time
-	batches map[uint32][]usedBatch // that the answer uses, by stream
+	root        *comet.Root
+	signed      *comet.SignedHeader // at which the chain ends; nil: the root is the state's header
+	certificate *comet.Certificate  // of Database
+	long        bool                // the chain has long links
+	now         time.Time
+	batches     map[uint32][]usedBatch // that the answer uses, by stream
 }
 
 // Partial says from where on the inputs of a view were complete when it was made, or from where on

@@ -115,16 +115,7 @@ func (e *Evidence) header(root *comet.Root, opts *Options, rep *Report) (h proof
 				e.ChainID, id)
 		}
 	}
-	if root, err = e.ownRoot(root); err != nil {
-		return h, err
-	}
-	rep.root, rep.signed = root, &e.Chain.Final
-	if e.Old != nil && root.Names(own) { // what is above it does not matter
-		rep.signed = nil
-	} else if rep.Relied, err = e.Chain.Verify(root); err == nil && e.Old != nil {
-		err = e.Old.verifyAncestor(top)
-	}
-	if err != nil {
+	if err := e.verifyChain(root, opts, rep); err != nil {
 		return h, err
 	}
 	if own.Height-1 != e.Height || len(own.AppHash) != len(h) {

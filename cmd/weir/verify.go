@@ -35,6 +35,7 @@ type verifyFunc func(evidence []byte, o verdict.Options) (*verdict.Verdict, erro
 // verifyFlags are the flags of weir verify.
 type verifyFlags struct {
 	trust, against string
+	database       string
 	models         []string
 	rules          demandFlags
 	showSQL        bool
@@ -68,6 +69,7 @@ func verifyCommand(sh *shell) *cobra.Command {
 			"  weir verify atl.weir --trust genesis.json --against other.weir\n" +
 			"  weir verify score.weir --trust genesis.json --model fraud.json\n" +
 			"  weir verify bill.weir --trust genesis.json --approved-by provider --show-sql\n" +
+			"  weir verify bill.weir --trust genesis.json --database roaming_ab\n" +
 			"  weir verify lake/usage --trust genesis.json --part 3/100\n" +
 			"  weir verify --page > verify.html",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -162,6 +164,8 @@ func (sh *shell) note(err error) { fmt.Fprintln(sh.err, "note:", err) }
 func (f *verifyFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
+	cmd.Flags().StringVar(&f.database, "database", "",
+		"`name` of the private database that the file must be from")
 	cmd.Flags().StringArrayVar(&f.models, "model", nil,
 		"refuse the file unless the answer depends on exactly these models or modules: files or hashes")
 	cmd.Flags().DurationVar(&f.maxAge, "max-age", 0, "refuse answers older than this (0: any age)")
@@ -184,6 +188,7 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 func (f *verifyFlags) options() (o verdict.Options, err error) {
 	o = verdict.Options{MaxAge: f.maxAge, Now: time.Now(), MaxMemory: int64(f.maxMemoryMiB) << 20}
 	o.Rules, o.ApprovedBy, o.AllowAmbiguous = f.rules.Hashes, f.rules.ApprovedBy, f.allowAmbiguous
+	o.Database = f.database
 	switch {
 	case f.trust == "":
 		err = usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")

@@ -27,6 +27,9 @@ const maxBlocksAhead = 10
 func (p *Prover) Above(ctx context.Context, height, trust int64) (b []byte, err error) {
 	defer p.explainPruned(&err)
 	defer app.Recover(&err)
+	if err := p.needsNetwork("renewing a proof"); err != nil {
+		return nil, err
+	}
 	snap := p.App.Snapshot()
 	if snap == nil {
 		return nil, &api.Error{SQLState: "57P03", Message: "the network has no block yet"}
@@ -84,7 +87,7 @@ func (p *Prover) proveHeader(
 	ctx context.Context, snap *app.Snapshot, tree *headertree.Tree, height int64,
 ) (a verify.Tree, err error) {
 	unit := units.System(units.KindMeta)
-	if a.Path, err = p.Chain.Path(ctx, tree, height); err != nil {
+	if a.Path, err = p.Node.Path(ctx, tree, height); err != nil {
 		return a, err
 	}
 	if a.Units, err = snap.Version.ProveUnits(unit); err != nil {

@@ -21,13 +21,13 @@ func (p *Prover) HeaderLog(
 	}
 	agreed, err := headerTree(snap)
 	if err == nil {
-		err = p.Chain.KeepHashes(ctx, first, snap.Height(), agreed)
+		err = p.Node.KeepHashes(ctx, first, snap.Height(), agreed)
 	}
 	read := func(indexes []int64) ([]tlog.Hash, error) {
 		hashes := make([]tlog.Hash, len(indexes))
 		for i, index := range indexes {
 			level, n := tlog.SplitStoredHashIndex(index)
-			root, err := p.Chain.Subtree(first, level, n)
+			root, err := p.Node.Subtree(first, level, n)
 			if err != nil {
 				return nil, err
 			}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	abci "github.com/cometbft/cometbft/abci/types"
 	"github.com/cometbft/cometbft/types"
 
 	"weir/app"
@@ -25,15 +26,27 @@ import (
 type Prover struct {
 	App     *app.App
 	Heights Heights
-	Chain   *consensus.Node
-	Domain  tx.Domain
-	Initial int64    // the first height of the chain
-	Genesis []byte   // the contents of genesis.json
-	Gateway [32]byte // the node's public gateway key
+	Chain   Chain
+	// Node is nil for a private database, which has Database instead.
+	Node     *consensus.Node
+	Database *Database
+	Domain   tx.Domain
+	Initial  int64    // the first height of the chain
+	Genesis  []byte   // the contents of genesis.json
+	Gateway  [32]byte // the node's public gateway key
 	// Owns reports whether the caller acts for the owner of a relation.
 	Owns func(ctx context.Context, def *catalog.Relation) bool
 	// Memory, if set, accounts for a proof until the context of its request is done.
 	Memory *memory.Pool
+}
+
+// Chain has the blocks of a network or of a private database. See consensus.Node for its methods.
+type Chain interface {
+	Status() (consensus.Status, error)
+	Block(height int64) (*types.Block, error)
+	Results(height int64) (results []*abci.ExecTxResult, kept bool, err error)
+	LightBlock(height int64) (*types.LightBlock, error)
+	Transitions(from, to int64) ([]consensus.Transition, error)
 }
 
 // Heights waits for blocks.
@@ -73,7 +86,7 @@ func (p *Prover) prove(
 	}
 	account.Shrink(2 * int64(rowBytes(e))) // the parts, and the file
 	e.ChainID, e.GenesisHash = p.Domain.ChainID, comet.Hash(p.Domain.GenesisHash)
-	if l != nil {
+	if l != nil && p.Database == nil { // a database keeps its domain in a successor network
 		g, err := comet.ParseGenesis(p.Genesis)
 		if err != nil {
 			return nil, err
@@ -174,6 +187,10 @@ func (p *Prover) chainFrom(from, height int64) (comet.Chain, error) {
 		return c, err
 	}
 	c.Final = cometSigned(final.SignedHeader)
+	if from == 0 && p.Database != nil {
+		c.Certificate, err = p.Database.certificate(height)
+		return c, err
+	}
 	if from == 0 {
 		c.Links, err = p.linksFromGenesis(final.Header)
 		return c, err

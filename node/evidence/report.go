@@ -20,6 +20,9 @@ import (
 // this chain, and Report returns the addresses of the validators that signed it.
 func (p *Prover) Report(file []byte) (guilty [][]byte, err error) {
 	defer app.Recover(&err)
+	if err := p.needsNetwork("reporting an attack"); err != nil {
+		return nil, err
+	}
 	a, err := verify.DecodeAttack(file)
 	if why, ok := errors.AsType[*refusal.Error](err); ok {
 		return nil, &api.Error{SQLState: "22023", Message: why.Reason}
@@ -29,7 +32,7 @@ func (p *Prover) Report(file []byte) (guilty [][]byte, err error) {
 		if a[i].Header.ChainID != p.Domain.ChainID {
 			return nil, &api.Error{SQLState: "22023", Message: "the headers belong to another network"}
 		}
-		names, err := p.Chain.Accuse(lightBlock(&a[i]))
+		names, err := p.Node.Accuse(lightBlock(&a[i]))
 		if err != nil {
 			refused = errors.Join(refused, err)
 			continue

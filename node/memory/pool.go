@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -16,6 +17,8 @@ type Pool struct {
 	Each, All int64 // limits in bytes for one request and for all together; 0 means none
 	// Ceiling, if set, returns a limit for the whole process that may be below the Go runtime's.
 	Ceiling func() int64
+	// Shared, if set, is the pool that opens all accounts in place of this one.
+	Shared *Pool
 
 	held atomic.Int64
 
@@ -47,7 +50,7 @@ func (p *Pool) Open() *Account {
 	if p == nil {
 		return nil
 	}
-	return &Account{pool: p}
+	return &Account{pool: cmp.Or(p.Shared, p)}
 }
 
 // Start is Open for a request that calls Set regularly, and can therefore be cancelled. It must be
@@ -57,6 +60,7 @@ func (p *Pool) Start() *Account {
 	if a == nil {
 		return nil
 	}
+	p = a.pool
 	// With a stale sample, the request would be blamed for what grew while the node had no requests.
 	if p.All != 0 && int64(time.Since(epoch)) >= p.nextSample.Load() {
 		p.headroom()
@@ -131,7 +135,7 @@ func (p *Pool) Acquire(ctx context.Context, bytes int64) (*Account, error) {
 	if a == nil {
 		return nil, nil
 	}
-	a.bounded = true
+	p, a.bounded = a.pool, true
 	for deadline := time.Now().Add(AcquireWait); !a.take(bytes); time.Sleep(poll) {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)

@@ -26,7 +26,7 @@ import (
 	"weir/stream/value"
 )
 
-// Database is the name of a network's only database. Maintenance is accepted as an alias, because
+// Database is the name of a network's shared database. Maintenance is accepted as an alias, because
 // clients connect to that database of PostgreSQL before their own exists.
 const (
 	Database    = "weir"
@@ -35,6 +35,11 @@ const (
 
 // Sessions holds the state that all sessions of a node share, and creates the sessions.
 type Sessions struct {
+	// Private is the name of their database, or empty for the shared one. In a private database,
+	// Shared has the sessions whose memory limits apply.
+	Private string
+	Shared  *Sessions
+
 	Node             Node
 	Sender           Sender
 	Freshness        Freshness // nil if the node never lags
@@ -65,11 +70,11 @@ var _ pgwire.Backend = (*Sessions)(nil)
 
 // NewSession implements pgwire.Backend. The user name is the session's role.
 func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwire.Session, error) {
-	if !slices.Contains([]string{"", Database, Maintenance, p.User}, p.Database) {
+	if n.Private == "" && !slices.Contains([]string{"", Database, Maintenance, p.User}, p.Database) {
 		return nil, &pgwire.Error{
 			Severity: "FATAL", SQLState: "3D000",
 			Message: fmt.Sprintf("database %q does not exist", p.Database),
-			Hint:    "The database is " + Database + ".",
+			Hint:    "The shared database is " + Database + ".",
 		}
 	}
 	known, err := n.Node.HasRole(p.User)
@@ -95,7 +100,7 @@ func (n *Sessions) NewSession(ctx context.Context, p pgwire.StartupParams) (pgwi
 		return nil, err
 	}
 	s.initial, s.hadCustom = maps.Clone(s.vars), s.vars.custom() != nil
-	s.txn = newTxn(s, s.role, s.pid, &n.Queries, &n.RowLocks, &n.TxnMemory)
+	s.txn = newTxn(s, s.role, s.pid, &n.Queries, &n.RowLocks, &cmp.Or(n.Shared, n).TxnMemory)
 	s.setSubject(p.Subject)
 	s.client.SetVariableSource(func(name string) string { return s.vars[name] })
 	s.client.SetFormatSource(s.vars.Formats)
@@ -431,7 +436,8 @@ func queryOf(stmt sql.Statement) *sql.Select {
 // catalogSource returns the information from which the session's system catalogs are computed.
 func (s *session) catalogSource(state State) pgcatalog.Source {
 	out := pgcatalog.Source{
-		State: state, Role: s.currentRole(), Database: Database, PID: s.pid, Client: s.client,
+		State: state, Role: s.currentRole(), Database: cmp.Or(s.Private, Database), PID: s.pid,
+		Client:     s.client,
 		Height:     state.Height(),
 		Rules:      state.TxLimits().Rules,
 		Subject:    s.subject,

@@ -283,3 +283,17 @@ func (g *Gateway) nextBlock() {
 	defer cancel()
 	_ = g.sub.hub.Reach(ctx, g.sub.hub.Height()+1) // the waiting session has its own time limit
 }
+
+// Append queues rows for a stream behind those of earlier calls, and returns a function that waits
+// for their outcome as Write does. The caller is responsible for admission.
+func (g *Gateway) Append(role string, rows session.Rows) (wait func(context.Context) error) {
+	w := &write{Request: writepath.NewRequest[app.TxResult](session.Write{
+		Role: role, Rows: []session.Rows{rows},
+	})}
+	g.gatewayNumber() // it is a part of the transaction's id
+	g.pipeline(role, rows.Relation).Add(w)
+	return func(ctx context.Context) error {
+		_, err := w.Await(ctx, g.ctx.Done())
+		return err
+	}
+}

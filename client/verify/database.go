@@ -1,0 +1,90 @@
+package verify
+
+import (
+	"fmt"
+	"strings"
+
+	"weir/client/verify/comet"
+	"weir/client/verify/refusal"
+)
+
+// verifyChain verifies the file's headers from a trust root of the network.
+func (e *Evidence) verifyChain(trusted *comet.Root, opts *Options, rep *Report) (err error) {
+	c := e.Chain.Certificate
+	if c != nil {
+		return e.verifyDatabaseChain(trusted, opts, rep)
+	}
+	if opts.Database != "" {
+		return refusal.New(refusal.Chain, "the file is not from the private database %q", opts.Database)
+	}
+	if rep.root, err = e.ownRoot(trusted); err != nil {
+		return err
+	}
+	if e.Old != nil && rep.root.Names(e.StateHeader()) { // what is above it does not matter
+		return nil
+	}
+	rep.signed = &e.Chain.Final
+	if rep.Relied, err = e.Chain.Verify(rep.root); err == nil && e.Old != nil {
+		err = e.Old.verifyAncestor(&e.Chain.Final.Header)
+	}
+	return err
+}
+
+// verifyDatabaseChain is verifyChain for a private database. The reader must have asked for that
+// one, since any member can create a database whose tables look like those of another.
+func (e *Evidence) verifyDatabaseChain(trusted *comet.Root, opts *Options, rep *Report) (err error) {
+	c := e.Chain.Certificate
+	switch {
+	case opts.Database != c.Database.Name:
+		return refusal.New(refusal.Chain, "the file is from the private database %q of %s: if that is "+
+			"the one you mean, verify it with --database", c.Database.Name, quoteNames(c.Database.Orgs()))
+	case e.GenesisHash != c.Database.Hash || e.Old != nil || len(e.Predecessors) > 0:
+		return refusal.New(refusal.Chain, "the file does not fit its certificate")
+	}
+	network := &Evidence{
+		ChainID: c.Network.Final.Header.ChainID, GenesisHash: c.GenesisHash, Chain: c.Network,
+	}
+	if rep.root, err = network.ownRoot(trusted); err != nil {
+		return err
+	}
+	rep.signed, rep.Database, rep.certificate = &e.Chain.Final, &c.Database, c
+	rep.Relied, err = e.Chain.VerifyDatabase(rep.root)
+	return err
+}
+
+func quoteNames(names []string) string {
+	quoted := make([]string, len(names))
+	for i, name := range names {
+		quoted[i] = QuoteName(name)
+	}
+	return strings.Join(quoted, ", ")
+}
+
+// DatabaseSigners returns the members of Database that have signed the answer's header.
+func (r *Report) DatabaseSigners() (orgs []string) {
+	for _, m := range r.Database.Members {
+		address := (&comet.Validator{Key: m.Signer}).Address()
+		for _, s := range r.signed.Commit.Signatures {
+			if s.Flag == comet.FlagCommit && s.Address == address {
+				orgs = append(orgs, m.Org)
+			}
+		}
+	}
+	return orgs
+}
+
+// databaseReliedOn is ReliedOn for a private database: its members for the answer, and the network
+// for who they are.
+func (r *Report) databaseReliedOn() []string {
+	d, top := r.Database, &r.certificate.Network.Final
+	own := fmt.Sprintf("the private database %s of %s: header %d of %s is signed by %s, and the "+
+		"network has not checked it", QuoteName(d.Name), quoteNames(d.Orgs()), r.Height+1,
+		formatTime(r.HeaderTime), quoteNames(r.DatabaseSigners()))
+	if len(d.Members) == 1 {
+		own += ", so this is only that member's word"
+	}
+	network := *r
+	network.Database, network.signed, network.long = nil, top, r.certificate.Network.Long()
+	network.ChainID, network.Height = top.Header.ChainID, top.Header.Height-1
+	return append([]string{own}, network.ReliedOn()...)
+}

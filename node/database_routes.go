@@ -1,0 +1,74 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"weir/client/api"
+	"weir/node/authn"
+	"weir/node/httpapi"
+	"weir/node/pgwire"
+)
+
+// databaseRouter is the pgwire.Backend of a node. It opens a session in the database that the client
+// has named.
+type databaseRouter struct {
+	shared    pgwire.Backend
+	databases *databases
+}
+
+// NewSession implements pgwire.Backend.
+func (r databaseRouter) NewSession(ctx context.Context, p pgwire.StartupParams) (
+	pgwire.Session, error,
+) {
+	if !r.databases.exists(p.Database) {
+		return r.shared.NewSession(ctx, p) // which refuses all names but its own
+	}
+	db, err := r.databases.find(ctx, p.Database, p.User)
+	if e, ok := errors.AsType[*api.Error](err); ok {
+		return nil, &pgwire.Error{Severity: "FATAL", SQLState: e.SQLState, Message: e.Message, Hint: e.Hint}
+	} else if err != nil {
+		return nil, err
+	}
+	db.wake(ctx) // the role may be new
+	return db.wire(db.ctx).NewSession(ctx, p)
+}
+
+// route sends the requests below api.PathDatabases to the API of a private database, and all others
+// to shared. Both are behind the same authenticator.
+func (d *databases) route(shared http.Handler, authenticator *authn.Authenticator) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		rest, isPrivate := strings.CutPrefix(r.URL.Path, api.PathDatabases)
+		if !isPrivate {
+			shared.ServeHTTP(w, r)
+			return
+		}
+		name, _, _ := strings.Cut(rest, "/")
+		serve := httpapi.Answer(func(w http.ResponseWriter, r *http.Request) error {
+			db, err := d.find(r.Context(), name, authn.Role(r.Context()))
+			if err != nil {
+				return err
+			}
+			ctx, cancel := context.WithCancel(r.Context())
+			defer cancel()
+			defer context.AfterFunc(db.ctx, cancel)()
+			db.handler().ServeHTTP(w, r.WithContext(ctx))
+			return nil
+		}, d.shared.opts.Log)
+		http.StripPrefix(api.PathDatabases+name, authenticator.Handler(serve)).ServeHTTP(w, r)
+	})
+}
+
+// handler returns the API of a database. It lacks the console, whose pages would send their
+// statements to the shared database.
+func (db *database) handler() http.Handler {
+	db.served.Do(func() {
+		back := db.backend()
+		db.api = httpapi.New(back, httpapi.Options{
+			Log: db.opts.Log, Routes: db.dataRoutes(back), Origins: db.opts.Origins, Guard: db.waking,
+		})
+	})
+	return db.api
+}

@@ -1,0 +1,291 @@
+package private
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	abci "github.com/cometbft/cometbft/abci/types"
+	"github.com/cometbft/cometbft/mempool"
+
+	"weir/app"
+	"weir/app/members"
+	"weir/app/tx"
+	"weir/node/session"
+)
+
+const (
+	// retryAfter is the pause before an entry is appended again, and before a missing key is looked
+	// for again.
+	retryAfter = time.Second
+	// settleFor is how long a database must have had no block before the node asks it for deadlines.
+	settleFor = 50 * time.Millisecond
+	// unpaidPoll is the interval of ticks while a queue waits for time to pass.
+	unpaidPoll = 250 * time.Millisecond
+)
+
+// quietSpans are the times for which an idle database tries to go without a block.
+var quietSpans = []time.Duration{time.Hour, 2 * time.Minute, 8 * time.Second, time.Second}
+
+// Network is what a Chain needs of its node.
+type Network interface {
+	// Snapshot returns the newest state of the network.
+	Snapshot() *app.Snapshot
+	// Append queues rows behind those of earlier calls. The result waits for their outcome.
+	Append(org string, rows session.Rows) (wait func(context.Context) error)
+	// ActsFor reports whether the node signs for an organisation.
+	ActsFor(org string) bool
+	// CatchingUp reports whether Snapshot may be far behind.
+	CatchingUp() bool
+}
+
+// Chain is a private database on a node of one of its members.
+type Chain struct {
+	*Follower
+	network Network
+	log     *slog.Logger
+	ctx     context.Context // of all that the chain sends
+
+	grown   chan struct{} // the network may have news for the database
+	sending sync.Mutex    // keeps the order of admission and of the stream the same
+	ticking atomic.Int64  // the newest header when the tick that is on its way was sent, or 0
+	stalled atomic.Pointer[error]
+
+	// Owned by Run.
+	offered uint32           // the last epoch for which this node has published a key
+	signed  map[string]int64 // the newest header for which it has sent a signature, by member
+	faults  map[string]int64 // that have been logged
+}
+
+// NewChain returns a chain that sends nothing once ctx has ended.
+func NewChain(ctx context.Context, f *Follower, n Network, log *slog.Logger) *Chain {
+	return &Chain{
+		Follower: f, network: n, log: log, ctx: ctx, grown: make(chan struct{}, 1),
+		signed: map[string]int64{}, faults: map[string]int64{},
+	}
+}
+
+// Notify tells Run that the stream or the registry has changed.
+func (c *Chain) Notify() {
+	select {
+	case c.grown <- struct{}{}:
+	default:
+	}
+}
+
+// Stalled returns why the database does not advance on this node, or nil.
+func (c *Chain) Stalled() error {
+	if err := c.stalled.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// Run follows the stream until the chain's context ends, or an error that is final.
+func (c *Chain) Run() error {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for newest := int64(0); ; {
+		due := false
+		select {
+		case <-c.ctx.Done():
+			return nil
+		case <-c.grown:
+		case <-timer.C:
+			due = true
+		}
+		err := c.step()
+		if err == nil {
+			c.stalled.Store(nil)
+		} else if c.stalled.Swap(&err) == nil && !errors.Is(err, ErrDropped) {
+			c.log.Error("the database has stopped on this node", "err", err)
+		}
+		switch at, _ := c.Position(); {
+		case errors.Is(err, ErrNoKey), err == nil && c.network.CatchingUp():
+			timer.Reset(retryAfter)
+		case err != nil:
+			return err
+		case at.Newest > newest && at.Busy:
+			newest = at.Newest
+			c.tick()
+			timer.Reset(retryAfter)
+		case at.Newest > newest:
+			newest = at.Newest
+			timer.Reset(settleFor)
+		case due:
+			timer.Reset(c.plan(at))
+		case at.Waiting():
+			timer.Reset(unpaidPoll)
+		}
+	}
+}
+
+// plan ticks if time will soon change the state, and returns when to look again.
+func (c *Chain) plan(at *Position) time.Duration {
+	if at.Waiting() {
+		c.tick()
+		return unpaidPoll
+	}
+	now := time.Now()
+	for _, span := range quietSpans {
+		if c.app.QuietFor(now, span) > 0 {
+			return span
+		}
+	}
+	// A deadline within the last span needs one block each second, but work that is left needs it now.
+	rest := time.Second - now.Sub(time.UnixMicro(at.Time))
+	if rest <= 0 || c.app.HasWorkLeft() {
+		c.tick()
+		return retryAfter
+	}
+	return rest
+}
+
+// step executes what has arrived, and sends the key and the signatures that are due.
+func (c *Chain) step() (err error) {
+	defer app.Recover(&err)
+	network := c.network.Snapshot()
+	if err := c.Advance(c.ctx, network); err != nil || c.network.CatchingUp() || c.ctx.Err() != nil {
+		return err
+	}
+	src, err := newSource(network, c.db.Stream)
+	if err != nil {
+		return err
+	}
+	at, _ := c.Position()
+	epoch := src.Epoch(c.db.ID, src.Database(c.db.Name).Epoch)
+	key := c.key(epoch.Epoch)
+	for _, m := range epoch.Members {
+		if own := at.Members[m.Org]; own.Faults > c.faults[m.Org] {
+			c.faults[m.Org] = own.Faults
+			c.log.Warn("skipped an entry of a member", "member", m.Org, "what", own.Fault, "all", own.Faults)
+		}
+		switch after := max(c.signed[m.Org], at.Members[m.Org].Signed); {
+		case !c.network.ActsFor(m.Org):
+		case key == nil && c.offered < epoch.Epoch:
+			c.offered = epoch.Epoch
+			c.send(entry{kindKey, epoch.Epoch, m.Org, newWraps(src.Registry, epoch)}, nil)
+		case key != nil && after < at.Newest:
+			content, err := c.sign(src, at, m.Org, after)
+			if err != nil {
+				return err
+			}
+			c.signed[m.Org] = at.Newest
+			c.send(key.seal(kindSignatures, m.Org, content, int(c.db.TxBytes)), nil)
+		}
+	}
+	return nil
+}
+
+// send appends an entry, and again until that succeeds. A second copy changes nothing.
+func (c *Chain) send(e entry, done func()) {
+	rows := e.rows(c.db.Stream)
+	wait := c.network.Append(e.org, rows)
+	go func() {
+		if done != nil {
+			defer done()
+		}
+		for tries := 0; ; tries++ {
+			err := wait(c.ctx)
+			if err == nil {
+				return
+			}
+			select {
+			case <-c.ctx.Done():
+				return
+			case <-time.After(retryAfter):
+			}
+			if tries == 0 {
+				c.log.Warn("the network has not taken an entry, which will be sent again", "err", err)
+			}
+			wait = c.network.Append(e.org, rows)
+		}
+	}()
+}
+
+// tick asks for a block.
+func (c *Chain) tick() {
+	at, _ := c.Position()
+	for org := range at.Members {
+		if c.network.ActsFor(org) {
+			if c.ticking.Swap(at.Newest) != at.Newest {
+				c.send(entry{kind: kindTick, org: org}, func() { c.ticking.CompareAndSwap(at.Newest, 0) })
+			}
+			return
+		}
+	}
+}
+
+// await returns once done accepts a position.
+func (c *Chain) await(ctx context.Context, done func(*Position) bool) error {
+	for {
+		at, advanced := c.Position()
+		if done(at) {
+			return nil
+		}
+		select {
+		case <-advanced:
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-c.ctx.Done():
+			return errClosed
+		}
+	}
+}
+
+var errClosed = errors.New("the database has been closed")
+
+// currentKey waits for the key of the newest epoch. That of an earlier one would disclose an entry to
+// a member that has left.
+func (c *Chain) currentKey(ctx context.Context) (key *epochKey, err error) {
+	defer app.Recover(&err)
+	err = c.await(ctx, func(*Position) bool {
+		if db := registryOf(c.network.Snapshot()).Database(c.db.Name); db != nil && db.ID == c.db.ID {
+			key = c.key(db.Epoch)
+		}
+		return key != nil
+	})
+	return key, err
+}
+
+// PrecheckTx implements submit.Chain. The application's pool has limits of its own.
+func (*Chain) PrecheckTx([]byte) error { return nil }
+
+// CatchingUp implements submit.Chain.
+func (c *Chain) CatchingUp() bool { return c.network.CatchingUp() || c.Lag() > 0 }
+
+// SubmitTx implements submit.Chain.
+func (c *Chain) SubmitTx(ctx context.Context, raw []byte) (code uint32, log string, _ error) {
+	org, err := c.app.OrganisationOf(tx.RoleOf(raw))
+	if err != nil {
+		return 0, "", err
+	}
+	if !c.network.ActsFor(org) {
+		rej := tx.Rejectf(tx.CodeKeyNotInRole, "in a private database, only a node of organisation %q "+
+			"takes the transactions of its roles", org)
+		return rej.Code, rej.Error(), nil
+	}
+	// The network may have lowered its limit since the database began.
+	limit := int(c.network.Snapshot().Params().TxBytes) - members.EntryOverhead
+	if len(raw) > limit {
+		return 0, "", mempool.ErrTxTooLarge{Max: limit, Actual: len(raw)}
+	}
+	key, err := c.currentKey(ctx)
+	if err != nil {
+		return 0, "", err
+	}
+	e := key.seal(kindTransaction, org, raw, limit)
+	c.sending.Lock()
+	defer c.sending.Unlock()
+	res, err := c.app.CheckTx(ctx, &abci.RequestCheckTx{Tx: raw})
+	if err != nil {
+		return 0, "", err
+	}
+	if res.Code == 0 {
+		c.send(e, nil)
+	}
+	return res.Code, res.Log, nil
+}

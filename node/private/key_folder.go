@@ -1,0 +1,70 @@
+package private
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+
+	"weir/app/auth"
+	"weir/client/keys"
+)
+
+// KeyName is the name of a home's first database key. Those of later ones begin with it.
+const KeyName = "private-databases"
+
+// KeyFolder finds the database keys among the keys of a home. It notices those that are added.
+type KeyFolder struct {
+	keys keys.Keys
+
+	mu    sync.Mutex
+	known map[auth.Key]*Identity
+}
+
+// NewKeyFolder returns the database keys of a home.
+func NewKeyFolder(home string) *KeyFolder {
+	return &KeyFolder{keys: keys.HomeKeys(home), known: map[auth.Key]*Identity{}}
+}
+
+// Load returns the identity that a key yields for an organisation.
+func (f *KeyFolder) Load(name, org string) (*Identity, error) {
+	k, err := f.keys.Load(name)
+	if err != nil {
+		return nil, err
+	}
+	if k.Private == nil {
+		return nil, fmt.Errorf("key %q cannot decrypt, because a token or a command holds it", name)
+	}
+	return (*Secret)(k.Private.Seed()).Identity(org), nil
+}
+
+// First returns the identity of the home's first key, which it creates if need be.
+func (f *KeyFolder) First(org string) (*Identity, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !f.keys.Has(KeyName) {
+		if _, err := f.keys.Create(KeyName); err != nil {
+			return nil, err
+		}
+	}
+	return f.Load(KeyName, org)
+}
+
+// Find is a Keyring. A key that cannot be loaded counts as missing.
+func (f *KeyFolder) Find(org string, signer auth.Key) *Identity {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if id := f.known[signer]; id != nil {
+		return id
+	}
+	names, _ := f.keys.List()
+	for _, name := range names {
+		if !strings.HasPrefix(name, KeyName) {
+			continue
+		}
+		if id, err := f.Load(name, org); err == nil && id.Signer() == signer {
+			f.known[signer] = id
+			return id
+		}
+	}
+	return nil
+}
