@@ -56,7 +56,8 @@ func (d *databases) open(ctx context.Context, def *registry.Database) (_ *databa
 	folder := filepath.Join(DatabasesFolder(shared.opts.Home), strconv.FormatUint(uint64(def.ID), 10))
 	n := &assembly{
 		opts: shared.opts, hub: submit.NewHub(), chain: shared.chain, count: newNodeMetrics(),
-		channels: &session.Channels{}, network: shared, folder: folder, gen: &home.Genesis{
+		channels: &session.Channels{}, network: shared, folder: folder, databases: d,
+		gen: &home.Genesis{
 			Domain: tx.Domain{ChainID: first.ChainID(), GenesisHash: first.Hash}, Initial: 1,
 			File: shared.gen.File,
 		},

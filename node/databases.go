@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -35,13 +36,19 @@ type databases struct {
 
 	mu      sync.Mutex
 	running map[uint32]*database // by id
-	failed  map[uint32]error     // why one has stopped, until the node is restarted
+	failed  map[uint32]*failure  // until the database is dropped, or the node restarted
+}
+
+// failure is why a database has stopped on this node.
+type failure struct {
+	database string
+	cause    error
 }
 
 func newDatabases(shared *assembly) *databases {
 	return &databases{
 		shared: shared, keys: private.NewKeyFolder(shared.opts.Home),
-		running: map[uint32]*database{}, failed: map[uint32]error{},
+		running: map[uint32]*database{}, failed: map[uint32]*failure{},
 	}
 }
 
@@ -123,7 +130,7 @@ func (d *databases) reconcile(ctx context.Context) (err error) {
 			go d.register(ctx, org)
 		}
 		for _, name := range r.Accepted(org) {
-			if db := r.Database(name); db.Epoch > 0 {
+			if db := r.Database(name); db.Epoch > 0 && db.Has(org) {
 				wanted[db.ID] = db
 			}
 		}
@@ -133,6 +140,9 @@ func (d *databases) reconcile(ctx context.Context) (err error) {
 			d.stop(db, nil)
 		}
 	}
+	d.mu.Lock()
+	maps.DeleteFunc(d.failed, func(id uint32, _ *failure) bool { return wanted[id] == nil })
+	d.mu.Unlock()
 	for id, def := range wanted {
 		d.mu.Lock()
 		known := d.running[id] != nil || d.failed[id] != nil
@@ -163,7 +173,7 @@ func (d *databases) start(ctx context.Context, def *registry.Database) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err != nil {
-		d.failed[def.ID] = err
+		d.failed[def.ID] = &failure{def.Name, err}
 		d.shared.opts.Log.Error("cannot open a database", "database", def.Name, "err", err)
 		return
 	}
@@ -175,7 +185,7 @@ func (d *databases) start(ctx context.Context, def *registry.Database) {
 func (d *databases) stop(db *database, cause error) {
 	d.mu.Lock()
 	if cause != nil {
-		d.failed[db.def.ID] = cause
+		d.failed[db.def.ID] = &failure{db.def.Name, cause}
 	}
 	d.mu.Unlock()
 	db.close()
@@ -221,17 +231,19 @@ func (d *databases) find(ctx context.Context, name, role string) (_ *database, e
 			return nil, err
 		}
 		d.mu.Lock()
-		db, failure := d.running[def.ID], d.failed[def.ID]
+		db, failed := d.running[def.ID], d.failed[def.ID]
 		d.mu.Unlock()
-		if failure == nil && db != nil {
-			if failure = db.chain.Stalled(); failure == nil && db.ready() {
+		if failed != nil {
+			err = failed.cause
+		} else if db != nil {
+			if err = db.chain.Stalled(); err == nil && db.ready() {
 				return db, nil
 			}
 		}
-		if failure != nil {
-			return nil, unavailable(name, "has stopped on this node: "+failure.Error(),
-				"See the node's log. A missing database key must be copied from another node of its "+
-					"organisation.")
+		if err != nil && !errors.Is(err, private.ErrAwaitingKeys) {
+			return nil, unavailable(name, "has stopped on this node: "+err.Error(), "See the node's log.")
+		} else if err != nil && ctx.Err() != nil {
+			return nil, unavailable(name, "is starting: "+err.Error(), "Try again.")
 		} else if ctx.Err() != nil {
 			return nil, unavailable(name, "is starting",
 				"Try again. Each member needs a running node once, to register its database key.")
@@ -253,15 +265,15 @@ func (d *databases) admit(name, role string) (*registry.Database, error) {
 	if err != nil {
 		return nil, err
 	}
-	if def == nil || def.Member(of.Org) == nil || !d.ActsFor(of.Org) {
+	if def == nil || !def.Has(of.Org) || !d.ActsFor(of.Org) {
 		return nil, &api.Error{
 			Status: http.StatusForbidden, SQLState: "42501",
 			Message: fmt.Sprintf("permission denied for database %q", name),
 			Hint:    "Only the roles of its members can connect, each to a node of its own organisation.",
 		}
 	}
-	if i := slices.IndexFunc(def.Members, func(m registry.Member) bool { return !m.Accepted }); i >= 0 {
-		return nil, unavailable(name, "has not been accepted by "+def.Members[i].Org,
+	if missing := def.Without(def.HasAccepted).All(); len(missing) > 0 {
+		return nil, unavailable(name, "has not been accepted by "+strings.Join(missing, ", "),
 			"Each member accepts by running the same CREATE DATABASE.")
 	}
 	return def, nil

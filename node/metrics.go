@@ -71,7 +71,7 @@ func (n *assembly) metricsState() (now monitor.MetricsState) {
 		return now
 	}
 	now.Height, now.BlockTime = s.Height(), time.UnixMicro(s.TimeMicros)
-	now.Links = n.linkMetrics(s)
+	now.Links, now.Databases = n.linkMetrics(s), n.databases.metrics()
 	backlogs := s.Backlogs()
 	for _, def := range s.Catalog.All() {
 		if st, ok := s.Status(def.ID); ok && def.Kind == catalog.View {

@@ -152,6 +152,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		sub: submit.New(a, h, chain), count: count, channels: channels, admin: admin,
 		folder: o.Home, executor: conf.Executor,
 	}
+	n.databases = newDatabases(n)
 	count.node.Store(n)
 	return n.run(ctx)
 }
@@ -170,7 +171,6 @@ func (n *assembly) run(ctx context.Context) error {
 	defer n.closeSessions()
 	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, n.gate.Close) })
 	go announce(ctx, n.app, n.hub, n.gate, o.Name, o.Log)
-	n.databases = newDatabases(n)
 	n.headerLog = headerlog.New(o.Home, n.gen.Domain.ChainID, n.gen.Initial, n.backend().prover, o.Log)
 	n.count.Registry().MustRegister(n.headerLog)
 	n.awaitFirstBlock(ctx)
@@ -250,7 +250,9 @@ func (n *assembly) openSessions(ctx context.Context) (err error) {
 		return err
 	}
 	n.key = n.gate.Key()
-	from := &states{app: n.app, hub: n.hub, key: n.key, streams: n.store, relay: n.relay}
+	from := &states{
+		app: n.app, hub: n.hub, key: n.key, streams: n.store, relay: n.relay, databases: n.databases,
+	}
 	to := sender{n.app, n.gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
 	if n.private != nil {
@@ -357,13 +359,13 @@ type assembly struct {
 	relay    *linkrelay.Relay
 	attester *submit.Attester
 
-	gate   *submit.Gateway
-	folder string // has the publications and slots
+	gate      *submit.Gateway
+	databases *databases // of the node
+	folder    string     // has the publications and slots
 
 	// Only the node itself has these, and admin.
 	headerLog *headerlog.Publisher
 	executor  engine.VectorizedExecutor
-	databases *databases
 	// Only a private database has these. Its chain, above, is that of the network.
 	private *database
 	network *assembly

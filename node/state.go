@@ -28,9 +28,10 @@ type states struct {
 	hub *submit.Hub
 	key [32]byte // the node's gateway key
 
-	streams *replication.Store // nil if the node does not serve logical replication
-	relay   *linkrelay.Relay   // may be nil
-	open    context.Context    // ends with a private database; nil for the shared one
+	streams   *replication.Store // nil if the node does not serve logical replication
+	relay     *linkrelay.Relay   // may be nil
+	databases *databases         // may be nil
+	open      context.Context    // ends with a private database; nil for the shared one
 }
 
 var _ session.Node = (*states)(nil)
@@ -51,7 +52,7 @@ func (n *states) Newest(ctx context.Context, height int64) (session.State, error
 	if s == nil {
 		return nil, &pgwire.Error{SQLState: "57P03", Message: "the network has no block yet"}
 	}
-	return &state{s, n.app, n.key, n.streams, n.relay, false}, nil
+	return &state{s, n.app, n.key, n.streams, n.relay, n.databases, false}, nil
 }
 
 // At implements session.Node.
@@ -63,7 +64,7 @@ func (n *states) At(_ context.Context, height int64) (session.State, error) {
 	if err != nil {
 		return nil, notKept(err)
 	}
-	return &state{s, n.app, n.key, n.streams, n.relay, true}, nil
+	return &state{s, n.app, n.key, n.streams, n.relay, n.databases, true}, nil
 }
 
 // AsIfLive implements session.SuspendedReader. Types that embed a state restrict or change its
@@ -94,9 +95,10 @@ type state struct {
 	app *app.App
 	key [32]byte // the node's gateway key
 
-	streams *replication.Store
-	relay   *linkrelay.Relay // may be nil
-	past    bool             // it was chosen by its height
+	streams   *replication.Store
+	relay     *linkrelay.Relay // may be nil
+	databases *databases       // may be nil
+	past      bool             // it was chosen by its height
 }
 
 var _ session.Inspector = (*state)(nil)

@@ -46,7 +46,9 @@ func (s *State) UpdateRegistry(before registry.Registry, streams Streams) {
 	}
 	slices.Sort(databases)
 	for _, name := range slices.Compact(databases) {
-		s.updateEpoch(r.Database(name), streams)
+		if d := r.Database(name); d != nil && s.countVotes(d) {
+			s.updateEpoch(d, streams)
+		}
 	}
 }
 
@@ -102,42 +104,59 @@ func (s *State) identity(subject auth.Subject, before auth.Reader) *registry.Cha
 	return c
 }
 
+// countVotes gives a database the roster that has passed, if its newcomers have keys, and takes out
+// the organisations that the network has removed. It returns false for an offer that stays one.
+func (s *State) countVotes(d *registry.Database) (begun bool) {
+	r := s.registry()
+	gone := func(org string) bool { return s.checkMember(org) != nil }
+	lacksKey := func(org string) bool {
+		_, found := r.Signer(org)
+		return !found || gone(org)
+	}
+	if d.Epoch == 0 && slices.ContainsFunc(d.All(), gone) { // the others have accepted something else
+		r.Remove(d.Name)
+		return false
+	}
+	begun = d.Epoch > 0
+	for _, v := range d.Votes {
+		if passes(d, v.Roster) && !slices.ContainsFunc(newcomers(d, v.Roster), lacksKey) {
+			setRoster(d, v.Roster)
+			begun = true
+			break
+		}
+	}
+	if slices.ContainsFunc(d.All(), gone) {
+		setRoster(d, d.Without(gone))
+	}
+	return begun
+}
+
 // updateEpoch begins or ends a database, or begins an epoch if its signers have changed.
 func (s *State) updateEpoch(d *registry.Database, streams Streams) {
 	r := s.registry()
-	staying := slices.DeleteFunc(d.Orgs(), func(org string) bool { return s.checkMember(org) != nil })
-	if len(staying) < len(d.Members) {
-		if d.Epoch == 0 { // this is not what the others have accepted
-			staying = nil
-		}
-		retainMembers(d, staying)
-	}
 	next := &comet.Database{
 		ID: d.ID, Epoch: d.Epoch + 1, Name: d.Name, Height: s.Height, Since: s.Now,
 		Hash: comet.DatabaseHash(s.Domain().GenesisHash, d.ID, d.Name),
 	}
-	for _, m := range d.Members {
-		signer, found := r.Signer(m.Org)
-		if !m.Accepted || !found {
-			return
-		}
-		next.Members = append(next.Members, comet.Member{Org: m.Org, Signer: signer})
+	for _, org := range d.All() {
+		signer, _ := r.Signer(org)
+		next.Members = append(next.Members,
+			comet.Member{Org: org, Signer: signer, Observer: slices.Contains(d.Observers, org)})
 	}
 	if d.Epoch > 0 {
 		last := r.Epoch(d.ID, d.Epoch)
 		if slices.Equal(last.Members, next.Members) {
+			r.Put(d)
 			return
 		}
 		last.Until, next.Hash = s.Now, last.Hash // a recovery changes the network's hash
 		r.PutEpoch(last)
-		for _, org := range last.Orgs() {
-			s.mustSucceed(rejection(auth.RevokeGrant(s.Auth, d.Stream, org, auth.Insert)))
+		for _, m := range last.Members {
+			s.mustSucceed(rejection(auth.RevokeGrant(s.Auth, d.Stream, m.Org, auth.Insert)))
 		}
 	}
-	if d.Members == nil {
-		if r.Put(d); d.Stream != 0 {
-			streams.Drop(d.Stream)
-		}
+	if len(d.Members) == 0 {
+		streams.Drop(d.Stream)
 		r.Remove(d.Name)
 		return
 	}
@@ -145,7 +164,7 @@ func (s *State) updateEpoch(d *registry.Database, streams Streams) {
 		d.Stream = streams.Create(d.StreamName())
 		auth.MakePrivate(s.Auth, d.Stream) // so that no view can depend on it
 	}
-	for _, org := range d.Orgs() {
+	for _, org := range d.All() {
 		_, err := auth.AddGrant(s.Auth, d.Stream, org, auth.Insert, nil, s.TxLimits())
 		s.mustSucceed(rejection(err))
 	}

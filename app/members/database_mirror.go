@@ -6,6 +6,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/registry"
+	"weir/app/schema"
 	"weir/app/tx"
 	"weir/protocol/feature"
 	"weir/stream/sql"
@@ -49,7 +50,7 @@ func (s *State) Mirror(news *registry.News) {
 		s.registry().SetOwnName(news.Name)
 	}
 	for _, org := range s.Rows(&Orgs) {
-		if org[1].S == Member && !slices.Contains(news.Members, org[0].S) {
+		if org[1].S != Gone && !news.Has(org[0].S) {
 			s.mustSucceed(s.expel(org[0].S))
 		}
 	}
@@ -57,6 +58,9 @@ func (s *State) Mirror(news *registry.News) {
 		c := &news.Changes[i]
 		if c.Role == "" {
 			s.mirrorNode(c)
+			continue
+		}
+		if s.Row(&Orgs, text(c.Org)) == nil && !s.mirrorNewcomer(c.Org, news) {
 			continue
 		}
 		// A role that was created or dropped in this database keeps its name.
@@ -70,6 +74,21 @@ func (s *State) Mirror(news *registry.News) {
 			s.mirrorKey(c, role)
 		}
 	}
+}
+
+// mirrorNewcomer admits an organisation, unless the members have given its name to a role or a
+// schema here.
+func (s *State) mirrorNewcomer(org string, news *registry.News) bool {
+	if taken, _ := auth.NameTaken(s.Auth, org); taken ||
+		schema.CheckOrganisation(s.Catalog, org, s.Rules) != nil {
+		return false
+	}
+	state := Member
+	if slices.Contains(news.Observers, org) {
+		state = Observer
+	}
+	s.Put(&Orgs, text(org), text(state), number(s.Height))
+	return true
 }
 
 func (s *State) mirrorNode(c *registry.Change) {

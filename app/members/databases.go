@@ -1,6 +1,7 @@
 package members
 
 import (
+	"cmp"
 	"encoding/hex"
 	"slices"
 	"strings"
@@ -42,41 +43,51 @@ func (s *State) checkOrganisation(who auth.Member) *tx.Reject {
 	return s.checkMember(who.Org)
 }
 
-// createDatabase executes CREATE DATABASE. Each member accepts by running the same statement.
+// createDatabase executes CREATE DATABASE. Each organisation accepts by running the same statement.
 func createDatabase(s *State, who auth.Member, c *sql.CreateDatabase) *tx.Reject {
-	if rej := s.checkOrganisation(who); rej != nil {
+	roster := registry.Roster{Members: c.Members, Observers: c.Observers}
+	if roster.Members == nil {
+		roster.Members = []string{who.Org}
+	}
+	if rej := cmp.Or(s.checkOrganisation(who), s.checkRoster(roster)); rej != nil {
 		return rej
 	}
-	orgs, r := c.Members, s.registry()
-	if orgs == nil {
-		orgs = []string{who.Org}
-	}
-	if !slices.Contains(orgs, who.Org) {
+	if !roster.Has(who.Org) {
 		return tx.RejectSQL("22023", "the members must include your organisation, "+txt.Quote(who.Org))
 	}
-	d := r.Database(c.Name)
+	d := s.registry().Database(c.Name)
 	if d == nil {
 		var rej *tx.Reject
-		if d, rej = s.newDatabase(c.Name, orgs); rej != nil {
+		if d, rej = s.newDatabase(c.Name, roster); rej != nil {
 			return rej
 		}
-	} else if !slices.Equal(d.Orgs(), orgs) || d.Member(who.Org).Accepted {
+	} else if !d.Equal(roster) || d.HasAccepted(who.Org) {
 		rej := tx.RejectSQL("42P04", "database "+txt.Quote(c.Name)+" already exists")
-		rej.Detail = "Its members are " + txt.Quote(strings.Join(d.Orgs(), ", ")) + "."
+		rej.Detail = "It is for " + txt.Quote(strings.Join(d.All(), ", ")) + "."
 		return rej
 	}
-	if n := len(r.Accepted(who.Org)); n >= int(auth.LoadShares(s.Auth).Of(who.Org, MaxMemberships)) {
-		return tx.RejectSQL("53400", txt.Sprintf(
-			"organisation %q is in %d databases, its share of the network's fixed limit", who.Org, n))
+	return s.voteOnRoster(d, who.Org, roster, roster.All())
+}
+
+// checkRoster rejects a roster that no database can have.
+func (s *State) checkRoster(r registry.Roster) *tx.Reject {
+	all := r.All()
+	if len(all) > comet.MaxMembers {
+		return tx.RejectSQL("54000", txt.Sprintf("a database can have at most %d members and observers",
+			comet.MaxMembers))
 	}
-	s.Budget.Charge(streamWork, 0)
-	d.Member(who.Org).Accepted = true
-	r.Put(d)
-	s.awaitOthers(d, "accept it", func(m registry.Member) bool { return m.Accepted })
+	for i, org := range all {
+		if s.checkMember(org) != nil {
+			return tx.RejectSQL("42704", "organisation "+txt.Quote(org)+" does not exist")
+		}
+		if i > 0 && org == all[i-1] {
+			return tx.RejectSQL("22023", txt.Quote(org)+" cannot be both a member and an observer")
+		}
+	}
 	return nil
 }
 
-func (s *State) newDatabase(name string, orgs []string) (*registry.Database, *tx.Reject) {
+func (s *State) newDatabase(name string, r registry.Roster) (*registry.Database, *tx.Reject) {
 	// Clients name the database after the user unless they are told another.
 	isRole, err := auth.RoleExists(s.Auth, name)
 	switch {
@@ -88,61 +99,91 @@ func (s *State) newDatabase(name string, orgs []string) (*registry.Database, *tx
 	case name == "" || len(name) > comet.MaxDatabaseName || strings.Trim(name, nameCharacters) != "":
 		return nil, tx.RejectSQL("42602", txt.Sprintf("the name of a database has 1 to %d ASCII "+
 			"letters, digits, hyphens and underscores", comet.MaxDatabaseName))
-	case len(orgs) > comet.MaxMembers:
-		return nil, tx.RejectSQL("54000", txt.Sprintf("a database can have at most %d members",
-			comet.MaxMembers))
 	}
-	d := &registry.Database{
-		ID: s.registry().NewID(), Name: name, Protocol: s.Rules.Version(), Wasm: s.Params.Wasm != 0,
-		TxBytes: min(s.Params.TxBytes, auth.ParametersOf(s.Rules.Version()).TxBytes),
-	}
-	d.TxBytes = max(d.TxBytes-EntryOverhead, auth.MinTxBytes)
-	for _, org := range orgs {
-		if s.checkMember(org) != nil {
-			return nil, tx.RejectSQL("42704", "organisation "+txt.Quote(org)+" does not exist")
-		}
-		d.Members = append(d.Members, registry.Member{Org: org})
-	}
-	return d, nil
+	limit := min(s.Params.TxBytes, auth.ParametersOf(s.Rules.Version()).TxBytes)
+	return &registry.Database{
+		ID: s.registry().NewID(), Name: name, Roster: r, Protocol: s.Rules.Version(),
+		TxBytes: max(limit-EntryOverhead, auth.MinTxBytes), Wasm: s.Params.Wasm != 0,
+	}, nil
 }
 
 // nameCharacters are those that need no escaping in a URL, and cannot imitate one another.
 const nameCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
 
-// awaitOthers tells the signer which members have yet to run the same statement.
-func (s *State) awaitOthers(d *registry.Database, what string, done func(registry.Member) bool) {
-	missing := registry.Database{Members: slices.DeleteFunc(slices.Clone(d.Members), done)}
-	if len(missing.Members) > 0 {
-		s.Notices = append(s.Notices, tx.Notice{SQLState: "00000", Message: txt.Sprintf(
-			"database %q awaits %s, who %s by running the same statement", d.Name,
-			strings.Join(missing.Orgs(), ", "), what)})
+// voteOnRoster replaces the vote of an organisation, which is counted when the block ends. It names
+// those of the voters that have not cast the same.
+func (s *State) voteOnRoster(d *registry.Database, org string, r registry.Roster, voters []string,
+) *tx.Reject {
+	if n := len(s.registry().Accepted(org)); !d.HasAccepted(org) &&
+		n >= int(auth.LoadShares(s.Auth).Of(org, MaxMemberships)) {
+		return tx.RejectSQL("53400", txt.Sprintf(
+			"organisation %q is in %d databases, its share of the network's fixed limit", org, n))
 	}
+	s.Budget.Charge(streamWork, 0)
+	d.Votes = slices.DeleteFunc(d.Votes, func(v registry.Vote) bool { return v.Org == org })
+	d.Votes = append(d.Votes, registry.Vote{Org: org, Roster: r})
+	slices.SortFunc(d.Votes, func(a, b registry.Vote) int { return strings.Compare(a.Org, b.Org) })
+	s.registry().Put(d)
+	if missing := dissenters(d, r, voters); len(missing) > 0 && !passes(d, r) {
+		s.Notices = append(s.Notices, tx.Notice{SQLState: "00000", Message: txt.Sprintf(
+			"database %q awaits the same statement from %s", d.Name, strings.Join(missing, ", "))})
+	}
+	return nil
+}
+
+// dissenters returns the organisations among orgs that have not voted for a roster.
+func dissenters(d *registry.Database, r registry.Roster, orgs []string) []string {
+	return slices.DeleteFunc(slices.Clone(orgs), func(org string) bool {
+		v := d.VoteOf(org)
+		return v != nil && v.Equal(r)
+	})
+}
+
+// newcomers returns the organisations of a roster that a database does not have yet.
+func newcomers(d *registry.Database, r registry.Roster) []string {
+	if d.Epoch == 0 {
+		return r.All()
+	}
+	return r.Without(d.Has).All()
+}
+
+// passes reports whether a roster has the votes that it needs. Dropping a database needs all of its
+// members, and any other change more than half, so that neither of a pair can expel the other. A
+// newcomer can read the past, so it also needs all members that stay, and its own vote.
+func passes(d *registry.Database, r registry.Roster) bool {
+	against, joining := len(dissenters(d, r, d.Members)), newcomers(d, r)
+	if len(r.Members) == 0 {
+		return against == 0
+	}
+	return 2*against < len(d.Members) &&
+		(len(joining) == 0 || len(dissenters(d, r, slices.Concat(r.Members, joining))) == 0)
 }
 
 // ownDatabase returns a database that the signer may vote on. A session suffices for one that is
-// only an offer, or has no other member.
+// only an offer, or has no other organisation.
 func (s *State) ownDatabase(who auth.Member, name string) (*registry.Database, *tx.Reject) {
 	d := s.registry().Database(name)
-	if d == nil || d.Members == nil {
+	if d == nil || len(d.Members) == 0 {
 		return nil, tx.RejectSQL("3D000", "database "+txt.Quote(name)+" does not exist")
 	}
-	s.Budget.Charge(streamWork, 0)
 	if who.Network {
 		return d, nil
 	}
 	if rej := s.checkOrganisation(who); rej != nil {
 		return nil, rej
 	}
-	if d.Member(who.Org) == nil {
+	if !d.Has(who.Org) && !slices.ContainsFunc(d.Votes, func(v registry.Vote) bool {
+		return d.Has(v.Org) && v.Has(who.Org) // it has been invited
+	}) {
 		return nil, tx.RejectSQL("42501", "must be a member of database "+txt.Quote(name))
 	}
-	if d.Epoch > 0 && len(d.Members) > 1 {
+	if d.Epoch > 0 && len(d.All()) > 1 {
 		return d, rejection(who.CheckAdmin())
 	}
 	return d, nil
 }
 
-// dropDatabase executes DROP DATABASE, which needs all members. Any of them can end an offer.
+// dropDatabase executes DROP DATABASE. Any of its organisations can end an offer.
 func dropDatabase(s *State, who auth.Member, st *sql.DropDatabase) *tx.Reject {
 	d, rej := s.ownDatabase(who, st.Name)
 	switch {
@@ -150,63 +191,58 @@ func dropDatabase(s *State, who auth.Member, st *sql.DropDatabase) *tx.Reject {
 		return nil
 	case rej != nil:
 		return rej
+	case d.Epoch == 0:
+		s.registry().Remove(d.Name)
+		return nil
+	case !slices.Contains(d.Members, who.Org):
+		return tx.RejectSQL("42501", "must be a member of database "+txt.Quote(d.Name))
 	}
-	if d.Epoch == 0 || s.voteOnMembers(d, who.Org, nil) == len(d.Members) {
-		d.Members = nil
-	}
-	s.registry().Put(d)
-	s.awaitOthers(d, "agree", func(m registry.Member) bool { return m.Voted && m.Wants == nil })
-	return nil
+	return s.voteOnRoster(d, who.Org, registry.Roster{}, d.Members)
 }
 
-// alterDatabase executes ALTER DATABASE ... MEMBERS. A member can leave by itself. Removing another
-// needs more than half of the members, or a vote of the network, so that neither member of a pair
-// can expel the other, nor withhold its signatures for good.
+// alterDatabase executes ALTER DATABASE. An organisation can leave by itself. A vote of the network
+// can remove any, such as one of a pair that withholds its signatures, but can add none.
 func alterDatabase(s *State, who auth.Member, st *sql.AlterDatabase) *tx.Reject {
+	r := registry.Roster{Members: st.Members, Observers: st.Observers}
 	d, rej := s.ownDatabase(who, st.Name)
-	if rej != nil {
+	if rej = cmp.Or(rej, s.checkRoster(r)); rej != nil {
 		return rej
 	}
-	if d.Epoch == 0 {
+	joining := newcomers(d, r)
+	staying := d.Without(func(org string) bool { return !r.Has(org) })
+	switch {
+	case d.Epoch == 0:
 		rej := tx.RejectSQL("55000", "database "+txt.Quote(d.Name)+" has not begun")
 		rej.Hint = "Drop it, and create it with the other members."
 		return rej
+	case len(staying.Members) == 0:
+		return tx.RejectSQL("22023", "at least one member must stay")
+	case !staying.Equal(r.Without(func(org string) bool { return !d.Has(org) })):
+		return tx.RejectSQL("0A000", "a member cannot become an observer, nor an observer a member")
+	case slices.ContainsFunc(joining, func(org string) bool { return slices.Contains(d.Former, org) }):
+		return tx.RejectSQL("0A000", "an organisation that has left a database cannot return")
+	case who.Network && len(joining) > 0:
+		return tx.RejectSQL("42501", "only the members of a database can add an organisation to it")
+	case who.Network || d.Has(who.Org) && r.Equal(d.Without(func(org string) bool { return org == who.Org })):
+		s.Budget.Charge(streamWork, 0)
+		setRoster(d, r)
+		s.registry().Put(d)
+		return nil
 	}
-	if slices.ContainsFunc(st.Members, func(org string) bool { return d.Member(org) == nil }) {
-		rej := tx.RejectSQL("0A000", "adding a member to a database is not supported")
-		rej.Hint = "Create another database with all members."
+	if rej := rejection(who.CheckAdmin()); rej != nil {
 		return rej
 	}
-	leaves := len(st.Members) == len(d.Members)-1 && !slices.Contains(st.Members, who.Org)
-	if who.Network || leaves || 2*s.voteOnMembers(d, who.Org, st.Members) > len(d.Members) {
-		retainMembers(d, st.Members)
-	} else {
-		s.awaitOthers(d, "can make a majority", func(m registry.Member) bool {
-			return m.Voted && slices.Equal(m.Wants, st.Members)
-		})
+	voters := slices.Concat(staying.Members, joining)
+	if len(joining) == 0 {
+		voters = d.Members
 	}
-	s.registry().Put(d)
-	return nil
+	return s.voteOnRoster(d, who.Org, r, voters)
 }
 
-// voteOnMembers replaces the vote of a member, and returns how many have cast the same.
-func (s *State) voteOnMembers(d *registry.Database, org string, wants []string) (n int) {
-	own := d.Member(org)
-	own.Voted, own.Wants = true, wants
-	for _, m := range d.Members {
-		if m.Voted && slices.Equal(m.Wants, wants) {
-			n++
-		}
-	}
-	return n
-}
-
-// retainMembers removes all other members, and all votes.
-func retainMembers(d *registry.Database, orgs []string) {
-	d.Members = nil
-	for _, org := range orgs {
-		d.Members = append(d.Members, registry.Member{Org: org, Accepted: true})
-	}
+// setRoster changes the organisations of a database, and so ends all votes.
+func setRoster(d *registry.Database, r registry.Roster) {
+	d.Former = append(d.Former, d.Without(r.Has).All()...)
+	d.Roster, d.Votes = r, nil
 }
 
 // setDatabaseKey executes set_database_key(signer, recipient, signature). A node registers the

@@ -14,6 +14,8 @@ import (
 // The states of organisations and validators.
 const (
 	Member = "member" // organisations only
+	// Observer is an organisation that only reads a private database.
+	Observer = "observer"
 
 	Ready   = "ready"   // eligible for election
 	Jailed  = "jailed"  // absent for an entire epoch; must call ready again

@@ -69,7 +69,7 @@ func (r Registry) Changes(org string, after, through int64) []Change {
 
 // News is what a block of a private database learns from its network.
 type News struct {
-	Name    string
-	Members []string
+	Name string
+	Roster
 	Changes []Change
 }

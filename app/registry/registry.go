@@ -32,39 +32,77 @@ type Registry struct{ *replicated.Overlay }
 
 // Database is a private database, or the offer of one.
 type Database struct {
-	ID      uint32
-	Name    string
-	Members []Member // ascending by Org; none once it is dropped
-	// Epoch and Stream are 0 until all members have accepted and have keys.
+	ID     uint32
+	Name   string
+	Roster // empty once it is dropped
+	// Votes has the latest vote of each organisation since the roster changed, ascending. While the
+	// database is an offer, they are its acceptances.
+	Votes []Vote
+	// Former are the organisations that have left. They cannot return, since roles never do.
+	Former []string
+	// Epoch and Stream are 0 until all have accepted and have keys.
 	Epoch, Stream uint32
 	// The parameters with which it begins.
 	Protocol, TxBytes uint32
 	Wasm              bool
 }
 
-// Member is an organisation in a Database.
-type Member struct {
-	Org      string
-	Accepted bool
-	// Voted is set if it has asked for the members Wants. For DROP DATABASE, those are none.
-	Voted bool
-	Wants []string
+// Roster lists the organisations of a database, ascending.
+type Roster struct{ Members, Observers []string }
+
+// Vote asks for a roster, or with an empty one for the end of the database.
+type Vote struct {
+	Org string
+	Roster
 }
 
-// Orgs returns the names of the members.
-func (d *Database) Orgs() (orgs []string) {
-	for _, m := range d.Members {
-		orgs = append(orgs, m.Org)
+// All returns the members and the observers.
+func (r Roster) All() []string {
+	return slices.Sorted(slices.Values(slices.Concat(r.Members, r.Observers)))
+}
+
+// Has reports whether an organisation is a member or an observer.
+func (r Roster) Has(org string) bool {
+	return slices.Contains(r.Members, org) || slices.Contains(r.Observers, org)
+}
+
+// Equal reports whether two rosters are the same.
+func (r Roster) Equal(other Roster) bool {
+	return slices.Equal(r.Members, other.Members) && slices.Equal(r.Observers, other.Observers)
+}
+
+// Without returns the roster without the organisations for which gone is true.
+func (r Roster) Without(gone func(org string) bool) Roster {
+	return Roster{
+		slices.DeleteFunc(slices.Clone(r.Members), gone), slices.DeleteFunc(slices.Clone(r.Observers), gone),
 	}
-	return orgs
 }
 
-// Member returns the member of that name, or nil.
-func (d *Database) Member(org string) *Member {
-	if i := slices.Index(d.Orgs(), org); i >= 0 {
-		return &d.Members[i]
+func (r Roster) append(b []byte) []byte { return appendNames(appendNames(b, r.Members), r.Observers) }
+
+// VoteOf returns the vote of an organisation, or nil.
+func (d *Database) VoteOf(org string) *Vote {
+	if i := slices.IndexFunc(d.Votes, func(v Vote) bool { return v.Org == org }); i >= 0 {
+		return &d.Votes[i]
 	}
 	return nil
+}
+
+// HasAccepted reports whether an organisation is in the database by its own choice, or has asked to
+// be.
+func (d *Database) HasAccepted(org string) bool {
+	return d.Epoch > 0 && d.Has(org) || d.VoteOf(org) != nil
+}
+
+// acceptors lists the organisations of HasAccepted, some of them twice.
+func (d *Database) acceptors() (orgs []string) {
+	if d.Epoch > 0 {
+		orgs = d.All()
+	}
+	for _, v := range d.Votes {
+		orgs = append(orgs, v.Org)
+	}
+	return orgs
 }
 
 // StreamName returns the name of the network's stream that orders the database's entries.
@@ -104,10 +142,11 @@ func (r Registry) Database(name string) *Database {
 	in := canon.NewReader(b)
 	d := &Database{
 		Name: name, ID: in.U32(), Epoch: in.U32(), Stream: in.U32(), Protocol: in.U32(),
-		TxBytes: in.U32(), Wasm: in.Bool(),
+		TxBytes: in.U32(), Wasm: in.Bool(), Former: readNames(in),
+		Roster: Roster{readNames(in), readNames(in)},
 	}
 	for range in.Count() {
-		d.Members = append(d.Members, Member{in.String(), in.Bool(), in.Bool(), readNames(in)})
+		d.Votes = append(d.Votes, Vote{in.String(), Roster{readNames(in), readNames(in)}})
 	}
 	mustClose(in)
 	return d
@@ -123,28 +162,31 @@ func (r Registry) Databases() (all []*Database) {
 
 // Put stores a database.
 func (r Registry) Put(d *Database) {
-	if old := r.Database(d.Name); old != nil {
-		for _, m := range old.Members {
-			r.Delete(append(orgPrefix(kindAccepted, m.Org), d.Name...))
-		}
-	}
+	r.Remove(d.Name)
 	var b []byte
 	for _, n := range []uint32{d.ID, d.Epoch, d.Stream, d.Protocol, d.TxBytes} {
 		b = canon.AppendU32(b, n)
 	}
-	b = canon.AppendUvarint(canon.AppendBool(b, d.Wasm), uint64(len(d.Members)))
-	for _, m := range d.Members {
-		b = canon.AppendBool(canon.AppendString(b, m.Org), m.Accepted)
-		b = appendNames(canon.AppendBool(b, m.Voted), m.Wants)
-		if m.Accepted {
-			r.Set(append(orgPrefix(kindAccepted, m.Org), d.Name...), []byte{1})
-		}
+	b = d.append(appendNames(canon.AppendBool(b, d.Wasm), d.Former))
+	b = canon.AppendUvarint(b, uint64(len(d.Votes)))
+	for _, v := range d.Votes {
+		b = v.append(canon.AppendString(b, v.Org))
 	}
 	r.Set(key(kindDatabase, d.Name), b)
+	for _, org := range d.acceptors() {
+		r.Set(append(orgPrefix(kindAccepted, org), d.Name...), []byte{1})
+	}
 }
 
-// Remove frees the name of a database that has no members.
-func (r Registry) Remove(name string) { r.Delete(key(kindDatabase, name)) }
+// Remove deletes a database if it exists, and so frees its name.
+func (r Registry) Remove(name string) {
+	if old := r.Database(name); old != nil {
+		r.Delete(key(kindDatabase, name))
+		for _, org := range old.acceptors() {
+			r.Delete(append(orgPrefix(kindAccepted, org), name...))
+		}
+	}
+}
 
 // Accepted returns the names of the databases that an organisation has accepted, ascending.
 func (r Registry) Accepted(org string) (names []string) {

@@ -80,7 +80,7 @@ func (r *Report) databaseReliedOn() []string {
 	own := fmt.Sprintf("the private database %s of %s: header %d of %s is signed by %s, and the "+
 		"network has not checked it", QuoteName(d.Name), quoteNames(d.Orgs()), r.Height+1,
 		formatTime(r.HeaderTime), quoteNames(r.DatabaseSigners()))
-	if len(d.Members) == 1 {
+	if len(d.Orgs()) == 1 {
 		own += ", so this is only that member's word"
 	}
 	network := *r

@@ -34,6 +34,8 @@ type Database struct {
 type Member struct {
 	Org    string
 	Signer [KeySize]byte
+	// Observer is set if it only reads. Its signer then names its keys, and signs nothing.
+	Observer bool
 }
 
 // DatabaseHash identifies a database among those of all networks.
@@ -47,9 +49,11 @@ func (d *Database) ChainID() string { return "db-" + hex.EncodeToString(d.Hash[:
 
 // Set returns the signers as a validator set, in which all have the same power.
 func (d *Database) Set() Set {
-	order := make([]*Validator, len(d.Members))
-	for i, m := range d.Members {
-		order[i] = &Validator{Key: m.Signer, Power: 1}
+	var order []*Validator
+	for _, m := range d.Members {
+		if !m.Observer {
+			order = append(order, &Validator{Key: m.Signer, Power: 1})
+		}
 	}
 	slices.SortStableFunc(order, compareValidators)
 	set := make(Set, len(order))
@@ -59,13 +63,24 @@ func (d *Database) Set() Set {
 	return set
 }
 
-// Orgs returns the names of the members, ascending.
-func (d *Database) Orgs() []string {
-	orgs := make([]string, len(d.Members))
-	for i, m := range d.Members {
-		orgs[i] = m.Org
+// Orgs returns the names of the members that are no observers, ascending.
+func (d *Database) Orgs() (orgs []string) {
+	for _, m := range d.Members {
+		if !m.Observer {
+			orgs = append(orgs, m.Org)
+		}
 	}
 	return orgs
+}
+
+// Member returns the member or observer of that name, or nil.
+func (d *Database) Member(org string) *Member {
+	for i := range d.Members {
+		if d.Members[i].Org == org {
+			return &d.Members[i]
+		}
+	}
+	return nil
 }
 
 // Append appends the canonical encoding.
@@ -78,6 +93,9 @@ func (d *Database) Append(b []byte) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(d.Members)))
 	for _, m := range d.Members {
 		b = append(wire.AppendShort(b, []byte(m.Org)), m.Signer[:]...)
+		if b = append(b, 0); m.Observer {
+			b[len(b)-1] = 1
+		}
 	}
 	return b
 }
@@ -92,8 +110,9 @@ func DecodeDatabase(r *wire.Reader) (d Database) {
 		m := &d.Members[i]
 		m.Org = string(r.Short(maxOrgName, "an organisation"))
 		copy(m.Signer[:], r.Take(KeySize))
-		if i > 0 && m.Org <= d.Members[i-1].Org {
-			r.Fail(refusal.Malformed, "the members of the database are not in order")
+		flag := r.U8()
+		if m.Observer = flag == 1; flag > 1 || i > 0 && m.Org <= d.Members[i-1].Org {
+			r.Fail(refusal.Malformed, "the members of the database are not in their canonical form")
 		}
 	}
 	return d

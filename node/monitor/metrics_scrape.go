@@ -16,6 +16,7 @@ type MetricsState struct {
 	Disk               []Part
 	Views              []View
 	Links              []Link
+	Databases          []Database
 	ViewState          ViewState
 	// Awaited is the number of open proposals that wait for the vote of the node's organisation.
 	Awaited int
@@ -96,6 +97,7 @@ func (s *scrape) Describe(out chan<- *prometheus.Desc) {
 		height, blockTime, checkpoint, poolBytes, cacheLoads, diskBytes, feedBehind, viewState, viewLag,
 		viewErrors, viewDebt, viewBacklog, stateBytes, stateBudget, stateReads, stateWait,
 		linkState, linkRows, linkCurrent, linkRelayed, awaited, overdue,
+		databaseUp, databaseHeader, databaseSigned,
 	} {
 		out <- d
 	}
@@ -126,6 +128,9 @@ func (s *scrape) Collect(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(stateWait, prometheus.CounterValue, u.Waited.Seconds())
 	for _, l := range now.Links {
 		l.collect(out)
+	}
+	for _, d := range now.Databases {
+		d.collect(gauge)
 	}
 	for _, p := range now.Disk {
 		gauge(diskBytes, float64(p.Bytes), p.Name)

@@ -36,7 +36,7 @@ func Needed(text string) bool {
 	text = strings.ToLower(text)
 	return strings.Contains(text, viewsName) || strings.Contains(text, modelsName) ||
 		strings.Contains(text, serversName) || strings.Contains(text, linksName) ||
-		MayUseSystemCatalog(text) ||
+		strings.Contains(text, databasesName) || MayUseSystemCatalog(text) ||
 		slices.ContainsFunc(listings, func(l listing) bool { return strings.Contains(text, l.name) })
 }
 
@@ -58,6 +58,11 @@ func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 	if linked, ok := s.State.(Linked); ok {
 		add(serversName, serversRelation, func() [][]value.Datum { return serverRows(linked) })
 		add(linksName, linksRelation, func() [][]value.Datum { return linkRows(linked, s) })
+	}
+	if host, ok := s.State.(Hosting); ok {
+		add(databasesName, databasesRelation, func() [][]value.Datum {
+			return databaseRows(host.DatabaseMembers(s.Role))
+		})
 	}
 	for _, l := range listings {
 		add(l.name, l.define, func() [][]value.Datum { return l.rows(s.Catalog()) })

@@ -7,6 +7,7 @@ import (
 
 	"weir/node/pgwire"
 	"weir/stream/catalog"
+	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
@@ -331,12 +332,25 @@ func (t *tables) defaults() (out []row) {
 	return out
 }
 
-func (t *tables) databases() []row {
-	return []row{{
-		"oid": database, "datname": t.Database, "datdba": firstRole, "encoding": 6,
-		"datlocprovider": "c", "datallowconn": true, "datconnlimit": -1, "datcollate": "C",
-		"datctype": "C", "dattablespace": tablespace,
-	}}
+// databases lists the session's database, which always has the same OID, and then the others.
+func (t *tables) databases() (out []row) {
+	add := func(oid int, name string) {
+		if !slices.ContainsFunc(out, func(r row) bool { return r["datname"] == name }) {
+			out = append(out, row{
+				"oid": oid, "datname": name, "datdba": firstRole, "encoding": 6, "datlocprovider": "c",
+				"datallowconn": true, "datconnlimit": -1, "datcollate": "C", "datctype": "C",
+				"dattablespace": tablespace,
+			})
+		}
+	}
+	add(database, t.Database)
+	if host, ok := t.State.(Hosting); ok {
+		add(otherDatabases, parse.Database)
+		for _, m := range host.DatabaseMembers("") {
+			add(otherDatabases+int(m.ID), m.Database)
+		}
+	}
+	return out
 }
 
 func (t *tables) tablespaces() []row {

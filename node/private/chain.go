@@ -55,16 +55,15 @@ type Chain struct {
 	stalled atomic.Pointer[error]
 
 	// Owned by Run.
-	offered uint32           // the last epoch for which this node has published a key
-	signed  map[string]int64 // the newest header for which it has sent a signature, by member
-	faults  map[string]int64 // that have been logged
+	outbox outbox
+	faults map[string]int64 // of each member, when they were last logged
 }
 
 // NewChain returns a chain that sends nothing once ctx has ended.
 func NewChain(ctx context.Context, f *Follower, n Network, log *slog.Logger) *Chain {
 	return &Chain{
 		Follower: f, network: n, log: log, ctx: ctx, grown: make(chan struct{}, 1),
-		signed: map[string]int64{}, faults: map[string]int64{},
+		faults: map[string]int64{},
 	}
 }
 
@@ -100,11 +99,12 @@ func (c *Chain) Run() error {
 		err := c.step()
 		if err == nil {
 			c.stalled.Store(nil)
-		} else if c.stalled.Swap(&err) == nil && !errors.Is(err, ErrDropped) {
+		} else if c.stalled.Swap(&err) == nil && !errors.Is(err, ErrDropped) &&
+			!errors.Is(err, ErrAwaitingKeys) {
 			c.log.Error("the database has stopped on this node", "err", err)
 		}
 		switch at, _ := c.Position(); {
-		case errors.Is(err, ErrNoKey), err == nil && c.network.CatchingUp():
+		case errors.Is(err, ErrNoKey), errors.Is(err, ErrAwaitingKeys), err == nil && c.network.CatchingUp():
 			timer.Reset(retryAfter)
 		case err != nil:
 			return err
@@ -157,27 +157,28 @@ func (c *Chain) step() (err error) {
 	}
 	at, _ := c.Position()
 	epoch := src.Epoch(c.db.ID, src.Database(c.db.Name).Epoch)
-	key := c.key(epoch.Epoch)
 	for _, m := range epoch.Members {
-		if own := at.Members[m.Org]; own.Faults > c.faults[m.Org] {
-			c.faults[m.Org] = own.Faults
-			c.log.Warn("skipped an entry of a member", "member", m.Org, "what", own.Fault, "all", own.Faults)
+		c.logFaults(m.Org, at.Members[m.Org])
+		if !c.network.ActsFor(m.Org) {
+			continue
 		}
-		switch after := max(c.signed[m.Org], at.Members[m.Org].Signed); {
-		case !c.network.ActsFor(m.Org):
-		case key == nil && c.offered < epoch.Epoch:
-			c.offered = epoch.Epoch
-			c.send(entry{kindKey, epoch.Epoch, m.Org, newWraps(src.Registry, epoch)}, nil)
-		case key != nil && after < at.Newest:
-			content, err := c.sign(src, at, m.Org, after)
-			if err != nil {
-				return err
-			}
-			c.signed[m.Org] = at.Newest
-			c.send(key.seal(kindSignatures, m.Org, content, int(c.db.TxBytes)), nil)
+		due, err := c.outbox.due(c.Follower, src, epoch, m.Org)
+		if err != nil {
+			return err
+		}
+		for _, e := range due {
+			c.send(e, nil)
 		}
 	}
 	return nil
+}
+
+// logFaults names a member whose entries have been skipped, each time that their number doubles.
+func (c *Chain) logFaults(org string, m Member) {
+	if m.Faults > 0 && m.Faults >= 2*c.faults[org] {
+		c.faults[org] = m.Faults
+		c.log.Warn("skipped an entry of a member", "member", org, "what", m.Fault, "all", m.Faults)
+	}
 }
 
 // send appends an entry, and again until that succeeds. A second copy changes nothing.
@@ -262,6 +263,10 @@ func (c *Chain) SubmitTx(ctx context.Context, raw []byte) (code uint32, log stri
 	org, err := c.app.OrganisationOf(tx.RoleOf(raw))
 	if err != nil {
 		return 0, "", err
+	}
+	if at, _ := c.Position(); at.Members[org].Observer {
+		rej := tx.RejectSQL("25006", "an observer of a database can only read")
+		return rej.Code, rej.Error(), nil
 	}
 	if !c.network.ActsFor(org) {
 		rej := tx.Rejectf(tx.CodeKeyNotInRole, "in a private database, only a node of organisation %q "+

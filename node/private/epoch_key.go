@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
+	"io"
 	"math/bits"
 
 	"github.com/cloudflare/circl/hpke"
@@ -23,8 +24,9 @@ import (
 var suite = hpke.NewSuite(hpke.KEM_XWING, hpke.KDF_HKDF_SHA256, hpke.AEAD_ChaCha20Poly1305)
 
 const (
-	keySize  = chacha20poly1305.KeySize
-	wrapSize = xwing.CiphertextSize + keySize + chacha20poly1305.Overhead
+	keySize      = chacha20poly1305.KeySize
+	hpkeOverhead = xwing.CiphertextSize + chacha20poly1305.Overhead
+	wrapSize     = hpkeOverhead + keySize
 	// minPadded is the least size of a padded entry.
 	minPadded = 256
 )
@@ -32,8 +34,9 @@ const (
 // epochKey encrypts the entries of one epoch. All members have the same one, so they all decrypt an
 // entry alike, although the cipher does not commit to its key.
 type epochKey struct {
-	epoch *comet.Database
-	aead  cipher.AEAD
+	epoch  *comet.Database
+	secret []byte
+	aead   cipher.AEAD
 }
 
 // binding returns the bytes that tie a ciphertext to an epoch of a database, and to an organisation.
@@ -52,56 +55,60 @@ func newWraps(r registry.Registry, e *comet.Database) []byte {
 // Fujisaki-Okamoto transform.
 func wrapAll(r registry.Registry, e *comet.Database, key []byte) (wraps []byte) {
 	for _, m := range e.Members {
-		w, err := wrap(r.Recipient(m.Signer), binding(e, kindKey, m.Org), key)
-		if err != nil { // that member has registered a key that is none, and harms only itself
-			w = make([]byte, wrapSize)
-		}
-		wraps = append(wraps, w...)
+		info := binding(e, kindKey, m.Org)
+		coins := derive(key, "wrap/"+string(info), xwing.EncapsulationSeedSize)
+		wraps = append(wraps, encryptFor(r.Recipient(m.Signer), info, key, bytes.NewReader(coins))...)
 	}
 	return wraps
 }
 
-func wrap(recipient, info, key []byte) ([]byte, error) {
+// encryptFor is the single-shot encryption of HPKE. It yields zeros for a recipient that is no key,
+// which harms only the organisation that has registered it.
+func encryptFor(recipient, info, content []byte, coins io.Reader) []byte {
 	public, err := hpke.KEM_XWING.Scheme().UnmarshalBinaryPublicKey(recipient)
 	if err != nil {
-		return nil, err
+		return make([]byte, hpkeOverhead+len(content))
 	}
 	sender, err := suite.NewSender(public, info)
-	if err != nil {
-		return nil, err
-	}
-	coins := derive(key, "wrap/"+string(info), xwing.EncapsulationSeedSize)
-	encapsulated, sealer, err := sender.Setup(bytes.NewReader(coins))
-	if err != nil {
-		return nil, err
-	}
-	sealed, err := sealer.Seal(key, nil)
-	return append(encapsulated, sealed...), err
+	invariant.Check(err == nil, "HPKE refuses its suite: %v", err)
+	encapsulated, sealer, err := sender.Setup(coins)
+	invariant.Check(err == nil, "HPKE cannot encapsulate: %v", err)
+	sealed, err := sealer.Seal(content, nil)
+	invariant.Check(err == nil, "HPKE cannot seal: %v", err)
+	return append(encapsulated, sealed...)
 }
 
-// unwrap returns the key in wraps, or nil unless every member gets that same key from them. Each
-// member makes all wraps again, so either all accept them or none does.
-func unwrap(r registry.Registry, e *comet.Database, member int, id *Identity, wraps []byte,
-) *epochKey {
+// decrypt is the inverse of encryptFor. It returns nil for anything else.
+func (id *Identity) decrypt(info, data []byte) []byte {
+	receiver, err := suite.NewReceiver(id.decrypter, info)
+	if err != nil || len(data) < xwing.CiphertextSize {
+		return nil
+	}
+	opener, err := receiver.Setup(data[:xwing.CiphertextSize])
+	if err != nil {
+		return nil
+	}
+	content, _ := opener.Open(data[xwing.CiphertextSize:], nil)
+	return content
+}
+
+// unwrap returns what wraps have for one member, or nil.
+func unwrap(e *comet.Database, member int, id *Identity, wraps []byte) []byte {
 	if len(wraps) != wrapSize*len(e.Members) {
 		return nil
 	}
-	own := wraps[member*wrapSize:][:wrapSize]
-	receiver, err := suite.NewReceiver(id.decrypter, binding(e, kindKey, id.Org))
-	if err != nil {
+	return id.decrypt(binding(e, kindKey, id.Org), wraps[member*wrapSize:][:wrapSize])
+}
+
+// checkWraps returns the key of a secret, or nil unless every member gets that secret from wraps.
+// Each member makes all wraps again, so either all accept them or none does.
+func checkWraps(r registry.Registry, e *comet.Database, secret, wraps []byte) *epochKey {
+	if len(secret) != keySize || !bytes.Equal(wrapAll(r, e, secret), wraps) {
 		return nil
 	}
-	opener, err := receiver.Setup(own[:xwing.CiphertextSize])
-	if err != nil {
-		return nil
-	}
-	key, err := opener.Open(own[xwing.CiphertextSize:], nil)
-	if err != nil || !bytes.Equal(wrapAll(r, e, key), wraps) {
-		return nil
-	}
-	aead, err := chacha20poly1305.NewX(derive(key, "entries", keySize))
+	aead, err := chacha20poly1305.NewX(derive(secret, "entries", keySize))
 	invariant.Check(err == nil, "the cipher refuses its key: %v", err)
-	return &epochKey{epoch: e, aead: aead}
+	return &epochKey{epoch: e, secret: secret, aead: aead}
 }
 
 // padded rounds a size up so that it discloses only its magnitude and a few leading bits, at a cost

@@ -18,7 +18,9 @@ import (
 // The reasons for which a Follower cannot go on, apart from trouble of this node.
 var (
 	ErrDropped = errors.New("the database has been dropped")
-	ErrNoKey   = errors.New("this node lacks the database key of a member")
+	ErrNoKey   = errors.New("this node lacks a database key of its organisation: copy the files keys/" +
+		KeyName + "*.json from another of its nodes, under any names that begin alike")
+	ErrAwaitingKeys = errors.New("the earlier keys have not been handed over")
 )
 
 // Position is how far the derivation has come. It is the same on all members' nodes, and is stored
@@ -42,10 +44,17 @@ type Position struct {
 
 // Member is what the stream says of a member.
 type Member struct {
+	Observer bool
+	Mirrored bool // a block has had its identity
+	// Handed is the last epoch to whose newcomers it has handed the earlier keys.
+	Handed uint32
+
 	Queued int    // its transactions that have arrived, and no block has taken
 	Queue  cursor // at or before the first of them
-	Signed int64  // the newest header that it has signed
-	Acked  int64  // Position.Spent, as far as it says that it has executed
+	// Examined is the newest header for which it has sent a signature, and Signed for which that was
+	// valid.
+	Examined, Signed int64
+	Acked            int64 // Position.Spent, as far as it says that it has executed
 	// Faults counts its entries that were skipped, and Fault describes the last.
 	Faults int64
 	Fault  string
@@ -63,6 +72,14 @@ func (p *Position) Waiting() bool {
 		func(m Member) bool { return m.Queued > 0 })
 }
 
+// Unsigned returns the number of headers after the newest that an organisation has signed.
+func (p *Position) Unsigned(org string) int64 {
+	if m, ok := p.Members[org]; ok && !m.Observer {
+		return p.Newest - m.Signed
+	}
+	return 0
+}
+
 func (p *Position) blame(org string, fault error) {
 	m := p.Members[org]
 	m.Faults, m.Fault = m.Faults+1, fault.Error()
@@ -76,7 +93,9 @@ type Follower struct {
 	blocks  blockStore
 	keyring Keyring
 
-	at *Position // owned by Advance
+	// Owned by Advance.
+	at     *Position
+	handed *handedKeys // nil until this node has needed keys from before it was a member
 
 	mu        sync.Mutex
 	keys      map[uint32]*epochKey
@@ -123,7 +142,8 @@ func (f *Follower) key(epoch uint32) *epochKey {
 }
 
 // Advance executes all that a state of the network has for the database, unless ctx ends first. It
-// must not run twice at once. After ErrNoKey it can be called again; any other error is final.
+// must not run twice at once. After ErrNoKey or ErrAwaitingKeys it can be called again. Any other
+// error is final.
 func (f *Follower) Advance(ctx context.Context, network *app.Snapshot) (err error) {
 	defer app.Recover(&err)
 	src, err := newSource(network, f.db.Stream)
@@ -162,6 +182,10 @@ func (f *Follower) restore(src *source) error {
 		f.enter(first)
 		f.at.Network, f.at.Time, f.at.Started = first.Height, first.Since, true
 	}
+	if f.at.Leaves > 0 && !src.has(f.at) {
+		return errors.New("the node's copy does not continue the network's stream, as after a " +
+			"recovery from an older backup: move the database's folder away, and restart the node")
+	}
 	for epoch, at := range f.at.Keys {
 		if f.key(epoch) != nil {
 			continue
@@ -180,8 +204,10 @@ func (f *Follower) restore(src *source) error {
 // enter begins an epoch. The queue of a member that has left is abandoned.
 func (f *Follower) enter(e *comet.Database) {
 	members := map[string]Member{}
-	for _, org := range e.Orgs() {
-		members[org] = f.at.Members[org]
+	for _, m := range e.Members {
+		kept := f.at.Members[m.Org]
+		kept.Observer = m.Observer
+		members[m.Org] = kept
 	}
 	f.at.Epoch, f.at.Members = e.Epoch, members
 }
@@ -228,7 +254,14 @@ func (f *Follower) receive(src *source, e *entry, at cursor, triedKey map[string
 	if !isMember {
 		return nil
 	}
+	if m.Observer && (e.kind == kindTransaction || e.kind == kindSignatures) {
+		f.at.blame(e.org, errors.New("an entry that an observer may not send"))
+		return nil
+	}
 	switch e.kind {
+	case kindHandover:
+		m.Handed = max(m.Handed, e.epoch)
+		f.at.Members[e.org] = m
 	case kindTransaction:
 		if m.Queued++; m.Queued == 1 {
 			m.Queue = at
@@ -260,19 +293,35 @@ func (f *Follower) receive(src *source, e *entry, at cursor, triedKey map[string
 // adoptKey unwraps the key of an epoch, and keeps it if it is valid.
 func (f *Follower) adoptKey(src *source, e *entry) (valid bool, _ error) {
 	epoch := src.Epoch(f.db.ID, e.epoch)
-	for i, m := range epoch.Members {
-		// With another recipient than the network's, a valid key would look invalid.
-		id := f.keyring(m.Org, m.Signer)
-		if id == nil || !bytes.Equal(id.recipient, src.Recipient(m.Signer)) {
-			continue
+	var candidates [][]byte
+	if i, id := f.identityIn(src, epoch); id != nil {
+		candidates = [][]byte{unwrap(epoch, i, id, e.data)}
+	} else {
+		handed, err := f.handedKeys(src, e.epoch)
+		if err != nil {
+			return false, fmt.Errorf("epoch %d: %w", e.epoch, err)
 		}
-		key := unwrap(src.Registry, epoch, i, id, e.data)
-		if key != nil {
+		candidates = handed
+	}
+	for _, secret := range candidates {
+		if key := checkWraps(src.Registry, epoch, secret, e.data); key != nil {
 			f.mu.Lock()
 			defer f.mu.Unlock()
 			f.keys[e.epoch] = key
+			return true, nil
 		}
-		return key != nil, nil
 	}
-	return false, fmt.Errorf("epoch %d: %w", e.epoch, ErrNoKey)
+	return false, nil
+}
+
+// identityIn returns a member of an epoch whose keys this node has, with its index, or nil.
+func (f *Follower) identityIn(src *source, e *comet.Database) (int, *Identity) {
+	for i, m := range e.Members {
+		// With another recipient than the network's, a valid key would look invalid.
+		id := f.keyring(m.Org, m.Signer)
+		if id != nil && bytes.Equal(id.recipient, src.Recipient(m.Signer)) {
+			return i, id
+		}
+	}
+	return 0, nil
 }

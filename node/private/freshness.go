@@ -2,6 +2,7 @@ package private
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"weir/app"
@@ -36,7 +37,9 @@ func (c *Chain) Wake(ctx context.Context) {
 	}
 	age := time.Duration(network.TimeMicros-state.TimeMicros) * time.Microsecond
 	stale := age > staleAfter || r.Epoch(db.ID, db.Epoch).Height > at.Mirrored ||
-		len(changes(r, db.Orgs(), at.Mirrored, network.Height())) > 0
+		slices.ContainsFunc(append(db.All(), registry.AllNodes), func(org string) bool {
+			return len(r.Changes(org, at.Mirrored, network.Height())) > 0
+		})
 	if !stale {
 		if age > refreshAfter {
 			c.tick()

@@ -41,7 +41,9 @@ const (
 func (p *Position) pay(micros int64) {
 	acked := int64(math.MaxInt64)
 	for _, m := range p.Members {
-		acked = min(acked, m.Acked)
+		if !m.Observer {
+			acked = min(acked, m.Acked)
+		}
 	}
 	p.Paid = min(p.Spent, max(p.Paid+micros*workPerMicro, acked))
 }
@@ -65,20 +67,37 @@ func (f *Follower) round(src *source) error {
 		return err
 	}
 	setSigners(block.header, epoch)
-	news := &registry.News{Name: f.db.Name, Members: epoch.Orgs()}
-	news.Changes = changes(src.Registry, news.Members, f.at.Mirrored, f.at.Network)
+	news := f.news(src, epoch)
 	f.at.Mirrored, f.at.Ticked, f.at.Started = f.at.Network, false, false
 	f.at.Spent += skippedWork * int64(len(news.Changes))
 	return f.execute(block, news)
 }
 
-// changes returns how the identities of a database's members have changed in a range of blocks.
-func changes(r registry.Registry, orgs []string, after, through int64) []registry.Change {
-	list := r.Changes(registry.AllNodes, after, through)
-	for _, org := range orgs {
-		list = append(list, r.Changes(org, after, through)...)
+// news returns what the next block must learn from the network. For an organisation that is new to
+// the database, that is its whole identity.
+func (f *Follower) news(src *source, epoch *comet.Database) *registry.News {
+	news := &registry.News{Name: f.db.Name, Roster: rosterOf(epoch)}
+	news.Changes = src.Changes(registry.AllNodes, f.at.Mirrored, f.at.Network)
+	for _, org := range news.All() {
+		m, after := f.at.Members[org], int64(0)
+		if m.Mirrored {
+			after = f.at.Mirrored
+		}
+		news.Changes = append(news.Changes, src.Changes(org, after, f.at.Network)...)
+		m.Mirrored = true
+		f.at.Members[org] = m
 	}
-	return list
+	return news
+}
+
+func rosterOf(e *comet.Database) registry.Roster {
+	r := registry.Roster{Members: e.Orgs()}
+	for _, m := range e.Members {
+		if m.Observer {
+			r.Observers = append(r.Observers, m.Org)
+		}
+	}
+	return r
 }
 
 // Genesis returns the application state with which a database begins. Its first block brings the

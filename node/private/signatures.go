@@ -3,7 +3,6 @@ package private
 import (
 	"crypto/ed25519"
 	"errors"
-	"slices"
 
 	cmted25519 "github.com/cometbft/cometbft/crypto/ed25519"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
@@ -24,11 +23,6 @@ func signBytes(h *types.Header) []byte {
 	})
 }
 
-// signerOf returns the key of an organisation in an epoch in which it is a member.
-func signerOf(e *comet.Database, org string) *[comet.KeySize]byte {
-	return &e.Members[slices.Index(e.Orgs(), org)].Signer
-}
-
 // sign returns the content of an entry that acknowledges a position, and signs its headers above a
 // height. It leaves out those for which the organisation had a key that this node lacks.
 func (f *Follower) sign(src *source, at *Position, org string, after int64) ([]byte, error) {
@@ -40,7 +34,11 @@ func (f *Follower) sign(src *source, at *Position, org string, after int64) ([]b
 		} else if err != nil {
 			return nil, err
 		}
-		if id := f.keyring(org, *signerOf(src.Epoch(f.db.ID, epoch), org)); id != nil {
+		m := src.Epoch(f.db.ID, epoch).Member(org)
+		if m == nil {
+			continue
+		}
+		if id := f.keyring(org, m.Signer); id != nil {
 			b = append(canon.AppendVarint(b, height), ed25519.Sign(id.signer, signBytes(h))...)
 		}
 	}
@@ -61,13 +59,15 @@ func (f *Follower) receiveSignatures(src *source, e *entry) error {
 		height, signature := in.Varint(), in.Take(comet.SignatureSize)
 		if in.Err() != nil || height > f.at.Newest {
 			fault = errors.New("a signature for no header")
-		} else if height > m.Signed {
-			m.Signed = height
-			// Nodes prune at different heights, so the position must not depend on this.
+		} else if height > m.Examined {
+			m.Examined = height
+			// Nodes prune at different heights, so no block may depend on this.
 			valid, err := f.keepSignature(src, height, e.org, signature)
 			if err != nil {
 				return err
-			} else if !valid {
+			} else if valid {
+				m.Signed = height
+			} else {
 				m.Faults, m.Fault = m.Faults+1, "a signature for a false header"
 			}
 		}
@@ -87,8 +87,9 @@ func (f *Follower) keepSignature(src *source, height int64, org string, signatur
 	} else if err != nil {
 		return false, err
 	}
-	key := signerOf(src.Epoch(f.db.ID, epoch), org)
-	if !comet.VerifySignature(key, signBytes(h), (*[comet.SignatureSize]byte)(signature)) {
+	m := src.Epoch(f.db.ID, epoch).Member(org)
+	if m == nil ||
+		!comet.VerifySignature(&m.Signer, signBytes(h), (*[comet.SignatureSize]byte)(signature)) {
 		return false, nil
 	}
 	return true, f.blocks.saveSignature(height, org, signature)
@@ -104,15 +105,16 @@ func (f *Follower) lightBlock(src *source, height int64) (
 	}
 	epoch := src.Epoch(f.db.ID, number)
 	var validators []*types.Validator
-	for _, m := range epoch.Members {
-		validators = append(validators, types.NewValidator(cmted25519.PubKey(m.Signer[:]), 1))
+	for _, org := range epoch.Orgs() {
+		key := cmted25519.PubKey(epoch.Member(org).Signer[:])
+		validators = append(validators, types.NewValidator(key, 1))
 	}
 	set := types.NewValidatorSet(validators)
 	commit := &types.Commit{
 		Height: height, BlockID: blockID(h), Signatures: make([]types.CommitSig, set.Size()),
 	}
-	for i, m := range epoch.Members {
-		signature, found, err := f.blocks.signature(height, m.Org)
+	for i, org := range epoch.Orgs() {
+		signature, found, err := f.blocks.signature(height, org)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -122,7 +124,7 @@ func (f *Follower) lightBlock(src *source, height int64) (
 			Timestamp: h.Time, Signature: signature,
 		}
 		if !found {
-			commit.Signatures[index], missing = types.NewCommitSigAbsent(), append(missing, m.Org)
+			commit.Signatures[index], missing = types.NewCommitSigAbsent(), append(missing, org)
 		}
 	}
 	return &types.LightBlock{

@@ -22,6 +22,7 @@ const (
 	kindTransaction entryKind = 2 // encrypted
 	kindSignatures  entryKind = 3 // encrypted
 	kindTick        entryKind = 4 // empty; it asks for a block
+	kindHandover    entryKind = 5 // the keys of earlier epochs, for a newcomer
 )
 
 // The columns of the stream, as package execute declares them.
@@ -94,6 +95,15 @@ func (s *source) leaf(index uint64) (*leaf.Leaf, error) {
 		return nil, fmt.Errorf("batch %d of the database's stream: %w", index, err)
 	}
 	return leaf.Decode(b)
+}
+
+// has reports whether the stream has the last batch that a position has taken in.
+func (s *source) has(at *Position) bool {
+	if at.Leaves > s.log.Size() {
+		return false
+	}
+	lf, err := s.leaf(at.Leaves - 1)
+	return err == nil && lf.Height == at.Network && lf.TimeMicros == at.Time
 }
 
 // entries returns the entries of a batch. Rejected rows and an unfinished entry are left out.

@@ -84,6 +84,22 @@ groups:
           summary: A scheduled script, such as a month end, cannot complete.
           description: It is tried again. Run weir vote list for the error.
           runbook_url: docs/operations/runbooks.md#weirscriptoverdue
+      - alert: WeirDatabaseStopped
+        expr: weir_database_up == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: A private database has stopped on this node.
+          description: The node's log names the cause. The other members go on, but get no proofs.
+          runbook_url: docs/operations/runbooks.md#weirdatabasestopped
+      - alert: WeirDatabaseUnsigned
+        expr: weir_database_signed_header < ignoring (member) group_left weir_database_header offset 2m
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A member of a private database has not signed its headers.
+          description: Writes and queries go on. Proofs may have to wait for that member.
+          runbook_url: docs/operations/runbooks.md#weirdatabaseunsigned
       - alert: WeirInternalError
         expr: sum by (network, instance) (increase(weir_contained_panics_total[1h])) > 0
         labels: {severity: warning}

@@ -17,24 +17,29 @@ var fixedDatabaseOptions = map[string][]string{
 	"template": {"template0", "template1"},
 }
 
-// createDatabase binds CREATE DATABASE name [MEMBERS 'organisation, ...'].
+// createDatabase binds CREATE DATABASE name [MEMBERS 'organisation, ...'] [OBSERVERS '...'].
 func (b *binder) createDatabase(s *ast.CreatedbStmt) (statement.Statement, error) {
-	members, err := b.databaseMembers(s.Options)
-	return &statement.CreateDatabase{Name: s.Dbname, Members: members}, err
+	lists, err := b.databaseOptions(s.Options)
+	return &statement.CreateDatabase{
+		Name: s.Dbname, Members: lists["members"], Observers: lists["observers"],
+	}, err
 }
 
-// alterDatabase binds ALTER DATABASE name MEMBERS 'organisation, ...'.
+// alterDatabase binds ALTER DATABASE name MEMBERS 'organisation, ...' [OBSERVERS '...'].
 func (b *binder) alterDatabase(s *ast.AlterDatabaseStmt) (statement.Statement, error) {
-	members, err := b.databaseMembers(s.Options)
-	if err == nil && members == nil {
+	lists, err := b.databaseOptions(s.Options)
+	if err == nil && lists["members"] == nil {
 		err = b.unsupported(b.raw.Offset, "this form of ALTER DATABASE is",
-			"Write ALTER DATABASE name MEMBERS 'organisation, ...'.")
+			"List all that it is to have: ALTER DATABASE name MEMBERS 'a, b' OBSERVERS 'c'.")
 	}
-	return &statement.AlterDatabase{Name: s.Dbname, Members: members}, err
+	return &statement.AlterDatabase{
+		Name: s.Dbname, Members: lists["members"], Observers: lists["observers"],
+	}, err
 }
 
-// databaseMembers returns the sorted names in the option MEMBERS, or nil if that is absent.
-func (b *binder) databaseMembers(options *ast.NodeList) (members []string, _ error) {
+// databaseOptions returns the sorted names in the options MEMBERS and OBSERVERS.
+func (b *binder) databaseOptions(options *ast.NodeList) (map[string][]string, error) {
+	lists := map[string][]string{}
 	for _, item := range Items(options) {
 		option, ok := item.(*ast.DefElem)
 		if !ok {
@@ -45,14 +50,16 @@ func (b *binder) databaseMembers(options *ast.NodeList) (members []string, _ err
 		if slices.Contains(fixedDatabaseOptions[name], txt.ToLower(text)) {
 			continue
 		}
-		if name != "members" || members != nil {
+		if name != "members" && name != "observers" || lists[name] != nil {
 			return nil, b.unsupported(b.raw.Offset, "the option "+txt.ToUpper(name)+" "+txt.Quote(text)+
-				" of a database is", "A database has only the option MEMBERS 'organisation, ...'.")
+				" of a database is", "A database has the options MEMBERS and OBSERVERS, each once.")
 		}
+		var orgs []string
 		for org := range strings.SplitSeq(text, ",") {
-			members = append(members, strings.Trim(org, " \t\r\n"))
+			orgs = append(orgs, strings.Trim(org, " \t\r\n"))
 		}
+		slices.Sort(orgs)
+		lists[name] = slices.Compact(orgs)
 	}
-	slices.Sort(members)
-	return slices.Compact(members), nil
+	return lists, nil
 }

@@ -3,15 +3,16 @@ package statement
 // CreateDatabase offers a private database to its members, or accepts that offer.
 type CreateDatabase struct {
 	Info
-	Name    string
-	Members []string // organisations, ascending; nil means only the signer's
+	Name string
+	// Members and Observers are organisations, ascending. No members means only the signer's.
+	Members, Observers []string
 }
 
 // AlterDatabase votes for a change of a database's members.
 type AlterDatabase struct {
 	Info
-	Name    string
-	Members []string // ascending
+	Name               string
+	Members, Observers []string // all that it is to have, ascending
 }
 
 // DropDatabase votes for dropping a database, or declines its offer.

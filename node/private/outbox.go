@@ -1,0 +1,42 @@
+package private
+
+import "weir/ledger/comet"
+
+// outbox remembers what a node has sent and the stream may not show yet. After a restart the node
+// may send it again, which does no harm.
+type outbox struct {
+	offered uint32            // the last epoch for which it has published a key
+	sent    map[string]Member // Examined and Handed of each of its organisations
+}
+
+// due returns the entries that an organisation of the newest epoch owes to the others: a key for that
+// epoch, earlier keys for newcomers, and signatures.
+func (o *outbox) due(f *Follower, src *source, epoch *comet.Database, org string) (
+	list []entry, _ error,
+) {
+	at, _ := f.Position()
+	key := f.key(epoch.Epoch)
+	if key == nil {
+		if o.offered < epoch.Epoch {
+			o.offered = epoch.Epoch
+			list = append(list, entry{kindKey, epoch.Epoch, org, newWraps(src.Registry, epoch)})
+		}
+		return list, nil
+	}
+	m, sent := at.Members[org], o.sent[org]
+	for n := max(m.Handed, sent.Handed, 1) + 1; n <= epoch.Epoch; n++ {
+		list = append(list, f.handover(src, src.Epoch(epoch.ID, n), org)...)
+	}
+	if after := max(m.Examined, sent.Examined); after < at.Newest && !m.Observer {
+		content, err := f.sign(src, at, org, after)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, key.seal(kindSignatures, org, content, int(f.db.TxBytes)))
+	}
+	if o.sent == nil {
+		o.sent = map[string]Member{}
+	}
+	o.sent[org] = Member{Examined: at.Newest, Handed: epoch.Epoch}
+	return list, nil
+}

@@ -1,0 +1,110 @@
+package private
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// roster describes db as its epoch, members and observers.
+func (w *world) roster() string {
+	d := w.db()
+	if d == nil {
+		return "none"
+	}
+	return fmt.Sprint(d.Epoch, d.Members, d.Observers)
+}
+
+func TestVotesOnADatabase(t *testing.T) {
+	const create, alter = "CREATE DATABASE db MEMBERS ", "ALTER DATABASE db MEMBERS "
+	w := newDatabase(t, "")
+	for _, step := range []struct{ signer, text, want string }{
+		{"alpha", "CREATE DATABASE weir", "42P04"},
+		{"alpha", "CREATE DATABASE beta", "42P04"},
+		{"alpha", `CREATE DATABASE "a/b"`, "42602"},
+		{"alpha", "CREATE DATABASE db LOCALE 'de'", "0A000"},
+		{"alpha", create + "'beta, gamma'", "22023"},
+		{"alpha", create + "'alpha, nobody'", "42704"},
+		{"alpha", create + "'alpha' OBSERVERS 'alpha'", "22023"},
+		{"alpha", "DROP DATABASE db", "3D000"},
+		{"alpha", "DROP DATABASE IF EXISTS db", "none"},
+
+		// An offer
+		{"gamma", create + "'alpha, gamma'", "0 [alpha gamma] []"},
+		{"alpha", create + "'alpha, beta'", "42P04"},
+		{"beta", "DROP DATABASE db", "42501"},
+		{"node/alpha", "DROP DATABASE db", "none"},
+		{"node/alpha", create + "'alpha, beta' ENCODING 'UTF8'", "0 [alpha beta] []"},
+		{"node/alpha", create + "'alpha, beta'", "42P04"},
+		{"node/beta", create + "' beta,alpha'", "1 [alpha beta] []"},
+
+		// Neither of a pair can expel the other, or admit a third.
+		{"node/alpha", alter + "'alpha'", "42501"},
+		{"alpha", alter + "'alpha'", "1 [alpha beta] []"},
+		{"alpha", "DROP DATABASE db", "1 [alpha beta] []"},
+		{"gamma", alter + "'alpha, beta, gamma'", "42501"},
+		{"alpha", alter + "'alpha, gamma'", "1 [alpha beta] []"},
+		{"gamma", alter + "'alpha, gamma'", "1 [alpha beta] []"},
+		{"gamma", alter + "'gamma'", "22023"},
+		{"gamma", "CALL propose($$" + alter + "'alpha, beta, gamma'$$)", "42501"},
+		{"alpha", alter + "'alpha' OBSERVERS 'beta'", "0A000"},
+
+		// Newcomers need all, themselves included.
+		{"alpha", alter + "'alpha, beta, gamma' OBSERVERS 'delta'", "1 [alpha beta] []"},
+		{"beta", alter + "'alpha, beta, gamma' OBSERVERS 'delta'", "1 [alpha beta] []"},
+		{"gamma", alter + "'alpha, beta, gamma' OBSERVERS 'delta'", "1 [alpha beta] []"},
+		{"delta", alter + "'alpha, beta, gamma' OBSERVERS 'delta'", "2 [alpha beta gamma] [delta]"},
+		{"delta", "DROP DATABASE db", "42501"},
+		{"delta", alter + "'alpha, beta, gamma'", "3 [alpha beta gamma] []"},
+		{"alpha", alter + "'alpha, beta, gamma, delta'", "0A000"},
+
+		// Two of three can remove the third, and the network one of a pair.
+		{"alpha", alter + "'alpha, beta'", "3 [alpha beta gamma] []"},
+		{"beta", alter + "'alpha, beta'", "4 [alpha beta] []"},
+		{"alpha", "CALL propose($$" + alter + "'alpha'$$)", "4 [alpha beta] []"},
+		{"gamma", "CALL vote(1, true)", "4 [alpha beta] []"},
+		{"delta", "CALL vote(1, true)", "5 [alpha] []"},
+		{"node/alpha", "DROP DATABASE db", "none"},
+
+		// An organisation that leaves the network leaves its databases.
+		{"alpha", create + "'alpha, delta'", "0 [alpha delta] []"},
+		{"delta", create + "'alpha, delta'", "1 [alpha delta] []"},
+		{"alpha", "CALL propose('DROP ROLE delta')", "1 [alpha delta] []"},
+		{"beta", "CALL vote(2, true)", "1 [alpha delta] []"},
+		{"gamma", "CALL vote(2, true)", "2 [alpha] []"},
+	} {
+		got := w.exec(step.signer, strings.TrimPrefix(step.signer, "node/"), step.text)
+		if got == "" {
+			got = w.roster()
+		}
+		if got != step.want {
+			t.Fatalf("%s: %s: %s, want %s", step.signer, step.text, got, step.want)
+		}
+	}
+	if cat := w.app.Snapshot().Catalog; cat.Lookup("weir_database_2") != nil ||
+		cat.Lookup("weir_database_3") == nil {
+		t.Error("the streams are not those of the databases")
+	}
+}
+
+func TestDatabaseKeys(t *testing.T) {
+	w := newWorld(t)
+	first, second := (&Secret{1}).Identity("alpha"), (&Secret{2}).Identity("alpha")
+	for _, step := range []struct{ signer, text, want string }{
+		{"alpha", "CREATE DATABASE db", "0 [alpha] []"},
+		{"beta", first.Registration(), "22023"},
+		{"alpha", "CALL set_database_key(NULL, NULL, NULL)", "22023"},
+		{"node/alpha", first.Registration(), "1 [alpha] []"},
+		{"node/alpha", second.Registration(), "42501"},
+		{"alpha", second.Registration(), "2 [alpha] []"},
+		{"alpha", first.Registration(), "42710"},
+	} {
+		got := w.exec(step.signer, strings.TrimPrefix(step.signer, "node/"), step.text)
+		if got == "" {
+			got = w.roster()
+		}
+		if got != step.want {
+			t.Errorf("%s: %.40s: %s, want %s", step.signer, step.text, got, step.want)
+		}
+	}
+}
