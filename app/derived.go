@@ -88,3 +88,16 @@ func (a *App) HasWorkLeft() bool {
 	quiet, err := a.isQuietAt(time.UnixMicro(a.Snapshot().TimeMicros + 1))
 	return err == nil && !quiet
 }
+
+// LimitMemory divides a number of bytes between pages, operator state and columns, in place of the
+// limits of Config. It must not be called during a block.
+func (a *App) LimitMemory(bytes int) {
+	a.running.Lock()
+	defer a.running.Unlock()
+	a.ledger().ResizeCache(bytes / 2)
+	a.columns.Resize(int64(bytes / 8))
+	if a.cfg.StateBytes = max(1, bytes*3/8); a.resident != nil {
+		a.resident.limit = a.cfg.StateBytes
+		a.evict()
+	}
+}

@@ -187,6 +187,9 @@ func (l *Ledger) Wait() error {
 	return nil
 }
 
+// ResizeCache changes the budget of the page cache. The cache of operator state keeps its own.
+func (l *Ledger) ResizeCache(bytes int) { l.cache.Resize(bytes) }
+
 // Cache tells how the page cache stands.
 func (l *Ledger) Cache() layout.CacheStats { return l.cache.Stats() }
 

@@ -307,6 +307,9 @@ func (b *backend) ProveAs(
 	if err != nil {
 		return nil, apiError(err)
 	}
+	if api.Alone(ctx) {
+		b = b.alone()
+	}
 	prove, withheld := b.proveQuery, checkFailedRows(ctx, form, q)
 	if form == api.Attested || form == api.AutoForm && (withheld != nil || !readsOnlyPublic(ctx, q)) {
 		prove = b.attest

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
+	"time"
 
 	"weir/app"
 	"weir/app/columns"
@@ -23,14 +24,14 @@ import (
 	"weir/node/submit"
 )
 
-// The most memory that one private database uses for each purpose. Its queries and transactions use
-// the node's.
+// What one database has beside its part of databases_mib. Its queries and transactions use the
+// node's memory.
 const (
-	databaseCacheBytes   = 64 << 20
-	databaseStateBytes   = 256 << 20
-	databaseColumnsBytes = 32 << 20
-	databaseStoreBytes   = 2 << 20 // for the block cache, and for a memtable
-	databaseOpenTables   = 16
+	databaseStoreBytes = 2 << 20 // for the block cache, and for a memtable
+	databaseOpenTables = 16
+	// databaseCacheBytes applies until the chain has set a limit. It also sizes the cache of operator
+	// state, which cannot be resized.
+	databaseCacheBytes = 16 << 20
 )
 
 // database is a private database on this node. It has the parts of a node, with a private.Chain in
@@ -44,7 +45,9 @@ type database struct {
 
 	running sync.WaitGroup
 	closed  sync.Once
-	leaves  uint64 // of its stream, when the chain was last notified
+	// Owned by databases.run.
+	leaves uint64    // of its stream, when the chain was last notified
+	active time.Time // when that had grown
 
 	served sync.Once
 	api    http.Handler
@@ -102,8 +105,8 @@ func (db *database) openApp() (err error) {
 	conf.Executor, conf.Wants = db.network.executor, db.hub.Waits
 	conf.OnCommit = told(db.channels, db.count.committed(db.hub))
 	conf.Retain = func(needed int64) int64 { return needed }
-	conf.CacheBytes, conf.StateBytes = databaseCacheBytes, databaseStateBytes
-	conf.Columns = columns.Options{MemoryBytes: databaseColumnsBytes, Log: db.opts.Log}
+	conf.CacheBytes, conf.StateBytes = databaseCacheBytes, databaseCacheBytes
+	conf.Columns = columns.Options{Log: db.opts.Log}
 	conf.Windows, conf.SnapshotBlocks = nil, 0
 	if db.app, err = app.New(conf); err != nil {
 		return errors.Join(err, db.kv.Close())
@@ -135,6 +138,9 @@ func (db *database) notice(network *app.Snapshot, registryChanged bool) {
 	leaves := db.leaves
 	if log := network.Version.Log(units.Log(db.def.Stream)); log != nil {
 		db.leaves = log.Size()
+	}
+	if db.leaves != leaves {
+		db.active = time.Now()
 	}
 	if registryChanged || db.leaves != leaves {
 		db.chain.Notify()

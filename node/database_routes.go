@@ -10,10 +10,11 @@ import (
 	"weir/node/authn"
 	"weir/node/httpapi"
 	"weir/node/pgwire"
+	"weir/node/private"
 )
 
-// databaseRouter is the pgwire.Backend of a node. It opens a session in the database that the client
-// has named.
+// databaseRouter is the pgwire.Backend of a node. It opens a session in the database that the
+// client has named.
 type databaseRouter struct {
 	shared    pgwire.Backend
 	databases *databases
@@ -28,7 +29,9 @@ func (r databaseRouter) NewSession(ctx context.Context, p pgwire.StartupParams) 
 	}
 	db, err := r.databases.find(ctx, p.Database, p.User)
 	if e, ok := errors.AsType[*api.Error](err); ok {
-		return nil, &pgwire.Error{Severity: "FATAL", SQLState: e.SQLState, Message: e.Message, Hint: e.Hint}
+		return nil, &pgwire.Error{
+			Severity: "FATAL", SQLState: e.SQLState, Message: e.Message, Hint: e.Hint,
+		}
 	} else if err != nil {
 		return nil, err
 	}
@@ -71,4 +74,19 @@ func (db *database) handler() http.Handler {
 		})
 	})
 	return db.api
+}
+
+// alone returns a backend for proofs that only the node's own organisation has to sign. It makes no
+// difference in the shared database.
+func (b *backend) alone() *backend {
+	signed, isPrivate := b.prover.Chain.(private.Signed)
+	if !isPrivate {
+		return b
+	}
+	prover := *b.prover
+	signed.Alone = true
+	prover.Heights, prover.Chain = signed, signed
+	return &backend{
+		app: b.app, sessions: b.sessions, attester: b.attester, count: b.count, prover: &prover,
+	}
 }

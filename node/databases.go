@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"weir/app"
@@ -19,6 +21,7 @@ import (
 	"weir/app/units"
 	"weir/client/api"
 	"weir/ledger"
+	"weir/node/config"
 	"weir/node/home"
 	"weir/node/private"
 	"weir/node/session"
@@ -34,6 +37,8 @@ type databases struct {
 	shared *assembly
 	keys   *private.KeyFolder
 
+	granted *atomic.Int64 // databases_mib in bytes, or 0 while the node has no database
+
 	mu      sync.Mutex
 	running map[uint32]*database // by id
 	failed  map[uint32]*failure  // until the database is dropped, or the node restarted
@@ -45,9 +50,9 @@ type failure struct {
 	cause    error
 }
 
-func newDatabases(shared *assembly) *databases {
+func newDatabases(shared *assembly, granted *atomic.Int64) *databases {
 	return &databases{
-		shared: shared, keys: private.NewKeyFolder(shared.opts.Home),
+		shared: shared, granted: granted, keys: private.NewKeyFolder(shared.opts.Home),
 		running: map[uint32]*database{}, failed: map[uint32]*failure{},
 	}
 }
@@ -99,11 +104,37 @@ func (d *databases) run(ctx context.Context) error {
 				return err
 			}
 		}
-		for _, db := range d.list() {
+		all := d.list()
+		for _, db := range all {
 			db.notice(s, changed)
 		}
+		d.divideMemory(all)
 	}
 	return nil
+}
+
+// activeFor is how long a database keeps its memory after its last entry. Readers cause entries
+// too.
+const activeFor = time.Minute
+
+// divideMemory gives a sixteenth of databases_mib to the idle databases, and the rest to the
+// others.
+func (d *databases) divideMemory(all []*database) {
+	total := cmp.Or(d.shared.opts.Ledger.DatabasesMiB, config.DefaultLedger().DatabasesMiB) << 20
+	isActive, active := func(db *database) bool { return time.Since(db.active) < activeFor }, 0
+	for _, db := range all {
+		if isActive(db) {
+			active++
+		}
+	}
+	for _, db := range all {
+		if isActive(db) {
+			db.chain.LimitMemory((total - total/16) / active)
+		} else {
+			db.chain.LimitMemory(total / 16 / (len(all) - active))
+		}
+	}
+	d.granted.Store(int64(min(1, len(all)) * total))
 }
 
 func (d *databases) list() (list []*database) {

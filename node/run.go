@@ -29,6 +29,7 @@ import (
 	"weir/node/httpapi"
 	"weir/node/linkrelay"
 	"weir/node/memory"
+	"weir/node/private"
 	"weir/node/replication"
 	"weir/node/session"
 	"weir/node/submit"
@@ -90,13 +91,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	storeFailure := make(chan error, 1)
-	onStoreFailure := func(err error) {
-		select {
-		case storeFailure <- err:
-		default:
-		}
-	}
+	storeFailure, onStoreFailure := firstError()
 	kv, err := o.openStore(onStoreFailure)
 	if err != nil {
 		return err
@@ -118,8 +113,9 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, a.Drain()) }()
+	var forDatabases atomic.Int64
 	if !o.SharedProcess {
-		defer config.FollowBudgets(o.budgets(a))()
+		defer config.FollowBudgets(o.budgets(a, &forDatabases))()
 	}
 	around, err := newPeerAllowlist(a, &states{app: a, hub: h}, gen.AppState, o.Home, o.Peers, o.Log)
 	if err != nil {
@@ -152,13 +148,24 @@ func Run(ctx context.Context, o Options) (err error) {
 		sub: submit.New(a, h, chain), count: count, channels: channels, admin: admin,
 		folder: o.Home, executor: conf.Executor,
 	}
-	n.databases = newDatabases(n)
-	count.node.Store(n)
-	return n.run(ctx)
+	return n.run(ctx, &forDatabases)
+}
+
+// firstError returns a channel that gets the first error passed to report, which never blocks.
+func firstError() (first <-chan error, report func(error)) {
+	errs := make(chan error, 1)
+	return errs, func(err error) {
+		select {
+		case errs <- err:
+		default:
+		}
+	}
 }
 
 // run opens the gateway, the sessions and the servers of a node whose chain has started.
-func (n *assembly) run(ctx context.Context) error {
+func (n *assembly) run(ctx context.Context, forDatabases *atomic.Int64) error {
+	n.databases = newDatabases(n, forDatabases)
+	n.count.node.Store(n)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	n.admin.replayed()
@@ -260,7 +267,7 @@ func (n *assembly) openSessions(ctx context.Context) (err error) {
 		n.sessions.Private, n.sessions.Shared = n.private.def.Name, n.network.sessions
 		n.sessions.Queries.Shared = &n.network.sessions.Queries.Pool
 	} else if !n.opts.SharedProcess {
-		n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
+		n.sessions.Queries.Ceiling = n.opts.budgets(n.app, n.databases.granted).Ceiling
 	}
 	n.sessions.Freshness, n.sessions.Writes = freshness{n}, n.count.writes.of
 	n.sessions.DefaultMaxLag, n.sessions.Wake = MaxLag, n.wake
@@ -295,12 +302,12 @@ func (o *Options) application(ctx context.Context) app.Config {
 }
 
 // budgets returns the sum of the settings that limit memory.
-func (o *Options) budgets(a *app.App) config.Budgets {
+func (o *Options) budgets(a *app.App, forDatabases *atomic.Int64) config.Budgets {
 	mib := cmp.Or(o.Ledger.CacheMiB, config.DefaultLedger().CacheMiB) + o.Ledger.StateMiB +
 		cmp.Or(o.Queries.QueriesMiB, config.DefaultQueries().QueriesMiB)
 	b := config.Budgets{Configured: int64(mib)<<20 + o.columnOptions().MemoryBytes}
-	if o.Ledger.StateMiB == 0 {
-		b.State = func() int64 { return int64(a.StateUsage().Memory) }
+	if b.State = forDatabases.Load; o.Ledger.StateMiB == 0 {
+		b.State = func() int64 { return int64(a.StateUsage().Memory) + forDatabases.Load() }
 	}
 	return b
 }
@@ -446,7 +453,8 @@ func (n *assembly) prover() *evidence.Prover {
 		Owns: n.owns,
 	}
 	if db := n.private; db != nil {
-		p.Heights, p.Chain, p.Node = db.chain, db.chain, nil
+		signed := private.Signed{Chain: db.chain}
+		p.Heights, p.Chain, p.Node = signed, signed, nil
 		p.Database = &evidence.Database{ID: db.def.ID, Network: n.network.prover(), Epoch: db.chain.Epoch}
 	}
 	return p

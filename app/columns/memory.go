@@ -66,6 +66,19 @@ func (m *memory) put(it item, v any, size int64, cheap bool) {
 		m.remove(old)
 	}
 	m.entries[it], m.size = m.used.PushFront(&entry{it, v, size}), m.size+size
+	m.makeRoom()
+}
+
+// Resize changes the limit of the memory cache.
+func (c *Cache) Resize(bytes int64) {
+	m := &c.memory
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.limit = bytes
+	m.makeRoom()
+}
+
+func (m *memory) makeRoom() {
 	for m.size > m.limit {
 		m.remove(m.used.Back())
 	}

@@ -112,7 +112,8 @@ func (i *Import) verifyState(m *Message) error {
 	case h.Height == l.Height && hash != l.Header:
 		i.Server.Frozen = Forked
 		return nil
-	case l.Source == 0 && h.Time.Micros() < max(l.Named, i.Server.Anchor.Header.Time.Micros())-MaxPinLag:
+	case l.Source == 0 &&
+		h.Time.Micros() < max(l.Named, i.Server.Anchor.Header.Time.Micros())-MaxPinLag:
 		return fmt.Errorf("header %d is too old to show which relation has the linked name", h.Height)
 	case h.Height > l.Height && i.InPass() && i.Now < l.Updated+PassTimeout:
 		return fmt.Errorf("the table is still being copied as of header %d", l.Height)

@@ -209,6 +209,7 @@ func alterDatabase(s *State, who auth.Member, st *sql.AlterDatabase) *tx.Reject 
 		return rej
 	}
 	joining := newcomers(d, r)
+	leaves := d.Has(who.Org) && r.Equal(d.Without(func(org string) bool { return org == who.Org }))
 	staying := d.Without(func(org string) bool { return !r.Has(org) })
 	switch {
 	case d.Epoch == 0:
@@ -223,7 +224,7 @@ func alterDatabase(s *State, who auth.Member, st *sql.AlterDatabase) *tx.Reject 
 		return tx.RejectSQL("0A000", "an organisation that has left a database cannot return")
 	case who.Network && len(joining) > 0:
 		return tx.RejectSQL("42501", "only the members of a database can add an organisation to it")
-	case who.Network || d.Has(who.Org) && r.Equal(d.Without(func(org string) bool { return org == who.Org })):
+	case who.Network || leaves:
 		s.Budget.Charge(streamWork, 0)
 		setRoster(d, r)
 		s.registry().Put(d)

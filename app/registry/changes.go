@@ -44,8 +44,8 @@ func (r Registry) Record(height int64, c *Change) {
 	r.Set(append(canon.AppendString(changePrefix(org, height), c.Role), c.Key[:]...), b)
 }
 
-// Changes returns the last change of each subject of an organisation in the blocks (after, through].
-// A role comes before its keys.
+// Changes returns the last change of each subject of an organisation in the blocks (after,
+// through]. A role comes before its keys.
 func (r Registry) Changes(org string, after, through int64) []Change {
 	from, last := changePrefix(org, after+1), map[string]Change{}
 	r.Scan(from, changePrefix(org, through+1), func(k, value []byte) bool {

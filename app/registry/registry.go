@@ -74,11 +74,14 @@ func (r Roster) Equal(other Roster) bool {
 // Without returns the roster without the organisations for which gone is true.
 func (r Roster) Without(gone func(org string) bool) Roster {
 	return Roster{
-		slices.DeleteFunc(slices.Clone(r.Members), gone), slices.DeleteFunc(slices.Clone(r.Observers), gone),
+		slices.DeleteFunc(slices.Clone(r.Members), gone),
+		slices.DeleteFunc(slices.Clone(r.Observers), gone),
 	}
 }
 
-func (r Roster) append(b []byte) []byte { return appendNames(appendNames(b, r.Members), r.Observers) }
+func (r Roster) append(b []byte) []byte {
+	return appendNames(appendNames(b, r.Members), r.Observers)
+}
 
 // VoteOf returns the vote of an organisation, or nil.
 func (d *Database) VoteOf(org string) *Vote {
@@ -229,7 +232,9 @@ func (r Registry) Epoch(id, epoch uint32) *comet.Database {
 }
 
 // PutEpoch stores an epoch.
-func (r Registry) PutEpoch(d *comet.Database) { r.Set(comet.EpochKey(d.ID, d.Epoch), d.Append(nil)) }
+func (r Registry) PutEpoch(d *comet.Database) {
+	r.Set(comet.EpochKey(d.ID, d.Epoch), d.Append(nil))
+}
 
 // Signer returns the key with which an organisation signs the headers of its databases.
 func (r Registry) Signer(org string) (signer auth.Key, found bool) {

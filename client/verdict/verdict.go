@@ -31,6 +31,8 @@ type Options struct {
 	AllowAmbiguous bool
 	// Database is the private database that the file must be from; empty means the shared one.
 	Database string
+	// SignedBy are members of it that must have signed. If there are any, they suffice.
+	SignedBy []string
 }
 
 // Checks returns the options that do not concern the trust root.
@@ -38,7 +40,7 @@ func (o Options) Checks() verify.Options {
 	return verify.Options{
 		Now: o.Now, MaxAge: o.MaxAge, MaxMemory: o.MaxMemory, Watch: o.Watch,
 		Demand:         verify.Demand{Hashes: o.Rules, ApprovedBy: o.ApprovedBy},
-		AllowAmbiguous: o.AllowAmbiguous, Database: o.Database,
+		AllowAmbiguous: o.AllowAmbiguous, Database: o.Database, SignedBy: o.SignedBy,
 	}
 }
 
@@ -148,6 +150,8 @@ type Database struct {
 	Name     string   `json:"name"`
 	Members  []string `json:"members"`
 	SignedBy []string `json:"signed_by"`
+	// Alone is set if those are no more than two thirds of the members.
+	Alone bool `json:"alone"`
 }
 
 // Verify verifies a proof file and returns what it proves. If it returns an error, the file proves
@@ -225,7 +229,7 @@ func render(rep *verify.Report) *Verdict {
 	}
 	v.Stale = rep.Imports.Stale
 	if d := rep.Database; d != nil {
-		v.Database = &Database{Name: d.Name, Members: d.Orgs(), SignedBy: rep.DatabaseSigners()}
+		v.Database = &Database{d.Name, d.Orgs(), rep.DatabaseSigners(), rep.Alone}
 	}
 	signers, of := rep.Signers()
 	for _, s := range signers {

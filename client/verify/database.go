@@ -1,7 +1,9 @@
 package verify
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"weir/client/verify/comet"
@@ -14,8 +16,8 @@ func (e *Evidence) verifyChain(trusted *comet.Root, opts *Options, rep *Report) 
 	if c != nil {
 		return e.verifyDatabaseChain(trusted, opts, rep)
 	}
-	if opts.Database != "" {
-		return refusal.New(refusal.Chain, "the file is not from the private database %q", opts.Database)
+	if opts.Database != "" || len(opts.SignedBy) > 0 {
+		return refusal.New(refusal.Chain, "the file is not from a private database")
 	}
 	if rep.root, err = e.ownRoot(trusted); err != nil {
 		return err
@@ -32,7 +34,9 @@ func (e *Evidence) verifyChain(trusted *comet.Root, opts *Options, rep *Report) 
 
 // verifyDatabaseChain is verifyChain for a private database. The reader must have asked for that
 // one, since any member can create a database whose tables look like those of another.
-func (e *Evidence) verifyDatabaseChain(trusted *comet.Root, opts *Options, rep *Report) (err error) {
+func (e *Evidence) verifyDatabaseChain(
+	trusted *comet.Root, opts *Options, rep *Report,
+) (err error) {
 	c := e.Chain.Certificate
 	switch {
 	case opts.Database != c.Database.Name:
@@ -49,7 +53,23 @@ func (e *Evidence) verifyDatabaseChain(trusted *comet.Root, opts *Options, rep *
 	}
 	rep.signed, rep.Database, rep.certificate = &e.Chain.Final, &c.Database, c
 	rep.Relied, err = e.Chain.VerifyDatabase(rep.root)
-	return err
+	// With sets that it rests on, this refusal means that all else has been verified.
+	rep.Alone = refusal.CodeOf(err) == refusal.Power && rep.Relied != nil
+	if err != nil && !rep.Alone {
+		return err
+	}
+	signers := rep.DatabaseSigners()
+	for _, org := range opts.SignedBy {
+		if !slices.Contains(signers, org) {
+			return refusal.New(refusal.Power, "%s has not signed the answer", QuoteName(org))
+		}
+	}
+	if rep.Alone && len(opts.SignedBy) == 0 {
+		return refusal.New(refusal.Power, "of the members %s, only %s has signed the answer: if that "+
+			"word is enough for you, verify it with --signed-by", quoteNames(c.Database.Orgs()),
+			cmp.Or(quoteNames(signers), "none"))
+	}
+	return nil
 }
 
 func quoteNames(names []string) string {
@@ -82,6 +102,8 @@ func (r *Report) databaseReliedOn() []string {
 		formatTime(r.HeaderTime), quoteNames(r.DatabaseSigners()))
 	if len(d.Orgs()) == 1 {
 		own += ", so this is only that member's word"
+	} else if r.Alone {
+		own += ". The others have not signed, so this is only the signers' word"
 	}
 	network := *r
 	network.Database, network.signed, network.long = nil, top, r.certificate.Network.Long()

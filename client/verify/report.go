@@ -35,6 +35,8 @@ type Options struct {
 	// Database is the private database that the file must be from. If it is empty, the file must be
 	// from the shared one.
 	Database string
+	// SignedBy are members of it that must have signed. If there are any, they suffice.
+	SignedBy []string
 	// Demand refuses an answer that rests on other definitions.
 	Demand Demand
 	// AllowAmbiguous makes package verdict accept a file that has Report.Ambiguities.
@@ -112,6 +114,8 @@ type Report struct {
 	Relied  []comet.Relied
 	// Database is set for a private database. Relied then describes its network.
 	Database *comet.Database
+	// Alone is set if no more than two thirds of its members have signed; see Options.SignedBy.
+	Alone bool
 	// Witnesses are keys with valid cosignatures; only a reader who knows a key learns from it.
 	Witnesses []comet.Hash
 

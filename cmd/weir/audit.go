@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 func auditCommand(sh *shell) *cobra.Command {
 	var o maintenance.AuditOptions
 	var archive archiveFlags
+	var database databaseAuditFlags
 	cmd := &cobra.Command{
 		Use:   "audit",
 		Short: "Re-execute a node's blocks and compare every app hash",
@@ -26,13 +28,20 @@ func auditCommand(sh *shell) *cobra.Command {
 			"rows which were later erased cannot be re-executed: it lists them and continues from the\n" +
 			"next checkpoint.\n" + runningNodeHelp + "\n\n" +
 			"With --archive, it re-executes the ranges between the backups of weir backup --blocks,\n" +
-			"and verifies the signatures of every block. --part divides the ranges between machines.",
+			"and verifies the signatures of every block. --part divides the ranges between machines.\n\n" +
+			"With --database, it replays a private database from the home of any node of the network,\n" +
+			"and the database keys of one of its members. It says which members have signed the result.",
 		Example: "  weir audit --home /srv/weir\n" +
 			"  weir audit --home /srv/weir --from-height 1200 --to-height 5000\n" +
-			"  weir audit --archive /backups/weir --trust genesis.json --part 3/100",
+			"  weir audit --archive /backups/weir --trust genesis.json --part 3/100\n" +
+			"  weir audit --database roaming_ab --keys-of /mnt/alpha -c 'TABLE clearing.bills'",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
+			case database.name == "" && (database.keys != "" || database.query != ""):
+				return usagef("--keys-of and --command require --database")
+			case database.name != "" && (archive.dir != "" || o.From != 0):
+				return usagef("--database applies to a home, and replays it from its start")
 			case archive.dir != "" && (o.From != 0 || o.To != 0):
 				return usagef("--from-height and --to-height apply to a home: use --part with --archive")
 			case archive.dir != "":
@@ -48,14 +57,18 @@ func auditCommand(sh *shell) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return beside(cmd.Context(), sh.err, dir, func(dir string) error {
-				return runAudit(cmd.Context(), sh, dir, o)
+			return beside(cmd.Context(), sh.err, dir, func(frozen string) error {
+				if database.name != "" {
+					return auditDatabase(cmd.Context(), sh, frozen, cmp.Or(database.keys, dir), o, database)
+				}
+				return runAudit(cmd.Context(), sh, frozen, o)
 			})
 		},
 	}
 	cmd.Flags().Int64Var(&o.From, "from-height", 0, "first height (0: the oldest retained checkpoint)")
 	cmd.Flags().Int64Var(&o.To, "to-height", 0, "last height (0: the last block)")
 	archive.add(cmd)
+	database.add(cmd)
 	return cmd
 }
 

@@ -32,7 +32,7 @@ func orgCommand(sh *shell) *cobra.Command {
 		Use:     "org",
 		Short:   "Set up an organisation to found or join a network",
 		Example: "  weir org new --org alpha --address alpha.example:26656 --home /srv/weir",
-	}, orgNewCommand(sh), orgRegisterCommand(sh), orgTrustCommand(sh))
+	}, orgNewCommand(sh), orgRegisterCommand(sh), orgTrustCommand(sh), orgDatabaseKeyCommand(sh))
 }
 
 func orgNewCommand(sh *shell) *cobra.Command {

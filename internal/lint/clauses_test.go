@@ -42,6 +42,7 @@ var unreadFields = map[string]string{
 	"the binder reads it from the text of the statement": `
 		AlterFunctionStmt.Actions CreateTriggerStmt.WhenClause CreateTriggerStmt.Deferrable
 		CreateTriggerStmt.Initdeferred`,
+	"DROP DATABASE always ends the sessions, as with FORCE":  `DropdbStmt.Options`,
 	"PostgreSQL uses it only for foreign keys":               `CreateTriggerStmt.Constrrel`,
 	"nothing depends on the constraint of a domain":          `AlterDomainStmt.Behavior`,
 	"without ADMIN OPTION, no membership depends on another": `GrantRoleStmt.Behavior`,

@@ -79,8 +79,9 @@ func (c *Certificate) provenRecord(top *Header) ([]byte, error) {
 }
 
 // VerifyDatabase is Verify for the chain of a private database, from a trust root of its network.
-// The sets that it returns are the network's. Any member can create a database and sign what it
-// likes in it, so the caller must check that Certificate.Database is the one that it wants.
+// The sets that it returns are the network's, and are there whenever the certificate holds. Any
+// member can create a database and sign what it likes in it, so the caller must check that
+// Certificate.Database is the one that it wants.
 func (c *Chain) VerifyDatabase(network *Root) ([]Relied, error) {
 	root, relied, err := c.Certificate.verify(network, &c.Final.Header)
 	if err != nil {

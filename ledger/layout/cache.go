@@ -21,13 +21,13 @@ const CacheBytesDefault = 1 << 30
 // when they are replaced: it is their age that tells those that nobody needs from those that will
 // be changed next. Pages that no version refers to any more are not held by the queue.
 type Cache struct {
-	kv     store.KV
-	budget int
+	kv store.KV
 
-	mu    sync.Mutex
-	queue []cached // from next on
-	next  int
-	size  int // of the pages in the queue, those that are gone included
+	mu     sync.Mutex
+	budget int
+	queue  []cached // from next on
+	next   int
+	size   int // of the pages in the queue, those that are gone included
 
 	loads uint64 // pages read from the store
 }
@@ -83,6 +83,18 @@ func (c *Cache) admit(r *tree.Ref, p *tree.Page) {
 	size := p.Size()
 	c.queue = append(c.queue, cached{weak.Make(r), size})
 	c.size += size
+	c.makeRoom()
+}
+
+// Resize changes the budget.
+func (c *Cache) Resize(budget int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.budget = budget
+	c.makeRoom()
+}
+
+func (c *Cache) makeRoom() {
 	for c.size > c.budget && c.len() > 1 {
 		c.turn()
 	}

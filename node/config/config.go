@@ -226,6 +226,8 @@ func (c *Config) Text() string {
 	set("Size of the page cache, in MiB.", "cache_mib", c.Ledger.CacheMiB)
 	set("Memory limit for the state of views, in MiB; the rest stays on disk. 0: automatic.",
 		"state_mib", c.Ledger.StateMiB)
+	set("Memory for the pages and state of all private databases together, in MiB.",
+		"databases_mib", c.Ledger.DatabasesMiB)
 	set("Blocks between snapshots for joining nodes. Use the same value on all nodes. 0: off.",
 		"snapshot_blocks", c.Ledger.SnapshotBlocks)
 	set("Maximum number of frozen copies, which maintenance commands read while the node runs.",

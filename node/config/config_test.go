@@ -46,6 +46,7 @@ func TestDefaultsAndRefusals(t *testing.T) {
 		"[ledger]\ncache_mib = 1048577":         "ledger.cache_mib",
 		"[ledger.relations]\nv = -1":            "negative",
 		"[ledger.relations]\nv = 1099511627777": "ledger.relations.v",
+		"[ledger]\ndatabases_mib = 0":           "ledger.databases_mib",
 		"[ledger]\nfrozen_copies = 0":           "ledger.frozen_copies",
 		"[ledger]\nfrozen_copies = 65":          "ledger.frozen_copies",
 		"[ledger]\nhistory_blocks = -1":         "negative",

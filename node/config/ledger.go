@@ -12,6 +12,8 @@ type Ledger struct {
 	CacheMiB      int    `toml:"cache_mib"`
 	// StateMiB is how much memory the state of views may take; 0: it follows from the machine's.
 	StateMiB int `toml:"state_mib"`
+	// DatabasesMiB is for the pages, state and columns of all private databases together.
+	DatabasesMiB int `toml:"databases_mib"`
 	// SnapshotBlocks is how many heights lie between two snapshots that are offered to joining
 	// nodes; 0: none.
 	SnapshotBlocks uint64 `toml:"snapshot_blocks"`
@@ -34,7 +36,10 @@ const (
 // DefaultLedger is a day at one block a second, a GiB of pages in memory, a snapshot each half an
 // hour or more, and as many commands beside the node as one operator runs.
 func DefaultLedger() Ledger {
-	return Ledger{HistoryBlocks: 100_000, CacheMiB: 1024, SnapshotBlocks: 2_000, FrozenCopies: 4}
+	return Ledger{
+		HistoryBlocks: 100_000, CacheMiB: 1024, DatabasesMiB: 1024, SnapshotBlocks: 2_000,
+		FrozenCopies: 4,
+	}
 }
 
 func (l *Ledger) check() error {
@@ -49,6 +54,10 @@ func (l *Ledger) check() error {
 	if l.CacheMiB < MinCacheMiB || l.CacheMiB > MaxCacheMiB {
 		return fmt.Errorf("ledger.cache_mib is %d, but must be %d to %d", l.CacheMiB, MinCacheMiB,
 			MaxCacheMiB)
+	}
+	if l.DatabasesMiB < MinCacheMiB || l.DatabasesMiB > MaxCacheMiB {
+		return fmt.Errorf("ledger.databases_mib is %d, but must be %d to %d", l.DatabasesMiB,
+			MinCacheMiB, MaxCacheMiB)
 	}
 	if l.StateMiB < 0 || l.StateMiB > MaxStateMiB {
 		return fmt.Errorf("ledger.state_mib is %d, but must be 0 to %d", l.StateMiB, MaxStateMiB)

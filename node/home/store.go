@@ -28,6 +28,10 @@ const ColumnsName = "columns"
 // Data is a home's folder of data.
 func Data(home string) string { return filepath.Join(home, "data") }
 
+// DatabaseKey is the name of a home's first key for private databases. Those of later ones begin
+// with it.
+const DatabaseKey = "private-databases"
+
 // OpenStore opens the ledger's store of a stopped node, with the backend that wrote it.
 //
 // Errors: ErrRunning, ErrEmpty, those of the store.

@@ -61,6 +61,10 @@ paths:
           in: query
           description: "`self-contained`, the default, has all rows that the query reads, and `attested` only the answer. For a file to be handed on, use `auto`, which is attested unless those rows are public. `with-failed-rows` is self-contained, and may also have private failed rows that the query excludes."
           schema: { type: string, enum: [self-contained, attested, auto, with-failed-rows] }
+        - name: alone
+          in: query
+          description: In a private database, do not wait for the signatures of the other members. Verifiers accept such a file only on request.
+          schema: { type: boolean }
         - $ref: "#/components/parameters/max_lag"
         - $ref: "#/components/parameters/linearizable"
         - $ref: "#/components/parameters/search_path"

@@ -56,6 +56,8 @@ type AuditFault struct {
 type AuditOptions struct {
 	From, To int64 // heights; 0: the oldest checkpoint kept, and the last block
 	Progress func(done, total uint64)
+	// Then, if set, gets the state after the last block if all agree.
+	Then func(*app.Snapshot) error
 }
 
 // Audit executes the stored blocks of a stopped node again, from its newest checkpoint at or below
@@ -74,6 +76,9 @@ func Audit(ctx context.Context, dir string, o AuditOptions) (r *AuditReport, err
 	begin := time.Now()
 	err = a.run(ctx)
 	a.r.Seconds = time.Since(begin).Seconds()
+	if err == nil && a.r.Fault == nil && o.Then != nil {
+		err = o.Then(a.app.Snapshot())
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -190,7 +195,7 @@ func (a *audit) span() error {
 			a.chain.Base())
 	case a.chain.Height() == 0:
 		return errors.New("this home has no blocks yet")
-	case a.r.To < first:
+	case a.r.To < first && a.o.Then == nil:
 		return fmt.Errorf("there are no blocks from %d to %d", first, a.r.To)
 	default:
 		a.r.Blocks = a.r.To - first + 1

@@ -14,8 +14,8 @@ const (
 
 // Hosting is a state whose node knows the private databases of its network.
 type Hosting interface {
-	// DatabaseMembers returns their organisations, sorted by database. What is not public is there only
-	// for the databases that the role can use on this node.
+	// DatabaseMembers returns their organisations, sorted by database. What is not public is there
+	// only for the databases that the role can use on this node.
 	DatabaseMembers(role string) []DatabaseMember
 }
 

@@ -91,7 +91,8 @@ func (s blockStore) prune(low int64) error {
 		return nil
 	}
 	var batch store.Batch
-	for _, class := range []byte{classHeader, classPlaces, classResults, classPosition, classSignature} {
+	classes := []byte{classHeader, classPlaces, classResults, classPosition, classSignature}
+	for _, class := range classes {
 		batch.DeleteRange(storeKey(class, 0), storeKey(class, low-1))
 	}
 	return s.kv.Write(&batch, false)

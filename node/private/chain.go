@@ -53,9 +53,11 @@ type Chain struct {
 	sending sync.Mutex    // keeps the order of admission and of the stream the same
 	ticking atomic.Int64  // the newest header when the tick that is on its way was sent, or 0
 	stalled atomic.Pointer[error]
+	memory  atomic.Int64 // see LimitMemory
 
 	// Owned by Run.
 	outbox outbox
+	limit  int64            // the value of memory that is in effect
 	faults map[string]int64 // of each member, when they were last logged
 }
 
@@ -72,6 +74,13 @@ func (c *Chain) Notify() {
 	select {
 	case c.grown <- struct{}{}:
 	default:
+	}
+}
+
+// LimitMemory has Run apply App.LimitMemory between two blocks.
+func (c *Chain) LimitMemory(bytes int) {
+	if c.memory.Swap(int64(bytes)) != int64(bytes) {
+		c.Notify()
 	}
 }
 
@@ -104,7 +113,8 @@ func (c *Chain) Run() error {
 			c.log.Error("the database has stopped on this node", "err", err)
 		}
 		switch at, _ := c.Position(); {
-		case errors.Is(err, ErrNoKey), errors.Is(err, ErrAwaitingKeys), err == nil && c.network.CatchingUp():
+		case errors.Is(err, ErrNoKey), errors.Is(err, ErrAwaitingKeys),
+			err == nil && c.network.CatchingUp():
 			timer.Reset(retryAfter)
 		case err != nil:
 			return err
@@ -147,6 +157,10 @@ func (c *Chain) plan(at *Position) time.Duration {
 // step executes what has arrived, and sends the key and the signatures that are due.
 func (c *Chain) step() (err error) {
 	defer app.Recover(&err)
+	if limit := c.memory.Load(); limit != c.limit {
+		c.limit = limit
+		c.app.LimitMemory(int(limit))
+	}
 	network := c.network.Snapshot()
 	if err := c.Advance(c.ctx, network); err != nil || c.network.CatchingUp() || c.ctx.Err() != nil {
 		return err
@@ -239,8 +253,8 @@ func (c *Chain) await(ctx context.Context, done func(*Position) bool) error {
 
 var errClosed = errors.New("the database has been closed")
 
-// currentKey waits for the key of the newest epoch. That of an earlier one would disclose an entry to
-// a member that has left.
+// currentKey waits for the key of the newest epoch. That of an earlier one would disclose an entry
+// to a member that has left.
 func (c *Chain) currentKey(ctx context.Context) (key *epochKey, err error) {
 	defer app.Recover(&err)
 	err = c.await(ctx, func(*Position) bool {

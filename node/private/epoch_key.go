@@ -39,7 +39,8 @@ type epochKey struct {
 	aead   cipher.AEAD
 }
 
-// binding returns the bytes that tie a ciphertext to an epoch of a database, and to an organisation.
+// binding returns the bytes that tie a ciphertext to an epoch of a database, and to an
+// organisation.
 func binding(e *comet.Database, kind entryKind, org string) []byte {
 	return append(append(canon.AppendU32(bytes.Clone(e.Hash[:]), e.Epoch), byte(kind)), org...)
 }

@@ -13,13 +13,14 @@ import (
 	"weir/app/registry"
 	"weir/ledger/comet"
 	"weir/ledger/store"
+	"weir/node/home"
 )
 
 // The reasons for which a Follower cannot go on, apart from trouble of this node.
 var (
 	ErrDropped = errors.New("the database has been dropped")
-	ErrNoKey   = errors.New("this node lacks a database key of its organisation: copy the files keys/" +
-		KeyName + "*.json from another of its nodes, under any names that begin alike")
+	ErrNoKey   = errors.New("this node lacks a database key of its organisation: copy the files " +
+		"keys/" + home.DatabaseKey + "*.json from another of its nodes, under names that begin alike")
 	ErrAwaitingKeys = errors.New("the earlier keys have not been handed over")
 )
 

@@ -35,8 +35,8 @@ func TestSignaturesStartNoRound(t *testing.T) {
 	}
 }
 
-// A member that floods the database, and acknowledges nothing, delays the other by about the time that
-// pays for one block, however long its own queue is.
+// A member that floods the database, and acknowledges nothing, delays the other by about the time
+// that pays for one block, however long its own queue is.
 func TestFloodDoesNotStarve(t *testing.T) {
 	w, alpha, beta := newPair(t)
 	beta.silent = true
@@ -60,7 +60,7 @@ func TestFloodDoesNotStarve(t *testing.T) {
 		_, done = alpha.results[hash]
 	}
 	if waited := w.now.Sub(began); waited > maxUnpaid/workPerMicro*time.Microsecond ||
-		 alpha.member("beta").Queued < flood/2 {
+		alpha.member("beta").Queued < flood/2 {
 		t.Errorf("the write has waited %s, until the flood was down to %+v", waited, alpha.member("beta"))
 	}
 }

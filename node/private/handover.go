@@ -10,8 +10,8 @@ import (
 )
 
 // A newcomer replays the stream from its start, so each earlier member hands it the keys of the
-// earlier epochs. A dishonest one could leave a key out, or give that of an entry which has lost the
-// race for its epoch. The newcomer therefore waits for all of them. With the keys of one honest
+// earlier epochs. A dishonest one could leave a key out, or give that of an entry which has lost
+// the race for its epoch. The newcomer therefore waits for all of them. With the keys of one honest
 // member among the candidates, it accepts the same entries as they did.
 
 // handedKeys are the candidates for the keys of the epochs before a node's organisation joined.
@@ -38,8 +38,8 @@ func newcomersIn(src *source, e *comet.Database) (newcomers []comet.Member, earl
 }
 
 // handover returns the entry that an organisation owes to the newcomers of an epoch, if any. It has
-// one part of equal size for each. The follower must have entered that epoch, so that no earlier one
-// can still get a key.
+// one part of equal size for each. The follower must have entered that epoch, so that no earlier
+// one can still get a key.
 func (f *Follower) handover(src *source, e *comet.Database, org string) []entry {
 	newcomers, earlier := newcomersIn(src, e)
 	if newcomers == nil || !slices.Contains(earlier, org) {

@@ -7,10 +7,8 @@ import (
 
 	"weir/app/auth"
 	"weir/client/keys"
+	"weir/node/home"
 )
-
-// KeyName is the name of a home's first database key. Those of later ones begin with it.
-const KeyName = "private-databases"
 
 // KeyFolder finds the database keys among the keys of a home. It notices those that are added.
 type KeyFolder struct {
@@ -21,12 +19,12 @@ type KeyFolder struct {
 }
 
 // NewKeyFolder returns the database keys of a home.
-func NewKeyFolder(home string) *KeyFolder {
-	return &KeyFolder{keys: keys.HomeKeys(home), known: map[auth.Key]*Identity{}}
+func NewKeyFolder(dir string) *KeyFolder {
+	return &KeyFolder{keys: keys.HomeKeys(dir), known: map[auth.Key]*Identity{}}
 }
 
-// Load returns the identity that a key yields for an organisation.
-func (f *KeyFolder) Load(name, org string) (*Identity, error) {
+// load returns the identity that a key yields for an organisation.
+func (f *KeyFolder) load(name, org string) (*Identity, error) {
 	k, err := f.keys.Load(name)
 	if err != nil {
 		return nil, err
@@ -41,12 +39,25 @@ func (f *KeyFolder) Load(name, org string) (*Identity, error) {
 func (f *KeyFolder) First(org string) (*Identity, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if !f.keys.Has(KeyName) {
-		if _, err := f.keys.Create(KeyName); err != nil {
+	if !f.keys.Has(home.DatabaseKey) {
+		if _, err := f.keys.Create(home.DatabaseKey); err != nil {
 			return nil, err
 		}
 	}
-	return f.Load(KeyName, org)
+	return f.load(home.DatabaseKey, org)
+}
+
+// Create adds a key to the home, and returns its name and its identity.
+func (f *KeyFolder) Create(org string) (name string, _ *Identity, _ error) {
+	name = home.DatabaseKey
+	for n := 2; f.keys.Has(name); n++ {
+		name = fmt.Sprint(home.DatabaseKey, "-", n)
+	}
+	if _, err := f.keys.Create(name); err != nil {
+		return "", nil, err
+	}
+	id, err := f.load(name, org)
+	return name, id, err
 }
 
 // Find is a Keyring. A key that cannot be loaded counts as missing.
@@ -58,10 +69,10 @@ func (f *KeyFolder) Find(org string, signer auth.Key) *Identity {
 	}
 	names, _ := f.keys.List()
 	for _, name := range names {
-		if !strings.HasPrefix(name, KeyName) {
+		if !strings.HasPrefix(name, home.DatabaseKey) {
 			continue
 		}
-		if id, err := f.Load(name, org); err == nil && id.Signer() == signer {
+		if id, err := f.load(name, org); err == nil && id.Signer() == signer {
 			f.known[signer] = id
 			return id
 		}

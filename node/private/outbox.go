@@ -9,8 +9,8 @@ type outbox struct {
 	sent    map[string]Member // Examined and Handed of each of its organisations
 }
 
-// due returns the entries that an organisation of the newest epoch owes to the others: a key for that
-// epoch, earlier keys for newcomers, and signatures.
+// due returns the entries that an organisation of the newest epoch owes to the others: a key for
+// that epoch, earlier keys for newcomers, and signatures.
 func (o *outbox) due(f *Follower, src *source, epoch *comet.Database, org string) (
 	list []entry, _ error,
 ) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,16 +21,24 @@ import (
 // signatureWait is how long a proof waits for the members' signatures.
 const signatureWait = 10 * time.Second
 
-// Reach implements evidence.Heights. It returns once enough members have signed a header.
-func (c *Chain) Reach(ctx context.Context, height int64) error {
+// Signed is a chain with a rule for when a header has enough signatures.
+type Signed struct {
+	*Chain
+	// Alone is set if those of the node's own organisations suffice, in place of more than two
+	// thirds.
+	Alone bool
+}
+
+// Reach implements evidence.Heights. It returns once a header has enough signatures.
+func (s Signed) Reach(ctx context.Context, height int64) error {
 	limited, cancel := context.WithTimeout(ctx, signatureWait)
 	defer cancel()
 	var failure error
-	err := c.await(limited, func(at *Position) bool {
+	err := s.await(limited, func(at *Position) bool {
 		if height > at.Newest {
 			return false
 		}
-		_, failure = c.LightBlock(height)
+		_, failure = s.LightBlock(height)
 		_, unsigned := errors.AsType[*api.Error](failure)
 		return !unsigned
 	})
@@ -39,18 +48,23 @@ func (c *Chain) Reach(ctx context.Context, height int64) error {
 	return err
 }
 
-// LightBlock returns a header that more than two thirds of the members have signed.
-func (c *Chain) LightBlock(height int64) (b *types.LightBlock, err error) {
+// LightBlock returns a header that has enough signatures.
+func (s Signed) LightBlock(height int64) (b *types.LightBlock, err error) {
 	defer app.Recover(&err)
-	b, missing, err := c.lightBlock(&source{Registry: registryOf(c.network.Snapshot())}, height)
-	if err == nil && 3*len(missing) >= b.ValidatorSet.Size() {
-		return nil, &api.Error{
-			SQLState: "55000", Message: fmt.Sprintf("header %d of database %q lacks the signature of %s",
-				height, c.db.Name, strings.Join(missing, ", ")),
-			Hint: "Writes and queries go on. Proofs need more than two thirds of the members.",
-		}
+	b, missing, err := s.lightBlock(&source{Registry: registryOf(s.network.Snapshot())}, height)
+	if err != nil {
+		return nil, err
 	}
-	return b, err
+	if all := b.ValidatorSet.Size(); 3*len(missing) < all ||
+		s.Alone && len(missing) < all && !slices.ContainsFunc(missing, s.network.ActsFor) {
+		return b, nil
+	}
+	return nil, &api.Error{
+		SQLState: "55000", Message: fmt.Sprintf("header %d of database %q lacks the signature of %s",
+			height, s.db.Name, strings.Join(missing, ", ")),
+		Hint: "A proof needs more than two thirds of the members. With --alone, you get one that shows " +
+			"only your own word.",
+	}
 }
 
 // Epoch returns the epoch whose members sign a header.
@@ -121,8 +135,8 @@ func (c *Chain) BlockTime(height int64) (int64, error) {
 	return h.Time.UnixMicro(), nil
 }
 
-// Transitions implements evidence.Chain. Old signers do not sign for new ones, so only a certificate
-// leads past a change.
+// Transitions implements evidence.Chain. Old signers do not sign for new ones, so only a
+// certificate leads past a change.
 func (c *Chain) Transitions(from, to int64) ([]consensus.Transition, error) {
 	first, err := c.Epoch(from - 1)
 	if err != nil {
@@ -132,7 +146,8 @@ func (c *Chain) Transitions(from, to int64) ([]consensus.Transition, error) {
 	if err == nil && first != last {
 		err = &api.Error{
 			SQLState: "55000", Hint: "Trust a newer header.",
-			Message: fmt.Sprintf("the signers of database %q have changed since header %d", c.db.Name, from-1),
+			Message: fmt.Sprintf("the signers of database %q have changed since header %d",
+				c.db.Name, from-1),
 		}
 	}
 	return nil, err

@@ -6,8 +6,11 @@ import (
 	"testing"
 )
 
-// roster describes db as its epoch, members and observers.
-func (w *world) roster() string {
+// outcome runs a statement, and returns its SQLSTATE, or else the epoch and the roster of db.
+func (w *world) outcome(signer, text string) string {
+	if state := w.exec(signer, strings.TrimPrefix(signer, "node/"), text); state != "" {
+		return state
+	}
 	d := w.db()
 	if d == nil {
 		return "none"
@@ -73,11 +76,7 @@ func TestVotesOnADatabase(t *testing.T) {
 		{"beta", "CALL vote(2, true)", "1 [alpha delta] []"},
 		{"gamma", "CALL vote(2, true)", "2 [alpha] []"},
 	} {
-		got := w.exec(step.signer, strings.TrimPrefix(step.signer, "node/"), step.text)
-		if got == "" {
-			got = w.roster()
-		}
-		if got != step.want {
+		if got := w.outcome(step.signer, step.text); got != step.want {
 			t.Fatalf("%s: %s: %s, want %s", step.signer, step.text, got, step.want)
 		}
 	}
@@ -99,11 +98,7 @@ func TestDatabaseKeys(t *testing.T) {
 		{"alpha", second.Registration(), "2 [alpha] []"},
 		{"alpha", first.Registration(), "42710"},
 	} {
-		got := w.exec(step.signer, strings.TrimPrefix(step.signer, "node/"), step.text)
-		if got == "" {
-			got = w.roster()
-		}
-		if got != step.want {
+		if got := w.outcome(step.signer, step.text); got != step.want {
 			t.Errorf("%s: %.40s: %s, want %s", step.signer, step.text, got, step.want)
 		}
 	}

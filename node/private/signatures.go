@@ -45,8 +45,8 @@ func (f *Follower) sign(src *source, at *Position, org string, after int64) ([]b
 	return b, nil
 }
 
-// receiveSignatures stores a member's signatures. Each header is examined once for each member, so a
-// flood of signatures costs no more than honest ones.
+// receiveSignatures stores a member's signatures. Each header is examined once for each member, so
+// a flood of signatures costs no more than honest ones.
 func (f *Follower) receiveSignatures(src *source, e *entry) error {
 	content, fault := f.key(e.epoch).open(e)
 	if fault != nil {

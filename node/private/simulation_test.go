@@ -138,7 +138,8 @@ func (s *simulation) falseHandover() {
 	e, secret := s.epoch(), make([]byte, keySize)
 	s.append(entry{kindKey, 1, "gamma", wrapAll(s.registry(), s.registry().Epoch(e.ID, 1), secret)})
 	content := append(canon.AppendU32([]byte{0}, 1), secret...)
-	s.append(entry{kindHandover, e.Epoch, "gamma", encryptFor(s.registry().Recipient(e.Member("delta").Signer),
+	delta := s.registry().Recipient(e.Member("delta").Signer)
+	s.append(entry{kindHandover, e.Epoch, "gamma", encryptFor(delta,
 		binding(e, kindHandover, "gamma"), content, rand.NewChaCha8([32]byte{}))})
 }
 
@@ -153,14 +154,16 @@ func (s *simulation) misbehave() {
 	case choice == 2:
 		s.equivocate()
 	case choice == 3:
-		content := canon.AppendVarint(canon.AppendVarint(nil, s.r.Int64()), at.Newest-int64(s.r.IntN(4))+1)
+		height := at.Newest + 1 - int64(s.r.IntN(4))
+		content := canon.AppendVarint(canon.AppendVarint(nil, s.r.Int64()), height)
 		s.append(g.seal(kindSignatures, append(content, make([]byte, 64)...)))
 	case choice == 4:
 		for range 30 { // they declare more work than a block has
 			g.send("DELETE FROM alpha.t")
 		}
 	case choice == 5: // a forgery of another's write
-		s.append(g.seal(kindTransaction, g.statement("gamma", "alpha", "INSERT INTO alpha.t VALUES (-1)")))
+		raw := g.statement("gamma", "alpha", "INSERT INTO alpha.t VALUES (-1)")
+		s.append(g.seal(kindTransaction, raw))
 	case len(s.seen) == 0:
 	case choice == 6:
 		e := s.seen[s.r.IntN(len(s.seen))]

@@ -62,7 +62,8 @@ func (e *entry) rows(stream uint32) session.Rows {
 	return r
 }
 
-// cursor is the place of an entry: a batch of the stream, and the number of entries before it there.
+// cursor is the place of an entry: a batch of the stream, and the number of entries before it
+// there.
 type cursor struct {
 	Leaf  uint64
 	Entry int

@@ -117,7 +117,8 @@ func (w *world) block(after time.Duration) {
 }
 
 // sign signs for a role with the key of a name, for the state of a.
-func (w *world) sign(a *app.App, d tx.Domain, key, role string, op *weirv1.Operation, payload ...[]byte,
+func (w *world) sign(
+	a *app.App, d tx.Domain, key, role string, op *weirv1.Operation, payload ...[]byte,
 ) []byte {
 	w.nonce++
 	h := &weirv1.Header{
@@ -151,7 +152,9 @@ func (w *world) must(org, text string) {
 func (w *world) registry() registry.Registry { return registryOf(w.app.Snapshot()) }
 func (w *world) db() *registry.Database      { return w.registry().Database("db") }
 func (w *world) epoch() *comet.Database      { return w.registry().Epoch(w.db().ID, w.db().Epoch) }
-func (w *world) source() *source             { return must(newSource(w.app.Snapshot(), w.db().Stream)) }
+func (w *world) source() *source {
+	return must(newSource(w.app.Snapshot(), w.db().Stream))
+}
 
 // append adds an entry to the next block.
 func (w *world) append(e entry) {
@@ -164,7 +167,8 @@ func (w *world) append(e entry) {
 		spec.Previous = sha256.Sum256(last.Payload)
 	}
 	w.lanes[e.org] = spec
-	w.pending = append(w.pending, w.sign(w.app, w.domain, e.org, e.org, tx.AppendOp(spec), spec.Payload))
+	raw := w.sign(w.app, w.domain, e.org, e.org, tx.AppendOp(spec), spec.Payload)
+	w.pending = append(w.pending, raw)
 }
 
 // peer is the node of an organisation.
@@ -192,7 +196,9 @@ func (p *peer) domain() tx.Domain {
 }
 
 func (p *peer) start() {
-	a := must(app.New(app.Config{Domain: p.domain(), Derived: true, Store: p.kv, OnCommit: p.committed}))
+	a := must(app.New(app.Config{
+		Domain: p.domain(), Derived: true, Store: p.kv, OnCommit: p.committed,
+	}))
 	known := map[*Secret]*Identity{}
 	p.outbox, p.Follower = outbox{}, must(NewFollower(p.w.db(), a, p.kv,
 		func(org string, signer auth.Key) *Identity {

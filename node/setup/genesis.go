@@ -6,6 +6,7 @@ import (
 
 	"weir/app/auth"
 	"weir/client"
+	"weir/node/home"
 	"weir/protocol"
 )
 
@@ -57,6 +58,9 @@ func GenesisOf(version uint32, keyHome string, nodeHomes []string, members []Mem
 			Node: NodeName(i), Key: auth.Key(k.Public()),
 		})
 	}
+	if err := shareDatabaseKey(nodeHomes); err != nil {
+		return nil, err
+	}
 	roles := []*auth.Role{{
 		Name: OwnerRole, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{auth.AnyWriter},
 		Keys: []auth.RoleKey{{
@@ -106,4 +110,19 @@ func ownKey(home, name string) (*client.Key, error) {
 		return ks.Load(name)
 	}
 	return ks.Create(name)
+}
+
+// shareDatabaseKey gives the same database key to all nodes of a local network, which belong to one
+// organisation. A single node creates its key when it needs one.
+func shareDatabaseKey(homes []string) error {
+	if len(homes) < 2 {
+		return nil
+	}
+	k, err := ownKey(homes[0], home.DatabaseKey)
+	for _, dir := range homes[1:] {
+		if ks := client.HomeKeys(dir); err == nil && !ks.Has(k.Name) {
+			err = ks.Save(k)
+		}
+	}
+	return err
 }

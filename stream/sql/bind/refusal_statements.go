@@ -59,7 +59,7 @@ var insteadOf = map[string]string{
 	"ACCESS METHOD":      hintStorage,
 	"TABLESPACE":         hintStorage,
 	"STATISTICS":         "Weir does not need it: the optimiser collects its own statistics.",
-	"DATABASE":           "From protocol version 5, a database has a name and members, and no settings.",
+	"DATABASE":           "Databases need protocol version 5, and have members but no settings.",
 	"SYSTEM":             "Edit weir.toml for one node, or propose a parameter for the network.",
 	"EVENT TRIGGER":      "Use triggers on tables, or a joint role whose members approve each change.",
 	"SUBSCRIPTION":       hintOtherSystems,
