@@ -29,10 +29,12 @@ import (
 	"weir/node/httpapi"
 	"weir/node/linkrelay"
 	"weir/node/memory"
+	"weir/node/private"
 	"weir/node/replication"
 	"weir/node/session"
 	"weir/node/submit"
 	"weir/node/subscribe"
+	"weir/stream/engine"
 )
 
 // Options say what to run. The addresses are host:port.
@@ -89,13 +91,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	storeFailure := make(chan error, 1)
-	onStoreFailure := func(err error) {
-		select {
-		case storeFailure <- err:
-		default:
-		}
-	}
+	storeFailure, onStoreFailure := firstError()
 	kv, err := o.openStore(onStoreFailure)
 	if err != nil {
 		return err
@@ -117,8 +113,9 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, a.Drain()) }()
+	var forDatabases atomic.Int64
 	if !o.SharedProcess {
-		defer config.FollowBudgets(o.budgets(a))()
+		defer config.FollowBudgets(o.budgets(a, &forDatabases))()
 	}
 	around, err := newPeerAllowlist(a, &states{app: a, hub: h}, gen.AppState, o.Home, o.Peers, o.Log)
 	if err != nil {
@@ -149,39 +146,62 @@ func Run(ctx context.Context, o Options) (err error) {
 	n := &assembly{
 		opts: o, gen: gen, kv: kv, app: a, hub: h, chain: chain, storeFailure: storeFailure,
 		sub: submit.New(a, h, chain), count: count, channels: channels, admin: admin,
+		folder: o.Home, executor: conf.Executor,
 	}
-	count.node.Store(n)
-	return n.run(ctx)
+	return n.run(ctx, &forDatabases)
+}
+
+// firstError returns a channel that gets the first error passed to report, which never blocks.
+func firstError() (first <-chan error, report func(error)) {
+	errs := make(chan error, 1)
+	return errs, func(err error) {
+		select {
+		case errs <- err:
+		default:
+		}
+	}
 }
 
 // run opens the gateway, the sessions and the servers of a node whose chain has started.
-func (n *assembly) run(ctx context.Context) error {
+func (n *assembly) run(ctx context.Context, forDatabases *atomic.Int64) error {
+	n.databases = newDatabases(n, forDatabases)
+	n.count.node.Store(n)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	n.admin.replayed()
 	defer n.admin.audit.Flush()
 	o := &n.opts
-	gate, err := submit.NewGateway(o.Name, o.gatewayKey(), n.gen.Domain, n.gen.AppState, n.sub)
-	if err != nil {
+	if err := n.openWrites(ctx); err != nil {
 		return err
 	}
-	defer gate.Close()
-	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, gate.Close) })
-	go dropAbandonedLoads(ctx, sender{n.app, gate, n.count, n.hub})
-	go announce(ctx, n.app, n.hub, gate, o.Name, o.Log)
-	n.relay = &linkrelay.Relay{File: networks.Path(o.Home), App: n.app, Gateway: gate, Log: o.Log}
-	n.attester = &submit.Attester{
-		Gateway:   gate,
-		PerMinute: cmp.Or(o.Queries.AttestationsPerMinute, config.DefaultAttestationsPerMinute),
-	}
-	if err := n.openSessions(gate); err != nil {
-		return err
-	}
+	defer n.gate.Close()
 	defer n.closeSessions()
+	context.AfterFunc(ctx, func() { time.AfterFunc(shutdownWait, n.gate.Close) })
+	go announce(ctx, n.app, n.hub, n.gate, o.Name, o.Log)
 	n.headerLog = headerlog.New(o.Home, n.gen.Domain.ChainID, n.gen.Initial, n.backend().prover, o.Log)
 	n.count.Registry().MustRegister(n.headerLog)
 	n.awaitFirstBlock(ctx)
 	return n.serve(ctx, cancel)
+}
+
+// openWrites opens the gateway, and the sessions and other parts that write through it.
+func (n *assembly) openWrites(ctx context.Context) (err error) {
+	o := &n.opts
+	n.gate, err = submit.NewGateway(o.Name, o.gatewayKey(), n.gen.Domain, n.gen.AppState, n.sub)
+	if err != nil {
+		return err
+	}
+	n.relay = &linkrelay.Relay{File: networks.Path(o.Home), App: n.app, Gateway: n.gate, Log: o.Log}
+	n.attester = &submit.Attester{
+		Gateway:   n.gate,
+		PerMinute: cmp.Or(o.Queries.AttestationsPerMinute, config.DefaultAttestationsPerMinute),
+	}
+	if err := n.openSessions(ctx); err != nil {
+		n.gate.Close()
+		return err
+	}
+	go dropAbandonedLoads(ctx, sender{n.app, n.gate, n.count, n.hub})
+	return nil
 }
 
 // firstBlockWait bounds how long the servers of a new network stay closed.
@@ -232,19 +252,25 @@ func told(channels *session.Channels, next func(*app.Committed)) func(*app.Commi
 }
 
 // openSessions makes what answers clients.
-func (n *assembly) openSessions(gate *submit.Gateway) (err error) {
-	if n.store, err = replication.Open(n.opts.Home, n.opts.Log); err != nil {
+func (n *assembly) openSessions(ctx context.Context) (err error) {
+	if n.store, err = replication.Open(n.folder, n.opts.Log); err != nil {
 		return err
 	}
-	n.key = gate.Key()
-	from := &states{n.app, n.hub, n.key, n.store, n.relay}
-	to := sender{n.app, gate, n.count, n.hub}
-	n.sessions = sessions(&n.opts, from, to)
-	if !n.opts.SharedProcess {
-		n.sessions.Queries.Ceiling = n.opts.budgets(n.app).Ceiling
+	n.key = n.gate.Key()
+	from := &states{
+		app: n.app, hub: n.hub, key: n.key, streams: n.store, relay: n.relay, databases: n.databases,
 	}
-	n.sessions.Freshness, n.sessions.Writes = freshness{n.chain}, n.count.writes.of
-	n.sessions.DefaultMaxLag, n.sessions.Wake = MaxLag, n.chain.Wake
+	to := sender{n.app, n.gate, n.count, n.hub}
+	n.sessions = sessions(&n.opts, from, to)
+	if n.private != nil {
+		from.open = ctx
+		n.sessions.Private, n.sessions.Shared = n.private.def.Name, n.network.sessions
+		n.sessions.Queries.Shared = &n.network.sessions.Queries.Pool
+	} else if !n.opts.SharedProcess {
+		n.sessions.Queries.Ceiling = n.opts.budgets(n.app, n.databases.granted).Ceiling
+	}
+	n.sessions.Freshness, n.sessions.Writes = freshness{n}, n.count.writes.of
+	n.sessions.DefaultMaxLag, n.sessions.Wake = MaxLag, n.wake
 	n.sessions.Advisory = &session.AdvisoryLocks{
 		Network: replicatedLocks{from, to}, Local: &n.sessions.RowLocks,
 	}
@@ -276,12 +302,12 @@ func (o *Options) application(ctx context.Context) app.Config {
 }
 
 // budgets returns the sum of the settings that limit memory.
-func (o *Options) budgets(a *app.App) config.Budgets {
+func (o *Options) budgets(a *app.App, forDatabases *atomic.Int64) config.Budgets {
 	mib := cmp.Or(o.Ledger.CacheMiB, config.DefaultLedger().CacheMiB) + o.Ledger.StateMiB +
 		cmp.Or(o.Queries.QueriesMiB, config.DefaultQueries().QueriesMiB)
 	b := config.Budgets{Configured: int64(mib)<<20 + o.columnOptions().MemoryBytes}
-	if o.Ledger.StateMiB == 0 {
-		b.State = func() int64 { return int64(a.StateUsage().Memory) }
+	if b.State = forDatabases.Load; o.Ledger.StateMiB == 0 {
+		b.State = func() int64 { return int64(a.StateUsage().Memory) + forDatabases.Load() }
 	}
 	return b
 }
@@ -318,7 +344,7 @@ func (r *retention) low(needed int64) int64 {
 	return low
 }
 
-// assembly is a node whose parts are made.
+// assembly is a node whose parts are made, or one of its private databases.
 type assembly struct {
 	opts  Options
 	gen   *home.Genesis
@@ -340,7 +366,16 @@ type assembly struct {
 	relay    *linkrelay.Relay
 	attester *submit.Attester
 
+	gate      *submit.Gateway
+	databases *databases // of the node
+	folder    string     // has the publications and slots
+
+	// Only the node itself has these, and admin.
 	headerLog *headerlog.Publisher
+	executor  engine.VectorizedExecutor
+	// Only a private database has these. Its chain, above, is that of the network.
+	private *database
+	network *assembly
 }
 
 // serve opens the servers and returns when ctx ends, or a server, a store or consensus fails.
@@ -359,6 +394,7 @@ func (n *assembly) serve(ctx context.Context, cancel func()) error {
 	running.Go(func() { n.headerLog.Run(ctx) })
 	running.Go(func() { n.relay.Run(ctx) })
 	running.Go(func() { n.maintainColumnFiles(ctx) })
+	start("run private databases", func() error { return n.databases.run(ctx) })
 	if n.opts.feeds != nil {
 		n.opts.feeds(n.changes(), n.sessions.Node)
 	}
@@ -405,13 +441,23 @@ func (n *assembly) backend() *backend {
 	pg, _ := strconv.Atoi(port) // 0 where there is none
 	return &backend{
 		pg: pg, app: n.app, hub: n.hub, chain: n.chain, domain: n.gen.Domain, origin: n.gen.Origin,
-		sessions: n.sessions, prover: &evidence.Prover{
-			App: n.app, Heights: n.hub, Chain: n.chain, Domain: n.gen.Domain, Initial: n.gen.Initial,
-			Genesis: n.gen.File, Gateway: n.key, Memory: &n.sessions.Queries.Pool, Owns: n.owns,
-		},
-		sub: n.sub, count: n.count, moniker: n.opts.Name, home: n.opts.Home, kv: n.kv,
-		attester: n.attester,
+		sessions: n.sessions, prover: n.prover(), sub: n.sub, count: n.count, moniker: n.opts.Name,
+		home: n.opts.Home, kv: n.kv, attester: n.attester,
 	}
+}
+
+func (n *assembly) prover() *evidence.Prover {
+	p := &evidence.Prover{
+		App: n.app, Heights: n.hub, Chain: n.chain, Node: n.chain, Domain: n.gen.Domain,
+		Initial: n.gen.Initial, Genesis: n.gen.File, Gateway: n.key, Memory: &n.sessions.Queries.Pool,
+		Owns: n.owns,
+	}
+	if db := n.private; db != nil {
+		signed := private.Signed{Chain: db.chain}
+		p.Heights, p.Chain, p.Node = signed, signed, nil
+		p.Database = &evidence.Database{ID: db.def.ID, Network: n.network.prover(), Epoch: db.chain.Epoch}
+	}
+	return p
 }
 
 // shutdownWait is how long clients may take to end after the node was told to stop.

@@ -29,6 +29,10 @@ type Options struct {
 	Rules, ApprovedBy []string
 	// AllowAmbiguous accepts a file with Verdict.Ambiguities, as earlier releases have made some.
 	AllowAmbiguous bool
+	// Database is the private database that the file must be from; empty means the shared one.
+	Database string
+	// SignedBy are members of it that must have signed. If there are any, they suffice.
+	SignedBy []string
 }
 
 // Checks returns the options that do not concern the trust root.
@@ -36,7 +40,7 @@ func (o Options) Checks() verify.Options {
 	return verify.Options{
 		Now: o.Now, MaxAge: o.MaxAge, MaxMemory: o.MaxMemory, Watch: o.Watch,
 		Demand:         verify.Demand{Hashes: o.Rules, ApprovedBy: o.ApprovedBy},
-		AllowAmbiguous: o.AllowAmbiguous,
+		AllowAmbiguous: o.AllowAmbiguous, Database: o.Database, SignedBy: o.SignedBy,
 	}
 }
 
@@ -54,6 +58,8 @@ type Verdict struct {
 	AsOf    bool   `json:"as_of,omitempty"`
 	// Attested is set if validators have computed the answer for a role. The file has no input rows.
 	Attested *Attested `json:"attested,omitempty"`
+	// Database is set if the answer is from a private database.
+	Database *Database `json:"database,omitempty"`
 	// Statement is set if the file is one. Its formulas are those of the close, unlike Rules.
 	Statement *statement.Statement `json:"statement,omitempty"`
 	// Objects lists the relations, types and functions to which the names in SQL refer.
@@ -139,6 +145,15 @@ func stateHeader(rep *verify.Report) Header {
 	return Header{rep.ChainID, rep.Genesis[:], rep.Height + 1, rep.HeaderHash[:], rep.HeaderTime}
 }
 
+// Database describes the private database that an answer is from.
+type Database struct {
+	Name     string   `json:"name"`
+	Members  []string `json:"members"`
+	SignedBy []string `json:"signed_by"`
+	// Alone is set if those are no more than two thirds of the members.
+	Alone bool `json:"alone"`
+}
+
 // Verify verifies a proof file and returns what it proves. If it returns an error, the file proves
 // nothing.
 func Verify(file []byte, o Options) (*Verdict, error) {
@@ -213,6 +228,9 @@ func render(rep *verify.Report) *Verdict {
 		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules), blinded: blindedOf(rep),
 	}
 	v.Stale = rep.Imports.Stale
+	if d := rep.Database; d != nil {
+		v.Database = &Database{d.Name, d.Orgs(), rep.DatabaseSigners(), rep.Alone}
+	}
 	signers, of := rep.Signers()
 	for _, s := range signers {
 		v.Signers = append(v.Signers, Signer{s.Address[:], s.Name})

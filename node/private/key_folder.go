@@ -1,0 +1,81 @@
+package private
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+
+	"weir/app/auth"
+	"weir/client/keys"
+	"weir/node/home"
+)
+
+// KeyFolder finds the database keys among the keys of a home. It notices those that are added.
+type KeyFolder struct {
+	keys keys.Keys
+
+	mu    sync.Mutex
+	known map[auth.Key]*Identity
+}
+
+// NewKeyFolder returns the database keys of a home.
+func NewKeyFolder(dir string) *KeyFolder {
+	return &KeyFolder{keys: keys.HomeKeys(dir), known: map[auth.Key]*Identity{}}
+}
+
+// load returns the identity that a key yields for an organisation.
+func (f *KeyFolder) load(name, org string) (*Identity, error) {
+	k, err := f.keys.Load(name)
+	if err != nil {
+		return nil, err
+	}
+	if k.Private == nil {
+		return nil, fmt.Errorf("key %q cannot decrypt, because a token or a command holds it", name)
+	}
+	return (*Secret)(k.Private.Seed()).Identity(org), nil
+}
+
+// First returns the identity of the home's first key, which it creates if need be.
+func (f *KeyFolder) First(org string) (*Identity, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !f.keys.Has(home.DatabaseKey) {
+		if _, err := f.keys.Create(home.DatabaseKey); err != nil {
+			return nil, err
+		}
+	}
+	return f.load(home.DatabaseKey, org)
+}
+
+// Create adds a key to the home, and returns its name and its identity.
+func (f *KeyFolder) Create(org string) (name string, _ *Identity, _ error) {
+	name = home.DatabaseKey
+	for n := 2; f.keys.Has(name); n++ {
+		name = fmt.Sprint(home.DatabaseKey, "-", n)
+	}
+	if _, err := f.keys.Create(name); err != nil {
+		return "", nil, err
+	}
+	id, err := f.load(name, org)
+	return name, id, err
+}
+
+// Find is a Keyring. A key that cannot be loaded counts as missing.
+func (f *KeyFolder) Find(org string, signer auth.Key) *Identity {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if id := f.known[signer]; id != nil {
+		return id
+	}
+	names, _ := f.keys.List()
+	for _, name := range names {
+		if !strings.HasPrefix(name, home.DatabaseKey) {
+			continue
+		}
+		if id, err := f.load(name, org); err == nil && id.Signer() == signer {
+			f.known[signer] = id
+			return id
+		}
+	}
+	return nil
+}
