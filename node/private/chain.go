@@ -21,8 +21,11 @@ const (
 	// retryAfter is the pause before an entry is appended again, and before a missing key is looked
 	// for again.
 	retryAfter = time.Second
-	// settleFor is how long a database must have had no block before the node asks it for deadlines.
+	// settleFor is how long a database must have had no block before the node asks it whether
+	// work is left.
 	settleFor = 50 * time.Millisecond
+	// signEvery is how long a header stays unsigned if nobody needs it.
+	signEvery = time.Second
 	// unpaidPoll is the interval of ticks while a queue waits for time to pass.
 	unpaidPoll = 250 * time.Millisecond
 )
@@ -53,12 +56,15 @@ type Chain struct {
 	sending sync.Mutex    // keeps the order of admission and of the stream the same
 	ticking atomic.Int64  // the newest header when the tick that is on its way was sent, or 0
 	stalled atomic.Pointer[error]
+	wanted  atomic.Bool  // a proof waits for signatures
 	memory  atomic.Int64 // see LimitMemory
 
 	// Owned by Run.
-	outbox outbox
-	limit  int64            // the value of memory that is in effect
-	faults map[string]int64 // of each member, when they were last logged
+	outbox   outbox
+	examined int64            // the newest header after which plan has looked for work
+	signedAt time.Time        // when signatures were last wanted
+	limit    int64            // the value of memory that is in effect
+	faults   map[string]int64 // of each member, when they were last logged
 }
 
 // NewChain returns a chain that sends nothing once ctx has ended.
@@ -133,25 +139,25 @@ func (c *Chain) Run() error {
 	}
 }
 
-// plan ticks if time will soon change the state, and returns when to look again.
+// plan ticks if work is left or time will soon change the state, and returns when to look again.
 func (c *Chain) plan(at *Position) time.Duration {
 	if at.Waiting() {
 		c.tick()
 		return unpaidPoll
 	}
-	now := time.Now()
+	if c.examined < at.Newest {
+		if c.examined = at.Newest; c.app.HasWorkLeft() {
+			c.tick()
+		}
+		return signEvery // deadlines are met as closely as in a network, which makes a block a second
+	}
 	for _, span := range quietSpans {
-		if c.app.QuietFor(now, span) > 0 {
+		if c.app.QuietFor(time.Now(), span) > 0 {
 			return span
 		}
 	}
-	// A deadline within the last span needs one block each second, but work that is left needs it now.
-	rest := time.Second - now.Sub(time.UnixMicro(at.Time))
-	if rest <= 0 || c.app.HasWorkLeft() {
-		c.tick()
-		return retryAfter
-	}
-	return rest
+	c.tick()
+	return retryAfter
 }
 
 // step executes what has arrived, and sends the key and the signatures that are due.
@@ -171,12 +177,16 @@ func (c *Chain) step() (err error) {
 	}
 	at, _ := c.Position()
 	epoch := src.Epoch(c.db.ID, src.Database(c.db.Name).Epoch)
+	wanted := c.wanted.Swap(false) || time.Since(c.signedAt) >= signEvery
+	if wanted {
+		c.signedAt = time.Now()
+	}
 	for _, m := range epoch.Members {
 		c.logFaults(m.Org, at.Members[m.Org])
 		if !c.network.ActsFor(m.Org) {
 			continue
 		}
-		due, err := c.outbox.due(c.Follower, src, epoch, m.Org)
+		due, err := c.outbox.due(c.Follower, src, epoch, m.Org, wanted)
 		if err != nil {
 			return err
 		}

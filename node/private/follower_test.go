@@ -35,6 +35,20 @@ func TestSignaturesStartNoRound(t *testing.T) {
 	}
 }
 
+func TestMembersSignWhenAnotherHas(t *testing.T) {
+	w, alpha, beta := newPair(t)
+	alpha.lazy, beta.lazy = true, true
+	alpha.must("INSERT INTO alpha.t VALUES (1)", beta)
+	if at, _ := alpha.Position(); at.Unsigned("alpha") != 2 || at.Unsigned("beta") != 2 {
+		t.Errorf("headers that nobody needs are signed: %+v", at)
+	}
+	alpha.lazy = false
+	w.settle(alpha, beta)
+	if at, _ := alpha.Position(); at.Unsigned("beta") != 0 {
+		t.Errorf("beta has not answered: %+v", at)
+	}
+}
+
 // A member that floods the database, and acknowledges nothing, delays the other by about the time
 // that pays for one block, however long its own queue is.
 func TestFloodDoesNotStarve(t *testing.T) {

@@ -34,12 +34,18 @@ func (s Signed) Reach(ctx context.Context, height int64) error {
 	limited, cancel := context.WithTimeout(ctx, signatureWait)
 	defer cancel()
 	var failure error
+	asked := false
 	err := s.await(limited, func(at *Position) bool {
 		if height > at.Newest {
 			return false
 		}
 		_, failure = s.LightBlock(height)
 		_, unsigned := errors.AsType[*api.Error](failure)
+		if unsigned && !asked {
+			asked = true
+			s.wanted.Store(true)
+			s.Notify()
+		}
 		return !unsigned
 	})
 	if failure != nil && ctx.Err() == nil {

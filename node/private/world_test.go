@@ -179,6 +179,7 @@ type peer struct {
 	kv      *store.Memory
 	outbox  outbox
 	silent  bool // it sends nothing by itself
+	lazy    bool // it signs only when that is needed
 	secrets func() []*Secret
 	results map[[32]byte]string // the SQLSTATE of each transaction that it has executed
 }
@@ -240,7 +241,7 @@ func (p *peer) step() error {
 	if err := p.Advance(p.w.t.Context(), p.w.app.Snapshot()); err != nil || p.silent {
 		return err
 	}
-	for _, e := range must(p.outbox.due(p.Follower, p.w.source(), p.w.epoch(), p.org)) {
+	for _, e := range must(p.outbox.due(p.Follower, p.w.source(), p.w.epoch(), p.org, !p.lazy)) {
 		p.w.append(e)
 	}
 	return nil
