@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -31,28 +32,34 @@ var ErrOutcomeUnknown = errors.New("outcome unknown: send the same bytes again")
 
 // Client talks to the nodes of one network. It is safe for concurrent use.
 type Client struct {
-	nodes  []string
-	next   atomic.Uint32 // index of the node that answers now
-	http   *http.Client
-	tokens tlspin.Tokens
+	nodes    []string // with the path of the database
+	database string
+	next     atomic.Uint32 // index of the node that answers now
+	http     *http.Client
+	tokens   tlspin.Tokens
 }
 
-// New returns a client of the nodes at the given base URLs, the preferred one first.
+// New returns a client of the nodes at the given base URLs, the preferred one first. If they
+// end in /db/NAME, it addresses that private database.
 func New(nodes ...string) (*Client, error) {
 	if len(nodes) == 0 {
 		return nil, errors.New("no node URL is given")
 	}
-	c := &Client{http: &http.Client{Transport: &http.Transport{
+	database, err := DatabaseOf(nodes)
+	if err != nil {
+		return nil, err
+	}
+	c := &Client{database: database, http: &http.Client{Transport: &http.Transport{
 		MaxIdleConnsPerHost: 64,
 		IdleConnTimeout:     time.Minute,
 		ForceAttemptHTTP2:   true,
 	}}}
 	for _, n := range nodes {
-		u, err := url.Parse(n)
-		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-			return nil, fmt.Errorf("%q is not the URL of a node, such as http://127.0.0.1:9348", n)
-		}
-		c.nodes = append(c.nodes, strings.TrimRight(n, "/"))
+		node, _, _ := SplitURL(n) // DatabaseOf has checked it
+		c.nodes = append(c.nodes, node+databasePath(database))
+	}
+	if database != "" {
+		c.Wary() // a redirect could lead to another database
 	}
 	return c, nil
 }
@@ -85,7 +92,15 @@ func (c *Client) Identify(cert, key string) error {
 
 // Authorize makes the client send a token, which weir token create makes, over TLS or to this
 // machine: to the nodes of some URLs, or to all. It is to be called before the first request.
-func (c *Client) Authorize(token string, at ...string) error { return c.tokens.Add(token, at) }
+func (c *Client) Authorize(token string, at ...string) error {
+	nodes := slices.Clone(at)
+	for i, text := range at {
+		if node, _, err := SplitURL(text); err == nil { // others match no node
+			nodes[i] = node
+		}
+	}
+	return c.tokens.Add(token, nodes)
+}
 
 // TLSConfig returns a copy of the configuration that Trust and Identify have made, or nil.
 func (c *Client) TLSConfig() *tls.Config {
@@ -142,7 +157,14 @@ func (c *Client) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) {
 
 // Status asks who the node is and how far it has come.
 func (c *Client) Status(ctx context.Context) (*api.Status, error) {
-	return get[api.Status](ctx, c, api.PathStatus, nil)
+	st, err := get[api.Status](ctx, c, api.PathStatus, nil)
+	if err == nil {
+		err = c.checkDatabase(st)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return st, nil
 }
 
 // Network asks who validates, and whether blocks come.
@@ -280,7 +302,7 @@ func (c *Client) call(ctx context.Context, method, path string, body []byte) ([]
 	at := c.next.Load()
 	node := c.nodes[int(at)%len(c.nodes)]
 	req, err := http.NewRequestWithContext(ctx, method, node+path, bytes.NewReader(body))
-	if err = errors.Join(err, c.tokens.Authorize(req, node)); err != nil {
+	if err = errors.Join(err, c.authorize(req, node)); err != nil {
 		return nil, err
 	}
 	api.AddOptions(ctx, req.URL)

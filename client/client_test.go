@@ -42,7 +42,8 @@ func TestReads(t *testing.T) {
 		t.Errorf("prove: %+v %v %v", proven, err, bad)
 	}
 	file, err = c.Consistency(ctx, "readings", st.Height)
-	if err := errors.Join(err, verdict.CheckConsistency(file, "readings", st.Height)); err != nil {
+	err = errors.Join(err, verdict.CheckConsistency(file, "", "readings", st.Height))
+	if err != nil {
 		t.Errorf("consistency: %v", err)
 	}
 	_, err = c.Relation(ctx, "nothing")

@@ -17,7 +17,7 @@ func (c *Client) Clock(ctx context.Context) (time.Time, error) {
 	node := c.Node()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, node+api.PathStatus, nil)
 	if err == nil {
-		err = c.tokens.Authorize(req, node)
+		err = c.authorize(req, node)
 	}
 	if err != nil {
 		return time.Time{}, err

@@ -80,7 +80,7 @@ func (c *Client) Stream(ctx context.Context, path string, header http.Header) (
 	}
 	req.Header = header
 	api.AddOptions(ctx, req.URL)
-	if err = c.tokens.Authorize(req, node); err != nil {
+	if err = c.authorize(req, node); err != nil {
 		return nil, leave, err
 	}
 	res, err := c.http.Do(req)

@@ -55,12 +55,16 @@ func (d *httpBackend) Status(ctx context.Context) (*api.Status, error) {
 		return nil, err
 	}
 	h := &s.Head().Header
-	return &api.Status{
+	st := &api.Status{
 		ChainID: h.ChainID, GenesisHash: d.genesis(), Height: s.Height(), AppHash: h.AppHash,
 		BlockTime: s.Head().Now, Header: fmt.Sprintf("%d:%s", h.Height, h.Hash()), Moniker: "light",
 		Peers: s.Head().Witnesses, Version: d.Version, ProtocolVersion: int64(s.Rules().Version()),
 		Disk: []api.DiskPart{}, SessionsPort: d.PG, OriginHash: d.origin(),
-	}, nil
+	}
+	if db := s.Head().Database; db != nil {
+		st.GenesisHash, st.OriginHash = db.Hash[:], nil
+	}
+	return st, nil
 }
 
 func (d *httpBackend) genesis() api.Hex {
@@ -272,7 +276,8 @@ func (d *httpBackend) Consistency(ctx context.Context, stream string, from int64
 		return n.Client.Consistency(ctx, stream, from)
 	}
 	file, err := d.verified(ctx, "evidence", fetch, func(file []byte) (err error) {
-		rep, err = verify.VerifyConsistency(file, d.Follower.Root, verify.Options{})
+		o := verify.Options{Database: d.Node.Database()}
+		rep, err = verify.VerifyConsistency(file, d.Follower.Root, o)
 		return err
 	})
 	if err == nil &&
@@ -338,6 +343,7 @@ func (d *httpBackend) verifyReport(
 	step := memory.Step{Pool: &d.Sessions.Queries.Pool}
 	defer step.Close()
 	o := verify.Options{MaxMemory: d.MaxProofMemory, AllowAmbiguous: true} // for Question.Check
+	o.Database = d.Node.Database()
 	o.Watch = func(held int64) error {
 		if err := cmp.Or(ctx.Err(), step.Watch(held)); err != nil {
 			return fmt.Errorf("%w: %w", verdict.ErrInconclusive, err)

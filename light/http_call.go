@@ -11,7 +11,6 @@ import (
 	"weir/client/lightclient"
 	"weir/client/verdict"
 	"weir/client/verify"
-	"weir/client/verify/comet"
 	"weir/node/httpapi"
 	"weir/node/httpquery"
 )
@@ -73,9 +72,10 @@ func (d *httpBackend) verifyOutcome(ctx context.Context, t *tx.Tx, reported *api
 	// The file's chain starts at genesis, which need not be the trust root. CheckFollowed decides.
 	header, root := &p.Chain.Final.Header, d.Follower.Root
 	if root.Genesis == nil {
-		root = comet.Root{Height: header.Height, Hash: header.Hash()}
+		root = verify.OwnRoot(&p.Chain)
 	}
-	c, err := verdict.VerifyCallWithRoot(reported.Proof, root, verify.Options{})
+	checks := verify.Options{Database: d.Node.Database()}
+	c, err := verdict.VerifyCallWithRoot(reported.Proof, root, checks)
 	if err != nil {
 		return nil, invalid(err)
 	}

@@ -83,7 +83,7 @@ func (o *Options) open() (*Light, error) {
 		}
 	}
 	if len(o.Keep) > 0 {
-		l.Keep(o.Keep, o.KeepBytes, o.Follow.Dir, o.Log)
+		l.Keep(o.Keep, o.KeepBytes, f.Dir, o.Log)
 	}
 	return l, nil
 }
@@ -159,6 +159,9 @@ func (o *Options) serve(
 		start(func() error { return task(ctx) })
 	}
 	if o.PG != nil {
+		if sessions.Private != "" {
+			backend = databaseBackend{backend, sessions.Private}
+		}
 		conf := pgwire.Config{
 			Backend: backend, Version: o.Version, Logger: o.Log, TLS: o.TLS,
 			OpenAccount: func() pgwire.MemoryAccount { return sessions.Queries.Open() },
@@ -196,7 +199,7 @@ func (l *Light) newSessions(log *slog.Logger) *session.Sessions {
 		Queries:  session.QueryRunner{Pool: memory.Pool{Each: queryBytes, All: queriesBytes}},
 		Activity: session.Activity{Started: time.Now(), Log: log, Slow: time.Second},
 
-		DefaultMaxLag: cmp.Or(l.MaxLag, MaxLag),
+		DefaultMaxLag: cmp.Or(l.MaxLag, MaxLag), Private: l.Database(),
 	}
 }
 
@@ -223,6 +226,9 @@ func (l *Light) newHTTPBackend(sessions *session.Sessions) *httpBackend {
 func (o *Options) guard(next http.Handler) http.Handler {
 	if o.Logins != nil {
 		next = o.Logins.Handler(next)
+	}
+	if nodes := o.Follow.Nodes; nodes != nil && nodes.Database() != "" {
+		next = belowDatabase(nodes.Database(), next, o.Log)
 	}
 	return authn.Hosts(o.Hosts, next)
 }

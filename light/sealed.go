@@ -49,6 +49,10 @@ type unsealer struct {
 
 // Open makes the light node decrypt the given columns for every client.
 func (l *Light) Open(columns []Sealed, identities []age.Identity) error {
+	if l.Database() != "" {
+		return fmt.Errorf("a light node cannot open the sealed columns of a private database: use " +
+			"weir sql --open")
+	}
 	if l.Root.Genesis == nil {
 		return fmt.Errorf("sealed columns need the genesis file: a header does not identify the network")
 	}

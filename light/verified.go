@@ -147,6 +147,10 @@ func (s *state) ends(ctx context.Context, streams []*catalog.Relation) (map[uint
 // Domain returns the identity of the network for which transactions are signed.
 func (v Verified) Domain(ctx context.Context) (d tx.Domain, err error) {
 	d.ChainID = v.at.Header.ChainID
+	if db := v.at.Database; db != nil {
+		d.GenesisHash = db.Hash
+		return d, nil
+	}
 	if g := v.l.Root.Genesis; g != nil {
 		d.GenesisHash = g.Hash
 		return d, nil

@@ -14,7 +14,7 @@ func (f *Follower) CheckCosigned(ctx context.Context, h *comet.Header) error {
 		return nil
 	}
 	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) error {
-		proof, err := n.Client.Cosignatures(ctx, h.Height)
+		proof, err := n.Shared().Cosignatures(ctx, h.Height)
 		if err == nil { // a mismatch does not ban this node: the header may be from another one
 			_, err = f.Policy.Verify(proof, h)
 		}

@@ -10,6 +10,9 @@
 // (see ledger/comet). If two valid headers have the same height, it is impossible to tell
 // which to trust, so the Follower saves both and stops.
 //
+// The headers of a private database do not lead to each other. Each has a certificate from the
+// network, which is followed as above.
+//
 // This package makes the checks that need the local clock: it detects stale headers, headers from
 // the future, and trust roots so old that their validators' keys may have leaked. It never
 // interprets the state that a header commits to.

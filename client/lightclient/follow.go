@@ -41,9 +41,12 @@ type Options struct {
 	Policy *witness.Policy
 }
 
-// Follower tracks the latest verified header of a network.
+// Follower tracks the latest verified header of a network, or of the private database that its
+// nodes address. Root is the network's in either case.
 type Follower struct {
 	Options
+	network    *Follower   // nil unless f follows a private database
+	start      comet.Root  // of the followed chain: Root, or zero for a private database
 	savedRoot  *comet.Root // the header saved by an earlier run, or nil
 	validators []byte      // hash of those after the latest header; earlier releases did not save it
 	trusted    time.Time   // time of the latest trusted header
@@ -58,14 +61,28 @@ type Follower struct {
 
 // New returns a Follower. It resumes from the header saved in Dir, if there is one.
 func New(o Options) (*Follower, error) {
-	f := &Follower{Options: o, advanced: make(chan struct{}), hurry: make(chan struct{}, 1)}
+	f := newFollower(o)
 	f.trusted = f.rootTime()
-	return f, f.restore()
+	if err := f.restore(); err != nil || o.Nodes == nil || o.Nodes.Database() == "" {
+		return f, err
+	}
+	return newDatabaseFollower(f)
+}
+
+func newFollower(o Options) *Follower {
+	return &Follower{
+		Options: o, start: o.Root, advanced: make(chan struct{}), hurry: make(chan struct{}, 1),
+	}
 }
 
 // Run follows the network until ctx is done, and then returns nil. It fails with a *Fork, which may
 // also have been detected by At, or with an *Expired if the trust root is too old.
 func (f *Follower) Run(ctx context.Context) error {
+	if f.network != nil {
+		var stop func()
+		ctx, stop = f.runNetwork(ctx)
+		defer stop()
+	}
 	wait := backoff.New()
 	var lastWarning time.Time // when the lack of new headers was last logged
 	for ctx.Err() == nil {
@@ -125,8 +142,8 @@ func (f *Follower) step(ctx context.Context) error {
 	var from *Node
 	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) (err error) {
 		root = f.root()
-		head, err = fetch(ctx, n, root, 0)
-		if refusedWith(err, "55000") && root.Height != f.Root.Height {
+		head, err = f.fetch(ctx, n, root, 0)
+		if refusedWith(err, "55000") && f.network == nil && root.Height != f.Root.Height {
 			root = f.Root
 			head, err = f.fetchAcrossGap(ctx, n)
 		}
@@ -169,7 +186,7 @@ func (f *Follower) root() comet.Root {
 	if f.savedRoot != nil {
 		return *f.savedRoot
 	}
-	return f.Root
+	return f.start
 }
 
 // Newest waits until the latest header commits to the state of the given height or a later one, and
@@ -244,7 +261,7 @@ func (f *Follower) CheckFollowed(ctx context.Context, h *comet.Header) error {
 		// A header that is pruned, or older than the trust root, can still be proven by a later one.
 		past := new(Head)
 		past.Header = *h
-		if f.failIfFatal(nil) != nil || f.proveAncestor(ctx, past, newest) != nil {
+		if f.network != nil || f.failIfFatal(nil) != nil || f.proveAncestor(ctx, past, newest) != nil {
 			return err
 		}
 		return f.CheckCosigned(ctx, h)
@@ -257,7 +274,7 @@ func (f *Follower) CheckFollowed(ctx context.Context, h *comet.Header) error {
 
 // before is like At, given the newest header.
 func (f *Follower) before(ctx context.Context, newest *Head, state int64) (*Head, error) {
-	root, height, since := f.Root, state+1, f.rootTime()
+	root, height, since := f.start, state+1, f.rootTime()
 	if state < 1 || height > newest.Header.Height || height < root.Height {
 		return nil, &api.Error{SQLState: "22023", Message: fmt.Sprintf(
 			"height %d cannot be verified from this trust root: only heights %d to %d can", state,
@@ -277,7 +294,7 @@ func (f *Follower) before(ctx context.Context, newest *Head, state int64) (*Head
 	var head *Head
 	var from *Node
 	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) (err error) {
-		head, err = fetch(ctx, n, root, height)
+		head, err = f.fetch(ctx, n, root, height)
 		if from = n; err != nil {
 			return err
 		}
@@ -286,7 +303,7 @@ func (f *Follower) before(ctx context.Context, newest *Head, state int64) (*Head
 	if err == nil {
 		err = f.witness(ctx, root, head, from)
 	}
-	if err == nil && expired(since) {
+	if err == nil && f.network == nil && expired(since) {
 		err = f.confirmPast(ctx, head, newest)
 	}
 	if why := f.failIfFatal(err); why != nil {

@@ -53,6 +53,9 @@ type Nodes struct {
 func Dial(
 	urls []string, dial func(...string) (*client.Client, error), dir string, log *slog.Logger,
 ) (*Nodes, error) {
+	if _, err := client.DatabaseOf(urls); err != nil {
+		return nil, err
+	}
 	out := &Nodes{Dir: dir, Log: log, Wait: AnswerWait}
 	for i, u := range urls {
 		same := func(o string) bool { return strings.TrimRight(o, "/") == strings.TrimRight(u, "/") }

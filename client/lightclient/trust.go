@@ -65,7 +65,7 @@ func (f *Follower) confirmPast(ctx context.Context, past, newest *Head) error {
 func (f *Follower) proveAncestor(ctx context.Context, past, newest *Head) error {
 	root, height := newest.Root(), past.Header.Height
 	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) error {
-		b, err := n.Client.Above(ctx, height, root.Height)
+		b, err := n.Shared().Above(ctx, height, root.Height)
 		if err != nil {
 			return err
 		}
@@ -96,7 +96,7 @@ func (f *Follower) checkTrustPeriod(h *Head) error {
 	f.mu.Lock()
 	since := f.trusted
 	f.mu.Unlock()
-	if !expired(since) || h.Witnesses >= Witnesses {
+	if f.network != nil || !expired(since) || h.Witnesses >= Witnesses {
 		f.mu.Lock()
 		f.trusted = h.Time()
 		f.mu.Unlock()
@@ -118,7 +118,7 @@ func (f *Follower) restartCommand(h *Head) string {
 // verified one. The chain starts at the trust root, whose validators may have retired long ago. So
 // the header needs the latest known validators, or witnesses, or a recent genesis file.
 func (f *Follower) fetchAcrossGap(ctx context.Context, n *Node) (*Head, error) {
-	h, err := fetch(ctx, n, f.Root, 0)
+	h, err := f.fetch(ctx, n, f.Root, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +173,7 @@ func (f *Follower) save(now bool) {
 // saveLocked saves the latest header. Unless now is set, it does so at most once per saveEvery.
 func (f *Follower) saveLocked(now bool) {
 	n := len(f.heads)
-	if n == 0 || !now && time.Since(f.saved) < saveEvery {
+	if n == 0 || f.network != nil || !now && time.Since(f.saved) < saveEvery {
 		return
 	}
 	f.saved = time.Now()

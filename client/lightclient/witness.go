@@ -72,9 +72,10 @@ func (f *Follower) witness(ctx context.Context, root comet.Root, h *Head, from *
 // compare checks that a node has the same header as h. A different header is a fork if it verifies
 // too, either from root or from the original trust root; otherwise it is an InvalidResponse.
 func (f *Follower) compare(ctx context.Context, n *Node, root comet.Root, h *Head) error {
-	other, err := fetch(ctx, n, root, h.Header.Height)
-	if _, invalid := errors.AsType[*InvalidResponse](err); invalid && root.Height != f.Root.Height {
-		if again, err2 := fetch(ctx, n, f.Root, h.Header.Height); err2 == nil {
+	other, err := f.fetch(ctx, n, root, h.Header.Height)
+	_, invalid := errors.AsType[*InvalidResponse](err)
+	if invalid && f.network == nil && root.Height != f.Root.Height {
+		if again, err2 := f.fetch(ctx, n, f.Root, h.Header.Height); err2 == nil {
 			other, err = again, nil
 		}
 	}

@@ -19,6 +19,7 @@ type Call struct {
 	// Outcome has neither the texts of an error nor notices.
 	Outcome  api.Outcome `json:"outcome"`
 	Header   Header      `json:"header"` // the one after the block
+	Database *Database   `json:"database,omitempty"`
 	ReliedOn []string    `json:"relied_on"`
 }
 
@@ -43,7 +44,7 @@ func VerifyCallWithRoot(file []byte, root comet.Root, o verify.Options) (*Call, 
 	}
 	c := &Call{
 		SQL: rep.SQL, SearchPath: rep.Path, Signer: rep.Signer[:], Role: rep.Role, Subject: rep.Subject,
-		Header: stateHeader(&rep.Report), ReliedOn: rep.ReliedOn(),
+		Header: stateHeader(&rep.Report), ReliedOn: rep.ReliedOn(), Database: databaseOf(&rep.Report),
 		Outcome: api.Outcome{
 			Transaction: rep.Transaction, Hash: rep.Outcome.Tx[:], Height: rep.Height, Code: rep.Code,
 			SQLState: rep.Outcome.SQLState, Rows: rep.Outcome.Rows,

@@ -7,7 +7,6 @@ import (
 
 	"weir/client/api"
 	"weir/client/verify"
-	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
 	"weir/stream/catalog"
 )
@@ -77,11 +76,10 @@ func orPublic(path []string) []string {
 // Inspect returns what the proof of a query would prove if its own header were trusted. It thus
 // establishes no trust, but lets a client without a trust root check that a file is worth keeping.
 func Inspect(file []byte, o verify.Options) (*Verdict, error) {
-	own, err := verify.HeaderOf(file)
+	root, _, err := verify.OwnRootOf(file)
 	if err != nil {
 		return nil, err
 	}
-	root := comet.Root{Height: own.Height, Hash: own.Hash()}
 	o.AllowAmbiguous = true // for Question.Check
 	v, err := VerifyWithRoot(file, root, o)
 	if code := refusal.CodeOf(err); code == refusal.SQL || code == refusal.Evaluation {
@@ -90,10 +88,10 @@ func Inspect(file []byte, o verify.Options) (*Verdict, error) {
 	return v, err
 }
 
-// CheckConsistency checks that a consistency file is about the stream and the height that were
-// asked for. Before protocol version 5, a file proves of the schema only whether it is public.
-// Like Inspect, it establishes no trust.
-func CheckConsistency(file []byte, stream string, from int64) error {
+// CheckConsistency checks that a consistency file is about the private database, the stream and the
+// height that were asked for. Before protocol version 5, a file proves of the schema only whether
+// it is public. Like Inspect, it establishes no trust.
+func CheckConsistency(file []byte, database, stream string, from int64) error {
 	c, err := verify.DecodeConsistency(file)
 	if refusal.CodeOf(err) == refusal.Version {
 		return nil // left to a newer Verify
@@ -103,7 +101,7 @@ func CheckConsistency(file []byte, stream string, from int64) error {
 	if c.Old.Height != from {
 		return fmt.Errorf("the node has proven consistency since height %d, not %d", c.Old.Height, from)
 	}
-	def, err := c.ClaimedStream()
+	def, err := c.ClaimedStream(database)
 	if err != nil {
 		return err
 	}

@@ -17,12 +17,11 @@ import (
 // NewStatement returns the page for the attested answer to a request. Like Inspect, it establishes
 // no trust.
 func NewStatement(r statement.Request, proof []byte) ([]byte, error) {
-	own, err := verify.HeaderOf(proof)
+	own, database, err := verify.OwnRootOf(proof)
 	if err != nil {
 		return nil, err
 	}
-	v, err := readStatement(r, proof, comet.Root{Height: own.Height, Hash: own.Hash()},
-		verify.Options{})
+	v, err := readStatement(r, proof, own, verify.Options{Database: database})
 	if err != nil {
 		return nil, err
 	}

@@ -150,6 +150,14 @@ type Database struct {
 	SignedBy []string `json:"signed_by"`
 }
 
+func databaseOf(rep *verify.Report) *Database {
+	d := rep.Database
+	if d == nil {
+		return nil
+	}
+	return &Database{Name: d.Name, Members: d.Orgs(), SignedBy: rep.DatabaseSigners()}
+}
+
 // Verify verifies a proof file and returns what it proves. If it returns an error, the file proves
 // nothing.
 func Verify(file []byte, o Options) (*Verdict, error) {
@@ -224,9 +232,7 @@ func render(rep *verify.Report) *Verdict {
 		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules), blinded: blindedOf(rep),
 	}
 	v.Stale = rep.Imports.Stale
-	if d := rep.Database; d != nil {
-		v.Database = &Database{Name: d.Name, Members: d.Orgs(), SignedBy: rep.DatabaseSigners()}
-	}
+	v.Database = databaseOf(rep)
 	signers, of := rep.Signers()
 	for _, s := range signers {
 		v.Signers = append(v.Signers, Signer{s.Address[:], s.Name})

@@ -140,7 +140,7 @@ func VerifyConsistency(file []byte, root comet.Root, opts Options) (
 			c.New.Height)
 	}
 	rep = &ConsistencyReport{}
-	oldRoot, _, err := c.logRoot(&c.Old, &root, &Options{}, &rep.Old)
+	oldRoot, _, err := c.logRoot(&c.Old, &root, &Options{Database: opts.Database}, &rep.Old)
 	if err != nil {
 		return nil, err
 	}
@@ -192,11 +192,11 @@ func (c *Consistency) logRoot(a *Anchor, root *comet.Root, opts *Options, rep *R
 	return h, &units{u, appHash}, nil
 }
 
-// ClaimedStream returns the definition of the stream, if the file's own header is trusted.
-func (c *Consistency) ClaimedStream() (*catalog.Relation, error) {
-	header, rep := &c.New.Chain.Final.Header, &ConsistencyReport{}
-	root := comet.Root{Height: header.Height, Hash: header.Hash()}
-	_, u, err := c.logRoot(&c.New, &root, &Options{}, &rep.New)
+// ClaimedStream returns the definition of the stream, if the file's own header is trusted. database
+// is as in Options.
+func (c *Consistency) ClaimedStream(database string) (*catalog.Relation, error) {
+	root, rep := OwnRoot(&c.New.Chain), &ConsistencyReport{}
+	_, u, err := c.logRoot(&c.New, &root, &Options{Database: database}, &rep.New)
 	if err == nil {
 		err = c.stream(u, rep)
 	}

@@ -52,6 +52,45 @@ func (e *Evidence) verifyDatabaseChain(trusted *comet.Root, opts *Options, rep *
 	return err
 }
 
+// OwnRoot returns the header that a chain would need as its trust root to rest on no validators.
+// For a private database that is the network's header in its certificate.
+func OwnRoot(c *comet.Chain) comet.Root {
+	if c.Certificate != nil {
+		c = &c.Certificate.Network
+	}
+	return comet.Root{Height: c.Final.Header.Height, Hash: c.Final.Header.Hash()}
+}
+
+// OwnRoot is like the function of that name, for the state in a file.
+func (e *Evidence) OwnRoot() comet.Root {
+	if e.Old != nil {
+		return comet.Root{Height: e.Old.Header.Height, Hash: e.Old.Header.Hash()}
+	}
+	return OwnRoot(&e.Chain)
+}
+
+// OwnRootOf is Evidence.OwnRoot for the proof of a query, in either form. It also returns the private
+// database that the file claims to be from, if any.
+func OwnRootOf(file []byte) (root comet.Root, database string, err error) {
+	e, err := decodeHeaders(file)
+	if err != nil {
+		return root, "", err
+	}
+	if c := e.Chain.Certificate; c != nil {
+		database = c.Database.Name
+	}
+	return e.OwnRoot(), database, nil
+}
+
+// VerifyDatabase verifies a chain of the named private database from a trust root of its network.
+func VerifyDatabase(c *comet.Chain, root *comet.Root, name string) error {
+	e := &Evidence{Chain: *c}
+	if c.Certificate != nil {
+		e.GenesisHash = c.Certificate.Database.Hash
+	}
+	return e.verifyChain(root, &Options{Database: name}, new(Report))
+}
+
 func quoteNames(names []string) string {
 	quoted := make([]string, len(names))
 	for i, name := range names {

@@ -43,7 +43,13 @@ func (p *program) root(in io.Reader) *cobra.Command {
 	root.Use, root.Short = "weir-edge", "Ingest data from serial lines, ports and files"
 	rename(root)
 	root.CompletionOptions.DisableDefaultCmd = true
-	root.PersistentPreRunE = func(*cobra.Command, []string) error { return p.Begin() }
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		if err := p.Begin(); err != nil {
+			return err
+		}
+		_, err := cli.AddressDatabase(cmd)
+		return err
+	}
 	flags := root.PersistentFlags()
 	flags.StringVar(&p.Output, "output", cli.Text, "output format: text or json")
 	flags.StringVar(&p.home, "home", "~/.weir", "directory of keys and spools")
@@ -63,6 +69,7 @@ func (p *program) nodeFlag(cmd *cobra.Command, to *[]string) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(to, "node", []string{settings.DefaultNode},
 		"URL of a node; if repeated, the nodes are tried in turn")
+	cli.DatabaseFlag(cmd, "`name` of a private database")
 	flags.StringVar(&p.trust, "tls-ca", "",
 		"PEM file of the certificates to trust at https:// URLs (default: those of the system)")
 	flags.StringVar(&p.tokenFile, "token-file", "", "file with a token from weir token create")

@@ -71,6 +71,7 @@ func verifyExport(ctx context.Context, sh *shell, location string, f *verifyFlag
 	}
 	v, err := exporter.Verify(ctx, store, part, export.Options{
 		Trust: *root, Height: f.export.asOf, Moved: f.export.moved, Now: time.Now(), MaxAge: f.maxAge,
+		Database: sh.database,
 	}, sh.err)
 	if err == nil && f.remember {
 		err = remember(sh, root.Genesis, v.Header)
@@ -83,6 +84,9 @@ func verifyExport(ctx context.Context, sh *shell, location string, f *verifyFlag
 			v.Relation, v.Height)
 		fmt.Fprintf(sh.out, "signed at %s\nowner: %s\napp hash: %X\n",
 			v.Header.Time.Format(time.RFC3339), v.Owner, []byte(v.AppHash))
+		if d := v.Database; d != nil {
+			fmt.Fprintf(sh.out, "private database: %s of %s\n", d.Name, printableList(d.Members))
+		}
 		if part != export.Whole {
 			fmt.Fprintf(sh.out, "This is only part %s. All parts must report the digest %s\n", v.Part,
 				v.Digest)

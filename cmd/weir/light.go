@@ -15,6 +15,8 @@ import (
 	"filippo.io/age"
 	"github.com/spf13/cobra"
 
+	"weir/client"
+	"weir/client/api"
 	"weir/client/lightclient"
 	"weir/client/sealed"
 	"weir/client/verify/comet"
@@ -138,7 +140,7 @@ func runLight(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 			},
 		},
 	}
-	signs, err := f.write.options(sh, dir, f.pg, f.http)
+	signs, err := f.write.options(sh, nodes.DatabaseDir(dir), f.pg, f.http)
 	if err != nil {
 		return err
 	}
@@ -172,15 +174,19 @@ func serveLight(sh *shell, cmd *cobra.Command, f *lightFlags, o light.Options) (
 	if o.HTTP, err = listenLight(f.http); err != nil {
 		return err
 	}
+	database, path := client.SharedDatabase, ""
+	if len(o.Networks) == 0 && sh.database != "" {
+		database, path = sh.database, api.PathDatabases+sh.database
+	}
 	if o.PG != nil {
-		fmt.Fprintf(sh.out, "psql postgres://weir@%s/weir\n", o.PG.Addr())
+		fmt.Fprintf(sh.out, "psql postgres://weir@%s/%s\n", o.PG.Addr(), database)
 	}
 	if o.HTTP != nil {
 		scheme := "http"
 		if o.TLS != nil {
 			scheme = "https"
 		}
-		fmt.Fprintf(sh.out, "%s://%s\n", scheme, o.HTTP.Addr())
+		fmt.Fprintf(sh.out, "%s://%s%s\n", scheme, o.HTTP.Addr(), path)
 	}
 	return light.Run(cmd.Context(), o)
 }

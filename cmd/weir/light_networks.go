@@ -54,6 +54,9 @@ func runLightNetworks(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 	if f.trust != "" || len(f.nodes) != f.networks.urls {
 		return usagef("--network replaces --trust and --node: give every network with --network")
 	}
+	if sh.chosenDatabase != "" {
+		return usagef("with --network, name a database in its URLs, as in http://HOST:9348/db/NAME")
+	}
 	if f.policy.Policy != nil {
 		return usagef("--witness applies to one network, and cannot be combined with --network")
 	}
@@ -72,15 +75,16 @@ func runLightNetworks(sh *shell, cmd *cobra.Command, f *lightFlags) error {
 		if err != nil {
 			return fmt.Errorf("network %s: %w", n.name, err)
 		}
-		if other := roots[dir]; other != "" {
-			return usagef("networks %s and %s have the same trust root", other, n.name)
-		}
-		roots[dir] = n.name
 		log := o.Log.With("network", n.name)
 		nodes, err := lightclient.Dial(n.nodes, sh.connect, dir, log)
 		if err != nil {
 			return fmt.Errorf("network %s: %w", n.name, err)
 		}
+		own := nodes.DatabaseDir(dir)
+		if other := roots[own]; other != "" {
+			return usagef("networks %s and %s have the same trust root", other, n.name)
+		}
+		roots[own] = n.name
 		if f.witnesses >= len(nodes.All) {
 			return usagef("--witnesses %d needs %d nodes, and network %s has %d", f.witnesses,
 				f.witnesses+1, n.name, len(nodes.All))

@@ -21,15 +21,55 @@ import (
 // trustVariable is the environment variable that supplies the default for --tls-ca.
 const trustVariable = "WEIR_TLS_CA"
 
-// nodeFlag adds --node, --tls-ca and --token to a command.
+// nodeFlag adds --node, --database, --tls-ca and --token to a command.
 func (sh *shell) nodeFlag(cmd *cobra.Command, to *[]string) {
 	cmd.Flags().StringSliceVar(to, "node", []string{defaultNode},
 		"URL of a node; if repeated, the nodes are tried in turn")
 	cmd.Flags().StringVar(&sh.trust, "tls-ca", "",
 		"PEM file of the certificates to trust at https:// URLs (default: $"+trustVariable+
 			", else those of the home)")
+	cli.DatabaseFlag(cmd, "`name` of a private database")
 	sh.tokens.add(cmd)
-	cli.Heading(cmd, "Connection", "node", "tls-ca", "token")
+	cli.Heading(cmd, "Connection", "node", "database", "tls-ca", "token")
+}
+
+// networkCommands concern the network itself, and so does every command below them.
+var networkCommands = []string{
+	"weir members", "weir org", "weir report", "weir stake", "weir upgrade", "weir validator",
+	"weir vote admit", "weir vote check", "weir vote remove", "weir vote upgrade", "weir witness",
+}
+
+func concernsNetwork(cmd *cobra.Command) bool {
+	return cmd != nil &&
+		(slices.Contains(networkCommands, cmd.CommandPath()) || concernsNetwork(cmd.Parent()))
+}
+
+// hideDatabaseFlags removes --database from the help of the commands that refuse it.
+func hideDatabaseFlags(cmd *cobra.Command) {
+	if flag := cmd.Flags().Lookup("database"); flag != nil {
+		flag.Hidden = concernsNetwork(cmd)
+	}
+	for _, sub := range cmd.Commands() {
+		hideDatabaseFlags(sub)
+	}
+}
+
+// findDatabase applies --database to --node.
+func (sh *shell) findDatabase(cmd *cobra.Command) (err error) {
+	if sh.chosenDatabase, err = cli.ChosenDatabase(cmd); err != nil {
+		return err
+	}
+	if sh.database, err = cli.AddressDatabase(cmd); err != nil {
+		return err
+	}
+	if sh.database == "" && sh.chosenDatabase != "" { // the command has no --node
+		sh.database, err = client.PrivateName(sh.chosenDatabase)
+	}
+	if sh.database != "" && concernsNetwork(cmd) {
+		return usagef("%s concerns the network, not %s: run it without --database, $%s and /db/NAME",
+			cmd.CommandPath(), client.DescribeDatabase(sh.database), cli.DatabaseVariable)
+	}
+	return err
 }
 
 // staleFlag adds --allow-stale to a command that reads.

@@ -35,9 +35,17 @@ func (t *tokens) add(cmd *cobra.Command) {
 func (t *tokens) cut(flag string) (node, file string) {
 	if strings.HasPrefix(flag, "http://") || strings.HasPrefix(flag, "https://") {
 		node, file, _ = strings.Cut(flag, "=")
-		return strings.TrimRight(node, "/"), file
+		return nodeItself(node), file
 	}
 	return t.first, flag
+}
+
+// nodeItself returns a URL without the path of a database, since a token holds in all of them.
+func nodeItself(text string) string {
+	if node, _, err := client.SplitURL(text); err == nil {
+		return node
+	}
+	return strings.TrimRight(text, "/")
 }
 
 // check validates a command's --token flags against its --node flags.
@@ -50,7 +58,7 @@ func (t *tokens) check(cmd *cobra.Command) error {
 		return err
 	}
 	for i := range nodes {
-		nodes[i] = strings.TrimRight(nodes[i], "/")
+		nodes[i] = nodeItself(nodes[i])
 	}
 	t.first = nodes[0]
 	seen := map[string]bool{}

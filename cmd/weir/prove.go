@@ -50,6 +50,10 @@ func proveCommand(sh *shell) *cobra.Command {
 			if err := f.check(len(args) > 0); err != nil {
 				return err
 			}
+			if sh.database != "" && (f.renew != "" || f.trust != "" || f.witness.Policy != nil) {
+				return usagef("--renew, --trust and --witness do not apply to a private database, whose " +
+					"proofs start at genesis.json")
+			}
 			c, err := sh.connect(f.nodes...)
 			if err != nil {
 				return cli.Usage(err)
@@ -175,7 +179,7 @@ func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, arg
 		file, _, err = proveDeep(ctx, sh, c, q, f.deep)
 	case f.stream != "":
 		if file, err = c.Consistency(ctx, f.stream, f.from); err == nil {
-			err = verdict.CheckConsistency(file, f.stream, f.from)
+			err = verdict.CheckConsistency(file, c.Database(), f.stream, f.from)
 		}
 	case f.renew != "":
 		file, err = os.ReadFile(f.renew)

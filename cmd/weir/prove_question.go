@@ -47,7 +47,9 @@ func checkFetched(
 		sh.note(fmt.Errorf("the file has not been compared with the query: %w", err))
 		return nil, nil
 	}
-	v, err := verdict.Inspect(file, verify.Options{Watch: func(int64) error { return ctx.Err() }})
+	v, err := verdict.Inspect(file, verify.Options{
+		Database: sh.database, Watch: func(int64) error { return ctx.Err() },
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -39,6 +39,9 @@ type shell struct {
 	parts    assembly
 	keys     *keys.Cache
 
+	chosenDatabase string // --database or its variable
+	database       string // the private database of the command, however it was named
+
 	readsAsOwner bool // see findRole
 	allowStale   bool // see staleFlag
 	shortLineage bool // see shownInputs
@@ -81,6 +84,9 @@ func (sh *shell) root() *cobra.Command {
 			if err := sh.findNode(cmd); err != nil {
 				return err
 			}
+			if err := sh.findDatabase(cmd); err != nil {
+				return err
+			}
 			return sh.tokens.check(cmd)
 		},
 	}
@@ -93,6 +99,7 @@ func (sh *shell) root() *cobra.Command {
 	addTasks(root, tasks(sh))
 	root.AddCommand(sidecarCommand(sh))
 	sh.auditCommands(root, false)
+	hideDatabaseFlags(root)
 	return root
 }
 

@@ -35,7 +35,6 @@ type verifyFunc func(evidence []byte, o verdict.Options) (*verdict.Verdict, erro
 // verifyFlags are the flags of weir verify.
 type verifyFlags struct {
 	trust, against string
-	database       string
 	models         []string
 	rules          demandFlags
 	showSQL        bool
@@ -106,6 +105,7 @@ func verifyFile(ctx context.Context, sh *shell, name string, f *verifyFlags) err
 	if err != nil {
 		return err
 	}
+	o.Database = sh.database
 	if o.MaxMemory == 0 {
 		return usagef("--max-memory must be at least 1 MiB")
 	}
@@ -164,8 +164,7 @@ func (sh *shell) note(err error) { fmt.Fprintln(sh.err, "note:", err) }
 func (f *verifyFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
-	cmd.Flags().StringVar(&f.database, "database", "",
-		"`name` of the private database that the file must be from")
+	cli.DatabaseFlag(cmd, "`name` of the private database that the file must be from")
 	cmd.Flags().StringArrayVar(&f.models, "model", nil,
 		"refuse the file unless the answer depends on exactly these models or modules: files or hashes")
 	cmd.Flags().DurationVar(&f.maxAge, "max-age", 0, "refuse answers older than this (0: any age)")
@@ -188,7 +187,6 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 func (f *verifyFlags) options() (o verdict.Options, err error) {
 	o = verdict.Options{MaxAge: f.maxAge, Now: time.Now(), MaxMemory: int64(f.maxMemoryMiB) << 20}
 	o.Rules, o.ApprovedBy, o.AllowAmbiguous = f.rules.Hashes, f.rules.ApprovedBy, f.allowAmbiguous
-	o.Database = f.database
 	switch {
 	case f.trust == "":
 		err = usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")

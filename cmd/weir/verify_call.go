@@ -14,7 +14,8 @@ import (
 // verifyCall verifies the proof of a call, and prints its outcome.
 func verifyCall(sh *shell, name string, file []byte, o verdict.Options, f *verifyFlags) error {
 	if f.against != "" || f.witness.Policy != nil || len(f.models) > 0 || !f.rules.Empty() {
-		return usagef("%s proves a call, to which only --trust and --max-age apply", name)
+		return usagef("%s proves a call, to which only --trust, --database and --max-age apply",
+			name)
 	}
 	c, err := verdict.VerifyCall(file, o)
 	if err == nil && f.remember {

@@ -5,8 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/url"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -20,6 +23,7 @@ import (
 	"weir/edge/settings"
 	"weir/edge/source"
 	"weir/edge/spool"
+	"weir/internal/atomicfile"
 	"weir/internal/backoff"
 )
 
@@ -86,13 +90,42 @@ func (in *input) log(format string, args ...any) {
 }
 
 // spoolDir returns the directory of a spool. For a source given on the command line, the name
-// includes the targets, so that a later command with other targets does not pick up its records.
+// includes the targets and their database, so that a later command with others does not pick up its
+// records.
 func (in *input) spoolDir(name string) string {
 	dir := cmp.Or(in.g.Settings.Spool.Dir, filepath.Join(in.g.Home, settings.DefaultSpool))
 	if !in.g.Retry && len(in.settings.To) > 0 {
 		name += "." + url.PathEscape(strings.Join(in.settings.To, ","))
 	}
+	if databases := strings.Join(in.g.Settings.Databases(), ""); !in.g.Retry && databases != "" {
+		name += "@" + databases
+	}
 	return filepath.Join(dir, name)
+}
+
+// databasesFile lists the databases for which a spool has its records, unless those are all shared.
+const databasesFile = "databases"
+
+// claimSpool refuses a spool that a configuration for other databases has left, since its records
+// would be disclosed to the members of these.
+func (in *input) claimSpool(dir string) error {
+	name, now := filepath.Join(dir, databasesFile), in.g.Settings.Databases()
+	text, err := os.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) && strings.Join(now, "") == "" {
+		return nil
+	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	before := strings.Split(string(text), ",")
+	kept := func(database string) bool { return slices.Contains(now, database) }
+	if left, _ := os.ReadDir(dir); len(left) > 0 && !slices.ContainsFunc(before, kept) {
+		return fmt.Errorf("the spool %s belongs to %s: give the source another name, or delete the "+
+			"directory with the records that wait there", dir, client.DescribeDatabase(before[0]))
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil || slices.Equal(before, now) {
+		return err
+	}
+	return atomicfile.Write(name, []byte(strings.Join(now, ",")))
 }
 
 // backlogHint describes the records that a failed command leaves in the spool. A user who is
@@ -126,6 +159,9 @@ func (in *input) newSpool(name string, redelivers, recordDowntime bool) (*spool.
 	}
 	if name == in.settings.Name { // recorded traffic has no IDs
 		o.ID = in.extractID
+	}
+	if err := in.claimSpool(o.Dir); err != nil {
+		return nil, err
 	}
 	return spool.Open(o)
 }

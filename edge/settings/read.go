@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
+
+	"weir/client"
 )
 
 // Read parses a configuration file, applies defaults and validates the result. Syntax errors and
@@ -68,6 +70,16 @@ func (s *Settings) applyDefaults() {
 		in.Key = cmp.Or(in.Key, in.Name)
 		in.Wait = cmp.Or(in.Wait, new(DefaultWait))
 	}
+}
+
+// Databases returns the sorted names of the networks' databases, with "" for a shared one.
+func (s *Settings) Databases() (names []string) {
+	for _, n := range s.Network {
+		name, _ := client.DatabaseOf(n.Nodes) // invalid URLs are refused when they are used
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // validName matches the valid names of sources, which also serve as producer and directory names.

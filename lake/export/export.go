@@ -85,7 +85,7 @@ func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
 	if s.headers, err = e.headers(ctx, height); err != nil {
 		return nil, err
 	}
-	at, err := stateOf(s.headers, e.Trust)
+	at, err := stateOf(s.headers, e.Trust, e.Client.Database())
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +154,7 @@ func (e *Exporter) resume(ctx context.Context) (*iceberg.Table, *Snapshot, error
 		return nil, nil, fmt.Errorf("the table was moved from %q: move it back, or %s", table.Location,
 			useNewLocation)
 	}
-	old, err := load(ctx, table, table.Current(), nil)
+	old, err := load(ctx, table, table.Current(), nil, "")
 	if err != nil {
 		return nil, nil, err
 	}
@@ -187,6 +187,9 @@ func (e *Exporter) headers(ctx context.Context, height int64) (*ranges.HeaderCha
 
 func (e *Exporter) header(ctx context.Context, height int64) (*ranges.HeaderChain, error) {
 	from := cmp.Or(e.Trust, &comet.Root{}).Height
+	if from != 0 && e.Client.Database() != "" {
+		return nil, errors.New("the export of a private database needs genesis.json as its trust root")
+	}
 	path := fmt.Sprintf("%s?height=%d&trust=%d", api.PathWay, height, from)
 	for polls := 1; ; polls++ {
 		b, err := e.Client.Ask(ctx, http.MethodGet, path, nil)
@@ -222,7 +225,7 @@ func (e *Exporter) commit(ctx context.Context, s, old *Snapshot, purge bool) (*R
 	s.schema = s.table.NewSchema(s.columns.Fields, s.keptFields(old))
 	err := w.writeSegments(ctx, old)
 	if err == nil {
-		err = s.checkProof(e.Trust)
+		err = s.checkProof(e.Trust, e.Client.Database())
 	}
 	c := iceberg.Commit{
 		ID: s.Height, Millis: s.blockTime().UnixMilli(), Stem: s.table.NewStem(), Schema: s.schema,

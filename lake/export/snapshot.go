@@ -144,13 +144,20 @@ func readProof(ctx context.Context, t *iceberg.Table, s *iceberg.Snapshot) (*sna
 	return p, nil
 }
 
-// stateOf returns the state that a chain of headers signs. Without a trust root, it does not check
-// the signatures.
-func stateOf(headers *ranges.HeaderChain, trust *comet.Root) (at scan.State, err error) {
-	if trust != nil {
-		if _, err := headers.Chain.Verify(trust); err != nil {
-			return at, err
-		}
+// stateOf returns the state that a chain of headers signs, in the private database if one is named.
+// Without a trust root, it does not check the signatures.
+func stateOf(headers *ranges.HeaderChain, trust *comet.Root, database string) (
+	at scan.State, err error,
+) {
+	switch {
+	case trust == nil:
+	case database != "" || headers.Chain.Certificate != nil:
+		err = verify.VerifyDatabase(&headers.Chain, trust, database)
+	default:
+		_, err = headers.Chain.Verify(trust)
+	}
+	if err != nil {
+		return at, err
 	}
 	final, before := &headers.Chain.Final.Header, headers.Before.Hash()
 	if !bytes.Equal(before[:], final.LastBlockID.Hash) || len(final.AppHash) != len(at.AppHash) {
@@ -193,13 +200,14 @@ func (s *Snapshot) properties() map[string]string {
 // load reads a snapshot and checks everything except the contents of its segments.
 func load(
 	ctx context.Context, t *iceberg.Table, listed *iceberg.Snapshot, trust *comet.Root,
+	database string,
 ) (*Snapshot, error) {
 	p, err := readProof(ctx, t, listed)
 	if err != nil {
 		return nil, err
 	}
 	s := &Snapshot{snapshotProof: *p, table: t}
-	if err := s.checkProof(trust); err != nil {
+	if err := s.checkProof(trust, database); err != nil {
 		return nil, err
 	}
 	var ok bool
@@ -220,9 +228,17 @@ func load(
 	return s, nil
 }
 
+// Database returns the private database that the snapshot is from, or nil.
+func (s *Snapshot) Database() *comet.Database {
+	if c := s.headers.Chain.Certificate; c != nil {
+		return &c.Database
+	}
+	return nil
+}
+
 // checkProof proves the relation, and that the segments make up all of it.
-func (s *Snapshot) checkProof(trust *comet.Root) error {
-	at, err := stateOf(s.headers, trust)
+func (s *Snapshot) checkProof(trust *comet.Root, database string) error {
+	at, err := stateOf(s.headers, trust, database)
 	if err != nil {
 		return err
 	}
@@ -230,8 +246,11 @@ func (s *Snapshot) checkProof(trust *comet.Root) error {
 		return err
 	}
 	s.columns = s.Project(iceberg.Supports)
-	switch {
-	case trust != nil && trust.Genesis != nil && !bytes.Equal(trust.Genesis.Hash[:], s.Genesis):
+	switch d := s.Database(); {
+	case d != nil && !bytes.Equal(d.Hash[:], s.Genesis):
+		return refusal.New(refusal.Chain, "the export does not fit its certificate")
+	case d == nil && trust != nil && trust.Genesis != nil &&
+		!bytes.Equal(trust.Genesis.Hash[:], s.Genesis):
 		return refusal.New(refusal.Chain, "the export is from a network with another genesis file")
 	case s.isLog != s.IsStream():
 		return errSegments

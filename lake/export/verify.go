@@ -36,8 +36,9 @@ var errWitness = errors.New("its rows and its witness do not reproduce the app h
 
 // Options selects a snapshot and states what it must satisfy.
 type Options struct {
-	Trust  comet.Root
-	Height int64 // 0 selects the current snapshot
+	Trust    comet.Root
+	Database string // the private database that it must be from, or "" for the shared one
+	Height   int64  // 0 selects the current snapshot
 	// Moved accepts a table whose metadata names another location. An engine that follows those paths
 	// reads files other than the verified ones.
 	Moved  bool
@@ -66,7 +67,7 @@ func Open(ctx context.Context, store objstore.Store, o Options) (*Snapshot, erro
 	if i < 0 {
 		return nil, fmt.Errorf("it has no snapshot of block %d, only of blocks %d", o.Height, heights)
 	}
-	s, err := load(ctx, t, &listed[i], &o.Trust)
+	s, err := load(ctx, t, &listed[i], &o.Trust, o.Database)
 	if err != nil || o.Now.IsZero() {
 		return s, err
 	}

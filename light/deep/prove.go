@@ -42,13 +42,20 @@ func (p *Prover) Prove(ctx context.Context, c *client.Client, query string) (
 	ctx = api.WithSearchPath(ctx, api.SearchPath{}) // it applies only to the first network
 	root, err := p.addParts(ctx, c, f, "", 0)
 	if err == nil {
-		v, _, err = f.verify(root, interruptedBy(ctx))
+		v, _, err = f.verify(root, optionsOf(ctx, c))
 	}
 	return f.append([]byte(magic)), v, err
 }
 
 func interruptedBy(ctx context.Context) verify.Options {
 	return verify.Options{Watch: func(int64) error { return ctx.Err() }}
+}
+
+// optionsOf returns the options for a file that was asked of c.
+func optionsOf(ctx context.Context, c *client.Client) verify.Options {
+	o := interruptedBy(ctx)
+	o.Database = c.Database()
+	return o
 }
 
 // addParts completes a file that has only its proof, and returns the header of that proof.
@@ -59,8 +66,8 @@ func (p *Prover) addParts(ctx context.Context, c *client.Client, f *file, path s
 	if err != nil {
 		return root, err
 	}
-	root = comet.Root{Height: e.StateHeader().Height, Hash: e.StateHeader().Hash()}
-	rep, err := verify.Verify(f.proof, root, interruptedBy(ctx))
+	root = e.OwnRoot()
+	rep, err := verify.Verify(f.proof, root, optionsOf(ctx, c))
 	if err != nil {
 		return root, err
 	}

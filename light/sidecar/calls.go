@@ -91,7 +91,8 @@ func verifyCall(_ context.Context, a verifyArgs, file []byte) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	c, err := verdict.VerifyCallWithRoot(file, root, verify.Options{Now: time.Now()})
+	o := verify.Options{Now: time.Now(), Database: a.Database}
+	c, err := verdict.VerifyCallWithRoot(file, root, o)
 	if err != nil {
 		return reply{}, err
 	}

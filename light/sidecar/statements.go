@@ -119,14 +119,14 @@ func (c *connection) prove(ctx context.Context, a proveArgs, _ []byte) (reply, e
 	}
 	file, err := c.reader.ProveAs(ctx, form, text)
 	if err == nil && c.verifier != nil && c.subject != "" && verify.IsAttested(file) {
-		err = checkSubject(file, c.subject)
+		err = checkSubject(file, c.direct.Database(), c.subject)
 	}
 	return reply{body: file}, err
 }
 
 // checkSubject checks that a verified answer is attested for a customer.
-func checkSubject(file []byte, subject string) error {
-	v, err := verdict.Inspect(file, verify.Options{})
+func checkSubject(file []byte, database, subject string) error {
+	v, err := verdict.Inspect(file, verify.Options{Database: database})
 	if err == nil && v.Attested.Subject != subject {
 		out := fail(stateUnverified, "the answer is for somebody else: it has %s", v.Attested.Scope)
 		out.Reason = refusal.SQL.String()
@@ -143,6 +143,7 @@ type verifyArgs struct {
 	Models       [][]string `json:"models"`
 	MaxMemoryMiB uint32     `json:"max_memory_mib"` // 0 means the default
 	// These are as in verdict.Options.
+	Database       string   `json:"database"`
 	Rules          []string `json:"rules"`
 	ApprovedBy     []string `json:"approved_by"`
 	AllowAmbiguous bool     `json:"allow_ambiguous"`
@@ -155,7 +156,7 @@ func verifyFile(ctx context.Context, a verifyArgs, file []byte) (reply, error) {
 		return reply{}, err
 	}
 	o := verify.Options{Now: time.Now(), MaxAge: seconds(a.MaxAge), AllowAmbiguous: a.AllowAmbiguous}
-	o.MaxMemory = int64(a.MaxMemoryMiB) << 20
+	o.MaxMemory, o.Database = int64(a.MaxMemoryMiB)<<20, a.Database
 	o.Demand = verify.Demand{Hashes: a.Rules, ApprovedBy: a.ApprovedBy}
 	o.Watch = func(int64) error { return ctx.Err() }
 	v, answer, err := deep.VerifyValues(file, root, o)

@@ -49,6 +49,11 @@ const (
 // ParseRoot reads "HEIGHT:HASH", with the hash in hexadecimal.
 func ParseRoot(text string) (Root, error) { return comet.ParseRoot(text) }
 
+// DatabaseHash identifies a private database among those of all networks.
+func DatabaseHash(network Hash, id uint32, name string) Hash {
+	return comet.DatabaseHash(network, id, name)
+}
+
 // ParseGenesis reads the exact bytes of a genesis file.
 func ParseGenesis(raw []byte) (*Genesis, error) { return comet.ParseGenesis(raw) }
 

@@ -22,6 +22,7 @@ type request struct {
 	// These are as in verdict.Options.
 	Rules      []string `json:"rules"`
 	ApprovedBy []string `json:"approvedBy"`
+	Database   string   `json:"database"`
 	Asked      string   `json:"asked"` // the query that the caller has sent to a node
 	// AllowAmbiguous is set by a caller that checks the ambiguities of the verdict itself.
 	AllowAmbiguous bool `json:"allow_ambiguous"`
@@ -65,6 +66,7 @@ func verifyRequest(file []byte, expected string, o verdict.Options) (*proven, er
 		return nil, refusal.New(refusal.Rules, "the demand is not valid: %v", err)
 	}
 	o.Rules, o.ApprovedBy, o.AllowAmbiguous = r.Rules, r.ApprovedBy, r.AllowAmbiguous
+	o.Database = r.Database
 	v, err := verdict.Verify(file, o)
 	if err != nil {
 		return nil, blameAge(err, file, protocol.Newest)

@@ -21,11 +21,18 @@ type Verified struct {
 	Height   int64          `json:"height"`
 	AppHash  api.Hex        `json:"app_hash"`
 	Header   verdict.Header `json:"header"`
+	Database *Database      `json:"database,omitempty"`
 	Digest   string         `json:"digest"`
 	Part     string         `json:"part"`
 	Rows     int64          `json:"rows"`
 	Warnings []string       `json:"warnings,omitempty"`
 	Seconds  float64        `json:"seconds"`
+}
+
+// Database is the private database that an export is from.
+type Database struct {
+	Name    string   `json:"name"`
+	Members []string `json:"members"`
 }
 
 // Verify verifies a part of an Iceberg export, and shows its progress.
@@ -46,6 +53,9 @@ func Verify(
 			ChainID: header.ChainID, Genesis: s.Genesis, Height: header.Height, Hash: hash[:],
 			Time: s.HeaderTime(),
 		},
+	}
+	if d := s.Database(); d != nil {
+		v.Database = &Database{d.Name, d.Orgs()}
 	}
 	if part.Index == 1 {
 		strays, err := s.Strays(ctx)

@@ -17,7 +17,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgconn/ctxwatch"
 
+	"weir/client"
 	"weir/client/api"
+	"weir/cmd/internal/cli"
 	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/pgwire"
@@ -206,7 +208,13 @@ func (r *Runner) sessionConfig(ctx context.Context, node string) (*pgconn.Config
 	if err != nil {
 		return nil, fmt.Errorf("invalid node address: %w", err)
 	}
-	to := url.URL{Scheme: "postgres", User: url.User(r.Role), Path: "weir"}
+	database, err := cli.DatabaseAt(node)
+	if err != nil {
+		return nil, err
+	}
+	to := url.URL{
+		Scheme: "postgres", User: url.User(r.Role), Path: cmp.Or(database, client.SharedDatabase),
+	}
 	params := url.Values{"application_name": {"weir sql"}, "sslmode": {"disable"}}
 	var encrypted *tls.Config
 	if strings.HasPrefix(u.Scheme, "http") {
@@ -237,7 +245,22 @@ func (r *Runner) sessionConfig(ctx context.Context, node string) (*pgconn.Config
 		c.RequireAuth = "none,scram-sha-256" // never send it in the clear
 	}
 	c.TLSConfig = cmp.Or(encrypted, c.TLSConfig)
+	if database != "" {
+		c.AfterConnect = requireDatabase(database)
+	}
 	return c, nil
+}
+
+// requireDatabase refuses a session in another database. Nodes take a database that has the name of
+// the role for the shared one, since that is the default of libpq.
+func requireDatabase(name string) pgconn.AfterConnectFunc {
+	return func(ctx context.Context, conn *pgconn.PgConn) error {
+		res := conn.ExecParams(ctx, "SELECT pg_catalog.current_database()", nil, nil, nil, nil).Read()
+		if res.Err != nil || len(res.Rows) == 1 && string(res.Rows[0][0]) == name {
+			return res.Err
+		}
+		return &pgconn.PgError{Code: "3D000", Message: fmt.Sprintf("database %q does not exist", name)}
+	}
 }
 
 // operatorPassword returns the password for a node if that is the home's own node, or else "".
@@ -248,7 +271,8 @@ func (r *Runner) operatorPassword(node string) string {
 	}
 	c, err := config.Load(home)
 	address, _ := pgAddress(node) // sessionConfig has checked it
-	own := c.URL() == node || strings.HasPrefix(node, "postgres") && address == c.Listen.PG
+	itself, _, _ := client.SplitURL(node)
+	own := c.URL() == itself || strings.HasPrefix(node, "postgres") && address == c.Listen.PG
 	if err != nil || !own {
 		return ""
 	}

@@ -8,14 +8,16 @@ import (
 	"os"
 	"path/filepath"
 
+	"weir/client"
 	"weir/client/api"
 )
 
 // state is the content of the state file of weir subscribe.
 type state struct {
-	Feed   string `json:"feed"`   // relation or query
-	Format string `json:"format"` // of the output
-	Height int64  `json:"height"` // 0 if the feed has not started
+	Feed     string `json:"feed"`               // relation or query
+	Format   string `json:"format"`             // of the output
+	Database string `json:"database,omitempty"` // private, in which Height counts
+	Height   int64  `json:"height"`             // 0 if the feed has not started
 	// Snapshot is set if the rows as of Height are still to be written.
 	Snapshot bool `json:"snapshot,omitempty"`
 	Headed   bool `json:"headed,omitempty"` // the header line has been written
@@ -66,6 +68,17 @@ func loadState(path, feed, format string, every int64) (*state, error) {
 			"name another file", path, saved.Every)
 	}
 	return saved, nil
+}
+
+// belongTo records the database of some nodes, and refuses a position in another.
+func (s *state) belongTo(nodes []string) error {
+	database, err := client.DatabaseOf(nodes)
+	if err == nil && s.Height > 0 && s.Database != database {
+		return fmt.Errorf("%s is the state of a feed in %s: name another file", s.path,
+			client.DescribeDatabase(s.Database))
+	}
+	s.Database = database
+	return err
 }
 
 // begin saves the output file, the columns and, for a new feed, the starting height.

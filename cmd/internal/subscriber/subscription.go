@@ -71,6 +71,9 @@ func (f *Subscription) Run(ctx context.Context, changed func(flag string) bool) 
 		if err != nil {
 			return err
 		}
+		if err := s.belongTo(f.Nodes); err != nil {
+			return err
+		}
 		if s.Height > 0 {
 			position = changes.Position{Height: s.Height, Snapshot: s.Snapshot}
 			feed.Columns, feed.Renamed = s.Columns, s.Renamed

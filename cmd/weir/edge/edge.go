@@ -107,9 +107,32 @@ func (sh Shell) loadSettings(
 	return s, false, err
 }
 
+// requireDatabase checks that a configuration file addresses only the database that the user has
+// named. The file decides, because its spools belong to its targets.
+func requireDatabase(cmd *cobra.Command, s *settings.Settings) error {
+	name, err := cli.ChosenDatabase(cmd)
+	if name == "" || err != nil {
+		return err
+	}
+	want, _ := client.PrivateName(name) // ChosenDatabase has checked it
+	for _, got := range s.Databases() {
+		if got != want {
+			return fmt.Errorf("the file addresses %s, not %s: end its nodes in /db/NAME, and omit "+
+				"--database and $%s", client.DescribeDatabase(got), client.DescribeDatabase(want),
+				cli.DatabaseVariable)
+		}
+	}
+	return nil
+}
+
 // gateway creates a gateway from a file name or an address.
-func (sh Shell) gateway(fileOrAddress string, l *sourceFlags) (*gateway.Gateway, error) {
+func (sh Shell) gateway(
+	cmd *cobra.Command, fileOrAddress string, l *sourceFlags,
+) (*gateway.Gateway, error) {
 	s, file, err := sh.loadSettings(fileOrAddress, l)
+	if err == nil && file {
+		err = requireDatabase(cmd, s)
+	}
 	if err != nil {
 		return nil, cli.Usage(err)
 	}
@@ -162,7 +185,7 @@ func (sh Shell) withGateway(
 	l *sourceFlags, run func(context.Context, *gateway.Gateway) error,
 ) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
-		g, err := sh.gateway(args[0], l)
+		g, err := sh.gateway(cmd, args[0], l)
 		if err != nil {
 			return err
 		}

@@ -28,7 +28,7 @@ func (sh Shell) tryCommand() *cobra.Command {
 			if maxRows < 0 {
 				return cli.Usagef("--rows must not be negative")
 			}
-			g, err := sh.gateway(args[0], &l)
+			g, err := sh.gateway(cmd, args[0], &l)
 			if err != nil {
 				return err
 			}

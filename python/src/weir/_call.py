@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from weir import _values, errors
+from weir._database import private_name
 from weir._keys import StrPath
 from weir._result import Result, read_table
 from weir._sidecar import Reply, Sidecar
@@ -84,11 +85,12 @@ def applied(reply: Reply, verified: bool) -> Outcome:
     raise error
 
 
-def verify_call(file: StrPath | bytes, trust: Trust) -> CallProof:
+def verify_call(file: StrPath | bytes, trust: Trust, *, database: str | None = None) -> CallProof:
     """Verifies the proof of a call without contacting any node, or raises VerificationError.
 
     The proof of a rejection is valid too, so check `applied`, and that `sql` is what you expect.
+    `database` is as in `verify`.
     """
     with Sidecar() as sidecar:
-        args = {"trust": trust_root(trust)}
+        args = {"trust": trust_root(trust), "database": private_name(database)}
         return CallProof(sidecar.call("verify_call", args, read_file(file, "the proof")))

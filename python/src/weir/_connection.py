@@ -14,6 +14,7 @@ from typing import Any, Self, TypedDict, Unpack
 
 from weir import _call, _create, _models, _values, _views, errors
 from weir._call import Outcome
+from weir._database import address, split_url
 from weir._frames import Frame
 from weir._http import Node
 from weir._keys import Key, StrPath, home_directory
@@ -34,6 +35,7 @@ DEFAULT_URL = "http://127.0.0.1:9348"
 class Options(TypedDict, total=False):
     """The keyword arguments of `connect`."""
 
+    database: str | None
     trust: Trust | None
     key: Key | StrPath | None
     role: str | None
@@ -60,6 +62,7 @@ class Connection:
         self,
         url: str | Sequence[str] = DEFAULT_URL,
         *,
+        database: str | None = None,
         trust: Trust | None = None,
         key: Key | StrPath | None = None,
         role: str | None = None,
@@ -73,6 +76,7 @@ class Connection:
         urls = [u.rstrip("/") for u in ([url] if isinstance(url, str) else url)]
         if not urls:
             raise errors.DataError("22023", "url must name at least one node")
+        urls, self._database = address(urls, database)
         if not 0 < timeout < 1e9:
             raise errors.DataError("22023", "timeout must be a positive number of seconds")
         if key is not None and not isinstance(key, Key):
@@ -110,6 +114,11 @@ class Connection:
     def verified(self) -> bool:
         """Whether the connection has a trust root, and so verifies everything that it reads."""
         return self._settings["trust"] is not None
+
+    @property
+    def database(self) -> str | None:
+        """The name of the private database, or None for the shared one."""
+        return self._database or None
 
     def query(
         self, sql: str, params: Params = (), *, latest: bool = True, linearizable: bool = False
@@ -458,6 +467,7 @@ def connect(url: str | Sequence[str] = DEFAULT_URL, **options: Unpack[Options]) 
     """Returns a connection to a network. Nodes are first contacted by the first request.
 
     url: the HTTP API of a node, or a list of several. With `trust`, the others serve as witnesses.
+    database: the name of a private database; the shared one by default.
     trust: the path or the bytes of genesis.json, or "HEIGHT:HASH" of a header. With it, every row
         and every commit is verified on this machine, or the call raises.
     key: a `Key`, the path of a key file, or the name of a key in the home. It signs all writes.
@@ -489,7 +499,8 @@ def _tokens(token: StrPath | Mapping[str, StrPath] | None, urls: list[str]) -> d
             raise errors.AuthorizationError(
                 "28000", "token is neither a token (weir_... or a JWT) nor a file with one"
             )
-        tokens[url.rstrip("/")] = given
+        node = split_url(url)[0]  # its token holds in all of its databases
+        tokens |= {u: given for u in urls if split_url(u)[0] == node}
     return tokens
 
 

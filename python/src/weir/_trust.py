@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from weir import errors
+from weir._database import private_name
 from weir._keys import StrPath
 from weir._models import Model, ModelSource, versions
 from weir._result import Proof, read_table
@@ -52,6 +53,7 @@ def verify(
     file: StrPath | bytes,
     trust: Trust,
     *,
+    database: str | None = None,
     max_age: float | datetime.timedelta | None = None,
     models: Sequence[Model | ModelSource] | None = None,
     max_memory_mib: int | None = None,
@@ -64,6 +66,8 @@ def verify(
     Returns the query and its complete result. Raises VerificationError if the file proves nothing,
     or if its header is older than `max_age` seconds. `max_memory_mib` limits the rows that the
     verifier holds at once; the default is 2,048 MiB.
+
+    The file must be from the private database that `database` names, or else from the shared one.
 
     With `models`, it also raises unless the result depends on exactly these models and WebAssembly
     modules. Each is a `Model`, a version, a file, or a fitted model of XGBoost or LightGBM.
@@ -81,6 +85,7 @@ def verify(
     if isinstance(models, str | bytes) or not isinstance(models, Sequence | None):
         raise errors.DataError("22023", "models must be a list")
     args: dict[str, object] = {"trust": trust_root(trust), "max_age": max_age}
+    args["database"] = private_name(database)
     args["max_memory_mib"] = memory_limit(max_memory_mib)
     args["rules"] = _demanded("rules", rules)
     args["approved_by"] = _demanded("approved_by", approved_by)

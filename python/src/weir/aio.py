@@ -335,6 +335,7 @@ async def verify(
     file: StrPath | bytes,
     trust: Trust,
     *,
+    database: str | None = None,
     max_age: float | datetime.timedelta | None = None,
     models: Sequence[Model | ModelSource] | None = None,
     max_memory_mib: int | None = None,
@@ -346,6 +347,7 @@ async def verify(
         lambda: weir.verify(
             file,
             trust,
+            database=database,
             max_age=max_age,
             models=models,
             max_memory_mib=max_memory_mib,
@@ -355,6 +357,8 @@ async def verify(
     )
 
 
-async def verify_call(file: StrPath | bytes, trust: Trust) -> weir.CallProof:
+async def verify_call(
+    file: StrPath | bytes, trust: Trust, *, database: str | None = None
+) -> weir.CallProof:
     """See `weir.verify_call`."""
-    return await _run(lambda: weir.verify_call(file, trust))
+    return await _run(lambda: weir.verify_call(file, trust, database=database))

@@ -1,0 +1,54 @@
+package light
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"strings"
+
+	"weir/client/api"
+	"weir/node/httpapi"
+	"weir/node/pgwire"
+)
+
+// A light node of a private database has the addresses that the database has on a full node. It
+// refuses all others, so that a client never gets another database than it has named.
+
+// Database returns the name of the private database that the light node serves, or "".
+func (l *Light) Database() string { return l.Nodes.Database() }
+
+func onlyDatabase(name string) string {
+	return fmt.Sprintf("this light node serves only the private database %q", name)
+}
+
+// databaseBackend is a pgwire.Backend that requires the name of its database.
+type databaseBackend struct {
+	pgwire.Backend
+	name string
+}
+
+// NewSession implements pgwire.Backend.
+func (b databaseBackend) NewSession(ctx context.Context, p pgwire.StartupParams) (
+	pgwire.Session, error,
+) {
+	if p.Database != b.name {
+		return nil, &pgwire.Error{Severity: "FATAL", SQLState: "3D000", Message: onlyDatabase(b.name)}
+	}
+	return b.Backend.NewSession(ctx, p)
+}
+
+// belowDatabase serves an API below the path of a database.
+func belowDatabase(name string, next http.Handler, log *slog.Logger) http.Handler {
+	prefix := api.PathDatabases + name
+	return httpapi.Answer(func(w http.ResponseWriter, r *http.Request) error {
+		if !strings.HasPrefix(r.URL.Path, prefix+"/v1/") {
+			return &api.Error{
+				Status: http.StatusNotFound, SQLState: "3D000", Message: onlyDatabase(name),
+				Hint: "Its API is below " + prefix + ".",
+			}
+		}
+		http.StripPrefix(prefix, next).ServeHTTP(w, r)
+		return nil
+	}, log)
+}
