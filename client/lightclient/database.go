@@ -64,8 +64,8 @@ func (f *Follower) fetchNext(ctx context.Context, n *Node, after int64) (*Head, 
 		if err != nil {
 			return nil, err
 		}
-		if st.Height > after {
-			return f.fetchCertified(ctx, n, st.Height)
+		if st.Height >= after { // the header that signs a block follows at once
+			return f.fetchCertified(ctx, n, st.Height+1)
 		}
 		limited, cancel := context.WithTimeout(ctx, idleWait)
 		b, err := askWay(limited, n.Client, 0, after+1)

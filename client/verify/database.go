@@ -35,6 +35,9 @@ func (e *Evidence) verifyChain(trusted *comet.Root, opts *Options, rep *Report) 
 func (e *Evidence) verifyDatabaseChain(trusted *comet.Root, opts *Options, rep *Report) (err error) {
 	c := e.Chain.Certificate
 	switch {
+	case opts.Database != "" && opts.Database != c.Database.Name:
+		return refusal.New(refusal.Chain, "the file is from the private database %q, not %q",
+			c.Database.Name, opts.Database)
 	case opts.Database != c.Database.Name:
 		return refusal.New(refusal.Chain, "the file is from the private database %q of %s: if that is "+
 			"the one you mean, verify it with --database", c.Database.Name, quoteNames(c.Database.Orgs()))

@@ -66,8 +66,8 @@ func (sh *shell) findDatabase(cmd *cobra.Command) (err error) {
 		sh.database, err = client.PrivateName(sh.chosenDatabase)
 	}
 	if sh.database != "" && concernsNetwork(cmd) {
-		return usagef("%s concerns the network, not %s: run it without --database, $%s and /db/NAME",
-			cmd.CommandPath(), client.DescribeDatabase(sh.database), cli.DatabaseVariable)
+		return usagef("this command concerns the network, not %s: run it without --database, $%s "+
+			"and /db/NAME", client.DescribeDatabase(sh.database), cli.DatabaseVariable)
 	}
 	return err
 }

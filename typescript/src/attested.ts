@@ -5,7 +5,7 @@ import type { Lists } from "./demand.js";
 import type { Proven } from "./proof.js";
 import { checkDemand, type Definition, describeRules, qualified, quoteName } from "./rules.js";
 import { rowReader } from "./values.js";
-import { readChain } from "./verify/chain.js";
+import { type Chain, readChain } from "./verify/chain.js";
 import { sha256 } from "./verify/crypto.js";
 import { ensure, refusing } from "./verify/errors.js";
 import { ATTESTED_MAGIC, MAX_FILE_BYTES, readOldHeader, verifySigningHeader } from "./verify/file.js";
@@ -184,14 +184,17 @@ function warningsOf(document: Document): string[] {
   return [...omitted("failed"), ...omitted("late"), ...problems, ...expired];
 }
 
-function assumptionsOf(document: Document, root: TrustRoot): string[] {
+function assumptionsOf(document: Document, root: TrustRoot, { certificate }: Chain): string[] {
+  const members = certificate?.epoch.members.map(({ org }) => quoteName(org)).join(", ");
   const links = document.all("link").map(([server]) => {
     return `more than 2/3 of the validators of ${quoteName(server)}, for the rows imported from it`;
   });
   return [
     isGenesis(root) ? "the genesis file that you trust" : `header ${root.height}, which you trust`,
     "less than 1/3 of the voting power of each validator set was dishonest during its term",
-    "the validators have executed the query: the file has none of its input",
+    members
+      ? `the members of the private database (${members}) have executed the query, not the network`
+      : "the validators have executed the query: the file has none of its input",
     ...links,
     ...document.all("setting").map(([name, value]) => `the setting ${name} = '${value}'`),
   ];
@@ -229,7 +232,7 @@ export function verifyAttested(bytes: Uint8Array, root: TrustRoot, demand: Lists
       time: new Date(millisOf(header)),
       ambiguities: [],
       header: nameOf(header),
-      reliedOn: assumptionsOf(document, root),
+      reliedOn: assumptionsOf(document, root, file.chain),
       models: document.all("model").map(([version, view]) => ({
         version,
         ...(view && { view }),

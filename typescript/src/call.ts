@@ -8,13 +8,14 @@ import type { Column, Notice, Outcome, Row } from "./results.js";
 import { count, malformed } from "./transport.js";
 import type { Input } from "./values.js";
 import { checkText, readColumns, rowReader, toText } from "./values.js";
-import { readChain, verifyChain } from "./verify/chain.js";
+import { databaseOf, type DatabaseOption } from "./database.js";
+import { fitsRoot, readChain, verifyChain } from "./verify/chain.js";
 import { sha256, verifySignature } from "./verify/crypto.js";
 import { ensure, refusing } from "./verify/errors.js";
 import { millisOf, nameOf, readChainId } from "./verify/header.js";
 import { readResultPath, resultsRoot } from "./verify/results.js";
 import type { Trust, TrustRoot } from "./verify/trust.js";
-import { isGenesis, parseTrust } from "./verify/trust.js";
+import { parseTrust } from "./verify/trust.js";
 import type { Domain, Header, Statement } from "./write/envelope.js";
 import { signingDigest } from "./write/envelope.js";
 
@@ -167,7 +168,7 @@ function checkCall(
   return refusing(async () => {
     const { domain, transaction, code, outcome, path, chain } = decodeAll(file, readFile);
     const header = root ? await verifyChain(chain, root) : chain.final.header;
-    const sameGenesis = !root || !isGenesis(root) || equal(root.hash, domain.genesisHash);
+    const sameGenesis = !root || fitsRoot(root, domain.chainId, domain.genesisHash);
     ensure(sameGenesis && header.chainId === domain.chainId, "chain", "it is another network's");
     const top = resultsRoot(code, outcome, path);
     ensure(equal(top, header.resultsHash), "proof", "the outcome is not among the block's results");
@@ -212,9 +213,10 @@ export async function checkProofOf(request: Uint8Array, reported: Outcome): Prom
  */
 export async function verifyCall<R = Row>(
   file: Uint8Array,
-  options: { trust: Trust },
+  options: { trust: Trust } & DatabaseOption,
 ): Promise<ProvenCall<R>> {
   if (!(file instanceof Uint8Array))
     throw new WeirError("22023", "a proof file must be a Uint8Array");
-  return (await checkCall(file, parseTrust(trustRoot(options.trust)))).call as ProvenCall<R>;
+  const root = parseTrust(trustRoot(options.trust), databaseOf(options));
+  return (await checkCall(file, root)).call as ProvenCall<R>;
 }

@@ -22,6 +22,7 @@ export interface Verdict {
   search_path?: string[];
   objects?: ProvenObject[];
   rules?: Omit<Rules, "objects" | "sole"> & { objects: Rule[] | null; sole?: string[] };
+  database?: { name: string };
   ambiguities?: string[];
   as_of?: boolean;
   stale?: string;
@@ -113,6 +114,7 @@ export async function verifyWithGo(
   root: Uint8Array | string,
   options: VerifierOptions,
   demand: Lists,
+  database?: string,
 ): Promise<Verdict> {
   const limit = memoryLimit(options);
   const url = options.verifierUrl
@@ -124,7 +126,7 @@ export async function verifyWithGo(
   try {
     const verify = await instance;
     const [genesis, header] = typeof root === "string" ? [null, root] : [root, ""];
-    const request = { ...demand, allow_ambiguous: true }; // the caller decides
+    const request = { ...demand, database, allow_ambiguous: true }; // the caller decides
     const text = verify(file, genesis, header, limit, JSON.stringify(request));
     result = JSON.parse(text) as typeof result;
   } catch (cause) {
@@ -137,6 +139,8 @@ export async function verifyWithGo(
   // An application serves its own copy of the verifier, and a stale one would ignore a demand.
   if (result.verdict && hasDemand(demand) && !result.verdict.rules)
     throw new VerificationError("rules", `the verifier at ${url.href} has not checked the rules`);
+  if (result.verdict && result.verdict.database?.name !== database)
+    throw new VerificationError("chain", `the proof is not from the private database ${database}`);
   if (result.verdict) return result.verdict;
   const { kind = "malformed", message = "no verdict" } = result.error ?? {};
   const reason = sharedReasons.find((shared) => shared === kind) ?? "proof";

@@ -42,6 +42,9 @@ function hash(value: unknown, name: string): Uint8Array {
 export async function readStatus(transport: Transport, signal?: AbortSignal): Promise<Status> {
   const status = await transport.json("/v1/status", { signal });
   if (typeof status.chain_id !== "string") throw malformed("the status has no chain_id");
+  // What is signed for the domain of a network would apply to its shared database.
+  if (transport.database && !status.chain_id.startsWith("db-"))
+    throw malformed("the status is not that of a private database");
   return {
     domain: { chainId: status.chain_id, genesisHash: hash(status.genesis_hash, "genesis_hash") },
     height: count(status.height, "height"),

@@ -1,5 +1,6 @@
 import type { Attested } from "./attested.js";
 import { isAttested, verifyAttested } from "./attested.js";
+import { databaseOf, type DatabaseOption } from "./database.js";
 import type { Demand, Lists, Rules } from "./demand.js";
 import { demandOf } from "./demand.js";
 import { WeirError } from "./errors.js";
@@ -49,7 +50,7 @@ export interface Proven<R = Row> extends Result<R> {
   attested?: Attested;
 }
 
-export interface VerifyOptions extends VerifierOptions, Demand {
+export interface VerifyOptions extends VerifierOptions, Demand, DatabaseOption {
   trust: Trust;
   /** Accepts a file with `ambiguities`, as earlier releases have made some. */
   allowAmbiguous?: boolean;
@@ -104,11 +105,12 @@ export async function verifyProof<R = Row>(
 export async function verifyFile(
   file: Uint8Array,
   root: Uint8Array | string,
-  options: VerifierOptions,
+  options: VerifierOptions & DatabaseOption,
   demand: Lists,
 ): Promise<Proven> {
-  if (isAttested(file)) return verifyAttested(file, parseTrust(root), demand);
-  const verdict = await verifyWithGo(file, root, options, demand);
+  const database = databaseOf(options);
+  if (isAttested(file)) return verifyAttested(file, parseTrust(root, database), demand);
+  const verdict = await verifyWithGo(file, root, options, demand, database);
   const { rules } = verdict;
   if (verdict.consistency) {
     throw new VerificationError(

@@ -1,5 +1,6 @@
 import { concatBytes } from "@noble/hashes/utils.js";
 
+import { addressOf, type DatabaseOption } from "./database.js";
 import {
   classify,
   ConnectionError,
@@ -10,7 +11,7 @@ import {
 } from "./errors.js";
 import { Backoff } from "./retry.js";
 
-export interface TransportOptions {
+export interface TransportOptions extends DatabaseOption {
   /** A bearer token from `weir token create`. It is sent only to the node. */
   token?: string;
   /** Milliseconds for which one request may take. The default is 45,000. */
@@ -59,7 +60,11 @@ export class Transport {
   readonly allowStale: boolean;
   /** The URL parameters that tell the node how to resolve unqualified names. */
   naming: { search_path?: string; search_path_of?: string } = {};
+  /** The name of the private database, if any. */
+  readonly database: string | undefined;
   readonly #base: URL;
+  /** The address of the shared database, whose headers certify those of a private one. */
+  readonly #node: string;
   readonly #token: string | undefined;
   readonly #fetch: typeof fetch;
   readonly #requests = new Set<AbortController>();
@@ -72,7 +77,8 @@ export class Transport {
         hint: "weir dev listens at http://127.0.0.1:9348.",
       });
     }
-    this.#base = new URL(base.pathname.replace(/\/*$/, "/"), base.origin);
+    const address = addressOf(base.origin + base.pathname, options);
+    [this.#base, this.#node, this.database] = [new URL(`${address.url}/`), address.node, address.database];
     this.#token = options.token?.trim();
     if (this.#token !== undefined && !/^[!-~]+$/.test(this.#token)) {
       throw classify("28000", "the token is empty or contains invalid characters");
@@ -104,10 +110,11 @@ export class Transport {
 
   /** Is a fetch function for the native verifier. Requests to other nodes carry no token. */
   async relay(url: string, init: RequestInit): Promise<Response> {
-    if (!url.startsWith(`${this.url}/v1/`)) return this.#fetch.call(undefined, url, init);
+    const base = [this.url, this.#node].find((own) => url.startsWith(`${own}/v1/`));
+    if (base === undefined) return this.#fetch.call(undefined, url, init);
     const request = { body: init.body as Uint8Array | undefined, signal: init.signal ?? undefined };
     try {
-      const body = await this.read(url.slice(this.url.length), request);
+      const body = await this.read((base === this.url ? "" : "../..") + url.slice(base.length), request);
       return new Response(body as Uint8Array<ArrayBuffer>);
     } catch (error) {
       if (!(error instanceof DatabaseError) || !responseOf.has(error)) throw error;

@@ -6,6 +6,7 @@ import { isAttested } from "./attested.js";
 import { checkProofOf } from "./call.js";
 import type { Timestamp } from "./codec/index.js";
 import { equal, toHex, Reader, toUtf8, typeName, Writer } from "./codec/index.js";
+import type { DatabaseOption } from "./database.js";
 import type { Demand, Lists } from "./demand.js";
 import { demandOf } from "./demand.js";
 import {
@@ -112,7 +113,7 @@ export class Trusted {
   readonly demand: Lists;
   readonly #transport: Transport;
   readonly #verifier: Verifier;
-  readonly #goOptions: VerifierOptions;
+  readonly #goOptions: VerifierOptions & DatabaseOption;
   #domain!: Domain;
   #genesis: Uint8Array | undefined;
   /** The greatest height that was verified. No later answer may be older. */
@@ -142,6 +143,7 @@ export class Trusted {
     this.#transport = transport;
     this.#genesis = typeof root === "string" ? undefined : root;
     this.#goOptions = { verifierUrl: options.verifierUrl, maxMemoryMiB: memoryLimit(options) };
+    if (transport.database) this.#goOptions.database = transport.database;
     this.#verifier = new Verifier({
       url: transport.url,
       fetch: (url, init) => transport.relay(url, init),
@@ -261,6 +263,7 @@ export class Trusted {
   async #genesisFile(signal?: AbortSignal): Promise<Uint8Array> {
     if (this.#genesis) return this.#genesis;
     const file = await this.#transport.read("/v1/genesis", { signal });
+    if (this.#transport.database) return file; // the proof's header is compared with a verified one
     if (equal(sha256(file), this.#domain.genesisHash)) return (this.#genesis = file);
     throw new VerificationError("chain", "the node has sent the genesis file of another network");
   }

@@ -209,6 +209,8 @@ class Proof(Result):
     """The definitions behind the result, from protocol version 4 on."""
     attested: Attested | None
     """If it is set, `sql` has read only the rows that a role may see. Check that role."""
+    members: list[str]
+    """The organisations in the private database that the file is from; none for the shared one."""
 
     def __init__(self, table: pa.Table, verdict: Mapping[str, Any]) -> None:
         notices = verdict.get("warnings", []) + [
@@ -224,6 +226,7 @@ class Proof(Result):
         self.time = datetime.datetime.fromisoformat(verdict["state_header"]["time"])
         self.rules = Rules(verdict["rules"]) if "rules" in verdict else None
         self.attested = Attested(verdict["attested"]) if "attested" in verdict else None
+        self.members = verdict.get("database", {}).get("members", [])
         self.consistency = verdict.get("consistency", [])
         self.lineage = Lineage(verdict["lineage"]) if "lineage" in verdict else None
         self.models = [

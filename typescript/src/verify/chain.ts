@@ -1,5 +1,13 @@
 // Chains of trust: docs/spec/evidence.md#verification, rule 1, and #long-links.
 import { equal, type Reader } from "../codec/bytes.js";
+import { wellFormed } from "../codec/errors.js";
+import {
+  type Certificate,
+  chainIdOf,
+  checkDatabase,
+  readCertificate,
+  verifyCertified,
+} from "./certificate.js";
 import { ensure, VerificationError } from "./errors.js";
 import {
   checkQuorum,
@@ -31,10 +39,24 @@ export interface Chain {
   anchor?: Anchor;
   links: Link[];
   final: SignedHeader;
+  /** Replaces the anchor and the links in the chain of a private database. */
+  certificate?: Certificate & { network: Chain };
 }
 
+const CERTIFIED = 2;
+
 export function readChain(reader: Reader): Chain {
-  const anchor = reader.bool()
+  const flag = reader.u8();
+  if (flag !== CERTIFIED) return readNetworkChain(reader, flag);
+  reader.take(32); // the hash of the network's genesis file, which the database's hash covers
+  const network = readNetworkChain(reader, reader.u8());
+  const certificate = { network, ...readCertificate(reader) };
+  return { links: [], certificate, final: readSignedHeader(reader) };
+}
+
+function readNetworkChain(reader: Reader, flag: number): Chain {
+  wellFormed(flag <= 1, `a chain of trust has the unknown flag ${flag}`);
+  const anchor = flag
     ? { header: readHeader(reader), next: readValidatorSet(reader) }
     : undefined;
   const links = readList(reader, 0, MAX_LINKS, () => ({
@@ -50,6 +72,12 @@ export function isLong({ header }: Link): boolean {
 
 export function isRoot(root: TrustRoot, header: Header): boolean {
   return !isGenesis(root) && root.height === header.height && equal(root.hash, header.hash);
+}
+
+/** Reports whether the chain id and the genesis hash in a file can be those under a root. */
+export function fitsRoot(root: TrustRoot, chainId: string, genesisHash: Uint8Array): boolean {
+  if (root.database !== undefined) return chainId === chainIdOf(genesisHash);
+  return !isGenesis(root) || equal(genesisHash, root.hash);
 }
 
 /** What the headers so far require of the next one. */
@@ -82,7 +110,13 @@ function checkFollows(at: Position, { chainId, height, time }: Header): void {
 
 /** Verifies a chain from a trust root, and returns its final header. */
 export async function verifyChain(chain: Chain, root: TrustRoot): Promise<Header> {
-  const { final } = chain;
+  const { final, certificate } = chain;
+  checkDatabase(certificate, root);
+  if (certificate) {
+    const network = await verifyChain(certificate.network, { ...root, database: undefined });
+    await verifyCertified(final, certificate, network, root);
+    return final.header;
+  }
   if (isRoot(root, final.header)) return final.header;
   const trusted = chain.links.findIndex((link) => isRoot(root, link.header));
   let at: Position;

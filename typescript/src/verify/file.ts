@@ -12,6 +12,7 @@ import {
 } from "../codec/bytes.js";
 import { decodeEntry, decodeIndex, type Definition, isStored } from "../codec/catalog.js";
 import { UnsupportedError, WeirError, wellFormed } from "../codec/errors.js";
+import { databaseOf, type DatabaseOption } from "../database.js";
 import { refuseDemand } from "../demand.js";
 import { blindedUnit, unblind } from "./blinded.js";
 import {
@@ -34,7 +35,7 @@ import {
   relationRange,
   splitName,
 } from "./catalog.js";
-import { type Chain, checkAge, isLong, isRoot, readChain, verifyChain } from "./chain.js";
+import { type Chain, checkAge, fitsRoot, isLong, isRoot, readChain, verifyChain } from "./chain.js";
 import { sha256, verifySignature } from "./crypto.js";
 import { ensure, refusing } from "./errors.js";
 import { type Header, nameOf, readChainId, readHeader, readList } from "./header.js";
@@ -60,7 +61,7 @@ import {
   verifyRange,
   verifyUnits,
 } from "./tree.js";
-import { isGenesis, parseTrust, type Trust, type TrustRoot } from "./trust.js";
+import { parseTrust, type Trust, type TrustRoot } from "./trust.js";
 import { contentSize, isFrame } from "./zstd.js";
 
 export const MAX_FILE_BYTES = 16 << 20;
@@ -86,7 +87,7 @@ const Flag = {
   Rules: 2 << 16,
 };
 
-export interface FileOptions {
+export interface FileOptions extends DatabaseOption {
   /** The age beyond which the file's header is refused. By default, any age is accepted. */
   maxAgeMs?: number;
   /** The clock, in milliseconds since 1970. */
@@ -269,7 +270,9 @@ export async function verifySigningHeader(
   const { chain, old } = file;
   const header = old?.header ?? chain.final.header;
   ensure(chain.final.header.chainId === file.chainId, "chain", "the file is from another network");
-  if (!isRoot(root, header)) {
+  const isPrivate = chain.certificate !== undefined || root.database !== undefined;
+  ensure(!(isPrivate && old), "chain", "the proof of a private database cannot be renewed");
+  if (isPrivate || !isRoot(root, header)) {
     const final = await verifyChain(chain, root);
     if (old) {
       const chainRoot = verifyUnits(old.units, final.appHash)(unitName(UnitKind.Chain));
@@ -282,8 +285,7 @@ export async function verifySigningHeader(
       verifyHeaderPath(tree, header.height, header.hash, old.path);
     }
   }
-  const expected =
-    file.chainId === header.chainId && (!isGenesis(root) || equal(file.genesisHash, root.hash));
+  const expected = file.chainId === header.chainId && fitsRoot(root, file.chainId, file.genesisHash);
   ensure(expected, "chain", "the file is from another network");
   return header;
 }
@@ -527,7 +529,7 @@ export function verifyInputs(
   trust: Trust,
   options: InputsOptions,
 ): Promise<ProvenInputs> {
-  return verifyInputsFrom(bytes, parseTrust(trust), options);
+  return verifyInputsFrom(bytes, parseTrust(trust, databaseOf(options)), options);
 }
 
 export function verifyInputsFrom(
@@ -589,7 +591,7 @@ export function verifyConsistencyFile(
   trust: Trust,
   options: FileOptions = {},
 ): Promise<ProvenConsistency> {
-  return verifyConsistencyFrom(bytes, parseTrust(trust), options);
+  return verifyConsistencyFrom(bytes, parseTrust(trust, databaseOf(options)), options);
 }
 
 export function verifyConsistencyFrom(

@@ -31,13 +31,15 @@ export interface TrustedHeader {
   hash: Uint8Array;
 }
 
-export type TrustRoot = Genesis | TrustedHeader;
+/** With `database`, only the proofs of that private database follow from it. */
+export type TrustRoot = (Genesis | TrustedHeader) & { database?: string | undefined };
 
-export function isGenesis(root: TrustRoot): root is Genesis {
+export function isGenesis(root: TrustRoot): root is Genesis & TrustRoot {
   return "set" in root;
 }
 
-export function parseTrust(trust: Trust): TrustRoot {
+export function parseTrust(trust: Trust, database?: string): TrustRoot {
+  if (database !== undefined) return { ...parseTrust(trust), database };
   const header = typeof trust === "string" && /^([1-9]\d{0,14}):([0-9a-f]{64})$/i.exec(trust);
   if (header) return { height: Number(header[1]), hash: fromHex(header[2]) };
   try {

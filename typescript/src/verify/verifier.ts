@@ -2,6 +2,7 @@ import { equal } from "../codec/bytes.js";
 import type { Definition, Status } from "../codec/catalog.js";
 import { WeirError } from "../codec/errors.js";
 import { Timestamp } from "../codec/time.js";
+import { addressOf, type DatabaseOption } from "../database.js";
 import { refuseDemand } from "../demand.js";
 import { type AccessPath, accessPath, checkOrdered, type KeyConditions } from "./access.js";
 import { CATALOG, Catalog, type RelationName } from "./catalog.js";
@@ -22,9 +23,10 @@ import {
 import { RangeCache, State, type TreeRange } from "./state.js";
 import { type Fetch, Transport } from "./transport.js";
 import { singleKey, UnitKind, unitName } from "./tree.js";
+import { DatabaseClient } from "./database-client.js";
 import { isGenesis, parseTrust, type Trust } from "./trust.js";
 
-export interface VerifierOptions {
+export interface VerifierOptions extends DatabaseOption {
   /** The HTTP address of a node, which need not be trusted. */
   url: string;
   trust: Trust;
@@ -153,7 +155,7 @@ export class Verifier {
   /** The schemas in which names without one are looked up. */
   searchPath: readonly string[];
   private readonly node: Transport;
-  private readonly headers: LightClient;
+  private readonly headers: LightClient | DatabaseClient;
   private readonly genesisHash?: Uint8Array;
   private readonly maxRows: number;
   private readonly allowStale: boolean;
@@ -172,19 +174,18 @@ export class Verifier {
     checkNumbers({ maxAgeMs, trustPeriodMs, timeoutMs, maxRows });
     const send = options.fetch ?? fetch;
     const root = parseTrust(options.trust);
-    const node = (this.node = new Transport(options.url, send, timeoutMs));
+    const { url, database, node: networkUrl } = addressOf(options.url, options);
+    const node = new Transport(networkUrl, send, timeoutMs);
     const witnesses = (options.witnesses ?? [])
-      .map((url) => new Transport(url, send, WITNESS_TIMEOUT_MS))
+      .map((url) => new Transport(addressOf(url).node, send, WITNESS_TIMEOUT_MS))
       .filter(({ url }, i, all) => url !== node.url && all.findIndex((w) => w.url === url) === i);
-    this.headers = new LightClient({
-      node,
-      witnesses,
-      root,
-      maxAgeMs,
-      trustPeriodMs,
-      now: options.now ?? Date.now,
-    });
-    this.genesisHash = isGenesis(root) ? root.hash : undefined;
+    const settings = { node, witnesses, root, maxAgeMs, trustPeriodMs, now: options.now ?? Date.now };
+    const network = new LightClient(settings);
+    this.node = new Transport(url, send, timeoutMs);
+    this.headers = database
+      ? new DatabaseClient({ ...settings, node: this.node, root: { ...root, database } }, network)
+      : network;
+    this.genesisHash = isGenesis(root) && !database ? root.hash : undefined;
     this.searchPath = options.searchPath ?? ["public"];
     this.maxRows = maxRows;
     this.allowStale = allowStale;

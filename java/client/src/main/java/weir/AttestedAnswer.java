@@ -106,7 +106,7 @@ public final class AttestedAnswer {
   public static AttestedAnswer verify(byte[] file, Trust trust, Question question, Rules.Demand demand) {
     AttestedAnswer answer = In.all(file, in -> new AttestedAnswer(file, in,
         chain -> in.bool() ? chain.verifyOld(in, trust.root()) : chain.verify(trust.root())));
-    CHAIN.require(trust.root().genesis() == null || Arrays.equals(trust.root().hash(), answer.genesisHash),
+    CHAIN.require(trust.root().fits(answer.header.chainId(), answer.genesisHash),
         "the answer is from another network");
     return answer.require(question, demand);
   }

@@ -12,6 +12,7 @@ import weir.error.UnsupportedException;
 import weir.error.WeirException;
 import weir.proof.LightClient;
 import weir.proof.Nodes;
+import weir.proof.Root;
 
 /**
  * A connection to a network. It trusts no node: every read follows from the trust root, and every write is proven
@@ -39,12 +40,17 @@ public final class Client implements AutoCloseable {
   private Client(Builder b) {
     HttpClient http = b.http != null ? b.http : HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
         .connectTimeout(b.timeout).executor(Runnable::run).build();
-    Nodes nodes = new Nodes(http, b.urls, b.token, b.timeout, b.retryFor);
+    String database = Addresses.databaseOf(b.urls, b.database, b.trust.root().database());
+    Root root = b.trust.root().in(database);
+    Nodes nodes = new Nodes(http, Addresses.in(database, b.urls), b.token, b.timeout, b.retryFor);
     lightNode = b.lightNode == null ? null
-        : new Nodes(http, List.of(b.lightNode), () -> b.lightPassword, b.timeout, b.retryFor);
+        : new Nodes(http, Addresses.in(database, List.of(b.lightNode)), () -> b.lightPassword, b.timeout, b.retryFor);
     Duration maxAge = b.maxAge != null ? b.maxAge : b.allowStale ? b.trustPeriod : Duration.ofMinutes(1);
-    LightClient headers = new LightClient(nodes, b.trust.root(), maxAge, b.trustPeriod, b.clock);
-    network = new Network(nodes, headers, b.trust.root(), b.demand, b.searchPath, b.role, b.allowStale);
+    Nodes shared = database == null ? nodes
+        : new Nodes(http, Addresses.in(null, b.urls), b.token, b.timeout, b.retryFor);
+    LightClient headers = new LightClient(shared, root.in(null), maxAge, b.trustPeriod, b.clock);
+    network = new Network(nodes, database == null ? headers : headers.ofDatabase(nodes, database), root,
+        b.demand, b.searchPath, b.role, b.allowStale);
     signer = b.key == null ? null : new Signer(network, b.key, b.role);
   }
 
@@ -182,6 +188,7 @@ public final class Client implements AutoCloseable {
   public static final class Builder {
     private final List<URI> urls;
     private Trust trust;
+    private String database;
     private String role;
     private SigningKey key;
     private Supplier<String> token = () -> null;
@@ -212,6 +219,12 @@ public final class Client implements AutoCloseable {
     /** Sets the trust root. */
     public Builder trust(Trust root) {
       trust = root;
+      return this;
+    }
+
+    /** Sets the name of a private database. The default is the shared one. */
+    public Builder database(String name) {
+      database = Objects.requireNonNull(name);
       return this;
     }
 
@@ -304,6 +317,10 @@ public final class Client implements AutoCloseable {
     public Client build() {
       if (trust == null) {
         throw new WeirException("22023", "the client has no trust root", "Call trust on its builder.");
+      }
+      if (lightNode != null) {
+        Addresses.databaseOf(List.of(lightNode),
+            Objects.requireNonNullElse(Addresses.databaseOf(urls, database, trust.root().database()), "weir"));
       }
       return new Client(this);
     }

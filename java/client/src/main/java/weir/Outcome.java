@@ -36,7 +36,7 @@ public record Outcome(int code, String sqlState, long height, List<Row> rows, St
   /** Verifies the proof of a call offline. That of a rejection is valid too, so check the code and the text. */
   public static Outcome verify(byte[] proof, Trust trust) {
     Proven proven = read(proof, chain -> chain.verify(trust.root()));
-    CHAIN.require(trust.root().genesis() == null || Arrays.equals(trust.root().hash(), proven.domain.genesisHash()),
+    CHAIN.require(trust.root().fits(proven.domain.chainId(), proven.domain.genesisHash()),
         "the call is from another network");
     return proven.outcome;
   }

@@ -344,7 +344,7 @@ public final class ProofFile {
   private static void requireState(Header header, long height, String chainId, byte[] genesisHash, Root root) {
     CHAIN.require(header.height() == height + 1, "the header of the file does not sign its height");
     CHAIN.require(header.chainId()
-        .equals(chainId) && (root.genesis() == null || Arrays.equals(genesisHash, root.hash())),
+        .equals(chainId) && root.fits(chainId, genesisHash),
         "the file is from another network");
   }
 

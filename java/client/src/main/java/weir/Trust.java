@@ -44,6 +44,11 @@ public final class Trust {
     return new Trust(new Root(Long.parseLong(parts[0]), Bytes.unhex(parts[1]), null, null));
   }
 
+  /** Returns this root for the proofs of a private database. It then refuses those of all others. */
+  public Trust database(String name) {
+    return new Trust(root.in(Addresses.privateName(name)));
+  }
+
   /** Reports whether a text has the form HEIGHT:HASH. */
   public static boolean isHeader(String text) {
     return text.matches("[1-9]\\d{0,17}:\\p{XDigit}{64}");

@@ -124,7 +124,8 @@ public record Catalog(Function<Range, List<Entry>> read) {
   /** Checks that this library knows the protocol, and the genesis hash: two networks can share their validators. */
   public void requireNetwork(Root root) {
     byte[] hash = genesisHash();
-    CHAIN.require(hash != null && (root.genesis() == null || Arrays.equals(hash, root.hash())),
+    CHAIN.require(hash != null
+        && (root.genesis() == null || root.database() != null || Arrays.equals(hash, root.hash())),
         "the network was not founded with the trusted genesis file");
     if (protocol() > NEWEST_PROTOCOL) {
       throw UnsupportedException.unknown("the protocol version", protocol());

@@ -5,6 +5,7 @@ import static weir.error.VerificationException.Reason.CHAIN;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import weir.codec.Bytes;
 import weir.codec.In;
 
@@ -14,9 +15,11 @@ import weir.codec.In;
  * @param anchor the header at which it starts, or null for the genesis file
  * @param links the headers that change the validators
  * @param last the final header
+ * @param certificate what replaces the anchor and the links for a private database, or null
  */
-public record Chain(Link anchor, List<Link> links, SignedHeader last) {
+public record Chain(Link anchor, List<Link> links, SignedHeader last, Certificate certificate) {
   private static final int MAX_LINKS = 10_000;
+  private static final int CERTIFIED = 2;
 
   /**
    * A header with the validators that follow it.
@@ -48,14 +51,38 @@ public record Chain(Link anchor, List<Link> links, SignedHeader last) {
   }
 
   public static Chain read(In in) {
+    if (in.peek() != CERTIFIED) {
+      return readNetwork(in);
+    }
+    in.u8();
+    Certificate certificate = Certificate.read(in);
+    return new Chain(null, List.of(), SignedHeader.read(in), certificate);
+  }
+
+  static Chain readNetwork(In in) {
     Link anchor = in.bool() ? new Link(new SignedHeader(Header.read(in), false, List.of()), Validators.read(in)) : null;
     return new Chain(anchor, in.list(0, MAX_LINKS, () -> new Link(SignedHeader.read(in), Validators.read(in))),
-        SignedHeader.read(in));
+        SignedHeader.read(in), null);
+  }
+
+  /** Any member can create a database that imitates another, so the reader must have named it. */
+  void requireDatabase(Root root) {
+    String sent = certificate == null ? null : certificate.database();
+    CHAIN.require(Objects.equals(sent, root.database()),
+        "the proof is from " + describe(sent) + ", not " + describe(root.database()));
+  }
+
+  private static String describe(String database) {
+    return database == null ? "the shared database" : "the private database " + Nodes.printable(database);
   }
 
   /** Verifies the chain from a trust root, and returns its final header. */
   public Header verify(Root root) {
-    if (root.is(last.header())) {
+    requireDatabase(root);
+    if (certificate != null) {
+      certificate.verify(last, certificate.network().verify(root.in(null)), root);
+      return last.header();
+    } else if (root.is(last.header())) {
       return last.header();
     }
     int next = links.size(); // the first link after the trusted header
@@ -83,6 +110,8 @@ public record Chain(Link anchor, List<Link> links, SignedHeader last) {
 
   /** Reads the old header of a renewed file, and verifies it by this chain: docs/spec/evidence.md#old-headers. */
   public Header verifyOld(In in, Root root) {
+    requireDatabase(root);
+    CHAIN.require(certificate == null, "the proof of a private database cannot be renewed");
     Header old = Header.read(in);
     byte[] units = in.blob();
     byte[] tree = in.blob();

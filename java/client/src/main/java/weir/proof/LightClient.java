@@ -27,6 +27,8 @@ public final class LightClient {
 
   private final Nodes nodes;
   private final Root root;
+  /** The client of the network if this is that of a private database, or null. */
+  private final LightClient network;
   private final Duration maxAge;
   private final Duration trustPeriod;
   private final Clock clock;
@@ -36,11 +38,29 @@ public final class LightClient {
   private volatile String fork;
 
   public LightClient(Nodes nodes, Root root, Duration maxAge, Duration trustPeriod, Clock clock) {
+    this(nodes, root, null, maxAge, trustPeriod, clock);
+  }
+
+  private LightClient(Nodes nodes, Root root, LightClient network, Duration maxAge, Duration trustPeriod, Clock clock) {
+    this.network = network;
     this.nodes = nodes;
     this.root = root;
     this.maxAge = maxAge;
     this.trustPeriod = trustPeriod;
     this.clock = clock;
+  }
+
+  /**
+   * Returns the client of a private database. It never trusts a header because of an earlier one, whose signers may
+   * have been replaced. Each has a certificate, which must rest on a header that this client has verified.
+   */
+  public LightClient ofDatabase(Nodes addressed, String name) {
+    return new LightClient(addressed, new Root(0, null, null, null, name), this, maxAge, trustPeriod, clock);
+  }
+
+  /** What a node says about a database. */
+  private static final class Status {
+    private long height;
   }
 
   /** Returns the newest state that has been verified, or null. */
@@ -83,6 +103,13 @@ public final class LightClient {
 
   /** Returns the node's newest state, or the known one if it has none above that. */
   private State fetchNewest(State known, long minHeight) {
+    if (network != null) {
+      long height = nodes.read("/v1/status", null).json(Status.class).height;
+      if (height < minHeight) {
+        nodes.backoff().pause();
+      }
+      return at(Math.max(height, 1));
+    }
     // A node answers at once if it has a header above the start, and otherwise waits for one.
     Root start = known == null || known.height() < root.height() ? root
         : Root.of(known.height() < minHeight ? known.header() : known.block());
@@ -117,7 +144,7 @@ public final class LightClient {
       throw new WeirException("22023", "height " + height + " precedes the trusted header " + root.height(),
           "Trust an earlier header, or the genesis file.");
     }
-    Root start = below == null ? root : Root.of(below.header());
+    Root start = below == null || network != null ? root : Root.of(below.header());
     try {
       return accept(nodes.read(path(height + 1, start), null), start, height + 1);
     } catch (RejectedException e) {
@@ -141,12 +168,27 @@ public final class LightClient {
       if (known != null && Arrays.equals(known.header().hash(), header.hash())) {
         return known;
       }
-      chain.verify(start);
+      if (network == null) {
+        chain.verify(start);
+      } else {
+        verifyCertified(chain);
+      }
       CHAIN.require(block.height() + 1 == header.height() && Arrays.equals(block.hash(), header.lastBlock()),
           "a header does not follow the block that came with it");
       CLOCK.require(!header.time().minus(MAX_DRIFT).isAfter(clock.instant()), "a header is ahead of the clock");
       return new State(nodes, header, block);
     });
+  }
+
+  private void verifyCertified(Chain chain) {
+    chain.requireDatabase(root);
+    Header claimed = chain.certificate().network().last().header();
+    Header top = network.at(claimed.height() - 1).header();
+    CHAIN.require(Arrays.equals(top.hash(), claimed.hash()), "a certificate ends in an unknown header");
+    chain.certificate().verify(chain.last(), top, network.root);
+    State known = known();
+    CHAIN.require(known == null || known.header().chainId().equals(chain.last().header().chainId()),
+        "the database has been dropped and created again");
   }
 
   private State accept(Nodes.Response response, Root start, long height) {

@@ -18,8 +18,13 @@ import weir.value.Json;
  * @param hash the hash of the header or of the file
  * @param since when its trust period began, or null if the user has named it, so that it does not expire
  * @param genesis what a genesis file says, or null
+ * @param database the private database whose proofs alone follow from it, or null for the shared one
  */
-public record Root(long height, byte[] hash, Instant since, Genesis genesis) {
+public record Root(long height, byte[] hash, Instant since, Genesis genesis, String database) {
+  public Root(long height, byte[] hash, Instant since, Genesis genesis) {
+    this(height, hash, since, genesis, null);
+  }
+
   /**
    * What a verifier reads from a genesis file: docs/spec/consensus.md#genesis-files.
    *
@@ -53,6 +58,17 @@ public record Root(long height, byte[] hash, Instant since, Genesis genesis) {
       throw new IllegalArgumentException("a validator has no Ed25519 key, or the address of another");
     }
     return member;
+  }
+
+  /** Returns this root for a private database, or for the shared one if the name is null. */
+  public Root in(String name) {
+    return new Root(height, hash, since, genesis, name);
+  }
+
+  /** Reports whether a chain id and a genesis hash can be those under this root. */
+  public boolean fits(String chainId, byte[] genesisHash) {
+    return database != null ? chainId.equals(Certificate.chainId(genesisHash))
+        : genesis == null || Arrays.equals(genesisHash, hash);
   }
 
   public boolean is(Header header) {

@@ -1,0 +1,122 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"weir/protocol"
+	"weir/testnet"
+)
+
+// withDatabases is a node with the private databases ab and cd. A table t has the name of its
+// database in its only row.
+type withDatabases struct {
+	stored
+	genesis string
+}
+
+// try runs a command in the node's home, and returns its exit status and all that it has printed.
+func (n withDatabases) try(input string, args ...string) (int, string) {
+	var out, errOut bytes.Buffer
+	args = append([]string{"--home", n.dir}, args...)
+	status := run(n.Context(), args, strings.NewReader(input), &out, &errOut, assemble())
+	return status, out.String() + errOut.String()
+}
+
+func (n withDatabases) want(status int, text string, args ...string) {
+	n.Helper()
+	if got, out := n.try("", args...); got != status || !strings.Contains(out, text) {
+		n.Fatalf("weir %s: status %d, want %d and %q in\n%s", args, got, status, text, out)
+	}
+}
+
+// in returns a command line that addresses a database.
+func (n withDatabases) in(database string, args ...string) []string {
+	return append(args, "--node", n.url(), "--database", database)
+}
+
+func TestCommandsAddressADatabase(t *testing.T) {
+	ports, err := testnet.RandomPorts(2)
+	n := withDatabases{stored: stored{T: t, dir: t.TempDir(), ports: ports}}
+	n.must(err)
+	n.genesis = n.path("config/genesis.json")
+	n.want(exitDone, "", "init", "--base-port", fmt.Sprint(ports.PG), "--protocol",
+		fmt.Sprint(protocol.Newest))
+	await := n.background("start", "--home", n.dir)
+	succeeds := func(args ...string) func() bool {
+		return func() bool { status, _ := n.try("", args...); return status == exitDone }
+	}
+	await(succeeds(n.in("weir", "sql", "--key", "weir", "-c", "CREATE DATABASE ab")...))
+	n.want(exitDone, "", n.in("weir", "sql", "--key", "weir", "-c", "CREATE DATABASE cd")...)
+	for _, name := range []string{"weir", "ab", "cd"} {
+		await(succeeds(n.in(name, "sql", "-c", "SELECT 1")...))
+		n.want(exitDone, "", n.in(name, "sql", "-c", "CREATE TABLE t (name text PRIMARY KEY)")...)
+		n.want(exitDone, "",
+			n.in(name, "sql", "--key", "weir", "-c", "INSERT INTO t VALUES ('in "+name+"')")...)
+	}
+	n.checkNames()
+	n.checkProofs()
+	n.checkGateway()
+
+	light := ports.Node(1)
+	await = n.background(n.in("ab", "light", "--home", n.path("reader"), "--trust", n.genesis,
+		"--pg", loopback(light.PG), "--http", loopback(light.HTTP))...)
+	for _, node := range []string{"http://" + loopback(light.HTTP), "postgres://" + loopback(light.PG)} {
+		query := []string{"sql", "-c", "TABLE t", "--node", node, "-d"}
+		await(succeeds(append(query, "ab")...))
+		n.want(exitDone, "in ab", append(query, "ab")...)
+		n.want(exitFailed, "serves only", append(query, "weir")...)
+	}
+}
+
+func (n withDatabases) checkNames() {
+	query := []string{"sql", "-c", "TABLE t", "--node"}
+	n.want(exitDone, "in cd", append(query, n.url()+"/db/cd")...)
+	n.want(exitDone, "in cd", append(query, "postgres://"+loopback(n.ports.PG)+"/cd")...)
+	n.want(exitUsage, "not the private", append(query, n.url()+"/db/cd", "-d", "ab")...)
+	n.want(exitUsage, "addresses both", append(query, n.url()+"/db/cd", "--node", n.url())...)
+	n.want(exitUsage, "not the name", append(query, n.url(), "-d", "")...)
+	n.want(exitUsage, "concerns the network", n.in("ab", "stake", "list")...)
+	n.want(exitDone, "", n.in("weir", "sql", "-c", "CREATE ROLE ann")...)
+	n.want(exitFailed, "3D000", n.in("ann", "sql", "--role", "ann", "-c", "SET search_path = x")...)
+
+	feed := []string{"subscribe", "t", "--snapshot", "--once", "--state", n.path("feed")}
+	n.want(exitDone, "in ab", n.in("ab", append(feed, "--prove", "--trust", n.genesis)...)...)
+	n.want(exitFailed, "a feed in", n.in("cd", append(feed, "--prove", "--trust", n.genesis)...)...)
+}
+
+// checkProofs checks that each kind of proof is accepted only for its own database.
+func (n withDatabases) checkProofs() {
+	for _, from := range []string{"weir", "ab"} {
+		for kind, command := range map[string][]string{
+			"attested":       {"prove", "TABLE t", "--attested", "-o"},
+			"self-contained": {"prove", "TABLE t", "--self-contained", "-o"},
+			"export":         {"export", "public.t", "--format", "iceberg", "--to"},
+		} {
+			file := n.path(from + kind)
+			n.want(exitDone, "", n.in(from, append(command, file)...)...)
+			verify := []string{"verify", file, "--trust", n.genesis}
+			n.want(exitDone, "", append(verify, "-d", from)...)
+			n.want(exitFailed, "private database", append(verify, "-d", "cd")...)
+			if from != "weir" {
+				n.want(exitFailed, "private database", verify...)
+			}
+		}
+	}
+}
+
+// checkGateway checks that a spool is never sent to another database.
+func (n withDatabases) checkGateway() {
+	file := n.path("edge.toml")
+	configure := func(database string) {
+		n.write("edge.toml", fmt.Sprintf("[network.main]\nnodes = [%q]\n[[source]]\nname = 'lines'\n"+
+			"key = 'weir'\nfrom = 'stdin:'\nto = ['notes']\n", n.url()+"/db/"+database))
+		n.want(exitDone, "", n.in(database, "sql", "-c", "CREATE STREAM notes (line text)")...)
+	}
+	n.write("spool/lines/databases", "ab")
+	configure("cd")
+	n.want(exitUsage, "the file addresses", "edge", "run", file, "-d", "ab")
+	n.want(exitFailed, `belongs to the private database "ab"`, "edge", "run", file)
+}

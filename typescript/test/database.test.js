@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+
+import { connect, VerificationError, verifyCall, verifyProof, WeirError } from "../dist/index.js";
+import { collect, rejects, TestNode } from "./support/node.js";
+
+describe("private databases", () => {
+  let node, db, trust;
+
+  before(async () => {
+    node = await TestNode.start();
+    trust = node.trust;
+    node.weir("sql", "--key", "weir", "-c", "CREATE DATABASE ab");
+    node.weir(
+      ...["sql", "--database", "ab", "--key", "weir", "-c"],
+      `CREATE TABLE t (k int PRIMARY KEY);
+      CREATE TABLE secret (k int PRIMARY KEY);
+      REVOKE SELECT ON secret FROM PUBLIC;
+      CREATE PROCEDURE add(n int) LANGUAGE sql AS 'INSERT INTO t VALUES (n)'`,
+    );
+    db = await connect(node.url, { database: "ab", trust, key: node.key, role: "weir" });
+  });
+  after(() => node?.remove());
+
+  const refused = (promise) =>
+    assert.rejects(promise, (e) => e instanceof VerificationError && /database/.test(e.message));
+
+  test("a connection writes, calls and follows in its database alone", async () => {
+    await db.write("t", [{ k: 1 }]);
+    const { proof, height } = await db.call("add", [2], { proof: true });
+    assert.deepEqual((await db.range("t")).rows, [{ k: 1 }, { k: 2 }]);
+    const feed = await collect(db.subscribe("t", { after: height - 1, upTo: height }));
+    assert.deepEqual(feed.at(-1).changes, [{ diff: 1, row: { k: 2 } }]);
+    assert.ok((await verifyCall(proof, { trust, database: "ab" })).applied);
+    await refused(verifyCall(proof, { trust }));
+    await assert.rejects((await connect(node.url)).query("TABLE t"), { sqlstate: "42P01" });
+  });
+
+  test("an attested answer is accepted only by its database's name", async () => {
+    const token = node.weir("token", "create", "--role", "weir");
+    const owner = await connect(`${node.url}/db/ab`, { trust, token });
+    const file = await owner.prove("TABLE secret");
+    assert.ok((await verifyProof(file, { trust, database: "ab" })).attested);
+    await refused(verifyProof(file, { trust }));
+    await refused(verifyProof(file, { trust, database: "cd" }));
+    const forged = Buffer.from(file);
+    forged.write("cd", forged.indexOf("\0\0\0\x01\x02ab") + 5);
+    await refused(verifyProof(forged, { trust, database: "cd" }));
+  });
+
+  test("the Go verifier gets the name", async () => {
+    assert.equal((await db.query("SELECT k FROM t WHERE k = 0")).verified, true);
+  });
+
+  test("a missing or second name is refused", async () => {
+    await rejects(connect(node.url, { database: undefined }), WeirError, "22023");
+    await rejects(connect(`${node.url}/db/ab`, { database: "cd" }), WeirError, "22023");
+  });
+});
