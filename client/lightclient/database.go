@@ -25,7 +25,7 @@ func (n *Nodes) Database() string {
 	return n.All[0].Client.Database()
 }
 
-// DatabaseDir returns the directory for the files of the nodes' database, given that of the network.
+// DatabaseDir returns the directory for the nodes' database, given that of the network.
 func (n *Nodes) DatabaseDir(dir string) string {
 	if n.Database() == "" {
 		return dir
@@ -34,8 +34,8 @@ func (n *Nodes) DatabaseDir(dir string) string {
 }
 
 // newDatabaseFollower returns the Follower of a private database. It never trusts a header because
-// of an earlier one, whose signers may have been replaced. Each comes with a certificate, which must
-// rest on a header that the Follower of the network has accepted.
+// of an earlier one, whose signers may have been replaced. Each comes with a certificate, which
+// must rest on a header that the Follower of the network has accepted.
 func newDatabaseFollower(network *Follower) (*Follower, error) {
 	o := network.Options
 	o.Dir, o.Policy = o.Nodes.DatabaseDir(o.Dir), nil

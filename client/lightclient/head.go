@@ -82,8 +82,8 @@ func verifyChain(b []byte, root comet.Root, height int64) (*Head, error) {
 	})
 }
 
-// verifyHead returns the final header of an encoded chain that trust accepts. It must have the given
-// height or, if that is 0, be above from.
+// verifyHead returns the final header of an encoded chain that trust accepts. It must have the
+// given height or, if that is 0, be above from.
 func verifyHead(
 	b []byte, from, height int64, trust func(*comet.Chain) (comet.Signed, error),
 ) (*Head, error) {

@@ -32,7 +32,9 @@ func (e *Evidence) verifyChain(trusted *comet.Root, opts *Options, rep *Report) 
 
 // verifyDatabaseChain is verifyChain for a private database. The reader must have asked for that
 // one, since any member can create a database whose tables look like those of another.
-func (e *Evidence) verifyDatabaseChain(trusted *comet.Root, opts *Options, rep *Report) (err error) {
+func (e *Evidence) verifyDatabaseChain(
+	trusted *comet.Root, opts *Options, rep *Report,
+) (err error) {
 	c := e.Chain.Certificate
 	switch {
 	case opts.Database != "" && opts.Database != c.Database.Name:
@@ -72,8 +74,8 @@ func (e *Evidence) OwnRoot() comet.Root {
 	return OwnRoot(&e.Chain)
 }
 
-// OwnRootOf is Evidence.OwnRoot for the proof of a query, in either form. It also returns the private
-// database that the file claims to be from, if any.
+// OwnRootOf is Evidence.OwnRoot for the proof of a query, in either form. It also returns the
+// private database that the file claims to be from, if any.
 func OwnRootOf(file []byte) (root comet.Root, database string, err error) {
 	e, err := decodeHeaders(file)
 	if err != nil {

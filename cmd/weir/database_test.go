@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/node/authn"
 	"weir/protocol"
 	"weir/testnet"
 )
@@ -45,13 +46,10 @@ func TestCommandsAddressADatabase(t *testing.T) {
 	n.want(exitDone, "", "init", "--base-port", fmt.Sprint(ports.PG), "--protocol",
 		fmt.Sprint(protocol.Newest))
 	await := n.background("start", "--home", n.dir)
-	succeeds := func(args ...string) func() bool {
-		return func() bool { status, _ := n.try("", args...); return status == exitDone }
-	}
-	await(succeeds(n.in("weir", "sql", "--key", "weir", "-c", "CREATE DATABASE ab")...))
+	await(n.succeeds(n.in("weir", "sql", "--key", "weir", "-c", "CREATE DATABASE ab")...))
 	n.want(exitDone, "", n.in("weir", "sql", "--key", "weir", "-c", "CREATE DATABASE cd")...)
 	for _, name := range []string{"weir", "ab", "cd"} {
-		await(succeeds(n.in(name, "sql", "-c", "SELECT 1")...))
+		await(n.succeeds(n.in(name, "sql", "-c", "SELECT 1")...))
 		n.want(exitDone, "", n.in(name, "sql", "-c", "CREATE TABLE t (name text PRIMARY KEY)")...)
 		n.want(exitDone, "",
 			n.in(name, "sql", "--key", "weir", "-c", "INSERT INTO t VALUES ('in "+name+"')")...)
@@ -59,13 +57,25 @@ func TestCommandsAddressADatabase(t *testing.T) {
 	n.checkNames()
 	n.checkProofs()
 	n.checkGateway()
+	n.checkLightNode()
+}
 
-	light := ports.Node(1)
-	await = n.background(n.in("ab", "light", "--home", n.path("reader"), "--trust", n.genesis,
-		"--pg", loopback(light.PG), "--http", loopback(light.HTTP))...)
-	for _, node := range []string{"http://" + loopback(light.HTTP), "postgres://" + loopback(light.PG)} {
-		query := []string{"sql", "-c", "TABLE t", "--node", node, "-d"}
-		await(succeeds(append(query, "ab")...))
+func (n withDatabases) succeeds(args ...string) func() bool {
+	return func() bool {
+		status, _ := n.try("", args...)
+		return status == exitDone
+	}
+}
+
+func (n withDatabases) checkLightNode() {
+	pg, http := loopback(n.ports.Node(1).PG), loopback(n.ports.Node(1).HTTP)
+	await := n.background(n.in("ab", "light", "--home", n.dir, "--trust", n.genesis,
+		"--pg", pg, "--http", http)...)
+	token := n.path(authn.LightPasswordFile)
+	await(n.succeeds("status", "--node", "http://"+http+"/db/ab", "--token", token))
+	n.Setenv("PGPASSWORD", strings.TrimSpace(n.read(authn.LightPasswordFile)))
+	for _, node := range []string{"http://" + http, "postgres://" + pg} {
+		query := []string{"sql", "-c", "TABLE t", "--node", node, "--token", token, "-d"}
 		n.want(exitDone, "in ab", append(query, "ab")...)
 		n.want(exitFailed, "serves only", append(query, "weir")...)
 	}
@@ -115,7 +125,11 @@ func (n withDatabases) checkGateway() {
 			"key = 'weir'\nfrom = 'stdin:'\nto = ['notes']\n", n.url()+"/db/"+database))
 		n.want(exitDone, "", n.in(database, "sql", "-c", "CREATE STREAM notes (line text)")...)
 	}
-	n.write("spool/lines/databases", "ab")
+	configure("ab")
+	if status, out := n.try("secret\n", "edge", "run", file); status != exitDone {
+		n.Fatal(out)
+	}
+	n.want(exitDone, "secret", n.in("ab", "sql", "-c", "TABLE notes")...)
 	configure("cd")
 	n.want(exitUsage, "the file addresses", "edge", "run", file, "-d", "ab")
 	n.want(exitFailed, `belongs to the private database "ab"`, "edge", "run", file)

@@ -78,7 +78,9 @@ export class Transport {
       });
     }
     const address = addressOf(base.origin + base.pathname, options);
-    [this.#base, this.#node, this.database] = [new URL(`${address.url}/`), address.node, address.database];
+    this.#base = new URL(`${address.url}/`);
+    this.#node = address.node;
+    this.database = address.database;
     this.#token = options.token?.trim();
     if (this.#token !== undefined && !/^[!-~]+$/.test(this.#token)) {
       throw classify("28000", "the token is empty or contains invalid characters");
@@ -114,7 +116,8 @@ export class Transport {
     if (base === undefined) return this.#fetch.call(undefined, url, init);
     const request = { body: init.body as Uint8Array | undefined, signal: init.signal ?? undefined };
     try {
-      const body = await this.read((base === this.url ? "" : "../..") + url.slice(base.length), request);
+      const up = base === this.url ? "" : "../.."; // out of /db/NAME
+      const body = await this.read(up + url.slice(base.length), request);
       return new Response(body as Uint8Array<ArrayBuffer>);
     } catch (error) {
       if (!(error instanceof DatabaseError) || !responseOf.has(error)) throw error;

@@ -73,7 +73,8 @@ export function checkDatabase(certificate: Certificate | undefined, root: TrustR
   const [sent, wanted] = [certificate?.epoch.name, root.database].map((name) =>
     name === undefined ? "the shared database" : `the private database ${JSON.stringify(name)}`,
   );
-  ensure(sent === wanted, "chain", `the proof is from ${sent}, not ${wanted}: see the option database`);
+  const message = `the proof is from ${sent}, not ${wanted}: see the option database`;
+  ensure(sent === wanted, "chain", message);
 }
 
 /** Verifies a header of a database, given a trusted header of its network. */
@@ -84,7 +85,8 @@ export async function verifyCertified(
   root: TrustRoot,
 ): Promise<void> {
   const roles = verifyUnits(units, network.appHash)(unitName(UnitKind.Roles));
-  const record = verifyKey(key, roles, new Writer().u8(EPOCH_KEY).u32(epoch.id).u32(epoch.number).finish());
+  const recordKey = new Writer().u8(EPOCH_KEY).u32(epoch.id).u32(epoch.number).finish();
+  const record = verifyKey(key, roles, recordKey);
   const proven = record !== undefined && describe(decodeAll(record, readEpoch)) === describe(epoch);
   ensure(proven, "proof", "the network does not prove the members of the database");
   if (isGenesis(root)) {
@@ -96,7 +98,7 @@ export async function verifyCertified(
   const [time, until] = [final.header.time / 1000n, epoch.until || network.time / 1000n];
   const dated = time >= epoch.since && time <= until + MAX_SKEW;
   ensure(dated, "chain", `the network does not prove who signed header ${final.header.height}`);
-  ensure(final.header.chainId === chainIdOf(epoch.hash), "chain", "the header is another database's");
+  ensure(final.header.chainId === chainIdOf(epoch.hash), "chain", "the header has another chain id");
   const signers = epoch.members.map((member) => ({ key: member.key, power: 1n }));
   await verifyCommit(final, validatorSet(signers.sort(compareValidators)));
 }

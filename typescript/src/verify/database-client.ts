@@ -52,7 +52,7 @@ export class DatabaseClient {
     checkDatabase(certificate, root);
     const { header } = final;
     const follows = header.height === height + 1 && equal(block.hash, header.lastBlockHash);
-    ensure(certificate !== undefined && follows, "chain", `the node has not sent header ${height + 1}`);
+    ensure(certificate !== undefined && follows, "chain", `header ${height + 1} is missing`);
     const top = certificate.network.final.header;
     const trusted = (await this.network.at(top.height - 1, signal)).header;
     ensure(equal(trusted.hash, top.hash), "chain", "the certificate ends in an unknown header");

@@ -285,7 +285,8 @@ export async function verifySigningHeader(
       verifyHeaderPath(tree, header.height, header.hash, old.path);
     }
   }
-  const expected = file.chainId === header.chainId && fitsRoot(root, file.chainId, file.genesisHash);
+  const expected =
+    file.chainId === header.chainId && fitsRoot(root, file.chainId, file.genesisHash);
   ensure(expected, "chain", "the file is from another network");
   return header;
 }

@@ -179,7 +179,8 @@ export class Verifier {
     const witnesses = (options.witnesses ?? [])
       .map((url) => new Transport(addressOf(url).node, send, WITNESS_TIMEOUT_MS))
       .filter(({ url }, i, all) => url !== node.url && all.findIndex((w) => w.url === url) === i);
-    const settings = { node, witnesses, root, maxAgeMs, trustPeriodMs, now: options.now ?? Date.now };
+    const now = options.now ?? Date.now;
+    const settings = { node, witnesses, root, maxAgeMs, trustPeriodMs, now };
     const network = new LightClient(settings);
     this.node = new Transport(url, send, timeoutMs);
     this.headers = database
