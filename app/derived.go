@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"crypto/sha256"
+	"slices"
 	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -10,6 +11,7 @@ import (
 	"weir/app/auth"
 	"weir/app/pool"
 	"weir/app/registry"
+	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
 )
@@ -30,6 +32,51 @@ func (a *App) FinalizeDerived(r *abci.RequestFinalizeBlock, news *registry.News)
 	}
 	return res, a.pending.Summary(), nil
 }
+
+// Erasing reports whether the block that awaits Commit has deleted erased rows. It must be called
+// on the goroutine that executes blocks.
+func (a *App) Erasing() bool {
+	height := a.pending.Summary().Height
+	//weir:unordered a disjunction does not depend on order
+	for _, s := range a.state.Segments {
+		if slices.ContainsFunc(s.Erased, func(e replicated.Erased) bool { return e.Done == height }) {
+			return true
+		}
+	}
+	return len(a.state.DroppedErasures) > 0
+}
+
+// Export is a checkpoint in the form that OfferSnapshot and ApplySnapshotChunk take.
+type Export struct {
+	abci.Snapshot
+	Bytes int64 // of all parts
+
+	offer *offer
+}
+
+// Export returns the last durable checkpoint, which must be released. It can run beside blocks.
+func (a *App) Export() (*Export, error) {
+	x, err := a.ledger().Exporter().Snapshot()
+	if err != nil {
+		return nil, err
+	}
+	o, err := newOffer(x)
+	if err != nil {
+		x.Release()
+		return nil, err
+	}
+	out := &Export{Snapshot: *o.abci(), offer: o}
+	for _, part := range x.Manifest.Parts() {
+		out.Bytes += int64(part.Size)
+	}
+	return out, nil
+}
+
+// Chunk returns a chunk. It can fail after an erasure.
+func (x *Export) Chunk(i uint32) ([]byte, error) { return x.offer.chunk(i) }
+
+// Release lets the ledger prune the checkpoint.
+func (x *Export) Release() { x.offer.export.Release() }
 
 // Filling is a derived block that is being filled. Unlike a proposal it can have transactions that
 // will be rejected, since only a result tells their senders so.

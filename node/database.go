@@ -90,14 +90,17 @@ func (d *databases) open(ctx context.Context, def *registry.Database) (_ *databa
 	return db, nil
 }
 
-func (db *database) openApp() (err error) {
-	if err := os.MkdirAll(db.folder, 0o700); err != nil {
-		return err
+func (db *database) openStore(folder string) (*store.Store, error) {
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return nil, err
 	}
-	db.kv, err = store.Open(db.network.kv.Backend(), home.StoreName, db.folder, store.Options{
+	return store.Open(db.network.kv.Backend(), home.StoreName, folder, store.Options{
 		CacheSize: databaseStoreBytes, MemTableSize: databaseStoreBytes, OpenFiles: databaseOpenTables,
 	})
-	if err != nil {
+}
+
+func (db *database) openApp() (err error) {
+	if db.kv, err = db.openStore(db.folder); err != nil {
 		return err
 	}
 	conf := db.opts.application(db.ctx)
@@ -118,6 +121,9 @@ func (db *database) openApp() (err error) {
 func (db *database) follow(failed func(error)) {
 	db.running.Go(func() { db.sub.Run(db.ctx) })
 	db.running.Go(func() { db.relay.Run(db.ctx) })
+	db.running.Go((&private.Compactor{
+		Chain: db.chain, Execute: db.databases.execute, Scratch: db.scratch,
+	}).Run)
 	db.running.Go(func() {
 		var err error
 		defer func() {
@@ -131,6 +137,19 @@ func (db *database) follow(failed func(error)) {
 		}()
 		err = db.chain.Run()
 	})
+}
+
+// scratch calls use with an empty store.
+func (db *database) scratch(use func(store.KV) error) error {
+	folder := filepath.Join(db.folder, "scratch")
+	if err := os.RemoveAll(folder); err != nil { // a crash has left it
+		return err
+	}
+	kv, err := db.openStore(folder)
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(kv), kv.Close(), os.RemoveAll(folder))
 }
 
 // notice wakes the chain if a block of the network concerns it.

@@ -39,6 +39,8 @@ type databases struct {
 
 	granted *atomic.Int64 // databases_mib in bytes, or 0 while the node has no database
 
+	outdated atomic.Bool // a database has been closed that should run
+
 	mu      sync.Mutex
 	running map[uint32]*database // by id
 	failed  map[uint32]*failure  // until the database is dropped, or the node restarted
@@ -98,7 +100,8 @@ func (d *databases) run(ctx context.Context) error {
 			continue
 		}
 		root, _ := s.Version.Root(units.System(units.KindAuth))
-		changed := root != seen && s.Rules().Supports(feature.PrivateDatabases)
+		changed := root != seen && s.Rules().Supports(feature.PrivateDatabases) ||
+			d.outdated.Swap(false)
 		if height, seen = s.Height(), root; changed {
 			if err := d.reconcile(ctx); err != nil {
 				return err
@@ -189,14 +192,18 @@ func (d *databases) reconcile(ctx context.Context) (err error) {
 func (d *databases) register(ctx context.Context, org string) {
 	id, err := d.keys.First(org)
 	if err == nil {
-		_, err = d.shared.gate.Write(ctx, session.Write{
-			Role: org, Statements: []string{id.Registration()},
-		})
+		err = d.execute(ctx, org, id.Registration())
 	}
 	if _, registered := d.registry().Signer(org); err != nil && !registered && ctx.Err() == nil {
 		d.shared.opts.Log.Error("cannot register the database key", "organisation", org, "err", err)
 		time.AfterFunc(openingWait, func() { d.register(ctx, org) })
 	}
+}
+
+// execute runs a statement of an organisation in the shared database.
+func (d *databases) execute(ctx context.Context, org, statement string) error {
+	_, err := d.shared.gate.Write(ctx, session.Write{Role: org, Statements: []string{statement}})
+	return err
 }
 
 func (d *databases) start(ctx context.Context, def *registry.Database) {
@@ -209,7 +216,16 @@ func (d *databases) start(ctx context.Context, def *registry.Database) {
 		return
 	}
 	d.running[def.ID] = db
-	db.follow(func(err error) { d.stop(db, err) })
+	db.follow(func(err error) {
+		if !errors.Is(err, private.ErrBehind) {
+			d.stop(db, err)
+			return
+		}
+		db.opts.Log.Warn("the database starts again from its snapshot", "reason", err)
+		db.close()
+		d.stop(db, os.RemoveAll(db.folder))
+		d.outdated.Store(true)
+	})
 }
 
 // stop closes a database. The others and the network go on.

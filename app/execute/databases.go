@@ -62,3 +62,8 @@ func (e entryStreams) Drop(id uint32) {
 		b.Forget(gone[len(gone)-1-i])
 	}
 }
+
+func (e entryStreams) Forget(id uint32, before uint64) bool {
+	e.b.flush()
+	return e.b.retention.ExpireBefore(id, before)
+}

@@ -130,6 +130,27 @@ func (k *logRetention) expire(id uint32, n int) {
 	*k.Changed = true
 }
 
+// ExpireBefore deletes the leaves of a log before one, and splits the segment that has it. It does
+// nothing unless that leaf and an earlier one are kept. The log must have no erasures.
+func (k *logRetention) ExpireBefore(id uint32, before uint64) bool {
+	s, log := k.State.Segments[id], k.Ledger.Log(units.Log(id))
+	if s == nil || before <= log.Kept().From || before >= log.Size() {
+		return false
+	}
+	n := slices.IndexFunc(s.List, func(seg replicated.Segment) bool { return before < seg.End })
+	if rest := s.List[n]; rest.First < before {
+		// The rest keeps all the bytes, since counting them would mean reading its payloads.
+		offset, _, err := log.Offsets(before)
+		replicated.OrFault(err)
+		s.List = slices.Insert(slices.Clone(s.List), n, replicated.Segment{First: rest.First})
+		n, rest.First, rest.Offset = n+1, before, offset
+		s.List[n] = rest
+		k.Leaves.Set(units.SegmentKey(id, before), rest.Encode())
+	}
+	k.expire(id, n)
+	return true
+}
+
 // Erase makes the rows of an erasure unreadable. A view whose backfill had yet to read them is
 // marked as complete only from the end of the erased range.
 func (k *logRetention) Erase(def *catalog.Relation, e replicated.Erased) {

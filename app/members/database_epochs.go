@@ -14,6 +14,8 @@ type Streams interface {
 	// Create returns the id of a new stream.
 	Create(name string) uint32
 	Drop(id uint32)
+	// Forget deletes the batches before one, unless that is not kept or is the first that is.
+	Forget(id uint32, before uint64) bool
 }
 
 // UpdateRegistry draws the consequences of a block for private databases, from its net changes to
@@ -47,6 +49,7 @@ func (s *State) UpdateRegistry(before registry.Registry, streams Streams) {
 	slices.Sort(databases)
 	for _, name := range slices.Compact(databases) {
 		if d := r.Database(name); d != nil && s.countVotes(d) {
+			countReleases(d, streams)
 			s.updateEpoch(d, streams)
 		}
 	}

@@ -45,6 +45,16 @@ type Database struct {
 	// The parameters with which it begins.
 	Protocol, TxBytes uint32
 	Wasm              bool
+	// Base is the batch of the stream that ends the snapshot which all members have confirmed, or 0.
+	// Releases has the votes for a later one, ascending.
+	Base     uint64
+	Releases []Release
+}
+
+// Release asks the network to forget the batches before one, in favour of a snapshot.
+type Release struct {
+	Org          string
+	Before, Base uint64
 }
 
 // Roster lists the organisations of a database, ascending.
@@ -151,6 +161,10 @@ func (r Registry) Database(name string) *Database {
 	for range in.Count() {
 		d.Votes = append(d.Votes, Vote{in.String(), Roster{readNames(in), readNames(in)}})
 	}
+	d.Base = in.Uvarint()
+	for range in.Count() {
+		d.Releases = append(d.Releases, Release{in.String(), in.Uvarint(), in.Uvarint()})
+	}
 	mustClose(in)
 	return d
 }
@@ -174,6 +188,10 @@ func (r Registry) Put(d *Database) {
 	b = canon.AppendUvarint(b, uint64(len(d.Votes)))
 	for _, v := range d.Votes {
 		b = v.append(canon.AppendString(b, v.Org))
+	}
+	b = canon.AppendUvarint(canon.AppendUvarint(b, d.Base), uint64(len(d.Releases)))
+	for _, v := range d.Releases {
+		b = canon.AppendUvarint(canon.AppendUvarint(canon.AppendString(b, v.Org), v.Before), v.Base)
 	}
 	r.Set(key(kindDatabase, d.Name), b)
 	for _, org := range d.acceptors() {
@@ -216,12 +234,15 @@ func (r Registry) Acceptors() (orgs []string) {
 
 // Dropped reports whether a database has begun, and no longer exists.
 func (r Registry) Dropped(id uint32) bool {
-	if r.Get(comet.EpochKey(id, 1)) == nil {
+	if !r.HasEpoch(id, 1) {
 		return false
 	}
 	d := r.Database(r.Epoch(id, 1).Name)
 	return d == nil || d.ID != id
 }
+
+// HasEpoch reports whether an epoch has begun.
+func (r Registry) HasEpoch(id, epoch uint32) bool { return r.Get(comet.EpochKey(id, epoch)) != nil }
 
 // Epoch returns an epoch that exists.
 func (r Registry) Epoch(id, epoch uint32) *comet.Database {

@@ -2,6 +2,9 @@ package api
 
 import "context"
 
+// ParamAlone is the parameter of a request for a proof that stands for WithAlone.
+const ParamAlone = "alone"
+
 type aloneKey struct{}
 
 // WithAlone asks that proofs from a private database need only the signature of the node's own

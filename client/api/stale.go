@@ -22,9 +22,15 @@ func AllowsStale(ctx context.Context) bool { return ctx.Value(staleKey{}) != nil
 // AddOptions adds the options of a context to the parameters of a request.
 func AddOptions(ctx context.Context, u *url.URL) {
 	SearchPathOf(ctx).AddTo(u)
-	if AllowsStale(ctx) {
+	set := func(name, value string) {
 		params := u.Query()
-		params.Set(ParamMaxLag, "0")
+		params.Set(name, value)
 		u.RawQuery = params.Encode()
+	}
+	if AllowsStale(ctx) {
+		set(ParamMaxLag, "0")
+	}
+	if Alone(ctx) {
+		set(ParamAlone, "true")
 	}
 }

@@ -77,6 +77,10 @@ func auditDatabase(ctx context.Context, sh *shell, dir, keys string, o maintenan
 func (a *databaseAudit) print(out io.Writer) {
 	fmt.Fprintf(out, "database %s has the app hash %X after block %d, in header %s\n", a.Database,
 		[]byte(a.AppHash), a.Height, a.Header)
+	if a.Base > 0 {
+		fmt.Fprintf(out, "the replay began after block %d, from a snapshot that all members had "+
+			"confirmed\n", a.Base)
+	}
 	if a.Incomplete {
 		fmt.Fprintln(out, "the database goes on under a later key, which was not given")
 	}

@@ -21,6 +21,7 @@ type proveFlags struct {
 	from                       int64
 	key, role                  string
 	attested, selfContained    bool
+	alone                      bool
 	deep                       deepFlags
 	witness                    policyFlag
 	path                       searchPathFlag
@@ -82,7 +83,7 @@ func proveCommand(sh *shell) *cobra.Command {
 	cmd.Flags().BoolVar(&f.selfContained, "self-contained", false,
 		"put all rows that the query reads into the file, even if they are private")
 	f.signerFlags(cmd)
-	cli.Heading(cmd, "Form of the file", "attested", "self-contained", "key", "role")
+	cli.Heading(cmd, "Form of the file", "attested", "self-contained", "key", "role", "alone")
 	f.deep.add(cmd)
 	f.path.add(cmd)
 	f.witness.register(cmd,
@@ -94,6 +95,8 @@ func (f *proveFlags) signerFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.key, "key", "",
 		"sign with this key of the home, or key file, instead of letting the node sign")
 	cmd.Flags().StringVar(&f.role, "role", "", "role to sign as")
+	cmd.Flags().BoolVar(&f.alone, "alone", false,
+		"in a private database, accept a file that only your own organisation has signed")
 }
 
 func writeProof(sh *shell, name string, proof []byte) error {
@@ -126,6 +129,8 @@ func (f *proveFlags) check(query bool) error {
 		return usagef("give both --key and --role, or neither")
 	case f.form() == api.Attested && (f.selfContained || f.deep.on || !query):
 		return usagef("--attested and --key take a query, and neither --self-contained nor --deep")
+	case f.alone && (f.key != "" || f.deep.on || !query):
+		return usagef("--alone takes a query, and neither --key nor --deep")
 	case f.selfContained && f.renew != "":
 		return usagef("--renew does not change the form of a file: omit --self-contained")
 	case f.path.list != "" && !query:
@@ -154,6 +159,9 @@ func (f *proveFlags) form() api.ProofForm {
 func (f *proveFlags) prove(
 	ctx context.Context, sh *shell, c *client.Client, q verdict.Question,
 ) ([]byte, error) {
+	if f.alone {
+		ctx = api.WithAlone(ctx)
+	}
 	if f.key == "" {
 		return c.ProveAs(ctx, q.Form, q.SQL)
 	}

@@ -36,6 +36,7 @@ type verifyFunc func(evidence []byte, o verdict.Options) (*verdict.Verdict, erro
 type verifyFlags struct {
 	trust, against string
 	models         []string
+	signedBy       []string
 	rules          demandFlags
 	showSQL        bool
 	maxAge         time.Duration
@@ -165,6 +166,8 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.trust, "trust", "",
 		"genesis.json that you trust, or HEIGHT:HASH of a header")
 	cli.DatabaseFlag(cmd, "`name` of the private database that the file must be from")
+	cmd.Flags().StringSliceVar(&f.signedBy, "signed-by", nil,
+		"members of the private database whose signatures you require, and take as enough")
 	cmd.Flags().StringArrayVar(&f.models, "model", nil,
 		"refuse the file unless the answer depends on exactly these models or modules: files or hashes")
 	cmd.Flags().DurationVar(&f.maxAge, "max-age", 0, "refuse answers older than this (0: any age)")
@@ -187,6 +190,7 @@ func (f *verifyFlags) register(cmd *cobra.Command) {
 func (f *verifyFlags) options() (o verdict.Options, err error) {
 	o = verdict.Options{MaxAge: f.maxAge, Now: time.Now(), MaxMemory: int64(f.maxMemoryMiB) << 20}
 	o.Rules, o.ApprovedBy, o.AllowAmbiguous = f.rules.Hashes, f.rules.ApprovedBy, f.allowAmbiguous
+	o.SignedBy = f.signedBy
 	switch {
 	case f.trust == "":
 		err = usagef("--trust is required: the genesis file or the HEIGHT:HASH that you trust")

@@ -44,7 +44,7 @@ func (s *Server) query(w http.ResponseWriter, r *http.Request) error {
 // prove answers the evidence file of one query.
 func (s *Server) prove(w http.ResponseWriter, r *http.Request) error {
 	return s.withSQL(w, r, func(ctx context.Context, q api.Query) error {
-		if r.URL.Query().Get("alone") == "true" {
+		if r.URL.Query().Get(api.ParamAlone) == "true" {
 			ctx = api.WithAlone(ctx)
 		}
 		file, err := s.proveAs(ctx, api.ProofForm(r.URL.Query().Get("form")), q)

@@ -22,6 +22,8 @@ const (
 	classResults   = 'R'
 	classPosition  = 'P' // -> Position after the block, as JSON
 	classSignature = 'S' // and an organisation
+	// classCheckpoint outlasts its block, since a snapshot of it may come much later.
+	classCheckpoint = 'C' // -> checkpoint, as JSON
 )
 
 var errPruned = consensus.ErrNoBlock
@@ -149,4 +151,57 @@ func (s blockStore) saveSignature(height int64, org string, signature []byte) er
 
 func (s blockStore) signature(height int64, org string) (_ []byte, found bool, _ error) {
 	return s.kv.Get(append(storeKey(classSignature, height), org...))
+}
+
+// saveCheckpoint describes a block that has been saved.
+func (s blockStore) saveCheckpoint(height int64, appHash []byte, at *Position) error {
+	cp := checkpoint{Height: height, AppHash: appHash, Position: at.agreed()}
+	for h := height; h <= at.Newest; h++ {
+		header, err := s.get(classHeader, h)
+		if err != nil {
+			return err
+		}
+		cp.Headers = append(cp.Headers, header)
+	}
+	var batch store.Batch
+	return s.writeCheckpoint(&batch, &cp)
+}
+
+func (s blockStore) writeCheckpoint(batch *store.Batch, cp *checkpoint) error {
+	encoded, err := json.Marshal(cp)
+	if err != nil {
+		return err
+	}
+	batch.Set(storeKey(classCheckpoint, cp.Height), encoded)
+	return s.kv.Write(batch, false)
+}
+
+// restore stores what the derivation needs of the blocks up to a checkpoint.
+func (s blockStore) restore(cp *checkpoint) error {
+	position, err := json.Marshal(cp.Position)
+	if err != nil {
+		return err
+	}
+	var batch store.Batch
+	batch.Set(storeKey(classPosition, cp.Height), position)
+	for i, header := range cp.Headers {
+		batch.Set(storeKey(classHeader, cp.Height+int64(i)), header)
+	}
+	return s.writeCheckpoint(&batch, cp)
+}
+
+// forgetCheckpoints deletes those below a height.
+func (s blockStore) forgetCheckpoints(height int64) error {
+	var batch store.Batch
+	batch.DeleteRange(storeKey(classCheckpoint, 0), storeKey(classCheckpoint, height))
+	return s.kv.Write(&batch, false)
+}
+
+func (s blockStore) checkpoint(height int64) (*checkpoint, error) {
+	b, err := s.get(classCheckpoint, height)
+	if err != nil {
+		return nil, err
+	}
+	cp := &checkpoint{}
+	return cp, json.Unmarshal(b, cp)
 }

@@ -115,14 +115,14 @@ func (c *Chain) Run() error {
 		if err == nil {
 			c.stalled.Store(nil)
 		} else if c.stalled.Swap(&err) == nil && !errors.Is(err, ErrDropped) &&
-			!errors.Is(err, ErrAwaitingKeys) {
+			!errors.Is(err, ErrAwaitingKeys) && !errors.Is(err, ErrBehind) && c.ctx.Err() == nil {
 			c.log.Error("the database has stopped on this node", "err", err)
 		}
 		switch at, _ := c.Position(); {
 		case errors.Is(err, ErrNoKey), errors.Is(err, ErrAwaitingKeys),
 			err == nil && c.network.CatchingUp():
 			timer.Reset(retryAfter)
-		case err != nil:
+		case err != nil && c.ctx.Err() == nil:
 			return err
 		case at.Newest > newest && at.Busy:
 			newest = at.Newest
@@ -276,6 +276,12 @@ func (c *Chain) currentKey(ctx context.Context) (key *epochKey, err error) {
 	return key, err
 }
 
+// entryLimit returns the size of the largest content. The network may have lowered its limit since
+// the database began.
+func (c *Chain) entryLimit() int {
+	return int(c.network.Snapshot().Params().TxBytes) - members.EntryOverhead
+}
+
 // PrecheckTx implements submit.Chain. The application's pool has limits of its own.
 func (*Chain) PrecheckTx([]byte) error { return nil }
 
@@ -297,8 +303,7 @@ func (c *Chain) SubmitTx(ctx context.Context, raw []byte) (code uint32, log stri
 			"takes the transactions of its roles", org)
 		return rej.Code, rej.Error(), nil
 	}
-	// The network may have lowered its limit since the database began.
-	limit := int(c.network.Snapshot().Params().TxBytes) - members.EntryOverhead
+	limit := c.entryLimit()
 	if len(raw) > limit {
 		return 0, "", mempool.ErrTxTooLarge{Max: limit, Actual: len(raw)}
 	}

@@ -107,6 +107,10 @@ func checkWraps(r registry.Registry, e *comet.Database, secret, wraps []byte) *e
 	if len(secret) != keySize || !bytes.Equal(wrapAll(r, e, secret), wraps) {
 		return nil
 	}
+	return newEpochKey(e, secret)
+}
+
+func newEpochKey(e *comet.Database, secret []byte) *epochKey {
 	aead, err := chacha20poly1305.NewX(derive(secret, "entries", keySize))
 	invariant.Check(err == nil, "the cipher refuses its key: %v", err)
 	return &epochKey{epoch: e, secret: secret, aead: aead}

@@ -41,6 +41,11 @@ type Position struct {
 	Spent, Paid int64
 	// Busy is set if the last block has done work in the background, so that more may be left.
 	Busy bool
+
+	Bytes    int64  // of all entries that have arrived
+	Erased   int64  // the last block that has deleted erased rows
+	Offered  uint64 // the last batch with the head of a snapshot, or 0
+	LastPart int64  // the network's time at the last part of one
 }
 
 // Member is what the stream says of a member.
@@ -95,8 +100,9 @@ type Follower struct {
 	keyring Keyring
 
 	// Owned by Advance.
-	at     *Position
-	handed *handedKeys // nil until this node has needed keys from before it was a member
+	at      *Position
+	started int64       // the height of the base, if this follower has restored it
+	handed  *handedKeys // nil until this node has needed keys from before it was a member
 
 	mu        sync.Mutex
 	keys      map[uint32]*epochKey
@@ -142,6 +148,12 @@ func (f *Follower) key(epoch uint32) *epochKey {
 	return f.keys[epoch]
 }
 
+func (f *Follower) setKey(key *epochKey) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.keys[key.epoch.Epoch] = key
+}
+
 // Advance executes all that a state of the network has for the database, unless ctx ends first. It
 // must not run twice at once. After ErrNoKey or ErrAwaitingKeys it can be called again. Any other
 // error is final.
@@ -154,7 +166,7 @@ func (f *Follower) Advance(ctx context.Context, network *app.Snapshot) (err erro
 	if now := src.Database(f.db.Name); now == nil || now.ID != f.db.ID {
 		return ErrDropped
 	}
-	if err := f.restore(src); err != nil {
+	if err := f.restore(ctx, src); err != nil {
 		return err
 	}
 	for ctx.Err() == nil {
@@ -176,8 +188,15 @@ func (f *Follower) Advance(ctx context.Context, network *app.Snapshot) (err erro
 	return nil
 }
 
-// restore begins the first epoch of a new database, or unwraps the keys again after a restart.
-func (f *Follower) restore(src *source) error {
+// restore begins the first epoch of a new database, or starts from its base. After that, and after
+// a restart, it finds the keys again.
+func (f *Follower) restore(ctx context.Context, src *source) error {
+	kept := src.log.Kept().From
+	if f.at.firstNeeded() < kept {
+		if err := f.startFromBase(ctx, src); err != nil {
+			return err
+		}
+	}
 	if f.at.Epoch == 0 {
 		first := src.Epoch(f.db.ID, 1)
 		f.enter(first)
@@ -191,13 +210,25 @@ func (f *Follower) restore(src *source) error {
 		if f.key(epoch) != nil {
 			continue
 		}
+		if at.Leaf < kept {
+			h, err := f.base(src)
+			if err != nil {
+				return err
+			}
+			for epoch, secret := range h.Secrets {
+				f.setKey(newEpochKey(src.Epoch(f.db.ID, epoch), secret))
+			}
+			continue
+		}
 		e, err := src.entry(at)
 		if err != nil {
 			return err
 		}
-		if valid, err := f.adoptKey(src, e); !valid {
+		key, err := f.unwrapKey(src, e)
+		if key == nil {
 			return errors.Join(err, fmt.Errorf("the key of epoch %d cannot be unwrapped again", epoch))
 		}
+		f.setKey(key)
 	}
 	return nil
 }
@@ -227,6 +258,8 @@ func (f *Follower) receiveBlock(src *source) error {
 		}
 		f.enter(next)
 	}
+	passed := first.TimeMicros - f.at.Time
+	f.at.Network, f.at.Time = first.Height, first.TimeMicros
 	triedKey := map[string]bool{}
 	for ; f.at.Leaves < src.log.Size(); f.at.Leaves++ {
 		lf, err := src.leaf(f.at.Leaves)
@@ -243,8 +276,7 @@ func (f *Follower) receiveBlock(src *source) error {
 			return err
 		}
 	}
-	f.at.pay(first.TimeMicros - f.at.Time)
-	f.at.Network, f.at.Time = first.Height, first.TimeMicros
+	f.at.pay(passed)
 	f.at.Started = f.at.Waiting() && f.at.Spent-f.at.Paid < maxUnpaid
 	return nil
 }
@@ -255,7 +287,8 @@ func (f *Follower) receive(src *source, e *entry, at cursor, triedKey map[string
 	if !isMember {
 		return nil
 	}
-	if m.Observer && (e.kind == kindTransaction || e.kind == kindSignatures) {
+	f.at.Bytes += int64(len(e.data))
+	if m.Observer && e.kind != kindKey && e.kind != kindTick && e.kind != kindHandover {
 		f.at.blame(e.org, errors.New("an entry that an observer may not send"))
 		return nil
 	}
@@ -270,6 +303,12 @@ func (f *Follower) receive(src *source, e *entry, at cursor, triedKey map[string
 		f.at.Members[e.org] = m
 	case kindTick:
 		f.at.Ticked = true
+	case kindPart, kindSnapshot:
+		if e.org != src.Epoch(f.db.ID, f.at.Epoch).Orgs()[0] {
+			f.at.blame(e.org, errors.New("a snapshot, which only the first member may send"))
+		} else if f.at.LastPart = f.at.Time; e.kind == kindSnapshot {
+			f.at.Offered = at.Leaf
+		}
 	case kindSignatures:
 		return f.receiveSignatures(src, e)
 	case kindKey:
@@ -278,8 +317,9 @@ func (f *Follower) receive(src *source, e *entry, at cursor, triedKey map[string
 			return nil
 		}
 		triedKey[e.org] = true
-		valid, err := f.adoptKey(src, e)
-		if valid {
+		key, err := f.unwrapKey(src, e)
+		if key != nil {
+			f.setKey(key)
 			f.at.Keys[e.epoch] = at
 		} else if err == nil {
 			f.at.blame(e.org, errors.New("a key that is not the same for all members"))
@@ -291,8 +331,8 @@ func (f *Follower) receive(src *source, e *entry, at cursor, triedKey map[string
 	return nil
 }
 
-// adoptKey unwraps the key of an epoch, and keeps it if it is valid.
-func (f *Follower) adoptKey(src *source, e *entry) (valid bool, _ error) {
+// unwrapKey returns the key that an entry has for its epoch, or nil if that is not valid.
+func (f *Follower) unwrapKey(src *source, e *entry) (*epochKey, error) {
 	epoch := src.Epoch(f.db.ID, e.epoch)
 	var candidates [][]byte
 	if i, id := f.identityIn(src, epoch); id != nil {
@@ -300,19 +340,16 @@ func (f *Follower) adoptKey(src *source, e *entry) (valid bool, _ error) {
 	} else {
 		handed, err := f.handedKeys(src, e.epoch)
 		if err != nil {
-			return false, fmt.Errorf("epoch %d: %w", e.epoch, err)
+			return nil, fmt.Errorf("epoch %d: %w", e.epoch, err)
 		}
 		candidates = handed
 	}
 	for _, secret := range candidates {
 		if key := checkWraps(src.Registry, epoch, secret, e.data); key != nil {
-			f.mu.Lock()
-			defer f.mu.Unlock()
-			f.keys[e.epoch] = key
-			return true, nil
+			return key, nil
 		}
 	}
-	return false, nil
+	return nil, nil
 }
 
 // identityIn returns a member of an epoch whose keys this node has, with its index, or nil.

@@ -9,7 +9,7 @@ import (
 	"weir/ledger/comet"
 )
 
-// A newcomer replays the stream from its start, so each earlier member hands it the keys of the
+// A newcomer replays the stream from its start or its base, so each earlier member hands it the keys of the
 // earlier epochs. A dishonest one could leave a key out, or give that of an entry which has lost
 // the race for its epoch. The newcomer therefore waits for all of them. With the keys of one honest
 // member among the candidates, it accepts the same entries as they did.
@@ -99,7 +99,7 @@ func readHandovers(src *source, e *comet.Database, id *Identity) (
 	keys, heard = map[uint32][][]byte{}, map[string]bool{}
 	newcomers, earlier := newcomersIn(src, e)
 	own := slices.Index(newcomers, *e.Member(id.Org))
-	for index := src.log.Size(); index > 0 && len(heard) < len(earlier); index-- {
+	for index := src.log.Size(); index > src.log.Kept().From && len(heard) < len(earlier); index-- {
 		lf, err := src.leaf(index - 1)
 		if err != nil || lf.Height < e.Height {
 			return keys, heard, err

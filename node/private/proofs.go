@@ -119,6 +119,9 @@ func (c *Chain) Block(height int64) (_ *types.Block, err error) {
 	}
 	b := &types.Block{Header: *h}
 	for _, at := range places {
+		if at.Leaf < src.log.Kept().From {
+			return nil, fmt.Errorf("block %d: %w", height, errPruned)
+		}
 		e, err := src.entry(at)
 		if err != nil {
 			return nil, err

@@ -9,6 +9,7 @@ import (
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/client/api"
+	"weir/ledger/comet"
 	"weir/ledger/store"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -19,6 +20,8 @@ type Replayed struct {
 	Database string  `json:"database"`
 	Height   int64   `json:"height"`
 	AppHash  api.Hex `json:"app_hash"`
+	// Base is the height of the snapshot from which the replay has started, or 0.
+	Base int64 `json:"base"`
 	// Header is the one that has AppHash, as HEIGHT:HASH.
 	Header  string           `json:"header"`
 	Members []ReplayedMember `json:"members"`
@@ -38,8 +41,8 @@ type ReplayedMember struct {
 	Last    string `json:"last_skipped,omitempty"`
 }
 
-// Replay derives and executes a database from its start, in an empty store. It trusts nothing that
-// its members have computed.
+// Replay derives and executes a database from its start or its base, in an empty store. It trusts
+// nothing else that its members have computed.
 func Replay(ctx context.Context, network *app.Snapshot, name string, k Keyring, kv store.KV) (
 	_ *Replayed, err error,
 ) {
@@ -49,11 +52,7 @@ func Replay(ctx context.Context, network *app.Snapshot, name string, k Keyring, 
 	if db == nil || db.Epoch == 0 {
 		return nil, fmt.Errorf("database %q does not exist, or has not begun", name)
 	}
-	first := r.Epoch(db.ID, 1)
-	a, err := app.New(app.Config{
-		Domain: tx.Domain{ChainID: first.ChainID(), GenesisHash: first.Hash}, Derived: true, Store: kv,
-		StateBytes: replayStateBytes,
-	})
+	a, err := newApp(r.Epoch(db.ID, 1), kv, replayStateBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +74,7 @@ func Replay(ctx context.Context, network *app.Snapshot, name string, k Keyring, 
 		Database: name, Height: h.Height - 1, AppHash: api.Hex(h.AppHash), State: a.Snapshot(),
 		Header: fmt.Sprintf("%d:%s", h.Height, h.Hash()), Incomplete: incomplete,
 	}
+	out.Base = f.started
 	for _, org := range r.Epoch(db.ID, f.at.Epoch).Orgs() {
 		m := f.at.Members[org]
 		out.Members = append(out.Members, ReplayedMember{org, m.Signed, m.Queued, m.Faults, m.Fault})
@@ -82,8 +82,16 @@ func Replay(ctx context.Context, network *app.Snapshot, name string, k Keyring, 
 	return out, nil
 }
 
-// replayStateBytes limits the operator state that a replay holds in memory.
-const replayStateBytes = 1 << 30
+// replayStateBytes limits each cache of a replay.
+const replayStateBytes = 512 << 20
+
+// newApp returns an application for a database that serves no clients.
+func newApp(first *comet.Database, kv store.KV, cacheBytes int) (*app.App, error) {
+	return app.New(app.Config{
+		Domain: tx.Domain{ChainID: first.ChainID(), GenesisHash: first.Hash}, Derived: true, Store: kv,
+		StateBytes: cacheBytes, CacheBytes: cacheBytes,
+	})
+}
 
 // Query answers a query from the replayed state, as text. No privilege or policy applies.
 func (r *Replayed) Query(text string) (columns []string, out [][]*string, _ error) {

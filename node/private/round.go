@@ -267,8 +267,16 @@ func (f *Follower) execute(b *derivedBlock, news *registry.News) error {
 		f.at.Newest = next.Height
 		f.at.Busy = did.FillRows > 0 || !did.Idle && len(b.txs) == 0
 	}
+	if f.app.Erasing() {
+		f.at.Erased = h.Height
+	}
 	if err := f.blocks.save(b, res.TxResults, next, f.at); err != nil {
 		return err
+	}
+	if f.app.Checkpointing() {
+		if err := f.blocks.saveCheckpoint(h.Height, res.AppHash, f.at); err != nil {
+			return err
+		}
 	}
 	committed, err := f.app.Commit(context.Background(), &abci.RequestCommit{})
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 var seeds = flag.Int("private.seeds", 4, "number of seeds of TestSimulation")
 
 // simulation runs a database whose member gamma is dishonest. Nodes crash, lose their disks and
-// fall behind, beta replaces its key, delta joins, and gamma is removed.
+// fall behind, beta replaces its key, delta joins, gamma is removed, and the stream is shortened.
 type simulation struct {
 	*world
 	r      *rand.Rand
@@ -54,6 +54,9 @@ func TestSimulation(t *testing.T) {
 			s.gamma = nil
 			s.steps(20)
 			s.check(false)
+			s.shorten()
+			s.steps(30)
+			s.check(false)
 		})
 	}
 }
@@ -67,6 +70,18 @@ func (s *simulation) begin() {
 	beta.must("CALL vote(1, true)", alpha, s.gamma)
 	alpha.must("CREATE TABLE alpha.t (n bigint)", beta, s.gamma)
 	alpha.must("GRANT INSERT ON alpha.t TO PUBLIC", beta, s.gamma)
+}
+
+func (s *simulation) shorten() {
+	alpha := s.honest[0]
+	alpha.erase(s.honest[1:]...)
+	alpha.compact(nil)
+	for _, p := range s.honest {
+		p.compact(nil)
+	}
+	if s.db().Base == 0 {
+		s.t.Fatalf("the stream is whole: %+v", s.db())
+	}
 }
 
 func (s *simulation) steps(n int) {
@@ -148,7 +163,7 @@ func (s *simulation) misbehave() {
 	at, _ := g.Position()
 	switch choice := s.r.IntN(9); {
 	case choice == 0:
-		s.append(entry{entryKind(s.r.IntN(8) - 1), uint32(s.r.IntN(5)), "gamma", s.noise(4000)})
+		s.append(entry{entryKind(s.r.IntN(10) - 1), uint32(s.r.IntN(5)), "gamma", s.noise(4000)})
 	case choice == 1:
 		s.append(g.seal(entryKind(2+s.r.IntN(2)), s.noise(300)))
 	case choice == 2:

@@ -23,6 +23,8 @@ const (
 	kindSignatures  entryKind = 3 // encrypted
 	kindTick        entryKind = 4 // empty; it asks for a block
 	kindHandover    entryKind = 5 // the keys of earlier epochs, for a newcomer
+	kindPart        entryKind = 6 // of a snapshot; encrypted
+	kindSnapshot    entryKind = 7 // the head of one; encrypted
 )
 
 // The columns of the stream, as package execute declares them.

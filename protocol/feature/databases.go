@@ -2,6 +2,6 @@ package feature
 
 // Private databases. See docs/spec/databases.md.
 const (
-	// PrivateDatabases: CREATE, ALTER and DROP DATABASE, and CALL set_database_key.
+	// PrivateDatabases: CREATE, ALTER and DROP DATABASE, set_database_key and release_entries.
 	PrivateDatabases Since = 5
 )

@@ -71,6 +71,9 @@ var procedures = map[string]procedure{
 	"set_database_key": {since: feature.PrivateDatabases, parameters: []procedureParameter{
 		{"signer", value.Text}, {"recipient", value.Text}, {"signature", value.Text},
 	}},
+	"release_entries": {since: feature.PrivateDatabases, parameters: []procedureParameter{
+		{"database", value.Text}, {"before", value.Int8}, {"base", value.Int8},
+	}},
 	"ready": {parameters: []procedureParameter{
 		{"key", value.Text}, {"node", value.Text}, {"height", value.Int8}, {"signature", value.Text},
 	}},
