@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"slices"
+	"strings"
 	"time"
 
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -31,6 +32,18 @@ func (a *App) FinalizeDerived(r *abci.RequestFinalizeBlock, news *registry.News)
 		return nil, nil, err
 	}
 	return res, a.pending.Summary(), nil
+}
+
+// OnlyOrdered reports whether the network's block that awaits Commit has only entries of private
+// databases. It must be called on the goroutine that executes blocks.
+func (a *App) OnlyOrdered() bool {
+	return a.pending != nil && !slices.ContainsFunc(a.pending.Summary().Txs, func(r tx.Result) bool {
+		if len(r.Ops) == 0 {
+			return true
+		}
+		stream := a.state.Catalog.ByID(r.Ops[0].Relation)
+		return stream == nil || !strings.HasPrefix(stream.Name, registry.StreamPrefix)
+	})
 }
 
 // Erasing reports whether the block that awaits Commit has deleted erased rows. It must be called

@@ -50,6 +50,9 @@ type Config struct {
 	// BlockBytes, if set, returns the application's limit on the transactions of the next block.
 	// Proposals that are far larger are not fetched.
 	BlockBytes func() int64
+	// OnlyOrdered, if set, is called after FinalizeBlock. It reports whether the transactions of the
+	// block are executed elsewhere, so that no client awaits its app hash.
+	OnlyOrdered func() bool
 
 	// Backend is the storage backend of all stores. Empty means the one that the home already uses.
 	Backend disk.Backend
@@ -148,7 +151,7 @@ func build(
 	watched := n.book.Watch(n.index.Watch(app), c.Executed)
 	n.pool = gossip.NewPool(watched, conf.Mempool)
 	n.node, err = node.NewNodeWithContext(ctx, conf, signs, key,
-		proxy.NewConnSyncLocalClientCreator(newPacemaker(n.pool, n, conf.Consensus)),
+		proxy.NewConnSyncLocalClientCreator(newPacemaker(n.pool, n, conf.Consensus, c.OnlyOrdered)),
 		func() (*types.GenesisDoc, error) { return genesis, nil },
 		n.provider(&c), metricsTo(c.Metrics, conf.Instrumentation, n.book),
 		log, n.fetch.option, n.historyOption, n.gossipOption, n.readIndexOption,

@@ -15,14 +15,15 @@ import (
 // FinalizeBlock for the previous height, so FinalizeBlock can change them without a race.
 type pacemaker struct {
 	abci.Application
-	node       *Node
-	live       *cfg.ConsensusConfig // the configuration that CometBFT reads
-	configured timeouts
-	missed     map[string]int // consecutive commits missed, by validator address
-	blockTime  time.Time      // of the previous block
-	lingerEnd  time.Time      // until then, a proposer with an empty mempool waits for a transaction
-	replying   time.Duration  // added to that for the many clients of a long block
-	active     bool           // the previous block had transactions, or changed consensus
+	node        *Node
+	onlyOrdered func() bool          // see Config
+	live        *cfg.ConsensusConfig // the configuration that CometBFT reads
+	configured  timeouts
+	missed      map[string]int // consecutive commits missed, by validator address
+	blockTime   time.Time      // of the previous block
+	lingerEnd   time.Time      // until then, a proposer with an empty mempool waits for a transaction
+	replying    time.Duration  // added to that for the many clients of a long block
+	active      bool           // the previous block had transactions, or changed consensus
 }
 
 const (
@@ -34,10 +35,15 @@ const (
 	attendanceInterval = silentFor * 4 / 5
 	// maxReplying bounds the estimate of the time that a node takes to answer the clients of a block.
 	maxReplying = 50 * time.Millisecond
+	// orderedReplying replaces the estimate if this node cannot see the execution.
+	orderedReplying = 100 * time.Millisecond
 )
 
-func newPacemaker(app abci.Application, n *Node, c *cfg.ConsensusConfig) *pacemaker {
-	return &pacemaker{Application: app, node: n, live: c, configured: timeoutsOf(c)}
+func newPacemaker(app abci.Application, n *Node, c *cfg.ConsensusConfig, onlyOrdered func() bool,
+) *pacemaker {
+	return &pacemaker{
+		Application: app, node: n, live: c, configured: timeoutsOf(c), onlyOrdered: onlyOrdered,
+	}
 }
 
 // FinalizeBlock implements abci.Application.
@@ -62,6 +68,9 @@ func (p *pacemaker) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBl
 	if p.blockTime = r.Time; len(r.Txs) > 0 {
 		p.lingerEnd = time.Now().Add(t.linger)
 		p.replying = min(2*next.execution, maxReplying, t.propose/4)
+		if p.onlyOrdered != nil && p.onlyOrdered() {
+			p.replying = min(orderedReplying, t.propose/4)
+		}
 	}
 	p.active = len(r.Txs) > 0 || len(res.ValidatorUpdates) > 0 || res.ConsensusParamUpdates != nil
 	return res, nil

@@ -32,7 +32,7 @@ func TestProposerWhoIsDown(t *testing.T) {
 	store := sm.NewStore(cmtdb.NewMemDB(), sm.StoreOptions{})
 	c := cfg.DefaultConsensusConfig()
 	c.TimeoutPropose, c.TimeoutPrecommit = 800*time.Millisecond, 80*time.Millisecond
-	a := newPacemaker(abci.NewBaseApplication(), &Node{states: store}, c)
+	a := newPacemaker(abci.NewBaseApplication(), &Node{states: store}, c, nil)
 	down, short := string(st.Validators.Validators[2].Address), 0
 	for h := int64(1); h <= 40; h++ {
 		if err := store.Save(st); err != nil {

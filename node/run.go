@@ -134,6 +134,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Chunks: fetchedParts(o.Home, o.Log), Peers: around.addresses, Expelled: around.expelled,
 		App: seen, OpenTables: o.OpenTables, OnStoreFailure: onStoreFailure, BlockBytes: blockBytes(a),
 		Metrics: count.Registry(), Executed: count.Executed, Stall: monitor, RPC: rpcAccess(o.Access),
+		OnlyOrdered: a.OnlyOrdered,
 	})
 	if err != nil {
 		return err

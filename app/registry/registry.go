@@ -118,9 +118,12 @@ func (d *Database) acceptors() (orgs []string) {
 	return orgs
 }
 
+// StreamPrefix begins the name of each database's stream.
+const StreamPrefix = "weir_database_"
+
 // StreamName returns the name of the network's stream that orders the database's entries.
 func (d *Database) StreamName() string {
-	return "weir_database_" + strconv.FormatUint(uint64(d.ID), 10)
+	return StreamPrefix + strconv.FormatUint(uint64(d.ID), 10)
 }
 
 func key(kind byte, name string) []byte { return append([]byte{kind}, name...) }
