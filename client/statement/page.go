@@ -72,10 +72,11 @@ func (s *Statement) Page(proof []byte) []byte {
 <dt>Party<dd>%[4]s
 <dt>Issued from<dd>%[5]s.%[6]s, which belongs to %[7]s, and was approved by %[11]s
 <dt>Closed<dd>%[8]s, in block %[9]d of %[10]s
-</dl>
 `, style, text(s.Period), text(s.Column), party, text(s.Schema), text(s.View), text(s.Owner),
 		text(s.Closing.At), s.Closing.Height, text(s.ChainID),
 		text(cmp.Or(strings.Join(s.Approvers, ", "), "nobody")))
+	flags := s.writeDatabase(&b)
+	b.WriteString("</dl>\n")
 	if s.Closing.Incomplete {
 		b.WriteString("<p><strong>" + IncompleteText + "</strong>\n")
 	}
@@ -91,11 +92,11 @@ func (s *Statement) Page(proof []byte) []byte {
 	request, _ := json.Marshal(s.Request) // strings cannot fail, and < is escaped
 	fmt.Fprintf(&b, `<footer>
 <p>Opening this file proves nothing. To check that validators have attested all that it shows, run
-<code>weir verify FILE --trust genesis.json</code>, or drop it on the page Check of a console.
+<code>weir verify FILE --trust genesis.json%s</code>, or drop it on the page Check of a console.
 <p>Rules <code>%s</code><br>Genesis <code>%x</code>
 </footer>
 %s%s
-`, text(s.Closing.Rules), []byte(s.Genesis), proofBegin, request)
+`, flags, text(s.Closing.Rules), []byte(s.Genesis), proofBegin, request)
 	for line := range slices.Chunk(proof, 57) {
 		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\n")
 	}
@@ -153,4 +154,21 @@ func text(s string) string {
 		}
 	}
 	return html.EscapeString(b.String())
+}
+
+// writeDatabase says who vouches for a statement from a private database. It returns the flags that
+// weir verify then needs.
+func (o *Origin) writeDatabase(b *bytes.Buffer) (flags string) {
+	if o.Database == "" {
+		return ""
+	}
+	fmt.Fprintf(b, "<dt>Private database<dd>%s, of %s\n<dt>Signed by<dd>%s", text(o.Database),
+		text(strings.Join(o.Members, ", ")), text(strings.Join(o.SignedBy, ", ")))
+	flags = " --database " + text(o.Database)
+	if o.Alone {
+		b.WriteString(" <strong>alone: the other members have not confirmed this statement</strong>")
+		flags += " --signed-by MEMBER"
+	}
+	b.WriteString("\n")
+	return flags
 }

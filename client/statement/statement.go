@@ -30,6 +30,10 @@ type Origin struct {
 	Approvers []string `json:"approvers"`
 	Role      string   `json:"role"`
 	Subject   string   `json:"subject,omitempty"`
+	// These are set for a private database, and are in the verdict's own field of that name.
+	Database          string   `json:"-"`
+	Members, SignedBy []string `json:"-"`
+	Alone             bool     `json:"-"`
 }
 
 // Table is a part of a statement.

@@ -21,7 +21,7 @@ func NewStatement(r statement.Request, proof []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	v, err := readStatement(r, proof, own, verify.Options{Database: database})
+	v, err := readStatement(r, proof, own, verify.Options{Database: database, AllowAlone: true})
 	if err != nil {
 		return nil, err
 	}
@@ -67,6 +67,10 @@ func readStatement(r statement.Request, proof []byte, root comet.Root, o verify.
 	}
 	origin.Owner, origin.Approvers = tables.Owner, tables.Approvers
 	v := render(rep)
+	if db := v.Database; db != nil {
+		origin.Database, origin.Members, origin.SignedBy = db.Name, db.Members, db.SignedBy
+		origin.Alone = db.Alone
+	}
 	if v.Statement, err = statement.Parse(r, origin, d.Rows); err != nil {
 		return nil, refusal.New(refusal.SQL, "%v", err)
 	}

@@ -67,7 +67,7 @@ func (e *Evidence) verifyDatabaseChain(
 			return refusal.New(refusal.Power, "%s has not signed the answer", QuoteName(org))
 		}
 	}
-	if rep.Alone && len(opts.SignedBy) == 0 {
+	if rep.Alone && len(opts.SignedBy) == 0 && !opts.AllowAlone {
 		return refusal.New(refusal.Power, "of the members %s, only %s has signed the answer: if that "+
 			"word is enough for you, verify it with --signed-by", quoteNames(c.Database.Orgs()),
 			cmp.Or(quoteNames(signers), "none"))

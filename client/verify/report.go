@@ -37,6 +37,8 @@ type Options struct {
 	Database string
 	// SignedBy are members of it that must have signed. If there are any, they suffice.
 	SignedBy []string
+	// AllowAlone accepts the signatures of any members, for a prover that checks its own file.
+	AllowAlone bool
 	// Demand refuses an answer that rests on other definitions.
 	Demand Demand
 	// AllowAmbiguous makes package verdict accept a file that has Report.Ambiguities.

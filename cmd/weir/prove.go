@@ -159,9 +159,6 @@ func (f *proveFlags) form() api.ProofForm {
 func (f *proveFlags) prove(
 	ctx context.Context, sh *shell, c *client.Client, q verdict.Question,
 ) ([]byte, error) {
-	if f.alone {
-		ctx = api.WithAlone(ctx)
-	}
 	if f.key == "" {
 		return c.ProveAs(ctx, q.Form, q.SQL)
 	}
@@ -180,6 +177,9 @@ func (f *proveFlags) prove(
 func (f *proveFlags) fetch(ctx context.Context, sh *shell, c *client.Client, args []string) (
 	file []byte, err error,
 ) {
+	if f.alone {
+		ctx = api.WithAlone(ctx)
+	}
 	ctx, q, err := f.path.ask(ctx, strings.Join(args, ""))
 	switch {
 	case err != nil:

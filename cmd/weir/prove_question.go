@@ -48,7 +48,8 @@ func checkFetched(
 		return nil, nil
 	}
 	v, err := verdict.Inspect(file, verify.Options{
-		Database: sh.database, Watch: func(int64) error { return ctx.Err() },
+		Database: sh.database, AllowAlone: api.Alone(ctx),
+		Watch: func(int64) error { return ctx.Err() },
 	})
 	if err != nil {
 		return nil, err
