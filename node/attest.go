@@ -12,6 +12,7 @@ import (
 	"weir/client/api"
 	"weir/node/authn"
 	"weir/node/evidence"
+	"weir/node/private"
 	"weir/node/session"
 	"weir/node/submit"
 	"weir/node/writepath"
@@ -87,7 +88,8 @@ func (b *backend) attestSigned(ctx context.Context, t *tx.Tx) (*api.Outcome, err
 
 func (b *backend) attestedFile(ctx context.Context, r app.TxResult) ([]byte, error) {
 	file, err := b.prover.Attested(ctx, r.Attested, r.Ops[0].Height)
-	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "55000" {
+	_, inDatabase := b.prover.Chain.(private.Signed) // its error names the member that has not signed
+	if e, ok := errors.AsType[*api.Error](err); ok && e.SQLState == "55000" && !inDatabase {
 		return nil, errNoQuorum()
 	}
 	return file, err

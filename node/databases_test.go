@@ -171,6 +171,9 @@ func TestPrivateDatabase(t *testing.T) {
 			t.Errorf("signed by %v: %v", signers, err)
 		}
 	}
+	if _, err := verdict.Inspect(file, verify.Options{Database: "ab", AllowAlone: true}); err != nil {
+		t.Errorf("under its own header: %v", err)
+	}
 
 	// Beta recovers from its key and the network alone.
 	err := errors.Join(r.alpha.stop(), os.RemoveAll(node.DatabasesFolder(r.beta.home)))

@@ -33,7 +33,9 @@ func releaseEntries(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	d.Releases = append(slices.DeleteFunc(d.Releases, func(r registry.Release) bool {
 		return r.Org == who.Org
 	}), vote)
-	slices.SortFunc(d.Releases, func(a, b registry.Release) int { return strings.Compare(a.Org, b.Org) })
+	slices.SortFunc(d.Releases, func(a, b registry.Release) int {
+		return strings.Compare(a.Org, b.Org)
+	})
 	s.registry().Put(d)
 	return nil
 }

@@ -159,7 +159,9 @@ func databaseOf(rep *verify.Report) *Database {
 	if d == nil {
 		return nil
 	}
-	return &Database{Name: d.Name, Members: d.Orgs(), SignedBy: rep.DatabaseSigners(), Alone: rep.Alone}
+	return &Database{
+		Name: d.Name, Members: d.Orgs(), SignedBy: rep.DatabaseSigners(), Alone: rep.Alone,
+	}
 }
 
 // Verify verifies a proof file and returns what it proves. If it returns an error, the file proves

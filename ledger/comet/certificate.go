@@ -79,7 +79,7 @@ func (c *Certificate) provenRecord(top *Header) ([]byte, error) {
 }
 
 // VerifyDatabase is Verify for the chain of a private database, from a trust root of its network.
-// The sets that it returns are the network's, and are there whenever the certificate holds. Any
+// The sets that it returns are the network's, and are not nil if the certificate holds. Any
 // member can create a database and sign what it likes in it, so the caller must check that
 // Certificate.Database is the one that it wants.
 func (c *Chain) VerifyDatabase(network *Root) ([]Relied, error) {
@@ -88,7 +88,7 @@ func (c *Chain) VerifyDatabase(network *Root) ([]Relied, error) {
 		return nil, err
 	}
 	_, err = (&Chain{Final: c.Final}).Verify(root)
-	return relied, err
+	return append([]Relied{}, relied...), err
 }
 
 func (c *Certificate) append(b []byte) []byte {

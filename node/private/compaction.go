@@ -200,7 +200,9 @@ func (c *Compactor) publish(src *source, org string, x *app.Export, cp *checkpoi
 	if err != nil {
 		return err
 	}
-	h := &head{Checkpoint: *cp, Secrets: c.secrets(cp.Position), ID: rand.Uint64(), Snapshot: x.Snapshot}
+	h := &head{
+		Checkpoint: *cp, Secrets: c.secrets(cp.Position), ID: rand.Uint64(), Snapshot: x.Snapshot,
+	}
 	parts := &partWriter{chain: c.Chain, org: org, key: key, id: h.ID}
 	buffered := bufio.NewWriterSize(parts, parts.size())
 	if err := writeChunks(buffered, x); err != nil {

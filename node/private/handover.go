@@ -9,10 +9,10 @@ import (
 	"weir/ledger/comet"
 )
 
-// A newcomer replays the stream from its start or its base, so each earlier member hands it the keys of the
-// earlier epochs. A dishonest one could leave a key out, or give that of an entry which has lost
-// the race for its epoch. The newcomer therefore waits for all of them. With the keys of one honest
-// member among the candidates, it accepts the same entries as they did.
+// A newcomer replays the stream from its start or its base, so each earlier member hands it the
+// keys of the earlier epochs. A dishonest one could leave a key out, or give that of an entry which
+// has lost the race for its epoch. The newcomer therefore waits for all of them. With the keys of
+// one honest member among the candidates, it accepts the same entries as they did.
 
 // handedKeys are the candidates for the keys of the epochs before a node's organisation joined.
 type handedKeys struct {

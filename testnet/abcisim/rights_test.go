@@ -35,12 +35,14 @@ var nodeLocal = map[string]bool{
 }
 
 // newer lists the statements whose privileges have tests of their own: see
-// TestMergeNeedsThePrivilegeOfEachAction, TestPrivilegesOnModels, TestChangingTrustNeedsAVote, and
-// the scenarios of groups, closing views and corrections.
+// TestMergeNeedsThePrivilegeOfEachAction, TestPrivilegesOnModels, TestChangingTrustNeedsAVote, the
+// tests of package node/private, and the scenarios of groups, closing views and corrections.
 var newer = map[string]bool{
 	"Merge": true, "UploadBlob": true, "CreateModel": true, "DropModel": true,
 	"Server": true, "AlterLink": true, "GrantRole": true, "Correction": true,
 	"create_closing_view": true, "close_period": true, "repeat_every": true,
+	"CreateDatabase": true, "AlterDatabase": true, "DropDatabase": true,
+	"set_database_key": true, "release_entries": true,
 }
 
 // TestRights runs every kind of statement and procedure as each of two organisations, their keys,
