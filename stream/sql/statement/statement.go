@@ -392,6 +392,7 @@ type Grant struct {
 	Writers    []string // GRANT INSERT ... WRITERS (...): sorted, without repeats; nil: none named
 	Revoke     bool
 	Cascade    bool     // REVOKE ... CASCADE, from protocol version 4
+	BySchema   bool     // ON ALL ROUTINES IN SCHEMA, or the like
 	Also       []*Grant // the same for the statement's other relations and roles
 }
 
