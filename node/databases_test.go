@@ -23,6 +23,7 @@ import (
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/units"
+	"weir/client"
 	"weir/client/verdict"
 	"weir/client/verify"
 	"weir/client/verify/comet"
@@ -40,11 +41,12 @@ const planted = "zanzibar"
 type rivals struct {
 	outsider, alpha, beta *network
 	genesis               []byte
+	admins                map[string]*client.Key
 }
 
 func newRivals(t *testing.T) *rivals {
-	keys := map[string]ed25519.PrivateKey{}
-	r := &rivals{outsider: makeNetwork(t, func(*parameters) {}, func(g *auth.Genesis) {
+	keys, admins := map[string]ed25519.PrivateKey{}, map[string]*client.Key{}
+	r := &rivals{admins: admins, outsider: makeNetwork(t, func(*parameters) {}, func(g *auth.Genesis) {
 		g.Roles[0].Gateways = []string{"node0"}
 		for _, org := range []string{"alpha", "beta"} {
 			pub, key, _ := ed25519.GenerateKey(nil)
@@ -52,6 +54,10 @@ func newRivals(t *testing.T) *rivals {
 			g.Gateways = append(g.Gateways, auth.Gateway{Node: org, Key: auth.Key(pub)})
 			g.Roles = append(g.Roles,
 				auth.Role{Name: org, Rights: []string{"CREATE", "GOVERN"}, Gateways: []string{org}})
+			admins[org], _ = client.GenerateKey(org)
+			g.Roles[len(g.Roles)-1].Keys = []auth.RoleKey{
+				{Key: auth.Key(admins[org].Public()), Writers: []string{auth.AnyWriter}, Admin: true},
+			}
 		}
 	})}
 	log, err := os.Create(filepath.Join(r.outsider.home, "node.log"))

@@ -6,12 +6,25 @@ import (
 	"weir/app"
 	"weir/app/link"
 	"weir/app/units"
+	"weir/client/networks"
+	"weir/node/linkrelay"
 	"weir/node/monitor"
 	"weir/node/pgcatalog"
 	"weir/protocol/feature"
 )
 
 var _ pgcatalog.Linked = (*state)(nil)
+
+func (n *assembly) newRelay() *linkrelay.Relay {
+	r := &linkrelay.Relay{
+		File: networks.Path(n.opts.Home), App: n.app, Gateway: n.gate, Log: n.opts.Log,
+		Databases: n.databases,
+	}
+	if n.private != nil {
+		r.Database = n.private.def.Name
+	}
+	return r
+}
 
 // Links implements pgcatalog.Linked.
 func (s *state) Links() link.Reader { return s.Reader(units.KindLinks) }

@@ -107,5 +107,5 @@ func (s *selfLinked) relay(ctx context.Context, l *link.Link) error {
 	if m.Chain.Final = s.header(snap); q.Anchor {
 		m.Chain.Anchor = &s.anchor
 	}
-	return s.gateway.Import(ctx, l.Relation, l.Server, m.Encode(), 1_000_000)
+	return s.gateway.Import(ctx, "", l.Relation, l.Server, m.Encode(), 1_000_000)
 }

@@ -17,7 +17,6 @@ import (
 	abci "github.com/cometbft/cometbft/abci/types"
 
 	"weir/app"
-	"weir/client/networks"
 	"weir/consensus"
 	"weir/ledger/store"
 	"weir/node/authn"
@@ -191,7 +190,7 @@ func (n *assembly) openWrites(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	n.relay = &linkrelay.Relay{File: networks.Path(o.Home), App: n.app, Gateway: n.gate, Log: o.Log}
+	n.relay = n.newRelay()
 	n.attester = &submit.Attester{
 		Gateway:   n.gate,
 		PerMinute: cmp.Or(o.Queries.AttestationsPerMinute, config.DefaultAttestationsPerMinute),

@@ -27,11 +27,11 @@ func (d *Runner) server(st *sql.Server) (rej *tx.Reject) {
 		case create && s != nil:
 			rej = tx.RejectSQL("42710", txt.Sprintf("server %q already exists", name))
 		case create:
-			rej = d.createServer(name, st.Trust)
+			rej = d.createServer(name, st)
 		case s == nil:
 			rej = unknownServer(name)
 		case st.Action == sql.AlterServer:
-			rej = d.alterServer(s, st.Trust)
+			rej = d.alterServer(s, st)
 		default:
 			rej = d.dropServer(s)
 		}
@@ -46,7 +46,7 @@ func unknownServer(name string) *tx.Reject {
 	return tx.RejectSQL("42704", txt.Sprintf("server %q does not exist", name))
 }
 
-func (d *Runner) createServer(name, trust string) *tx.Reject {
+func (d *Runner) createServer(name string, st *sql.Server) *tx.Reject {
 	if rej := writeset.Refusal(d.s.Member.CheckCreate()); rej != nil {
 		return rej
 	}
@@ -61,7 +61,10 @@ func (d *Runner) createServer(name, trust string) *tx.Reject {
 	if rej := d.checkServerQuota(); rej != nil {
 		return rej
 	}
-	return d.putServer(name, d.s.Member.Role, trust)
+	if st.Database != "" {
+		return d.createDatabaseServer(name, st.Database)
+	}
+	return d.putServer(name, d.s.Member.Role, st.Trust)
 }
 
 // checkServerQuota checks that the signer may have another server.
@@ -89,9 +92,12 @@ func (d *Runner) putServer(name, owner, trust string) *tx.Reject {
 	return nil
 }
 
-// alterServer replaces the trusted header. Any organisation may rely on the server, so with several
-// of them this needs a vote.
-func (d *Runner) alterServer(s *link.Server, trust string) *tx.Reject {
+// alterServer replaces the trusted header, or forgets that of a database. Any organisation may rely
+// on the server, so with several of them this needs a vote.
+func (d *Runner) alterServer(s *link.Server, st *sql.Server) *tx.Reject {
+	if rej := checkSameDatabase(s, st.Database); rej != nil {
+		return rej
+	}
 	if !d.s.Member.Network && len(d.s.Schemas().Orgs) > 1 {
 		rej := tx.RejectSQL("42501", "ALTER SERVER needs a vote in a network of several organisations")
 		rej.Hint = "Propose the statement with weir vote propose."
@@ -110,7 +116,12 @@ func (d *Runner) alterServer(s *link.Server, trust string) *tx.Reject {
 			unit.Set(link.Key(l.Relation, l.Server), l.Encode())
 		}
 	}
-	return d.putServer(s.Name, s.Owner, trust)
+	if s.Database == "" {
+		return d.putServer(s.Name, s.Owner, st.Trust)
+	}
+	fresh := link.Server{Owner: s.Owner, Database: s.Database, DatabaseID: s.DatabaseID}
+	unit.Set(link.ServerKey(s.Name), fresh.Encode())
+	return nil
 }
 
 func (d *Runner) mayOwnServer(s *link.Server) *tx.Reject {
@@ -142,8 +153,12 @@ func (d *Runner) addLinks(def *catalog.Relation, servers []string) *tx.Reject {
 	}
 	unit, added := d.s.System(units.KindLinks), 0
 	for _, name := range servers {
-		if unit.Get(link.ServerKey(name)) == nil {
+		s := link.LoadServer(unit, name)
+		if s == nil {
 			return unknownServer(name)
+		}
+		if rej := d.mayLinkTo(s); rej != nil {
+			return rej
 		}
 		l := link.Load(unit, def.ID, name)
 		if l == nil {

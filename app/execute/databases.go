@@ -1,6 +1,8 @@
 package execute
 
 import (
+	"bytes"
+
 	"weir/app/members"
 	"weir/app/registry"
 	"weir/app/replicated"
@@ -19,6 +21,11 @@ const entryColumns = "(kind smallint NOT NULL, epoch integer NOT NULL, more bool
 
 // Mirror applies what a block of a private database learns from its network.
 func (b *blockMaintenance) Mirror(news *registry.News) {
+	b.s.Registry = news.Registry
+	secrets, key := b.s.System(units.KindSecrets), []byte(registry.MaskKey)
+	if news.Mask != nil && !bytes.Equal(secrets.Get(key), news.Mask) {
+		secrets.Set(key, news.Mask)
+	}
 	b.changeMembers(func(s *members.State) { s.Mirror(news) })
 }
 

@@ -38,7 +38,9 @@ func (b *blockState) inherit(gone []string) {
 		links := b.s.System(units.KindLinks)
 		for _, s := range link.Servers(links) {
 			if slices.Contains(gone, s.Owner) {
-				s.Owner = b.s.Network()
+				if s.Owner = b.s.Network(); s.Database != "" {
+					s.Frozen = link.OwnerLeft
+				}
 				links.Set(link.ServerKey(s.Name), s.Encode())
 			}
 		}

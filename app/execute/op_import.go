@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"weir/app/auth"
 	"weir/app/dml"
 	"weir/app/link"
 	"weir/app/replicated"
@@ -29,7 +30,11 @@ func (b *blockExecutor) checkImport(t *tx.Tx) (effect, *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
-	i.Budget, i.Rules = b.s.Budget, b.x.Rules
+	if i.Budget, i.Rules = b.s.Budget, b.x.Rules; i.Server.Database != "" {
+		if rej = b.findSigners(i); rej != nil {
+			return nil, rej
+		}
+	}
 	if rej = i.Verify(t.Payloads[0]); rej != nil {
 		return nil, rej
 	}
@@ -55,6 +60,20 @@ func (b *blockExecutor) checkImport(t *tx.Tx) (effect, *tx.Reject) {
 		e.watermark = link.Watermark(b.links, id)
 	}
 	return e, rej
+}
+
+// findSigners prepares an import from a database. Only the organisation of the server's owner relays
+// those, since the link takes its word that the source has nothing newer.
+func (b *blockExecutor) findSigners(i *link.Import) *tx.Reject {
+	owner, err := auth.LoadMembership(b.auth, i.Server.Owner)
+	if err != nil || owner.Org != b.s.Member.Org {
+		return tx.Rejectf(tx.CodeImport, "only the organisation of %q relays for server %q",
+			i.Server.Owner, i.Server.Name)
+	}
+	if s, _ := b.s.Signers(i.Server.Database); s != nil && s.ID == i.Server.DatabaseID {
+		i.ChainID, i.Signers = s.ChainID, s.Set
+	}
+	return nil
 }
 
 // changeTable deletes and inserts the rows of a linked table, and records their origins.

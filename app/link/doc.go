@@ -9,6 +9,8 @@
 // and its Position says what has been imported. Each message must cover the position and reach
 // beyond it, so rows arrive completely and exactly once, whoever relays them.
 //
+// A Server can also be a database of the same network, whose signers the registry has.
+//
 // A message that proves nothing is rejected. One that proves an obstacle, such as a fork or a
 // replaced view, is accepted and freezes the server or pauses the link.
 //

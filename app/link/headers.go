@@ -21,12 +21,15 @@ const voteWork, validatorWork = 80, 4
 
 // Expired reports whether the server's validators can no longer be trusted at a block time.
 func (s *Server) Expired(now int64) bool {
-	return s.Anchor != nil && s.Anchor.Header.Time.Micros() < now-TrustPeriod
+	return s.Database == "" && s.Anchor != nil && s.Anchor.Header.Time.Micros() < now-TrustPeriod
 }
 
 // verifyHeaders verifies the final header of a message, and advances or freezes the server.
 func (i *Import) verifyHeaders(m *Message) error {
 	s, final := i.Server, &m.Chain.Final.Header
+	if s.Database != "" {
+		return i.verifyDatabaseHeader(m)
+	}
 	if err := i.chargeVotes(m); err != nil {
 		return err
 	}
@@ -57,8 +60,7 @@ func (i *Import) verifyHeaders(m *Message) error {
 		s.Frozen = Forked
 		return comet.VerifySigned(m.Conflict, final.ChainID, newest.Next)
 	case final.Time.Micros() > i.Now+MaxAhead:
-		return tx.Rejectf(tx.CodeImportEarly, "header %d of %q is more than %d s ahead of block time",
-			final.Height, s.Name, MaxAhead/1_000_000)
+		return i.tooEarly(final)
 	case final.Time.Micros() < i.Now-TrustPeriod:
 		return fmt.Errorf("header %d is older than the trust period of 14 days", final.Height)
 	}
@@ -70,6 +72,11 @@ func (i *Import) verifyHeaders(m *Message) error {
 		return errors.New("the headers end at a validator set that is older than the trust period")
 	}
 	return nil
+}
+
+func (i *Import) tooEarly(h *comet.Header) error {
+	return tx.Rejectf(tx.CodeImportEarly, "header %d of %q is more than %d s ahead of block time",
+		h.Height, i.Server.Name, MaxAhead/1_000_000)
 }
 
 func (i *Import) chargeVotes(m *Message) error {
@@ -92,12 +99,18 @@ func (i *Import) chargeVotes(m *Message) error {
 	return nil
 }
 
-// contradictsAnchor reports whether the trusted validators have signed a header that cannot be in
-// one chain with the trusted header. Times increase strictly with heights.
+// isInChain reports whether a header can be in one chain with the trusted one. Times increase
+// strictly with heights.
+func (s *Server) isInChain(h *comet.Header) bool {
+	a := &s.Anchor.Header
+	return h.Height == a.Height && h.Hash() == s.Hash ||
+		h.Height > a.Height && h.Time.After(a.Time) || h.Height < a.Height && a.Time.After(h.Time)
+}
+
+// contradictsAnchor reports whether the trusted validators have signed a header of another chain.
 func (i *Import) contradictsAnchor(sh *comet.SignedHeader) bool {
-	a, h := &i.Server.Anchor.Header, &sh.Header
-	if h.Height == a.Height && h.Hash() == i.Server.Hash ||
-		h.Height > a.Height && h.Time.After(a.Time) || h.Height < a.Height && a.Time.After(h.Time) {
+	a := &i.Server.Anchor.Header
+	if i.Server.isInChain(&sh.Header) {
 		return false
 	}
 	i.Budget.Charge(int64(len(sh.Commit.Signatures)*voteWork), 0)

@@ -7,6 +7,7 @@ import (
 
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/ledger/comet"
 	"weir/ledger/proof"
 	"weir/protocol"
 	"weir/protocol/feature"
@@ -26,6 +27,13 @@ type Import struct {
 	Now      int64          // block time
 	Budget   *batch.Budget  // nil, or one that aborts when it is exhausted
 	Rules    protocol.Rules // of the importing network
+
+	// ChainID and Signers are those that the network has now for the server's database, if it has one.
+	// A relay sets Trial instead, to learn whether a header brings anything before it asks for
+	// signatures.
+	ChainID string
+	Signers comet.Set
+	Trial   bool
 
 	// Columns holds the new rows, in the visible columns of Target.
 	Columns []*value.Vec
@@ -55,6 +63,9 @@ func Begin(read func(proof.Unit) Reader, target *catalog.Relation, server string
 	if i.Server = LoadServer(system, server); i.Server.Frozen != "" {
 		rej := tx.Rejectf(tx.CodeImport, "server %q is frozen: %s", server, i.Server.Frozen)
 		rej.Hint = "Choose a header to trust with ALTER SERVER ... OPTIONS (SET trust 'HEIGHT:HASH')."
+		if i.Server.Database != "" {
+			rej.Hint = "Continue with ALTER SERVER ... OPTIONS (SET database 'NAME')."
+		}
 		return nil, rej
 	}
 	i.system, i.origins = system, read(Unit(target.ID))
@@ -78,6 +89,25 @@ func (i *Import) Verify(message []byte) *tx.Reject {
 		return nil
 	}
 	i.Budget.Charge(int64(len(message)/bytesPerUnit), 0)
+	err := i.verifyMessage(message)
+	if o, ok := errors.AsType[obstacle](err); ok {
+		i.Pause(string(o))
+		err = nil
+	}
+	if err == nil && !i.Significant() && i.Server.Height == i.old.server.Height &&
+		i.Link.Height == i.old.link.Height && !i.Trial {
+		err = errors.New("it contains nothing new")
+	}
+	if rej := tx.AsReject(err); rej != nil || err == nil {
+		return rej
+	}
+	return tx.Rejectf(tx.CodeImport, "cannot import from %q: %v", i.Server.Name, err)
+}
+
+func (i *Import) verifyMessage(message []byte) error {
+	if stall := i.stallOf(message); stall != nil {
+		return stall
+	}
 	m, err := Decode(message)
 	if err == nil {
 		err = i.verifyHeaders(m)
@@ -85,18 +115,7 @@ func (i *Import) Verify(message []byte) *tx.Reject {
 	if err == nil && m.Source != 0 && i.Server.Frozen == "" {
 		err = i.verifyState(m)
 	}
-	if o, ok := errors.AsType[obstacle](err); ok {
-		i.Pause(string(o))
-		err = nil
-	}
-	if err == nil && !i.Significant() && i.Server.Height == i.old.server.Height &&
-		i.Link.Height == i.old.link.Height {
-		err = errors.New("it contains nothing new")
-	}
-	if rej := tx.AsReject(err); rej != nil || err == nil {
-		return rej
-	}
-	return tx.Rejectf(tx.CodeImport, "cannot import from %q: %v", i.Server.Name, err)
+	return err
 }
 
 // firstVersion is the oldest protocol version of a source. The newest is the importer's own.
@@ -112,7 +131,7 @@ func (i *Import) verifyState(m *Message) error {
 	case h.Height == l.Height && hash != l.Header:
 		i.Server.Frozen = Forked
 		return nil
-	case l.Source == 0 &&
+	case l.Source == 0 && i.Server.Database == "" && // only its owner relays for a database
 		h.Time.Micros() < max(l.Named, i.Server.Anchor.Header.Time.Micros())-MaxPinLag:
 		return fmt.Errorf("header %d is too old to show which relation has the linked name", h.Height)
 	case h.Height > l.Height && i.InPass() && i.Now < l.Updated+PassTimeout:
@@ -205,7 +224,11 @@ func (i *Import) Significant() bool {
 	return i.ChangesStatus() || i.Link.Watermark != old.link.Watermark ||
 		p.Hash != old.position.Hash || !bytes.Equal(p.Key, old.position.Key) ||
 		p.Definition != old.position.Definition || p.Compared != old.position.Compared ||
-		i.Rows()+len(i.Removed) > 0 || old.server.Anchor == nil ||
-		!bytes.Equal(i.Server.Anchor.Header.NextValidatorsHash,
-			old.server.Anchor.Header.NextValidatorsHash)
+		i.Rows()+len(i.Removed) > 0 || i.Server.Database == "" && i.changesValidators()
+}
+
+func (i *Import) changesValidators() bool {
+	old := i.old.server.Anchor
+	return old == nil ||
+		!bytes.Equal(i.Server.Anchor.Header.NextValidatorsHash, old.Header.NextValidatorsHash)
 }

@@ -23,7 +23,8 @@ func (l *Link) Imports(
 	s := readServerHead(key, wire.NewReader(r.Get(key)))
 	m, def := catalog.Imports{Level: l.Level, Servers: []string{l.Server}}, cat.ByID(l.Relation)
 	bounded := def != nil && def.MaxLag() > 0 && !rules.Has(legacy.StaleLinksAreRead)
-	overdue := bounded && now-l.completeAt() > def.MaxLag()
+	overdue := bounded && now-l.completeAt() > s.MaxAge(def) &&
+		(s.MaxAge(def) > 0 || l.completeAt() == 0)
 	name, state, detail, since := s.Name, l.State.String(), l.Detail, int64(0)
 	stale := l.State != Active || detail == staleSource
 	switch {

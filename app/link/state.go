@@ -2,6 +2,7 @@ package link
 
 import (
 	"encoding/binary"
+	"math"
 	"strconv"
 
 	"weir/app/units"
@@ -45,16 +46,20 @@ type Reader interface {
 	Scan(lo, hi []byte, visit func(key, value []byte) bool)
 }
 
-// Server is the light client of another network.
+// Server is the light client of another network, or of a database of the same one.
 type Server struct {
 	Name, Owner string
+	// Database is the name of that database, or "". DatabaseID tells it from a later one of that name.
+	Database   string
+	DatabaseID uint32
 	// Height and Hash identify the newest trusted header.
 	Height int64
 	Hash   comet.Hash
 	// Since is the height that a statement named. Only headers above it count, so that old evidence
 	// cannot freeze the server again.
 	Since int64
-	// Anchor is that header with its next validators. It is nil until an import has supplied it.
+	// Anchor is that header with its next validators, which a database lacks. It is nil until an
+	// import has supplied it.
 	Anchor *comet.Anchor
 	// Frozen is the reason why the server accepts no more imports, or "".
 	Frozen string
@@ -169,30 +174,48 @@ func Key(relation uint32, server string) []byte {
 // PositionKey returns the key of a position in its Unit.
 func PositionKey(server string) []byte { return append([]byte{units.Tag, positionKeys}, server...) }
 
+// databaseMark takes the place of Since in the stored form of a server that has a Database.
+const databaseMark = math.MaxUint64
+
 // Encode returns the stored form.
 func (s *Server) Encode() []byte {
 	b := wire.AppendShort(wire.AppendShort(nil, []byte(s.Owner)), []byte(s.Frozen))
-	b = binary.BigEndian.AppendUint64(b, uint64(s.Since))
+	if s.Database == "" {
+		b = binary.BigEndian.AppendUint64(b, uint64(s.Since))
+	} else {
+		b = wire.AppendShort(binary.BigEndian.AppendUint64(b, databaseMark), []byte(s.Database))
+		b = binary.BigEndian.AppendUint32(b, s.DatabaseID)
+	}
 	b = append(binary.BigEndian.AppendUint64(b, uint64(s.Height)), s.Hash[:]...)
 	if s.Anchor == nil {
 		return b
 	}
-	return comet.AppendSet(comet.AppendHeader(b, &s.Anchor.Header), s.Anchor.Next)
+	if b = comet.AppendHeader(b, &s.Anchor.Header); s.Database != "" {
+		return b
+	}
+	return comet.AppendSet(b, s.Anchor.Next)
 }
 
 // readServerHead reads a server without its header and validators.
 func readServerHead(key []byte, r *wire.Reader) *Server {
-	return &Server{
+	s := &Server{
 		Name: string(key[2:]), Owner: string(r.Short(255, "owner")),
-		Frozen: string(r.Short(255, "reason")), Since: r.I64(), Height: r.I64(),
+		Frozen: string(r.Short(255, "reason")), Since: r.I64(),
 	}
+	if uint64(s.Since) == databaseMark {
+		s.Since, s.Database, s.DatabaseID = 0, string(r.Short(255, "database")), r.U32()
+	}
+	s.Height = r.I64()
+	return s
 }
 
 func decodeServer(key, b []byte) *Server {
 	r := wire.NewReader(b)
 	s := readServerHead(key, r)
 	if copy(s.Hash[:], r.Take(len(s.Hash))); r.Len() > 0 {
-		s.Anchor = &comet.Anchor{Header: comet.DecodeHeader(r), Next: comet.DecodeSet(r)}
+		if s.Anchor = (&comet.Anchor{Header: comet.DecodeHeader(r)}); s.Database == "" {
+			s.Anchor.Next = comet.DecodeSet(r)
+		}
 	}
 	invariant.Check(r.Done() == nil, "server %q does not decode", s.Name)
 	return s

@@ -50,6 +50,7 @@ func (s *State) UpdateRegistry(before registry.Registry, streams Streams) {
 			s.updateEpoch(d, streams)
 		}
 	}
+	s.recordValidators()
 }
 
 // subjectsOf returns the roles of an organisation, their keys, and all gateway keys.
@@ -155,6 +156,7 @@ func (s *State) updateEpoch(d *registry.Database, streams Streams) {
 			s.mustSucceed(rejection(auth.RevokeGrant(s.Auth, d.Stream, m.Org, auth.Insert)))
 		}
 	}
+	r.PutSigners(d.Name, s.Height, registry.Signers{ID: d.ID, ChainID: next.ChainID(), Set: next.Set()})
 	if len(d.Members) == 0 {
 		streams.Drop(d.Stream)
 		r.Remove(d.Name)

@@ -67,9 +67,17 @@ func (r Registry) Changes(org string, after, through int64) []Change {
 	return list
 }
 
+// MaskKey is where a private database has News.Mask in its unit of secrets. That masks the top tree,
+// so the hashes in a proof or an import confirm no guess of another relation, such as a tariff.
+const MaskKey = "\x01"
+
 // News is what a block of a private database learns from its network.
 type News struct {
 	Name string
 	Roster
 	Changes []Change
+	// Registry is for the links of the block to other databases.
+	Registry *AsOf
+	// Mask is a secret of the members, or nil while the epoch has no key. See MaskKey.
+	Mask []byte
 }

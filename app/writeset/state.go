@@ -7,6 +7,7 @@ import (
 
 	"weir/app/auth"
 	"weir/app/members"
+	"weir/app/registry"
 	"weir/app/replicated"
 	"weir/app/schema"
 	"weir/app/table"
@@ -58,6 +59,8 @@ type State struct {
 	// Agenda and Inherit are for membership statements; see members.State.
 	Agenda  *members.Agenda
 	Inherit func(gone []string)
+	// Registry is the network's, in a block of a private database that can have transactions.
+	Registry *registry.AsOf
 
 	overlays map[ledger.Unit]*replicated.Overlay
 	order    []*replicated.Overlay // the overlays, in order of creation

@@ -105,6 +105,10 @@ func (f *file) fetchLinks(
 func (p *Prover) fetchPart(
 	ctx context.Context, m *imported, links provenLinks, path string, level int,
 ) (*file, error) {
+	if s := link.LoadServer(links, m.server); s.Database != "" {
+		return nil, fmt.Errorf("a deep proof cannot continue in another database: prove the rows of %q "+
+			"with --database", s.Database)
+	}
 	network, found := p.Networks[path]
 	if !found {
 		network = p.Networks[m.server]

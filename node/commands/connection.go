@@ -14,12 +14,12 @@ import (
 type Extension struct {
 	Trace Trace // answers EXPLAIN ROW
 	// AddColumns, if set, completes the statements of a text that have FROM NETWORK.
-	AddColumns func(text string) (string, error)
+	AddColumns func(ctx context.Context, role, text string) (string, error)
 }
 
 // Open implements dispatch.Extension.
 func (e Extension) Open(
-	ctx context.Context, _ pgwire.StartupParams, next dispatch.Session,
+	ctx context.Context, p pgwire.StartupParams, next dispatch.Session,
 ) dispatch.Grammar {
 	s := &connection{next, pgwire.ConnectionOf(ctx), e.Trace}
 	return dispatch.Grammar{
@@ -29,7 +29,7 @@ func (e Extension) Open(
 			if e.AddColumns == nil || !hasLink(text) {
 				return text, nil
 			}
-			return e.AddColumns(text)
+			return e.AddColumns(ctx, p.User, text)
 		},
 	}
 }

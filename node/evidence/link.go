@@ -55,6 +55,15 @@ func (p *Prover) LinkHeaders(ctx context.Context, q *applink.Request, height int
 	return c, true, err
 }
 
+// SignedHeader returns a header with the signatures that a chain has for it.
+func SignedHeader(c Chain, height int64) (comet.SignedHeader, error) {
+	b, err := c.LightBlock(height)
+	if err != nil {
+		return comet.SignedHeader{}, err
+	}
+	return cometSigned(b.SignedHeader), nil
+}
+
 // changesSince returns a header with all changes of validators between trust and it.
 func (p *Prover) changesSince(trust, height int64) (c comet.Chain, err error) {
 	if c, err = p.chainFrom(height, height); err != nil || height <= trust {

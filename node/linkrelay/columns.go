@@ -2,15 +2,14 @@ package linkrelay
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
+	"weir/app"
 	"weir/app/link"
-	"weir/client/api"
+	"weir/app/units"
 	"weir/client/networks"
 	"weir/ledger/proof"
 	"weir/node/pgwire"
@@ -22,7 +21,7 @@ const describeTimeout = 10 * time.Second
 
 // AddColumns inserts the source's columns into each CREATE ... FROM NETWORK that lists none.
 // Validators cannot ask the source, but they compare the columns with its proven definition.
-func (r *Relay) AddColumns(text string) (string, error) {
+func (r *Relay) AddColumns(ctx context.Context, role, text string) (string, error) {
 	statements, err := parse.Parse(text)
 	if err != nil {
 		return text, nil // the session reports it
@@ -33,10 +32,10 @@ func (r *Relay) AddColumns(text string) (string, error) {
 			!strings.HasPrefix(strings.ToLower(text[l.At:]), "from") { // Flink's syntax shifts offsets
 			continue
 		}
-		def, err := r.describe(l)
+		def, err := r.describe(ctx, role, l)
 		if err != nil {
 			return "", &pgwire.Error{
-				SQLState: "HV00N", Hint: "Correct config/links.toml, or list the columns.",
+				SQLState: "HV00N", Hint: "Correct the name, privileges or config/links.toml, or list the columns.",
 				Message: fmt.Sprintf("cannot read the columns of %q: %v", l.Source.Name, err),
 			}
 		}
@@ -47,30 +46,49 @@ func (r *Relay) AddColumns(text string) (string, error) {
 	return text, nil
 }
 
-// describe fetches the unverified definition of a source from the first of its servers that the
-// file has. It returns nil if there is none.
-func (r *Relay) describe(l *parse.Link) (*catalog.Relation, error) {
+// describe fetches the unverified definition of a source from the first of its servers that is a
+// database, or else that the file has. It returns nil if there is none.
+func (r *Relay) describe(ctx context.Context, role string, l *parse.Link) (
+	_ *catalog.Relation, err error,
+) {
+	defer app.Recover(&err)
+	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
+	defer cancel()
+	q := &link.Request{Schema: l.Source.Schema, Name: l.Source.Name}
+	for _, name := range l.Servers {
+		s := link.LoadServer(r.App.Snapshot().Reader(units.KindLinks), name.Name)
+		if s == nil || s.Database == "" {
+			continue
+		}
+		from, _, err := r.openDatabase(ctx, s, role) // not as the owner, whom anybody could name
+		if err != nil {
+			return nil, err
+		}
+		return definitionFrom(ctx, from, q)
+	}
 	file, err := networks.Read(r.File)
-	at := slices.IndexFunc(l.Servers, func(n parse.Name) bool { return len(file[n.Name].Nodes) > 0 })
+	at := slices.IndexFunc(l.Servers, func(n parse.Name) bool {
+		return len(file[r.section(n.Name)].Nodes) > 0
+	})
 	if at < 0 {
 		return nil, err
 	}
-	c, err := file[l.Servers[at].Name].Connect()
+	c, err := file[r.section(l.Servers[at].Name)].Connect()
 	if err != nil {
 		return nil, err
 	}
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), describeTimeout)
-	defer cancel()
 	root, err := networks.NewestHeader(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	body, _ := json.Marshal(link.Request{
-		Trust: root.Height, Hash: root.Hash[:], After: root.Height,
-		Schema: l.Source.Schema, Name: l.Source.Name,
-	})
-	if body, err = c.Ask(ctx, http.MethodPost, api.PathLink, body); err != nil {
+	q.Trust, q.Hash, q.After = root.Height, root.Hash[:], root.Height
+	return definitionFrom(ctx, remote{c}, q)
+}
+
+func definitionFrom(ctx context.Context, from Source, q *link.Request) (*catalog.Relation, error) {
+	body, err := from.Ask(ctx, q)
+	if err != nil {
 		return nil, err
 	}
 	m, err := link.Decode(body)

@@ -20,6 +20,9 @@ type Relay struct {
 	App     *app.App
 	Gateway *submit.Gateway
 	Log     *slog.Logger
+	// Database is the name of the private database that App executes, or "".
+	Database  string
+	Databases Databases
 
 	problems sync.Map // by linkID
 	workers  sync.Map // the running *worker, by linkID
@@ -79,7 +82,11 @@ func (r *Relay) Run(ctx context.Context) {
 				r.workers.Store(id, w)
 				workers.Go(func() {
 					defer r.workers.CompareAndDelete(id, w)
-					w.run(ctx, n)
+					if n == nil {
+						w.runDatabase(ctx)
+					} else {
+						w.run(ctx, *n)
+					}
 				})
 			}
 			delete(running, j)
@@ -91,26 +98,39 @@ func (r *Relay) Run(ctx context.Context) {
 	}
 }
 
-// configured returns the links that this node is to relay.
-func (r *Relay) configured() map[linkID]networks.Network {
+// configured returns the links that this node is to relay, with nil for those to a database.
+func (r *Relay) configured() map[linkID]*networks.Network {
 	var storeErr error // it stops the node elsewhere
 	defer app.Recover(&storeErr)
 	s := r.App.Snapshot()
 	if s == nil || !s.Rules().Writable() {
 		return nil
 	}
-	out := map[linkID]networks.Network{}
+	out, links := map[linkID]*networks.Network{}, s.Reader(units.KindLinks)
 	read := sync.OnceValues(func() (networks.File, error) { return networks.Read(r.File) })
-	for _, l := range link.All(s.Reader(units.KindLinks)) {
-		file, err := read()
-		n, found := file[l.Server]
-		switch id := (linkID{l.Relation, l.Server}); {
-		case l.State == link.Dropped:
+	for _, l := range link.All(links) {
+		id := linkID{l.Relation, l.Server}
+		if l.State == link.Dropped {
 			r.report(id, nil)
+			continue
+		}
+		if server := link.LoadServer(links, l.Server); server.Database != "" {
+			if _, err := r.organisationOf(s, server.Owner); err != nil {
+				r.problems.Store(id, err.Error())
+			} else {
+				out[id] = nil
+			}
+			continue
+		}
+		file, err := read()
+		switch n, found := file[r.section(l.Server)]; {
 		case err != nil:
 			r.report(id, err)
 		case found:
-			out[id] = n
+			out[id] = &n
+		case r.Database != "":
+			r.problems.Store(id,
+				fmt.Sprintf("this node's config/links.toml has no section [%q]", r.section(l.Server)))
 		default:
 			r.problems.Store(id, "the server is not in this node's config/links.toml")
 		}

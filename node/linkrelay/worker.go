@@ -2,10 +2,9 @@ package linkrelay
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -14,8 +13,6 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
-	"weir/client"
-	"weir/client/api"
 	"weir/client/networks"
 	"weir/ledger"
 	"weir/stream/batch"
@@ -46,6 +43,7 @@ type worker struct {
 	*Relay
 	id      linkID
 	checked atomic.Int64 // see Relay.Checked
+	org     string       // for which it relays from a database
 
 	seen     int64         // the newest header that needs no import
 	same     link.Position // the position that such a header would have given
@@ -64,7 +62,7 @@ func (w *worker) run(ctx context.Context, n networks.Network) {
 		c, err := one.Connect()
 		for end := time.Now().Add(nodeTerm); err == nil && time.Now().Before(end); {
 			var pause time.Duration
-			if pause, err = w.step(ctx, c); err == nil {
+			if pause, err = w.step(ctx, remote{c}); err == nil {
 				w.report(w.id, nil)
 				sleep(ctx, pause)
 			}
@@ -88,12 +86,14 @@ func (w *worker) begin() (*link.Import, *app.Snapshot, error) {
 	if rej != nil {
 		return nil, nil, rej
 	}
-	i.Rules = s.Rules()
+	if i.Rules, i.Trial = s.Rules(), i.Server.Database != ""; i.Trial || w.Database != "" {
+		i.Now = max(i.Now, time.Now().UnixMicro()) // the time of an idle database stands still
+	}
 	return i, s, nil
 }
 
 // step fetches and submits at most one message, and returns how long to wait before the next.
-func (w *worker) step(ctx context.Context, c *client.Client) (pause time.Duration, err error) {
+func (w *worker) step(ctx context.Context, from Source) (pause time.Duration, err error) {
 	defer app.Recover(&err)
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -101,7 +101,7 @@ func (w *worker) step(ctx context.Context, c *client.Client) (pause time.Duratio
 	if err != nil {
 		return 0, err
 	}
-	message, err := w.fetch(ctx, c, asked, s)
+	message, err := w.fetch(ctx, from, asked, s)
 	if err != nil {
 		return 0, err
 	}
@@ -116,13 +116,20 @@ func (w *worker) step(ctx context.Context, c *client.Client) (pause time.Duratio
 		return retryInterval, nil
 	case rej != nil:
 		return 0, w.shrink(rej)
-	case !i.Significant() && i.Link.Time < old.Time+refreshAfter(i):
+	case !i.Significant() && i.Link.Time-old.Time < refreshAfter(i):
 		w.seen, w.same, w.expected, w.failures = i.Link.Height, i.Position, nil, 0
-		w.checked.Store(i.Link.Time)
+		if w.checked.Store(i.Link.Time); i.Server.Database != "" {
+			w.checked.Store(i.Now) // the node follows the source itself
+		}
 		return pollInterval, nil
 	case old.Relay != w.Gateway.Key() && old.Updated != 0 && i.Server.Frozen == "" &&
 		!w.overdue(&old, i.Link):
 		return retryInterval, nil
+	}
+	if i.Link.Header != old.Header || i.Server.Frozen != "" {
+		if message, err = from.Sign(ctx, message); err != nil {
+			return 0, err
+		}
 	}
 	links := len(link.Of(s.Reader(units.KindLinks), w.id.relation))
 	return w.submit(ctx, message,
@@ -131,8 +138,11 @@ func (w *worker) step(ctx context.Context, c *client.Client) (pause time.Duratio
 
 // refreshAfter returns the microseconds after which a quiet link needs a new header.
 func refreshAfter(i *link.Import) int64 {
-	if bound := i.Target.MaxLag(); bound > 0 && i.Link.State == link.Active {
+	if bound := i.Server.MaxAge(i.Target); bound > 0 && i.Link.State == link.Active {
 		return min(bound/refreshesPerLag, refreshInterval.Microseconds())
+	}
+	if i.Server.Database != "" {
+		return math.MaxInt64
 	}
 	return refreshInterval.Microseconds()
 }
@@ -140,7 +150,7 @@ func refreshAfter(i *link.Import) int64 {
 // submit submits a message. Only execution finds a violated constraint or quota, so after those it
 // backs off rather than fill blocks with the same rows.
 func (w *worker) submit(ctx context.Context, message []byte, work uint64) (time.Duration, error) {
-	if err := w.Gateway.Import(ctx, w.id.relation, w.id.server, message, work); err != nil {
+	if err := w.Gateway.Import(ctx, w.org, w.id.relation, w.id.server, message, work); err != nil {
 		if err = w.shrink(err); err != nil {
 			w.failures++
 		}
@@ -159,7 +169,7 @@ func (w *worker) submit(ctx context.Context, message []byte, work uint64) (time.
 
 func (w *worker) backoff() time.Duration { return retryInterval << min(w.failures/2, maxDoublings) }
 
-func (w *worker) fetch(ctx context.Context, c *client.Client, i *link.Import, s *app.Snapshot) (
+func (w *worker) fetch(ctx context.Context, from Source, i *link.Import, s *app.Snapshot) (
 	[]byte, error,
 ) {
 	if i.Server.Expired(i.Now) {
@@ -175,11 +185,10 @@ func (w *worker) fetch(ctx context.Context, c *client.Client, i *link.Import, s 
 	if q.Base != 0 && w.same.Hash == i.Position.Hash { // a recent state is cheaper for the source
 		q.Base = max(q.Base, w.same.Base)
 	}
-	body, err := json.Marshal(q)
-	if err != nil {
-		return nil, err
+	if i.Now-i.Link.Time >= refreshAfter(i) {
+		from.Wake(ctx)
 	}
-	return c.Ask(ctx, http.MethodPost, api.PathLink, body)
+	return from.Ask(ctx, q)
 }
 
 // verify verifies a message within the work of a block, and returns the work that it took.

@@ -32,23 +32,26 @@ func serversRelation() *catalog.Relation {
 		Columns: []catalog.Column{
 			{Name: "name", Type: text, NotNull: true},
 			{Name: "owner", Type: text, NotNull: true},
-			{Name: "trust", Type: text, NotNull: true},
+			{Name: "trust", Type: text},
 			{Name: "chain", Type: text},
 			{Name: "frozen", Type: text},
+			{Name: "database", Type: text},
 		},
 	}
 }
 
 func serverRows(s Linked) (out [][]value.Datum) {
 	for _, server := range link.Servers(s.Links()) {
-		chain := ""
+		chain, trust := "", ""
+		if server.Height > 0 {
+			trust = fmt.Sprintf("%d:%s", server.Height, server.Hash)
+		}
 		if server.Anchor != nil {
 			chain = server.Anchor.Header.ChainID
 		}
 		out = append(out, []value.Datum{
-			value.NewText(server.Name), value.NewText(server.Owner),
-			value.NewText(fmt.Sprintf("%d:%s", server.Height, server.Hash)),
-			nullIfEmpty(chain), nullIfEmpty(server.Frozen),
+			value.NewText(server.Name), value.NewText(server.Owner), nullIfEmpty(trust),
+			nullIfEmpty(chain), nullIfEmpty(server.Frozen), nullIfEmpty(server.Database),
 		})
 	}
 	return out

@@ -77,6 +77,7 @@ func (f *Follower) round(src *source) error {
 // the database, that is its whole identity.
 func (f *Follower) news(src *source, epoch *comet.Database) *registry.News {
 	news := &registry.News{Name: f.db.Name, Roster: rosterOf(epoch)}
+	f.addForLinks(news, src)
 	news.Changes = src.Changes(registry.AllNodes, f.at.Mirrored, f.at.Network)
 	for _, org := range news.All() {
 		m, after := f.at.Members[org], int64(0)

@@ -33,25 +33,41 @@ func (s *Server) link(r *http.Request) (b []byte, err error) {
 	if q.Trust <= 0 || q.Pass < 0 || q.Base < 0 || q.Anchor && q.Pass != 0 {
 		return nil, badRequest("the heights of the request are invalid")
 	}
+	m, err := s.Link(r.Context(), q, func(at *ledger.Version, relation uint32) error {
+		return s.MayRead(r, at, relation)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return m.Encode(), nil
+}
+
+// Permission is Server.MayRead for one caller.
+type Permission func(at *ledger.Version, relation uint32) error
+
+// Link answers a request. Of the server's fields, it needs only App and Headers.
+func (s *Server) Link(ctx context.Context, q *link.Request, mayRead Permission) (
+	*link.Message, error,
+) {
 	q.Bytes = min(q.Bytes, ranges.MaxPiece)
 	id, err := s.linkSource(q)
 	if err != nil {
 		return nil, err
 	}
 	if s.App.Snapshot().Catalog.ByID(id) != nil { // before any waiting or expensive work
-		if err := s.MayRead(r, nil, id); err != nil {
+		if err := mayRead(nil, id); err != nil {
 			return nil, err
 		}
 	}
-	v := s.pastVersion(r, id, q.Pass)
+	v := s.pastVersion(mayRead, id, q.Pass)
 	if v == nil {
 		q.Pass = 0
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), headerWait)
+	ctx, cancel := context.WithTimeout(ctx, headerWait)
 	defer cancel()
 	chain, whole, err := s.Headers.LinkHeaders(ctx, q, q.Pass)
 	if err != nil || !whole {
-		return (&link.Message{Chain: chain}).Encode(), err
+		return &link.Message{Chain: chain}, err
 	}
 	if v == nil {
 		if v, err = s.App.Ledger().At(uint64(chain.Final.Header.Height - 1)); err != nil {
@@ -60,12 +76,13 @@ func (s *Server) link(r *http.Request) (b []byte, err error) {
 	}
 	def, err := link.Definition(v, id)
 	if def != nil {
-		err = s.MayRead(r, v, id)
+		err = mayRead(v, id)
 	}
 	if err != nil {
 		return nil, err
 	}
-	m, err := link.Prove(v, func() *ledger.Version { return s.pastVersion(r, id, q.Base) }, def, q)
+	base := func() *ledger.Version { return s.pastVersion(mayRead, id, q.Base) }
+	m, err := link.Prove(v, base, def, q)
 	if err != nil {
 		return nil, &api.Error{
 			Status: http.StatusNotFound, SQLState: "55000", Message: "cannot prove the rows: " + err.Error(),
@@ -75,7 +92,7 @@ func (s *Server) link(r *http.Request) (b []byte, err error) {
 		return nil, err
 	}
 	m.Chain = chain
-	return m.Encode(), nil
+	return m, nil
 }
 
 // linkSource returns the id of the relation that a request is about.
@@ -98,10 +115,11 @@ func (s *Server) linkSource(q *link.Request) (uint32, error) {
 
 // pastVersion returns the version that a header signs, or nil if the rows of the stored relation
 // cannot be served from it to the caller.
-func (s *Server) pastVersion(r *http.Request, id uint32, header int64) *ledger.Version {
+func (s *Server) pastVersion(mayRead Permission, id uint32, header int64) *ledger.Version {
 	now, led := s.App.Snapshot(), s.App.Ledger()
 	def := now.Catalog.ByID(id)
-	if header < 2 || header > now.Height() || def == nil || !def.Stored() {
+	// A private database has the header after its newest block.
+	if header < 2 || header > now.Height()+1 || def == nil || !def.Stored() {
 		return nil
 	}
 	if !led.Near(uint64(header - 1)) {
@@ -111,7 +129,7 @@ func (s *Server) pastVersion(r *http.Request, id uint32, header int64) *ledger.V
 		defer s.past.release()
 	}
 	v, err := led.At(uint64(header - 1))
-	if err == nil && v.Keeps(units.RowsOf(def)) && s.MayRead(r, v, id) == nil &&
+	if err == nil && v.Keeps(units.RowsOf(def)) && mayRead(v, id) == nil &&
 		s.App.CheckNotErased(def, v) == nil {
 		return v
 	}

@@ -1,6 +1,7 @@
 package submit
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -12,9 +13,10 @@ import (
 	"weir/node/writepath"
 )
 
-// Import submits a message of a link on behalf of the node's organisation. work is an estimate.
+// Import submits a message of a link on behalf of an organisation, or of the node's own if that is
+// empty. work is an estimate.
 func (g *Gateway) Import(
-	ctx context.Context, relation uint32, server string, message []byte, work uint64,
+	ctx context.Context, org string, relation uint32, server string, message []byte, work uint64,
 ) error {
 	s, key := g.sub.app.Snapshot(), g.Key()
 	for _, n := range members.Read(s, &members.Nodes) {
@@ -22,7 +24,7 @@ func (g *Gateway) Import(
 			continue
 		}
 		w := &write{
-			Request:  writepath.NewRequest[app.TxResult](session.Write{Role: n[1].S}),
+			Request:  writepath.NewRequest[app.TxResult](session.Write{Role: cmp.Or(org, n[1].S)}),
 			imported: tx.ImportOp(relation, server, message), message: message,
 			work: min(work, s.TxLimits().Work/2),
 		}

@@ -32,7 +32,7 @@ func (b *binder) alterServer(s *ast.AlterForeignServerStmt) (statement.Statement
 }
 
 const serverHint = "Write CREATE SERVER name FOREIGN DATA WRAPPER weir OPTIONS (trust " +
-	"'HEIGHT:HASH'). Addresses and tokens belong in a node's config/links.toml."
+	"'HEIGHT:HASH') or (database 'NAME'). Addresses and tokens belong in a node's config/links.toml."
 
 func (b *binder) serverOptions(list *ast.NodeList, st *statement.Server) (
 	statement.Statement, error,
@@ -40,15 +40,24 @@ func (b *binder) serverOptions(list *ast.NodeList, st *statement.Server) (
 	if !b.rules.Supports(feature.Links) {
 		return nil, b.unsupported(b.raw.Offset, st.Tag()+" is", "It needs protocol version 3.")
 	}
+	databases := b.rules.Supports(feature.PrivateDatabases)
 	if items := Items(list); len(items) == 1 {
-		if d, ok := items[0].(*ast.DefElem); ok && d.Defname == "trust" {
-			if text, ok := d.Arg.(*ast.String); ok {
+		if d, ok := items[0].(*ast.DefElem); ok {
+			switch text, _ := d.Arg.(*ast.String); {
+			case text == nil:
+			case d.Defname == "trust":
 				st.Trust = text.SVal
+				return st, nil
+			case d.Defname == "database" && databases && text.SVal != "":
+				st.Database = text.SVal
 				return st, nil
 			}
 		}
 	}
 	e := b.errorf(b.raw.Offset, stateBadParameter, "a server has exactly one option, trust")
+	if databases {
+		e.Message += " or database"
+	}
 	e.Hint = serverHint
 	return nil, e
 }
@@ -146,7 +155,7 @@ func (b *binder) maxLagOption(r *catalog.Relation, d *ast.DefElem, reset bool) e
 func (b *binder) linkWithoutColumns(l *parse.Link) error {
 	e := b.errorf(l.At, stateBadTable, "the columns of the linked relation are not known")
 	e.Hint = "List them, starting with network text, or run the statement in a session of a node " +
-		"that has the server in its config/links.toml."
+		"that has the server's database, or has the server in its config/links.toml."
 	return e
 }
 

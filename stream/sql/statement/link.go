@@ -10,12 +10,13 @@ const (
 	DropServer   ServerAction = "DROP"
 )
 
-// Server creates, alters or drops servers: other networks from which rows can be imported.
+// Server creates, alters or drops servers: other networks or databases from which rows are imported.
 type Server struct {
 	Info
 	Action   ServerAction
 	Names    []string
 	Trust    string // HEIGHT:HASH of a header
+	Database string // in place of Trust, a database of the same network
 	Optional bool   // IF [NOT] EXISTS
 }
 
