@@ -61,13 +61,14 @@ func demoCommand(sh *shell) *cobra.Command {
 	}
 	marketplace := marketplaceCommand(run(demo.Marketplace))
 	clearing := clearingCommand(run(demo.Clearing))
-	for _, c := range []*cobra.Command{cmd, charging, fraud, marketplace, clearing} {
+	roaming := roamingCommand(run(demo.Roaming))
+	for _, c := range []*cobra.Command{cmd, charging, fraud, marketplace, clearing, roaming} {
 		c.Flags().BoolVar(&keep, "keep-running", false,
 			"keep the network running and print how to use it")
 		c.Flags().IntVar(&basePort, "base-port", 0,
 			"first port of node 0 (default: the standard ports, or others if those are in use)")
 	}
-	cmd.AddCommand(charging, fraud, marketplace, clearing, demoSendCommand(sh))
+	cmd.AddCommand(charging, fraud, marketplace, clearing, roaming, demoSendCommand(sh))
 	return cmd
 }
 
@@ -94,6 +95,20 @@ func clearingCommand(run func(*cobra.Command, []string) error) *cobra.Command {
 			"make concurrent transfers while a validator is killed, and the proven total never\n" +
 			"changes. Everything is removed at the end, unless --keep-running is given.",
 		Example: "  weir demo clearing\n  weir demo clearing --keep-running",
+		Args:    cobra.NoArgs,
+		RunE:    run,
+	}
+}
+
+func roamingCommand(run func(*cobra.Command, []string) error) *cobra.Command {
+	return &cobra.Command{
+		Use:   "roaming",
+		Short: "Bill between four competitors, whose tariffs stay in private databases",
+		Long: "Runs one validator each for four simulated mobile operators. Each of the six pairs\n" +
+			"matches its records and applies its tariff in a private database. The operators publish\n" +
+			"only their net positions, which are proven to sum to zero. Everything is removed at the\n" +
+			"end, unless --keep-running is given.",
+		Example: "  weir demo roaming\n  weir demo roaming --keep-running",
 		Args:    cobra.NoArgs,
 		RunE:    run,
 	}

@@ -220,11 +220,11 @@ func (c *clearing) breakRules(ctx context.Context) error {
 }
 
 // refused prints an error, and fails unless that has the given SQLSTATE.
-func (c *clearing) refused(what, state string, err error) error {
+func (d *story) refused(what, state string, err error) error {
 	e, ok := errors.AsType[*api.Error](err)
 	if !ok || e.SQLState != state {
 		return errors.Join(fmt.Errorf("%s, and is not refused with %s", what, state), err)
 	}
-	c.say("   %s: %s (%s)\n", what, e.Message, state)
+	d.say("   %s: %s (%s)\n", what, e.Message, state)
 	return nil
 }

@@ -3,7 +3,8 @@
 // hashes, and an answer that is proven and checked offline. Charging tells another one, of three
 // organisations that bill each other by what the meters of charging points have signed. Fraud
 // trains a model, scores a stream with it, and proves one score down to the signed events.
-// Clearing has banks transfer money through a procedure that they own together.
+// Clearing has banks transfer money through a procedure that they own together. Roaming has
+// competitors bill each other in private databases.
 //
 // Everything in it is the real thing: the same executable, the client API, the verifier. It
 // cleans up whatever it started, also when it is interrupted, unless asked to keep it. A kept
