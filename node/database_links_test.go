@@ -71,6 +71,7 @@ type linked struct {
 const linkedTotal = "SELECT sum(eur)::text FROM bills"
 
 func TestLinksBetweenDatabases(t *testing.T) {
+	t.Parallel() // it mostly waits
 	l := &linked{rivals: newRivals(t)}
 	if err := l.alpha.stop(); err != nil {
 		t.Fatal(err)
@@ -133,7 +134,8 @@ func (l *linked) testConsent(t *testing.T) {
 		"CREATE TABLE loot FROM NETWORK own VIEW net")
 	wantState(t, l.a, "0A000", "ALTER SERVER weir OPTIONS (SET database 'own')")
 
-	run(t, l.b, "CREATE SERVER", "CREATE SERVER his FOREIGN DATA WRAPPER weir OPTIONS (database 'own')")
+	run(t, l.b, "CREATE SERVER",
+		"CREATE SERVER his FOREIGN DATA WRAPPER weir OPTIONS (database 'own')")
 	run(t, l.b, "CREATE TABLE", "CREATE TABLE loot"+columns+"his VIEW net")
 	awaitRelayError(t, l.a, "loot", `only the nodes of the organisation of "beta" relay`)
 	awaitRelayError(t, l.b, "loot", `organisation "beta" is not in database "own"`)

@@ -10,8 +10,8 @@ import (
 	"weir/internal/txt"
 )
 
-// A node reads a database with the privileges of a server's owner, and shows the rows to all members
-// of this one. So nobody else may choose what that server stands for, or what is linked to it.
+// A node reads a database with the privileges of a server's owner, and shows the rows to all
+// members of this one. So nobody else may choose what that server stands for, or what it imports.
 
 // createDatabaseServer pins the database that has a name now.
 func (d *Runner) createDatabaseServer(name, database string) *tx.Reject {
@@ -26,7 +26,8 @@ func (d *Runner) createDatabaseServer(name, database string) *tx.Reject {
 	if signers, known := d.s.Signers(database); signers != nil {
 		s.DatabaseID = signers.ID
 	} else if known {
-		return tx.RejectSQL("3D000", txt.Sprintf("database %q does not exist, or has not begun", database))
+		return tx.RejectSQL("3D000",
+			txt.Sprintf("database %q does not exist, or has not begun", database))
 	}
 	d.s.System(units.KindLinks).Set(link.ServerKey(name), s.Encode())
 	return nil
@@ -39,8 +40,8 @@ func (d *Runner) checkActsAlone() *tx.Reject {
 		return nil
 	}
 	rej := tx.RejectSQL("42501", "only an organisation's own roles can link to a database")
-	rej.Hint = "Leave the server and the linked relation to one organisation, and read that relation " +
-		"with a joint view."
+	rej.Hint = "Leave the server and the linked relation to one organisation, and read that " +
+		"relation with a joint view."
 	return rej
 }
 

@@ -62,8 +62,8 @@ func (b *blockExecutor) checkImport(t *tx.Tx) (effect, *tx.Reject) {
 	return e, rej
 }
 
-// findSigners prepares an import from a database. Only the organisation of the server's owner relays
-// those, since the link takes its word that the source has nothing newer.
+// findSigners prepares an import from a database. Only the organisation of the server's owner
+// relays those, since the link takes its word that the source has nothing newer.
 func (b *blockExecutor) findSigners(i *link.Import) *tx.Reject {
 	owner, err := auth.LoadMembership(b.auth, i.Server.Owner)
 	if err != nil || owner.Org != b.s.Member.Org {

@@ -156,7 +156,8 @@ func (s *State) updateEpoch(d *registry.Database, streams Streams) {
 			s.mustSucceed(rejection(auth.RevokeGrant(s.Auth, d.Stream, m.Org, auth.Insert)))
 		}
 	}
-	r.PutSigners(d.Name, s.Height, registry.Signers{ID: d.ID, ChainID: next.ChainID(), Set: next.Set()})
+	r.PutSigners(d.Name, s.Height,
+		registry.Signers{ID: d.ID, ChainID: next.ChainID(), Set: next.Set()})
 	if len(d.Members) == 0 {
 		streams.Drop(d.Stream)
 		r.Remove(d.Name)

@@ -9,8 +9,8 @@ import (
 	"weir/ledger/comet"
 )
 
-// recordValidators keeps the signers of the shared database in the registry, where private databases
-// find them for their links. A recovery changes them together with the chain id.
+// recordValidators keeps the signers of the shared database in the registry, where private
+// databases find them for their links. A recovery changes them together with the chain id.
 func (s *State) recordValidators() {
 	r, now := s.registry(), registry.Signers{ChainID: s.Domain().ChainID}
 	last := registry.AsOf{Registry: r, Height: s.Height}.Signers(registry.SharedName)

@@ -67,8 +67,8 @@ func (r Registry) Changes(org string, after, through int64) []Change {
 	return list
 }
 
-// MaskKey is where a private database has News.Mask in its unit of secrets. That masks the top tree,
-// so the hashes in a proof or an import confirm no guess of another relation, such as a tariff.
+// MaskKey is where a private database has News.Mask in its unit of secrets. That masks the top
+// tree, so the hashes in a proof or an import confirm no guess of another relation.
 const MaskKey = "\x01"
 
 // News is what a block of a private database learns from its network.

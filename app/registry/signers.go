@@ -23,7 +23,8 @@ type Signers struct {
 }
 
 func signersKey(name string, height int64) []byte {
-	return binary.BigEndian.AppendUint64(canon.AppendString([]byte{kindSigners}, name), ^uint64(height))
+	prefix := canon.AppendString([]byte{kindSigners}, name)
+	return binary.BigEndian.AppendUint64(prefix, ^uint64(height))
 }
 
 // PutSigners records the signers that the block at a height has given a database.

@@ -35,7 +35,7 @@ func (r *Relay) AddColumns(ctx context.Context, role, text string) (string, erro
 		def, err := r.describe(ctx, role, l)
 		if err != nil {
 			return "", &pgwire.Error{
-				SQLState: "HV00N", Hint: "Correct the name, privileges or config/links.toml, or list the columns.",
+				SQLState: "HV00N", Hint: "Correct the name or config/links.toml, or list the columns.",
 				Message: fmt.Sprintf("cannot read the columns of %q: %v", l.Source.Name, err),
 			}
 		}

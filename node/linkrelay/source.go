@@ -71,7 +71,7 @@ func (r *Relay) section(server string) string {
 	return r.Database + ":" + server
 }
 
-// organisationOf returns the organisation of a role in the relay's database, if the node acts for it.
+// organisationOf returns the organisation that a role has here, if the node acts for it.
 func (r *Relay) organisationOf(s *app.Snapshot, role string) (string, error) {
 	m, err := auth.LoadMembership(s.Reader(units.KindAuth), role)
 	if err == nil && (m.Org == "" || !r.Databases.ActsFor(m.Org)) {
@@ -80,7 +80,7 @@ func (r *Relay) organisationOf(s *app.Snapshot, role string) (string, error) {
 	return m.Org, err
 }
 
-// openDatabase returns the database of a server as a role may read it, and that role's organisation.
+// openDatabase returns the database of a server as a role may read it, and its organisation.
 func (r *Relay) openDatabase(ctx context.Context, s *link.Server, role string) (
 	from Source, org string, err error,
 ) {

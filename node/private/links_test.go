@@ -1,13 +1,47 @@
 package private
 
 import (
+	"crypto/ed25519"
 	"fmt"
 	"testing"
 	"time"
 
+	abci "github.com/cometbft/cometbft/abci/types"
+	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
+	"github.com/cometbft/cometbft/types"
+
+	"weir/app/members"
 	"weir/app/registry"
 	"weir/app/units"
+	"weir/ledger/comet"
 )
+
+// electValidator gives beta a validator.
+func (w *world) electValidator() {
+	hash := members.ReadyHash(w.domain, "beta")
+	vote := types.VoteSignBytes(w.domain.ChainID+members.ReadyChain, &cmtproto.Vote{
+		Type: cmtproto.PrecommitType, Timestamp: time.Unix(0, 0),
+		BlockID: cmtproto.BlockID{
+			Hash: hash[:], PartSetHeader: cmtproto.PartSetHeader{Total: 1, Hash: hash[:]},
+		},
+	})
+	key := keyOf("second validator")
+	w.must("beta",
+		fmt.Sprintf("CALL ready('%x', 'beta', 0, '%x')", key.Public(), ed25519.Sign(key, vote)))
+	first := comet.Validator{Key: publicOf("validator")}
+	votes := []abci.VoteInfo{{
+		Validator:   abci.Validator{Address: new(first.Address())[:], Power: 1},
+		BlockIdFlag: cmtproto.BlockIDFlagCommit,
+	}}
+	for range 30 {
+		w.now = w.now.Add(time.Minute)
+		must(w.app.FinalizeBlock(w.t.Context(), &abci.RequestFinalizeBlock{
+			Height: w.app.Snapshot().Height() + 1, Time: w.now, Hash: hash[:],
+			DecidedLastCommit: abci.CommitInfo{Votes: votes},
+		}))
+		must(w.app.Commit(w.t.Context(), &abci.RequestCommit{}))
+	}
+}
 
 // TestSignersOfThePast checks that later states say of each height what its own state has said.
 func TestSignersOfThePast(t *testing.T) {
@@ -22,11 +56,7 @@ func TestSignersOfThePast(t *testing.T) {
 		func() { w.must("beta", "ALTER DATABASE db MEMBERS 'alpha'") },
 		func() { w.must("alpha", "DROP DATABASE db") },
 		func() { w.must("alpha", "CREATE DATABASE db") },
-		func() { // an election gives the validator its full power
-			for range 30 {
-				w.block(time.Minute)
-			}
-		},
+		w.electValidator,
 	} {
 		height := w.app.Snapshot().Height()
 		said[height] = at(height)

@@ -10,7 +10,7 @@ const (
 	DropServer   ServerAction = "DROP"
 )
 
-// Server creates, alters or drops servers: other networks or databases from which rows are imported.
+// Server creates, alters or drops servers: networks or databases from which rows are imported.
 type Server struct {
 	Info
 	Action   ServerAction
