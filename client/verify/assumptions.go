@@ -40,8 +40,9 @@ func (r *Report) ReliedOn() []string {
 				r.ago(r.Relied[0].Last), h.Height, h.Hash()))
 	}
 	if len(r.Imports.Servers) > 0 {
-		out = append(out, fmt.Sprintf("more than 2/3 of the validators of each linked network, for the "+
-			"rows imported from it: %q", strings.Join(r.Imports.Servers, ", ")))
+		out = append(out, fmt.Sprintf("more than 2/3 of the validators of each linked network, or of "+
+			"the members of a linked database, for the rows imported from it: %q",
+			strings.Join(r.Imports.Servers, ", ")))
 	}
 	if !r.SQLChecked {
 		out = append(out, "the SQL text was not checked: the proof is for the plan in the file")
