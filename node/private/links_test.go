@@ -10,10 +10,13 @@ import (
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	"github.com/cometbft/cometbft/types"
 
+	"weir/app/link"
 	"weir/app/members"
 	"weir/app/registry"
+	"weir/app/tx"
 	"weir/app/units"
 	"weir/ledger/comet"
+	weirv1 "weir/proto/weir/v1"
 )
 
 // electValidator gives beta a validator.
@@ -84,5 +87,31 @@ func TestEachEpochHasAMask(t *testing.T) {
 		}
 		seen[mask] = true
 		w.newSecret("beta")
+	}
+}
+
+func TestOnlyTheOwnerStallsALink(t *testing.T) {
+	w := newDatabase(t, "MEMBERS 'alpha, beta'", "alpha", "beta")
+	w.must("alpha", "CREATE SERVER db FOREIGN DATA WRAPPER weir OPTIONS (database 'db')")
+	w.must("alpha", "CREATE TABLE t (network text, i int) FROM NETWORK db TABLE t")
+	stored := func() *link.Link { return link.All(w.app.Snapshot().Reader(units.KindLinks))[0] }
+	for _, c := range []struct {
+		org   string
+		stall link.Stall
+		want  link.State
+	}{
+		{"beta", link.Unsigned, link.Waiting}, {"alpha", link.Unreadable + 1, link.Waiting},
+		{"alpha", link.Unreadable, link.Paused},
+	} {
+		message := c.stall.Encode()
+		w.nonce++
+		w.pending = [][]byte{must(tx.Sign(keyOf(c.org), w.domain, &weirv1.Header{
+			Role: c.org, Nonce: w.nonce, ValidUntil: 900, Quota: 100_000,
+			Operations: []*weirv1.Operation{tx.ImportOp(stored().Relation, "db", message)},
+		}, [][]byte{message}))}
+		if w.block(0); stored().State != c.want {
+			t.Errorf("after %x from %s the link is %s: %v", message, c.org, stored().State,
+				w.last.Txs[0].Rejected)
+		}
 	}
 }
