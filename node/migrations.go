@@ -129,6 +129,14 @@ func (b *backend) queryFork(ctx context.Context, s *app.Snapshot, p plan.Node) (
 		a.Free()
 		return nil, nil, err
 	}
+	for i, row := range all.Rows { // a table without a key has a hidden column
+		if len(row) > len(all.Visible) {
+			all.Rows[i] = make([]value.Datum, len(all.Visible))
+			for to, from := range all.Visible {
+				all.Rows[i][to] = row[from]
+			}
+		}
+	}
 	return all.Rows, a.Free, nil
 }
 
