@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -37,6 +38,9 @@ type Client struct {
 	next     atomic.Uint32 // index of the node that answers now
 	http     *http.Client
 	tokens   tlspin.Tokens
+	members  *Members
+	admitted sync.Map // when each node has last passed Admit
+	public   bool     // requests carry none of the user's options
 }
 
 // New returns a client of the nodes at the given base URLs, the preferred one first. If they
@@ -297,15 +301,19 @@ func (c *Client) read(
 // the next one; this call fails, because only its caller knows whether it may be repeated. An
 // answer that is not 200 is an *api.Error with Status, beside the body.
 func (c *Client) call(ctx context.Context, method, path string, body []byte) ([]byte, error) {
+	node, at, err := c.present(ctx)
+	if err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, requestWait)
 	defer cancel()
-	at := c.next.Load()
-	node := c.nodes[int(at)%len(c.nodes)]
 	req, err := http.NewRequestWithContext(ctx, method, node+path, bytes.NewReader(body))
 	if err = errors.Join(err, c.authorize(req, node)); err != nil {
 		return nil, err
 	}
-	api.AddOptions(ctx, req.URL)
+	if !c.public {
+		api.AddOptions(ctx, req.URL)
+	}
 	if body != nil && path != api.PathTx && !strings.HasPrefix(path, api.PathCall) {
 		req.Header.Set("Content-Type", "application/json")
 	}

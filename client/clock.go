@@ -14,7 +14,10 @@ import (
 func (c *Client) Clock(ctx context.Context) (time.Time, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestWait)
 	defer cancel()
-	node := c.Node()
+	node, _, err := c.present(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, node+api.PathStatus, nil)
 	if err == nil {
 		err = c.authorize(req, node)

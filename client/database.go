@@ -103,16 +103,21 @@ func databasePath(database string) string {
 func (c *Client) Database() string { return c.database }
 
 // Shared returns a client of the same nodes for the shared database, whose headers certify those
-// of a private one. It has the connections and the credentials of c.
+// of a private one. Those nodes need not be members', so it sends them no token.
 func (c *Client) Shared() *Client {
 	if c.database == "" {
 		return c
 	}
-	shared := &Client{http: c.http, tokens: c.tokens}
-	for _, node := range c.nodes {
-		shared.nodes = append(shared.nodes, c.withoutDatabase(node))
+	return c.anonymous(c.nodes...)
+}
+
+// anonymous returns a client of some of c's nodes themselves, which tells them nothing of the user.
+func (c *Client) anonymous(nodes ...string) *Client {
+	out := &Client{http: c.http, public: true}
+	for _, node := range nodes {
+		out.nodes = append(out.nodes, c.withoutDatabase(node))
 	}
-	return shared
+	return out
 }
 
 func (c *Client) withoutDatabase(node string) string {

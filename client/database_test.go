@@ -37,10 +37,12 @@ func TestURLsNameOneDatabase(t *testing.T) {
 
 func TestClientStaysInItsDatabase(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("Authorization") != "Bearer weir_token" {
-			t.Errorf("%s lacks the node's token", r.URL)
+		public := r.URL.Path == "/db/x/v1/membership" || r.URL.Path == "/v1/above"
+		if token := r.Header.Get("Authorization"); public == (token == "Bearer weir_token") {
+			t.Errorf("%s has the token %q", r.URL, token)
 		}
 		switch r.URL.Path {
+		case "/db/x/v1/membership", "/v1/above":
 		case "/db/x/v1/query":
 			http.Redirect(w, r, "/v1/query", http.StatusTemporaryRedirect)
 		case "/db/x/v1/status": // as behind a proxy that drops the database
@@ -60,6 +62,9 @@ func TestClientStaysInItsDatabase(t *testing.T) {
 	defer c.Close()
 	if _, err := c.Query(t.Context(), "SELECT 'secret'"); err == nil {
 		t.Error("a redirect has led to an answer")
+	}
+	if _, err := c.Shared().Above(t.Context(), 1, 0); err != nil {
+		t.Error(err)
 	}
 	if _, err := c.NewSigner(t.Context(), new(client.Key), "weir"); err == nil {
 		t.Error("the client would sign for the shared database")

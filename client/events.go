@@ -71,9 +71,11 @@ func (c *Client) follow(ctx context.Context, after int64, deliver func(api.Block
 func (c *Client) Stream(ctx context.Context, path string, header http.Header) (
 	body io.ReadCloser, leave func(), err error,
 ) {
-	at := c.next.Load()
+	node, at, err := c.present(ctx)
 	leave = func() { c.next.CompareAndSwap(at, at+1) }
-	node := c.nodes[int(at)%len(c.nodes)]
+	if err != nil {
+		return nil, leave, err
+	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, node+path, nil)
 	if err != nil {
 		return nil, leave, err

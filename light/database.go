@@ -48,7 +48,23 @@ func belowDatabase(name string, next http.Handler, log *slog.Logger) http.Handle
 				Hint: "Its API is below " + prefix + ".",
 			}
 		}
+		if r.URL.Path == prefix+api.PathMembership {
+			return answerMembership(r)
+		}
 		http.StripPrefix(prefix, next).ServeHTTP(w, r)
 		return nil
 	}, log)
+}
+
+// answerMembership tells a client without a trust root that it has found the database. A light node
+// has no key with which to prove that.
+func answerMembership(r *http.Request) error {
+	if !r.URL.Query().Has("address") {
+		return nil
+	}
+	return &api.Error{
+		Status: http.StatusMisdirectedRequest, SQLState: "08004",
+		Message: "a light node cannot prove that it is a member's",
+		Hint:    "Name only this node, and give no trust root, since the light node verifies for you.",
+	}
 }

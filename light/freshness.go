@@ -22,7 +22,8 @@ type freshness struct{ *lightclient.Follower }
 var _ session.Freshness = freshness{}
 
 // Lag implements session.Freshness.
-func (f freshness) Lag(ctx context.Context, _ time.Duration) time.Duration {
+func (f freshness) Lag(ctx context.Context, limit time.Duration) time.Duration {
+	_, _ = f.Newest(ctx, 0, limit) // wakes a private database that has been idle for longer
 	head, err := f.Newest(ctx, 0, session.MaxTimeout)
 	if err != nil {
 		return 0 // the read will fail with the same error

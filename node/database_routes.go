@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net/http"
 	"strings"
@@ -41,7 +42,10 @@ func (r databaseRouter) NewSession(ctx context.Context, p pgwire.StartupParams) 
 
 // route sends the requests below api.PathDatabases to the API of a private database, and all others
 // to shared. Both are behind the same authenticator.
-func (d *databases) route(shared http.Handler, authenticator *authn.Authenticator) http.Handler {
+func (d *databases) route(
+	shared http.Handler, authenticator *authn.Authenticator, served *tls.Config,
+) http.Handler {
+	membership := d.membership(served)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		rest, isPrivate := strings.CutPrefix(r.URL.Path, api.PathDatabases)
 		if !isPrivate {
@@ -49,6 +53,10 @@ func (d *databases) route(shared http.Handler, authenticator *authn.Authenticato
 			return
 		}
 		name, _, _ := strings.Cut(rest, "/")
+		if rest == name+api.PathMembership {
+			membership.ServeHTTP(w, r)
+			return
+		}
 		serve := httpapi.Answer(func(w http.ResponseWriter, r *http.Request) error {
 			db, err := d.find(r.Context(), name, authn.Role(r.Context()))
 			if err != nil {

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"weir/client/api"
 	"weir/consensus/readindex"
 	"weir/node/httpapi"
 	"weir/node/httpquery"
@@ -46,10 +47,15 @@ func (n *assembly) wake(ctx context.Context) {
 	}
 }
 
-// waking wakes the network for each request, except for the probes of a supervisor.
+// waking wakes the network for each request, except for the probes of a supervisor. Polls leave a
+// private database idle, since each of its blocks costs the network a transaction.
 func (n *assembly) waking(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if p := r.URL.Path; p != "/livez" && p != "/readyz" {
+		switch p := r.URL.Path; {
+		case p == "/livez" || p == "/readyz":
+		case (p == api.PathStatus || p == api.PathWay) && !r.URL.Query().Has(api.ParamWake):
+			n.chain.Wake(r.Context())
+		default:
 			n.wake(r.Context())
 		}
 		next.ServeHTTP(w, r)

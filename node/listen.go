@@ -107,7 +107,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.RequestClientCerts(tlsConfig),
 		Origins: n.opts.Origins, Failed: authenticator.RequestFailed,
 		Guard: func(next http.Handler) http.Handler {
-			next = n.databases.route(authenticator.Handler(n.waking(next)), authenticator)
+			next = n.databases.route(authenticator.Handler(n.waking(next)), authenticator, tlsConfig)
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {
 				next = authn.Hosts(n.opts.Names, next)
 			}

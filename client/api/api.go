@@ -23,6 +23,8 @@ const (
 	PathEvents = "/v1/events"
 	// PathHeaders takes ?height=.
 	PathHeaders = "/v1/headers"
+	// PathMembership is only below a private database. It takes ?address=, and no credentials.
+	PathMembership = "/v1/membership"
 	// PathWay takes ?height= and ?trust=, both heights; PathRanges a ranges.Request.
 	PathWay    = "/v1/way"
 	PathRanges = "/v1/ranges"
@@ -32,6 +34,9 @@ const (
 	PathCosignatures = "/v1/cosignatures"
 	PathHeaderLog    = "/v1/header-log"
 )
+
+// ParamWake asks an idle private database for a recent header, at PathStatus and PathWay.
+const ParamWake = "wake"
 
 // Hex is a byte string written as lower-case hexadecimal digits.
 type Hex []byte

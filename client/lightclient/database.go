@@ -2,12 +2,17 @@ package lightclient
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
+	"net/http"
 	"os"
 	"path/filepath"
 	"time"
 
+	"weir/client"
+	"weir/client/api"
 	"weir/client/verify"
 	"weir/client/verify/comet"
 	"weir/client/verify/refusal"
@@ -16,6 +21,9 @@ import (
 // idleWait is how long a follower waits for the next header of a private database before it asks
 // again. Without requests, an idle database makes no blocks.
 const idleWait = 2 * time.Second
+
+// errIdle reports that a node has had no newer header of a private database within idleWait.
+var errIdle = errors.New("the database is idle")
 
 // Database returns the name of the private database that the nodes are asked for, or "".
 func (n *Nodes) Database() string {
@@ -41,6 +49,10 @@ func newDatabaseFollower(network *Follower) (*Follower, error) {
 	o.Dir, o.Policy = o.Nodes.DatabaseDir(o.Dir), nil
 	f := newFollower(o)
 	f.network, f.start = network, comet.Root{}
+	f.Members = &client.Members{Genesis: o.Root.Genesis, Confirm: network.CheckFollowed}
+	for _, n := range o.Nodes.All {
+		n.RequireMembers(f.Members)
+	}
 	return f, os.MkdirAll(o.Dir, 0o700)
 }
 
@@ -59,23 +71,41 @@ func (f *Follower) runNetwork(ctx context.Context) (_ context.Context, stop func
 // fetchNext returns the newest header of the database that is above a height.
 func (f *Follower) fetchNext(ctx context.Context, n *Node, after int64) (*Head, error) {
 	after = max(after, 1) // the first header signs no state
-	for {
-		st, err := n.Status(ctx)
+	st, err := n.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if st.Height >= after { // the header that signs a block follows at once
+		return f.fetchCertified(ctx, n, st.Height+1)
+	}
+	limited, cancel := context.WithTimeout(ctx, idleWait)
+	defer cancel()
+	b, err := askWay(limited, n.Client, 0, after+1)
+	if err == nil {
+		return f.verifyCertified(ctx, b, after+1)
+	} else if limited.Err() != nil && ctx.Err() == nil {
+		return nil, errIdle
+	}
+	return nil, err
+}
+
+// wake makes an idle private database produce a recent block, and waits a while for its header.
+func (f *Follower) wake(ctx context.Context) {
+	if f.network == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, AnswerWait)
+	defer cancel()
+	var st api.Status
+	err := f.Nodes.Ask(ctx, func(ctx context.Context, n *Node) error {
+		b, err := n.Ask(ctx, http.MethodGet, api.PathStatus+"?"+api.ParamWake+"=1", nil)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if st.Height >= after { // the header that signs a block follows at once
-			return f.fetchCertified(ctx, n, st.Height+1)
-		}
-		limited, cancel := context.WithTimeout(ctx, idleWait)
-		b, err := askWay(limited, n.Client, 0, after+1)
-		idle := limited.Err() != nil && ctx.Err() == nil
-		cancel()
-		if err == nil {
-			return f.verifyCertified(ctx, b, after+1)
-		} else if !idle {
-			return nil, err
-		}
+		return json.Unmarshal(b, &st)
+	})
+	if err == nil {
+		_, _ = f.Newest(ctx, st.Height, math.MaxInt64) // the caller checks the age of the newest
 	}
 }
 
@@ -95,7 +125,7 @@ func (f *Follower) verifyCertified(ctx context.Context, b []byte, height int64) 
 		if err := verify.VerifyDatabase(chain, &own, f.Nodes.Database()); err != nil {
 			return comet.Signed{}, err
 		}
-		if c = chain.Certificate; !belongsTo(&c.Database, f.Root.Genesis) {
+		if c = chain.Certificate; !c.Database.BelongsTo(f.Root.Genesis) {
 			return comet.Signed{}, refusal.New(refusal.Chain, "the database is of another network")
 		}
 		return comet.Signed{SignedHeader: chain.Final, Set: c.Database.Set()}, nil
@@ -115,12 +145,4 @@ func (f *Follower) verifyCertified(ctx context.Context, b []byte, height int64) 
 			"new one", h.Database.Name)
 	}
 	return h, nil
-}
-
-// belongsTo reports whether a database was created in a network or in one of its predecessors. The
-// header of a certificate does not show that, since two networks can have the same validators. g is
-// nil if the trust root is a header.
-func belongsTo(d *comet.Database, g *comet.Genesis) bool {
-	return g == nil || d.Hash == comet.DatabaseHash(g.Hash, d.ID, d.Name) ||
-		g.Predecessor != nil && belongsTo(d, g.Predecessor.Genesis)
 }

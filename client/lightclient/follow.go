@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"weir/client"
 	"weir/client/api"
 	"weir/client/verify/comet"
 	"weir/client/witness"
@@ -45,6 +46,9 @@ type Options struct {
 // nodes address. Root is the network's in either case.
 type Follower struct {
 	Options
+	// Members admits the nodes of a private database, and is nil for a network.
+	Members *client.Members
+
 	network    *Follower   // nil unless f follows a private database
 	start      comet.Root  // of the followed chain: Root, or zero for a private database
 	savedRoot  *comet.Root // the header saved by an earlier run, or nil
@@ -91,7 +95,7 @@ func (f *Follower) Run(ctx context.Context) error {
 		if why := f.failIfFatal(err); why != nil {
 			return why
 		}
-		if err != nil {
+		if err != nil && !errors.Is(err, errIdle) {
 			if ctx.Err() == nil && time.Since(lastWarning) > time.Minute {
 				f.Log.Warn("no newer header", "why", Plain(err.Error()))
 				lastWarning = time.Now()
@@ -193,7 +197,7 @@ func (f *Follower) root() comet.Root {
 // returns that header. It fails if the header is older than lag.
 func (f *Follower) Newest(ctx context.Context, state int64, lag time.Duration) (*Head, error) {
 	lag = cmp.Or(lag, MaxLag)
-	for {
+	for woken := false; ; {
 		f.mu.Lock()
 		moved, ended := f.advanced, f.fatalErr
 		var h *Head
@@ -204,6 +208,10 @@ func (f *Follower) Newest(ctx context.Context, state int64, lag time.Duration) (
 		switch {
 		case ended != nil:
 			return nil, stoppedError(ended)
+		case h != nil && h.State() >= state && !woken && time.Since(h.Time()) > lag:
+			f.wake(ctx)
+			woken = true
+			continue
 		case h != nil && h.State() >= state:
 			if age := time.Since(h.Time()); age > lag {
 				return nil, &api.Error{

@@ -114,8 +114,10 @@ func (n *Nodes) Ask(ctx context.Context, ask func(ctx context.Context, from *Nod
 		if fork, ok := errors.AsType[*Fork](err); ok {
 			return fork
 		}
-		if !refusedWith(last, "42501") { // a missing privilege explains more than a node that is down
-			last = err
+		switch {
+		case errors.Is(last, errIdle), last != nil && refusedWith(err, client.StateUnproven):
+		case errors.Is(err, errIdle), !refusedWith(last, "42501"):
+			last = err // a missing privilege explains more than a node that is down
 		}
 	}
 	if last == nil {

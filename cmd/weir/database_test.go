@@ -3,9 +3,18 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"io"
+	"log"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 
+	"weir/client/api"
+	"weir/cmd/internal/cli"
+	"weir/internal/tlspin"
 	"weir/node/authn"
 	"weir/protocol"
 	"weir/testnet"
@@ -57,7 +66,66 @@ func TestCommandsAddressADatabase(t *testing.T) {
 	n.checkNames()
 	n.checkProofs()
 	n.checkGateway()
-	n.checkLightNode()
+	relay := n.startRelay()
+	n.checkFallback(relay)
+	n.checkLightNode(relay)
+}
+
+// startRelay returns the URL of a server that passes for a member's node with the answers of the
+// real one. The test fails if it sees more than anybody may.
+func (n withDatabases) startRelay() string {
+	node, err := url.Parse(n.url())
+	n.must(err)
+	var asked atomic.Bool
+	relay := httptest.NewServer(&httputil.ReverseProxy{
+		ErrorLog: log.New(io.Discard, "", 0),
+		Rewrite: func(r *httputil.ProxyRequest) {
+			r.SetURL(node)
+			if path := r.In.URL.Path; path == "/db/ab"+api.PathMembership {
+				asked.Store(true)
+				r.Out.URL.RawQuery = "address=" + node.Host
+			} else if path != api.PathWay {
+				n.Errorf("the relay has seen %s", r.In.URL)
+			}
+			if r.In.Header.Get("Authorization")+r.In.Header.Get(tlspin.OperatorHeader) != "" {
+				n.Errorf("the relay has got a token with %s", r.In.URL)
+			}
+		},
+	})
+	n.Cleanup(func() {
+		if relay.Close(); !asked.Load() {
+			n.Error("no client has tried the relay")
+		}
+	})
+	return relay.URL
+}
+
+// checkFallback checks that clients pass over a node that is not proven to be a member's.
+func (n withDatabases) checkFallback(relay string) {
+	sql := func(args ...string) []string {
+		return n.in("ab", append([]string{"sql", "--node", relay}, args...)...)
+	}
+	n.want(exitDone, "in ab", sql("-c", "TABLE t")...)
+	n.want(exitDone, "", sql("-c", "CREATE STREAM passed (line text)")...)
+	n.want(exitDone, "", sql("--key", "weir", "-c", "CREATE TABLE signed (k int PRIMARY KEY)")...)
+	n.want(exitDone, "in ab", n.in("ab", "subscribe", "t", "--snapshot", "--once", "--node", relay)...)
+
+	n.write("passed.toml", fmt.Sprintf("[network.main]\nnodes = [%q, %q]\ntrust = %q\n[[source]]\n"+
+		"name = 'passed'\nkey = 'weir'\nfrom = 'stdin:'\nto = ['passed']\n",
+		relay+"/db/ab", n.url()+"/db/ab", n.genesis))
+	if status, out := n.try("gateway\n", "edge", "run", n.path("passed.toml")); status != exitDone {
+		n.Fatal(out)
+	}
+	n.want(exitDone, "gateway", n.in("ab", "sql", "-c", "TABLE passed")...)
+
+	for _, statement := range []string{"TABLE t", "SET search_path = secret"} {
+		n.want(exitFailed, "need a trust root", sql("-c", statement, "--home", n.TempDir())...)
+	}
+	session := "postgres://" + loopback(n.ports.PG)
+	n.want(exitUsage, "cannot prove", sql("-c", "TABLE t", "--node", session)...)
+	n.Setenv(cli.GenesisVariable, n.genesis)
+	n.want(exitFailed, "no member has signed", "sql", "-c", "TABLE t", "--node", relay+"/db/ab")
+	n.Setenv(cli.GenesisVariable, "")
 }
 
 func (n withDatabases) succeeds(args ...string) func() bool {
@@ -67,10 +135,10 @@ func (n withDatabases) succeeds(args ...string) func() bool {
 	}
 }
 
-func (n withDatabases) checkLightNode() {
+func (n withDatabases) checkLightNode(relay string) {
 	pg, http := loopback(n.ports.Node(1).PG), loopback(n.ports.Node(1).HTTP)
 	await := n.background(n.in("ab", "light", "--home", n.dir, "--trust", n.genesis,
-		"--pg", pg, "--http", http)...)
+		"--node", relay, "--pg", pg, "--http", http)...)
 	token := n.path(authn.LightPasswordFile)
 	await(n.succeeds("status", "--node", "http://"+http+"/db/ab", "--token", token))
 	n.Setenv("PGPASSWORD", strings.TrimSpace(n.read(authn.LightPasswordFile)))

@@ -3,6 +3,8 @@ package main
 import (
 	"cmp"
 	"errors"
+	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"weir/client"
+	"weir/client/verify/comet"
 	"weir/cmd/internal/cli"
 	"weir/node/authn"
 	"weir/node/config"
@@ -62,6 +65,11 @@ func (sh *shell) findDatabase(cmd *cobra.Command) (err error) {
 	if sh.database, err = cli.AddressDatabase(cmd); err != nil {
 		return err
 	}
+	if trust := cmd.Flags().Lookup("trust"); trust != nil {
+		if _, err := comet.ParseRoot(trust.Value.String()); err != nil { // so it is a file, if given
+			sh.genesis = trust.Value.String()
+		}
+	}
 	if sh.database == "" && sh.chosenDatabase != "" { // the command has no --node
 		sh.database, err = client.PrivateName(sh.chosenDatabase)
 	}
@@ -87,7 +95,7 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	}
 	home, err := sh.homeDir()
 	if err == nil {
-		err = sh.tokens.authorize(c, home)
+		err = errors.Join(sh.tokens.authorize(c, home), sh.requireMembers(c, nodes))
 	}
 	if err == nil && !sh.tokens.used {
 		err = errors.Join(sh.authorizeOwner(c, filepath.Join(home, "dev")), sh.authorizeOwner(c, home))
@@ -98,6 +106,24 @@ func (sh *shell) connect(nodes ...string) (*client.Client, error) {
 	}
 	file := cmp.Or(sh.trust, os.Getenv(trustVariable))
 	return c, authn.ConfigureClient(c, home, file)
+}
+
+// requireMembers gives the client of a private database its trust root: the genesis file that the
+// user has named, or else the home's. The home's does not apply to a single node on this machine,
+// which may be a light node or belong to another network.
+func (sh *shell) requireMembers(c *client.Client, nodes []string) error {
+	if c.Database() == "" {
+		return nil
+	}
+	file := cmp.Or(sh.genesis, os.Getenv(cli.GenesisVariable))
+	if u, _ := url.Parse(c.Node()); file == "" && (len(nodes) > 1 || !config.IsLocal(u.Host)) {
+		dir, _ := sh.homeDir() // the caller has checked it
+		file = filepath.Join(dir, "config", "genesis.json")
+		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+	}
+	return cli.RequireMembers(c, file)
 }
 
 // authorizeOwner lets a client in at a home's own node. It reads as the organisation that owns the

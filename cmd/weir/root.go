@@ -41,6 +41,7 @@ type shell struct {
 
 	chosenDatabase string // --database or its variable
 	database       string // the private database of the command, however it was named
+	genesis        string // --trust, if it names a file
 
 	readsAsOwner bool // see findRole
 	allowStale   bool // see staleFlag

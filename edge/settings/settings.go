@@ -51,6 +51,8 @@ type Network struct {
 	TLSCA string `toml:"tls_ca"`
 	// TokenFile is a file with an access token from weir token create.
 	TokenFile string `toml:"token_file"`
+	// Trust is the network's genesis file, with which the nodes of a private database are verified.
+	Trust string `toml:"trust"`
 }
 
 // The values of Source.OnConflict.

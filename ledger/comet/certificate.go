@@ -41,11 +41,10 @@ func (c *Certificate) verify(network *Root, h *Header) (*Root, []Relied, error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	d, top := &c.Database, &c.Network.Final.Header
-	if value, err := c.provenRecord(top); err != nil || !bytes.Equal(value, d.Append(nil)) {
-		return nil, nil, refusal.New(refusal.Proof,
-			"header %d of the network does not prove the members of the database", top.Height)
+	if err := c.verifyRecord(); err != nil {
+		return nil, nil, err
 	}
+	d, top := &c.Database, &c.Network.Final.Header
 	until := d.Until
 	if until == 0 {
 		until = top.Time.Micros()
@@ -57,6 +56,16 @@ func (c *Certificate) verify(network *Root, h *Header) (*Root, []Relied, error) 
 	return &Root{Genesis: &Genesis{
 		Hash: d.Hash, ChainID: d.ChainID(), InitialHeight: 1, Set: d.Set(),
 	}}, relied, nil
+}
+
+// verifyRecord checks that the network's final header proves Database.
+func (c *Certificate) verifyRecord() error {
+	top := &c.Network.Final.Header
+	if value, err := c.provenRecord(top); err != nil || !bytes.Equal(value, c.Database.Append(nil)) {
+		return refusal.New(refusal.Proof,
+			"header %d of the network does not prove the members of the database", top.Height)
+	}
+	return nil
 }
 
 func (c *Certificate) provenRecord(top *Header) ([]byte, error) {

@@ -86,6 +86,7 @@ func (s *server) connect(_ context.Context, a connectArgs, _ []byte) (_ reply, e
 		if c.verifier, err = startVerifier(ctx, &a); err != nil {
 			return reply{}, err
 		}
+		c.direct.RequireMembers(c.verifier.Members)
 		c.ctx, c.reader = c.verifier.ctx, client.NewWithTransport("http://localhost", c.verifier)
 	}
 	s.conn.Store(c)

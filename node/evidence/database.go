@@ -23,23 +23,39 @@ func (d *Database) certificate(height int64) (*comet.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	newest := d.Network.App.Snapshot().Height()
-	state, err := d.Network.App.SnapshotAt(newest - 1)
+	return d.Network.certify(d.Network.App.Snapshot().Height(), d.ID, epoch)
+}
+
+// CertifyMembers proves the present epoch of a private database of p's network. It returns nil if
+// there is none, or no header has that epoch yet.
+func (p *Prover) CertifyMembers(name string) (*comet.Certificate, error) {
+	s := p.App.Snapshot()
+	r := registry.Registry{Overlay: s.Reader(units.KindAuth)}
+	db := r.Database(name)
+	if db == nil || db.Epoch == 0 || r.Epoch(db.ID, db.Epoch).Height == s.Height() {
+		return nil, nil
+	}
+	return p.certify(s.Height(), db.ID, db.Epoch)
+}
+
+// certify proves an epoch under the network's header of a height.
+func (p *Prover) certify(height int64, id, epoch uint32) (*comet.Certificate, error) {
+	state, err := p.App.SnapshotAt(height - 1)
 	if err != nil {
 		return nil, err
 	}
 	unit := units.System(units.KindAuth)
 	c := &comet.Certificate{
-		GenesisHash: d.Network.Domain.GenesisHash,
-		Database:    *registry.Registry{Overlay: state.Reader(units.KindAuth)}.Epoch(d.ID, epoch),
+		GenesisHash: p.Domain.GenesisHash,
+		Database:    *registry.Registry{Overlay: state.Reader(units.KindAuth)}.Epoch(id, epoch),
 	}
 	if c.Units, err = state.Version.ProveUnits(unit); err != nil {
 		return nil, err
 	}
-	if c.Key, err = state.Version.ProveKey(unit, ledgercomet.EpochKey(d.ID, epoch)); err != nil {
+	if c.Key, err = state.Version.ProveKey(unit, ledgercomet.EpochKey(id, epoch)); err != nil {
 		return nil, err
 	}
-	c.Network, err = d.Network.chainFromGenesis(newest)
+	c.Network, err = p.chainFromGenesis(height)
 	return c, err
 }
 

@@ -30,7 +30,11 @@ func (p *Prover) Way(ctx context.Context, height, trust int64) (w *ranges.Header
 		if err != nil {
 			return nil, err
 		}
-		height = st.Height
+		if height = st.Height; p.Database != nil { // its signatures come after a header
+			if err := p.Heights.Reach(ctx, height); err != nil {
+				return nil, err
+			}
+		}
 	}
 	w = &ranges.HeaderChain{}
 	if w.Chain, err = p.chainFrom(trust, height); err != nil {

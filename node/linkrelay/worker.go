@@ -58,7 +58,8 @@ type worker struct {
 func (w *worker) run(ctx context.Context, n networks.Network) {
 	for turn := 0; ctx.Err() == nil; turn++ {
 		one := n
-		if len(n.Nodes) > 0 {
+		// The client refuses a list for a private database, since it cannot tell whose nodes they are.
+		if database, _ := client.DatabaseOf(n.Nodes); len(n.Nodes) > 0 && database == "" {
 			one.Nodes = n.Nodes[turn%len(n.Nodes):][:1]
 		}
 		c, err := one.Connect()

@@ -17,6 +17,7 @@ type (
 	Signed      = comet.Signed
 	Certificate = comet.Certificate
 	Database    = comet.Database
+	Membership  = comet.Membership
 )
 
 // The structures of CometBFT.
@@ -49,10 +50,8 @@ const (
 // ParseRoot reads "HEIGHT:HASH", with the hash in hexadecimal.
 func ParseRoot(text string) (Root, error) { return comet.ParseRoot(text) }
 
-// DatabaseHash identifies a private database among those of all networks.
-func DatabaseHash(network Hash, id uint32, name string) Hash {
-	return comet.DatabaseHash(network, id, name)
-}
+// DecodeMembership reads what Membership.Append wrote.
+func DecodeMembership(b []byte) (*Membership, error) { return comet.DecodeMembership(b) }
 
 // ParseGenesis reads the exact bytes of a genesis file.
 func ParseGenesis(raw []byte) (*Genesis, error) { return comet.ParseGenesis(raw) }

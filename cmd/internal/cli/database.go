@@ -15,6 +15,20 @@ import (
 // DatabaseVariable is the environment variable that supplies the default for --database.
 const DatabaseVariable = "WEIR_DATABASE"
 
+// GenesisVariable is the environment variable that names the genesis file with which the nodes of
+// a private database are verified.
+const GenesisVariable = "WEIR_GENESIS"
+
+// RequireMembers gives the client of a private database a genesis file, unless file is "".
+func RequireMembers(c *client.Client, file string) error {
+	if file == "" || c.Database() == "" {
+		return nil
+	}
+	members, err := client.ReadMembers(file)
+	c.RequireMembers(members)
+	return err
+}
+
 // DatabaseFlag adds --database to a command.
 func DatabaseFlag(cmd *cobra.Command, usage string) {
 	cmd.Flags().StringP("database", "d", "",
@@ -56,6 +70,10 @@ func AddressDatabase(cmd *cobra.Command) (string, error) {
 		database, err := DatabaseAt(nodes[i])
 		if err != nil {
 			return "", Usage(err)
+		}
+		if database != "" && len(nodes) > 1 && strings.HasPrefix(nodes[i], "postgres") {
+			return "", Usagef("a postgres:// node cannot prove that it is a member's: name only your " +
+				"organisation's, or use the URLs of HTTP APIs")
 		}
 		if i == 0 {
 			first = database

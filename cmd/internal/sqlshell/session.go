@@ -186,6 +186,11 @@ func pgTypeName(oid uint32) string {
 // either as the URL of its HTTP API or as postgres://host:port.
 func (r *Runner) openSession(ctx context.Context) (s *session, err error) {
 	for _, node := range r.Nodes {
+		if r.client != nil {
+			if err = r.client.Admit(ctx, node); err != nil {
+				continue
+			}
+		}
 		var c *pgconn.Config
 		if c, err = r.sessionConfig(ctx, node); err != nil {
 			return nil, err

@@ -151,18 +151,25 @@ func (sh Shell) gateway(
 	return g, nil
 }
 
-// connect returns a client for a network. A configuration file may specify its own certificates and
-// token.
+// connect returns a client for a network. A configuration file may specify its own certificates,
+// token and trust root.
 func (sh Shell) connect(n settings.Network, file bool) (*client.Client, error) {
-	if !file || n.TLSCA == "" && n.TokenFile == "" {
-		return sh.Connect(n.Nodes...)
+	if file && (n.TLSCA != "" || n.TokenFile != "") {
+		return Connect(n)
 	}
-	return Connect(n)
+	c, err := sh.Connect(n.Nodes...)
+	if err != nil {
+		return nil, err
+	}
+	return c, cli.RequireMembers(c, n.Trust)
 }
 
 // Connect returns a client for a network as configured by n.
 func Connect(n settings.Network) (*client.Client, error) {
 	c, err := client.New(n.Nodes...)
+	if err == nil {
+		err = cli.RequireMembers(c, cmp.Or(n.Trust, os.Getenv(cli.GenesisVariable)))
+	}
 	if err == nil && n.TLSCA != "" {
 		err = c.Trust(n.TLSCA)
 	}
