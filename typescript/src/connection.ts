@@ -74,10 +74,10 @@ export async function connect(
     throw new AuthorizationError("28000", "key is not a signing key", { hint: "Use Key.parse." });
   }
   if (!("trust" in options)) checkUnverified(options);
-  const status = await readStatus(transport);
   // `trust: undefined`, as from an unset variable, must not turn verification off.
-  const trusted =
-    "trust" in options ? await Trusted.open(transport, options, status, role) : undefined;
+  const trusted = "trust" in options ? new Trusted(transport, options) : undefined;
+  const status = await readStatus(transport);
+  await trusted?.open(status, options.searchPath ? undefined : role);
   const searchPath = trusted?.searchPath ?? options.searchPath;
   const quoted = searchPath?.map((schema) => `"${schema.replaceAll('"', '""')}"`);
   transport.naming = quoted ? { search_path: quoted.join() } : { search_path_of: role };

@@ -16,7 +16,7 @@ function privateName(name: unknown): string | undefined {
 }
 
 /** Returns the private database of some options. An unset variable must not mean the shared one. */
-export function databaseOf(options: DatabaseOption): string | undefined {
+export function databaseOf(options: DatabaseOption = {}): string | undefined {
   return "database" in options ? privateName(options.database) : undefined;
 }
 

@@ -46,6 +46,15 @@ const maxTimeout = 2 ** 31 - 1;
 /** How often a read is attempted if the node is busy or the connection breaks. */
 const readAttempts = 3;
 
+const membershipPath = "/v1/membership";
+/** Leads out of /db/NAME. */
+const toShared = "../..";
+
+/** Reports whether a request goes to a node that need not be a member's, and so has no token. */
+function isPublic(path: string): boolean {
+  return path.startsWith(membershipPath) || path.startsWith(toShared);
+}
+
 /** The node did not answer in time. */
 class TimeoutError extends ConnectionError {}
 
@@ -62,6 +71,11 @@ export class Transport {
   naming: { search_path?: string; search_path_of?: string } = {};
   /** The name of the private database, if any. */
   readonly database: string | undefined;
+  /** Throws if the node must not see requests for the private database. This takes its word. */
+  admit = async (signal?: AbortSignal): Promise<void> => {
+    await this.send(membershipPath, { signal });
+    this.admit = () => Promise.resolve();
+  };
   readonly #base: URL;
   /** The address of the shared database, whose headers certify those of a private one. */
   readonly #node: string;
@@ -116,7 +130,7 @@ export class Transport {
     if (base === undefined) return this.#fetch.call(undefined, url, init);
     const request = { body: init.body as Uint8Array | undefined, signal: init.signal ?? undefined };
     try {
-      const up = base === this.url ? "" : "../.."; // out of /db/NAME
+      const up = base === this.url ? "" : toShared;
       const body = await this.read(up + url.slice(base.length), request);
       return new Response(body as Uint8Array<ArrayBuffer>);
     } catch (error) {
@@ -191,6 +205,7 @@ export class Transport {
   }
 
   async *#chunks(path: string, request: Request, endless: boolean): AsyncGenerator<Uint8Array> {
+    if (this.database && !isPublic(path)) await this.admit(request.signal);
     if (this.#closed) throw this.#closed;
     request.signal?.throwIfAborted();
     const controller = new AbortController();
@@ -228,11 +243,12 @@ export class Transport {
   #start(path: string, { params, body, accept }: Request, signal: AbortSignal): Promise<Response> {
     const url = new URL(path.replace(/^\//, ""), this.#base);
     const lag = { max_lag: this.allowStale ? 0 : undefined };
-    for (const [name, value] of Object.entries({ ...this.naming, ...lag, ...params })) {
+    const options: Request["params"] = isPublic(path) ? {} : { ...this.naming, ...lag };
+    for (const [name, value] of Object.entries({ ...options, ...params })) {
       if (value !== undefined) url.searchParams.set(name, String(value));
     }
     const headers: Record<string, string> = {};
-    if (this.#token) headers.Authorization = `Bearer ${this.#token}`;
+    if (this.#token && !isPublic(path)) headers.Authorization = `Bearer ${this.#token}`;
     if (accept) headers.Accept = accept;
     const init: RequestInit = { headers, signal, redirect: "error" };
     if (body) {

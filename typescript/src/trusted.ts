@@ -119,25 +119,19 @@ export class Trusted {
   /** The greatest height that was verified. No later answer may be older. */
   #height = 0;
 
-  static async open(
-    transport: Transport,
-    options: TrustOptions,
-    status: Status,
-    role?: string,
-  ): Promise<Trusted> {
-    const trusted = new Trusted(transport, options);
+  /** Verifies the state that a node has reported. `role` is the one whose search path applies. */
+  async open(status: Status, role?: string): Promise<void> {
     // Names must not resolve as before a statement that has returned.
     // A halted network, however, never signs its last state.
-    const height = transport.allowStale ? 0 : status.height;
-    trusted.#domain = await trusted.catchUp({ ...status, height });
-    if (role !== undefined && !options.searchPath) {
-      const { searchPath } = await trusted.#read((verifier) => verifier.searchPathOf(role));
-      trusted.#verifier.searchPath = searchPath;
+    const height = this.#transport.allowStale ? 0 : status.height;
+    this.#domain = await this.catchUp({ ...status, height });
+    if (role !== undefined) {
+      const { searchPath } = await this.#read((verifier) => verifier.searchPathOf(role));
+      this.#verifier.searchPath = searchPath;
     }
-    return trusted;
   }
 
-  private constructor(transport: Transport, options: TrustOptions) {
+  constructor(transport: Transport, options: TrustOptions) {
     const root = trustRoot(options.trust);
     this.demand = demandOf(options);
     this.#transport = transport;
@@ -155,6 +149,10 @@ export class Trusted {
       trustPeriodMs: options.trustPeriod,
       witnesses: options.witnesses,
     });
+    transport.admit = (signal) =>
+      this.#verifier.admit(signal).catch((error: unknown) => {
+        throw translate(error);
+      });
   }
 
   get searchPath(): readonly string[] {

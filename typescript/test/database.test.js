@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
 import { after, before, describe, test } from "node:test";
 
 import { connect, VerificationError, verifyCall, verifyProof, WeirError } from "../dist/index.js";
+import { Verifier } from "../dist/verify/index.js";
 import { collect, rejects, TestNode } from "./support/node.js";
 
 describe("private databases", () => {
@@ -50,6 +53,28 @@ describe("private databases", () => {
 
   test("the Go verifier gets the name", async () => {
     assert.equal((await db.query("SELECT k FROM t WHERE k = 0")).verified, true);
+  });
+
+  test("a node that relays a member's proof sees nothing of the user's", async (t) => {
+    const seen = [];
+    const relay = createServer(async (request, response) => {
+      seen.push(request.url.split("?")[0] + (request.headers.authorization ?? ""));
+      const path = request.url.replace(/address=.*/, `address=${new URL(node.url).host}`);
+      const answer = await fetch(node.url + path);
+      response.writeHead(answer.status).end(Buffer.from(await answer.arrayBuffer()));
+    });
+    await once(relay.listen(0, "127.0.0.1"), "listening");
+    t.after(() => relay.close().closeAllConnections());
+    const url = `http://127.0.0.1:${relay.address().port}/db/ab`;
+    await refused(connect(url, { trust, token: "weir_secret" }));
+    await refused(new Verifier({ url, trust }).range("t"));
+    assert.deepEqual(new Set(seen), new Set(["/db/ab/v1/membership", "/v1/way"]));
+  });
+
+  test("an old certificate proves no membership", async () => {
+    const now = () => Date.now() + 120_000;
+    const late = new Verifier({ url: node.url, database: "ab", trust, now });
+    await assert.rejects(late.admit(), /too old/);
   });
 
   test("a missing or second name is refused", async () => {

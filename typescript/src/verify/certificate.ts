@@ -27,7 +27,7 @@ export interface Epoch {
   height: bigint;
   since: bigint;
   until: bigint;
-  members: { org: string; key: Uint8Array }[];
+  members: { org: string; key: Uint8Array; observer: boolean }[];
 }
 
 /** The part of a certificate that follows the chain of its network. */
@@ -49,6 +49,7 @@ function readEpoch(reader: Reader): Epoch {
     members: readList(reader, 1, MAX_MEMBERS, () => ({
       org: fromUtf8(reader.short()),
       key: reader.take(32),
+      observer: reader.u8() !== 0,
     })),
   };
 }
@@ -77,13 +78,12 @@ export function checkDatabase(certificate: Certificate | undefined, root: TrustR
   ensure(sent === wanted, "chain", message);
 }
 
-/** Verifies a header of a database, given a trusted header of its network. */
-export async function verifyCertified(
-  final: SignedHeader,
+/** Verifies the epoch of a certificate, given a trusted header of its network. */
+export function verifyEpoch(
   { epoch, units, key }: Certificate,
   network: Header,
   root: TrustRoot,
-): Promise<void> {
+): void {
   const roles = verifyUnits(units, network.appHash)(unitName(UnitKind.Roles));
   const recordKey = new Writer().u8(EPOCH_KEY).u32(epoch.id).u32(epoch.number).finish();
   const record = verifyKey(key, roles, recordKey);
@@ -94,11 +94,22 @@ export async function verifyCertified(
     const own = equal(sha256(identity.raw(toUtf8(epoch.name)).finish()), epoch.hash);
     ensure(own, "chain", "the database was not created in the network of the trusted genesis file");
   }
+}
+
+/** Verifies a header of a database, given a trusted header of its network. */
+export async function verifyCertified(
+  final: SignedHeader,
+  certificate: Certificate,
+  network: Header,
+  root: TrustRoot,
+): Promise<void> {
+  verifyEpoch(certificate, network, root);
+  const { epoch } = certificate;
   // A key that has been replaced can sign nothing that claims to be later than its replacement.
   const [time, until] = [final.header.time / 1000n, epoch.until || network.time / 1000n];
   const dated = time >= epoch.since && time <= until + MAX_SKEW;
   ensure(dated, "chain", `the network does not prove who signed header ${final.header.height}`);
   ensure(final.header.chainId === chainIdOf(epoch.hash), "chain", "the header has another chain id");
-  const signers = epoch.members.map((member) => ({ key: member.key, power: 1n }));
+  const signers = epoch.members.filter((m) => !m.observer).map(({ key }) => ({ key, power: 1n }));
   await verifyCommit(final, validatorSet(signers.sort(compareValidators)));
 }

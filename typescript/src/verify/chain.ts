@@ -48,10 +48,13 @@ const CERTIFIED = 2;
 export function readChain(reader: Reader): Chain {
   const flag = reader.u8();
   if (flag !== CERTIFIED) return readNetworkChain(reader, flag);
+  return { links: [], certificate: readCertified(reader), final: readSignedHeader(reader) };
+}
+
+/** Reads a certificate with the chain of its network. */
+export function readCertified(reader: Reader): Certificate & { network: Chain } {
   reader.take(32); // the hash of the network's genesis file, which the database's hash covers
-  const network = readNetworkChain(reader, reader.u8());
-  const certificate = { network, ...readCertificate(reader) };
-  return { links: [], certificate, final: readSignedHeader(reader) };
+  return { network: readNetworkChain(reader, reader.u8()), ...readCertificate(reader) };
 }
 
 function readNetworkChain(reader: Reader, flag: number): Chain {

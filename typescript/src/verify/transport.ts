@@ -11,6 +11,8 @@ export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 export class Transport {
   readonly url: string;
   readonly timeoutMs: number;
+  /** Throws if the node must not see a request. */
+  admit?: (signal?: AbortSignal) => Promise<void>;
   private readonly fetch: Fetch;
 
   constructor(url: string, fetch: Fetch, timeoutMs: number) {
@@ -21,6 +23,16 @@ export class Transport {
 
   /** Sends a GET, or a POST if there is a body, and returns the body of a successful response. */
   async request(
+    path: string,
+    signal?: AbortSignal,
+    body?: Uint8Array<ArrayBuffer>,
+  ): Promise<Uint8Array> {
+    if (this.admit) await this.admit(signal);
+    return this.ask(path, signal, body);
+  }
+
+  /** Is like request, for what any node may see. */
+  async ask(
     path: string,
     signal?: AbortSignal,
     body?: Uint8Array<ArrayBuffer>,

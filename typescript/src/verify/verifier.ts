@@ -186,10 +186,18 @@ export class Verifier {
     this.headers = database
       ? new DatabaseClient({ ...settings, node: this.node, root: { ...root, database } }, network)
       : network;
+    if (database) this.node.admit = (signal) => this.admit(signal);
     this.genesisHash = isGenesis(root) && !database ? root.hash : undefined;
     this.searchPath = options.searchPath ?? ["public"];
     this.maxRows = maxRows;
     this.allowStale = allowStale;
+  }
+
+  /** Throws unless the node belongs to the private database. Every read begins with this. */
+  admit(signal?: AbortSignal): Promise<void> {
+    return refusing(async () => {
+      if (this.headers instanceof DatabaseClient) await this.headers.admit(signal);
+    });
   }
 
   /** Returns the identity and the protocol version of the network. */
