@@ -46,8 +46,9 @@ public final class Client implements AutoCloseable {
     lightNode = b.lightNode == null ? null
         : new Nodes(http, Addresses.in(database, List.of(b.lightNode)), () -> b.lightPassword, b.timeout, b.retryFor);
     Duration maxAge = b.maxAge != null ? b.maxAge : b.allowStale ? b.trustPeriod : Duration.ofMinutes(1);
+    // Headers need no token, and come from nodes that need not be members'.
     Nodes shared = database == null ? nodes
-        : new Nodes(http, Addresses.in(null, b.urls), b.token, b.timeout, b.retryFor);
+        : new Nodes(http, Addresses.in(null, b.urls), () -> null, b.timeout, b.retryFor);
     LightClient headers = new LightClient(shared, root.in(null), maxAge, b.trustPeriod, b.clock);
     network = new Network(nodes, database == null ? headers : headers.ofDatabase(nodes, database), root,
         b.demand, b.searchPath, b.role, b.allowStale);

@@ -4,9 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import weir.error.VerificationException;
 import weir.error.WeirException;
@@ -40,5 +46,29 @@ class DatabaseTest extends NetworkTest {
       assertTrue(message.contains("from the private database ab"), message);
     }
     refused(WeirException.class, "22023", "several", () -> network.builder(url + "/db/ab").database("cd").build());
+    passesOverARelay(url);
+  }
+
+  /** The first node claims to be a member's, with the proof of the real one. */
+  private void passesOverARelay(String url) throws Exception {
+    Set<String> seen = ConcurrentHashMap.newKeySet();
+    HttpServer relay = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    relay.createContext("/", exchange -> {
+      seen.add(exchange.getRequestURI().getPath());
+      String path = exchange.getRequestURI().toString()
+          .replaceFirst("address=.*", "address=" + URI.create(url).getAuthority());
+      try (exchange; InputStream answer = URI.create(url + path).toURL().openStream()) {
+        exchange.sendResponseHeaders(200, 0);
+        answer.transferTo(exchange.getResponseBody());
+      }
+    });
+    relay.start();
+    try (Client ab = network.builder("http://127.0.0.1:" + relay.getAddress().getPort(), url).database("ab").build()) {
+      ab.execute("INSERT INTO t VALUES (2)");
+      assertEquals(2, ab.range("t", KeyRange.all()).rows().size());
+    } finally {
+      relay.stop(0);
+    }
+    assertEquals(Set.of("/db/ab/v1/membership", "/v1/way"), seen);
   }
 }

@@ -25,15 +25,14 @@ public record Certificate(Chain network, byte[] record, byte[] units, byte[] key
   /** How many microseconds the time of a database may be ahead of the network's. */
   private static final long MAX_SKEW = 1_000_000;
 
+  private record Member(String org, byte[] key, boolean observer) {}
+
   /** A database while its members and their keys stay the same. The times are in microseconds. */
   private record Epoch(int id, int number, String name, byte[] hash, long height, long since, long until,
-      List<Validators.Member> signers) {
+      List<Member> members) {
     static Epoch read(In in) {
       return new Epoch(in.u32(), in.u32(), in.shortText(), in.take(32), in.i64(), in.i64(), in.i64(),
-          in.list(1, MAX_MEMBERS, () -> {
-            in.shortBytes(); // the organisation
-            return new Validators.Member(in.take(32), 1);
-          }));
+          in.list(1, MAX_MEMBERS, () -> new Member(in.shortText(), in.take(32), in.bool())));
     }
   }
 
@@ -50,8 +49,8 @@ public record Certificate(Chain network, byte[] record, byte[] units, byte[] key
     return In.all(record, Epoch::read).name;
   }
 
-  /** Verifies a header of the database, given the trusted header in which the network's chain ends. */
-  void verify(SignedHeader signed, Header top, Root root) {
+  /** Returns the epoch, given the trusted header in which the network's chain ends. */
+  private Epoch verifyEpoch(Header top, Root root) {
     Epoch epoch = In.all(record, Epoch::read);
     byte[] roles = Trees.verifyUnits(units, top.appHash()).apply(Range.unit(Range.ROLES));
     byte[] proven = Trees.verifyKey(key, roles, new Out().u8(EPOCH_KEY).u32(epoch.id).u32(epoch.number).finish());
@@ -59,13 +58,31 @@ public record Certificate(Chain network, byte[] record, byte[] units, byte[] key
     CHAIN.require(root.genesis() == null || Arrays.equals(epoch.hash, Bytes.sha256(Bytes.utf8("weir/database/1"),
         root.hash(), new Out().u32(epoch.id).finish(), Bytes.utf8(epoch.name))),
         "the database was not created in the network of the trusted genesis file");
+    return epoch;
+  }
+
+  /** Verifies that a present member or observer has signed the address of a node, and returns the chain id. */
+  String verifyAddress(String address, String org, byte[] signature, Header top, Root root) {
+    Epoch epoch = verifyEpoch(top, root);
+    byte[] claim = new Out().raw(Bytes.utf8("weir/database/address/1")).raw(epoch.hash).raw(Bytes.utf8(address))
+        .finish();
+    PROOF.require(epoch.until == 0 && epoch.members.stream()
+        .anyMatch(m -> m.org.equals(org) && Signatures.verify(m.key, claim, signature)),
+        "no member of the database has signed the address " + address);
+    return chainId(epoch.hash);
+  }
+
+  /** Verifies a header of the database, given the trusted header in which the network's chain ends. */
+  void verify(SignedHeader signed, Header top, Root root) {
+    Epoch epoch = verifyEpoch(top, root);
     // A key that has been replaced can sign nothing that claims to be later than its replacement.
     Instant time = signed.header().time();
     Instant until = epoch.until == 0 ? top.time() : instant(epoch.until);
     CHAIN.require(!time.isBefore(instant(epoch.since)) && !time.isAfter(until.plus(MAX_SKEW, ChronoUnit.MICROS)),
         "the network does not prove who signed for the database at the time of the header");
     CHAIN.require(signed.header().chainId().equals(chainId(epoch.hash)), "the header is another database's");
-    Validators signers = Validators.of(epoch.signers.stream().sorted(Validators.ORDER).toList());
+    Validators signers = Validators.of(epoch.members.stream().filter(m -> !m.observer)
+        .map(m -> new Validators.Member(m.key, 1)).sorted(Validators.ORDER).toList());
     signed.verify(signers, signers);
   }
 

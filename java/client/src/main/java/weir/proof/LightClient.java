@@ -24,6 +24,8 @@ public final class LightClient {
   private static final int MAX_STATES = 64;
   private static final int NO_NEW_HEADER = 504;
   private static final Duration MAX_DRIFT = Duration.ofMinutes(1);
+  /** The age of the network's header beyond which it no longer shows who is in a database. */
+  private static final Duration MAX_MEMBERSHIP_AGE = Duration.ofMinutes(1);
 
   private final Nodes nodes;
   private final Root root;
@@ -36,6 +38,8 @@ public final class LightClient {
   private final ConcurrentSkipListMap<Long, State> states = new ConcurrentSkipListMap<>();
   /** Once two signed headers have conflicted, nothing is trusted any more. */
   private volatile String fork;
+  /** That of the first certificate. Others can take the name of a database that is dropped. */
+  private String chainId;
 
   public LightClient(Nodes nodes, Root root, Duration maxAge, Duration trustPeriod, Clock clock) {
     this(nodes, root, null, maxAge, trustPeriod, clock);
@@ -55,7 +59,21 @@ public final class LightClient {
    * have been replaced. Each has a certificate, which must rest on a header that this client has verified.
    */
   public LightClient ofDatabase(Nodes addressed, String name) {
-    return new LightClient(addressed, new Root(0, null, null, null, name), this, maxAge, trustPeriod, clock);
+    Root named = new Root(0, null, null, null, name);
+    LightClient database = new LightClient(addressed, named, this, maxAge, trustPeriod, clock);
+    addressed.requireMembers(database::verifyMembership);
+    return database;
+  }
+
+  /** Verifies a node's proof that its address is that of a member or an observer. */
+  private void verifyMembership(byte[] answer, String address) {
+    requireSame(In.all(answer, in -> {
+      Certificate certificate = Certificate.read(in);
+      CHAIN.require(certificate.database().equals(root.database()), "the certificate is another database's");
+      Header top = confirm(certificate);
+      STALE.require(!top.time().plus(MAX_MEMBERSHIP_AGE).isBefore(clock.instant()), "its newest block is too old");
+      return certificate.verifyAddress(address, in.shortText(), in.take(64), top, network.root);
+    }));
   }
 
   /** What a node says about a database. */
@@ -104,7 +122,7 @@ public final class LightClient {
   /** Returns the node's newest state, or the known one if it has none above that. */
   private State fetchNewest(State known, long minHeight) {
     if (network != null) {
-      long height = nodes.read("/v1/status", null).json(Status.class).height;
+      long height = nodes.read("/v1/status?wake=1", null).json(Status.class).height;
       if (height < minHeight) {
         nodes.backoff().pause();
       }
@@ -182,13 +200,21 @@ public final class LightClient {
 
   private void verifyCertified(Chain chain) {
     chain.requireDatabase(root);
-    Header claimed = chain.certificate().network().last().header();
+    chain.certificate().verify(chain.last(), confirm(chain.certificate()), network.root);
+    requireSame(chain.last().header().chainId());
+  }
+
+  /** Returns the verified header of the network in which a certificate ends. */
+  private Header confirm(Certificate certificate) {
+    Header claimed = certificate.network().last().header();
     Header top = network.at(claimed.height() - 1).header();
     CHAIN.require(Arrays.equals(top.hash(), claimed.hash()), "a certificate ends in an unknown header");
-    chain.certificate().verify(chain.last(), top, network.root);
-    State known = known();
-    CHAIN.require(known == null || known.header().chainId().equals(chain.last().header().chainId()),
-        "the database has been dropped and created again");
+    return top;
+  }
+
+  private synchronized void requireSame(String proven) {
+    CHAIN.require(chainId == null || chainId.equals(proven), "the database has been dropped and created again");
+    chainId = proven;
   }
 
   private State accept(Nodes.Response response, Root start, long height) {

@@ -6,18 +6,24 @@ import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import weir.codec.Bytes;
 import weir.codec.Out;
 import weir.error.AuthorizationException;
 import weir.error.NodeException;
@@ -32,12 +38,18 @@ public final class Nodes {
 
   private static final Gson GSON = new Gson();
   private static final int MAX_MESSAGE = 1000;
+  /** How long a node is used before it must prove its membership again. */
+  private static final Duration MEMBERSHIP_TERM = Duration.ofMinutes(1);
 
   private final HttpClient http;
   private final List<URI> urls;
   private final Supplier<String> token;
   private final Duration timeout;
   private final Duration retryFor;
+  /** When each node has last proven its membership, by System.nanoTime. */
+  private final Map<Integer, Long> admitted = new ConcurrentHashMap<>();
+  /** Verifies the proof of membership of an address, or is null for the shared database. */
+  private volatile BiConsumer<byte[], String> members;
   private volatile int current;
 
   /** The supplier of the token returns null if there is none. */
@@ -136,15 +148,59 @@ public final class Nodes {
     return urls.size();
   }
 
-  /** Sends a request once to the current node. */
+  /** Restricts requests to the nodes whose proof of membership a check accepts. */
+  void requireMembers(BiConsumer<byte[], String> check) {
+    members = check;
+  }
+
+  /** Sends a request once to the current node. It passes over nodes that are not proven to be members'. */
   public Response send(String path, byte[] body) {
-    return send(current, path, body);
+    Response reason = null;
+    for (int i = 0, first = current; i < urls.size(); i++) {
+      int node = (first + i) % urls.size();
+      Response refusal = admit(node);
+      if (refusal == null) {
+        return exchange(node, path, body, token.get());
+      }
+      reason = reason != null && reason.isTransient() ? reason : refusal;
+      leave(node);
+    }
+    return reason;
+  }
+
+  Response send(int node, String path, byte[] body) {
+    Response refusal = admit(node);
+    return refusal != null ? refusal : exchange(node, path, body, token.get());
+  }
+
+  /** Returns null if a node may see requests, and otherwise why not. */
+  private Response admit(int node) {
+    long now = System.nanoTime();
+    if (members == null || admitted.containsKey(node) && now - admitted.get(node) < MEMBERSHIP_TERM.toNanos()) {
+      return null;
+    }
+    URI url = urls.get(node);
+    int port = url.getPort() >= 0 ? url.getPort() : url.getScheme().equals("https") ? 443 : 80;
+    String address = url.getHost().toLowerCase(Locale.ROOT) + ":" + port
+        + url.getRawPath().replaceFirst("/db/[^/]+$", "");
+    Response answer = exchange(node, "/v1/membership?address=" + URLEncoder.encode(address, UTF_8), null, null);
+    if (answer.status != 200) {
+      return answer;
+    }
+    try {
+      members.accept(answer.body, address);
+    } catch (WeirException e) {
+      // A later attempt may succeed, as when the node has caught up.
+      String message = url + " has not proven that it is a member's node: " + e.getMessage();
+      return new Response(node, 503, Bytes.utf8(GSON.toJson(Map.of("sqlstate", "08004", "message", message))), null);
+    }
+    admitted.put(node, now);
+    return null;
   }
 
   /** Sends a GET, or a POST if there is a body. */
-  Response send(int node, String path, byte[] body) {
+  private Response exchange(int node, String path, byte[] body, String bearer) {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(urls.get(node) + path)).timeout(timeout);
-    String bearer = token.get();
     if (bearer != null) {
       request.header("Authorization", "Bearer " + bearer);
     }
