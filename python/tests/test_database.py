@@ -1,3 +1,5 @@
+import urllib.parse
+
 import pytest
 
 import weir
@@ -27,3 +29,26 @@ def test_connections_and_proofs_stay_in_their_database(net, plain):
 def test_a_second_or_invalid_name_is_refused(net, database):
     with pytest.raises(weir.DataError):
         weir.connect(f"{net.url}/db/ab", database=database)
+
+
+def test_a_node_sees_nothing_before_it_is_a_members(net, plain, proxy, tmp_path):
+    plain.execute("CREATE DATABASE ef")
+    seen = set()
+
+    def relay(exchange):
+        seen.add(exchange.path.partition("?")[0])
+        own, real = (urllib.parse.quote(u.removeprefix("http://")) for u in (proxy.url, net.url))
+        exchange.path = exchange.path.replace(own, real)
+        exchange.relay()
+
+    proxy.rules["*"] = relay
+    urls = [proxy.url, net.url]
+    with weir.connect(urls, database="ef", trust=net.genesis, key=net.key, home=tmp_path) as db:
+        db.execute("CREATE TABLE t (k int PRIMARY KEY)")
+        db.write("t", [{"k": 1}])
+        assert len(db.query("TABLE t")) == 1
+    with pytest.raises(weir.DataError, match="trust root"):
+        weir.connect(urls, database="ef")
+    with pytest.raises(weir.Error, match="does not exist"):
+        weir.connect(proxy.url, database="gh").query("SELECT 'secret'")
+    assert seen == {"/db/ef/v1/membership", "/db/gh/v1/membership", "/v1/way"}

@@ -77,6 +77,12 @@ class Connection:
         if not urls:
             raise errors.DataError("22023", "url must name at least one node")
         urls, self._database = address(urls, database)
+        if self._database and len(urls) > 1 and trust is None:
+            raise errors.DataError(
+                "22023",
+                "several nodes of a private database need a trust root, which shows whose they are",
+                "Name only your organisation's node, or pass genesis.json as trust= to connect().",
+            )
         if not 0 < timeout < 1e9:
             raise errors.DataError("22023", "timeout must be a positive number of seconds")
         if key is not None and not isinstance(key, Key):

@@ -13,6 +13,7 @@ import weakref
 from collections.abc import Mapping
 
 from weir import _cancel, errors
+from weir._database import private_name, split_url
 
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
 
@@ -76,6 +77,7 @@ class Node:
                     "28000", "a token is sent to other machines only over https://"
                 )
             self._headers["Authorization"] = f"Bearer {token}"
+        self._admitted = not private_name(split_url(url)[1])
         self._idle: list[http.client.HTTPConnection] = []
         self._pid = os.getpid()
         weakref.finalize(self, _close_all, self._idle)
@@ -105,10 +107,15 @@ class Node:
 
     def post(self, path: str, body: bytes, accept: str) -> bytes:
         """Sends a request that changes nothing, and returns the body of the response."""
+        if not self._admitted:  # an honest node outside the database refuses this, and sees no more
+            self._request("/v1/membership", None, {})
+            self._admitted = True
+        return self._request(path, body, {**self._headers, "Accept": accept})
+
+    def _request(self, path: str, body: bytes | None, headers: Mapping[str, str]) -> bytes:
         if self._pid != os.getpid():  # the parent of a fork still uses these connections
             self._pid = os.getpid()
             self.close()
-        headers = {**self._headers, "Accept": accept}
         try:
             # The node may have closed an idle connection.
             with contextlib.suppress(IndexError, ConnectionError, ssl.SSLEOFError):
@@ -135,7 +142,7 @@ class Node:
         self,
         connection: http.client.HTTPConnection,
         path: str,
-        body: bytes,
+        body: bytes | None,
         headers: Mapping[str, str],
     ) -> bytes:
         raw = connection.sock
@@ -146,7 +153,8 @@ class Node:
 
         try:
             with _cancel.interruptible(interrupt):
-                connection.request("POST", self._prefix + path, body, headers)
+                method = "GET" if body is None else "POST"
+                connection.request(method, self._prefix + path, body, headers)
                 with connection.getresponse() as response:
                     data = response.read()
         except BaseException:
