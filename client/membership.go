@@ -88,7 +88,7 @@ func (v *Members) Verify(
 // be called before the first request.
 func (c *Client) RequireMembers(v *Members) { c.members = v }
 
-// Admit returns an error unless requests may be sent to one of the client's nodes, given by its URL.
+// Admit returns an error unless requests may be sent to the node at one of the client's URLs.
 // The client calls it itself; it is exported for those who reach the node in another way.
 func (c *Client) Admit(ctx context.Context, node string) error {
 	if c.database == "" {

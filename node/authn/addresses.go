@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// OwnAddress reports whether a client that dials HOST:PORT, perhaps with a path, reaches this server
+// OwnAddress reports whether a client that dials HOST:PORT, perhaps with a path, reaches this node
 // and no other. r is a request that the server has received, and server comes from Server, or is
 // nil. The Host header says nothing, because a relay chooses it.
 func OwnAddress(address string, r *http.Request, names []string, server *tls.Config) bool {
