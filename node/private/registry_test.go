@@ -4,6 +4,11 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"weir/app/auth"
+	"weir/app/members"
+	"weir/app/tx"
+	"weir/ledger/comet"
 )
 
 // outcome runs a statement, and returns its SQLSTATE, or else the epoch and the roster of db.
@@ -101,5 +106,35 @@ func TestDatabaseKeys(t *testing.T) {
 		if got := w.outcome(step.signer, step.text); got != step.want {
 			t.Errorf("%s: %.40s: %s, want %s", step.signer, step.text, got, step.want)
 		}
+	}
+}
+
+func TestLimitsOfDatabases(t *testing.T) {
+	w := newWorld(t)
+	for n, want := range map[int]string{comet.MaxDatabaseName: "", comet.MaxDatabaseName + 1: "42622"} {
+		if got := w.exec("alpha", "alpha", "CREATE DATABASE "+strings.Repeat("d", n)); got != want {
+			t.Errorf("a name of %d characters: SQLSTATE %q", n, got)
+		}
+	}
+	// At the limit, it is refused only because those organisations do not exist.
+	for n, want := range map[int]string{comet.MaxMembers: "42704", comet.MaxMembers + 1: "54000"} {
+		orgs := "alpha"
+		for i := 1; i < n; i++ {
+			orgs += fmt.Sprint(",org", i)
+		}
+		if got := w.exec("alpha", "alpha", "CREATE DATABASE db MEMBERS '"+orgs+"'"); got != want {
+			t.Errorf("%d members: SQLSTATE %q", n, got)
+		}
+	}
+	share := int(auth.LoadShares(w.registry().Overlay).Of("beta", members.MaxMemberships))
+	for i := range share - 1 {
+		create := tx.StatementOp(fmt.Sprint("CREATE DATABASE d", i))
+		if w.pending = append(w.pending, w.sign(w.app, w.domain, "beta", "beta", create)); i%50 == 0 {
+			w.block(0)
+		}
+	}
+	if last, more := w.exec("beta", "beta", "CREATE DATABASE last"),
+		w.exec("beta", "beta", "CREATE DATABASE more"); last != "" || more != "53400" {
+		t.Errorf("with a share of %d: SQLSTATEs %q and %q", share, last, more)
 	}
 }
