@@ -32,7 +32,7 @@ func (a *App) InitChain(_ context.Context, r *abci.RequestInitChain) (
 	if g.Predecessor != nil {
 		return a.initSuccessor(g.Predecessor)
 	}
-	a.state, a.genesis = replicated.NewState(g.ProtocolVersion, g.Parameters), g
+	a.state, a.genesis = replicated.NewState(protocol.For(g.ProtocolVersion), g.Parameters), g
 	a.state.Founders, a.resident = a.cfg.Founders, a.newResident(a.state, a.ledger())
 	b := execute.Begin(a.state, a.ledger(), members.Head{Now: r.Time.UnixMicro()}, nil)
 	if err := b.InstallGenesis(a.cfg.Domain, g); err != nil {

@@ -107,11 +107,10 @@ func decodeMetadata(defs, roles sortedEntries, u *unsealer) (*metadata, error) {
 		roles: roles, indexes: map[uint32][]*catalog.Index{},
 		queries: engine.New(engine.Config{}), definitions: defs,
 	}
-	version, err := auth.LoadProtocol(roles)
-	if err != nil {
+	var err error
+	if k.rules, err = auth.LoadRules(roles); err != nil {
 		return nil, err
 	}
-	k.rules = protocol.For(version)
 	if k.params, err = auth.LoadParameters(roles); err != nil {
 		return nil, err
 	}

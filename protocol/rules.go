@@ -12,6 +12,8 @@ import (
 type Rules struct {
 	version uint32 // 0 for the newest, so that equal rules are equal values
 	narrow  bool   // see OnNetwork
+
+	database string // see In
 }
 
 // For returns the rules of a version that Known accepts.
@@ -21,6 +23,16 @@ func For(version uint32) Rules {
 	}
 	return Rules{version: max(version, First)}
 }
+
+// In returns the rules within a private database, whose name can then qualify those of relations.
+// The empty name is that of the shared database.
+func (r Rules) In(database string) Rules {
+	r.database = database
+	return r
+}
+
+// Database returns the argument of In.
+func (r Rules) Database() string { return r.database }
 
 // Version returns the protocol version.
 func (r Rules) Version() uint32 { return cmp.Or(r.version, Newest) }
@@ -41,7 +53,7 @@ func (r Rules) Writable() bool { return r.Version() >= OldestWritable }
 // earlier releases can verify its proof. No block is executed under the result.
 func (r Rules) OnNetwork(network Rules) Rules {
 	r.narrow = r.WideNumerics() && !network.WideNumerics()
-	return r
+	return r.In(network.database)
 }
 
 // WideNumerics reports whether statements are bound with feature.WideNumerics.

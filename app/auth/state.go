@@ -288,3 +288,17 @@ func LoadProtocol(r Reader) (uint32, error) {
 // IsQuotaKey reports whether a key has the rest of a role's write quota. Unlike the other entries,
 // that changes with ordinary writes.
 func IsQuotaKey(key []byte) bool { return key[0] == kindBucket }
+
+// KindOwnName is the key under which the state of a private database has its name; see package
+// registry.
+const KindOwnName = 0x47
+
+// LoadRules returns the rules of a state, within its database.
+func LoadRules(r Reader) (protocol.Rules, error) {
+	version, err := LoadProtocol(r)
+	if err != nil || !protocol.For(version).Supports(feature.PrivateDatabases) {
+		return protocol.For(version), err
+	}
+	name, _, err := r.Probe([]byte{KindOwnName})
+	return protocol.For(version).In(string(name)), err
+}

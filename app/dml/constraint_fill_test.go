@@ -35,7 +35,7 @@ func filled(
 	t *testing.T, n int,
 ) (s *writeset.State, old *catalog.Relation, rel *replicated.Relation) {
 	t.Helper()
-	x := replicated.NewState(protocol.Newest, auth.DefaultParameters())
+	x := replicated.NewState(protocol.Rules{}, auth.DefaultParameters())
 	old = &catalog.Relation{
 		Name: "t", Kind: catalog.Table, Version: 1,
 		Columns: []catalog.Column{{Name: "n", Type: value.Of(value.Int4)}},

@@ -19,6 +19,7 @@ const entryColumns = "(kind smallint NOT NULL, epoch integer NOT NULL, more bool
 
 // Mirror applies what a block of a private database learns from its network.
 func (b *blockMaintenance) Mirror(news *registry.News) {
+	b.x.Rules, b.proposed = b.x.Rules.In(news.Name), b.proposed.In(news.Name)
 	b.changeMembers(func(s *members.State) { s.Mirror(news) })
 }
 

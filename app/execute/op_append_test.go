@@ -23,7 +23,7 @@ func TestVersion1RefusesWideNumbers(t *testing.T) {
 		plain.AppendDatum(d)
 		array.AppendDatum(value.NewArray(json, []value.Datum{value.NullDatum, d}))
 		for version := protocol.First; version <= protocol.Newest; version++ {
-			x := replicated.NewState(version, auth.Parameters{})
+			x := replicated.NewState(protocol.For(version), auth.Parameters{})
 			b := &blockExecutor{blockState: &blockState{x: x, proposed: x.Rules}}
 			for _, v := range []*value.Vec{plain, array} {
 				if got := b.unsupportedPayload(nil, []*value.Vec{v}); got != (wide && version == 1) {

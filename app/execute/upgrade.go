@@ -53,7 +53,7 @@ func (b *blockMaintenance) Upgrade() error {
 		return fmt.Errorf("block %d: %w", b.height, err)
 	}
 	auth.SetProtocol(b.auth, next, b.x.Params)
-	b.x.Rules = protocol.For(next)
+	b.x.Rules = protocol.For(next).In(b.x.Rules.Database())
 	b.ledger.SetShape(replicated.TreeShape(b.x.Rules))
 	if b.gains(feature.NameKeys) {
 		b.s.Names().AddAll(b.x.Catalog)

@@ -21,7 +21,8 @@ const (
 	kindAccepted  = 0x44 // organisation, name of a database that it has accepted -> 1
 	kindChange    = 0x45 // organisation, u64 height, subject -> Change
 	kindCount     = 0x46 // -> u32 databases ever offered; absent while the registry is empty
-	kindOwnName   = 0x47 // -> name; only in the state of a private database
+
+	kindOwnName = auth.KindOwnName // -> name; only in the state of a private database
 )
 
 // RecipientSize is the size of an X-Wing public key.

@@ -40,7 +40,7 @@ func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*
 		return nil, err
 	}
 	roles := NewOverlay(v.Reader(units.System(units.KindAuth)))
-	version, err := auth.LoadProtocol(roles)
+	rules, err := auth.LoadRules(roles)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func LoadSharing(domain tx.Domain, v *ledger.Version, other *catalog.Catalog) (*
 	if err != nil {
 		return nil, err
 	}
-	x := NewState(version, params)
+	x := NewState(rules, params)
 	if leaf := meta.Get(units.MetaHeaders); leaf != nil {
 		tree, err := headertree.Decode(leaf)
 		if err != nil {

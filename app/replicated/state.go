@@ -85,9 +85,9 @@ type Relation struct {
 }
 
 // NewState returns the state of a network without relations.
-func NewState(version uint32, params auth.Parameters) *State {
+func NewState(rules protocol.Rules, params auth.Parameters) *State {
 	return &State{
-		Rules: protocol.For(version), Params: params, Catalog: catalog.New(),
+		Rules: rules, Params: params, Catalog: catalog.New(),
 		Engine: engine.New(engine.Config{Reuse: true}), Relations: map[uint32]*Relation{},
 		Status: map[uint32]*catalog.Status{}, Touched: map[uint32]bool{},
 		Segments: map[uint32]*Segments{}, Indexes: map[uint32][]*Index{},

@@ -26,7 +26,7 @@ func newTable(t *testing.T, n int64) *Writer {
 		ID: 1024, Name: "t", Kind: catalog.Table, Version: 1, Owner: "weir", Key: []int{0},
 		Columns: []catalog.Column{{Name: "k", Type: int8, NotNull: true}, {Name: "v", Type: int8}},
 	}
-	x := replicated.NewState(protocol.First, auth.Parameters{})
+	x := replicated.NewState(protocol.For(protocol.First), auth.Parameters{})
 	if err := x.AddRelation(def); err != nil {
 		t.Fatal(err)
 	}

@@ -164,5 +164,8 @@ func bindText(rep *verify.Report, rules protocol.Rules) (*sql.Select, error) {
 		return nil, err
 	}
 	path := ProvenPath(rep.Path, protocol.For(uint32(rep.Protocol)))
+	if rep.Database != nil {
+		rules = rules.In(rep.Database.Name)
+	}
 	return sql.Query(rep.SQL, cat, sql.Options{Rules: rules, Path: path})
 }

@@ -26,7 +26,7 @@ var dialects = map[verify.Dialect]protocol.Rules{
 // readings returns the rules under which a dialect may have bound a query of a network. One that
 // has been upgraded also computes exactly over its earlier heights.
 func readings(dialect verify.Dialect, network protocol.Rules) []protocol.Rules {
-	rules := dialects[dialect]
+	rules := dialects[dialect].In(network.Database())
 	return slices.Compact([]protocol.Rules{rules.OnNetwork(network), rules})
 }
 

@@ -85,7 +85,7 @@ func (f *feed) follower(ctx context.Context, a feedArgs) (func() error, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, err = parse.Parse(text)
+	_, err = parse.Classify(text)
 	isQuery := err == nil || len(a.Literals) > 0 || beginsQuery.MatchString(text)
 	if a.Verify && isQuery {
 		return nil, fail("0A000", "only the changes of a relation can be verified, not of a query").

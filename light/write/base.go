@@ -139,7 +139,7 @@ func (r *relationCache) state(v light.Verified) (*replicated.State, error) {
 	if r.full != nil && r.full.Catalog == v.Catalog() {
 		return r.full, nil
 	}
-	x := replicated.NewState(v.Rules().Version(), v.Parameters())
+	x := replicated.NewState(v.Rules(), v.Parameters())
 	x.Catalog, x.Engine = v.Catalog(), v.Engine()
 	all, _ := x.Catalog.LoadOrder()
 	for _, def := range all {

@@ -45,7 +45,7 @@ func (r *relationCache) get(v light.Verified, def *catalog.Relation) (*replicate
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.at != v.Catalog() {
-		r.at, r.x = v.Catalog(), replicated.NewState(v.Rules().Version(), v.Parameters())
+		r.at, r.x = v.Catalog(), replicated.NewState(v.Rules(), v.Parameters())
 	}
 	if r.x.Relations[def.ID] == nil {
 		if err := r.x.AddRelation(def); err != nil {

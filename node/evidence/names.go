@@ -6,6 +6,7 @@ import (
 	"weir/app"
 	"weir/client/verdict"
 	"weir/client/verify"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -58,7 +59,9 @@ func missingNames(snap *app.Snapshot, st *sql.Select, text string) []catalog.Nam
 	if slices.Equal(path, st.Path) {
 		return st.Missing
 	}
-	q, err := sql.Query(text, snap.Catalog, sql.Options{Path: path})
+	q, err := sql.Query(text, snap.Catalog, sql.Options{
+		Rules: protocol.Rules{}.In(snap.Rules().Database()), Path: path,
+	})
 	if err != nil {
 		return nil // no verifier accepts the text
 	}

@@ -41,7 +41,7 @@ func EvaluateAny(
 		!slices.Contains(sessionSQLStates, no.SQLState) {
 		return nil, refused
 	}
-	raws, err := plancache.Parse(text)
+	raws, err := plancache.Parse(text, n.Private)
 	if err != nil || len(raws) != 1 {
 		return nil, refused
 	}

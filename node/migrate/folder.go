@@ -14,6 +14,7 @@ import (
 	"weir/app/statement"
 	"weir/client/api"
 	"weir/node/pgcatalog/deparse"
+	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -47,7 +48,7 @@ func (s *source) located(err error) error {
 }
 
 // parseFile returns the statements of a file. home is the schema of unqualified names.
-func parseFile(f api.SourceFile, home string) (list []*source, _ error) {
+func parseFile(f api.SourceFile, home, database string) (list []*source, _ error) {
 	texts, rest, _ := parse.Split(f.Text)
 	if rest != "" {
 		texts = append(texts, rest)
@@ -60,7 +61,7 @@ func parseFile(f api.SourceFile, home string) (list []*source, _ error) {
 		}
 		line, offset = line+strings.Count(f.Text[offset:start], "\n"), start
 		s := &source{path: f.Path, line: line}
-		raws, err := sql.Parse(s.cutClauses(text))
+		raws, err := sql.ParseAs(s.cutClauses(text), sql.Options{Rules: protocol.Rules{}.In(database)})
 		if err != nil {
 			return nil, s.located(err)
 		}
@@ -113,7 +114,7 @@ func bindFolder(
 ) (*folder, error) {
 	var list, grants []*source
 	for _, file := range files {
-		statements, err := parseFile(file, f.homeSchema())
+		statements, err := parseFile(file, f.homeSchema(), f.options.Rules.Database())
 		if err != nil {
 			return nil, err
 		}

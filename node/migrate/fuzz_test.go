@@ -17,13 +17,14 @@ func FuzzSourceFile(f *testing.F) {
 	f.Add("CREATE SCHEMA s; CREATE FUNCTION f() RETURNS int LANGUAGE sql AS $$ SELECT 1; $$")
 	f.Fuzz(func(t *testing.T, text string) {
 		file := api.SourceFile{Path: "a.sql", Text: text}
-		statements, _ := parseFile(file, "public")
+		statements, _ := parseFile(file, "public", "")
 		for _, s := range statements {
 			if s.line < 1 || s.line > 1+strings.Count(text, "\n") {
 				t.Errorf("%q is on line %d", s.raw.Text, s.line)
 			}
 		}
-		if renames, err := parseRenames(&file, "public"); err == nil && len(renames) != len(statements) {
+		renames, err := parseRenames(&file, "public", "")
+		if err == nil && len(renames) != len(statements) {
 			t.Errorf("%d statements give %d renames", len(statements), len(renames))
 		}
 	})

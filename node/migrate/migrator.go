@@ -221,7 +221,7 @@ func (m *Migrator) plan(ctx context.Context, a *api.Application) (*planner, erro
 		return !slices.Contains(f.schemas, name)
 	}))
 	g.initial = now.model(g.schemas)
-	if g.stated, err = parseRenames(a.Renames, f.homeSchema()); err != nil {
+	if g.stated, err = parseRenames(a.Renames, f.homeSchema(), s.Rules().Database()); err != nil {
 		return nil, err
 	}
 	if g.recorded, err = m.recordedRenames(ctx, s); err != nil {

@@ -53,7 +53,8 @@ func (m *Migrator) Outdated(ctx context.Context, version uint32, role string) (
 	now := readDefinitions(m.today.Catalog, m.today.Reader)
 	r := &reviewer{
 		Migrator: m, model: now.model(schemaNames(now.cat)),
-		rules: protocol.For(version), signer: auth.Member{Role: role, Rights: info.Rights, Org: info.Org},
+		rules:    protocol.For(version).In(m.today.Rules().Database()),
+		signer:   auth.Member{Role: role, Rights: info.Rights, Org: info.Org},
 		outdated: map[uint32]bool{}, found: []api.OutdatedObject{},
 	}
 	all, _ := now.cat.InOrder()
@@ -196,7 +197,7 @@ func (r *reviewer) differs(o *object, stored, next catalog.Object) bool {
 // or nil if that refuses it.
 func (r *reviewer) asDefined(o *object) *catalog.Relation {
 	version := r.today.Catalog.ByID(o.id).DefinedUnder()
-	then, err := r.bind(o, protocol.For(version))
+	then, err := r.bind(o, protocol.For(version).In(r.rules.Database()))
 	if err != nil {
 		return nil
 	}

@@ -16,6 +16,7 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/client/api"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -128,7 +129,8 @@ func (p *previewer) previewSQL(ctx context.Context, role, text string) (*api.Pre
 	if info, err := auth.LoadInfo(p.today.Reader(units.KindAuth), role); err != nil || info.Joint() {
 		return p.previewScript(ctx, &members.Script{Role: role, Text: text})
 	}
-	list, err := sql.Parse(text)
+	rules := protocol.Rules{}.In(p.today.Rules().Database())
+	list, err := sql.ParseAs(text, sql.Options{Rules: rules})
 	if err != nil {
 		return nil, statement.Refused(err)
 	} else if len(list) == 0 {

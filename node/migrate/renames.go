@@ -56,11 +56,11 @@ func parseRename(text, home string) (r rename, ok bool) {
 	return r, len(t) == 0
 }
 
-func parseRenames(file *api.SourceFile, home string) (list []rename, _ error) {
+func parseRenames(file *api.SourceFile, home, database string) (list []rename, _ error) {
 	if file == nil {
 		return nil, nil
 	}
-	statements, err := parseFile(*file, home)
+	statements, err := parseFile(*file, home, database)
 	for _, s := range statements {
 		r, ok := parseRename(s.raw.Text, home)
 		if !ok {

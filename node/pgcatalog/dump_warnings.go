@@ -7,6 +7,7 @@ import (
 
 	"weir/app/link"
 	"weir/node/pgwire"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/fn/texts"
 	"weir/stream/plan"
@@ -291,7 +292,9 @@ func (t *tables) orderedPlan(r *catalog.Relation) plan.Node {
 			return nil
 		}
 		// A view that cannot be bound has no rows that could differ.
-		st, err := sql.Bind(raws[0], t.Catalog(), sql.Options{Role: r.Owner})
+		st, err := sql.Bind(raws[0], t.Catalog(), sql.Options{
+			Role: r.Owner, Rules: protocol.Rules{}.In(t.Rules.Database()),
+		})
 		if query, ok := st.(*sql.Select); ok && err == nil {
 			return query.Plan
 		}

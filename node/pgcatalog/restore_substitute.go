@@ -46,6 +46,10 @@ func SubstituteFor(raw *parse.Raw, state State, settings map[string]string) *Sub
 		if len(bind.Items(s.Objects)) == 1 && s.Behavior != ast.DropCascade && !raw.Clauses.Stream {
 			return substituteDrop(s, state)
 		}
+	case *ast.AlterOwnerStmt: // of --create; a database has members instead
+		if s.ObjectType == ast.OBJECT_DATABASE {
+			return &Substitute{Tag: "ALTER DATABASE"}
+		}
 	case *ast.CreateSchemaStmt:
 		if s.Authrole == nil && !bind.HasItems(s.SchemaElts) && precedesRestore(state, s.Schemaname) {
 			return &Substitute{Tag: "CREATE SCHEMA"}

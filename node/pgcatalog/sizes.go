@@ -152,7 +152,11 @@ func (t *tables) totalSizes() (out []*catalog.Function) {
 			out = append(out, function(name, cast(lookup(byKey, argument(0, k)), number), k))
 		}
 	}
-	add("pg_database_size", digitsOf(database), t.Database, "postgres")
+	names := []string{digitsOf(database), t.Database}
+	if t.Rules.Database() == "" {
+		names = append(names, "postgres") // an alias of the shared database
+	}
+	add("pg_database_size", names...)
 	add("pg_tablespace_size", digitsOf(tablespace), "pg_default")
 	return out
 }

@@ -30,6 +30,8 @@ const (
 type Cache struct {
 	// Memory, if set, accounts for parsing.
 	Memory *memory.Pool
+	// Database is the name of the session's private database, or empty.
+	Database string
 
 	templates map[string]*template
 	control   map[string]sql.Raw // transaction control statements, by their query strings
@@ -101,7 +103,7 @@ func (k *Cache) Parse(text string) ([]Raw, error) {
 		raw := sql.Raw{Text: text[s.before : len(text)-s.after], Offset: s.before, Canonical: s.canonical}
 		return []Raw{{Raw: raw, template: s, queryString: text, literals: literals}}, nil
 	}
-	raws, err := parse(text, k.Memory)
+	raws, err := k.parse(text)
 	if err != nil {
 		return nil, err
 	}
@@ -119,12 +121,12 @@ func (k *Cache) Parse(text string) ([]Raw, error) {
 	return raws, nil
 }
 
-// Parse parses a query string without rewriting or caching it.
-func Parse(text string) ([]Raw, error) { return ParseWithin(text, nil) }
+// Parse parses a query string without rewriting or caching it. database is as in Cache.
+func Parse(text, database string) ([]Raw, error) { return ParseWithin(text, database, nil) }
 
 // ParseWithin is Parse for a client's text, whose syntax tree is reserved in a pool.
-func ParseWithin(text string, pool *memory.Pool) ([]Raw, error) {
-	raws, err := parseOnWorker(text, pool)
+func ParseWithin(text, database string, pool *memory.Pool) ([]Raw, error) {
+	raws, err := parseOnWorker(text, database, pool)
 	out := make([]Raw, len(raws))
 	for i := range raws {
 		out[i].Raw = raws[i]
@@ -132,8 +134,8 @@ func ParseWithin(text string, pool *memory.Pool) ([]Raw, error) {
 	return out, err
 }
 
-func parse(text string, pool *memory.Pool) ([]Raw, error) {
-	raws, err := ParseWithin(text, pool)
+func (k *Cache) parse(text string) ([]Raw, error) {
+	raws, err := ParseWithin(text, k.Database, k.Memory)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +145,7 @@ func parse(text string, pool *memory.Pool) ([]Raw, error) {
 			break
 		}
 		if plain := pgcatalog.Plain(one); plain != one { // a command to rewrite, among several statements
-			again, err := Parse(plain)
+			again, err := Parse(plain, k.Database)
 			if err != nil {
 				return nil, err
 			}

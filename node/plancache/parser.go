@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"weir/node/memory"
+	"weir/protocol"
 	"weir/stream/cost"
 	"weir/stream/sql"
 )
@@ -29,6 +30,7 @@ var parseWorkers = sync.OnceValue(func() chan<- *parseJob {
 // parseJob is a text to parse. Its results are valid once done is closed.
 type parseJob struct {
 	text     string
+	database string
 	pool     *memory.Pool
 	raws     []sql.Raw
 	err      error
@@ -50,14 +52,14 @@ func (p *parseJob) parse() ([]sql.Raw, error) {
 	step := memory.Step{Pool: p.pool}
 	defer step.Close()
 	meter := cost.New(cost.MaxWork).Watch(step.Watch)
-	raws, err := sql.ParseAs(p.text, sql.Options{Meter: meter})
+	raws, err := sql.ParseAs(p.text, sql.Options{Rules: protocol.Rules{}.In(p.database), Meter: meter})
 	return raws, step.Cause(err)
 }
 
 // parseOnWorker is sql.Parse on an idle worker, or on the calling goroutine if all workers are
 // busy.
-func parseOnWorker(text string, pool *memory.Pool) ([]sql.Raw, error) {
-	p := &parseJob{text: text, pool: pool, done: make(chan struct{})}
+func parseOnWorker(text, database string, pool *memory.Pool) ([]sql.Raw, error) {
+	p := &parseJob{text: text, database: database, pool: pool, done: make(chan struct{})}
 	select {
 	case parseWorkers() <- p:
 	default:

@@ -53,7 +53,7 @@ func (r *Raw) Bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 
 func (r *Raw) bind(cat *catalog.Catalog, o sql.Options) (sql.Statement, error) {
 	if r.template != nil && r.Tree == nil {
-		raws, err := parseOnWorker(r.queryString, nil)
+		raws, err := parseOnWorker(r.queryString, o.Rules.Database(), nil)
 		if err != nil {
 			return nil, err
 		}

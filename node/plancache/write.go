@@ -38,7 +38,7 @@ func (k *Cache) ParseWrite(text string) *Raw {
 	if pgcatalog.Needed(text) || pgcatalog.Plain(text) != text {
 		return nil
 	}
-	raws, err := ParseWithin(text, k.Memory)
+	raws, err := ParseWithin(text, k.Database, k.Memory)
 	if err != nil || len(raws) != 1 {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -66,7 +67,8 @@ func (s *connection) identify() *action {
 		if err != nil {
 			return err
 		}
-		row := texts(strconv.FormatUint(s.System, 10), "", End(now.Height()).String(), session.Database)
+		database := cmp.Or(now.TxLimits().Rules.Database(), session.Database)
+		row := texts(strconv.FormatUint(s.System, 10), "", End(now.Height()).String(), database)
 		row[1] = value.NewInt(value.Int4, 1)
 		return out.Row(row)
 	}

@@ -390,7 +390,7 @@ func (n *narrower) readsUnknown(text string) bool {
 // bind binds a text under the settings of the original statement. It returns nil after an error,
 // as for a correlated subquery.
 func (n *narrower) bind(text string) *bound {
-	raws, err := plancache.ParseWithin(text, &n.s.Queries.Pool)
+	raws, err := plancache.ParseWithin(text, n.s.Private, &n.s.Queries.Pool)
 	if err != nil || len(raws) != 1 {
 		return nil
 	}

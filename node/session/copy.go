@@ -176,7 +176,7 @@ func (s *session) findBadRow(
 }
 
 func (s *session) bindText(state State, text string) (sql.Statement, error) {
-	raws, err := plancache.Parse(text)
+	raws, err := plancache.Parse(text, s.Private)
 	if err != nil {
 		return nil, err
 	}

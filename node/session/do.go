@@ -203,7 +203,7 @@ func (h *blockHost) eval(f *routine.Frame, i int) (d value.Datum, t routine.Type
 
 // run executes a statement that can refer to the variables of a fragment.
 func (h *blockHost) run(f *routine.Frame, fragment int, text string) (r routine.Result, _ error) {
-	raws, err := plancache.ParseWithin(text, &h.s.Queries.Pool)
+	raws, err := plancache.ParseWithin(text, h.s.Private, &h.s.Queries.Pool)
 	if err != nil {
 		return r, err
 	}

@@ -221,7 +221,7 @@ func (s *session) runText(ctx context.Context, text string, out pgwire.RowWriter
 func (s *session) runTagged(
 	ctx context.Context, text string, out pgwire.RowWriter,
 ) (string, error) {
-	raws, err := plancache.ParseWithin(text, &s.Queries.Pool)
+	raws, err := plancache.ParseWithin(text, s.Private, &s.Queries.Pool)
 	if err != nil {
 		return "", err
 	}

@@ -69,7 +69,7 @@ func (t *largeStatement) parse(piece int) (*parsedStatement, error) {
 	if o.Rows != nil {
 		text = t.text[o.Start:o.Rows[0].Start] + t.text[o.Rows[piece].Start:o.Rows[piece].End]
 	}
-	var uncached plancache.Cache
+	uncached := plancache.Cache{Database: t.s.Private}
 	raws, err := uncached.Parse(text)
 	if err != nil {
 		return nil, t.locate(err, piece)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/node/pgwire"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
@@ -106,7 +107,9 @@ func isOutmatched(o catalog.Binding, f *catalog.Function, cat *catalog.Catalog) 
 	if err != nil || len(raws) != 1 {
 		return false
 	}
-	stmt, _ := sql.Bind(raws[0], cat, sql.Options{Role: f.Owner})
+	stmt, _ := sql.Bind(raws[0], cat, sql.Options{
+		Role: f.Owner, Rules: protocol.Rules{}.In(parse.AnyDatabase),
+	})
 	again, ok := stmt.(*sql.CreateFunction)
 	if !ok {
 		return false

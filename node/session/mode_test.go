@@ -122,7 +122,7 @@ func TestChooseMode(t *testing.T) {
 			s.Node = optimisticNode{l}
 			c.setup(t, s)
 			for text, want := range c.want {
-				raws, err := plancache.Parse(text)
+				raws, err := plancache.Parse(text, "")
 				if err != nil {
 					t.Fatalf("%s: %v", text, err)
 				}

@@ -55,7 +55,7 @@ func (s *session) withSettings(state State, stmt sql.Statement, text string) (st
 	case !rules.Writable(): // the version may not know settings
 		return text, nil
 	case len(info.SettingUses) > 0 && isDDL(stmt): // its text is stored and shown to other sessions
-		raws, err := plancache.Parse(text)
+		raws, err := plancache.Parse(text, s.Private)
 		if err != nil {
 			return "", err
 		}

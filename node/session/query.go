@@ -55,7 +55,7 @@ func (n *Sessions) BindProof(ctx context.Context, text string) (_ *Query, err er
 func (n *Sessions) bindQuery(ctx context.Context, at State, text string, params []*string) (
 	*Query, error,
 ) {
-	raws, err := plancache.ParseWithin(text, &n.Queries.Pool)
+	raws, err := plancache.ParseWithin(text, n.Private, &n.Queries.Pool)
 	if err != nil {
 		return nil, err
 	}

@@ -69,7 +69,7 @@ func (s *session) lockAndInline(ctx context.Context, text string) (string, error
 	if err != nil {
 		return "", err
 	}
-	raws, err := plancache.Parse(text)
+	raws, err := plancache.Parse(text, s.Private)
 	if err != nil {
 		return "", err
 	}

@@ -25,7 +25,7 @@ func (s *session) Parse(text string) ([]pgwire.Statement, error) {
 	}
 	var raws []plancache.Raw
 	if err == nil {
-		s.plans.Memory = &s.Queries.Pool
+		s.plans.Memory, s.plans.Database = &s.Queries.Pool, s.Private
 		if raws, err = s.plans.Parse(text); err != nil {
 			if other := pgcatalog.EmitWithData(text); other != text {
 				raws, err = s.plans.Parse(other)
@@ -73,7 +73,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		return nil, err
 	}
 	text, oids = pgcatalog.WithoutVoid(text, oids)
-	if raw, err = withText(raw, text); err != nil {
+	if raw, err = t.s.withText(raw, text); err != nil {
 		return nil, err
 	}
 	oids = slices.Clone(oids)
@@ -90,7 +90,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		return nil, err
 	}
 	if text, err = withDeclaredCasts(raw.Text, oids, state.Catalog()); err == nil {
-		raw, err = withText(raw, text)
+		raw, err = t.s.withText(raw, text)
 	}
 	if err != nil {
 		return nil, err
@@ -114,11 +114,11 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 }
 
 // withText returns a statement with the settings of raw and the given text.
-func withText(raw *plancache.Raw, text string) (*plancache.Raw, error) {
+func (s *session) withText(raw *plancache.Raw, text string) (*plancache.Raw, error) {
 	if text == raw.Text {
 		return raw, nil
 	}
-	again, err := plancache.Parse(text)
+	again, err := plancache.Parse(text, s.Private)
 	if err != nil {
 		return nil, err
 	}

@@ -50,7 +50,7 @@ func (p *prepared) validateReads(ctx context.Context, b *bound, args []value.Dat
 	}
 	cat := b.state.Catalog()
 	for _, id := range inputs {
-		raws, err := plancache.Parse("TABLE " + sql.Written(cat, cat.ByID(id)))
+		raws, err := plancache.Parse("TABLE "+sql.Written(cat, cat.ByID(id)), s.Private)
 		if err != nil {
 			return err
 		}

@@ -314,7 +314,7 @@ func copyStream(statement string) string {
 	if firstKeyword(statement) != "COPY" {
 		return ""
 	}
-	raws, err := parse.Parse(statement)
+	raws, err := parse.Classify(statement)
 	if err != nil && subscribeInCopy.MatchString(statement) { // only nodes can parse SUBSCRIBE
 		return "stdout"
 	}

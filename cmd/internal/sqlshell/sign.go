@@ -26,7 +26,7 @@ func (r *Runner) sign(ctx context.Context, verb, statement string) error {
 	}
 	for _, one := range Split(text) {
 		raw := &parse.Raw{} // the node reports syntax errors: it may know a newer syntax
-		if raws, err := parse.Parse(one); err == nil {
+		if raws, err := parse.Classify(one); err == nil {
 			raw = &raws[0]
 		}
 		if err := r.checkContinuous(ctx, raw); err != nil {

@@ -13,6 +13,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
@@ -26,7 +27,8 @@ type boundView struct {
 func (v *view) statement(text string, opts sql.Options) (st sql.Statement, err error) {
 	opts.Path, opts.Temporary = v.path, true
 	// The view may be as old as any of these.
-	for _, opts.Rules = range []protocol.Rules{{}, protocol.For(4), protocol.For(2)} {
+	newest := protocol.Rules{}.In(parse.AnyDatabase)
+	for _, opts.Rules = range []protocol.Rules{newest, protocol.For(4), protocol.For(2)} {
 		raws, unparsed := sql.Parse(text)
 		if unparsed != nil {
 			return nil, unparsed

@@ -15,6 +15,11 @@ import (
 var fixedDatabaseOptions = map[string][]string{
 	"encoding": {"utf8", "utf-8", "unicode"},
 	"template": {"template0", "template1"},
+
+	"locale_provider": {"libc"},
+	"locale":          {"c", "posix"},
+	"lc_collate":      {"c", "posix"},
+	"lc_ctype":        {"c", "posix"},
 }
 
 // createDatabase binds CREATE DATABASE name [MEMBERS 'organisation, ...'] [OBSERVERS '...'].
@@ -51,8 +56,13 @@ func (b *binder) databaseOptions(options *ast.NodeList) (map[string][]string, er
 			continue
 		}
 		if name != "members" && name != "observers" || lists[name] != nil {
+			hint := "A database has the options MEMBERS and OBSERVERS, each once."
+			if name == "template" {
+				hint = "A database cannot be copied. Create an empty one, and run your migrations or " +
+					"restore a dump in it. Run Django's tests without --parallel."
+			}
 			return nil, b.unsupported(b.raw.Offset, "the option "+txt.ToUpper(name)+" "+txt.Quote(text)+
-				" of a database is", "A database has the options MEMBERS and OBSERVERS, each once.")
+				" of a database is", hint)
 		}
 		var orgs []string
 		for org := range strings.SplitSeq(text, ",") {

@@ -9,7 +9,9 @@ func (c *cutter) cutAlter() error {
 		return nil
 	}
 	view, at, err := c.relation(3)
-	if err != nil || at >= len(c.toks) {
+	if isCrossDatabase(err) {
+		return err
+	} else if err != nil || at >= len(c.toks) {
 		return nil // the grammar says what is wrong with it
 	}
 	verb := c.toks[at]

@@ -16,7 +16,9 @@ func (c *cutter) cutAlterWatermark() error {
 		return nil
 	}
 	stream, at, err := c.relation(2)
-	if err != nil {
+	if isCrossDatabase(err) {
+		return err
+	} else if err != nil {
 		return nil // the grammar reports the error
 	}
 	a := &AlterWatermark{Stream: stream}

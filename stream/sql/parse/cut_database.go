@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -8,12 +9,42 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/txt"
+	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
+	"weir/stream/cost"
 )
 
-// Database is the name of the only database, as used in three-part names.
+// Database is the name of the shared database.
 const Database = "weir"
+
+// AnyDatabase is an argument of Rules.In that accepts every name. It suits the bodies of stored
+// functions, which were checked when they were defined.
+const AnyDatabase = "*"
+
+// Classify is like Parse, but accepts the name of any database. It is for clients that only need
+// the kind of a statement. They must send the original text, since Raw.Text lacks that name.
+func Classify(text string) ([]Raw, error) {
+	return ParseAs(text, protocol.Rules{}.In(AnyDatabase), cost.New(cost.MaxWork))
+}
+
+// isOwnDatabase reports whether a name is that of the database whose rules these are.
+func isOwnDatabase(rules protocol.Rules, name string) bool {
+	return name == cmp.Or(rules.Database(), Database) || rules.Database() == AnyDatabase
+}
+
+// crossDatabase is the error for a relation of another database, whose name begins at an offset.
+func crossDatabase(rules protocol.Rules, source string, at int, parts ...string) error {
+	e := &Error{
+		SQLState: stateUnsupported, Position: position(source, at),
+		Message: txt.Sprintf("cross-database references are not implemented: %q",
+			strings.Join(parts, ".")),
+	}
+	if own := rules.Database(); own != "" {
+		e.Hint = txt.Sprintf("This is the database %q. A link copies a relation of another.", own)
+	}
+	return e
+}
 
 // longName is a dotted name in tokens [first, end). If it names a relation, the grammar would keep
 // only its first part.
@@ -25,8 +56,8 @@ type longName struct {
 }
 
 // parseQualified parses one statement so that database.schema.relation refers to that relation. The
-// grammar would take the database for the relation's name, so the prefix Database is removed, and
-// any other database is rejected. Only the grammar knows which names are those of relations, so the
+// grammar would take the database for the relation's name, so the own database is removed, and
+// any other is rejected. Only the grammar knows which names are those of relations, so the
 // statement is first parsed with a placeholder for each long name.
 func (r *reading) parseQualified(toks []token) (Raw, error) {
 	source, names := r.source, longNames(toks)
@@ -47,25 +78,31 @@ func (r *reading) parseQualified(toks []token) (Raw, error) {
 	text, kept := []byte(source), slices.Clone(toks)
 	for _, n := range slices.Backward(names) {
 		hasDatabase := len(n.parts) == 3 && !n.more
-		if !relations[n.placeholder] { // a column or function, of which the binder sees all parts
+		switch {
+		case !relations[n.placeholder]: // a column, of which the binder sees all parts
 			hasDatabase = len(n.parts) == 4 || len(n.parts) == 3 && n.more
-		} else if !hasDatabase {
+		case r.rules.Supports(feature.PrivateDatabases) && namesColumn(toks, n.first):
+			if hasDatabase = len(n.parts) > 3; !hasDatabase {
+				continue
+			}
+		case !hasDatabase:
 			return Raw{}, syntaxAt(source, toks[n.first], "improper qualified name")
 		}
 		switch {
-		case hasDatabase && n.parts[0] == Database:
+		case hasDatabase && isOwnDatabase(r.rules, n.parts[0]):
 			blank(text[toks[n.first].start:toks[n.first+1].end])
 			kept = slices.Delete(kept, n.first, n.first+2)
 		case relations[n.placeholder]:
-			return Raw{}, &Error{
-				SQLState: stateUnsupported,
-				Message: txt.Sprintf("cross-database references are not implemented: %q",
-					strings.Join(n.parts, ".")),
-				Position: position(source, toks[n.first].start),
-			}
+			return Raw{}, crossDatabase(r.rules, source, toks[n.first].start, n.parts...)
 		}
 	}
 	return r.over(text).statement(kept)
+}
+
+// namesColumn reports whether token i follows COMMENT ON COLUMN or OWNED BY.
+func namesColumn(toks []token, i int) bool {
+	return i >= 2 && (toks[i-2].is("on") && toks[i-1].is("column") ||
+		toks[i-2].is("owned") && toks[i-1].is("by"))
 }
 
 // longNames finds the dotted names with at least three parts, counting a trailing star or subscript
@@ -92,8 +129,9 @@ func longNames(toks []token) []longName {
 	return out
 }
 
-// relationsAmong returns the placeholders of those names that the grammar parses as relations. ok
-// is false if the statement does not parse.
+// relationsAmong returns the placeholders of those names that the grammar parses as relations, and
+// from version 5 on as any object outside of a column reference. ok is false if the statement does
+// not parse.
 func (r *reading) relationsAmong(toks []token, names []longName) (_ map[string]bool, ok bool) {
 	next := unusedNames(toks)
 	text, plain := []byte(r.source), slices.Clone(toks)
@@ -122,10 +160,19 @@ func (r *reading) relationsAmong(toks []token, names []longName) (_ map[string]b
 		}
 		return found, true
 	}
+	plainNames := map[string]bool{}
+	for _, n := range names {
+		plainNames[n.placeholder] = !n.more && r.rules.Supports(feature.PrivateDatabases)
+	}
 	if raw.Tree != nil {
 		Visit(raw.Tree, func(n ast.Node) bool {
-			if r, ok := n.(*ast.RangeVar); ok {
-				found[r.RelName] = true
+			switch n := n.(type) {
+			case *ast.RangeVar:
+				found[n.RelName] = true
+			case *ast.ColumnRef, *ast.A_Const:
+				return false
+			case *ast.String: // the name of a function or a type, or the object of a COMMENT
+				found[n.SVal] = found[n.SVal] || plainNames[n.SVal]
 			}
 			return true
 		})

@@ -64,6 +64,45 @@ func TestThreePartsNameOneRelation(t *testing.T) {
 	}
 }
 
+// TestOnlyTheOwnDatabaseQualifiesAName runs each statement in the shared database and in a private
+// one, with the name of each.
+func TestOnlyTheOwnDatabaseQualifiesAName(t *testing.T) {
+	for _, text := range []string{
+		"TABLE DB.s.t", "DROP TABLE DB.s.t", "COMMENT ON TABLE DB.s.t IS ''",
+		"COMMENT ON COLUMN DB.s.t.c IS ''", "COMMENT ON CONSTRAINT c ON DB.s.t IS ''",
+		"ALTER SEQUENCE q OWNED BY DB.s.t.c", "SELECT DB.s.f(1)", "SELECT 'a'::DB.s.e",
+		"CREATE TYPE DB.s.e AS ENUM ('a')", "ALTER FUNCTION DB.s.f RENAME TO g",
+		"GRANT EXECUTE ON FUNCTION DB.s.f TO r", "ALTER MATERIALIZED VIEW DB.s.v RESUME",
+		"ALTER STREAM DB.s.t ADVANCE WATERMARK FOR c TO now()",
+		"ERASE FROM DB.s.t WHERE weir_offset BETWEEN 0 AND 1",
+	} {
+		for _, in := range []string{"", "ab"} {
+			for name, own := range map[string]bool{Database: in == "", "ab": in == "ab"} {
+				text := strings.Replace(text, "DB", name, 1)
+				_, err := ParseAs(text, protocol.Rules{}.In(in), nil)
+				if own && err != nil || !own && !isCrossDatabase(err) {
+					t.Errorf("in %q, %s: %v", in, text, err)
+				}
+				if _, err := Classify(text); err != nil {
+					t.Errorf("%s is not classified: %v", text, err)
+				}
+			}
+		}
+	}
+	// Here the first part is a schema.
+	for _, text := range []string{
+		"SELECT ab.t.c, weir.t.c FROM ab.t, weir.t", "COMMENT ON COLUMN ab.t.c IS ''",
+		"COMMENT ON COLUMN weir.t.c IS ''", "ALTER SEQUENCE q OWNED BY ab.t.c", "SET a.b.c = 1",
+	} {
+		if raws, err := ParseAs(text, protocol.Rules{}.In("ab"), nil); err != nil || raws[0].Text != text {
+			t.Errorf("%s: %v, %v", text, raws, err)
+		}
+	}
+	if _, err := ParseAs("COMMENT ON TABLE ab.s.t IS ''", protocol.For(4), nil); err != nil {
+		t.Errorf("version 4 has changed: %v", err)
+	}
+}
+
 // TestEscapedV checks that \v in an escape string is the letter v, as in PostgreSQL 15.
 func TestEscapedV(t *testing.T) {
 	for text, want := range map[string]string{

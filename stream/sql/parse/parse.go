@@ -49,7 +49,7 @@ func ParseAs(text string, rules protocol.Rules, meter *cost.Meter) ([]Raw, error
 // FunctionBody is like ParseAs for the body of a scalar function, which has at most plainSyntax
 // and TRY_CAST.
 func FunctionBody(text string, rules protocol.Rules, meter *cost.Meter) ([]Raw, error) {
-	syntax := plainSyntax
+	syntax := plainSyntax.In(rules.Database())
 	if !rules.Supports(feature.FlinkSQL) {
 		syntax = rules
 	}
