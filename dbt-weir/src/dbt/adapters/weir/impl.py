@@ -38,7 +38,7 @@ class WeirConfig(PostgresConfig):
 
 @dataclass(frozen=True, eq=False, repr=False)
 class WeirRelation(PostgresRelation):
-    # There is only one database, and window functions such as TUMBLE do not accept its name.
+    # A session sees only its own database, and window functions such as TUMBLE take no such name.
     include_policy: Policy = field(default_factory=lambda: Policy(database=False))
 
 

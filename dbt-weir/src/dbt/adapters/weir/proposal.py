@@ -22,6 +22,7 @@ from dbt.adapters.weir.sql import identifier
 
 # The SQLSTATEs of a query that needs a relation or a column which the proposal is going to add.
 _MISSING = ("42P01", "42703")
+_SHARED = "weir"
 
 
 class Proposal:
@@ -55,6 +56,8 @@ class Proposal:
 
     def open(self, catalog: Catalog, script: str) -> str:
         """Opens a proposal unless an equal one is pending, and returns a report."""
+        [(database,)] = catalog.query("select current_database()")
+        flags = [] if database == _SHARED else [f"--database={database}"]
         pending = catalog.query(
             """select id, script from weir_proposals join weir_scripts on proposal = id
             where role = %s and starts_with(script, %s)
@@ -66,24 +69,30 @@ class Proposal:
         for number in (number for number, text in pending if text != script):
             logger.warning(
                 f"Proposal {number} has other changes of this project. If it is out of date, "
-                f"withdraw it with: weir vote no {number}"
+                f"withdraw it with: {' '.join(['weir vote no', str(number), *flags])}"
             )
         if same:
             return f"Proposal {same[0]} for {self.role} already has these changes."
         logger.debug("Proposing:\n{}", script)
-        opened = self._sign(script)
+        opened = self._sign(script, flags)
         return f"Opened proposal {opened['id']} for {self.role}. Its state is {opened['state']}."
 
-    def _sign(self, script: str) -> Any:
+    def _sign(self, script: str, database: list[str]) -> Any:
+        """Proposes in the session's database. In any other, the script would be disclosed."""
         program = os.environ.get("WEIR_BINARY", "weir")
-        flags = [f"--{name}={value}" for name, value in self._vote.items()]
+        flags = [f"--{name}={value}" for name, value in self._vote.items()] + database
+        env = os.environ | {"WEIR_DATABASE": _SHARED}
         with tempfile.TemporaryDirectory() as directory:
             file = Path(directory, "script.sql")
             file.write_bytes(script.encode())
             command = [program, "vote", "propose", *flags, f"--for={self.role}", f"--script={file}"]
             try:
                 done = subprocess.run(
-                    [*command, "--output=json"], capture_output=True, encoding="utf-8", check=False
+                    [*command, "--output=json"],
+                    capture_output=True,
+                    encoding="utf-8",
+                    check=False,
+                    env=env,
                 )
             except OSError as error:
                 raise DbtRuntimeError(
