@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -26,6 +27,7 @@ import (
 	"weir/node/submit"
 	weirv1 "weir/proto/weir/v1"
 	"weir/protocol"
+	"weir/stream/value"
 )
 
 // Sandbox is a private network for testing an application. It has the state machine and the
@@ -42,6 +44,9 @@ type Sandbox struct {
 	server   *pgwire.Server
 	clients  *pipeListener
 	stop     context.CancelFunc
+
+	databases map[uint32]*Sandbox // the private ones, by id
+	followed  int64               // in one of those, the network's height when it last had news
 }
 
 const (
@@ -84,14 +89,19 @@ func NewSandbox(organisations []string, start time.Time) (*Sandbox, error) {
 	}
 	return openSandbox(&abci.RequestInitChain{
 		ChainId: sandboxNode, AppStateBytes: state, Time: start, InitialHeight: 1,
-	}, config, store.NewMemory(), start)
+	}, config, store.NewMemory(), start, nil)
 }
 
-// openSandbox starts a node from the last checkpoint in kv, or else from genesis.
+// openSandbox starts a node from the last checkpoint in kv, or else from genesis. db is nil for a
+// network.
 func openSandbox(
 	genesis *abci.RequestInitChain, config app.Config, kv *store.Memory, now time.Time,
+	db *sandboxDatabase,
 ) (*Sandbox, error) {
-	s := &Sandbox{genesis: genesis, config: config, store: kv, chain: &sandboxChain{}}
+	s := &Sandbox{
+		genesis: genesis, config: config, store: kv, chain: &sandboxChain{private: db},
+		databases: map[uint32]*Sandbox{},
+	}
 	hub, channels := submit.NewHub(), &session.Channels{}
 	s.chain.now.Store(now.UnixMicro())
 	config.Store, config.Wants, config.Now = kv, hub.Waits, s.chain.now.Load
@@ -121,7 +131,9 @@ func openSandbox(
 		Network: replicatedLocks{from, to}, Local: &s.sessions.RowLocks,
 	}
 	channels.SetGatewayKey(s.gate.Key())
-	s.sessions.Channels = channels
+	if s.sessions.Channels = channels; db != nil {
+		s.sessions.Private = db.def.Name
+	}
 	s.serve()
 	return s, nil
 }
@@ -154,6 +166,9 @@ func (s *Sandbox) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownWait)
 	defer cancel()
 	err := s.server.Shutdown(ctx)
+	for _, db := range s.databases {
+		err = errors.Join(err, db.Close())
+	}
 	s.sessions.Queries.Wait()
 	s.sessions.Advisory.Close()
 	s.gate.Close()
@@ -167,16 +182,34 @@ func (s *Sandbox) Fork() (*Sandbox, error) {
 			return nil, err
 		}
 	}
-	return openSandbox(s.genesis, s.config, s.store.Crash(s.store.Unsynced()), s.Now())
+	out, err := openSandbox(s.genesis, s.config, s.store.Crash(s.store.Unsynced()), s.Now(),
+		s.chain.private)
+	if err != nil {
+		return nil, err
+	}
+	for id, db := range s.databases {
+		copied, err := db.Fork()
+		if err != nil {
+			return nil, errors.Join(err, out.Close())
+		}
+		out.databases[id] = copied
+	}
+	return out, nil
 }
 
 // Now returns the time of all blocks until the next call of SetTime.
 func (s *Sandbox) Now() time.Time { return time.UnixMicro(s.chain.now.Load()).UTC() }
 
 // SetTime moves the clock to a time that is not before Now, and completes all that is due by then.
-func (s *Sandbox) SetTime(t time.Time) error {
+func (s *Sandbox) SetTime(ctx context.Context, t time.Time) error {
+	if err := s.followRegistry(ctx); err != nil { // what has happened so far has the former time
+		return err
+	}
 	s.chain.now.Store(t.UnixMicro())
-	return s.chain.settle(nil)
+	if err := s.chain.settle(nil); err != nil {
+		return err
+	}
+	return s.followRegistry(ctx)
 }
 
 // Role returns the organisation that signs for a role, or "" if there is no such role. For a joint
@@ -190,7 +223,9 @@ func (s *Sandbox) Role(name string) (org string, collective bool) {
 	}
 	i, err := auth.LoadInfo(state.Reader(units.KindAuth), name)
 	if err == nil && i.Org == "" {
-		return members.Read(state, &members.Orgs)[0][0].S, true
+		orgs := members.Read(state, &members.Orgs)
+		first := slices.IndexFunc(orgs, func(r []value.Datum) bool { return r[1].S == members.Member })
+		return orgs[max(first, 0)][0].S, true
 	}
 	return i.Org, false
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/cometbft/cometbft/types"
 
 	"weir/app"
+	"weir/app/registry"
 )
 
 // maxSettleBlocks bounds the blocks that a Sandbox makes for one transaction or change of time.
@@ -26,10 +27,15 @@ type sandboxChain struct {
 
 	mu   sync.Mutex     // held while blocks are made; a session can submit from several goroutines
 	last *app.Committed // set by the application's OnCommit
+
+	private *sandboxDatabase // nil for a network
 }
 
 // SubmitTx implements submit.Chain. The transaction has been executed when it returns.
 func (c *sandboxChain) SubmitTx(ctx context.Context, raw []byte) (uint32, string, error) {
+	if rej := c.checkWriter(raw); rej != nil {
+		return rej.Code, rej.Error(), nil
+	}
 	r, err := c.app.CheckTx(ctx, &abci.RequestCheckTx{Tx: raw})
 	if err != nil {
 		return 0, "", err
@@ -79,9 +85,13 @@ func (c *sandboxChain) block(txs [][]byte) error {
 		height = s.Height() + 1
 	}
 	hash := sha256.Sum256(fmt.Append(nil, height))
-	if _, err := c.app.FinalizeBlock(ctx, &abci.RequestFinalizeBlock{
+	var news *registry.News
+	if d := c.private; d != nil && d.news != nil { // forks share d only once it has no news
+		news, d.news = d.news, nil
+	}
+	if _, _, err := c.app.FinalizeDerived(&abci.RequestFinalizeBlock{
 		Txs: txs, Height: height, Time: time.UnixMicro(c.now.Load()), Hash: hash[:],
-	}); err != nil {
+	}, news); err != nil {
 		return err
 	}
 	_, err := c.app.Commit(ctx, &abci.RequestCommit{})

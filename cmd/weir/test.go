@@ -31,6 +31,7 @@ func testCommand(sh *shell) *cobra.Command {
 			"  -- m1 | 5\n" +
 			"  DELETE FROM tariff;\n" +
 			"  -- error: 42501\n\n" +
+			"DIR/tests/databases.sql can create private databases; -- connect: NAME switches.\n" +
 			"The exit status is 1 if a test fails.",
 		Example: "  weir test app\n  weir test app --run \"billed|tests/refunds\" --output json",
 		Args:    cobra.ExactArgs(1),

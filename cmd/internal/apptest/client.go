@@ -32,16 +32,22 @@ type connection struct {
 	inTransaction bool
 }
 
-// network is a sandbox with one session for each role that has been used.
+// network is a sandbox, or a private database of one, with a session for each role that has been
+// used.
 type network struct {
 	*node.Sandbox
 	sessions map[string]*connection
 	settings map[string][]string // by role, the SET and RESET statements for a new session
-	warnings []string
+	warnings *[]string           // of all databases
+
+	private map[string]*network // by name; after a fork, their Sandbox is nil until they are used
 }
 
 func newNetwork(s *node.Sandbox) *network {
-	return &network{Sandbox: s, sessions: map[string]*connection{}, settings: map[string][]string{}}
+	return &network{
+		Sandbox: s, sessions: map[string]*connection{}, settings: map[string][]string{},
+		warnings: new([]string), private: map[string]*network{},
+	}
 }
 
 // fork returns a copy of the committed state, whose sessions will have the same settings.
@@ -50,19 +56,33 @@ func (n *network) fork() (*network, error) {
 	if err != nil {
 		return nil, err
 	}
+	return n.withSandbox(s), nil
+}
+
+func (n *network) withSandbox(s *node.Sandbox) *network {
 	out := newNetwork(s)
 	for role, list := range n.settings {
 		out.settings[role] = slices.Clone(list)
 	}
-	out.warnings = slices.Clone(n.warnings)
-	return out, nil
+	for name, db := range n.private {
+		out.private[name] = db.withSandbox(nil)
+	}
+	*out.warnings = slices.Clone(*n.warnings)
+	return out
 }
 
 func (n *network) close() {
+	n.disconnect()
+	_ = n.Close() // nothing of a sandbox is kept
+}
+
+func (n *network) disconnect() {
 	for _, c := range n.sessions {
 		_ = c.Close() // closing a pipe cannot fail
 	}
-	_ = n.Close() // nothing of a sandbox is kept
+	for _, db := range n.private {
+		db.disconnect()
+	}
 }
 
 // query runs a statement in the session of a role. An error of the statement is a *parse.Error.
@@ -109,7 +129,7 @@ func (n *network) exchange(ctx context.Context, c *connection, m pgproto3.Fronte
 			r.tag = string(m.CommandTag)
 		case *pgproto3.NoticeResponse:
 			if m.Severity == "WARNING" {
-				n.warnings = append(n.warnings, m.Message)
+				*n.warnings = append(*n.warnings, m.Message)
 			}
 		case *pgproto3.CopyInResponse:
 			c.Send(&pgproto3.CopyFail{Message: "a test has no standard input; use INSERT"})
@@ -173,19 +193,23 @@ func needsAdminKey(it *item) bool {
 	verb, i := it.verb()
 	switch verb {
 	case "create", "alter", "drop":
-		return it.words(i+1, "role") || it.words(i+1, "user") || it.words(i+1, "system")
+		return it.words(i+1, "role") || it.words(i+1, "user") || it.words(i+1, "system") ||
+			it.words(i+1, "database")
 	case "grant", "revoke":
 		return it.find("on") < 0
 	}
 	if verb != "call" {
 		return false
 	}
-	list, err := parse.Parse(it.text)
+	list, err := parse.Classify(it.text)
 	return err == nil && bind.CallsBuiltIn(&list[0])
 }
 
 // run runs a statement as a role, by whichever means that role has on a real network.
 func (n *network) run(ctx context.Context, role string, it *item) (*result, error) {
+	if err := checkNoLink(it); err != nil {
+		return nil, err
+	}
 	org, collective := n.Role(role)
 	verb, _ := it.verb()
 	done, sets := &result{tag: strings.ToUpper(verb)}, verb == "set" || verb == "reset"
@@ -194,7 +218,7 @@ func (n *network) run(ctx context.Context, role string, it *item) (*result, erro
 	case it.words(0, "create", "role") && it.words(3, "joint", "(") && len(it.tokens) > 5:
 		return done, n.agree(ctx, it.tokens[5].Text, "", it.text)
 	case collective && !readOnly(it):
-		if _, err := parse.Parse(it.text); err != nil { // only this error has a position
+		if _, err := parse.Classify(it.text); err != nil { // only this error has a position
 			return nil, err
 		}
 		return done, n.agree(ctx, org, role, strings.Join(append(slices.Clip(n.settings[role]), it.text),
@@ -210,6 +234,6 @@ func (n *network) run(ctx context.Context, role string, it *item) (*result, erro
 }
 
 func readOnly(it *item) bool {
-	list, err := parse.Parse(it.text)
+	list, err := parse.Classify(it.text)
 	return err == nil && len(list) == 1 && list[0].ReadOnly()
 }

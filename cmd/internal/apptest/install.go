@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -29,9 +30,53 @@ type installer struct {
 }
 
 // install returns a network with the definitions, and the role that runs tests by default.
-func install(ctx context.Context, files []project.File) (_ *network, role string, _ error) {
+func install(ctx context.Context, dir string, databases []*database) (
+	_ *network, role string, _ error,
+) {
+	files, err := project.Read(dir)
+	if err != nil {
+		return nil, "", err
+	}
+	var orgs []string
+	for _, d := range databases {
+		files, orgs = slices.DeleteFunc(files, d.has), append(orgs, d.orgs()...)
+	}
+	in, err := newInstaller(dir, files, slices.Compact(slices.Sorted(slices.Values(orgs))), nil)
+	if err != nil {
+		return nil, "", err
+	}
+	sandbox, err := node.NewSandbox(in.orgs, epoch)
+	if err != nil {
+		return nil, "", err
+	}
+	in.net = newNetwork(sandbox)
+	err = in.runAll(ctx)
+	for i := 0; i < len(databases) && err == nil; i++ {
+		err = in.net.installDatabase(ctx, dir, databases[i])
+	}
+	if err != nil {
+		in.net.close()
+		return nil, "", err
+	}
+	if databases != nil {
+		return in.net, databases[0].Members[0], nil
+	}
+	return in.net, in.orgs[0], nil
+}
+
+// newInstaller reads the files of a folder. members is nil for the shared database.
+func newInstaller(dir string, files []project.File, orgs, members []string) (*installer, error) {
 	in := &installer{owners: map[object]string{}}
 	for _, f := range files {
+		if f.Path == project.RenamesFile {
+			continue
+		}
+		text, line := project.WithMembers(f.Text, members)
+		if f = (project.File{Path: filepath.Join(dir, f.Path), Text: text}); line > 0 && members == nil {
+			fail := place{f.Path, line}.errorf("%s needs a private database", project.MembersVariable)
+			fail.Hint = "Write CREATE DATABASE pair MEMBERS 'a, b' into " + databasesFile + "."
+			return nil, fail
+		}
 		items, fail := scan(f)
 		for i := 0; i < len(items) && fail == nil; i++ {
 			if !items[i].comment {
@@ -41,31 +86,24 @@ func install(ctx context.Context, files []project.File) (_ *network, role string
 			}
 		}
 		if fail != nil {
-			return nil, "", fail
+			return nil, fail
 		}
 	}
-	in.layout = newLayout(in.pending)
+	in.layout = newLayout(in.pending, orgs, members != nil)
 	in.pending = slices.DeleteFunc(in.pending, func(d *definition) bool {
 		_, created := in.schemas[d.about.schema]
 		return d.words(0, "create", "schema") && !created // the network has it already
 	})
-	sandbox, err := node.NewSandbox(in.orgs, epoch)
-	if err != nil {
-		return nil, "", err
-	}
-	in.net = newNetwork(sandbox)
-	if err := in.runAll(ctx); err != nil {
-		in.net.close()
-		return nil, "", err
-	}
-	in.net.warnings, in.net.settings = nil, nil
-	return in.net, in.orgs[0], nil
+	return in, nil
 }
 
 // runAll repeats the statements that fail until none of them succeeds. Scripts come last, because
 // an organisation can no longer change an object once a joint one depends on it.
 func (in *installer) runAll(ctx context.Context) error {
 	for _, role := range in.implied {
+		if org, _ := in.net.Role(role); org != "" { // a private database has the network's roles
+			continue
+		}
 		err := in.net.admin(ctx, in.parent[role], "CREATE ROLE "+sqlquote.Ident(role))
 		if err == nil && slices.Contains(slices.Collect(maps.Values(in.schemas)), role) {
 			err = in.net.admin(ctx, in.parent[role],
@@ -80,6 +118,7 @@ func (in *installer) runAll(ctx context.Context) error {
 			return cmp.Or(context.Cause(ctx), in.firstCause())
 		}
 	}
+	*in.net.warnings, in.net.settings = nil, nil
 	return nil
 }
 

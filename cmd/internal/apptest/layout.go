@@ -49,7 +49,7 @@ func (it *item) isTrigger() bool {
 // parseDefinition finds out what a statement is about.
 func parseDefinition(it item) (*definition, *Failure) {
 	it = withoutCutover(it)
-	list, err := parse.Parse(it.text)
+	list, err := parse.Classify(it.text)
 	if err != nil {
 		return nil, it.failed(err)
 	}
@@ -106,6 +106,7 @@ func subject(it *item, i int) object {
 	}
 	for ; i+1 < len(it.tokens); i++ {
 		switch {
+		case it.words(i+1, ".") && it.words(i+3, ".") && !it.words(i-1, "column"): // the database
 		case it.words(i+1, ".") && i+2 < len(it.tokens):
 			return object{it.tokens[i].Text, it.tokens[i+2].Text}
 		case it.words(i, "schema", "if", "not", "exists") && i+4 < len(it.tokens):
@@ -138,8 +139,9 @@ type layout struct {
 	implied []string          // the sub-roles that the application names, but does not create
 }
 
-func newLayout(definitions []*definition) *layout {
-	l := &layout{schemas: map[string]string{}, parent: map[string]string{}}
+// newLayout takes the organisations that are known to exist. A private database has no others.
+func newLayout(definitions []*definition, orgs []string, private bool) *layout {
+	l := &layout{orgs: slices.Clone(orgs), schemas: map[string]string{}, parent: map[string]string{}}
 	var created []string
 	for _, d := range definitions {
 		switch {
@@ -155,7 +157,9 @@ func newLayout(definitions []*definition) *layout {
 	maps.DeleteFunc(l.schemas, func(name, owner string) bool {
 		return name == publicSchema || name == owner && !slices.Contains(created, name)
 	})
-	l.findOrganisations(definitions)
+	if !private {
+		l.findOrganisations(definitions)
+	}
 	// A new owner must be in the organisation of the old one, so OWNER TO decides first.
 	for _, d := range definitions {
 		l.addSubRole(d.newOwner, d)

@@ -1,11 +1,13 @@
 package apptest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -78,45 +80,45 @@ type Result struct {
 // Run runs those tests of the application in dir whose name or file matches only, and reports each.
 // An error means that the tests could not be run. File names begin with dir.
 func Run(ctx context.Context, dir string, only *regexp.Regexp, report func(Result)) error {
-	definitions, err := project.Read(dir)
+	if _, err := os.ReadDir(dir); err != nil {
+		return err
+	}
+	suites, databases, err := readSuites(dir, only)
 	if err != nil {
 		return err
 	}
-	suites, err := readSuites(dir, only)
-	if err != nil {
-		return err
-	}
-	definitions = slices.DeleteFunc(definitions, func(f project.File) bool {
-		return f.Path == project.RenamesFile
-	})
-	for i, f := range definitions {
-		definitions[i].Path = filepath.Join(dir, f.Path)
-	}
-	base, role, err := install(ctx, definitions)
+	base, role, err := install(ctx, dir, databases)
 	if err != nil {
 		return err
 	}
 	defer base.close()
 	for _, s := range suites {
-		if err := s.run(ctx, runner{base, role}, report); err != nil {
+		if err := s.run(ctx, runner{base, session{parse.Database, role}}, report); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// readSuites parses all files of tests, and returns the selected tests.
-func readSuites(dir string, only *regexp.Regexp) (suites []*suite, _ error) {
+// readSuites parses all files of tests, and returns the selected tests and their databases.
+func readSuites(dir string, only *regexp.Regexp) (suites []*suite, databases []*database, _ error) {
 	files, err := project.ReadTests(dir)
 	if len(files) == 0 && (err == nil || errors.Is(err, fs.ErrNotExist)) {
-		return nil, fmt.Errorf("there are no *.sql files in %s", filepath.Join(dir, project.TestsFolder))
+		return nil, nil, fmt.Errorf("there are no *.sql files in %s",
+			filepath.Join(dir, project.TestsFolder))
 	} else if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	for _, f := range files {
-		s, fail := parseSuite(project.File{Path: filepath.Join(dir, f.Path), Text: f.Text})
+		named := project.File{Path: filepath.Join(dir, f.Path), Text: f.Text}
+		s, fail := &suite{}, (*Failure)(nil)
+		if listsDatabases(f) {
+			databases, fail = parseDatabases(named)
+		} else {
+			s, fail = parseSuite(named)
+		}
 		if fail != nil {
-			return nil, fail
+			return nil, nil, fail
 		}
 		s.tests = slices.DeleteFunc(s.tests, func(t test) bool {
 			return !only.MatchString(t.name) && !only.MatchString(f.Path)
@@ -126,9 +128,9 @@ func readSuites(dir string, only *regexp.Regexp) (suites []*suite, _ error) {
 		}
 	}
 	if suites == nil {
-		return nil, fmt.Errorf("no test or file matches %q", only)
+		return nil, nil, fmt.Errorf("no test or file matches %q", only)
 	}
-	return suites, nil
+	return suites, databases, nil
 }
 
 // run runs the set-up once, and each test on a copy of its result. If the set-up fails, all do.
@@ -159,8 +161,18 @@ func (s *suite) run(ctx context.Context, base runner, report func(Result)) error
 
 // runner runs steps on a network.
 type runner struct {
-	net  *network
-	role string
+	net *network
+	session
+}
+
+// session says where and as whom statements run.
+type session struct{ database, role string }
+
+// inTransaction reports whether the present session has an open transaction.
+func (r *runner) inTransaction() bool {
+	net := cmp.Or(r.net.private[r.database], r.net)
+	c := net.sessions[r.role]
+	return c != nil && c.inTransaction && (net != r.net || r.database == parse.Database)
 }
 
 func (r runner) fork() (_ *runner, err error) {
@@ -170,20 +182,21 @@ func (r runner) fork() (_ *runner, err error) {
 
 // steps runs steps up to the first that fails.
 func (r *runner) steps(ctx context.Context, steps []step) (fail *Failure) {
-	began := map[string]place{} // of each role's open transaction
+	began := map[session]place{} // of each open transaction
 	for i := 0; i < len(steps) && fail == nil; i++ {
 		fail = r.step(ctx, &steps[i])
-		if c := r.net.sessions[r.role]; c == nil || !c.inTransaction {
-			delete(began, r.role)
-		} else if _, ok := began[r.role]; !ok {
-			began[r.role] = steps[i].place
+		if !r.inTransaction() {
+			delete(began, r.session)
+		} else if _, ok := began[r.session]; !ok {
+			began[r.session] = steps[i].place
 		}
 	}
-	if roles := slices.Sorted(maps.Keys(began)); fail == nil && roles != nil {
-		fail = began[roles[0]].errorf("this transaction has no COMMIT or ROLLBACK")
+	if open := slices.Collect(maps.Values(began)); fail == nil && open != nil {
+		first := slices.MinFunc(open, func(a, b place) int { return a.line - b.line })
+		fail = first.errorf("this transaction has no COMMIT or ROLLBACK")
 	}
 	if fail != nil {
-		fail.Warnings = r.net.warnings
+		fail.Warnings = *r.net.warnings
 	}
 	return fail
 }
@@ -195,17 +208,28 @@ func (r *runner) step(ctx context.Context, s *step) *Failure {
 		if tokens, err := parse.Tokens(role); err == nil && len(tokens) == 1 {
 			role = tokens[0].Text
 		}
-		if org, _ := r.net.Role(role); org == "" {
+		net, err := r.net.in(ctx, r.database, role)
+		if err != nil { // a statement will fail, unless it is for another database
+			net = r.net
+		}
+		if org, _ := net.Role(role); org == "" {
 			f := s.errorf("role %q does not exist", role)
 			f.Hint = "The definitions do not name it. Add CREATE ROLE to the set-up."
 			return f
 		}
 		r.role = role
 		return nil
+	case "connect":
+		r.database = s.text
+		return nil
 	case "at", "advance":
 		return r.moveClock(ctx, s)
 	}
-	result, err := r.net.run(ctx, r.role, &s.item)
+	var result *result
+	net, err := r.net.in(ctx, r.database, r.role)
+	if err == nil {
+		result, err = net.run(ctx, r.role, &s.item)
+	}
 	e, _ := errors.AsType[*parse.Error](err)
 	expected := strings.TrimSpace("error " + s.sqlState + " " + s.message)
 	switch {
@@ -234,7 +258,11 @@ func (r *runner) moveClock(ctx context.Context, s *step) *Failure {
 	} else {
 		value += "::timestamptz"
 	}
-	result, err := r.net.query(ctx, r.role, "SELECT (extract(epoch FROM "+value+") * 1000000)::bigint")
+	net, err := r.net.in(ctx, r.database, r.role)
+	if err != nil {
+		return s.failed(err)
+	}
+	result, err := net.query(ctx, r.role, "SELECT (extract(epoch FROM "+value+") * 1000000)::bigint")
 	if err != nil {
 		return s.failed(err)
 	}
@@ -245,7 +273,7 @@ func (r *runner) moveClock(ctx context.Context, s *step) *Failure {
 	case to.Before(now):
 		return s.errorf("the clock cannot go back from %s", now.Format("2006-01-02 15:04:05.999999 UTC"))
 	default:
-		err = r.net.SetTime(to)
+		err = r.net.SetTime(ctx, to)
 	}
 	if err != nil {
 		return s.failed(err)

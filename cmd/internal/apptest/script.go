@@ -139,7 +139,7 @@ func (it *item) verb() (string, int) {
 	return it.tokens[i].Text, i
 }
 
-// step is a statement with what it should give, or else the directive as, at or advance.
+// step is a statement with what it should give, or else the directive as, connect, at or advance.
 type step struct {
 	item
 	directive string // its argument is in text
@@ -164,9 +164,19 @@ type suite struct {
 }
 
 var (
-	directive = regexp.MustCompile(`^(?i)(test|as|at|advance|expect|error)\s*:\s*(.*)$`)
+	directive = regexp.MustCompile(`^(?i)(test|as|connect|at|advance|expect|error)\s*:\s*(.*)$`)
 	sqlState  = regexp.MustCompile(`^([0-9A-Z]{5})(?:\s+(.*))?$`)
 )
+
+// matchDirective returns the submatches of a directive, or nil. Older files have comments that
+// begin with "connect:", so that is one only before a single word.
+func matchDirective(comment string) []string {
+	m := directive.FindStringSubmatch(comment)
+	if m != nil && strings.EqualFold(m[1], "connect") && len(strings.Fields(m[2])) > 1 {
+		return nil
+	}
+	return m
+}
 
 // parseSuite reads a file of tests.
 func parseSuite(f project.File) (*suite, *Failure) {
@@ -177,7 +187,7 @@ func parseSuite(f project.File) (*suite, *Failure) {
 	s := &suite{}
 	steps, rowLine := &s.setup, 0 // rowLine is where the next expected row would be
 	for _, it := range items {
-		m := directive.FindStringSubmatch(it.text)
+		m := matchDirective(it.text)
 		switch {
 		case !it.comment:
 			*steps, rowLine, fail = append(*steps, step{item: it}), 0, checkNoDirective(it)
@@ -242,7 +252,7 @@ func (s *step) addRow(at place, text string) *Failure {
 func checkNoDirective(it item) (fail *Failure) {
 	for _, t := range it.tokens {
 		comments(it.text[t.End:], func(offset int, text string) {
-			if m := directive.FindStringSubmatch(text); m != nil && fail == nil {
+			if m := matchDirective(text); m != nil && fail == nil {
 				at := place{it.file, it.line + strings.Count(it.text[:t.End+offset], "\n")}
 				fail = at.errorf("-- %s: is inside of a statement; is a semicolon missing?", m[1])
 			}
