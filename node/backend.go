@@ -116,6 +116,13 @@ func (b *backend) Status(ctx context.Context) (*api.Status, error) {
 	if err != nil {
 		return nil, err
 	}
+	if b.prover.Database != nil { // clients take a node without an address for a light node
+		network, err := b.chain.Status()
+		if err != nil {
+			return nil, err
+		}
+		st.ValidatorAddress, st.Peers = network.ValidatorAddress, network.Peers
+	}
 	out := &api.Status{
 		ChainID: b.domain.ChainID, GenesisHash: b.domain.GenesisHash[:], Moniker: b.moniker,
 		Validator: st.ValidatorAddress, Peers: st.Peers, CatchingUp: st.CatchingUp,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"weir/client/api"
@@ -48,7 +49,17 @@ func (d *databases) route(shared http.Handler, authenticator *authn.Authenticato
 			shared.ServeHTTP(w, r)
 			return
 		}
-		name, _, _ := strings.Cut(rest, "/")
+		name, below, _ := strings.Cut(rest, "/")
+		prefix := api.PathDatabases + name
+		switch {
+		case rest == name, below == "console/", below == "console/index.html":
+			http.Redirect(w, r, api.PathDatabases+url.PathEscape(name)+"/", http.StatusFound)
+			return
+		case below == "", strings.HasPrefix(below, "console/"):
+			// A browser loads the console's files without a token. They are the same for all databases.
+			http.StripPrefix(prefix, shared).ServeHTTP(w, r)
+			return
+		}
 		serve := httpapi.Answer(func(w http.ResponseWriter, r *http.Request) error {
 			db, err := d.find(r.Context(), name, authn.Role(r.Context()))
 			if err != nil {
@@ -60,17 +71,17 @@ func (d *databases) route(shared http.Handler, authenticator *authn.Authenticato
 			db.handler().ServeHTTP(w, r.WithContext(ctx))
 			return nil
 		}, d.shared.opts.Log)
-		http.StripPrefix(api.PathDatabases+name, authenticator.Handler(serve)).ServeHTTP(w, r)
+		http.StripPrefix(prefix, authenticator.Handler(serve)).ServeHTTP(w, r)
 	})
 }
 
-// handler returns the API of a database. It lacks the console, whose pages would send their
-// statements to the shared database.
+// handler returns the API of a database.
 func (db *database) handler() http.Handler {
 	db.served.Do(func() {
 		back := db.backend()
+		routes := append(db.dataRoutes(back), db.network.health().NetworkRoute())
 		db.api = httpapi.New(back, httpapi.Options{
-			Log: db.opts.Log, Routes: db.dataRoutes(back), Origins: db.opts.Origins, Guard: db.waking,
+			Log: db.opts.Log, Routes: routes, Origins: db.opts.Origins, Guard: db.waking,
 		})
 	})
 	return db.api

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/app"
+	"weir/app/auth"
 	"weir/app/registry"
 	"weir/node/monitor"
 	"weir/node/pgcatalog"
@@ -20,6 +21,8 @@ func (s *state) DatabaseMembers(role string) (list []pgcatalog.DatabaseMember) {
 	}
 	var unreadable error // then the node stops
 	defer app.Recover(&unreadable)
+	of, _ := auth.LoadMembership(s.databases.registry(), role) // a caller may have no role
+	served := s.databases.ActsFor(of.Org)
 	for _, def := range s.databases.registry().Databases() {
 		var at *private.Position
 		if _, err := s.databases.admit(def.Name, role); err == nil {
@@ -29,6 +32,7 @@ func (s *state) DatabaseMembers(role string) (list []pgcatalog.DatabaseMember) {
 			m := pgcatalog.DatabaseMember{
 				ID: def.ID, Database: def.Name, Org: org, Observer: slices.Contains(def.Observers, org),
 				Accepted: def.HasAccepted(org), Epoch: def.Epoch, Known: at != nil,
+				Own: served && org == of.Org,
 			}
 			if v := def.VoteOf(org); v != nil && def.Epoch > 0 {
 				m.Vote = describeVote(def.Name, v.Roster)

@@ -152,6 +152,7 @@ func TestPrivateDatabase(t *testing.T) {
 	awaitValue(t, a, total, "1000")
 
 	t.Run("access", r.testAccess)
+	t.Run("names", r.testNames)
 	t.Run("proofs", func(t *testing.T) { r.testProofs(t, total) })
 
 	// With beta down, alpha still writes, reads, and can prove its own word.
@@ -198,7 +199,7 @@ func (r *rivals) testAccess(t *testing.T) {
 	for url, want := range map[string]int{
 		r.outsider.http + "/db/ab/v1/relations": http.StatusForbidden,
 		r.alpha.http + "/db/ba/v1/relations":    http.StatusNotFound,
-		r.alpha.http + "/db/ab/":                http.StatusNotFound,
+		r.alpha.http + "/db/ab/":                http.StatusOK,
 		r.alpha.http + "/db/ab/v1/relations":    http.StatusOK,
 	} {
 		if status, body := askNode(t, url, ""); status != want {
@@ -206,6 +207,31 @@ func (r *rivals) testAccess(t *testing.T) {
 		}
 	}
 	wantState(t, r.alpha.mustOpen(t, "alpha", "weir"), "42P01", "TABLE alpha.zanzibar_bills")
+}
+
+// testNames checks that sessions, validators, routines and verifiers know the database's name.
+func (r *rivals) testNames(t *testing.T) {
+	a := r.alpha.mustOpen(t, "alpha", "ab")
+	run(t, a, "CREATE TABLE", "CREATE TABLE ab.alpha.t (k int PRIMARY KEY)")
+	const function = "CREATE FUNCTION f() RETURNS TABLE (k int) LANGUAGE sql AS 'TABLE %s.alpha.t'"
+	const block = "DO $$ BEGIN INSERT INTO %s.alpha.t VALUES (7); END $$"
+	for _, text := range []string{"TABLE %s.alpha.t", "DELETE FROM %s.alpha.t", function, block} {
+		wantState(t, a, "0A000", fmt.Sprintf(text, "weir"))
+	}
+	run(t, a, "CREATE FUNCTION", fmt.Sprintf(function, "ab"))
+	run(t, a, "DO", fmt.Sprintf(block, "ab"))
+	for _, form := range []string{"attested", "self-contained"} {
+		url := r.alpha.http + "/db/ab/v1/prove?form=" + form
+		_, file := askNode(t, url, "SELECT k FROM ab.alpha.t JOIN alpha.f() USING (k)")
+		v, err := verdict.Verify(file, verdict.Options{Genesis: r.genesis, Database: "ab"})
+		if err != nil || *v.Answer.Rows[0][0] != "7" {
+			t.Errorf("%s: %+v, %v: %.200s", form, v, err, file)
+		}
+		if status, body := askNode(t, url, "TABLE weir.alpha.t"); status == http.StatusOK {
+			t.Errorf("%s: a relation of weir is proven: %.200s", form, body)
+		}
+	}
+	awaitValue(t, a, "SELECT string_agg(org, ',') FROM weir_databases WHERE own", "alpha")
 }
 
 func (r *rivals) testProofs(t *testing.T, query string) {

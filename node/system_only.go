@@ -5,6 +5,7 @@ import (
 
 	"weir/node/authn"
 	"weir/node/httpquery"
+	"weir/node/pgcatalog"
 	"weir/node/session"
 	"weir/stream/batch"
 	"weir/stream/engine"
@@ -16,6 +17,7 @@ import (
 type systemOnly struct {
 	*state
 	mayRead func(plan.Node) error // for the caller, since the session has no role
+	role    string                // of the caller
 }
 
 var _ session.Inspector = (*systemOnly)(nil)
@@ -23,12 +25,18 @@ var _ session.Inspector = (*systemOnly)(nil)
 func restrictToSystem(ctx context.Context) httpquery.Restrict {
 	return func(s session.State) session.State {
 		at := s.(*state)
-		return &systemOnly{at, func(p plan.Node) error { return authn.MayRead(ctx, at, p) }}
+		mayRead := func(p plan.Node) error { return authn.MayRead(ctx, at, p) }
+		return &systemOnly{at, mayRead, authn.Role(ctx)}
 	}
 }
 
 // MayRead implements session.State. It decides which counts the catalogs show.
 func (s *systemOnly) MayRead(_ string, p plan.Node) error { return s.mayRead(p) }
+
+// DatabaseMembers implements pgcatalog.Hosting.
+func (s *systemOnly) DatabaseMembers(string) []pgcatalog.DatabaseMember {
+	return s.state.DatabaseMembers(s.role)
+}
 
 // BeginRead implements session.RoutineReader. A routine could read any relation.
 func (s *systemOnly) BeginRead(context.Context, string) (session.ReadTxn, error) {

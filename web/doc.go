@@ -6,6 +6,9 @@
 //	pages/*.js      one file per page, which renders the shared state
 //	packages/       preact, htm, dagre, uPlot and parts of @noble, unmodified, with their licences
 //
+// Below /db/NAME/ the same files show a private database. All requests pass through lib/node.js,
+// which puts that prefix in front of them.
+//
 // A value from a row never passes through a JavaScript number on its way to text: lib/decimal.js
 // does the arithmetic.
 //

@@ -75,10 +75,15 @@ func (n *Node) network(r *consensus.AttendanceReport) *api.Network {
 // Routes returns the health endpoints, which are served on all of the node's HTTP ports.
 func (n *Node) Routes() []httpapi.Route {
 	return []httpapi.Route{
-		{Pattern: "GET " + api.PathNetwork, Handle: n.serveNetwork},
+		n.NetworkRoute(),
 		{Pattern: "GET /livez", Handle: n.live},
 		{Pattern: "GET /readyz", Handle: n.ready},
 	}
+}
+
+// NetworkRoute returns the one of them that describes the validators.
+func (n *Node) NetworkRoute() httpapi.Route {
+	return httpapi.Route{Pattern: "GET " + api.PathNetwork, Handle: n.serveNetwork}
 }
 
 func (n *Node) serveNetwork(w http.ResponseWriter, _ *http.Request) error {

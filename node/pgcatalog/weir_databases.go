@@ -25,6 +25,7 @@ type DatabaseMember struct {
 	Database, Org string
 	Observer      bool
 	Accepted      bool
+	Own           bool // Org is that of the role, and the node acts for it
 	Epoch         uint32
 	Vote          string // the statement that it has voted for, or ""
 	// Known is set if the remaining fields are.
@@ -48,6 +49,7 @@ func databasesRelation() *catalog.Relation {
 			{Name: "unsigned_headers", Type: number},
 			{Name: "skipped_entries", Type: number},
 			{Name: "last_skipped", Type: text},
+			{Name: "own", Type: flag, NotNull: true},
 		},
 	}
 }
@@ -61,7 +63,7 @@ func databaseRows(members []DatabaseMember) (out [][]value.Datum) {
 		out = append(out, []value.Datum{
 			value.NewText(m.Database), value.NewText(m.Org), value.NewBool(m.Observer),
 			value.NewBool(m.Accepted), value.NewInt8(int64(m.Epoch)), textOrNull(m.Vote), unsigned, faults,
-			textOrNull(m.Fault),
+			textOrNull(m.Fault), value.NewBool(m.Own),
 		})
 	}
 	return out

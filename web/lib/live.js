@@ -13,6 +13,7 @@ const KEPT = 2_400; // blocks kept in memory: two minutes of a busy network
 const DRAWS = 250; // minimum milliseconds between renders
 const CALM = 1_000; // milliseconds between polls while blocks arrive
 const WORRY = 2_000; // milliseconds between polls without blocks, to find the silent validators
+const BLOCKS = `weir blocks${node.base}`; // names the channel and the lock of the tabs that show this database
 
 const wait = (ms) => new Promise((done) => setTimeout(done, ms));
 
@@ -20,6 +21,7 @@ class World {
   connection = "open";
   heard = Date.now(); // when the node last responded
   skew = 0; // offset of the local clock from the node's, in milliseconds
+  measured = false; // whether skew is known
   blocks = [];
   validators = [];
   problem = "";
@@ -53,12 +55,13 @@ class World {
   ask({ now, problem = "", validators, said_by: saidBy = "" }) {
     // Latency only adds to the measured offset, so the smallest one is the most accurate.
     const skew = Date.now() - Date.parse(now), change = skew - this.skew;
-    if (!this.validators.length || change < 0 || change > CLOCK_STEP) {
+    if (!this.measured || change < 0 || change > CLOCK_STEP) {
       for (const b of this.blocks.slice(0, -1)) b.at += change;
-      this.skew = skew;
+      [this.skew, this.measured] = [skew, true];
     }
     this.saidBy = saidBy; // on a light node, the node that supplied these unverified values
     this.problem = problem;
+    if (node.database) return; // the network's validators sign none of its blocks
     this.validators = validators.map((v) => ({
       ...v, name: v.name || v.address.slice(0, 8), last_seen: v.last_seen && Date.parse(v.last_seen) + this.skew,
     })).sort((a, b) => byName(a.name, b.name) || (a.address < b.address ? -1 : 1));
@@ -67,7 +70,7 @@ class World {
 
 /** Starts following the node. `draw` is called with the world, at most a few times per second. */
 export async function follow(draw) {
-  const world = new World(), channel = new BroadcastChannel("weir blocks"), early = [];
+  const world = new World(), channel = new BroadcastChannel(BLOCKS), early = [];
   let drawn, timer;
   const change = () => {
     timer ??= setTimeout(() => { timer = null; drawn = Date.now(); draw(world); }, DRAWS - (Date.now() - drawn));
@@ -133,7 +136,7 @@ async function lead(world, take, change) {
     }
   };
   // Web Locks need a secure context: HTTPS or localhost. Elsewhere, each tab reads its own stream.
-  if (navigator.locks) await navigator.locks.request("weir blocks", read);
+  if (navigator.locks) await navigator.locks.request(BLOCKS, read);
   else await read();
 }
 

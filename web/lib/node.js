@@ -3,6 +3,18 @@
 
 const TIMEOUT = 5_000; // timeout in milliseconds of small requests; the node limits queries itself
 
+/** The part of the page's path that addresses a private database, or "". Every request for data begins with it. */
+export const base = globalThis.location?.pathname.match(/^\/db\/[^/]*/)?.[0] ?? "";
+
+/** The name of that database, or "" for the shared one. */
+export const database = base.slice("/db/".length);
+
+/** Who stores and executes that database. */
+export const keeper = database ? "member" : "validator";
+
+/** What a command needs to address the same database. */
+export const flag = database && ` --database ${database}`;
+
 /** An error response from the node, or a failure to reach it. */
 export class Refusal extends Error {
   constructor(message, { sqlstate = "", hint = "", position = 0, status = 0, code = 0 } = {}) {
@@ -49,12 +61,12 @@ export function enter(text) {
  * `stale` that allowStale was called. */
 export const hooks = { renew() {}, refused() {}, stale() {} };
 
-async function call(path, { headers, anonymous, ...options } = {}) {
+async function call(path, { headers, anonymous, below = base, ...options } = {}) {
   if (token && !anonymous) await hooks.renew();
   const sent = token, who = token && !anonymous && { Authorization: `Bearer ${token}` };
   let response;
   try {
-    response = await fetch(path, { cache: "no-store", headers: { ...headers, ...who }, ...options });
+    response = await fetch(below + path, { cache: "no-store", headers: { ...headers, ...who }, ...options });
   } catch (error) {
     if (error.name === "AbortError") throw error;
     throw silent();
@@ -71,15 +83,21 @@ const post = (path, sql, signal) =>
   call(stale ? `${path}${path.includes("?") ? "&" : "?"}max_lag=0` : path,
     { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ sql }), signal });
 
-/** Describes the node's OpenID provider. The result is empty if there is none. */
-export const provider = () => call("/v1/signin", { anonymous: true })
+/** Describes the node's OpenID provider. The result is empty if there is none. Logins are the network's. */
+export const provider = () => call("/v1/signin", { anonymous: true, below: "" })
   .then((response) => response.json(), (error) => error.status === 503 ? { error } : {});
 
 /** Exchanges an authorization code or a refresh token for a token. */
 export const redeem = async (grant) => (await call("/v1/signin",
-  { anonymous: true, method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(grant) })).json();
+  { anonymous: true, below: "", method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(grant) })).json();
 
-export const status = () => get("/v1/status");
+/** Refuses the network's status in place of a database's, as from a proxy that drops the path. */
+export async function status() {
+  const answer = await get("/v1/status");
+  if (database && !answer.chain_id.startsWith("db-")) throw new Refusal("The node answers for the shared database instead.");
+  return answer;
+}
+
 export const network = () => get("/v1/network");
 /** @param brief omits the definitions, which rarely change */
 export const relations = (brief) => get(`/v1/relations${brief ? "?brief=1" : ""}`);

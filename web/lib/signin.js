@@ -19,7 +19,7 @@ export const user = () => session;
 
 /** Leaves for the provider's sign-in page. */
 export async function start(address) {
-  const attempt = { state: random(), nonce: random(), verifier: random(), page: location.hash };
+  const attempt = { state: random(), nonce: random(), verifier: random(), page: location.hash, base: node.base };
   sessionStorage.setItem(ATTEMPT, JSON.stringify(attempt));
   const challenge = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(attempt.verifier));
   const url = new URL(address), added = { state: attempt.state, nonce: attempt.nonce, redirect_uri: redirectURI(),
@@ -32,8 +32,12 @@ export async function start(address) {
 export async function finish() {
   const answer = new URLSearchParams(location.search), attempt = load(ATTEMPT);
   if (!answer.has("state")) return;
+  if (attempt?.base && attempt.base !== node.base) { // the provider knows only one address of this node
+    location.replace(`${attempt.base}/${location.search}`);
+    await new Promise(() => {});
+  }
   sessionStorage.removeItem(ATTEMPT);
-  history.replaceState(null, "", `/${attempt?.page ?? ""}`);
+  history.replaceState(null, "", `${node.base}/${attempt?.page ?? ""}`);
   if (answer.get("state") !== attempt?.state) throw new node.Refusal("This sign-in was not started in this tab.");
   if (answer.has("error")) {
     throw new node.Refusal(`The provider refused the sign-in: ${answer.get("error_description") ?? answer.get("error")}`);

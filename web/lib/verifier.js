@@ -1,6 +1,7 @@
 // Verifies proofs in the browser. The verifier of `weir verify` runs as WebAssembly in a Web Worker,
 // which is loaded for the first proof. It receives only the proof file and the trust root, so no node
 // can influence the result.
+import { database } from "./node.js";
 
 const WORKER = new URL("../verify/verify-worker.js", import.meta.url);
 
@@ -27,7 +28,7 @@ function start() {
 }
 
 /**
- * @param file the bytes of a proof
+ * @param file the bytes of a proof, which must be from the database of this page
  * @param genesis the bytes of the genesis file that the user trusts
  * @param {{rules?: string[], approvedBy?: string[], asked?: string}} expected see verify-worker.js
  * @returns the output of `weir verify --output json`, or { refused: { kind, message } }; both with the elapsed `ms`
@@ -37,12 +38,14 @@ export async function verify(file, genesis, expected) {
   const id = ++asked, began = performance.now();
   const { verdict, error } = await new Promise((done) => {
     waiting.set(id, done);
-    worker.postMessage({ id, file, genesis, ...expected });
+    worker.postMessage({ id, file, genesis, ...expected, database });
   });
   const ms = performance.now() - began;
   // The verifier that `go build` embeds is that of the last release, which may not know the form.
   if (error?.message === "this is not a proof file" && new TextDecoder().decode(file.subarray(0, 8)) === "WEIRATST")
     return { refused: { kind: "version", message: "It does not know attested answers." }, ms };
+  if (verdict && (verdict.database?.name ?? "") !== database) // nor may it know databases
+    return { refused: { kind: "version", message: "It does not know private databases." }, ms };
   return error ? { refused: error, ms } : { ...verdict, ms };
 }
 

@@ -8,6 +8,7 @@ import { Preview } from "../lib/preview.js";
 import { Sign, uint32 } from "../lib/signer.js";
 import { Script } from "../lib/sql.js";
 import { listed, plain } from "../lib/text.js";
+import * as node from "../lib/node.js";
 
 /** @typedef {{text: string, role: string, at: bigint, parties: string[]}} Terms all that a vote approves; `at` is in microseconds, or 0 */
 
@@ -95,6 +96,6 @@ function Vote({ proposal, world, onApplied }) {
   return html`<${Part} title="Your vote" note=${pending && "Sign with your organisation’s admin key, or for a script with a key that may approve."}>
     <${Sign} world=${world} choices=${pending ? [choice("Approve", true), choice("Vote against", false)] : []} onApplied=${onApplied} />
     ${pending ? html`<div class="offline"><p>If the key is offline or in a token, or you do not trust this node, read the proposal
-      with <code>weir vote list</code> and run one of these where the key is:</p>
-      ${["yes", "no"].map((word) => html`<pre class="sql">weir vote ${word} ${id} --digest ${digest}</pre>`)}</div>` : html`<p class="soft">Voting has ended.</p>`}<//>`;
+      with <code>weir vote list${node.flag}</code> and run one of these where the key is:</p>
+      ${["yes", "no"].map((word) => html`<pre class="sql">weir vote ${word} ${id} --digest ${digest}${node.flag}</pre>`)}</div>` : html`<p class="soft">Voting has ended.</p>`}<//>`;
 }

@@ -6,6 +6,7 @@
 //                                or header: "HEIGHT:HASH" of a trusted header
 //        either with             rules, approvedBy: lists, as --rules and --approved-by of `weir verify`
 //                                asked: a query; the verdict has own_rows if it is that one for a restricted role
+//                                database: as --database
 //   out  { id, verdict }         the output of `weir verify --output json`: sql, answer, relied_on, ...
 //        { id, error }           { kind, message }: why verification failed
 //
@@ -47,7 +48,7 @@ async function start() {
   go.run(instance).finally(() => { ready = null; }); // it exits only on a crash; restart it for the next message
 }
 
-async function answer({ id, file, genesis, header, program, rules = [], approvedBy = [], asked }) {
+async function answer({ id, file, genesis, header, program, rules = [], approvedBy = [], asked, database }) {
   if (program) {
     given = program;
     return;
@@ -55,7 +56,7 @@ async function answer({ id, file, genesis, header, program, rules = [], approved
   let result;
   try {
     await (ready ??= start());
-    const expected = JSON.stringify({ rules, approvedBy, asked });
+    const expected = JSON.stringify({ rules, approvedBy, asked, database });
     result = JSON.parse(globalThis.weirVerify(file, genesis ?? null, header ?? "", 0, expected));
   } catch (e) {
     ready = null;
