@@ -39,6 +39,9 @@ func (e *Evidence) verifyDatabaseChain(
 ) (err error) {
 	c := e.Chain.Certificate
 	switch {
+	case opts.Database != "" && opts.Database != c.Database.Name:
+		return refusal.New(refusal.Chain, "the file is from the private database %q, not %q",
+			c.Database.Name, opts.Database)
 	case opts.Database != c.Database.Name:
 		return refusal.New(refusal.Chain, "the file is from the private database %q of %s: if that is "+
 			"the one you mean, verify it with --database", c.Database.Name, quoteNames(c.Database.Orgs()))
@@ -70,6 +73,45 @@ func (e *Evidence) verifyDatabaseChain(
 			cmp.Or(quoteNames(signers), "none"))
 	}
 	return nil
+}
+
+// OwnRoot returns the header that a chain would need as its trust root to rest on no validators.
+// For a private database that is the network's header in its certificate.
+func OwnRoot(c *comet.Chain) comet.Root {
+	if c.Certificate != nil {
+		c = &c.Certificate.Network
+	}
+	return comet.Root{Height: c.Final.Header.Height, Hash: c.Final.Header.Hash()}
+}
+
+// OwnRoot is like the function of that name, for the state in a file.
+func (e *Evidence) OwnRoot() comet.Root {
+	if e.Old != nil {
+		return comet.Root{Height: e.Old.Header.Height, Hash: e.Old.Header.Hash()}
+	}
+	return OwnRoot(&e.Chain)
+}
+
+// OwnRootOf is Evidence.OwnRoot for the proof of a query, in either form. It also returns the
+// private database that the file claims to be from, if any.
+func OwnRootOf(file []byte) (root comet.Root, database string, err error) {
+	e, err := decodeHeaders(file)
+	if err != nil {
+		return root, "", err
+	}
+	if c := e.Chain.Certificate; c != nil {
+		database = c.Database.Name
+	}
+	return e.OwnRoot(), database, nil
+}
+
+// VerifyDatabase verifies a chain of the named private database from a trust root of its network.
+func VerifyDatabase(c *comet.Chain, root *comet.Root, name string) error {
+	e := &Evidence{Chain: *c}
+	if c.Certificate != nil {
+		e.GenesisHash = c.Certificate.Database.Hash
+	}
+	return e.verifyChain(root, &Options{Database: name}, new(Report))
 }
 
 func quoteNames(names []string) string {
