@@ -42,7 +42,7 @@ func (b databaseBackend) NewSession(ctx context.Context, p pgwire.StartupParams)
 func belowDatabase(name string, next http.Handler, log *slog.Logger) http.Handler {
 	prefix := api.PathDatabases + name
 	return httpapi.Answer(func(w http.ResponseWriter, r *http.Request) error {
-		if !strings.HasPrefix(r.URL.Path, prefix+"/v1/") {
+		if !strings.HasPrefix(r.URL.Path, prefix+"/") {
 			return &api.Error{
 				Status: http.StatusNotFound, SQLState: "3D000", Message: onlyDatabase(name),
 				Hint: "Its API is below " + prefix + ".",

@@ -47,21 +47,19 @@ func applyCommand(sh *shell) *cobra.Command {
 			"approval of others, it opens a proposal instead. After an interruption, run it again.\n" +
 			"To roll back, apply an earlier version of the folder.",
 		Example: "  weir apply app\n  weir apply app --plan plan.json\n" +
-			"  weir apply app --at 2027-02-01T00:00+01",
+			"  weir apply app --at 2027-02-01T00:00+01\n  weir apply app --database \"roaming_*\"",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			application, err := a.read(args[0])
 			if err != nil {
 				return err
 			}
-			if a.saved, err = readPlan(planFile); err != nil {
+			if sh.databasePattern != "" {
+				return a.runEach(cmd.Context(), application, planFile)
+			}
+			if a.saved, err = readPlan(planFile, func(p *api.Plan) bool { return p.To != "" }); err != nil {
 				return err
 			}
-			a.admin.nodes = a.nodes
-			if err := a.admin.connect(); err != nil {
-				return err
-			}
-			defer a.admin.client.Close()
 			if err := a.run(cmd.Context(), application); err != nil {
 				return err
 			}
@@ -69,6 +67,7 @@ func applyCommand(sh *shell) *cobra.Command {
 		},
 	}
 	a.add(sh, cmd)
+	acceptPattern(cmd)
 	cmd.Flags().StringVar(&planFile, "plan", "",
 		"`file` of weir plan --out: refuse if the folder or the network has changed since")
 	cmd.Flags().BoolVar(&a.allowLoss, "allow-data-loss", false,
@@ -80,7 +79,7 @@ func applyCommand(sh *shell) *cobra.Command {
 	return cmd
 }
 
-func readPlan(file string) (*api.Plan, error) {
+func readPlan[T any](file string, valid func(*T) bool) (*T, error) {
 	if file == "" {
 		return nil, nil
 	}
@@ -88,15 +87,54 @@ func readPlan(file string) (*api.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	var p api.Plan
-	if err := json.Unmarshal([]byte(text), &p); err != nil || p.To == "" {
-		return nil, usagef("%s is not a plan: weir plan --out writes one", file)
+	var p T
+	if err := json.Unmarshal([]byte(text), &p); err != nil || !valid(&p) {
+		return nil, usagef("%s is not a plan: weir plan --out writes one, with the same --database", file)
 	}
 	return &p, nil
 }
 
+// runEach runs a copy of a for each database that matches the pattern.
+func (a *applier) runEach(ctx context.Context, application api.Application, planFile string) error {
+	sh := a.admin.sh
+	saved, err := readPlan(planFile, func(r *databaseReport) bool { return len(r.Databases) > 0 })
+	if err != nil {
+		return err
+	}
+	r, err := sh.eachDatabase(ctx, a.nodes, func(o *databaseOutcome, urls []string) error {
+		one := *a
+		one.nodes, one.admin = urls, &orgAdmin{sh: sh, key: a.admin.key}
+		if saved != nil {
+			if one.saved = saved.planOf(o.Database); one.saved == nil {
+				return errors.New("the file has no plan for this database: run weir plan again")
+			}
+		}
+		err := one.run(ctx, application)
+		if err == nil || len(one.result.Statements) > 0 {
+			o.Applied = &one.result
+		}
+		if err == nil && !sh.json() {
+			one.print()
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return sh.printReport(r)
+}
+
 func (a *applier) run(ctx context.Context, application api.Application) error {
 	sh := a.admin.sh
+	a.admin.nodes = a.nodes
+	if err := a.admin.connect(); err != nil {
+		return err
+	}
+	defer a.admin.client.Close()
+	application, err := withMembers(ctx, a.admin.client, application)
+	if err != nil {
+		return err
+	}
 	var last *api.Plan
 	for {
 		p, err := a.admin.client.Plan(ctx, application)
@@ -277,12 +315,16 @@ func (a *applier) propose(ctx context.Context, p *api.Plan, statements []string)
 }
 
 func (a *applier) print() {
+	what, flag := "network", ""
+	if name := a.admin.client.Database(); name != "" {
+		what, flag = "database", " --database "+name
+	}
 	switch out, r := a.admin.sh.out, a.result; {
 	case r.Proposal != 0:
 		fmt.Fprintf(out, "proposal %[1]d has these statements. Each member can run:\n"+
-			"  weir preview --proposal %[1]d\n  weir vote yes %[1]d\n", r.Proposal)
+			"  weir preview --proposal %[1]d%[2]s\n  weir vote yes %[1]d%[2]s\n", r.Proposal, flag)
 	case len(r.Statements) > 0:
-		fmt.Fprintf(out, "applied %s; the network is equal to the folder at height %d\n",
-			cli.Count(len(r.Statements), "statement"), r.Height)
+		fmt.Fprintf(out, "applied %s; the %s is equal to the folder at height %d\n",
+			cli.Count(len(r.Statements), "statement"), what, r.Height)
 	}
 }

@@ -56,6 +56,9 @@ func hideDatabaseFlags(cmd *cobra.Command) {
 
 // findDatabase applies --database to --node.
 func (sh *shell) findDatabase(cmd *cobra.Command) (err error) {
+	if err := sh.takePattern(cmd); err != nil {
+		return err
+	}
 	if sh.chosenDatabase, err = cli.ChosenDatabase(cmd); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -62,27 +63,23 @@ func planCommand(sh *shell) *cobra.Command {
 			"what each statement rebuilds or loses, which views, links and feeds are affected, and who\n" +
 			"must approve. State renames in DIR/renames.sql.\n" +
 			"The exit status is 0 if there is no difference, and 3 if there is one.",
-		Example: "  weir plan app\n  weir plan app --out plan.json\n  weir plan app --output json",
-		Args:    cobra.ExactArgs(1),
+		Example: "  weir plan app\n  weir plan app --out plan.json\n  weir plan app --output json\n" +
+			"  weir plan app --database \"roaming_*\"",
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			a, err := f.read(args[0])
 			if err != nil {
 				return err
 			}
-			c, err := sh.connect(f.nodes...)
-			if err != nil {
-				return cli.Usage(err)
+			if sh.databasePattern != "" {
+				return sh.planEach(cmd.Context(), f.nodes, a, out)
 			}
-			defer c.Close()
-			p, err := c.Plan(cmd.Context(), a)
+			p, err := sh.plan(cmd.Context(), f.nodes, a)
+			if err == nil {
+				err = savePlan(out, p)
+			}
 			if err != nil {
 				return err
-			}
-			if out != "" {
-				text, _ := json.MarshalIndent(p, "", "  ") // it has only strings and numbers
-				if err := os.WriteFile(out, append(text, '\n'), 0o644); err != nil {
-					return err
-				}
 			}
 			if err := sh.print(p, func() { printPlan(sh.out, p) }); err != nil || settled(p) {
 				return err
@@ -91,8 +88,50 @@ func planCommand(sh *shell) *cobra.Command {
 		},
 	}
 	f.add(sh, cmd)
+	acceptPattern(cmd)
 	cmd.Flags().StringVarP(&out, "out", "o", "", "file to write the plan to, for weir apply --plan")
 	return cmd
+}
+
+func (sh *shell) plan(ctx context.Context, nodes []string, a api.Application) (*api.Plan, error) {
+	c, err := sh.connect(nodes...)
+	if err != nil {
+		return nil, cli.Usage(err)
+	}
+	defer c.Close()
+	if a, err = withMembers(ctx, c, a); err != nil {
+		return nil, err
+	}
+	return c.Plan(ctx, a)
+}
+
+func (sh *shell) planEach(ctx context.Context, nodes []string, a api.Application, out string) error {
+	r, err := sh.eachDatabase(ctx, nodes, func(o *databaseOutcome, urls []string) error {
+		p, err := sh.plan(ctx, urls, a)
+		if err != nil {
+			return err
+		}
+		if o.Plan = p; !sh.json() {
+			printPlan(sh.out, p)
+		}
+		return nil
+	})
+	if err == nil {
+		err = savePlan(out, r)
+	}
+	if err != nil {
+		return err
+	}
+	return sh.printReport(r)
+}
+
+// savePlan writes the file of --out, if there is one.
+func savePlan(file string, plan any) error {
+	if file == "" {
+		return nil
+	}
+	text, _ := json.MarshalIndent(plan, "", "  ") // it has only strings and numbers
+	return os.WriteFile(file, append(text, '\n'), 0o644)
 }
 
 func settled(p *api.Plan) bool { return len(p.Statements)+len(p.Unsettled) == 0 }

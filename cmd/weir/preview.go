@@ -46,6 +46,9 @@ func previewCommand(sh *shell) *cobra.Command {
 				return cli.Usage(err)
 			}
 			defer c.Close()
+			if r.Application, err = withMembers(cmd.Context(), c, r.Application); err != nil {
+				return err
+			}
 			p, err := c.Preview(cmd.Context(), r)
 			if err != nil {
 				return err

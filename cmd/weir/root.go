@@ -42,6 +42,8 @@ type shell struct {
 	chosenDatabase string // --database or its variable
 	database       string // the private database of the command, however it was named
 
+	databasePattern string // see takePattern
+
 	readsAsOwner bool // see findRole
 	allowStale   bool // see staleFlag
 	shortLineage bool // see shownInputs
