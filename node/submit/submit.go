@@ -185,9 +185,11 @@ func (s *Submitter) addToMempool(ctx context.Context, raw []byte) (*tx.Reject, e
 	}
 	if code != 0 {
 		info, _ := tx.Info(code)
-		return &tx.Reject{
-			Code: code, SQLState: info.SQLState, Message: strings.TrimPrefix(log, info.SQLState+": "),
-		}, nil
+		state := info.SQLState
+		if code == tx.CodeSQL { // which has none of its own
+			state, _, _ = strings.Cut(log, ": ")
+		}
+		return &tx.Reject{Code: code, SQLState: state, Message: strings.TrimPrefix(log, state+": ")}, nil
 	}
 	return nil, nil
 }
