@@ -43,6 +43,7 @@ type Sandbox struct {
 	sessions *session.Sessions
 	server   *pgwire.Server
 	clients  *pipeListener
+	dialled  []net.Conn
 	stop     context.CancelFunc
 
 	databases map[uint32]*Sandbox // the private ones, by id
@@ -157,11 +158,15 @@ func (s *Sandbox) serve() {
 func (s *Sandbox) Dial() net.Conn {
 	client, server := net.Pipe()
 	s.clients.conns <- server
+	s.dialled = append(s.dialled, client)
 	return client
 }
 
 // Close ends all sessions and frees the network.
 func (s *Sandbox) Close() error {
+	for _, c := range s.dialled { // a pipe would block the server's farewell
+		_ = c.Close()
+	}
 	s.stop()
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownWait)
 	defer cancel()

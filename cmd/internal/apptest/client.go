@@ -72,17 +72,7 @@ func (n *network) withSandbox(s *node.Sandbox) *network {
 }
 
 func (n *network) close() {
-	n.disconnect()
 	_ = n.Close() // nothing of a sandbox is kept
-}
-
-func (n *network) disconnect() {
-	for _, c := range n.sessions {
-		_ = c.Close() // closing a pipe cannot fail
-	}
-	for _, db := range n.private {
-		db.disconnect()
-	}
 }
 
 // query runs a statement in the session of a role. An error of the statement is a *parse.Error.
