@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"weir/app"
+	"weir/app/auth"
 	"weir/app/execute"
 	"weir/app/members"
 	"weir/app/tx"
@@ -60,6 +61,18 @@ type needsScript struct{ role string }
 
 func (e needsScript) Error() string { return "the plan needs a script of " + e.role }
 
+// freeProposedNames lets the trial create the joint roles that open proposals would, so that a plan
+// can be made again while its own proposal waits.
+func (p *planner) freeProposedNames() {
+	state := p.block.Members()
+	for _, script := range members.Read(p.snapshot, &members.Scripts) {
+		if key := kindRole + " " + quote(script[1].S); p.initial.byKey[key] == nil &&
+			p.desired.byKey[key] != nil {
+			state.Auth.Delete(auth.SubjectKey(script[0].I))
+		}
+	}
+}
+
 // plan plans for the folder's role, or else a script, which can have the rights of several parties.
 func (g *goal) plan(ctx context.Context, fork *app.Fork, mayScan func(id uint32) bool) (
 	*planner, error,
@@ -70,6 +83,7 @@ func (g *goal) plan(ctx context.Context, fork *app.Fork, mayScan func(id uint32)
 		p.block.Abort()
 		return nil, rej
 	}
+	p.freeProposedNames()
 	var err error = needsScript{p.role}
 	if !p.hasScripts() || !p.trial.Joint().Collective(p.role) {
 		err = p.converge(ctx)
@@ -85,6 +99,7 @@ func (g *goal) plan(ctx context.Context, fork *app.Fork, mayScan func(id uint32)
 		if p.trial, _, rej = p.block.ScriptTrial(sc, mayScan); rej != nil {
 			err = rej
 		} else {
+			p.freeProposedNames()
 			err = p.converge(ctx)
 		}
 	}
