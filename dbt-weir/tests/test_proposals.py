@@ -8,6 +8,8 @@ import psycopg2
 import pytest
 from dbt.tests.util import run_dbt_and_capture
 
+from dbt.adapters.weir.proposal import Proposal
+
 # The Go test TestDbtWeir sets these for the weir dev in PGPORT.
 HOME, NODE = os.environ.get("WEIR_DEV_HOME", ""), os.environ.get("WEIR_DEV_NODE", "")
 pytestmark = pytest.mark.skipif(not HOME, reason="needs a weir dev that it can add a member to")
@@ -31,6 +33,22 @@ def query(text):
             return cursor.fetchall() if cursor.description else None
     finally:
         connection.close()
+
+
+@pytest.mark.parametrize("database", ["weir", "pair"])
+def test_a_proposal_goes_to_the_database_of_the_session(database, monkeypatch):
+    class Catalog:
+        def query(self, text, *_):
+            return [(database,)] if "current_database" in text else []
+
+    def propose(command, env, **_):
+        named = [flag.split("=")[1] for flag in command if flag.startswith("--database=")]
+        assert (named or [env["WEIR_DATABASE"]]) == [database]
+        return subprocess.CompletedProcess(command, 0, '[{"id": 1, "state": "open"}]')
+
+    monkeypatch.setenv("WEIR_DATABASE", "another")
+    monkeypatch.setattr(subprocess, "run", propose)
+    assert "Opened proposal 1" in Proposal("clearing", "p", {}).open(Catalog(), "SELECT 1")
 
 
 class TestProposals:

@@ -8,22 +8,41 @@ import (
 	"testing"
 )
 
+// prismaProject returns a folder with the first schema, and a function that runs Prisma in it.
+func prismaProject(t *testing.T, d *dev, modules string) (string, func(command string) string) {
+	dir := t.TempDir()
+	err := errors.Join(os.CopyFS(dir, os.DirFS("testdata/prisma")),
+		os.Symlink(modules, filepath.Join(dir, "node_modules")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir, func(command string) string {
+		return d.output(t, dir, "env", append([]string{
+			"CHECKPOINT_DISABLE=1", "PRISMA_HIDE_UPDATE_MESSAGE=1", "node_modules/.bin/prisma",
+		}, strings.Fields(command)...)...)
+	}
+}
+
+// TestPrismaShadowDatabase runs migrate dev, which creates and drops two databases.
+func TestPrismaShadowDatabase(t *testing.T) {
+	modules := filepath.Join(installed(t, "prisma"), "node_modules")
+	d := startDev(t)
+	_, prisma := prismaProject(t, d, modules)
+	if out := prisma("migrate dev --name a --skip-generate"); !strings.Contains(out, "now in sync") {
+		t.Error(out)
+	}
+	d.expect(t, `SELECT count(*) FROM "User"`, "0")
+	d.expect(t, "SELECT database FROM weir_databases", "")
+}
+
 // TestPrisma deploys two migrations, checks that the database then equals the schema, derives the
 // schema from the catalogs, and runs the queries of Prisma's tutorial.
 func TestPrisma(t *testing.T) {
 	modules := filepath.Join(installed(t, "prisma"), "node_modules")
 	expectSameOutput(t, func(d *dev) string {
-		dir := t.TempDir()
-		err := errors.Join(os.CopyFS(dir, os.DirFS("testdata/prisma")),
-			os.Symlink(modules, filepath.Join(dir, "node_modules")),
-			os.MkdirAll(filepath.Join(dir, "migrations", "1"), 0o700))
-		if err != nil {
+		dir, prisma := prismaProject(t, d, modules)
+		if err := os.MkdirAll(filepath.Join(dir, "migrations", "1"), 0o700); err != nil {
 			t.Fatal(err)
-		}
-		prisma := func(command string) string {
-			return d.output(t, dir, "env", append([]string{
-				"CHECKPOINT_DISABLE=1", "PRISMA_HIDE_UPDATE_MESSAGE=1", "node_modules/.bin/prisma",
-			}, strings.Fields(command)...)...)
 		}
 		const diff = "migrate diff --script --to-schema-datamodel schema.prisma "
 		prisma(diff + "--from-empty --output migrations/1/migration.sql")
