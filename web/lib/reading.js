@@ -4,6 +4,7 @@ import * as node from "./node.js";
 import { rolesOf, seconds } from "./series.js";
 import { qualified, quoted } from "./sql.js";
 import { count, isTime, nameOf } from "./text.js";
+import { hashOf } from "./trust.js";
 import { mismatch, verify } from "./verifier.js";
 
 export const WALL_ROWS = 50_000; // maximum rows in a reading
@@ -57,7 +58,9 @@ async function queryOf(relation, signal) {
 async function proven(sql, root, signal) {
   const path = ["public"], proof = await verify(await node.prove(sql, path, signal), root.genesis, root.demand);
   if (proof.refused) throw new Unproven(proof.refused);
-  if (root.hash && proof.header.genesis !== root.hash) {
+  // The header of a private database has a genesis hash of its own.
+  const hash = proof.database ? await hashOf(new TextDecoder("utf-8", { ignoreBOM: true }).decode(root.genesis)) : proof.header.genesis;
+  if (root.hash && hash !== root.hash) {
     throw new Unproven({ kind: "chain", message: "Its genesis file does not have the hash in this page’s address." });
   }
   const refusal = mismatch(proof, { sql, path, stale: node.allowsStale() }); // the wall compares the height itself

@@ -27,7 +27,7 @@ export const trusted = () => root;
 export const genesisBytes = () => new TextEncoder().encode(root.text);
 
 /** Returns the SHA-256 of a text, or "" outside a secure context, where Web Crypto is unavailable. */
-async function hashOf(text) {
+export async function hashOf(text) {
   if (!crypto.subtle) return "";
   return hex(new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text))));
 }
