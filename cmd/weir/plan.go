@@ -105,7 +105,9 @@ func (sh *shell) plan(ctx context.Context, nodes []string, a api.Application) (*
 	return c.Plan(ctx, a)
 }
 
-func (sh *shell) planEach(ctx context.Context, nodes []string, a api.Application, out string) error {
+func (sh *shell) planEach(
+	ctx context.Context, nodes []string, a api.Application, out string,
+) error {
 	r, err := sh.eachDatabase(ctx, nodes, func(o *databaseOutcome, urls []string) error {
 		p, err := sh.plan(ctx, urls, a)
 		if err != nil {

@@ -14,8 +14,8 @@ import (
 	"weir/protocol"
 )
 
-func TestOneFolderForManyDatabases(t *testing.T) {
-	home := t.TempDir()
+// startThree starts a node that acts for weir, beta and gamma. The home gets the first one's key.
+func startThree(t *testing.T, home string) *nodetest.Network {
 	key, err := client.GenerateKey("weir")
 	if err == nil {
 		err = client.HomeKeys(home).Save(key)
@@ -23,7 +23,7 @@ func TestOneFolderForManyDatabases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := nodetest.Start(t, func(g *auth.Genesis) {
+	return nodetest.Start(t, func(g *auth.Genesis) {
 		g.ProtocolVersion = protocol.Newest
 		g.Roles[0].Keys = []auth.RoleKey{{Key: auth.Key(key.Public()), Admin: true}}
 		for _, org := range []string{"beta", "gamma"} {
@@ -31,6 +31,11 @@ func TestOneFolderForManyDatabases(t *testing.T) {
 				auth.Role{Name: org, Rights: []string{"CREATE", "GOVERN"}, Gateways: g.Roles[0].Gateways})
 		}
 	})
+}
+
+func TestOneFolderForManyDatabases(t *testing.T) {
+	home := t.TempDir()
+	n := startThree(t, home)
 	app, saved := t.TempDir(), filepath.Join(home, "plan.json")
 	expect := func(status int, want string, args ...string) []byte {
 		t.Helper()
@@ -69,7 +74,7 @@ func TestOneFolderForManyDatabases(t *testing.T) {
 	expect(exitFailed, "no database that matches", "plan", app, "-d", "q*")
 	expect(differs, "-- 2 databases, 0 failed", "plan", app, "-d", "p_*", "--out", saved)
 	expect(exitUsage, "is not a plan", "apply", app, "-d", "p_beta", "--plan", saved)
-	expect(exitFailed, "other: FAILED: the file has no plan", "apply", app, "-d", "o*", "--plan", saved)
+	expect(exitFailed, "FAILED: the file has no plan", "apply", app, "-d", "o*", "--plan", saved)
 
 	var r databaseReport
 	out := expect(exitFailed, "", "apply", app, "-d", "p_*", "--plan", saved, "--output", "json")

@@ -17,7 +17,7 @@ func BenchmarkParse(b *testing.B) {
 		parse func(string) error
 	}{
 		{"on the session's stack", func(s string) error { _, err := sql.Parse(s); return err }},
-		{"on a parser's stack", func(s string) error { _, err := parseOnWorker(s, nil); return err }},
+		{"on a parser's stack", func(s string) error { _, err := parseOnWorker(s, "", nil); return err }},
 	} {
 		b.Run(one.name, func(b *testing.B) {
 			turns := make([]chan bool, sessions)

@@ -47,7 +47,7 @@ func TestDjangoTestRunner(t *testing.T) {
 	}
 	d.expect(t, "SELECT tablename FROM pg_tables WHERE tablename LIKE 'auth%'", "")
 
-	// Unlike in PostgreSQL, an open session does not prevent the drop. It must not reach the successor.
+	// Unlike in PostgreSQL, a session does not prevent the drop. It must not reach the successor.
 	old, err := pgx.Connect(t.Context(), strings.TrimSuffix(d.url(), "weir")+"test_weir")
 	if err != nil {
 		t.Fatal(err)

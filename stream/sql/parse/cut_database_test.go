@@ -94,7 +94,8 @@ func TestOnlyTheOwnDatabaseQualifiesAName(t *testing.T) {
 		"SELECT ab.t.c, weir.t.c FROM ab.t, weir.t", "COMMENT ON COLUMN ab.t.c IS ''",
 		"COMMENT ON COLUMN weir.t.c IS ''", "ALTER SEQUENCE q OWNED BY ab.t.c", "SET a.b.c = 1",
 	} {
-		if raws, err := ParseAs(text, protocol.Rules{}.In("ab"), nil); err != nil || raws[0].Text != text {
+		raws, err := ParseAs(text, protocol.Rules{}.In("ab"), nil)
+		if err != nil || raws[0].Text != text {
 			t.Errorf("%s: %v, %v", text, raws, err)
 		}
 	}
