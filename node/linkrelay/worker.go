@@ -13,6 +13,7 @@ import (
 	"weir/app/replicated"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/client"
 	"weir/client/networks"
 	"weir/ledger"
 	"weir/stream/batch"
