@@ -43,6 +43,8 @@ type shell struct {
 	database       string // the private database of the command, however it was named
 	genesis        string // --trust, if it names a file
 
+	databasePattern string // see takePattern
+
 	readsAsOwner bool // see findRole
 	allowStale   bool // see staleFlag
 	shortLineage bool // see shownInputs

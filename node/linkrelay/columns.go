@@ -22,7 +22,7 @@ const describeTimeout = 10 * time.Second
 // AddColumns inserts the source's columns into each CREATE ... FROM NETWORK that lists none.
 // Validators cannot ask the source, but they compare the columns with its proven definition.
 func (r *Relay) AddColumns(ctx context.Context, role, text string) (string, error) {
-	statements, err := parse.Parse(text)
+	statements, err := parse.Classify(text)
 	if err != nil {
 		return text, nil // the session reports it
 	}
