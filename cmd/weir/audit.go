@@ -34,7 +34,7 @@ func auditCommand(sh *shell) *cobra.Command {
 		Example: "  weir audit --home /srv/weir\n" +
 			"  weir audit --home /srv/weir --from-height 1200 --to-height 5000\n" +
 			"  weir audit --archive /backups/weir --trust genesis.json --part 3/100\n" +
-			"  weir audit --database roaming_ab --keys-of /mnt/alpha -c 'TABLE clearing.bills'",
+			"  weir audit --database roaming_ab --keys-of /mnt/alpha -c \"TABLE clearing.bills\"",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {

@@ -58,7 +58,7 @@ func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
 			all = append(all, &statement.Grant{
 				Relation: f.ID, Name: f.Name, Role: role, Revoke: !s.IsGrant,
 				Privileges: []statement.Privilege{statement.PrivExecute},
-				BySchema: s.Targtype == ast.ACL_TARGET_ALL_IN_SCHEMA,
+				BySchema:   s.Targtype == ast.ACL_TARGET_ALL_IN_SCHEMA,
 			})
 		}
 	}
