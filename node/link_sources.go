@@ -11,6 +11,7 @@ import (
 	"weir/app/link"
 	"weir/app/registry"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/client/api"
 	"weir/client/verify/comet"
 	"weir/ledger"
@@ -21,7 +22,13 @@ import (
 	"weir/stream/plan"
 )
 
-// linkSource is a database of this node, from which another imports as one role.
+// linkReader is a database, from which another imports as one role.
+type linkReader struct {
+	app  *app.App
+	role string
+}
+
+// linkSource is such a database of this node.
 type linkSource struct {
 	*assembly
 	server *link.Server
@@ -32,8 +39,28 @@ func unreadable(format string, args ...any) error {
 	return &linkrelay.StallError{Stall: link.Unreadable, Err: fmt.Errorf(format, args...)}
 }
 
-// Source implements linkrelay.Databases. A database can have roles of its own, so the name must
-// belong to the same organisation in the reader, the network and the source.
+// checkLinkOwner checks in the network's state that a role of an organisation may read the database
+// of a server. A database can have roles of its own, so the name must belong to the same
+// organisation in the reader, the network and the source.
+func checkLinkOwner(network *app.App, s *link.Server, role, org string) error {
+	r := registry.Registry{Overlay: network.Snapshot().Reader(units.KindAuth)}
+	if of, err := network.OrganisationOf(role); err != nil {
+		return err
+	} else if exists, _ := auth.RoleExists(r, role); !exists || of != org {
+		return unreadable("%q is no role of organisation %q in the database weir", role, org)
+	}
+	if s.Database == registry.SharedName {
+		return nil
+	}
+	if def := r.Database(s.Database); def == nil || def.ID != s.DatabaseID {
+		return unreadable("database %q has been dropped", s.Database)
+	} else if !def.Has(org) {
+		return unreadable("organisation %q is not in database %q", org, s.Database)
+	}
+	return nil
+}
+
+// Source implements linkrelay.Databases.
 func (d *databases) Source(ctx context.Context, s *link.Server, role, org string) (
 	_ linkrelay.Source, err error,
 ) {
@@ -41,18 +68,11 @@ func (d *databases) Source(ctx context.Context, s *link.Server, role, org string
 	if d.CatchingUp() {
 		return nil, errors.New("this node is catching up")
 	}
-	if of, err := d.shared.app.OrganisationOf(role); err != nil {
+	if err := checkLinkOwner(d.shared.app, s, role, org); err != nil {
 		return nil, err
-	} else if exists, _ := auth.RoleExists(d.registry(), role); !exists || of != org {
-		return nil, unreadable("%q is no role of organisation %q in the database weir", role, org)
 	}
 	if s.Database == registry.SharedName {
 		return &linkSource{d.shared, s, role}, nil
-	}
-	if def := d.registry().Database(s.Database); def == nil || def.ID != s.DatabaseID {
-		return nil, unreadable("database %q has been dropped", s.Database)
-	} else if !def.Has(org) {
-		return nil, unreadable("organisation %q is not in database %q", org, s.Database)
 	}
 	db, err := d.find(ctx, s.Database, role)
 	if err != nil {
@@ -70,12 +90,18 @@ func (d *databases) Source(ctx context.Context, s *link.Server, role, org string
 }
 
 // Ask implements linkrelay.Source. It neither wakes the database nor needs its signatures.
-func (s *linkSource) Ask(ctx context.Context, q *link.Request) (_ []byte, err error) {
-	defer app.Recover(&err)
+func (s *linkSource) Ask(ctx context.Context, q *link.Request) ([]byte, error) {
 	if q.Source == 0 && s.private == nil { // the relation may be newer than the newest header
 		q.After = s.app.Snapshot().Height()
 	}
-	m, err := (&ranges.Server{App: s.app, Headers: s}).Link(ctx, q, s.mayRead)
+	return linkReader{s.app, s.role}.ask(ctx, q, s)
+}
+
+func (s linkReader) ask(ctx context.Context, q *link.Request, headers ranges.LinkHeaders) (
+	_ []byte, err error,
+) {
+	defer app.Recover(&err)
+	m, err := (&ranges.Server{App: s.app, Headers: headers}).Link(ctx, q, s.mayRead)
 	rej := tx.AsReject(err)
 	e, _ := errors.AsType[*api.Error](err)
 	switch {
@@ -87,7 +113,7 @@ func (s *linkSource) Ask(ctx context.Context, q *link.Request) (_ []byte, err er
 	return m.Encode(), nil
 }
 
-func (s *linkSource) mayRead(at *ledger.Version, relation uint32) error {
+func (s linkReader) mayRead(at *ledger.Version, relation uint32) error {
 	if at != nil {
 		return s.app.MayReadAt(at, s.role, relation)
 	}

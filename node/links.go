@@ -18,7 +18,7 @@ var _ pgcatalog.Linked = (*state)(nil)
 func (n *assembly) newRelay() *linkrelay.Relay {
 	r := &linkrelay.Relay{
 		File: networks.Path(n.opts.Home), App: n.app, Gateway: n.gate, Log: n.opts.Log,
-		Databases: n.databases,
+		Databases: n.databases, Now: time.Now,
 	}
 	if n.private != nil {
 		r.Database = n.private.def.Name

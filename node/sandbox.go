@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"log/slog"
 	"net"
 	"slices"
 	"sync"
@@ -22,6 +23,7 @@ import (
 	"weir/ledger/store"
 	"weir/node/commands"
 	"weir/node/dispatch"
+	"weir/node/linkrelay"
 	"weir/node/pgwire"
 	"weir/node/session"
 	"weir/node/submit"
@@ -41,6 +43,7 @@ type Sandbox struct {
 	sub      *submit.Submitter
 	gate     *submit.Gateway
 	sessions *session.Sessions
+	relay    *linkrelay.Relay
 	server   *pgwire.Server
 	clients  *pipeListener
 	dialled  []net.Conn
@@ -126,14 +129,19 @@ func openSandbox(
 	if err != nil {
 		return nil, err
 	}
-	from, to := &states{app: a, hub: hub, key: s.gate.Key()}, sender{a, s.gate, newNodeMetrics(), hub}
+	s.relay = &linkrelay.Relay{
+		App: a, Gateway: s.gate, Log: slog.New(slog.DiscardHandler), Now: s.Now,
+		Databases: sandboxDatabases{s},
+	}
+	from := &states{app: a, hub: hub, key: s.gate.Key(), relay: s.relay}
+	to := sender{a, s.gate, newNodeMetrics(), hub}
 	s.sessions = sessions(&Options{}, from, to)
 	s.sessions.Advisory = &session.AdvisoryLocks{
 		Network: replicatedLocks{from, to}, Local: &s.sessions.RowLocks,
 	}
 	channels.SetGatewayKey(s.gate.Key())
 	if s.sessions.Channels = channels; db != nil {
-		s.sessions.Private = db.def.Name
+		s.sessions.Private, s.relay.Database = db.def.Name, db.def.Name
 	}
 	s.serve()
 	return s, nil
@@ -147,7 +155,9 @@ func (s *Sandbox) serve() {
 	}
 	s.server = pgwire.New(pgwire.Config{Version: Version, Backend: &dispatch.Backend{
 		Sessions: s.sessions, Stopping: ctx,
-		Extensions: []dispatch.Extension{commands.Extension{Trace: noProofs}},
+		Extensions: []dispatch.Extension{
+			commands.Extension{Trace: noProofs, AddColumns: s.relay.AddColumns},
+		},
 	}})
 	s.clients = &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})}
 	go s.sub.Run(ctx)
@@ -197,7 +207,7 @@ func (s *Sandbox) Fork() (*Sandbox, error) {
 		if err != nil {
 			return nil, errors.Join(err, out.Close())
 		}
-		out.databases[id] = copied
+		out.databases[id], copied.relay.Databases = copied, out.relay.Databases
 	}
 	return out, nil
 }
@@ -207,14 +217,14 @@ func (s *Sandbox) Now() time.Time { return time.UnixMicro(s.chain.now.Load()).UT
 
 // SetTime moves the clock to a time that is not before Now, and completes all that is due by then.
 func (s *Sandbox) SetTime(ctx context.Context, t time.Time) error {
-	if err := s.followRegistry(ctx); err != nil { // what has happened so far has the former time
+	if err := s.Relay(ctx); err != nil { // what has happened so far has the former time
 		return err
 	}
 	s.chain.now.Store(t.UnixMicro())
 	if err := s.chain.settle(nil); err != nil {
 		return err
 	}
-	return s.followRegistry(ctx)
+	return s.Relay(ctx)
 }
 
 // Role returns the organisation that signs for a role, or "" if there is no such role. For a joint

@@ -86,8 +86,12 @@ func (c *sandboxChain) block(txs [][]byte) error {
 	}
 	hash := sha256.Sum256(fmt.Append(nil, height))
 	var news *registry.News
-	if d := c.private; d != nil && d.news != nil { // forks share d only once it has no news
-		news, d.news = d.news, nil
+	if d := c.private; d != nil {
+		if news = d.news; !d.told { // forks share d only afterwards
+			rest := *news // links need its signers in each block
+			rest.Changes = nil
+			d.news, d.told = &rest, true
+		}
 	}
 	if _, _, err := c.app.FinalizeDerived(&abci.RequestFinalizeBlock{
 		Txs: txs, Height: height, Time: time.UnixMicro(c.now.Load()), Hash: hash[:],

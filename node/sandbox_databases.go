@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,7 +29,8 @@ import (
 type sandboxDatabase struct {
 	def    *registry.Database
 	mirror private.Mirror
-	news   *registry.News // for the next block, or nil
+	news   *registry.News // for the next block
+	told   bool           // a block has had its changes
 }
 
 func (s *Sandbox) registry() registry.Registry {
@@ -66,8 +66,7 @@ func (s *Sandbox) Database(ctx context.Context, name, role string) (*Sandbox, er
 func (s *Sandbox) followRegistry(ctx context.Context) error {
 	for _, org := range s.registry().Acceptors() {
 		if _, registered := s.registry().Signer(org); !registered {
-			secret := private.Secret(sha256.Sum256([]byte("weir/sandbox/database")))
-			if err := s.Admin(ctx, org, secret.Identity(org).Registration()); err != nil {
+			if err := s.Admin(ctx, org, sandboxSecret.Identity(org).Registration()); err != nil {
 				return fmt.Errorf("register the database key of %s: %w", org, err)
 			}
 		}
@@ -107,7 +106,7 @@ func (s *Sandbox) follow(def *registry.Database) (err error) {
 		if db, err = s.newDatabase(d); err != nil {
 			return err
 		}
-		s.databases[def.ID] = db
+		s.databases[def.ID], db.relay.Databases = db, s.relay.Databases
 	}
 	db.followed = network.Height()
 	return db.chain.advance(d, s.Now())

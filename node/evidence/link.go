@@ -31,7 +31,7 @@ func (p *Prover) LinkHeaders(ctx context.Context, q *applink.Request, height int
 		height = p.App.Snapshot().Height()
 	}
 	if own, err := p.Chain.LightBlock(q.Trust); err == nil && !bytes.Equal(own.Hash(), q.Hash) {
-		return comet.Chain{Final: cometSigned(own.SignedHeader)}, false, nil
+		return comet.Chain{Final: ConvertSigned(own.SignedHeader)}, false, nil
 	}
 	if q.Anchor {
 		c, err = p.chainFrom(q.Trust, height)
@@ -61,7 +61,7 @@ func SignedHeader(c Chain, height int64) (comet.SignedHeader, error) {
 	if err != nil {
 		return comet.SignedHeader{}, err
 	}
-	return cometSigned(b.SignedHeader), nil
+	return ConvertSigned(b.SignedHeader), nil
 }
 
 // changesSince returns a header with all changes of validators between trust and it.

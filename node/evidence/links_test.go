@@ -89,7 +89,7 @@ func (n *turnover) chain(t testing.TB, long bool) (*comet.Chain, *comet.Root) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &comet.Chain{Final: cometSigned(final.SignedHeader)}
+	c := &comet.Chain{Final: ConvertSigned(final.SignedHeader)}
 	if long {
 		c.Links = link(first, list, final.Header)
 	} else {
@@ -165,7 +165,7 @@ func TestLightBlock(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	back := lightBlock(&comet.Signed{SignedHeader: cometSigned(b.SignedHeader), Set: set})
+	back := lightBlock(&comet.Signed{SignedHeader: ConvertSigned(b.SignedHeader), Set: set})
 	if err := back.ValidateBasic("turnover"); err != nil || !bytes.Equal(back.Hash(), b.Hash()) {
 		t.Fatalf("%X became %X, %v", b.Hash(), back.Hash(), err)
 	}

@@ -186,7 +186,7 @@ func (p *Prover) chainFrom(from, height int64) (comet.Chain, error) {
 	if err != nil {
 		return c, err
 	}
-	c.Final = cometSigned(final.SignedHeader)
+	c.Final = ConvertSigned(final.SignedHeader)
 	if from == 0 && p.Database != nil {
 		c.Certificate, err = p.Database.certificate(height)
 		return c, err
@@ -220,8 +220,9 @@ func (p *Prover) chainFrom(from, height int64) (comet.Chain, error) {
 	return c, err
 }
 
-// cometSigned converts CometBFT's signed header to the verifier's type.
-func cometSigned(s *types.SignedHeader) comet.SignedHeader {
+// ConvertSigned converts CometBFT's signed header to the verifier's type.
+// ConvertSigned returns a header of CometBFT in the verifier's form.
+func ConvertSigned(s *types.SignedHeader) comet.SignedHeader {
 	return comet.SignedHeader{Header: cometHeader(s.Header), Commit: cometCommit(s.Commit)}
 }
 

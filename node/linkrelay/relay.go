@@ -1,9 +1,12 @@
 package linkrelay
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,6 +26,7 @@ type Relay struct {
 	// Database is the name of the private database that App executes, or "".
 	Database  string
 	Databases Databases
+	Now       func() time.Time
 
 	problems sync.Map // by linkID
 	workers  sync.Map // the running *worker, by linkID
@@ -96,6 +100,21 @@ func (r *Relay) Run(ctx context.Context) {
 		}
 		running = next
 	}
+}
+
+// StepAll takes the place of Run in a test network. It relays at most one message for each link to
+// a database, in a fixed order, and reports whether it has imported any.
+func (r *Relay) StepAll(ctx context.Context) (imported bool) {
+	links := r.configured()
+	for _, id := range slices.SortedFunc(maps.Keys(links), func(a, b linkID) int {
+		return cmp.Or(cmp.Compare(a.relation, b.relation), cmp.Compare(a.server, b.server))
+	}) {
+		stored, _ := r.workers.LoadOrStore(id, &worker{Relay: r, id: id})
+		pause, err := stored.(*worker).stepDatabase(ctx)
+		r.report(id, err)
+		imported = imported || err == nil && pause == 0
+	}
+	return imported
 }
 
 // configured returns the links that this node is to relay, with nil for those to a database.

@@ -89,7 +89,7 @@ func (w *worker) begin() (*link.Import, *app.Snapshot, error) {
 		return nil, nil, rej
 	}
 	if i.Rules, i.Trial = s.Rules(), i.Server.Database != ""; i.Trial || w.Database != "" {
-		i.Now = max(i.Now, time.Now().UnixMicro()) // the time of an idle database stands still
+		i.Now = max(i.Now, w.Now().UnixMicro()) // the time of an idle database stands still
 	}
 	return i, s, nil
 }

@@ -41,8 +41,13 @@ func (s *Secret) Identity(org string) *Identity {
 	invariant.Check(err == nil, "a public key cannot be encoded: %v", err)
 	return &Identity{
 		Org: org, decrypter: decrypter, recipient: recipient,
-		signer: ed25519.NewKeyFromSeed(derive(s[:], "signer/"+org, ed25519.SeedSize)),
+		signer: s.SigningKey(org),
 	}
+}
+
+// SigningKey returns the key with which an organisation signs headers.
+func (s *Secret) SigningKey(org string) ed25519.PrivateKey {
+	return ed25519.NewKeyFromSeed(derive(s[:], "signer/"+org, ed25519.SeedSize))
 }
 
 // Signer returns the public key with which the identity signs headers.

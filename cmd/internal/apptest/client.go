@@ -197,9 +197,6 @@ func needsAdminKey(it *item) bool {
 
 // run runs a statement as a role, by whichever means that role has on a real network.
 func (n *network) run(ctx context.Context, role string, it *item) (*result, error) {
-	if err := checkNoLink(it); err != nil {
-		return nil, err
-	}
 	org, collective := n.Role(role)
 	verb, _ := it.verb()
 	done, sets := &result{tag: strings.ToUpper(verb)}, verb == "set" || verb == "reset"

@@ -77,13 +77,20 @@ func parseDatabases(f project.File) (list []*database, _ *Failure) {
 	return list, fail
 }
 
-// installDatabase has all organisations of a database accept it, and installs its folder.
-func (n *network) installDatabase(ctx context.Context, dir string, d *database) error {
-	for _, org := range d.orgs() {
-		if err := n.admin(ctx, org, d.text); err != nil {
-			return d.failed(err)
+// createDatabases has all organisations accept their databases, so that any folder can link to any.
+func (n *network) createDatabases(ctx context.Context, list []*database) error {
+	for _, d := range list {
+		for _, org := range d.orgs() {
+			if err := n.admin(ctx, org, d.text); err != nil {
+				return d.failed(err)
+			}
 		}
 	}
+	return n.Relay(ctx)
+}
+
+// installDatabase installs the folder of a database.
+func (n *network) installDatabase(ctx context.Context, dir string, d *database) error {
 	dir = filepath.Join(dir, d.folder)
 	files, err := project.Read(dir)
 	if err != nil {
@@ -104,6 +111,9 @@ func (n *network) installDatabase(ctx context.Context, dir string, d *database) 
 
 // in returns the part of the network that is a database, if a role may use that.
 func (n *network) in(ctx context.Context, database, role string) (*network, error) {
+	if err := n.Relay(ctx); err != nil {
+		return nil, err
+	}
 	if database == parse.Database {
 		return n, nil
 	}
@@ -120,17 +130,4 @@ func (n *network) in(ctx context.Context, database, role string) (*network, erro
 	}
 	db.Sandbox, db.warnings = sandbox, n.warnings
 	return db, nil
-}
-
-// checkNoLink refuses a server that is another database. Its links would stay empty.
-func checkNoLink(it *item) error {
-	at := it.find("options")
-	if !it.words(1, "server") || at < 0 || !it.words(at+1, "(", "database") {
-		return nil
-	}
-	return &parse.Error{
-		SQLState: "0A000", Message: "links between databases are not supported in tests",
-		Hint: "Keep the server and its links in a folder that tests do not install, and give the " +
-			"tests a folder with tables of the same names. Or try the links on weir dev.",
-	}
 }

@@ -50,7 +50,9 @@ func install(ctx context.Context, dir string, databases []*database) (
 		return nil, "", err
 	}
 	in.net = newNetwork(sandbox)
-	err = in.runAll(ctx)
+	if err = in.net.createDatabases(ctx, databases); err == nil {
+		err = in.runAll(ctx)
+	}
 	for i := 0; i < len(databases) && err == nil; i++ {
 		err = in.net.installDatabase(ctx, dir, databases[i])
 	}
@@ -162,6 +164,14 @@ func (in *installer) isCollective(role string) bool {
 
 // actor returns the role that runs a statement.
 func (in *installer) actor(d *definition) string {
+	if d.words(0, "create", "server") { // only the owner of a server can link to it
+		for _, link := range in.pending {
+			if at := link.find("from", "network"); at >= 0 && slices.ContainsFunc(link.tokens[at+2:],
+				func(t parse.Token) bool { return t.Text == d.tokens[2].Text }) {
+				return in.actor(link)
+			}
+		}
+	}
 	switch {
 	case slices.Contains(in.joint, d.newOwner):
 		return d.newOwner
