@@ -55,7 +55,7 @@ func (c *alteration) rebind(names []string, col int) error {
 			continue
 		}
 		if !c.b.rules.Has(legacy.RetypeRebindsOldText) {
-			k.SQL = c.retypedSQL(checkOf(*k))
+			k.SQL = c.retypedSQL(c.writtenCheck(*k))
 		}
 		raw, err := c.parseCheck(k)
 		if err != nil {
@@ -84,6 +84,20 @@ func (c *alteration) rebind(names []string, col int) error {
 		c.st.Verify, c.recheck[k.Name] = true, true
 	}
 	return nil
+}
+
+// writtenCheck returns the condition of a check, with the calls of routines that it was bound to.
+func (c *alteration) writtenCheck(k catalog.Check) expr.Expr {
+	stored := checkOf(k)
+	if c.b.rules.Has(legacy.RetypeGuessesFunction) || !expr.Calls(stored, volatile.Compute) {
+		return stored
+	}
+	c.b.payOptions(c.next.Options, 1)
+	if e := WrittenCheck(c.b.catalog, c.next, k); e != nil {
+		c.b.PayExpr(e)
+		return e
+	}
+	return stored
 }
 
 func (c *alteration) parseCheck(k *catalog.Check) (parse.Raw, error) {

@@ -63,6 +63,14 @@ func timingOf(c *ast.Constraint) catalog.Timing {
 	return catalog.Immediate
 }
 
+// chooseCheckName is chooseName for a CHECK constraint.
+func (b *binder) chooseCheckName(table, column, label string, taken func(string) bool) string {
+	if b.rules.Has(legacy.ConstraintNamesTooLong) {
+		return legacyCheckName(table, column, label, taken)
+	}
+	return chooseName(table, column, label, taken)
+}
+
 // chooseName generates a name as PostgreSQL does: table, columns and label, joined by underscores.
 // If it is too long, the longer of table and columns is truncated first. If it is taken, a number
 // is appended.

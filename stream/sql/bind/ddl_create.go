@@ -2,7 +2,6 @@ package bind
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -519,13 +518,9 @@ func (b *binder) checkName(r *catalog.Relation, c check, e expr.Expr) (string, e
 		}
 		return c.Conname, nil
 	}
-	base := r.Name
+	column := ""
 	if cols := expr.Columns(e); len(cols) == 1 {
-		base += "_" + r.Columns[cols[0]].Name
+		column = r.Columns[cols[0]].Name
 	}
-	name := base + "_check"
-	for i := 1; taken(name); i++ {
-		name = base + "_check" + strconv.Itoa(i)
-	}
-	return name, nil
+	return b.chooseCheckName(r.Name, column, "check", taken), nil
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
 )
@@ -27,6 +28,9 @@ func (b *binder) createTable(s *ast.CreateStmt) (statement.Statement, error) {
 	switch {
 	case sh.key != nil:
 		r.Key = sh.key
+		if sh.keyName == "" && !b.rules.Has(legacy.ConstraintNamesTooLong) {
+			sh.keyName = chooseName(r.Name, "", "pkey", func(string) bool { return false })
+		}
 		if b.rules.Supports(feature.Constraints) && sh.keyName != r.Name+"_pkey" {
 			r.KeyName = sh.keyName
 		}

@@ -1,9 +1,6 @@
 package bind
 
 import (
-	"slices"
-	"strconv"
-
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -30,14 +27,10 @@ func (b *binder) checkGenerated(r *catalog.Relation, at int) error {
 		if err := b.checkExpr(same.expr, types); err != nil {
 			return b.positioned(at, err)
 		}
-		b.payName(r)
-		base := r.Name + "_" + c.Name + "_generated"
-		name := base
-		taken := func(o catalog.Check) bool { return o.Name == name }
-		for n := 1; slices.ContainsFunc(r.Checks, taken); n++ {
+		name := b.chooseCheckName(r.Name, c.Name, "generated", func(name string) bool {
 			b.payName(r)
-			name = base + strconv.Itoa(n)
-		}
+			return checkIndex(r, name) >= 0
+		})
 		r.Checks = append(r.Checks, catalog.Check{
 			Name: name, SQL: expr.Print(same.expr, names), Expr: expr.AppendExpr(nil, same.expr),
 		})

@@ -15,6 +15,7 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -23,7 +24,8 @@ import (
 // call inlined. To rebuild such an expression when one of these functions is replaced, the relation
 // also stores its template (see template) in an option. The option's value begins with the
 // hash of the stored expression, so the template becomes stale if anything else changes that
-// expression.
+// expression. Definitions are printed from templates too, since an inlined body does not identify
+// its function.
 //
 // A template does not include the cast to the column's type. A default that this cast may change
 // has a template too, so that ALTER COLUMN TYPE can start from the expression as it was written.
@@ -247,6 +249,59 @@ func decodeTemplate(text string, decode func([]byte) expr.Expr) *template {
 	t.root = decode(rd.Bytes())
 	invariant.Check(rd.Close() == nil, "a template does not decode")
 	return t
+}
+
+// WrittenDefault returns the default or generation expression of column i with its calls of
+// user-defined functions, for expr.PrintSQL. It returns nil if there are none.
+func WrittenDefault(cat *catalog.Catalog, r *catalog.Relation, i int) expr.Expr {
+	return withCalls(cat, r.Options.Get(defaultOption+strconv.Itoa(i)), r.Columns[i].Default)
+}
+
+// WrittenCheck is like WrittenDefault for the condition of a CHECK constraint.
+func WrittenCheck(cat *catalog.Catalog, r *catalog.Relation, k catalog.Check) expr.Expr {
+	return withCalls(cat, r.Options.Get(checkOption+k.Name), k.Expr)
+}
+
+// withCalls returns the expression of a template, with a named call for each placeholder. It
+// returns nil if the template is not that of stored, or has no calls.
+func withCalls(cat *catalog.Catalog, option string, stored []byte) expr.Expr {
+	if option == "" || !strings.HasPrefix(option, hashOf(stored)) {
+		return nil
+	}
+	t := decodeTemplate(option, func(code []byte) expr.Expr {
+		e, _, err := expr.DecodeExpr(code)
+		invariant.Check(err == nil, "an expression of a template does not decode: %v", err)
+		return e
+	})
+	var calls []expr.Expr
+	fill := func(e expr.Expr) expr.Expr {
+		if col, ok := e.(expr.Column); ok && col.Index >= firstPlaceholder {
+			return calls[col.Index-firstPlaceholder]
+		}
+		return e
+	}
+	for _, p := range t.calls {
+		f := cat.FunctionByID(p.function)
+		if f == nil { // only a temporary table outlives its functions
+			return nil
+		}
+		for i, a := range p.args {
+			p.args[i] = expr.Rewrite(a, fill)
+		}
+		calls = append(calls, printableCall(cat, f, p.args, f.Result))
+	}
+	if calls == nil {
+		return nil
+	}
+	return expr.Rewrite(t.root, fill)
+}
+
+// printableCall returns a call of f for expr.PrintSQL. args can lack the trailing defaults.
+func printableCall(
+	cat *catalog.Catalog, f *catalog.Function, args []expr.Expr, result value.Type,
+) expr.Expr {
+	name := texts.QuoteIdent(cat.SchemaName(f.Schema)) + "." + texts.QuoteIdent(f.Name)
+	return expr.UserCall(name, f.IsVariadic() && len(args) >= len(f.Args), args, result)
 }
 
 // templateCalls reports whether an option is a template that calls the given function.

@@ -3,7 +3,6 @@ package bind
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -243,11 +242,11 @@ func (b *binder) domainConstraint(r *catalog.Relation, k *ast.Constraint) error 
 		sh.defaults = []columnDefault{{0, k.RawExpr}}
 	case ast.CONSTR_CHECK:
 		named := *k
-		for n := 0; named.Conname == "" || k.Conname == "" && checkIndex(r, named.Conname) >= 0; n++ {
-			b.payName(r)
-			if named.Conname = r.Name + "_check"; n > 0 {
-				named.Conname += strconv.Itoa(n)
-			}
+		if k.Conname == "" {
+			named.Conname = b.chooseCheckName(r.Name, "", "check", func(name string) bool {
+				b.payName(r)
+				return checkIndex(r, name) >= 0
+			})
 		}
 		sh.checks = []check{{&named, 0}}
 	default:

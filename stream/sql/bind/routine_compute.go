@@ -9,7 +9,6 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/fn/texts"
 	"weir/stream/fn/volatile"
 	"weir/stream/routine"
 	"weir/stream/sql/plpgsql"
@@ -76,8 +75,9 @@ func (b *binder) compileComputation(f *catalog.Function, r *catalog.Routine, u *
 }
 
 // NameComputations prepares an expression for expr.PrintSQL. The program of an inlined routine has
-// no form in SQL, so it becomes the call of the function that it came from.
-func NameComputations(cat *catalog.Catalog, e expr.Expr) expr.Expr {
+// no form in SQL, so it becomes the call of the function that it came from. calls has the functions
+// that the definition is known to call, as those of an index.
+func NameComputations(cat *catalog.Catalog, e expr.Expr, calls ...uint32) expr.Expr {
 	var guarded expr.Expr // the last call, if inline has put it in a test for NULL arguments
 	return expr.Rewrite(e, func(e expr.Expr) expr.Expr {
 		if c, ok := e.(*expr.Case); ok && guarded != nil && c.Else == guarded {
@@ -88,7 +88,10 @@ func NameComputations(cat *catalog.Catalog, e expr.Expr) expr.Expr {
 		if !ok || call.Fn != volatile.Compute {
 			return e
 		}
-		f := computingFunction(cat, call)
+		f := computingFunction(withCallees(cat, calls), call)
+		if f == nil {
+			f = computingFunction(cat.Functions(""), call)
+		}
 		if f == nil {
 			return e
 		}
@@ -96,21 +99,35 @@ func NameComputations(cat *catalog.Catalog, e expr.Expr) expr.Expr {
 		for _, k := range f.Routine().Passed(f) {
 			args = append(args, expr.Children(call.Args[1])[k])
 		}
-		name := texts.QuoteIdent(cat.SchemaName(f.Schema)) + "." + texts.QuoteIdent(f.Name)
-		if e = expr.UserCall(name, f.IsVariadic(), args, call.T); f.Strict && len(args) > 0 {
+		if e = printableCall(cat, f, args, call.T); f.Strict && len(args) > 0 {
 			guarded = e
 		}
 		return e
 	})
 }
 
+// withCallees returns the given functions, followed by all those that they inline.
+func withCallees(cat *catalog.Catalog, ids []uint32) (out []*catalog.Function) {
+	ids = slices.Clone(ids)
+	for i := 0; i < len(ids); i++ {
+		if f := cat.FunctionByID(ids[i]); f != nil && !slices.Contains(out, f) {
+			out = append(out, f)
+			bindings, _ := f.Options.Bindings()
+			for _, o := range bindings {
+				ids = append(ids, o.ID)
+			}
+		}
+	}
+	return out
+}
+
 // computingFunction returns the function that a call of volatile.Compute came from, or nil. A
 // program has the signature of its function, but no schema. Where that is ambiguous, the fragments
 // decide, unless inlining has changed them.
-func computingFunction(cat *catalog.Catalog, call *expr.Call) *catalog.Function {
+func computingFunction(candidates []*catalog.Function, call *expr.Call) *catalog.Function {
 	var found []*catalog.Function
 	program := []byte(call.Args[0].(expr.Const).D.S)
-	for _, f := range cat.Functions("") {
+	for _, f := range candidates {
 		if !f.IsRoutine() || !substr.ContainsBytes(f.Body, program) {
 			continue
 		}

@@ -175,8 +175,8 @@ func quotedNames(r *catalog.Relation) []string {
 }
 
 // StoredSQL returns the text of a check, an index or another expression over the columns of r that
-// does not follow the session.
-func StoredSQL(cat *catalog.Catalog, r *catalog.Relation, e expr.Expr) string {
-	e = expr.SpellUTC(nameWholeRows(NameComputations(cat, e), r))
+// does not follow the session. calls is as for NameComputations.
+func StoredSQL(cat *catalog.Catalog, r *catalog.Relation, e expr.Expr, calls ...uint32) string {
+	e = expr.SpellUTC(nameWholeRows(NameComputations(cat, e, calls...), r))
 	return expr.PrintSQL(e, quotedNames(r), EnumsOf(cat))
 }
