@@ -88,7 +88,7 @@ func (n *assembly) servePG(ctx context.Context, start func(string, func() error)
 		Backend: databaseRouter{n.wire(ctx), n.databases}, Keeper: authenticator, TLS: tlsConfig,
 		Version: Version, Logger: n.opts.Log,
 		Limits: wireLimits(n.opts.Limits), Logins: authenticator, Tokens: tokens,
-		Customers: authenticator, Recheck: authenticator.Recheck,
+		Customers: authenticator, Recheck: authenticator.Recheck, Panicked: n.count.RequestPanicked,
 		OpenAccount: func() pgwire.MemoryAccount { return n.sessions.Queries.Open() },
 	})
 	start("serve PostgreSQL clients", func() error { return srv.Serve(ln) })
@@ -105,7 +105,7 @@ func (n *assembly) serveHTTP(ctx context.Context, start func(string, func() erro
 	back := n.backend()
 	api := httpapi.Options{
 		Log: n.opts.Log, Routes: n.routes(back), TLS: authenticator.RequestClientCerts(tlsConfig),
-		Origins: n.opts.Origins, Failed: authenticator.RequestFailed,
+		Origins: n.opts.Origins, Failed: authenticator.RequestFailed, Panicked: n.count.RequestPanicked,
 		Guard: func(next http.Handler) http.Handler {
 			next = n.databases.route(authenticator.Handler(n.waking(next)), authenticator, tlsConfig)
 			if len(n.opts.Names) > 0 || config.IsLocal(n.opts.HTTP) {

@@ -262,6 +262,7 @@ func (n *assembly) openSessions(ctx context.Context) (err error) {
 	}
 	to := sender{n.app, n.gate, n.count, n.hub}
 	n.sessions = sessions(&n.opts, from, to)
+	n.sessions.Queries.Panicked = n.count.RequestPanicked
 	if n.private != nil {
 		from.open = ctx
 		n.sessions.Private, n.sessions.Shared = n.private.def.Name, n.network.sessions

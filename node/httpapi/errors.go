@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"weir/client/api"
+	"weir/internal/invariant"
 )
 
 // The SQLSTATEs that the server itself gives; all others come from the backend.
@@ -16,6 +17,7 @@ const (
 	stateBadInput  = "22023" // invalid_parameter_value
 	stateBusy      = "53300" // too_many_connections
 	stateCancelled = "57014" // query_canceled
+	stateInternal  = "XX000" // internal_error
 	stateTrouble   = "58000" // system_error
 	stateUnknown   = "08007" // transaction_resolution_unknown
 	stateNoSuch    = "42704" // undefined_object
@@ -45,8 +47,17 @@ func asError(err error, log *slog.Logger) *api.Error {
 			"the request timed out", "Try again.")
 	}
 	log.Error("a request failed on this node", "error", err)
+	if _, panicked := errors.AsType[*invariant.Panic](err); panicked {
+		return internalError()
+	}
 	return refuse(http.StatusInternalServerError, stateTrouble,
 		"internal error of this node", "See its log, or ask another node.")
+}
+
+// internalError is the answer to a request that has panicked.
+func internalError() *api.Error {
+	return refuse(http.StatusInternalServerError, stateInternal,
+		"internal error of this node", "This is a bug. Please report it, with the node's log.")
 }
 
 // writeError sends e. An error without a status is the caller's: 422.

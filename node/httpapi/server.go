@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"runtime/debug"
 	"slices"
 	"time"
 
@@ -32,6 +33,8 @@ type Options struct {
 	Guard func(http.Handler) http.Handler
 	// Failed, if set, is told of the errors of routes and of rejected transactions.
 	Failed func(r *http.Request, sqlState, message string)
+	// Panicked, if set, is called for each panic that Serve has contained.
+	Panicked func()
 }
 
 // Route is a path that another room answers.
@@ -51,6 +54,7 @@ type Server struct {
 	routes      []Route
 	handler     http.Handler
 	failed      func(r *http.Request, sqlState, message string)
+	panicked    func() // may be nil
 	submissions gate
 	queries     gate
 	streams     gate
@@ -66,7 +70,7 @@ func New(b Backend, o Options) *Server {
 	}
 	l := o.Limits.orDefaults()
 	s := &Server{
-		backend: b, log: o.Log, limits: l, tls: o.TLS, failed: o.Failed,
+		backend: b, log: o.Log, limits: l, tls: o.TLS, failed: o.Failed, panicked: o.Panicked,
 		submissions: make(gate, l.Submissions),
 		queries:     make(gate, l.Queries),
 		streams:     make(gate, l.EventStreams),
@@ -153,11 +157,34 @@ func (s *Server) Routes() []Route { return s.routes }
 // ServeHTTP answers one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.handler.ServeHTTP(w, r) }
 
+// guarded answers one request, and contains its panic. net/http would only close the connection.
+func (s *Server) guarded(w http.ResponseWriter, r *http.Request) {
+	defer func() {
+		p := recover()
+		if p == nil {
+			return
+		}
+		if p != http.ErrAbortHandler {
+			s.log.Error("a request has panicked", "path", r.URL.Path, "err", p,
+				"stack", string(debug.Stack()))
+			if s.panicked != nil {
+				s.panicked()
+			}
+		}
+		// An answer that has begun must not look complete.
+		if p == http.ErrAbortHandler || w.Header().Get("Content-Type") != "" {
+			panic(http.ErrAbortHandler)
+		}
+		writeError(w, internalError())
+	}()
+	s.ServeHTTP(w, r)
+}
+
 // Serve answers requests on ln until ctx ends, gives running requests a moment, and returns nil;
 // or returns why it could not serve. It closes ln.
 func (s *Server) Serve(ctx context.Context, ln net.Listener) error {
 	srv := &http.Server{
-		Handler:           s,
+		Handler:           http.HandlerFunc(s.guarded),
 		ReadHeaderTimeout: s.limits.HeaderWait,
 		ReadTimeout:       s.limits.BodyWait,
 		WriteTimeout:      s.limits.BodyWait + max(s.limits.SubmitWait, s.limits.QueryWait) + sendWait,

@@ -67,7 +67,7 @@ func NewMetrics(state func() MetricsState) *Metrics {
 		rejections: counters("weir_rejections_total",
 			"Rejections that this node reported to its clients, by code.", "code"),
 		panics: counters("weir_contained_panics_total",
-			"Internal errors that failed a transaction or a view instead of the node.", "in"),
+			"Internal errors that failed a transaction, a view or a request instead of the node.", "in"),
 		execute: prometheus.NewHistogram(histogram("weir_block_execute_seconds",
 			"Time to execute a block.", shortBuckets)),
 		submit: prometheus.NewHistogram(histogram("weir_submit_seconds",
@@ -88,6 +88,7 @@ func NewMetrics(state func() MetricsState) *Metrics {
 	m.registerStages()
 	m.panics.WithLabelValues(tx.InTransaction)
 	m.panics.WithLabelValues(tx.InView)
+	m.panics.WithLabelValues(inRequest)
 	m.endpoints = map[string]endpointMetrics{}
 	for _, endpoint := range []string{PostgreSQL, HTTP, Proof} { // export zeros from the start
 		for _, outcome := range []string{"ok", "refused", "failed"} {
@@ -151,6 +152,12 @@ func (m *Metrics) label(name string) string {
 	m.names[name] = true
 	return name
 }
+
+// inRequest is the label of a panic while a client was served.
+const inRequest = "request"
+
+// RequestPanicked records a panic while a client was served.
+func (m *Metrics) RequestPanicked() { m.panics.WithLabelValues(inRequest).Inc() }
 
 // Executed records the execution time of a block.
 func (m *Metrics) Executed(d time.Duration) { m.execute.Observe(d.Seconds()) }

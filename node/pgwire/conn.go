@@ -195,6 +195,9 @@ func (c *conn) guarded(m pgproto3.FrontendMessage) (err error) {
 		if r := recover(); r != nil {
 			c.server.config.Logger.Error("pgwire: a session has failed", "err", r,
 				"stack", string(debug.Stack()))
+			if count := c.server.config.Panicked; count != nil {
+				count()
+			}
 			c.out.buf, c.out.held = c.out.buf[:0], false // perhaps half a message
 			err = fatalf(stateInternal, "internal error in the session")
 		}

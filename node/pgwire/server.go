@@ -29,6 +29,8 @@ type Config struct {
 	Version string
 	Limits  Limits
 	Logger  *slog.Logger
+	// Panicked, if set, is called for each panic that ends a session.
+	Panicked func()
 	// OpenAccount, if set, returns an account for the prepared statements of a session.
 	OpenAccount func() MemoryAccount
 }

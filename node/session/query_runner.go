@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"sync"
 
+	"weir/internal/invariant"
 	"weir/node/memory"
 	"weir/stream/batch"
 	"weir/stream/engine"
@@ -37,7 +38,8 @@ type Finder interface {
 // afterwards. The zero value has no limits.
 type QueryRunner struct {
 	memory.Pool
-	running sync.WaitGroup
+	Panicked func() // if set, it is called for each query that panics
+	running  sync.WaitGroup
 }
 
 // HeldAnswer is a query result that counts against the memory limits until Free is called.
@@ -141,7 +143,7 @@ func (q *QueryRunner) find(
 	if !ok {
 		return nil, nil
 	}
-	a, err := recoverQuery(func() (*engine.Answer, error) { return f.Find(p) })
+	a, err := q.recoverQuery(func() (*engine.Answer, error) { return f.Find(p) })
 	if a == nil && err == nil {
 		return nil, nil
 	}
@@ -174,7 +176,7 @@ func (q *QueryRunner) start(ctx context.Context,
 	q.running.Go(func() {
 		growStack(0)
 		account := q.Start()
-		a, err := recoverQuery(func() (*engine.Answer, error) {
+		a, err := q.recoverQuery(func() (*engine.Answer, error) {
 			return query(func(held int64) error { return account.Set(ctx, held) })
 		})
 		held, err := hold(ctx, account, a, err)
@@ -203,10 +205,16 @@ func growStack(at int) byte {
 }
 
 // recoverQuery converts a panic to an error. That is safe because a query modifies no shared state.
-func recoverQuery(f func() (*engine.Answer, error)) (a *engine.Answer, err error) {
+func (q *QueryRunner) recoverQuery(
+	f func() (*engine.Answer, error),
+) (a *engine.Answer, err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			a, err = nil, fmt.Errorf("a query has failed: %v\n%s", r, debug.Stack())
+			cause := &invariant.Panic{Value: r}
+			a, err = nil, fmt.Errorf("a query has failed: %w\n%s", cause, debug.Stack())
+			if q.Panicked != nil {
+				q.Panicked()
+			}
 		}
 	}()
 	return f()
