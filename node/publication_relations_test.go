@@ -13,4 +13,7 @@ func TestPublicationHasOnlyTheNamedRelations(t *testing.T) {
 	const create = "CREATE PUBLICATION p FOR TABLE "
 	nodetest.ExpectAll(t, c, create+"v", "22023", create+"scratch", "22023", create+`public."S"`, "",
 		"SELECT tablename FROM pg_publication_tables", "S", "ALTER PUBLICATION p ADD TABLE T", "")
+	// A dump has the first of these.
+	const owner = "ALTER PUBLICATION p OWNER TO "
+	nodetest.ExpectAll(t, c, owner+"weir", "", owner+"other", "0A000")
 }

@@ -22,6 +22,7 @@ func TestDumpWarnsOfOrderAcrossStreams(t *testing.T) {
 		CREATE VIEW w3 AS SELECT last_value(v ORDER BY v > 0) FROM plain;
 		BEGIN; INSERT INTO b VALUES (5); INSERT INTO a VALUES (2); COMMIT;`)
 	expectRows(t, url, "SELECT * FROM w1 UNION ALL TABLE w2 UNION ALL TABLE w3", "2 2 2")
-	expectText(t, runProgram(t, "pg_dump", "", "-f", filepath.Join(t.TempDir(), "dump"), "-d", url),
+	file := filepath.Join(t.TempDir(), "dump")
+	expectText(t, runProgram(t, "pg_dump", "", "-f", file, "-d", acceptingLosses(url)),
 		"across streams, which a dump does not keep: public.w1, public.w2, public.w3\n")
 }

@@ -76,6 +76,9 @@ func TestSearchRestores(t *testing.T) {
 
 func roleURL(role, address string) string { return "postgres://" + role + "@" + address + "/weir" }
 
+// acceptingLosses returns the URL with which pg_dump succeeds although a restore would differ.
+func acceptingLosses(url string) string { return url + "?options=-c%20weir.dump_loses%3Don" }
+
 // expectRows runs statements with psql, and compares the rows that they print.
 func expectRows(t *testing.T, url, statements, want string) {
 	t.Helper()
@@ -138,7 +141,7 @@ func TestDumpWarnsOfLossesAndRestoresNoRowTwice(t *testing.T) {
 		DELETE FROM s WHERE n = 1; ERASE FROM s WHERE weir_offset = 0;
 		GRANT INSERT ON s TO beta WRITERS (m1);`)
 	file := filepath.Join(t.TempDir(), "dump")
-	expectText(t, runProgram(t, "pg_dump", "", "-t", "s", "-f", file, "-d", url),
+	expectText(t, runProgram(t, "pg_dump", "", "-t", "s", "-f", file, "-d", acceptingLosses(url)),
 		"expired or erased rows: public.total, public.above\n", "after a restore: public.stopped\n",
 		"their corrections: public.s\n", "their history: public.h\n", "no more rows: public.sales\n",
 		"these servers: north\n", "grants on these streams: public.s\n")
@@ -212,7 +215,7 @@ func TestParallelRestoreOfLongStream(t *testing.T) {
 	runPSQL(t, from, script+`CREATE TABLE h (n int PRIMARY KEY) WITH (history = true);
 		INSERT INTO h SELECT generate_series(1, 20001); ALTER TABLE s OWNER TO beta`)
 	dir := filepath.Join(t.TempDir(), "dump")
-	runProgram(t, "pg_dump", "", "-Fd", "-f", dir, "-d", from)
+	runProgram(t, "pg_dump", "", "-Fd", "-f", dir, "-d", acceptingLosses(from))
 	runProgram(t, "pg_restore", "", "-j2", "-d", to, dir)
 	expectRows(t, to, `SELECT count(*) FROM s_on_time WHERE n + weir_offset = 21000;
 		SELECT count(*) FROM h_history; SELECT has_table_privilege('s', 'INSERT')`, "21000 20001 f")

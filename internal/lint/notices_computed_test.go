@@ -29,17 +29,21 @@ var computedNotices = map[string][]string{
 	"node/pgcatalog/extension.go CreateExtension": {"extension …, skipping"},
 	"node/pgwire/clientencoding.go encodeMessage": {"character … has no equivalent in encoding …"},
 
+	"node/pgcatalog/dump_warnings.go Warnings": { // besides those of relationLosses
+		"a dump omits …", "a restore computes these generated columns …",
+		"no role can restore the objects of all these organisations, …",
+	},
+
 	"app/ddl/relation.go checkRevokedRoles": nil, // only in old protocol versions
 	"node/receipt.go appendNotices":         nil, // likewise
 
-	"light/write/outcome.go outcome":               nil,
-	"node/httpquery/call.go Notice":                nil,
-	"node/pgcatalog/dump_warnings.go DumpWarnings": nil,
-	"node/pgwire/errors.go errorResponse":          nil,
-	"node/pgwire/errors.go fatalf":                 nil,
-	"node/pgwire/login.go fatal":                   nil,
-	"node/pgwire/login.go recheck":                 nil,
-	"node/session/errors.go Notices":               nil,
-	"node/session/statement.go sendBindNotices":    nil,
-	"stream/sql/bind/bind.go completeInfo":         nil,
+	"light/write/outcome.go outcome":            nil,
+	"node/httpquery/call.go Notice":             nil,
+	"node/pgwire/errors.go errorResponse":       nil,
+	"node/pgwire/errors.go fatalf":              nil,
+	"node/pgwire/login.go fatal":                nil,
+	"node/pgwire/login.go recheck":              nil,
+	"node/session/errors.go Notices":            nil,
+	"node/session/statement.go sendBindNotices": nil,
+	"stream/sql/bind/bind.go completeInfo":      nil,
 }

@@ -200,7 +200,7 @@ func (s *noticeScan) visit(n ast.Node, stack []ast.Node) bool {
 	case *ast.ValueSpec:
 		if n.Names[0].Name == "relationLosses" { // the table of the warnings of pg_dump
 			for _, row := range n.Values[0].(*ast.CompositeLit).Elts {
-				s.add(row.(*ast.CompositeLit).Elts[0], stack)
+				s.add(row.(*ast.CompositeLit).Elts[1], stack)
 			}
 		}
 	}

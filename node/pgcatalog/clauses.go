@@ -32,15 +32,8 @@ type Constraint struct {
 func (c Clauses) Constraints() map[uint32][]Constraint {
 	out := map[uint32][]Constraint{}
 	c.t.eachConstraint(func(k constraint) {
-		if k.kind == "t" {
+		if k.kind == "t" || k.implicit {
 			return
-		}
-		if k.kind == "c" {
-			for _, check := range k.of.Checks {
-				if check.Name == k.name && verifiesGenerated(k.of, check) {
-					return
-				}
-			}
 		}
 		out[k.of.ID] = append(out[k.of.ID], Constraint{k.name, k.text(c.t.Catalog()), k.kind == "f"})
 	})

@@ -1,11 +1,13 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/internal/invariant"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/sql/bind"
 	"weir/stream/sql/parse"
 )
 
@@ -22,6 +24,7 @@ type constraint struct {
 	// separate makes pg_dump add the CHECK with a statement of its own, as if it were not validated.
 	separate bool
 	notValid bool
+	implicit bool   // the CHECK comes with a generated column of a stream
 	excludes string // an EXCLUDE constraint, without its timing
 
 	deferrable, deferred bool
@@ -48,12 +51,13 @@ func (t *tables) eachConstraint(visit func(constraint)) {
 				index: keyIndex + int(r.ID),
 			})
 		}
+		names := bind.CheckNames(r)
 		for i, c := range t.checks(r) {
 			comment, separate := t.checkSettings(r, c)
 			visit(constraint{
-				id: n + i + 1, of: r, name: c.Name, kind: "c", columns: checkColumns(c.Expr),
+				id: n + i + 1, of: r, name: cmp.Or(names[c.Name], c.Name), kind: "c",
 				check: checkText(t.alongPath(), r, c), comment: comment, separate: separate,
-				notValid: c.NotValid,
+				columns: checkColumns(c.Expr), notValid: c.NotValid, implicit: verifiesGenerated(r, c),
 			})
 		}
 		for _, u := range r.Uniques {

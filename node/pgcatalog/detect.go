@@ -13,6 +13,13 @@ var systemReference = regexp.MustCompile(
 
 var dmlPrefix = regexp.MustCompile(`(?i)^\s*(?:insert|update|delete)\b`)
 
+// wholeRelation matches a TABLE statement, such as LOCK TABLE binds for each table of a dump. It
+// calls nothing, so only a system relation matters in it, and not a name like item_description.
+var (
+	wholeRelation  = regexp.MustCompile(`(?i)^TABLE (?:[\w.]|"[^"]*")+$`)
+	systemRelation = regexp.MustCompile(`(?i)[ ."](?:pg_|information_schema\b)`)
+)
+
 // systemSubstrings is a fast prefilter for systemReference. Every text that matches the expression
 // contains one of these in lower case.
 var systemSubstrings = []string{
@@ -26,5 +33,8 @@ func MayUseSystemCatalog(text string) bool {
 	lower := strings.ToLower(text)
 	may := slices.ContainsFunc(systemSubstrings,
 		func(h string) bool { return strings.Contains(lower, h) })
+	if may && wholeRelation.MatchString(text) {
+		return systemRelation.MatchString(text)
+	}
 	return may && !dmlPrefix.MatchString(text) && systemReference.MatchString(text)
 }

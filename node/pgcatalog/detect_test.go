@@ -13,6 +13,14 @@ func TestMayUseSystemCatalog(t *testing.T) {
 			t.Errorf("%s asks nothing", text)
 		}
 	}
+	for name, system := range map[string]bool{
+		"pg_class": true, `"pg_catalog".pg_class`: true, "information_schema.tables": true,
+		"t ORDER BY version()": true, "public.item_description": false, `s."current_year"`: false,
+	} {
+		if MayUseSystemCatalog("TABLE "+name) != system {
+			t.Errorf("TABLE %s is taken for the wrong kind", name)
+		}
+	}
 	if MayUseSystemCatalog("SELECT user_id, region AS a FROM bid_stream") {
 		t.Error("plain names ask for the system")
 	}

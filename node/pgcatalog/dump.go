@@ -190,9 +190,10 @@ func (t *tables) postData(r *catalog.Relation) string {
 // laterChecks returns the clauses of ALTER STREAM for the constraints that were added to a stream,
 // which its older rows may violate.
 func (t *tables) laterChecks(r *catalog.Relation) (out []string) {
+	names := bind.CheckNames(r)
 	for _, c := range r.DeclaredChecks() {
 		if c.NotValid {
-			out = append(out, "ADD CONSTRAINT "+texts.QuoteIdent(c.Name)+" CHECK "+
+			out = append(out, "ADD CONSTRAINT "+texts.QuoteIdent(names[c.Name])+" CHECK "+
 				t.settingsComment(dependenceOf(c.Expr).Settings)+enclosed(checkText(t.alongPath(), r, c)))
 		}
 	}

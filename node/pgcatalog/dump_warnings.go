@@ -2,17 +2,23 @@ package pgcatalog
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/app/link"
 	"weir/node/pgwire"
 	"weir/protocol"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/sql/bind"
+	"weir/stream/sql/parse"
 	"weir/stream/value"
 	"weir/stream/window"
 )
@@ -34,13 +40,27 @@ func MayHaveRows(s State, relation uint32) bool {
 	return stored > 0
 }
 
+// severity says when a loss makes a dump fail, unless the session has accepted it.
+type severity uint8
+
+const (
+	warnsOnly     severity = iota // the relation is restored with the same rows and rules
+	failsWithRows                 // unless the dump has only definitions
+	failsAlways
+)
+
 // relationLosses lists what a dump cannot carry, each with the test for the relations affected.
 var relationLosses = []struct {
-	message string
-	affects func(*tables, *catalog.Relation) bool
+	severity severity
+	message  string
+	affects  func(*tables, *catalog.Relation) bool
 }{
-	{"a dump omits what these views computed from expired or erased rows", (*tables).readsLostRows},
 	{
+		failsWithRows, "a dump omits what these views computed from expired or erased rows",
+		(*tables).readsLostRows,
+	},
+	{
+		failsWithRows,
 		"these views have left out late rows or corrections, and will include them after a restore",
 		func(t *tables, r *catalog.Relation) bool {
 			if r.Kind != catalog.View || !t.readsAll(r.Inputs...) {
@@ -51,18 +71,22 @@ var relationLosses = []struct {
 		},
 	},
 	{
+		failsWithRows,
 		"these views depend on how or when rows arrived, and can have other rows after a restore",
 		(*tables).readsArrival,
 	},
 	{
+		failsWithRows,
 		"these views depend on the order of arrival across streams, which a dump does not keep",
 		(*tables).mergesStreams,
 	},
 	{
+		failsWithRows,
 		"a dump has only the last query of these views, which will apply to their earlier periods too",
 		func(_ *tables, r *catalog.Relation) bool { return r.Options.Get(catalog.OptionCutover) != "" },
 	},
 	{
+		failsWithRows,
 		"these views are suspended or being replaced, and will be computed anew after a restore",
 		func(t *tables, r *catalog.Relation) bool {
 			status, _ := t.Status(r.ID)
@@ -71,6 +95,7 @@ var relationLosses = []struct {
 		},
 	},
 	{
+		warnsOnly,
 		"a dump has the rows of these streams in order, but not their arrival times, producers, " +
 			"signatures, lateness or rejected rows",
 		func(t *tables, r *catalog.Relation) bool {
@@ -78,6 +103,7 @@ var relationLosses = []struct {
 		},
 	},
 	{
+		failsWithRows,
 		"a dump omits the retracted rows of these streams, and the record of their corrections",
 		func(t *tables, r *catalog.Relation) bool {
 			corrections := t.Catalog().CorrectionsOf(r)
@@ -85,6 +111,7 @@ var relationLosses = []struct {
 		},
 	},
 	{
+		failsAlways,
 		"these views name objects that no longer exist, and cannot be restored until they are replaced",
 		func(t *tables, r *catalog.Relation) bool {
 			bindings, _ := r.Options.Bindings()
@@ -93,61 +120,100 @@ var relationLosses = []struct {
 			})
 		},
 	},
-	{"a dump omits the watermarks of these streams", (*tables).losesWatermark},
+	{failsWithRows, "a dump omits the watermarks of these streams", (*tables).losesWatermark},
 	{
+		failsWithRows,
 		"a dump has the current rows of these tables, but not their history",
 		func(_ *tables, r *catalog.Relation) bool { return r.Kind == catalog.Table && r.Versioned },
 	},
 	{
+		failsAlways,
 		"a dump omits the links of these relations, which will import no more rows",
 		func(_ *tables, r *catalog.Relation) bool { return r.Linked() },
 	},
 	{
-		"a dump has copies of the functions that these relations call, which will not follow " +
-			"CREATE OR REPLACE FUNCTION",
+		warnsOnly,
+		"a dump has copies of the functions in SQL that the indexes of these tables call, which will " +
+			"not follow CREATE OR REPLACE FUNCTION",
 		func(t *tables, r *catalog.Relation) bool {
-			return r.Kind == catalog.Table && slices.ContainsFunc(userFunctions(t.Catalog()),
-				func(f *catalog.Function) bool { return !f.IsRoutine() && bind.Calls(r, f.ID) })
+			inSQL := func(id uint32) bool {
+				f := t.Catalog().FunctionByID(id)
+				return f != nil && !f.IsRoutine()
+			}
+			return slices.ContainsFunc(r.Uniques, func(u catalog.Unique) bool {
+				return slices.ContainsFunc(u.Calls, inSQL)
+			})
 		},
 	},
 }
 
-// DumpWarnings returns a warning for each kind of thing that a dump of the database would lose.
-// Each names all objects that are affected, since pg_dump does not reveal which it will dump.
-func DumpWarnings(s Source) (out []*pgwire.Error) {
-	t := &tables{Source: s}
-	warn := func(message string, names []string) {
-		if len(names) > 0 {
-			out = append(out, &pgwire.Error{
-				Severity: "WARNING", SQLState: "01000", Message: message + ": " + strings.Join(names, ", "),
-			})
-		}
-	}
+// DumpLoses is the setting with which pg_dump accepts that a restore gives other results.
+const DumpLoses = "weir.dump_loses"
+
+// loss is something that a dump cannot carry.
+type loss struct {
+	severity  severity
+	message   string
+	names     []string // of all objects that are affected
+	relations []uint32 // to which the names belong, if any
+}
+
+func (l *loss) add(name string, r *catalog.Relation) {
+	l.names, l.relations = append(l.names, name), append(l.relations, r.ID)
+}
+
+// Losses lists what a dump of a database would lose.
+type Losses struct{ list []loss }
+
+// DumpLosses returns what a dump of the whole database would lose.
+func DumpLosses(s Source) *Losses {
+	t, list := &tables{Source: s}, []loss(nil)
 	dumped, _ := t.Catalog().InOrder()
 	dumped = slices.DeleteFunc(dumped, autoCreated)
-	for _, loss := range relationLosses {
-		warn(loss.message, t.affected(dumped, loss.affects))
+	for _, kind := range relationLosses {
+		l := loss{severity: kind.severity, message: kind.message}
+		for _, r := range t.affected(dumped, kind.affects) {
+			l.add(t.qualified(r), r)
+		}
+		list = append(list, l)
 	}
-	var columns, writers, retracts []string
+	list = slices.Concat(list, t.definitionLosses(dumped), t.prerequisites(dumped))
+	return &Losses{slices.DeleteFunc(list, func(l loss) bool { return len(l.names) == 0 })}
+}
+
+// definitionLosses returns the parts of definitions and grants that a dump cannot write.
+func (t *tables) definitionLosses(dumped []*catalog.Relation) []loss {
+	columns := loss{severity: failsAlways, message: "a restore computes these generated columns " +
+		"under the settings of their table's other columns, not their own"}
+	writers := loss{
+		severity: failsAlways, message: "a dump omits the WRITERS of the grants on these streams",
+	}
+	retracts := loss{
+		severity: failsAlways, message: "a dump omits the grants of RETRACT on these streams",
+	}
 	grants := t.grants()
 	for _, r := range dumped {
 		list, _ := otherSettings(r)
 		for _, c := range list {
-			columns = append(columns, t.qualified(r)+"."+c)
+			columns.add(t.qualified(r)+"."+c, r)
 		}
 		if slices.ContainsFunc(grants[r.ID], func(g Grant) bool { return len(g.Writers) > 0 }) {
-			writers = append(writers, t.qualified(r))
+			writers.add(t.qualified(r), r)
 		}
 		if slices.ContainsFunc(grants[r.ID], func(g Grant) bool {
 			return slices.Contains(g.Rights, "RETRACT")
 		}) {
-			retracts = append(retracts, t.qualified(r))
+			retracts.add(t.qualified(r), r)
 		}
 	}
-	warn("a restore computes these generated columns under the settings of their table's other "+
-		"columns, not their own", columns)
-	warn("a dump omits the WRITERS of the grants on these streams", writers)
-	warn("a dump omits the grants of RETRACT on these streams", retracts)
+	return []loss{columns, writers, retracts}
+}
+
+// prerequisites returns what must be prepared for a restore, like the roles.
+func (t *tables) prerequisites(dumped []*catalog.Relation) (out []loss) {
+	warn := func(message string, names []string) {
+		out = append(out, loss{message: message, names: names})
+	}
 	warn("a dump omits these models, which must be imported before the restore", t.modelNames())
 	warn("a dump omits these servers", t.serverNames())
 	owners, joint := t.owningOrganisations(dumped), []string(nil)
@@ -162,27 +228,73 @@ func DumpWarnings(s Source) (out []*pgwire.Error) {
 		warn("no role can restore the objects of all these organisations, so each must dump and "+
 			"restore its own schemas", owners)
 	}
+	return out
+}
+
+// Warnings returns a warning for each loss. Each names all objects that are affected, since pg_dump
+// prints only the notices of its first query, before it reveals which it will dump.
+func (all *Losses) Warnings() (out []*pgwire.Error) {
+	for _, l := range all.list {
+		out = append(out, &pgwire.Error{
+			Severity: "WARNING", SQLState: "01000", Message: l.message + ": " + strings.Join(l.names, ", "),
+		})
+	}
 	if len(out) > 0 {
 		out[len(out)-1].Hint = "weir backup preserves everything."
 	}
 	return out
 }
 
-// affected returns the names of the relations that pass a test, and of the views that depend on a
-// view that does. The relations must be in the order of their dependencies.
+// Check returns an error if a dump would not restore a relation as it is.
+func (all *Losses) Check(relation uint32, withRows bool) error {
+	for _, l := range all.list {
+		i := slices.Index(l.relations, relation)
+		if i >= 0 && (l.severity == failsAlways || l.severity == failsWithRows && withRows) {
+			return &pgwire.Error{
+				SQLState: "55000", Message: l.message + ": " + l.names[i],
+				Hint: "Use weir backup, which preserves everything. To accept the losses that the " +
+					"warnings list, set PGOPTIONS='-c " + DumpLoses + "=on'.",
+			}
+		}
+	}
+	return nil
+}
+
+var asksForView = regexp.MustCompile(`^SELECT pg_catalog\.pg_get_viewdef\('(\d+)'`)
+
+// DumpedRelation returns the relation that a statement shows pg_dump to have selected, or 0. It
+// locks each table, which binds a TABLE statement, and asks for the query of each view.
+func DumpedRelation(raw *parse.Raw, cat *catalog.Catalog) uint32 {
+	if m := asksForView.FindStringSubmatch(raw.Text); m != nil {
+		id, _ := strconv.ParseUint(m[1], 10, 32)
+		return uint32(id)
+	}
+	q, ok := raw.Tree.(*ast.SelectStmt)
+	if !ok || !strings.HasPrefix(raw.Text, "TABLE ") || len(bind.Items(q.FromClause)) != 1 {
+		return 0
+	}
+	from, _ := q.FromClause.Items[0].(*ast.RangeVar)
+	if r := relationOf(cat, from); r != nil {
+		return r.ID
+	}
+	return 0
+}
+
+// affected returns the relations that pass a test, and the views that depend on a view that does.
+// The relations must be in the order of their dependencies.
 func (t *tables) affected(
 	relations []*catalog.Relation, test func(*tables, *catalog.Relation) bool,
-) (names []string) {
+) (out []*catalog.Relation) {
 	views := map[uint32]bool{}
 	for _, r := range relations {
 		if test(t, r) || slices.ContainsFunc(t.dependenciesOf(r), func(id uint32) bool {
 			return views[id]
 		}) {
 			views[r.ID] = r.Kind == catalog.View || r.Kind == catalog.PlainView
-			names = append(names, t.qualified(r))
+			out = append(out, r)
 		}
 	}
-	return names
+	return out
 }
 
 // source returns the relation that holds the rows of r: its stream or table, or r itself.
@@ -223,6 +335,7 @@ func (t *tables) readsArrival(r *catalog.Relation) (found bool) {
 	if found || err != nil {
 		return found
 	}
+	unpruned := plainMatchInputs(p)
 	plan.Walk(p, func(n plan.Node) {
 		scan, ok := n.(*plan.Scan)
 		if !ok || t.Catalog().ByID(scan.Relation) == nil {
@@ -241,11 +354,43 @@ func (t *tables) readsArrival(r *catalog.Relation) (found bool) {
 			case f.Name == catalog.HiddenNames[catalog.HiddenHeight] && r.Arrival() == catalog.ByBlock:
 				found = found || named // see mergesStreams
 			default:
-				found = found || named || r.Kind == catalog.View
+				found = found || named || r.Kind == catalog.View && !unpruned[scan]
 			}
 		}
 	})
 	return found
+}
+
+// plainMatchInputs returns the scans of the patterns that use no system column but the offset. They
+// have all of them nonetheless.
+func plainMatchInputs(p plan.Node) map[*plan.Scan]bool {
+	plain := map[*plan.Scan]bool{}
+	plan.Walk(p, func(n plan.Node) {
+		match, ok := n.(*plan.Match)
+		if !ok {
+			return
+		}
+		project, ok := match.Input.(*plan.Project)
+		if !ok {
+			return
+		}
+		scan, ok := project.Input.(*plan.Scan)
+		if !ok {
+			return
+		}
+		used := slices.Concat(match.PartitionBy, match.Rest(), []int{match.TimeCol})
+		for _, nav := range match.Navs {
+			used = append(used, nav.Col)
+		}
+		system := func(c int) bool {
+			name := scan.Fields[c].Name
+			return strings.HasPrefix(name, "weir_") && name != catalog.HiddenNames[catalog.HiddenOffset]
+		}
+		plain[scan] = !slices.ContainsFunc(used, func(c int) bool {
+			return c >= 0 && slices.ContainsFunc(expr.Columns(project.Exprs[c]), system)
+		})
+	})
+	return plain
 }
 
 // mergesStreams reports whether r is a view whose rows depend on how those of several streams are

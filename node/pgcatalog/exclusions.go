@@ -25,7 +25,8 @@ func indexMethod(def *catalog.Relation, x *catalog.Index) string {
 func ExclusionText(cat *catalog.Catalog, def *catalog.Relation, u *catalog.Unique) string {
 	parts := make([]string, len(u.Keys))
 	for i, k := range u.Keys {
-		key, op := IndexColumns(cat, def, &catalog.Index{Columns: []catalog.IndexColumn{k}}), "="
+		x := &catalog.Index{ID: u.ID, Columns: []catalog.IndexColumn{k}}
+		key, op := IndexColumns(cat, def, x), "="
 		if i+1 == u.Exclusion.Overlap {
 			op = "&&"
 		}

@@ -120,7 +120,7 @@ func (t *tables) dependencies() (out []row) {
 		}
 	}
 	return slices.Concat(out, t.sequenceOwners(), t.functionDependencies(), t.keyDependencies(),
-		t.typeDependencies(), t.triggerDependencies())
+		t.typeDependencies(), t.triggerDependencies(), t.callDependencies())
 }
 
 const classFunction = 1255 // pg_proc
@@ -176,6 +176,36 @@ func (t *tables) functionDependencies() (out []row) {
 					"classid": classFunction, "objid": int(f.ID), "refclassid": classTable,
 					"refobjid": int(cmp.Or(r.Of, r.ID)), "deptype": "n",
 				})
+			}
+		}
+	}
+	return out
+}
+
+// callDependencies returns the rows of pg_depend that make pg_dump create a function before the
+// defaults, generated columns and checks that call it. Each gets all callees of its table.
+func (t *tables) callDependencies() (out []row) {
+	if !Dumping(t.Settings) {
+		return nil
+	}
+	cat := t.Catalog()
+	add := func(class, id int, r *catalog.Relation) {
+		for _, f := range bind.Callees(r) {
+			out = append(out, row{
+				"classid": class, "objid": id, "refclassid": classFunction, "refobjid": int(f),
+				"deptype": "n",
+			})
+		}
+	}
+	for _, r := range cat.All() {
+		for n, i := range visible(r) {
+			if bind.WrittenDefault(cat, r, i) != nil {
+				add(classDefault, defaultID(r, n), r)
+			}
+		}
+		for i, k := range t.checks(r) {
+			if bind.WrittenCheck(cat, r, k) != nil {
+				add(classConstraint, int(r.ID)*constraintIDsPerRelation+i+1, r)
 			}
 		}
 	}

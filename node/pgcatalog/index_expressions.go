@@ -15,27 +15,31 @@ var functionCall = regexp.MustCompile(`^\w+\(.*\)$`)
 
 // indexColumnText formats a column of an index as CREATE INDEX needs it: an expression is in
 // parentheses unless it is a function call.
-func indexColumnText(cat *catalog.Catalog, def *catalog.Relation, c catalog.IndexColumn) string {
+func indexColumnText(
+	cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index, c catalog.IndexColumn,
+) string {
 	if c.Expr == "" {
 		return texts.QuoteIdent(def.Columns[c.Column].Name)
 	}
-	text := indexExpression(cat, def, c)
+	text := indexExpression(cat, def, x, c)
 	if functionCall.MatchString(text) && !strings.Contains(text, ")::") {
 		return text
 	}
 	return "(" + text + ")"
 }
 
-func indexExpression(cat *catalog.Catalog, def *catalog.Relation, c catalog.IndexColumn) string {
-	return bind.StoredSQL(cat, def, keys.Expression(c))
+func indexExpression(
+	cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index, c catalog.IndexColumn,
+) string {
+	return bind.StoredSQL(cat, def, keys.Expression(c), indexCalls(def, x)...)
 }
 
 // columnText formats column n of the index, without its sort order.
 func (x *index) columnText(n int) string {
 	if x.def == nil {
-		return indexColumnText(x.cat, x.of, catalog.IndexColumn{Column: x.columns[n]})
+		return texts.QuoteIdent(x.of.Columns[x.columns[n]].Name)
 	}
-	return indexColumnText(x.cat, x.of, x.def.Columns[n])
+	return indexColumnText(x.cat, x.of, x.def, x.def.Columns[n])
 }
 
 // column returns the name and type of column n of the index.
@@ -51,7 +55,7 @@ func (x *index) expressions() any {
 	var list []string
 	for n, i := range x.columns {
 		if i < 0 {
-			list = append(list, indexExpression(x.cat, x.of, x.def.Columns[n]))
+			list = append(list, indexExpression(x.cat, x.of, x.def, x.def.Columns[n]))
 		}
 	}
 	if list == nil {

@@ -31,7 +31,7 @@ func Columns(r *catalog.Relation, columns []int) string {
 func IndexColumns(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index) string {
 	parts := make([]string, len(x.Columns))
 	for i, c := range x.Columns {
-		parts[i] = indexColumnText(cat, def, c)
+		parts[i] = indexColumnText(cat, def, x, c)
 		if c.Desc {
 			parts[i] += " DESC"
 		}
@@ -54,7 +54,7 @@ func Condition(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index, wo
 	}
 	e, _, err := expr.DecodeExpr(where)
 	invariant.Check(err == nil, "the condition of index %q does not decode: %v", x.Name, err)
-	text := bind.StoredSQL(cat, def, e)
+	text := bind.StoredSQL(cat, def, e, indexCalls(def, x)...)
 	if text[0] != '(' {
 		text = "(" + text + ")"
 	}
@@ -63,12 +63,32 @@ func Condition(cat *catalog.Catalog, def *catalog.Relation, x *catalog.Index, wo
 
 // checkText returns the condition of a CHECK constraint. Its stored text is only for people.
 func checkText(cat *catalog.Catalog, r *catalog.Relation, c catalog.Check) string {
-	if len(checkColumns(c.Expr)) == 0 { // such as those that a dump adds
+	e, calls := checkCondition(cat, r, c)
+	if !calls && len(checkColumns(c.Expr)) == 0 { // such as those that a dump adds
 		return c.SQL
+	}
+	return bind.StoredSQL(cat, r, e)
+}
+
+// checkCondition returns the condition of a CHECK constraint for printing, and whether it has calls
+// of user-defined functions.
+func checkCondition(
+	cat *catalog.Catalog, r *catalog.Relation, c catalog.Check,
+) (_ expr.Expr, calls bool) {
+	if e := bind.WrittenCheck(cat, r, c); e != nil {
+		return e, true
 	}
 	e, _, err := expr.DecodeExpr(c.Expr)
 	invariant.Check(err == nil, "CHECK %q does not decode: %v", c.Name, err)
-	return bind.StoredSQL(cat, r, e)
+	return e, false
+}
+
+// indexCalls returns the user-defined functions that an index calls.
+func indexCalls(def *catalog.Relation, x *catalog.Index) []uint32 {
+	if u := def.UniqueBy(x.ID); u != nil {
+		return u.Calls
+	}
+	return nil
 }
 
 // enclosed puts a condition in parentheses, unless it is in a pair already.

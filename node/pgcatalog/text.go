@@ -11,6 +11,7 @@ import (
 	"weir/stream/expr"
 	"weir/stream/fn/texts"
 	"weir/stream/sql/bind"
+	"weir/stream/value"
 )
 
 // viewQueries keeps the queries of views for the last catalog and search path that they were asked
@@ -55,11 +56,18 @@ func (t *tables) earlierQueries(def *catalog.Relation) string {
 // or what it is computed by; "" if it has none.
 func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 	c := r.Columns[i]
-	if len(c.Default) == 0 || c.DomainDefault || c.Identity != catalog.NoIdentity {
+	e := bind.WrittenDefault(cat, r, i)
+	if e != nil && hasFormerLabel(cat, e) {
+		e = nil
+	}
+	if e == nil && len(c.Default) == 0 || c.DomainDefault || c.Identity != catalog.NoIdentity {
 		return ""
 	}
-	e, _, err := expr.DecodeExpr(c.Default)
-	invariant.Check(err == nil, "the default of column %q does not decode: %v", c.Name, err)
+	if e == nil {
+		var err error
+		e, _, err = expr.DecodeExpr(c.Default)
+		invariant.Check(err == nil, "the default of column %q does not decode: %v", c.Name, err)
+	}
 	if c.Computed {
 		return bind.StoredSQL(cat, r, e)
 	}
@@ -67,6 +75,25 @@ func DefaultText(cat *catalog.Catalog, r *catalog.Relation, i int) string {
 		e = expr.SpellUTC(e)
 	}
 	return defaultText(cat, e, c.Type)
+}
+
+// hasFormerLabel reports whether an expression has a label that its enum lacks. RENAME VALUE does
+// not see the arguments of a call that was folded into a constant default.
+func hasFormerLabel(cat *catalog.Catalog, e expr.Expr) (found bool) {
+	expr.Walk(e, func(e expr.Expr) bool {
+		if k, ok := e.(expr.Const); ok && !k.D.IsNull() && bind.ElementOf(k.T).EnumNumber() > 0 {
+			_, labels := bind.EnumsOf(cat)(bind.ElementOf(k.T).EnumNumber())
+			values := []value.Datum{k.D}
+			if k.T.Kind == value.Array {
+				values = value.ArrayElems(k.D)
+			}
+			for _, d := range values {
+				found = found || !d.IsNull() && !slices.Contains(labels, d.S)
+			}
+		}
+		return true
+	})
+	return found
 }
 
 // IndexText is the statement that would create an index.

@@ -109,13 +109,14 @@ func (t *tables) describeDomain(line row, r *catalog.Relation) {
 // eachDomainConstraint visits the CHECK constraints of all domains.
 func (t *tables) eachDomainConstraint(visit func(constraint)) {
 	for _, r := range t.Catalog().Types() {
+		names := bind.CheckNames(r)
 		for i, k := range r.Checks {
-			e, _, _ := expr.DecodeExpr(k.Expr) // the catalog was decoded when it was stored
+			e, _ := checkCondition(t.Catalog(), r, k)
 			e = expr.SpellUTC(bind.NameComputations(t.Catalog(), e))
 			text := expr.PrintSQL(e, []string{"VALUE"}, bind.EnumsOf(t.alongPath()))
 			comment, separate := t.checkSettings(r, k)
 			visit(constraint{
-				id: int(r.ID)*constraintIDsPerRelation + i + 1, of: r, name: k.Name, kind: "c",
+				id: int(r.ID)*constraintIDsPerRelation + i + 1, of: r, name: names[k.Name], kind: "c",
 				check: enclosed(text), comment: comment, separate: separate,
 			})
 		}

@@ -85,6 +85,14 @@ func (s *connection) alterPublication(r *reader) (*action, error) {
 				return slices.Contains(named, id)
 			})
 		}
+	case r.Word("owner", "to"):
+		owner, err := r.Name()
+		if err != nil {
+			return nil, err
+		}
+		return &action{tag: "ALTER PUBLICATION", run: func(context.Context, pgwire.RowWriter) error {
+			return s.alter(name, func(p *Publication) error { return keepsOwner(p, owner) })
+		}}, r.End()
 	default:
 		set, err := r.parameters("set")
 		if err != nil {
@@ -118,6 +126,15 @@ func (s *connection) alterPublication(r *reader) (*action, error) {
 
 func (s *connection) alter(name string, change func(*Publication) error) error {
 	return s.transact(func() error { return s.Store.alterPublication(name, s.role, change) }, name)
+}
+
+// keepsOwner accepts the OWNER TO that a dump has for each publication.
+func keepsOwner(p *Publication, owner string) error {
+	if owner == p.Owner {
+		return nil
+	}
+	return unsupported("changing the owner of a publication is not supported",
+		"Create it as the role that is to own it, or restore with --no-owner.")
 }
 
 func union(a, b []uint32) []uint32 {

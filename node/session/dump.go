@@ -26,6 +26,10 @@ import (
 type dumpState struct {
 	warned    bool // pg_dump has received the warnings
 	dumpsRows bool // see pgcatalog.AsksForRows
+	// selected lists the relations that pg_dump has selected. losses is computed with the first of
+	// them, and so at the height of the dump.
+	selected []uint32
+	losses   *pgcatalog.Losses
 
 	firstID uint32 // relations from this ID on were created during the restore; 0 before it
 	// holds keep the watermarks of restored streams from following their rows, until the dump sets
@@ -127,7 +131,31 @@ func (s *session) warnOfDump(state State, out pgwire.RowWriter) error {
 		return nil
 	}
 	s.dump.warned = true
-	return sendNotices(pgcatalog.DumpWarnings(s.catalogSource(state)), out)
+	return sendNotices(pgcatalog.DumpLosses(s.catalogSource(state)).Warnings(), out)
+}
+
+// checkDumpLosses follows a statement of pg_dump, and fails once the dump has a relation that it
+// would not restore as it is. That is before pg_dump writes any statement.
+func (s *session) checkDumpLosses(raw *sql.Raw, state State) error {
+	d, known := &s.dump, len(s.dump.selected)
+	if pgcatalog.AsksForRows(raw.Text) {
+		d.dumpsRows, known = true, 0
+	}
+	if s.vars[pgcatalog.DumpLoses] == onOff[true] {
+		return nil
+	}
+	if id := pgcatalog.DumpedRelation(raw, state.Catalog()); id != 0 {
+		d.selected = append(d.selected, id)
+	}
+	for _, id := range d.selected[known:] {
+		if d.losses == nil {
+			d.losses = pgcatalog.DumpLosses(s.catalogSource(state))
+		}
+		if err := d.losses.Check(id, d.dumpsRows); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // translateDump returns the text to run for a statement, which differs only for some statements of
@@ -146,8 +174,7 @@ func (s *session) translateDump(ctx context.Context, raw *plancache.Raw) (string
 	}
 	cat := state.Catalog()
 	if dumping {
-		s.dump.dumpsRows = s.dump.dumpsRows || pgcatalog.AsksForRows(raw.Text)
-		return pgcatalog.InArrivalOrder(&raw.Raw, cat), nil
+		return pgcatalog.InArrivalOrder(&raw.Raw, cat), s.checkDumpLosses(&raw.Raw, state)
 	}
 	if s.dump.firstID == 0 {
 		s.dump.firstID, s.dump.stale = cat.NextID(), s.staleStreams.inherit(s)

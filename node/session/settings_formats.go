@@ -33,6 +33,7 @@ var defaultFormats = func() (all []struct{ name, text string }) {
 // hyphens or underscores.
 var supportedValues = map[string][]string{
 	"standard_conforming_strings": {"on"},
+	pgcatalog.DumpLoses:           {"off", "on"},
 	readSuspended:                 {"off", "on"},
 	"array_nulls":                 {"on"},
 	"transform_null_equals":       {"off"},

@@ -30,6 +30,7 @@ func defaultSettings() Vars {
 		transactionDeferrable: "off", defaultDeferrable: "off",
 		commitWait: defaultCommitWait, idleInTxnTimeout: defaultIdleInTxnTimeout, sessionTimeout: "0",
 		MaxLag: "", linearizable: "off", readSuspended: "off", roleSetting: noRole,
+		pgcatalog.DumpLoses: "off",
 	}
 }
 

@@ -52,6 +52,8 @@ CREATE VIEW a_failed AS SELECT count(*) FROM x_total_errors;
 COMMENT ON COLUMN z.clicks.page IS 'the path';
 REVOKE SELECT ON z.plain FROM PUBLIC`
 
+const acceptLosses = "--dbname=dbname=weir options=-cweir.dump_loses=on"
+
 // Later writes show that the restored relations also behave alike.
 const afterRestore = `
 INSERT INTO z.meter (name) VALUES ('c');
@@ -98,7 +100,7 @@ func TestDumpRestoresStreamsAndViews(t *testing.T) {
 				from.exec(t, statement)
 			}
 			file := filepath.Join(t.TempDir(), "dump")
-			warnings := from.run(t, "", "pg_dump", "--format", name, "--file", file)
+			warnings := from.run(t, "", "pg_dump", "--format", name, "--file", file, acceptLosses)
 			if !strings.Contains(warnings, "but not their history: z.tariff") ||
 				strings.Contains(warnings, "late rows") || strings.Contains(warnings, "pg_dump: warning") {
 				t.Errorf("pg_dump printed %q", warnings)
@@ -121,7 +123,7 @@ func TestDumpRestoresStreamsAndViews(t *testing.T) {
 			to.expect(t, "SELECT meter, sum FROM d_hourly ORDER BY window_start, meter",
 				"1|1.50\n2|2.00\n1|4.00")
 			to.expect(t, "SELECT weir_offset FROM z.plain ORDER BY 1", "0\n1\n2")
-			warnings = from.run(t, "", "pg_dump", "--file", file)
+			warnings = from.run(t, "", "pg_dump", "--file", file, acceptLosses)
 			if !strings.Contains(warnings, "will include them after a restore: public.d_hourly") {
 				t.Errorf("pg_dump printed %q", warnings)
 			}
@@ -136,7 +138,7 @@ func TestDumpOfStreamsRestoresIntoPostgreSQL(t *testing.T) {
 		CREATE TABLE h (id int PRIMARY KEY) WITH (history = true)`)
 	from.exec(t, "INSERT INTO s VALUES ('2026-01-01'); INSERT INTO h VALUES (7)")
 	file := filepath.Join(t.TempDir(), "dump")
-	from.run(t, "", "pg_dump", "--file", file)
+	from.run(t, "", "pg_dump", "--file", file, acceptLosses)
 	server := postgres.StartServer(t, "fsync=off")
 	out := from.run(t, "", "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-h", server.Dir, "-p", "5432",
 		"-d", "postgres", "-o", os.DevNull, "-f", file, "-c", `\o`, "-c",

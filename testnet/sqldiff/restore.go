@@ -217,7 +217,9 @@ func (r *restoreRun) command(ctx context.Context, zone string, args ...string) (
 // dumpAndRestore copies the database in one of the ways that the programs offer.
 func (r *restoreRun) dumpAndRestore(ctx context.Context, file string) (err error) {
 	g, zones := r.g, []string{"UTC", "Asia/Tokyo", "America/Lima"}
-	dump := []string{"pg_dump", "--file", file, "-d", r.original.url("weir")}
+	// The views of which pg_dump warns are not compared.
+	from := r.original.url("weir") + "?options=-c%20weir.dump_loses%3Don"
+	dump := []string{"pg_dump", "--file", file, "-d", from}
 	restore := []string{"pg_restore", "--exit-on-error", "-d", r.restored.url("weir"), file}
 	clean, rounds, parallel := []string(nil), 1, false
 	if g.oneIn(3) { // the second round finds everything in place
