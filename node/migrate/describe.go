@@ -278,6 +278,9 @@ func (p *describer) comments(o *object) {
 		case catalog.OnRelation:
 			on = strings.ToUpper(strings.Replace(o.kind, "stream", "table", 1)) + " " + o.name
 		case catalog.OnColumn:
+			if r.Columns[c.Number].Dropped() {
+				continue
+			}
 			column = r.Columns[c.Number].Name
 			on = "COLUMN " + o.name + "." + quote(column)
 		case catalog.OnConstraint:

@@ -49,6 +49,9 @@ var serialTypes = map[value.Kind]string{
 	value.Int2: "smallserial", value.Int4: "serial", value.Int8: "bigserial",
 }
 
+// serialDefault is the body of the default of a serial column.
+const serialDefault = "serial"
+
 // column adds the parts of a column, and returns its definition.
 func (p *describer) column(o *object, i int, settings value.Settings) string {
 	r := o.relation
@@ -64,7 +67,7 @@ func (p *describer) column(o *object, i int, settings value.Settings) string {
 	if c.NotNull {
 		attribute(classNotNull, "", alter+"SET NOT NULL", alter+"DROP NOT NULL", "")
 	}
-	seq, text := p.cat.OwnedBy(r.ID, i), pgcatalog.DefaultText(p.cat, r, i)
+	seq, text := p.implicitSequence(r, i), pgcatalog.DefaultText(p.cat, r, i)
 	switch {
 	case c.Identity != catalog.NoIdentity:
 		when := "GENERATED ALWAYS"
@@ -76,25 +79,23 @@ func (p *describer) column(o *object, i int, settings value.Settings) string {
 			identity += " (" + sequenceOptions(seq.Sequence) + ")"
 		}
 		clauses += " " + identity
-		attribute(classIdentity, identity, alter+"ADD "+identity, alter+"DROP IDENTITY",
-			alter+"SET "+when+" SET "+strings.Join(sequenceClauses(seq.Sequence), " SET "))
+		attribute(classIdentity, when, alter+"ADD "+identity, alter+"DROP IDENTITY", alter+"SET "+when)
+		o.part(classIdentity, c.Name).loses = "the position of " + relationName(p.cat, seq)
 	case c.Computed:
 		clauses += " GENERATED ALWAYS AS (" + text + ") STORED"
 		attribute(classGenerated, text, "", alter+"DROP EXPRESSION", "")
-	case seq != nil && p.implicit(seq):
+	case seq != nil:
 		clauses = serialTypes[c.Type.Kind]
-		attribute(classDefault, "serial", "", alter+"DROP DEFAULT", "")
+		attribute(classDefault, serialDefault, alter+"SET DEFAULT "+text, alter+"DROP DEFAULT", "")
+		o.part(classDefault, c.Name).prepare = "CREATE SEQUENCE " + relationName(p.cat, seq) + " AS " +
+			value.Of(seq.Sequence.Type).String() + " OWNED BY " + o.name + "." + name
 	case text != "":
 		clauses += " DEFAULT " + text
 		attribute(classDefault, text, alter+"SET DEFAULT "+text, alter+"DROP DEFAULT",
 			alter+"SET DEFAULT "+text)
 	}
-	if seq != nil && p.implicit(seq) {
-		usual := r.Name + "_" + c.Name + "_seq"
-		o.parts = append(o.parts, part{
-			class: classSequence, name: c.Name, body: seq.Name, column: c.Name, inline: seq.Name == usual,
-			add: "ALTER SEQUENCE IF EXISTS " + qualify(o.schema, usual) + " RENAME TO " + quote(seq.Name),
-		})
+	if seq != nil {
+		o.columnSequence(c.Name, seq)
 	}
 	if c.NotNull {
 		clauses += " NOT NULL"
@@ -109,6 +110,20 @@ func (p *describer) column(o *object, i int, settings value.Settings) string {
 		o.parts[at].loses = ""
 	}
 	return name + " " + clauses
+}
+
+// columnSequence adds the parts of the sequence that the definition of a column creates.
+func (o *object) columnSequence(column string, seq *catalog.Relation) {
+	usual, options := o.bare+"_"+column+"_seq", sequenceOptions(seq.Sequence)
+	options = "AS " + value.Of(seq.Sequence.Type).String() + " " + options
+	o.parts = append(o.parts, part{
+		class: classSequence, name: column, body: seq.Name, column: column,
+		inline: seq.Name == usual || len(usual) > catalog.MaxNameBytes,
+		add:    "ALTER SEQUENCE IF EXISTS " + qualify(o.schema, usual) + " RENAME TO " + quote(seq.Name),
+	}, part{
+		class: classNumbering, name: column, body: options, column: column, inline: true,
+		alter: "ALTER SEQUENCE " + qualify(o.schema, seq.Name) + " " + options,
+	})
 }
 
 func (p *describer) tableOptions(o *object) {
@@ -178,9 +193,23 @@ func (p *describer) implicit(r *catalog.Relation) bool {
 	}
 	table := p.cat.ByID(r.Sequence.Table)
 	c := table.Columns[r.Sequence.Column]
-	return c.Identity != catalog.NoIdentity || standard(r.Sequence) && c.NotNull &&
-		serialTypes[c.Type.Kind] != "" && slices.Equal(sql.DefaultSequences(c), []uint32{r.ID}) &&
-		strings.HasPrefix(pgcatalog.DefaultText(p.cat, table, r.Sequence.Column), "nextval(")
+	if !slices.Equal(sql.DefaultSequences(c), []uint32{r.ID}) { // a column can own several
+		return false
+	}
+	return c.Identity != catalog.NoIdentity ||
+		standard(r.Sequence) && c.NotNull && serialTypes[c.Type.Kind] != "" &&
+			strings.HasPrefix(pgcatalog.DefaultText(p.cat, table, r.Sequence.Column), "nextval(")
+}
+
+// implicitSequence returns the sequence that the definition of a column creates, or nil.
+func (p *describer) implicitSequence(r *catalog.Relation, column int) *catalog.Relation {
+	for _, id := range sql.DefaultSequences(r.Columns[column]) {
+		if seq := p.cat.ByID(id); seq != nil && p.implicit(seq) && seq.Sequence.Table == r.ID &&
+			seq.Sequence.Column == column {
+			return seq
+		}
+	}
+	return nil
 }
 
 func standard(s *catalog.Sequence) bool {
@@ -189,18 +218,14 @@ func standard(s *catalog.Sequence) bool {
 	return *s == plain
 }
 
-func sequenceClauses(s *catalog.Sequence) []string {
+func sequenceOptions(s *catalog.Sequence) string {
 	cycle := "NO CYCLE"
 	if s.Cycle {
 		cycle = "CYCLE"
 	}
-	return []string{
-		fmt.Sprint("INCREMENT BY ", s.Increment), fmt.Sprint("MINVALUE ", s.Min),
-		fmt.Sprint("MAXVALUE ", s.Max), fmt.Sprint("START WITH ", s.Start), cycle,
-	}
+	return fmt.Sprintf("INCREMENT BY %d MINVALUE %d MAXVALUE %d START WITH %d %s",
+		s.Increment, s.Min, s.Max, s.Start, cycle)
 }
-
-func sequenceOptions(s *catalog.Sequence) string { return strings.Join(sequenceClauses(s), " ") }
 
 func (p *describer) sequence(o *object) {
 	s := o.relation.Sequence

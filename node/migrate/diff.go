@@ -23,9 +23,12 @@ type change struct {
 	removes bool
 	// detail is set if nothing has to wait for it either, as for a policy, which can read the views
 	// of its own table.
-	detail bool
-	scans  bool   // it reads all rows of the object
-	column string // that it drops or retypes
+	detail  bool
+	scans   bool   // it reads all rows of the object
+	column  string // that it drops or retypes
+	defines bool   // it creates or replaces the object
+	// numbers is the existing column that it gives a new sequence, which ignores its values.
+	numbers string
 
 	// retry returns a variant to try at once after a rejection, or nil.
 	retry func(*tx.Reject) *change
@@ -77,7 +80,7 @@ func (d *differ) add(c change) {
 }
 
 func creation(o *object) change {
-	c := change{sql: o.create, object: o}
+	c := change{sql: o.create, object: o, defines: true}
 	if o.kind == kindMaterializedView {
 		c.retry = fromRetained(c, defineView(o, "CREATE", nil, " FROM RETAINED"))
 	}
@@ -125,7 +128,9 @@ func (d *differ) compare(have, want *object) {
 			(owner != have.owner || strings.HasSuffix(p.name, " TO "+quote(owner)))
 	}
 	switch {
-	case want.kind == kindType && have.relation.IsEnum() != want.relation.IsEnum():
+	case want.kind == kindType && have.relation.IsEnum() != want.relation.IsEnum(),
+		want.kind == kindDomain &&
+			have.part(classDefinition, "").body != want.part(classDefinition, "").body:
 		d.add(setAside(d.current, have))
 		return
 	case want.kind == kindType && want.relation.IsEnum():
@@ -176,7 +181,7 @@ func setAside(current *model, o *object) change {
 
 // compareQueries replaces a view if its query, its columns or the types of its inputs differ.
 func (d *differ) compareQueries(have, want *object) (replaces bool) {
-	c := change{object: want, dropsViews: true}
+	c := change{object: want, dropsViews: true, defines: true}
 	var reset []string
 	for _, p := range have.parts {
 		switch now := want.part(p.class, p.name); {
@@ -232,7 +237,8 @@ func (d *differ) compareParts(have, want *object, skip func(*part) bool) {
 	for _, p := range slices.Backward(have.parts) {
 		now := want.part(p.class, p.name)
 		switch {
-		case skip(&p) || renamed[p.name] && p.renameable() || p.class == classSequence:
+		case skip(&p) || renamed[p.name] && p.renameable():
+		case p.class == classSequence || p.class == classNumbering: // they go with the default
 		case moving(p.column):
 			// A default would have to be cast, even one that stays the same.
 			if p.class == classDefault && p.add != "" && want.part(classColumn, p.column) != nil &&
@@ -251,6 +257,7 @@ func (d *differ) compareParts(have, want *object, skip func(*part) bool) {
 		case skip(&p) || renamed[p.name] && p.renameable() || moving(p.column):
 		case old != nil && (old.body == p.body || p.alike != "" && old.body == p.alike):
 		case p.class == classGenerated && old != nil: // its column is added again
+		case p.class == classNumbering && old == nil: // it comes with the identity or default
 		case p.class == classSequence:
 			if old != nil {
 				text := "ALTER SEQUENCE " + qualify(have.schema, old.body) + " RENAME TO " + quote(p.body)
@@ -261,12 +268,23 @@ func (d *differ) compareParts(have, want *object, skip func(*part) bool) {
 		case p.add == "":
 			d.refuse(want, &p)
 		default:
-			d.add(change{
-				sql: p.add, object: want, loses: shortens(have, want, p.name), detail: !p.inline,
-				scans: want.kind == "table" && (p.class == classConstraint || p.class == classNotNull),
-			})
+			d.addPart(have, want, &p)
 		}
 	}
+}
+
+func (d *differ) addPart(have, want *object, p *part) {
+	c := change{
+		sql: p.add, object: want, loses: shortens(have, want, p.name), detail: !p.inline,
+		scans: want.kind == "table" && (p.class == classConstraint || p.class == classNotNull),
+	}
+	if p.class == classIdentity || p.class == classDefault && p.body == serialDefault {
+		c.numbers = p.name
+	}
+	if p.prepare != "" {
+		d.add(change{sql: p.prepare, object: want})
+	}
+	d.add(c)
 }
 
 func (p *part) renameable() bool { return p.class == classConstraint || p.class == classIndex }

@@ -92,13 +92,40 @@ func (p *planner) rebuilds(c change, before, after *catalog.Catalog) (out []api.
 	return out
 }
 
-// withLostRows notes the loss if a change drops a view whose inputs no longer have all rows.
-func (p *planner) withLostRows(c change) change {
-	if r := c.object.relation; c.loses == "" && c.sql == removal(c.object).sql && r != nil &&
-		slices.ContainsFunc(r.Inputs, func(id uint32) bool { return hasLostRows(p.snapshot, id) }) {
-		c.loses = "what " + c.object.name + " has computed from expired or erased rows"
+// withLosses notes the losses of a change that depend on the rows, or on the plan's first state.
+func (p *planner) withLosses(c change) change {
+	o, was := c.object, p.initial.byKey[c.object.key()]
+	if have := p.current.byKey[o.key()]; have != nil && p.initial.byID(have.id) != nil {
+		was = p.initial.byID(have.id) // it may have been renamed
 	}
+	incomplete := func(id uint32) bool { return hasLostRows(p.snapshot, id) }
+	var loses string
+	switch {
+	case c.loses == "" && c.sql == removal(o).sql && o.relation != nil &&
+		slices.ContainsFunc(o.relation.Inputs, incomplete):
+		loses = "what " + o.name + " has computed from expired or erased rows"
+	case was == nil:
+	case c.numbers != "" && p.rowsOf(p.snapshot.Catalog, was.id) > 0:
+		loses = "the numbering of " + o.name + "." + quote(c.numbers) +
+			", whose new sequence can repeat its values until you call setval"
+	case o.isView() && c.defines && hidesMore(was, o):
+		loses = losesPrivacy(o)
+	}
+	if c.loses != "" && loses != "" {
+		loses = ", and " + loses
+	}
+	c.loses += loses
 	return c
+}
+
+// hidesMore reports whether a view has a means of hiding rows that its new definition lacks.
+func hidesMore(was, now *object) bool {
+	return was.isView() && slices.ContainsFunc(was.parts, func(p part) bool {
+		hides := p.class == classOption && p.name == catalog.OptionInvoker ||
+			p.loses == losesPrivacy(was)
+		other := now.part(p.class, p.name)
+		return hides && (other == nil || other.body != p.body)
+	})
 }
 
 func hasLostRows(s *app.Snapshot, id uint32) bool {

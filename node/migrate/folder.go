@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/multigres/multigres/go/common/parser/ast"
+
 	"weir/app/auth"
 	"weir/app/members"
 	"weir/app/statement"
@@ -175,8 +177,12 @@ func (f *folder) homeSchema() string {
 	return f.path[0]
 }
 
-// begin frees the names in the folder's schemas. Their objects move to schemas that nobody can
-// name, so that the objects of other schemas that read them stay valid.
+// asideName returns the name of the schema that has the former objects of another. No real schema
+// has its prefix.
+func asideName(schema uint32) string { return fmt.Sprint("pg_former_", schema) }
+
+// begin frees the names in the folder's schemas. Their objects move to schemas with reserved
+// names, so that the objects of other schemas that read them stay valid.
 func (f *folder) begin(now *definitions) error {
 	f.definitions = definitions{
 		cat: now.cat.Clone(), privileges: newPrivileges(now.privileges.rules),
@@ -189,7 +195,7 @@ func (f *folder) begin(now *definitions) error {
 		if !ok {
 			continue
 		}
-		aside := &catalog.Schema{Name: fmt.Sprint("\x00", id)}
+		aside := &catalog.Schema{Name: asideName(id)}
 		f.cat.AddSchema(aside)
 		for _, o := range managed(f.cat, id) {
 			if o.Function != nil {
@@ -253,6 +259,9 @@ func rootCause(failed []*source, errs []*api.Error) error {
 func (f *folder) execute(s *source) error {
 	if s.kind == kindSchema {
 		return f.defineSchema(s)
+	}
+	if st, ok := s.raw.Tree.(*ast.CreateExtensionStmt); ok {
+		return checkExtension(st.Extname)
 	}
 	// The names in a definition mean the same whichever role applies it.
 	o := f.options
@@ -457,7 +466,7 @@ func (f *folder) change(r *catalog.Relation) error {
 // schemas may have.
 func (f *folder) numberType(r *catalog.Relation) error {
 	for _, t := range f.cat.Types() {
-		if t.Name == r.Name && f.cat.SchemaName(t.Schema) == fmt.Sprint("\x00", r.Schema) {
+		if t.Name == r.Name && f.cat.SchemaName(t.Schema) == asideName(r.Schema) {
 			former := *t
 			r.Number, former.Number = t.Number, 0
 			_, err := f.cat.Change(&former)

@@ -98,6 +98,7 @@ const (
 	classIdentity     class = "identity of"
 	classNotNull      class = "NOT NULL of"
 	classSequence     class = "sequence of"
+	classNumbering    class = "sequence options of"
 	classConstraint   class = "constraint"
 	classIndex        class = "index"
 	classWatermark    class = "watermark for"
@@ -126,6 +127,7 @@ type part struct {
 	// The statements that add it, drop it, and give an existing part this body. Each is "" if there is
 	// none. Without alter, a part is dropped and added again.
 	add, drop, alter string
+	prepare          string // a statement that must precede add, or ""
 	loses            string // what is lost if it is dropped
 	alike            string // another body that needs no statement
 }

@@ -194,7 +194,7 @@ func (p *planner) tryAll(ctx context.Context, changes []change) (failures []fail
 		if rej == nil {
 			continue
 		}
-		if role := p.scriptFor(rej); role != "" {
+		if role := p.scriptFor(c, rej); role != "" {
 			return nil, needsScript{role}
 		}
 		failures = append(failures, failure{c, rej})
@@ -206,8 +206,15 @@ func (p *planner) tryAll(ctx context.Context, changes []change) (failures []fail
 func (g *goal) hasScripts() bool { return g.snapshot.Catalog.Lookup(members.Scripts.Name) != nil }
 
 // scriptFor returns the role whose script could have the rights that a statement lacks, or "".
-func (p *planner) scriptFor(rej *tx.Reject) string {
-	if p.joint || rej.Needs == "" || !p.hasScripts() {
+func (p *planner) scriptFor(c change, rej *tx.Reject) string {
+	if p.joint || !p.hasScripts() {
+		return ""
+	}
+	if rej.Needs == "" { // outside a script, a schema does not name its owner
+		owner := c.object.schemaOwner
+		if rej.SQLState == "42501" && owner != "" && p.trial.Joint().Collective(owner) {
+			return owner
+		}
 		return ""
 	}
 	if p.trial.Joint().Collective(rej.Needs) {
@@ -241,7 +248,7 @@ func (p *planner) try(c change) *tx.Reject {
 	if rej := p.trial.Try(&raws[0]); rej != nil {
 		return rej
 	}
-	p.done = append(p.done, step{p.withLostRows(c), p.rebuilds(c, before, p.trial.Catalog())})
+	p.done = append(p.done, step{p.withLosses(c), p.rebuilds(c, before, p.trial.Catalog())})
 	return nil
 }
 
@@ -260,7 +267,7 @@ func (p *planner) postpone(changes []change, failures []failure) bool {
 		}
 		for _, c := range changes {
 			if !p.untried || c.object != f.object || !strings.HasPrefix(f.sql, c.sql) {
-				p.deferred = append(p.deferred, p.withLostRows(c))
+				p.deferred = append(p.deferred, p.withLosses(c))
 			}
 		}
 		return true
@@ -314,6 +321,11 @@ func (p *planner) makeWay(failures []failure) bool {
 				_ = p.try(change{sql: user.drop, object: have, removes: true})
 			}
 		}
+		for _, k := range have.parts { // tables that refer to each other
+			if k.class == classConstraint && !k.inline && f.sql == removal(have).sql {
+				_ = p.try(change{sql: k.drop, object: have, removes: true})
+			}
+		}
 		if f.dropsViews {
 			for _, view := range p.obstacles(have, f.change) {
 				_ = p.try(removal(view))
@@ -364,6 +376,12 @@ func (p *planner) stuck(failures []failure) error {
 	f := failures[max(0, slices.IndexFunc(failures, func(f failure) bool {
 		return !f.removes && !slices.Contains(missingObject, f.rej.SQLState)
 	}))]
+	for _, blocked := range failures { // such as the primary key that another is to replace
+		if blocked.removes && blocked.rej.SQLState == "0A000" && blocked.object.key() == f.object.key() {
+			f = blocked
+			break
+		}
+	}
 	first, _, more := strings.Cut(f.sql, "\n")
 	if more {
 		first += " ..."

@@ -260,8 +260,12 @@ func (p *describer) rowSecurity(o *object) {
 	r, security := o.relation, o.relation.RowSecurity()
 	for _, policy := range security.Policies {
 		text := strings.TrimSuffix(p.clauses.Policy(r, policy), ";")
+		loses := ""
+		if policy.Restrictive && security.Enabled {
+			loses = losesPrivacy(o)
+		}
 		o.parts = append(o.parts, part{
-			class: classPolicy, name: policy.Name, body: normalise(text), add: text,
+			class: classPolicy, name: policy.Name, body: normalise(text), add: text, loses: loses,
 			drop: "DROP POLICY " + quote(policy.Name) + " ON " + o.name,
 		})
 	}
@@ -274,7 +278,7 @@ func (p *describer) rowSecurity(o *object) {
 		}
 	}
 	toggle(security.Enabled, "ENABLE", "DISABLE", losesPrivacy(o))
-	toggle(security.Forced, "FORCE", "NO FORCE", "")
+	toggle(security.Forced, "FORCE", "NO FORCE", losesPrivacy(o))
 	if r.Blinding() != 0 {
 		o.option(catalog.OptionBlinded, "true", false)
 	}

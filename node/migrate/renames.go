@@ -70,9 +70,41 @@ func parseRenames(file *api.SourceFile, home, database string) (list []rename, _
 				Hint:     "Constraints and indexes are recognised by their definitions.",
 			})
 		}
-		list = append(list, r)
+		if list = append(list, r); closesCycle(list) {
+			return nil, s.located(&api.Error{
+				SQLState: "0A000", Message: "these renames exchange names, so a plan cannot tell " +
+					"whether the network has made them",
+				Hint: "Run them once with weir sql, and delete them from this file.",
+			})
+		}
 	}
 	return list, err
+}
+
+// closesCycle reports whether the last of some renames completes an exchange of names: the same
+// names exist as before, but for each other's objects.
+func closesCycle(list []rename) bool {
+	origin := map[address]address{} // the first name of each renamed object, by its present name
+	for _, r := range list {
+		first, renamed := origin[r.from]
+		if !renamed {
+			first = r.from
+		}
+		delete(origin, r.from)
+		origin[r.to] = first
+	}
+	start := list[len(list)-1].to
+	at := origin[start]
+	for range len(origin) {
+		next, taken := origin[at]
+		if !taken || at == start {
+			return false
+		}
+		if at = next; at == start {
+			return true
+		}
+	}
+	return false
 }
 
 // find returns the first object with a name, or nil.

@@ -1,0 +1,131 @@
+package migrate_test
+
+import (
+	"strings"
+	"testing"
+
+	"weir/client/api"
+)
+
+// Each case applies one folder, adds rows, and applies another. loses is a part of what the second
+// must report, or "" if it must report nothing.
+func TestChangesAndTheirLosses(t *testing.T) {
+	const (
+		row      = "INSERT INTO t DEFAULT VALUES"
+		next     = row + " RETURNING id"
+		identity = "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY)"
+		secured  = "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
+		invoker  = "CREATE VIEW v WITH (security_invoker = true) AS TABLE t"
+		long     = "CREATE TABLE customer_subscription_billing_periods_of_the_current_year_only " +
+			"(id serial PRIMARY KEY"
+	)
+	n := start(t)
+	for _, c := range []struct{ from, rows, to, loses, write, gives string }{
+		{"CREATE TABLE t (id serial)", row, identity, "numbering of public.t.id", "", ""},
+		{identity, row, "CREATE TABLE t (id serial)", "numbering of public.t.id", "", ""},
+		{identity, row, "CREATE TABLE t (id int)", "position of public.t_id_seq", "", ""},
+		{"CREATE TABLE t (id int DEFAULT 1)", row, identity, "numbering", "", ""},
+		{"CREATE TABLE t (id int)", "", "CREATE TABLE t (id serial)", "", next, "1"},
+		{identity, row, strings.Replace(identity, "ALWAYS", "BY DEFAULT", 1), "", next, "2"},
+		{identity, row, strings.Replace(identity, "TITY", "TITY (INCREMENT 5)", 1), "", next, "6"},
+		{
+			"CREATE TABLE t (id serial)", "SELECT setval('t_id_seq', 2147483647)",
+			"CREATE TABLE t (id bigserial)", "", next, "2147483648",
+		},
+		{secured + invoker, "", secured + "CREATE VIEW v AS TABLE t", "privacy of public.v", "", ""},
+		{
+			secured + invoker, "", strings.Replace(secured, "int", "text", 1) + "CREATE VIEW v AS TABLE t",
+			"privacy of public.v", "", "",
+		},
+		{secured + invoker, "", secured + invoker + " LIMIT 1", "", "", ""},
+		{secured + "CREATE POLICY p ON t AS RESTRICTIVE USING (id > 0)", "", secured, "privacy", "", ""},
+		{secured + "CREATE POLICY p ON t USING (id > 0)", "", secured, "", "", ""},
+		{secured + "ALTER TABLE t FORCE ROW LEVEL SECURITY", "", secured, "privacy", "", ""},
+		{
+			`CREATE TABLE a (id int PRIMARY KEY, b int); CREATE TABLE b (id int PRIMARY KEY REFERENCES a);
+			ALTER TABLE a ADD FOREIGN KEY (b) REFERENCES b`, "", identity, "rows of public.a", "", "",
+		},
+		{
+			"CREATE DOMAIN d AS varchar(2); CREATE TABLE t (id d DEFAULT 'a')", row,
+			"CREATE DOMAIN d AS varchar(5); CREATE TABLE t (id d DEFAULT 'a')", "",
+			"UPDATE t SET id = id || 'bcde' RETURNING id", "abcde",
+		},
+		{
+			"CREATE TABLE t (id int, fax text); COMMENT ON COLUMN t.fax IS 'x'", "",
+			"CREATE EXTENSION IF NOT EXISTS btree_gist; CREATE TABLE t (id int)", "public.t.fax", "", "",
+		},
+		{long + ")", "", long + " CHECK (id > 0))", "", "", ""},
+	} {
+		n.empty()
+		if n.apply(application(c.from)); c.rows != "" {
+			n.exec(c.rows)
+		}
+		loses := ""
+		for _, s := range n.apply(application(c.to)) {
+			loses += s.Loses
+		}
+		if !strings.Contains(loses, c.loses) || c.loses == "" && loses != "" {
+			t.Errorf("%s\nto %s\nloses %q", c.from, c.to, loses)
+		}
+		if left := n.plan(application(n.pull()...)).Statements; len(left) > 0 {
+			t.Errorf("%s\nis pulled with a difference: %+v", c.to, left)
+		}
+		if got := ""; c.write != "" {
+			err := n.conn.QueryRow(t.Context(), "WITH w AS ("+c.write+") SELECT id::text FROM w").Scan(&got)
+			if got != c.gives {
+				t.Errorf("%s\nthen gives %q, %v", c.to, got, err)
+			}
+		}
+	}
+}
+
+func TestPlanKeepsTheFunctionsThatAFolderNames(t *testing.T) {
+	n := start(t)
+	tax := func(schema, rate string) string {
+		return "CREATE OR REPLACE FUNCTION " + schema + ".tax(n int) RETURNS int LANGUAGE plpgsql " +
+			"IMMUTABLE AS 'BEGIN RETURN n * " + rate + "; END';"
+	}
+	n.exec("CREATE SCHEMA north;" + tax("north", "2"))
+	n.apply(application("CREATE SCHEMA south;" + tax("south", "2") + `
+		CREATE FUNCTION south.code() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN random(); END';
+		CREATE DOMAIN south.small AS int DEFAULT tax(1) CHECK (tax(VALUE) < 9);
+		CREATE TABLE south.sale (n int CHECK (tax(n) < 9), d small, code text DEFAULT code(),
+			fee int DEFAULT tax(2), tax int GENERATED ALWAYS AS (tax(n)) STORED);
+		CREATE INDEX ON south.sale (south.tax(n))`))
+	n.exec(tax("north", "100"))
+	n.exec("INSERT INTO south.sale (n) VALUES (3)")
+	n.gives("SELECT d, fee, tax FROM south.sale", "2|4|6")
+}
+
+func TestPlanRefusesWhatItCannotDo(t *testing.T) {
+	n := start(t)
+	const table = "CREATE TABLE t (a int PRIMARY KEY, b int NOT NULL)"
+	n.exec(table)
+	_, err := n.client.Plan(t.Context(), application("CREATE TABLE t (a int, b int PRIMARY KEY)"))
+	refused(t, err, "0A000", "DROP CONSTRAINT t_pkey")
+	_, err = n.client.Plan(t.Context(), application("CREATE EXTENSION nothing;"+table))
+	refused(t, err, "0A000", "is not available")
+	for renames, exchange := range map[string]bool{
+		"a TO x,b TO a,x TO b": true, "a TO x,c TO a,b TO c,x TO b": true,
+		"a TO x,x TO a": false, "b TO c,a TO b": false, "a TO x,b TO a": false,
+	} {
+		a := application(table)
+		a.Renames = &api.SourceFile{}
+		for r := range strings.SplitSeq(renames, ",") {
+			a.Renames.Text += "ALTER TABLE t RENAME " + r + ";"
+		}
+		if _, err := n.client.Plan(t.Context(), a); exchange {
+			refused(t, err, "0A000", "exchange names")
+		} else if err != nil {
+			t.Errorf("%s: %v", renames, err)
+		}
+	}
+}
+
+func TestPlanAddsToAJointSchema(t *testing.T) {
+	c := startConsortium(t)
+	p := c.plan(application("CREATE TABLE j.fees (k int PRIMARY KEY)"))
+	if p.Role != "j" || len(p.Statements) == 0 || len(p.Approvals) == 0 {
+		t.Errorf("%+v", p)
+	}
+}
