@@ -128,8 +128,10 @@ func (h *oldHome) testReads(t *testing.T, c *pgx.Conn, zone string) {
 
 func (h *oldHome) testDump(t *testing.T, zone string) {
 	t.Setenv("PGTZ", zone)
+	t.Setenv("PGOPTIONS", "-c weir.dump_loses=on") // the networks have histories and links
 	runProgram(t, "pg_dump", "", "--schema-only", "-d", h.url())
-	t.Setenv("PGOPTIONS", "-c weir.max_lag=0") // the sources of its links are gone
+	// The sources of its links are gone.
+	t.Setenv("PGOPTIONS", "-c weir.dump_loses=on -c weir.max_lag=0")
 	expectText(t, runProgram(t, "pg_dump", "", "-d", h.url()), "CREATE TABLE public.meters",
 		"CREATE MATERIALIZED VIEW public.bills", "COPY public.meters ", "COPY public.readings ", "\nm1\t")
 }
