@@ -90,6 +90,18 @@ func (s Session) Close() {
 	s.Host.Close()
 }
 
+// CutNames implements pgwire.NameCutter. Validators refuse long names, and receive the cut ones.
+func (Session) CutNames(text string) (_ string, notices []*pgwire.Error) {
+	text, names := parse.CutNames(text, nil)
+	for _, n := range names {
+		notices = append(notices, &pgwire.Error{
+			Severity: "NOTICE", SQLState: "42622",
+			Message: "identifier \"" + n.Whole + "\" will be truncated to \"" + n.Cut + "\"",
+		})
+	}
+	return text, notices
+}
+
 // Parse implements pgwire.Session.
 func (s Session) Parse(text string) ([]pgwire.Statement, error) {
 	var concerned []Grammar

@@ -164,7 +164,7 @@ func testNotify(t *testing.T, open func(*testing.T) *pgx.Conn) {
 		"SELECT pg_notify('jobs', repeat('x', 8000))":          "22023",
 		"SELECT pg_notify(repeat('c', 63), repeat('x', 7999))": "<nil>",
 		"NOTIFY jobs, 7":                                                "42601",
-		"NOTIFY " + strings.Repeat("c", 64):                             "42622",
+		"NOTIFY " + strings.Repeat("c", 64):                             "<nil>",
 		"SELECT pg_notify('jobs', NULL), 'jobs' WHERE false":            "<nil>",
 		"INSERT INTO jobs SELECT 9 WHERE pg_notify('jobs', 'x') = 'no'": "42883",
 	} {

@@ -51,6 +51,12 @@ type Session interface {
 	Close()
 }
 
+// NameCutter is a Session that accepts names beyond the limit of their length.
+type NameCutter interface {
+	// CutNames returns a query string for Parse, and a notice for each name that it has cut.
+	CutNames(text string) (string, []*Error)
+}
+
 // Joiner is a Session that can run several statements as one transaction.
 type Joiner interface {
 	// Joins reports whether a statement may be one of several. It does not bind it.

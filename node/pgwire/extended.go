@@ -101,7 +101,7 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 	if err := c.checkPreparedBytes(len(m.Query)); err != nil {
 		return err
 	}
-	parts, err := c.session.Parse(m.Query)
+	parts, err := c.parseText(m.Query)
 	if err != nil {
 		return err
 	}

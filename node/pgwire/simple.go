@@ -40,7 +40,7 @@ func (c *conn) simpleStatements(sql string) error {
 	if err := value.CheckText(sql); err != nil {
 		return err
 	}
-	statements, err := c.session.Parse(sql)
+	statements, err := c.parseText(sql)
 	if err != nil {
 		return err
 	}
@@ -73,6 +73,20 @@ func (c *conn) simpleStatements(sql string) error {
 		}
 	}
 	return nil
+}
+
+// parseText splits a query string into its statements.
+func (c *conn) parseText(text string) ([]Statement, error) {
+	if cutter, ok := c.session.(NameCutter); ok {
+		var notices []*Error
+		text, notices = cutter.CutNames(text)
+		for _, n := range notices {
+			if err := (&resultWriter{out: c.out}).Notice(n); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return c.session.Parse(text)
 }
 
 // joins reports whether statements may become one transaction.
