@@ -48,13 +48,35 @@ func (b *binder) fromWhere(q *ast.SelectStmt) (plan.Node, *scope, error) {
 // concatScopes concatenates two scopes, and checks that their table names are distinct.
 func (b *binder) concatScopes(l, r *scope, at int) (*scope, error) {
 	for _, t := range r.tables {
-		if t != "" && l.has(t) {
+		switch {
+		case t == "" || !l.has(t):
+		case !b.schemasDiffer(l, r, t):
 			return nil, b.errorf(at, stateDuplicateAlias,
 				"table name %q specified more than once", t)
+		case b.inView || b.inPlainView || b.inBody || b.expansion != nil:
+			// A dump prints the definition again, and tells its relations apart by their names alone.
+			return nil, b.unsupported(at, "a definition with two relations named "+parse.QuoteIdent(t)+
+				" in FROM is", "Give one of them an alias.")
 		}
 	}
 	b.Pay(6 * (len(l.cols) + len(r.cols)))
 	return concat(l, r), nil
+}
+
+// schemasDiffer reports whether all the items with a name in two scopes are relations without an
+// alias, and of different schemas. Their columns can then be named as schema.table.column.
+func (b *binder) schemasDiffer(l, r *scope, table string) bool {
+	if !b.rules.Supports(feature.EqualTableNames) {
+		return false
+	}
+	b.PaySearch(len(l.cols) + len(r.cols))
+	schemas := map[string]bool{}
+	for _, c := range slices.Concat(l.cols, r.cols) {
+		if c.table == table && c.schema != "" && !c.joined {
+			schemas[c.schema] = true
+		}
+	}
+	return len(schemas) == l.count(table)+r.count(table)
 }
 
 // fromNode binds one FROM item and adds it to f. left is the scope that is visible to a LATERAL

@@ -32,6 +32,9 @@ func (b *binder) star(blk *block, ref *ast.ColumnRef, parts []string) error {
 	if !sc.has(parts[0]) || schema != "" && !sc.hasIn(schema, parts[0]) {
 		return b.errorf(at, stateNoTable, "missing FROM-clause entry for table %q", parts[0])
 	}
+	if sc, err = b.distinguishing(sc, schema, parts[0], at); err != nil {
+		return err
+	}
 	for _, c := range sc.cols {
 		if c.table == parts[0] && !c.hidden {
 			blk.output(c, at)

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -86,8 +87,12 @@ func (b *binder) findColumn(sc *scope, ref *ast.ColumnRef) (scalar, error) {
 		if table != "" && !level.has(table) || schema != "" && !level.hasIn(schema, table) {
 			continue
 		}
-		found, err := b.findIn(level, at, table, name)
-		if err == nil && found < 0 && name == ctid && b.rules.Supports(feature.CTID) {
+		in, err := b.distinguishing(level, schema, table, at)
+		if err != nil {
+			return scalar{}, err
+		}
+		found, err := b.findIn(in, at, table, name)
+		if err == nil && found < 0 && name == ctid && b.rules.Supports(feature.CTID) && in == level {
 			if s, ok, err := b.findCTID(sc, level, table, at); ok {
 				return s, err
 			}
@@ -137,6 +142,38 @@ func (sc *scope) has(table string) bool {
 		}
 	}
 	return false
+}
+
+// count returns the number of FROM items with the given name.
+func (sc *scope) count(table string) (n int) {
+	for _, t := range sc.tables {
+		if t == table {
+			n++
+		}
+	}
+	return n
+}
+
+// distinguishing returns a scope with the columns of sc, in which a name means at most one item:
+// that of the given schema, if there are several.
+func (b *binder) distinguishing(sc *scope, schema, table string, at int) (*scope, error) {
+	if table == "" || !b.rules.Supports(feature.EqualTableNames) || sc.count(table) < 2 {
+		return sc, nil
+	}
+	if schema == "" {
+		e := b.errorf(at, "42P09", "table reference %q is ambiguous", table)
+		e.Hint = "Give the relations aliases."
+		return nil, e
+	}
+	b.Pay(6 * len(sc.cols))
+	out := *sc
+	out.cols = slices.Clone(sc.cols)
+	for i, c := range out.cols {
+		if c.schema != schema {
+			out.cols[i].table = ""
+		}
+	}
+	return &out, nil
 }
 
 // withoutSchema splits the schema off a dotted name that has more than n parts.

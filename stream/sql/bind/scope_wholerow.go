@@ -91,6 +91,9 @@ func (b *binder) rowOfTable(sc, level *scope, table string, at int) (scalar, err
 func (b *binder) fieldsOf(sc, level *scope, table string, at int) (
 	fields []scalar, names []string, err error,
 ) {
+	if _, err := b.distinguishing(level, "", table, at); err != nil {
+		return nil, nil, err
+	}
 	b.PaySearch(2 * len(level.cols))
 	for _, c := range level.cols {
 		if c.table != table || c.hidden {
