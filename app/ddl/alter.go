@@ -86,6 +86,7 @@ func (d *Runner) redefine(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 		}
 	}
 	if d.inScript {
+		d.reindexed = slices.Concat(s.Reindexed, d.reindexed) // the first of an index counts
 		return d.changeWithSequences(s)
 	}
 	if d.computed != nil {

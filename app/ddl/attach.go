@@ -119,7 +119,7 @@ func (d *Runner) adoptStorage(
 	} else {
 		next.ReplaceRows(l.Def.Storage)
 	}
-	anew := d.takeIndexes(def.ID)
+	anew := withDefinitions(d.takeIndexes(def.ID), d.reindexed)
 	if rej := d.change(&next); rej != nil {
 		return rej
 	}

@@ -65,7 +65,7 @@ func (d *Runner) attachResult(s *sql.Attach) *tx.Reject {
 // gives the table the rows of the load, which reflect all statements.
 func (d *Runner) attachScript(s *sql.Attach, r *dml.Result) *tx.Reject {
 	d.inScript = true
-	defer func() { d.inScript = false }()
+	defer func() { d.inScript, d.reindexed = false, nil }()
 	var all []Step
 	for _, text := range append([]string{s.Statement}, s.Next...) {
 		stmt, rej := d.s.Bind(text, d.s.Path)
@@ -111,7 +111,7 @@ func (d *Runner) alterComputed(old *catalog.Relation, s *sql.Alter) *tx.Reject {
 	r.Forget(d.s)
 	s.Relation.MoveRows(r.Def.Storage)
 	s.Relation.Uniques = uniques
-	indexes := d.takeIndexes(old.ID)
+	indexes := withDefinitions(d.takeIndexes(old.ID), s.Reindexed)
 	if rej := d.changeWithSequences(s); rej != nil {
 		return rej
 	}

@@ -103,6 +103,8 @@ type Runner struct {
 	before   *catalog.Catalog // the catalog before the current statement
 	memo     memo
 	evicts   bool // it is an Eviction, which the quotas and scripts of others must not stop
+	// reindexed has the new definitions that the statements of such a job have given to indexes.
+	reindexed []*catalog.Index
 	// relabeling is set while the tables that hold an enum are rewritten, one after another.
 	relabeling bool
 	// relabelingJoint is also set if the enum is a joint one, which the views of others follow.

@@ -12,4 +12,6 @@ const (
 	// VALUE rewrites the tables, converts the streams, rebuilds the views and creates their indexes
 	// anew. It is 0A000 if a model was trained on the enum.
 	EnumRenames Since = 4
+	// RetypedPredicates: a column in the predicate of a partial index can change its type.
+	RetypedPredicates Since = 5
 )

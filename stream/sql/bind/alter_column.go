@@ -149,11 +149,9 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 	if err := c.checkRetype(i, def.RawDefault); err != nil {
 		return err
 	}
-	for _, x := range c.b.catalog.Indexes(c.old.ID) {
-		if c.predicateReads(x, i) {
-			return c.b.unsupported(c.at, "changing the type of a column used in an index predicate is",
-				"Drop the index "+parse.QuoteIdent(x.Name)+" first, and recreate it afterwards.")
-		}
+	inPredicate, err := c.checkPredicates(i)
+	if err != nil {
+		return err
 	}
 	length, name := c.b.varchar(def.TypeName)
 	t, err := c.b.columnType(name)
@@ -180,7 +178,7 @@ func (c *alteration) setType(cmd *ast.AlterTableCmd) error {
 	// Enums and network addresses are stored as text, but not every text is a valid value.
 	parsed := !c.b.rules.Has(legacy.RetypeSkipsValidation) &&
 		(col.Type.Read() || t.Read() || t.EnumNumber() != 0)
-	if widens(col.Type, t) && !parsed && parse.IsNil(def.RawDefault) {
+	if widens(col.Type, t) && !parsed && !inPredicate && parse.IsNil(def.RawDefault) {
 		if u := c.users(i); len(u) > 0 {
 			return c.usedByViewError(i, u[0])
 		}
@@ -208,6 +206,9 @@ type retyped struct {
 func (c *alteration) rebindRetyped() error {
 	for _, r := range c.retyped {
 		if err := c.rebindIndexes(r.column); err != nil {
+			return err
+		}
+		if err := c.rebindPredicates(r.column); err != nil {
 			return err
 		}
 		if err := c.rebind(r.checks, r.column); err != nil {

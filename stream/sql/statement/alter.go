@@ -35,7 +35,7 @@ type Alter struct {
 	Relabels           bool
 	OldLabel, NewLabel string
 	Relabeled          []*Alter
-	Reindexed          []*catalog.Index
+	Reindexed          []*catalog.Index // also the indexes whose predicates read a retyped column
 	// Followers has the changes of the tables and streams that follow from the change of a domain.
 	Followers []*Alter
 }
