@@ -100,7 +100,13 @@ const sourceBytesPerUnit = 16
 // table's triggers, may name.
 func (c Context) lazyNames(cat *catalog.Catalog, o catalog.Object) (ids []uint32) {
 	if f := o.Function; f != nil && f.Interpreted() {
-		return c.namedBy(c.seenBy(cat, o), f.Routine().Source, searchPath(cat, f))
+		r := f.Routine()
+		c.readsOnly = c.readsOnly && !r.Dynamic // EXECUTE can read whatever is named
+		seen, path := c.seenBy(cat, o), searchPath(cat, f)
+		for _, text := range c.textsOf(r) {
+			ids = append(ids, c.namedBy(seen, text, path)...)
+		}
+		return ids
 	} else if f != nil {
 		return nil
 	}
@@ -111,6 +117,33 @@ func (c Context) lazyNames(cat *catalog.Catalog, o catalog.Object) (ids []uint32
 		}
 	}
 	return ids
+}
+
+// textsOf returns the texts in which a routine names objects: its source, and also its strings if
+// it has EXECUTE.
+func (c Context) textsOf(r *catalog.Routine) []string {
+	texts := []string{r.Source}
+	if !r.Dynamic {
+		return texts
+	}
+	c.Budget.Charge(int64(len(r.Source)/sourceBytesPerUnit), 0)
+	tokens, _ := parse.Tokens(r.Source)
+	for _, t := range tokens {
+		if t.Kind == parse.String && !c.Budget.Gone() {
+			c.Budget.Charge(1, 0)
+			texts = append(texts, t.Text)
+		}
+	}
+	return texts
+}
+
+// NamedBy returns the objects that the source of a routine may name, by their Whole ids.
+func (c Context) NamedBy(cat *catalog.Catalog, f *catalog.Function) map[uint32]bool {
+	named := map[uint32]bool{}
+	for _, id := range c.lazyNames(cat, catalog.Object{Function: f}) {
+		named[Whole(cat.Object(id))] = true
+	}
+	return named
 }
 
 // searchPath returns the path along which a collective's routine resolves its names.
@@ -232,11 +265,12 @@ func (c Context) renamesForRoutine(
 		if f.Owner != role || !f.Interpreted() {
 			return false
 		}
-		source := f.Routine().Source
-		c.Budget.Charge(int64(len(source)/sourceBytesPerUnit), 0)
-		tokens, _ := parse.Tokens(source)
-		return slices.ContainsFunc(tokens, func(t parse.Token) bool {
-			return t.Text == was.Named().Name || t.Text == now.Named().Name
+		return slices.ContainsFunc(c.textsOf(f.Routine()), func(text string) bool {
+			c.Budget.Charge(int64(len(text)/sourceBytesPerUnit), 0)
+			tokens, _ := parse.Tokens(text)
+			return slices.ContainsFunc(tokens, func(t parse.Token) bool {
+				return t.Text == was.Named().Name || t.Text == now.Named().Name
+			})
 		})
 	})
 }

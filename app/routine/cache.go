@@ -62,7 +62,7 @@ func (x *executor) compile(id uint32) (*compiled, *value.Error) {
 
 func (x *executor) compileDo(source string) (*compiled, *value.Error) {
 	return x.compiled(doKey(source), func(m *cost.Meter) (c *compiled, err error) {
-		c = &compiled{f: &catalog.Function{}, r: sql.DoRoutine(source)}
+		c = &compiled{f: &catalog.Function{}, r: sql.DoRoutine(source, x.s.X.Rules)}
 		c.Unit, err = plpgsql.Compile(c.f, c.r, m)
 		return c, err
 	})
@@ -70,7 +70,7 @@ func (x *executor) compileDo(source string) (*compiled, *value.Error) {
 
 func (x *executor) compileWhen(text string) (*compiled, *value.Error) {
 	return x.compiled(whenKey(text), func(m *cost.Meter) (c *compiled, err error) {
-		c = &compiled{r: sql.DoRoutine(text)}
+		c = &compiled{r: sql.DoRoutine(text, x.s.X.Rules)}
 		c.Unit, err = plpgsql.CompileWhen(text, m)
 		return c, err
 	})
@@ -167,6 +167,10 @@ func (h *host) bind(f *bytecode.Frame, i int) (b *bound, rej *tx.Reject) {
 }
 
 func (h *host) lookUp(f *bytecode.Frame, i int) (b *bound, rej *tx.Reject) {
+	if h.Fragments[i].Dynamic { // never cached, as in PostgreSQL
+		b, _, rej = h.bindNow(f, i, f.Values)
+		return b, rej
+	}
 	if b = h.bound[i]; b == nil || !b.fits(h, f) {
 		if b, rej = h.generic(f, i); rej != nil {
 			return nil, rej
@@ -275,10 +279,14 @@ func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
 		temporary = temporary ||
 			catalog.IsTemporary(r.ID)
 	})
-	rej = s.BindInScope(cat, func(cat *catalog.Catalog) *tx.Reject {
+	inScope := s.BindInScope
+	if h.Fragments[i].Dynamic {
+		inScope = h.bindDynamic
+	}
+	rej = inScope(cat, func(cat *catalog.Catalog) *tx.Reject {
 		return s.ChargeBinding(o, func(o sql.Options) *tx.Reject {
 			var err error
-			in := sql.Frame{Types: f.Types, Values: values, Tables: h.tables}
+			in := sql.Frame{Types: f.Types, Values: values, Tables: h.tables, Text: h.text}
 			if b.Fragment, err = sql.BindFragment(h.Unit, i, in, cat, o); err != nil {
 				return statement.Refused(err)
 			}
@@ -286,8 +294,7 @@ func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
 		})
 	})
 	if temporary {
-		rej = tx.RejectSQL("0A000", "a routine cannot use a temporary relation")
-		rej.Hint, rej.Private = "Validators do not have it. Use a permanent table, or an array.", true
+		rej = temporaryInRoutine()
 	}
 	if rej != nil {
 		return nil, false, rej
@@ -295,6 +302,12 @@ func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
 	b.describe(f, caller)
 	b.work = left - s.Budget.Left
 	return b, !spy.asked, nil
+}
+
+func temporaryInRoutine() *tx.Reject {
+	rej := tx.RejectSQL("0A000", "a routine cannot use a temporary relation")
+	rej.Hint, rej.Private = "Validators do not have it. Use a permanent table, or an array.", true
+	return rej
 }
 
 // describe fills in what follows from b.Fragment.

@@ -12,6 +12,8 @@
 // a nested statement leaves to be applied is a writeset.Effect, whose value is a *dml.Change or a
 // [*Definition].
 //
+// The statements of EXECUTE are bound each time, with the values of their parameters.
+//
 // A routine must never see temporary relations, which validators lack. A SECURITY DEFINER routine
 // or a trigger must never resolve a name through its caller's search path. Charges must never
 // depend on what a node has cached.

@@ -104,6 +104,9 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 		return nil, nil
 	case sql.NotifyRoutine, sql.AdvisoryLockRoutine, sql.LockTableRoutine:
 		return x.callBuiltin(id, args)
+	case sql.RegclassRoutine:
+		d, rej := x.regclass(args[1], args[0].Bool())
+		return []value.Datum{d}, x.fail(rej)
 	case catalog.DoRoutine:
 		c, err = x.compileDo(args[0].S)
 	default:

@@ -1,6 +1,7 @@
 package routine
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -30,6 +31,7 @@ type host struct {
 	snapshot writeset.Snapshot
 	firing   *writeset.Firing // nil unless it is a trigger
 	tables   []sql.Transition // the old and the new transition table, or none
+	text     string           // the statement that EXECUTE is running
 }
 
 // Definition is the effect of a DDL statement in a routine.
@@ -118,7 +120,17 @@ func (h *host) Eval(f *bytecode.Frame, i int) (d value.Datum, t bytecode.Type, e
 }
 
 // Execute implements Host.
-func (h *host) Execute(f *bytecode.Frame, i int) (res bytecode.Result, err *value.Error) {
+func (h *host) Execute(f *bytecode.Frame, i int) (bytecode.Result, *value.Error) {
+	if h.Fragments[i].Dynamic {
+		return h.executeDynamic(f, i)
+	}
+	return h.executeOne(f, i)
+}
+
+// textOf returns the SQL of a fragment that is running.
+func (h *host) textOf(i int) string { return cmp.Or(h.Fragments[i].SQL, h.text) }
+
+func (h *host) executeOne(f *bytecode.Frame, i int) (res bytecode.Result, err *value.Error) {
 	defer h.s.Restore(h.s.Rights())
 	b, rej := h.bind(f, i)
 	var rows [][]value.Datum
@@ -134,7 +146,7 @@ func (h *host) Execute(f *bytecode.Frame, i int) (res bytecode.Result, err *valu
 		rows, res.Count, rej = h.execute(f, b, i)
 	}
 	if rej != nil {
-		text := h.Fragments[i].SQL
+		text := h.textOf(i)
 		return res, bytecode.WithContext(h.fail(rej),
 			"SQL statement \""+strings.ToValidUTF8(text[:min(len(text), 1024)], "")+"\"")
 	}
@@ -179,11 +191,11 @@ func (h *host) execute(f *bytecode.Frame, b *bound, i int) ([][]value.Datum, int
 	if rej != nil {
 		return nil, 0, rej
 	}
-	if rej := h.checkAllowed(stmt); rej != nil {
+	if rej := cmp.Or(h.checkAllowed(stmt), h.checkDynamicBlock(stmt, i)); rej != nil {
 		return nil, 0, rej
 	}
 	if s.Locker != nil {
-		s.Locker.LockRows(stmt, h.Fragments[i].SQL)
+		s.Locker.LockRows(stmt, h.textOf(i))
 	}
 	if h.r.Volatility == "volatile" {
 		for _, id := range b.reads {
@@ -218,7 +230,7 @@ func (h *host) execute(f *bytecode.Frame, b *bound, i int) ([][]value.Datum, int
 		effect.Value = c
 		return c.Returned(), c.Rows(), nil
 	}
-	count, rej := h.define(stmt, h.Fragments[i].SQL, effect)
+	count, rej := h.define(stmt, h.textOf(i), effect)
 	return nil, count, rej
 }
 

@@ -113,6 +113,42 @@ func (s *State) BindInScope(
 	return rej
 }
 
+// InJointCode reports whether a script is running, or the innermost code is a collective's.
+func (s *State) InJointCode() bool { return s.code.collective != "" || s.Observe != nil }
+
+// MayExecuteText rejects EXECUTE in the routine or DO block f, if members would have voted without
+// knowing what it can reach. That is known only for a routine that a collective has pinned.
+func (s *State) MayExecuteText(f *catalog.Function) *tx.Reject {
+	if pins := s.code.pins; !s.InJointCode() || pins != nil && pins.Has(f.ID) {
+		return nil
+	}
+	rej := tx.RejectSQL("0A000", "EXECUTE in a script or in joint code is supported only in a "+
+		"joint routine that has been agreed before")
+	rej.Hint = "Write the statement itself, or propose a routine first and call it afterwards."
+	return rej
+}
+
+// BindAmongNamed is BindInScope for a statement that the routine f has put together. If f is a
+// collective's, that sees only the pins that f names, so that its source tells what it can reach.
+func (s *State) BindAmongNamed(
+	f *catalog.Function, cat *catalog.Catalog, bind func(*catalog.Catalog) *tx.Reject,
+) *tx.Reject {
+	if s.code.collective == "" {
+		return bind(cat)
+	}
+	named, hidden := s.Members().Joint().NamedBy(s.Catalog(), f), false
+	rej := bind(cat.Among(func(o catalog.Object) bool {
+		sees := named[joint.Whole(o)] && s.isPinned(o)
+		hidden = hidden || !sees
+		return sees
+	}))
+	if rej != nil && hidden {
+		rej.Hint = "EXECUTE in a joint routine sees only the objects that the routine names, in its " +
+			"statements or its strings. Propose CREATE OR REPLACE of the routine, with that name."
+	}
+	return rej
+}
+
 // ScopeKey is part of the key of a cached plan, because plans differ with what BindInScope shows.
 // ok is false if the plan must not outlive its statement.
 func (s *State) ScopeKey() (key string, ok bool) {

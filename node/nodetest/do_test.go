@@ -17,12 +17,12 @@ func TestWhatCannotUseTheCatalogs(t *testing.T) {
 			"'BEGIN RETURN (SELECT count(*) FROM information_schema.tables); END'")
 	const begin = "DO $$ BEGIN PERFORM FROM pg_class; INSERT INTO t VALUES (1); "
 	for text, want := range map[string]string{
-		"SELECT f()":                         "system catalogs and session functions in a routine",
-		"SELECT f() FROM pg_class":           "a statement that calls a routine cannot use",
-		begin + "EXECUTE 'SELECT 1'; END $$": "dynamic EXECUTE",
-		begin + "PERFORM FROM v; END $$":     "does not show the changes of this transaction",
-		begin + "COMMIT; END $$":             "invalid transaction termination",
-		begin + "LOOP END LOOP; END $$":      "exceeds the fixed limit",
+		"SELECT f()":                       "system catalogs and session functions in a routine",
+		"SELECT f() FROM pg_class":         "a statement that calls a routine cannot use",
+		begin + "EXECUTE 'COMMIT'; END $$": "not supported in a DO block",
+		begin + "PERFORM FROM v; END $$":   "does not show the changes of this transaction",
+		begin + "COMMIT; END $$":           "invalid transaction termination",
+		begin + "LOOP END LOOP; END $$":    "exceeds the fixed limit",
 	} {
 		if _, err := n.try(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", text, err)

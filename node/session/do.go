@@ -40,7 +40,8 @@ func (s *session) sessionBlock(raw *plancache.Raw, state State) *plpgsql.Unit {
 	if source == "" || s.vars == nil {
 		return nil
 	}
-	u, err := plpgsql.Compile(&catalog.Function{}, sql.DoRoutine(source), cost.New(cost.MaxWork))
+	r := sql.DoRoutine(source, state.TxLimits().Rules)
+	u, err := plpgsql.Compile(&catalog.Function{}, r, cost.New(cost.MaxWork))
 	if err != nil || !pgcatalog.NeedsSession(source, u, s.catalogSource(state)) {
 		return nil // the binder has compiled it before
 	}
@@ -140,8 +141,41 @@ func (h *blockHost) Savepoint() (func(rollback bool) *value.Error, *value.Error)
 
 // Execute implements routine.Host.
 func (h *blockHost) Execute(f *routine.Frame, fragment int) (routine.Result, *value.Error) {
+	if h.unit.Fragments[fragment].Dynamic {
+		result, err := h.runDynamic(f, fragment)
+		result.Kind = routine.Dynamic
+		return result, h.fail(err)
+	}
 	result, err := h.run(f, fragment, h.unit.Fragments[fragment].SQL)
 	return result, h.fail(err)
+}
+
+// runDynamic runs the statements of EXECUTE, with literals in place of its parameters.
+func (h *blockHost) runDynamic(f *routine.Frame, i int) (r routine.Result, _ error) {
+	fragment := &h.unit.Fragments[i]
+	text, err := fragment.Text(f)
+	if err != nil {
+		return r, err
+	}
+	state, err := h.s.newest(h.ctx)
+	if err != nil {
+		return r, err
+	}
+	var literals []string
+	for _, v := range fragment.Parameters() {
+		literals = append(literals,
+			"("+deparse.Literal(f.Values[v], f.Types[v].Type, state.Catalog().Along([]string{}))+")")
+	}
+	list, err := sql.DynamicStatements(text, sql.Options{Rules: state.TxLimits().Rules})
+	for k := 0; err == nil && k < len(list); k++ {
+		if text = list[k]; literals != nil {
+			text, err = sql.Inline(text, literals)
+		}
+		if err == nil {
+			r, err = h.run(f, i, text)
+		}
+	}
+	return r, err
 }
 
 // Eval implements routine.Host.

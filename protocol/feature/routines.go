@@ -9,4 +9,9 @@ const (
 	Triggers Since = 4
 	// UserTypes: there are composite types and domains, and the name of a relation is a type.
 	UserTypes Since = 4
+	// DynamicExecute: PL/pgSQL has EXECUTE. Old objects: In a routine, it fails with 0A000 until the
+	// routine is replaced.
+	DynamicExecute Since = 5
+	// RegclassInRoutines: a routine can cast to regclass and call to_regclass.
+	RegclassInRoutines Since = 5
 )

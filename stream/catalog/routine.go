@@ -33,6 +33,8 @@ type Routine struct {
 	// them, sorted, which include the functions and relations that they use.
 	Writes bool
 	Names  []string
+	// Dynamic is set if it can run EXECUTE. Names then lacks what those statements use.
+	Dynamic bool
 }
 
 // PLpgSQL is the name of the language PL/pgSQL.
@@ -101,7 +103,9 @@ func (f *Function) SetRoutine(r *Routine) {
 	}
 	b = canon.AppendString(canon.AppendU32(append(b, byte(r.Returns)), r.ResultOf), r.Volatility)
 	b = appendTexts(appendOptions(canon.AppendBool(b, r.Definer), r.Settings), r.Path)
-	b = appendTexts(canon.AppendBool(b, r.Writes), r.Names)
+	if b = appendTexts(canon.AppendBool(b, r.Writes), r.Names); r.Dynamic {
+		b = canon.AppendBool(b, true)
+	}
 	f.Options = f.Options.With(optionRoutine, string(b))
 }
 
@@ -119,6 +123,7 @@ func (f *Function) Routine() *Routine {
 	r.Returns, r.ResultOf, r.Volatility = Returns(rd.Byte()), rd.U32(), rd.String()
 	r.Definer, r.Settings, r.Path = rd.Bool(), readOptions(rd), readTexts(rd)
 	r.Writes, r.Names = rd.Bool(), readTexts(rd)
+	r.Dynamic = rd.Len() > 0 && rd.Bool()
 	return r
 }
 

@@ -40,7 +40,8 @@ type ResultKind uint8
 const (
 	Utility ResultKind = iota // leaves FOUND as it is
 	Query
-	Change // INSERT, UPDATE, DELETE or MERGE
+	Change  // INSERT, UPDATE, DELETE or MERGE
+	Dynamic // any statement of EXECUTE, which also leaves FOUND as it is
 )
 
 // Result is the result of a statement.
@@ -211,7 +212,7 @@ func (m *machine) execute(in *Instruction) *value.Error {
 	if err != nil {
 		return err
 	}
-	if m.Count = res.Count; res.Kind != Utility {
+	if m.Count = res.Count; res.Kind == Query || res.Kind == Change {
 		m.setFound(res.Count > 0)
 	}
 	if in.Op == Into && res.Kind == Query { // PostgreSQL stops at the first row, or the second

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
@@ -47,17 +48,31 @@ func Target(stmt Statement) uint32 { return statement.Target(stmt) }
 func IsNetworkProcedure(name string) bool { return bind.IsNetworkProcedure(name) }
 
 // DoRoutine returns the routine that a DO block is.
-func DoRoutine(source string) *catalog.Routine { return bind.DoRoutine(source) }
+func DoRoutine(source string, rules protocol.Rules) *catalog.Routine {
+	return bind.DoRoutine(source, rules)
+}
+
+// DynamicStatements splits the text of EXECUTE into its statements.
+func DynamicStatements(text string, opts Options) (list []string, err error) {
+	defer guard(&err)
+	return bind.DynamicStatements(text, metered(opts))
+}
 
 // RoutinePath returns the search path that a routine's SET clause names.
 func RoutinePath(r *catalog.Routine) (path []string, set bool) { return bind.SearchPath(r) }
 
-// The ids of the built-in routines for notifications and locks.
+// The ids of the built-in routines for notifications, locks and regclass.
 const (
 	NotifyRoutine       = bind.NotifyRoutine
 	AdvisoryLockRoutine = bind.AdvisoryLockRoutine
 	LockTableRoutine    = bind.LockTableRoutine
+	RegclassRoutine     = bind.RegclassRoutine
 )
+
+// RegclassText returns the value of a regclass in a routine; see bind.RegclassText.
+func RegclassText(cat *catalog.Catalog, schema uint32, name string, visible bool) string {
+	return bind.RegclassText(cat, schema, name, visible)
+}
 
 // Fires reports whether a relation has an enabled trigger for one of some events.
 func Fires(r *catalog.Relation, events catalog.Event) bool { return bind.Fires(r, events) }

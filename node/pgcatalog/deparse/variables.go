@@ -76,14 +76,14 @@ func InlineVariables(
 		if r.Expands {
 			t.replace(first, last, fieldLiterals(r.Value, r.Type, cat, false))
 		} else {
-			t.replace(first, last, "("+literal(r.Value, r.Type, cat)+")")
+			t.replace(first, last, "("+Literal(r.Value, r.Type, cat)+")")
 		}
 	}
 	return t.String(), nil
 }
 
-// literal returns an expression with a given value and type.
-func literal(d value.Datum, t value.Type, cat *catalog.Catalog) string {
+// Literal returns an expression with a given value and type.
+func Literal(d value.Datum, t value.Type, cat *catalog.Catalog) string {
 	switch {
 	case t.Kind == value.Null:
 		return "NULL"
@@ -106,7 +106,7 @@ func fieldLiterals(d value.Datum, t value.Type, cat *catalog.Catalog, named bool
 		values = value.RecordValues(d)
 	}
 	for i, f := range fields {
-		if list[i] = literal(values[i], f.Type, cat); named {
+		if list[i] = Literal(values[i], f.Type, cat); named {
 			list[i] += " AS " + texts.QuoteIdent(f.Name)
 		}
 	}

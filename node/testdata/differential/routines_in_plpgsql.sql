@@ -42,7 +42,7 @@ DO $$ DECLARE n int NOT NULL := 1; BEGIN n := NULL; END $$
 DO $$ BEGIN x := 1; END $$
 DO $$ BEGIN BEGIN PERFORM 1 / 0; EXCEPTION WHEN data_exception THEN RAISE NOTICE '% %% %', true, NULL; RAISE; END; END $$
 DO $$ BEGIN IF false THEN EXECUTE 'SELECT 1'; END IF; END $$
-DO $$ BEGIN EXECUTE 'SELECT 1'; END $$ #refused
+DO $$ BEGIN EXECUTE 'SELECT 1'; END $$
 DO $$ BEGIN CREATE TYPE state AS ENUM ('new', 'done'); CREATE TABLE job (s state); INSERT INTO job VALUES ('new'); END $$
 DO $$ BEGIN INSERT INTO job VALUES ('done'); CREATE TYPE state AS ENUM ('x'); EXCEPTION WHEN duplicate_object THEN ALTER TABLE job ADD COLUMN n int DEFAULT 4; END $$
 TABLE job

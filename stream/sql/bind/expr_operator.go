@@ -27,6 +27,9 @@ func (b *binder) operator(e *ast.A_Expr, c *exprContext) (scalar, error) {
 	if split := splitRowList(e); split != nil && !b.rules.Has(legacy.RowInListComparedWhole) {
 		return b.bindExpr(split, c)
 	}
+	if err := b.checkRegclassList(e); err != nil {
+		return scalar{}, err
+	}
 	switch e.Kind {
 	case ast.AEXPR_OP, ast.AEXPR_LIKE, ast.AEXPR_ILIKE, ast.AEXPR_SIMILAR:
 		return b.plainOperator(e, c)

@@ -166,6 +166,11 @@ func (b *binder) checkRoutinePlace(at int, name string, c *exprContext) error {
 func (b *binder) builtinRoutineCall(f *ast.FuncCall, name string, c *exprContext) (
 	_ scalar, ok bool, _ error,
 ) {
+	if args := Items(f.Args); name == "to_regclass" && len(args) == 1 && b.hasRegclass() &&
+		!(len(Items(f.Funcname)) == 1 && b.userDefined(name)) {
+		s, err := b.regclass(args[0], true, c)
+		return s, true, err
+	}
 	if name != "pg_trigger_depth" || HasItems(f.Args) || !b.rules.Supports(feature.Triggers) {
 		return scalar{}, false, nil
 	}

@@ -26,7 +26,7 @@ const maxComputationNodes = 16384
 // are reported when a call reaches them.
 func (b *binder) compileComputation(f *catalog.Function, r *catalog.Routine, u *plpgsql.Unit) {
 	changing := func(p catalog.Parameter) bool { return p.Of != 0 } // the type may be altered
-	if f.Kind() != catalog.ScalarFunction || r.Writes || r.ResultOf != 0 ||
+	if f.Kind() != catalog.ScalarFunction || r.Writes || r.Dynamic || r.ResultOf != 0 ||
 		r.Returns != catalog.ReturnsValue && r.Returns != catalog.ReturnsOutputs ||
 		slices.ContainsFunc(r.Parameters, changing) ||
 		slices.ContainsFunc(r.Settings,

@@ -97,8 +97,10 @@ func (b *binder) callableByName() map[string][]uint32 {
 	return out
 }
 
-// compileBody compiles a routine, checks the syntax of its SQL, and sets its Writes and Names.
+// compileBody compiles a routine, checks the syntax of its SQL, and sets its Writes, Names and
+// Dynamic.
 func (b *binder) compileBody(f *catalog.Function, r *catalog.Routine) (*plpgsql.Unit, error) {
+	r.Dynamic = b.rules.Supports(feature.DynamicExecute)
 	u, err := plpgsql.Compile(f, r, b.Meter)
 	for i := 0; err == nil && i < len(u.Fragments); i++ {
 		if fragment := &u.Fragments[i]; fragment.SQL != "" {
@@ -110,6 +112,8 @@ func (b *binder) compileBody(f *catalog.Function, r *catalog.Routine) (*plpgsql.
 		e.Position = 0
 		return nil, &e
 	}
+	r.Dynamic = slices.ContainsFunc(u.Fragments, func(f plpgsql.Fragment) bool { return f.Dynamic })
+	r.Writes = r.Writes || r.Dynamic && r.Volatility == "volatile" // see checkDynamic for the others
 	slices.Sort(r.Names)
 	r.Names = slices.Compact(r.Names)
 	return u, nil

@@ -24,6 +24,10 @@ func Fragment(
 	rewriter func(plan.Node) plan.Node,
 ) (*statement.Fragment, error) {
 	fr := &frame{Frame: in, unit: u, Fragment: &u.Fragments[i]}
+	if fr.Dynamic {
+		fr.Fragment = new(u.Fragments[i])
+		fr.SQL = in.Text
+	}
 	raw, err := parseFragment(fr.Fragment, opts)
 	if err != nil {
 		return nil, err
@@ -32,6 +36,9 @@ func Fragment(
 	bindWith := func(by func(*binder) error) error {
 		st, err := bindBy(func(b *binder) (statement.Statement, error) {
 			b.routine = fr
+			if err := b.checkDynamic(); err != nil {
+				return nil, err
+			}
 			if err := by(b); err != nil || out.Statement != nil && out.Expr == nil {
 				return out.Statement, err
 			}
@@ -104,12 +111,16 @@ func parseOne(text string, opts statement.Options) (*parse.Raw, error) {
 		return nil, err
 	}
 	if len(raws) != 1 || raws[0].Settings != nil || raws[0].Clauses.AsOf != nil {
-		return nil, &parse.Error{
-			SQLState: stateUnsupported,
-			Message:  "SET STATEMENT, AS OF HEIGHT and statement sets are not supported in a routine",
-		}
+		return nil, notInRoutine()
 	}
 	return &raws[0], nil
+}
+
+func notInRoutine() error {
+	return &parse.Error{
+		SQLState: stateUnsupported,
+		Message:  "SET STATEMENT, AS OF HEIGHT and statement sets are not supported in a routine",
+	}
 }
 
 // firstTarget returns the first expression of a SELECT.

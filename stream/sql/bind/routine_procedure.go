@@ -6,6 +6,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -75,7 +76,7 @@ func (b *binder) callUserProcedure(call *ast.FuncCall) (statement.Statement, err
 			continue
 		}
 		field := e.T.RecordFields()[len(st.Columns)]
-		if b.routine != nil { // see plpgsql.ArgumentPart
+		if b.routine != nil && !b.routine.Dynamic { // see plpgsql.ArgumentPart
 			if field.Name, err = b.outputArgument(call, i, p.Name); err != nil {
 				return nil, err
 			}
@@ -119,7 +120,7 @@ func (b *binder) outputArgument(call *ast.FuncCall, i int, name string) (string,
 
 // doBlock binds DO.
 func (b *binder) doBlock(s *ast.DoStmt) (statement.Statement, error) {
-	r := DoRoutine("")
+	r := DoRoutine("", b.rules)
 	for _, n := range Items(s.Args) {
 		if d := n.(*ast.DefElem); d.Defname == "as" {
 			r.Source, _ = settingText(d.Arg)
@@ -138,8 +139,9 @@ func (b *binder) doBlock(s *ast.DoStmt) (statement.Statement, error) {
 }
 
 // DoRoutine returns the routine that a DO block is.
-func DoRoutine(source string) *catalog.Routine {
+func DoRoutine(source string, rules protocol.Rules) *catalog.Routine {
 	return &catalog.Routine{
 		Language: catalog.PLpgSQL, Source: source, Returns: catalog.ReturnsVoid, Volatility: "volatile",
+		Dynamic: rules.Supports(feature.DynamicExecute),
 	}
 }

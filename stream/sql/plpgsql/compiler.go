@@ -173,7 +173,7 @@ func (c *compiler) sqlBody() {
 	for i, text := range list {
 		c.place = "statement " + strconv.Itoa(i+1)
 		if returns && i == len(list)-1 {
-			c.returnRows(text, Returned)
+			c.returnRows(Fragment{SQL: text}, Returned)
 		} else {
 			c.emit(routine.Execute, c.expression(Statement, text), 1)
 		}
@@ -188,9 +188,9 @@ func (c *compiler) needsReturnValue() bool {
 }
 
 // returnRows makes the rows of a statement the result, or the first one if that is no set.
-func (c *compiler) returnRows(text string, part Part) {
+func (c *compiler) returnRows(statement Fragment, part Part) {
 	rows, row := c.newCursor(), c.temporary()
-	query := c.expression(Statement, text)
+	query := c.fragment(statement)
 	c.Fragments[query].FirstRow = !c.returnsSet()
 	c.emit(routine.Open, rows, query)
 	next := c.emit(routine.Next, 0, rows, row)
@@ -246,7 +246,9 @@ func (c *compiler) newCursor() int {
 
 func (c *compiler) fragment(f Fragment) int {
 	c.meter.Pay(4 * cost.Unit)
-	f.Scope = c.scope
+	if !f.Dynamic {
+		f.Scope = c.scope
+	}
 	c.Fragments = append(c.Fragments, f)
 	return len(c.Fragments) - 1
 }

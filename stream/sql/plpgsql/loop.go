@@ -75,7 +75,8 @@ func (c *compiler) forHeader() int {
 	if !c.isAt(c.pos+1, "(") && c.accept("reverse") {
 		reverse = 1
 	}
-	dynamic, first := c.is("execute"), c.textUntil("..", "loop")
+	source := c.pos
+	first := c.textUntil("..", "loop")
 	if c.accept("..") {
 		c.at("at FOR with integer loop variable")
 		if !single {
@@ -97,11 +98,13 @@ func (c *compiler) forHeader() int {
 	c.at("at FOR over SELECT rows")
 	targets, row := c.targets(), c.temporary()
 	c.expect("in")
-	if c.pos = end; dynamic {
-		c.refuseDynamic()
-		first = "SELECT"
+	query := Fragment{SQL: first}
+	if c.pos = source; !c.accept("execute") {
+		c.pos = end
+	} else if query.SQL = "SELECT"; !c.refusesDynamic("loop") {
+		query = c.dynamicQuery("loop")
 	}
-	c.emit(routine.Open, rows, c.expression(Statement, first))
+	c.emit(routine.Open, rows, c.fragment(query))
 	some := c.emit(routine.IfEmpty, 0, rows, row)
 	c.assignRow(targets, row)
 	c.land(some)
@@ -220,8 +223,9 @@ func (c *compiler) cursorStatement() {
 		c.accept("no")
 		c.accept("scroll")
 		if c.expect("for"); c.accept("execute") {
-			c.skipTo(";")
-			c.refuseDynamic()
+			if !c.refusesDynamic(";") {
+				c.emitText(routine.Open, []string{k.name}, k.number, c.fragment(c.dynamicQuery(";")))
+			}
 			return
 		}
 		c.emitText(routine.Open, []string{k.name}, k.number, c.expression(Statement, c.textUntil(";")))

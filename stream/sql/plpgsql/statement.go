@@ -72,8 +72,7 @@ func (c *compiler) simpleStatement() {
 	case c.accept("get"):
 		c.diagnostics()
 	case c.accept("execute"):
-		c.skipTo(";")
-		c.refuseDynamic()
+		c.executeStatement()
 	case c.is("commit", "rollback"):
 		c.skipTo(";")
 		c.failure("2D000", "invalid transaction termination: a routine cannot commit or roll back")
@@ -85,10 +84,6 @@ func (c *compiler) simpleStatement() {
 		c.at("at SQL statement")
 		c.sqlStatement()
 	}
-}
-
-func (c *compiler) refuseDynamic() {
-	c.failure("0A000", "dynamic EXECUTE is not supported: write the statement itself")
 }
 
 // sqlStatement compiles an SQL statement, which may have an INTO clause.
@@ -268,11 +263,12 @@ func (c *compiler) returnMore() {
 	case !c.returnsSet():
 		c.fail("42804", "cannot use RETURN %s in a non-SETOF function", word)
 	case word == "QUERY" && c.accept("execute"):
-		c.skipTo(";")
-		c.refuseDynamic()
+		if !c.refusesDynamic(";") {
+			c.returnRows(c.dynamicQuery(";"), Fitting)
+		}
 		return
 	case word == "QUERY":
-		c.returnRows(c.textUntil(";"), Fitting)
+		c.returnRows(Fragment{SQL: c.textUntil(";")}, Fitting)
 		return
 	case outputs && !c.is(";"):
 		c.fail("42804", "RETURN NEXT cannot have a parameter in function with OUT parameters")

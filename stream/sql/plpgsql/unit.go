@@ -77,6 +77,9 @@ type Fragment struct {
 	// Lazy is set for the query of a cursor, or of a loop that can be left early. PostgreSQL computes
 	// its rows as they are fetched.
 	Lazy bool
+	// Dynamic is set for the statement of EXECUTE. The variable Source then has its text, and Scope
+	// has only the values of USING.
+	Dynamic bool
 	// TypeName is a type as SQL names it. Like has the parts of the name before %TYPE.
 	TypeName string
 	Like     []string

@@ -16,6 +16,8 @@ type Frame struct {
 	Values []value.Datum
 	// Tables are the transition tables of a trigger.
 	Tables []Transition
+	// Text is the statement, if the fragment is that of EXECUTE.
+	Text string
 	// ListsLiterals asks for a SettingUse of each literal that other settings may read differently.
 	ListsLiterals bool
 }
