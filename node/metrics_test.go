@@ -21,7 +21,7 @@ var dashboards = []string{
 // metrics that a plain single node lacks. internal/drills provokes the alerts on those.
 var exemptNames = regexp.MustCompile(
 	`^(cometbft_p2p_peers|weir_views|weir_view_backlog_ratio|` +
-		`weir_(misbehaviour|link|edge|light|signer|tls|login|backup|witness)_.*)$`)
+		`weir_(misbehaviour|link|edge|light|signer|tls|login|backup|witness|database)_.*)$`)
 
 // TestMetrics checks that a running node exports every metric that the dashboard and the alerts
 // use, that it counts rows by outcome, and that unusual relation names do not break the output.

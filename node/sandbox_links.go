@@ -92,7 +92,9 @@ func (s *sandboxSource) LinkHeaders(_ context.Context, _ *link.Request, height i
 }
 
 // Sign implements linkrelay.Source.
-func (*sandboxSource) Sign(_ context.Context, message []byte) ([]byte, error) { return message, nil }
+func (*sandboxSource) Sign(_ context.Context, message []byte) ([]byte, error) {
+	return message, nil
+}
 
 // Wake implements linkrelay.Source.
 func (*sandboxSource) Wake(context.Context) {}

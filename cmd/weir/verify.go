@@ -97,6 +97,7 @@ func verifyCommand(sh *shell) *cobra.Command {
 	}
 	f.register(cmd)
 	cli.Heading(cmd, "Agreed rules", "rules", "approved-by", "show-sql")
+	cli.Heading(cmd, "Private databases", "database", "signed-by")
 	cli.Heading(cmd, "Iceberg exports", "part", "as-of", "moved")
 	return cmd
 }

@@ -39,6 +39,11 @@ var alertCases = []struct {
 	{"ProposalAwaitsVote", 2, `weir_proposals_awaiting 0 0 1x9`},
 	{"GatewayDeadLetters", 2, `weir_edge_dead_letter_bytes 0 0 90x9`},
 	{"ScriptOverdue", 7, `weir_scripts_overdue 0 0 1x9`},
+	{"DatabaseStopped", 3, `weir_database_up 1 0x9`},
+	{"DatabaseUnsigned", 4, `weir_database_header 2 4x9;
+		weir_database_signed_header{member="b"} 2x9`},
+	{"DatabaseUnsigned", 0, `weir_database_header 2+2x120;
+		weir_database_signed_header{member="b"} 0+2x120`},
 	{"InternalError", 2, `weir_contained_panics_total 0 0 1`},
 	{"ViewLags", 11, `weir_view_lag_seconds 3600 3601x20`},
 	{"RowsRejected", 11, `weir_rows_total{fate="rejected"} 0+1x20`},

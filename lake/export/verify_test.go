@@ -232,7 +232,7 @@ func FuzzProofAndWitness(f *testing.F) {
 			if !bytes.Equal(p.encode(), b) {
 				t.Fatal("the proof has two encodings")
 			}
-			_ = (&Snapshot{snapshotProof: *p}).checkProof(nil)
+			_ = (&Snapshot{snapshotProof: *p}).checkProof(nil, "")
 		}
 	})
 }

@@ -27,7 +27,8 @@ func setChanges(changes []consensus.Transition) ([]setChange, error) {
 			return nil, err
 		}
 		out[i] = setChange{
-			before: ConvertSigned(t.Before.SignedHeader), first: ConvertSigned(t.First.SignedHeader), set: set,
+			before: ConvertSigned(t.Before.SignedHeader), first: ConvertSigned(t.First.SignedHeader),
+			set:    set,
 			stable: bytes.Equal(t.First.ValidatorsHash, t.First.NextValidatorsHash),
 		}
 	}

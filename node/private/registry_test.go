@@ -111,7 +111,8 @@ func TestDatabaseKeys(t *testing.T) {
 
 func TestLimitsOfDatabases(t *testing.T) {
 	w := newWorld(t)
-	for n, want := range map[int]string{comet.MaxDatabaseName: "", comet.MaxDatabaseName + 1: "42622"} {
+	const longest = comet.MaxDatabaseName
+	for n, want := range map[int]string{longest: "", longest + 1: "42622"} {
 		if got := w.exec("alpha", "alpha", "CREATE DATABASE "+strings.Repeat("d", n)); got != want {
 			t.Errorf("a name of %d characters: SQLSTATE %q", n, got)
 		}

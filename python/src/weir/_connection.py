@@ -497,7 +497,7 @@ def _tokens(token: StrPath | Mapping[str, StrPath] | None, urls: list[str]) -> d
     """Returns the token of each node. Another organisation's node must not see a token."""
     if token is None:
         return {}
-    tokens = {}
+    tokens: dict[str, str] = {}
     for url, given in (token if isinstance(token, Mapping) else {urls[0]: token}).items():
         if not isinstance(given, str) or os.path.isfile(os.path.expanduser(given)):
             given = read_file(given, "the token").decode(errors="replace")
