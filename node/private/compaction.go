@@ -114,7 +114,9 @@ func (c *Compactor) confirm(src *source, db *registry.Database, leaf uint64) err
 		}
 		c.examined, c.valid = leaf, h
 	}
-	if c.valid == nil {
+	// Two nodes of one organisation may have published the same checkpoint.
+	if c.valid == nil || c.valid.Checkpoint.Position.firstNeeded() <= src.log.Kept().From {
+		c.valid = nil
 		return nil
 	}
 	for _, org := range own {

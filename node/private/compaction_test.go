@@ -204,3 +204,20 @@ func TestReleaseNeedsAllMembers(t *testing.T) {
 		}
 	}
 }
+
+func TestSecondCopyOfASnapshotGetsNoVotes(t *testing.T) {
+	w, alpha, beta := newPair(t)
+	alpha.erase(beta)
+	var sent []entry
+	alpha.compact(func(e *entry) { sent = append(sent, *e) })
+	alpha.compact(nil)
+	beta.compact(nil)
+	base := w.db().Base
+	for _, e := range sent {
+		w.append(e)
+	}
+	w.block(0)
+	if alpha.compact(nil); base == 0 || alpha.at.Offered <= base || w.db().Releases != nil {
+		t.Errorf("after base %d and the offer %d: %+v", base, alpha.at.Offered, w.db())
+	}
+}
