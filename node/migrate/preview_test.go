@@ -172,6 +172,16 @@ func TestPreviewLeavesNoTrace(t *testing.T) {
 	refused(t, err, "22023", "at most 10000 rows")
 }
 
+func TestPreviewLeavesOutAHiddenKey(t *testing.T) {
+	n := start(t)
+	n.exec("CREATE TABLE t (a int)")
+	r := api.PreviewRequest{SQL: "INSERT INTO t VALUES (7)", Limit: 1}
+	row := must(n.client.Preview(t.Context(), r))(t).Relations[0].Rows[0].After
+	if len(row) != 1 || *row[0] != "7" {
+		t.Errorf("the new row has %d cells", len(row))
+	}
+}
+
 func TestPreviewShowsAViewThatARevokeSuspends(t *testing.T) {
 	n := start(t)
 	n.exec("CREATE TABLE t (a int); CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t;" +

@@ -2,6 +2,7 @@ package abcisim
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"weir/client"
@@ -67,4 +68,35 @@ func TestUpgradeClosesPublicObjects(t *testing.T) {
 		x.SignAs(c[0])
 		x.expect(x.Exec(c[1], false), c[2])
 	}
+}
+
+// A foreign key of an organisation would keep a joint row from being deleted.
+func TestUpgradeDropsForeignKeysToJointTables(t *testing.T) {
+	x := NewScript(t, "version=4 orgs=(alpha, beta, gamma, delta)")
+	x.Block(nil)
+	x.SignAs("alpha")
+	x.MustExec(`CALL propose($$CREATE ROLE clearing JOINT (alpha, beta);
+		CREATE TABLE debts (id int PRIMARY KEY); INSERT INTO debts VALUES (1), (2);
+		GRANT REFERENCES, DELETE ON debts TO alpha$$)`)
+	x.SignAs("beta")
+	x.MustExec("CALL vote(1, true)")
+	x.SignAs("alpha")
+	x.MustExec("CREATE TABLE hold (id int REFERENCES clearing.debts); INSERT INTO hold VALUES (1)")
+	const remove = "DELETE FROM clearing.debts WHERE id = 1"
+	if got := x.Exec(remove, false); !strings.HasPrefix(got, "ERROR 23503") {
+		t.Fatalf("version 4: %s", got)
+	}
+	height := len(x.history) + 12
+	x.MustExec(fmt.Sprintf("CALL propose($$CALL upgrade(5, %d, '%s')$$)", height,
+		protocol.UpgradeName("", 5)))
+	for _, org := range []string{"beta", "gamma"} {
+		x.execAs(org, "CALL vote(2, true)", "ok 0\n")
+	}
+	for _, org := range fourOrgs {
+		x.supports(org)
+	}
+	for len(x.history) < height {
+		x.Block(nil)
+	}
+	x.execAs("alpha", remove+"; INSERT INTO hold VALUES (3)", "ok 1\nok 1\n")
 }
