@@ -282,7 +282,7 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 	for i, op := range t.Header.GetOperations() {
 		var e effect
 		var rej *tx.Reject
-		b.s.Custom = nil // the settings of a statement do not apply to a batch after it
+		b.s.ResetSettings() // those of a statement do not apply to a batch after it
 		switch k := op.GetKind().(type) {
 		case *weirv1.Operation_Append:
 			e, rej = b.checkAppend(t, &lanes[0])

@@ -78,6 +78,7 @@ func (b *blockExecutor) runBound(
 	if b.s.Digest = nil; len(op.GetShown()) > 0 {
 		b.s.Digest = table.NewResultDigest(t.Header.GetRepeatable())
 	}
+	b.s.HasSession = b.s.Digest != nil
 	list := tx.NumbersOf(op)
 	b.useInputs(list)
 	if b.s.Leases = nil; len(list) > 0 {
@@ -192,7 +193,7 @@ func (e queryEffect) apply(b *blockState, _ int) tx.OpResult {
 // transaction if the statement's result digest differs from the digest of the result that the
 // client saw.
 func (b *blockExecutor) detectConflict(op *weirv1.Statement, rows int64) *tx.Reject {
-	if b.s.Digest == nil || bytes.Equal(b.s.Digest.Sum(rows), op.GetShown()) {
+	if b.s.Digest == nil || bytes.Equal(b.s.SumDigest(rows), op.GetShown()) {
 		return nil
 	}
 	return tx.ShownDiffers()

@@ -149,10 +149,11 @@ type scriptRun struct {
 }
 
 func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
-	// It gets no randomness, key or sequence value from the transaction, which the last voter could
-	// choose.
+	// It gets no randomness, key, setting or sequence value from the transaction, which the last voter
+	// could choose.
 	b.s.Signer, b.s.Began, b.s.Digest = auth.Key{}, b.now, nil
 	b.s.Leases, b.s.Sequences = nil, nil
+	b.s.ForgetSettings()
 	b.s.Locker = nil // it belongs to no organisation
 	b.s.Author = members.Author{Proposal: sc.ID, Approvers: sc.Approvers}
 	r := &scriptRun{blockExecutor: b, t: t, sc: sc, defs: ddl.New(b.s), signer: b.s.Member.Org}

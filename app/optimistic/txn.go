@@ -133,6 +133,8 @@ type Result struct {
 	Unvalidated bool
 	// Drawn holds the last value taken from each sequence, most recent last.
 	Drawn []tx.Drawn
+	// Settings holds the changes that its routines have made to the session's settings.
+	Settings []*sql.Set
 }
 
 // Watch sets the function that is told the memory of the following statements, as in engine.Env. A
@@ -209,12 +211,13 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 	t.s.Digest = table.NewResultDigest(t.repeatable)
 	t.s.Calls = t.s.NewCalls(replicated.CallWork(t.s.X.Rules, &t.s.X.Params), t.s.CallsLeft())
 	t.setVolatile(from)
-	t.s.Warnings, t.s.LeaseFailed = nil, false
+	t.s.Warnings, t.s.LeaseFailed, t.s.HasSession = nil, false, true
 	defs := ddl.New(t.s)
 	defer routine.Attach(t.s, defs, stmt)()
 	defer func() {
 		if t.s.TakeEffects(); res != nil {
 			res.Drawn, res.Notices = t.s.LastValues(), append(res.Notices, t.s.Warnings...)
+			res.Settings = t.s.Assignments()
 		}
 		if t.s.PayCalls(); rej == nil && t.s.Budget.Gone() {
 			res, rej = nil, dml.WorkExceeded()
@@ -228,7 +231,7 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 	case rej != nil:
 		return nil, rej
 	case ok:
-		return &Result{Rows: c.Rows(), Returned: c.Returned(), Digest: t.s.Digest.Sum(c.Rows())}, nil
+		return &Result{Rows: c.Rows(), Returned: c.Returned(), Digest: t.s.SumDigest(c.Rows())}, nil
 	case members.Handles(stmt):
 		of := t.s.Members()
 		rej = members.Run(of, t.s.Member, stmt)
@@ -248,7 +251,7 @@ func (t *Txn) run(stmt sql.Statement, from VolatileSource) (res *Result, rej *tx
 	res = &Result{Rows: defs.Rows, Notices: defs.Notices}
 	_, counted := stmt.(*sql.CreateTableAs) // other DDL has no row count
 	if st, ok := stmt.(*sql.Attach); counted || ok && st.Statement != "" {
-		res.Digest = t.s.Digest.Sum(defs.Rows)
+		res.Digest = t.s.SumDigest(defs.Rows)
 	}
 	return res, nil
 }
@@ -260,7 +263,7 @@ func (t *Txn) read(q *sql.Select) (*Result, *tx.Reject) {
 		return nil, rej
 	}
 	n := int64(len(rows))
-	return &Result{Rows: n, Returned: rows, Digest: t.s.Digest.Sum(n)}, nil
+	return &Result{Rows: n, Returned: rows, Digest: t.s.SumDigest(n)}, nil
 }
 
 // Restricting implements sql.RowSecurity.

@@ -31,7 +31,7 @@ func (x *executor) callBuiltin(id uint32, args []value.Datum) ([]value.Datum, *v
 	case sql.LockTableRoutine:
 		rej = x.lockTables(args[0].Bool(), args[1:])
 	}
-	return []value.Datum{d}, x.fail(rej)
+	return x.single(d, rej)
 }
 
 func (x *executor) notify(channel, payload string) *tx.Reject {

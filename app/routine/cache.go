@@ -163,6 +163,7 @@ func (h *host) bind(f *bytecode.Frame, i int) (b *bound, rej *tx.Reject) {
 	if rej != nil {
 		return nil, rej
 	}
+	h.statement = b.infos
 	return b, h.s.MayCall(b.infos...)
 }
 
@@ -265,13 +266,7 @@ func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
 	b = &bound{catalog: s.Catalog(), tables: h.tables}
 	caller := &expr.Caller{Subject: s.Subject, SessionRole: s.Member.Session, Settings: s.Custom}
 	o, left := s.Binding(s.Member.Role), s.Budget.Left
-	o.Path, o.Settings, o.Caller, o.Temporary = h.path, h.settings, caller, false
-	if o.Path == nil {
-		o.Path = []string{catalog.PublicName}
-	}
-	if h.private {
-		o.Path = append(slices.Clip(o.Path), catalog.TemporaryName)
-	}
+	o.Path, o.Settings, o.Caller, o.Temporary = h.searchPath(), h.settings, caller, false
 	spy := &privilegeSpy{RowSecurity: o.RowSecurity, hides: o.Barrier.Hides, catalog: b.catalog}
 	o.RowSecurity, o.Barrier.Hides = spy, spy.Hides
 	temporary := false

@@ -14,6 +14,9 @@
 //
 // The statements of EXECUTE are bound each time, with the values of their parameters.
 //
+// Of what a session has, routines get custom settings (settings.go), notifications and locks
+// (builtin.go), and enough of the system catalogs to test whether an object exists (catalogs.go).
+//
 // A routine must never see temporary relations, which validators lack. A SECURITY DEFINER routine
 // or a trigger must never resolve a name through its caller's search path. Charges must never
 // depend on what a node has cached.

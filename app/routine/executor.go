@@ -1,6 +1,7 @@
 package routine
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/app/ddl"
@@ -42,6 +43,12 @@ type context struct {
 	// private is set inside a definer or a trigger, where temporary relations hide nothing.
 	private         bool
 	depth, triggers int
+	// author is the owner of the innermost routine, or else the role of the client's statement.
+	author string
+	// stored is set inside any code but the DO blocks of the client's statement.
+	stored bool
+	// statement describes the innermost statement or expression that is running.
+	statement []*sql.Info
 }
 
 // Attach lets s run the routines and triggers of a statement, until detach is called. defs runs
@@ -51,7 +58,9 @@ func Attach(s *writeset.State, defs *ddl.Runner, stmt sql.Statement) (detach fun
 		return func() {}
 	}
 	info := stmt.Common()
-	x := &executor{s: s, defs: defs, context: context{path: info.Path, settings: info.Settings}}
+	x := &executor{s: s, defs: defs, context: context{
+		path: info.Path, settings: info.Settings, author: s.Member.Role, statement: []*sql.Info{info},
+	}}
 	switch stmt.(type) {
 	case *sql.Insert, *sql.Update, *sql.Delete, *sql.Merge, *sql.Truncate:
 		x.writable = true
@@ -104,9 +113,15 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 		return nil, nil
 	case sql.NotifyRoutine, sql.AdvisoryLockRoutine, sql.LockTableRoutine:
 		return x.callBuiltin(id, args)
-	case sql.RegclassRoutine:
-		d, rej := x.regclass(args[1], args[0].Bool())
-		return []value.Datum{d}, x.fail(rej)
+	case sql.IdentifierRoutine:
+		return x.single(x.identifier(args[0].S, args[1], args[2].Bool(), result.Kind == value.Int8))
+	case sql.SetConfigRoutine:
+		return x.single(x.setConfig(args[0], args[1], args[2].Bool()))
+	case sql.CurrentSettingRoutine:
+		return x.single(x.currentSetting(args[0].S, args[1].Bool()))
+	case sql.CatalogRoutine:
+		rows, rej := x.listCatalog(args[0].S)
+		return rows, x.fail(rej)
 	case catalog.DoRoutine:
 		c, err = x.compileDo(args[0].S)
 	default:
@@ -142,6 +157,11 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 	return f.Values[c.Result : c.Result+1], nil
 }
 
+// single returns the result of a built-in routine.
+func (x *executor) single(d value.Datum, rej *tx.Reject) ([]value.Datum, *value.Error) {
+	return []value.Datum{d}, x.fail(rej)
+}
+
 // run executes a routine with its own rights, search path and settings.
 func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 	s, r := x.s, h.r
@@ -149,11 +169,19 @@ func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 		return value.Errorf(value.StateTooDeep,
 			"calls and triggers exceed the fixed limit of %d levels of nesting", MaxDepth)
 	}
-	defer func(c context) { x.context = c }(x.context)
-	outer := s.Rights()
+	passed, rej := x.findArguments(r, f)
+	if rej != nil {
+		return x.fail(rej)
+	}
+	caller, outer, settings := x.context, s.Rights(), s.MarkSettings()
+	defer func() { x.context = caller }()
+	if h.f.ID != 0 {
+		x.author, x.stored = h.f.Owner, true
+	}
 	var table *catalog.Relation
+	chooser := x.author // the owner of a table chooses its triggers
 	if x.depth++; h.firing != nil {
-		x.triggers, table = x.triggers+1, h.firing.Table
+		x.triggers, table, chooser = x.triggers+1, h.firing.Table, h.firing.Table.Owner
 		if h.firing.InAction {
 			x.triggers++
 		}
@@ -172,14 +200,17 @@ func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 	} else if (x.fixed || r.Atomic) && h.ownPath != nil { // a DO block has none
 		x.path = h.ownPath
 	}
-	for _, o := range r.Settings {
-		_, _ = x.settings.Set(o.Name, o.Value) // it knows only those that affect results
+	if rej := cmp.Or(x.applyClauses(r.Settings), x.nameArguments(passed, f)); rej != nil {
+		return s.Leave(outer, r.Definer, x.fail(rej))
 	}
 	if r.Volatility != "volatile" {
 		h.snapshot = s.Snapshot()
 	}
 	h.bound = make([]*bound, len(h.Fragments))
-	return s.Leave(outer, r.Definer, bytecode.Run(h.Program, f, h))
+	if err := s.Leave(outer, r.Definer, bytecode.Run(h.Program, f, h)); err != nil {
+		return err
+	}
+	return x.fail(x.returnSettings(settings, r.Settings, &caller, x.author, chooser))
 }
 
 // separate keeps the caller from choosing what the names in another party's code mean, and the time

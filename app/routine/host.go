@@ -12,6 +12,7 @@ import (
 	"weir/app/tx"
 	"weir/app/writeset"
 	"weir/internal/txt"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/cost"
 	"weir/stream/engine"
@@ -262,7 +263,7 @@ func (h *host) checkAllowed(stmt sql.Statement) *tx.Reject {
 		return tx.RejectSQL("0A000", stmt.Tag()+" in a routine is not supported")
 	}
 	switch volatile := h.r.Volatility == "volatile"; {
-	case members.Handles(stmt):
+	case members.Handles(stmt) && !h.mayManage(stmt):
 		return tx.RejectSQL("0A000", "a routine cannot change roles, keys or the network, or vote")
 	case query && q.Lock != nil && !volatile:
 		return tx.RejectSQL("0A000", "SELECT FOR UPDATE is not allowed in a non-volatile function")
@@ -274,6 +275,27 @@ func (h *host) checkAllowed(stmt sql.Statement) *tx.Reject {
 			"not supported")
 	}
 	return nil
+}
+
+// mayManage reports whether a statement is about roles, and its signer has signed the code too.
+func (h *host) mayManage(stmt sql.Statement) bool {
+	switch stmt.(type) {
+	case *sql.CreateRole, *sql.AlterRole, *sql.GrantRole, *sql.DropRole:
+		return !h.stored && h.s.X.Rules.Supports(feature.RolesInDo)
+	}
+	return false
+}
+
+// runDefinition runs DDL or a statement about roles.
+func (h *host) runDefinition(stmt sql.Statement) ([]ddl.Step, *tx.Reject) {
+	if !members.Handles(stmt) {
+		return h.defs.Run(stmt)
+	}
+	m := h.s.Members()
+	if rej := members.Run(m, h.s.Member, stmt); rej != nil {
+		return nil, rej
+	}
+	return h.defs.Regrouped(m), nil
 }
 
 // define runs DDL.
@@ -303,7 +325,7 @@ func (h *host) define(
 	if rej := ddl.CheckImmediate(s, stmt); rej != nil {
 		return 0, rej
 	}
-	steps, rej := defs.Run(stmt)
+	steps, rej := h.runDefinition(stmt)
 	if rej == nil && defs.Validating != 0 {
 		rej = tx.RejectSQL("0A000",
 			"a routine cannot add a constraint that takes several blocks to validate")

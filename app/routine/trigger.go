@@ -24,12 +24,12 @@ func (x *executor) Applies(f *writeset.Firing) (bool, *tx.Reject) {
 	if err != nil {
 		return false, tx.RejectError(err)
 	}
-	defer func(c context) { x.context = c }(x.context)
-	outer := x.s.Rights()
+	caller, outer, settings := x.context, x.s.Rights(), x.s.MarkSettings()
+	defer func() { x.context = caller }()
 	defer x.s.Restore(outer)
 	x.s.EnterDefinition(f.Table.Owner)
 	x.separate(outer)
-	x.fixed, x.private = true, true
+	x.fixed, x.private, x.stored, x.author = true, true, true, f.Table.Owner
 	x.path = append([]string{x.s.Catalog().SchemaName(f.Table.Schema)}, function.ownPath...)
 	frame := bytecode.NewFrame(c.Program)
 	frame.Set(c.Result+1, f.New, f.Row)
@@ -42,7 +42,7 @@ func (x *executor) Applies(f *writeset.Firing) (bool, *tx.Reject) {
 	if err != nil {
 		return false, tx.RejectError(err)
 	}
-	return d.Bool(), nil
+	return d.Bool(), x.returnSettings(settings, nil, &caller, x.author)
 }
 
 // Fire implements writeset.Routines.
@@ -100,7 +100,7 @@ func (x *executor) setVariables(frame *bytecode.Frame, first int, f *writeset.Fi
 // Defer implements writeset.Routines.
 func (x *executor) Defer(f *writeset.Firing) func() *tx.Reject {
 	s := x.s
-	queued, rights, custom := x.context, s.Rights(), s.Custom
+	queued, rights, custom := x.context, s.Rights(), s.MarkSettings()
 	return func() *tx.Reject {
 		def := s.Catalog().ByID(f.Table.ID)
 		same := func(t catalog.Trigger) bool { // whatever its name is now
@@ -110,13 +110,14 @@ func (x *executor) Defer(f *writeset.Firing) func() *tx.Reject {
 		if def == nil || def != f.Table && !slices.ContainsFunc(def.Triggers(), same) {
 			return nil // the trigger has been dropped
 		}
-		defer func(c context, custom map[string]string) {
-			x.context, s.Custom = c, custom
-		}(x.context, s.Custom)
+		defer func(c context, before writeset.SettingsMark, hasSession bool) {
+			x.context, s.Custom, s.HasSession = c, s.SettingsSince(before), hasSession
+		}(x.context, s.MarkSettings(), s.HasSession)
 		// It is nested in whatever fires it now, not in what has queued it.
-		x.path, x.settings, s.Custom = queued.path, queued.settings, custom
+		x.path, x.settings, s.Custom = queued.path, queued.settings, s.SettingsSince(custom)
+		x.author, x.statement, s.HasSession = s.Member.Role, nil, false
 		if firing, ok := s.Routines.(*executor); ok {
-			x.depth, x.triggers = firing.depth, firing.triggers
+			x.depth, x.triggers, x.author = firing.depth, firing.triggers, firing.author
 		}
 		defer x.attach(true)()
 		outer := s.Rights()

@@ -32,6 +32,7 @@ const (
 	tagReturned = 1 // a row returned to the client
 	tagFound    = 2 // a row that was updated or deleted
 	tagCount    = 3
+	tagAssigned = 4 // a setting that a routine has changed
 )
 
 func (d *ResultDigest) add(tag byte, vals []value.Datum) {
@@ -46,6 +47,9 @@ func (d *ResultDigest) Row(vals []value.Datum) {
 		d.add(tagReturned, vals)
 	}
 }
+
+// Assignment adds the name, the value and the scope of a setting.
+func (d *ResultDigest) Assignment(vals ...value.Datum) { d.add(tagAssigned, vals) }
 
 // CoverFoundRows makes the digest cover the rows that the statement finds, at any isolation level.
 // It does nothing on a nil digest.

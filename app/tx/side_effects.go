@@ -98,10 +98,21 @@ func LockBusy() *Reject {
 	return rej
 }
 
-// IsLockBusy reports whether err is LockBusy.
-func IsLockBusy(err error) bool {
+// NeedsSession returns the rejection for a routine that changes a setting of a session which has not
+// run it.
+func NeedsSession() *Reject {
+	rej := RejectSQL("0A000", "a routine cannot change a setting for the session here")
+	rej.Hint = "Use SET LOCAL, or pass true to set_config. Or call it in a query or a write that " +
+		"a session sends, and not in a deferred trigger."
+	return rej
+}
+
+// NeedsLocalRun reports whether err is LockBusy or NeedsSession, which a session can avoid by
+// running the statement itself first.
+func NeedsLocalRun(err error) bool {
 	rej := AsReject(err)
-	return rej != nil && rej.SQLState == "55P03" && rej.Message == LockBusy().Message
+	return rej != nil && (rej.SQLState == "55P03" && rej.Message == LockBusy().Message ||
+		rej.SQLState == "0A000" && rej.Message == NeedsSession().Message)
 }
 
 // LockLapsed returns the rejection for a transaction whose session has lost an advisory lock.

@@ -14,6 +14,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/cost"
+	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -42,6 +43,11 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 		return nil, rej
 	}
 	o.Path = path
+	if s.assigned.begun = s.assigned.count; len(s.assigned.byName) > 0 {
+		o.Caller = &expr.Caller{
+			Subject: s.Subject, SessionRole: s.Member.Session, Settings: s.SettingsSince(SettingsMark{}),
+		}
+	}
 	stmt, rej := s.fromTemplate(text, o)
 	if stmt == nil && rej == nil {
 		rej = s.BindInScope(cat, func(cat *catalog.Catalog) (rej *tx.Reject) {

@@ -80,7 +80,7 @@ const scanBytes = 32
 // a rejection only if the budget is exhausted.
 func (s *State) fromTemplate(text string, o sql.Options) (stmt sql.Statement, rej *tx.Reject) {
 	if !s.X.Rules.Supports(feature.Templates) || s.Budget == nil || s.Observe != nil ||
-		o.OwnCaller != nil {
+		o.OwnCaller != nil || o.Caller.GetSettings() != nil {
 		return nil, nil
 	}
 	s.Budget.Charge(int64(min(len(text), template.MaxBytes)/scanBytes), 0)

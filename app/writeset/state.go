@@ -120,8 +120,12 @@ type TxState struct {
 	InGroup bool
 	// Subject is the customer for whom the signer acts, or "".
 	Subject string
-	// Custom has the custom settings of the statement that was bound last.
+	// Custom has the custom settings of the statement that was bound last, with the changes that
+	// its routines have made. It is copy-on-write.
 	Custom map[string]string
+	// HasSession is set if a session runs the current statement too, and keeps the settings that its
+	// routines change.
+	HasSession bool
 	// Path is the search path of the statement that was bound last.
 	Path []string
 	// Substitutes holds the rows that queries see instead of those of some tables. They then do not
@@ -177,6 +181,7 @@ type TxState struct {
 	Sequences   *SequenceUse // nil until a sequence is used
 	Definitions int          // DDL statements so far
 
+	assigned  assignments
 	code      code                            // the routines that are running
 	atCommit  map[uint32]sql.AtCommit         // ON COMMIT actions of temporary tables
 	changes   []tableChange                   // see NoteChange; copy-on-write

@@ -26,12 +26,6 @@ func autoCreated(r *catalog.Relation) bool {
 	return true
 }
 
-// builtInExtensions are reported as installed, with these versions, because Weir has their
-// language, their functions or their constraints.
-var builtInExtensions = [][2]string{
-	{catalog.PLpgSQL, "1.0"}, {"uuid-ossp", "1.1"}, {"pgcrypto", "1.3"}, {"btree_gist", "1.7"},
-}
-
 // skippedExtensions has hints for the unavailable extensions that clients create whether or not
 // they use them. With IF NOT EXISTS they cause only a warning.
 var skippedExtensions = map[string]string{
@@ -39,7 +33,7 @@ var skippedExtensions = map[string]string{
 }
 
 func (t *tables) extensions() (out []row) {
-	for i, e := range append([][2]string{{"weir", "1"}}, builtInExtensions...) {
+	for i, e := range append([][2]string{{"weir", "1"}}, catalog.Extensions...) {
 		out = append(out, row{
 			"oid": extension + i, "extname": e[0], "extowner": firstRole, "extnamespace": schemaCatalog,
 			"extversion": e[1],
@@ -55,7 +49,7 @@ func CreateExtension(name string, ifNotExists bool, out pgwire.RowWriter) error 
 		Hint: skippedExtensions[name],
 	}
 	severity := "WARNING"
-	if slices.ContainsFunc(builtInExtensions, func(e [2]string) bool { return e[0] == name }) {
+	if slices.ContainsFunc(catalog.Extensions, func(e [2]string) bool { return e[0] == name }) {
 		severity, e.SQLState = "NOTICE", "42710"
 		e.Message = fmt.Sprintf("extension %q already exists", name)
 	} else if e.Hint == "" {

@@ -193,7 +193,7 @@ func (t *tables) identifyObject() []*catalog.Function {
 	}
 	for _, r := range cat.All() {
 		name := qualified(r, r.Name)
-		add(classTable, int(r.ID), kinds[Relkind(r.Kind)], schemaOf(cat, r), r.Name, name)
+		add(classTable, int(r.ID), kinds[r.Kind.Relkind()], schemaOf(cat, r), r.Name, name)
 		add(classRule, ruleOf+int(r.ID), "rule", "", "", `"_RETURN" on `+name)
 		for n, i := range visible(r) {
 			if c := r.Columns[i]; len(c.Default) > 0 {

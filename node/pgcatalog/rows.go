@@ -374,7 +374,7 @@ func (t *tables) methods() []row {
 
 func (t *tables) tableRows() (out []row) {
 	for _, r := range t.Catalog().All() {
-		if Relkind(r.Kind) == "r" {
+		if r.Kind.Relkind() == "r" {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "tablename": r.Name, "tableowner": r.Owner,
 				"hasindexes":  t.keyed(r) || len(t.Catalog().Indexes(r.ID)) > 0,

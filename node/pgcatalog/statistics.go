@@ -86,7 +86,7 @@ func (t *tables) tableStatistics(
 	includes func(*catalog.Relation) bool, fill func(*catalog.Relation, row),
 ) (out []row) {
 	for _, r := range t.Catalog().All() {
-		if kind := Relkind(r.Kind); (kind == "r" || kind == "m") && includes(r) {
+		if kind := r.Kind.Relkind(); (kind == "r" || kind == "m") && includes(r) {
 			line := row{"relid": int(r.ID), "schemaname": schemaOf(t.Catalog(), r), "relname": r.Name}
 			fill(r, line)
 			out = append(out, line)

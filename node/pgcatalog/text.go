@@ -124,20 +124,5 @@ func (t *tables) relkind(r *catalog.Relation) string {
 		!strings.Contains(t.Text, "c.relchecks, c.relkind") {
 		return "t"
 	}
-	return Relkind(r.Kind)
-}
-
-// Relkind is PostgreSQL's letter for the nearest thing that it knows.
-func Relkind(k catalog.Kind) string {
-	switch k {
-	case catalog.View:
-		return "m"
-	case catalog.PlainView, catalog.Late, catalog.Rejected, catalog.Errors, catalog.History,
-		catalog.OnTime, catalog.Corrections:
-		return "v"
-	case catalog.Numbers:
-		return "S"
-	default:
-		return "r"
-	}
+	return r.Kind.Relkind()
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"weir/app/tx"
+	"weir/internal/sqlquote"
 	"weir/node/memory"
 	"weir/node/pgcatalog"
 	"weir/node/pgcatalog/deparse"
@@ -228,9 +229,20 @@ func (h *blockHost) eval(f *routine.Frame, i int) (d value.Datum, t routine.Type
 	if err != nil {
 		return d, t, err
 	}
-	d, fault := expr.EvalRow(bound.Expr, nil, fn.Env{Now: state.Now(), Draws: randomOnly{}})
+	e, regclass := bound.Expr, expr.RoutineOf(bound.Expr) == sql.IdentifierRoutine
+	if regclass { // the session looks it up, since validators do not run this block
+		e = e.(*expr.Call).Args[3]
+	}
+	d, fault := expr.EvalRow(e, nil, fn.Env{Now: state.Now(), Draws: randomOnly{}})
 	if fault != nil {
 		return d, t, fault
+	}
+	if regclass && !d.IsNull() {
+		name, err := h.run(f, i, "SELECT "+sqlquote.Literal(d.S)+"::text::regclass::text")
+		if err != nil {
+			return d, t, err
+		}
+		d = value.RecordValues(name.Rows[0])[0]
 	}
 	return d, bound.Type, nil
 }

@@ -106,7 +106,7 @@ func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
 	if err == nil {
 		err = m.send(ctx)
 	}
-	needsRun = dml.TooLarge(tx.AsReject(err)) || tx.IsLockBusy(err)
+	needsRun = dml.TooLarge(tx.AsReject(err)) || tx.NeedsLocalRun(err)
 	if err = pipelineError(err); err != nil {
 		return s.answersBefore(ctx, calls, err), needsRun, err
 	}

@@ -93,10 +93,12 @@ func (s *session) readVolatile(
 	} else {
 		done, err = s.readSequences(ctx, q, one)
 	}
+	if err == nil {
+		err = s.keepResults(done)
+	}
 	if err != nil {
 		return "", err
 	}
-	s.recordLastValues(done.LastValues)
 	return commandTag(b.stmt, done.Count), deliver(done.Notices, done.Returned, out)
 }
 

@@ -92,6 +92,7 @@ type RunResult struct {
 	Text        string     // the text for validators, or "" if it is not sent
 	Unvalidated bool       // it read replicated data, but validators will not check that
 	LastValues  []tx.Drawn // the last value taken from each sequence, most recent last
+	Settings    []*sql.Set // the changes that its routines have made to settings
 }
 
 // asOptimistic returns a state as an OptimisticState. It returns false if the state or the protocol

@@ -62,10 +62,12 @@ func (s *session) runInTxn(
 	one.Volatile, one.LastValues = s.newVolatileSource(stmt), s.lastValuesFor(stmt)
 	one.Appended = s.txn.Buffer.Streams()
 	done, err := s.txn.Run(ctx, one)
-	if err = cmp.Or(err, s.recordSetvals()); err != nil {
+	if err = cmp.Or(err, s.recordSetvals()); err == nil {
+		err = s.keepResults(done)
+	}
+	if err != nil {
 		return 0, err
 	}
-	s.recordLastValues(done.LastValues)
 	s.txn.keepsState = s.txn.keepsState || isDDL(stmt) || done.Unvalidated
 	one.setValidatorText(done.Text)
 	_, query := stmt.(*sql.Select)
@@ -86,6 +88,17 @@ func (s *session) runInTxn(
 		}
 	}
 	return done.Count, deliver(done.Notices, done.Returned, out)
+}
+
+// keepResults keeps what a statement has changed in the session: sequence values and settings.
+func (s *session) keepResults(done *RunResult) error {
+	s.recordLastValues(done.LastValues)
+	for _, set := range done.Settings {
+		if _, err := s.Assign(set); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // newNotices returns the notices of a commit that the client has not had from a local run.

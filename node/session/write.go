@@ -35,7 +35,7 @@ func (p *prepared) write(
 	}
 	one := s.outgoing(b, text)
 	tag, err = run(s, ctx, one, b.stmt, out)
-	if s.status == 0 && tx.IsLockBusy(err) { // only a local run can wait for the lock
+	if s.status == 0 && tx.NeedsLocalRun(err) {
 		tag, err = s.writeImplicitTxn(ctx, one, b.stmt, out)
 	}
 	if err != nil {

@@ -89,7 +89,7 @@ func (t *LocalTxn) Run(
 		ran = &session.RunResult{
 			Count: done.Rows, Returned: done.Returned, Notices: session.Notices(done.Notices),
 			Locks: session.RowLockSet{Exclusive: done.Written, Shared: done.Needed}, LastValues: done.Drawn,
-			Digest: done.Digest, Text: done.Text, Unvalidated: done.Unvalidated,
+			Digest: done.Digest, Text: done.Text, Unvalidated: done.Unvalidated, Settings: done.Settings,
 		}
 		return nil
 	})

@@ -12,6 +12,21 @@ const (
 	// DynamicExecute: PL/pgSQL has EXECUTE. Old objects: In a routine, it fails with 0A000 until the
 	// routine is replaced.
 	DynamicExecute Since = 5
-	// RegclassInRoutines: a routine can cast to regclass and call to_regclass.
+	// RegclassInRoutines: a routine can have variables and parameters of type regclass, cast to that,
+	// regnamespace, regrole and regtype, and call to_regclass and its relatives.
 	RegclassInRoutines Since = 5
+	// SettingsInRoutines: a routine can change custom settings with set_config, SET and a SET clause.
+	SettingsInRoutines Since = 5
+	// CatalogsInRoutines: a routine can test in the system catalogs whether an object or a role
+	// exists, and can have variables of the types name and oid.
+	CatalogsInRoutines Since = 5
+	// RolesInDo: a DO block can create, alter, grant and drop roles.
+	RolesInDo Since = 5
+	// ScalarAndSetOverloads: a select list can call a scalar function that has an overload which
+	// returns a set.
+	ScalarAndSetOverloads Since = 5
+	// CutNames: a name of more than 63 bytes is cut, where it was rejected with 42622.
+	CutNames Since = 5
+	// IdleGrants: a grant to a predefined role of PostgreSQL, or of a built-in function, is skipped.
+	IdleGrants Since = 5
 )

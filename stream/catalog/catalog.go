@@ -26,6 +26,21 @@ const (
 	Corrections Kind = 13 // <stream>_corrections
 )
 
+// Relkind is PostgreSQL's letter for the nearest thing that it knows.
+func (k Kind) Relkind() string {
+	switch k {
+	case View:
+		return "m"
+	case PlainView, Late, Rejected, Errors, History,
+		OnTime, Corrections:
+		return "v"
+	case Numbers:
+		return "S"
+	default:
+		return "r"
+	}
+}
+
 // State is the life of a relation. Only Live relations answer.
 type State uint8
 

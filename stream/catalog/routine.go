@@ -13,6 +13,9 @@ const (
 	KeyRoutine = 16
 )
 
+// Regclass is the Parameter.Of of a text that is declared as regclass. No relation has this id.
+const Regclass = FirstUserID - 1
+
 // Routine is the part of a function or procedure that only routines have. A routine's statements
 // are bound when they are reached. One that only computes a value also has a Body, which is
 // inlined.
@@ -35,6 +38,8 @@ type Routine struct {
 	Names  []string
 	// Dynamic is set if it can run EXECUTE. Names then lacks what those statements use.
 	Dynamic bool
+	// RefusesLongNames is set while it is defined before feature.CutNames. It is not stored.
+	RefusesLongNames bool
 }
 
 // PLpgSQL is the name of the language PL/pgSQL.
@@ -154,4 +159,10 @@ func readTexts(rd *canon.Reader) (list []string) {
 		list = append(list, rd.String())
 	}
 	return list
+}
+
+// Extensions are reported as installed, with these versions, because Weir has their language, their
+// functions or their constraints. Routines can read the list, so it is part of the protocol.
+var Extensions = [][2]string{
+	{PLpgSQL, "1.0"}, {"uuid-ossp", "1.1"}, {"pgcrypto", "1.3"}, {"btree_gist", "1.7"},
 }

@@ -61,13 +61,22 @@ func DynamicStatements(text string, opts Options) (list []string, err error) {
 // RoutinePath returns the search path that a routine's SET clause names.
 func RoutinePath(r *catalog.Routine) (path []string, set bool) { return bind.SearchPath(r) }
 
-// The ids of the built-in routines for notifications, locks and regclass.
+// The ids of the built-in routines for notifications, locks, settings and the system catalogs.
 const (
-	NotifyRoutine       = bind.NotifyRoutine
-	AdvisoryLockRoutine = bind.AdvisoryLockRoutine
-	LockTableRoutine    = bind.LockTableRoutine
-	RegclassRoutine     = bind.RegclassRoutine
+	NotifyRoutine         = bind.NotifyRoutine
+	AdvisoryLockRoutine   = bind.AdvisoryLockRoutine
+	LockTableRoutine      = bind.LockTableRoutine
+	IdentifierRoutine     = bind.IdentifierRoutine
+	SetConfigRoutine      = bind.SetConfigRoutine
+	CurrentSettingRoutine = bind.CurrentSettingRoutine
+	CatalogRoutine        = bind.CatalogRoutine
 )
+
+// Regtype returns the value of a regtype in a routine; see bind.Regtype.
+func Regtype(text string, cat *catalog.Catalog, opts Options) (name string, id uint32, err error) {
+	defer guard(&err)
+	return bind.Regtype(text, cat, metered(opts))
+}
 
 // RegclassText returns the value of a regclass in a routine; see bind.RegclassText.
 func RegclassText(cat *catalog.Catalog, schema uint32, name string, visible bool) string {

@@ -202,6 +202,11 @@ func OpensStatementSet(text string) bool { return parse.OpensStatementSet(text) 
 // SettingsOf returns the settings that a statement names for itself with SET STATEMENT.
 func SettingsOf(text string) value.Settings { return parse.SettingsOf(text) }
 
+// CheckCustomSettings returns an error if custom settings exceed their limits.
+func CheckCustomSettings(settings map[string]string) error {
+	return parse.CheckCustomSettings(settings)
+}
+
 // IsCustomSetting reports whether a lower-case name is that of a setting such as app.tenant.
 func IsCustomSetting(name string) bool { return parse.IsCustomSetting(name) }
 

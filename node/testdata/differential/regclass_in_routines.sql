@@ -18,3 +18,15 @@ SELECT is_item('public.item'), is_item('trail')
 SELECT is_item('missing')
 CREATE FUNCTION is_listed(name text) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RETURN name::regclass IN ('public.item', 'trail'); END $$
 SELECT is_listed('item') #refused
+CREATE TABLE other.item (id int)
+CREATE FUNCTION count_rows(t regclass, OUT named text, OUT n bigint) LANGUAGE plpgsql STABLE SET search_path = other AS $$ BEGIN named := t; EXECUTE format('SELECT count(*) FROM %s', t) INTO n; END $$
+SELECT * FROM count_rows('item')
+SELECT * FROM count_rows('other.item'::regclass)
+SELECT count_rows('missing')
+SELECT pg_get_function_arguments(oid) FROM pg_proc WHERE proname = 'count_rows'
+CREATE FUNCTION usual_name(name text) RETURNS text LANGUAGE plpgsql AS $$ DECLARE t regclass := 'trail'; BEGIN t := name; RETURN t || ' ' || (SELECT relname FROM pg_class WHERE oid = t); END $$
+SELECT usual_name('PUBLIC.item'), usual_name('other."Item"')
+SELECT usual_name('missing')
+DO $$ DECLARE t regclass := to_regclass('public.item'); BEGIN EXECUTE format('INSERT INTO %s VALUES (3)', t); t := 'public.trail'; INSERT INTO trail VALUES (t::text, 0); END $$
+SELECT * FROM trail ORDER BY n, relation
+DROP FUNCTION count_rows(regclass)

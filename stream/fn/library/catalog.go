@@ -5,7 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
+	"weir/protocol"
 	"weir/stream/fn"
 	"weir/stream/fn/aggregates"
 	"weir/stream/fn/windows"
@@ -98,6 +100,22 @@ func Catalog() []Function {
 	})
 	return out
 }
+
+// Names returns the sorted names of the functions that a protocol version has.
+func Names(rules protocol.Rules) (out []string) {
+	has := func(f *fn.Form) bool { return f.About == nil || rules.Supports(f.Since) }
+	for _, f := range catalogOnce() {
+		forms := slices.Concat(library.byName[f.Name], library.ranges[f.Name])
+		if !f.Unnamed && rules.Supports(f.Since) &&
+			(f.Kind != Scalar || slices.ContainsFunc(forms, has)) {
+			out = append(append(out, f.Name), f.Aliases...)
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+var catalogOnce = sync.OnceValue(Catalog)
 
 // aggregatesAndWindows returns the aggregate and window functions.
 func aggregatesAndWindows() []Function {

@@ -19,6 +19,7 @@ import (
 
 // funcCall binds a call of a scalar, aggregate or window function.
 func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
+	f = b.withoutRegclassCasts(f)
 	parts, _ := NameParts(f.Funcname)
 	name := calledName(f)
 	at := f.Location()

@@ -438,6 +438,9 @@ func (b *binder) functionNamed(o *ast.ObjectWithArgs, missingOK bool) (
 		if err != nil && b.rules.Supports(feature.Routines) {
 			t, _, err = b.signatureTypeOf(tn)
 		}
+		if b.identifierType(tn) == "regclass" {
+			t, err = textType, nil
+		}
 		if err != nil {
 			return nil, err
 		}

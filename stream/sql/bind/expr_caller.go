@@ -52,6 +52,9 @@ func (b *binder) callerCall(f *ast.FuncCall, name string, c *exprContext) (
 			return scalar{}, true, err
 		}
 	}
+	if late := b.lateSetting(call); late != nil {
+		return scalar{expr: late, at: f.Location()}, true, nil
+	}
 	e, err := b.withRole(b.withOwnCaller(call, c), name, c.clause, f.Location())
 	return scalar{expr: e, at: f.Location()}, true, err
 }
@@ -127,7 +130,7 @@ func (b *binder) withCaller(e expr.Expr) expr.Expr {
 	b.usesRole = true
 	expr.Walk(e, func(e expr.Expr) bool {
 		if name := expr.SettingOf(e); name != "" {
-			b.info.ReadsSettings = true
+			b.info.ReadsSettings, b.info.HeldSettings = true, append(b.info.HeldSettings, name)
 			b.useSetting(name, 1)
 		}
 		return true
@@ -138,7 +141,9 @@ func (b *binder) withCaller(e expr.Expr) expr.Expr {
 // usePolicySettings records the settings that encoded policies may read. It also covers those for
 // new rows, which the writer checks.
 func (b *binder) usePolicySettings(policies string) {
-	b.info.ReadsSettings = b.info.ReadsSettings || strings.Contains(policies, "current_setting(")
+	if strings.Contains(policies, "current_setting(") {
+		b.info.ReadsSettings, b.info.HeldPolicies = true, append(b.info.HeldPolicies, policies)
+	}
 	for _, name := range slices.Sorted(maps.Keys(b.opts.Caller.GetSettings())) {
 		b.Pay(len(policies) / 16) //weir:superlinear a name has at most 63 bytes
 		b.useSetting(name, strings.Count(policies, name))

@@ -38,8 +38,8 @@ func (b *binder) baseCast(e *ast.TypeCast, c *exprContext) (scalar, error) {
 	if s, ok, err := b.systemCast(e, c); ok {
 		return s, err
 	}
-	if arg := b.regclassOperand(e); arg != nil {
-		return b.regclass(arg, false, c)
+	if typ := b.identifierTypeOf(e); typ != "" {
+		return b.identifier(typ, e.Arg, false, c)
 	}
 	if length, plain := b.varchar(e.TypeName); length > 0 {
 		return b.truncatingCast(length, ast.NewTypeCast(e.Arg, plain, e.Location()), c)

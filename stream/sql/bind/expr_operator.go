@@ -129,6 +129,9 @@ func (b *binder) binary(e *ast.A_Expr, name string, c *exprContext) (scalar, err
 	if err != nil {
 		return scalar{}, err
 	}
+	if name == "=" || name == "<>" {
+		l, r = b.asID(l, e.Lexpr, r), b.asID(r, e.Rexpr, l)
+	}
 	s, err := b.apply(e.Location(), name, l, r)
 	if err != nil && !l.typ().IsJSON() && l.typ().Kind != value.JSONB {
 		err = b.withAlternative(err, name, nil)

@@ -126,6 +126,9 @@ func (b *binder) table(n *ast.RangeVar) (node plan.Node, names []string, err err
 	if err := b.countFrom(1, n.Location()); err != nil {
 		return nil, nil, err
 	}
+	if name := b.systemRelation(n); name != "" {
+		return b.scanSystem(name, n.Location())
+	}
 	if table := b.histories[n]; table != nil {
 		node, names = versionScan(table, b.catalog.HistoryOf(table))
 		return node, names, nil

@@ -37,11 +37,12 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	if n := len(relations) * len(s.Grantees.Items); n > b.maxGrants() {
+	grantees := b.grantees(s)
+	if n := len(relations) * len(grantees); n > b.maxGrants() {
 		return nil, b.limitf(b.raw.Offset, stateProgramLimit,
 			"a statement can change at most %d grants", b.maxGrants())
 	} else if n == 0 {
-		return b.emptyGrant(s)
+		return b.emptyGrant(s, grantees)
 	}
 	var all []*statement.Grant
 	for _, r := range relations {
@@ -55,7 +56,7 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 				return nil, err
 			}
 		}
-		for _, n := range s.Grantees.Items {
+		for _, n := range grantees {
 			role, err := b.grantee(n)
 			if err != nil {
 				return nil, err
@@ -77,12 +78,12 @@ func (b *binder) grant(s *ast.GrantStmt) (statement.Statement, error) {
 }
 
 // emptyGrant binds a GRANT or REVOKE that applies to no relation. Its roles must still exist.
-func (b *binder) emptyGrant(s *ast.GrantStmt) (statement.Statement, error) {
+func (b *binder) emptyGrant(s *ast.GrantStmt, grantees []ast.Node) (statement.Statement, error) {
 	out := &statement.Grant{Revoke: !s.IsGrant}
 	if b.rules.Has(legacy.EmptyGrantIgnoresRoles) {
 		return out, nil
 	}
-	for _, n := range s.Grantees.Items {
+	for _, n := range grantees {
 		role, err := b.grantee(n)
 		if err != nil {
 			return nil, err
@@ -90,6 +91,26 @@ func (b *binder) emptyGrant(s *ast.GrantStmt) (statement.Statement, error) {
 		out.Also = append(out.Also, &statement.Grant{Role: role})
 	}
 	return out, nil
+}
+
+// predefinedRoles are PostgreSQL's. Scripts grant to them, but here no role can be their member.
+var predefinedRoles = []string{
+	"pg_checkpoint", "pg_execute_server_program", "pg_monitor", "pg_read_all_data",
+	"pg_read_all_settings", "pg_read_all_stats", "pg_read_server_files", "pg_signal_backend",
+	"pg_stat_scan_tables", "pg_write_all_data", "pg_write_server_files",
+}
+
+// grantees returns the roles that a GRANT or REVOKE names, without the predefined ones.
+func (b *binder) grantees(s *ast.GrantStmt) []ast.Node {
+	return slices.DeleteFunc(slices.Clone(Items(s.Grantees)), func(n ast.Node) bool {
+		role, ok := n.(*ast.RoleSpec)
+		if !ok || !b.rules.Supports(feature.IdleGrants) ||
+			!slices.Contains(predefinedRoles, role.Rolename) {
+			return false
+		}
+		b.notice("00000", txt.Sprintf("role %q cannot have members, skipping", role.Rolename), "")
+		return true
+	})
 }
 
 func (b *binder) maxGrants() int {

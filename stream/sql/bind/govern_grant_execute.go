@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/txt"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql/statement"
@@ -42,7 +43,8 @@ func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	if n := len(functions) * len(Items(s.Grantees)); n > b.maxGrants() {
+	grantees := b.grantees(s)
+	if n := len(functions) * len(grantees); n > b.maxGrants() {
 		return nil, b.limitf(at, stateProgramLimit, "a statement can change at most %d grants",
 			b.maxGrants())
 	} else if n == 0 {
@@ -50,7 +52,7 @@ func (b *binder) grantExecute(s *ast.GrantStmt) (statement.Statement, error) {
 	}
 	var all []*statement.Grant
 	for _, f := range functions {
-		for _, n := range s.Grantees.Items {
+		for _, n := range grantees {
 			role, err := b.grantee(n)
 			if err != nil {
 				return nil, err
@@ -78,6 +80,11 @@ func (b *binder) grantedFunctions(s *ast.GrantStmt) (out []*catalog.Function, er
 	for _, object := range Items(s.Objects) {
 		if o, named := object.(*ast.ObjectWithArgs); named {
 			f, err := b.functionNamed(o, false)
+			if name := LastPart(o.Objname); err != nil && s.IsGrant && !inUserSchema(o.Objname) &&
+				b.rules.Supports(feature.IdleGrants) && b.isBuiltin(name) {
+				b.notice("00000", txt.Sprintf("every role can call built-in function %s, skipping", name), "")
+				continue
+			}
 			if err != nil {
 				return nil, err
 			}

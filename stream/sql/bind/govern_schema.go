@@ -189,7 +189,7 @@ func (b *binder) grantSchema(s *ast.GrantStmt) (statement.Statement, error) {
 // schemaGrantees binds the roles of a statement whose privileges are bound.
 func (b *binder) schemaGrantees(s *ast.GrantStmt, st *statement.GrantSchema) error {
 	creates := !st.Revoke && slices.Contains(st.Privileges, statement.PrivCreate)
-	for _, n := range Items(s.Grantees) {
+	for _, n := range b.grantees(s) {
 		role, ok := n.(*ast.RoleSpec)
 		public := ok && role.Roletype == ast.ROLESPEC_PUBLIC
 		switch {

@@ -73,6 +73,7 @@ func operandOf(s scalar) ast.Node { return &boundOperand{ast.NewA_Const(nil, s.a
 func (b *binder) resolveRoutine(call *ast.FuncCall, c *exprContext) (
 	f *catalog.Function, args []scalar, err error,
 ) {
+	call = b.withoutRegclassCasts(call)
 	plain := *call
 	plain.FuncVariadic = false
 	in, schema, name := b.calledIn(call)
@@ -166,9 +167,8 @@ func (b *binder) checkRoutinePlace(at int, name string, c *exprContext) error {
 func (b *binder) builtinRoutineCall(f *ast.FuncCall, name string, c *exprContext) (
 	_ scalar, ok bool, _ error,
 ) {
-	if args := Items(f.Args); name == "to_regclass" && len(args) == 1 && b.hasRegclass() &&
-		!(len(Items(f.Funcname)) == 1 && b.userDefined(name)) {
-		s, err := b.regclass(args[0], true, c)
+	if typ := b.identifierCall(f); typ != "" {
+		s, err := b.identifier(typ, f.Args.Items[0], true, c)
 		return s, true, err
 	}
 	if name != "pg_trigger_depth" || HasItems(f.Args) || !b.rules.Supports(feature.Triggers) {
@@ -220,10 +220,18 @@ func (b *binder) unpackRow(element expr.Expr, t value.Type) (expr.Expr, error) {
 // setRoutineCall binds the call of a set-returning routine in a select list.
 func (b *binder) setRoutineCall(call *ast.FuncCall, c *exprContext) (scalar, error) {
 	at := call.Location()
-	if c.sets == nil {
+	overloads := b.rules.Supports(feature.ScalarAndSetOverloads)
+	if c.sets == nil && !overloads {
 		return scalar{}, b.noSetHere(at, c)
 	}
 	f, args, err := b.resolveRoutine(call, c)
+	if err == nil && overloads && f.Kind() == catalog.ScalarFunction {
+		_, schema, name := b.calledIn(call)
+		return b.callUDF(at, schema, name, f, args, c)
+	}
+	if c.sets == nil {
+		return scalar{}, cmp.Or(err, b.noSetHere(at, c))
+	}
 	if err == nil && !returnsSet(f) {
 		err = b.wrongFunctionKind(at, f)
 	}
@@ -308,6 +316,11 @@ func (b *binder) routineRows(
 	if err != nil {
 		return nil, nil, err
 	}
+	return b.rowsOfCall(e, numbered, at)
+}
+
+// rowsOfCall is routineRows for a call that has been bound.
+func (b *binder) rowsOfCall(e *expr.Call, numbered bool, at int) (*plan.Project, expr.Expr, error) {
 	set, err := b.unnestRows(e, at)
 	if err != nil {
 		return nil, nil, err

@@ -210,7 +210,9 @@ func (b *binder) routineSignature(
 	for _, n := range Items(s.Parameters) {
 		d := n.(*ast.FunctionParameter)
 		p := catalog.Parameter{Argument: catalog.Argument{Name: d.Name}, Mode: parameterModes[d.Mode]}
-		if p.Type, p.Of, err = b.signatureTypeOf(d.ArgType); err != nil {
+		if p.Mode == catalog.In && b.identifierType(d.ArgType) == "regclass" {
+			p.Type, p.Of = textType, catalog.Regclass
+		} else if p.Type, p.Of, err = b.signatureTypeOf(d.ArgType); err != nil {
 			return err
 		}
 		b.PaySearch(2 * len(r.Parameters))
@@ -405,13 +407,15 @@ func (b *binder) routineSetting(s *ast.VariableSetStmt, r *catalog.Routine) erro
 		}
 		to = strings.Join(values, "\x00") + "\x00"
 	case slices.Contains(ignoredSettings, name):
+	case s.Kind == ast.VAR_SET_VALUE && b.customSet(s) != nil:
+		to += "\x00" // an option cannot be empty
 	case s.Kind == ast.VAR_SET_VALUE && slices.Contains(value.SettingNames(), name):
 		if _, err := new(value.Settings).Set(name, to); err != nil {
 			return err
 		}
 	default:
 		return b.unsupported(b.raw.Offset, "SET "+name+" in the definition of a routine is",
-			"It can set search_path, and the time zone and formats.")
+			"It can set search_path, the time zone and formats, and custom settings.")
 	}
 	r.Settings = r.Settings.With(name, to)
 	return nil

@@ -52,6 +52,11 @@ func (b *binder) noteRoutines(st statement.Statement) {
 // function or plain view with one of some names. Names are bound later, so it considers all
 // schemas.
 func (b *binder) reachesWrite(ids []uint32, names []string) bool {
+	return b.reaches(ids, names, func(r *catalog.Routine) bool { return r.Writes })
+}
+
+// reaches is like reachesWrite for any property of a routine.
+func (b *binder) reaches(ids []uint32, names []string, has func(*catalog.Routine) bool) bool {
 	var named map[string][]uint32
 	seen := map[uint32]bool{}
 	for len(ids)+len(names) > 0 {
@@ -73,7 +78,7 @@ func (b *binder) reachesWrite(ids []uint32, names []string) bool {
 		switch o := b.catalog.Object(id); {
 		case o.Function != nil && o.Function.Interpreted():
 			r := b.routineOf(o.Function)
-			if names = r.Names; r.Writes {
+			if names = r.Names; has(r) {
 				return true
 			}
 		case o.Function != nil, o.Relation != nil && o.Relation.Kind == catalog.PlainView:
@@ -101,6 +106,7 @@ func (b *binder) callableByName() map[string][]uint32 {
 // Dynamic.
 func (b *binder) compileBody(f *catalog.Function, r *catalog.Routine) (*plpgsql.Unit, error) {
 	r.Dynamic = b.rules.Supports(feature.DynamicExecute)
+	r.RefusesLongNames = !b.rules.Supports(feature.CutNames)
 	u, err := plpgsql.Compile(f, r, b.Meter)
 	for i := 0; err == nil && i < len(u.Fragments); i++ {
 		if fragment := &u.Fragments[i]; fragment.SQL != "" {
@@ -127,6 +133,10 @@ func (b *binder) scanFragment(f *plpgsql.Fragment, r *catalog.Routine) error {
 	raw, err := parseFragment(f, b.opts)
 	if err != nil {
 		return err
+	}
+	if b.customSet(raw.Tree) != nil { // it needs no block
+		r.Names = append(r.Names, setConfig)
+		return nil
 	}
 	call, calls := raw.Tree.(*ast.CallStmt)
 	if r.Writes = r.Writes || !calls && !raw.ReadOnly(); calls {

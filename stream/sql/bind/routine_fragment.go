@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -61,7 +62,7 @@ func Fragment(
 	} else if !isBareSelect(raw) || bindWith(evaluate) != nil {
 		out.Expr = nil
 		err = bindWith(func(b *binder) (err error) {
-			if out.Statement, err = b.notifyOrLock(); out.Statement != nil || err != nil {
+			if out.Statement, err = b.sessionCommand(); out.Statement != nil || err != nil {
 				return err
 			}
 			if !takesVariables(raw.Tree) {
@@ -87,7 +88,7 @@ func Fragment(
 	}
 	slices.Sort(fr.uses)
 	out.Uses = slices.Compact(fr.uses)
-	return out, explainMissingCatalog(err)
+	return out, explainMissingCatalog(fr.explainMissingColumn(err))
 }
 
 func projectOne(e expr.Expr) plan.Node {
@@ -317,6 +318,9 @@ func (b *binder) assignVariable(s scalar, c *exprContext) (e expr.Expr, t routin
 	} else {
 		e, err = b.assignPath(fr.variable(fr.Target, 0), path, s, c)
 	}
+	if err == nil && t.Of == catalog.Regclass {
+		return b.lookUp("regclass", e, false, textType), t, nil
+	}
 	if err == nil && (path == nil || b.checksWholeRow(t.Type)) {
 		e, err = b.checkDomains(e, t.Of)
 	}
@@ -331,7 +335,7 @@ func (b *binder) declaredVariableType() (t routine.Type, err error) {
 		if err != nil {
 			return t, err
 		}
-		return b.modifiedType(firstTarget(raw).(*ast.TypeCast).TypeName)
+		return b.variableType(firstTarget(raw).(*ast.TypeCast).TypeName)
 	}
 	if v, used := fr.Scope.Lookup(fr.Like, fr.isRow); used == len(fr.Like) {
 		return fr.typeOf(v), nil
@@ -343,6 +347,19 @@ func (b *binder) declaredVariableType() (t routine.Type, err error) {
 		return t, err
 	}
 	t.Type, t.Of, err = b.typeOfColumn(fr.Like)
+	return t, err
+}
+
+// variableType is modifiedType with the types of the system catalogs.
+func (b *binder) variableType(name *ast.TypeName) (routine.Type, error) {
+	if b.identifierType(name) == "regclass" {
+		return routine.Type{Type: textType, Of: catalog.Regclass}, nil
+	}
+	t, err := b.modifiedType(name)
+	if kind, ok := catalogKinds[LastPart(name.Names)]; ok && err != nil && !inUserSchema(name.Names) &&
+		!HasItems(name.ArrayBounds) && b.rules.Supports(feature.CatalogsInRoutines) {
+		return routine.Type{Type: value.Of(kind)}, nil
+	}
 	return t, err
 }
 

@@ -6,19 +6,26 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/expr"
 	"weir/stream/sql/statement"
 	"weir/stream/value"
 )
 
 // This file binds, in the body of a routine, what is otherwise the business of a session:
-// notifications and locks.
+// notifications, locks and settings.
 
 // The ids of built-in routines, besides those in package catalog.
 const (
 	NotifyRoutine       = 100 // takes a channel and a payload
 	AdvisoryLockRoutine = 101 // takes whether it only tries, whether it is shared, and the key
 	LockTableRoutine    = 102 // takes whether it excludes writers, and the ids of relations
+	// IdentifierRoutine takes a type such as regclass, a name or an id as a text, and whether the
+	// object may be missing. Its result is the name, or else the id.
+	IdentifierRoutine     = 103
+	SetConfigRoutine      = 104 // takes the arguments of set_config
+	CurrentSettingRoutine = 105 // takes those of current_setting
+	CatalogRoutine        = 106 // takes the qualified name of a system catalog, and returns its rows
 )
 
 // lockFunctions lists the advisory lock functions that a routine can call.
@@ -66,13 +73,16 @@ func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 	if refused >= 0 && b.catalog.SystemFunctions(name) != nil { // a DO block that a session runs
 		return scalar{}, false, nil
 	}
-	if refused >= 0 {
+	sets := name == setConfig && b.rules.Supports(feature.SettingsInRoutines)
+	if refused >= 0 && !sets {
 		return scalar{}, true,
 			b.unsupported(f.Location(), name+" in a routine is", sessionOnly[refused][1])
 	}
 	id, result, types := uint32(NotifyRoutine), textType, []value.Type{textType, textType}
 	var list []expr.Expr
-	if try := strings.HasPrefix(name, "pg_try"); name != "pg_notify" {
+	if sets {
+		id, types = SetConfigRoutine, append(types, boolType)
+	} else if try := strings.HasPrefix(name, "pg_try"); name != "pg_notify" {
 		id, types = AdvisoryLockRoutine, []value.Type{int4Type, int4Type}
 		list = []expr.Expr{boolConst(try), boolConst(strings.HasSuffix(name, "_shared"))}
 		if len(Items(f.Args)) == 1 {
@@ -91,7 +101,7 @@ func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 	}
 	for i, a := range args {
 		k := a.typ().Kind
-		fits := k == types[i].Kind || types[i] != textType && (k == value.Int2 || k == value.Int4)
+		fits := k == types[i].Kind || isInteger(types[i].Kind) && (k == value.Int2 || k == value.Int4)
 		if !fits && !a.untyped() && k != value.Null {
 			return scalar{}, true, b.noFunction(f, args)
 		}
@@ -105,15 +115,17 @@ func (b *binder) sessionCall(f *ast.FuncCall, name string, c *exprContext) (
 		b.checkRoutinePlace(f.Location(), name, c)
 }
 
-// notifyOrLock binds NOTIFY or LOCK TABLE in a routine. It returns nil for other statements.
-func (b *binder) notifyOrLock() (statement.Statement, error) {
-	text := func(s string) expr.Expr { return expr.Const{D: value.NewText(s), T: textType} }
+// sessionCommand binds NOTIFY, LOCK TABLE or SET in a routine. It returns nil for other statements.
+func (b *binder) sessionCommand() (statement.Statement, error) {
+	if s := b.customSet(b.raw.Tree); s != nil {
+		return b.setInRoutine(s)
+	}
 	var command string
 	var call expr.Expr
 	switch s := b.raw.Tree.(type) {
 	case *ast.NotifyStmt:
 		command = "NOTIFY"
-		call = routineCall(NotifyRoutine, textType, text(s.Conditionname), text(s.Payload))
+		call = routineCall(NotifyRoutine, textType, stringConst(s.Conditionname), stringConst(s.Payload))
 	case *ast.LockStmt:
 		args := []expr.Expr{boolConst(s.Mode != ast.AccessShareLock)}
 		for _, n := range Items(s.Relations) {

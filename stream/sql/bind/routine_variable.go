@@ -30,6 +30,7 @@ type frame struct {
 
 	recorded []catalog.Binding // the BodyBindings of the routine, once they are needed
 	rebound  string            // a name that has changed its meaning since then, or ""
+	system   string            // the system catalog that it has read last, or ""
 }
 
 func (fr *frame) typeOf(v int) routine.Type {

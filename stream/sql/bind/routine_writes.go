@@ -6,6 +6,7 @@ import (
 
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
 )
@@ -23,16 +24,21 @@ func (b *binder) refuseWritingCall(at int, place string) error {
 
 // mayCallRoutines is a fast path for the checks in this file, which must not charge older versions.
 func (b *binder) mayCallRoutines() bool {
-	return b.hasVolatile && b.rules.Supports(feature.Routines) && b.catalog.HasFunctions()
+	return b.hasVolatile && b.rules.Supports(feature.Routines) && (b.catalog.HasFunctions() ||
+		b.routine != nil && b.rules.Supports(feature.SettingsInRoutines))
 }
 
-// callsWriter reports whether e calls a volatile routine that may write.
+// callsWriter reports whether e calls a volatile routine that may write or change a setting.
 func (b *binder) callsWriter(e expr.Expr) (found bool) {
+	hasEffect := func(r *catalog.Routine) bool {
+		return r.Writes ||
+			b.rules.Supports(feature.SettingsInRoutines) && slices.Contains(r.Names, setConfig)
+	}
 	expr.Walk(e, func(e expr.Expr) bool {
 		if id := expr.RoutineOf(e); id != 0 && !found {
 			f := b.catalog.FunctionByID(id)
-			found = f != nil && b.routineOf(f).Volatility == "volatile" &&
-				b.reachesWrite([]uint32{id}, nil)
+			found = id == SetConfigRoutine || f != nil && b.routineOf(f).Volatility == "volatile" &&
+				b.reaches([]uint32{id}, nil, hasEffect)
 		}
 		return !found
 	})

@@ -114,6 +114,9 @@ func isStorable(t value.Type) bool { return !t.HoldsRows() || t.RowID() != 0 }
 
 // namedText returns the name of the domain or row type of a value for messages, or "".
 func (b *binder) namedText(t value.Type, domain uint32) string {
+	if domain == catalog.Regclass {
+		return "regclass"
+	}
 	if domain == 0 {
 		domain = t.RowID()
 	}

@@ -46,6 +46,12 @@ func CutNames(text string, meter *cost.Meter) (_ string, names []CutName) {
 	return out.String() + text[done:], names
 }
 
+// IsLongName reports whether err is the lexer's refusal of a long name.
+func IsLongName(err error) bool {
+	e, ok := err.(*Error)
+	return ok && e.SQLState == stateNameTooLong
+}
+
 // skipName is skipLexeme, except that it takes a name in double quotes or backticks as a whole.
 func skipName(text string, i int) int {
 	if text[i] == '`' {

@@ -85,7 +85,12 @@ func lexAs(text string, syntax, literals protocol.Rules, meter *cost.Meter) (
 			return "", nil, err
 		}
 	}
-	if toks, err = lexWithin(text, maxSize(syntax), meter); err != nil {
+	toks, err = lexWithin(text, maxSize(syntax), meter)
+	if IsLongName(err) && literals.Supports(feature.CutNames) {
+		text, _ = CutNames(text, meter)
+		toks, err = lexWithin(text, maxSize(syntax), meter)
+	}
+	if err != nil {
 		return "", nil, err
 	}
 	return correct(text, toks, literals, meter)

@@ -82,7 +82,11 @@ func (c *compiler) compile(name string, body func()) (_ *Unit, err error) {
 	}()
 	c.meter.Pay(byteTicks * len(c.r.Source))
 	c.source = c.r.Source
-	if c.tokens, err = parse.Tokens(c.source); err != nil {
+	if c.tokens, err = parse.Tokens(c.source); parse.IsLongName(err) && !c.r.RefusesLongNames {
+		c.source, _ = parse.CutNames(c.source, c.meter)
+		c.tokens, err = parse.Tokens(c.source)
+	}
+	if err != nil {
 		return nil, err
 	}
 	c.Unit = &Unit{Function: c.f, Program: &routine.Program{Name: name}}

@@ -2,6 +2,8 @@ package statement
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"weir/stream/blob"
 	"weir/stream/catalog"
@@ -69,6 +71,9 @@ type Info struct {
 	// ReadsSettings is also set for those that the caller lacks.
 	Custom        map[string]string
 	ReadsSettings bool
+	// HeldSettings names the settings whose values it has as constants. HeldPolicies has the encodings
+	// of its policies that read any.
+	HeldSettings, HeldPolicies []string
 	// Restricted names a relation whose policies the statement applies, or is empty.
 	Restricted string
 	// Varying names a relation to which it applies a catalog.PolicyQuery, or is empty.
@@ -647,3 +652,10 @@ func (*Show) isStatement()           {}
 func (*Discard) isStatement()        {}
 func (*Deallocate) isStatement()     {}
 func (*Release) isStatement()        {}
+
+// HoldsSetting reports whether the statement may have been bound with the value of a custom setting.
+func (i *Info) HoldsSetting(name string) bool {
+	//weir:superlinear a name has at most 63 bytes
+	mentions := func(policies string) bool { return strings.Contains(policies, name) }
+	return slices.Contains(i.HeldSettings, name) || slices.ContainsFunc(i.HeldPolicies, mentions)
+}
