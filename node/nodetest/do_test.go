@@ -14,7 +14,7 @@ func TestWhatCannotUseTheCatalogs(t *testing.T) {
 	n := startViewNet(t, protocol.Newest)
 	n.run("CREATE TABLE t (a int)", "CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t",
 		"CREATE FUNCTION f() RETURNS bigint LANGUAGE plpgsql AS "+
-			"'BEGIN RETURN (SELECT count(*) FROM information_schema.tables); END'")
+			"'BEGIN RETURN (SELECT count(*) FROM pg_am); END'")
 	const begin = "DO $$ BEGIN PERFORM FROM pg_class; INSERT INTO t VALUES (1); "
 	for text, want := range map[string]string{
 		"SELECT f()":                       "system catalogs and session functions in a routine",
