@@ -7,6 +7,7 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/engine"
 	"weir/stream/plan"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
