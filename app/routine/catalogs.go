@@ -11,7 +11,7 @@ import (
 	"weir/app/writeset"
 	"weir/stream/catalog"
 	"weir/stream/engine"
-	"weir/stream/fn/library"
+	"weir/stream/sql"
 	"weir/stream/value"
 )
 
@@ -247,7 +247,7 @@ func (l *listing) types() {
 }
 
 func (l *listing) functions() {
-	for i, name := range library.Names(l.s.X.Rules) {
+	for i, name := range sql.BuiltInFunctions(l.s.X.Rules) {
 		l.add(int64(-1-i), name, int64(systemSchema))
 	}
 	for _, f := range l.cat.Functions("") {

@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"weir/app/auth"
 	"weir/app/ddl"
 	"weir/app/dml"
 	"weir/app/members"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/txt"
 	"weir/protocol/feature"
@@ -290,6 +292,12 @@ func (h *host) mayManage(stmt sql.Statement) bool {
 func (h *host) runDefinition(stmt sql.Statement) ([]ddl.Step, *tx.Reject) {
 	if !members.Handles(stmt) {
 		return h.defs.Run(stmt)
+	}
+	// An installation script that catches this error then needs an admin key only once.
+	if c, ok := stmt.(*sql.CreateRole); ok {
+		if exists, _ := auth.RoleExists(h.s.System(units.KindAuth), c.Name); exists {
+			return nil, tx.RejectSQL("42710", txt.Sprintf("role %q already exists", c.Name))
+		}
 	}
 	m := h.s.Members()
 	if rej := members.Run(m, h.s.Member, stmt); rej != nil {

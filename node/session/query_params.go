@@ -12,6 +12,7 @@ import (
 	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
@@ -127,5 +128,6 @@ func (q *Query) Inlined(text string) (string, error) {
 		}
 		literals[i] = "(" + literals[i] + ")"
 	}
+	text, _ = parse.CutNames(text, nil)
 	return sql.Inline(text, literals)
 }

@@ -4,6 +4,7 @@ import (
 	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
 	"weir/stream/plan"
 	"weir/stream/sql/bind"
 	"weir/stream/sql/plpgsql"
@@ -71,6 +72,11 @@ const (
 	CurrentSettingRoutine = bind.CurrentSettingRoutine
 	CatalogRoutine        = bind.CatalogRoutine
 )
+
+// BuiltInFunctions returns the names of the functions that a protocol version has.
+func BuiltInFunctions(rules protocol.Rules) []string {
+	return append(library.Names(rules), bind.VolatileNames...)
+}
 
 // Regtype returns the value of a regtype in a routine; see bind.Regtype.
 func Regtype(text string, cat *catalog.Catalog, opts Options) (name string, id uint32, err error) {

@@ -16,10 +16,11 @@ SELECT ask($$SELECT table_name, column_name FROM information_schema.columns WHER
 SELECT ask($$SELECT schema_name FROM information_schema.schemata WHERE schema_name IN ('shop', 'pg_catalog', 'none')$$) ORDER BY 1
 SELECT ask($$SELECT typname, typtype FROM pg_type WHERE typnamespace = 'shop'::regnamespace AND typname !~ '^_' OR typname = 'jsonb'$$) ORDER BY 1
 SELECT ask($$SELECT typname FROM pg_type WHERE oid = to_regtype('shop.mood')$$)
-SELECT ask($$SELECT DISTINCT proname, pronamespace::regnamespace FROM pg_proc WHERE proname IN ('keep', 'md5', 'none')$$) ORDER BY 1
+SELECT ask($$SELECT DISTINCT proname, pronamespace::regnamespace FROM pg_proc WHERE proname IN ('keep', 'md5', 'gen_random_uuid', 'none')$$) ORDER BY 1
 SELECT ask($$SELECT conname, contype FROM pg_constraint WHERE conrelid = 'shop.item'::regclass AND contype <> 'n'$$) ORDER BY 1
 SELECT ask($$SELECT tgrelid::regclass FROM pg_trigger WHERE tgname = 'keep'$$)
 SELECT ask($$SELECT oid::regclass FROM pg_class WHERE oid = to_regclass('shop.item_pkey') OR oid = 'shop.by_parent'::regclass$$) ORDER BY 1
+SELECT ask($$SELECT current_schema, current_schema()$$)
 SELECT ask($$SELECT extname FROM pg_extension WHERE extname IN ('plpgsql', 'none')$$)
 SELECT ask($$SELECT count(*) FROM pg_roles WHERE rolname IN (current_user, 'none')$$)
 SELECT ask($$SELECT to_regrole(current_user) IS NULL, to_regrole('nobody'), to_regnamespace('SHOP'), to_regnamespace('none')$$)

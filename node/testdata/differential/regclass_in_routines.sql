@@ -23,7 +23,7 @@ CREATE FUNCTION count_rows(t regclass, OUT named text, OUT n bigint) LANGUAGE pl
 SELECT * FROM count_rows('item')
 SELECT * FROM count_rows('other.item'::regclass)
 SELECT count_rows('missing')
-SELECT pg_get_function_arguments(oid) FROM pg_proc WHERE proname = 'count_rows'
+SELECT pg_get_function_arguments(oid) FROM pg_proc WHERE proname = 'count_rows' AND pronargs = 1
 CREATE FUNCTION usual_name(name text) RETURNS text LANGUAGE plpgsql AS $$ DECLARE t regclass := 'trail'; BEGIN t := name; RETURN t || ' ' || (SELECT relname FROM pg_class WHERE oid = t); END $$
 SELECT usual_name('PUBLIC.item'), usual_name('other."Item"')
 SELECT usual_name('missing')

@@ -5,5 +5,8 @@ CREATE FUNCTION finish(many bigint[]) RETURNS SETOF bigint LANGUAGE plpgsql AS $
 SELECT finish(1), finish(9)
 SELECT finish(ARRAY[2, 3]) ORDER BY 1
 SELECT * FROM finish(4)
+CREATE FUNCTION twice(n int) RETURNS int LANGUAGE sql IMMUTABLE AS $$ SELECT 2 * n $$
+CREATE FUNCTION twice(list int[]) RETURNS SETOF int LANGUAGE sql IMMUTABLE AS $$ SELECT 2 * n FROM unnest(list) n $$
+SELECT twice(1), a, b FROM twice(2) a, twice(ARRAY[3, 4]) b ORDER BY b
 SELECT 'done' WHERE finish(5)
 SELECT 'done' WHERE finish(ARRAY[5]) = 5

@@ -370,6 +370,10 @@ func (b *binder) systemValue(
 		if !system {
 			return scalar{}, true, b.needsVersion3(f.Location(), name+" in a write or a definition")
 		}
+	case ast.SVFOP_CURRENT_SCHEMA:
+		if s, ok := b.homeSchema(f.Location()); ok {
+			return s, true, nil
+		}
 	}
 	if !system {
 		return scalar{}, false, nil

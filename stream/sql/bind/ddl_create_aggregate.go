@@ -5,6 +5,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/value"
@@ -80,7 +81,9 @@ func (b *binder) checkKind(f *catalog.Function) error {
 	}
 	taken := group(f) != catalog.ScalarFunction && b.isBuiltin(f.Name)
 	for _, o := range b.catalog.Within(f.Schema).Functions(f.Name) {
-		taken = taken || group(o) != group(f)
+		aggregate := group(o) == catalog.AggregateFunction || group(f) == catalog.AggregateFunction
+		taken = taken || group(o) != group(f) &&
+			(aggregate || o.IsModel() || f.IsModel() || !b.rules.Supports(feature.ScalarAndSetOverloads))
 	}
 	if !taken {
 		return nil

@@ -18,7 +18,8 @@ func (b *binder) fromSet(
 	if q := b.hoistSubqueries(n); q != nil {
 		return b.fromSubquery(f, q, left)
 	}
-	if c := functionOf(n); c != nil && b.callsRoutine(c, (*catalog.Function).IsRoutine) {
+	if c := functionOf(n); c != nil &&
+		(b.callsRoutine(c, (*catalog.Function).IsRoutine) || b.callsScalarOrTable(c)) {
 		return b.fromRoutine(f, n, c, left)
 	}
 	if c := b.tableCall(n); c != nil {

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -81,7 +82,8 @@ func (b *binder) grantedFunctions(s *ast.GrantStmt) (out []*catalog.Function, er
 		if o, named := object.(*ast.ObjectWithArgs); named {
 			f, err := b.functionNamed(o, false)
 			if name := LastPart(o.Objname); err != nil && s.IsGrant && !inUserSchema(o.Objname) &&
-				b.rules.Supports(feature.IdleGrants) && b.isBuiltin(name) {
+				b.rules.Supports(feature.IdleGrants) &&
+				(b.isBuiltin(name) || slices.Contains(VolatileNames, name)) {
 				b.notice("00000", txt.Sprintf("every role can call built-in function %s, skipping", name), "")
 				continue
 			}

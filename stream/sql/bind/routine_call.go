@@ -171,6 +171,10 @@ func (b *binder) builtinRoutineCall(f *ast.FuncCall, name string, c *exprContext
 		s, err := b.identifier(typ, f.Args.Items[0], true, c)
 		return s, true, err
 	}
+	if name == currentSchema && !HasItems(f.Args) {
+		s, ok := b.homeSchema(f.Location())
+		return s, ok, nil
+	}
 	if name != "pg_trigger_depth" || HasItems(f.Args) || !b.rules.Supports(feature.Triggers) {
 		return scalar{}, false, nil
 	}
@@ -193,6 +197,13 @@ func (b *binder) callsRoutine(f *ast.FuncCall, is func(*catalog.Function) bool) 
 }
 
 func returnsSet(f *catalog.Function) bool { return f.Kind() == catalog.SetFunction }
+
+// callsScalarOrTable reports whether a call names both a scalar and a table function.
+func (b *binder) callsScalarOrTable(f *ast.FuncCall) bool {
+	scalar := func(g *catalog.Function) bool { return g.Kind() == catalog.ScalarFunction }
+	return b.rules.Supports(feature.ScalarAndSetOverloads) &&
+		b.callsKind(f, catalog.TableFunction) && b.callsRoutine(f, scalar)
+}
 
 // packedColumn is the column that unnestRows yields.
 var packedColumn = []fn.SetColumn{{Name: "row", Type: value.Of(value.Bytea)}}

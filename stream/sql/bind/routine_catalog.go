@@ -85,6 +85,26 @@ func (b *binder) scanSystem(name string, at int) (plan.Node, []string, error) {
 	return p, names, nil
 }
 
+// VolatileNames lists the built-in functions that are not in package library's catalog.
+var VolatileNames = []string{
+	"currval", "gen_random_uuid", "lastval", "nextval", "random", "setval", "uuid_generate_v4",
+}
+
+const currentSchema = "current_schema"
+
+// homeSchema binds current_schema in a routine. One that only computes would keep the value.
+func (b *binder) homeSchema(at int) (_ scalar, ok bool) {
+	if !b.rules.Supports(feature.CatalogsInRoutines) || !b.seesVariables() || b.function != nil ||
+		b.routine.references != nil || len(b.applying) > 0 || b.userDefined(currentSchema) {
+		return scalar{}, false
+	}
+	s := scalar{expr: expr.Const{T: textType}, at: at}
+	if id, exists := b.catalog.Home(); exists {
+		s.expr = stringConst(b.catalog.SchemaName(id))
+	}
+	return s, true
+}
+
 // explainMissingColumn replaces the error for an unknown column in a statement that reads a system
 // catalog, since PostgreSQL may have that column.
 func (fr *frame) explainMissingColumn(err error) error {
