@@ -95,3 +95,28 @@ func TestCustomSettingsFailClearly(t *testing.T) {
 	expectOutcome(t, owner, "CREATE POLICY q ON doc USING (pg_catalog.current_subject() = 'x')",
 		"CREATE POLICY []")
 }
+
+func TestRoutinesChooseTheTenant(t *testing.T) {
+	address := node.ServeWithoutConsensus(t, withCustomers)
+	owner := nodetest.Connect(t, roleDSN("weir", address))
+	alice := nodetest.Connect(t, roleDSN("alice", address))
+	expectOutcome(t, owner, `CREATE TABLE doc (id int PRIMARY KEY, org int);
+		CREATE TABLE home (org int); INSERT INTO home VALUES (1); INSERT INTO doc VALUES (1, 1), (2, 2);
+		CREATE TABLE visit (n int); ALTER TABLE doc ENABLE ROW LEVEL SECURITY;
+		CREATE POLICY p ON doc USING (org = current_setting('app.org')::int);
+		CREATE FUNCTION enter() RETURNS bool LANGUAGE plpgsql SECURITY DEFINER AS $$ BEGIN
+			PERFORM set_config('app.org', org::text, false) FROM home;
+			INSERT INTO visit VALUES (1); RETURN true; END $$;
+		CREATE FUNCTION stray() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+			PERFORM set_config('app.org', NEW.org::text, true); RETURN NEW; END $$;
+		CREATE TRIGGER stray BEFORE INSERT ON doc FOR EACH ROW EXECUTE FUNCTION stray();
+		GRANT EXECUTE ON FUNCTION enter, stray TO alice; GRANT ALL ON doc TO alice`, "GRANT []")
+	expectOutcome(t, alice, "SELECT enter()", "SELECT 1 [[t]]")
+	expectOutcome(t, alice, "TABLE doc", "SELECT 1 [[1 1]]")
+	expectOutcome(t, alice, "INSERT INTO doc VALUES (3, 2)", "0A000") // the policy has read app.org
+
+	// The later statements carry the value, so validators must find the same one.
+	expectOutcome(t, alice, "BEGIN; SELECT enter(); DELETE FROM doc", "DELETE 1 []")
+	expectOutcome(t, owner, "UPDATE home SET org = 2", "UPDATE 1 []")
+	expectOutcome(t, alice, "COMMIT", "40001")
+}
