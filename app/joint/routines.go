@@ -6,6 +6,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/internal/txt"
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -127,7 +128,7 @@ func (c Context) textsOf(r *catalog.Routine) []string {
 		return texts
 	}
 	c.Budget.Charge(int64(len(r.Source)/sourceBytesPerUnit), 0)
-	tokens, _ := parse.Tokens(r.Source)
+	tokens := c.tokens(r.Source)
 	for _, t := range tokens {
 		if t.Kind == parse.String && !c.Budget.Gone() {
 			c.Budget.Charge(1, 0)
@@ -135,6 +136,17 @@ func (c Context) textsOf(r *catalog.Routine) []string {
 		}
 	}
 	return texts
+}
+
+// tokens returns the tokens of a source with the names that it has when it runs, or nil.
+func (c Context) tokens(source string) []parse.Token {
+	tokens, err := parse.Tokens(source)
+	if parse.IsLongName(err) && c.Rules.Supports(feature.CutNames) {
+		c.Budget.Charge(int64(len(source)/sourceBytesPerUnit), 0)
+		source, _ = parse.CutNames(source, nil)
+		tokens, _ = parse.Tokens(source)
+	}
+	return tokens
 }
 
 // NamedBy returns the objects that the source of a routine may name, by their Whole ids.
@@ -160,7 +172,7 @@ func (c Context) namedBy(cat *catalog.Catalog, source string, path []string) (id
 	scanned := 0
 	cat = cat.Counting(func(entries int) { scanned += entries })
 	defer func() { c.Budget.Charge(int64(scanned/16), 0) }()
-	tokens, _ := parse.Tokens(source)
+	tokens := c.tokens(source)
 	if c.readsOnly {
 		tokens = withoutInsertTargets(tokens)
 	}
@@ -227,7 +239,7 @@ func (c Context) MayRead(cat *catalog.Catalog, script, role string) []uint32 {
 // namedWithin is namedBy for statements, and for their strings, which may be bodies of routines.
 func (c Context) namedWithin(cat *catalog.Catalog, source string, path []string) []uint32 {
 	ids := c.namedBy(cat.Among(c.Scope), source, path)
-	tokens, _ := parse.Tokens(source)
+	tokens := c.tokens(source)
 	for _, t := range tokens {
 		if t.Kind == parse.String && !c.Budget.Gone() {
 			c.Budget.Charge(1, 0)

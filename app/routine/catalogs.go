@@ -15,17 +15,17 @@ import (
 	"weir/stream/value"
 )
 
-// This file lists the rows of the system catalogs that routines can read. Their columns are declared
-// in stream/sql/bind/routine_catalog.go. They have no temporary objects, and not the catalogs
-// themselves.
+// This file lists the rows of the system catalogs that routines can read. Their columns are
+// declared in stream/sql/bind/routine_catalog.go. They have no temporary objects, and not the
+// catalogs themselves.
 
 // The ids of the schemas that every database has.
 const systemSchema, publicSchema, informationSchema = 11, 12, 13
 
 // builtInTypes must not change within a protocol version.
-var builtInTypes = strings.Fields(`bool bpchar bytea cidr date daterange float4 float8 inet int2 int4
-	int4range int8 int8range interval json jsonb numeric numrange text time timestamp timestamptz
-	timetz tsrange tstzrange uuid varchar`)
+var builtInTypes = strings.Fields(`bool bpchar bytea cidr date daterange float4 float8 inet int2
+	int4 int4range int8 int8range interval json jsonb numeric numrange text time timestamp
+	timestamptz timetz tsrange tstzrange uuid varchar`)
 
 // listing collects the rows of one catalog.
 type listing struct {

@@ -137,7 +137,9 @@ func (x *executor) nameOf(n named) (text string, rej *tx.Reject) {
 
 // findArguments finds the relations that the regclass parameters of a call mean to its caller. The
 // result is nil, or has an element for each parameter.
-func (x *executor) findArguments(r *catalog.Routine, f *bytecode.Frame) (list []named, _ *tx.Reject) {
+func (x *executor) findArguments(r *catalog.Routine, f *bytecode.Frame) (
+	list []named, _ *tx.Reject,
+) {
 	for i, p := range r.Parameters {
 		if p.Of != catalog.Regclass || f.Values[i].IsNull() {
 			continue
@@ -169,7 +171,9 @@ func (x *executor) nameArguments(list []named, f *bytecode.Frame) *tx.Reject {
 	return nil
 }
 
-func (x *executor) findSchema(text string, id int64, isID bool) (_ int64, name string, _ *tx.Reject) {
+func (x *executor) findSchema(text string, id int64, isID bool) (
+	_ int64, name string, _ *tx.Reject,
+) {
 	rej := x.search(text, func(cat *catalog.Catalog) {
 		parts := catalog.Dotted(text)
 		for _, s := range schemasOf(cat) {

@@ -13,8 +13,8 @@ import (
 )
 
 // A setting that code assigns lasts beyond that code, as in PostgreSQL. That is refused where the
-// caller belongs to another party, whose policies and routines it would steer, and where the calling
-// statement has the earlier value as a constant.
+// caller belongs to another party, whose policies and routines it would steer, and where the
+// calling statement has the earlier value as a constant.
 
 // setConfig executes set_config, SET and RESET.
 func (x *executor) setConfig(name, to value.Datum, local bool) (value.Datum, *tx.Reject) {
@@ -65,7 +65,9 @@ func (x *executor) applyClauses(clauses catalog.Options) *tx.Reject {
 	for _, o := range clauses {
 		if !sql.IsCustomSetting(o.Name) {
 			_, _ = x.settings.Set(o.Name, o.Value) // it knows only those that affect results
-		} else if rej := x.s.AssignSetting(o.Name, strings.TrimSuffix(o.Value, "\x00"), true); rej != nil {
+			continue
+		}
+		if rej := x.s.AssignSetting(o.Name, strings.TrimSuffix(o.Value, "\x00"), true); rej != nil {
 			return rej
 		}
 	}

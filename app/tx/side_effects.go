@@ -98,8 +98,8 @@ func LockBusy() *Reject {
 	return rej
 }
 
-// NeedsSession returns the rejection for a routine that changes a setting of a session which has not
-// run it.
+// NeedsSession returns the rejection for a routine that changes a setting of a session which has
+// not run it.
 func NeedsSession() *Reject {
 	rej := RejectSQL("0A000", "a routine cannot change a setting for the session here")
 	rej.Hint = "Use SET LOCAL, or pass true to set_config. Or call it in a query or a write that " +

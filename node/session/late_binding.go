@@ -141,7 +141,8 @@ func firstInStringBody(f *catalog.Function, names []string) string {
 	tokens, _ := parse.Tokens(f.SQL)
 	for i, t := range tokens {
 		if t.Kind == parse.String && i > 0 && tokens[i-1].Kind == parse.Word && tokens[i-1].Text == "as" {
-			body, _ = parse.Tokens(t.Text)
+			text, _ := parse.CutNames(t.Text, nil)
+			body, _ = parse.Tokens(text)
 		}
 	}
 	for _, t := range body {

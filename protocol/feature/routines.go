@@ -22,8 +22,8 @@ const (
 	CatalogsInRoutines Since = 5
 	// RolesInDo: a DO block can create, alter, grant and drop roles.
 	RolesInDo Since = 5
-	// ScalarAndSetOverloads: a select list can call a scalar function that has an overload which
-	// returns a set.
+	// ScalarAndSetOverloads: a scalar function or a procedure can share its name with a function
+	// that returns a set.
 	ScalarAndSetOverloads Since = 5
 	// CutNames: a name of more than 63 bytes is cut, where it was rejected with 42622.
 	CutNames Since = 5

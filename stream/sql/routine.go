@@ -1,6 +1,10 @@
 package sql
 
 import (
+	"maps"
+	"slices"
+	"sync"
+
 	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -75,8 +79,12 @@ const (
 
 // BuiltInFunctions returns the names of the functions that a protocol version has.
 func BuiltInFunctions(rules protocol.Rules) []string {
-	return append(library.Names(rules), bind.VolatileNames...)
+	since := firstVersions()
+	return append(slices.DeleteFunc(slices.Sorted(maps.Keys(since)),
+		func(name string) bool { return !rules.Supports(since[name]) }), bind.VolatileNames...)
 }
+
+var firstVersions = sync.OnceValue(library.FirstVersions)
 
 // Regtype returns the value of a regtype in a routine; see bind.Regtype.
 func Regtype(text string, cat *catalog.Catalog, opts Options) (name string, id uint32, err error) {

@@ -5,9 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
-	"weir/protocol"
+	"weir/protocol/feature"
 	"weir/stream/fn"
 	"weir/stream/fn/aggregates"
 	"weir/stream/fn/windows"
@@ -101,21 +100,25 @@ func Catalog() []Function {
 	return out
 }
 
-// Names returns the sorted names of the functions that a protocol version has.
-func Names(rules protocol.Rules) (out []string) {
-	has := func(f *fn.Form) bool { return f.About == nil || rules.Supports(f.Since) }
-	for _, f := range catalogOnce() {
-		forms := slices.Concat(library.byName[f.Name], library.ranges[f.Name])
-		if !f.Unnamed && rules.Supports(f.Since) &&
-			(f.Kind != Scalar || slices.ContainsFunc(forms, has)) {
-			out = append(append(out, f.Name), f.Aliases...)
+// FirstVersions returns the first protocol version that has each name in Catalog.
+func FirstVersions() map[string]feature.Since {
+	out := map[string]feature.Since{}
+	for _, f := range Catalog() {
+		since := f.Since
+		if f.Kind == Scalar { // each overload carries it
+			first := slices.Concat(library.byName[f.Name], library.ranges[f.Name])[0]
+			if first.About != nil {
+				since = first.Since
+			}
+		}
+		for _, name := range append([]string{f.Name}, f.Aliases...) {
+			if !f.Unnamed {
+				out[name] = since
+			}
 		}
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	return out
 }
-
-var catalogOnce = sync.OnceValue(Catalog)
 
 // aggregatesAndWindows returns the aggregate and window functions.
 func aggregatesAndWindows() []Function {

@@ -112,10 +112,11 @@ func (fr *frame) explainMissingColumn(err error) error {
 	if !ok || fr.system == "" || e.SQLState != stateNoColumn {
 		return err
 	}
+	columns := strings.ReplaceAll(catalogColumns[fr.system], " ", ", ")
 	return &parse.Error{
 		SQLState: stateUnsupported, Detail: e.Message + " for validators.",
 		Message: "a routine can read only some columns of the system catalogs",
-		Hint: "Those of " + fr.system + " are " + strings.ReplaceAll(catalogColumns[fr.system], " ", ", ") +
+		Hint: "Those of " + fr.system + " are " + columns +
 			". A DO block that is sent through a session can read all.",
 	}
 }

@@ -17,8 +17,8 @@ import (
 )
 
 // In a routine, a regclass or another of the identifier types is the text that PostgreSQL would
-// print for it. Equal objects have equal texts. It becomes an id where it is compared with a number,
-// and the other uses that need one fail for their types.
+// print for it. Equal objects have equal texts. It becomes an id where it is compared with a
+// number, and the other uses that need one fail for their types.
 
 // identifierTypes lists these types. Each has a cast, and a function whose name begins with to_.
 var identifierTypes = []string{"regclass", "regnamespace", "regrole", "regtype"}
@@ -31,7 +31,7 @@ func RegclassText(cat *catalog.Catalog, schema uint32, name string, visible bool
 	return texts.QuoteIdent(cat.SchemaName(schema)) + "." + texts.QuoteIdent(name)
 }
 
-// Regtype returns the usual name of the type that a text names, and its id if a user has defined it.
+// Regtype returns the usual name of the type that a text names, and the id of a user's type.
 func Regtype(text string, cat *catalog.Catalog, opts statement.Options) (
 	name string, id uint32, err error,
 ) {

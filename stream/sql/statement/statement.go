@@ -653,7 +653,7 @@ func (*Discard) isStatement()        {}
 func (*Deallocate) isStatement()     {}
 func (*Release) isStatement()        {}
 
-// HoldsSetting reports whether the statement may have been bound with the value of a custom setting.
+// HoldsSetting reports whether the statement may have been bound with the value of a setting.
 func (i *Info) HoldsSetting(name string) bool {
 	//weir:superlinear a name has at most 63 bytes
 	mentions := func(policies string) bool { return strings.Contains(policies, name) }
