@@ -279,8 +279,7 @@ func (c Context) renamesForRoutine(
 		}
 		return slices.ContainsFunc(c.textsOf(f.Routine()), func(text string) bool {
 			c.Budget.Charge(int64(len(text)/sourceBytesPerUnit), 0)
-			tokens, _ := parse.Tokens(text)
-			return slices.ContainsFunc(tokens, func(t parse.Token) bool {
+			return slices.ContainsFunc(c.tokens(text), func(t parse.Token) bool {
 				return t.Text == was.Named().Name || t.Text == now.Named().Name
 			})
 		})

@@ -252,7 +252,11 @@ func (b *binder) checkColumnUnread(r *catalog.Relation, col int, verb string) er
 func (b *binder) mayRead(text, relation string, columns ...string) bool {
 	b.Pay(len(text) * (1 + len(columns)/16))
 	raws, err := parse.ParseAs(text, parse.StoredSyntax(b.rules), b.Meter)
-	toks, _ := parse.Tokens(text)
+	toks, lexErr := parse.Tokens(text)
+	if parse.IsLongName(lexErr) && err == nil {
+		cut, _ := parse.CutNames(text, b.Meter)
+		toks, _ = parse.Tokens(cut)
+	}
 	found := err != nil || slices.ContainsFunc(toks, func(t parse.Token) bool {
 		return (t.Kind == parse.Word || t.Kind == parse.Quoted) && slices.Contains(columns, t.Text)
 	})
