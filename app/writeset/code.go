@@ -258,7 +258,7 @@ func concealed(err *value.Error) *value.Error {
 	out := &value.Error{SQLState: err.SQLState, Msg: err.Msg, Fields: &f}
 	f.Detail = ""
 	begins := func(prefix string) bool { return strings.HasPrefix(err.SQLState, prefix) }
-	if !slices.ContainsFunc(valueFree, begins) {
+	if !slices.ContainsFunc(valueFree, begins) && err.Msg != tx.NeedsSession().Message {
 		out.Msg = "a statement fails in a routine that uses hidden rows"
 		f.Hint = "Roles that can read all the relations that the routine uses see the full message."
 	}
