@@ -100,8 +100,6 @@ func TestLimitsAtTheirEdge(t *testing.T) {
 		},
 		{"columns of a relation", columns, catalog.MaxColumns, "54011"},
 		{"outputs", outputs, plan.MaxColumns, "54011"},
-		{"writer name", writer, parse.MaxNameBytes, "42622"},
-		{"relation name", name, catalog.MaxNameBytes, "42622"},
 		{"nested WITH", ctes, 4, "54001"},
 		{"grouping sets", sets, bind.MaxGroupingSets, "54001"},
 		{"grouping sets of a rollup", rollup, bind.MaxGroupingSets - 1, "54001"},
@@ -113,6 +111,13 @@ func TestLimitsAtTheirEdge(t *testing.T) {
 		}
 		if at != "" || over != c.state {
 			t.Errorf("%s: %q at %d, %q at one more; want \"\" and %q", c.what, at, c.limit, over, c.state)
+		}
+	}
+	for _, text := range []func(int) string{writer, name} { // stateUnder would cut a longer name
+		at := stateUnder(t, v2, cat, text(catalog.MaxNameBytes))
+		_, over := parse.ParseAs(text(catalog.MaxNameBytes+1), v2, nil)
+		if at != "" || !parse.IsLongName(over) {
+			t.Errorf("%s: %q, and %v with one more byte", text(catalog.MaxNameBytes), at, over)
 		}
 	}
 }
