@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"weir/protocol/feature"
 	"weir/stream/fn"
 	"weir/stream/fn/aggregates"
 	"weir/stream/fn/windows"
@@ -96,6 +97,26 @@ func Catalog() []Function {
 	slices.SortFunc(out, func(a, b Function) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
 	})
+	return out
+}
+
+// FirstVersions returns the first protocol version that has each name in Catalog.
+func FirstVersions() map[string]feature.Since {
+	out := map[string]feature.Since{}
+	for _, f := range Catalog() {
+		since := f.Since
+		if f.Kind == Scalar { // each overload carries it
+			first := slices.Concat(library.byName[f.Name], library.ranges[f.Name])[0]
+			if first.About != nil {
+				since = first.Since
+			}
+		}
+		for _, name := range append([]string{f.Name}, f.Aliases...) {
+			if !f.Unnamed {
+				out[name] = since
+			}
+		}
+	}
 	return out
 }
 

@@ -19,6 +19,7 @@ import (
 
 // funcCall binds a call of a scalar, aggregate or window function.
 func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
+	f = b.withoutRegclassCasts(f)
 	parts, _ := NameParts(f.Funcname)
 	name := calledName(f)
 	at := f.Location()
@@ -368,6 +369,10 @@ func (b *binder) systemValue(
 		}
 		if !system {
 			return scalar{}, true, b.needsVersion3(f.Location(), name+" in a write or a definition")
+		}
+	case ast.SVFOP_CURRENT_SCHEMA:
+		if s, ok := b.homeSchema(f.Location()); ok {
+			return s, true, nil
 		}
 	}
 	if !system {
