@@ -52,18 +52,24 @@ var twinSchema = strings.ReplaceAll(`
 	ALTER TABLE staff ENABLE ROW LEVEL SECURITY; ALTER TABLE listed ENABLE ROW LEVEL SECURITY;
 	ALTER TABLE either ENABLE ROW LEVEL SECURITY;
 	CREATE VIEW invoked WITH (security_invoker) AS TABLE listed; GRANT SELECT ON invoked TO alice;
-	GRANT ALL ON nullable, blinded, listed, either TO alice;
+	CREATE TABLE looked_up (@, PRIMARY KEY (id)); ALTER TABLE looked_up ENABLE ROW LEVEL SECURITY;
+	CREATE FUNCTION works_in(d int, s text) RETURNS boolean SECURITY DEFINER LANGUAGE plpgsql AS $$
+		BEGIN RAISE NOTICE '%', s;
+		RETURN (SELECT true FROM acl WHERE dept = d AND who = session_user);
+		END $$;
+	CREATE POLICY own ON looked_up USING (works_in(dept, s));
+	GRANT ALL ON nullable, blinded, listed, either, looked_up TO alice;
 	ALTER TABLE blinded SET (blinded = true)`, "@", twinColumns)
 
 var (
 	twinPolicies = []string{"nullable", "blinded", "events", "secured", "kept"}
 	twinLoaded   = []string{
-		"base", "nullable", "blinded", "events", "gone", "gone_events", "listed", "either",
+		"base", "nullable", "blinded", "events", "gone", "gone_events", "listed", "either", "looked_up",
 	}
 	twinSources = []string{
 		"nullable", "blinded", "events", "kept", "filtered", "joined", "semi", "anti", "subtracted",
 		"ranked", "secured", "called", "rows_of()", "blinded_history", "own_view", "listed", "either",
-		"invoked",
+		"invoked", "looked_up",
 	}
 )
 
@@ -223,7 +229,7 @@ func (g *twinGen) fill(template string) string {
 		case 'K':
 			return g.comparison()
 		case 'T':
-			return g.pick("nullable", "blinded", "listed", "either")
+			return g.pick("nullable", "blinded", "listed", "either", "looked_up")
 		}
 		return g.condition(2)
 	})

@@ -130,7 +130,8 @@ func (g *twinGen) routineProbe(i int) twinProbe {
 	text = strings.NewReplacer("{B}", strings.ReplaceAll(reportingBody, "{W}", inBody),
 		"{W}", write).Replace(text)
 	text = g.fill(strings.NewReplacer("{S}", g.pick(spyConditions...), "{N}", fmt.Sprint(g.IntN(7)),
-		"{U}", g.pick("filtered", "semi", "anti", "nullable"), "{X}", g.pick("slots", "booked"),
+		"{U}", g.pick("filtered", "semi", "anti", "nullable", "looked_up"),
+		"{X}", g.pick("slots", "booked"),
 	).Replace(text))
 	return twinProbe{how + ": " + text, func(w *twin) string { return run(w, text) }}
 }

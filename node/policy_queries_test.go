@@ -23,6 +23,10 @@ func TestPolicyQueriesEqualPostgres(t *testing.T) {
 	comparePolicyScript(t, "testdata/policy_queries.txt")
 }
 
+func TestPolicyRoutinesEqualPostgres(t *testing.T) {
+	comparePolicyScript(t, "testdata/policy_routines.txt")
+}
+
 func TestSearchPolicies(t *testing.T) {
 	reference, address := referenceDatabase(t), node.ServeWithoutConsensus(t, withCustomers)
 	expectOutcome(t, nodetest.Connect(t, reference),

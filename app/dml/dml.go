@@ -111,7 +111,7 @@ func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, 
 	}
 	info := stmt.Common()
 	r := &run{s: s, parts: info.Parts, triggers: triggerQueue{s: s}, callsRoutines: info.CallsRoutines}
-	r.settings = info.Settings
+	r.settings, r.policySeesChanges = info.Settings, info.PolicySeesChanges
 	c, rej = r.all(stmt, keep)
 	return c, true, rej
 }
@@ -265,6 +265,9 @@ func (r *run) findRows(
 	rows, rej := s.AnswerAll(source)
 	if rej == nil {
 		rej = guard(len(rows.Rows), true)
+	}
+	if rej == nil && len(rows.Rows) > 1 && r.policySeesChanges {
+		rej = errVolatileUse(def)
 	}
 	if rej != nil {
 		return nil, rej

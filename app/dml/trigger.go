@@ -469,11 +469,14 @@ func (r *run) guardTarget(id uint32) func(rows int, found bool) *tx.Reject {
 		if (rows < 2 || !wrote && s.Routines.Reads(id) == reads) && !(wrote && found && rows > 0) {
 			return nil
 		}
-		rej := tx.RejectSQL("0A000", "calling a volatile function that uses "+
-			txt.Quote(s.Relation(id).Def.Name)+
-			", in a statement that changes its rows, is not supported")
-		rej.Hint = "If it only reads, declare it STABLE. It then sees the rows as they were before the " +
-			"statement. Otherwise change one row at a time, or use a trigger."
-		return rej
+		return errVolatileUse(s.Relation(id).Def)
 	}
+}
+
+func errVolatileUse(def *catalog.Relation) *tx.Reject {
+	rej := tx.RejectSQL("0A000", "calling a volatile function that uses "+txt.Quote(def.Name)+
+		", in a statement that changes its rows, is not supported")
+	rej.Hint = "If it only reads, declare it STABLE. It then sees the rows as they were before the " +
+		"statement. Otherwise change one row at a time, or use a trigger."
+	return rej
 }

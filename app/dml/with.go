@@ -24,6 +24,8 @@ type run struct {
 	callsRoutines bool
 	readsPart     bool // the statement that is running reads the rows of a part
 	settings      value.Settings
+
+	policySeesChanges bool // see sql.Info
 }
 
 // executed is a statement that has run but whose constraints have not been checked yet.

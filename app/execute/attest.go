@@ -127,6 +127,8 @@ func unattestable(q *sql.Select) (why string) {
 		return clock
 	case q.AsOf != nil:
 		return "has AS OF HEIGHT"
+	case q.CallsRoutines && q.Varying != "":
+		return "calls a routine which executes statements, itself or through a policy"
 	case q.CallsRoutines:
 		return "calls a routine which executes statements"
 	case q.Draws || q.Recalls || q.Lock != nil:

@@ -22,6 +22,9 @@ func (x *executor) callBuiltin(id uint32, args []value.Datum) ([]value.Datum, *v
 		return nil, value.Errorf("42501",
 			"permission denied: unregistered keys cannot send messages or take locks")
 	}
+	if rej := x.s.RefuseInPolicy("send messages or take locks"); rej != nil {
+		return nil, x.fail(rej)
+	}
 	d, rej := void, (*tx.Reject)(nil)
 	switch id {
 	case sql.NotifyRoutine:

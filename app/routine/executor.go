@@ -107,6 +107,8 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 	case sql.RegclassRoutine:
 		d, rej := x.regclass(args[1], args[0].Bool())
 		return []value.Datum{d}, x.fail(rej)
+	case catalog.PolicyRoutine:
+		return x.callForPolicy(args, types, result)
 	case catalog.DoRoutine:
 		c, err = x.compileDo(args[0].S)
 	default:

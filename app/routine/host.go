@@ -77,7 +77,7 @@ const MaxNotices = 10_000
 func (h *host) Notify(level string, e *value.Error) {
 	s := h.s
 	switch n := len(s.Warnings); {
-	case level == "log" || level == "debug" || n > MaxNotices:
+	case level == "log" || level == "debug" || n > MaxNotices || s.InPolicy():
 	case n == MaxNotices:
 		s.Warnings = append(s.Warnings, tx.Notice{
 			Level: "WARNING", SQLState: "01000", Message: "further notices of this statement are dropped",
@@ -250,6 +250,9 @@ func (h *host) checkLazy(fragment int, before *writeset.Effect) *tx.Reject {
 // run.
 func (h *host) checkAllowed(stmt sql.Statement) *tx.Reject {
 	q, query := stmt.(*sql.Select)
+	if h.s.InPolicy() && (!query || len(q.Parts) > 0 || q.Lock != nil) {
+		return h.s.RefuseInPolicy("write or lock")
+	}
 	if _, timing := stmt.(*sql.SetConstraints); !timing && !isData(stmt) {
 		if rej := h.s.MayAct("run " + stmt.Tag()); rej != nil {
 			return rej

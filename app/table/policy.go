@@ -11,6 +11,7 @@ import (
 	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/plan"
 	"weir/stream/policy"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -131,6 +132,8 @@ func (p *Policies) CheckNew(c catalog.Command, vals []value.Datum) *tx.Reject {
 		return p.require(p.check[c], vals, "")
 	case !p.budget.Charge(1, engine.DatumBytes*int64(p.width)):
 		return BudgetExceeded()
+	case plan.Draws(q.Plan): // a volatile routine must see the earlier rows, but not this one
+		return p.requireAll(q, [][]value.Datum{slices.Clone(vals[:p.width])}, "")
 	}
 	p.pending[c] = append(p.pending[c], slices.Clone(vals[:p.width]))
 	return nil

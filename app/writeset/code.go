@@ -52,6 +52,7 @@ type code struct {
 	// to a routine that writes.
 	watching []author
 	guards   guards
+	inPolicy bool // see EnterPolicy
 }
 
 // author is the owner of code.

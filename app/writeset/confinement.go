@@ -166,7 +166,9 @@ func (s *State) MayChange(def *catalog.Relation) *tx.Reject {
 	if !s.code.running {
 		return nil
 	}
-	return cmp.Or(s.confinedTo(s.code.confining, def.Owner, "change "+def.Name), s.use(def.ID))
+	action := "change " + def.Name
+	return cmp.Or(s.RefuseInPolicy(action), s.confinedTo(s.code.confining, def.Owner, action),
+		s.use(def.ID))
 }
 
 // codeMayRead checks the readings of a statement against the owners of the running code.

@@ -58,6 +58,8 @@ func CreateExtension(name string, ifNotExists bool, out pgwire.RowWriter) error 
 	if slices.ContainsFunc(builtInExtensions, func(e [2]string) bool { return e[0] == name }) {
 		severity, e.SQLState = "NOTICE", "42710"
 		e.Message = fmt.Sprintf("extension %q already exists", name)
+		// A new database of PostgreSQL has only plpgsql, so scripts create the others unconditionally.
+		e.Hint, ifNotExists = bind.ExtensionLacks(name), ifNotExists || name != catalog.PLpgSQL
 	} else if e.Hint == "" {
 		e.Hint = cmp.Or(bind.ExtensionHint(name), "Write functions in SQL, PL/pgSQL or WebAssembly.")
 		return e

@@ -32,7 +32,7 @@ func checkLateBinding(stmt sql.Statement, cat *catalog.Catalog) error {
 func checkCalled(bindings []catalog.Binding, cat *catalog.Catalog, seen map[uint32]bool) error {
 	for _, called := range bindings {
 		f := cat.FunctionByID(called.ID)
-		if f == nil || seen[f.ID] {
+		if f == nil || seen[f.ID] || f.Interpreted() { // that resolves its names at each call
 			continue
 		}
 		seen[f.ID] = true

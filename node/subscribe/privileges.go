@@ -81,16 +81,16 @@ func (g Guarded) Open(ctx context.Context, r Request) (Changefeed, error) {
 // checkFollowable refuses a query whose result for a row can change although the row has not:
 // because of a routine, or of a policy.
 func checkFollowable(q *session.Query) error {
+	if q.Varying != "" {
+		return session.ClientError(sql.VaryingPolicies("a changefeed", q.Varying))
+	}
 	if q.CallsRoutines {
 		return &pgwire.Error{
 			SQLState: "0A000", Hint: "Subscribe to a materialized view of the query inside it.",
 			Message: "a query that calls a routine which executes statements cannot be followed",
 		}
 	}
-	if q.Varying == "" {
-		return nil
-	}
-	return session.ClientError(sql.VaryingPolicies("a changefeed", q.Varying))
+	return nil
 }
 
 // mayFollow is MayRead for whole rows, on all columns of which the changes depend.

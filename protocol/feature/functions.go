@@ -45,4 +45,7 @@ const (
 	// withhold the counts of failed rows of the views that it reads. Replace the view, or prove those
 	// too.
 	StoredBindings Since = 3
+	// ExtensionFunctions: there are digest, hmac, gen_random_bytes and most functions of uuid-ossp,
+	// also behind the name of a schema.
+	ExtensionFunctions Since = 5
 )

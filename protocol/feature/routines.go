@@ -14,4 +14,8 @@ const (
 	DynamicExecute Since = 5
 	// RegclassInRoutines: a routine can cast to regclass and call to_regclass.
 	RegclassInRoutines Since = 5
+	// LateComputations: materialized views, checks and generated columns can call a function that has
+	// domains, rows, or queries over its arguments. Old objects: If such a function calls others,
+	// replace it first.
+	LateComputations Since = 5
 )

@@ -11,6 +11,9 @@ const (
 	TriggerDepthRoutine = 2
 	// KeyRoutine is current_key(). Its argument is true in the text of a routine's statement.
 	KeyRoutine = 16
+	// PolicyRoutine is a call by a policy. It takes the ids of the relation and of the function,
+	// followed by the function's arguments.
+	PolicyRoutine = 17
 )
 
 // Routine is the part of a function or procedure that only routines have. A routine's statements

@@ -31,6 +31,9 @@ func EvalRow(e Expr, row []value.Datum, env fn.Env) (value.Datum, *value.Error) 
 		if e.Fn == volatile.Compute {
 			return evalCompute(e, row, env)
 		}
+		if e.Fn == volatile.Query {
+			return evalOnly(e, row, env)
+		}
 		return evalCall(e, row, env)
 	case *And:
 		return evalAnd(e, row, env)

@@ -105,6 +105,8 @@ func checkRoutine(e *Call) *value.Error {
 		ok = n == 1 && e.Args[0].Type().Kind == value.Bytea && e.T.Kind == value.Record
 	case volatile.Variable, volatile.Local:
 		ok = n == 1 && first.D.Kind == value.Int8 && first.D.I >= 0
+	case volatile.Query:
+		ok = first.D.Kind == value.Int8 && first.D.I >= 0 && QueryOp(first.D.I) <= QueryOnly
 	case volatile.Routine:
 		ok = n >= 2 && first.D.Kind == value.Int8 && e.Args[1].Type() == e.T
 	case volatile.RoutineRows:
@@ -225,8 +227,17 @@ func (h *computeHost) Eval(f *routine.Frame, i int) (value.Datum, routine.Type, 
 	return d, routine.Type{Type: h.fragments[i].Type()}, err
 }
 
-// Execute implements routine.Host for a SELECT without FROM.
+// Execute implements routine.Host for a query, or for the row of a SELECT without FROM.
 func (h *computeHost) Execute(f *routine.Frame, i int) (routine.Result, *value.Error) {
+	if _, _, ok := queryOp(h.fragments[i]); ok {
+		h.env.Meter.Calls(h.calls[i])
+		q, res := newQuery(f.Values, h.env), routine.Result{Kind: routine.Query}
+		for _, row := range q.rows(h.fragments[i]) {
+			res.Rows = append(res.Rows, value.NewRecord(row))
+		}
+		res.Type, res.Count = h.fragments[i].Type(), int64(len(res.Rows))
+		return res, q.err
+	}
 	d, t, err := h.Eval(f, i)
 	return routine.Result{Kind: routine.Query, Rows: []value.Datum{d}, Type: t.Type, Count: 1}, err
 }

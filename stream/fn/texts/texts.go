@@ -19,7 +19,7 @@ func Functions() []*fn.Form {
 			textBuilders()),
 		fn.Costing(pairsWork, fn.Under(fn.TopicPatterns, likeFunctions())),
 		unicodeFunctions(), exactFunctions(), collateFunctions(), convertFunctions(), ctidFunctions(),
-		charFunctions(), fallbackFunctions(),
+		charFunctions(), fallbackFunctions(), extensionFunctions(),
 		fn.Variants(fn.ExtendedVariant, append(regexForms(regex.CompileExtended),
 			fn.Variants(fn.UnicodeVariant, regexForms(regex.CompileUnicodeExtended))...)),
 		fn.Variants(fn.CheckedVariant+fn.ExtendedVariant, append(regexForms(regex.CompileBalancedASCII),

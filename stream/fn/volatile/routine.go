@@ -17,9 +17,10 @@ const (
 	// Variable takes the number of a variable. It stands for its value in a cached plan.
 	Variable fn.Func = "variable()"
 
-	// Compute and Local are evaluated by package expr itself (see expr.NewCompute).
+	// Compute, Local and Query are evaluated by package expr itself (see expr.NewCompute).
 	Compute fn.Func = "compute()"
 	Local   fn.Func = "local()"
+	Query   fn.Func = "query()"
 )
 
 var (
@@ -62,6 +63,7 @@ var (
 		},
 	}
 	computeForm = &fn.Form{Name: "compute", Hidden: true, Nullable: true}
+	queryForm   = &fn.Form{Name: "query", Hidden: true, Nullable: true, Ambient: true}
 )
 
 // Untyped returns the description of one of the functions above, or nil for any other.
@@ -77,6 +79,8 @@ func Untyped(id fn.Func) *fn.Form {
 		return variableForm
 	case Compute:
 		return computeForm
+	case Query:
+		return queryForm
 	}
 	return nil
 }

@@ -66,6 +66,7 @@ func Functions() []*fn.Form {
 				bits[8] = bits[8]&0x3f | 0x80 // RFC 4122 variant
 				return value.NewBytes(value.UUID, bits[:]), err
 			}),
+		define("gen_random_bytes", value.Bytea, randomBytes, value.Int4).Costs(fn.Work{Bytes: 32}),
 		define("ask", value.Text, func(d fn.VolatileSource, a datums) (value.Datum, *value.Error) {
 			s, ok := d.(fn.SessionCaller)
 			if !ok {
@@ -77,6 +78,25 @@ func Functions() []*fn.Form {
 		define("let", value.Text, unbound),
 		define("let_value", value.Text, unbound, value.Int8),
 	}
+}
+
+// MaxRandomBytes limits gen_random_bytes, as in PostgreSQL.
+const MaxRandomBytes = 1024
+
+func randomBytes(d fn.VolatileSource, a datums) (value.Datum, *value.Error) {
+	n := int(a[0].I)
+	if n < 1 || n > MaxRandomBytes {
+		return value.NullDatum, value.Errorf("39000", "Length not in range")
+	}
+	var out []byte
+	for len(out) < n {
+		bits, err := d.Random()
+		if err != nil {
+			return value.NullDatum, err
+		}
+		out = append(out, bits[:]...)
+	}
+	return value.NewBytea(out[:n]), nil
 }
 
 // define declares a volatile function that is implemented by calling the Env's volatile source.

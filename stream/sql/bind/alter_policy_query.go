@@ -56,7 +56,8 @@ func (p *policies) query(condition string) (*catalog.PolicyQuery, error) {
 	var sub *binder
 	for again := true; again; again = len(sub.missingMarkers) > 0 && sub.markers == nil {
 		next := b.bodyBinder(raw)
-		if next.inPlainView = true; sub != nil { // whole-row references need marker columns
+		next.inPlainView, next.inPolicy = true, true
+		if sub != nil { // whole-row references need marker columns
 			next.markers = sub.missingMarkers
 		}
 		sub = next
@@ -83,6 +84,9 @@ func (p *policies) query(condition string) (*catalog.PolicyQuery, error) {
 			return nil, b.unsupported(0, "the function "+f.Name+" in a policy is",
 				"Call a built-in or user-defined function, which validators have too.")
 		}
+	}
+	if err := b.checkPolicyCallees(names); err != nil {
+		return nil, err
 	}
 	q := &catalog.PolicyQuery{SQL: text, Options: sub.withBindings(nil, names)}
 	// Planning finds the subqueries that cannot be decorrelated.

@@ -97,6 +97,8 @@ type binder struct {
 
 	inView      bool               // binding the query of a materialized view
 	alone       bool               // binding a view for its own plan only; see replan
+	inPolicy    bool               // binding a policy, whose routines cannot write
+	computing   []uint32           // the routines that are being compiled; see compileLate
 	inPlainView bool               // binding a plain view; others are not expanded
 	inserted    []int              // the columns for which the current INSERT has values
 	insertParts map[int][]ast.Node // the fields and subscripts in its column list, by position

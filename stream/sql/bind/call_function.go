@@ -29,6 +29,9 @@ func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 	if len(parts) == 1 && b.callsListAgg(f, name) {
 		return b.funcCall(asStringAgg(f), c)
 	}
+	if b.callsExtension(f) {
+		return b.extensionCall(f, c)
+	}
 	if b.callsKind(f, catalog.AggregateFunction) {
 		return b.userAggregate(f, c)
 	}

@@ -106,6 +106,9 @@ func (b *binder) inline(
 		return scalar{}, b.unsupported(at, "a function that calls itself is",
 			"Use WITH RECURSIVE, or LANGUAGE plpgsql.")
 	}
+	if f.Interpreted() && b.needsComputation(c) {
+		return b.inlineLate(at, f, args, c)
+	}
 	if f.Interpreted() {
 		call, err := b.interpretedCall(at, f, args, noType, c)
 		if err != nil {
@@ -118,6 +121,9 @@ func (b *binder) inline(
 		return scalar{}, err
 	}
 	body, err := b.withRole(b.applySettings(b.storedExpr(f.Body), f.SQL), "current_user", c.clause, at)
+	if err == nil && b.needsComputation(c) {
+		body, err = b.withLateCalls(at, body, c)
+	}
 	if err != nil {
 		return scalar{}, err
 	}

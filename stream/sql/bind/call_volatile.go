@@ -31,15 +31,9 @@ func (b *binder) volatileCall(
 	if !ok || len(args) < want[0] || len(args) > want[1] {
 		return s, false, nil
 	}
-	switch {
-	case b.inView && !b.inPlainView:
-		return s, true, b.unsupported(at, name+"() in a materialized view is",
-			"Every validator must get the same value.")
-	case c.noTime:
-		return s, true, b.unsupported(at, name+"() in "+c.clause+" is",
-			"Store its result in a column, and use that column.")
+	if err := b.useVolatile(at, name, c); err != nil {
+		return s, true, err
 	}
-	b.hasVolatile = true
 	b.info.Recalls = b.info.Recalls || name == "currval" || name == "lastval"
 	switch name {
 	case "random":
@@ -72,6 +66,20 @@ func (b *binder) volatileCall(
 		}
 	}
 	return volatileScalar(at, volatile.Set, value.Int8, list...), true, nil
+}
+
+// useVolatile records the call of a volatile function, unless its place cannot have one.
+func (b *binder) useVolatile(at int, name string, c *exprContext) error {
+	switch {
+	case b.inView && !b.inPlainView || b.forProof:
+		return b.unsupported(at, name+"() in "+b.placeOf(c)+" is",
+			"Every validator must get the same value.")
+	case c.noTime:
+		return b.unsupported(at, name+"() in "+c.clause+" is",
+			"Store its result in a column, and use that column.")
+	}
+	b.hasVolatile = true
+	return nil
 }
 
 // sameForAllRows reports whether v calls no volatile function other than currval and lastval.

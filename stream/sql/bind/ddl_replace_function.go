@@ -40,7 +40,9 @@ func (b *binder) rebindCallers(st *statement.CreateFunction) error {
 		return b.unsupported(b.raw.Offset, "a function that calls itself is",
 			"Use WITH RECURSIVE, or LANGUAGE plpgsql.")
 	}
-	if old.SameMeaning(&f) {
+	uncommented := func(o catalog.Options) catalog.Options { return o.With(catalog.OptionComment, "") }
+	if old.SameMeaning(&f) &&
+		(slices.Equal(uncommented(old.Options), uncommented(f.Options)) || !b.isCompiledInto(old)) {
 		return nil
 	}
 	b.Pay(b.catalog.Len())

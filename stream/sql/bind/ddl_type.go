@@ -7,6 +7,7 @@ import (
 	"github.com/multigres/multigres/go/common/parser/ast"
 
 	"weir/internal/substr"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/fn/library"
@@ -380,7 +381,9 @@ func (b *binder) checkNoCasts(domain *catalog.Relation) error {
 		}
 	}
 	for _, f := range b.catalog.Functions("") {
-		if len(f.Body) > 0 && (names(f.Options) || casts(f.Body)) {
+		late := len(f.Body) == 0 && b.rules.Supports(feature.LateComputations)
+		if len(f.Body) > 0 && (names(f.Options) || casts(f.Body)) ||
+			late && names(f.Options) && b.isCompiledInto(f) {
 			user = "function " + f.Name
 		}
 	}

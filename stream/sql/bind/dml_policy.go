@@ -52,6 +52,7 @@ func (ch *changedRows) filterByPolicies(
 	})
 	if err == nil {
 		ch.list.items[0].node, err = ch.b.applyPolicies(filter, ch.scan, nil)
+		ch.b.info.PolicySeesChanges = ch.b.info.PolicySeesChanges || ch.b.mayReadItsRelation(filter)
 	}
 	return out, err
 }

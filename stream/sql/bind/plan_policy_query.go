@@ -26,6 +26,8 @@ type policyFilter struct {
 	cond    expr.Expr        // over the columns of def
 	columns []int            // that cond or its subqueries read
 	space   *space           // nil unless cond includes a catalog.PolicyQuery
+	// volatile lists the volatile routines that it calls, once it has been applied.
+	volatile []uint32
 }
 
 // bindPolicies returns the conjunction of the conditions that pick takes from the policies of def.
@@ -62,9 +64,9 @@ func (b *binder) bindPolicies(
 // enterPolicies marks the policies of f as being applied until leave is called. The locking clauses
 // of the statement do not extend to their subqueries.
 func (b *binder) enterPolicies(f *policyFilter) (leave func()) {
-	applying, locks := b.applying, b.locks
-	b.applying, b.locks = append(slices.Clip(applying), f), nil
-	return func() { b.applying, b.locks = applying, locks }
+	applying, locks, inPolicy := b.applying, b.locks, b.inPolicy
+	b.applying, b.locks, b.inPolicy = append(slices.Clip(applying), f), nil, true
+	return func() { b.applying, b.locks, b.inPolicy = applying, locks, inPolicy }
 }
 
 // policyPath returns the plain views with whose privileges the current policy reads.
@@ -161,11 +163,12 @@ func (b *binder) policyCondition(raw *parse.Raw, s *space, x *expansion) (expr.E
 	for i := range sc.cols {
 		sc.cols[i].table, sc.cols[i].schema = name.RelName, name.SchemaName
 	}
+	firstRef := len(b.outerRefs)
 	e, err := b.bindCondition(q.WhereClause, &exprContext{scope: sc, clause: "policy expressions"})
 	switch {
 	case err != nil:
 		return nil, withoutPosition(b.asError(err))
-	case b.hasVolatile:
+	case b.hasVolatile && !b.volatileOnlyByRoutines(e, b.outerRefs[firstRef:]):
 		return nil, b.unsupported(0, "a volatile function in a policy is",
 			"Store its result in a column, and use that column.")
 	case len(b.locks) > 0:
@@ -202,7 +205,7 @@ func (b *binder) applyPolicies(f *policyFilter, in plan.Node, at func(int) int) 
 		return nil, err
 	}
 	b.PayPlan(n)
-	n, err = b.withPolicies(plan.Transform(n, func(n plan.Node) plan.Node {
+	n, err = b.withPolicies(plan.Transform(b.withPolicyCalls(f, n), func(n plan.Node) plan.Node {
 		if s, ok := n.(*plan.Scan); ok && len(s.Through) == 0 {
 			reached := *s
 			reached.Through = f.through
@@ -238,7 +241,7 @@ func PolicyColumns(
 	}
 	out := map[uint32][]int{}
 	_, err = bindBy(func(b *binder) (statement.Statement, error) {
-		b.inPlainView = true
+		b.inPlainView, b.inPolicy = true, true
 		n, _, err := b.rows(b.raw.Tree.(*ast.SelectStmt))
 		if err == nil {
 			n, err = b.finishPlan(n)

@@ -112,6 +112,10 @@ func (b *binder) interpretedCall(
 		return nil, b.errorf(at, stateSyntax,
 			"a column definition list is required for functions returning \"record\"")
 	}
+	if b.needsComputation(c) { // it returns a set
+		_, err := b.inlineLate(at, f, args, c)
+		return nil, err
+	}
 	if err := b.checkRoutinePlace(at, f.Name, c); err != nil {
 		return nil, err
 	}
@@ -148,18 +152,21 @@ func routineCall(id uint32, result value.Type, args ...expr.Expr) *expr.Call {
 
 // checkRoutinePlace rejects the call of a routine where no transaction can run it.
 func (b *binder) checkRoutinePlace(at int, name string, c *exprContext) error {
-	where := c.clause
-	switch {
-	case b.inView && !b.inPlainView:
-		where = "a materialized view"
-	case b.forProof:
-		where = "a proof"
-	case !c.noTime:
+	if (!b.inView || b.inPlainView) && !b.forProof && !c.noTime {
 		return nil
 	}
-	return b.unsupported(at, "calling "+name+" in "+where+" is",
-		"Only a function that computes a value from its arguments can be called here: one without "+
-			"queries, notices, variables of type record, recursion and volatile functions.")
+	return b.unsupported(at, "calling "+name+" in "+b.placeOf(c)+" is",
+		"Only a function that computes a value from its arguments can be called here.")
+}
+
+func (b *binder) placeOf(c *exprContext) string {
+	switch {
+	case b.inView && !b.inPlainView:
+		return "a materialized view"
+	case b.forProof:
+		return "a proof"
+	}
+	return c.clause
 }
 
 // builtinRoutineCall binds the built-in functions that need the transaction's routines.
@@ -294,7 +301,7 @@ func (b *binder) routineRows(
 	if f.Kind() != catalog.ScalarFunction && !returnsSet(f) {
 		return nil, nil, b.wrongFunctionKind(at, f)
 	}
-	if !f.Interpreted() {
+	if !f.Interpreted() || !returnsSet(f) && b.needsComputation(c) {
 		s, err := b.inline(at, f, args, c)
 		if err != nil {
 			return nil, nil, err

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,22 +26,54 @@ const maxComputationNodes = 16384
 // are reported when a call reaches them.
 func (b *binder) compileComputation(f *catalog.Function, r *catalog.Routine, u *plpgsql.Unit) {
 	changing := func(p catalog.Parameter) bool { return p.Of != 0 } // the type may be altered
-	if f.Kind() != catalog.ScalarFunction || r.Writes || r.Dynamic || r.ResultOf != 0 ||
-		r.Returns != catalog.ReturnsValue && r.Returns != catalog.ReturnsOutputs ||
-		slices.ContainsFunc(r.Parameters, changing) ||
-		slices.ContainsFunc(r.Settings,
-			func(o catalog.Option) bool { return o.Name != SearchPathSetting }) ||
-		slices.ContainsFunc(u.Variables, func(v plpgsql.Variable) bool {
-			return v.Dynamic &&
-				v.Name != ""
-		}) {
+	if r.ResultOf != 0 || slices.ContainsFunc(r.Parameters, changing) ||
+		slices.ContainsFunc(u.Variables, isRecordVariable) {
 		return
 	}
-	c := &computation{b: b, f: f, r: r, u: u, types: frameTypes(f, r, u)}
+	c := &computation{b: b, f: f, r: r, u: u}
+	if e := c.compile(); e != nil {
+		b.info.SettingUses = append(b.info.SettingUses, c.info.SettingUses...)
+		f.Options = b.withBindings(f.Options, slices.Concat(b.info.Bindings, c.info.Bindings))
+		f.Body = expr.AppendExpr(nil, e)
+	}
+}
+
+func isRecordVariable(v plpgsql.Variable) bool { return v.Dynamic && v.Name != "" }
+
+// refuse notes an obstacle, and returns false.
+func (c *computation) refuse(obstacle string) bool {
+	c.obstacle = cmp.Or(c.obstacle, obstacle)
+	return false
+}
+
+// checkDeclaration reports whether anything but its statements keeps a routine from only computing.
+func (c *computation) checkDeclaration() bool {
+	switch r := c.r; {
+	case c.f.Kind() != catalog.ScalarFunction ||
+		r.Returns != catalog.ReturnsValue && r.Returns != catalog.ReturnsOutputs:
+		return c.refuse("does not return a single value of a declared type")
+	case r.Dynamic:
+		return c.refuse("has EXECUTE")
+	case r.Writes:
+		return c.refuse("writes or locks")
+	case slices.ContainsFunc(r.Settings,
+		func(o catalog.Option) bool { return o.Name != SearchPathSetting }):
+		return c.refuse("has a SET clause for another setting than search_path")
+	}
+	return true
+}
+
+// compile returns the routine as an expression over its arguments, or nil.
+func (c *computation) compile() expr.Expr {
+	b, f, r, u := c.b, c.f, c.r, c.u
+	if !c.checkDeclaration() {
+		return nil
+	}
+	c.types, c.records = frameTypes(f, r, u), map[int]value.Type{}
 	c.fragments, c.cursors = make([]expr.Expr, len(u.Fragments)), make([]value.Type, u.Program.Cursors)
 	for i := range u.Program.Code {
 		if !c.follow(&u.Program.Code[i]) {
-			return
+			return nil
 		}
 	}
 	var args []expr.Expr
@@ -62,16 +95,23 @@ func (b *binder) compileComputation(f *catalog.Function, r *catalog.Routine, u *
 	given, fragments := plainRow(args, ""), plainRow(append(c.fragments,
 		expr.NewVariable(volatile.Local, u.Result, f.Result)), result)
 	if given == nil || fragments == nil {
-		return
+		c.refuse("is too large")
+		return nil
 	}
 	e := expr.NewCompute(u.Program, given, fragments)
-	if b.PayExpr(e); sizeOf(e, maxComputationNodes) > maxComputationNodes ||
-		r.Definer && expr.ReadsRole(e) || b.checkExpr(e, argumentTypes(f)) != nil {
-		return
+	switch b.PayExpr(e); {
+	case sizeOf(e, maxComputationNodes) > maxComputationNodes:
+		c.refuse("is too large")
+	case r.Definer && expr.ReadsRole(e):
+		c.refuse("depends on the current role")
+	default:
+		err := b.checkExpr(e, argumentTypes(f))
+		if err == nil {
+			return e
+		}
+		c.fail(err)
 	}
-	b.info.SettingUses = append(b.info.SettingUses, c.info.SettingUses...)
-	f.Options = b.withBindings(f.Options, slices.Concat(b.info.Bindings, c.info.Bindings))
-	f.Body = expr.AppendExpr(nil, e)
+	return nil
 }
 
 // NameComputations prepares an expression for expr.PrintSQL. The program of an inlined routine has
@@ -185,6 +225,12 @@ type computation struct {
 	cursors   []value.Type // of their rows
 	fragments []expr.Expr
 	info      statement.Info // the Bindings and SettingUses of all fragments
+
+	late    bool               // see compileLate
+	records map[int]value.Type // the only type of each variable of type record
+	// obstacle says why the routine does more than compute, as a predicate of its name. calleeHint is
+	// the complete hint if that is due to another routine.
+	obstacle, calleeHint string
 }
 
 // follow binds the fragments of an instruction, and reports whether it only computes.
@@ -197,7 +243,8 @@ func (c *computation) follow(in *routine.Instruction) bool {
 	}
 	switch in.Op {
 	case routine.Assign, routine.Into:
-		c.types[a[0]] = bind(a[1])
+		t := bind(a[1])
+		return ok && c.assign(a[0], t)
 	case routine.JumpUnless:
 		bind(a[1])
 	case routine.Execute:
@@ -211,9 +258,9 @@ func (c *computation) follow(in *routine.Instruction) bool {
 		bind(a[2])
 		c.cursors[a[0]] = bind(a[3]).Type
 	case routine.IfEmpty, routine.Next:
-		c.types[a[2]] = routine.Type{Type: c.cursors[a[1]]}
+		return c.assign(a[2], routine.Type{Type: c.cursors[a[1]]})
 	case routine.Fetch:
-		return false
+		return c.refuse("has FETCH or MOVE; use a FOR loop")
 	case routine.Diagnostic:
 		if c.types[a[0]].Type = textType; in.Text[0] == routine.RowCount {
 			c.types[a[0]].Type = Int8Type
@@ -222,15 +269,30 @@ func (c *computation) follow(in *routine.Instruction) bool {
 		for _, i := range a {
 			bind(i)
 		}
-		return ok && !slices.Contains([]string{"warning", "notice", "info"}, in.Text[0])
+		return ok && (!slices.Contains([]string{"warning", "notice", "info"}, in.Text[0]) ||
+			c.refuse("raises a notice"))
 	}
 	return ok
+}
+
+// assign sets the type of a variable, and reports whether it has had no other.
+func (c *computation) assign(v int, t routine.Type) bool {
+	if c.types[v] = t; !isRecordVariable(c.u.Variables[v]) || t.Kind == value.Null {
+		return true
+	}
+	c.records[v] = cmp.Or(c.records[v], t.Type)
+	return c.records[v] == t.Type ||
+		c.refuse("gives rows of different types to the record "+c.u.Variables[v].Name)
 }
 
 // bind binds a fragment as a part of a stored expression, and reports whether it only computes.
 func (c *computation) bind(i int) (t routine.Type, computes bool) {
 	fr := &frame{Frame: statement.Frame{Types: c.types}, unit: c.u, Fragment: &c.u.Fragments[i]}
 	raw, err := parseFragment(fr.Fragment, c.b.opts)
+	if err == nil && c.late {
+		e, t := c.bindLate(fr, raw)
+		return t, e != nil && c.keep(i, e)
+	}
 	if err != nil || !isBareSelect(raw) {
 		return t, false
 	}
@@ -248,13 +310,18 @@ func (c *computation) bind(i int) (t routine.Type, computes bool) {
 	}
 	c.info.Bindings = append(c.info.Bindings, sub.info.Bindings...)
 	c.info.SettingUses = append(c.info.SettingUses, sub.info.SettingUses...)
+	return t, c.keep(i, e)
+}
+
+// keep stores a fragment, which then reads variables from the frame.
+func (c *computation) keep(i int, e expr.Expr) bool {
 	c.fragments[i] = expr.Rewrite(e, func(e expr.Expr) expr.Expr {
 		if v := expr.VariableOf(e); v >= 0 {
 			return expr.NewVariable(volatile.Local, v, e.Type())
 		}
 		return e
 	})
-	return t, true
+	return true
 }
 
 // SearchPath returns the search path that a routine's SET clause names.

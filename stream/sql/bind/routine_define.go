@@ -111,6 +111,7 @@ func (b *binder) defineRoutine(s *ast.CreateFunctionStmt, language string) (
 	if f.Body == nil && r.Atomic && !b.rules.Has(legacy.StandardBodiesBindLate) {
 		b.recordStandardBody(f, r)
 	}
+	b.recordCallees(st)
 	if b.opts.CheckBodies && language == "sql" && !b.inStoredText() {
 		err = b.checkSQLBody(f, r, u)
 	}

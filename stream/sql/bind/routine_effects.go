@@ -49,9 +49,18 @@ func (b *binder) noteRoutines(st statement.Statement) {
 }
 
 // reachesWrite reports whether a routine that writes can be reached from some objects, or from any
-// function or plain view with one of some names. Names are bound later, so it considers all
-// schemas.
+// function or plain view with one of some names.
 func (b *binder) reachesWrite(ids []uint32, names []string) bool {
+	return b.reaches(ids, names, func(_ uint32, r *catalog.Routine) bool {
+		return r != nil && r.Writes
+	})
+}
+
+// reaches is reachesWrite for any test of an object, whose r is nil unless it is interpreted. Names
+// are bound later, so it considers all schemas.
+func (b *binder) reaches(
+	ids []uint32, names []string, test func(id uint32, r *catalog.Routine) bool,
+) bool {
 	var named map[string][]uint32
 	seen := map[uint32]bool{}
 	for len(ids)+len(names) > 0 {
@@ -73,9 +82,11 @@ func (b *binder) reachesWrite(ids []uint32, names []string) bool {
 		switch o := b.catalog.Object(id); {
 		case o.Function != nil && o.Function.Interpreted():
 			r := b.routineOf(o.Function)
-			if names = r.Names; r.Writes {
+			if names = r.Names; test(id, r) {
 				return true
 			}
+		case test(id, nil):
+			return true
 		case o.Function != nil, o.Relation != nil && o.Relation.Kind == catalog.PlainView:
 			b.Pay(columnTicks)
 			ids = append(ids, o.Reads()...)

@@ -28,6 +28,9 @@ func (b *binder) mayCallRoutines() bool {
 
 // callsWriter reports whether e calls a volatile routine that may write.
 func (b *binder) callsWriter(e expr.Expr) (found bool) {
+	if b.inPolicy && b.rules.Supports(feature.RoutinesInPolicies) {
+		return false
+	}
 	expr.Walk(e, func(e expr.Expr) bool {
 		if id := expr.RoutineOf(e); id != 0 && !found {
 			f := b.catalog.FunctionByID(id)

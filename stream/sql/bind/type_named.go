@@ -69,7 +69,7 @@ func (b *binder) definedType(r *catalog.Relation, t *ast.TypeName) (value.Type, 
 			"Use an array, or RETURNS TABLE (...) in a function.")
 	case r.IsDomain():
 		return r.Type(), nil
-	case r.Kind != catalog.Enum && b.function != nil: // the body would keep its present columns
+	case b.function != nil && len(b.computing) == 0: // the body would keep its present columns
 		return noType, b.unsupported(t.Location(), "a row type in this kind of function is",
 			"Use LANGUAGE sql or plpgsql.")
 	}

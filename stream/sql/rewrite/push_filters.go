@@ -3,6 +3,7 @@ package rewrite
 import (
 	"slices"
 
+	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -108,6 +109,9 @@ func (r rewriter) below(n plan.Node, conds []expr.Expr) plan.Node {
 	switch n := n.(type) {
 	case *plan.Filter: // the lower condition goes first, as before
 		r.PayExpr(n.Pred)
+		if callsForPolicy(n.Pred) { // or no key or index could spare it any call
+			return n.With([]plan.Node{r.push(n.Input, conds, same)})
+		}
 		return filtered(n.Input, append(conjuncts(n.Pred), conds...))
 	case *plan.Project:
 		return n.With([]plan.Node{r.push(n.Input, conds, func(c expr.Expr) expr.Expr {
@@ -155,4 +159,13 @@ func (r rewriter) push(n plan.Node, conds []expr.Expr, over func(expr.Expr) expr
 	}
 	r.PayExpr(moved...)
 	return r.pushFilters(filtered(n, moved))
+}
+
+// callsForPolicy reports whether e is the condition of a policy that calls a routine.
+func callsForPolicy(e expr.Expr) (found bool) {
+	expr.Walk(e, func(e expr.Expr) bool {
+		found = found || expr.RoutineOf(e) == catalog.PolicyRoutine
+		return !found
+	})
+	return found
 }

@@ -73,6 +73,9 @@ type Info struct {
 	Restricted string
 	// Varying names a relation to which it applies a catalog.PolicyQuery, or is empty.
 	Varying string
+	// PolicySeesChanges is set if a volatile routine in the policies of an UPDATE or DELETE may read
+	// its target. In PostgreSQL, that would see the rows that the statement has changed so far.
+	PolicySeesChanges bool
 	// Cascade: it is a DROP, or an ALTER that drops something, with CASCADE.
 	Cascade bool
 	// Unguarded is set if the plan lacks a barrier only because of the reader's present privileges.
