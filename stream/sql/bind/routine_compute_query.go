@@ -118,7 +118,7 @@ func (l *lowering) join(n *plan.Join, in []expr.Expr) expr.Expr {
 	for i, left := range n.LeftKeys {
 		right := plan.Width(n.Left) + n.RightKeys[i]
 		conds = append(conds,
-			l.apply("eq", ColumnAt(left, fields[left].Type), ColumnAt(right, fields[right].Type)))
+			l.apply("=", ColumnAt(left, fields[left].Type), ColumnAt(right, fields[right].Type)))
 	}
 	cond := allOf(conds)
 	if n.Residual != nil { // it may fail for other pairs
@@ -173,17 +173,17 @@ func (l *lowering) steps(c plan.AggCall, in []plan.Field, state expr.Expr) []exp
 	case c.Distinct:
 		next = l.lacks("DISTINCT")
 	case is(aggregates.CountStar, aggregates.Count):
-		first, next = number(0), l.apply("add", state, number(1))
+		first, next = number(0), l.apply("+", state, number(1))
 	case is(aggregates.Sum):
 		x, err := l.b.castTo(scalar{expr: arg}, c.Type, true)
 		if l.err = cmp.Or(l.err, err); err != nil {
 			return nil
 		}
-		next = onlyIf(Test("is_null", state), x, l.apply("add", state, x))
+		next = onlyIf(Test("is_null", state), x, l.apply("+", state, x))
 	case is(aggregates.Min, aggregates.BoolAnd):
-		next = onlyIf(l.apply("le", state, arg), state, arg)
+		next = onlyIf(l.apply("<=", state, arg), state, arg)
 	case is(aggregates.Max, aggregates.BoolOr):
-		next = onlyIf(l.apply("ge", state, arg), state, arg)
+		next = onlyIf(l.apply(">=", state, arg), state, arg)
 	default:
 		next = l.lacks("the aggregate " + c.Func.Def().Name)
 	}
