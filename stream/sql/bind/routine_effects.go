@@ -112,6 +112,7 @@ func (b *binder) callableByName() map[string][]uint32 {
 // Dynamic.
 func (b *binder) compileBody(f *catalog.Function, r *catalog.Routine) (*plpgsql.Unit, error) {
 	r.Dynamic = b.rules.Supports(feature.DynamicExecute)
+	r.RefusesLongNames = !b.rules.Supports(feature.CutNames)
 	u, err := plpgsql.Compile(f, r, b.Meter)
 	for i := 0; err == nil && i < len(u.Fragments); i++ {
 		if fragment := &u.Fragments[i]; fragment.SQL != "" {
@@ -138,6 +139,10 @@ func (b *binder) scanFragment(f *plpgsql.Fragment, r *catalog.Routine) error {
 	raw, err := parseFragment(f, b.opts)
 	if err != nil {
 		return err
+	}
+	if b.customSet(raw.Tree) != nil { // it needs no block
+		r.Names = append(r.Names, setConfig)
+		return nil
 	}
 	call, calls := raw.Tree.(*ast.CallStmt)
 	if r.Writes = r.Writes || !calls && !raw.ReadOnly(); calls {
