@@ -100,6 +100,36 @@ func TestRemovedMemberCannotReadThePast(t *testing.T) {
 	}
 }
 
+func TestPolicyRoutinesOverHTTP(t *testing.T) {
+	w := billing{leakProbe: &leakProbe{tokens: map[string]string{}}}
+	w.network = makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, withCustomers)
+	w.serve(t, &config.Access{TrustLocal: true})
+	w.owner = w.connect(t)
+	w.exec(t, `CREATE TABLE doc (org int PRIMARY KEY, body text); GRANT ALL ON doc TO alice;
+		INSERT INTO doc VALUES (1, '`+marker+`'), (2, 'open');
+		CREATE TABLE member AS SELECT 2 AS org, 'alice' AS who;
+		CREATE FUNCTION is_in(int) RETURNS bool LANGUAGE sql STABLE SECURITY DEFINER
+			AS 'SELECT true FROM member WHERE org = $1 AND who = session_user';
+		CREATE POLICY p ON doc USING (is_in(org));
+		ALTER TABLE doc ENABLE ROW LEVEL SECURITY, SET (blinded = true)`)
+	var err error
+	if w.tokens["alice"], _, err = authn.CreateToken(w.home, authn.Token{Role: "alice"}); err != nil {
+		t.Fatal(err)
+	}
+	past := fmt.Sprint("TABLE doc AS OF HEIGHT ", newest(t, w.network))
+	w.keepBusy(t)
+	for want, got := range map[string][]byte{
+		"open":          w.request(t, "alice", api.PathQuery, sqlBody("TABLE doc")),
+		"a changefeed":  w.request(t, "alice", api.PathChanges+"?query=TABLE+doc", nil),
+		"a past height": w.request(t, "alice", api.PathQuery, sqlBody(past)),
+		`"sqlstate"`:    w.request(t, "alice", api.PathProve, sqlBody("TABLE doc")),
+	} {
+		if shows(got) || !strings.Contains(string(got), want) {
+			t.Errorf("got %s, want %q", got, want)
+		}
+	}
+}
+
 func TestAnonymousCallerIsNoMember(t *testing.T) {
 	w := billing{leakProbe: &leakProbe{tokens: map[string]string{}}}
 	w.network = makeNetworkOf(t, protocol.Drafted, func(*parameters) {}, withCustomers)

@@ -12,6 +12,8 @@
 // a nested statement leaves to be applied is a writeset.Effect, whose value is a *dml.Change or a
 // [*Definition].
 //
+// A routine that a policy calls can only read; see policy.go.
+//
 // The statements of EXECUTE are bound each time, with the values of their parameters.
 //
 // Of what a session has, routines get custom settings (settings.go), notifications and locks

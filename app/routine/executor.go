@@ -29,6 +29,8 @@ type executor struct {
 	cached   *catalog.Catalog // the catalog for which cache holds
 	reads    map[uint32]int   // see Reads
 	steps    int              // instructions that do not yet add up to a unit of work
+	// policyResults has the results that callForPolicy keeps.
+	policyResults map[policyCall][]value.Datum
 	// failed is set by an error that no handler may catch.
 	failed bool
 }

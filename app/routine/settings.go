@@ -18,6 +18,9 @@ import (
 
 // setConfig executes set_config, SET and RESET.
 func (x *executor) setConfig(name, to value.Datum, local bool) (value.Datum, *tx.Reject) {
+	if rej := x.s.RefuseInPolicy("change settings"); rej != nil {
+		return void, rej
+	}
 	if name.IsNull() {
 		return void, tx.RejectSQL("22004", "SET requires parameter name")
 	}

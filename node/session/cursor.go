@@ -29,6 +29,9 @@ func (s *session) Materialize(ctx context.Context, p pgwire.Prepared, args []val
 		return nil, nil, err
 	}
 	q := queryOf(b.stmt)
+	if q.CallsRoutines {
+		return nil, nil, cannotCallRoutines("a cursor")
+	}
 	if err := s.checkOwnRows(ctx, b); err != nil {
 		return nil, nil, err
 	}

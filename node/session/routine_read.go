@@ -110,3 +110,11 @@ var ErrNoRoutines error = &pgwire.Error{
 	SQLState: "0A000", Message: "this query cannot call a routine that runs queries",
 	Hint: "Call it in a query that reads neither the system catalogs nor several networks.",
 }
+
+// cannotCallRoutines returns the error for a way of reading that has no transaction to run them in.
+func cannotCallRoutines(way string) error {
+	return &pgwire.Error{
+		SQLState: "0A000", Hint: "Use a plain SELECT.",
+		Message: way + " cannot call a routine that runs queries, itself or through a policy",
+	}
+}

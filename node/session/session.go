@@ -377,6 +377,9 @@ func (s *session) bindSystem(
 
 // checkBound makes the checks that need the bound statement.
 func (s *session) checkBound(raw *plancache.Raw, b *bound) error {
+	if c, ok := b.stmt.(*sql.Copy); ok && c.Query != nil && callsRoutine(c.Query.Plan) {
+		return cannotCallRoutines("COPY TO")
+	}
 	if err := checkLateBinding(b.stmt, b.state.Catalog()); err != nil {
 		return err
 	}

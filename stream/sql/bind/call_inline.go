@@ -106,7 +106,7 @@ func (b *binder) inline(
 		return scalar{}, b.unsupported(at, "a function that calls itself is",
 			"Use WITH RECURSIVE, or LANGUAGE plpgsql.")
 	}
-	if f.Interpreted() && b.needsComputation(c) {
+	if b.needsComputation(f, c) {
 		return b.inlineLate(at, f, args, c)
 	}
 	if f.Interpreted() {
@@ -121,7 +121,7 @@ func (b *binder) inline(
 		return scalar{}, err
 	}
 	body, err := b.withRole(b.applySettings(b.storedExpr(f.Body), f.SQL), "current_user", c.clause, at)
-	if err == nil && b.needsComputation(c) {
+	if err == nil {
 		body, err = b.withLateCalls(at, body, c)
 	}
 	if err != nil {

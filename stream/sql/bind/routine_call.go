@@ -113,7 +113,7 @@ func (b *binder) interpretedCall(
 		return nil, b.errorf(at, stateSyntax,
 			"a column definition list is required for functions returning \"record\"")
 	}
-	if b.needsComputation(c) { // it returns a set
+	if b.needsComputation(f, c) { // it returns a set
 		_, err := b.inlineLate(at, f, args, c)
 		return nil, err
 	}
@@ -309,7 +309,7 @@ func (b *binder) routineRows(
 	if f.Kind() != catalog.ScalarFunction && !returnsSet(f) {
 		return nil, nil, b.wrongFunctionKind(at, f)
 	}
-	if !f.Interpreted() || !returnsSet(f) && b.needsComputation(c) {
+	if !f.Interpreted() || !returnsSet(f) && b.needsComputation(f, c) {
 		s, err := b.inline(at, f, args, c)
 		if err != nil {
 			return nil, nil, err

@@ -46,7 +46,7 @@ func (c *computation) refuse(obstacle string) bool {
 	return false
 }
 
-// checkDeclaration reports whether anything but its statements keeps a routine from only computing.
+// checkDeclaration reports whether all but the statements of a routine allow it to be compiled.
 func (c *computation) checkDeclaration() bool {
 	switch r := c.r; {
 	case c.f.Kind() != catalog.ScalarFunction ||
@@ -54,6 +54,9 @@ func (c *computation) checkDeclaration() bool {
 		return c.refuse("does not return a single value of a declared type")
 	case r.Dynamic:
 		return c.refuse("has EXECUTE")
+	case slices.ContainsFunc(r.Parameters,
+		func(p catalog.Parameter) bool { return p.Of == catalog.Regclass }):
+		return c.refuse("has a parameter of type regclass")
 	case r.Writes:
 		return c.refuse("writes or locks")
 	case slices.ContainsFunc(r.Settings,

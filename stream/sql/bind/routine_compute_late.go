@@ -20,10 +20,16 @@ import (
 // Statements interpret it, so its types can be altered. It is compiled for each definition in which
 // no statement can run, and its bindings make that definition depend on what it calls.
 
-// needsComputation reports whether a place takes only routines that compute.
-func (b *binder) needsComputation(c *exprContext) bool {
-	return b.rules.Supports(feature.LateComputations) &&
-		(b.compilesCalls(c) || b.forProof || c.noTime && c.clause != "POLICY")
+// needsComputation reports whether f is a routine without a Body, and is called in a place that
+// takes only routines that compute.
+func (b *binder) needsComputation(f *catalog.Function, c *exprContext) bool {
+	switch {
+	case f == nil || !f.Interpreted() || !b.rules.Supports(feature.LateComputations):
+		return false
+	case c.clause == "column generation expressions" || c.clause == "index expressions":
+		return b.routineOf(f).Volatility == "immutable" // any other is 42P17, as in PostgreSQL
+	}
+	return b.compilesCalls(c) || b.forProof || c.noTime && c.clause != "POLICY"
 }
 
 // compilesCalls reports whether such a place compiles a routine that has no Body.
@@ -116,9 +122,12 @@ func (b *binder) inlineLate(
 
 // withLateCalls applies inlineLate to the calls in the body of an inlined function.
 func (b *binder) withLateCalls(at int, body expr.Expr, c *exprContext) (_ expr.Expr, err error) {
-	return expr.Rewrite(body, func(e expr.Expr) expr.Expr {
+	if !expr.CallsRoutine(body) {
+		return body, nil
+	}
+	body = expr.Rewrite(body, func(e expr.Expr) expr.Expr {
 		f := b.catalog.FunctionByID(expr.RoutineOf(e))
-		if f == nil || !f.Interpreted() || err != nil {
+		if err != nil || !b.needsComputation(f, c) {
 			return e
 		}
 		var args []scalar
@@ -128,7 +137,8 @@ func (b *binder) withLateCalls(at int, body expr.Expr, c *exprContext) (_ expr.E
 		var s scalar
 		s, err = b.inlineLate(at, f, args, c)
 		return cmp.Or(s.expr, e)
-	}), err
+	})
+	return body, err
 }
 
 // bindQuery binds a fragment that needs a plan. next returns a new binder for it.
