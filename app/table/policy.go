@@ -132,11 +132,16 @@ func (p *Policies) CheckNew(c catalog.Command, vals []value.Datum) *tx.Reject {
 		return p.require(p.check[c], vals, "")
 	case !p.budget.Charge(1, engine.DatumBytes*int64(p.width)):
 		return BudgetExceeded()
-	case plan.Draws(q.Plan): // a volatile routine must see the earlier rows, but not this one
+	case callsRoutine(q.Plan): // a volatile one must see the earlier rows, but not this one
 		return p.requireAll(q, [][]value.Datum{slices.Clone(vals[:p.width])}, "")
 	}
 	p.pending[c] = append(p.pending[c], slices.Clone(vals[:p.width]))
 	return nil
+}
+
+func callsRoutine(n plan.Node) bool {
+	return slices.ContainsFunc(n.Scalars(), expr.CallsRoutine) ||
+		slices.ContainsFunc(n.Children(), callsRoutine)
 }
 
 // checkConflict rejects an upsert that would replace a row which the role may not update.

@@ -89,9 +89,13 @@ func (b *binder) inlineLate(
 ) (scalar, error) {
 	c := b.compileLate(f)
 	for _, o := range c.info.Bindings {
-		if o.Class == catalog.ClassFunction && !f.Options.Calls(o.ID) {
+		if o.Class != catalog.ClassFunction {
+			continue
+		}
+		if o.Name != "" && !f.Options.Calls(o.ID) {
 			c.refuse("is older than " + o.Name + ", which it calls; run its CREATE OR REPLACE again")
 		}
+		b.noteBinding(o.Class, "", "", o.ID) // the statement needs EXECUTE on it
 	}
 	if !b.compilesCalls(in) {
 		c.refuse("has a domain, a row type or a query, so only materialized views, checks and " +
