@@ -11,8 +11,8 @@ import (
 const module = "weir/"
 
 // pureStd is all of the standard library that a pure package may touch.
-var pureStd = strings.Fields(`bytes cmp container/heap crypto/md5 crypto/sha256 crypto/sha512
-	embed encoding/binary encoding/hex errors fmt iter
+var pureStd = strings.Fields(`bytes cmp container/heap crypto/hmac crypto/md5 crypto/sha1
+	crypto/sha256 crypto/sha512 embed encoding/binary encoding/hex errors fmt hash iter
 	maps math math/big math/bits slices strconv strings unicode/utf8 unique`)
 
 // wasmEngine is what stream/wasm may import although it is pure: the interpreter, the contexts that
