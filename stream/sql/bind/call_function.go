@@ -19,6 +19,14 @@ import (
 
 // funcCall binds a call of a scalar, aggregate or window function.
 func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
+	if b.callsExtension(f) {
+		return b.extensionCall(f, c)
+	}
+	return b.coreCall(f, c)
+}
+
+// coreCall is funcCall for a function that belongs to no extension.
+func (b *binder) coreCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 	f = b.withoutRegclassCasts(f)
 	parts, _ := NameParts(f.Funcname)
 	name := calledName(f)
@@ -29,9 +37,6 @@ func (b *binder) funcCall(f *ast.FuncCall, c *exprContext) (scalar, error) {
 	}
 	if len(parts) == 1 && b.callsListAgg(f, name) {
 		return b.funcCall(asStringAgg(f), c)
-	}
-	if b.callsExtension(f) {
-		return b.extensionCall(f, c)
 	}
 	if b.callsKind(f, catalog.AggregateFunction) {
 		return b.userAggregate(f, c)

@@ -106,15 +106,8 @@ func (b *binder) inline(
 		return scalar{}, b.unsupported(at, "a function that calls itself is",
 			"Use WITH RECURSIVE, or LANGUAGE plpgsql.")
 	}
-	if b.needsComputation(f, c) {
-		return b.inlineLate(at, f, args, c)
-	}
 	if f.Interpreted() {
-		call, err := b.interpretedCall(at, f, args, noType, c)
-		if err != nil {
-			return scalar{}, err
-		}
-		return b.withArgumentCollation(scalar{expr: call, at: at}, args), nil
+		return b.callWithoutBody(at, f, args, c)
 	}
 	args, err := b.withDefaults(at, f, args, len(f.Args), c)
 	if err != nil {
@@ -169,6 +162,20 @@ func (b *binder) inline(
 		out = bind(out)
 	}
 	return b.withArgumentCollation(scalar{expr: out, at: at}, args), nil
+}
+
+// callWithoutBody is inline for an interpreted routine.
+func (b *binder) callWithoutBody(
+	at int, f *catalog.Function, args []scalar, c *exprContext,
+) (scalar, error) {
+	if b.needsComputation(f, c) {
+		return b.inlineLate(at, f, args, c)
+	}
+	call, err := b.interpretedCall(at, f, args, noType, c)
+	if err != nil {
+		return scalar{}, err
+	}
+	return b.withArgumentCollation(scalar{expr: call, at: at}, args), nil
 }
 
 // countUses counts the inlined body and its duplicated arguments against the statement's limits.

@@ -3,7 +3,6 @@ package rewrite
 import (
 	"slices"
 
-	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
 	"weir/stream/fn"
@@ -23,7 +22,7 @@ func (r rewriter) pushFilters(n plan.Node) plan.Node {
 	movable := r.movable(f.Input)
 	var down, stay []expr.Expr
 	for _, c := range conjuncts(f.Pred) {
-		if !expr.CanFail(c) && movable(expr.Columns(c)) {
+		if !expr.CanFail(c) && movable(expr.Columns(c)) && mayPrecede(c, f.Input) {
 			down = append(down, c)
 		} else {
 			stay = append(stay, c)
@@ -109,7 +108,7 @@ func (r rewriter) below(n plan.Node, conds []expr.Expr) plan.Node {
 	switch n := n.(type) {
 	case *plan.Filter: // the lower condition goes first, as before
 		r.PayExpr(n.Pred)
-		if callsForPolicy(n.Pred) { // or no key or index could spare it any call
+		if callsForPolicy(n.Pred) {
 			return n.With([]plan.Node{r.push(n.Input, conds, same)})
 		}
 		return filtered(n.Input, append(conjuncts(n.Pred), conds...))
@@ -159,13 +158,4 @@ func (r rewriter) push(n plan.Node, conds []expr.Expr, over func(expr.Expr) expr
 	}
 	r.PayExpr(moved...)
 	return r.pushFilters(filtered(n, moved))
-}
-
-// callsForPolicy reports whether e is the condition of a policy that calls a routine.
-func callsForPolicy(e expr.Expr) (found bool) {
-	expr.Walk(e, func(e expr.Expr) bool {
-		found = found || expr.RoutineOf(e) == catalog.PolicyRoutine
-		return !found
-	})
-	return found
 }
