@@ -2,10 +2,12 @@ package commands
 
 import (
 	"context"
+	"errors"
 
 	"weir/node/dispatch"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
+	"weir/stream/sql/parse"
 )
 
 // extension parses CREATE EXTENSION [IF NOT EXISTS] name ...
@@ -15,10 +17,20 @@ func (s *connection) extension(r *dispatch.Reader) (pgwire.Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	for !r.Done() { // ignore WITH, SCHEMA, VERSION and CASCADE
-		r.At++
+	schema := "pg_catalog"
+	for !r.Done() {
+		if !r.Word("schema") { // ignore WITH, VERSION and CASCADE
+			r.At++
+		} else if schema, err = r.Name(); err != nil {
+			return nil, err
+		}
 	}
-	create := func(_ context.Context, out pgwire.RowWriter) error {
+	create := func(ctx context.Context, out pgwire.RowWriter) error {
+		// The functions of extensions are found in every schema that exists.
+		_, err := s.inner.Prepare(ctx, "SELECT "+parse.QuoteIdent(schema)+".gen_random_uuid()", nil)
+		if e, ok := errors.AsType[*pgwire.Error](err); ok && e.SQLState == "3F000" {
+			return withoutPosition(err)
+		}
 		return pgcatalog.CreateExtension(name, missing, out)
 	}
 	return s.inner.Action(r.Source(), "CREATE EXTENSION", create), nil
