@@ -29,6 +29,8 @@ type executor struct {
 	cached   *catalog.Catalog // the catalog for which cache holds
 	reads    map[uint32]int   // see Reads
 	steps    int              // instructions that do not yet add up to a unit of work
+	// policyResults has the results that callForPolicy keeps.
+	policyResults map[policyCall][]value.Datum
 	// failed is set by an error that no handler may catch.
 	failed bool
 }
@@ -122,6 +124,8 @@ func (x *executor) Call(id uint32, args []value.Datum, types []value.Type, resul
 	case sql.CatalogRoutine:
 		rows, rej := x.listCatalog(args[0].S)
 		return rows, x.fail(rej)
+	case catalog.PolicyRoutine:
+		return x.callForPolicy(args, types, result)
 	case catalog.DoRoutine:
 		c, err = x.compileDo(args[0].S)
 	default:

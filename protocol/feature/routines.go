@@ -29,4 +29,8 @@ const (
 	CutNames Since = 5
 	// IdleGrants: a grant to a predefined role of PostgreSQL, or of a built-in function, is skipped.
 	IdleGrants Since = 5
+	// LateComputations: materialized views, checks and generated columns can call a function that has
+	// domains, rows, or queries over its arguments. Old objects: If such a function calls others,
+	// replace it first.
+	LateComputations Since = 5
 )

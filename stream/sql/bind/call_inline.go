@@ -107,17 +107,16 @@ func (b *binder) inline(
 			"Use WITH RECURSIVE, or LANGUAGE plpgsql.")
 	}
 	if f.Interpreted() {
-		call, err := b.interpretedCall(at, f, args, noType, c)
-		if err != nil {
-			return scalar{}, err
-		}
-		return b.withArgumentCollation(scalar{expr: call, at: at}, args), nil
+		return b.callWithoutBody(at, f, args, c)
 	}
 	args, err := b.withDefaults(at, f, args, len(f.Args), c)
 	if err != nil {
 		return scalar{}, err
 	}
 	body, err := b.withRole(b.applySettings(b.storedExpr(f.Body), f.SQL), "current_user", c.clause, at)
+	if err == nil {
+		body, err = b.withLateCalls(at, body, c)
+	}
 	if err != nil {
 		return scalar{}, err
 	}
@@ -163,6 +162,20 @@ func (b *binder) inline(
 		out = bind(out)
 	}
 	return b.withArgumentCollation(scalar{expr: out, at: at}, args), nil
+}
+
+// callWithoutBody is inline for an interpreted routine.
+func (b *binder) callWithoutBody(
+	at int, f *catalog.Function, args []scalar, c *exprContext,
+) (scalar, error) {
+	if b.needsComputation(f, c) {
+		return b.inlineLate(at, f, args, c)
+	}
+	call, err := b.interpretedCall(at, f, args, noType, c)
+	if err != nil {
+		return scalar{}, err
+	}
+	return b.withArgumentCollation(scalar{expr: call, at: at}, args), nil
 }
 
 // countUses counts the inlined body and its duplicated arguments against the statement's limits.

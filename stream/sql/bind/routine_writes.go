@@ -30,9 +30,12 @@ func (b *binder) mayCallRoutines() bool {
 
 // callsWriter reports whether e calls a volatile routine that may write or change a setting.
 func (b *binder) callsWriter(e expr.Expr) (found bool) {
-	hasEffect := func(r *catalog.Routine) bool {
-		return r.Writes ||
-			b.rules.Supports(feature.SettingsInRoutines) && slices.Contains(r.Names, setConfig)
+	if b.inPolicy && b.rules.Supports(feature.RoutinesInPolicies) {
+		return false
+	}
+	hasEffect := func(_ uint32, r *catalog.Routine) bool {
+		return r != nil && (r.Writes ||
+			b.rules.Supports(feature.SettingsInRoutines) && slices.Contains(r.Names, setConfig))
 	}
 	expr.Walk(e, func(e expr.Expr) bool {
 		if id := expr.RoutineOf(e); id != 0 && !found {

@@ -22,7 +22,7 @@ func (r rewriter) pushFilters(n plan.Node) plan.Node {
 	movable := r.movable(f.Input)
 	var down, stay []expr.Expr
 	for _, c := range conjuncts(f.Pred) {
-		if !expr.CanFail(c) && movable(expr.Columns(c)) {
+		if !expr.CanFail(c) && movable(expr.Columns(c)) && mayPrecede(c, f.Input) {
 			down = append(down, c)
 		} else {
 			stay = append(stay, c)
@@ -108,6 +108,9 @@ func (r rewriter) below(n plan.Node, conds []expr.Expr) plan.Node {
 	switch n := n.(type) {
 	case *plan.Filter: // the lower condition goes first, as before
 		r.PayExpr(n.Pred)
+		if callsForPolicy(n.Pred) {
+			return n.With([]plan.Node{r.push(n.Input, conds, same)})
+		}
 		return filtered(n.Input, append(conjuncts(n.Pred), conds...))
 	case *plan.Project:
 		return n.With([]plan.Node{r.push(n.Input, conds, func(c expr.Expr) expr.Expr {
