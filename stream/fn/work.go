@@ -199,7 +199,7 @@ func (f *Form) Metered(x *Context, call Scalar, a []value.Datum, fixed int64) (
 	}
 	size, units := f.Work.of(a)
 	if m.Patterns && fixed > f.Work.Call {
-		units += PatternWork(a[1].S)
+		units += PatternWork(a[min(1, len(a)-1)].S) // it follows the subject, if there is one
 	}
 	x.sizeCall(size)
 	if units += fixed; units > x.most() {

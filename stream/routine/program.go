@@ -87,6 +87,40 @@ type Program struct {
 // MaxVariables limits the variables of a routine, including those that hold intermediate results.
 const MaxVariables = 8192
 
+// MayReadUnassigned reports whether a path through the program reads a variable before storing in
+// it. reads is true for the fragments that use it, and isNull for those that only reset it.
+func (p *Program) MayReadUnassigned(variable int, reads, isNull func(fragment int) bool) bool {
+	seen := make([]bool, len(p.Code))
+	for next := []int{0}; len(next) > 0; {
+		at := next[0]
+		if next = next[1:]; at >= len(p.Code) || seen[at] {
+			continue
+		}
+		in, stores := &p.Code[at], false
+		seen[at] = true
+		successors := []int{at + 1}
+		for i, a := range in.Args {
+			switch {
+			case in.Op == Raise || operands[in.Op][i] == 'f':
+				if reads(a) {
+					return true
+				}
+			case operands[in.Op][i] == 't':
+				successors = append(successors, a)
+			case operands[in.Op][i] == 'v' && a == variable:
+				stores = in.Op != Assign || !isNull(in.Args[1])
+			}
+		}
+		// Next jumps without storing. Where IfEmpty does, a Next follows that has a row.
+		if in.Op == Jump || in.Op == Next && stores {
+			next = append(next, successors[1:]...)
+		} else if !stores {
+			next = append(next, successors...)
+		}
+	}
+	return false
+}
+
 // Encode returns the canonical bytes of a program.
 func (p *Program) Encode() []byte {
 	number := func(b []byte, n int) []byte { return canon.AppendUvarint(b, uint64(n)) }

@@ -107,6 +107,7 @@ func (c *computation) compile() expr.Expr {
 		c.refuse("is too large")
 	case r.Definer && expr.ReadsRole(e):
 		c.refuse("depends on the current role")
+	case !c.assignsRecords(e):
 	default:
 		err := b.checkExpr(e, argumentTypes(f))
 		if err == nil {

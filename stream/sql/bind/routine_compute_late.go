@@ -253,3 +253,29 @@ func (b *binder) isCompiledInto(f *catalog.Function) bool {
 			return computes(r.Plan) || slices.ContainsFunc(storedExprs(r), computes)
 		})
 }
+
+// assignsRecords reports whether each variable of type record has a row whenever it is read. A
+// compiled routine would read NULL where PostgreSQL raises an error.
+func (c *computation) assignsRecords(whole expr.Expr) bool {
+	isNull := func(i int) bool {
+		k, ok := c.fragments[i].(expr.Const)
+		return ok && k.D.IsNull()
+	}
+	for v, variable := range c.u.Variables {
+		if _, used := c.records[v]; !used {
+			continue
+		}
+		c.b.PayExpr(whole)
+		if c.u.Program.MayReadUnassigned(v, func(i int) (reads bool) {
+			expr.Walk(c.fragments[i], func(e expr.Expr) bool {
+				call, ok := e.(*expr.Call)
+				reads = reads || ok && call.Fn == volatile.Local && call.Args[0].(expr.Const).D.I == int64(v)
+				return !reads
+			})
+			return reads
+		}, isNull) {
+			return c.refuse("may read the record " + variable.Name + " before it is assigned")
+		}
+	}
+	return true
+}
