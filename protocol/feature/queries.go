@@ -9,7 +9,6 @@ const (
 	// StoredArrival: the rows of a new stream have positions by which a union merges them, and a new
 	// view without a key stores the arrival order of its rows.
 	StoredArrival Since = 4
-	// EqualTableNames: FROM can have relations of different schemas with the same name and no alias,
-	// except in a view or a policy.
+	// EqualTableNames: FROM can have relations of different schemas with the same name and no alias.
 	EqualTableNames Since = 5
 )

@@ -1,6 +1,7 @@
 package deparse
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
@@ -15,6 +16,7 @@ type source struct {
 	first, last  int    // its token range, or -1 if not found
 	alias        *ast.Alias
 	windowed     bool // the argument of a table function, such as TUMBLE
+	scope        *scope
 
 	binding *catalog.Binding  // nil if it is unknown what the name referred to
 	def     *catalog.Relation // the current definition
@@ -137,6 +139,7 @@ func (n *names) source(s *source, node ast.Node, l *scope) {
 		l.others = true
 		return
 	}
+	s.scope = l
 	s.first, s.last = n.locate(node.Location(), s.name)
 	l.sources, n.sources = append(l.sources, s), append(n.sources, s)
 }
@@ -258,16 +261,32 @@ func (s *source) columnCount() int {
 // resolve returns the source that a reference refers to, or nil if it refers to something else or
 // cannot be resolved.
 func (r *reference) resolve() *source {
-	name := r.parts[len(r.parts)-1]
+	if n := len(r.parts); n > 2 {
+		return cmp.Or(r.scope.find(r.parts[n-2], r.parts[n-3]), r.scope.find(r.parts[n-2], ""))
+	} else if n == 2 {
+		return r.scope.find(r.parts[0])
+	}
 	for l := r.scope; l != nil; l = l.outer {
 		for _, s := range l.sources {
-			_, has := s.renamed(name)
-			if n := len(r.parts); n > 1 && s.qualifier() == r.parts[n-2] || n == 1 && has {
+			if hasColumn(s, r.parts[0]) {
 				return s
 			}
 		}
-		if l.others && len(r.parts) == 1 {
+		if l.others {
 			break
+		}
+	}
+	return nil
+}
+
+// find returns the innermost source with a qualifier, or nil. With a schema, which may be "", it
+// must have been written with that, and without an alias.
+func (l *scope) find(qualifier string, schema ...string) *source {
+	for ; l != nil; l = l.outer {
+		for _, s := range l.sources {
+			if s.qualifier() == qualifier && (schema == nil || s.alias == nil && s.schema == schema[0]) {
+				return s
+			}
 		}
 	}
 	return nil

@@ -116,7 +116,50 @@ func readView(def *catalog.Relation, cat *catalog.Catalog, path []string) *view 
 			s.useFormerLayout()
 		}
 	}
+	if aliased := *def; v.aliasNamesakes() {
+		aliased.SQL = v.String()
+		return readView(&aliased, cat, path)
+	}
 	return v
+}
+
+// aliasNamesakes gives an alias to a relation that only its schema tells from another, as
+// PostgreSQL does, so that a qualifier alone identifies each. It reports whether there was one.
+func (v *view) aliasNamesakes() bool {
+	var taken []string
+	for _, t := range v.toks {
+		taken = append(taken, t.Text)
+	}
+	for _, s := range v.sources {
+		if s.alias != nil || s.first < 0 || s.windowed || v.is(s.first-1, "table") || !v.hides(s) {
+			continue
+		}
+		stem := strings.ToValidUTF8(s.name[:min(len(s.name), catalog.MaxNameBytes-4)], "")
+		alias := texts.QuoteIdent(unusedName(stem, &taken))
+		for _, r := range v.references {
+			switch n := len(r.parts); {
+			case r.first < 0:
+			case n > 1 && r.resolve() == s:
+				v.replace(r.first, r.last-2, alias)
+			case n == 1 && r.resolve() == nil && r.scope.find(r.parts[0]) == s: // the whole row
+				v.replace(r.first, r.last, alias)
+			}
+		}
+		_, _, end := v.systemTimeOf(s)
+		end = max(end, s.last)
+		v.replace(end, end, v.edited(end, end)+" "+alias)
+		return true
+	}
+	return false
+}
+
+// hides reports whether a source has the qualifier of an earlier one in its FROM clause, or of an
+// outer one that a reference reaches through its schema.
+func (v *view) hides(s *source) bool {
+	return s.scope.find(s.name) != s || slices.ContainsFunc(v.references, func(r reference) bool {
+		return len(r.parts) > 2 && r.scope.find(r.parts[len(r.parts)-2]) == s && r.resolve() != s &&
+			r.resolve() != nil
+	})
 }
 
 // renamedInPlace returns the statement with each former name replaced by the current one.

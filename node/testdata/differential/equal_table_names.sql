@@ -18,9 +18,10 @@ SELECT 1 FROM north.usage, north.usage
 SELECT 1 FROM north.usage, south.usage, north.usage
 SELECT 1 FROM north.usage, south.usage AS usage
 SELECT 1 FROM north.usage, (south.usage CROSS JOIN (SELECT 1) one) AS usage
-CREATE VIEW both_sides AS SELECT north.usage.kwh AS n, south.usage.kwh AS s FROM north.usage JOIN south.usage USING (id) #refused
+CREATE VIEW both_sides AS SELECT north.usage.kwh AS n, south.usage.kwh AS s FROM north.usage JOIN south.usage USING (id)
+SELECT * FROM both_sides
 CREATE FUNCTION pairs() RETURNS TABLE (n int, s int) LANGUAGE sql AS 'SELECT north.usage.kwh, south.usage.kwh FROM north.usage JOIN south.usage USING (id)'
 SELECT * FROM pairs()
-CREATE POLICY paired ON north.usage USING (EXISTS (SELECT FROM north.usage, south.usage)) #refused
+CREATE POLICY paired ON north.usage USING (EXISTS (SELECT FROM north.usage, south.usage))
 UPDATE north.usage SET kwh = south.usage.kwh FROM south.usage WHERE north.usage.id = south.usage.id
 SELECT * FROM north.usage ORDER BY id

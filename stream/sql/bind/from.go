@@ -48,15 +48,9 @@ func (b *binder) fromWhere(q *ast.SelectStmt) (plan.Node, *scope, error) {
 // concatScopes concatenates two scopes, and checks that their table names are distinct.
 func (b *binder) concatScopes(l, r *scope, at int) (*scope, error) {
 	for _, t := range r.tables {
-		switch {
-		case t == "" || !l.has(t):
-		case !b.schemasDiffer(l, r, t):
+		if t != "" && l.has(t) && !b.schemasDiffer(l, r, t) {
 			return nil, b.errorf(at, stateDuplicateAlias,
 				"table name %q specified more than once", t)
-		case b.inView || b.inPlainView || b.inBody || b.expansion != nil:
-			// A dump prints the definition again, and tells its relations apart by their names alone.
-			return nil, b.unsupported(at, "a definition with two relations named "+parse.QuoteIdent(t)+
-				" in FROM is", "Give one of them an alias.")
 		}
 	}
 	b.Pay(6 * (len(l.cols) + len(r.cols)))
