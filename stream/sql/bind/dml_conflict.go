@@ -3,6 +3,7 @@ package bind
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -10,6 +11,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
 	"weir/stream/sql/statement"
@@ -191,8 +193,39 @@ func (b *binder) sameCode(x, y []byte) bool {
 		!b.rules.Supports(feature.WideNumerics) {
 		return equal
 	}
-	return b.equal(expr.AsInVersion3(b.storedExpr(x)), expr.AsInVersion3(b.storedExpr(y)))
+	one, other := expr.AsInVersion3(b.storedExpr(x)), expr.AsInVersion3(b.storedExpr(y))
+	if b.rules.Supports(feature.RetypedPredicates) {
+		one, other = expr.Rewrite(one, withoutWidth), expr.Rewrite(other, withoutWidth)
+	}
+	return b.equal(one, other)
 }
+
+// withoutWidth gives all integers one type, in an expression that is only compared. The constants
+// of an index keep the width that their column had before ALTER COLUMN ... TYPE narrowed it.
+func withoutWidth(e expr.Expr) expr.Expr {
+	if arg := withoutWidening(e); arg != e {
+		return arg
+	}
+	t := e.Type()
+	if t.Kind == value.Int2 || t.Kind == value.Int4 {
+		t = value.Of(value.Int8)
+	}
+	switch e := e.(type) {
+	case expr.Column:
+		return expr.Column{Index: e.Index, T: t}
+	case expr.Const:
+		return expr.Const{D: e.D, T: t}
+	case *expr.Coalesce:
+		return &expr.Coalesce{Args: e.Args, T: t}
+	case *expr.Case:
+		return &expr.Case{Whens: e.Whens, Thens: e.Thens, Else: e.Else, T: t}
+	case *expr.Call:
+		return &expr.Call{Fn: fn.Func(toBigint.Replace(string(e.Fn))), Args: e.Args, T: t}
+	}
+	return e
+}
+
+var toBigint = strings.NewReplacer("int2", "int8", "int4", "int8")
 
 // strongestArbiter chooses, among unique indexes on the same columns, one that detects the
 // conflicts of all of them. PostgreSQL checks each index instead.
