@@ -7,17 +7,20 @@ import (
 )
 
 var systemReference = regexp.MustCompile(
-	`(?i)pg_|txid_|information_schema|current_|session_user|\buser\b|` +
-		`version\s*\(|::\s*"?(?:reg|oid|xid8|name|char)|has_|_description|format_type|as\s+reg|` +
-		`to_reg|set_config|parse_ident|oidvectortypes`)
+	`(?i)\b(?:pg_|txid_|information_schema|to_reg(?:class|type|proc|oper|role|namespace|collation)|` +
+		`has_\w+_privilege\b|` +
+		`current_(?:catalog|database|date|key|role|schemas?|setting|subject|time|timestamp|user)\b|` +
+		`(?:(?:obj|col|shobj)_description|session_user|user|format_type|set_config|parse_ident|` +
+		`oidvectortypes)\b)|version\s*\(|::\s*"?(?:reg|oid|xid8|name|char)|` +
+		`as\s+reg(?:class|type|proc|oper|role|namespace|config|collation|dictionary)`)
 
 var dmlPrefix = regexp.MustCompile(`(?i)^\s*(?:insert|update|delete)\b`)
 
-// wholeRelation matches a TABLE statement, such as LOCK TABLE binds for each table of a dump. It
-// calls nothing, so only a system relation matters in it, and not a name like item_description.
+// wholeRelation matches the queries that LOCK TABLE and SUBSCRIBE bind for a relation. They call
+// nothing, so only a system relation matters in them, and not a name like "user".
 var (
-	wholeRelation  = regexp.MustCompile(`(?i)^TABLE (?:[\w.]|"[^"]*")+$`)
-	systemRelation = regexp.MustCompile(`(?i)[ ."](?:pg_|information_schema\b)`)
+	wholeRelation  = regexp.MustCompile(`(?i)^\s*TABLE\s+(?:[\w.]|"[^"]*")+\s*$`)
+	systemRelation = regexp.MustCompile(`(?i)[\s."](?:pg_|information_schema\b)`)
 )
 
 // systemSubstrings is a fast prefilter for systemReference. Every text that matches the expression

@@ -16,12 +16,18 @@ func TestMayUseSystemCatalog(t *testing.T) {
 	for name, system := range map[string]bool{
 		"pg_class": true, `"pg_catalog".pg_class`: true, "information_schema.tables": true,
 		"t ORDER BY version()": true, "public.item_description": false, `s."current_year"`: false,
+		`   "user" `: false,
 	} {
 		if MayUseSystemCatalog("TABLE "+name) != system {
 			t.Errorf("TABLE %s is taken for the wrong kind", name)
 		}
 	}
-	if MayUseSystemCatalog("SELECT user_id, region AS a FROM bid_stream") {
-		t.Error("plain names ask for the system")
+	for _, text := range []string{
+		"user_id, region AS a FROM bid_stream",
+		"has_paid, current_balance, jpg_size, to_region AS region FROM item_description",
+	} {
+		if MayUseSystemCatalog("SELECT " + text) {
+			t.Errorf("%s asks for the system", text)
+		}
 	}
 }
