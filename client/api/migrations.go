@@ -95,6 +95,8 @@ type Plan struct {
 	Unsettled []string `json:"unsettled,omitempty"`
 	// Cancels lists the proposals that the statements would make lapse.
 	Cancels []Lapse `json:"cancels,omitempty"`
+	// Public lists what every role can read or call in the schemas, once they equal the folder.
+	Public []PublicAccess `json:"public,omitempty"`
 	// Blocks estimates how long the statements and their backfills take.
 	Blocks int64 `json:"blocks"`
 	// From, Next and To are digests of the definitions: now, after the statements that are not
@@ -113,6 +115,14 @@ type PlannedStatement struct {
 	Deferred bool      `json:"deferred,omitempty"`
 	Rebuilds []Rebuild `json:"rebuilds,omitempty"`
 	Loses    string    `json:"loses,omitempty"` // what cannot be restored afterwards
+}
+
+// PublicAccess is a relation, sequence or routine that PUBLIC can read or call.
+type PublicAccess struct {
+	Name      string   `json:"name"`
+	Privilege string   `json:"privilege"`         // SELECT or EXECUTE
+	Columns   []string `json:"columns,omitempty"` // if it can read only these
+	Definer   bool     `json:"definer,omitempty"` // the routine runs with its owner's privileges
 }
 
 // Rebuild is a relation or index that is computed or checked, with the estimated rows to read.

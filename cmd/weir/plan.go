@@ -145,6 +145,21 @@ func printLines(w io.Writer, prefix, text string) {
 	}
 }
 
+func printPublic(w io.Writer, list []api.PublicAccess) {
+	for _, a := range list {
+		text := "read " + a.Name
+		switch {
+		case a.Definer:
+			text = "call " + a.Name + ", with the privileges of its owner"
+		case a.Privilege == "EXECUTE":
+			text = "call " + a.Name
+		case a.Columns != nil:
+			text += " (" + strings.Join(a.Columns, ", ") + ")"
+		}
+		fmt.Fprintln(w, "-- PUBLIC can "+term.Printable(text))
+	}
+}
+
 // printPlan prints a plan as SQL, with everything else in comments.
 func printPlan(w io.Writer, p *api.Plan) {
 	comment := func(format string, args ...any) {
@@ -154,6 +169,7 @@ func printPlan(w io.Writer, p *api.Plan) {
 		comment("%s still has its former query: weir_views.next says why", name)
 	}
 	if len(p.Statements) == 0 {
+		printPublic(w, p.Public)
 		comment("no difference in %s at height %d", strings.Join(p.Schemas, ", "), p.Height)
 		return
 	}
@@ -172,6 +188,7 @@ func printPlan(w io.Writer, p *api.Plan) {
 		}
 	}
 	fmt.Fprintln(w)
+	printPublic(w, p.Public)
 	for _, l := range p.Cancels {
 		comment("%s", describeLapse(l))
 	}

@@ -712,6 +712,7 @@ components:
         approvals: { type: array, items: { $ref: "#/components/schemas/Approval" }, description: "All of them are needed." }
         unsettled: { type: array, items: { type: string }, description: "The views whose new query, from an earlier change, has yet to take effect." }
         cancels: { type: array, items: { $ref: "#/components/schemas/Lapse" }, description: "The proposals that the statements would make lapse." }
+        public: { type: array, items: { $ref: "#/components/schemas/PublicAccess" }, description: "What every role can read or call in the schemas, once they equal the files." }
         blocks: { type: integer, description: "An estimate of how long the statements and their backfills take." }
         from: { type: string, description: "A digest of the present definitions." }
         next: { type: string, description: "A digest of the definitions after the statements that are not deferred." }
@@ -725,6 +726,14 @@ components:
         deferred: { type: boolean, description: "It must wait for another transaction, and has not been tried." }
         rebuilds: { type: array, items: { $ref: "#/components/schemas/Rebuild" }, description: "What it computes or checks." }
         loses: { type: string, description: "What cannot be restored afterwards." }
+    PublicAccess:
+      type: object
+      required: [name, privilege]
+      properties:
+        name: { type: string, description: "Of a relation or a sequence, or of a routine with its argument types." }
+        privilege: { type: string, description: "`SELECT` or `EXECUTE`." }
+        columns: { type: array, items: { type: string }, description: "Set if only these can be read." }
+        definer: { type: boolean, description: "The routine runs with its owner's privileges." }
     Rebuild:
       type: object
       required: [name, rows]

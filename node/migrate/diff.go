@@ -29,6 +29,9 @@ type change struct {
 	defines bool   // it creates or replaces the object
 	// numbers is the existing column that it gives a new sequence, which ignores its values.
 	numbers string
+	// carries is the sequence whose position it helps to pass on. The plan fails with such a change,
+	// because the next comparison would go on without the position.
+	carries uint32
 
 	// retry returns a variant to try at once after a rejection, or nil.
 	retry func(*tx.Reject) *change
@@ -56,10 +59,10 @@ func (d *differ) diff() ([]change, error) {
 		if want.kind != kindRole && len(d.changes) > 0 && d.changes[0].object.kind == kindRole {
 			return d.changes, d.err // a new role brings its schema
 		}
-		if have := d.current.byKey[want.key()]; have == nil || have.kind != want.kind {
-			d.add(creation(want))
-		} else {
+		if have := d.current.byKey[want.key()]; have != nil && have.kind == want.kind {
 			d.compare(have, want)
+		} else if have != nil || !d.detachSerial(want) {
+			d.add(creation(want))
 		}
 	}
 	for _, have := range slices.Backward(d.current.objects) {
@@ -172,11 +175,19 @@ func (d *differ) compareLabels(have, want *object) bool {
 }
 
 func setAside(current *model, o *object) change {
-	name := strings.ToValidUTF8(o.bare[:min(len(o.bare), 48)], "") + "_replaced"
-	for n := 2; current.find(namespace(o.kind), o.schema, name) != nil; n++ {
+	name := spareName(o.bare, func(name string) bool {
+		return current.find(namespace(o.kind), o.schema, name) != nil
+	})
+	return change{sql: o.alter() + "RENAME TO " + quote(name), object: o}
+}
+
+// spareName returns a name for an object that must make way for another.
+func spareName(former string, taken func(string) bool) string {
+	name := strings.ToValidUTF8(former[:min(len(former), 48)], "") + "_replaced"
+	for n := 2; taken(name); n++ {
 		name = fmt.Sprint(strings.TrimRight(name, "0123456789"), n)
 	}
-	return change{sql: o.alter() + "RENAME TO " + quote(name), object: o}
+	return name
 }
 
 // compareQueries replaces a view if its query, its columns or the types of its inputs differ.
@@ -233,10 +244,11 @@ func (d *differ) compareParts(have, want *object, skip func(*part) bool) {
 		a, b := have.part(classColumn, column), want.part(classColumn, column)
 		return column != "" && (a == nil || b == nil || a.body != b.body)
 	}
-	renamed := d.renameParts(have, want)
+	renamed, renumbered := d.renameParts(have, want), d.renumbered(have, want)
 	for _, p := range slices.Backward(have.parts) {
 		now := want.part(p.class, p.name)
 		switch {
+		case renumbered[p.name] != nil && (p.class == classDefault || p.class == classIdentity):
 		case skip(&p) || renamed[p.name] && p.renameable():
 		case p.class == classSequence || p.class == classNumbering: // they go with the default
 		case moving(p.column):
@@ -258,6 +270,9 @@ func (d *differ) compareParts(have, want *object, skip func(*part) bool) {
 		case old != nil && (old.body == p.body || p.alike != "" && old.body == p.alike):
 		case p.class == classGenerated && old != nil: // its column is added again
 		case p.class == classNumbering && old == nil: // it comes with the identity or default
+		case renumbered[p.name] != nil && p.createsSequence():
+			d.carryNumbers(have, want, &p)
+		case renumbered[p.name] != nil && (p.class == classSequence || p.class == classNumbering):
 		case p.class == classSequence:
 			if old != nil {
 				text := "ALTER SEQUENCE " + qualify(have.schema, old.body) + " RENAME TO " + quote(p.body)
@@ -278,7 +293,7 @@ func (d *differ) addPart(have, want *object, p *part) {
 		sql: p.add, object: want, loses: shortens(have, want, p.name), detail: !p.inline,
 		scans: want.kind == "table" && (p.class == classConstraint || p.class == classNotNull),
 	}
-	if p.class == classIdentity || p.class == classDefault && p.body == serialDefault {
+	if p.createsSequence() {
 		c.numbers = p.name
 	}
 	if p.prepare != "" {

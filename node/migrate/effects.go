@@ -16,6 +16,7 @@ func (p *planner) result() *api.Plan {
 		Height: p.snapshot.Height(), Schemas: p.schemas, Role: p.role,
 		Statements: []api.PlannedStatement{}, Affected: p.affected(), Cancels: cancels(p.trial),
 		From: p.initial.digest(), Next: p.current.digest(), To: p.desired.digest(),
+		Public: p.folder.publicAccess(p.desired),
 	}
 	for _, s := range p.done {
 		out.Statements = append(out.Statements, api.PlannedStatement{
@@ -101,6 +102,9 @@ func (p *planner) withLosses(c change) change {
 	incomplete := func(id uint32) bool { return hasLostRows(p.snapshot, id) }
 	var loses string
 	switch {
+	case o.kind == "sequence" && c.sql == removal(o).sql &&
+		slices.ContainsFunc(p.done, func(s step) bool { return s.carries == o.id }):
+		c.loses = ""
 	case c.loses == "" && c.sql == removal(o).sql && o.relation != nil &&
 		slices.ContainsFunc(o.relation.Inputs, incomplete):
 		loses = "what " + o.name + " has computed from expired or erased rows"

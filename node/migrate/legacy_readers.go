@@ -24,7 +24,7 @@ func (p *describer) legacyReaders(o *object, on string) {
 }
 
 // public reports whether every role can read a relation.
-func (p *describer) public(id uint32) bool {
+func (p *definitions) public(id uint32) bool {
 	r := p.cat.Source(id)
 	if readers := p.privileges.readers[r.ID]; readers != readersDefault {
 		return readers == readersPublic

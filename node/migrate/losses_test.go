@@ -14,15 +14,25 @@ func TestChangesAndTheirLosses(t *testing.T) {
 		row      = "INSERT INTO t DEFAULT VALUES"
 		next     = row + " RETURNING id"
 		identity = "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY)"
-		secured  = "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
-		invoker  = "CREATE VIEW v WITH (security_invoker = true) AS TABLE t"
-		long     = "CREATE TABLE customer_subscription_billing_periods_of_the_current_year_only " +
+		serial   = "CREATE TABLE t (id serial)"
+		inFives  = "CREATE SEQUENCE t_id_seq INCREMENT 5;" +
+			"CREATE TABLE t (id int DEFAULT nextval('t_id_seq')); ALTER SEQUENCE t_id_seq OWNED BY t.id"
+		secured = "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
+		invoker = "CREATE VIEW v WITH (security_invoker = true) AS TABLE t"
+		long    = "CREATE TABLE customer_subscription_billing_periods_of_the_current_year_only " +
 			"(id serial PRIMARY KEY"
 	)
 	n := start(t)
 	for _, c := range []struct{ from, rows, to, loses, write, gives string }{
-		{"CREATE TABLE t (id serial)", row, identity, "numbering of public.t.id", "", ""},
-		{identity, row, "CREATE TABLE t (id serial)", "numbering of public.t.id", "", ""},
+		{serial, row, identity, "", next, "2"},
+		{serial, "", identity, "", next, "1"},
+		{serial, "BEGIN;" + row + "; COMMIT", identity, "", next, "33"}, // after the lease
+		{serial, row, strings.Replace(identity, "int", "bigint", 1), "", next, "2"},
+		{identity, row, serial, "", next, "2"},
+		{identity, row, "CREATE TABLE t (id bigserial)", "", next, "2"},
+		{serial, row, inFives, "", next, "6"},
+		{inFives, row, serial, "", next, "2"},
+		{inFives, row, identity, "", next, "2"},
 		{identity, row, "CREATE TABLE t (id int)", "position of public.t_id_seq", "", ""},
 		{"CREATE TABLE t (id int DEFAULT 1)", row, identity, "numbering", "", ""},
 		{"CREATE TABLE t (id int)", "", "CREATE TABLE t (id serial)", "", next, "1"},

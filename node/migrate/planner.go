@@ -197,6 +197,9 @@ func (p *planner) tryAll(ctx context.Context, changes []change) (failures []fail
 		if role := p.scriptFor(c, rej); role != "" {
 			return nil, needsScript{role}
 		}
+		if c.carries != 0 {
+			return nil, p.stuck([]failure{{c, rej}})
+		}
 		failures = append(failures, failure{c, rej})
 		waits[key] = waits[key] || !c.removes && !c.detail
 	}

@@ -1,6 +1,7 @@
 package migrate_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -37,4 +38,28 @@ func TestUsageDefaultsAndCallersFollowTheFolder(t *testing.T) {
 	_, err := n.client.Plan(t.Context(),
 		application(base+"ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO alice"))
 	refused(t, err, "0A000", "own schemas")
+}
+
+func TestPlanListsWhatPublicReadsAndCalls(t *testing.T) {
+	const definer = "() RETURNS int LANGUAGE plpgsql SECURITY DEFINER AS 'BEGIN RETURN 1; END';"
+	n, a := start(t), application(`CREATE TABLE closed (a int); GRANT SELECT ON closed TO alice;
+		CREATE TABLE part (id serial, a int, b int); GRANT SELECT (b), UPDATE ON part TO PUBLIC;
+		GRANT SELECT ON SEQUENCE part_id_seq TO PUBLIC; CREATE TYPE mood AS ENUM ('ok');
+		CREATE FUNCTION plain(int) RETURNS int RETURN 1;
+		CREATE FUNCTION withheld() RETURNS int RETURN 1; REVOKE ALL ON FUNCTION withheld FROM PUBLIC;
+		CREATE FUNCTION own`+definer+`CREATE FUNCTION lent`+definer+`
+		GRANT EXECUTE ON FUNCTION lent TO PUBLIC;
+		CREATE SCHEMA open; ALTER DEFAULT PRIVILEGES IN SCHEMA open GRANT SELECT ON TABLES TO PUBLIC;
+		CREATE VIEW open.v AS TABLE closed;
+		CREATE SCHEMA shut; REVOKE USAGE ON SCHEMA shut FROM PUBLIC;
+		CREATE FUNCTION shut.f() RETURNS int RETURN 1`)
+	const want = "[{open.v SELECT [] false} {public.part SELECT [b] false} " +
+		"{public.part_id_seq SELECT [] false} {public.lent() EXECUTE [] true} " +
+		"{public.plain(integer) EXECUTE [] false}]"
+	for range 2 { // also without a difference
+		if got := fmt.Sprint(n.plan(a).Public); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+		n.apply(a)
+	}
 }
