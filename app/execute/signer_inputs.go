@@ -59,7 +59,7 @@ func (b *blockExecutor) renewSecret(t *tx.Tx) {
 // useInputs takes the salt and the clock of a statement from its numbers.
 func (b *blockExecutor) useInputs(list []tx.Numbers) {
 	b.statements++
-	b.s.Salt, b.s.Clock = tx.FindInput(list, tx.InputSalt), nil
+	b.s.Salt, b.s.Clock, b.s.Entered = tx.FindInput(list, tx.InputSalt), nil, 0
 	if reading := tx.FindInput(list, tx.InputClock).First; reading != 0 {
 		b.s.Clock = func() int64 { return min(reading, b.now) }
 	}

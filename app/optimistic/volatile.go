@@ -21,8 +21,9 @@ type VolatileSource interface {
 	Unused(sequence, epoch uint32, last, step int64) uint32
 	// Entropy returns the nonce that the transaction will have, and its tx.InputSalt if it gets one.
 	Entropy(rules protocol.Rules) (nonce uint64, salt tx.Numbers)
-	// Time returns the statement's value of clock_timestamp(), which it reads from c only once.
-	Time(c fn.Clock) int64
+	// Time returns the statement's value of clock_timestamp(), which it reads from c only once. The
+	// statement adds elapsed to it.
+	Time(c fn.Clock, elapsed int64) int64
 	// Known returns the last sequence values that the session obtained earlier.
 	Known() []tx.Numbers
 	// Locker grants the locks of routines, whose outcomes are inputs of a statement too.
@@ -31,6 +32,7 @@ type VolatileSource interface {
 
 // setVolatile sets the source of volatile values for the next statement.
 func (t *Txn) setVolatile(from VolatileSource) {
+	t.s.Entered = 0
 	if t.s.Locker, t.s.Clock = from, nil; from == nil { // no client sees the results
 		t.s.Leases, t.s.Seed = nil, func() ([]byte, *value.Error) {
 			return writeset.SeedOf(t.key, 0),
@@ -48,7 +50,7 @@ func (t *Txn) setVolatile(from VolatileSource) {
 		return writeset.AppendSalt(writeset.SeedOf(t.key, nonce), salt), nil
 	}
 	if t.on.Clock != nil {
-		t.s.Clock = func() int64 { return from.Time(t.on.Clock) }
+		t.s.Clock = func() int64 { return from.Time(t.on.Clock, t.s.Elapsed()) }
 	}
 }
 

@@ -143,6 +143,7 @@ func (s *State) EnterRoutine(
 	f *catalog.Function, definer bool, table *catalog.Relation,
 ) *tx.Reject {
 	outer := s.Rights()
+	s.Entered++
 	if table != nil && table.Owner != f.Owner {
 		s.EnterDefinition(table.Owner)
 	}

@@ -137,6 +137,7 @@ func (s *State) Subtransaction() (rollback func()) {
 		s.Budget.Charge(int64(len(moved)), 0)
 		s.Undo(m)
 		s.Randoms, s.Warnings, s.Sequences = was.Randoms, was.Warnings, was.Sequences
+		s.Entered = was.Entered
 		if s.restoreSequences(s.Catalog(), moved); !s.X.Rules.Has(legacy.RollbackUndoesSetval) {
 			s.setvals = was.setvals
 		}

@@ -127,9 +127,19 @@ func (s *State) timeFor(reading int64) int64 {
 // ReadClock implements fn.Clock.
 func (d draws) ReadClock() int64 {
 	if d.s.Clock == nil {
-		return d.s.Now
+		return d.s.Now + d.s.Elapsed()
 	}
-	return d.s.timeFor(max(d.s.Clock(), d.s.Began))
+	return d.s.timeFor(max(d.s.Clock(), d.s.Began)) + d.s.Elapsed()
+}
+
+// Elapsed returns by how many microseconds clock_timestamp() has advanced in the current statement:
+// one for each call of a routine after the first, which keeps time-ordered identifiers in order.
+// It does not count readings, whose number depends on the executor.
+func (s *State) Elapsed() int64 {
+	if s.X.Rules.Has(legacy.SignerChoosesClock) {
+		return 0
+	}
+	return max(0, s.Entered-1)
 }
 
 // distrustsLeases reports whether sequences must ignore the values that the signer supplies.

@@ -176,6 +176,8 @@ type TxState struct {
 	Randoms     uint64
 	Sequences   *SequenceUse // nil until a sequence is used
 	Definitions int          // DDL statements so far
+	// Entered counts the routines that the current statement has started. See Elapsed.
+	Entered int64
 
 	code      code                            // the routines that are running
 	atCommit  map[uint32]sql.AtCommit         // ON COMMIT actions of temporary tables

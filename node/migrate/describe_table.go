@@ -20,14 +20,18 @@ func (p *describer) table(o *object) {
 		elements = append(elements, p.column(o, i, settings))
 	}
 	for _, c := range p.constraints[r.ID] {
+		if r.Kind == catalog.Stream { // every check that was added later is so
+			c.Text = strings.TrimSuffix(c.Text, " NOT VALID")
+		}
 		clause := "CONSTRAINT " + quote(c.Name) + " " + c.Text
-		// Foreign keys come after the table, since they can form cycles.
+		// Foreign keys come after the table, since they can form cycles. CREATE ignores NOT VALID.
+		inline := !c.Foreign && !strings.HasSuffix(c.Text, " NOT VALID")
 		o.parts = append(o.parts, part{
-			class: classConstraint, name: c.Name, body: c.Text, inline: !c.Foreign,
+			class: classConstraint, name: c.Name, body: c.Text, inline: inline,
 			add:  sql.WithSettings(o.alter()+"ADD "+clause, settings),
 			drop: o.alter() + "DROP CONSTRAINT " + quote(c.Name),
 		})
-		if !c.Foreign {
+		if inline {
 			elements = append(elements, clause)
 		}
 	}

@@ -23,6 +23,8 @@ type network struct {
 	node   *nodetest.Network
 	conn   *pgx.Conn
 	client *client.Client
+	// approve runs a script of a joint role. It is nil unless plans need that.
+	approve func(role, script string)
 }
 
 // start returns a network in which weir has the sub-role alice.
@@ -59,7 +61,9 @@ func must[T any](v T, err error) func(*testing.T) T {
 }
 
 // in returns the network for a subtest.
-func (n *network) in(t *testing.T) *network { return &network{t, n.node, n.conn, n.client} }
+func (n *network) in(t *testing.T) *network {
+	return &network{T: t, node: n.node, conn: n.conn, client: n.client}
+}
 
 // exec runs statements as one transaction, and waits for the views.
 func (n *network) exec(text string) {
@@ -137,7 +141,11 @@ func (n *network) apply(a api.Application) (all []api.PlannedStatement) {
 				text, all = text+s.SQL+";\n", append(all, s)
 			}
 		}
-		n.exec(text)
+		if len(p.Approvals) > 0 {
+			n.approve(p.Role, text)
+		} else {
+			n.exec(text)
+		}
 		if next := n.plan(a); next.From != p.Next && p.Next != p.From || len(next.Statements) > 0 &&
 			!p.Statements[len(p.Statements)-1].Deferred {
 			n.Fatalf("the plan\n%sleaves %+v", text, next.Statements)

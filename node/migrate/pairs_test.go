@@ -20,59 +20,22 @@ var (
 	rewrite   = flag.Bool("rewrite", false, "rewrite the golden files")
 )
 
-// draw returns a billing application. Each choice has its own seed, so that two applications can
-// share most of them. price is its name for a column that the other one may have to rename.
-func draw(seed func(choice int) uint64) (a api.Application, price string) {
-	n := 0
-	pick := func(options ...string) string {
-		n++
-		return options[rand.New(rand.NewPCG(seed(n), uint64(n))).IntN(len(options))]
-	}
-	price = pick("eur", "price")
-	usage, kwh := pick("usage", "consumption"), pick("kwh", "energy")
-	day := pick("", ", at::date AS day")
-	bills, level := pick("VIEW", "MATERIALIZED VIEW", "MATERIALIZED VIEW"), pick("", ", level")
-	count := pick("", ", count(*) AS n", ", count(*)::numeric AS n")
-	texts := []string{
-		"CREATE TYPE level AS ENUM (" + pick("'low', 'high'", "'low', 'mid', 'high'",
-			"'none', 'low', 'high'") + ")",
-		"CREATE STREAM readings (meter int NOT NULL, wh bigint, at timestamptz" +
-			pick("", ", site text DEFAULT 'x'") + ", WATERMARK FOR at AS at - INTERVAL " +
-			pick("'30 days'", "'40 days'") + ")" + pick("", " WITH (retention = '90 days')"),
-		"CREATE TABLE tariff (meter int PRIMARY KEY, level level NOT NULL, " + price + " " +
-			pick("numeric(8,2)", "numeric(10,4)") + pick("", " NOT NULL", " CHECK ("+price+" > 0)") +
-			pick("", ", note text", ", note varchar(9) DEFAULT 'none'", ", id serial") + ")" +
-			pick("", "; CREATE INDEX ON tariff (level)",
-				"; CREATE UNIQUE INDEX by_level ON tariff (level, meter)"),
-		"CREATE FUNCTION gross(x numeric) RETURNS numeric RETURN round(x * " +
-			pick("1.19", "1.07") + ", 2)",
-		"CREATE MATERIALIZED VIEW " + usage + " AS SELECT meter" + day + ", sum(wh) / 1000 AS " + kwh +
-			count + " FROM readings " + pick("", "WHERE wh > 200 ") + "GROUP BY meter" +
-			strings.TrimSuffix(day, " AS day") +
-			pick("", "; COMMENT ON MATERIALIZED VIEW "+usage+" IS 'it''s'"),
-		"CREATE " + bills + " bills AS SELECT meter" + level + ", " + pick("gross", "abs") +
-			"(sum(" + kwh + " * " + price + ")) AS amount FROM " + usage +
-			" JOIN tariff USING (meter) GROUP BY meter" + level +
-			pick("", "; GRANT SELECT ON bills TO alice", "; GRANT SELECT (amount) ON bills TO alice"),
-		pick("", "CREATE MATERIALIZED VIEW total AS SELECT sum(amount) AS amount FROM bills",
-			"CREATE VIEW total AS SELECT max(amount) AS amount, count(*) AS n FROM bills"),
-		pick("", "CREATE MATERIALIZED VIEW hourly AS SELECT window_end, sum(wh) AS wh FROM TUMBLE("+
-			"readings, at, INTERVAL "+pick("'1 day'", "'2 days'")+") GROUP BY 1"),
-		pick("", "GRANT INSERT ON readings TO alice", "GRANT UPDATE (level), DELETE ON tariff TO alice",
-			"ALTER TABLE tariff ENABLE ROW LEVEL SECURITY;"+
-				"CREATE POLICY low ON tariff USING (level = 'low')"),
-	}
+// billing returns the smallest application of the generator, with its statements in any order.
+// price is its name for a column that another one may have to rename.
+func billing(seed choices) (a api.Application, price string) {
+	d := drawing{seed: seed, schema: "public"}
+	texts := d.draw("billing")
 	rand.New(rand.NewPCG(seed(0), 0)).Shuffle(len(texts), func(i, j int) {
 		texts[i], texts[j] = texts[j], texts[i]
 	})
-	return application(texts...), price
+	return application(texts...), d.price()
 }
 
 func (n *network) load(price string) {
-	n.exec("INSERT INTO tariff (meter, level, " + price + ") SELECT g, " +
-		"(ARRAY['low', 'high'])[1 + g % 2]::level, 0.25 + g / 100.0 FROM generate_series(1, 9) g")
-	n.exec("INSERT INTO readings (meter, wh, at) SELECT g % 11, g * 37 % 1000, " +
-		"timestamptz '2026-01-01Z' + g * interval '1 hour' FROM generate_series(1, 120) g")
+	d := drawing{schema: "public", aliases: map[string]string{"price": price}}
+	for _, text := range d.draw("billing rows") {
+		n.exec(text)
+	}
 }
 
 // views returns the results of all views by their names.
@@ -100,10 +63,9 @@ func TestApplyPreviewAndRollBack(t *testing.T) {
 }
 
 func tryPair(live, fresh *network, seed uint64) {
-	a, before := draw(func(int) uint64 { return 2 * seed })
-	b, after := draw(func(choice int) uint64 {
-		return 2*seed + min(1, rand.New(rand.NewPCG(seed, uint64(choice))).Uint64N(2+seed%7))
-	})
+	first, second := related(seed)
+	a, before := billing(first)
+	b, after := billing(second)
 	if before != after { // A does not know of it, so the rollback must find it in the history
 		b.Renames = &api.SourceFile{Text: "ALTER TABLE tariff RENAME " + before + " TO " + after}
 	}

@@ -11,6 +11,7 @@ import (
 	"weir/app/auth"
 	"weir/client"
 	"weir/client/api"
+	"weir/internal/sqlquote"
 	"weir/node/nodetest"
 )
 
@@ -26,15 +27,31 @@ func startConsortium(t *testing.T) consortium {
 		g.Roles[0].Keys = []auth.RoleKey{{Key: auth.Key(key.Public()), Admin: true}}
 	}))
 	n.client = n.as("weir")
-	c := consortium{n, map[string]*client.Signer{}}
+	c := n.withBeta(key)
+	c.sign("weir", "CALL propose('CREATE ROLE j JOINT (weir, beta) WITH (approvals = 1)')")
+	c.sign("beta", "CALL vote(2, true)")
+	return c
+}
+
+// withBeta admits the organisation beta. key is an admin key of weir.
+func (n *network) withBeta(key *client.Key) consortium {
+	t, c := n.T, consortium{n, map[string]*client.Signer{}}
 	c.admins["weir"] = must(n.client.NewSigner(t.Context(), key, "weir"))(t)
 	key = must(client.GenerateKey("beta"))(t)
 	public := auth.Key(key.Public())
 	c.sign("weir", fmt.Sprintf("CALL propose($$CREATE ROLE beta ADMIN '%x'$$)", public[:]))
 	c.admins["beta"] = must(n.client.NewSigner(t.Context(), key, "beta"))(t)
-	c.sign("weir", "CALL propose('CREATE ROLE j JOINT (weir, beta) WITH (approvals = 1)')")
-	c.sign("beta", "CALL vote(2, true)")
 	return c
+}
+
+// approve runs a script of any joint role, with the vote of beta if it needs that.
+func (c consortium) approve(role, script string) {
+	c.Helper()
+	c.sign("weir", "CALL propose($p$"+script+"$p$, role => "+sqlquote.Literal(role)+")")
+	for _, id := range lines(c.query("SELECT id FROM weir_proposals WHERE state = 'open'").Rows) {
+		c.sign("beta", "CALL vote("+id+", true)")
+	}
+	c.exec("SELECT") // waits for the views
 }
 
 func (c consortium) sign(org, statement string) {
@@ -45,8 +62,7 @@ func (c consortium) sign(org, statement string) {
 // agree runs a script.
 func (c consortium) agree(script string) {
 	c.Helper()
-	c.sign("weir", "CALL propose($p$"+script+"$p$, role => 'j')")
-	c.exec("SELECT") // waits for the views
+	c.approve("j", script)
 }
 
 // schedule approves a script for a later time, and returns its number.

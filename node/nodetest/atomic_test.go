@@ -153,5 +153,10 @@ func TestClockAdvancesInATransaction(t *testing.T) {
 	ExpectAll(t, Connect(t, Start(t).DSN("weir")),
 		"CREATE TABLE t (n int, at timestamptz DEFAULT clock_timestamp())", "",
 		"BEGIN; INSERT INTO t VALUES (2); INSERT INTO t VALUES (1); COMMIT", "",
-		"SELECT n FROM t ORDER BY at, n", "2;1")
+		"SELECT n FROM t ORDER BY at, n", "2;1",
+		`CREATE FUNCTION put(n int) RETURNS timestamptz LANGUAGE plpgsql AS $$ DECLARE at timestamptz;
+			BEGIN INSERT INTO t VALUES (n) RETURNING t.at INTO at; RETURN at; END $$; TRUNCATE t`, "",
+		"BEGIN; SELECT put(-g) FROM generate_series(1, 3) g; SELECT put(-4), put(-5); COMMIT", "",
+		"DO 'BEGIN PERFORM put(-6); PERFORM put(-7); END'", "",
+		"SELECT -n FROM t ORDER BY at, n", "1;2;3;4;5;6;7")
 }

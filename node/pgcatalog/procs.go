@@ -67,6 +67,12 @@ func (t *tables) proc(f *catalog.Function) row {
 	if f.Volatile() {
 		r["provolatile"] = "v"
 	}
+	if f.Kind() == catalog.ScalarFunction && !f.IsRoutine() {
+		// PostgreSQL, into which a dump can be restored, would evaluate a stable function only once.
+		if body, _, err := expr.DecodeExpr(f.Body); err == nil && expr.Draws(body) {
+			r["provolatile"], r["proparallel"] = "v", "u"
+		}
+	}
 	switch f.Kind() {
 	case catalog.TableFunction, catalog.SetFunction:
 		r["proretset"], r["prorows"] = true, 1000

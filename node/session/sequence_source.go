@@ -182,13 +182,14 @@ func newSalt() tx.Numbers {
 
 // Time returns the statement's value of clock_timestamp(). It is later than that of the session's
 // previous statement, even if no block has been committed in between.
-func (d *VolatileSource) Time(c fn.Clock) int64 {
-	if d.clock != 0 {
-		return d.clock
+func (d *VolatileSource) Time(c fn.Clock, elapsed int64) int64 {
+	if d.clock == 0 {
+		if d.clock = c.ReadClock(); d.lastClock != nil {
+			d.clock = max(d.clock, *d.lastClock+1)
+		}
 	}
-	if d.clock = c.ReadClock(); d.lastClock != nil {
-		d.clock = max(d.clock, *d.lastClock+1)
-		*d.lastClock = d.clock
+	if d.lastClock != nil {
+		*d.lastClock = d.clock + elapsed
 	}
 	return d.clock
 }

@@ -48,8 +48,8 @@ const (
 	// Fix: with began, the last values that a statement carries replace earlier ones.
 	// Test: testnet/abcisim.TestStaleCurrval
 	StaleCurrval = fixedIn3
-	// ConstraintNamesTooLong: the generated name of a check or a primary key can exceed 63 bytes, so
-	// that no statement can name it. Fix: it is shortened as in PostgreSQL.
+	// ConstraintNamesTooLong: the generated name of a check or a primary key can exceed 63 bytes, and
+	// that of a sequence can have part of a character. Fix: it is shortened as in PostgreSQL.
 	ConstraintNamesTooLong = fixedIn5
 	// RetypeGuessesFunction: ALTER COLUMN TYPE can bind a check to another schema's function that has
 	// the same body in PL/pgSQL.

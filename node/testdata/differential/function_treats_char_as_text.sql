@@ -16,3 +16,7 @@ SELECT 'a '::bpchar, 'a '::bpchar = 'a', 'a '::bpchar || '|', x::bpchar, c::bpch
 UPDATE t SET x = facts(c)
 SELECT pg_get_function_arguments(oid), pg_get_function_result(oid) FROM pg_proc WHERE proname IN ('same', 'matches', 'spaced', 'found')
 DROP FUNCTION same(char)
+CREATE FUNCTION letters(s text) RETURNS text LANGUAGE plpgsql AS $$ DECLARE v char[]; w char(3)[] = '{a}'; BEGIN v = regexp_split_to_array(s, ''); RETURN concat(ascii(v[1]), v[2], '|', v[2] || '|', v, w, w[1] = 'a '); END $$
+SELECT letters('a b'), letters('xyz')
+CREATE FUNCTION token(prefix text) RETURNS text LANGUAGE sql AS $$ SELECT prefix || gen_random_uuid()::text $$
+SELECT provolatile::text FROM pg_proc WHERE proname = 'token'

@@ -348,6 +348,11 @@ func (b *binder) declaredVariableType() (t routine.Type, err error) {
 
 // modifiedType is namedType for a variable or a column, which unlike a parameter has a length.
 func (b *binder) modifiedType(name *ast.TypeName) (t routine.Type, err error) {
+	if LastPart(name.Names) == "bpchar" && HasItems(name.ArrayBounds) &&
+		!b.rules.Has(legacy.TypesLoseDeclaredNames) {
+		t.Type, err = b.columnType(name)
+		return t, err
+	}
 	if t.Type, t.Of, err = b.namedType(name); err == nil && t.Of == 0 && HasItems(name.Typmods) {
 		t.Type, err = b.typeName(name)
 	}

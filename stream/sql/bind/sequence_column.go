@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
@@ -111,6 +112,9 @@ func (b *binder) freeSequenceName(r *catalog.Relation, column string) string {
 			}
 		}
 		name := table + "_" + col + label
+		if !b.rules.Has(legacy.ConstraintNamesTooLong) { // a character may have been cut in two
+			name = strings.ToValidUTF8(name, "")
+		}
 		if in.Lookup(name) == nil && in.LookupIndex(name) == nil &&
 			!slices.ContainsFunc(b.newSequences, func(n *statement.Numbered) bool {
 				return n.Sequence.Name == name
