@@ -30,7 +30,7 @@ type source struct {
 	path   string
 	line   int
 	kind   string // of the object that it creates, or ""
-	schema string // of that object
+	schema string // of that object, or of the one that it adds to
 	name   string
 	from   string // the FROM WINDOW or FROM HEIGHT clause of a view, which raw lacks
 }
@@ -78,11 +78,31 @@ func parseFile(f api.SourceFile, home, database string) (list []*source, _ error
 			}
 			if one.kind == kindSchema || one.kind == kindRole {
 				one.schema = one.name
+			} else if one.kind == "" {
+				one.schema = schemaOfTarget(tokenise(raw.Text))
 			}
 			list = append(list, &one)
 		}
 	}
 	return list, nil
+}
+
+// schemaOfTarget returns the schema of the object that a statement alters, or gives an index, a
+// policy or a trigger. It returns "" unless the statement names one.
+func schemaOfTarget(t tokens) string {
+	switch {
+	case t.skip("alter") && t.kind() != "":
+		t.skip("if", "exists")
+	case t.skip("create"):
+		for len(t) > 0 && !t.skip("on") {
+			t.next()
+		}
+	default:
+		return ""
+	}
+	t.skip("only")
+	schema, _ := t.name("")
+	return schema
 }
 
 // cutClauses removes FROM WINDOW or FROM HEIGHT from the definition of a view. It says how an

@@ -101,7 +101,8 @@ func TestPlanKeepsTheFunctionsThatAFolderNames(t *testing.T) {
 		CREATE DOMAIN south.small AS int DEFAULT tax(1) CHECK (tax(VALUE) < 9);
 		CREATE TABLE south.sale (n int CHECK (tax(n) < 9), d small, code text DEFAULT code(),
 			fee int DEFAULT tax(2), tax int GENERATED ALWAYS AS (tax(n)) STORED);
-		CREATE INDEX ON south.sale (south.tax(n))`))
+		CREATE INDEX ON south.sale (tax(n)); ALTER TABLE south.sale ADD CHECK (tax(n) > 0);
+		CREATE POLICY p ON south.sale USING (tax(n) > 0)`))
 	n.exec(tax("north", "100"))
 	n.exec("INSERT INTO south.sale (n) VALUES (3)")
 	n.gives("SELECT d, fee, tax FROM south.sale", "2|4|6")

@@ -9,6 +9,8 @@ const (
 	Triggers Since = 4
 	// UserTypes: there are composite types and domains, and the name of a relation is a type.
 	UserTypes Since = 4
+	// CharArrayVariables: a variable of a routine can be an array of char(n).
+	CharArrayVariables Since = 5
 	// DynamicExecute: PL/pgSQL has EXECUTE. Old objects: In a routine, it fails with 0A000 until the
 	// routine is replaced.
 	DynamicExecute Since = 5

@@ -102,7 +102,9 @@ CREATE TABLE @booking (#room int, #during tstzrange
 CREATE TABLE @journal (#key int PRIMARY KEY, #note text)
   «|WITH (append_only = true)|||WITH (history = true«|, history_retention = '400 days'»)»;
 «|||ALTER TABLE @tariff SET (blinded = true)»;
-CREATE STREAM @clicks (#page text NOT NULL, #n int DEFAULT «1|2» «|CHECK (#n > 0)», #state #state,
+-- The rows of a stream cannot be converted to another enum.
+CREATE TYPE @visit AS ENUM ('new', 'paid');
+CREATE STREAM @clicks (#page text NOT NULL, #n int DEFAULT «1|2» «|CHECK (#n > 0)», #state #visit,
   #twice int GENERATED ALWAYS AS (2 * #n) STORED, #at timestamptz,
   WATERMARK FOR #at AS #at - INTERVAL '1 hour') «|WITH (retention = '3000 days')|WITH (retention_bytes = '10 GB')»;
 «|ALTER STREAM @clicks SET (backlog_retention = '3 days')»;
@@ -153,8 +155,11 @@ CREATE FUNCTION @record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
 «|ALTER TABLE @customer ENABLE ROW LEVEL SECURITY;
   «|CREATE POLICY #own ON @customer «|FOR SELECT» «|TO alice» USING («#role = current_user|#key IN (SELECT #tax(1))|#positive(#key - 1)»)»;
   «|CREATE POLICY #small ON @customer AS RESTRICTIVE FOR INSERT WITH CHECK (#key < 50)»»;
-«|ALTER TABLE @booking OWNER TO OWNER_NAME|ALTER FUNCTION @gross OWNER TO OWNER_NAME|ALTER TYPE @address OWNER TO OWNER_NAME
- |ALTER TABLE @payments OWNER TO OWNER_NAME»;
+«|ALTER FUNCTION @gross OWNER TO OWNER_NAME|ALTER TYPE @address OWNER TO OWNER_NAME
+ |ALTER TABLE @booking OWNER TO OWNER_NAME;
+  GRANT INSERT ON @booking TO weir
+ |ALTER TABLE @payments OWNER TO OWNER_NAME;
+  GRANT INSERT ON @payments TO weir»;
 «||||REVOKE USAGE ON SCHEMA SCHEMA_NAME FROM «alice|PUBLIC»|GRANT CREATE ON SCHEMA SCHEMA_NAME TO alice»;
 
 == last

@@ -7,6 +7,7 @@ import (
 
 	"github.com/multigres/multigres/go/common/parser/ast"
 
+	"weir/protocol/feature"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
@@ -349,7 +350,7 @@ func (b *binder) declaredVariableType() (t routine.Type, err error) {
 // modifiedType is namedType for a variable or a column, which unlike a parameter has a length.
 func (b *binder) modifiedType(name *ast.TypeName) (t routine.Type, err error) {
 	if LastPart(name.Names) == "bpchar" && HasItems(name.ArrayBounds) &&
-		!b.rules.Has(legacy.TypesLoseDeclaredNames) {
+		b.rules.Supports(feature.CharArrayVariables) {
 		t.Type, err = b.columnType(name)
 		return t, err
 	}
