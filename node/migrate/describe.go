@@ -315,7 +315,8 @@ func (p *describer) indexes(o *object) {
 		if u := o.relation.UniqueBy(x.ID); u != nil && !u.Index {
 			continue // a constraint
 		}
-		text := strings.Replace(pgcatalog.IndexText(p.cat, o.relation, x), " USING btree", "", 1)
+		text := pgcatalog.IndexText(p.cat, o.relation, x)
+		text = strings.Replace(text, o.name+" USING btree", o.name, 1)
 		o.parts = append(o.parts, part{
 			class: classIndex, name: x.Name, body: strings.Replace(text, "INDEX "+quote(x.Name), "", 1),
 			add: text, drop: "DROP INDEX " + qualify(o.schema, x.Name),

@@ -26,7 +26,7 @@ import (
 
 var (
 	schemas     = flag.Int("schemas", 2, "number of seeds of TestSearchSchemas")
-	firstSchema = flag.Int("first-schema", 0, "its first seed")
+	firstSchema = flag.Int("first-schema", 2, "its first seed")
 	searchTime  = flag.Duration("search-time", 0, "time after which it begins no further seed")
 	keep        = flag.String("keep", "", "folder in which it saves the SQL of the seeds that fail")
 )
@@ -131,14 +131,16 @@ func drawDatabase(t *testing.T, seed uint64, choose choices) *database {
 			return choose(n)
 		}}
 		sections, writes := []string{"schema", "billing", "shop"}, []string{"writes"}
-		owner := keeper
+		owner, party := keeper, "weir"
 		if i == 1 && db.joint { // it cannot use the functions and sequences of an organisation
-			sections, owner = []string{"joint role", "billing", "shop", "joint grants"}, name
+			sections = []string{"joint role", "billing", "shop", "joint grants"}
+			owner, party = name, name
 		} else if i == 1 {
 			sections, writes = append(sections, "across"), append(writes, "writes across")
 		}
 		list := d.draw(append(sections, "last")...)
 		fill := strings.NewReplacer("OWNER_NAME", texts.QuoteIdent(owner),
+			"PARTY_NAME", texts.QuoteIdent(party),
 			"'WASM'", "'"+base64.StdEncoding.EncodeToString(wasm)+"'")
 		for j := range list {
 			list[j] = fill.Replace(list[j])

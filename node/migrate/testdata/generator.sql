@@ -5,6 +5,8 @@
 --   #name      a name, which may be made long or given odd characters
 --   @name      the same with the schema; &name with the other schema. '@name' is a literal
 --
+-- SCHEMA_NAME is the schema, PARTY_NAME its owner, and OWNER_NAME a sub-role if that has one.
+--
 -- Any two drawings must give equal rows after the same writes. So the rows have a value for each
 -- column whose default can differ, and fire no trigger.
 
@@ -15,6 +17,7 @@ CREATE SCHEMA IF NOT EXISTS SCHEMA_NAME;
 CREATE ROLE SCHEMA_NAME JOINT (weir, beta) WITH (approvals = «1|2»);
 
 == joint grants
+GRANT USAGE ON SCHEMA SCHEMA_NAME TO weir;
 GRANT SELECT, INSERT, UPDATE, DELETE ON @tariff, @customer, @sale, @booking, @journal TO weir;
 GRANT INSERT ON @readings, @clicks, @payments TO weir;
 GRANT USAGE ON ALL SEQUENCES IN SCHEMA SCHEMA_NAME TO weir;
@@ -155,11 +158,12 @@ CREATE FUNCTION @record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
 «|ALTER TABLE @customer ENABLE ROW LEVEL SECURITY;
   «|CREATE POLICY #own ON @customer «|FOR SELECT» «|TO alice» USING («#role = current_user|#key IN (SELECT #tax(1))|#positive(#key - 1)»)»;
   «|CREATE POLICY #small ON @customer AS RESTRICTIVE FOR INSERT WITH CHECK (#key < 50)»»;
-«|ALTER FUNCTION @gross OWNER TO OWNER_NAME|ALTER TYPE @address OWNER TO OWNER_NAME
- |ALTER TABLE @booking OWNER TO OWNER_NAME;
-  GRANT INSERT ON @booking TO weir
- |ALTER TABLE @payments OWNER TO OWNER_NAME;
-  GRANT INSERT ON @payments TO weir»;
+-- An object stays with a sub-role unless the folder names its owner.
+ALTER FUNCTION @gross OWNER TO «OWNER_NAME|PARTY_NAME»;
+ALTER TYPE @address OWNER TO «OWNER_NAME|PARTY_NAME»;
+ALTER TABLE @booking OWNER TO «OWNER_NAME|PARTY_NAME»;
+ALTER TABLE @payments OWNER TO «OWNER_NAME|PARTY_NAME»;
+GRANT INSERT ON @booking, @payments TO weir;
 «||||REVOKE USAGE ON SCHEMA SCHEMA_NAME FROM «alice|PUBLIC»|GRANT CREATE ON SCHEMA SCHEMA_NAME TO alice»;
 
 == last
