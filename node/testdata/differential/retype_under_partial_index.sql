@@ -16,11 +16,11 @@ SELECT * FROM task WHERE tries < 5 AND state = 'new' ORDER BY id
 ALTER TABLE task ALTER state TYPE varchar(20), DROP tries
 SELECT * FROM task ORDER BY id
 CREATE TABLE job (queue bigint, tries bigint)
-CREATE UNIQUE INDEX ON job (queue) WHERE coalesce(tries, 0) < 5
+CREATE UNIQUE INDEX ON job (queue) WHERE tries < 5
 CREATE UNIQUE INDEX ON job ((queue + 1)) WHERE tries IN (7, 8)
 INSERT INTO job VALUES (1, 0), (2, 7)
 ALTER TABLE job ALTER tries TYPE int, ALTER queue TYPE smallint
-INSERT INTO job VALUES (1, 1) ON CONFLICT (queue) WHERE coalesce(tries, 0) < 5 DO UPDATE SET tries = 2
-INSERT INTO job VALUES (1, 1) ON CONFLICT (queue) WHERE coalesce(tries, 0) < 6 DO NOTHING
+INSERT INTO job VALUES (1, 1) ON CONFLICT (queue) WHERE tries < 5 DO UPDATE SET tries = 2
+INSERT INTO job VALUES (1, 1) ON CONFLICT (queue) WHERE tries < 6 DO NOTHING
 INSERT INTO job VALUES (2, 8) ON CONFLICT ((queue + 1)) WHERE tries IN (7, 8) DO UPDATE SET tries = 8
 SELECT * FROM job ORDER BY queue
