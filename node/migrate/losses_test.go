@@ -7,40 +7,41 @@ import (
 	"weir/client/api"
 )
 
+const (
+	addRow   = "INSERT INTO t DEFAULT VALUES"
+	nextID   = addRow + " RETURNING id"
+	identity = "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY)"
+	serial   = "CREATE TABLE t (id serial)"
+	inFives  = "CREATE SEQUENCE t_id_seq INCREMENT 5;" +
+		"CREATE TABLE t (id int DEFAULT nextval('t_id_seq')); ALTER SEQUENCE t_id_seq OWNED BY t.id"
+	secured   = "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
+	invoker   = "CREATE VIEW v WITH (security_invoker = true) AS TABLE t"
+	longTable = "CREATE TABLE customer_subscription_billing_periods_of_the_current_year_only " +
+		"(id serial PRIMARY KEY"
+)
+
 // Each case applies one folder, adds rows, and applies another. loses is a part of what the second
 // must report, or "" if it must report nothing.
 func TestChangesAndTheirLosses(t *testing.T) {
-	const (
-		row      = "INSERT INTO t DEFAULT VALUES"
-		next     = row + " RETURNING id"
-		identity = "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY)"
-		serial   = "CREATE TABLE t (id serial)"
-		inFives  = "CREATE SEQUENCE t_id_seq INCREMENT 5;" +
-			"CREATE TABLE t (id int DEFAULT nextval('t_id_seq')); ALTER SEQUENCE t_id_seq OWNED BY t.id"
-		secured = "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
-		invoker = "CREATE VIEW v WITH (security_invoker = true) AS TABLE t"
-		long    = "CREATE TABLE customer_subscription_billing_periods_of_the_current_year_only " +
-			"(id serial PRIMARY KEY"
-	)
 	n := start(t)
 	for _, c := range []struct{ from, rows, to, loses, write, gives string }{
-		{serial, row, identity, "", next, "2"},
-		{serial, "", identity, "", next, "1"},
-		{serial, "BEGIN;" + row + "; COMMIT", identity, "", next, "33"}, // after the lease
-		{serial, row, strings.Replace(identity, "int", "bigint", 1), "", next, "2"},
-		{identity, row, serial, "", next, "2"},
-		{identity, row, "CREATE TABLE t (id bigserial)", "", next, "2"},
-		{serial, row, inFives, "", next, "6"},
-		{inFives, row, serial, "", next, "2"},
-		{inFives, row, identity, "", next, "2"},
-		{identity, row, "CREATE TABLE t (id int)", "position of public.t_id_seq", "", ""},
-		{"CREATE TABLE t (id int DEFAULT 1)", row, identity, "numbering", "", ""},
-		{"CREATE TABLE t (id int)", "", "CREATE TABLE t (id serial)", "", next, "1"},
-		{identity, row, strings.Replace(identity, "ALWAYS", "BY DEFAULT", 1), "", next, "2"},
-		{identity, row, strings.Replace(identity, "TITY", "TITY (INCREMENT 5)", 1), "", next, "6"},
+		{serial, addRow, identity, "", nextID, "2"},
+		{serial, "", identity, "", nextID, "1"},
+		{serial, "BEGIN;" + addRow + "; COMMIT", identity, "", nextID, "33"}, // after the lease
+		{serial, addRow, strings.Replace(identity, "int", "bigint", 1), "", nextID, "2"},
+		{identity, addRow, serial, "", nextID, "2"},
+		{identity, addRow, "CREATE TABLE t (id bigserial)", "", nextID, "2"},
+		{serial, addRow, inFives, "", nextID, "6"},
+		{inFives, addRow, serial, "", nextID, "2"},
+		{inFives, addRow, identity, "", nextID, "2"},
+		{identity, addRow, "CREATE TABLE t (id int)", "position of public.t_id_seq", "", ""},
+		{"CREATE TABLE t (id int DEFAULT 1)", addRow, identity, "numbering", "", ""},
+		{"CREATE TABLE t (id int)", "", "CREATE TABLE t (id serial)", "", nextID, "1"},
+		{identity, addRow, strings.Replace(identity, "ALWAYS", "BY DEFAULT", 1), "", nextID, "2"},
+		{identity, addRow, strings.Replace(identity, "TITY", "TITY (INCREMENT 5)", 1), "", nextID, "6"},
 		{
 			"CREATE TABLE t (id serial)", "SELECT setval('t_id_seq', 2147483647)",
-			"CREATE TABLE t (id bigserial)", "", next, "2147483648",
+			"CREATE TABLE t (id bigserial)", "", nextID, "2147483648",
 		},
 		{secured + invoker, "", secured + "CREATE VIEW v AS TABLE t", "privacy of public.v", "", ""},
 		{
@@ -56,7 +57,7 @@ func TestChangesAndTheirLosses(t *testing.T) {
 			ALTER TABLE a ADD FOREIGN KEY (b) REFERENCES b`, "", identity, "rows of public.a", "", "",
 		},
 		{
-			"CREATE DOMAIN d AS varchar(2); CREATE TABLE t (id d DEFAULT 'a')", row,
+			"CREATE DOMAIN d AS varchar(2); CREATE TABLE t (id d DEFAULT 'a')", addRow,
 			"CREATE DOMAIN d AS varchar(5); CREATE TABLE t (id d DEFAULT 'a')", "",
 			"UPDATE t SET id = id || 'bcde' RETURNING id", "abcde",
 		},
@@ -64,7 +65,7 @@ func TestChangesAndTheirLosses(t *testing.T) {
 			"CREATE TABLE t (id int, fax text); COMMENT ON COLUMN t.fax IS 'x'", "",
 			"CREATE EXTENSION IF NOT EXISTS btree_gist; CREATE TABLE t (id int)", "public.t.fax", "", "",
 		},
-		{long + ")", "", long + " CHECK (id > 0))", "", "", ""},
+		{longTable + ")", "", longTable + " CHECK (id > 0))", "", "", ""},
 	} {
 		n.empty()
 		if n.apply(application(c.from)); c.rows != "" {

@@ -92,7 +92,8 @@ func trySchemas(t *testing.T, seed uint64) {
 }
 
 func without(all, some []string) []string {
-	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return slices.Contains(some, s) })
+	inSome := func(s string) bool { return slices.Contains(some, s) }
+	return slices.DeleteFunc(slices.Clone(all), inSome)
 }
 
 // save writes a file for the analysis of a seed, if that fails.
@@ -281,7 +282,8 @@ var descriptions = []string{
 	`SELECT nspname, typname, pg_get_userbyid(typowner), obj_description(t.oid, 'pg_type')
 		FROM pg_type t JOIN pg_namespace n ON n.oid = typnamespace
 		WHERE nspname <> 'pg_catalog' AND typtype IN ('c', 'd', 'e')`,
-	`SELECT table_schema, table_name, grantee, privilege_type FROM information_schema.table_privileges`,
+	`SELECT table_schema, table_name, grantee, privilege_type
+		FROM information_schema.table_privileges`,
 	`SELECT tgrelid::regclass::text, tgname, tgenabled, obj_description(oid, 'pg_trigger')
 		FROM pg_trigger`,
 	`SELECT schema, name, state, state_limit FROM weir_views`,
