@@ -16,6 +16,8 @@ const (
 		"CREATE TABLE t (id int DEFAULT nextval('t_id_seq')); ALTER SEQUENCE t_id_seq OWNED BY t.id"
 	secured   = "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
 	invoker   = "CREATE VIEW v WITH (security_invoker = true) AS TABLE t"
+	two       = "CREATE FUNCTION f() RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN 2; END';"
+	ofDomain  = "CREATE DOMAIN d AS int DEFAULT f() CHECK (VALUE >= f() - 1); CREATE TABLE t (id d)"
 	longTable = "CREATE TABLE customer_subscription_billing_periods_of_the_current_year_only " +
 		"(id serial PRIMARY KEY"
 )
@@ -65,6 +67,7 @@ func TestChangesAndTheirLosses(t *testing.T) {
 			"CREATE TABLE t (id int, fax text); COMMENT ON COLUMN t.fax IS 'x'", "",
 			"CREATE EXTENSION IF NOT EXISTS btree_gist; CREATE TABLE t (id int)", "public.t.fax", "", "",
 		},
+		{"CREATE FUNCTION f() RETURNS int RETURN 1;" + ofDomain, addRow, two + ofDomain, "", nextID, "2"},
 		{longTable + ")", "", longTable + " CHECK (id > 0))", "", "", ""},
 	} {
 		n.empty()
