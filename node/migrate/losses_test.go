@@ -7,30 +7,43 @@ import (
 	"weir/client/api"
 )
 
+const (
+	addRow   = "INSERT INTO t DEFAULT VALUES"
+	nextID   = addRow + " RETURNING id"
+	identity = "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY)"
+	serial   = "CREATE TABLE t (id serial)"
+	inFives  = "CREATE SEQUENCE t_id_seq INCREMENT 5;" +
+		"CREATE TABLE t (id int DEFAULT nextval('t_id_seq')); ALTER SEQUENCE t_id_seq OWNED BY t.id"
+	secured   = "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
+	invoker   = "CREATE VIEW v WITH (security_invoker = true) AS TABLE t"
+	two       = "CREATE FUNCTION f() RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN 2; END';"
+	ofDomain  = "CREATE DOMAIN d AS int DEFAULT f() CHECK (VALUE >= f() - 1); CREATE TABLE t (id d)"
+	longTable = "CREATE TABLE customer_subscription_billing_periods_of_the_current_year_only " +
+		"(id serial PRIMARY KEY"
+)
+
 // Each case applies one folder, adds rows, and applies another. loses is a part of what the second
 // must report, or "" if it must report nothing.
 func TestChangesAndTheirLosses(t *testing.T) {
-	const (
-		row      = "INSERT INTO t DEFAULT VALUES"
-		next     = row + " RETURNING id"
-		identity = "CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY)"
-		secured  = "CREATE TABLE t (id int); ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
-		invoker  = "CREATE VIEW v WITH (security_invoker = true) AS TABLE t"
-		long     = "CREATE TABLE customer_subscription_billing_periods_of_the_current_year_only " +
-			"(id serial PRIMARY KEY"
-	)
 	n := start(t)
 	for _, c := range []struct{ from, rows, to, loses, write, gives string }{
-		{"CREATE TABLE t (id serial)", row, identity, "numbering of public.t.id", "", ""},
-		{identity, row, "CREATE TABLE t (id serial)", "numbering of public.t.id", "", ""},
-		{identity, row, "CREATE TABLE t (id int)", "position of public.t_id_seq", "", ""},
-		{"CREATE TABLE t (id int DEFAULT 1)", row, identity, "numbering", "", ""},
-		{"CREATE TABLE t (id int)", "", "CREATE TABLE t (id serial)", "", next, "1"},
-		{identity, row, strings.Replace(identity, "ALWAYS", "BY DEFAULT", 1), "", next, "2"},
-		{identity, row, strings.Replace(identity, "TITY", "TITY (INCREMENT 5)", 1), "", next, "6"},
+		{serial, addRow, identity, "", nextID, "2"},
+		{serial, "", identity, "", nextID, "1"},
+		{serial, "BEGIN;" + addRow + "; COMMIT", identity, "", nextID, "33"}, // after the lease
+		{serial, addRow, strings.Replace(identity, "int", "bigint", 1), "", nextID, "2"},
+		{identity, addRow, serial, "", nextID, "2"},
+		{identity, addRow, "CREATE TABLE t (id bigserial)", "", nextID, "2"},
+		{serial, addRow, inFives, "", nextID, "6"},
+		{inFives, addRow, serial, "", nextID, "2"},
+		{inFives, addRow, identity, "", nextID, "2"},
+		{identity, addRow, "CREATE TABLE t (id int)", "position of public.t_id_seq", "", ""},
+		{"CREATE TABLE t (id int DEFAULT 1)", addRow, identity, "numbering", "", ""},
+		{"CREATE TABLE t (id int)", "", "CREATE TABLE t (id serial)", "", nextID, "1"},
+		{identity, addRow, strings.Replace(identity, "ALWAYS", "BY DEFAULT", 1), "", nextID, "2"},
+		{identity, addRow, strings.Replace(identity, "TITY", "TITY (INCREMENT 5)", 1), "", nextID, "6"},
 		{
 			"CREATE TABLE t (id serial)", "SELECT setval('t_id_seq', 2147483647)",
-			"CREATE TABLE t (id bigserial)", "", next, "2147483648",
+			"CREATE TABLE t (id bigserial)", "", nextID, "2147483648",
 		},
 		{secured + invoker, "", secured + "CREATE VIEW v AS TABLE t", "privacy of public.v", "", ""},
 		{
@@ -46,7 +59,7 @@ func TestChangesAndTheirLosses(t *testing.T) {
 			ALTER TABLE a ADD FOREIGN KEY (b) REFERENCES b`, "", identity, "rows of public.a", "", "",
 		},
 		{
-			"CREATE DOMAIN d AS varchar(2); CREATE TABLE t (id d DEFAULT 'a')", row,
+			"CREATE DOMAIN d AS varchar(2); CREATE TABLE t (id d DEFAULT 'a')", addRow,
 			"CREATE DOMAIN d AS varchar(5); CREATE TABLE t (id d DEFAULT 'a')", "",
 			"UPDATE t SET id = id || 'bcde' RETURNING id", "abcde",
 		},
@@ -54,7 +67,8 @@ func TestChangesAndTheirLosses(t *testing.T) {
 			"CREATE TABLE t (id int, fax text); COMMENT ON COLUMN t.fax IS 'x'", "",
 			"CREATE EXTENSION IF NOT EXISTS btree_gist; CREATE TABLE t (id int)", "public.t.fax", "", "",
 		},
-		{long + ")", "", long + " CHECK (id > 0))", "", "", ""},
+		{"CREATE FUNCTION f() RETURNS int RETURN 1;" + ofDomain, addRow, two + ofDomain, "", nextID, "2"},
+		{longTable + ")", "", longTable + " CHECK (id > 0))", "", "", ""},
 	} {
 		n.empty()
 		if n.apply(application(c.from)); c.rows != "" {
@@ -91,7 +105,8 @@ func TestPlanKeepsTheFunctionsThatAFolderNames(t *testing.T) {
 		CREATE DOMAIN south.small AS int DEFAULT tax(1) CHECK (tax(VALUE) < 9);
 		CREATE TABLE south.sale (n int CHECK (tax(n) < 9), d small, code text DEFAULT code(),
 			fee int DEFAULT tax(2), tax int GENERATED ALWAYS AS (tax(n)) STORED);
-		CREATE INDEX ON south.sale (south.tax(n))`))
+		CREATE INDEX ON south.sale (tax(n)); ALTER TABLE south.sale ADD CHECK (tax(n) > 0);
+		CREATE POLICY p ON south.sale USING (tax(n) > 0)`))
 	n.exec(tax("north", "100"))
 	n.exec("INSERT INTO south.sale (n) VALUES (3)")
 	n.gives("SELECT d, fee, tax FROM south.sale", "2|4|6")

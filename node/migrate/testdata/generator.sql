@@ -1,0 +1,245 @@
+-- The templates of generator_test.go. A statement ends with a semicolon at the end of a line.
+--
+--   «a|b|»     one of the options, which can have choices themselves
+--   «x=a|b»    one of the names, for which #x and @x stand everywhere
+--   #name      a name, which may be made long or given odd characters
+--   @name      the same with the schema; &name with the other schema. '@name' is a literal
+--
+-- SCHEMA_NAME is the schema, PARTY_NAME its owner, and OWNER_NAME a sub-role if that has one.
+--
+-- Any two drawings must give equal rows after the same writes. So the rows have a value for each
+-- column whose default can differ, and fire no trigger.
+
+== schema
+CREATE SCHEMA IF NOT EXISTS SCHEMA_NAME;
+
+== joint role
+CREATE ROLE SCHEMA_NAME JOINT (weir, beta) WITH (approvals = «1|2»);
+
+== joint grants
+GRANT USAGE ON SCHEMA SCHEMA_NAME TO weir;
+GRANT SELECT, INSERT, UPDATE, DELETE ON @tariff, @customer, @sale, @booking, @journal TO weir;
+GRANT INSERT ON @readings, @clicks, @payments TO weir;
+GRANT USAGE ON ALL SEQUENCES IN SCHEMA SCHEMA_NAME TO weir;
+GRANT EXECUTE ON PROCEDURE @pay TO weir;
+-- A member cannot plan changes of rows that it may not read.
+ALTER TABLE @tariff DISABLE ROW LEVEL SECURITY;
+ALTER TABLE @customer DISABLE ROW LEVEL SECURITY;
+
+== billing
+CREATE TYPE @level AS ENUM («'low', 'high'|'low', 'mid', 'high'|'none', 'low', 'high'»);
+CREATE STREAM @readings (#meter int NOT NULL, #wh bigint, #at timestamptz«|, site text DEFAULT 'x'»,
+  WATERMARK FOR #at AS #at - INTERVAL «'30 days'|'40 days'»)«| WITH (retention = '90 days')»;
+CREATE TABLE @tariff (#meter int PRIMARY KEY, #level #level NOT NULL,
+  «price=eur|price» «numeric(8,2)|numeric(10,4)»«| NOT NULL| CHECK (#price > 0)»
+  «|, note text|, note varchar(9) DEFAULT 'none'|, id serial»);
+«|CREATE INDEX ON @tariff (#level)|CREATE UNIQUE INDEX #by_level ON @tariff (#level, #meter)»;
+CREATE FUNCTION @gross(x numeric) RETURNS numeric RETURN round(x * «1.19|1.07», 2);
+CREATE MATERIALIZED VIEW @usage AS SELECT #meter, sum(#wh) / 1000 AS «kwh=kwh|energy»
+  «|, count(*) AS n|, count(*)::numeric AS n»
+  «FROM #readings «|WHERE #wh > 200» GROUP BY #meter|, #at::date AS day FROM #readings GROUP BY #meter, day»;
+«|COMMENT ON MATERIALIZED VIEW @usage IS 'it''s «usage=usage|consumption»'»;
+CREATE «VIEW|MATERIALIZED VIEW|MATERIALIZED VIEW» @bills AS
+  SELECT #meter, «#gross|abs»(sum(#kwh * #price)) AS #amount
+  «FROM #usage JOIN #tariff USING (#meter) GROUP BY 1|, #level FROM #usage JOIN #tariff USING (#meter) GROUP BY 1, 3»;
+«|GRANT SELECT ON @bills TO alice|GRANT SELECT (#amount) ON @bills TO alice»;
+«|CREATE MATERIALIZED VIEW @total AS SELECT sum(#amount) AS #amount FROM #bills
+ |CREATE VIEW @total AS SELECT max(#amount) AS #amount, count(*) AS n FROM #bills»;
+«|CREATE MATERIALIZED VIEW @hourly AS SELECT window_end, sum(#wh) AS #wh
+  FROM TUMBLE(#readings, #at, INTERVAL «'1 day'|'2 days'») GROUP BY 1»;
+«|GRANT INSERT ON @readings TO alice|GRANT UPDATE (#level), DELETE ON @tariff TO alice
+ |ALTER TABLE @tariff ENABLE ROW LEVEL SECURITY;
+  CREATE POLICY #low ON @tariff USING (#level = 'low')»;
+
+== billing rows
+INSERT INTO @tariff (#meter, #level, #price)
+  SELECT g, (ARRAY['low', 'high'])[1 + g % 2]::@level, 0.25 + g / 100.0 FROM generate_series(1, 9) g;
+INSERT INTO @readings (#meter, #wh, #at)
+  SELECT g % 11, g * 37 % 1000, timestamptz '2026-01-01Z' + g * interval '1 hour' FROM generate_series(1, 120) g;
+
+== shop
+-- Types, sequences and functions that only compute.
+CREATE FUNCTION @tax(n int) RETURNS int «LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN n * «2|3»; END $$
+  |IMMUTABLE RETURN n * «2|3»|LANGUAGE sql IMMUTABLE STRICT AS $$ SELECT n * 2 $$»;
+CREATE FUNCTION @fee(n int, #extra int DEFAULT «1|2») RETURNS int RETURN «#tax|@tax|abs»(n) + #extra;
+«|CREATE FUNCTION @fee(n numeric) RETURNS numeric RETURN n / 2»;
+CREATE FUNCTION @positive(n int) RETURNS bool LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN n > «0|-5»; END $$;
+«|COMMENT ON FUNCTION @positive(int) IS 'a; b'»;
+CREATE AGGREGATE @mean(x int) RETURNS numeric «|STRICT» RETURN round(«sum(x)::numeric / count(*)|avg(x)», 2);
+«|||CREATE AGGREGATE @vwap(int8, int) RETURNS float8 STRICT LANGUAGE wasm AS 'WASM', 'vwap'»;
+CREATE DOMAIN @quantity AS «int|int|bigint» «|DEFAULT 1|DEFAULT #tax(1)» «|NOT NULL»
+  «|CHECK (VALUE < 100)|CONSTRAINT #sensible CHECK (#positive(VALUE::int))»;
+«|COMMENT ON DOMAIN @quantity IS 'pieces'»;
+CREATE DOMAIN @code AS «text|varchar(8)|text COLLATE "C"» «|CHECK (VALUE <> '')»;
+CREATE TYPE @address AS (#street text, #zip int);
+«|CREATE TYPE @spare AS (a «int|bigint», b #level«|, c text[]»)»;
+CREATE TYPE @state AS ENUM ('new', «|'it''s packed',» 'paid'«|, 'sent'»);
+CREATE SEQUENCE @numbers «|AS integer» START WITH 100 «|MAXVALUE 101 CYCLE|MINVALUE 50»;
+
+-- Tables, with their constraints and indexes.
+CREATE TABLE @customer (
+  #id «serial|bigserial|int GENERATED ALWAYS AS IDENTITY|bigint GENERATED BY DEFAULT AS IDENTITY»,
+  #name «text|varchar(20)» NOT NULL «|UNIQUE|CHECK (#name <> 'bad') CHECK (length(#name) < 9)»,
+  #home #address, #tags text[] «|DEFAULT '{a,"b c"}'», #role text «|DEFAULT current_user|DEFAULT 'x'»,
+  #ref int «|GENERATED BY DEFAULT AS IDENTITY (START WITH 7)», #key int PRIMARY KEY);
+CREATE TABLE @sale (
+  #key int PRIMARY KEY,
+  #customer int «|REFERENCES #customer|REFERENCES #customer ON DELETE CASCADE
+    |REFERENCES #customer ON DELETE SET NULL ON UPDATE CASCADE DEFERRABLE INITIALLY DEFERRED»,
+  #state #state «|DEFAULT 'new'» «|NOT NULL», #pieces #quantity, #code #code,
+  #net int «|DEFAULT #fee(1)|DEFAULT @tax(2)» «|CHECK (#positive(#net))|CHECK (#tax(#net) < 500)»,
+  #number bigint DEFAULT nextval('@numbers'), #tries «smallint|int|bigint» DEFAULT 0,
+  #extra jsonb «|DEFAULT '{"a": [1]}'», #due timestamptz «|DEFAULT '2026-03-01 10:00+01'»
+  «|, #taxed int GENERATED ALWAYS AS («#tax(#net)|#fee(#net)|#net + 1») STORED»
+  «|, CONSTRAINT #paid CHECK (#state <> 'paid' OR #net IS NOT NULL)»
+  «|, UNIQUE «|NULLS NOT DISTINCT» (#code, #net) «|DEFERRABLE»»);
+«|ALTER SEQUENCE @numbers OWNED BY @sale.#number»;
+«|ALTER TABLE @sale ADD CONSTRAINT #few CHECK (#tries < 50) «|NOT VALID»»;
+«|CREATE INDEX «|#by_state» ON @sale (#state, #due DESC «|NULLS LAST») «|WHERE #tries < 5»»;
+«|CREATE UNIQUE INDEX #one_open ON @sale (#customer) WHERE #tries > 5;
+  «|COMMENT ON INDEX @one_open IS 'open'»»;
+«|CREATE «|UNIQUE» INDEX ON @customer (lower(#name))|CREATE INDEX ON @customer (@positive(#key))»;
+«|COMMENT ON TABLE @sale IS 'sold'|COMMENT ON COLUMN @sale.#net IS E'two\nlines'»;
+CREATE TABLE @booking (#room int, #during tstzrange
+  «|, EXCLUDE USING gist (#room WITH =, #during WITH &&) «|WHERE (#room > 0)»|, UNIQUE (#room)»);
+CREATE TABLE @journal (#key int PRIMARY KEY, #note text)
+  «|WITH (append_only = true)|||WITH (history = true«|, history_retention = '400 days'»)»;
+«|||ALTER TABLE @tariff SET (blinded = true)»;
+-- The rows of a stream cannot be converted to another enum.
+CREATE TYPE @visit AS ENUM ('new', 'paid');
+CREATE STREAM @clicks (#page text NOT NULL, #n int DEFAULT «1|2» «|CHECK (#n > 0)», #state #visit,
+  #twice int GENERATED ALWAYS AS (2 * #n) STORED, #at timestamptz,
+  WATERMARK FOR #at AS #at - INTERVAL '1 hour') «|WITH (retention = '3000 days')|WITH (retention_bytes = '10 GB')»;
+«|ALTER STREAM @clicks SET (backlog_retention = '3 days')»;
+CREATE STREAM @payments (#eur numeric) WITH (corrections = true);
+
+-- Views and table functions.
+CREATE FUNCTION @above(#least int) RETURNS TABLE (#key int, #net int) LANGUAGE sql STABLE
+  AS $$ SELECT #key, #net FROM #sale WHERE #net «>|>=» #least $$;
+CREATE VIEW @open «|WITH (security_invoker = true)» AS
+  SELECT #key, #net, #state FROM #sale WHERE #state = 'new'«| WITH CHECK OPTION»;
+CREATE MATERIALIZED VIEW @summary «|WITH (on_error = 'fail')|WITH (state_entries = 5000)» AS
+  SELECT #state, «#mean|max»(#net) AS #net, sum(«#fee(#net)|#pieces|#tries») AS #sum FROM #sale GROUP BY #state;
+«|CREATE INDEX ON @summary (#sum)»;
+CREATE MATERIALIZED VIEW @daily «|WITH (timezone = 'Asia/Tokyo')» AS
+  SELECT #at::date AS #day, #page, sum(#twice) AS #n FROM #clicks GROUP BY 1, 2;
+«|CREATE MATERIALIZED VIEW @closed AS SELECT window_end, count(*) AS #n
+  FROM TUMBLE(#clicks, #at, INTERVAL '1 hour') GROUP BY 1«| EMIT ON WINDOW CLOSE»»;
+«|CREATE «|MATERIALIZED» VIEW @large AS SELECT * FROM #above(15)
+ |CREATE «|MATERIALIZED» VIEW @large (#a, #b) AS SELECT c.#name, (c.#home).#zip
+  FROM #customer c WHERE EXISTS (SELECT FROM #open WHERE #open.#key = c.#key)»;
+
+-- Routines and triggers.
+CREATE FUNCTION @count_sales() RETURNS bigint «LANGUAGE sql STABLE «|SECURITY DEFINER» AS $$ SELECT count(*) FROM #sale $$
+  |LANGUAGE sql STABLE BEGIN ATOMIC SELECT count(*) FROM #sale WHERE #net > 10; END
+  |LANGUAGE plpgsql «|SECURITY DEFINER» SET timezone = 'Asia/Tokyo' AS $$ BEGIN
+     RETURN (SELECT sum(extract(hour FROM #due)) FROM @sale); END $$»;
+«|CREATE FUNCTION @of_customers(VARIADIC #keys int[]) RETURNS SETOF @sale LANGUAGE plpgsql STABLE
+  AS $$ BEGIN RETURN QUERY SELECT * FROM #sale WHERE #customer = ANY (#keys); END $$»;
+CREATE PROCEDURE @pay(#wanted int, INOUT #paid int DEFAULT NULL) LANGUAGE plpgsql «|SECURITY DEFINER» AS $$ BEGIN
+  UPDATE #sale SET #state = 'paid' WHERE #key = #wanted RETURNING «#net|#tax(#net)» INTO #paid; END $$;
+CREATE FUNCTION @touch() RETURNS trigger LANGUAGE plpgsql
+  AS $$ BEGIN NEW.#tries := NEW.#tries + «1|2»; RETURN NEW; END $$;
+CREATE FUNCTION @record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+  INSERT INTO #journal SELECT max(#key) + 1, concat(TG_NAME, TG_OP, TG_TABLE_SCHEMA, TG_ARGV[0]) FROM #journal; RETURN NULL; END $$;
+«|CREATE TRIGGER #touch BEFORE UPDATE «|OF #net, #state» ON @sale FOR EACH ROW «|WHEN (NEW.#net > #tax(5))»
+  EXECUTE FUNCTION @touch();
+  «||ALTER TABLE @sale DISABLE TRIGGER #touch|COMMENT ON TRIGGER #touch ON @sale IS 'counts'»»;
+«|CREATE TRIGGER #record AFTER UPDATE OR DELETE ON @sale «|FOR EACH ROW» EXECUTE FUNCTION @record('it''s')
+ |CREATE TRIGGER #record AFTER DELETE ON @sale REFERENCING OLD TABLE AS #gone EXECUTE FUNCTION @record()
+ |CREATE CONSTRAINT TRIGGER #record AFTER DELETE ON @sale INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION @record()»;
+
+-- Who may do what.
+«|GRANT SELECT ON @sale TO alice|GRANT ALL ON @sale TO alice|GRANT SELECT (#key, #net), UPDATE (#net) ON @sale TO alice»;
+«|GRANT SELECT, INSERT ON @customer, @open TO «alice|PUBLIC»»;
+«|GRANT USAGE«|, SELECT» ON SEQUENCE @numbers TO alice|GRANT USAGE ON ALL SEQUENCES IN SCHEMA SCHEMA_NAME TO alice»;
+«|REVOKE EXECUTE ON FUNCTION @count_sales() FROM PUBLIC|GRANT EXECUTE ON FUNCTION @count_sales() TO «alice|PUBLIC»»;
+«|REVOKE EXECUTE ON PROCEDURE @pay FROM PUBLIC|GRANT EXECUTE ON PROCEDURE @pay TO alice»;
+«|ALTER TABLE @customer ENABLE ROW LEVEL SECURITY;
+  «|CREATE POLICY #own ON @customer «|FOR SELECT» «|TO alice» USING («#role = current_user|#key IN (SELECT #tax(1))|#positive(#key - 1)»)»;
+  «|CREATE POLICY #small ON @customer AS RESTRICTIVE FOR INSERT WITH CHECK (#key < 50)»»;
+-- An object stays with a sub-role unless the folder names its owner.
+ALTER FUNCTION @gross OWNER TO «OWNER_NAME|PARTY_NAME»;
+ALTER TYPE @address OWNER TO «OWNER_NAME|PARTY_NAME»;
+ALTER TABLE @booking OWNER TO «OWNER_NAME|PARTY_NAME»;
+ALTER TABLE @payments OWNER TO «OWNER_NAME|PARTY_NAME»;
+GRANT INSERT ON @booking, @payments TO weir;
+«||||REVOKE USAGE ON SCHEMA SCHEMA_NAME FROM «alice|PUBLIC»|GRANT CREATE ON SCHEMA SCHEMA_NAME TO alice»;
+
+== last
+-- A folder's grants apply to all its objects, whatever the order.
+«|||GRANT SELECT ON ALL TABLES IN SCHEMA SCHEMA_NAME TO PUBLIC»;
+
+== shop rows
+INSERT INTO @customer (#key, #name, #home, #tags, #role, #ref) VALUES
+  (1, 'Ann', ROW('a "b", c', 1), '{x}', 'alice', 1), (2, E'B\\o\tb', NULL, NULL, 'weir', 2), (3, 'Cy', '(,)', '{}', NULL, 3);
+INSERT INTO @sale (#key, #customer, #state, #pieces, #code, #net, #extra, #due) VALUES
+  (1, 1, 'new', 1, 'a', 10, '[]', '2026-01-01Z'), (2, 2, 'paid', 2, 'B', 20, NULL, NULL);
+INSERT INTO @booking VALUES (1, '[2026-01-01Z,2026-01-05Z)');
+INSERT INTO @journal VALUES (1, 'opened');
+INSERT INTO @clicks (#page, #n, #state, #at) VALUES ('/', 1, 'new', '2026-01-01 10:10Z'), ('/', 3, 'paid', '2026-01-01 20:00Z');
+INSERT INTO @payments VALUES (1.50), (2);
+
+== across
+-- Objects that name those of both schemas.
+«|CREATE «|MATERIALIZED» VIEW @both AS SELECT @sale.#net AS #here, &sale.#net AS #there, &tax(&sale.#net) AS #taxed
+  FROM @sale JOIN &sale «USING (#key)|ON @sale.#key = &sale.#key + 1»
+ |CREATE VIEW @both AS SELECT #key FROM @sale WHERE EXISTS (SELECT FROM &sale WHERE &sale.#key > @sale.#key)»;
+CREATE TABLE @mixed (#key int PRIMARY KEY «|REFERENCES &customer», #a «@level|&level» DEFAULT 'low',
+  #b «@quantity|&quantity», #c int DEFAULT «@fee|&fee|&tax»(1), #d int «|CHECK («@positive|&positive»(#d))»,
+  #e bigint DEFAULT nextval(«'@numbers'|'&numbers'»), #f int GENERATED ALWAYS AS («@tax|&tax»(#key)) STORED);
+«|CREATE TRIGGER #record AFTER INSERT ON @mixed EXECUTE FUNCTION «@record|&record»()»;
+
+== writes
+-- What follows is run on each network. A statement that fails must fail everywhere.
+-- An invoker's routine has its caller's search path, unless a plan has given it that of its folder.
+SET search_path = SCHEMA_NAME, public;
+alice: SET search_path = SCHEMA_NAME, public;
+UPDATE @tariff SET note = 'n';
+UPDATE @sale SET #net = #net;
+INSERT INTO @tariff (#meter, #level, #price) VALUES (10, 'low', 1.23456);
+INSERT INTO @tariff (#meter, #level, #price) VALUES (11, 'mid', NULL);
+INSERT INTO @tariff (#meter, #level, #price) VALUES (12, 'high', -1);
+INSERT INTO @readings (#meter, #wh, #at) VALUES (10, 5000, '2026-03-01Z');
+INSERT INTO @readings (#meter, #wh, #at) VALUES (1, 7000, '2026-01-25Z');
+INSERT INTO @customer (#key, #name) VALUES (4, 'Di');
+INSERT INTO @customer (#key, #name) VALUES (5, 'ann');
+INSERT INTO @customer (#key, #name, #id) VALUES (6, 'Ann', 50);
+INSERT INTO @customer (#key, #name) VALUES (7, 'far too long for twenty letters');
+INSERT INTO @sale (#key, #customer, #code) VALUES (3, 3, 'c');
+INSERT INTO @sale (#key, #customer, #state, #pieces, #net, #tries) VALUES (4, 1, 'new', 3, 30, 6);
+INSERT INTO @sale (#key, #customer, #state, #pieces, #net, #tries) VALUES (5, 1, 'new', 3, 30, 7)
+  ON CONFLICT (#customer) WHERE #tries > 5 DO NOTHING;
+INSERT INTO @sale (#key, #customer, #state, #pieces, #net) VALUES (6, 9, 'paid', 100, -1);
+INSERT INTO @sale (#key, #state, #pieces, #code, #net, #tries) VALUES (7, 'sent', -1, '', 200, 60);
+INSERT INTO @open VALUES (8, 1, 'paid');
+INSERT INTO @booking VALUES (1, '[2026-01-03Z,2026-01-09Z)');
+INSERT INTO @clicks (#page, #at) VALUES ('/a', '2026-01-02 03:00Z');
+INSERT INTO @clicks (#page, #n, #at) VALUES ('/late', -1, '2026-01-01 10:20Z');
+DELETE FROM @payments WHERE #eur = 2;
+UPDATE @journal SET #note = 'changed' WHERE #key = 1;
+CALL @pay(1);
+alice: CALL @pay(4);
+alice: UPDATE @sale SET #net = 11 WHERE #key = 1;
+alice: INSERT INTO @customer (#key, #name) VALUES (60, 'Al');
+alice: INSERT INTO @readings (#meter, #wh, #at) VALUES (2, 300, '2026-03-01Z');
+alice: SELECT nextval('@numbers') > 0;
+alice: SELECT @count_sales();
+alice: SELECT #amount FROM @bills;
+alice: CREATE TABLE @scratch (a int);
+DELETE FROM @customer WHERE #key = 2;
+SELECT @count_sales(), @fee(3), @fee(3.0), @gross(10), enum_range(NULL::@state), enum_range(NULL::@level);
+SELECT #key FROM @of_customers(1, 3);
+SELECT * FROM @above(20);
+SELECT @vwap(#net, #key) FROM @sale;
+SELECT (NULL::@spare).*;
+SELECT #code FROM @sale ORDER BY 1 LIMIT 1;
+-- Only what calls this schema's functions may follow them.
+CREATE OR REPLACE FUNCTION @positive(n int) RETURNS bool LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN n > 50; END $$;
+CREATE OR REPLACE FUNCTION @tax(n int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN RETURN n * 7; END $$;
+INSERT INTO @sale (#key, #state, #code) VALUES (9, 'new', 'z');
+DROP FUNCTION @fee(int, int);
+
+== writes across
+INSERT INTO @mixed (#key) VALUES (1);
+INSERT INTO @mixed VALUES (30, 'high', 5, 5, -1);
