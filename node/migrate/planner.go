@@ -13,6 +13,7 @@ import (
 	"weir/app/members"
 	"weir/app/tx"
 	"weir/client/api"
+	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -158,7 +159,7 @@ func (p *planner) dropReader(rej *tx.Reject) bool {
 	_, reader, _ := strings.Cut(rej.Message, " because ")
 	for _, o := range p.current.objects {
 		if rej.SQLState == "2BP01" && o.isView() &&
-			strings.Contains(reader, `"`+o.schema+"."+o.bare+`"`) {
+			strings.Contains(reader, txt.Quote(o.schema+"."+o.bare)) {
 			for _, view := range p.obstacles(o, change{}) {
 				_ = p.try(removal(view)) // otherwise the rejection is reported
 			}
