@@ -197,8 +197,10 @@ func (r *rivals) testAccess(t *testing.T) {
 		at                   *network
 		role, database, want string
 	}{
-		{r.outsider, "weir", "ab", "42501"}, {r.outsider, "alpha", "ab", "42501"},
-		{r.alpha, "weir", "ab", "42501"}, {r.alpha, "beta", "ab", "42501"},
+		{r.outsider, "weir", "ab", "42501"},
+		{r.outsider, "alpha", "ab", "42501"},
+		{r.alpha, "weir", "ab", "42501"},
+		{r.alpha, "beta", "ab", "42501"},
 		{r.alpha, "alpha", "ba", "3D000"},
 	} {
 		if _, state := c.at.open(t, c.role, c.database); state != c.want {

@@ -95,7 +95,8 @@ type schema struct {
 
 func schemasOf(cat *catalog.Catalog) []schema {
 	out := []schema{
-		{systemSchema, "pg_catalog"}, {publicSchema, catalog.PublicName},
+		{systemSchema, "pg_catalog"},
+		{publicSchema, catalog.PublicName},
 		{informationSchema, "information_schema"},
 	}
 	for _, s := range cat.Schemas() {

@@ -24,15 +24,27 @@ func TestOwnAddress(t *testing.T) {
 		address, local string
 		want           bool
 	}{
-		{"127.0.0.1:9348", near, true}, {"localhost:9348", near, true}, {"localhost:19348", far, true},
-		{"127.0.0.1:9349", near, false}, {"127.0.0.2:9348", near, false}, {"localhost:443", near, false},
-		{"127.0.0.1:9348", far, false}, {"localhost:9348", far, false},
-		{"10.0.0.5:9348", far, true}, {"10.0.0.6:9348", far, false}, {"192.0.2.1:9348", far, true},
-		{"alpha.example:9348", far, true}, {"alpha.example:443", far, true},
-		{"alpha.example:9358", far, false}, {"alpha.example:443/gamma", far, false},
-		{"named.example:9348", far, true}, {"gamma.example:9348", far, false},
-		{"gamma.hosting.example:9348", far, false}, {"alpha.example", far, false},
-		{"proxy.example:443/alpha", far, true}, {"proxy.example:443", far, false},
+		{"127.0.0.1:9348", near, true},
+		{"localhost:9348", near, true},
+		{"localhost:19348", far, true},
+		{"127.0.0.1:9349", near, false},
+		{"127.0.0.2:9348", near, false},
+		{"localhost:443", near, false},
+		{"127.0.0.1:9348", far, false},
+		{"localhost:9348", far, false},
+		{"10.0.0.5:9348", far, true},
+		{"10.0.0.6:9348", far, false},
+		{"192.0.2.1:9348", far, true},
+		{"alpha.example:9348", far, true},
+		{"alpha.example:443", far, true},
+		{"alpha.example:9358", far, false},
+		{"alpha.example:443/gamma", far, false},
+		{"named.example:9348", far, true},
+		{"gamma.example:9348", far, false},
+		{"gamma.hosting.example:9348", far, false},
+		{"alpha.example", far, false},
+		{"proxy.example:443/alpha", far, true},
+		{"proxy.example:443", far, false},
 	} {
 		local := &net.TCPAddr{IP: net.ParseIP(c.local), Port: 9348}
 		ctx := context.WithValue(t.Context(), http.LocalAddrContextKey, local)

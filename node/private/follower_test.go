@@ -218,8 +218,10 @@ func TestEntriesAreBoundAndPadded(t *testing.T) {
 		t.Fatalf("the entry does not open, or is readable: %v", err)
 	}
 	for _, changed := range []entry{
-		{kindSignatures, 1, "alpha", e.data}, {kindTransaction, 1, "beta", e.data},
-		{kindTransaction, 1, "alpha", e.data[:len(e.data)-1]}, {kindTransaction, 1, "alpha", nil},
+		{kindSignatures, 1, "alpha", e.data},
+		{kindTransaction, 1, "beta", e.data},
+		{kindTransaction, 1, "alpha", e.data[:len(e.data)-1]},
+		{kindTransaction, 1, "alpha", nil},
 	} {
 		if _, err := beta.key(1).open(&changed); err == nil {
 			t.Errorf("a changed entry of kind %d from %s opens", changed.kind, changed.org)

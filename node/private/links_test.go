@@ -100,7 +100,8 @@ func TestOnlyTheOwnerStallsALink(t *testing.T) {
 		stall link.Stall
 		want  link.State
 	}{
-		{"beta", link.Unsigned, link.Waiting}, {"alpha", link.Unreadable + 1, link.Waiting},
+		{"beta", link.Unsigned, link.Waiting},
+		{"alpha", link.Unreadable + 1, link.Waiting},
 		{"alpha", link.Unreadable, link.Paused},
 	} {
 		message := c.stall.Encode()

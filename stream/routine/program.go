@@ -106,13 +106,15 @@ func (p *Program) MayReadUnassigned(variable int, reads, isNull func(fragment in
 					return true
 				}
 			case operands[in.Op][i] == 't':
+				if in.Op == IfEmpty {
+					a++ // past a Next, which cannot jump the first time
+				}
 				successors = append(successors, a)
 			case operands[in.Op][i] == 'v' && a == variable:
 				stores = in.Op != Assign || !isNull(in.Args[1])
 			}
 		}
-		// Next jumps without storing. Where IfEmpty does, a Next follows that has a row.
-		if in.Op == Jump || in.Op == Next && stores {
+		if in.Op == Jump || in.Op == Next && stores { // Next jumps without storing
 			next = append(next, successors[1:]...)
 		} else if !stores {
 			next = append(next, successors...)
