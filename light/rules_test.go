@@ -82,7 +82,8 @@ func TestEveryStatementOfASessionMeetsTheDemand(t *testing.T) {
 	w.run(t, "CREATE TABLE t (day date PRIMARY KEY, n int)",
 		"CREATE MATERIALIZED VIEW due AS SELECT day, 999 * n AS n FROM t",
 		"CREATE OR REPLACE MATERIALIZED VIEW due FROM WINDOW day = '2999-01-01' AS "+
-			"SELECT day, 30 * n AS n FROM t")
+			"SELECT day, 30 * n AS n FROM t",
+		"CREATE TABLE later (n int)") // so that a header has signed the replacement
 	ask := serve(t, Options{
 		Follow: w.asNetwork(t, "", w.url).Follow, Demand: verify.Demand{ApprovedBy: []string{"beta"}},
 	})
