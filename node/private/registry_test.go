@@ -111,11 +111,10 @@ func TestDatabaseKeys(t *testing.T) {
 
 func TestLimitsOfDatabases(t *testing.T) {
 	w := newWorld(t)
-	const longest = comet.MaxDatabaseName
-	for n, want := range map[int]string{longest: "", longest + 1: "42622"} {
-		if got := w.exec("alpha", "alpha", "CREATE DATABASE "+strings.Repeat("d", n)); got != want {
-			t.Errorf("a name of %d characters: SQLSTATE %q", n, got)
-		}
+	create := "CREATE DATABASE " + strings.Repeat("d", comet.MaxDatabaseName)
+	whole, cut := w.exec("alpha", "alpha", create), w.exec("alpha", "alpha", create+"d")
+	if whole != "" || cut != "42P04" {
+		t.Errorf("the longest name and one that is cut to it: SQLSTATEs %q and %q", whole, cut)
 	}
 	// At the limit, it is refused only because those organisations do not exist.
 	for n, want := range map[int]string{comet.MaxMembers: "42704", comet.MaxMembers + 1: "54000"} {

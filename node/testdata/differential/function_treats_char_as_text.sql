@@ -19,4 +19,4 @@ DROP FUNCTION same(char)
 CREATE FUNCTION letters(s text) RETURNS text LANGUAGE plpgsql AS $$ DECLARE v char[]; w char(3)[] = '{a}'; BEGIN v = regexp_split_to_array(s, ''); RETURN concat(ascii(v[1]), v[2], '|', v[2] || '|', v, w, w[1] = 'a '); END $$
 SELECT letters('a b'), letters('xyz')
 CREATE FUNCTION token(prefix text) RETURNS text LANGUAGE sql AS $$ SELECT prefix || gen_random_uuid()::text $$
-SELECT provolatile::text FROM pg_proc WHERE proname = 'token'
+SELECT provolatile FROM pg_proc WHERE proname = 'token'
