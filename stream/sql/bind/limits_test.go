@@ -64,12 +64,6 @@ func TestLimitsAtTheirEdge(t *testing.T) {
 		return "CREATE STREAM wide (" + strings.Join(list, ", ") + ")"
 	}
 	outputs := func(n int) string { return "SELECT " + strings.Repeat("1, ", n-1) + "1" }
-	writer := func(n int) string {
-		return "GRANT INSERT ON flights TO r WRITERS (\"" + strings.Repeat("w", n) + "\")"
-	}
-	name := func(n int) string {
-		return "CREATE TABLE " + strings.Repeat("n", n) + " (a int PRIMARY KEY)"
-	}
 	ctes := func(n int) string { // each definition and each use counts
 		text := "WITH q0 AS (SELECT code FROM airports)"
 		for i := 1; i < n; i++ {
@@ -112,6 +106,16 @@ func TestLimitsAtTheirEdge(t *testing.T) {
 		if at != "" || over != c.state {
 			t.Errorf("%s: %q at %d, %q at one more; want \"\" and %q", c.what, at, c.limit, over, c.state)
 		}
+	}
+}
+
+func TestNamesAtTheirEdge(t *testing.T) {
+	cat := newCatalog(t)
+	writer := func(n int) string {
+		return "GRANT INSERT ON flights TO r WRITERS (\"" + strings.Repeat("w", n) + "\")"
+	}
+	name := func(n int) string {
+		return "CREATE TABLE " + strings.Repeat("n", n) + " (a int PRIMARY KEY)"
 	}
 	for _, text := range []func(int) string{writer, name} { // stateUnder would cut a longer name
 		at := stateUnder(t, v2, cat, text(catalog.MaxNameBytes))
