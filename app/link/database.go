@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"weir/internal/txt"
 	"weir/ledger/comet"
 	"weir/stream/catalog"
 )
@@ -63,7 +64,8 @@ func (i *Import) verifyDatabaseHeader(m *Message) error {
 	i.Budget.Charge(int64(votes*(voteWork+validatorWork)), 0)
 	if !i.Trial && final.Hash() != i.Link.Header { // a pass can outlast the signers of its header
 		if err := comet.VerifySigned(&m.Chain.Final, i.ChainID, i.Signers); err != nil {
-			return fmt.Errorf("the header is not from the present signers of %q: %w", s.Database, err)
+			return fmt.Errorf("the header is not from the present signers of %s: %w",
+				txt.Quote(s.Database), err)
 		}
 	}
 	if final.Time.Micros() > i.Now+MaxAhead {
