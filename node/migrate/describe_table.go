@@ -91,8 +91,10 @@ func (p *describer) column(o *object, i int, settings value.Settings) string {
 	case seq != nil:
 		clauses = serialTypes[c.Type.Kind]
 		attribute(classDefault, serialDefault, alter+"SET DEFAULT "+text, alter+"DROP DEFAULT", "")
-		o.part(classDefault, c.Name).prepare = "CREATE SEQUENCE " + relationName(p.cat, seq) + " AS " +
-			value.Of(seq.Sequence.Type).String() + " OWNED BY " + o.name + "." + name
+		o.part(classDefault, c.Name).prepare = []string{
+			"CREATE SEQUENCE " + relationName(p.cat, seq) + " AS " +
+				value.Of(seq.Sequence.Type).String() + " OWNED BY " + o.name + "." + name,
+		}
 	case text != "":
 		clauses += " DEFAULT " + text
 		attribute(classDefault, text, alter+"SET DEFAULT "+text, alter+"DROP DEFAULT",

@@ -296,10 +296,14 @@ func (d *differ) addPart(have, want *object, p *part) {
 	if p.createsSequence() {
 		c.numbers = p.name
 	}
-	if p.prepare != "" {
-		d.add(change{sql: p.prepare, object: want})
-	}
+	d.prepare(want, p)
 	d.add(c)
+}
+
+func (d *differ) prepare(want *object, p *part) {
+	for _, text := range p.prepare {
+		d.add(change{sql: text, object: want, detail: p.class == classReaders})
+	}
 }
 
 func (p *part) renameable() bool { return p.class == classConstraint || p.class == classIndex }
@@ -348,6 +352,7 @@ func (d *differ) alterPart(have, want *object, old, p *part) {
 	case classDefinition:
 		c.setsAside = namespace(want.kind) == "function"
 	case classReaders:
+		d.prepare(want, p)
 		if p.alike == readersPublic {
 			c.loses = losesPrivacy(want)
 		}

@@ -127,9 +127,9 @@ type part struct {
 	// The statements that add it, drop it, and give an existing part this body. Each is "" if there is
 	// none. Without alter, a part is dropped and added again.
 	add, drop, alter string
-	prepare          string // a statement that must precede add, or ""
-	loses            string // what is lost if it is dropped
-	alike            string // another body that needs no statement
+	prepare          []string // statements that must precede add, and the alter of readers
+	loses            string   // what is lost if it is dropped
+	alike            string   // another body that needs no statement
 }
 
 // model is the objects of some schemas.

@@ -65,9 +65,9 @@ func (d *differ) carryNumbers(have, want *object, p *part) {
 			" AS IDENTITY (SEQUENCE NAME " + to + " " + sequenceOptions(now.Sequence) + ")"
 		list = append(list, have.part(classDefault, p.name).drop, add, carry)
 	case identity != nil:
-		list = append(list, p.prepare, carry, identity.drop, p.add)
+		list = append(append(list, p.prepare...), carry, identity.drop, p.add)
 	default:
-		list = append(list, p.prepare, carry, p.add)
+		list = append(append(list, p.prepare...), carry, p.add)
 	}
 	for _, text := range list {
 		d.add(change{sql: text, object: want, carries: old.ID})

@@ -201,8 +201,9 @@ func (p *describer) executePrivileges(o *object, f *catalog.Function) {
 				class: classGrant, name: "EXECUTE withheld from PUBLIC", add: restrict, drop: open,
 			})
 		}
-	case callers == readersDefault: // no statement restores that, so a revocation stands in for it
-		readers.add, readers.alike = restrict, readersPrivate
+	case callers == readersDefault: // only an open routine that becomes a definer gets those
+		readers.prepare = []string{"ALTER " + on + " SECURITY INVOKER", open}
+		readers.add = "ALTER " + on + " SECURITY DEFINER"
 	case callers == readersPrivate:
 		readers.body, readers.inline, readers.add = callers, false, restrict
 	default:

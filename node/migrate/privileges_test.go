@@ -21,7 +21,9 @@ func TestUsageDefaultsAndCallersFollowTheFolder(t *testing.T) {
 		{defaults + "REVOKE SELECT ON shop.u FROM alice", "t t f t"},
 		{"REVOKE EXECUTE ON PROCEDURE shop.p FROM PUBLIC", "t f f f"},
 		{"GRANT EXECUTE ON PROCEDURE shop.p TO PUBLIC", "t f f t"},
-		{"", "t f f f"}, // no statement restores the default of a definer
+		{"", "t f f t"},
+		{"REVOKE EXECUTE ON PROCEDURE shop.p FROM PUBLIC", "t f f f"},
+		{"", "t f f t"},
 	} {
 		n.apply(application(base + c.more))
 		got := lines(n.query(`SELECT concat_ws(' ', has_schema_privilege('alice', 'shop', 'USAGE'),
@@ -30,6 +32,10 @@ func TestUsageDefaultsAndCallersFollowTheFolder(t *testing.T) {
 			has_function_privilege('alice', 'shop.p()', 'EXECUTE'))`).Rows)
 		if strings.Join(got, "") != c.want {
 			t.Errorf("%s: got %v, want %s", c.more, got, c.want)
+		}
+		if c.more == "" {
+			n.gives("SELECT prosecdef AND NOT has_function_privilege('public', oid, 'EXECUTE') "+
+				"FROM pg_proc WHERE proname = 'p'", "t")
 		}
 		if p := n.plan(application(n.pull()...)); len(p.Statements) > 0 {
 			t.Errorf("%s: the pulled definitions differ: %+v", c.more, p.Statements)
