@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
+	"sync"
 	"testing"
 
 	abci "github.com/cometbft/cometbft/abci/types"
@@ -48,6 +50,27 @@ func TestBlocksStartOnlyWhilePending(t *testing.T) {
 		t.Fatal(err)
 	}
 	step("after a client has sent the bell", false)
+}
+
+// TestSentinelIsAddedOnce checks for a second copy, which would stall each block for a second.
+func TestSentinelIsAddedOnce(t *testing.T) {
+	m := newMember(t, nil)
+	for round := range 3000 {
+		tx := strconv.Itoa(round)
+		if _, err := m.pool.enter(t.Context(), []byte(tx), ""); err != nil {
+			t.Fatal(err)
+		}
+		var wakers sync.WaitGroup
+		for range 4 {
+			wakers.Go(m.pool.wake)
+		}
+		wakers.Wait()
+		again, _ := m.pool.CheckTx(t.Context(), &abci.RequestCheckTx{Tx: sentinel})
+		if n := m.theirs.Size(); n != 1 || again.IsOK() {
+			t.Fatalf("round %d: %d sentinels, and another gets the code %d", round, n, again.Code)
+		}
+		m.commit(tx)
+	}
 }
 
 // TestTransactionByRPC checks that a transaction accepted by CometBFT's mempool is proposed once

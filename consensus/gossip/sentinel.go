@@ -39,6 +39,11 @@ func (p *Pool) CheckTx(ctx context.Context, r *abci.RequestCheckTx) (*abci.Respo
 	if bytes.Equal(r.Tx, sentinel) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
+		// CometBFT looks for a duplicate and inserts in two steps. It could never remove a second copy,
+		// and each recheck would wait for that until recheck_timeout.
+		if p.hasSentinel && r.Type == abci.CheckTxType_New {
+			return checkResult(false, "the mempool has the sentinel"), nil
+		}
 		p.hasSentinel = len(p.order) > 0
 		return checkResult(p.hasSentinel, "no transaction is waiting"), nil
 	}
