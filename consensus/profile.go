@@ -71,18 +71,7 @@ func setLocal(c *cfg.Config) {
 	c.P2P.SendRate, c.P2P.RecvRate = 500_000_000, 500_000_000
 	c.P2P.FlushThrottleTimeout = 100 * time.Microsecond
 	c.Consensus.PeerGossipSleepDuration = 2 * time.Millisecond
-	// A proposer that is down costs the first of these at each of its turns. One that is only slow
-	// loses its turn; each round gives the next one more time.
-	c.Consensus.TimeoutPropose = 400 * time.Millisecond
-	c.Consensus.TimeoutProposeDelta = 400 * time.Millisecond
-	c.Consensus.TimeoutPrevote = 250 * time.Millisecond
-	c.Consensus.TimeoutPrevoteDelta = 250 * time.Millisecond
-	c.Consensus.TimeoutPrecommit = 250 * time.Millisecond
-	c.Consensus.TimeoutPrecommitDelta = 250 * time.Millisecond
-	// After a block that changed something a second one follows with its app hash. The pause lets
-	// what a client sends next into that one: without it each write waits for two blocks.
-	c.Consensus.TimeoutCommit = 10 * time.Millisecond
-	c.Consensus.SkipTimeoutCommit = false
+	setTimeouts(c.Consensus)
 	// Keys of a network on one machine lie beside one another, and homes are made anew at will.
 	c.Consensus.DoubleSignCheckHeight = 0
 }
@@ -104,14 +93,15 @@ func setProductionTiming(c *cfg.Config) {
 	c.P2P.SendRate, c.P2P.RecvRate = 100_000_000, 100_000_000
 	c.P2P.FlushThrottleTimeout = 100 * time.Microsecond
 	c.Consensus.PeerGossipSleepDuration = 25 * time.Millisecond // it only repairs losses
-	c.Consensus.TimeoutPropose = 2 * time.Second
-	c.Consensus.TimeoutProposeDelta = 500 * time.Millisecond
-	c.Consensus.TimeoutPrevote = time.Second
-	c.Consensus.TimeoutPrevoteDelta = 500 * time.Millisecond
-	c.Consensus.TimeoutPrecommit = time.Second
-	c.Consensus.TimeoutPrecommitDelta = 500 * time.Millisecond
-	c.Consensus.TimeoutCommit = 200 * time.Millisecond
-	c.Consensus.SkipTimeoutCommit = true // the timeouts are upper bounds; see timeouts.adapt
+	setTimeouts(c.Consensus)
+}
+
+// setTimeouts sets the upper bounds of adaptive timeouts; see timeouts.adapt.
+func setTimeouts(c *cfg.ConsensusConfig) {
+	c.TimeoutPropose, c.TimeoutProposeDelta = 2*time.Second, 500*time.Millisecond
+	c.TimeoutPrevote, c.TimeoutPrevoteDelta = time.Second, 500*time.Millisecond
+	c.TimeoutPrecommit, c.TimeoutPrecommitDelta = time.Second, 500*time.Millisecond
+	c.TimeoutCommit, c.SkipTimeoutCommit = 200*time.Millisecond, true
 }
 
 // UseProductionTiming gives a home the timeouts and rates of the production profile, and keeps its

@@ -41,8 +41,8 @@ type conditions struct {
 }
 
 const (
-	// minPause collects the precommits beyond the quorum, and bounds the rate of blocks. It runs while
-	// the block is executed.
+	// minPause is the least time for which a node awaits the precommits beyond the quorum. It runs
+	// while the block is executed, and ends with the last of them.
 	minPause = 10 * time.Millisecond
 	// proposeSlack covers the scheduling, garbage collection and disk of a healthy proposer.
 	proposeSlack = 100 * time.Millisecond
@@ -63,7 +63,7 @@ func (t timeouts) adapt(c conditions) timeouts {
 	t.prevote = min(t.prevote, minPause+c.roundTrip)
 	t.precommit = min(t.precommit, minPause+c.roundTrip)
 	t.linger = min(t.commit, t.propose/4, minPause+c.roundTrip*3/4)
-	if t.skipCommit = c.awaitAll; !c.awaitAll {
+	if !c.awaitAll {
 		t.commit = min(t.commit, max(minPause, c.roundTrip/8))
 	}
 	if c.proposerDown {
