@@ -156,7 +156,13 @@ func (p *describer) header(def catalog.Object) *object {
 
 func (p *describer) object(def catalog.Object) *object {
 	o := p.header(def)
-	for _, id := range def.Reads() {
+	reads := def.Reads()
+	if f := def.Function; f != nil { // a standard body keeps the meaning that it is created with
+		for _, b := range f.Options.BodyBindings() {
+			reads = append(reads, b.ID)
+		}
+	}
+	for _, id := range reads {
 		in := p.cat.Object(id)
 		if in.Derived() {
 			in = p.cat.Object(in.Relation.Of)

@@ -240,27 +240,70 @@ var missingObject = []string{"42P01", "42704", "42883", "3F000", "42703", "42830
 
 // executeAll retries statements until none fails, or none succeeds.
 func (f *folder) executeAll(ctx context.Context, list []*source) error {
-	for len(list) > 0 {
-		var left []*source
+	for patient := true; len(list) > 0; {
+		var left, failed []*source
 		var errs []*api.Error
+		pending := pendingNames(list)
 		for _, s := range list {
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			if err := f.execute(s); err != nil {
-				e, _ := errors.AsType[*api.Error](s.located(err))
-				if !slices.Contains(missingObject, e.SQLState) {
-					return e
-				}
-				left, errs = append(left, s), append(errs, e)
+			if patient && f.misreads(s, pending) {
+				left = append(left, s)
+				continue
 			}
+			err := f.execute(s)
+			if err == nil {
+				patient = true
+				pending[[2]string{s.schema, s.name}]--
+				continue
+			}
+			e, _ := errors.AsType[*api.Error](s.located(err))
+			if !slices.Contains(missingObject, e.SQLState) {
+				return e
+			}
+			left, failed, errs = append(left, s), append(failed, s), append(errs, e)
 		}
-		if len(left) == len(list) {
-			return rootCause(left, errs)
+		if len(failed) == len(list) {
+			return rootCause(failed, errs)
 		}
-		list = left
+		// If statements wait for each other, the order of the files decides.
+		patient, list = len(left) < len(list), left
 	}
 	return nil
+}
+
+// pendingNames counts the objects that some statements create, by schema and name.
+func pendingNames(list []*source) map[[2]string]int {
+	pending := map[[2]string]int{}
+	for _, s := range list {
+		pending[[2]string{s.schema, s.name}]++
+	}
+	return pending
+}
+
+// misreads reports whether a statement has a name that its schema is yet to get, and that would now
+// stand for an object of a later schema on its path.
+func (f *folder) misreads(s *source, pending map[[2]string]int) bool {
+	cat, list := f.cat.Along(f.pathOf(s)), tokenise(s.raw.Text)
+	for i, t := range list {
+		if t.Text == "" || t.Text == s.name || i == 0 || list[i-1].Text == "." {
+			continue
+		}
+		if pending[[2]string{s.schema, t.Text}] > 0 &&
+			(cat.Lookup(t.Text) != nil || cat.TypeNamed(t.Text) != nil || len(cat.Functions(t.Text)) > 0) {
+			return true
+		}
+	}
+	return false
+}
+
+// pathOf returns the search path of a statement. It is the same whichever role applies it.
+func (f *folder) pathOf(s *source) []string {
+	if id, _ := f.cat.SchemaNamed(s.schema); f.cat.SchemaByID(id) != nil {
+		return []string{s.schema, f.cat.SchemaByID(id).Owner, catalog.PublicName}
+	}
+	return f.path
 }
 
 // rootCause returns the first error that is not about an object whose own statement has failed.
@@ -283,12 +326,8 @@ func (f *folder) execute(s *source) error {
 	if st, ok := s.raw.Tree.(*ast.CreateExtensionStmt); ok {
 		return checkExtension(st.Extname)
 	}
-	// The names in a definition mean the same whichever role applies it.
 	o := f.options
-	o.Role, o.Path = f.role, f.path
-	if id, _ := f.cat.SchemaNamed(s.schema); f.cat.SchemaByID(id) != nil {
-		o.Path = []string{s.schema, f.cat.SchemaByID(id).Owner, catalog.PublicName}
-	}
+	o.Role, o.Path = f.role, f.pathOf(s)
 	st, err := sql.Bind(s.raw, f.cat, o)
 	if err != nil {
 		return err

@@ -103,7 +103,7 @@ func (d *drawing) name(word string) string {
 
 // withCompanions matches the names that must leave room for a suffix, such as _errors.
 var withCompanions = regexp.MustCompile(`^(readings|usage|consumption|bills|total|hourly|journal|` +
-	`clicks|payments|summary|daily|closed|large|both)$`)
+	`clicks|payments|summary|daily|closed|large|both|south)$`)
 
 // spell returns a name for a word. Long names differ only at their ends, so the names that Weir
 // derives from them collide.

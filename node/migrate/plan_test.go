@@ -173,3 +173,20 @@ func TestFolderCarriesItsWebAssembly(t *testing.T) {
 		t.Error(second.pull())
 	}
 }
+
+// TestNamesPreferTheirOwnSchema has definitions before the objects of their schema that they name,
+// and after those of the same names in public.
+func TestNamesPreferTheirOwnSchema(t *testing.T) {
+	n := start(t)
+	n.apply(application(`CREATE TABLE sale (n int); CREATE FUNCTION tax(n int) RETURNS int RETURN 1;
+		CREATE SCHEMA south; CREATE VIEW south.taxed AS SELECT tax(n) AS n FROM sale;
+		CREATE FUNCTION south.sales() RETURNS bigint LANGUAGE sql STABLE
+			BEGIN ATOMIC SELECT count(*) FROM sale; END;
+		CREATE FUNCTION south.twice() RETURNS trigger LANGUAGE plpgsql
+			AS $$ BEGIN NEW.n := 2 * NEW.n; RETURN NEW; END $$;
+		CREATE TRIGGER twice BEFORE INSERT ON south.sale FOR EACH ROW WHEN (tax(NEW.n) > abs(1))
+			EXECUTE FUNCTION twice();
+		CREATE TABLE south.sale (n int); CREATE FUNCTION south.tax(n int) RETURNS int RETURN 7 * n`))
+	n.exec("INSERT INTO south.sale VALUES (3)")
+	n.gives("SELECT n, south.sales() FROM south.taxed", "42|1")
+}

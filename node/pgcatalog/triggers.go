@@ -49,6 +49,7 @@ var triggerBits = map[catalog.Event]int{
 
 // triggers returns the rows of pg_trigger.
 func (t *tables) triggers() (out []row) {
+	cat := t.alongPath()
 	for _, g := range t.allTriggers() {
 		bits := 0
 		for _, e := range deparse.Events(g.Trigger) {
@@ -66,7 +67,7 @@ func (t *tables) triggers() (out []row) {
 			"tgdeferrable": g.Timing != catalog.Immediate, "tgattr": numbers(g.of, g.Columns),
 			"tginitdeferred": g.Timing == catalog.InitiallyDeferred,
 			"tgargs":         value.Datum{Kind: value.Bytea, S: strings.Join(append(g.Args, ""), "\x00")},
-			"tgqual":         orNull(deparse.Condition(g.Trigger)),
+			"tgqual":         orNull(deparse.Condition(g.of, g.Trigger, cat)),
 			"tgoldtable":     orNull(g.OldTable), "tgnewtable": orNull(g.NewTable),
 		}
 		if g.Constraint {
@@ -132,7 +133,8 @@ func (t *tables) infoTriggers() (out []row) {
 				"trigger_catalog": t.Database, "trigger_schema": schema, "trigger_name": g.Name,
 				"event_manipulation": e.String(), "event_object_catalog": t.Database,
 				"event_object_schema": schema, "event_object_table": g.of.Name,
-				"action_order": order[peers], "action_condition": orNull(deparse.Condition(g.Trigger)),
+				"action_order":     order[peers],
+				"action_condition": orNull(deparse.Condition(g.of, g.Trigger, cat)),
 				"action_statement": deparse.Action(g.Trigger, cat), "action_orientation": each,
 				"action_timing": when, "action_reference_old_table": orNull(g.OldTable),
 				"action_reference_new_table": orNull(g.NewTable),

@@ -6,6 +6,7 @@ import (
 	"weir/internal/sqlquote"
 	"weir/stream/catalog"
 	"weir/stream/fn/texts"
+	"weir/stream/sql/bind"
 )
 
 // Events returns the events of a trigger, in the order in which PostgreSQL prints them.
@@ -64,7 +65,7 @@ func Trigger(r *catalog.Relation, t *catalog.Trigger, cat *catalog.Catalog, pret
 		out += " NEW TABLE AS " + texts.QuoteIdent(t.NewTable)
 	}
 	out += " FOR EACH " + each
-	if condition := Condition(t); condition != "" && pretty {
+	if condition := Condition(r, t, cat); condition != "" && pretty {
 		out += " WHEN " + condition
 	} else if condition != "" {
 		out += " WHEN (" + condition + ")"
@@ -74,7 +75,7 @@ func Trigger(r *catalog.Relation, t *catalog.Trigger, cat *catalog.Catalog, pret
 
 // Condition returns the WHEN condition of a trigger in one pair of parentheses, or "". It is the
 // same for a trigger that was restored from a dump, which has two pairs.
-func Condition(trigger *catalog.Trigger) string {
+func Condition(r *catalog.Relation, trigger *catalog.Trigger, cat *catalog.Catalog) string {
 	t := newText(trigger.When)
 	if t == nil {
 		return ""
@@ -88,6 +89,7 @@ func Condition(trigger *catalog.Trigger) string {
 			t.replace(i, i, t.toks[i].Text)
 		}
 	}
+	t.renameObjects(first, bind.WhenBindings(cat, r, trigger), cat)
 	return "(" + t.edited(first, last) + ")"
 }
 

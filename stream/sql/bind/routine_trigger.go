@@ -16,6 +16,7 @@ import (
 	"weir/stream/sql/parse"
 	"weir/stream/sql/plpgsql"
 	"weir/stream/sql/statement"
+	"weir/stream/value"
 )
 
 // triggers is a change to the triggers of a table.
@@ -198,13 +199,11 @@ func (t *triggers) checkWhen(one *catalog.Trigger, f *catalog.Function) error {
 	if err != nil {
 		return err
 	}
-	in := statement.Frame{Types: make([]routine.Type, len(u.Variables)), ListsLiterals: true}
+	in := whenFrame(u, row)
 	newRow, oldRow := len(in.Types)-2, len(in.Types)-1
-	in.Types[newRow].Type, in.Types[oldRow].Type = row, row
 	opts := b.bodyOptions()
 	meant, meantErr := Fragment(u, 0, in, b.catalog, opts, nil)
-	opts.Path = slices.Concat([]string{b.catalog.SchemaName(t.next.Schema)}, b.routineOf(f).Path,
-		[]string{b.catalog.SchemaName(f.Schema), catalog.PublicName})
+	opts.Path = whenPath(b.catalog, t.next, f, b.routineOf(f))
 	bound, err := Fragment(u, 0, in, b.catalog, opts, nil)
 	invalid := func(m string) error { return b.errorf(0, "42P17", "%s", m) }
 	switch {
@@ -228,6 +227,43 @@ func (t *triggers) checkWhen(one *catalog.Trigger, f *catalog.Function) error {
 	}
 	one.When = WithExplicitLiterals(one.When, bound.SettingUses, len(expressionPrefix))
 	return t.noteUses(one, bound.Bindings)
+}
+
+// whenFrame returns the variables of a condition, whose last two are NEW and OLD.
+func whenFrame(u *plpgsql.Unit, row value.Type) statement.Frame {
+	types := make([]routine.Type, len(u.Variables))
+	types[len(types)-2].Type, types[len(types)-1].Type = row, row
+	return statement.Frame{Types: types, ListsLiterals: true}
+}
+
+// whenPath returns the search path of the condition of a trigger on table that calls f.
+func whenPath(
+	cat *catalog.Catalog, table *catalog.Relation, f *catalog.Function, r *catalog.Routine,
+) []string {
+	return slices.Concat([]string{cat.SchemaName(table.Schema)}, r.Path,
+		[]string{cat.SchemaName(f.Schema), catalog.PublicName})
+}
+
+// WhenBindings returns the objects that the condition of a trigger names when it fires, or nil if
+// it cannot be bound.
+func WhenBindings(
+	cat *catalog.Catalog, table *catalog.Relation, t *catalog.Trigger,
+) []catalog.Binding {
+	if len(t.Uses) == 0 {
+		return nil
+	}
+	u, err := plpgsql.CompileWhen(t.When, nil)
+	row, rowErr := table.RowType()
+	if err != nil || rowErr != nil {
+		return nil
+	}
+	f := cat.FunctionByID(t.Function)
+	opts := statement.Options{Path: whenPath(cat, table, f, f.Routine())}
+	bound, err := Fragment(u, 0, whenFrame(u, row), cat, opts, nil)
+	if err != nil {
+		return nil
+	}
+	return bound.Bindings
 }
 
 // noteUses sets one.Uses. A row type is refused, because its relation can be renamed, altered and
