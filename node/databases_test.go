@@ -78,6 +78,9 @@ func newRivals(t *testing.T) *rivals {
 		return n
 	}
 	r.alpha, r.beta = member("alpha"), member("beta")
+	// Alpha's node can be a block behind the one that has acknowledged beta's acceptance.
+	awaitValue(t, r.alpha.mustOpen(t, "alpha", "weir"),
+		"SELECT bool_and(accepted)::text FROM weir_databases", "true")
 	r.genesis, err = os.ReadFile(filepath.Join(r.alpha.home, "config", "genesis.json"))
 	if err != nil {
 		t.Fatal(err)
