@@ -18,9 +18,9 @@ import (
 	"weir/stream/value"
 )
 
-// DefaultInFlight is how many batches of a lane are under way at once. A node keeps up to 16
+// DefaultInFlight is how many batches of a lane are under way at once. A node keeps as many
 // that overtook an earlier one, so with more than that some may be sent twice.
-const DefaultInFlight = 8
+const DefaultInFlight = 16
 
 // MaxInFlight lets one writer fill the blocks of a network with long round trips.
 const MaxInFlight = 64
