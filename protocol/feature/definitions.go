@@ -30,6 +30,10 @@ const (
 	StorageParameters Since = 3
 	// Exclusions: a table can have EXCLUDE constraints.
 	Exclusions Since = 4
+	// KeyChangesStorage: ADD PRIMARY KEY rewrites a table by that key, and DROP CONSTRAINT accepts the
+	// key by which a table is stored.
+	// Old objects: A table keeps its row numbers until its key is dropped and added again.
+	KeyChangesStorage Since = 5
 )
 
 // Streams and views.

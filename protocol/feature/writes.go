@@ -18,4 +18,10 @@ const (
 	// UpdatableViews: INSERT, UPDATE and DELETE can name a simple plain view, which can have defaults
 	// and a check option.
 	UpdatableViews Since = 4
+	// RowPrograms: a statement of a routine or a template that finds its rows by key, or inserts
+	// VALUES, runs without a copy of its plan, at a lower price.
+	RowPrograms Since = 5
+	// CachedPrivileges: a block pays for checking a role's privilege on a table or a function only
+	// once, unless definitions or grants change.
+	CachedPrivileges Since = 5
 )
