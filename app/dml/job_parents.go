@@ -99,7 +99,7 @@ func advanceParents(s *writeset.State, st *sql.Attach) (Progress, *tx.Reject) {
 	if c.checked == len(keys) {
 		progress.State = JobReady
 	}
-	l.Seen = uint64(s.Height)
+	l.touch(s)
 	l.save(s)
 	return progress, nil
 }

@@ -55,7 +55,8 @@ func Advance(s *writeset.State, st *sql.Attach) (Progress, *tx.Reject) {
 	if rej := r.run(func() *tx.Reject { return r.advance(st.Step) }); rej != nil {
 		return Progress{}, rej
 	}
-	l.Seen, r.Total = uint64(s.Height), int64(l.Rows)
+	l.touch(s)
+	r.Total = int64(l.Rows)
 	l.save(s)
 	return r.Progress, nil
 }

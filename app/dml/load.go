@@ -2,6 +2,7 @@ package dml
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -13,15 +14,18 @@ import (
 	"weir/app/writeset"
 	"weir/internal/canon"
 	"weir/internal/invariant"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql/bind"
 )
 
 // A load is dropped when it has received no part for idleBlocks, or is older than oldestBlocks
-// and has no job.
+// and has no job. Blocks can be milliseconds apart, so the respective time must have passed too.
 const (
 	idleBlocks   = 1000
 	oldestBlocks = 10_000
+	idleMicros   = 15e6
+	oldestMicros = 300e6
 )
 
 // MaxDefinitionBytes limits the size of a load's definition, which is stored in its leaf. It equals
@@ -53,6 +57,8 @@ type Load struct {
 	Next  uint64 // one past the highest row number
 	Begun uint64 // height of the first part
 	Seen  uint64 // height of the latest part
+	// BegunAt and SeenAt are the times of those blocks, or 0 without feature.TimedLoads.
+	BegunAt, SeenAt uint64
 	// Signer is the key that began the load. It is zero without feature.LoadSigners.
 	Signer auth.Key
 	// Job is set if validators compute rows of the load.
@@ -64,19 +70,30 @@ type Load struct {
 // The byte after the signer in a leaf says what follows.
 const withNothing, withJob, withStream = 0, 1, 2
 
-func isForStream(leaf []byte) bool { return leaf[0] == 0 && leaf[1+len(auth.Key{})] == withStream }
+// withTimes is added to that byte if BegunAt and SeenAt come first.
+const withTimes = 0x80
+
+func isForStream(leaf []byte) bool {
+	return leaf[0] == 0 && leaf[1+len(auth.Key{})]&^withTimes == withStream
+}
 
 // append appends the encoded leaf: role, organisation, rows, bytes, next, begun, seen, definition.
 // A zero byte, the signer and the job or StreamLoad precede these if there is a signer.
 func (l *Load) append(b []byte) []byte {
 	if l.Signer != (auth.Key{}) {
-		switch b = append(append(b, 0), l.Signer[:]...); {
+		b = append(append(append(b, 0), l.Signer[:]...), withNothing)
+		follows := len(b) - 1
+		if l.SeenAt != 0 {
+			b[follows] = withTimes
+			b = canon.AppendUvarint(canon.AppendUvarint(b, l.BegunAt), l.SeenAt)
+		}
+		switch {
 		case l.Job != nil:
-			b = l.Job.append(append(b, withJob))
+			b[follows] |= withJob
+			b = l.Job.append(b)
 		case l.Stream != nil:
-			b = l.Stream.append(append(b, withStream))
-		default:
-			b = append(b, withNothing)
+			b[follows] |= withStream
+			b = l.Stream.append(b)
 		}
 	}
 	b = canon.AppendString(canon.AppendString(b, l.Role), l.Org)
@@ -94,7 +111,11 @@ func decodeLoad(id uint64, leaf []byte) *Load {
 		if copy(l.Signer[:], rd.Take(len(l.Signer))); l.Signer == (auth.Key{}) {
 			rd.Fail(canon.ErrValue)
 		}
-		switch rd.Byte() {
+		follows := rd.Byte()
+		if follows&withTimes != 0 {
+			l.BegunAt, l.SeenAt = rd.Uvarint(), rd.Uvarint()
+		}
+		switch follows &^ withTimes {
 		case withNothing:
 		case withJob:
 			l.Job = readJob(rd)
@@ -188,10 +209,18 @@ func (l *Load) Forget(s *writeset.State) {
 	s.System(units.KindMeta).Set(units.LoadKey(l.ID), nil)
 }
 
-// Expired reports whether the load is to be dropped at the given height.
-func (l *Load) Expired(height uint64) bool {
-	return !l.Attached() &&
-		(height > l.Seen+idleBlocks || l.Job == nil && height > l.Begun+oldestBlocks)
+// touch records that the load has advanced in the current block.
+func (l *Load) touch(s *writeset.State) {
+	if l.Seen = uint64(s.Height); s.X.Rules.Supports(feature.TimedLoads) {
+		l.BegunAt, l.SeenAt = cmp.Or(l.BegunAt, uint64(s.Now)), uint64(s.Now)
+	}
+}
+
+// Expired reports whether the load is to be dropped in the block with the given height and time.
+func (l *Load) Expired(height, now uint64) bool {
+	idle := height > l.Seen+idleBlocks && (l.SeenAt == 0 || now > l.SeenAt+idleMicros)
+	old := height > l.Begun+oldestBlocks && (l.SeenAt == 0 || now > l.BegunAt+oldestMicros)
+	return !l.Attached() && (idle || old && l.Job == nil)
 }
 
 // Few reports whether the load is small enough for one statement to insert row by row.

@@ -249,7 +249,8 @@ func (p *Part) Write(s *writeset.State, t *tx.Tx) (rej *tx.Reject) {
 	}
 	n := uint64(p.op.GetRows())
 	l.Rows, l.Bytes = l.Rows+n, l.Bytes+p.bytes
-	l.Next, l.Seen = max(l.Next, p.op.GetFirst()+n), uint64(s.Height)
+	l.touch(s)
+	l.Next = max(l.Next, p.op.GetFirst()+n)
 	l.save(s)
 	return nil
 }

@@ -113,7 +113,7 @@ func (b *blockMaintenance) applyLoads() {
 		return
 	}
 	for _, l := range dml.Loads(b.meta) {
-		if l.Expired(uint64(b.height)) {
+		if l.Expired(uint64(b.height), uint64(b.now)) {
 			dropLoadEffect{l}.apply(b.blockState, 0)
 			break
 		}
