@@ -23,6 +23,9 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 		return nil
 	}
 	old := d.s.Catalog().ByID(s.Relation.ID)
+	if s.Keyed != nil && !d.inScript && (d.computed != nil || d.canRewrite(old)) {
+		s = s.Keyed
+	}
 	if (old.Kind == catalog.Enum || old.Kind == catalog.Numbers) && old.Owner != s.Relation.Owner &&
 		d.abandons(s.Relation.Owner) {
 		return d.abandon(old)
@@ -48,6 +51,11 @@ func (d *Runner) alter(s *sql.Alter) *tx.Reject {
 		return rej
 	}
 	return d.alteredHistory(old, s.Relation)
+}
+
+// canRewrite reports whether the current block can store the rows of a table under other keys.
+func (d *Runner) canRewrite(table *catalog.Relation) bool {
+	return d.s.MayOwn(table) == nil && d.checkNoBackfill(table) == nil && !d.isLarge(table.ID)
 }
 
 // redefine does the work of alter, except for scheduling history maintenance.

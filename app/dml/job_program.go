@@ -134,6 +134,9 @@ func (p *program) read(cat *catalog.Catalog, patch bool) string {
 		p.kind, p.next, p.source = jobInsert, &def, st.Source
 		return ""
 	case *sql.Alter:
+		if st.Keyed != nil && !p.isStage {
+			st = st.Keyed
+		}
 		return p.readAlter(cat, st)
 	case *sql.Update:
 		p.table, p.source, p.where, p.set = cat.ByID(st.Target), st.Source, st.Where, st.Set
@@ -224,7 +227,8 @@ func isInteger(t value.Type) bool {
 
 // movesRows reports whether a resulting row may have another key than the original.
 func (p *program) movesRows() bool {
-	return !p.deletes && slices.ContainsFunc(p.next.Key, p.changes)
+	return !p.deletes && (slices.ContainsFunc(p.next.Key, p.changes) ||
+		p.alters && !slices.Equal(p.table.Key, p.next.Key))
 }
 
 // checkSource returns the reason if the source query of an UPDATE or DELETE cannot be evaluated for

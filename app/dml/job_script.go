@@ -64,7 +64,7 @@ func bindStage(s *writeset.State, text string, target *catalog.Relation) (*progr
 	switch {
 	case p.kind != jobRewrite || target != nil && p.table.ID != target.ID:
 		return nil, NotInSteps("It is combined with an insert, or with a change to another table.")
-	case p.movesRows() || !slices.Equal(p.table.Key, p.next.Key):
+	case p.movesRows():
 		return nil, NotInSteps("It is combined with other changes, and one of them changes the key.")
 	case p.table.Named() != p.next.Named() || p.table.Owner != p.next.Owner ||
 		st != nil && len(st.Drops) > 0:

@@ -10,7 +10,7 @@ import (
 )
 
 // addedKey is a PRIMARY KEY that was added to an existing table, whose rows are still stored by row
-// number.
+// number, or one that a block adds or drops.
 //
 // Rows can take over each other's keys within one block, as in UPDATE t SET id = id + 1. A
 // subscriber that applies changes by key must not see the deletion of a key after another row has
@@ -23,12 +23,19 @@ type addedKey struct {
 	shape   *row.Shape
 }
 
-func addedKeyOf(def *catalog.Relation) (*addedKey, error) {
-	if def.RowNumber() < 0 || len(def.ShownKey()) == 0 {
+// addedKeyOf returns the key for the changes from one definition to another. It returns nil if
+// subscribers know no key, or if the rows are stored under it before and after.
+func addedKeyOf(was, def *catalog.Relation) (*addedKey, error) {
+	key := def.ShownKey()
+	rekeyed := def.Kind == catalog.Table && !slices.Equal(was.Key, def.Key)
+	if rekeyed && len(key) == 0 {
+		key = was.ShownKey()
+	}
+	if def.RowNumber() < 0 && !rekeyed || len(key) == 0 {
 		return nil, nil
 	}
 	shape, err := row.NewShape(def.Growth())
-	return &addedKey{def.ShownKey(), shape}, err
+	return &addedKey{key, shape}, err
 }
 
 // moves reports whether the key of a row has changed.

@@ -78,7 +78,7 @@ func newCollector(from, to *position, skip uint64) (*collector, error) {
 		g.reordered = !slices.Equal(from.columns.At, to.columns.At)
 	}
 	var err error
-	g.late, err = addedKeyOf(def)
+	g.late, err = addedKeyOf(from.state.def, def)
 	return g, err
 }
 

@@ -8,6 +8,7 @@ import (
 	"weir/app/dml"
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
 	"weir/stream/plan"
@@ -29,7 +30,7 @@ import (
 //	series of them                                      insertInSeries in a transaction
 //	INSERT ... SELECT, CREATE     job, or else a load   by retryInBulk
 //	TABLE AS                      of the query's rows
-//	UPDATE, DELETE, ALTER TABLE   job                   by retryInBulk
+//	UPDATE, DELETE, ALTER TABLE   job                   by retryInBulk, or largeKeyedTable
 //	the same, after others on     job of a script       by retryLarge
 //	its table in a transaction    (bulk_script.go)
 //
@@ -53,6 +54,23 @@ func (s *session) needsBulkLoad(state State, stmt sql.Statement, bytes int) bool
 	}
 	q := txnBuffer{Limits: state.TxLimits()}
 	return len(st.Rows) > 1 && q.exceedsTxn(state, st, bytes, 0)
+}
+
+// largeKeyedTable returns the table to which a statement adds a primary key, if it takes a job to
+// store its rows by that key. Validators would accept the statement itself, and only index the rows.
+func (s *session) largeKeyedTable(
+	ctx context.Context, b *bound, one bufferedStatement,
+) *catalog.Relation {
+	st, _ := b.stmt.(*sql.Alter)
+	counter, _ := b.state.(pgcatalog.RowCounter)
+	if st == nil || st.Keyed == nil || counter == nil || s.status != 0 {
+		return nil
+	}
+	if rows, _ := counter.StoredRows(st.Relation.ID); rows <= table.StatementRows ||
+		s.checkJob(ctx, b, one.Text) != nil {
+		return nil
+	}
+	return b.state.Catalog().ByID(st.Relation.ID)
 }
 
 // retryCopyAsLoad reports whether a COPY that failed as a number of INSERT statements may succeed

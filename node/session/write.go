@@ -34,6 +34,10 @@ func (p *prepared) write(
 		return s.retryInBulk(ctx, b, bufferedStatement{}, err, out)
 	}
 	one := s.outgoing(b, text)
+	if def := s.largeKeyedTable(ctx, b, one); def != nil {
+		n, _, err := s.runJob(ctx, b, one, def, out)
+		return commandTag(b.stmt, n), err
+	}
 	tag, err = run(s, ctx, one, b.stmt, out)
 	if s.status == 0 && tx.NeedsLocalRun(err) {
 		tag, err = s.writeImplicitTxn(ctx, one, b.stmt, out)

@@ -115,10 +115,7 @@ func (c *alteration) dropColumn(cmd *ast.AlterTableCmd) error {
 		!c.b.rules.Has(legacy.DroppedColumnsStay)
 	c.next.Oldest = c.next.Version
 	if keyed {
-		c.next.NumberRows()
-		last := len(c.next.Columns) - 1
-		c.next.Columns[last].Since, c.next.KeyName = c.next.Version, ""
-		c.set[last] = expr.Const{T: c.next.Columns[last].Type} // assigned when the rows are rewritten
+		c.numberRows()
 	}
 	return nil
 }

@@ -188,7 +188,9 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 	case ast.AT_AddIdentity, ast.AT_SetIdentity, ast.AT_DropIdentity:
 		return c.identity(cmd)
 	case ast.AT_DropConstraint:
-		c.recheck[cmd.Name] = true
+		if c.recheck[cmd.Name] = true; c.dropsStorageKey(cmd) {
+			return c.dropStorageKey(cmd)
+		}
 	}
 	known, validate, err := c.b.alterConstraint(c.next, cmd)
 	if err != nil {
@@ -257,11 +259,18 @@ func (c *alteration) end() (statement.Statement, error) {
 	if c.st.DropsColumn && !c.next.Versioned {
 		c.clearDropped()
 	}
-	if len(c.set) == 0 {
-		return c.st, nil
+	c.st.Set = c.newRow(c.set)
+	c.st.Keyed = c.keyed()
+	return c.st, nil
+}
+
+// newRow returns statement.Alter.Set, given the values of the columns that change.
+func (c *alteration) newRow(set map[int]expr.Expr) (row []expr.Expr) {
+	if len(set) == 0 {
+		return nil
 	}
 	for i, col := range c.next.Columns {
-		e := c.set[i]
+		e := set[i]
 		if e == nil && i < len(c.old.Columns) {
 			e = ColumnAt(i, c.old.Columns[i].Type)
 		}
@@ -271,7 +280,7 @@ func (c *alteration) end() (statement.Statement, error) {
 			}
 			e = c.b.defaultOf(c.next, col)
 		}
-		c.st.Set = append(c.st.Set, e)
+		row = append(row, e)
 	}
-	return c.st, nil
+	return row
 }
