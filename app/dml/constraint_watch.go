@@ -57,13 +57,11 @@ func (w *watcher) placeRow(position int, removed, added bool) {
 // returns nil if the table has no such constraints, no copies of its rows and no children.
 func (ck *Checker) Watch(rel *replicated.Relation) table.Watcher {
 	id := rel.Def.ID
-	w := &watcher{
-		checker: ck, def: rel.Def, children: ck.s.Catalog().ReferredBy(id), indexes: ck.s.Indexes(id),
-		late: lateCopies(ck.s, rel.Def),
-	}
-	if len(w.def.Uniques)+len(w.def.References)+len(w.children)+len(w.indexes)+len(w.late) == 0 {
+	children, indexes, late := ck.s.Catalog().ReferredBy(id), ck.s.Indexes(id), lateCopies(ck.s, rel.Def)
+	if len(rel.Def.Uniques)+len(rel.Def.References)+len(children)+len(indexes)+len(late) == 0 {
 		return nil
 	}
+	w := &watcher{checker: ck, def: rel.Def, children: children, indexes: indexes, late: late}
 	ck.s.Budget.Charge(int64(len(w.children)), 0)
 	if len(w.def.Uniques) > 0 {
 		w.unvalidated = RequireValidated(ck.s, rel.Def)

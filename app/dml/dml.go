@@ -37,12 +37,20 @@ type Change struct {
 // actions to the transaction's budget. With atEnd, all constraints are checked at the end of the
 // transaction. The caller must finish with Done.
 func Open(s *writeset.State, rel *replicated.Relation, budget *batch.Budget, atEnd bool) *Change {
-	ck := newChecker(s, atEnd, func(child *replicated.Relation, ck *Checker) *table.Writer {
-		w := writer(s, child, s.Budget, ck)
-		w.Digest = nil // child rows are not part of the result
-		return w
-	})
-	return &Change{w: writer(s, rel, budget, ck), checker: ck}
+	all := &struct { // one allocation
+		Change
+		checker Checker
+		w       table.Writer
+	}{checker: Checker{s: s, atEnd: atEnd, open: childWriter}}
+	all.Change = Change{w: initWriter(&all.w, s, rel, budget, &all.checker), checker: &all.checker}
+	return &all.Change
+}
+
+// childWriter returns the writer for the referential actions on a table.
+func childWriter(child *replicated.Relation, ck *Checker) *table.Writer {
+	w := initWriter(&table.Writer{}, ck.s, child, ck.s.Budget, ck)
+	w.Digest = nil // child rows are not part of the result
+	return w
 }
 
 // Writer returns the writer for the table's rows.
@@ -112,6 +120,7 @@ func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, 
 	info := stmt.Common()
 	r := &run{s: s, parts: info.Parts, triggers: triggerQueue{s: s}, callsRoutines: info.CallsRoutines}
 	r.settings, r.policySeesChanges = info.Settings, info.PolicySeesChanges
+	r.done, r.triggers.checkers = r.onlyDone[:0], r.onlyChecker[:0]
 	c, rej = r.all(stmt, keep)
 	return c, true, rej
 }
@@ -158,24 +167,21 @@ func Read(s *writeset.State, q *sql.Select) ([][]value.Datum, *tx.Reject) {
 // Writer returns a writer that does not enforce unique constraints or foreign keys, for rewriting a
 // table. The caller must call Fill afterwards.
 func Writer(s *writeset.State, rel *replicated.Relation, budget *batch.Budget) *table.Writer {
-	return writer(s, rel, budget, nil)
+	return initWriter(&table.Writer{}, s, rel, budget, nil)
 }
 
-// writer returns a writer for a table in the write set. If ck is not nil, it enforces the
+// initWriter makes w a writer for a table in the write set. If ck is not nil, it enforces the
 // constraints.
-func writer(
-	s *writeset.State, rel *replicated.Relation, budget *batch.Budget, ck *Checker,
+func initWriter(
+	w *table.Writer, s *writeset.State, rel *replicated.Relation, budget *batch.Budget, ck *Checker,
 ) *table.Writer {
 	s.Budget.Charge(rel.OpenWork, 0)
-	w := table.NewWriter(rel, s.Rows(rel.Def.ID), s.Now)
+	w.Init(rel, s.Rows(rel.Def.ID), s.Now, s.Hooks(rel.Def))
 	w.LateIndexes = s.FillingIndexes(rel.Def.ID) + blind.WeightOf(rel.Def)
 	w.IndexedColumns = s.IndexedColumns(rel.Def)
 	w.NoDeltas = s.InGroup && !s.X.Engine.Reads(rel.Def.ID)
 	w.Rules, w.Budget, w.Wide, w.Digest = s.X.Rules, budget, s.Budget, s.Digest
-	w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(rel.Def, rej) }
 	w.BeforeWrite = logChanges(s, rel.Def)
-	w.Number = func() int64 { return s.NumberRow(rel.Def.ID) }
-	w.FirstChange = func() { s.NoteChange(rel.Def.ID) }
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)
 		invariant.Check(history != nil, "history %d of table %d is not loaded", def.ID, rel.Def.ID)
@@ -207,9 +213,6 @@ func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, visible b
 	}
 	if len(r.parts) > 0 {
 		c.w.Touched = func(key []byte) bool { return s.Touched(rel.Def.ID, key) }
-	}
-	c.w.Ask = func(q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *tx.Reject) {
-		return queryOver(s, q, rows)
 	}
 	if ret != nil {
 		if c.returned = table.Returning(ret, keep); visible {
@@ -252,12 +255,18 @@ func (r *run) findRows(
 			return w.Current(rows)
 		}
 	}
-	if plain && (key != nil || where == nil || len(s.Indexes(def.ID)) == 0 ||
-		!s.X.Rules.Supports(feature.IndexedWrites)) {
-		if key == nil && where != nil && s.X.Rules.Supports(feature.AccessPaths) {
+	if plain && (key != nil || where == nil) {
+		return w.Matching(key, where)
+	}
+	stmt, rej := s.WithoutRegisters(stmt)
+	if rej != nil {
+		return nil, rej
+	}
+	if plain && (len(s.Indexes(def.ID)) == 0 || !s.X.Rules.Supports(feature.IndexedWrites)) {
+		if s.X.Rules.Supports(feature.AccessPaths) {
 			return w.Matching(nil, where, s.KeyRanges(sql.Changed(def, stmt), def.ID)...)
 		}
-		return w.Matching(key, where)
+		return w.Matching(nil, where)
 	}
 	if source == nil { // an index may help, or another part may have changed the rows
 		source = sql.Changed(def, stmt)
@@ -297,7 +306,7 @@ func (r *run) update(st *sql.Update, keep, visible bool) (*Change, *tx.Reject) {
 		return nil, rej
 	}
 	w.Policies = s.PoliciesThrough(st.Through, st.Target, st.Restriction == sql.ByCommandAndSelect)
-	w.Policies.Query(st.Checks, r.checkRows)
+	r.queryPolicies(w, st.Checks)
 	w.Named = st.Named
 	if !s.X.Rules.Has(legacy.ExclusionCheckedAfterUpdate) && len(old) > 1 {
 		w.RowByRow = w.RowByRow || slices.ContainsFunc(rel.Def.Uniques, func(u catalog.Unique) bool {
@@ -389,7 +398,12 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 	}
 	w, out := c.w, c.returned
 	w.Policies = s.PoliciesThrough(st.Through, st.Target, st.ReadsTarget())
-	w.Policies.Query(st.Checks, r.checkRows)
+	r.queryPolicies(w, st.Checks)
+	if st.Conflict != nil {
+		w.Ask = func(q *sql.Asked, rows [][]value.Datum) ([][]value.Datum, *tx.Reject) {
+			return queryOver(s, q, rows)
+		}
+	}
 	rej = w.InsertRows(rows, st.Conflict, out)
 	for i := 0; interleaved && i < len(st.Rows) && rej == nil; i++ {
 		var vals []value.Datum
@@ -434,6 +448,13 @@ func (r *run) beginInsert(c *Change, st *sql.Insert) *tx.Reject {
 			"with a BEFORE INSERT trigger")
 	}
 	return rej
+}
+
+// queryPolicies lets the policies of a writer, if it has any, run the checks of its statement.
+func (r *run) queryPolicies(w *table.Writer, checks sql.RowChecks) {
+	if w.Policies != nil {
+		w.Policies.Query(checks, r.checkRows)
+	}
 }
 
 // checkRows runs one of the sql.RowChecks. It charges for compiling the plan, which ON CONFLICT

@@ -26,6 +26,10 @@ type run struct {
 	settings      value.Settings
 
 	policySeesChanges bool // see sql.Info
+
+	// The room in done and triggers.checkers that a statement without parts needs.
+	onlyDone    [1]executed
+	onlyChecker [1]*Checker
 }
 
 // executed is a statement that has run but whose constraints have not been checked yet.

@@ -187,7 +187,7 @@ func (b *blockState) Continue(id uint32) {
 // continueWaiting ends a transaction that has changed privileges or resumed a view. The views that
 // were suspended only for the lack of these begin to catch up.
 func (b *blockState) continueWaiting(regranted, unauthorized []uint32) {
-	if b.backlogs() == nil || len(regranted) == 0 && !b.continued {
+	if len(regranted) == 0 && !b.continued || b.backlogs() == nil {
 		return
 	}
 	for _, view := range ddl.Authorized(b.s, regranted, unauthorized) {

@@ -81,14 +81,9 @@ func (b *blockExecutor) applyAll(effects []effect) []tx.OpResult {
 
 // runnerOf returns the runner of an effect that is or contains DDL, and otherwise nil.
 func runnerOf(e effect) *ddl.Runner {
-	switch e := e.(type) {
-	case *defineEffect:
-		return e.runner
-	case callEffect:
-		for _, part := range flatten([]effect{e}) {
-			if runner := runnerOf(part); runner != nil {
-				return runner
-			}
+	for part := range parts(e) {
+		if define, ok := part.(*defineEffect); ok && define.runner != nil {
+			return define.runner
 		}
 	}
 	return nil

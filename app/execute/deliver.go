@@ -250,8 +250,10 @@ func (b *blockExecutor) checkSigner(t *tx.Tx) (auth.Member, *tx.Reject) {
 // rowsWritten returns the number of rows that a transaction's batches and statements write.
 func (b *blockExecutor) rowsWritten(t *tx.Tx, effects []effect) uint64 {
 	n := t.QuotaRows(b.x.Rules)
-	for _, e := range flatten(effects) {
+	for e := range parts(effects...) {
 		switch e := e.(type) {
+		case nestedChange:
+			n += uint64(e.Rows())
 		case dmlEffect:
 			n += uint64(e.Rows())
 		case *sideEffects:
@@ -346,12 +348,12 @@ func (b *blockExecutor) checkEnd(t *tx.Tx, effects []effect, defs *ddl.Runner) *
 			return rej
 		}
 		if effects[last] = b.withNested(effects[last]); side != nil {
-			effects[last] = callEffect{main: effects[last], nested: []effect{side}}
+			effects[last] = &callEffect{main: effects[last], nested: []effect{side}}
 		}
 		if len(b.s.Warnings) > 0 {
-			effects[last] = callEffect{main: effects[last], notices: b.s.Warnings}
+			effects[last] = &callEffect{main: effects[last], notices: b.s.Warnings}
 		}
-		effects = flatten(effects)
+		effects = slices.AppendSeq(make([]effect, 0, 8), parts(effects...))
 	}
 	definitions := 0
 	for _, e := range effects {

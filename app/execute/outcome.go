@@ -28,7 +28,7 @@ func (b *blockExecutor) recordRows(e effect) *tx.Reject {
 	}
 	var columns []tx.Column
 	var rows [][]value.Datum
-	switch e := flatten([]effect{e})[0].(type) {
+	switch e := mainOf(e).(type) {
 	case queryEffect:
 		columns, rows = e.columns, e.returned
 	case dmlEffect:

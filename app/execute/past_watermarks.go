@@ -34,6 +34,8 @@ func lateStreams(e effect) (out []uint32) {
 		}
 	case dmlEffect:
 		return e.Corrected()
+	case nestedChange:
+		return e.Corrected()
 	}
 	return out
 }

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"iter"
 	"slices"
 
 	"weir/app/dml"
@@ -16,7 +17,7 @@ type callEffect struct {
 	notices []tx.Notice // of deferred triggers, which follow the last operation
 }
 
-func (e callEffect) apply(b *blockState, position int) tx.OpResult {
+func (e *callEffect) apply(b *blockState, position int) tx.OpResult {
 	res := e.main.apply(b, position)
 	res.Notices, res.Defines = append(slices.Clip(res.Notices), e.notices...), runnerOf(e) != nil
 	for _, n := range e.nested {
@@ -26,17 +27,25 @@ func (e callEffect) apply(b *blockState, position int) tx.OpResult {
 	return res
 }
 
+// nestedChange is the effect of a change that a routine has made, whose result no client sees.
+type nestedChange struct{ *dml.Change }
+
+func (e nestedChange) apply(b *blockState, _ int) tx.OpResult {
+	e.Deltas(b.stage)
+	return tx.OpResult{}
+}
+
 // withNested adds to e the effects that routines have left in the write set.
 func (b *blockExecutor) withNested(e effect) effect {
 	values := b.s.TakeEffects()
 	if len(values) == 0 {
 		return e
 	}
-	out := callEffect{main: e}
+	out := &callEffect{main: e, nested: make([]effect, 0, len(values))}
 	for _, v := range values {
 		switch v := v.(type) {
 		case *dml.Change:
-			out.nested = append(out.nested, dmlEffect{Change: v})
+			out.nested = append(out.nested, nestedChange{v})
 		case *routine.Definition:
 			out.nested = append(out.nested, &defineEffect{runner: v.Runner, steps: v.Steps})
 		default:
@@ -46,14 +55,26 @@ func (b *blockExecutor) withNested(e effect) effect {
 	return out
 }
 
-// flatten replaces each callEffect with its parts.
-func flatten(effects []effect) (out []effect) {
-	for _, e := range effects {
-		if call, ok := e.(callEffect); ok {
-			out = append(append(out, flatten([]effect{call.main})...), call.nested...)
-		} else {
-			out = append(out, e)
-		}
+// parts returns the effects, with its parts instead of each callEffect.
+func parts(effects ...effect) iter.Seq[effect] {
+	return func(yield func(effect) bool) { eachOf(effects, yield) }
+}
+
+func eachOf(effects []effect, yield func(effect) bool) bool {
+	return !slices.ContainsFunc(effects, func(e effect) bool { return !eachPart(e, yield) })
+}
+
+func eachPart(e effect, yield func(effect) bool) bool {
+	if call, ok := e.(*callEffect); ok {
+		return eachPart(call.main, yield) && eachOf(call.nested, yield)
 	}
-	return out
+	return yield(e)
+}
+
+// mainOf returns an effect without those that are nested in it.
+func mainOf(e effect) effect {
+	if call, ok := e.(*callEffect); ok {
+		return mainOf(call.main)
+	}
+	return e
 }

@@ -47,7 +47,7 @@ func (b *blockExecutor) checkWithSavepoints(
 	}
 	for i := range effects[from+1:] {
 		switch effects[from+1+i].(type) {
-		case dmlEffect, queryEffect, savepoint, memberEffect, *defineEffect, callEffect:
+		case dmlEffect, queryEffect, savepoint, memberEffect, *defineEffect, *callEffect:
 			effects[from+1+i] = queryEffect{}
 		default:
 			return nil, tx.RejectSQL("0A000", "ROLLBACK TO SAVEPOINT can undo only SQL statements")

@@ -33,7 +33,7 @@ func (b *blockExecutor) checkSnapshotQuery(
 	e, rej := b.checkStatement(t, op, &scratch)
 	if check.outdated = rej != nil; rej == nil {
 		// An accepted transaction must not appear to have run a write that was undone.
-		if _, query := flatten([]effect{e})[0].(queryEffect); !query {
+		if _, query := mainOf(e).(queryEffect); !query {
 			return nil, tx.Rejectf(tx.CodeMalformed, "a statement of the snapshot is not a query")
 		}
 	}

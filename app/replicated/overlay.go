@@ -24,6 +24,7 @@ type Overlay struct {
 	journal []write
 	queued  []queuedWrite // ordered after those in journal; see Queue
 	size    int64         // see Size
+	changes uint64        // see Changes
 	absent  []byte        // base has no key >= absent; nil if unknown
 	// baseEnd is the least value that absent has had. Get does not use it, since its probes are
 	// metered.
@@ -168,6 +169,7 @@ func (o *Overlay) beginWrite(key, value []byte) (follows bool) {
 		o.ChargePages(key)
 	}
 	o.size += cost(len(key), value)
+	o.changes++
 	return follows
 }
 
@@ -177,6 +179,7 @@ func (o *Overlay) Queue(key, value []byte) {
 	o.charge(IndexWork, batch.StoredByteWeight*int64(len(key)+len(value)))
 	o.ChargePages(key)
 	o.size += cost(len(key), value)
+	o.changes++
 	o.queued, o.ascending = append(o.queued, queuedWrite{key, value}), false
 }
 
@@ -209,6 +212,9 @@ func cost(keyLength int, value []byte) int64 { return int64(keyLength+len(value)
 // Size returns the approximate memory use of all writes, including overwritten ones.
 func (o *Overlay) Size() int64 { return o.size }
 
+// Changes returns a number that grows whenever the overlay is written or rolled back.
+func (o *Overlay) Changes() uint64 { return o.changes }
+
 // Mark returns a position in the undo log, for Undo.
 func (o *Overlay) Mark() int { return len(o.journal) + len(o.queued) }
 
@@ -229,6 +235,9 @@ func (o *Overlay) InBase(key string) (found bool) {
 
 // Undo rolls back every write since mark.
 func (o *Overlay) Undo(mark int) {
+	if mark < o.Mark() {
+		o.changes++
+	}
 	keep := max(0, mark-len(o.journal))
 	for _, w := range o.queued[keep:] {
 		o.size -= cost(len(w.key), w.value)

@@ -16,6 +16,7 @@ import (
 	bytecode "weir/stream/routine"
 	"weir/stream/sql"
 	"weir/stream/sql/plpgsql"
+	"weir/stream/sql/template"
 	"weir/stream/value"
 )
 
@@ -129,6 +130,8 @@ type bound struct {
 	reads []uint32    // the relations that its statement reads
 	infos []*sql.Info // of Expr and Statement
 	calls int64       // the expr.RoutineSurcharge of value
+	// program is that of Statement, or nil.
+	program *template.Program
 
 	catalog *catalog.Catalog
 	uses    []int
@@ -195,7 +198,7 @@ func (h *host) generic(f *bytecode.Frame, i int) (*bound, *tx.Reject) {
 	}
 	rights, path := h.s.Rights().Key(), strings.Join(h.path, "\x00")
 	scope, lasts := h.s.ScopeKey()
-	var key any = fragmentKey{h.key, i, h.s.Member.Role, rights, path, scope, h.settings, h.private}
+	key := fragmentKey{h.key, i, h.s.Member.Role, rights, path, scope, h.settings, h.private}
 	find := func(entry any) (list []*bound, b *bound) {
 		list, _ = entry.([]*bound)
 		if k := slices.IndexFunc(list, func(b *bound) bool { return b.fits(h, f) }); k >= 0 {
@@ -295,6 +298,13 @@ func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
 		return nil, false, rej
 	}
 	b.describe(f, caller)
+	if values == nil && s.HasPrograms() { // otherwise it runs only once
+		if rej := s.Planning(func(m *cost.Meter) {
+			b.program = template.Compile(b.Statement, b.catalog, m)
+		}); rej != nil {
+			return nil, false, rej
+		}
+	}
 	b.work = left - s.Budget.Left
 	return b, !spy.asked, nil
 }

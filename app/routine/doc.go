@@ -8,8 +8,9 @@
 // use the same code, so a client in an explicit transaction sees what validators will compute.
 //
 // As in PostgreSQL, the statements of a body are bound when they are first reached. Their plans
-// have placeholders for the variables, and are cached until the catalog changes; see cache.go. What
-// a nested statement leaves to be applied is a writeset.Effect, whose value is a *dml.Change or a
+// have placeholders for the variables, and are cached until the catalog changes; see cache.go. One
+// that needs no circuit runs as a template.Program, and any other as a copy with the values. What a
+// nested statement leaves to be applied is a writeset.Effect, whose value is a *dml.Change or a
 // [*Definition].
 //
 // A routine that a policy calls can only read; see policy.go.

@@ -190,7 +190,8 @@ func (h *host) evaluate(b *bound, variables []value.Datum) (value.Datum, *value.
 func (h *host) execute(f *bytecode.Frame, b *bound, i int) ([][]value.Datum, int64, *tx.Reject) {
 	s := h.s
 	s.ChargeStatement()
-	stmt, rej := h.instantiate(f, b.Statement)
+	defer func(outer writeset.Loaded) { s.Loaded = outer }(s.Loaded)
+	stmt, rej := h.instantiate(f, b)
 	if rej != nil {
 		return nil, 0, rej
 	}
@@ -351,10 +352,15 @@ func (h *host) define(
 }
 
 // instantiate replaces the placeholders of a cached statement with the values of the variables and
-// the rows of the transition tables.
-func (h *host) instantiate(
-	f *bytecode.Frame, stmt sql.Statement,
-) (out sql.Statement, rej *tx.Reject) {
+// the rows of the transition tables, or else loads its program.
+func (h *host) instantiate(f *bytecode.Frame, b *bound) (sql.Statement, *tx.Reject) {
+	if stmt := h.s.Load(b.program, f.Values, h.s.Env()); stmt != nil {
+		return stmt, nil
+	}
+	return h.fill(f, b.Statement)
+}
+
+func (h *host) fill(f *bytecode.Frame, stmt sql.Statement) (out sql.Statement, rej *tx.Reject) {
 	env := h.s.Env()
 	rej = h.s.Planning(func(m *cost.Meter) {
 		out, _ = template.Fill(stmt, f.Values, env, m, h.fillTransition)

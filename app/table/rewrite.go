@@ -139,7 +139,7 @@ func (w *Writer) Clear(limit int) (few bool, rej *tx.Reject) {
 	if n > limit {
 		return false, nil
 	}
-	rows, rej := w.matching(nil, nil, limit)
+	rows, rej := w.scan(nil, limit)
 	if rej != nil {
 		return false, rej
 	}

@@ -252,7 +252,7 @@ func (w *Writer) UpdateRows(old []Row, set []expr.Expr, out *Returned) (rej *tx.
 		if rej := w.put(key, vals, old[i].vals); rej != nil {
 			return rej
 		}
-		if rej := out.add(slices.Concat(vals, old[i].found), w.env); rej != nil {
+		if rej := out.add(append(slices.Clip(vals), old[i].found...), w.env); rej != nil {
 			return rej
 		}
 	}
@@ -354,43 +354,54 @@ type KeyRange struct{ Lo, Hi []byte }
 func (w *Writer) Matching(
 	keyExprs []expr.Expr, where expr.Expr, ranges ...KeyRange,
 ) ([]Row, *tx.Reject) {
-	return w.matching(keyExprs, where, StatementRows, ranges...)
+	if keyExprs == nil {
+		return w.scan(where, StatementRows, ranges...)
+	}
+	key := append(make([]byte, 0, 16), row.KeyTag)
+	null := false
+	for _, e := range keyExprs {
+		d, fault := expr.EvalRow(e, nil, w.env)
+		if fault != nil {
+			return nil, tx.RejectError(fault)
+		}
+		key, null = row.AppendKeyDatum(key, d), null || d.IsNull()
+	}
+	if null { // nothing equals NULL
+		return nil, nil
+	}
+	if rej := checkKey(key); rej != nil {
+		return nil, rej
+	}
+	entry := w.overlay.Get(key)
+	if entry == nil {
+		return nil, nil
+	}
+	vals, rej := w.match(entry, where)
+	if vals != nil {
+		return []Row{{key: key, vals: vals}}, nil
+	} else if w.Rules.Has(legacy.KeyLookupHidesErrors) {
+		return nil, nil
+	}
+	return nil, rej
 }
 
-func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int, ranges ...KeyRange) (
-	out []Row, fault *tx.Reject,
-) {
-	take := func(key, entry []byte) {
-		w.pay(entry)
-		if fault = w.spent(); fault != nil {
-			return
-		}
-		vals := w.decode(entry)
-		if where != nil {
-			var ok bool
-			if ok, fault = holds(where, vals, w.env); fault != nil || !ok {
-				return
-			}
-		}
-		out = append(out, Row{bytes.Clone(key), vals, nil})
+// match returns the values of an entry if they satisfy where, which may be nil.
+func (w *Writer) match(entry []byte, where expr.Expr) ([]value.Datum, *tx.Reject) {
+	w.pay(entry)
+	if rej := w.spent(); rej != nil {
+		return nil, rej
 	}
-	if keyExprs != nil {
-		parts, rej := EvalAll(keyExprs, nil, w.env)
-		if rej != nil || slices.ContainsFunc(parts, value.Datum.IsNull) { // nothing equals NULL
+	vals := w.decode(entry)
+	if where != nil {
+		if ok, rej := holds(where, vals, w.env); rej != nil || !ok {
 			return nil, rej
 		}
-		key, rej := keyOf(parts)
-		if rej != nil {
-			return nil, rej
-		}
-		if entry := w.overlay.Get(key); entry != nil {
-			take(key, entry)
-		}
-		if w.Rules.Has(legacy.KeyLookupHidesErrors) {
-			return out, nil
-		}
-		return out, fault
 	}
+	return vals, nil
+}
+
+// scan is Matching for at most limit rows, without a key.
+func (w *Writer) scan(where expr.Expr, limit int, ranges ...KeyRange) (out []Row, fault *tx.Reject) {
 	seen := 0
 	visit := func(key, entry []byte) bool {
 		if seen++; seen > limit {
@@ -398,7 +409,10 @@ func (w *Writer) matching(keyExprs []expr.Expr, where expr.Expr, limit int, rang
 			fault.Hint = "The table has more rows: give the whole primary key in WHERE."
 			return false
 		}
-		take(key, entry)
+		var vals []value.Datum
+		if vals, fault = w.match(entry, where); vals != nil {
+			out = append(out, Row{key: bytes.Clone(key), vals: vals})
+		}
 		return fault == nil
 	}
 	if ranges == nil {
@@ -418,9 +432,4 @@ const StatementRows = 100_000
 func TooManyRows() *tx.Reject {
 	return tx.RejectSQL("54000", "the statement reads or writes more than "+
 		strconv.Itoa(StatementRows)+" rows")
-}
-
-func keyOf(parts []value.Datum) ([]byte, *tx.Reject) {
-	key := row.AppendKeyDatums(nil, parts)
-	return key, checkKey(key)
 }

@@ -116,9 +116,24 @@ type ViewChecker interface {
 // NewWriter returns a Writer for a table, whose rows are in the given overlay. now is the block
 // time.
 func NewWriter(rel *replicated.Relation, rows *replicated.Overlay, now int64) *Writer {
-	return &Writer{
-		rel: rel, overlay: rows, env: fn.Env{Now: now},
-		computed: computed(rel.Def), fill: engine.FillBytes(rel.Def, 0),
+	w := &Writer{}
+	w.Init(rel, rows, now, nil)
+	return w
+}
+
+// Hooks has values for the fields of these names in all Writers of a table on one goroutine.
+type Hooks struct {
+	Conceal     func(*tx.Reject) *tx.Reject
+	Number      func() int64
+	FirstChange func()
+	scratch     [256]byte
+}
+
+// Init is NewWriter for a zero Writer. h may be nil.
+func (w *Writer) Init(rel *replicated.Relation, rows *replicated.Overlay, now int64, h *Hooks) {
+	w.rel, w.overlay, w.env.Now = rel, rows, now
+	if w.computed, w.fill = computed(rel.Def), engine.FillBytes(rel.Def, 0); h != nil {
+		w.Conceal, w.Number, w.FirstChange, w.scratch = h.Conceal, h.Number, h.FirstChange, h.scratch[:]
 	}
 }
 

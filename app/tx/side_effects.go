@@ -107,12 +107,16 @@ func NeedsSession() *Reject {
 	return rej
 }
 
+// HiddenFailure replaces the message of an error that could quote rows which the caller of a definer
+// may not read.
+const HiddenFailure = "a statement fails in a routine that uses hidden rows"
+
 // NeedsLocalRun reports whether err is LockBusy or NeedsSession, which a session can avoid by
 // running the statement itself first.
 func NeedsLocalRun(err error) bool {
 	rej := AsReject(err)
-	return rej != nil && (rej.SQLState == "55P03" && rej.Message == LockBusy().Message ||
-		rej.SQLState == "0A000" && rej.Message == NeedsSession().Message)
+	return rej != nil && (rej.SQLState == "0A000" && rej.Message == NeedsSession().Message ||
+		rej.SQLState == "55P03" && (rej.Message == LockBusy().Message || rej.Message == HiddenFailure))
 }
 
 // LockLapsed returns the rejection for a transaction whose session has lost an advisory lock.

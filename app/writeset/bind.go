@@ -27,9 +27,21 @@ func (s *State) Bind(text string, searchPath []string) (sql.Statement, *tx.Rejec
 	return s.BindObserving(text, searchPath, nil)
 }
 
+// BindToRun is like Bind, but the statement may be that of a row program, which it then loads. Such a
+// statement can only be executed, and at once.
+func (s *State) BindToRun(text string, searchPath []string) (sql.Statement, *tx.Reject) {
+	return s.bind(text, searchPath, nil, true)
+}
+
 // BindObserving is like Bind, and also calls found, if it is not nil, for each relation that a name
 // resolves to. Outside scripts it may omit that for a statement without temporary relations.
 func (s *State) BindObserving(text string, searchPath []string, found func(*catalog.Relation)) (
+	sql.Statement, *tx.Reject,
+) {
+	return s.bind(text, searchPath, found, false)
+}
+
+func (s *State) bind(text string, searchPath []string, found func(*catalog.Relation), load bool) (
 	sql.Statement, *tx.Reject,
 ) {
 	s.ChargeStatement()
@@ -48,7 +60,7 @@ func (s *State) BindObserving(text string, searchPath []string, found func(*cata
 			Subject: s.Subject, SessionRole: s.Member.Session, Settings: s.SettingsSince(SettingsMark{}),
 		}
 	}
-	stmt, rej := s.fromTemplate(text, o)
+	stmt, rej := s.fromTemplate(text, o, load)
 	if stmt == nil && rej == nil {
 		rej = s.BindInScope(cat, func(cat *catalog.Catalog) (rej *tx.Reject) {
 			stmt, rej = s.bindCharged(text, cat, o)

@@ -15,7 +15,6 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
 	"weir/stream/expr"
-	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/value"
 )
@@ -27,9 +26,10 @@ import (
 // code describes the routines and triggers that are running. Its zero value stands for none.
 // Savepoints share its slices, so they are copy-on-write.
 type code struct {
-	running bool
-	call    string // the outermost routine
-	caller  string // the role to which histories attribute changes
+	running    bool
+	call       *catalog.Function // the outermost routine
+	callSchema string            // the name of its schema then
+	caller     string            // the role to which histories attribute changes
 	// confining lists the owners of the code since the last definer, if they belong to other parties
 	// than the current user.
 	confining []author
@@ -59,9 +59,17 @@ type code struct {
 type author struct{ role, party string }
 
 func (s *State) authorOf(role string) (a author, collective bool) {
+	known := s.rights().authors
+	if k, ok := known[role]; ok {
+		return k.author, k.collective
+	}
 	m, err := auth.LoadMembership(s.System(units.KindAuth), role)
 	Refusal(err)
-	return author{role, cmp.Or(m.Org, role)}, m.Joint() || m.Org == "" && role == s.Network()
+	a, collective = author{role, cmp.Or(m.Org, role)}, m.Joint() || m.Org == "" && role == s.Network()
+	if known != nil {
+		known[role] = authorKind{a, collective}
+	}
+	return a, collective
 }
 
 func (s *State) partyOf(role string) string {
@@ -151,8 +159,8 @@ func (s *State) EnterRoutine(
 	confining := s.code.confining
 	s.EnterDefinition(f.Owner)
 	c := &s.code
-	if c.call == "" {
-		c.call = texts.QuoteIdent(s.Catalog().SchemaName(f.Schema)) + "." + f.Signature()
+	if c.call == nil {
+		c.call, c.callSchema = f, s.Catalog().SchemaName(f.Schema)
 	}
 	if s.Observe != nil {
 		// A script pins its own routines only at its end, and the others approve what they use.
@@ -261,7 +269,7 @@ func concealed(err *value.Error) *value.Error {
 	f.Detail = ""
 	begins := func(prefix string) bool { return strings.HasPrefix(err.SQLState, prefix) }
 	if !slices.ContainsFunc(valueFree, begins) && err.Msg != tx.NeedsSession().Message {
-		out.Msg = "a statement fails in a routine that uses hidden rows"
+		out.Msg = tx.HiddenFailure
 		f.Hint = "Roles that can read all the relations that the routine uses see the full message."
 	}
 	return out

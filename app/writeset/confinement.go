@@ -166,6 +166,9 @@ func (s *State) MayChange(def *catalog.Relation) *tx.Reject {
 	if !s.code.running {
 		return nil
 	}
+	if !s.code.inPolicy && len(s.code.confining) == 0 {
+		return s.use(def.ID)
+	}
 	action := "change " + def.Name
 	return cmp.Or(s.RefuseInPolicy(action), s.confinedTo(s.code.confining, def.Owner, action),
 		s.use(def.ID))
@@ -245,7 +248,8 @@ func (s *State) MayCall(infos ...*sql.Info) *tx.Reject {
 
 // EndStatement lifts the limits that MayCall has put on a statement that a client has sent.
 func (s *State) EndStatement() {
-	s.code.watching, s.code.guards, s.copies = nil, guards{}, copies{}
+	s.code.watching, s.code.guards = nil, guards{}
+	s.copies.reset()
 }
 
 // mayCallStatement is MayCall for a statement that a client has sent.
@@ -254,7 +258,7 @@ func (s *State) mayCallStatement(stmt sql.Statement) *tx.Reject {
 		return nil
 	}
 	if !s.code.running {
-		s.copies = copies{}
+		s.copies.reset()
 	}
 	info := *stmt.Common()
 	switch stmt.(type) {
@@ -290,7 +294,7 @@ func (s *State) checkCalls(c *sysunits.Calls, writes bool) *tx.Reject {
 	r := s.Readers(s.Catalog())
 	defer s.payRights(r)
 	r.Customer = s.Subject != "" && s.code.lentTo == ""
-	if rej := Refusal(r.Check(s.Member.Role, c.Functions)); rej != nil {
+	if rej := s.check(r, c.Functions); rej != nil {
 		return rej
 	}
 	if rej := s.screenModels(c.Functions); rej != nil {

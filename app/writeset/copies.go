@@ -15,6 +15,8 @@ type copies struct {
 	targets []*catalog.Relation
 }
 
+func (c *copies) reset() { c.sources, c.targets = c.sources[:0], c.targets[:0] }
+
 // copySource is a plain view or a table function, and the role that reads it.
 type copySource struct {
 	id   uint32

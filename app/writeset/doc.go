@@ -7,6 +7,7 @@
 //
 //	state.go, definitions.go, savepoint.go     overlays, the staged catalog, and their undoing
 //	bind.go, plan_cache.go, prices.go          binding, and what it is charged
+//	program.go, rights_cache.go                row programs, and privileges that have been checked
 //	query.go, point.go, evaluate.go            queries that see the changes
 //	privileges.go, policies.go, roles.go       the rights of the signer
 //	code.go, confinement.go                    the rights of routines

@@ -77,8 +77,10 @@ type boundTemplate struct {
 const scanBytes = 32
 
 // fromTemplate returns a statement from its template. It returns nil if the text must be bound, and
-// a rejection only if the budget is exhausted.
-func (s *State) fromTemplate(text string, o sql.Options) (stmt sql.Statement, rej *tx.Reject) {
+// a rejection only if the budget is exhausted. With load, the statement may be that of a program.
+func (s *State) fromTemplate(text string, o sql.Options, load bool) (
+	stmt sql.Statement, rej *tx.Reject,
+) {
 	if !s.X.Rules.Supports(feature.Templates) || s.Budget == nil || s.Observe != nil ||
 		o.OwnCaller != nil || o.Caller.GetSettings() != nil {
 		return nil, nil
@@ -96,13 +98,21 @@ func (s *State) fromTemplate(text string, o sql.Options) (stmt sql.Statement, re
 	calls.Detailed, calls.Patterns = true, true
 	env := s.Env()
 	env.Meter = calls
-	rej = s.Planning(func(m *cost.Meter) { stmt = t.plan.Instantiate(shape, env, m) })
+	rej = s.Planning(func(m *cost.Meter) {
+		values := t.plan.Values(shape, m)
+		if load && values != nil {
+			stmt = s.Load(t.plan.Program, values, env)
+		}
+		if stmt == nil {
+			stmt = t.plan.With(values, env, m)
+		}
+	})
 	s.Budget.Take(calls.Units)
 	return stmt, rej
 }
 
 func (s *State) template(shape template.Shape, o sql.Options) (*boundTemplate, *tx.Reject) {
-	var key any = templateKey{
+	key := templateKey{
 		shape.Key, o.Role, strings.Join(o.Path, "\x00"), s.Subject, s.Member.Session,
 		o.Temporary,
 	}

@@ -9,9 +9,12 @@ import (
 	"weir/stream/catalog"
 	"weir/stream/engine"
 	"weir/stream/expr"
+	"weir/stream/fn/library"
+	"weir/stream/fn/volatile"
 	"weir/stream/index"
 	"weir/stream/plan"
 	"weir/stream/row"
+	"weir/stream/sql/template"
 	"weir/stream/state"
 	"weir/stream/value"
 )
@@ -35,10 +38,10 @@ func (s *State) lookUp(def *catalog.Relation, columns []int, where expr.Expr) (
 	rows [][]value.Datum, ok bool,
 ) {
 	if !s.X.Rules.Supports(feature.PointLookups) || def.Kind != catalog.Table ||
-		s.Substitutes[def.ID] != nil || s.relations[def.ID] != nil || expr.Draws(where) {
+		s.Substitutes[def.ID] != nil || s.relations[def.ID] != nil || drawsBeyondRegisters(where) {
 		return nil, false
 	}
-	equal := equalities(make([]equality, 0, 4), where)
+	equal := equalities(make([]equality, 0, 4), where, s.Loaded.registers)
 	for i := 0; columns != nil && i < len(equal); i++ {
 		equal[i].column = columns[equal[i].column]
 	}
@@ -82,6 +85,18 @@ func (s *State) lookUp(def *catalog.Relation, columns []int, where expr.Expr) (
 	return rows, true
 }
 
+// drawsBeyondRegisters is expr.Draws, which counts variables too.
+func drawsBeyondRegisters(e expr.Expr) (found bool) {
+	expr.Walk(e, func(e expr.Expr) bool {
+		if c, ok := e.(*expr.Call); ok && !found && c.Fn != volatile.Variable {
+			f, _ := library.Find(c.Fn)
+			found = f != nil && f.Volatile
+		}
+		return !found
+	})
+	return found
+}
+
 // equality requires a column to have a value.
 type equality struct {
 	column int
@@ -89,11 +104,11 @@ type equality struct {
 }
 
 // equalities appends those conjuncts of e that compare a column with a scalar of its own kind.
-func equalities(list []equality, e expr.Expr) []equality {
+func equalities(list []equality, e expr.Expr, registers []value.Datum) []equality {
 	switch e := e.(type) {
 	case *expr.And:
 		for _, arg := range e.Args {
-			list = equalities(list, arg)
+			list = equalities(list, arg, registers)
 		}
 	case *expr.Call:
 		if !strings.HasPrefix(string(e.Fn), "eq(") {
@@ -101,6 +116,9 @@ func equalities(list []equality, e expr.Expr) []equality {
 		}
 		column, isColumn := e.Args[0].(expr.Column)
 		c, isConst := e.Args[1].(expr.Const)
+		if r := expr.VariableOf(e.Args[1]); r >= 0 {
+			c.D, isConst = registers[r], true
+		}
 		if isColumn && isConst && c.D.Kind == column.T.Kind && c.D.Kind < value.JSONB {
 			list = append(list, equality{column.Index, c.D})
 		}
@@ -148,20 +166,8 @@ func (s *State) pointRange(def *catalog.Relation, equal []equality) (
 // answerPoint is Answer for a plan that only filters a table and computes columns from its row.
 // The caller must have checked the privileges.
 func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
-	root := p
-	if sort, ok := p.(*plan.Sort); ok && sort.Limit != 0 && sort.Offset == 0 {
-		p = sort.Input // a single row needs no sorting
-	}
-	project, _ := p.(*plan.Project)
-	if project == nil || slices.ContainsFunc(project.Exprs, expr.Draws) {
-		return nil, false
-	}
-	filter, _ := project.Input.(*plan.Filter)
-	if filter == nil {
-		return nil, false
-	}
-	scan, _ := filter.Input.(*plan.Scan)
-	if scan == nil {
+	project, filter, scan := template.PointQuery(p)
+	if scan == nil || slices.ContainsFunc(project.Exprs, drawsBeyondRegisters) {
 		return nil, false
 	}
 	def := s.Catalog().ByID(scan.Relation)
@@ -172,7 +178,7 @@ func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
 		return nil, ok
 	}
 	out := make([]value.Datum, 0, len(project.Exprs))
-	for i, f := range root.Schema() {
+	for i, f := range p.Schema() {
 		d, fault := expr.EvalRow(project.Exprs[i], rows[0], s.Env())
 		if fault != nil {
 			return nil, false

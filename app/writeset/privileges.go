@@ -76,12 +76,20 @@ func (s *State) TargetColumns(id uint32, p sql.Privilege, a Access) (
 // mayWrite checks that a role has the privilege p on a relation, and that the running code may use
 // it.
 func (s *State) mayWrite(def *catalog.Relation, role string, p sql.Privilege, a Access) *tx.Reject {
+	known := s.rights()
+	write := permit{Reading: plan.Reading{Relation: def.ID, By: role}, right: members.RightOf(p)}
+	if write.right != 0 && known.permits[write] {
+		return s.MayChange(def)
+	}
 	if rej := s.MayUse(def.ID, role); rej != nil {
 		return rej
 	}
-	may, err := auth.May(s.System(units.KindAuth), def.ID, role, members.RightOf(p))
+	may, err := auth.May(s.System(units.KindAuth), def.ID, role, write.right)
 	if rej := Refusal(err); rej != nil {
 		return rej
+	}
+	if may && write.right != 0 && known.permits != nil {
+		known.permits[write] = true
 	}
 	if !may && !s.mayWriteColumns(def, role, members.RightOf(p), a) {
 		return tx.RejectSQL("42501", "permission denied for "+def.Name)
@@ -199,7 +207,21 @@ func (s *State) mayRead(relations []plan.Reading) *tx.Reject {
 		return tx.RejectSQL("40001",
 			"could not serialize access due to a concurrent change of privileges or policies")
 	}
-	return Refusal(r.Check(s.Member.Role, relations))
+	return s.check(r, relations)
+}
+
+// check is Readers.Check for the current user.
+func (s *State) check(r *sysunits.Readers, readings []plan.Reading) *tx.Reject {
+	known := s.rights()
+	if known.allows(s.Member.Role, readings, r.Customer) {
+		r.Visited += int64(len(readings))
+		return nil
+	}
+	rej := Refusal(r.Check(s.Member.Role, readings))
+	if rej == nil {
+		known.allow(s.Member.Role, readings, r.Customer)
+	}
+	return rej
 }
 
 // MayOwn returns a rejection unless the signer owns the relation.

@@ -27,7 +27,8 @@ import (
 func (s *State) Env() fn.Env {
 	env := fn.Env{
 		Now: s.timeFor(s.Began), Role: s.Member.Role, Meter: s.Calls, Draws: draws{s}, Clock: draws{s},
-		Limits: fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
+		Limits:    fn.LimitsFor(s.X.Rules.Supports(feature.LargeValues)),
+		Registers: s.Loaded.registers, Stack: &s.stack,
 	}
 	if s.Subject != "" || s.Member.Session != "" || s.Custom != nil {
 		env.Caller = &expr.Caller{Subject: s.Subject, SessionRole: s.Member.Session, Settings: s.Custom}

@@ -100,6 +100,9 @@ func (s *State) Select(q *sql.Select) ([][]value.Datum, *tx.Reject) {
 		}
 		return [][]value.Datum{value.RecordValues(result[0])}, nil
 	}
+	if s.runs(q) {
+		return s.selectLoaded(q)
+	}
 	if q.CallsRoutines && s.pinned == nil { // it must not see what they write
 		defer s.PinSnapshot()()
 	}

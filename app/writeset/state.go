@@ -22,6 +22,7 @@ import (
 	"weir/stream/engine"
 	"weir/stream/expr"
 	"weir/stream/fn"
+	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/state"
@@ -84,6 +85,9 @@ type State struct {
 	// reset it.
 	NeedsStep bool
 
+	// Loaded is the row program of the innermost statement that has one.
+	Loaded Loaded
+
 	// Appended lists the streams for which the transaction has rows in batches that precede the
 	// current statement.
 	Appended []uint32
@@ -91,11 +95,14 @@ type State struct {
 	firstMarks map[ledger.Unit]int
 	retracting uint32 // see AnswerRetraction
 
-	copies      copies  // Undo does not reset it, since variables keep their values
-	screen      *Screen // may be nil
-	plans       planCache
-	session     bool         // belongs to a session, and may have temporary relations
-	temporaries *Temporaries // as of the start of the transaction
+	copies       copies  // Undo does not reset it, since variables keep their values
+	screen       *Screen // may be nil
+	plans        planCache
+	cachedRights rightsCache
+	hooks        map[*catalog.Relation]*table.Hooks
+	stack        fn.Stack
+	session      bool         // belongs to a session, and may have temporary relations
+	temporaries  *Temporaries // as of the start of the transaction
 
 	TxState
 }
@@ -223,7 +230,7 @@ func New(x *replicated.State, base Base, height, now int64) *State {
 	s := &State{
 		X: x, Base: base, Height: height, Now: now, Agenda: &members.Agenda{},
 		overlays: map[ledger.Unit]*replicated.Overlay{}, written: map[uint32]bool{},
-		firstMarks: map[ledger.Unit]int{},
+		firstMarks: map[ledger.Unit]int{}, hooks: map[*catalog.Relation]*table.Hooks{},
 	}
 	s.Began, s.Pages = now, replicated.NewPageMeter(&x.Rules, &s.Budget)
 	s.ViewWork = replicated.NewSharedWork(x, s.System(units.KindAuth))
@@ -329,14 +336,18 @@ func (s *State) Undo(m Mark) {
 
 // Begin resets the TxState for the next transaction. The overlays are kept.
 func (s *State) Begin() {
-	s.TxState, s.copies, s.Appended = TxState{Began: s.Now}, copies{}, nil
+	s.TxState, s.Appended, s.Loaded = TxState{Began: s.Now}, nil, Loaded{}
+	s.copies.reset()
 	clear(s.firstMarks)
 }
 
 // Stamp returns the time, position and signer of the transaction. Statements of the network itself
 // have no key.
 func (s *State) Stamp() catalog.Stamp {
-	by := catalog.Stamp{Time: s.Now, Height: s.Height, Tx: s.Position, Call: s.code.call}
+	by := catalog.Stamp{Time: s.Now, Height: s.Height, Tx: s.Position}
+	if f := s.code.call; f != nil {
+		by.Call = texts.QuoteIdent(s.code.callSchema) + "." + f.Signature()
+	}
 	by.Role, by.Key = cmp.Or(s.code.caller, s.Member.Role), s.CurrentKey(false)
 	return by
 }

@@ -32,7 +32,7 @@ type (
 
 // manualChain is a single-node network with the real application, whose blocks the test commits.
 type manualChain struct {
-	t    *testing.T
+	t    testing.TB
 	app  *app.App
 	hub  *Hub
 	gate *Gateway
@@ -92,7 +92,7 @@ func (b *manualChain) CatchingUp() bool {
 	return b.behind
 }
 
-func newManualChain(t *testing.T, version uint32) *manualChain {
+func newManualChain(t testing.TB, version uint32) *manualChain {
 	t.Helper()
 	pub, key, err := ed25519.GenerateKey(nil)
 	if err != nil {

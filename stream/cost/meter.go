@@ -25,6 +25,9 @@ var Off = &Meter{off: true}
 // New returns a meter with a budget of the given number of units, capped at MaxWork.
 func New(units int64) *Meter { return &Meter{limit: min(units, MaxWork) * Unit} }
 
+// UnitsOf returns the units that cover a number of ticks.
+func UnitsOf(ticks int) int64 { return (int64(ticks) + Unit - 1) / Unit }
+
 // TickBytes is the memory that planning typically keeps for a tick.
 const TickBytes = 16
 

@@ -19,6 +19,9 @@ func EvalRow(e Expr, row []value.Datum, env fn.Env) (value.Datum, *value.Error) 
 	case *Blob:
 		return blobValue.D, nil
 	case *Call:
+		if e.Fn == volatile.Variable && env.Registers != nil {
+			return env.Registers[VariableOf(e)], nil
+		}
 		if e.Fn == volatile.Let {
 			return evalLet(e, row, env)
 		}
@@ -58,8 +61,9 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (d value.Datum, err *value
 	if env.Meter.Calls(1); env.Meter.IsDetailed() {
 		env.Meter.Surcharge(max(weightOf(e), weightScalar))
 	}
-	args := make([]value.Datum, len(e.Args))
-	anyNull := false
+	frame := env.Stack.Push(len(e.Args))
+	defer env.Stack.Pop()
+	args, anyNull := frame.Args, false
 	for i, a := range e.Args {
 		d, err := EvalRow(a, row, env)
 		if err != nil {
@@ -89,7 +93,8 @@ func evalCall(e *Call, row []value.Datum, env fn.Env) (d value.Datum, err *value
 	if anyNull && !f.Nullable {
 		return value.NullDatum, nil
 	}
-	x := &fn.Context{Env: env, Type: e.T, In: typesOf(f, e.Args), Blob: blobOf(e)}
+	x := &frame.Context
+	x.Env, x.Type, x.In, x.Blob = env, e.T, typesOf(f, e.Args), blobOf(e)
 	if env.Meter != nil && f.Work != (fn.Work{}) {
 		call, fixed := scalarOf(f, e, env.Meter)
 		d, units, err := f.Metered(x, call, args, fixed)

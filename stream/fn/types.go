@@ -211,6 +211,47 @@ type Env struct {
 	// Interrupt is called every few thousand rows and cancels the query by panicking. It is nil if the
 	// query cannot be cancelled.
 	Interrupt func()
+	// Registers has the values of variables in a row program, and is nil elsewhere.
+	Registers []value.Datum
+	// Stack, if not nil, saves the allocations of calls that are evaluated for one row.
+	Stack *Stack
+}
+
+// Stack holds the arguments and contexts of the calls that are running on one goroutine. Functions
+// must not retain either.
+type Stack struct {
+	calls []*StackFrame
+	depth int
+}
+
+// StackFrame is the memory of one call.
+type StackFrame struct {
+	Context
+	Args []value.Datum
+}
+
+// Push returns a frame with room for n arguments, which is valid until Pop. s may be nil.
+func (s *Stack) Push(n int) *StackFrame {
+	if s == nil {
+		return &StackFrame{Args: make([]value.Datum, n)}
+	}
+	if s.depth == len(s.calls) {
+		s.calls = append(s.calls, &StackFrame{})
+	}
+	f := s.calls[s.depth]
+	s.depth++
+	f.Args = slices.Grow(f.Args[:0], n)[:n]
+	return f
+}
+
+// Pop releases the last frame, and the values that it refers to. s may be nil.
+func (s *Stack) Pop() {
+	if s != nil {
+		s.depth--
+		f := s.calls[s.depth]
+		f.Context = Context{}
+		clear(f.Args)
+	}
 }
 
 // RowError is the scalar error raised by one row.

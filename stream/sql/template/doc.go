@@ -8,6 +8,9 @@
 // in the key. [Bind] binds the key with a variable for each literal, and [Plan.Instantiate] fills
 // in the values. The statements of routines use the last step too; see [Fill].
 //
+// Validators skip that step for a statement that has a [Program], which reads its values from
+// registers. The filled statement is its oracle.
+//
 // Whenever a step declines, the caller binds the original text, so errors are always those of the
 // binder. An instantiated statement must have the same effect as the original. Validators use
 // templates from protocol version 4 on, so whether a step declines, and what it charges, must

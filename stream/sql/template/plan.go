@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/cost"
 	"weir/stream/expr"
@@ -18,6 +19,8 @@ import (
 type Plan struct {
 	stmt  sql.Statement
 	types []value.Type
+	// Program is nil if the statement has none, or the protocol version.
+	Program *Program
 }
 
 // literalKinds are the types whose literals are read in the same way as parameters.
@@ -65,7 +68,12 @@ func Bind(shape Shape, cat *catalog.Catalog, o sql.Options) *Plan {
 		return nil // a built-in function, or a procedure of the network, may need constants
 	}
 	stmt.Common().Params, stmt.Common().Unbound = nil, false
-	return &Plan{stmt, o.ParamTypes}
+	p := &Plan{stmt: stmt, types: o.ParamTypes}
+	if o.Rules.Supports(feature.RowPrograms) &&
+		o.Meter.Run(func() { p.Program = Compile(stmt, cat, o.Meter) }) != nil {
+		return nil
+	}
+	return p
 }
 
 // withParameters returns the text of a key with $1, $2, ... for its literals, and their types.
@@ -107,6 +115,24 @@ func (p *Plan) Instantiate(shape Shape, env fn.Env, m *cost.Meter) sql.Statement
 	if p == nil {
 		return nil
 	}
+	return p.With(p.Values(shape, m), env, m)
+}
+
+// With is Instantiate for the result of Values.
+func (p *Plan) With(values []value.Datum, env fn.Env, m *cost.Meter) sql.Statement {
+	if values == nil {
+		return nil
+	}
+	stmt, failed := Fill(p.stmt, values, env, m, func(n plan.Node) plan.Node { return n })
+	if failed {
+		return nil
+	}
+	return stmt
+}
+
+// Values returns the values of the variables, or nil if a literal of the shape is invalid. The
+// caller must be inside m.Run.
+func (p *Plan) Values(shape Shape, m *cost.Meter) []value.Datum {
 	values := make([]value.Datum, len(p.types))
 	for i, text := range shape.literals {
 		var err *value.Error
@@ -126,15 +152,11 @@ func (p *Plan) Instantiate(shape Shape, env fn.Env, m *cost.Meter) sql.Statement
 			return nil
 		}
 	}
-	stmt, failed := Fill(p.stmt, values, env, m, func(n plan.Node) plan.Node { return n })
-	if failed {
-		return nil
-	}
-	return stmt
+	return values
 }
 
-// leafTicks is the price of copying the nodes of a plan, for each of its leaves.
-const leafTicks = 32
+// The prices of copying a statement: for each node of an expression, and each leaf of a plan.
+const nodeTicks, leafTicks = 2, 32
 
 // Fill returns a copy of a statement with values for its variables, and with the leaves of its
 // plans passed through leaf. It folds the operations that then are constant, since only constants
@@ -144,7 +166,7 @@ func Fill(
 	leaf func(plan.Node) plan.Node,
 ) (_ sql.Statement, failed bool) {
 	fill := func(e expr.Expr) expr.Expr {
-		m.Pay(2)
+		m.Pay(nodeTicks)
 		if v := expr.VariableOf(e); v >= 0 {
 			m.Pay(values[v].VarBytes() / cost.TickBytes)
 			return expr.Const{D: values[v], T: e.Type()}
