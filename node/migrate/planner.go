@@ -34,6 +34,7 @@ type planner struct {
 	trial *execute.Trial
 	role  string
 	joint bool // the transaction is a script of role
+	scope scope
 
 	now      *definitions // after the statements so far
 	current  *model
@@ -44,6 +45,15 @@ type planner struct {
 	untried bool
 	parties []string
 }
+
+// scope selects the schemas whose changes a transaction makes. It defers the others.
+type scope uint8
+
+const (
+	allSchemas scope = iota
+	ownSchemas
+	jointSchemas
+)
 
 // step is a change that the trial has accepted.
 type step struct {
@@ -74,11 +84,30 @@ func (p *planner) freeProposedNames() {
 	}
 }
 
-// plan plans for the folder's role, or else a script, which can have the rights of several parties.
+// plan plans one transaction. A script creates all objects as its joint role, so the schemas of an
+// organisation and of a joint role may have to take turns.
 func (g *goal) plan(ctx context.Context, fork *app.Fork, mayScan func(id uint32) bool) (
 	*planner, error,
 ) {
-	p := &planner{goal: g, block: fork.Begin(), role: g.folder.role}
+	p, err := g.planIn(ctx, allSchemas, fork, mayScan)
+	if e, ok := errors.AsType[*api.Error](err); !ok || e.SQLState != "42501" || len(g.schemas) < 2 {
+		return p, err
+	}
+	for _, part := range []scope{ownSchemas, jointSchemas} {
+		if p, failed := g.planIn(ctx, part, fork, mayScan); failed == nil && len(p.done) > 0 {
+			return p, nil
+		} else if failed == nil {
+			p.block.Abort()
+		}
+	}
+	return nil, err
+}
+
+// planIn plans for the folder's role, or else a script, which can have the rights of several parties.
+func (g *goal) planIn(ctx context.Context, in scope, fork *app.Fork, mayScan func(id uint32) bool) (
+	*planner, error,
+) {
+	p := &planner{goal: g, block: fork.Begin(), role: g.folder.role, scope: in}
 	var rej *tx.Reject
 	if p.trial, rej = p.block.Trial(p.role, mayScan); rej != nil {
 		p.block.Abort()
@@ -91,7 +120,7 @@ func (g *goal) plan(ctx context.Context, fork *app.Fork, mayScan func(id uint32)
 	}
 	if needs, ok := errors.AsType[needsScript](err); ok {
 		p.block.Abort()
-		p = &planner{goal: g, block: fork.Begin(), role: needs.role, joint: true}
+		p = &planner{goal: g, block: fork.Begin(), role: needs.role, joint: true, scope: in}
 		sc := members.Script{Role: p.role}
 		key := kindRole + " " + quote(p.role)
 		if g.initial.byKey[key] == nil && g.desired.byKey[key] != nil {
@@ -133,12 +162,14 @@ func (p *planner) converge(ctx context.Context) error {
 			return err
 		}
 		done := len(p.done)
-		failures, err := p.tryAll(ctx, changes)
+		within := slices.DeleteFunc(slices.Clone(changes), p.outOfScope)
+		failures, err := p.tryAll(ctx, within)
 		switch {
 		case err != nil:
 			return err
 		case len(p.done) > done:
-		case len(changes) == 0 || p.postpone(changes, failures):
+		case len(changes) == 0 || p.postpone(changes, failures) ||
+			len(within) < len(changes) && p.awaitOthers(changes, failures):
 			var rej *tx.Reject
 			if p.parties, rej = p.trial.End(); rej == nil {
 				return nil
@@ -150,6 +181,26 @@ func (p *planner) converge(ctx context.Context) error {
 			return p.stuck(failures)
 		}
 	}
+}
+
+func (p *planner) outOfScope(c change) bool {
+	joint := p.desired.byKey[kindRole+" "+quote(c.object.schema)] != nil ||
+		c.object.schemaOwner != "" && p.trial.Joint().Collective(c.object.schemaOwner)
+	return p.scope == ownSchemas && joint || p.scope == jointSchemas && !joint
+}
+
+// awaitOthers defers the remaining changes, if those that have failed may only lack the objects or
+// the grants of the other schemas.
+func (p *planner) awaitOthers(changes []change, failures []failure) bool {
+	for _, f := range failures {
+		if f.rej.SQLState != "42501" && !slices.Contains(missingObject, f.rej.SQLState) {
+			return false
+		}
+	}
+	for _, c := range changes {
+		p.deferred = append(p.deferred, p.withLosses(c))
+	}
+	return true
 }
 
 // dropReader drops the view that keeps a replaced one from changing its columns or its key, which

@@ -77,6 +77,25 @@ func scriptOfJ(text string) api.PreviewRequest {
 	return api.PreviewRequest{SQL: text, Application: api.Application{Role: "j"}}
 }
 
+func TestPlanTakesTurnsBetweenJointAndOwnSchemas(t *testing.T) {
+	c := startConsortium(t)
+	c.network.approve = c.approve
+	c.exec("CREATE SCHEMA own; CREATE TABLE own.usage (n int)") // which j cannot read
+	folder := application(`CREATE SCHEMA own; CREATE TABLE own.usage (n int);
+		CREATE MATERIALIZED VIEW own.used AS SELECT sum(n) AS n FROM usage;
+		CREATE SCHEMA j AUTHORIZATION j; CREATE TABLE j.tariff (eur int);
+		CREATE MATERIALIZED VIEW j.bill AS SELECT max(eur) AS eur FROM tariff;
+		GRANT SELECT ON j.bill TO weir; GRANT INSERT ON j.tariff TO weir;
+		CREATE MATERIALIZED VIEW own.gross AS SELECT n * eur AS eur FROM j.bill, used`)
+	if p := c.plan(folder); len(p.Approvals) > 0 || !p.Statements[len(p.Statements)-1].Deferred {
+		t.Errorf("the organisation's schema does not come first: %+v", p)
+	}
+	c.apply(folder)
+	c.exec("INSERT INTO own.usage VALUES (7); INSERT INTO j.tariff VALUES (6)")
+	c.gives("SELECT eur FROM own.gross", "42")
+	c.gives("SELECT matviewname, matviewowner FROM pg_matviews", "bill|j", "gross|weir", "used|weir")
+}
+
 func TestPreviewListsAllThatAScriptChangesAndUses(t *testing.T) {
 	c := startConsortium(t)
 	const twin = "bet\u0430"
