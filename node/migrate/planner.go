@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,8 @@ type planner struct {
 	role  string
 	joint bool // the transaction is a script of role
 	scope scope
+	// script is a role whose script could run a statement that has been rejected, or "".
+	script string
 
 	now      *definitions // after the statements so far
 	current  *model
@@ -174,11 +177,14 @@ func (p *planner) converge(ctx context.Context) error {
 			if p.parties, rej = p.trial.End(); rej == nil {
 				return nil
 			}
-			if p.deferred = nil; !p.dropReader(rej) {
+			if p.deferred = nil; !p.dropReader(rej) && p.script == "" {
 				return rej
 			}
-		case !p.makeWay(failures):
+		case !p.makeWay(failures) && p.script == "":
 			return p.stuck(failures)
+		}
+		if p.script != "" { // to drop what is in the way
+			return needsScript{p.script}
 		}
 	}
 }
@@ -246,8 +252,8 @@ func (p *planner) tryAll(ctx context.Context, changes []change) (failures []fail
 		if rej == nil {
 			continue
 		}
-		if role := p.scriptFor(c, rej); role != "" {
-			return nil, needsScript{role}
+		if p.script != "" {
+			return nil, needsScript{p.script}
 		}
 		if c.carries != 0 {
 			return nil, p.stuck([]failure{{c, rej}})
@@ -301,6 +307,7 @@ func (p *planner) try(c change) *tx.Reject {
 	}
 	before := p.trial.Catalog()
 	if rej := p.trial.Try(&raws[0]); rej != nil {
+		p.script = cmp.Or(p.script, p.scriptFor(c, rej))
 		return rej
 	}
 	p.done = append(p.done, step{p.withLosses(c), p.rebuilds(c, before, p.trial.Catalog())})

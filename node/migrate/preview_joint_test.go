@@ -96,6 +96,16 @@ func TestPlanTakesTurnsBetweenJointAndOwnSchemas(t *testing.T) {
 	c.gives("SELECT matviewname, matviewowner FROM pg_matviews", "bill|j", "gross|weir", "used|weir")
 }
 
+func TestPlanDropsTheJointViewsInItsWay(t *testing.T) {
+	c := startConsortium(t)
+	c.network.approve = c.approve
+	const folder = `CREATE SCHEMA j AUTHORIZATION j; CREATE TABLE j.tariff (eur int);
+		CREATE VIEW j.dearest AS SELECT max(eur) AS eur FROM tariff`
+	c.apply(application(folder))
+	c.apply(application(strings.Replace(folder, "int", "bigint", 1)))
+	c.gives("SELECT pg_typeof(eur) FROM j.dearest", "bigint")
+}
+
 func TestPreviewListsAllThatAScriptChangesAndUses(t *testing.T) {
 	c := startConsortium(t)
 	const twin = "bet\u0430"
