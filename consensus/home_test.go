@@ -81,9 +81,9 @@ func TestConfigIsReadStrictly(t *testing.T) {
 		t.Fatal(err)
 	}
 	for old, bad := range map[string][2]string{
-		"timeout_commit = \"10ms\"":     {"timeout_comit = \"0s\"", "unknown setting"},
-		"timeout_propose = \"400ms\"":   {"timeout_propose = \"soon\"", "invalid duration"},
-		"timeout_prevote = \"250ms\"":   {"timeout_prevote = \"-1s\"", "negative"},
+		"timeout_commit = \"200ms\"":    {"timeout_comit = \"0s\"", "unknown setting"},
+		"timeout_propose = \"2s\"":      {"timeout_propose = \"soon\"", "invalid duration"},
+		"timeout_prevote = \"1s\"":      {"timeout_prevote = \"-1s\"", "negative"},
 		"create_empty_blocks = false":   {"create_empty_blocks = \"no\"", "have type bool"},
 		"max_packet_msg_payload_size =": {"max_packet_msg_payload_size = true #", "have type int"},
 	} {

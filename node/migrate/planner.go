@@ -374,7 +374,7 @@ func (p *planner) makeWay(failures []failure) bool {
 		if have == nil || !slices.Contains([]string{"2BP01", "0A000", "42P16", "42P13"}, f.rej.SQLState) {
 			continue
 		}
-		if f.setsAside && p.try(setAside(p.current, have)) != nil && p.freeFromDomains(have) {
+		if f.setsAside && p.try(setAside(p.current, have)) != nil && p.freeName(have) {
 			_ = p.try(setAside(p.current, have)) // otherwise the failure is reported
 		}
 		for _, user := range have.parts { // they come back with the column's new type
@@ -400,14 +400,14 @@ func (p *planner) makeWay(failures []failure) bool {
 	return false
 }
 
-// freeFromDomains drops the defaults and constraints of domains that call a function, and reports
-// whether it has. They come back with its new definition.
-func (p *planner) freeFromDomains(function *object) bool {
-	done := len(p.done)
+// freeName drops the defaults and constraints of domains, and the triggers, that call a function and
+// so keep it from being renamed. It reports whether it has. They come back with its new definition.
+func (p *planner) freeName(function *object) bool {
+	done, call := len(p.done), qualify(function.schema, function.bare)+"("
 	for _, o := range p.current.objects {
 		for _, user := range o.parts {
-			if o.kind == kindDomain && user.drop != "" &&
-				strings.Contains(user.body, qualify(function.schema, function.bare)+"(") {
+			if o.kind == kindDomain && user.drop != "" && strings.Contains(user.body, call) ||
+				user.class == classTrigger && strings.Contains(user.body, normalise(call)) {
 				_ = p.try(change{sql: user.drop, object: o, removes: true}) // or the failure is reported
 			}
 		}

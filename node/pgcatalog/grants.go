@@ -146,6 +146,9 @@ func (t *tables) infoGrants() (out []row) {
 			grantee, also := cmp.Or(g.Role, "PUBLIC"), "NO"
 			if g.Role == r.Owner {
 				also = "YES"
+				if !slices.Contains(g.Rights, "SELECT") { // it is left out if PUBLIC has it
+					g.Rights = append([]string{"SELECT"}, g.Rights...)
+				}
 			}
 			for _, right := range g.Rights {
 				reads := "NO"
