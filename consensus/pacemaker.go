@@ -106,7 +106,7 @@ func (p *pacemaker) PrepareProposal(ctx context.Context, r *abci.RequestPrepareP
 		case <-time.After(wait):
 		}
 	}
-	// Each block is dated at least a millisecond after the last, so faster ones would outrun the clock.
+	// A block is dated at least a millisecond after the last, so faster ones would outrun the clock.
 	time.Sleep(min(time.Until(r.Time), time.Millisecond))
 	return p.Application.PrepareProposal(ctx, r)
 }

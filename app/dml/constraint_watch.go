@@ -57,7 +57,8 @@ func (w *watcher) placeRow(position int, removed, added bool) {
 // returns nil if the table has no such constraints, no copies of its rows and no children.
 func (ck *Checker) Watch(rel *replicated.Relation) table.Watcher {
 	id := rel.Def.ID
-	children, indexes, late := ck.s.Catalog().ReferredBy(id), ck.s.Indexes(id), lateCopies(ck.s, rel.Def)
+	children, indexes := ck.s.Catalog().ReferredBy(id), ck.s.Indexes(id)
+	late := lateCopies(ck.s, rel.Def)
 	if len(rel.Def.Uniques)+len(rel.Def.References)+len(children)+len(indexes)+len(late) == 0 {
 		return nil
 	}

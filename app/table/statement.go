@@ -401,7 +401,9 @@ func (w *Writer) match(entry []byte, where expr.Expr) ([]value.Datum, *tx.Reject
 }
 
 // scan is Matching for at most limit rows, without a key.
-func (w *Writer) scan(where expr.Expr, limit int, ranges ...KeyRange) (out []Row, fault *tx.Reject) {
+func (w *Writer) scan(where expr.Expr, limit int, ranges ...KeyRange) (
+	out []Row, fault *tx.Reject,
+) {
 	seen := 0
 	visit := func(key, entry []byte) bool {
 		if seen++; seen > limit {

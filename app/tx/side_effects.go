@@ -107,8 +107,8 @@ func NeedsSession() *Reject {
 	return rej
 }
 
-// HiddenFailure replaces the message of an error that could quote rows which the caller of a definer
-// may not read.
+// HiddenFailure replaces the message of an error that could quote rows which the caller of a
+// definer may not read.
 const HiddenFailure = "a statement fails in a routine that uses hidden rows"
 
 // NeedsLocalRun reports whether err is LockBusy or NeedsSession, which a session can avoid by

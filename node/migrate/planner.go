@@ -106,10 +106,10 @@ func (g *goal) plan(ctx context.Context, fork *app.Fork, mayScan func(id uint32)
 	return nil, err
 }
 
-// planIn plans for the folder's role, or else a script, which can have the rights of several parties.
-func (g *goal) planIn(ctx context.Context, in scope, fork *app.Fork, mayScan func(id uint32) bool) (
-	*planner, error,
-) {
+// planIn plans for the folder's role, or else a script, which can have several parties' rights.
+func (g *goal) planIn(
+	ctx context.Context, in scope, fork *app.Fork, mayScan func(id uint32) bool,
+) (*planner, error) {
 	p := &planner{goal: g, block: fork.Begin(), role: g.folder.role, scope: in}
 	var rej *tx.Reject
 	if p.trial, rej = p.block.Trial(p.role, mayScan); rej != nil {

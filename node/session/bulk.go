@@ -57,7 +57,7 @@ func (s *session) needsBulkLoad(state State, stmt sql.Statement, bytes int) bool
 }
 
 // largeKeyedTable returns the table to which a statement adds a primary key, if it takes a job to
-// store its rows by that key. Validators would accept the statement itself, and only index the rows.
+// store its rows by that key. Validators would accept the statement, and only index the rows.
 func (s *session) largeKeyedTable(
 	ctx context.Context, b *bound, one bufferedStatement,
 ) *catalog.Relation {

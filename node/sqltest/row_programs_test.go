@@ -14,7 +14,7 @@ import (
 	"weir/node/nodetest"
 )
 
-var programRounds = flag.Int("program-rounds", 400, "statements of TestRowProgramsMatchTheGeneralPath")
+var programRounds = flag.Int("program-rounds", 400, "statements that try row programs")
 
 const programSchema = `
 CREATE TABLE parent (k int PRIMARY KEY, n int NOT NULL CHECK (n < 40), s varchar(3) UNIQUE,
@@ -97,11 +97,11 @@ func outcomeOf(t *testing.T, c *pgconn.PgConn, text string) string {
 	return answer
 }
 
-func TestRowProgramsMatchTheGeneralPath(t *testing.T) {
+func startProgramSides(t *testing.T) (sides []programSide) {
 	n := nodetest.Start(t, func(g *auth.Genesis) {
-		g.Roles = append(g.Roles, auth.Role{Name: "alice", In: "weir", Gateways: []string{auth.AnyWriter}})
+		g.Roles = append(g.Roles,
+			auth.Role{Name: "alice", In: "weir", Gateways: []string{auth.AnyWriter}})
 	})
-	var sides []programSide
 	for _, schema := range []string{"fast", "general"} {
 		s := programSide{
 			schema == "general", nodetest.Connect(t, n.DSN("weir")), nodetest.Connect(t, n.DSN("alice")),
@@ -124,6 +124,11 @@ func TestRowProgramsMatchTheGeneralPath(t *testing.T) {
 		outcomeOf(t, s.alice, setup[1])
 		sides = append(sides, s)
 	}
+	return sides
+}
+
+func TestRowProgramsMatchTheGeneralPath(t *testing.T) {
+	sides := startProgramSides(t)
 	compare := func(as func(programSide) (*pgconn.PgConn, string)) string {
 		fast, text := as(sides[0])
 		general, other := as(sides[1])

@@ -11,8 +11,8 @@ const (
 	AccessPaths Since = 3
 	// LoadSigners: a load records the key that began it.
 	LoadSigners Since = 3
-	// TimedLoads: a load expires only after 15 seconds without a part, or five minutes after its first,
-	// however many blocks have passed.
+	// TimedLoads: a load expires only after 15 seconds without a part, or five minutes after its
+	// first, however many blocks have passed.
 	TimedLoads Since = 5
 	// ListedLegacyKeys: weir_keys also lists the keys that roles had under protocol version 1.
 	ListedLegacyKeys Since = 3

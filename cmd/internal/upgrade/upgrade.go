@@ -203,7 +203,8 @@ func unavailable(err error) bool {
 		return true
 	}
 	e, ok := errors.AsType[*api.Error](err)
-	return ok && e.Status == http.StatusServiceUnavailable
+	// A node that shuts down cancels the queries that it is running.
+	return ok && (e.Status == http.StatusServiceUnavailable || e.SQLState == "57014")
 }
 
 // report passes on a line of progress, unless it repeats the last one.

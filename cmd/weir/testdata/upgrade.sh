@@ -79,7 +79,7 @@ upgrade gamma
 await 'waiting for these nodes to run a release that supports it: delta of delta' cat gamma-upgrade.log
 expect alpha "SELECT state FROM weir_proposals WHERE id = 1" failed
 stop beta && start beta delta # its run outlasts the restart
-for org in alpha beta gamma; do wait "${run[$org]}"; done
+for org in beta alpha gamma; do wait "${run[$org]}"; done # the others would wait for beta for ever
 for org in alpha beta gamma delta; do await "protocol +version $version" at $org status; done
 cat alpha.out beta.out
 

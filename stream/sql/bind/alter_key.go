@@ -53,10 +53,10 @@ func (c *alteration) needsRowNumber(number int) bool {
 		})
 }
 
-// dropsStorageKey reports whether a subcommand drops the key by which the rows are stored.
-func (c *alteration) dropsStorageKey(cmd *ast.AlterTableCmd) bool {
-	return c.b.rules.Supports(feature.KeyChangesStorage) && cmd.Subtype == ast.AT_DropConstraint &&
-		c.next.RowNumber() < 0 && cmd.Name == catalog.KeyName(c.next)
+// dropsStorageKey reports whether dropping a constraint drops the key by which the rows are stored.
+func (c *alteration) dropsStorageKey(name string) bool {
+	return c.b.rules.Supports(feature.KeyChangesStorage) && c.next.RowNumber() < 0 &&
+		name == catalog.KeyName(c.next)
 }
 
 // dropStorageKey drops that key, so that the rows are stored by row number.

@@ -187,8 +187,14 @@ func (c *alteration) subcommand(cmd *ast.AlterTableCmd) error {
 		return c.dropExpression(cmd)
 	case ast.AT_AddIdentity, ast.AT_SetIdentity, ast.AT_DropIdentity:
 		return c.identity(cmd)
-	case ast.AT_DropConstraint:
-		if c.recheck[cmd.Name] = true; c.dropsStorageKey(cmd) {
+	}
+	return c.constraint(cmd)
+}
+
+// constraint binds any other subcommand, which must concern constraints.
+func (c *alteration) constraint(cmd *ast.AlterTableCmd) error {
+	if cmd.Subtype == ast.AT_DropConstraint {
+		if c.recheck[cmd.Name] = true; c.dropsStorageKey(cmd.Name) {
 			return c.dropStorageKey(cmd)
 		}
 	}

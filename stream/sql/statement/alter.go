@@ -38,9 +38,9 @@ type Alter struct {
 	Reindexed          []*catalog.Index // also the indexes whose predicates read a retyped column
 	// Followers has the changes of the tables and streams that follow from the change of a domain.
 	Followers []*Alter
-	// Keyed is set if the statement adds a primary key by which the rows can be stored. It has the same
-	// effect but for that, so it rewrites them. It replaces the statement wherever a rewrite is
-	// possible: for a table that one block can rewrite, and in a job that has no other statements.
+	// Keyed is set if the statement adds a primary key by which the rows can be stored. It also
+	// rewrites them by that key. It replaces the statement wherever that is possible: for a table
+	// that one block can rewrite, and in a job that has no other statements.
 	Keyed *Alter
 }
 

@@ -89,7 +89,8 @@ func rowStatement(stmt sql.Statement, cat *catalog.Catalog) sql.Statement {
 		return nil
 	}
 	if q, ok := stmt.(*sql.Select); ok {
-		if _, _, scan := PointQuery(q.Plan); q.Command == "" && (scan == nil || q.Draws || q.CallsRoutines) {
+		_, _, scan := PointQuery(q.Plan)
+		if q.Command == "" && (scan == nil || q.Draws || q.CallsRoutines) {
 			return nil
 		}
 		return q
