@@ -1,7 +1,10 @@
 package longtest
 
 import (
+	"hash/adler32"
 	"os"
+	"strconv"
+	"strings"
 	"testing"
 )
 
@@ -11,8 +14,8 @@ func Enabled() bool { return os.Getenv("WEIR_LONG_TESTS") == "1" }
 // Require skips the test unless long tests are enabled. why explains what makes it long.
 func Require(t testing.TB, why string) {
 	t.Helper()
-	if _, benchmark := t.(*testing.B); !benchmark && !Enabled() {
-		t.Skipf("%s: run scripts/test-long, or set WEIR_LONG_TESTS=1", why)
+	if _, benchmark := t.(*testing.B); !benchmark && (!Enabled() || !hasTurn(t)) {
+		t.Skipf("%s: run scripts/test-long, or set WEIR_LONG_TESTS=1 without WEIR_TEST_TURN", why)
 	}
 }
 
@@ -33,4 +36,21 @@ func Choose(short, full int) int {
 		return full
 	}
 	return short
+}
+
+// turns is the number of shares into which WEIR_TEST_TURN divides the long tests.
+const turns = 3
+
+// turn is the value of that variable. It is removed, because a test that starts the test binary
+// again must get what it asks for.
+var turn = func() string {
+	defer os.Unsetenv("WEIR_TEST_TURN")
+	return os.Getenv("WEIR_TEST_TURN")
+}()
+
+// hasTurn reports whether the top-level test of t belongs to the share that is to run.
+func hasTurn(t testing.TB) bool {
+	n, err := strconv.ParseUint(turn, 10, 64)
+	name, _, _ := strings.Cut(t.Name(), "/")
+	return err != nil || n%turns == uint64(adler32.Checksum([]byte(name)))%turns
 }
