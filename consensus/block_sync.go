@@ -143,14 +143,17 @@ const (
 	blockSyncPatience = 10 * time.Second
 	// nearlyDone is a number of blocks that consensus can fetch in little time.
 	nearlyDone = 100
+	// following is how far block sync stays behind a network with which it has caught up.
+	following = 10
 )
 
-// endWhenStalled leaves the last blocks to consensus if block sync no longer advances.
+// endWhenStalled leaves the last blocks to consensus if block sync no longer gains on its peers.
 //
 // The network may be waiting for this validator's votes. A peer that overstates its height keeps
 // CometBFT in block sync until 30 s after its last block, or for much longer if that block is old.
 // One that sends an invalid block also gets the sender of the next block banned for a minute, and
-// block sync never ends while all peers are banned.
+// block sync never ends while all peers are banned. If the others go on without this validator, an
+// overstated height keeps it following them for ever.
 func (r *delayedBlockSync) endWhenStalled() {
 	pool := poolOf(r.Reactor)
 	height, since := pool.Height(), time.Now()
@@ -161,9 +164,11 @@ func (r *delayedBlockSync) endWhenStalled() {
 		case <-tick:
 		}
 		peers := r.Switch.Peers().Copy()
-		if first, second, _ := pool.PeekTwoBlocks(); first != nil && second != nil ||
-			pool.Height() != height || !pool.IsRunning() || !halfAreBelow(peers, height+nearlyDone) {
-			height, since = pool.Height(), time.Now()
+		first, second, _ := pool.PeekTwoBlocks()
+		advances := first != nil && second != nil || pool.Height() != height
+		if height = pool.Height(); advances && !halfAreBelow(peers, height+following) ||
+			!pool.IsRunning() || !halfAreBelow(peers, height+nearlyDone) {
+			since = time.Now()
 		}
 		if time.Since(since) < blockSyncPatience {
 			continue
