@@ -115,9 +115,15 @@ func TestPlanKeepsTheFunctionsThatAFolderNames(t *testing.T) {
 func TestPlanRefusesWhatItCannotDo(t *testing.T) {
 	n := start(t)
 	const table = "CREATE TABLE t (a int PRIMARY KEY, b int NOT NULL)"
-	n.exec(table)
-	_, err := n.client.Plan(t.Context(), application("CREATE TABLE t (a int, b int PRIMARY KEY)"))
-	refused(t, err, "0A000", "DROP CONSTRAINT t_pkey")
+	const rekeyed = "CREATE TABLE t (a int, b int PRIMARY KEY)"
+	const view = "; CREATE MATERIALIZED VIEW v AS SELECT a FROM t"
+	n.exec(table + "; INSERT INTO t VALUES (1, 2)")
+	n.apply(application(rekeyed))
+	n.apply(application(table + view))
+	n.gives("TABLE t", "1|2")
+	_, err := n.client.Plan(t.Context(), application(rekeyed+view))
+	refused(t, err, "2BP01", "DROP CONSTRAINT t_pkey")
+	n.exec("DROP MATERIALIZED VIEW v")
 	_, err = n.client.Plan(t.Context(), application("CREATE EXTENSION nothing;"+table))
 	refused(t, err, "0A000", "is not available")
 	for renames, exchange := range map[string]bool{

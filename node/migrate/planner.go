@@ -454,7 +454,8 @@ func (p *planner) stuck(failures []failure) error {
 		return !f.removes && !slices.Contains(missingObject, f.rej.SQLState)
 	}))]
 	for _, blocked := range failures { // such as the primary key that another is to replace
-		if blocked.removes && blocked.rej.SQLState == "0A000" && blocked.object.key() == f.object.key() {
+		if blocked.removes && slices.Contains([]string{"0A000", "2BP01"}, blocked.rej.SQLState) &&
+			blocked.object.key() == f.object.key() {
 			f = blocked
 			break
 		}
