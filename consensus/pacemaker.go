@@ -24,6 +24,7 @@ type pacemaker struct {
 	lingerEnd   time.Time      // until then, a proposer with an empty mempool waits for a transaction
 	replying    time.Duration  // added to that for the many clients of a long block
 	active      bool           // the previous block had transactions, or changed consensus
+	adaptive    bool           // the timeouts follow the round trip, so there may be no pause
 }
 
 const (
@@ -65,6 +66,7 @@ func (p *pacemaker) FinalizeBlock(ctx context.Context, r *abci.RequestFinalizeBl
 	}
 	t := p.configured.adapt(next)
 	t.apply(p.live)
+	p.adaptive = t.linger > 0
 	if p.blockTime = r.Time; len(r.Txs) > 0 {
 		p.lingerEnd = time.Now().Add(t.linger)
 		p.replying = min(2*next.execution, maxReplying, t.propose/4)
@@ -107,7 +109,9 @@ func (p *pacemaker) PrepareProposal(ctx context.Context, r *abci.RequestPrepareP
 		}
 	}
 	// A block is dated at least a millisecond after the last, so faster ones would outrun the clock.
-	time.Sleep(min(time.Until(r.Time), time.Millisecond))
+	if p.adaptive {
+		time.Sleep(min(time.Until(r.Time), time.Millisecond))
+	}
 	return p.Application.PrepareProposal(ctx, r)
 }
 

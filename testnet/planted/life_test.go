@@ -78,7 +78,7 @@ var lifeBugs = []struct {
 		`if proof.Hash(b) == o.Hash || planted == "link-without-updates" {`,
 	}, `the copy of alpha_used differs`},
 	{"view-never-continues", edit{
-		"app/execute/backlog.go", "	if b.backlogs() == nil || len(regranted) == 0 && !b.continued {",
+		"app/execute/backlog.go", "	if len(regranted) == 0 && !b.continued || b.backlogs() == nil {",
 		`if b.backlogs() == nil || len(regranted) == 0 && !b.continued ||
 			planted == "view-never-continues" {`,
 	}, `does not continue by itself`},
