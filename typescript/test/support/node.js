@@ -3,6 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -24,6 +25,23 @@ export function recordedFile(protocol, name) {
 function trustingLocalClients(text) {
   const others = text.replace(/^(\[access]|trust_local =|reviewed =).*/gm, "");
   return `${others}\n[access]\ntrust_local = true\nreviewed = true\n`;
+}
+
+/**
+ * Returns the first of nine ports, in a range that no other package's tests use. The tenth reserves
+ * them until this process ends: another copy of a recorded home would pass for the new node.
+ */
+async function reservePorts() {
+  for (;;) {
+    const port = 10 * randomInt(1300, 1700);
+    const holder = createServer().unref();
+    try {
+      await once(holder.listen(port + 9, "127.0.0.1"), "listening");
+      return port;
+    } catch (error) {
+      if (error.code !== "EADDRINUSE") throw error;
+    }
+  }
 }
 
 /** A network of one validator, in a temporary home. */
@@ -50,9 +68,8 @@ export class TestNode {
 
   /** `fill` writes the home of a node whose ports begin at a number. */
   static async #launch(fill) {
-    // A random block of ports, in a range that no other test uses, is almost always free.
     for (let attempt = 1; ; attempt++) {
-      const node = new TestNode(fill, 10 * randomInt(1300, 1700));
+      const node = new TestNode(fill, await reservePorts());
       try {
         await node.run();
         return node;
