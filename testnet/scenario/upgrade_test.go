@@ -37,7 +37,6 @@ var viewQueries = map[string]string{
 }
 
 func TestUpgradeFromVersion2(t *testing.T) {
-	longtest.RequireAll(t, "builds an old release")
 	upgradeFrom(t, release{
 		commit: "7a0b1c6", version: 2,
 		insert: "MERGE INTO counter c USING (VALUES (2)) v (id) ON c.id = v.id " +
@@ -48,7 +47,6 @@ func TestUpgradeFromVersion2(t *testing.T) {
 
 // The old release has CometBFT v0.40.0, which stops at a block with the corrected median time.
 func TestUpgradeFromVersion3(t *testing.T) {
-	longtest.RequireAll(t, "builds an old release")
 	upgradeFrom(t, release{
 		commit: "9f56d294", version: 3,
 		insert:  "INSERT INTO counter VALUES (2, 0, int4range(1, 2)::text)",
@@ -68,7 +66,7 @@ func TestRollingUpgradeFromVersion4(t *testing.T) {
 // binary one at a time, and are then upgraded to the newest protocol version. Writes continue
 // meanwhile if the current binary takes them on the old version, and otherwise pause.
 func upgradeFrom(t *testing.T, from release) {
-	longtest.Require(t, "builds two programs and runs four validators")
+	longtest.RequireAll(t, "builds an old release")
 	t.Parallel()
 	dir := t.TempDir()
 	before, today := old(t, from.commit), today(t)
