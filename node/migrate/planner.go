@@ -400,8 +400,9 @@ func (p *planner) makeWay(failures []failure) bool {
 	return false
 }
 
-// freeName drops the defaults and constraints of domains, and the triggers, that call a function and
-// so keep it from being renamed. It reports whether it has. They come back with its new definition.
+// freeName drops the defaults and constraints of domains, and the triggers, that call a function
+// and so keep it from being renamed. It reports whether it has. They come back with its new
+// definition.
 func (p *planner) freeName(function *object) bool {
 	done, call := len(p.done), qualify(function.schema, function.bare)+"("
 	for _, o := range p.current.objects {
