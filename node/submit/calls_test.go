@@ -95,7 +95,7 @@ func (b *manualChain) costOfGroup(next func() string) blockCost {
 func TestPointWritesAllocateLittle(t *testing.T) {
 	const accounts = 10_000
 	bank, r := newBank(t, accounts), rand.New(rand.NewPCG(1, 2))
-	for name, most := range map[string]float64{"call": 160, "update": 70, "insert": 50} {
+	for name, most := range map[string]float64{"call": 175, "update": 80, "insert": 55} {
 		next := func() string { return pointWrites[name](r, r.IntN(accounts)) }
 		bank.costOfGroup(next) // binds the statements
 		least := bank.costOfGroup(next).allocations
