@@ -55,7 +55,7 @@ func (b *blockExecutor) withNested(e effect) effect {
 	return out
 }
 
-// parts returns the effects, with its parts instead of each callEffect.
+// parts iterates over effects, and replaces each callEffect with those that it contains.
 func parts(effects ...effect) iter.Seq[effect] {
 	return func(yield func(effect) bool) { eachOf(effects, yield) }
 }

@@ -121,7 +121,7 @@ func NewWriter(rel *replicated.Relation, rows *replicated.Overlay, now int64) *W
 	return w
 }
 
-// Hooks has values for the fields of these names in all Writers of a table on one goroutine.
+// Hooks holds the callbacks and the buffer that all Writers of a table on one goroutine share.
 type Hooks struct {
 	Conceal     func(*tx.Reject) *tx.Reject
 	Number      func() int64

@@ -85,7 +85,8 @@ func (s *State) lookUp(def *catalog.Relation, columns []int, where expr.Expr) (
 	return rows, true
 }
 
-// drawsBeyondRegisters is expr.Draws, which counts variables too.
+// drawsBeyondRegisters reports whether e calls a volatile function. Unlike expr.Draws, it ignores
+// variables, since a register keeps its value during a statement.
 func drawsBeyondRegisters(e expr.Expr) (found bool) {
 	expr.Walk(e, func(e expr.Expr) bool {
 		if c, ok := e.(*expr.Call); ok && !found && c.Fn != volatile.Variable {
