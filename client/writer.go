@@ -18,9 +18,10 @@ import (
 	"weir/stream/value"
 )
 
-// DefaultInFlight is how many batches of a lane are under way at once. A node keeps as many
-// that overtook an earlier one, so with more than that some may be sent twice.
-const DefaultInFlight = 16
+// DefaultInFlight is how many batches of a lane are under way at once: about three blocks, so that
+// each is full although a batch stays for two. A node keeps up to MaxInFlight that overtook an
+// earlier one.
+const DefaultInFlight = 32
 
 // MaxInFlight lets one writer fill the blocks of a network with long round trips.
 const MaxInFlight = 64

@@ -27,7 +27,7 @@ type Limits struct {
 func DefaultLimits() Limits {
 	return Limits{
 		Transactions: 5000, Bytes: 64 << 20,
-		WaitingPerLane: 16, WaitingBytesPerLane: 4 << 20,
+		WaitingPerLane: 64, WaitingBytesPerLane: 12 << 20,
 		WaitingPerSigner: 16 << 20, WaitingBytes: 64 << 20,
 		WaitingCountPerSigner: 4096, WaitingCount: 16384,
 	}

@@ -89,7 +89,7 @@ func (s *sender) start(a writerArgs) error {
 	s.keepLate = a.KeepLate
 	s.config = client.WriterConfig{
 		Key: c.key, Role: c.role, Relation: a.Relation, Replace: a.Replace, Patience: c.timeout,
-		InFlight: 2 * client.DefaultInFlight, Submitter: c.direct, Acknowledged: s.acknowledged,
+		InFlight: client.DefaultInFlight, Submitter: c.direct, Acknowledged: s.acknowledged,
 		Committed: func(p client.Position) { s.advance(p.Next) }, Whole: !a.Divert,
 	}
 	err := c.catchUp(s.ctx)
