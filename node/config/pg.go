@@ -29,7 +29,7 @@ const (
 // DefaultPG are the limits of a node that says nothing about them.
 func DefaultPG() PG {
 	return PG{
-		Connections: 300, MessageBytes: 32 << 20, Statements: 1000, Portals: 1000,
+		Connections: 2000, MessageBytes: 32 << 20, Statements: 1000, Portals: 1000,
 		StartupTimeout: Duration(10 * time.Second), MessageTimeout: Duration(time.Minute),
 		WriteTimeout: Duration(5 * time.Minute),
 	}

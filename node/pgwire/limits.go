@@ -28,7 +28,7 @@ type Limits struct {
 
 // The defaults of Limits. Sessions may idle for ever, as PostgreSQL's may.
 const (
-	DefaultConnections  = 300
+	DefaultConnections  = 2000
 	DefaultMessageBytes = 32 << 20
 	DefaultStatements   = 1000
 	DefaultPortals      = 1000

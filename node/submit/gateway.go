@@ -124,7 +124,7 @@ func (g *Gateway) write(ctx context.Context, what session.Write, part *tx.Part) 
 	case len(w.Rows) == 1 && len(w.Statements) == 0 && w.SideEffects.Empty():
 		w.Alone = w.TxnID != 0 // the ID belongs to this write only
 		g.pipeline(w.Role, w.Rows[0].Relation).Add(w)
-	case s != nil && s.Rules().Writable() && w.groupable():
+	case s != nil && s.Rules().Writable() && w.gathers():
 		group := g.grouper(w.Role)
 		group.add(w)
 		defer group.done()

@@ -17,9 +17,7 @@ const (
 	// groupingLasts is how long grouping continues after that. Clients that wait for the same block
 	// all become idle at once, and would otherwise start each round without it.
 	groupingLasts = 200 * time.Millisecond
-	// With gatherFrom busy clients, a group waits up to maxGathering for those of the groups before
-	// it.
-	gatherFrom   = 64
+	// maxGathering is how long a group waits for the clients of the groups before it.
 	maxGathering = 100 * time.Millisecond
 	// A group has at most maxGroupStatements statements of maxGroupedText bytes, and is sent once it
 	// has maxGroupBytes. It then fits the default transaction and block.
@@ -28,9 +26,9 @@ const (
 	maxGroupBytes      = 48 << 10
 )
 
-// grouper implements group commit for the single statements of one role. Sharing a signed
-// transaction saves each validator a signature check, a nonce record and a step of the views per
-// statement. Each statement still commits or fails by itself.
+// grouper implements group commit for the writes of one role, so that they share blocks. Single
+// statements also share a signed transaction, which saves each validator a signature check, a nonce
+// record and a step of the views per statement. Each still commits or fails by itself.
 type grouper struct {
 	g *Gateway
 
@@ -42,7 +40,7 @@ type grouper struct {
 	timer     *time.Timer // sends queue; nil if that is empty
 	opened    time.Time   // when the first of them came
 	seen      int         // the length of queue when timer last fired
-	inFlight  int         // groups
+	inFlight  int         // groups and commits
 	returning int         // clients that have their results, and should soon send more
 	usualWork uint64      // a moving average of the work that a statement has used
 }
@@ -50,6 +48,11 @@ type grouper struct {
 // groupable reports whether a write can share a signed transaction with other statements.
 func (w *write) groupable() bool {
 	return w.Autocommit && len(w.Statements[0]) <= maxGroupedText && w.SideEffects.Empty()
+}
+
+// gathers reports whether a write should wait for others. The lanes of rows have their own batches.
+func (w *write) gathers() bool {
+	return w.groupable() || w.LocalRun != nil && len(w.Statements) > 0 && len(w.Rows) == 0
 }
 
 func (g *Gateway) grouper(role string) *grouper {
@@ -102,7 +105,7 @@ func (c *grouper) lingered() {
 	arriving := c.returning > 0 && (c.seen < len(c.queue) || c.undecided > len(c.queue))
 	switch {
 	case c.timer == nil: // it has been sent meanwhile
-	case c.undecided+c.returning >= gatherFrom && (c.inFlight > 0 || arriving) &&
+	case c.undecided+c.returning >= groupFrom && (c.inFlight > 0 || arriving) &&
 		time.Since(c.opened) < maxGathering:
 		c.seen = len(c.queue)
 		c.timer.Reset(linger)
@@ -117,13 +120,31 @@ func (c *grouper) flush() {
 	if c.timer != nil {
 		c.timer.Stop()
 	}
-	if len(c.queue) == 1 {
-		go c.g.sendAlone(c.queue[0])
-	} else if len(c.queue) > 1 {
+	group := c.queue[:0]
+	for _, w := range c.queue {
+		if w.groupable() {
+			group = append(group, w)
+		} else {
+			c.inFlight++
+			go c.sendCommit(w)
+		}
+	}
+	if len(group) == 1 {
+		go c.g.sendAlone(group[0])
+	} else if len(group) > 1 {
 		c.inFlight++
-		go c.send(c.queue, c.usualWork)
+		go c.send(group, c.usualWork)
 	}
 	c.queue, c.bytes, c.timer = nil, 0, nil
+}
+
+// sendCommit sends a transaction that has run locally, and so needs a header of its own.
+func (c *grouper) sendCommit(w *write) {
+	c.g.sendAlone(w)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.inFlight--
+	c.returning++
 }
 
 func (c *grouper) done() {
