@@ -46,7 +46,7 @@ func (b *blockExecutor) checkStatement(t *tx.Tx, op *weirv1.Statement, defs *ddl
 	if rej != nil {
 		return nil, rej
 	}
-	stmt, rej := b.s.BindToRun(text, op.GetPath())
+	stmt, rej := b.s.BindToRun(text, op.GetPath(), nil)
 	if rej == nil {
 		rej = checkInGroup(t, stmt)
 	}

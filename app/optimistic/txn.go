@@ -171,7 +171,8 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 	if text, rej = t.s.AssumeRole(text); rej != nil {
 		return nil, rej
 	}
-	stmt, rej := t.s.BindObserving(text, path, names.note)
+	defer func() { t.s.Loaded = writeset.Loaded{} }()
+	stmt, rej := t.s.BindToRun(text, path, names.note)
 	if rej != nil {
 		return nil, rej
 	}

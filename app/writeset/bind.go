@@ -27,10 +27,12 @@ func (s *State) Bind(text string, searchPath []string) (sql.Statement, *tx.Rejec
 	return s.BindObserving(text, searchPath, nil)
 }
 
-// BindToRun is like Bind, but the statement may be that of a row program, which it then loads. Such
-// a statement can only be executed, and at once.
-func (s *State) BindToRun(text string, searchPath []string) (sql.Statement, *tx.Reject) {
-	return s.bind(text, searchPath, nil, true)
+// BindToRun is like BindObserving, but the statement may be that of a row program, which it then
+// loads. Such a statement can only be executed, and at once.
+func (s *State) BindToRun(text string, searchPath []string, found func(*catalog.Relation)) (
+	sql.Statement, *tx.Reject,
+) {
+	return s.bind(text, searchPath, found, true)
 }
 
 // BindObserving is like Bind, and also calls found, if it is not nil, for each relation that a name

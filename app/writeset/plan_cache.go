@@ -86,7 +86,7 @@ func (s *State) fromTemplate(text string, o sql.Options, load bool) (
 		return nil, nil
 	}
 	s.Budget.Charge(int64(min(len(text), template.MaxBytes)/scanBytes), 0)
-	shape, ok := template.Scan(text)
+	shape, ok := template.Scan(text, load && s.HasPrograms())
 	if !ok {
 		return nil, nil
 	}

@@ -47,7 +47,8 @@ type Raw struct {
 	Memory    *memory.Pool
 	PlanBytes int64
 	// LacksPlan is set if the last binding of a write has found that no such statement has a plan.
-	LacksPlan bool
+	// HasPlan is set if it has used that plan.
+	LacksPlan, HasPlan bool
 
 	template    *template // nil if the statement cannot be cached
 	queryString string    // the query string that contains the statement

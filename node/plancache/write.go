@@ -24,7 +24,7 @@ const writePrefix = "\x00\x00"
 // ParseWrite is Parse for a write that can have a template. It returns nil for any other text,
 // including one that does not parse.
 func (k *Cache) ParseWrite(text string) *Raw {
-	shape, ok := generic.Scan(text)
+	shape, ok := generic.Scan(text, false)
 	if !ok {
 		return nil
 	}
@@ -81,5 +81,6 @@ func (r *Raw) bindWrite(cat *catalog.Catalog, o sql.Options) (stmt sql.Statement
 	if m.Run(func() { stmt = k.generic.Instantiate(r.shape, env, m) }) != nil {
 		return nil
 	}
+	r.HasPlan = stmt != nil
 	return stmt
 }

@@ -1,10 +1,14 @@
 package session
 
 import (
+	"context"
+
 	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/plancache"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
+	"weir/stream/sql/template"
 	"weir/stream/value"
 )
 
@@ -19,6 +23,45 @@ func (s *session) validatorText(p *prepared, b *bound, args []value.Datum) (stri
 		return "", err
 	}
 	return s.withSettings(b.state, b.stmt, text)
+}
+
+// inlineParams returns the text of a statement with its parameters replaced by literals.
+func inlineParams(p *prepared, args []value.Datum) (_ string, err error) {
+	if len(args) == 0 {
+		return p.raw.Text, nil
+	}
+	if p.parameters == nil {
+		if p.parameters, err = parse.FindParameters(p.raw.Text); err != nil {
+			return "", err
+		}
+	}
+	literals := make([]string, len(args))
+	for i, a := range args {
+		literals[i] = paramLiteral(a, p.Params()[i], p.rowTypes)
+	}
+	return p.parameters.Inline(literals)
+}
+
+// rebindToSend is rebind for a statement outside a transaction. If only validators evaluate it, and
+// its generic plan shows that values do not affect its binding, it keeps that of an earlier
+// execution. The statement of the result must then not be evaluated.
+func (p *prepared) rebindToSend(ctx context.Context, args []value.Datum) (*bound, error) {
+	s := p.s
+	return s.bindFresh(ctx, p.raw, func() (*bound, error) {
+		state, err := s.stateFor(ctx, p.raw)
+		if err != nil {
+			return nil, err
+		}
+		b := p.generic.on(s, state)
+		if b == nil || s.chooseMode(b, p.raw.Text) != modeDirect || s.RunWritesLocally {
+			return p.bindIn(ctx, state, args)
+		}
+		b.otherValues = true
+		if b.inlined, err = inlineParams(p, args); err != nil || len(b.inlined) > template.MaxBytes {
+			return p.bindIn(ctx, state, args) // it may need a load
+		}
+		return b, nil
+	})
 }
 
 // bindInlined binds a write or a call with its parameters inlined, which validators need anyway, so
@@ -41,7 +84,9 @@ func (p *prepared) bindInlined(state State, args []value.Datum) *bound {
 	if err != nil || !p.describes(b) || p.s.checkRowSecurity(b.stmt) != nil {
 		return nil
 	}
-	b.inlined, p.untemplated = text, raw.LacksPlan
+	if b.inlined, p.untemplated = text, raw.LacksPlan; raw.HasPlan {
+		p.generic = keepBinding(b)
+	}
 	return b
 }
 

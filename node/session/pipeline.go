@@ -96,7 +96,7 @@ func (s *session) sendTogether(ctx context.Context, calls []pgwire.Call) (
 	_ []pgwire.Answer, needsRun bool, err error,
 ) {
 	defer s.trackStatement(calls[0].Prepared.(*prepared).raw.Text, true)(&err)
-	m := &pipelineBatch{s: s}
+	m := &pipelineBatch{s: s, alone: len(calls) == 1}
 	for i := 0; i < len(calls) && err == nil; i++ {
 		err = m.add(ctx, calls[i])
 	}
@@ -168,6 +168,7 @@ func (s *session) mayNeedLocalRun(c pgwire.Call) bool {
 // pipelineBatch collects the calls of a pipeline for one transaction.
 type pipelineBatch struct {
 	s       *session
+	alone   bool // it has one call, which is not coalesced
 	buffer  txnBuffer
 	stmts   []sql.Statement
 	rows    []int64 // the row count of each statement, if it is known in advance
@@ -180,7 +181,11 @@ type pipelineBatch struct {
 // depends on the order fails with errNeedsRun.
 func (m *pipelineBatch) add(ctx context.Context, c pgwire.Call) error {
 	p := c.Prepared.(*prepared)
-	b, err := p.rebind(ctx, c.Args)
+	rebind := p.rebind
+	if m.alone {
+		rebind = p.rebindToSend
+	}
+	b, err := rebind(ctx, c.Args)
 	if err != nil {
 		return err
 	}
@@ -262,18 +267,6 @@ func (m *pipelineBatch) put(ctx context.Context, b *bound, p *prepared, args []v
 	}
 	m.stmts, m.rows, m.at = append(m.stmts, b.stmt), append(m.rows, rows), append(m.at, at)
 	return nil
-}
-
-// inlineParams returns the text of a statement with its parameters replaced by literals.
-func inlineParams(p *prepared, args []value.Datum) (string, error) {
-	if len(args) == 0 {
-		return p.raw.Text, nil
-	}
-	literals := make([]string, len(args))
-	for i, a := range args {
-		literals[i] = paramLiteral(a, p.Params()[i], p.rowTypes)
-	}
-	return sql.Inline(p.raw.Text, literals)
 }
 
 // send sends the buffered calls as one transaction and records their results.

@@ -194,8 +194,10 @@ type bound struct {
 	formats value.Settings // the session's format settings at bind time
 	role    string         // current_user at bind time
 
-	inlined  string // the text with its parameters, if it was bound from that
-	commutes bool   // it runs in a transaction that can pass on its locks; see txn_commute.go
+	inlined string // the text with its parameters, if it was bound from that
+	// otherValues is set if stmt has the values of an earlier execution; see rebindToSend.
+	otherValues bool
+	commutes    bool // it runs in a transaction that can pass on its locks; see txn_commute.go
 
 	substitute *pgcatalog.Substitute // what runs in place of a statement of a dump
 	block      *plpgsql.Unit         // a DO block that the session interprets; see do.go

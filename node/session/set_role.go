@@ -134,7 +134,7 @@ func (s *session) bulkSender() (BulkSender, bool) {
 // simpleInsertOf is asSimpleInsert, unless validators would reject the coalesced statement, which
 // names all columns and no role.
 func (s *session) simpleInsertOf(b *bound) *simpleInsert {
-	if s.assumedRole() != "" || s.insertsByColumn(b.state, b.stmt) {
+	if b.otherValues || s.assumedRole() != "" || s.insertsByColumn(b.state, b.stmt) {
 		return nil
 	}
 	return asSimpleInsert(b.stmt, b.state.Catalog())

@@ -11,9 +11,11 @@ import (
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/plancache"
+	"weir/protocol"
 	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
+	"weir/stream/sql/parse"
 	"weir/stream/value"
 )
 
@@ -108,7 +110,7 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 		p.rowTypes = state.Catalog()
 	}
 	if !b.system {
-		p.cat, p.bound = b.state.Catalog(), b
+		p.cat, p.described = b.state.Catalog(), keepBinding(b)
 	}
 	return p, nil
 }
@@ -130,11 +132,14 @@ func (s *session) withText(raw *plancache.Raw, text string) (*plancache.Raw, err
 type prepared struct {
 	rowTypes *catalog.Catalog // names the row types of the parameters; nil if none has one
 
-	s     *session
-	raw   *plancache.Raw
-	stmt  sql.Statement    // as bound for its description
-	cat   *catalog.Catalog // the catalog that it was bound against; nil for a system query
-	bound *bound           // the result of that binding; nil for a system query
+	s    *session
+	raw  *plancache.Raw
+	stmt sql.Statement    // as bound for its description
+	cat  *catalog.Catalog // the catalog that it was bound against; nil for a system query
+
+	described  *keptBinding      // of stmt
+	generic    *keptBinding      // of the last execution that had a generic plan
+	parameters *parse.Parameters // set by inlineParams
 
 	wireTypes   []pgwire.Column // see bound.wireTypes
 	untemplated bool            // bindInlined has declined it
@@ -148,23 +153,53 @@ var _ pgwire.CatalogParams = (*prepared)(nil)
 // parameter values are now known. A statement without parameters reuses its binding if the catalog
 // and the relevant settings are unchanged.
 func (p *prepared) rebind(ctx context.Context, args []value.Datum) (*bound, error) {
-	return p.s.bindFresh(ctx, p.raw, func() (*bound, error) { return p.bindArgs(ctx, args) })
+	return p.s.bindFresh(ctx, p.raw, func() (*bound, error) {
+		state, err := p.s.stateFor(ctx, p.raw)
+		if err != nil {
+			return nil, err
+		}
+		return p.bindIn(ctx, state, args)
+	})
 }
 
-func (p *prepared) bindArgs(ctx context.Context, args []value.Datum) (*bound, error) {
-	state, err := p.s.stateFor(ctx, p.raw)
-	if err != nil {
-		return nil, err
+// keptBinding is a binding that later executions may use. It holds no state, which would keep the
+// pages of its height in memory.
+type keptBinding struct {
+	bound
+	catalog *catalog.Catalog
+	rules   protocol.Rules
+}
+
+// keepBinding returns nil if a binding depends on more than keptBinding.on compares.
+func keepBinding(b *bound) *keptBinding {
+	if info := b.stmt.Common(); info.Restricted != "" || info.Unguarded {
+		return nil
 	}
+	k := &keptBinding{*b, b.state.Catalog(), b.state.TxLimits().Rules}
+	k.state = nil
+	return k
+}
+
+// on returns the binding for a state, or nil if k is nil or outdated.
+func (k *keptBinding) on(s *session, state State) *bound {
+	if k == nil || k.catalog != state.Catalog() || k.rules != state.TxLimits().Rules ||
+		k.role != s.currentRole() || k.pathSetting != s.vars[searchPath] ||
+		k.formats != s.vars.Formats() || s.hadCustom && k.stmt.Common().ReadsSettings {
+		return nil
+	}
+	b := k.bound
+	b.state = state
+	return &b
+}
+
+func (p *prepared) bindIn(ctx context.Context, state State, args []value.Datum) (
+	_ *bound, err error,
+) {
 	_, query := p.stmt.(*sql.Select)
-	if (query || isWrite(p.stmt) || isTxnControl(p.stmt)) &&
-		len(p.Params()) == 0 && p.cat == state.Catalog() &&
-		p.stmt.Common().Restricted == "" && !p.stmt.Common().Unguarded &&
-		p.bound.role == p.s.currentRole() && !p.stmt.Common().ReadsSettings &&
-		p.bound.pathSetting == p.s.vars[searchPath] && p.bound.formats == p.s.vars.Formats() {
-		b := *p.bound
-		b.state = state
-		return &b, nil
+	if (query || isWrite(p.stmt) || isTxnControl(p.stmt)) && len(p.Params()) == 0 {
+		if b := p.described.on(p.s, state); b != nil {
+			return b, nil
+		}
 	}
 	if b := p.bindInlined(state, args); b != nil {
 		return b, nil
@@ -295,6 +330,10 @@ func (p *prepared) run(ctx context.Context, args []value.Datum, out pgwire.RowWr
 	mode, err := p.enterMode(ctx, b, args)
 	if err != nil {
 		return "", err
+	}
+	if b.otherValues && mode != modeDirect { // another session has changed what the node holds
+		p.generic = nil
+		return p.run(ctx, args, out)
 	}
 	defer s.txn.noteCTIDs(b)
 	query, _ := b.stmt.(*sql.Select)

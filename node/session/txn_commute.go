@@ -99,6 +99,9 @@ const noneToPass = -1
 // bindCaughtUp is rebind on a state that the statement may use.
 func (p *prepared) bindCaughtUp(ctx context.Context, args []value.Datum) (*bound, error) {
 	s := p.s
+	if s.status == 0 {
+		return p.rebindToSend(ctx, args)
+	}
 	b, err := p.rebind(ctx, args)
 	if err != nil || !s.inOptimisticTxn() || isSessionLocal(p.raw) {
 		return b, err

@@ -39,6 +39,12 @@ func (p *prepared) write(
 		return commandTag(b.stmt, n), err
 	}
 	tag, err = run(s, ctx, one, b.stmt, out)
+	if b.otherValues && tx.AsReject(err) != nil { // the other ways to run it need its values
+		var invalid error
+		if b, invalid = p.rebind(ctx, args); invalid != nil {
+			return "", invalid
+		}
+	}
 	if s.status == 0 && tx.NeedsLocalRun(err) {
 		tag, err = s.writeImplicitTxn(ctx, one, b.stmt, out)
 	}

@@ -1,6 +1,7 @@
 package sqltest_test
 
 import (
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
@@ -133,6 +134,9 @@ func TestRowProgramsMatchTheGeneralPath(t *testing.T) {
 		fast, text := as(sides[0])
 		general, other := as(sides[1])
 		got, want := outcomeOf(t, fast, text), outcomeOf(t, general, other)
+		if fast.TxStatus() != 'I' {
+			got, want = got+outcomeOf(t, fast, "COMMIT"), want+outcomeOf(t, general, "COMMIT")
+		}
 		if got != want {
 			t.Fatalf("%s\ngives %q, but the general path %q", text, got, want)
 		}
@@ -150,8 +154,12 @@ func TestRowProgramsMatchTheGeneralPath(t *testing.T) {
 			switch {
 			case way == 0:
 				return s.weir, strings.ReplaceAll(change, "@", table) + " alice"
-			case way%2 == 0:
+			case way%4 == 0:
 				return conn, s.direct(strings.ReplaceAll(programStatements[i], "@", table), a, b, c)
+			case way%2 == 0: // the session runs it too, and validators repeat even a query
+				text := s.direct(strings.ReplaceAll(programStatements[i], "@", table), a, b, c)
+				outcomeOf(t, conn, "BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO log (line) VALUES ('')")
+				return conn, text
 			}
 			return conn, fmt.Sprintf("CALL %s%d(%s, %s, %s, NULL)", table, i, a, b, c)
 		})
@@ -193,5 +201,65 @@ func TestRevokedPrivilegeIsNotRemembered(t *testing.T) {
 		if !strings.HasPrefix(got, "error 42501 permission denied for t") {
 			t.Errorf("without %s: %q", privilege, got)
 		}
+	}
+}
+
+func TestPreparedWritesUseTheValuesOfEachExecution(t *testing.T) {
+	c := nodetest.Connect(t, nodetest.Start(t).DSN("weir"))
+	outcomeOf(t, c, `CREATE TABLE t (k int PRIMARY KEY, n int, s varchar(3));
+		CREATE SCHEMA other; CREATE TABLE other.t (LIKE t);
+		CREATE PROCEDURE put(k int) LANGUAGE plpgsql AS
+			$$ BEGIN INSERT INTO t VALUES (k, 0, current_setting('my.tag', true)); END $$`)
+	for name, text := range map[string]string{
+		"insert": "INSERT INTO t VALUES ($1, 10 / $2, $3)", "call": "CALL put($1)",
+		"update": "UPDATE t SET n = n + $2 WHERE k >= $1",
+	} {
+		if _, err := c.Prepare(t.Context(), name, text, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, step := range [][2]string{
+		{"insert 1 1 a", "INSERT 0 1"},
+		{"insert 2 2 b", "INSERT 0 1"},
+		{"insert 2 5 c", "23505"},
+		{"insert 3 0 c", "22012"},
+		{"insert 3 5 long", "22001"},
+		{"insert 3 5 c", "INSERT 0 1"},
+		{"update 1 1", "UPDATE 3"},
+		{"update 3 7", "UPDATE 1"},
+		{"update 3 2147483647", "22003"},
+		{"call 4", "CALL"},
+		{"SET my.tag = 'x'"},
+		{"call 5", "CALL"},
+		{"SET my.tag = 'y'"},
+		{"call 6", "CALL"},
+		{"SET search_path = other"},
+		{"insert 7 1 d", "INSERT 0 1"},
+		{"RESET search_path"},
+		{"BEGIN"},
+		{"insert 8 1 e", "INSERT 0 1"},
+		{"insert 9 2 f", "INSERT 0 1"},
+		{"COMMIT"},
+		{"SET default_transaction_read_only = on"},
+		{"update 1 1", "25006"},
+	} {
+		if step[1] == "" {
+			outcomeOf(t, c, step[0])
+			continue
+		}
+		words := bytes.Fields([]byte(step[0]))
+		res := c.ExecPrepared(t.Context(), string(words[0]), words[1:], nil, nil).Read()
+		got := res.CommandTag.String()
+		if e, ok := errors.AsType[*pgconn.PgError](res.Err); ok {
+			got = e.Code
+		}
+		if got != step[1] {
+			t.Errorf("%s: got %s, want %s", step[0], got, step[1])
+		}
+	}
+	const want = "(1,11,a)(2,6,b)(3,10,c)(4,0,)(5,0,x)(6,0,y)(8,10,e)(9,5,f)"
+	got := outcomeOf(t, c, "SELECT string_agg(t::text, '' ORDER BY k) FROM t")
+	if !strings.Contains(got, want) {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

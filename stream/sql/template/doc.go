@@ -3,7 +3,7 @@
 //
 //	text ─> Scan ─> Shape: key, literals ─> Bind (once for each key) ─> Plan ─> Instantiate
 //
-// [Scan] recognises short INSERT, UPDATE, DELETE and CALL statements without parsing them. It
+// [Scan] recognises short writes, calls and queries of one relation without parsing them. It
 // replaces only literals whose value cannot influence how the statement is bound; all others stay
 // in the key. [Bind] binds the key with a variable for each literal, and [Plan.Instantiate] fills
 // in the values. The statements of routines use the last step too; see [Fill].

@@ -64,7 +64,8 @@ func Bind(shape Shape, cat *catalog.Catalog, o sql.Options) *Plan {
 	if err != nil || rights.asked || temporary || len(stmt.Common().Notices) > 0 {
 		return nil
 	}
-	if q, ok := stmt.(*sql.Select); ok && !q.CallsRoutines || !ok && sql.Target(stmt) == 0 {
+	q, query := stmt.(*sql.Select)
+	if query && !q.CallsRoutines && !shape.query || !query && sql.Target(stmt) == 0 {
 		return nil // a built-in function, or a procedure of the network, may need constants
 	}
 	stmt.Common().Params, stmt.Common().Unbound = nil, false
@@ -72,6 +73,9 @@ func Bind(shape Shape, cat *catalog.Catalog, o sql.Options) *Plan {
 	if o.Rules.Supports(feature.RowPrograms) &&
 		o.Meter.Run(func() { p.Program = Compile(stmt, cat, o.Meter) }) != nil {
 		return nil
+	}
+	if query && shape.query && (p.Program == nil || q.Lock != nil || q.AsOf != nil) {
+		return nil // the plan of any other query may depend on its values
 	}
 	return p
 }

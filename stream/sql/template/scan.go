@@ -21,6 +21,7 @@ type Shape struct {
 	// value.Null, since its context decides.
 	Key      string
 	literals []string // as written, without the quotes of a string
+	query    bool     // it is a SELECT with FROM and WHERE
 }
 
 // scanner is a lexer for a subset of SQL. It gives up on anything that it could read differently
@@ -32,6 +33,7 @@ type scanner struct {
 	copied   int // the text before this offset is in key
 	literals []string
 
+	query   bool   // see Shape
 	inserts bool   // it is an INSERT
 	call    bool   // the next parenthesis holds the arguments of the statement's routine
 	operand bool   // a literal here would be an operand, and not a part of other syntax
@@ -41,13 +43,14 @@ type scanner struct {
 	closed  bool   // a clause has begun in which literals may be positions or must be constants
 }
 
-// Scan returns the shape of a statement. ok is false if it cannot have a template.
-func Scan(text string) (shape Shape, ok bool) {
+// Scan returns the shape of a statement. ok is false if it cannot have a template. A query with
+// FROM can have one only with queries.
+func Scan(text string, queries bool) (shape Shape, ok bool) {
 	if len(text) > MaxBytes || strings.IndexByte(text, 0) >= 0 || !utf8.ValidString(text) {
 		return shape, false
 	}
 	s := scanner{text: text}
-	if !s.start() {
+	if !s.start(queries) {
 		return shape, false
 	}
 	s.key, s.literals = make([]byte, 0, 256), make([]string, 0, 8)
@@ -56,11 +59,11 @@ func Scan(text string) (shape Shape, ok bool) {
 			return shape, false
 		}
 	}
-	return Shape{string(append(s.key, text[s.copied:]...)), s.literals}, true
+	return Shape{string(append(s.key, text[s.copied:]...)), s.literals, s.query}, true
 }
 
 // start skips a leading comment and the settings, and reads the command.
-func (s *scanner) start() bool {
+func (s *scanner) start(queries bool) bool {
 	if rest, ok := strings.CutPrefix(s.text, "/*"); ok {
 		end := strings.IndexAny(rest, "*/")
 		if end < 0 || !strings.HasPrefix(rest[end:], "*/") {
@@ -77,6 +80,10 @@ func (s *scanner) start() bool {
 		}
 		s.closed, first = false, s.nextWord()
 	}
+	if queries && strings.EqualFold(first, "select") && s.skipToWhere() {
+		s.query = true
+		return true
+	}
 	if s.call = isOneOf(first, "call", "select"); s.call {
 		return strings.IndexByte(s.text, '(') >= 0
 	}
@@ -85,6 +92,28 @@ func (s *scanner) start() bool {
 	}
 	s.inserts = strings.EqualFold(first, "insert")
 	return s.inserts || strings.EqualFold(first, "update")
+}
+
+// skipToWhere consumes the select list and FROM of a query with WHERE, and leaves their literals in
+// the key. It consumes nothing of another query.
+func (s *scanner) skipToWhere() bool {
+	ahead := *s
+	ahead.closed = true
+	for from := false; !from || !strings.EqualFold(ahead.word, "where"); {
+		if ahead.at == len(s.text) {
+			return false
+		}
+		if !ahead.token() {
+			if from || !strings.EqualFold(ahead.word, "from") {
+				return false
+			}
+			from = true
+		}
+	}
+	if ahead.closed = false; ahead.depth == 0 {
+		*s = ahead
+	}
+	return ahead.depth == 0
 }
 
 func (s *scanner) nextWord() string {

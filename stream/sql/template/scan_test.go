@@ -11,27 +11,29 @@ import (
 // shapes maps statements to their keys with parameters, followed by their literals. Those without a
 // shape map to "".
 var shapes = map[string]string{
-	"UPDATE t SET n = n + -5 WHERE i=7;":     "UPDATE t SET n = n + $1 WHERE i= $2 ; -5|7",
-	"update t set n=n -5, m=-5":              "update t set n=n - $1 , m=-5 5",
-	"update t set n = -5::text, f = -0.0":    "update t set n = -5::text, f = -0.0 ",
-	"INSERT INTO t1 VALUES ('it''s', 1.50)":  "INSERT INTO t1 VALUES ( $1 , $2 ) it's|1.50",
-	`DELETE FROM "a'1" WHERE a IN (1, 2)`:    `DELETE FROM "a'1" WHERE a IN ( $1 , $2 ) 1|2`,
-	"DELETE FROM t RETURNING 1, 2":           "DELETE FROM t RETURNING 1, 2 ",
-	"CALL p('1'::char(5), f(2, (3)), 4)":     "CALL p( $1 ::char(5), f(2, (3)), $2 ) 1|4",
-	"SELECT f(1, date '2020-01-01')":         "SELECT f( $1 , date '2020-01-01') 1",
-	"/**/ SET STATEMENT a='x' FOR CALL p(2)": "/**/ SET STATEMENT a='x' FOR CALL p( $1 ) 2",
-	"UPDATE t SET n = 1234567890123456789":   "UPDATE t SET n = 1234567890123456789 ",
+	"UPDATE t SET n = n + -5 WHERE i=7;":      "UPDATE t SET n = n + $1 WHERE i= $2 ; -5|7",
+	"update t set n=n -5, m=-5":               "update t set n=n - $1 , m=-5 5",
+	"update t set n = -5::text, f = -0.0":     "update t set n = -5::text, f = -0.0 ",
+	"INSERT INTO t1 VALUES ('it''s', 1.50)":   "INSERT INTO t1 VALUES ( $1 , $2 ) it's|1.50",
+	`DELETE FROM "a'1" WHERE a IN (1, 2)`:     `DELETE FROM "a'1" WHERE a IN ( $1 , $2 ) 1|2`,
+	"DELETE FROM t RETURNING 1, 2":            "DELETE FROM t RETURNING 1, 2 ",
+	"CALL p('1'::char(5), f(2, (3)), 4)":      "CALL p( $1 ::char(5), f(2, (3)), $2 ) 1|4",
+	"SELECT f(1, date '2020-01-01')":          "SELECT f( $1 , date '2020-01-01') 1",
+	"/**/ SET STATEMENT a='x' FOR CALL p(2)":  "/**/ SET STATEMENT a='x' FOR CALL p( $1 ) 2",
+	"SELECT a + 1 FROM t WHERE k = 2 LIMIT 3": "SELECT a + 1 FROM t WHERE k = $1 LIMIT 3 2",
+	"UPDATE t SET n = 1234567890123456789":    "UPDATE t SET n = 1234567890123456789 ",
 
 	"UPDATE t SET n = 1e3": "", "UPDATE t SET n = 1 -- x": "", "UPDATE t SET n = $1": "",
 	`UPDATE t SET v = E'\''`: "", "UPDATE t SET a[1] = 2": "", "UPDATE t SET v = 'x": "",
 	"UPDATE t SET n = 1; DROP TABLE t": "", "UPDATE t SET n = (SELECT 1)": "", "SELECT 1": "",
+	"SELECT a FROM t WHERE k IN (SELECT 1)": "", "SELECT (SELECT 1 FROM t WHERE k = 1)": "",
 	"SELECT f(1) FROM t": "", "SELECT f(1) INTO t": "", "/* /* */ */ CALL p(1)": "", "SET a = 1": "",
 }
 
 func TestScan(t *testing.T) {
 	for text, want := range shapes {
 		got := ""
-		if shape, ok := Scan(text); ok {
+		if shape, ok := Scan(text, true); ok {
 			key, _ := withParameters(shape.Key)
 			got = strings.Join(strings.Fields(key), " ") + " " + strings.Join(shape.literals, "|")
 		}
@@ -44,7 +46,8 @@ func TestScan(t *testing.T) {
 func TestLongestStatementWithAShape(t *testing.T) {
 	const text = "CALL p(1)"
 	for extra := range 2 {
-		if _, ok := Scan(text + strings.Repeat(" ", MaxBytes-len(text)+extra)); ok != (extra == 0) {
+		_, ok := Scan(text+strings.Repeat(" ", MaxBytes-len(text)+extra), true)
+		if ok != (extra == 0) {
 			t.Errorf("%d bytes: %v", MaxBytes+extra, ok)
 		}
 	}
@@ -57,7 +60,7 @@ func FuzzScan(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		shape, ok := Scan(text)
+		shape, ok := Scan(text, true)
 		if !ok {
 			return
 		}
