@@ -112,8 +112,7 @@ func fixedAtan(y, x *big.Int) *big.Int {
 	return sum.Lsh(sum, halvings)
 }
 
-// FloatSin returns the sine of f radians; 22003 for infinities.
-func FloatSin(f float64) (float64, *Error) {
+func exactSin(f float64) (float64, *Error) {
 	if math.IsInf(f, 0) {
 		return 0, errFloatInput
 	}
@@ -124,8 +123,7 @@ func FloatSin(f float64) (float64, *Error) {
 	return fixedFloat(sin, 0), nil
 }
 
-// FloatCos returns the cosine of f radians; 22003 for infinities.
-func FloatCos(f float64) (float64, *Error) {
+func exactCos(f float64) (float64, *Error) {
 	if math.IsInf(f, 0) {
 		return 0, errFloatInput
 	}
@@ -136,8 +134,7 @@ func FloatCos(f float64) (float64, *Error) {
 	return fixedFloat(cos, 0), nil
 }
 
-// FloatTan returns the tangent of f radians; 22003 for infinities.
-func FloatTan(f float64) (float64, *Error) {
+func exactTan(f float64) (float64, *Error) {
 	if math.IsInf(f, 0) {
 		return 0, errFloatInput
 	}
@@ -148,8 +145,7 @@ func FloatTan(f float64) (float64, *Error) {
 	return fixedFloat(sin.Lsh(sin, fracBits).Quo(sin, cos), 0), nil
 }
 
-// FloatCot returns the cotangent of f radians, an infinity for 0; 22003 for infinities.
-func FloatCot(f float64) (float64, *Error) {
+func exactCot(f float64) (float64, *Error) {
 	if math.IsInf(f, 0) {
 		return 0, errFloatInput
 	}
@@ -168,8 +164,7 @@ func complement(f float64) *big.Int {
 	return x.Sqrt(x)
 }
 
-// FloatAsin returns the arc sine in radians; 22003 outside of [-1, 1].
-func FloatAsin(f float64) (float64, *Error) {
+func exactAsin(f float64) (float64, *Error) {
 	if f != f {
 		return f, nil
 	}
@@ -183,8 +178,7 @@ func FloatAsin(f float64) (float64, *Error) {
 	return math.Copysign(fixedFloat(angle, 0), f), nil
 }
 
-// FloatAcos returns the arc cosine in radians; 22003 outside of [-1, 1].
-func FloatAcos(f float64) (float64, *Error) {
+func exactAcos(f float64) (float64, *Error) {
 	if f != f {
 		return f, nil
 	}
@@ -201,9 +195,7 @@ func FloatAcos(f float64) (float64, *Error) {
 // FloatAtan returns the arc tangent in radians.
 func FloatAtan(f float64) (float64, *Error) { return FloatAtan2(f, 1) }
 
-// FloatAtan2 returns the angle of the point (x, y) in radians, with the special cases of
-// IEEE 754.
-func FloatAtan2(y, x float64) (float64, *Error) {
+func exactAtan2(y, x float64) (float64, *Error) {
 	if y != y || x != x {
 		return math.NaN(), nil
 	}

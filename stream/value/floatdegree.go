@@ -51,31 +51,25 @@ func ofDegrees(f float64, op func(sin, cos *big.Int) float64) (float64, *Error) 
 	return op(sin, cos), nil
 }
 
-// FloatSind returns the sine of f degrees. It fails with SQLSTATE 22003 if f is infinite.
-func FloatSind(f float64) (float64, *Error) {
+func exactSind(f float64) (float64, *Error) {
 	if f != 0 && math.Abs(f) < tinyAngle {
 		return float64(f * (math.Pi / 180)), nil
 	}
 	return ofDegrees(f, func(sin, _ *big.Int) float64 { return fixedFloat(sin, 0) })
 }
 
-// FloatCosd returns the cosine of f degrees. It fails with SQLSTATE 22003 if f is infinite.
-func FloatCosd(f float64) (float64, *Error) {
+func exactCosd(f float64) (float64, *Error) {
 	return ofDegrees(f, func(_, cos *big.Int) float64 { return fixedFloat(cos, 0) })
 }
 
-// FloatTand returns the tangent of f degrees, or an infinity at a pole. It fails with SQLSTATE
-// 22003 if f is infinite.
-func FloatTand(f float64) (float64, *Error) {
+func exactTand(f float64) (float64, *Error) {
 	if f != 0 && math.Abs(f) < tinyAngle {
 		return float64(f * (math.Pi / 180)), nil
 	}
 	return ofDegrees(f, func(sin, cos *big.Int) float64 { return quotient(sin, cos) })
 }
 
-// FloatCotd returns the cotangent of f degrees, or an infinity at a pole. It fails with SQLSTATE
-// 22003 if f is infinite.
-func FloatCotd(f float64) (float64, *Error) {
+func exactCotd(f float64) (float64, *Error) {
 	if f != 0 && math.Abs(f) < tinyAngle {
 		return float64(1 / float64(f*(math.Pi/180))), nil
 	}
@@ -96,8 +90,7 @@ func inDegrees(angle *big.Int) float64 {
 	return fixedFloat(angle.Quo(angle, new(big.Int).Rsh(fixedPi, piBits-fracBits)), 0)
 }
 
-// FloatAsind returns the arc sine in degrees. It fails with SQLSTATE 22003 outside [-1, 1].
-func FloatAsind(f float64) (float64, *Error) {
+func exactAsind(f float64) (float64, *Error) {
 	switch {
 	case f != f:
 		return f, nil
@@ -109,8 +102,7 @@ func FloatAsind(f float64) (float64, *Error) {
 	return math.Copysign(inDegrees(fixedAtan(floatFixed(math.Abs(f)), complement(f))), f), nil
 }
 
-// FloatAcosd returns the arc cosine in degrees. It fails with SQLSTATE 22003 outside [-1, 1].
-func FloatAcosd(f float64) (float64, *Error) {
+func exactAcosd(f float64) (float64, *Error) {
 	if f != f {
 		return f, nil
 	}
@@ -127,9 +119,8 @@ func FloatAcosd(f float64) (float64, *Error) {
 // FloatAtand returns the arc tangent in degrees.
 func FloatAtand(f float64) (float64, *Error) { return FloatAtan2d(f, 1) }
 
-// FloatAtan2d returns the angle of the point (x, y) in degrees.
-func FloatAtan2d(y, x float64) (float64, *Error) {
-	angle, err := FloatAtan2(y, x)
+func exactAtan2d(y, x float64) (float64, *Error) {
+	angle, err := exactAtan2(y, x)
 	if err != nil || angle != angle || math.Abs(angle) < tinyAngle {
 		return float64(angle * (180 / math.Pi)), err
 	}

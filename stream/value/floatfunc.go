@@ -8,16 +8,14 @@ import (
 // The functions of floats are computed from the exact value of their argument and rounded once,
 // to the nearest float8.
 
-// FloatLn returns the natural logarithm.
-func FloatLn(f float64) (float64, *Error) {
+func exactLn(f float64) (float64, *Error) {
 	if err := checkFloatLog(f); err != nil || math.IsInf(f, 1) || f != f {
 		return f, err
 	}
 	return fixedFloat(floatLn(f), 0), nil
 }
 
-// FloatLog10 returns the logarithm to base 10.
-func FloatLog10(f float64) (float64, *Error) {
+func exactLog10(f float64) (float64, *Error) {
 	if err := checkFloatLog(f); err != nil || math.IsInf(f, 1) || f != f {
 		return f, err
 	}
@@ -53,8 +51,7 @@ func floatFixed(f float64) *big.Int {
 	return p.Rsh(p, uint(-e))
 }
 
-// FloatExp returns e^f; 22003 on overflow and underflow.
-func FloatExp(f float64) (float64, *Error) {
+func exactExp(f float64) (float64, *Error) {
 	switch {
 	case f != f || math.IsInf(f, 1):
 		return f, nil
@@ -86,8 +83,7 @@ func FloatSqrt(f float64) (float64, *Error) {
 	return math.Sqrt(f), nil
 }
 
-// FloatCbrt returns the cube root.
-func FloatCbrt(f float64) (float64, *Error) {
+func exactCbrt(f float64) (float64, *Error) {
 	if f == 0 || f != f || math.IsInf(f, 0) {
 		return f, nil
 	}
@@ -154,7 +150,7 @@ func infinitePower(f float64, positive bool) float64 {
 	return 0
 }
 
-func powerMagnitude(f, g float64) (float64, *Error) {
+func exactPower(f, g float64) (float64, *Error) {
 	if math.Abs(g) >= 1<<64 {
 		if f == 1 {
 			return 1, nil

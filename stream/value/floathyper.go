@@ -19,8 +19,7 @@ func expPair(f float64) (up, down *big.Int) {
 	return up, down
 }
 
-// FloatSinh returns the hyperbolic sine, or an infinity on overflow.
-func FloatSinh(f float64) (float64, *Error) {
+func exactSinh(f float64) (float64, *Error) {
 	switch {
 	case f != f || math.Abs(f) < tinyAngle:
 		return f, nil
@@ -31,8 +30,7 @@ func FloatSinh(f float64) (float64, *Error) {
 	return fixedFloat(up.Sub(up, down), -1), nil
 }
 
-// FloatCosh returns the hyperbolic cosine, or infinity on overflow.
-func FloatCosh(f float64) (float64, *Error) {
+func exactCosh(f float64) (float64, *Error) {
 	switch {
 	case f != f:
 		return f, nil
@@ -43,8 +41,7 @@ func FloatCosh(f float64) (float64, *Error) {
 	return fixedFloat(up.Add(up, down), -1), nil
 }
 
-// FloatTanh returns the hyperbolic tangent.
-func FloatTanh(f float64) (float64, *Error) {
+func exactTanh(f float64) (float64, *Error) {
 	switch {
 	case f != f || math.Abs(f) < tinyAngle:
 		return f, nil
@@ -73,16 +70,14 @@ func lnWithRoot(f float64, c int64) float64 {
 	return fixedFloat(fixedLn(x.Add(x, root.Sqrt(root)), fixedOne), 0)
 }
 
-// FloatAsinh returns the inverse hyperbolic sine.
-func FloatAsinh(f float64) (float64, *Error) {
+func exactAsinh(f float64) (float64, *Error) {
 	if f != f || math.IsInf(f, 0) || math.Abs(f) < tinyAngle {
 		return f, nil
 	}
 	return math.Copysign(lnWithRoot(math.Abs(f), 1), f), nil
 }
 
-// FloatAcosh returns the inverse hyperbolic cosine. It fails with SQLSTATE 22003 below 1.
-func FloatAcosh(f float64) (float64, *Error) {
+func exactAcosh(f float64) (float64, *Error) {
 	if f < 1 {
 		return 0, errFloatInput
 	}
@@ -92,8 +87,7 @@ func FloatAcosh(f float64) (float64, *Error) {
 	return lnWithRoot(f, -1), nil
 }
 
-// FloatAtanh returns the inverse hyperbolic tangent. It fails with SQLSTATE 22003 outside [-1, 1].
-func FloatAtanh(f float64) (float64, *Error) {
+func exactAtanh(f float64) (float64, *Error) {
 	switch {
 	case f < -1 || f > 1:
 		return 0, errFloatInput
