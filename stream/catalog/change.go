@@ -49,7 +49,7 @@ func (c *Catalog) Change(r *Relation) ([]*Relation, error) {
 			if n.ID = o.ID; n != r {
 				n.Of, n.Storage = r.ID, o.Storage
 			}
-			c.byID[n.ID], c.byName[n.Named()] = n, n
+			c.store(n)
 			out = append(out, n)
 		}
 	}

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -66,10 +67,9 @@ func (n Name) Enum() (name string, ok bool) { return strings.CutPrefix(n.Name, t
 
 // Types returns the enums, composite types and domains in ascending order of ids.
 func (c *Catalog) Types() (out []*Relation) {
-	for _, r := range c.everything() {
-		if r.Kind == Enum {
-			out = append(out, r)
-		}
+	c.scan(len(c.byID)) // its price is part of the protocol
+	for _, id := range slices.Sorted(maps.Keys(c.types)) {
+		out = append(out, c.types[id])
 	}
 	return out
 }

@@ -73,10 +73,11 @@ func (c *Catalog) Rewrite(changed, dropped []*Relation) (out []*Relation) {
 		}
 	}
 	for _, r := range out {
-		c.byID[r.ID], c.byName[r.Named()] = r, r
+		c.store(r)
 	}
 	for _, r := range dropped {
 		delete(c.byID, r.ID)
+		delete(c.types, r.ID)
 		delete(c.byName, r.Named())
 	}
 	return out

@@ -197,7 +197,7 @@ func (c *Catalog) AddHistory(table *Relation) (*Relation, error) {
 		return nil, err
 	}
 	h.ID, h.Of = c.allocateID(table.Schema), table.ID
-	c.byID[h.ID], c.byName[h.Named()] = h, h
+	c.store(h)
 	return h, nil
 }
 

@@ -16,6 +16,7 @@ import (
 type Catalog struct {
 	byName map[Name]*Relation
 	byID   map[uint32]*Relation
+	types  map[uint32]*Relation // those of byID with the kind Enum
 	next   uint32
 	given  uint32 // ids of temporary relations so far
 
@@ -35,6 +36,7 @@ type Catalog struct {
 func New() *Catalog {
 	return &Catalog{
 		byName: map[Name]*Relation{}, byID: map[uint32]*Relation{}, next: FirstUserID,
+		types:   map[uint32]*Relation{},
 		schemas: map[uint32]*Schema{}, schemaIDs: map[string]uint32{},
 		functions: map[uint32]*Function{}, indexes: map[uint32]*Index{},
 		indexNames: map[Name][]uint32{}, successors: map[uint32]*Relation{},
@@ -47,11 +49,18 @@ func (c *Catalog) Clone() *Catalog {
 	c.scan(len(c.byID) + len(c.indexes) + len(c.functions))
 	return &Catalog{
 		byName: maps.Clone(c.byName), byID: maps.Clone(c.byID), next: c.next,
-		given:   c.given,
+		types: maps.Clone(c.types), given: c.given,
 		schemas: maps.Clone(c.schemas), schemaIDs: maps.Clone(c.schemaIDs),
 		functions: maps.Clone(c.functions), indexes: maps.Clone(c.indexes),
 		indexNames: maps.Clone(c.indexNames), successors: maps.Clone(c.successors),
 		referred: maps.Clone(c.referred), blobs: maps.Clone(c.blobs), resolver: c.resolver,
+	}
+}
+
+// store adds a relation, or replaces the one with its ID and name.
+func (c *Catalog) store(r *Relation) {
+	if c.byID[r.ID], c.byName[r.Named()] = r, r; r.Kind == Enum {
+		c.types[r.ID] = r
 	}
 }
 
@@ -248,7 +257,7 @@ func (c *Catalog) add(r *Relation) []*Relation {
 		if i > 0 {
 			n.Of = r.ID
 		}
-		c.byID[n.ID], c.byName[n.Named()] = n, n
+		c.store(n)
 	}
 	return out
 }
@@ -276,7 +285,7 @@ func LoadSchemas(
 		if c.byID[r.ID] != nil || c.byName[r.Named()] != nil || r.ID >= next || !c.hasSchema(r.Schema) {
 			return nil, txt.Errorf("catalog: relation %d (%q) contradicts the others", r.ID, r.Name)
 		}
-		c.byID[r.ID], c.byName[r.Named()] = r, r
+		c.store(r)
 		c.refer(nil, r)
 	}
 	if err := c.checkSuccessors(); err != nil {
@@ -324,7 +333,7 @@ func (c *Catalog) Replace(r *Relation) {
 	old := c.byID[r.ID]
 	invariant.Check(old != nil && old.Named() == r.Named() && old.Kind == r.Kind,
 		"relation %d cannot be replaced by %q", r.ID, r.Name)
-	c.byID[r.ID], c.byName[r.Named()] = r, r
+	c.store(r)
 	c.refer(old, r)
 	_, ok := c.InOrder()
 	invariant.Check(ok, "relation %d reads itself", r.ID)
@@ -445,6 +454,7 @@ func (c *Catalog) Drop(id uint32) ([]*Relation, error) {
 	out := append([]*Relation{r}, append(c.Derived(id), c.Owned(id)...)...)
 	for _, n := range out {
 		delete(c.byID, n.ID)
+		delete(c.types, n.ID)
 		delete(c.byName, n.Named())
 		c.refer(n, nil)
 	}

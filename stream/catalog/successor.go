@@ -78,7 +78,7 @@ func (c *Catalog) Next() *Catalog {
 	next.successors = map[uint32]*Relation{}
 	for _, s := range c.allSuccessors() {
 		r := promoted(s)
-		next.byID[r.ID], next.byName[r.Named()] = r, r
+		next.store(r)
 		next.moveIndexes(s.ID)
 	}
 	return next
@@ -223,7 +223,7 @@ func (c *Catalog) Promote(s *Relation) []*Relation {
 		c.moveIndexes(n.ID)
 		delete(c.successors, n.ID)
 		r := promoted(n)
-		c.byID[r.ID], c.byName[r.Named()] = r, r
+		c.store(r)
 		out = append(out, r)
 	}
 	return out

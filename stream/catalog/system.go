@@ -31,7 +31,7 @@ func (c *Catalog) With(r *Relation) *Catalog {
 		return c
 	}
 	out := c.Clone()
-	out.byID[r.ID], out.byName[r.Named()] = r, r
+	out.store(r)
 	return out
 }
 
@@ -41,7 +41,7 @@ func (c *Catalog) WithSystem(relations []*Relation, functions []*Function) *Cata
 	for _, r := range relations {
 		invariant.Check(r.ID > 0 && r.ID < FirstUserID, "catalog: %d is no id of the system", r.ID)
 		if out.byName[r.Named()] == nil {
-			out.byID[r.ID], out.byName[r.Named()] = r, r
+			out.store(r)
 		}
 	}
 	for i, f := range functions {

@@ -62,7 +62,7 @@ func (c *Catalog) Adopt(t Temporaries) {
 	c.given = t.temporaryIDs
 	for _, r := range t.Relations {
 		if !slices.ContainsFunc(append(slices.Clone(r.Inputs), r.Uses...), c.lacks) {
-			c.byID[r.ID], c.byName[r.Named()] = r, r
+			c.store(r)
 			c.refer(nil, r)
 		}
 	}
