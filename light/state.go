@@ -22,6 +22,7 @@ import (
 	"weir/stream/access"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/fn"
 	"weir/stream/plan"
 	stored "weir/stream/state"
 )
@@ -194,6 +195,7 @@ func (s *state) Query(p plan.Node, watch func(held int64) error) (*engine.Answer
 	if rej := s.checkLive(ctx, p); rej != nil {
 		return nil, cmp.Or[error](context.Cause(ctx), rej)
 	}
+	p = engine.FoldStable(p, fn.Env{Now: s.Now()})
 	env, err := s.env(ctx, p)
 	if err != nil {
 		return nil, err
@@ -211,7 +213,7 @@ func (s *state) Executors(p plan.Node) []engine.Executor {
 func (s *state) answer(
 	p plan.Node, env *engine.Env, watch func(held int64) error,
 ) (*engine.Answer, error) {
-	env.Watch = watch
+	env.Watch, env.MaxRounds = watch, engine.QueryRounds
 	a, err := s.queries.Answer(p, *env)
 	if err == nil && a.Fault != nil {
 		return nil, a.Fault

@@ -181,7 +181,7 @@ func initWriter(
 	w.IndexedColumns = s.IndexedColumns(rel.Def)
 	w.NoDeltas = s.InGroup && !s.X.Engine.Reads(rel.Def.ID)
 	w.Rules, w.Budget, w.Wide, w.Digest = s.X.Rules, budget, s.Budget, s.Digest
-	w.BeforeWrite = logChanges(s, rel.Def)
+	w.BeforeWrite, w.MaxRows = logChanges(s, rel.Def), int(s.MaxRows)
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)
 		invariant.Check(history != nil, "history %d of table %d is not loaded", def.ID, rel.Def.ID)

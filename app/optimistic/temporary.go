@@ -70,9 +70,9 @@ func (n *names) changesOnlyTemporaries(
 // withoutCharge switches to a separate budget, for work that validators will not repeat. The
 // returned function restores the transaction's budget to before.
 func (t *Txn) withoutCharge(before batch.Budget) func() {
-	of := t.s.Budget
-	t.s.Budget = t.budget()
-	return func() { *of, t.s.Budget = before, of }
+	of, rows := t.s.Budget, t.s.MaxRows
+	t.s.Budget, t.s.MaxRows = t.localBudget(), localRows
+	return func() { *of, t.s.Budget, t.s.MaxRows = before, of, rows }
 }
 
 // withLocalRandoms switches to a separate range of random values until restore is called. The

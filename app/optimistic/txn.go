@@ -17,6 +17,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
+	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -55,6 +56,7 @@ type Txn struct {
 	on         ReadSnapshot
 	s          *writeset.State
 	repeatable bool // result digests also cover the rows that UPDATE and DELETE find
+	neverSent  bool // see BeginRead
 	began      int64
 	key        auth.Key
 
@@ -94,7 +96,7 @@ func BeginRead(on ReadSnapshot, key auth.Key, role string) (*Txn, error) {
 		t.s.Member = auth.Member{Role: role, Org: info.Org}
 	}
 	t.s.Adopt(nil)
-	t.s.Budget = t.budget()
+	t.s.Budget, t.s.MaxRows, t.neverSent = t.localBudget(), localRows, true
 	return t, nil
 }
 
@@ -115,6 +117,32 @@ func (t *Txn) budget() *batch.Budget {
 		b.Meter()
 	}
 	return b
+}
+
+// What validators never run can be cancelled, and delays nobody else. It may do the work of
+// localBlocks blocks, and a statement may have localRows rows. The bytes of one block still bound its
+// memory.
+const (
+	localBlocks = 100
+	localRows   = 1_000_000
+)
+
+func (t *Txn) localBudget() *batch.Budget {
+	b := t.budget()
+	b.Left = min(b.Left, math.MaxInt64/localBlocks) * localBlocks
+	return b
+}
+
+// localLimit replaces a rejection that would name the limits of a block.
+func (t *Txn) localLimit(rej *tx.Reject) *tx.Reject {
+	if !t.s.Budget.Gone() && !dml.TooLarge(rej) {
+		return rej
+	}
+	limit := t.localBudget()
+	rej = tx.RejectSQL("53400", txt.Sprintf("the statement exceeds the limit of %d units of work, "+
+		"%d MiB or %d rows", limit.Left, limit.Bytes>>20, localRows))
+	rej.Hint = "Use an ordinary table, a query without routines, or smaller steps."
+	return rej
 }
 
 // Result is the result of one statement.
@@ -186,6 +214,9 @@ func (t *Txn) Run(text string, path []string, from VolatileSource) (res *Result,
 		defer t.withLocalRandoms()()
 	}
 	if res, rej = t.run(stmt, from); rej != nil {
+		if local || t.neverSent {
+			return nil, t.localLimit(rej)
+		}
 		if tx.ShownError(rej) == nil { // it will not be sent, so it costs validators nothing
 			t.s.Refund(before)
 		}

@@ -166,7 +166,7 @@ func (s *Snapshot) Env() engine.Env {
 	return engine.Env{
 		BlockTime: s.TimeMicros, Clock: s.clock, Rules: s.rules, Watermarks: s.Marks(),
 		Relations: snapshotRows{s}, History: s.history(), Statistics: statistics{s},
-		Indexes: s, Pieces: s.pieces(), MaxRows: QueryRows,
+		Indexes: s, Seeks: true, Pieces: s.pieces(), MaxRows: QueryRows, MaxRounds: engine.QueryRounds,
 		CallWork: CallWork(s.rules, &s.params), Vectorized: s.Executor(),
 	}
 }

@@ -20,8 +20,9 @@ const MaxDepth = 256
 
 // executor runs the routines of one statement of a transaction. It implements writeset.Routines.
 type executor struct {
-	s    *writeset.State
-	defs *ddl.Runner
+	charges int // calls of host.Charge
+	s       *writeset.State
+	defs    *ddl.Runner
 	// writable is false for a query that was found not to write, and may be running on one node only.
 	writable bool
 	context                   // of the routine that is running, or else of the statement

@@ -46,12 +46,18 @@ type Definition struct {
 // stepsPerUnit is the number of instructions that cost one unit of work.
 const stepsPerUnit = 4
 
+// watchEvery is the number of charges between checks for cancellation in a session.
+const watchEvery = 256
+
 // Charge implements Host.
 func (h *host) Charge(steps, bytes int) *value.Error {
 	s := h.s
 	h.steps += steps
 	s.Budget.Charge(int64(h.steps/stepsPerUnit), int64(bytes))
 	h.steps %= stepsPerUnit
+	if h.charges++; h.charges%watchEvery == 0 && s.Watch != nil && s.Watch(0) != nil {
+		s.Budget.Spent = true // no handler can catch that, and the session reports the cause
+	}
 	if s.PayCalls(); s.Budget.Gone() {
 		return h.fail(table.BudgetExceeded())
 	}

@@ -71,7 +71,7 @@ func QueryRefused(err error) *tx.Reject {
 		return table.TooManyRows()
 	}
 	if errors.Is(err, engine.ErrTooManyRounds) {
-		return tx.RejectSQL("54001", engine.ErrTooManyRounds.Error())
+		return tx.RejectSQL("54001", err.Error())
 	}
 	return tx.Rejectf(tx.CodeInternal, "internal error in the statement")
 }

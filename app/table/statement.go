@@ -355,7 +355,7 @@ func (w *Writer) Matching(
 	keyExprs []expr.Expr, where expr.Expr, ranges ...KeyRange,
 ) ([]Row, *tx.Reject) {
 	if keyExprs == nil {
-		return w.scan(where, StatementRows, ranges...)
+		return w.scan(where, cmp.Or(w.MaxRows, StatementRows), ranges...)
 	}
 	key := append(make([]byte, 0, 16), row.KeyTag)
 	null := false

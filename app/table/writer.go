@@ -40,6 +40,8 @@ type Writer struct {
 	// Readable has the columns of found rows that the result digest may cover.
 	Readable plan.Named
 
+	// MaxRows, unless it is 0, replaces StatementRows in Matching.
+	MaxRows int
 	// Watch enforces the table's unique constraints and the foreign keys from and to it. It is nil if
 	// there are none.
 	Watch Watcher

@@ -42,6 +42,9 @@ func (x indexes) ExtendedPaths() bool { return x.s.X.Rules.Supports(feature.Acce
 
 // KeyRanges returns ascending ranges of a table's key that hold all rows of it that a plan needs.
 func (s *State) KeyRanges(p plan.Node, relation uint32) (out []table.KeyRange) {
+	if s.X.Rules.Supports(feature.AccessPlanner) {
+		p = engine.FoldStable(p, s.Env())
+	}
 	for _, r := range engine.KeyRanges(p, relation, indexes{s}, s.Budget) {
 		out = append(out, table.KeyRange{Lo: r.Lo, Hi: r.Hi})
 	}

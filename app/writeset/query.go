@@ -55,6 +55,9 @@ func (s *State) QueryEnv(p plan.Node) engine.Env {
 	if s.X.Rules.Supports(feature.IndexedWrites) {
 		env.Indexes = indexes{s}
 	}
+	if s.X.Rules.Supports(feature.AccessPlanner) {
+		env.Seeks, env.MaxRounds = true, engine.QueryRounds
+	}
 	return env
 }
 

@@ -61,7 +61,7 @@ func evaluationError(err error) error {
 		}
 	}
 	if errors.Is(err, engine.ErrTooManyRounds) {
-		return &pgwire.Error{SQLState: "54001", Message: engine.ErrTooManyRounds.Error()}
+		return &pgwire.Error{SQLState: "54001", Message: err.Error()}
 	}
 	if why, ok := engine.IsUnsupported(err); ok {
 		return &pgwire.Error{SQLState: "0A000", Message: why}

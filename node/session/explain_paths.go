@@ -7,6 +7,7 @@ import (
 	"weir/node/pgcatalog"
 	"weir/stream/catalog"
 	"weir/stream/engine"
+	"weir/stream/fn"
 	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/state"
@@ -33,6 +34,7 @@ func describeAccessPaths(state indexedState, p plan.Node) (out []string) {
 	type line struct{ what, rest string }
 	var lines []line
 	ranges := map[line]int{}
+	p = engine.FoldStable(p, fn.Env{}) // any time gives the same kind of path
 	for _, at := range engine.Paths(p, plannerIndexes{state}) {
 		def := state.Catalog().ByID(at.Relation)
 		if def == nil || at.Whole() && !at.First() {

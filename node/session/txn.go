@@ -2,6 +2,7 @@ package session
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 
 	"weir/app/statement"
@@ -143,14 +144,17 @@ func (txn *transaction) runIn(
 	step := memory.Step{Pool: &txn.queries.Pool}
 	defer step.Close() // even after a panic
 	if w, ok := t.(interface{ Watch(func(held int64) error) }); ok {
-		w.Watch(step.Watch)
+		w.Watch(func(held int64) error { return cmp.Or(context.Cause(ctx), step.Watch(held)) })
 		defer w.Watch(nil)
 	}
 	t.SetSubject(txn.subject)
 	t.SetAppended(one.Appended)
 	defer t.SetAppended(nil)
 	done, err := runWithRefill(ctx, t, one, txn.session.Lease)
-	return done, step.Cause(err)
+	if err != nil {
+		return nil, cmp.Or(context.Cause(ctx), step.Cause(err))
+	}
+	return done, nil
 }
 
 type statementRunner interface {

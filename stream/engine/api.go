@@ -174,6 +174,10 @@ type Env struct {
 	// Emit, if set, may be given the visible columns of the leading rows while Vectorized runs. The
 	// answer then has only the remaining rows.
 	Emit func(*batch.Batch) error
+	// Seeks enables the planner, which may read any range of Relations and Indexes.
+	Seeks bool
+	// MaxRounds, unless it is 0, replaces plan.MaxRounds.
+	MaxRounds int
 	// PointLookups tells Executors that the caller tries Engine.Lookup before Engine.Answer.
 	PointLookups bool
 	// MaxRows bounds the rows read, the rows that leave any operator, and the answer; 0: no

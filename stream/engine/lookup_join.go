@@ -92,17 +92,18 @@ const lookupPasses = 4
 
 // payPlan charges passes over a plan, and reports whether the budget sufficed.
 func payPlan(env *Env, p plan.Node, passes int64) bool {
-	if !env.Budget.Meters() {
-		return true
-	}
-	size := int64(0)
+	return !env.Budget.Meters() || env.Budget.Charge(passes*planSize(p), 0)
+}
+
+// planSize counts the nodes of a plan and of its expressions.
+func planSize(p plan.Node) (size int64) {
 	plan.Walk(p, func(n plan.Node) {
 		size++
 		for _, e := range n.Scalars() {
 			expr.Walk(e, func(expr.Expr) bool { size++; return true })
 		}
 	})
-	return env.Budget.Charge(passes*size, 0)
+	return size
 }
 
 // payPatterns charges for compiling the constant patterns of a plan again, and reports whether the

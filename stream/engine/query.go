@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -32,7 +33,10 @@ var ErrTooManyBytes = value.Errorf(value.StateTooLarge,
 	operator.MaxOperatorBytes>>20)
 
 // ErrTooManyRounds is the rejection of a recursive query that does not settle; SQLSTATE 54001.
-var ErrTooManyRounds = fmt.Errorf("recursive query takes more than %d rounds", plan.MaxRounds)
+var ErrTooManyRounds = errors.New("recursive query takes too many rounds")
+
+// QueryRounds is Env.MaxRounds for ad hoc queries. A view has fewer.
+const QueryRounds = 1_000_000
 
 // Query is Answer with its rows one by one.
 func (e *Engine) Query(p plan.Node, env Env) (*Rows, error) {
@@ -58,7 +62,8 @@ func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 				err = fn.ErrWork
 			}
 		case operator.TooManyRounds:
-			res, err = nil, ErrTooManyRounds
+			res, err = nil, fmt.Errorf("%w: the limit is %d", ErrTooManyRounds,
+				cmp.Or(env.MaxRounds, plan.MaxRounds))
 		case operator.TooManyDuplicates:
 			res, err = nil, batch.ErrTooManyDuplicates
 		case operator.Interrupted:
@@ -73,6 +78,9 @@ func (e *Engine) Answer(p plan.Node, env Env) (res *Answer, err error) {
 			env.Budget.Spent = true // with more of it there might be an answer
 		}
 	}()
+	if env.Seeks {
+		return e.planned(p, env)
+	}
 	p = e.lookUpJoins(p, env)
 	if env.vectorizes(p) {
 		return e.runVectorized(p, &env)
@@ -106,7 +114,7 @@ func (env *Env) context() *operator.Context {
 	ctx := &operator.Context{
 		Env:    fn.Env{Now: env.BlockTime, Clock: env.Clock, Meter: env.Calls},
 		Errors: operator.NewErrors(), MaxRows: env.Budget.Within(env.MaxRows), Rules: env.Rules,
-		Watch: env.Watch,
+		Watch: env.Watch, MaxRounds: env.MaxRounds,
 
 		NullForFailedAggregates: env.Replayed && env.Rules.Has(legacy.FailedMatchAggregateIsNull),
 	}

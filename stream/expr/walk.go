@@ -197,6 +197,18 @@ func IsConst(e Expr) bool {
 	return constant
 }
 
+// IsFoldable reports whether e is an operation over constants. Forms such as COALESCE count too, or
+// the failure of a call above them would go unnoticed in a statement that changes no row.
+func IsFoldable(e Expr) bool {
+	if _, folded := e.(Const); folded {
+		return false
+	}
+	return !slices.ContainsFunc(Children(e), func(c Expr) bool {
+		_, constant := c.(Const)
+		return !constant
+	}) && IsConst(e)
+}
+
 // CanFail reports whether evaluating e may raise a scalar error: it says no only for columns,
 // constants and forms over comparisons and tests of such.
 func CanFail(e Expr) bool {

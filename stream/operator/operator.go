@@ -55,8 +55,10 @@ func (d Delta) Mark(col int) int64 {
 
 // Context is what a step gives to the operators of one view.
 type Context struct {
-	Env    fn.Env
-	Errors *Errors
+	// MaxRounds may raise the limit on the rounds of a recursion.
+	MaxRounds int
+	Env       fn.Env
+	Errors    *Errors
 	// MaxRows bounds the rows that one operator may put out in the step; 0: no bound.
 	MaxRows int64
 	// TooMuch is how much work of the step, all operators and calls together, is too much; 0: none.

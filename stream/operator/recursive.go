@@ -108,7 +108,7 @@ func (r *Recursive) add(ctx *Context, in []Delta) *batch.Batch {
 	var all []*batch.Batch
 	found := 0
 	for round := 0; next != nil; round++ {
-		r.bound(round)
+		r.bound(ctx, round)
 		found += next.Len
 		ctx.Bound(found)
 		all = append(all, next)
@@ -118,9 +118,9 @@ func (r *Recursive) add(ctx *Context, in []Delta) *batch.Batch {
 }
 
 // bound stops a recursion that was run for a number of rounds and is not through.
-func (r *Recursive) bound(rounds int) {
-	if rounds >= r.rounds {
-		panic(TooManyRounds{r.rounds})
+func (r *Recursive) bound(ctx *Context, rounds int) {
+	if most := max(r.rounds, ctx.MaxRounds); rounds >= most {
+		panic(TooManyRounds{most})
 	}
 }
 

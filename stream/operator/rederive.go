@@ -34,7 +34,7 @@ func (r *Recursive) rederive(ctx *Context, in []Delta) *batch.Batch {
 		d.change(uint32(SelfPort+1+i), in[i+1].Rows)
 	}
 	for round := 0; d.fallen.Len() > 0; round++ {
-		r.bound(round)
+		r.bound(ctx, round)
 		list := d.fallen
 		d.fallen = Entries{}
 		d.leave(&list)
@@ -45,7 +45,7 @@ func (r *Recursive) rederive(ctx *Context, in []Delta) *batch.Batch {
 		if !d.enter(&list) {
 			break
 		}
-		r.bound(round)
+		r.bound(ctx, round)
 	}
 	return d.delta(before)
 }

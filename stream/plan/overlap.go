@@ -41,7 +41,7 @@ func (n *Join) Overlap() *Overlap {
 			// AND goes on after NULL, so that such a pair can still raise an error.
 			fails := slices.ContainsFunc(conds[i+1:], expr.CanFail)
 			x.Null, y.Null, y.Empty = fails, fails, y.Empty || between && fails
-			if o := onSides(x, y, width); o != nil {
+			if o := OnSides(x, y, width); o != nil {
 				return o
 			}
 		}
@@ -109,16 +109,24 @@ func betweenBounds(c expr.Expr, earlier []expr.Expr) (x, r expr.Expr, ok bool) {
 	})
 }
 
+// Inequality returns the operands of <, <=, > or >=, the lesser first.
+func Inequality(e expr.Expr) (less, greater expr.Expr, ok bool) {
+	switch op, args := called(e); op {
+	case "lt", "le":
+		return args[0], args[1], true
+	case "gt", "ge":
+		return args[1], args[0], true
+	}
+	return nil, nil, false
+}
+
 // comparedBound recognises x >= lower(r), x > lower(r) and x < upper(r), also when written the
 // other way round. bound is "lower", "upper", or else "".
 func comparedBound(e expr.Expr) (x, r expr.Expr, bound string) {
-	op, args := called(e)
-	if op != "lt" && op != "le" && op != "gt" && op != "ge" {
+	op, _ := called(e)
+	less, greater, ok := Inequality(e)
+	if !ok {
 		return nil, nil, ""
-	}
-	less, greater := args[0], args[1]
-	if op[0] == 'g' {
-		less, greater = greater, less
 	}
 	if name, of := called(less); name == "lower" && of[0].Type().Kind.Ranged() {
 		return greater, of[0], name
@@ -129,9 +137,9 @@ func comparedBound(e expr.Expr) (x, r expr.Expr, bound string) {
 	return nil, nil, ""
 }
 
-// onSides assigns two operands to the sides of a join with so many left columns. It returns nil
+// OnSides assigns two operands to the sides of a join with so many left columns. It returns nil
 // unless each depends on nothing but the row of one side.
-func onSides(x, y OverlapOperand, width int) *Overlap {
+func OnSides(x, y OverlapOperand, width int) *Overlap {
 	xs, ys := expr.Columns(x.Expr), expr.Columns(y.Expr)
 	varies := func(e expr.Expr) bool { return expr.Draws(e) || expr.CallsRoutine(e) }
 	if len(xs) == 0 || len(ys) == 0 || varies(x.Expr) || varies(y.Expr) {

@@ -11,6 +11,7 @@ import (
 	"weir/stream/engine"
 	"weir/stream/operator"
 	"weir/stream/plan"
+	"weir/stream/value"
 	"weir/stream/window"
 )
 
@@ -131,13 +132,53 @@ func (x *execution) linear(n plan.Node, out *stage) {
 
 // expand calls set-returning functions, without holding all their rows.
 func (x *execution) expand(w *worker, f *operator.Flatten, c *chunk, next consumer) {
-	f.Expand(w.ctx, c.batch(), func(b *batch.Batch) bool {
+	run := func(in *batch.Batch, next consumer) {
+		f.Expand(w.ctx, in, func(b *batch.Batch) bool {
+			failOnErrors(w)
+			x.check()
+			x.push(b, next)
+			return true
+		})
 		failOnErrors(w)
-		x.check()
-		x.push(b, next)
-		return true
-	})
-	failOnErrors(w)
+	}
+	in, read, width := c.batch(), f.Read, 0
+	for i, col := range c.cols {
+		if read == nil || read[i] {
+			width += col.longest()
+		}
+	}
+	if width < longValue {
+		run(in, next)
+		return
+	}
+	// Copying a long array for each of its subscripts would take quadratic time.
+	f.Read = make([]bool, len(c.cols))
+	defer func(outer int) { f.Read, w.repeated = read, w.repeated[:outer] }(len(w.repeated))
+	for i, outer := 0, w.repeated; i < in.Len; i++ {
+		row := in.Slice(i, i+1)
+		w.repeated = append(outer, row.Cols...)
+		run(row, beside(row.Cols, rowsWithin(width), next))
+	}
+}
+
+// longValue is the size from which a row is not copied for each row of its functions.
+const longValue = 1 << 10
+
+// beside returns a consumer that replaces the leading columns by those of one row, and passes on at
+// most step rows at a time.
+func beside(row []*value.Vec, step int, next consumer) consumer {
+	var some selection
+	var out chunk
+	emit := func(c *chunk) {
+		out.set(row, c.n, zeros[:c.n])
+		out.cols = append(out.cols, c.cols[len(row):]...)
+		next(&out)
+	}
+	return func(c *chunk) {
+		for sel := range slices.Chunk(identity[:c.n], step) {
+			some.visit(c, sel, emit)
+		}
+	}
 }
 
 // partitionKeys returns, for each input of a node, the columns in which rows must be equal to

@@ -65,6 +65,8 @@ type execution struct {
 type worker struct {
 	id  int
 	ctx *operator.Context
+	// repeated has the vectors of one value that set-returning functions are now repeating.
+	repeated []*value.Vec
 }
 
 // Run implements engine.VectorizedExecutor.
@@ -223,6 +225,10 @@ func (x *execution) evaluate(n plan.Node, only []restriction, out *stage) {
 	case *plan.Values:
 		x.values(n, out)
 	case *plan.Filter:
+		if both := withCondition(n); both != nil {
+			x.join(both, only, out)
+			return
+		}
 		x.filter(n.Input, n.Pred, operator.FilterExpression, only, out)
 	case *plan.Project:
 		x.project(n, only, out)

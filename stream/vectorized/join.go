@@ -20,7 +20,7 @@ type hashJoin struct {
 	node         *plan.Join
 	build, probe joinSide
 	buildsLeft   bool
-	overlap      *plan.Overlap // nil unless the join is on ranges
+	overlaps     []*plan.Overlap // see overlapsOf
 	out          *stage
 	probers      []*prober
 }
@@ -33,6 +33,21 @@ type joinSide struct {
 	tracked bool
 }
 
+// withCondition returns an inner join without keys that also tests the filter above it, or nil. A
+// bound that can fail, such as low + 10, is only there.
+func withCondition(f *plan.Filter) *plan.Join {
+	n, ok := f.Input.(*plan.Join)
+	if !ok || n.Kind != plan.InnerJoin || len(n.LeftKeys) > 0 || overlapsOf(n) != nil {
+		return nil
+	}
+	both := *n
+	both.Residual = &expr.And{Args: append(n.Scalars(), plan.Conjuncts(f.Pred)...)}
+	if overlapsOf(&both) == nil {
+		return nil
+	}
+	return &both
+}
+
 func (x *execution) join(n *plan.Join, only []restriction, out *stage) {
 	if n.Band != nil { // a hash join would compare all pairs of a key
 		x.partitioned(n, out)
@@ -41,7 +56,7 @@ func (x *execution) join(n *plan.Join, only []restriction, out *stage) {
 	left := joinSide{n.Left, plan.Types(n.Left.Schema()), n.LeftKeys, n.Kind != plan.InnerJoin}
 	right := joinSide{n.Right, plan.Types(n.Right.Schema()), n.RightKeys, n.Kind == plan.FullJoin}
 	h := &hashJoin{
-		execution: x, node: n, build: right, probe: left, out: out, overlap: n.Overlap(),
+		execution: x, node: n, build: right, probe: left, out: out, overlaps: overlapsOf(n),
 		probers: make([]*prober, len(x.workers)),
 	}
 	probeOnly, buildOnly := splitRestrictions(n, len(left.types), only)

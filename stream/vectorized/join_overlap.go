@@ -4,8 +4,13 @@ import (
 	"cmp"
 	"slices"
 
+	"weir/stream/batch"
 	"weir/stream/compile"
+	"weir/stream/expr"
+	"weir/stream/fn"
 	"weir/stream/operator/join"
+	"weir/stream/plan"
+	"weir/stream/value"
 )
 
 // spanRowBytes is the memory that a spanTree takes for each row.
@@ -19,14 +24,62 @@ type spanTree struct {
 	reach []uint64    // by build row, the greatest end of a span in its subtree
 }
 
-// axes returns new evaluators of the spans of the two sides.
-func (h *hashJoin) axes() (build, probe *join.Axis) {
-	left, right, err := compile.Axes(h.overlap)
-	must(err)
-	if h.buildsLeft {
-		return left, right
+// axis computes the spans of the rows of one side. They reach from those of lo to those of hi.
+type axis struct{ lo, hi *join.Axis }
+
+func (a *axis) spans(b *batch.Batch, env fn.Env) []join.Span {
+	spans := a.lo.Spans(b, env)
+	if a.hi != a.lo {
+		for i, end := range a.hi.Spans(b, env) {
+			spans[i].Hi = end.Hi
+		}
 	}
-	return right, left
+	return spans
+}
+
+// overlapsOf returns what a join implies about spans, or nil: a test of ranges twice, or else two
+// inequalities, as in BETWEEN. In the first of those the left operand is the lesser, and in the
+// second the right one.
+func overlapsOf(n *plan.Join) []*plan.Overlap {
+	if o := n.Overlap(); o != nil {
+		return []*plan.Overlap{o, o}
+	} else if n.Residual == nil {
+		return nil
+	}
+	var found [2]*plan.Overlap
+	width := plan.Width(n.Left)
+	for _, c := range plan.Conjuncts(n.Residual) {
+		less, greater, ok := plan.Inequality(c)
+		if !ok || less.Type().Kind != greater.Type().Kind ||
+			less.Type().Kind.Class() != value.ClassInt && less.Type().Kind != value.Numeric {
+			continue
+		}
+		o := plan.OnSides(plan.OverlapOperand{Expr: less}, plan.OverlapOperand{Expr: greater}, width)
+		if o != nil && expr.Columns(less)[0] < width {
+			found[0] = cmp.Or(found[0], o)
+		} else {
+			found[1] = cmp.Or(found[1], o)
+		}
+	}
+	if found[0] == nil || found[1] == nil {
+		return nil
+	}
+	return found[:]
+}
+
+// axes returns new evaluators of the spans of the two sides.
+func (h *hashJoin) axes() (build, probe *axis) {
+	leftLo, rightHi, err := compile.Axes(h.overlaps[0])
+	must(err)
+	leftHi, rightLo := leftLo, rightHi
+	if h.overlaps[1] != h.overlaps[0] {
+		leftHi, rightLo, err = compile.Axes(h.overlaps[1])
+		must(err)
+	}
+	if build, probe = (&axis{rightLo, rightHi}), (&axis{leftLo, leftHi}); h.buildsLeft {
+		return probe, build
+	}
+	return build, probe
 }
 
 // indexSpans sorts the grouped rows of t, and builds their tree.
@@ -34,7 +87,7 @@ func (h *hashJoin) indexSpans(w *worker, t *joinTable) {
 	axis, _ := h.axes()
 	tree := &spanTree{spans: make([]join.Span, 0, t.Len), reach: make([]uint64, t.Len)}
 	h.push(t.Batch, func(c *chunk) {
-		tree.spans = append(tree.spans, axis.Spans(c.batch(), w.ctx.Env)...)
+		tree.spans = append(tree.spans, axis.spans(c.batch(), w.ctx.Env)...)
 	})
 	for k := range len(t.starts) - 1 {
 		rows := t.rows[t.starts[k]:t.starts[k+1]]

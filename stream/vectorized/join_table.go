@@ -42,11 +42,11 @@ func (h *hashJoin) newTable(w *worker, b *batch.Batch) *joinTable {
 		}
 		ids = append(ids, t.keys.insert(key)...)
 	})
-	if t.keys.count < b.Len || !slices.IsSorted(ids) || h.overlap != nil {
+	if t.keys.count < b.Len || !slices.IsSorted(ids) || h.overlaps != nil {
 		t.groupRows(ids)
 	}
 	t.memory.set(sizeOf(b.Cols...) + t.keys.size() + int64(4*(len(t.starts)+len(t.rows))+b.Len))
-	if h.overlap != nil {
+	if h.overlaps != nil {
 		t.memory.set(t.memory.bytes + spanRowBytes*int64(b.Len))
 		h.indexSpans(w, t)
 	}
@@ -75,7 +75,7 @@ type prober struct {
 	next        consumer
 	residual    *predicate // nil if there is none
 	key         keyBuffer
-	axis        *join.Axis // nil unless the join is on ranges
+	axis        *axis // nil unless the join is on ranges
 	overlapping []int32
 
 	// The buffered pairs, and the flags of the rows of each side that have a match.
@@ -93,7 +93,7 @@ func (h *hashJoin) prober(w *worker) *prober {
 		if h.node.Residual != nil {
 			p.residual = h.newPredicate(w, h.node.Residual, join.JoinExpression)
 		}
-		if h.overlap != nil {
+		if h.overlaps != nil {
 			_, p.axis = h.axes()
 		}
 		h.probers[w.id] = p
@@ -152,7 +152,7 @@ func (p *prober) enumerate(t *joinTable, c *chunk, ids []int32) {
 	}
 	var spans []join.Span
 	if p.axis != nil {
-		spans = p.axis.Spans(c.batch(), p.worker.ctx.Env)
+		spans = p.axis.spans(c.batch(), p.worker.ctx.Env)
 	}
 	for i, id := range ids {
 		if id == absent {

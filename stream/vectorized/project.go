@@ -1,6 +1,8 @@
 package vectorized
 
 import (
+	"slices"
+
 	"weir/stream/batch"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -11,7 +13,8 @@ import (
 
 // evaluator evaluates an expression over the chunks of one worker.
 type evaluator struct {
-	ctx   *operator.Context
+	*worker
+	expr  expr.Expr
 	prog  *expr.Program
 	name  string // identifies the expression in errors
 	reads []int
@@ -21,6 +24,10 @@ type evaluator struct {
 
 	fixed *fixedPoint // nil if the expression is not arithmetic on numerics
 	decs  []value.Decimal
+
+	// special has the value of constant in place of its column.
+	special  *evaluator
+	constant *value.Vec
 }
 
 func newEvaluator(w *worker, e expr.Expr, name string) *evaluator {
@@ -28,7 +35,8 @@ func newEvaluator(w *worker, e expr.Expr, name string) *evaluator {
 	must(err)
 	reads := expr.Columns(e)
 	eval := &evaluator{
-		ctx: w.ctx, prog: prog, name: name, reads: reads, bufs: make([]*value.Vec, len(reads)),
+		worker: w, expr: e, prog: prog, name: name, reads: reads,
+		bufs: make([]*value.Vec, len(reads)),
 	}
 	if _, call := e.(*expr.Call); call {
 		eval.fixed = fixedPointOf(e)
@@ -42,6 +50,9 @@ func (e *evaluator) at(c *chunk, sel []int32) *value.Vec {
 	if e.fixed != nil && e.fixed.eval(c, sel) {
 		return e.fixed.numerics(e.prog.Type(), &e.decs)
 	}
+	if special := e.specialised(c); special != nil {
+		return special.at(c, sel)
+	}
 	e.in.Len, e.in.Cols = len(sel), operator.Resize(e.in.Cols, len(c.cols))
 	for k, i := range e.reads {
 		e.in.Cols[i] = c.cols[i].narrow(c.n, sel, &e.rows).flat(&e.bufs[k])
@@ -53,6 +64,28 @@ func (e *evaluator) at(c *chunk, sel []int32) *value.Vec {
 		must(engine.ScalarError(errs[0].Err.SQLState, e.name))
 	}
 	return v
+}
+
+// specialised returns an evaluator for which a long value that is repeated in all rows of a chunk is
+// a constant, and so is not copied. It returns nil if there is none.
+func (e *evaluator) specialised(c *chunk) *evaluator {
+	for _, i := range e.reads {
+		v := c.cols[i].vec
+		if !slices.Contains(e.repeated, v) || (column{vec: v}).longest() < longValue {
+			continue
+		}
+		if v != e.constant {
+			e.constant = v
+			e.special = newEvaluator(e.worker, expr.Rewrite(e.expr, func(x expr.Expr) expr.Expr {
+				if col, ok := x.(expr.Column); ok && col.Index == i {
+					return expr.Const{D: v.Datum(0), T: col.T}
+				}
+				return x
+			}), e.name)
+		}
+		return e.special
+	}
+	return nil
 }
 
 func (x *execution) project(n *plan.Project, only []restriction, out *stage) {

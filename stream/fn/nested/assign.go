@@ -61,6 +61,11 @@ func setElement(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
 	if slices.ContainsFunc(a[2:], value.Datum.IsNull) {
 		return value.NullDatum, errNullSubscript
 	}
+	if len(a) == 3 {
+		if d, ok := withElement(x, a[0], a[2].I-1, a[1]); ok {
+			return d, nil
+		}
+	}
 	part := make([]span, len(a)-2)
 	for i, d := range a[2:] {
 		part[i] = span{d.I, d.I}

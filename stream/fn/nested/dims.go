@@ -101,20 +101,38 @@ func nest(x *fn.Context, k fn.Shape, parts []value.Datum) (value.Datum, *value.E
 
 // at returns the element with the given subscripts, one for each dimension, or NULL if there is
 // none.
-func at(d value.Datum, positions []value.Datum) value.Datum {
-	dims := value.ArrayDims(d)
-	if len(dims) != len(positions) {
+func at(x *fn.Context, d value.Datum, positions []value.Datum) value.Datum {
+	i, ok := offsetOf(value.ArrayDims(d), positions)
+	if !ok {
 		return value.NullDatum
 	}
-	i := 0
+	cursor, _ := x.Cache.(*value.ArrayCursor)
+	if cursor == nil || x.CacheKey != d.S {
+		cursor = value.NewArrayCursor(d)
+		x.Cache, x.CacheKey = cursor, d.S
+	}
+	return cursor.At(i)
+}
+
+// withElement is value.ArrayWith within the limits on values.
+func withElement(x *fn.Context, array value.Datum, i int64, e value.Datum) (value.Datum, bool) {
+	d, ok := value.ArrayWith(array, i, e)
+	return d, ok && x.FitsArray(value.ArrayLen(d)) && x.Fits(len(d.S))
+}
+
+// offsetOf returns the number of the elements that precede the one with some subscripts.
+func offsetOf(dims []value.Dim, positions []value.Datum) (i int, ok bool) {
+	if len(dims) != len(positions) {
+		return 0, false
+	}
 	for n, p := range positions {
 		off := p.I - int64(dims[n].Lower)
 		if off < 0 || off >= int64(dims[n].Len) {
-			return value.NullDatum
+			return 0, false
 		}
 		i = i*dims[n].Len + int(off)
 	}
-	return value.ArrayElems(d)[i]
+	return i, true
 }
 
 // slice returns a slice of an array. ends holds a lower and an upper subscript for each of the

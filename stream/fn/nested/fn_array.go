@@ -32,6 +32,11 @@ func arrayFunctions() []*fn.Form {
 func arrayMakers(k fn.Shape) []*fn.Form {
 	ak := fn.ArrayOf(k)
 	appended := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+		if !a[0].IsNull() {
+			if d, ok := withElement(x, a[0], int64(value.ArrayLen(a[0])), a[1]); ok {
+				return d, nil
+			}
+		}
 		return withElems(x, k, a[0], append(elemsOf(a[0]), a[1]))
 	}
 	prepended := func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -100,8 +105,8 @@ func arrayMeasures(k fn.Shape) []*fn.Form {
 func arrayParts(k fn.Shape) []*fn.Form {
 	ak, i4 := fn.ArrayOf(k), value.Int4
 	return []*fn.Form{
-		fn.Define("array_get", k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return at(a[0], a[1:]), nil
+		fn.Define("array_get", k, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return at(x, a[0], a[1:]), nil
 		}, ak, i4).Safe().Operator("[]").OnlyOperator().
 			Describe("Returns the element at a subscript, counted from 1, or NULL if there is none.",
 				"(ARRAY['a', 'b', 'c'])[2]", "b"),

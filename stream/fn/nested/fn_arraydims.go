@@ -29,8 +29,8 @@ func shapeMakers(k fn.Shape) []*fn.Form {
 		}, ak).Callable().Repeating().Operator("ARRAY[][]").OnlyOperator().
 			Describe("Constructs a multidimensional array from arrays with matching dimensions.",
 				"ARRAY[[1, 2], [3, 4]]", "{{1,2},{3,4}}"),
-		fn.Define("array_at", k, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			return at(a[0], a[1:]), nil
+		fn.Define("array_at", k, func(x *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			return at(x, a[0], a[1:]), nil
 		}, ak, i4, i4).Repeating().Safe().Operator("[][]").OnlyOperator().
 			Describe("Returns the element with the given subscript in each dimension.",
 				"('{{a,b},{c,d}}'::text[])[2][1]", "c"),

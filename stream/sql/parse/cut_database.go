@@ -65,7 +65,7 @@ func (r *reading) parseQualified(toks []token) (Raw, error) {
 		return r.statement(toks)
 	}
 	r.meter.PaySearch(len(names) * len(toks) / 4) // each name is deleted from the tokens
-	if err := checkNesting(source, toks); err != nil {
+	if err := checkNesting(source, toks, r.rules); err != nil {
 		return Raw{}, err
 	}
 	relations, ok := r.relationsAmong(toks, names)

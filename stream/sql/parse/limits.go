@@ -44,7 +44,7 @@ type level struct {
 // a bracket, a CASE; within one, each operator, NOT, cast, test, join or set operation may nest
 // once more, until a comma or a clause keyword starts a new expression. AND and OR are flattened
 // by the binder, so their operands count alone.
-func checkNesting(source string, toks []token) error {
+func checkNesting(source string, toks []token, rules protocol.Rules) error {
 	levels := make([]level, 1, MaxNesting+2)
 	sum := 0 // over all levels: 1 + chain + ops, less 1 for the statement itself
 	drop := func(top *level) {
@@ -53,7 +53,12 @@ func checkNesting(source string, toks []token) error {
 	}
 	for _, t := range toks {
 		top := &levels[len(levels)-1]
-		switch classOf(t) {
+		class := classOf(t)
+		if t.kind == parser.UNION && rules.Supports(feature.AccessPlanner) {
+			class = separates // the binder flattens it too, and MaxTreeDepth bounds it
+			sum, top.chain = sum-top.chain, 0
+		}
+		switch class {
 		case opens:
 			levels = append(levels, level{})
 			sum++

@@ -192,7 +192,7 @@ func (r *reading) statement(toks []token) (Raw, error) {
 		Canonical: canonical(toks),
 		source:    r.source,
 	}
-	if err := checkNesting(r.source, toks); err != nil {
+	if err := checkNesting(r.source, toks, r.rules); err != nil {
 		return Raw{}, err
 	}
 	c := cutter{source: r.source, toks: toks, text: r.text[:end], rules: r.rules, meter: r.meter}

@@ -175,7 +175,7 @@ func Fill(
 			m.Pay(values[v].VarBytes() / cost.TickBytes)
 			return expr.Const{D: values[v], T: e.Type()}
 		}
-		if isFoldable(e) {
+		if expr.IsFoldable(e) {
 			d, err := expr.EvalRow(e, nil, env)
 			if err == nil {
 				return expr.Const{D: d, T: e.Type()}
@@ -190,16 +190,4 @@ func Fill(
 			return leaf(n)
 		})
 	return stmt, failed
-}
-
-// isFoldable reports whether e is an operation over constants. Forms such as COALESCE count too, or
-// the failure of a call above them would go unnoticed in a statement that changes no row.
-func isFoldable(e expr.Expr) bool {
-	if _, folded := e.(expr.Const); folded {
-		return false
-	}
-	return !slices.ContainsFunc(expr.Children(e), func(c expr.Expr) bool {
-		_, constant := c.(expr.Const)
-		return !constant
-	}) && expr.IsConst(e)
 }

@@ -64,7 +64,7 @@ func (p *Program) addRegister(e expr.Expr) expr.Expr {
 	return expr.NewVariable(volatile.Variable, len(p.registers)-1, e.Type())
 }
 
-// foldsOverRegisters is isFoldable for an expression in which registers stand for constants.
+// foldsOverRegisters is expr.IsFoldable for an expression in which registers stand for constants.
 func foldsOverRegisters(e expr.Expr) bool {
 	if _, constant := e.(expr.Const); constant || slices.ContainsFunc(expr.Children(e), varies) {
 		return false

@@ -1,0 +1,181 @@
+package sqltest_test
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"weir/node/nodetest"
+)
+
+var plannerRounds = flag.Int("planner-rounds", 3, "variants of each query that tries the planner")
+
+// The schema flat has the same rows without keys and indexes, so the planner can do nothing there.
+const plannerSchema = `
+CREATE TABLE c (id int PRIMARY KEY, name text, region int);
+CREATE TABLE o (id int PRIMARY KEY, c int, at timestamptz, amount numeric, parent int);
+CREATE INDEX ON o (c, at);
+CREATE INDEX ON o (c, amount DESC);
+CREATE INDEX ON o (at);
+CREATE INDEX ON o (parent);
+CREATE INDEX ON c (region);
+INSERT INTO c SELECT i, 'c' || i % 700, nullif(i % 300, 7) FROM generate_series(1, 1200) i;
+INSERT INTO o SELECT i, nullif(i * 7919 % 1300, 5),
+	CASE WHEN i % 13 > 0 THEN timestamptz '2020-01-01' + i / 3 * interval '1 min' END,
+	CASE WHEN i * 7919 % 1300 % 4 > 0 THEN i % 11 END, nullif(i / 3, 0)
+FROM generate_series(1, 4000) i;
+CREATE SCHEMA flat;
+CREATE TABLE flat.c AS TABLE c;
+CREATE TABLE flat.o AS TABLE o;
+CREATE TABLE results (tag int, line text)`
+
+// smallQuestions need few rows. :k is a key, :n a limit and :d a direction.
+var smallQuestions = []string{
+	"SELECT o.id, name FROM o JOIN c ON c.id = o.c ORDER BY o.id :d LIMIT :n OFFSET 2",
+	"SELECT at, name FROM o LEFT JOIN c ON c.id = o.c WHERE at < '2021-01-01' ORDER BY at :d LIMIT :n",
+	"SELECT o.c, name FROM o JOIN c ON c.id = o.c ORDER BY o.c FETCH FIRST :n ROWS WITH TIES",
+	"SELECT id, amount FROM o WHERE id > :k AND amount::text ~ '[1-5]' ORDER BY id LIMIT :n",
+	"SELECT DISTINCT c FROM o ORDER BY c :d LIMIT :n",
+	"SELECT c.id, sum(amount) FROM c JOIN o ON o.c = c.id GROUP BY c.id ORDER BY c.id :d LIMIT :n",
+	"SELECT id, (SELECT count(*) FROM o WHERE o.c = c.id), (SELECT max(at) FROM o WHERE o.c = c.id) " +
+		"FROM c WHERE id >= :k ORDER BY id LIMIT :n",
+	"SELECT * FROM c JOIN (SELECT c, max(amount) FROM o GROUP BY c) g ON g.c = c.id " +
+		"WHERE id BETWEEN :k AND :k + 9",
+	"SELECT * FROM c JOIN (SELECT c, min(at) FROM o GROUP BY c) g ON g.c = c.id WHERE id = :k",
+	"SELECT c.id, x.* FROM c LEFT JOIN LATERAL (SELECT id, at FROM o WHERE o.c = c.id " +
+		"ORDER BY at :d LIMIT 2) x ON true WHERE c.id BETWEEN :k AND :k + :n",
+	"SELECT id, (SELECT p.id FROM o p WHERE p.at < o.at ORDER BY p.at DESC, p.id LIMIT 1) FROM o " +
+		"WHERE id BETWEEN :k AND :k + 20",
+	"SELECT id, (SELECT max(p.at) FROM o p WHERE p.c = o.c AND p.at < o.at) FROM o " +
+		"WHERE id BETWEEN :k AND :k + 20",
+	"SELECT c.id, o.id FROM c JOIN o ON o.id BETWEEN c.id AND c.id + :n WHERE c.id IN (:k, 7)",
+	"SELECT c.id, o.id FROM c LEFT JOIN o ON o.parent >= c.region AND o.parent <= c.region " +
+		"WHERE c.id IN (:k, 7)",
+	"SELECT id FROM c WHERE id IN (:k, 7) AND EXISTS (SELECT FROM o WHERE o.parent > c.region)",
+	"SELECT id FROM c WHERE id IN (:k, 7) AND NOT EXISTS (SELECT FROM o WHERE o.parent < c.region)",
+	"SELECT count(*) FROM (SELECT name FROM o JOIN c ON c.id = o.c ORDER BY o.id :d LIMIT :n) x",
+	"WITH RECURSIVE r AS (SELECT * FROM o WHERE id = :k % 20 UNION ALL " +
+		"SELECT o.* FROM o JOIN r ON o.id = r.parent) SELECT id FROM r",
+	"WITH RECURSIVE r(i) AS (SELECT :k + 400 UNION SELECT id FROM o JOIN r ON parent = i) TABLE r",
+	"SELECT count(*) FROM o WHERE at > now() - interval '1 hour'",
+}
+
+// largeQuestions make the planner try again or give up, or use the interval tree.
+var largeQuestions = []string{
+	"SELECT o.id FROM o JOIN c ON c.id = o.c WHERE region < :n ORDER BY o.id :d LIMIT :n",
+	"SELECT o.id FROM o JOIN c ON c.id = o.c WHERE name = 'none' ORDER BY o.id :d LIMIT :n",
+	"SELECT c.id, o.id FROM c FULL JOIN o ON c.id = o.c ORDER BY c.id :d, o.id LIMIT :n",
+	"SELECT id, rank() OVER (ORDER BY amount, id) FROM o ORDER BY id :d LIMIT :n",
+	"SELECT id FROM c WHERE NOT EXISTS (SELECT FROM o WHERE o.c = c.id) ORDER BY id :d LIMIT :n",
+	"WITH RECURSIVE r(i) AS (SELECT 1 UNION SELECT c FROM o JOIN r ON parent = i) " +
+		"SELECT count(*), sum(i) FROM r",
+}
+
+func lines(query string) string { return "SELECT q::text FROM (" + query + ") q" }
+
+func mustAnswer(t *testing.T, c *pgconn.PgConn, text string) string {
+	t.Helper()
+	answer, err := nodetest.Answer(t, c, text)
+	if err != nil {
+		t.Fatal(text, err)
+	}
+	return answer
+}
+
+func TestPlannerReadsLittleAndChangesNoResult(t *testing.T) {
+	n := nodetest.Start(t)
+	keyed, flat := nodetest.Connect(t, n.DSN("weir")), nodetest.Connect(t, n.DSN("weir"))
+	mustAnswer(t, keyed, plannerSchema)
+	mustAnswer(t, flat, "SET search_path = flat")
+	r, counts, tag := rand.New(rand.NewPCG(1, 2)), regexp.MustCompile(`\(rows: (\d+)`), 0
+	for range *plannerRounds {
+		for i, query := range append(smallQuestions, largeQuestions...) {
+			query = strings.NewReplacer(":k", fmt.Sprint(1+r.IntN(1100)), ":n", fmt.Sprint(1+r.IntN(9)),
+				":d", []string{"ASC", "DESC"}[r.IntN(2)]).Replace(query)
+			got, want := mustAnswer(t, keyed, query), mustAnswer(t, flat, query)
+			if got != want {
+				t.Errorf("%s\ngives %s\nbut without keys %s", query, got, want)
+			}
+			tag++ // in a block
+			mustAnswer(t, keyed, fmt.Sprintf("INSERT INTO results SELECT %d, * FROM (%s) x", tag, lines(query)))
+			got = mustAnswer(t, keyed, fmt.Sprintf("SELECT line FROM results WHERE tag = %d ORDER BY 1", tag))
+			if want = mustAnswer(t, flat, lines(query)+" ORDER BY 1"); got != want {
+				t.Errorf("%s\nstores %s\nbut without keys gives %s", query, got, want)
+			}
+			profile := mustAnswer(t, keyed, "EXPLAIN ANALYZE "+query)
+			for _, count := range counts.FindAllStringSubmatch(profile, -1) {
+				if rows, _ := strconv.Atoi(count[1]); rows > 1000 && i < len(smallQuestions) {
+					t.Errorf("%s\nreads too much: %s", query, profile)
+					break
+				}
+			}
+		}
+	}
+}
+
+func TestJoinsOnIntervalsFindAllPairs(t *testing.T) {
+	c := nodetest.Connect(t, nodetest.Start(t).DSN("weir"))
+	mustAnswer(t, c, `CREATE TABLE s AS SELECT i, nullif(i * 37 % 101, 3) AS lo,
+		nullif(i * 37 % 101 + i % 7 - 1, 50) AS hi, i % 3 AS k FROM generate_series(1, 150) i`)
+	for _, on := range []string{
+		"a.i BETWEEN b.lo AND b.hi", "a.lo < b.hi AND b.lo < a.hi", "a.i > b.lo AND a.i <= b.lo + 4",
+		"a.k = b.k AND b.i BETWEEN a.lo AND a.hi", "a.i / 2.0 BETWEEN b.lo AND b.hi",
+	} {
+		for _, kind := range []string{"JOIN", "LEFT JOIN"} {
+			query := "SELECT count(*), sum(a.i * b.i) FROM s a " + kind + " s b ON "
+			got, want := mustAnswer(t, c, query+on), mustAnswer(t, c, query+"("+on+") IS TRUE")
+			if got != want {
+				t.Errorf("%s %s: %s, want %s", kind, on, got, want)
+			}
+		}
+	}
+}
+
+func TestOrdinarySizesWork(t *testing.T) {
+	c := nodetest.Connect(t, nodetest.Start(t).DSN("weir"))
+	for _, step := range [][2]string{
+		{"SELECT count(*) FROM (SELECT 1" + strings.Repeat(" UNION ALL SELECT 1", 499) + ") t", "500"},
+		{"WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r WHERE i < 10001) " +
+			"SELECT max(i) FROM r", "10001"},
+		{"CREATE TEMP TABLE big AS SELECT i, 1 AS v FROM generate_series(1, 100001) i"},
+		{"UPDATE big SET v = 2 WHERE i > 0"},
+		{"SELECT sum(v) FROM big", "200002"},
+		{"DISCARD TEMP"},
+		{"CREATE TABLE arrays AS SELECT k, array_agg(nullif(i, 7 * k) ORDER BY i) AS a " +
+			"FROM generate_series(0, 2) k, generate_series(1, 3000) i GROUP BY k"},
+		{
+			"SELECT sum(i - a[i] + k), sum(a[3001 - i]) FROM arrays, generate_subscripts(a, 1) i",
+			"8997|13504479",
+		},
+	} {
+		if got := mustAnswer(t, c, step[0]); !strings.Contains(got, step[1]) {
+			t.Errorf("%.80s: %s, want %s", step[0], got, step[1])
+		}
+	}
+}
+
+func TestReadOnlyRoutineOutlastsABlockAndCanBeCancelled(t *testing.T) {
+	c := nodetest.Connect(t, nodetest.Start(t).DSN("weir"))
+	mustAnswer(t, c, `CREATE TABLE kv AS SELECT 1 AS v;
+		CREATE FUNCTION spin(n bigint) RETURNS bigint LANGUAGE plpgsql STABLE AS $$
+		DECLARE s bigint := (SELECT v FROM kv);
+		BEGIN
+			WHILE s < n LOOP
+				BEGIN s := s + 1; EXCEPTION WHEN OTHERS THEN NULL; END;
+			END LOOP;
+			RETURN s;
+		END $$`)
+	if got := mustAnswer(t, c, "SELECT spin(600000)"); !strings.Contains(got, "600000") {
+		t.Error(got)
+	}
+	mustAnswer(t, c, "SET statement_timeout = 50")
+	if got := outcomeOf(t, c, "SELECT spin(1e15::bigint)"); !strings.HasPrefix(got, "error 57014") {
+		t.Error(got)
+	}
+}

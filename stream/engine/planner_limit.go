@@ -1,0 +1,136 @@
+package engine
+
+import (
+	"bytes"
+	"slices"
+
+	"weir/stream/access"
+	"weir/stream/expr"
+	"weir/stream/plan"
+)
+
+const (
+	// maxSeekRows is the number of rows that the planner reads in order for a limit, and that it reads
+	// for a join which an executor would do well too.
+	maxSeekRows = 1 << 14
+	// maxAttempts bounds how often a query runs over the first rows of a relation.
+	maxAttempts = 3
+)
+
+// firstRows answers a query with a limit from the first rows of the relation that gives it its
+// order. Those are enough if the result is full, since all other rows would follow it. It returns
+// nil if there is no such relation, or if the query drops too many of its rows.
+func (x *planner) firstRows(order *plan.Sort, env Env) *Answer {
+	if order.Limit <= 0 || order.Limit > MaxLookupKeys || order.Offset > MaxLookupKeys {
+		return nil
+	}
+	first, o := x.orderedOrigin(order)
+	if first == nil {
+		return nil
+	}
+	first.Limit = order.Offset + order.Limit
+	for range maxAttempts {
+		if first.Limit > maxSeekRows/2 || !x.isLarge(first.Input, int(first.Limit)/2) {
+			break
+		}
+		rows := x.evaluate(first, maxSeekRows)
+		if rows == nil {
+			break
+		}
+		a := x.answer(order.With([]plan.Node{x.reduce(o.replace(rows))}), env)
+		if a == nil || int64(a.Len()) >= order.Limit || int64(len(rows.Rows)) < first.Limit {
+			return a
+		}
+		// Twice as many as the rows so far suggest.
+		first.Limit *= min(max(2*order.Limit/int64(a.Len()+1), 4), 32)
+		if a.Len() == 0 {
+			first.Limit *= 4
+		}
+		a.Close()
+	}
+	return nil
+}
+
+// orderedOrigin finds a part of a query that has the leading columns of its order, and can be read
+// in that order. It returns the query for the first rows of that part, or nil if there is none or
+// the query can be read in order as it is.
+func (x *planner) orderedOrigin(order *plan.Sort) (*plan.Sort, origin) {
+	keys := slices.Clip(order.Keys)
+	if !order.Ties { // the visible columns break ties
+		for _, c := range plan.Visible(order.Schema()) {
+			keys = append(keys, plan.SortKey{Col: c})
+		}
+	}
+	columns := make([]int, len(keys))
+	for i, k := range keys {
+		columns[i] = k.Col
+	}
+	o := originOf(order.Input, columns)
+	if scanOf(o.node) == nil {
+		return nil, o
+	}
+	whole, ok := x.onlyPath(o.node)
+	for original := o.parent == nil; ok && len(keys) > 0 && o.columns[0] >= 0; original = false {
+		first := &plan.Sort{Input: o.node, Limit: 1, Ties: true}
+		for i := 0; i < len(keys) && o.columns[i] >= 0; i++ {
+			k := keys[i]
+			k.Col = o.columns[i]
+			first.Keys = append(first.Keys, k)
+		}
+		// A path that the filters narrow may well be shorter than one in the right order.
+		if p, _ := x.onlyPath(first); p.First() && (whole.Whole() || sameRange(p, whole)) {
+			if original {
+				break
+			}
+			return first, o
+		}
+		if !payPlan(&x.env, o.node, 1) || !o.descendOneCondition() {
+			break
+		}
+	}
+	return nil, o
+}
+
+// descendOneCondition is descend, but passes only the last conjunct of a filter.
+func (o *origin) descendOneCondition() bool {
+	if f, ok := o.node.(*plan.Filter); ok {
+		if all := plan.Conjuncts(f.Pred); len(all) > 1 {
+			last := len(all) - 1
+			o.node = &plan.Filter{Input: filtered(f.Input, all[:last]), Pred: all[last]}
+		}
+	}
+	return o.descend()
+}
+
+// filtered returns the rows of n that satisfy all conditions, of which there must be some.
+func filtered(n plan.Node, conditions []expr.Expr) plan.Node {
+	if len(conditions) == 1 {
+		return &plan.Filter{Input: n, Pred: conditions[0]}
+	}
+	return &plan.Filter{Input: n, Pred: &expr.And{Args: conditions}}
+}
+
+// onlyPath returns the path of a plan that reads one range.
+func (x *planner) onlyPath(p plan.Node) (_ access.Path, ok bool) {
+	paths := pathsThrough(Accesses(p, x.env.Indexes, x.env.Budget), x.env.Indexes)
+	if len(paths) != 1 {
+		return access.Path{}, false
+	}
+	return paths[0], true
+}
+
+func sameRange(p, q access.Path) bool {
+	return p.Index == q.Index && bytes.Equal(p.Lo, q.Lo) && bytes.Equal(p.Hi, q.Hi)
+}
+
+// topRows is firstRows for the limit of a subquery. It returns nil if that has not succeeded.
+func (x *planner) topRows(n *plan.TopN) plan.Node {
+	if len(n.PartitionBy) > 0 || n.Numbered || n.Kind != plan.RowNumber {
+		return nil
+	}
+	order := &plan.Sort{Input: n.Input, Keys: n.Keys, Limit: n.Limit, Offset: n.Offset}
+	if rows := x.valuesOf(n.Schema(), x.firstRows(order, x.env), maxSeekRows); rows != nil {
+		return rows
+	}
+	return nil
+}
