@@ -132,6 +132,10 @@ type bound struct {
 	calls int64       // the expr.RoutineSurcharge of value
 	// program is that of Statement, or nil.
 	program *template.Program
+	// integers, if not nil, evaluates value, which has so many operations and that kind.
+	integers   expr.Integers
+	operations int
+	kind       value.Kind
 
 	catalog *catalog.Catalog
 	uses    []int
@@ -298,6 +302,7 @@ func (h *host) bindNow(f *bytecode.Frame, i int, values []value.Datum) (
 		return nil, false, rej
 	}
 	b.describe(f, caller)
+	b.compileIntegers()
 	if values == nil && s.HasPrograms() { // otherwise it runs only once
 		if rej := s.Planning(func(m *cost.Meter) {
 			b.program = template.Compile(b.Statement, b.catalog, m)

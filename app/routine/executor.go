@@ -212,7 +212,11 @@ func (x *executor) run(h *host, f *bytecode.Frame) *value.Error {
 		h.snapshot = s.Snapshot()
 	}
 	h.bound = make([]*bound, len(h.Fragments))
-	if err := s.Leave(outer, r.Definer, bytecode.Run(h.Program, f, h)); err != nil {
+	var priced bytecode.Host = h
+	if s.HasPrograms() {
+		priced = quickHost{h}
+	}
+	if err := s.Leave(outer, r.Definer, bytecode.Run(h.Program, f, priced)); err != nil {
 		return err
 	}
 	return x.fail(x.returnSettings(settings, r.Settings, &caller, x.author, chooser))

@@ -19,11 +19,12 @@ const (
 	// and a check option.
 	UpdatableViews Since = 4
 	// RowPrograms: a statement of a routine or a template that finds its rows by key, or inserts
-	// VALUES, runs without a copy of its plan, at a lower price.
+	// VALUES, runs without a copy of its plan, at a lower price. So does integer arithmetic in
+	// routines.
 	RowPrograms Since = 5
 	// AccessPlanner: the queries of statements evaluate now() and their small parts first, and then
-	// read only the rows that those need. A recursion may take a million rounds, and the branches of a
-	// UNION do not count as nesting.
+	// read only the rows that those need. A recursion may take a million rounds, and the branches of
+	// a UNION do not count as nesting.
 	AccessPlanner Since = 5
 	// CachedPrivileges: a block pays for checking a role's privilege on a table or a function only
 	// once, unless definitions or grants change.

@@ -68,6 +68,18 @@ type Host interface {
 	Failed() bool
 }
 
+// QuickHost is a Host that evaluates some expressions at a small part of the usual price.
+type QuickHost interface {
+	// EvalQuickly is Eval, and also returns the number of operations. ok is false if Eval must
+	// decide.
+	EvalQuickly(f *Frame, fragment int) (d value.Datum, t *Type, operations int, ok bool)
+}
+
+// A jump, the next integer of a FOR loop, and an assignment or a condition that is evaluated
+// quickly cost instructionTicks, and one for each operation. Ticks are charged as steps, once there
+// are chargedTicks.
+const instructionTicks, ticksPerStep, chargedTicks = 2, 16, 1024
+
 // datumBytes is charged for each value that is held.
 const datumBytes = 96
 
@@ -77,6 +89,7 @@ type machine struct {
 	p       *Program
 	host    Host
 	next    int // index of the next instruction
+	ticks   int // that have not been charged
 	cursors []cursor
 	tries   []try          // the blocks with handlers that have been entered, innermost last
 	caught  []*value.Error // the errors whose handlers are running, innermost last
@@ -94,11 +107,14 @@ func Run(p *Program, f *Frame, h Host) *value.Error {
 		return err
 	}
 	m := &machine{Frame: f, p: p, host: h, cursors: make([]cursor, p.Cursors)}
+	quick, _ := h.(QuickHost)
 	for m.next < len(p.Code) {
 		in := &p.Code[m.next]
-		m.next++
-		err := h.Charge(1, 0)
-		if err == nil {
+		if m.next++; quick != nil && m.ticks < chargedTicks && m.stepQuickly(quick, in) {
+			continue
+		}
+		err := h.Charge(1+m.ticks/ticksPerStep, 0)
+		if m.ticks %= ticksPerStep; err == nil {
 			err = m.step(in)
 		}
 		if err == nil {
@@ -111,7 +127,40 @@ func Run(p *Program, f *Frame, h Host) *value.Error {
 			return err
 		}
 	}
+	if m.ticks >= ticksPerStep {
+		return h.Charge(m.ticks/ticksPerStep, 0)
+	}
 	return nil
+}
+
+// stepQuickly is step for the instructions of which arithmetic loops consist. If it returns false,
+// it has done nothing.
+func (m *machine) stepQuickly(h QuickHost, in *Instruction) bool {
+	switch in.Op {
+	case Jump:
+		m.next = in.Args[0]
+	case Next:
+		c := &m.cursors[in.Args[1]]
+		if c.rows != nil || c.at >= c.count {
+			return false
+		}
+		c.at++
+		m.Values[in.Args[2]], m.Types[in.Args[2]] = c.row(), Type{Type: c.t}
+	case Assign, JumpUnless:
+		d, t, operations, ok := h.EvalQuickly(m.Frame, in.Args[1])
+		if !ok {
+			return false
+		}
+		if m.ticks += operations; in.Op == Assign {
+			m.Values[in.Args[0]], m.Types[in.Args[0]] = d, *t
+		} else if d.I == 0 {
+			m.next = in.Args[0]
+		}
+	default:
+		return false
+	}
+	m.ticks += instructionTicks
+	return true
 }
 
 func (m *machine) place(in *Instruction) string {
