@@ -2,6 +2,7 @@ package optimistic
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"sync"
@@ -17,7 +18,6 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/invariant"
-	"weir/internal/txt"
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
@@ -120,8 +120,8 @@ func (t *Txn) budget() *batch.Budget {
 }
 
 // What validators never run can be cancelled, and delays nobody else. It may do the work of
-// localBlocks blocks, and a statement may have localRows rows. The bytes of one block still bound its
-// memory.
+// localBlocks blocks, and a statement may have localRows rows. The bytes of one block still bound
+// its memory.
 const (
 	localBlocks = 100
 	localRows   = 1_000_000
@@ -139,7 +139,7 @@ func (t *Txn) localLimit(rej *tx.Reject) *tx.Reject {
 		return rej
 	}
 	limit := t.localBudget()
-	rej = tx.RejectSQL("53400", txt.Sprintf("the statement exceeds the limit of %d units of work, "+
+	rej = tx.RejectSQL("53400", fmt.Sprintf("the statement exceeds the limit of %d units of work, "+
 		"%d MiB or %d rows", limit.Left, limit.Bytes>>20, localRows))
 	rej.Hint = "Use an ordinary table, a query without routines, or smaller steps."
 	return rej

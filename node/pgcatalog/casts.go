@@ -47,14 +47,19 @@ func aliasConversions(casts []*catalog.Function) (out []*catalog.Function) {
 // the name in the first argument. As in PostgreSQL, an OID without a name is written as a number,
 // and 0 as "-". The cast of an unknown name fails.
 func aliasCasts(typ string, names map[string]string, id expr.Expr) []*catalog.Function {
-	oid, name := argument(0, number), argument(0, text)
 	names["0"] = noFunction
+	return castsBy(typ, lookup(names, argument(0, number)), id)
+}
+
+// castsBy is aliasCasts for an expression that names the OID in the first argument.
+func castsBy(typ string, named, id expr.Expr) []*catalog.Function {
+	oid, name := argument(0, number), argument(0, text)
 	known := &expr.Case{
 		Whens: []expr.Expr{call("=", name, textOf(noFunction)), call("~", name, textOf("^[0-9]+$"))},
 		Thens: []expr.Expr{textOf("0"), name}, Else: orUnknown(id, typ, name), T: value.Of(text),
 	}
 	return []*catalog.Function{
-		function(typ, either(lookup(names, oid), cast(oid, text)), number),
+		function(typ, either(named, cast(oid, text)), number),
 		function(typ, cast(known, number), text), function("to_"+typ, cast(id, number), text),
 	}
 }
@@ -84,18 +89,24 @@ func (t *tables) relationCasts() []*catalog.Function {
 	if !t.mentions("regclass", "pg_get_viewdef", "pg_relation_is", "last_value", "_size") {
 		return nil
 	}
-	names := map[string]string{}
+	oid := argument(0, number)
+	return castsBy("regclass", t.entry((*tables).relationNames, oid, oid), cast(t.relationID(), text))
+}
+
+// relationNames returns the names of relations and indexes by OID.
+func (t *tables) relationNames() map[string]string {
+	names := map[string]string{"0": noFunction}
 	cat := t.alongPath()
 	for _, r := range relations {
 		names[strconv.Itoa(tableOIDs[r.ID])] = r.Name
 	}
-	for _, r := range cat.All() { // these IDs may collide with the OIDs above
+	for _, r := range t.relations() { // these IDs may collide with the OIDs above
 		names[strconv.Itoa(int(r.ID))] = displayName(cat, r, r.Name, cat.Visible(r))
 	}
 	t.eachIndex(func(x index) {
 		names[strconv.Itoa(x.id)] = displayName(cat, x.of, x.name, x.visible(cat))
 	})
-	return aliasCasts("regclass", names, cast(t.relationID(), text))
+	return names
 }
 
 // fixedCasts returns the casts that do not depend on the catalog.
@@ -113,29 +124,33 @@ func fixedCasts() []*catalog.Function {
 // relationID returns an expression for the OID of the relation or index that the first argument
 // identifies, by SQL name or by number.
 func (t *tables) relationID() expr.Expr {
-	const dot = "\x01" // a separator that occurs in no name
+	written := argument(0, text)
+	key := call("array_to_string", parseIdent(written), textOf(nameSeparator))
+	return &expr.Case{
+		Whens: []expr.Expr{call("~", written, textOf("^[0-9]+$"))},
+		Thens: []expr.Expr{cast(written, number)},
+		Else:  cast(t.entry((*tables).relationIDs, key, key), number), T: value.Of(number),
+	}
+}
+
+// relationIDs returns the OIDs of relations and indexes by their names, with and without a schema.
+func (t *tables) relationIDs() map[string]string {
 	ids := map[string]string{}
 	cat := t.alongPath()
 	add := func(of *catalog.Relation, name string, id int, visible bool) {
-		if ids[schemaOf(cat, of)+dot+name] = strconv.Itoa(id); visible {
+		if ids[schemaOf(cat, of)+nameSeparator+name] = strconv.Itoa(id); visible {
 			ids[name] = strconv.Itoa(id)
 		}
 	}
 	for _, r := range relations {
 		schema, name := schemaAndName(r)
-		if ids[schema+dot+name] = strconv.Itoa(tableOIDs[r.ID]); schema == "pg_catalog" {
+		if ids[schema+nameSeparator+name] = strconv.Itoa(tableOIDs[r.ID]); schema == "pg_catalog" {
 			ids[name] = strconv.Itoa(tableOIDs[r.ID])
 		}
 	}
-	for _, r := range cat.All() {
+	for _, r := range t.relations() {
 		add(r, r.Name, int(r.ID), cat.Visible(r))
 	}
 	t.eachIndex(func(x index) { add(x.of, x.name, x.id, x.visible(cat)) })
-	written := argument(0, text)
-	return &expr.Case{
-		Whens: []expr.Expr{call("~", written, textOf("^[0-9]+$"))},
-		Thens: []expr.Expr{cast(written, number)},
-		Else:  cast(lookup(ids, call("array_to_string", parseIdent(written), textOf(dot))), number),
-		T:     value.Of(number),
-	}
+	return ids
 }

@@ -90,6 +90,24 @@ func (t *tables) typeCasts() []*catalog.Function {
 	if !t.mentions("regtype", "pg_typeof") {
 		return nil
 	}
+	name := argument(0, text)
+	identifiers := parseIdent(name, constant(false, value.Of(truth)))
+	key := call("||", &expr.Case{
+		Whens: []expr.Expr{call("~", name, textOf(`"`))},
+		Thens: []expr.Expr{
+			call("||", textOf(quotedKey), call("array_to_string", identifiers, textOf("."))),
+		},
+		Else: typeKey(), T: value.Of(text),
+	}, arraySuffix())
+	oid, builtIn := argument(0, number), typeNamesByOID()
+	builtIn["0"] = noFunction
+	all := func(t *tables) map[string]string { return t.whole().userTypeKeys() }
+	return castsBy("regtype", either(t.entry((*tables).userTypeNames, oid, oid), lookup(builtIn, oid)),
+		either(lookup(builtinTypeKeys(), key), t.entry(all, key, key)))
+}
+
+// userTypeKeys returns the OIDs of the types of users and of their arrays.
+func (t *tables) userTypeKeys() typeKeys {
 	enums, cat := typeKeys{}, t.alongPath()
 	for _, r := range t.namedTypes() {
 		visible := cat.TypeNamed(r.Name) == r || cat.TypeNamed(r.Name) == nil && cat.Visible(r)
@@ -102,17 +120,7 @@ func (t *tables) typeCasts() []*catalog.Function {
 		enums.add(cat.SchemaName(r.Schema), r.Name, visible, int(pgwire.OID(r.Type())), array)
 		enums.add(cat.SchemaName(r.Schema), "_"+r.Name, visible, array, 0)
 	}
-	name := argument(0, text)
-	identifiers := parseIdent(name, constant(false, value.Of(truth)))
-	key := call("||", &expr.Case{
-		Whens: []expr.Expr{call("~", name, textOf(`"`))},
-		Thens: []expr.Expr{
-			call("||", textOf(quotedKey), call("array_to_string", identifiers, textOf("."))),
-		},
-		Else: typeKey(), T: value.Of(text),
-	}, arraySuffix())
-	return aliasCasts("regtype", t.typeNames(),
-		either(lookup(builtinTypeKeys(), key), lookup(enums, key)))
+	return enums
 }
 
 // vectorTypes returns oidvectortypes, which lists the names of the types in an oidvector. It knows

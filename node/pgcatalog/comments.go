@@ -22,7 +22,7 @@ func (t *tables) descriptions() []row {
 		}
 	}
 	out = append(out, t.typeComments()...)
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		out = append(out, t.comments(r)...)
 		for _, w := range r.Watermarks {
 			if r.Comments.On(catalog.OnColumn, uint32(w.Column), "") != "" || Dumping(t.Settings) {
@@ -61,7 +61,7 @@ func (t *tables) comments(r *catalog.Relation) (out []row) {
 				continue
 			}
 			line["classoid"] = classConstraint
-			t.eachConstraint(func(one constraint) {
+			t.focusedOn([]value.Datum{value.NewInt8(int64(r.ID))}).eachConstraint(func(one constraint) {
 				if one.of == r && one.name == c.Name {
 					line["objoid"] = one.id
 				}
@@ -74,14 +74,17 @@ func (t *tables) comments(r *catalog.Relation) (out []row) {
 
 // descriptionFunctions returns obj_description and col_description.
 func (t *tables) descriptionFunctions() []*catalog.Function {
-	byKey := map[string]string{} // keyed by OID, class and column
-	byOID := map[string]string{}
-	for _, d := range t.descriptions() {
-		column, _ := d["objsubid"].(int)
-		byKey[digitsOf(d["objoid"].(int), d["classoid"].(int), column)] = d["description"].(string)
-		if column == 0 {
-			byOID[digitsOf(d["objoid"].(int))] = d["description"].(string)
+	id := argument(0, number)
+	byKey := func(t *tables) map[string]string { // by OID, class and column, and by OID alone
+		out := map[string]string{}
+		for _, d := range t.descriptions() {
+			column, _ := d["objsubid"].(int)
+			out[digitsOf(d["objoid"].(int), d["classoid"].(int), column)] = d["description"].(string)
+			if column == 0 {
+				out[digitsOf(d["objoid"].(int))] = d["description"].(string)
+			}
 		}
+		return out
 	}
 	key := func(class, column expr.Expr) expr.Expr {
 		join := func(a, b expr.Expr) expr.Expr { return call("||", call("||", a, textOf(":")), b) }
@@ -91,11 +94,11 @@ func (t *tables) descriptionFunctions() []*catalog.Function {
 	for _, r := range relations {
 		class[r.Name] = digitsOf(tableOIDs[r.ID])
 	}
-	ofObject := lookup(byKey, key(lookup(class, argument(1, text)), textOf("0")))
+	ofObject := t.entry(byKey, id, key(lookup(class, argument(1, text)), textOf("0")))
 	ofFunction := call("->>", builtin().descriptions, cast(argument(0, number), text))
 	return []*catalog.Function{
 		function("obj_description", &expr.Coalesce{
-			Args: []expr.Expr{lookup(byOID, argument(0, number)), ofFunction}, T: value.Of(text),
+			Args: []expr.Expr{t.entry(byKey, id, id), ofFunction}, T: value.Of(text),
 		}, number),
 		function("obj_description", &expr.Case{
 			Whens: []expr.Expr{call("=", argument(1, text), textOf("pg_proc"))},
@@ -108,7 +111,7 @@ func (t *tables) descriptionFunctions() []*catalog.Function {
 			}
 			return e
 		}), text, text),
-		function("col_description",
-			lookup(byKey, key(textOf(digitsOf(classTable)), cast(argument(1, small), text))), number, small),
+		function("col_description", t.entry(byKey, id,
+			key(textOf(digitsOf(classTable)), cast(argument(1, small), text))), number, small),
 	}
 }

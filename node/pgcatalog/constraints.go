@@ -43,7 +43,7 @@ const constraintIDsPerRelation = 1 << 8
 
 func (t *tables) eachConstraint(visit func(constraint)) {
 	t.eachDomainConstraint(visit)
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		n := int(r.ID) * constraintIDsPerRelation
 		if t.keyed(r) {
 			visit(constraint{

@@ -299,6 +299,9 @@ func (d desugarer) indexLiteral(c *ast.TypeCast) {
 	name := parts[len(parts)-1]
 	isIndex := func(x *catalog.Index) bool { return x.Name == name }
 	hasKey := func(r *catalog.Relation) bool { return catalog.KeyName(r) == name }
+	if r := d.cat.Lookup(name); r != nil && len(parts) == 1 { // the usual case needs no search
+		return
+	}
 	if slices.ContainsFunc(d.cat.Indexes(0), isIndex) || slices.ContainsFunc(d.cat.All(), hasKey) {
 		c.Arg = castTo(c.Arg, "text")
 	}

@@ -64,7 +64,14 @@ func (t *tables) enums() (out []row) {
 
 // typeNames returns a map from the OIDs of all types, including enums, to their names.
 func (t *tables) typeNames() map[string]string {
-	names, cat := typeNamesByOID(), t.alongPath()
+	names := typeNamesByOID()
+	maps.Copy(names, t.whole().userTypeNames())
+	return names
+}
+
+// userTypeNames is typeNames without the built-in types.
+func (t *tables) userTypeNames() map[string]string {
+	names, cat := map[string]string{}, t.alongPath()
 	for _, r := range t.namedTypes() {
 		name, _ := bind.EnumsOf(cat)(-int(r.ID))
 		names[strconv.Itoa(typeOID(r))], names[strconv.Itoa(typeOID(r)+1)] = name, name+"[]"
@@ -81,7 +88,8 @@ func (t *tables) typeNames() map[string]string {
 // enumNames extends format_type with the user-defined types.
 func (t *tables) enumNames(f *catalog.Function) {
 	if f.Name == "format_type" && t.mentions(f.Name) {
-		f.Body = expr.AppendExpr(nil, formatType(t.typeNames()))
+		oid := argument(0, number)
+		f.Body = expr.AppendExpr(nil, formatType(t.entry((*tables).userTypeNames, oid, oid)))
 	}
 }
 

@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -78,7 +77,7 @@ func (t *tables) mentions(parts ...string) bool {
 // fixed are the functions that are the same for every session and catalog.
 var fixed = sync.OnceValue(func() []*catalog.Function {
 	return slices.Concat([]*catalog.Function{
-		function("format_type", formatType(typeNamesByOID()), number, small),
+		function("format_type", formatType(null(text)), number, small),
 	}, plainAnswers(), fixedCasts(), driverFunctions(), typmodFunctions())
 })
 
@@ -160,11 +159,14 @@ func lookup(of map[string]string, key expr.Expr) expr.Expr {
 	if size <= maxObjectBytes || len(of) == 1 {
 		return call("->>", object(of), cast(key, text))
 	}
-	halves := [2]map[string]string{{}, {}}
-	for i, k := range slices.Sorted(maps.Keys(of)) {
-		halves[i%2][k] = of[k]
+	keys, halves := slices.Sorted(maps.Keys(of)), [2]map[string]string{{}, {}}
+	for i, k := range keys {
+		halves[2*i/len(keys)][k] = of[k]
 	}
-	return either(lookup(halves[0], key), lookup(halves[1], key))
+	return &expr.Case{
+		Whens: []expr.Expr{call("<", cast(key, text), textOf(keys[len(halves[0])]))},
+		Thens: []expr.Expr{lookup(halves[0], key)}, Else: lookup(halves[1], key), T: value.Of(text),
+	}
 }
 
 func (t *tables) aboutSession() []*catalog.Function {
@@ -190,59 +192,33 @@ func (t *tables) aboutCatalog() (out []*catalog.Function) {
 	add := func(name string, body expr.Expr, args ...value.Kind) {
 		out = append(out, function(name, body, args...))
 	}
-	roles, indexes := map[string]string{}, map[string]string{}
-	views, checks, statements := map[string]string{}, map[string]string{}, map[string]string{}
-	for _, r := range t.roleRows() {
-		roles[strconv.Itoa(r["oid"].(int))] = r["rolname"].(string)
-	}
-	t.eachIndex(func(x index) {
-		indexes[strconv.Itoa(x.id)] = x.text(t.Catalog())
-		for i := range x.columns {
-			indexes[fmt.Sprintf("%d:%d", x.id, i+1)] = x.columnText(i)
-		}
-	})
-	for _, r := range t.Catalog().All() {
-		if t.mentions("weir_statement") {
-			statements[strconv.Itoa(int(r.ID))] = createStatement(r)
-		}
-		if r.Kind == catalog.View || r.Kind == catalog.PlainView {
-			views[strconv.Itoa(int(r.ID))] = t.earlierQueries(r) + t.viewQuery(r)
-		}
-	}
-	cat := t.alongPath()
-	for _, f := range userFunctions(t.Catalog()) {
-		if t.mentions("weir_statement") {
-			statements[strconv.Itoa(int(f.ID))] = f.SQL
-		}
-	}
-	pretty := map[string]string{}
-	t.eachConstraint(func(c constraint) {
-		id := digitsOf(c.id)
-		if checks[id] = c.text(cat); c.kind == "c" && !Dumping(t.Settings) { // see restore.go
-			pretty[id] = checks[id]
-			checks[id] = "CHECK " + enclosed(doublyParenthesised(c.check)) + c.validity()
-		}
-	})
+	entry := func(list entries, key expr.Expr) expr.Expr { return t.entry(list, id, key) }
+	index, view := entry((*tables).indexTexts, id), entry((*tables).viewTexts, id)
+	check := entry((*tables).constraintTexts, id)
 	part := call("||", call("||", cast(id, text), textOf(":")), cast(argument(1, small), text))
 	if t.mentions("pg_get_serial_sequence") {
 		add("pg_get_serial_sequence", t.serialSequence(), text, text)
 	}
 	unknown := call("||", call("||", textOf("unknown (OID="), cast(id, text)), textOf(")"))
-	add("pg_get_userbyid", either(lookup(roles, id), unknown), number)
-	add("pg_get_viewdef", lookup(views, id), number, small)
-	add("pg_get_viewdef", lookup(views, id), number)
-	add("pg_get_viewdef", lookup(views, id), number, truth)
-	add("weir_statement", lookup(statements, id), number)
-	add("pg_get_indexdef", lookup(indexes, id), number)
+	add("pg_get_userbyid", either(entry((*tables).namesOfRoles, id), unknown), number)
+	add("pg_get_viewdef", view, number, small)
+	add("pg_get_viewdef", view, number)
+	add("pg_get_viewdef", view, number, truth)
+	if t.mentions("weir_statement") {
+		add("weir_statement", entry((*tables).statementTexts, id), number)
+	}
+	add("pg_get_indexdef", index, number)
 	add("pg_get_indexdef", &expr.Case{
 		Whens: []expr.Expr{call("=", argument(1, small), constant(0, value.Of(small)))},
-		Thens: []expr.Expr{lookup(indexes, id)}, Else: lookup(indexes, part), T: value.Of(text),
+		Thens: []expr.Expr{index}, Else: entry((*tables).indexTexts, part),
+		T: value.Of(text),
 	}, number, small, truth)
-	add("pg_get_constraintdef", lookup(checks, id), number)
+	add("pg_get_constraintdef", check, number)
 	add("pg_get_constraintdef", either(&expr.Case{
-		Whens: []expr.Expr{argument(1, truth)}, Thens: []expr.Expr{lookup(pretty, id)},
-		Else: null(text), T: value.Of(text),
-	}, lookup(checks, id)), number, truth)
+		Whens: []expr.Expr{argument(1, truth)},
+		Thens: []expr.Expr{entry((*tables).constraintTexts, call("||", textOf(pretty), cast(id, text)))},
+		Else:  null(text), T: value.Of(text),
+	}, check), number, truth)
 	return out
 }
 
@@ -279,13 +255,15 @@ func plainAnswers() (out []*catalog.Function) {
 // noRelations is a function that returns an empty array of OIDs.
 const noRelations = "pg_weir_no_relations"
 
-// formatType returns the body of format_type, given the names of the types by OID.
-func formatType(types map[string]string) expr.Expr {
+// formatType returns the body of format_type, given the name of its type if a user has defined
+// that.
+func formatType(userType expr.Expr) expr.Expr {
 	whens, thens := typmodCases()
-	id := argument(0, number)
+	id, types := argument(0, number), typeNamesByOID()
 	types["0"] = "-"
 	return &expr.Case{
 		Whens: append(whens, call("is_null", id)), Thens: append(thens, null(text)),
-		Else: either(lookup(types, id), textOf("???")), T: value.Of(text),
+		Else: either(userType, either(lookup(types, id), textOf("???"))),
+		T:    value.Of(text),
 	}
 }

@@ -26,7 +26,7 @@ type index struct {
 }
 
 func (t *tables) eachIndex(visit func(index)) {
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		if t.keyed(r) {
 			visit(index{
 				id: keyIndex + int(r.ID), name: catalog.KeyName(r), of: r, columns: r.Key,
@@ -35,7 +35,10 @@ func (t *tables) eachIndex(visit func(index)) {
 		}
 	}
 	cat := t.alongPath()
-	for _, x := range t.Catalog().Indexes(0) {
+	for _, x := range t.allIndexes() {
+		if !t.inFocus(x.Of) {
+			continue
+		}
 		r := t.Catalog().ByID(x.Of)
 		i := index{id: int(x.ID), name: x.Name, of: r, def: x, valid: catalog.IsTemporary(x.Of)}
 		i.cat = cat

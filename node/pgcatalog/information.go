@@ -26,7 +26,7 @@ func (t *tables) infoSchemata() (out []row) {
 
 // infoTables has materialized views too, which PostgreSQL leaves out: they are what Weir is for.
 func (t *tables) infoTables() (out []row) {
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		kind, insertable := "BASE TABLE", "YES"
 		switch t.relkind(r) {
 		case "S", "t":
@@ -49,7 +49,7 @@ func (t *tables) infoTables() (out []row) {
 }
 
 func (t *tables) infoViews() (out []row) {
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		if r.Kind == catalog.View || r.Kind == catalog.PlainView {
 			updatable := yes(slices.Contains(t.updatableColumns(r), true))
 			out = append(out, row{
@@ -65,7 +65,7 @@ func (t *tables) infoViews() (out []row) {
 
 func (t *tables) infoColumns() (out []row) {
 	identities := t.identities()
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		if r.Sequence != nil {
 			continue
 		}

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"weir/stream/catalog"
-	"weir/stream/plan"
 	"weir/stream/value"
 )
 
@@ -13,6 +12,8 @@ import (
 type View struct {
 	Def  *catalog.Relation
 	Rows func() [][]value.Datum
+
+	tables *tables // set for the relations of PostgreSQL
 }
 
 // Views maps relation IDs to the virtual relations that were added to a catalog.
@@ -49,7 +50,7 @@ func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 	add := func(name string, define func() *catalog.Relation, rows func() [][]value.Datum) {
 		if strings.Contains(text, name) {
 			def := define()
-			cat, out[def.ID] = cat.With(def), View{def, rows}
+			cat, out[def.ID] = cat.With(def), View{Def: def, Rows: rows}
 		}
 	}
 	streams, _ := s.State.(Watermarked)
@@ -75,28 +76,4 @@ func Overlay(text string, s Source) (*catalog.Catalog, Views) {
 		}
 	}
 	return cat, out
-}
-
-// Fill returns a plan in which each scan of a virtual relation is replaced by its rows.
-func (v Views) Fill(n plan.Node) plan.Node {
-	if s, ok := n.(*plan.Scan); ok && v[s.Relation].Def != nil {
-		out := &plan.Values{Fields: s.Fields}
-		for _, row := range v[s.Relation].Rows() {
-			picked := make([]value.Datum, len(s.Columns))
-			for i, c := range s.Columns {
-				picked[i] = row[c]
-			}
-			out.Rows = append(out.Rows, picked)
-		}
-		return out
-	}
-	old := n.Children()
-	if len(old) == 0 {
-		return n
-	}
-	kids := make([]plan.Node, len(old))
-	for i, c := range old {
-		kids[i] = v.Fill(c)
-	}
-	return n.With(kids)
 }

@@ -2,7 +2,6 @@ package pgcatalog
 
 import (
 	_ "embed"
-	"maps"
 	"strconv"
 	"strings"
 	"time"
@@ -55,6 +54,8 @@ type Source struct {
 	EnumArrays bool
 	// DumpsRows is set once the session's pg_dump has shown that it dumps rows; see AsksForRows.
 	DumpsRows bool
+	// Deferred is set if the plan will go through Views.Fill; see tables.entry.
+	Deferred bool
 	Transactions
 	Server
 }
@@ -80,17 +81,8 @@ func defined() (out []*catalog.Relation, special map[uint32][]string) {
 func Over(cat *catalog.Catalog, s Source) (*catalog.Catalog, []View) {
 	var all []View
 	t := &tables{Source: s}
-	made := t.rows()
-	maps.Copy(made, t.statistics())
-	maps.Copy(made, t.inventories())
 	for _, def := range relations {
-		rows := made[def.Name]
-		all = append(all, View{Def: def, Rows: func() [][]value.Datum {
-			if rows == nil {
-				return nil
-			}
-			return filled(def, rows())
-		}})
+		all = append(all, t.view(def, nil))
 	}
 	return cat.WithSystem(relations, t.functions()), all
 }

@@ -38,9 +38,35 @@ type tables struct {
 	Source
 	owners []string     // see roles
 	sizes  map[int]Size // see allSizes
+
+	all       []*catalog.Relation // see relations
+	indexList []*catalog.Index    // see allIndexes
+	deferred  []entries           // see entry
+	// unread, if set, reports that the query does not need a column of the rows that are being made.
+	unread func(column string) bool
+
+	focused bool // it lists only the relations in focus; see focusedOn
+	focus   []*catalog.Relation
+	parent  *tables
 }
 
-// rows has a function for each relation that is not empty.
+// generators returns a function for each relation that is not empty.
+func (t *tables) generators() map[string]func() []row {
+	all := t.rows()
+	maps.Copy(all, t.statistics())
+	maps.Copy(all, t.inventories())
+	return all
+}
+
+// grantsFor is grants, which take time to collect, if the query reads the column that shows them.
+func (t *tables) grantsFor(column string) map[uint32][]Grant {
+	if t.unread != nil && t.unread(column) {
+		return nil
+	}
+	return t.grants()
+}
+
+// rows is generators for the relations that describe definitions.
 func (t *tables) rows() map[string]func() []row {
 	return map[string]func() []row{
 		"pg_stat_activity": t.activity, "pg_locks": t.Locks,
@@ -90,13 +116,13 @@ func (t *tables) rows() map[string]func() []row {
 // roles are the roles that the session can know of: its own and those that own something. The
 // system's come last: the first one counts as the owner of database and schemas.
 func (t *tables) roles() []string {
-	if t.owners == nil {
+	if t = t.whole(); t.owners == nil {
 		users, system := []string{t.Role}, []string(nil)
-		for _, r := range append(t.Catalog().All(), t.Catalog().Types()...) {
+		for _, r := range slices.Concat(t.relations(), t.Catalog().Types()) {
 			switch {
 			case r.System():
 				system = append(system, r.Owner)
-			case r.Owner != "":
+			case r.Owner != "" && r.Owner != users[len(users)-1]:
 				users = append(users, r.Owner)
 			}
 		}
@@ -151,8 +177,8 @@ func reloptions(r *catalog.Relation) (list []string) {
 }
 
 func (t *tables) classes() (out []row) {
-	grants := t.grants()
-	for _, r := range t.Catalog().All() {
+	grants := t.grantsFor("relacl")
+	for _, r := range t.relations() {
 		c := t.class(int(r.ID), r.Name, t.relkind(r), r, len(visible(r)))
 		if r.Kind == catalog.View && t.viewsAreTables() {
 			c["relkind"] = "r"
@@ -221,11 +247,8 @@ func numbers(r *catalog.Relation, columns []int) []int {
 }
 
 func (t *tables) attributes() (out []row) {
-	var grants map[uint32][]Grant
-	if t.mentions("attacl", "*") { // they take time to collect
-		grants = t.grants()
-	}
-	for _, r := range append(t.Catalog().All(), t.composites()...) {
+	grants := t.grantsFor("attacl")
+	for _, r := range slices.Concat(t.relations(), t.composites()) {
 		for n, i := range visible(r) {
 			c := r.Columns[i]
 			a := attribute(int(r.ID), n+1, c.Name, c.Type)
@@ -317,7 +340,7 @@ func builtinTypes() (out []row) {
 }
 
 func (t *tables) defaults() (out []row) {
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		for n, i := range visible(r) {
 			if text := DefaultText(t.alongPath(), r, i); text != "" {
 				if c := r.Columns[i]; c.Computed && dependenceOf(c.Default).aspects != 0 {
@@ -373,7 +396,7 @@ func (t *tables) methods() []row {
 }
 
 func (t *tables) tableRows() (out []row) {
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		if r.Kind.Relkind() == "r" {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "tablename": r.Name, "tableowner": r.Owner,
@@ -386,7 +409,7 @@ func (t *tables) tableRows() (out []row) {
 }
 
 func (t *tables) matviews() (out []row) {
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		if r.Kind == catalog.View {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "matviewname": r.Name, "matviewowner": r.Owner,
@@ -399,7 +422,7 @@ func (t *tables) matviews() (out []row) {
 }
 
 func (t *tables) plainViews() (out []row) {
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		if r.Kind == catalog.PlainView {
 			out = append(out, row{
 				"schemaname": schemaOf(t.Catalog(), r), "viewname": r.Name, "viewowner": r.Owner,

@@ -35,7 +35,7 @@ func (t *tables) userSchemas() []*catalog.Schema {
 }
 
 func (t *tables) namespaces() []row {
-	grants := t.grants()
+	grants := t.grantsFor("nspacl")
 	out := []row{
 		{"oid": schemaCatalog, "nspname": "pg_catalog", "nspowner": firstRole},
 		{
@@ -82,7 +82,7 @@ func displayName(cat *catalog.Catalog, r *catalog.Relation, name string, visible
 func (t *tables) schemaFunctions() []*catalog.Function {
 	texts := value.ArrayOf(value.Of(text))
 	cat := t.alongPath()
-	names, hidden := []string{}, map[string]string{}
+	names := []string{}
 	for _, id := range cat.Path() {
 		names = append(names, cat.SchemaName(id))
 	}
@@ -90,38 +90,9 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 	if len(names) > 0 {
 		current = textOf(names[0])
 	}
+	oid, isVisible := argument(0, number), constant(true, value.Of(truth))
 	if t.mentions("is_visible") {
-		for _, r := range cat.All() {
-			if !cat.Visible(r) {
-				hidden[strconv.Itoa(int(r.ID))] = ""
-				hidden[digitsOf(typeOID(r))], hidden[digitsOf(typeOID(r)+1)] = "", ""
-			}
-		}
-		for _, r := range cat.Types() {
-			if cat.TypeNamed(r.Name) != r {
-				hidden[digitsOf(typeOID(r))], hidden[strconv.Itoa(int(r.ID))] = "", ""
-				if r.IsEnum() {
-					hidden[digitsOf(enumArrayOID(r.Type()))] = ""
-				} else {
-					hidden[digitsOf(typeOID(r)+1)] = ""
-				}
-			}
-		}
-		for _, f := range userFunctions(cat) {
-			if cat.FunctionLike(f) != f {
-				hidden[digitsOf(int(f.ID))] = ""
-			}
-		}
-		t.eachIndex(func(x index) {
-			if !x.visible(cat) {
-				hidden[strconv.Itoa(x.id)] = ""
-			}
-		})
-	}
-	isVisible := &expr.Case{
-		Whens: []expr.Expr{call("?", object(hidden), cast(argument(0, number), text))},
-		Thens: []expr.Expr{constant(false, value.Of(truth))},
-		Else:  constant(true, value.Of(truth)), T: value.Of(truth),
+		isVisible = call("is_null", t.entry((*tables).hiddenObjects, oid, oid))
 	}
 	tempSchema := 0
 	if t.Catalog().HasTemporaries() {
@@ -140,4 +111,36 @@ func (t *tables) schemaFunctions() []*catalog.Function {
 		function("pg_type_is_visible", isVisible, number),
 		function("pg_function_is_visible", isVisible, number),
 	}
+}
+
+// hiddenObjects has the OIDs of the objects that their unqualified names do not find.
+func (t *tables) hiddenObjects() map[string]string {
+	hidden, cat := map[string]string{}, t.alongPath()
+	for _, r := range t.relations() {
+		if !cat.Visible(r) {
+			hidden[strconv.Itoa(int(r.ID))] = ""
+			hidden[digitsOf(typeOID(r))], hidden[digitsOf(typeOID(r)+1)] = "", ""
+		}
+	}
+	for _, r := range cat.Types() {
+		if cat.TypeNamed(r.Name) != r {
+			hidden[digitsOf(typeOID(r))], hidden[strconv.Itoa(int(r.ID))] = "", ""
+			if r.IsEnum() {
+				hidden[digitsOf(enumArrayOID(r.Type()))] = ""
+			} else {
+				hidden[digitsOf(typeOID(r)+1)] = ""
+			}
+		}
+	}
+	for _, f := range userFunctions(cat) {
+		if cat.FunctionLike(f) != f {
+			hidden[digitsOf(int(f.ID))] = ""
+		}
+	}
+	t.eachIndex(func(x index) {
+		if !x.visible(cat) {
+			hidden[strconv.Itoa(x.id)] = ""
+		}
+	})
+	return hidden
 }

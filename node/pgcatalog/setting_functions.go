@@ -24,6 +24,9 @@ const (
 // settingFunctions returns current_setting and set_config. The former is a constant unless the
 // query can change a setting or miss one, so that it can serve as a key of an index.
 func (t *tables) settingFunctions() (out []*catalog.Function) {
+	if !t.mentions("current_setting", "set_config") {
+		return nil
+	}
 	name, no := call("lower", argument(0, text)), constant(false, value.Of(truth))
 	known, hasSession := lookup(t.Settings, name), len(t.Functions) > 0
 	current := func(expr.Expr) expr.Expr { return known }

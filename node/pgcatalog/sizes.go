@@ -38,7 +38,7 @@ func (t *tables) allSizes() map[int]Size {
 		return t.sizes
 	}
 	t.sizes = map[int]Size{}
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		if !SeesRows(r, t.ReadsAll) {
 			continue
 		}

@@ -30,7 +30,7 @@ func triggersOf(r *catalog.Relation) (out []trigger) {
 }
 
 func (t *tables) allTriggers() (out []trigger) {
-	for _, r := range t.Catalog().All() {
+	for _, r := range t.relations() {
 		out = append(out, triggersOf(r)...)
 	}
 	return out

@@ -23,7 +23,8 @@ func hasRowType(r *catalog.Relation) bool {
 // namedTypes returns the composite types, the domains, and the relations that have a row type.
 func (t *tables) namedTypes() []*catalog.Relation {
 	return slices.Concat(slices.DeleteFunc(t.Catalog().Types(), (*catalog.Relation).IsEnum),
-		slices.DeleteFunc(t.Catalog().All(), func(r *catalog.Relation) bool { return !hasRowType(r) }))
+		slices.DeleteFunc(slices.Clone(t.relations()),
+			func(r *catalog.Relation) bool { return !hasRowType(r) }))
 }
 
 // composites returns the composite types, which have rows in pg_class and pg_attribute.

@@ -8,7 +8,6 @@ import (
 	"weir/node/plancache"
 	"weir/stream/sql"
 	"weir/stream/sql/parse"
-	"weir/stream/sql/template"
 	"weir/stream/value"
 )
 
@@ -57,7 +56,7 @@ func (p *prepared) rebindToSend(ctx context.Context, args []value.Datum) (*bound
 			return p.bindIn(ctx, state, args)
 		}
 		b.otherValues = true
-		if b.inlined, err = inlineParams(p, args); err != nil || len(b.inlined) > template.MaxBytes {
+		if b.inlined, err = inlineParams(p, args); err != nil || len(b.inlined) > plancache.MaxBytes {
 			return p.bindIn(ctx, state, args) // it may need a load
 		}
 		return b, nil

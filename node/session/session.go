@@ -20,6 +20,7 @@ import (
 	"weir/protocol"
 	"weir/protocol/feature"
 	"weir/protocol/legacy"
+	"weir/stream/catalog"
 	"weir/stream/plan"
 	"weir/stream/sql"
 	"weir/stream/sql/plpgsql"
@@ -131,6 +132,7 @@ type session struct {
 
 	lastValues []tx.Numbers    // the last value taken from each sequence, most recent last
 	plans      plancache.Cache // the plan cache
+	describing bool            // the statement that is being bound will not run
 
 	request context.Context // set if the caller has a token that is limited to some relations
 
@@ -332,6 +334,24 @@ func (s *session) bindAny(
 	return b, s.checkBound(raw, b)
 }
 
+// bindOverlaid binds a statement with the system catalogs, and returns their relations, or nil if
+// it names none. The definitions that functions return are deferred, unless the binder needs them.
+func bindOverlaid(raw *plancache.Raw, source pgcatalog.Source, o sql.Options) (
+	stmt sql.Statement, views pgcatalog.Views, err error,
+) {
+	for _, source.Deferred = range []bool{true, false} {
+		var cat *catalog.Catalog
+		if cat, views = pgcatalog.Overlay(raw.Text, source); len(views) == 0 {
+			return nil, nil, nil
+		}
+		pgcatalog.Desugar(&raw.Raw, cat)
+		if stmt, err = raw.Bind(cat, o); err == nil {
+			break
+		}
+	}
+	return stmt, views, err
+}
+
 // bindSystem binds a query over the system catalogs. It returns nil for any other statement.
 func (s *session) bindSystem(
 	state State, raw *plancache.Raw, o sql.Options, xacts pgcatalog.Transactions, rolePath []string,
@@ -347,12 +367,10 @@ func (s *session) bindSystem(
 			source.Initial = s.withServerSettings(s.initial.Displayed(rolePath))
 		}
 	}
-	cat, views := pgcatalog.Overlay(raw.Text, source)
-	if len(views) == 0 {
+	stmt, views, err := bindOverlaid(raw, source, o)
+	if views == nil {
 		return nil, nil
 	}
-	pgcatalog.Desugar(&raw.Raw, cat)
-	stmt, err := raw.Bind(cat, o)
 	if err == nil {
 		err = checkLateBinding(stmt, state.Catalog())
 	}
@@ -361,7 +379,9 @@ func (s *session) bindSystem(
 	}
 	if st := queryOf(stmt); st != nil && !stmt.Common().Draws {
 		wireTypes := pgcatalog.WireTypes(raw.Text, st.Plan)
-		st.Plan = views.Fill(st.Plan)
+		if !s.describing {
+			st.Plan = views.Fill(st.Plan)
+		}
 		b := &bound{stmt: stmt, state: state, system: true, wireTypes: wireTypes}
 		return b, cmp.Or(bindSystemSettings(st, raw.Text, o.Caller), s.checkExecute(b), s.checkCopy(b))
 	}

@@ -100,6 +100,8 @@ func (t *parsedStatement) prepare(ctx context.Context, oids []uint32) (*prepared
 	for _, oid := range oids {
 		declared = append(declared, declaredType(oid, state.Catalog()))
 	}
+	t.s.describing = true
+	defer func() { t.s.describing = false }()
 	b, err := t.s.bindOver(state, raw, sql.Options{ParamTypes: declared}, pgcatalog.Transactions{})
 	if err != nil {
 		return nil, err

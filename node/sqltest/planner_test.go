@@ -103,8 +103,10 @@ func TestPlannerReadsLittleAndChangesNoResult(t *testing.T) {
 				t.Errorf("%s\ngives %s\nbut without keys %s", query, got, want)
 			}
 			tag++ // in a block
-			mustAnswer(t, keyed, fmt.Sprintf("INSERT INTO results SELECT %d, * FROM (%s) x", tag, lines(query)))
-			got = mustAnswer(t, keyed, fmt.Sprintf("SELECT line FROM results WHERE tag = %d ORDER BY 1", tag))
+			mustAnswer(t, keyed, fmt.Sprint("INSERT INTO results SELECT ", tag, ", * FROM (",
+				lines(query), ") x"))
+			got = mustAnswer(t, keyed, fmt.Sprint("SELECT line FROM results WHERE tag = ", tag,
+				" ORDER BY 1"))
 			if want = mustAnswer(t, flat, lines(query)+" ORDER BY 1"); got != want {
 				t.Errorf("%s\nstores %s\nbut without keys gives %s", query, got, want)
 			}
@@ -177,5 +179,62 @@ func TestReadOnlyRoutineOutlastsABlockAndCanBeCancelled(t *testing.T) {
 	mustAnswer(t, c, "SET statement_timeout = 50")
 	if got := outcomeOf(t, c, "SELECT spin(1e15::bigint)"); !strings.HasPrefix(got, "error 57014") {
 		t.Error(got)
+	}
+}
+
+func TestIntegerLoopsAreCheapAndExact(t *testing.T) {
+	c := nodetest.Connect(t, nodetest.Start(t).DSN("weir"))
+	mustAnswer(t, c, "CREATE TABLE result (n bigint)")
+	for _, loop := range [][3]string{
+		{"5000000", "s := (s * 31 + i) % 1000003", "result"},
+		{"40", "s := s * 31 + i", "error 22003"},
+		{"9", "small := small * 9 + i", "error 22003"},
+		{"9", "s := s + 6 / (i - 4)", "error 22012"},
+		{"9", "s := s + (i - 5) / -2 + (i - 5) % 3 + (i - 6) / 2", "-4"},
+		{"9", "IF i > 2 AND NOT i = 5 OR none > 0 THEN s := s + i; END IF", "37"},
+	} {
+		got := outcomeOf(t, c, "DO $$ DECLARE s bigint := 0; small smallint := 1; none int; BEGIN "+
+			"FOR i IN 1.."+loop[0]+" LOOP "+loop[1]+"; END LOOP; "+
+			"DELETE FROM result; INSERT INTO result VALUES (s); END $$")
+		if loop[2] == "result" {
+			s := 0
+			for i := 1; i <= 5_000_000; i++ {
+				s = (s*31 + i) % 1000003
+			}
+			loop[2] = fmt.Sprint(s)
+		}
+		if !strings.HasPrefix(got, "error") {
+			got = mustAnswer(t, c, "TABLE result")
+		}
+		if !strings.HasPrefix(got, loop[2]) {
+			t.Errorf("%s: %s, want %s", loop[1], got, loop[2])
+		}
+	}
+}
+
+func TestFocusChangesNoAnswerOfTheCatalogs(t *testing.T) {
+	c := nodetest.Connect(t, nodetest.Start(t).DSN("weir"))
+	schema := "CREATE TABLE t0 (id int PRIMARY KEY);"
+	for i := range 60 {
+		schema += strings.ReplaceAll(`CREATE TABLE t@ (id int PRIMARY KEY, n int DEFAULT @ CHECK (n > @),
+			p int REFERENCES t0, r t0); CREATE INDEX i@ ON t@ (n); COMMENT ON TABLE t@ IS 'about @';`,
+			"@", fmt.Sprint(i+1))
+	}
+	mustAnswer(t, c, schema)
+	for _, query := range []string{
+		"SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute " +
+			"WHERE attrelid = 't7'::regclass",
+		"SELECT conname, pg_get_constraintdef(k.oid), confrelid::regclass FROM pg_constraint k " +
+			"JOIN pg_class c ON c.oid = conrelid WHERE relname IN ('t7', 't9')",
+		"SELECT pg_get_indexdef(indexrelid), obj_description(indrelid, 'pg_class') FROM pg_class c " +
+			"LEFT JOIN pg_index ON indexrelid = c.oid WHERE relname = 'i7' AND pg_table_is_visible(c.oid)",
+		"SELECT relname FROM pg_class WHERE oid = 'public.t7_pkey'::regclass",
+		"SELECT column_name, column_default FROM information_schema.columns WHERE table_name = 't7'",
+	} {
+		// A filter that is no plain comparison gives no focus.
+		unfocused := strings.Replace(query, "WHERE ", "WHERE (", 1) + ") IS TRUE"
+		if got, want := mustAnswer(t, c, query), mustAnswer(t, c, unfocused); got != want || got == "" {
+			t.Errorf("%s\ngives %s, want %s", query, got, want)
+		}
 	}
 }

@@ -229,7 +229,7 @@ func (o *origin) descend() bool {
 		if below[i] = -1; c < 0 {
 			continue
 		}
-		if in, column := inputColumn(n, c); column >= 0 && (input < 0 || in == input) {
+		if in, column := plan.InputColumn(n, c); column >= 0 && (input < 0 || in == input) {
 			input, below[i] = in, column
 		}
 	}
@@ -248,41 +248,6 @@ func (o *origin) descend() bool {
 		return outer(n.With(inputs))
 	}
 	return true
-}
-
-// inputColumn is one step of originOf for one column. It returns the column -1 if there is none.
-func inputColumn(n plan.Node, c int) (input, column int) {
-	switch n := n.(type) {
-	case *plan.Filter, *plan.Sort:
-		return 0, c
-	case *plan.Project:
-		if from, ok := n.Exprs[c].(expr.Column); ok {
-			return 0, from.Index
-		}
-	case *plan.Flatten:
-		if c < plan.Width(n.Input) {
-			return 0, c
-		}
-	case *plan.Aggregate:
-		if c < len(n.GroupBy) {
-			return 0, n.GroupBy[c]
-		}
-	case *plan.TopN:
-		if slices.Contains(n.PartitionBy, c) {
-			return 0, c
-		}
-	case *plan.Over:
-		if slices.Contains(n.PartitionBy, c) {
-			return 0, c
-		}
-	case *plan.Join:
-		if width := plan.Width(n.Left); c < width && n.Kind != plan.FullJoin {
-			return 0, c
-		} else if n.Kind == plan.InnerJoin {
-			return 1, c - width
-		}
-	}
-	return 0, -1
 }
 
 // scanOf returns the scan of a table or view of which n only filters and projects the rows, or nil.

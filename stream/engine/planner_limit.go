@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// maxSeekRows is the number of rows that the planner reads in order for a limit, and that it reads
-	// for a join which an executor would do well too.
+	// maxSeekRows is the number of rows that the planner reads in order for a limit, and that it
+	// reads for a join which an executor would do well too.
 	maxSeekRows = 1 << 14
 	// maxAttempts bounds how often a query runs over the first rows of a relation.
 	maxAttempts = 3

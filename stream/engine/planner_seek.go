@@ -32,8 +32,9 @@ type seeker struct {
 	full    bool // keep has failed
 }
 
-// seek visits at least those rows that satisfy some conditions and that the limit needs, until visit
-// returns false. It reports false if that fails, or would read the whole relation or too much.
+// seek visits at least those rows that satisfy some conditions and that the limit needs, until
+// visit returns false. It reports false if that fails, or would read the whole relation or too
+// much.
 func (s *seeker) seek(conditions []expr.Expr, visit func([]value.Datum) bool) bool {
 	for i, c := range conditions {
 		if conditions[i] = fold(c, s.ctx.Env); neverTrue(conditions[i]) {
@@ -133,8 +134,8 @@ func (s *seeker) read(
 // rowWork is the work of evalRow, besides that of its calls.
 func rowWork(n plan.Node) int64 { return 2 + planSize(n)/4 }
 
-// evalRow applies the filters and projections over a scan to a stored row. It returns nil if the row
-// does not pass.
+// evalRow applies the filters and projections over a scan to a stored row. It returns nil if the
+// row does not pass.
 func evalRow(n plan.Node, stored []value.Datum, env fn.Env) ([]value.Datum, *value.Error) {
 	if scan, ok := n.(*plan.Scan); ok {
 		out := make([]value.Datum, len(scan.Columns))
@@ -362,7 +363,7 @@ func (l *loop) limit(above []plan.Node) func(plan.Node) plan.Node {
 		}
 		below := paired
 		paired = func(c int) int {
-			if _, c = inputColumn(project, c); c < 0 {
+			if _, c = plan.InputColumn(project, c); c < 0 {
 				return -1
 			}
 			return below(c)

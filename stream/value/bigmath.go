@@ -25,14 +25,15 @@ func atanhSeries(p, q *big.Int) *big.Int {
 	square := new(big.Int).Mul(y, y)
 	square.Rsh(square, fracBits)
 	sum, term := new(big.Int), new(big.Int).Set(y)
+	term.Abs(term) // so that it is rounded toward zero, and the series ends
+	var divisor, part, rest, product big.Int
 	for i := int64(1); term.Sign() != 0; i += 2 {
-		sum.Add(sum, new(big.Int).Quo(term, big.NewInt(i)))
-		term.Mul(term, square)
-		if term.Sign() < 0 { // toward zero, so that the series ends
-			term.Neg(term).Rsh(term, fracBits).Neg(term)
-		} else {
-			term.Rsh(term, fracBits)
-		}
+		part.QuoRem(term, divisor.SetInt64(i), &rest)
+		sum.Add(sum, &part)
+		term.Rsh(product.Mul(term, square), fracBits)
+	}
+	if y.Sign() < 0 {
+		sum.Neg(sum)
 	}
 	return sum.Lsh(sum, 1)
 }
@@ -69,16 +70,17 @@ func fixedExp(x *big.Int) (m *big.Int, k int) {
 	const halvings = 16
 	r.Rsh(r, halvings)
 	sum, term := new(big.Int).Set(fixedOne), new(big.Int).Set(fixedOne)
+	var divisor, rest, product big.Int
 	for i := int64(1); ; i++ {
-		term.Mul(term, r).Rsh(term, fracBits)
-		term.Quo(term, big.NewInt(i))
+		product.Rsh(product.Mul(term, r), fracBits)
+		term.QuoRem(&product, divisor.SetInt64(i), &rest)
 		if term.Sign() == 0 {
 			break
 		}
 		sum.Add(sum, term)
 	}
 	for range halvings {
-		sum.Mul(sum, sum).Rsh(sum, fracBits)
+		sum.Rsh(product.Mul(sum, sum), fracBits)
 	}
 	return sum, k
 }

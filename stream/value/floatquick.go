@@ -3,7 +3,6 @@ package value
 import (
 	"math"
 	"math/big"
-	"sync"
 )
 
 // The functions of floats first try an approximation in pairs, as Ziv proposed. If that shows how
@@ -29,7 +28,9 @@ type approximator struct {
 // atanSteps divides [0, 1] into the intervals of approximator.atans.
 const atanSteps = 8
 
-var approximate = sync.OnceValue(func() *approximator {
+var approximate = newApproximator()
+
+func newApproximator() *approximator {
 	factorial := func(n int64) *big.Int { return new(big.Int).MulRange(1, n) }
 	odd := func(i int64) *big.Int { return big.NewInt(2*i + 1) }
 	x := &approximator{
@@ -49,9 +50,10 @@ var approximate = sync.OnceValue(func() *approximator {
 		x.atans[i] = pairOf(fixedAtan(big.NewInt(int64(i)), big.NewInt(atanSteps)))
 	}
 	return x
-})
+}
 
-// angle is a number of quarter turns, and the rest in radians, of at most about an eighth of a turn.
+// angle is a number of quarter turns, and the rest in radians, of at most about an eighth of a
+// turn.
 type angle struct {
 	quarters int
 	rest     pair
@@ -64,7 +66,7 @@ func radians(f float64) angle {
 	if !moderate(f) || math.Abs(f) > largestAngle {
 		return angle{rest: unknown}
 	}
-	x, k := approximate(), math.Floor(float64(f*(2/math.Pi))+0.5)
+	x, k := approximate, math.Floor(float64(f*(2/math.Pi))+0.5)
 	rest := single(f).sub(exactProduct(k, x.halfPi.hi)).sub(x.halfPiRest.mul(single(k)))
 	if k != 0 && math.Abs(rest.hi) < 0x1p-40 { // too few bits of pi are left
 		rest = unknown
@@ -77,14 +79,14 @@ func degrees(f float64) angle {
 		return angle{rest: unknown}
 	}
 	k := math.Floor(float64(f/90) + 0.5)
-	return angle{int(k), exactSum(f, float64(-90*k)).mul(approximate().degree)}
+	return angle{int(k), exactSum(f, float64(-90*k)).mul(approximate.degree)}
 }
 
 func (a angle) sin() (r pair) {
 	if square := a.rest.mul(a.rest).neg(); a.quarters&1 == 0 {
-		r = approximate().sinSeries.at(square).mul(a.rest)
+		r = approximate.sinSeries.at(square).mul(a.rest)
 	} else {
-		r = approximate().cosSeries.at(square)
+		r = approximate.cosSeries.at(square)
 	}
 	if a.quarters&2 != 0 {
 		return r.neg()
@@ -98,7 +100,7 @@ func (a angle) cot() pair { return a.cos().div(a.sin()) }
 
 // angleOf returns the angle of the point (x, y) in radians.
 func angleOf(y, x pair) pair {
-	c := approximate()
+	c := approximate
 	switch {
 	case !moderate(y.hi) || !moderate(x.hi):
 		return unknown
@@ -124,7 +126,7 @@ func (a pair) inDegrees() pair {
 	if math.Abs(a.hi) < 2*tinyAngle {
 		return unknown
 	}
-	return a.div(approximate().degree)
+	return a.div(approximate.degree)
 }
 
 // largestExponent keeps the results of exp moderate, and the error of its argument small.
@@ -134,7 +136,7 @@ func (a pair) exp() pair {
 	if !(math.Abs(a.hi) < largestExponent) {
 		return unknown
 	}
-	x, k := approximate(), math.Floor(float64(a.hi*math.Log2E)+0.5)
+	x, k := approximate, math.Floor(float64(a.hi*math.Log2E)+0.5)
 	return x.expSeries.at(a.sub(x.ln2.mul(single(k)))).scaled(int(k))
 }
 
@@ -143,7 +145,7 @@ func (a pair) ln() pair {
 		return unknown
 	}
 	_, k := math.Frexp(float64(a.hi * (1 / math.Sqrt2)))
-	x, m := approximate(), a.scaled(-k) // between the roots of 1/2 and 2
+	x, m := approximate, a.scaled(-k) // between the roots of 1/2 and 2
 	s := m.sub(single(1)).div(m.add(single(1)))
 	return x.atanhSeries.at(s.mul(s)).mul(s.add(s)).add(x.ln2.mul(single(float64(k))))
 }
@@ -236,7 +238,7 @@ func FloatLn(f float64) (float64, *Error) { return orExactly(single(f).ln(), exa
 
 // FloatLog10 returns the logarithm to base 10.
 func FloatLog10(f float64) (float64, *Error) {
-	return orExactly(single(f).ln().div(approximate().ln10), exactLog10, f)
+	return orExactly(single(f).ln().div(approximate.ln10), exactLog10, f)
 }
 
 // FloatExp returns e^f; 22003 on overflow and underflow.
@@ -249,12 +251,11 @@ func FloatCbrt(f float64) (float64, *Error) {
 
 // powerMagnitude returns f^g for a positive f.
 func powerMagnitude(f, g float64) (float64, *Error) {
-	if g == 2 && moderate(f) {
-		if square := exactProduct(f, f); square.lo == 0 {
-			return square.hi, nil
-		}
+	a := exactProduct(f, f)
+	if g != 2 {
+		a = single(f).ln().mul(single(g)).exp()
 	}
-	if r, ok := single(f).ln().mul(single(g)).exp().rounded(); ok {
+	if r, ok := a.rounded(); ok {
 		return r, nil
 	}
 	return exactPower(f, g)

@@ -66,8 +66,8 @@ func (e *evaluator) at(c *chunk, sel []int32) *value.Vec {
 	return v
 }
 
-// specialised returns an evaluator for which a long value that is repeated in all rows of a chunk is
-// a constant, and so is not copied. It returns nil if there is none.
+// specialised returns an evaluator for which a long value that is repeated in all rows of a chunk
+// is a constant, and so is not copied. It returns nil if there is none.
 func (e *evaluator) specialised(c *chunk) *evaluator {
 	for _, i := range e.reads {
 		v := c.cols[i].vec

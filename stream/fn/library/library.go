@@ -39,6 +39,7 @@ var library = newTable(
 	fn.Under(fn.TopicComparisons, boolFunctions(), countFunctions(), compareFunctions()),
 	numbers.Functions(), times.Functions(), texts.Functions(), nested.Functions(),
 	allCasts(), volatile.Functions(), ambientFunctions(), settingsFunctions(), flink.Functions(),
+	deferredFunctions(),
 	exactCompareFunctions(), ranges.Functions(),
 )
 
