@@ -148,16 +148,20 @@ func catalogQuotas(views uint32) [7]quota {
 func catalogUsage(cat *catalog.Catalog) [7]usage {
 	relations, bytes, blinded := usage{}, usage{}, usage{}
 	types, functions, schemas, indexes := usage{}, usage{}, usage{}, usage{}
-	for _, r := range cat.All() {
-		relations[r.Owner]++
-		// ERASE records its height, and must not fail on the quota.
-		bytes[r.Owner] += DefinitionBytes(r) - len(r.Options.Get(catalog.OptionErased))
-		if next := cat.ByID(catalog.SuccessorOf(r.ID)); r.Kind == catalog.View && next != nil {
-			bytes[r.Owner] += DefinitionBytes(next)
+	for all := cat.All(); len(all) > 0; { // one owner's relations mostly follow each other
+		owner, n, size := all[0].Owner, 0, 0
+		for ; n < len(all) && all[n].Owner == owner; n++ {
+			r := all[n]
+			// ERASE records its height, and must not fail on the quota.
+			size += DefinitionBytes(r) - len(r.Options.Get(catalog.OptionErased))
+			if next := cat.ByID(catalog.SuccessorOf(r.ID)); r.Kind == catalog.View && next != nil {
+				size += DefinitionBytes(next)
+			}
+			if r.Blinding() != 0 {
+				blinded[owner]++
+			}
 		}
-		if r.Blinding() != 0 {
-			blinded[r.Owner]++
-		}
+		relations[owner], bytes[owner], all = relations[owner]+n, bytes[owner]+size, all[n:]
 	}
 	for _, t := range cat.Types() {
 		types[t.Owner]++

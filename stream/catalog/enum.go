@@ -120,16 +120,16 @@ func (c *Catalog) TypedBy(enum *Relation) (out []*Relation) {
 
 // All returns all relations, excluding enums, in ascending order of ids.
 func (c *Catalog) All() []*Relation {
+	if len(c.types) == 0 {
+		return c.everything()
+	}
 	return slices.DeleteFunc(c.everything(), func(r *Relation) bool { return r.Kind == Enum })
 }
 
 // everything returns the relations and the enums in ascending order of ids.
 func (c *Catalog) everything() []*Relation {
-	out := make([]*Relation, 0, len(c.byID))
-	for _, id := range sortedIDs(c, c.byID) {
-		out = append(out, c.byID[id])
-	}
-	return out
+	c.scan(len(c.byID))
+	return slices.Clone(*c.ordered)
 }
 
 // OptionListsEnum returns the name of the option that marks a materialized view as dependent on the

@@ -76,8 +76,7 @@ func (c *Catalog) Rewrite(changed, dropped []*Relation) (out []*Relation) {
 		c.store(r)
 	}
 	for _, r := range dropped {
-		delete(c.byID, r.ID)
-		delete(c.types, r.ID)
+		c.forget(r.ID)
 		delete(c.byName, r.Named())
 	}
 	return out

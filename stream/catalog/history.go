@@ -206,7 +206,7 @@ func (c *Catalog) DropHistory(h *Relation) {
 	for _, x := range c.Indexes(h.ID) {
 		c.DropIndex(x.ID)
 	}
-	delete(c.byID, h.ID)
+	c.forget(h.ID)
 	delete(c.byName, h.Named())
 }
 

@@ -52,15 +52,27 @@ type Index struct {
 // those of successors.
 func (c *Catalog) Indexes(of uint32) []*Index {
 	var out []*Index
-	c.scan(len(c.indexes))
+	if c.scan(len(c.indexes)); of != 0 {
+		return append(out, c.indexesOf[of]...)
+	}
 	//weir:unordered the result is sorted below
 	for _, x := range c.indexes {
-		if x.Of == of || of == 0 && c.successors[x.Of] == nil {
+		if c.successors[x.Of] == nil {
 			out = append(out, x)
 		}
 	}
 	slices.SortFunc(out, func(a, b *Index) int { return cmp.Compare(a.ID, b.ID) })
 	return out
+}
+
+// unlist removes an index, if it exists, from the list of its relation.
+func (c *Catalog) unlist(id uint32) {
+	if x := c.indexes[id]; x != nil {
+		rest := slices.DeleteFunc(slices.Clone(c.indexesOf[x.Of]), func(y *Index) bool { return y == x })
+		if c.indexesOf[x.Of] = rest; len(rest) == 0 {
+			delete(c.indexesOf, x.Of)
+		}
+	}
 }
 
 // IndexByID returns the index of an id, nil if there is none.
@@ -121,6 +133,8 @@ func (c *Catalog) putIndex(x *Index, schema uint32) {
 	c.DropIndex(x.ID)
 	x.schema = schema
 	c.indexes[x.ID] = x
+	c.indexesOf[x.Of] = append(slices.Clone(c.indexesOf[x.Of]), x)
+	slices.SortFunc(c.indexesOf[x.Of], func(a, b *Index) int { return cmp.Compare(a.ID, b.ID) })
 	at := Name{schema, x.Name}
 	ids := append(slices.Clone(c.indexNames[at]), x.ID)
 	slices.Sort(ids)
@@ -133,6 +147,7 @@ func (c *Catalog) DropIndex(id uint32) {
 	if x == nil {
 		return
 	}
+	c.unlist(id)
 	delete(c.indexes, id)
 	at := Name{x.schema, x.Name}
 	left := slices.DeleteFunc(slices.Clone(c.indexNames[at]), func(o uint32) bool { return o == id })

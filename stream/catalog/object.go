@@ -46,7 +46,12 @@ func (c *Catalog) Changed(before *Catalog) []uint32 {
 	}
 	ids := map[uint32]bool{}
 	for _, pair := range [][2]*Catalog{{c, before}, {before, c}} {
-		noteDifferent(ids, pair[0].byID, pair[1].byID)
+		other := *pair[1].ordered
+		for i, r := range *pair[0].ordered { // most are at the same position
+			if (i >= len(other) || other[i] != r) && pair[1].byID[r.ID] != r {
+				ids[Succeeds(r.ID)] = true
+			}
+		}
 		noteDifferent(ids, pair[0].successors, pair[1].successors)
 		noteDifferent(ids, pair[0].functions, pair[1].functions)
 	}

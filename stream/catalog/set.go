@@ -17,13 +17,16 @@ type Catalog struct {
 	byName map[Name]*Relation
 	byID   map[uint32]*Relation
 	types  map[uint32]*Relation // those of byID with the kind Enum
-	next   uint32
-	given  uint32 // ids of temporary relations so far
+	// ordered has those of byID in ascending order. Views of a catalog share it, like the maps.
+	ordered *[]*Relation
+	next    uint32
+	given   uint32 // ids of temporary relations so far
 
 	schemas    map[uint32]*Schema
 	schemaIDs  map[string]uint32
 	functions  map[uint32]*Function
 	indexes    map[uint32]*Index
+	indexesOf  map[uint32][]*Index  // by relation, ascending; the lists are immutable
 	indexNames map[Name][]uint32    // ids of indexes, ascending
 	successors map[uint32]*Relation // of views, by their own ids: see SuccessorOf
 	referred   map[uint32][]uint32  // tables with foreign keys to a table, ascending
@@ -36,7 +39,7 @@ type Catalog struct {
 func New() *Catalog {
 	return &Catalog{
 		byName: map[Name]*Relation{}, byID: map[uint32]*Relation{}, next: FirstUserID,
-		types:   map[uint32]*Relation{},
+		types: map[uint32]*Relation{}, ordered: new([]*Relation), indexesOf: map[uint32][]*Index{},
 		schemas: map[uint32]*Schema{}, schemaIDs: map[string]uint32{},
 		functions: map[uint32]*Function{}, indexes: map[uint32]*Index{},
 		indexNames: map[Name][]uint32{}, successors: map[uint32]*Relation{},
@@ -49,8 +52,9 @@ func (c *Catalog) Clone() *Catalog {
 	c.scan(len(c.byID) + len(c.indexes) + len(c.functions))
 	return &Catalog{
 		byName: maps.Clone(c.byName), byID: maps.Clone(c.byID), next: c.next,
-		types: maps.Clone(c.types), given: c.given,
-		schemas: maps.Clone(c.schemas), schemaIDs: maps.Clone(c.schemaIDs),
+		types: maps.Clone(c.types), given: c.given, ordered: new(slices.Clone(*c.ordered)),
+		indexesOf: maps.Clone(c.indexesOf),
+		schemas:   maps.Clone(c.schemas), schemaIDs: maps.Clone(c.schemaIDs),
 		functions: maps.Clone(c.functions), indexes: maps.Clone(c.indexes),
 		indexNames: maps.Clone(c.indexNames), successors: maps.Clone(c.successors),
 		referred: maps.Clone(c.referred), blobs: maps.Clone(c.blobs), resolver: c.resolver,
@@ -62,6 +66,25 @@ func (c *Catalog) store(r *Relation) {
 	if c.byID[r.ID], c.byName[r.Named()] = r, r; r.Kind == Enum {
 		c.types[r.ID] = r
 	}
+	if i, found := c.position(r.ID); found {
+		(*c.ordered)[i] = r
+	} else {
+		*c.ordered = slices.Insert(*c.ordered, i, r)
+	}
+}
+
+// forget removes a relation, but not its name.
+func (c *Catalog) forget(id uint32) {
+	delete(c.byID, id)
+	delete(c.types, id)
+	if i, found := c.position(id); found {
+		*c.ordered = slices.Delete(*c.ordered, i, i+1)
+	}
+}
+
+func (c *Catalog) position(id uint32) (int, bool) {
+	return slices.BinarySearchFunc(*c.ordered, id,
+		func(r *Relation, id uint32) int { return cmp.Compare(r.ID, id) })
 }
 
 // NextID is the id that the next relation gets. It belongs to the state, beside the leaves.
@@ -453,8 +476,7 @@ func (c *Catalog) Drop(id uint32) ([]*Relation, error) {
 	}
 	out := append([]*Relation{r}, append(c.Derived(id), c.Owned(id)...)...)
 	for _, n := range out {
-		delete(c.byID, n.ID)
-		delete(c.types, n.ID)
+		c.forget(n.ID)
 		delete(c.byName, n.Named())
 		c.refer(n, nil)
 	}
