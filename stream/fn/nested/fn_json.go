@@ -33,13 +33,21 @@ func (f *jsonAccessors) functions() []*fn.Form {
 	j, t, i4, ta := value.JSONB, value.Text, value.Int4, fn.ArrayOf(value.Text)
 	asText, as := f.result == t, ", as "+f.result.String()+"."
 	follow := func(a []value.Datum, path []value.Datum) (value.Datum, *value.Error) {
-		found, ok := jsonFollow(value.ReadJSON(a[0].S), path)
+		doc := []byte(a[0].S)
+		for n := 0; n < fewKeys && len(path) > 0 && doc[0] == '{' && !path[0].IsNull(); n++ {
+			if doc, path = value.JSONMember(doc, []byte(path[0].S)), path[1:]; doc == nil {
+				return value.NullDatum, nil
+			}
+		}
+		found, ok := jsonFollow(value.ReadJSON(string(doc)), path)
 		return jsonAs(found, ok, asText)
 	}
 	return []*fn.Form{
 		fn.Define(f.member, f.result, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
-			found, ok := value.ReadJSON(a[0].S).Member(a[1].S)
-			return jsonAs(found, ok, asText)
+			if a[0].S[0] != '{' {
+				return value.NullDatum, nil
+			}
+			return follow(a, a[1:])
 		}, j, t).Safe().Building(jsonField(asText)).Costs(fn.Work{Bytes: 256}).Infix(f.arrow).
 			Describe("Extracts an object field by key, or an array element by index (counted "+
 				"from 0; negative indexes count from the end)"+as, `'{"a": "foo"}'::jsonb `+f.arrow+` 'a'`,
@@ -85,11 +93,25 @@ func jsonField(asText bool) fn.Appender {
 	}
 }
 
+// fewKeys is the number of members that are found sooner than the whole document is parsed.
+const fewKeys = 4
+
 // jsonTests returns the containment and existence operators.
 func jsonTests() []*fn.Form {
 	j, t, b := value.JSONB, value.Text, value.Bool
 	contains := func(a, b value.Datum) (value.Datum, *value.Error) {
-		return value.NewBool(jsonContains(value.ReadJSON(a.S), value.ReadJSON(b.S), true)), nil
+		part := value.ReadJSON(b.S)
+		if a.S[0] != '{' || part.Kind != value.JSONObject || len(part.Keys) > fewKeys {
+			return value.NewBool(jsonContains(value.ReadJSON(a.S), part, true)), nil
+		}
+		doc := []byte(a.S)
+		for i, key := range part.Keys {
+			member := value.JSONMember(doc, []byte(key))
+			if member == nil || !jsonContains(value.ReadJSON(string(member)), part.Elems[i], false) {
+				return value.NewBool(false), nil
+			}
+		}
+		return value.NewBool(true), nil
 	}
 	anyKey := func(name string, want bool) *fn.Form {
 		return fn.Define(name, b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
@@ -114,6 +136,9 @@ func jsonTests() []*fn.Form {
 			Describe("Tests whether the second array, range or jsonb contains the first.",
 				"ARRAY[2, 7] <@ ARRAY[1, 7, 4, 2, 6]", "t"),
 		fn.Define("jsonb_exists", b, func(_ *fn.Context, a []value.Datum) (value.Datum, *value.Error) {
+			if a[0].S[0] == '{' {
+				return value.NewBool(value.JSONMember([]byte(a[0].S), []byte(a[1].S)) != nil), nil
+			}
 			return value.NewBool(jsonExists(value.ReadJSON(a[0].S), a[1].S)), nil
 		}, j, t).Safe().Infix("?").
 			Describe("Tests whether a string exists as a top-level key or array element.",
