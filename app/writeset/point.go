@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/protocol/feature"
+	"weir/stream/access"
 	"weir/stream/batch"
 	"weir/stream/catalog"
 	"weir/stream/engine"
@@ -41,7 +42,7 @@ func (s *State) lookUp(def *catalog.Relation, columns []int, where expr.Expr) (
 		s.Substitutes[def.ID] != nil || s.relations[def.ID] != nil || drawsBeyondRegisters(where) {
 		return nil, false
 	}
-	equal := equalities(make([]equality, 0, 4), where, s.Loaded.registers)
+	equal := s.equalities(make([]equality, 0, 4), where)
 	for i := 0; columns != nil && i < len(equal); i++ {
 		equal[i].column = columns[equal[i].column]
 	}
@@ -105,20 +106,30 @@ type equality struct {
 }
 
 // equalities appends those conjuncts of e that compare a column with a scalar of its own kind.
-func equalities(list []equality, e expr.Expr, registers []value.Datum) []equality {
+func (s *State) equalities(list []equality, e expr.Expr) []equality {
 	switch e := e.(type) {
 	case *expr.And:
 		for _, arg := range e.Args {
-			list = equalities(list, arg, registers)
+			list = s.equalities(list, arg)
 		}
 	case *expr.Call:
 		if !strings.HasPrefix(string(e.Fn), "eq(") {
 			break
 		}
-		column, isColumn := e.Args[0].(expr.Column)
-		c, isConst := e.Args[1].(expr.Const)
-		if r := expr.VariableOf(e.Args[1]); r >= 0 {
-			c.D, isConst = registers[r], true
+		left, right := e.Args[0], e.Args[1]
+		if s.HasPrograms() {
+			if _, ok := access.Unwidened(right).(expr.Column); ok {
+				left, right = right, left
+			}
+			left = access.Unwidened(left)
+		}
+		column, isColumn := left.(expr.Column)
+		c, isConst := right.(expr.Const)
+		if r := expr.VariableOf(right); r >= 0 {
+			c.D, isConst = s.Loaded.registers[r], true
+		}
+		if isColumn && s.HasPrograms() {
+			c.D, _ = access.AsKind(c.D, column.T.Kind)
 		}
 		if isColumn && isConst && c.D.Kind == column.T.Kind && c.D.Kind < value.JSONB {
 			list = append(list, equality{column.Index, c.D})
@@ -167,6 +178,9 @@ func (s *State) pointRange(def *catalog.Relation, equal []equality) (
 // answerPoint is Answer for a plan that only filters a table and computes columns from its row.
 // The caller must have checked the privileges.
 func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
+	if project, inner := template.OnlySubquery(p); inner != nil && s.HasPrograms() {
+		return s.answerSubquery(p, project, inner)
+	}
 	project, filter, scan := template.PointQuery(p)
 	if scan == nil || slices.ContainsFunc(project.Exprs, drawsBeyondRegisters) {
 		return nil, false
@@ -178,9 +192,34 @@ func (s *State) answerPoint(p plan.Node) (rows [][]value.Datum, ok bool) {
 	if rows, ok = s.lookUp(def, scan.Columns, filter.Pred); rows == nil {
 		return nil, ok
 	}
+	return s.projectPoint(p, project, rows[0])
+}
+
+// answerSubquery is answerPoint for the results of template.OnlySubquery.
+func (s *State) answerSubquery(p plan.Node, project *plan.Project, inner plan.Node) (
+	rows [][]value.Datum, ok bool,
+) {
+	if project != nil && slices.ContainsFunc(project.Exprs, drawsBeyondRegisters) {
+		return nil, false
+	}
+	if rows, ok = s.answerPoint(inner); !ok {
+		return nil, false
+	} else if rows == nil {
+		rows = [][]value.Datum{{value.NullDatum}}
+	}
+	if project == nil {
+		return rows, !p.Schema()[0].Hidden
+	}
+	return s.projectPoint(p, project, rows[0])
+}
+
+// projectPoint computes the only row of a plan from the input of its projection.
+func (s *State) projectPoint(p plan.Node, project *plan.Project, in []value.Datum) (
+	rows [][]value.Datum, ok bool,
+) {
 	out := make([]value.Datum, 0, len(project.Exprs))
 	for i, f := range p.Schema() {
-		d, fault := expr.EvalRow(project.Exprs[i], rows[0], s.Env())
+		d, fault := expr.EvalRow(project.Exprs[i], in, s.Env())
 		if fault != nil {
 			return nil, false
 		}

@@ -63,6 +63,9 @@ var smallQuestions = []string{
 	"WITH RECURSIVE r AS (SELECT * FROM o WHERE id = :k % 20 UNION ALL " +
 		"SELECT o.* FROM o JOIN r ON o.id = r.parent) SELECT id FROM r",
 	"WITH RECURSIVE r(i) AS (SELECT :k + 400 UNION SELECT id FROM o JOIN r ON parent = i) TABLE r",
+	"SELECT EXISTS (SELECT FROM o WHERE amount > :n), NOT EXISTS (SELECT FROM o WHERE id < 0)",
+	"SELECT 1 FROM o WHERE id > :k LIMIT :n OFFSET 1",
+	"SELECT id FROM c WHERE id = :k AND EXISTS (SELECT FROM o WHERE amount = :n)",
 	"SELECT count(*) FROM o WHERE at > now() - interval '1 hour'",
 }
 

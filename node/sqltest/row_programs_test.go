@@ -54,6 +54,8 @@ var programStatements = []string{
 	"DELETE FROM @ WHERE k = :a AND n <> :b",
 	"DELETE FROM @ WHERE n = :b AND s = :c",
 	"SELECT concat(n / :b, s, :c) FROM @ WHERE k = :a",
+	"SELECT (SELECT n / :b FROM @ WHERE CAST(:a AS bigint) = k) WHERE true",
+	"SELECT EXISTS (SELECT FROM @ WHERE k = :a AND s <> :c) WHERE true",
 	"SELECT k + :a FROM @ WHERE s = :c AND k = :b",
 }
 

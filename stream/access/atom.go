@@ -58,9 +58,9 @@ func atomOf(e expr.Expr, scan *plan.Scan, at []int, extended bool) (t atom, ok b
 		left, right, op = right, left, mirrored(op)
 	}
 	con, isCon := right.(expr.Const)
-	if extended && unwidened(left) != left {
-		left = unwidened(left)
-		con.D, _ = asKind(con.D, left.Type().Kind) // NULL if it is out of range
+	if extended && Unwidened(left) != left {
+		left = Unwidened(left)
+		con.D, _ = AsKind(con.D, left.Type().Kind) // NULL if it is out of range
 	}
 	col, isCol := left.(expr.Column)
 	if !isCol || !isCon || at[col.Index] < 0 {
@@ -146,8 +146,8 @@ func likePrefix(pattern string) (prefix, rest string) {
 	return b.String(), pattern
 }
 
-// unwidened removes a cast from one integer type to a wider one.
-func unwidened(e expr.Expr) expr.Expr {
+// Unwidened removes a cast from one integer type to a wider one.
+func Unwidened(e expr.Expr) expr.Expr {
 	c, ok := e.(*expr.Call)
 	if ok && function(c) == fn.CastName && len(c.Args) == 1 && isInteger(c.T.Kind) &&
 		Widens(c.Args[0].Type(), c.T) {
@@ -158,9 +158,9 @@ func unwidened(e expr.Expr) expr.Expr {
 
 func isInteger(k value.Kind) bool { return k == value.Int2 || k == value.Int4 || k == value.Int8 }
 
-// asKind returns the value of a kind that equals d. Only integers are converted. It returns NULL
+// AsKind returns the value of a kind that equals d. Only integers are converted. It returns NULL
 // and false if there is none.
-func asKind(d value.Datum, kind value.Kind) (value.Datum, bool) {
+func AsKind(d value.Datum, kind value.Kind) (value.Datum, bool) {
 	if d.Kind == kind {
 		return d, true
 	}

@@ -205,7 +205,7 @@ const anyEqual = "any.eq"
 
 // ofArray converts column = ANY (constant).
 func (x *expander) ofArray(c *expr.Call, scan *plan.Scan, at []int) (alternatives, bool) {
-	col, isColumn := unwidened(c.Args[0]).(expr.Column)
+	col, isColumn := Unwidened(c.Args[0]).(expr.Column)
 	array, isConstant := c.Args[1].(expr.Const)
 	if !isColumn || !isConstant || at[col.Index] < 0 || array.D.IsNull() || x.left == 0 {
 		return nil, false
@@ -256,7 +256,7 @@ func asColumns(values []value.Datum, columns []int, scan *plan.Scan) []value.Dat
 	out := make([]value.Datum, len(values))
 	for i, d := range values {
 		var ok bool
-		if out[i], ok = asKind(d, scan.Fields[columns[i]].Type.Kind); !ok {
+		if out[i], ok = AsKind(d, scan.Fields[columns[i]].Type.Kind); !ok {
 			return nil
 		}
 	}
@@ -283,7 +283,7 @@ func constantColumns(n plan.Node, columns []int) (*plan.Values, []int) {
 	case *plan.Project:
 		in := make([]int, len(columns))
 		for i, c := range columns {
-			col, ok := unwidened(n.Exprs[c]).(expr.Column)
+			col, ok := Unwidened(n.Exprs[c]).(expr.Column)
 			if !ok {
 				return nil, nil
 			}

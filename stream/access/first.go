@@ -169,7 +169,7 @@ func simple(e expr.Expr, size *int) bool {
 			prefix = len(rest) <= 1
 		}
 		_, list := constantArg(e, 1, value.Array)
-		if !isHarmless(e) && !prefix && !(list && function(e) == anyEqual) && unwidened(e) == e {
+		if !isHarmless(e) && !prefix && !(list && function(e) == anyEqual) && Unwidened(e) == e {
 			return false
 		}
 	default:

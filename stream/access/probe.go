@@ -88,7 +88,7 @@ func (p *prober) visit(n plan.Node, filters []keyFilter) {
 		p.visit(n.Input, remapFilters(filters, func(c int) int {
 			e := n.Exprs[c]
 			if p.extended {
-				e = unwidened(e)
+				e = Unwidened(e)
 			}
 			if at, ok := e.(expr.Column); ok {
 				return at.Index

@@ -89,6 +89,11 @@ func (x *planner) reduceBelow(n plan.Node, above []plan.Node) plan.Node {
 			return rows
 		}
 	}
+	if wanted := equalRowsWanted(n, above); wanted > 0 {
+		if rows := x.anyRows(n, wanted); rows != nil {
+			return rows
+		}
+	}
 	inputs := slices.Clone(n.Children())
 	for i, in := range inputs {
 		inputs[i] = x.reduceBelow(in, append(above, n))

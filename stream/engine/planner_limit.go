@@ -7,6 +7,7 @@ import (
 	"weir/stream/access"
 	"weir/stream/expr"
 	"weir/stream/plan"
+	"weir/stream/value"
 )
 
 const (
@@ -133,4 +134,47 @@ func (x *planner) topRows(n *plan.TopN) plan.Node {
 		return rows
 	}
 	return nil
+}
+
+// equalRowsWanted returns how many rows the node above needs of n, if n filters a relation and all
+// its rows are the same, as in EXISTS. Otherwise it returns 0.
+func equalRowsWanted(n plan.Node, above []plan.Node) int64 {
+	varies := func(e expr.Expr) bool { return !expr.IsConst(e) }
+	if p, ok := n.(*plan.Project); !ok || len(above) == 0 || scanOf(p) == nil ||
+		slices.ContainsFunc(p.Exprs, varies) {
+		return 0
+	}
+	switch parent := above[len(above)-1].(type) {
+	case *plan.Sort:
+		if !parent.Ties && parent.Limit > 0 {
+			return parent.Offset + parent.Limit
+		}
+	case *plan.TopN:
+		if parent.Kind == plan.RowNumber && parent.Limit > 0 {
+			return parent.Offset + parent.Limit
+		}
+	case *plan.Aggregate:
+		if len(parent.Calls) == 0 {
+			return 1
+		}
+	case *plan.Join:
+		if parent.Kind.Half() && parent.Right == n && parent.Left != n {
+			return 1
+		}
+	}
+	return 0
+}
+
+// anyRows returns up to a number of the rows of a scan with filters, or nil if they are too rare.
+func (x *planner) anyRows(n plan.Node, wanted int64) plan.Node {
+	s := &seeker{planner: x, left: MaxLookupKeys}
+	p, ok := x.onlyPath(n)
+	scan, found := scanOf(n), &plan.Values{Fields: n.Schema()}
+	if r := x.rels[scan.Relation]; !ok || wanted > MaxLookupKeys || scan.Version != r.def.Version ||
+		!s.read(r, p, n, func(row []value.Datum) bool {
+			return s.keep(found, row) && int64(len(found.Rows)) < wanted
+		}) || s.full {
+		return nil
+	}
+	return found
 }

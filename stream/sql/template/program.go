@@ -90,6 +90,9 @@ func rowStatement(stmt sql.Statement, cat *catalog.Catalog) sql.Statement {
 	}
 	if q, ok := stmt.(*sql.Select); ok {
 		_, _, scan := PointQuery(q.Plan)
+		if _, inner := OnlySubquery(q.Plan); inner != nil {
+			_, _, scan = PointQuery(inner)
+		}
 		if q.Command == "" && (scan == nil || q.Draws || q.CallsRoutines) {
 			return nil
 		}
@@ -130,6 +133,41 @@ func PointQuery(p plan.Node) (project *plan.Project, filter *plan.Filter, scan *
 		}
 	}
 	return project, filter, scan
+}
+
+// OnlySubquery recognises a query without FROM whose only input is a scalar subquery or EXISTS. The
+// one column of inner is that input if inner has one row, and the input is NULL if it has none.
+// project is nil if the query returns it as it is.
+func OnlySubquery(p plan.Node) (project *plan.Project, inner plan.Node) {
+	if project, _ = p.(*plan.Project); project != nil {
+		p = project.Input
+	}
+	j, _ := p.(*plan.Join)
+	if j == nil || j.Kind != plan.LeftJoin || j.Residual != nil {
+		return nil, nil
+	}
+	one, _ := j.Left.(*plan.Values)
+	a, _ := j.Right.(*plan.Aggregate)
+	if one == nil || len(one.Rows) != 1 || len(one.Fields) > 0 || a == nil || plan.Width(a) != 1 {
+		return nil, nil
+	}
+	var column int
+	switch {
+	case len(a.Calls) == 0:
+		column = a.GroupBy[0]
+	case a.Calls[0].Func == plan.SingleValue && a.Calls[0].Filter < 0:
+		column = a.Calls[0].Arg
+	default:
+		return nil, nil
+	}
+	if below, ok := a.Input.(*plan.Project); ok && len(below.Exprs) == 1 {
+		return project, &plan.Project{Input: below.Input, Exprs: below.Exprs, Names: below.Names}
+	}
+	f := a.Input.Schema()[column]
+	return project, &plan.Project{
+		Input: a.Input, Exprs: []expr.Expr{expr.Column{Index: column, T: f.Type}},
+		Names: []string{f.Name},
+	}
 }
 
 // Load computes the registers for the values of the variables, and returns the units of work that
