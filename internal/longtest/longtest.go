@@ -39,7 +39,7 @@ func Choose(short, full int) int {
 }
 
 // turns is the number of shares into which WEIR_TEST_TURN divides the long tests.
-const turns = 3
+const turns = 4
 
 // turn is the value of that variable. It is removed, because a test that starts the test binary
 // again must get what it asks for.
