@@ -9,17 +9,17 @@ func (c *Catalog) Inherit(from []string, heir string) (
 	for _, role := range from {
 		gone[role] = true
 	}
-	for _, all := range []map[uint32]*Relation{c.byID, c.successors} {
-		for _, id := range sortedIDs(c, all) {
-			if !gone[all[id].Owner] {
-				continue
-			}
-			r := *all[id]
-			r.Owner, all[id] = heir, &r
-			if c.byName[r.Named()] != nil && c.byName[r.Named()].ID == id {
-				c.byName[r.Named()] = &r
-			}
-			relations = append(relations, &r)
+	for _, r := range c.everything() {
+		if gone[r.Owner] {
+			next := *r
+			next.Owner, relations = heir, append(relations, &next)
+			c.store(&next)
+		}
+	}
+	for _, id := range sortedIDs(c, c.successors) {
+		if gone[c.successors[id].Owner] {
+			next := *c.successors[id]
+			next.Owner, c.successors[id], relations = heir, &next, append(relations, &next)
 		}
 	}
 	for _, id := range sortedIDs(c, c.functions) {
