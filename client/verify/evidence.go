@@ -49,13 +49,14 @@ const (
 	FormatRetention = 1 << 16 // it proves the erasures of streams
 	FormatRules     = 1 << 17 // it proves the definitions behind the answer
 	FormatFailed    = 1 << 18 // it has failed rows that do not affect the answer
+	FormatJoined    = 1 << 19 // its ranges follow the rules of access.Joined
 )
 
 // formats are all kinds that this program reads.
 const formats = FormatIndexes | FormatLogs | FormatNames | FormatViews | FormatLong |
 	FormatOld | FormatKeys | FormatMore | FormatFunctions | FormatBlobs | FormatLineage | FormatBelow |
 	FormatPaths | FormatBlinded | FormatPredecessors | FormatThird | FormatRetention | FormatRules |
-	FormatFailed
+	FormatFailed | FormatJoined
 
 // magic opens every evidence file.
 const magic = "WEIREVID"
@@ -114,7 +115,9 @@ type Evidence struct {
 	// read all of it: see access.Keyed. Files of older releases have the whole relation then.
 	Keys bool
 	// Paths says that the ranges are those of access.Extended. It excludes Keys and Lineage.
-	Paths     bool
+	Paths bool
+	// Joined says that they are those of access.Joined. It requires Paths.
+	Joined    bool
 	Chain     comet.Chain
 	Old       *Old      // nil: the chain ends at the header that has the app hash of the state
 	Witnesses []Witness // ascending by key
@@ -234,6 +237,9 @@ func (e *Evidence) thirdFormatByte() (third byte) {
 	if e.Failed != nil {
 		third |= FormatFailed >> 16
 	}
+	if e.Joined {
+		third |= FormatJoined >> 16
+	}
 	return third
 }
 
@@ -255,6 +261,9 @@ func Decode(b []byte) (*Evidence, error) {
 	e := &Evidence{Keys: format&FormatKeys != 0, Paths: format&FormatPaths != 0}
 	if e.Paths && format&(FormatKeys|FormatLineage) != 0 {
 		r.Fail(refusal.Malformed, "the format combines extended ranges with key prefixes or a lineage")
+	}
+	if e.Joined = format&FormatJoined != 0; e.Joined && !e.Paths {
+		r.Fail(refusal.Malformed, "the format has constants across joins without extended ranges")
 	}
 	e.ChainID = string(r.Short(comet.MaxChainID, "the chain id"))
 	copy(e.GenesisHash[:], r.Take(comet.HashSize))

@@ -115,7 +115,15 @@ func (e *Evidence) paths(node plan.Node, rep *Report) ([]access.Path, error) {
 	if !e.Paths {
 		return e.pathsThrough(basic, rep)
 	}
-	paths, err := e.pathsThrough(access.Extended(node, key, nil), rep)
+	var all []access.Access
+	var crossed bool
+	if !e.Joined {
+		all = access.Extended(node, key, nil)
+	} else if all, crossed = access.Joined(node, key); !crossed {
+		return nil, refusal.New(refusal.Malformed,
+			"the format specifies constants across joins, but the query has none")
+	}
+	paths, err := e.pathsThrough(all, rep)
 	if err == nil && !access.Narrower(paths, basic) {
 		return nil, refusal.New(refusal.Malformed,
 			"the format specifies extended ranges, but no range is one")

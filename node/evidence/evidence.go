@@ -122,8 +122,17 @@ func choosePaths(e *verify.Evidence, snap provable, p plan.Node, extended bool) 
 	basic := access.Of(p)
 	keyed := access.Keyed(basic, snap.Key)
 	if extended {
-		paths := engine.Paths(p, snap)
-		if e.Paths = len(paths) <= verify.MaxRanges && access.Narrower(paths, basic); e.Paths {
+		helps := func(paths []access.Path) bool {
+			return len(paths) <= verify.MaxRanges && access.Narrower(paths, basic)
+		}
+		if snap.Rules().Supports(feature.AccessPlanner) {
+			if paths := engine.JoinedPaths(p, snap); helps(paths) {
+				e.Paths, e.Joined = true, true
+				return paths
+			}
+		}
+		if paths := engine.Paths(p, snap); helps(paths) {
+			e.Paths = true
 			return paths
 		}
 	}

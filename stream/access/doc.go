@@ -14,7 +14,7 @@
 //
 // There are two sets of rules. Of has the basic ones, with one range for each scan. Extended, of
 // protocol version 3, adds lists, OR, prefixes, min, max and backward order. Nodes use it for their
-// own queries on every version.
+// own queries on every version. Proofs of version 5 use Joined, in which constants cross joins.
 //
 // A join may need of a scan only the rows that match its other side: Probes finds these, for
 // readers who know that side before.

@@ -28,7 +28,11 @@ const (
 // There is still one Access for each scan; Paths splits it. pay, which may be nil, is told of the
 // work beyond that for one range before it is done, in units that Paths spends again for each
 // index.
-func Extended(n plan.Node, key func(relation uint32) []int, pay func(work int64)) (all []Access) {
+func Extended(n plan.Node, key func(relation uint32) []int, pay func(work int64)) []Access {
+	return (&expander{left: maxAtoms, pay: pay}).accesses(n, key)
+}
+
+func (x *expander) accesses(n plan.Node, key func(relation uint32) []int) (all []Access) {
 	walk(n, nil, nil, func(scan *plan.Scan, parent plan.Node, above []plan.Node) {
 		if scan.Stored {
 			a := newAccess(scan, above, true)
@@ -37,7 +41,6 @@ func Extended(n plan.Node, key func(relation uint32) []int, pay func(work int64)
 		}
 	})
 	Keyed(all, key)
-	x := &expander{left: maxAtoms, pay: pay}
 	joined := make([][]alternatives, len(all))
 	probes := prober{extended: true}
 	probes.visit(n, nil)
@@ -88,6 +91,9 @@ type expander struct {
 	left   int // atoms that may still be made
 	unpaid int // atoms that make less than a unit of work
 	pay    func(work int64)
+
+	joins   bool // it follows the rules of Joined
+	crossed bool // those have applied
 }
 
 // spend takes atoms from the budget, and reports whether it had as many.
@@ -221,6 +227,9 @@ func (x *expander) ofArray(c *expr.Call, scan *plan.Scan, at []int) (alternative
 // ofProbe converts a join with constant rows.
 func (x *expander) ofProbe(p *Probe, scan *plan.Scan) (alternatives, bool) {
 	values, columns := constantColumns(p.By, p.Keys)
+	if values == nil && x.joins {
+		return x.ofFixedKeys(p, scan)
+	}
 	if values == nil || x.left == 0 {
 		return nil, false
 	}

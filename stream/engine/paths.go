@@ -72,6 +72,18 @@ func Paths(p plan.Node, indexes Indexes) []access.Path {
 	return pathsThrough(Accesses(p, indexes, nil), indexes)
 }
 
+// JoinedPaths is Paths under the rules of access.Joined. It returns nil if those change nothing.
+func JoinedPaths(p plan.Node, indexes Indexes) []access.Path {
+	all, crossed := access.Joined(p, keysOf(indexes))
+	if !crossed {
+		return nil
+	}
+	if paths := pathsThrough(all, indexes); !slices.EqualFunc(paths, Paths(p, indexes), sameRange) {
+		return paths
+	}
+	return nil
+}
+
 func pathsThrough(all []access.Access, indexes Indexes) []access.Path {
 	out, _ := access.Paths(all, func(a *access.Access) (*catalog.Index, error) {
 		if indexes == nil {

@@ -115,8 +115,8 @@ func (g pathQueries) query() string {
 	return "SELECT " + columns + from
 }
 
-func pathTables(t *testing.T, g pathQueries) *Script {
-	x := networkOf(t, 3)
+func pathTables(t *testing.T, g pathQueries, version int) *Script {
+	x := networkOf(t, version)
 	x.mustExec(
 		"CREATE TABLE t (k1 int, k2 text, a bigint, b text, c numeric, PRIMARY KEY (k1, k2))",
 		"CREATE TABLE few (id int PRIMARY KEY, n int, s text)",
@@ -138,7 +138,7 @@ func TestAccessPathsKeepResults(t *testing.T) {
 	several, backward := 0, 0
 	for seed := range uint64(4) {
 		g := pathQueries{rand.New(rand.NewPCG(seed, 36))}
-		x := pathTables(t, g)
+		x := pathTables(t, g, 3)
 		for range 100 {
 			text, snap := g.query(), x.Snapshot()
 			p := queryAs(t, snap, text, x.reading()).Plan
@@ -170,7 +170,7 @@ func TestAccessPathsKeepResults(t *testing.T) {
 func TestAccessPathsInTransactions(t *testing.T) {
 	for seed := range uint64(2) {
 		g := pathQueries{rand.New(rand.NewPCG(seed, 37))}
-		x := pathTables(t, g)
+		x := pathTables(t, g, 3)
 		all := func(text string) string {
 			return x.overAllRows(queryAs(t, x.Snapshot(), text, x.reading()).Plan)
 		}
