@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 	"testing/iotest"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -128,7 +129,8 @@ func TestCopyFailsIfItsFirstRowsHaveExpired(t *testing.T) {
 	go func() {
 		defer client.Close()
 		_, _ = io.WriteString(client, descending(1, 60_000))
-		for range 1500 {
+		// A load expires after 1,000 blocks and 15 seconds.
+		for i, start := 0, time.Now(); i < 1500 || time.Since(start) < 20*time.Second; i++ {
 			ExpectAll(t, other, "INSERT INTO tick VALUES (1)", "")
 		}
 		_, _ = io.WriteString(client, descending(60_001, 10))

@@ -163,7 +163,7 @@ func TestSettingsDescribeTheNode(t *testing.T) {
 	n.refuses("SET max_connections = 1", "55P02", "")
 	n.run("SET statement_timeout = '2min'", "SET application_name = 'x'",
 		"BEGIN; SET LOCAL work_mem = '1MB'; COMMIT")
-	n.expect("SHOW max_connections", "300")
+	n.expect("SHOW max_connections", "2000")
 	n.expect(`SELECT name, setting, unit, source, reset_val FROM pg_settings
 		WHERE name IN ('statement_timeout', 'work_mem') ORDER BY 1`,
 		"statement_timeout|120000|ms|session|0;work_mem|1048576|kB|default|1048576")

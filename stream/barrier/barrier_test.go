@@ -173,7 +173,8 @@ func TestFunctionsThatCrossABarrierDoNotFail(t *testing.T) {
 	values, tested := map[value.Type][]value.Datum{}, 0
 	for _, c := range calls() {
 		total, leakproof := !expr.CanFail(c), barrier.Leakproof(c)
-		if len(c.Args) == 0 || !leakproof && (!total || barrier.MayFail(c)) {
+		// A deferred call is never evaluated: the node replaces it by a lookup in constants.
+		if len(c.Args) == 0 || library.IsDeferred(c.Fn) || !leakproof && (!total || barrier.MayFail(c)) {
 			continue
 		}
 		if tested++; leakproof && barrier.MayFail(c) {
