@@ -453,6 +453,9 @@ public final class FlinkCheck {
         + "INSERT INTO echoed_totals /*+ OPTIONS('sink.name' = 'totals') */ SELECT g, c FROM totals;";
     JobClient out = start(echo);
     await("SELECT count(*) > 0 FROM echoes", "[[true]]", in, out);
+    // A finished subtask would let Flink drop the other one's position from a checkpoint during the restart.
+    expect(false, Files.readString(cluster.dir.resolve("0.log")).lines()
+        .anyMatch(line -> line.matches(".*Source: (events|totals).* to FINISHED.*")));
     network.testnet("kill", "0"); // the one that all clients use first
     cluster.killTaskManager();
     expect(true, query("SELECT count(*) < " + ROWS + " FROM events").equals("[[true]]"));

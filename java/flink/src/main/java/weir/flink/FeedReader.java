@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.flink.api.common.eventtime.Watermark;
 import org.apache.flink.api.connector.source.ReaderOutput;
+import org.apache.flink.api.connector.source.SourceEvent;
 import org.apache.flink.api.connector.source.SourceReader;
 import org.apache.flink.api.connector.source.SourceReaderContext;
 import org.apache.flink.core.io.InputStatus;
@@ -41,6 +42,7 @@ final class FeedReader<T> implements SourceReader<T, Feed> {
   /** Null before the split has arrived, and after its end. */
   private Feed split;
   private boolean noMoreSplits;
+  private boolean becomesIdle;
   /** The next page, or nothing at the end. Without a split, it completes when there is news of one. */
   private CompletableFuture<Optional<Changes>> next = new CompletableFuture<>();
   private List<String> warned = List.of();
@@ -121,6 +123,13 @@ final class FeedReader<T> implements SourceReader<T, Feed> {
     }
   }
 
+  /** The only event is {@link WeirSource.Idle}. */
+  @Override
+  public void handleSourceEvents(SourceEvent event) {
+    becomesIdle = true;
+    next.complete(null);
+  }
+
   @Override
   public CompletableFuture<Void> isAvailable() {
     return next.handle((page, failure) -> null);
@@ -128,6 +137,11 @@ final class FeedReader<T> implements SourceReader<T, Feed> {
 
   @Override
   public InputStatus pollNext(ReaderOutput<T> output) throws InterruptedException {
+    if (becomesIdle) {
+      becomesIdle = false;
+      next = new CompletableFuture<>();
+      output.markIdle(); // or it would hold back the watermark
+    }
     if (split == null || !next.isDone()) {
       return split == null && noMoreSplits ? InputStatus.END_OF_INPUT : InputStatus.NOTHING_AVAILABLE;
     }

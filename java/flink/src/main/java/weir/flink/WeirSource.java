@@ -4,13 +4,16 @@ import java.io.Serializable;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.connector.source.Source;
+import org.apache.flink.api.connector.source.SourceEvent;
 import org.apache.flink.api.connector.source.SourceReader;
 import org.apache.flink.api.connector.source.SourceReaderContext;
 import org.apache.flink.api.connector.source.SplitEnumerator;
@@ -21,6 +24,7 @@ import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
 import weir.Client;
 import weir.error.DataException;
+import weir.error.WeirException;
 import weir.value.Column;
 import weir.value.Kind;
 import weir.value.Texts;
@@ -147,7 +151,7 @@ public final class WeirSource<T> implements Source<T, Feed, List<Feed>>, ResultT
 
   @Override
   public SplitEnumerator<Feed, List<Feed>> restoreEnumerator(SplitEnumeratorContext<Feed> context, List<Feed> pending) {
-    return new Enumerator(context, new ArrayList<>(pending));
+    return new Enumerator(context, new ArrayList<>(pending), until != 0, new HashSet<>());
   }
 
   @Override
@@ -165,15 +169,30 @@ public final class WeirSource<T> implements Source<T, Feed, List<Feed>>, ResultT
     }, in -> in.readBoolean() ? List.of(Feed.read(in)) : List.of());
   }
 
-  /** Gives the only split to the first subtask that asks. */
-  private record Enumerator(SplitEnumeratorContext<Feed> context, List<Feed> pending)
+  /** Tells a reader that another one has the split. */
+  record Idle() implements SourceEvent {}
+
+  /**
+   * Gives the only split to the first subtask that asks. Without an end, the others stay idle and do not finish: once a
+   * job has finished tasks, Flink can complete a checkpoint during a restart, and leave out the cancelled tasks' state.
+   */
+  private record Enumerator(SplitEnumeratorContext<Feed> context, List<Feed> pending, boolean ends, Set<Integer> idle)
       implements SplitEnumerator<Feed, List<Feed>> {
     @Override
     public void handleSplitRequest(int subtask, String host) {
       if (!pending.isEmpty()) {
         context.assignSplit(pending.remove(0), subtask);
+      } else if (!ends) {
+        idle.add(subtask);
+        if (idle.size() == context.currentParallelism()) {
+          throw new WeirException("55000", "the job's checkpoint has lost the position of a source",
+              "Start the job from an earlier checkpoint or savepoint.");
+        }
+        context.sendEventToSourceReader(subtask, new Idle());
       }
-      context.signalNoMoreSplits(subtask);
+      if (ends) {
+        context.signalNoMoreSplits(subtask);
+      }
     }
 
     @Override
@@ -190,7 +209,9 @@ public final class WeirSource<T> implements Source<T, Feed, List<Feed>>, ResultT
     public void start() {}
 
     @Override
-    public void addReader(int subtask) {}
+    public void addReader(int subtask) {
+      idle.remove(subtask); // it may have been restored with the split
+    }
 
     @Override
     public void close() {}
