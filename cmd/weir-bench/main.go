@@ -53,7 +53,7 @@ func (sh *shell) root() *cobra.Command {
 	root.AddCommand(sh.largeCommand(), sh.testnetCommand())
 	root.AddCommand(sh.engineCommand(), sh.nexmarkCommand(), sh.stateCommand(), sh.feedCommand(),
 		sh.networkCommand(), sh.joinCommand(), sh.lightCommand(), sh.membersCommand(), sh.lineCommand(),
-		sh.consensusCommand(), sh.steadyCommand(), sh.scaleCommand())
+		sh.consensusCommand(), sh.steadyCommand(), sh.scaleCommand(), sh.wideCommand())
 	return root
 }
 

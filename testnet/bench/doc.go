@@ -11,6 +11,7 @@
 //	LargeState       a view whose state exceeds the buffer pool, without consensus
 //	SerialDelays     the gateway's latency from a serial port to a TCP client
 //	SerialRecording  the gateway's cost of recording many serial ports
+//	Wide             ordinary workloads on one validator, against PostgreSQL
 //	Engine           the stream engine on one core, without consensus or disk
 //
 // The benchmarks create their own streams and tables. Their figures depend on the machine and its

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"weir/cmd/internal/cli"
+	"weir/internal/term"
+	"weir/testnet/bench"
+	"weir/testnet/wide"
+)
+
+func (sh *shell) wideCommand() *cobra.Command {
+	var cfg wide.Config
+	var postgres, only string
+	var private bool
+	cmd := &cobra.Command{
+		Use:   "wide",
+		Short: "Time many ordinary workloads, and compare them with PostgreSQL",
+		Long: "Runs queries and writes on one temporary validator, each at a usual size and at ten\n" +
+			"times that, and prints the server's processor time at the larger size, worst first. With\n" +
+			"--postgres it runs them there too, in the schema wide, and fails if an answer differs.\n" +
+			"Needs Linux.",
+		Example: "  weir bench wide --postgres postgresql://localhost/scratch\n" +
+			"  weir bench wide --only '^json' --via prepared --private",
+		Args: cobra.NoArgs,
+	}
+	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
+		if cfg.Only, err = regexp.Compile(only); err != nil {
+			return cli.Usagef("--only: %v", err)
+		}
+		total, err := wide.Count(cfg.Only)
+		switch {
+		case err != nil:
+			return err
+		case total == 0:
+			return cli.Usagef("--only matches no workload")
+		case !slices.Contains([]string{wide.Simple, wide.Prepared, wide.HTTP}, cfg.Via):
+			return cli.Usagef("--via must be simple, prepared or http")
+		case !(cfg.Scale > 0 && cfg.Scale <= 100):
+			return cli.Usagef("--scale must be above 0, and at most 100")
+		}
+		weir, err := sh.weirBinary()
+		if err != nil {
+			return err
+		}
+		bar := term.NewProgress(sh.Err, "runs", uint64(total))
+		cfg.Progress = func() { bar.Add(1) }
+		lines, err := bench.Wide(cmd.Context(), weir, postgres, private, cfg)
+		if bar.Finish(); err != nil {
+			return err
+		}
+		return sh.printWide(lines)
+	}
+	f := cmd.Flags()
+	f.StringVar(&postgres, "postgres", "", "URL of a PostgreSQL server on this machine")
+	f.StringVar(&only, "only", "", "regular expression for the names of the workloads")
+	f.StringVar(&cfg.Via, "via", wide.Simple, "interface: simple, prepared, or http for queries")
+	f.BoolVar(&private, "private", false, "use a private database")
+	f.Uint64Var(&cfg.Seed, "seed", 1, "seed of the sizes, data and keys")
+	f.Float64Var(&cfg.Scale, "scale", 1, "factor for all sizes")
+	return cmd
+}
+
+func (sh *shell) printWide(lines []wide.Line) error {
+	slices.SortStableFunc(lines, func(a, b wide.Line) int { return cmp.Compare(b.Ratio, a.Ratio) })
+	report := struct {
+		Mean      float64     `json:"geometric_mean,omitempty"`
+		Workloads []wide.Line `json:"workloads"`
+	}{wide.Mean(lines), lines}
+	err := sh.Print(report, func() {
+		var rows [][]string
+		for _, l := range lines {
+			row := []string{l.Name, strconv.Itoa(l.Size)}
+			for _, x := range []float64{l.Weir, l.Postgres, l.Ratio, l.Growth} {
+				if row = append(row, ""); x > 0 {
+					row[len(row)-1] = number(x)
+				}
+			}
+			rows = append(rows, append(row, remark(l)))
+		}
+		header := []string{"workload", "size", "Weir ms", "PostgreSQL ms", "ratio", "growth", ""}
+		term.Table(sh.Out, header, rows, []bool{false, true, true, true, true, true})
+		if report.Mean > 0 {
+			fmt.Fprintf(sh.Out, "\nGeometric mean of the ratios: %.2f, on %s\n", report.Mean, machine())
+		}
+	})
+	if err == nil && slices.ContainsFunc(lines, func(l wide.Line) bool { return l.Differs }) {
+		return errors.New("some answers differ from those of PostgreSQL")
+	}
+	return err
+}
+
+func remark(l wide.Line) string {
+	switch {
+	case l.Differs:
+		return "the answers differ"
+	case l.Refused != "":
+		return "refused: " + l.Refused
+	case l.Superlinear:
+		return "superlinear"
+	}
+	return ""
+}
