@@ -54,6 +54,8 @@ var smallQuestions = []string{
 		"WHERE id BETWEEN :k AND :k + 20",
 	"SELECT id, (SELECT max(p.at) FROM o p WHERE p.c = o.c AND p.at < o.at) FROM o " +
 		"WHERE id BETWEEN :k AND :k + 20",
+	"SELECT id, (SELECT p.id FROM o p WHERE p.id < o.id ORDER BY p.id DESC LIMIT 1) AS previous " +
+		"FROM o ORDER BY id :d LIMIT :n",
 	"SELECT c.id, o.id FROM c JOIN o ON o.id BETWEEN c.id AND c.id + :n WHERE c.id IN (:k, 7)",
 	"SELECT c.id, o.id FROM c LEFT JOIN o ON o.parent >= c.region AND o.parent <= c.region " +
 		"WHERE c.id IN (:k, 7)",
@@ -74,6 +76,8 @@ var largeQuestions = []string{
 	"SELECT o.id FROM o JOIN c ON c.id = o.c WHERE region < :n ORDER BY o.id :d LIMIT :n",
 	"SELECT o.id FROM o JOIN c ON c.id = o.c WHERE name = 'none' ORDER BY o.id :d LIMIT :n",
 	"SELECT c.id, o.id FROM c FULL JOIN o ON c.id = o.c ORDER BY c.id :d, o.id LIMIT :n",
+	"SELECT id, (SELECT count(*) FROM c WHERE id < 4 AND id < coalesce(parent, 3)) FROM o " +
+		"ORDER BY id :d LIMIT :n",
 	"SELECT id, rank() OVER (ORDER BY amount, id) FROM o ORDER BY id :d LIMIT :n",
 	"SELECT id FROM c WHERE NOT EXISTS (SELECT FROM o WHERE o.c = c.id) ORDER BY id :d LIMIT :n",
 	"WITH RECURSIVE r(i) AS (SELECT 1 UNION SELECT c FROM o JOIN r ON parent = i) " +

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/stream/expr"
@@ -96,6 +97,9 @@ func (x *planner) reduceBelow(n plan.Node, above []plan.Node) plan.Node {
 	}
 	inputs := slices.Clone(n.Children())
 	for i, in := range inputs {
+		if j, ok := n.(*plan.Join); ok && i == 1 && j.Kind != plan.FullJoin {
+			in = cmp.Or(x.matchingDomain(j, inputs[0]), in)
+		}
 		inputs[i] = x.reduceBelow(in, append(above, n))
 	}
 	if !slices.Equal(inputs, n.Children()) {

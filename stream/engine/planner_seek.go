@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"weir/stream/access"
 	"weir/stream/batch"
@@ -205,6 +206,47 @@ func (x *planner) matchingGroups(j *plan.Join) plan.Node {
 		return j
 	}
 	return &out
+}
+
+// matchingDomain returns the right side of a join with a subquery that is correlated by more than
+// equalities, or nil. Such a subquery is evaluated for its domain, all values of the outer columns,
+// and joined on coalesce(value, constant) and value IS NULL. The result has only the part of the
+// domain that occurs in left, which stands for j.Left.
+func (x *planner) matchingDomain(j *plan.Join, left plan.Node) plan.Node {
+	p, ok := j.Right.(*plan.Project)
+	var columns, from, nullTests []int
+	for i := 1; ok && i < len(j.RightKeys); i++ {
+		if c := nullSafeColumn(p.Exprs[j.RightKeys[i-1]], p.Exprs[j.RightKeys[i]]); c >= 0 {
+			columns, from = append(columns, c), append(from, j.LeftKeys[i-1])
+			nullTests = append(nullTests, j.LeftKeys[i])
+		}
+	}
+	if columns == nil || !payPlan(&x.env, j, 1) || x.rowsRead(left, &x.env) > MaxLookupKeys {
+		return nil
+	}
+	// A NULL has matches too, which no lookup by equality finds.
+	tests := x.evaluate(withColumns(left, nullTests), maxSeekRows)
+	if tests == nil || slices.ContainsFunc(tests.Rows, func(r []value.Datum) bool {
+		return slices.ContainsFunc(r, value.Datum.Bool)
+	}) {
+		return nil
+	}
+	if rows := x.groupsOf(p.Input, columns, left, from); rows != nil {
+		return p.With([]plan.Node{rows})
+	}
+	return nil
+}
+
+// nullSafeColumn returns c for the expressions coalesce(c, ...) and c IS NULL, and otherwise -1.
+func nullSafeColumn(filled, test expr.Expr) int {
+	first, ok := filled.(*expr.Coalesce)
+	call, isCall := test.(*expr.Call)
+	if ok && isCall && strings.HasPrefix(string(call.Fn), "is_null(") {
+		if c, plain := first.Args[0].(expr.Column); plain && call.Args[0] == expr.Expr(c) {
+			return c.Index
+		}
+	}
+	return -1
 }
 
 // groupsOf returns n without the groups whose keys do not occur in other, or nil.
