@@ -22,22 +22,22 @@ func pairOf(fixed *big.Int) pair {
 
 // exactSum is Knuth's TwoSum.
 func exactSum(a, b float64) pair {
-	s := a + b
-	fromB := s - a
-	return pair{s, (a - (s - fromB)) + (b - fromB)}
+	s := float64(a + b)
+	fromB := float64(s - a)
+	return pair{s, float64(float64(a-float64(s-fromB)) + float64(b-fromB))}
 }
 
 // normalized is exactSum for |a| >= |b|.
 func normalized(a, b float64) pair {
-	s := a + b
-	return pair{s, b - (s - a)}
+	s := float64(a + b)
+	return pair{s, float64(b - float64(s-a))}
 }
 
 // halves splits a float into two of 26 bits, whose products are exact.
 func halves(a float64) (hi, lo float64) {
 	c := float64(a * (1<<27 + 1))
-	hi = c - (c - a)
-	return hi, a - hi
+	hi = float64(c - float64(c-a))
+	return hi, float64(a - hi)
 }
 
 // exactProduct is Dekker's product.
@@ -45,7 +45,8 @@ func exactProduct(a, b float64) pair {
 	p := float64(a * b)
 	ah, al := halves(a)
 	bh, bl := halves(b)
-	return pair{p, float64(ah*bh) - p + float64(ah*bl) + float64(al*bh) + float64(al*bl)}
+	rest := float64(float64(float64(ah*bh)-p) + float64(ah*bl))
+	return pair{p, float64(float64(rest+float64(al*bh)) + float64(al*bl))}
 }
 
 func (a pair) neg() pair { return pair{-a.hi, -a.lo} }
@@ -53,15 +54,15 @@ func (a pair) neg() pair { return pair{-a.hi, -a.lo} }
 // add keeps its relative accuracy even if the operands cancel.
 func (a pair) add(b pair) pair {
 	s, t := exactSum(a.hi, b.hi), exactSum(a.lo, b.lo)
-	s = normalized(s.hi, s.lo+t.hi)
-	return normalized(s.hi, s.lo+t.lo)
+	s = normalized(s.hi, float64(s.lo+t.hi))
+	return normalized(s.hi, float64(s.lo+t.lo))
 }
 
 func (a pair) sub(b pair) pair { return a.add(b.neg()) }
 
 func (a pair) mul(b pair) pair {
 	p := exactProduct(a.hi, b.hi)
-	return normalized(p.hi, p.lo+(float64(a.hi*b.lo)+float64(a.lo*b.hi)))
+	return normalized(p.hi, float64(p.lo+float64(float64(a.hi*b.lo)+float64(a.lo*b.hi))))
 }
 
 func (a pair) div(b pair) pair {
@@ -72,7 +73,7 @@ func (a pair) div(b pair) pair {
 // sqrt is unknown for 0.
 func (a pair) sqrt() pair {
 	r := math.Sqrt(a.hi)
-	return normalized(r, float64(a.sub(exactProduct(r, r)).hi/(r+r)))
+	return normalized(r, float64(a.sub(exactProduct(r, r)).hi/float64(r+r)))
 }
 
 // scaled multiplies by 2^k.
@@ -97,13 +98,13 @@ func taylor(n, exact int, divisor func(i int64) *big.Int) polynomial {
 func (p *polynomial) at(x pair) pair {
 	var sum pair
 	for i := len(p.coefficients) - 1; i >= p.exact; i-- {
-		sum.hi = float64(sum.hi*x.hi) + p.coefficients[i].hi
+		sum.hi = float64(float64(sum.hi*x.hi) + p.coefficients[i].hi)
 	}
 	for i := p.exact - 1; i >= 0; i-- {
 		// The coefficient is larger than the rest, so nothing cancels.
 		rest, c := sum.mul(x), p.coefficients[i]
 		sum = normalized(c.hi, rest.hi)
-		sum = normalized(sum.hi, sum.lo+(c.lo+rest.lo))
+		sum = normalized(sum.hi, float64(sum.lo+float64(c.lo+rest.lo)))
 	}
 	return sum
 }
@@ -119,7 +120,8 @@ const (
 // leaves that in doubt, which happens once in a thousand times.
 func (a pair) rounded() (_ float64, ok bool) {
 	margin := float64(a.hi * pairError)
-	return a.hi, moderate(a.hi) && a.hi+(a.lo+margin) == a.hi && a.hi+(a.lo-margin) == a.hi
+	return a.hi, moderate(a.hi) && float64(a.hi+float64(a.lo+margin)) == a.hi &&
+		float64(a.hi+float64(a.lo-margin)) == a.hi
 }
 
 func moderate(f float64) bool { return math.Abs(f) > smallestPair && math.Abs(f) < largestPair }

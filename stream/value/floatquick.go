@@ -66,7 +66,7 @@ func radians(f float64) angle {
 	if !moderate(f) || math.Abs(f) > largestAngle {
 		return angle{rest: unknown}
 	}
-	x, k := approximate, math.Floor(float64(f*(2/math.Pi))+0.5)
+	x, k := approximate, math.Floor(float64(float64(f*(2/math.Pi))+0.5))
 	rest := single(f).sub(exactProduct(k, x.halfPi.hi)).sub(x.halfPiRest.mul(single(k)))
 	if k != 0 && math.Abs(rest.hi) < 0x1p-40 { // too few bits of pi are left
 		rest = unknown
@@ -78,7 +78,7 @@ func degrees(f float64) angle {
 	if math.Abs(f) < tinyAngle || !(math.Abs(f) < largestAngle) {
 		return angle{rest: unknown}
 	}
-	k := math.Floor(float64(f/90) + 0.5)
+	k := math.Floor(float64(float64(f/90) + 0.5))
 	return angle{int(k), exactSum(f, float64(-90*k)).mul(approximate.degree)}
 }
 
@@ -112,7 +112,7 @@ func angleOf(y, x pair) pair {
 		return c.halfPi.sub(angleOf(x, y))
 	}
 	t := y.div(x)
-	step := math.Floor(float64(t.hi*atanSteps) + 0.5)
+	step := math.Floor(float64(float64(t.hi*atanSteps) + 0.5))
 	near := single(float64(step / atanSteps))
 	u := t.sub(near).div(single(1).add(t.mul(near))) // the tangent of the remaining angle
 	return c.atans[int(step)].add(c.atanSeries.at(u.mul(u).neg()).mul(u))
@@ -136,7 +136,7 @@ func (a pair) exp() pair {
 	if !(math.Abs(a.hi) < largestExponent) {
 		return unknown
 	}
-	x, k := approximate, math.Floor(float64(a.hi*math.Log2E)+0.5)
+	x, k := approximate, math.Floor(float64(float64(a.hi*math.Log2E)+0.5))
 	return x.expSeries.at(a.sub(x.ln2.mul(single(k)))).scaled(int(k))
 }
 
