@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"regexp"
@@ -31,34 +32,32 @@ func (sh *shell) wideCommand() *cobra.Command {
 			"  weir bench wide --only '^json' --via prepared --private",
 		Args: cobra.NoArgs,
 	}
-	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
+	setRepeated(cmd, sh.printWide, func(ctx context.Context, _ int) (_ []wide.Line, err error) {
 		if cfg.Only, err = regexp.Compile(only); err != nil {
-			return cli.Usagef("--only: %v", err)
+			return nil, cli.Usagef("--only: %v", err)
 		}
 		total, err := wide.Count(cfg.Only)
 		switch {
 		case err != nil:
-			return err
+			return nil, err
 		case total == 0:
-			return cli.Usagef("--only matches no workload")
+			return nil, cli.Usagef("--only matches no workload")
 		case !slices.Contains([]string{wide.Simple, wide.Prepared, wide.HTTP}, cfg.Via):
-			return cli.Usagef("--via must be simple, prepared or http")
+			return nil, cli.Usagef("--via must be simple, prepared or http")
 		case !(cfg.Scale > 0 && cfg.Scale <= 100):
-			return cli.Usagef("--scale must be above 0, and at most 100")
+			return nil, cli.Usagef("--scale must be above 0, and at most 100")
 		}
 		weir, err := sh.weirBinary()
 		if err != nil {
-			return err
+			return nil, err
 		}
 		bar := term.NewProgress(sh.Err, "runs", uint64(total))
 		cfg.Progress = func() { bar.Add(1) }
-		lines, err := bench.Wide(cmd.Context(), weir, postgres, private, cfg)
-		if bar.Finish(); err != nil {
-			return err
-		}
-		return sh.printWide(lines)
-	}
+		defer bar.Finish()
+		return bench.Wide(ctx, weir, postgres, private, cfg)
+	})
 	f := cmd.Flags()
+	f.Lookup("repeat").Usage = "number of runs; the medians are reported"
 	f.StringVar(&postgres, "postgres", "", "URL of a PostgreSQL server on this machine")
 	f.StringVar(&only, "only", "", "regular expression for the names of the workloads")
 	f.StringVar(&cfg.Via, "via", wide.Simple, "interface: simple, prepared, or http for queries")
@@ -68,7 +67,17 @@ func (sh *shell) wideCommand() *cobra.Command {
 	return cmd
 }
 
-func (sh *shell) printWide(lines []wide.Line) error {
+func (sh *shell) printWide(runs [][]wide.Line) error {
+	var lines []wide.Line
+	for i, l := range linesOf(runs, func(l *wide.Line) []*float64 {
+		return []*float64{&l.Weir, &l.Postgres, &l.Ratio, &l.Growth}
+	}) {
+		for _, run := range runs { // what went wrong in any run is reported
+			l.median.Differs = l.median.Differs || run[i].Differs
+			l.median.Refused = cmp.Or(l.median.Refused, run[i].Refused)
+		}
+		lines = append(lines, l.median)
+	}
 	slices.SortStableFunc(lines, func(a, b wide.Line) int { return cmp.Compare(b.Ratio, a.Ratio) })
 	report := struct {
 		Mean      float64     `json:"geometric_mean,omitempty"`
@@ -103,7 +112,7 @@ func remark(l wide.Line) string {
 		return "the answers differ"
 	case l.Refused != "":
 		return "refused: " + l.Refused
-	case l.Superlinear:
+	case l.Superlinear():
 		return "superlinear"
 	}
 	return ""

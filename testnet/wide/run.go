@@ -29,12 +29,14 @@ type Line struct {
 	Weir     float64 `json:"weir_ms"`
 	Postgres float64 `json:"postgres_ms,omitempty"`
 	Ratio    float64 `json:"ratio,omitempty"`
-	Growth   float64 `json:"growth,omitempty"` // of Weir's time, from a tenth of the size
-	// Superlinear is set if the time has grown three times as much as it should.
-	Superlinear bool   `json:"superlinear,omitempty"`
-	Refused     string `json:"refused,omitempty"` // Weir's error
-	Differs     bool   `json:"differs,omitempty"` // the two servers answer differently
+	Growth   float64 `json:"growth,omitempty"`  // of Weir's time, from a tenth of the size
+	Due      float64 `json:"growth_due"`        // 1 or 10, by how the job grows
+	Refused  string  `json:"refused,omitempty"` // Weir's error
+	Differs  bool    `json:"differs,omitempty"` // the two servers answer differently
 }
+
+// Superlinear reports whether the time has grown three times as much as it should.
+func (l Line) Superlinear() bool { return l.Growth > 3*l.Due }
 
 // schema is where the data sets are created. It must not exist.
 const schema = "wide"
@@ -72,7 +74,9 @@ func Run(ctx context.Context, cfg Config) ([]Line, error) {
 		for k, l := range large {
 			if l.Differs = l.Differs || small[k].Differs; l.Refused == "" {
 				l.Growth = l.Weir / small[k].Weir
-				l.Superlinear = l.Growth > 30 || l.Growth > 3 && !set.workloads[k].linear
+			}
+			if l.Due = 1; set.workloads[k].linear {
+				l.Due = 10
 			}
 			all = append(all, l)
 		}
