@@ -26,6 +26,8 @@ func (d *Runner) attach(s *sql.Attach) *tx.Reject {
 	switch {
 	case s.Step > 0:
 		return tx.RejectSQL("25001", "a step of a load must be a transaction of its own")
+	case s.Staged:
+		return d.commitStaged(s)
 	case s.Statement != "":
 		return d.attachResult(s)
 	case d.s.Catalog().ByID(s.Table).Kind == catalog.Stream:

@@ -61,6 +61,33 @@ func (d *Runner) attachResult(s *sql.Attach) *tx.Reject {
 	return d.finishChange(r.Load, c)
 }
 
+// commitStaged commits the writes of a staged job.
+func (d *Runner) commitStaged(s *sql.Attach) *tx.Reject {
+	c, rej := dml.CommitStaged(d.s, s.Load)
+	if rej != nil {
+		return rej
+	}
+	d.Rows = c.Affected()
+	d.addStep(func(b Block) {
+		for _, change := range c.Changes {
+			change.Deltas(b.Stage)
+		}
+		b.DropLoad(c.Def)
+		b.DropChangeLogs(c.Load)
+	})
+	for _, l := range c.Merged {
+		def := d.s.Catalog().ByID(l.Def.ID)
+		uniques, ok := dml.LoadFits(l.Def, def)
+		if !ok {
+			return dml.DefinitionChanged(def.Name)
+		}
+		if rej := d.adoptLoad(l, def, uniques, hintRewrite, func() *tx.Reject { return nil }); rej != nil {
+			return rej
+		}
+	}
+	return nil
+}
+
 // attachScript runs the ALTER TABLE statements of a script for their definitions alone, and then
 // gives the table the rows of the load, which reflect all statements.
 func (d *Runner) attachScript(s *sql.Attach, r *dml.Result) *tx.Reject {

@@ -260,6 +260,10 @@ func runCheck(s *writeset.State, c check) *tx.Reject {
 	if !s.Budget.Take(1) {
 		return table.BudgetExceeded()
 	}
+	if st := s.Staging; st != nil {
+		st.Checking = true
+		defer func() { st.Checking = false }()
+	}
 	if u := rel.Def.UniqueBy(c.id); u != nil {
 		if u.Exclusion.Overlap != 0 {
 			return groupOf(s, rel.Def, u, c.vals).recheck()
@@ -335,7 +339,11 @@ func hasParent(s *writeset.State, f *catalog.Reference, vals []value.Datum) bool
 		}
 		if vals := order(u.Columns); vals != nil {
 			s.Need(units.Constraint(def, u.ID), entryKey(vals))
-			return s.ConstraintEntries(def, u.ID).Get(entryKey(vals)) != nil
+			entry := s.ConstraintEntries(def, u.ID).Get(entryKey(vals))
+			if entry != nil && s.Staging != nil { // the job must notice if the parent changes
+				s.Row(def.ID, holders(entry)[0])
+			}
+			return entry != nil
 		}
 	}
 	return false

@@ -117,11 +117,7 @@ func Run(s *writeset.State, stmt sql.Statement, keep bool) (c *Change, ok bool, 
 	default:
 		return nil, false, nil
 	}
-	info := stmt.Common()
-	r := &run{s: s, parts: info.Parts, triggers: triggerQueue{s: s}, callsRoutines: info.CallsRoutines}
-	r.settings, r.policySeesChanges = info.Settings, info.PolicySeesChanges
-	r.done, r.triggers.checkers = r.onlyDone[:0], r.onlyChecker[:0]
-	c, rej = r.all(stmt, keep)
+	c, rej = newRun(s, stmt).all(stmt, keep)
 	return c, true, rej
 }
 
@@ -181,7 +177,11 @@ func initWriter(
 	w.IndexedColumns = s.IndexedColumns(rel.Def)
 	w.NoDeltas = s.InGroup && !s.X.Engine.Reads(rel.Def.ID)
 	w.Rules, w.Budget, w.Wide, w.Digest = s.X.Rules, budget, s.Budget, s.Digest
-	w.BeforeWrite, w.MaxRows = logChanges(s, rel.Def), int(s.MaxRows)
+	if w.MaxRows = int(s.MaxRows); s.Staging == nil {
+		w.BeforeWrite = logChanges(s, rel.Def)
+	} else {
+		w.NoDeltas = true
+	}
 	if def := s.Catalog().HistoryOf(rel.Def); def != nil {
 		history := s.Relation(def.ID)
 		invariant.Check(history != nil, "history %d of table %d is not loaded", def.ID, rel.Def.ID)
@@ -213,6 +213,8 @@ func (r *run) open(rel *replicated.Relation, ret *sql.Returning, keep, visible b
 	}
 	if len(r.parts) > 0 {
 		c.w.Touched = func(key []byte) bool { return s.Touched(rel.Def.ID, key) }
+	} else if r.slice != nil {
+		c.w.Touched = r.slice.touched
 	}
 	if ret != nil {
 		if c.returned = table.Returning(ret, keep); visible {
@@ -246,6 +248,9 @@ func (r *run) findRows(
 	w *table.Writer, stmt sql.Statement, def *catalog.Relation, key []expr.Expr, where expr.Expr,
 	source plan.Node,
 ) ([]table.Row, *tx.Reject) {
+	if r.slice != nil {
+		return w.Found(r.slice.rows)
+	}
 	s := r.s
 	guard := r.guardTarget(def.ID)
 	plain := source == nil && len(r.parts) == 0 && !(r.callsRoutines && where != nil) &&
@@ -378,9 +383,11 @@ func (r *run) insert(st *sql.Insert, keep, visible bool) (*Change, *tx.Reject) {
 		return nil, rej
 	}
 	// With routines, each row of VALUES is inserted before the next is evaluated.
-	interleaved := st.Routines && st.Rows != nil && st.Conflict == nil
+	interleaved := st.Routines && st.Rows != nil && st.Conflict == nil && r.slice == nil
 	var rows [][]value.Datum
-	if guard := r.guardTarget(st.Target); !interleaved {
+	if guard := r.guardTarget(st.Target); r.slice != nil {
+		rows = r.slice.rows
+	} else if !interleaved {
 		if rows, rej = insertedRows(s, st); rej == nil {
 			rej = guard(len(rows), false)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"weir/app/table"
 	"weir/app/tx"
+	"weir/app/writeset"
 	"weir/internal/canon"
 	"weir/stream/engine"
 )
@@ -21,6 +22,7 @@ import (
 //	rewrite  UPDATE, DELETE, ALTER TABLE    the table         all rows that the table will have
 //	merge    none; it follows parts or an   the table         the new rows and those of the table
 //	         insert job
+//	staged   any that change rows           what they read    a patch for each unit
 //
 // A job takes no locks. It keeps a change log of each table that it reads, in which writers record
 // the previous value of a row; see logChanges. For the target table, the next step retracts what it
@@ -29,7 +31,8 @@ import (
 // For other tables, the log restores the rows as of the first step; checkJoined rejects the
 // statement where that mix of two moments would show.
 //
-// A rewrite can also be a script of several statements; see job_script.go.
+// A rewrite can also be a script of several statements; see job_script.go. A staged job is the
+// general kind, but is slower and does not follow concurrent writes; see job_staged.go.
 //
 // Each step carries the text of the statement, and is rejected with 40001 if that no longer means
 // what it did at first.
@@ -46,6 +49,7 @@ type Job struct {
 	shift         int64  // of a merge: the amount added to the row numbers of the load
 
 	parents *parentCheck // nil unless one has begun
+	staged  *stagedJob   // nil for the other kinds
 }
 
 type jobKind byte
@@ -55,6 +59,7 @@ const (
 	jobPatch
 	jobRewrite
 	jobMerge
+	jobStaged
 )
 
 // withParents is added to the encoded kind of a job that has a parentCheck.
@@ -76,6 +81,9 @@ func (j *Job) append(b []byte) []byte {
 	for _, n := range []int64{j.began, int64(j.driver), j.position, j.end, j.shift} {
 		b = canon.AppendVarint(b, n)
 	}
+	if j.staged != nil {
+		b = j.staged.append(b)
+	}
 	return b
 }
 
@@ -91,6 +99,9 @@ func readJob(rd *canon.Reader) *Job {
 	j.scanned, j.cursor = rd.Bool(), slices.Clone(rd.Bytes())
 	j.began, j.driver = rd.Varint(), int(rd.Varint())
 	j.position, j.end, j.shift = rd.Varint(), rd.Varint(), rd.Varint()
+	if j.kind == jobStaged {
+		j.staged = readStagedJob(rd)
+	}
 	return j
 }
 
@@ -117,6 +128,7 @@ type Progress struct {
 	Affected int64 // rows that the statement affects, among those that the step processed
 	Total    int64 // rows that the statement affects so far
 	Written  int64 // rows that the step wrote to the load
+	Table    uint32 // of the load, or 0
 	// Replaces is the table whose storage the load will replace, if the step began such a job.
 	Replaces uint32
 }
@@ -144,12 +156,7 @@ func WorkExceeded() *tx.Reject {
 
 // NotInSteps returns the rejection for a statement that is too large for one block, and that a job
 // cannot execute for the given reason.
-func NotInSteps(reason string) *tx.Reject {
-	rej := tx.RejectSQL("54000",
-		"the statement is too large for one block, and cannot be spread over several")
-	rej.Detail, rej.Hint = reason, "Change fewer rows at a time, for example by ranges of the key."
-	return rej
-}
+func NotInSteps(reason string) *tx.Reject { return writeset.NotStaged(reason) }
 
 // conflict returns the rejection of a job that a concurrent transaction has invalidated.
 func conflict(reason string) *tx.Reject {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"weir/app/tx"
-	"weir/app/units"
 )
 
 // checkJoined detects read skew between the target, which a job reads as it is now, and the joined
@@ -18,10 +17,9 @@ func (r *step) checkJoined(written []stored) *tx.Reject {
 	if r.p.stages != nil {
 		return conflict("the table and one that the statements join it with were written concurrently")
 	}
-	current := r.s.Overlay(units.RowsOf(r.p.table))
 	var rows []stored
 	for _, w := range written {
-		if entry := current.Get(w.key); entry != nil {
+		if entry := r.rows.Get(w.key); entry != nil {
 			rows = append(rows, stored{w.key, entry})
 		}
 	}

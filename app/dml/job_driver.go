@@ -24,8 +24,9 @@ type driver struct {
 
 // findDrivers sets the drivers of an insert. It returns the reason if there are none.
 func (p *program) findDrivers(cat *catalog.Catalog) string {
-	// The order of the rows shows in their row numbers and in the values of sequences.
-	ordered := p.next.RowNumber() >= 0
+	// The order of the rows shows in their row numbers and in the values of sequences. It also
+	// decides conflicts, and triggers see it.
+	ordered := p.next.RowNumber() >= 0 || p.kind == jobStaged
 	plan.Walk(p.source, func(n plan.Node) {
 		ordered = ordered || slices.ContainsFunc(n.Scalars(), expr.ChangesSequence)
 	})
@@ -53,8 +54,10 @@ func (p *program) findDrivers(cat *catalog.Catalog) string {
 			return "It reads " + txt.Quote(def.Name) + ", which is not a user table or a stream."
 		}
 	}
-	return "Its query cannot be evaluated for one range of rows at a time."
+	return notLinear
 }
+
+const notLinear = "Its query cannot be evaluated for one range of rows at a time."
 
 // linearIn reports whether a node is linear in its ith child.
 func linearIn(n plan.Node, i int) bool {

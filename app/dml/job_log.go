@@ -44,13 +44,21 @@ const (
 	MaxReaderChangeLogs = 4 // for any other role whose job only reads it
 )
 
-// ChangeLogs returns the units of the load's change logs.
+// ChangeLogs returns the units of the load's change logs and patches.
 func (l *Load) ChangeLogs() (out []ledger.Unit) {
 	if l.Job == nil {
 		return nil
 	}
 	for i := range logInputs + len(l.Job.inputs) {
 		out = append(out, units.ChangeLog(l.Def, i))
+	}
+	if j := l.Job.staged; j != nil {
+		for i := range j.tables {
+			out = append(out, units.ChangeLog(l.Def, logStaged+i))
+		}
+		for i := range j.patched {
+			out = append(out, units.ChangeLog(l.Def, firstPatch+i))
+		}
 	}
 	return out
 }
@@ -80,13 +88,27 @@ func (l *Load) startLogging(s *writeset.State, table uint32, nth int) *tx.Reject
 	return nil
 }
 
+// logInputs adds the tables among some relations to the inputs of the job.
+func (l *Load) logInputs(s *writeset.State, ids []uint32) *tx.Reject {
+	for _, id := range ids {
+		if s.Catalog().ByID(id).Log() {
+			continue
+		}
+		if rej := l.startLogging(s, id, logInputs+len(l.Job.inputs)); rej != nil {
+			return rej
+		}
+		l.Job.inputs = append(l.Job.inputs, id)
+	}
+	return nil
+}
+
 // stopLogging deactivates all change logs of the load.
 func (l *Load) stopLogging(s *writeset.State) {
 	if l.Job == nil {
 		return
 	}
 	meta := s.System(units.KindMeta)
-	for _, table := range append([]uint32{l.Def.ID}, l.Job.inputs...) {
+	for _, table := range append([]uint32{l.Def.ID}, l.Job.loggedTables()...) {
 		var rest []byte
 		for u := range slices.Chunk(meta.Get(units.ChangeLogsKey(table)), len(ledger.Unit{})) {
 			if ledger.Unit(u).ID() != l.Def.StorageID() {

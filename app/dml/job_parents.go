@@ -142,13 +142,7 @@ func (l *Load) openParentCheck(s *writeset.State, def *catalog.Relation) (
 		l.Job, l.Signer = &Job{kind: jobInsert, scanned: true, began: s.Began}, s.Signer
 	}
 	l.Job.parents = &parentCheck{fingerprint: fingerprint, first: len(l.Job.inputs)}
-	for _, id := range parents {
-		if rej := l.startLogging(s, id, logInputs+len(l.Job.inputs)); rej != nil {
-			return nil, rej
-		}
-		l.Job.inputs = append(l.Job.inputs, id)
-	}
-	return l.Job.parents, nil
+	return l.Job.parents, l.logInputs(s, parents)
 }
 
 // Checked holds what remains to be checked of the foreign keys that the steps of a load have

@@ -32,7 +32,8 @@ type program struct {
 	changed []int // the columns whose values may change
 	named   []int // the columns that SET names
 
-	drivers []driver // of an insert
+	drivers   []driver // of an insert, or of slices
+	patchedBy uint64   // of a merge: the storage id of the staged job whose patch it applies, or 0
 
 	// A script has stages, and their encoding under the catalogs that they were bound with. Its stmt
 	// is that of the last, and alters is set if they all have it.
@@ -64,6 +65,8 @@ func JobInputs(stmt sql.Statement) []uint32 {
 		source, target = st.Source, st.Target
 	case *sql.Delete:
 		source, target = st.Source, st.Target
+	case *sql.Merge:
+		source, target = st.Source, st.Target
 	}
 	if source == nil {
 		return nil
@@ -84,21 +87,10 @@ func (p *program) compile(cat *catalog.Catalog, patch bool) *tx.Reject {
 		if rej := p.checkRoutines(); rej != nil {
 			return rej
 		}
+		reason = p.checkPlain()
 	}
-	switch info := p.stmt.Common(); {
+	switch {
 	case reason != "":
-	case sql.Returns(p.stmt) != nil:
-		reason = "It has a RETURNING clause."
-	case sql.ThroughOf(p.stmt) != nil:
-		reason = "It writes through a view."
-	case len(info.Parts) > 0:
-		reason = "It changes data in WITH."
-	case len(info.CTIDs) > 0 || info.Recalls:
-		reason = "It uses ctid, currval or lastval."
-	case len(info.Numbered) > 0:
-		reason = "It creates a sequence."
-	case p.next.Kind != catalog.Table || p.next.System() || p.next.Schema == catalog.Temporary:
-		reason = "Its target is not a permanent user table."
 	case p.kind == jobInsert:
 		reason = p.findDrivers(cat)
 	default:
@@ -111,6 +103,25 @@ func (p *program) compile(cat *catalog.Catalog, patch bool) *tx.Reject {
 		return NotInSteps(reason)
 	}
 	return nil
+}
+
+// checkPlain returns the reason if the statement has a clause or a target that no job supports.
+func (p *program) checkPlain() string {
+	switch info := p.stmt.Common(); {
+	case sql.Returns(p.stmt) != nil:
+		return "It has a RETURNING clause."
+	case sql.ThroughOf(p.stmt) != nil:
+		return "It writes through a view."
+	case len(info.Parts) > 0:
+		return "It changes data in WITH."
+	case len(info.CTIDs) > 0 || info.Recalls:
+		return "It uses ctid, currval or lastval."
+	case len(info.Numbered) > 0:
+		return "It creates a sequence."
+	case p.next.Kind != catalog.Table || p.next.System() || p.next.Schema == catalog.Temporary:
+		return "Its target is not a permanent user table."
+	}
+	return ""
 }
 
 // read fills p from its statement. It returns the reason if a job cannot execute that.
@@ -284,6 +295,9 @@ func (p *program) encode(cat *catalog.Catalog) []byte {
 		return append([]byte{0}, p.encoded...) // no kind is 0
 	}
 	b := canon.AppendBool([]byte{byte(p.kind)}, p.deletes)
+	if p.patchedBy != 0 {
+		b = canon.AppendUvarint(append(b, 0xff), p.patchedBy) // no other program has that byte there
+	}
 	defs := []*catalog.Relation{p.table, p.next}
 	for _, id := range JobInputs(p.stmt) {
 		defs = append(defs, cat.ByID(id))

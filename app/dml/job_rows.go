@@ -7,7 +7,6 @@ import (
 	"weir/app/replicated"
 	"weir/app/table"
 	"weir/app/tx"
-	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/stream/engine"
 	"weir/stream/expr"
@@ -34,7 +33,7 @@ func (r *step) scanNext(limit int) *tx.Reject {
 	if r.job.scanned {
 		return nil
 	}
-	rows, more := readAfter(r.s.Overlay(units.RowsOf(r.p.table)), r.job.cursor, limit)
+	rows, more := readAfter(r.rows, r.job.cursor, limit)
 	if r.job.scanned = !more; len(rows) == 0 {
 		return nil
 	}
@@ -69,7 +68,7 @@ func (r *step) catchUp(limit int) (done bool, rej *tx.Reject) {
 		return false, rej
 	}
 	keys, more := readAfter(pending, nil, limit)
-	current, size := r.s.Overlay(units.RowsOf(r.p.table)), 0
+	size := 0
 	var rows []stored
 	for _, k := range keys {
 		if size >= stepBytes {
@@ -77,7 +76,7 @@ func (r *step) catchUp(limit int) (done bool, rej *tx.Reject) {
 			break
 		}
 		pending.Set(k.key, nil)
-		if entry := current.Get(k.key); entry != nil {
+		if entry := r.rows.Get(k.key); entry != nil {
 			rows, size = append(rows, stored{k.key, entry}), size+len(entry)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"weir/app/tx"
 	"weir/app/units"
 	"weir/app/writeset"
-	"weir/internal/invariant"
 	"weir/internal/txt"
 	"weir/stream/catalog"
 	"weir/stream/sql"
@@ -22,6 +21,7 @@ type step struct {
 	l      *Load
 	job    *Job
 	p      *program
+	rows   *replicated.Overlay // of the target
 	staged *replicated.Overlay
 	w      *table.Writer // of staged
 	old    *table.Writer // decodes the rows of the target
@@ -37,28 +37,37 @@ func Advance(s *writeset.State, st *sql.Attach) (Progress, *tx.Reject) {
 	if st.Parents {
 		return advanceParents(s, st)
 	}
-	p, rej := bindJob(s, st)
+	open := openStep
+	if st.Merge != 0 {
+		open = openPatchMerge
+	}
+	r, rej := open(s, st)
 	if rej != nil {
 		return Progress{}, rej
-	}
-	l, began, rej := openJob(s, st.Load, p)
-	if rej != nil {
-		return Progress{}, rej
-	}
-	r, rej := newStep(s, l, p)
-	if rej != nil {
-		return Progress{}, rej
-	}
-	if began && l.HasTableRows() && !p.alters {
-		r.Replaces = p.table.ID
 	}
 	if rej := r.run(func() *tx.Reject { return r.advance(st.Step) }); rej != nil {
 		return Progress{}, rej
 	}
-	l.touch(s)
-	r.Total = int64(l.Rows)
-	l.save(s)
+	r.l.touch(s)
+	r.Total, r.Table = int64(r.l.Rows), r.l.Def.ID
+	r.l.save(s)
 	return r.Progress, nil
+}
+
+func openStep(s *writeset.State, st *sql.Attach) (*step, *tx.Reject) {
+	p, rej := bindJob(s, st)
+	if rej != nil {
+		return nil, rej
+	}
+	l, began, rej := openJob(s, st.Load, p)
+	if rej != nil {
+		return nil, rej
+	}
+	r, rej := newStep(s, l, p)
+	if rej == nil && began && l.HasTableRows() && !p.alters {
+		r.Replaces = p.table.ID
+	}
+	return r, rej
 }
 
 // bindJob returns the program of a step or of the statement that attaches its load, and checks the
@@ -111,14 +120,8 @@ func openJob(s *writeset.State, id uint64, p *program) (l *Load, began bool, rej
 		return nil, false, rej
 	}
 	l.Job = &Job{kind: p.kind, fingerprint: p.fingerprint(s), began: s.Began}
-	for _, input := range p.inputs() {
-		if s.Catalog().ByID(input).Log() {
-			continue
-		}
-		if rej := l.startLogging(s, input, logInputs+len(l.Job.inputs)); rej != nil {
-			return nil, false, rej
-		}
-		l.Job.inputs = append(l.Job.inputs, input)
+	if rej := l.logInputs(s, p.inputs()); rej != nil {
+		return nil, false, rej
 	}
 	if p.kind == jobInsert {
 		chooseDriver(s, l.Job, p.drivers)
@@ -135,9 +138,7 @@ func newStep(s *writeset.State, l *Load, p *program) (*step, *tx.Reject) {
 	if l.Job.fingerprint != p.fingerprint(s) {
 		return nil, redefined()
 	}
-	rel, err := replicated.NewRelation(l.Def)
-	invariant.Check(err == nil, "the definition of load %d does not load: %v", l.ID, err)
-	s.Budget.Charge(rel.OpenWork, 0)
+	rel := l.relation(s)
 	r := &step{s: s, l: l, job: l.Job, p: p, staged: s.Overlay(units.RowsOf(l.Def))}
 	r.w = table.NewWriter(rel, r.staged, s.Now)
 	r.w.Rules, r.w.Named = s.X.Rules, p.named
@@ -151,7 +152,7 @@ func newStep(s *writeset.State, l *Load, p *program) (*step, *tx.Reject) {
 	if p.table != nil {
 		r.w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(p.table, rej) }
 		r.old = table.NewWriter(s.Relation(p.table.ID), nil, s.Now)
-		r.old.Wide = s.Budget
+		r.old.Wide, r.rows = s.Budget, s.Overlay(units.RowsOf(p.table))
 	}
 	return r, nil
 }

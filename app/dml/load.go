@@ -142,7 +142,7 @@ func LoadTables(key, leaf []byte) []uint32 {
 	case l.Job == nil:
 		return []uint32{l.Def.ID}
 	case l.Def.ID == 0: // the job creates its target
-		return l.Job.inputs
+		return l.Job.loggedTables()
 	default:
 		return append(l.Job.inputs, l.Def.ID)
 	}

@@ -3,6 +3,7 @@ package dml
 import (
 	"weir/app/tx"
 	"weir/stream/sql"
+	"weir/stream/value"
 )
 
 // merge executes MERGE. As in PostgreSQL, it needs the privilege of every action, even of one that
@@ -21,8 +22,11 @@ func (r *run) merge(st *sql.Merge) (*Change, *tx.Reject) {
 		return nil, rej
 	}
 	guard := r.guardTarget(st.Target)
-	rows, rej := s.Answer(st.Source)
-	if rej != nil {
+	var rows [][]value.Datum
+	var rej *tx.Reject
+	if r.slice != nil {
+		rows = r.slice.rows
+	} else if rows, rej = s.Answer(st.Source); rej != nil {
 		return nil, rej
 	}
 	c := r.open(s.Relation(st.Target), nil, false, false)

@@ -20,6 +20,7 @@ type run struct {
 	begun map[*sql.Part]bool
 	done  []executed // in execution order
 
+	slice         *slice // nil unless a staged job runs the statement
 	triggers      triggerQueue
 	callsRoutines bool
 	readsPart     bool // the statement that is running reads the rows of a part
@@ -30,6 +31,14 @@ type run struct {
 	// The room in done and triggers.checkers that a statement without parts needs.
 	onlyDone    [1]executed
 	onlyChecker [1]*Checker
+}
+
+func newRun(s *writeset.State, stmt sql.Statement) *run {
+	info := stmt.Common()
+	r := &run{s: s, parts: info.Parts, triggers: triggerQueue{s: s}, callsRoutines: info.CallsRoutines}
+	r.settings, r.policySeesChanges = info.Settings, info.PolicySeesChanges
+	r.done, r.triggers.checkers = r.onlyDone[:0], r.onlyChecker[:0]
+	return r
 }
 
 // executed is a statement that has run but whose constraints have not been checked yet.

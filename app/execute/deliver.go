@@ -206,7 +206,7 @@ func (b *blockExecutor) checkBody(t *tx.Tx, inGroup int) (effects []effect, rej 
 		}
 	}
 	b.s.Budget = b.newBudget(t)
-	b.s.Seed = b.seedOf(t, inGroup)
+	b.s.Seed = b.seedOf(t, t.Header.GetNonce(), inGroup)
 	b.s.Calls, b.s.Locker = b.meter(t), b.newLocker(t)
 	allowed := b.limitToPool(t)
 	defer b.chargePool(allowed)
@@ -297,7 +297,9 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 			e, rej = b.checkChange(t, &lanes[0], defs)
 			lanes = lanes[1:]
 		case *weirv1.Operation_Statement:
-			if snapshot.queries > 0 {
+			if i > 0 && isStep(effects[0]) { // it has run the statement
+				e = queryEffect{}
+			} else if snapshot.queries > 0 {
 				e, rej = b.checkSnapshotQuery(t, k.Statement, defs, &snapshot)
 			} else if e, rej = b.checkWithSavepoints(t, k.Statement, defs, effects); rej == nil {
 				rej = b.recordRows(e)

@@ -1,10 +1,14 @@
 package execute
 
 import (
+	"slices"
+
 	"weir/app/ddl"
 	"weir/app/dml"
+	"weir/app/routine"
 	"weir/app/tx"
 	"weir/app/units"
+	weirv1 "weir/proto/weir/v1"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
@@ -53,6 +57,20 @@ type stepEffect struct {
 	dml.Progress
 	work  int64 // that it used, by which a node sizes the next step
 	drawn []tx.Drawn
+	// notices are those of its triggers.
+	notices []tx.Notice
+}
+
+// isFirst reports whether a statement is the first operation of a transaction, and no part of a
+// script.
+func isFirst(t *tx.Tx, op *weirv1.Statement) bool {
+	return t != nil && op != nil && len(t.Header.GetOperations()) > 0 &&
+		op == t.Header.GetOperations()[0].GetStatement()
+}
+
+func isStep(e effect) bool {
+	_, ok := mainOf(e).(stepEffect)
+	return ok
 }
 
 // stepColumns describes the row that a step returns.
@@ -60,15 +78,18 @@ var stepColumns = []tx.Column{
 	{Name: "state", Type: value.Of(value.Text)},
 	{Name: "rows", Type: value.Of(value.Int8)},
 	{Name: "work", Type: value.Of(value.Int8)},
+	{Name: "table", Type: value.Of(value.Int8)},
 }
 
 func (e stepEffect) apply(b *blockState, _ int) tx.OpResult {
 	b.rows += uint64(e.Written)
 	return tx.OpResult{
 		Rows: e.Affected, Height: b.height, Part: true, Drawn: e.drawn, Columns: stepColumns,
-		Returned: [][]value.Datum{
-			{value.NewText(string(e.State)), value.NewInt8(e.Total), value.NewInt8(e.work)},
-		},
+		Notices: e.notices,
+		Returned: [][]value.Datum{{
+			value.NewText(string(e.State)), value.NewInt8(e.Total), value.NewInt8(e.work),
+			value.NewInt8(int64(e.Table)),
+		}},
 	}
 }
 
@@ -78,7 +99,39 @@ func (b *blockExecutor) checkStep(st *sql.Attach, defs *ddl.Runner) (effect, *tx
 	before := b.s.Budget.Remaining()
 	p, rej := defs.Advance(st)
 	b.s.PayCalls()
-	return stepEffect{p, before - b.s.Budget.Remaining(), b.s.LastValues()}, rej
+	return stepEffect{p, before - b.s.Budget.Remaining(), b.s.LastValues(), nil}, rej
+}
+
+// checkStagedStep executes one step of a staged job, with the other statements of its transaction.
+func (b *blockExecutor) checkStagedStep(t *tx.Tx, st *sql.Attach, defs *ddl.Runner) (
+	effect, *tx.Reject,
+) {
+	before, rest := b.s.Budget.Remaining(), t.Header.GetOperations()[1:]
+	if b.s.Member.Session != "" || st.Statement != "" &&
+		slices.ContainsFunc(rest, func(op *weirv1.Operation) bool { return op.GetStatement() != nil }) {
+		return nil, tx.RejectSQL("25001", "this step cannot have a role or further statements")
+	}
+	var stmt sql.Statement
+	if st.Statement != "" {
+		var rej *tx.Reject
+		if stmt, rej = b.s.Bind(st.Statement, b.s.Path); rej != nil {
+			return nil, rej
+		}
+		defer routine.Attach(b.s, defs, stmt)()
+	}
+	p, rej := dml.RunStaged(b.s, st, stmt, func() (rej *tx.Reject) {
+		b.s.Seed = b.seedOf(t, st.Nonce, 0)
+		for i := 0; i < len(rest) && rej == nil; i++ {
+			if op := rest[i].GetStatement(); op != nil {
+				b.s.ResetSettings()
+				_, rej = b.checkStatement(t, op, defs)
+				b.s.PayCalls()
+			}
+		}
+		return rej
+	})
+	b.s.PayCalls()
+	return stepEffect{p, before - b.s.Budget.Remaining(), b.s.LastValues(), b.warnings()}, rej
 }
 
 // dropLoadEffect drops an abandoned load.

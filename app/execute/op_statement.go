@@ -118,7 +118,14 @@ func (b *blockExecutor) runBound(
 	if _, ok := stmt.(*sql.SetConstraints); !ok && b.s.Subject != "" {
 		return nil, tx.NotForCustomers(stmt.Tag())
 	}
-	if st, ok := stmt.(*sql.Attach); ok && st.Step > 0 && defs.Alone {
+	if b.s.Staging != nil {
+		return nil, dml.NotInSteps("It has the statement " + stmt.Tag() + ".")
+	}
+	switch st, _ := stmt.(*sql.Attach); {
+	case st == nil || st.Step == 0:
+	case st.Staged && isFirst(t, op):
+		return b.checkStagedStep(t, st, defs)
+	case !st.Staged && defs.Alone:
 		return b.checkStep(st, defs)
 	}
 	if members.Handles(stmt) {

@@ -15,11 +15,13 @@ import (
 
 // seedOf returns the source of a transaction's seed. inGroup is the index of a statement in its
 // group.
-func (b *blockExecutor) seedOf(t *tx.Tx, inGroup int) func() ([]byte, *value.Error) {
+func (b *blockExecutor) seedOf(
+	t *tx.Tx, nonce uint64, inGroup int,
+) func() ([]byte, *value.Error) {
 	var private []byte
 	b.statements = 0
 	return func() ([]byte, *value.Error) {
-		seed := writeset.SeedOf(t.Signer(), t.Header.GetNonce())
+		seed := writeset.SeedOf(t.Signer(), nonce)
 		if !t.Laneless && b.x.Rules.Supports(feature.Triggers) { // its nonce need not be unique
 			seed = append(seed, t.Body[:]...)
 		} else if t.Header.GetGroup() {

@@ -61,6 +61,7 @@ type Txn struct {
 	key        auth.Key
 
 	epochs   map[uint32]uint32 // cache for epoch
+	extended uint64            // work before the last call of Extend
 	imported uint64            // number of imported loads
 	randoms  uint64            // random values of the statements that are not sent
 	setvals  []Setval          // see Setvals
@@ -408,7 +409,22 @@ func (t *Txn) ChangesRows() bool { return t.s.ChangesRows() }
 
 // Work returns the work of the statements so far, which the transaction must declare.
 func (t *Txn) Work() uint64 {
-	return t.on.X.TxLimits().Work - uint64(max(t.s.Budget.Remaining(), 0))
+	return t.extended + t.on.X.TxLimits().Work - uint64(max(t.s.Budget.Remaining(), 0))
+}
+
+// Extend gives the following statements the budget of another block, for a transaction that will be
+// sent in steps. It returns nil if that would not help, or after localBlocks blocks.
+func (t *Txn) Extend() (undo func()) {
+	budget, extended := *t.s.Budget, t.extended
+	if t.Work() == extended || t.Work()/localBlocks >= t.on.X.TxLimits().Work {
+		return nil
+	}
+	t.extended = t.Work()
+	t.s.Refund(*t.budget())
+	return func() {
+		t.extended = extended
+		t.s.Refund(budget)
+	}
 }
 
 // Hide makes the named rows invisible, as if they did not exist. Undo to an earlier mark restores

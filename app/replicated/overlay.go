@@ -291,6 +291,15 @@ func (o *Overlay) NetWith(task *stages.Task) []state.Change {
 	return out
 }
 
+// Writes returns the last write to each key in key order, whether or not it changes base. o may be
+// nil.
+func (o *Overlay) Writes() []state.Change {
+	if o == nil {
+		return nil
+	}
+	return o.sorted()
+}
+
 // sorted returns the last write to each key, in key order.
 func (o *Overlay) sorted() []state.Change {
 	if o.ascending {

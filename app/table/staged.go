@@ -1,6 +1,8 @@
 package table
 
 import (
+	"cmp"
+
 	"weir/app/tx"
 	"weir/stream/catalog"
 	"weir/stream/value"
@@ -57,4 +59,31 @@ func (w *Writer) Discard(key []byte) []value.Datum {
 		w.Watch.Removed(key, vals, nil)
 	}
 	return vals
+}
+
+// Replace stores entries that have been validated under their keys, and deletes the rows whose
+// entry is nil. Unlike the methods above, it writes the table itself.
+func (w *Writer) Replace(keys, entries [][]byte) *tx.Reject {
+	old, next := make([][]value.Datum, len(keys)), make([][]value.Datum, len(keys))
+	for i, key := range keys { // all old rows go first, since they may hold unique keys of new ones
+		if entries[i] != nil {
+			next[i] = w.take(entries[i])
+		}
+		if entry := w.overlay.Get(key); entry != nil {
+			old[i] = w.take(entry)
+			w.remove(key, old[i], next[i])
+		}
+		if rej := w.spent(); rej != nil {
+			return rej
+		}
+	}
+	for i, vals := range next {
+		if vals == nil {
+			continue
+		}
+		if rej := cmp.Or(w.put(keys[i], vals, old[i]), w.spent()); rej != nil {
+			return rej
+		}
+	}
+	return nil
 }

@@ -38,6 +38,9 @@ func (s *State) confinedTo(authors []author, owner, action string) *tx.Reject {
 
 // MayAct rejects an action of a routine that is no query or change of rows, such as DDL.
 func (s *State) MayAct(action string) *tx.Reject {
+	if s.Staging != nil {
+		return NotStaged("A routine tries to " + action + ".")
+	}
 	if len(s.code.confining) > 0 {
 		return confined(s.code.confining[0], action)
 	}

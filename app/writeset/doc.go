@@ -6,6 +6,7 @@
 // here because a statement can change the catalog and the grants for the next one.
 //
 //	state.go, definitions.go, savepoint.go     overlays, the staged catalog, and their undoing
+//	screen.go, staging.go                      hiding stored data, and diverting writes
 //	bind.go, plan_cache.go, prices.go          binding, and what it is charged
 //	program.go, rights_cache.go                row programs, and privileges that have been checked
 //	query.go, point.go, evaluate.go            queries that see the changes

@@ -185,7 +185,7 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	}); rej != nil {
 		return nil, rej
 	}
-	if rej := s.refuseStale(p); rej != nil {
+	if rej := cmp.Or(s.checkStagedReads(p), s.refuseStale(p)); rej != nil {
 		return nil, rej
 	}
 	if rej := s.CheckOwnWrites(p); rej != nil {

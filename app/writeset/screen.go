@@ -35,12 +35,7 @@ func (s *State) UseScreen(screen *Screen) (remove func()) {
 	s.screen, s.Base = screen, screenedBase{base, screen}
 	return func() {
 		s.screen, s.Base = nil, base
-		for i := len(s.order) - 1; i >= first; i-- {
-			if u := s.units[i]; u.ID()&standIn != 0 {
-				delete(s.overlays, u)
-				s.order, s.units = slices.Delete(s.order, i, i+1), slices.Delete(s.units, i, i+1)
-			}
-		}
+		s.forgetOverlays(first, standIn)
 	}
 }
 

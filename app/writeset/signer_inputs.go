@@ -41,14 +41,15 @@ func (s *State) inForeignCode() bool {
 	return len(s.code.confining) > 0 || s.code.borrowed || s.code.anonymous
 }
 
-func (s *State) isForeign(def *catalog.Relation) bool {
+// IsForeign reports whether a relation belongs to another party than the current user.
+func (s *State) IsForeign(def *catalog.Relation) bool {
 	return def.Owner != s.Member.Role && s.partyOf(def.Owner) != s.partyOf(s.Member.Role)
 }
 
 // distrustsSigner reports whether the owner of a relation distrusts the signer. An organisation
 // trusts only its own keys and nodes.
 func (s *State) distrustsSigner(def *catalog.Relation) bool {
-	return s.isForeign(def) || !s.readsBlocks && def.Owner != s.Member.Role
+	return s.IsForeign(def) || !s.readsBlocks && def.Owner != s.Member.Role
 }
 
 // defaultsCall reports whether the defaults of a relation may call a function.
@@ -66,7 +67,7 @@ func (s *State) guardTarget(def *catalog.Relation) {
 	}
 	g := &s.code.guards
 	g.clock = g.clock || s.isStale(s.Began) && (defaultsCall(def, nowCall) || s.readsClock(def))
-	g.random = g.random || defaultsCall(def, string(volatile.Random)) && s.isForeign(def)
+	g.random = g.random || defaultsCall(def, string(volatile.Random)) && s.IsForeign(def)
 	roles := s.System(units.KindAuth)
 	if defaultsCall(def, string(volatile.Next)) {
 		may, _ := auth.May(roles, def.ID, s.Member.Role, auth.Insert)

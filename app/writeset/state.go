@@ -85,6 +85,9 @@ type State struct {
 	// reset it.
 	NeedsStep bool
 
+	// Staging is set while the statements of a staged job run.
+	Staging *Staging
+
 	// Loaded is the row program of the innermost statement that has one.
 	Loaded Loaded
 
@@ -243,13 +246,16 @@ func (s *State) InSession() bool { return s.session }
 
 // Overlay returns the overlay of a unit, creating it if necessary.
 func (s *State) Overlay(u ledger.Unit) *replicated.Overlay {
-	u = s.screen.pass(u)
+	u = s.pass(u)
 	o := s.overlays[u]
 	if o == nil {
 		o = replicated.NewOverlay(s.reader(u))
 		o.ChargeTo(&s.Budget)
 		o.MeterPages(s.pageMeter(u), u)
 		s.overlays[u], s.order, s.units = o, append(s.order, o), append(s.units, u)
+		if one := s.stagedUnit(u); one != nil {
+			one.Writes = o
+		}
 	}
 	return o
 }

@@ -46,7 +46,7 @@ func (s *State) filled(p plan.Node) plan.Node {
 // seen returns a reader for a unit as queries see it.
 func (r rows) seen(u ledger.Unit) state.Reader {
 	s := r.s
-	u = s.screen.pass(u)
+	u = s.pass(u)
 	o := s.overlays[u]
 	if o == nil {
 		return r.base(u)
@@ -74,7 +74,7 @@ func (s *State) pastOf(u ledger.Unit, o *replicated.Overlay) *past {
 
 // Touched reports whether a table row has been written since PinSnapshot.
 func (s *State) Touched(relation uint32, key []byte) bool {
-	u := s.screen.pass(s.RowsOf(relation))
+	u := s.pass(s.RowsOf(relation))
 	o := s.overlays[u]
 	return s.pinned != nil && o != nil && s.pastOf(u, o).rows.Wrote(key)
 }

@@ -213,6 +213,9 @@ func (s *State) dropTemporary(id uint32) {
 
 // reader returns a reader for a unit without the write set's changes.
 func (s *State) reader(u ledger.Unit) ledger.Reader {
+	if one := s.stagedUnit(u); one != nil {
+		return &one.Patched
+	}
 	if !s.session || !units.IsTemporary(u) {
 		return s.Base.Reader(u)
 	}

@@ -33,12 +33,14 @@ import (
 //	UPDATE, DELETE, ALTER TABLE   job                   by retryInBulk, or largeKeyedTable
 //	the same, after others on     job of a script       by retryLarge
 //	its table in a transaction    (bulk_script.go)
+//	one with triggers, MERGE or   staged job            by retryStaged, or copyIn
+//	ON CONFLICT                   (bulk_staged.go)
+//	a long transaction            staged job            by its size and work, at COMMIT
 //
 // If the foreign keys of new rows are too much for that statement, steps check them first
 // (retryChecked).
 //
-// A write that neither can execute is narrowed if it changes few rows (bulk_narrow.go).
-// That is the only one of these ways for a write that fires triggers.
+// Before a staged job is tried, a write that changes few rows is narrowed (bulk_narrow.go).
 //
 // The choice cannot be made at one moment. The size of a client's rows is known as they arrive, but
 // the work of a statement only once it has been rejected. A write must be retried only after a
@@ -93,15 +95,19 @@ func (p *prepared) retryLarge(
 	if b.stmt.Common().CallsRoutines || !b.state.TxLimits().Rules.Writable() {
 		return "", refused
 	}
-	if !dml.TooLarge(tx.AsReject(refused)) {
-		return s.retryInBulk(ctx, b, one, refused, out)
-	}
-	if q, ok := b.stmt.(*sql.Select); ok && !q.Sets && s.txn.locked {
-		return "", errLockedReadTooLarge
-	}
 	rejected := func(err error, states ...string) bool {
 		rej := tx.AsReject(err)
 		return rej != nil && slices.Contains(states, rej.SQLState)
+	}
+	if !dml.TooLarge(tx.AsReject(refused)) {
+		tag, err := s.retryInBulk(ctx, b, one, refused, out)
+		if rejected(err, "54000") && slices.ContainsFunc(dml.JobInputs(b.stmt), catalog.IsTemporary) {
+			return s.retryStaged(ctx, b, one, err, out) // their rows did not fit into its text
+		}
+		return tag, err
+	}
+	if q, ok := b.stmt.(*sql.Select); ok && !q.Sets && s.txn.locked {
+		return "", errLockedReadTooLarge
 	}
 	// A job of its own would validate the rows as they were before the transaction.
 	sc := s.scriptFor(ctx, b.state, one)
@@ -118,7 +124,34 @@ func (p *prepared) retryLarge(
 	if sc = s.scriptFor(ctx, b.state, one); rejected(err, "54000") && sc != nil {
 		return s.runScript(ctx, b, one, sc, out)
 	}
+	if rejected(err, "54000") {
+		return s.retryStaged(ctx, b, one, err, out)
+	}
 	return tag, err
+}
+
+// retryStaged executes a statement that no faster way has been able to, or else returns refused.
+func (s *session) retryStaged(
+	ctx context.Context, b *bound, one bufferedStatement, refused error, out pgwire.RowWriter,
+) (string, error) {
+	st, inserts := b.stmt.(*sql.Insert)
+	_, merges := b.stmt.(*sql.Merge)
+	// Without triggers, a job of another kind does all that a staged one can.
+	if !s.mayStage(b.state) || sql.Target(b.stmt) == 0 || inserts && st.Rows != nil ||
+		!b.stmt.Common().Routines && !merges && !(inserts && st.Conflict != nil) {
+		return "", refused
+	}
+	err := s.checkSlices(b.state, b.stmt)
+	if err == nil && !slices.ContainsFunc(dml.JobInputs(b.stmt), catalog.IsTemporary) {
+		n, err := s.runSlices(ctx, one, out)
+		return commandTag(b.stmt, n), err
+	}
+	if inserts {
+		return s.withinTxn(ctx, func() (string, error) {
+			return s.stageSelect(ctx, b, one, cmp.Or(err, refused), out)
+		})
+	}
+	return "", cmp.Or(err, refused)
 }
 
 // retryInBulk handles a statement that failed with refused, and returns that error unless the

@@ -47,6 +47,14 @@ type job struct {
 	checks bool  // its steps check the parents of the complete load
 	opened bool  // the load may exist
 	rows   int64 // that the statement affects so far
+	table  uint32 // whose rows the load holds, once a step has told
+
+	// See bulk_staged.go.
+	staged  bool
+	nonce   uint64           // of the transaction whose statements it stages
+	notices pgwire.RowWriter // gets those of its steps; may be nil
+	merges  []*job
+	mergeOf uint64
 }
 
 // errNoPatch ends a patch that affects more rows than one transaction can change.
@@ -73,7 +81,7 @@ func (s *session) runJob(
 		switch {
 		case errors.Is(err, errNoPatch), patch && computed && dml.TooLarge(rej):
 			patch = false
-		case rej != nil && rej.SQLState == "40001" && !s.inOptimisticTxn() && attempt < jobAttempts:
+		case isConflict(err) && !s.inOptimisticTxn() && attempt < jobAttempts:
 			attempt++
 		default:
 			return 0, computed, err
@@ -112,7 +120,16 @@ func (j *job) statement(rows int) string {
 	if j.checks && rows > 0 {
 		options = append(options, "parents")
 	}
-	if j.text != "" {
+	if j.staged {
+		options = append(options, "staged")
+	}
+	if j.nonce != 0 && rows > 0 {
+		options = append(options, fmt.Sprintf("nonce '%d'", j.nonce))
+	}
+	if j.mergeOf != 0 {
+		options = append(options, fmt.Sprintf("merge '%d'", j.mergeOf))
+	}
+	if j.text != "" && (rows > 0 || !j.staged) {
 		options = append(options, "statement "+sqlquote.Literal(j.text))
 	}
 	for _, text := range j.next {
@@ -138,36 +155,22 @@ func (j *job) steps(ctx context.Context) (int64, error) {
 	}
 	size := newStepSizer(state.TxLimits().Work)
 	for behind := 0; behind < maxStepsBehind; {
-		text := []string{j.statement(size.rows)}
-		done, err := s.Sender.Send(ctx, Write{
-			Role: s.role, Wait: s.vars.Duration(commitWait), Statements: text, Paths: [][]string{j.path},
-			LocalRun: &LocalRun{
-				Digests: [][]byte{nil}, Began: began,
-				Work: size.declare() + tx.FirstWork(state.TxLimits().Rules, text),
-			},
-		})
-		rej := tx.AsReject(err)
-		j.opened = j.opened || rej == nil
-		if dml.TooLarge(rej) && size.shrink() {
+		result, err := j.step(ctx, size, Write{LocalRun: &LocalRun{Began: began}})
+		if err != nil {
+			return 0, err
+		} else if result == nil {
 			continue
 		}
-		if err != nil { // whatever becomes of the step, the statement has no effect
-			return 0, cmp.Or(context.Cause(ctx), j.explain(err))
-		}
-		s.lastWrite = max(s.lastWrite, done.Height)
-		s.recordLastValues(done.LastValues)
-		s.Sequences.DiscardPassed(done.LastValues)
-		result := done.Returned[0][0]
-		if j.rows = result[1].I; j.patch && j.rows > table.StatementRows {
+		if j.rows = result.total; j.patch && j.rows > table.StatementRows {
 			return 0, errNoPatch
 		}
-		switch behind++; dml.JobState(result[0].S) {
+		switch behind++; result.state {
 		case dml.JobReady:
 			return j.rows, nil
 		case dml.JobRunning:
 			behind = 0
 		}
-		size.observe(uint64(result[2].I), behind == 0 && j.to.HasOtherWriters())
+		size.observe(result.work, behind == 0 && j.to.HasOtherWriters())
 	}
 	rej := tx.RejectSQL("40001",
 		"could not serialize access: the table is written faster than the statement can follow")
@@ -175,10 +178,55 @@ func (j *job) steps(ctx context.Context) (int64, error) {
 	return 0, rej
 }
 
+// stepResult is the row that a step returns.
+type stepResult struct {
+	state dml.JobState
+	total int64
+	work  uint64
+}
+
+// step sends one step, followed by the statements of w. It returns nil if the step was too large
+// for a block, and size has shrunk.
+func (j *job) step(ctx context.Context, size *stepSizer, w Write) (*stepResult, error) {
+	s, text, run := j.s, []string{j.statement(size.rows)}, w.LocalRun
+	state, err := s.Latest(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ranLocally := len(w.Statements) > 0
+	w.Role, w.Wait = s.role, s.vars.Duration(commitWait)
+	w.Statements, w.Paths = append(text, w.Statements...), append([][]string{j.path}, w.Paths...)
+	w.SequenceValues = append([][]tx.Numbers{nil}, w.SequenceValues...)
+	run.Digests = append([][]byte{nil}, run.Digests...)
+	run.Work = size.declare() + tx.FirstWork(state.TxLimits().Rules, text)
+	if j.staged { // routines may ask for the locks that the session holds
+		w.SideEffects.Locks = s.resources.Steps(false)
+	}
+	done, err := s.Sender.Send(ctx, w)
+	rej := tx.AsReject(err)
+	j.opened = j.opened || rej == nil
+	if dml.TooLarge(rej) && size.shrink() {
+		return nil, nil
+	}
+	if err != nil { // whatever becomes of the step, the statement has no effect
+		return nil, cmp.Or(context.Cause(ctx), j.explain(err))
+	}
+	if s.lastWrite = max(s.lastWrite, done.Height); !ranLocally {
+		s.recordLastValues(done.LastValues)
+		s.Sequences.DiscardPassed(done.LastValues)
+	}
+	if j.notices != nil {
+		err = sendNotices(done.Notices, j.notices)
+	}
+	row := done.Returned[0][0]
+	j.table = uint32(row[3].I)
+	return &stepResult{dml.JobState(row[0].S), row[1].I, uint64(row[2].I)}, err
+}
+
 // explain adds a hint to the error of a row if the open transaction may have changed that row.
 func (j *job) explain(err error) error {
 	rej := tx.AsReject(err)
-	if rej == nil || j.next != nil || !j.s.txn.mayHaveChanged(j.def.ID) ||
+	if rej == nil || j.next != nil || j.def == nil || !j.s.txn.mayHaveChanged(j.def.ID) ||
 		!strings.HasPrefix(rej.SQLState, "22") && !strings.HasPrefix(rej.SQLState, "23") {
 		return err
 	}
@@ -195,11 +243,6 @@ const rebuildWait = 10 * time.Minute
 // count. Once that is committed, it waits until the table's indexes and views can be used again.
 func (j *job) attach(ctx context.Context, out pgwire.RowWriter) (int64, error) {
 	s, one := j.s, bufferedStatement{Text: j.statement(0), Path: j.path}
-	await := func(ctx context.Context) {
-		if !j.patch && j.def.ID != 0 {
-			j.to.AwaitRebuild(ctx, j.def.ID, s.lastWrite)
-		}
-	}
 	if !s.inOptimisticTxn() {
 		w := newWrite(nil, []bufferedStatement{one})
 		w.LocalRun = &LocalRun{Digests: [][]byte{nil}, Work: j.attachWork()}
@@ -210,7 +253,7 @@ func (j *job) attach(ctx context.Context, out pgwire.RowWriter) (int64, error) {
 		if err != nil {
 			return 0, err
 		}
-		await(ctx)
+		j.awaitRebuild(ctx)
 		return done.Changed[0], sendNotices(done.Notices, out)
 	}
 	if err := s.txn.rebase(ctx); err != nil {
@@ -227,9 +270,19 @@ func (j *job) attach(ctx context.Context, out pgwire.RowWriter) (int64, error) {
 	s.txn.atEndOfLoad(ctx, s.txn.Local.(LoadImporter), j.id, func() { j.drop(ctx, false) }, func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rebuildWait)
 		defer cancel()
-		await(ctx)
+		j.awaitRebuild(ctx)
 	})
 	return n, nil
+}
+
+// awaitRebuild waits for the indexes and views of the tables that the job has rewritten.
+func (j *job) awaitRebuild(ctx context.Context) {
+	for _, m := range j.merges {
+		j.to.AwaitRebuild(ctx, m.table, j.s.lastWrite)
+	}
+	if j.def != nil && !j.patch && j.def.ID != 0 {
+		j.to.AwaitRebuild(ctx, j.def.ID, j.s.lastWrite)
+	}
 }
 
 // attachWork estimates the work of attaching the load.
@@ -243,6 +296,9 @@ func (j *job) attachWork() uint64 {
 
 // drop drops the load. Unless wait is set, it does so in the background.
 func (j *job) drop(ctx context.Context, wait bool) {
+	for _, m := range j.merges {
+		m.drop(ctx, wait)
+	}
 	switch ctx = context.WithoutCancel(ctx); {
 	case !j.opened:
 	case wait:

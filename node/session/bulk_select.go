@@ -9,6 +9,7 @@ import (
 	"weir/app/tx"
 	"weir/node/pgwire"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/fn/texts"
 	"weir/stream/plan"
 	"weir/stream/sql"
@@ -97,13 +98,72 @@ func (s *session) loadSelect(
 	if l == nil {
 		return "", cmp.Or(err, refused)
 	}
-	if err := out.Notice(&pgwire.Error{
-		Severity: "NOTICE", SQLState: "00000",
-		Message: "this node evaluated the query, and validators accept its rows as those of a COPY",
-	}); err != nil {
+	if err := out.Notice(evaluatedHere); err != nil {
 		return "", err
 	}
 	return tag, s.finishLoad(ctx, l, sel.addRows(ctx, l, a), out)
+}
+
+// stageSelect is loadSelect for an INSERT with ON CONFLICT or triggers, which a staged job executes
+// with the rows.
+func (s *session) stageSelect(
+	ctx context.Context, b *bound, one bufferedStatement, refused error, out pgwire.RowWriter,
+) (string, error) {
+	st := b.stmt.(*sql.Insert)
+	def := b.state.Catalog().ByID(st.Target)
+	sel := &selectLoad{Source: withoutDefaults(st.Source, st.Named)}
+	lo, hi, ok := sql.InsertSource(one.Text)
+	if !ok || plan.Draws(sel.Source) || !s.inOptimisticTxn() {
+		return "", refused
+	}
+	var named []string
+	for i, c := range def.Columns {
+		if sel.columns = append(sel.columns, c.Name); slices.Contains(st.Named, i) {
+			named = append(named, c.Name)
+		}
+	}
+	state, err := s.newest(ctx)
+	if err != nil {
+		return "", err
+	}
+	in, err := s.newRowsInsert(state, one.Text[:lo], one.Text[hi:], def, named)
+	if err != nil {
+		return "", refused
+	}
+	a, err := s.runQuery(ctx, &Query{Select: &sql.Select{Plan: sel.Source}, State: state}, out)
+	if err != nil {
+		return "", err
+	}
+	defer a.Free()
+	if err := out.Notice(evaluatedHere); err != nil {
+		return "", err
+	}
+	n, err := s.insertRowsStaged(ctx, in, func(l *bulkLoad) error { return sel.addRows(ctx, l, a) }, out)
+	return commandTag(st, n), err
+}
+
+// withoutDefaults returns the source of an INSERT with NULL in the columns that it does not name,
+// since only validators may take the values of their sequences.
+func withoutDefaults(source plan.Node, named []int) plan.Node {
+	switch n := source.(type) {
+	case *plan.Sort:
+		return n.With([]plan.Node{withoutDefaults(n.Input, named)})
+	case *plan.Project:
+		out := *n
+		out.Exprs = slices.Clone(n.Exprs)
+		for i, e := range n.Exprs {
+			if expr.Draws(e) && !slices.Contains(named, i) && !n.Schema()[i].Hidden {
+				out.Exprs[i] = expr.Const{D: value.NullDatum, T: e.Type()}
+			}
+		}
+		return &out
+	}
+	return source
+}
+
+var evaluatedHere = &pgwire.Error{
+	Severity: "NOTICE", SQLState: "00000",
+	Message: "this node evaluated the query, and validators accept its rows as those of a COPY",
 }
 
 // addRows adds the result of the query to a load.

@@ -28,6 +28,8 @@ const (
 	minBulkSeriesStatements = 1024
 	// maxBulkRowBytes limits the rows that a series holds. Exceeding it fails with SQLSTATE 53200.
 	maxBulkRowBytes = 512 << 20
+	// maxSeriesWrites is the size of the write set from which a long series is bulk-loaded.
+	maxSeriesWrites = 32 << 20
 )
 
 // BulkInserter is implemented by a LocalTxn whose INSERT statements can become bulk loads.
@@ -119,14 +121,14 @@ func (s *session) insertInSeries(
 	}
 	series.bytes += bytes
 	long := series.bytes >= minBulkSeriesBytes || len(series.ran) >= minBulkSeriesStatements
-	full := long && (q.exceedsTxn(local, st, bytes, local.Work()) || local.Size() > maxTxnBytes/2)
+	full := long && (q.exceedsTxn(local, st, bytes, local.Work()) || local.Size() > maxSeriesWrites)
 	switch tag = commandTag(st, int64(len(st.Rows))); {
 	case series.tables != nil:
 		if kept, err := s.keepRows(ctx, t, series, seriesInsert{Insert: st}); kept || err != nil {
 			return tag, false, err
 		}
 		return "", true, s.endSeries(ctx, out)
-	case !series.pinned && (force || full):
+	case !series.pinned && (force || full) && !s.txn.needsSteps():
 		if kept, err := s.convertSeries(ctx, t, st); kept || err != nil {
 			return tag, false, err
 		}

@@ -47,14 +47,7 @@ func newBulkTarget(
 		return nil
 	}
 	t := &bulkTarget{Def: def, Into: st.Into, columns: st.Columns, types: st.Types}
-	at := make([]int, len(st.Columns))
-	for i, name := range st.Columns {
-		at[i] = slices.IndexFunc(def.Columns, func(c catalog.Column) bool { return c.Name == name })
-	}
-	given := slices.Sorted(slices.Values(at))
-	for _, c := range at {
-		t.payloadIndex = append(t.payloadIndex, slices.Index(given, c))
-	}
+	given := t.orderColumns()
 	if len(given) < len(def.ShownColumns()) {
 		t.part.Columns = make([]byte, (len(def.Columns)+7)/8)
 		for _, c := range given {
@@ -91,6 +84,34 @@ func newBulkTarget(
 	if _, ok := dml.LoadFits(made.Relation, def); !ok {
 		return nil
 	}
+	return t
+}
+
+// orderColumns sets payloadIndex, and returns the indexes of the columns in ascending order.
+func (t *bulkTarget) orderColumns() (given []int) {
+	at := make([]int, len(t.columns))
+	for i, name := range t.columns {
+		at[i] = slices.IndexFunc(t.Def.Columns, func(c catalog.Column) bool { return c.Name == name })
+	}
+	given = slices.Sorted(slices.Values(at))
+	for _, c := range at {
+		t.payloadIndex = append(t.payloadIndex, slices.Index(given, c))
+	}
+	return given
+}
+
+// newUncheckedTarget returns a target that takes some columns of a table without its constraints,
+// since triggers may yet change the rows.
+func newUncheckedTarget(cat *catalog.Catalog, def *catalog.Relation, columns []string) *bulkTarget {
+	t := &bulkTarget{Def: def, columns: columns}
+	given, bare := t.orderColumns(), &catalog.Relation{Kind: catalog.Table}
+	for i, c := range given {
+		t.types = append(t.types, def.Columns[given[t.payloadIndex[i]]].Type)
+		col := def.Columns[c]
+		bare.Columns = append(bare.Columns, catalog.Column{Name: col.Name, Type: col.Type})
+	}
+	bare.NumberRows()
+	t.part.Table = validationDDL(bare, cat)
 	return t
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"weir/app/tx"
 	"weir/node/pgcatalog"
 	"weir/node/pgwire"
 	"weir/node/pgwire/format"
@@ -91,16 +92,46 @@ func (p *prepared) copyIn(
 		return "", err
 	}
 	streams := p.s.streamsCopy(now, st)
-	data, complete, err := bufferCopyData(more, load != nil || streams)
+	staged, inline := p.s.stagedCopy(now, st), 0
+	if load != nil || streams {
+		inline = maxInlineCopyBytes
+	} else if staged != nil {
+		inline = largeTextScale * copyTextBytes
+	}
+	data, complete, err := bufferCopyData(more, inline)
 	switch {
 	case err != nil:
 		return "", err
 	case complete:
-		return p.copyAsInserts(ctx, st, load, data, out)
+		tag, err := p.copyAsInserts(ctx, st, load, data, out)
+		if rej := tx.AsReject(err); rej == nil || rej.SQLState != "54000" || staged == nil {
+			return tag, withCopyHint(now, st, err)
+		}
+		more = func() ([]byte, error) { return nil, pgwire.ErrCopyDone }
+		fallthrough
+	case staged != nil:
+		n, err := p.s.insertRowsStaged(ctx, staged, func(l *bulkLoad) error {
+			return l.Copy(p.s.copyFormat(st), copyFilter(st), data, more)
+		}, out)
+		return fmt.Sprintf("COPY %d", n), p.s.withCopyLine(err, st, nil)
 	case streams:
 		return p.s.copyLargeIntoStream(ctx, st, data, more, out)
 	}
 	return p.s.bulkCopy(ctx, st, load, data, more, out)
+}
+
+// stagedCopy returns the way for a large COPY into a table with triggers, or nil if there is none.
+func (s *session) stagedCopy(state State, st *sql.Copy) *rowsInsert {
+	def := state.Catalog().ByID(st.Table)
+	if def == nil || !sql.Fires(def, catalog.OnInsert) {
+		return nil
+	}
+	in, err := s.newRowsInsert(state, insertHead(st), "", def, st.Columns)
+	if err != nil {
+		return nil
+	}
+	in.target.Settings = st.Settings
+	return in
 }
 
 // copyAsInserts executes a COPY whose data has been read. load, which may be nil, is the fallback.
@@ -142,7 +173,7 @@ func (p *prepared) copyAsInserts(
 		bad.At = origins[bad.At]
 	}
 	if err != nil {
-		return "", p.s.withCopyLine(withCopyHint(state, st, err), st, all)
+		return "", p.s.withCopyLine(err, st, all)
 	}
 	return fmt.Sprintf("COPY %d", len(rows)), nil
 }
@@ -176,15 +207,20 @@ func (s *session) findBadRow(
 }
 
 func (s *session) bindText(state State, text string) (sql.Statement, error) {
-	raws, err := plancache.Parse(text, s.Private)
-	if err != nil {
-		return nil, err
-	}
-	b, err := s.bindOver(state, &raws[0], sql.Options{}, pgcatalog.Transactions{})
+	b, err := s.bindAs(state, text)
 	if err != nil {
 		return nil, err
 	}
 	return b.stmt, nil
+}
+
+// bindAs binds a text as if the client had sent it.
+func (s *session) bindAs(state State, text string) (*bound, error) {
+	raws, err := plancache.Parse(text, s.Private)
+	if err != nil {
+		return nil, err
+	}
+	return s.bindOver(state, &raws[0], sql.Options{}, pgcatalog.Transactions{})
 }
 
 // copyIn executes the INSERT statements of a COPY.

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -132,16 +133,11 @@ type badRow struct {
 func (e *badRow) Error() string { return e.Err.Error() }
 func (e *badRow) Unwrap() error { return e.Err }
 
-// bufferCopyData reads COPY data into memory. If a bulk load is possible, it stops after
-// maxInlineCopyBytes and reports that the data is not complete. Otherwise it fails beyond
+// bufferCopyData reads COPY data into memory. If a bulk load is possible, it stops after inline
+// bytes and reports that the data is not complete. If inline is 0, it fails beyond
 // pgwire.MaxCopyBytes.
-func bufferCopyData(
-	more pgwire.CopyData, canBulkLoad bool,
-) (data []byte, complete bool, err error) {
-	limit := pgwire.MaxCopyBytes
-	if canBulkLoad {
-		limit = maxInlineCopyBytes
-	}
+func bufferCopyData(more pgwire.CopyData, inline int) (data []byte, complete bool, err error) {
+	limit := cmp.Or(inline, pgwire.MaxCopyBytes)
 	for {
 		next, err := more()
 		switch {
@@ -153,7 +149,7 @@ func bufferCopyData(
 		if data = append(data, next...); len(data) <= limit {
 			continue
 		}
-		if canBulkLoad {
+		if inline > 0 {
 			return data, false, nil
 		}
 		return nil, false, &pgwire.Error{

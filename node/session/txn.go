@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 
+	"weir/app/dml"
 	"weir/app/statement"
 	"weir/app/tx"
 	"weir/node/memory"
@@ -34,6 +35,7 @@ type txnSession interface {
 	Lease(ctx context.Context, sequence, count uint32) (tx.Numbers, error)
 	// LockForTxn takes an advisory lock until the transaction ends. It waits unless try is set.
 	LockForTxn(ctx context.Context, l tx.Lock, try bool) (bool, error)
+	mayStage(state State) bool
 }
 
 // transaction holds the state of a session's open transaction, explicit or implicit, and the
@@ -129,6 +131,7 @@ func (txn *transaction) localTxn(ctx context.Context) (LocalTxn, error) {
 		return nil, err
 	}
 	txn.Local, txn.Buffer.Limits = t, t.TxLimits()
+	txn.Buffer.MayGrow = txn.session.mayStage(t) && !txn.usesSnapshot() && len(txn.Buffer.Rows) == 0
 	for i := range txn.savepoints { // savepoints that were set before the first statement
 		if txn.sendsSavepoints() {
 			txn.savepoints[i].undo = t.Mark()
@@ -151,6 +154,14 @@ func (txn *transaction) runIn(
 	t.SetAppended(one.Appended)
 	defer t.SetAppended(nil)
 	done, err := runWithRefill(ctx, t, one, txn.session.Lease)
+	if x, ok := t.(interface{ Extend() (undo func()) }); ok && dml.TooLarge(tx.AsReject(err)) &&
+		txn.Buffer.mayExtend(one) {
+		if undo := x.Extend(); undo != nil {
+			if done, err = runWithRefill(ctx, t, one, txn.session.Lease); err != nil {
+				undo()
+			}
+		}
+	}
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), step.Cause(err))
 	}
@@ -265,6 +276,13 @@ type LocalRun struct {
 	// SnapshotQueries statements are all its queries, or none. See txn_snapshot_reads.go.
 	Snapshot        int64
 	SnapshotQueries int
+	// InSteps is set if the statements are too many for one block; see commitInSteps.
+	InSteps bool
+}
+
+// needsSteps reports whether the transaction has outgrown a block.
+func (txn *transaction) needsSteps() bool {
+	return txn.Buffer.MayGrow && (txn.Buffer.grown() || txn.Local.Work() > txn.Buffer.Limits.Work)
 }
 
 // PrepareCommit returns the statements to send and the description of their local run, which is nil
@@ -298,6 +316,9 @@ func (txn *transaction) PrepareCommit(
 	run = &LocalRun{Began: txn.Local.Began(), Repeatable: txn.usesSnapshot(), Work: txn.Local.Work()}
 	if run.Snapshot = reads.snapshot; run.Snapshot != 0 {
 		run.SnapshotQueries = len(reads.list)
+	}
+	if run.InSteps = txn.needsSteps(); run.Work > txn.Buffer.Limits.Work && !run.InSteps {
+		return nil, nil, errTxnTooLarge
 	}
 	list, run.Work = append(reads.list, list...), min(run.Work+reads.work, txn.Buffer.Limits.Work)
 	for _, one := range list {

@@ -18,8 +18,12 @@ type txnBuffer struct {
 	Rows       []Rows // at most one entry per stream
 	Statements []bufferedStatement
 	Messages   []tx.Message // sent by NOTIFY
+	// MayGrow is set for as long as a staged job could execute the statements. Only memory then limits
+	// them.
+	MayGrow bool
 
 	size       int // bytes of the statements and messages, as sent
+	notified   int // bytes of the messages alone
 	operations int // number of operations that they need
 	lastSize   int // bytes of the last operation, while more rows can be coalesced into it
 	tokens     int // tokens in the rows of the last operation
@@ -72,6 +76,8 @@ type bufferedStatement struct {
 
 	// Commutes is described in txn_commute.go. Inserts is set if the statement is an INSERT.
 	Commutes, Inserts bool
+	// Defines is set for DDL, and Attaches for the statement that attaches a load.
+	Defines, Attaches bool
 }
 
 // setValidatorText sets the text that validators execute. An empty text means that the statement is
@@ -137,7 +143,7 @@ var errStreamChanged = &pgwire.Error{
 func (q *txnBuffer) mergeRows(r Rows) (*Rows, error) {
 	i := slices.IndexFunc(q.Rows, func(o Rows) bool { return o.Relation == r.Relation })
 	if i < 0 {
-		if q.full(0) || len(q.Rows) == tx.MaxAppends {
+		if q.MayGrow = false; q.full(0) || len(q.Rows) == tx.MaxAppends {
 			return nil, errTxnTooLarge
 		}
 		q.Rows = append(q.Rows, r)
@@ -167,7 +173,12 @@ func (q *txnBuffer) AddMessage(m tx.Message) error {
 		return nil
 	}
 	bytes := len(m.Channel) + len(m.Payload)
-	if q.full(bytes) || q.size+bytes > q.Limits.HeaderBytes-headerReserve {
+	held := q.size
+	if q.notified += bytes + operationBytes; q.MayGrow { // the statements can go in steps
+		held = q.notified
+	}
+	if q.full(bytes) || len(q.Messages) >= q.Limits.Operations-1 ||
+		held+bytes > q.Limits.HeaderBytes-headerReserve {
 		return errTxnTooLarge
 	}
 	q.size, q.operations = q.size+bytes+operationBytes, q.operations+1
@@ -181,10 +192,11 @@ func (q *txnBuffer) Add(s bufferedStatement) error {
 		q.Statements = append(q.Statements, s)
 		return nil
 	}
+	q.MayGrow = q.MayGrow && !s.Defines && !s.Attaches
 	if n := len(q.Statements); n > 0 && q.Statements[n-1].coalescesWith(s) &&
 		q.lastSize+len(", ")+len(s.Insert.rows) <= q.Limits.SQLBytes &&
 		q.tokens+s.Insert.tokens <= maxInsertTokens {
-		if q.size+len(s.Insert.rows) > q.maxTextBytes() {
+		if !q.MayGrow && q.size+len(s.Insert.rows) > q.maxTextBytes() {
 			return errTxnTooLarge
 		}
 		q.size, q.lastSize = q.size+len(", ")+len(s.Insert.rows), q.lastSize+len(", ")+len(s.Insert.rows)
@@ -214,8 +226,26 @@ const (
 // full reports whether another operation with a text of the given size would exceed the limits of a
 // transaction. The size limit never applies to the first statement.
 func (q *txnBuffer) full(bytes int) bool {
-	return len(q.Rows)+q.operations >= q.Limits.Operations || len(q.Statements) > 0 &&
-		q.size+bytes+operationBytes > q.maxTextBytes()
+	return !q.MayGrow && (len(q.Rows)+q.operations >= q.Limits.Operations ||
+		len(q.Statements) > 0 && q.size+bytes+operationBytes > q.maxTextBytes())
+}
+
+// grown reports whether the buffer has exceeded the limits of one transaction.
+func (q *txnBuffer) grown() bool {
+	return q.operations > q.Limits.Operations || len(q.Statements) > 1 && q.size > q.maxTextBytes()
+}
+
+// mayExtend reports whether a statement may take the transaction beyond the work of a block. Among
+// few statements, one that a job can execute is left to that, so that DDL can still follow.
+func (q *txnBuffer) mayExtend(s bufferedStatement) bool {
+	return q.MayGrow && !s.Defines && !s.Attaches &&
+		(s.Change == nil || len(q.Statements) > maxScriptStatements)
+}
+
+// memory estimates the bytes that the statements hold.
+func (q *txnBuffer) memory() int64 {
+	const statementBytes = 512
+	return int64(q.size + statementBytes*len(q.Statements))
 }
 
 // hasRoomFor reports whether the statements of another buffer fit into the same transaction.
@@ -233,6 +263,6 @@ func (q *txnBuffer) maxTextBytes() int {
 // errTxnTooLarge means that the buffer has reached a limit of a transaction.
 var errTxnTooLarge = &pgwire.Error{
 	SQLState: "54000", Message: "the transaction exceeds the size limit",
-	Hint: "A transaction holds at most 16,384 statements and 4 MiB of text. Split it, or use " +
-		"COPY or INSERT ... VALUES without RETURNING and ON CONFLICT, which have no such limit.",
+	Hint: "With DDL, a large change or rows for a stream, or above READ COMMITTED, a transaction " +
+		"holds at most 16,384 statements and 4 MiB of text, and has the work of one block. Split it.",
 }

@@ -194,7 +194,9 @@ func (s *session) commitBuffer(ctx context.Context, out pgwire.RowWriter) (_ str
 	var w Write
 	keepTemporaries := func() {}
 	if !failed && !empty {
-		defer s.txn.PassLocks()()
+		if s.txn.Local == nil || !s.txn.needsSteps() { // a staged job conflicts with any later write
+			defer s.txn.PassLocks()()
+		}
 		if w, err = s.commitWrite(ctx); err == nil {
 			s.txnID = 0 // the write now owns the ID, so resetTxn must not release it
 		}
@@ -202,7 +204,7 @@ func (s *session) commitBuffer(ctx context.Context, out pgwire.RowWriter) (_ str
 	if !failed && err == nil {
 		keepTemporaries, err = s.txn.PrepareTemporaries(ctx)
 	}
-	undo, noticed := s.rollbackVars, s.noticed
+	undo, noticed, mayGrow := s.rollbackVars, s.noticed, s.txn.Buffer.MayGrow
 	defer func() {
 		if err != nil || failed {
 			s.undoSettings(undo)
@@ -220,7 +222,7 @@ func (s *session) commitBuffer(ctx context.Context, out pgwire.RowWriter) (_ str
 		keepTemporaries()
 		return "COMMIT", nil
 	}
-	done, err := s.send(ctx, w)
+	done, err := s.sendCommit(ctx, w, mayGrow)
 	if err != nil {
 		return "", err
 	}

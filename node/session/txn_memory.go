@@ -10,7 +10,7 @@ import (
 const (
 	// maxTxnBytes limits the size of one transaction's write set. Exceeding it fails with SQLSTATE
 	// 53200.
-	maxTxnBytes = 64 << 20
+	maxTxnBytes = 256 << 20
 	// maxTotalTxnBytes limits the total size of the write sets of a node's open transactions.
 	// Exceeding it fails with SQLSTATE 53200.
 	maxTotalTxnBytes = 1 << 30

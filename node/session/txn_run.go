@@ -50,7 +50,7 @@ func (txn *transaction) Run(ctx context.Context, one bufferedStatement) (*RunRes
 			if err := txn.checkValidated(done); err != nil {
 				return nil, err
 			}
-			return done, txn.memory.Resize(txn.nodeMemory, t.Size())
+			return done, txn.memory.Resize(txn.nodeMemory, t.Size()+txn.Buffer.memory())
 		}
 		needed, duplicateKey := txn.blockedOn(ctx, t, one, done, err)
 		if undo(); needed == nil && trusted {

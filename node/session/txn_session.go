@@ -61,6 +61,8 @@ func (s *session) runInTxn(
 	one.Role = s.assumedRole()
 	one.Volatile, one.LastValues = s.newVolatileSource(stmt), s.lastValuesFor(stmt)
 	one.Appended = s.txn.Buffer.Streams()
+	_, one.Attaches = stmt.(*sql.Attach)
+	one.Defines = !one.Attaches && isDDL(stmt)
 	done, err := s.txn.Run(ctx, one)
 	if err = cmp.Or(err, s.recordSetvals()); err == nil {
 		err = s.keepResults(done)

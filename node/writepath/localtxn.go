@@ -105,6 +105,9 @@ func (t *LocalTxn) Mark() (undo func()) {
 // MarkWithWork implements session.BulkInserter.
 func (t *LocalTxn) MarkWithWork() (undo func()) { return t.Txn.MarkWithWork() }
 
+// Extend is as in optimistic.Txn.
+func (t *LocalTxn) Extend() (undo func()) { return t.Txn.Extend() }
+
 // Evaluate implements session.BulkInserter.
 func (t *LocalTxn) Evaluate(list [][]expr.Expr, from *session.VolatileSource) (
 	rows [][]value.Datum, drawn []tx.Drawn, err error,

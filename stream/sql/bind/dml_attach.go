@@ -19,7 +19,7 @@ func (b *binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
 	if st.Next != nil && !b.rules.Supports(feature.JobScripts) {
 		valid = false
 	}
-	if st.Statement == "" {
+	if st.Statement == "" && !st.Staged && st.Merge == 0 {
 		kinds := []catalog.Kind{catalog.Table}
 		if b.rules.Supports(feature.StreamLoads) && st.Step == 0 {
 			kinds = append(kinds, catalog.Stream)
@@ -42,13 +42,14 @@ func (b *binder) attach(s *ast.CopyStmt) (statement.Statement, error) {
 // loadOptions reads the options of COPY ... FROM 'load:...' into st, and reports whether they are
 // valid.
 func (b *binder) loadOptions(list *ast.NodeList, st *statement.Attach) bool {
-	parents := b.rules.Supports(feature.ParentChecks)
+	parents, staged := b.rules.Supports(feature.ParentChecks), b.rules.Supports(feature.StagedJobs)
 	for _, n := range Items(list) {
 		d, ok := n.(*ast.DefElem)
 		if !ok {
 			return false
 		}
 		text, given := settingText(d.Arg)
+		number, _ := strconv.ParseUint(text, 10, 64)
 		switch {
 		case d.Defname == "statement" && st.Statement == "" && text != "":
 			st.Statement = text
@@ -64,11 +65,19 @@ func (b *binder) loadOptions(list *ast.NodeList, st *statement.Attach) bool {
 			st.Patch = true
 		case d.Defname == "parents" && parents && !st.Parents && !given:
 			st.Parents = true
+		case d.Defname == "staged" && staged && !st.Staged && !given:
+			st.Staged = true
+		case d.Defname == "nonce" && st.Staged && st.Nonce == 0 && number != 0:
+			st.Nonce = number
+		case d.Defname == "merge" && staged && st.Merge == 0 && number != 0:
+			st.Merge = number
 		default:
 			return false
 		}
 	}
-	if st.Parents && (st.Step == 0 || st.Statement != "") {
+	if (st.Parents || st.Merge != 0) && (st.Step == 0 || st.Statement != "" || st.Staged) ||
+		st.Parents && st.Merge != 0 ||
+		st.Staged && (st.Patch || st.Next != nil || st.Step == 0 && st.Statement != "") {
 		return false
 	}
 	return !st.Patch || st.Statement != "" && st.Next == nil

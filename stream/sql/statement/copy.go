@@ -57,6 +57,12 @@ type Attach struct {
 	Patch bool
 	// Parents specifies that the step checks the foreign keys of a complete load.
 	Parents bool
+	// Staged specifies a staged job, which names no table. If its step has no Statement, it has the
+	// statements that follow in the transaction, whose random values depend on Nonce.
+	Staged bool
+	Nonce  uint64
+	// Merge, unless it is 0, is the staged job for which the step copies a table.
+	Merge uint64
 }
 
 // Tag implements Statement.
